@@ -106,6 +106,8 @@ bfi_commit_write_manifest(BfiCommit *c, const BfIceSpec *spec, const BfiNewEntry
 	BF_TRY(publish(c, name, bytes, &m->path, err));
 	m->length = bytes.len;
 	m->spec_id = spec->spec_id;
+	m->deletes = n > 0 && entries[0].file->content != BF_ICE_DATA;
+	m->first_row_id = -1;
 	return BF_OK;
 }
 
@@ -122,7 +124,7 @@ add_manifest(BfiCommit *c, const BfIceSpec *spec, int64_t snapshot_id, BfError *
 		if (c->files[i].spec_id == spec->spec_id)
 		{
 			entries[m->added_files++] =
-				(BfiNewEntry){BF_ICE_ADDED, snapshot_id, -1, -1, &c->files[i]};
+				(BfiNewEntry){BF_ICE_ADDED, snapshot_id, -1, -1, .file = &c->files[i]};
 			m->added_rows += c->files[i].record_count;
 		}
 	BF_TRY(bfi_commit_write_manifest(c, spec, entries, m->added_files, m, err));
@@ -150,18 +152,41 @@ bfi_commit_add_manifests(BfiCommit *c, int64_t snapshot_id, BfError *err)
 	return BF_OK;
 }
 
+/* https://iceberg.apache.org/spec/#first-row-id-assignment. Only main gives ids: one that the
+ * branch gave would be another as soon as the row reaches main. */
+static BfStatus
+give_row_ids(BfiCommit *c, BfiListEntry *entries, int32_t n, BfError *err)
+{
+	for (int32_t i = 0; i < n; i++)
+	{
+		BfIceManifest *m = &entries[i].manifest;
+
+		if (m->deletes || m->first_row_id >= 0)
+			continue;
+		m->first_row_id = c->next_row_id;
+		BF_DATA(err,
+				!__builtin_add_overflow(c->next_row_id, m->added_rows, &c->next_row_id) &&
+					!__builtin_add_overflow(c->next_row_id, m->existing_rows, &c->next_row_id),
+				-1, "row ids exceed 2^63");
+	}
+	return BF_OK;
+}
+
 BfStatus
-bfi_commit_write_list(BfiCommit *c, const BfiListEntry *entries, int32_t n, int64_t id,
-					  int64_t parent_id, int64_t sequence_number, const char **recorded,
-					  BfError *err)
+bfi_commit_write_list(BfiCommit *c, BfiListEntry *entries, int32_t n, int64_t id, int64_t parent_id,
+					  int64_t sequence_number, const char **recorded, BfError *err)
 {
 	const char *name;
+	BfiListHeader header = {c->table->metadata->format_version, id, parent_id, sequence_number,
+							c->next_row_id};
 	BfView bytes;
 
 	BF_ASSERT(id > 0 && id != parent_id &&
 			  sequence_number > c->table->metadata->last_sequence_number);
-	BF_TRY(
-		bfi_manifest_list_bytes(c->arena, entries, n, id, parent_id, sequence_number, &bytes, err));
+	c->first_row_id = c->next_row_id;
+	if (header.format_version == 3 && id == c->main_id)
+		BF_TRY(give_row_ids(c, entries, n, err));
+	BF_TRY(bfi_manifest_list_bytes(c->arena, entries, n, &header, &bytes, err));
 	BF_TRY_PTR(c->arena, name,
 			   bf_arena_printf(c->arena, "snap-%lld-1-%s.avro", (long long) id, c->uuid), err);
 	return publish(c, name, bytes, recorded, err);
@@ -304,6 +329,13 @@ bfi_commit_add_snapshot(BfiCommit *c, const char *ref_name, int64_t id, int64_t 
 	BF_TRY(bfi_json_set(snapshot, "manifest-list", json_string(manifest_list), err));
 	BF_TRY(bfi_json_set(snapshot, "schema-id", json_integer(c->table->metadata->schemas.current_id),
 						err));
+	if (c->table->metadata->format_version == 3)
+	{
+		BF_TRY(bfi_json_set(snapshot, "first-row-id", json_integer(c->first_row_id), err));
+		BF_TRY(bfi_json_set(snapshot, "added-rows", json_integer(c->next_row_id - c->first_row_id),
+							err));
+		BF_TRY(bfi_json_set(c->root, "next-row-id", json_integer(c->next_row_id), err));
+	}
 	BF_TRY(bfi_json_child(snapshot, "summary", false, summary, err));
 	BF_TRY(bfi_json_child(c->root, "refs", false, &refs, err));
 	BF_TRY(bfi_json_child(refs, ref_name, false, &ref, err));
@@ -372,9 +404,11 @@ bf_ice_can_commit(const BfIceTable *t, BfError *err)
 	const BfIceSnapshot *heads[] = {bf_ice_ref(m, BF_ICE_BRANCH_MAIN),
 									bf_ice_ref(m, BF_ICE_BRANCH_BIFANG)};
 
-	if (m->format_version > 2)
-		BF_FAIL(err, BF_ERR_UNSUPPORTED, "tables of format-version %d are not written",
-				m->format_version);
+	if (m->format_version == 3 && m->next_row_id < 0)
+		BF_FAIL(err, BF_ERR_UNSUPPORTED,
+				"a table of format-version 3 without next-row-id can't be written");
+	if (bf_ice_property(m, "encryption.key-id") != NULL)
+		BF_FAIL(err, BF_ERR_UNSUPPORTED, "an encrypted table can't be written");
 	for (int32_t i = 0; i < m->snapshots.n; i++)
 		if (m->snapshots.all[i].id < 0)
 			BF_FAIL(err, BF_ERR_UNSUPPORTED,
@@ -412,6 +446,7 @@ bfi_commit_begin(BfiCommit *c, BfError *err)
 	c->branch.main = bf_ice_ref(m, BF_ICE_BRANCH_MAIN);
 	c->branch.branch_head = bf_ice_ref(m, BF_ICE_BRANCH_BIFANG);
 	c->sequence_number = m->last_sequence_number + 1;
+	c->next_row_id = m->next_row_id;
 	BF_TRY(bfi_commit_new_id(c, &c->main_id, err));
 	BF_TRY(bfi_commit_new_id(c, &c->snapshot_id, err));
 	c->root = json_deep_copy(m->json);

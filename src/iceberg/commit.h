@@ -1,5 +1,5 @@
 /*
- * iceberg/commit.h: making new table metadata (v2 written; v1 tables are upgraded, v3 is refused).
+ * iceberg/commit.h: making new table metadata (v2 and v3 are written; v1 tables become v2).
  *
  * A commit writes a manifest per partition spec, a manifest list per snapshot and a new metadata
  * file, all durable before it returns the new file's path. Moving the catalog's pointer is the
@@ -41,6 +41,9 @@ typedef struct BfIceNewFile
 	BfView metrics; /* from bf_ice_metrics_write; without bytes: nothing is known */
 	int32_t n_splits;
 	const int64_t *splits; /* where row groups begin */
+	int32_t sort_order_id; /* 0 = not sorted */
+	BfIceContent content;
+	BfIceFileDeletes deletes; /* where it has no data; content_size > 0: a deletion vector */
 } BfIceNewFile;
 
 /* Is the table one that the next function can write? Whoever takes rows for it asks first. */
@@ -95,7 +98,8 @@ bf_ice_expire(BfArena *a, const BfIceTable *t, const BfIceExpiry *rule, BfIceExp
 /* Properties -------------------------------------------------------------------------------------
  */
 
-/* value NULL: without it. *metadata_path = NULL: the table has it so already. */
+/* value NULL: without it. *metadata_path = NULL: the table has it so already. As with other
+ * engines, "format-version" is no property but upgrades the table; BF_ERR_VALUE: not to that. */
 extern BfStatus
 bf_ice_set_property(BfArena *a, const BfIceTable *t, const char *key, const char *value,
 					const char **metadata_path, BfError *err) BF_MUST_CHECK;

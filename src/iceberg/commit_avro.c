@@ -1,5 +1,5 @@
 /*
- * Manifests and manifest lists, version 2, as Avro files in memory.
+ * Manifests and manifest lists, versions 2 and 3, as Avro files in memory.
  */
 #include "base/ascii.h"
 #include "iceberg/internal.h"
@@ -38,12 +38,17 @@ static const AvroField data_file_fields[] = {
 	{132, "split_offsets", "{\"type\":\"array\",\"items\":\"long\",\"element-id\":133}", true, 0},
 	{135, "equality_ids", "{\"type\":\"array\",\"items\":\"int\",\"element-id\":136}", true, 0},
 	{140, "sort_order_id", "\"int\"", true, 0},
+	{143, "referenced_data_file", "\"string\"", true, 0},
+	{142, "first_row_id", "\"long\"", true, 0},
+	{144, "content_offset", "\"long\"", true, 0},
+	{145, "content_size_in_bytes", "\"long\"", true, 0},
 };
 
 /* The fields after file_size_in_bytes: metrics, which come as bytes (file_metrics.h) or are null,
- * and four of which we write one, split_offsets. */
+ * five more, and those that came with version 3. */
 #define N_METRICS_FIELDS 6
-#define N_LAST_FIELDS 4
+#define N_LAST_FIELDS 5
+#define N_V3_FIELDS 3
 
 static const AvroField manifest_file_fields[] = {
 	{500, "manifest_path", "\"string\"", false, 0},
@@ -61,6 +66,7 @@ static const AvroField manifest_file_fields[] = {
 	{514, "deleted_rows_count", "\"long\"", false, 0},
 	{507, "partitions", "%summaries", true, 0},
 	{519, "key_metadata", "\"bytes\"", true, 0},
+	{520, "first_row_id", "\"long\"", true, 0}, /* version 3 */
 };
 
 static const AvroField summary_fields[] = {
@@ -72,18 +78,25 @@ static const AvroField summary_fields[] = {
 
 #define COUNT(table) ((int32_t) (sizeof(table) / sizeof((table)[0])))
 
-_Static_assert(COUNT(data_file_fields) == 6 + N_METRICS_FIELDS + N_LAST_FIELDS,
-			   "put_entry writes six fields, the metrics, then four more");
+_Static_assert(COUNT(data_file_fields) == 6 + N_METRICS_FIELDS + N_LAST_FIELDS + N_V3_FIELDS,
+			   "put_entry writes six fields, the metrics, then the rest");
 _Static_assert(COUNT(entry_fields) == 5 && COUNT(summary_fields) == 4,
 			   "put_entry and put_summary write so many fields");
-_Static_assert(COUNT(manifest_file_fields) == 15, "put_list_entry writes so many fields");
+_Static_assert(COUNT(manifest_file_fields) == 16, "put_list_entry writes so many fields");
+
+/* What the schema of a data_file depends on. */
+typedef struct FileLayout
+{
+	const char *partition; /* its fields, as JSON */
+	bool v3;
+} FileLayout;
 
 static BfStatus put_record(BfBuffer *b, const char *name, const AvroField *fields, int32_t n,
-						   const char *partition, BfError *err) BF_MUST_CHECK;
+						   const FileLayout *layout, BfError *err) BF_MUST_CHECK;
 
 /* A type by its JSON, or one of the records that the tables above refer to. */
 static BfStatus
-put_type(BfBuffer *b, const AvroField *f, const char *partition, BfError *err)
+put_type(BfBuffer *b, const AvroField *f, const FileLayout *layout, BfError *err)
 {
 	if (f->key_id > 0)
 		return bf_buffer_printf(
@@ -93,10 +106,11 @@ put_type(BfBuffer *b, const AvroField *f, const char *partition, BfError *err)
 			"{\"name\":\"value\",\"type\":%s,\"field-id\":%d}]}}",
 			f->key_id, f->key_id + 1, f->key_id, f->type, f->key_id + 1);
 	if (strcmp(f->type, "%data_file") == 0)
-		return put_record(b, "r2", data_file_fields, COUNT(data_file_fields), partition, err);
+		return put_record(b, "r2", data_file_fields,
+						  COUNT(data_file_fields) - (layout->v3 ? 0 : N_V3_FIELDS), layout, err);
 	if (strcmp(f->type, "%partition") == 0)
 		return bf_buffer_printf(b, err, "{\"type\":\"record\",\"name\":\"r102\",\"fields\":%s}",
-								partition);
+								layout->partition);
 	if (strcmp(f->type, "%summaries") != 0)
 		return bf_buffer_printf(b, err, "%s", f->type);
 	BF_TRY(bf_buffer_printf(b, err, "{\"type\":\"array\",\"element-id\":508,\"items\":"));
@@ -105,8 +119,8 @@ put_type(BfBuffer *b, const AvroField *f, const char *partition, BfError *err)
 }
 
 static BfStatus
-put_record(BfBuffer *b, const char *name, const AvroField *fields, int32_t n, const char *partition,
-		   BfError *err)
+put_record(BfBuffer *b, const char *name, const AvroField *fields, int32_t n,
+		   const FileLayout *layout, BfError *err)
 {
 	BF_TRY(bf_buffer_printf(b, err, "{\"type\":\"record\",\"name\":\"%s\",\"fields\":[", name));
 	for (int32_t i = 0; i < n; i++)
@@ -117,7 +131,7 @@ put_record(BfBuffer *b, const char *name, const AvroField *fields, int32_t n, co
 								f->name, f->id));
 		BF_TRY(bf_buffer_printf(
 			b, err, f->nullable ? "\"default\":null,\"type\":[\"null\"," : "\"type\":"));
-		BF_TRY(put_type(b, f, partition, err));
+		BF_TRY(put_type(b, f, layout, err));
 		BF_TRY(bf_buffer_printf(b, err, f->nullable ? "]}" : "}"));
 	}
 	return bf_buffer_printf(b, err, "]}");
@@ -126,13 +140,13 @@ put_record(BfBuffer *b, const char *name, const AvroField *fields, int32_t n, co
 /* The schema of a file as text. */
 static BfStatus
 record_schema(BfArena *a, const char *name, const AvroField *fields, int32_t n,
-			  const char *partition, const char **out, BfError *err)
+			  const FileLayout *layout, const char **out, BfError *err)
 {
 	BfBuffer b;
 	BfStatus status;
 
 	bf_buffer_init(&b, bf_arena_host(a), (size_t) 16 << 20);
-	status = put_record(&b, name, fields, n, partition, err);
+	status = put_record(&b, name, fields, n, layout, err);
 	*out = status == BF_OK ? bf_arena_strndup(a, (const char *) b.data, b.len) : NULL;
 	bf_buffer_free(&b);
 	if (status == BF_OK && *out == NULL)
@@ -221,18 +235,27 @@ put_text(BfBuffer *b, const char *s, BfError *err)
 	return bf_buffer_append(b, s, strlen(s), err);
 }
 
+/* As the table's metadata has it, with types and defaults that we would not write ourselves. */
+static const json_t *
+current_schema_json(const BfIceMetadata *m)
+{
+	const json_t *schemas = json_object_get(m->json, "schemas");
+
+	return json_is_array(schemas)
+			   ? json_array_get(schemas, (size_t) (bf_ice_current_schema(m) - m->schemas.all))
+			   : json_object_get(m->json, "schema");
+}
+
 static BfStatus
 manifest_header(BfArena *a, BfAvroWriter *w, const BfIceMetadata *m, const BfIceSpec *spec,
-				BfError *err)
+				bool deletes, BfError *err)
 {
 	const BfSchema *schema = bf_ice_current_schema(m);
 	json_t *json;
 	const char *text;
 	char number[16];
 
-	BF_TRY(bfi_schema_json(schema, &json, err));
-	BF_TRY(bfi_json_own(a, json, err));
-	BF_TRY(bfi_json_text(a, json, &text, err));
+	BF_TRY(bfi_json_text(a, current_schema_json(m), &text, err));
 	BF_TRY(bf_avro_writer_metadata(w, "schema", text, err));
 	snprintf(number, sizeof number, "%d", schema->schema_id);
 	BF_TRY(bf_avro_writer_metadata(w, "schema-id", number, err));
@@ -242,8 +265,8 @@ manifest_header(BfArena *a, BfAvroWriter *w, const BfIceMetadata *m, const BfIce
 	BF_TRY(bf_avro_writer_metadata(w, "partition-spec", text, err));
 	snprintf(number, sizeof number, "%d", spec->spec_id);
 	BF_TRY(bf_avro_writer_metadata(w, "partition-spec-id", number, err));
-	BF_TRY(bf_avro_writer_metadata(w, "format-version", "2", err));
-	return bf_avro_writer_metadata(w, "content", "data", err);
+	BF_TRY(bf_avro_writer_metadata(w, "format-version", m->format_version == 3 ? "3" : "2", err));
+	return bf_avro_writer_metadata(w, "content", deletes ? "deletes" : "data", err);
 }
 
 static BfStatus
@@ -255,7 +278,7 @@ put_nulls(BfBuffer *b, int32_t n, BfError *err)
 }
 
 static BfStatus
-put_sequence(BfBuffer *b, int64_t number, BfError *err)
+put_number_or_null(BfBuffer *b, int64_t number, BfError *err)
 {
 	BF_TRY(bf_buffer_varint(b, number >= 0 ? 1 : 0, err));
 	return number >= 0 ? bf_buffer_varint(b, number, err) : BF_OK;
@@ -274,7 +297,31 @@ put_splits(BfBuffer *b, const BfIceNewFile *f, BfError *err)
 }
 
 static BfStatus
-put_entry(BfBuffer *b, const BfiNewEntry *e, BfError *err)
+put_equality_ids(BfBuffer *b, const BfIceFileDeletes *d, BfError *err)
+{
+	BF_TRY(bf_buffer_varint(b, d->n_equality_ids > 0 ? 1 : 0, err));
+	if (d->n_equality_ids == 0)
+		return BF_OK;
+	BF_TRY(bf_buffer_varint(b, d->n_equality_ids, err));
+	for (int32_t i = 0; i < d->n_equality_ids; i++)
+		BF_TRY(bf_buffer_varint(b, d->equality_ids[i], err));
+	return bf_buffer_varint(b, 0, err);
+}
+
+static BfStatus
+put_v3_fields(BfBuffer *b, const BfiNewEntry *e, BfError *err)
+{
+	const BfIceFileDeletes *d = &e->file->deletes;
+	bool vector = d->content_size > 0;
+
+	BF_ASSERT(!e->has_row_ids || e->first_row_id >= 0);
+	BF_TRY(put_number_or_null(b, e->has_row_ids ? e->first_row_id : -1, err));
+	BF_TRY(put_number_or_null(b, vector ? d->content_offset : -1, err));
+	return put_number_or_null(b, vector ? d->content_size : -1, err);
+}
+
+static BfStatus
+put_entry(BfBuffer *b, const BfiNewEntry *e, bool v3, BfError *err)
 {
 	const BfIceNewFile *f = e->file;
 
@@ -283,9 +330,9 @@ put_entry(BfBuffer *b, const BfiNewEntry *e, BfError *err)
 	BF_TRY(bf_buffer_varint(b, e->status, err));
 	BF_TRY(bf_buffer_varint(b, 1, err));
 	BF_TRY(bf_buffer_varint(b, e->snapshot_id, err));
-	BF_TRY(put_sequence(b, e->sequence_number, err));
-	BF_TRY(put_sequence(b, e->file_sequence_number, err));
-	BF_TRY(bf_buffer_varint(b, BF_ICE_DATA, err));
+	BF_TRY(put_number_or_null(b, e->sequence_number, err));
+	BF_TRY(put_number_or_null(b, e->file_sequence_number, err));
+	BF_TRY(bf_buffer_varint(b, f->content, err));
 	BF_TRY(put_text(b, f->path, err));
 	BF_TRY(put_text(b, f->format != NULL ? f->format : "LOG", err));
 	for (int32_t i = 0; i < f->n_partition; i++)
@@ -298,7 +345,12 @@ put_entry(BfBuffer *b, const BfiNewEntry *e, BfError *err)
 		BF_TRY(put_nulls(b, N_METRICS_FIELDS, err));
 	BF_TRY(put_nulls(b, 1, err)); /* key_metadata */
 	BF_TRY(put_splits(b, f, err));
-	return put_nulls(b, 2, err); /* equality_ids, sort_order_id */
+	BF_TRY(put_equality_ids(b, &f->deletes, err));
+	BF_TRY(put_number_or_null(b, f->sort_order_id > 0 ? f->sort_order_id : -1, err));
+	BF_TRY(bf_buffer_varint(b, f->deletes.referenced_data_file != NULL ? 1 : 0, err));
+	if (f->deletes.referenced_data_file != NULL)
+		BF_TRY(put_text(b, f->deletes.referenced_data_file, err));
+	return v3 ? put_v3_fields(b, e, err) : BF_OK;
 }
 
 BfStatus
@@ -307,19 +359,22 @@ bfi_manifest_bytes(BfArena *a, const BfIceMetadata *m, const BfIceSpec *spec,
 {
 	BfAvroWriter *w;
 	json_t *fields;
-	const char *fields_text, *schema;
+	FileLayout layout = {.v3 = m->format_version == 3};
+	bool deletes = n > 0 && entries[0].file->content != BF_ICE_DATA;
+	const char *schema;
 
 	BF_TRY(partition_fields_json(a, m, spec, &fields, err));
-	BF_TRY(bfi_json_text(a, fields, &fields_text, err));
-	BF_TRY(record_schema(a, "manifest_entry", entry_fields, COUNT(entry_fields), fields_text,
-						 &schema, err));
+	BF_TRY(bfi_json_text(a, fields, &layout.partition, err));
+	BF_TRY(record_schema(a, "manifest_entry", entry_fields, COUNT(entry_fields), &layout, &schema,
+						 err));
 	BF_TRY(bf_avro_writer_new(a, schema, &w, err));
-	BF_TRY(manifest_header(a, w, m, spec, err));
+	BF_TRY(manifest_header(a, w, m, spec, deletes, err));
 	for (int32_t i = 0; i < n; i++)
 	{
 		BF_ASSERT(entries[i].file->spec_id == spec->spec_id);
+		BF_ASSERT((entries[i].file->content != BF_ICE_DATA) == deletes);
 		BF_TRY(bf_check_cancel(bf_arena_host(a), err));
-		BF_TRY(put_entry(bf_avro_writer_buffer(w), &entries[i], err));
+		BF_TRY(put_entry(bf_avro_writer_buffer(w), &entries[i], layout.v3, err));
 		BF_TRY(bf_avro_writer_end_record(w, err));
 	}
 	return bf_avro_writer_finish(w, out, err);
@@ -395,7 +450,7 @@ put_summaries(BfBuffer *b, const BfiListEntry *e, BfError *err)
 }
 
 static BfStatus
-put_list_entry(BfBuffer *b, const BfiListEntry *e, BfError *err)
+put_list_entry(BfBuffer *b, const BfiListEntry *e, bool v3, BfError *err)
 {
 	const BfIceManifest *m = &e->manifest;
 
@@ -416,31 +471,40 @@ put_list_entry(BfBuffer *b, const BfiListEntry *e, BfError *err)
 	BF_TRY(bf_buffer_varint(b, m->existing_rows, err));
 	BF_TRY(bf_buffer_varint(b, m->deleted_rows, err));
 	BF_TRY(put_summaries(b, e, err));
-	return put_bytes_or_null(b, &m->key_metadata, err);
+	BF_TRY(put_bytes_or_null(b, &m->key_metadata, err));
+	return v3 ? put_number_or_null(b, m->first_row_id, err) : BF_OK;
+}
+
+static BfStatus
+header_number(BfAvroWriter *w, const char *key, int64_t value, BfError *err)
+{
+	char number[24];
+
+	snprintf(number, sizeof number, "%lld", (long long) value);
+	return bf_avro_writer_metadata(w, key, value < 0 ? "null" : number, err);
 }
 
 BfStatus
-bfi_manifest_list_bytes(BfArena *a, const BfiListEntry *entries, int32_t n, int64_t snapshot_id,
-						int64_t parent_id, int64_t sequence_number, BfView *out, BfError *err)
+bfi_manifest_list_bytes(BfArena *a, const BfiListEntry *entries, int32_t n,
+						const BfiListHeader *header, BfView *out, BfError *err)
 {
+	bool v3 = header->format_version == 3;
 	BfAvroWriter *w;
 	const char *schema;
-	char number[24];
 
-	BF_TRY(record_schema(a, "manifest_file", manifest_file_fields, COUNT(manifest_file_fields),
-						 NULL, &schema, err));
+	BF_TRY(record_schema(a, "manifest_file", manifest_file_fields,
+						 COUNT(manifest_file_fields) - (v3 ? 0 : 1), NULL, &schema, err));
 	BF_TRY(bf_avro_writer_new(a, schema, &w, err));
-	snprintf(number, sizeof number, "%lld", (long long) snapshot_id);
-	BF_TRY(bf_avro_writer_metadata(w, "snapshot-id", number, err));
-	snprintf(number, sizeof number, "%lld", (long long) parent_id);
-	BF_TRY(bf_avro_writer_metadata(w, "parent-snapshot-id", parent_id < 0 ? "null" : number, err));
-	snprintf(number, sizeof number, "%lld", (long long) sequence_number);
-	BF_TRY(bf_avro_writer_metadata(w, "sequence-number", number, err));
-	BF_TRY(bf_avro_writer_metadata(w, "format-version", "2", err));
+	BF_TRY(header_number(w, "snapshot-id", header->snapshot_id, err));
+	BF_TRY(header_number(w, "parent-snapshot-id", header->parent_id, err));
+	BF_TRY(header_number(w, "sequence-number", header->sequence_number, err));
+	BF_TRY(header_number(w, "format-version", v3 ? 3 : 2, err));
+	if (v3)
+		BF_TRY(header_number(w, "first-row-id", header->first_row_id, err));
 	for (int32_t i = 0; i < n; i++)
 	{
 		BF_TRY(bf_check_cancel(bf_arena_host(a), err));
-		BF_TRY(put_list_entry(bf_avro_writer_buffer(w), &entries[i], err));
+		BF_TRY(put_list_entry(bf_avro_writer_buffer(w), &entries[i], v3, err));
 		BF_TRY(bf_avro_writer_end_record(w, err));
 	}
 	return bf_avro_writer_finish(w, out, err);

@@ -22,6 +22,8 @@ typedef struct BfiCommit
 	int64_t snapshot_id;	 /* of the branch's */
 	int64_t sequence_number; /* the last one given */
 	int32_t n_manifests;	 /* that were written */
+	int64_t first_row_id;	 /* version 3: of the list that was written last */
+	int64_t next_row_id;
 
 	json_t *root; /* the new metadata */
 } BfiCommit;
@@ -35,7 +37,7 @@ extern BfStatus
 bfi_commit_check_file(const BfiCommit *c, const BfIceNewFile *f, BfError *err) BF_MUST_CHECK;
 /* Heads, ids and the copy of the metadata. */
 extern BfStatus bfi_commit_begin(BfiCommit *c, BfError *err) BF_MUST_CHECK;
-/* Fills path, length and spec of `m`. */
+/* Fills path, length, spec and content of `m`, which has no row ids yet. */
 extern BfStatus
 bfi_commit_write_manifest(BfiCommit *c, const BfIceSpec *spec, const BfiNewEntry *entries,
 						  int32_t n, BfIceManifest *m, BfError *err) BF_MUST_CHECK;
@@ -46,9 +48,10 @@ bfi_commit_summaries(const BfiCommit *c, const BfIceSpec *spec, const BfiNewEntr
 /* A manifest of the new files per spec, at the end of the branch's list. */
 extern BfStatus
 bfi_commit_add_manifests(BfiCommit *c, int64_t snapshot_id, BfError *err) BF_MUST_CHECK;
-extern BfStatus bfi_commit_write_list(BfiCommit *c, const BfiListEntry *entries, int32_t n,
-									  int64_t id, int64_t parent_id, int64_t sequence_number,
-									  const char **recorded, BfError *err) BF_MUST_CHECK;
+/* In version 3 main's list gives row ids to the entries that have none. */
+extern BfStatus
+bfi_commit_write_list(BfiCommit *c, BfiListEntry *entries, int32_t n, int64_t id, int64_t parent_id,
+					  int64_t sequence_number, const char **recorded, BfError *err) BF_MUST_CHECK;
 /* Appends a snapshot to the tree and makes the ref point to it; *summary = its empty summary. */
 extern BfStatus
 bfi_commit_add_snapshot(BfiCommit *c, const char *ref_name, int64_t id, int64_t parent_id,

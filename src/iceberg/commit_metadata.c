@@ -94,6 +94,7 @@ bfi_metadata_upgrade(const BfIceMetadata *m, const BfHost *host, json_t *root, B
 	char uuid[37];
 
 	BF_TRY(bfi_json_set(root, "format-version", json_integer(2), err));
+	BF_TRY(bfi_json_set(root, "last-sequence-number", json_integer(0), err));
 	if (m->uuid[0] == '\0')
 	{
 		BF_TRY(bfi_uuid(host, uuid, err));

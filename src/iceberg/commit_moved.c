@@ -179,7 +179,7 @@ static BfStatus
 end_main(Moved *m, BfError *err)
 {
 	BfiCommit *c = &m->c;
-	const BfiListEntry *list = c->branch.list + c->branch.n_logical_manifests;
+	BfiListEntry *list = c->branch.list + c->branch.n_logical_manifests;
 	int32_t n = c->branch.n_list - c->branch.n_logical_manifests;
 	int64_t parent = c->branch.main != NULL ? c->branch.main->id : -1;
 	const char *recorded;

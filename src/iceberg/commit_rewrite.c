@@ -1,8 +1,8 @@
 /*
  * Manifests that are written again: the lines of one or more of them become those of a new one.
- * What goes is DELETED by the new snapshot; what stays is EXISTING and keeps the snapshot and the
- * sequence numbers that it came with, written out, since the new list would give others. What older
- * snapshots deleted is left out.
+ * What goes is DELETED by the new snapshot; what stays is EXISTING and keeps the snapshot, the
+ * sequence numbers and the row ids that it came with, written out, since the new list would give
+ * others. What older snapshots deleted is left out.
  */
 #include "iceberg/commit_internal.h"
 
@@ -72,12 +72,18 @@ visit_line(void *arg, const BfIceFile *file, BfError *err)
 						.n_partition = file->n_partition,
 						.partition = file->partition,
 						.record_count = file->record_count,
-						.file_size = file->file_size};
+						.file_size = file->file_size,
+						.content = file->content,
+						.deletes = file->deletes};
 	BF_TRY(bfi_metrics_again(r->arena, &file->metrics, &f->metrics, err));
-	r->entries[r->n++] = (BfiNewEntry){
-		goes ? BF_ICE_DELETED : BF_ICE_EXISTING, goes ? r->c->snapshot_id : file->snapshot_id,
-		file->sequence_number,
-		file->file_sequence_number >= 0 ? file->file_sequence_number : file->sequence_number, f};
+	r->entries[r->n++] = (BfiNewEntry){goes ? BF_ICE_DELETED : BF_ICE_EXISTING,
+									   goes ? r->c->snapshot_id : file->snapshot_id,
+									   file->sequence_number,
+									   file->file_sequence_number >= 0 ? file->file_sequence_number
+																	   : file->sequence_number,
+									   f,
+									   file->first_row_id >= 0,
+									   file->first_row_id};
 	return BF_OK;
 }
 
@@ -91,7 +97,8 @@ bfi_rewrite_add(BfiRewrite *r, const BfIceNewFile *file, int64_t sequence_number
 	if (m->min_sequence_number < 0 || sequence_number < m->min_sequence_number)
 		m->min_sequence_number = sequence_number;
 	BF_TRY(bfi_count_add(&m->added_rows, file->record_count, err));
-	r->entries[r->n++] = (BfiNewEntry){BF_ICE_ADDED, r->c->snapshot_id, sequence_number, -1, file};
+	r->entries[r->n++] =
+		(BfiNewEntry){BF_ICE_ADDED, r->c->snapshot_id, sequence_number, -1, .file = file};
 	return BF_OK;
 }
 
@@ -109,7 +116,6 @@ bfi_rewrite_read(BfiRewrite *r, const BfIceManifest *old, BfError *err)
 	BfIceManifest m = *old;
 	const char *path;
 
-	BF_ASSERT(!old->deletes);
 	m.added_files = r->manifest.added_files;
 	m.existing_files = r->manifest.existing_files;
 	m.deleted_files = r->manifest.deleted_files;

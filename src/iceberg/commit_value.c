@@ -68,6 +68,10 @@ bfi_avro_type_json(BfType t, int32_t field_id)
 		case BF_KIND_TIMESTAMPTZ:
 			return json_pack("{s:s, s:s, s:b}", "type", "long", "logicalType", "timestamp-micros",
 							 "adjust-to-utc", (int) (t.kind == BF_KIND_TIMESTAMPTZ));
+		case BF_KIND_TIMESTAMP_NS:
+		case BF_KIND_TIMESTAMPTZ_NS:
+			return json_pack("{s:s, s:s, s:b}", "type", "long", "logicalType", "timestamp-nanos",
+							 "adjust-to-utc", (int) (t.kind == BF_KIND_TIMESTAMPTZ_NS));
 		case BF_KIND_UUID:
 			snprintf(name, sizeof name, "uuid_%d", field_id);
 			return json_pack("{s:s, s:s, s:i, s:s}", "type", "fixed", "name", name, "size", 16,

@@ -201,16 +201,27 @@ typedef struct BfiNewEntry
 	int64_t sequence_number;
 	int64_t file_sequence_number;
 	const BfIceNewFile *file; /* of the manifest's spec */
+	bool has_row_ids;		  /* version 3; else they are inherited from the list */
+	int64_t first_row_id;
 } BfiNewEntry;
 
 extern BfStatus
 bfi_manifest_bytes(BfArena *a, const BfIceMetadata *m, const BfIceSpec *spec,
 				   const BfiNewEntry *entries, int32_t n, BfView *out, BfError *err) BF_MUST_CHECK;
-/* parent_id -1 = none. */
+
+/* Whose list it is. */
+typedef struct BfiListHeader
+{
+	int32_t format_version; /* of the table */
+	int64_t snapshot_id;
+	int64_t parent_id; /* -1 = none */
+	int64_t sequence_number;
+	int64_t first_row_id; /* version 3 */
+} BfiListHeader;
+
 extern BfStatus
-bfi_manifest_list_bytes(BfArena *a, const BfiListEntry *entries, int32_t n, int64_t snapshot_id,
-						int64_t parent_id, int64_t sequence_number, BfView *out,
-						BfError *err) BF_MUST_CHECK;
+bfi_manifest_list_bytes(BfArena *a, const BfiListEntry *entries, int32_t n,
+						const BfiListHeader *header, BfView *out, BfError *err) BF_MUST_CHECK;
 
 /* commit_branch.c */
 

@@ -420,6 +420,9 @@ parse_table(BfArena *a, const json_t *root, BfIceMetadata *m, BfError *err)
 	if (m->format_version > 1)
 		BF_TRY(bfi_json_get_i64(root, "", "last-sequence-number", true, &m->last_sequence_number,
 								err));
+	m->next_row_id = -1;
+	if (m->format_version == 3)
+		BF_TRY(bfi_json_get_i64(root, "", "next-row-id", false, &m->next_row_id, err));
 	BF_TRY(bfi_json_get_i64(root, "", "last-updated-ms", true, &m->last_updated_ms, err));
 	BF_TRY(bfi_json_get_i32(root, "", "last-column-id", true, &m->last_column_id, err));
 	BF_TRY(parse_schemas(a, root, m, err));

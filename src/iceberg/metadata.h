@@ -101,6 +101,7 @@ typedef struct BfIceMetadata
 	const char *uuid; /* "" when v1 has none */
 	const char *location;
 	int64_t last_sequence_number;
+	int64_t next_row_id; /* version 3; -1 = not told */
 	int64_t last_updated_ms;
 	int32_t last_column_id;
 	BfIceSchemas schemas;

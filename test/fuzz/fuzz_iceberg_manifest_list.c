@@ -39,7 +39,8 @@ write_and_read(BfArena *a, BfIceManifest *read, int32_t n)
 		complete(&read[i]);
 		entries[i] = (BfiListEntry){.manifest = read[i]};
 	}
-	if (bfi_manifest_list_bytes(a, entries, n, 1, -1, 2, &bytes, &err) != BF_OK)
+	if (bfi_manifest_list_bytes(a, entries, n, &(BfiListHeader){3, 1, -1, 2, 0}, &bytes, &err) !=
+		BF_OK)
 	{
 		/* Summaries are only looked at when they are written. */
 		FUZZ_CHECK(err.code == BF_ERR_CORRUPT || err.code == BF_ERR_LIMIT);
@@ -52,6 +53,7 @@ write_and_read(BfArena *a, BfIceManifest *read, int32_t n)
 	{
 		FUZZ_CHECK(same_text(read[i].path, again[i].path));
 		FUZZ_CHECK(read[i].length == again[i].length && read[i].spec_id == again[i].spec_id);
+		FUZZ_CHECK(read[i].first_row_id == again[i].first_row_id);
 		FUZZ_CHECK(read[i].deletes == again[i].deletes);
 		FUZZ_CHECK(read[i].sequence_number == again[i].sequence_number);
 		FUZZ_CHECK(read[i].added_snapshot_id == again[i].added_snapshot_id);

@@ -293,15 +293,16 @@ TEST(iceberg_overlapping_logical_files)
 		REQUIRE(n == 1);
 		entries[i] = (BfiListEntry){.manifest = m[0]};
 	}
-	REQUIRE_OK(bfi_manifest_list_bytes(a, entries, 2, id[1], -1, 2, &bytes, &test_err));
+	REQUIRE_OK(bfi_manifest_list_bytes(a, entries, 2, &(BfiListHeader){2, id[1], -1, 2, 0}, &bytes,
+									   &test_err));
 	put_file("metadata/both.avro", bytes.ptr, bytes.len);
 	json_object_set_new(json_snapshot(t, id[1]), "manifest-list",
 						json_string(bf_arena_printf(a, "%s/metadata/both.avro", test_dir())));
 	EXPECT_FAIL(bf_ice_plan(a, rewrite(t), NULL, &p, &test_err), BF_ERR_CORRUPT, -1);
 	EXPECT(strstr(test_err.text, "entry 5 of ledger 7") != NULL);
 	/* Twice the same manifest: the same file twice in one snapshot. */
-	REQUIRE_OK(bfi_manifest_list_bytes(a, (BfiListEntry[]){entries[0], entries[0]}, 2, id[1], -1, 2,
-									   &bytes, &test_err));
+	REQUIRE_OK(bfi_manifest_list_bytes(a, (BfiListEntry[]){entries[0], entries[0]}, 2,
+									   &(BfiListHeader){2, id[1], -1, 2, 0}, &bytes, &test_err));
 	put_file("metadata/twice.avro", bytes.ptr, bytes.len);
 	json_object_set_new(json_snapshot(t, id[1]), "manifest-list",
 						json_string(bf_arena_printf(a, "%s/metadata/twice.avro", test_dir())));

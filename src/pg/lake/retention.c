@@ -91,8 +91,10 @@ change_once(Oid relid, Change *change, bool *changed)
 	if (!*changed)
 		return true;
 	bifang_remove_on_abort(metadata_path, 0);
-	/* Some properties say how a table is read: one that nobody could read is not made. */
+	/* Some properties say how a table is read: one that nobody could read, or change again, is not
+	 * made. */
 	BIFANG_CHECK(bf_ice_load(arena, metadata_path, NULL, &after, &err), &err);
+	BIFANG_CHECK(bf_ice_can_commit(after, &err), &err);
 	t.row.uuid = t.uuid;
 	if (!bifang_catalog_move_pointer(&t.row, metadata_path))
 		return false;
