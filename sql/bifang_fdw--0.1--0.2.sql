@@ -492,12 +492,12 @@ CREATE FUNCTION bifang.set_property("table" regclass, key text, value text) RETU
 COMMENT ON FUNCTION bifang.set_property(regclass, text, text) IS
 	'sets a property of the lake table, or removes it (NULL); of a partitioned table, of all partitions';
 
-CREATE FUNCTION bifang.optimize("table" regclass, target_bytes bigint DEFAULT NULL,
-	OUT snapshot_id bigint, OUT files integer, OUT rows bigint, OUT bytes bigint)
+CREATE FUNCTION bifang.optimize("table" regclass, target_bytes bigint DEFAULT NULL, rewrite text DEFAULT 'small',
+	OUT snapshot_id bigint, OUT files integer, OUT rows bigint, OUT bytes bigint, OUT rewritten integer, OUT rewritten_to integer)
 	RETURNS record
 	LANGUAGE C VOLATILE AS 'MODULE_PATHNAME', 'bifang_optimize';
-COMMENT ON FUNCTION bifang.optimize(regclass, bigint) IS
-	'writes rows that bifang.commit has named as Parquet files of about target_bytes (NULL: the table''s property write.target-file-size-bytes, else 128 MiB) of the lake (branch main of the Iceberg table, which every engine reads); returns the new snapshot of main, Parquet files, rows and bytes; of a partitioned table, of each partition: sums, and a snapshot_id if one partition alone has a new one';
+COMMENT ON FUNCTION bifang.optimize(regclass, bigint, text) IS
+	'writes rows that bifang.commit has named as Parquet files of about target_bytes (NULL: the table''s property write.target-file-size-bytes, else 128 MiB) of the lake (branch main of the Iceberg table, which every engine reads), and data files again (rewrite: small ones and those with deletes, those that are due, all or none); returns the new snapshot of main, the files, rows and bytes made of the log, and how many files were rewritten to how many; of a partitioned table, of each partition: sums, and a snapshot_id if one partition alone has a new one';
 
 -- A partitioned table stands for its partitions.
 COMMENT ON FUNCTION bifang.commit(regclass) IS

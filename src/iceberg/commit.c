@@ -217,20 +217,26 @@ bfi_commit_set_coverage(BfiCommit *c, json_t *object, const char *key, const BfC
 	return status;
 }
 
+/* A total of main's summary, less what leaves; false when it has no such number. */
+static bool
+left_of_main(const BfiCommit *c, const char *key, int64_t removed, int64_t *out)
+{
+	const char *text = c->branch.main == NULL ? "0" : bf_ice_summary(c->branch.main, key);
+
+	if (text == NULL || text[0] == '\0' ||
+		bf_ascii_number(text, strlen(text), INT64_MAX, out) != strlen(text) || *out < removed)
+		return false;
+	*out -= removed;
+	return true;
+}
+
 /* The bytes of main's files, as its summary says, of new ones and of the logical ones; false when
  * nobody says it in a number that can be added to. The total is for people: nothing is decided by
  * it. */
 static bool
 total_size(const BfiCommit *c, const BfIceDataFile *logical, int32_t n, int64_t *size)
 {
-	const char *text =
-		c->branch.main == NULL ? "0" : bf_ice_summary(c->branch.main, "total-files-size");
-	size_t digits;
-
-	if (text == NULL)
-		return false;
-	digits = bf_ascii_number(text, strlen(text), INT64_MAX, size);
-	if (digits == 0 || text[digits] != '\0' || *size < 0)
+	if (!left_of_main(c, "total-files-size", c->removed.bytes, size))
 		return false;
 	for (int32_t i = 0; i < n; i++)
 		if (__builtin_add_overflow(*size, logical[i].file_size, size))
@@ -267,13 +273,8 @@ bfi_commit_put_totals(BfiCommit *c, const BfiListEntry *list, int32_t n_list,
 	if (total_size(c, logical, n_logical, &size))
 		BF_TRY(bfi_commit_set_count(summary, "total-files-size", size, err));
 	for (size_t i = 0; i < sizeof of_main / sizeof of_main[0]; i++)
-	{
-		const char *text =
-			c->branch.main != NULL ? bf_ice_summary(c->branch.main, of_main[i]) : "0";
-
-		if (text != NULL)
-			BF_TRY(bfi_json_set(summary, of_main[i], json_string(text), err));
-	}
+		if (left_of_main(c, of_main[i], c->removed.rows[BF_ICE_POSITION_DELETES + i], &rows))
+			BF_TRY(bfi_commit_set_count(summary, of_main[i], rows, err));
 	return BF_OK;
 }
 

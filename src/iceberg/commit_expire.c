@@ -15,7 +15,6 @@
  * Whom an expired snapshot told what main covers (table.h) is told it itself: else a rollback of
  * main to it would read the table's property, which is of now, and rows would be missing.
  */
-#include "base/ascii.h"
 #include "base/sort.h"
 #include "iceberg/commit_internal.h"
 
@@ -47,25 +46,13 @@ typedef struct Expiry
 
 /* ---- the rule ---- */
 
-static int64_t
-number_of(const BfIceMetadata *m, const char *key, int64_t min, int64_t fallback)
-{
-	const char *text = bf_ice_property(m, key);
-	int64_t n;
-
-	if (text == NULL || text[0] == '\0' ||
-		bf_ascii_number(text, strlen(text), INT64_MAX, &n) != strlen(text) || n < min)
-		return fallback;
-	return n;
-}
-
 bool
 bf_ice_expiry(const BfIceMetadata *m, BfIceExpiry *out)
 {
-	out->max_snapshot_age_ms = number_of(m, MAX_SNAPSHOT_AGE, 0, AGE_MS);
-	out->min_snapshots = number_of(m, MIN_SNAPSHOTS, 1, 1);
-	out->max_ref_age_ms = number_of(m, MAX_REF_AGE, 1, INT64_MAX);
-	return number_of(m, MAX_SNAPSHOT_AGE, 0, -1) >= 0;
+	out->max_snapshot_age_ms = bf_ice_property_number(m, MAX_SNAPSHOT_AGE, 0, INT64_MAX, AGE_MS);
+	out->min_snapshots = bf_ice_property_number(m, MIN_SNAPSHOTS, 1, INT64_MAX, 1);
+	out->max_ref_age_ms = bf_ice_property_number(m, MAX_REF_AGE, 1, INT64_MAX, INT64_MAX);
+	return bf_ice_property_number(m, MAX_SNAPSHOT_AGE, 0, INT64_MAX, -1) >= 0;
 }
 
 /* ---- the tree ---- */

@@ -6,6 +6,14 @@
 
 #include "iceberg/internal.h"
 
+/* What leaves main; by BfIceContent. */
+typedef struct BfiRemoved
+{
+	int64_t files[3];
+	int64_t rows[3];
+	int64_t bytes;
+} BfiRemoved;
+
 typedef struct BfiCommit
 {
 	BfArena *arena;
@@ -17,6 +25,7 @@ typedef struct BfiCommit
 	int64_t now_ms;
 
 	BfiBranch branch;
+	BfiRemoved removed;
 	int64_t main_id; /* of a new snapshot of main, where one is made */
 	int64_t parent_id;
 	int64_t snapshot_id;	 /* of the branch's */
@@ -88,7 +97,37 @@ extern BfStatus bfi_commit_expire(BfiCommit *c, const BfIceExpiry *rule, BfIceEx
  * it makes one before it. */
 extern BfStatus bfi_commit_merge(BfiCommit *c, BfError *err) BF_MUST_CHECK;
 
+typedef struct BfiMergeRule
+{
+	int64_t min_count; /* of manifests; INT64_MAX = they are never merged */
+	int64_t target_bytes;
+} BfiMergeRule;
+
+extern BfiMergeRule bfi_merge_rule(const BfIceMetadata *m);
+
+/* commit_main.c */
+
+/* Asked of each live entry; `path` is local. */
+typedef BfStatus (*BfiLeaves)(void *arg, const BfIceFile *file, const char *path, bool *out,
+							  BfError *err);
+
+/* Checks the new files, and gives them the paths that metadata has. */
+extern BfStatus bfi_main_record_files(BfiCommit *c, BfError *err) BF_MUST_CHECK;
+/* After the branch was collected, before manifests are added. */
+extern BfStatus
+bfi_main_remove(BfiCommit *c, BfiLeaves leaves, void *arg, BfError *err) BF_MUST_CHECK;
+extern BfStatus
+bfi_main_put_removed(const BfiCommit *c, json_t *summary, BfError *err) BF_MUST_CHECK;
+/* Main's list and snapshot, which covers c->branch.parquet. */
+extern BfStatus
+bfi_main_end(BfiCommit *c, const char *operation, json_t **summary, BfError *err) BF_MUST_CHECK;
+
 /* commit_rewrite.c */
+
+/* The source of a field may have been dropped, its transform not be known. */
+extern bool bfi_spec_is_writable(const BfIceMetadata *m, const BfIceSpec *spec);
+/* False: its manifest lacks a field, and a NULL in its place would say that rows have NULL. */
+extern bool bfi_partition_is_whole(const BfValue *values, int32_t n);
 
 /* Lines of manifests on their way into a new one; all of one spec. */
 typedef struct BfiRewrite
@@ -97,6 +136,7 @@ typedef struct BfiRewrite
 	BfArena *arena; /* of the lines; what is written is the commit's */
 	bool (*goes)(void *arg, const BfIceFile *file);
 	void *arg;
+	int64_t snapshot_id; /* that deletes and adds; the branch's unless it is set */
 	BfiNewEntry *entries;
 	int32_t n;
 	int32_t capacity;

@@ -11,12 +11,11 @@
  * A merged file says of a column what both said: counts add up, bounds are the wider ones, and
  * where one of them says nothing nothing is known. Its rows are as old as the oldest of them: its
  * data sequence number is that one's, as of files that other engines have rewritten. Main's
- * manifests are its writers' to merge.
+ * manifests are merged by commit_main.c.
  *
  * Properties, as Iceberg has them: commit.manifest-merge.enabled (true),
  * commit.manifest.min-count-to-merge (100), commit.manifest.target-size-bytes (8 MiB).
  */
-#include "base/ascii.h"
 #include "base/sort.h"
 #include "iceberg/commit_internal.h"
 #include "vec/key.h"
@@ -54,43 +53,36 @@ typedef struct Merge
 
 /* ---- what is merged ---- */
 
-static int64_t
-number_of(const BfIceMetadata *m, const char *key, int64_t fallback)
+BfiMergeRule
+bfi_merge_rule(const BfIceMetadata *m)
 {
-	const char *text = bf_ice_property(m, key);
-	int64_t n;
+	BfiMergeRule rule = {
+		bf_ice_property_number(m, "commit.manifest.min-count-to-merge", 1, INT64_MAX, MIN_COUNT),
+		bf_ice_property_number(m, "commit.manifest.target-size-bytes", 1, INT64_MAX, TARGET_BYTES)};
 
-	if (text == NULL || text[0] == '\0' ||
-		bf_ascii_number(text, strlen(text), INT64_MAX, &n) != strlen(text) || n < 1)
-		return fallback;
-	return n;
+	if (!bf_ice_property_bool(m, "commit.manifest-merge.enabled", true))
+		rule.min_count = INT64_MAX;
+	return rule;
 }
 
 static bool
 is_candidate(const Merge *m, const BfIceManifest *manifest, int32_t spec_id)
 {
-	int64_t target =
-		number_of(m->c->table->metadata, "commit.manifest.target-size-bytes", TARGET_BYTES);
+	int64_t target = bfi_merge_rule(m->c->table->metadata).target_bytes;
 
 	return manifest->spec_id == spec_id && manifest->length < target;
 }
 
-/* Are there so many of the spec, and can a manifest of it be written? The source of a field may
- * have been dropped. */
+/* Are there so many of the spec, and can a manifest of it be written? */
 static bool
 is_due(const Merge *m, const BfIceSpec *spec)
 {
 	const BfIceMetadata *metadata = m->c->table->metadata;
 	const BfiBranch *b = &m->c->branch;
-	int64_t n = 0, min = number_of(metadata, "commit.manifest.min-count-to-merge", MIN_COUNT);
+	int64_t n = 0, min = bfi_merge_rule(metadata).min_count;
 
-	for (int32_t i = 0; i < spec->n_fields; i++)
-	{
-		BfType type;
-
-		if (bfi_partition_type(metadata, &spec->fields[i], &type) != BF_OK)
-			return false;
-	}
+	if (!bfi_spec_is_writable(metadata, spec))
+		return false;
 	for (int32_t i = 0; i < b->n_logical_manifests; i++)
 		n += is_candidate(m, &b->list[i].manifest, spec->spec_id);
 	return n >= 2 && n >= min;
@@ -417,8 +409,7 @@ bfi_commit_merge(BfiCommit *c, BfError *err)
 	Merge m = {.c = c};
 	bool due = false;
 
-	if (c->branch.branch_head == NULL ||
-		!bf_ice_property_bool(metadata, "commit.manifest-merge.enabled", true))
+	if (c->branch.branch_head == NULL)
 		return BF_OK;
 	for (int32_t i = 0; i < metadata->specs.n; i++)
 		due = due || is_due(&m, &metadata->specs.all[i]);

@@ -152,49 +152,6 @@ move_coverage(Moved *m, BfError *err)
 	return BF_OK;
 }
 
-/* The files as metadata names them. */
-static BfStatus
-take_files(Moved *m, BfError *err)
-{
-	BfiCommit *c = &m->c;
-	BfIceNewFile *files;
-
-	BF_NEW(c->arena, files, c->n_files, err);
-	for (int32_t i = 0; i < c->n_files; i++)
-	{
-		BF_TRY(bf_check_cancel(bf_arena_host(c->arena), err));
-		files[i] = c->files[i];
-		files[i].format = "PARQUET";
-		if (bf_is_logical_path(files[i].path))
-			BF_FAIL(err, BF_ERR_VALUE, "%.300s is the name of a logical file", files[i].path);
-		BF_TRY(bfi_commit_check_file(c, &files[i], err));
-		BF_TRY(bf_location_record(c->arena, &c->table->location, c->files[i].path, &files[i].path,
-								  err));
-	}
-	c->files = files;
-	return BF_OK;
-}
-
-static BfStatus
-end_main(Moved *m, BfError *err)
-{
-	BfiCommit *c = &m->c;
-	BfiListEntry *list = c->branch.list + c->branch.n_logical_manifests;
-	int32_t n = c->branch.n_list - c->branch.n_logical_manifests;
-	int64_t parent = c->branch.main != NULL ? c->branch.main->id : -1;
-	const char *recorded;
-	json_t *summary;
-
-	BF_TRY(
-		bfi_commit_write_list(c, list, n, c->main_id, parent, c->sequence_number, &recorded, err));
-	BF_TRY(bfi_commit_add_snapshot(c, BF_ICE_BRANCH_MAIN, c->main_id, parent, c->sequence_number,
-								   recorded, &summary, err));
-	BF_TRY(bfi_commit_put_added(c, "append", summary, err));
-	BF_TRY(bfi_commit_put_totals(c, list, n, NULL, 0, summary, err));
-	BF_TRY(bfi_commit_set_coverage(c, summary, BF_ICE_COVERED_PARQUET, &c->branch.parquet, err));
-	return bfi_commit_log_main(c, err);
-}
-
 static BfStatus
 end_branch(Moved *m, BfError *err)
 {
@@ -212,8 +169,9 @@ commit_moved(Moved *m, const char *const *moved, int32_t n_moved, const char **m
 			 BfError *err)
 {
 	BfiCommit *c = &m->c;
+	json_t *summary;
 
-	BF_TRY(take_files(m, err));
+	BF_TRY(bfi_main_record_files(c, err));
 	BF_TRY(sort_paths(m, moved, n_moved, err));
 	BF_TRY(bfi_commit_begin(c, err));
 	BF_TRY(bfi_branch_collect(&c->branch, c->table->metadata->specs.n, err));
@@ -221,7 +179,7 @@ commit_moved(Moved *m, const char *const *moved, int32_t n_moved, const char **m
 	BF_ASSERT(c->branch.branch_head != NULL);
 	BF_TRY(move_coverage(m, err));
 	BF_TRY(bfi_commit_add_manifests(c, c->main_id, err));
-	BF_TRY(end_main(m, err));
+	BF_TRY(bfi_main_end(c, "append", &summary, err));
 	c->sequence_number++;
 	BF_TRY(end_branch(m, err));
 	return bfi_commit_finish(c, metadata_path, err);

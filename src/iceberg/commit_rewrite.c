@@ -15,6 +15,26 @@ bfi_count_add(int64_t *sum, int64_t more, BfError *err)
 	return BF_OK;
 }
 
+bool
+bfi_spec_is_writable(const BfIceMetadata *m, const BfIceSpec *spec)
+{
+	BfType type;
+
+	for (int32_t i = 0; i < spec->n_fields; i++)
+		if (bfi_partition_type(m, &spec->fields[i], &type) != BF_OK)
+			return false;
+	return true;
+}
+
+bool
+bfi_partition_is_whole(const BfValue *values, int32_t n)
+{
+	for (int32_t i = 0; i < n; i++)
+		if (values[i].type.kind == BF_KIND_NULL)
+			return false;
+	return true;
+}
+
 static BfStatus
 grow(BfiRewrite *r, BfError *err)
 {
@@ -62,6 +82,12 @@ visit_line(void *arg, const BfIceFile *file, BfError *err)
 	if (file->status == BF_ICE_DELETED)
 		return BF_OK;
 	BF_TRY(bf_check_cancel(bf_arena_host(r->arena), err));
+	if (!bfi_partition_is_whole(file->partition, file->n_partition) ||
+		(file->record_count < 0 && !bf_is_logical_path(file->path)))
+		BF_FAIL(err, BF_ERR_UNSUPPORTED,
+				"the entry of %.300s lacks its partition or its count of rows, and can't be "
+				"written again",
+				file->path);
 	goes = r->goes(r->arg, file);
 	BF_TRY(count_line(r, file, goes, err));
 	BF_TRY(grow(r, err));
@@ -75,9 +101,11 @@ visit_line(void *arg, const BfIceFile *file, BfError *err)
 						.file_size = file->file_size,
 						.content = file->content,
 						.deletes = file->deletes};
-	BF_TRY(bfi_metrics_again(r->arena, &file->metrics, &f->metrics, err));
+	/* Bounds are values of rows, which may have been deleted so that they are nowhere any more. */
+	if (!goes)
+		BF_TRY(bfi_entry_again(r->arena, file, f, err));
 	r->entries[r->n++] = (BfiNewEntry){goes ? BF_ICE_DELETED : BF_ICE_EXISTING,
-									   goes ? r->c->snapshot_id : file->snapshot_id,
+									   goes ? r->snapshot_id : file->snapshot_id,
 									   file->sequence_number,
 									   file->file_sequence_number >= 0 ? file->file_sequence_number
 																	   : file->sequence_number,
@@ -98,7 +126,7 @@ bfi_rewrite_add(BfiRewrite *r, const BfIceNewFile *file, int64_t sequence_number
 		m->min_sequence_number = sequence_number;
 	BF_TRY(bfi_count_add(&m->added_rows, file->record_count, err));
 	r->entries[r->n++] =
-		(BfiNewEntry){BF_ICE_ADDED, r->c->snapshot_id, sequence_number, -1, .file = file};
+		(BfiNewEntry){BF_ICE_ADDED, r->snapshot_id, sequence_number, -1, .file = file};
 	return BF_OK;
 }
 
@@ -106,7 +134,8 @@ void
 bfi_rewrite_begin(BfiRewrite *r, BfiCommit *c, BfArena *arena,
 				  bool (*goes)(void *arg, const BfIceFile *file), void *arg)
 {
-	*r = (BfiRewrite){.c = c, .arena = arena, .goes = goes, .arg = arg};
+	*r = (BfiRewrite){
+		.c = c, .arena = arena, .goes = goes, .arg = arg, .snapshot_id = c->snapshot_id};
 	r->manifest.min_sequence_number = -1;
 }
 

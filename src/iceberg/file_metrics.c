@@ -320,7 +320,7 @@ put_bounds_again(BfBuffer *out, const BfIceBound *bounds, int32_t n, BfError *er
 static BfStatus
 put_again(BfBuffer *out, const BfIceFileMetrics *m, BfError *err)
 {
-	BF_TRY(bf_buffer_varint(out, 0, err));
+	BF_TRY(put_counts_again(out, m->sizes, m->n_sizes, err));
 	BF_TRY(put_counts_again(out, m->value_counts, m->n_value_counts, err));
 	BF_TRY(put_counts_again(out, m->null_counts, m->n_null_counts, err));
 	BF_TRY(put_counts_again(out, m->nan_counts, m->n_nan_counts, err));

@@ -97,6 +97,10 @@ extern BfStatus
 bfi_manifest_check(const BfHost *host, const char *path, const BfIceManifest *manifest,
 				   BfIoCounters *io, bool *told, BfError *err) BF_MUST_CHECK;
 
+/* Metrics, splits and sort order of an entry that is being visited, for another manifest. */
+extern BfStatus
+bfi_entry_again(BfArena *a, const BfIceFile *file, BfIceNewFile *out, BfError *err) BF_MUST_CHECK;
+
 /* manifest_value.c */
 
 /* The type of a partition field's values; a failure, and *out = NULL, when no schema has the column
@@ -164,7 +168,7 @@ extern BfStatus
 bfi_single_value(BfArena *a, const BfValue *v, BfView *out, BfError *err) BF_MUST_CHECK;
 extern bool bfi_value_is_nan(const BfValue *v);
 
-/* file_metrics.c: what an entry says, as bytes of another one; sizes of columns are left out. */
+/* file_metrics.c: what an entry says, as bytes of another one. */
 extern BfStatus
 bfi_metrics_again(BfArena *a, const BfIceFileMetrics *m, BfView *out, BfError *err) BF_MUST_CHECK;
 

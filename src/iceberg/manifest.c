@@ -237,6 +237,29 @@ read_metrics(BfArena *a, const BfAvroValue *data_file, BfIceFile *file, BfError 
 					   &file->metrics.nan_counts, &file->metrics.n_nan_counts, err);
 }
 
+BfStatus
+bfi_entry_again(BfArena *a, const BfIceFile *file, BfIceNewFile *out, BfError *err)
+{
+	static const int64_t zero = 0;
+	const BfAvroValue *list = bf_avro_field(file->record, 132, "split_offsets");
+	BfIceFileMetrics metrics = file->metrics;
+	int64_t *splits;
+
+	out->n_splits = file->n_splits > 0 ? file->n_splits : 0;
+	BF_NEW(a, splits, out->n_splits, err);
+	for (int32_t i = 0; i < out->n_splits; i++)
+		if (list->u.list.items[i].schema->type == BF_AVRO_LONG)
+			splits[i] = list->u.list.items[i].u.i;
+		else
+			out->n_splits = 0;
+	out->splits = splits;
+	BF_TRY(bfi_record_small(file->record, 140, "sort_order_id", NULL, &zero, &out->sort_order_id,
+							err));
+	BF_TRY(read_counts(a, metric_map(file->record, 108, "column_sizes"), 117, &metrics.sizes,
+					   &metrics.n_sizes, err));
+	return bfi_metrics_again(a, &metrics, &out->metrics, err);
+}
+
 static BfStatus
 read_data_file(const ManifestRead *r, const BfAvroValue *data_file, BfIceFile *file, BfError *err)
 {
@@ -264,6 +287,7 @@ read_data_file(const ManifestRead *r, const BfAvroValue *data_file, BfIceFile *f
 	BF_DATA(err, file->file_size >= 0, -1, "file_size_in_bytes %lld is negative",
 			(long long) file->file_size);
 	BF_TRY(read_partition(r, data_file, file, err));
+	file->record = data_file;
 	file->n_splits = count_splits(data_file);
 	BF_TRY(read_metrics(r->keep, data_file, file, err));
 	BF_TRY(

@@ -71,6 +71,8 @@ typedef struct BfIceFileMetrics
 	int32_t n_lower, n_upper, n_value_counts, n_null_counts, n_nan_counts;
 	BfIceBound *lower, *upper;
 	BfIceCount *value_counts, *null_counts, *nan_counts;
+	int32_t n_sizes; /* nobody plans with them: read only to be written again */
+	BfIceCount *sizes;
 } BfIceFileMetrics;
 
 /* What only files of deletes have. */
@@ -105,6 +107,7 @@ typedef struct BfIceFile
 	int64_t first_row_id; /* v3: the _row_id of its first row, inherited when null; -1 = none */
 	BfIceFileMetrics metrics;
 	BfIceFileDeletes deletes;
+	const struct BfAvroValue *record; /* its data_file; borrowed for the visit */
 } BfIceFile;
 
 typedef BfStatus (*BfIceFileVisit)(void *arg, const BfIceFile *file, BfError *err);

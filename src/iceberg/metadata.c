@@ -531,6 +531,20 @@ bf_ice_property(const BfIceMetadata *m, const char *key)
 	return find_text(m->properties.keys, m->properties.values, m->properties.n, key);
 }
 
+int64_t
+bf_ice_property_number(const BfIceMetadata *m, const char *key, int64_t min, int64_t max,
+					   int64_t fallback)
+{
+	const char *text = bf_ice_property(m, key);
+	int64_t n;
+
+	BF_ASSERT(min >= 0 && min <= max);
+	if (text == NULL || text[0] == '\0' ||
+		bf_ascii_number(text, strlen(text), INT64_MAX, &n) != strlen(text) || n < min || n > max)
+		return fallback;
+	return n;
+}
+
 bool
 bf_ice_property_bool(const BfIceMetadata *m, const char *key, bool fallback)
 {

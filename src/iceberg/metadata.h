@@ -130,6 +130,9 @@ extern const BfIceSnapshot *bf_ice_ref(const BfIceMetadata *m, const char *name)
 extern const char *bf_ice_property(const BfIceMetadata *m, const char *key);
 /* Anything but "true" is false; `fallback` when it is not set. */
 extern bool bf_ice_property_bool(const BfIceMetadata *m, const char *key, bool fallback);
+/* `fallback` when it is not set, no number, or out of range; min >= 0. */
+extern int64_t bf_ice_property_number(const BfIceMetadata *m, const char *key, int64_t min,
+									  int64_t max, int64_t fallback);
 extern const char *bf_ice_summary(const BfIceSnapshot *s, const char *key);
 /* A field at any depth, in the given schema; NULL when absent. */
 extern const BfField *bf_ice_field(const BfSchema *schema, int32_t field_id);

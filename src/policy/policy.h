@@ -10,6 +10,7 @@
  *   commit    rows get names in the lake
  *   offload   closed ledgers are copied to the lake
  *   optimize  rows that the lake names in the log become Parquet
+ *   compact   small files and files with deletes are written again (compact.h)
  *   expire    snapshots that are older than the table keeps them go
  *   garbage   what nothing names any more is removed; of the whole database
  *
@@ -38,6 +39,7 @@ typedef enum BfJobKind
 	BF_JOB_COMMIT,
 	BF_JOB_OFFLOAD,
 	BF_JOB_OPTIMIZE,
+	BF_JOB_COMPACT,
 	BF_JOB_EXPIRE,
 	BF_JOB_GARBAGE,
 	BF_JOB_COUNT,
@@ -67,6 +69,7 @@ typedef struct BfBacklog
 	BfBacklogPart closed;	   /* in closed ledgers; since: the first of these was closed */
 	BfBacklogPart uncommitted; /* acknowledged, not named by the lake */
 	BfBacklogPart log;		   /* named by the lake, no Parquet yet; since: their commit */
+	BfBacklogPart files;	   /* due to be written again, as rows; since: their commit */
 	BfBacklogPart history;	   /* snapshots, as rows; since: the first might expire */
 	int64_t fullest_bytes;	   /* of one open ledger */
 	int64_t fullest_rows;

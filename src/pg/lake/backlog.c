@@ -20,6 +20,7 @@
 #include "pg/catalog/cache.h"
 #include "pg/catalog/ledgers.h"
 #include "pg/catalog/tail.h"
+#include "pg/lake/times.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/write/table.h"
@@ -85,37 +86,20 @@ add_ledger(BfBacklog *b, BfArena *a, const BifangLedger *l, const BfCoverage *co
 					   bifang_catalog_tail_written_at(l->id, l->files_entry, snap));
 }
 
-/* Of metadata, in its clamped range. */
-static int64
-time_of(int64 ms)
-{
-	const int64 most = PG_INT64_MAX / 4000;
-
-	return Max(Min(ms, most), -most) * 1000 -
-		   (int64) (POSTGRES_EPOCH_JDATE - UNIX_EPOCH_JDATE) * USECS_PER_DAY;
-}
-
-/* When the commit was that named the oldest of it: files that were merged keep the sequence number.
- * One whose snapshot has expired counts as old. */
-static int64
-committed_at(const BfIceMetadata *m, const BfIceDataFile *f)
-{
-	for (int32_t i = 0; i < m->snapshots.n; i++)
-		if (m->snapshots.all[i].sequence_number == f->sequence_number)
-			return time_of(m->snapshots.all[i].timestamp_ms);
-	return 0;
-}
-
+/* Files that were merged keep the sequence number of the oldest. */
 static void
-add_logical(BfBacklog *b, const BifangLake *lake)
+add_logical(BfBacklog *b, BfArena *a, const BifangLake *lake)
 {
+	BifangTimes times;
+
+	bifang_times_begin(&times, a, lake->table->metadata);
 	for (int32_t i = 0; i < lake->plan->n_files; i++)
 	{
 		const BfIceDataFile *f = &lake->plan->files[i];
 
 		if (f->logical && f->record_count > 0)
 			bf_backlog_add(&b->log, f->record_count, f->file_size,
-						   committed_at(lake->table->metadata, f));
+						   bifang_times_of(&times, f->sequence_number));
 	}
 }
 
@@ -145,7 +129,7 @@ add_history(BfBacklog *b, const BfIceTable *t)
 		return;
 	for (int32_t i = 0; i < m->snapshots.n; i++)
 	{
-		int64 made = time_of(m->snapshots.all[i].timestamp_ms);
+		int64 made = bifang_snapshot_time(&m->snapshots.all[i]);
 
 		if (!is_head(m, m->snapshots.all[i].id) && made < now &&
 			(now - made) / 1000 > rule.max_snapshot_age_ms)
@@ -178,7 +162,7 @@ bifang_backlog_of(const BifangLakeTable *row, Snapshot snap, BfBacklog *out)
 	}
 	if (lake != NULL)
 	{
-		add_logical(out, lake);
+		add_logical(out, arena, lake);
 		add_history(out, lake->table);
 	}
 	MemoryContextSwitchTo(old);

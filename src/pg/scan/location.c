@@ -5,8 +5,12 @@
 
 #include <glob.h>
 
+#include "catalog/pg_authid.h"
 #include "lib/stringinfo.h"
+#include "miscadmin.h"
+#include "utils/acl.h"
 
+#include "pg/catalog/options.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
@@ -167,4 +171,32 @@ bifang_pinned_location(const char *location, const char *suffix, const char *wha
 	bifang_pin_put(snap, key, s.data, (Size) s.len);
 	pfree(s.data);
 	return paths;
+}
+
+/* Metadata comes from outside and may name any file of the machine. Who may read them all can make
+ * tables by location; of others only files of the table itself are opened. */
+static void
+check_inside(Oid relid, const BfLocation *location, const char *path)
+{
+	Oid owner;
+
+	if (bf_location_inside(location, path))
+		return;
+	owner = bifang_relation_owner(relid);
+	if (has_privs_of_role(owner, ROLE_PG_READ_SERVER_FILES))
+		return;
+	ereport(ERROR,
+			(errcode(ERRCODE_INSUFFICIENT_PRIVILEGE),
+			 errmsg("\"%s\" is outside of the table's directory \"%s\"", path, location->found),
+			 errdetail("Role \"%s\" does not have the privileges of role \"%s\".",
+					   GetUserNameFromId(owner, false),
+					   GetUserNameFromId(ROLE_PG_READ_SERVER_FILES, false))));
+}
+
+void
+bifang_check_inside(Oid relid, const BfIceTable *t, const BfIceDataFile *f)
+{
+	check_inside(relid, &t->location, f->path);
+	for (int32 i = 0; i < bf_ice_n_deletes(f); i++)
+		check_inside(relid, &t->location, bf_ice_delete(f, i)->path);
 }

@@ -9,7 +9,7 @@
 #include "nodes/pg_list.h"
 #include "utils/snapshot.h"
 
-#include "base/host.h"
+#include "iceberg/table.h"
 
 /* Paths that a location names: itself, what matches a glob, or, with `suffix`, the files of a
  * directory whose names end so; sorted bytewise. Palloc'd strings. Raises when there is none; that
@@ -22,5 +22,7 @@ bifang_pinned_location(const char *location, const char *suffix, const char *wha
 extern BfPathKind bifang_path_kind(const char *path);
 /* What follows the last slash. */
 extern const char *bifang_base_name(const char *path);
+/* Raises unless the foreign table's owner may read the data file and its deletes. */
+extern void bifang_check_inside(Oid relid, const BfIceTable *t, const BfIceDataFile *f);
 
 #endif

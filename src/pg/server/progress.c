@@ -32,6 +32,7 @@ static const char *const phase_names[BIFANG_PHASE_COUNT] = {
 	[BIFANG_PHASE_LEDGERS] = "ledgers",
 	[BIFANG_PHASE_FILES] = "files of the lake",
 	[BIFANG_PHASE_PARQUET] = "writing Parquet",
+	[BIFANG_PHASE_COMPACT] = "rewriting files",
 	[BIFANG_PHASE_METADATA] = "writing metadata",
 	[BIFANG_PHASE_LEFTOVERS] = "left-overs",
 };

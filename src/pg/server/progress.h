@@ -28,6 +28,7 @@ typedef enum BifangPhase
 	BIFANG_PHASE_LEDGERS,  /* going over ledgers; done and total are theirs */
 	BIFANG_PHASE_FILES,	   /* looking at what the lake names */
 	BIFANG_PHASE_PARQUET,  /* writing Parquet files; done and total are logical files */
+	BIFANG_PHASE_COMPACT,  /* the same of data files */
 	BIFANG_PHASE_METADATA, /* writing manifests and metadata */
 	BIFANG_PHASE_LEFTOVERS,
 	BIFANG_PHASE_COUNT

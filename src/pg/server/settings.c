@@ -32,6 +32,8 @@ int bifang_worker_settle_age_s;
 int bifang_worker_roll_age_s;
 int bifang_worker_commit_age_s;
 int bifang_worker_optimize_age_s;
+int bifang_worker_compact_age_s;
+int bifang_optimize_kb;
 int bifang_worker_commit_kb;
 int bifang_worker_expire_age_s;
 int bifang_worker_garbage_interval_s;
@@ -223,6 +225,13 @@ static const Setting settings[] = {
 	{"bifang.worker_optimize_age", "Age at which committed rows become Parquet.",
 	 "Counted from their commit. They do so earlier where they are 128 MiB.",
 	 WORKER_SECONDS(bifang_worker_optimize_age_s, 3600, 0)},
+	{"bifang.worker_compact_age",
+	 "Time after which files with few deleted rows, and few small files of a quiet partition, are "
+	 "written again.",
+	 NULL, WORKER_SECONDS(bifang_worker_compact_age_s, 86400, 0)},
+	{"bifang.optimize_memory", "Memory that optimize may use for rows.",
+	 "Half is for sorting, which goes on in temporary files; a row group has an eighth at most.",
+	 KB(bifang_optimize_kb, 262144, 1024, MAX_KILOBYTES)},
 	{"bifang.worker_commit_size", "Size at which rows are committed to the lake, however young.",
 	 NULL, KB(bifang_worker_commit_kb, 65536, 0, MAX_KILOBYTES), .configured = true},
 	{"bifang.worker_expire_age", "Time that snapshots stay which could expire.",

@@ -40,18 +40,23 @@
 typedef struct JobFunction
 {
 	const char *name;
-	Oid more[2]; /* types of further arguments; InvalidOid = there are none */
-	bool given;	 /* these are false or 0, else NULL */
+	Oid more[2];	  /* types of further arguments; InvalidOid = there are none */
+	bool given;		  /* these are false or 0, else NULL */
+	const char *text; /* the last one, where it is of that type */
 } JobFunction;
 
 static const JobFunction jobs[BF_JOB_COUNT] = {
-	[BF_JOB_SETTLE] = {"settle", {InvalidOid}, false},
-	[BF_JOB_ROLL] = {"roll", {BOOLOID}, true}, /* does not wait for writers */
-	[BF_JOB_COMMIT] = {"commit", {InvalidOid}, false},
-	[BF_JOB_OFFLOAD] = {"offload", {InvalidOid}, false},
-	[BF_JOB_OPTIMIZE] = {"optimize", {INT8OID}, false}, /* files as large as the table says */
-	[BF_JOB_EXPIRE] = {"expire", {INTERVALOID, INT4OID}, false}, /* what the table says */
-	[BF_JOB_GARBAGE] = {"remove_garbage", {InvalidOid}, false},
+	[BF_JOB_SETTLE] = {"settle", {InvalidOid}, false, NULL},
+	[BF_JOB_ROLL] = {"roll", {BOOLOID}, true, NULL}, /* does not wait for writers */
+	[BF_JOB_COMMIT] = {"commit", {InvalidOid}, false, NULL},
+	[BF_JOB_OFFLOAD] = {"offload", {InvalidOid}, false, NULL},
+	[BF_JOB_OPTIMIZE] = {"optimize",
+						 {INT8OID, TEXTOID},
+						 false,
+						 "none"}, /* files as large as the table says */
+	[BF_JOB_COMPACT] = {"optimize", {INT8OID, TEXTOID}, false, "due"},
+	[BF_JOB_EXPIRE] = {"expire", {INTERVALOID, INT4OID}, false, NULL}, /* what the table says */
+	[BF_JOB_GARBAGE] = {"remove_garbage", {InvalidOid}, false, NULL},
 };
 
 /* The run ---------------------------------------------------------------------------------------
@@ -106,6 +111,8 @@ call(const Run *r)
 	InitFunctionCallInfoData(*arguments, &info, (short) n, InvalidOid, NULL, NULL);
 	arguments->args[0] = (NullableDatum){ObjectIdGetDatum(r->subject->relid), false};
 	arguments->args[1] = arguments->args[2] = (NullableDatum){(Datum) 0, !f->given};
+	if (f->text != NULL)
+		arguments->args[2] = (NullableDatum){CStringGetTextDatum(f->text), false};
 	(void) FunctionCallInvoke(arguments);
 }
 

@@ -6,7 +6,7 @@
 
 #include "pg/catalog/point.h"
 #include "pg/scan/kind.h"
-#include "pg/scan/lake/deletes.h"
+#include "pg/scan/deletes.h"
 
 /* BifangWorklist.own of a lake table. */
 typedef struct BifangLakeWork

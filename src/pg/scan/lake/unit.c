@@ -3,36 +3,25 @@
  */
 #include "pg/scan/lake/internal.h"
 
-#include "catalog/pg_authid.h"
-#include "miscadmin.h"
-#include "utils/acl.h"
-
 #include "exec/read/avro_reader.h"
 #include "exec/read/counted.h"
 #include "exec/read/ledger_reader.h"
+#include "exec/read/lineage.h"
 #include "exec/read/parquet_reader.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/tail.h"
 #include "pg/scan/learned.h"
+#include "pg/scan/location.h"
 #include "pg/scan/unit.h"
 #include "pg/server/error.h"
 
-/* Reserved field ids of row lineage. */
-#define BF_ICE_ROW_ID 2147483540
-#define BF_ICE_SEQUENCE_ID 2147483539
-
 /* The table's fields, then those that row lineage needs. */
 static BfProjection *
-unit_projection(BifangScan *s, const BfScanUnit *u)
+unit_projection(BifangScan *s, BfArena *a, const BfScanUnit *u)
 {
-	static const BfField lineage[2] = {
-		{.id = BF_ICE_ROW_ID, .name = "_row_id", .type = {.kind = BF_KIND_INT64}},
-		{.id = BF_ICE_SEQUENCE_ID,
-		 .name = "_last_updated_sequence_number",
-		 .type = {.kind = BF_KIND_INT64}}};
 	const BfSchema *table = s->work->schema;
 	BfProjection *p = palloc0(sizeof *p);
-	BfSchema *schema = palloc0(sizeof *schema);
+	BfError err;
 	int32 *fields;
 
 	Assert(s->cols.bound);
@@ -43,40 +32,15 @@ unit_projection(BifangScan *s, const BfScanUnit *u)
 	s->open.lineage_vector = s->cols.want_lineage && u->file != NULL ? s->cols.n_vectors : -1;
 	if (s->open.lineage_vector < 0)
 		return p;
-	schema->schema_id = table->schema_id;
-	schema->fields = palloc((Size) (table->n_fields + 2) * sizeof(BfField));
-	schema->n_fields = table->n_fields + 2;
-	memcpy(schema->fields, table->fields, (Size) table->n_fields * sizeof(BfField));
-	memcpy(schema->fields + table->n_fields, lineage, sizeof lineage);
+	bf_error_clear(&err);
+	BIFANG_CHECK(bf_lineage_schema(a, table, &p->schema, &err), &err);
 	fields = palloc((Size) (s->cols.n_vectors + 2) * sizeof *fields);
 	memcpy(fields, s->cols.numbers, (Size) s->cols.n_vectors * sizeof *fields);
 	for (int32 i = 0; i < 2; i++)
 		fields[s->cols.n_vectors + i] = table->n_fields + i;
-	p->schema = schema;
 	p->fields = fields;
 	p->n_fields = s->cols.n_vectors + 2;
 	return p;
-}
-
-/* Metadata comes from outside and may name any file of the machine. Who may read them all can make
- * tables by location; of others only files of the table itself are opened. */
-static void
-check_inside(const BifangScan *s, const char *path)
-{
-	const BfLocation *location = &bifang_lake_work(s->work)->point.table->location;
-	Oid owner;
-
-	if (bf_location_inside(location, path))
-		return;
-	owner = bifang_relation_owner(s->relid);
-	if (has_privs_of_role(owner, ROLE_PG_READ_SERVER_FILES))
-		return;
-	ereport(ERROR,
-			(errcode(ERRCODE_INSUFFICIENT_PRIVILEGE),
-			 errmsg("\"%s\" is outside of the table's directory \"%s\"", path, location->found),
-			 errdetail("Role \"%s\" does not have the privileges of role \"%s\".",
-					   GetUserNameFromId(owner, false),
-					   GetUserNameFromId(ROLE_PG_READ_SERVER_FILES, false))));
 }
 
 static void
@@ -93,9 +57,7 @@ open_file(BifangScan *s, BfArena *a, const BfScanUnit *u)
 	BfParquetFile *file;
 	BfError err;
 
-	check_inside(s, u->path);
-	for (int32 i = 0; i < bf_ice_n_deletes(f); i++)
-		check_inside(s, bf_ice_delete(f, i)->path);
+	bifang_check_inside(s->relid, lake->point.table, f);
 	if (bf_ice_n_deletes(f) > 0)
 	{
 		if (lake->deletes == NULL)
@@ -105,7 +67,7 @@ open_file(BifangScan *s, BfArena *a, const BfScanUnit *u)
 		deletes = bifang_delete_set_of(lake->deletes, a, f, u->piece == 0);
 	}
 	*constants = (BfConstants){f->n_constants, f->constant_ids, f->constants};
-	projection = unit_projection(s, u);
+	projection = unit_projection(s, a, u);
 	filter = bifang_scan_row_filter(s, a, s->pred.tree, n_fields, deletes);
 	if (bifang_scan_read_row_groups_again(s, a, projection, &filter))
 		return;
@@ -171,7 +133,8 @@ static void
 open_ledger(BifangScan *s, BfArena *a, const BfScanUnit *u)
 {
 	BfLedgerWhere where;
-	BfFilter *f = bifang_scan_filter(s, a, unit_projection(s, u), s->work->schema->n_fields, NULL);
+	BfFilter *f =
+		bifang_scan_filter(s, a, unit_projection(s, a, u), s->work->schema->n_fields, NULL);
 	BfReader *ledger;
 	BfError err;
 

@@ -1,12 +1,12 @@
 /*
- * pg/scan/lake/deletes.h: what is deleted of the data files of one scan.
+ * pg/scan/deletes.h: what is deleted of the data files of one scan.
  *
  * Joins the planner's word on which delete files apply to a data file (iceberg/table.h) to those
  * that read them (exec/delete/load.h). One set per scan and process: a delete file is read once,
  * whatever number of data files it is about, and again at no rescan.
  */
-#ifndef BIFANG_PG_SCAN_LAKE_DELETES_H
-#define BIFANG_PG_SCAN_LAKE_DELETES_H
+#ifndef BIFANG_PG_SCAN_DELETES_H
+#define BIFANG_PG_SCAN_DELETES_H
 
 #include "postgres.h"
 

@@ -1,7 +1,7 @@
 /*
- * pg/scan/lake/deletes.c: what is deleted of the data files of one scan; see deletes.h.
+ * pg/scan/deletes.c: what is deleted of the data files of one scan; see deletes.h.
  */
-#include "pg/scan/lake/deletes.h"
+#include "pg/scan/deletes.h"
 
 #include "base/map.h"
 #include "iceberg/columns.h"
