@@ -49,7 +49,8 @@ DROP FUNCTION bifang.uuid_of_metadata(text);
 ALTER TABLE bifang.ledger
 	ADD COLUMN lost text,
 	ADD COLUMN table_id bigint,
-	ADD COLUMN catalog_name text;
+	ADD COLUMN catalog_name text,
+	ADD COLUMN avro_schema bytea;
 UPDATE bifang.ledger l SET (table_id, catalog_name) = (
 	SELECT t.table_id, t.catalog_name FROM bifang.iceberg_tables t
 	WHERE t.table_uuid = l.table_uuid
@@ -70,6 +71,8 @@ CREATE INDEX ledger_table_idx ON bifang.ledger (table_id, ledger_id);
 CREATE INDEX ledger_state_idx ON bifang.ledger (table_id, state);
 COMMENT ON COLUMN bifang.ledger.lost IS
 	'entries that repair() found to be gone, as ranges (5-7_9-9); nothing reads them';
+COMMENT ON COLUMN bifang.ledger.avro_schema IS
+	'of the rows of a live ledger that is all in bifang.tail and has no directory (log_storage wal), else NULL';
 COMMENT ON COLUMN bifang.ledger.table_id IS 'the table, as bifang.iceberg_tables has it';
 COMMENT ON COLUMN bifang.ledger.table_uuid IS 'uuid of the table when the ledger was made';
 COMMENT ON COLUMN bifang.ledger.catalog_name IS 'catalog of the table when the ledger was made';
@@ -167,9 +170,9 @@ CREATE TABLE bifang.tail (
 	written_at timestamptz NOT NULL,
 	PRIMARY KEY (ledger_id, end_entry)
 ) USING heap WITH (toast_tuple_target = 8160);
-ALTER TABLE bifang.tail ALTER COLUMN batches SET STORAGE EXTERNAL;
+ALTER TABLE bifang.tail ALTER COLUMN batches SET STORAGE EXTERNAL, ALTER COLUMN batches SET STATISTICS 0;
 COMMENT ON TABLE bifang.tail IS
-	'rows of small transactions, as record batches of their ledger that are not in its files yet';
+	'record batches of ledgers that are in no file yet: those of small transactions, with log_storage wal all live ones';
 COMMENT ON COLUMN bifang.tail.total_bytes IS
 	'of all batches since the ledger''s tail began, up to these';
 REVOKE ALL ON bifang.tail FROM PUBLIC;

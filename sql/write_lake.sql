@@ -1,6 +1,7 @@
 -- From the log into the lake: commit, roll, offload, check, garbage; rollback of each.
 SET client_min_messages = warning;
-CREATE SERVER wl FOREIGN DATA WRAPPER bifang_fdw;
+CREATE SERVER wl FOREIGN DATA WRAPPER bifang_fdw OPTIONS (log_storage 'files');
+SET bifang.tail_limit = 0;
 CREATE SCHEMA wl;
 SET search_path = wl, public;
 CREATE FOREIGN TABLE t (id int, s text) SERVER wl;

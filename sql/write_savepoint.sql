@@ -5,7 +5,8 @@ SET search_path = ws, public;
 \getenv root PG_ABS_SRCDIR
 \set helpers :root '/test/regress/helpers.sql'
 \i :helpers
-CREATE SERVER ws FOREIGN DATA WRAPPER bifang_fdw;
+CREATE SERVER ws FOREIGN DATA WRAPPER bifang_fdw OPTIONS (log_storage 'files');
+SET bifang.tail_limit = 0;
 CREATE FOREIGN TABLE t (i int, s text) SERVER ws;
 -- What the table has, and whether its ledger is whole.
 CREATE FUNCTION has() RETURNS text LANGUAGE sql AS $$

@@ -5,7 +5,7 @@ SET search_path = tail, public;
 \getenv root PG_ABS_SRCDIR
 \set helpers :root '/test/regress/helpers.sql'
 \i :helpers
-CREATE SERVER tail FOREIGN DATA WRAPPER bifang_fdw;
+CREATE SERVER tail FOREIGN DATA WRAPPER bifang_fdw OPTIONS (log_storage 'files');
 CREATE FOREIGN TABLE t (i int, s text, at timestamptz OPTIONS (meta 'timestamp'), entry bigint OPTIONS (meta 'entry'), tier text OPTIONS (meta 'tier'), ledger bigint OPTIONS (meta 'ledger')) SERVER tail;
 CREATE TABLE heap (i int, s text);
 -- Rows of the tail, entries in files, and whether all is well.

@@ -6,6 +6,7 @@
 #define BUFFER_BYTES ((size_t) 256 * 1024)
 /* Between two looks at the cancel flag. */
 #define PIECE_BYTES ((int64_t) 16 * 1024 * 1024)
+#define SHORT_NAME_BYTES 32
 
 struct BfPublish
 {
@@ -59,7 +60,9 @@ bf_publish_begin(BfArena *a, const char *path, BfPublish **out, BfError *err)
 	BF_TRY_PTR(a, p->dir, bf_arena_strndup(a, path, slash == path ? 1 : (size_t) (slash - path)),
 			   err);
 	BF_TRY_PTR(a, p->temporary,
-			   bf_arena_printf(a, "%s.tmp.%016llx", path, (unsigned long long) bf_load64le(r)),
+			   bf_arena_printf(a, "%.*s/%s%s.tmp.%016llx", (int) (slash - path), path,
+							   strlen(slash + 1) > SHORT_NAME_BYTES ? BF_PUBLISH_HIDDEN : "",
+							   slash + 1, (unsigned long long) bf_load64le(r)),
 			   err);
 	if (!bf_arena_on_cleanup(a, discard_hook, p))
 		return bf_arena_fail(a, 0, err);

@@ -9,6 +9,10 @@
 
 #include "base/bytes.h"
 
+/* In front of the temporary name of a file whose own is long. Base backups leave such files out;
+ * they would fail at a path of more than 99 bytes. */
+#define BF_PUBLISH_HIDDEN "pgsql_tmp."
+
 typedef struct BfPublish BfPublish;
 
 /* Makes missing parent directories. */

@@ -72,10 +72,20 @@ bf_live_leave_before(BfArena *a, const char *dir, const BfLogTail *tail, int64_t
 
 	if (tail != NULL)
 		BF_TRY(split_ranges(a, ranges, tail->first, &left, &above, err));
-	if (left.n == 0)
-		return BF_OK;
-	BF_TRY(bf_log_dir_open(a, dir, counters, &d, err));
-	BF_TRY(bf_log_dir_leave_before(a, d, t_ms, &left, err));
+	if (above.n > 0 && tail->since != NULL)
+	{
+		const BfRangeSet all = above;
+		BfRangeSet early;
+		int64_t first;
+
+		BF_TRY(tail->since(tail->arg, t_ms, &first, err));
+		BF_TRY(split_ranges(a, &all, first, &early, &above, err));
+	}
+	if (left.n > 0)
+	{
+		BF_TRY(bf_log_dir_open(a, dir, counters, &d, err));
+		BF_TRY(bf_log_dir_leave_before(a, d, t_ms, &left, err));
+	}
 	return bf_rangeset_union(a, &left, &above, ranges, err);
 }
 

@@ -24,6 +24,9 @@ typedef struct BfLogTail
 	 * first one does. */
 	BfStatus (*read)(void *arg, int64_t first, int64_t last, BfBuffer *out, BfError *err);
 	void *arg;
+	/* An entry before which all of the tail came earlier than t_ms. NULL = it does not know. */
+	BfStatus (*since)(void *arg, int64_t t_ms, int64_t *entry, BfError *err);
+	const char *schema_json; /* of a ledger that has no directory, else NULL */
 } BfLogTail;
 
 typedef struct BfLiveWalk BfLiveWalk;
@@ -33,7 +36,7 @@ typedef struct BfLiveWalk BfLiveWalk;
 extern BfStatus
 bf_live_walk_new(BfArena *a, const char *dir, const BfLogTail *tail, const BfRangeSet *ranges,
 				 BfLogCounters *counters, BfLiveWalk **out, BfError *err) BF_MUST_CHECK;
-/* bf_log_dir_leave_before, of what is not in the tail. */
+/* As bf_log_dir_leave_before. */
 extern BfStatus
 bf_live_leave_before(BfArena *a, const char *dir, const BfLogTail *tail, int64_t t_ms,
 					 BfLogCounters *counters, BfRangeSet *ranges, BfError *err) BF_MUST_CHECK;
@@ -48,5 +51,10 @@ extern bool bf_live_walk_in_tail(const BfLiveWalk *w);
  * their numbers and times. Without it every batch stays one. */
 extern BfStatus bf_ledger_settle(BfArena *a, BfLedgerWriter *w, const BfLogTail *tail, int64_t end,
 								 bool merge, BfError *err) BF_MUST_CHECK;
+
+/* The tail up to `end` with small neighbours in one batch, as `merge` has it; large batches stay as
+ * they are. To be read once, from its first entry to the end. */
+extern BfStatus bf_tail_merged(BfArena *a, const BfLogTail *tail, int64_t end,
+							   const BfLogTail **out, BfError *err) BF_MUST_CHECK;
 
 #endif

@@ -10,7 +10,16 @@ use PostgreSQL::Test::Cluster;
 use PostgreSQL::Test::Utils;
 use Test::More;
 
-our @EXPORT = qw(new_lake build_forget start_forgetful crash outcome start_script finish_script differences troubles);
+our @EXPORT = qw(rows_in_files new_lake build_forget start_forgetful crash outcome start_script finish_script differences troubles);
+
+my $in_files = 0;
+
+# For tests that are about the files of live ledgers: in servers that are made from now on every row goes there at once.
+sub rows_in_files
+{
+	$in_files = 1;
+	return;
+}
 
 # Whoever runs the tests, the superuser is postgres.
 {
@@ -21,24 +30,28 @@ our @EXPORT = qw(new_lake build_forget start_forgetful crash outcome start_scrip
 		my ($self, %params) = @_;
 
 		$params{extra} = [ @{ $params{extra} // [] }, '-U', 'postgres' ];
-		return $init->($self, %params);
+		$init->($self, %params);
+		$self->append_conf('postgresql.conf', "bifang.log_storage = files\nbifang.tail_limit = 0") if $in_files;
+		return;
 	};
 	$ENV{PGUSER} = 'postgres';
 }
 
-# A fresh server with table t and its twin.
+# A fresh server with table t and its twin. Among the settings `init` are arguments of the cluster's init(), `options` those of the
+# foreign server.
 sub new_lake
 {
 	my ($name, %settings) = @_;
 	my $node = PostgreSQL::Test::Cluster->new($name);
+	my $options = $settings{options} ? 'OPTIONS (' . delete($settings{options}) . ')' : '';
 
-	$node->init;
+	$node->init(@{ delete $settings{init} // [] });
 	$node->append_conf('postgresql.conf', "fsync = on\nmax_prepared_transactions = 10\n");
 	$node->append_conf('postgresql.conf', "$_ = '$settings{$_}'\n") for keys %settings;
 	$node->start;
-	$node->safe_psql('postgres', q{
+	$node->safe_psql('postgres', qq{
 		CREATE EXTENSION bifang_fdw;
-		CREATE SERVER lake FOREIGN DATA WRAPPER bifang_fdw;
+		CREATE SERVER lake FOREIGN DATA WRAPPER bifang_fdw $options;
 		CREATE FOREIGN TABLE t (w int, i int, n numeric(12,3), s text, ts timestamptz) SERVER lake;
 		CREATE FOREIGN TABLE p (w int, i int, s text) SERVER lake OPTIONS (partition_by 'bucket(3, w), truncate(10, i)');
 		CREATE TABLE twin (w int, i int, n numeric(12,3), s text, ts timestamptz);

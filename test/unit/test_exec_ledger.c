@@ -301,7 +301,7 @@ TEST(exec_ledger_offloaded)
 									  &bytes, &test_err));
 		json = bf_arena_strndup(a, (const char *) bytes.ptr, bytes.len);
 		REQUIRE_OK(bf_offload_write(a, dir, NULL, n, json, path, &size, &test_err));
-		REQUIRE_OK(bf_exec_ledger_schema(a, BF_LEDGER_OFFLOAD, path, &schema, &test_err));
+		REQUIRE_OK(bf_exec_ledger_schema(a, BF_LEDGER_OFFLOAD, path, NULL, &schema, &test_err));
 		EXPECT_EQ(schema->schema_id, 3);
 		REQUIRE(check_place(a, BF_LEDGER_OFFLOAD, path, n, long_text));
 	}

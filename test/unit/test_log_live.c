@@ -222,7 +222,8 @@ TEST(log_live_walk_over_files_and_tail)
 		const char *dir = bf_arena_printf(test_arena(), "%s/walk%d", test_dir(), round);
 		int64_t in_files = (int64_t) test_random_below(N_ENTRIES + 1);
 		Kept kept;
-		const BfLogTail tail = {in_files, "the tail", read_kept, &kept};
+		const BfLogTail tail = {
+			.first = in_files, .name = "the tail", .read = read_kept, .arg = &kept};
 		BfRangeSet ranges = random_ranges();
 		BfLedgerWriter *w;
 		Seen seen;
@@ -239,7 +240,7 @@ TEST(log_live_walk_reads_one_of_both)
 {
 	const char *dir = bf_arena_printf(test_arena(), "%s/one", test_dir());
 	Kept kept;
-	const BfLogTail tail = {300, "the tail", read_kept, &kept};
+	const BfLogTail tail = {.first = 300, .name = "the tail", .read = read_kept, .arg = &kept};
 	BfRange low = {10, 299};
 	BfRange high = {300, 599};
 	BfRange last = {599, 599};
@@ -267,7 +268,7 @@ TEST(log_live_tail_is_checked)
 	BfRange all = {0, N_ENTRIES - 1};
 	const BfRangeSet ranges = {1, &all};
 	Kept kept;
-	const BfLogTail tail = {0, "the tail", read_kept, &kept};
+	const BfLogTail tail = {.first = 0, .name = "the tail", .read = read_kept, .arg = &kept};
 	Seen seen;
 
 	REQUIRE_OK(keep(&kept, 0));
@@ -315,7 +316,7 @@ TEST(log_live_tail_passes_over)
 	BfRange parts[2];
 	const BfRangeSet ranges = {2, parts};
 	Kept kept;
-	const BfLogTail tail = {0, "the tail", read_kept, &kept};
+	const BfLogTail tail = {.first = 0, .name = "the tail", .read = read_kept, .arg = &kept};
 	Seen seen;
 
 	REQUIRE_OK(keep(&kept, 0));
@@ -344,7 +345,7 @@ TEST(log_live_tail_batches_follow_each_other)
 {
 	BfRange some = {13, 15};
 	Kept kept = {.n = 1, .rows_at_once = 1};
-	const BfLogTail tail = {0, "the tail", read_kept, &kept};
+	const BfLogTail tail = {.first = 0, .name = "the tail", .read = read_kept, .arg = &kept};
 	BfCodecContext *codec;
 	BfBuffer *raw;
 	size_t second;
@@ -376,7 +377,7 @@ fail_to_read(void *arg, int64_t first, int64_t last, BfBuffer *out, BfError *err
 TEST(log_live_tail_may_fail)
 {
 	BfRange all = {0, N_ENTRIES - 1};
-	const BfLogTail tail = {0, "the tail", fail_to_read, NULL};
+	const BfLogTail tail = {.first = 0, .name = "the tail", .read = fail_to_read, .arg = NULL};
 	Seen seen;
 
 	EXPECT_FAIL(walk("/nonexistent", &tail, &(BfRangeSet){1, &all}, NULL, &seen), BF_ERR_HOST, -1);
@@ -394,7 +395,8 @@ TEST(log_settle_keeps_rows)
 		bool merge = round % 2 == 0;
 		int64_t in_files = (int64_t) test_random_below(N_ENTRIES);
 		Kept kept;
-		const BfLogTail tail = {in_files, "the tail", read_kept, &kept};
+		const BfLogTail tail = {
+			.first = in_files, .name = "the tail", .read = read_kept, .arg = &kept};
 		BfLedgerEnd before;
 		BfLedgerWriter *w;
 		Seen both;
@@ -427,7 +429,7 @@ TEST(log_settle_of_a_damaged_tail)
 	const char *dir = bf_arena_printf(test_arena(), "%s/damaged", test_dir());
 	BfRange low = {0, 99};
 	Kept kept;
-	const BfLogTail tail = {100, "the tail", read_kept, &kept};
+	const BfLogTail tail = {.first = 100, .name = "the tail", .read = read_kept, .arg = &kept};
 	BfLedgerEnd before;
 	BfLedgerWriter *w;
 	Seen seen;

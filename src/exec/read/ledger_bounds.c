@@ -19,13 +19,14 @@ typedef struct Gather
 } Gather;
 
 static BfStatus
-choose_columns(Gather *g, BfLedgerPlace place, const char *path, BfError *err)
+choose_columns(Gather *g, BfLedgerPlace place, const char *path, const BfLogTail *tail,
+			   BfError *err)
 {
 	const BfLedgerColumns *c = g->columns;
 	int32_t *fields;
 	BfSchema *ledger;
 
-	BF_TRY(bf_exec_ledger_schema(g->arena, place, path, &ledger, err));
+	BF_TRY(bf_exec_ledger_schema(g->arena, place, path, tail, &ledger, err));
 	BF_NEW(g->arena, fields, c->n_fields, err);
 	BF_NEW(g->arena, g->numbers, c->n_fields, err);
 	g->projection = (BfProjection){.schema = c->schema, .fields = fields, .want_entry = true};
@@ -102,7 +103,7 @@ bf_exec_ledger_bounds(BfArena *a, BfLedgerPlace place, const char *path, const B
 	BfReader *reader;
 	const BfBatch *batch;
 
-	BF_TRY(choose_columns(&g, place, path, err));
+	BF_TRY(choose_columns(&g, place, path, tail, err));
 	if (n_shares == 0)
 		return BF_OK;
 	BF_TRY(share_ranges(&g, &ranges, err));

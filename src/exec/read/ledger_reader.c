@@ -425,7 +425,7 @@ open_reader(BfArena *a, LedgerReader *r, const BfProjection *projection, const B
 
 	if (r->place == BF_LEDGER_LIVE)
 	{
-		BF_TRY(bfi_ledger_live_schema(a, r->path, &ledger, err));
+		BF_TRY(bfi_ledger_live_schema(a, r->path, r->tail, &ledger, err));
 		BF_TRY(narrow(a, r, NULL, ledger, projection->schema, where, err));
 		BF_TRY(bf_live_walk_new(a, r->path, r->tail, r->want.ranges, r->counters, &r->log, err));
 	}

@@ -1,6 +1,6 @@
 /*
  * exec/read/ledger_schema.h: the schema that a ledger's rows are written with: in a file of a live
- * ledger's directory, in a block of an offload file.
+ * ledger's directory or with its tail, in a block of an offload file.
  */
 #ifndef BF_EXEC_READ_LEDGER_SCHEMA_H
 #define BF_EXEC_READ_LEDGER_SCHEMA_H
@@ -17,11 +17,12 @@ typedef enum BfLedgerPlace
 	BF_LEDGER_OFFLOAD /* path is the .bfo file */
 } BfLedgerPlace;
 
-extern BfStatus bf_exec_ledger_schema(BfArena *a, BfLedgerPlace place, const char *path,
-									  BfSchema **out, BfError *err) BF_MUST_CHECK;
-/* The same for readers, which have the offload file open. */
 extern BfStatus
-bfi_ledger_live_schema(BfArena *a, const char *dir, BfSchema **out, BfError *err) BF_MUST_CHECK;
+bf_exec_ledger_schema(BfArena *a, BfLedgerPlace place, const char *path, const BfLogTail *tail,
+					  BfSchema **out, BfError *err) BF_MUST_CHECK;
+/* The same for readers, which have the offload file open. */
+extern BfStatus bfi_ledger_live_schema(BfArena *a, const char *dir, const BfLogTail *tail,
+									   BfSchema **out, BfError *err) BF_MUST_CHECK;
 extern BfStatus bfi_ledger_offload_schema(BfArena *a, const BfOffloadFile *f, BfSchema **out,
 										  BfError *err) BF_MUST_CHECK;
 

@@ -16,12 +16,18 @@
 #define ENCODED_BYTES_MAX ((size_t) 1 << 31)
 
 BfStatus
+bf_exec_ledger_schema_text(BfArena *a, const BfSchema *schema, const char **json, BfError *err)
+{
+	return bf_avro_schema_text(a, schema, RECORD_NAME, json, err);
+}
+
+BfStatus
 bf_exec_ledger_create(BfArena *a, const char *dir, const BfSchema *schema, BfError *err)
 {
 	const char *json;
 	const char *path;
 
-	BF_TRY(bf_avro_schema_text(a, schema, RECORD_NAME, &json, err));
+	BF_TRY(bf_exec_ledger_schema_text(a, schema, &json, err));
 	BF_TRY_PTR(a, path, bf_arena_printf(a, "%s/%s", dir, BF_LEDGER_SCHEMA_FILE), err);
 	return bf_publish_bytes(a, path, json, strlen(json), err);
 }

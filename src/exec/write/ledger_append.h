@@ -7,7 +7,10 @@
 #include "log/writer.h"
 #include "vec/batch.h"
 
-/* Writes <dir>/schema.json (Avro schema with field ids) for a new ledger, durable. */
+/* What a ledger says of its rows: an Avro schema with field ids. */
+extern BfStatus bf_exec_ledger_schema_text(BfArena *a, const BfSchema *schema, const char **json,
+										   BfError *err) BF_MUST_CHECK;
+/* Writes it to <dir>/schema.json for a new ledger, durable. */
 extern BfStatus bf_exec_ledger_create(BfArena *a, const char *dir, const BfSchema *schema,
 									  BfError *err) BF_MUST_CHECK;
 

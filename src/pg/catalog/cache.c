@@ -146,8 +146,11 @@ open_entry(MemoryContext cxt, const char *metadata_path, const char *map)
 	bf_error_clear(&err);
 	BIFANG_CHECK(bifang_host()->stat(bifang_host(), metadata_path, &identity, &err), &err);
 	if (identity.kind != BF_PATH_FILE)
-		ereport(ERROR, (errcode(ERRCODE_UNDEFINED_FILE),
-						errmsg("\"%s\": the table's metadata file is missing", metadata_path)));
+	{
+		(void) bf_error(&err, BF_ERR_NOTFOUND, "the table's metadata file is missing");
+		(void) bf_error_object(&err, metadata_path);
+		bifang_report(&err);
+	}
 	e = find(metadata_path, map, &identity);
 	if (e == NULL)
 		e = load(metadata_path, map, &identity);

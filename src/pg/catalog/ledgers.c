@@ -41,7 +41,8 @@ enum
 	LEDGER_LOST,
 	LEDGER_TABLE_ID,
 	LEDGER_CATALOG,
-	LEDGER_NATTS = LEDGER_CATALOG
+	LEDGER_AVRO_SCHEMA,
+	LEDGER_NATTS = LEDGER_AVRO_SCHEMA
 };
 
 enum
@@ -79,6 +80,7 @@ ledger_from_tuple(Relation rel, HeapTuple tuple)
 	l->origin = bifang_rows_text(values, nulls, LEDGER_ORIGIN);
 	l->live_dir = bifang_rows_full_path(bifang_rows_text(values, nulls, LEDGER_DIRECTORY));
 	l->offload_path = bifang_rows_full_path(bifang_rows_text(values, nulls, LEDGER_OFFLOAD_PATH));
+	l->in_wal = !nulls[BIFANG_SLOT(LEDGER_AVRO_SCHEMA)];
 	l->lost = bifang_rows_text(values, nulls, LEDGER_LOST);
 	l->created_at = DatumGetTimestampTz(values[BIFANG_SLOT(LEDGER_CREATED)]);
 	l->closed_at = nulls[BIFANG_SLOT(LEDGER_CLOSED)]
@@ -356,7 +358,7 @@ bifang_catalog_reserve_ledger_ids(int64 id)
 }
 
 void
-bifang_catalog_insert_ledger(const BifangLedger *l, CommandId cid)
+bifang_catalog_insert_ledger(const BifangLedger *l, const char *schema_json, CommandId cid)
 {
 	Relation rel = bifang_rows_open("ledger", RowExclusiveLock);
 	Datum values[LEDGER_NATTS] = {0};
@@ -387,6 +389,10 @@ bifang_catalog_insert_ledger(const BifangLedger *l, CommandId cid)
 		values[BIFANG_SLOT(LEDGER_LOST)] = CStringGetTextDatum(l->lost);
 	values[BIFANG_SLOT(LEDGER_TABLE_ID)] = Int64GetDatum(l->table_id);
 	values[BIFANG_SLOT(LEDGER_CATALOG)] = CStringGetTextDatum(l->catalog);
+	Assert(l->in_wal == (schema_json != NULL));
+	nulls[BIFANG_SLOT(LEDGER_AVRO_SCHEMA)] = schema_json == NULL;
+	if (schema_json != NULL) /* bytea, since it is UTF-8 in any database; both are laid out alike */
+		values[BIFANG_SLOT(LEDGER_AVRO_SCHEMA)] = CStringGetTextDatum(schema_json);
 	bifang_rows_insert_at(rel, values, nulls, cid);
 	table_close(rel, RowExclusiveLock);
 }
@@ -444,6 +450,8 @@ bifang_catalog_update_ledger(const BifangLedger *l)
 	replace[BIFANG_SLOT(LEDGER_STATE)] = true;
 	values[BIFANG_SLOT(stamp)] = TimestampTzGetDatum(GetCurrentTimestamp());
 	replace[BIFANG_SLOT(stamp)] = true;
+	nulls[BIFANG_SLOT(LEDGER_AVRO_SCHEMA)] = true;
+	replace[BIFANG_SLOT(LEDGER_AVRO_SCHEMA)] = l->state != BIFANG_LEDGER_CLOSED;
 	if (l->offload_path != NULL)
 	{
 		values[BIFANG_SLOT(LEDGER_OFFLOAD_PATH)] =
@@ -503,6 +511,38 @@ bifang_catalog_delete_ledger(int64 ledger_id)
 
 /* Ends ---------------------------------------------------------------------------------------- */
 
+/* NULL: its directory has it. */
+static char *
+avro_schema(int64 ledger_id, Snapshot snap)
+{
+	Relation rel = bifang_rows_open("ledger", AccessShareLock);
+	char *json = NULL;
+	ScanKeyData key;
+	BifangRows rows;
+	HeapTuple tuple;
+
+	bifang_rows_key_int8(&key, LEDGER_ID, ledger_id);
+	rows = bifang_rows_begin(rel, "ledger_pkey", snap, 1, &key);
+	if (HeapTupleIsValid(tuple = bifang_rows_next(&rows)))
+	{
+		Datum values[LEDGER_NATTS];
+		bool nulls[LEDGER_NATTS];
+
+		bifang_rows_read(rel, tuple, LEDGER_NATTS, values, nulls);
+		json = bifang_rows_text(values, nulls, LEDGER_AVRO_SCHEMA);
+	}
+	bifang_rows_end(&rows);
+	table_close(rel, AccessShareLock);
+	return json;
+}
+
+const BfLogTail *
+bifang_tail_of(int64 ledger_id, int64 first, Snapshot snap)
+{
+	return bifang_tail_new(ledger_id, first, first == 0 ? avro_schema(ledger_id, snap) : NULL,
+						   snap);
+}
+
 const BfLogTail *
 bifang_ledger_tail(const BifangLedger *l, Snapshot snap)
 {
@@ -519,7 +559,8 @@ bifang_catalog_insert_append(const BifangLedger *l, BfLedgerEnd end, CommandId c
 
 	/* Of an offloaded ledger all entries may have come from the tail. */
 	Assert(end.entry > end.segment && end.segment >= 0 && end.position >= 0);
-	Assert(end.position > 0 || l->state == BIFANG_LEDGER_OFFLOADED);
+	Assert(end.position > 0 || l->state == BIFANG_LEDGER_OFFLOADED ||
+		   l->state == BIFANG_LEDGER_TRIMMED);
 	values[BIFANG_SLOT(APPEND_LEDGER)] = Int64GetDatum(l->id);
 	values[BIFANG_SLOT(APPEND_END)] = Int64GetDatum(end.entry);
 	values[BIFANG_SLOT(APPEND_SEGMENT)] = Int64GetDatum(end.segment);

@@ -29,6 +29,7 @@ typedef struct BifangLedger
 	const char *ns;
 	const char *table;
 	const char *live_dir;	  /* the ledger's own directory */
+	bool in_wal;			  /* all of it is in the tail, and there is no such directory */
 	const char *offload_path; /* NULL unless offloaded */
 	const char *origin;		  /* database that may write it: "<system identifier>/<database oid>" */
 	int64 end_entry;		  /* visible end: entries 0 .. end_entry-1 count */
@@ -69,7 +70,9 @@ extern List *bifang_catalog_all_ledgers(Snapshot snap);
 extern int64 bifang_catalog_new_ledger_id(void);
 /* Ids up to and including `id` are not given out any more. */
 extern void bifang_catalog_reserve_ledger_ids(int64 id);
-extern void bifang_catalog_insert_ledger(const BifangLedger *l, CommandId cid);
+/* schema_json: of a ledger that is in_wal, else NULL. */
+extern void
+bifang_catalog_insert_ledger(const BifangLedger *l, const char *schema_json, CommandId cid);
 /* Changes state, offload path and times of the ledger row. 40001 when the transaction's snapshot
  * does not show its newest version. */
 extern void bifang_catalog_update_ledger(const BifangLedger *l);
@@ -89,6 +92,9 @@ bifang_ledger_files_end(const BifangLedger *l)
 	return (BfLedgerEnd){l->files_entry, l->end_segment, l->end_position};
 }
 
+/* The tail from entry `first` on, which the files don't have, for readers of the core; palloc'd.
+ * The snapshot must live as long. */
+extern const BfLogTail *bifang_tail_of(int64 ledger_id, int64 first, Snapshot snap);
 /* What is in bifang.tail (tail.h) under the snapshot, which must live as long; NULL = nothing. */
 extern const BfLogTail *bifang_ledger_tail(const BifangLedger *l, Snapshot snap);
 

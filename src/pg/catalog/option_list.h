@@ -36,6 +36,13 @@ typedef enum BifangLagAction
 	BIFANG_LAG_ERROR
 } BifangLagAction;
 
+typedef enum BifangLogStorage
+{
+	BIFANG_LOG_AS_SET, /* by live_dir and the setting; none is left so (options.c) */
+	BIFANG_LOG_FILES,
+	BIFANG_LOG_WAL
+} BifangLogStorage;
+
 /* Where lake tables are when the server has no option warehouse, below the data directory. Short:
  * PostgreSQL takes a base backup of no file whose path there is longer than 99 bytes, and a table's
  * files have names of up to 68 (create.c). */
@@ -56,6 +63,7 @@ typedef enum BifangLagAction
 #define BIFANG_TYPE_FORMAT const BifangFormat *
 #define BIFANG_TYPE_ISOLATION BifangIsolation
 #define BIFANG_TYPE_LAG_ACTION BifangLagAction
+#define BIFANG_TYPE_LOG_STORAGE BifangLogStorage
 #define BIFANG_TYPE_TEXT_POLICY BifangTextPolicy
 #define BIFANG_TYPE_RANGE_POLICY BifangRangePolicy
 #define BIFANG_TYPE_META BfFact
@@ -86,8 +94,12 @@ typedef enum BifangLagAction
 	  VALUE("read_committed"), ANYONE, LOGS, \
 	  "whether records of aborted and open transactions are shown")
 
-/* How a new lake table is written. */
+/* How a lake table is written. */
 #define BIFANG_WRITE_OPTIONS(X) \
+	X(log_storage, "log_storage", LOG_STORAGE, ON_SERVER | ON_TABLE, \
+	  TOLD("files with live_dir, else setting bifang.log_storage"), ANYONE, LAKES, \
+	  "where new rows are until they are offloaded: in bifang.tail, which standbys and backups " \
+	  "have, or in segment files") \
 	X(partition_by, "partition_by", TEXT, ON_TABLE, \
 	  NO_DEFAULT, ANYONE, LAKES, \
 	  "how a lake table made by CREATE FOREIGN TABLE is partitioned: 'day(ts), bucket(16, " \

@@ -9,6 +9,7 @@
 
 #include "pg/catalog/option_table.h"
 #include "pg/server/roles.h"
+#include "pg/server/settings.h"
 
 void
 bifang_import_options_get(List *options, BifangOptions *io)
@@ -35,6 +36,10 @@ bifang_server_options_get(Oid serverid, BifangOptions *out)
 		out->catalog_name = server->servername;
 	if (out->warehouse == NULL)
 		out->warehouse = psprintf("%s/" BIFANG_EMBEDDED_WAREHOUSE, DataDir);
+	if (out->log_storage == BIFANG_LOG_AS_SET)
+		out->log_storage = out->live_dir == NULL && strcmp(bifang_log_storage, "wal") == 0
+							   ? BIFANG_LOG_WAL
+							   : BIFANG_LOG_FILES;
 	if (out->live_dir == NULL)
 		out->live_dir = psprintf("%s/bifang/live/%u", DataDir, MyDatabaseId);
 	Assert(out->warehouse[0] == '/' && out->live_dir[0] == '/');

@@ -13,6 +13,7 @@
 #include "utils/snapmgr.h"
 
 #include "pg/catalog/rows.h"
+#include "pg/server/backup.h"
 #include "pg/server/encoding.h"
 #include "pg/server/files.h"
 #include "pg/server/host.h"
@@ -251,6 +252,7 @@ bifang_catalog_insert_table(BifangLakeTable *t)
 	bool nulls[TABLES_NATTS] = {false};
 
 	bifang_catalog_check_names(t);
+	bifang_backup_wait(t->metadata_location);
 	if (t->id == 0)
 		t->id = nextval_internal(bifang_rows_relid("iceberg_tables_table_id_seq"), false);
 	values[BIFANG_SLOT(TABLES_CATALOG)] = CStringGetTextDatum(t->catalog);
@@ -298,8 +300,10 @@ bool
 bifang_catalog_move_pointer(const BifangLakeTable *t, const char *new_location)
 {
 	Relation rel = bifang_rows_open("iceberg_tables", RowExclusiveLock);
-	HeapTuple old = lock_table_row(rel, t);
+	HeapTuple old;
 
+	bifang_backup_wait(new_location);
+	old = lock_table_row(rel, t);
 	if (old != NULL)
 	{
 		Datum values[TABLES_NATTS] = {0};

@@ -21,6 +21,8 @@
 
 /* A reader takes rows until they have so many bytes. */
 #define PIECE_BYTES ((size_t) 256 * 1024)
+/* PostgreSQL's epoch in the log's time. */
+#define EPOCH_MS ((int64) (POSTGRES_EPOCH_JDATE - UNIX_EPOCH_JDATE) * SECS_PER_DAY * 1000)
 
 enum
 {
@@ -45,7 +47,7 @@ typedef struct Tail
 
 void
 bifang_catalog_insert_tail(int64 ledger_id, int64 table_id, int64 first, int64 end,
-						   int64 total_bytes, BfView batches, CommandId cid)
+						   int64 total_bytes, BfView batches, int64 newest_ms, CommandId cid)
 {
 	Relation rel = bifang_rows_open("tail", RowExclusiveLock);
 	Datum values[TAIL_NATTS] = {0};
@@ -61,7 +63,8 @@ bifang_catalog_insert_tail(int64 ledger_id, int64 table_id, int64 first, int64 e
 	values[BIFANG_SLOT(TAIL_END)] = Int64GetDatum(end);
 	values[BIFANG_SLOT(TAIL_TOTAL_BYTES)] = Int64GetDatum(total_bytes);
 	values[BIFANG_SLOT(TAIL_BATCHES)] = PointerGetDatum(bytes);
-	values[BIFANG_SLOT(TAIL_WRITTEN)] = TimestampTzGetDatum(GetCurrentTimestamp());
+	values[BIFANG_SLOT(TAIL_WRITTEN)] =
+		TimestampTzGetDatum(Max(GetCurrentTimestamp(), (newest_ms - EPOCH_MS) * 1000));
 	bifang_rows_insert_at(rel, values, nulls, cid);
 	pfree(bytes);
 	if (IsolationIsSerializable())
@@ -267,8 +270,52 @@ read_tail(void *arg, int64_t first, int64_t last, BfBuffer *out, BfError *err)
 	return status;
 }
 
+/* From the beginning, since clocks may go back. Batches are not looked at. */
+static int64
+end_of_early_rows(const Tail *t, int64 t_ms)
+{
+	Relation rel = bifang_rows_open("tail", AccessShareLock);
+	BifangRows rows = rows_from(rel, t->ledger_id, t->base.first, t->snap);
+	int64 end = t->base.first;
+	HeapTuple tuple;
+
+	while (HeapTupleIsValid(tuple = bifang_rows_next(&rows)))
+	{
+		Datum values[TAIL_NATTS];
+		bool nulls[TAIL_NATTS];
+
+		bifang_rows_read(rel, tuple, TAIL_NATTS, values, nulls);
+		if (DatumGetTimestampTz(values[BIFANG_SLOT(TAIL_WRITTEN)]) / 1000 + EPOCH_MS >= t_ms)
+			break;
+		end = DatumGetInt64(values[BIFANG_SLOT(TAIL_END)]);
+	}
+	bifang_rows_end(&rows);
+	table_close(rel, AccessShareLock);
+	return end;
+}
+
+static BfStatus
+tail_since(void *arg, int64_t t_ms, int64_t *entry, BfError *err)
+{
+	MemoryContext cxt = CurrentMemoryContext;
+	BfStatus status;
+
+	PG_TRY();
+	{
+		*entry = end_of_early_rows(arg, t_ms);
+		status = BF_OK;
+	}
+	PG_CATCH();
+	{
+		MemoryContextSwitchTo(cxt);
+		status = bifang_keep_error(err);
+	}
+	PG_END_TRY();
+	return status;
+}
+
 const BfLogTail *
-bifang_tail_of(int64 ledger_id, int64 first, Snapshot snap)
+bifang_tail_new(int64 ledger_id, int64 first, const char *schema_json, Snapshot snap)
 {
 	Tail *t = palloc(sizeof *t);
 
@@ -276,6 +323,11 @@ bifang_tail_of(int64 ledger_id, int64 first, Snapshot snap)
 	t->ledger_id = ledger_id;
 	t->snap = snap;
 	snprintf(t->name, sizeof t->name, "tail of ledger " INT64_FORMAT, ledger_id);
-	t->base = (BfLogTail){.first = first, .name = t->name, .read = read_tail, .arg = t};
+	t->base = (BfLogTail){.first = first,
+						  .name = t->name,
+						  .read = read_tail,
+						  .arg = t,
+						  .since = tail_since,
+						  .schema_json = schema_json};
 	return &t->base;
 }

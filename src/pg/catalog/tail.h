@@ -20,9 +20,11 @@
 #include "log/live.h"
 
 /* Acknowledges entries [first, end) of a ledger of the table, which `batches` has, visible to
- * commands after `cid`. total_bytes: of all batches since the tail began, these included. */
-extern void bifang_catalog_insert_tail(int64 ledger_id, int64 table_id, int64 first, int64 end,
-									   int64 total_bytes, BfView batches, CommandId cid);
+ * commands after `cid`. total_bytes: of all batches since the tail began, these included. None of
+ * the entries came after newest_ms. */
+extern void
+bifang_catalog_insert_tail(int64 ledger_id, int64 table_id, int64 first, int64 end,
+						   int64 total_bytes, BfView batches, int64 newest_ms, CommandId cid);
 /* All rows that the snapshot shows. */
 extern int64 bifang_catalog_delete_tail(int64 ledger_id, Snapshot snap);
 /* First entry of the row behind the one that has `entry`; -1 = there is none. */
@@ -33,7 +35,8 @@ extern int64 bifang_catalog_tail_written_at(int64 ledger_id, int64 entry, Snapsh
 
 /* The ledger's tail as the snapshot shows it, for readers of the core; palloc'd. The snapshot must
  * live as long. Errors of the server in reading are raised by bifang_report as they came. */
-extern const BfLogTail *bifang_tail_of(int64 ledger_id, int64 first, Snapshot snap);
+extern const BfLogTail *
+bifang_tail_new(int64 ledger_id, int64 first, const char *schema_json, Snapshot snap);
 
 /* Where it ends, for who reads the ends of ledgers. */
 typedef struct BifangTailEnd

@@ -155,7 +155,7 @@ look_for_ledgers(Adoption *a, List *ledgers)
 			continue;
 		if (l->state == BIFANG_LEDGER_OFFLOADED)
 			(void) is_there(a, l->offload_path);
-		else if (l->state != BIFANG_LEDGER_TRIMMED)
+		else if (l->state != BIFANG_LEDGER_TRIMMED && !l->in_wal)
 			(void) is_there(a, l->live_dir);
 	}
 }

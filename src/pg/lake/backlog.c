@@ -81,7 +81,7 @@ add_ledger(BfBacklog *b, BfArena *a, const BifangLedger *l, const BfCoverage *co
 		bf_backlog_add(&b->closed, l->end_entry, bytes, l->closed_at);
 		b->closed_ledgers++;
 	}
-	if (l->state == BIFANG_LEDGER_OPEN && l->files_entry < l->end_entry)
+	if (l->state == BIFANG_LEDGER_OPEN && !l->in_wal && l->files_entry < l->end_entry)
 		bf_backlog_add(&b->tail, l->end_entry - l->files_entry, l->tail_bytes,
 					   bifang_catalog_tail_written_at(l->id, l->files_entry, snap));
 }

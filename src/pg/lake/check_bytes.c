@@ -92,13 +92,13 @@ walk(BfArena *arena, const BifangLedger *l, const BfLogTail *tail, const BfRange
 
 /* Rows can be read only under the schema that the ledger has with it. */
 static BfStatus
-check_schema(BfArena *arena, const BifangLedger *l, BfError *err)
+check_schema(BfArena *arena, const BifangLedger *l, const BfLogTail *tail, BfError *err)
 {
 	BfSchema *schema;
 
 	if (l->state == BIFANG_LEDGER_OFFLOADED)
-		return bf_exec_ledger_schema(arena, BF_LEDGER_OFFLOAD, l->offload_path, &schema, err);
-	return bf_exec_ledger_schema(arena, BF_LEDGER_LIVE, l->live_dir, &schema, err);
+		return bf_exec_ledger_schema(arena, BF_LEDGER_OFFLOAD, l->offload_path, NULL, &schema, err);
+	return bf_exec_ledger_schema(arena, BF_LEDGER_LIVE, l->live_dir, tail, &schema, err);
 }
 
 /* Nothing is left of it but what Parquet has. */
@@ -135,7 +135,7 @@ check_kept(BifangCheck *c, BfArena *arena, const BifangLedger *l, const BfRangeS
 								 w.next, have->ranges[i].last + 1);
 	}
 	if (status == BF_OK && w.trouble == NULL && have->n > 0)
-		status = check_schema(arena, l, &err);
+		status = check_schema(arena, l, tail, &err);
 	if (status == BF_ERR_CANCEL || status == BF_ERR_NOMEM || status == BF_ERR_HOST)
 		bifang_report(&err);
 	if (status != BF_OK)

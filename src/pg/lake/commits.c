@@ -283,7 +283,7 @@ bifang_files_of_failed_commits(const BifangLakeTable *row, const BfIceTable *t)
 	foreach (lc, names)
 	{
 		const char *name = lfirst(lc);
-		Kind kind = strlen(name) < NAME_BYTES ? kind_of(name) : OTHER;
+		Kind kind = strlen(name) < NAME_BYTES ? kind_of(bifang_unhidden(name)) : OTHER;
 
 		if (kind == OTHER)
 			continue;

@@ -364,7 +364,7 @@ purge_table(const BifangOptions *o, const BifangLakeTable *row, const BfIceTable
 		bifang_catalog_delete_ledger(l->id);
 		(void) bifang_catalog_prune_appends(l->id, PG_INT64_MAX, snap);
 		(void) bifang_catalog_delete_tail(l->id, snap);
-		if (l->state != BIFANG_LEDGER_OFFLOADED && strcmp(l->origin, bifang_catalog_origin()) == 0)
+		if (l->state != BIFANG_LEDGER_OFFLOADED && bifang_owner_has_directory(l))
 			bifang_catalog_insert_garbage(l->live_dir, true, "table dropped");
 	}
 	UnregisterSnapshot(snap);

@@ -19,6 +19,8 @@
 #include "utils/memutils.h"
 #include "utils/snapmgr.h"
 
+#include "exec/read/ledger_schema.h"
+#include "io/publish.h"
 #include "pg/catalog/catalog.h"
 #include "pg/catalog/rows.h"
 #include "pg/lake/places.h"
@@ -78,15 +80,63 @@ settled_end(const BifangLedger *l, Snapshot snap)
 	return end;
 }
 
+/* What is there already stays. */
+static void
+put_file(const char *dir, const char *name, const char *text)
+{
+	BfArena *arena = bifang_arena(CurrentMemoryContext, "new ledger", BIFANG_ARENA_MAX_METADATA);
+	BfError err = {0};
+	BfStatus status =
+		bf_publish_bytes(arena, psprintf("%s/%s", dir, name), text, strlen(text), &err);
+
+	if (status != BF_OK && status != BF_ERR_CONFLICT)
+		bifang_report(&err);
+	bifang_arena_free(arena);
+}
+
+/* For a ledger that had no need of one. */
+static void
+make_directory(const BifangLedger *l, Snapshot snap)
+{
+	const BifangMark ours = bifang_mark_ours(l->table_uuid, l->ns, l->table);
+
+	put_file(l->live_dir, BIFANG_OWNER_FILE, bifang_mark_text(&ours));
+	if (bifang_owner_has_directory(l))
+		put_file(l->live_dir, BF_LEDGER_SCHEMA_FILE, bifang_ledger_tail(l, snap)->schema_json);
+}
+
+/* Nobody is told that all rows stay where some would not. What was copied from a database that
+ * lives is that one's. */
+static void
+refuse_loss(const BifangLedger *l)
+{
+	const BifangMark row = {.origin = l->origin};
+
+	if (l->files_entry < l->end_entry && !bifang_owner_lives(&row))
+		ereport(
+			ERROR,
+			(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+			 errmsg("rows of lake table %s.%s would be lost with the extension", l->ns, l->table),
+			 errdetail("They are in bifang.tail, and directory \"%s\" is not this database's own.",
+					   bifang_shown(l->live_dir)),
+			 errhint("bifang.adopt() takes it over; bifang.roll() and bifang.offload() write the "
+					 "rows to the warehouse; TRUNCATE bifang.tail gives them up.")));
+}
+
 static void
 tell_ledger(const BifangLedger *l, Snapshot snap)
 {
 	BifangMark m;
 
 	Assert(l->state == BIFANG_LEDGER_OPEN || l->state == BIFANG_LEDGER_CLOSED);
+	if (l->in_wal && l->end_entry > 0 && strcmp(l->origin, bifang_catalog_origin()) == 0)
+		make_directory(l, snap);
 	if (bifang_mark_read(l->live_dir, &m) != BIFANG_MARK_READ ||
 		bifang_owner_by(&m, l->live_dir, l->table_uuid) != BIFANG_OWNER_OURS)
+	{
+		refuse_loss(l);
 		return;
+	}
 	m = bifang_mark_ours(l->table_uuid, l->ns, l->table);
 	m.end = settled_end(l, snap);
 	m.lost = l->lost != NULL ? l->lost : "";
@@ -154,8 +204,7 @@ bifang_on_drop_extension(PG_FUNCTION_ARGS)
 	LockRelationOid(bifang_rows_relid("ledger"), AccessExclusiveLock);
 	LockRelationOid(bifang_rows_relid("append"), AccessExclusiveLock);
 	LockRelationOid(bifang_rows_relid("tail"), AccessExclusiveLock);
-	if (bifang_catalog_is_adopted())
-		tell_ledgers();
+	tell_ledgers();
 	bifang_catalog_visit_tables(tell_table, &s);
 	if (s.n > 0 && bifang_catalog_is_adopted())
 		bifang_mark_set_last_ledger(bifang_catalog_new_ledger_id());

@@ -4,7 +4,8 @@
  *   open --roll (or a full ledger's last writer)--> closed --offload--> offloaded
  *   open, empty: stays open
  *
- * A ledger that is rolled settles its tail (pg/write/ledger_tail.c) first.
+ * A ledger that is rolled settles its tail (pg/write/ledger_tail.c) first; one that has no
+ * files goes from there to its offload file.
  *
  * Both functions work in the caller's transaction: when it rolls back the ledger is what it was,
  * and a copy that was made is garbage. They hold the table's lock to its end, but a ledger's only
@@ -30,10 +31,12 @@
 #include "pg/lake/garbage.h"
 #include "pg/lake/lake.h"
 #include "pg/lake/partitions.h"
+#include "pg/server/backup.h"
 #include "pg/server/error.h"
 #include "pg/server/files.h"
 #include "pg/server/host.h"
 #include "pg/server/progress.h"
+#include "pg/write/owner.h"
 
 PG_FUNCTION_INFO_V1(bifang_roll);
 PG_FUNCTION_INFO_V1(bifang_offload);
@@ -248,28 +251,40 @@ rows_of(BfArena *arena, const char *schema_json)
 	return status == BF_OK ? rows : NULL;
 }
 
+static BfStatus
+write_file(BfArena *arena, const BifangLedger *l, const BfLogTail *tail, bool merge,
+		   int64 n_entries, const char *path, int64_t *bytes, BfError *err)
+{
+	const char *json = tail != NULL ? tail->schema_json : NULL;
+
+	if (json == NULL)
+	{
+		BfView schema;
+
+		BF_TRY(bf_source_read_all(arena, psprintf("%s/schema.json", l->live_dir), SCHEMA_BYTES_MAX,
+								  NULL, &schema, err));
+		json = pnstrdup((const char *) schema.ptr, schema.len);
+	}
+	if (tail != NULL && merge)
+		BF_TRY(bf_tail_merged(arena, tail, n_entries, &tail, err));
+	return bf_offload_write_shown(arena, l->live_dir, tail, n_entries, json, rows_of(arena, json),
+								  path, bytes, err);
+}
+
 /* -1: the ledger is damaged, which keeps no others from being offloaded. */
 static int64
-copy_ledger(const BifangLedger *l, int64 n_entries, const char *path)
+copy_ledger(const BifangTable *t, const BifangLedger *l, int64 n_entries, const char *path)
 {
 	Snapshot snap = RegisterSnapshot(GetLatestSnapshot());
 	MemoryContext cxt =
 		AllocSetContextCreate(CurrentMemoryContext, "bifang offload", ALLOCSET_DEFAULT_SIZES);
 	BfArena *arena = bifang_arena(cxt, "offload", BIFANG_ARENA_MAX_SCAN);
-	BfView schema;
-	const char *schema_json;
 	int64_t bytes = 0;
 	BfError err = {0};
-	BfStatus status = bf_source_read_all(arena, psprintf("%s/schema.json", l->live_dir),
-										 SCHEMA_BYTES_MAX, NULL, &schema, &err);
+	BfStatus status =
+		write_file(arena, l, bifang_ledger_tail(l, snap), !bifang_table_target(t).partitioned,
+				   n_entries, path, &bytes, &err);
 
-	if (status == BF_OK)
-	{
-		schema_json = pnstrdup((const char *) schema.ptr, schema.len);
-		status =
-			bf_offload_write_shown(arena, l->live_dir, bifang_ledger_tail(l, snap), n_entries,
-								   schema_json, rows_of(arena, schema_json), path, &bytes, &err);
-	}
 	if (status != BF_OK && bifang_ledger_is_damaged(l, &err))
 	{
 		bifang_ledger_passed_over(l, &err, "is not offloaded");
@@ -282,9 +297,10 @@ copy_ledger(const BifangLedger *l, int64 n_entries, const char *path)
 	return bytes;
 }
 
-/* What was in the tail has another place, or is gone for good; the end stays. */
+/* What was in the tail has another place, or is gone for good; the end stays. Its position is what
+ * plans take the size of rows from. */
 static void
-drop_tail(const BifangLedger *l)
+drop_tail(const BifangLedger *l, int64 file_bytes)
 {
 	Snapshot snap;
 
@@ -293,7 +309,7 @@ drop_tail(const BifangLedger *l)
 	snap = RegisterSnapshot(GetLatestSnapshot());
 	(void) bifang_catalog_delete_tail(l->id, snap);
 	UnregisterSnapshot(snap);
-	bifang_catalog_insert_append(l, (BfLedgerEnd){l->end_entry, l->end_segment, l->end_position},
+	bifang_catalog_insert_append(l, (BfLedgerEnd){l->end_entry, 0, file_bytes},
 								 GetCurrentCommandId(true));
 }
 
@@ -325,17 +341,17 @@ offload_ledger(const BifangTable *t, BifangLedger *l, int64 n_entries)
 	else
 	{
 		l->offload_path = offload_path(t, l->id);
-		bytes = copy_ledger(l, n_entries, l->offload_path);
+		bytes = copy_ledger(t, l, n_entries, l->offload_path);
 		if (bytes < 0)
 			return bytes;
 		bifang_remove_on_abort(l->offload_path, 0);
+		bifang_backup_wait(l->offload_path);
 		l->state = BIFANG_LEDGER_OFFLOADED;
 	}
 	bifang_catalog_update_ledger(l);
 	prune_appends(l->id);
-	drop_tail(l);
-	/* A copied database must not take the files of the one it was copied from. */
-	if (strcmp(l->origin, bifang_catalog_origin()) == 0)
+	drop_tail(l, bytes);
+	if (bifang_owner_has_directory(l))
 		bifang_catalog_insert_garbage(l->live_dir, true, "ledger offloaded");
 	return bytes;
 }

@@ -144,7 +144,7 @@ set_schema(Recovery *r, Finding *f, BfLedgerPlace place, const char *path, Bifan
 	BfSchema *schema;
 	BfError err = {0};
 
-	if (bf_exec_ledger_schema(r->arena, place, path, &schema, &err) == BF_OK)
+	if (bf_exec_ledger_schema(r->arena, place, path, NULL, &schema, &err) == BF_OK)
 		l->schema_id = schema->schema_id;
 	else
 		set_problem(f, l->id, &err);
@@ -379,7 +379,7 @@ write_rows(Recovery *r, Finding *f)
 		l->catalog = f->row.catalog;
 		l->ns = f->row.ns;
 		l->table = f->row.name;
-		bifang_catalog_insert_ledger(l, cid);
+		bifang_catalog_insert_ledger(l, NULL, cid);
 		bifang_catalog_insert_append(l, end, cid);
 		/* It waited in the queue of the catalog that is gone. */
 		if (l->state == BIFANG_LEDGER_OFFLOADED && bifang_file_id(l->live_dir, &id))

@@ -53,14 +53,14 @@ typedef struct Repair
 
 /* Without its schema no entry can be read. */
 static bool
-schema_is_gone(Repair *r, const BifangLedger *l, BfGoneList *gone)
+schema_is_gone(Repair *r, const BifangLedger *l, Snapshot snap, BfGoneList *gone)
 {
 	bool offloaded = l->state == BIFANG_LEDGER_OFFLOADED;
 	BfSchema *schema;
 	BfError err = {0};
-	BfStatus status =
-		bf_exec_ledger_schema(r->arena, offloaded ? BF_LEDGER_OFFLOAD : BF_LEDGER_LIVE,
-							  offloaded ? l->offload_path : l->live_dir, &schema, &err);
+	BfStatus status = bf_exec_ledger_schema(
+		r->arena, offloaded ? BF_LEDGER_OFFLOAD : BF_LEDGER_LIVE,
+		offloaded ? l->offload_path : l->live_dir, bifang_ledger_tail(l, snap), &schema, &err);
 
 	if (status == BF_OK)
 		return false;
@@ -139,7 +139,7 @@ find_gone(Repair *r, const BifangLedger *l, Snapshot snap, BfGoneList *gone)
 {
 	BfError err = {0};
 
-	if (schema_is_gone(r, l, gone))
+	if (schema_is_gone(r, l, snap, gone))
 		return;
 	if (l->state == BIFANG_LEDGER_OFFLOADED)
 		BIFANG_CHECK(bf_offload_gone(r->arena, l->offload_path, l->end_entry, gone, &err), &err);

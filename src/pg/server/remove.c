@@ -11,6 +11,7 @@
 #include "miscadmin.h"
 #include "storage/fd.h"
 
+#include "io/publish.h"
 #include "log/segment.h"
 #include "pg/server/host.h"
 
@@ -88,6 +89,14 @@ ends_in(const char *name, size_t len, const char *suffix)
 	return len > n && memcmp(name + len - n, suffix, n) == 0;
 }
 
+const char *
+bifang_unhidden(const char *name)
+{
+	size_t n = strlen(BF_PUBLISH_HIDDEN);
+
+	return strncmp(name, BF_PUBLISH_HIDDEN, n) == 0 ? name + n : name;
+}
+
 size_t
 bifang_final_length(const char *name)
 {
@@ -101,8 +110,9 @@ bifang_final_length(const char *name)
 }
 
 bool
-bifang_is_data_file(const char *name)
+bifang_is_data_file(const char *found)
 {
+	const char *name = bifang_unhidden(found);
 	size_t len = bifang_final_length(name);
 
 	return len == strlen(BIFANG_DATA_FILE_PREFIX) + UUID_CHARACTERS +

@@ -27,6 +27,8 @@ extern bool bifang_same_file(const char *a, const char *b);
  * a copy of the data directory has a copy of it. */
 extern bool bifang_in_data_directory(const char *path);
 
+/* A name without what may stand in front of it while its file is being made (io/publish.h). */
+extern const char *bifang_unhidden(const char *name);
 /* Of a name, without the ".tmp.<digits>" of a file that was being made (io/publish.h). */
 extern size_t bifang_final_length(const char *name);
 

@@ -19,6 +19,7 @@ char *bifang_as_of_snapshot;
 char *bifang_as_of_timestamp;
 char *bifang_ref;
 int bifang_ledger_kb_max;
+char *bifang_log_storage;
 int bifang_tail_kb;
 int bifang_metadata_cache_kb;
 int bifang_footer_cache_kb;
@@ -110,6 +111,17 @@ check_snapshot(char **value, void **extra, GucSource source)
 }
 
 static bool
+check_log_storage(char **value, void **extra, GucSource source)
+{
+	(void) extra;
+	(void) source;
+	if (strcmp(*value, "wal") == 0 || strcmp(*value, "files") == 0)
+		return true;
+	GUC_check_errdetail("It is wal or files.");
+	return false;
+}
+
+static bool
 check_lag_action(char **value, void **extra, GucSource source)
 {
 	static const char *const words[] = {"warn", "wait", "error"};
@@ -195,10 +207,13 @@ static const Setting settings[] = {
 	{"bifang.ledger_size_max", "Size at which a ledger is closed and rows go to another one.",
 	 "A statement is not split: its rows stay in one ledger.",
 	 KB(bifang_ledger_kb_max, 131072, 64, INT_MAX / 2)},
+	{"bifang.log_storage", "Where new rows are until they are offloaded: wal or files.",
+	 "For tables without the option log_storage, of servers without live_dir.",
+	 TEXT(bifang_log_storage, check_log_storage), .initial = "wal", .administered = true},
 	{"bifang.tail_limit",
 	 "Size up to which a transaction's rows are kept in bifang.tail until larger ones come.",
-	 "They cost no more than PostgreSQL's own commit; 0 writes all rows to files at once.",
-	 KB(bifang_tail_kb, 0, 0, 65536)},
+	 "With log_storage files; such a commit syncs no file. 0 writes all rows to files at once.",
+	 KB(bifang_tail_kb, 8, 0, 65536)},
 	{"bifang.garbage_grace",
 	 "Age at which files of commits that never came about, or have expired, are queued by "
 	 "remove_garbage(), and time that they wait then.",

@@ -31,6 +31,7 @@
 
 #include "pg/catalog/jobs.h"
 #include "pg/catalog/work.h"
+#include "pg/server/backup.h"
 #include "pg/server/roles.h"
 #include "pg/server/settings.h"
 #include "pg/write/locks.h"
@@ -128,13 +129,25 @@ lock_subject(const BifangSubject *b)
 		   bifang_try_lock_table(b->table_id, BIFANG_TABLE_MAINTAIN);
 }
 
+/* Would it end in waiting for a base backup? */
+static bool
+meets_backup(const BifangSubject *b)
+{
+	BifangOptions o;
+
+	if (b->table_id == 0)
+		return false;
+	bifang_options_get(b->relid, &o);
+	return bifang_backup_copies(o.warehouse);
+}
+
 static void
 do_job(void *arg)
 {
 	Run *r = arg;
 	BifangWork done = r->work;
 
-	r->busy = !lock_subject(r->subject);
+	r->busy = !lock_subject(r->subject) || meets_backup(r->subject);
 	if (r->busy)
 		return;
 	if (r->subject->table_id == 0)

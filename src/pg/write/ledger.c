@@ -30,6 +30,9 @@
 
 #define NUMBERS_TRIED_MAX 100000
 
+/* Batches of a statement become a row of the tail when they are so many. */
+#define TAIL_ROW_BYTES ((int64) 128 << 10)
+
 #define ENCODER_BYTES_MAX ((size_t) 1 << 30)
 #define ENCODER_BYTES_KEPT ((size_t) 4 << 20)
 
@@ -99,7 +102,7 @@ writer_open(BifangWriter *w, const BifangLedger *l, BfError *err)
 	w->ledger.origin = w->ledger.offload_path = NULL;
 	w->start = w->end = w->recorded = ledger_place(l);
 	w->tail_kept = w->end.tail_bytes;
-	if (bifang_tail_kb == 0 && !open_log(w, err))
+	if (!l->in_wal && bifang_tail_kb == 0 && !open_log(w, err))
 		return false;
 	old = MemoryContextSwitchTo(w->cxt);
 	initStringInfo(&w->batches);
@@ -148,13 +151,14 @@ claim_ledger(const BifangTarget *target, int64 ledger_id)
 
 		good = seen != NULL && seen->end_entry == l->end_entry;
 	}
-	if (good)
+	if (good && !l->in_wal)
 	{
 		BifangMark ours = bifang_mark_ours(target->table_uuid, target->ns, target->table);
 
 		bifang_owner_claim(l->live_dir, &ours);
-		return l;
 	}
+	if (good)
+		return l;
 	bifang_unlock_ledger(ledger_id);
 	return NULL;
 }
@@ -180,6 +184,20 @@ make_directory(const BifangTarget *target, const char *dir)
 	return status == BF_OK;
 }
 
+static char *
+schema_text(const BfSchema *schema)
+{
+	BfArena *arena = bifang_arena(CurrentMemoryContext, "new ledger", BIFANG_ARENA_MAX_METADATA);
+	const char *json;
+	char *copy;
+	BfError err = {0};
+
+	BIFANG_CHECK(bf_exec_ledger_schema_text(arena, schema, &json, &err), &err);
+	copy = pstrdup(json);
+	bifang_arena_free(arena);
+	return copy;
+}
+
 /* A catalog's first ledger begins behind those of one that was dropped. */
 static int64
 new_number(void)
@@ -197,8 +215,10 @@ static BifangLedger *
 create_ledger(const BifangTarget *target, CommandId cid)
 {
 	BifangLedger *l = palloc0(sizeof *l);
+	BifangFileId taken;
 
 	l->state = BIFANG_LEDGER_OPEN;
+	l->in_wal = target->in_wal;
 	l->schema_id = target->schema->schema_id;
 	l->table_id = target->table_id;
 	l->table_uuid = target->table_uuid;
@@ -217,11 +237,11 @@ create_ledger(const BifangTarget *target, CommandId cid)
 		l->id = new_number();
 		(void) bifang_lock_ledger(l->id, true);
 		l->live_dir = psprintf("%s/" INT64_FORMAT, target->live_dir, l->id);
-		if (make_directory(target, l->live_dir))
+		if (l->in_wal ? !bifang_file_id(l->live_dir, &taken) : make_directory(target, l->live_dir))
 			break;
 		bifang_unlock_ledger(l->id);
 	}
-	bifang_catalog_insert_ledger(l, cid);
+	bifang_catalog_insert_ledger(l, l->in_wal ? schema_text(target->schema) : NULL, cid);
 	return l;
 }
 
@@ -232,6 +252,13 @@ static struct
 	int64 table_id;
 	int64 ledger_id;
 } last = {0, 0};
+
+/* A ledger has one schema, and one kind of storage. */
+static bool
+suits(const BifangLedger *l, const BifangTarget *target)
+{
+	return l->schema_id == target->schema->schema_id && l->in_wal == target->in_wal;
+}
 
 /* A writer on the ledger, if it is free and good. */
 static BifangWriter *
@@ -246,7 +273,7 @@ write_ledger(const BifangTarget *target, int64 ledger_id)
 	claimed = claim_ledger(target, ledger_id);
 	if (claimed == NULL)
 		return NULL;
-	if (claimed->schema_id == target->schema->schema_id)
+	if (suits(claimed, target))
 	{
 		w = writer_new(target);
 		if (writer_open(w, claimed, &err))
@@ -283,7 +310,7 @@ bifang_writer_get(const BifangTarget *target, CommandId cid)
 	dlist_foreach(it, &writers)
 	{
 		w = dlist_container(BifangWriter, node, it.cur);
-		if (!w->retired && !w->broken && w->ledger.schema_id == target->schema->schema_id &&
+		if (!w->retired && !w->broken && suits(&w->ledger, target) &&
 			w->table_id == target->table_id)
 			return w;
 	}
@@ -298,7 +325,7 @@ bifang_writer_get(const BifangTarget *target, CommandId cid)
 	{
 		const BifangLedger *l = lfirst(lc);
 
-		w = l->schema_id == target->schema->schema_id ? write_ledger(target, l->id) : NULL;
+		w = suits(l, target) ? write_ledger(target, l->id) : NULL;
 		if (w == NULL)
 			continue;
 		last.table_id = target->table_id;
@@ -306,7 +333,7 @@ bifang_writer_get(const BifangTarget *target, CommandId cid)
 		return w;
 	}
 	w = writer_new(target);
-	w->created = true;
+	w->created = !target->in_wal;
 	if (!writer_open(w, create_ledger(target, cid), &err))
 		bifang_report(&err);
 	last.table_id = target->table_id;
@@ -410,11 +437,16 @@ bifang_writer_append(BifangWriter *w, const BfSchema *schema, const BfBatch *bat
 		bifang_tail_append(w, &encoded, host->now_us(host) / 1000);
 	w->broken = false;
 	w->cid = Max(w->cid, cid);
+	/* The statement does not come back to a writer that has retired. */
+	if (own && !w->in_files &&
+		(w->retired || w->end.tail_bytes - w->recorded.tail_bytes >= TAIL_ROW_BYTES))
+		bifang_tail_record(w);
 }
 
 void
 bifang_writer_record(BifangWriter *w)
 {
+	w->retired |= ledger_full(w->end);
 	if (bifang_place_same(w->end, w->recorded))
 		return;
 	set_mark(w);
@@ -424,7 +456,6 @@ bifang_writer_record(BifangWriter *w)
 	else
 		bifang_tail_record(w);
 	w->recorded = w->end;
-	w->retired |= ledger_full(w->end);
 }
 
 bool
@@ -462,6 +493,8 @@ bifang_writer_settle(const BifangTarget *target, const BifangLedger *seen)
 	const BifangLedger *l;
 	BfError err = {0};
 
+	if (seen->in_wal)
+		return false;
 	if (bifang_catalog_before_ledgers != NULL)
 		bifang_catalog_before_ledgers(target->table_id);
 	if (w == NULL)

@@ -9,8 +9,8 @@
  *        --bifang_writer_record--> a row in bifang.append (visible to later commands)
  *        --PRE_COMMIT-----------> bytes durable, then PostgreSQL commits the append row
  *
- * or, for a transaction that writes little (ledger_tail.c), batches in memory, and a row in
- * bifang.tail that has them.
+ * or, for a transaction that writes little and in a ledger without files (ledger_tail.c), batches
+ * in memory, and rows of bifang.tail that have them.
  */
 #ifndef BIFANG_PG_WRITE_LEDGER_H
 #define BIFANG_PG_WRITE_LEDGER_H
@@ -31,6 +31,7 @@ typedef struct BifangTarget
 	const char *ns;
 	const char *table;
 	const char *live_dir;
+	bool in_wal;			/* its ledgers are all in bifang.tail */
 	bool partitioned;		/* rows of a batch are of one partition */
 	const BfSchema *schema; /* borrowed: the caller's statement */
 } BifangTarget;
@@ -63,7 +64,7 @@ extern bool bifang_writer_retire(int64 ledger_id);
 
 /* What the ledger has in bifang.tail goes to its files, in this transaction, which writes the
  * ledger from now on. False: somebody else has it, this transaction doesn't see its end, or it is
- * damaged; then it stays as it is. */
+ * damaged or has no files; then it stays as it is. */
 extern bool bifang_writer_settle(const BifangTarget *target, const BifangLedger *seen);
 /* Who did nothing but settle the ledger, in this very call, and has changed its row, needs its lock
  * no more. */

@@ -46,7 +46,8 @@ struct BifangWriter
 	 * would not be any more if a subtransaction aborted. */
 	StringInfoData batches;
 	int64 tail_kept;
-	CommandId cid; /* of the youngest statement whose rows are in here */
+	int64 newest_ms; /* time of those batches */
+	CommandId cid;	 /* of the youngest statement whose rows are in here */
 	BifangWriterMark *marks;
 	bool created; /* by this transaction: its directory goes with it */
 	bool merges;  /* rows of its batches may be in one: the table has no partitions */

@@ -20,6 +20,9 @@
  * Rows are deleted under the current command's id, which no snapshot of this transaction is beyond;
  * the files' end is told under one that is not younger. So a snapshot that lacks the rows has the
  * end, and one that has both reads from the files.
+ *
+ * A ledger that is in_wal never settles: transactions of any size stay in its tail until it is
+ * offloaded, and nothing of it is outside of PostgreSQL's own tables.
  */
 #include "pg/write/ledger_internal.h"
 
@@ -47,6 +50,8 @@ bifang_tail_takes(const BifangWriter *w, size_t bytes)
 	int64 own = w->end.tail_bytes - w->start.tail_bytes;
 
 	Assert(!w->in_files && own >= 0);
+	if (w->ledger.in_wal)
+		return true;
 	return own + (int64) bytes <= (int64) bifang_tail_kb * 1024 && bifang_tail_kb > 0 &&
 		   w->start.tail_bytes < TAIL_BYTES_MAX;
 }
@@ -78,6 +83,7 @@ bifang_tail_append(BifangWriter *w, const BfEncodedRows *rows, int64 timestamp_m
 	maker.out->len = 0;
 	BIFANG_CHECK(bf_exec_batch_make(&maker, rows, w->end.entry, timestamp_ms, &err), &err);
 	appendBinaryStringInfo(&w->batches, (const char *) maker.out->data, (int) maker.out->len);
+	w->newest_ms = Max(w->newest_ms, timestamp_ms);
 	w->end.entry += rows->n;
 	w->end.tail_bytes += (int64) maker.out->len;
 }
@@ -102,7 +108,7 @@ bifang_tail_record(BifangWriter *w)
 	Assert(!w->in_files && from >= 0 && from + batches.len == w->batches.len);
 	Assert(w->recorded.entry < w->end.entry);
 	bifang_catalog_insert_tail(w->ledger.id, w->table_id, w->recorded.entry, w->end.entry,
-							   w->end.tail_bytes, batches, w->cid);
+							   w->end.tail_bytes, batches, w->newest_ms, w->cid);
 	w->recorded = w->end;
 	if (may_be_needed_again(w))
 		return;

@@ -74,6 +74,13 @@ bifang_owner_lives(const BifangMark *m)
 	return bifang_database_exists(bifang_database_of_name(slash + 1));
 }
 
+bool
+bifang_owner_has_directory(const BifangLedger *l)
+{
+	return strcmp(l->origin, bifang_catalog_origin()) == 0 &&
+		   (!l->in_wal || bifang_owner_of(l->live_dir, l->table_uuid) == BIFANG_OWNER_OURS);
+}
+
 static void
 refuse(const char *dir, const char *whom, const char *detail)
 {

@@ -14,6 +14,7 @@
 
 #include "postgres.h"
 
+#include "pg/catalog/ledgers.h"
 #include "pg/write/mark.h"
 
 typedef enum BifangOwner
@@ -34,6 +35,10 @@ extern Oid bifang_database_of_name(const char *name);
 extern bool bifang_database_exists(Oid database);
 /* Does another database of this cluster, as it is now, have it? */
 extern bool bifang_owner_lives(const BifangMark *m);
+/* Has the ledger a directory that goes with it? A copied database must not take the files of the
+ * one it was copied from. A ledger that is in_wal has one after a DROP EXTENSION that was rolled
+ * back. */
+extern bool bifang_owner_has_directory(const BifangLedger *l);
 /* Before bytes in a known directory are changed: raises when it belongs to somebody else, with a
  * hint how to take it over. One that nobody has marked is marked as ours. */
 extern void bifang_owner_claim(const char *dir, const BifangMark *ours);

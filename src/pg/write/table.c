@@ -324,6 +324,7 @@ bifang_table_target(const BifangTable *t)
 						  .ns = t->row.ns,
 						  .table = t->row.name,
 						  .live_dir = t->options.live_dir,
+						  .in_wal = t->options.log_storage == BIFANG_LOG_WAL,
 						  .partitioned = spec != NULL && spec->n_fields > 0,
 						  .schema = t->ice->schema};
 }

@@ -3,7 +3,7 @@
 
 setup
 {
-	CREATE SERVER iso FOREIGN DATA WRAPPER bifang_fdw;
+	CREATE SERVER iso FOREIGN DATA WRAPPER bifang_fdw OPTIONS (log_storage 'files');
 	CREATE FOREIGN TABLE t (id int) SERVER iso;
 	CREATE TABLE heap (id int);
 	INSERT INTO t SELECT g FROM generate_series(1, 1000) g;

@@ -3,7 +3,7 @@
 
 setup
 {
-	CREATE SERVER iso FOREIGN DATA WRAPPER bifang_fdw;
+	CREATE SERVER iso FOREIGN DATA WRAPPER bifang_fdw OPTIONS (log_storage 'files');
 	CREATE FOREIGN TABLE t (id int) SERVER iso;
 }
 

@@ -2,7 +2,7 @@
 
 setup
 {
-	CREATE SERVER iso FOREIGN DATA WRAPPER bifang_fdw;
+	CREATE SERVER iso FOREIGN DATA WRAPPER bifang_fdw OPTIONS (log_storage 'files');
 	CREATE FOREIGN TABLE t (id int) SERVER iso;
 	CREATE TABLE heap (id int);
 	SET bifang.tail_limit = '8kB';

@@ -21,7 +21,7 @@ my %next = (1 => 0, 2 => 0, 3 => 0);
 sub writer
 {
 	my ($w, $from, $n) = @_;
-	my $script = 'SET bifang.tail_limit = ' . 8 * int(rand(2)) . ";\n";
+	my $script = 'SET bifang.tail_limit = ' . 8 * int(rand(2)) . '; SET bifang.log_storage = ' . ($w == 1 ? 'wal' : 'files') . ";\n";
 
 	for my $i ($from .. $from + $n - 1)
 	{

@@ -5,6 +5,8 @@ use PostgreSQL::Test::Utils;
 use Test::More;
 use Lake;
 
+rows_in_files();
+
 my $data = $ENV{BIFANG_TEST_DATA};
 my $node = new_lake('opens');
 my $dir = $node->data_dir . '/../lake';

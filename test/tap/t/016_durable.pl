@@ -7,6 +7,8 @@ use PostgreSQL::Test::Utils;
 use Test::More;
 use Lake;
 
+rows_in_files();
+
 my $dir = build_forget();
 my $log = "$dir/calls";
 my $shadow = "$dir/shadow";
@@ -64,8 +66,8 @@ sub published_well
 
 	for my $i (@renames)
 	{
-		my ($dir) = $calls[$i][1] =~ m{^(.*)/};
-		my $synced = first_call('sync', qr/^\Q$calls[$i][1]\E\.tmp/, @calls);
+		my ($dir, $name) = $calls[$i][1] =~ m{^(.*)/(.*)};
+		my $synced = first_call('sync', qr{^\Q$dir\E/(pgsql_tmp\.)?\Q$name\E\.tmp}, @calls);
 		my $named = last_call('syncdir', qr/^\Q$dir\E$/, @calls);
 
 		push @bad, $calls[$i][1] unless $synced >= 0 && $synced < $i && $i < $named && $named < $wal;

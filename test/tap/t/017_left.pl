@@ -6,6 +6,8 @@ use PostgreSQL::Test::Utils;
 use Test::More;
 use Lake;
 
+rows_in_files();
+
 my $node = new_lake('left', 'bifang.garbage_grace' => 0);
 
 sub sql { return $node->safe_psql('postgres', $_[0]); }

@@ -6,6 +6,8 @@ use PostgreSQL::Test::Utils;
 use Test::More;
 use Lake;
 
+rows_in_files();
+
 my $dir = build_forget();
 my $node = PostgreSQL::Test::Cluster->new('failed_sync');
 $node->init;

@@ -6,6 +6,8 @@ use PostgreSQL::Test::Utils;
 use Test::More;
 use Lake;
 
+rows_in_files();
+
 my $node = new_lake('same');
 my $dir = PostgreSQL::Test::Utils::tempdir();
 my $data = $node->data_dir;

@@ -6,6 +6,8 @@ use PostgreSQL::Test::Utils;
 use Test::More;
 use Lake;
 
+rows_in_files();
+
 # Room for some hundred locks altogether.
 my $node = new_lake('scale', fsync => 'off', max_connections => 10, max_locks_per_transaction => 10, max_worker_processes => 1,
 	max_wal_senders => 0, autovacuum => 'off', max_prepared_transactions => 0);

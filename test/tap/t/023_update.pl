@@ -5,6 +5,8 @@ use PostgreSQL::Test::Utils;
 use Test::More;
 use Lake;
 
+rows_in_files();
+
 my $node = new_lake('update');
 
 sub in { return $node->safe_psql('postgres', $_[0]); }

@@ -7,6 +7,8 @@ use PostgreSQL::Test::Utils;
 use Test::More;
 use Lake;
 
+rows_in_files();
+
 my $node = new_lake('repair', wal_level => 'replica', max_wal_senders => 4);
 
 sub sql { return $node->safe_psql('postgres', $_[0]); }

@@ -9,6 +9,8 @@ use PostgreSQL::Test::Utils;
 use Test::More;
 use Lake;
 
+rows_in_files();
+
 my $dir = PostgreSQL::Test::Utils::tempdir();
 my ($bin) = grep { -x "$_/pg_upgrade" } split /:/, $ENV{PATH};
 my $tables = 't, p, o, a';

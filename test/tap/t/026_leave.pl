@@ -7,6 +7,8 @@ use PostgreSQL::Test::Utils;
 use Test::More;
 use Lake;
 
+rows_in_files();
+
 my $node = new_lake('leave');
 my $dir = PostgreSQL::Test::Utils::tempdir();
 mkdir "$dir/$_" or die $! for qw(live wh);

@@ -8,6 +8,8 @@ use PostgreSQL::Test::Utils;
 use Test::More;
 use Lake;
 
+rows_in_files();
+
 my $node = new_lake('left');
 my $dir = PostgreSQL::Test::Utils::tempdir();
 mkdir "$dir/live" or die $!;

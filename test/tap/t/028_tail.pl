@@ -6,7 +6,7 @@ use PostgreSQL::Test::Utils;
 use Test::More;
 use Lake;
 
-my $node = new_lake('tail', 'bifang.tail_limit' => '8kB', 'max_connections' => 60);
+my $node = new_lake('tail', 'bifang.log_storage' => 'files', 'max_connections' => 60);
 
 sub sql { return $node->safe_psql('postgres', $_[0]); }
 sub both { return "INSERT INTO t SELECT $_[0], g FROM generate_series(1, $_[1]) g; INSERT INTO twin SELECT $_[0], g FROM generate_series(1, $_[1]) g;"; }

@@ -6,6 +6,8 @@ use PostgreSQL::Test::Utils;
 use Test::More;
 use Lake;
 
+rows_in_files();
+
 use constant STATEMENTS => 30;
 
 my $node = new_lake('live_time');

@@ -8,7 +8,7 @@ use Lake;
 
 my %quick = (
 	'restart_after_crash' => 'on',
-	'bifang.tail_limit' => '8kB',
+	'bifang.log_storage' => 'files',
 	'bifang.worker_naptime' => '1s',
 	'bifang.worker_launch_interval' => '1s',
 	'bifang.worker_settle_age' => '1s',

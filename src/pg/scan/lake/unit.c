@@ -9,7 +9,7 @@
 #include "exec/read/lineage.h"
 #include "exec/read/parquet_reader.h"
 #include "pg/catalog/cache.h"
-#include "pg/catalog/tail.h"
+#include "pg/catalog/ledgers.h"
 #include "pg/scan/learned.h"
 #include "pg/scan/location.h"
 #include "pg/scan/unit.h"
