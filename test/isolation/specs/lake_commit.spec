@@ -17,6 +17,7 @@ teardown
 }
 
 session s1
+setup		{ SET bifang.tail_limit = 0; }
 step b1		{ BEGIN; }
 step rr1	{ BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT count(*) FROM heap; }
 step i1		{ INSERT INTO t SELECT generate_series(11, 20); }
@@ -28,6 +29,7 @@ step c1		{ COMMIT; }
 step a1		{ ROLLBACK; }
 
 session s2
+setup		{ SET bifang.tail_limit = 0; }
 step b2		{ BEGIN; }
 step i2		{ INSERT INTO t SELECT generate_series(101, 110); }
 step k2		{ SELECT files, rows FROM bifang.commit('t'); }

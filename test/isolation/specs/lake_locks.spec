@@ -16,6 +16,7 @@ teardown
 }
 
 session w
+setup		{ SET bifang.tail_limit = 0; }
 step b		{ BEGIN; }
 step i		{ INSERT INTO t SELECT generate_series(1, 10); }
 step k		{ SELECT files, rows FROM bifang.commit('t'); }
@@ -28,6 +29,7 @@ step c		{ COMMIT; }
 step a		{ ROLLBACK; }
 
 session x
+setup		{ SET bifang.tail_limit = 0; }
 step bx		{ BEGIN; }
 step ix		{ INSERT INTO t SELECT generate_series(101, 110); }
 step kx		{ SELECT files, rows FROM bifang.commit('t'); }
