@@ -4,6 +4,8 @@ use warnings;
 use Test::More;
 use Lake;
 
+rows_in_files();
+
 my $node = new_lake('prepared');
 
 # Nothing here waits for a prepared transaction; who does so all the same fails rather than hangs.

@@ -7,6 +7,8 @@ use PostgreSQL::Test::Utils;
 use Test::More;
 use Lake;
 
+rows_in_files();
+
 my $node = new_lake('first', wal_level => 'replica', max_wal_senders => 4);
 my $setup = q{CREATE EXTENSION bifang_fdw; CREATE SERVER lake FOREIGN DATA WRAPPER bifang_fdw; CREATE FOREIGN TABLE t (w int, i int) SERVER lake};
 
