@@ -113,10 +113,13 @@ check_snapshot(char **value, void **extra, GucSource source)
 static bool
 check_log_storage(char **value, void **extra, GucSource source)
 {
+	static const char *const words[] = {"wal", "files"};
+
 	(void) extra;
 	(void) source;
-	if (strcmp(*value, "wal") == 0 || strcmp(*value, "files") == 0)
-		return true;
+	for (int i = 0; i < (int) lengthof(words); i++)
+		if (strcmp(*value, words[i]) == 0)
+			return true;
 	GUC_check_errdetail("It is wal or files.");
 	return false;
 }
