@@ -178,6 +178,73 @@ COMMENT ON COLUMN bifang.tail.total_bytes IS
 REVOKE ALL ON bifang.tail FROM PUBLIC;
 SELECT pg_catalog.pg_extension_config_dump('bifang.tail', '');
 
+-- DELETE, UPDATE and TRUNCATE -----------------------------------------------------------------
+-- These tables say where rows are, never what is in them.
+
+CREATE TABLE bifang.change (
+	table_id bigint NOT NULL,
+	lane bigint NOT NULL,
+	change_id bigint NOT NULL,
+	statement_id bigint NOT NULL,
+	ledger_id bigint NOT NULL,
+	first_entry bigint NOT NULL,
+	end_entry bigint NOT NULL,
+	first_ordinal bigint NOT NULL,
+	sequence_number bigint NOT NULL,
+	snapshot_id bigint NOT NULL,
+	made_at timestamptz NOT NULL,
+	kind "char" NOT NULL,
+	file bytea,
+	detail bytea,
+	PRIMARY KEY (table_id, lane, change_id)
+) USING heap;
+CREATE INDEX change_sequence_idx ON bifang.change (table_id, sequence_number);
+COMMENT ON TABLE bifang.change IS
+	'what one DELETE, UPDATE or TRUNCATE did to one file or ledger; stays as long as the snapshot that published it';
+COMMENT ON COLUMN bifang.change.lane IS
+	'has one transaction at a time, so its changes become visible in the order of their numbers';
+COMMENT ON COLUMN bifang.change.sequence_number IS 'of the snapshot that published it; 0: none has yet';
+COMMENT ON COLUMN bifang.change.kind IS
+	'd: rows deleted; b: rows before an update; a: entries that an update added; t: truncated';
+
+-- Numbers begin at the time, so that they are beyond those in positions of an earlier catalog.
+CREATE SEQUENCE bifang.change_id_seq;
+SELECT setval('bifang.change_id_seq', (extract(epoch FROM clock_timestamp()) * 1000000)::bigint);
+COMMENT ON SEQUENCE bifang.change_id_seq IS 'numbers of changes';
+
+CREATE TABLE bifang.deleted (
+	table_id bigint NOT NULL,
+	source bigint NOT NULL,
+	row_number bigint NOT NULL,
+	lane bigint NOT NULL,
+	change_id bigint NOT NULL,
+	ordinal bigint NOT NULL
+) USING heap;
+CREATE INDEX deleted_row_idx ON bifang.deleted (table_id, source, row_number);
+CREATE INDEX deleted_change_idx ON bifang.deleted (change_id);
+COMMENT ON TABLE bifang.deleted IS 'which rows a change deleted or updated, by position or entry';
+COMMENT ON COLUMN bifang.deleted.source IS 'the ledger; below 0 a hash of the file''s path';
+COMMENT ON COLUMN bifang.deleted.ordinal IS
+	'which of its statement''s new rows took its place; -1: none';
+
+REVOKE ALL ON bifang.change, bifang.deleted, bifang.change_id_seq FROM PUBLIC;
+SELECT pg_catalog.pg_extension_config_dump('bifang.change', '');
+SELECT pg_catalog.pg_extension_config_dump('bifang.change_id_seq', '');
+SELECT pg_catalog.pg_extension_config_dump('bifang.deleted', '');
+
+CREATE FUNCTION bifang.guard_deletes() RETURNS trigger
+	LANGUAGE C VOLATILE AS 'MODULE_PATHNAME', 'bifang_guard_deletes';
+COMMENT ON FUNCTION bifang.guard_deletes() IS
+	'refuses commits of other engines that would bring rows back whose deletion is not in the lake yet';
+REVOKE ALL ON FUNCTION bifang.guard_deletes() FROM PUBLIC;
+CREATE TRIGGER guard_deletes AFTER UPDATE ON bifang.iceberg_tables
+	FOR EACH ROW EXECUTE FUNCTION bifang.guard_deletes();
+
+CREATE FUNCTION bifang."position"("table" regclass) RETURNS text
+	LANGUAGE C STABLE STRICT PARALLEL RESTRICTED AS 'MODULE_PATHNAME', 'bifang_position';
+COMMENT ON FUNCTION bifang."position"(regclass) IS
+	'how far a table, or each partition of a partitioned table, has come as the statement sees it; for changes_since';
+
 -- Background workers --------------------------------------------------------------------------
 -- Not for pg_dump: what failed there need not fail elsewhere.
 

@@ -42,6 +42,8 @@ INSERT INTO calls VALUES
 	('parquet_metadata(text)', $$'/etc/passwd'$$, '42501'),
 	('partitions(regclass)', $$'rights.t'$$, '42501'),
 	('recover(name)', $$'rights'$$, '42501'),
+	('"position"(regclass)', $$'rights.t'$$, '42501'),
+	('guard_deletes()', '', '42501'),
 	('refs(regclass)', $$'rights.t'$$, '42501'),
 	('register_table(name,text,text,text)', $$'rights', 'a', 'b', '/etc'$$, '42501'),
 	('remove_garbage()', '', '42501'),

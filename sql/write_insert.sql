@@ -156,10 +156,7 @@ CREATE VIEW low AS SELECT * FROM seen WHERE id < 10 WITH CHECK OPTION;
 INSERT INTO low VALUES (5, 0);
 INSERT INTO low VALUES (50, 0);
 
--- Refused: everything that is not adding rows.
-UPDATE seen SET n = 0;
-DELETE FROM seen WHERE id = 0;
-TRUNCATE seen;
+-- What is refused.
 INSERT INTO seen VALUES (1, 1) ON CONFLICT DO NOTHING;
 MERGE INTO seen USING seen_heap h ON seen.id = h.id WHEN NOT MATCHED THEN INSERT VALUES (1, 1);
 EXPLAIN (COSTS OFF) INSERT INTO seen_heap SELECT 1, 1;

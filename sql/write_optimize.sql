@@ -44,7 +44,7 @@ SELECT files, rows FROM bifang.optimize('lake');
 SELECT n, sum = :'before_sum' AS same FROM rows_of('lake');
 SELECT * FROM formats('lake');
 SELECT count(*), count(*) FILTER (WHERE s = 'a') FROM lake WHERE id IN (4, 24, 34) AND f = 0 AND tz = '1970-01-01 00:00+00';
-SELECT kind, rows, files, snapshot_id IS NOT NULL AS snapshot, error FROM bifang.jobs WHERE table_name = 'lake' AND kind = 'optimize' ORDER BY job_id;
+SELECT kind, rows, files, snapshot_id IS NOT NULL AS snapshot, error FROM bifang.jobs WHERE namespace = 'op' AND table_name = 'lake' AND kind = 'optimize' ORDER BY job_id;
 -- Main alone has all of them.
 SET bifang.ref = 'main';
 SELECT n, sum = :'before_sum' AS same FROM rows_of('lake');

@@ -226,8 +226,7 @@ left_of_main(const BfiCommit *c, const char *key, int64_t removed, int64_t *out)
 	if (text == NULL || text[0] == '\0' ||
 		bf_ascii_number(text, strlen(text), INT64_MAX, out) != strlen(text) || *out < removed)
 		return false;
-	*out -= removed;
-	return true;
+	return !__builtin_sub_overflow(*out, removed, out);
 }
 
 /* The bytes of main's files, as its summary says, of new ones and of the logical ones; false when
@@ -236,7 +235,7 @@ left_of_main(const BfiCommit *c, const char *key, int64_t removed, int64_t *out)
 static bool
 total_size(const BfiCommit *c, const BfIceDataFile *logical, int32_t n, int64_t *size)
 {
-	if (!left_of_main(c, "total-files-size", c->removed.bytes, size))
+	if (!left_of_main(c, "total-files-size", c->removed.bytes - c->added_delete_bytes, size))
 		return false;
 	for (int32_t i = 0; i < n; i++)
 		if (__builtin_add_overflow(*size, logical[i].file_size, size))
@@ -273,7 +272,10 @@ bfi_commit_put_totals(BfiCommit *c, const BfiListEntry *list, int32_t n_list,
 	if (total_size(c, logical, n_logical, &size))
 		BF_TRY(bfi_commit_set_count(summary, "total-files-size", size, err));
 	for (size_t i = 0; i < sizeof of_main / sizeof of_main[0]; i++)
-		if (left_of_main(c, of_main[i], c->removed.rows[BF_ICE_POSITION_DELETES + i], &rows))
+		if (left_of_main(c, of_main[i],
+						 c->removed.rows[BF_ICE_POSITION_DELETES + i] -
+							 (i == 0 ? c->added_positions : 0),
+						 &rows))
 			BF_TRY(bfi_commit_set_count(summary, of_main[i], rows, err));
 	return BF_OK;
 }
@@ -308,6 +310,7 @@ bfi_commit_end_branch(BfiCommit *c, const char *operation, json_t **out, BfError
 	BF_TRY(bfi_commit_put_added(c, operation, summary, err));
 	BF_TRY(bfi_commit_put_totals(c, b->list, b->n_list, b->logical, b->n_logical, summary, err));
 	BF_TRY(bfi_commit_set_coverage(c, summary, BF_ICE_COVERED, &b->covered, err));
+	BF_TRY(bfi_commit_put_ledger_deletes(c, summary, err));
 	*out = summary;
 	return bfi_commit_set_coverage(c, summary, BF_ICE_COVERED_PARQUET, &b->parquet, err);
 }

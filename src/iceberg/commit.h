@@ -9,7 +9,7 @@
 #ifndef BF_ICEBERG_COMMIT_H
 #define BF_ICEBERG_COMMIT_H
 
-#include "iceberg/table.h"
+#include "iceberg/ledger_deletes.h"
 
 /* Whether metadata files that the log of the newest one does not name any more are to be removed.
  */
@@ -80,6 +80,44 @@ bf_ice_commit_compacted(BfArena *a, const BfIceTable *t, const BfIcePlan *plan,
 						const BfIceNewFile *files, int32_t n_files, const BfIceDataFile *const *old,
 						int32_t n_old, const char **metadata_path, int64_t *snapshot_id,
 						BfError *err) BF_MUST_CHECK;
+
+/* Deletes -------------------------------------------------------------------------------------- */
+
+/* A data file of main that has fewer rows now. */
+typedef struct BfIceThinned
+{
+	const BfIceDataFile *data; /* of a plan of the table as it is */
+	const char *recorded;	   /* its path as its manifest has it */
+	/* A file with all of its deleted positions, in place of those that were about it alone. NULL:
+	 * the data file itself goes. */
+	const char *path;
+	int64_t rows;
+	int64_t bytes;
+	int64_t vector_offset;
+	int64_t vector_length; /* 0 = it is a Parquet file */
+} BfIceThinned;
+
+typedef struct BfIceDeleting
+{
+	int64_t n_changes; /* for BF_ICE_CHANGES (history.h) */
+	BfIceThinned *files;
+	int32_t n_files;
+	bool empties;				/* no data file is left, so no delete file stays */
+	BfIceLedgerDeletes ledgers; /* all that count from now on */
+} BfIceDeleting;
+
+/* Can manifests be written that tell of its partition? Whoever deletes rows of it asks first. */
+extern BfStatus
+bf_ice_can_delete(const BfIceMetadata *m, const BfIceDataFile *f, BfError *err) BF_MUST_CHECK;
+/* Fills in `recorded` of each. */
+extern BfStatus
+bf_ice_find_recorded(BfArena *a, const BfIceTable *t, BfIceDeleting *d, BfError *err) BF_MUST_CHECK;
+/* bf_ice_commit_logical with deletes (NULL = none), so that no snapshot of the branch has half of
+ * an update. Where data files are among them, main gets a `delete` snapshot first. */
+extern BfStatus
+bf_ice_commit_changes(BfArena *a, const BfIceTable *t, const BfIceNewFile *files, int32_t n_files,
+					  const BfCoverage *covered, const BfIceDeleting *deleting,
+					  const char **metadata_path, int64_t *snapshot_id, BfError *err) BF_MUST_CHECK;
 
 /* Expiry ----------------------------------------------------------------------------------------
  *

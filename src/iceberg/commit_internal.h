@@ -26,7 +26,10 @@ typedef struct BfiCommit
 
 	BfiBranch branch;
 	BfiRemoved removed;
-	int64_t main_id; /* of a new snapshot of main, where one is made */
+	int64_t added_positions; /* of new delete files, and their bytes */
+	int64_t added_delete_bytes;
+	const BfIceLedgerDeletes *ledger_deletes; /* NULL = the table's */
+	int64_t main_id;						  /* of a new snapshot of main, where one is made */
 	int64_t parent_id;
 	int64_t snapshot_id;	 /* of the branch's */
 	int64_t sequence_number; /* the last one given */
@@ -121,6 +124,22 @@ bfi_main_put_removed(const BfiCommit *c, json_t *summary, BfError *err) BF_MUST_
 /* Main's list and snapshot, which covers c->branch.parquet. */
 extern BfStatus
 bfi_main_end(BfiCommit *c, const char *operation, json_t **summary, BfError *err) BF_MUST_CHECK;
+
+/* commit_deletes.c */
+
+/* The table's property, and main's snapshot where it needs one; before the branch's new manifests.
+ */
+extern BfStatus
+bfi_commit_deletes(BfiCommit *c, const BfIceDeleting *d, BfError *err) BF_MUST_CHECK;
+
+/* commit_ledgers.c */
+
+/* These count from now on; borrowed. */
+extern BfStatus bfi_commit_set_ledger_deletes(BfiCommit *c, const BfIceLedgerDeletes *d,
+											  BfError *err) BF_MUST_CHECK;
+/* Into a summary of the branch: the vectors of the ledgers that it names. */
+extern BfStatus
+bfi_commit_put_ledger_deletes(BfiCommit *c, json_t *summary, BfError *err) BF_MUST_CHECK;
 
 /* commit_rewrite.c */
 

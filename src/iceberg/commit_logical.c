@@ -10,6 +10,7 @@
  * Nothing names the files of 3 and 4 until the caller's pointer names the file of 5.
  */
 #include "iceberg/commit_internal.h"
+#include "iceberg/history.h"
 
 static BfStatus
 add_empty_main(BfiCommit *c, BfError *err)
@@ -31,7 +32,8 @@ add_empty_main(BfiCommit *c, BfError *err)
 }
 
 static BfStatus
-commit(BfiCommit *c, const BfCoverage *covered, const char **metadata_path, BfError *err)
+commit(BfiCommit *c, const BfCoverage *covered, const BfIceDeleting *deleting,
+	   const char **metadata_path, BfError *err)
 {
 	json_t *summary;
 
@@ -44,7 +46,7 @@ commit(BfiCommit *c, const BfCoverage *covered, const char **metadata_path, BfEr
 		BF_TRY(bfi_commit_check_file(c, &c->files[i], err));
 	}
 	BF_TRY(bfi_commit_begin(c, err));
-	BF_TRY(bfi_branch_collect(&c->branch, c->table->metadata->specs.n, err));
+	BF_TRY(bfi_branch_collect(&c->branch, 2 * c->table->metadata->specs.n, err));
 	c->parent_id = c->branch.branch_head != NULL ? c->branch.branch_head->id
 				   : c->branch.main != NULL		 ? c->branch.main->id
 												 : c->main_id;
@@ -55,10 +57,33 @@ commit(BfiCommit *c, const BfCoverage *covered, const char **metadata_path, BfEr
 		BF_TRY(add_empty_main(c, err));
 		c->sequence_number++;
 	}
+	if (deleting != NULL)
+		BF_TRY(bfi_commit_deletes(c, deleting, err));
 	BF_TRY(bfi_commit_add_manifests(c, c->snapshot_id, err));
 	BF_ASSERT(c->branch.n_list > 0 || c->n_files == 0);
-	BF_TRY(bfi_commit_end_branch(c, "append", &summary, err));
+	BF_TRY(bfi_commit_end_branch(c,
+								 deleting == NULL ? "append"
+								 : c->n_files > 0 ? "overwrite"
+												  : "delete",
+								 &summary, err));
+	if (deleting != NULL)
+		BF_TRY(bfi_commit_set_count(summary, BF_ICE_CHANGES, deleting->n_changes, err));
 	return bfi_commit_finish(c, metadata_path, err);
+}
+
+BfStatus
+bf_ice_commit_changes(BfArena *a, const BfIceTable *t, const BfIceNewFile *files, int32_t n_files,
+					  const BfCoverage *covered, const BfIceDeleting *deleting,
+					  const char **metadata_path, int64_t *snapshot_id, BfError *err)
+{
+	BfiCommit *c;
+
+	BF_NEW(a, c, 1, err);
+	bfi_commit_init(c, a, t, files, n_files);
+	if (commit(c, covered, deleting, metadata_path, err) != BF_OK)
+		return bf_error_object(err, t->metadata_path);
+	*snapshot_id = c->snapshot_id;
+	return BF_OK;
 }
 
 BfStatus
@@ -66,12 +91,6 @@ bf_ice_commit_logical(BfArena *a, const BfIceTable *t, const BfIceNewFile *files
 					  const BfCoverage *covered, const char **metadata_path, int64_t *snapshot_id,
 					  BfError *err)
 {
-	BfiCommit *c;
-
-	BF_NEW(a, c, 1, err);
-	bfi_commit_init(c, a, t, files, n_files);
-	if (commit(c, covered, metadata_path, err) != BF_OK)
-		return bf_error_object(err, t->metadata_path);
-	*snapshot_id = c->snapshot_id;
-	return BF_OK;
+	return bf_ice_commit_changes(a, t, files, n_files, covered, NULL, metadata_path, snapshot_id,
+								 err);
 }

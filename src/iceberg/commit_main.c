@@ -7,6 +7,7 @@
  * become ones of up to commit.manifest.target-size-bytes.
  */
 #include "iceberg/commit_internal.h"
+#include "iceberg/history.h"
 
 BfStatus
 bfi_main_record_files(BfiCommit *c, BfError *err)
@@ -283,7 +284,8 @@ bfi_main_end(BfiCommit *c, const char *operation, json_t **summary, BfError *err
 	BF_TRY(bfi_commit_put_added(c, operation, *summary, err));
 	BF_TRY(bfi_main_put_removed(c, *summary, err));
 	BF_TRY(bfi_commit_put_totals(c, list, n, NULL, 0, *summary, err));
-	/* Also where it is empty: by this key a snapshot is known as ours. */
+	BF_TRY(bfi_json_set(*summary, BF_ICE_WRITER, json_string("bifang_fdw"), err));
+	/* Also where it is empty: no ancestor has to be asked then. */
 	BF_TRY(bfi_json_set(*summary, BF_ICE_COVERED_PARQUET, json_string(""), err));
 	BF_TRY(bfi_commit_set_coverage(c, *summary, BF_ICE_COVERED_PARQUET, &c->branch.parquet, err));
 	return bfi_commit_log_main(c, err);

@@ -7,8 +7,9 @@
  *   4. main's list and snapshot, which tells what main covers then; the branch's, which follow
  *   5. the metadata
  *
- * Rows are counted: as many as the new files have, main must cover more entries than before. So
- * neither a logical file that was moved already nor one that was left out goes unnoticed.
+ * Rows are counted: as many as the new files have, main must cover more entries than before,
+ * deleted ones aside. So neither a logical file that was moved already nor one that was left out
+ * goes unnoticed.
  */
 #include "base/sort.h"
 #include "iceberg/commit_internal.h"
@@ -116,6 +117,20 @@ count_entries(const BfCoverage *c, int64_t *n, BfError *err)
 	return BF_OK;
 }
 
+/* So many of the entries at most are no rows any more. */
+static BfStatus
+count_deleted(const Moved *m, const BfCoverage *entries, int64_t *n, BfError *err)
+{
+	BfIceLedgerDeletes d;
+
+	*n = 0;
+	BF_TRY(bf_ice_ledger_deletes(m->c.arena, m->c.table->metadata, NULL, &d, err));
+	for (int32_t i = 0; i < d.n; i++)
+		if (bf_coverage_of(entries, d.items[i].ledger_id)->n > 0)
+			BF_TRY(bfi_count_add(n, d.items[i].rows, err));
+	return BF_OK;
+}
+
 /* Divides the branch's logical files into those that go, whose entries main covers then, and those
  * that stay. */
 static BfStatus
@@ -125,7 +140,7 @@ move_coverage(Moved *m, BfError *err)
 	BfCoverage old, fresh, left;
 	BfIceDataFile *going;
 	int32_t n_going = 0, n_left = 0;
-	int64_t added = 0, before, after;
+	int64_t added = 0, before, after, deleted;
 
 	BF_NEW_RAW(b->arena, going, b->n_logical, err);
 	for (int32_t i = 0; i < b->n_logical; i++)
@@ -146,7 +161,8 @@ move_coverage(Moved *m, BfError *err)
 	BF_ASSERT(before <= after);
 	for (int32_t i = 0; i < m->c.n_files; i++)
 		BF_TRY(bfi_count_add(&added, m->c.files[i].record_count, err));
-	if (added != after - before)
+	BF_TRY(count_deleted(m, &fresh, &deleted, err));
+	if (added > after - before || added < after - before - deleted)
 		BF_FAIL(err, BF_ERR_VALUE, "%lld rows were written of %lld entries that are to be moved",
 				(long long) added, (long long) (after - before));
 	return BF_OK;

@@ -10,7 +10,7 @@
 #include "iceberg/prune_internal.h"
 
 /* Reserved field id of the path column in position delete files. */
-#define DELETE_PATH_ID 2147483546
+
 /* Entries to make room for at once. */
 #define CAPACITY_FIRST 16
 #define CAPACITY_HINT_MAX 65536
@@ -90,8 +90,10 @@ static BfStatus
 resolve_bound(BfArena *keep, const BfLocation *l, const BfIceFile *f, BfiEntryDeletes *d,
 			  BfError *err)
 {
-	const BfIceBound *lower = find_bound(f->metrics.lower, f->metrics.n_lower, DELETE_PATH_ID);
-	const BfIceBound *upper = find_bound(f->metrics.upper, f->metrics.n_upper, DELETE_PATH_ID);
+	const BfIceBound *lower =
+		find_bound(f->metrics.lower, f->metrics.n_lower, BF_ICE_DELETE_PATH_ID);
+	const BfIceBound *upper =
+		find_bound(f->metrics.upper, f->metrics.n_upper, BF_ICE_DELETE_PATH_ID);
 	const char *text;
 	BfStatus status;
 	BfError why;

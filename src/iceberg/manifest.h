@@ -75,6 +75,9 @@ typedef struct BfIceFileMetrics
 	BfIceCount *sizes;
 } BfIceFileMetrics;
 
+/* The column of position deletes that names the data file. */
+#define BF_ICE_DELETE_PATH_ID 2147483546
+
 /* What only files of deletes have. */
 typedef struct BfIceFileDeletes
 {

@@ -7,6 +7,7 @@
 #include "foreign/fdwapi.h"
 #include "nodes/makefuncs.h"
 
+#include "pg/change/change.h"
 #include "pg/scan/analyze.h"
 #include "pg/scan/explain.h"
 #include "pg/scan/import.h"
@@ -18,6 +19,13 @@
 #include "pg/write/modify.h"
 
 PG_FUNCTION_INFO_V1(bifang_fdw_handler);
+
+static bool
+changes_rows(const PlannedStmt *stmt)
+{
+	return stmt->commandType == CMD_UPDATE || stmt->commandType == CMD_DELETE ||
+		   stmt->hasModifyingCTE;
+}
 
 static void
 begin_scan(ForeignScanState *node, int eflags)
@@ -37,6 +45,8 @@ begin_scan(ForeignScanState *node, int eflags)
 		n->scan->options.userid = bifang_scan_user(node);
 	n->scan->explain = (eflags & EXEC_FLAG_EXPLAIN_ONLY) != 0;
 	n->scan->again = !bms_is_empty(plan->scan.plan.extParam);
+	if (plan->fsSystemCol && changes_rows(node->ss.ps.state->es_plannedstmt))
+		bifang_scan_want_ctids(n->scan);
 	bifang_pins_begin(node->ss.ps.state->es_snapshot, node->ss.ps.state->es_query_cxt);
 	MemoryContextSwitchTo(old);
 	node->fdw_state = n;
@@ -84,6 +94,8 @@ iterate_scan(ForeignScanState *node)
 	if (unlikely(s->slice.row >= s->slice.n) && !fill_scan(node, n))
 		return slot;
 	row = s->slice.row++;
+	if (unlikely(s->slice.ctids != NULL))
+		slot->tts_tid = s->slice.ctids[row];
 	for (; c < end; c++)
 	{
 		slot->tts_values[c->attnum - 1] = c->values[row];
@@ -119,6 +131,20 @@ end_scan(ForeignScanState *node)
 	node->fdw_state = NULL;
 }
 
+static void
+begin_modify(ModifyTableState *mtstate, ResultRelInfo *rri, List *fdw_private, int subplan_index,
+			 int eflags)
+{
+	/* To look at a row again the executor sets up all of WITH a second time, and runs none of it.
+	 */
+	if ((eflags & EXEC_FLAG_EXPLAIN_ONLY) != 0 || mtstate->ps.state->es_epq_active != NULL)
+		return;
+	if (mtstate->operation == CMD_INSERT)
+		bifangBeginForeignInsert(mtstate, rri);
+	else
+		bifang_change_begin(mtstate, rri);
+}
+
 Datum
 bifang_fdw_handler(PG_FUNCTION_ARGS)
 {
@@ -145,8 +171,10 @@ bifang_fdw_handler(PG_FUNCTION_ARGS)
 	r->IsForeignRelUpdatable = bifangIsForeignRelUpdatable;
 	r->AddForeignUpdateTargets = bifangAddForeignUpdateTargets;
 	r->PlanForeignModify = bifangPlanForeignModify;
-	r->BeginForeignModify = bifangBeginForeignModify;
+	r->BeginForeignModify = begin_modify;
 	r->ExecForeignInsert = bifangExecForeignInsert;
+	r->ExecForeignUpdate = bifangExecForeignUpdate;
+	r->ExecForeignDelete = bifangExecForeignDelete;
 	r->EndForeignModify = bifangEndForeignModify;
 	r->BeginForeignInsert = bifangBeginForeignInsert;
 	r->EndForeignInsert = bifangEndForeignInsert;

@@ -54,7 +54,7 @@ want_roll(const BfPolicyTable *t, int64_t now)
 
 /* A ledger that is closed is offloaded next, and is committed at less cost before that. */
 static int64_t
-want_commit(const BfPolicyTable *t, int64_t now)
+want_rows_committed(const BfPolicyTable *t, int64_t now)
 {
 	const BfBacklogPart *p = &t->backlog.uncommitted;
 	const BfLagLimits *lag = &t->limits.lag;
@@ -67,6 +67,16 @@ want_commit(const BfPolicyTable *t, int64_t now)
 					(lag->bytes > 0 && p->bytes >= lag->bytes / 2) ||
 					p->bytes >= t->limits.commit_bytes || t->backlog.closed_uncommitted > 0,
 				now);
+}
+
+static int64_t
+want_commit(const BfPolicyTable *t, int64_t now)
+{
+	const BfBacklogPart *p = &t->backlog.deleted;
+	int64_t rows = want_rows_committed(t, now);
+	int64_t deletes = when(p, t->limits.commit_age, p->rows >= BF_DELETED_ROWS_MAX, now);
+
+	return rows < deletes ? rows : deletes;
 }
 
 static int64_t
@@ -154,7 +164,7 @@ void
 bf_backlog_clear(BfBacklog *b)
 {
 	memset(b, 0, sizeof *b);
-	b->tail.since = b->open.since = b->closed.since = BF_TIME_NEVER;
+	b->deleted.since = b->tail.since = b->open.since = b->closed.since = BF_TIME_NEVER;
 	b->uncommitted.since = b->log.since = b->files.since = b->history.since = BF_TIME_NEVER;
 }
 

@@ -61,6 +61,9 @@ typedef struct BfBacklogPart
 	int64_t since; /* when the oldest came; BF_TIME_NEVER when there are none */
 } BfBacklogPart;
 
+/* Each scan reads the deletes that the lake lacks, so that many are committed however young. */
+#define BF_DELETED_ROWS_MAX 2000
+
 /* What a table has, as of one moment. */
 typedef struct BfBacklog
 {
@@ -68,6 +71,7 @@ typedef struct BfBacklog
 	BfBacklogPart open;		   /* in open ledgers; since: the oldest of these began */
 	BfBacklogPart closed;	   /* in closed ledgers; since: the first of these was closed */
 	BfBacklogPart uncommitted; /* acknowledged, not named by the lake */
+	BfBacklogPart deleted;	   /* in PostgreSQL alone; need not be counted beyond the most */
 	BfBacklogPart log;		   /* named by the lake, no Parquet yet; since: their commit */
 	BfBacklogPart files;	   /* due to be written again, as rows; since: their commit */
 	BfBacklogPart history;	   /* snapshots, as rows; since: the first might expire */

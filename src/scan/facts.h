@@ -20,9 +20,20 @@ typedef enum BfFact
 	BF_FACT_POS,	   /* INT64: number in the file */
 	BF_FACT_ROW_ID,	   /* INT64: row lineage of Iceberg v3 */
 	BF_FACT_SEQUENCE,  /* INT64: last_updated_sequence_number */
+	BF_FACT_CHANGE,	   /* STRING: what happened to the row */
 	BF_FACT_COUNT
 } BfFact;
 
 extern BfType bf_fact_type(BfFact fact);
+
+typedef enum BfChange
+{
+	BF_CHANGE_INSERT,
+	BF_CHANGE_DELETE,
+	BF_CHANGE_BEFORE,
+	BF_CHANGE_AFTER
+} BfChange;
+
+extern const char *bf_change_name(BfChange change);
 
 #endif

@@ -131,8 +131,9 @@ without_lost(BfScanList *l, const BfScanLedger *ledger, BfRangeSet *ranges, BfEr
 	return bf_rangeset_subtract(l->arena, ranges, &ledger->lost, ranges, err);
 }
 
-static BfStatus
-add_unit(BfScanList *l, const BfScanLedger *ledger, const BfRangeSet *ranges, BfError *err)
+BfStatus
+bf_scan_add_ledger(BfScanList *l, const BfScanLedger *ledger, const BfRangeSet *ranges,
+				   const BfScanPart *part, BfError *err)
 {
 	BfRangeSet wanted;
 	BfScanUnit *u;
@@ -141,6 +142,7 @@ add_unit(BfScanList *l, const BfScanLedger *ledger, const BfRangeSet *ranges, Bf
 							ledger->path, &u, err));
 	u->ledger_id = ledger->id;
 	u->ranges = *ranges;
+	u->part = part;
 	if (l->pred != NULL)
 	{
 		BF_TRY(bf_scan_unit_ranges(l, u, bf_scan_fact_field(l, BF_FACT_ENTRY), &wanted, err));
@@ -187,8 +189,24 @@ add_ledgers(BfScanList *l, const BfScanPins *pins, const BfIcePlan *plan, const 
 		if (__builtin_add_overflow(l->totals.live_rows, bf_rangeset_count(&live),
 								   &l->totals.live_rows))
 			l->totals.live_rows = INT64_MAX;
-		BF_TRY(add_unit(l, ledger, &all, err));
+		BF_TRY(bf_scan_add_ledger(l, ledger, &all, NULL, err));
 	}
+	return BF_OK;
+}
+
+BfStatus
+bf_scan_add_file(BfScanList *l, const BfIceDataFile *f, const BfScanPart *part, BfError *err)
+{
+	BfScanUnit *u;
+
+	BF_ASSERT(!f->logical);
+	BF_TRY(bf_scan_unit_add(l, BF_SCAN_PARQUET, f->path, &u, err));
+	u->file = f;
+	u->part = part;
+	u->rows = bf_ice_rows(f->record_count, f->file_size);
+	u->bytes = f->file_size;
+	if (bf_scan_unit_keep(l) && f->format == BF_ICE_FORMAT_PARQUET)
+		BF_TRY(bf_scan_unit_cut_file(l, err));
 	return BF_OK;
 }
 
@@ -198,7 +216,6 @@ add_files(BfScanList *l, const BfIcePlan *plan, Logical *logical, BfError *err)
 	for (int32_t i = 0; i < plan->n_files; i++)
 	{
 		const BfIceDataFile *f = &plan->files[i];
-		BfScanUnit *u;
 
 		if (f->logical)
 		{
@@ -207,12 +224,7 @@ add_files(BfScanList *l, const BfIcePlan *plan, Logical *logical, BfError *err)
 			logical->files[logical->n++] = f;
 			continue;
 		}
-		BF_TRY(bf_scan_unit_add(l, BF_SCAN_PARQUET, f->path, &u, err));
-		u->file = f;
-		u->rows = bf_ice_rows(f->record_count, f->file_size);
-		u->bytes = f->file_size;
-		if (bf_scan_unit_keep(l) && f->format == BF_ICE_FORMAT_PARQUET)
-			BF_TRY(bf_scan_unit_cut_file(l, err));
+		BF_TRY(bf_scan_add_file(l, f, NULL, err));
 	}
 	l->totals.counted = plan->n_counted;
 	l->totals.counted_bytes = plan->bytes_counted;

@@ -55,6 +55,7 @@ facts_of(void *arg, int32_t field, BfColumnStats *stats)
 	{
 		case BF_FACT_TIER: return set_text(stats, tier->name);
 		case BF_FACT_FILE: return set_text(stats, u->path);
+		case BF_FACT_CHANGE: return set_text(stats, bf_scan_unit_change(u));
 		case BF_FACT_LEDGER:
 			return u->ledger_id >= 0 ? set_number(stats, u->ledger_id, u->ledger_id)
 									 : set_null(stats);

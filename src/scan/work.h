@@ -17,6 +17,7 @@
 #ifndef BF_SCAN_WORK_H
 #define BF_SCAN_WORK_H
 
+#include "exec/filter/rows.h"
 #include "iceberg/table.h"
 #include "scan/facts.h"
 #include "scan/pins.h"
@@ -33,6 +34,17 @@ typedef struct BfScanTier
 
 #define BF_SCAN_TIERS_MAX 4
 
+/* Which rows of a file or ledger are read, where it is not those that the table has now. Whatever
+ * is NULL leaves out none; all is borrowed. */
+typedef struct BfScanPart
+{
+	BfChange change;
+	const BfIceDataFile *before; /* not what its delete files say, */
+	BfRows *except;				 /* nor these; */
+	const BfIceDataFile *after;	 /* only what its delete files say, */
+	BfRows *only;				 /* or these */
+} BfScanPart;
+
 typedef struct BfScanUnit
 {
 	int32_t tier;				/* index into the list's tiers */
@@ -43,6 +55,7 @@ typedef struct BfScanUnit
 	BfRangeSet ranges;			/* logs: entries or offsets that are read */
 	int32_t piece;				/* this one of `pieces` of the file's row groups */
 	int32_t pieces;
+	const BfScanPart *part; /* NULL = the rows that are not deleted */
 	int64_t rows;  /* exact, but for deletes, where the list says so; of files for all pieces */
 	int64_t bytes; /* of logs estimated; of all pieces */
 } BfScanUnit;
@@ -109,6 +122,12 @@ extern const BfScanTier bf_scan_kafka_tiers[2];
  * missing in the result, and the list is of no use; -1 = none. */
 extern BfStatus bf_scan_plan_lake(BfScanList *l, const BfScanPins *pins, const BfIcePlan *plan,
 								  int64_t *unknown, BfError *err) BF_MUST_CHECK;
+/* Units of such a list, one by one; `part` may be NULL. */
+extern BfStatus bf_scan_add_file(BfScanList *l, const BfIceDataFile *f, const BfScanPart *part,
+								 BfError *err) BF_MUST_CHECK;
+extern BfStatus
+bf_scan_add_ledger(BfScanList *l, const BfScanLedger *ledger, const BfRangeSet *ranges,
+				   const BfScanPart *part, BfError *err) BF_MUST_CHECK;
 /* Files without metadata, a unit each. `row_groups`: they can be cut by row groups. */
 extern BfStatus bf_scan_plan_files(BfScanList *l, const BfScanPins *pins, bool row_groups,
 								   BfError *err) BF_MUST_CHECK;
@@ -144,6 +163,12 @@ static inline int32_t
 bf_scan_fact_field(const BfScanList *l, BfFact fact)
 {
 	return l->n_fields + (int32_t) fact;
+}
+
+static inline const char *
+bf_scan_unit_change(const BfScanUnit *u)
+{
+	return bf_change_name(u->part != NULL ? u->part->change : BF_CHANGE_INSERT);
 }
 
 /* By what is known before it is opened. */

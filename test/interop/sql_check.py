@@ -373,12 +373,52 @@ def check_optimize():
     check("all of orders", one("SELECT count(*), count(DISTINCT order_id) FROM orders"), (120010, 120000))
 
 
+def changes_of(table, position):
+    sql("SET bifang.changes_since = %s", position)
+    try:
+        return sql(f"SELECT change, count(*), sum(id) FROM {table} GROUP BY 1 ORDER BY 1")
+    finally:
+        sql("RESET bifang.changes_since")
+
+
+def check_deletes():
+    """Our position deletes and deletion vectors as they read them; their commits as our changes."""
+    for version in ("2", "3"):
+        t = f"thinned{version}"
+        sql(f"""CREATE FOREIGN TABLE {t} (id bigint, p bigint, change text OPTIONS (meta 'change')) SERVER lake OPTIONS (partition_by 'p');
+            SELECT bifang.set_property('{t}', 'format-version', '{version}');
+            INSERT INTO {t} SELECT i, nullif(i / 70000, 1) FROM generate_series(1, 71000) i;
+            SELECT bifang.commit('{t}'), bifang.optimize('{t}')""")
+        for statement, then in ((f"DELETE FROM {t} WHERE id %% 7 = 0", "commit"), (f"DELETE FROM {t} WHERE id < 100", "commit"),
+                                (f"UPDATE {t} SET id = -id WHERE id > 70900", "optimize"), (f"TRUNCATE {t}", "commit")):
+            sql(statement + f"; SELECT bifang.{then}(%s)", t)
+            check(f"main after {statement}", main_of(t), one(f"SELECT count(*), coalesce(sum(id), 0) FROM {t}"))
+
+    t = "thinned2"
+    start, = one("SELECT bifang.position(%s)", t)
+    for ids in ([1, 2, 3], [4]):
+        CATALOG.load_table(f"sales.{t}").append(pa.table({"id": ids, "p": [0] * len(ids)}))
+        sql(f"DELETE FROM {t} WHERE id = 1")
+    try:
+        CATALOG.load_table(f"sales.{t}").delete("id = 2")
+        refused = ""
+    except sqlalchemy.exc.OperationalError as error:
+        refused = error.orig.pgcode
+    check("their rewrite of a file with a pending delete", refused, "40001")
+    sql("SELECT bifang.commit(%s)", t)
+    check("our delete in their file", main_of(t), (3, 9))
+    CATALOG.load_table(f"sales.{t}").delete("id = 2")
+    check("and once it is published", one(f"SELECT count(*), sum(id) FROM {t}"), (2, 7))
+    sql("SELECT bifang.optimize(%s)", t)
+    check("changes of both", changes_of(t, start), [("delete", 3, 6), ("insert", 5, 13)])
+
+
 CATALOG = SqlCatalog(
     "lake", uri=f"postgresql+psycopg2://engine@/postgres?host={os.environ['PGHOST']}"
     f"&port={os.environ['PGPORT']}&options=-csearch_path%3Dbifang", warehouse=f"file://{LAKE}")
 
 for step in (check_catalog, check_reflection, check_append, check_partitions, check_conflicts, check_moved, check_rewrites,
-             check_their_table, check_spark_table, check_optimize):
+             check_their_table, check_spark_table, check_optimize, check_deletes):
     try:
         step()
     except Exception as error:  # the other steps still tell something

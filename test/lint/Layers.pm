@@ -20,7 +20,7 @@ my %may = (
 	pg => [@fourth, qw(policy scan pg)]);
 
 # From below to above; behind them what stands in src/pg itself.
-my @pg = qw(server convert catalog push write scan lake worker);
+my @pg = qw(server convert catalog push write scan change lake worker);
 my @pg_top = qw(src/pg/fdw src/pg/module);
 my $kinds = 'src/pg/scan/kinds';
 

@@ -57,4 +57,7 @@ extern BfStatus bfi_positions(BfDeleteCache *c, const BfDeleteSource *s, const c
 extern BfStatus
 bfi_equality(BfDeleteCache *c, const BfDeleteSource *s, BfKeySet **out, BfError *err) BF_MUST_CHECK;
 
+/* D1 D3 39 64 in the file. */
+#define BFI_VECTOR_MAGIC 0x6439D3D1u
+
 #endif

@@ -100,5 +100,8 @@ extern BfStatus bf_deletes_load(BfArena *a, BfDeleteCache *c, const char *data_p
 /* Counts the positions that the data file, of so many rows (negative: nobody knows), does not have.
  * They are no error: other engines leave such behind. */
 extern void bf_delete_count_dangling(BfDeleteCache *c, const BfDeletes *d, int64_t n_rows);
+/* A deletion vector that is of no data file. */
+extern BfStatus
+bf_delete_read_vector(BfArena *a, const BfDeleteSource *s, BfRows *out, BfError *err) BF_MUST_CHECK;
 
 #endif

@@ -3,8 +3,7 @@
  */
 #include "exec/delete/internal.h"
 
-#define FIELD_FILE_PATH 2147483546
-#define FIELD_POS 2147483545
+#include "exec/delete/write.h"
 
 /* The path is one of a file that the table does not have. */
 #define PATH_UNKNOWN (-1)
@@ -168,14 +167,14 @@ read_file(BfDeleteCache *c, const BfDeleteSource *s, PositionFile *f, BfError *e
 	static const char *const path_names[] = {"file_path"};
 	static const char *const pos_names[] = {"pos"};
 	static const BfField fields[] = {
-		{.id = FIELD_FILE_PATH,
+		{.id = BF_DELETE_PATH_ID,
 		 .name = "file_path",
 		 .type = {.kind = BF_KIND_STRING},
 		 .required = true,
 		 .aliases = path_names,
 		 .n_aliases = 1,
 		 .mapped = true},
-		{.id = FIELD_POS,
+		{.id = BF_DELETE_POS_ID,
 		 .name = "pos",
 		 .type = {.kind = BF_KIND_INT64},
 		 .required = true,

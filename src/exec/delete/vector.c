@@ -5,10 +5,9 @@
 #include "exec/delete/internal.h"
 #include "exec/read/counted.h"
 
-/* D1 D3 39 64 in the file. */
-#define VECTOR_MAGIC 0x6439D3D1u
 #define FRAME_BYTES 8 /* length before, checksum behind; the magic is counted in the length */
 #define MAGIC_BYTES 4
+#define SCRATCH_BYTES_MAX ((size_t) 16 << 20)
 
 /* What stands in the frame, checked. */
 static BfStatus
@@ -35,7 +34,7 @@ BfStatus
 bfi_vector_decode(BfArena *a, const uint8_t *blob, size_t n, int64_t at, BfRows *out, BfError *err)
 {
 	/* Without a frame there is a number of bitmaps here, whose upper half is 0. */
-	bool framed = n >= FRAME_BYTES + MAGIC_BYTES && bf_load32le(blob + 4) == VECTOR_MAGIC;
+	bool framed = n >= FRAME_BYTES + MAGIC_BYTES && bf_load32le(blob + 4) == BFI_VECTOR_MAGIC;
 	BfCursor c = bf_cursor(blob, n, at);
 
 	if (framed)
@@ -98,4 +97,12 @@ bfi_vector_read(BfArena *a, BfDeleteCache *c, const BfDeleteSource *s, BfRows *o
 	if (read_vector(a, c, s, out, err) != BF_OK)
 		return bf_error_object(err, s->path);
 	return BF_OK;
+}
+
+BfStatus
+bf_delete_read_vector(BfArena *a, const BfDeleteSource *s, BfRows *out, BfError *err)
+{
+	BfDeleteCache none = {.options.bytes_max = SCRATCH_BYTES_MAX};
+
+	return bfi_vector_read(a, &none, s, out, err);
 }

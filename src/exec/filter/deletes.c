@@ -14,6 +14,8 @@ struct BfDeletes
 {
 	const BfHost *host;
 	int64_t sequence; /* of the data file */
+	bool by_entry;
+	BfDeletes *later; /* NULL = none; its keys are among the fields here */
 	int32_t n_sets;
 	int32_t sets_room;
 	BfRows **sets;
@@ -33,6 +35,20 @@ bf_deletes_new(BfArena *a, int64_t sequence, BfDeletes **out, BfError *err)
 	(*out)->host = bf_arena_host(a);
 	(*out)->sequence = sequence;
 	return BF_OK;
+}
+
+BfStatus
+bf_deletes_of_entries(BfArena *a, BfDeletes **out, BfError *err)
+{
+	BF_TRY(bf_deletes_new(a, 0, out, err));
+	(*out)->by_entry = true;
+	return BF_OK;
+}
+
+bool
+bf_deletes_by_entry(const BfDeletes *d)
+{
+	return d->by_entry;
 }
 
 /* Makes room for one more of n things. */
@@ -128,10 +144,29 @@ bf_deletes_add_keys(BfArena *a, BfDeletes *d, BfKeySet *keys, BfError *err)
 	return BF_OK;
 }
 
+BfStatus
+bf_deletes_until(BfArena *a, BfDeletes *d, BfDeletes *later, BfError *err)
+{
+	BF_ASSERT(d->later == NULL && later->later == NULL && d->by_entry == later->by_entry);
+	for (int32_t i = 0; i < later->n_keys; i++)
+		BF_TRY(add_fields(a, d, &later->keys[i], err));
+	d->later = later;
+	return BF_OK;
+}
+
+BfStatus
+bf_deletes_rows(const BfDeletes *d, BfRows *out, BfError *err)
+{
+	BF_ASSERT(d->later == NULL);
+	for (int32_t i = 0; i < d->n_sets; i++)
+		BF_TRY(bf_rows_add_all(out, d->sets[i], err));
+	return BF_OK;
+}
+
 bool
 bf_deletes_any(const BfDeletes *d)
 {
-	return d->n_sets > 0 || d->n_keys > 0;
+	return d->n_sets > 0 || d->n_keys > 0 || d->later != NULL;
 }
 
 int64_t
@@ -151,16 +186,31 @@ bf_deletes_fields(const BfDeletes *d, int32_t *n)
 	return d->fields;
 }
 
-static BfStatus
-clear_keys(BfDeletes *d, int32_t n_rows, BfColumnOf column_of, void *arg, uint64_t *rows,
-		   BfError *err)
+/* Numbers of a batch's rows. */
+typedef struct Numbers
 {
-	for (int32_t i = 0; i < d->n_fields; i++)
-	{
-		d->columns[i] = column_of(arg, i);
-		BF_NEVER(err, d->columns[i] == NULL || d->columns[i]->n < n_rows ||
-						  d->columns[i]->storage != bf_type_storage(d->fields[i].type));
-	}
+	int32_t n;
+	int64_t first;
+	const int64_t *each; /* NULL: one follows the other */
+} Numbers;
+
+static void
+clear_set(BfRows *set, Numbers numbers, uint64_t *rows)
+{
+	if (numbers.each == NULL)
+		bf_rows_clear(set, (uint64_t) numbers.first, numbers.n, rows);
+	else
+		for (int32_t i = 0; i < numbers.n; i++)
+			if (bf_rows_has(set, (uint64_t) numbers.each[i]))
+				rows[i >> 6] &= ~((uint64_t) 1 << (i & 63));
+}
+
+/* What d deletes, with the columns of `whole`. */
+static BfStatus
+clear_deleted(BfDeletes *whole, const BfDeletes *d, Numbers numbers, uint64_t *rows, BfError *err)
+{
+	for (int32_t i = 0; i < d->n_sets; i++)
+		clear_set(d->sets[i], numbers, rows);
 	for (int32_t i = 0; i < d->n_keys; i++)
 	{
 		const KeysUse *use = &d->keys[i];
@@ -168,9 +218,27 @@ clear_keys(BfDeletes *d, int32_t n_rows, BfColumnOf column_of, void *arg, uint64
 
 		(void) bf_key_set_fields(use->keys, &n);
 		for (int32_t k = 0; k < n; k++)
-			d->selected[k] = d->columns[use->columns[k]];
-		BF_TRY(bf_key_set_clear(use->keys, d->sequence, n_rows, d->selected, rows, err));
+			whole->selected[k] = whole->columns[use->columns[k]];
+		BF_TRY(bf_key_set_clear(use->keys, d->sequence, numbers.n, whole->selected, rows, err));
 	}
+	return BF_OK;
+}
+
+static BfStatus
+apply(BfDeletes *d, Numbers numbers, uint64_t *rows, BfError *err)
+{
+	uint64_t left[BF_VALIDITY_WORDS];
+
+	BF_NEVER(err, numbers.first < 0 || numbers.n < 0 || numbers.n > BF_BATCH_ROWS);
+	BF_TRY(bf_check_cancel(d->host, err));
+	BF_ASSERT(bf_deletes_any(d));
+	BF_TRY(clear_deleted(d, d, numbers, rows, err));
+	if (d->later == NULL)
+		return BF_OK;
+	memcpy(left, rows, sizeof left);
+	BF_TRY(clear_deleted(d, d->later, numbers, left, err));
+	for (int32_t i = 0; i < BF_VALIDITY_WORDS; i++)
+		rows[i] &= ~left[i];
 	return BF_OK;
 }
 
@@ -178,10 +246,24 @@ BfStatus
 bf_deletes_apply(BfDeletes *d, int64_t first_row, int32_t n_rows, BfColumnOf column_of, void *arg,
 				 uint64_t *rows, BfError *err)
 {
-	BF_NEVER(err, first_row < 0 || n_rows < 0 || n_rows > BF_BATCH_ROWS);
-	BF_TRY(bf_check_cancel(d->host, err));
-	BF_ASSERT(bf_deletes_any(d));
-	for (int32_t i = 0; i < d->n_sets; i++)
-		bf_rows_clear(d->sets[i], (uint64_t) first_row, n_rows, rows);
-	return d->n_keys > 0 ? clear_keys(d, n_rows, column_of, arg, rows, err) : BF_OK;
+	BF_ASSERT(!d->by_entry);
+	for (int32_t i = 0; i < d->n_fields; i++)
+	{
+		d->columns[i] = column_of(arg, i);
+		BF_NEVER(err, d->columns[i] == NULL || d->columns[i]->n < n_rows ||
+						  d->columns[i]->storage != bf_type_storage(d->fields[i].type));
+	}
+	return apply(d, (Numbers){n_rows, first_row, NULL}, rows, err);
+}
+
+BfStatus
+bf_deletes_apply_entries(BfDeletes *d, const int64_t *entries, int32_t n_rows, uint64_t *rows,
+						 BfError *err)
+{
+	bool gaps;
+
+	BF_NEVER(err, entries == NULL || n_rows <= 0);
+	BF_ASSERT(d->by_entry && d->n_fields == 0);
+	gaps = entries[n_rows - 1] - entries[0] != n_rows - 1;
+	return apply(d, (Numbers){n_rows, entries[0], gaps ? entries : NULL}, rows, err);
 }

@@ -20,12 +20,21 @@ typedef struct BfDeletes BfDeletes;
 /* Nothing is deleted yet. `sequence` is the data file's data sequence number. */
 extern BfStatus
 bf_deletes_new(BfArena *a, int64_t sequence, BfDeletes **out, BfError *err) BF_MUST_CHECK;
+/* The same of a ledger, whose rows are known by their entries, and by no keys. */
+extern BfStatus bf_deletes_of_entries(BfArena *a, BfDeletes **out, BfError *err) BF_MUST_CHECK;
+extern bool bf_deletes_by_entry(const BfDeletes *d);
 /* Sets are borrowed; empty ones are left out. */
 extern BfStatus
 bf_deletes_add_rows(BfArena *a, BfDeletes *d, BfRows *rows, BfError *err) BF_MUST_CHECK;
 /* One that is there already is not added again. */
 extern BfStatus
 bf_deletes_add_keys(BfArena *a, BfDeletes *d, BfKeySet *keys, BfError *err) BF_MUST_CHECK;
+/* Of the rows that d leaves only those count that `later` deletes: what went between two states of
+ * a file. `later` is complete, and is part of d from now on. */
+extern BfStatus
+bf_deletes_until(BfArena *a, BfDeletes *d, BfDeletes *later, BfError *err) BF_MUST_CHECK;
+/* Adds the rows that are deleted by their numbers to a set. */
+extern BfStatus bf_deletes_rows(const BfDeletes *d, BfRows *out, BfError *err) BF_MUST_CHECK;
 /* Can a row be deleted? */
 extern bool bf_deletes_any(const BfDeletes *d);
 /* How many row numbers the file, of so many rows, does not have; 0 where n_rows is negative. */
@@ -39,5 +48,8 @@ extern const BfField *bf_deletes_fields(const BfDeletes *d, int32_t *n);
 extern BfStatus
 bf_deletes_apply(BfDeletes *d, int64_t first_row, int32_t n_rows, BfColumnOf column_of, void *arg,
 				 uint64_t *rows, BfError *err) BF_MUST_CHECK;
+/* The same where bit i is entry entries[i]; they ascend. */
+extern BfStatus bf_deletes_apply_entries(BfDeletes *d, const int64_t *entries, int32_t n_rows,
+										 uint64_t *rows, BfError *err) BF_MUST_CHECK;
 
 #endif

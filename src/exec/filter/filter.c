@@ -146,6 +146,7 @@ bf_filter_new(BfArena *a, const BfProjection *projection, const BfRowFilter *wha
 		if ((what->prune & BF_PRUNE_PAGE) != 0)
 			f->bounds = what->pred;
 		f->deletes = what->deletes;
+		f->projection.want_entry |= f->deletes != NULL && bf_deletes_by_entry(f->deletes);
 		if (what->counters != NULL)
 			f->counters = what->counters;
 	}
@@ -228,7 +229,11 @@ bf_filter_narrow(BfFilter *f, const BfBatch *b, uint64_t *rows, int32_t *n, BfEr
 	}
 	if (f->deletes != NULL && before > 0)
 	{
-		BF_TRY(bf_deletes_apply(f->deletes, b->first_row, b->n_rows, delete_column, f, rows, err));
+		if (bf_deletes_by_entry(f->deletes))
+			BF_TRY(bf_deletes_apply_entries(f->deletes, b->entry, b->n_rows, rows, err));
+		else
+			BF_TRY(
+				bf_deletes_apply(f->deletes, b->first_row, b->n_rows, delete_column, f, rows, err));
 		*n = bf_validity_count(rows, b->n_rows);
 		f->counters->rows_deleted += before - *n;
 	}

@@ -500,3 +500,119 @@ bf_rows_from(BfRows *s, uint64_t first)
 		count += (uint64_t) s->containers[at].cardinality;
 	return count;
 }
+
+bool
+bf_rows_has(BfRows *s, uint64_t row)
+{
+	uint64_t bit = 1;
+
+	bf_rows_clear(s, row, 1, &bit);
+	return bit == 0;
+}
+
+BfStatus
+bf_rows_visit(const BfRows *s, BfRowVisit visit, void *arg, BfError *err)
+{
+	uint64_t others[CONTAINER_ROWS / 64];
+
+	for (int32_t i = 0; i < s->n; i++)
+	{
+		const BfRowsContainer *c = &s->containers[i];
+
+		BF_ASSERT(i == 0 || c[-1].key < c->key);
+		BF_TRY(bf_check_cancel(bf_arena_host(s->arena), err));
+		memset(others, 0xff, sizeof others);
+		clear_container(c, 0, CONTAINER_ROWS, 0, others);
+		for (uint64_t k = 0; k < CONTAINER_ROWS / 64; k++)
+			for (uint64_t word = ~others[k]; word != 0; word &= word - 1)
+				BF_TRY(visit(arg, c->key << 16 | k << 6 | (uint64_t) __builtin_ctzll(word), err));
+	}
+	return BF_OK;
+}
+
+/* ---- many at once ---- */
+
+static BfStatus
+add_visited(void *arg, uint64_t row, BfError *err)
+{
+	return bf_rows_add(arg, row, err);
+}
+
+BfStatus
+bf_rows_add_all(BfRows *s, const BfRows *more, BfError *err)
+{
+	BF_ASSERT(s != more);
+	return bf_rows_visit(more, add_visited, s, err);
+}
+
+BfStatus
+bf_rows_add_range(BfRows *s, uint64_t first, uint64_t end, BfError *err)
+{
+	BF_ASSERT(first <= end);
+	for (uint64_t row = first; row < end; row++)
+	{
+		if (row % CONTAINER_ROWS == 0)
+			BF_TRY(bf_check_cancel(bf_arena_host(s->arena), err));
+		BF_TRY(bf_rows_add(s, row, err));
+	}
+	return BF_OK;
+}
+
+/* ---- writing ---- */
+
+static BfStatus
+put32(BfBuffer *out, uint32_t value, BfError *err)
+{
+	uint8_t bytes[4];
+
+	bf_store32le(bytes, value);
+	return bf_buffer_append(out, bytes, sizeof bytes, err);
+}
+
+static uint32_t
+container_bytes(const BfRowsContainer *c)
+{
+	BF_ASSERT(c->cardinality > 0);
+	BF_ASSERT(c->form == (c->cardinality <= ARRAY_MAX ? BF_ROWS_ARRAY : BF_ROWS_BITSET));
+	return c->form == BF_ROWS_ARRAY ? 2 * (uint32_t) c->n : BITSET_BYTES;
+}
+
+/* Containers with one high half. */
+static BfStatus
+write_bitmap(const BfRowsContainer *c, uint32_t n, BfBuffer *out, BfError *err)
+{
+	uint32_t offset = 8 + 8 * n;
+
+	BF_ASSERT(n > 0 && n <= CONTAINERS_MAX);
+	BF_TRY(put32(out, (uint32_t) (c->key >> 16), err));
+	BF_TRY(put32(out, COOKIE_PLAIN, err));
+	BF_TRY(put32(out, n, err));
+	for (uint32_t i = 0; i < n; i++)
+		BF_TRY(put32(out, (uint32_t) (c[i].key & 0xffff) | (uint32_t) (c[i].cardinality - 1) << 16,
+					 err));
+	for (uint32_t i = 0; i < n; i++)
+	{
+		BF_TRY(put32(out, offset, err));
+		offset += container_bytes(&c[i]);
+	}
+	for (uint32_t i = 0; i < n; i++)
+		BF_TRY(bf_buffer_append(out, c[i].bytes, container_bytes(&c[i]), err));
+	return BF_OK;
+}
+
+BfStatus
+bf_rows_write(const BfRows *s, BfBuffer *out, BfError *err)
+{
+	size_t start = out->len;
+	uint64_t bitmaps = 0;
+
+	BF_TRY(bf_buffer_append(out, &bitmaps, sizeof bitmaps, err));
+	for (int32_t first = 0, end = 0; first < s->n; first = end, bitmaps++)
+	{
+		while (end < s->n && s->containers[end].key >> 16 == s->containers[first].key >> 16)
+			end++;
+		BF_TRY(write_bitmap(&s->containers[first], (uint32_t) (end - first), out, err));
+	}
+	bf_store64le(out->data + start, bitmaps);
+	return BF_OK;
+}

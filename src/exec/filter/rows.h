@@ -57,6 +57,12 @@ typedef struct BfRows
 extern void bf_rows_init(BfRows *s, BfArena *a);
 /* Fastest in ascending order; only for sets that were made by adding. */
 extern BfStatus bf_rows_add(BfRows *s, uint64_t row, BfError *err) BF_MUST_CHECK;
+/* Rows first .. end - 1, and all of another set; likewise. */
+extern BfStatus
+bf_rows_add_range(BfRows *s, uint64_t first, uint64_t end, BfError *err) BF_MUST_CHECK;
+extern BfStatus bf_rows_add_all(BfRows *s, const BfRows *more, BfError *err) BF_MUST_CHECK;
+/* Appends a set that was made by adding, as a bitmap of 64 bits. */
+extern BfStatus bf_rows_write(const BfRows *s, BfBuffer *out, BfError *err) BF_MUST_CHECK;
 /* Reads a bitmap of 32 or 64 bits from the cursor, which then stands behind it. */
 extern BfStatus
 bf_rows_read(BfRows *s, BfArena *a, BfCursor *c, int bits, BfError *err) BF_MUST_CHECK;
@@ -67,5 +73,10 @@ extern uint64_t bf_rows_from(BfRows *s, uint64_t first);
 /* Clears bit i of `bits` where first + i is in the set, for i in [0, n). `bits` has whole words for
  * n. */
 extern void bf_rows_clear(BfRows *s, uint64_t first, int32_t n, uint64_t *bits);
+extern bool bf_rows_has(BfRows *s, uint64_t row);
+/* Each row, ascending. */
+typedef BfStatus (*BfRowVisit)(void *arg, uint64_t row, BfError *err);
+extern BfStatus
+bf_rows_visit(const BfRows *s, BfRowVisit visit, void *arg, BfError *err) BF_MUST_CHECK;
 
 #endif

@@ -138,7 +138,7 @@ typedef enum BifangLogStorage
 	  TOLD("setting bifang.lag_action"), ANYONE, LAKES, \
 	  "what INSERT does where the lake is further behind: warns, waits until it is not, or fails")
 
-/* Where in the table's history: at most one of the first three; without them, settings say if they
+/* Where in the table's history: at most one of the first four; without them, settings say if they
  * may. */
 #define BIFANG_HISTORY_OPTIONS(X) \
 	X(as_of_snapshot, "as_of_snapshot", INT8, ON_TABLE, \
@@ -150,10 +150,15 @@ typedef enum BifangLogStorage
 	X(ref, "ref", TEXT, ON_TABLE, \
 	  NO_DEFAULT, ANYONE, LAKES, \
 	  "the branch or tag that is read; such a table cannot be written") \
+	X(changes_since, "changes_since", TEXT, ON_TABLE, \
+	  NO_DEFAULT, ANYONE, LAKES, \
+	  "what bifang.position() returned: only what has changed since is read; such a table " \
+	  "cannot be written") \
 	X(time_travel, "time_travel", BOOL, ON_SERVER | ON_TABLE, \
 	  VALUE("true"), ANYONE, LAKES, \
-	  "whether the settings bifang.as_of_snapshot, bifang.as_of_timestamp and bifang.ref of " \
-	  "whoever reads say what is read; off: what stands there is read, whoever asks")
+	  "whether the settings bifang.as_of_snapshot, bifang.as_of_timestamp, bifang.ref and " \
+	  "bifang.changes_since of whoever reads say what is read; off: what stands there is read, " \
+	  "whoever asks")
 
 /* What becomes of what was recorded: paths, values, bytes. */
 #define BIFANG_VALUE_OPTIONS(X) \

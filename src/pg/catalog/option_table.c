@@ -268,7 +268,7 @@ OPTION_WORDS(LOG_STORAGE, {"wal", BIFANG_LOG_WAL}, {"files", BIFANG_LOG_FILES});
 OPTION_WORDS(META, {"ledger", BF_FACT_LEDGER}, {"entry", BF_FACT_ENTRY},
 			 {"timestamp", BF_FACT_TIMESTAMP}, {"tier", BF_FACT_TIER}, {"file", BF_FACT_FILE},
 			 {"pos", BF_FACT_POS}, {"row_id", BF_FACT_ROW_ID},
-			 {"last_updated_sequence_number", BF_FACT_SEQUENCE});
+			 {"last_updated_sequence_number", BF_FACT_SEQUENCE}, {"change", BF_FACT_CHANGE});
 
 StaticAssertDecl(lengthof(words_META) == BF_FACT_COUNT, "a fact about rows lacks its word");
 

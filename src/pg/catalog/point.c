@@ -76,7 +76,8 @@ wanted_point(const BifangOptions *o)
 	const char *ref = o->ref;
 	BfIceAt at = {.kind = BF_ICE_AT_CURRENT};
 
-	if (o->time_travel && snapshot == NULL && timestamp == NULL && ref == NULL)
+	if (o->time_travel && snapshot == NULL && timestamp == NULL && ref == NULL &&
+		o->changes_since == NULL)
 	{
 		snapshot = set_or_null(bifang_as_of_snapshot);
 		timestamp = set_or_null(bifang_as_of_timestamp);
@@ -126,6 +127,7 @@ bifang_point_of(MemoryContext cxt, const BifangOptions *o, const char *metadata_
 	Assert(metadata_path != NULL);
 	out->metadata_path = metadata_path;
 	out->table_id = 0;
+	out->newest = at.kind == BF_ICE_AT_CURRENT;
 	out->current = current && at.kind == BF_ICE_AT_CURRENT;
 	out->table = bifang_lake_table_mapped(cxt, metadata_path, o->location_map);
 	bf_error_clear(&err);

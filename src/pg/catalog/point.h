@@ -23,6 +23,7 @@ typedef struct BifangPoint
 	int64 table_id; /* whose ledgers count; 0 = it is no table of this database's catalog */
 	BfIcePoint at;
 	bool current; /* rows that the lake does not have yet belong to it */
+	bool newest;  /* it is no point of the past */
 } BifangPoint;
 
 /* The current metadata file; NULL when the table exists nowhere. Palloc'd. */

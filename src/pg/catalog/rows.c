@@ -29,7 +29,7 @@
 #include "pg/server/roles.h"
 
 /* Ids of what the extension's tables are called, as long as nothing is said of changes. */
-#define RELIDS_MAX 32
+#define RELIDS_MAX 48
 
 typedef struct NamedRelid
 {
@@ -224,38 +224,66 @@ bifang_rows_end(BifangRows *r)
 		index_close(r->index, AccessShareLock);
 }
 
-/* As CatalogTupleInsert, but for the command. */
-void
-bifang_rows_insert_at(Relation rel, Datum *values, bool *nulls, CommandId cid)
+struct BifangInserter
 {
-	HeapTuple tuple = heap_form_tuple(RelationGetDescr(rel), values, nulls);
-	TupleTableSlot *slot = MakeSingleTupleTableSlot(RelationGetDescr(rel), &TTSOpsHeapTuple);
-	List *indexes = RelationGetIndexList(rel);
-	ListCell *lc;
+	CatalogIndexState indexes;
+	TupleTableSlot *slot;
+};
+
+BifangInserter *
+bifang_inserter_begin(Relation rel)
+{
+	BifangInserter *in = palloc(sizeof *in);
 
 	Assert(CheckRelationLockedByMe(rel, RowExclusiveLock, true));
+	in->indexes = CatalogOpenIndexes(rel);
+	in->slot = MakeSingleTupleTableSlot(RelationGetDescr(rel), &TTSOpsHeapTuple);
+	return in;
+}
+
+/* As CatalogTupleInsert, but for the command. */
+void
+bifang_inserter_put(BifangInserter *in, Datum *values, bool *nulls, CommandId cid)
+{
+	Relation rel = in->indexes->ri_RelationDesc;
+	HeapTuple tuple = heap_form_tuple(RelationGetDescr(rel), values, nulls);
+
 	Assert(cid <= GetCurrentCommandId(false));
 	heap_insert(rel, tuple, cid, 0, NULL);
-	ExecStoreHeapTuple(tuple, slot, false);
-	foreach (lc, indexes)
+	ExecStoreHeapTuple(tuple, in->slot, true);
+	for (int i = 0; i < in->indexes->ri_NumIndices; i++)
 	{
-		Relation index = index_open(lfirst_oid(lc), RowExclusiveLock);
-		IndexInfo *info = BuildIndexInfo(index);
+		Relation index = in->indexes->ri_IndexRelationDescs[i];
+		IndexInfo *info = in->indexes->ri_IndexRelationInfo[i];
 		Datum keys[INDEX_MAX_KEYS];
 		bool key_nulls[INDEX_MAX_KEYS];
 
 		if (info->ii_ReadyForInserts && info->ii_Expressions == NIL && info->ii_Predicate == NIL)
 		{
-			FormIndexDatum(info, slot, NULL, keys, key_nulls);
+			FormIndexDatum(info, in->slot, NULL, keys, key_nulls);
 			index_insert(index, keys, key_nulls, &tuple->t_self, rel,
 						 index->rd_index->indisunique ? UNIQUE_CHECK_YES : UNIQUE_CHECK_NO, false,
 						 info);
 		}
-		index_close(index, RowExclusiveLock);
 	}
-	list_free(indexes);
-	ExecDropSingleTupleTableSlot(slot);
-	heap_freetuple(tuple);
+	ExecClearTuple(in->slot);
+}
+
+void
+bifang_inserter_end(BifangInserter *in)
+{
+	ExecDropSingleTupleTableSlot(in->slot);
+	CatalogCloseIndexes(in->indexes);
+	pfree(in);
+}
+
+void
+bifang_rows_insert_at(Relation rel, Datum *values, bool *nulls, CommandId cid)
+{
+	BifangInserter *in = bifang_inserter_begin(rel);
+
+	bifang_inserter_put(in, values, nulls, cid);
+	bifang_inserter_end(in);
 }
 
 void

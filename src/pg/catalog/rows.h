@@ -62,6 +62,11 @@ extern void bifang_rows_insert(Relation rel, Datum *values, bool *nulls);
 /* Visible to commands after `cid`, which may be older than the current one: a statement's rows are
  * visible to whatever comes after that statement began. */
 extern void bifang_rows_insert_at(Relation rel, Datum *values, bool *nulls, CommandId cid);
+/* The same for many, with the indexes opened once. */
+typedef struct BifangInserter BifangInserter;
+extern BifangInserter *bifang_inserter_begin(Relation rel);
+extern void bifang_inserter_put(BifangInserter *in, Datum *values, bool *nulls, CommandId cid);
+extern void bifang_inserter_end(BifangInserter *in);
 
 /* Locks the row version so that it can be changed or deleted without surprise. False: somebody
  * changed it since the snapshot under which it was found. */

@@ -10,6 +10,7 @@
  * is as old as the ledger.
  */
 #include "iceberg/commit.h"
+#include "pg/catalog/deleted.h"
 #include "pg/lake/backlog.h"
 
 #include "miscadmin.h"
@@ -60,6 +61,22 @@ add_uncommitted(BfBacklog *b, BfArena *a, const BifangLedger *l, const BfCoverag
 	bf_backlog_add(&b->uncommitted, bf_rangeset_count(&left), bytes_of(l, bf_rangeset_count(&left)),
 				   since);
 	b->closed_uncommitted += l->state == BIFANG_LEDGER_CLOSED;
+}
+
+static void
+add_deleted(BfBacklog *b, int64 table_id, Snapshot snap)
+{
+	List *changes = bifang_changes_pending(table_id, snap, false);
+	int64 since = BF_TIME_NEVER;
+	ListCell *lc;
+
+	foreach (lc, changes)
+		since = Min(since, ((BifangChange *) lfirst(lc))->made_at);
+	if (changes != NIL)
+		bf_backlog_add(
+			&b->deleted,
+			Max(list_length(changes), bifang_deleted_count(changes, BF_DELETED_ROWS_MAX, snap)), 0,
+			since);
 }
 
 static void
@@ -149,6 +166,7 @@ bifang_backlog_of(const BifangLakeTable *row, Snapshot snap, BfBacklog *out)
 	ListCell *lc;
 
 	bf_backlog_clear(out);
+	add_deleted(out, row->id, snap);
 	foreach (lc, ledgers)
 	{
 		const BifangLedger *l = lfirst(lc);

@@ -10,6 +10,7 @@
  *                                write.metadata.delete-after-commit.enabled says that they go
  *   snap-<id>-1-<uuid>.avro      when no snapshot names it
  *   <uuid>-m0.avro               when no manifest list of any snapshot names it
+ *   deleted-<number>.puffin      when neither the table nor a snapshot has it as a ledger's vector
  *   any of these, unfinished     with the ".tmp.<digits>" of io/publish.h
  *
  * The same goes for lists and manifests of snapshots that have expired.
@@ -41,7 +42,8 @@ typedef enum Kind
 	OTHER,
 	METADATA,
 	MANIFEST_LIST,
-	MANIFEST
+	MANIFEST,
+	LEDGER_VECTOR
 } Kind;
 
 /* A file of one of these kinds, by its name: all are in one directory. */
@@ -70,6 +72,9 @@ kind_of(const char *name)
 
 	if (ends_in(name, len, ".metadata.json") && strspn(name, "0123456789") > 0)
 		return METADATA;
+	if (ends_in(name, len, BF_ICE_LEDGER_VECTOR_SUFFIX) &&
+		strncmp(name, BF_ICE_LEDGER_VECTOR_PREFIX, strlen(BF_ICE_LEDGER_VECTOR_PREFIX)) == 0)
+		return LEDGER_VECTOR;
 	if (!ends_in(name, len, ".avro"))
 		return OTHER;
 	if (strncmp(name, "snap-", 5) == 0)
@@ -232,6 +237,31 @@ name_by_list(HTAB *candidates, const BfIceTable *t, const BfIceSnapshot *s)
 	return status == BF_OK;
 }
 
+/* Those of the table and of each snapshot. False: a list of them can't be read. */
+static bool
+name_vectors(HTAB *candidates, const BfIceTable *t)
+{
+	const BfIceMetadata *m = t->metadata;
+	BfArena *a = bifang_arena(CurrentMemoryContext, "vectors", BIFANG_ARENA_MAX_METADATA);
+	BfError err = {0};
+	bool all = true;
+
+	for (int32_t i = -1; all && i < m->snapshots.n; i++)
+	{
+		BfIceLedgerDeletes d;
+		const char *path;
+
+		all = bf_ice_ledger_deletes(a, m, i < 0 ? NULL : &m->snapshots.all[i], &d, &err) == BF_OK;
+		for (int32_t k = 0; all && k < d.n; k++)
+		{
+			BIFANG_CHECK(bf_ice_ledger_vector_path(a, t, d.items[k].number, &path, &err), &err);
+			name_by_text(candidates, path, strlen(path));
+		}
+	}
+	bifang_arena_free(a);
+	return all;
+}
+
 /* False: not all of it could be read. */
 static bool
 find_named(HTAB *candidates, const char *metadata_path, const BfIceTable *t)
@@ -241,7 +271,7 @@ find_named(HTAB *candidates, const char *metadata_path, const BfIceTable *t)
 	BfError err = {0};
 	BfView bytes;
 	BfStatus status = bf_source_read_all(a, metadata_path, METADATA_BYTES_MAX, NULL, &bytes, &err);
-	bool all = status == BF_OK;
+	bool all = status == BF_OK && name_vectors(candidates, t);
 
 	/* The file itself, its log, lists of snapshots, statistics. */
 	if (all)

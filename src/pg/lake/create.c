@@ -32,10 +32,12 @@
 #include "base/ascii.h"
 #include "iceberg/commit.h"
 #include "pg/catalog/cache.h"
+#include "pg/catalog/deleted.h"
 #include "pg/catalog/tail.h"
 #include "pg/catalog/walls.h"
 #include "pg/convert/typemap.h"
 #include "pg/lake/places.h"
+#include "pg/lake/publish.h"
 #include "pg/lake/servers.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
@@ -374,6 +376,18 @@ purge_table(const BifangOptions *o, const BifangLakeTable *row, const BfIceTable
 									  true, "table dropped");
 }
 
+/* Whoever takes the directory up again must not find the rows that were deleted. */
+static void
+keep_deletes(const BifangOptions *o, BifangLakeTable *row)
+{
+	if (!bifang_publish_is_due(row->id))
+		return;
+	bifang_options_check_write(o);
+	bifang_table_check_write(o, bifang_lake_table(CurrentMemoryContext, row->metadata_location),
+							 GetUserId(), "write to");
+	bifang_publish_before_leaving(row);
+}
+
 Datum
 bifang_drop_table(PG_FUNCTION_ARGS)
 {
@@ -391,6 +405,9 @@ bifang_drop_table(PG_FUNCTION_ARGS)
 		ereport(ERROR, (errcode(ERRCODE_OBJECT_IN_USE),
 						errmsg("a statement of this session inserts into lake table %s.%s", row.ns,
 							   row.name)));
+	if (!PG_GETARG_BOOL(3))
+		keep_deletes(&o, &row);
+	bifang_deleted_drop(row.id);
 	if (!bifang_catalog_delete_table(&row))
 		ereport(ERROR, (errcode(ERRCODE_T_R_SERIALIZATION_FAILURE),
 						errmsg("lake table %s.%s changed meanwhile", row.ns, row.name)));

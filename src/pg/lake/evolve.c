@@ -427,7 +427,7 @@ static bool
 has_row(const char *query)
 {
 	static const char *const points[] = {"bifang.as_of_snapshot", "bifang.as_of_timestamp",
-										 "bifang.ref"};
+										 "bifang.ref", "bifang.changes_since"};
 	int level = NewGUCNestLevel();
 	bool found;
 

@@ -4,7 +4,8 @@
  *   uncovered = [0, end) of every ledger, minus what the lake covers by any form
  *   one logical file per ledger and partition, more where the list of ranges would be too long
  *   bounds of its columns, read from its rows (metrics.c)
- *   bf_ice_commit_logical writes manifest, lists and metadata; the catalog's pointer moves
+ *   files that say which rows were deleted (publish.h)
+ *   bf_ice_commit_changes writes manifest, lists and metadata; the catalog's pointer moves
  *
  * All of it belongs to the caller's transaction. Commits of one table wait for each other; another
  * engine that moves the pointer in between makes us start again from its metadata. A transaction
@@ -36,6 +37,7 @@
 #include "pg/lake/lake.h"
 #include "pg/lake/metrics.h"
 #include "pg/lake/partitions.h"
+#include "pg/lake/publish.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/files.h"
@@ -386,27 +388,33 @@ commit_once(Oid relid, BifangCommitResult *result)
 	BfError err = {0};
 	List *ledgers;
 	ListCell *lc;
+	const BifangPublish *deletes;
 	bool moved = true;
 
 	bifang_table_open(relid, snap, c.cxt, &c.t);
 	Assert(bifang_table_is_locked(c.t.row.id, BIFANG_TABLE_MAINTAIN));
 	c.arena = bifang_arena(c.cxt, "commit", BIFANG_ARENA_MAX_METADATA);
 	ledgers = bifang_catalog_ledgers(c.t.row.id, snap);
+	deletes = bifang_publish_begin(c.arena, &c.t, snap);
 	collect_files(&c, ledgers);
 	memset(result, 0, sizeof *result);
 	result->snapshot_id = -1;
-	if (c.n_files > 0)
+	if (c.n_files > 0 || deletes != NULL)
 	{
 		bifang_progress_phase(BIFANG_PHASE_METADATA);
-		BIFANG_CHECK(bf_ice_commit_logical(c.arena, c.t.ice, c.files, c.n_files, &c.covered,
+		BIFANG_CHECK(bf_ice_commit_changes(c.arena, c.t.ice, c.files, c.n_files, &c.covered,
+										   deletes != NULL ? &deletes->deleting : NULL,
 										   &metadata_path, &result->snapshot_id, &err),
 					 &err);
 		bifang_remove_on_abort(metadata_path, 0);
 		c.t.row.uuid = c.t.uuid;
 		moved = bifang_catalog_move_pointer(&c.t.row, metadata_path);
+		if (moved && deletes != NULL)
+			bifang_publish_end(deletes, metadata_path);
 	}
-	if (moved && c.n_files > 0)
+	if (moved && result->snapshot_id != -1)
 	{
+		bifang_publish_forget(&c.t);
 		result->files = c.n_files;
 		result->rows = c.rows;
 		bifang_table_set_job(&c.t, &job);
@@ -507,7 +515,7 @@ bifang_commit_table(Oid relid, BifangCommitResult *result)
 
 /* Adds to a result of several tables: it has a snapshot when just one of them has a new one. */
 static void
-commit_one(Oid relid, BifangCommitResult *sum)
+commit_one(Oid relid, BifangCommitResult *sum, int *n_changed)
 {
 	int64 table_id = bifang_table_begin_work(relid, "bifang.commit()");
 	BifangCommitResult one;
@@ -515,13 +523,13 @@ commit_one(Oid relid, BifangCommitResult *sum)
 	bifang_progress_begin(BIFANG_COMMAND_COMMIT, relid);
 	bifang_commit_table(relid, &one);
 	bifang_progress_end();
-	if (one.files == 0)
+	if (one.snapshot_id == -1)
 	{
 		bifang_unlock_table(table_id, BIFANG_TABLE_MAINTAIN);
 		return;
 	}
-	Assert(one.snapshot_id > 0 && one.rows > 0);
-	sum->snapshot_id = sum->files == 0 ? one.snapshot_id : -1;
+	Assert(one.snapshot_id > 0 && one.rows >= one.files);
+	sum->snapshot_id = ++*n_changed == 1 ? one.snapshot_id : -1;
 	sum->files += one.files;
 	sum->rows += one.rows;
 }
@@ -540,6 +548,7 @@ Datum
 bifang_commit(PG_FUNCTION_ARGS)
 {
 	BifangCommitResult result = {.snapshot_id = -1};
+	int n_changed = 0;
 	List *tables;
 	ListCell *lc;
 	Datum values[3];
@@ -547,7 +556,7 @@ bifang_commit(PG_FUNCTION_ARGS)
 
 	tables = bifang_tables_of(PG_GETARG_OID(0));
 	foreach (lc, tables)
-		commit_one(lfirst_oid(lc), &result);
+		commit_one(lfirst_oid(lc), &result, &n_changed);
 	values[0] = Int64GetDatum(result.snapshot_id);
 	nulls[0] = result.snapshot_id < 0;
 	values[1] = Int32GetDatum(result.files);

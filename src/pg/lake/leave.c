@@ -24,6 +24,7 @@
 #include "pg/catalog/catalog.h"
 #include "pg/catalog/rows.h"
 #include "pg/lake/places.h"
+#include "pg/lake/publish.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
@@ -163,6 +164,15 @@ tell_ledgers(void)
 	UnregisterSnapshot(snap);
 }
 
+static bool
+publish_deletes(void *arg, const BifangLakeTable *row)
+{
+	BifangLakeTable table = *row;
+
+	bifang_publish_before_leaving(&table);
+	return true;
+}
+
 typedef struct Staying
 {
 	int64 n;
@@ -204,6 +214,8 @@ bifang_on_drop_extension(PG_FUNCTION_ARGS)
 	LockRelationOid(bifang_rows_relid("ledger"), AccessExclusiveLock);
 	LockRelationOid(bifang_rows_relid("append"), AccessExclusiveLock);
 	LockRelationOid(bifang_rows_relid("tail"), AccessExclusiveLock);
+	LockRelationOid(bifang_rows_relid("change"), AccessExclusiveLock);
+	bifang_catalog_visit_tables(publish_deletes, NULL);
 	tell_ledgers();
 	bifang_catalog_visit_tables(tell_table, &s);
 	if (s.n > 0 && bifang_catalog_is_adopted())

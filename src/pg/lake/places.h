@@ -8,6 +8,8 @@
 
 #include "nodes/pg_list.h"
 
+#include "base/arena.h"
+
 /* What a table's directory is made of. Removing the last of them removes the directory, too, unless
  * something else is in it. */
 static const char *const bifang_table_subdirs[] = {"data", "offload", "metadata"};
@@ -27,5 +29,8 @@ extern int64 bifang_ledger_of_name(const char *name, const char *suffix);
 extern char *bifang_parent_of(const char *path);
 /* Is it the name of a part of a lake table's directory? */
 extern bool bifang_is_table_part(const char *name);
+/* For a file of ours in the directory data of a table. Raises nothing. */
+extern BfStatus bifang_new_data_path(BfArena *a, const char *dir, const char *suffix,
+									 const char **path, BfError *err) BF_MUST_CHECK;
 
 #endif

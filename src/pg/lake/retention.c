@@ -19,6 +19,7 @@
 #include "pg/catalog/cache.h"
 #include "pg/lake/lake.h"
 #include "pg/lake/partitions.h"
+#include "pg/lake/publish.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/files.h"
@@ -100,6 +101,8 @@ change_once(Oid relid, Change *change, bool *changed)
 		return false;
 	if (change->key == NULL)
 		log_job(&t, change, started_at);
+	t.ice = after;
+	bifang_publish_forget(&t);
 	CommandCounterIncrement();
 	return true;
 }

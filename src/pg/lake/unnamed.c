@@ -78,7 +78,7 @@ read_manifests(Search *s, BfArena *a, const BfIceSnapshot *snapshot, BfError *er
 
 		if (strlen(list[i].path) < MAXPGPATH)
 			(void) hash_search(s->manifests, list[i].path, HASH_ENTER, &known);
-		if (known || list[i].deletes)
+		if (known)
 			continue;
 		keep = bf_arena_new(bf_arena_host(a), "manifest", BIFANG_ARENA_MAX_METADATA);
 		if (keep == NULL)

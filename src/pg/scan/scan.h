@@ -29,6 +29,7 @@
 #include "pg/catalog/options.h"
 #include "pg/convert/out.h"
 #include "pg/push/pushdown.h"
+#include "pg/scan/ctid.h"
 #include "pg/scan/worklist.h"
 #include "scan/next.h"
 
@@ -121,6 +122,7 @@ typedef struct BifangScanOpen
 	BfReader *reader;
 	const BfType *types; /* by name: of its vectors */
 	int32 lineage_vector;
+	BifangSource source; /* key 0: its rows have no ctid */
 	const BfBatch *batch;
 } BifangScanOpen;
 
@@ -132,6 +134,7 @@ typedef struct BifangScanSlice
 	int32 row;		/* next row of the slice to hand out */
 	int32 rows_max; /* of the last one, while they grow; 0: none yet */
 	int32 n;
+	ItemPointerData *ctids; /* NULL: nobody wants them */
 } BifangScanSlice;
 
 typedef struct BifangScan
@@ -163,6 +166,8 @@ extern BifangScan *bifang_scan_new(MemoryContext cxt, Relation rel, List *attrs,
 								   BifangPushdown *push, const BifangOptions *options);
 /* To the first row again, or for the first time; predicates take their values anew. */
 extern void bifang_scan_restart(BifangScan *s);
+/* Slices say which rows they are of (ctid.h). Before anything is read. */
+extern void bifang_scan_want_ctids(BifangScan *s);
 /* Only every n-th unit is read. For one that reads alone, before anything is read. */
 extern void bifang_scan_sample(BifangScan *s, int32 n);
 /* Units are shared with other processes, from now on or (all NULL) no more. */

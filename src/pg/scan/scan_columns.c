@@ -23,6 +23,7 @@ check_meta_type(const BifangColumn *c)
 		[BF_FACT_POS] = INT8OID,
 		[BF_FACT_ROW_ID] = INT8OID,
 		[BF_FACT_SEQUENCE] = INT8OID,
+		[BF_FACT_CHANGE] = TEXTOID,
 	};
 
 	if (c->typid != types[c->number])

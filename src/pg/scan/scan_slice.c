@@ -97,6 +97,9 @@ fill_meta(BifangScan *s, BifangColumn *c, const BifangRows *rows)
 			fill_same(c, n, unit_text(s, c, bifang_unit_tier(s->work, s->open.unit)), false);
 			break;
 		case BF_FACT_FILE: fill_same(c, n, unit_text(s, c, s->open.unit->path), false); break;
+		case BF_FACT_CHANGE:
+			fill_same(c, n, unit_text(s, c, bf_scan_unit_change(s->open.unit)), false);
+			break;
 		case BF_FACT_POS:
 			for (int32 i = 0; i < n; i++)
 			{
@@ -116,6 +119,32 @@ fill_meta(BifangScan *s, BifangColumn *c, const BifangRows *rows)
 		case BF_FACT_NONE:
 		case BF_FACT_COUNT: break;
 	}
+}
+
+static void
+fill_ctids(BifangScan *s, const BifangRows *rows)
+{
+	const BfBatch *b = s->open.batch;
+	BifangSource source = s->open.source;
+
+	for (int32 i = 0; i < rows->n; i++)
+	{
+		int32 row = bifang_row(rows, i);
+
+		if (source.key == 0)
+			ItemPointerSetInvalid(&s->slice.ctids[i]);
+		else
+			s->slice.ctids[i] =
+				bifang_ctid_of(source, source.file != NULL ? b->first_row + row : b->entry[row]);
+	}
+}
+
+void
+bifang_scan_want_ctids(BifangScan *s)
+{
+	Assert(s->count.units_read == 0);
+	s->slice.ctids = MemoryContextAlloc(s->cxt, BF_BATCH_ROWS * sizeof *s->slice.ctids);
+	s->cols.want_entry = true;
 }
 
 void
@@ -163,6 +192,8 @@ bifang_scan_fill_slice(BifangScan *s)
 			c->has_nulls =
 				bifang_out_convert(c->out, &b->cols[c->vector], &rows, c->values, c->isnull);
 	}
+	if (s->slice.ctids != NULL)
+		fill_ctids(s, &rows);
 	Assert(rows.n > 0 && s->slice.at + rows.n <= bf_batch_n(b));
 	s->slice.at += rows.n;
 	s->slice.row = 0;

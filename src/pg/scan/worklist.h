@@ -32,6 +32,10 @@ typedef struct BifangWorklist
 	const BfSchema *schema; /* columns; NULL: each unit has its own, found by name */
 	void *own;				/* the kind's */
 	BfView given; /* the plan that another process made for the first planning; ptr NULL = none */
+	/* Lake tables: nothing is read but this ledger from that entry on, deleted or not; 0 = all is.
+	 */
+	int64 only_ledger;
+	int64 from_entry;
 	/* Planned; in a context of its own. */
 	MemoryContext plan_cxt;
 	BfScanList list;

@@ -114,11 +114,12 @@ bifang_is_data_file(const char *found)
 {
 	const char *name = bifang_unhidden(found);
 	size_t len = bifang_final_length(name);
+	const char *suffix = ends_in(name, len, BIFANG_VECTOR_FILE_SUFFIX) ? BIFANG_VECTOR_FILE_SUFFIX
+																	   : BIFANG_DATA_FILE_SUFFIX;
 
-	return len == strlen(BIFANG_DATA_FILE_PREFIX) + UUID_CHARACTERS +
-					  strlen(BIFANG_DATA_FILE_SUFFIX) &&
+	return len == strlen(BIFANG_DATA_FILE_PREFIX) + UUID_CHARACTERS + strlen(suffix) &&
 		   strncmp(name, BIFANG_DATA_FILE_PREFIX, strlen(BIFANG_DATA_FILE_PREFIX)) == 0 &&
-		   ends_in(name, len, BIFANG_DATA_FILE_SUFFIX);
+		   ends_in(name, len, suffix);
 }
 
 static bool
@@ -160,8 +161,9 @@ is_ours(const char *name, BifangRemoveKind kind)
 		case BIFANG_REMOVE_LEDGER: return is_ledger_name(name, len);
 		case BIFANG_REMOVE_TABLE: return is_table_name(name, len);
 		case BIFANG_REMOVE_FILE:
-			return ends_in(name, len, ".bfo") || ends_in(name, len, ".avro") ||
-				   ends_in(name, len, ".metadata.json") || bifang_is_data_file(name);
+			return ends_in(name, len, ".bfo") || ends_in(name, len, BIFANG_VECTOR_FILE_SUFFIX) ||
+				   ends_in(name, len, ".avro") || ends_in(name, len, ".metadata.json") ||
+				   bifang_is_data_file(name);
 	}
 	return false;
 }

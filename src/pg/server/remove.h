@@ -35,6 +35,7 @@ extern size_t bifang_final_length(const char *name);
 /* Parquet files that bifang.optimize() makes, with a uuid between the two; finished or not. */
 #define BIFANG_DATA_FILE_PREFIX "bifang-"
 #define BIFANG_DATA_FILE_SUFFIX ".parquet"
+#define BIFANG_VECTOR_FILE_SUFFIX ".puffin"
 extern bool bifang_is_data_file(const char *name);
 
 typedef enum BifangRemoveKind

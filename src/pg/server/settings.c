@@ -18,6 +18,7 @@ bool bifang_planner_statistics;
 char *bifang_as_of_snapshot;
 char *bifang_as_of_timestamp;
 char *bifang_ref;
+char *bifang_changes_since;
 int bifang_ledger_kb_max;
 char *bifang_log_storage;
 int bifang_tail_kb;
@@ -185,6 +186,9 @@ static const Setting settings[] = {
 	{"bifang.as_of_snapshot", "Snapshot that lake tables are read at, by number.",
 	 "Tables whose options say something else are not affected.",
 	 TEXT(bifang_as_of_snapshot, check_snapshot)},
+	{"bifang.changes_since", "Position after which changes are read, of the tables that it is of.",
+	 "What bifang.position() returned. Other tables are read as always.",
+	 TEXT(bifang_changes_since, NULL)},
 	{"bifang.as_of_timestamp", "Time as of which lake tables are read.",
 	 "Tables whose options say something else are not affected.",
 	 TEXT(bifang_as_of_timestamp, check_timestamp)},

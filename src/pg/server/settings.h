@@ -14,6 +14,7 @@ extern bool bifang_planner_statistics; /* bifang.planner_statistics: what files 
 extern char *bifang_as_of_snapshot;
 extern char *bifang_as_of_timestamp;
 extern char *bifang_ref;
+extern char *bifang_changes_since;
 
 /* bifang.enable_header_walk: open transactions of a Kafka log are found by headers of batches */
 extern bool bifang_enable_header_walk;

@@ -109,6 +109,7 @@ set_session(void)
 										   {"idle_in_transaction_session_timeout", "0"},
 										   {"bifang.as_of_snapshot", ""},
 										   {"bifang.as_of_timestamp", ""},
+										   {"bifang.changes_since", ""},
 										   {"bifang.ref", ""}};
 
 	/* Not every version has all of them. */

@@ -25,6 +25,7 @@
 #include "parser/parse_func.h"
 #include "storage/lmgr.h"
 #include "utils/builtins.h"
+#include "utils/guc.h"
 #include "utils/lsyscache.h"
 #include "utils/syscache.h"
 #include "utils/timestamp.h"
@@ -36,6 +37,9 @@
 #include "pg/server/settings.h"
 #include "pg/write/locks.h"
 #include "pg/write/table.h"
+
+#define CHANGERS_WAIT_MS 500
+#define CHANGERS_DOUBLINGS 7
 
 /* What does a job: a function of schema bifang, of the table or of nothing. */
 typedef struct JobFunction
@@ -117,6 +121,22 @@ call(const Run *r)
 	(void) FunctionCallInvoke(arguments);
 }
 
+/* New DELETEs and UPDATEs queue behind whoever waits for those that are open: so not for long,
+ * unless that has been in vain before. */
+static void
+wait_for_changers(const Run *r)
+{
+	int level = NewGUCNestLevel();
+
+	Assert(r->work.failures > 0); /* this run counts until it has ended */
+	(void) set_config_option(
+		"lock_timeout",
+		psprintf("%d", CHANGERS_WAIT_MS << Min(r->work.failures - 1, CHANGERS_DOUBLINGS)),
+		PGC_SUSET, PGC_S_SESSION, GUC_ACTION_SAVE, true, 0, false);
+	(void) bifang_lock_rows(r->subject->table_id, BIFANG_ROWS_MOVE, true);
+	AtEOXact_GUC(true, level);
+}
+
 /* False: somebody else has it, or it is gone. */
 static bool
 lock_subject(const BifangSubject *b)
@@ -147,6 +167,8 @@ do_job(void *arg)
 	Run *r = arg;
 	BifangWork done = r->work;
 
+	if (r->job == BF_JOB_OPTIMIZE || r->job == BF_JOB_COMPACT)
+		wait_for_changers(r);
 	r->busy = !lock_subject(r->subject) || meets_backup(r->subject);
 	if (r->busy)
 		return;

@@ -465,6 +465,12 @@ bifang_writer_retired(const BifangWriter *w)
 }
 
 int64
+bifang_writer_end(const BifangWriter *w)
+{
+	return w->end.entry;
+}
+
+int64
 bifang_writer_ledger_id(const BifangWriter *w)
 {
 	return w->ledger.id;

@@ -57,6 +57,8 @@ extern void bifang_writer_record(BifangWriter *w);
 /* Takes no more rows: ask for another writer. */
 extern bool bifang_writer_retired(const BifangWriter *w);
 extern int64 bifang_writer_ledger_id(const BifangWriter *w);
+/* The entry that the next row will be. */
+extern int64 bifang_writer_end(const BifangWriter *w);
 
 /* The current transaction's own writer on this ledger, if any, takes no more rows (roll, offload)
  * and everything it appended is on disk, readable by path. False: it has none. */

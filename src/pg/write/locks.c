@@ -16,6 +16,9 @@
 #define LOCK_TABLE 0xBF02
 #define LOCK_UUID 0xBF03
 #define LOCK_WORKER 0xBF04
+#define LOCK_ROWS 0xBF10
+#define LOCK_LANE 0xBF11
+#define LOCK_ROW 0xBF12
 
 static const LOCKMODE table_modes[] = {[BIFANG_TABLE_WRITE] = RowExclusiveLock,
 									   [BIFANG_TABLE_MAINTAIN] = ShareUpdateExclusiveLock,
@@ -120,6 +123,67 @@ bifang_release_ledger(int64 ledger_id)
 	LOCKTAG tag = ledger_tag(ledger_id);
 
 	LockRelease(&tag, AccessShareLock, false);
+}
+
+/* Pairs that share a tag are only in each other's way more than they have to be. */
+static LOCKTAG
+pair_tag(int64 a, int64 b, uint16 kind)
+{
+	LOCKTAG tag;
+
+	SET_LOCKTAG_ADVISORY(tag, MyDatabaseId, (uint32) a, (uint32) b, kind);
+	return tag;
+}
+
+static const LOCKMODE rows_modes[] = {
+	[BIFANG_ROWS_CHANGE] = RowExclusiveLock, [BIFANG_ROWS_MOVE] = ShareLock};
+
+bool
+bifang_lock_rows(int64 table_id, BifangRowsLock mode, bool wait)
+{
+	LOCKTAG tag = pair_tag(0, table_id, LOCK_ROWS);
+
+	return LockAcquire(&tag, rows_modes[mode], false, !wait) != LOCKACQUIRE_NOT_AVAIL;
+}
+
+void
+bifang_unlock_rows(int64 table_id, BifangRowsLock mode)
+{
+	LOCKTAG tag = pair_tag(0, table_id, LOCK_ROWS);
+
+	LockRelease(&tag, rows_modes[mode], false);
+}
+
+bool
+bifang_claim_lane(int64 table_id, int64 lane)
+{
+	LOCKTAG tag = pair_tag(lane, table_id, LOCK_LANE);
+
+	return LockAcquire(&tag, ExclusiveLock, false, true) != LOCKACQUIRE_NOT_AVAIL;
+}
+
+void
+bifang_release_lane(int64 table_id, int64 lane)
+{
+	LOCKTAG tag = pair_tag(lane, table_id, LOCK_LANE);
+
+	LockRelease(&tag, ExclusiveLock, false);
+}
+
+void
+bifang_latch_row(int64 source, int64 row)
+{
+	LOCKTAG tag = pair_tag(source, row, LOCK_ROW);
+
+	(void) LockAcquire(&tag, ExclusiveLock, false, false);
+}
+
+void
+bifang_unlatch_row(int64 source, int64 row)
+{
+	LOCKTAG tag = pair_tag(source, row, LOCK_ROW);
+
+	LockRelease(&tag, ExclusiveLock, false);
 }
 
 void

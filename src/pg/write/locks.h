@@ -44,6 +44,22 @@ extern void bifang_unlock_table(int64 table_id, BifangTableLock mode);
 /* Does somebody want to drop it, or does it? The caller may write it meanwhile. */
 extern bool bifang_table_is_unwanted(int64 table_id);
 
+/* Rows are deleted by their places, so nobody may move them meanwhile (objsubid 0xBF10). Any number
+ * of transactions do the one, or the other, each to its end. Before BIFANG_TABLE_MAINTAIN. */
+typedef enum BifangRowsLock
+{
+	BIFANG_ROWS_CHANGE,
+	BIFANG_ROWS_MOVE
+} BifangRowsLock;
+extern bool bifang_lock_rows(int64 table_id, BifangRowsLock mode, bool wait);
+extern void bifang_unlock_rows(int64 table_id, BifangRowsLock mode);
+/* A lane of changes (0xBF11; catalog/changes.h). False: somebody else has it. */
+extern bool bifang_claim_lane(int64 table_id, int64 lane);
+extern void bifang_release_lane(int64 table_id, int64 lane);
+/* From seeing that a row is free until it is taken (0xBF12). */
+extern void bifang_latch_row(int64 source, int64 row);
+extern void bifang_unlatch_row(int64 source, int64 row);
+
 /* Against two that register one table at once. */
 extern void bifang_lock_uuid(const char *uuid);
 

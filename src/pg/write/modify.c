@@ -34,12 +34,14 @@
 #define BATCH_BYTES_MAX ((size_t) 1 << 20) /* of strings; a larger row makes a batch of its own */
 #define MODIFY_ARENA_MAX ((size_t) 4 << 30)
 
-/* A statement that inserts into a table. */
-typedef struct BifangModify
+/* A statement that writes a table. */
+struct BifangModify
 {
 	dlist_node node;
 	bool linked; /* in `running` */
 	MemoryContextCallback unlink_on_reset;
+	BifangChanger *changer; /* NULL: it only inserts */
+	BifangModify *routed;	/* of an UPDATE: rows that come from other partitions */
 
 	/* Where the rows go. */
 	Oid relid;
@@ -65,7 +67,7 @@ typedef struct BifangModify
 	/* For EXPLAIN. */
 	int64 n_rows;
 	int64 n_batches;
-} BifangModify;
+};
 
 void (*bifang_modify_before_rows)(Oid relid, const BifangTable *t) = NULL;
 
@@ -157,18 +159,49 @@ prepare_partitions(BifangModify *m)
 	m->groups = bifang_groups_new(m->arena, spec, m->target.schema);
 }
 
-/* Everything lives in the executor's context and goes with it. */
-static BifangModify *
-modify_begin(EState *estate, Relation rel)
+/* An UPDATE writes the whole row as it was read. */
+static void
+check_lossless(const BifangModify *m, Relation rel)
 {
+	const BifangOptions *o = &m->table.options;
+	const char *why = NULL;
+
+	if (o->out_of_range != BIFANG_RANGE_ERROR || o->invalid_text != BIFANG_TEXT_ERROR)
+		why =
+			"With its option out_of_range or invalid_text, values would be written back as others.";
+	for (int f = 0; f < m->n_cols && why == NULL; f++)
+		if (m->cols[f].attnum == 0)
+			why = psprintf("It lacks column \"%s\" of the lake table, whose values would be lost.",
+						   bifang_shown(m->cols[f].name));
+	if (why != NULL)
+		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
+						errmsg("cannot update foreign table \"%s\"", RelationGetRelationName(rel)),
+						errdetail_internal("%s", why),
+						errhint("IMPORT FOREIGN SCHEMA declares the columns as they are.")));
+}
+
+static const char *
+verb_of(CmdType operation)
+{
+	return operation == CMD_INSERT	 ? "insert into"
+		   : operation == CMD_UPDATE ? "update"
+									 : "delete from";
+}
+
+/* Everything lives in the executor's context and goes with it. */
+BifangModify *
+bifang_modify_begin(EState *estate, Relation rel, BifangChanger *changer)
+{
+	CmdType operation = changer != NULL ? changer->operation : CMD_INSERT;
 	MemoryContext cxt = estate->es_query_cxt;
 	MemoryContext old = MemoryContextSwitchTo(cxt);
 	BifangModify *m = palloc0(sizeof *m);
 	BfError err = {0};
 
 	m->relid = RelationGetRelid(rel);
+	m->changer = changer;
 	bifang_options_get(m->relid, &m->table.options);
-	bifang_table_check_managed(&m->table.options, "insert into");
+	bifang_table_check_managed(&m->table.options, verb_of(operation));
 	bifang_options_check_write(&m->table.options);
 	bifang_catalog_check_adopted();
 	bifang_table_open_locked(&m->table, BIFANG_TABLE_WRITE, cxt);
@@ -183,8 +216,13 @@ modify_begin(EState *estate, Relation rel)
 	m->row_cxt = AllocSetContextCreate(cxt, "bifang insert values", ALLOCSET_DEFAULT_SIZES);
 	m->arena = bifang_arena(cxt, "insert batch", MODIFY_ARENA_MAX);
 	m->bytes = bifang_arena(cxt, "insert strings", MODIFY_ARENA_MAX);
-	bind_columns(m, rel);
-	prepare_partitions(m);
+	if (operation != CMD_DELETE)
+	{
+		bind_columns(m, rel);
+		prepare_partitions(m);
+	}
+	if (operation == CMD_UPDATE)
+		check_lossless(m, rel);
 	/* COPY has no plan and no command id in its state. */
 	m->cid = estate->es_plannedstmt != NULL ? estate->es_output_cid : GetCurrentCommandId(true);
 	m->subid = GetCurrentSubTransactionId();
@@ -197,30 +235,65 @@ modify_begin(EState *estate, Relation rel)
 	return m;
 }
 
+BifangChanger *
+bifang_modify_changer(const BifangModify *m)
+{
+	Assert(m->changer != NULL);
+	return m->changer;
+}
+
+const BifangTable *
+bifang_modify_table(const BifangModify *m)
+{
+	return &m->table;
+}
+
 /* Writing ------------------------------------------------------------------------------------- */
+
+/* A batch on its way into the ledger. */
+typedef struct Appending
+{
+	BifangModify *m;
+	int32 *order; /* its rows as they become entries; NULL: nobody asks, or it is their own */
+	int32 n;
+} Appending;
 
 static void
 append_rows(void *arg, const int32 *rows, int32 n)
 {
-	BifangModify *m = arg;
+	Appending *a = arg;
+	BifangModify *m = a->m;
 
 	bifang_writer_append(m->writer, m->target.schema, m->batch, rows, n, m->cid, m->subid);
 	m->n_batches++;
+	if (rows == NULL)
+		a->order = NULL;
+	else if (a->order != NULL)
+		memcpy(a->order + a->n, rows, (size_t) n * sizeof *rows);
+	a->n += n;
 }
 
 static void
 write_out(BifangModify *m)
 {
+	Appending a = {.m = m};
+
 	if (m->batch == NULL || m->batch->n_rows == 0)
 		return;
 	Assert(m->linked && m->writer != NULL);
 	Assert(m->batch->n_rows <= BF_BATCH_ROWS);
 	for (int i = 0; i < m->n_cols; i++)
 		m->batch->cols[i].n = m->batch->n_rows;
+	if (m->changer != NULL)
+		a.order = MemoryContextAlloc(m->row_cxt, (size_t) m->batch->n_rows * sizeof *a.order);
 	if (m->groups != NULL)
-		bifang_groups_split(m->groups, m->batch, append_rows, m);
+		bifang_groups_split(m->groups, m->batch, append_rows, &a);
 	else
-		append_rows(m, NULL, m->batch->n_rows);
+		append_rows(&a, NULL, m->batch->n_rows);
+	Assert(a.n == m->batch->n_rows);
+	if (m->changer != NULL)
+		m->changer->written(m->changer, bifang_writer_ledger_id(m->writer),
+							bifang_writer_end(m->writer) - a.n, a.order, a.n);
 	m->batch->n_rows = 0;
 	bf_arena_reset(m->bytes);
 	MemoryContextReset(m->row_cxt);
@@ -280,6 +353,16 @@ add_row(BifangModify *m, TupleTableSlot *slot)
 		write_out(m);
 }
 
+void
+bifang_modify_add_version(BifangModify *m, TupleTableSlot *slot)
+{
+	Assert(m->changer != NULL && m->changer->operation == CMD_UPDATE);
+	slot_getallattrs(slot);
+	for (int i = 0; i < m->n_meta; i++)
+		slot->tts_isnull[m->meta[i] - 1] = true;
+	add_row(m, slot);
+}
+
 /* A statement's end, also of one that inserted nothing. */
 static void
 modify_end(BifangModify *m)
@@ -289,7 +372,28 @@ modify_end(BifangModify *m)
 	write_out(m);
 	if (m->writer != NULL)
 		bifang_writer_record(m->writer);
+	if (m->changer != NULL)
+		m->changer->ended(m->changer);
+	if (m->routed != NULL)
+		modify_end(m->routed);
 	unlink_modify(m);
+}
+
+void
+bifang_modify_check_settled(int64 table_id, const char *what)
+{
+	dlist_iter it;
+
+	dlist_foreach(it, &running)
+	{
+		const BifangModify *m = dlist_container(BifangModify, node, it.cur);
+
+		if (m->changer != NULL && m->target.table_id == table_id)
+			ereport(ERROR,
+					(errcode(ERRCODE_OBJECT_IN_USE),
+					 errmsg("%s cannot be used within an UPDATE or DELETE of lake table %s.%s",
+							what, m->table.row.ns, m->table.row.name)));
+	}
 }
 
 bool
@@ -376,31 +480,7 @@ bifangIsForeignRelUpdatable(Relation rel)
 	BifangOptions o;
 
 	bifang_options_get(RelationGetRelid(rel), &o);
-	return bifang_options_own(&o) ? 1 << CMD_INSERT : 0;
-}
-
-BIFANG_NORETURN static void
-refuse_command(const char *command, const char *name)
-{
-	ereport(ERROR,
-			(errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
-			 errmsg("cannot %s foreign table \"%s\"", command, name),
-			 errdetail("Tables of bifang_fdw are append-only."),
-			 errhint("INSERT and COPY add rows; bifang.drop_table() removes a lake table.")));
-}
-
-void
-bifangAddForeignUpdateTargets(PlannerInfo *root, Index rtindex, RangeTblEntry *target_rte,
-							  Relation target_relation)
-{
-	refuse_command(root->parse->commandType == CMD_DELETE ? "delete from" : "update",
-				   RelationGetRelationName(target_relation));
-}
-
-void
-bifangExecForeignTruncate(List *rels, DropBehavior behavior, bool restart_seqs)
-{
-	refuse_command("truncate", RelationGetRelationName((Relation) linitial(rels)));
+	return bifang_options_own(&o) ? 1 << CMD_INSERT | 1 << CMD_UPDATE | 1 << CMD_DELETE : 0;
 }
 
 List *
@@ -410,11 +490,8 @@ bifangPlanForeignModify(PlannerInfo *root, ModifyTable *plan, Index result_relat
 	RangeTblEntry *rte = planner_rt_fetch(result_relation, root);
 	BifangOptions o;
 
-	if (plan->operation != CMD_INSERT)
-		refuse_command(plan->operation == CMD_DELETE ? "delete from" : "update",
-					   get_rel_name(rte->relid));
 	bifang_options_get(rte->relid, &o);
-	bifang_table_check_managed(&o, "insert into");
+	bifang_table_check_managed(&o, verb_of(plan->operation));
 	if (plan->onConflictAction != ONCONFLICT_NONE)
 		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
 						errmsg("ON CONFLICT is not supported on foreign table \"%s\"",
@@ -424,27 +501,24 @@ bifangPlanForeignModify(PlannerInfo *root, ModifyTable *plan, Index result_relat
 }
 
 void
-bifangBeginForeignModify(ModifyTableState *mtstate, ResultRelInfo *rri, List *fdw_private,
-						 int subplan_index, int eflags)
-{
-	if ((eflags & EXEC_FLAG_EXPLAIN_ONLY) != 0)
-		return;
-	rri->ri_FdwState = modify_begin(mtstate->ps.state, rri->ri_RelationDesc);
-}
-
-void
 bifangBeginForeignInsert(ModifyTableState *mtstate, ResultRelInfo *rri)
 {
-	/* Routed to by INSERT or UPDATE of a partitioned parent, or COPY. ON CONFLICT reaches a
+	/* Also what INSERT or UPDATE of a partitioned parent routes to, and COPY. ON CONFLICT reaches a
 	 * partition only this way. */
 	ModifyTable *plan = (ModifyTable *) mtstate->ps.plan;
+	BifangModify *updating = rri->ri_FdwState;
+	BifangModify *m;
 
 	if (plan != NULL && plan->onConflictAction != ONCONFLICT_NONE)
 		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
 						errmsg("ON CONFLICT is not supported on foreign table \"%s\"",
 							   RelationGetRelationName(rri->ri_RelationDesc)),
 						errdetail("Lake tables have no unique constraints.")));
-	rri->ri_FdwState = modify_begin(mtstate->ps.state, rri->ri_RelationDesc);
+	m = bifang_modify_begin(mtstate->ps.state, rri->ri_RelationDesc, NULL);
+	if (updating != NULL)
+		updating->routed = m;
+	else
+		rri->ri_FdwState = m;
 }
 
 TupleTableSlot *
@@ -454,6 +528,8 @@ bifangExecForeignInsert(EState *estate, ResultRelInfo *rri, TupleTableSlot *slot
 	BifangModify *m = rri->ri_FdwState;
 	Relation rel = rri->ri_RelationDesc;
 
+	if (m->changer != NULL)
+		m = m->routed;
 	/* The executor leaves the constraints of a foreign table to the wrapper; the planner believes
 	 * in them. */
 	if (RelationGetDescr(rel)->constr != NULL)
@@ -493,7 +569,7 @@ bifangExplainForeignModify(ModifyTableState *mtstate, ResultRelInfo *rri, List *
 	bifang_options_get(RelationGetRelid(rri->ri_RelationDesc), &o);
 	if (o.ns != NULL && o.table != NULL)
 		ExplainPropertyText("Lake Table", psprintf("%s.%s", o.ns, o.table), es);
-	if (m == NULL || !es->analyze)
+	if (m == NULL || !es->analyze || mtstate->operation == CMD_DELETE)
 		return;
 	/* What is buffered still would be counted by nobody. */
 	write_out(m);

@@ -1,5 +1,5 @@
 /*
- * pg/write/modify.h: INSERT and COPY into a foreign table; everything else is refused.
+ * pg/write/modify.h: statements that add rows to a foreign table: INSERT, COPY, half of UPDATE.
  */
 #ifndef BIFANG_PG_WRITE_MODIFY_H
 #define BIFANG_PG_WRITE_MODIFY_H
@@ -16,8 +16,6 @@
 extern int bifangIsForeignRelUpdatable(Relation rel);
 extern List *bifangPlanForeignModify(PlannerInfo *root, ModifyTable *plan, Index result_relation,
 									 int subplan_index);
-extern void bifangBeginForeignModify(ModifyTableState *mtstate, ResultRelInfo *rri,
-									 List *fdw_private, int subplan_index, int eflags);
 extern TupleTableSlot *bifangExecForeignInsert(EState *estate, ResultRelInfo *rri,
 											   TupleTableSlot *slot, TupleTableSlot *plan_slot);
 extern void bifangEndForeignModify(EState *estate, ResultRelInfo *rri);
@@ -25,10 +23,31 @@ extern void bifangBeginForeignInsert(ModifyTableState *mtstate, ResultRelInfo *r
 extern void bifangEndForeignInsert(EState *estate, ResultRelInfo *rri);
 extern void bifangExplainForeignModify(ModifyTableState *mtstate, ResultRelInfo *rri,
 									   List *fdw_private, int subplan_index, ExplainState *es);
-/* Refuse with a clear error: UPDATE and DELETE at planning, TRUNCATE at execution. */
-extern void bifangAddForeignUpdateTargets(PlannerInfo *root, Index rtindex,
-										  RangeTblEntry *target_rte, Relation target_relation);
-extern void bifangExecForeignTruncate(List *rels, DropBehavior behavior, bool restart_seqs);
+
+typedef struct BifangModify BifangModify;
+
+/* A statement that takes rows away (pg/change/), as far as this folder knows it. */
+typedef struct BifangChanger BifangChanger;
+struct BifangChanger
+{
+	CmdType operation;
+	/* The next n of its rows are entries now: first + i is the order[i]-th of them, the i-th
+	 * without an order. This may be in the subtransaction of a function that the statement calls.
+	 */
+	void (*written)(BifangChanger *c, int64 ledger_id, int64 first, const int32 *order, int32 n);
+	/* All of them are. */
+	void (*ended)(BifangChanger *c);
+};
+
+/* Checks and locks the table; what comes out is the relation's ri_FdwState. `changer`: NULL for
+ * INSERT. */
+extern BifangModify *bifang_modify_begin(EState *estate, Relation rel, BifangChanger *changer);
+extern BifangChanger *bifang_modify_changer(const BifangModify *m);
+extern const BifangTable *bifang_modify_table(const BifangModify *m);
+/* The new version of a row. What told where the old one was becomes NULL. */
+extern void bifang_modify_add_version(BifangModify *m, TupleTableSlot *slot);
+/* Raises while a statement of this backend has done a part of an UPDATE or DELETE of the table. */
+extern void bifang_modify_check_settled(int64 table_id, const char *what);
 
 /* Called before the first row that a transaction writes into a table; may wait or raise. Set by who
  * looks after how far the lake is behind. */
@@ -41,7 +60,7 @@ extern void bifang_modify_flush(int64 table_id);
  * ledger, not yet visible. */
 struct BifangWriter;
 extern void bifang_modify_spill(struct BifangWriter *w, SubTransactionId subid);
-/* Does a statement of this backend insert into the table? */
+/* Does a statement of this backend write the table? */
 extern bool bifang_modify_is_running(int64 table_id);
 /* Buffered statements of the subtransaction pass to its parent, or are forgotten on abort. */
 extern void bifang_modify_end_sub(SubTransactionId subid, SubTransactionId parent, bool abort);

@@ -23,7 +23,8 @@ bool
 bifang_table_is_managed(const BifangOptions *o)
 {
 	return o->format->lake && o->location == NULL && !o->remote_catalog &&
-		   o->as_of_snapshot == NULL && o->as_of_timestamp == NULL && o->ref == NULL;
+		   o->as_of_snapshot == NULL && o->as_of_timestamp == NULL && o->ref == NULL &&
+		   o->changes_since == NULL;
 }
 
 void
@@ -44,6 +45,10 @@ bifang_table_check_managed(const BifangOptions *o, const char *verb)
 				(errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
 				 errmsg("cannot %s foreign table \"%s\"", verb, name),
 				 errdetail("Its options show the lake table as it was, or another branch.")));
+	if (o->changes_since != NULL)
+		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
+						errmsg("cannot %s foreign table \"%s\"", verb, name),
+						errdetail("Its options show changes of the lake table.")));
 	if (o->location != NULL)
 		ereport(ERROR,
 				(errcode(ERRCODE_FEATURE_NOT_SUPPORTED),

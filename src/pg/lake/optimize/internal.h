@@ -16,6 +16,7 @@
 #include "parquet/write/writer.h"
 #include "pg/lake/optimize/inputs.h"
 #include "pg/scan/deletes.h"
+#include "pg/scan/taken.h"
 #include "pg/write/table.h"
 
 /* What new files are like. */
@@ -42,6 +43,7 @@ typedef struct BifangPass
 	BifangInputs inputs;
 	BifangLayout layout;
 	BifangDeleteSet *deletes; /* of the partition that is read */
+	BifangTaken *taken;		  /* deleted entries */
 	List *damaged;			  /* const BifangLedger *: passed over */
 
 	const BfIceDataFile **done; /* inputs whose rows are in the files */

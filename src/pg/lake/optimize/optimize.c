@@ -24,8 +24,10 @@
 #include "utils/snapmgr.h"
 #include "utils/timestamp.h"
 
+#include "pg/change/turn.h"
 #include "pg/lake/lake.h"
 #include "pg/lake/partitions.h"
+#include "pg/lake/publish.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/files.h"
@@ -71,14 +73,15 @@ begin_pass(const Optimize *o)
 {
 	const BifangLake *lake = bifang_lake_open(CurrentMemoryContext, o->metadata_path);
 
-	return (BifangPass){.arena = o->arena,
-						.relid = o->relid,
-						.table = &o->t,
-						.snap = o->snap,
-						.lake = lake,
-						.target_bytes = o->request->target_bytes > 0
-											? o->request->target_bytes
-											: bifang_target_bytes(lake->table->metadata)};
+	return (BifangPass){
+		.arena = o->arena,
+		.relid = o->relid,
+		.table = &o->t,
+		.snap = o->snap,
+		.lake = lake,
+		.taken = bifang_taken_new(CurrentMemoryContext, lake->table, NULL, NIL, o->snap),
+		.target_bytes = o->request->target_bytes > 0 ? o->request->target_bytes
+													 : bifang_target_bytes(lake->table->metadata)};
 }
 
 /* The branch is another one than that whose rows were read. */
@@ -223,15 +226,22 @@ optimize_one(Oid relid, const Request *request, Result *sum)
 		AllocSetContextCreate(CurrentMemoryContext, "bifang optimize", ALLOCSET_DEFAULT_SIZES);
 	MemoryContext caller = MemoryContextSwitchTo(cxt);
 	Optimize o = {.relid = relid, .request = request};
+	BifangCommitResult deletes = {.snapshot_id = -1};
 
 	bifang_progress_begin(BIFANG_COMMAND_OPTIMIZE, relid);
+	/* Deletes name places, so they are all in the lake before any row leaves its own. */
+	bifang_turn_to_move(table_id);
+	if (bifang_publish_is_due(table_id))
+		bifang_commit_table(relid, &deletes);
 	optimize_table(&o);
 	bifang_progress_end();
 	MemoryContextSwitchTo(caller);
 	MemoryContextDelete(cxt);
 	if (o.snapshot_id == -1)
 	{
-		bifang_unlock_table(table_id, BIFANG_TABLE_MAINTAIN);
+		bifang_unlock_rows(table_id, BIFANG_ROWS_MOVE);
+		if (deletes.snapshot_id == -1)
+			bifang_unlock_table(table_id, BIFANG_TABLE_MAINTAIN);
 		return;
 	}
 	sum->tables++;

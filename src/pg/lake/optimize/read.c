@@ -61,7 +61,8 @@ bifang_pass_read(const BifangPass *p, const BifangInput *input, BfArena *a, BfRe
 	if (!f->logical)
 		bifang_check_inside(p->relid, p->lake->table, f);
 	BF_NEW(a, counting, 1, err);
-	counting->deletes = bifang_delete_set_of(p->deletes, a, f, false);
+	counting->deletes = f->logical ? bifang_taken_of_ledger(p->taken, f->log.ledger_id)
+								   : bifang_delete_set_of(p->deletes, a, f, false);
 	BF_TRY(bf_filter_new(a, &p->layout.columns, counting, &filter, err));
 	if (f->logical)
 		BF_TRY(open_ledger(p, input, a, bf_filter_projection(filter), out, err));

@@ -9,9 +9,9 @@
 #include "miscadmin.h"
 #include "utils/memutils.h"
 
-#include "base/text.h"
 #include "exec/write/data_files.h"
 #include "pg/lake/damage.h"
+#include "pg/lake/places.h"
 #include "pg/server/error.h"
 #include "pg/server/files.h"
 #include "pg/server/host.h"
@@ -34,20 +34,8 @@ static BfStatus
 next_name(void *arg, const char **path, BfError *err)
 {
 	const Output *o = arg;
-	const BfHost *host = bf_arena_host(o->arena);
-	uint8_t random[16];
-	char uuid[BF_UUID_TEXT_BYTES];
 
-	BF_TRY(host->random(host, random, sizeof random, err));
-	random[6] = (uint8_t) ((random[6] & 0x0f) | 0x40);
-	random[8] = (uint8_t) ((random[8] & 0x3f) | 0x80);
-	bf_uuid_text(uuid, random);
-	BF_TRY_PTR(o->arena, *path,
-			   bf_arena_printf(o->arena,
-							   "%s/data/" BIFANG_DATA_FILE_PREFIX "%s" BIFANG_DATA_FILE_SUFFIX,
-							   o->dir, uuid),
-			   err);
-	return BF_OK;
+	return bifang_new_data_path(o->arena, o->dir, BIFANG_DATA_FILE_SUFFIX, path, err);
 }
 
 /* Files that have come are the transaction's before anything else can fail. A NULL batch ends. */

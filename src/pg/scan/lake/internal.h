@@ -5,8 +5,10 @@
 #define BIFANG_PG_SCAN_LAKE_INTERNAL_H
 
 #include "pg/catalog/point.h"
+#include "pg/catalog/position.h"
 #include "pg/scan/kind.h"
 #include "pg/scan/deletes.h"
+#include "pg/scan/taken.h"
 
 /* BifangWorklist.own of a lake table. */
 typedef struct BifangLakeWork
@@ -14,6 +16,11 @@ typedef struct BifangLakeWork
 	BifangPoint point;
 	const BfIcePlan *plan;	  /* NULL before it is planned */
 	BifangDeleteSet *deletes; /* NULL before a file has some */
+	List *pending;			  /* BifangChange * */
+	List *touched;			  /* the same by their sources */
+	BifangTaken *taken;
+	const BfPosition *since; /* NULL: rows are read, not changes */
+	List *parts;			 /* what has changed since; see changes.c */
 } BifangLakeWork;
 
 static inline BifangLakeWork *
@@ -21,6 +28,11 @@ bifang_lake_work(const BifangWorklist *w)
 {
 	return w->own;
 }
+
+/* changes.c */
+/* Finds out what has changed; raises unless all of it is known. */
+extern void bifang_lake_find_changes(BifangWorklist *w, Oid relid);
+extern void bifang_lake_plan_changes(BifangWorklist *w);
 
 /* columns.c */
 /* The schema of the point with, behind it, what it lacks of the table's other schemas

@@ -82,6 +82,24 @@ snapshot_of(const BifangPoint *p)
 	return p->at.main == NULL ? -1 : p->at.main->id;
 }
 
+/* The snapshot decides it, so each process of a scan looks for itself. */
+static void
+open_changes(BifangWorklist *w, const BifangOptions *o)
+{
+	BifangLakeWork *lake = bifang_lake_work(w);
+	const BifangPoint *p = &lake->point;
+	const BfIceSnapshot *then = p->at.bifang != NULL ? p->at.bifang : p->at.main;
+
+	if (p->current && p->table_id != 0)
+		lake->pending = bifang_changes_pending(p->table_id, w->snap, true);
+	lake->touched = bifang_touched(lake->pending);
+	lake->taken =
+		bifang_taken_new(w->cxt, p->table, p->newest ? NULL : then, lake->touched, w->snap);
+	lake->since = bifang_position_wanted(w->cxt, o, p);
+	if (lake->since != NULL)
+		bifang_lake_find_changes(w, o->relid);
+}
+
 static void
 open_lake(BifangWorklist *w, const BifangOptions *o)
 {
@@ -95,12 +113,14 @@ open_lake(BifangWorklist *w, const BifangOptions *o)
 	w->pins->current = lake->point.current;
 	if (lake->point.table_id != 0)
 		pin_ledgers(w, lake->point.table_id);
+	open_changes(w, o);
 }
 
 static void
 join_lake(BifangWorklist *w, const BifangOptions *o)
 {
 	BifangLakeWork *lake = palloc0(sizeof *lake);
+	BifangLakeTable row;
 
 	w->own = lake;
 	Assert(w->pins->metadata_path != NULL && w->pins->n_sources == 0);
@@ -109,9 +129,40 @@ join_lake(BifangWorklist *w, const BifangOptions *o)
 	if (snapshot_of(&lake->point) != w->pins->snapshot_id)
 		ereport(ERROR, (errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
 						errmsg("processes of a parallel scan see different snapshots")));
+	if (bifang_options_own(o) ? bifang_catalog_lookup(o, w->snap, &row)
+							  : bifang_catalog_table_at(w->pins->metadata_path, w->snap, &row))
+		lake->point.table_id = row.id;
+	open_changes(w, o);
 }
 
 /* ---- plan ---- */
+
+static bool
+has_truncated_files(const BifangLakeWork *lake)
+{
+	ListCell *lc;
+
+	foreach (lc, lake->touched)
+		if (((BifangTouched *) lfirst(lc))->truncated != NULL)
+			return ((BifangTouched *) lfirst(lc))->source.file != NULL; /* files come first */
+	return false;
+}
+
+static void
+leave_out_truncated(const BifangLakeWork *lake, BfIcePlan *plan)
+{
+	int32 n = 0;
+
+	for (int32 i = 0; i < plan->n_files; i++)
+	{
+		const BifangTouched *t = bifang_touched_find(
+			lake->touched, bifang_source_of_file(lake->point.table, plan->files[i].path));
+
+		if (t == NULL || t->truncated == NULL)
+			plan->files[n++] = plan->files[i];
+	}
+	plan->n_files = n;
+}
 
 /* The files of the lake: another process's word, else manifests. */
 static BfIcePlan *
@@ -136,16 +187,18 @@ lake_plan(BifangWorklist *w, uint32 prune)
 	}
 	/* An estimate's files are only counted, and facts are about each. */
 	BIFANG_CHECK(bf_scan_asks_for_facts(l, &facts, &err), &err);
-	scan.totals_only = l->how == BF_SCAN_ESTIMATE && !facts;
+	scan.totals_only = l->how == BF_SCAN_ESTIMATE && !facts && !has_truncated_files(lake);
 	BIFANG_CHECK(
 		bf_scan_pred_below(l->arena, l->pred, lake->point.at.schema->n_fields, &scan.pred, &err),
 		&err);
 	BIFANG_CHECK(bf_ice_plan_scan(l->arena, lake->point.table, &scan, &plan, &err), &err);
+	if (has_truncated_files(lake))
+		leave_out_truncated(lake, plan);
 	return plan;
 }
 
 static void
-plan_lake(BifangWorklist *w, uint32 prune)
+plan_rows(BifangWorklist *w, uint32 prune)
 {
 	BifangLakeWork *lake = bifang_lake_work(w);
 	BfIcePlan *plan;
@@ -163,6 +216,40 @@ plan_lake(BifangWorklist *w, uint32 prune)
 							   ", which this database does not have",
 							   w->pins->metadata_path, unknown),
 						errhint("The table is written through another database.")));
+}
+
+static void
+plan_one_ledger(BifangWorklist *w)
+{
+	static const BfScanPart all = {.change = BF_CHANGE_INSERT};
+	const BfScanLedger *l = bf_scan_pins_ledger(w->pins, w->only_ledger);
+	BfRangeSet entries = {1, palloc(sizeof(BfRange))};
+	BfError err = {0};
+
+	if (l == NULL || l->place == BF_SCAN_GONE || w->from_entry >= l->end)
+		return;
+	entries.ranges[0] = (BfRange){w->from_entry, l->end - 1};
+	BIFANG_CHECK(bf_scan_add_ledger(&w->list, l, &entries, &all, &err), &err);
+}
+
+static void
+plan_lake(BifangWorklist *w, uint32 prune)
+{
+	static const BfIcePlan no_files = {.snapshot_id = -1, .bifang_snapshot_id = -1};
+	BifangLakeWork *lake = bifang_lake_work(w);
+	BfScanList *l = &w->list;
+
+	lake->plan = &no_files;
+	if (w->only_ledger != 0)
+		plan_one_ledger(w);
+	else if (lake->since != NULL)
+		bifang_lake_plan_changes(w);
+	else
+		plan_rows(w, prune);
+	l->totals.exact &= lake->touched == NIL;
+	for (int32 i = l->n_units - 1; i >= 0 && l->units[i].file == NULL; i--)
+		l->totals.exact &=
+			!bifang_taken_touches(lake->taken, (BifangSource){l->units[i].ledger_id, NULL});
 }
 
 static BfView
@@ -232,6 +319,9 @@ explain_lake(const BifangWorklist *w, BifangExplainPart part, ExplainState *es)
 				bifang_explain_counters("Files Pruned", pruned, lengthof(pruned), es);
 			break;
 		case BIFANG_EXPLAIN_REST:
+			if (bifang_lake_work(w)->pending != NIL)
+				ExplainPropertyInteger("Pending Changes", NULL,
+									   list_length(bifang_lake_work(w)->pending), es);
 			if (c->delete_files > 0)
 				ExplainPropertyInteger("Delete Files", NULL, c->delete_files, es);
 			if (c->delete_files_unused > 0)

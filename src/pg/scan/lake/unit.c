@@ -8,6 +8,7 @@
 #include "exec/read/ledger_reader.h"
 #include "exec/read/lineage.h"
 #include "exec/read/parquet_reader.h"
+#include "iceberg/commit.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/ledgers.h"
 #include "pg/scan/learned.h"
@@ -43,21 +44,57 @@ unit_projection(BifangScan *s, BfArena *a, const BfScanUnit *u)
 	return p;
 }
 
-static void
-open_file(BifangScan *s, BfArena *a, const BfScanUnit *u)
+/* What is deleted in one state of the unit. Keys are kept by partition whichever snapshot has them,
+ * so two states share no set. */
+static BfDeletes *
+deletes_of_state(BifangScan *s, BfArena *a, const BfScanUnit *u, const BfIceDataFile *f,
+				 BfRows *rows)
+{
+	const BfIceTable *t = bifang_lake_work(s->work)->point.table;
+	BfDeletes *d = NULL;
+	BfError err = {0};
+
+	if (f != NULL)
+	{
+		bifang_check_inside(s->relid, t, f);
+		d = bifang_delete_set_of(bifang_delete_set_new(s->open.cxt, t, s->options.verify_checksums,
+													   &s->count.io, &s->count.deletes),
+								 a, f, false);
+	}
+	if (d == NULL)
+		BIFANG_CHECK(u->file != NULL ? bf_deletes_new(a, 0, &d, &err)
+									 : bf_deletes_of_entries(a, &d, &err),
+					 &err);
+	if (rows != NULL)
+		BIFANG_CHECK(bf_deletes_add_rows(a, d, rows, &err), &err);
+	return d;
+}
+
+static BfDeletes *
+deletes_of_part(BifangScan *s, BfArena *a, const BfScanUnit *u)
+{
+	const BfScanPart *p = u->part;
+	BfDeletes *d = deletes_of_state(s, a, u, p->before, p->except);
+	BfError err = {0};
+
+	if (p->after != NULL || p->only != NULL)
+		BIFANG_CHECK(bf_deletes_until(a, d, deletes_of_state(s, a, u, p->after, p->only), &err),
+					 &err);
+	return bf_deletes_any(d) ? d : NULL;
+}
+
+/* The unit's rows that don't count; NULL = all do. */
+static BfDeletes *
+deletes_of(BifangScan *s, BfArena *a, const BfScanUnit *u)
 {
 	BifangLakeWork *lake = bifang_lake_work(s->work);
 	const BfIceDataFile *f = u->file;
-	BfRowClaim says = {.n = s->options.verify_checksums ? f->record_count : -1};
-	BfConstants *constants = palloc(sizeof *constants);
-	int32 n_fields = s->work->schema->n_fields;
 	BfDeletes *deletes = NULL;
-	BfProjection *projection;
-	BfRowFilter filter;
-	BfParquetFile *file;
-	BfError err;
 
-	bifang_check_inside(s->relid, lake->point.table, f);
+	if (u->part != NULL)
+		return deletes_of_part(s, a, u);
+	if (f == NULL)
+		return bifang_taken_of_ledger(lake->taken, u->ledger_id);
 	if (bf_ice_n_deletes(f) > 0)
 	{
 		if (lake->deletes == NULL)
@@ -66,6 +103,25 @@ open_file(BifangScan *s, BfArena *a, const BfScanUnit *u)
 									  &s->count.io, &s->count.deletes);
 		deletes = bifang_delete_set_of(lake->deletes, a, f, u->piece == 0);
 	}
+	return bifang_taken_of_file(lake->taken, a, f, deletes);
+}
+
+static void
+open_file(BifangScan *s, BfArena *a, const BfScanUnit *u)
+{
+	BifangLakeWork *lake = bifang_lake_work(s->work);
+	const BfIceDataFile *f = u->file;
+	BfRowClaim says = {.n = s->options.verify_checksums ? f->record_count : -1};
+	BfConstants *constants = palloc(sizeof *constants);
+	int32 n_fields = s->work->schema->n_fields;
+	BfDeletes *deletes;
+	BfProjection *projection;
+	BfRowFilter filter;
+	BfParquetFile *file;
+	BfError err;
+
+	bifang_check_inside(s->relid, lake->point.table, f);
+	deletes = deletes_of(s, a, u);
 	*constants = (BfConstants){f->n_constants, f->constant_ids, f->constants};
 	projection = unit_projection(s, a, u);
 	filter = bifang_scan_row_filter(s, a, s->pred.tree, n_fields, deletes);
@@ -133,8 +189,8 @@ static void
 open_ledger(BifangScan *s, BfArena *a, const BfScanUnit *u)
 {
 	BfLedgerWhere where;
-	BfFilter *f =
-		bifang_scan_filter(s, a, unit_projection(s, a, u), s->work->schema->n_fields, NULL);
+	BfFilter *f = bifang_scan_filter(s, a, unit_projection(s, a, u), s->work->schema->n_fields,
+									 deletes_of(s, a, u));
 	BfReader *ledger;
 	BfError err;
 
@@ -150,10 +206,26 @@ open_ledger(BifangScan *s, BfArena *a, const BfScanUnit *u)
 	bifang_scan_read_through(s, a, f, ledger);
 }
 
+/* Only rows of the table as it is can be changed. */
+static BifangSource
+source_of(const BifangScan *s, const BfScanUnit *u)
+{
+	const BifangPoint *p = &bifang_lake_work(s->work)->point;
+	BfError err = {0};
+
+	if (s->slice.ctids == NULL || !p->current || p->table_id == 0 || u->part != NULL)
+		return (BifangSource){0, NULL};
+	if (u->file == NULL)
+		return (BifangSource){u->ledger_id, NULL};
+	BIFANG_CHECK(bf_ice_can_delete(p->table->metadata, u->file, &err), &err);
+	return bifang_source_of_file(p->table, u->path);
+}
+
 void
 bifang_lake_open_unit(BifangScan *s, BfArena *a, BfScanUnit *u)
 {
-	bifang_scan_keep(s, u, NULL, 0);
+	s->open.source = source_of(s, u);
+	bifang_scan_keep(s, u, &u->part, sizeof u->part);
 	if (u->tier == BF_SCAN_PARQUET)
 		open_file(s, a, u);
 	else

@@ -1,0 +1,83 @@
+/*
+ * pg/catalog/changes.h: rows of bifang.change: what one statement did to one file or ledger.
+ *
+ *   pending --bifang.commit--> published --its snapshot has expired--> forgotten
+ *
+ * Scans apply pending changes; published ones are in the lake's files, and stay here for writers
+ * with older snapshots and for who asks what has changed. A transaction has a lane of the table to
+ * itself, as a writer has a ledger: so one number per lane tells which changes a snapshot shows.
+ */
+#ifndef BIFANG_PG_CATALOG_CHANGES_H
+#define BIFANG_PG_CATALOG_CHANGES_H
+
+#include "postgres.h"
+
+#include "nodes/pg_list.h"
+#include "utils/snapshot.h"
+
+#include "iceberg/table.h"
+
+#define BIFANG_CHANGE_DELETE 'd'   /* rows: deleted.h */
+#define BIFANG_CHANGE_BEFORE 'b'   /* likewise, by an UPDATE */
+#define BIFANG_CHANGE_AFTER 'a'	   /* entries that an UPDATE added */
+#define BIFANG_CHANGE_TRUNCATE 't' /* a whole file, or a ledger up to end_entry */
+
+/* Where rows are kept. */
+typedef struct BifangSource
+{
+	int64 key;		  /* the ledger; below 0 a hash of the file */
+	const char *file; /* from the table's directory, which may move; NULL = it is a ledger */
+} BifangSource;
+
+/* Points into the path. */
+extern BifangSource bifang_source_of_file(const BfIceTable *t, const char *path);
+
+typedef struct BifangChange
+{
+	int64 table_id;
+	int64 lane;
+	int64 id;
+	int64 statement_id; /* the id of its statement's first change */
+	char kind;
+	BifangSource source;
+	int64 first_entry;
+	int64 end_entry;
+	int64 first_ordinal; /* AFTER: so many rows the statement had added before */
+	/* AFTER: per entry an int32, its ordinal less the first; none: they ascend. TRUNCATE of a
+	 * ledger: the entries that were rows until then, as exec/filter/rows.h writes them. */
+	BfView detail;
+	int64 sequence_number; /* of the branch's snapshot that published it; 0 = pending */
+	int64 snapshot_id;	   /* of main then */
+	int64 made_at;		   /* TimestampTz */
+} BifangChange;
+
+/* Gives it its id, and a statement_id where that is 0. Commands after `cid` see it. */
+extern void bifang_changes_insert(BifangChange *c, CommandId cid);
+
+/* Lists are of BifangChange *, palloc'd, without details. */
+
+/* `reads`: the caller reads the table's rows, and has read its ledgers (conflicts.h). */
+extern List *bifang_changes_pending(int64 table_id, Snapshot snap, bool reads);
+/* Published with that sequence number or a later one. */
+extern List *bifang_changes_published(int64 table_id, int64 from, Snapshot snap);
+/* The last one of each lane, lanes ascending. */
+extern List *bifang_changes_last(int64 table_id, Snapshot snap);
+/* The id of a lane's last one; 0 = it has none. */
+extern int64 bifang_changes_lane_end(int64 table_id, int64 lane, Snapshot snap);
+/* Those that `now` shows and `then` does not. */
+extern List *bifang_changes_between(int64 table_id, Snapshot then, Snapshot now);
+extern BfView bifang_changes_detail(const BifangChange *c, Snapshot snap);
+/* Where the statement of that change has put its new row of that ordinal. */
+extern void bifang_changes_successor(const BifangChange *before, int64 ordinal, Snapshot snap,
+									 int64 *ledger_id, int64 *entry);
+
+/* What follows is for who maintains or drops the table. */
+
+extern void bifang_changes_publish(const List *changes, int64 sequence_number, int64 snapshot_id,
+								   Snapshot snap);
+/* By their sequence numbers; `known_to_all`: only those that every snapshot sees as they are. */
+typedef void (*BifangChangeGoes)(int64 change_id, Snapshot snap);
+extern void bifang_changes_delete(int64 table_id, int64 low, int64 high, bool known_to_all,
+								  BifangChangeGoes goes);
+
+#endif

@@ -1,0 +1,178 @@
+/*
+ * pg/catalog/deleted.c: see deleted.h.
+ */
+#include "pg/catalog/deleted.h"
+
+#include "access/heapam.h"
+#include "access/table.h"
+#include "access/xact.h"
+#include "catalog/index.h"
+#include "catalog/indexing.h"
+#include "utils/snapmgr.h"
+
+#include "pg/catalog/rows.h"
+
+enum
+{
+	DELETED_TABLE = 1,
+	DELETED_SOURCE,
+	DELETED_ROW,
+	DELETED_LANE,
+	DELETED_CHANGE,
+	DELETED_ORDINAL,
+	DELETED_NATTS = DELETED_ORDINAL
+};
+
+struct BifangDeleted
+{
+	Relation rel;
+	Relation by_row;
+	BifangInserter *inserter;
+};
+
+static int64
+number_of(Relation rel, HeapTuple tuple, int att)
+{
+	bool isnull;
+	Datum value = heap_getattr(tuple, att, RelationGetDescr(rel), &isnull);
+
+	Assert(!isnull);
+	return DatumGetInt64(value);
+}
+
+BifangDeleted *
+bifang_deleted_open(void)
+{
+	BifangDeleted *d = palloc(sizeof *d);
+
+	d->rel = bifang_rows_open("deleted", RowExclusiveLock);
+	d->by_row = index_open(bifang_rows_relid("deleted_row_idx"), AccessShareLock);
+	d->inserter = bifang_inserter_begin(d->rel);
+	return d;
+}
+
+void
+bifang_deleted_close(BifangDeleted *d)
+{
+	bifang_inserter_end(d->inserter);
+	index_close(d->by_row, AccessShareLock);
+	table_close(d->rel, NoLock);
+}
+
+bool
+bifang_deleted_find(BifangDeleted *d, int64 table_id, int64 source, int64 row, Snapshot seen,
+					BifangTaker *out)
+{
+	SnapshotData dirty;
+	ScanKeyData keys[3];
+	BifangRows rows;
+	HeapTuple tuple;
+	bool found = false;
+
+	InitDirtySnapshot(dirty);
+	bifang_rows_key_int8(&keys[0], DELETED_TABLE, table_id);
+	bifang_rows_key_int8(&keys[1], DELETED_SOURCE, source);
+	bifang_rows_key_int8(&keys[2], DELETED_ROW, row);
+	rows = bifang_rows_begin_on(d->rel, d->by_row, &dirty, 3, keys);
+	while (!found && (tuple = bifang_rows_next(&rows)) != NULL)
+	{
+		TransactionId xmin = HeapTupleHeaderGetXmin(tuple->t_data);
+
+		*out = (BifangTaker){.running = dirty.xmin,
+							 .own = TransactionIdIsCurrentTransactionId(xmin),
+							 .change = {.table_id = table_id,
+										.lane = number_of(d->rel, tuple, DELETED_LANE),
+										.id = number_of(d->rel, tuple, DELETED_CHANGE)},
+							 .ordinal = number_of(d->rel, tuple, DELETED_ORDINAL)};
+		if (out->own)
+			out->cid = HeapTupleHeaderGetCmin(tuple->t_data);
+		found = out->own ? out->cid >= seen->curcid : XidInMVCCSnapshot(xmin, seen);
+		Assert(found || !TransactionIdIsValid(out->running));
+	}
+	bifang_rows_end(&rows);
+	return found;
+}
+
+void
+bifang_deleted_insert(BifangDeleted *d, const BifangChange *c, int64 row, int64 ordinal,
+					  CommandId cid)
+{
+	Datum values[DELETED_NATTS] = {Int64GetDatum(c->table_id), Int64GetDatum(c->source.key),
+								   Int64GetDatum(row),		   Int64GetDatum(c->lane),
+								   Int64GetDatum(c->id),	   Int64GetDatum(ordinal)};
+	bool nulls[DELETED_NATTS] = {false};
+
+	Assert(row >= 0 && c->kind == (ordinal < 0 ? BIFANG_CHANGE_DELETE : BIFANG_CHANGE_BEFORE));
+	bifang_inserter_put(d->inserter, values, nulls, cid);
+}
+
+/* Returns how many; `out` may be NULL. */
+static int64
+read_rows(const List *changes, char kind, int64 most, Snapshot snap, BfRows *out)
+{
+	Relation rel = bifang_rows_open("deleted", AccessShareLock);
+	Relation index = index_open(bifang_rows_relid("deleted_change_idx"), AccessShareLock);
+	int64 n = 0;
+	BfError err = {0};
+
+	for (int i = 0; i < list_length(changes) && n < most; i++)
+	{
+		const BifangChange *c = list_nth(changes, i);
+		ScanKeyData key;
+		BifangRows rows;
+		HeapTuple tuple;
+
+		if (c->kind == BIFANG_CHANGE_AFTER || (kind != 0 && c->kind != kind))
+			continue;
+		bifang_rows_key_int8(&key, DELETED_CHANGE, c->id);
+		rows = bifang_rows_begin_on(rel, index, snap, 1, &key);
+		for (; n < most && (tuple = bifang_rows_next(&rows)) != NULL; n++)
+			if (out != NULL)
+				BIFANG_CHECK(bf_rows_add(out, (uint64) number_of(rel, tuple, DELETED_ROW), &err),
+							 &err);
+		bifang_rows_end(&rows);
+	}
+	index_close(index, AccessShareLock);
+	table_close(rel, AccessShareLock);
+	return n;
+}
+
+void
+bifang_deleted_rows(const List *changes, char kind, Snapshot snap, BfRows *out)
+{
+	(void) read_rows(changes, kind, PG_INT64_MAX, snap, out);
+}
+
+int64
+bifang_deleted_count(const List *changes, int64 most, Snapshot snap)
+{
+	return read_rows(changes, 0, most, snap, NULL);
+}
+
+static void
+delete_rows(int64 change_id, Snapshot snap)
+{
+	Relation rel = bifang_rows_open("deleted", RowExclusiveLock);
+	ScanKeyData key;
+	BifangRows rows;
+	HeapTuple tuple;
+
+	bifang_rows_key_int8(&key, DELETED_CHANGE, change_id);
+	rows = bifang_rows_begin(rel, "deleted_change_idx", snap, 1, &key);
+	while ((tuple = bifang_rows_next(&rows)) != NULL)
+		CatalogTupleDelete(rel, &tuple->t_self);
+	bifang_rows_end(&rows);
+	table_close(rel, RowExclusiveLock);
+}
+
+void
+bifang_deleted_forget(int64 table_id, int64 before)
+{
+	bifang_changes_delete(table_id, 1, before - 1, true, delete_rows);
+}
+
+void
+bifang_deleted_drop(int64 table_id)
+{
+	bifang_changes_delete(table_id, 0, PG_INT64_MAX, false, delete_rows);
+}

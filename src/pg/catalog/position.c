@@ -1,0 +1,129 @@
+/*
+ * pg/catalog/position.c: see position.h.
+ */
+#include "pg/catalog/position.h"
+
+#include "common/hashfn.h"
+#include "utils/lsyscache.h"
+
+#include "iceberg/history.h"
+#include "pg/catalog/changes.h"
+#include "pg/catalog/ledgers.h"
+#include "pg/server/error.h"
+#include "pg/server/host.h"
+#include "pg/server/settings.h"
+
+static int64
+hash_of(const char *text)
+{
+	return (int64) hash_bytes_extended((const unsigned char *) text, (int) strlen(text), 0);
+}
+
+static int64
+uuid_of(const BifangPoint *p)
+{
+	const BfIceMetadata *m = p->table->metadata;
+
+	return hash_of(m->uuid[0] != '\0' ? m->uuid : m->location);
+}
+
+/* By which a table that took the place of another one is told from one that is not meant. */
+static int64
+name_of(const BifangOptions *o)
+{
+	Assert(o->location != NULL || (o->ns != NULL && o->table != NULL));
+	return hash_of(o->location != NULL ? o->location
+									   : psprintf("%s/%s/%s", o->catalog_name, o->ns, o->table));
+}
+
+BfPosition
+bifang_position_now(const BifangOptions *o, const BifangPoint *p, Snapshot snap)
+{
+	const BfIceMetadata *m = p->table->metadata;
+	BfPosition now = {.uuid = uuid_of(p),
+					  .name = name_of(o),
+					  .main_id = bf_ice_head_id(m, BF_ICE_BRANCH_MAIN),
+					  .branch_id = bf_ice_head_id(m, BF_ICE_BRANCH_BIFANG)};
+	List *ledgers = p->table_id == 0 ? NIL : bifang_catalog_read_ledgers(p->table_id, snap);
+	List *lanes = p->table_id == 0 ? NIL : bifang_changes_last(p->table_id, snap);
+	ListCell *lc;
+
+	Assert(p->newest);
+	now.ledgers.items = palloc(sizeof(BfPositionEnd) * (Size) list_length(ledgers));
+	now.lanes.items = palloc(sizeof(BfPositionEnd) * (Size) list_length(lanes));
+	foreach (lc, ledgers)
+	{
+		const BifangLedger *l = lfirst(lc);
+
+		if (l->state != BIFANG_LEDGER_TRIMMED && l->end_entry > 0)
+			now.ledgers.items[now.ledgers.n++] = (BfPositionEnd){l->id, l->end_entry};
+	}
+	foreach (lc, lanes)
+	{
+		const BifangChange *c = lfirst(lc);
+
+		now.lanes.items[now.lanes.n++] = (BfPositionEnd){c->lane, c->id};
+	}
+	return now;
+}
+
+const char *
+bifang_position_text(const BfPosition *tables, int32 n)
+{
+	const char *text;
+	BfError err = {0};
+
+	BIFANG_CHECK(bf_position_format(
+					 bifang_arena(CurrentMemoryContext, "position", BIFANG_ARENA_MAX_METADATA),
+					 tables, n, &text, &err),
+				 &err);
+	return text;
+}
+
+static BfPosition *
+parse(MemoryContext cxt, const char *text, int32 *n)
+{
+	BfPosition *tables;
+	BfError err = {0};
+	BfStatus status = bf_position_parse(bifang_arena(cxt, "position", BIFANG_ARENA_MAX_METADATA),
+										text, &tables, n, &err);
+
+	if (status == BF_ERR_CORRUPT)
+		ereport(ERROR, (errcode(ERRCODE_INVALID_PARAMETER_VALUE),
+						errmsg("changes_since is no position: %s", err.text),
+						errhint("bifang.position() returns one.")));
+	BIFANG_CHECK(status, &err);
+	return tables;
+}
+
+const BfPosition *
+bifang_position_wanted(MemoryContext cxt, const BifangOptions *o, const BifangPoint *p)
+{
+	bool meant = o->changes_since != NULL;
+	const BfPosition *tables;
+	int32 n;
+
+	if (!meant && (bifang_changes_since[0] == '\0' || !o->time_travel ||
+				   o->as_of_snapshot != NULL || o->as_of_timestamp != NULL || o->ref != NULL))
+		return NULL;
+	tables = parse(cxt, meant ? o->changes_since : bifang_changes_since, &n);
+	for (int32 i = 0; i < n; i++)
+	{
+		meant |= tables[i].name == name_of(o);
+		if (tables[i].uuid != uuid_of(p))
+			continue;
+		if (!p->newest)
+			ereport(
+				ERROR,
+				(errcode(ERRCODE_INVALID_PARAMETER_VALUE),
+				 errmsg("changes_since does not go with as_of_snapshot, as_of_timestamp or ref")));
+		return &tables[i];
+	}
+	if (meant)
+		ereport(ERROR,
+				(errcode(ERRCODE_INVALID_PARAMETER_VALUE),
+				 errmsg("changes_since is a position of another lake table than that of \"%s\"",
+						get_rel_name(o->relid)),
+				 errhint("A table that was dropped and made again is another one.")));
+	return NULL;
+}

@@ -1,0 +1,19 @@
+/*
+ * pg/catalog/position.h: a table's position (scan/position.h) now, and the one that is asked for.
+ */
+#ifndef BIFANG_PG_CATALOG_POSITION_H
+#define BIFANG_PG_CATALOG_POSITION_H
+
+#include "postgres.h"
+
+#include "pg/catalog/point.h"
+#include "scan/position.h"
+
+/* Palloc'd; the point is the newest, under that snapshot. */
+extern BfPosition bifang_position_now(const BifangOptions *o, const BifangPoint *p, Snapshot snap);
+extern const char *bifang_position_text(const BfPosition *tables, int32 n);
+/* What the option changes_since says of the table, else the setting; NULL = nothing. In cxt. */
+extern const BfPosition *
+bifang_position_wanted(MemoryContext cxt, const BifangOptions *o, const BifangPoint *p);
+
+#endif

@@ -1,0 +1,400 @@
+/*
+ * pg/change/change.c: DELETE and UPDATE, row by row.
+ *
+ * A row is taken at once, by a row of bifang.deleted. Where there is one already, it is as in a
+ * heap:
+ *
+ *   its transaction runs        wait for it, look again
+ *   it is this statement's      a join found the row twice: nothing to do
+ *   it has committed            40001; in READ COMMITTED nothing to do after a DELETE, and after an
+ *                               UPDATE the same with the new version, if the statement means that
+ * too
+ */
+#include "pg/change/change.h"
+
+#include "access/xact.h"
+#include "catalog/pg_type.h"
+#include "executor/executor.h"
+#include "executor/nodeModifyTable.h"
+#include "miscadmin.h"
+#include "nodes/makefuncs.h"
+#include "optimizer/appendinfo.h"
+#include "storage/lmgr.h"
+#include "utils/hsearch.h"
+#include "utils/lsyscache.h"
+#include "utils/memutils.h"
+#include "utils/snapmgr.h"
+
+#include "pg/catalog/deleted.h"
+#include "pg/catalog/position.h"
+#include "pg/change/fetch.h"
+#include "pg/change/turn.h"
+#include "pg/server/error.h"
+#include "pg/write/modify.h"
+
+/* The statement's change of one file or ledger. */
+typedef struct OfSource
+{
+	int64 key;
+	BifangChange change;
+} OfSource;
+
+/* What a statement does to one table; in the executor's memory. */
+typedef struct Statement
+{
+	BifangChanger changer;
+	ModifyTableState *node;
+	EState *estate;
+	ResultRelInfo *rri;
+	AttrNumber ctid; /* junk columns */
+	AttrNumber whole_row;
+	BifangChange like; /* what its changes have in common */
+	/* From the first row on. */
+	MemoryContext row_cxt;
+	BifangDeleted *deleted;
+	HTAB *of_sources;
+	BifangFetch fetch;
+	int64 n_added;
+	int64 n_written;
+	List *written; /* BifangChange * of new rows, not in the catalog yet */
+} Statement;
+
+void
+bifangAddForeignUpdateTargets(PlannerInfo *root, Index rtindex, RangeTblEntry *target_rte,
+							  Relation target_relation)
+{
+	add_row_identity_var(
+		root, makeVar((int) rtindex, SelfItemPointerAttributeNumber, TIDOID, -1, InvalidOid, 0),
+		rtindex, "ctid");
+	/* For UPDATE and for triggers the server asks for it itself. */
+	if (root->parse->commandType == CMD_DELETE && root->parse->returningList != NIL)
+		add_row_identity_var(
+			root, makeVar((int) rtindex, InvalidAttrNumber, RECORDOID, -1, InvalidOid, 0), rtindex,
+			"wholerow");
+}
+
+/* ---- new rows ---- */
+
+/* Only noted: a row of the catalog would go with a subtransaction that is not the statement's. */
+static void
+note_written(BifangChanger *changer, int64 ledger_id, int64 first, const int32 *order, int32 n)
+{
+	Statement *s = (Statement *) changer;
+	MemoryContext old = MemoryContextSwitchTo(s->estate->es_query_cxt);
+	uint32 bytes = order == NULL ? 0 : (uint32) n * sizeof *order;
+	BifangChange *c = palloc(sizeof *c + bytes);
+
+	Assert(s->like.statement_id != 0 && s->n_written + n <= s->n_added);
+	*c = s->like;
+	c->kind = BIFANG_CHANGE_AFTER;
+	c->source.key = ledger_id;
+	c->first_entry = first;
+	c->end_entry = first + n;
+	c->first_ordinal = s->n_written;
+	if (order != NULL)
+		c->detail = (BfView){memcpy(c + 1, order, bytes), bytes};
+	s->written = lappend(s->written, c);
+	s->n_written += n;
+	MemoryContextSwitchTo(old);
+}
+
+static void
+record_written(Statement *s)
+{
+	ListCell *lc;
+
+	foreach (lc, s->written)
+		bifang_changes_insert(lfirst(lc), s->estate->es_output_cid);
+	list_free_deep(s->written);
+	s->written = NIL;
+}
+
+/* ---- beginning and end ---- */
+
+static void
+end_statement(BifangChanger *changer)
+{
+	Statement *s = (Statement *) changer;
+
+	Assert(s->n_written == s->n_added);
+	record_written(s);
+	bifang_fetch_end(&s->fetch);
+	if (s->deleted != NULL)
+		bifang_deleted_close(s->deleted);
+}
+
+BIFANG_NORETURN static void
+refuse_past(Relation rel)
+{
+	ereport(ERROR, (errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+					errmsg("cannot change rows of \"%s\" while settings show its past",
+						   RelationGetRelationName(rel)),
+					errhint("RESET bifang.as_of_snapshot, bifang.as_of_timestamp, bifang.ref and "
+							"bifang.changes_since.")));
+}
+
+static void
+check_targets(ResultRelInfo *rri, EState *estate)
+{
+	const Bitmapset *targets = ExecGetUpdatedCols(rri, estate);
+	Oid relid = RelationGetRelid(rri->ri_RelationDesc);
+
+	for (int i = bms_next_member(targets, -1); i >= 0; i = bms_next_member(targets, i))
+	{
+		AttrNumber attnum = (AttrNumber) (i + FirstLowInvalidHeapAttributeNumber);
+		BifangColumnOptions options;
+
+		bifang_column_options_get(relid, attnum, &options);
+		if (options.meta != BF_FACT_NONE)
+			ereport(ERROR,
+					(errcode(ERRCODE_GENERATED_ALWAYS),
+					 errmsg("cannot update column \"%s\"", get_attname(relid, attnum, false)),
+					 errdetail("The column tells where a row is kept.")));
+	}
+}
+
+void
+bifang_change_begin(ModifyTableState *mtstate, ResultRelInfo *rri)
+{
+	EState *estate = mtstate->ps.state;
+	List *columns = outerPlan(mtstate->ps.plan)->targetlist;
+	Statement *s = palloc(sizeof *s);
+	const BifangTable *t;
+	BifangPoint point;
+
+	*s = (Statement){.changer = {mtstate->operation, note_written, end_statement},
+					 .node = mtstate,
+					 .estate = estate,
+					 .rri = rri,
+					 .ctid = ExecFindJunkAttributeInTlist(columns, "ctid"),
+					 .whole_row = ExecFindJunkAttributeInTlist(columns, "wholerow")};
+	Assert(CurrentMemoryContext == estate->es_query_cxt && AttributeNumberIsValid(s->ctid));
+	if (mtstate->operation == CMD_UPDATE)
+		check_targets(rri, estate);
+	rri->ri_FdwState = bifang_modify_begin(estate, rri->ri_RelationDesc, &s->changer);
+	t = bifang_modify_table(rri->ri_FdwState);
+	bifang_point_of(CurrentMemoryContext, &t->options, t->row.metadata_location, true, &point);
+	if (!point.newest || bifang_position_wanted(CurrentMemoryContext, &t->options, &point) != NULL)
+		refuse_past(rri->ri_RelationDesc);
+	bifang_turn_to_change(t, estate->es_snapshot);
+	s->like.table_id = t->row.id;
+	s->like.kind = mtstate->operation == CMD_UPDATE ? BIFANG_CHANGE_BEFORE : BIFANG_CHANGE_DELETE;
+}
+
+static void
+before_first_row(Statement *s)
+{
+	MemoryContext cxt = s->estate->es_query_cxt;
+	MemoryContext old = MemoryContextSwitchTo(cxt);
+	HASHCTL ctl = {.keysize = sizeof(int64), .entrysize = sizeof(OfSource), .hcxt = cxt};
+
+	s->row_cxt = AllocSetContextCreate(cxt, "bifang changed row", ALLOCSET_DEFAULT_SIZES);
+	s->of_sources = hash_create("bifang changes", 16, &ctl, HASH_ELEM | HASH_BLOBS | HASH_CONTEXT);
+	s->like.lane = bifang_turn_lane(s->like.table_id);
+	s->deleted = bifang_deleted_open();
+	MemoryContextSwitchTo(old);
+}
+
+/* ---- taking a row ---- */
+
+static const BifangChange *
+change_of(Statement *s, BifangSource source)
+{
+	bool found;
+	OfSource *of = hash_search(s->of_sources, &source.key, HASH_ENTER, &found);
+
+	if (!found)
+	{
+		of->change = s->like;
+		of->change.source = source;
+		bifang_changes_insert(&of->change, s->estate->es_output_cid);
+		s->like.statement_id = of->change.statement_id;
+	}
+	return &of->change;
+}
+
+/* False: *taker has it. */
+static bool
+try_take(Statement *s, BifangSource source, int64 row, BifangTaker *taker)
+{
+	bool taken;
+
+	bifang_latch_row(source.key, row);
+	taken = bifang_deleted_find(s->deleted, s->like.table_id, source.key, row,
+								s->estate->es_snapshot, taker);
+	if (!taken)
+		bifang_deleted_insert(s->deleted, change_of(s, source), row,
+							  s->changer.operation == CMD_UPDATE ? s->n_added : -1,
+							  s->estate->es_output_cid);
+	bifang_unlatch_row(source.key, row);
+	return !taken;
+}
+
+/* The server shows triggers of foreign tables the version that was scanned, and fires those BEFORE
+ * ahead of the wrapper. */
+static bool
+misleads_triggers(const Statement *s, bool updated)
+{
+	const TriggerDesc *t = s->rri->ri_TrigDesc;
+
+	if (t == NULL)
+		return false;
+	if (s->changer.operation == CMD_UPDATE)
+		return t->trig_update_before_row || (updated && t->trig_update_after_row);
+	return t->trig_delete_before_row || (updated && t->trig_delete_after_row);
+}
+
+/* Is there a newer version to go on with? Messages are those of heaps. */
+static bool
+may_follow(const Statement *s, const BifangTaker *taker)
+{
+	bool updated = taker->ordinal >= 0;
+
+	if (taker->own && taker->cid != s->estate->es_output_cid)
+		ereport(ERROR, (errcode(ERRCODE_TRIGGERED_DATA_CHANGE_VIOLATION),
+						errmsg("tuple to be %s was already modified by an operation triggered by "
+							   "the current command",
+							   s->changer.operation == CMD_UPDATE ? "updated" : "deleted"),
+						errhint("An AFTER trigger can change other rows of the statement.")));
+	if (taker->own)
+		return false;
+	if (IsolationUsesXactSnapshot() || misleads_triggers(s, updated))
+		ereport(ERROR, (errcode(ERRCODE_T_R_SERIALIZATION_FAILURE),
+						errmsg("could not serialize access due to concurrent %s",
+							   updated ? "update" : "delete"),
+						IsolationUsesXactSnapshot()
+							? 0
+							: errhint("Row triggers of a foreign table cannot be shown the newer "
+									  "row; run the transaction again.")));
+	return updated;
+}
+
+/* A version of a row. */
+typedef struct Version
+{
+	BifangSource source;
+	int64 row;
+	TupleTableSlot *planned; /* what the plan makes of it; NULL = it was not asked yet */
+} Version;
+
+static void
+follow(const BifangTaker *taker, Version *v)
+{
+	Snapshot now = RegisterSnapshot(GetLatestSnapshot());
+
+	memset(v, 0, sizeof *v);
+	bifang_changes_successor(&taker->change, taker->ordinal, now, &v->source.key, &v->row);
+	UnregisterSnapshot(now);
+}
+
+/* Does the statement mean this version, too? It is read into `old`. */
+static bool
+recheck(Statement *s, Version *v, TupleTableSlot *old)
+{
+	Relation rel = s->rri->ri_RelationDesc;
+	MemoryContext caller;
+
+	Assert(v->source.file == NULL && !IsolationUsesXactSnapshot());
+	bifang_fetch(&s->fetch, s->estate->es_query_cxt, rel, v->source.key, v->row, old);
+	caller = MemoryContextSwitchTo(s->estate->es_query_cxt);
+	EvalPlanQualSlot(&s->node->mt_epqstate, rel, s->rri->ri_RangeTableIndex)->tts_tableOid =
+		RelationGetRelid(rel);
+	v->planned = EvalPlanQual(&s->node->mt_epqstate, rel, s->rri->ri_RangeTableIndex, old);
+	MemoryContextSwitchTo(caller);
+	return !TupIsNull(v->planned);
+}
+
+/* False: there is nothing to do. */
+static bool
+take_newest(Statement *s, Version *v, TupleTableSlot *old)
+{
+	for (;;)
+	{
+		BifangTaker taker;
+
+		CHECK_FOR_INTERRUPTS();
+		if (v->planned == NULL &&
+			!bifang_deleted_find(s->deleted, s->like.table_id, v->source.key, v->row,
+								 s->estate->es_snapshot, &taker) &&
+			!recheck(s, v, old))
+			return false;
+		if (v->planned != NULL && try_take(s, v->source, v->row, &taker))
+			return true;
+		if (TransactionIdIsValid(taker.running))
+			XactLockTableWait(taker.running, NULL, NULL, XLTW_None);
+		else if (may_follow(s, &taker))
+			follow(&taker, v);
+		else
+			return false;
+	}
+}
+
+/* Takes the plan's row and returns it; or a newer version, which is in `old` then, and returns what
+ * the plan makes of that; or nothing. */
+static TupleTableSlot *
+take(Statement *s, TupleTableSlot *plan_slot, TupleTableSlot *old)
+{
+	Version v = {.planned = plan_slot};
+	bool isnull;
+	Datum ctid = ExecGetJunkAttribute(plan_slot, s->ctid, &isnull);
+	MemoryContext caller;
+	bool taken;
+
+	if (isnull || !bifang_ctid_row((ItemPointer) DatumGetPointer(ctid), &v.source, &v.row))
+		refuse_past(s->rri->ri_RelationDesc);
+	if (s->deleted == NULL)
+		before_first_row(s);
+	caller = MemoryContextSwitchTo(s->row_cxt);
+	record_written(s);
+	taken = take_newest(s, &v, old);
+	MemoryContextSwitchTo(caller);
+	MemoryContextReset(s->row_cxt);
+	return taken ? v.planned : NULL;
+}
+
+TupleTableSlot *
+bifangExecForeignDelete(EState *estate, ResultRelInfo *rri, TupleTableSlot *slot,
+						TupleTableSlot *plan_slot)
+{
+	Statement *s = (Statement *) bifang_modify_changer(rri->ri_FdwState);
+	TupleTableSlot *planned = take(s, plan_slot, slot);
+	bool isnull;
+
+	if (planned == plan_slot && rri->ri_projectReturning != NULL)
+	{
+		ExecStoreHeapTupleDatum(ExecGetJunkAttribute(plan_slot, s->whole_row, &isnull), slot);
+		Assert(!isnull);
+	}
+	return planned != NULL ? slot : NULL;
+}
+
+TupleTableSlot *
+bifangExecForeignUpdate(EState *estate, ResultRelInfo *rri, TupleTableSlot *slot,
+						TupleTableSlot *plan_slot)
+{
+	Statement *s = (Statement *) bifang_modify_changer(rri->ri_FdwState);
+	Relation rel = rri->ri_RelationDesc;
+	const TupleConstr *constraints = RelationGetDescr(rel)->constr;
+	TupleTableSlot *planned = take(s, plan_slot, rri->ri_oldTupleSlot);
+
+	if (planned == NULL)
+		return NULL;
+	if (planned != plan_slot)
+	{
+		slot = ExecGetUpdateNewTuple(rri, planned, rri->ri_oldTupleSlot);
+		slot->tts_tableOid = RelationGetRelid(rel);
+		if (constraints != NULL && constraints->has_generated_stored)
+			ExecComputeStoredGenerated(rri, estate, slot, CMD_UPDATE);
+	}
+	if (rel->rd_rel->relispartition && !ExecPartitionCheck(rri, slot, estate, false))
+		ereport(ERROR, (errcode(ERRCODE_CHECK_VIOLATION),
+						errmsg("new row for relation \"%s\" violates partition constraint",
+							   RelationGetRelationName(rel)),
+						errhint("PostgreSQL moves no rows out of foreign partitions: use DELETE "
+								"... RETURNING and INSERT.")));
+	if (constraints != NULL)
+		ExecConstraints(rri, slot, estate);
+	s->n_added++;
+	bifang_modify_add_version(rri->ri_FdwState, slot);
+	return slot;
+}

@@ -1,0 +1,26 @@
+/*
+ * pg/change/fetch.h: the version of a row that a concurrent UPDATE has made.
+ */
+#ifndef BIFANG_PG_CHANGE_FETCH_H
+#define BIFANG_PG_CHANGE_FETCH_H
+
+#include "postgres.h"
+
+#include "executor/tuptable.h"
+
+#include "pg/scan/scan.h"
+
+/* Zeroed at first. The scan stays open, since two large statements meet row after row. */
+typedef struct BifangFetch
+{
+	BifangScan *scan;
+	Snapshot snap;
+	int64 next_entry; /* that it gives */
+} BifangFetch;
+
+/* A committed entry, into the slot. The scan lives in cxt. */
+extern void bifang_fetch(BifangFetch *f, MemoryContext cxt, Relation rel, int64 ledger_id,
+						 int64 entry, TupleTableSlot *slot);
+extern void bifang_fetch_end(BifangFetch *f);
+
+#endif

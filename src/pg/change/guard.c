@@ -1,0 +1,127 @@
+/*
+ * pg/change/guard.c: commits of other engines against deletes that they cannot know of.
+ *
+ * Who rewrites a file copies the rows that only PostgreSQL knows to be deleted, and they would be
+ * back. Every commit of theirs is an UPDATE of bifang.iceberg_tables, so a trigger refuses it, as
+ * Iceberg's own validation does once the deletes are published. Appends neither wait nor fail. Our
+ * own commits fire no trigger.
+ */
+#include "postgres.h"
+
+#include "commands/trigger.h"
+#include "executor/spi.h"
+#include "fmgr.h"
+#include "miscadmin.h"
+#include "utils/builtins.h"
+#include "utils/snapmgr.h"
+
+#include "iceberg/history.h"
+#include "pg/catalog/cache.h"
+#include "pg/catalog/rows.h"
+#include "pg/catalog/tables.h"
+#include "pg/scan/taken.h"
+#include "pg/server/encoding.h"
+#include "pg/write/locks.h"
+
+PG_FUNCTION_INFO_V1(bifang_guard_deletes);
+
+static char *
+column_of(const TriggerData *data, HeapTuple tuple, const char *name)
+{
+	TupleDesc desc = RelationGetDescr(data->tg_relation);
+
+	return SPI_getvalue(tuple, desc, SPI_fnumber(desc, name));
+}
+
+/* NULL = it is no file here. */
+static const char *
+metadata_of(const TriggerData *data, HeapTuple tuple)
+{
+	const char *location = column_of(data, tuple, "metadata_location");
+
+	return location == NULL ? NULL : bifang_catalog_find_path(location);
+}
+
+static List *
+touched_now(int64 table_id)
+{
+	Snapshot snap = RegisterSnapshot(GetLatestSnapshot());
+	List *touched = bifang_touched(bifang_changes_pending(table_id, snap, false));
+
+	UnregisterSnapshot(snap);
+	return touched;
+}
+
+/* How many of the files that have changes are there, without deletes that came after `sequence`. */
+static int64
+n_unharmed(const BifangLake *lake, const List *touched, int64 sequence)
+{
+	int64 n = 0;
+
+	for (int32 i = 0; i < lake->plan->n_files; i++)
+	{
+		const BfIceDataFile *f = &lake->plan->files[i];
+		bool counts =
+			bifang_touched_find(touched, bifang_source_of_file(lake->table, f->path)) != NULL;
+
+		CHECK_FOR_INTERRUPTS();
+		for (int32 k = 0; counts && k < bf_ice_n_deletes(f); k++)
+			counts = bf_ice_delete(f, k)->sequence_number <= sequence;
+		n += counts;
+	}
+	Assert(n <= list_length(touched));
+	return n;
+}
+
+static bool
+harms(int64 table_id, const char *old_path, const char *new_path)
+{
+	MemoryContext cxt = CurrentMemoryContext;
+	const BfIceMetadata *old = bifang_lake_table(cxt, old_path)->metadata;
+	BfIceSince since = bf_ice_since(bifang_lake_table(cxt, new_path)->metadata, BF_ICE_BRANCH_MAIN,
+									bf_ice_head_id(old, BF_ICE_BRANCH_MAIN));
+	List *touched;
+
+	if (since.whole && (since.effects & ~(uint32) BF_ICE_APPENDS) == 0)
+		return false;
+	(void) bifang_lock_rows(table_id, BIFANG_ROWS_MOVE, true);
+	touched = touched_now(table_id);
+	/* With another history of main, entries of the log may be Parquet that were not. */
+	return touched != NIL &&
+		   (!since.whole ||
+			n_unharmed(bifang_lake_open(cxt, new_path), touched, old->last_sequence_number) <
+				n_unharmed(bifang_lake_open(cxt, old_path), touched, PG_INT64_MAX));
+}
+
+Datum
+bifang_guard_deletes(PG_FUNCTION_ARGS)
+{
+	const TriggerData *data = (TriggerData *) fcinfo->context;
+	const char *old_path;
+	const char *new_path;
+	int64 table_id;
+
+	if (!CALLED_AS_TRIGGER(fcinfo) || !TRIGGER_FIRED_BY_UPDATE(data->tg_event) ||
+		!TRIGGER_FIRED_FOR_ROW(data->tg_event) ||
+		RelationGetRelid(data->tg_relation) != bifang_rows_relid("iceberg_tables"))
+		ereport(ERROR,
+				(errcode(ERRCODE_E_R_I_E_TRIGGER_PROTOCOL_VIOLATED),
+				 errmsg("bifang.guard_deletes() is for updated rows of bifang.iceberg_tables")));
+	table_id = pg_strtoint64(column_of(data, data->tg_trigtuple, "table_id"));
+	if (bifang_lock_rows(table_id, BIFANG_ROWS_MOVE, false) && touched_now(table_id) == NIL)
+		return PointerGetDatum(NULL);
+	old_path = metadata_of(data, data->tg_trigtuple);
+	new_path = metadata_of(data, data->tg_newtuple);
+	if (old_path != NULL && (new_path == NULL || harms(table_id, old_path, new_path)))
+		ereport(
+			ERROR,
+			(errcode(ERRCODE_T_R_SERIALIZATION_FAILURE),
+			 errmsg(
+				 "commit to lake table %s.%s conflicts with deletes that are not in the lake yet",
+				 column_of(data, data->tg_trigtuple, "table_namespace"),
+				 column_of(data, data->tg_trigtuple, "table_name")),
+			 errdetail("It rewrites or deletes from files of which rows were deleted or updated in "
+					   "PostgreSQL, or sets main back."),
+			 errhint("Run it again after bifang.commit() of the table.")));
+	return PointerGetDatum(NULL);
+}

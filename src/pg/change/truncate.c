@@ -1,0 +1,180 @@
+/*
+ * pg/change/truncate.c: TRUNCATE: one change for each file and ledger, and no row is read.
+ */
+#include "pg/change/change.h"
+
+#include "access/xact.h"
+#include "miscadmin.h"
+#include "utils/memutils.h"
+#include "utils/snapmgr.h"
+
+#include "iceberg/commit.h"
+#include "pg/catalog/cache.h"
+#include "pg/catalog/position.h"
+#include "pg/catalog/rows.h"
+#include "pg/change/turn.h"
+#include "pg/scan/taken.h"
+#include "pg/server/error.h"
+#include "pg/server/host.h"
+#include "pg/write/modify.h"
+
+typedef struct Truncate
+{
+	BifangTable t;
+	const BfIcePlan *plan;
+	List *touched;
+	BifangTaken *taken;
+	BifangChange change; /* the last one */
+} Truncate;
+
+static void
+record(Truncate *x, BifangSource source, int64 end_entry, BfView detail)
+{
+	x->change.source = source;
+	x->change.end_entry = end_entry;
+	x->change.detail = detail;
+	bifang_changes_insert(&x->change, GetCurrentCommandId(true));
+}
+
+static void
+truncate_files(Truncate *x)
+{
+	BfError err = {0};
+
+	for (int32 i = 0; i < x->plan->n_files; i++)
+	{
+		BifangSource source = bifang_source_of_file(x->t.ice, x->plan->files[i].path);
+		const BifangTouched *before = bifang_touched_find(x->touched, source);
+
+		CHECK_FOR_INTERRUPTS();
+		if (x->plan->files[i].logical || (before != NULL && before->truncated != NULL))
+			continue;
+		BIFANG_CHECK(bf_ice_can_delete(x->t.ice->metadata, &x->plan->files[i], &err), &err);
+		record(x, source, 0, (BfView){NULL, 0});
+	}
+}
+
+/* The entries that are rows of the table now. */
+static void
+rows_of_ledger(Truncate *x, const BifangLedger *l, BfRows *out)
+{
+	BfArena *a = out->arena;
+	BfRange whole = {0, l->end_entry - 1};
+	BfRangeSet left = {1, &whole};
+	BfRangeSet lost = bifang_ledger_lost(a, l);
+	const BfDeletes *deletes;
+	BfRows deleted;
+	BfError err = {0};
+
+	Assert(l->end_entry > 0);
+	BIFANG_CHECK(bf_rangeset_subtract(a, &left, &lost, &left, &err), &err);
+	BIFANG_CHECK(bf_rangeset_subtract(a, &left, bf_coverage_of(&x->plan->covered_parquet, l->id),
+									  &left, &err),
+				 &err);
+	bf_rows_init(&deleted, a);
+	if (left.n > 0 && (deletes = bifang_taken_of_ledger(x->taken, l->id)) != NULL)
+		BIFANG_CHECK(bf_deletes_rows(deletes, &deleted, &err), &err);
+	for (int32 i = 0; i < left.n; i++)
+		for (int64 entry = left.ranges[i].first; entry <= left.ranges[i].last; entry++)
+		{
+			CHECK_FOR_INTERRUPTS();
+			if (!bf_rows_has(&deleted, (uint64) entry))
+				BIFANG_CHECK(bf_rows_add(out, (uint64) entry, &err), &err);
+		}
+}
+
+static void
+truncate_ledger(Truncate *x, const BifangLedger *l)
+{
+	BfArena *a = bifang_arena(CurrentMemoryContext, "truncated entries", BIFANG_ARENA_MAX_METADATA);
+	BfRows rows;
+	BfBuffer *bytes;
+	BfError err = {0};
+
+	bf_rows_init(&rows, a);
+	rows_of_ledger(x, l, &rows);
+	BIFANG_CHECK(bf_buffer_new(a, MaxAllocSize, &bytes, &err), &err);
+	BIFANG_CHECK(bf_rows_write(&rows, bytes, &err), &err);
+	if (rows.n > 0)
+		record(x, (BifangSource){l->id, NULL}, l->end_entry,
+			   (BfView){bytes->data, (uint32) bytes->len});
+	bifang_arena_free(a);
+}
+
+static const char *
+position_under(const BifangTable *t, Snapshot snap)
+{
+	BifangOptions o = t->options;
+	BifangPoint point;
+	BfPosition position;
+
+	snap = RegisterSnapshot(snap);
+	o.time_travel = false;
+	bifang_point_open(CurrentMemoryContext, &o, snap, &point);
+	position = bifang_position_now(&o, &point, snap);
+	UnregisterSnapshot(snap);
+	return bifang_position_text(&position, 1);
+}
+
+/* All rows are to go, so the transaction has to see all that has happened to the table. */
+static void
+lock_alone(Oid relid, BifangTable *t)
+{
+	BfError err = {0};
+
+	bifang_options_get(relid, &t->options);
+	bifang_table_check_managed(&t->options, "truncate");
+	bifang_options_check_write(&t->options);
+	bifang_catalog_check_adopted();
+	bifang_table_open_locked(t, BIFANG_TABLE_DROP, CurrentMemoryContext);
+	BIFANG_CHECK(bf_ice_can_commit(t->ice, &err), &err);
+	if (bifang_modify_is_running(t->row.id))
+		ereport(ERROR, (errcode(ERRCODE_OBJECT_IN_USE),
+						errmsg("a statement of this session writes lake table %s.%s", t->row.ns,
+							   t->row.name)));
+	(void) bifang_lock_rows(t->row.id, BIFANG_ROWS_CHANGE, true);
+	if (IsolationUsesXactSnapshot() && strcmp(position_under(t, GetTransactionSnapshot()),
+											  position_under(t, GetLatestSnapshot())) != 0)
+		bifang_rows_refuse();
+}
+
+static void
+truncate_table(Oid relid)
+{
+	Truncate x = {.change.kind = BIFANG_CHANGE_TRUNCATE};
+	Snapshot snap;
+	ListCell *lc;
+
+	lock_alone(relid, &x.t);
+	snap = RegisterSnapshot(bifang_work_snapshot());
+	bifang_table_open(relid, snap, CurrentMemoryContext, &x.t);
+	Assert(bifang_table_is_locked(x.t.row.id, BIFANG_TABLE_DROP));
+	x.plan = bifang_lake_open(CurrentMemoryContext, x.t.row.metadata_location)->plan;
+	x.touched = bifang_touched(bifang_changes_pending(x.t.row.id, snap, false));
+	x.taken = bifang_taken_new(CurrentMemoryContext, x.t.ice, NULL, x.touched, snap);
+	x.change.table_id = x.t.row.id;
+	x.change.lane = bifang_turn_lane(x.t.row.id);
+	truncate_files(&x);
+	foreach (lc, bifang_catalog_ledgers(x.t.row.id, snap))
+		if (((BifangLedger *) lfirst(lc))->end_entry > 0)
+			truncate_ledger(&x, lfirst(lc));
+	UnregisterSnapshot(snap);
+	CommandCounterIncrement();
+}
+
+void
+bifangExecForeignTruncate(List *rels, DropBehavior behavior, bool restart_seqs)
+{
+	MemoryContext cxt =
+		AllocSetContextCreate(CurrentMemoryContext, "bifang truncate", ALLOCSET_DEFAULT_SIZES);
+	MemoryContext caller = MemoryContextSwitchTo(cxt);
+	ListCell *lc;
+
+	foreach (lc, rels)
+	{
+		truncate_table(RelationGetRelid((Relation) lfirst(lc)));
+		MemoryContextReset(cxt);
+	}
+	MemoryContextSwitchTo(caller);
+	MemoryContextDelete(cxt);
+}

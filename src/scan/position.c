@@ -1,0 +1,142 @@
+/*
+ * scan/position.c: see position.h.
+ */
+#include "scan/position.h"
+
+#include "base/sort.h"
+#include "codec/codec.h"
+
+#define VERSION 1
+#define BYTES_MAX ((size_t) 1 << 28)
+#define CRC_BYTES 4
+#define TABLE_BYTES_MIN 6
+#define END_BYTES_MIN 2
+
+static const char digits[] = "0123456789abcdef";
+
+int64_t
+bf_position_end(const BfPositionEnds *ends, int64_t id)
+{
+	int32_t at;
+
+	BF_SEARCH(int32_t, at, ends->n, i, ends->items[i].id < id);
+	return at < ends->n && ends->items[at].id == id ? ends->items[at].end : 0;
+}
+
+static BfStatus
+put_ends(BfBuffer *b, const BfPositionEnds *ends, BfError *err)
+{
+	BF_TRY(bf_buffer_varint(b, ends->n, err));
+	for (int32_t i = 0; i < ends->n; i++)
+	{
+		BF_ASSERT(i == 0 || ends->items[i - 1].id < ends->items[i].id);
+		BF_ASSERT(ends->items[i].end >= 0);
+		BF_TRY(bf_buffer_varint(b, ends->items[i].id, err));
+		BF_TRY(bf_buffer_varint(b, ends->items[i].end, err));
+	}
+	return BF_OK;
+}
+
+BfStatus
+bf_position_format(BfArena *a, const BfPosition *tables, int32_t n, const char **out, BfError *err)
+{
+	BfBuffer *b;
+	char *text;
+
+	BF_ASSERT(n >= 0);
+	BF_TRY(bf_buffer_new(a, BYTES_MAX, &b, err));
+	BF_TRY(bf_buffer_varint(b, VERSION, err));
+	BF_TRY(bf_buffer_varint(b, n, err));
+	for (const BfPosition *p = tables; p < tables + n; p++)
+	{
+		BF_TRY(bf_buffer_varint(b, p->uuid, err));
+		BF_TRY(bf_buffer_varint(b, p->name, err));
+		BF_TRY(bf_buffer_varint(b, p->main_id, err));
+		BF_TRY(bf_buffer_varint(b, p->branch_id, err));
+		BF_TRY(put_ends(b, &p->ledgers, err));
+		BF_TRY(put_ends(b, &p->lanes, err));
+	}
+	BF_TRY(bf_buffer_u32be(b, bf_crc32c(b->data, b->len), err));
+	BF_NEW(a, text, 2 * b->len + 1, err);
+	for (size_t i = 0; i < b->len; i++)
+	{
+		text[2 * i] = digits[b->data[i] >> 4];
+		text[2 * i + 1] = digits[b->data[i] & 15];
+	}
+	*out = text;
+	return BF_OK;
+}
+
+/* The bytes before the checksum. */
+static BfStatus
+open_text(BfArena *a, const char *text, BfCursor *out, BfError *err)
+{
+	size_t len = strspn(text, digits), n = len / 2;
+	uint8_t *bytes;
+
+	BF_DATA(err, text[len] == '\0' && len % 2 == 0 && n > CRC_BYTES && n <= BYTES_MAX,
+			(int64_t) len, "it is not made of pairs of hexadecimal digits");
+	BF_NEW(a, bytes, n, err);
+	for (size_t i = 0; i < len; i++)
+		bytes[i / 2] = (uint8_t) (bytes[i / 2] << 4 | (strchr(digits, text[i]) - digits));
+	n -= CRC_BYTES;
+	BF_DATA(err, bf_crc32c(bytes, n) == bf_load32be(bytes + n), (int64_t) (2 * n),
+			"it is cut off or changed");
+	*out = bf_cursor(bytes, n, 0);
+	return BF_OK;
+}
+
+static BfStatus
+get_count(BfCursor *c, size_t bytes_min, int32_t *out, BfError *err)
+{
+	int64_t n;
+
+	BF_TRY(bf_cursor_varint(c, &n, err));
+	BF_DATA(err, (uint64_t) n <= bf_cursor_left(c) / bytes_min, bf_cursor_offset(c),
+			"it counts more than it has");
+	BF_ASSERT(n >= 0 && n <= INT32_MAX);
+	*out = (int32_t) n;
+	return BF_OK;
+}
+
+static BfStatus
+get_ends(BfArena *a, BfCursor *c, BfPositionEnds *ends, BfError *err)
+{
+	BF_TRY(get_count(c, END_BYTES_MIN, &ends->n, err));
+	BF_NEW(a, ends->items, ends->n, err);
+	for (int32_t i = 0; i < ends->n; i++)
+	{
+		BfPositionEnd *e = &ends->items[i];
+
+		BF_TRY(bf_cursor_varint(c, &e->id, err));
+		BF_TRY(bf_cursor_varint(c, &e->end, err));
+		BF_DATA(err, e->end >= 0 && (i == 0 || e[-1].id < e->id), bf_cursor_offset(c),
+				"its ends are out of order");
+	}
+	return BF_OK;
+}
+
+BfStatus
+bf_position_parse(BfArena *a, const char *text, BfPosition **tables, int32_t *n, BfError *err)
+{
+	BfCursor c = {0};
+	int64_t version;
+
+	BF_TRY(open_text(a, text, &c, err));
+	BF_ASSERT(bf_cursor_left(&c) > 0);
+	BF_TRY(bf_cursor_varint(&c, &version, err));
+	BF_DATA(err, version == VERSION, 0, "it is of another version");
+	BF_TRY(get_count(&c, TABLE_BYTES_MIN, n, err));
+	BF_NEW(a, *tables, *n, err);
+	for (BfPosition *p = *tables; p < *tables + *n; p++)
+	{
+		BF_TRY(bf_cursor_varint(&c, &p->uuid, err));
+		BF_TRY(bf_cursor_varint(&c, &p->name, err));
+		BF_TRY(bf_cursor_varint(&c, &p->main_id, err));
+		BF_TRY(bf_cursor_varint(&c, &p->branch_id, err));
+		BF_TRY(get_ends(a, &c, &p->ledgers, err));
+		BF_TRY(get_ends(a, &c, &p->lanes, err));
+	}
+	BF_DATA(err, bf_cursor_left(&c) == 0, bf_cursor_offset(&c), "something follows its last table");
+	return BF_OK;
+}

@@ -1,0 +1,46 @@
+/*
+ * scan/position.h: how far tables had come at one moment, as a text that people keep.
+ *
+ * Hexadecimal digits of the following; numbers are zigzag LEB128.
+ *
+ *   position  1, number of tables, table ..., uint32 BE CRC-32C of all before
+ *   table     uuid, name, head of main, head of bifang, ends of ledgers, ends of lanes
+ *   ends      how many, of each: id, end; ids ascend
+ */
+#ifndef BF_SCAN_POSITION_H
+#define BF_SCAN_POSITION_H
+
+#include "base/bytes.h"
+
+typedef struct BfPositionEnd
+{
+	int64_t id;
+	int64_t end;
+} BfPositionEnd;
+
+typedef struct BfPositionEnds
+{
+	int32_t n;
+	BfPositionEnd *items;
+} BfPositionEnds;
+
+/* Of one table. */
+typedef struct BfPosition
+{
+	int64_t uuid; /* hashes */
+	int64_t name;
+	int64_t main_id; /* -1 = there was none */
+	int64_t branch_id;
+	BfPositionEnds ledgers; /* the next entry */
+	BfPositionEnds lanes;	/* the last change */
+} BfPosition;
+
+/* 0 where it was not there yet. */
+extern int64_t bf_position_end(const BfPositionEnds *ends, int64_t id);
+extern BfStatus bf_position_format(BfArena *a, const BfPosition *tables, int32_t n,
+								   const char **out, BfError *err) BF_MUST_CHECK;
+/* BF_ERR_CORRUPT: it is none. */
+extern BfStatus bf_position_parse(BfArena *a, const char *text, BfPosition **tables, int32_t *n,
+								  BfError *err) BF_MUST_CHECK;
+
+#endif

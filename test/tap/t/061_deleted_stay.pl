@@ -1,0 +1,64 @@
+# Deleted rows stay away: in tables of other engines and against their commits, through a dump, drop_table and DROP EXTENSION.
+use strict;
+use warnings;
+use PostgreSQL::Test::Utils;
+use Test::More;
+use Lake;
+
+my $node = new_lake('stay', fsync => 'off', client_min_messages => 'warning');
+my $dir = PostgreSQL::Test::Utils::tempdir();
+
+sub sql { return $node->safe_psql('postgres', $_[0]); }
+sub rows_of { return "SELECT count(*), md5(string_agg(x::text, ',' ORDER BY x::text)) FROM $_[0] x"; }
+sub pointer { return sql("SELECT metadata_location FROM bifang.iceberg_tables WHERE table_name = '$_[0]'"); }
+sub point { return "UPDATE bifang.iceberg_tables SET metadata_location = '$_[1]' WHERE table_name = '$_[0]'"; }
+
+for my $t (qw(mor2 evolve iceberg_v2_delete_pos_and_multi_eq_ids iceberg_v3_deletion_vectors))
+{
+	system_or_bail('cp', '-rL', '--no-preserve=mode', "$ENV{BIFANG_TEST_DATA}/lake/$t", "$dir/$t");
+	sql("SELECT bifang.register_table('lake', 'x', '$t', '$dir/$t'); IMPORT FOREIGN SCHEMA x LIMIT TO ($t) FROM SERVER lake INTO public");
+	my $first = "(SELECT min(y::text) FROM $t y)";
+	my $rest = sql(rows_of($t) . " WHERE x::text <> $first");
+	is(sql("DELETE FROM $t x WHERE x::text = $first;" . rows_of($t) . "; SELECT FROM bifang.commit('$t'); SET bifang.ref = 'main';" . rows_of($t)),
+		"$rest\n$rest", "$t: their deletes and ours");
+	is(sql("TRUNCATE $t; SELECT FROM bifang.commit('$t'); SELECT count(*) FROM bifang.files('$t'); SELECT * FROM bifang.check('$t')"), 0, 'truncated');
+	sql("DROP FOREIGN TABLE $t; SELECT bifang.drop_table('lake', 'x', '$t')");
+}
+
+# Another engine's commit is a move of the pointer: here to metadata in which the file is rewritten.
+sql(q{INSERT INTO t SELECT 0, generate_series(1, 4); SELECT bifang.commit('t'), bifang.optimize('t')});
+my $plain = pointer('t');
+sql(q{SELECT bifang.set_property('t', 'harmless', 'yes')});
+my $harmless = pointer('t');
+sql(q{SELECT bifang.optimize('t', rewrite => 'all')});
+my $rewritten = pointer('t');
+sql(point('t', $plain) . q{; BEGIN; DELETE FROM t WHERE i = 1; PREPARE TRANSACTION 'delete'});
+is((outcome($node, point('t', $harmless)))[2], '', 'a commit that moves no rows does not wait');
+my $engine = start_script($node, point('t', $rewritten));
+$node->poll_query_until('postgres', q{SELECT count(*) = 1 FROM pg_stat_activity WHERE wait_event = 'advisory'}) or die 'does not wait';
+sql(q{COMMIT PREPARED 'delete'});
+like((finish_script($engine))[1], qr/conflicts with deletes that are not in the lake yet/, 'a rewrite waits for a delete, and is refused');
+like((outcome($node, 'BEGIN; SET session_replication_role = replica;' . point('t', $rewritten) . q{; SELECT bifang.commit('t'); ROLLBACK}))[2],
+	qr/WARNING:  1 data files with deleted rows/, 'one that gets past the trigger is told of');
+
+my $left = 'SELECT array_agg(i ORDER BY i) FROM t';
+sql(q{INSERT INTO t SELECT 0, generate_series(5, 9); DELETE FROM t WHERE i = 5; SELECT bifang.commit('t')});
+my $since = "SET bifang.changes_since = '" . sql(q{SELECT bifang.position('t')}) . "'; $left";
+sql(q{UPDATE t SET i = 10 * i WHERE i IN (2, 6); CREATE DATABASE copy; SET bifang.garbage_grace = 0; SELECT bifang.remove_garbage(); SELECT bifang.remove_garbage()});
+system_or_bail('pg_dump', '-f', "$dir/dump", '-d', $node->connstr('postgres'));
+$node->safe_psql('copy', slurp_file("$dir/dump"));
+is($node->safe_psql('copy', "$left; $since"), "{3,4,7,8,9,20,60}\n{20,60}", 'a dump has deletes, and positions hold');
+sql('DROP DATABASE copy');
+
+sql(q{DROP EXTENSION bifang_fdw CASCADE; CREATE EXTENSION bifang_fdw; CREATE SERVER lake FOREIGN DATA WRAPPER bifang_fdw;
+	SELECT bifang.recover('lake'); SELECT bifang.adopt(); IMPORT FOREIGN SCHEMA public FROM SERVER lake INTO public});
+is(sql($left), '{3,4,7,8,9,20,60}', 'DROP EXTENSION publishes them');
+like((outcome($node, $since))[2], qr/deleted before the table came into this catalog/, 'what they were is not known any more');
+
+# Of metadata files with one number only a catalog knows which counts; the newest has a number of its own.
+my $location = pointer('t') =~ s{/metadata/.*}{}r;
+$location = $node->data_dir . "/$location" unless $location =~ m{^(file:)?/};
+is(sql(qq{DELETE FROM t WHERE i IN (3, 7); SELECT FROM bifang.drop_table('lake', 'public', 't');
+	SELECT FROM bifang.register_table('lake', 'public', 't', '$location'); $left}), '{4,8,9,20,60}', 'and so does drop_table');
+
+done_testing();
