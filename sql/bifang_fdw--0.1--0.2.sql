@@ -527,7 +527,7 @@ CREATE FUNCTION bifang.on_alter_columns() RETURNS event_trigger
 COMMENT ON FUNCTION bifang.on_alter_columns() IS
 	'changes columns of lake tables as those of their foreign tables are altered';
 CREATE EVENT TRIGGER bifang_on_alter_columns ON ddl_command_start
-	WHEN TAG IN ('ALTER TABLE', 'ALTER FOREIGN TABLE')
+	WHEN TAG IN ('ALTER TABLE', 'ALTER FOREIGN TABLE', 'ALTER TYPE')
 	EXECUTE FUNCTION bifang.on_alter_columns();
 COMMENT ON EVENT TRIGGER bifang_on_alter_columns IS
 	'notes the columns that foreign tables have before they are altered';

@@ -8,19 +8,6 @@ SET search_path = fv, public;
 CREATE SERVER fv FOREIGN DATA WRAPPER bifang_fdw;
 CREATE VIEW metadata AS SELECT table_name, path, pg_read_file(path)::jsonb AS json
 	FROM bifang.iceberg_tables, replace(metadata_location, 'file://', '') path WHERE catalog_name = 'fv';
--- As another engine would have left it.
-CREATE PROCEDURE rewrite(name text, without text, more jsonb) LANGUAGE plpgsql AS $$
-DECLARE
-	m metadata;
-	content oid;
-BEGIN
-	SELECT * INTO m FROM metadata WHERE table_name = name;
-	m.path := regexp_replace(m.path, '[-0-9a-f]{36}(?=\.metadata)', gen_random_uuid()::text);
-	content := lo_from_bytea(0, convert_to((m.json - without || more)::text, 'UTF8'));
-	PERFORM lo_export(content, m.path), lo_unlink(content);
-	UPDATE bifang.iceberg_tables SET metadata_location = 'file://' || m.path WHERE catalog_name = 'fv' AND table_name = name;
-END$$;
-
 CREATE FOREIGN TABLE t (id int, row_id bigint OPTIONS (meta 'row_id')) SERVER fv OPTIONS (partition_by 'bucket(3, id)');
 INSERT INTO t SELECT generate_series(1, 10);
 SELECT (bifang.commit('t')).rows, (bifang.optimize('t')).rows;
@@ -43,14 +30,14 @@ SELECT failure($$SELECT bifang.set_property('t', 'encryption.key-id', 'k')$$);
 
 -- Version 1 becomes 2 by any change, also by one without a snapshot.
 CREATE FOREIGN TABLE first (id int) SERVER fv;
-CALL rewrite('first', 'last-sequence-number', '{"format-version": 1}');
+CALL rewrite_metadata('fv', 'first', 'last-sequence-number', '{"format-version": 1}');
 ALTER FOREIGN TABLE first ADD more int;
 INSERT INTO first VALUES (1, 2);
 SELECT json->'format-version' AS version, first.* FROM metadata, first WHERE table_name = 'first';
 
 -- Rows that no commit could take are refused when they come.
 CREATE FOREIGN TABLE odd (id int) SERVER fv;
-CALL rewrite('odd', '', '{"format-version": 3}');
+CALL rewrite_metadata('fv', 'odd', '', '{"format-version": 3}');
 SELECT count(*) FROM odd;
 INSERT INTO odd VALUES (1);
 SELECT count(*) AS ledgers FROM bifang.ledgers WHERE namespace = 'fv' AND table_name = 'odd';

@@ -4,6 +4,7 @@
  * fields lie together; each step writes to its own column, so that nothing is allocated per row.
  */
 #include "avro/rows.h"
+#include "vec/fill.h"
 
 typedef struct Step
 {
@@ -12,16 +13,35 @@ typedef struct Step
 	int32_t size;
 	int32_t column; /* index in the batch, -1 = not wanted */
 	const char *name;
+	int32_t n_parts; /* of a nested value */
+	struct Step *parts;
 } Step;
 
 struct BfAvroDecoder
 {
 	const BfHost *host;
+	BfArena *arena; /* borrowed */
 	int32_t n_steps;
 	int32_t n_columns;
 	Step *steps;
 	BfType *types; /* of the columns */
 };
+
+static BfStatus
+make_step(BfArena *a, const BfField *f, int depth, Step *s, BfError *err)
+{
+	BfiRowType type;
+
+	BF_TRY(bfi_row_field(f, depth, &type, err));
+	*s = (Step){
+		type.code, !f->required && type.code != BFI_ROW_NULL, type.size, -1, f->name, f->n_children,
+		NULL};
+	if (s->n_parts > 0)
+		BF_NEW(a, s->parts, s->n_parts, err);
+	for (int32_t i = 0; i < s->n_parts; i++)
+		BF_TRY(make_step(a, &f->children[i], depth + 1, &s->parts[i], err));
+	return BF_OK;
+}
 
 BfStatus
 bf_avro_decoder_new(BfArena *a, const BfSchema *writer, const int32_t *columns, int32_t n_columns,
@@ -33,18 +53,12 @@ bf_avro_decoder_new(BfArena *a, const BfSchema *writer, const int32_t *columns, 
 	BF_NEW(a, d->steps, writer->n_fields, err);
 	BF_NEW(a, d->types, n_columns, err);
 	d->host = bf_arena_host(a);
+	d->arena = a;
 	d->n_steps = writer->n_fields;
 	d->n_columns = n_columns;
 	for (int32_t i = 0; i < writer->n_fields; i++)
-	{
-		const BfField *f = &writer->fields[i];
-		Step *s = &d->steps[i];
-		BfiRowType type;
-
-		if (bfi_row_type(f->type, &type, err) != BF_OK)
-			return bf_error_column(err, f->name);
-		*s = (Step){type.code, !f->required && type.code != BFI_ROW_NULL, type.size, -1, f->name};
-	}
+		if (make_step(a, &writer->fields[i], 0, &d->steps[i], err) != BF_OK)
+			return bf_error_column(err, writer->fields[i].name);
 	for (int32_t i = 0; i < n_columns; i++)
 	{
 		BF_NEVER(err, columns[i] < 0 || columns[i] >= writer->n_fields);
@@ -195,7 +209,7 @@ read_decimal(BfCursor *c, int32_t size, int32_t precision, bf_i128 *out, BfError
 }
 
 /* Over a value that nobody wants. */
-static BfStatus
+static inline __attribute__((always_inline)) BfStatus
 skip_value(BfCursor *c, const Step *s, BfError *err)
 {
 	int64_t ignored;
@@ -213,12 +227,14 @@ skip_value(BfCursor *c, const Step *s, BfError *err)
 		case BFI_ROW_FIXED:
 		case BFI_ROW_DECIMAL64:
 		case BFI_ROW_DECIMAL128: return skip(c, (size_t) s->size, err);
+		case BFI_ROW_RECORD:
+		case BFI_ROW_ARRAY: break;
 	}
 	BF_NEVER(err, true);
 	return BF_OK;
 }
 
-static BfStatus
+static inline __attribute__((always_inline)) BfStatus
 store_value(BfCursor *c, const Step *s, BfVector *v, int32_t row, BfError *err)
 {
 	int64_t offset = bf_cursor_offset(c);
@@ -226,7 +242,7 @@ store_value(BfCursor *c, const Step *s, BfVector *v, int32_t row, BfError *err)
 	bf_i128 wide = 0;
 	const uint8_t *p;
 
-	BF_ASSERT(v->form == BF_VEC_FLAT && row < BF_BATCH_ROWS);
+	BF_ASSERT(v->form == BF_VEC_FLAT && row < v->capacity);
 	switch (s->code)
 	{
 		case BFI_ROW_NULL: set_null(v, row); return BF_OK;
@@ -257,27 +273,91 @@ store_value(BfCursor *c, const Step *s, BfVector *v, int32_t row, BfError *err)
 			return BF_OK;
 		case BFI_ROW_DECIMAL128:
 			return read_decimal(c, s->size, v->type.precision, &v->data.i128[row], err);
+		case BFI_ROW_RECORD:
+		case BFI_ROW_ARRAY: break;
 	}
 	BF_NEVER(err, true);
 	return BF_OK;
 }
 
 static inline BfStatus
-decode_field(BfCursor *c, const Step *s, BfBatch *batch, int32_t row, BfError *err)
+read_branch(BfCursor *c, const Step *s, bool *valid, BfError *err)
 {
-	if (s->optional)
-	{
-		int64_t offset = bf_cursor_offset(c);
-		uint8_t branch;
+	uint8_t branch = 2;
 
+	if (s->optional)
 		BF_TRY(read_byte(c, &branch, err));
-		if (branch == 0)
-		{
-			if (s->column >= 0)
-				set_null(&batch->cols[s->column], row);
+	BF_DATA(err, branch == 0 || branch == 2, bf_cursor_offset(c) - 1,
+			"union branch is byte %d, expected 0 or 2", branch);
+	*valid = branch != 0;
+	return BF_OK;
+}
+
+static BfStatus
+decode_nested(BfArena *a, BfCursor *c, const Step *s, BfVector *v, int32_t row, BfError *err);
+
+static BfStatus
+decode_parts(BfArena *a, BfCursor *c, const Step *s, BfVector *v, int32_t row, BfError *err)
+{
+	BF_ASSERT(v == NULL || v->n_children == s->n_parts);
+	for (int32_t i = 0; i < s->n_parts; i++)
+		BF_TRY(decode_nested(a, c, &s->parts[i], v != NULL ? &v->children[i] : NULL, row, err));
+	return BF_OK;
+}
+
+static BfStatus
+decode_items(BfArena *a, BfCursor *c, const Step *s, BfVector *v, int32_t row, BfError *err)
+{
+	for (;;)
+	{
+		int64_t offset = bf_cursor_offset(c), n;
+		int32_t first = 0;
+
+		BF_TRY(read_long(c, &n, err));
+		if (n == 0)
 			return BF_OK;
-		}
-		BF_DATA(err, branch == 2, offset, "union branch is byte %d, expected 0 or 2", branch);
+		BF_DATA(err, n > 0 && n <= BF_FILL_ITEMS_MAX && (size_t) n <= bf_cursor_left(c), offset,
+				"a list of %lld items", (long long) n);
+		if (v != NULL)
+			BF_TRY(bf_fill_items(a, v, row, n, &first, err));
+		for (int32_t i = 0; i < n; i++)
+			BF_TRY(decode_parts(a, c, s, v, first + i, err));
+	}
+}
+
+/* A nested value or a part of one; v = NULL: nobody wants it. */
+static BfStatus
+decode_nested(BfArena *a, BfCursor *c, const Step *s, BfVector *v, int32_t row, BfError *err)
+{
+	bool valid;
+
+	BF_TRY(read_branch(c, s, &valid, err));
+	if (v != NULL)
+		bf_fill_begin(v, row, valid);
+	if (!valid)
+		return BF_OK;
+	if (s->code == BFI_ROW_RECORD)
+		return decode_parts(a, c, s, v, row, err);
+	if (s->code == BFI_ROW_ARRAY)
+		return decode_items(a, c, s, v, row, err);
+	return v != NULL ? store_value(c, s, v, row, err) : skip_value(c, s, err);
+}
+
+static inline BfStatus
+decode_field(const BfAvroDecoder *d, BfCursor *c, const Step *s, BfBatch *batch, int32_t row,
+			 BfError *err)
+{
+	bool valid;
+
+	if (BF_UNLIKELY(s->n_parts > 0))
+		return decode_nested(d->arena, c, s, s->column >= 0 ? &batch->cols[s->column] : NULL, row,
+							 err);
+	BF_TRY(read_branch(c, s, &valid, err));
+	if (!valid)
+	{
+		if (s->column >= 0)
+			set_null(&batch->cols[s->column], row);
+		return BF_OK;
 	}
 	if (s->column < 0)
 		return skip_value(c, s, err);
@@ -290,7 +370,7 @@ decode_row(const BfAvroDecoder *d, BfView value, BfBatch *batch, int32_t row, Bf
 	BfCursor c = bf_cursor(value.ptr, value.len, 0);
 
 	for (int32_t i = 0; i < d->n_steps; i++)
-		if (BF_UNLIKELY(decode_field(&c, &d->steps[i], batch, row, err) != BF_OK))
+		if (BF_UNLIKELY(decode_field(d, &c, &d->steps[i], batch, row, err) != BF_OK))
 			return bf_error_column(err, d->steps[i].name);
 	BF_DATA(err, bf_cursor_left(&c) == 0, bf_cursor_offset(&c), "row has %zu bytes too many",
 			bf_cursor_left(&c));
@@ -309,7 +389,8 @@ bf_avro_decode_rows(BfAvroDecoder *d, const BfView *values, int32_t n, BfBatch *
 		if (batch->n_rows == 0)
 		{
 			bf_vector_restore(&batch->cols[i]);
-			batch->cols[i].validity = NULL;
+			if (batch->cols[i].n_children == 0)
+				batch->cols[i].validity = NULL;
 		}
 	}
 	BF_TRY(bf_check_cancel(d->host, err));
@@ -320,6 +401,6 @@ bf_avro_decode_rows(BfAvroDecoder *d, const BfView *values, int32_t n, BfBatch *
 			batch->n_rows++;
 	}
 	for (int32_t i = 0; i < d->n_columns; i++)
-		batch->cols[i].n = batch->n_rows;
+		bf_fill_end(&batch->cols[i], batch->n_rows);
 	return status;
 }

@@ -71,9 +71,32 @@ encode_value(const BfVector *v, size_t i, const BfiRowType *row, BfBuffer *out, 
 		case BFI_ROW_FIXED: return encode_view(&v->data.view[i], row, out, err);
 		case BFI_ROW_DECIMAL64:
 		case BFI_ROW_DECIMAL128: return encode_decimal(v, i, row->size, out, err);
+		case BFI_ROW_RECORD:
+		case BFI_ROW_ARRAY: break;
 	}
 	BF_NEVER(err, true);
 	return BF_OK;
+}
+
+static BfStatus
+encode_field(const BfField *f, const BfVector *v, int32_t row, BfBuffer *out, BfError *err);
+
+/* A struct is one row of its children, a list or map a block of them. */
+static BfStatus
+encode_nested(const BfField *f, const BfVector *v, int32_t at, BfBuffer *out, BfError *err)
+{
+	bool array = f->type.kind != BF_KIND_STRUCT;
+	int32_t first = at, end = at + 1;
+
+	BF_NEVER(err, v->n_children != f->n_children);
+	if (array)
+		bf_vector_items(v, at, &first, &end);
+	if (array && end > first)
+		BF_TRY(bf_buffer_varint(out, end - first, err));
+	for (int32_t row = first; row < end; row++)
+		for (int32_t i = 0; i < f->n_children; i++)
+			BF_TRY(encode_field(&f->children[i], &v->children[i], row, out, err));
+	return array ? bf_buffer_varint(out, 0, err) : BF_OK;
 }
 
 static BfStatus
@@ -97,6 +120,8 @@ encode_field(const BfField *f, const BfVector *v, int32_t row, BfBuffer *out, Bf
 	if (null)
 		return BF_OK;
 	BF_NEVER(err, v->storage != bf_type_storage(f->type));
+	if (v->storage == BF_STORE_NESTED)
+		return encode_nested(f, v, at, out, err);
 	return encode_value(flat, i, &type, out, err);
 }
 

@@ -5,6 +5,7 @@
 #include "avro/internal.h"
 #include "avro/rows.h"
 #include "base/ascii.h"
+#include "base/map.h"
 #include "base/text.h"
 
 #include <jansson.h>
@@ -47,6 +48,9 @@ static const BfiRowType row_types[BF_KIND_COUNT] = {
 	[BF_KIND_UUID] = {BFI_ROW_FIXED, 16, "fixed", "uuid", false, false},
 	[BF_KIND_FIXED] = {BFI_ROW_FIXED, -1, "fixed", NULL, false, false},
 	[BF_KIND_DECIMAL] = {BFI_ROW_DECIMAL64, -1, "fixed", "decimal", false, false},
+	[BF_KIND_STRUCT] = {BFI_ROW_RECORD, 0, "record", NULL, false, false},
+	[BF_KIND_LIST] = {BFI_ROW_ARRAY, 0, "array", NULL, false, false},
+	[BF_KIND_MAP] = {BFI_ROW_ARRAY, 0, "array", "map", false, false},
 };
 
 BfStatus
@@ -71,6 +75,21 @@ bfi_row_type(BfType t, BfiRowType *out, BfError *err)
 		return BF_OK;
 	bf_type_name(t, name, sizeof name);
 	BF_FAIL(err, BF_ERR_UNSUPPORTED, "type %s cannot be stored in a ledger", name);
+}
+
+BfStatus
+bfi_row_field(const BfField *f, int depth, BfiRowType *out, BfError *err)
+{
+	BF_TRY(bfi_row_type(f->type, out, err));
+	if (depth > BF_AVRO_ROW_DEPTH_MAX)
+		BF_FAIL(err, BF_ERR_UNSUPPORTED,
+				"types of more than %d levels cannot be stored in a ledger", BF_AVRO_ROW_DEPTH_MAX);
+	if (out->code >= BFI_ROW_RECORD ? f->n_children == 0
+									: depth > 0 && (out->code == BFI_ROW_NULL ||
+													(out->code == BFI_ROW_FIXED && out->size == 0)))
+		BF_FAIL(err, BF_ERR_UNSUPPORTED,
+				"nested types that hold nothing cannot be stored in a ledger");
+	return BF_OK;
 }
 
 static bool
@@ -139,20 +158,18 @@ put_avro_name(BfBuffer *b, const char *s, BfError *err)
 	return BF_OK;
 }
 
-/* A named type is defined where it first occurs and referred to by name after that. */
-static bool
-defined_before(const BfSchema *schema, int32_t at)
+typedef struct SchemaText
 {
-	for (int32_t i = 0; i < at; i++)
-		if (bf_type_equal(schema->fields[i].type, schema->fields[at].type))
-			return true;
-	return false;
-}
+	BfBuffer *b;
+	BfMap defined;	 /* names of fixed types, which stand for them from then on */
+	int64_t n_names; /* that were asked for: no two records have the same */
+} SchemaText;
 
 static BfStatus
-put_fixed(BfBuffer *b, const BfSchema *schema, int32_t at, const BfiRowType *row, BfError *err)
+put_fixed(SchemaText *s, BfType t, const BfiRowType *row, BfError *err)
 {
-	BfType t = schema->fields[at].type;
+	BfBuffer *b = s->b;
+	int64_t *first;
 	char name[64] = "uuid_fixed";
 
 	BF_ASSERT(t.kind == BF_KIND_UUID || t.kind == BF_KIND_FIXED || t.kind == BF_KIND_DECIMAL);
@@ -160,7 +177,9 @@ put_fixed(BfBuffer *b, const BfSchema *schema, int32_t at, const BfiRowType *row
 		snprintf(name, sizeof name, "decimal_%d_%d", t.precision, t.scale);
 	else if (t.kind == BF_KIND_FIXED)
 		snprintf(name, sizeof name, "fixed_%d", t.length);
-	if (defined_before(schema, at))
+	BF_TRY(bf_map_put(&s->defined, name, strlen(name), bf_map_hash(&s->defined, name, strlen(name)),
+					  ++s->n_names, &first, err));
+	if (*first != s->n_names)
 		return bf_buffer_printf(b, err, "\"%s\"", name);
 	BF_TRY(bf_buffer_printf(b, err, "{\"type\":\"fixed\",\"name\":\"%s\",\"size\":%d", name,
 							row->size));
@@ -171,14 +190,49 @@ put_fixed(BfBuffer *b, const BfSchema *schema, int32_t at, const BfiRowType *row
 	return bf_text_put(b, "}", err);
 }
 
+static BfStatus put_field(SchemaText *s, const BfField *f, int depth, BfError *err);
+static BfStatus put_union(SchemaText *s, const BfField *f, int depth, BfError *err);
+
+/* Of a struct's members, or of a map's key and value. */
 static BfStatus
-put_type(BfBuffer *b, const BfSchema *schema, int32_t at, BfError *err)
+put_record(SchemaText *s, const BfField *f, int depth, BfError *err)
 {
+	BF_TRY(bf_buffer_printf(s->b, err, "{\"type\":\"record\",\"name\":\"record_%lld\",\"fields\":[",
+							(long long) ++s->n_names));
+	for (int32_t i = 0; i < f->n_children; i++)
+	{
+		BF_TRY(bf_text_put(s->b, i > 0 ? "," : "", err));
+		BF_TRY(put_field(s, &f->children[i], depth + 1, err));
+	}
+	return bf_text_put(s->b, "]}", err);
+}
+
+static BfStatus
+put_array(SchemaText *s, const BfField *f, int depth, BfError *err)
+{
+	BF_TRY(bf_text_put(s->b, "{\"type\":\"array\",\"items\":", err));
+	if (f->type.kind == BF_KIND_MAP)
+	{
+		BF_TRY(put_record(s, f, depth, err));
+		return bf_text_put(s->b, ",\"logicalType\":\"map\"}", err);
+	}
+	BF_TRY(put_union(s, f->children, depth + 1, err));
+	return bf_buffer_printf(s->b, err, ",\"element-id\":%d}", f->children->id);
+}
+
+static BfStatus
+put_type(SchemaText *s, const BfField *f, int depth, BfError *err)
+{
+	BfBuffer *b = s->b;
 	BfiRowType row;
 
-	BF_TRY(bfi_row_type(schema->fields[at].type, &row, err));
+	BF_TRY(bfi_row_field(f, depth, &row, err));
+	if (row.code == BFI_ROW_RECORD)
+		return put_record(s, f, depth, err);
+	if (row.code == BFI_ROW_ARRAY)
+		return put_array(s, f, depth, err);
 	if (strcmp(row.avro, "fixed") == 0)
-		return put_fixed(b, schema, at, &row, err);
+		return put_fixed(s, f->type, &row, err);
 	if (row.logical == NULL)
 		return bf_buffer_printf(b, err, "\"%s\"", row.avro);
 	BF_TRY(
@@ -189,26 +243,33 @@ put_type(BfBuffer *b, const BfSchema *schema, int32_t at, BfError *err)
 	return bf_text_put(b, "}", err);
 }
 
-static BfStatus
-put_field(BfBuffer *b, const BfSchema *schema, int32_t at, BfError *err)
+static bool
+is_union(const BfField *f)
 {
-	const BfField *f = &schema->fields[at];
-	bool null_type = f->type.kind == BF_KIND_NULL;
+	return !f->required && f->type.kind != BF_KIND_NULL;
+}
 
-	BF_ASSERT(at >= 0 && at < schema->n_fields);
-	if (f->n_children > 0)
-		BF_FAIL(err, BF_ERR_UNSUPPORTED, "nested types cannot be stored in a ledger");
-	BF_TRY(bf_text_put(b, at == 0 ? "{\"name\":\"" : ",{\"name\":\"", err));
+static BfStatus
+put_union(SchemaText *s, const BfField *f, int depth, BfError *err)
+{
+	if (!is_union(f))
+		return put_type(s, f, depth, err);
+	BF_TRY(bf_text_put(s->b, "[\"null\",", err));
+	BF_TRY(put_type(s, f, depth, err));
+	return bf_text_put(s->b, "]", err);
+}
+
+static BfStatus
+put_field(SchemaText *s, const BfField *f, int depth, BfError *err)
+{
+	BfBuffer *b = s->b;
+
+	BF_TRY(bf_text_put(b, "{\"name\":\"", err));
 	BF_TRY(put_avro_name(b, f->name, err));
 	BF_TRY(bf_text_put(b, "\",\"type\":", err));
-	if (f->required || null_type)
-		BF_TRY(put_type(b, schema, at, err));
-	else
-	{
-		BF_TRY(bf_text_put(b, "[\"null\",", err));
-		BF_TRY(put_type(b, schema, at, err));
-		BF_TRY(bf_text_put(b, "],\"default\":null", err));
-	}
+	BF_TRY(put_union(s, f, depth, err));
+	if (is_union(f))
+		BF_TRY(bf_text_put(b, ",\"default\":null", err));
 	if (!is_avro_name(f->name))
 	{
 		BF_TRY(bf_text_put(b, ",\"iceberg-field-name\":", err));
@@ -222,14 +283,18 @@ BfStatus
 bf_avro_schema_text(BfArena *a, const BfSchema *schema, const char *record_name, const char **out,
 					BfError *err)
 {
+	SchemaText s = {0};
 	BfBuffer *b;
 
 	BF_TRY(bf_buffer_new(a, SCHEMA_TEXT_MAX, &b, err));
+	s.b = b;
+	bf_map_init(&s.defined, a, 0);
 	BF_TRY(bf_text_put(b, "{\"type\":\"record\",\"name\":\"", err));
 	BF_TRY(put_avro_name(b, record_name, err));
 	BF_TRY(bf_buffer_printf(b, err, "\",\"schema-id\":%d,\"fields\":[", schema->schema_id));
 	for (int32_t i = 0; i < schema->n_fields; i++)
-		if (put_field(b, schema, i, err) != BF_OK)
+		if (bf_text_put(b, i > 0 ? "," : "", err) != BF_OK ||
+			put_field(&s, &schema->fields[i], 0, err) != BF_OK)
 			return bf_error_column(err, schema->fields[i].name);
 	BF_TRY(bf_text_put(b, "]}", err));
 	return bf_text_end(b, out, err);
@@ -243,9 +308,10 @@ matches(const BfAvroSchema *s, const BfiRowType *row)
 		[BF_AVRO_NULL] = "null",   [BF_AVRO_BOOLEAN] = "boolean", [BF_AVRO_INT] = "int",
 		[BF_AVRO_LONG] = "long",   [BF_AVRO_FLOAT] = "float",	  [BF_AVRO_DOUBLE] = "double",
 		[BF_AVRO_BYTES] = "bytes", [BF_AVRO_STRING] = "string",	  [BF_AVRO_FIXED] = "fixed",
+		[BF_AVRO_ENUM] = "enum",   [BF_AVRO_RECORD] = "record",	  [BF_AVRO_ARRAY] = "array",
 	};
 
-	if (row->avro == NULL || s->type > BF_AVRO_FIXED || strcmp(avro_names[s->type], row->avro) != 0)
+	if (row->avro == NULL || s->type > BF_AVRO_ARRAY || strcmp(avro_names[s->type], row->avro) != 0)
 		return false;
 	if ((s->logical_type == NULL) != (row->logical == NULL))
 		return false;
@@ -283,16 +349,57 @@ type_from_avro(const BfAvroSchema *s, BfType *out, BfError *err)
 									: "nested");
 }
 
-static BfStatus
-field_from_avro(BfArena *a, const BfAvroSchema *record, int32_t at, BfField *f, BfError *err)
+typedef struct SchemaRead
 {
-	const BfAvroSchema *type = record->children[at];
+	BfArena *arena;
+	int32_t left; /* fields that may still be made: a record can be named again and again */
+} SchemaRead;
 
-	f->required = type->type != BF_AVRO_UNION && type->type != BF_AVRO_NULL;
+static BfStatus
+field_from_avro(SchemaRead *r, const BfAvroSchema *type, int depth, BfField *f, BfError *err);
+
+static BfStatus
+member_from_avro(SchemaRead *r, const BfAvroSchema *record, int32_t at, int depth, BfField *f,
+				 BfError *err)
+{
 	f->id = record->field_ids[at];
+	f->name = record->field_names[at];
+	return field_from_avro(r, record->children[at], depth, f, err);
+}
+
+static BfStatus
+children_from_avro(SchemaRead *r, const BfAvroSchema *type, int depth, BfField *f, BfError *err)
+{
+	if (f->type.kind == BF_KIND_MAP)
+	{
+		type = type->children[0];
+		BF_DATA(err, type->type == BF_AVRO_RECORD && type->n_children == 2, -1,
+				"a map of a ledger's schema is not one of keys and values");
+	}
+	f->n_children = type->n_children;
+	BF_NEW(r->arena, f->children, f->n_children, err);
+	if (f->type.kind == BF_KIND_LIST)
+	{
+		*f->children = (BfField){.id = type->element_id, .name = "element"};
+		return field_from_avro(r, type->children[0], depth, f->children, err);
+	}
+	for (int32_t i = 0; i < f->n_children; i++)
+		BF_TRY(member_from_avro(r, type, i, depth, &f->children[i], err));
+	return BF_OK;
+}
+
+/* Its id and name are given. */
+static BfStatus
+field_from_avro(SchemaRead *r, const BfAvroSchema *type, int depth, BfField *f, BfError *err)
+{
+	BfiRowType row;
+
+	if (r->left-- <= 0)
+		BF_FAIL(err, BF_ERR_LIMIT, "a ledger's schema has too many parts");
 	if (f->id == 0)
 		BF_FAIL(err, BF_ERR_CORRUPT, "a field of a ledger's schema has no field-id");
-	BF_TRY_PTR(a, f->name, bf_arena_strdup(a, record->field_names[at]), err);
+	f->required = type->type != BF_AVRO_UNION && type->type != BF_AVRO_NULL;
+	BF_TRY_PTR(r->arena, f->name, bf_arena_strdup(r->arena, f->name), err);
 	if (type->type == BF_AVRO_UNION)
 	{
 		if (type->n_children != 2 || type->children[0]->type != BF_AVRO_NULL ||
@@ -301,7 +408,10 @@ field_from_avro(BfArena *a, const BfAvroSchema *record, int32_t at, BfField *f, 
 					"a union in a ledger's schema must be of null and one type, in this order");
 		type = type->children[1];
 	}
-	return type_from_avro(type, &f->type, err);
+	BF_TRY(type_from_avro(type, &f->type, err));
+	if (bf_type_storage(f->type) == BF_STORE_NESTED && depth <= BF_AVRO_ROW_DEPTH_MAX)
+		BF_TRY(children_from_avro(r, type, depth + 1, f, err));
+	return bfi_row_field(f, depth, &row, err);
 }
 
 /* The schema-id property of the outermost object, 0 when there is none. */
@@ -318,6 +428,7 @@ schema_id(const char *json, size_t n)
 BfStatus
 bf_avro_schema_to_table(BfArena *a, const char *json, size_t n, BfSchema **out, BfError *err)
 {
+	SchemaRead r = {a, BF_AVRO_NODES_MAX};
 	BfAvroSchema *record;
 	BfSchema *schema;
 
@@ -329,7 +440,7 @@ bf_avro_schema_to_table(BfArena *a, const char *json, size_t n, BfSchema **out, 
 	schema->n_fields = record->n_children;
 	schema->schema_id = schema_id(json, n);
 	for (int32_t i = 0; i < schema->n_fields; i++)
-		if (field_from_avro(a, record, i, &schema->fields[i], err) != BF_OK)
+		if (member_from_avro(&r, record, i, 0, &schema->fields[i], err) != BF_OK)
 			return bf_error_column(err, record->field_names[i]);
 	*out = schema;
 	return BF_OK;

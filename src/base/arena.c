@@ -267,6 +267,12 @@ bf_arena_bytes(const BfArena *a)
 	return a->total;
 }
 
+size_t
+bf_arena_used(const BfArena *a)
+{
+	return a->top == NULL ? 0 : a->total - (a->top->size - a->top->used);
+}
+
 void *
 bf_arena_memdup(BfArena *a, const void *p, size_t n)
 {

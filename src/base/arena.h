@@ -49,6 +49,8 @@ extern bool bf_arena_on_cleanup(BfArena *a, BfCleanup fn, void *arg);
 
 extern const BfHost *bf_arena_host(const BfArena *a);
 extern size_t bf_arena_bytes(const BfArena *a);
+/* Without the room that is left for what comes next: 0 after a reset. */
+extern size_t bf_arena_used(const BfArena *a);
 
 /* Copies; NUL-terminated. NULL when out of memory. */
 extern char *bf_arena_strdup(BfArena *a, const char *s);

@@ -171,8 +171,9 @@ typedef struct BfIceColumnChange
 {
 	BfIceColumnChangeKind kind;
 	int32_t id; /* field id; of ADD: 0, gets the new one */
-	BfField
-		field; /* ADD: name, doc, type (one without parts), required; RENAME: name; PROMOTE: type */
+	/* ADD: all but the ids, which it gets; RENAME: name; PROMOTE: type, of lists that of the
+	 * innermost elements */
+	BfField field;
 } BfIceColumnChange;
 
 /* int -> long, float -> double, decimal(p,s) -> decimal(more,s). */

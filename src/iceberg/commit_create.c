@@ -26,19 +26,6 @@ copy_fields(BfArena *a, const BfField *from, int32_t n, BfField **out, BfError *
 	return BF_OK;
 }
 
-/* Columns of one level first, then what is nested in them: the order of Iceberg's own libraries. */
-static void
-number_fields(BfField *fields, int32_t n, int32_t *last)
-{
-	for (int32_t i = 0; i < n; i++)
-	{
-		BF_ASSERT(fields[i].id == 0);
-		fields[i].id = ++*last;
-	}
-	for (int32_t i = 0; i < n; i++)
-		number_fields(fields[i].children, fields[i].n_children, last);
-}
-
 static void
 survey_ids(const BfField *fields, int32_t n, int32_t *max, int32_t *n_zero, int32_t *n_given)
 {
@@ -62,7 +49,7 @@ assign_schema(Create *c, const BfSchema *schema, BfError *err)
 	if (n_zero > 0 && n_given > 0)
 		BF_FAIL(err, BF_ERR_VALUE, "either all columns have a field id or none has");
 	if (n_zero > 0)
-		number_fields(c->schema.fields, c->schema.n_fields, &c->last_column_id);
+		bf_fields_number(c->schema.fields, c->schema.n_fields, &c->last_column_id);
 	BF_ASSERT(c->last_column_id >= n_zero);
 	for (int32_t i = 0; i < c->schema.n_fields; i++)
 		for (int32_t k = 0; k < i; k++)

@@ -173,6 +173,8 @@ check_unused(const Evolution *e, const BfField *f, BfError *err)
 				BF_FAIL(err, BF_ERR_UNSUPPORTED,
 						"column \"%s\" sorts the table: it can't be dropped", f->name);
 	}
+	for (int32_t n = 0; n < f->n_children; n++)
+		BF_TRY(check_unused(e, &f->children[n], err));
 	return BF_OK;
 }
 
@@ -182,6 +184,8 @@ check_no_identifier(const json_t *schema, const BfField *f, BfError *err)
 	if (list_has_id(json_object_get(schema, "identifier-field-ids"), f->id))
 		BF_FAIL(err, BF_ERR_UNSUPPORTED,
 				"column \"%s\" identifies the table's rows: it stays, and is required", f->name);
+	for (int32_t i = 0; i < f->n_children; i++)
+		BF_TRY(check_no_identifier(schema, &f->children[i], err));
 	return BF_OK;
 }
 
@@ -189,16 +193,22 @@ static BfStatus
 add_column(Evolution *e, BfIceColumnChange *change, BfError *err)
 {
 	BfSchema one = {.n_fields = 1, .fields = &change->field};
-	json_t *schema, *list;
-	BfStatus status;
+	json_t *schema, *field, *value;
 
-	BF_ASSERT(change->id == 0 && change->field.n_children == 0);
-	change->id = change->field.id = ++e->last_id;
+	BF_ASSERT(change->id == 0);
+	bf_fields_number(&change->field, 1, &e->last_id);
+	change->id = change->field.id;
 	BF_TRY(bfi_schema_json(&one, &schema, err));
-	list = json_object_get(schema, "fields");
-	status = bfi_json_append(e->fields, json_incref(json_array_get(list, 0)), err);
-	json_decref(schema);
-	BF_TRY(status);
+	BF_TRY(bfi_json_own(e->c.arena, schema, err));
+	field = json_array_get(json_object_get(schema, "fields"), 0);
+	if (change->field.has_default)
+	{
+		BF_NEVER(err, e->c.table->metadata->format_version < 3);
+		BF_TRY(bfi_default_json(e->c.arena, &change->field, &value, err));
+		BF_TRY(bfi_json_set(field, "initial-default", json_incref(value), err));
+		BF_TRY(bfi_json_set(field, "write-default", json_incref(value), err));
+	}
+	BF_TRY(bfi_json_append(e->fields, json_incref(field), err));
 	return map_name(e, change->id, change->field.name, err);
 }
 
@@ -234,7 +244,7 @@ bf_ice_type_promotable(BfType from, BfType to)
 }
 
 static BfStatus
-promote_column(json_t *json, const BfField *f, BfType type, BfError *err)
+promote_column(json_t *json, const char *key, const BfField *f, BfType type, BfError *err)
 {
 	BfField to = *f;
 	BfSchema one = {.n_fields = 1, .fields = &to};
@@ -242,6 +252,8 @@ promote_column(json_t *json, const BfField *f, BfType type, BfError *err)
 	json_t *schema;
 	BfStatus status;
 
+	if (f->type.kind == BF_KIND_LIST)
+		return promote_column(json_object_get(json, key), "element", f->children, type, err);
 	bf_type_name(f->type, from_name, sizeof from_name);
 	bf_type_name(type, to_name, sizeof to_name);
 	if (!bf_ice_type_promotable(f->type, type))
@@ -250,7 +262,7 @@ promote_column(json_t *json, const BfField *f, BfType type, BfError *err)
 	to.type = type;
 	BF_TRY(bfi_schema_json(&one, &schema, err));
 	status = bfi_json_set(
-		json, "type",
+		json, key,
 		json_incref(json_object_get(json_array_get(json_object_get(schema, "fields"), 0), "type")),
 		err);
 	json_decref(schema);
@@ -273,7 +285,7 @@ change_column(Evolution *e, const json_t *schema, BfIceColumnChange *change, BfE
 	{
 		case BF_ICE_COLUMN_DROP: return drop_column(e, schema, f, at, err);
 		case BF_ICE_COLUMN_RENAME: return rename_column(e, json, f, change->field.name, err);
-		case BF_ICE_COLUMN_PROMOTE: return promote_column(json, f, change->field.type, err);
+		case BF_ICE_COLUMN_PROMOTE: return promote_column(json, "type", f, change->field.type, err);
 		case BF_ICE_COLUMN_REQUIRE: return bfi_json_set(json, "required", json_true(), err);
 		default:
 			BF_ASSERT(change->kind == BF_ICE_COLUMN_RELAX);

@@ -157,6 +157,10 @@ extern BfStatus bfi_named_coverage(BfArena *a, BfiNamedRange *named, int64_t n, 
 extern BfStatus bfi_coverage_of_files(BfArena *a, const BfIceDataFile *files, int32_t n_files,
 									  BfCoverage *out, BfError *err) BF_MUST_CHECK;
 
+/* default_text.c: the field's initial default; *out is the arena's. */
+extern BfStatus
+bfi_default_json(BfArena *a, const BfField *f, json_t **out, BfError *err) BF_MUST_CHECK;
+
 /* commit_value.c */
 
 /* The Avro type of a partition field; named types are made unique by the field's id. NULL: none. */

@@ -146,6 +146,24 @@ parse_field_id(const SchemaParse *p, const json_t *object, const char *key, int3
 	return BF_OK;
 }
 
+/* One that makes no sense keeps nobody from reading. */
+static BfStatus
+parse_write_default(SchemaParse *p, const json_t *json, BfField *f, BfError *err)
+{
+	BfValue *value;
+	BfStatus status;
+
+	if (json == NULL || json_is_null(json) || bf_type_storage(f->type) == BF_STORE_NESTED)
+		return BF_OK;
+	BF_NEW(p->arena, value, 1, err);
+	status = bfi_default_value(p->arena, json, f, value, err);
+	f->write_default = status == BF_OK ? value : NULL;
+	if (status != BF_ERR_CORRUPT)
+		return status;
+	bf_error_clear(err);
+	return BF_OK;
+}
+
 static BfStatus
 parse_struct_field(SchemaParse *p, const json_t *json, BfField *f, int32_t depth, BfError *err)
 {
@@ -161,6 +179,7 @@ parse_struct_field(SchemaParse *p, const json_t *json, BfField *f, int32_t depth
 	if (v == NULL)
 		BF_FAIL(err, BF_ERR_CORRUPT, "%s: column \"%s\" has no type", p->where, f->name);
 	BF_TRY(parse_type(p, v, f, depth, err));
+	BF_TRY(parse_write_default(p, json_object_get(json, "write-default"), f, err));
 	v = json_object_get(json, "initial-default");
 	if (v == NULL || json_is_null(v))
 		return BF_OK;

@@ -111,6 +111,26 @@ bf_schema_find_id(const BfSchema *s, int32_t id)
 }
 
 int32_t
+bf_fields_find_around(const BfField *fields, int32_t n, int32_t id)
+{
+	for (int32_t i = 0; i < n; i++)
+		if (fields[i].id == id ||
+			(fields[i].type.kind == BF_KIND_STRUCT &&
+			 bf_fields_find_around(fields[i].children, fields[i].n_children, id) >= 0))
+			return i;
+	return -1;
+}
+
+void
+bf_fields_number(BfField *fields, int32_t n, int32_t *last)
+{
+	for (int32_t i = 0; i < n; i++)
+		fields[i].id = ++*last;
+	for (int32_t i = 0; i < n; i++)
+		bf_fields_number(fields[i].children, fields[i].n_children, last);
+}
+
+int32_t
 bf_schema_find_name(const BfSchema *s, const char *name)
 {
 	for (int32_t i = 0; i < s->n_fields; i++)

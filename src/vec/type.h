@@ -142,6 +142,8 @@ typedef struct BfField
 	/* What rows of files that lack the column have (Iceberg v3); without one they have NULL. */
 	bool has_default;
 	BfValue initial_default;
+	/* What new rows get whose writer does not know the column; has no parts. NULL = NULL. */
+	const BfValue *write_default;
 } BfField;
 
 /* A top-level column list; `schema_id` is Iceberg's. */
@@ -155,9 +157,15 @@ typedef struct BfSchema
 /* Index of the field, -1 if absent. */
 extern int32_t bf_schema_find_id(const BfSchema *s, int32_t id);
 extern int32_t bf_schema_find_name(const BfSchema *s, const char *name);
+/* The one that has the id, or is a struct with such a member at any depth. */
+extern int32_t bf_fields_find_around(const BfField *fields, int32_t n, int32_t id);
 /* As names are meant in SQL: exactly, else the only one that differs in the case of ASCII letters
  * alone. */
 extern int32_t bf_fields_find(const BfField *fields, int32_t n, const char *name);
+
+/* Gives ids behind *last: to the fields of one level first, then to what is nested in them, as
+ * Iceberg's own libraries do. */
+extern void bf_fields_number(BfField *fields, int32_t n, int32_t *last);
 
 /* Total order within one type as PostgreSQL has it: NaN above all, -0 = 0, bytes by memcmp, UINT64
  * unsigned. NULLs and nested values are not compared. */

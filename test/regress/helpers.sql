@@ -39,6 +39,17 @@ BEGIN
 	END LOOP;
 END$$;
 
+-- Metadata of a lake table as another engine would leave it: without a key, and with others.
+CREATE PROCEDURE rewrite_metadata(catalog text, name text, without text, more jsonb) LANGUAGE plpgsql AS $$
+DECLARE
+	old text := replace(metadata_location, 'file://', '') FROM bifang.iceberg_tables WHERE catalog_name = catalog AND table_name = name;
+	new text := regexp_replace(old, '[-0-9a-f]{36}(?=\.metadata)', gen_random_uuid()::text);
+	content oid := lo_from_bytea(0, convert_to((pg_read_file(old)::jsonb - without || more)::text, 'UTF8'));
+BEGIN
+	PERFORM lo_export(content, new), lo_unlink(content);
+	UPDATE bifang.iceberg_tables SET metadata_location = 'file://' || new WHERE catalog_name = catalog AND table_name = name;
+END$$;
+
 -- Files that nobody needs any more go, so that nothing is left for other tests to see.
 CREATE PROCEDURE sweep() LANGUAGE plpgsql AS $$
 BEGIN

@@ -370,7 +370,8 @@ map_columns(BfArena *a, LedgerReader *r, const BfSchema *ledger, const BfProject
 	for (int32_t i = 0; i < n_decoded; i++)
 	{
 		decoded[i] = ledger->fields[fields[i]];
-		if (bf_type_storage(decoded[i].type) == BF_STORE_VIEW)
+		/* Lists of numbers, too: what is held bounds how many items a batch has. */
+		if (bf_type_storage(decoded[i].type) == BF_STORE_VIEW || decoded[i].n_children > 0)
 			r->rows.has_views = true;
 	}
 	r->rows.counting = n == 0 && !projection->want_entry;

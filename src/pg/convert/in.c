@@ -12,6 +12,7 @@
 #include "utils/timestamp.h"
 #include "utils/uuid.h"
 
+#include "pg/convert/in_internal.h"
 #include "pg/convert/typemap.h"
 #include "pg/server/error.h"
 #include "pg/server/version.h"
@@ -314,10 +315,18 @@ store_name(const BifangColumnIn *c, BfVector *v, int32 row, Datum d, BfArena *by
 static void
 store_output(const BifangColumnIn *c, BfVector *v, int32 row, Datum d, BfArena *bytes)
 {
-	char *text = OutputFunctionCall((FmgrInfo *) &c->out, d);
+	char *text = OutputFunctionCall((FmgrInfo *) &c->io, d);
 
 	put_text(v, row, text, (int) strlen(text), bytes);
 	pfree(text);
+}
+
+void
+bifang_in_store_default(const BifangColumnIn *c, BfVector *v, int32 row, Datum d, BfArena *bytes)
+{
+	size_t size = bf_storage_size(v->storage);
+
+	memcpy(v->data.u8 + (size_t) row * size, &c->field->write_default->v, size);
 }
 
 /* Choice -------------------------------------------------------------------------------------- */
@@ -366,32 +375,40 @@ storage_fits(BfStorage have, BifangStore store)
 	return have == BF_STORE_VIEW;
 }
 
-void
-bifang_in_prepare(BifangColumnIn *c, const BfField *field, Form_pg_attribute att)
+static void
+choose_store(BifangColumnIn *c, Oid typid)
 {
-	int32 typmod = att->atttypmod;
-	Oid typid = getBaseTypeAndTypmod(att->atttypid, &typmod);
+	BifangStore store = store_output;
+	Oid out;
+	bool varlena;
 
-	c->attnum = att->attnum;
-	c->field = field;
-	c->name = pstrdup(NameStr(att->attname));
-	c->store = NULL;
 	for (int i = 0; i < (int) lengthof(stores); i++)
-		if (stores[i].typid == typid)
-			c->store = stores[i].store;
-	if (c->store == NULL && bifang_type_can_write(field->type, att->atttypid, att->atttypmod))
+		if (stores[i].typid == typid &&
+			(typid != NUMERICOID || c->field->type.kind == BF_KIND_DECIMAL))
+			store = stores[i].store;
+	if (store == store_output)
 	{
-		Oid out;
-		bool varlena;
-
 		getTypeOutputInfo(typid, &out, &varlena);
-		fmgr_info(out, &c->out);
-		c->store = store_output;
+		fmgr_info(out, &c->io);
 	}
-	if (c->store == NULL || !bifang_type_can_write(field->type, att->atttypid, att->atttypmod) ||
-		!storage_fits(bf_type_storage(field->type), c->store))
-		ereport(ERROR, (errcode(ERRCODE_FDW_INVALID_DATA_TYPE),
-						errmsg("column \"%s\" of type %s cannot be written to the lake's type %s",
-							   c->name, bifang_pg_type_text(att->atttypid, att->atttypmod),
-							   bifang_type_text(field->type))));
+	if (storage_fits(bf_type_storage(c->field->type), store))
+		c->store = store;
+}
+
+void
+bifang_in_choose_leaf(BifangColumnIn *c, Oid typid, int32 typmod)
+{
+	int32 base_typmod = typmod;
+	Oid base = getBaseTypeAndTypmod(typid, &base_typmod);
+
+	c->store = NULL;
+	c->partial = c->field->type.kind == BF_KIND_TIMESTAMP_NS ||
+				 c->field->type.kind == BF_KIND_TIMESTAMPTZ_NS;
+	if (bifang_type_can_write(c->field->type, base, base_typmod))
+		choose_store(c, base);
+	if (c->store == NULL)
+		ereport(ERROR,
+				(errcode(ERRCODE_FDW_INVALID_DATA_TYPE),
+				 errmsg("column \"%s\" of type %s cannot be written to the lake's type %s", c->name,
+						bifang_pg_type_text(typid, typmod), bifang_type_text(c->field->type))));
 }

@@ -2,7 +2,8 @@
  * pg/convert/in.h: Datums into the vectors of a batch.
  *
  * Nothing is clamped or rounded: a value that the lake's type cannot hold exactly is an error that
- * names the column (infinite dates, NaN in a decimal, more digits than the scale, 24:00:00).
+ * names the column (infinite dates, NaN in a decimal, more digits than the scale, 24:00:00; arrays
+ * of other dimensions than the lists have, or that do not begin at 1).
  */
 #ifndef BIFANG_PG_CONVERT_IN_H
 #define BIFANG_PG_CONVERT_IN_H
@@ -11,6 +12,7 @@
 
 #include "access/tupdesc.h"
 #include "fmgr.h"
+#include "utils/array.h"
 
 #include "vec/batch.h"
 
@@ -20,22 +22,43 @@ typedef void (*BifangStore)(const BifangColumnIn *c, BfVector *v, int32 row, Dat
 
 struct BifangColumnIn
 {
-	AttrNumber attnum;	  /* of the foreign table; 0 = it has no such column: NULL */
+	AttrNumber attnum;	  /* of the foreign table or composite type; 0 = it has no such column */
 	const BfField *field; /* of the lake table; borrowed */
 	const char *name;	  /* for messages: the foreign table's name of it, else the lake's */
 	BifangStore store;
-	FmgrInfo out; /* for types that are stored as their text */
+	FmgrInfo io; /* output of types that are stored as their text; input of parts of JSON */
+
+	/* Nested fields. */
+	BifangColumnIn *parts; /* one for each child */
+	bool partial;		   /* the declared type lacks a member, or nanoseconds */
+	int n_dims;			   /* arrays */
+	ArrayMetaState *element;
+	TupleDesc desc; /* composite types, with room for one value's attributes */
+	Datum *values;
+	bool *nulls;
 };
 
 /* Chooses the conversion; raises when there is none. */
 extern void bifang_in_prepare(BifangColumnIn *c, const BfField *field, Form_pg_attribute att);
 
-/* Row `row` of the vector becomes the value. `bytes` holds what views point to; allocations that
- * detoasting makes are left in the current context. */
+/* A BifangStore for a field with a write_default; the Datum is not looked at. */
+extern void
+bifang_in_store_default(const BifangColumnIn *c, BfVector *v, int32 row, Datum d, BfArena *bytes);
+extern void bifang_in_store_nested(const BifangColumnIn *c, BfVector *v, int32 row, Datum d,
+								   bool is_null, BfArena *bytes);
+
+/* Row `row` of the vector, the next one, becomes the value. `bytes` holds what views point to and
+ * nested vectors, and is emptied before row 0 only; allocations that detoasting makes are left in
+ * the current context. */
 static inline void
 bifang_in_store(const BifangColumnIn *c, BfVector *v, int32 row, Datum d, bool is_null,
 				BfArena *bytes)
 {
+	if (v->storage == BF_STORE_NESTED)
+	{
+		bifang_in_store_nested(c, v, row, d, is_null, bytes);
+		return;
+	}
 	bf_validity_set(v->validity, row, !is_null);
 	if (!is_null)
 		c->store(c, v, row, d, bytes);

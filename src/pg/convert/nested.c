@@ -250,6 +250,8 @@ array_flat(BifangOut *o, const BfVector *vec, int32 first, int32 n, Datum *value
 		if (isnull[i])
 			continue;
 		descend(o, vec, &at, &end);
+		if (at == end) /* the way down may have ended above the items */
+			at = end = items_first;
 		Assert(at >= items_first && end <= items_end);
 		values[i] =
 			make_array(o, vec, first + i, all + (at - items_first), nulls + (at - items_first));

@@ -4,9 +4,14 @@
 #include "pg/convert/typemap.h"
 
 #include "catalog/pg_type.h"
+#include "miscadmin.h"
+#include "utils/array.h"
 #include "utils/builtins.h"
 #include "utils/lsyscache.h"
+#include "utils/typcache.h"
 
+#include "avro/rowcodec.h"
+#include "pg/server/encoding.h"
 #include "vec/batch.h"
 
 #define DECIMAL_PRECISION_MAX 38   /* Iceberg */
@@ -116,27 +121,23 @@ bifang_type_default(const BfField *field, Oid *typid, int32 *typmod)
 	return false;
 }
 
-bool
-bifang_type_for_pg(Oid typid, int32 typmod, BfType *out, const char **why)
+/* Of a base type without parts; false: it cannot be stored. */
+static bool
+leaf_type(Oid typid, int32 typmod, BfType *out)
 {
-	const char *dummy;
-
-	if (why == NULL)
-		why = &dummy;
 	memset(out, 0, sizeof *out);
-	typid = getBaseTypeAndTypmod(typid, &typmod);
 	if (typid == NUMERICOID)
 	{
 		int32 precision = ((typmod - VARHDRSZ) >> 16) & 0xffff;
 		int32 scale = (((typmod - VARHDRSZ) & 0x7ff) ^ 1024) - 1024;
 
-		*why = "numeric needs a precision of at most 38 and a scale between 0 and the precision, "
-			   "as in "
-			   "numeric(12,2)";
+		/* No decimal of Iceberg holds all values of these, with their own scales: their text does.
+		 */
 		if (typmod < VARHDRSZ || precision > DECIMAL_PRECISION_MAX || scale < 0 ||
 			scale > precision)
-			return false;
-		*out = (BfType){.kind = BF_KIND_DECIMAL, .precision = precision, .scale = scale};
+			*out = BF_TYPE(STRING);
+		else
+			*out = (BfType){.kind = BF_KIND_DECIMAL, .precision = precision, .scale = scale};
 		return true;
 	}
 	for (int i = 0; i < (int) lengthof(stored_types); i++)
@@ -152,8 +153,82 @@ bifang_type_for_pg(Oid typid, int32 typmod, BfType *out, const char **why)
 		out->kind = BF_KIND_STRING;
 		return true;
 	}
-	*why = "the type has no counterpart in the lake";
 	return false;
+}
+
+BfField *
+bifang_fields_new(int n)
+{
+	return (BfField *) TYPEALIGN(_Alignof(BfField), palloc0(sizeof(BfField) * (Size) (n + 1)));
+}
+
+static const char *make_type(Oid typid, int32 typmod, int n_dims, int depth, BfField *f);
+
+static const char *
+make_list(Oid element, int32 typmod, int n_dims, int depth, BfField *f)
+{
+	if (n_dims > MAXDIM || OidIsValid(get_base_element_type(element)))
+		return "Its lists could not be read as an array again.";
+	f->type = BF_TYPE(LIST);
+	f->n_children = 1;
+	f->children = bifang_fields_new(1);
+	f->children->name = "element";
+	return n_dims > 1 ? make_list(element, typmod, n_dims - 1, depth + 1, f->children)
+					  : make_type(element, typmod, 0, depth + 1, f->children);
+}
+
+static const char *
+make_struct(Oid typid, int depth, BfField *f)
+{
+	TupleDesc desc = lookup_rowtype_tupdesc_copy(typid, -1);
+	const char *why = NULL;
+
+	f->type = BF_TYPE(STRUCT);
+	f->children = bifang_fields_new(desc->natts);
+	for (int i = 0; why == NULL && i < desc->natts; i++)
+	{
+		Form_pg_attribute att = TupleDescAttr(desc, i);
+		BfField *member = &f->children[f->n_children];
+
+		if (att->attisdropped)
+			continue;
+		f->n_children++;
+		member->name = bifang_to_utf8(NameStr(att->attname));
+		why = make_type(att->atttypid, att->atttypmod, att->attndims, depth + 1, member);
+	}
+	return f->n_children == 0 ? "A composite type needs an attribute." : why;
+}
+
+/* Returns why it cannot be stored; NULL: it can. */
+static const char *
+make_type(Oid typid, int32 typmod, int n_dims, int depth, BfField *f)
+{
+	Oid base = getBaseTypeAndTypmod(typid, &typmod);
+	Oid element = get_element_type(base);
+
+	CHECK_FOR_INTERRUPTS();
+	if (depth > BF_AVRO_ROW_DEPTH_MAX)
+		return psprintf("It has more than %d levels.", BF_AVRO_ROW_DEPTH_MAX);
+	if (OidIsValid(element) && get_array_type(element) == base)
+		return make_list(element, typmod, n_dims, depth, f);
+	if (get_typtype(base) == TYPTYPE_COMPOSITE)
+		return make_struct(base, depth, f);
+	if (leaf_type(base, typmod, &f->type))
+		return NULL;
+	return psprintf("%s has no counterpart in the lake.",
+					depth == 0 ? "The type" : psprintf("Type %s", format_type_be(typid)));
+}
+
+void
+bifang_type_stored(Oid typid, int32 typmod, int n_dims, BfField *field)
+{
+	const char *why = make_type(typid, typmod, n_dims, 0, field);
+
+	if (why != NULL)
+		ereport(ERROR, (errcode(ERRCODE_FDW_INVALID_DATA_TYPE),
+						errmsg("column \"%s\" of type %s cannot be stored in a lake table",
+							   bifang_shown(field->name), bifang_pg_type_text(typid, typmod)),
+						errdetail("%s", why)));
 }
 
 static bool
@@ -168,9 +243,14 @@ bifang_type_can_write(BfType t, Oid typid, int32 typmod)
 {
 	BfType from;
 
-	if (getBaseTypeAndTypmod(typid, &typmod) == NUMERICOID && t.kind == BF_KIND_DECIMAL)
+	typid = getBaseTypeAndTypmod(typid, &typmod);
+	if (typid == NUMERICOID)
+		return t.kind == BF_KIND_DECIMAL || t.kind == BF_KIND_STRING;
+	if ((typid == BYTEAOID && t.kind == BF_KIND_FIXED) ||
+		(typid == TIMESTAMPOID && t.kind == BF_KIND_TIMESTAMP_NS) ||
+		(typid == TIMESTAMPTZOID && t.kind == BF_KIND_TIMESTAMPTZ_NS))
 		return true;
-	if (!bifang_type_for_pg(typid, typmod, &from, NULL))
+	if (!leaf_type(typid, typmod, &from))
 		return false;
 	return (is_integer(from.kind) && is_integer(t.kind)) || bf_type_promotable(from, t);
 }

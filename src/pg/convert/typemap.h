@@ -15,10 +15,12 @@
 /* The type that IMPORT declares for a column: nested ones are arrays where the elements are no
  * nested ones themselves, else jsonb. false: no type for it. */
 extern bool bifang_type_default(const BfField *field, Oid *typid, int32 *typmod);
-/* The Iceberg type that a column of this PostgreSQL type is stored as; domains count as
- * their base type. false: cannot be stored; *why (may be NULL) gets a phrase, and a hint is
- * possible from it. */
-extern bool bifang_type_for_pg(Oid typid, int32 typmod, BfType *out, const char **why);
+/* Sets type and children (palloc'd, without ids) to what a column of this PostgreSQL type is stored
+ * as; domains count as their base type, arrays have as many dimensions as were declared. Raises,
+ * naming field->name, when it cannot be stored. */
+extern void bifang_type_stored(Oid typid, int32 typmod, int n_dims, BfField *field);
+/* Zeroed and palloc'd, on the 16 bytes that their values want. */
+extern BfField *bifang_fields_new(int n);
 /* Can a table's column be written from a foreign table's column declared so? */
 extern bool bifang_type_can_write(BfType t, Oid typid, int32 typmod);
 

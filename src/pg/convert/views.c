@@ -8,6 +8,7 @@
 #include "utils/builtins.h"
 #include "utils/lsyscache.h"
 #include "utils/memutils.h"
+#include "utils/numeric.h"
 #include "utils/timestamp.h"
 #include "utils/uuid.h"
 
@@ -400,13 +401,14 @@ bifang_input_text(BifangOut *o, char *text)
 	Datum result;
 
 	error_context_stack = &callback;
-	result = InputFunctionCall(&o->input.fn, text, o->input.param, o->to.typmod);
+	/* With a precision numeric would round. */
+	result = InputFunctionCall(&o->input.fn, text, o->input.param, -1);
 	error_context_stack = callback.previous;
 	MemoryContextSwitchTo(old);
 	return result;
 }
 
-/* json, jsonb, enum types: through the type's own input function. */
+/* json, jsonb, numeric, enum types: through the type's own input function. */
 static Datum
 view_input(BifangOut *o, BfView v)
 {
@@ -420,6 +422,15 @@ view_input(BifangOut *o, BfView v)
 	text = pnstrdup((const char *) t.ptr, t.len);
 	MemoryContextSwitchTo(old);
 	return bifang_input_text(o, text);
+}
+
+static Datum
+view_numeric_text(BifangOut *o, BfView v)
+{
+	Datum number = view_input(o, v);
+
+	return o->refused || numeric_is_nan(DatumGetNumeric(number)) ? number
+																 : bifang_numeric_fit(o, number);
 }
 
 static Datum
@@ -635,6 +646,10 @@ bifang_choose_view(BfType from, Oid typid, bool typmod)
 			if (typid == UUIDOID && from.length == UUID_LEN)
 				return (BifangChoice){views_flat, view_uuid};
 			return choose_text(typid, typmod);
+		case BF_KIND_STRING:
+			if (typid == NUMERICOID)
+				return (BifangChoice){views_flat, typmod ? view_numeric_text : view_input};
+			return choose_text(typid, typmod);
 		default: return choose_text(typid, typmod);
 	}
 }
@@ -642,5 +657,5 @@ bifang_choose_view(BfType from, Oid typid, bool typmod)
 bool
 bifang_view_needs_input(BifangChoice c)
 {
-	return c.view == view_input;
+	return c.view == view_input || c.view == view_numeric_text;
 }

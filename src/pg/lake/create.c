@@ -55,20 +55,14 @@ PG_FUNCTION_INFO_V1(bifang_drop_table);
 /* Columns ------------------------------------------------------------------------------------- */
 
 static void
-add_field(BfSchema *schema, const char *name, Oid typid, int32 typmod, bool required)
+add_field(BfSchema *schema, const char *name, Oid typid, int32 typmod, int n_dims, bool required)
 {
 	BfField *f = &schema->fields[schema->n_fields++];
-	const char *why = "";
 
 	Assert(f->name == NULL);
 	f->name = bifang_to_utf8(name);
 	f->required = required;
-	if (!bifang_type_for_pg(typid, typmod, &f->type, &why))
-		ereport(ERROR,
-				(errcode(ERRCODE_FDW_INVALID_DATA_TYPE),
-				 errmsg("column \"%s\" of type %s cannot be stored in a lake table", name,
-						bifang_pg_type_text(typid, typmod)),
-				 errdetail("%s", psprintf("%c%s.", pg_toupper((unsigned char) why[0]), why + 1))));
+	bifang_type_stored(typid, typmod, n_dims, f);
 }
 
 static BfSchema *
@@ -76,7 +70,7 @@ new_schema(int n_fields_max)
 {
 	BfSchema *schema = palloc0(sizeof *schema);
 
-	schema->fields = palloc0(sizeof *schema->fields * (Size) Max(n_fields_max, 1));
+	schema->fields = bifang_fields_new(n_fields_max);
 	return schema;
 }
 
@@ -98,7 +92,7 @@ bifang_schema_of_relation(Oid relid)
 			bifang_column_options_get(relid, att->attnum, &options);
 		if (options.meta == BF_FACT_NONE)
 			add_field(schema, bifang_column_name(&options, NameStr(att->attname)), att->atttypid,
-					  att->atttypmod, att->attnotnull);
+					  att->atttypmod, att->attndims, att->attnotnull);
 	}
 	relation_close(rel, AccessShareLock);
 	return schema;
@@ -151,7 +145,8 @@ schema_of_text(const char *columns)
 			ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
 							errmsg("lake tables have columns only, no table constraints")));
 		typenameTypeIdAndMod(NULL, column->typeName, &typid, &typmod);
-		add_field(schema, column->colname, typid, typmod, is_not_null(column));
+		add_field(schema, column->colname, typid, typmod,
+				  list_length(column->typeName->arrayBounds), is_not_null(column));
 	}
 	return schema;
 }
@@ -233,6 +228,7 @@ bifang_make_table(const BifangOptions *o, BfSchema *schema, List *partition_by)
 	const char *const values[] = {bifang_catalog_origin(), "true"};
 	const char *metadata_path;
 	const BfIceTable *t;
+	int32 last_id = 0;
 	BifangMark ours;
 	BfIceSpec *spec;
 	BfError err = {0};
@@ -241,8 +237,7 @@ bifang_make_table(const BifangOptions *o, BfSchema *schema, List *partition_by)
 	bifang_catalog_check_adopted();
 	bifang_catalog_check_names(&row);
 	check_duplicates(schema);
-	for (int i = 0; i < schema->n_fields; i++)
-		schema->fields[i].id = i + 1;
+	bf_fields_number(schema->fields, schema->n_fields, &last_id);
 	spec = bifang_partition_spec(schema, partition_by);
 	row.catalog = bifang_catalog_claim(o);
 	BIFANG_CHECK(bf_ice_create(arena, new_directory(o), NULL, schema, spec, keys, values,

@@ -38,8 +38,10 @@
 #include "pg/convert/out.h"
 #include "pg/convert/typemap.h"
 #include "pg/lake/alter.h"
+#include "pg/lake/defaults.h"
 #include "pg/lake/lake.h"
 #include "pg/lake/table_options.h"
+#include "pg/lake/types_used.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
@@ -60,6 +62,7 @@ typedef struct Column
 	int32 field_id;	  /* its option, 0 = none */
 	Oid typid;
 	int32 typmod;
+	int n_dims;
 	bool not_null;
 } Column;
 
@@ -132,6 +135,7 @@ columns_of(Oid relid)
 		column->field_id = options.field_id;
 		column->typid = att->atttypid;
 		column->typmod = att->atttypmod;
+		column->n_dims = att->attndims;
 		column->not_null = att->attnotnull;
 	}
 	relation_close(rel, NoLock);
@@ -235,13 +239,14 @@ note_columns(const Node *command)
 /* What a command did to one table. */
 typedef struct Alteration
 {
+	const Node *command;
 	const Columns *before;
 	const Columns *now;
 	BifangTable t;
 	BfIceColumnChange *changes;
 	int n;
 	/* By column: the change that adds it, and the field that a new one is bound to; NULL = none. */
-	const BfIceColumnChange **adds;
+	BfIceColumnChange **adds;
 	const BfField **binds;
 } Alteration;
 
@@ -296,38 +301,33 @@ add_change(Alteration *a, BfIceColumnChangeKind kind, int32 id)
 	return change;
 }
 
-static BfType
-lake_type(const char *column, Oid typid, int32 typmod)
-{
-	const char *why = "";
-	BfType type;
-
-	if (!bifang_type_for_pg(typid, typmod, &type, &why))
-		ereport(ERROR,
-				(errcode(ERRCODE_FDW_INVALID_DATA_TYPE),
-				 errmsg("column \"%s\" of type %s cannot be stored in a lake table",
-						bifang_shown(column), bifang_pg_type_text(typid, typmod)),
-				 errdetail("%s", psprintf("%c%s.", pg_toupper((unsigned char) why[0]), why + 1))));
-	return type;
-}
-
 static void
 change_type(Alteration *a, const BfField *field, const Column *now)
 {
-	BfType type = lake_type(now->name, now->typid, now->typmod);
+	BfField stored = {.name = now->name};
+	const BfField *from = field;
+	const BfField *to = &stored;
 
-	if (bf_type_equal(type, field->type))
+	bifang_type_stored(now->typid, now->typmod, now->n_dims, &stored);
+	while (from->type.kind == BF_KIND_LIST && to->type.kind == BF_KIND_LIST)
+	{
+		from = from->children;
+		to = to->children;
+	}
+	/* Structs and maps stay what they are, however they are declared; check_rows reads them so. */
+	if (bf_type_equal(from->type, to->type) ||
+		(from->n_children > 0 && bifang_out_can_read(field, now->typid, now->typmod)))
 		return;
-	if (!bf_ice_type_promotable(field->type, type))
+	if (!bf_ice_type_promotable(from->type, to->type))
 		ereport(ERROR,
 				(errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
 				 errmsg("column \"%s\" of lake table %s.%s is of type %s, which cannot become %s",
 						bifang_shown(field->name), a->t.row.ns, a->t.row.name,
-						bifang_type_text(field->type), bifang_type_text(type)),
+						bifang_type_text(from->type), bifang_type_text(to->type)),
 				 errhint("Iceberg tables change int to long, float to double and decimals to more "
 						 "digits before the point. For anything else add a column and drop the "
 						 "old one.")));
-	add_change(a, BF_ICE_COLUMN_PROMOTE, field->id)->field.type = type;
+	add_change(a, BF_ICE_COLUMN_PROMOTE, field->id)->field.type = to->type;
 }
 
 static void
@@ -406,7 +406,7 @@ add_column(Alteration *a, int i)
 							   a->t.row.name, now->field_id)));
 	change = add_change(a, BF_ICE_COLUMN_ADD, 0);
 	change->field.name = now->name;
-	change->field.type = lake_type(now->name, now->typid, now->typmod);
+	bifang_type_stored(now->typid, now->typmod, now->n_dims, &change->field);
 	change->field.required = now->not_null;
 	a->adds[i] = change;
 }
@@ -445,9 +445,45 @@ has_row(const char *query)
 	return found;
 }
 
-/* The planner takes the table's word for NOT NULL by now, so IS NULL would find nothing. */
+/* Older rows have the default, or NULL. */
 static void
-check_rows(const Alteration *a)
+check_added(const Alteration *a, BfArena *arena, int i, const char *table, const char *column)
+{
+	BfField *field = &a->adds[i]->field;
+	const char *why =
+		bifang_default_of_column(arena, (const AlterTableStmt *) a->command, a->now->relid,
+								 (AttrNumber) (i + 1), a->t.ice->metadata, field);
+
+	if (field->has_default || (why == NULL && !field->required) ||
+		!has_row(psprintf("SELECT FROM ONLY %s", table)))
+		return;
+	if (why == NULL)
+		refuse_nulls(a, column);
+	ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
+					errmsg("rows of lake table %s.%s cannot get the default of column \"%s\"",
+						   a->t.row.ns, a->t.row.name, column),
+					errdetail("%s", why),
+					errhint("Add the column without a default and SET DEFAULT afterwards: older "
+							"rows have NULL then.")));
+}
+
+/* Has it another type in SQL alone, which may not hold what the rows have? */
+static bool
+is_redeclared(const Alteration *a, int i)
+{
+	const Column *before = &a->before->all[i];
+	const Column *now = &a->now->all[i];
+	const BfField *field = find_field(a, now);
+
+	for (int k = 0; field != NULL && k < a->n; k++)
+		if (a->changes[k].kind == BF_ICE_COLUMN_PROMOTE && a->changes[k].id == field->id)
+			return false;
+	return field != NULL && now->typid != TEXTOID &&
+		   (before->typid != now->typid || before->typmod != now->typmod);
+}
+
+static void
+check_rows(const Alteration *a, BfArena *arena)
 {
 	Oid relid = a->now->relid;
 	const char *table = quote_qualified_identifier(get_namespace_name(get_rel_namespace(relid)),
@@ -456,18 +492,19 @@ check_rows(const Alteration *a)
 	for (int i = 0; i < a->now->n; i++)
 	{
 		const char *column = get_attname(relid, (AttrNumber) (i + 1), true);
+		bool old = i < a->before->n;
+		bool no_nulls = a->now->all[i].not_null && !(old && a->before->all[i].not_null);
 
-		if (a->now->all[i].name == NULL || !a->now->all[i].not_null)
+		if (a->now->all[i].name == NULL)
 			continue;
-		if (i >= a->before->n)
-		{
-			if (a->adds[i] != NULL && has_row(psprintf("SELECT FROM ONLY %s", table)))
-				refuse_nulls(a, column);
-		}
-		else if (!a->before->all[i].not_null &&
+		if (a->adds[i] != NULL)
+			check_added(a, arena, i, table, column);
+		/* The planner takes the table's word for NOT NULL by now, so IS NULL would find nothing. A
+		 * value that the new type can't hold is the scan's error. */
+		else if ((no_nulls || (old && is_redeclared(a, i))) &&
 				 has_row(psprintf("SELECT FROM ONLY %s WHERE pg_catalog.num_nulls(%s) "
-								  "OPERATOR(pg_catalog.=) 1",
-								  table, quote_identifier(column))))
+								  "OPERATOR(pg_catalog.>) %d",
+								  table, quote_identifier(column), no_nulls ? 0 : 1)))
 			refuse_nulls(a, column);
 	}
 }
@@ -542,10 +579,10 @@ report_change(const Alteration *a, BfError *err)
 
 /* False: the pointer moved meanwhile. */
 static bool
-change_once(const Columns *before, const Columns *now)
+change_once(const Node *command, const Columns *before, const Columns *now)
 {
 	Snapshot snap = RegisterSnapshot(bifang_work_snapshot());
-	Alteration a = {.before = before, .now = now};
+	Alteration a = {.command = command, .before = before, .now = now};
 	BfArena *arena = bifang_arena(CurrentMemoryContext, "columns", BIFANG_ARENA_MAX_METADATA);
 	Size n = (Size) Max(now->n, 1);
 	const char *metadata_path;
@@ -568,7 +605,7 @@ change_once(const Columns *before, const Columns *now)
 	for (int i = before->n; i < now->n; i++)
 		add_column(&a, i);
 	check_partition_option(&a);
-	check_rows(&a);
+	check_rows(&a, arena);
 	if (a.n > 0)
 	{
 		if (bf_ice_change_columns(arena, a.t.ice, a.changes, a.n, &metadata_path, &err) != BF_OK)
@@ -583,7 +620,7 @@ change_once(const Columns *before, const Columns *now)
 }
 
 static void
-change_table(const Columns *before)
+change_table(const Node *command, const Columns *before)
 {
 	const Columns *now = columns_of(before->relid);
 	bool done = false;
@@ -606,7 +643,7 @@ change_table(const Columns *before)
 						errmsg("a statement of this session inserts into the lake table of \"%s\"",
 							   get_rel_name(before->relid))));
 	for (int attempt = 0; !done && attempt < TRIES; attempt++)
-		done = change_once(before, now);
+		done = change_once(command, before, now);
 	if (!done)
 		ereport(
 			ERROR,
@@ -630,7 +667,7 @@ change_tables(const Node *command)
 		return;
 	*at = b->outer;
 	foreach (lc, b->tables)
-		change_table(lfirst(lc));
+		change_table(command, lfirst(lc));
 }
 
 Datum
@@ -643,7 +680,10 @@ bifang_on_alter_columns(PG_FUNCTION_ARGS)
 	if (IsBinaryUpgrade || !bifang_create_on_ddl || bifang_session_restores_dump())
 		PG_RETURN_NULL();
 	if (strcmp(trigger->event, "ddl_command_start") == 0)
+	{
+		bifang_check_types_used(trigger->parsetree, is_managed);
 		note_columns(trigger->parsetree);
+	}
 	else
 		change_tables(trigger->parsetree);
 	PG_RETURN_NULL();

@@ -164,9 +164,10 @@ read_rows(Commit *c, BfArena *arena, const BifangLedger *l, const BfRangeSet *ra
 	sources.fields = palloc(sizeof *sources.fields * (Size) c->spec->n_fields);
 	for (int32_t i = 0; i < c->spec->n_fields; i++)
 	{
-		int32_t f = bf_schema_find_id(schema, c->spec->fields[i].source_id);
+		int32_t f =
+			bf_fields_find_around(schema->fields, schema->n_fields, c->spec->fields[i].source_id);
 
-		if (f < 0 || bf_schema_find_id(&sources, c->spec->fields[i].source_id) >= 0)
+		if (f < 0 || bf_schema_find_id(&sources, schema->fields[f].id) >= 0)
 			continue;
 		fields[projection.n_fields++] = f;
 		sources.fields[sources.n_fields++] = schema->fields[f];

@@ -101,6 +101,7 @@ bind_columns(BifangModify *m, Relation rel)
 	{
 		m->cols[f].field = &schema->fields[f];
 		m->cols[f].name = schema->fields[f].name;
+		m->cols[f].store = bifang_in_store_default;
 	}
 	for (int i = 0; i < desc->natts; i++)
 	{
@@ -134,7 +135,8 @@ bind_columns(BifangModify *m, Relation rel)
 		Assert(m->cols[f].attnum == att->attnum);
 	}
 	for (int f = 0; f < m->n_cols; f++)
-		if (m->cols[f].attnum == 0 && schema->fields[f].required)
+		if (m->cols[f].attnum == 0 && schema->fields[f].required &&
+			schema->fields[f].write_default == NULL)
 			ereport(ERROR,
 					(errcode(ERRCODE_NOT_NULL_VIOLATION),
 					 errmsg("required column \"%s\" of the lake table is not a column of \"%s\"",
@@ -151,7 +153,8 @@ prepare_partitions(BifangModify *m)
 		return;
 	for (int32_t i = 0; i < spec->n_fields; i++)
 		if (spec->fields[i].transform.kind == BF_TRANSFORM_UNKNOWN ||
-			bf_schema_find_id(m->target.schema, spec->fields[i].source_id) < 0)
+			bf_fields_find_around(m->target.schema->fields, m->n_cols, spec->fields[i].source_id) <
+				0)
 			ereport(ERROR,
 					(errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
 					 errmsg("lake table %s.%s is partitioned by an unknown transform \"%s\"",
@@ -173,6 +176,9 @@ check_lossless(const BifangModify *m, Relation rel)
 		if (m->cols[f].attnum == 0)
 			why = psprintf("It lacks column \"%s\" of the lake table, whose values would be lost.",
 						   bifang_shown(m->cols[f].name));
+		else if (m->cols[f].partial)
+			why = psprintf("Column \"%s\" lacks members or nanoseconds, which would be lost.",
+						   m->cols[f].name);
 	if (why != NULL)
 		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
 						errmsg("cannot update foreign table \"%s\"", RelationGetRelationName(rel)),
@@ -336,7 +342,8 @@ add_row(BifangModify *m, TupleTableSlot *slot)
 	for (int i = 0; i < m->n_cols; i++)
 	{
 		const BifangColumnIn *c = &m->cols[i];
-		bool is_null = c->attnum == 0 || slot->tts_isnull[c->attnum - 1];
+		bool is_null =
+			c->attnum == 0 ? c->field->write_default == NULL : slot->tts_isnull[c->attnum - 1];
 
 		if (is_null && c->field->required)
 			ereport(ERROR,
@@ -344,12 +351,13 @@ add_row(BifangModify *m, TupleTableSlot *slot)
 					 errmsg("null value in column \"%s\" of lake table %s.%s, which requires one",
 							c->name, m->table.row.ns, m->table.row.name)));
 		bifang_in_store(c, &m->batch->cols[i], row,
-						is_null ? (Datum) 0 : slot->tts_values[c->attnum - 1], is_null, m->bytes);
+						c->attnum == 0 ? (Datum) 0 : slot->tts_values[c->attnum - 1], is_null,
+						m->bytes);
 	}
 	MemoryContextSwitchTo(old);
 	m->batch->n_rows++;
 	m->n_rows++;
-	if (m->batch->n_rows == BF_BATCH_ROWS || bf_arena_bytes(m->bytes) >= BATCH_BYTES_MAX)
+	if (m->batch->n_rows == BF_BATCH_ROWS || bf_arena_used(m->bytes) >= BATCH_BYTES_MAX)
 		write_out(m);
 }
 

@@ -228,6 +228,23 @@ bifang_partition_spec(const BfSchema *schema, List *elements)
 	return spec;
 }
 
+/* Of a column or of a member of structs; cols = NULL: what is around them is NULL. */
+static void
+source_value(const BfField *fields, const BfVector *cols, int32 n, int32 id, int32 row,
+			 BfValue *out)
+{
+	int32 at = bf_fields_find_around(fields, n, id);
+
+	if (at < 0)
+		return;
+	out->is_null = cols == NULL || !bf_vector_get(&cols[at], row, out);
+	out->type = fields[at].type;
+	if (fields[at].id != id)
+		source_value(fields[at].children, out->is_null ? NULL : cols[at].children,
+					 fields[at].n_children, id,
+					 out->is_null || cols[at].form == BF_VEC_CONST ? 0 : row, out);
+}
+
 BfStatus
 bifang_partition_of_row(const BfIceSpec *spec, const BfSchema *schema, const BfBatch *batch,
 						int32 row, BfValue *values, BfBuffer *key, BfError *err)
@@ -236,15 +253,11 @@ bifang_partition_of_row(const BfIceSpec *spec, const BfSchema *schema, const BfB
 	Assert(row >= 0 && row < batch->n_rows);
 	for (int32_t i = 0; i < spec->n_fields; i++)
 	{
-		int32_t column = bf_schema_find_id(schema, spec->fields[i].source_id);
 		BfValue source = {.is_null = true};
 
 		memset(&values[i], 0, sizeof values[i]);
-		if (column >= 0)
-		{
-			source.is_null = !bf_vector_get(&batch->cols[column], row, &source);
-			source.type = batch->cols[column].type;
-		}
+		source_value(schema->fields, batch->cols, schema->n_fields, spec->fields[i].source_id, row,
+					 &source);
 		BF_TRY(bf_transform_apply(spec->fields[i].transform, &source, &values[i], err));
 		BF_TRY(bf_key_value(key, &values[i], BF_KEY_ZERO_SIGNED, err));
 	}
