@@ -240,6 +240,14 @@ REVOKE ALL ON FUNCTION bifang.guard_deletes() FROM PUBLIC;
 CREATE TRIGGER guard_deletes AFTER UPDATE ON bifang.iceberg_tables
 	FOR EACH ROW EXECUTE FUNCTION bifang.guard_deletes();
 
+CREATE FUNCTION bifang.guard_log() RETURNS trigger
+	LANGUAGE C VOLATILE AS 'MODULE_PATHNAME', 'bifang_guard_log';
+COMMENT ON FUNCTION bifang.guard_log() IS
+	'refuses commits of other engines that would lose or double rows of the log; lets their drops wait for writers';
+REVOKE ALL ON FUNCTION bifang.guard_log() FROM PUBLIC;
+CREATE TRIGGER guard_log AFTER UPDATE OR DELETE ON bifang.iceberg_tables
+	FOR EACH ROW EXECUTE FUNCTION bifang.guard_log();
+
 CREATE FUNCTION bifang."position"("table" regclass) RETURNS text
 	LANGUAGE C STABLE STRICT PARALLEL RESTRICTED AS 'MODULE_PATHNAME', 'bifang_position';
 COMMENT ON FUNCTION bifang."position"(regclass) IS

@@ -44,6 +44,7 @@ INSERT INTO calls VALUES
 	('recover(name)', $$'rights'$$, '42501'),
 	('"position"(regclass)', $$'rights.t'$$, '42501'),
 	('guard_deletes()', '', '42501'),
+	('guard_log()', '', '42501'),
 	('refs(regclass)', $$'rights.t'$$, '42501'),
 	('register_table(name,text,text,text)', $$'rights', 'a', 'b', '/etc'$$, '42501'),
 	('remove_garbage()', '', '42501'),

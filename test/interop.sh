@@ -2,7 +2,8 @@
 # Other programs read what we wrote and write what we read: PyIceberg, Spark and DuckDB (the lake),
 # Kafka's dump tool (the log). Their packages go into build/venv, build/spark-jars and
 # build/kafka-dump; what can't be had is skipped, loudly and counted. Not part of `make test`.
-#   test/interop.sh [step ...]        unit parquet sql kafka pyiceberg spark
+#   test/interop.sh [step ...]        unit parquet sql kafka random pyiceberg spark turns
+#   BIFANG_SEED, BIFANG_STEPS         of the random run (1, 1000)
 #   INTEROP_PYTHON, DUCKDB_PYTHON, SPARK_PYTHON   interpreters that have the packages already
 #   INTEROP_SECONDS                   how long all of it may take, roughly (540): Spark gets what is left
 . "$(dirname "$0")/lib.sh"
@@ -63,7 +64,7 @@ venv() {
 peers=${INTEROP_PYTHON:-$(venv peers 'pyiceberg[sql-postgres,sql-sqlite,pyarrow,pyiceberg-core]==0.12.*' fastavro)}
 if [ -z "$peers" ]; then
 	why="PyIceberg cannot be installed: $(tail -1 build/venv/peers.log)"
-	for part in unit sql pyiceberg spark; do
+	for part in unit sql random pyiceberg spark; do
 		wanted $part && skip "$part: $why"
 	done
 fi
@@ -127,19 +128,20 @@ theirs() {
 }
 spark_jars() {
 	local jars=$ROOT/build/spark-jars jar
-	for jar in org.apache.iceberg:iceberg-spark-runtime-3.5_2.12:1.10.0 org.xerial:sqlite-jdbc:3.46.1.3; do
+	for jar in org.apache.iceberg:iceberg-spark-runtime-3.5_2.12:1.10.0 org.xerial:sqlite-jdbc:3.46.1.3 org.postgresql:postgresql:42.7.4; do
 		timeout 60 mvn -q -B dependency:copy -Dartifact=$jar -DoutputDirectory="$jars" >"$ROOT/build/spark-jars.log" 2>&1 || return 1
 	done
-	echo "$jars/iceberg-spark-runtime-3.5_2.12-1.10.0.jar,$jars/sqlite-jdbc-3.46.1.3.jar"
+	echo "$jars/iceberg-spark-runtime-3.5_2.12-1.10.0.jar,$jars/sqlite-jdbc-3.46.1.3.jar,$jars/postgresql-42.7.4.jar"
 }
-if { wanted pyiceberg || wanted spark; } && [ -n "$peers" ]; then
+if { wanted random || wanted pyiceberg || wanted spark || wanted turns; } && [ -n "$peers" ]; then
 	test/server.sh start interop || exit 1
 	eval "$(test/server.sh env interop)"
 	export INTEROP_DIR=$(test/server.sh path interop)
+	wanted random && step random "$peers" test/interop/random_run.py
 	wanted pyiceberg && theirs pyiceberg "$peers" test/interop/pyiceberg_tables.py "$INTEROP_DIR/pyiceberg"
 	if wanted spark && [ "$(room)" -lt 200 ]; then
 		skip "spark: no time left"
-	elif wanted spark; then
+	elif wanted spark || wanted turns; then
 		spark=${SPARK_PYTHON:-$(PIP_SECONDS=$(($(room) - 160)) venv spark pyspark==3.5.6)}
 		jars=$(spark_jars)
 		seconds=$(($(room) - 100))
@@ -150,7 +152,8 @@ if { wanted pyiceberg || wanted spark; } && [ -n "$peers" ]; then
 		else
 			wanted parquet && [ -n "$writers" ] &&
 				step parquet-spark "$writers" test/interop/parquet_check.py build/core/parquet_write "$spark"
-			SPARK_SECONDS=$((seconds < 150 ? seconds : 150)) theirs spark \
+			wanted turns && PGBIN=$PGBIN step spark-turns "$spark" test/interop/spark_turns.py "$jars"
+			wanted spark && SPARK_SECONDS=$((seconds < 150 ? seconds : 150)) theirs spark \
 				"$spark" test/interop/spark_tables.py "$INTEROP_DIR/spark" "$jars"
 		fi
 	fi

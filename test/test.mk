@@ -236,6 +236,10 @@ corpus: stage ## The files that BIFANG_CORPUS names, read through SQL
 test-interop: $(BUILD)/unit/run stage ## Other programs against ours, in both directions
 	@test/interop.sh
 
+.PHONY: random-run
+random-run: stage ## 20,000 random steps of three sessions and PyIceberg; SEED=<n> replays a run
+	@BIFANG_SEED=$(or $(SEED),$$(date +%s)) BIFANG_STEPS=20000 test/interop.sh random && cat build/test/interop-random.log
+
 .PHONY: bench
 bench: stage parquet-write ## Scans of 6 million rows in Parquet, TPC-H and TPC-DS, against heap tables; writing
 	@test/bench/scan_vs_heap.sh; rc=$$?; test/bench/parquet_write.sh || rc=1; test/bench/tpc.sh && exit $$rc

@@ -205,7 +205,7 @@ audit(Audit *a, const BfIceTable *t, BfIceAudit *out, BfError *err)
 	int32_t n = 0;
 
 	BF_TRY(bf_ice_at_resolve(t, &now, &point, err));
-	BF_TRY(bfi_covered_parquet(a->keep, t, point.main, &out->parquet, err));
+	BF_TRY(bf_ice_covered_parquet(a->keep, t, point.main, &out->parquet, err));
 	BF_TRY(bf_buffer_new(a->work, BFI_WORK_BYTES_MAX, &a->named, err));
 	BF_TRY(bf_buffer_new(a->work, BFI_WORK_BYTES_MAX, &a->paths, err));
 	if (point.main != NULL)

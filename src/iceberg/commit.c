@@ -466,6 +466,7 @@ bfi_commit_publish(BfiCommit *c, const char **metadata_path, BfError *err)
 
 	BF_ASSERT(c->now_ms >= c->table->metadata->last_updated_ms);
 	BF_TRY(bfi_json_set(c->root, "last-updated-ms", json_integer(c->now_ms), err));
+	BF_TRY(bfi_commit_keep_boundary(c, err));
 	BF_TRY(log_metadata(c, err));
 	return bfi_metadata_publish(c->arena, c->dir, version + 1, c->root, metadata_path, err);
 }

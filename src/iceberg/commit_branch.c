@@ -173,7 +173,7 @@ bfi_branch_add(BfiBranch *b, const BfIceNewFile *files, int32_t n_files, const B
 
 	BF_ASSERT(b->list != NULL);
 	BF_TRY(bfi_coverage_of_files(b->arena, b->logical, n_old, &old_logical, err));
-	BF_TRY(bfi_covered_parquet(b->arena, b->table, b->main, &b->parquet, err));
+	BF_TRY(bf_ice_covered_parquet(b->arena, b->table, b->main, &b->parquet, err));
 	BF_TRY(bfi_coverage_union(b->arena, &old_logical, &b->parquet, &old, err));
 	for (int32_t i = 0; i < n_files; i++)
 	{

@@ -11,9 +11,6 @@
  * A ref's own values come before those of the table. All is decided by ids in the new metadata's
  * tree: what it says besides of snapshots and refs stays. Files stay too; whoever removes garbage
  * finds that nothing names them.
- *
- * Whom an expired snapshot told what main covers (table.h) is told it itself: else a rollback of
- * main to it would read the table's property, which is of now, and rows would be missing.
  */
 #include "base/sort.h"
 #include "iceberg/commit_internal.h"
@@ -198,49 +195,6 @@ keep_refs(Expiry *e, json_t *refs, BfError *err)
 
 /* ---- what goes ---- */
 
-static const char *
-covered_by(const Snapshot *s)
-{
-	return json_string_value(
-		json_object_get(json_object_get(s->json, "summary"), BF_ICE_COVERED_PARQUET));
-}
-
-/* What main covers where `s` is its head. */
-static const char *
-inherited(const Expiry *e, const Snapshot *s)
-{
-	const char *property = bf_ice_property(e->c->table->metadata, BF_ICE_COVERED_PARQUET);
-
-	for (; s != NULL; s = find(e, s->parent_id))
-	{
-		if (covered_by(s) != NULL)
-			return covered_by(s);
-		if (s->parent_id == -1)
-			return "";
-	}
-	return property != NULL ? property : "";
-}
-
-static BfStatus
-tell_coverage(Expiry *e, BfError *err)
-{
-	for (int32_t i = 0; i < e->n; i++)
-	{
-		const Snapshot *s = &e->all[i];
-		const Snapshot *parent = find(e, s->parent_id);
-		json_t *summary;
-
-		if (!s->kept || parent == NULL || parent->kept || covered_by(s) != NULL)
-			continue;
-		BF_TRY(bfi_json_child(s->json, "summary", false, &summary, err));
-		/* Readers ask for one. */
-		if (json_object_get(summary, "operation") == NULL)
-			BF_TRY(bfi_json_set(summary, "operation", json_string("overwrite"), err));
-		BF_TRY(bfi_json_set(summary, BF_ICE_COVERED_PARQUET, json_string(inherited(e, s)), err));
-	}
-	return BF_OK;
-}
-
 static BfStatus
 is_gone(const Expiry *e, const json_t *item, const char *where, bool *gone, BfError *err)
 {
@@ -308,7 +262,6 @@ expire(Expiry *e, BfError *err)
 	BF_TRY(keep_refs(e, refs, err));
 	if (e->gone->snapshots == 0)
 		return BF_OK;
-	BF_TRY(tell_coverage(e, err));
 	BF_TRY(cut_log(e, err));
 	BF_TRY(filter(e, "statistics", err));
 	BF_TRY(filter(e, "partition-statistics", err));

@@ -92,6 +92,9 @@ bfi_commit_set_count(json_t *summary, const char *key, int64_t value, BfError *e
 extern BfStatus bfi_commit_set_coverage(BfiCommit *c, json_t *object, const char *key,
 										const BfCoverage *coverage, BfError *err) BF_MUST_CHECK;
 
+/* boundary.c: its first rule, in the new tree. */
+extern BfStatus bfi_commit_keep_boundary(BfiCommit *c, BfError *err) BF_MUST_CHECK;
+
 /* commit_expire.c: in the new tree, which has the commit's own snapshots. */
 extern BfStatus bfi_commit_expire(BfiCommit *c, const BfIceExpiry *rule, BfIceExpired *gone,
 								  BfError *err) BF_MUST_CHECK;

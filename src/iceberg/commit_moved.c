@@ -153,7 +153,7 @@ move_coverage(Moved *m, BfError *err)
 		BF_TRY(bfi_count_add(&m->rows, going[i].record_count, err));
 	BF_TRY(bfi_coverage_of_files(b->arena, going, n_going, &fresh, err));
 	BF_TRY(bfi_coverage_of_files(b->arena, b->logical, n_left, &left, err));
-	BF_TRY(bfi_covered_parquet(b->arena, b->table, b->main, &old, err));
+	BF_TRY(bf_ice_covered_parquet(b->arena, b->table, b->main, &old, err));
 	BF_TRY(bfi_coverage_union(b->arena, &old, &fresh, &b->parquet, err));
 	BF_TRY(bfi_coverage_union(b->arena, &left, &b->parquet, &b->covered, err));
 	BF_TRY(count_entries(&old, &before, err));

@@ -13,6 +13,7 @@
 
 #include "avro/container.h"
 #include "base/text.h"
+#include "iceberg/boundary.h"
 #include "iceberg/commit.h"
 #include "io/publish.h"
 
@@ -134,9 +135,6 @@ extern bool bfi_manifest_is_empty(const BfIceManifest *m);
 
 /* table_coverage.c */
 
-/* What a snapshot's ancestors (itself first) say is Parquet; head may be NULL. */
-extern BfStatus bfi_covered_parquet(BfArena *a, const BfIceTable *t, const BfIceSnapshot *head,
-									BfCoverage *out, BfError *err) BF_MUST_CHECK;
 /* Shares range sets with x and y. */
 extern BfStatus bfi_coverage_union(BfArena *a, const BfCoverage *x, const BfCoverage *y,
 								   BfCoverage *out, BfError *err) BF_MUST_CHECK;

@@ -26,9 +26,8 @@
  *                           snapshot that moved them, and in the table properties.
  *
  * What main covers is told by its newest ancestor (main's head first) that has the key: other
- * engines' snapshots lack it and so inherit it, and a rollback of main rolls it back. When that
- * walk ends at a parent that has expired, the table property tells. When it ends at a first
- * snapshot, main covers nothing.
+ * engines' snapshots lack it and so inherit it, and a rollback of main rolls it back. What
+ * happens when ancestors expire: boundary.h.
  */
 #ifndef BF_ICEBERG_TABLE_H
 #define BF_ICEBERG_TABLE_H

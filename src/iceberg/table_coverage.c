@@ -1,51 +1,9 @@
 /*
- * Coverage of a table: what logical files name, what main has as Parquet.
+ * Coverage of a table: what logical files name.
  */
 
 #include "base/sort.h"
 #include "iceberg/internal.h"
-
-static BfStatus
-parse_coverage(BfArena *a, const char *text, const char *where, int64_t snapshot_id,
-			   BfCoverage *out, BfError *err)
-{
-	BfStatus status = bf_coverage_parse(a, text, strlen(text), out, err);
-	char inner[BF_ERROR_TEXT_MAX];
-
-	if (status != BF_ERR_CORRUPT)
-		return status;
-	memcpy(inner, err->text, sizeof inner);
-	if (snapshot_id >= 0)
-		BF_FAIL_AT(err, BF_ERR_CORRUPT, err->offset, "%s of snapshot %lld: %.300s", where,
-				   (long long) snapshot_id, inner);
-	BF_FAIL_AT(err, BF_ERR_CORRUPT, err->offset, "table property %s: %.300s", where, inner);
-}
-
-BfStatus
-bfi_covered_parquet(BfArena *a, const BfIceTable *t, const BfIceSnapshot *head, BfCoverage *out,
-					BfError *err)
-{
-	const BfIceMetadata *m = t->metadata;
-	const char *text;
-	int32_t steps = 0;
-
-	*out = (BfCoverage){0, NULL};
-	for (const BfIceSnapshot *s = head; s != NULL; s = bf_ice_snapshot(m, s->parent_id))
-	{
-		text = bf_ice_summary(s, BF_ICE_COVERED_PARQUET);
-		if (text != NULL)
-			return parse_coverage(a, text, BF_ICE_COVERED_PARQUET, s->id, out, err);
-		if (s->parent_id == -1)
-			return BF_OK;
-		if (++steps > m->snapshots.n)
-			BF_FAIL(err, BF_ERR_CORRUPT, "snapshots: the parents of %lld go round in a circle",
-					(long long) head->id);
-	}
-	text = head != NULL ? bf_ice_property(m, BF_ICE_COVERED_PARQUET) : NULL;
-	if (text == NULL)
-		return BF_OK;
-	return parse_coverage(a, text, BF_ICE_COVERED_PARQUET, -1, out, err);
-}
 
 BfStatus
 bfi_coverage_union(BfArena *a, const BfCoverage *x, const BfCoverage *y, BfCoverage *out,

@@ -584,7 +584,7 @@ build_plan(PlanBuild *b, bool subtract, BfIcePlan *plan, BfError *err)
 	BF_TRY(read_refs(b, err));
 	BF_ASSERT(b->deletes == NULL || b->delete_manifests.n > 0);
 	BF_TRY(collect_files(b, plan, &logical, err));
-	BF_TRY(bfi_covered_parquet(b->arena, b->table, scan->point.main, &parquet, err));
+	BF_TRY(bf_ice_covered_parquet(b->arena, b->table, scan->point.main, &parquet, err));
 	BF_TRY(bfi_coverage_union(b->arena, &logical, &parquet, &plan->covered, err));
 	if (subtract)
 		plan->covered_parquet = parquet;

@@ -250,7 +250,7 @@ def check_rewrites():
     check("and our rows in the new form", one("SELECT rows FROM bifang.commit('small')"), (1,))
     check("all of them", one("SELECT count(*), count(note), max(id) FROM small"), (8, 2, 2**41))
     check("main of small", main_of("small"), (2, 100 + 2**40))
-    check("findings", sql("SELECT * FROM bifang.check('small')"), [])
+    check("their deletes missed our five rows", sql("SELECT severity, substring(what FROM '[0-9]+') FROM bifang.check('small')"), [("notice", "5")] * 2)
 
 
 def check_their_table():
@@ -289,6 +289,39 @@ def check_spark_table():
     loaded = CATALOG.load_table("shop.orders")
     check("main", loaded.current_snapshot().summary["total-records"], "120000")
     check("branch", loaded.snapshot_by_name("bifang").summary["total-records"], "120010")
+
+
+def check_types():
+    """Arrays, composite values, jsonb and numeric as others read them, in both format versions."""
+    sql("CREATE TYPE item AS (name text, prices numeric(5,2)[])")
+    for t in "types2", "types3":
+        sql(f"CREATE FOREIGN TABLE {t} (id int, grid int[][], items item[], j jsonb, n numeric) SERVER lake")
+        sql(f"SELECT bifang.set_property('{t}', 'format-version', '{t[-1]}')")
+        sql(f"INSERT INTO {t} VALUES (1, ARRAY[[1, NULL], [3, 4]], ARRAY[('ü', ARRAY[1.5]), NULL, (NULL, NULL)]::item[], '[1.0]', 1 / 3.0),"
+            "(2, '{}', '{}', 'null', 'NaN'), (3, NULL, NULL, NULL, NULL)")
+        sql(f"SELECT bifang.commit('{t}'), bifang.optimize('{t}')")
+        items = [{"name": "ü", "prices": [decimal.Decimal("1.50")]}, None, {"name": None, "prices": None}]
+        rows = [(1, [[1, None], [3, 4]], items, "[1.0]", "0." + "3" * 20), (2, [], [], "null", "NaN"), (3, None, None, None, None)]
+        loaded = CATALOG.load_table(f"sales.{t}")
+        check(f"PyIceberg reads {t}", [tuple(r.values()) for r in loaded.scan().to_arrow().to_pylist()], rows)
+        if DUCKDB is not None:
+            run = subprocess.run([DUCKDB, "-c", DUCKDB_SCRIPT, "SELECT list(row(id, grid, items, j, n) ORDER BY id) FROM iceberg_scan(?)",
+                                  loaded.metadata_location.removeprefix("file://")], capture_output=True, text=True)
+            check(f"DuckDB reads {t}", run.stdout.strip() or run.stderr[-300:], str((rows,)))
+
+
+def check_again():
+    """They drop a table with rows in every tier, and make one of its name in its directory."""
+    sql("CREATE FOREIGN TABLE again (id bigint) SERVER lake")
+    for step in "bifang.commit('again'), bifang.optimize('again')", "bifang.commit('again'), bifang.roll('again'), bifang.offload('again')", "":
+        sql(f"INSERT INTO again VALUES (1); SELECT {step}")
+    CATALOG.drop_table("sales.again")
+    rows = pa.table({"id": [20]})
+    CATALOG.create_table("sales.again", schema=rows.schema, location=f"file://{LAKE}/sales/again").append(rows)
+    sql("INSERT INTO again VALUES (30); SELECT bifang.commit('again'), bifang.roll('again'), bifang.offload('again'), bifang.optimize('again')")
+    sql("SELECT bifang.remove_garbage()")
+    check("another table", (sql("SELECT id FROM again ORDER BY id"), main_of("again")), ([(20,), (30,)], (2, 50)))
+    check("findings", sql("SELECT * FROM bifang.check('again')"), [])
 
 
 def check_optimize():
@@ -341,7 +374,7 @@ def check_optimize():
     check("main of small", main_of("small"), one("SELECT count(*), sum(id)::bigint FROM small"))
     CATALOG.load_table("sales.small").manage_snapshots().rollback_to_snapshot(old).commit()
     check("after their rollback", sql("SELECT id, note FROM small ORDER BY id"), rows)
-    check("findings after it", sql("SELECT * FROM bifang.check('small')"), [])
+    check("findings after it", sql("SELECT * FROM bifang.check('small') WHERE what !~ '^missed'"), [])
     check("committed once more", one("SELECT rows FROM bifang.commit('small')"), (6,))
     check("optimized once more", one("SELECT rows FROM bifang.optimize('small')"), (6,))
     check("the same rows", sql("SELECT id, note FROM small ORDER BY id"), rows)
@@ -418,7 +451,7 @@ CATALOG = SqlCatalog(
     f"&port={os.environ['PGPORT']}&options=-csearch_path%3Dbifang", warehouse=f"file://{LAKE}")
 
 for step in (check_catalog, check_reflection, check_append, check_partitions, check_conflicts, check_moved, check_rewrites,
-             check_their_table, check_spark_table, check_optimize, check_deletes):
+             check_their_table, check_spark_table, check_types, check_again, check_optimize, check_deletes):
     try:
         step()
     except Exception as error:  # the other steps still tell something

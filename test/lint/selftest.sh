@@ -11,7 +11,8 @@ cp -r .clang-format Makefile src "$copy/"
 cp -r test/lint test/unit test/test.mk "$copy/test/"
 mkdir "$copy/test/fuzz"
 cp test/fuzz/*.[ch] "$copy/test/fuzz/"
-cp sql/bifang_fdw--*.sql "$copy/sql/"
+cp sql/*.sql "$copy/sql/"
+cp -r test/CASES.md test/tap test/isolation test/interop "$copy/test/"
 cd "$copy" || exit 2
 find . -name '*.[od]' -delete
 git init -q . && git add -A &&
@@ -465,6 +466,11 @@ plant src/vec/plant2.c 'FIX''ME' <<<'/* FIX''ME */'
 plant src/vec/plant3.c 'TO''DO' <<<'/* TO''DO: later */'
 plant test/plant.sh 'py''pi' <<<'curl https://py''pi.org/simple'
 judge test/lint/words.sh
+
+plant test/CASES.md 'T1 has neither' <<<'| T1 | what | somewhere |'
+plant test/CASES.md 'T2: there is no' <<<'| T2 | what | `unit nothing` |'
+plant test/CASES.md 'T3: there is no' <<<'| T3 | what | `tap 001_crash` "no such words" |'
+judge test/lint/cases.pl
 
 test/lint/format.sh src/vec/type.h >/dev/null
 if [ $? = 77 ]; then

@@ -275,7 +275,7 @@ TEST(iceberg_expire_keeps_coverage)
 		BfCoverage c;
 
 		REQUIRE_OK(
-			bfi_covered_parquet(a, t, bf_ice_snapshot(t->metadata, now[i].id), &c, &test_err));
+			bf_ice_covered_parquet(a, t, bf_ice_snapshot(t->metadata, now[i].id), &c, &test_err));
 		EXPECT_STR(coverage_text(&c), now[i].covers);
 	}
 	/* Before the first rows moved, main covered nothing. */

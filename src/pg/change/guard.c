@@ -1,10 +1,13 @@
 /*
- * pg/change/guard.c: commits of other engines against deletes that they cannot know of.
+ * pg/change/guard.c: commits of other engines against deletes and rows that they cannot know of.
  *
  * Who rewrites a file copies the rows that only PostgreSQL knows to be deleted, and they would be
  * back. Every commit of theirs is an UPDATE of bifang.iceberg_tables, so a trigger refuses it, as
  * Iceberg's own validation does once the deletes are published. Appends neither wait nor fail. Our
  * own commits fire no trigger.
+ *
+ * A second trigger keeps the boundary between main and the log (iceberg/boundary.h), and lets their
+ * DROP TABLE wait for our writers as ours does.
  */
 #include "postgres.h"
 
@@ -15,15 +18,19 @@
 #include "utils/builtins.h"
 #include "utils/snapmgr.h"
 
+#include "iceberg/boundary.h"
 #include "iceberg/history.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/rows.h"
 #include "pg/catalog/tables.h"
 #include "pg/scan/taken.h"
 #include "pg/server/encoding.h"
+#include "pg/server/error.h"
+#include "pg/server/host.h"
 #include "pg/write/locks.h"
 
 PG_FUNCTION_INFO_V1(bifang_guard_deletes);
+PG_FUNCTION_INFO_V1(bifang_guard_log);
 
 static char *
 column_of(const TriggerData *data, HeapTuple tuple, const char *name)
@@ -123,5 +130,60 @@ bifang_guard_deletes(PG_FUNCTION_ARGS)
 			 errdetail("It rewrites or deletes from files of which rows were deleted or updated in "
 					   "PostgreSQL, or sets main back."),
 			 errhint("Run it again after bifang.commit() of the table.")));
+	return PointerGetDatum(NULL);
+}
+
+/* What the server can't read, it can't read wrongly; and a table that is damaged may be mended. */
+static void
+check_successor(const TriggerData *data, const char *old_path, const char *new_path)
+{
+	BfArena *arena = bifang_arena(CurrentMemoryContext, "their commit", BIFANG_ARENA_MAX_METADATA);
+	BfIceTable *old, *next;
+	BfError err = {0};
+	BfStatus status = bf_ice_load(arena, old_path, NULL, &old, &err);
+
+	if (status == BF_OK)
+		status = bf_ice_load(arena, new_path, NULL, &next, &err);
+	if (status == BF_OK)
+		status = bf_ice_check_successor(arena, old->metadata, next->metadata, &err);
+	if (status == BF_ERR_CANCEL || status == BF_ERR_NOMEM || status == BF_ERR_HOST)
+		bifang_report(&err);
+	if (status == BF_ERR_CONFLICT)
+		ereport(ERROR,
+				(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+				 errmsg("commit to lake table %s.%s is refused: %s",
+						column_of(data, data->tg_trigtuple, "table_namespace"),
+						column_of(data, data->tg_trigtuple, "table_name"), bifang_shown(err.text)),
+				 errdetail("Rows that were inserted in PostgreSQL could be lost or doubled."),
+				 errhint("Snapshots can expire after the next bifang.commit() that has rows, or by "
+						 "bifang.expire(). Branch and properties called \"bifang\" are kept by "
+						 "PostgreSQL.")));
+	bifang_arena_free(arena);
+}
+
+Datum
+bifang_guard_log(PG_FUNCTION_ARGS)
+{
+	const TriggerData *data = (TriggerData *) fcinfo->context;
+	const char *old_path, *new_path, *previous;
+
+	if (!CALLED_AS_TRIGGER(fcinfo) || TRIGGER_FIRED_BY_INSERT(data->tg_event) ||
+		!TRIGGER_FIRED_FOR_ROW(data->tg_event) ||
+		RelationGetRelid(data->tg_relation) != bifang_rows_relid("iceberg_tables"))
+		ereport(ERROR, (errcode(ERRCODE_E_R_I_E_TRIGGER_PROTOCOL_VIOLATED),
+						errmsg("bifang.guard_log() is for changed rows of bifang.iceberg_tables")));
+	if (TRIGGER_FIRED_BY_DELETE(data->tg_event))
+	{
+		(void) bifang_lock_table(pg_strtoint64(column_of(data, data->tg_trigtuple, "table_id")),
+								 BIFANG_TABLE_DROP);
+		return PointerGetDatum(NULL);
+	}
+	old_path = metadata_of(data, data->tg_trigtuple);
+	new_path = metadata_of(data, data->tg_newtuple);
+	previous = column_of(data, data->tg_newtuple, "previous_metadata_location");
+	/* Engines say what they build on; who sets the pointer by hand means it. */
+	if (old_path != NULL && new_path != NULL && previous != NULL &&
+		strcmp(previous, column_of(data, data->tg_trigtuple, "metadata_location")) == 0)
+		check_successor(data, old_path, new_path);
 	return PointerGetDatum(NULL);
 }

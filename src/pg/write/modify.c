@@ -131,6 +131,8 @@ bind_columns(BifangModify *m, Relation rel)
 					(errcode(ERRCODE_FDW_INVALID_COLUMN_NUMBER),
 					 errmsg("columns \"%s\" and \"%s\" are the same column of the lake table",
 							m->cols[f].name, NameStr(att->attname))));
+		bifang_table_check_field(m->table.ice, RelationGetRelationName(rel), options.field_id,
+								 bifang_column_name(&options, NameStr(att->attname)));
 		bifang_in_prepare(&m->cols[f], &schema->fields[f], att);
 		Assert(m->cols[f].attnum == att->attnum);
 	}

@@ -15,6 +15,7 @@
 
 #include "pg/catalog/cache.h"
 #include "pg/catalog/rows.h"
+#include "pg/server/encoding.h"
 #include "pg/server/remove.h"
 #include "pg/server/version.h"
 #include "pg/write/owner.h"
@@ -265,6 +266,37 @@ bifang_table_check_write(const BifangOptions *o, const BfIceTable *t, Oid role, 
 			 errdetail("The table lies outside of the server's warehouse; role \"%s\" needs the "
 					   "privileges of pg_write_server_files.",
 					   GetUserNameFromId(role, false))));
+}
+
+void
+bifang_table_check_field(const BfIceTable *t, const char *relname, int32 field_id,
+						 const char *column)
+{
+	const BfIceSchemas *schemas = &t->metadata->schemas;
+	int32 bound = field_id > 0 ? bf_schema_find_id(t->schema, field_id) : -1;
+	const char *name;
+
+	if (bound < 0 || strcmp(t->schema->fields[bound].name, column) == 0)
+		return;
+	name = bifang_to_utf8(column);
+	for (int32 i = 0; i < schemas->n; i++)
+	{
+		int32 at = bf_schema_find_name(&schemas->all[i], name);
+
+		if (at >= 0 && schemas->all[i].fields[at].id == field_id)
+			return;
+	}
+	if (bf_schema_find_name(t->schema, name) >= 0)
+		ereport(
+			ERROR,
+			(errcode(ERRCODE_FDW_INVALID_COLUMN_NUMBER),
+			 errmsg("column \"%s\" of foreign table \"%s\" is bound to field id %d, which is "
+					"\"%s\" in the lake table",
+					column, relname, field_id, bifang_shown(t->schema->fields[bound].name)),
+			 errdetail("Another column there has its name. The lake table may have been dropped "
+					   "and made again."),
+			 errhint(
+				 "Import the table again, or say by option \"column_name\" that this is meant.")));
 }
 
 static const char *

@@ -50,6 +50,11 @@ extern void bifang_table_claim(const BfIceTable *t, const BifangLakeTable *row);
 extern void
 bifang_table_check_write(const BifangOptions *o, const BfIceTable *t, Oid role, const char *what);
 
+/* Raises when a column's field id is that of a table which had this one's name before: here the id
+ * never had the column's name, and another one has it. */
+extern void bifang_table_check_field(const BfIceTable *t, const char *relname, int32 field_id,
+									 const char *column);
+
 /* Is the relation a foreign table of this wrapper? */
 extern bool bifang_table_is_ours(Oid relid);
 /* Raises unless it is one and the current user owns it. */

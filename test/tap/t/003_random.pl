@@ -1,4 +1,4 @@
-# A random walk of several sessions at once over everything that changes a table: insert, COPY, abort,
+# A random walk of several sessions at once over everything that changes a table: insert, update, delete, abort,
 # savepoints, commit, roll, offload, optimize, clean-up, in all isolation levels. A twin is written in the same
 # transactions; single statements compare the two all the time, in the middle of everything.
 # BIFANG_SEED and BIFANG_STEPS choose another walk.
@@ -28,6 +28,15 @@ sub insert
 		if rand() < 0.6;
 	$rows = 1 + $rows % 50;
 	return "INSERT INTO p SELECT $w, $i + g, NULL FROM generate_series(1, $rows) g; INSERT INTO ptwin SELECT $w, $i + g, NULL FROM generate_series(1, $rows) g;\n";
+}
+
+# Of the session's own rows, so that both tables lose the same ones whatever others commit in between.
+sub change
+{
+	my ($w, $rel) = @_;
+	my $command = (rand() < 0.5 ? 'DELETE FROM %s' : 'UPDATE %s SET i = i + 1') . " WHERE w = $w AND i %% 8 = " . int(rand(8)) . ";\n";
+
+	return sprintf($command, $rel) . sprintf($command, $rel eq 't' ? 'twin' : 'ptwin');
 }
 
 sub step
@@ -64,7 +73,7 @@ sub step
 	}
 	return 'SET bifang.tail_limit = ' . (0, 1, 8, 100)[ int(rand(4)) ] . '; SET bifang.log_storage = ' . (qw(wal files files))[ int(rand(3)) ] . ";\n" if $dice < 0.34;
 	# Both tables or none: an error would leave the twin with rows that the table lacks.
-	return (!$state->{open} ? "BEGIN;\n" . insert($w) . "COMMIT;\n" : insert($w)) if $dice < 0.60;
+	return sprintf($state->{open} ? '%s' : "BEGIN;\n%sCOMMIT;\n", $dice < 0.54 ? insert($w) : change($w, $rel)) if $dice < 0.60;
 	return "SELECT bifang.commit('$rel') IS NULL;\n" if $dice < 0.68;
 	return "SELECT bifang.roll('$rel') IS NULL;\n" if $dice < 0.72;
 	return "SELECT bifang.offload('$rel') IS NULL;\n" if $dice < 0.76;

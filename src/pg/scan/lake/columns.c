@@ -10,6 +10,7 @@
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
+#include "pg/write/table.h"
 
 /* Letters that may differ for a name to be suggested. */
 #define TYPO_MAX 3
@@ -115,5 +116,6 @@ bifang_lake_column(const BifangWorklist *w, const char *relname, int32 field_id,
 
 	if (found < 0)
 		unknown_column(w, relname, field_id, name);
+	bifang_table_check_field(p->table, relname, field_id, name);
 	return found;
 }

@@ -1,0 +1,130 @@
+#!/usr/bin/env python3
+"""Spark works on tables of the extension's own catalog while rows are inserted, in format versions 2 and 3.
+
+    spark_turns.py JARS
+
+Run by test/interop.sh, with PGHOST, PGPORT, PGUSER, PGBIN and INTEROP_DIR of its server. Ends with
+`N passed, N failed, N skipped`.
+"""
+import os
+import select
+import shutil
+import socket
+import socketserver
+import subprocess
+import sys
+import threading
+
+from pyspark.sql import SparkSession
+
+LAKE = os.path.join(os.environ["INTEROP_DIR"], "turns")
+passed = failed = 0
+
+
+def check(what, got, expected):
+    global passed, failed
+    passed += got == expected
+    if got != expected:
+        failed += 1
+        print(f"FAIL {what}: {str(got)[:1500]}, expected {expected!r}", flush=True)
+
+
+def ours(*commands, db="turns"):
+    run = subprocess.run([f"{os.environ['PGBIN']}/psql", "-XAtq", "-vON_ERROR_STOP=1", db] + [f"-c{c}" for c in commands],
+                         capture_output=True, text=True)
+    assert run.returncode == 0, run.stderr
+    return run.stdout.splitlines()
+
+
+def theirs(query):
+    return ["|".join(map(str, row)) for row in SPARK.sql(query).collect()]
+
+
+class Bridge(socketserver.BaseRequestHandler):
+    """JDBC knows no Unix sockets."""
+
+    def handle(self):
+        with socket.socket(socket.AF_UNIX) as server:
+            server.connect(f"{os.environ['PGHOST']}/.s.PGSQL.{os.environ['PGPORT']}")
+            other = {server: self.request, self.request: server}
+            while data := (end := select.select(list(other), [], [])[0][0]).recv(65536):
+                other[end].sendall(data)
+
+
+def start_spark():
+    bridge = socketserver.ThreadingTCPServer(("127.0.0.1", 0), Bridge)
+    bridge.daemon_threads = True
+    threading.Thread(target=bridge.serve_forever, daemon=True).start()
+    catalog = {"type": "jdbc", "uri": f"jdbc:postgresql://127.0.0.1:{bridge.server_address[1]}/turns?currentSchema=bifang",
+               "jdbc.user": os.environ["PGUSER"], "jdbc.schema-version": "V1", "warehouse": LAKE, "cache-enabled": "false"}
+    spark = SparkSession.builder.master("local[1]").config(map={f"spark.sql.catalog.lake.{k}": v for k, v in catalog.items()} | {
+        "spark.sql.catalog.lake": "org.apache.iceberg.spark.SparkCatalog", "spark.driver.extraClassPath": sys.argv[1].replace(",", ":"),
+        "spark.sql.extensions": "org.apache.iceberg.spark.extensions.IcebergSparkSessionExtensions",
+        "spark.hadoop.fs.permissions.umask-mode": "000", "spark.sql.warehouse.dir": f"{LAKE}/hive", "spark.ui.enabled": "false",
+        "spark.ui.showConsoleProgress": "false", "spark.sql.shuffle.partitions": "1", "spark.sql.codegen.wholeStage": "false",
+        "spark.driver.host": "127.0.0.1", "spark.driver.extraJavaOptions": "-XX:TieredStopAtLevel=1"}).getOrCreate()
+    spark.sparkContext.setLogLevel("OFF")
+    spark.sql("USE lake.public")
+    return spark
+
+
+def take_turns(version):
+    t = f"v{version}"
+    ids, new = set(), iter(range(100, 1000))
+
+    def insert():
+        i = next(new)
+        ids.add(i)
+        return f"""INSERT INTO {t} VALUES ({i}, '{{{i},NULL}}', '{{"k": {i % 2}, "t": "ü"}}', '{{"a": {i}.5}}')"""
+
+    def turn(command, added=(), removed=()):
+        """With rows of ours in Parquet, in a logical file, and live."""
+        ours(insert(), f"SELECT bifang.commit('{t}'), bifang.optimize('{t}', rewrite => 'none')", insert(), f"SELECT bifang.commit('{t}')", insert())
+        theirs(command)
+        ids.update(added)
+        ids.difference_update(removed)
+        check(command, ours(f"SELECT id FROM {t} ORDER BY id", f"SELECT * FROM bifang.check('{t}') WHERE severity = 'error'"), [str(i) for i in sorted(ids)])
+
+    def lineage():
+        return ours(f"SELECT id, row_id, since FROM {t} WHERE row_id IS NOT NULL ORDER BY id")
+
+    theirs(f"CREATE TABLE {t} (id int, l array<int>, s struct<k: int, t: string>, m map<string, decimal(9,1)>) USING iceberg "
+           f"PARTITIONED BY (s.k) TBLPROPERTIES ('format-version' = '{version}', 'write.delete.mode' = 'merge-on-read')")
+    ours(f"IMPORT FOREIGN SCHEMA public LIMIT TO ({t}) FROM SERVER lake INTO public",
+         f"ALTER TABLE {t} ADD row_id bigint OPTIONS (meta 'row_id'), ADD since bigint OPTIONS (meta 'last_updated_sequence_number')")
+    turn(f"INSERT INTO {t} SELECT id, array(id), struct(0, 'x'), map('a', 1) FROM range(10)", added=range(10))
+    turn(f"DELETE FROM {t} WHERE id IN (1, 101)", removed=[1, 101])
+    ours(f"DELETE FROM {t} WHERE id IN (2, 104)")
+    ids.difference_update([2, 104])
+    turn(f"UPDATE {t} SET id = 33 WHERE id = 3", added=[33], removed=[3])
+    before = lineage()
+    turn(f"CALL system.rewrite_data_files(table => 'public.{t}', options => map('rewrite-all', 'true'))")
+    turn(f"CALL system.rewrite_manifests('public.{t}')")
+    head = ours(f"SELECT snapshot_id FROM bifang.refs('{t}') WHERE name = 'main'")[0]
+    turn(f"CALL system.rollback_to_snapshot('public.{t}', {head}L)")
+    turn(f"CALL system.expire_snapshots('public.{t}', TIMESTAMP '2999-01-01 00:00:00')")
+    ours(f"SELECT bifang.commit('{t}'), bifang.optimize('{t}', rewrite => 'all')")
+    check(f"Spark reads {t}", theirs(f"SELECT id, l[0], size(l), s.t, m['a'] FROM {t} WHERE s.k = 0 ORDER BY id"),
+          ours(f"SELECT id, l[1], cardinality(l), s->>'t', m->'a' FROM {t} WHERE s->>'k' = '0' ORDER BY id"))
+    if version == 3:
+        check("Spark's row lineage is ours", theirs(f"SELECT id, _row_id, _last_updated_sequence_number FROM {t} ORDER BY id"), lineage())
+        check("rows keep it", (len(before), [row for row in before if row not in lineage()]), (13, []))
+        check("no id twice", ours(f"SELECT count(DISTINCT row_id) FROM {t}"), [str(len(ids))])
+        ours(f"ALTER TABLE {t} ADD d numeric(5,2) NOT NULL DEFAULT 1.5, ADD at timestamptz DEFAULT '1970-01-01 00:01+00', ADD b bytea DEFAULT 'z'")
+        check("our defaults", theirs(f"SELECT DISTINCT d, unix_seconds(at), hex(b) FROM {t}"), ["1.50|60|7A"])
+
+
+os.umask(0)
+shutil.rmtree(LAKE, ignore_errors=True)
+os.mkdir(LAKE)
+ours("DROP DATABASE IF EXISTS turns", "CREATE DATABASE turns", db="postgres")
+ours("CREATE EXTENSION bifang_fdw", f"CREATE SERVER lake FOREIGN DATA WRAPPER bifang_fdw OPTIONS (warehouse '{LAKE}')",
+     "CREATE FOREIGN TABLE first (id int) SERVER lake")
+SPARK = start_spark()
+for format_version in 2, 3:
+    try:
+        take_turns(format_version)
+    except Exception as error:  # the other one still tells something
+        check(f"version {format_version}", str(error), None)
+print(f"{passed} passed, {failed} failed, 0 skipped")
+sys.exit(1 if failed else 0)

@@ -1,0 +1,78 @@
+# Those of the cases in test/CASES.md that no other test has. A session that is to stand still in the
+# middle of something lets another one work meanwhile, through the shell.
+use strict;
+use warnings;
+use PostgreSQL::Test::Utils;
+use Test::More;
+use Lake;
+
+my $node = new_lake('cases', fsync => 'off', autovacuum => 'off', 'bifang.garbage_grace' => 0);
+my $equal = '0 lost, 0 invented; 0 lost, 0 invented';
+my $dir = PostgreSQL::Test::Utils::tempdir();
+my $number = 0;
+my $whole_way = join '', map { "SELECT FROM bifang.$_;" } "commit('t')", "roll('t')", "offload('t')", "optimize('t', rewrite => 'all')", "expire('t', '0')",
+	('remove_garbage()') x 3;
+
+sub sql { return $node->safe_psql('postgres', shift) }
+sub insert { return 'WITH x AS (INSERT INTO twin (w, i) SELECT ' . ++$number . ", generate_series(1, $_[0]) RETURNING *) INSERT INTO t TABLE x;" }
+
+sub meanwhile
+{
+	my $file = "$dir/" . ++$number;
+
+	append_to_file($file, shift);
+	return "\n\\! psql -XAtq -v ON_ERROR_STOP=1 -d \"" . $node->connstr('postgres') . "\" -f $file 2>&1\n";
+}
+
+sub words { return join ' ', split ' ', sql(shift) }
+
+sql(insert(10));
+outcome($node, "DO \$\$ BEGIN PERFORM bifang.commit('t'); COMMIT; PERFORM pg_terminate_backend(pg_backend_pid()), pg_sleep(180); END \$\$");
+is(sql("SELECT rows FROM bifang.commit('t')") . ' ' . differences($node), "0 $equal", 'a commit whose answer was lost is repeated');
+
+sql(insert(10));
+like((outcome($node, 'BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1;' . meanwhile($whole_way) . "SELECT bifang.commit('t'); COMMIT"))[2],
+	qr/could not serialize/, 'a committer that slept through an expiry');
+
+is(words('BEGIN;' . insert(3) . meanwhile(insert(4) . "SELECT rows FROM bifang.commit('t'); $whole_way") . "COMMIT; SELECT count(*) FROM t; SELECT rows FROM bifang.commit('t')"),
+	'4 27 3', 'a writer that comes late, with an older ledger');
+
+is(words('BEGIN; DECLARE c CURSOR FOR SELECT count(*) FROM t UNION ALL SELECT count(*) FROM p; FETCH c;'
+	. meanwhile(insert(1) . "INSERT INTO p VALUES (1, 1); INSERT INTO ptwin VALUES (1, 1); SELECT FROM bifang.commit('p')") . 'FETCH c'),
+	'27 0', 'two tables at one instant');
+
+for my $storage ('files', 'wal')
+{
+	my $set = "SET bifang.log_storage = $storage;";
+
+	sql($set . insert(10000) . "SELECT bifang.roll('t'), bifang.offload('t');" . insert(10000));
+	for my $read (1, 15000)
+	{
+		my $rows = sql('SELECT count(*) FROM twin');
+
+		is(words("BEGIN; DECLARE c CURSOR FOR TABLE t; MOVE $read c;" . meanwhile($set . insert(5) . $whole_way) . "MOVE ALL c;\n\\echo :ROW_COUNT"),
+			$rows - $read, "a scan under which every file is replaced: $storage, after $read rows");
+		sql($set . insert(10000));
+	}
+	is(sql("$set $whole_way BEGIN;" . insert(5000) . "SELECT FROM bifang.roll('t');" . insert(5000) . "SELECT FROM bifang.offload('t'); ROLLBACK; $whole_way") =~ s/\s//gr
+		. differences($node), $equal, "a rollback over two ledgers and an offload: $storage");
+}
+
+sql(insert(9) . "DELETE FROM t WHERE w = $number; DELETE FROM twin WHERE w = $number; $whole_way");
+is(sql("SELECT DISTINCT form FROM bifang.manifest('t')"), 'parquet', 'entries that are all deleted leave the log, too');
+
+sql(insert(7) . "SELECT bifang.commit('t'), bifang.optimize('t'), bifang.roll('t')");
+like(sql("BEGIN; SELECT bifang.offload('t');" . meanwhile("SET lock_timeout = 10; SELECT bifang.expire('t', '0')") . 'COMMIT'), qr/lock timeout/, 'expire waits for an offload');
+
+sql(insert(7));
+my $snapshot = sql("SELECT snapshot_id FROM bifang.commit('t')");
+is(words(($whole_way =~ s/, '0'//r) . "SET bifang.as_of_snapshot = $snapshot; SELECT count(i) FROM t"), sql('SELECT count(*) FROM twin'),
+	'a snapshot that is kept has its ledgers');
+
+sql(insert(7));
+like((outcome($node, 'BEGIN; DECLARE c CURSOR FOR TABLE t; MOVE c;' . meanwhile("$whole_way SELECT count(*) > 0 FROM bifang.garbage")
+	. 'SELECT FROM pg_terminate_backend(pg_backend_pid())'))[1], qr/^\s*t\s*$/, 'a reader holds files');
+ok($node->poll_query_until('postgres', 'DO $$ BEGIN PERFORM bifang.remove_garbage(); END $$; SELECT NOT EXISTS (TABLE bifang.garbage)', "DO\nt"), 'a dead one does not');
+is(differences($node) . troubles($node), $equal, 'all rows, and check agrees');
+$node->stop;
+done_testing();
