@@ -50,7 +50,9 @@ ALTER TABLE bifang.ledger
 	ADD COLUMN lost text,
 	ADD COLUMN table_id bigint,
 	ADD COLUMN catalog_name text,
-	ADD COLUMN avro_schema bytea;
+	ADD COLUMN avro_schema bytea,
+	ADD COLUMN released boolean NOT NULL DEFAULT false;
+COMMENT ON COLUMN bifang.ledger.released IS 'Parquet alone has its rows, and those of all older ledgers of the table, which have no row here any more';
 UPDATE bifang.ledger l SET (table_id, catalog_name) = (
 	SELECT t.table_id, t.catalog_name FROM bifang.iceberg_tables t
 	WHERE t.table_uuid = l.table_uuid
@@ -564,11 +566,19 @@ CREATE FUNCTION bifang.expire("table" regclass, older_than interval DEFAULT NULL
 	OUT snapshots integer, OUT refs integer) RETURNS record
 	LANGUAGE C VOLATILE AS 'MODULE_PATHNAME', 'bifang_expire';
 COMMENT ON FUNCTION bifang.expire(regclass, interval, integer) IS
-	'ends snapshots that are older (NULL: than the table''s property history.expire.max-snapshot-age-ms, else 5 days), but for the newest of each branch (NULL: history.expire.min-snapshots-to-keep, else 1), those with tags and what refs say of themselves; returns how many snapshots and refs; of a partitioned table, of all partitions';
+	'ends snapshots that are older (NULL: than the table''s property history.expire.max-snapshot-age-ms, else 5 days), but for the newest of each branch (NULL: history.expire.min-snapshots-to-keep, else 1), those with tags and what refs say of themselves, and releases ledgers that all other snapshots have as Parquet; returns how many snapshots and refs; of a partitioned table, of all partitions';
 CREATE FUNCTION bifang.set_property("table" regclass, key text, value text) RETURNS void
 	LANGUAGE C VOLATILE AS 'MODULE_PATHNAME', 'bifang_set_property';
 COMMENT ON FUNCTION bifang.set_property(regclass, text, text) IS
 	'sets a property of the lake table, or removes it (NULL); of a partitioned table, of all partitions';
+CREATE FUNCTION bifang.set_partitioning("table" regclass, partition_by text) RETURNS void
+	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_set_partitioning';
+COMMENT ON FUNCTION bifang.set_partitioning(regclass, text) IS
+	'says how rows are partitioned that are committed to the lake from now on: ''day(ts), bucket(16, id)''; an empty text: not at all';
+CREATE FUNCTION bifang.set_sort_order("table" regclass, sort_by text) RETURNS void
+	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_set_sort_order';
+COMMENT ON FUNCTION bifang.set_sort_order(regclass, text) IS
+	'says how bifang.optimize sorts the rows of files from now on: ''kind, day(ts) DESC NULLS LAST''; an empty text: not at all';
 
 CREATE FUNCTION bifang.optimize("table" regclass, target_bytes bigint DEFAULT NULL, rewrite text DEFAULT 'small',
 	OUT snapshot_id bigint, OUT files integer, OUT rows bigint, OUT bytes bigint, OUT rewritten integer, OUT rewritten_to integer)

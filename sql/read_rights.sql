@@ -50,6 +50,8 @@ INSERT INTO calls VALUES
 	('remove_garbage()', '', '42501'),
 	('repair(regclass)', $$'rights.t'$$, '42501'),
 	('roll(regclass,boolean)', $$'rights.t'$$, '42501'),
+	('set_partitioning(regclass,text)', $$'rights.t', ''$$, '42501'),
+	('set_sort_order(regclass,text)', $$'rights.t', ''$$, '42501'),
 	('set_property(regclass,text,text)', $$'rights.t', 'a', 'b'$$, '42501'),
 	('settle(regclass)', $$'rights.t'$$, '42501'),
 	('share_catalog(name,name)', $$'rights', 'rights_too'$$, '42501'),

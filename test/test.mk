@@ -242,11 +242,18 @@ random-run: stage ## 20,000 random steps of three sessions and PyIceberg; SEED=<
 
 .PHONY: bench
 bench: stage parquet-write ## Scans of 6 million rows in Parquet, TPC-H and TPC-DS, against heap tables; writing
-	@test/bench/scan_vs_heap.sh; rc=$$?; test/bench/parquet_write.sh || rc=1; test/bench/tpc.sh && exit $$rc
+	@test/bench/scan_vs_heap.sh; rc=$$?; test/bench/parquet_write.sh || rc=1; test/bench/optimize.sh || rc=1; test/bench/tpc.sh && exit $$rc
 
 .PHONY: bench-commits
 bench-commits: stage ## Cost of the 20,000th commit to the lake against the 100th, and the table's size
 	@test/bench/commit_cost.sh
+
+.PHONY: bench-optimize bench-day
+bench-optimize: stage ## Speed and memory of optimize over 10 million rows; queries before and after it
+	@test/bench/optimize.sh
+
+bench-day: stage ## What a table consists of during a simulated day with an insert each minute
+	@DAY_STEP=60 DAY_ROWS=100 test/tap.sh test/tap/t/072_day.pl
 
 .PHONY: bench-plan
 bench-plan: stage large-table ## Plans over Iceberg tables of 100,000 data files

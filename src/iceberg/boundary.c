@@ -68,6 +68,8 @@ bf_ice_covered_parquet(BfArena *a, const BfIceTable *t, const BfIceSnapshot *hea
 
 	BF_TRY(find_text(t->metadata, head, NULL, &text, &teller, err));
 	status = bf_coverage_parse(a, text, strlen(text), out, err);
+	if (status == BF_OK && head != NULL)
+		bf_coverage_raise(out, bf_ice_released(t->metadata));
 	if (status != BF_ERR_CORRUPT)
 		return status;
 	memcpy(inner, err->text, sizeof inner);

@@ -10,6 +10,7 @@
 #define BF_ICEBERG_COMMIT_H
 
 #include "iceberg/ledger_deletes.h"
+#include "iceberg/sort_order.h"
 
 /* Whether metadata files that the log of the newest one does not name any more are to be removed.
  */
@@ -58,17 +59,25 @@ extern BfStatus
 bf_ice_commit_logical(BfArena *a, const BfIceTable *t, const BfIceNewFile *files, int32_t n_files,
 					  const BfCoverage *covered, const char **metadata_path, int64_t *snapshot_id,
 					  BfError *err) BF_MUST_CHECK;
+
+/* What the catalog knows of ledgers whose rows move. */
+typedef struct BfIceLedgerFacts
+{
+	BfCoverage ended; /* log/rangeset.h: those that the coverage may say in one number */
+	int64_t lost;	  /* entries that move and have no row, since their bytes are gone */
+} BfIceLedgerFacts;
+
 /* Rows of logical files that are Parquet now. In one metadata file `main` gets an `append` snapshot
  * with `files`, whose summary has the entries of `moved` (names of logical files) in
  * bifang.covered-parquet, and the `bifang` branch a `replace` snapshot with the same files and
  * without `moved`. Only `moved` is asked about: whatever was committed since `files` were written
  * stays, so on a conflict the same call is made for the newer metadata. BF_ERR_CONFLICT: the branch
  * does not name one of `moved` any more. BF_ERR_VALUE: the files have not as many rows as entries
- * move. *snapshot_id = main's. */
+ * move. `ledgers` may be NULL. *snapshot_id = main's. */
 extern BfStatus
 bf_ice_commit_moved(BfArena *a, const BfIceTable *t, const BfIceNewFile *files, int32_t n_files,
-					const char *const *moved, int32_t n_moved, const char **metadata_path,
-					int64_t *snapshot_id, BfError *err) BF_MUST_CHECK;
+					const char *const *moved, int32_t n_moved, const BfIceLedgerFacts *ledgers,
+					const char **metadata_path, int64_t *snapshot_id, BfError *err) BF_MUST_CHECK;
 
 /* Could the file's rows and its entry be written again as they are? */
 extern bool bf_ice_can_compact(const BfIceMetadata *m, const BfIceDataFile *f);
@@ -143,6 +152,24 @@ extern bool bf_ice_expiry(const BfIceMetadata *m, BfIceExpiry *out);
 extern BfStatus
 bf_ice_expire(BfArena *a, const BfIceTable *t, const BfIceExpiry *rule, BfIceExpired *gone,
 			  const char **metadata_path, BfError *err) BF_MUST_CHECK;
+
+/* Cuts `ended` (log/rangeset.h) to the ledgers that every snapshot has as Parquet. */
+extern BfStatus
+bf_ice_releasable(BfArena *a, const BfIceTable *t, BfCoverage *ended, BfError *err) BF_MUST_CHECK;
+/* Says that ledgers below the id are gone. */
+extern BfStatus bf_ice_release(BfArena *a, const BfIceTable *t, int64_t below,
+							   const char **metadata_path, BfError *err) BF_MUST_CHECK;
+
+/* Layout ----------------------------------------------------------------------------------------
+ *
+ * Of files to come; those that are there stay as they are. One that the table had before is taken
+ * up again. *metadata_path = NULL: the table has it so already. */
+
+/* `spec` as for bf_ice_create, without ids and names of its fields. */
+extern BfStatus bf_ice_set_spec(BfArena *a, const BfIceTable *t, const BfIceSpec *spec,
+								const char **metadata_path, BfError *err) BF_MUST_CHECK;
+extern BfStatus bf_ice_set_sort_order(BfArena *a, const BfIceTable *t, const BfIceSortOrder *order,
+									  const char **metadata_path, BfError *err) BF_MUST_CHECK;
 
 /* Properties -------------------------------------------------------------------------------------
  */

@@ -163,7 +163,8 @@ keep_ref(Expiry *e, const char *name, const json_t *ref, bool *stays, BfError *e
 static BfStatus
 keep_refs(Expiry *e, json_t *refs, BfError *err)
 {
-	Snapshot *main = find(e, e->c->table->metadata->snapshots.current_id);
+	Snapshot *newer = find(e, e->c->main_id); /* where this commit moves main */
+	Snapshot *main = newer != NULL ? newer : find(e, e->c->table->metadata->snapshots.current_id);
 	const char *name;
 	json_t *ref;
 	void *next;

@@ -22,6 +22,7 @@ typedef struct Moved
 	int32_t n_paths;
 	int64_t rows; /* of the logical files that went, and their bytes */
 	int64_t bytes;
+	BfIceLedgerFacts ledgers;
 } Moved;
 
 static int
@@ -123,7 +124,7 @@ count_deleted(const Moved *m, const BfCoverage *entries, int64_t *n, BfError *er
 {
 	BfIceLedgerDeletes d;
 
-	*n = 0;
+	*n = m->ledgers.lost;
 	BF_TRY(bf_ice_ledger_deletes(m->c.arena, m->c.table->metadata, NULL, &d, err));
 	for (int32_t i = 0; i < d.n; i++)
 		if (bf_coverage_of(entries, d.items[i].ledger_id)->n > 0)
@@ -180,6 +181,18 @@ end_branch(Moved *m, BfError *err)
 	return bfi_commit_set_count(summary, "removed-files-size", m->bytes, err);
 }
 
+static void
+shorten_coverage(Moved *m)
+{
+	BfiBranch *b = &m->c.branch;
+
+	bf_coverage_cut(&m->ledgers.ended, &b->parquet);
+	if (m->ledgers.ended.n == 0)
+		return;
+	bf_coverage_raise(&b->parquet, m->ledgers.ended.items[m->ledgers.ended.n - 1].ledger_id + 1);
+	bf_coverage_raise(&b->covered, b->parquet.whole_below);
+}
+
 static BfStatus
 commit_moved(Moved *m, const char *const *moved, int32_t n_moved, const char **metadata_path,
 			 BfError *err)
@@ -194,6 +207,7 @@ commit_moved(Moved *m, const char *const *moved, int32_t n_moved, const char **m
 	BF_TRY(write_all_again(m, err));
 	BF_ASSERT(c->branch.branch_head != NULL);
 	BF_TRY(move_coverage(m, err));
+	shorten_coverage(m);
 	BF_TRY(bfi_commit_add_manifests(c, c->main_id, err));
 	BF_TRY(bfi_main_end(c, "append", &summary, err));
 	c->sequence_number++;
@@ -203,13 +217,15 @@ commit_moved(Moved *m, const char *const *moved, int32_t n_moved, const char **m
 
 BfStatus
 bf_ice_commit_moved(BfArena *a, const BfIceTable *t, const BfIceNewFile *files, int32_t n_files,
-					const char *const *moved, int32_t n_moved, const char **metadata_path,
-					int64_t *snapshot_id, BfError *err)
+					const char *const *moved, int32_t n_moved, const BfIceLedgerFacts *ledgers,
+					const char **metadata_path, int64_t *snapshot_id, BfError *err)
 {
 	Moved *m;
 
 	BF_NEW(a, m, 1, err);
 	bfi_commit_init(&m->c, a, t, files, n_files);
+	if (ledgers != NULL)
+		m->ledgers = *ledgers;
 	if (commit_moved(m, moved, n_moved, metadata_path, err) != BF_OK)
 		return bf_error_object(err, t->metadata_path);
 	*snapshot_id = m->c.main_id;

@@ -122,6 +122,7 @@ put_tuple(Pack *p, const BfValue *values, int32_t n, BfError *err)
 static BfStatus
 put_coverage(Pack *p, const BfCoverage *c, BfError *err)
 {
+	BF_TRY(put(p, c->whole_below, err));
 	BF_TRY(put(p, c->n, err));
 	for (int32_t i = 0; i < c->n; i++)
 	{
@@ -383,6 +384,7 @@ get_tuple(Unpack *u, BfValue **values, int32_t *n, BfError *err)
 static BfStatus
 get_coverage(Unpack *u, BfCoverage *c, BfError *err)
 {
+	c->whole_below = get(u);
 	c->n = (int32_t) get(u);
 	BF_NEW(u->arena, c->items, c->n, err);
 	for (int32_t i = 0; i < c->n; i++)

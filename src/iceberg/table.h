@@ -24,6 +24,8 @@
  *                           properties. For people; nothing is decided by it.
  *   bifang.covered-parquet  entries whose rows `main` has as Parquet. In the summary of the
  *                           snapshot that moved them, and in the table properties.
+ *   bifang.released         a number: ledgers below it have lost their bytes, since every snapshot
+ *                           had them as Parquet. In the table properties.
  *
  * What main covers is told by its newest ancestor (main's head first) that has the key: other
  * engines' snapshots lack it and so inherit it, and a rollback of main rolls it back. What
@@ -42,6 +44,12 @@
 #define BF_ICE_BRANCH_BIFANG "bifang"
 #define BF_ICE_COVERED "bifang.covered"
 #define BF_ICE_COVERED_PARQUET "bifang.covered-parquet"
+#define BF_ICE_RELEASED "bifang.released"
+
+/* 0 = no ledger is, or main has no snapshot that could have their rows. */
+extern int64_t bf_ice_released(const BfIceMetadata *m);
+/* The least id that a new ledger may have: rows of a lower one would count as covered. */
+extern int64_t bf_ice_first_ledger(const BfIceMetadata *m);
 
 typedef struct BfIceTable
 {

@@ -2,8 +2,28 @@
  * Coverage of a table: what logical files name.
  */
 
+#include "base/ascii.h"
 #include "base/sort.h"
 #include "iceberg/internal.h"
+
+int64_t
+bf_ice_released(const BfIceMetadata *m)
+{
+	return m->snapshots.current_id == -1
+			   ? 0
+			   : bf_ice_property_number(m, BF_ICE_RELEASED, 0, INT64_MAX, 0);
+}
+
+int64_t
+bf_ice_first_ledger(const BfIceMetadata *m)
+{
+	const char *text = bf_ice_property(m, BF_ICE_COVERED_PARQUET);
+	int64_t whole_below = 0, released = bf_ice_released(m);
+
+	if (text != NULL && text[0] == '<')
+		(void) bf_ascii_number(text + 1, strcspn(text + 1, ";"), INT64_MAX, &whole_below);
+	return whole_below > released ? whole_below : released;
+}
 
 BfStatus
 bfi_coverage_union(BfArena *a, const BfCoverage *x, const BfCoverage *y, BfCoverage *out,
@@ -11,7 +31,7 @@ bfi_coverage_union(BfArena *a, const BfCoverage *x, const BfCoverage *y, BfCover
 {
 	int32_t i = 0, k = 0;
 
-	out->n = 0;
+	*out = (BfCoverage){.n = 0};
 	BF_NEW(a, out->items, (size_t) x->n + (size_t) y->n, err);
 	while (i < x->n || k < y->n)
 	{
@@ -30,6 +50,7 @@ bfi_coverage_union(BfArena *a, const BfCoverage *x, const BfCoverage *y, BfCover
 		}
 		BF_ASSERT(out->n == 1 || item[-1].ledger_id < item->ledger_id);
 	}
+	bf_coverage_raise(out, x->whole_below > y->whole_below ? x->whole_below : y->whole_below);
 	return BF_OK;
 }
 
@@ -84,7 +105,7 @@ bfi_named_coverage(BfArena *a, BfiNamedRange *named, int64_t n, BfCoverage *out,
 	n = merge_named(named, n);
 	for (int64_t i = 0; i < n; i++)
 		n_ledgers += i == 0 || named[i].ledger_id != named[i - 1].ledger_id;
-	*out = (BfCoverage){0, NULL};
+	*out = (BfCoverage){.n = 0};
 	BF_NEW(a, out->items, n_ledgers, err);
 	BF_NEW_RAW(a, ranges, n, err);
 	for (int64_t i = 0; i < n; i++)

@@ -5,6 +5,23 @@
 #include "base/text.h"
 #include "log/internal.h"
 
+static BfStatus
+parse_whole(BfCursor *c, int64_t *out, BfError *err)
+{
+	*out = 0;
+	if (c->pos == c->end || *c->pos != '<')
+		return BF_OK;
+	c->pos++;
+	BF_TRY(bfi_text_number(c, INT64_MAX, out, err));
+	BF_DATA(err, *out > 0, 1, "no ledger is below 0");
+	if (c->pos == c->end)
+		return BF_OK;
+	BF_DATA(err, *c->pos == ';' && c->pos + 1 < c->end, bf_cursor_offset(c),
+			"a \";\" and a ledger are expected");
+	c->pos++;
+	return BF_OK;
+}
+
 BfStatus
 bf_coverage_parse(BfArena *a, const char *text, size_t n, BfCoverage *out, BfError *err)
 {
@@ -17,6 +34,7 @@ bf_coverage_parse(BfArena *a, const char *text, size_t n, BfCoverage *out, BfErr
 		BF_FAIL(err, BF_ERR_LIMIT, "more than %d ledgers in one list", BF_RANGESET_RANGES_MAX);
 	out->n = 0;
 	BF_NEW_RAW(a, out->items, n_max, err);
+	BF_TRY(parse_whole(&c, &out->whole_below, err));
 	while (c.pos < c.end)
 	{
 		struct BfCoverageItem *item = &out->items[out->n];
@@ -27,8 +45,10 @@ bf_coverage_parse(BfArena *a, const char *text, size_t n, BfCoverage *out, BfErr
 
 		BF_ASSERT((size_t) out->n < n_max);
 		BF_TRY(bfi_text_number(&c, INT64_MAX, &item->ledger_id, err));
-		BF_DATA(err, out->n == 0 || item->ledger_id > item[-1].ledger_id, start,
-				"ledger %lld is not in ascending order", (long long) item->ledger_id);
+		BF_DATA(err,
+				out->n == 0 ? item->ledger_id >= out->whole_below
+							: item->ledger_id > item[-1].ledger_id,
+				start, "ledger %lld is not in ascending order", (long long) item->ledger_id);
 		BF_DATA(err, c.pos < c.end && *c.pos == ':', bf_cursor_offset(&c),
 				"a \":\" is expected after a ledger id");
 		c.pos++;
@@ -56,8 +76,10 @@ bf_coverage_parse(BfArena *a, const char *text, size_t n, BfCoverage *out, BfErr
 BfStatus
 bf_coverage_format(const BfCoverage *c, BfBuffer *out, BfError *err)
 {
-	bool first = true;
+	bool first = c->whole_below == 0;
 
+	if (!first)
+		BF_TRY(bf_buffer_printf(out, err, "<%lld", (long long) c->whole_below));
 	for (int32_t i = 0; i < c->n; i++)
 	{
 		BF_ASSERT(i == 0 || c->items[i - 1].ledger_id < c->items[i].ledger_id);
@@ -87,8 +109,12 @@ const BfRangeSet *
 bf_coverage_of(const BfCoverage *c, int64_t ledger_id)
 {
 	static const BfRangeSet empty = {0, NULL};
+	static const BfRange numbers = {0, BF_ENTRY_MAX};
+	static const BfRangeSet all = {1, (BfRange *) (uintptr_t) &numbers};
 	int32_t i = seek(c, ledger_id);
 
+	if (ledger_id >= 0 && ledger_id < c->whole_below)
+		return &all;
 	return i < c->n && c->items[i].ledger_id == ledger_id ? &c->items[i].ranges : &empty;
 }
 
@@ -99,7 +125,7 @@ bf_coverage_add(BfArena *a, const BfCoverage *c, int64_t ledger_id, const BfRang
 	int32_t at = seek(c, ledger_id);
 	bool known = at < c->n && c->items[at].ledger_id == ledger_id;
 	struct BfCoverageItem *items;
-	BfCoverage result;
+	BfCoverage result = {.n = 0};
 
 	BF_ASSERT(ledger_id >= 0);
 	if (c->n >= BF_RANGESET_RANGES_MAX)
@@ -116,6 +142,46 @@ bf_coverage_add(BfArena *a, const BfCoverage *c, int64_t ledger_id, const BfRang
 	BF_ASSERT(at == 0 || items[at - 1].ledger_id < ledger_id);
 	BF_ASSERT(at + 1 == result.n || items[at + 1].ledger_id > ledger_id);
 	result.items = items;
+	bf_coverage_raise(&result, c->whole_below);
 	*out = result;
 	return BF_OK;
+}
+
+void
+bf_coverage_raise(BfCoverage *c, int64_t whole_below)
+{
+	int32_t n = seek(c, whole_below);
+
+	BF_ASSERT(whole_below >= 0 && n <= c->n);
+	if (whole_below > c->whole_below)
+		c->whole_below = whole_below;
+	if (n > 0)
+		c->items += n;
+	c->n -= n;
+}
+
+static bool
+has_all(const BfRangeSet *set, const BfRangeSet *part)
+{
+	for (int32_t k = 0; k < part->n; k++)
+	{
+		int32_t at;
+
+		BF_SEARCH(int32_t, at, set->n, i, set->ranges[i].last < part->ranges[k].last);
+		if (at == set->n || set->ranges[at].first > part->ranges[k].first)
+			return false;
+	}
+	return true;
+}
+
+void
+bf_coverage_cut(BfCoverage *ended, const BfCoverage *c)
+{
+	int32_t n = seek(ended, c->whole_below);
+
+	BF_ASSERT(ended->whole_below == 0);
+	while (n < ended->n &&
+		   has_all(bf_coverage_of(c, ended->items[n].ledger_id), &ended->items[n].ranges))
+		n++;
+	ended->n = n;
 }

@@ -46,7 +46,8 @@ extern BfStatus
 bf_logical_format(BfArena *a, const BfLogicalFile *f, const char **out, BfError *err) BF_MUST_CHECK;
 
 /* Coverage of many ledgers as text, for `bifang.covered`: `12:0-99_150-199;13:0-5`, ascending
- * ids, no ledger twice, no empty set. The empty coverage is the empty text. */
+ * ids, no ledger twice, no empty set. The empty coverage is the empty text. It may begin with
+ * `<12`: all that ledgers of lower ids have. So it does not grow with the age of a table. */
 typedef struct BfCoverage
 {
 	int32_t n;
@@ -54,18 +55,24 @@ typedef struct BfCoverage
 	{
 		int64_t ledger_id;
 		BfRangeSet ranges;
-	} * items; /* ascending ledger_id */
+	} * items;			 /* ascending ledger_id */
+	int64_t whole_below; /* no item is of a lower id; 0 = none is covered so */
 } BfCoverage;
 
 extern BfStatus bf_coverage_parse(BfArena *a, const char *text, size_t n, BfCoverage *out,
 								  BfError *err) BF_MUST_CHECK;
 /* Ledgers with an empty set are left out. */
 extern BfStatus bf_coverage_format(const BfCoverage *c, BfBuffer *out, BfError *err) BF_MUST_CHECK;
-/* The ledger's set, the empty set if absent. */
+/* The ledger's set, the empty set if absent; below whole_below all numbers. */
 extern const BfRangeSet *bf_coverage_of(const BfCoverage *c, int64_t ledger_id);
 /* *out may be c; what was not touched is shared with c. */
 extern BfStatus
 bf_coverage_add(BfArena *a, const BfCoverage *c, int64_t ledger_id, const BfRangeSet *more,
 				BfCoverage *out, BfError *err) BF_MUST_CHECK;
+/* All below the id is covered from now on; items of these go. */
+extern void bf_coverage_raise(BfCoverage *c, int64_t whole_below);
+/* `ended` has a table's first ledgers, none left out, each with all entries that it will ever have.
+ * Cuts it before the first that `c` does not cover. */
+extern void bf_coverage_cut(BfCoverage *ended, const BfCoverage *c);
 
 #endif

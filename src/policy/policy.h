@@ -11,7 +11,7 @@
  *   offload   closed ledgers are copied to the lake
  *   optimize  rows that the lake names in the log become Parquet
  *   compact   small files and files with deletes are written again (compact.h)
- *   expire    snapshots that are older than the table keeps them go
+ *   expire    snapshots that are older than the table keeps them go, and ledgers that they needed
  *   garbage   what nothing names any more is removed; of the whole database
  *
  * A job is due at a time:
@@ -73,7 +73,7 @@ typedef struct BfBacklog
 	BfBacklogPart uncommitted; /* acknowledged, not named by the lake */
 	BfBacklogPart deleted;	   /* in PostgreSQL alone; need not be counted beyond the most */
 	BfBacklogPart log;		   /* named by the lake, no Parquet yet; since: their commit */
-	BfBacklogPart files;	   /* due to be written again, as rows; since: their commit */
+	BfBacklogPart files;	   /* due to be written again, as rows; since: main's last commit */
 	BfBacklogPart history;	   /* snapshots, as rows; since: the first might expire */
 	int64_t fullest_bytes;	   /* of one open ledger */
 	int64_t fullest_rows;

@@ -171,6 +171,6 @@ TEST(iceberg_interop_moved)
 		REQUIRE(stat(files[i].path, &st) == 0);
 		files[i].file_size = st.st_size;
 	}
-	REQUIRE_OK(bf_ice_commit_moved(a, t, files, n_files, moved, n, &path, &id, &test_err));
+	REQUIRE_OK(bf_ice_commit_moved(a, t, files, n_files, moved, n, NULL, &path, &id, &test_err));
 	printf("metadata %s\n", path);
 }

@@ -160,7 +160,7 @@ TEST(iceberg_moved_both_branches)
 
 	files[0].splits = splits;
 	files[0].n_splits = 2;
-	REQUIRE_OK(bf_ice_commit_moved(a, t, files, 2, moved, 2, &path, &id, &test_err));
+	REQUIRE_OK(bf_ice_commit_moved(a, t, files, 2, moved, 2, NULL, &path, &id, &test_err));
 	after = load(a, path);
 	p = plan(a, after);
 	REQUIRE(p != NULL);
@@ -228,11 +228,11 @@ TEST(iceberg_moved_after_others)
 	int64_t id;
 
 	t = add(a, t, &more, 1);
-	REQUIRE_OK(bf_ice_commit_moved(a, t, &file, 1, moved, 2, &path, &id, &test_err));
+	REQUIRE_OK(bf_ice_commit_moved(a, t, &file, 1, moved, 2, NULL, &path, &id, &test_err));
 	t = load(a, path);
 	EXPECT_EQ(plan(a, t)->total_rows, 25);
 	file = parquet("b.parquet", 10);
-	REQUIRE_OK(bf_ice_commit_moved(a, t, &file, 1, rest, 2, &path, &id, &test_err));
+	REQUIRE_OK(bf_ice_commit_moved(a, t, &file, 1, rest, 2, NULL, &path, &id, &test_err));
 	t = load(a, path);
 	p = plan(a, t);
 	REQUIRE(p != NULL);
@@ -257,27 +257,27 @@ TEST(iceberg_moved_refuses)
 	for (int64_t rows = 14; rows <= 16; rows += 2)
 	{
 		file.record_count = rows;
-		EXPECT_FAIL(bf_ice_commit_moved(a, t, &file, 1, moved, 2, &path, &id, &test_err),
+		EXPECT_FAIL(bf_ice_commit_moved(a, t, &file, 1, moved, 2, NULL, &path, &id, &test_err),
 					BF_ERR_VALUE, -1);
 	}
 	file.record_count = 5;
-	EXPECT_FAIL(bf_ice_commit_moved(a, t, &file, 1, twice, 2, &path, &id, &test_err), BF_ERR_VALUE,
-				-1);
-	EXPECT_FAIL(bf_ice_commit_moved(a, t, &file, 1, part, 1, &path, &id, &test_err),
+	EXPECT_FAIL(bf_ice_commit_moved(a, t, &file, 1, twice, 2, NULL, &path, &id, &test_err),
+				BF_ERR_VALUE, -1);
+	EXPECT_FAIL(bf_ice_commit_moved(a, t, &file, 1, part, 1, NULL, &path, &id, &test_err),
 				BF_ERR_CONFLICT, -1);
 	file.spec_id = 3;
-	EXPECT_FAIL(bf_ice_commit_moved(a, t, &file, 1, twice, 1, &path, &id, &test_err), BF_ERR_VALUE,
-				-1);
+	EXPECT_FAIL(bf_ice_commit_moved(a, t, &file, 1, twice, 1, NULL, &path, &id, &test_err),
+				BF_ERR_VALUE, -1);
 	file = file_of("bifang://db/t/9_0-4.log", 5);
-	EXPECT_FAIL(bf_ice_commit_moved(a, t, &file, 1, twice, 1, &path, &id, &test_err), BF_ERR_VALUE,
-				-1);
+	EXPECT_FAIL(bf_ice_commit_moved(a, t, &file, 1, twice, 1, NULL, &path, &id, &test_err),
+				BF_ERR_VALUE, -1);
 	REQUIRE_OK(bf_ice_find_metadata(a, test_dir(), &newest, &test_err));
 	EXPECT_STR(newest, t->metadata_path);
 	/* Once is enough, and entries that main has are not committed again. */
 	file = parquet("a.parquet", 5);
-	REQUIRE_OK(bf_ice_commit_moved(a, t, &file, 1, twice, 1, &path, &id, &test_err));
+	REQUIRE_OK(bf_ice_commit_moved(a, t, &file, 1, twice, 1, NULL, &path, &id, &test_err));
 	t = load(a, path);
-	EXPECT_FAIL(bf_ice_commit_moved(a, t, &file, 1, twice, 1, &path, &id, &test_err),
+	EXPECT_FAIL(bf_ice_commit_moved(a, t, &file, 1, twice, 1, NULL, &path, &id, &test_err),
 				BF_ERR_CONFLICT, -1);
 	file = file_of("bifang://db/t/8_4-4.log", 1);
 	EXPECT_FAIL(bf_ice_commit_logical(a, t, &file, 1, NULL, &path, &id, &test_err), BF_ERR_VALUE,
@@ -298,7 +298,7 @@ move_once(const BfHost *host, const char *metadata, const char **new_path)
 		return BF_ERR_NOMEM;
 	status = bf_ice_load(a, metadata, NULL, &t, &test_err);
 	if (status == BF_OK)
-		status = bf_ice_commit_moved(a, t, &file, 1, moved, 2, new_path, &id, &test_err);
+		status = bf_ice_commit_moved(a, t, &file, 1, moved, 2, NULL, new_path, &id, &test_err);
 	if (status == BF_OK)
 		*new_path = bf_arena_strdup(test_arena(), *new_path);
 	bf_arena_free(a);

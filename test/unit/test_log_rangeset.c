@@ -394,7 +394,7 @@ TEST(coverage_add_matches_one_set_per_ledger)
 {
 	BfArena *a = test_arena();
 	BfRangeSet model[20];
-	BfCoverage c = {0, NULL};
+	BfCoverage c = {.n = 0};
 	BfCoverage back;
 	const char *text;
 
@@ -418,4 +418,26 @@ TEST(coverage_add_matches_one_set_per_ledger)
 	EXPECT_EQ(back.n, c.n);
 	EXPECT_EQ(bf_coverage_of(&back, 99)->n, 0);
 	EXPECT_STR(format_coverage(a, &back), text);
+}
+
+TEST(coverage_of_whole_ledgers)
+{
+	static const char *const bad[] = {"<", "<0", "<7;", "<7:0-1", "<7;6:0-1", "7:0-1;<9"};
+	const char *text = "<7;7:0-9;9:0-3_6-8;12:0-4", *all = "3:0-99;7:0-9;9:0-8;12:0-4";
+	BfArena *a = test_arena();
+	BfCoverage c, ended;
+
+	for (size_t i = 0; i < sizeof bad / sizeof *bad; i++)
+		EXPECT_EQ(bf_coverage_parse(a, bad[i], strlen(bad[i]), &c, &test_err), BF_ERR_CORRUPT);
+	REQUIRE_OK(bf_coverage_parse(a, text, strlen(text), &c, &test_err));
+	EXPECT_EQ(bf_coverage_of(&c, 6)->ranges[0].last, BF_ENTRY_MAX);
+	EXPECT_EQ(bf_coverage_of(&c, 7)->ranges[0].last, 9);
+	REQUIRE_OK(bf_coverage_add(a, &c, 2, bf_coverage_of(&c, 7), &c, &test_err));
+	EXPECT_STR(format_coverage(a, &c), text);
+	REQUIRE_OK(bf_coverage_parse(a, all, strlen(all), &ended, &test_err));
+	bf_coverage_cut(&ended, &c);
+	EXPECT_STR(format_coverage(a, &ended), "3:0-99;7:0-9");
+	bf_coverage_raise(&c, 13);
+	bf_coverage_raise(&c, 5);
+	EXPECT_STR(format_coverage(a, &c), "<13");
 }

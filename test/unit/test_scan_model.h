@@ -139,8 +139,8 @@ model_lake(ScanModel *m)
 		m->files[i] = m->files[k];
 		m->files[k] = f;
 	}
-	m->plan.covered = (BfCoverage){m->pins.n_ledgers, m->covered};
-	m->plan.covered_parquet = (BfCoverage){m->pins.n_ledgers, m->parquet};
+	m->plan.covered = (BfCoverage){m->pins.n_ledgers, m->covered, 0};
+	m->plan.covered_parquet = (BfCoverage){m->pins.n_ledgers, m->parquet, 0};
 }
 
 /* ---- predicates ---- */

@@ -42,7 +42,8 @@ enum
 	LEDGER_TABLE_ID,
 	LEDGER_CATALOG,
 	LEDGER_AVRO_SCHEMA,
-	LEDGER_NATTS = LEDGER_AVRO_SCHEMA
+	LEDGER_RELEASED,
+	LEDGER_NATTS = LEDGER_RELEASED
 };
 
 enum
@@ -81,6 +82,7 @@ ledger_from_tuple(Relation rel, HeapTuple tuple)
 	l->live_dir = bifang_rows_full_path(bifang_rows_text(values, nulls, LEDGER_DIRECTORY));
 	l->offload_path = bifang_rows_full_path(bifang_rows_text(values, nulls, LEDGER_OFFLOAD_PATH));
 	l->in_wal = !nulls[BIFANG_SLOT(LEDGER_AVRO_SCHEMA)];
+	l->released = DatumGetBool(values[BIFANG_SLOT(LEDGER_RELEASED)]);
 	l->lost = bifang_rows_text(values, nulls, LEDGER_LOST);
 	l->created_at = DatumGetTimestampTz(values[BIFANG_SLOT(LEDGER_CREATED)]);
 	l->closed_at = nulls[BIFANG_SLOT(LEDGER_CLOSED)]
@@ -216,22 +218,26 @@ bifang_catalog_ledgers(int64 table_id, Snapshot snap)
 	return read_ledgers("ledger_table_idx", &key, snap);
 }
 
-/* Ledgers that the snapshot doesn't show have writers, too. */
+/* Ledgers that the snapshot doesn't show have writers, too, also those that were released since. */
 static void
 tell_unseen(int64 table_id, Snapshot snap)
 {
 	Relation rel = bifang_rows_open("ledger", AccessShareLock);
 	Ends ends = open_ends();
-	SnapshotData dirty;
 	ScanKeyData key;
 	BifangRows rows;
 	HeapTuple tuple;
 
-	InitDirtySnapshot(dirty);
 	bifang_rows_key_int8(&key, LEDGER_TABLE_ID, table_id);
-	rows = bifang_rows_begin(rel, "ledger_table_idx", &dirty, 1, &key);
+	rows = bifang_rows_begin(rel, "ledger_table_idx", SnapshotAny, 1, &key);
 	while (HeapTupleIsValid(tuple = bifang_rows_next(&rows)))
-		ledger_set_end(&ends, ledger_from_tuple(rel, tuple), snap, true);
+	{
+		bool isnull;
+		BifangLedger l = {
+			.id = DatumGetInt64(heap_getattr(tuple, LEDGER_ID, RelationGetDescr(rel), &isnull))};
+
+		ledger_set_end(&ends, &l, snap, true);
+	}
 	bifang_rows_end(&rows);
 	close_ends(&ends);
 	table_close(rel, AccessShareLock);
@@ -290,6 +296,26 @@ bifang_catalog_ledger_versions(int64 ledger_id, bool *settled)
 		*settled &= !TransactionIdIsValid(dirty.xmin) && !TransactionIdIsValid(dirty.xmax);
 		result = lappend(result, ledger_from_tuple(rel, tuple));
 	}
+	bifang_rows_end(&rows);
+	table_close(rel, AccessShareLock);
+	return result;
+}
+
+List *
+bifang_catalog_there_or_coming(int64 table_id)
+{
+	Relation rel = bifang_rows_open("ledger", AccessShareLock);
+	List *result = NIL;
+	SnapshotData dirty;
+	ScanKeyData key;
+	BifangRows rows;
+	HeapTuple tuple;
+
+	InitDirtySnapshot(dirty);
+	bifang_rows_key_int8(&key, LEDGER_TABLE_ID, table_id);
+	rows = bifang_rows_begin(rel, "ledger_table_idx", &dirty, 1, &key);
+	while (HeapTupleIsValid(tuple = bifang_rows_next(&rows)))
+		result = lappend(result, ledger_from_tuple(rel, tuple));
 	bifang_rows_end(&rows);
 	table_close(rel, AccessShareLock);
 	return result;
@@ -497,6 +523,39 @@ void
 bifang_catalog_adopt_ledger(const BifangLedger *l)
 {
 	set_and_close(l->id, LEDGER_ORIGIN, bifang_catalog_origin());
+}
+
+void
+bifang_catalog_release_ledger(int64 ledger_id)
+{
+	Relation rel = bifang_rows_open("ledger", RowExclusiveLock);
+	HeapTuple old = lock_ledger_row(rel, ledger_id);
+	Datum values[LEDGER_NATTS];
+	bool nulls[LEDGER_NATTS];
+
+	bifang_rows_read(rel, old, LEDGER_NATTS, values, nulls);
+	Assert(!DatumGetBool(values[BIFANG_SLOT(LEDGER_RELEASED)]));
+	values[BIFANG_SLOT(LEDGER_STATE)] = CharGetDatum(BIFANG_LEDGER_TRIMMED);
+	values[BIFANG_SLOT(LEDGER_RELEASED)] = BoolGetDatum(true);
+	nulls[BIFANG_SLOT(LEDGER_OFFLOAD_PATH)] = nulls[BIFANG_SLOT(LEDGER_LOST)] = true;
+	nulls[BIFANG_SLOT(LEDGER_AVRO_SCHEMA)] = true;
+	CatalogTupleUpdate(rel, &old->t_self, heap_form_tuple(RelationGetDescr(rel), values, nulls));
+	table_close(rel, RowExclusiveLock);
+}
+
+void
+bifang_ledgers_check_released(const List *ledgers, int64 released)
+{
+	const BifangLedger *first = ledgers != NIL ? linitial(ledgers) : NULL;
+
+	if (first != NULL && first->released && first->id >= released)
+		ereport(ERROR, (errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+						errmsg("lake table %s.%s was set back to before its ledgers were released",
+							   first->ns, first->table),
+						errdetail("Rows of ledgers up to " INT64_FORMAT
+								  " may be in none of its files, and are not in the log any more.",
+								  first->id),
+						errhint("Let the catalog name the newer metadata again.")));
 }
 
 void

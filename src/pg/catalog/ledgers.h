@@ -40,6 +40,7 @@ typedef struct BifangLedger
 	int64 created_at;	/* TimestampTz */
 	int64 closed_at;	/* 0 = it is open */
 	const char *lost;	/* entries that are gone for good, as ranges; NULL = none */
+	bool released;		/* trimmed, without an end; stands for all older ones (pg/lake/release.h) */
 } BifangLedger;
 
 /* Called before the ledgers of a table are read: rows that a running statement of this backend has
@@ -84,6 +85,13 @@ extern BfRangeSet bifang_ledger_lost(BfArena *a, const BifangLedger *l);
 /* The ledger is this database's from now on. One that was open is closed: who had it before may
  * have the same files, and append to them. */
 extern void bifang_catalog_adopt_ledger(const BifangLedger *l);
+/* From any state. */
+extern void bifang_catalog_release_ledger(int64 ledger_id);
+/* Raises when a table's ledgers were released further than its metadata says (`released`): it is
+ * from before, and lacks their rows. */
+extern void bifang_ledgers_check_released(const List *ledgers, int64 released);
+/* Without ends, as of now: those included that running transactions are making. */
+extern List *bifang_catalog_there_or_coming(int64 table_id);
 extern void bifang_catalog_delete_ledger(int64 ledger_id);
 /* Where the ledger's files end. */
 static inline BfLedgerEnd

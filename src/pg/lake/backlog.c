@@ -21,6 +21,8 @@
 #include "pg/catalog/cache.h"
 #include "pg/catalog/ledgers.h"
 #include "pg/catalog/tail.h"
+#include "pg/lake/optimize/inputs.h"
+#include "pg/lake/release.h"
 #include "pg/lake/times.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
@@ -129,20 +131,24 @@ is_head(const BfIceMetadata *m, int64 snapshot_id)
 	return false;
 }
 
-/* Snapshots that might expire. Which of them do, what refs say of themselves, is known when they
- * are to: where it is none the job is not tried again soon. */
+/* Ledgers that can be released, and snapshots that might expire. Which of them do, what refs say of
+ * themselves, is known when they are to: where it is none the job is not tried again soon. */
 static void
-add_history(BfBacklog *b, const BfIceTable *t)
+add_history(BfBacklog *b, BfArena *a, int64 table_id, const BfIceTable *t)
 {
 	const BfIceMetadata *m = t->metadata;
 	int64 now = GetCurrentTimestamp();
 	BfIceExpiry rule;
-	BfError err = {0};
+	List *ledgers;
 
 	/* History that another engine made goes only where its table says so. */
 	if (!bf_ice_expiry(m, &rule) && bf_ice_property(m, BIFANG_ORIGIN_PROPERTY) == NULL)
 		return;
-	if (m->snapshots.n <= rule.min_snapshots || bf_ice_can_commit(t, &err) != BF_OK)
+	ledgers = bifang_ledgers_releasable(a, table_id, t);
+	if (ledgers != NIL)
+		bf_backlog_add(&b->history, list_length(ledgers), 0,
+					   ((BifangLedger *) linitial(ledgers))->created_at);
+	if (m->snapshots.n <= rule.min_snapshots)
 		return;
 	for (int32_t i = 0; i < m->snapshots.n; i++)
 	{
@@ -179,9 +185,40 @@ bifang_backlog_of(const BifangLakeTable *row, Snapshot snap, BfBacklog *out)
 		add_ledger(out, arena, l, &lake->plan->covered, snap);
 	}
 	if (lake != NULL)
-	{
 		add_logical(out, arena, lake);
-		add_history(out, lake->table);
+	MemoryContextSwitchTo(old);
+	MemoryContextDelete(cxt);
+}
+
+static void
+add_files(BfBacklog *b, BfArena *a, const BifangLake *lake)
+{
+	const BfIceMetadata *m = lake->table->metadata;
+	BifangInputs due = bifang_inputs_of_files(a, lake, BF_REWRITE_DUE, bifang_target_bytes(m), -1);
+
+	for (int i = 0; i < due.n; i++)
+		bf_backlog_add(&b->files, 1, 0, bifang_snapshot_time(bf_ice_ref(m, BF_ICE_BRANCH_MAIN)));
+}
+
+void
+bifang_backlog_add_upkeep(const BifangLakeTable *row, BfBacklog *b)
+{
+	MemoryContext cxt =
+		AllocSetContextCreate(CurrentMemoryContext, "bifang upkeep", ALLOCSET_DEFAULT_SIZES);
+	MemoryContext old = MemoryContextSwitchTo(cxt);
+	BfError err = {0};
+
+	Assert(b->files.rows == 0 && b->history.rows == 0);
+	if (bifang_catalog_there_or_coming(row->id) != NIL)
+	{
+		BfArena *arena = bifang_arena(cxt, "upkeep", BIFANG_ARENA_MAX_METADATA);
+		const BifangLake *lake = bifang_lake_open(cxt, row->metadata_location);
+
+		if (bf_ice_can_commit(lake->table, &err) == BF_OK)
+		{
+			add_files(b, arena, lake);
+			add_history(b, arena, row->id, lake->table);
+		}
 	}
 	MemoryContextSwitchTo(old);
 	MemoryContextDelete(cxt);

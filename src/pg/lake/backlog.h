@@ -15,5 +15,8 @@
  * the earliest or latest that it can have been, so never as younger than the ledger. Raises when
  * the table's metadata can't be read. */
 extern void bifang_backlog_of(const BifangLakeTable *row, Snapshot snap, BfBacklog *out);
+/* Adds what no row waits for, and what takes longer to find: files to write again, history to end.
+ * Nothing of a table that was never inserted into here. */
+extern void bifang_backlog_add_upkeep(const BifangLakeTable *row, BfBacklog *b);
 
 #endif

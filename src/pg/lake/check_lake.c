@@ -184,6 +184,10 @@ check_coverage(BifangCheck *c)
 void
 bifang_check_lake(BifangCheck *c)
 {
+	if (c->n_ledgers > 0 && c->ledgers[0]->released &&
+		c->ledgers[0]->id >= bf_ice_released(c->t.ice->metadata))
+		bifang_check_found(c, "error", bifang_check_ledger_name(c->ledgers[0]->id),
+						   "lost: the table was set back to before it was released");
 	check_files(c);
 	check_twice(c);
 	check_coverage(c);

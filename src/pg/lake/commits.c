@@ -97,6 +97,12 @@ base_name(const char *path)
 }
 
 bool
+bifang_is_manifest(const char *path)
+{
+	return kind_of(base_name(path)) == MANIFEST;
+}
+
+bool
 bifang_is_past_grace(const char *path)
 {
 	const BfHost *host = bifang_host();

@@ -18,5 +18,7 @@ extern List *bifang_files_of_failed_commits(const BifangLakeTable *row, const Bf
 
 /* Is it a file, and has nobody changed it for bifang.garbage_grace? */
 extern bool bifang_is_past_grace(const char *path);
+/* By its name. */
+extern bool bifang_is_manifest(const char *path);
 
 #endif

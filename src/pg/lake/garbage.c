@@ -12,12 +12,12 @@
  * until there is a row that names it, seen here although it is not committed.
  *
  * Files of commits that never came about, and of snapshots that have expired, are found by
- * pg/lake/commits.c, Parquet files by unnamed.c. They wait in the queue, since a running scan may
- * stand at metadata that named them, and for bifang.garbage_grace: other engines and standbys read
- * too, and hold back no horizon. Their age, for which commits.c looks because of commits that still
- * go on, says nothing of this: what a snapshot named for years is garbage only since it expired.
- * Whether something names them is looked at again whenever garbage is removed; what was named
- * meanwhile begins anew.
+ * pg/lake/commits.c, data, delete and offload files by unnamed.c. They wait in the queue, since a
+ * running scan may stand at metadata that named them, and for bifang.garbage_grace: other engines
+ * and standbys read too, and hold back no horizon. Their age, for which commits.c looks because of
+ * commits that still go on, says nothing of this: what a snapshot named for years is garbage only
+ * since it expired. Whether something names them is looked at again whenever garbage is removed;
+ * what was named meanwhile begins anew.
  *
  * What a row of any table names stays, by whatever path it is reached, and so does what lies in
  * directories that are not marked as this database's own (pg/write/owner.h).
@@ -39,7 +39,6 @@
 #include "pg/catalog/cache.h"
 #include "pg/catalog/catalog.h"
 #include "pg/catalog/walls.h"
-#include "pg/lake/commits.h"
 #include "pg/lake/named.h"
 #include "pg/lake/places.h"
 #include "pg/lake/unnamed.h"
@@ -225,6 +224,9 @@ is_orphan(int64 ledger_id, const char *path, bool is_dir, bool *known)
 		const BifangLedger *l = lfirst(lc);
 		const char *named = is_dir ? l->live_dir : l->offload_path;
 
+		/* The file of one that was released after its table was looked at has to wait like others.
+		 */
+		orphan = orphan && (is_dir || !l->released);
 		orphan = orphan && (named == NULL || !bifang_same_file(named, path));
 	}
 	snap = RegisterSnapshot(GetLatestSnapshot());
@@ -276,6 +278,7 @@ typedef struct Search
 	BifangOrphanVisit visit;
 	BifangOrphanVisit unknown; /* garbage.h */
 	void *arg;
+	int64 first; /* ledgers below it were released */
 } Search;
 
 static void
@@ -293,7 +296,7 @@ search(const Search *s, const char *dir)
 		bool ours;
 
 		CHECK_FOR_INTERRUPTS();
-		if (id < 0)
+		if (id < s->first)
 			continue;
 		g.path = psprintf("%s/%s", dir, name);
 		ours = !s->is_dir || is_our_ledger(g.path, s->table_uuid);
@@ -316,7 +319,7 @@ void
 bifang_orphan_ledgers(const char *live_dir, const char *table_uuid, BifangOrphanVisit visit,
 					  void *arg)
 {
-	Search s = {"", true, table_uuid, visit, NULL, arg};
+	Search s = {"", true, table_uuid, visit, NULL, arg, 0};
 
 	search(&s, live_dir);
 }
@@ -325,7 +328,7 @@ void
 bifang_orphan_offloads(const BifangLakeTable *row, const BfIceTable *t, BifangOrphanVisit visit,
 					   BifangOrphanVisit unknown, void *arg)
 {
-	Search s = {".bfo", false, NULL, visit, unknown, arg};
+	Search s = {".bfo", false, NULL, visit, unknown, arg, bf_ice_released(t->metadata)};
 
 	if (bifang_table_is_own(t) && bifang_table_may_remove(t, row->metadata_location))
 		search(&s, bifang_table_offload_dir(t));
@@ -409,8 +412,7 @@ has_waited(const BifangGarbage *g)
 static void
 sweep_commits(Sweep *s, const BifangLakeTable *row, const BfIceTable *t)
 {
-	List *left =
-		list_concat(bifang_files_of_failed_commits(row, t), bifang_unnamed_data_files(row, t));
+	List *left = bifang_unnamed_files(row, t);
 	ListCell *lc;
 
 	foreach (lc, left)

@@ -396,6 +396,7 @@ commit_once(Oid relid, BifangCommitResult *result)
 	Assert(bifang_table_is_locked(c.t.row.id, BIFANG_TABLE_MAINTAIN));
 	c.arena = bifang_arena(c.cxt, "commit", BIFANG_ARENA_MAX_METADATA);
 	ledgers = bifang_catalog_ledgers(c.t.row.id, snap);
+	bifang_ledgers_check_released(ledgers, bf_ice_released(c.t.ice->metadata));
 	deletes = bifang_publish_begin(c.arena, &c.t, snap);
 	collect_files(&c, ledgers);
 	memset(result, 0, sizeof *result);

@@ -73,7 +73,7 @@ lock_and_read(int64 ledger_id, bool wait, bool *sees)
 	snap = RegisterSnapshot(GetLatestSnapshot());
 	latest = bifang_catalog_ledger(ledger_id, snap);
 	UnregisterSnapshot(snap);
-	if (seen == NULL || latest == NULL)
+	if (seen == NULL || latest == NULL || latest->released)
 	{
 		bifang_unlock_ledger(ledger_id);
 		return NULL;

@@ -1,138 +1,112 @@
 /*
- * pg/lake/retention.c: bifang.expire(), which ends snapshots, and bifang.set_property(), by which a
- * table says when commits do so themselves (and what else Iceberg has properties for).
- *
- * Both write a metadata file and move the catalog's pointer in the caller's transaction, under the
- * lock that commits take. Files of what has expired are garbage from then on.
+ * pg/lake/retention.c: bifang.expire() ends snapshots, and then the ledgers that only those needed
+ * (release.h). Files of both are garbage from then on.
  */
 #include "postgres.h"
 
-#include "access/xact.h"
 #include "fmgr.h"
-#include "miscadmin.h"
-#include "utils/builtins.h"
-#include "utils/memutils.h"
-#include "utils/snapmgr.h"
 #include "utils/timestamp.h"
 
 #include "iceberg/commit.h"
-#include "pg/catalog/cache.h"
+#include "pg/lake/amend.h"
 #include "pg/lake/lake.h"
 #include "pg/lake/partitions.h"
 #include "pg/lake/publish.h"
-#include "pg/server/encoding.h"
+#include "pg/lake/release.h"
 #include "pg/server/error.h"
-#include "pg/server/files.h"
-#include "pg/server/host.h"
 #include "pg/server/progress.h"
 
 PG_FUNCTION_INFO_V1(bifang_expire);
-PG_FUNCTION_INFO_V1(bifang_set_property);
 
-#define TRIES 10
 #define DAY_MS INT64CONST(86400000)
 #define MONTH_DAYS 30
-#define OUR_PROPERTIES "bifang."
 
-/* What is done to a table. */
-typedef struct Change
+typedef struct Expiry
 {
 	int64 max_age_ms; /* -1 = as the table says */
 	int32 keep;		  /* 0 = as the table says */
-	BfIceExpired gone;
-	const char *key; /* NULL: snapshots expire */
-	const char *value;
-} Change;
-
-static BfStatus
-make_change(Change *change, BfArena *arena, const BifangTable *t, const char **metadata_path,
-			BfError *err)
-{
-	BfIceExpiry rule;
-
-	if (change->key != NULL)
-		return bf_ice_set_property(arena, t->ice, change->key, change->value, metadata_path, err);
-	(void) bf_ice_expiry(t->ice->metadata, &rule);
-	if (change->max_age_ms >= 0)
-		rule.max_snapshot_age_ms = change->max_age_ms;
-	if (change->keep > 0)
-		rule.min_snapshots = change->keep;
-	return bf_ice_expire(arena, t->ice, &rule, &change->gone, metadata_path, err);
-}
+	TimestampTz started_at;
+	BfIceExpired gone; /* by this try */
+	List *ledgers;	   /* likewise */
+	BfIceExpired sum;  /* of all tables */
+} Expiry;
 
 static void
-log_job(const BifangTable *t, const Change *change, TimestampTz started_at)
+log_job(const Expiry *e, const BifangTable *t, const char *kind, int64 n)
 {
-	BifangJob job = {.kind = "expire", .started_at = started_at, .snapshot_id = -1};
+	BifangJob job = {.kind = kind, .started_at = e->started_at, .files = n, .snapshot_id = -1};
 
-	Assert(change->gone.snapshots > 0 || change->gone.refs > 0);
 	bifang_table_set_job(t, &job);
-	job.files = change->gone.snapshots;
 	bifang_catalog_insert_job(&job);
 }
 
-/* False: the pointer moved meanwhile. *changed: the table is another one. */
-static bool
-change_once(Oid relid, Change *change, bool *changed)
+static const char *
+write_expiry(void *arg, BfArena *a, const BifangTable *t)
 {
-	Snapshot snap = RegisterSnapshot(bifang_work_snapshot());
-	BfArena *arena = bifang_arena(CurrentMemoryContext, "retention", BIFANG_ARENA_MAX_METADATA);
-	TimestampTz started_at = GetCurrentTimestamp();
-	const char *metadata_path;
-	BfIceTable *after;
-	BifangTable t;
+	Expiry *e = arg;
+	const char *path;
+	BfIceExpiry rule;
 	BfError err = {0};
 
-	bifang_table_open(relid, snap, CurrentMemoryContext, &t);
-	Assert(bifang_table_is_locked(t.row.id, BIFANG_TABLE_MAINTAIN));
-	UnregisterSnapshot(snap);
-	bifang_progress_phase(BIFANG_PHASE_METADATA);
-	BIFANG_CHECK(make_change(change, arena, &t, &metadata_path, &err), &err);
-	*changed = metadata_path != NULL;
-	if (!*changed)
-		return true;
-	bifang_remove_on_abort(metadata_path, 0);
-	/* Some properties say how a table is read: one that nobody could read, or change again, is not
-	 * made. */
-	BIFANG_CHECK(bf_ice_load(arena, metadata_path, NULL, &after, &err), &err);
-	BIFANG_CHECK(bf_ice_can_commit(after, &err), &err);
-	t.row.uuid = t.uuid;
-	if (!bifang_catalog_move_pointer(&t.row, metadata_path))
-		return false;
-	if (change->key == NULL)
-		log_job(&t, change, started_at);
-	t.ice = after;
-	bifang_publish_forget(&t);
-	CommandCounterIncrement();
-	return true;
+	(void) bf_ice_expiry(t->ice->metadata, &rule);
+	if (e->max_age_ms >= 0)
+		rule.max_snapshot_age_ms = e->max_age_ms;
+	if (e->keep > 0)
+		rule.min_snapshots = e->keep;
+	BIFANG_CHECK(bf_ice_expire(a, t->ice, &rule, &e->gone, &path, &err), &err);
+	return path;
 }
 
 static void
-change_table(Oid relid, const char *function, Change *change)
+expired(void *arg, const BifangTable *t)
 {
-	int64 table_id = bifang_table_begin_work(relid, function);
-	MemoryContext caller = CurrentMemoryContext;
-	bool changed = false;
-	bool done = false;
+	Expiry *e = arg;
 
-	if (change->key == NULL)
-		bifang_progress_begin(BIFANG_COMMAND_EXPIRE, relid);
-	for (int attempt = 0; !done && attempt < TRIES; attempt++)
-	{
-		MemoryContext cxt =
-			AllocSetContextCreate(caller, "bifang retention", ALLOCSET_DEFAULT_SIZES);
+	Assert(e->gone.snapshots > 0 || e->gone.refs > 0);
+	e->sum.snapshots += e->gone.snapshots;
+	e->sum.refs += e->gone.refs;
+	bifang_publish_forget(t);
+	log_job(e, t, "expire", e->gone.snapshots);
+}
 
-		CHECK_FOR_INTERRUPTS();
-		MemoryContextSwitchTo(cxt);
-		done = change_once(relid, change, &changed);
-		MemoryContextSwitchTo(caller);
-		MemoryContextDelete(cxt);
-	}
-	if (change->key == NULL)
-		bifang_progress_end();
-	if (!done)
-		ereport(ERROR, (errcode(ERRCODE_T_R_SERIALIZATION_FAILURE),
-						errmsg("another engine changed the table in each of %d tries", TRIES)));
+static const char *
+write_release(void *arg, BfArena *a, const BifangTable *t)
+{
+	Expiry *e = arg;
+	const char *path;
+	BfError err = {0};
+
+	e->ledgers = bifang_ledgers_hold(bifang_ledgers_releasable(a, t->row.id, t->ice));
+	if (e->ledgers == NIL)
+		return NULL;
+	BIFANG_CHECK(
+		bf_ice_release(a, t->ice, ((BifangLedger *) llast(e->ledgers))->id + 1, &path, &err), &err);
+	return path;
+}
+
+static void
+released(void *arg, const BifangTable *t)
+{
+	const Expiry *e = arg;
+
+	Assert(e->ledgers != NIL);
+	bifang_ledgers_release(e->ledgers);
+	log_job(e, t, "release", list_length(e->ledgers));
+}
+
+static void
+expire_table(Oid relid, Expiry *e)
+{
+	int64 table_id = bifang_table_begin_work(relid, "bifang.expire()");
+	bool changed;
+
+	e->started_at = GetCurrentTimestamp();
+	bifang_progress_begin(BIFANG_COMMAND_EXPIRE, relid);
+	bifang_progress_phase(BIFANG_PHASE_METADATA);
+	changed = bifang_amend(relid, &(BifangAmendment){write_expiry, expired, e});
+	bifang_progress_phase(BIFANG_PHASE_LEDGERS);
+	changed |= bifang_amend(relid, &(BifangAmendment){write_release, released, e});
+	bifang_progress_end();
 	if (!changed)
 		bifang_unlock_table(table_id, BIFANG_TABLE_MAINTAIN);
 }
@@ -154,8 +128,7 @@ interval_ms(const Interval *i)
 Datum
 bifang_expire(PG_FUNCTION_ARGS)
 {
-	Change change = {.max_age_ms = -1};
-	BfIceExpired sum = {0};
+	Expiry e = {.max_age_ms = -1};
 	List *tables;
 	ListCell *lc;
 	Datum values[2];
@@ -164,46 +137,18 @@ bifang_expire(PG_FUNCTION_ARGS)
 	if (PG_ARGISNULL(0))
 		PG_RETURN_NULL();
 	if (!PG_ARGISNULL(1))
-		change.max_age_ms = interval_ms(PG_GETARG_INTERVAL_P(1));
+		e.max_age_ms = interval_ms(PG_GETARG_INTERVAL_P(1));
 	if (!PG_ARGISNULL(2))
 	{
-		change.keep = PG_GETARG_INT32(2);
-		if (change.keep < 1)
+		e.keep = PG_GETARG_INT32(2);
+		if (e.keep < 1)
 			ereport(ERROR,
 					(errcode(ERRCODE_INVALID_PARAMETER_VALUE), errmsg("keep must be at least 1")));
 	}
 	tables = bifang_tables_of(PG_GETARG_OID(0));
 	foreach (lc, tables)
-	{
-		change.gone = (BfIceExpired){0};
-		change_table(lfirst_oid(lc), "bifang.expire()", &change);
-		sum.snapshots += change.gone.snapshots;
-		sum.refs += change.gone.refs;
-	}
-	values[0] = Int32GetDatum(sum.snapshots);
-	values[1] = Int32GetDatum(sum.refs);
+		expire_table(lfirst_oid(lc), &e);
+	values[0] = Int32GetDatum(e.sum.snapshots);
+	values[1] = Int32GetDatum(e.sum.refs);
 	return bifang_lake_row(fcinfo, values, nulls);
-}
-
-Datum
-bifang_set_property(PG_FUNCTION_ARGS)
-{
-	Change change = {0};
-	List *tables;
-	ListCell *lc;
-
-	if (PG_ARGISNULL(0) || PG_ARGISNULL(1))
-		PG_RETURN_NULL();
-	change.key = bifang_to_utf8(text_to_cstring(PG_GETARG_TEXT_PP(1)));
-	if (!PG_ARGISNULL(2))
-		change.value = bifang_to_utf8(text_to_cstring(PG_GETARG_TEXT_PP(2)));
-	if (change.key[0] == '\0' || strncmp(change.key, OUR_PROPERTIES, strlen(OUR_PROPERTIES)) == 0)
-		ereport(ERROR, (errcode(ERRCODE_INVALID_PARAMETER_VALUE),
-						errmsg("property \"%s\" can't be set", bifang_shown(change.key)),
-						errdetail("Properties that begin with \"%s\" are kept by commits.",
-								  OUR_PROPERTIES)));
-	tables = bifang_tables_of(PG_GETARG_OID(0));
-	foreach (lc, tables)
-		change_table(lfirst_oid(lc), "bifang.set_property()", &change);
-	PG_RETURN_VOID();
 }

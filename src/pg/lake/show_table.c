@@ -45,7 +45,7 @@ without(BfArena *a, const BfRangeSet *ranges, const BfRangeSet *gone)
 static BfCoverage
 lost_entries(BfArena *a, List *ledgers)
 {
-	BfCoverage lost = {0, NULL};
+	BfCoverage lost = {.n = 0};
 	ListCell *lc;
 	BfError err;
 

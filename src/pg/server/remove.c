@@ -159,11 +159,8 @@ is_ours(const char *name, BifangRemoveKind kind)
 	switch (kind)
 	{
 		case BIFANG_REMOVE_LEDGER: return is_ledger_name(name, len);
-		case BIFANG_REMOVE_TABLE: return is_table_name(name, len);
-		case BIFANG_REMOVE_FILE:
-			return ends_in(name, len, ".bfo") || ends_in(name, len, BIFANG_VECTOR_FILE_SUFFIX) ||
-				   ends_in(name, len, ".avro") || ends_in(name, len, ".metadata.json") ||
-				   bifang_is_data_file(name);
+		case BIFANG_REMOVE_TABLE:
+		case BIFANG_REMOVE_FILE: return is_table_name(name, len);
 	}
 	return false;
 }

@@ -32,6 +32,7 @@ int bifang_worker_naptime_s;
 int bifang_worker_launch_interval_s;
 int bifang_worker_settle_age_s;
 int bifang_worker_roll_age_s;
+int bifang_worker_roll_rows;
 int bifang_worker_commit_age_s;
 int bifang_worker_optimize_age_s;
 int bifang_worker_compact_age_s;
@@ -242,6 +243,9 @@ static const Setting settings[] = {
 	{"bifang.worker_roll_age", "Age at which the background worker closes open ledgers.",
 	 "Fuller ones than bifang.ledger_size_max are closed at once.",
 	 WORKER_SECONDS(bifang_worker_roll_age_s, 600, 0)},
+	{"bifang.worker_roll_rows",
+	 "Rows at which the background worker closes a ledger, however young.", NULL,
+	 KB(bifang_worker_roll_rows, 100000000, 1, INT_MAX), .plain = true, .configured = true},
 	{"bifang.worker_commit_age", "Age at which rows are committed to the lake.", NULL,
 	 WORKER_SECONDS(bifang_worker_commit_age_s, 300, 0)},
 	{"bifang.worker_optimize_age", "Age at which committed rows become Parquet.",

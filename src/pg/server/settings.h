@@ -34,6 +34,7 @@ extern int bifang_worker_naptime_s;
 extern int bifang_worker_launch_interval_s;
 extern int bifang_worker_settle_age_s;
 extern int bifang_worker_roll_age_s;
+extern int bifang_worker_roll_rows;
 extern int bifang_worker_commit_age_s;
 extern int bifang_worker_optimize_age_s;
 extern int bifang_worker_compact_age_s;

@@ -116,6 +116,7 @@ call(const Run *r)
 	InitFunctionCallInfoData(*arguments, &info, (short) n, InvalidOid, NULL, NULL);
 	arguments->args[0] = (NullableDatum){ObjectIdGetDatum(r->subject->relid), false};
 	arguments->args[1] = arguments->args[2] = (NullableDatum){(Datum) 0, !f->given};
+	Assert((f->text != NULL) == (f->more[1] == TEXTOID));
 	if (f->text != NULL)
 		arguments->args[2] = (NullableDatum){CStringGetTextDatum(f->text), false};
 	(void) FunctionCallInvoke(arguments);

@@ -30,7 +30,6 @@
 #define SETTLE_BYTES ((int64) 16 << 20)
 /* What one Parquet file is to have. */
 #define OPTIMIZE_BYTES ((int64) 128 << 20)
-#define ROLL_ROWS ((int64) 100000000)
 
 static int64
 seconds(int64 option, int64 setting)
@@ -45,7 +44,7 @@ set_limits(const BifangOptions *o, BfPolicyLimits *l)
 	l->settle_bytes = SETTLE_BYTES;
 	l->roll_age = seconds(o == NULL ? 0 : o->roll_age, bifang_worker_roll_age_s);
 	l->roll_bytes = (int64) bifang_ledger_kb_max * 1024;
-	l->roll_rows = ROLL_ROWS;
+	l->roll_rows = bifang_worker_roll_rows;
 	l->commit_age = seconds(o == NULL ? 0 : o->commit_age, bifang_worker_commit_age_s);
 	l->commit_bytes = (int64) bifang_worker_commit_kb * 1024;
 	l->optimize_age = seconds(o == NULL ? 0 : o->optimize_age, bifang_worker_optimize_age_s);
@@ -140,6 +139,7 @@ look(void *arg)
 		set_limits(&o, &t->limits);
 		l->served = true;
 		bifang_backlog_of(&row, snap, &t->backlog);
+		bifang_backlog_add_upkeep(&row, &t->backlog);
 		warn_of_lag(b, t);
 	}
 	bifang_become_again(before);

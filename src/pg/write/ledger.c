@@ -198,13 +198,16 @@ schema_text(const BfSchema *schema)
 	return copy;
 }
 
-/* A catalog's first ledger begins behind those of one that was dropped. */
+/* A catalog's first ledger begins behind those of one that was dropped, and a table's behind those
+ * that it had in another catalog. */
 static int64
-new_number(void)
+new_number(const BifangTarget *target)
 {
 	int64 id = bifang_catalog_new_ledger_id();
 	int64 last = id == 1 ? bifang_mark_last_ledger() : 0;
 
+	if (id < target->first_ledger)
+		last = Max(last, target->first_ledger - 1);
 	if (last == 0)
 		return id;
 	bifang_catalog_reserve_ledger_ids(last);
@@ -226,6 +229,7 @@ create_ledger(const BifangTarget *target, CommandId cid)
 	l->ns = target->ns;
 	l->table = target->table;
 	l->origin = bifang_catalog_origin();
+	bifang_numbering_begin(l->table_id);
 	for (int attempt = 0;; attempt++)
 	{
 		CHECK_FOR_INTERRUPTS();
@@ -234,7 +238,7 @@ create_ledger(const BifangTarget *target, CommandId cid)
 							errmsg("no free number for a ledger in \"%s\"", target->live_dir)));
 		/* Locked before there is anything to find: whoever meets an unlocked directory without a
 		 * row knows that its transaction is gone. */
-		l->id = new_number();
+		l->id = new_number(target);
 		(void) bifang_lock_ledger(l->id, true);
 		l->live_dir = psprintf("%s/" INT64_FORMAT, target->live_dir, l->id);
 		if (l->in_wal ? !bifang_file_id(l->live_dir, &taken) : make_directory(target, l->live_dir))
@@ -242,6 +246,7 @@ create_ledger(const BifangTarget *target, CommandId cid)
 		bifang_unlock_ledger(l->id);
 	}
 	bifang_catalog_insert_ledger(l, l->in_wal ? schema_text(target->schema) : NULL, cid);
+	bifang_numbering_end(l->table_id);
 	return l;
 }
 

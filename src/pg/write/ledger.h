@@ -34,6 +34,7 @@ typedef struct BifangTarget
 	bool in_wal;			/* its ledgers are all in bifang.tail */
 	bool partitioned;		/* rows of a batch are of one partition */
 	const BfSchema *schema; /* borrowed: the caller's statement */
+	int64 first_ledger;		/* the least id of a new one */
 } BifangTarget;
 
 /* Called before a subtransaction's first change to a writer: what statements of other ones have

@@ -15,6 +15,7 @@
 #define LOCK_LEDGER 0xBF01
 #define LOCK_TABLE 0xBF02
 #define LOCK_UUID 0xBF03
+#define LOCK_NUMBERING 0xBF08
 #define LOCK_WORKER 0xBF04
 #define LOCK_ROWS 0xBF10
 #define LOCK_LANE 0xBF11
@@ -79,6 +80,42 @@ bifang_table_is_unwanted(int64 table_id)
 		return true;
 	LockRelease(&tag, AccessShareLock, false);
 	return false;
+}
+
+static LOCKTAG
+numbering_tag(int64 table_id)
+{
+	LOCKTAG tag = table_tag(table_id);
+
+	tag.locktag_field4 = LOCK_NUMBERING;
+	return tag;
+}
+
+void
+bifang_numbering_begin(int64 table_id)
+{
+	LOCKTAG tag = numbering_tag(table_id);
+
+	(void) LockAcquire(&tag, RowExclusiveLock, false, false);
+}
+
+void
+bifang_numbering_end(int64 table_id)
+{
+	LOCKTAG tag = numbering_tag(table_id);
+
+	LockRelease(&tag, RowExclusiveLock, false);
+}
+
+bool
+bifang_numbering_is_idle(int64 table_id)
+{
+	LOCKTAG tag = numbering_tag(table_id);
+
+	if (LockAcquire(&tag, ShareLock, false, true) == LOCKACQUIRE_NOT_AVAIL)
+		return false;
+	LockRelease(&tag, ShareLock, false);
+	return true;
 }
 
 bool

@@ -63,6 +63,12 @@ extern void bifang_unlatch_row(int64 source, int64 row);
 /* Against two that register one table at once. */
 extern void bifang_lock_uuid(const char *uuid);
 
+/* Around taking a number for a ledger and making its row (objsubid 0xBF08). After a moment at which
+ * nobody is in between, all numbers that were given before have their rows, or never will. */
+extern void bifang_numbering_begin(int64 table_id);
+extern void bifang_numbering_end(int64 table_id);
+extern bool bifang_numbering_is_idle(int64 table_id);
+
 /* To write it: false when somebody has it, or keeps new writers away. */
 extern bool bifang_claim_ledger(int64 ledger_id);
 /* To change its row or to look at its files. */

@@ -72,18 +72,25 @@ bifang_partition_split(const char *text)
 	return is_blank(text) ? NIL : split(text);
 }
 
+/* For messages. */
+typedef struct Element
+{
+	const char *verb;
+	const char *text;
+} Element;
+
 BIFANG_NORETURN static void
-refuse_element(const char *element, const char *why)
+refuse_element(const Element *element, const char *why)
 {
 	ereport(ERROR, (errcode(ERRCODE_INVALID_PARAMETER_VALUE),
-					errmsg("cannot partition by \"%s\": %s", element, why),
+					errmsg("cannot %s by \"%s\": %s", element->verb, element->text, why),
 					errhint("Write a column or one of year(c), month(c), day(c), hour(c), "
 							"bucket(n, c), truncate(n, c).")));
 }
 
 /* An identifier as SQL reads it: quoted, or folded to lower case. */
 static char *
-identifier(const char *element, const char *text)
+identifier(const Element *element, const char *text)
 {
 	const char *start = text + strspn(text, " \t\r\n");
 	const char *end = start + strlen(start);
@@ -118,10 +125,10 @@ is_number(const char *text)
 
 /* The Iceberg spelling of the transform and its column. */
 static const char *
-parse_element(const char *element, char **column)
+parse_element(const Element *element, const char *text, char **column)
 {
-	const char *open = strchr(element, '(');
-	const char *quote = strchr(element, '"');
+	const char *open = strchr(text, '(');
+	const char *quote = strchr(text, '"');
 	const char *close;
 	char *name;
 	size_t len;
@@ -129,10 +136,10 @@ parse_element(const char *element, char **column)
 
 	if (open == NULL || (quote != NULL && quote < open))
 	{
-		*column = identifier(element, element);
+		*column = identifier(element, text);
 		return "identity";
 	}
-	name = identifier(element, pnstrdup(element, (Size) (open - element)));
+	name = identifier(element, pnstrdup(text, (Size) (open - text)));
 	len = strlen(name);
 	close = strrchr(open, ')');
 	if (close == NULL || !is_blank(close + 1))
@@ -190,6 +197,34 @@ is_redundant(const BfIceSpec *spec, const BfIcePartitionField *f)
 	return false;
 }
 
+/* Returns the index of its column. */
+static int32_t
+resolve_element(const BfSchema *schema, const Element *element, const char *text,
+				BfIcePartitionField *f)
+{
+	char *column;
+	BfError err = {0};
+	BfType result;
+	int32_t i;
+
+	f->transform_text = parse_element(element, text, &column);
+	if (bf_transform_parse(f->transform_text, &f->transform, &err) != BF_OK ||
+		f->transform.kind == BF_TRANSFORM_UNKNOWN)
+		refuse_element(element, "no such transform");
+	i = bf_schema_find_name(schema, bifang_to_utf8(column));
+	if (i < 0)
+		ereport(ERROR, (errcode(ERRCODE_UNDEFINED_COLUMN),
+						errmsg("cannot %s by \"%s\": column \"%s\" does not exist", element->verb,
+							   element->text, column)));
+	f->source_id = schema->fields[i].id;
+	if (bf_transform_result_type(f->transform, schema->fields[i].type, &result, &err) != BF_OK)
+		ereport(ERROR, (errcode(ERRCODE_DATATYPE_MISMATCH),
+						errmsg("cannot %s by \"%s\": %s does not take column \"%s\" of type %s",
+							   element->verb, element->text, f->transform_text, column,
+							   bifang_type_text(schema->fields[i].type))));
+	return i;
+}
+
 BfIceSpec *
 bifang_partition_spec(const BfSchema *schema, List *elements)
 {
@@ -199,33 +234,57 @@ bifang_partition_spec(const BfSchema *schema, List *elements)
 	spec->fields = palloc0(sizeof *spec->fields * (Size) Max(list_length(elements), 1));
 	foreach (lc, elements)
 	{
-		const char *element = lfirst(lc);
+		const Element element = {"partition", lfirst(lc)};
 		BfIcePartitionField *f = &spec->fields[spec->n_fields++];
-		char *column;
-		BfError err = {0};
-		BfType result;
-		int32_t i;
 
-		f->transform_text = parse_element(element, &column);
-		if (bf_transform_parse(f->transform_text, &f->transform, &err) != BF_OK ||
-			f->transform.kind == BF_TRANSFORM_UNKNOWN)
-			refuse_element(element, "no such transform");
-		i = bf_schema_find_name(schema, bifang_to_utf8(column));
-		if (i < 0)
-			ereport(ERROR, (errcode(ERRCODE_UNDEFINED_COLUMN),
-							errmsg("cannot partition by \"%s\": column \"%s\" does not exist",
-								   element, column)));
-		f->source_id = schema->fields[i].id;
-		if (bf_transform_result_type(f->transform, schema->fields[i].type, &result, &err) != BF_OK)
-			ereport(ERROR,
-					(errcode(ERRCODE_DATATYPE_MISMATCH),
-					 errmsg("cannot partition by \"%s\": %s does not take column \"%s\" of type %s",
-							element, f->transform_text, column,
-							bifang_type_text(schema->fields[i].type))));
+		(void) resolve_element(schema, &element, element.text, f);
 		if (is_redundant(spec, f))
-			refuse_element(element, "the column is partitioned like that already");
+			refuse_element(&element, "the column is partitioned like that already");
 	}
 	return spec;
+}
+
+/* Takes the word from the end of the text, where something stands before it. */
+static bool
+take_last_word(char *text, const char *word)
+{
+	size_t end = strlen(text);
+	size_t n = strlen(word);
+
+	while (end > 0 && scanner_isspace(text[end - 1]))
+		end--;
+	if (end <= n + strspn(text, " \t\r\n") || strchr(" \t\r\n)\"", text[end - n - 1]) == NULL ||
+		pg_strncasecmp(text + end - n, word, n) != 0)
+		return false;
+	text[end - n] = '\0';
+	return true;
+}
+
+BfIceSortOrder *
+bifang_sort_order(const BfSchema *schema, List *elements)
+{
+	BfIceSortOrder *order = palloc0(sizeof *order);
+	ListCell *lc;
+
+	order->fields = palloc0(sizeof *order->fields * (Size) list_length(elements));
+	foreach (lc, elements)
+	{
+		const Element element = {"sort", lfirst(lc)};
+		BfIceSortField *f = &order->fields[order->n_fields++];
+		char *text = pstrdup(element.text);
+		bool first = take_last_word(text, "first");
+		bool placed = first || take_last_word(text, "last");
+		BfIcePartitionField field;
+
+		if (placed && !take_last_word(text, "nulls"))
+			refuse_element(&element, "NULLS is missing");
+		f->descending = !take_last_word(text, "asc") && take_last_word(text, "desc");
+		f->nulls_first = placed ? first : f->descending;
+		f->column = resolve_element(schema, &element, text, &field);
+		f->transform = field.transform;
+	}
+	Assert(order->n_fields == list_length(elements));
+	return order;
 }
 
 /* Of a column or of a member of structs; cols = NULL: what is around them is NULL. */

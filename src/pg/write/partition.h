@@ -1,6 +1,7 @@
 /*
- * pg/write/partition.h: how SQL writes the partitioning of a lake table.
+ * pg/write/partition.h: how SQL writes the partitioning and the order of a lake table.
  *
+ *   sorted := element [ ASC | DESC ] [ NULLS FIRST | NULLS LAST ]      as in ORDER BY
  *   element := column | transform '(' argument [ ',' argument ] ')'
  *   transform := identity | year | month | day | hour | void | bucket | truncate   (years, ... too)
  *
@@ -15,7 +16,7 @@
 #include "nodes/pg_list.h"
 #include "utils/array.h"
 
-#include "iceberg/transform.h"
+#include "iceberg/sort_order.h"
 
 /* Elements as a List of char *. */
 extern List *bifang_partition_list(ArrayType *elements);
@@ -24,6 +25,7 @@ extern List *bifang_partition_split(const char *text);
 /* The spec over a schema whose field ids are set; palloc'd. Raises for unknown columns, unknown
  * transforms and types that a transform does not take. */
 extern BfIceSpec *bifang_partition_spec(const BfSchema *schema, List *elements);
+extern BfIceSortOrder *bifang_sort_order(const BfSchema *schema, List *elements);
 
 /* The partition of a row: spec->n_fields values, and the same as bytes appended to `key`, equal
  * for equal partitions. Columns of the batch are those of `schema` in its order; a source column

@@ -356,6 +356,7 @@ bifang_table_target(const BifangTable *t)
 	const BfIceSpec *spec = bf_ice_spec(md, md->specs.default_id);
 
 	return (BifangTarget){.table_id = t->row.id,
+						  .first_ledger = bf_ice_first_ledger(t->ice->metadata),
 						  .table_uuid = t->uuid,
 						  .catalog = t->row.catalog,
 						  .ns = t->row.ns,

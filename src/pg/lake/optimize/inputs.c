@@ -17,6 +17,8 @@
 #include "vec/key.h"
 
 #define TARGET_BYTES ((int64) 128 << 20)
+/* What is due is done so many wanted sizes at a time: commits and DELETE wait meanwhile. */
+#define DUE_TARGETS 8
 #define KEY_BYTES_MAX ((size_t) 1 << 20)
 #define ORDER(x, y) (((x) > (y)) - ((x) < (y)))
 
@@ -54,7 +56,9 @@ compare_inputs(const void *a, const void *b)
 		return order != 0 ? order : ORDER(x->file, y->file);
 	}
 	order = ORDER(x->ledger->id, y->ledger->id);
-	return order != 0 ? order : ORDER(x->ranges.ranges[0].first, y->ranges.ranges[0].first);
+	return order != 0
+			   ? order
+			   : ORDER(x->file->log.ranges.ranges[0].first, y->file->log.ranges.ranges[0].first);
 }
 
 static BfStatus
@@ -73,7 +77,7 @@ static BifangInputs
 room_for(const BfIcePlan *plan)
 {
 	return (BifangInputs){
-		palloc_extended(sizeof(BifangInput) * (Size) plan->n_files, MCXT_ALLOC_HUGE), 0};
+		.all = palloc_extended(sizeof(BifangInput) * (Size) plan->n_files, MCXT_ALLOC_HUGE)};
 }
 
 static void
@@ -131,7 +135,9 @@ bifang_inputs_of_log(BfArena *a, const BifangLake *lake, const List *ledgers)
 	for (int32_t i = 0; i < plan->n_files; i++)
 	{
 		const BfIceDataFile *f = &plan->files[i];
+		BifangInput *input = &inputs.all[inputs.n];
 		BfRangeSet left;
+		BfRangeSet lost;
 
 		CHECK_FOR_INTERRUPTS();
 		if (!f->logical)
@@ -140,9 +146,13 @@ bifang_inputs_of_log(BfArena *a, const BifangLake *lake, const List *ledgers)
 										  bf_coverage_of(&plan->covered_parquet, f->log.ledger_id),
 										  &left, &err),
 					 &err);
-		if (left.n > 0)
-			inputs.all[inputs.n++] =
-				(BifangInput){.file = f, .ledger = find_ledger(ledgers, f), .ranges = left};
+		if (left.n == 0)
+			continue;
+		*input = (BifangInput){.file = f, .ledger = find_ledger(ledgers, f)};
+		lost = bifang_ledger_lost(a, input->ledger);
+		BIFANG_CHECK(bf_rangeset_subtract(a, &left, &lost, &input->ranges, &err), &err);
+		inputs.lost += bf_rangeset_count(&left) - bf_rangeset_count(&input->ranges);
+		inputs.n++;
 	}
 	sort_inputs(a, &inputs);
 	return inputs;
@@ -219,6 +229,7 @@ bifang_inputs_of_files(BfArena *a, const BifangLake *lake, BfRewrite rewrite, in
 		rewrite, target_bytes, GetCurrentTimestamp() - bifang_worker_compact_age_s * USECS_PER_SEC};
 	BifangInputs inputs = candidates(lake, rewrite);
 	BifangTimes times;
+	int64 room = rewrite == BF_REWRITE_DUE ? DUE_TARGETS * target_bytes : PG_INT64_MAX;
 	int n_chosen = 0;
 
 	sort_inputs(a, &inputs);
@@ -229,9 +240,12 @@ bifang_inputs_of_files(BfArena *a, const BifangLake *lake, BfRewrite rewrite, in
 		n = bifang_inputs_partition(&inputs, start);
 		choose_files(&rule, &times, fresh, &inputs.all[start], n);
 	}
-	for (int i = 0; i < inputs.n; i++)
+	for (int i = 0; i < inputs.n && room > 0; i++)
 		if (inputs.all[i].file != NULL)
+		{
+			room -= inputs.all[i].file->file_size;
 			inputs.all[n_chosen++] = inputs.all[i];
+		}
 	inputs.n = n_chosen;
 	return inputs;
 }

@@ -17,8 +17,8 @@ typedef struct BifangInput
 {
 	const BfIceDataFile *file;	/* borrowed from the lake's plan */
 	const BifangLedger *ledger; /* NULL: a data file */
-	BfRangeSet ranges;
-	BfView partition; /* spec and values as bytes (vec/key.h) */
+	BfRangeSet ranges;			/* that can be read; perhaps none */
+	BfView partition;			/* spec and values as bytes (vec/key.h) */
 } BifangInput;
 
 /* By partition, and in each in the order in which rows came. */
@@ -26,6 +26,7 @@ typedef struct BifangInputs
 {
 	BifangInput *all;
 	int n;
+	int64 lost; /* entries that they name and bifang.repair() has given up */
 } BifangInputs;
 
 /* `ledgers` are the table's, by id. */

@@ -28,6 +28,7 @@
 #include "pg/lake/lake.h"
 #include "pg/lake/partitions.h"
 #include "pg/lake/publish.h"
+#include "pg/lake/release.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/files.h"
@@ -98,6 +99,8 @@ static void
 commit_log(Optimize *o)
 {
 	const BifangPass *p = &o->log;
+	const BfIceLedgerFacts ledgers = {bifang_ledgers_ended(o->arena, o->t.row.id, o->t.ice),
+									  p->inputs.lost};
 	const char **moved = palloc_extended(sizeof *moved * (Size) p->n_done, MCXT_ALLOC_HUGE);
 	BfError err = {0};
 	BfStatus status;
@@ -106,7 +109,7 @@ commit_log(Optimize *o)
 	for (int i = 0; i < p->n_done; i++)
 		moved[i] = p->done[i]->path;
 	status = bf_ice_commit_moved(o->arena, o->t.ice, p->files, p->n_files, moved, p->n_done,
-								 &o->metadata_path, &o->snapshot_id, &err);
+								 &ledgers, &o->metadata_path, &o->snapshot_id, &err);
 	if (status == BF_ERR_CONFLICT)
 		refuse_conflict(o, &err);
 	BIFANG_CHECK(status, &err);

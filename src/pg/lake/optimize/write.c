@@ -6,6 +6,7 @@
  */
 #include "pg/lake/optimize/internal.h"
 
+#include "access/xact.h"
 #include "miscadmin.h"
 #include "utils/memutils.h"
 
@@ -173,7 +174,7 @@ copy_inputs(BifangPass *p, const BifangInput *inputs, int n, Output *o)
 
 		if (list_member_ptr(p->damaged, l))
 			continue;
-		if (copy_rows(p, &inputs[i], o, &err) != BF_OK)
+		if ((l == NULL || inputs[i].ranges.n > 0) && copy_rows(p, &inputs[i], o, &err) != BF_OK)
 		{
 			if (l == NULL || !bifang_ledger_is_damaged(l, &err))
 				bifang_report(&err);
@@ -246,6 +247,8 @@ bifang_pass_write(BifangPass *p)
 	Assert(p->n_done == 0 && p->n_files == 0);
 	if (inputs->n == 0)
 		return;
+	/* Garbage waits for transactions that had their id when it was found. */
+	(void) GetTopTransactionId();
 	of_log = inputs->all[0].ledger != NULL;
 	bifang_layout_of(p->arena, t, !of_log && t->metadata->format_version >= 3, &p->layout);
 	for (int i = 0; i < inputs->n; i++)

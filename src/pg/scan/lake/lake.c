@@ -59,6 +59,8 @@ pin_ledgers(BifangWorklist *w, int64 table_id)
 	List *ledgers = bifang_catalog_read_ledgers(table_id, w->snap);
 	ListCell *lc;
 
+	bifang_ledgers_check_released(ledgers,
+								  bf_ice_released(bifang_lake_work(w)->point.table->metadata));
 	pins->ledgers =
 		palloc_extended((Size) (list_length(ledgers) + 1) * sizeof *pins->ledgers, MCXT_ALLOC_HUGE);
 	foreach (lc, ledgers)
