@@ -59,7 +59,12 @@ enum
 const char *
 bifang_catalog_origin(void)
 {
-	return psprintf(UINT64_FORMAT "/%u", GetSystemIdentifier(), MyDatabaseId);
+	static char origin[40];
+
+	Assert(OidIsValid(MyDatabaseId));
+	if (origin[0] == '\0')
+		snprintf(origin, sizeof origin, UINT64_FORMAT "/%u", GetSystemIdentifier(), MyDatabaseId);
+	return origin;
 }
 
 static BifangLedger *
@@ -178,8 +183,20 @@ ledger_set_end(const Ends *e, BifangLedger *l, Snapshot snap, bool reader)
 void
 bifang_catalog_ledger_ends(BifangLedger *l, Snapshot snap)
 {
-	Ends ends = open_ends();
+	Ends ends;
 
+	if (l->in_wal)
+	{
+		BifangTailEnd tail = {0, 0};
+
+		ends.tail = bifang_tail_open();
+		(void) bifang_tail_end(ends.tail, l->id, 0, snap, false, &tail);
+		bifang_tail_close(ends.tail);
+		l->end_entry = tail.entry;
+		l->tail_bytes = tail.bytes;
+		return;
+	}
+	ends = open_ends();
 	ledger_set_end(&ends, l, snap, false);
 	close_ends(&ends);
 }
@@ -278,7 +295,7 @@ bifang_catalog_all_ledgers(Snapshot snap)
 }
 
 List *
-bifang_catalog_ledger_versions(int64 ledger_id, bool *settled)
+bifang_catalog_ledger_versions(int64 ledger_id)
 {
 	Relation rel = bifang_rows_open("ledger", AccessShareLock);
 	List *result = NIL;
@@ -288,17 +305,43 @@ bifang_catalog_ledger_versions(int64 ledger_id, bool *settled)
 	HeapTuple tuple;
 
 	InitDirtySnapshot(dirty);
-	*settled = true;
 	bifang_rows_key_int8(&key, LEDGER_ID, ledger_id);
 	rows = bifang_rows_begin(rel, "ledger_pkey", &dirty, 1, &key);
 	while (HeapTupleIsValid(tuple = bifang_rows_next(&rows)))
-	{
-		*settled &= !TransactionIdIsValid(dirty.xmin) && !TransactionIdIsValid(dirty.xmax);
 		result = lappend(result, ledger_from_tuple(rel, tuple));
-	}
 	bifang_rows_end(&rows);
 	table_close(rel, AccessShareLock);
 	return result;
+}
+
+BifangLedger *
+bifang_catalog_ledger_at_rest(int64 ledger_id)
+{
+	static BifangRowHint hint;
+	Relation rel = bifang_rows_open("ledger", AccessShareLock);
+	BifangLedger *l;
+	SnapshotData dirty;
+	HeapTuple tuple;
+
+	InitDirtySnapshot(dirty);
+	tuple = bifang_rows_at(rel, hint, &dirty);
+	l = tuple != NULL ? ledger_from_tuple(rel, tuple) : NULL;
+	if (l == NULL || l->id != ledger_id)
+	{
+		ScanKeyData key;
+		BifangRows rows;
+
+		bifang_rows_key_int8(&key, LEDGER_ID, ledger_id);
+		rows = bifang_rows_begin(rel, "ledger_pkey", &dirty, 1, &key);
+		tuple = bifang_rows_next(&rows);
+		l = tuple != NULL ? ledger_from_tuple(rel, tuple) : NULL;
+		if (l != NULL)
+			hint = bifang_rows_hint(&rows);
+		bifang_rows_end(&rows);
+	}
+	table_close(rel, AccessShareLock);
+	return l == NULL || TransactionIdIsValid(dirty.xmin) || TransactionIdIsValid(dirty.xmax) ? NULL
+																							 : l;
 }
 
 List *

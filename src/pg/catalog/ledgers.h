@@ -57,9 +57,10 @@ extern List *bifang_catalog_open_ledgers(int64 table_id, Snapshot snap);
 extern BifangLedger *bifang_catalog_ledger(int64 ledger_id, Snapshot snap);
 
 /* Every version of the ledger's row that counts or may come to count, without ends, as of now: one
- * that a running transaction made, one that it replaced or deleted. *settled: no other transaction
- * is at it. */
-extern List *bifang_catalog_ledger_versions(int64 ledger_id, bool *settled);
+ * that a running transaction made, one that it replaced or deleted. */
+extern List *bifang_catalog_ledger_versions(int64 ledger_id);
+/* The ledger as of now, without ends; NULL where there is none, or another transaction is at it. */
+extern BifangLedger *bifang_catalog_ledger_at_rest(int64 ledger_id);
 /* Fills in the ends of a ledger that was read without. */
 extern void bifang_catalog_ledger_ends(BifangLedger *l, Snapshot snap);
 /* Ids of open ledgers of the table, those included that running transactions are making. */

@@ -22,12 +22,14 @@ bifang_import_options_get(List *options, BifangOptions *io)
 void
 bifang_server_options_get(Oid serverid, BifangOptions *out)
 {
+	static BifangOptions defaults;
 	ForeignServer *server = GetForeignServer(serverid);
 
-	memset(out, 0, sizeof *out);
+	if (defaults.format == NULL)
+		bifang_option_defaults(BIFANG_ON_SERVER | BIFANG_ON_TABLE, &defaults);
+	*out = defaults;
 	out->serverid = serverid;
 	out->userid = GetUserId();
-	bifang_option_defaults(BIFANG_ON_SERVER | BIFANG_ON_TABLE, out);
 	bifang_option_take(server->options, BIFANG_ON_SERVER, out);
 	out->remote_catalog = out->catalog_host != NULL;
 	out->own_dirs = out->warehouse != NULL || out->live_dir != NULL || out->location_map != NULL;

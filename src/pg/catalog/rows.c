@@ -27,6 +27,7 @@
 
 #include "pg/server/encoding.h"
 #include "pg/server/roles.h"
+#include "pg/server/version.h"
 
 /* Ids of what the extension's tables are called, as long as nothing is said of changes. */
 #define RELIDS_MAX 48
@@ -89,7 +90,7 @@ bifang_rows_relid(const char *name)
 	Oid relid;
 
 	for (int i = 0; i < n_relids; i++)
-		if (strcmp(relids[i].name, name) == 0)
+		if (relids[i].name[0] == name[0] && strcmp(relids[i].name, name) == 0)
 			return relids[i].relid;
 	if (!told)
 	{
@@ -222,6 +223,43 @@ bifang_rows_end(BifangRows *r)
 		systable_endscan_ordered(r->scan);
 	if (r->close_index)
 		index_close(r->index, AccessShareLock);
+}
+
+BifangRowHint
+bifang_rows_hint(const BifangRows *r)
+{
+	Assert(TTS_IS_BUFFERTUPLE(r->scan->slot));
+	return (BifangRowHint){r->scan->slot->tts_tid,
+						   ((BufferHeapTupleTableSlot *) r->scan->slot)->buffer};
+}
+
+/* Only while its page is in that buffer: VACUUM may have cut it off the file. */
+HeapTuple
+bifang_rows_at(Relation rel, BifangRowHint hint, Snapshot snap)
+{
+	OffsetNumber offset = hint.tid.ip_posid;
+	HeapTuple copy = NULL;
+	Page page;
+
+	if (hint.buffer == InvalidBuffer ||
+		!ReadRecentBuffer(bifang_relation_file(rel), MAIN_FORKNUM,
+						  ItemPointerGetBlockNumber(&hint.tid), hint.buffer))
+		return NULL;
+	LockBuffer(hint.buffer, BUFFER_LOCK_SHARE);
+	page = BufferGetPage(hint.buffer);
+	if (offset <= PageGetMaxOffsetNumber(page) && ItemIdIsNormal(PageGetItemId(page, offset)))
+	{
+		ItemId item = PageGetItemId(page, offset);
+		HeapTupleData tuple = {.t_len = ItemIdGetLength(item),
+							   .t_self = hint.tid,
+							   .t_tableOid = RelationGetRelid(rel),
+							   .t_data = (HeapTupleHeader) PageGetItem(page, item)};
+
+		if (HeapTupleSatisfiesVisibility(&tuple, snap, hint.buffer))
+			copy = heap_copytuple(&tuple);
+	}
+	UnlockReleaseBuffer(hint.buffer);
+	return copy;
 }
 
 struct BifangInserter

@@ -13,6 +13,7 @@
 
 #include "access/genam.h"
 #include "access/htup_details.h"
+#include "storage/buf.h"
 #include "storage/lockdefs.h"
 #include "utils/rel.h"
 
@@ -57,6 +58,19 @@ extern HeapTuple bifang_rows_next(BifangRows *r);
 /* From the end of the index; not mixed with the other direction. */
 extern HeapTuple bifang_rows_previous(BifangRows *r);
 extern void bifang_rows_end(BifangRows *r);
+
+/* Where a row was when it was found last: who wants the same one in each transaction looks there
+ * before asking an index. A hint only; all zero = none. */
+typedef struct BifangRowHint
+{
+	ItemPointerData tid;
+	Buffer buffer;
+} BifangRowHint;
+
+/* Of the scan's current row. */
+extern BifangRowHint bifang_rows_hint(const BifangRows *r);
+/* A copy of the row that the snapshot shows there, or NULL. It may be any row of the table. */
+extern HeapTuple bifang_rows_at(Relation rel, BifangRowHint hint, Snapshot snap);
 
 extern void bifang_rows_insert(Relation rel, Datum *values, bool *nulls);
 /* Visible to commands after `cid`, which may be older than the current one: a statement's rows are

@@ -77,14 +77,40 @@ lake_path(const char *location)
 	return path != NULL ? path : bifang_local_path(location, "metadata location of a lake table");
 }
 
+/* Fills in the rest of t, if this is the row of a table of its name. */
+static bool
+take_table(Relation rel, HeapTuple tuple, BifangLakeTable *t)
+{
+	Datum values[TABLES_NATTS];
+	bool nulls[TABLES_NATTS];
+	char *type;
+
+	bifang_rows_read(rel, tuple, TABLES_NATTS, values, nulls);
+	type = bifang_rows_text(values, nulls, TABLES_TYPE);
+	if ((type != NULL && strcmp(type, "TABLE") != 0) ||
+		strcmp(bifang_rows_text(values, nulls, TABLES_NAME), t->name) != 0 ||
+		strcmp(bifang_rows_text(values, nulls, TABLES_NAMESPACE), t->ns) != 0 ||
+		strcmp(bifang_rows_text(values, nulls, TABLES_CATALOG), t->catalog) != 0)
+		return false;
+	if (nulls[BIFANG_SLOT(TABLES_LOCATION)])
+		ereport(ERROR, (errcode(ERRCODE_DATA_CORRUPTED),
+						errmsg("catalog row of lake table %s.%s has no metadata location", t->ns,
+							   t->name)));
+	t->metadata_location = lake_path(bifang_rows_text(values, nulls, TABLES_LOCATION));
+	t->id = DatumGetInt64(values[BIFANG_SLOT(TABLES_ID)]);
+	t->uuid = bifang_rows_text(values, nulls, TABLES_UUID);
+	return true;
+}
+
 bool
 bifang_catalog_find_table(const char *catalog, const BifangOptions *o, Snapshot snap,
 						  BifangLakeTable *out)
 {
+	static BifangRowHint hint;
 	Relation rel;
 	BifangRows rows;
 	HeapTuple tuple;
-	bool found = false;
+	bool found;
 
 	out->catalog = pstrdup(catalog);
 	out->ns = pstrdup(o->ns);
@@ -94,27 +120,17 @@ bifang_catalog_find_table(const char *catalog, const BifangOptions *o, Snapshot 
 	out->uuid = NULL;
 
 	rel = bifang_rows_open("iceberg_tables", AccessShareLock);
-	rows = begin_table_scan(rel, catalog, o->ns, o->table, snap);
-	while (!found && HeapTupleIsValid(tuple = bifang_rows_next(&rows)))
+	tuple = bifang_rows_at(rel, hint, snap);
+	found = tuple != NULL && take_table(rel, tuple, out);
+	if (!found)
 	{
-		Datum values[TABLES_NATTS];
-		bool nulls[TABLES_NATTS];
-		char *type;
-
-		bifang_rows_read(rel, tuple, TABLES_NATTS, values, nulls);
-		type = bifang_rows_text(values, nulls, TABLES_TYPE);
-		if (type != NULL && strcmp(type, "TABLE") != 0)
-			continue;
-		if (nulls[BIFANG_SLOT(TABLES_LOCATION)])
-			ereport(ERROR, (errcode(ERRCODE_DATA_CORRUPTED),
-							errmsg("catalog row of lake table %s.%s has no metadata location",
-								   o->ns, o->table)));
-		out->metadata_location = lake_path(bifang_rows_text(values, nulls, TABLES_LOCATION));
-		out->id = DatumGetInt64(values[BIFANG_SLOT(TABLES_ID)]);
-		out->uuid = bifang_rows_text(values, nulls, TABLES_UUID);
-		found = true;
+		rows = begin_table_scan(rel, catalog, o->ns, o->table, snap);
+		while (!found && HeapTupleIsValid(tuple = bifang_rows_next(&rows)))
+			found = take_table(rel, tuple, out);
+		if (found)
+			hint = bifang_rows_hint(&rows);
+		bifang_rows_end(&rows);
 	}
-	bifang_rows_end(&rows);
 	table_close(rel, AccessShareLock);
 	return found;
 }

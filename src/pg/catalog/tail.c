@@ -43,6 +43,13 @@ typedef struct Tail
 	char name[64];
 } Tail;
 
+/* The row that this backend wrote last, whatever became of it. */
+static struct
+{
+	int64 ledger_id;
+	int64 end;
+} written;
+
 /* Writing ------------------------------------------------------------------------------------- */
 
 void
@@ -67,6 +74,8 @@ bifang_catalog_insert_tail(int64 ledger_id, int64 table_id, int64 first, int64 e
 		TimestampTzGetDatum(Max(GetCurrentTimestamp(), (newest_ms - EPOCH_MS) * 1000));
 	bifang_rows_insert_at(rel, values, nulls, cid);
 	pfree(bytes);
+	written.ledger_id = ledger_id;
+	written.end = end;
 	if (IsolationIsSerializable())
 	{
 		Relation append = bifang_rows_open("append", RowExclusiveLock);
@@ -124,9 +133,9 @@ keys_behind(ScanKey keys, int64 ledger_id, int64 entry)
 						   F_INT8GT, Int64GetDatum(entry));
 }
 
-bool
-bifang_tail_end(BifangTailRel t, int64 ledger_id, int64 files_entry, Snapshot snap, bool reader,
-				BifangTailEnd *out)
+static bool
+last_row(BifangTailRel t, int64 ledger_id, int64 files_entry, Snapshot snap, bool reader,
+		 BifangTailEnd *out)
 {
 	ScanKeyData keys[2];
 	BifangRows rows;
@@ -150,6 +159,17 @@ bifang_tail_end(BifangTailRel t, int64 ledger_id, int64 files_entry, Snapshot sn
 	}
 	bifang_rows_end(&rows);
 	return found;
+}
+
+/* The index hands over all that matches on its page, some hundred rows; so those are asked for
+ * first that end where this backend's last one did, or behind it. */
+bool
+bifang_tail_end(BifangTailRel t, int64 ledger_id, int64 files_entry, Snapshot snap, bool reader,
+				BifangTailEnd *out)
+{
+	return (written.ledger_id == ledger_id && written.end > files_entry &&
+			last_row(t, ledger_id, written.end - 1, snap, reader, out)) ||
+		   last_row(t, ledger_id, files_entry, snap, reader, out);
 }
 
 /* Reading ------------------------------------------------------------------------------------- */

@@ -219,7 +219,9 @@ bifang_catalog_of(const BifangOptions *o)
 	char *own = o->names_catalog ? NULL : own_by_name(o->serverid);
 
 	Assert(OidIsValid(o->serverid) && !o->remote_catalog);
-	return bifang_catalog_named(o, own != NULL ? own : o->catalog_name);
+	if (own != NULL)
+		return (BifangCatalog){.name = own, .standing = BIFANG_CATALOG_OWN, .owner = o->serverid};
+	return bifang_catalog_named(o, o->catalog_name);
 }
 
 static void

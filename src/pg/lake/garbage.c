@@ -212,12 +212,11 @@ is_orphan(int64 ledger_id, const char *path, bool is_dir, bool *known)
 	Snapshot snap;
 	List *versions;
 	ListCell *lc;
-	bool settled;
 	bool orphan = true;
 
 	if (!bifang_lock_ledger(ledger_id, false))
 		return false;
-	versions = bifang_catalog_ledger_versions(ledger_id, &settled);
+	versions = bifang_catalog_ledger_versions(ledger_id);
 	*known = versions != NIL;
 	foreach (lc, versions)
 	{

@@ -55,6 +55,12 @@ bifang_scan_path(PlannerInfo *root, RelOptInfo *rel, double rows, Cost startup, 
 #define bifang_lock_held(tag, mode) LockHeldByMe(tag, mode)
 #endif
 
+#if PG_VERSION_NUM >= 160000
+#define bifang_relation_file(rel) ((rel)->rd_locator)
+#else
+#define bifang_relation_file(rel) ((rel)->rd_node)
+#endif
+
 /* Is order by this collation that of bytes? */
 #if PG_VERSION_NUM >= 180000
 #define bifang_collation_is_c(collation) (pg_newlocale_from_collation(collation)->collate_is_c)

@@ -124,17 +124,14 @@ static BifangLedger *
 claim_ledger(const BifangTarget *target, int64 ledger_id)
 {
 	BifangLedger *l;
-	List *versions;
 	bool good;
 
 	if (!bifang_claim_ledger(ledger_id))
 		return NULL;
 	/* Somebody may be closing it, who needs its lock no more. */
-	versions = bifang_catalog_ledger_versions(ledger_id, &good);
-	good &= list_length(versions) == 1;
-	l = good ? linitial(versions) : NULL;
-	good &= l != NULL && l->state == BIFANG_LEDGER_OPEN && l->table_id == target->table_id &&
-			strcmp(l->origin, bifang_catalog_origin()) == 0;
+	l = bifang_catalog_ledger_at_rest(ledger_id);
+	good = l != NULL && l->state == BIFANG_LEDGER_OPEN && l->table_id == target->table_id &&
+		   strcmp(l->origin, bifang_catalog_origin()) == 0;
 	if (good)
 	{
 		/* The previous holder is visible now: it left the list of running transactions before it

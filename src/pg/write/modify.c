@@ -30,8 +30,10 @@
 #include "pg/server/version.h"
 #include "pg/write/groups.h"
 #include "pg/write/table.h"
+#include "vec/fill.h"
 
 #define BATCH_BYTES_MAX ((size_t) 1 << 20) /* of strings; a larger row makes a batch of its own */
+#define FEW_ROWS 16
 #define MODIFY_ARENA_MAX ((size_t) 4 << 30)
 
 /* A statement that writes a table. */
@@ -320,6 +322,24 @@ refuse_meta(const BifangModify *m, TupleTableSlot *slot)
 				 errdetail("The column tells where a row is kept.")));
 }
 
+/* Room for a few rows: clearing that for a full batch takes longer than a small transaction. */
+static BfStatus
+new_batch(BifangModify *m, BfError *err)
+{
+	BF_TRY(bf_batch_new(m->arena, NULL, 0, &m->batch, err));
+	BF_NEW(m->arena, m->batch->cols, m->n_cols, err);
+	m->batch->n_cols = m->n_cols;
+	for (int i = 0; i < m->n_cols; i++)
+	{
+		const BfField *f = m->cols[i].field;
+
+		BF_TRY(bf_vector_init_field(
+			m->arena, &m->batch->cols[i], f,
+			bf_type_storage(f->type) == BF_STORE_NESTED ? BF_BATCH_ROWS : FEW_ROWS, err));
+	}
+	return BF_OK;
+}
+
 static void
 add_row(BifangModify *m, TupleTableSlot *slot)
 {
@@ -328,8 +348,12 @@ add_row(BifangModify *m, TupleTableSlot *slot)
 	MemoryContext old;
 
 	if (m->batch == NULL)
-		BIFANG_CHECK(bf_batch_new(m->arena, m->target.schema->fields, m->n_cols, &m->batch, &err),
-					 &err);
+		BIFANG_CHECK(new_batch(m, &err), &err);
+	else if (m->n_rows == FEW_ROWS)
+		for (int i = 0; i < m->n_cols; i++)
+			if (m->batch->cols[i].storage != BF_STORE_NESTED)
+				BIFANG_CHECK(bf_fill_reserve(m->arena, &m->batch->cols[i], BF_BATCH_ROWS, &err),
+							 &err);
 	if (m->writer == NULL && bifang_modify_before_rows != NULL &&
 		!bifang_writer_exists(m->target.table_id))
 		bifang_modify_before_rows(m->relid, &m->table);
