@@ -189,6 +189,13 @@ isolation: stage ## Isolation tests
 tap: stage ## TAP tests: restarts, crashes, two servers
 	@test/tap.sh
 
+.PHONY: faults soak
+faults: stage ## EIO, ENOSPC, kill -9 and a power failure at every file call of a table's life
+	@BIFANG_FAULT_STRIDE=1 test/tap.sh test/tap/t/052_faults.pl
+
+soak: stage ## Writers, readers and the worker, with a kill -9 every minute (MINUTES=30)
+	@BIFANG_SOAK_MINUTES=$(or $(MINUTES),30) test/tap.sh test/tap/t/053_soak.pl
+
 .PHONY: diff
 diff: stage ## Predicates on foreign tables and heap twins (DIFF_SEED=n DIFF_N=n DIFF_MODES=all)
 	@test/diff/run.sh

@@ -3,7 +3,7 @@
 #   SECONDS_EACH=5 TURNS=3 CLIENTS="1 4 16" test/bench/small_commits.sh
 # prints transactions per second of both and the ratio, of the median turns: of single rows by numbers of
 # clients, of 1000 rows; then what nine aggregates over COMMITS (30000) unsettled commits of ten rows take.
-# The server is of an ordinary build, with its own settings but for TAIL_LIMIT (8kB).
+# The server is of an ordinary build, with its own settings but for STORAGE (wal).
 . "$(dirname "$0")/../lib.sh"
 
 seconds=${SECONDS_EACH:-5}
@@ -15,7 +15,7 @@ trap '"$ROOT/test/server.sh" drop bench >/dev/null; rm -rf "$dir"' EXIT
 sql() { "$PGBIN/psql" -X -A -t -q -U postgres -d postgres -v ON_ERROR_STOP=1 -c "$1"; }
 
 sql "CREATE EXTENSION bifang_fdw; CREATE SERVER lake FOREIGN DATA WRAPPER bifang_fdw"
-sql "ALTER DATABASE postgres SET bifang.tail_limit = '${TAIL_LIMIT:-8kB}'"
+sql "ALTER DATABASE postgres SET bifang.log_storage = '${STORAGE:-wal}'"
 sql "ALTER SYSTEM SET max_wal_size = '8GB'"
 sql "SELECT pg_reload_conf()" >/dev/null
 for t in lake heap; do

@@ -6,6 +6,7 @@ use strict;
 use warnings;
 use Exporter 'import';
 use IPC::Run;
+use Time::HiRes qw(sleep);
 use PostgreSQL::Test::Cluster;
 use PostgreSQL::Test::Utils;
 use Test::More;
@@ -80,7 +81,7 @@ sub start_forgetful
 {
 	my ($node, $dir) = @_;
 	local %ENV = (%ENV, LD_PRELOAD => "$dir/forget.so", FORGET_ROOT => $node->data_dir . '/bifang', FORGET_SHADOW => "$dir/shadow",
-		FORGET_LOG => "$dir/calls", FORGET_FAIL => "$dir/fail");
+		FORGET_LOG => "$dir/calls", FORGET_FAIL => "$dir/fail", FORGET_FAULT => "$dir/fault");
 
 	$node->start;
 	return;

@@ -1,5 +1,5 @@
 /*
- * Preloaded into a server by 016_durable.pl: it keeps what a power failure would leave of the files
+ * Preloaded into a server by Lake.pm: it keeps what a power failure would leave of the files
  * under one directory, and writes down in which order files are synced, named and removed.
  *
  *   FORGET_ROOT     the directory that is watched; links resolved
@@ -12,6 +12,13 @@
  *   FORGET_FAIL     a file that holds the end of a path: syncs of files and directories whose
  * path ends so fail with EIO while it is there
  *
+ *   FORGET_FAULT    a file that holds "<n> <errno>": of each new process the n-th call under the
+ * root fails so, and is a line "<pid> fault <call> <path>". With errno 0 the process is killed
+ * there. Calls that only read count for EIO alone
+ *
+ * The disk is not troubled: the shadow is all that a sync is good for. What is removed is kept
+ * beside it, so that no inode comes twice.
+ *
  * A call that fails leaves no trace.
  */
 #define _GNU_SOURCE
@@ -20,6 +27,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
+#include <signal.h>
 #include <stdarg.h>
 #include <stdbool.h>
 #include <stdio.h>
@@ -78,7 +86,7 @@ fill_bytes(FILE *out, int fd, const char *path)
 	ssize_t n;
 
 	(void) path;
-	while ((n = pread(fd, buf, sizeof buf, pos)) > 0)
+	while ((n = syscall(SYS_pread64, fd, buf, sizeof buf, pos)) > 0)
 	{
 		if (fwrite(buf, 1, (size_t) n, out) != (size_t) n)
 			abort();
@@ -89,7 +97,7 @@ fill_bytes(FILE *out, int fd, const char *path)
 static void
 fill_names(FILE *out, int fd, const char *path)
 {
-	DIR *d = opendir(path);
+	DIR *d = fdopendir((int) syscall(SYS_openat, AT_FDCWD, path, O_RDONLY | O_DIRECTORY));
 	struct dirent *e;
 	struct stat st;
 
@@ -167,6 +175,119 @@ must_fail(int fd)
 	return true;
 }
 
+/* ---- the n-th call ---- */
+
+typedef enum Effect
+{
+	READS,
+	WRITES,
+	IS_DONE /* no call, but the moment after one */
+} Effect;
+
+/* True: the call fails, errno says how. */
+static bool
+fault(const char *call, const char *path, Effect effect)
+{
+	static pid_t pid;
+	static int left, error;
+	char what[64];
+
+	if (!lies_under(path, getenv("FORGET_ROOT")))
+		return false;
+	if (pid != getpid())
+	{
+		FILE *in = getenv("FORGET_FAULT") != NULL ? fopen(getenv("FORGET_FAULT"), "re") : NULL;
+
+		pid = getpid();
+		if (in == NULL || fscanf(in, "%d %d", &left, &error) != 2)
+			left = 0;
+		if (in != NULL)
+			fclose(in);
+	}
+	if (left == 0 || (effect == READS && error != EIO) || (effect == IS_DONE && error != 0) ||
+		--left > 0)
+		return false;
+	snprintf(what, sizeof what, "fault %s", call);
+	note(what, path);
+	if (error == 0)
+		raise(SIGKILL);
+	errno = error;
+	return true;
+}
+
+/* Of the descriptor, or of a name in it; empty where there is none. */
+static const char *
+path_of(int fd, const char *name)
+{
+	static char path[PATH_MAX + NAME_MAX + 2];
+	char link[64];
+	ssize_t n;
+
+	snprintf(link, sizeof link, "/proc/self/fd/%d", fd);
+	n = readlink(link, path, PATH_MAX - 1);
+	if (n <= 0)
+		return "";
+	snprintf(path + n, sizeof path - (size_t) n, "%s%s", name[0] != '\0' ? "/" : "", name);
+	return path;
+}
+
+int
+open(const char *path, int flags, ...)
+{
+	REAL(int, open, const char *, int, ...);
+	va_list args;
+	int mode;
+
+	va_start(args, flags);
+	mode = (flags & O_CREAT) != 0 ? va_arg(args, int) : 0;
+	va_end(args);
+	return fault("open", path, (flags & O_CREAT) != 0 ? WRITES : READS) ? -1
+																		: real(path, flags, mode);
+}
+
+DIR *
+opendir(const char *path)
+{
+	REAL(DIR *, opendir, const char *);
+
+	return fault("opendir", path, READS) ? NULL : real(path);
+}
+
+int
+stat(const char *path, struct stat *st)
+{
+	return fault("stat", path, READS) ? -1 : fstatat(AT_FDCWD, path, st, 0);
+}
+
+ssize_t
+pread(int fd, void *buf, size_t n, off_t pos)
+{
+	/* Pages of tables are many, and none of ours. */
+	return n != 8192 && fault("read", path_of(fd, ""), READS)
+			   ? -1
+			   : syscall(SYS_pread64, fd, buf, n, pos);
+}
+
+int
+mkdir(const char *path, mode_t mode)
+{
+	return fault("mkdir", path, WRITES) ? -1 : mkdirat(AT_FDCWD, path, mode);
+}
+
+int
+ftruncate(int fd, off_t size)
+{
+	return fault("truncate", path_of(fd, ""), WRITES) ? -1 : (int) syscall(SYS_ftruncate, fd, size);
+}
+
+ssize_t
+copy_file_range(int from, off64_t *from_pos, int to, off64_t *to_pos, size_t n, unsigned int flags)
+{
+	return fault("copy", path_of(to, ""), WRITES)
+			   ? -1
+			   : syscall(SYS_copy_file_range, from, from_pos, to, to_pos, n, flags);
+}
+
 /* ---- files with bytes that this process has written and not synced ---- */
 
 #define DIRTY_MAX 4096
@@ -237,22 +358,21 @@ open_elsewhere(int fd, const struct stat *st)
 	return false;
 }
 
+/* One that fails has written a half. */
 ssize_t
 pwrite(int fd, const void *buf, size_t n, off_t pos)
 {
-	REAL(ssize_t, pwrite, int, const void *, size_t, off_t);
-
 	written(fd);
-	return real(fd, buf, n, pos);
+	if (!fault("write", path_of(fd, ""), WRITES))
+		return syscall(SYS_pwrite64, fd, buf, n, pos);
+	(void) syscall(SYS_pwrite64, fd, buf, n / 2, pos);
+	return -1;
 }
 
 ssize_t
 pwrite64(int fd, const void *buf, size_t n, off64_t pos)
 {
-	REAL(ssize_t, pwrite64, int, const void *, size_t, off64_t);
-
-	written(fd);
-	return real(fd, buf, n, pos);
+	return pwrite(fd, buf, n, pos);
 }
 
 int
@@ -276,89 +396,86 @@ close(int fd)
 int
 fsync(int fd)
 {
-	REAL(int, fsync, int);
-	int rc = must_fail(fd) ? -1 : real(fd);
-
-	if (rc == 0)
-	{
-		synced(fd);
-		clean(fd);
-	}
-	return rc;
+	if (must_fail(fd) || fault("sync", path_of(fd, ""), WRITES))
+		return -1;
+	synced(fd);
+	clean(fd);
+	(void) fault("synced", path_of(fd, ""), IS_DONE);
+	return 0;
 }
 
 int
 fdatasync(int fd)
 {
-	REAL(int, fdatasync, int);
-	int rc = must_fail(fd) ? -1 : real(fd);
+	return fsync(fd);
+}
 
-	if (rc == 0)
-	{
-		synced(fd);
-		clean(fd);
-	}
-	return rc;
+int
+syncfs(int fd)
+{
+	(void) fd;
+	return 0;
 }
 
 int
 rename(const char *from, const char *to)
 {
-	REAL(int, rename, const char *, const char *);
-	int rc = real(from, to);
-
-	if (rc == 0)
-		named("rename", to);
-	return rc;
+	return renameat2(AT_FDCWD, from, AT_FDCWD, to, 0);
 }
 
 int
 renameat2(int from_dir, const char *from, int to_dir, const char *to, unsigned int flags)
 {
 	REAL(int, renameat2, int, const char *, int, const char *, unsigned int);
-	int rc = real(from_dir, from, to_dir, to, flags);
+	int rc = fault("rename", to, WRITES) ? -1 : real(from_dir, from, to_dir, to, flags);
 
 	if (rc == 0)
 		named("rename", to);
 	return rc;
 }
 
-int
-unlink(const char *path)
+static bool
+is_empty(const char *path)
 {
-	REAL(int, unlink, const char *);
-	int rc = real(path);
+	DIR *d = fdopendir((int) syscall(SYS_openat, AT_FDCWD, path, O_RDONLY | O_DIRECTORY));
+	int n = 0;
 
-	if (rc == 0)
-		named("unlink", path);
-	return rc;
+	while (d != NULL && readdir(d) != NULL)
+		n++;
+	if (d != NULL)
+		closedir(d);
+	return n == 2;
 }
 
 int
 unlinkat(int dir, const char *name, int flags)
 {
-	REAL(int, unlinkat, int, const char *, int);
-	char link[64], path[PATH_MAX + NAME_MAX + 2];
-	int rc = real(dir, name, flags);
-	ssize_t n;
+	bool of_dir = (flags & AT_REMOVEDIR) != 0;
+	const char *call = of_dir ? "rmdir" : "unlink";
+	const char *path = dir == AT_FDCWD ? name : path_of(dir, name);
+	char to[PATH_MAX];
+	struct stat st;
 
-	snprintf(link, sizeof link, "/proc/self/fd/%d", dir);
-	n = rc == 0 ? readlink(link, path, PATH_MAX - 1) : -1;
-	if (n > 0)
-	{
-		snprintf(path + n, sizeof path - (size_t) n, "/%s", name);
-		named((flags & AT_REMOVEDIR) != 0 ? "rmdir" : "unlink", path);
-	}
-	return rc;
+	if (fault(call, path, WRITES))
+		return -1;
+	if (!lies_under(path, getenv("FORGET_ROOT")) || lstat(path, &st) != 0 ||
+		S_ISDIR(st.st_mode) != of_dir || (of_dir && !is_empty(path)))
+		return (int) syscall(SYS_unlinkat, dir, name, flags);
+	snprintf(to, sizeof to, "%s/gone.%lu", getenv("FORGET_SHADOW"), (unsigned long) st.st_ino);
+	if (syscall(SYS_renameat2, dir, name, AT_FDCWD, to, 0) != 0)
+		return -1;
+	named(call, path);
+	return 0;
+}
+
+int
+unlink(const char *path)
+{
+	return unlinkat(AT_FDCWD, path, 0);
 }
 
 int
 rmdir(const char *path)
 {
-	REAL(int, rmdir, const char *);
-	int rc = real(path);
-
-	if (rc == 0)
-		named("rmdir", path);
-	return rc;
+	return unlinkat(AT_FDCWD, path, AT_REMOVEDIR);
 }

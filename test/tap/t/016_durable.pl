@@ -6,12 +6,12 @@ use warnings;
 use PostgreSQL::Test::Utils;
 use Test::More;
 use Lake;
+use Power;
 
 rows_in_files();
 
 my $dir = build_forget();
 my $log = "$dir/calls";
-my $shadow = "$dir/shadow";
 my $node = PostgreSQL::Test::Cluster->new('durable');
 my $root = $node->data_dir . '/bifang';
 
@@ -117,60 +117,6 @@ is(scalar(grep { $calls[$_][0] eq 'wal' } $offloaded .. $removed) > 0, 1, 'but n
 
 # Power fails ------------------------------------------------------------------------------------------------------
 
-# What is left of a directory: names as of its last sync, files' bytes as of theirs.
-sub restore
-{
-	my ($to, $inode) = @_;
-
-	mkdir $to or die "$to: $!";
-	return unless -e "$shadow/$inode";
-	for (split /\n/, slurp_file("$shadow/$inode"))
-	{
-		my ($kind, $i, $name) = split / /, $_, 3;
-
-		if ($kind eq 'd') { restore("$to/$name", $i); next; }
-		open my $f, '>:raw', "$to/$name" or die "$to/$name: $!";
-		print $f slurp_file("$shadow/$i") if -e "$shadow/$i";
-		close $f or die "$to/$name: $!";
-	}
-	return;
-}
-
-# The directory itself is made (durably) once and not again.
-sub power_failure
-{
-	my $inode = (stat $root)[1];
-
-	$node->stop('immediate');
-	rename $root, "$dir/lost." . time . rand or die "$root: $!";
-	restore($root, $inode);
-	# Inodes are new; everything that is there is durable.
-	unlink glob "$shadow/*";
-	keep_all($root);
-	start_forgetful($node, $dir);
-	return;
-}
-
-# The shadow of a tree that is durable as it is.
-sub keep_all
-{
-	my ($path) = @_;
-	my $inode = (stat $path)[1];
-	my $text = '';
-
-	opendir my $d, $path or die "$path: $!";
-	for my $name (grep { !/^\.\.?$/ } readdir $d)
-	{
-		my $is_dir = -d "$path/$name";
-
-		$text .= ($is_dir ? 'd ' : 'f ') . (stat "$path/$name")[1] . " $name\n";
-		if ($is_dir) { keep_all("$path/$name"); }
-		else { append_to_file("$shadow/" . (stat "$path/$name")[1], slurp_file("$path/$name")); }
-	}
-	append_to_file("$shadow/$inode", $text);
-	return;
-}
-
 my $partitioned = "INSERT INTO p SELECT g %% 5, g, 's' FROM generate_series(1, 200) g";
 my $both = "$insert; " . join '; ', map { $_ =~ s/%%/%/r } $partitioned, $partitioned =~ s/INTO p/INTO ptwin/r;
 for my $round (1 .. 3)
@@ -183,7 +129,9 @@ for my $round (1 .. 3)
 		INSERT INTO t SELECT * FROM x");
 	$node->safe_psql('postgres', "SELECT bifang.roll('t'), bifang.offload('t'), bifang.roll('p')") if $round != 1;
 	$node->safe_psql('postgres', "SELECT bifang.remove_garbage(); BEGIN; $both; COMMIT");
-	power_failure();
+	$node->stop('immediate');
+	lose_power($node, $dir, 0);
+	start_forgetful($node, $dir);
 	is(differences($node), '0 lost, 0 invented; 0 lost, 0 invented', "round $round: power fails, and nothing is lost");
 	is(troubles($node), '', "round $round: check finds nothing");
 }

@@ -5,6 +5,8 @@ use PostgreSQL::Test::Utils;
 use Test::More;
 use Lake;
 
+rows_in_files();
+
 my $node = new_lake('optimize', 'bifang.garbage_grace' => 0);
 my $same = '0 lost, 0 invented; 0 lost, 0 invented';
 
