@@ -85,6 +85,15 @@ TABLE state;
 ALTER FOREIGN TABLE t OPTIONS (SET log_storage 'tape');
 SET bifang.log_storage = tape;
 
+-- A statement that finds the tail of a ledger with files damaged goes on in another, with all its rows.
+ALTER FOREIGN TABLE t OPTIONS (SET log_storage 'files');
+RESET bifang.tail_limit;
+CALL put(1);
+UPDATE bifang.tail SET batches = '' WHERE ledger_id = (SELECT max(ledger_id) FROM ledger);
+CALL put(5000);
+SELECT first_entry, last_entry FROM bifang.repair('t');
+SELECT (SELECT count(*) FROM twin) - count(*) AS gone FROM t;
+
 SELECT bifang.drop_table('wal', 'wal', 't', purge => true);
 SELECT count(*) FROM bifang.tail WHERE ledger_id NOT IN (SELECT ledger_id FROM bifang.ledger);
 DROP SCHEMA wal CASCADE;

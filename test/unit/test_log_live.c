@@ -423,6 +423,24 @@ TEST(log_settle_keeps_rows)
 	}
 }
 
+TEST(log_tail_merged)
+{
+	BfRange all = {0, N_ENTRIES - 1};
+	const BfRangeSet ranges = {1, &all};
+	Kept kept;
+	const BfLogTail tail = {.first = 0, .name = "the tail", .read = read_kept, .arg = &kept};
+	const BfLogTail *merged;
+	Seen seen;
+
+	REQUIRE_OK(keep(&kept, 0));
+	REQUIRE_OK(bf_tail_merged(test_arena(), &tail, N_ENTRIES, &merged, &test_err));
+	REQUIRE_OK(walk(NULL, merged, &ranges, NULL, &seen));
+	EXPECT(seen.n == N_ENTRIES && saw_all_of(&seen, &ranges) && seen.n_batches == 1);
+	kept.n--;
+	REQUIRE_OK(bf_tail_merged(test_arena(), &tail, N_ENTRIES, &merged, &test_err));
+	EXPECT_FAIL(walk(NULL, merged, &ranges, NULL, &seen), BF_ERR_CORRUPT, -1);
+}
+
 /* Nothing is settled of a tail that lacks rows; the ledger can be taken back. */
 TEST(log_settle_of_a_damaged_tail)
 {

@@ -458,6 +458,7 @@ bifang_catalog_insert_ledger(const BifangLedger *l, const char *schema_json, Com
 		values[BIFANG_SLOT(LEDGER_LOST)] = CStringGetTextDatum(l->lost);
 	values[BIFANG_SLOT(LEDGER_TABLE_ID)] = Int64GetDatum(l->table_id);
 	values[BIFANG_SLOT(LEDGER_CATALOG)] = CStringGetTextDatum(l->catalog);
+	values[BIFANG_SLOT(LEDGER_RELEASED)] = BoolGetDatum(l->released);
 	Assert(l->in_wal == (schema_json != NULL));
 	nulls[BIFANG_SLOT(LEDGER_AVRO_SCHEMA)] = schema_json == NULL;
 	if (schema_json != NULL) /* bytea, since it is UTF-8 in any database; both are laid out alike */

@@ -11,13 +11,18 @@
  *   end      of a directory what the mark says, else all whole batches that are there; then rows of
  *            a transaction that a crash ended may be among them, and a NOTICE says so
  *
- * Numbers of ledgers stay, since the lake names entries by them. A table whose lake names what is
- * not there, or whose ledgers' numbers are taken, is told of and left alone. Only rows are written
- * here, marks are not: bifang.adopt() does that once the rows are committed.
+ *   gaps     entries that the lake names and no file has were in bifang.tail. What Parquet has of
+ *            them is not missed; `force` gives up the others, as repair.c does
+ *
+ * Ledgers that were released stay so, whatever is left of them. Numbers of ledgers stay, since the
+ * lake names entries by them. A table whose lake names what is not there, or whose ledgers' numbers
+ * are taken, is told of and left alone. Only rows are written here, marks are not: bifang.adopt()
+ * does that once the rows are committed.
  */
 #include "postgres.h"
 
 #include "access/xact.h"
+#include "common/string.h"
 #include "fmgr.h"
 #include "funcapi.h"
 #include "miscadmin.h"
@@ -54,6 +59,7 @@ typedef struct Recovery
 	BfArena *arena;
 	BifangOptions o;
 	const char *catalog;
+	bool force;
 	List *live; /* Live *, of any table */
 } Recovery;
 
@@ -64,8 +70,10 @@ typedef struct Finding
 	BifangMark mark;
 	BifangLakeTable row;
 	const BfIcePlan *plan;
-	List *ledgers; /* BifangLedger * */
+	List *ledgers;	/* BifangLedger * */
+	int64 released; /* ledgers below it */
 	int64 entries;
+	int64 gone; /* entries that were given up */
 	char *problem;
 } Finding;
 
@@ -133,7 +141,7 @@ set_end(Recovery *r, Finding *f, const Live *live, BifangLedger *l)
 									   "its %lld.",
 									   (long long) end.entry)));
 	}
-	l->end_entry = end.entry;
+	l->end_entry = l->files_entry = end.entry;
 	l->end_segment = end.segment;
 	l->end_position = end.position;
 }
@@ -162,6 +170,17 @@ new_ledger(const Finding *f, int64 id)
 	return l;
 }
 
+static BifangLedger *
+add_without_bytes(Recovery *r, Finding *f, int64 id)
+{
+	BifangLedger *l = new_ledger(f, id);
+
+	l->state = BIFANG_LEDGER_TRIMMED;
+	l->live_dir = psprintf("%s/" INT64_FORMAT, r->o.live_dir, id);
+	f->ledgers = lappend(f->ledgers, l);
+	return l;
+}
+
 static void
 add_live(Recovery *r, Finding *f)
 {
@@ -173,7 +192,7 @@ add_live(Recovery *r, Finding *f)
 		BifangLedger *l;
 
 		CHECK_FOR_INTERRUPTS();
-		if (strcmp(live->mark.uuid, f->mark.uuid) != 0)
+		if (strcmp(live->mark.uuid, f->mark.uuid) != 0 || live->id < f->released)
 			continue;
 		l = new_ledger(f, live->id);
 		l->live_dir = live->dir;
@@ -187,6 +206,15 @@ add_live(Recovery *r, Finding *f)
 		set_schema(r, f, BF_LEDGER_LIVE, live->dir, l);
 		f->ledgers = lappend(f->ledgers, l);
 	}
+}
+
+/* Of <ledger>-<attempt>.bfo; earlier ones were left by transactions that did not commit. */
+static int64
+attempt_of(const char *path)
+{
+	const char *dash = strchr(strrchr(path, '/'), '-');
+
+	return dash == NULL ? 0 : strtoi64(dash + 1, NULL, 10);
 }
 
 /* A copy of a ledger that is there as a directory too counts when it is whole. Another database
@@ -215,17 +243,15 @@ add_offload(Recovery *r, Finding *f, int64 id, const char *path, const char *of)
 		return;
 	}
 	n = bf_offload_info(file)->n_entries;
-	if (l != NULL && (l->end_entry > n || l->state == BIFANG_LEDGER_OFFLOADED))
+	if (l != NULL && (l->state == BIFANG_LEDGER_OFFLOADED
+						  ? of != NULL || attempt_of(path) < attempt_of(l->offload_path)
+						  : l->end_entry > n))
 		return;
 	if (l == NULL)
-	{
-		l = new_ledger(f, id);
-		l->live_dir = psprintf("%s/" INT64_FORMAT, r->o.live_dir, id);
-		f->ledgers = lappend(f->ledgers, l);
-	}
+		l = add_without_bytes(r, f, id);
 	l->state = BIFANG_LEDGER_OFFLOADED;
 	l->offload_path = path;
-	l->end_entry = n;
+	l->end_entry = l->files_entry = n;
 	l->end_segment = 0;
 	l->end_position = bf_offload_info(file)->file_bytes;
 	set_schema(r, f, BF_LEDGER_OFFLOAD, path, l);
@@ -259,7 +285,7 @@ add_offloads(Recovery *r, Finding *f, const char *dir, const char *of)
 		int64 id = bifang_ledger_of_name(name, ".bfo");
 
 		CHECK_FOR_INTERRUPTS();
-		if (id >= 0 && bifang_final_length(name) == strlen(name))
+		if (id >= f->released && bifang_final_length(name) == strlen(name))
 			add_offload(r, f, id, psprintf("%s/%s", dir, name), of);
 	}
 	foreach (lc, names)
@@ -283,6 +309,34 @@ has_uuid(void *arg, const BifangLakeTable *row)
 	return f->row.id == 0;
 }
 
+/* Of several metadata files with the highest number the one that was written last: a commit that a
+ * crash ended is followed by another of its number. */
+static BfStatus
+find_youngest(Recovery *r, const Finding *f, const char **out, BfError *err)
+{
+	List *names = bifang_names_in(psprintf("%s/metadata", f->dir));
+	int64 highest = 0;
+	int64 latest = PG_INT64_MIN;
+	ListCell *lc;
+
+	foreach (lc, names)
+		if (pg_str_endswith(lfirst(lc), ".metadata.json"))
+			highest = Max(highest, strtoi64(lfirst(lc), NULL, 10));
+	foreach (lc, names)
+	{
+		const char *name = lfirst(lc);
+		BfIceTable *t;
+
+		if (!pg_str_endswith(name, ".metadata.json") || strtoi64(name, NULL, 10) != highest)
+			continue;
+		BF_TRY(bf_ice_load(r->arena, psprintf("%s/metadata/%s", f->dir, name), NULL, &t, err));
+		if (t->metadata->last_updated_ms >= latest)
+			*out = t->metadata_path;
+		latest = Max(latest, t->metadata->last_updated_ms);
+	}
+	return *out != NULL ? BF_OK : BF_ERR_UNSUPPORTED;
+}
+
 /* False: it can't be read as a table. */
 static bool
 find_metadata(Recovery *r, Finding *f)
@@ -296,6 +350,8 @@ find_metadata(Recovery *r, Finding *f)
 		path = psprintf("%s/metadata/%s", f->dir, f->mark.metadata);
 	else
 		status = bf_ice_find_metadata(r->arena, f->dir, &path, &err);
+	if (status == BF_ERR_UNSUPPORTED && r->force)
+		status = find_youngest(r, f, &path, &err);
 	if (status == BF_OK)
 		status = bf_ice_load(r->arena, path, NULL, &t, &err);
 	if (status != BF_OK)
@@ -310,6 +366,7 @@ find_metadata(Recovery *r, Finding *f)
 	}
 	f->row.metadata_location = path;
 	f->row.uuid = f->mark.uuid;
+	f->released = bf_ice_released(t->metadata);
 	f->plan = bifang_lake_open(CurrentMemoryContext, path)->plan;
 	return true;
 }
@@ -317,32 +374,39 @@ find_metadata(Recovery *r, Finding *f)
 /* Whatever the lake names of ledgers must be there, or it would be missing in results. What is in
  * Parquet needs its ledger no more. */
 static void
-check_names(Recovery *r, Finding *f)
+close_gap(Recovery *r, Finding *f, int64 id, const BfRangeSet *covered)
 {
-	const BfCoverage *covered = &f->plan->covered;
+	BifangLedger *l = ledger_of(f, id);
+	BfRange behind = {l != NULL ? l->end_entry : 0,
+					  covered->n > 0 ? covered->ranges[covered->n - 1].last : -1};
+	BfRangeSet gap = {1, &behind};
+	BfRangeSet lost;
+	BfRangeSet missed;
+	BfBuffer *text;
+	BfError err = {0};
 
-	for (int32_t i = 0; i < covered->n && f->problem == NULL; i++)
-	{
-		int64 id = covered->items[i].ledger_id;
-		const BifangLedger *l;
-		BfRangeSet rest;
-		BfError err = {0};
-		int64 last;
-
-		CHECK_FOR_INTERRUPTS();
-		BIFANG_CHECK(bf_rangeset_subtract(r->arena, &covered->items[i].ranges,
-										  bf_coverage_of(&f->plan->covered_parquet, id), &rest,
-										  &err),
-					 &err);
-		if (rest.n == 0)
-			continue;
-		l = ledger_of(f, id);
-		last = rest.ranges[rest.n - 1].last;
-		if (l == NULL || last >= l->end_entry)
-			f->problem = psprintf("entry " INT64_FORMAT " of ledger " INT64_FORMAT
-								  ", which the lake names, is not there",
-								  last, id);
-	}
+	CHECK_FOR_INTERRUPTS();
+	if (behind.first > behind.last)
+		return;
+	BIFANG_CHECK(bf_rangeset_subtract(r->arena, &gap, bf_coverage_of(&f->plan->covered_parquet, id),
+									  &missed, &err),
+				 &err);
+	if (missed.n > 0 && !r->force)
+		f->problem = psprintf(
+			"entry " INT64_FORMAT " of ledger " INT64_FORMAT
+			", which the lake names, is not there; force => true goes on without such entries",
+			(int64) missed.ranges[0].first, id);
+	f->gone += bf_rangeset_count(&missed);
+	if (l == NULL && missed.n == 0)
+		return;
+	if (l == NULL)
+		l = add_without_bytes(r, f, id);
+	lost = bifang_ledger_lost(r->arena, l);
+	BIFANG_CHECK(bf_rangeset_union(r->arena, &lost, &gap, &lost, &err), &err);
+	BIFANG_CHECK(bf_buffer_new(r->arena, BIFANG_ARENA_MAX_METADATA, &text, &err), &err);
+	BIFANG_CHECK(bf_rangeset_format(&lost, text, &err), &err);
+	l->lost = pnstrdup((const char *) text->data, text->len);
+	l->end_entry = behind.last + 1;
 }
 
 static void
@@ -358,11 +422,26 @@ check_numbers(Finding *f)
 	UnregisterSnapshot(snap);
 }
 
+/* Rows of a new ledger with a number that the lake covers would count as being there already. Also
+ * for a table that is left alone: it may come later. */
+static void
+reserve_numbers(const Finding *f)
+{
+	const BfCoverage *covered = &f->plan->covered;
+	int64 id_max =
+		covered->n > 0 ? covered->items[covered->n - 1].ledger_id : covered->whole_below - 1;
+	ListCell *lc;
+
+	foreach (lc, f->ledgers)
+		id_max = Max(id_max, ((BifangLedger *) lfirst(lc))->id);
+	if (id_max > 0)
+		bifang_catalog_reserve_ledger_ids(id_max);
+}
+
 static void
 write_rows(Recovery *r, Finding *f)
 {
 	CommandId cid = GetCurrentCommandId(true);
-	int64 id_max = 0;
 	BifangFileId id;
 	ListCell *lc;
 
@@ -372,25 +451,24 @@ write_rows(Recovery *r, Finding *f)
 	foreach (lc, f->ledgers)
 	{
 		BifangLedger *l = lfirst(lc);
-		BfLedgerEnd end = {l->end_entry, l->end_segment, l->end_position};
 
-		Assert(l->end_entry > 0 && l->state != BIFANG_LEDGER_OPEN);
+		Assert((l->end_entry > 0 || l->released) && l->state != BIFANG_LEDGER_OPEN);
 		l->table_id = f->row.id;
 		l->catalog = f->row.catalog;
 		l->ns = f->row.ns;
 		l->table = f->row.name;
 		bifang_catalog_insert_ledger(l, NULL, cid);
-		bifang_catalog_insert_append(l, end, cid);
+		if (l->files_entry > 0)
+			bifang_catalog_insert_append(l, bifang_ledger_files_end(l), cid);
+		/* As if the files had been cut. */
+		if (l->end_entry > l->files_entry)
+			bifang_catalog_insert_append(
+				l, (BfLedgerEnd){l->end_entry, l->end_segment, l->end_position + 1}, cid);
 		/* It waited in the queue of the catalog that is gone. */
 		if (l->state == BIFANG_LEDGER_OFFLOADED && bifang_file_id(l->live_dir, &id))
 			bifang_catalog_insert_garbage(l->live_dir, true, "ledger offloaded");
-		id_max = Max(id_max, l->id);
-		f->entries += l->end_entry;
+		f->entries += l->files_entry;
 	}
-	for (int32_t i = 0; i < f->plan->covered.n; i++)
-		id_max = Max(id_max, f->plan->covered.items[i].ledger_id);
-	if (id_max > 0)
-		bifang_catalog_reserve_ledger_ids(id_max);
 	CommandCounterIncrement();
 }
 
@@ -398,11 +476,17 @@ static void
 put_row(Recovery *r, const Finding *f)
 {
 	Datum values[5] = {CStringGetTextDatum(f->row.ns), CStringGetTextDatum(f->row.name),
-					   Int32GetDatum(list_length(f->ledgers)), Int64GetDatum(f->entries)};
-	bool nulls[5] = {false, false, f->problem != NULL, f->problem != NULL, f->problem == NULL};
+					   Int32GetDatum(list_length(f->ledgers) - (f->released > 0)),
+					   Int64GetDatum(f->entries)};
+	bool nulls[5] = {false, false, f->problem != NULL, f->problem != NULL,
+					 f->problem == NULL && f->gone == 0};
 
 	if (f->problem != NULL)
 		values[4] = CStringGetTextDatum(psprintf("%s: %s", bifang_shown(f->dir), f->problem));
+	else if (f->gone > 0)
+		values[4] = CStringGetTextDatum(psprintf(
+			INT64_FORMAT " entries that the lake names are gone; bifang.ledgers shows them",
+			f->gone));
 	tuplestore_putvalues(r->rsinfo->setResult, r->rsinfo->setDesc, values, nulls);
 }
 
@@ -440,8 +524,12 @@ recover_table(Recovery *r, const char *dir, const BifangMark *mark)
 	{
 		add_live(r, &f);
 		add_offloads(r, &f, psprintf("%s/offload", dir), NULL);
-		check_names(r, &f);
+		for (int32_t i = 0; i < f.plan->covered.n && f.problem == NULL; i++)
+			close_gap(r, &f, f.plan->covered.items[i].ledger_id, &f.plan->covered.items[i].ranges);
+		if (f.released > 0)
+			add_without_bytes(r, &f, f.released - 1)->released = true;
 		check_numbers(&f);
+		reserve_numbers(&f);
 		if (f.problem == NULL)
 			write_rows(r, &f);
 	}
@@ -511,7 +599,7 @@ recover_in(Recovery *r, const char *dir, int depth)
 Datum
 bifang_recover(PG_FUNCTION_ARGS)
 {
-	Recovery r = {0};
+	Recovery r = {.force = PG_GETARG_BOOL(1)};
 
 	InitMaterializedSRF(fcinfo, 0);
 	r.rsinfo = (ReturnSetInfo *) fcinfo->resultinfo;

@@ -195,7 +195,7 @@ look_at(Repair *r, const BifangLedger *l, Snapshot snap, bool tell)
 	BfRangeSet all = bifang_ledger_lost(r->arena, l);
 	bool any = false;
 	BfBuffer *text;
-	BfGoneList gone;
+	BfGoneList gone = {0};
 	BfError err = {0};
 
 	Assert(!tell || bifang_ledger_is_locked(l->id));

@@ -6,6 +6,7 @@
 # BIFANG_FAULTS="EIO power" chooses faults, BIFANG_FAULT_FROM the first call.
 use strict;
 use warnings;
+use Compress::Raw::Zlib;
 use Errno;
 use File::Find;
 use PostgreSQL::Test::Utils;
@@ -44,7 +45,9 @@ sub insert
 my @garbage = ('SELECT bifang.remove_garbage()') x 2;
 my @to_parquet = map { "SELECT bifang.$_" } "roll('t')", "commit('t')", "offload('t')", "optimize('t')", "expire('t', '0')";
 my @life = (insert(0, 'files', 3), "SELECT bifang.settle('t')", insert(2, 'files', 3), insert(3, 'files', 200), insert(4, 'wal', 200),
-	"SELECT bifang.commit('t')", insert(6, 'files', 2), @to_parquet[ 0 .. 2 ], $garbage[0], @to_parquet[ 3, 4 ], @garbage);
+	"SELECT bifang.commit('t')", insert(6, 'files', 2),
+	"WITH d AS (INSERT INTO done VALUES (7)), x AS (DELETE FROM twin WHERE s < '2') DELETE FROM t WHERE s < '2'",
+	@to_parquet[ 0 .. 2 ], $garbage[0], @to_parquet[ 3, 4 ], @garbage);
 my $differences = 'SELECT count(*) FROM ((TABLE t EXCEPT ALL TABLE twin) UNION ALL (TABLE twin EXCEPT ALL TABLE t)) x';
 my $create = q{
 	CREATE FOREIGN TABLE t (i int, s text) SERVER lake;
@@ -77,6 +80,22 @@ sub live_with_fault
 	return ($where =~ s/\Q$root\E//r, $out =~ /^step (\d+) false$/mg);
 }
 
+# The bytes of an Avro file's blocks: behind each sync marker two numbers, then deflate.
+sub avro_records
+{
+	my $bytes = slurp_file(shift);
+	my $sync = substr $bytes, -16;
+	my (undef, @blocks) = split /\Q$sync\E/, $bytes;
+	my $records = '';
+
+	for my $block (@blocks)
+	{
+		$block =~ s/^([\x80-\xff]*[\x00-\x7f]){2}//;
+		Compress::Raw::Zlib::Inflate->new(-WindowBits => -15, -AppendOutput => 1)->inflate($block, $records);
+	}
+	return $records;
+}
+
 # What is wrong, in words.
 sub verdict
 {
@@ -91,11 +110,12 @@ sub verdict
 		SELECT 'wrong: ' || c FROM bifang.check() c;
 		SELECT 'wrong: ' || m FROM bifang.manifest('t') m WHERE form <> 'parquet';
 		SELECT metadata_location, pg_read_file(substr(metadata_location, 8)) FROM bifang.iceberg_tables;
-		SELECT file FROM bifang.files('t') UNION ALL SELECT file FROM bifang.manifests('t') UNION ALL SELECT offload_path FROM bifang.ledger;});
+		SELECT file FROM bifang.files('t') UNION ALL SELECT offload_path FROM bifang.ledger;});
 	my @wrong = ($err || (), $out =~ /^wrong: (.*)$/mg);
 	my $done = join '', map { "$_ " } $out =~ /^done (\d+)$/mg;
 	my $told = join '', map { "$_ " } grep { $life[$_] =~ /INTO done/ } @acknowledged;
 
+	$out .= join '', map { avro_records($_) } $out =~ m{"manifest-list": ?"(?:file://)?([^"]+)"}g;
 	push @wrong, "steps $done of $told" unless $may_lose ? index($told, $done) == 0 : $told eq $done;
 	find({ no_chdir => 1, wanted => sub {
 		my $name = substr $_, length $root;
