@@ -101,7 +101,8 @@ remove_table_directory(const char *dir)
 	Assert(dir[0] == '/' && dir[1] != '\0');
 	if (host->list(host, dir, only_owner, &only, &err) == BF_OK && only &&
 		host->unlink(host, psprintf("%s/" BIFANG_OWNER_FILE, dir), &err) == BF_OK &&
-		host->rmdir(host, dir, &err) == BF_OK)
+		host->rmdir(host, dir, &err) == BF_OK &&
+		host->sync_dir(host, bifang_parent_of(dir), &err) == BF_OK)
 		return;
 	bf_error_clear(&err); /* something else is in it */
 }
@@ -124,6 +125,12 @@ remove_path(const BifangGarbage *g, HTAB *named)
 	Assert(g->path[0] == '/');
 	if (!bifang_file_id(g->path, &id))
 	{
+		if (errno != ENOENT && errno != ENOTDIR)
+		{
+			(void) bf_error_errno(&err, errno, g->path, "stat");
+			bifang_warn(WARNING, &err);
+			return false;
+		}
 		if (part)
 			remove_table_directory(parent);
 		return true;

@@ -195,6 +195,13 @@ fail(Removal *r, const char *dir, const char *name, const char *what)
 	(void) bf_error_errno(&r->first, e, path, what);
 }
 
+/* A power failure may otherwise bring back any of them, in any order. */
+static bool
+sync_removals(Removal *r, const char *dir)
+{
+	return bifang_host()->sync_dir(bifang_host(), dir, &r->first) == BF_OK;
+}
+
 static void remove_entry(Removal *r, int at, const char *dir, const char *name, int depth);
 
 /* All that is in an open directory. A directory that shrinks while it is listed may hide entries
@@ -230,7 +237,7 @@ remove_entries(Removal *r, DIR *d, const char *path, int depth)
 		}
 		again = again && r->first.code == BF_OK && r->out->kept == kept;
 	}
-	if (marked && r->first.code == BF_OK && r->out->kept == kept)
+	if (marked && r->first.code == BF_OK && r->out->kept == kept && sync_removals(r, path))
 		remove_entry(r, dirfd(d), path, MARK, depth);
 }
 
@@ -320,7 +327,9 @@ bifang_remove(const char *path, BifangRemoveKind kind, BifangIsNamed named, void
 	remove_entry(&r, fd, dir, slash + 1, 0);
 	close(fd);
 	ReleaseExternalFD();
-	if (r.first.code == BF_OK)
+	/* A single file that comes back is found again, a directory only by the queue. */
+	if (r.first.code == BF_OK &&
+		(kind == BIFANG_REMOVE_FILE || sync_removals(&r, dir[0] != '\0' ? dir : "/")))
 		return BF_OK;
 	*err = r.first;
 	return err->code;

@@ -16,6 +16,7 @@
 #include "pg/catalog/cache.h"
 #include "pg/catalog/rows.h"
 #include "pg/server/encoding.h"
+#include "pg/server/encoding.h"
 #include "pg/server/remove.h"
 #include "pg/server/version.h"
 #include "pg/write/owner.h"
@@ -206,9 +207,19 @@ bifang_table_is_own(const BfIceTable *t)
 char *
 bifang_table_offload_dir(const BfIceTable *t)
 {
+	BifangMark m;
+	BifangMarkState state = bifang_mark_read(t->location.found, &m);
 	char *sub;
 
-	if (bifang_table_is_own(t))
+	/* Where guests put theirs the owner would never look for it again. */
+	if (state == BIFANG_MARK_UNREADABLE)
+		ereport(ERROR, (errcode(ERRCODE_IO_ERROR),
+						errmsg("could not read \"%s/" BIFANG_OWNER_FILE "\"",
+							   bifang_shown(t->location.found)),
+						errdetail("It says whose the directory is.")));
+	if (state == BIFANG_MARK_READ
+			? bifang_owner_by(&m, t->location.found, t->metadata->uuid) == BIFANG_OWNER_OURS
+			: bifang_table_is_own(t))
 		return psprintf("%s/offload", t->location.found);
 	sub = pstrdup(bifang_catalog_origin());
 	*strchr(sub, '/') = '-';
