@@ -89,3 +89,17 @@ bf_ice_ledger_vector_format(const BfIceLedgerVector *v, BfBuffer *list, BfError 
 							(long long) v->ledger_id, (long long) v->number, (long long) v->length,
 							(long long) v->rows);
 }
+
+int64_t
+bf_ice_beyond_vectors(const BfIceMetadata *m)
+{
+	const char *text = bf_ice_property(m, BF_ICE_DELETED_ENTRIES);
+	int64_t last = -1;
+
+	if (text == NULL)
+		return 0;
+	if (strrchr(text, ';') != NULL)
+		text = strrchr(text, ';') + 1;
+	(void) bf_ascii_number(text, strlen(text), INT64_MAX - 1, &last);
+	return last + 1;
+}

@@ -46,5 +46,7 @@ extern BfStatus bf_ice_ledger_vector_path(BfArena *a, const BfIceTable *t, int64
 /* Appends an item to the text of a list. */
 extern BfStatus
 bf_ice_ledger_vector_format(const BfIceLedgerVector *v, BfBuffer *list, BfError *err) BF_MUST_CHECK;
+/* The least number from which on no ledger has a vector: a new one must not inherit any. */
+extern int64_t bf_ice_beyond_vectors(const BfIceMetadata *m);
 
 #endif

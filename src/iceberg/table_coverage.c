@@ -5,6 +5,7 @@
 #include "base/ascii.h"
 #include "base/sort.h"
 #include "iceberg/internal.h"
+#include "iceberg/ledger_deletes.h"
 
 int64_t
 bf_ice_released(const BfIceMetadata *m)
@@ -19,9 +20,12 @@ bf_ice_first_ledger(const BfIceMetadata *m)
 {
 	const char *text = bf_ice_property(m, BF_ICE_COVERED_PARQUET);
 	int64_t whole_below = 0, released = bf_ice_released(m);
+	int64_t unused = bf_ice_beyond_vectors(m);
 
 	if (text != NULL && text[0] == '<')
 		(void) bf_ascii_number(text + 1, strcspn(text + 1, ";"), INT64_MAX, &whole_below);
+	if (unused > whole_below && unused > released)
+		return unused;
 	return whole_below > released ? whole_below : released;
 }
 

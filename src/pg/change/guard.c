@@ -21,6 +21,7 @@
 #include "iceberg/boundary.h"
 #include "iceberg/history.h"
 #include "pg/catalog/cache.h"
+#include "pg/catalog/deleted.h"
 #include "pg/catalog/rows.h"
 #include "pg/catalog/tables.h"
 #include "pg/scan/taken.h"
@@ -161,6 +162,22 @@ check_successor(const TriggerData *data, const char *old_path, const char *new_p
 	bifang_arena_free(arena);
 }
 
+/* A table is also dropped to be registered elsewhere. */
+static void
+check_drop(const TriggerData *data)
+{
+	int64 table_id = pg_strtoint64(column_of(data, data->tg_trigtuple, "table_id"));
+
+	(void) bifang_lock_table(table_id, BIFANG_TABLE_DROP);
+	if (touched_now(table_id) != NIL)
+		ereport(ERROR, (errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+						errmsg("lake table %s.%s has deletes that are not in the lake yet",
+							   column_of(data, data->tg_trigtuple, "table_namespace"),
+							   column_of(data, data->tg_trigtuple, "table_name")),
+						errhint("Call bifang.commit() first, or use bifang.drop_table().")));
+	bifang_deleted_drop(table_id);
+}
+
 Datum
 bifang_guard_log(PG_FUNCTION_ARGS)
 {
@@ -174,8 +191,7 @@ bifang_guard_log(PG_FUNCTION_ARGS)
 						errmsg("bifang.guard_log() is for changed rows of bifang.iceberg_tables")));
 	if (TRIGGER_FIRED_BY_DELETE(data->tg_event))
 	{
-		(void) bifang_lock_table(pg_strtoint64(column_of(data, data->tg_trigtuple, "table_id")),
-								 BIFANG_TABLE_DROP);
+		check_drop(data);
 		return PointerGetDatum(NULL);
 	}
 	old_path = metadata_of(data, data->tg_trigtuple);

@@ -403,7 +403,8 @@ bifang_in_choose_leaf(BifangColumnIn *c, Oid typid, int32 typmod)
 
 	c->store = NULL;
 	c->partial = c->field->type.kind == BF_KIND_TIMESTAMP_NS ||
-				 c->field->type.kind == BF_KIND_TIMESTAMPTZ_NS;
+				 c->field->type.kind == BF_KIND_TIMESTAMPTZ_NS ||
+				 (c->field->type.kind == BF_KIND_FLOAT64 && base == FLOAT4OID);
 	if (bifang_type_can_write(c->field->type, base, base_typmod))
 		choose_store(c, base);
 	if (c->store == NULL)

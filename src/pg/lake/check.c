@@ -125,6 +125,7 @@ check_table(Oid relid, ReturnSetInfo *rsinfo, const char *partition)
 	bifang_progress_phase(BIFANG_PHASE_FILES);
 	bifang_check_lake(&c);
 	bifang_check_missed(&c);
+	bifang_check_deletes(&c);
 	bifang_progress_phase(BIFANG_PHASE_LEDGERS);
 	bifang_progress_total(c.n_ledgers, 0);
 	for (int32 i = 0; i < c.n_ledgers; i++)

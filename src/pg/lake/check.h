@@ -40,5 +40,7 @@ extern void bifang_check_lake(BifangCheck *c);
 extern void bifang_check_missed(BifangCheck *c);
 /* check_bytes.c: what was acknowledged of a ledger that has entries. */
 extern void bifang_check_bytes(BifangCheck *c, const BifangLedger *l);
+/* check_deletes.c: what says which rows are deleted, apart from the files of manifests. */
+extern void bifang_check_deletes(BifangCheck *c);
 
 #endif

@@ -364,6 +364,10 @@ find_metadata(Recovery *r, Finding *f)
 		f->problem = psprintf("\"%s\" is of another table", bifang_shown(path));
 		return false;
 	}
+	if (f->mark.metadata[0] == '\0')
+		ereport(NOTICE, (errmsg("the last deletes in \"%s\" are not known", bifang_shown(f->dir)),
+						 errdetail("Rows that were deleted or updated after its last commit are "
+								   "back as they were.")));
 	f->row.metadata_location = path;
 	f->row.uuid = f->mark.uuid;
 	f->released = bf_ice_released(t->metadata);

@@ -9,7 +9,6 @@
 #include "base/sort.h"
 #include "exec/delete/load.h"
 #include "exec/delete/write.h"
-#include "iceberg/ledger_deletes.h"
 #include "pg/catalog/deleted.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
@@ -134,19 +133,26 @@ pending_rows(const BifangTaken *t, const BifangTouched *of)
 	return rows;
 }
 
-static BfRows *
-published_rows(const BifangTaken *t, const BfIceLedgerVector *v)
+BfStatus
+bifang_read_ledger_vector(BfArena *a, const BfIceTable *t, const BfIceLedgerVector *v, BfRows *out,
+						  BfError *err)
 {
-	BfRows *rows = MemoryContextAlloc(t->cxt, sizeof *rows);
 	BfDeleteSource source = {.kind = BF_DELETE_VECTOR,
 							 .offset = BF_DELETE_VECTOR_OFFSET,
 							 .length = v->length,
 							 .record_count = v->rows};
+
+	BF_TRY(bf_ice_ledger_vector_path(a, t, v->number, &source.path, err));
+	return bf_delete_read_vector(a, &source, out, err);
+}
+
+static BfRows *
+published_rows(const BifangTaken *t, const BfIceLedgerVector *v)
+{
+	BfRows *rows = MemoryContextAlloc(t->cxt, sizeof *rows);
 	BfError err = {0};
 
-	BIFANG_CHECK(bf_ice_ledger_vector_path(t->arena, t->table, v->number, &source.path, &err),
-				 &err);
-	BIFANG_CHECK(bf_delete_read_vector(t->arena, &source, rows, &err), &err);
+	BIFANG_CHECK(bifang_read_ledger_vector(t->arena, t->table, v, rows, &err), &err);
 	return rows;
 }
 

@@ -10,6 +10,7 @@
 #include "postgres.h"
 
 #include "exec/filter/deletes.h"
+#include "iceberg/ledger_deletes.h"
 #include "pg/catalog/changes.h"
 
 /* The changes of one file or ledger. */
@@ -24,6 +25,11 @@ typedef struct BifangTouched
 extern List *bifang_touched(const List *changes);
 /* NULL = it has no change. */
 extern BifangTouched *bifang_touched_find(const List *touched, BifangSource source);
+
+/* Raises nothing. */
+extern BfStatus
+bifang_read_ledger_vector(BfArena *a, const BfIceTable *t, const BfIceLedgerVector *v, BfRows *out,
+						  BfError *err) BF_MUST_CHECK;
 
 typedef struct BifangTaken BifangTaken;
 

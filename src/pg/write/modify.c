@@ -181,7 +181,7 @@ check_lossless(const BifangModify *m, Relation rel)
 			why = psprintf("It lacks column \"%s\" of the lake table, whose values would be lost.",
 						   bifang_shown(m->cols[f].name));
 		else if (m->cols[f].partial)
-			why = psprintf("Column \"%s\" lacks members or nanoseconds, which would be lost.",
+			why = psprintf("Column \"%s\" lacks members or some digits, which would be lost.",
 						   m->cols[f].name);
 	if (why != NULL)
 		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),

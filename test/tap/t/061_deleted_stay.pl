@@ -25,6 +25,21 @@ for my $t (qw(mor2 evolve iceberg_v2_delete_pos_and_multi_eq_ids iceberg_v3_dele
 	sql("DROP FOREIGN TABLE $t; SELECT bifang.drop_table('lake', 'x', '$t')");
 }
 
+# What other engines did, as changes: with them the rows of each metadata file become those of the last.
+for my $source (qw(lake/mor2 lake/iceberg_v2_delete_pos_and_multi_eq_ids lake/iceberg_v3_deletion_vectors dels/avro_all dels/nested_keys))
+{
+	my $path = "$ENV{BIFANG_TEST_DATA}/$source";
+	my @files = sort glob "$path/metadata/*.metadata.json";
+	my $rows = "SELECT to_jsonb(x) - 'change' FROM theirs x";
+	my $script = "BEGIN; SELECT FROM bifang.register_table('lake', 'x', 'theirs', '$path'); IMPORT FOREIGN SCHEMA x FROM SERVER lake INTO public;
+		ALTER FOREIGN TABLE theirs ADD change text OPTIONS (meta 'change'); CREATE TABLE last AS $rows;";
+
+	$script .= point('theirs', $_) . "; CREATE TABLE first AS $rows; SELECT FROM set_config('bifang.changes_since', bifang.position('theirs'), true);"
+		. point('theirs', $files[-1]) . "; SELECT array(TABLE first UNION ALL $rows WHERE change = 'insert' ORDER BY 1) = array(TABLE last UNION ALL $rows WHERE change = 'delete' ORDER BY 1);
+		RESET bifang.changes_since; DROP TABLE first;" for @files;
+	is(sql($script), join("\n", ('t') x @files), "$source: changes add up");
+}
+
 # Another engine's commit is a move of the pointer: here to metadata in which the file is rewritten.
 sql(q{INSERT INTO t SELECT 0, generate_series(1, 4); SELECT bifang.commit('t'), bifang.optimize('t')});
 my $plain = pointer('t');
@@ -38,8 +53,9 @@ my $engine = start_script($node, point('t', $rewritten));
 $node->poll_query_until('postgres', q{SELECT count(*) = 1 FROM pg_stat_activity WHERE wait_event = 'advisory'}) or die 'does not wait';
 sql(q{COMMIT PREPARED 'delete'});
 like((finish_script($engine))[1], qr/conflicts with deletes that are not in the lake yet/, 'a rewrite waits for a delete, and is refused');
-like((outcome($node, 'BEGIN; SET session_replication_role = replica;' . point('t', $rewritten) . q{; SELECT bifang.commit('t'); ROLLBACK}))[2],
-	qr/WARNING:  1 data files with deleted rows/, 'one that gets past the trigger is told of');
+like((outcome($node, 'DELETE FROM bifang.iceberg_tables'))[2], qr/has deletes that are not in the lake yet/, 'so is their DROP TABLE');
+like(join('', outcome($node, 'BEGIN; SET session_replication_role = replica;' . point('t', $rewritten) . q{; SELECT bifang.check('t'); SELECT bifang.commit('t'); ROLLBACK})),
+	qr/has pending deletes but is not in the table.*WARNING:  1 data files with deleted rows/s, 'one that gets past the trigger is told of');
 
 my $left = 'SELECT array_agg(i ORDER BY i) FROM t';
 sql(q{INSERT INTO t SELECT 0, generate_series(5, 9); DELETE FROM t WHERE i = 5; SELECT bifang.commit('t')});
@@ -60,5 +76,16 @@ my $location = pointer('t') =~ s{/metadata/.*}{}r;
 $location = $node->data_dir . "/$location" unless $location =~ m{^(file:)?/};
 is(sql(qq{DELETE FROM t WHERE i IN (3, 7); SELECT FROM bifang.drop_table('lake', 'public', 't');
 	SELECT FROM bifang.register_table('lake', 'public', 't', '$location'); $left}), '{4,8,9,20,60}', 'and so does drop_table');
+
+truncate $_, 10 or die "$_: $!" for glob(($location =~ s{^file://}{}r) . '/metadata/deleted-*');
+like((outcome($node, $left))[2], qr/deleted-\d+\.puffin/, 'a damaged vector is an error');
+like(sql(q{SELECT * FROM bifang.check('t')}), qr/^error\|ledger \d+\|deleted rows are not known/m, 'which check finds');
+
+# Elsewhere the numbers of ledgers begin anew.
+my $fresh = "CREATE EXTENSION bifang_fdw; CREATE SERVER lake FOREIGN DATA WRAPPER bifang_fdw OPTIONS (warehouse '$dir/shared');";
+my $insert = 'CREATE FOREIGN TABLE t (i int) SERVER lake; INSERT INTO t VALUES (1);';
+sql('CREATE DATABASE here; CREATE DATABASE there');
+$location = $node->safe_psql('here', "$fresh $insert DELETE FROM t; SELECT metadata_location FROM bifang.tables; SELECT FROM bifang.drop_table('lake', 'public', 't')") =~ s{/metadata/.*}{}r;
+is($node->safe_psql('there', "$fresh SELECT FROM bifang.register_table('lake', 'public', 't', '$location'); $insert $left"), '{1}', 'a vector deletes nothing of a new ledger');
 
 done_testing();
