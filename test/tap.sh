@@ -1,6 +1,6 @@
 #!/bin/bash
 # TAP tests with PostgreSQL::Test: test/tap/t/*.pl, each with servers of its own.
-#   test/tap.sh [file ...]
+#   test/tap.sh [file ...]          TAP_JOBS=3: how many run at once; much of their time is waiting
 # They start servers, so they run as the server's user, from copies where that user can go.
 . "$(dirname "$0")/lib.sh"
 
@@ -27,17 +27,28 @@ export PATH="$PGBIN:$PATH" PG_REGRESS="$pgxs/src/test/regress/pg_regress"
 export TESTDATADIR="$dir/tmp" TESTLOGDIR="$dir/tmp/log" TESTDIR="$dir" PGPORT=26543
 export BIFANG_LARGE_TABLE="$dir/tmp/large_table"
 export BIFANG_TEST_DATA="$RUN/data" BIFANG_CORPUS LANG=C.UTF-8
-fail=0
-for f in $files; do
-	name=$(basename "$f")
+
+run_one() {
+	local name=$1 began=$SECONDS rc
 	echo "# $name"
 	as_server perl -I "$pgxs/src/test/perl" -I "$dir" "$dir/t/$name" 2>&1
 	rc=$?
-	[ $rc = 0 ] || {
-		echo "not ok - $name ended with $rc"
-		# What it died of, and what its servers said.
-		tail -"${TAIL:-20}" "$dir/tmp_check/log/regress_log_${name%.pl}" 2>/dev/null | sed 's/^/# /'
-		fail=1
-	}
+	echo "# $name took $((SECONDS - began)) s"
+	[ $rc = 0 ] && touch "$dir/$name.passed" && return
+	echo "not ok - $name ended with $rc"
+	# What it died of, and what its servers said.
+	cat "$dir"/{tmp,tmp_check}/log/"regress_log_${name%.pl}" 2>/dev/null | tail -"${TAIL:-20}" | sed 's/^/# /'
+}
+
+for f in $files; do
+	while [ "$(jobs -rp | wc -l)" -ge "${TAP_JOBS:-3}" ]; do wait -n; done
+	name=$(basename "$f")
+	{
+		run_one "$name" >"$dir/$name.out"
+		flock "$dir" cat "$dir/$name.out"
+	} &
 done
-exit $fail
+wait
+for f in $files; do
+	[ -e "$dir/$(basename "$f").passed" ] || exit 1
+done
