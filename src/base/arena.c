@@ -255,6 +255,27 @@ bf_arena_on_cleanup(BfArena *a, BfCleanup fn, void *arg)
 	return true;
 }
 
+static void
+free_child(void *child)
+{
+	bf_arena_free(child);
+}
+
+BfStatus
+bf_arena_child(BfArena *parent, const char *name, size_t bytes_max, BfArena **out, BfError *err)
+{
+	BfArena *child;
+
+	BF_TRY_PTR(parent, child, bf_arena_new(parent->host, name, bytes_max), err);
+	if (!bf_arena_on_cleanup(parent, free_child, child))
+	{
+		bf_arena_free(child);
+		return bf_arena_fail(parent, 0, err);
+	}
+	*out = child;
+	return BF_OK;
+}
+
 const BfHost *
 bf_arena_host(const BfArena *a)
 {

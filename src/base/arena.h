@@ -47,6 +47,10 @@ typedef void (*BfCleanup)(void *arg);
 /* false when there is no memory; then the caller must clean up itself. */
 extern bool bf_arena_on_cleanup(BfArena *a, BfCleanup fn, void *arg);
 
+/* An arena with a limit and a life of its own, which ends with its parent's. */
+extern BfStatus bf_arena_child(BfArena *parent, const char *name, size_t bytes_max, BfArena **out,
+							   BfError *err) BF_MUST_CHECK;
+
 extern const BfHost *bf_arena_host(const BfArena *a);
 extern size_t bf_arena_bytes(const BfArena *a);
 /* Without the room that is left for what comes next: 0 after a reset. */

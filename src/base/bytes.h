@@ -19,6 +19,23 @@ typedef struct BfView
 	uint32_t len;
 } BfView;
 
+static inline bool
+bf_view_equal(BfView a, BfView b)
+{
+	return a.len == b.len && (a.len == 0 || a.ptr == b.ptr || memcmp(a.ptr, b.ptr, a.len) == 0);
+}
+
+/* -1, 0 or 1 by unsigned bytes; a prefix comes first. */
+static inline int
+bf_view_compare(BfView a, BfView b)
+{
+	uint32_t n = a.len < b.len ? a.len : b.len;
+	int c = n > 0 ? memcmp(a.ptr, b.ptr, n) : 0;
+
+	BF_ASSERT(n == 0 || (a.ptr != NULL && b.ptr != NULL));
+	return c != 0 ? (c > 0) - (c < 0) : (a.len > b.len) - (a.len < b.len);
+}
+
 /* Aligned as the other numbers: the server's allocator gives no more than 8. */
 __extension__ typedef __int128 bf_i128 __attribute__((aligned(8)));
 __extension__ typedef unsigned __int128 bf_u128 __attribute__((aligned(8)));

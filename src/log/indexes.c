@@ -16,12 +16,6 @@ typedef struct IndexFile
 	int file; /* -1 = not open */
 } IndexFile;
 
-static void
-free_arena(void *arg)
-{
-	bf_arena_free(arg);
-}
-
 /* The slot of the segment, emptied when it was another's. */
 static BfStatus
 find_slot(BfiSegment *s, BfiIndexes **out, BfError *err)
@@ -40,18 +34,7 @@ find_slot(BfiSegment *s, BfiIndexes **out, BfError *err)
 	if (slot->arena != NULL)
 		bf_arena_reset(slot->arena);
 	else
-	{
-		BfArena *a = bf_arena_new(bf_arena_host(d->arena), "log index", ARENA_BYTES_MAX);
-
-		if (a == NULL)
-			return bf_arena_fail(d->arena, 0, err);
-		if (!bf_arena_on_cleanup(d->arena, free_arena, a))
-		{
-			bf_arena_free(a);
-			return bf_arena_fail(d->arena, 0, err);
-		}
-		slot->arena = a;
-	}
+		BF_TRY(bf_arena_child(d->arena, "log index", ARENA_BYTES_MAX, &slot->arena, err));
 	slot->number = s->number;
 	return BF_OK;
 }

@@ -12,12 +12,6 @@
 /* Of larger batches a damaged length is not told from a torn end. */
 #define LENGTH_CHECK_BYTES ((int64_t) 16 << 20)
 
-static void
-free_arena(void *arg)
-{
-	bf_arena_free(arg);
-}
-
 BfStatus
 bfi_segment_init(BfArena *a, BfLogDir *d, bool tolerant, BfiSegment *s, BfError *err)
 {
@@ -25,14 +19,7 @@ bfi_segment_init(BfArena *a, BfLogDir *d, bool tolerant, BfiSegment *s, BfError 
 	s->dir = d;
 	s->tolerant = tolerant;
 	s->number = -1;
-	s->arena = bf_arena_new(bf_arena_host(a), "log segment", ARENA_BYTES_MAX);
-	if (s->arena == NULL)
-		return bf_arena_fail(a, 0, err);
-	if (!bf_arena_on_cleanup(a, free_arena, s->arena))
-	{
-		bf_arena_free(s->arena);
-		return bf_arena_fail(a, 0, err);
-	}
+	BF_TRY(bf_arena_child(a, "log segment", ARENA_BYTES_MAX, &s->arena, err));
 	return BF_OK;
 }
 

@@ -19,12 +19,6 @@
 /* What a window may need beyond a page and the usual read: a page's header, and slack. */
 #define WINDOW_EXTRA ((size_t) 17 << 20)
 
-static void
-free_arena(void *arg)
-{
-	bf_arena_free(arg);
-}
-
 /* What flat columns and leaves of nested ones have in common. */
 static BfStatus
 init(BfArena *a, BfiColumn *c, BfiShared *shared, int32_t leaf, BfError *err)
@@ -49,13 +43,7 @@ init(BfArena *a, BfiColumn *c, BfiShared *shared, int32_t leaf, BfError *err)
 	BF_TRY(bf_buffer_new(a, page_max + 4 * BFI_SLACK, &c->level_buffer, err));
 	BF_TRY(bf_buffer_new(a, page_max + BFI_SLACK, &c->dict.bytes, err));
 	BF_TRY(bf_buffer_new(a, page_max * 8, &c->dict.values, err));
-	BF_TRY_PTR(a, c->batch.arena, bf_arena_new(bf_arena_host(a), "Parquet batch", page_max * 2),
-			   err);
-	if (!bf_arena_on_cleanup(a, free_arena, c->batch.arena))
-	{
-		bf_arena_free(c->batch.arena);
-		return bf_arena_fail(a, 0, err);
-	}
+	BF_TRY(bf_arena_child(a, "Parquet batch", page_max * 2, &c->batch.arena, err));
 	return bfi_column_init_values(a, c, err);
 }
 

@@ -83,12 +83,6 @@ leave_pages(void *arg)
 			bfi_kept_leave(&s->columns[i].flat);
 }
 
-static void
-free_arena(void *arg)
-{
-	bf_arena_free(arg);
-}
-
 BfStatus
 bf_parquet_scan_new_mapped(BfArena *a, BfParquetFile *f, const int32_t *columns,
 						   const BfMapping *const *mappings, int32_t n_columns,
@@ -103,13 +97,7 @@ bf_parquet_scan_new_mapped(BfArena *a, BfParquetFile *f, const int32_t *columns,
 	s->shared.arena = a;
 	s->shared.file = f;
 	s->shared.counters = counters != NULL ? counters : &s->no_counters;
-	BF_TRY_PTR(a, s->shared.index_arena,
-			   bf_arena_new(bf_arena_host(a), "Parquet page index", INDEX_BYTES_MAX), err);
-	if (!bf_arena_on_cleanup(a, free_arena, s->shared.index_arena))
-	{
-		bf_arena_free(s->shared.index_arena);
-		return bf_arena_fail(a, 0, err);
-	}
+	BF_TRY(bf_arena_child(a, "Parquet page index", INDEX_BYTES_MAX, &s->shared.index_arena, err));
 	BF_NEW(a, s->columns, n_columns, err);
 	BF_NEW(a, s->batch.cols, n_columns, err);
 	s->batch.n_cols = n_columns;

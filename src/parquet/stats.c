@@ -40,12 +40,6 @@ binary_bounds_are_damaged(const BfiWriter *w)
 			 (w->cdh_major > 5 || (w->cdh_major == 5 && w->cdh_minor >= 5)));
 }
 
-static bool
-same_bytes(BfView a, BfView b)
-{
-	return a.len == b.len && (a.len == 0 || memcmp(a.ptr, b.ptr, a.len) == 0);
-}
-
 /* Picks the pair that can be believed; a NULL pointer where there is none. */
 static void
 choose_pair(const BfParquetFile *f, int32_t leaf, const BfiStatistics *s, BfView *min, BfView *max)
@@ -66,7 +60,7 @@ choose_pair(const BfParquetFile *f, int32_t leaf, const BfiStatistics *s, BfView
 		}
 		return;
 	}
-	if (!is_signed_order(l) && (!both_old || !same_bytes(s->min, s->max)))
+	if (!is_signed_order(l) && (!both_old || !bf_view_equal(s->min, s->max)))
 		return;
 	if ((l->physical == BFI_BYTE_ARRAY || l->physical == BFI_FLBA) &&
 		binary_bounds_are_damaged(&f->writer))

@@ -172,15 +172,6 @@ compare_doubles(double a, double b)
 	return THREE_WAY(a, b);
 }
 
-static int
-compare_bytes(BfView a, BfView b)
-{
-	uint32_t n = a.len < b.len ? a.len : b.len;
-	int c = n > 0 ? memcmp(a.ptr, b.ptr, n) : 0;
-
-	return c != 0 ? (c > 0) - (c < 0) : THREE_WAY(a.len, b.len);
-}
-
 /* Byte i from the right of a big-endian two's complement number, sign-extended. */
 static uint8_t
 signed_byte(BfView v, uint32_t i)
@@ -244,7 +235,7 @@ compare_views(BfKind kind, BfView a, BfView b)
 		return compare_big_decimals(a, b);
 	if (bfi_view_number(kind, a, &x) && bfi_view_number(kind, b, &y))
 		return THREE_WAY(x, y);
-	return compare_bytes(a, b);
+	return bf_view_compare(a, b);
 }
 
 int

@@ -5,12 +5,6 @@
 
 #include "exec/delete/internal.h"
 
-static void
-free_arena(void *arg)
-{
-	bf_arena_free(arg);
-}
-
 BfStatus
 bf_delete_cache_new(BfArena *a, const BfDeleteOptions *options, BfDeleteCache **out, BfError *err)
 {
@@ -19,14 +13,7 @@ bf_delete_cache_new(BfArena *a, const BfDeleteOptions *options, BfDeleteCache **
 
 	BF_NEW(a, c, 1, err);
 	c->options = *options;
-	c->arena = bf_arena_new(host, "deletes", options->bytes_max);
-	if (c->arena == NULL)
-		BF_FAIL(err, BF_ERR_NOMEM, "out of memory for deletes");
-	if (!bf_arena_on_cleanup(a, free_arena, c->arena))
-	{
-		bf_arena_free(c->arena);
-		return bf_arena_fail(a, 0, err);
-	}
+	BF_TRY(bf_arena_child(a, "deletes", options->bytes_max, &c->arena, err));
 	BF_TRY(host->random(host, &c->seed, sizeof c->seed, err));
 	bf_map_init(&c->positions, c->arena, c->seed);
 	bf_map_init(&c->key_sets, c->arena, c->seed);

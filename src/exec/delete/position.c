@@ -101,12 +101,6 @@ set_of_path(BfDeleteCache *c, PositionFile *f, BfView path, BfArena *scratch, Bf
 	return BF_OK;
 }
 
-static bool
-same_bytes(BfView a, BfView b)
-{
-	return a.len == b.len && (a.ptr == b.ptr || memcmp(a.ptr, b.ptr, a.len) == 0);
-}
-
 /* Rows of the same path mostly follow each other. */
 static BfStatus
 take_batch(BfDeleteCache *c, PositionFile *f, const BfBatch *b, int64_t row, BfArena *scratch,
@@ -130,7 +124,7 @@ take_batch(BfDeleteCache *c, PositionFile *f, const BfBatch *b, int64_t row, BfA
 		if (pos.v.i64 < 0)
 			BF_FAIL(err, BF_ERR_CORRUPT, "row %lld has position %lld", (long long) (row + i),
 					(long long) pos.v.i64);
-		if (first || !same_bytes(path.v.view, last))
+		if (first || !bf_view_equal(path.v.view, last))
 			BF_TRY(set_of_path(c, f, path.v.view, scratch, &set, err));
 		first = false;
 		last = path.v.view;

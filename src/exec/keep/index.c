@@ -81,12 +81,6 @@ hash_bytes(uint64_t h, BfView v)
 	return bf_hash(h, v.ptr, v.len);
 }
 
-static bool
-same_bytes(BfView a, BfView b)
-{
-	return a.len == b.len && (a.len == 0 || memcmp(a.ptr, b.ptr, a.len) == 0);
-}
-
 /* Where the row's value stands; false: it is NULL. */
 static bool
 find_value(const BfVector *v, int32_t row, const BfVector **flat, int32_t *at)
@@ -156,7 +150,7 @@ is_equal(const BfiEqual *q, const BfBatch *b, int32_t row)
 		{
 			case BF_STORE_I32: same = v->data.i32[at] == want->v.i32; break;
 			case BF_STORE_I64: same = v->data.i64[at] == want->v.i64; break;
-			default: same = same_bytes(v->data.view[at], want->v.view); break;
+			default: same = bf_view_equal(v->data.view[at], want->v.view); break;
 		}
 		if (!same)
 			return false;

@@ -157,12 +157,6 @@ bf_exec_parquet_reader_reset(BfReader *base, int32_t rg_first, int32_t rg_end)
 	r->group.open = r->group.in_range = false;
 }
 
-static void
-free_arena(void *arg)
-{
-	bf_arena_free(arg);
-}
-
 BfStatus
 bf_exec_parquet_reader_filtered(BfArena *a, BfParquetFile *file, const BfProjection *projection,
 								const BfConstants *constants, int32_t rg_first, int32_t rg_end,
@@ -184,13 +178,7 @@ bf_exec_parquet_reader_filtered(BfArena *a, BfParquetFile *file, const BfProject
 	}
 	BF_TRY(bf_filter_new(a, projection, filter, &r->filter, err));
 	r->n_outputs = projection->n_fields;
-	BF_TRY_PTR(a, r->group.arena, bf_arena_new(bf_arena_host(a), "Parquet row group", RG_BYTES_MAX),
-			   err);
-	if (!bf_arena_on_cleanup(a, free_arena, r->group.arena))
-	{
-		bf_arena_free(r->group.arena);
-		return bf_arena_fail(a, 0, err);
-	}
+	BF_TRY(bf_arena_child(a, "Parquet row group", RG_BYTES_MAX, &r->group.arena, err));
 	BF_TRY(bfi_parquet_resolve(a, r, constants, err));
 	BF_NEW(a, r->rows, BF_VALIDITY_WORDS, err);
 	bf_exec_parquet_reader_reset(&r->base, rg_first, rg_end);

@@ -23,24 +23,13 @@ struct BfiShred
 	BfView views[BFI_PIECE_ROWS];
 };
 
-static void
-free_arena(void *arg)
-{
-	bf_arena_free(arg);
-}
-
 BfStatus
 bfi_shred_new(BfArena *a, BfiShred **out, BfError *err)
 {
 	BfiShred *s;
 
 	BF_NEW(a, s, 1, err);
-	BF_TRY_PTR(a, s->arena, bf_arena_new(bf_arena_host(a), "Parquet piece", PIECE_BYTES_MAX), err);
-	if (!bf_arena_on_cleanup(a, free_arena, s->arena))
-	{
-		bf_arena_free(s->arena);
-		return bf_arena_fail(a, 0, err);
-	}
+	BF_TRY(bf_arena_child(a, "Parquet piece", PIECE_BYTES_MAX, &s->arena, err));
 	*out = s;
 	return BF_OK;
 }

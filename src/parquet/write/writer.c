@@ -23,12 +23,6 @@ const BfParquetWriteOptions bf_parquet_write_defaults = {
 	.created_by = "bifang_fdw version 0.2",
 };
 
-static void
-free_arena(void *arg)
-{
-	bf_arena_free(arg);
-}
-
 static bool
 is_flat_column(const BfSchema *schema, int32_t column)
 {
@@ -70,13 +64,7 @@ check_options(const BfSchema *schema, const BfParquetWriteOptions *o, BfError *e
 static BfStatus
 new_scratch(BfArena *a, BfiScratch *s, BfError *err)
 {
-	BF_TRY_PTR(a, s->arena,
-			   bf_arena_new(bf_arena_host(a), "Parquet writer", SCRATCH_ARENA_BYTES_MAX), err);
-	if (!bf_arena_on_cleanup(a, free_arena, s->arena))
-	{
-		bf_arena_free(s->arena);
-		return bf_arena_fail(a, 0, err);
-	}
+	BF_TRY(bf_arena_child(a, "Parquet writer", SCRATCH_ARENA_BYTES_MAX, &s->arena, err));
 	BF_TRY(bf_codec_context_new(a, &s->codecs, err));
 	BF_TRY(bf_buffer_new(a, SCRATCH_BYTES_MAX, &s->encoded, err));
 	BF_TRY(bf_buffer_new(a, SCRATCH_BYTES_MAX * 2, &s->compressed, err));
