@@ -7,6 +7,8 @@
  */
 #include "vec/pred_internal.h"
 
+#include "kernels/kernels.h"
+
 /* Bit i is byte i of m, which is 0 or 1. */
 static inline uint64_t
 pack_bits(const uint8_t m[64])
@@ -73,12 +75,40 @@ pack_bits(const uint8_t m[64])
 	}
 
 DEFINE_COMPARE(u8, uint8_t)
-DEFINE_COMPARE(i32, int32_t)
-DEFINE_COMPARE(i64, int64_t)
 DEFINE_COMPARE(u64, uint64_t)
 DEFINE_COMPARE(f32, float)
 DEFINE_COMPARE(f64, double)
 DEFINE_COMPARE(i128, bf_i128)
+
+/* Every comparison of integers asks whether they lie inside a range, or outside. */
+static void
+compare_ints(const BfVector *v, BfPredKind op, int64_t to, uint64_t *rows)
+{
+	bool narrow = v->storage == BF_STORE_I32;
+	int64_t greatest = narrow ? INT32_MAX : INT64_MAX;
+	int64_t low = op == BF_PRED_LE || op == BF_PRED_GT ? -greatest - 1 : to;
+	int64_t high = op == BF_PRED_GE || op == BF_PRED_LT ? greatest : to;
+	uint64_t outside = op == BF_PRED_NE || op == BF_PRED_LT || op == BF_PRED_GT ? UINT64_MAX : 0;
+
+	BF_ASSERT(low <= high);
+	for (int32_t first = 0; first < v->n;)
+	{
+		uint64_t inside[BF_VALIDITY_WORDS];
+		int32_t n = 0;
+
+		/* As many words with candidates as follow each other. */
+		while (n < BF_BATCH_ROWS && first + n < v->n && rows[(first + n) / 64] != 0)
+			n += 64;
+		n = n < v->n - first ? n : v->n - first;
+		if (n > 0 && narrow)
+			bf_kernels()->between32(v->data.i32 + first, n, (int32_t) low, (int32_t) high, inside);
+		else if (n > 0)
+			bf_kernels()->between64(v->data.i64 + first, n, low, high, inside);
+		for (int32_t w = 0; w * 64 < n; w++)
+			rows[first / 64 + w] &= inside[w] ^ outside;
+		first += n > 0 ? n : 64;
+	}
+}
 
 /* Comparison with NaN: a row is NaN, or it is below. */
 #define DEFINE_COMPARE_NAN(name, T)                                                         \
@@ -145,21 +175,6 @@ DEFINE_FIND(f64, double, v.f64)
 DEFINE_FIND(i128, bf_i128, v.i128)
 #pragma GCC diagnostic pop
 
-static int
-compare_bytes(BfView a, BfView b)
-{
-	uint32_t n = a.len < b.len ? a.len : b.len;
-	int c = n > 0 ? memcmp(a.ptr, b.ptr, n) : 0;
-
-	return c != 0 ? c : (a.len > b.len) - (a.len < b.len);
-}
-
-static bool
-equal_bytes(BfView a, BfView b)
-{
-	return a.len == b.len && (a.len == 0 || memcmp(a.ptr, b.ptr, a.len) == 0);
-}
-
 static bool
 starts_with(BfView x, BfView prefix)
 {
@@ -186,7 +201,7 @@ compare_views(BfType type, BfView a, const BfValue *b)
 	BfValue x;
 
 	if (bfi_pred_is_bytes(type))
-		return compare_bytes(a, b->v.view);
+		return bf_view_compare(a, b->v.view);
 	x.is_null = false;
 	x.type = type;
 	x.v.view = a;
@@ -230,9 +245,9 @@ filter_views(const BfPred *p, BfPredKind op, const BfVector *v, uint64_t *rows)
 		default: break;
 	}
 	if (op == BF_PRED_EQ && bfi_pred_is_bytes(type))
-		FILTER_EACH(v->n, rows, equal_bytes(x[i], to->v.view));
+		FILTER_EACH(v->n, rows, bf_view_equal(x[i], to->v.view));
 	else if (op == BF_PRED_NE && bfi_pred_is_bytes(type))
-		FILTER_EACH(v->n, rows, !equal_bytes(x[i], to->v.view));
+		FILTER_EACH(v->n, rows, !bf_view_equal(x[i], to->v.view));
 	else
 		FILTER_EACH(v->n, rows, holds(op, compare_views(type, x[i], to)));
 }
@@ -243,12 +258,12 @@ compare_value(const BfVector *v, BfPredKind op, const BfValue *to, uint64_t *row
 	switch (v->storage)
 	{
 		case BF_STORE_U8: compare_u8(op, v->data.u8, to->v.u8, v->n, rows); break;
-		case BF_STORE_I32: compare_i32(op, v->data.i32, to->v.i32, v->n, rows); break;
+		case BF_STORE_I32: compare_ints(v, op, to->v.i32, rows); break;
 		case BF_STORE_I64:
 			if (v->type.kind == BF_KIND_UINT64)
 				compare_u64(op, (const uint64_t *) v->data.i64, (uint64_t) to->v.i64, v->n, rows);
 			else
-				compare_i64(op, v->data.i64, to->v.i64, v->n, rows);
+				compare_ints(v, op, to->v.i64, rows);
 			break;
 		case BF_STORE_F32:
 			if (bfi_pred_is_nan(to))

@@ -6,12 +6,13 @@ use warnings;
 use Exporter 'import';
 our @EXPORT = qw(layer_of folder_of is_layer is_placed why_not);
 
-my @ground = qw(base);
+my @ground = qw(base kernels);
 my @second = (@ground, qw(vec codec io));
 my @third = (@second, qw(parquet avro log));
 my @fourth = (@third, qw(iceberg exec));
 my %may = (
-	base => [@ground],
+	base => ['base'],
+	kernels => [@ground],
 	(map { $_ => [@ground, $_] } qw(vec codec io)),
 	(map { $_ => [@second, $_] } qw(parquet avro log)),
 	(map { $_ => [@third, $_] } qw(iceberg exec)),
@@ -20,7 +21,7 @@ my %may = (
 	pg => [@fourth, qw(policy scan pg)]);
 
 # From below to above; behind them what stands in src/pg itself.
-my @pg = qw(server convert catalog push write scan change lake worker);
+my @pg = qw(server convert catalog push compute write scan aggregate change lake worker);
 my @pg_top = qw(src/pg/fdw src/pg/module);
 my $kinds = 'src/pg/scan/kinds';
 

@@ -24,6 +24,7 @@ my %library = (
 	(map { $_ => qr/./ } qw(errno.h float.h limits.h math.h stdarg.h stdbool.h stddef.h stdint.h
 		stdio.h stdlib.h string.h)),
 	'assert.h' => qr/^base$/,
+	'immintrin.h' => qr/^kernels$/,
 	'jansson.h' => qr/^(avro|iceberg)$/,
 	'stdatomic.h' => qr/^scan$/,
 	'xxhash.h' => qr/^(base|exec|parquet)$/,

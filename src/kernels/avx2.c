@@ -1,0 +1,219 @@
+/*
+ * kernels/avx2.c: x86-64 with AVX2.
+ */
+#include "kernels/internal.h"
+
+#ifdef __x86_64__
+#include <immintrin.h>
+
+#define AVX2 __attribute__((target("avx2")))
+#define LOAD(p) _mm256_loadu_si256((const __m256i *) (const void *) (p))
+#define STORE(p, v) _mm256_storeu_si256((__m256i *) (void *) (p), (v))
+#define SIGNS32(v) ((uint64_t) _mm256_movemask_ps(_mm256_castsi256_ps(v)))
+#define SIGNS64(v) ((uint64_t) _mm256_movemask_pd(_mm256_castsi256_pd(v)))
+
+/* With the 7 bits that may stand before it, a number of this width still lies in four bytes. */
+#define UNPACK_WIDTH_MAX 25
+
+/* Each half of the register gets the 16 bytes in which four numbers lie, each lane the four bytes
+ * of its number. Groups for which that would read too far are left to the scalar loop. */
+static AVX2 void
+unpack(const uint8_t *in, uint32_t width, uint32_t groups, uint32_t *out)
+{
+	uint32_t half = width / 2;
+	int skipped = (int) half * 8;
+	__m256i bit =
+		_mm256_sub_epi32(_mm256_mullo_epi32(_mm256_setr_epi32(0, 1, 2, 3, 4, 5, 6, 7),
+											_mm256_set1_epi32((int) width)),
+						 _mm256_setr_epi32(0, 0, 0, 0, skipped, skipped, skipped, skipped));
+	__m256i bytes = _mm256_add_epi32(
+		_mm256_mullo_epi32(_mm256_srli_epi32(bit, 3), _mm256_set1_epi32(0x01010101)),
+		_mm256_set1_epi32(0x03020100));
+	__m256i shift = _mm256_and_si256(bit, _mm256_set1_epi32(7));
+	__m256i mask = _mm256_set1_epi32((int) (UINT32_MAX >> (32 - width)));
+
+	BF_ASSERT(width >= 1 && width <= 32);
+	for (; width <= UNPACK_WIDTH_MAX && (size_t) groups * width >= half + 8;
+		 groups--, in += width, out += 8)
+	{
+		__m256i v = _mm256_loadu2_m128i((const void *) (in + half), (const void *) in);
+
+		STORE(out, _mm256_and_si256(_mm256_srlv_epi32(_mm256_shuffle_epi8(v, bytes), shift), mask));
+	}
+	bfi_kernels_scalar()->unpack(in, width, groups, out);
+}
+
+/* Whole words: `signs` gives the bits of `step` rows from row i on. */
+#define TO_WORDS(step, signs)                                        \
+	for (; done + 64 <= n; done += 64)                               \
+	{                                                                \
+		uint64_t word = 0;                                           \
+                                                                     \
+		for (int32_t i = done + 64 - (step); i >= done; i -= (step)) \
+			word = word << (step) | (signs);                         \
+		*bits++ = word;                                              \
+	}
+
+/* x - low <= high - low without signs; with the top bits flipped a signed comparison tells. */
+static AVX2 void
+between32(const int32_t *x, int32_t n, int32_t low, int32_t high, uint64_t *bits)
+{
+	__m256i base = _mm256_set1_epi32(low ^ INT32_MIN);
+	__m256i top = _mm256_sub_epi32(_mm256_set1_epi32(high), base);
+	int32_t done = 0;
+
+	BF_ASSERT(low <= high);
+	TO_WORDS(8, SIGNS32(_mm256_cmpgt_epi32(_mm256_sub_epi32(LOAD(x + i), base), top)) ^ 0xff);
+	bfi_kernels_scalar()->between32(x + done, n - done, low, high, bits);
+}
+
+static AVX2 void
+between64(const int64_t *x, int32_t n, int64_t low, int64_t high, uint64_t *bits)
+{
+	__m256i base = _mm256_set1_epi64x(low ^ INT64_MIN);
+	__m256i top = _mm256_sub_epi64(_mm256_set1_epi64x(high), base);
+	int32_t done = 0;
+
+	BF_ASSERT(low <= high);
+	TO_WORDS(4, SIGNS64(_mm256_cmpgt_epi64(_mm256_sub_epi64(LOAD(x + i), base), top)) ^ 0xf);
+	bfi_kernels_scalar()->between64(x + done, n - done, low, high, bits);
+}
+
+static AVX2 void
+less(const int64_t *x, const int64_t *y, int32_t n, uint64_t *bits)
+{
+	int32_t done = 0;
+
+	TO_WORDS(4, SIGNS64(_mm256_cmpgt_epi64(LOAD(y + i), LOAD(x + i))));
+	bfi_kernels_scalar()->less(x + done, y + done, n - done, bits);
+}
+
+static AVX2 void
+equal(const int64_t *x, const int64_t *y, int32_t n, uint64_t *bits)
+{
+	int32_t done = 0;
+
+	TO_WORDS(4, SIGNS64(_mm256_cmpeq_epi64(LOAD(y + i), LOAD(x + i))));
+	bfi_kernels_scalar()->equal(x + done, y + done, n - done, bits);
+}
+
+static AVX2 void
+widen(const int32_t *x, int32_t n, int64_t plus, int64_t *out)
+{
+	__m256i more = _mm256_set1_epi64x(plus);
+	int32_t i = 0;
+
+	for (; i + 4 <= n; i += 4)
+		STORE(out + i, _mm256_add_epi64(
+						   _mm256_cvtepi32_epi64(_mm_loadu_si128((const void *) (x + i))), more));
+	bfi_kernels_scalar()->widen(x + i, n - i, plus, out + i);
+}
+
+/* There is no instruction for it: of the four products of halves, three reach the result. */
+static inline AVX2 __m256i
+product(__m256i a, __m256i b)
+{
+	__m256i across = _mm256_add_epi64(_mm256_mul_epu32(_mm256_srli_epi64(a, 32), b),
+									  _mm256_mul_epu32(a, _mm256_srli_epi64(b, 32)));
+
+	return _mm256_add_epi64(_mm256_mul_epu32(a, b), _mm256_slli_epi64(across, 32));
+}
+
+#define ARITHMETIC(name, result)                                                       \
+	static AVX2 void name(const int64_t *x, const int64_t *y, int32_t n, int64_t *out) \
+	{                                                                                  \
+		int32_t i = 0;                                                                 \
+                                                                                       \
+		for (; i + 4 <= n; i += 4)                                                     \
+			STORE(out + i, result);                                                    \
+		bfi_kernels_scalar()->name(x + i, y + i, n - i, out + i);                      \
+	}
+
+ARITHMETIC(add, _mm256_add_epi64(LOAD(x + i), LOAD(y + i)))
+ARITHMETIC(subtract, _mm256_sub_epi64(LOAD(x + i), LOAD(y + i)))
+ARITHMETIC(multiply, product(LOAD(x + i), LOAD(y + i)))
+
+static AVX2 int64_t
+sum(const int64_t *x, int32_t n)
+{
+	__m256i total = _mm256_setzero_si256();
+	int64_t parts[5];
+	int32_t i = 0;
+
+	for (; i + 8 <= n; i += 8)
+		total = _mm256_add_epi64(total, _mm256_add_epi64(LOAD(x + i), LOAD(x + i + 4)));
+	STORE(parts, total);
+	parts[4] = bfi_kernels_scalar()->sum(x + i, n - i);
+	return bfi_kernels_scalar()->sum(parts, 5);
+}
+
+/* Pairs are put in order first, which halves the chains that wait for themselves. */
+static AVX2 void
+bounds(const int64_t *x, int32_t n, int64_t *low, int64_t *high)
+{
+	__m256i least = _mm256_set1_epi64x(INT64_MAX);
+	__m256i greatest = _mm256_set1_epi64x(INT64_MIN);
+	int64_t lows[4];
+	int64_t highs[4];
+	int32_t i = 0;
+
+	for (; i + 8 <= n; i += 8)
+	{
+		__m256i a = LOAD(x + i);
+		__m256i b = LOAD(x + i + 4);
+		__m256i swap = _mm256_and_si256(_mm256_cmpgt_epi64(a, b), _mm256_xor_si256(a, b));
+
+		a = _mm256_xor_si256(a, swap);
+		b = _mm256_xor_si256(b, swap);
+		least = _mm256_blendv_epi8(least, a, _mm256_cmpgt_epi64(least, a));
+		greatest = _mm256_blendv_epi8(greatest, b, _mm256_cmpgt_epi64(b, greatest));
+	}
+	STORE(lows, least);
+	STORE(highs, greatest);
+	bfi_kernels_scalar()->bounds(x + i, n - i, low, high);
+	for (i = 0; i < 4; i++)
+	{
+		*low = lows[i] < *low ? lows[i] : *low;
+		*high = highs[i] > *high ? highs[i] : *high;
+	}
+	BF_ASSERT(n == 0 || *low <= *high);
+}
+
+/* Only places where the needle's first and last byte fit are compared. */
+static AVX2 int64_t
+find(const uint8_t *text, size_t n, BfView needle)
+{
+	size_t last = needle.len - 1;
+	__m256i head = _mm256_set1_epi8((char) needle.ptr[0]);
+	__m256i tail = _mm256_set1_epi8((char) needle.ptr[last]);
+	size_t i = 0;
+	int64_t rest;
+
+	BF_ASSERT(needle.len > 0);
+	for (; i + last + 32 <= n; i += 32)
+	{
+		uint32_t fits = (uint32_t) _mm256_movemask_epi8(
+			_mm256_and_si256(_mm256_cmpeq_epi8(LOAD(text + i), head),
+							 _mm256_cmpeq_epi8(LOAD(text + i + last), tail)));
+
+		for (; fits != 0; fits &= fits - 1)
+			if (memcmp(text + i + __builtin_ctz(fits), needle.ptr, last) == 0)
+				return (int64_t) i + __builtin_ctz(fits);
+	}
+	rest = i < n ? bfi_kernels_scalar()->find(text + i, n - i, needle) : -1;
+	return rest < 0 ? -1 : (int64_t) i + rest;
+}
+#endif
+
+const BfKernels *
+bfi_kernels_avx2(void)
+{
+#ifdef __x86_64__
+	static const BfKernels all = {"avx2", unpack,	between32, between64, less,	  equal, widen,
+								  add,	  subtract, multiply,  sum,		  bounds, find};
+
+	if (__builtin_cpu_supports("avx2"))
+		return &all;
+#endif
+	return NULL;
+}

@@ -1,0 +1,44 @@
+/*
+ * kernels/kernels.h: the innermost loops, once for each kind of CPU.
+ *
+ * All levels give the same results. Unless a kernel says otherwise, n may be any number from 0 on,
+ * nothing has to be aligned, and nothing is read or written beyond n values. Bits are those of
+ * vec/bits.h: (n + 63) / 64 words are written, with 0 from bit n on.
+ */
+#ifndef BF_KERNELS_KERNELS_H
+#define BF_KERNELS_KERNELS_H
+
+#include "base/bytes.h"
+
+typedef struct BfKernels
+{
+	const char *name;
+	/* Groups of eight numbers of 1 to 32 bits, least significant bit first. Reads up to 8 bytes
+	 * behind the last group. */
+	void (*unpack)(const uint8_t *in, uint32_t width, uint32_t groups, uint32_t *out);
+	/* A bit for each low <= x[i] <= high, where low <= high. */
+	void (*between32)(const int32_t *x, int32_t n, int32_t low, int32_t high, uint64_t *bits);
+	void (*between64)(const int64_t *x, int32_t n, int64_t low, int64_t high, uint64_t *bits);
+	/* A bit for each x[i] < y[i], or x[i] == y[i]. */
+	void (*less)(const int64_t *x, const int64_t *y, int32_t n, uint64_t *bits);
+	void (*equal)(const int64_t *x, const int64_t *y, int32_t n, uint64_t *bits);
+	/* x[i] + plus, which must not overflow. */
+	void (*widen)(const int32_t *x, int32_t n, int64_t plus, int64_t *out);
+	/* Modulo 2^64. */
+	void (*add)(const int64_t *x, const int64_t *y, int32_t n, int64_t *out);
+	void (*subtract)(const int64_t *x, const int64_t *y, int32_t n, int64_t *out);
+	void (*multiply)(const int64_t *x, const int64_t *y, int32_t n, int64_t *out);
+	int64_t (*sum)(const int64_t *x, int32_t n);
+	/* The least and the greatest; of none INT64_MAX and INT64_MIN. */
+	void (*bounds)(const int64_t *x, int32_t n, int64_t *low, int64_t *high);
+	/* Where a needle of at least one byte first stands in the text; -1: nowhere. */
+	int64_t (*find)(const uint8_t *text, size_t n, BfView needle);
+} BfKernels;
+
+/* The levels that this CPU has, from 0, the scalar one, to the best; NULL behind that. */
+extern const BfKernels *bf_kernels_level(int32_t level);
+/* Those in use: the best, unless vector instructions are switched off. */
+extern const BfKernels *bf_kernels(void);
+extern void bf_kernels_use_simd(bool use);
+
+#endif

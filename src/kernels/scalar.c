@@ -1,0 +1,175 @@
+/*
+ * kernels/scalar.c: plain C, the reference for all other levels, which also leave to it what does
+ * not fill a register.
+ */
+#include "kernels/internal.h"
+
+/* One copy per width, in which all shifts are constants. */
+static inline __attribute__((always_inline)) void
+unpack8(const uint8_t *in, uint32_t *out, const uint32_t w)
+{
+	const uint32_t mask = w == 32 ? UINT32_MAX : ((uint32_t) 1 << w) - 1;
+
+	if (w <= 8)
+	{
+		uint64_t v = bf_load64le(in);
+
+#pragma GCC unroll 8
+		for (uint32_t k = 0; k < 8; k++)
+			out[k] = (uint32_t) (v >> (k * w)) & mask;
+	}
+	else if (w <= 16)
+	{
+		/* The second half begins at a byte or in the middle of one; 4 * w + 4 <= 64 then. */
+		uint64_t lo = bf_load64le(in);
+		uint64_t hi = bf_load64le(in + (4 * w >> 3)) >> (4 * w & 7);
+
+#pragma GCC unroll 4
+		for (uint32_t k = 0; k < 4; k++)
+		{
+			out[k] = (uint32_t) (lo >> (k * w)) & mask;
+			out[k + 4] = (uint32_t) (hi >> (k * w)) & mask;
+		}
+	}
+	else
+	{
+#pragma GCC unroll 8
+		for (uint32_t k = 0; k < 8; k++)
+			out[k] = (uint32_t) (bf_load64le(in + (k * w >> 3)) >> (k * w & 7)) & mask;
+	}
+}
+
+#define WIDTH(w)                                          \
+	case w:                                               \
+		for (; groups > 0; groups--, in += (w), out += 8) \
+			unpack8(in, out, (w));                        \
+		break
+#define WIDTHS(w) \
+	WIDTH(w);     \
+	WIDTH(w + 1); \
+	WIDTH(w + 2); \
+	WIDTH(w + 3)
+
+static void
+unpack(const uint8_t *in, uint32_t width, uint32_t groups, uint32_t *out)
+{
+	BF_ASSERT(width >= 1 && width <= 32);
+	switch (width)
+	{
+		WIDTHS(1);
+		WIDTHS(5);
+		WIDTHS(9);
+		WIDTHS(13);
+		WIDTHS(17);
+		WIDTHS(21);
+		WIDTHS(25);
+		WIDTHS(29);
+		default: break;
+	}
+}
+
+/* A bit for each row i of which `test` is true. */
+#define TO_BITS(test)                                                            \
+	for (int32_t first = 0; first < n; first += 64)                              \
+	{                                                                            \
+		uint64_t word = 0;                                                       \
+                                                                                 \
+		for (int32_t i = (n - first < 64 ? n : first + 64) - 1; i >= first; i--) \
+			word = word << 1 | (uint64_t) (test);                                \
+		bits[first / 64] = word;                                                 \
+	}
+
+static void
+between32(const int32_t *x, int32_t n, int32_t low, int32_t high, uint64_t *bits)
+{
+	BF_ASSERT(low <= high);
+	TO_BITS((x[i] >= low) & (x[i] <= high));
+}
+
+static void
+between64(const int64_t *x, int32_t n, int64_t low, int64_t high, uint64_t *bits)
+{
+	BF_ASSERT(low <= high);
+	TO_BITS((x[i] >= low) & (x[i] <= high));
+}
+
+static void
+less(const int64_t *x, const int64_t *y, int32_t n, uint64_t *bits)
+{
+	TO_BITS(x[i] < y[i]);
+}
+
+static void
+equal(const int64_t *x, const int64_t *y, int32_t n, uint64_t *bits)
+{
+	TO_BITS(x[i] == y[i]);
+}
+
+static void
+widen(const int32_t *x, int32_t n, int64_t plus, int64_t *out)
+{
+	BF_ASSERT((const void *) x != out);
+	for (int32_t i = 0; i < n; i++)
+		out[i] = x[i] + plus;
+}
+
+#define ARITHMETIC(name, op)                                                      \
+	static void name(const int64_t *x, const int64_t *y, int32_t n, int64_t *out) \
+	{                                                                             \
+		for (int32_t i = 0; i < n; i++)                                           \
+		{                                                                         \
+			uint64_t a = (uint64_t) x[i];                                         \
+			uint64_t b = (uint64_t) y[i];                                         \
+                                                                                  \
+			out[i] = (int64_t) (a op b);                                          \
+		}                                                                         \
+	}
+
+ARITHMETIC(add, +)
+ARITHMETIC(subtract, -)
+ARITHMETIC(multiply, *)
+
+static int64_t
+sum(const int64_t *x, int32_t n)
+{
+	uint64_t total = 0;
+
+	for (int32_t i = 0; i < n; i++)
+		total += (uint64_t) x[i];
+	return (int64_t) total;
+}
+
+static void
+bounds(const int64_t *x, int32_t n, int64_t *low, int64_t *high)
+{
+	int64_t least = INT64_MAX;
+	int64_t greatest = INT64_MIN;
+
+	for (int32_t i = 0; i < n; i++)
+	{
+		least = x[i] < least ? x[i] : least;
+		greatest = x[i] > greatest ? x[i] : greatest;
+	}
+	BF_ASSERT(n == 0 || least <= greatest);
+	*low = least;
+	*high = greatest;
+}
+
+static int64_t
+find(const uint8_t *text, size_t n, BfView needle)
+{
+	BF_ASSERT(needle.len > 0);
+	for (size_t i = 0; i + needle.len <= n; i++)
+		if (text[i] == needle.ptr[0] && memcmp(text + i, needle.ptr, needle.len) == 0)
+			return (int64_t) i;
+	return -1;
+}
+
+const BfKernels *
+bfi_kernels_scalar(void)
+{
+	static const BfKernels all = {"scalar", unpack,	  between32, between64, less,	equal, widen,
+								  add,		subtract, multiply,	 sum,		bounds, find};
+
+	return &all;
+}

@@ -1,0 +1,115 @@
+/*
+ * Every level of kernels against the scalar one. Arrays end where their allocations do, so that
+ * the sanitizer sees a step too far.
+ */
+#include "kernels/kernels.h"
+
+#include "unit/lib/runner.h"
+
+#define LENGTH_MAX 200
+
+/* n values of `size` bytes, `shift` values behind an aligned address. */
+static void *
+room(int32_t n, int32_t shift, size_t size)
+{
+	return (uint8_t *) bf_arena_alloc(test_arena(), (size_t) (n + shift) * size) +
+		   (size_t) shift * size;
+}
+
+static int64_t
+some_number(void)
+{
+	static const int64_t edges[] = {0, 1, -1, INT32_MIN, INT32_MAX, INT64_MIN, INT64_MAX};
+
+	return test_random_below(2) ? edges[test_random_below(7)]
+								: (int64_t) test_random() >> test_random_below(64);
+}
+
+#define AGREE(kernel, count, ...)                               \
+	do                                                          \
+	{                                                           \
+		void *mine = room(count, shift, 8);                     \
+		void *scalar = room(count, shift, 8);                   \
+                                                                \
+		k->kernel(__VA_ARGS__, mine);                           \
+		bf_kernels_level(0)->kernel(__VA_ARGS__, scalar);       \
+		EXPECT(memcmp(mine, scalar, (size_t) (count) *8) == 0); \
+	} while (0)
+
+static void
+check_numbers(const BfKernels *k, int32_t n, int32_t shift)
+{
+	int64_t *x = room(n, shift, 8);
+	int64_t *y = room(n, shift, 8);
+	int32_t *small = room(n, shift, 4);
+	int32_t words = (n + 63) / 64;
+	int64_t a = some_number();
+	int64_t b = some_number();
+	int32_t c = (int32_t) a;
+	int32_t d = (int32_t) b;
+	int64_t bounds[4];
+
+	for (int32_t i = 0; i < n; i++)
+	{
+		x[i] = some_number() >> (n % 3 == 0 ? i % 64 : 0);
+		y[i] = some_number();
+		small[i] = (int32_t) some_number();
+	}
+	AGREE(between32, words, small, n, c < d ? c : d, c < d ? d : c);
+	AGREE(between64, words, x, n, a < b ? a : b, a < b ? b : a);
+	AGREE(less, words, x, y, n);
+	AGREE(equal, words, x, y, n);
+	AGREE(widen, n, small, n, c);
+	AGREE(add, n, x, y, n);
+	AGREE(subtract, n, x, y, n);
+	AGREE(multiply, n, x, y, n);
+	EXPECT_EQ(k->sum(x, n), bf_kernels_level(0)->sum(x, n));
+	k->bounds(x, n, &bounds[0], &bounds[1]);
+	bf_kernels_level(0)->bounds(x, n, &bounds[2], &bounds[3]);
+	EXPECT(bounds[0] == bounds[2] && bounds[1] == bounds[3]);
+}
+
+static void
+check_bytes(const BfKernels *k, int32_t n, int32_t shift)
+{
+	uint8_t *text = room(n, shift, 1);
+
+	for (int32_t i = 0; i < n; i++)
+		text[i] = (uint8_t) ('a' + test_random_below(3));
+	for (uint32_t len = 1; len <= 6; len++)
+	{
+		BfView needle = {(const uint8_t *) "abcaab", len};
+
+		EXPECT_EQ(k->find(text, (size_t) n, needle),
+				  bf_kernels_level(0)->find(text, (size_t) n, needle));
+	}
+	for (int32_t width = 1; width <= 32 && n <= 20; width++)
+	{
+		uint8_t *packed = room(n * width + 8, shift, 1);
+
+		for (int32_t i = 0; i < n * width + 8; i++)
+			packed[i] = (uint8_t) test_random();
+		AGREE(unpack, n * 4, packed, (uint32_t) width, (uint32_t) n);
+	}
+}
+
+TEST(kernels_agree_with_scalar)
+{
+	if (bf_kernels_level(1) == NULL)
+		test_skip("this CPU has the scalar level only");
+	for (int32_t level = 1; bf_kernels_level(level) != NULL; level++)
+		for (int32_t n = 0; n <= LENGTH_MAX; n++)
+			for (int32_t shift = 0; shift < 4; shift++)
+			{
+				check_numbers(bf_kernels_level(level), n, shift);
+				check_bytes(bf_kernels_level(level), n, shift);
+			}
+}
+
+TEST(kernels_can_be_switched_off)
+{
+	bf_kernels_use_simd(false);
+	EXPECT_STR(bf_kernels()->name, "scalar");
+	bf_kernels_use_simd(true);
+	EXPECT((bf_kernels() == bf_kernels_level(0)) == (bf_kernels_level(1) == NULL));
+}
