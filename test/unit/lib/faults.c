@@ -26,24 +26,22 @@ fault(TestFault kind, BfStatus want, int64_t n, BfStatus (*run)(const BfHost *ho
 }
 
 void
+test_faults_of_kind(TestFault kind, BfStatus (*run)(const BfHost *host), bool spares)
+{
+	static const BfStatus wanted[TEST_FAULT_COUNT] = {[TEST_FAULT_ALLOC] = BF_ERR_NOMEM,
+													  [TEST_FAULT_READ] = BF_ERR_IO,
+													  [TEST_FAULT_CANCEL] = BF_ERR_CANCEL};
+	int64_t n = 1;
+
+	while (fault(kind, wanted[kind], n, run, spares))
+		n++;
+	EXPECT(n > 2);
+}
+
+void
 test_every_fault(BfStatus (*run)(const BfHost *host), bool spares)
 {
-	static const struct
-	{
-		TestFault kind;
-		BfStatus want;
-	} kinds[] = {
-		{TEST_FAULT_ALLOC, BF_ERR_NOMEM},
-		{TEST_FAULT_READ, BF_ERR_IO},
-		{TEST_FAULT_CANCEL, BF_ERR_CANCEL},
-	};
-
-	for (size_t k = 0; k < sizeof kinds / sizeof kinds[0]; k++)
-	{
-		int64_t n = 1;
-
-		while (fault(kinds[k].kind, kinds[k].want, n, run, spares))
-			n++;
-		EXPECT(n > 2);
-	}
+	test_faults_of_kind(TEST_FAULT_ALLOC, run, spares);
+	test_faults_of_kind(TEST_FAULT_READ, run, spares);
+	test_faults_of_kind(TEST_FAULT_CANCEL, run, spares);
 }

@@ -1,0 +1,162 @@
+/*
+ * exec/compute/arithmetic.c: numbers out of numbers.
+ *
+ * The bounds of two integer lanes give bounds of the result. Where those are in range, no row can
+ * overflow and a kernel does all of them; else the rows that matter are checked one by one.
+ */
+#include "exec/compute/internal.h"
+
+#include <math.h>
+
+#include "kernels/kernels.h"
+
+static inline bf_i128
+exact(BfOp op, int64_t a, int64_t b)
+{
+	BF_ASSERT(b != 0 || op < BF_OP_DIVIDE);
+	switch (op)
+	{
+		case BF_OP_ADD: return (bf_i128) a + b;
+		case BF_OP_SUBTRACT: return (bf_i128) a - b;
+		case BF_OP_MULTIPLY: return (bf_i128) a * b;
+		case BF_OP_DIVIDE: return b == -1 ? -(bf_i128) a : a / b;
+		default: return b == -1 ? 0 : a % b;
+	}
+}
+
+/* Sums and products are least and greatest at the corners. */
+static bool
+bound_result(BfiNode *node, const BfLane *x, const BfLane *y)
+{
+	BfLane *l = &node->lane;
+
+	l->low = INT64_MAX;
+	l->high = INT64_MIN;
+	for (int corner = 0; corner < 4; corner++)
+	{
+		bf_i128 v =
+			exact(node->expr.op, corner & 1 ? x->low : x->high, corner & 2 ? y->low : y->high);
+
+		if (v < node->expr.low || v > node->expr.high)
+			return false;
+		l->low = v < l->low ? (int64_t) v : l->low;
+		l->high = v > l->high ? (int64_t) v : l->high;
+	}
+	return true;
+}
+
+static inline bool
+matters(const BfiNode *node, int32_t row)
+{
+	return bf_valid(node->rows, row) && bf_valid(node->lane.valid, row);
+}
+
+bool
+bfi_compute_ints(BfiNode *node, const BfLane *x, const BfLane *y, int32_t n)
+{
+	const BfKernels *k = bf_kernels();
+	BfOp op = node->expr.op;
+	int64_t *out = node->room.data;
+
+	BF_ASSERT(op >= BF_OP_ADD && op <= BF_OP_MODULO);
+	BF_ASSERT(x->kind == BF_LANE_INT && y->kind == BF_LANE_INT);
+	if (op < BF_OP_DIVIDE && bound_result(node, x, y))
+	{
+		(op == BF_OP_ADD		? k->add
+		 : op == BF_OP_SUBTRACT ? k->subtract
+								: k->multiply)(x->data.ints, y->data.ints, n, out);
+		return true;
+	}
+	for (int32_t i = 0; i < n; i++)
+	{
+		bf_i128 v;
+
+		out[i] = 0;
+		if (!matters(node, i))
+			continue;
+		if (op >= BF_OP_DIVIDE && y->data.ints[i] == 0)
+			return false;
+		v = exact(op, x->data.ints[i], y->data.ints[i]);
+		if (v < node->expr.low || v > node->expr.high)
+			return false;
+		out[i] = (int64_t) v;
+	}
+	k->bounds(out, n, &node->lane.low, &node->lane.high);
+	return true;
+}
+
+/* Overflow, underflow, or a division by zero. */
+static inline bool
+out_of_range(BfOp op, double a, double b, double result)
+{
+	if (op == BF_OP_DIVIDE && b == 0)
+		return true;
+	if (isinf(result))
+		return !isinf(a) && !isinf(b);
+	return op >= BF_OP_MULTIPLY && result == 0 && a != 0 && b != 0;
+}
+
+/* Doubles have more than twice the digits of singles, so rounding twice does no harm. */
+bool
+bfi_compute_floats(BfiNode *node, const BfLane *x, const BfLane *y, int32_t n)
+{
+	BfOp op = node->expr.op;
+	bool single = node->expr.single;
+	double *out = node->room.data;
+
+	BF_ASSERT(op >= BF_OP_ADD && op <= BF_OP_DIVIDE);
+	BF_ASSERT(x->kind == BF_LANE_FLOAT && y->kind == BF_LANE_FLOAT);
+	for (int32_t i = 0; i < n; i++)
+	{
+		double a = x->data.floats[i];
+		double b = y->data.floats[i];
+		double v = op == BF_OP_ADD		  ? a + b
+				   : op == BF_OP_SUBTRACT ? a - b
+				   : op == BF_OP_MULTIPLY ? a * b
+										  : a / b;
+
+		out[i] = v = single ? (float) v : v;
+		if (BF_UNLIKELY(out_of_range(op, a, b, v)) && matters(node, i))
+			return false;
+	}
+	return true;
+}
+
+void
+bfi_compute_floor(BfiNode *node, const BfLane *x, int32_t n)
+{
+	int64_t low = node->expr.low;
+	int64_t high = node->expr.high;
+	uint64_t step = (uint64_t) node->expr.value.v.i;
+	int64_t *out = node->room.data;
+	int64_t last = low; /* neighbours mostly have the same, which saves the division */
+
+	BF_ASSERT(x->kind == BF_LANE_INT && step > 0 && low % (int64_t) step == 0);
+	for (int32_t i = 0; i < n; i++)
+	{
+		int64_t v = out[i] = x->data.ints[i];
+
+		if (v < low || v > high)
+			continue;
+		if (v < last || (uint64_t) v - (uint64_t) last >= step)
+			last = v - (int64_t) (((uint64_t) v - (uint64_t) low) % step);
+		out[i] = last;
+	}
+	bf_kernels()->bounds(out, n, &node->lane.low, &node->lane.high);
+}
+
+void
+bfi_compute_convert(BfiNode *node, const BfLane *x, int32_t n)
+{
+	int64_t *ints = node->room.data;
+	double *floats = node->room.data;
+
+	BF_ASSERT(x->kind == (node->expr.kind == BF_LANE_INT ? BF_LANE_TRUTH : BF_LANE_INT));
+	node->lane.high = 1;
+	if (x->kind == BF_LANE_TRUTH)
+		for (int32_t i = 0; i < n; i++)
+			ints[i] = bf_valid(x->data.truth, i);
+	else
+		for (int32_t i = 0; i < n; i++)
+			floats[i] = node->expr.single ? (float) x->data.ints[i] : (double) x->data.ints[i];
+}

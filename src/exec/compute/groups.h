@@ -1,0 +1,28 @@
+/*
+ * exec/compute/groups.h: a number for each distinct combination of keys.
+ *
+ * Groups are numbered from 0 in the order in which they first come. Keys are equal when their bits
+ * are, and NULL equals NULL; without keys all rows are one group. Memory is the arena's and only
+ * grows: to forget the groups, reset the arena and begin anew.
+ */
+#ifndef BF_EXEC_COMPUTE_GROUPS_H
+#define BF_EXEC_COMPUTE_GROUPS_H
+
+#include "exec/compute/lane.h"
+
+#define BF_GROUPS_KEYS_MAX 32
+
+typedef struct BfGroups BfGroups;
+
+/* `shortcut_bytes`: what may be spent on finding groups without hashing. */
+extern BfStatus bf_groups_new(BfArena *a, int32_t n_keys, size_t shortcut_bytes, BfGroups **out,
+							  BfError *err) BF_MUST_CHECK;
+/* ids[i] = the group of row i, for the rows whose bits are set; others are left as they are. */
+extern BfStatus bf_groups_find(BfGroups *g, const BfLane *const *keys, const uint64_t *rows,
+							   int32_t n, uint32_t *ids, BfError *err) BF_MUST_CHECK;
+extern uint32_t bf_groups_count(const BfGroups *g);
+/* Memory that goes with the arena, but that it does not count. */
+extern size_t bf_groups_bytes(const BfGroups *g);
+extern BfCell bf_groups_key(const BfGroups *g, uint32_t group, int32_t key);
+
+#endif

@@ -1,0 +1,50 @@
+/*
+ * exec/compute/internal.h: what the files of this folder share.
+ */
+#ifndef BF_EXEC_COMPUTE_INTERNAL_H
+#define BF_EXEC_COMPUTE_INTERNAL_H
+
+#include "exec/compute/expr.h"
+
+typedef struct BfiMemo BfiMemo;
+
+/* An expression of a running program. */
+typedef struct BfiNode
+{
+	BfExpr expr;
+	BfLane lane;
+	BfLaneRoom room;				  /* data is NULL until it is first needed */
+	uint64_t batch;					  /* that the lane is of ... */
+	uint64_t rows[BF_VALIDITY_WORDS]; /* ... and for which of its rows it is right */
+	int32_t filled;					  /* CONST: rows that have the value */
+	BfiMemo *memo;					  /* CALL */
+} BfiNode;
+
+/* Each of these makes the node's lane, right for node->rows. Those without a status find
+ * lane.valid set. false, or BF_ERR_VALUE: see expr.h. */
+extern bool bfi_compute_ints(BfiNode *node, const BfLane *x, const BfLane *y, int32_t n);
+extern bool bfi_compute_floats(BfiNode *node, const BfLane *x, const BfLane *y, int32_t n);
+extern void bfi_compute_floor(BfiNode *node, const BfLane *x, int32_t n);
+extern void bfi_compute_convert(BfiNode *node, const BfLane *x, int32_t n);
+extern void bfi_compute_compare(BfiNode *node, const BfLane *x, const BfLane *y, int32_t n);
+extern BfStatus bfi_compute_like(const BfHost *host, BfiNode *node, const BfLane *x, int32_t n,
+								 BfError *err) BF_MUST_CHECK;
+extern BfStatus bfi_compute_call(BfArena *a, BfiNode *node, const BfLane *const *args, int32_t n,
+								 BfError *err) BF_MUST_CHECK;
+
+/* Starts over when the memo is larger than that. Not while its results are in use. */
+extern void bfi_memo_trim(BfiMemo *m, size_t bytes_max);
+
+/* Makes `b` at least so long; what is new is zero. */
+static inline BfStatus
+bfi_compute_grow(BfBuffer *b, size_t bytes, BfError *err)
+{
+	if (bytes <= b->len)
+		return BF_OK;
+	BF_TRY(bf_buffer_reserve(b, bytes - b->len, err));
+	memset(b->data + b->len, 0, bytes - b->len);
+	b->len = bytes;
+	return BF_OK;
+}
+
+#endif

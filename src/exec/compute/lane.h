@@ -1,0 +1,126 @@
+/*
+ * exec/compute/lane.h: the values of one expression for the rows of a batch that count.
+ *
+ * Unlike a vector, a lane has no gaps and only four forms, so that each operation is one loop.
+ * Whoever builds expressions knows what the values mean: integers, dates, times and decimals of a
+ * known scale are all INT. Values of NULL rows are arbitrary, but may be read.
+ */
+#ifndef BF_EXEC_COMPUTE_LANE_H
+#define BF_EXEC_COMPUTE_LANE_H
+
+#include "vec/batch.h"
+
+typedef enum BfLaneKind
+{
+	BF_LANE_INT,
+	BF_LANE_FLOAT,
+	BF_LANE_BYTES,
+	BF_LANE_TRUTH
+} BfLaneKind;
+
+typedef struct BfLane
+{
+	BfLaneKind kind;
+	const uint64_t *valid; /* NULL: no row is NULL */
+	union
+	{
+		const void *raw;
+		const int64_t *ints;
+		const double *floats;
+		const BfView *views;
+		const uint64_t *truth; /* a bit per row */
+	} data;
+	/* INT: all values lie between, those of NULL rows too. */
+	int64_t low;
+	int64_t high;
+	/* BYTES with codes: row i has views[codes[i]]. Under one epoch entries are only added. */
+	const uint32_t *codes;
+	int32_t n_entries;
+	uint64_t epoch;
+} BfLane;
+
+/* One value of a lane that is not of TRUTH. */
+typedef struct BfCell
+{
+	bool is_null;
+	union
+	{
+		int64_t i;
+		double f;
+		BfView view;
+	} v;
+} BfCell;
+
+/* Memory for the values of a lane. */
+typedef struct BfLaneRoom
+{
+	uint64_t valid[BF_VALIDITY_WORDS];
+	void *data;
+} BfLaneRoom;
+
+static inline int32_t
+bf_lane_words(int32_t n)
+{
+	BF_ASSERT(n >= 0 && n <= BF_BATCH_ROWS);
+	return (n + 63) / 64;
+}
+
+/* Which of 64 rows are not NULL. */
+static inline uint64_t
+bf_lane_valid(const BfLane *l, int32_t word)
+{
+	return l->valid == NULL ? UINT64_MAX : l->valid[word];
+}
+
+static inline BfView
+bf_lane_view(const BfLane *l, int32_t row)
+{
+	BF_ASSERT(l->kind == BF_LANE_BYTES);
+	return l->data.views[l->codes == NULL ? (uint32_t) row : l->codes[row]];
+}
+
+/* A number that orders floats as SQL does: NaN above all, -0 = 0. */
+static inline int64_t
+bf_float_rank(double f)
+{
+	int64_t bits;
+
+	memcpy(&bits, &f, sizeof bits);
+	return f != f ? INT64_MAX : bits < 0 ? -(bits & INT64_MAX) : bits;
+}
+
+/* Runs `body` for each row `i` below n whose bit is set; no bit is set from n on. */
+#define BF_EACH_ROW(bits, n, body)                                 \
+	for (int32_t word_ = 0; word_ < bf_lane_words(n); word_++)     \
+	{                                                              \
+		uint64_t left_ = (bits)[word_];                            \
+                                                                   \
+		if (left_ == UINT64_MAX)                                   \
+			for (int32_t i = word_ * 64; i < word_ * 64 + 64; i++) \
+			{                                                      \
+				body;                                              \
+			}                                                      \
+		else                                                       \
+			for (; left_ != 0; left_ &= left_ - 1)                 \
+			{                                                      \
+				int32_t i = word_ * 64 + __builtin_ctzll(left_);   \
+                                                                   \
+				body;                                              \
+			}                                                      \
+	}
+
+extern BfStatus
+bf_lane_room(BfArena *a, BfLaneKind kind, BfLaneRoom *out, BfError *err) BF_MUST_CHECK;
+extern BfCell bf_lane_cell(const BfLane *l, int32_t row);
+
+/* Cell by cell: put all n rows, then close. Bytes are borrowed. */
+extern void bf_lane_put(BfLaneRoom *room, BfLaneKind kind, int32_t row, BfCell cell);
+extern BfLane bf_lane_close(const BfLaneRoom *room, BfLaneKind kind, int32_t n);
+
+/* The n rows that `rows` lists (NULL: the first n) of a vector that is not nested; `plus` is added
+ * to integers. The lane borrows from the vector where it can. false: a number needs more than 64
+ * bits. */
+extern bool bf_lane_of_vector(const BfVector *v, const uint16_t *rows, int32_t n, int64_t plus,
+							  BfLaneRoom *room, BfLane *out);
+
+#endif

@@ -1,0 +1,27 @@
+/*
+ * exec/compute/top.h: which rows may be among the first N of an order.
+ *
+ * A row can't be once N rows with a better first key have been seen. Rows that tie with the N-th
+ * stay, so the further keys are left to whoever sorts what remains.
+ */
+#ifndef BF_EXEC_COMPUTE_TOP_H
+#define BF_EXEC_COMPUTE_TOP_H
+
+#include "exec/compute/lane.h"
+
+typedef struct BfTop
+{
+	bool descending;
+	bool nulls_first;
+	int32_t limit;
+	int32_t n;	   /* of the heap; 0 starts over */
+	int64_t *heap; /* borrowed, room for `limit`: ranks of the best rows, the worst on top */
+} BfTop;
+
+/* Sees the rows whose bits are set, and clears those that are out. `key`: INT, FLOAT, or BYTES in
+ * the order of memcmp. */
+extern void bf_top_narrow(BfTop *t, const BfLane *key, int32_t n, uint64_t *rows);
+/* The worst INT that can still be in; false: any can. */
+extern bool bf_top_bound(const BfTop *t, int64_t *bound);
+
+#endif

@@ -1,0 +1,228 @@
+/*
+ * Groups, patterns, key sets and the best N against plain models, and a whole aggregation with
+ * every fault. That expressions mean what SQL means is tested against the server, by TAP.
+ */
+#include <fnmatch.h>
+
+#include "exec/compute/aggregate.h"
+#include "exec/compute/key_set.h"
+#include "exec/compute/top.h"
+#include "unit/lib/faults.h"
+#include "unit/lib/runner.h"
+
+#define N 300
+
+/* One in ten is NULL. */
+static BfLane
+random_ints(int64_t low, uint64_t span)
+{
+	BfLaneRoom *room = bf_arena_alloc(test_arena(), sizeof *room);
+
+	room->data = bf_arena_alloc(test_arena(), N * sizeof(int64_t));
+	memset(room->valid, 0, sizeof room->valid);
+	for (int32_t i = 0; i < N; i++)
+	{
+		bf_lane_put(room, BF_LANE_INT, i,
+					(BfCell){.v.i = (int64_t) ((uint64_t) low + test_random_below(span))});
+		bf_validity_set(room->valid, i, test_random_below(10) > 0);
+	}
+	return bf_lane_close(room, BF_LANE_INT, N);
+}
+
+static bool
+same_int(BfCell a, BfCell b)
+{
+	return a.is_null == b.is_null && (a.is_null || a.v.i == b.v.i);
+}
+
+static void
+check_groups(int64_t first, int64_t drift, size_t shortcut)
+{
+	uint64_t rows[BF_VALIDITY_WORDS];
+	uint32_t ids[N];
+	BfGroups *g;
+
+	bf_bits_first(rows, N, BF_VALIDITY_WORDS);
+	REQUIRE_OK(bf_groups_new(test_arena(), 2, shortcut, &g, &test_err));
+	for (int64_t batch = 0; batch < 12; batch++)
+	{
+		BfLane x = random_ints(first + batch % 6 * drift, 10);
+		BfLane y = random_ints(-1, 3);
+
+		REQUIRE_OK(bf_groups_find(g, (const BfLane *[]){&x, &y}, rows, N, ids, &test_err));
+		for (int32_t i = 0; i < N; i++)
+			REQUIRE(same_int(bf_groups_key(g, ids[i], 0), bf_lane_cell(&x, i)) &&
+					same_int(bf_groups_key(g, ids[i], 1), bf_lane_cell(&y, i)));
+	}
+	for (uint32_t a = 0; a < bf_groups_count(g); a++)
+		for (uint32_t b = 0; b < a; b++)
+			REQUIRE(!same_int(bf_groups_key(g, a, 0), bf_groups_key(g, b, 0)) ||
+					!same_int(bf_groups_key(g, a, 1), bf_groups_key(g, b, 1)));
+}
+
+TEST(compute_groups_as_keys_wander)
+{
+	for (size_t shortcut = 1; shortcut < 1000000; shortcut *= 12)
+	{
+		check_groups(0, -7, shortcut);
+		check_groups(INT64_MIN, 30, shortcut);
+		check_groups(INT64_MAX - 9, -30, shortcut);
+		check_groups(5, INT64_C(1) << 32, shortcut);
+	}
+}
+
+static void
+random_text(char *to, uint64_t most, const char *letters)
+{
+	for (uint64_t n = test_random_below(most + 1); n > 0; n--)
+		*to++ = letters[test_random_below(strlen(letters))];
+	*to = '\0';
+}
+
+/* Texts lie as in a page, with bytes between them that a pattern could match, too. */
+TEST(compute_patterns_stay_within_a_text)
+{
+	static char texts[N][10];
+	static uint8_t page[N * 16];
+	static BfView views[N];
+	BfLane lane = {BF_LANE_BYTES, .data.views = views};
+	uint8_t *at = memset(page, 'a', sizeof page);
+
+	for (int32_t i = 0; i < N; i++)
+	{
+		random_text(texts[i], 9, "ab");
+		views[i] = (BfView){memcpy(at, texts[i], strlen(texts[i])), (uint32_t) strlen(texts[i])};
+		at += views[i].len + test_random_below(6);
+	}
+	for (int round = 0; round < 300; round++)
+	{
+		uint64_t rows[BF_VALIDITY_WORDS];
+		uint8_t pattern[8];
+		char glob[8];
+		BfExpr like = {BF_OP_LIKE, BF_LANE_TRUTH, 1, .value.v.view = {pattern, 0}};
+		BfProgram *p;
+		int32_t e;
+
+		random_text(glob, 7, "ab*");
+		for (const char *c = glob; *c != '\0'; c++)
+			pattern[like.value.v.view.len++] = *c == '*' ? 0 : (uint8_t) *c;
+		REQUIRE_OK(bf_program_new(test_arena(), 0, &p, &test_err));
+		REQUIRE_OK(bf_program_add(p, &(BfExpr){.kind = BF_LANE_BYTES}, like.args, &test_err));
+		REQUIRE_OK(bf_program_add(p, &like, &e, &test_err));
+		bf_bits_first(rows, N, BF_VALIDITY_WORDS);
+		bf_program_begin(p, &lane, N);
+		REQUIRE_OK(bf_program_narrow(p, e, rows, &test_err));
+		for (int32_t i = 0; i < N; i++)
+			REQUIRE(bf_valid(rows, i) == (fnmatch(glob, texts[i], 0) == 0));
+	}
+}
+
+TEST(compute_key_sets_lose_no_key)
+{
+	for (int shift = 0; shift < 55; shift++)
+	{
+		BfLane l = random_ints(INT64_MIN >> shift, UINT64_MAX >> shift);
+		uint64_t rows[BF_VALIDITY_WORDS];
+		BfKeySet set;
+
+		bf_bits_first(rows, N, BF_VALIDITY_WORDS);
+		REQUIRE_OK(bf_key_set_init(test_arena(), l.data.ints, 54 - shift, &set, &test_err));
+		bf_key_set_narrow(&set, &l, N, rows);
+		for (int32_t i = 0; i < 54 - shift; i++)
+			EXPECT(bf_valid(rows, i) == bf_valid(l.valid, i));
+		EXPECT(bf_validity_count(rows, N) < 54 - shift + N / 10);
+	}
+}
+
+TEST(compute_top_keeps_the_best_and_their_ties)
+{
+	for (int32_t limit = 1; limit < N + 10; limit += 7)
+	{
+		int64_t heap[N + 10];
+		BfTop top = {limit & 1, limit & 2, limit, 0, heap};
+		BfLane l = random_ints(-50, 100);
+		uint64_t rows[BF_VALIDITY_WORDS];
+		int64_t place[N];
+
+		bf_bits_first(rows, N, BF_VALIDITY_WORDS);
+		bf_top_narrow(&top, &l, N, rows);
+		for (int32_t i = 0; i < N; i++)
+			place[i] = !bf_valid(l.valid, i) ? (top.nulls_first ? -99 : 99)
+					   : top.descending		 ? -l.data.ints[i]
+											 : l.data.ints[i];
+		for (int32_t i = 0; i < N; i++)
+		{
+			int32_t better = 0;
+
+			for (int32_t k = 0; k < N; k++)
+				better += place[k] < place[i];
+			REQUIRE(bf_valid(rows, i) == (better < limit));
+		}
+	}
+}
+
+static int calls;
+
+static BfStatus
+parity(BfFunction *f, const BfCell *args, BfCell *out, BfError *err)
+{
+	(void) f;
+	(void) err;
+	calls++;
+	*out = (BfCell){.v.view = {(const uint8_t *) "even odd" + args[0].v.i % 2 * 4, 4}};
+	return BF_OK;
+}
+
+/* sum(x * x) GROUP BY parity(x), of a batch, one that overflows, and the first again. */
+static BfStatus
+sum_squares(BfArena *a, BfError *err)
+{
+	static const int64_t values[2][4] = {{1, 2, 3, 1}, {1, 2, 3, 11}};
+	BfFunction function = {parity};
+	BfFold fold = {BF_FOLD_SUM, 0, BF_EXPR_NONE};
+	int32_t key;
+	BfAggregation what = {NULL, 1, &key, 1, &fold, 0};
+	BfAggregate *g;
+	BfFolded r;
+
+	calls = 0;
+	BF_TRY(bf_program_new(a, 1 << 20, &what.program, err));
+	BF_TRY(bf_program_add(what.program, &(BfExpr){.op = BF_OP_INPUT}, &key, err));
+	BF_TRY(bf_program_add(
+		what.program, &(BfExpr){BF_OP_CALL, BF_LANE_BYTES, 1, .function = &function}, &key, err));
+	BF_TRY(bf_program_add(what.program, &(BfExpr){BF_OP_MULTIPLY, BF_LANE_INT, 2, .high = 100},
+						  &fold.value, err));
+	BF_TRY(bf_aggregate_new(a, &what, &g, err));
+	for (int batch = 0; batch < 3; batch++)
+	{
+		BfLane x = {BF_LANE_INT, .data.ints = values[batch % 2], .low = 1, .high = 11};
+		BfStatus status;
+
+		bf_program_begin(what.program, &x, 4);
+		status = bf_aggregate_add(g, (uint64_t[]){0xf}, 4, err);
+		if (status != BF_ERR_VALUE || batch != 1)
+			BF_TRY(status);
+	}
+	EXPECT_EQ(calls, 4);
+	EXPECT_EQ(bf_aggregate_groups(g), 2);
+	EXPECT(memcmp(bf_aggregate_key(g, 0, 0).v.view.ptr, " odd", 4) == 0);
+	EXPECT(bf_aggregate_result(g, 0, 0, &r) == 6 && r.sum == 22);
+	return BF_OK;
+}
+
+static BfStatus
+run_aggregation(const BfHost *host)
+{
+	BfArena *a = bf_arena_new(host, "test", SIZE_MAX);
+	BfStatus status = a == NULL ? BF_ERR_NOMEM : sum_squares(a, &test_err);
+
+	bf_arena_free(a);
+	return status;
+}
+
+TEST(compute_aggregate_with_every_fault)
+{
+	REQUIRE_OK(run_aggregation(test_host()));
+	test_faults_of_kind(TEST_FAULT_ALLOC, run_aggregation, false);
+	test_faults_of_kind(TEST_FAULT_CANCEL, run_aggregation, false);
+}
