@@ -11,6 +11,7 @@
 #include "pg/scan/analyze.h"
 #include "pg/scan/explain.h"
 #include "pg/scan/import.h"
+#include "pg/scan/joins.h"
 #include "pg/scan/node.h"
 #include "pg/scan/parallel.h"
 #include "pg/scan/plan.h"
@@ -49,6 +50,8 @@ begin_scan(ForeignScanState *node, int eflags)
 		bifang_scan_want_ctids(n->scan);
 	bifang_pins_begin(node->ss.ps.state->es_snapshot, node->ss.ps.state->es_query_cxt);
 	MemoryContextSwitchTo(old);
+	n->sieve = bifang_sieve_new(node, n->scan);
+	bifang_joins_note_scan();
 	node->fdw_state = n;
 	/* Columns that nobody needs stay NULL in the slot for the whole scan. */
 	memset(slot->tts_isnull, true, (size_t) slot->tts_tupleDescriptor->natts);
@@ -66,13 +69,7 @@ fill_scan(ForeignScanState *node, BifangScanNode *n)
 {
 	BifangScan *s = n->scan;
 
-	if (!n->started)
-	{
-		/* The first row, or the first after a rescan: parameters have their values now. */
-		bifang_scan_restart(s);
-		n->started = true;
-	}
-	if (!bifang_scan_fill(s, node->ss.ps.state->es_snapshot))
+	if (!bifang_node_fill(node))
 		return false;
 	for (int32 i = 0; i < s->cols.n; i++)
 		if (!s->cols.list[i].has_nulls)

@@ -5,7 +5,9 @@
 
 #include "fmgr.h"
 
+#include "pg/aggregate/aggregate.h"
 #include "pg/lake/lag.h"
+#include "pg/scan/joins.h"
 #include "pg/scan/kind.h"
 #include "pg/scan/statistics.h"
 #include "pg/server/settings.h"
@@ -23,6 +25,8 @@ _PG_init(void)
 	bifang_write_init();
 	bifang_kinds_init();
 	bifang_statistics_init();
+	bifang_joins_init();
+	bifang_aggregate_init();
 	bifang_lag_init();
 	bifang_worker_init();
 }

@@ -71,10 +71,8 @@ numeric_parts(const char *data, int size, NumericParts *out)
 	return true;
 }
 
-/* The unscaled value of a numeric at `scale`. False: it is not exact there, not finite, or needs
- * more than `precision` (at most 38) digits; *why says which. */
-static bool
-numeric_unscaled(Datum numeric, int precision, int scale, bf_i128 *out, const char **why)
+bool
+bifang_numeric_unscaled(Datum numeric, int precision, int scale, bf_i128 *out, const char **why)
 {
 	struct varlena *v = PG_DETOAST_DATUM_PACKED(numeric);
 	const bf_i128 limit = bf_power_of_ten(precision);
@@ -197,7 +195,7 @@ store_numeric(const BifangColumnIn *c, BfVector *v, int32 row, Datum d, BfArena 
 	bf_i128 unscaled;
 
 	Assert(t.precision > 0 && t.precision <= DECIMAL_DIGITS_MAX);
-	if (!numeric_unscaled(d, t.precision, t.scale, &unscaled, &why))
+	if (!bifang_numeric_unscaled(d, t.precision, t.scale, &unscaled, &why))
 		refuse(c, ERRCODE_NUMERIC_VALUE_OUT_OF_RANGE,
 			   DatumGetCString(DirectFunctionCall1(numeric_out, d)), why);
 	if (v->storage == BF_STORE_I64)

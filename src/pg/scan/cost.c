@@ -328,6 +328,8 @@ bifang_scan_cost(PlannerInfo *root, RelOptInfo *rel, const BifangScanAsk *ask, C
 		kept < *startup + *run)
 		*run = kept + (*startup + *run - kept) * 2 / n - *startup;
 	*startup += qual.startup + rel->reltarget->cost.startup;
+	if (ask->batches)
+		return;
 	*run += matches * (cpu_tuple_cost * ROW_COST_FACTOR +
 					   (c.early + c.late) * cpu_operator_cost * DATUM_COST_FACTOR + qual.per_tuple);
 	*run += ask->rows * rel->reltarget->cost.per_tuple;

@@ -52,6 +52,7 @@ typedef struct BifangScanAsk
 	List *quals;  /* RestrictInfo *: what the executor tests */
 	Relids outer; /* that give values to what is pushed; NULL = none do */
 	double rows;  /* that come out in the end */
+	bool batches; /* they never become Datums */
 } BifangScanAsk;
 
 /* Attribute numbers of the relation that the expression has, ascending. */

@@ -179,20 +179,38 @@ explain_read(const BifangScan *s, ExplainState *es)
 	bifang_explain_counters("I/O", io, lengthof(io), es);
 }
 
+static void
+explain_sieve(const BifangScanNode *n, ExplainState *es)
+{
+	const BifangExplainCounter rows[] = {
+		{"by filter", n->scan->count.sieve.by_filter},
+		{"by join", n->scan->count.sieve.by_join},
+		{"by limit", n->scan->count.sieve.by_limit},
+	};
+
+	bifang_explain_counters("Rows Removed on Vectors", rows, lengthof(rows), es);
+	if (n->spared)
+		ExplainPropertyText("Not Read", "another input of the join is empty", es);
+}
+
 void
 bifangExplainForeignScan(ForeignScanState *node, ExplainState *es)
 {
 	BifangScanNode *n = node->fdw_state;
-
+	String *why_not =
+		list_nth(((ForeignScan *) node->ss.ps.plan)->fdw_private, BIFANG_PLAN_WHY_NOT);
 	BifangWorklist *w;
 
 	n->scan->explain = true; /* what has not run by now will not */
 	w = bifang_scan_work(n->scan, node->ss.ps.state->es_snapshot);
 	explain_filter(node, es);
+	if (es->verbose && why_not != NULL)
+		ExplainPropertyText("Not Aggregated on Vectors", strVal(why_not), es);
 	explain_work(w, es);
 	if (es->analyze)
 	{
 		explain_pieces(node, n->scan, es);
 		explain_read(n->scan, es);
+		explain_sieve(n, es);
 	}
 }

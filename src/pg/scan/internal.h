@@ -19,6 +19,10 @@ extern void bifang_scan_open_unit(BifangScan *s, BfScanUnit *u);
 extern void bifang_scan_make_room(BifangScan *s);
 /* Of a new batch. */
 extern void bifang_scan_begin_batch(BifangScan *s);
+/* Of rows of the batch: how many may be Datums at once; and those into the column's arrays. */
+extern int32
+bifang_scan_rows_that_fit(const BifangScan *s, const BifangColumn *c, const BifangRows *rows);
+extern void bifang_scan_fill_column(BifangScan *s, BifangColumn *c, const BifangRows *rows);
 /* The next rows of the batch that count, as many as fit. */
 extern void bifang_scan_fill_slice(BifangScan *s);
 

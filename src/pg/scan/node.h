@@ -8,7 +8,7 @@
 
 #include "storage/dsm.h"
 
-#include "pg/scan/scan.h"
+#include "pg/scan/sieve.h"
 
 typedef struct BifangScanNode
 {
@@ -16,6 +16,18 @@ typedef struct BifangScanNode
 	bool started;			  /* false: at the first row, values of predicates not taken yet */
 	BfView pins;			  /* parallel, the leader: what goes into shared memory */
 	dsm_segment *shared_plan; /* parallel: the leader's plan; NULL = none */
+	BifangSieve *sieve;
+	ForeignScanState *witness; /* when that has no row, none of this one is of use; or NULL */
+	bool spared;			   /* it has none */
+	bool had_rows;
+	bool came_to_end;
 } BifangScanNode;
+
+/* NULL: it is no scan of ours. */
+extern BifangScanNode *bifang_node_of(PlanState *ps);
+/* The scan's next slice, of rows that have passed the sieve; false at the end. */
+extern bool bifang_node_fill(ForeignScanState *node);
+/* Its next batch, as it is. */
+extern bool bifang_node_next_batch(ForeignScanState *node);
 
 #endif

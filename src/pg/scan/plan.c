@@ -32,6 +32,7 @@
 #include "pg/scan/kind.h"
 #include "pg/scan/scan.h"
 #include "pg/scan/statistics.h"
+#include "pg/scan/top.h"
 #include "pg/server/version.h"
 
 /* Files are compressed: what a heap would have. */
@@ -41,9 +42,10 @@ typedef struct RelInfo
 {
 	BifangOptions options;
 	BifangScanSize size;
-	double part;  /* of the table's rows that are in what planning leaves */
-	int64 pieces; /* that processes could share */
-	List *pushed; /* RestrictInfo * of baserestrictinfo that the scan can use */
+	double part;	 /* of the table's rows that are in what planning leaves */
+	int64 pieces;	 /* that processes could share */
+	List *pushed;	 /* RestrictInfo * of baserestrictinfo that the scan can use */
+	String *why_not; /* BIFANG_PLAN_WHY_NOT */
 } RelInfo;
 
 /* ---- size ---- */
@@ -145,35 +147,51 @@ bifangGetForeignRelSize(PlannerInfo *root, RelOptInfo *rel, Oid foreigntableid)
 
 /* ---- paths ---- */
 
-static ForeignPath *
-scan_path(PlannerInfo *root, RelOptInfo *rel, Oid relid, Relids required_outer, double rows,
-		  List *pushed, List *quals, double processes)
+/* How many processes' worth of work so many workers do: the leader helps, but has the others' rows
+ * to collect too. As the server's own scans have it. */
+static double
+processes_of(int workers)
 {
-	RelInfo *info = rel->fdw_private;
-	BifangScanAsk ask = {.kind = bifang_kind_of(&info->options),
-						 .relid = relid,
-						 .size = &info->size,
-						 .pushed = pushed,
-						 .quals = quals,
-						 .outer = required_outer,
-						 .rows = rows};
-	Cost startup;
-	Cost run;
+	double leader = parallel_leader_participation ? 1.0 - 0.3 * workers : 0;
 
-	Assert(processes >= 1);
-	bifang_scan_cost(root, rel, &ask, &startup, &run);
-	return bifang_scan_path(root, rel, rows / processes, startup, startup + run / processes, NIL,
-							required_outer, NIL);
+	return workers == 0 ? 1 : workers + Max(leader, 0);
 }
 
-/* A scan that each of several processes would do on its own. They see the same only where their
- * snapshot decides all of it: what is outside of this database could have changed in between. */
-static Path *
-whole_path(RelOptInfo *rel, ForeignPath *path)
+/* A scan with the table's own conditions. */
+static BifangScanAsk
+plain_ask(PlannerInfo *root, RelOptInfo *rel)
 {
-	if (!bifang_options_own(&((RelInfo *) rel->fdw_private)->options))
-		path->path.parallel_safe = false;
-	return &path->path;
+	RelInfo *info = rel->fdw_private;
+
+	return (BifangScanAsk){.kind = bifang_kind_of(&info->options),
+						   .relid = planner_rt_fetch(rel->relid, root)->relid,
+						   .size = &info->size,
+						   .pushed = info->pushed,
+						   .quals = rel->baserestrictinfo,
+						   .outer = rel->lateral_relids,
+						   .rows = rel->rows};
+}
+
+static Path *
+scan_path(PlannerInfo *root, RelOptInfo *rel, const BifangScanAsk *ask, int workers)
+{
+	double processes = processes_of(workers);
+	Cost startup;
+	Cost run;
+	Path *path;
+
+	Assert(processes >= 1);
+	bifang_scan_cost(root, rel, ask, &startup, &run);
+	path = (Path *) bifang_scan_path(root, rel, ask->rows / processes, startup,
+									 startup + run / processes, NIL, ask->outer,
+									 list_make1_int(ask->batches));
+	path->parallel_aware = workers > 0;
+	path->parallel_workers = workers;
+	/* Processes that each do the whole scan see the same only where their snapshot decides all of
+	 * it: what is outside of this database could have changed in between. */
+	if (workers == 0 && !bifang_options_own(&((RelInfo *) rel->fdw_private)->options))
+		path->parallel_safe = false;
+	return path;
 }
 
 /* Join clauses that the scan can use, their own and those that equivalence classes imply. */
@@ -226,9 +244,8 @@ join_clauses(PlannerInfo *root, RelOptInfo *rel)
 }
 
 static void
-add_param_paths(PlannerInfo *root, RelOptInfo *rel, Oid relid)
+add_param_paths(PlannerInfo *root, RelOptInfo *rel)
 {
-	RelInfo *info = rel->fdw_private;
 	List *seen = NIL;
 	ListCell *lc;
 
@@ -237,7 +254,7 @@ add_param_paths(PlannerInfo *root, RelOptInfo *rel, Oid relid)
 		RestrictInfo *join = lfirst(lc);
 		Relids outer = bms_union(join->clause_relids, rel->lateral_relids);
 		ParamPathInfo *param;
-		List *pushed = list_copy(info->pushed);
+		BifangScanAsk ask = plain_ask(root, rel);
 		ListCell *other;
 
 		outer = bms_del_member(outer, (int) rel->relid);
@@ -247,55 +264,62 @@ add_param_paths(PlannerInfo *root, RelOptInfo *rel, Oid relid)
 		if (list_member_ptr(seen, param))
 			continue;
 		seen = lappend(seen, param);
+		ask.outer = outer;
+		ask.rows = param->ppi_rows;
+		ask.quals = list_concat_copy(param->ppi_clauses, ask.quals);
+		ask.pushed = list_copy(ask.pushed);
 		foreach (other, param->ppi_clauses)
 			if (bifang_push_clause(root, rel, lfirst(other)))
-				pushed = lappend(pushed, lfirst(other));
-		add_path(rel, whole_path(rel, scan_path(root, rel, relid, outer, param->ppi_rows, pushed,
-												list_concat_copy(param->ppi_clauses,
-																 rel->baserestrictinfo),
-												1.0)));
+				ask.pushed = lappend(ask.pushed, lfirst(other));
+		add_path(rel, scan_path(root, rel, &ask, 0));
 	}
 }
 
-/* How many processes' worth of work so many workers do: the leader helps, but has the others' rows
- * to collect too. As the server's own scans have it. */
-static double
-processes_of(int workers)
-{
-	double leader = parallel_leader_participation ? 1.0 - 0.3 * workers : 0;
-
-	return workers + Max(leader, 0);
-}
-
-static void
-add_partial(PlannerInfo *root, RelOptInfo *rel, Oid relid)
+int
+bifang_plan_workers(RelOptInfo *rel)
 {
 	RelInfo *info = rel->fdw_private;
 	double pages =
 		(info->size.files.bytes + info->size.logs.bytes) * PARALLEL_BYTES_FACTOR / BLCKSZ;
 	int workers = compute_parallel_worker(rel, pages, -1, max_parallel_workers_per_gather);
-	ForeignPath *path;
 
-	workers = Min(workers, (int) Min(info->pieces, 1000) - 1);
-	if (workers <= 0)
-		return;
-	path = scan_path(root, rel, relid, NULL, rel->rows, info->pushed, rel->baserestrictinfo,
-					 processes_of(workers));
-	path->path.parallel_aware = true;
-	path->path.parallel_workers = workers;
-	add_partial_path(rel, (Path *) path);
+	return Max(Min(workers, (int) Min(info->pieces, 1000) - 1), 0);
 }
 
 void
 bifangGetForeignPaths(PlannerInfo *root, RelOptInfo *rel, Oid foreigntableid)
 {
-	RelInfo *info = rel->fdw_private;
+	BifangScanAsk ask = plain_ask(root, rel);
+	int workers =
+		rel->consider_parallel && rel->lateral_relids == NULL ? bifang_plan_workers(rel) : 0;
 
-	add_path(rel, whole_path(rel, scan_path(root, rel, foreigntableid, rel->lateral_relids,
-											rel->rows, info->pushed, rel->baserestrictinfo, 1.0)));
-	add_param_paths(root, rel, foreigntableid);
-	if (rel->consider_parallel && rel->lateral_relids == NULL)
-		add_partial(root, rel, foreigntableid);
+	add_path(rel, scan_path(root, rel, &ask, 0));
+	add_param_paths(root, rel);
+	if (workers > 0)
+		add_partial_path(rel, scan_path(root, rel, &ask, workers));
+}
+
+bool
+bifang_plan_is_ours(const RelOptInfo *rel)
+{
+	return rel->rtekind == RTE_RELATION && rel->fdwroutine != NULL &&
+		   rel->fdwroutine->GetForeignPlan == bifangGetForeignPlan;
+}
+
+Path *
+bifang_plan_batches(PlannerInfo *root, RelOptInfo *rel, int workers)
+{
+	BifangScanAsk ask = plain_ask(root, rel);
+
+	Assert(bifang_plan_is_ours(rel) && ask.outer == NULL);
+	ask.batches = true;
+	return scan_path(root, rel, &ask, workers);
+}
+
+void
+bifang_plan_note_aggregates(RelOptInfo *rel, const char *why_not)
+{
+	((RelInfo *) rel->fdw_private)->why_not = makeString(pstrdup(why_not));
 }
 
 /* ---- plan ---- */
@@ -305,17 +329,19 @@ bifangGetForeignPlan(PlannerInfo *root, RelOptInfo *rel, Oid foreigntableid, For
 					 List *tlist, List *scan_clauses, Plan *outer_plan)
 {
 	List *clauses = extract_actual_clauses(scan_clauses, false);
+	bool batches = linitial_int(best_path->fdw_private);
+	String *why_not = batches ? NULL : ((RelInfo *) rel->fdw_private)->why_not;
 	List *pushed = NIL;
 	List *attrs;
 	ListCell *lc;
 
-	(void) best_path;
 	foreach (lc, scan_clauses)
 		if (bifang_push_clause(root, rel, lfirst(lc)))
 			pushed = lappend(pushed, copyObject(lfirst_node(RestrictInfo, lc)->clause));
 	/* What the relation's parents want, and what its own clauses test. */
 	attrs =
 		bifang_attrs_of((Node *) list_make2(rel->reltarget->exprs, clauses), rel, foreigntableid);
-	return make_foreignscan(tlist, clauses, rel->relid, pushed, list_make1(attrs), NIL, NIL,
+	return make_foreignscan(tlist, clauses, rel->relid, pushed,
+							list_make3(attrs, bifang_top_plan(root, rel), why_not), NIL, NIL,
 							outer_plan);
 }

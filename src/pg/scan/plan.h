@@ -13,7 +13,9 @@
  * ForeignScan.fdw_exprs holds the clauses that the scan uses, see pushdown.h. */
 typedef enum BifangPlanPrivate
 {
-	BIFANG_PLAN_ATTRS, /* IntList: attribute numbers that the query needs, ascending */
+	BIFANG_PLAN_ATTRS,	 /* IntList: attribute numbers that the query needs, ascending */
+	BIFANG_PLAN_TOP,	 /* List of top.h */
+	BIFANG_PLAN_WHY_NOT, /* String: why the executor aggregates its rows; NULL: none do */
 	BIFANG_PLAN_MEMBERS
 } BifangPlanPrivate;
 
@@ -22,5 +24,13 @@ extern void bifangGetForeignPaths(PlannerInfo *root, RelOptInfo *rel, Oid foreig
 extern ForeignScan *
 bifangGetForeignPlan(PlannerInfo *root, RelOptInfo *rel, Oid foreigntableid, ForeignPath *best_path,
 					 List *tlist, List *scan_clauses, Plan *outer_plan);
+
+/* For a node above that takes batches and tests the conditions itself. */
+extern bool bifang_plan_is_ours(const RelOptInfo *rel);
+/* How many parallel workers the table is worth. */
+extern int bifang_plan_workers(RelOptInfo *rel);
+extern Path *bifang_plan_batches(PlannerInfo *root, RelOptInfo *rel, int workers);
+/* What EXPLAIN VERBOSE says if no such path is chosen. */
+extern void bifang_plan_note_aggregates(RelOptInfo *rel, const char *why_not);
 
 #endif

@@ -130,6 +130,7 @@ close_unit(BifangScan *s)
 	s->open.kept = NULL;
 	s->open.reader = NULL;
 	s->open.batch = NULL;
+	s->open.bound = NULL;
 	s->open.types = NULL;
 	MemoryContextReset(s->open.cxt);
 }
@@ -179,7 +180,7 @@ bifang_scan_restart(BifangScan *s)
 }
 
 bool
-bifang_scan_fill(BifangScan *s, Snapshot snapshot)
+bifang_scan_next_batch(BifangScan *s, Snapshot snapshot)
 {
 	BfError err;
 
@@ -193,11 +194,6 @@ bifang_scan_fill(BifangScan *s, Snapshot snapshot)
 	for (;;)
 	{
 		CHECK_FOR_INTERRUPTS();
-		if (s->open.batch != NULL && s->slice.at < bf_batch_n(s->open.batch))
-		{
-			bifang_scan_fill_slice(s);
-			return true;
-		}
 		if (s->open.reader == NULL)
 		{
 			BfScanUnit *u = next_unit(s);
@@ -208,9 +204,27 @@ bifang_scan_fill(BifangScan *s, Snapshot snapshot)
 		}
 		Assert(s->open.unit != NULL && s->open.reader != NULL);
 		BIFANG_CHECK(s->open.reader->next(s->open.reader, &s->open.batch, &err), &err);
-		if (s->open.batch == NULL)
-			close_unit(s);
-		else
-			bifang_scan_begin_batch(s);
+		if (s->open.batch != NULL)
+			break;
+		close_unit(s);
 	}
+	bifang_scan_begin_batch(s);
+	return true;
+}
+
+bool
+bifang_scan_next_slice(BifangScan *s)
+{
+	CHECK_FOR_INTERRUPTS();
+	if (s->open.batch == NULL || s->slice.at == bf_batch_n(s->open.batch))
+		return false;
+	bifang_scan_fill_slice(s);
+	return true;
+}
+
+bool
+bifang_scan_fill(BifangScan *s, Snapshot snapshot)
+{
+	return bifang_scan_next_slice(s) ||
+		   (bifang_scan_next_batch(s, snapshot) && bifang_scan_next_slice(s));
 }

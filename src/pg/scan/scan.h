@@ -72,6 +72,17 @@ typedef struct BifangCounters
 	BfLogCounters log;
 	BfDeleteCounters deletes;
 	BfKeepCounters keep;
+	struct
+	{
+		int64 by_filter;
+		int64 by_join;
+		int64 by_limit;
+	} sieve;
+	struct
+	{
+		int64 on_vectors;
+		int64 one_by_one;
+	} aggregated;
 } BifangCounters;
 
 /* The columns to fill, and what readers are asked for: one field per vector. */
@@ -95,7 +106,17 @@ typedef struct BifangScanPred
 	BfArena *arena;
 	const BfPred *tree; /* NULL = all rows; its fields: see scan/work.h */
 	uint32 prune;
+	AttrNumber bounded; /* the column of a BifangScanBound; 0 = none */
 } BifangScanPred;
+
+/* A part of the open unit's predicate, `values OR nulls`, that may be made stricter while it is
+ * read. At first they are NOT_NULL and IS_NULL. */
+typedef struct BifangScanBound
+{
+	BfPred values;
+	BfValue value; /* what they are compared with; has the column's type */
+	BfPred nulls;
+} BifangScanBound;
 
 /* What the processes of a parallel scan have in common; parallel.c knows more. */
 typedef struct BifangShared BifangShared;
@@ -124,15 +145,18 @@ typedef struct BifangScanOpen
 	int32 lineage_vector;
 	BifangSource source; /* key 0: its rows have no ctid */
 	const BfBatch *batch;
+	BifangScanBound *bound; /* NULL = none */
 } BifangScanOpen;
 
 /* Rows of the batch that are Datums. */
 typedef struct BifangScanSlice
 {
-	uint16 *rows;	/* of the batch, where not all count: which do */
-	int32 at;		/* of those, the first that is not in a slice yet */
-	int32 row;		/* next row of the slice to hand out */
-	int32 rows_max; /* of the last one, while they grow; 0: none yet */
+	BfBatch narrowed;				  /* the batch, where fewer rows are wanted than count ... */
+	uint64 wanted[BF_VALIDITY_WORDS]; /* ... and which */
+	uint16 *rows;					  /* of the batch, where not all count: which do */
+	int32 at;						  /* of those, the first that is not in a slice yet */
+	int32 row;						  /* next row of the slice to hand out */
+	int32 rows_max;					  /* of the last one, while they grow; 0: none yet */
 	int32 n;
 	ItemPointerData *ctids; /* NULL: nobody wants them */
 } BifangScanSlice;
@@ -175,6 +199,11 @@ extern void bifang_scan_share(BifangScan *s, BifangShared *shared, BfScanCounter
 							  BifangPlannedFn planned);
 /* Fills the next slice (n_rows >= 1, row = 0); false at the end. */
 extern bool bifang_scan_fill(BifangScan *s, Snapshot snapshot);
+/* The same in steps: the next batch into open.batch, and its slices. */
+extern bool bifang_scan_next_batch(BifangScan *s, Snapshot snapshot);
+extern bool bifang_scan_next_slice(BifangScan *s);
+/* Of the rows of a new batch that count, the i-th stays if bit i is set. */
+extern void bifang_scan_narrow_batch(BifangScan *s, const uint64 *stay);
 /* The worklist, made and planned if it is not. */
 extern BifangWorklist *bifang_scan_work(BifangScan *s, Snapshot snapshot);
 /* The worklist, pinned but perhaps not planned. */

@@ -83,6 +83,38 @@ bifang_scan_read_row_groups_again(BifangScan *s, BfArena *a, const BfProjection 
 
 /* ---- readers ---- */
 
+static BfPred *
+join_preds(BfPredKind kind, const BfPred *x, const BfPred *y)
+{
+	BfPred *p = palloc(sizeof *p);
+
+	*p = (BfPred){kind, -1, .n_children = 2, .children = palloc(2 * sizeof p)};
+	p->children[0] = unconstify(BfPred *, x);
+	p->children[1] = unconstify(BfPred *, y);
+	return p;
+}
+
+static const BfPred *
+with_bound(BifangScan *s, const BfPred *pred, int32 n_fields)
+{
+	BifangScanBound *b = s->open.bound;
+	BifangPushColumn c;
+	BfPred *either;
+
+	if (s->pred.bounded == 0 || s->again || !bifang_scan_push_column(s, s->pred.bounded, &c) ||
+		c.field >= n_fields || c.loses)
+		return pred;
+	if (b == NULL)
+	{
+		b = s->open.bound = palloc(sizeof *b);
+		*b = (BifangScanBound){{BF_PRED_NOT_NULL, c.field, 1, &b->value},
+							   {.type = c.type},
+							   {BF_PRED_IS_NULL, c.field}};
+	}
+	either = join_preds(BF_PRED_OR, &b->values, &b->nulls);
+	return pred == NULL ? either : join_preds(BF_PRED_AND, either, pred);
+}
+
 BfRowFilter
 bifang_scan_row_filter(BifangScan *s, BfArena *a, const BfPred *pred, int32 n_fields,
 					   BfDeletes *deletes)
@@ -92,6 +124,7 @@ bifang_scan_row_filter(BifangScan *s, BfArena *a, const BfPred *pred, int32 n_fi
 
 	bf_error_clear(&err);
 	BIFANG_CHECK(bf_scan_pred_below(a, pred, n_fields, &below, &err), &err);
+	below = with_bound(s, below, n_fields);
 	return (BfRowFilter){
 		.pred = below, .prune = s->pred.prune, .deletes = deletes, .counters = &s->count.filter};
 }

@@ -7,6 +7,7 @@
 #include "utils/builtins.h"
 #include "utils/memutils.h"
 
+#include "exec/compute/lane.h"
 #include "pg/server/encoding.h"
 
 #define UNIX_MSECS ((int64) (POSTGRES_EPOCH_JDATE - UNIX_EPOCH_JDATE) * SECS_PER_DAY * 1000)
@@ -161,6 +162,48 @@ bifang_scan_begin_batch(BifangScan *s)
 }
 
 void
+bifang_scan_narrow_batch(BifangScan *s, const uint64 *stay)
+{
+	const BfBatch *b = s->open.batch;
+	BifangScanSlice *l = &s->slice;
+	int32 n = bf_batch_n(b);
+
+	Assert(l->at == 0 && b != &l->narrowed);
+	if (bf_validity_count(stay, n) == n)
+		return;
+	if (b->selected == NULL)
+		memcpy(l->wanted, stay, sizeof l->wanted);
+	else
+	{
+		memset(l->wanted, 0, sizeof l->wanted);
+		BF_EACH_ROW(stay, n, bf_validity_set(l->wanted, l->rows[i], true));
+	}
+	l->narrowed = *b;
+	l->narrowed.selected = l->wanted;
+	l->narrowed.n_selected = bf_bits_list(l->wanted, b->n_rows, l->rows);
+	s->open.batch = &l->narrowed;
+}
+
+int32
+bifang_scan_rows_that_fit(const BifangScan *s, const BifangColumn *c, const BifangRows *rows)
+{
+	return c->vector < 0
+			   ? rows->n
+			   : bifang_out_fit(c->out, &s->open.batch->cols[c->vector], rows, SLICE_BYTES);
+}
+
+void
+bifang_scan_fill_column(BifangScan *s, BifangColumn *c, const BifangRows *rows)
+{
+	c->has_nulls = true;
+	if (c->vector < 0)
+		fill_meta(s, c, rows);
+	else
+		c->has_nulls =
+			bifang_out_convert(c->out, &s->open.batch->cols[c->vector], rows, c->values, c->isnull);
+}
+
+void
 bifang_scan_fill_slice(BifangScan *s)
 {
 	const BfBatch *b = s->open.batch;
@@ -176,22 +219,9 @@ bifang_scan_fill_slice(BifangScan *s)
 		rows.n = Min(rows.n, s->slice.rows_max);
 	}
 	for (int32 i = 0; i < s->cols.n; i++)
-		if (s->cols.list[i].vector >= 0)
-			rows.n = bifang_out_fit(s->cols.list[i].out, &b->cols[s->cols.list[i].vector], &rows,
-									SLICE_BYTES);
+		rows.n = bifang_scan_rows_that_fit(s, &s->cols.list[i], &rows);
 	for (int32 i = 0; i < s->cols.n; i++)
-	{
-		BifangColumn *c = &s->cols.list[i];
-
-		if (c->vector < 0)
-		{
-			fill_meta(s, c, &rows);
-			c->has_nulls = true;
-		}
-		else
-			c->has_nulls =
-				bifang_out_convert(c->out, &b->cols[c->vector], &rows, c->values, c->isnull);
-	}
+		bifang_scan_fill_column(s, &s->cols.list[i], &rows);
 	if (s->slice.ctids != NULL)
 		fill_ctids(s, &rows);
 	Assert(rows.n > 0 && s->slice.at + rows.n <= bf_batch_n(b));

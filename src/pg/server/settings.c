@@ -9,6 +9,7 @@
 #include "utils/guc.h"
 #include "utils/timestamp.h"
 
+#include "kernels/kernels.h"
 #include "vec/pred.h"
 
 /* What they are without a configuration is said in the table. */
@@ -45,7 +46,12 @@ int bifang_lag_kb_max;
 int bifang_lag_rows_max;
 int bifang_lag_age_max_s;
 char *bifang_lag_action;
+bool bifang_vector_aggregates;
+bool bifang_vector_filters;
+bool bifang_join_filters;
+bool bifang_top_n;
 
+static bool simd;
 static bool prune_partitions;
 static bool prune_manifests;
 static bool prune_row_groups;
@@ -62,7 +68,8 @@ typedef struct Setting
 	const char *more; /* a second sentence, or NULL */
 	bool *flag;
 	bool on;
-	int *kb; /* a size in units of 1024 bytes, or of seconds */
+	GucBoolAssignHook assign; /* of the flag, or NULL */
+	int *kb;				  /* a size in units of 1024 bytes, or of seconds */
 	bool seconds;
 	bool plain;		   /* a number without a unit */
 	bool administered; /* by superusers alone */
@@ -88,6 +95,12 @@ typedef struct Setting
 #define ROWS(variable) \
 	.kb = &(variable), .least = 0, .most = INT_MAX, .plain = true, .administered = true
 #define PRUNES(variable, bit) .flag = &(variable), .on = true, .prune = (bit)
+
+static void
+assign_simd(bool value, void *extra)
+{
+	bf_kernels_use_simd(value);
+}
 
 /* What is set is looked at in configuration files too, at a start and without a transaction: these
  * say no and raise nothing, where the types' own functions raise. */
@@ -298,6 +311,18 @@ static const Setting settings[] = {
 	 "Looks for the end of a Kafka log and for open transactions in the headers of its batches.",
 	 "Switched off, all of the batches are read and their checksums are looked at.",
 	 FLAG(bifang_enable_header_walk, true)},
+	{"bifang.vector_aggregates",
+	 "Computes GROUP BY, aggregates and DISTINCT of one table on vectors.", NULL,
+	 FLAG(bifang_vector_aggregates, true)},
+	{"bifang.vector_filters",
+	 "Tests conditions with arithmetic, several columns or patterns on vectors.", NULL,
+	 FLAG(bifang_vector_filters, true)},
+	{"bifang.join_filters", "Leaves out rows that a join above the scan has no partner for.", NULL,
+	 FLAG(bifang_join_filters, true)},
+	{"bifang.top_n", "Leaves out rows that cannot be among the first of ORDER BY with LIMIT.", NULL,
+	 FLAG(bifang_top_n, true)},
+	{"bifang.simd", "Uses the CPU's vector instructions (AVX2) where it has them.", NULL,
+	 FLAG(simd, true), .assign = assign_simd},
 };
 
 uint32
@@ -337,7 +362,7 @@ bifang_settings_define(void)
 		Assert((s->flag != NULL) + (s->kb != NULL) + (s->text != NULL) == 1);
 		if (s->flag != NULL)
 			DefineCustomBoolVariable(s->name, s->about, s->more, s->flag, s->on, who,
-									 s->prune != 0 ? GUC_EXPLAIN : 0, NULL, NULL, NULL);
+									 s->prune != 0 ? GUC_EXPLAIN : 0, NULL, s->assign, NULL);
 		else if (s->kb != NULL)
 			DefineCustomIntVariable(s->name, s->about, s->more, s->kb, s->size, s->least, s->most,
 									who,

@@ -19,6 +19,12 @@ extern char *bifang_changes_since;
 /* bifang.enable_header_walk: open transactions of a Kafka log are found by headers of batches */
 extern bool bifang_enable_header_walk;
 
+/* What is done on vectors instead of the executor's rows; the settings have the same names. */
+extern bool bifang_vector_aggregates;
+extern bool bifang_vector_filters;
+extern bool bifang_join_filters;
+extern bool bifang_top_n;
+
 extern int bifang_ledger_kb_max;	 /* bifang.ledger_size_max: a fuller ledger is closed */
 extern char *bifang_log_storage;	 /* bifang.log_storage: "wal" or "files" */
 extern int bifang_tail_kb;			 /* bifang.tail_limit: smaller transactions go to the tail */

@@ -103,6 +103,19 @@ bifang_scan_user(ForeignScanState *node)
 #define bifang_all_rows_selectable(root, varno, attrs) ((void) (root), false)
 #endif
 
+/* From 16 on the planner leaves out keys that others imply. */
+#if PG_VERSION_NUM >= 160000
+#define bifang_group_clause(root) ((root)->processed_groupClause)
+#define bifang_distinct_clause(root) ((root)->processed_distinctClause)
+#else
+#define bifang_group_clause(root) ((root)->parse->groupClause)
+#define bifang_distinct_clause(root) ((root)->parse->distinctClause)
+#endif
+
+/* How sums of bigint and numeric are serialized is the server's own affair: newer ones than were
+ * tested compute them themselves. */
+#define BIFANG_KNOWS_SERIALIZED_SUMS (PG_VERSION_NUM < 190000)
+
 /* reverse(bytea) came in 18. */
 #if PG_VERSION_NUM >= 180000
 #define BIFANG_F_REVERSE_TEXT F_REVERSE_TEXT

@@ -1,0 +1,133 @@
+-- Aggregates, conditions, joins and the best N on vectors: what is planned so, and the seams. Random expressions are
+-- compared in test/tap/t/090_vectors.pl.
+SET client_min_messages = warning;
+SET TimeZone = 'UTC';
+CREATE SCHEMA rvec;
+SET search_path = rvec, public;
+\getenv root PG_ABS_SRCDIR
+\set helpers :root '/test/regress/helpers.sql'
+\i :helpers
+\pset tuples_only on
+\pset format unaligned
+CREATE SERVER rvec FOREIGN DATA WRAPPER bifang_fdw;
+CREATE TABLE parent (id int, k int, price numeric(12,2), f float8, name text, ts timestamptz) PARTITION BY RANGE (id);
+CREATE FOREIGN TABLE t PARTITION OF parent FOR VALUES FROM (1) TO (40001) SERVER rvec;
+CREATE FOREIGN TABLE u (ts timestamptz, name text, f float8, price numeric(12,2), k int, id int) SERVER rvec;
+ALTER TABLE parent ATTACH PARTITION u DEFAULT;
+INSERT INTO parent SELECT g, g % 100, nullif(g % 1000, 0) / 4.0, 1.0 / g, 'n' || g % 7, timestamptz '2026-01-01' + g * interval '1 min'
+	FROM generate_series(1, 50000) g;
+SELECT rows FROM bifang.commit('t');
+SELECT rows FROM bifang.optimize('t');
+ANALYZE parent;
+SET max_parallel_workers_per_gather = 0;
+
+CREATE FUNCTION answer(query text) RETURNS text LANGUAGE plpgsql AS $$
+DECLARE
+	result text;
+BEGIN
+	EXECUTE format('WITH q AS MATERIALIZED (%s) SELECT md5(string_agg(q::text, '','' ORDER BY q::text)) FROM q', query) INTO result;
+	RETURN result;
+END$$;
+CREATE FUNCTION plain(query text) RETURNS text LANGUAGE sql AS 'SELECT answer(query)'
+	SET bifang.vector_aggregates = off SET bifang.vector_filters = off SET bifang.join_filters = off SET bifang.top_n = off;
+-- Is the answer the executor's own, and how did it come about?
+CREATE FUNCTION how(query text) RETURNS text LANGUAGE sql AS $$
+	SELECT concat_ws('; ', CASE WHEN answer(query) IS NOT DISTINCT FROM plain(query) THEN 'same' ELSE 'DIFFERENT' END, string_agg(l, '; '))
+	FROM plan_lines(query, true, 'Rows Taken|on Vectors|Not Read') l
+$$;
+CREATE FUNCTION why_not(query text) RETURNS text LANGUAGE plpgsql AS $$
+DECLARE
+	plan jsonb;
+BEGIN
+	EXECUTE 'EXPLAIN (VERBOSE, FORMAT json) ' || query INTO plan;
+	RETURN jsonb_path_query_first(plan, '$.**."Not Aggregated on Vectors"') #>> '{}';
+END$$;
+
+-- What dashboards ask.
+SELECT plan_lines('SELECT name, sum(price) FROM t GROUP BY name', false, 'Aggregate|Scan');
+SELECT how($$SELECT date_trunc('day', ts), coalesce(sum(price), 0), count(*) FILTER (WHERE k > 5), avg(f),
+	sum(CASE WHEN id < 9 THEN price ELSE 0 END) FROM t GROUP BY 1 HAVING min(k) = 0$$);
+SELECT how($$SELECT upper(name), max(name), stddev(price) FROM t WHERE name ~ '[1-3]' GROUP BY 1$$);
+SELECT how('SELECT name, count(DISTINCT k) FROM t GROUP BY 1');
+SELECT how('SELECT DISTINCT name FROM t');
+SELECT how('SELECT name, sum(price) FROM parent GROUP BY 1');
+SELECT how('SELECT sum(price) FROM parent WHERE id > (SELECT 45000)');
+SELECT how('SELECT count(*), sum(price), avg(k) FROM t WHERE k + 1 > id + 5');
+SELECT how('SELECT g, (SELECT sum(k + g) FROM t WHERE name = ''n'' || g) FROM generate_series(1, 3) g');
+SELECT why_not('SELECT sum(k * random()) FROM t');
+SELECT why_not('SELECT sum(price / 3) FROM t');
+SELECT why_not('SELECT array_agg(k) FROM t');
+SELECT why_not('SELECT sum(f) FROM parent');
+SELECT why_not('SELECT sum(f), max(name) FROM t');
+
+-- Beyond 64 bits the server computes; its errors stay its own.
+SELECT how('SELECT sum(price * id * id * 400000) FROM t');
+SELECT how('SELECT sum(f), sum(CASE WHEN id = 5001 THEN 9e17 END * price) FROM t');
+SELECT failure('SELECT sum(id * 60000) FROM t');
+SELECT failure('SELECT sum(id / k) FROM t');
+SELECT failure('SELECT sum(name::int) FROM t');
+SELECT how('SELECT sum(id / k), count(CASE WHEN k < 0 THEN name::int END) FROM t WHERE k + 0 <> 0');
+
+-- Columns that are declared as something else are checked as always.
+SET bifang.create_on_ddl = off;
+CREATE DOMAIN small AS int CHECK (VALUE < 99);
+CREATE FOREIGN TABLE narrow (id smallint, k small, price numeric(4,2), name varchar(1)) SERVER rvec OPTIONS (namespace 'rvec', "table" 't');
+RESET bifang.create_on_ddl;
+SELECT c, left(failure(format('SELECT count(%s) FROM narrow', c)), 5) FROM unnest('{id,k,price,name}'::text[]) c;
+ALTER FOREIGN TABLE narrow OPTIONS (out_of_range 'null');
+SELECT how('SELECT sum(id), sum(price) FROM narrow');
+SELECT how('SELECT id FROM narrow ORDER BY id NULLS FIRST LIMIT 2') ~ '^same';
+
+-- More groups than fit are given in several rounds.
+SET work_mem = '64kB';
+SET enable_sort = off;
+SET cpu_operator_cost = 1;
+SELECT how('SELECT id % 15000, sum(price) FROM t GROUP BY 1');
+SELECT substring(l FROM 'rows=(\d+)')::int > 15000 FROM plan_lines('SELECT id % 15000, sum(price) FROM t GROUP BY 1', true, 'Custom') l;
+SELECT how('SELECT id % 12000, sum(f), min(k), max(k) FROM t GROUP BY 1') ~ '^same.*on vectors.*one by one';
+RESET work_mem;
+RESET enable_sort;
+RESET cpu_operator_cost;
+
+-- Conditions; none is moved before one with an effect.
+CREATE SEQUENCE calls;
+SELECT how('SELECT id FROM t WHERE k * 2 > price');
+SELECT how($$SELECT id FROM t WHERE nextval('calls') > 0 AND k * 2 + 1 > price$$);
+
+-- The best N.
+SELECT how('SELECT id FROM t ORDER BY ts DESC LIMIT 3');
+SELECT plan_lines('SELECT id FROM t ORDER BY ts LIMIT 3', true, 'Removed');
+SELECT how('SELECT id FROM parent ORDER BY price DESC FETCH FIRST 3 ROWS WITH TIES') ~ '^same.*by limit.*by limit';
+SELECT how('SELECT id FROM t WHERE id > random() + 500 ORDER BY ts LIMIT 3');
+SELECT how('SELECT id, count(*) OVER () FROM t ORDER BY ts LIMIT 3');
+SELECT how('SELECT g, ARRAY(SELECT id FROM t WHERE k + 0 = g ORDER BY id LIMIT 2) FROM generate_series(1, 3) g') ~ '^same.*by limit';
+
+-- Joins.
+CREATE TABLE few AS SELECT unnest('{3,5,NULL}'::bigint[]) AS k;
+ANALYZE few;
+SET enable_nestloop = off;
+SET enable_mergejoin = off;
+SELECT how('SELECT id FROM parent JOIN few USING (k)');
+SELECT how('SELECT id, few.k FROM t LEFT JOIN few USING (k)');
+SELECT how('SELECT id FROM t WHERE NOT EXISTS (SELECT FROM few WHERE few.k = t.k)');
+SELECT how('SELECT g, (SELECT sum(id) FROM t JOIN few USING (k) WHERE few.k + 0 = g) FROM generate_series(3, 5) g');
+CREATE FOREIGN TABLE names (name text, k int) SERVER rvec;
+INSERT INTO names VALUES ('n1', 1), ('n2', 2);
+SELECT how('SELECT id FROM t JOIN names USING (name) WHERE names.k = 3');
+SELECT how('SELECT id FROM t JOIN names USING (name) WHERE names.k = 2');
+SELECT how('SELECT id, names.k FROM t LEFT JOIN names ON names.name = t.name AND names.k = 3');
+RESET enable_nestloop;
+RESET enable_mergejoin;
+
+-- In parallel.
+SET max_parallel_workers_per_gather = 2;
+SET parallel_setup_cost = 0;
+SET min_parallel_table_scan_size = 0;
+INSERT INTO t SELECT * FROM t;
+SELECT plan_lines('SELECT name, sum(price) FROM t GROUP BY name', false, 'Aggregate|Scan|Gather');
+SELECT answer(q) = plain(q) FROM unnest('{"SELECT name, sum(price) FROM parent GROUP BY 1", "SELECT count(DISTINCT k) FROM t"}'::text[]) q;
+
+SELECT count(bifang.drop_table('rvec', 'rvec', t, true)) FROM unnest('{t,u,names}'::text[]) t;
+CALL sweep();
+DROP SCHEMA rvec CASCADE;
+DROP SERVER rvec CASCADE;

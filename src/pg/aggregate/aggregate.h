@@ -1,0 +1,23 @@
+/*
+ * pg/aggregate/aggregate.h: GROUP BY, aggregates and DISTINCT on vectors.
+ *
+ *   Finalize Aggregate                  the server's: merges, spills to disk, tests HAVING
+ *     [Gather] [Append]
+ *       Custom Scan (Vector Aggregate)  conditions, keys and folds over whole batches
+ *         Foreign Scan                  gives batches instead of rows
+ *
+ * Our node gives partial states, as a parallel worker's aggregate does, and may give several for a
+ * group. That one freedom does the hard work: when memory is full it gives what it has and starts
+ * over; keys are told apart by their bytes, whatever their type calls equal; and of a batch that
+ * can't be computed exactly, each row goes through the server's own expressions, with their errors,
+ * and becomes a state of its own.
+ *
+ * For DISTINCT there are only keys: most duplicates are gone before the server's node sees them.
+ */
+#ifndef BIFANG_PG_AGGREGATE_AGGREGATE_H
+#define BIFANG_PG_AGGREGATE_AGGREGATE_H
+
+/* Once, when the library is loaded. */
+extern void bifang_aggregate_init(void);
+
+#endif

@@ -1,0 +1,76 @@
+/*
+ * pg/aggregate/internal.h: what the files of aggregate.h share.
+ *
+ *   paths.c (planner) --> node.c (executor) --> outputs.c (what is computed) --> states.c
+ */
+#ifndef BIFANG_PG_AGGREGATE_INTERNAL_H
+#define BIFANG_PG_AGGREGATE_INTERNAL_H
+
+#include "postgres.h"
+
+#include "nodes/extensible.h"
+
+#include "exec/compute/aggregate.h"
+#include "pg/compute/compile.h"
+
+/* What the server's combine function takes. */
+typedef enum BifangStateKind
+{
+	BIFANG_STATE_VALUE, /* one of the argument's type */
+	BIFANG_STATE_COUNT,
+	BIFANG_STATE_SUM,		  /* bigint */
+	BIFANG_STATE_INT_ARRAY,	  /* count, sum */
+	BIFANG_STATE_FLOAT_ARRAY, /* count, sum, squared deviations */
+	BIFANG_STATE_INT_SUMS,	  /* serialized: count, sum, perhaps squares */
+	BIFANG_STATE_NUMERIC_SUMS /* the same, the greatest scale, how many are not finite */
+} BifangStateKind;
+
+typedef struct BifangAggregateFunction
+{
+	const char *name;
+	Oid argument; /* InvalidOid: any */
+	BfFoldKind fold;
+	BifangStateKind state;
+	bool squares;
+} BifangAggregateFunction;
+
+/* A column of the node's rows. Keys and folds are numbers in the aggregation, -1 = none. */
+typedef struct BifangOutput
+{
+	const BifangAggregateFunction *function; /* NULL: a key */
+	Expr *value;							 /* NULL for count(*) */
+	Expr *condition;						 /* FILTER */
+	BifangForm form;						 /* of the value */
+	int32 key;
+	int32 fold;
+	int32 squares;
+	int32 digits;
+} BifangOutput;
+
+typedef struct BifangOutputs
+{
+	BifangCompiler *compiler;
+	int32 condition;
+	BfAggregation aggregation;
+	int32 n;
+	BifangOutput *list;
+	List *keys;			 /* Expr * */
+	bool adds_floats;	 /* results depend on the order of rows */
+	bool splits_groups;	 /* keys tell rows apart that the query takes for one group */
+	const char *why_not; /* NULL: all of it can be computed */
+} BifangOutputs;
+
+/* outputs.c: `exprs` are partial Aggrefs and keys; `node` is NULL in the planner. */
+extern BifangOutputs *bifang_outputs_new(List *exprs, List *clauses, ScanState *node);
+
+/* states.c; results are in the current context. */
+extern const BifangAggregateFunction *bifang_aggregate_function(const Aggref *a);
+extern NullableDatum
+bifang_output_of_group(const BifangOutput *o, const BfAggregate *g, uint32 group);
+/* NULL stands for a row that FILTER leaves out, too. */
+extern NullableDatum bifang_output_of_row(const BifangOutput *o, NullableDatum value);
+
+/* node.c */
+extern const CustomScanMethods *bifang_aggregate_node(void);
+
+#endif

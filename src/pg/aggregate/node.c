@@ -1,0 +1,272 @@
+/*
+ * pg/aggregate/node.c: the plan node; see aggregate.h.
+ *
+ * Asked for a row it gives a group that is ready, else the next row of a batch that could not be
+ * computed, else it reads on until there is one of the two. So states come in the order of their
+ * rows. Sums of floats depend on more than that: (a + b) + (c + d) is not a + b + c + d. With
+ * those, once states have been given, all further rows are given one by one.
+ */
+#include "pg/aggregate/internal.h"
+
+#include "miscadmin.h"
+#include "optimizer/tlist.h"
+
+#include "pg/scan/explain.h"
+#include "pg/scan/lanes.h"
+#include "pg/scan/node.h"
+#include "pg/server/error.h"
+#include "pg/server/version.h"
+
+#define NODE_NAME "Vector Aggregate"
+
+typedef struct State
+{
+	CustomScanState css;
+	ForeignScanState *child;
+	BifangScan *scan; /* the child's */
+	BifangOutputs *outputs;
+	BifangLanes *lanes;
+	BfAggregate *aggregate; /* NULL: nothing can be computed */
+	ExprState **values;		/* by output, for single rows */
+	ExprState **conditions;
+	uint32 groups; /* that are ready */
+	uint32 next_group;
+	bool in_batch; /* whose rows are given one by one */
+	bool has_given;
+	bool ended;
+} State;
+
+static void
+begin(CustomScanState *node, EState *estate, int eflags)
+{
+	State *s = (State *) node;
+	CustomScan *plan = (CustomScan *) node->ss.ps.plan;
+	PlanState *child = ExecInitNode(linitial(plan->custom_plans), estate, eflags);
+	BifangOutputs *all;
+	BfError err;
+
+	node->custom_ps = list_make1(child);
+	if (bifang_node_of(child) == NULL)
+		elog(ERROR, "a vector aggregate has no scan below it");
+	s->child = (ForeignScanState *) child;
+	s->scan = bifang_node_of(child)->scan;
+	all = s->outputs = bifang_outputs_new(get_tlist_exprs(plan->custom_scan_tlist, true),
+										  child->plan->qual, &s->child->ss);
+	s->values = palloc(all->n * sizeof *s->values);
+	s->conditions = palloc(all->n * sizeof *s->conditions);
+	for (int32 i = 0; i < all->n; i++)
+	{
+		s->values[i] = ExecInitExpr(all->list[i].value, child);
+		s->conditions[i] = all->list[i].condition == NULL
+							   ? NULL
+							   : ExecInitQual(list_make1(all->list[i].condition), child);
+	}
+	/* Another time zone than the planner's may have made the program too long. */
+	if (all->why_not != NULL)
+		return;
+	s->lanes = bifang_lanes_new(s->scan, all->compiler, true);
+	bf_error_clear(&err);
+	BIFANG_CHECK(bf_aggregate_new(all->compiler->arena, &all->aggregation, &s->aggregate, &err),
+				 &err);
+}
+
+/* The executor counts rows that it is given; the scan gives it none. */
+static void
+count_for_scan(State *s, int32 seen, int32 passed)
+{
+	if (s->child->ss.ps.instrument != NULL)
+		InstrUpdateTupleCount(s->child->ss.ps.instrument, passed);
+	InstrCountFiltered1(s->child, seen - passed);
+}
+
+/* ---- batches ---- */
+
+static bool
+next_batch(State *s)
+{
+	PlanState *child = &s->child->ss.ps;
+	bool found;
+
+	ResetExprContext(s->css.ss.ps.ps_ExprContext);
+	if (child->instrument != NULL)
+		InstrStartNode(child->instrument);
+	found = bifang_node_next_batch(s->child);
+	if (child->instrument != NULL)
+		InstrStopNode(child->instrument, 0);
+	return found;
+}
+
+static bool
+add_batch(State *s)
+{
+	int32 n = bf_batch_n(s->scan->open.batch);
+	uint64 rows[BF_VALIDITY_WORDS];
+	BfStatus status;
+	BfError err;
+
+	if (s->aggregate == NULL || (s->outputs->adds_floats && s->has_given) ||
+		!bifang_lanes_load(s->lanes, rows))
+		return false;
+	bf_error_clear(&err);
+	status = bf_program_narrow(s->outputs->compiler->program, s->outputs->condition, rows, &err);
+	if (status == BF_OK)
+		status = bf_aggregate_add(s->aggregate, rows, n, &err);
+	if (status == BF_ERR_VALUE)
+		return false;
+	BIFANG_CHECK(status, &err);
+	s->scan->count.aggregated.on_vectors += n;
+	if (s->child->ss.ps.instrument != NULL)
+		count_for_scan(s, n, bf_validity_count(rows, n));
+	return true;
+}
+
+static void
+read_on(State *s)
+{
+	Assert(s->next_group == s->groups && !s->in_batch);
+	if (s->aggregate != NULL)
+		bf_aggregate_clear(s->aggregate);
+	do
+	{
+		s->ended = !next_batch(s);
+		s->in_batch = !s->ended && !add_batch(s);
+	} while (!s->ended && !s->in_batch && !bf_aggregate_full(s->aggregate));
+	s->groups = s->aggregate == NULL ? 0 : bf_aggregate_groups(s->aggregate);
+	s->next_group = 0;
+	s->has_given = true;
+}
+
+/* ---- rows ---- */
+
+static void
+put(TupleTableSlot *slot, int32 i, NullableDatum d)
+{
+	slot->tts_values[i] = d.value;
+	slot->tts_isnull[i] = d.isnull;
+}
+
+/* false: the slice's next row fails the conditions. */
+static bool
+give_row(State *s, TupleTableSlot *slot)
+{
+	ExprContext *econtext = s->child->ss.ps.ps_ExprContext;
+	TupleTableSlot *row = ExecClearTuple(s->child->ss.ss_ScanTupleSlot);
+	int32 at = s->scan->slice.row++;
+	bool passes;
+
+	for (const BifangColumn *c = s->scan->cols.list; c < s->scan->cols.list + s->scan->cols.n; c++)
+		put(row, c->attnum - 1, (NullableDatum){c->values[at], c->isnull[at]});
+	econtext->ecxt_scantuple = ExecStoreVirtualTuple(row);
+	passes = ExecQualAndReset(s->child->ss.ps.qual, econtext);
+	s->scan->count.aggregated.one_by_one++;
+	count_for_scan(s, 1, passes);
+	for (int32 i = 0; passes && i < s->outputs->n; i++)
+	{
+		NullableDatum d = {.isnull = !ExecQual(s->conditions[i], econtext)};
+
+		if (!d.isnull && s->values[i] != NULL)
+			d.value = ExecEvalExprSwitchContext(s->values[i], econtext, &d.isnull);
+		put(slot, i, bifang_output_of_row(&s->outputs->list[i], d));
+	}
+	return passes;
+}
+
+static bool
+give(State *s, TupleTableSlot *slot)
+{
+	while (s->next_group == s->groups)
+	{
+		CHECK_FOR_INTERRUPTS();
+		if (s->ended)
+			return false;
+		if (!s->in_batch)
+			read_on(s);
+		else if (s->scan->slice.row == s->scan->slice.n)
+			s->in_batch = bifang_scan_next_slice(s->scan);
+		else if (give_row(s, slot))
+			return true;
+	}
+	for (int32 i = 0; i < s->outputs->n; i++)
+		put(slot, i, bifang_output_of_group(&s->outputs->list[i], s->aggregate, s->next_group));
+	s->next_group++;
+	return true;
+}
+
+static TupleTableSlot *
+next(ScanState *node)
+{
+	TupleTableSlot *slot = ExecClearTuple(node->ss_ScanTupleSlot);
+	MemoryContext old = MemoryContextSwitchTo(node->ps.ps_ExprContext->ecxt_per_tuple_memory);
+
+	if (give((State *) node, slot))
+		ExecStoreVirtualTuple(slot);
+	MemoryContextSwitchTo(old);
+	return slot;
+}
+
+/* ---- callbacks ---- */
+
+/* Not by ExecScan: when a locked row is looked at again, that takes the node for a join. */
+static TupleTableSlot *
+exec(CustomScanState *node)
+{
+	ExprContext *econtext = node->ss.ps.ps_ExprContext;
+
+	ResetExprContext(econtext);
+	econtext->ecxt_scantuple = next(&node->ss);
+	if (node->ss.ps.ps_ProjInfo == NULL || TupIsNull(econtext->ecxt_scantuple))
+		return econtext->ecxt_scantuple;
+	return ExecProject(node->ss.ps.ps_ProjInfo);
+}
+
+static void
+rescan(CustomScanState *node)
+{
+	State *s = (State *) node;
+	PlanState *child = &s->child->ss.ps;
+
+	if (node->ss.ps.chgParam != NULL)
+		UpdateChangedParamSet(child, node->ss.ps.chgParam);
+	ExecReScan(child);
+	bf_program_forget(s->outputs->compiler->program);
+	s->groups = s->next_group = 0;
+	s->in_batch = s->has_given = s->ended = false;
+}
+
+static void
+end(CustomScanState *node)
+{
+	ExecEndNode(linitial(node->custom_ps));
+}
+
+static void
+explain(CustomScanState *node, List *ancestors, ExplainState *es)
+{
+	const BifangCounters *n = &((State *) node)->scan->count;
+	const BifangExplainCounter rows[] = {
+		{"on vectors", n->aggregated.on_vectors},
+		{"one by one", n->aggregated.one_by_one},
+	};
+
+	if (es->analyze)
+		bifang_explain_counters("Rows Taken", rows, lengthof(rows), es);
+}
+
+static Node *
+create(CustomScan *plan)
+{
+	static const CustomExecMethods methods = {NODE_NAME, begin,	 exec,
+											  end,		 rescan, .ExplainCustomScan = explain};
+	State *s = (State *) newNode(sizeof *s, T_CustomScanState);
+
+	s->css.methods = &methods;
+	return (Node *) s;
+}
+
+const CustomScanMethods *
+bifang_aggregate_node(void)
+{
+	static const CustomScanMethods methods = {NODE_NAME, create};
+
+	return &methods;
+}

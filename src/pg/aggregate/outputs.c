@@ -1,0 +1,153 @@
+/*
+ * pg/aggregate/outputs.c: from the node's columns to keys and folds; see internal.h.
+ */
+#include "pg/aggregate/internal.h"
+
+#include "catalog/pg_type.h"
+#include "miscadmin.h"
+#include "nodes/nodeFuncs.h"
+#include "utils/lsyscache.h"
+#include "utils/regproc.h"
+
+/* The value, its squares and its digits. */
+#define FOLDS_PER_OUTPUT 3
+
+static int32
+required(BifangOutputs *all, int32 expr)
+{
+	if (expr == BF_EXPR_NONE)
+		all->why_not = "an expression is volatile, too large, or needs a subquery or whole rows";
+	return expr;
+}
+
+static void
+add_key(BifangOutputs *all, BifangOutput *o)
+{
+	BifangTerm t = bifang_compile_even(all->compiler, o->value);
+
+	if (required(all, t.expr) == BF_EXPR_NONE)
+		return;
+	o->form = t.form;
+	o->key = all->aggregation.n_keys++;
+	all->aggregation.keys[o->key] = t.expr;
+	all->keys = lappend(all->keys, o->value);
+	all->splits_groups |= o->function != NULL || t.form.kind == BF_LANE_FLOAT ||
+						  !bifang_form_equates(&t.form, exprCollation((Node *) o->value));
+	if (o->key >= BF_GROUPS_KEYS_MAX)
+		all->why_not = "there are too many keys";
+}
+
+/* sum(x) and avg(x) need the same. */
+static int32
+add_fold(BfAggregation *a, BfFold fold)
+{
+	int32 i = 0;
+
+	while (i < a->n_folds && memcmp(&a->folds[i], &fold, sizeof fold) != 0)
+		i++;
+	a->folds[i] = fold;
+	a->n_folds = Max(a->n_folds, i + 1);
+	return i;
+}
+
+static bool
+can_fold(const BifangAggregateFunction *f, BifangTerm t)
+{
+	return f->fold == BF_FOLD_COUNT ||
+		   (t.form.kind != BF_LANE_BYTES && bifang_form_orders(&t.form, InvalidOid) &&
+			(!t.ragged || f->fold == BF_FOLD_SUM));
+}
+
+static void
+add_folds(BifangOutputs *all, BifangOutput *o)
+{
+	const BifangAggregateFunction *f = o->function;
+	BifangCompiler *c = all->compiler;
+	BifangTerm t = {BF_EXPR_NONE};
+	int32 condition = BF_EXPR_NONE;
+
+	if (o->condition != NULL)
+		condition = required(all, bifang_compile_condition(c, o->condition));
+	if (o->value != NULL)
+		t = bifang_compile(c, o->value);
+	if (o->value != NULL && required(all, t.expr) == BF_EXPR_NONE)
+		return;
+	if (!can_fold(f, t))
+	{
+		all->why_not = psprintf("%s() of %s", f->name,
+								t.form.type == NUMERICOID ? "numerics of varying or large scale"
+														  : "this type");
+		return;
+	}
+	o->form = t.form;
+	o->fold = add_fold(&all->aggregation, (BfFold){f->fold, t.expr, condition});
+	if (f->fold != BF_FOLD_SUM && f->fold != BF_FOLD_SUM_SINGLE)
+		return;
+	all->adds_floats |= t.form.kind == BF_LANE_FLOAT;
+	if (f->squares)
+		o->squares =
+			add_fold(&all->aggregation,
+					 (BfFold){BF_FOLD_SUM, required(all, bifang_compile_square(c, t)), condition});
+	if (t.ragged)
+		o->digits =
+			add_fold(&all->aggregation,
+					 (BfFold){BF_FOLD_MAX, required(all, bifang_compile_digits(c, t)), condition});
+}
+
+static void
+add_aggregate(BifangOutputs *all, BifangOutput *o, const Aggref *a)
+{
+	o->function = bifang_aggregate_function(a);
+	if (o->function == NULL)
+	{
+		all->why_not = psprintf("%s%s", format_procedure(a->aggfnoid),
+								a->aggdistinct != NIL ? " with DISTINCT, beside others without"
+								: a->aggorder != NIL  ? " with ORDER BY"
+													  : "");
+		return;
+	}
+	Assert(list_length(a->args) == !a->aggstar);
+	o->value = a->aggstar ? NULL : linitial_node(TargetEntry, a->args)->expr;
+	o->condition = a->aggfilter;
+	if (o->value != NULL)
+		o->form = bifang_form(exprType((Node *) o->value), -1);
+	/* Only the server knows the order of texts: it gets each one once, as a state. */
+	if (o->function->state == BIFANG_STATE_VALUE && o->form.type == TEXTOID &&
+		o->condition == NULL && bifang_form_equates(&o->form, a->inputcollid))
+		add_key(all, o);
+	else
+		add_folds(all, o);
+}
+
+BifangOutputs *
+bifang_outputs_new(List *exprs, List *clauses, ScanState *node)
+{
+	BifangOutputs *all = palloc0(sizeof *all);
+	ListCell *lc;
+
+	all->compiler = bifang_compiler_new(node, true);
+	all->list = palloc(list_length(exprs) * sizeof *all->list);
+	all->aggregation = (BfAggregation){
+		.program = all->compiler->program,
+		.keys = palloc(list_length(exprs) * sizeof(int32)),
+		.folds = palloc(list_length(exprs) * FOLDS_PER_OUTPUT * sizeof(BfFold)),
+		.bytes_max = get_hash_memory_limit(),
+	};
+	all->condition = BF_EXPR_NONE;
+	foreach (lc, clauses)
+		all->condition =
+			required(all, bifang_compile_clause(all->compiler, all->condition, lfirst(lc)));
+	foreach (lc, exprs)
+	{
+		BifangOutput *o = &all->list[all->n++];
+
+		*o =
+			(BifangOutput){.value = lfirst(lc), .key = -1, .fold = -1, .squares = -1, .digits = -1};
+		if (IsA(o->value, Aggref))
+			add_aggregate(all, o, lfirst(lc));
+		else
+			add_key(all, o);
+	}
+	Assert(all->aggregation.n_folds <= all->n * FOLDS_PER_OUTPUT);
+	return all;
+}

@@ -1,0 +1,359 @@
+/*
+ * pg/aggregate/paths.c: plans with vector aggregates, for the planner to choose; see aggregate.h.
+ */
+#include "pg/aggregate/aggregate.h"
+
+#include "pg/aggregate/internal.h"
+
+#include "nodes/nodeFuncs.h"
+#include "optimizer/appendinfo.h"
+#include "optimizer/clauses.h"
+#include "optimizer/cost.h"
+#include "optimizer/optimizer.h"
+#include "optimizer/planner.h"
+#include "optimizer/prep.h"
+#include "optimizer/restrictinfo.h"
+#include "optimizer/tlist.h"
+#include "utils/selfuncs.h"
+
+#include "pg/scan/plan.h"
+#include "pg/server/host.h"
+#include "pg/server/settings.h"
+#include "pg/server/version.h"
+
+/* Compiling, and memory for lanes. */
+#define START_COST 20.0
+/* A key or fold of a row, in terms of cpu_operator_cost; one of a group, of cpu_tuple_cost. */
+#define VALUE_COST_FACTOR 0.1
+#define STATE_COST_FACTOR 2.0
+#define STATE_BYTES 24
+#define COMPUTED_KEY_VALUES 1000.0
+
+static create_upper_paths_hook_type next_hook;
+
+/* A table that is read, and what our node above it gives. */
+typedef struct Leaf
+{
+	RelOptInfo *rel;
+	PathTarget *target;
+	double rows;
+	Cost run;
+} Leaf;
+
+/* The server's node on top. */
+typedef struct Top
+{
+	RelOptInfo *rel;
+	PathTarget *target;
+	AggStrategy strategy;
+	AggSplit split;
+	List *keys; /* SortGroupClause * */
+	List *having;
+	List *order; /* PathKey *: how it needs its rows */
+} Top;
+
+/* ---- tables ---- */
+
+static bool
+all_ours(PlannerInfo *root, RelOptInfo *rel)
+{
+	ListCell *lc;
+
+	if (!IS_SIMPLE_REL(rel) || rel->lateral_relids != NULL)
+		return false;
+	if (!root->simple_rte_array[rel->relid]->inh)
+		return bifang_plan_is_ours(rel);
+	foreach (lc, root->append_rel_list)
+	{
+		const AppendRelInfo *info = lfirst(lc);
+		RelOptInfo *child = root->simple_rel_array[info->child_relid];
+
+		if (info->parent_relid == rel->relid && child != NULL && !IS_DUMMY_REL(child) &&
+			!all_ours(root, child))
+			return false;
+	}
+	return true;
+}
+
+static List *
+find_leaves(PlannerInfo *root, RelOptInfo *rel, PathTarget *target, List *leaves)
+{
+	ListCell *lc;
+
+	if (rel == NULL || IS_DUMMY_REL(rel))
+		return leaves;
+	if (!root->simple_rte_array[rel->relid]->inh)
+	{
+		Leaf *leaf = palloc(sizeof *leaf);
+
+		*leaf = (Leaf){rel, target};
+		return lappend(leaves, leaf);
+	}
+	foreach (lc, root->append_rel_list)
+	{
+		AppendRelInfo *info = lfirst(lc);
+		PathTarget *of_child;
+
+		if (info->parent_relid != rel->relid)
+			continue;
+		of_child = copy_pathtarget(target);
+		of_child->exprs = (List *) adjust_appendrel_attrs(root, (Node *) target->exprs, 1, &info);
+		leaves = find_leaves(root, root->simple_rel_array[info->child_relid], of_child, leaves);
+	}
+	return leaves;
+}
+
+/* The server takes an expression to have as many values as its columns. But people group by
+ * date_trunc(), CASE or a quotient in order to get fewer. */
+static double
+groups_of(PlannerInfo *root, List *keys, double rows)
+{
+	List *columns = NIL;
+	double computed = 1;
+	ListCell *lc;
+
+	foreach (lc, keys)
+		if (IsA(lfirst(lc), Var) || IsA(lfirst(lc), RelabelType))
+			columns = lappend(columns, lfirst(lc));
+		else
+			computed = COMPUTED_KEY_VALUES;
+	return Min(estimate_num_groups(root, keys, rows, NULL, NULL),
+			   computed * estimate_num_groups(root, columns, rows, NULL, NULL));
+}
+
+/* Where groups don't all fit, a row finds its own with the chance that it is one of those. */
+static void
+estimate(PlannerInfo *root, Leaf *leaf, const BifangOutputs *all)
+{
+	double rows = leaf->rel->rows;
+	double groups = groups_of(root, all->keys, rows);
+	double fit = (double) all->aggregation.bytes_max / ((all->n + 1) * STATE_BYTES);
+
+	Assert(groups >= 1);
+	leaf->rows = clamp_row_est(groups <= fit ? groups : Max(groups, rows * (1 - fit / groups / 2)));
+	leaf->run = rows * all->n * cpu_operator_cost * VALUE_COST_FACTOR +
+				bifang_calls_cost(root, all->compiler, rows);
+}
+
+/* NULL: it can be done, and the leaf has its estimates. */
+static const char *
+examine(PlannerInfo *root, Leaf *leaf, bool alone)
+{
+	List *clauses = leaf->rel->baserestrictinfo;
+	BifangOutputs *all =
+		bifang_outputs_new(leaf->target->exprs, extract_actual_clauses(clauses, false), NULL);
+
+	if (extract_actual_clauses(clauses, true) != NIL)
+		all->why_not = "a condition is tested once, above the scan";
+	if (all->adds_floats && (all->splits_groups || !alone))
+		all->why_not = "floats would be added in another order";
+	if (all->why_not == NULL)
+		estimate(root, leaf, all);
+	bifang_arena_free(all->compiler->arena);
+	return all->why_not;
+}
+
+/* ---- paths ---- */
+
+static Plan *
+make_plan(PlannerInfo *root, RelOptInfo *rel, CustomPath *path, List *tlist, List *clauses,
+		  List *children)
+{
+	CustomScan *plan = makeNode(CustomScan);
+
+	Assert(list_length(children) == 1 && IsA(linitial(children), ForeignScan));
+	plan->scan.plan.targetlist = tlist;
+	plan->custom_scan_tlist = copyObject(tlist);
+	plan->custom_plans = children;
+	plan->methods = bifang_aggregate_node();
+	return &plan->scan.plan;
+}
+
+static Path *
+leaf_path(PlannerInfo *root, const Leaf *leaf, int workers)
+{
+	static const CustomPathMethods methods = {"bifang", make_plan};
+	Path *scan = bifang_plan_batches(root, leaf->rel, workers);
+	CustomPath *custom = makeNode(CustomPath);
+	Path *p = &custom->path;
+
+	p->pathtype = T_CustomScan;
+	p->parent = leaf->rel;
+	p->pathtarget = leaf->target;
+	p->parallel_safe = scan->parallel_safe;
+	p->parallel_workers = workers;
+	p->rows = clamp_row_est(Min(leaf->rows, scan->rows));
+	p->startup_cost = START_COST + scan->total_cost + leaf->run * scan->rows / leaf->rel->rows;
+	p->total_cost = p->startup_cost +
+					p->rows * list_length(leaf->target->exprs) * cpu_tuple_cost * STATE_COST_FACTOR;
+	custom->custom_paths = list_make1(scan);
+	custom->methods = &methods;
+	return p;
+}
+
+/* Rows of all leaves, in one process. */
+static Path *
+gathered(PlannerInfo *root, RelOptInfo *input, PathTarget *target, List *leaves, int workers)
+{
+	List *paths = NIL;
+	ListCell *lc;
+	double rows;
+	Path *p;
+
+	foreach (lc, leaves)
+		paths = lappend(paths, leaf_path(root, lfirst(lc), workers));
+	p = linitial(paths);
+	if (p->parent != input)
+	{
+		p = (Path *) create_append_path(root, input, workers > 0 ? NIL : paths,
+										workers > 0 ? paths : NIL, NIL, NULL, workers, false, -1);
+		p->pathtarget = target;
+	}
+	rows = p->rows * (workers + 1);
+	return workers == 0 ? p : (Path *) create_gather_path(root, input, p, target, NULL, &rows);
+}
+
+static void
+add_top(PlannerInfo *root, const Top *top, Path *below)
+{
+	double groups = estimate_num_groups(
+		root, get_sortgrouplist_exprs(top->keys, make_tlist_from_pathtarget(below->pathtarget)),
+		below->parent->rows, NULL, NULL);
+	AggClauseCosts costs = {0};
+
+	get_agg_clause_costs(root, top->split, &costs);
+	if (top->order != NIL)
+		below = (Path *) create_sort_path(root, top->rel, below, top->order, -1);
+	add_path(top->rel,
+			 (Path *) create_agg_path(root, top->rel, below, top->target, top->strategy, top->split,
+									  top->keys, top->having, &costs, groups));
+}
+
+static void
+add_paths(PlannerInfo *root, RelOptInfo *input, PathTarget *target, const Top *top)
+{
+	List *leaves = find_leaves(root, input, target, NIL);
+	bool parallel = top->rel->consider_parallel && input->consider_parallel;
+	int workers = 0;
+	ListCell *lc;
+
+	foreach (lc, leaves)
+	{
+		Leaf *leaf = lfirst(lc);
+		const char *why_not = examine(root, leaf, list_length(leaves) == 1);
+
+		bifang_plan_note_aggregates(leaf->rel, why_not != NULL ? why_not : "it would cost more");
+		if (why_not != NULL)
+			return;
+		parallel &= leaf->rel->consider_parallel;
+		workers = Max(workers, bifang_plan_workers(leaf->rel));
+	}
+	if (leaves == NIL)
+		return;
+	add_top(root, top, gathered(root, input, target, leaves, 0));
+	if (parallel && workers > 0)
+		add_top(root, top, gathered(root, input, target, leaves, workers));
+}
+
+/* ---- queries ---- */
+
+/* Keys, then what else the top needs, aggregates as partial ones. */
+static PathTarget *
+partial_target(PlannerInfo *root, const Top *top)
+{
+	PathTarget *target = create_empty_pathtarget();
+	List *others = list_copy(top->having);
+	ListCell *lc;
+
+	foreach (lc, top->target->exprs)
+	{
+		Index ref = get_pathtarget_sortgroupref(top->target, foreach_current_index(lc));
+
+		if (ref != 0 && get_sortgroupref_clause_noerr(ref, top->keys) != NULL)
+			add_column_to_pathtarget(target, lfirst(lc), ref);
+		else
+			others = lappend(others, lfirst(lc));
+	}
+	foreach (lc, pull_var_clause((Node *) others, PVC_INCLUDE_AGGREGATES | PVC_RECURSE_WINDOWFUNCS |
+													  PVC_INCLUDE_PLACEHOLDERS))
+	{
+		Expr *e = copyObject(lfirst(lc));
+
+		if (IsA(e, Aggref))
+			mark_partial_aggref((Aggref *) e, AGGSPLIT_INITIAL_SERIAL);
+		add_new_column_to_pathtarget(target, e);
+	}
+	return set_pathtarget_cost_width(root, target);
+}
+
+/* Is there an aggregate to which a row that comes twice makes a difference? */
+static bool
+counts_duplicates(Node *node, void *context)
+{
+	if (node != NULL && IsA(node, Aggref))
+		return ((Aggref *) node)->aggdistinct == NIL || contain_volatile_functions(node) ||
+			   contain_subplans(node);
+	return expression_tree_walker(node, counts_duplicates, context);
+}
+
+static void
+plan_groups(PlannerInfo *root, RelOptInfo *input, RelOptInfo *output,
+			const GroupPathExtraData *extra)
+{
+	bool grouped = root->parse->groupClause != NIL;
+	Top top = {output,
+			   output->reltarget,
+			   grouped ? AGG_SORTED : AGG_PLAIN,
+			   AGGSPLIT_FINAL_DESERIAL,
+			   bifang_group_clause(root),
+			   (List *) extra->havingQual};
+
+	if (root->numOrderedAggs > 0 &&
+		!counts_duplicates((Node *) list_make2(top.target->exprs, top.having), NULL))
+	{
+		top.split = AGGSPLIT_SIMPLE;
+		top.order = root->group_pathkeys;
+		if (grouping_is_sortable(top.keys))
+			add_paths(root, input, input->reltarget, &top);
+		return;
+	}
+	if (top.keys != NIL)
+		top.strategy = AGG_HASHED;
+	if (grouping_is_hashable(top.keys))
+		add_paths(root, input, partial_target(root, &top), &top);
+}
+
+static void
+plan_distinct(PlannerInfo *root, RelOptInfo *input, RelOptInfo *output)
+{
+	Top top = {output, input->reltarget, AGG_HASHED, AGGSPLIT_SIMPLE, bifang_distinct_clause(root)};
+
+	if (top.keys != NIL && !root->parse->hasDistinctOn && grouping_is_hashable(top.keys))
+		add_paths(root, input, input->reltarget, &top);
+}
+
+static void
+upper_paths(PlannerInfo *root, UpperRelationKind stage, RelOptInfo *input, RelOptInfo *output,
+			void *extra)
+{
+	const Query *q = root->parse;
+
+	if (next_hook != NULL)
+		next_hook(root, stage, input, output, extra);
+	if (!bifang_vector_aggregates || (stage != UPPERREL_GROUP_AGG && stage != UPPERREL_DISTINCT) ||
+		q->groupingSets != NIL || q->hasTargetSRFs || input->reloptkind != RELOPT_BASEREL ||
+		!all_ours(root, input))
+		return;
+	if (stage == UPPERREL_DISTINCT)
+		plan_distinct(root, input, output);
+	else
+		plan_groups(root, input, output, extra);
+}
+
+void
+bifang_aggregate_init(void)
+{
+	RegisterCustomScanMethods(bifang_aggregate_node());
+	next_hook = create_upper_paths_hook;
+	create_upper_paths_hook = upper_paths;
+}

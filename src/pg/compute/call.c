@@ -1,0 +1,192 @@
+/*
+ * pg/compute/call.c: expressions that the server evaluates for a program; see internal.h.
+ */
+#include "pg/compute/internal.h"
+
+#include "catalog/pg_type.h"
+#include "executor/executor.h"
+#include "nodes/nodeFuncs.h"
+#include "optimizer/cost.h"
+#include "optimizer/optimizer.h"
+#include "utils/builtins.h"
+#include "utils/fmgroids.h"
+#include "utils/selfuncs.h"
+
+#include "pg/server/error.h"
+
+/* Making Datums and keeping a result, in terms of cpu_tuple_cost. */
+#define CALL_COST_FACTOR 3.0
+/* Rows that are taken to share a granule. */
+#define GRANULE_ROWS 100.0
+
+typedef struct Call
+{
+	BfFunction function; /* first: it stands for the whole */
+	Expr *expr;
+	BifangTerm term;
+	List *columns; /* Var *, by argument */
+	BifangForm forms[BF_EXPR_ARGS_MAX];
+	bool coarse; /* an argument is rounded to its granule */
+	ExprState *state;
+	ExprContext *econtext; /* with a row of its own */
+} Call;
+
+static bool
+evaluate(Call *call, const BfCell *args, BfCell *out)
+{
+	TupleTableSlot *row = call->econtext->ecxt_scantuple;
+	NullableDatum d;
+	ListCell *lc;
+
+	foreach (lc, call->columns)
+	{
+		int i = foreach_current_index(lc);
+
+		d = bifang_form_datum(&call->forms[i], args[i]);
+		row->tts_values[lfirst_node(Var, lc)->varattno - 1] = d.value;
+		row->tts_isnull[lfirst_node(Var, lc)->varattno - 1] = d.isnull;
+	}
+	d.value = ExecEvalExpr(call->state, call->econtext, &d.isnull);
+	return bifang_form_cell(&call->term.form, d, out);
+}
+
+static BfStatus
+call_server(BfFunction *f, const BfCell *args, BfCell *out, BfError *err)
+{
+	Call *call = (Call *) f;
+	MemoryContext old = MemoryContextSwitchTo(call->econtext->ecxt_per_tuple_memory);
+	volatile BfStatus status = BF_OK;
+
+	Assert(call->state != NULL);
+	ResetExprContext(call->econtext);
+	PG_TRY();
+	{
+		if (!evaluate(call, args, out))
+			status = bf_error(err, BF_ERR_VALUE, "a result does not fit its lane");
+	}
+	PG_CATCH();
+	{
+		MemoryContextSwitchTo(old);
+		status = bifang_keep_error(err);
+	}
+	PG_END_TRY();
+	MemoryContextSwitchTo(old);
+	return status;
+}
+
+/* true: the expression depends on more than columns and parameters. */
+static bool
+find_columns(Node *node, List **columns)
+{
+	if (node == NULL)
+		return false;
+	if (IsA(node, SubPlan) || IsA(node, AlternativeSubPlan) || IsA(node, PlaceHolderVar) ||
+		IsA(node, GroupingFunc) || IsA(node, CurrentOfExpr))
+		return true;
+	if (IsA(node, Var))
+		*columns = list_append_unique(*columns, node);
+	return expression_tree_walker(node, find_columns, columns);
+}
+
+static const Const *
+constant_argument(const FuncExpr *e, int i)
+{
+	const Const *k = list_nth(e->args, i);
+
+	return IsA(k, Const) && !k->constisnull ? k : NULL;
+}
+
+/* Digits behind the point of a numeric, where all results will have the same; else -1. Results are
+ * checked, so being wrong costs only time. */
+static int
+expected_scale(const Node *node)
+{
+	const FuncExpr *e = (const FuncExpr *) node;
+	BifangForm declared = bifang_form(exprType(node), exprTypmod(node));
+	const Const *k;
+
+	if (declared.kind == BF_LANE_INT)
+		return declared.scale;
+	if (IsA(node, OpExpr) && ((const OpExpr *) node)->opfuncid == F_NUMERIC_UMINUS)
+		return expected_scale(linitial(((const OpExpr *) node)->args));
+	switch (IsA(node, FuncExpr) ? e->funcid : InvalidOid)
+	{
+		case F_ABS_NUMERIC: return expected_scale(linitial(e->args));
+		case F_CEIL_NUMERIC:
+		case F_FLOOR_NUMERIC:
+		case F_EXTRACT_TEXT_DATE: return 0;
+		case F_EXTRACT_TEXT_TIMESTAMP:
+		case F_EXTRACT_TEXT_TIMESTAMPTZ: return bifang_unit_seconds(linitial(e->args)) > 0 ? 0 : -1;
+		case F_ROUND_NUMERIC_INT4:
+		case F_TRUNC_NUMERIC_INT4:
+			k = constant_argument(e, 1);
+			return k == NULL ? -1 : Max(DatumGetInt32(k->constvalue), 0);
+		default: return -1;
+	}
+}
+
+static void
+prepare(Call *call, ScanState *node)
+{
+	TupleTableSlot *like = node->ss_ScanTupleSlot;
+
+	call->function.call = call_server;
+	call->state = ExecInitExpr(call->expr, &node->ps);
+	call->econtext = CreateExprContext(node->ps.state);
+	call->econtext->ecxt_scantuple = ExecStoreAllNullTuple(
+		ExecInitExtraTupleSlot(node->ps.state, like->tts_tupleDescriptor, like->tts_ops));
+}
+
+BifangTerm
+bifang_term_call(BifangCompiler *c, Expr *e)
+{
+	Call *call = palloc0(sizeof *call);
+	BfExpr op = {BF_OP_CALL, .function = &call->function};
+	ListCell *lc;
+
+	foreach (lc, c->calls)
+		if (equal(((Call *) lfirst(lc))->expr, e))
+			return ((Call *) lfirst(lc))->term;
+	if (find_columns((Node *) e, &call->columns) || list_length(call->columns) > BF_EXPR_ARGS_MAX ||
+		contain_volatile_functions((Node *) e) || expression_returns_set((Node *) e))
+		return BIFANG_NO_TERM;
+	foreach (lc, call->columns)
+	{
+		BifangTerm column = bifang_term_column(c, lfirst(lc));
+		BfExpr granule = bifang_granule(e, lfirst(lc));
+
+		granule.args[0] = column.expr;
+		call->coarse |= granule.value.v.i > 1;
+		call->forms[op.n_args] = column.form;
+		op.args[op.n_args++] = granule.value.v.i > 1 ? bifang_emit(c, granule) : column.expr;
+	}
+	call->expr = e;
+	call->term.form = bifang_form(exprType((Node *) e), -1);
+	if (call->term.form.type == NUMERICOID)
+		call->term.form = bifang_form_numeric(expected_scale((Node *) e));
+	op.kind = call->term.form.kind;
+	call->term.expr = bifang_emit(c, op);
+	if (c->node != NULL && call->term.expr != BF_EXPR_NONE)
+		prepare(call, c->node);
+	c->calls = lappend(c->calls, call);
+	return call->term;
+}
+
+Cost
+bifang_calls_cost(PlannerInfo *root, const BifangCompiler *c, double rows)
+{
+	Cost total = 0;
+	ListCell *lc;
+
+	foreach (lc, c->calls)
+	{
+		const Call *call = lfirst(lc);
+		double n = estimate_num_groups(root, call->columns, rows, NULL, NULL);
+		QualCost cost;
+
+		cost_qual_eval_node(&cost, (Node *) call->expr, root);
+		total += Min(n, call->coarse ? rows / GRANULE_ROWS : rows) *
+				 (cost.per_tuple + cpu_tuple_cost * CALL_COST_FACTOR);
+	}
+	return total;
+}

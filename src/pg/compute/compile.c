@@ -1,0 +1,315 @@
+/*
+ * pg/compute/compile.c: see compile.h.
+ */
+#include "pg/compute/internal.h"
+
+#include "access/transam.h"
+#include "catalog/pg_type.h"
+#include "miscadmin.h"
+#include "nodes/nodeFuncs.h"
+#include "utils/array.h"
+
+#include "pg/server/error.h"
+#include "pg/server/host.h"
+
+/* Of a longer list it costs less to ask the server once for each value. */
+#define IN_LIST_MAX 8
+#define MEMO_BYTES_MIN ((size_t) 1 << 20)
+
+BifangCompiler *
+bifang_compiler_new(ScanState *node, bool may_call)
+{
+	BifangCompiler *c = palloc0(sizeof *c);
+	BfError err;
+
+	c->arena = bifang_arena(CurrentMemoryContext, "expressions", BIFANG_ARENA_MAX_SCAN);
+	c->node = node;
+	c->may_call = may_call;
+	bf_error_clear(&err);
+	BIFANG_CHECK(
+		bf_program_new(c->arena, Max((size_t) work_mem * 1024, MEMO_BYTES_MIN), &c->program, &err),
+		&err);
+	return c;
+}
+
+static BifangTerm
+constant(BifangCompiler *c, Oid type, NullableDatum d)
+{
+	BifangForm form = bifang_form(type, -1);
+	BfCell cell;
+
+	if (form.type == NUMERICOID)
+		form = bifang_form_numeric(d.isnull ? 0 : bifang_numeric_scale(d.value));
+	if (!bifang_form_cell(&form, d, &cell))
+		return BIFANG_NO_TERM;
+	return (BifangTerm){bifang_emit(c, (BfExpr){BF_OP_CONST, form.kind, .value = cell}), form};
+}
+
+/* ---- logic ---- */
+
+static int32
+negated(BifangCompiler *c, int32 truth, bool negate)
+{
+	return negate ? bifang_emit_test(c, BF_OP_NOT, truth) : truth;
+}
+
+static int32
+join(BifangCompiler *c, bool is_or, int32 x, int32 y)
+{
+	return negated(
+		c, bifang_emit_relation(c, BF_OP_AND, negated(c, x, is_or), negated(c, y, is_or)), is_or);
+}
+
+static int32
+logic(BifangCompiler *c, const BoolExpr *e)
+{
+	int32 truth = bifang_compile_condition(c, linitial(e->args));
+
+	for (int i = 1; i < list_length(e->args) && truth != BF_EXPR_NONE; i++)
+		truth =
+			join(c, e->boolop == OR_EXPR, truth, bifang_compile_condition(c, list_nth(e->args, i)));
+	return negated(c, truth, e->boolop == NOT_EXPR);
+}
+
+static int32
+null_test(BifangCompiler *c, const NullTest *e)
+{
+	if (e->argisrow)
+		return BF_EXPR_NONE;
+	return negated(c, bifang_emit_test(c, BF_OP_IS_NULL, bifang_compile(c, e->arg).expr),
+				   e->nulltesttype == IS_NOT_NULL);
+}
+
+static int32
+boolean_test(BifangCompiler *c, const BooleanTest *e)
+{
+	BoolTestType t = e->booltesttype;
+	int32 truth =
+		negated(c, bifang_compile_condition(c, e->arg), t == IS_FALSE || t == IS_NOT_FALSE);
+
+	truth = bifang_emit_test(
+		c, t == IS_UNKNOWN || t == IS_NOT_UNKNOWN ? BF_OP_IS_NULL : BF_OP_IS_TRUE, truth);
+	return negated(c, truth, t == IS_NOT_TRUE || t == IS_NOT_FALSE || t == IS_NOT_UNKNOWN);
+}
+
+static int32
+in_list(BifangCompiler *c, const ScalarArrayOpExpr *e)
+{
+	const Const *list = lsecond(e->args);
+	int32 truth = BF_EXPR_NONE;
+	ArrayIterator elements;
+	ArrayType *array;
+	NullableDatum d;
+	BifangTerm x;
+
+	if (!IsA(list, Const) || list->constisnull)
+		return BF_EXPR_NONE;
+	array = DatumGetArrayTypeP(list->constvalue);
+	if (ArrayGetNItems(ARR_NDIM(array), ARR_DIMS(array)) > IN_LIST_MAX)
+		return BF_EXPR_NONE;
+	x = bifang_compile(c, linitial(e->args));
+	elements = array_create_iterator(array, 0, NULL);
+	for (bool first = true; array_iterate(elements, &d.value, &d.isnull); first = false)
+	{
+		BifangTerm y = constant(c, ARR_ELEMTYPE(array), d);
+		int32 one = bifang_term_truth(c, bifang_term_operator(c, e->opno, e->inputcollid, x, y));
+
+		truth = first ? one : join(c, e->useOr, truth, one);
+	}
+	return truth;
+}
+
+/* ---- choices ---- */
+
+static bool
+is_null(BifangCompiler *c, BifangTerm t)
+{
+	return bf_program_expr(c->program, t.expr)->value.is_null;
+}
+
+static BifangTerm
+choice(BifangCompiler *c, int32 condition, BifangTerm x, BifangTerm y)
+{
+	BifangTerm t = {.form = x.form.scale >= y.form.scale ? x.form : y.form};
+
+	if (x.expr == BF_EXPR_NONE || y.expr == BF_EXPR_NONE || x.form.kind != y.form.kind)
+		return BIFANG_NO_TERM;
+	t.expr = bifang_emit_if(c, t.form.kind, condition, bifang_term_scaled(c, x, t.form.scale),
+							bifang_term_scaled(c, y, t.form.scale));
+	t.ragged =
+		x.ragged || y.ragged || (x.form.scale != y.form.scale && !is_null(c, x) && !is_null(c, y));
+	if (t.ragged)
+		t.digits = bifang_emit_if(c, BF_LANE_INT, condition, bifang_term_digits(c, x),
+								  bifang_term_digits(c, y));
+	return t;
+}
+
+/* Of `CASE x WHEN`, whose conditions have a placeholder for x. */
+static int32
+compare_with_case(BifangCompiler *c, BifangTerm x, const OpExpr *e)
+{
+	Node *left = IsA(e, OpExpr) && list_length(e->args) == 2 ? linitial(e->args) : NULL;
+
+	if (left != NULL && IsA(left, RelabelType) && x.form.type == VARCHAROID)
+	{
+		x.form.type = exprType(left);
+		left = (Node *) ((RelabelType *) left)->arg;
+	}
+	if (left == NULL || !IsA(left, CaseTestExpr) || !IsA(lsecond(e->args), Const))
+		return BF_EXPR_NONE;
+	return bifang_term_truth(c, bifang_term_operator(c, e->opno, e->inputcollid, x,
+													 bifang_compile(c, lsecond(e->args))));
+}
+
+static BifangTerm
+cases(BifangCompiler *c, const CaseExpr *e)
+{
+	BifangTerm x = e->arg == NULL ? BIFANG_NO_TERM : bifang_compile(c, e->arg);
+	BifangTerm t = bifang_compile(c, e->defresult);
+
+	for (int i = list_length(e->args) - 1; i >= 0 && t.expr != BF_EXPR_NONE; i--)
+	{
+		const CaseWhen *when = list_nth(e->args, i);
+		int32 condition = e->arg == NULL ? bifang_compile_condition(c, when->expr)
+										 : compare_with_case(c, x, (OpExpr *) when->expr);
+
+		t = choice(c, condition, bifang_compile(c, when->result), t);
+	}
+	return t;
+}
+
+static BifangTerm
+coalesce(BifangCompiler *c, const CoalesceExpr *e)
+{
+	BifangTerm t = bifang_compile(c, llast(e->args));
+
+	for (int i = list_length(e->args) - 2; i >= 0 && t.expr != BF_EXPR_NONE; i--)
+	{
+		BifangTerm x = bifang_compile(c, list_nth(e->args, i));
+
+		t = choice(c, bifang_emit_test(c, BF_OP_IS_NULL, x.expr), t, x);
+	}
+	return t;
+}
+
+/* ---- the tree ---- */
+
+/* NULLIF has the same node. */
+static BifangTerm
+binary(BifangCompiler *c, const OpExpr *e)
+{
+	BifangTerm x;
+	BifangTerm t;
+
+	if (list_length(e->args) != 2)
+		return BIFANG_NO_TERM;
+	x = bifang_compile(c, linitial(e->args));
+	t = bifang_term_operator(c, e->opno, e->inputcollid, x, bifang_compile(c, lsecond(e->args)));
+	if (IsA(e, OpExpr))
+		return t;
+	return choice(c, bifang_term_truth(c, t),
+				  constant(c, e->opresulttype, (NullableDatum){.isnull = true}), x);
+}
+
+static BifangTerm
+cast(BifangCompiler *c, const FuncExpr *e)
+{
+	if (e->funcid >= FirstGenbkiObjectId || list_length(e->args) != 1 ||
+		(e->funcformat != COERCE_EXPLICIT_CAST && e->funcformat != COERCE_IMPLICIT_CAST))
+		return BIFANG_NO_TERM;
+	return bifang_term_cast(c, e->funcresulttype, bifang_compile(c, linitial(e->args)));
+}
+
+static BifangTerm
+relabel(BifangCompiler *c, const RelabelType *e)
+{
+	BifangTerm t = bifang_compile(c, e->arg);
+	Oid type = bifang_form(e->resulttype, -1).type;
+
+	if (t.form.type == VARCHAROID && type == TEXTOID)
+		t.form.type = type;
+	return t.form.type == type ? t : BIFANG_NO_TERM;
+}
+
+static BifangTerm
+operations(BifangCompiler *c, const void *e)
+{
+	const Const *k = e;
+
+	switch (nodeTag(e))
+	{
+		case T_Var: return bifang_term_column(c, e);
+		case T_Const:
+			return constant(c, k->consttype, (NullableDatum){k->constvalue, k->constisnull});
+		case T_OpExpr:
+		case T_NullIfExpr: return binary(c, e);
+		case T_FuncExpr: return cast(c, e);
+		case T_RelabelType: return relabel(c, e);
+		case T_CaseExpr: return cases(c, e);
+		case T_CoalesceExpr: return coalesce(c, e);
+		case T_BoolExpr: return bifang_term_of_truth(c, logic(c, e));
+		case T_NullTest: return bifang_term_of_truth(c, null_test(c, e));
+		case T_BooleanTest: return bifang_term_of_truth(c, boolean_test(c, e));
+		case T_ScalarArrayOpExpr: return bifang_term_of_truth(c, in_list(c, e));
+		default: return BIFANG_NO_TERM;
+	}
+}
+
+static BifangTerm
+compile(BifangCompiler *c, Expr *e, bool may_be_ragged)
+{
+	int calls = list_length(c->calls);
+	BifangTerm t;
+
+	check_stack_depth();
+	CHECK_FOR_INTERRUPTS();
+	t = operations(c, e);
+	if (t.expr != BF_EXPR_NONE && (!t.ragged || (may_be_ragged && t.digits != BF_EXPR_NONE)))
+		return t;
+	/* Calls for its parts will never run. */
+	c->calls = list_truncate(c->calls, calls);
+	return c->may_call ? bifang_term_call(c, e) : BIFANG_NO_TERM;
+}
+
+BifangTerm
+bifang_compile(BifangCompiler *c, Expr *e)
+{
+	return compile(c, e, true);
+}
+
+BifangTerm
+bifang_compile_even(BifangCompiler *c, Expr *e)
+{
+	return compile(c, e, false);
+}
+
+int32
+bifang_compile_condition(BifangCompiler *c, Expr *e)
+{
+	return bifang_term_truth(c, bifang_compile(c, e));
+}
+
+int32
+bifang_compile_clause(BifangCompiler *c, int32 before, Expr *clause)
+{
+	int32 truth = bifang_compile_condition(c, clause);
+
+	if (before == BF_EXPR_NONE)
+		return truth;
+	return bifang_emit_relation(c, BF_OP_AND, bifang_emit_test(c, BF_OP_IS_TRUE, before), truth);
+}
+
+int32
+bifang_compile_square(BifangCompiler *c, BifangTerm t)
+{
+	Assert(t.form.kind == BF_LANE_INT);
+	return bifang_emit_arithmetic(c, BF_OP_MULTIPLY, t.expr, t.expr, PG_INT64_MAX);
+}
+
+int32
+bifang_compile_digits(BifangCompiler *c, BifangTerm t)
+{
+	Assert(t.ragged);
+	return bifang_emit_if(c, BF_LANE_INT, bifang_emit_test(c, BF_OP_IS_NULL, t.expr),
+						  bifang_emit_int(c, 0), t.digits);
+}

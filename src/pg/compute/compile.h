@@ -1,0 +1,60 @@
+/*
+ * pg/compute/compile.h: from SQL expressions over one table to a program of the core.
+ *
+ * Arithmetic and comparisons of numbers, dates, times and texts, simple LIKE patterns, logic, CASE,
+ * COALESCE, NULLIF and short IN lists become operations on lanes. Any other expression that is not
+ * volatile becomes a call: the server evaluates it, once for each distinct combination of its
+ * columns' values. Operations never raise an error; calls raise what the server would.
+ *
+ * The planner compiles to learn whether it can be done and what it costs, the executor again.
+ */
+#ifndef BIFANG_PG_COMPUTE_COMPILE_H
+#define BIFANG_PG_COMPUTE_COMPILE_H
+
+#include "postgres.h"
+
+#include "nodes/execnodes.h"
+#include "nodes/pathnodes.h"
+
+#include "exec/compute/expr.h"
+#include "pg/compute/form.h"
+
+/* A compiled expression. */
+typedef struct BifangTerm
+{
+	int32 expr; /* BF_EXPR_NONE: it cannot be computed */
+	BifangForm form;
+	/* A numeric that in some rows shows fewer digits than its form has, as `COALESCE(price, 0)`
+	 * does: `digits` is the expression that says how many. */
+	bool ragged;
+	int32 digits;
+} BifangTerm;
+
+typedef struct BifangCompiler
+{
+	BfArena *arena;
+	BfProgram *program;
+	ScanState *node; /* whose rows it is about; NULL in the planner */
+	bool may_call;
+	List *inputs; /* attribute numbers, by the program's numbers of inputs */
+	List *calls;
+} BifangCompiler;
+
+/* In the current context. */
+extern BifangCompiler *bifang_compiler_new(ScanState *node, bool may_call);
+extern BifangTerm bifang_compile(BifangCompiler *c, Expr *e);
+/* Never ragged: its cells can become Datums. */
+extern BifangTerm bifang_compile_even(BifangCompiler *c, Expr *e);
+/* A boolean expression as TRUTH. */
+extern int32 bifang_compile_condition(BifangCompiler *c, Expr *e);
+/* `before` (BF_EXPR_NONE: nothing) and the clause, which sees only rows that have passed. */
+extern int32 bifang_compile_clause(BifangCompiler *c, int32 before, Expr *clause);
+/* Of an INT, unscaled. */
+extern int32 bifang_compile_square(BifangCompiler *c, BifangTerm t);
+/* Of a ragged one; 0 where it is NULL. */
+extern int32 bifang_compile_digits(BifangCompiler *c, BifangTerm t);
+
+/* What the calls cost the planner for so many rows. */
+extern Cost bifang_calls_cost(PlannerInfo *root, const BifangCompiler *c, double rows);
+
+#endif

@@ -1,0 +1,45 @@
+/*
+ * pg/compute/form.h: how values of a type stand in a lane (exec/compute/lane.h).
+ *
+ *   real, double precision              FLOAT
+ *   other types passed by value         INT: the Datum
+ *   numeric of a known, small scale     INT: unscaled
+ *   all others                          BYTES: what the Datum points to, without a length word
+ *
+ * So every type has a form, and a value that went into a lane comes back as it was.
+ */
+#ifndef BIFANG_PG_COMPUTE_FORM_H
+#define BIFANG_PG_COMPUTE_FORM_H
+
+#include "postgres.h"
+
+#include "exec/compute/lane.h"
+
+/* With more digits behind the point, too few of 64 bits are left for those before it. */
+#define BIFANG_FORM_SCALE_MAX 10
+
+typedef struct BifangForm
+{
+	BfLaneKind kind;
+	Oid type; /* no domain */
+	int16 length;
+	int scale; /* 0 but for numeric */
+} BifangForm;
+
+extern BifangForm bifang_form(Oid type, int32 typmod);
+extern BifangForm bifang_form_numeric(int scale);
+/* The cell borrows from the Datum, or from the current context. false: a numeric of another scale,
+ * or too large. */
+extern bool bifang_form_cell(const BifangForm *f, NullableDatum d, BfCell *out);
+/* In the current context. */
+extern NullableDatum bifang_form_datum(const BifangForm *f, BfCell cell);
+
+/* Do comparisons of lanes say what the type's own = does, and its own <? */
+extern bool bifang_form_equates(const BifangForm *f, Oid collation);
+extern bool bifang_form_orders(const BifangForm *f, Oid collation);
+
+extern Datum bifang_numeric_of(bf_i128 unscaled, int scale);
+/* Digits behind the point; -1 for NaN and the infinities. */
+extern int bifang_numeric_scale(Datum numeric);
+
+#endif

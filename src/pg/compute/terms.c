@@ -1,0 +1,110 @@
+/*
+ * pg/compute/terms.c: single operations of a program; see internal.h.
+ */
+#include "pg/compute/internal.h"
+
+#include "catalog/pg_type.h"
+#include "common/int.h"
+
+#include "pg/server/error.h"
+
+int32
+bifang_emit(BifangCompiler *c, BfExpr e)
+{
+	int32 number;
+	BfError err;
+
+	bf_error_clear(&err);
+	BIFANG_CHECK(bf_program_add(c->program, &e, &number, &err), &err);
+	return number;
+}
+
+int32
+bifang_emit_int(BifangCompiler *c, int64 value)
+{
+	return bifang_emit(c, (BfExpr){BF_OP_CONST, BF_LANE_INT, .value.v.i = value});
+}
+
+int32
+bifang_emit_arithmetic(BifangCompiler *c, BfOp op, int32 x, int32 y, int64 most)
+{
+	Assert(op >= BF_OP_ADD && op <= BF_OP_MODULO);
+	return bifang_emit(c, (BfExpr){op, BF_LANE_INT, 2, {x, y}, .low = -most - 1, .high = most});
+}
+
+int32
+bifang_emit_test(BifangCompiler *c, BfOp op, int32 x)
+{
+	if (op == BF_OP_NOT && x != BF_EXPR_NONE && bf_program_expr(c->program, x)->op == BF_OP_NOT)
+		return bf_program_expr(c->program, x)->args[0];
+	return bifang_emit(c, (BfExpr){op, BF_LANE_TRUTH, 1, {x}});
+}
+
+int32
+bifang_emit_relation(BifangCompiler *c, BfOp op, int32 x, int32 y)
+{
+	Assert(op == BF_OP_EQUAL || op == BF_OP_LESS || op == BF_OP_AND);
+	return bifang_emit(c, (BfExpr){op, BF_LANE_TRUTH, 2, {x, y}});
+}
+
+int32
+bifang_emit_if(BifangCompiler *c, BfLaneKind kind, int32 condition, int32 x, int32 y)
+{
+	return bifang_emit(c, (BfExpr){BF_OP_IF, kind, 3, {condition, x, y}});
+}
+
+BifangTerm
+bifang_term_column(BifangCompiler *c, const Var *var)
+{
+	BifangForm form = bifang_form(var->vartype, var->vartypmod);
+	int input = 0;
+
+	if (var->varattno <= 0 || var->varlevelsup != 0)
+		return BIFANG_NO_TERM;
+	c->inputs = list_append_unique_int(c->inputs, var->varattno);
+	while (list_nth_int(c->inputs, input) != var->varattno)
+		input++;
+	return (BifangTerm){bifang_emit(c, (BfExpr){BF_OP_INPUT, form.kind, .value.v.i = input}), form};
+}
+
+/* Booleans are INTs like their Datums. The conversion is never run for one that is only tested. */
+BifangTerm
+bifang_term_of_truth(BifangCompiler *c, int32 truth)
+{
+	return (BifangTerm){bifang_emit(c, (BfExpr){BF_OP_CONVERT, BF_LANE_INT, 1, {truth}}),
+						{BF_LANE_INT, BOOLOID, 1, 0}};
+}
+
+int32
+bifang_term_truth(BifangCompiler *c, BifangTerm t)
+{
+	if (t.expr == BF_EXPR_NONE)
+		return BF_EXPR_NONE;
+	Assert(t.form.type == BOOLOID);
+	if (bf_program_expr(c->program, t.expr)->op == BF_OP_CONVERT)
+		return bf_program_expr(c->program, t.expr)->args[0];
+	return bifang_emit_relation(c, BF_OP_LESS, bifang_emit_int(c, 0), t.expr);
+}
+
+int32
+bifang_term_digits(BifangCompiler *c, BifangTerm t)
+{
+	return t.ragged ? t.digits : bifang_emit_int(c, t.form.scale);
+}
+
+int32
+bifang_term_scaled(BifangCompiler *c, BifangTerm t, int scale)
+{
+	int64 factor = (int64) bf_power_of_ten(scale - t.form.scale);
+	BfExpr e;
+
+	if (factor == 1 || t.expr == BF_EXPR_NONE)
+		return t.expr;
+	Assert(t.form.kind == BF_LANE_INT);
+	e = *bf_program_expr(c->program, t.expr);
+	if (e.op != BF_OP_CONST)
+		return bifang_emit_arithmetic(c, BF_OP_MULTIPLY, t.expr, bifang_emit_int(c, factor),
+									  PG_INT64_MAX);
+	return pg_mul_s64_overflow(e.value.v.i, factor, &e.value.v.i) ? BF_EXPR_NONE
+																  : bifang_emit(c, e);
+}

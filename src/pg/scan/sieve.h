@@ -1,0 +1,30 @@
+/*
+ * pg/scan/sieve.h: rows that the plan above would throw away never become Datums.
+ *
+ *   batch -> conditions that predicates can't say -> keys of hash joins -> the best N -> slices
+ *
+ * The executor still filters, joins and sorts what is left, so a sieve may let any row pass, and
+ * does when a batch can't be computed. Conditions are taken in the executor's order, up to the
+ * first that could raise an error or have an effect: no row is spared such a one.
+ */
+#ifndef BIFANG_PG_SCAN_SIEVE_H
+#define BIFANG_PG_SCAN_SIEVE_H
+
+#include "postgres.h"
+
+#include "nodes/execnodes.h"
+
+#include "pg/scan/scan.h"
+
+typedef struct BifangSieve BifangSieve;
+
+/* Nothing is compiled until there are rows enough. */
+extern BifangSieve *bifang_sieve_new(ForeignScanState *node, BifangScan *s);
+/* The join drops rows whose column is none of the values of `key`, an integer or date of the rows
+ * in its hash table, which must be the same whenever it is built. Before the first batch. */
+extern void bifang_sieve_add_join(BifangSieve *v, Var *column, HashJoinState *join, Var *key);
+extern void bifang_sieve_restart(BifangSieve *v);
+/* Of the scan's new batch. */
+extern void bifang_sieve_batch(BifangSieve *v);
+
+#endif

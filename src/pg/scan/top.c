@@ -1,0 +1,67 @@
+/*
+ * pg/scan/top.c: see top.h.
+ */
+#include "pg/scan/top.h"
+
+#include "nodes/nodeFuncs.h"
+#include "optimizer/appendinfo.h"
+#include "optimizer/optimizer.h"
+#include "utils/typcache.h"
+
+#include "pg/compute/form.h"
+#include "pg/server/settings.h"
+
+/* Their ranks fit the least work_mem. */
+#define TOP_ROWS_MAX 8192
+
+/* An expression of the query in terms of a partition. */
+static Node *
+of_partition(PlannerInfo *root, Index relid, Node *e)
+{
+	AppendRelInfo *info = root->append_rel_array == NULL ? NULL : root->append_rel_array[relid];
+
+	return info == NULL
+			   ? e
+			   : adjust_appendrel_attrs(root, of_partition(root, info->parent_relid, e), 1, &info);
+}
+
+/* The planner's limit is none where rows are grouped, and a guess where it is a parameter. */
+static bool
+takes_first_rows(const PlannerInfo *root)
+{
+	const Query *q = root->parse;
+
+	return root->limit_tuples >= 1 && root->limit_tuples <= TOP_ROWS_MAX && q->sortClause != NIL &&
+		   q->limitCount != NULL && IsA(q->limitCount, Const) &&
+		   (q->limitOffset == NULL || IsA(q->limitOffset, Const)) && q->rowMarks == NIL &&
+		   bms_membership(root->all_baserels) == BMS_SINGLETON &&
+		   !contain_volatile_functions((Node *) root->processed_tlist);
+}
+
+List *
+bifang_top_plan(PlannerInfo *root, RelOptInfo *rel)
+{
+	const TypeCacheEntry *type;
+	SortGroupClause *order;
+	BifangForm form;
+	Node *key;
+	Node *column;
+
+	if (!bifang_top_n || !takes_first_rows(root))
+		return NIL;
+	order = linitial(root->parse->sortClause);
+	key = get_sortgroupclause_expr(order, root->processed_tlist);
+	column = IsA(key, RelabelType) ? (Node *) ((RelabelType *) key)->arg : key;
+	if (IsA(column, Var))
+		column = of_partition(root, rel->relid, column);
+	if (!IsA(column, Var) || ((Var *) column)->varattno <= 0)
+		return NIL;
+	Assert(((Var *) column)->varno == (int) rel->relid);
+	form = bifang_form(exprType(column), exprTypmod(column));
+	type = lookup_type_cache(form.type, TYPECACHE_LT_OPR | TYPECACHE_GT_OPR);
+	if (!bifang_form_orders(&form, exprCollation(key)) ||
+		(order->sortop != type->lt_opr && order->sortop != type->gt_opr))
+		return NIL;
+	return list_make4(copyObject(column), makeInteger(order->sortop == type->gt_opr),
+					  makeInteger(order->nulls_first), makeInteger((int) root->limit_tuples));
+}

@@ -1,0 +1,23 @@
+/*
+ * pg/scan/top.h: does the query want only the first rows of a table in the order of a column?
+ */
+#ifndef BIFANG_PG_SCAN_TOP_H
+#define BIFANG_PG_SCAN_TOP_H
+
+#include "postgres.h"
+
+#include "nodes/pathnodes.h"
+
+/* Members of a List: a Var, then Integers. */
+typedef enum BifangTopMember
+{
+	BIFANG_TOP_COLUMN,
+	BIFANG_TOP_DESCENDING,
+	BIFANG_TOP_NULLS_FIRST,
+	BIFANG_TOP_LIMIT
+} BifangTopMember;
+
+/* NIL: it may want any row. */
+extern List *bifang_top_plan(PlannerInfo *root, RelOptInfo *rel);
+
+#endif

@@ -1,0 +1,76 @@
+# Random queries give the same rows, to the last digit, and the same errors: on vectors, without them, and on a heap twin.
+# QUERIES=3000 SEED=7 for more and others.
+use strict;
+use warnings;
+use PostgreSQL::Test::Utils;
+use Test::More;
+use Lake;
+use Queries;
+
+my $n = $ENV{QUERIES} // 1000;
+my $seed = $ENV{SEED} // 1;
+my $node = new_lake('vectors', jit => 'off', log_statement => 'none', enable_sort => 'off', max_parallel_workers_per_gather => 0);
+
+srand $seed;
+$node->safe_psql('postgres', "CREATE DATABASE utf8 TEMPLATE template0 ENCODING 'UTF8' LOCALE 'C.UTF-8'");
+sub sql { return $node->safe_psql('utf8', "SET client_min_messages = warning; SET client_encoding = UTF8; $_[0]"); }
+
+# Two Parquet files, an offload file, live rows. The twin has them in the same order, which sums of floats depend on.
+sql('CREATE EXTENSION bifang_fdw; CREATE SERVER lake FOREIGN DATA WRAPPER bifang_fdw; CREATE FOREIGN TABLE mixed (' . columns() . ') SERVER lake');
+sql('INSERT INTO mixed ' . rows(@$_) . "; SELECT bifang.commit('mixed'); SELECT bifang.optimize('mixed', 1)") for [ 1, 1400 ], [ 1401, 2000 ];
+sql('INSERT INTO mixed ' . rows(2001, 2700) . "; SELECT bifang.roll('mixed'); SELECT bifang.offload('mixed')");
+sql('INSERT INTO mixed ' . rows(2701, 3000));
+sql(q{
+	CREATE TABLE heap AS SELECT * FROM mixed;
+	ANALYZE mixed, heap;
+	CREATE TABLE queries (number serial, query text, zone text);
+	CREATE FUNCTION answer(query text, rel text, zone text) RETURNS text LANGUAGE plpgsql AS $$
+	DECLARE
+		result text;
+	BEGIN
+		PERFORM set_config('TimeZone', zone, true);
+		EXECUTE format('SELECT count(*) || '' rows, '' || coalesce(sum(hashtext(q::text)), 0) FROM (%s OFFSET 0) q',
+			'SELECT * FROM (' || replace(query, 'TABLE', rel) || ') p') INTO result;
+		RETURN result;
+	EXCEPTION WHEN data_exception THEN
+		RETURN 'error ' || sqlerrm;
+	END$$;
+	CREATE FUNCTION plan(query text) RETURNS text LANGUAGE plpgsql AS $$
+	DECLARE
+		result text;
+	BEGIN
+		EXECUTE 'EXPLAIN (ANALYZE, TIMING off, FORMAT yaml) ' || replace(query, 'TABLE', 'mixed') INTO result;
+		RETURN result;
+	END$$});
+my @zones = qw(UTC Europe/Berlin Asia/Kathmandu America/St_Johns);
+sql('INSERT INTO queries (query, zone) VALUES ' . join ', ', map { '($$' . random_query() . "\$\$, '$zones[$_ % @zones]')" } 1 .. $n);
+
+# Dear operators make vectors pay for so few rows.
+my $eager = 'SET cpu_operator_cost = 0.5; SET enable_nestloop = off;';
+my $off = join '', map { "SET bifang.$_ = off;" } qw(vector_aggregates vector_filters join_filters top_n simd);
+sql("$eager $off CREATE TABLE expected AS SELECT *, answer(query, 'mixed', zone) FROM queries");
+
+sub agree
+{
+	my ($name, $settings, $rel, $which, $unless) = @_;
+
+	is(sql("$eager $settings SELECT query, zone, e.answer, got FROM (SELECT * FROM expected WHERE $which OFFSET 0) e, answer(query, '$rel', zone) got
+		WHERE got <> e.answer AND NOT ($unless) LIMIT 5"), '', "$name (seed $seed)");
+	return;
+}
+
+# Rows that a predicate or a bound rules out are not read, so they can't fail.
+my $no_error = "answer !~ '^error'";
+agree('on vectors', '', 'mixed', 'true', "e.answer ~ '^error' AND query ~ 'LIMIT'");
+agree('on a heap', '', 'heap', $no_error, "got ~ '^error' AND query ~ 'true AND'");
+agree('with scalar kernels', 'SET bifang.simd = off;', 'mixed', "$no_error AND number % 5 = 0", 'false');
+agree('in parallel', 'SET max_parallel_workers_per_gather = 1; SET parallel_setup_cost = 0; SET min_parallel_table_scan_size = 0;',
+	'mixed', "$no_error AND number % 5 = 0 AND query !~ 'float|numeric|\\m[fdnm]\\M'", 'false');
+
+cmp_ok(sql("SELECT count(*) FROM expected WHERE $no_error"), '>', 0.7 * $n, 'most queries have an answer');
+sql("$eager CREATE TABLE plans AS SELECT plan(query) FROM expected WHERE $no_error AND number <= 400");
+for ([ 'on vectors', 120 ], [ 'one by one', 10 ], [ 'by filter', 3 ], [ 'by limit', 10 ], [ 'by join', 1 ])
+{
+	cmp_ok(sql("SELECT count(*) FROM plans WHERE plan ~ '$_->[0]: [1-9]'"), '>=', $_->[1], "some count rows $_->[0]");
+}
+done_testing();
