@@ -84,7 +84,9 @@ BfStatus(bf_error_column)(BfError *err, const char *column)
 void
 bf_error_clear(BfError *err)
 {
-	memset(err, 0, sizeof *err);
+	/* Not the whole of the texts: this runs for every batch. */
+	memset(err, 0, offsetof(BfError, object));
+	err->object[0] = err->column[0] = err->text[0] = '\0';
 	err->offset = -1;
 }
 

@@ -6,7 +6,7 @@
 #ifdef __x86_64__
 #include <immintrin.h>
 
-#define AVX2 __attribute__((target("avx2")))
+#define AVX2 __attribute__((target("avx2,popcnt")))
 #define LOAD(p) _mm256_loadu_si256((const __m256i *) (const void *) (p))
 #define STORE(p, v) _mm256_storeu_si256((__m256i *) (void *) (p), (v))
 #define SIGNS32(v) ((uint64_t) _mm256_movemask_ps(_mm256_castsi256_ps(v)))
@@ -179,6 +179,17 @@ bounds(const int64_t *x, int32_t n, int64_t *low, int64_t *high)
 	BF_ASSERT(n == 0 || *low <= *high);
 }
 
+static AVX2 int32_t
+count_bits(const uint64_t *words, int32_t n_words)
+{
+	int32_t count = 0;
+
+	BF_ASSERT(n_words <= INT32_MAX / 64);
+	for (int32_t w = 0; w < n_words; w++)
+		count += (int32_t) _mm_popcnt_u64(words[w]);
+	return count;
+}
+
 /* Only places where the needle's first and last byte fit are compared. */
 static AVX2 int64_t
 find(const uint8_t *text, size_t n, BfView needle)
@@ -209,8 +220,8 @@ const BfKernels *
 bfi_kernels_avx2(void)
 {
 #ifdef __x86_64__
-	static const BfKernels all = {"avx2", unpack,	between32, between64, less,	  equal, widen,
-								  add,	  subtract, multiply,  sum,		  bounds, find};
+	static const BfKernels all = {"avx2", unpack,	between32, between64, less,	  equal,	  widen,
+								  add,	  subtract, multiply,  sum,		  bounds, count_bits, find};
 
 	if (__builtin_cpu_supports("avx2"))
 		return &all;

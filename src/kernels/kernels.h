@@ -31,6 +31,7 @@ typedef struct BfKernels
 	int64_t (*sum)(const int64_t *x, int32_t n);
 	/* The least and the greatest; of none INT64_MAX and INT64_MIN. */
 	void (*bounds)(const int64_t *x, int32_t n, int64_t *low, int64_t *high);
+	int32_t (*count_bits)(const uint64_t *words, int32_t n_words);
 	/* Where a needle of at least one byte first stands in the text; -1: nowhere. */
 	int64_t (*find)(const uint8_t *text, size_t n, BfView needle);
 } BfKernels;

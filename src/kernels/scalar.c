@@ -155,6 +155,17 @@ bounds(const int64_t *x, int32_t n, int64_t *low, int64_t *high)
 	*high = greatest;
 }
 
+static int32_t
+count_bits(const uint64_t *words, int32_t n_words)
+{
+	int32_t count = 0;
+
+	BF_ASSERT(n_words <= INT32_MAX / 64);
+	for (int32_t w = 0; w < n_words; w++)
+		count += __builtin_popcountll(words[w]);
+	return count;
+}
+
 static int64_t
 find(const uint8_t *text, size_t n, BfView needle)
 {
@@ -168,8 +179,9 @@ find(const uint8_t *text, size_t n, BfView needle)
 const BfKernels *
 bfi_kernels_scalar(void)
 {
-	static const BfKernels all = {"scalar", unpack,	  between32, between64, less,	equal, widen,
-								  add,		subtract, multiply,	 sum,		bounds, find};
+	static const BfKernels all = {"scalar", unpack, between32,	between64, less,
+								  equal,	widen,	add,		subtract,  multiply,
+								  sum,		bounds, count_bits, find};
 
 	return &all;
 }

@@ -3,6 +3,8 @@
  */
 #include "vec/bits.h"
 
+#include "kernels/kernels.h"
+
 /* The bits of a word of the set that are below n. */
 static inline uint64_t
 word_below(const uint64_t *bits, int32_t n, int32_t w)
@@ -13,16 +15,25 @@ word_below(const uint64_t *bits, int32_t n, int32_t w)
 	return left >= 64 ? bits[w] : bits[w] & (((uint64_t) 1 << left) - 1);
 }
 
+int32_t
+bf_validity_count(const uint64_t *validity, int32_t n)
+{
+	int32_t count = bf_kernels()->count_bits(validity, n / 64);
+
+	if (n % 64 != 0)
+		count += __builtin_popcountll(word_below(validity, n, n / 64));
+	BF_ASSERT(count <= n);
+	return count;
+}
+
 void
 bf_bits_first(uint64_t *bits, int32_t n, int32_t n_words)
 {
 	BF_ASSERT(n >= 0 && n <= n_words * 64);
-	for (int32_t w = 0; w < n_words; w++)
-	{
-		int32_t left = n - w * 64;
-
-		bits[w] = left >= 64 ? UINT64_MAX : left > 0 ? ((uint64_t) 1 << left) - 1 : 0;
-	}
+	memset(bits, 0xff, (size_t) (n / 64) * sizeof *bits);
+	memset(bits + n / 64, 0, (size_t) (n_words - n / 64) * sizeof *bits);
+	if (n % 64 != 0)
+		bits[n / 64] = ((uint64_t) 1 << (n % 64)) - 1;
 }
 
 int32_t

@@ -27,19 +27,7 @@ bf_validity_set(uint64_t *validity, int32_t i, bool valid)
 }
 
 /* How many of the first n bits are set; what follows them may be anything. */
-static inline int32_t
-bf_validity_count(const uint64_t *validity, int32_t n)
-{
-	int32_t count = 0;
-
-	for (int32_t i = 0; i < n / 64; i++)
-		count += __builtin_popcountll(validity[i]);
-	if (n % 64 != 0)
-		count += __builtin_popcountll(validity[n / 64] & (((uint64_t) 1 << (n % 64)) - 1));
-	BF_ASSERT(count <= n);
-	return count;
-}
-
+extern int32_t bf_validity_count(const uint64_t *validity, int32_t n);
 /* Sets the first n bits and clears the rest of so many words. */
 extern void bf_bits_first(uint64_t *bits, int32_t n, int32_t n_words);
 /* The first set bit at i or above, -1 = none below n. */

@@ -63,6 +63,7 @@ check_numbers(const BfKernels *k, int32_t n, int32_t shift)
 	AGREE(add, n, x, y, n);
 	AGREE(subtract, n, x, y, n);
 	AGREE(multiply, n, x, y, n);
+	EXPECT_EQ(k->count_bits((uint64_t *) x, n), bf_kernels_level(0)->count_bits((uint64_t *) x, n));
 	EXPECT_EQ(k->sum(x, n), bf_kernels_level(0)->sum(x, n));
 	k->bounds(x, n, &bounds[0], &bounds[1]);
 	bf_kernels_level(0)->bounds(x, n, &bounds[2], &bounds[3]);

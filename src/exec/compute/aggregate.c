@@ -203,10 +203,12 @@ fold(BfAggregate *g, Fold *f, const uint64_t *rows, int32_t n, BfError *err)
 	uint64_t missed[BF_VALIDITY_WORDS];
 	size_t known = f->results->len / sizeof(BfFolded);
 
-	for (int32_t w = 0; w < bf_lane_words(n); w++)
-		missed[w] = rows[w] & ~f->rows[w];
-	if (bf_bits_next(missed, n, 0) >= 0)
+	if (memcmp(rows, f->rows, (size_t) bf_lane_words(n) * sizeof *rows) != 0)
+	{
+		for (int32_t w = 0; w < bf_lane_words(n); w++)
+			missed[w] = rows[w] & ~f->rows[w];
 		BF_TRY(count_rows(g, f->missed, missed, n, err));
+	}
 	if (f->kind == BF_FOLD_COUNT)
 		return BF_OK;
 	BF_TRY(bfi_compute_grow(f->results, bf_aggregate_groups(g) * sizeof(BfFolded), err));

@@ -141,6 +141,9 @@ static void
 match_run(const BfView *texts, int32_t first, int32_t end, BfView pattern, BfView needle,
 		  uint64_t *truth)
 {
+	bool contains =
+		pattern.len == needle.len + 2 && pattern.ptr[0] == 0 && pattern.ptr[pattern.len - 1] == 0;
+
 	for (int32_t i = first; i < end; i++)
 	{
 		uintptr_t from = (uintptr_t) texts[i].ptr;
@@ -148,10 +151,13 @@ match_run(const BfView *texts, int32_t first, int32_t end, BfView pattern, BfVie
 
 		if (at < 0)
 			return;
-		while (end_of(texts[i]) <= from + (uintptr_t) at)
+		for (from += (uintptr_t) at; end_of(texts[i]) <= from;)
 			i++;
 		BF_ASSERT(i < end);
-		set_if(truth, i, matches(texts[i], pattern));
+		set_if(truth, i,
+			   (contains && from >= (uintptr_t) texts[i].ptr &&
+				from + needle.len <= end_of(texts[i])) ||
+				   matches(texts[i], pattern));
 	}
 }
 

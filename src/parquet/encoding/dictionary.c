@@ -74,15 +74,14 @@ bfi_dictionary_codes(BfiValues *v, int32_t n, uint32_t *out, BfError *err)
 	return BF_OK;
 }
 
-#define GATHER(type)                       \
-	do                                     \
-	{                                      \
-		const type *dict = v->dict.values; \
-		type *to = out;                    \
-                                           \
-		for (int32_t i = 0; i < n; i++)    \
-			to[i] = dict[codes[i]];        \
-	} while (0)
+/* One copy per size. */
+static inline __attribute__((always_inline)) void
+gather(const uint8_t *dict, const uint32_t *codes, int32_t n, uint8_t *out, const size_t size)
+{
+#pragma GCC unroll 8
+	for (size_t i = 0; i < (size_t) n; i++)
+		memcpy(out + i * size, dict + codes[i] * size, size);
+}
 
 static BfStatus
 decode(BfiValues *v, int32_t n, void *out, BfError *err)
@@ -93,12 +92,12 @@ decode(BfiValues *v, int32_t n, void *out, BfError *err)
 	BF_TRY(decode_codes(v, n, codes, err));
 	switch (v->dict.value_bytes)
 	{
-		case 1: GATHER(uint8_t); break;
-		case 4: GATHER(uint32_t); break;
-		case 8: GATHER(uint64_t); break;
+		case 1: gather(v->dict.values, codes, n, out, 1); break;
+		case 4: gather(v->dict.values, codes, n, out, 4); break;
+		case 8: gather(v->dict.values, codes, n, out, 8); break;
 		default:
 			BF_ASSERT(v->dict.value_bytes == 16);
-			GATHER(bf_u128);
+			gather(v->dict.values, codes, n, out, 16);
 			break;
 	}
 	return BF_OK;
