@@ -101,6 +101,17 @@ SELECT how('SELECT id FROM parent ORDER BY price DESC FETCH FIRST 3 ROWS WITH TI
 SELECT how('SELECT id FROM t WHERE id > random() + 500 ORDER BY ts LIMIT 3');
 SELECT how('SELECT id, count(*) OVER () FROM t ORDER BY ts LIMIT 3');
 SELECT how('SELECT g, ARRAY(SELECT id FROM t WHERE k + 0 = g ORDER BY id LIMIT 2) FROM generate_series(1, 3) g') ~ '^same.*by limit';
+-- min and max are the first of an order.
+CREATE FOREIGN TABLE long (id int, k int) SERVER rvec;
+SELECT bifang.set_property('long', 'write.parquet.row-group-size-bytes', '65536');
+INSERT INTO long SELECT g, nullif(hashint4(g) & 4095, 7) FROM generate_series(1, 400000) g;
+SELECT rows FROM bifang.commit('long');
+SELECT rows FROM bifang.optimize('long');
+SELECT substring(l FROM 'row groups=\d+|Pruned') FROM plan_lines('SELECT max(id), max(k) FROM long', true, 'Parquet Read|Pruned', '^$') l;
+DELETE FROM long WHERE id > 399990;
+INSERT INTO long VALUES (0, NULL);
+SELECT min(id), max(id) FROM long;
+SELECT max(k) FROM long WHERE id < 0;
 
 -- Joins.
 CREATE TABLE few AS SELECT unnest('{3,5,NULL}'::bigint[]) AS k;
@@ -127,7 +138,7 @@ INSERT INTO t SELECT * FROM t;
 SELECT plan_lines('SELECT name, sum(price) FROM t GROUP BY name', false, 'Aggregate|Scan|Gather');
 SELECT answer(q) = plain(q) FROM unnest('{"SELECT name, sum(price) FROM parent GROUP BY 1", "SELECT count(DISTINCT k) FROM t"}'::text[]) q;
 
-SELECT count(bifang.drop_table('rvec', 'rvec', t, true)) FROM unnest('{t,u,names}'::text[]) t;
+SELECT count(bifang.drop_table('rvec', 'rvec', t, true)) FROM unnest('{t,u,long,names}'::text[]) t;
 CALL sweep();
 DROP SCHEMA rvec CASCADE;
 DROP SERVER rvec CASCADE;

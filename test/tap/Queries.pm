@@ -111,6 +111,7 @@ sub random_query
 	return 'SELECT DISTINCT ' . join(', ', some(1, 2, '<any>')) . " $from" if $kind < 0.75;
 	return "SELECT id $from ORDER BY " . pick((map { $_->[0] } @columns), 'v COLLATE "C"') . pick('', ' DESC')
 		. pick('', ' NULLS FIRST', ' NULLS LAST') . ', id LIMIT ' . pick(1, 10, 400) . pick('', ' OFFSET 3') if $kind < 0.85;
+	return 'SELECT ' . pick(qw(s i l n day tz)) . " $from ORDER BY 1" . pick('', ' DESC') . ' LIMIT ' . pick(1, 400) if $kind < 0.88;
 	return "SELECT id $from" if $kind < 0.95;
 	my $key = pick(qw(s i l id day));
 	my $other = "(SELECT $key AS k FROM TABLE WHERE id " . pick('< 5', '% 500 < 2', '< 0') . ') o';

@@ -36,6 +36,7 @@ typedef struct BfRowFilter
 					 * without LATE rows are not asked, others are not for readers */
 	BfDeletes *deletes;			/* borrowed; of this file; NULL: none */
 	BfFilterCounters *counters; /* borrowed; NULL: nobody wants to know */
+	bool last_first;			/* row groups are read in that order */
 } BfRowFilter;
 
 typedef struct BfFilter BfFilter;

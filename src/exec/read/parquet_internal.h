@@ -53,6 +53,7 @@ typedef struct BfiParquetReader
 	bool by_position; /* columns are found by their place in the file */
 	int32_t rg_next;
 	int32_t rg_end;
+	bool last_first;
 	BfiParquetGroup group;
 	BfFilter *filter;
 	BfiParquetPred pred;

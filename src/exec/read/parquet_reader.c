@@ -36,7 +36,7 @@ next_row_group(BfiParquetReader *r, BfError *err)
 	bool may = true;
 
 	BF_ASSERT(!r->group.open && r->rg_next < r->rg_end);
-	r->group.number = r->rg_next++;
+	r->group.number = r->last_first ? --r->rg_end : r->rg_next++;
 	r->group.all_rows = true;
 	r->group.range = 0;
 	if (r->pred.tree != NULL)
@@ -175,6 +175,7 @@ bf_exec_parquet_reader_filtered(BfArena *a, BfParquetFile *file, const BfProject
 	{
 		r->pred.tree = filter->pred;
 		r->pred.prune = filter->prune;
+		r->last_first = filter->last_first;
 	}
 	BF_TRY(bf_filter_new(a, projection, filter, &r->filter, err));
 	r->n_outputs = projection->n_fields;

@@ -27,6 +27,7 @@
 #include "utils/snapmgr.h"
 
 #include "pg/catalog/options.h"
+#include "pg/compute/form.h"
 #include "pg/push/pushdown.h"
 #include "pg/scan/cost.h"
 #include "pg/scan/kind.h"
@@ -37,6 +38,10 @@
 
 /* Files are compressed: what a heap would have. */
 #define PARALLEL_BYTES_FACTOR 3
+/* What a search for the best rows is taken to read of files: a row group, and a part of the rest.
+ */
+#define TOP_FIRST_ROWS 100000.0
+#define TOP_PART 0.1
 
 typedef struct RelInfo
 {
@@ -286,6 +291,32 @@ bifang_plan_workers(RelOptInfo *rel)
 	return Max(Min(workers, (int) Min(info->pieces, 1000) - 1), 0);
 }
 
+/* The best few rows, in order. With such a path the planner takes min() and max() as it would from
+ * an index. Bounds of row groups then only rule out: the answer is a value that was read. */
+static void
+add_top_path(PlannerInfo *root, RelOptInfo *rel)
+{
+	RelInfo *info = rel->fdw_private;
+	List *top = bifang_top_plan(root, rel);
+	const Var *column = top == NIL ? NULL : list_nth(top, BIFANG_TOP_COLUMN);
+	BifangScanAsk ask = plain_ask(root, rel);
+	BifangScanSize size = info->size;
+	double part = TOP_PART + TOP_FIRST_ROWS / Max(size.files.rows, 1);
+
+	if (top == NIL || intVal(list_nth(top, BIFANG_TOP_TIES)) || part > 0.5 ||
+		rel->reloptkind != RELOPT_BASEREL || root->query_pathkeys == NIL ||
+		list_length(ask.pushed) < list_length(ask.quals) ||
+		bifang_form(column->vartype, column->vartypmod).kind != BF_LANE_INT)
+		return;
+	size.files.rows *= part;
+	size.files.bytes *= part;
+	ask.size = &size;
+	ask.batches = true;
+	ask.rows = Min(ask.rows, root->limit_tuples);
+	add_path(rel, (Path *) create_sort_path(root, rel, scan_path(root, rel, &ask, 0),
+											root->query_pathkeys, -1));
+}
+
 void
 bifangGetForeignPaths(PlannerInfo *root, RelOptInfo *rel, Oid foreigntableid)
 {
@@ -295,6 +326,7 @@ bifangGetForeignPaths(PlannerInfo *root, RelOptInfo *rel, Oid foreigntableid)
 
 	add_path(rel, scan_path(root, rel, &ask, 0));
 	add_param_paths(root, rel);
+	add_top_path(root, rel);
 	if (workers > 0)
 		add_partial_path(rel, scan_path(root, rel, &ask, workers));
 }

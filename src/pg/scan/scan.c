@@ -130,7 +130,6 @@ close_unit(BifangScan *s)
 	s->open.kept = NULL;
 	s->open.reader = NULL;
 	s->open.batch = NULL;
-	s->open.bound = NULL;
 	s->open.types = NULL;
 	MemoryContextReset(s->open.cxt);
 }
@@ -142,6 +141,8 @@ next_unit(BifangScan *s)
 	int32 n = s->turn.next->take(s->turn.next, s->work->list.n_units);
 
 	Assert(n < s->work->list.n_units);
+	if (n >= 0 && s->pred.bound.last_first)
+		n = s->work->list.n_units - 1 - n;
 	return n < 0 ? NULL : &s->work->list.units[n];
 }
 

@@ -99,6 +99,17 @@ typedef struct BifangScanColumns
 	bool bound;		   /* columns have been matched with the schema */
 } BifangScanColumns;
 
+/* Where only the best rows are wanted: `values OR nulls`, a part of the units' predicates that is
+ * made stricter while they are read. At first they are NOT_NULL and IS_NULL. */
+typedef struct BifangScanBound
+{
+	AttrNumber attnum; /* 0: there is none */
+	bool last_first;   /* greater values are better, and those tend to be written later */
+	BfPred values;
+	BfValue value; /* what they are compared with; of the column's type once a unit uses it */
+	BfPred nulls;
+} BifangScanBound;
+
 /* What rows must be like. As long as the values of its parameters stay. */
 typedef struct BifangScanPred
 {
@@ -106,17 +117,8 @@ typedef struct BifangScanPred
 	BfArena *arena;
 	const BfPred *tree; /* NULL = all rows; its fields: see scan/work.h */
 	uint32 prune;
-	AttrNumber bounded; /* the column of a BifangScanBound; 0 = none */
+	BifangScanBound bound;
 } BifangScanPred;
-
-/* A part of the open unit's predicate, `values OR nulls`, that may be made stricter while it is
- * read. At first they are NOT_NULL and IS_NULL. */
-typedef struct BifangScanBound
-{
-	BfPred values;
-	BfValue value; /* what they are compared with; has the column's type */
-	BfPred nulls;
-} BifangScanBound;
 
 /* What the processes of a parallel scan have in common; parallel.c knows more. */
 typedef struct BifangShared BifangShared;
@@ -145,7 +147,6 @@ typedef struct BifangScanOpen
 	int32 lineage_vector;
 	BifangSource source; /* key 0: its rows have no ctid */
 	const BfBatch *batch;
-	BifangScanBound *bound; /* NULL = none */
 } BifangScanOpen;
 
 /* Rows of the batch that are Datums. */

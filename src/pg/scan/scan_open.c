@@ -97,20 +97,20 @@ join_preds(BfPredKind kind, const BfPred *x, const BfPred *y)
 static const BfPred *
 with_bound(BifangScan *s, const BfPred *pred, int32 n_fields)
 {
-	BifangScanBound *b = s->open.bound;
+	BifangScanBound *b = &s->pred.bound;
 	BifangPushColumn c;
 	BfPred *either;
 
-	if (s->pred.bounded == 0 || s->again || !bifang_scan_push_column(s, s->pred.bounded, &c) ||
+	if (b->attnum == 0 || s->again || !bifang_scan_push_column(s, b->attnum, &c) ||
 		c.field >= n_fields || c.loses)
 		return pred;
-	if (b == NULL)
+	if (b->values.values == NULL || !bf_type_equal(b->value.type, c.type))
 	{
-		b = s->open.bound = palloc(sizeof *b);
-		*b = (BifangScanBound){{BF_PRED_NOT_NULL, c.field, 1, &b->value},
-							   {.type = c.type},
-							   {BF_PRED_IS_NULL, c.field}};
+		b->value = (BfValue){.type = c.type};
+		b->values = (BfPred){BF_PRED_NOT_NULL, c.field, 1, &b->value};
+		b->nulls = (BfPred){BF_PRED_IS_NULL, c.field};
 	}
+	Assert(b->values.field == c.field);
 	either = join_preds(BF_PRED_OR, &b->values, &b->nulls);
 	return pred == NULL ? either : join_preds(BF_PRED_AND, either, pred);
 }
@@ -125,8 +125,11 @@ bifang_scan_row_filter(BifangScan *s, BfArena *a, const BfPred *pred, int32 n_fi
 	bf_error_clear(&err);
 	BIFANG_CHECK(bf_scan_pred_below(a, pred, n_fields, &below, &err), &err);
 	below = with_bound(s, below, n_fields);
-	return (BfRowFilter){
-		.pred = below, .prune = s->pred.prune, .deletes = deletes, .counters = &s->count.filter};
+	return (BfRowFilter){.pred = below,
+						 .prune = s->pred.prune,
+						 .deletes = deletes,
+						 .counters = &s->count.filter,
+						 .last_first = s->pred.bound.last_first && s->open.kept == NULL};
 }
 
 BfFilter *

@@ -43,6 +43,7 @@ struct BifangSieve
 	int32 condition;
 	Var *top_column; /* NULL: all rows are wanted */
 	BifangTerm top_key;
+	bool top_ties;
 	BfTop top;
 };
 
@@ -60,7 +61,9 @@ bifang_sieve_new(ForeignScanState *node, BifangScan *s)
 		v->top.descending = intVal(list_nth(top, BIFANG_TOP_DESCENDING));
 		v->top.nulls_first = intVal(list_nth(top, BIFANG_TOP_NULLS_FIRST));
 		v->top.limit = intVal(list_nth(top, BIFANG_TOP_LIMIT));
-		s->pred.bounded = v->top_column->varattno;
+		v->top_ties = intVal(list_nth(top, BIFANG_TOP_TIES));
+		s->pred.bound.attnum = v->top_column->varattno;
+		s->pred.bound.last_first = v->top.descending;
 	}
 	return v;
 }
@@ -218,18 +221,21 @@ narrow_by_join(BifangSieve *v, JoinKeys *j, int32 n, uint64 *rows)
 static void
 narrow_to_top(BifangSieve *v, int32 n, uint64 *rows)
 {
-	BifangScanBound *b = v->scan->open.bound;
+	BifangScanBound *b = &v->scan->pred.bound;
 	int32 before = bf_validity_count(rows, n);
 	BfValue value;
 	int64 worst;
 
 	bf_top_narrow(&v->top, column_lane(v, v->top_key.expr, rows), n, rows);
 	v->scan->count.sieve.by_limit += before - bf_validity_count(rows, n);
-	if (b == NULL || v->top_key.form.kind != BF_LANE_INT || !bf_top_bound(&v->top, &worst) ||
+	if (v->top_key.form.kind != BF_LANE_INT || !bf_top_bound(&v->top, &worst) ||
 		!bifang_lane_value(&v->top_key.form, worst, b->value.type, &value))
 		return;
 	b->value = value;
-	b->values.kind = v->top.descending ? BF_PRED_GE : BF_PRED_LE;
+	if (v->top_ties)
+		b->values.kind = v->top.descending ? BF_PRED_GE : BF_PRED_LE;
+	else
+		b->values.kind = v->top.descending ? BF_PRED_GT : BF_PRED_LT;
 	b->nulls.kind = v->top.nulls_first ? BF_PRED_IS_NULL : BF_PRED_FALSE;
 }
 

@@ -38,6 +38,21 @@ takes_first_rows(const PlannerInfo *root)
 		   !contain_volatile_functions((Node *) root->processed_tlist);
 }
 
+static bool
+is_never_null(const RelOptInfo *rel, const Node *column)
+{
+	ListCell *lc;
+
+	foreach (lc, rel->baserestrictinfo)
+	{
+		const NullTest *test = (NullTest *) lfirst_node(RestrictInfo, lc)->clause;
+
+		if (IsA(test, NullTest) && test->nulltesttype == IS_NOT_NULL && equal(test->arg, column))
+			return true;
+	}
+	return false;
+}
+
 List *
 bifang_top_plan(PlannerInfo *root, RelOptInfo *rel)
 {
@@ -62,6 +77,9 @@ bifang_top_plan(PlannerInfo *root, RelOptInfo *rel)
 	if (!bifang_form_orders(&form, exprCollation(key)) ||
 		(order->sortop != type->lt_opr && order->sortop != type->gt_opr))
 		return NIL;
-	return list_make4(copyObject(column), makeInteger(order->sortop == type->gt_opr),
-					  makeInteger(order->nulls_first), makeInteger((int) root->limit_tuples));
+	return list_make5(copyObject(column), makeInteger(order->sortop == type->gt_opr),
+					  makeInteger(order->nulls_first && !is_never_null(rel, column)),
+					  makeInteger((int) root->limit_tuples),
+					  makeInteger(list_length(root->parse->sortClause) > 1 ||
+								  root->parse->limitOption == LIMIT_OPTION_WITH_TIES));
 }

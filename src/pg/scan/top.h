@@ -14,7 +14,8 @@ typedef enum BifangTopMember
 	BIFANG_TOP_COLUMN,
 	BIFANG_TOP_DESCENDING,
 	BIFANG_TOP_NULLS_FIRST,
-	BIFANG_TOP_LIMIT
+	BIFANG_TOP_LIMIT,
+	BIFANG_TOP_TIES /* rows that equal the last in this column matter */
 } BifangTopMember;
 
 /* NIL: it may want any row. */
