@@ -85,10 +85,13 @@ for my $what (sort keys %long)
 }
 
 # Again and again in one session: descriptors and memory stay where they are.
-my $fds = q{SELECT 'fds', count(*) FROM pg_ls_dir('/proc/self/fd');};
+# Not those of the server's own tables and WAL: which of them the first round has got to depends on the machine's load.
+my $fds = q{\! echo "fds|$(ls -l /proc/$BACKEND/fd | grep -- '->' | grep -cvE '/pgdata/(base/[0-9]+|global|pg_wal)/')"} . "\n";
+my $backend = "SELECT pg_backend_pid() AS pid \\gset\n\\setenv BACKEND :pid\n";
 my $round = join('', map { "$long{$_};\n" } grep { !/INSERT|COPY|ANALYZE/ } sort keys %long);
-my ($rc, $out, $err) = outcome($node, "SET statement_timeout = 40;\n$round$fds\n" . $round x 5 . $fds, on_error_stop => 0);
+my ($rc, $out, $err) = outcome($node, "${backend}SET statement_timeout = 40;\n$round$fds\n" . $round x 5 . $fds, on_error_stop => 0);
 my @fds = $out =~ /^fds\|(\d+)$/mg;
+cmp_ok($fds[0], '>', 2, 'descriptors are counted');
 is($fds[1], $fds[0], 'descriptors after many cancelled statements');
 
 # Ended at whatever step a few milliseconds lead to: that nothing more is read then is no damage, and no
