@@ -331,10 +331,11 @@ def they_read_all(s, table):
 OURS = {
     insert: 140, copy: 10, delete: 60, update: 60, truncate: 3, alter: 20, compare: 200, catch_up: 40, check: 10, settings: 15, remove_garbage: 15,
     call("settle"): 10, call("commit"): 70, call("roll"): 25, call("offload"): 25, call("expire", ["'0'"], [1, 1, 2, 5]): 20,
-    call("optimize", ["NULL", 4000], ["'small'", "'due'", "'all'", "'none'"]): 50}
+    call("optimize", ["NULL", 4000], ["'small'", "'due'", "'all'", "'none'"]): 50,
+    call("set_partitioning", ["''", "'k'", "'bucket(2, id)'"]): 2, call("set_sort_order", ["''", "'n DESC'", "'k, id'"]): 3}
 THEIRS = {by_pyiceberg(f): weight for f, weight in {
-    their_append: 20, their_delete: 8, their_overwrite: 6, their_rewrite: 4, their_expire: 10, their_rollback: 12}.items()}
-WEIGHTS = OURS | THEIRS | {they_read_all: 5, control: 150}
+    their_append: 12, their_delete: 4, their_overwrite: 3, their_rewrite: 2, their_expire: 8, their_rollback: 15}.items()}
+WEIGHTS = OURS | THEIRS | {they_read_all: 3, control: 150}
 
 
 def set_up():
@@ -387,6 +388,8 @@ def take_step(sessions, outside):
         except Refused:
             return "control", False
         return "control", True
+    if dice.random() < 0.3:  # else they would seldom get past deletes that are pending
+        outside.attempt(call(dice.choice(["commit", "optimize"])), table)
     outside.begin("READ COMMITTED")
     done = outside.attempt(action, table)
     outside.end("COMMIT")

@@ -415,10 +415,34 @@ has_waited(const BifangGarbage *g)
 		   (TimestampTz) bifang_garbage_grace_s * USECS_PER_SEC;
 }
 
+/* Asked after files were found that the row's metadata does not name. They are no commit's that
+ * is still open, or has ended since, if nobody works on the table and the pointer stands. The xid
+ * of the queue says nothing of that: it may be older than the committer's. */
+static bool
+is_at_rest(const BifangLakeTable *row)
+{
+	const BifangOptions name = {.ns = row->ns, .table = row->name};
+	BifangLakeTable now;
+	Snapshot snap;
+	bool found;
+
+	if (!bifang_table_is_locked(row->id, BIFANG_TABLE_MAINTAIN))
+	{
+		if (!bifang_try_lock_table(row->id, BIFANG_TABLE_MAINTAIN))
+			return false;
+		bifang_unlock_table(row->id, BIFANG_TABLE_MAINTAIN);
+	}
+	snap = RegisterSnapshot(GetLatestSnapshot());
+	found = bifang_catalog_find_table(row->catalog, &name, snap, &now);
+	UnregisterSnapshot(snap);
+	return found && strcmp(now.metadata_location, row->metadata_location) == 0;
+}
+
 static void
 sweep_commits(Sweep *s, const BifangLakeTable *row, const BfIceTable *t)
 {
 	List *left = bifang_unnamed_files(row, t);
+	bool at_rest = left != NIL && is_at_rest(row);
 	ListCell *lc;
 
 	foreach (lc, left)
@@ -432,7 +456,8 @@ sweep_commits(Sweep *s, const BifangLakeTable *row, const BfIceTable *t)
 		CHECK_FOR_INTERRUPTS();
 		if (waiting == NULL)
 		{
-			if (bsearch(&path, s->queued, (size_t) s->n_queued, sizeof path, compare_paths) == NULL)
+			if (at_rest &&
+				bsearch(&path, s->queued, (size_t) s->n_queued, sizeof path, compare_paths) == NULL)
 				bifang_catalog_insert_garbage(path, false, "not named");
 			continue;
 		}

@@ -64,6 +64,10 @@ is(sql("SELECT DISTINCT form FROM bifang.manifest('t')"), 'parquet', 'entries th
 sql(insert(7) . "SELECT bifang.commit('t'), bifang.optimize('t'), bifang.roll('t')");
 like(sql("BEGIN; SELECT bifang.offload('t');" . meanwhile("SET lock_timeout = 10; SELECT bifang.expire('t', '0')") . 'COMMIT'), qr/lock timeout/, 'expire waits for an offload');
 
+sql(insert(7) . 'BEGIN; SELECT pg_current_xact_id();' . meanwhile("BEGIN; SELECT bifang.commit('t'), bifang.optimize('t'); PREPARE TRANSACTION 'open'")
+	. "SELECT bifang.remove_garbage(); COMMIT; SELECT bifang.remove_garbage(); COMMIT PREPARED 'open'");
+is(differences($node), $equal, 'files of an open commit are not garbage to an older transaction');
+
 sql(insert(7));
 my $snapshot = sql("SELECT snapshot_id FROM bifang.commit('t')");
 is(words(($whole_way =~ s/, '0'//r) . "SET bifang.as_of_snapshot = $snapshot; SELECT count(i) FROM t"), sql('SELECT count(*) FROM twin'),
