@@ -2,7 +2,7 @@
 # Other programs read what we wrote and write what we read: PyIceberg, Spark and DuckDB (the lake),
 # Kafka's dump tool (the log). Their packages go into build/venv, build/spark-jars and
 # build/kafka-dump; what can't be had is skipped, loudly and counted. Not part of `make test`.
-#   test/interop.sh [step ...]        unit parquet sql kafka random pyiceberg spark turns
+#   test/interop.sh [step ...]        unit parquet sql kafka random pyiceberg spark; only when named: turns
 #   BIFANG_SEED, BIFANG_STEPS         of the random run (1, 1000)
 #   INTEROP_PYTHON, DUCKDB_PYTHON, SPARK_PYTHON   interpreters that have the packages already
 #   INTEROP_SECONDS                   how long all of it may take, roughly (540): Spark gets what is left
@@ -41,10 +41,10 @@ step() {
 }
 
 wanted() {
-	case " ${steps:-$1} " in *" $1 "*) return 0 ;; esac
+	case " $steps " in *" $1 "*) return 0 ;; esac
 	return 1
 }
-steps=$*
+steps=${*:-unit parquet sql kafka random pyiceberg spark}
 
 # A virtual environment with some packages; says the path of its interpreter.
 venv() {
