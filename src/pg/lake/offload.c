@@ -26,6 +26,7 @@
 #include "utils/timestamp.h"
 
 #include "exec/write/offload_rows.h"
+#include "pg/catalog/rows.h"
 #include "pg/catalog/tail.h"
 #include "pg/lake/damage.h"
 #include "pg/lake/garbage.h"
@@ -78,6 +79,9 @@ lock_and_read(int64 ledger_id, bool wait, bool *sees)
 		bifang_unlock_ledger(ledger_id);
 		return NULL;
 	}
+	/* Offloaded since the snapshot: its tail is gone, which would be taken for damage. */
+	if (seen->state == BIFANG_LEDGER_CLOSED && latest->state != BIFANG_LEDGER_CLOSED)
+		bifang_rows_refuse();
 	Assert(latest->end_entry >= seen->end_entry);
 	*sees = latest->end_entry == seen->end_entry;
 	seen->end_entry = latest->end_entry;

@@ -68,6 +68,10 @@ sql(insert(7) . 'BEGIN; SELECT pg_current_xact_id();' . meanwhile("BEGIN; SELECT
 	. "SELECT bifang.remove_garbage(); COMMIT; SELECT bifang.remove_garbage(); COMMIT PREPARED 'open'");
 is(differences($node), $equal, 'files of an open commit are not garbage to an older transaction');
 
+sql(insert(7) . "SELECT bifang.roll('t')");
+like((outcome($node, 'BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1;' . meanwhile("SELECT bifang.offload('t')") . "SELECT bifang.offload('t')"))[2],
+	qr/\A.*could not serialize/, 'what another has offloaded meanwhile is not called damaged');
+
 sql(insert(7));
 my $snapshot = sql("SELECT snapshot_id FROM bifang.commit('t')");
 is(words(($whole_way =~ s/, '0'//r) . "SET bifang.as_of_snapshot = $snapshot; SELECT count(i) FROM t"), sql('SELECT count(*) FROM twin'),
