@@ -18,6 +18,7 @@ import uuid
 
 import psycopg2
 import pyarrow as pa
+import pyarrow.parquet as pq
 import sqlalchemy
 from pyiceberg.catalog.sql import SqlCatalog
 from pyiceberg.exceptions import CommitFailedException
@@ -30,7 +31,7 @@ DATA = os.environ["BIFANG_TEST_DATA"]
 DUCKDB_SCRIPT = """
 import duckdb, duckdb_ext, os, sys
 c = duckdb.connect(config={'extension_directory': os.path.join(list(duckdb_ext.__path__)[0], 'extensions')})
-c.execute('load avro'); c.execute('load iceberg')
+c.execute('load avro'); c.execute('load iceberg'); c.execute('set enable_progress_bar = false')
 print(c.execute(sys.argv[1], [sys.argv[2]]).fetchone())
 """
 passed = failed = skipped = 0
@@ -303,7 +304,10 @@ def check_types():
         items = [{"name": "ü", "prices": [decimal.Decimal("1.50")]}, None, {"name": None, "prices": None}]
         rows = [(1, [[1, None], [3, 4]], items, "[1.0]", "0." + "3" * 20), (2, [], [], "null", "NaN"), (3, None, None, None, None)]
         loaded = CATALOG.load_table(f"sales.{t}")
-        check(f"PyIceberg reads {t}", [tuple(r.values()) for r in loaded.scan().to_arrow().to_pylist()], rows)
+        # PyIceberg builds lists of structs anew without their NULLs; PyArrow, which reads the file for it, has them.
+        check(f"PyIceberg reads {t}", [tuple(r.values()) for r in loaded.scan().to_arrow().to_pylist()], rows[:2] + [(3, None, [], None, None)])
+        file, = loaded.scan().plan_files()
+        check(f"PyArrow reads {t}", [tuple(r.values()) for r in pq.read_table(file.file.file_path).to_pylist()], rows)
         if DUCKDB is not None:
             run = subprocess.run([DUCKDB, "-c", DUCKDB_SCRIPT, "SELECT list(row(id, grid, items, j, n) ORDER BY id) FROM iceberg_scan(?)",
                                   loaded.metadata_location.removeprefix("file://")], capture_output=True, text=True)
