@@ -29,6 +29,7 @@
 #include "pg/server/host.h"
 #include "pg/server/version.h"
 #include "pg/write/groups.h"
+#include "pg/write/kept_options.h"
 #include "pg/write/table.h"
 #include "vec/fill.h"
 
@@ -95,6 +96,7 @@ bind_columns(BifangModify *m, Relation rel)
 {
 	TupleDesc desc = RelationGetDescr(rel);
 	const BfSchema *schema = m->target.schema;
+	const BifangColumnOptions *columns = bifang_kept_options(rel)->columns;
 
 	m->n_cols = schema->n_fields;
 	m->cols = palloc0(sizeof *m->cols * (Size) Max(m->n_cols, 1));
@@ -108,12 +110,11 @@ bind_columns(BifangModify *m, Relation rel)
 	for (int i = 0; i < desc->natts; i++)
 	{
 		Form_pg_attribute att = TupleDescAttr(desc, i);
-		BifangColumnOptions options;
+		BifangColumnOptions options = columns[i];
 		int32_t f;
 
 		if (att->attisdropped)
 			continue;
-		bifang_column_options_get(RelationGetRelid(rel), att->attnum, &options);
 		if (options.meta != BF_FACT_NONE)
 		{
 			m->meta[m->n_meta++] = att->attnum;
@@ -210,7 +211,7 @@ bifang_modify_begin(EState *estate, Relation rel, BifangChanger *changer)
 
 	m->relid = RelationGetRelid(rel);
 	m->changer = changer;
-	bifang_options_get(m->relid, &m->table.options);
+	m->table.options = bifang_kept_options(rel)->table;
 	bifang_table_check_managed(&m->table.options, verb_of(operation));
 	bifang_options_check_write(&m->table.options);
 	bifang_catalog_check_adopted();
@@ -511,10 +512,9 @@ bifang_modify_forget(void)
 int
 bifangIsForeignRelUpdatable(Relation rel)
 {
-	BifangOptions o;
-
-	bifang_options_get(RelationGetRelid(rel), &o);
-	return bifang_options_own(&o) ? 1 << CMD_INSERT | 1 << CMD_UPDATE | 1 << CMD_DELETE : 0;
+	return bifang_options_own(&bifang_kept_options(rel)->table)
+			   ? 1 << CMD_INSERT | 1 << CMD_UPDATE | 1 << CMD_DELETE
+			   : 0;
 }
 
 List *
