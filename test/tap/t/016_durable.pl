@@ -74,6 +74,8 @@ sub published_well
 	}
 	cmp_ok(scalar(@renames), '>', 0, "$what: files are published");
 	is("@bad", '', "$what: each synced, named, its name synced, and only then committed");
+	is(join(' ', grep { length($_) - length($node->data_dir . '/') > 99 && !m{/pgsql_tmp[^/]*$} } map { $_->[1] } @calls), '',
+		"$what: under no name that a base backup would fail at");
 	return;
 }
 

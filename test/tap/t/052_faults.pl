@@ -56,8 +56,6 @@ my $create = q{
 $node->safe_psql('postgres', "CREATE EXTENSION bifang_fdw; CREATE SERVER lake FOREIGN DATA WRAPPER bifang_fdw;
 	CREATE TABLE twin (i int, s text); CREATE TABLE done (i int); $create");
 
-my @too_long;
-
 # Returns where the fault was, and the steps that were acknowledged; nothing if there are not so many calls.
 sub live_with_fault
 {
@@ -73,7 +71,6 @@ sub live_with_fault
 	{
 		select undef, undef, undef, 0.005 while -e $node->data_dir . '/postmaster.pid';
 		$node->{_pid} = undef;
-		find({ no_chdir => 1, wanted => sub { push @too_long, $_ if length($_) - length($node->data_dir) > 100 && !m{/pgsql_tmp[^/]*$} } }, $root);
 		lose_power($node, $dir, (0, 0.5, 0.5, 0.9)[ rand 4 ]) if $kind eq 'power';
 		start_forgetful($node, $dir);
 	}
@@ -144,6 +141,5 @@ for my $kind (split ' ', $ENV{BIFANG_FAULTS} // 'EIO ENOSPC kill power')
 	}
 	cmp_ok($n, '>', 100, "$kind: calls are seen");
 }
-is("@too_long", '', 'no crash left a name that a base backup would fail at');
 $node->stop;
 done_testing();
