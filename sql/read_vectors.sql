@@ -137,6 +137,9 @@ SET min_parallel_table_scan_size = 0;
 INSERT INTO t SELECT * FROM t;
 SELECT plan_lines('SELECT name, sum(price) FROM t GROUP BY name', false, 'Aggregate|Scan|Gather');
 SELECT answer(q) = plain(q) FROM unnest('{"SELECT name, sum(price) FROM parent GROUP BY 1", "SELECT count(DISTINCT k) FROM t"}'::text[]) q;
+-- A parallel scan prunes as any other.
+SET parallel_tuple_cost = 0;
+SELECT substring(l FROM 'Parallel|Pruned') FROM plan_lines('SELECT * FROM long ORDER BY id, k LIMIT 3', true, 'Parallel|Pruned') l;
 
 SELECT count(bifang.drop_table('rvec', 'rvec', t, true)) FROM unnest('{t,u,long,names}'::text[]) t;
 CALL sweep();

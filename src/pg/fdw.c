@@ -45,7 +45,8 @@ begin_scan(ForeignScanState *node, int eflags)
 	if (OidIsValid(bifang_scan_user(node)))
 		n->scan->options.userid = bifang_scan_user(node);
 	n->scan->explain = (eflags & EXEC_FLAG_EXPLAIN_ONLY) != 0;
-	n->scan->again = !bms_is_empty(plan->scan.plan.extParam);
+	/* Every parallel scan depends on a parameter of its Gather, whether or not that runs again. */
+	n->scan->again = bms_num_members(plan->scan.plan.extParam) > plan->scan.plan.parallel_aware;
 	if (plan->fsSystemCol && changes_rows(node->ss.ps.state->es_plannedstmt))
 		bifang_scan_want_ctids(n->scan);
 	bifang_pins_begin(node->ss.ps.state->es_snapshot, node->ss.ps.state->es_query_cxt);
