@@ -43,7 +43,7 @@ bifang_backup_wait(const char *path)
 {
 	if (!bifang_backup_copies(path))
 		return;
-	ereport(IsBackgroundWorker ? ERROR : NOTICE,
+	ereport(MyBackendType == B_BG_WORKER ? ERROR : NOTICE,
 			(errcode(ERRCODE_OBJECT_IN_USE), errmsg("a base backup has to end first"),
 			 errdetail("It may lack \"%s\", which is new.", bifang_shown(path)),
 			 errhint("Nothing waits for backups where the server's warehouse is outside of the "
