@@ -172,6 +172,18 @@ TABLE parent ORDER BY v;
 TRUNCATE parent;
 TABLE parent;
 
+-- The parent's policies hold for new rows.
+ALTER TABLE parent ENABLE ROW LEVEL SECURITY;
+CREATE POLICY own ON parent USING (v = 'own');
+GRANT ALL ON parent TO dl_other;
+SET ROLE dl_other;
+INSERT INTO parent VALUES (1, 'own'), (3, 'own');
+UPDATE parent SET v = v WHERE k = 3 RETURNING *;
+SELECT failure($$INSERT INTO parent VALUES (3, 'theirs')$$);
+SELECT failure($$UPDATE parent SET v = 'theirs' WHERE k = 3$$);
+SELECT failure($$UPDATE parent SET k = 2, v = 'theirs' WHERE k = 1$$);
+RESET ROLE;
+
 DROP OWNED BY dl_other;
 DROP ROLE dl_other;
 DROP SCHEMA dl CASCADE;

@@ -386,6 +386,8 @@ bifangExecForeignUpdate(EState *estate, ResultRelInfo *rri, TupleTableSlot *slot
 		if (constraints != NULL && constraints->has_generated_stored)
 			ExecComputeStoredGenerated(rri, estate, slot, CMD_UPDATE);
 	}
+	if (rri->ri_WithCheckOptions != NIL)
+		ExecWithCheckOptions(WCO_RLS_UPDATE_CHECK, rri, slot, estate);
 	if (rel->rd_rel->relispartition && !ExecPartitionCheck(rri, slot, estate, false))
 		ereport(ERROR, (errcode(ERRCODE_CHECK_VIOLATION),
 						errmsg("new row for relation \"%s\" violates partition constraint",

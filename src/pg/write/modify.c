@@ -564,6 +564,13 @@ bifangExecForeignInsert(EState *estate, ResultRelInfo *rri, TupleTableSlot *slot
 
 	if (m->changer != NULL)
 		m = m->routed;
+	/* The executor skips the policies of a parent for foreign partitions. A statement has those of
+	 * its kind, and an UPDATE may have moved the row here. */
+	if (rri->ri_WithCheckOptions != NIL)
+	{
+		ExecWithCheckOptions(WCO_RLS_INSERT_CHECK, rri, slot, estate);
+		ExecWithCheckOptions(WCO_RLS_UPDATE_CHECK, rri, slot, estate);
+	}
 	/* The executor leaves the constraints of a foreign table to the wrapper; the planner believes
 	 * in them. */
 	if (RelationGetDescr(rel)->constr != NULL)
