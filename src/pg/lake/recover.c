@@ -450,6 +450,15 @@ write_rows(Recovery *r, Finding *f)
 	ListCell *lc;
 
 	Assert(f->problem == NULL && f->row.metadata_location != NULL && f->row.id == 0);
+	if (f->mark.metadata[0] == '\0')
+		ereport(
+			NOTICE,
+			(errmsg("whether the last change of lake table %s.%s was committed is not known",
+					f->row.ns, f->row.name),
+			 errdetail("\"%s\" is taken, with whatever it deletes.",
+					   bifang_shown(f->row.metadata_location)),
+			 errhint(
+				 "For the state before it, roll back, move that file away and recover again.")));
 	f->row.catalog = r->catalog;
 	bifang_catalog_insert_table(&f->row);
 	foreach (lc, f->ledgers)

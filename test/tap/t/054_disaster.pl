@@ -14,7 +14,7 @@ $drill =~ s{/data/}{$dir/}g;
 my @parquet = qw(commit optimize);
 my @tables = (
 	offloaded => [ 'wal', 100, qw(roll offload), 50, qw(roll commit offload), -5 ],
-	optimized => [ 'wal', 100, @parquet ],
+	optimized => [ 'wal', 100, @parquet, 'BEGIN', 'DELETE FROM %', 'commit', "PREPARE TRANSACTION 'x'", "ROLLBACK PREPARED 'x'" ],
 	undecided => [ 'wal', 100, qw(commit crashed_commit crashed_commit optimize) ],
 	segments => [ 'files', 1000, @parquet, 1000, 'commit', 1000, -5 ],
 	changed => [ 'wal', 100, @parquet, 100, 'DELETE FROM % WHERE i < 9', "UPDATE % SET s = 'new' WHERE i > 90", qw(roll commit offload),
@@ -68,6 +68,9 @@ my $rows = rows($old, 'i > 0');
 $old->stop('immediate');
 
 my $new = cluster('new');
+my (undef, undef, $told) = outcome($new, join "\n", 'BEGIN;', (split /\n/, $drill)[ 0 .. 2 ], 'ROLLBACK');
+my ($doubtful) = $told =~ /public\.optimized was committed is not known\nDETAIL: +"(.*?)"/;
+ok(unlink($doubtful), 'the metadata of a DELETE that was rolled back is named, and can be taken away');
 my $said = $new->safe_psql('postgres', $drill);
 is(join(' ', $said =~ /^public\|(\w+)\|\d+\|\d+\|$/mg), 'changed offloaded optimized released segments undecided', 'tables that are whole');
 like($said, qr/^public\|undecided\|\|\|.*have the same version/m, 'one of them only by force');
