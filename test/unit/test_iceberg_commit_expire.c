@@ -266,6 +266,7 @@ TEST(iceberg_expire_keeps_coverage)
 						 "\"type\":\"branch\"}}",
 						 "[]", "{\"bifang.covered-parquet\":\"7:0-19\"}");
 	BfIceExpired gone;
+	const char *text;
 
 	t = expired(t, 0, 1, INT64_MAX, &gone);
 	REQUIRE(t != NULL);
@@ -287,6 +288,9 @@ TEST(iceberg_expire_keeps_coverage)
 		json_object_get(json_array_get(json_object_get(t->metadata->json, "snapshots"), 1),
 						"summary"),
 		BF_ICE_COVERED_PARQUET);
+	/* What was parsed points into the tree. */
+	REQUIRE_OK(bfi_json_text(a, t->metadata->json, &text, &test_err));
+	REQUIRE_OK(bf_ice_metadata_parse(a, text, strlen(text), &t->metadata, &test_err));
 	t = expired(t, 0, 1, INT64_MAX, &gone);
 	REQUIRE(t != NULL);
 	EXPECT_STR(listed(t, "snapshots"), "2 4");
