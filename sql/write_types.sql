@@ -71,6 +71,9 @@ SELECT left(regexp_replace(failure(c), '"…/.*?"', '…'), 150) FROM unnest(ARR
 	'ALTER TABLE later ALTER places TYPE trip[]', 'ALTER TABLE later ADD d int DEFAULT 1']) c;
 SELECT c, left(failure(c), 30) FROM unnest(ARRAY['ALTER TYPE place ADD ATTRIBUTE x int', 'ALTER TYPE place RENAME ATTRIBUTE m TO x',
 	$$ALTER TYPE mood RENAME VALUE 'low' TO 'x'$$, $$ALTER TYPE mood ADD VALUE 'x'$$, 'ALTER TYPE nothing ADD ATTRIBUTE x int']) c;
+CREATE FOREIGN TABLE casts (c char(4), t timestamp[], i int) SERVER ty OPTIONS (out_of_range 'null');
+INSERT INTO casts VALUES ('a', '{2020-01-01 01:01:01.789}', 100000);
+SELECT c, substring(failure('ALTER TABLE casts ALTER ' || c) FROM 'no error|DETAIL.*\. ') FROM unnest('{c TYPE text,t TYPE timestamp(0)[],i TYPE smallint,i TYPE bigint}'::text[]) c;
 
 -- Defaults.
 SELECT bifang.set_property('later', 'format-version', '3');

@@ -21,6 +21,7 @@
 #include "catalog/pg_inherits.h"
 #include "commands/event_trigger.h"
 #include "commands/tablecmds.h"
+#include "datatype/timestamp.h"
 #include "executor/spi.h"
 #include "fmgr.h"
 #include "miscadmin.h"
@@ -478,8 +479,44 @@ is_redeclared(const Alteration *a, int i)
 	for (int k = 0; field != NULL && k < a->n; k++)
 		if (a->changes[k].kind == BF_ICE_COLUMN_PROMOTE && a->changes[k].id == field->id)
 			return false;
-	return field != NULL && now->typid != TEXTOID &&
-		   (before->typid != now->typid || before->typmod != now->typmod);
+	return field != NULL && (before->typid != now->typid || before->typmod != now->typmod);
+}
+
+/* Of the values themselves, or of an array's elements. */
+static Oid
+value_type(const Column *c, int32 *typmod)
+{
+	Oid typid;
+
+	*typmod = c->typmod;
+	typid = getBaseTypeAndTypmod(c->typid, typmod);
+	return type_is_array(typid) ? getBaseTypeAndTypmod(get_element_type(typid), typmod) : typid;
+}
+
+/* Reading rows as the new type must give what a cast would have made of them, or an error. */
+static void
+check_cast(const Alteration *a, int i, const char *table, const char *column)
+{
+	int32 from_typmod, to_typmod;
+	Oid from = value_type(&a->before->all[i], &from_typmod);
+	Oid to = value_type(&a->now->all[i], &to_typmod);
+	const char *why = NULL;
+
+	if (from == BPCHAROID && to != BPCHAROID)
+		why = "Its values would keep the blanks at their ends.";
+	else if ((to == TIMEOID || to == TIMESTAMPOID || to == TIMESTAMPTZOID) && to_typmod >= 0 &&
+			 to_typmod < (from_typmod < 0 ? MAX_TIMESTAMP_PRECISION : from_typmod))
+		why = "Its values would not be rounded.";
+	else if (to != TEXTOID && (a->t.options.out_of_range != BIFANG_RANGE_ERROR ||
+							   a->t.options.invalid_text != BIFANG_TEXT_ERROR))
+		why = "With option out_of_range or invalid_text, values that don't fit would go unnoticed.";
+	if (why != NULL && has_row(psprintf("SELECT FROM ONLY %s", table)))
+		ereport(ERROR,
+				(errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
+				 errmsg("cannot change the type of column \"%s\" without writing its rows again",
+						column),
+				 errdetail("%s", why),
+				 errhint("Add a column, fill it by UPDATE, and drop the old one.")));
 }
 
 static void
@@ -493,15 +530,18 @@ check_rows(const Alteration *a, BfArena *arena)
 	{
 		const char *column = get_attname(relid, (AttrNumber) (i + 1), true);
 		bool old = i < a->before->n;
+		bool redeclared = a->now->all[i].name != NULL && old && is_redeclared(a, i);
 		bool no_nulls = a->now->all[i].not_null && !(old && a->before->all[i].not_null);
 
 		if (a->now->all[i].name == NULL)
 			continue;
+		if (redeclared)
+			check_cast(a, i, table, column);
 		if (a->adds[i] != NULL)
 			check_added(a, arena, i, table, column);
 		/* The planner takes the table's word for NOT NULL by now, so IS NULL would find nothing. A
 		 * value that the new type can't hold is the scan's error. */
-		else if ((no_nulls || (old && is_redeclared(a, i))) &&
+		else if ((no_nulls || (redeclared && a->now->all[i].typid != TEXTOID)) &&
 				 has_row(psprintf("SELECT FROM ONLY %s WHERE pg_catalog.num_nulls(%s) "
 								  "OPERATOR(pg_catalog.>) %d",
 								  table, quote_identifier(column), no_nulls ? 0 : 1)))

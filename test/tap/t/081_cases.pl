@@ -82,5 +82,7 @@ like((outcome($node, 'BEGIN; DECLARE c CURSOR FOR TABLE t; MOVE c;' . meanwhile(
 	. 'SELECT FROM pg_terminate_backend(pg_backend_pid())'))[1], qr/^\s*t\s*$/, 'a reader holds files');
 ok($node->poll_query_until('postgres', 'DO $$ BEGIN PERFORM bifang.remove_garbage(); END $$; SELECT NOT EXISTS (TABLE bifang.garbage)', "DO\nt"), 'a dead one does not');
 is(differences($node) . troubles($node), $equal, 'all rows, and check agrees');
+like((outcome($node, 'BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1;' . meanwhile('ALTER TABLE t ADD later int') . 'SELECT later FROM t'))[2],
+	qr/could not serialize/, 'a column that is younger than the snapshot');
 $node->stop;
 done_testing();

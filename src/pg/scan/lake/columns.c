@@ -4,9 +4,12 @@
  */
 #include "pg/scan/lake/internal.h"
 
+#include "access/xact.h"
+#include "utils/snapmgr.h"
 #include "utils/varlena.h"
 
 #include "iceberg/columns.h"
+#include "pg/catalog/cache.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
@@ -108,12 +111,34 @@ unknown_column(const BifangWorklist *w, const char *relname, int32 field_id, con
 						: errhint("Use IMPORT FOREIGN SCHEMA to see the columns that it has.")));
 }
 
+/* The foreign table's columns are those of now, the lake table's those of the snapshot. */
+static bool
+was_added_since(const BfIceTable *t, int32 field_id)
+{
+	Snapshot snap;
+	BifangLakeTable now;
+	bool found;
+
+	if (field_id <= t->metadata->last_column_id || IsInParallelMode())
+		return false;
+	snap = RegisterSnapshot(GetLatestSnapshot());
+	found = bifang_catalog_table_at(t->metadata_path, snap, &now);
+	UnregisterSnapshot(snap);
+	return found &&
+		   bf_schema_find_id(bifang_lake_table(CurrentMemoryContext, now.metadata_location)->schema,
+							 field_id) >= 0;
+}
+
 int32
 bifang_lake_column(const BifangWorklist *w, const char *relname, int32 field_id, const char *name)
 {
 	const BifangPoint *p = &bifang_lake_work(w)->point;
 	int32 found = bf_ice_column_find(p->table, &p->at, w->schema, field_id, bifang_to_utf8(name));
 
+	if (found < 0 && IsolationUsesXactSnapshot() && was_added_since(p->table, field_id))
+		ereport(ERROR,
+				(errcode(ERRCODE_T_R_SERIALIZATION_FAILURE),
+				 errmsg("could not serialize access: column \"%s\" was added meanwhile", name)));
 	if (found < 0)
 		unknown_column(w, relname, field_id, name);
 	bifang_table_check_field(p->table, relname, field_id, name);
