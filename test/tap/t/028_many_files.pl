@@ -6,6 +6,8 @@ use PostgreSQL::Test::Utils;
 use Test::More;
 use Lake;
 
+rows_in_files();
+
 my ($files, $rounds) = (160000, 3);
 my $node = new_lake('many_files', fsync => 'off', autovacuum => 'off', 'bifang.ledger_size_max' => '1GB');
 
