@@ -208,7 +208,8 @@ add_bounds(BfColumnSummary *s, const BfColumnStats *stats, double values, BfErro
 	BfSummaryRange r;
 
 	if (!is_bound(s, stats->has_min, &stats->min) || !is_bound(s, stats->has_max, &stats->max) ||
-		bf_value_compare(&stats->min, &stats->max) > 0)
+		bf_value_compare(&stats->min, &stats->max) > 0 ||
+		number_of(&stats->min) > number_of(&stats->max))
 	{
 		s->unbounded = true;
 		return BF_OK;

@@ -97,6 +97,19 @@ TEST(scan_summary_hostile)
 	EXPECT(e.n_points == 0);
 }
 
+/* Decimals of more than 38 digits are bytes, but not in the order of bytes. */
+TEST(scan_summary_wide_decimals)
+{
+	BfType wide = {.kind = BF_KIND_DECIMAL, .precision = 50};
+	BfColumnPart part = texts("\xf0", "\x10", 100, -1);
+	BfColumnSummary s;
+
+	part.stats.min.type = part.stats.max.type = wide;
+	bf_summary_begin(&s, test_arena(), wide);
+	REQUIRE_OK(bf_summary_add(&s, &part, &test_err));
+	EXPECT(s.spans >= 0);
+}
+
 #define PARTS 20
 
 static double
