@@ -19,8 +19,10 @@
 /* The executor is done with fewer rows before a program is compiled, or its lanes loaded. */
 #define SCAN_ROWS_MIN 1024
 #define BATCH_ROWS_MIN 16
-/* Keys that drop nothing are tried on only every so many batches. */
-#define JOIN_REST_BATCHES 7
+/* What passes is tested twice. So a sieve that drops less than one row of eight, and keys that drop
+ * none, rest for some batches. */
+#define DROPS_ONE_OF 8
+#define REST_BATCHES 15
 
 typedef struct JoinKeys
 {
@@ -37,6 +39,7 @@ struct BifangSieve
 	ForeignScanState *node;
 	BifangScan *scan;
 	int64 rows_seen;
+	int rest;
 	List *joins;			  /* JoinKeys * */
 	BifangCompiler *compiler; /* NULL: not yet */
 	BifangLanes *lanes;		  /* NULL: there is nothing to do */
@@ -213,7 +216,7 @@ narrow_by_join(BifangSieve *v, JoinKeys *j, int32 n, uint64 *rows)
 	bf_key_set_narrow(&j->set, column_lane(v, j->expr, rows), n, rows);
 	dropped = before - bf_validity_count(rows, n);
 	v->scan->count.sieve.by_join += dropped;
-	j->rest = dropped == 0 ? JOIN_REST_BATCHES : 0;
+	j->rest = dropped == 0 ? REST_BATCHES : 0;
 }
 
 /* ---- the best N ---- */
@@ -249,8 +252,10 @@ bifang_sieve_batch(BifangSieve *v)
 	ListCell *lc;
 
 	v->rows_seen += n;
-	if (v->top_column == NULL && (v->rows_seen < SCAN_ROWS_MIN || n < BATCH_ROWS_MIN))
+	if (v->top_column == NULL &&
+		(v->rows_seen < SCAN_ROWS_MIN || n < BATCH_ROWS_MIN || v->rest-- > 0))
 		return;
+	v->rest = REST_BATCHES;
 	if (v->compiler == NULL)
 		prepare(v);
 	if (v->lanes == NULL || !bifang_lanes_load(v->lanes, rows))
@@ -266,4 +271,6 @@ bifang_sieve_batch(BifangSieve *v)
 	if (v->top.heap != NULL)
 		narrow_to_top(v, n, rows);
 	bifang_scan_narrow_batch(v->scan, rows);
+	if (n - bf_batch_n(v->scan->open.batch) >= n / DROPS_ONE_OF)
+		v->rest = 0;
 }
