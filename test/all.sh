@@ -1,5 +1,6 @@
 #!/bin/bash
-# Every test there is, one after the other; what fails does not keep the rest from running. Ends with
+# Every test there is, those of the core beside those with a server;
+# what fails does not keep the rest from running. Ends with
 # one line over all: `N passed, N failed, N skipped`. Full output is in build/test/<step>.log.
 #   ONLY="step ..." test/all.sh     some steps
 # The sum is one of tests. What is built or looked at on the way (core, lints, stage) has none, and
@@ -10,6 +11,7 @@ cd "$ROOT" || exit 2
 
 logs=$ROOT/build/test
 mkdir -p "$logs"
+rm -f "$logs"/*.ended
 passed=0 failed=0 skipped=0
 
 count() {
@@ -23,7 +25,9 @@ count() {
 #   tap      TAP
 #   work     no tests: right or wrong; 77 is skipped
 add() {
-	local step=$1 kind=$2 rc=$3 log=$logs/$1.log p=0 f=0 s=0 line said=
+	local step=$1 kind=$2 rc=1 seconds=0 log=$logs/$1.log p=0 f=0 s=0 line said=
+	wanted "$step" || return 0
+	read -r rc seconds <"$logs/$step.ended"
 	case $kind in
 		sum | again)
 			line=$(grep -E '^[0-9]+ passed, [0-9]+ failed, [0-9]+ skipped$' "$log" | tail -1)
@@ -53,7 +57,7 @@ add() {
 			again:*) said='the same tests' ;;
 		esac
 	fi
-	printf '%-16s %5d passed %4d failed %4d skipped %5d s  %s\n' "$step" "$p" "$f" "$s" "$((SECONDS - began))" "$said"
+	printf '%-16s %5d passed %4d failed %4d skipped %5d s  %s\n' "$step" "$p" "$f" "$s" "$seconds" "$said"
 	[ "$kind" != again ] || p=0 s=0
 	passed=$((passed + p)) failed=$((failed + f)) skipped=$((skipped + s))
 	[ "$s" = 0 ] || grep -iE '^skip(ped)?[: ]|^ok .*# skip|^1\.\.0 # skip' "$log" | cut -c1-150 | head -20 | sed 's/^/    /'
@@ -64,17 +68,24 @@ add() {
 		tail -"${TAIL:-30}" "$log"
 		echo "---"
 	fi
+	return "$rc"
+}
+
+wanted() {
+	[[ " ${ONLY:-$1} " = *" $1 "* ]]
+}
+
+run() {
+	local name=$1 began=$SECONDS
+	shift
+	wanted "$name" || return 0
+	"$@" >"$logs/$name.log" 2>&1 </dev/null
+	echo "$? $((SECONDS - began))" >"$logs/$name.ended"
 }
 
 step() {
-	local name=$1 kind=$2 rc
-	shift 2
-	case " ${ONLY:-$name} " in *" $name "*) ;; *) return 0 ;; esac
-	began=$SECONDS
-	"$@" >"$logs/$name.log" 2>&1 </dev/null
-	rc=$?
-	add "$name" "$kind" $rc
-	return $rc
+	run "$1" "${@:3}"
+	add "$1" "$2"
 }
 
 # As a server that the extension was installed into.
@@ -91,7 +102,8 @@ installcheck() {
 }
 
 make="make --no-print-directory -j${JOBS:-2}"
-step core work $make core
+# With the tool that TAP needs, which shares objects with the unit tests.
+step core work $make core large-table
 step lint-needs work test/lint/needs.sh build/core/core.so
 for lint in layers objects outside names kinds style asserts headers words cases format; do
 	step "lint-$lint" work test/lint/$lint.*
@@ -100,9 +112,9 @@ step lint-selftest sum test/lint/selftest.sh
 # Mutants rot where nobody sees that their lines have moved.
 step mutants-fit work $make mutants-check
 step package sum test/package.sh check
-step unit sum $make unit
-step unit-release again $make unit-release
-step fuzz-replay sum $make fuzz-replay
+for part in unit unit-release fuzz-replay; do
+	run $part $make $part
+done &
 if step stage work $make stage; then
 	step objects-pg work test/lint/objects.pl build/pg
 	step symbols work test/lint/symbols.sh build/pg/bifang_fdw.so
@@ -117,6 +129,10 @@ if CHECKED=1 step stage-checked work $make stage; then
 	step isolation regress test/isolation.sh
 	step tap tap test/tap.sh
 fi
+wait
+add unit sum
+add unit-release again
+add fuzz-replay sum
 tell_failed
 echo "$passed passed, $failed failed, $skipped skipped"
 [ $failed = 0 ] && [ $passed -gt 0 ]
