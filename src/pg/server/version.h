@@ -130,14 +130,6 @@ bifang_scan_user(ForeignScanState *node)
 #define bifang_backend_status(i) pgstat_fetch_stat_local_beentry(i)
 #endif
 
-/* The next Datum of a sort, copied; before 16 there was no choice. */
-#if PG_VERSION_NUM >= 160000
-#define bifang_sorted_datum(sort, datum, isnull) \
-	tuplesort_getdatum(sort, true, true, datum, isnull, NULL)
-#else
-#define bifang_sorted_datum(sort, datum, isnull) tuplesort_getdatum(sort, true, datum, isnull, NULL)
-#endif
-
 /* Wait events with names of our own came in 17; `known` keeps what the server gave for the name. */
 #if PG_VERSION_NUM >= 170000
 static inline uint32

@@ -5,6 +5,8 @@
  * temp_file_limit, and is cleared away after a crash. To it a row is a bytea (vec/packed.h):
  *
  *   key | the row's number, so that equal keys keep their order | row | uint32 where the row begins
+ *
+ * It is the one column of a tuple: a sort of Datums does not count their bytes in PostgreSQL 18.
  */
 #include "pg/lake/optimize/internal.h"
 
@@ -25,6 +27,7 @@ struct BifangSort
 	BfArena *arena;
 	const BfIceSortOrder *order; /* borrowed */
 	Tuplesortstate *sort;
+	TupleTableSlot *slot;
 	bool sorted;
 	BfValue number; /* of the next row */
 	BfBuffer *item;
@@ -37,14 +40,18 @@ bifang_sort_begin(BfArena *a, const BifangLayout *layout)
 {
 	const BfSchema *schema = layout->columns.schema;
 	BifangSort *s = palloc(sizeof *s);
+	TupleDesc desc = CreateTemplateTupleDesc(1);
 	BfError err = {0};
 
 	Assert(layout->order.n_fields > 0);
 	*s = (BifangSort){.arena = a, .order = &layout->order, .number = {.type = BF_TYPE(INT64)}};
 	s->rows =
 		AllocSetContextCreate(CurrentMemoryContext, "bifang sorted rows", ALLOCSET_DEFAULT_SIZES);
-	s->sort = tuplesort_begin_datum(BYTEAOID, ByteaLessOperator, InvalidOid, false, layout->sort_kb,
-									NULL, TUPLESORT_NONE);
+	TupleDescInitEntry(desc, 1, "item", BYTEAOID, -1, 0);
+	s->slot = MakeSingleTupleTableSlot(desc, &TTSOpsMinimalTuple);
+	s->sort = tuplesort_begin_heap(desc, 1, (AttrNumber[]){1}, (Oid[]){ByteaLessOperator},
+								   (Oid[]){InvalidOid}, (bool[]){false}, layout->sort_kb, NULL,
+								   TUPLESORT_NONE);
 	BIFANG_CHECK(bf_buffer_new(a, MaxAllocSize, &s->item, &err), &err);
 	BIFANG_CHECK(bf_batch_new(a, schema->fields, schema->n_fields, &s->batch, &err), &err);
 	return s;
@@ -69,7 +76,7 @@ make_item(BifangSort *s, const BfBatch *batch, int32 row, BfError *err)
 	}
 	BF_TRY(bf_packed_key(s->item, &s->number, false, false, err));
 	s->number.v.i64++;
-	start = (uint32) s->item->len;
+	start = (uint32) s->item->len - VARHDRSZ;
 	BF_TRY(bf_packed_row(s->item, batch, row, err));
 	BF_TRY(bf_buffer_u32be(s->item, start, err));
 	SET_VARSIZE(s->item->data, s->item->len);
@@ -85,7 +92,10 @@ bifang_sort_put(BifangSort *s, const BfBatch *batch)
 	for (int32 row = bf_batch_next(batch, 0); row >= 0; row = bf_batch_next(batch, row + 1))
 	{
 		BIFANG_CHECK(make_item(s, batch, row, &err), &err);
-		tuplesort_putdatum(s->sort, PointerGetDatum(s->item->data), false);
+		ExecClearTuple(s->slot);
+		s->slot->tts_values[0] = PointerGetDatum(s->item->data);
+		s->slot->tts_isnull[0] = false;
+		tuplesort_puttupleslot(s->sort, ExecStoreVirtualTuple(s->slot));
 	}
 }
 
@@ -95,7 +105,6 @@ bifang_sort_next(BifangSort *s)
 	MemoryContext caller;
 	Size bytes = 0;
 	BfError err = {0};
-	Datum datum;
 	bool isnull;
 
 	if (!s->sorted)
@@ -105,10 +114,11 @@ bifang_sort_next(BifangSort *s)
 	bf_packed_clear(s->batch);
 	caller = MemoryContextSwitchTo(s->rows);
 	while (s->batch->n_rows < BF_BATCH_ROWS && bytes < BATCH_BYTES &&
-		   bifang_sorted_datum(s->sort, &datum, &isnull))
+		   tuplesort_gettupleslot(s->sort, true, false, s->slot, NULL))
 	{
-		const uint8 *item = (const uint8 *) DatumGetPointer(datum);
-		Size size = VARSIZE(item);
+		const bytea *value = DatumGetByteaPP(slot_getattr(s->slot, 1, &isnull));
+		Size size = VARSIZE_ANY_EXHDR(value);
+		const uint8 *item = memcpy(palloc(size), VARDATA_ANY(value), size);
 
 		BIFANG_CHECK(bf_packed_append(s->arena, s->batch,
 									  item + bf_load32be(item + size - sizeof(uint32)), &err),
@@ -122,6 +132,7 @@ bifang_sort_next(BifangSort *s)
 void
 bifang_sort_end(BifangSort *s)
 {
+	ExecDropSingleTupleTableSlot(s->slot);
 	tuplesort_end(s->sort);
 	MemoryContextDelete(s->rows);
 }
