@@ -8,6 +8,9 @@ CREATE ROLE engine LOGIN;
 GRANT USAGE ON SCHEMA bifang TO engine;
 GRANT SELECT, INSERT, UPDATE, DELETE ON bifang.iceberg_tables, bifang.iceberg_namespace_properties TO engine;
 SET search_path = sales;
+-- Kafka's dump tool judges these rows' segments.
+SET bifang.log_storage = files;
+SET bifang.tail_limit = 0;
 
 -- Every type, with NULLs, and the columns that tell where a row is.
 CREATE FOREIGN TABLE every (
