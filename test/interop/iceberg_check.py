@@ -156,7 +156,7 @@ def duckdb_count(metadata, what="count(*), sum(id)", moved=False):
         "import duckdb, duckdb_ext, os, sys\n"
         "c = duckdb.connect(config={'extension_directory':"
         " os.path.join(list(duckdb_ext.__path__)[0], 'extensions')})\n"
-        "c.execute('load avro'); c.execute('load iceberg'); c.execute('set enable_progress_bar = false')\n"
+        "c.execute('set enable_progress_bar = false'); c.execute('load avro'); c.execute('load iceberg')\n"
         "print(c.execute(sys.argv[1], [sys.argv[2]]).fetchone())\n")
     run = subprocess.run([DUCKDB, "-c", code, f"select {what} from {scan}", metadata],
                          capture_output=True, text=True)

@@ -31,7 +31,7 @@ DATA = os.environ["BIFANG_TEST_DATA"]
 DUCKDB_SCRIPT = """
 import duckdb, duckdb_ext, os, sys
 c = duckdb.connect(config={'extension_directory': os.path.join(list(duckdb_ext.__path__)[0], 'extensions')})
-c.execute('load avro'); c.execute('load iceberg'); c.execute('set enable_progress_bar = false')
+c.execute('set enable_progress_bar = false'); c.execute('load avro'); c.execute('load iceberg')
 print(c.execute(sys.argv[1], [sys.argv[2]]).fetchone())
 """
 passed = failed = skipped = 0
