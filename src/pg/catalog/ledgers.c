@@ -294,8 +294,9 @@ bifang_catalog_all_ledgers(Snapshot snap)
 	return result;
 }
 
-List *
-bifang_catalog_ledger_versions(int64 ledger_id)
+/* Rows by the first column of an index, also those of transactions that still run. */
+static List *
+with_uncommitted(const char *index, AttrNumber column, int64 value)
 {
 	Relation rel = bifang_rows_open("ledger", AccessShareLock);
 	List *result = NIL;
@@ -305,13 +306,19 @@ bifang_catalog_ledger_versions(int64 ledger_id)
 	HeapTuple tuple;
 
 	InitDirtySnapshot(dirty);
-	bifang_rows_key_int8(&key, LEDGER_ID, ledger_id);
-	rows = bifang_rows_begin(rel, "ledger_pkey", &dirty, 1, &key);
+	bifang_rows_key_int8(&key, column, value);
+	rows = bifang_rows_begin(rel, index, &dirty, 1, &key);
 	while (HeapTupleIsValid(tuple = bifang_rows_next(&rows)))
 		result = lappend(result, ledger_from_tuple(rel, tuple));
 	bifang_rows_end(&rows);
 	table_close(rel, AccessShareLock);
 	return result;
+}
+
+List *
+bifang_catalog_ledger_versions(int64 ledger_id)
+{
+	return with_uncommitted("ledger_pkey", LEDGER_ID, ledger_id);
 }
 
 BifangLedger *
@@ -347,21 +354,7 @@ bifang_catalog_ledger_at_rest(int64 ledger_id)
 List *
 bifang_catalog_there_or_coming(int64 table_id)
 {
-	Relation rel = bifang_rows_open("ledger", AccessShareLock);
-	List *result = NIL;
-	SnapshotData dirty;
-	ScanKeyData key;
-	BifangRows rows;
-	HeapTuple tuple;
-
-	InitDirtySnapshot(dirty);
-	bifang_rows_key_int8(&key, LEDGER_TABLE_ID, table_id);
-	rows = bifang_rows_begin(rel, "ledger_table_idx", &dirty, 1, &key);
-	while (HeapTupleIsValid(tuple = bifang_rows_next(&rows)))
-		result = lappend(result, ledger_from_tuple(rel, tuple));
-	bifang_rows_end(&rows);
-	table_close(rel, AccessShareLock);
-	return result;
+	return with_uncommitted("ledger_table_idx", LEDGER_TABLE_ID, table_id);
 }
 
 List *
