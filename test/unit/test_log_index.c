@@ -144,38 +144,41 @@ TEST(index_floor_matches_a_linear_scan)
 	}
 }
 
-/* What one search, from opening on, reads of an index of 10 MB. */
-static void
-count_pages(int32_t n, size_t tail, bool times, int32_t i, BfIndexStats *stats)
+/* An index of up to 10 MB: made once for all searches in it. */
+typedef struct Large
 {
-	static BfView bytes;
-	static int64_t *keys;
-	static int32_t made_n;
-	static size_t made_tail;
-	static bool made_times;
-	static BfArena *made;
-	BfArena *a = test_arena();
-	BfArenaMark mark;
+	BfArena *arena;
+	BfView bytes;
+	int64_t *keys;
+	int32_t n;
+	bool times;
+} Large;
+
+static Large
+make_large(int32_t n, size_t tail, bool times)
+{
+	Large large = {.arena = test_arena(), .n = n, .times = times};
+
+	large.keys = bf_arena_alloc_array(large.arena, (size_t) n, sizeof *large.keys);
+	make_index(large.arena, n, times, tail, large.keys, &large.bytes);
+	return large;
+}
+
+/* What one search reads, from opening on. */
+static void
+count_pages(Large *large, int32_t i, BfIndexStats *stats)
+{
+	BfArenaMark mark = bf_arena_mark(large->arena);
 	BfIndex ix;
 	BfIndexEntry e;
 
-	if (made != a || made_n != n || made_tail != tail || made_times != times)
-	{
-		keys = bf_arena_alloc_array(a, (size_t) n, sizeof *keys);
-		make_index(a, n, times, tail, keys, &bytes);
-		made = a;
-		made_n = n;
-		made_tail = tail;
-		made_times = times;
-	}
-	mark = bf_arena_mark(a);
 	*stats = (BfIndexStats){0};
-	open_index(a, &bytes, times, stats, &ix);
-	EXPECT_EQ(ix.n, n);
-	EXPECT(floor_of(&ix, keys[i], &e));
-	EXPECT_EQ(key_of(&ix, &e), keys[i]);
+	open_index(large->arena, &large->bytes, large->times, stats, &ix);
+	EXPECT_EQ(ix.n, large->n);
+	EXPECT(floor_of(&ix, large->keys[i], &e));
+	EXPECT_EQ(key_of(&ix, &e), large->keys[i]);
 	EXPECT_EQ(stats->warm_hits + stats->cold_hits, 1);
-	bf_arena_rewind(a, mark);
+	bf_arena_rewind(large->arena, mark);
 }
 
 /* A search in the warm section reads the last 8 KiB, one in the cold part a page for each probe,
@@ -187,18 +190,19 @@ TEST(index_searches_read_few_pages)
 		int32_t size = times ? BF_TIME_INDEX_ENTRY_BYTES : BF_OFFSET_INDEX_ENTRY_BYTES;
 		int32_t n = 10000000 / size;
 		int32_t warm = BF_INDEX_WARM_BYTES / size;
+		Large large = make_large(n, 0, times);
 		BfIndexStats stats;
 
 		for (int32_t i = n - warm; i < n; i += 13)
 		{
-			count_pages(n, 0, times, i, &stats);
+			count_pages(&large, i, &stats);
 			EXPECT_EQ(stats.warm_hits, 1);
 			EXPECT(stats.pages <= 3);
 			EXPECT(stats.probes <= 2 + 11);
 		}
 		for (int32_t i = 0; i < n - 1 - warm; i += 4999)
 		{
-			count_pages(n, 0, times, i, &stats);
+			count_pages(&large, i, &stats);
 			EXPECT_EQ(stats.cold_hits, 1);
 			EXPECT(stats.pages <= 3 + 14);
 			EXPECT(stats.probes <= 2 + 22);
@@ -216,9 +220,10 @@ TEST(index_preallocated_tail_costs_few_pages)
 	for (size_t i = 0; i < sizeof sizes / sizeof *sizes; i++)
 	{
 		int32_t n = sizes[i];
+		Large large = make_large(n, (size_t) (10 << 20) - (size_t) n * 8, false);
 		BfIndexStats stats;
 
-		count_pages(n, (size_t) (10 << 20) - (size_t) n * 8, false, n - 1, &stats);
+		count_pages(&large, n - 1, &stats);
 		EXPECT(stats.pages <= 3 + 13 + 3);
 	}
 }
@@ -233,17 +238,17 @@ TEST(index_preallocated_tail_by_the_size_of_the_log)
 	for (size_t i = 0; i < sizeof sizes / sizeof *sizes; i++)
 	{
 		int32_t n = sizes[i];
-		size_t tail = (size_t) (10 << 20) - (size_t) n * 8;
+		Large large = make_large(n, (size_t) (10 << 20) - (size_t) n * 8, false);
 		BfIndexStats stats;
 
 		log_bytes = (int64_t) n * 2501;
-		count_pages(n, tail, false, n - 1, &stats);
+		count_pages(&large, n - 1, &stats);
 		/* The last page, the first, some that come near, the warm section. */
 		EXPECT(stats.pages <= 1 + 1 + 3 + 3);
 		for (size_t k = 0; k < sizeof wrong / sizeof *wrong; k++)
 		{
 			log_bytes = wrong[k];
-			count_pages(n, tail, false, n - 1, &stats);
+			count_pages(&large, n - 1, &stats);
 			EXPECT(stats.pages <= 3 + 13 + 3 + 6);
 		}
 	}
