@@ -42,6 +42,8 @@ CREATE FOREIGN TABLE imported_too () SERVER bind_too OPTIONS (location :'orders'
 SET ROLE bind_other;
 CREATE FOREIGN TABLE imported_by_other () SERVER bind OPTIONS (location :'orders');
 RESET ROLE;
+-- Tables are told in the order in which they were made, wherever their rows lie in pg_foreign_table.
+ALTER FOREIGN TABLE imported OPTIONS (SET location :'orders');
 SELECT count(*) > 0 AS rows FROM imported;
 SET client_min_messages = notice;
 SELECT bifang.register_table('bind', 'shop', 'orders', :'orders') IS NOT NULL AS registered;

@@ -3,6 +3,10 @@
  */
 #include "pg/catalog/options.h"
 
+#include "access/genam.h"
+#include "access/htup_details.h"
+#include "access/table.h"
+#include "catalog/pg_foreign_table.h"
 #include "foreign/foreign.h"
 #include "miscadmin.h"
 #include "utils/lsyscache.h"
@@ -129,4 +133,25 @@ void
 bifang_options_check_write(const BifangOptions *o)
 {
 	check_use(o, ROLE_PG_WRITE_SERVER_FILES);
+}
+
+List *
+bifang_foreign_tables(Oid serverid)
+{
+	Relation rel = table_open(ForeignTableRelationId, AccessShareLock);
+	SysScanDesc scan = systable_beginscan(rel, InvalidOid, false, NULL, 0, NULL);
+	List *relids = NIL;
+	HeapTuple tuple;
+
+	while (HeapTupleIsValid(tuple = systable_getnext(scan)))
+	{
+		Form_pg_foreign_table f = (Form_pg_foreign_table) GETSTRUCT(tuple);
+
+		if (!OidIsValid(serverid) || f->ftserver == serverid)
+			relids = lappend_oid(relids, f->ftrelid);
+	}
+	systable_endscan(scan);
+	table_close(rel, AccessShareLock);
+	list_sort(relids, list_oid_cmp);
+	return relids;
 }

@@ -13,6 +13,10 @@
 #include "pg/catalog/option_list.h"
 #include "pg/server/roles.h"
 
+/* Oids of the server's foreign tables, or of all for InvalidOid. Ascending: the order of locks and
+ * messages must not depend on where VACUUM has left room. */
+extern List *bifang_foreign_tables(Oid serverid);
+
 /* Palloc'd in the current context. Raises when options contradict each other. */
 extern void bifang_options_get(Oid foreigntableid, BifangOptions *out);
 extern void bifang_server_options_get(Oid serverid, BifangOptions *out);

@@ -8,11 +8,7 @@
  */
 #include "pg/lake/alter.h"
 
-#include "access/genam.h"
-#include "access/htup_details.h"
-#include "access/table.h"
 #include "catalog/namespace.h"
-#include "catalog/pg_foreign_table.h"
 #include "commands/defrem.h"
 #include "commands/event_trigger.h"
 #include "foreign/foreign.h"
@@ -59,21 +55,13 @@ check_table(Oid relid, const BifangOptions *server)
 void
 bifang_check_tables_of_server(Oid serverid)
 {
-	Relation rel = table_open(ForeignTableRelationId, AccessShareLock);
-	SysScanDesc scan = systable_beginscan(rel, InvalidOid, false, NULL, 0, NULL);
+	List *tables = bifang_foreign_tables(serverid);
 	BifangOptions server;
-	HeapTuple tuple;
+	ListCell *lc;
 
 	bifang_server_options_get(serverid, &server);
-	while (HeapTupleIsValid(tuple = systable_getnext(scan)))
-	{
-		Form_pg_foreign_table f = (Form_pg_foreign_table) GETSTRUCT(tuple);
-
-		if (f->ftserver == serverid)
-			(void) check_table(f->ftrelid, &server);
-	}
-	systable_endscan(scan);
-	table_close(rel, AccessShareLock);
+	foreach (lc, tables)
+		(void) check_table(lfirst_oid(lc), &server);
 }
 
 /* Options of columns that the command gives. */

@@ -6,11 +6,7 @@
  */
 #include "postgres.h"
 
-#include "access/genam.h"
-#include "access/htup_details.h"
-#include "access/table.h"
 #include "access/xact.h"
-#include "catalog/pg_foreign_table.h"
 #include "fmgr.h"
 #include "foreign/foreign.h"
 #include "miscadmin.h"
@@ -212,24 +208,12 @@ bind_foreign_table(Oid relid, const BifangLakeTable *row)
 static void
 bind_foreign_tables(const BifangOptions *o, const BifangLakeTable *row)
 {
-	Relation rel = table_open(ForeignTableRelationId, AccessShareLock);
-	SysScanDesc scan = systable_beginscan(rel, InvalidOid, false, NULL, 0, NULL);
+	List *tables = bifang_foreign_tables(o->serverid);
 	BifangOptions server;
-	List *found = NIL;
-	HeapTuple tuple;
 	ListCell *lc;
 
 	bifang_server_options_get(o->serverid, &server);
-	while (HeapTupleIsValid(tuple = systable_getnext(scan)))
-	{
-		Form_pg_foreign_table f = (Form_pg_foreign_table) GETSTRUCT(tuple);
-
-		if (f->ftserver == o->serverid)
-			found = lappend_oid(found, f->ftrelid);
-	}
-	systable_endscan(scan);
-	table_close(rel, AccessShareLock);
-	foreach (lc, found)
+	foreach (lc, tables)
 		if (is_found_there(lfirst_oid(lc), server, row))
 			bind_foreign_table(lfirst_oid(lc), row);
 	CommandCounterIncrement();

@@ -7,11 +7,7 @@
  */
 #include "pg/worker/internal.h"
 
-#include "access/genam.h"
-#include "access/htup_details.h"
-#include "access/table.h"
 #include "access/xact.h"
-#include "catalog/pg_foreign_table.h"
 #include "storage/lmgr.h"
 #include "utils/fmgroids.h"
 #include "utils/lsyscache.h"
@@ -178,12 +174,6 @@ bifang_survey_again(BifangSurvey *s, int32 i)
 /* All of them -----------------------------------------------------------------------------------
  */
 
-static int
-compare_oids(const ListCell *a, const ListCell *b)
-{
-	return (lfirst_oid(a) > lfirst_oid(b)) - (lfirst_oid(a) < lfirst_oid(b));
-}
-
 typedef struct Start
 {
 	MemoryContext cxt;
@@ -198,21 +188,12 @@ list_tables(void *arg)
 {
 	Start *st = arg;
 	MemoryContext old;
-	Relation rel;
-	SysScanDesc scan;
-	HeapTuple tuple;
 
 	st->there = OidIsValid(bifang_rows_find("work"));
 	if (!st->there)
 		return;
 	old = MemoryContextSwitchTo(st->cxt);
-	rel = table_open(ForeignTableRelationId, AccessShareLock);
-	scan = systable_beginscan(rel, InvalidOid, false, NULL, 0, NULL);
-	while (HeapTupleIsValid(tuple = systable_getnext(scan)))
-		st->relids = lappend_oid(st->relids, ((Form_pg_foreign_table) GETSTRUCT(tuple))->ftrelid);
-	systable_endscan(scan);
-	table_close(rel, AccessShareLock);
-	list_sort(st->relids, compare_oids);
+	st->relids = bifang_foreign_tables(InvalidOid);
 	if (st->first)
 		st->work = bifang_catalog_work(GetActiveSnapshot());
 	MemoryContextSwitchTo(old);
