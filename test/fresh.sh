@@ -3,7 +3,7 @@
 # 15), 13 (17) and sid (18), as root and as a user with sudo. Needs root and debootstrap; where there
 # is none of them, everything counts as skipped.
 #   test/fresh.sh [SUITE ...]      default: bookworm trixie sid
-#   WHAT="demo test"               which of the two commands; deb makes packages
+#   WHAT="demo test"               the commands, one after the other in one tree; deb makes packages
 #   WHO="root sudo"                as whom
 #   FRESH=DIR                      where trees are kept, default build/fresh; a tree that is there is
 #                                  copied, not made anew
@@ -53,34 +53,34 @@ new_tree() {
 }
 
 one() {
-	local suite=$1 user=$2 command=$3 tree=$trees/$1-$2-$3
-	local as=()
+	local suite=$1 user=$2 tree=$trees/$1-$2 before=$failed as=() command log
 	[ "$user" = root ] || as=(setpriv --reuid=dev --regid=dev --init-groups env HOME=/srv)
 	new_tree "$suite" "$tree" || {
 		result "$suite, $user: a bare tree ($tree.log)" FAILED
 		return
 	}
-	if inside "$tree" "${as[@]}" make -C /srv/bifang "$command" >>"$tree.log" 2>&1; then
-		result "$suite, $user: make $command$(grep -E '^[0-9]+ passed, ' "$tree.log" | tail -1 | sed 's/^/: /')" ok
-		rm -rf "$tree"
-	else
-		tail -30 "$tree.log"
-		result "$suite, $user: make $command ($tree.log)" FAILED
-	fi
+	for command in $what; do
+		log=$tree-$command.log
+		if inside "$tree" "${as[@]}" make -C /srv/bifang "$command" >"$log" 2>&1; then
+			result "$suite, $user: make $command$(grep -E '^[0-9]+ passed, ' "$log" | tail -1 | sed 's/^/: /')" ok
+		else
+			tail -30 "$log"
+			result "$suite, $user: make $command ($log)" FAILED
+		fi
+	done
+	[ $failed != "$before" ] || rm -rf "$tree"
 }
 
 mkdir -p "$trees"
 for suite in $suites; do
 	for user in $who; do
-		for command in $what; do
-			if [ "$(id -u)" != 0 ] || ! command -v debootstrap >/dev/null; then
-				result "$suite, $user: make $command (needs root and debootstrap)" skipped
-			elif ! bare_tree "$suite"; then
-				result "$suite, $user: make $command (no tree to be had, $trees/$suite.log)" skipped
-			else
-				one "$suite" "$user" "$command"
-			fi
-		done
+		if [ "$(id -u)" != 0 ] || ! command -v debootstrap >/dev/null; then
+			result "$suite, $user: make $what (needs root and debootstrap)" skipped
+		elif ! bare_tree "$suite"; then
+			result "$suite, $user: make $what (no tree to be had, $trees/$suite.log)" skipped
+		else
+			one "$suite" "$user"
+		fi
 	done
 done
 echo "$passed passed, $failed failed, $skipped skipped"

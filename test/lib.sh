@@ -78,7 +78,7 @@ find_stage() {
 failures=()
 note_failed() {
 	local what line
-	what=$(grep -E -A8 '^(test .*\.\.\. FAILED|not ok|FAIL)' "$2" | grep -v '^ok ' | head -40)
+	what=$(grep -E -A8 '^(test .*\.\.\. FAILED|not ok|FAIL|@@ )' "$2" | grep -vE '^ok |\.\.\. ok ' | head -40)
 	[ -n "$what" ] || what=$(tail -15 "$2")
 	while read -r line; do failures+=("$1: $line"); done < <(cut -c1-220 <<<"$what")
 }

@@ -12,7 +12,7 @@ flock 9
 # is a failure then.
 objects=$ROOT/build/pg flags=
 if [ -n "$CHECKED" ]; then
-	objects=$ROOT/build/pg-checked flags="-DUSE_ASSERT_CHECKING -DBF_DEBUG -Werror"
+	objects=$ROOT/build/pg-checked flags="-DUSE_ASSERT_CHECKING -DBF_DEBUG -Werror -g1"
 fi
 # A Makefile of its own there: PGXS takes the directory of the first one for VPATH, and through that
 # would find what `make` has left beside the sources.

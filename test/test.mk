@@ -7,7 +7,7 @@ CORE_CC ?= gcc
 TEST_LIBS = $(CORE_LIBS) -lroaring
 CORE_CFLAGS = -std=c11 -D_GNU_SOURCE -Isrc -Itest -Wall -Wextra -Wconversion -Wshadow -Wvla \
 	-Wstrict-prototypes -Wold-style-definition -Wmissing-prototypes -Wnested-externs -Werror
-CORE_DEBUG = -g -O1 -DBF_DEBUG -DBF_ARENA_MALLOC -fsanitize=address,undefined \
+CORE_DEBUG = -g1 -O1 -DBF_DEBUG -DBF_ARENA_MALLOC -fsanitize=address,undefined \
 	-fno-sanitize-recover=undefined -fno-omit-frame-pointer
 
 .DEFAULT_GOAL := all

@@ -5,6 +5,7 @@ package Lake;
 use strict;
 use warnings;
 use Exporter 'import';
+use Fcntl ':flock';
 use IPC::Run;
 use Time::HiRes qw(sleep);
 use PostgreSQL::Test::Cluster;
@@ -22,6 +23,23 @@ sub rows_in_files
 	return;
 }
 
+# One initdb serves all tests: the first cluster of each is a copy. Further ones need system identifiers of their own.
+my $run = \&PostgreSQL::Test::Utils::system_or_bail;
+my $clusters = 0;
+
+sub copy_or_run
+{
+	my ($data, @command) = @_;
+	my $template = "$ENV{TESTDIR}/template";
+
+	return $run->(@command) if $command[0] ne 'initdb';
+	open(my $lock, '>', "$template.lock") or die "$template.lock: $!";
+	flock($lock, LOCK_EX);
+	$run->(map { $_ eq $data ? $template : $_ } @command) unless -d $template;
+	close $lock;
+	return $run->('cp', '-a', $template, $data);
+}
+
 # Whoever runs the tests, the superuser is postgres.
 {
 	no warnings 'redefine';
@@ -29,6 +47,8 @@ sub rows_in_files
 
 	*PostgreSQL::Test::Cluster::init = sub {
 		my ($self, %params) = @_;
+		my $plain = $clusters++ == 0 && !$params{extra};
+		local *PostgreSQL::Test::Utils::system_or_bail = $plain ? sub { copy_or_run($self->data_dir, @_) } : $run;
 
 		$params{extra} = [ @{ $params{extra} // [] }, '-U', 'postgres' ];
 		$init->($self, %params);

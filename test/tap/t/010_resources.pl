@@ -129,7 +129,7 @@ sub wait_for_backends
 }
 
 my $script = PostgreSQL::Test::Utils::tempdir() . '/connection.sql';
-append_to_file($script, "SELECT count(*) FROM t; SELECT count(*) FROM many, alpha LIMIT 1;\nINSERT INTO p VALUES (1, 1, 'connection');\n");
+append_to_file($script, "SELECT count(*) FROM t; SELECT count(*) FROM many; SELECT * FROM alpha LIMIT 1;\nINSERT INTO p VALUES (1, 1, 'connection');\n");
 $node->append_conf('postgresql.conf', "autovacuum = off\n");
 $node->restart;
 my @bench = ('pgbench', '-n', '-C', '-c', 4, '-f', $script, '-h', $node->host, '-p', $node->port, 'postgres');

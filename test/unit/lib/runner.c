@@ -10,19 +10,25 @@
 
 #include <signal.h>
 #include <stdlib.h>
+#include <sys/time.h>
 #include <time.h>
 #include <unistd.h>
 
 #include "unit/lib/host_posix.h"
 
 #define TESTS_MAX 4096
-#define TEST_SECONDS_MAX 120
+/* A test that loops is known by its own time, however busy the machine is; one that waits for ever
+ * by the clock. */
+#define TEST_CPU_SECONDS_MAX 120
+#define TEST_SECONDS_MAX 1200
 #define TEST_ARENA_BYTES_MAX ((size_t) 2 << 30)
 
+/* Where a block was allocated is told with ASAN_OPTIONS=malloc_context_size=30; noting it for each
+ * takes a third of the time. LeakSanitizer needs two frames. */
 const char *
 __asan_default_options(void)
 {
-	return "detect_stack_use_after_return=1";
+	return "detect_stack_use_after_return=1:malloc_context_size=2:quarantine_size_mb=32";
 }
 
 typedef struct Test
@@ -226,8 +232,8 @@ run_one(const Test *t)
 	bf_error_clear(&test_err);
 	seed_random(t->name);
 	alarm(TEST_SECONDS_MAX);
+	setitimer(ITIMER_PROF, &(struct itimerval){.it_value.tv_sec = TEST_CPU_SECONDS_MAX}, NULL);
 	t->fn();
-	alarm(0);
 	finish_test();
 	if (skip_reason != NULL && current_failures == 0)
 		printf("skip %s: %s\n", t->name, skip_reason);
@@ -254,6 +260,7 @@ main(int argc, char **argv)
 		}
 	}
 	signal(SIGALRM, on_alarm);
+	signal(SIGPROF, on_alarm);
 	for (int i = 0; i < n_tests; i++)
 	{
 		if (!wanted(tests[i].name, argc - first, argv + first))
