@@ -459,12 +459,12 @@ COMMENT ON FUNCTION bifang.adopt(boolean) IS
 	'takes over the directories that the catalog names, after pg_upgrade or a move, from whoever had them; returns how many';
 REVOKE ALL ON FUNCTION bifang.adopt(boolean) FROM PUBLIC;
 
-CREATE FUNCTION bifang.recover(server name, force boolean DEFAULT false, OUT namespace text, OUT table_name text,
+CREATE FUNCTION bifang.recover(server name, force boolean DEFAULT false, metadata text DEFAULT '', OUT namespace text, OUT table_name text,
 	OUT ledgers integer, OUT entries bigint, OUT problem text) RETURNS SETOF record
 	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_recover';
-COMMENT ON FUNCTION bifang.recover(name, boolean) IS
-	'makes tables of directories that a dropped catalog has left in the server''s warehouse (force: also where rows that the lake names are gone); returns them';
-REVOKE ALL ON FUNCTION bifang.recover(name, boolean) FROM PUBLIC;
+COMMENT ON FUNCTION bifang.recover(name, boolean, text) IS
+	'makes tables of directories that a dropped catalog has left in the server''s warehouse (force: also where rows that the lake names are gone; metadata: the file that counts, where that is not known); returns them';
+REVOKE ALL ON FUNCTION bifang.recover(name, boolean, text) FROM PUBLIC;
 
 CREATE FUNCTION bifang.leftovers(OUT path text, OUT what text) RETURNS SETOF record
 	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_leftovers';

@@ -41,7 +41,7 @@ INSERT INTO calls VALUES
 	('offload_file(text)', $$'/etc/passwd'$$, '42501'),
 	('parquet_metadata(text)', $$'/etc/passwd'$$, '42501'),
 	('partitions(regclass)', $$'rights.t'$$, '42501'),
-	('recover(name,boolean)', $$'rights'$$, '42501'),
+	('recover(name,boolean,text)', $$'rights'$$, '42501'),
 	('"position"(regclass)', $$'rights.t'$$, '42501'),
 	('guard_deletes()', '', '42501'),
 	('guard_log()', '', '42501'),

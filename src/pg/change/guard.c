@@ -29,6 +29,7 @@
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/write/locks.h"
+#include "pg/write/witness.h"
 
 PG_FUNCTION_INFO_V1(bifang_guard_deletes);
 PG_FUNCTION_INFO_V1(bifang_guard_log);
@@ -201,5 +202,7 @@ bifang_guard_log(PG_FUNCTION_ARGS)
 	if (old_path != NULL && new_path != NULL && previous != NULL &&
 		strcmp(previous, column_of(data, data->tg_trigtuple, "metadata_location")) == 0)
 		check_successor(data, old_path, new_path);
+	if (new_path != NULL)
+		bifang_witness(column_of(data, data->tg_trigtuple, "table_uuid"), new_path);
 	return PointerGetDatum(NULL);
 }

@@ -34,6 +34,7 @@
 #include "pg/server/host.h"
 #include "pg/write/owner.h"
 #include "pg/write/table.h"
+#include "pg/write/witness.h"
 
 PG_FUNCTION_INFO_V1(bifang_adopt);
 
@@ -228,7 +229,10 @@ visit_table(void *arg, const BifangLakeTable *row)
 	if (t->look)
 		(void) is_there(t->a, row->metadata_location);
 	else
+	{
 		adopt_table(t->a, row);
+		bifang_witness_catch_up(row);
+	}
 	return true;
 }
 

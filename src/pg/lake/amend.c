@@ -14,6 +14,7 @@
 #include "pg/server/error.h"
 #include "pg/server/files.h"
 #include "pg/server/host.h"
+#include "pg/write/witness.h"
 
 #define TRIES 10
 
@@ -41,7 +42,7 @@ change_once(Oid relid, const BifangAmendment *what, bool *changed)
 	BIFANG_CHECK(bf_ice_load(arena, metadata_path, NULL, &after, &err), &err);
 	BIFANG_CHECK(bf_ice_can_commit(after, &err), &err);
 	t.row.uuid = t.uuid;
-	if (!bifang_catalog_move_pointer(&t.row, metadata_path))
+	if (!bifang_move_pointer(&t.row, metadata_path))
 		return false;
 	t.ice = after;
 	if (what->done != NULL)

@@ -49,6 +49,7 @@
 #include "pg/server/files.h"
 #include "pg/server/settings.h"
 #include "pg/write/modify.h"
+#include "pg/write/witness.h"
 
 PG_FUNCTION_INFO_V1(bifang_on_alter_columns);
 
@@ -652,7 +653,7 @@ change_once(const Node *command, const Columns *before, const Columns *now)
 			report_change(&a, &err);
 		bifang_remove_on_abort(metadata_path, 0);
 		a.t.row.uuid = a.t.uuid;
-		if (!bifang_catalog_move_pointer(&a.t.row, metadata_path))
+		if (!bifang_move_pointer(&a.t.row, metadata_path))
 			return false;
 	}
 	finish(&a);

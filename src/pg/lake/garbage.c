@@ -51,6 +51,7 @@
 #include "pg/write/locks.h"
 #include "pg/write/owner.h"
 #include "pg/write/table.h"
+#include "pg/write/witness.h"
 
 PG_FUNCTION_INFO_V1(bifang_remove_garbage);
 
@@ -486,6 +487,7 @@ sweep_table(void *arg, const BifangLakeTable *row)
 	{
 		bifang_orphan_offloads(row, t, sweep_orphan, keep_unknown, arg);
 		sweep_commits(arg, row, t);
+		bifang_witness_catch_up(row);
 	}
 	MemoryContextSwitchTo(old);
 	MemoryContextDelete(cxt);

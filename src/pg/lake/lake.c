@@ -45,6 +45,7 @@
 #include "pg/server/progress.h"
 #include "pg/write/locks.h"
 #include "pg/write/partition.h"
+#include "pg/write/witness.h"
 
 PG_FUNCTION_INFO_V1(bifang_commit);
 PG_FUNCTION_INFO_V1(bifang_settle);
@@ -410,7 +411,7 @@ commit_once(Oid relid, BifangCommitResult *result)
 					 &err);
 		bifang_remove_on_abort(metadata_path, 0);
 		c.t.row.uuid = c.t.uuid;
-		moved = bifang_catalog_move_pointer(&c.t.row, metadata_path);
+		moved = bifang_move_pointer(&c.t.row, metadata_path);
 		if (moved && deletes != NULL)
 			bifang_publish_end(deletes, metadata_path);
 	}

@@ -29,6 +29,7 @@
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/write/owner.h"
+#include "pg/write/witness.h"
 
 PG_FUNCTION_INFO_V1(bifang_on_drop_extension);
 
@@ -195,6 +196,7 @@ tell_table(void *arg, const BifangLakeTable *row)
 	m = bifang_mark_ours(m.uuid, row->ns, row->name);
 	m.metadata = strrchr(row->metadata_location, '/') + 1;
 	bifang_mark_write(dir, &m);
+	bifang_witness(m.uuid, row->metadata_location);
 	return true;
 }
 

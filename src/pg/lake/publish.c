@@ -23,6 +23,7 @@
 #include "pg/server/host.h"
 #include "pg/server/remove.h"
 #include "pg/write/modify.h"
+#include "pg/write/witness.h"
 
 typedef struct Writing
 {
@@ -245,7 +246,7 @@ bifang_publish_before_leaving(BifangLakeTable *row)
 									   &snapshot_id, &err),
 				 &err);
 	bifang_remove_on_abort(metadata_path, 0);
-	if (!bifang_catalog_move_pointer(&t.row, metadata_path))
+	if (!bifang_move_pointer(&t.row, metadata_path))
 		bifang_rows_refuse();
 	bifang_publish_end(p, metadata_path);
 	UnregisterSnapshot(snap);

@@ -4,7 +4,9 @@
  * For who comes back after DROP EXTENSION, lost the catalog, or brings directories from elsewhere.
  *
  *   table    a directory in the server's warehouse with a mark (pg/write/mark.h) of no catalog
- *            that lives; its metadata is the one that the mark names, else the newest
+ *            that lives; its metadata is the last that is known to be committed
+ *            (pg/write/witness.h). If there is a later one, either may lack rows that the other
+ *            has: the caller must name one, `force` or not
  *   ledgers  directories and offload files with that table's uuid; a ledger that is there in both
  *            forms is read from the file. All are closed. Offload files that a copy of the
  *            database put beside them are taken when that is gone and their numbers are free.
@@ -43,6 +45,7 @@
 #include "pg/server/remove.h"
 #include "pg/write/locks.h"
 #include "pg/write/owner.h"
+#include "pg/write/witness.h"
 
 PG_FUNCTION_INFO_V1(bifang_recover);
 
@@ -60,7 +63,8 @@ typedef struct Recovery
 	BifangOptions o;
 	const char *catalog;
 	bool force;
-	List *live; /* Live *, of any table */
+	const char *chosen; /* name of a metadata file, of any table; "" = none */
+	List *live;			/* Live *, of any table */
 } Recovery;
 
 /* A table that is being put together. */
@@ -309,52 +313,84 @@ has_uuid(void *arg, const BifangLakeTable *row)
 	return f->row.id == 0;
 }
 
-/* Of several metadata files with the highest number the one that was written last: a commit that a
- * crash ended is followed by another of its number. */
-static BfStatus
-find_youngest(Recovery *r, const Finding *f, const char **out, BfError *err)
+/* -1: it is no metadata file. */
+static int64
+version_of(const char *name)
+{
+	if (!pg_str_endswith(name, ".metadata.json") && !pg_str_endswith(name, ".metadata.json.gz"))
+		return -1;
+	return strtoi64(name + (name[0] == 'v'), NULL, 10);
+}
+
+static char *
+ask_for_choice(const List *names, int64 highest, const char *known)
+{
+	StringInfoData text;
+	ListCell *lc;
+
+	initStringInfo(&text);
+	foreach (lc, names)
+		if (version_of(lfirst(lc)) == highest)
+			appendStringInfo(&text, "%s \"%s\"", text.len == 0 ? "whether" : " or",
+							 bifang_shown(lfirst(lc)));
+	appendStringInfoString(&text, " was committed is not known");
+	if (known != NULL)
+		appendStringInfo(&text, "; \"%s\" was", bifang_shown(known));
+	appendStringInfoString(&text, "; say which file counts with metadata => 'its name'");
+	return text.data;
+}
+
+/* A name. With a problem it is the newest, whose numbers of ledgers are reserved, or NULL. */
+static const char *
+choose_metadata(const Recovery *r, Finding *f)
 {
 	List *names = bifang_names_in(psprintf("%s/metadata", f->dir));
+	const char *witnessed = bifang_witness_read(f->dir);
+	const char *known = NULL;
+	const char *newest = NULL;
+	int n = 0;
 	int64 highest = 0;
-	int64 latest = PG_INT64_MIN;
 	ListCell *lc;
 
 	foreach (lc, names)
-		if (pg_str_endswith(lfirst(lc), ".metadata.json"))
-			highest = Max(highest, strtoi64(lfirst(lc), NULL, 10));
-	foreach (lc, names)
 	{
-		const char *name = lfirst(lc);
-		BfIceTable *t;
+		char *name = lfirst(lc);
 
-		if (!pg_str_endswith(name, ".metadata.json") || strtoi64(name, NULL, 10) != highest)
+		if (version_of(name) < 0)
 			continue;
-		BF_TRY(bf_ice_load(r->arena, psprintf("%s/metadata/%s", f->dir, name), NULL, &t, err));
-		if (t->metadata->last_updated_ms >= latest)
-			*out = t->metadata_path;
-		latest = Max(latest, t->metadata->last_updated_ms);
+		if (strcmp(name, r->chosen) == 0)
+			return name;
+		if (strcmp(name, witnessed) == 0)
+			known = name;
+		if (version_of(name) >= highest)
+			newest = name;
+		highest = version_of(newest);
+		n++;
 	}
-	return *out != NULL ? BF_OK : BF_ERR_UNSUPPORTED;
+	/* A catalog that has taken leave knew that no later one counts. */
+	if (known != NULL && (version_of(known) == highest || strcmp(known, f->mark.metadata) == 0))
+		return known;
+	/* A table that was made, and no more. */
+	if (witnessed[0] == '\0' && highest == 0 && n == 1)
+		return newest;
+	f->problem =
+		n == 0 ? pstrdup("it has no metadata file") : ask_for_choice(names, highest, known);
+	return newest;
 }
 
 /* False: it can't be read as a table. */
 static bool
 find_metadata(Recovery *r, Finding *f)
 {
-	const char *path = NULL;
-	BfStatus status = BF_OK;
+	const char *name = choose_metadata(r, f);
+	const char *path;
 	BfIceTable *t;
 	BfError err = {0};
 
-	if (f->mark.metadata[0] != '\0' && strchr(f->mark.metadata, '/') == NULL)
-		path = psprintf("%s/metadata/%s", f->dir, f->mark.metadata);
-	else
-		status = bf_ice_find_metadata(r->arena, f->dir, &path, &err);
-	if (status == BF_ERR_UNSUPPORTED && r->force)
-		status = find_youngest(r, f, &path, &err);
-	if (status == BF_OK)
-		status = bf_ice_load(r->arena, path, NULL, &t, &err);
-	if (status != BF_OK)
+	if (name == NULL)
+		return false;
+	path = psprintf("%s/metadata/%s", f->dir, name);
+	if (bf_ice_load(r->arena, path, NULL, &t, &err) != BF_OK)
 	{
 		f->problem = psprintf("\"%s\": %s", bifang_shown(err.object), bifang_shown(err.text));
 		return false;
@@ -364,7 +400,7 @@ find_metadata(Recovery *r, Finding *f)
 		f->problem = psprintf("\"%s\" is of another table", bifang_shown(path));
 		return false;
 	}
-	if (f->mark.metadata[0] == '\0')
+	if (f->problem == NULL && strcmp(f->mark.metadata, name) != 0)
 		ereport(NOTICE, (errmsg("the last deletes in \"%s\" are not known", bifang_shown(f->dir)),
 						 errdetail("Rows that were deleted or updated after its last commit are "
 								   "back as they were.")));
@@ -450,15 +486,6 @@ write_rows(Recovery *r, Finding *f)
 	ListCell *lc;
 
 	Assert(f->problem == NULL && f->row.metadata_location != NULL && f->row.id == 0);
-	if (f->mark.metadata[0] == '\0')
-		ereport(
-			NOTICE,
-			(errmsg("whether the last change of lake table %s.%s was committed is not known",
-					f->row.ns, f->row.name),
-			 errdetail("\"%s\" is taken, with whatever it deletes.",
-					   bifang_shown(f->row.metadata_location)),
-			 errhint(
-				 "For the state before it, roll back, move that file away and recover again.")));
 	f->row.catalog = r->catalog;
 	bifang_catalog_insert_table(&f->row);
 	foreach (lc, f->ledgers)
@@ -612,7 +639,7 @@ recover_in(Recovery *r, const char *dir, int depth)
 Datum
 bifang_recover(PG_FUNCTION_ARGS)
 {
-	Recovery r = {.force = PG_GETARG_BOOL(1)};
+	Recovery r = {.force = PG_GETARG_BOOL(1), .chosen = text_to_cstring(PG_GETARG_TEXT_PP(2))};
 
 	InitMaterializedSRF(fcinfo, 0);
 	r.rsinfo = (ReturnSetInfo *) fcinfo->resultinfo;

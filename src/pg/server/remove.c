@@ -148,7 +148,8 @@ is_table_name(const char *name, size_t len)
 	for (int i = 0; i < (int) lengthof(made); i++)
 		if (ends_in(name, len, made[i]))
 			return true;
-	return strcmp(name, "version-hint.text") == 0 || strcmp(name, "_SUCCESS") == 0;
+	return strcmp(name, "version-hint.text") == 0 || strcmp(name, "_SUCCESS") == 0 ||
+		   strcmp(name, BIFANG_WITNESS_FILE) == 0 || strcmp(name, BIFANG_NEXT_WITNESS_FILE) == 0;
 }
 
 static bool

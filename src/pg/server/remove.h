@@ -38,6 +38,10 @@ extern size_t bifang_final_length(const char *name);
 #define BIFANG_VECTOR_FILE_SUFFIX ".puffin"
 extern bool bifang_is_data_file(const char *name);
 
+/* In a table's metadata (pg/write/witness.h). */
+#define BIFANG_WITNESS_FILE "_committed"
+#define BIFANG_NEXT_WITNESS_FILE "_committed.next"
+
 typedef enum BifangRemoveKind
 {
 	BIFANG_REMOVE_FILE,	  /* an offload file, a data file as above, or one of a table's metadata */

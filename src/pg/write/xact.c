@@ -9,6 +9,7 @@
 #include "pg/server/files.h"
 #include "pg/write/ledger.h"
 #include "pg/write/modify.h"
+#include "pg/write/witness.h"
 
 /* The transaction is being prepared: its outcome is no longer ours, so the files stay as they are
  * even when the backend fails from here on. */
@@ -28,6 +29,7 @@ end_all(BifangFate fate)
 	bifang_writers_end(fate);
 	bifang_modify_forget();
 	bifang_on_abort_end(fate == BIFANG_FATE_CUT);
+	bifang_witness_end(fate == BIFANG_FATE_KEEP);
 	handed_over = false;
 }
 
@@ -36,7 +38,10 @@ on_xact(XactEvent event, void *arg)
 {
 	switch (event)
 	{
-		case XACT_EVENT_PRE_COMMIT: make_durable(); break;
+		case XACT_EVENT_PRE_COMMIT:
+			make_durable();
+			bifang_witness_before_commit();
+			break;
 		case XACT_EVENT_PRE_PREPARE:
 			make_durable();
 			handed_over = true;
@@ -57,6 +62,8 @@ on_subxact(SubXactEvent event, SubTransactionId subid, SubTransactionId parent, 
 
 	if (event != SUBXACT_EVENT_COMMIT_SUB && !abort)
 		return;
+	if (abort)
+		bifang_witness_abort_sub(subid);
 	bifang_modify_end_sub(subid, parent, abort);
 	bifang_on_abort_end_sub(subid, parent, abort);
 	bifang_writers_end_sub(subid, parent, abort);

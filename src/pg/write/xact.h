@@ -4,6 +4,7 @@
  * Edges of the transaction's events:
  *   PRE_COMMIT, PRE_PREPARE   close full ledgers, sync every writer; an error here aborts
  *   COMMIT, PREPARE           forget the writers; after COMMIT files may stay open (log_cache.h)
+ *   COMMIT                    tell directories which metadata counts now (witness.h)
  *   ABORT                     cut what was written (best effort: the next writer cuts too), forget
  *   COMMIT_SUB                marks and writers pass to the parent
  *   ABORT_SUB                 writers opened inside are dropped with their locks; others go back to

@@ -21,7 +21,7 @@ sub garbage { return sql('SET bifang.garbage_grace = ' . ($_[0] // 0) . '; SELEC
 my $table = dirname(dirname(sql(q{SELECT metadata_location FROM bifang.tables WHERE foreign_table = 't'::regclass}) =~ s{^file://}{}r));
 my $live = $node->data_dir . '/bifang/live/' . sql('SELECT oid FROM pg_database WHERE datname = current_database()');
 
-sub metadata { return sort map { basename($_) } glob "$table/metadata/*"; }
+sub metadata { return sort map { basename($_) } grep { !/_committed$/ } glob "$table/metadata/*"; }
 
 # ---- commits ----
 

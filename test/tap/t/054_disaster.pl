@@ -13,9 +13,13 @@ $drill =~ s{/data/}{$dir/}g;
 # Steps of each table: a number of rows, a function of the table, or a statement. Rows with a negative i will be gone.
 my @parquet = qw(commit optimize);
 my @tables = (
+	caught_up => [ 'wal', 100, 'BEGIN', @parquet, "PREPARE TRANSACTION 'x'", "COMMIT PREPARED 'x'", 'SELECT bifang.remove_garbage()' ],
 	offloaded => [ 'wal', 100, qw(roll offload), 50, qw(roll commit offload), -5 ],
 	optimized => [ 'wal', 100, @parquet, 'BEGIN', 'DELETE FROM %', 'commit', "PREPARE TRANSACTION 'x'", "ROLLBACK PREPARED 'x'" ],
 	undecided => [ 'wal', 100, qw(commit crashed_commit crashed_commit optimize) ],
+	prepared => [ 'wal', 100, 'BEGIN', @parquet, "PREPARE TRANSACTION 'x'", "COMMIT PREPARED 'x'" ],
+	savepoint => [ 'wal', 100, 'BEGIN', @parquet, 'SAVEPOINT s', 'TRUNCATE %', 'commit', 'ROLLBACK TO s', 'COMMIT' ],
+	theirs => [ 'wal', 100, 'commit', 'their_commit' ],
 	segments => [ 'files', 1000, @parquet, 1000, 'commit', 1000, -5 ],
 	changed => [ 'wal', 100, @parquet, 100, 'DELETE FROM % WHERE i < 9', "UPDATE % SET s = 'new' WHERE i > 90", qw(roll commit offload),
 		'ALTER FOREIGN TABLE % ADD COLUMN more int' ],
@@ -32,7 +36,9 @@ sub statement
 	return "INSERT INTO $table SELECT g * sign($step), md5(random()::text) FROM generate_series(1, abs($step)) g;" if $step =~ /^-?\d+$/;
 	return "SELECT bifang.expire('$table', '0');" if $step eq 'expire';
 	return "BEGIN; SELECT bifang.roll('$table'), bifang.offload('$table'); PREPARE TRANSACTION 'x'; ROLLBACK PREPARED 'x';" if $step eq 'crashed_offload';
-	return "BEGIN; SELECT bifang.set_property('$table', 'lost', 'yes'); PREPARE TRANSACTION 'x'; ROLLBACK PREPARED 'x'; SELECT pg_sleep(0.01);" if $step eq 'crashed_commit';
+	return "BEGIN; SELECT bifang.set_property('$table', 'lost', 'yes'); PREPARE TRANSACTION 'x'; ROLLBACK PREPARED 'x';" if $step eq 'crashed_commit';
+	return "BEGIN; SELECT bifang.optimize('$table'); SELECT metadata_location AS next FROM bifang.iceberg_tables WHERE table_name = '$table' \\gset
+		PREPARE TRANSACTION 'x'; ROLLBACK PREPARED 'x'; UPDATE bifang.iceberg_tables SET metadata_location = :'next' WHERE table_name = '$table';" if $step eq 'their_commit';
 	return $step =~ /^[a-z]+$/ ? "SELECT bifang.$step('$table');" : "$step;" =~ s/%/$table/r;
 }
 
@@ -65,15 +71,17 @@ for my $table (@names)
 		join "\n", map { statement($table, $_) } @steps);
 }
 my $rows = rows($old, 'i > 0');
+is($old->safe_psql('postgres', "SET synchronous_commit = off; BEGIN; SELECT FROM bifang.set_property('offloaded', 'a', 'b');
+	SELECT pg_current_wal_insert_lsn() AS lsn \\gset\nCOMMIT; SELECT pg_current_wal_flush_lsn() > :'lsn'"), 't', 'what a directory is told is durable');
 $old->stop('immediate');
 
 my $new = cluster('new');
-my (undef, undef, $told) = outcome($new, join "\n", 'BEGIN;', (split /\n/, $drill)[ 0 .. 2 ], 'ROLLBACK');
-my ($doubtful) = $told =~ /public\.optimized was committed is not known\nDETAIL: +"(.*?)"/;
-ok(unlink($doubtful), 'the metadata of a DELETE that was rolled back is named, and can be taken away');
 my $said = $new->safe_psql('postgres', $drill);
-is(join(' ', $said =~ /^public\|(\w+)\|\d+\|\d+\|$/mg), 'changed offloaded optimized released segments undecided', 'tables that are whole');
-like($said, qr/^public\|undecided\|\|\|.*have the same version/m, 'one of them only by force');
+is(join(' ', $said =~ /^public\|(\w+)\|\d+\|\d+\|$/mg), 'caught_up changed offloaded released savepoint segments theirs undecided', 'tables that are whole');
+is(join(' ', $said =~ /^public\|(\w+)\|\|\|.*was committed is not known/mg), 'optimized prepared optimized prepared', 'force does not guess what was committed');
+$new->safe_psql('postgres', join('', map { "SELECT bifang.recover('lake', metadata => '$_');" }
+	$said =~ /^public\|optimized\|.*; "(.*?)" was;/m, $said =~ /^public\|prepared\|.*whether "(.*?)"/m)
+	. 'IMPORT FOREIGN SCHEMA public LIMIT TO (optimized, prepared) FROM SERVER lake INTO public; SELECT bifang.adopt()');
 is(join(' ', $said =~ /^public\|(\w+)\|\|\|.*which the lake names, is not there/mg), 'cut lacking', 'others are told of');
 is(join(' ', $said =~ /^public\|(\w+)\|\d+\|(\d+)\|(\d+) entries .* are gone/mg), 'cut 50 4 lacking 0 7', 'and taken by force');
 like($said, qr/\n\d+\z/, 'check finds nothing');

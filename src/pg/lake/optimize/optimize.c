@@ -34,6 +34,7 @@
 #include "pg/server/files.h"
 #include "pg/server/host.h"
 #include "pg/server/progress.h"
+#include "pg/write/witness.h"
 
 PG_FUNCTION_INFO_V1(bifang_optimize);
 
@@ -169,7 +170,7 @@ commit_passes(Optimize *o)
 		if (o->request->rewrite != BF_REWRITE_NONE)
 			compact(o);
 		o->t.row.uuid = o->t.uuid;
-		if (o->snapshot_id == -1 || bifang_catalog_move_pointer(&o->t.row, o->metadata_path))
+		if (o->snapshot_id == -1 || bifang_move_pointer(&o->t.row, o->metadata_path))
 			return;
 		snap = RegisterSnapshot(bifang_work_snapshot());
 		bifang_table_open(o->relid, snap, CurrentMemoryContext, &o->t);

@@ -1,0 +1,156 @@
+/*
+ * pg/write/witness.c: see witness.h.
+ */
+#include "pg/write/witness.h"
+
+#include "access/xact.h"
+#include "utils/memutils.h"
+
+#include "io/source.h"
+#include "pg/server/error.h"
+#include "pg/server/host.h"
+#include "pg/server/remove.h"
+#include "pg/write/owner.h"
+
+typedef struct Due
+{
+	SubTransactionId subid;
+	const char *dir;
+	const char *path;
+	const char *next;
+	const char *text;
+} Due;
+
+/* In TopTransactionContext, oldest first. */
+static List *due = NIL;
+
+static char *
+table_dir_of(const char *metadata_path)
+{
+	char *dir = pstrdup(metadata_path);
+
+	Assert(dir[0] == '/');
+	get_parent_directory(dir);
+	get_parent_directory(dir);
+	return dir;
+}
+
+static void
+say_at_commit(const char *table_uuid, const char *table_dir, const char *text)
+{
+	MemoryContext old;
+	Due *d;
+
+	if (table_uuid == NULL || bifang_owner_of(table_dir, table_uuid) != BIFANG_OWNER_OURS)
+		return;
+	old = MemoryContextSwitchTo(TopTransactionContext);
+	d = palloc(sizeof *d);
+	d->subid = GetCurrentSubTransactionId();
+	d->dir = psprintf("%s/metadata", table_dir);
+	d->path = psprintf("%s/" BIFANG_WITNESS_FILE, d->dir);
+	d->next = psprintf("%s/" BIFANG_NEXT_WITNESS_FILE, d->dir);
+	d->text = pstrdup(text);
+	due = lappend(due, d);
+	MemoryContextSwitchTo(old);
+}
+
+void
+bifang_witness(const char *table_uuid, const char *metadata_path)
+{
+	say_at_commit(table_uuid, table_dir_of(metadata_path), strrchr(metadata_path, '/') + 1);
+}
+
+bool
+bifang_move_pointer(const BifangLakeTable *row, const char *metadata_path)
+{
+	if (!bifang_catalog_move_pointer(row, metadata_path))
+		return false;
+	bifang_witness(row->uuid, metadata_path);
+	return true;
+}
+
+void
+bifang_witness_catch_up(const BifangLakeTable *row)
+{
+	const char *path = row->metadata_location;
+
+	if (strcmp(bifang_witness_read(table_dir_of(path)), strrchr(path, '/') + 1) != 0)
+		bifang_witness(row->uuid, path);
+}
+
+const char *
+bifang_witness_read(const char *table_dir)
+{
+	BfArena *arena = bifang_arena(CurrentMemoryContext, "witness", BIFANG_ARENA_MAX_METADATA);
+	const char *path = psprintf("%s/metadata/" BIFANG_WITNESS_FILE, table_dir);
+	const char *text = "";
+	BfError err = {0};
+	BfView bytes;
+	BfStatus status = bf_source_read_all(arena, path, MAXPGPATH, NULL, &bytes, &err);
+
+	if (status == BF_ERR_CANCEL)
+		bifang_report(&err);
+	if (status == BF_OK && bytes.len > 0)
+		text = pnstrdup((const char *) bytes.ptr, bytes.len);
+	bifang_arena_free(arena);
+	return text;
+}
+
+/* A commit record that is flushed, whatever synchronous_commit says. It stands behind those of all
+ * transactions whose pointers this one has seen. */
+void
+bifang_witness_before_commit(void)
+{
+	if (due == NIL)
+		return;
+	(void) GetTopTransactionId();
+	ForceSyncCommit();
+}
+
+/* Of two that do this at once the older may win, or leave the file empty: both only say less. */
+static BfStatus
+replace(const Due *d, BfError *err)
+{
+	const BfHost *host = bifang_host();
+	BfStatus status;
+	int file;
+
+	Assert(d->dir[0] == '/');
+	BF_TRY(host->unlink(host, d->next, err));
+	BF_TRY(host->open(host, d->next, BF_OPEN_CREATE_NEW, &file, err));
+	status = host->write_at(host, file, 0, d->text, strlen(d->text), err);
+	if (status == BF_OK)
+		status = host->sync(host, file, err);
+	host->close(host, file);
+	BF_TRY(status);
+	BF_TRY(host->rename(host, d->next, d->path, err));
+	return host->sync_dir(host, d->dir, err);
+}
+
+void
+bifang_witness_end(bool committed)
+{
+	List *all = committed ? due : NIL;
+	ListCell *lc;
+
+	due = NIL;
+	foreach (lc, all)
+	{
+		const Due *d = lfirst(lc);
+		const ListCell *later = lnext(all, lc);
+		BfError err = {0};
+
+		if (later != NULL && strcmp(((Due *) lfirst(later))->dir, d->dir) == 0)
+			continue;
+		if (replace(d, &err) != BF_OK)
+			bifang_warn(LOG, &err);
+	}
+}
+
+/* Those inside of it have higher numbers. */
+void
+bifang_witness_abort_sub(SubTransactionId subid)
+{
+	while (due != NIL && ((Due *) llast(due))->subid >= subid)
+		due = list_delete_last(due);
+}

@@ -1,0 +1,33 @@
+/*
+ * pg/write/witness.h: the file that says which metadata of a table is known to be committed.
+ *
+ * A metadata file is written before its transaction commits, so without the catalog it proves
+ * nothing. `metadata/_committed` holds the name of one, and is replaced only after the commit that
+ * made it current is durable. It may therefore be behind, never ahead: after a crash between the
+ * two, COMMIT PREPARED or a write that failed, until the table's next commit or remove_garbage().
+ * Of files with a higher number nobody can tell, and recover() asks.
+ *
+ * Only who owns the directory (owner.h) writes it. No query reads it.
+ */
+#ifndef BIFANG_PG_WRITE_WITNESS_H
+#define BIFANG_PG_WRITE_WITNESS_H
+
+#include "postgres.h"
+
+#include "pg/catalog/tables.h"
+
+/* The catalog's pointer has come to stand at this file: it is told when the transaction commits. */
+extern void bifang_witness(const char *table_uuid, const char *metadata_path);
+/* bifang_catalog_move_pointer(), witnessed. */
+extern bool bifang_move_pointer(const BifangLakeTable *row, const char *metadata_path);
+/* For a pointer that stands: costs a write only where the file says something else. */
+extern void bifang_witness_catch_up(const BifangLakeTable *row);
+/* What it says in a table's directory; palloc'd. "" = nothing. */
+extern const char *bifang_witness_read(const char *table_dir);
+
+/* For the transaction's callbacks (xact.c); the last two raise nothing. */
+extern void bifang_witness_before_commit(void);
+extern void bifang_witness_end(bool committed);
+extern void bifang_witness_abort_sub(SubTransactionId subid);
+
+#endif
