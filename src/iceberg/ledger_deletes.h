@@ -2,7 +2,7 @@
  * iceberg/ledger_deletes.h: which entries of ledgers are deleted, as the lake has it.
  *
  * Iceberg's deletes are about positions in files, and logical files merge. So a ledger has one
- * deletion vector of entry numbers, in metadata/deleted-<number>.puffin, which each commit that
+ * deletion vector of entry numbers, in metadata/_deleted-<number>.puffin, which each commit that
  * deletes more of it replaces. A text names them:
  *
  *     list = [ item *( ";" item ) ]                 ledgers ascend
@@ -18,7 +18,7 @@
 #include "iceberg/table.h"
 
 #define BF_ICE_DELETED_ENTRIES "bifang.deleted-entries"
-#define BF_ICE_LEDGER_VECTOR_PREFIX "deleted-"
+#define BF_ICE_LEDGER_VECTOR_PREFIX "_deleted-"
 #define BF_ICE_LEDGER_VECTOR_SUFFIX ".puffin"
 
 typedef struct BfIceLedgerVector

@@ -114,6 +114,17 @@ def take_turns(version):
         check("our defaults", theirs(f"SELECT DISTINCT d, unix_seconds(at), hex(b) FROM {t}"), ["1.50|60|7A"])
 
 
+def remove_orphans():
+    """All files are old, and one is nobody's."""
+    ours("INSERT INTO first VALUES (1)", "SELECT bifang.commit('first'), bifang.optimize('first')", "INSERT INTO first VALUES (2), (3)",
+         "DELETE FROM first WHERE id = 2", "SELECT bifang.commit('first'), bifang.roll('first'), bifang.offload('first')")
+    table = f"{LAKE}/public/first"
+    open(f"{table}/data/stray", "w").close()
+    subprocess.run(["find", table, "-exec", "touch", "-d", "2020-01-01", "{}", "+"], check=True)
+    check("orphans", [os.path.basename(path) for path in theirs("CALL system.remove_orphan_files('public.first')")], ["stray"])
+    check("rows without orphans", ours("SELECT id FROM first ORDER BY id", "SELECT * FROM bifang.check('first')"), ["1", "3"])
+
+
 os.umask(0)
 shutil.rmtree(LAKE, ignore_errors=True)
 os.mkdir(LAKE)
@@ -121,6 +132,7 @@ ours("DROP DATABASE IF EXISTS turns", "CREATE DATABASE turns", db="postgres")
 ours("CREATE EXTENSION bifang_fdw", f"CREATE SERVER lake FOREIGN DATA WRAPPER bifang_fdw OPTIONS (warehouse '{LAKE}')",
      "CREATE FOREIGN TABLE first (id int) SERVER lake")
 SPARK = start_spark()
+remove_orphans()
 for format_version in 2, 3:
     try:
         take_turns(format_version)

@@ -10,7 +10,7 @@
  *                                write.metadata.delete-after-commit.enabled says that they go
  *   snap-<id>-1-<uuid>.avro      when no snapshot names it
  *   <uuid>-m0.avro               when no manifest list of any snapshot names it
- *   deleted-<number>.puffin      when neither the table nor a snapshot has it as a ledger's vector
+ *   _deleted-<number>.puffin     when neither the table nor a snapshot has it as a ledger's vector
  *   any of these, unfinished     with the ".tmp.<digits>" of io/publish.h
  *
  * The same goes for lists and manifests of snapshots that have expired.

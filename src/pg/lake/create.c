@@ -367,8 +367,14 @@ purge_table(const BifangOptions *o, const BifangLakeTable *row, const BfIceTable
 	UnregisterSnapshot(snap);
 	/* Not the directory as a whole: what else somebody keeps there is not ours. */
 	for (int i = 0; i < (int) lengthof(bifang_table_subdirs); i++)
-		bifang_catalog_insert_garbage(psprintf("%s/%s", t->location.found, bifang_table_subdirs[i]),
-									  true, "table dropped");
+	{
+		const char *part = psprintf("%s/%s", t->location.found, bifang_table_subdirs[i]);
+		BifangFileId id;
+
+		if (strcmp(bifang_table_subdirs[i], BIFANG_OLD_OFFLOAD_DIR) != 0 ||
+			bifang_file_id(part, &id))
+			bifang_catalog_insert_garbage(part, true, "table dropped");
+	}
 }
 
 /* Whoever takes the directory up again must not find the rows that were deleted. */

@@ -87,7 +87,7 @@ only_owner(void *arg, const char *name, BfPathKind kind, BfError *err)
 
 	(void) kind;
 	(void) err;
-	*only &= strcmp(name, BIFANG_OWNER_FILE) == 0;
+	*only &= strcmp(name, BIFANG_OWNER_FILE) == 0 || strcmp(name, BIFANG_OLD_OWNER_FILE) == 0;
 	return BF_OK;
 }
 
@@ -101,6 +101,7 @@ remove_table_directory(const char *dir)
 
 	Assert(dir[0] == '/' && dir[1] != '\0');
 	if (host->list(host, dir, only_owner, &only, &err) == BF_OK && only &&
+		host->unlink(host, psprintf("%s/" BIFANG_OLD_OWNER_FILE, dir), &err) == BF_OK &&
 		host->unlink(host, psprintf("%s/" BIFANG_OWNER_FILE, dir), &err) == BF_OK &&
 		host->rmdir(host, dir, &err) == BF_OK &&
 		host->sync_dir(host, bifang_parent_of(dir), &err) == BF_OK)
@@ -338,7 +339,10 @@ bifang_orphan_offloads(const BifangLakeTable *row, const BfIceTable *t, BifangOr
 	Search s = {".bfo", false, NULL, visit, unknown, arg, bf_ice_released(t->metadata)};
 
 	if (bifang_table_is_own(t) && bifang_table_may_remove(t, row->metadata_location))
+	{
 		search(&s, bifang_table_offload_dir(t));
+		search(&s, psprintf("%s/" BIFANG_OLD_OFFLOAD_DIR, t->location.found));
+	}
 }
 
 /* A file of the queue that no snapshot of this cluster can lead to any more. */

@@ -9,10 +9,12 @@
 #include "nodes/pg_list.h"
 
 #include "base/arena.h"
+#include "pg/server/remove.h"
 
 /* What a table's directory is made of. Removing the last of them removes the directory, too, unless
  * something else is in it. */
-static const char *const bifang_table_subdirs[] = {"data", "offload", "metadata"};
+static const char *const bifang_table_subdirs[] = {"data", BIFANG_OFFLOAD_DIR,
+												   BIFANG_OLD_OFFLOAD_DIR, "metadata"};
 
 /* The directories that ledgers of this database are in, or may be: the default one, those of
  * servers, and wherever `ledgers` are. */

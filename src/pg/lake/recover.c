@@ -221,6 +221,14 @@ attempt_of(const char *path)
 	return dash == NULL ? 0 : strtoi64(dash + 1, NULL, 10);
 }
 
+/* Attempts are counted anew in each directory, and directories are read oldest first. */
+static bool
+is_earlier(const char *path, const char *taken)
+{
+	return strcmp(bifang_parent_of(path), bifang_parent_of(taken)) == 0 &&
+		   attempt_of(path) < attempt_of(taken);
+}
+
 /* A copy of a ledger that is there as a directory too counts when it is whole. Another database
  * that had the table (`of`) gave numbers, too, to ledgers of its own. */
 static void
@@ -247,9 +255,9 @@ add_offload(Recovery *r, Finding *f, int64 id, const char *path, const char *of)
 		return;
 	}
 	n = bf_offload_info(file)->n_entries;
-	if (l != NULL && (l->state == BIFANG_LEDGER_OFFLOADED
-						  ? of != NULL || attempt_of(path) < attempt_of(l->offload_path)
-						  : l->end_entry > n))
+	if (l != NULL &&
+		(l->state == BIFANG_LEDGER_OFFLOADED ? of != NULL || is_earlier(path, l->offload_path)
+											 : l->end_entry > n))
 		return;
 	if (l == NULL)
 		l = add_without_bytes(r, f, id);
@@ -276,7 +284,7 @@ database_of_directory(const char *name)
 	return bifang_owner_lives(&m) ? NULL : origin;
 }
 
-/* The table's own first. `of`: the database that they are of, NULL = its own. */
+/* `of`: the database that they are of, NULL = the table's own. */
 static void
 add_offloads(Recovery *r, Finding *f, const char *dir, const char *of)
 {
@@ -292,13 +300,26 @@ add_offloads(Recovery *r, Finding *f, const char *dir, const char *of)
 		if (id >= f->released && bifang_final_length(name) == strlen(name))
 			add_offload(r, f, id, psprintf("%s/%s", dir, name), of);
 	}
-	foreach (lc, names)
-	{
-		const char *other = of == NULL ? database_of_directory(lfirst(lc)) : NULL;
+}
 
-		if (other != NULL)
-			add_offloads(r, f, psprintf("%s/%s", dir, (char *) lfirst(lc)), other);
-	}
+/* The table's own first. */
+static void
+add_all_offloads(Recovery *r, Finding *f)
+{
+	const char *dirs[] = {psprintf("%s/" BIFANG_OLD_OFFLOAD_DIR, f->dir),
+						  psprintf("%s/" BIFANG_OFFLOAD_DIR, f->dir)};
+	ListCell *lc;
+
+	for (int i = 0; i < (int) lengthof(dirs); i++)
+		add_offloads(r, f, dirs[i], NULL);
+	for (int i = 0; i < (int) lengthof(dirs); i++)
+		foreach (lc, bifang_names_in(dirs[i]))
+		{
+			const char *other = database_of_directory(lfirst(lc));
+
+			if (other != NULL)
+				add_offloads(r, f, psprintf("%s/%s", dirs[i], (char *) lfirst(lc)), other);
+		}
 }
 
 /* Tables -------------------------------------------------------------------------------------- */
@@ -563,7 +584,7 @@ recover_table(Recovery *r, const char *dir, const BifangMark *mark)
 	else if (find_metadata(r, &f))
 	{
 		add_live(r, &f);
-		add_offloads(r, &f, psprintf("%s/offload", dir), NULL);
+		add_all_offloads(r, &f);
 		for (int32_t i = 0; i < f.plan->covered.n && f.problem == NULL; i++)
 			close_gap(r, &f, f.plan->covered.items[i].ledger_id, &f.plan->covered.items[i].ranges);
 		if (f.released > 0)

@@ -3,8 +3,9 @@
  *
  *   data/bifang-*         made here, finished or not
  *   others below data/    that a manifest has which is left over itself: they were the table's.
- * What no manifest ever named may be anybody's, and stays metadata/             commits.c offload/
- * of ledgers that were released
+ *                         What no manifest ever named may be anybody's, and stays
+ *   metadata/             commits.c
+ *   _offload/, offload/   of ledgers that were released
  *
  * The first two go unless a live entry has their name, in whatever directory. Manifests are read,
  * the newest snapshot's first, until every one of them was found. With the property gc.enabled =
@@ -237,9 +238,8 @@ data_files(const BfIceTable *t, const List *of_commits)
 }
 
 static List *
-offload_files(const BfIceTable *t)
+offload_files(const BfIceTable *t, const char *dir)
 {
-	const char *dir = bifang_table_offload_dir(t);
 	int64 released = bf_ice_released(t->metadata);
 	List *names = released > 0 && is_reached_directly(t, dir) ? bifang_names_if_readable(dir) : NIL;
 	List *result = NIL;
@@ -264,7 +264,9 @@ bifang_unnamed_files(const BifangLakeTable *row, const BfIceTable *t)
 
 	if (!bifang_table_may_remove(t, row->metadata_location))
 		return NIL;
-	result = offload_files(t);
+	result =
+		list_concat(offload_files(t, bifang_table_offload_dir(t)),
+					offload_files(t, psprintf("%s/" BIFANG_OLD_OFFLOAD_DIR, t->location.found)));
 	if (bf_ice_property_bool(t->metadata, "gc.enabled", true))
 		result = list_concat(result, data_files(t, of_commits));
 	return list_concat(result, of_commits);

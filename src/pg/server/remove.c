@@ -18,7 +18,6 @@
 #define DEPTH_MAX 32
 #define UUID_CHARACTERS 36
 #define TMP_DIGITS 16
-#define MARK "table" /* pg/write/mark.h */
 
 /* Identity ------------------------------------------------------------------------------------ */
 
@@ -123,6 +122,14 @@ bifang_is_data_file(const char *found)
 }
 
 static bool
+is_mark(const char *name, size_t len)
+{
+	const char *mark = len == strlen(BIFANG_OWNER_FILE) ? BIFANG_OWNER_FILE : BIFANG_OLD_OWNER_FILE;
+
+	return len == strlen(mark) && memcmp(name, mark, len) == 0;
+}
+
+static bool
 is_ledger_name(const char *name, size_t len)
 {
 	static const char *const segment[] = {".log", ".index", ".timeindex"};
@@ -134,8 +141,7 @@ is_ledger_name(const char *name, size_t len)
 			if (suffix + strlen(segment[i]) == name + len &&
 				strncmp(suffix, segment[i], strlen(segment[i])) == 0)
 				return true;
-	return (len == 11 && memcmp(name, "schema.json", 11) == 0) ||
-		   (len == strlen(MARK) && memcmp(name, MARK, len) == 0);
+	return (len == 11 && memcmp(name, "schema.json", 11) == 0) || is_mark(name, len);
 }
 
 /* What Iceberg's writers and we make in a table's directories. */
@@ -228,7 +234,7 @@ remove_entries(Removal *r, DIR *d, const char *path, int depth)
 				return;
 			if (strcmp(e->d_name, ".") == 0 || strcmp(e->d_name, "..") == 0)
 				continue;
-			if (r->kind == BIFANG_REMOVE_LEDGER && strcmp(e->d_name, MARK) == 0)
+			if (r->kind == BIFANG_REMOVE_LEDGER && is_mark(e->d_name, strlen(e->d_name)))
 			{
 				marked = true;
 				continue;
@@ -239,7 +245,10 @@ remove_entries(Removal *r, DIR *d, const char *path, int depth)
 		again = again && r->first.code == BF_OK && r->out->kept == kept;
 	}
 	if (marked && r->first.code == BF_OK && r->out->kept == kept && sync_removals(r, path))
-		remove_entry(r, dirfd(d), path, MARK, depth);
+	{
+		remove_entry(r, dirfd(d), path, BIFANG_OLD_OWNER_FILE, depth);
+		remove_entry(r, dirfd(d), path, BIFANG_OWNER_FILE, depth);
+	}
 }
 
 static void

@@ -38,6 +38,12 @@ extern size_t bifang_final_length(const char *name);
 #define BIFANG_VECTOR_FILE_SUFFIX ".puffin"
 extern bool bifang_is_data_file(const char *name);
 
+/* What is ours and in no manifest has a name that Iceberg's search for orphan files passes over.
+ * The old ones are those of version 0.1. */
+#define BIFANG_OWNER_FILE "_table" /* pg/write/mark.h */
+#define BIFANG_OLD_OWNER_FILE "table"
+#define BIFANG_OFFLOAD_DIR "_offload"
+#define BIFANG_OLD_OFFLOAD_DIR "offload"
 /* In a table's metadata (pg/write/witness.h). */
 #define BIFANG_WITNESS_FILE "_committed"
 #define BIFANG_NEXT_WITNESS_FILE "_committed.next"

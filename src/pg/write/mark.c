@@ -94,6 +94,23 @@ bifang_mark_ours(const char *uuid, const char *ns, const char *name)
 }
 
 void
+bifang_mark_rename(const char *dir)
+{
+	const BfHost *host = bifang_host();
+	const char *old = psprintf("%s/" BIFANG_OLD_OWNER_FILE, dir);
+	BfPathInfo info;
+	BfError err = {0};
+	BfStatus status;
+
+	BIFANG_CHECK(host->stat(host, old, &info, &err), &err);
+	if (info.kind != BF_PATH_FILE)
+		return;
+	status = host->rename(host, old, psprintf("%s/" BIFANG_OWNER_FILE, dir), &err);
+	if (status != BF_OK && status != BF_ERR_NOTFOUND) /* another was quicker */
+		bifang_report(&err);
+}
+
+void
 bifang_mark_write(const char *dir, const BifangMark *m)
 {
 	const BfHost *host = bifang_host();
@@ -106,6 +123,7 @@ bifang_mark_write(const char *dir, const BifangMark *m)
 	BIFANG_CHECK(host->stat(host, dir, &info, &err), &err);
 	if (info.kind == BF_PATH_DIR)
 	{
+		bifang_mark_rename(dir);
 		BIFANG_CHECK(host->unlink(host, path, &err), &err);
 		BIFANG_CHECK(bf_publish_bytes(arena, path, text, strlen(text), &err), &err);
 	}
@@ -220,6 +238,23 @@ take_line(BifangMark *m, const char *line)
 		m->name = decoded(line + 5);
 }
 
+/* It may be renamed between the first two tries. */
+static BfStatus
+read_bytes(BfArena *a, const char *dir, BfView *bytes, BfError *err)
+{
+	static const char *const names[] = {BIFANG_OWNER_FILE, BIFANG_OLD_OWNER_FILE,
+										BIFANG_OWNER_FILE};
+	BfStatus status = BF_ERR_NOTFOUND;
+
+	for (int i = 0; status == BF_ERR_NOTFOUND && i < (int) lengthof(names); i++)
+	{
+		bf_error_clear(err);
+		status = bf_source_read_all(a, psprintf("%s/%s", dir, names[i]), MARK_BYTES_MAX, NULL,
+									bytes, err);
+	}
+	return status;
+}
+
 BifangMarkState
 bifang_mark_read(const char *dir, BifangMark *out)
 {
@@ -228,8 +263,7 @@ bifang_mark_read(const char *dir, BifangMark *out)
 	char *line;
 	BfError err = {0};
 	BfView bytes;
-	BfStatus status = bf_source_read_all(arena, psprintf("%s/" BIFANG_OWNER_FILE, dir),
-										 MARK_BYTES_MAX, NULL, &bytes, &err);
+	BfStatus status = read_bytes(arena, dir, &bytes, &err);
 
 	*out = (BifangMark){
 		.catalog_id = "", .ns = "", .name = "", .end = {.entry = -1}, .lost = "", .metadata = ""};

@@ -1,7 +1,7 @@
 /*
  * pg/write/mark.h: the file that says whose a directory is.
  *
- * Whoever makes a ledger's directory, or a lake table's, writes the file `table` into it:
+ * Whoever makes a ledger's directory, or a lake table's, writes the file `_table` into it:
  *
  *   <uuid of the table>
  *   <system identifier>/<oid of the database>
@@ -14,7 +14,8 @@
  * is gone metadata <name of a file>   of a table, likewise: its current metadata
  *
  * Lines of the second kind may be missing, in files of older versions, and others may come: readers
- * pass over what they don't know. Written as a whole by rename, durable.
+ * pass over what they don't know. Written as a whole by rename, durable. Version 0.1 called it
+ * `table`, which is read too, and renamed by the first who claims the directory.
  */
 #ifndef BIFANG_PG_WRITE_MARK_H
 #define BIFANG_PG_WRITE_MARK_H
@@ -22,8 +23,7 @@
 #include "postgres.h"
 
 #include "log/writer.h"
-
-#define BIFANG_OWNER_FILE "table"
+#include "pg/server/remove.h"
 
 typedef struct BifangMark
 {
@@ -61,6 +61,8 @@ extern BifangMark bifang_mark_ours(const char *uuid, const char *ns, const char 
 extern char *bifang_mark_text(const BifangMark *m);
 /* In place of what is there. A directory that isn't there is left so. */
 extern void bifang_mark_write(const char *dir, const BifangMark *m);
+/* Gives a mark of version 0.1 the name of today, if there is one. */
+extern void bifang_mark_rename(const char *dir);
 /* The greatest number of a ledger that a catalog of this database had when it was dropped: ledgers
  * that come back keep their numbers. 0 = there was none, or it did not say. */
 extern int64 bifang_mark_last_ledger(void);

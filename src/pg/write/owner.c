@@ -142,7 +142,9 @@ bifang_owner_claim(const char *dir, const BifangMark *ours)
 			/* Its catalog was to be dropped and was not: what it said then is not so any more. */
 			if (bifang_mark_has_left(&m))
 				bifang_mark_write(dir, ours);
-			else if (stated && strlen(dir) < sizeof known.dir)
+			else if (!stated)
+				bifang_mark_rename(dir);
+			else if (strlen(dir) < sizeof known.dir)
 			{
 				strlcpy(known.dir, dir, sizeof known.dir);
 				known.mark = before;

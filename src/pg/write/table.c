@@ -220,10 +220,10 @@ bifang_table_offload_dir(const BfIceTable *t)
 	if (state == BIFANG_MARK_READ
 			? bifang_owner_by(&m, t->location.found, t->metadata->uuid) == BIFANG_OWNER_OURS
 			: bifang_table_is_own(t))
-		return psprintf("%s/offload", t->location.found);
+		return psprintf("%s/" BIFANG_OFFLOAD_DIR, t->location.found);
 	sub = pstrdup(bifang_catalog_origin());
 	*strchr(sub, '/') = '-';
-	return psprintf("%s/offload/%s", t->location.found, sub);
+	return psprintf("%s/" BIFANG_OFFLOAD_DIR "/%s", t->location.found, sub);
 }
 
 static bool

@@ -120,20 +120,20 @@ like(with("UPDATE bifang.ledger SET offload_path = '$bfo' , state = 'f' WHERE le
 like(with("UPDATE bifang.ledger SET state = 't' WHERE ledger_id = $closed"), qr/lost: entries 0-4999 were trimmed/, 'a ledger trimmed too early');
 
 # Left-overs.
-my $table_dir = $bfo =~ s{/offload/.*}{}r;
-append_to_file("$table_dir/offload/$closed.bfo", 'x');
+my $table_dir = $bfo =~ s{/_offload/.*}{}r;
+append_to_file("$table_dir/_offload/$closed.bfo", 'x');
 is(found(), 'notice: orphan: nothing names it', 'an offload file that nothing names');
 sql('SELECT bifang.remove_garbage()');
-ok(!-e "$table_dir/offload/$closed.bfo", 'is removed');
+ok(!-e "$table_dir/_offload/$closed.bfo", 'is removed');
 # One that was not finished: nobody has the ledger, so nobody is at it.
-my $unfinished = "$table_dir/offload/$closed.bfo.tmp.0123456789abcdef";
+my $unfinished = "$table_dir/_offload/$closed.bfo.tmp.0123456789abcdef";
 append_to_file($unfinished, 'x');
 is(found(), 'notice: orphan: nothing names it', 'an offload file that was not finished');
 sql('SELECT bifang.remove_garbage()');
 ok(!-e $unfinished, 'is removed');
 my $stray = (sql('SELECT last_value + 1 FROM bifang.ledger_id_seq'));
 # Of a ledger without a row: what was not finished nobody ever had, of the rest nobody knows.
-my $rowless = "$table_dir/offload/$stray.bfo";
+my $rowless = "$table_dir/_offload/$stray.bfo";
 append_to_file("$rowless.tmp.0123456789abcdef", 'x');
 is(found(), 'notice: orphan: nothing names it', 'an unfinished offload file without a ledger');
 sql('SELECT bifang.remove_garbage()');
@@ -147,7 +147,7 @@ unlink $rowless or die $!;
 my $live = $log =~ s{/[^/]*/[^/]*$}{}r;
 mkdir("$live/$stray");
 append_to_file("$live/$stray/00000000000000000000.log", 'x');
-append_to_file("$live/$stray/table", slurp_file("$live/$open/table"));
+append_to_file("$live/$stray/_table", slurp_file("$live/$open/_table"));
 is(found(), 'notice: orphan: nothing names it', 'a ledger that nothing names');
 sql('SELECT bifang.remove_garbage()');
 ok(!-e "$live/$stray", 'is removed');

@@ -116,7 +116,7 @@ my $removed = first_call('unlink', qr{/live/}, @calls);
 cmp_ok($offloaded, '>=', 0, 'offloaded');
 cmp_ok($removed, '>', $offloaded, "and the ledger's files removed");
 is(scalar(grep { $calls[$_][0] eq 'wal' } $offloaded .. $removed) > 0, 1, 'but not before WAL is written out that says why');
-my $mark = last_call('unlink', qr{/live/.*/table$}, @calls);
+my $mark = last_call('unlink', qr{/live/.*/_table$}, @calls);
 is("@{[ map { $_->[0] } @calls[ $mark - 1 .. $mark + 2 ] ]}", 'syncdir unlink rmdir syncdir', 'what says whose they are goes last, also on the disk');
 
 # Power fails ------------------------------------------------------------------------------------------------------

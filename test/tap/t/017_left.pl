@@ -111,7 +111,7 @@ sql("INSERT INTO p VALUES (1, 1, 'x')");
 $stray += 5;
 mkdir("$live/$stray");
 append_to_file("$live/$stray/00000000000000000000.log", 'x');
-append_to_file("$live/$stray/table", slurp_file(ledger_dir('p') . '/table'));
+append_to_file("$live/$stray/_table", slurp_file(ledger_dir('p') . '/_table'));
 is(found('t'), 'nothing', 'an orphan of another table');
 is(found('p'), 'notice: orphan: nothing names it', 'is that table\'s');
 sql('SELECT bifang.remove_garbage()');

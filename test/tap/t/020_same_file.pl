@@ -71,7 +71,7 @@ my ($out, $err) = run($node, 'SELECT bifang.remove_garbage()');
 ok(-e "$dir/precious/1.parquet", 'what a link points to stays');
 ok(-l "$table/data/link" && -e "$table/data/letter.txt", 'with the link, and what is not of a table');
 like($err, qr/NOTICE: .*is not removed/, 'a NOTICE tells of them');
-ok(!-e "$table/data/00000-0.parquet" && !-e "$table/metadata" && !-e "$table/offload", 'the rest is gone');
+ok(!-e "$table/data/00000-0.parquet" && !-e "$table/metadata" && !-e "$table/_offload", 'the rest is gone');
 
 # Metadata that says another directory is no reason to purge that one.
 my $victim = "$dir/victim";

@@ -46,12 +46,13 @@ in(q{
 my ($rc, $out, $err) = outcome($node, 'SELECT count(*) FROM t');
 like($err, qr/HINT:  .*ALTER EXTENSION bifang_fdw UPDATE/, 'before: what to do is said');
 isnt($rc, 0, 'not read before');
-# Marks of directories had three lines.
-for my $mark (glob($node->data_dir . '/bifang/l*/*/table ' . $node->data_dir . '/bifang/live/*/*/table'))
+# Marks of directories had three lines, and another name.
+for my $mark (glob($node->data_dir . '/bifang/l*/*/_table ' . $node->data_dir . '/bifang/live/*/*/_table'))
 {
 	my @lines = split /^/, slurp_file($mark);
 
-	open my $f, '>', $mark or die;
+	unlink $mark;
+	open my $f, '>', $mark =~ s/_table$/table/r or die;
 	print $f @lines[0 .. 2];
 	close $f;
 }

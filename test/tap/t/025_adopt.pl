@@ -134,7 +134,7 @@ sub goes_on
 			SELECT count(*) FROM unnest('{t,p,o,a}'::regclass[]) r, bifang.check(r) c}), '0', 'check of all');
 	my $table = dirname(dirname($node->safe_psql('postgres', q{SELECT metadata_location FROM bifang.tables WHERE foreign_table = 'a'::regclass})
 		=~ s{^file://}{}r));
-	ok(-d "$table/offload" && !glob("$table/offload/*-*"), 'offload files are where they were');
+	ok(-d "$table/_offload" && !glob("$table/_offload/*-*"), 'offload files are where they were');
 	$node->safe_psql('postgres', q{SELECT bifang.drop_table('apart', 'public', 'a', true)});
 	$node->safe_psql('postgres', 'SELECT bifang.remove_garbage()');
 	ok(!-e $table, 'a purge takes all');
@@ -174,7 +174,7 @@ like(complaint($old, 'INSERT INTO o VALUES (1, 1)'), qr/belongs to another datab
 $old->stop;
 $new->safe_psql('postgres', q{UPDATE bifang.identity SET system_identifier = '1'});
 $new->safe_psql('postgres', q{UPDATE bifang.ledger SET origin = '1' || substr(origin, strpos(origin, '/'))});
-system('sh', '-c', "sed -i 's,^[0-9]*/,1/,' " . $new->data_dir . "/bifang/live/*/*/table " . $new->data_dir . "/bifang/*/table $dir/old/*/*/table $dir/old/wh/*/*/table 2>/dev/null; true");
+system('sh', '-c', "sed -i 's,^[0-9]*/,1/,' " . $new->data_dir . "/bifang/live/*/*/_table " . $new->data_dir . "/bifang/*/_table $dir/old/*/*/_table $dir/old/wh/*/*/_table 2>/dev/null; true");
 goes_on($new);
 $new->stop;
 

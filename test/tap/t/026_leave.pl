@@ -62,7 +62,7 @@ my (undef, undef, $err) = outcome($node, 'BEGIN; DROP EXTENSION bifang_fdw CASCA
 like($err, qr/NOTICE: +4 lake tables stay.*DETAIL:.*HINT:.*bifang\.recover/s, 'DROP EXTENSION says what stays');
 sql(q{INSERT INTO t SELECT 5, g FROM generate_series(1, 10) g; INSERT INTO t_was SELECT 5, g FROM generate_series(1, 10) g});
 is(wrong($node), $all, 'rolled back, and going on');
-ok(!grep({ slurp_file($_) =~ /^end /m } map { glob $node->data_dir . "/bifang/live/*/$_/table" }
+ok(!grep({ slurp_file($_) =~ /^end /m } map { glob $node->data_dir . "/bifang/live/*/$_/_table" }
 		sql(q{SELECT ledger_id FROM bifang.ledger WHERE state = 'o' AND table_name = 't2' ORDER BY 1 DESC LIMIT 1})), 'which takes back what was said');
 (undef, undef, $err) = outcome($node, 'DROP EXTENSION plpgsql; CREATE EXTENSION plpgsql');
 unlike($err, qr/lake tables/, 'other extensions are not meant');
@@ -134,7 +134,7 @@ is($node->safe_psql('heir', q{SELECT count(*) FROM unnest('{t,z,x}'::regclass[])
 # What can't be whole is told and left alone.
 $node->safe_psql('heir', 'DROP EXTENSION bifang_fdw CASCADE');
 $node->safe_psql('heir', "CREATE EXTENSION bifang_fdw; $servers");
-my ($gone) = glob "$dir/wh/*/x/offload/*.bfo";
+my ($gone) = glob "$dir/wh/*/x/_offload/*.bfo";
 unlink $gone or die $!;
 is($node->safe_psql('heir', q{SELECT count(*) FROM bifang.recover('apart') WHERE table_name = 'x' AND problem ~ 'which the lake names, is not there'}),
 	'1', 'a table that lacks a ledger');

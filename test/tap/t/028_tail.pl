@@ -55,7 +55,7 @@ is(differences($node), $same, 'all rows');
 
 # A session that has written a ledger notices that its directory is taken over.
 sql(both(6, 3));
-my $mark = $node->data_dir . '/' . sql("SELECT l.directory FROM bifang.ledger l JOIN bifang.tail USING (ledger_id) LIMIT 1") . '/table';
+my $mark = $node->data_dir . '/' . sql("SELECT l.directory FROM bifang.ledger l JOIN bifang.tail USING (ledger_id) LIMIT 1") . '/_table';
 my (undef, $said, $refused) = $node->psql('postgres', "INSERT INTO t VALUES (6, 1);\n\\! sed -i 's/^/x/' '$mark'\nINSERT INTO t VALUES (6, 2);\n\\! sed -i 's/^x//' '$mark'\nINSERT INTO t VALUES (6, 3);", on_error_stop => 0);
 like($refused, qr/belongs to another database/, 'a directory that is somebody else\'s now');
 sql('INSERT INTO twin VALUES (6, 1), (6, 3)');

@@ -117,7 +117,7 @@ sub verdict
 	find({ no_chdir => 1, wanted => sub {
 		my $name = substr $_, length $root;
 
-		push @wrong, "left: $name" if $name =~ m{^/live/\d+/} || (-f && $name !~ m{/(table|_committed)$} && index($out, $name) < 0);
+		push @wrong, "left: $name" if $name =~ m{^/live/\d+/} || (-f && $name !~ m{/(_table|_committed)$} && index($out, $name) < 0);
 	} }, $root);
 	return join "\n", @wrong;
 }

@@ -96,7 +96,7 @@ is(of_all($new, "SELECT * FROM bifang.repair('%')"), '', 'there is nothing to re
 of_all($new, qw(roll commit offload optimize expire));
 $new->safe_psql('postgres', 'SELECT bifang.remove_garbage();' x 2);
 is(rows($new, 'i <> 0'), $rows, 'it goes on');
-is($new->safe_psql('postgres', 'SELECT * FROM bifang.check()') . join(' ', glob "$dir/lake/*/*/offload/* $dir/live/*"), '', 'and the old log is released');
+is($new->safe_psql('postgres', 'SELECT * FROM bifang.check()') . join(' ', glob "$dir/lake/*/*/_offload/* $dir/live/*"), '', 'and the old log is released');
 
 of_all($new, 20, 'commit', 'DELETE FROM % WHERE i = 15', 3);
 $new->safe_psql('postgres', 'BEGIN; DROP EXTENSION bifang_fdw CASCADE; ROLLBACK');

@@ -15,7 +15,7 @@ my $sweep = 'SELECT FROM bifang.remove_garbage();' x 2;
 
 sub sql { return $node->safe_psql('postgres', $_[0]); }
 sub states { return sql("SELECT string_agg(state::text, '' ORDER BY ledger_id) FROM bifang.ledger"); }
-sub lying { return join ' ', map { scalar(() = glob($node->data_dir . "/bifang/$_")) } qw(live/*/*/table lake/*/offload/* lake/*/data/*); }
+sub lying { return join ' ', map { scalar(() = glob($node->data_dir . "/bifang/$_")) } qw(live/*/*/_table lake/*/_offload/* lake/*/data/*); }
 sub pointer { return sql("SELECT metadata_location FROM bifang.iceberg_tables WHERE table_name = '$_[0]'") =~ s{^file://}{}r; }
 sub point { return sql("UPDATE bifang.iceberg_tables SET metadata_location = '$_[1]' WHERE table_name = '$_[0]'"); }
 sub waits { $node->poll_query_until('postgres', "SELECT count(*) = 1 FROM pg_stat_activity WHERE wait_event = 'advisory'") or die 'does not wait'; return; }
@@ -92,7 +92,7 @@ my $dir = PostgreSQL::Test::Utils::tempdir() . '/mor2';
 system_or_bail('cp', '-rL', '--no-preserve=mode', "$ENV{BIFANG_TEST_DATA}/lake/mor2", $dir);
 sql("SELECT bifang.register_table('lake', 'x', 'mor2', '$dir'); IMPORT FOREIGN SCHEMA x FROM SERVER lake INTO public");
 my ($ours, $its) = map { slurp_file(pointer($_)) =~ /"table-uuid"\s*:\s*"([^"]+)/ } qw(t mor2);
-append_to_file("$dir/table", slurp_file(pointer('t') =~ s{metadata/.*}{table}r) =~ s/$ours/$its/r);
+append_to_file("$dir/_table", slurp_file(pointer('t') =~ s{metadata/.*}{_table}r) =~ s/$ours/$its/r);
 sub theirs { return scalar grep { !/bifang-[^\/]*$/ } glob "$dir/data/*.parquet $dir/data/*/*.parquet"; }
 append_to_file("$dir/data/stranger.parquet", 'x');
 my ($files, $rows) = (theirs(), sql('SELECT count(*), sum(id) FROM mor2'));
