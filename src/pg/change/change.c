@@ -176,7 +176,7 @@ bifang_change_begin(ModifyTableState *mtstate, ResultRelInfo *rri)
 	bifang_point_of(CurrentMemoryContext, &t->options, t->row.metadata_location, true, &point);
 	if (!point.newest || bifang_position_wanted(CurrentMemoryContext, &t->options, &point) != NULL)
 		refuse_past(rri->ri_RelationDesc);
-	bifang_turn_to_change(t, estate->es_snapshot);
+	bifang_turn_to_change(t, estate);
 	s->like.table_id = t->row.id;
 	s->like.kind = mtstate->operation == CMD_UPDATE ? BIFANG_CHANGE_BEFORE : BIFANG_CHANGE_DELETE;
 }

@@ -3,10 +3,14 @@
  */
 #include "pg/change/turn.h"
 
+#include "access/relation.h"
 #include "access/xact.h"
 #include "miscadmin.h"
+#include "nodes/execnodes.h"
 #include "utils/memutils.h"
+#include "utils/rel.h"
 #include "utils/snapmgr.h"
+#include "utils/syscache.h"
 
 #include "iceberg/history.h"
 #include "pg/catalog/cache.h"
@@ -74,9 +78,44 @@ renew(Snapshot snap, Snapshot now)
 	snap->suboverflowed = now->suboverflowed;
 }
 
-void
-bifang_turn_to_change(const BifangTable *t, Snapshot snap)
+static bool
+has_rules_for_changes(Oid relid)
 {
+	Relation rel = relation_open(relid, AccessShareLock);
+	bool found = false;
+
+	for (int i = 0; rel->rd_rules != NULL && i < rel->rd_rules->numLocks; i++)
+		found |= rel->rd_rules->rules[i]->event != CMD_SELECT;
+	relation_close(rel, AccessShareLock);
+	return found;
+}
+
+/* No plan has run when a wrapper is called, but for those that rules have made of the same
+ * statement, and functions by which partitions were left out. What they saw can't be renewed. */
+static bool
+may_have_read(const EState *estate)
+{
+	ListCell *lc;
+
+	foreach (lc, estate->es_range_table)
+	{
+		const RangeTblEntry *rte = lfirst(lc);
+
+		if (OidIsValid(rte->relid) && has_rules_for_changes(rte->relid))
+			return true;
+	}
+	/* Pruning at run time makes the directory; a plan depends on users' functions alone. */
+	if (estate->es_partition_directory != NULL)
+		foreach (lc, estate->es_plannedstmt->invalItems)
+			if (lfirst_node(PlanInvalItem, lc)->cacheId == PROCOID)
+				return true;
+	return false;
+}
+
+void
+bifang_turn_to_change(const BifangTable *t, const EState *estate)
+{
+	Snapshot snap = estate->es_snapshot;
 	Snapshot now;
 
 	(void) bifang_lock_rows(t->row.id, BIFANG_ROWS_CHANGE, true);
@@ -84,6 +123,8 @@ bifang_turn_to_change(const BifangTable *t, Snapshot snap)
 	if (rows_have_moved(t, snap, now) || was_truncated(t->row.id, snap, now))
 	{
 		if (IsolationUsesXactSnapshot())
+			bifang_rows_refuse();
+		if (may_have_read(estate))
 			bifang_rows_refuse();
 		renew(snap, now);
 	}
