@@ -47,6 +47,7 @@
 #include "pg/write/partition.h"
 #include "pg/write/owner.h"
 #include "pg/write/table.h"
+#include "pg/write/witness.h"
 
 PG_FUNCTION_INFO_V1(bifang_create_table_like);
 PG_FUNCTION_INFO_V1(bifang_create_table_text);
@@ -365,6 +366,7 @@ purge_table(const BifangOptions *o, const BifangLakeTable *row, const BfIceTable
 			bifang_catalog_insert_garbage(l->live_dir, true, "table dropped");
 	}
 	UnregisterSnapshot(snap);
+	bifang_witness_purge(t->metadata->uuid, t->location.found);
 	/* Not the directory as a whole: what else somebody keeps there is not ours. */
 	for (int i = 0; i < (int) lengthof(bifang_table_subdirs); i++)
 	{

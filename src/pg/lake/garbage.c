@@ -177,11 +177,19 @@ oldest_visible_horizon(void)
 	return FullTransactionIdFromEpochAndXid(epoch, horizon);
 }
 
+/* Has it been queued for the time that readers elsewhere have? */
+static bool
+has_waited(const BifangGarbage *g)
+{
+	return GetCurrentTimestamp() - g->queued_at >=
+		   (TimestampTz) bifang_garbage_grace_s * USECS_PER_SEC;
+}
+
 /*
  * A transaction that queued a path may have been committed with synchronous_commit off: were its
  * files gone and its commit lost, committed rows would be missing. Its record stands before those
  * of our row locks, so WAL is written out up to there. What can't be removed stays in the queue.
- * Files wait for their table to be looked at.
+ * Files wait for their table to be looked at, a purged table for backups that still have it.
  */
 static int64
 remove_queued(HTAB *named, List **files)
@@ -204,6 +212,8 @@ remove_queued(HTAB *named, List **files)
 		CHECK_FOR_INTERRUPTS();
 		if (!g->is_dir)
 			*files = lappend(*files, g);
+		else if (bifang_is_table_part(strrchr(g->path, '/') + 1) && !has_waited(g))
+			continue;
 		if (!g->is_dir || !remove_path(g, named))
 			continue;
 		bifang_catalog_delete_garbage(g);
@@ -410,14 +420,6 @@ sort_queue(Sweep *s, const List *files)
 	foreach (lc, queued)
 		s->queued[s->n_queued++] = lfirst(lc);
 	qsort(s->queued, (size_t) s->n_queued, sizeof *s->queued, compare_paths);
-}
-
-/* Has it been queued for the time that readers elsewhere have? */
-static bool
-has_waited(const BifangGarbage *g)
-{
-	return GetCurrentTimestamp() - g->queued_at >=
-		   (TimestampTz) bifang_garbage_grace_s * USECS_PER_SEC;
 }
 
 /* Asked after files were found that the row's metadata does not name. They are no commit's that

@@ -394,8 +394,13 @@ choose_metadata(const Recovery *r, Finding *f)
 	/* A table that was made, and no more. */
 	if (witnessed[0] == '\0' && highest == 0 && n == 1)
 		return newest;
-	f->problem =
-		n == 0 ? pstrdup("it has no metadata file") : ask_for_choice(names, highest, known);
+	if (n == 0)
+		f->problem = pstrdup("it has no metadata file");
+	else if (strcmp(witnessed, BIFANG_WITNESS_PURGED) == 0)
+		f->problem = psprintf("it was dropped with purge; metadata => '%s' takes what is left",
+							  bifang_shown(newest));
+	else
+		f->problem = ask_for_choice(names, highest, known);
 	return newest;
 }
 

@@ -78,6 +78,12 @@ bifang_witness_catch_up(const BifangLakeTable *row)
 		bifang_witness(row->uuid, path);
 }
 
+void
+bifang_witness_purge(const char *table_uuid, const char *table_dir)
+{
+	say_at_commit(table_uuid, table_dir, BIFANG_WITNESS_PURGED);
+}
+
 const char *
 bifang_witness_read(const char *table_dir)
 {

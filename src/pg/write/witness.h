@@ -16,12 +16,16 @@
 
 #include "pg/catalog/tables.h"
 
+/* In place of a name, while the files of a purged table wait. */
+#define BIFANG_WITNESS_PURGED "purged"
+
 /* The catalog's pointer has come to stand at this file: it is told when the transaction commits. */
 extern void bifang_witness(const char *table_uuid, const char *metadata_path);
 /* bifang_catalog_move_pointer(), witnessed. */
 extern bool bifang_move_pointer(const BifangLakeTable *row, const char *metadata_path);
 /* For a pointer that stands: costs a write only where the file says something else. */
 extern void bifang_witness_catch_up(const BifangLakeTable *row);
+extern void bifang_witness_purge(const char *table_uuid, const char *table_dir);
 /* What it says in a table's directory; palloc'd. "" = nothing. */
 extern const char *bifang_witness_read(const char *table_dir);
 

@@ -13,6 +13,7 @@ setup
 	CREATE PROCEDURE sweep() LANGUAGE plpgsql AS $$
 	BEGIN
 		FOR i IN 1 .. 600 LOOP
+			SET LOCAL bifang.garbage_grace = 0;
 			PERFORM bifang.remove_garbage();
 			COMMIT;
 			EXIT WHEN NOT EXISTS (SELECT FROM bifang.garbage);
@@ -44,6 +45,7 @@ step wcommit	{ COMMIT; }
 step drop		{ SELECT bifang.drop_table('iso', 'public', 't', true); }
 
 session cleaner
+setup			{ SET bifang.garbage_grace = 0; }
 step clean		{ SELECT bifang.remove_garbage(); }
 step queued		{ SELECT count(*) FROM bifang.garbage; }
 step sweep		{ CALL sweep(); }

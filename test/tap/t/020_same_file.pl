@@ -8,7 +8,7 @@ use Lake;
 
 rows_in_files();
 
-my $node = new_lake('same');
+my $node = new_lake('same', 'bifang.garbage_grace' => 0);
 my $dir = PostgreSQL::Test::Utils::tempdir();
 my $data = $node->data_dir;
 

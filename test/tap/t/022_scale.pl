@@ -9,7 +9,7 @@ use Lake;
 rows_in_files();
 
 # Room for some hundred locks altogether.
-my $node = new_lake('scale', fsync => 'off', max_connections => 10, max_locks_per_transaction => 10, max_worker_processes => 1,
+my $node = new_lake('scale', 'bifang.garbage_grace' => 0, fsync => 'off', max_connections => 10, max_locks_per_transaction => 10, max_worker_processes => 1,
 	max_wal_senders => 0, autovacuum => 'off', max_prepared_transactions => 0);
 my $ledgers = 1500;
 

@@ -38,7 +38,7 @@ sub wrong
 sub fill
 {
 	my ($name) = @_;
-	my $node = new_lake($name);
+	my $node = new_lake($name, 'bifang.garbage_grace' => 0);
 	my $out = "$dir/$name";
 
 	mkdir $out or die $!;

@@ -9,7 +9,7 @@ use Lake;
 
 rows_in_files();
 
-my $node = new_lake('leave');
+my $node = new_lake('leave', 'bifang.garbage_grace' => 0);
 my $dir = PostgreSQL::Test::Utils::tempdir();
 mkdir "$dir/$_" or die $! for qw(live wh);
 

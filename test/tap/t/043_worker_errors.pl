@@ -5,7 +5,7 @@ use PostgreSQL::Test::Utils;
 use Test::More;
 use Lake;
 
-my $node = new_lake('worker_errors',
+my $node = new_lake('worker_errors', 'bifang.garbage_grace' => 0,
 	'shared_preload_libraries' => 'bifang_fdw',
 	'bifang.worker_naptime' => '1s',
 	'bifang.worker_launch_interval' => '1s',

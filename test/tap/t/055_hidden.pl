@@ -49,5 +49,9 @@ is(exposed(), '', 'and released');
 old_marks();
 sql("SELECT bifang.drop_table('lake', 'public', 't', purge => true); $garbage");
 ok(!-e $table, 'a purge leaves nothing');
+
+sql("SELECT bifang.drop_table('lake', 'public', 'p', purge => true); SET bifang.garbage_grace = '1d'; $garbage");
+ok(-d "$dir/lake/public/p/metadata", 'but waits for the grace time');
+like(sql("$anew SELECT problem FROM bifang.recover('lake', force => true)"), qr/dropped with purge/, 'in which the table does not come back unasked');
 $node->stop;
 done_testing();
