@@ -12,6 +12,7 @@
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
+#include "pg/write/witness.h"
 
 typedef struct LakeImport
 {
@@ -106,6 +107,21 @@ add_directory(void *arg, const char *name, BfPathKind kind, BfError *err)
 	return BF_OK;
 }
 
+/* A location is read at its newest metadata, which must not get round what recover() refuses. */
+static bool
+is_in_doubt(const char *dir)
+{
+	BfArena *a = bifang_arena(CurrentMemoryContext, "import", BIFANG_ARENA_MAX_METADATA);
+	const char *witnessed = bifang_witness_read(dir);
+	const char *newest;
+	BfError err = {0};
+	bool doubt = witnessed[0] != '\0' && bf_ice_find_metadata(a, dir, &newest, &err) == BF_OK &&
+				 strcmp(bifang_base_name(newest), witnessed) != 0;
+
+	bifang_arena_free(a);
+	return doubt;
+}
+
 /* A table that only the directory tells of is read by its location. */
 static void
 import_directory(LakeImport *l, const char *dir, const char *name)
@@ -115,6 +131,12 @@ import_directory(LakeImport *l, const char *dir, const char *name)
 
 	if (bifang_import_has_name(l->directories, dir) || !bifang_import_wants(l->im, table))
 		return;
+	if (is_in_doubt(dir))
+	{
+		bifang_import_left_out(
+			table, "it was purged, or its newest metadata is not known to be committed");
+		return;
+	}
 	schema = lake_schema(dir, table);
 	if (schema != NULL && bifang_import_begin(l->im, table, schema) &&
 		bifang_import_location(l->im, dir))
