@@ -84,5 +84,36 @@ ok($node->poll_query_until('postgres', 'DO $$ BEGIN PERFORM bifang.remove_garbag
 is(differences($node) . troubles($node), $equal, 'all rows, and check agrees');
 like((outcome($node, 'BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1;' . meanwhile('ALTER TABLE t ADD later int') . 'SELECT later FROM t'))[2],
 	qr/could not serialize/, 'a column that is younger than the snapshot');
+
+# Readers that begin at one moment hold back the same, so one run has all orders of their first and their other rows.
+my @steps = map { "SELECT FROM bifang.$_; SELECT FROM bifang.remove_garbage(); SELECT FROM bifang.remove_garbage();" } "offload('r')", "optimize('r', rewrite => 'all')", "expire('r', '0')";
+my $ledger = "INSERT INTO r VALUES (1), (2); SELECT FROM bifang.roll('r'); SELECT FROM bifang.commit('r');";
+sql("CREATE FOREIGN TABLE r (i int) SERVER lake OPTIONS (log_storage 'files')");
+for my $begin (0 .. $#steps)
+{
+	my @orders = map { my $first = $_; map { "c${first}_$_" } $first .. @steps } $begin .. @steps;
+	my $script = join '', $ledger x 2, @steps[ 0 .. $begin - 1 ], 'BEGIN;', map { "DECLARE $_ CURSOR FOR TABLE r;" } @orders;
+
+	for my $now ($begin .. @steps)
+	{
+		$script .= "MOVE $_;" for grep { /^c$now/ } @orders;
+		$script .= "MOVE ALL $_;\n\\echo :ROW_COUNT\n" for grep { /$now$/ } @orders;
+		$script .= meanwhile($steps[$now]) if $now < @steps;
+	}
+	is(words($script), join(' ', (4 * $begin + 3) x @orders), "every order of reading and removal, from step $begin");
+}
+
+my $pointer = sql("SELECT substr(metadata_location, 8) FROM bifang.iceberg_tables WHERE table_name = 'r'");
+like(join(' ', (outcome($node, 'BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT;' . meanwhile($ledger) . "\\! rm '$pointer'\nTABLE r; ROLLBACK; SELECT count(*) FROM r",
+	on_error_stop => 0))[ 1, 2 ]), qr/^\s*14 .*ERROR.*\Q$pointer/, 'metadata that another engine removes: an error, and the next snapshot reads');
+
+my $segment = sql("CREATE FOREIGN TABLE d (i int, s text) SERVER lake OPTIONS (log_storage 'files'); SET bifang.tail_limit = 0;"
+	. 'INSERT INTO d SELECT g, md5(g::text) FROM generate_series(1, 10000) g;' x 3 . "SELECT FROM bifang.roll('d'); SELECT directory FROM bifang.ledger WHERE table_name = 'd'") =~ s/^\s+//r;
+open my $log, '+<', $node->data_dir . "/$segment/00000000000000000000.log" or die $!;
+seek $log, (-s $log) / 2, 0;
+print $log 'damage';
+close $log;
+like(join(' ', (outcome($node, 'BEGIN; DECLARE c CURSOR FOR SELECT i FROM d; MOVE 4999 c; FETCH c; MOVE ALL c'))[ 1, 2 ]),
+	qr/^5000 .*ERROR.*(CRC|checksum)/is, 'rows before a wrong checksum come, then the error');
 $node->stop;
 done_testing();
