@@ -66,4 +66,13 @@ for ([ 'files', 2, 100, 'avro bfo log parquet' ], [ 'wal', 3, 200, 'avro bfo hea
 }
 is(sql('SELECT count(*) FROM bifang.deleted'), 0, 'nor is it known any more where they were');
 
+sql("CREATE FOREIGN TABLE parts (id int, secret bytea) SERVER lake OPTIONS (partition_by 'secret');
+	INSERT INTO parts SELECT i, sha256(i::text::bytea) FROM generate_series(300, 301) i; SELECT bifang.commit('parts'), bifang.optimize('parts');
+	INSERT INTO parts SELECT i, sha256(i::text::bytea) FROM generate_series(302, 303) i; SELECT bifang.commit('parts'); DELETE FROM parts WHERE id % 2 = 0");
+erase('parts');
+is(places(300, 302), 'avro', 'manifests say which partition a file has left');
+sql("SELECT bifang.optimize('parts', rewrite => 'all')");
+erase('parts');
+is(places(300, 302), '', 'until all are written again');
+
 done_testing();
