@@ -255,6 +255,7 @@ bifang_make_table(const BifangOptions *o, BfSchema *schema, List *partition_by)
 	bifang_owner_claim(t->location.found, &ours);
 	/* Removed before the directory that it is in. */
 	bifang_remove_on_abort(psprintf("%s/" BIFANG_OWNER_FILE, t->location.found), 0);
+	bifang_witness(row.uuid, metadata_path);
 	return t->metadata->uuid;
 }
 
