@@ -62,6 +62,12 @@ sub published_well
 	my ($what, @calls) = @_;
 	my $wal = last_call('wal', qr/./, @calls);
 	my @bad;
+
+	if (first_call('rename', qr/metadata\.json$/, @calls) >= 0)
+	{
+		is(join(' ', map { "@$_" =~ s{ .*/}{ }r } splice @calls, $wal + 1), 'sync _committed.next rename _committed syncdir metadata',
+			"$what: only its witness comes after the commit");
+	}
 	my @renames = grep { $calls[$_][0] eq 'rename' } 0 .. $#calls;
 
 	for my $i (@renames)

@@ -71,7 +71,7 @@ sub upgrade
 	my $new = PostgreSQL::Test::Cluster->new($name);
 
 	$new->init;
-	$new->append_conf('postgresql.conf', "max_prepared_transactions = 10\n");
+	$new->append_conf('postgresql.conf', "max_prepared_transactions = 10\nbifang.garbage_grace = 0\n");
 	$old->stop;
 	mkdir "$dir/run_$name" or die $!;
 	chdir "$dir/run_$name" or die $!;

@@ -141,7 +141,7 @@ sql(q{INSERT INTO o SELECT generate_series(1, 10); SELECT bifang.roll('o'), bifa
 my ($ledger) = glob "$dir/live/*";
 append_to_file("$ledger/letter.txt", 'x');
 like((outcome($node, 'SELECT bifang.remove_garbage()'))[2], qr/NOTICE: .*is not removed/, 'what else is in a ledger is told');
-is(join(' ', map { basename($_) } sort glob "$ledger/*"), 'letter.txt table', 'and stays, with the mark');
+is(join(' ', map { basename($_) } sort glob "$ledger/*"), '_table letter.txt', 'and stays, with the mark');
 unlink "$ledger/letter.txt";
 
 # ---- what is listed ----
