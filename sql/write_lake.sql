@@ -77,6 +77,7 @@ CREATE PROCEDURE sweep() LANGUAGE plpgsql AS $$
 BEGIN
 	FOR i IN 1..2400 LOOP
 		PERFORM set_config('bifang.garbage_grace', '0', true), bifang.remove_garbage();
+		COMMIT;
 		EXIT WHEN NOT EXISTS (SELECT FROM bifang.garbage);
 		PERFORM pg_sleep(0.05);
 	END LOOP;
