@@ -55,6 +55,7 @@ CREATE PROCEDURE sweep() LANGUAGE plpgsql AS $$
 BEGIN
 	FOR i IN 1 .. 600 LOOP
 		EXIT WHEN NOT EXISTS (SELECT FROM bifang.garbage);
+		SET LOCAL bifang.garbage_grace = 0;
 		PERFORM bifang.remove_garbage();
 		COMMIT;
 		PERFORM pg_sleep(0.05);
