@@ -40,11 +40,14 @@ extern BfStatus bf_avro_schema_text(BfArena *a, const BfSchema *schema, const ch
 extern BfStatus bf_avro_schema_to_table(BfArena *a, const char *json, size_t n, BfSchema **out,
 										BfError *err) BF_MUST_CHECK;
 
-/* Appends row `row` of the batch (vectors in schema order, of any form) to out. A value that the
- * schema has no room for (NULL in a required column, a decimal with too many digits, a fixed of
- * another length) is BF_ERR_VALUE naming the column; out is then as before. */
-extern BfStatus bf_avro_encode_row(const BfSchema *schema, const BfBatch *batch, int32_t row,
-								   BfBuffer *out, BfError *err) BF_MUST_CHECK;
+/* Rows of the batch (vectors in schema order, of any form; rows NULL = the first ones) become
+ * values[0 .. n_rows), whose bytes the arena holds. A value that the schema has no room for (NULL
+ * in a required column, a decimal with too many digits, a fixed of another length) is BF_ERR_VALUE
+ * naming the column. */
+#define BF_AVRO_ENCODED_BYTES_MAX ((size_t) 1 << 31)
+extern BfStatus
+bf_avro_encode_rows(BfArena *a, const BfSchema *schema, const BfBatch *batch, const int32_t *rows,
+					int32_t n_rows, BfView *values, BfError *err) BF_MUST_CHECK;
 
 /* Decoder for one writer schema; columns[i] is a field index of it, each at most once. Fields that
  * are not listed are stepped over without being built. Nested vectors grow in the arena. */

@@ -64,28 +64,20 @@ check_rows(BfArena *a, const BfSchema *schema, const BfBatch *first, BfAvroDecod
 {
 	BfBatch *second = new_batch(a, schema->fields, schema->n_fields);
 	BfView values[ROWS_MAX];
-	BfBuffer *once;
-	BfBuffer *twice;
 
-	FUZZ_CHECK(bf_buffer_new(a, 1 << 20, &once, err) == BF_OK);
-	FUZZ_CHECK(bf_buffer_new(a, 1 << 20, &twice, err) == BF_OK);
-	/* Rows without bytes have a place too. */
-	FUZZ_CHECK(bf_buffer_reserve(once, 1, err) == BF_OK);
+	FUZZ_CHECK(bf_avro_encode_rows(a, schema, first, NULL, first->n_rows, values, err) == BF_OK);
 	for (int32_t i = 0; i < first->n_rows; i++)
-	{
-		once->len = 0;
-		FUZZ_CHECK(bf_avro_encode_row(schema, first, i, once, err) == BF_OK);
-		values[i] = (BfView){bf_arena_memdup(a, once->data, once->len), (uint32_t) once->len};
-	}
+		values[i].ptr = bf_arena_memdup(a, values[i].ptr, values[i].len);
 	FUZZ_CHECK(bf_avro_decode_rows(d, values, first->n_rows, second, err) == BF_OK);
 	for (int32_t c = 0; c < schema->n_fields; c++)
 		check_column(&first->cols[c], &second->cols[c], first->n_rows);
 	for (int32_t i = 0; i < first->n_rows; i++)
 	{
-		twice->len = 0;
-		FUZZ_CHECK(bf_avro_encode_row(schema, second, i, twice, err) == BF_OK);
-		FUZZ_CHECK(twice->len == values[i].len);
-		FUZZ_CHECK(twice->len == 0 || memcmp(twice->data, values[i].ptr, twice->len) == 0);
+		BfView twice;
+
+		FUZZ_CHECK(bf_avro_encode_rows(a, schema, second, &i, 1, &twice, err) == BF_OK);
+		FUZZ_CHECK(twice.len == values[i].len);
+		FUZZ_CHECK(twice.len == 0 || memcmp(twice.ptr, values[i].ptr, twice.len) == 0);
 	}
 }
 

@@ -182,14 +182,10 @@ TEST(avro_rows_round_trip)
 		in->n_rows = n_rows;
 		for (int32_t i = 0; i < n_fields; i++)
 			fill_random(a, &in->cols[i], &schema->fields[i], n_rows);
+		REQUIRE_OK(bf_avro_encode_rows(a, schema, in, NULL, n_rows, values, &test_err));
+		/* Each by itself, so that a read beyond it shows. */
 		for (int32_t i = 0; i < n_rows; i++)
-		{
-			BfBuffer *b;
-
-			REQUIRE_OK(bf_buffer_new(a, 1 << 20, &b, &test_err));
-			REQUIRE_OK(bf_avro_encode_row(schema, in, i, b, &test_err));
-			values[i] = (BfView){bf_arena_memdup(a, b->data, b->len), (uint32_t) b->len};
-		}
+			values[i].ptr = bf_arena_memdup(a, values[i].ptr, values[i].len);
 		/* Any subset, in any order. */
 		for (int32_t i = 0; i < n_fields; i++)
 			if (test_random_below(3) > 0)
@@ -245,7 +241,9 @@ TEST(avro_rows_truncated)
 		in->n_rows = 1;
 		for (int32_t i = 0; i < 6; i++)
 			fill_random(a, &in->cols[i], &schema->fields[i], 1);
-		REQUIRE_OK(bf_avro_encode_row(schema, in, 0, b, &test_err));
+		REQUIRE_OK(bf_avro_encode_rows(a, schema, in, NULL, 1, values, &test_err));
+		REQUIRE_OK(bf_buffer_reserve(b, 1, &test_err));
+		REQUIRE_OK(bf_buffer_append(b, values[0].ptr, values[0].len, &test_err));
 		REQUIRE_OK(bf_avro_decoder_new(a, schema, columns, round % 7, &d, &test_err));
 		out->n_cols = round % 7;
 		values[0] = (BfView){b->data, (uint32_t) b->len};
@@ -326,31 +324,28 @@ TEST(avro_rows_unencodable)
 	};
 	BfSchema schema = {.n_fields = 3, .fields = fields};
 	BfBatch *in;
-	BfBuffer *b;
+	BfView row;
 
 	REQUIRE_OK(bf_batch_new(a, fields, 3, &in, &test_err));
-	REQUIRE_OK(bf_buffer_new(a, 1 << 20, &b, &test_err));
 	in->n_rows = in->cols[0].n = in->cols[1].n = in->cols[2].n = 1;
 	in->cols[0].data.i32[0] = 1;
 	in->cols[1].data.i64[0] = 999;
 	in->cols[2].data.view[0] = (BfView){(const uint8_t *) "xy", 2};
-	REQUIRE_OK(bf_avro_encode_row(&schema, in, 0, b, &test_err));
-	EXPECT_EQ(b->len, 1 + 3 + 3);
+	REQUIRE_OK(bf_avro_encode_rows(a, &schema, in, NULL, 1, &row, &test_err));
+	EXPECT_EQ(row.len, 1 + 3 + 3);
 	in->cols[1].data.i64[0] = 1000;
-	EXPECT_FAIL(bf_avro_encode_row(&schema, in, 0, b, &test_err), BF_ERR_VALUE, -1);
+	EXPECT_FAIL(bf_avro_encode_rows(a, &schema, in, NULL, 1, &row, &test_err), BF_ERR_VALUE, -1);
 	EXPECT_STR(test_err.column, "b");
-	EXPECT_EQ(b->len, 7);
 	in->cols[1].data.i64[0] = -1000;
-	EXPECT_FAIL(bf_avro_encode_row(&schema, in, 0, b, &test_err), BF_ERR_VALUE, -1);
+	EXPECT_FAIL(bf_avro_encode_rows(a, &schema, in, NULL, 1, &row, &test_err), BF_ERR_VALUE, -1);
 	in->cols[1].data.i64[0] = -999;
 	in->cols[2].data.view[0].len = 1;
-	EXPECT_FAIL(bf_avro_encode_row(&schema, in, 0, b, &test_err), BF_ERR_VALUE, -1);
+	EXPECT_FAIL(bf_avro_encode_rows(a, &schema, in, NULL, 1, &row, &test_err), BF_ERR_VALUE, -1);
 	EXPECT_STR(test_err.column, "c");
 	in->cols[2].data.view[0].len = 2;
 	bf_validity_set(in->cols[0].validity, 0, false);
-	EXPECT_FAIL(bf_avro_encode_row(&schema, in, 0, b, &test_err), BF_ERR_VALUE, -1);
+	EXPECT_FAIL(bf_avro_encode_rows(a, &schema, in, NULL, 1, &row, &test_err), BF_ERR_VALUE, -1);
 	EXPECT_STR(test_err.column, "a");
-	EXPECT_EQ(b->len, 7);
 }
 
 TEST(avro_rows_schema_text)

@@ -13,7 +13,8 @@
 #define APPEND_BYTES ((size_t) 16 << 20)
 /* Fewer are hardly worth a compressor's start. */
 #define COMPRESSED_BYTES_MIN ((size_t) 256)
-#define ENCODED_BYTES_MAX ((size_t) 1 << 31)
+/* A transaction waits for it, and the rows are on their way to Parquet. */
+#define ZSTD_LEVEL 1
 
 BfStatus
 bf_exec_ledger_schema_text(BfArena *a, const BfSchema *schema, const char **json, BfError *err)
@@ -36,30 +37,13 @@ BfStatus
 bf_exec_ledger_encode(BfArena *a, const BfSchema *schema, const BfBatch *batch, const int32_t *rows,
 					  int32_t n_rows, BfEncodedRows *out, BfError *err)
 {
-	BfBuffer *encoded;
-	size_t *ends;
-	size_t start = 0;
-
-	BF_NEVER(err, n_rows < 0 || n_rows > batch->n_rows);
+	BF_ASSERT(n_rows >= 0 && n_rows <= batch->n_rows);
 	*out = (BfEncodedRows){.n = n_rows};
-	BF_NEW_RAW(a, ends, n_rows, err);
 	BF_NEW_RAW(a, out->values, n_rows, err);
-	BF_TRY(bf_buffer_new(a, ENCODED_BYTES_MAX, &encoded, err));
+	BF_TRY(bf_avro_encode_rows(a, schema, batch, rows, n_rows, out->values, err));
 	for (int32_t i = 0; i < n_rows; i++)
-	{
-		BF_ASSERT(rows == NULL || (rows[i] >= 0 && rows[i] < batch->n_rows));
-		BF_TRY(bf_avro_encode_row(schema, batch, rows != NULL ? rows[i] : i, encoded, err));
-		ends[i] = encoded->len;
-	}
-	/* A row without columns has no bytes and no buffer. */
-	BF_TRY(bf_buffer_reserve(encoded, 1, err));
-	for (int32_t i = 0; i < n_rows; i++)
-	{
-		BF_ASSERT(start <= ends[i] && ends[i] <= encoded->len);
-		out->values[i] = (BfView){encoded->data + start, (uint32_t) (ends[i] - start)};
-		start = ends[i];
-	}
-	out->bytes = encoded->len;
+		out->bytes += out->values[i].len;
+	BF_ASSERT(out->bytes <= BF_AVRO_ENCODED_BYTES_MAX);
 	return BF_OK;
 }
 
@@ -98,7 +82,7 @@ bf_exec_batch_make(BfBatchMaker *m, const BfEncodedRows *rows, int64_t first, in
 				   BfError *err)
 {
 	BF_ASSERT(rows->n > 0 && m->raw != m->out);
-	return bf_batch_build(m->codec,
-						  rows->bytes < COMPRESSED_BYTES_MIN ? BF_CODEC_NONE : BF_CODEC_ZSTD, 0,
-						  first, rows->values, rows->n, timestamp_ms, m->raw, m->out, err);
+	return bf_batch_build(
+		m->codec, rows->bytes < COMPRESSED_BYTES_MIN ? BF_CODEC_NONE : BF_CODEC_ZSTD, ZSTD_LEVEL,
+		first, rows->values, rows->n, timestamp_ms, m->raw, m->out, err);
 }

@@ -100,7 +100,7 @@ bifang_numeric_unscaled(Datum numeric, int precision, int scale, bf_i128 *out, c
 			return false;
 		*why = "has fewer digits";
 		upto = powers[NUM_BASE_DIGITS - below];
-		if (sum > (limit - 1) / upto)
+		if (sum > PG_INT64_MAX && sum > (limit - 1) / upto)
 			return false;
 		sum = sum * upto + digit / powers[below];
 		exponent += below;
@@ -250,11 +250,12 @@ store_timestamp(const BifangColumnIn *c, BfVector *v, int32 row, Datum d, BfAren
 static void
 put_bytes(BfVector *v, int32 row, const void *p, size_t n, BfArena *bytes)
 {
-	BfError err = {0};
 	uint8_t *copy = bf_arena_alloc(bytes, n);
 
 	if (copy == NULL)
 	{
+		BfError err = {0};
+
 		(void) bf_arena_fail(bytes, n, &err);
 		bifang_report(&err);
 	}

@@ -342,19 +342,27 @@ new_batch(BifangModify *m, BfError *err)
 }
 
 static void
-add_row(BifangModify *m, TupleTableSlot *slot)
+make_room(BifangModify *m)
 {
 	BfError err = {0};
-	int32 row;
-	MemoryContext old;
 
 	if (m->batch == NULL)
 		BIFANG_CHECK(new_batch(m, &err), &err);
-	else if (m->n_rows == FEW_ROWS)
+	else
 		for (int i = 0; i < m->n_cols; i++)
 			if (m->batch->cols[i].storage != BF_STORE_NESTED)
 				BIFANG_CHECK(bf_fill_reserve(m->arena, &m->batch->cols[i], BF_BATCH_ROWS, &err),
 							 &err);
+}
+
+static void
+add_row(BifangModify *m, TupleTableSlot *slot)
+{
+	int32 row;
+	MemoryContext old;
+
+	if (m->batch == NULL || m->n_rows == FEW_ROWS)
+		make_room(m);
 	if (m->writer == NULL && bifang_modify_before_rows != NULL &&
 		!bifang_writer_exists(m->target.table_id))
 		bifang_modify_before_rows(m->relid, &m->table);
