@@ -1,10 +1,14 @@
 /*
  * Rows into vectors. A decoder is a list of steps, one per field of the writer's schema; a step
- * either stores into a vector or walks over the value. The loop goes row by row, since a row's
- * fields lie together; each step writes to its own column, so that nothing is allocated per row.
+ * either stores into a vector or walks over the value. Rows are taken in runs that stay in the
+ * CPU's first cache, and a step goes through all rows of a run before the next one does: its loop
+ * knows its type, and no value waits for the length of the one before.
  */
 #include "avro/rows.h"
 #include "vec/fill.h"
+
+#define RUN_ROWS 128
+#define INLINED inline __attribute__((always_inline))
 
 typedef struct Step
 {
@@ -15,6 +19,7 @@ typedef struct Step
 	const char *name;
 	int32_t n_parts; /* of a nested value */
 	struct Step *parts;
+	bf_i128 limit; /* decimals are below it */
 } Step;
 
 struct BfAvroDecoder
@@ -33,9 +38,14 @@ make_step(BfArena *a, const BfField *f, int depth, Step *s, BfError *err)
 	BfiRowType type;
 
 	BF_TRY(bfi_row_field(f, depth, &type, err));
-	*s = (Step){
-		type.code, !f->required && type.code != BFI_ROW_NULL, type.size, -1, f->name, f->n_children,
-		NULL};
+	*s = (Step){.code = type.code,
+				.optional = !f->required && type.code != BFI_ROW_NULL,
+				.size = type.size,
+				.column = -1,
+				.name = f->name,
+				.n_parts = f->n_children};
+	if (f->type.kind == BF_KIND_DECIMAL)
+		s->limit = bf_power_of_ten(f->type.precision);
 	if (s->n_parts > 0)
 		BF_NEW(a, s->parts, s->n_parts, err);
 	for (int32_t i = 0; i < s->n_parts; i++)
@@ -95,18 +105,38 @@ set_null(BfVector *v, int32_t row)
 	}
 }
 
-/* The cursor's functions once more, inlined: they are called for every value. */
-static inline BfStatus
+/* The cursor's functions once more, inlined: they are called for every value. What is rare gets a
+ * copy of the cursor, so that this can stay in registers. */
+static INLINED BfStatus
+too_short(BfCursor c, size_t n, BfError *err)
+{
+	(void) !bf_cursor_short(&c, n, err);
+	return BF_ERR_CORRUPT;
+}
+
+static INLINED BfStatus
+read_any_long(BfCursor *c, int64_t *v, BfError *err)
+{
+	BfCursor copy = *c;
+	int64_t value;
+
+	BF_TRY(bf_cursor_varint(&copy, &value, err));
+	c->pos = copy.pos;
+	*v = value;
+	return BF_OK;
+}
+
+static INLINED BfStatus
 take(BfCursor *c, size_t n, const uint8_t **p, BfError *err)
 {
 	if (BF_UNLIKELY(n > bf_cursor_left(c)))
-		return bf_cursor_short(c, n, err);
+		return too_short(*c, n, err);
 	*p = c->pos;
 	c->pos += n;
 	return BF_OK;
 }
 
-static inline BfStatus
+static INLINED BfStatus
 skip(BfCursor *c, size_t n, BfError *err)
 {
 	const uint8_t *ignored;
@@ -114,36 +144,23 @@ skip(BfCursor *c, size_t n, BfError *err)
 	return take(c, n, &ignored, err);
 }
 
-static inline BfStatus
+static INLINED BfStatus
 read_byte(BfCursor *c, uint8_t *v, BfError *err)
 {
 	if (BF_UNLIKELY(c->pos == c->end))
-		return bf_cursor_short(c, 1, err);
+		return too_short(*c, 1, err);
 	*v = *c->pos++;
 	return BF_OK;
 }
 
 /* The lengths that occur most are done in place. */
-static inline BfStatus
+static INLINED BfStatus
 read_long(BfCursor *c, int64_t *v, BfError *err)
 {
-	if (BF_LIKELY(c->end - c->pos >= 2))
+	if (c->pos < c->end && *c->pos < 0x80)
 	{
-		uint64_t b0 = c->pos[0];
-		uint64_t b1 = c->pos[1];
-
-		if (b0 < 0x80)
-		{
-			*v = bf_unzigzag(b0);
-			c->pos += 1;
-			return BF_OK;
-		}
-		if (b1 < 0x80)
-		{
-			*v = bf_unzigzag((b0 & 0x7f) | (b1 << 7));
-			c->pos += 2;
-			return BF_OK;
-		}
+		*v = bf_unzigzag(*c->pos++);
+		return BF_OK;
 	}
 	if (BF_LIKELY(c->end - c->pos >= 8))
 	{
@@ -167,10 +184,10 @@ read_long(BfCursor *c, int64_t *v, BfError *err)
 			return BF_OK;
 		}
 	}
-	return bf_cursor_varint(c, v, err);
+	return read_any_long(c, v, err);
 }
 
-static BfStatus
+static INLINED BfStatus
 read_bytes(BfCursor *c, const Step *s, BfView *out, BfError *err)
 {
 	int64_t offset = bf_cursor_offset(c);
@@ -186,30 +203,27 @@ read_bytes(BfCursor *c, const Step *s, BfView *out, BfError *err)
 	return take(c, (size_t) n, &out->ptr, err);
 }
 
-static BfStatus
-read_decimal(BfCursor *c, int32_t size, int32_t precision, bf_i128 *out, BfError *err)
+static INLINED BfStatus
+read_decimal(BfCursor *c, const Step *s, int32_t precision, bf_i128 *out, BfError *err)
 {
 	int64_t offset = bf_cursor_offset(c);
+	bool one_word = s->code == BFI_ROW_DECIMAL64 && bf_cursor_left(c) >= 8;
 	const uint8_t *p;
 	bf_i128 v;
 
-	BF_ASSERT(size >= 1 && size <= (int32_t) sizeof v);
-	BF_TRY(take(c, (size_t) size, &p, err));
-	v = (int8_t) p[0];
-	for (int32_t i = 1; i < size; i++)
+	BF_ASSERT(s->size >= 1 && s->size <= (int32_t) sizeof v);
+	BF_TRY(take(c, (size_t) s->size, &p, err));
+	v = one_word ? (int64_t) bf_load64be(p) >> (64 - 8 * s->size) : (int8_t) p[0];
+	for (int32_t i = 1; !one_word && i < s->size; i++)
 		v = (bf_i128) (((bf_u128) v << 8) | p[i]);
-	if (precision > 0)
-	{
-		bf_i128 limit = bf_power_of_ten(precision);
-
-		BF_DATA(err, v < limit && v > -limit, offset, "decimal has more than %d digits", precision);
-	}
+	BF_DATA(err, v < s->limit && v > -s->limit, offset, "decimal has more than %d digits",
+			precision);
 	*out = v;
 	return BF_OK;
 }
 
 /* Over a value that nobody wants. */
-static inline __attribute__((always_inline)) BfStatus
+static INLINED BfStatus
 skip_value(BfCursor *c, const Step *s, BfError *err)
 {
 	int64_t ignored;
@@ -234,7 +248,7 @@ skip_value(BfCursor *c, const Step *s, BfError *err)
 	return BF_OK;
 }
 
-static inline __attribute__((always_inline)) BfStatus
+static INLINED BfStatus
 store_value(BfCursor *c, const Step *s, BfVector *v, int32_t row, BfError *err)
 {
 	int64_t offset = bf_cursor_offset(c);
@@ -268,11 +282,11 @@ store_value(BfCursor *c, const Step *s, BfVector *v, int32_t row, BfError *err)
 		case BFI_ROW_FIXED: return read_bytes(c, s, &v->data.view[row], err);
 		case BFI_ROW_DECIMAL64:
 			BF_ASSERT(s->size <= 8);
-			BF_TRY(read_decimal(c, s->size, v->type.precision, &wide, err));
+			BF_TRY(read_decimal(c, s, v->type.precision, &wide, err));
 			v->data.i64[row] = (int64_t) wide;
 			return BF_OK;
 		case BFI_ROW_DECIMAL128:
-			return read_decimal(c, s->size, v->type.precision, &v->data.i128[row], err);
+			return read_decimal(c, s, v->type.precision, &v->data.i128[row], err);
 		case BFI_ROW_RECORD:
 		case BFI_ROW_ARRAY: break;
 	}
@@ -280,7 +294,7 @@ store_value(BfCursor *c, const Step *s, BfVector *v, int32_t row, BfError *err)
 	return BF_OK;
 }
 
-static inline BfStatus
+static INLINED BfStatus
 read_branch(BfCursor *c, const Step *s, bool *valid, BfError *err)
 {
 	uint8_t branch = 2;
@@ -343,38 +357,116 @@ decode_nested(BfArena *a, BfCursor *c, const Step *s, BfVector *v, int32_t row, 
 	return v != NULL ? store_value(c, s, v, row, err) : skip_value(c, s, err);
 }
 
-static inline BfStatus
-decode_field(const BfAvroDecoder *d, BfCursor *c, const Step *s, BfBatch *batch, int32_t row,
-			 BfError *err)
+/* Rows that are decoded together. One that is damaged ends the run, and later steps go on with
+ * those before it: the error that remains is the first one of the first such row. */
+typedef struct Run
+{
+	const BfView *values;
+	const uint8_t *at[RUN_ROWS]; /* each row's next field */
+	int32_t first;				 /* in the batch */
+	int32_t n;
+} Run;
+
+static INLINED BfCursor
+cursor_of(const Run *run, int32_t i)
+{
+	BfCursor c = bf_cursor(run->values[i].ptr, run->values[i].len, 0);
+
+	c.pos = run->at[i];
+	return c;
+}
+
+static INLINED BfStatus
+decode_field(BfCursor *c, const Step *s, BfVector *v, int32_t row, BfError *err)
 {
 	bool valid;
 
-	if (BF_UNLIKELY(s->n_parts > 0))
-		return decode_nested(d->arena, c, s, s->column >= 0 ? &batch->cols[s->column] : NULL, row,
-							 err);
 	BF_TRY(read_branch(c, s, &valid, err));
-	if (!valid)
+	if (valid)
+		return v != NULL ? store_value(c, s, v, row, err) : skip_value(c, s, err);
+	if (v != NULL)
+		set_null(v, row);
+	return BF_OK;
+}
+
+/* These return how many rows are good. A constant for `code` makes a loop for that type. */
+static INLINED int32_t
+step_flat(Run *run, Step s, BfiRowCode code, BfVector *v, BfError *err)
+{
+	const int32_t n = run->n, first = run->first;
+
+	s.code = code;
+	for (int32_t i = 0; i < n; i++)
 	{
-		if (s->column >= 0)
-			set_null(&batch->cols[s->column], row);
-		return BF_OK;
+		BfCursor c = cursor_of(run, i);
+
+		if (BF_UNLIKELY(decode_field(&c, &s, v, first + i, err) != BF_OK))
+			return i;
+		run->at[i] = c.pos;
 	}
-	if (s->column < 0)
-		return skip_value(c, s, err);
-	return store_value(c, s, &batch->cols[s->column], row, err);
+	return n;
+}
+
+static int32_t
+step_nested(BfArena *a, Run *run, const Step *s, BfVector *v, BfError *err)
+{
+	for (int32_t i = 0; i < run->n; i++)
+	{
+		BfCursor c = cursor_of(run, i);
+
+		if (decode_nested(a, &c, s, v, run->first + i, err) != BF_OK)
+			return i;
+		run->at[i] = c.pos;
+	}
+	return run->n;
+}
+
+static INLINED int32_t
+step(BfArena *a, Run *run, const Step *s, BfVector *v, BfError *err)
+{
+	switch (s->code)
+	{
+		case BFI_ROW_INT: return step_flat(run, *s, BFI_ROW_INT, v, err);
+		case BFI_ROW_LONG: return step_flat(run, *s, BFI_ROW_LONG, v, err);
+		case BFI_ROW_DOUBLE: return step_flat(run, *s, BFI_ROW_DOUBLE, v, err);
+		case BFI_ROW_BYTES: return step_flat(run, *s, BFI_ROW_BYTES, v, err);
+		case BFI_ROW_DECIMAL64: return step_flat(run, *s, BFI_ROW_DECIMAL64, v, err);
+		case BFI_ROW_RECORD:
+		case BFI_ROW_ARRAY: return step_nested(a, run, s, v, err);
+		default: return step_flat(run, *s, s->code, v, err);
+	}
 }
 
 static BfStatus
-decode_row(const BfAvroDecoder *d, BfView value, BfBatch *batch, int32_t row, BfError *err)
+decode_run(const BfAvroDecoder *d, const BfView *values, int32_t n, BfBatch *batch, BfError *err)
 {
-	BfCursor c = bf_cursor(value.ptr, value.len, 0);
+	BfStatus status = BF_OK;
+	Run run;
 
+	BF_ASSERT(n > 0 && n <= RUN_ROWS);
+	run.values = values;
+	run.first = batch->n_rows;
+	run.n = n;
+	for (int32_t i = 0; i < n; i++)
+		run.at[i] = values[i].ptr;
 	for (int32_t i = 0; i < d->n_steps; i++)
-		if (BF_UNLIKELY(decode_field(d, &c, &d->steps[i], batch, row, err) != BF_OK))
-			return bf_error_column(err, d->steps[i].name);
-	BF_DATA(err, bf_cursor_left(&c) == 0, bf_cursor_offset(&c), "row has %zu bytes too many",
-			bf_cursor_left(&c));
-	return BF_OK;
+	{
+		const Step *s = &d->steps[i];
+		int32_t good = s->column < 0 ? step(d->arena, &run, s, NULL, err)
+									 : step(d->arena, &run, s, &batch->cols[s->column], err);
+
+		if (good < run.n)
+			status = bf_error_column(err, s->name);
+		run.n = good;
+	}
+	for (int32_t i = 0; i < run.n; i++, batch->n_rows++)
+	{
+		BfCursor c = cursor_of(&run, i);
+
+		BF_DATA(err, bf_cursor_left(&c) == 0, bf_cursor_offset(&c), "row has %zu bytes too many",
+				bf_cursor_left(&c));
+	}
+	return status;
 }
 
 BfStatus
@@ -394,12 +486,8 @@ bf_avro_decode_rows(BfAvroDecoder *d, const BfView *values, int32_t n, BfBatch *
 		}
 	}
 	BF_TRY(bf_check_cancel(d->host, err));
-	for (int32_t i = 0; i < n && status == BF_OK; i++)
-	{
-		status = decode_row(d, values[i], batch, batch->n_rows, err);
-		if (status == BF_OK)
-			batch->n_rows++;
-	}
+	for (int32_t i = 0; i < n && status == BF_OK; i += RUN_ROWS)
+		status = decode_run(d, values + i, n - i < RUN_ROWS ? n - i : RUN_ROWS, batch, err);
 	for (int32_t i = 0; i < d->n_columns; i++)
 		bf_fill_end(&batch->cols[i], batch->n_rows);
 	return status;

@@ -314,6 +314,33 @@ TEST(avro_rows_bad_values)
 	}
 }
 
+/* Fields are decoded one after the other for many rows: a later row's damage is met first. */
+TEST(avro_rows_first_damaged_row_is_told)
+{
+	BfArena *a = test_arena();
+	BfField fields[] = {{.id = 1, .name = "a", .type = BF_TYPE(INT32)},
+						{.id = 2, .name = "b", .type = BF_TYPE(INT32)}};
+	BfSchema schema = {.n_fields = 2, .fields = fields};
+	BfView values[300];
+	BfAvroDecoder *d;
+	BfBatch *out;
+
+	REQUIRE_OK(bf_batch_new(a, fields, 2, &out, &test_err));
+	REQUIRE_OK(bf_avro_decoder_new(a, &schema, (int32_t[]){0, 1}, 2, &d, &test_err));
+	for (int32_t bad = 1; bad < 299; bad++)
+	{
+		for (int32_t i = 0; i < 300; i++)
+			values[i] = (BfView){(const uint8_t *) "\2\2\2\4", 4};
+		values[bad].ptr = (const uint8_t *) "\2\2\7\4";
+		values[bad + 1].ptr = (const uint8_t *) "\7\2\2\4";
+		out->n_rows = 0;
+		EXPECT_FAIL(bf_avro_decode_rows(d, values, 300, out, &test_err), BF_ERR_CORRUPT, 2);
+		EXPECT_STR(test_err.column, "b");
+		EXPECT_EQ(out->n_rows, bad);
+		EXPECT_EQ(out->cols[1].data.i32[bad - 1], 2);
+	}
+}
+
 TEST(avro_rows_unencodable)
 {
 	BfArena *a = test_arena();
