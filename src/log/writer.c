@@ -246,6 +246,13 @@ bf_ledger_append_timed(BfLedgerWriter *w, const BfView *values, const int64_t *t
 	return named(w, append(w, values, timestamps_ms, n, largest, err), err);
 }
 
+void
+bf_ledger_writer_set_codec(BfLedgerWriter *w, BfCodec codec, int level)
+{
+	w->options.codec = codec;
+	w->options.level = level;
+}
+
 BfLedgerEnd
 bf_ledger_writer_end(const BfLedgerWriter *w)
 {

@@ -46,6 +46,8 @@ typedef struct BfLedgerWriter BfLedgerWriter;
 extern BfStatus
 bf_ledger_writer_open(BfArena *a, const char *dir, BfLedgerEnd end, const BfLedgerOptions *options,
 					  BfLedgerWriter **out, BfError *err) BF_MUST_CHECK;
+/* For the batches from now on. */
+extern void bf_ledger_writer_set_codec(BfLedgerWriter *w, BfCodec codec, int level);
 /* One batch of n > 0 values; entries are numbered from the current end. */
 extern BfStatus bf_ledger_append(BfLedgerWriter *w, const BfView *values, int32_t n,
 								 int64_t timestamp_ms, BfError *err) BF_MUST_CHECK;

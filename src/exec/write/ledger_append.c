@@ -14,7 +14,7 @@
 /* Fewer are hardly worth a compressor's start. */
 #define COMPRESSED_BYTES_MIN ((size_t) 256)
 /* A transaction waits for it, and the rows are on their way to Parquet. */
-#define ZSTD_LEVEL 1
+#define LEVEL 1
 
 BfStatus
 bf_exec_ledger_schema_text(BfArena *a, const BfSchema *schema, const char **json, BfError *err)
@@ -38,7 +38,7 @@ bf_exec_ledger_encode(BfArena *a, const BfSchema *schema, const BfBatch *batch, 
 					  int32_t n_rows, BfEncodedRows *out, BfError *err)
 {
 	BF_ASSERT(n_rows >= 0 && n_rows <= batch->n_rows);
-	*out = (BfEncodedRows){.n = n_rows};
+	*out = (BfEncodedRows){.n = n_rows, .codec = BF_CODEC_ZSTD};
 	BF_NEW_RAW(a, out->values, n_rows, err);
 	BF_TRY(bf_avro_encode_rows(a, schema, batch, rows, n_rows, out->values, err));
 	for (int32_t i = 0; i < n_rows; i++)
@@ -54,6 +54,7 @@ bf_exec_ledger_append(BfLedgerWriter *w, const BfEncodedRows *rows, int64_t time
 	int32_t first = 0;
 	size_t bytes = 0;
 
+	bf_ledger_writer_set_codec(w, rows->codec, LEVEL);
 	for (int32_t i = 0; i < rows->n; i++)
 	{
 		bytes += rows->values[i].len;
@@ -82,7 +83,7 @@ bf_exec_batch_make(BfBatchMaker *m, const BfEncodedRows *rows, int64_t first, in
 				   BfError *err)
 {
 	BF_ASSERT(rows->n > 0 && m->raw != m->out);
-	return bf_batch_build(
-		m->codec, rows->bytes < COMPRESSED_BYTES_MIN ? BF_CODEC_NONE : BF_CODEC_ZSTD, ZSTD_LEVEL,
-		first, rows->values, rows->n, timestamp_ms, m->raw, m->out, err);
+	return bf_batch_build(m->codec,
+						  rows->bytes < COMPRESSED_BYTES_MIN ? BF_CODEC_NONE : rows->codec, LEVEL,
+						  first, rows->values, rows->n, timestamp_ms, m->raw, m->out, err);
 }

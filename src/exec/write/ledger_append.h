@@ -19,7 +19,8 @@ typedef struct BfEncodedRows
 {
 	int32_t n;
 	BfView *values;
-	size_t bytes; /* of all values */
+	size_t bytes;  /* of all values */
+	BfCodec codec; /* of the batches that they become: zstd, unless the caller changes it */
 } BfEncodedRows;
 
 /* The chosen rows of the batch (all vectors of the schema, in its order), in `a`. rows = NULL: the

@@ -51,6 +51,7 @@ bool bifang_vector_filters;
 bool bifang_join_filters;
 bool bifang_top_n;
 
+static char *log_compression;
 static bool simd;
 static bool prune_partitions;
 static bool prune_manifests;
@@ -59,6 +60,9 @@ static bool prune_pages;
 static bool prune_bloom;
 static bool prune_dictionaries;
 static bool prune_late;
+
+static const char *const log_codec_words[] = {"zstd", "lz4", "none", NULL};
+static const BfCodec log_codecs[] = {BF_CODEC_ZSTD, BF_CODEC_LZ4_FRAME, BF_CODEC_NONE};
 
 /* The one of flag, kb and text that is given says what type the setting has. */
 typedef struct Setting
@@ -125,32 +129,42 @@ check_snapshot(char **value, void **extra, GucSource source)
 	return true;
 }
 
+/* -1: it is none of them. */
+static int
+word_number(const char *value, const char *const *words)
+{
+	for (int i = 0; words[i] != NULL; i++)
+		if (strcmp(value, words[i]) == 0)
+			return i;
+	return -1;
+}
+
+static bool
+check_word(const char *value, const char *const *words, const char *detail)
+{
+	if (word_number(value, words) >= 0)
+		return true;
+	GUC_check_errdetail("%s", detail);
+	return false;
+}
+
 static bool
 check_log_storage(char **value, void **extra, GucSource source)
 {
-	static const char *const words[] = {"wal", "files"};
+	return check_word(*value, (const char *[]){"wal", "files", NULL}, "It is wal or files.");
+}
 
-	(void) extra;
-	(void) source;
-	for (int i = 0; i < (int) lengthof(words); i++)
-		if (strcmp(*value, words[i]) == 0)
-			return true;
-	GUC_check_errdetail("It is wal or files.");
-	return false;
+static bool
+check_log_compression(char **value, void **extra, GucSource source)
+{
+	return check_word(*value, log_codec_words, "It is zstd, lz4 or none.");
 }
 
 static bool
 check_lag_action(char **value, void **extra, GucSource source)
 {
-	static const char *const words[] = {"warn", "wait", "error"};
-
-	(void) extra;
-	(void) source;
-	for (int i = 0; i < (int) lengthof(words); i++)
-		if (strcmp(*value, words[i]) == 0)
-			return true;
-	GUC_check_errdetail("It is \"warn\", \"wait\" or \"error\".");
-	return false;
+	return check_word(*value, (const char *[]){"warn", "wait", "error", NULL},
+					  "It is \"warn\", \"wait\" or \"error\".");
 }
 
 /* As of words like "now" and "yesterday" only that they are such: when it is read they are a time.
@@ -231,6 +245,10 @@ static const Setting settings[] = {
 	{"bifang.log_storage", "Where new rows are until they are offloaded: wal or files.",
 	 "For tables without the option log_storage, of servers without live_dir.",
 	 TEXT(bifang_log_storage, check_log_storage), .initial = "wal", .administered = true},
+	{"bifang.log_compression",
+	 "Codec of the batches that INSERT and COPY write: zstd, lz4 or none.",
+	 "With lz4 the log is larger, and faster to write and to read. Ledgers may mix them.",
+	 TEXT(log_compression, check_log_compression), .initial = "zstd"},
 	{"bifang.tail_limit",
 	 "Size up to which a transaction's rows are kept in bifang.tail until larger ones come.",
 	 "With log_storage files; such a commit syncs no file. 0 writes all rows to files at once.",
@@ -324,6 +342,15 @@ static const Setting settings[] = {
 	{"bifang.simd", "Uses the CPU's vector instructions (AVX2) where it has them.", NULL,
 	 FLAG(simd, true), .assign = assign_simd},
 };
+
+BfCodec
+bifang_log_codec(void)
+{
+	int i = word_number(log_compression, log_codec_words);
+
+	Assert(i >= 0 && i < (int) lengthof(log_codecs));
+	return log_codecs[i];
+}
 
 uint32
 bifang_prune_flags(void)

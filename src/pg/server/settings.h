@@ -6,6 +6,8 @@
 
 #include "postgres.h"
 
+#include "codec/codec.h"
+
 extern bool bifang_create_on_ddl; /* bifang.create_on_ddl: CREATE FOREIGN TABLE makes lake tables */
 
 extern bool bifang_planner_statistics; /* bifang.planner_statistics: what files say of columns */
@@ -65,5 +67,7 @@ extern bool bifang_session_restores_dump(void);
 
 /* BF_PRUNE_* of the settings bifang.enable_... */
 extern uint32 bifang_prune_flags(void);
+/* What bifang.log_compression says. */
+extern BfCodec bifang_log_codec(void);
 
 #endif

@@ -424,6 +424,7 @@ bifang_writer_append(BifangWriter *w, const BfSchema *schema, const BfBatch *bat
 		set_mark(w);
 	BIFANG_CHECK(
 		bf_exec_ledger_encode(encoder_arena(), schema, batch, rows, n_rows, &encoded, &err), &err);
+	encoded.codec = bifang_log_codec();
 	if (own)
 		leave_tail(w, encoded.bytes, cid);
 	else /* should this fail, an abort of the inner subtransaction would not take it back */
