@@ -493,7 +493,7 @@ CREATE FUNCTION bifang.on_drop_extension() RETURNS event_trigger
 COMMENT ON FUNCTION bifang.on_drop_extension() IS
 	'says what stays, and prepares it for coming back';
 CREATE EVENT TRIGGER bifang_on_drop_extension ON ddl_command_start
-	WHEN TAG IN ('DROP EXTENSION')
+	WHEN TAG IN ('DROP EXTENSION', 'DROP SCHEMA', 'DROP OWNED')
 	EXECUTE FUNCTION bifang.on_drop_extension();
 COMMENT ON EVENT TRIGGER bifang_on_drop_extension IS
 	'says what stays of lake tables, and prepares it for coming back';

@@ -168,6 +168,7 @@ static void
 check_drop(const TriggerData *data)
 {
 	int64 table_id = pg_strtoint64(column_of(data, data->tg_trigtuple, "table_id"));
+	const char *path = metadata_of(data, data->tg_trigtuple);
 
 	(void) bifang_lock_table(table_id, BIFANG_TABLE_DROP);
 	if (touched_now(table_id) != NIL)
@@ -177,6 +178,8 @@ check_drop(const TriggerData *data)
 							   column_of(data, data->tg_trigtuple, "table_name")),
 						errhint("Call bifang.commit() first, or use bifang.drop_table().")));
 	bifang_deleted_drop(table_id);
+	if (path != NULL)
+		bifang_witness_drop(column_of(data, data->tg_trigtuple, "table_uuid"), path);
 }
 
 Datum

@@ -28,6 +28,7 @@
 
 #include "iceberg/table.h"
 #include "pg/catalog/catalog.h"
+#include "pg/lake/guests.h"
 #include "pg/lake/places.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
@@ -208,10 +209,26 @@ adopt_table(Adoption *a, const BifangLakeTable *row)
 	bifang_arena_free(arena);
 	if (ours.uuid[0] == '\0')
 		return;
+	bifang_guest_forget(ours.uuid);
 	if (bifang_owner_of(dir, NULL) == BIFANG_OWNER_NONE &&
 		(m.origin == NULL || strcmp(m.origin, a->former) != 0))
 		return; /* registered, and nobody's of ours */
 	(void) take_named(a, dir, &ours, NULL);
+}
+
+/* An embedded table is still found in the data directory that the catalog comes from, but that is
+ * about to be removed: it has to be in this one. */
+static const char *
+place_here(const char *metadata_path)
+{
+	const char *embedded = strstr(metadata_path, "/" BIFANG_EMBEDDED_WAREHOUSE "/");
+	BifangFileId id;
+
+	if (embedded == NULL ||
+		!bifang_file_id(
+			psprintf("%.*s/PG_VERSION", (int) (embedded - metadata_path), metadata_path), &id))
+		return metadata_path;
+	return psprintf("%s%s", DataDir, embedded);
 }
 
 typedef struct Tables
@@ -227,7 +244,7 @@ visit_table(void *arg, const BifangLakeTable *row)
 
 	CHECK_FOR_INTERRUPTS();
 	if (t->look)
-		(void) is_there(t->a, row->metadata_location);
+		(void) is_there(t->a, place_here(row->metadata_location));
 	else
 	{
 		adopt_table(t->a, row);

@@ -417,6 +417,8 @@ bifang_drop_table(PG_FUNCTION_ARGS)
 						errmsg("lake table %s.%s changed meanwhile", row.ns, row.name)));
 	if (PG_GETARG_BOOL(3))
 		purge_table(&o, &row, bifang_lake_table(CurrentMemoryContext, row.metadata_location));
+	else
+		bifang_witness_drop(row.uuid, row.metadata_location);
 	CommandCounterIncrement();
 	PG_RETURN_VOID();
 }

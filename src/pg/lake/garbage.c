@@ -370,6 +370,7 @@ typedef struct Sweep
 	char **queued; /* paths of all files of the queue, sorted */
 	int n_queued;
 	int64 removed;
+	bool orphans_only;
 } Sweep;
 
 static void
@@ -492,7 +493,8 @@ sweep_table(void *arg, const BifangLakeTable *row)
 	if (bf_ice_load(arena, row->metadata_location, NULL, &t, &err) == BF_OK)
 	{
 		bifang_orphan_offloads(row, t, sweep_orphan, keep_unknown, arg);
-		sweep_commits(arg, row, t);
+		if (!((Sweep *) arg)->orphans_only)
+			sweep_commits(arg, row, t);
 		bifang_witness_catch_up(row);
 	}
 	MemoryContextSwitchTo(old);
@@ -520,6 +522,16 @@ sweep_live(Sweep *s, List *ledgers)
 
 	foreach (lc, dirs)
 		bifang_orphan_ledgers(lfirst(lc), NULL, sweep_orphan, s);
+}
+
+void
+bifang_remove_orphans(void)
+{
+	List *ledgers = bifang_ledgers_now();
+	Sweep s = {.named = bifang_named(ledgers, false), .orphans_only = true};
+
+	sweep_live(&s, ledgers);
+	bifang_catalog_visit_tables(sweep_table, &s);
 }
 
 Datum

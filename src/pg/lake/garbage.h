@@ -22,5 +22,7 @@ extern void bifang_orphan_ledgers(const char *live_dir, const char *table_uuid,
 								  BifangOrphanVisit visit, void *arg);
 extern void bifang_orphan_offloads(const BifangLakeTable *row, const BfIceTable *t,
 								   BifangOrphanVisit visit, BifangOrphanVisit unknown, void *arg);
+/* Removes those of all tables, as remove_garbage() does, and nothing else. */
+extern void bifang_remove_orphans(void);
 
 #endif

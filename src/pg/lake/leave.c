@@ -10,19 +10,28 @@
  */
 #include "postgres.h"
 
+#include "access/table.h"
+#include "catalog/objectaddress.h"
+#include "catalog/pg_extension.h"
+#include "catalog/pg_namespace.h"
 #include "commands/event_trigger.h"
+#include "commands/extension.h"
 #include "fmgr.h"
 #include "miscadmin.h"
 #include "nodes/parsenodes.h"
 #include "nodes/value.h"
 #include "storage/lmgr.h"
+#include "utils/acl.h"
 #include "utils/memutils.h"
 #include "utils/snapmgr.h"
+#include "utils/syscache.h"
 
 #include "exec/read/ledger_schema.h"
 #include "io/publish.h"
 #include "pg/catalog/catalog.h"
 #include "pg/catalog/rows.h"
+#include "pg/lake/garbage.h"
+#include "pg/lake/guests.h"
 #include "pg/lake/places.h"
 #include "pg/lake/publish.h"
 #include "pg/server/encoding.h"
@@ -33,19 +42,35 @@
 
 PG_FUNCTION_INFO_V1(bifang_on_drop_extension);
 
-/* Is this extension one of those that the command drops? */
+static bool
+owns_extension_or_schema(Oid role)
+{
+	Relation rel = table_open(ExtensionRelationId, AccessShareLock);
+	HeapTuple row = get_catalog_object_by_oid(rel, Anum_pg_extension_oid,
+											  get_extension_oid("bifang_fdw", false));
+
+	table_close(rel, AccessShareLock);
+	return (row != NULL && ((Form_pg_extension) GETSTRUCT(row))->extowner == role) ||
+		   GetSysCacheOid1(NAMESPACENAME, Anum_pg_namespace_nspowner, CStringGetDatum("bifang")) ==
+			   role;
+}
+
+/* Does the command drop this extension: by its name, with its schema, or with what a role owns? */
 static bool
 is_meant(const Node *parsetree)
 {
 	const DropStmt *stmt = (const DropStmt *) parsetree;
+	bool meant = false;
 	ListCell *lc;
 
-	if (!IsA(parsetree, DropStmt) || stmt->removeType != OBJECT_EXTENSION)
-		return false;
-	foreach (lc, stmt->objects)
-		if (strcmp(strVal(lfirst(lc)), "bifang_fdw") == 0)
-			return true;
-	return false;
+	if (IsA(parsetree, DropOwnedStmt))
+		foreach (lc, ((const DropOwnedStmt *) parsetree)->roles)
+			meant |= owns_extension_or_schema(get_rolespec_oid(lfirst(lc), true));
+	else if (IsA(parsetree, DropStmt) && stmt->removeType == OBJECT_EXTENSION)
+		meant = list_member(stmt->objects, makeString("bifang_fdw"));
+	else if (IsA(parsetree, DropStmt) && stmt->removeType == OBJECT_SCHEMA)
+		meant = stmt->behavior == DROP_CASCADE && list_member(stmt->objects, makeString("bifang"));
+	return meant;
 }
 
 /* What is in bifang.tail goes with the catalog, so it is put into the ledger's files, behind their
@@ -125,13 +150,16 @@ refuse_loss(const BifangLedger *l)
 					 "rows to the warehouse; TRUNCATE bifang.tail gives them up.")));
 }
 
+/* Also one that was offloaded: its directory may wait for removal, with more than was acknowledged.
+ */
 static void
 tell_ledger(const BifangLedger *l, Snapshot snap)
 {
 	BifangMark m;
 
-	Assert(l->state == BIFANG_LEDGER_OPEN || l->state == BIFANG_LEDGER_CLOSED);
-	if (l->in_wal && l->end_entry > 0 && strcmp(l->origin, bifang_catalog_origin()) == 0)
+	Assert(l->files_entry <= l->end_entry);
+	if (l->in_wal && l->files_entry < l->end_entry &&
+		strcmp(l->origin, bifang_catalog_origin()) == 0)
 		make_directory(l, snap);
 	if (bifang_mark_read(l->live_dir, &m) != BIFANG_MARK_READ ||
 		bifang_owner_by(&m, l->live_dir, l->table_uuid) != BIFANG_OWNER_OURS)
@@ -157,10 +185,7 @@ tell_ledgers(void)
 		const BifangLedger *l = lfirst(lc);
 
 		CHECK_FOR_INTERRUPTS();
-		if (l->state == BIFANG_LEDGER_OPEN || l->state == BIFANG_LEDGER_CLOSED)
-			l = bifang_catalog_ledger(l->id, snap);
-		if (l != NULL && (l->state == BIFANG_LEDGER_OPEN || l->state == BIFANG_LEDGER_CLOSED))
-			tell_ledger(l, snap);
+		tell_ledger(bifang_catalog_ledger(l->id, snap), snap);
 	}
 	UnregisterSnapshot(snap);
 }
@@ -190,6 +215,8 @@ tell_table(void *arg, const BifangLakeTable *row)
 	CHECK_FOR_INTERRUPTS();
 	if (s->n++ == 0)
 		s->dir = dir;
+	if (bifang_owner_of(dir, NULL) == BIFANG_OWNER_NONE)
+		bifang_guest_note(row);
 	if (bifang_mark_read(dir, &m) != BIFANG_MARK_READ ||
 		bifang_owner_by(&m, dir, row->uuid) != BIFANG_OWNER_OURS)
 		return true;
@@ -211,12 +238,17 @@ bifang_on_drop_extension(PG_FUNCTION_ARGS)
 	if (!is_meant(((EventTriggerData *) fcinfo->context)->parsetree) || !superuser() ||
 		IsBinaryUpgrade)
 		PG_RETURN_NULL();
-	/* In the order that writers take them. The command itself wants these locks a little later. */
+	/* In the order that writers take them. The first one they keep until they end, so all their
+	 * rows are seen here. The command itself wants these locks a little later. */
+	LockRelationOid(bifang_rows_relid("catalog"), AccessExclusiveLock);
 	LockRelationOid(bifang_rows_relid("iceberg_tables"), AccessExclusiveLock);
 	LockRelationOid(bifang_rows_relid("ledger"), AccessExclusiveLock);
 	LockRelationOid(bifang_rows_relid("append"), AccessExclusiveLock);
 	LockRelationOid(bifang_rows_relid("tail"), AccessExclusiveLock);
 	LockRelationOid(bifang_rows_relid("change"), AccessExclusiveLock);
+	/* Without the catalog nobody could tell what transactions have left that did not commit. */
+	if (bifang_catalog_is_adopted())
+		bifang_remove_orphans();
 	bifang_catalog_visit_tables(publish_deletes, NULL);
 	tell_ledgers();
 	bifang_catalog_visit_tables(tell_table, &s);

@@ -7,6 +7,7 @@
  *            that lives; its metadata is the last that is known to be committed
  *            (pg/write/witness.h). If there is a later one, either may lack rows that the other
  *            has: the caller must name one, `force` or not
+ *            Tables without a mark are known from guests.h. Those that were dropped come last
  *   ledgers  directories and offload files with that table's uuid; a ledger that is there in both
  *            forms is read from the file. All are closed. Offload files that a copy of the
  *            database put beside them are taken when that is gone and their numbers are free.
@@ -37,6 +38,7 @@
 #include "pg/catalog/walls.h"
 #include "pg/catalog/cache.h"
 #include "pg/lake/create.h"
+#include "pg/lake/guests.h"
 #include "pg/lake/places.h"
 #include "pg/lake/servers.h"
 #include "pg/server/encoding.h"
@@ -318,7 +320,8 @@ add_all_offloads(Recovery *r, Finding *f)
 			const char *other = database_of_directory(lfirst(lc));
 
 			if (other != NULL)
-				add_offloads(r, f, psprintf("%s/%s", dirs[i], (char *) lfirst(lc)), other);
+				add_offloads(r, f, psprintf("%s/%s", dirs[i], (char *) lfirst(lc)),
+							 strcmp(other, f->mark.origin) == 0 ? NULL : other);
 		}
 }
 
@@ -366,7 +369,8 @@ static const char *
 choose_metadata(const Recovery *r, Finding *f)
 {
 	List *names = bifang_names_in(psprintf("%s/metadata", f->dir));
-	const char *witnessed = bifang_witness_read(f->dir);
+	const char *witnessed =
+		f->mark.guest_of != NULL ? f->mark.metadata : bifang_witness_read(f->dir);
 	const char *known = NULL;
 	const char *newest = NULL;
 	int n = 0;
@@ -388,8 +392,10 @@ choose_metadata(const Recovery *r, Finding *f)
 		highest = version_of(newest);
 		n++;
 	}
-	/* A catalog that has taken leave knew that no later one counts. */
-	if (known != NULL && (version_of(known) == highest || strcmp(known, f->mark.metadata) == 0))
+	/* A catalog that has taken leave knew that no later one counts, unless others may have gone on
+	 * with the table. */
+	if (known != NULL && (version_of(known) == highest ||
+						  (strcmp(known, f->mark.metadata) == 0 && f->mark.guest_of == NULL)))
 		return known;
 	/* A table that was made, and no more. */
 	if (witnessed[0] == '\0' && highest == 0 && n == 1)
@@ -584,6 +590,9 @@ recover_table(Recovery *r, const char *dir, const BifangMark *mark)
 	f.row.name = o.table = bifang_shown(mark->name);
 	if (mark->ns[0] == '\0' || mark->name[0] == '\0')
 		f.problem = pstrdup("its mark does not say the table's name");
+	else if (mark->guest_of != NULL && strcmp(bifang_shown(mark->guest_of), r->catalog) != 0)
+		f.problem =
+			psprintf("it is for the server of catalog \"%s\"", bifang_shown(mark->guest_of));
 	else if (bifang_lookup_now(&o, &existing))
 		f.problem = pstrdup("a table of that name exists");
 	else if (find_metadata(r, &f))
@@ -641,7 +650,24 @@ collect_all_live(Recovery *r)
 }
 
 static void
-recover_in(Recovery *r, const char *dir, int depth)
+recover_guests(Recovery *r)
+{
+	List *marks = bifang_guests();
+	ListCell *lc;
+
+	foreach (lc, marks)
+	{
+		BifangMark *mark = lfirst(lc);
+		const char *dir = bifang_parent_of(bifang_parent_of(mark->metadata));
+
+		mark->metadata = strrchr(mark->metadata, '/') + 1;
+		if (is_left(mark, dir))
+			recover_table(r, dir, mark);
+	}
+}
+
+static void
+recover_in(Recovery *r, const char *dir, int depth, bool dropped)
 {
 	List *names = bifang_names_in(dir);
 	ListCell *lc;
@@ -655,9 +681,10 @@ recover_in(Recovery *r, const char *dir, int depth)
 		if (bifang_mark_read(path, &mark) != BIFANG_MARK_READ)
 		{
 			if (depth > 0)
-				recover_in(r, path, depth - 1);
+				recover_in(r, path, depth - 1, dropped);
 		}
-		else if (is_left(&mark, path) && bifang_names_in(psprintf("%s/metadata", path)) != NIL)
+		else if (is_left(&mark, path) && bifang_witness_says_dropped(path) == dropped &&
+				 bifang_names_in(psprintf("%s/metadata", path)) != NIL)
 			recover_table(r, path, &mark);
 	}
 }
@@ -675,6 +702,8 @@ bifang_recover(PG_FUNCTION_ARGS)
 	r.arena = bifang_arena(CurrentMemoryContext, "recover", BIFANG_ARENA_MAX_METADATA);
 	r.catalog = bifang_catalog_claim(&r.o);
 	collect_all_live(&r);
-	recover_in(&r, r.o.warehouse, 1);
+	recover_guests(&r);
+	recover_in(&r, r.o.warehouse, 1, false);
+	recover_in(&r, r.o.warehouse, 1, true);
 	return (Datum) 0;
 }

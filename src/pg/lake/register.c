@@ -20,6 +20,7 @@
 #include "pg/catalog/option_table.h"
 #include "pg/catalog/walls.h"
 #include "pg/lake/create.h"
+#include "pg/lake/guests.h"
 #include "pg/lake/servers.h"
 #include "pg/lake/table_options.h"
 #include "pg/server/encoding.h"
@@ -29,6 +30,8 @@
 #include "pg/server/remove.h"
 #include "pg/server/version.h"
 #include "pg/write/locks.h"
+#include "pg/write/owner.h"
+#include "pg/write/witness.h"
 
 PG_FUNCTION_INFO_V1(bifang_register_table);
 
@@ -157,6 +160,18 @@ check_foreign_coverage(const BifangLake *lake, List *known)
 	bifang_catalog_reserve_ledger_ids(id_max);
 }
 
+/* Its directory alone tells neither of its ledgers nor, for certain, of its last commit. */
+static void
+refuse_left(const char *dir, const char *uuid)
+{
+	if (bifang_guest_waits(uuid) || bifang_owner_of(dir, uuid) == BIFANG_OWNER_FORMER)
+		ereport(ERROR, (errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+						errmsg("table \"%s\" was in a catalog that this database had before",
+							   bifang_shown(dir)),
+						errhint("bifang.recover() takes it back with all rows. To do without those "
+								"of its ledgers, register one of its metadata files.")));
+}
+
 /* Foreign tables ---------------------------------------------------------------------------------
  */
 
@@ -250,6 +265,8 @@ bifang_register_table(PG_FUNCTION_ARGS)
 						errhint("Let another engine upgrade it to format version 2.")));
 	bifang_lock_uuid(uuid);
 	bifang_catalog_visit_tables(same_uuid, (void *) uuid);
+	if (!bifang_same_file(location, metadata_path))
+		refuse_left(table_directory(metadata_path), uuid);
 	row.catalog = bifang_catalog_claim(&o);
 	row.metadata_location = metadata_path;
 	row.uuid = uuid;
@@ -259,6 +276,7 @@ bifang_register_table(PG_FUNCTION_ARGS)
 	check_foreign_coverage(lake, left);
 	bifang_catalog_check_names(&row);
 	bifang_catalog_insert_table(&row);
+	bifang_witness(uuid, metadata_path);
 	CommandCounterIncrement();
 	bind_foreign_tables(&o, &row);
 	return CStringGetTextDatum(uuid);

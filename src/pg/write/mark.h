@@ -9,9 +9,13 @@
  *   catalog <id>                what the database's catalog calls itself (pg/catalog/identity.h)
  *   namespace <name>            of the table at that time, UTF-8; % and ends of lines as %25, %0A
  *   name <name>
- *   end <entry> <base entry of its segment> <position>     of a ledger, when its catalog was
- * dropped: lost <ranges>                                          what was acknowledged, and what
- * is gone metadata <name of a file>   of a table, likewise: its current metadata
+ *
+ * and, said by a catalog that is dropped:
+ *
+ *   end <entry> <base entry of its segment> <position>   of a ledger: what was acknowledged
+ *   lost <ranges>               of a ledger: what is gone
+ *   metadata <name of a file>   of a table: its current metadata
+ *   guest <name of a catalog>   see pg/lake/guests.h
  *
  * Lines of the second kind may be missing, in files of older versions, and others may come: readers
  * pass over what they don't know. Written as a whole by rename, durable. Version 0.1 called it
@@ -37,6 +41,7 @@ typedef struct BifangMark
 	BfLedgerEnd end;	  /* entry -1 = not said */
 	const char *lost;	  /* "" = nothing, or not said */
 	const char *metadata; /* likewise */
+	const char *guest_of; /* NULL = not said */
 } BifangMark;
 
 /* Has its catalog taken leave? */

@@ -12,6 +12,8 @@
 #include "pg/server/remove.h"
 #include "pg/write/owner.h"
 
+#define DROPPED "\ndropped"
+
 typedef struct Due
 {
 	SubTransactionId subid;
@@ -33,6 +35,24 @@ table_dir_of(const char *metadata_path)
 	get_parent_directory(dir);
 	get_parent_directory(dir);
 	return dir;
+}
+
+static const char *
+read_text(const char *table_dir)
+{
+	BfArena *arena = bifang_arena(CurrentMemoryContext, "witness", BIFANG_ARENA_MAX_METADATA);
+	const char *path = psprintf("%s/metadata/" BIFANG_WITNESS_FILE, table_dir);
+	const char *text = "";
+	BfError err = {0};
+	BfView bytes;
+	BfStatus status = bf_source_read_all(arena, path, MAXPGPATH, NULL, &bytes, &err);
+
+	if (status == BF_ERR_CANCEL)
+		bifang_report(&err);
+	if (status == BF_OK && bytes.len > 0)
+		text = pnstrdup((const char *) bytes.ptr, bytes.len);
+	bifang_arena_free(arena);
+	return text;
 }
 
 static void
@@ -74,8 +94,15 @@ bifang_witness_catch_up(const BifangLakeTable *row)
 {
 	const char *path = row->metadata_location;
 
-	if (strcmp(bifang_witness_read(table_dir_of(path)), strrchr(path, '/') + 1) != 0)
+	if (strcmp(read_text(table_dir_of(path)), strrchr(path, '/') + 1) != 0)
 		bifang_witness(row->uuid, path);
+}
+
+void
+bifang_witness_drop(const char *table_uuid, const char *metadata_path)
+{
+	say_at_commit(table_uuid, table_dir_of(metadata_path),
+				  psprintf("%s" DROPPED, strrchr(metadata_path, '/') + 1));
 }
 
 void
@@ -87,19 +114,15 @@ bifang_witness_purge(const char *table_uuid, const char *table_dir)
 const char *
 bifang_witness_read(const char *table_dir)
 {
-	BfArena *arena = bifang_arena(CurrentMemoryContext, "witness", BIFANG_ARENA_MAX_METADATA);
-	const char *path = psprintf("%s/metadata/" BIFANG_WITNESS_FILE, table_dir);
-	const char *text = "";
-	BfError err = {0};
-	BfView bytes;
-	BfStatus status = bf_source_read_all(arena, path, MAXPGPATH, NULL, &bytes, &err);
+	const char *text = read_text(table_dir);
 
-	if (status == BF_ERR_CANCEL)
-		bifang_report(&err);
-	if (status == BF_OK && bytes.len > 0)
-		text = pnstrdup((const char *) bytes.ptr, bytes.len);
-	bifang_arena_free(arena);
-	return text;
+	return pnstrdup(text, strcspn(text, "\n"));
+}
+
+bool
+bifang_witness_says_dropped(const char *table_dir)
+{
+	return strstr(read_text(table_dir), DROPPED) != NULL;
 }
 
 /* A commit record that is flushed, whatever synchronous_commit says. It stands behind those of all

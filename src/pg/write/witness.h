@@ -25,9 +25,12 @@ extern void bifang_witness(const char *table_uuid, const char *metadata_path);
 extern bool bifang_move_pointer(const BifangLakeTable *row, const char *metadata_path);
 /* For a pointer that stands: costs a write only where the file says something else. */
 extern void bifang_witness_catch_up(const BifangLakeTable *row);
+/* The table leaves the catalog with this file: a second line says so. */
+extern void bifang_witness_drop(const char *table_uuid, const char *metadata_path);
 extern void bifang_witness_purge(const char *table_uuid, const char *table_dir);
 /* What it says in a table's directory; palloc'd. "" = nothing. */
 extern const char *bifang_witness_read(const char *table_dir);
+extern bool bifang_witness_says_dropped(const char *table_dir);
 
 /* For the transaction's callbacks (xact.c); the last two raise nothing. */
 extern void bifang_witness_before_commit(void);
