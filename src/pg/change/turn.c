@@ -7,16 +7,21 @@
 #include "access/xact.h"
 #include "miscadmin.h"
 #include "nodes/execnodes.h"
+#include "storage/latch.h"
+#include "storage/proc.h"
 #include "utils/memutils.h"
 #include "utils/rel.h"
 #include "utils/snapmgr.h"
 #include "utils/syscache.h"
+#include "utils/wait_event.h"
 
 #include "iceberg/history.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/changes.h"
 #include "pg/catalog/rows.h"
 #include "pg/write/modify.h"
+
+#define RETRY_MS 10
 
 static bool
 rows_have_moved(const BifangTable *t, Snapshot then, Snapshot now)
@@ -158,24 +163,46 @@ bifang_turn_lane(int64 table_id)
 	}
 }
 
+/* For who has worked on the table before and can't let go of that. Whoever changes rows may want to
+ * do so too, so this does not queue, and has patience for as long as the server has with a
+ * deadlock. */
+static bool
+try_for_a_while(int64 table_id)
+{
+	for (int waited_ms = 0; waited_ms < DeadlockTimeout; waited_ms += RETRY_MS)
+	{
+		(void) WaitLatch(MyLatch, WL_TIMEOUT | WL_EXIT_ON_PM_DEATH, RETRY_MS, PG_WAIT_EXTENSION);
+		CHECK_FOR_INTERRUPTS();
+		if (bifang_lock_rows(table_id, BIFANG_ROWS_MOVE, false))
+			return true;
+	}
+	return false;
+}
+
 /* A transaction may delete and then commit to the lake, or the other way round: so neither lock is
  * held while the other is waited for. */
-static void
+static bool
 lock_both(int64 table_id)
 {
 	while (!bifang_lock_rows(table_id, BIFANG_ROWS_MOVE, false))
 	{
 		CHECK_FOR_INTERRUPTS();
 		bifang_unlock_table(table_id, BIFANG_TABLE_MAINTAIN);
+		if (bifang_table_is_locked(table_id, BIFANG_TABLE_MAINTAIN))
+		{
+			(void) bifang_lock_table(table_id, BIFANG_TABLE_MAINTAIN);
+			return try_for_a_while(table_id);
+		}
 		(void) bifang_lock_rows(table_id, BIFANG_ROWS_MOVE, true);
 		if (bifang_try_lock_table(table_id, BIFANG_TABLE_MAINTAIN))
-			return;
+			return true;
 		bifang_unlock_rows(table_id, BIFANG_ROWS_MOVE);
 		(void) bifang_lock_table(table_id, BIFANG_TABLE_MAINTAIN);
 	}
+	return true;
 }
 
-void
+bool
 bifang_turn_to_move(int64 table_id)
 {
 	Snapshot own;
@@ -183,13 +210,15 @@ bifang_turn_to_move(int64 table_id)
 
 	Assert(bifang_table_is_locked(table_id, BIFANG_TABLE_MAINTAIN));
 	bifang_modify_check_settled(table_id, "bifang.optimize()");
-	lock_both(table_id);
+	if (!lock_both(table_id))
+		return false;
 	if (!IsolationUsesXactSnapshot())
-		return;
+		return true;
 	own = RegisterSnapshot(GetTransactionSnapshot());
 	now = RegisterSnapshot(GetLatestSnapshot());
 	if (bifang_changes_between(table_id, own, now) != NIL)
 		bifang_rows_refuse();
 	UnregisterSnapshot(now);
 	UnregisterSnapshot(own);
+	return true;
 }

@@ -17,7 +17,8 @@ extern void bifang_turn_to_change(const BifangTable *t, const struct EState *est
 /* A lane (catalog/changes.h) for the rest of the transaction. */
 extern int64 bifang_turn_lane(int64 table_id);
 /* Waits until nobody changes rows of the table, and keeps it so. The caller has
- * BIFANG_TABLE_MAINTAIN, and may be without it meanwhile. */
-extern void bifang_turn_to_move(int64 table_id);
+ * BIFANG_TABLE_MAINTAIN, and may be without it meanwhile. False: its transaction had that before,
+ * so that waiting could be a deadlock. */
+extern bool bifang_turn_to_move(int64 table_id);
 
 #endif

@@ -20,6 +20,7 @@
 #include "fmgr.h"
 #include "miscadmin.h"
 #include "utils/builtins.h"
+#include "utils/lsyscache.h"
 #include "utils/memutils.h"
 #include "utils/snapmgr.h"
 #include "utils/timestamp.h"
@@ -226,15 +227,24 @@ static void
 optimize_one(Oid relid, const Request *request, Result *sum)
 {
 	int64 table_id = bifang_table_begin_work(relid, "bifang.optimize()");
-	MemoryContext cxt =
-		AllocSetContextCreate(CurrentMemoryContext, "bifang optimize", ALLOCSET_DEFAULT_SIZES);
-	MemoryContext caller = MemoryContextSwitchTo(cxt);
+	MemoryContext cxt;
+	MemoryContext caller;
 	Optimize o = {.relid = relid, .request = request};
 	BifangCommitResult deletes = {.snapshot_id = -1};
 
-	bifang_progress_begin(BIFANG_COMMAND_OPTIMIZE, relid);
 	/* Deletes name places, so they are all in the lake before any row leaves its own. */
-	bifang_turn_to_move(table_id);
+	if (!bifang_turn_to_move(table_id))
+	{
+		ereport(WARNING,
+				(errcode(ERRCODE_LOCK_NOT_AVAILABLE),
+				 errmsg("skipping \"%s\": another transaction is changing its rows",
+						get_rel_name(relid)),
+				 errhint("In a transaction of its own bifang.optimize() waits for that.")));
+		return;
+	}
+	cxt = AllocSetContextCreate(CurrentMemoryContext, "bifang optimize", ALLOCSET_DEFAULT_SIZES);
+	caller = MemoryContextSwitchTo(cxt);
+	bifang_progress_begin(BIFANG_COMMAND_OPTIMIZE, relid);
 	if (bifang_publish_is_due(table_id))
 		bifang_commit_table(relid, &deletes);
 	optimize_table(&o);
