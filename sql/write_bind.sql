@@ -32,6 +32,38 @@ SELECT failure($$ALTER FOREIGN TABLE events OPTIONS (DROP namespace, ADD locatio
 SELECT count(*) FROM events;
 SELECT count(*) FROM again;
 
+-- Nor does it become another one unnoticed.
+ALTER FOREIGN TABLE again OPTIONS (SET "table" 'evens');
+SET client_min_messages = notice;
+ALTER FOREIGN TABLE again OPTIONS (SET "table" 'events');
+SET client_min_messages = warning;
+ALTER FOREIGN TABLE events OPTIONS (SET partition_by 'id');
+
+-- A second row for one table, as another engine may make it, is not written through.
+BEGIN;
+INSERT INTO bifang.iceberg_tables (catalog_name, table_namespace, table_name, metadata_location)
+	SELECT catalog_name, table_namespace, 'alias', metadata_location FROM bifang.iceberg_tables WHERE catalog_name = 'bind' AND table_name = 'events';
+CREATE FOREIGN TABLE alias (id bigint, ts timestamptz) SERVER bind;
+SELECT left(failure(statement), 44) FROM unnest(ARRAY['INSERT INTO alias VALUES (1)', 'DELETE FROM alias', 'TRUNCATE alias', 'ALTER FOREIGN TABLE alias ADD x int',
+	$$SELECT bifang.optimize('alias')$$, $$SELECT bifang.set_property('alias', 'a', 'b')$$]) AS statement;
+ROLLBACK;
+
+-- The catalog of a server's name is not a stranger's to take, though it has no table yet.
+BEGIN;
+CREATE SERVER bind_empty FOREIGN DATA WRAPPER bifang_fdw;
+CREATE SERVER bind_squatter FOREIGN DATA WRAPPER bifang_fdw OPTIONS (catalog_name 'bind_empty');
+CREATE ROLE bind_stranger;
+ALTER SERVER bind_squatter OWNER TO bind_stranger;
+CREATE FOREIGN TABLE no (id int) SERVER bind_squatter;
+ROLLBACK;
+
+-- Settings of one session are checked at once, and stay out of everybody's statistics.
+SET bifang.changes_since = 'x';
+SET bifang.ref = 'main';
+ANALYZE events;
+RESET bifang.ref;
+SELECT reltuples FROM pg_class WHERE oid = 'events'::regclass;
+
 -- Registered, what was imported is the registered table: for its owner.
 CREATE ROLE bind_other;
 GRANT USAGE ON FOREIGN SERVER bind TO bind_other;

@@ -10,6 +10,7 @@
 #include "foreign/foreign.h"
 #include "miscadmin.h"
 #include "storage/lmgr.h"
+#include "utils/acl.h"
 #include "utils/builtins.h"
 #include "utils/snapmgr.h"
 #include "utils/syscache.h"
@@ -127,6 +128,7 @@ visit_next(Visit *v, Row *row)
 	return tuple;
 }
 
+/* The lock stays: by it DROP EXTENSION waits for whoever has looked a table up. */
 static void
 visit_end(Visit *v)
 {
@@ -332,6 +334,24 @@ delete_rows(const char *table, const char *name, Oid serverid)
 	return found;
 }
 
+/* A server that has no table yet is not shut out of the catalog of its name by a stranger. */
+static void
+leave_to_namesake(const BifangOptions *o, BifangCatalog *c)
+{
+	const ForeignServer *own = GetForeignServer(o->serverid);
+	const ForeignServer *namesake = GetForeignServerByName(c->name, true);
+	BifangOptions theirs;
+
+	if (c->standing != BIFANG_CATALOG_FREE || namesake == NULL || namesake->fdwid != own->fdwid ||
+		has_privs_of_role(own->owner, namesake->owner))
+		return;
+	bifang_server_options_get(namesake->serverid, &theirs);
+	if (theirs.remote_catalog || strcmp(bifang_catalog_of(&theirs).name, c->name) != 0)
+		return;
+	c->standing = BIFANG_CATALOG_OTHERS;
+	c->owner = namesake->serverid;
+}
+
 char *
 bifang_catalog_claim(const BifangOptions *o)
 {
@@ -341,6 +361,7 @@ bifang_catalog_claim(const BifangOptions *o)
 	{
 		lock_catalogs();
 		c = bifang_catalog_of(o);
+		leave_to_namesake(o, &c);
 	}
 	refuse(o, &c);
 	if (c.standing == BIFANG_CATALOG_FREE)

@@ -19,6 +19,7 @@
 
 #include "pg/catalog/option_table.h"
 #include "pg/catalog/options.h"
+#include "pg/lake/bind.h"
 
 PG_FUNCTION_INFO_V1(bifang_on_alter_foreign_table);
 
@@ -88,6 +89,29 @@ check_commands(const AlterTableStmt *stmt, const BifangFormat *format)
 	}
 }
 
+static bool
+binds_anew(const AlterTableStmt *stmt)
+{
+	List *names =
+		list_make3(makeString("namespace"), makeString("table"), makeString("partition_by"));
+	ListCell *lc;
+	ListCell *option;
+
+	foreach (lc, stmt->cmds)
+	{
+		const AlterTableCmd *cmd = lfirst(lc);
+
+		foreach (option, cmd->subtype == AT_GenericOptions ? (List *) cmd->def : NIL)
+		{
+			const DefElem *def = lfirst(option);
+
+			if (def->defaction != DEFELEM_DROP && list_member(names, makeString(def->defname)))
+				return true;
+		}
+	}
+	return false;
+}
+
 Datum
 bifang_on_alter_foreign_table(PG_FUNCTION_ARGS)
 {
@@ -110,5 +134,7 @@ bifang_on_alter_foreign_table(PG_FUNCTION_ARGS)
 		PG_RETURN_NULL();
 	bifang_server_options_get(server->serverid, &o);
 	check_commands(stmt, check_table(relid, &o));
+	if (binds_anew(stmt))
+		bifang_check_binding(relid);
 	PG_RETURN_NULL();
 }

@@ -173,6 +173,33 @@ check_partition(const BifangOptions *o, const BifangLakeTable *row)
 					errhint("Drop option \"partition_by\": it is used when a table is created.")));
 }
 
+static void
+tell_bound(const BifangOptions *o, const BifangLakeTable *row)
+{
+	check_partition(o, row);
+	ereport(NOTICE, (errmsg("foreign table \"%s\" is bound to lake table %s.%s of catalog \"%s\", "
+							"which exists already",
+							get_rel_name(o->relid), row->ns, row->name, row->catalog)));
+}
+
+void
+bifang_check_binding(Oid relid)
+{
+	BifangOptions o;
+	BifangLakeTable row;
+
+	bifang_options_get(relid, &o);
+	if (!bifang_options_own(&o) || o.ns == NULL || o.table == NULL || !bifang_create_on_ddl)
+		return;
+	if (bifang_lookup_now(&o, &row))
+		tell_bound(&o, &row);
+	else
+		ereport(WARNING, (errcode(ERRCODE_FDW_TABLE_NOT_FOUND),
+						  errmsg("lake table %s.%s does not exist in catalog \"%s\"", row.ns,
+								 row.name, row.catalog),
+						  errhint("The view bifang.tables lists what exists.")));
+}
+
 /* The command --------------------------------------------------------------------------------- */
 
 static void
@@ -237,12 +264,7 @@ bind_table(Oid relid)
 						  : 0));
 	}
 	else
-	{
-		check_partition(&o, &row);
-		ereport(NOTICE, (errmsg("foreign table \"%s\" is bound to lake table %s.%s of catalog "
-								"\"%s\", which exists already",
-								get_rel_name(relid), row.ns, row.name, row.catalog)));
-	}
+		tell_bound(&o, &row);
 	if (!o.remote_catalog) /* nobody here drops what is another server's */
 		bifang_table_lock(&o, BIFANG_TABLE_WRITE, &row);
 	Assert(row.metadata_location != NULL);

@@ -121,6 +121,17 @@ total_rows(const Sampler *sm)
 	return bytes > 0 ? sm->seen * (double) l->totals.bytes / bytes : sm->seen;
 }
 
+/* Statistics are for all sessions, whichever past this one is looking at. */
+static BifangOptions
+options_of(Relation relation)
+{
+	BifangOptions o;
+
+	bifang_options_get(RelationGetRelid(relation), &o);
+	o.time_travel = false;
+	return o;
+}
+
 static int
 acquire_rows(Relation relation, int elevel, HeapTuple *rows, int targrows, double *totalrows,
 			 double *totaldeadrows)
@@ -128,12 +139,13 @@ acquire_rows(Relation relation, int elevel, HeapTuple *rows, int targrows, doubl
 	TupleDesc desc = RelationGetDescr(relation);
 	Sampler sm = {.desc = desc, .rows = rows, .target = targrows, .skip = -1};
 	Snapshot snapshot = RegisterSnapshot(GetTransactionSnapshot());
+	BifangOptions o = options_of(relation);
 	List *attrs = NIL;
 
 	for (int i = 0; i < desc->natts; i++)
 		if (!TupleDescAttr(desc, i)->attisdropped)
 			attrs = lappend_int(attrs, i + 1);
-	sm.scan = bifang_scan_new(CurrentMemoryContext, relation, attrs, NULL, NULL);
+	sm.scan = bifang_scan_new(CurrentMemoryContext, relation, attrs, NULL, &o);
 	sm.values = palloc0((Size) desc->natts * sizeof(Datum));
 	sm.isnull = palloc((Size) desc->natts * sizeof(bool));
 	sm.order = palloc((Size) targrows * sizeof(int64));
@@ -161,13 +173,12 @@ acquire_rows(Relation relation, int elevel, HeapTuple *rows, int targrows, doubl
 bool
 bifangAnalyzeForeignTable(Relation relation, AcquireSampleRowsFunc *func, BlockNumber *totalpages)
 {
-	BifangOptions o;
+	BifangOptions o = options_of(relation);
 	BifangWorklist *w;
 	MemoryContext cxt =
 		AllocSetContextCreate(CurrentMemoryContext, "bifang analyze", ALLOCSET_SMALL_SIZES);
 	Snapshot snapshot = RegisterSnapshot(GetTransactionSnapshot());
 
-	bifang_options_get(RelationGetRelid(relation), &o);
 	bifang_options_check_read(&o);
 	w = bifang_worklist_open(cxt, &o, snapshot);
 	bifang_worklist_plan(w, NULL, 0, BF_SCAN_UNITS);

@@ -10,6 +10,8 @@
 #include "utils/timestamp.h"
 
 #include "kernels/kernels.h"
+#include "pg/server/host.h"
+#include "scan/position.h"
 #include "vec/pred.h"
 
 /* What they are without a configuration is said in the table. */
@@ -205,6 +207,27 @@ check_timestamp(char **value, void **extra, GucSource source)
 	return false;
 }
 
+static bool
+check_position(char **value, void **extra, GucSource source)
+{
+	BfArena *arena;
+	BfPosition *tables;
+	int32_t n;
+	BfError err = {0};
+	bool good;
+
+	if ((*value)[0] == '\0')
+		return true;
+	arena = bifang_arena(CurrentMemoryContext, "position", BIFANG_ARENA_MAX_METADATA);
+	good = bf_position_parse(arena, *value, &tables, &n, &err) != BF_ERR_CORRUPT;
+	bifang_arena_free(arena);
+	if (good)
+		return true;
+	GUC_check_errmsg("changes_since is no position: %s", err.text);
+	GUC_check_errhint("bifang.position() returns one.");
+	return false;
+}
+
 static const Setting settings[] = {
 	{"bifang.create_on_ddl",
 	 "CREATE FOREIGN TABLE makes the lake table when the catalog has none, ALTER changes its "
@@ -216,7 +239,7 @@ static const Setting settings[] = {
 	 TEXT(bifang_as_of_snapshot, check_snapshot)},
 	{"bifang.changes_since", "Position after which changes are read, of the tables that it is of.",
 	 "What bifang.position() returned. Other tables are read as always.",
-	 TEXT(bifang_changes_since, NULL)},
+	 TEXT(bifang_changes_since, check_position)},
 	{"bifang.as_of_timestamp", "Time as of which lake tables are read.",
 	 "Tables whose options say something else are not affected.",
 	 TEXT(bifang_as_of_timestamp, check_timestamp)},

@@ -180,6 +180,40 @@ refuse_old_schema(const BifangTable *t)
 		bifang_rows_refuse();
 }
 
+static bool
+lies_around(const BfIceTable *t, const char *metadata_path)
+{
+	char *dir = pstrdup(metadata_path);
+
+	for (int i = 0; i < 2; i++)
+	{
+		char *slash = strrchr(dir, '/');
+
+		if (slash == NULL)
+			return false;
+		*slash = '\0';
+	}
+	return bifang_same_file(dir, t->location.found);
+}
+
+static bool
+refuse_same_table(void *arg, const BifangLakeTable *other)
+{
+	const BifangTable *t = arg;
+
+	if (other->uuid != NULL && other->id != t->row.id && strcmp(other->uuid, t->uuid) == 0 &&
+		lies_around(t->ice, other->metadata_location))
+		ereport(ERROR,
+				(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+				 errmsg("lake table %s.%s is a second name for another table of this database",
+						t->row.ns, t->row.name),
+				 errdetail(
+					 "Each would miss what the other commits, and take its files for left-overs."),
+				 errhint("Write to the first one, and drop this one with bifang.drop_table() "
+						 "without purge.")));
+	return true;
+}
+
 void
 bifang_table_open_locked(BifangTable *out, BifangTableLock mode, MemoryContext cxt)
 {
@@ -187,6 +221,9 @@ bifang_table_open_locked(BifangTable *out, BifangTableLock mode, MemoryContext c
 
 	bifang_table_lock(&out->options, mode, &out->row);
 	open_row(cxt, out);
+	/* Only a row that another engine has made can be that. */
+	if (out->row.uuid == NULL)
+		bifang_catalog_visit_tables(refuse_same_table, out);
 	if (mode == BIFANG_TABLE_WRITE && IsolationUsesXactSnapshot())
 		refuse_old_schema(out);
 	MemoryContextSwitchTo(old);
@@ -224,22 +261,6 @@ bifang_table_offload_dir(const BfIceTable *t)
 	sub = pstrdup(bifang_catalog_origin());
 	*strchr(sub, '/') = '-';
 	return psprintf("%s/" BIFANG_OFFLOAD_DIR "/%s", t->location.found, sub);
-}
-
-static bool
-lies_around(const BfIceTable *t, const char *metadata_path)
-{
-	char *dir = pstrdup(metadata_path);
-
-	for (int i = 0; i < 2; i++)
-	{
-		char *slash = strrchr(dir, '/');
-
-		if (slash == NULL)
-			return false;
-		*slash = '\0';
-	}
-	return bifang_same_file(dir, t->location.found);
 }
 
 bool
