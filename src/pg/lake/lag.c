@@ -129,22 +129,6 @@ is_in_its_own_way(Oid relid, int64 table_id)
 		   bifang_table_is_locked(table_id, BIFANG_TABLE_DROP);
 }
 
-/* Does somebody wait for its end to alter or drop the table? Then no work is done on that before.
- * A lock that the transaction has already says nothing, so two are tried. */
-static bool
-is_in_others_way(Oid relid, int64 table_id)
-{
-	static const LOCKMODE modes[] = {BIFANG_WORK_LOCK, AccessShareLock};
-
-	for (int i = 0; i < (int) lengthof(modes); i++)
-	{
-		if (!ConditionalLockRelationOid(relid, modes[i]))
-			return true;
-		UnlockRelationOid(relid, modes[i]);
-	}
-	return bifang_table_is_unwanted(table_id);
-}
-
 static BifangLagAction
 action_now(Oid relid, const BifangTable *t)
 {
@@ -163,7 +147,7 @@ wait_for_lake(Oid relid, const BifangTable *t, const BfLagLimits *limits, BfBack
 
 	while (over != BF_LAG_WITHIN)
 	{
-		if (is_in_others_way(relid, t->row.id))
+		if (bifang_table_is_wanted_alone(relid, t->row.id))
 		{
 			refuse(t, b, over, WARNING);
 			break;

@@ -70,16 +70,23 @@ bifang_unlock_table(int64 table_id, BifangTableLock mode)
 	LockRelease(&tag, table_modes[mode], false);
 }
 
-/* Conflicts with DROP alone, who waits for it included. */
+/* Trying a weak lock would not tell: newer servers let who holds one pass those that wait for it.
+ */
 bool
-bifang_table_is_unwanted(int64 table_id)
+bifang_table_is_wanted_alone(Oid relid, int64 table_id)
 {
-	LOCKTAG tag = table_tag(table_id);
+	LOCKTAG tags[2] = {table_tag(table_id)};
+	LockData *all = GetLockStatusData();
+	bool wanted = false;
 
-	if (LockAcquire(&tag, AccessShareLock, false, true) == LOCKACQUIRE_NOT_AVAIL)
-		return true;
-	LockRelease(&tag, AccessShareLock, false);
-	return false;
+	SET_LOCKTAG_RELATION(tags[1], MyDatabaseId, relid);
+	for (int i = 0; i < all->nelements; i++)
+		for (int k = 0; k < (int) lengthof(tags); k++)
+			wanted |= all->locks[i].waitLockMode >= ExclusiveLock &&
+					  memcmp(&all->locks[i].locktag, &tags[k], sizeof tags[k]) == 0;
+	pfree(all->locks);
+	pfree(all);
+	return wanted;
 }
 
 static LOCKTAG

@@ -41,8 +41,9 @@ extern bool bifang_try_lock_table(int64 table_id, BifangTableLock mode);
 /* When nothing was changed under it. */
 extern void bifang_unlock_table(int64 table_id, BifangTableLock mode);
 
-/* Does somebody want to drop it, or does it? The caller may write it meanwhile. */
-extern bool bifang_table_is_unwanted(int64 table_id);
+/* Does somebody wait to alter or drop the foreign table or the lake table? Then no work is done on
+ * it before. */
+extern bool bifang_table_is_wanted_alone(Oid relid, int64 table_id);
 
 /* Rows are deleted by their places, so nobody may move them meanwhile (objsubid 0xBF10). Any number
  * of transactions do the one, or the other, each to its end. Before BIFANG_TABLE_MAINTAIN. */
