@@ -59,7 +59,7 @@ TEST(exec_footer_cache)
 	EXPECT_EQ(rows_of(c, path, &found), rows[1]);
 	EXPECT_EQ(rows_of(c, path, &found), rows[1]);
 	EXPECT(!found);
-	host->clock_us = test_host()->now_us(test_host()) + 10000000;
+	host->clock_us = test_host()->now_us(test_host()) + INT64_C(86400) * 1000000;
 	for (int i = 0; i < 2; i++)
 	{
 		EXPECT_EQ(rows_of(c, path, &found), rows[1]);
@@ -91,7 +91,7 @@ TEST(exec_footer_cache_bounded)
 	bool found;
 
 	REQUIRE_OK(bf_footer_cache_new(test_host(), bytes_max, &c, &test_err));
-	host->clock_us = test_host()->now_us(test_host()) + 10000000;
+	host->clock_us = test_host()->now_us(test_host()) + INT64_C(86400) * 1000000;
 	for (int i = 0; i < 2; i++)
 		REQUIRE_OK(bf_footer_open(c, test_arena(), sources[i], NULL, &open[i], &test_err));
 	for (int round = 0; round < 2; round++)
@@ -117,7 +117,7 @@ TEST(exec_footer_cache_faults)
 {
 	TestHost *host = test_host()->ctx;
 
-	host->clock_us = test_host()->now_us(test_host()) + 10000000;
+	host->clock_us = test_host()->now_us(test_host()) + INT64_C(86400) * 1000000;
 	for (int kind = TEST_FAULT_ALLOC; kind <= TEST_FAULT_READ; kind++)
 		for (int64_t n = 1;; n++)
 		{
@@ -158,7 +158,7 @@ TEST(exec_footer_peek)
 	REQUIRE_OK(bf_footer_cache_new(test_host(), 1 << 20, &c, &test_err));
 	place(0, path, false);
 	REQUIRE_OK(test_host()->stat(test_host(), path, &info, &test_err));
-	host->clock_us = test_host()->now_us(test_host()) + 10000000;
+	host->clock_us = test_host()->now_us(test_host()) + INT64_C(86400) * 1000000;
 	EXPECT(bf_footer_peek(NULL, path, info.size) == NULL);
 	EXPECT(bf_footer_peek(c, path, info.size) == NULL);
 	rows = rows_of(c, path, &found);

@@ -631,7 +631,7 @@ check_sets(const Txns *t)
 
 TEST(kafka_dir_transactions_match_a_model)
 {
-	for (int round = 0; round < 60 && !test_failed(); round++)
+	for (int round = 0; round < test_rounds(60) && !test_failed(); round++)
 	{
 		char name[16];
 		static Txns t;

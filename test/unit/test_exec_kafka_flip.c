@@ -280,8 +280,8 @@ TEST(kafka_one_flipped_bit_gives_exact_rows_or_an_error)
 	}
 	for (size_t i = 0; i < sizeof partitions / sizeof *partitions && !test_failed(); i++)
 	{
-		try_partition(partitions[i].name, partitions[i].times, true);
-		try_partition(partitions[i].name, partitions[i].times / 2, false);
+		try_partition(partitions[i].name, test_rounds(partitions[i].times), true);
+		try_partition(partitions[i].name, test_rounds(partitions[i].times / 2), false);
 	}
 }
 

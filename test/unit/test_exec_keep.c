@@ -216,7 +216,7 @@ keep_file(const char *name, size_t bytes_max, BfKeepCounters *count)
 	if (st == BF_OK)
 		st = bf_keep_unit(k, name, strlen(name), &u, &test_err);
 	if (st == BF_OK)
-		st = many_reads(&c, u, &counters, ROUNDS);
+		st = many_reads(&c, u, &counters, test_rounds(ROUNDS));
 	EXPECT(budget.bytes <= bytes_max);
 	bf_arena_free(a);
 	EXPECT_EQ(budget.bytes, 0);

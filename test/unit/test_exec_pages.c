@@ -20,7 +20,7 @@ caches(size_t bytes_max)
 	Caches c = {NULL, NULL};
 
 	host->clock_us = 0;
-	host->clock_us = test_host()->now_us(test_host()) + 10000000;
+	host->clock_us = test_host()->now_us(test_host()) + INT64_C(86400) * 1000000;
 	if (bf_footer_cache_new(test_host(), 16 << 20, &c.footers, &test_err) == BF_OK &&
 		bf_page_cache_new(test_host(), bytes_max, &c.pages, &test_err) == BF_OK)
 		bf_footer_cache_keep_pages(c.footers, c.pages);

@@ -765,7 +765,7 @@ check_case(const char *type, const char *first, const char *second, Tally *tally
 	char what[128];
 
 	snprintf(what, sizeof what, "%s by %s, %s", type, first, second);
-	for (int round = 0; round < 3 && !test_failed(); round++)
+	for (int round = 0; round < test_rounds(3) && !test_failed(); round++)
 	{
 		BfiManifestData *data;
 		BfIceCache *cache;

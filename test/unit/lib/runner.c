@@ -157,6 +157,16 @@ test_random_below(uint64_t n)
 	return n == 0 ? 0 : test_random() % n;
 }
 
+int
+test_rounds(int n)
+{
+#ifdef __SANITIZE_ADDRESS__
+	if (getenv("BIFANG_ALL_ROUNDS") == NULL)
+		return (n + 3) / 4;
+#endif
+	return n;
+}
+
 /* FNV-1a of the name and $BIFANG_SEED: adding a test doesn't change the numbers of another. */
 static void
 seed_random(const char *name)

@@ -36,6 +36,9 @@ extern const char *test_corpus(void);
 /* Reproducible random numbers: seeded per test from $BIFANG_SEED (default 1). */
 extern uint64_t test_random(void);
 extern uint64_t test_random_below(uint64_t n);
+/* Of n rounds that differ by chance alone: all over optimised objects, a quarter under the
+ * sanitizers, unless $BIFANG_ALL_ROUNDS is set. */
+extern int test_rounds(int n);
 extern BfError test_err;
 
 #define TEST(name)                                                      \
