@@ -19,9 +19,6 @@
 
 #include "pg/catalog/option_table.h"
 #include "pg/catalog/options.h"
-#include "pg/lake/bind.h"
-
-PG_FUNCTION_INFO_V1(bifang_on_alter_foreign_table);
 
 void
 bifang_check_event(FunctionCallInfo fcinfo, const char *function)
@@ -112,29 +109,24 @@ binds_anew(const AlterTableStmt *stmt)
 	return false;
 }
 
-Datum
-bifang_on_alter_foreign_table(PG_FUNCTION_ARGS)
+Oid
+bifang_check_altered_table(const Node *command)
 {
-	const Node *command;
 	const AlterTableStmt *stmt;
 	ForeignServer *server;
 	BifangOptions o;
 	Oid relid;
 
-	bifang_check_event(fcinfo, "bifang.on_alter_foreign_table()");
-	command = ((EventTriggerData *) fcinfo->context)->parsetree;
 	if (IsBinaryUpgrade || !IsA(command, AlterTableStmt))
-		PG_RETURN_NULL();
+		return InvalidOid;
 	stmt = (const AlterTableStmt *) command;
 	relid = RangeVarGetRelid(stmt->relation, NoLock, true);
 	if (!OidIsValid(relid) || get_rel_relkind(relid) != RELKIND_FOREIGN_TABLE)
-		PG_RETURN_NULL();
+		return InvalidOid;
 	server = GetForeignServer(GetForeignTable(relid)->serverid);
 	if (server->fdwid != get_foreign_data_wrapper_oid("bifang_fdw", true))
-		PG_RETURN_NULL();
+		return InvalidOid;
 	bifang_server_options_get(server->serverid, &o);
 	check_commands(stmt, check_table(relid, &o));
-	if (binds_anew(stmt))
-		bifang_check_binding(relid);
-	PG_RETURN_NULL();
+	return binds_anew(stmt) ? relid : InvalidOid;
 }

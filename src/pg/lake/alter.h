@@ -7,10 +7,13 @@
 #include "postgres.h"
 
 #include "fmgr.h"
+#include "nodes/nodes.h"
 
 /* Raises unless the function is called as event trigger. */
 extern void bifang_check_event(FunctionCallInfo fcinfo, const char *function);
 /* Raises when a foreign table of the server has options that mean nothing for what it is. */
 extern void bifang_check_tables_of_server(Oid serverid);
+/* The same for the table of an ALTER. Returns it if it may be another lake table now. */
+extern Oid bifang_check_altered_table(const Node *command);
 
 #endif

@@ -43,6 +43,7 @@
 #include "pg/catalog/option_table.h"
 #include "pg/convert/out.h"
 #include "pg/convert/typemap.h"
+#include "pg/lake/alter.h"
 #include "pg/lake/bind.h"
 #include "pg/lake/create.h"
 #include "pg/lake/table_options.h"
@@ -51,6 +52,7 @@
 #include "pg/write/partition.h"
 #include "pg/write/table.h"
 
+PG_FUNCTION_INFO_V1(bifang_on_alter_foreign_table);
 PG_FUNCTION_INFO_V1(bifang_on_create_foreign_table);
 
 /* Columns ------------------------------------------------------------------------------------- */
@@ -182,8 +184,8 @@ tell_bound(const BifangOptions *o, const BifangLakeTable *row)
 							get_rel_name(o->relid), row->ns, row->name, row->catalog)));
 }
 
-void
-bifang_check_binding(Oid relid)
+static void
+check_binding(Oid relid)
 {
 	BifangOptions o;
 	BifangLakeTable row;
@@ -323,5 +325,17 @@ bifang_on_create_foreign_table(PG_FUNCTION_ARGS)
 		foreach (lc, tables)
 			bind_table(lfirst_oid(lc));
 	}
+	PG_RETURN_NULL();
+}
+
+Datum
+bifang_on_alter_foreign_table(PG_FUNCTION_ARGS)
+{
+	Oid relid;
+
+	bifang_check_event(fcinfo, "bifang.on_alter_foreign_table()");
+	relid = bifang_check_altered_table(((EventTriggerData *) fcinfo->context)->parsetree);
+	if (OidIsValid(relid))
+		check_binding(relid);
 	PG_RETURN_NULL();
 }

@@ -10,7 +10,5 @@
 
 /* Oids of the foreign tables of our wrapper that the current command made. */
 extern List *bifang_new_tables(void);
-/* After its options were changed: tells which lake table it is now, or that there is none. */
-extern void bifang_check_binding(Oid relid);
 
 #endif
