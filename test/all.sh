@@ -112,7 +112,7 @@ step lint-selftest sum test/lint/selftest.sh
 # Mutants rot where nobody sees that their lines have moved.
 step mutants-fit work $make mutants-check
 step package sum test/package.sh check
-for part in unit unit-release fuzz-replay; do
+for part in unit fuzz-replay; do
 	run $part $make $part
 done &
 if step stage work $make stage; then
@@ -129,9 +129,9 @@ if CHECKED=1 step stage-checked work $make stage; then
 	step isolation regress test/isolation.sh
 	step tap tap test/tap.sh
 fi
+step unit-release again $make unit-release
 wait
 add unit sum
-add unit-release again
 add fuzz-replay sum
 tell_failed
 echo "$passed passed, $failed failed, $skipped skipped"
