@@ -47,6 +47,10 @@
 #define KEPT_UNIT_COST 1.5
 #define KEPT_COST_FACTOR 0.5
 #define KEPT_VALUE_BYTES 12.0
+/* Where the values come from a table that is larger than this one, reading this one once adds
+ * little to the query, and an estimate that is too low may add much: only about so many runs are
+ * cheaper. */
+#define RUNS_FOR_LARGER 10.0
 /* How often a correlated subquery runs; nobody says. */
 #define SUBQUERY_RUNS 20.0
 
@@ -327,6 +331,8 @@ bifang_scan_cost(PlannerInfo *root, RelOptInfo *rel, const BifangScanAsk *ask, C
 		kept_cost(size, &c, part_read(root, rel, ask, Min(BF_BATCH_ROWS / rows, 1)), &kept) &&
 		kept < *startup + *run)
 		*run = kept + (*startup + *run - kept) * 2 / n - *startup;
+	if (ask->outer != NULL && n > rows)
+		*run = Max(*run, rows * cpu_tuple_cost / RUNS_FOR_LARGER);
 	*startup += qual.startup + rel->reltarget->cost.startup;
 	if (ask->batches)
 		return;
