@@ -251,6 +251,16 @@ random-run: stage ## 20,000 random steps of three sessions and PyIceberg; SEED=<
 bench: stage parquet-write ## Scans of 6 million rows in Parquet, TPC-H and TPC-DS, against heap tables; writing
 	@test/bench/scans.sh; rc=$$?; test/bench/parquet_write.sh || rc=1; test/bench/optimize.sh || rc=1; test/bench/tpc.sh && exit $$rc
 
+$(BUILD)/core/kernels: $(BUILD)/core/test/bench/kernels.o $(CORE_OBJ)
+	$(CORE_CC) $^ $(CORE_LIBS) -o $@
+
+-include $(BUILD)/core/test/bench/kernels.d
+
+.PHONY: bench-kernels
+bench: bench-kernels
+bench-kernels: $(BUILD)/core/kernels ## GB/s of each kernel at each level of this CPU
+	@$<
+
 .PHONY: bench-commits
 bench-commits: stage ## Cost of the 20,000th commit to the lake against the 100th, and the table's size
 	@test/bench/commit_cost.sh

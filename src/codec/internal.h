@@ -112,9 +112,4 @@ extern BfStatus bfi_lz4_raw_compress(BfCodecContext *ctx, int level, const uint8
 extern BfStatus
 bfi_compress_room(BfBuffer *out, size_t bound, size_t *room, BfError *err) BF_MUST_CHECK;
 
-/* The two ways to compute a CRC-32C, for the test that compares them; state is inverted. */
-extern uint32_t bfi_crc32c_scalar(uint32_t state, const uint8_t *p, size_t n);
-extern uint32_t bfi_crc32c_sse42(uint32_t state, const uint8_t *p, size_t n);
-extern bool bfi_have_sse42(void);
-
 #endif

@@ -6,18 +6,18 @@
 #ifdef __x86_64__
 #include <immintrin.h>
 
-#define AVX2 __attribute__((target("avx2,popcnt")))
+#define BFI_TARGET __attribute__((target("avx2,popcnt")))
+#define BFI_REGISTER_BYTES 32
+#include "kernels/any_width.h"
+
 #define LOAD(p) _mm256_loadu_si256((const __m256i *) (const void *) (p))
 #define STORE(p, v) _mm256_storeu_si256((__m256i *) (void *) (p), (v))
 #define SIGNS32(v) ((uint64_t) _mm256_movemask_ps(_mm256_castsi256_ps(v)))
 #define SIGNS64(v) ((uint64_t) _mm256_movemask_pd(_mm256_castsi256_pd(v)))
 
-/* With the 7 bits that may stand before it, a number of this width still lies in four bytes. */
-#define UNPACK_WIDTH_MAX 25
-
 /* Each half of the register gets the 16 bytes in which four numbers lie, each lane the four bytes
  * of its number. Groups for which that would read too far are left to the scalar loop. */
-static AVX2 void
+static BFI_TARGET void
 unpack(const uint8_t *in, uint32_t width, uint32_t groups, uint32_t *out)
 {
 	uint32_t half = width / 2;
@@ -33,7 +33,7 @@ unpack(const uint8_t *in, uint32_t width, uint32_t groups, uint32_t *out)
 	__m256i mask = _mm256_set1_epi32((int) (UINT32_MAX >> (32 - width)));
 
 	BF_ASSERT(width >= 1 && width <= 32);
-	for (; width <= UNPACK_WIDTH_MAX && (size_t) groups * width >= half + 8;
+	for (; width <= BFI_UNPACK_WIDTH_MAX && (size_t) groups * width >= half + 8;
 		 groups--, in += width, out += 8)
 	{
 		__m256i v = _mm256_loadu2_m128i((const void *) (in + half), (const void *) in);
@@ -43,19 +43,8 @@ unpack(const uint8_t *in, uint32_t width, uint32_t groups, uint32_t *out)
 	bfi_kernels_scalar()->unpack(in, width, groups, out);
 }
 
-/* Whole words: `signs` gives the bits of `step` rows from row i on. */
-#define TO_WORDS(step, signs)                                        \
-	for (; done + 64 <= n; done += 64)                               \
-	{                                                                \
-		uint64_t word = 0;                                           \
-                                                                     \
-		for (int32_t i = done + 64 - (step); i >= done; i -= (step)) \
-			word = word << (step) | (signs);                         \
-		*bits++ = word;                                              \
-	}
-
 /* x - low <= high - low without signs; with the top bits flipped a signed comparison tells. */
-static AVX2 void
+static BFI_TARGET void
 between32(const int32_t *x, int32_t n, int32_t low, int32_t high, uint64_t *bits)
 {
 	__m256i base = _mm256_set1_epi32(low ^ INT32_MIN);
@@ -63,11 +52,11 @@ between32(const int32_t *x, int32_t n, int32_t low, int32_t high, uint64_t *bits
 	int32_t done = 0;
 
 	BF_ASSERT(low <= high);
-	TO_WORDS(8, SIGNS32(_mm256_cmpgt_epi32(_mm256_sub_epi32(LOAD(x + i), base), top)) ^ 0xff);
+	BFI_TO_WORDS(8, SIGNS32(_mm256_cmpgt_epi32(_mm256_sub_epi32(LOAD(x + i), base), top)) ^ 0xff);
 	bfi_kernels_scalar()->between32(x + done, n - done, low, high, bits);
 }
 
-static AVX2 void
+static BFI_TARGET void
 between64(const int64_t *x, int32_t n, int64_t low, int64_t high, uint64_t *bits)
 {
 	__m256i base = _mm256_set1_epi64x(low ^ INT64_MIN);
@@ -75,29 +64,29 @@ between64(const int64_t *x, int32_t n, int64_t low, int64_t high, uint64_t *bits
 	int32_t done = 0;
 
 	BF_ASSERT(low <= high);
-	TO_WORDS(4, SIGNS64(_mm256_cmpgt_epi64(_mm256_sub_epi64(LOAD(x + i), base), top)) ^ 0xf);
+	BFI_TO_WORDS(4, SIGNS64(_mm256_cmpgt_epi64(_mm256_sub_epi64(LOAD(x + i), base), top)) ^ 0xf);
 	bfi_kernels_scalar()->between64(x + done, n - done, low, high, bits);
 }
 
-static AVX2 void
+static BFI_TARGET void
 less(const int64_t *x, const int64_t *y, int32_t n, uint64_t *bits)
 {
 	int32_t done = 0;
 
-	TO_WORDS(4, SIGNS64(_mm256_cmpgt_epi64(LOAD(y + i), LOAD(x + i))));
+	BFI_TO_WORDS(4, SIGNS64(_mm256_cmpgt_epi64(LOAD(y + i), LOAD(x + i))));
 	bfi_kernels_scalar()->less(x + done, y + done, n - done, bits);
 }
 
-static AVX2 void
+static BFI_TARGET void
 equal(const int64_t *x, const int64_t *y, int32_t n, uint64_t *bits)
 {
 	int32_t done = 0;
 
-	TO_WORDS(4, SIGNS64(_mm256_cmpeq_epi64(LOAD(y + i), LOAD(x + i))));
+	BFI_TO_WORDS(4, SIGNS64(_mm256_cmpeq_epi64(LOAD(y + i), LOAD(x + i))));
 	bfi_kernels_scalar()->equal(x + done, y + done, n - done, bits);
 }
 
-static AVX2 void
+static BFI_TARGET void
 widen(const int32_t *x, int32_t n, int64_t plus, int64_t *out)
 {
 	__m256i more = _mm256_set1_epi64x(plus);
@@ -109,46 +98,8 @@ widen(const int32_t *x, int32_t n, int64_t plus, int64_t *out)
 	bfi_kernels_scalar()->widen(x + i, n - i, plus, out + i);
 }
 
-/* There is no instruction for it: of the four products of halves, three reach the result. */
-static inline AVX2 __m256i
-product(__m256i a, __m256i b)
-{
-	__m256i across = _mm256_add_epi64(_mm256_mul_epu32(_mm256_srli_epi64(a, 32), b),
-									  _mm256_mul_epu32(a, _mm256_srli_epi64(b, 32)));
-
-	return _mm256_add_epi64(_mm256_mul_epu32(a, b), _mm256_slli_epi64(across, 32));
-}
-
-#define ARITHMETIC(name, result)                                                       \
-	static AVX2 void name(const int64_t *x, const int64_t *y, int32_t n, int64_t *out) \
-	{                                                                                  \
-		int32_t i = 0;                                                                 \
-                                                                                       \
-		for (; i + 4 <= n; i += 4)                                                     \
-			STORE(out + i, result);                                                    \
-		bfi_kernels_scalar()->name(x + i, y + i, n - i, out + i);                      \
-	}
-
-ARITHMETIC(add, _mm256_add_epi64(LOAD(x + i), LOAD(y + i)))
-ARITHMETIC(subtract, _mm256_sub_epi64(LOAD(x + i), LOAD(y + i)))
-ARITHMETIC(multiply, product(LOAD(x + i), LOAD(y + i)))
-
-static AVX2 int64_t
-sum(const int64_t *x, int32_t n)
-{
-	__m256i total = _mm256_setzero_si256();
-	int64_t parts[5];
-	int32_t i = 0;
-
-	for (; i + 8 <= n; i += 8)
-		total = _mm256_add_epi64(total, _mm256_add_epi64(LOAD(x + i), LOAD(x + i + 4)));
-	STORE(parts, total);
-	parts[4] = bfi_kernels_scalar()->sum(x + i, n - i);
-	return bfi_kernels_scalar()->sum(parts, 5);
-}
-
 /* Pairs are put in order first, which halves the chains that wait for themselves. */
-static AVX2 void
+static BFI_TARGET void
 bounds(const int64_t *x, int32_t n, int64_t *low, int64_t *high)
 {
 	__m256i least = _mm256_set1_epi64x(INT64_MAX);
@@ -179,7 +130,7 @@ bounds(const int64_t *x, int32_t n, int64_t *low, int64_t *high)
 	BF_ASSERT(n == 0 || *low <= *high);
 }
 
-static AVX2 int32_t
+static BFI_TARGET int32_t
 count_bits(const uint64_t *words, int32_t n_words)
 {
 	int32_t count = 0;
@@ -191,7 +142,7 @@ count_bits(const uint64_t *words, int32_t n_words)
 }
 
 /* Only places where the needle's first and last byte fit are compared. */
-static AVX2 int64_t
+static BFI_TARGET int64_t
 find(const uint8_t *text, size_t n, BfView needle)
 {
 	size_t last = needle.len - 1;
@@ -216,15 +167,25 @@ find(const uint8_t *text, size_t n, BfView needle)
 }
 #endif
 
-const BfKernels *
-bfi_kernels_avx2(void)
+bool
+bfi_kernels_avx2(BfKernels *k)
 {
+	k->name = "avx2";
 #ifdef __x86_64__
-	static const BfKernels all = {"avx2", unpack,	between32, between64, less,	  equal,	  widen,
-								  add,	  subtract, multiply,  sum,		  bounds, count_bits, find};
-
-	if (__builtin_cpu_supports("avx2"))
-		return &all;
+	bfi_take_any_width(k);
+	k->unpack = unpack;
+	k->between32 = between32;
+	k->between64 = between64;
+	k->less = less;
+	k->equal = equal;
+	k->widen = widen;
+	k->multiply = bfi_multiply;
+	k->hash = bfi_hash;
+	k->bounds = bounds;
+	k->count_bits = count_bits;
+	k->find = find;
+	return __builtin_cpu_supports("avx2");
+#else
+	return false;
 #endif
-	return NULL;
 }

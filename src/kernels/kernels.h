@@ -16,6 +16,9 @@ typedef struct BfKernels
 	/* Groups of eight numbers of 1 to 32 bits, least significant bit first. Reads up to 8 bytes
 	 * behind the last group. */
 	void (*unpack)(const uint8_t *in, uint32_t width, uint32_t groups, uint32_t *out);
+	/* entries[codes[i]], of 4 or 8 bytes each; codes are below 2^31. */
+	void (*gather32)(const void *entries, const uint32_t *codes, int32_t n, void *out);
+	void (*gather64)(const void *entries, const uint32_t *codes, int32_t n, void *out);
 	/* A bit for each low <= x[i] <= high, where low <= high. */
 	void (*between32)(const int32_t *x, int32_t n, int32_t low, int32_t high, uint64_t *bits);
 	void (*between64)(const int64_t *x, int32_t n, int64_t low, int64_t high, uint64_t *bits);
@@ -29,11 +32,20 @@ typedef struct BfKernels
 	void (*subtract)(const int64_t *x, const int64_t *y, int32_t n, int64_t *out);
 	void (*multiply)(const int64_t *x, const int64_t *y, int32_t n, int64_t *out);
 	int64_t (*sum)(const int64_t *x, int32_t n);
+	/* Whatever the values are. */
+	bf_i128 (*sum_exact)(const int64_t *x, int32_t n);
+	/* Mixes x[i] into seeds[i], the hash of the keys before; out may be seeds. All bits are good.
+	 */
+	void (*hash)(const int64_t *x, const int64_t *seeds, int32_t n, int64_t *out);
 	/* The least and the greatest; of none INT64_MAX and INT64_MIN. */
 	void (*bounds)(const int64_t *x, int32_t n, int64_t *low, int64_t *high);
 	int32_t (*count_bits)(const uint64_t *words, int32_t n_words);
 	/* Where a needle of at least one byte first stands in the text; -1: nowhere. */
 	int64_t (*find)(const uint8_t *text, size_t n, BfView needle);
+	/* Is it UTF-8 without a zero byte? */
+	bool (*is_text)(const uint8_t *text, size_t n);
+	/* The register of CRC-32C after these bytes; nothing is inverted. */
+	uint32_t (*crc32c)(uint32_t state, const uint8_t *p, size_t n);
 } BfKernels;
 
 /* The levels that this CPU has, from 0, the scalar one, to the best; NULL behind that. */

@@ -4,6 +4,8 @@
  */
 #include "kernels/internal.h"
 
+#include "base/text.h"
+
 /* One copy per width, in which all shifts are constants. */
 static inline __attribute__((always_inline)) void
 unpack8(const uint8_t *in, uint32_t *out, const uint32_t w)
@@ -66,6 +68,27 @@ unpack(const uint8_t *in, uint32_t width, uint32_t groups, uint32_t *out)
 		WIDTHS(29);
 		default: break;
 	}
+}
+
+static inline __attribute__((always_inline)) void
+gather(const uint8_t *entries, const uint32_t *codes, int32_t n, uint8_t *out, const size_t size)
+{
+	BF_ASSERT(n >= 0);
+#pragma GCC unroll 8
+	for (size_t i = 0; i < (size_t) n; i++)
+		memcpy(out + i * size, entries + codes[i] * size, size);
+}
+
+static void
+gather32(const void *entries, const uint32_t *codes, int32_t n, void *out)
+{
+	gather(entries, codes, n, out, 4);
+}
+
+static void
+gather64(const void *entries, const uint32_t *codes, int32_t n, void *out)
+{
+	gather(entries, codes, n, out, 8);
 }
 
 /* A bit for each row i of which `test` is true. */
@@ -139,6 +162,29 @@ sum(const int64_t *x, int32_t n)
 	return (int64_t) total;
 }
 
+static bf_i128
+sum_exact(const int64_t *x, int32_t n)
+{
+	bf_i128 total = 0;
+
+	for (int32_t i = 0; i < n; i++)
+		total += x[i];
+	return total;
+}
+
+static void
+hash(const int64_t *x, const int64_t *seeds, int32_t n, int64_t *out)
+{
+	for (int32_t i = 0; i < n; i++)
+	{
+		uint64_t h = (uint64_t) (x[i] ^ seeds[i]);
+
+		h = (h ^ h >> 32) * BFI_HASH_FACTOR;
+		h = (h ^ h >> 32) * BFI_HASH_FACTOR;
+		out[i] = (int64_t) (h ^ h >> 32);
+	}
+}
+
 static void
 bounds(const int64_t *x, int32_t n, int64_t *low, int64_t *high)
 {
@@ -176,12 +222,44 @@ find(const uint8_t *text, size_t n, BfView needle)
 	return -1;
 }
 
+static bool
+is_text(const uint8_t *text, size_t n)
+{
+	for (size_t i = 0, step; i < n; i += step)
+	{
+		step = text[i] < 0x80 ? text[i] != 0 : bf_utf8_length(text + i, n - i);
+		if (step == 0)
+			return false;
+		BF_ASSERT(step <= n - i);
+	}
+	return true;
+}
+
 const BfKernels *
 bfi_kernels_scalar(void)
 {
-	static const BfKernels all = {"scalar", unpack, between32,	between64, less,
-								  equal,	widen,	add,		subtract,  multiply,
-								  sum,		bounds, count_bits, find};
+	static const BfKernels all = {
+		.name = "scalar",
+		.unpack = unpack,
+		.gather32 = gather32,
+		.gather64 = gather64,
+		.between32 = between32,
+		.between64 = between64,
+		.less = less,
+		.equal = equal,
+		.widen = widen,
+		.add = add,
+		.subtract = subtract,
+		.multiply = multiply,
+		.sum = sum,
+		.sum_exact = sum_exact,
+		.hash = hash,
+		.bounds = bounds,
+		.count_bits = count_bits,
+		.find = find,
+		.is_text = is_text,
+		.crc32c = bfi_crc32c_scalar,
+	};
 
 	return &all;
 }

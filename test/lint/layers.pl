@@ -24,12 +24,11 @@ my %library = (
 	(map { $_ => qr/./ } qw(errno.h float.h limits.h math.h stdarg.h stdbool.h stddef.h stdint.h
 		stdio.h stdlib.h string.h)),
 	'assert.h' => qr/^base$/,
-	'immintrin.h' => qr/^kernels$/,
+	(map { $_ => qr/^kernels$/ } qw(immintrin.h arm_neon.h arm_acle.h sys/auxv.h)),
 	'jansson.h' => qr/^(avro|iceberg)$/,
 	'stdatomic.h' => qr/^scan$/,
 	'xxhash.h' => qr/^(base|exec|parquet)$/,
-	(map { $_ => qr/^codec$/ } qw(zlib.h zstd.h zstd_errors.h lz4.h lz4frame.h snappy-c.h brotli/decode.h)),
-	(map { $_ => qr/^codec$/ } qw(nmmintrin.h)));
+	(map { $_ => qr/^codec$/ } qw(zlib.h zstd.h zstd_errors.h lz4.h lz4frame.h snappy-c.h brotli/decode.h)));
 
 my %other_file = ('src/pg/exports.map' => 1);
 

@@ -15,7 +15,7 @@ chdir "$FindBin::Bin/../.." or die;
 
 my %words = map { $_ => 1 } qw(if for while switch return sizeof defined offsetof
 	va_start va_end va_copy va_arg _Static_assert _Alignof _Generic void int bool char
-	int8_t int16_t int32_t int64_t uint8_t uint16_t uint32_t uint64_t size_t double float);
+	int8_t int16_t int32_t int64_t uint8_t uint16_t uint32_t uint64_t bf_i128 size_t double float);
 my %pure = map { $_ => 1 } qw(memcpy memmove memset memcmp memchr strlen strcmp strncmp strchr strrchr strstr
 	strspn strcspn strnlen snprintf vsnprintf bsearch
 	strtod strtof
@@ -24,13 +24,13 @@ my @library = (
 	[qr/^codec$/, qr/^(ZSTD_|LZ4F?_|snappy_|BrotliDecoder|(inflate|deflate)[A-Z0-9]|(inflate|deflate)$|crc32_z$)/],
 	[qr/^(avro|iceberg)$/, qr/^json_/],
 	[qr/^base$/, qr/^XXH3_64bits/],
-	[qr/^(codec|kernels)$/, qr/^_mm/],
+	[qr/^kernels$/, qr/^(_mm|__crc32c|v\w+_[su]\d+$)/],
 	[qr/^base$/, qr/^(assert|strerror)$/],
 	[qr/^scan$/, qr/^atomic_/],
 	[qr/./, qr/^__has_/],
 	[qr/./, qr/^__builtin_(clz|ctz|clrsb|popcount)l*$/],
 	[qr/./, qr/^__builtin_(bswap\d+|(add|sub|mul)_overflow|expect|prefetch|memset|shufflevector|types_compatible_p)$/],
-	[qr/^(codec|kernels)$/, qr/^__builtin_cpu_supports$/]);
+	[qr/^kernels$/, qr/^(__builtin_cpu_(init|supports)|getauxval)$/]);
 
 my %defined; # anywhere in the core: functions and macros that look like them
 my @files = grep { !m{^src/pg/} } files(qr/\.[ch]$/, 'src');

@@ -551,28 +551,19 @@ TEST(codec_crc_published)
 	EXPECT_EQ(bf_crc32(NULL, 0), 0);
 }
 
-TEST(codec_crc_paths_agree)
+TEST(codec_crc_in_pieces)
 {
 	BfArena *a = test_arena();
 	size_t n = 3 * 4096 * 2 + 3 * 256 * 2 + 100;
 	uint8_t *p = bf_arena_alloc(a, n + 8);
 
-	if (!bfi_have_sse42())
-	{
-		test_skip("the CPU has no SSE4.2");
-		return;
-	}
 	for (size_t i = 0; i < n + 8; i++)
 		p[i] = (uint8_t) test_random();
-	for (size_t len = 0; len < 2000; len++)
-		EXPECT_EQ(bfi_crc32c_sse42(~0U, p + len % 8, len),
-				  bfi_crc32c_scalar(~0U, p + len % 8, len));
 	for (int i = 0; i < 200; i++)
 	{
 		size_t len = test_random_below(n + 1), cut = test_random_below(len + 1);
 		uint32_t whole = bf_crc32c(p, len);
 
-		EXPECT_EQ(whole, ~bfi_crc32c_scalar(~0U, p, len));
 		EXPECT_EQ(whole, bf_crc32c_extend(bf_crc32c(p, cut), p + cut, len - cut));
 	}
 }

@@ -42,6 +42,7 @@ check_numbers(const BfKernels *k, int32_t n, int32_t shift)
 	int64_t *x = room(n, shift, 8);
 	int64_t *y = room(n, shift, 8);
 	int32_t *small = room(n, shift, 4);
+	uint32_t *codes = room(n, shift, 4);
 	int32_t words = (n + 63) / 64;
 	int64_t a = some_number();
 	int64_t b = some_number();
@@ -52,6 +53,7 @@ check_numbers(const BfKernels *k, int32_t n, int32_t shift)
 	for (int32_t i = 0; i < n; i++)
 	{
 		x[i] = some_number() >> (n % 3 == 0 ? i % 64 : 0);
+		codes[i] = (uint32_t) test_random_below((uint64_t) n);
 		y[i] = some_number();
 		small[i] = (int32_t) some_number();
 	}
@@ -63,6 +65,10 @@ check_numbers(const BfKernels *k, int32_t n, int32_t shift)
 	AGREE(add, n, x, y, n);
 	AGREE(subtract, n, x, y, n);
 	AGREE(multiply, n, x, y, n);
+	AGREE(hash, n, x, y, n);
+	AGREE(gather32, n / 2, small, codes, n / 2 * 2);
+	AGREE(gather64, n, x, codes, n);
+	EXPECT(k->sum_exact(x, n) == bf_kernels_level(0)->sum_exact(x, n));
 	EXPECT_EQ(k->count_bits((uint64_t *) x, n), bf_kernels_level(0)->count_bits((uint64_t *) x, n));
 	EXPECT_EQ(k->sum(x, n), bf_kernels_level(0)->sum(x, n));
 	k->bounds(x, n, &bounds[0], &bounds[1]);
@@ -107,10 +113,49 @@ TEST(kernels_agree_with_scalar)
 			}
 }
 
+/* Every four bytes of those at which a rule of UTF-8 changes: first, last, and across registers. */
+TEST(kernels_agree_on_text)
+{
+	static const uint8_t edges[] = {0,	  1,	0x7f, 0x80, 0x8f, 0x90, 0x9f, 0xa0,
+									0xbf, 0xc0, 0xc1, 0xc2, 0xdf, 0xe0, 0xe1, 0xed,
+									0xef, 0xf0, 0xf1, 0xf4, 0xf5, 0xff};
+	const size_t kinds = sizeof edges;
+	uint8_t *end = (uint8_t *) room(LENGTH_MAX, 0, 1) + LENGTH_MAX;
+
+	for (size_t pick = 0; pick < kinds * kinds * kinds * kinds; pick++)
+	{
+		size_t n = test_random_below(2) ? 128 : 4 + test_random_below(LENGTH_MAX - 3);
+		size_t places[] = {0, n - 4, (60 + test_random_below(5)) % (n - 3)};
+		uint8_t *text = memset(end - n, 'a', n);
+		uint8_t *four = text + places[test_random_below(3)];
+
+		for (size_t i = 0, rest = pick; i < 4; i++, rest /= kinds)
+			four[i] = edges[rest % kinds];
+		for (int32_t level = 1; bf_kernels_level(level) != NULL; level++)
+			REQUIRE(bf_kernels_level(level)->is_text(text, n) ==
+					bf_kernels_level(0)->is_text(four, 4));
+	}
+}
+
+TEST(kernels_agree_on_checksums)
+{
+	const size_t most = 30000; /* twice three lanes of each length */
+	uint8_t *p = room((int32_t) most, 0, 1);
+
+	for (size_t i = 0; i < most; i++)
+		p[i] = (uint8_t) test_random();
+	for (size_t n = 0; n <= most; n += n < 2000 ? 1 : 139)
+		EXPECT_EQ(bf_kernels()->crc32c(~0U, p + most - n, n),
+				  bf_kernels_level(0)->crc32c(~0U, p + most - n, n));
+}
+
 TEST(kernels_can_be_switched_off)
 {
 	bf_kernels_use_simd(false);
 	EXPECT_STR(bf_kernels()->name, "scalar");
 	bf_kernels_use_simd(true);
+#ifdef EMULATED_LEVEL
+	EXPECT_STR(bf_kernels()->name, EMULATED_LEVEL);
+#endif
 	EXPECT((bf_kernels() == bf_kernels_level(0)) == (bf_kernels_level(1) == NULL));
 }

@@ -8,6 +8,8 @@
  */
 #include "parquet/encoding/encoding.h"
 
+#include "kernels/kernels.h"
+
 /* Four codes at once, in whatever registers the compiler has for that. */
 typedef uint32_t Codes4 __attribute__((vector_size(16)));
 
@@ -93,8 +95,8 @@ decode(BfiValues *v, int32_t n, void *out, BfError *err)
 	switch (v->dict.value_bytes)
 	{
 		case 1: gather(v->dict.values, codes, n, out, 1); break;
-		case 4: gather(v->dict.values, codes, n, out, 4); break;
-		case 8: gather(v->dict.values, codes, n, out, 8); break;
+		case 4: bf_kernels()->gather32(v->dict.values, codes, n, out); break;
+		case 8: bf_kernels()->gather64(v->dict.values, codes, n, out); break;
 		default:
 			BF_ASSERT(v->dict.value_bytes == 16);
 			gather(v->dict.values, codes, n, out, 16);

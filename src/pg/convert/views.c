@@ -13,6 +13,7 @@
 #include "utils/uuid.h"
 
 #include "base/ascii.h"
+#include "kernels/kernels.h"
 #include "pg/convert/numeric_out.h"
 #include "pg/convert/typemap.h"
 #include "pg/server/encoding.h"
@@ -127,8 +128,8 @@ bifang_out_plain_texts(const BifangOut *o, const BfView *texts, int32 n)
 
 	Assert(o->to.typid == TEXTOID || o->to.typid == VARCHAROID);
 	for (const BfView *v = texts; v < texts + n; v++)
-		if (v->len > most || (!plain_ascii(v->ptr, v->len) &&
-							  !(utf8 && pg_verifymbstr((const char *) v->ptr, (int) v->len, true))))
+		if (v->len > most ||
+			(!plain_ascii(v->ptr, v->len) && !(utf8 && bf_kernels()->is_text(v->ptr, v->len))))
 			return false;
 	return true;
 }
@@ -231,7 +232,7 @@ checked_text(BifangOut *o, BfView v)
 	if (likely(plain_ascii(v.ptr, v.len)))
 		return v;
 	check_datum_length(o, v.len);
-	if (unlikely(!pg_verify_mbstr(PG_UTF8, (const char *) v.ptr, (int) v.len, true)))
+	if (unlikely(!bf_kernels()->is_text(v.ptr, v.len)))
 	{
 		if (o->invalid_text == BIFANG_TEXT_ERROR)
 			bad_text(o, v);
@@ -573,8 +574,7 @@ copy_views(BifangOut *o, const BfView *data, int32 n, Datum *values, bool *isnul
 			continue;
 		}
 		if (text && !plain_ascii(v.ptr, v.len) &&
-			(GetDatabaseEncoding() != PG_UTF8 ||
-			 !pg_verify_mbstr(PG_UTF8, (const char *) v.ptr, (int) v.len, true)))
+			(GetDatabaseEncoding() != PG_UTF8 || !bf_kernels()->is_text(v.ptr, v.len)))
 		{
 			values[i] = o->view(o, v); /* may be of another length: not in this block */
 			bifang_out_nulled(o, &isnull[i]);

@@ -362,8 +362,8 @@ static const Setting settings[] = {
 	 FLAG(bifang_join_filters, true)},
 	{"bifang.top_n", "Leaves out rows that cannot be among the first of ORDER BY with LIMIT.", NULL,
 	 FLAG(bifang_top_n, true)},
-	{"bifang.simd", "Uses the CPU's vector instructions (AVX2) where it has them.", NULL,
-	 FLAG(simd, true), .assign = assign_simd},
+	{"bifang.simd", "Uses the CPU's vector instructions (AVX2, AVX-512, NEON) where it has them.",
+	 NULL, FLAG(simd, true), .assign = assign_simd},
 };
 
 BfCodec

@@ -1,0 +1,177 @@
+/*
+ * kernels/any_width.h: what the levels with vector registers share, in the compiler's own vector
+ * types. A level defines BFI_TARGET and BFI_REGISTER_BYTES and gets these loops in its
+ * instructions.
+ */
+#ifndef BF_KERNELS_ANY_WIDTH_H
+#define BF_KERNELS_ANY_WIDTH_H
+
+#include "kernels/internal.h"
+
+#ifndef BFI_TARGET
+#define BFI_TARGET
+#define BFI_REGISTER_BYTES 16
+#endif
+
+#define BFI_STEP (BFI_REGISTER_BYTES / 8)
+
+typedef uint64_t BfiWords __attribute__((vector_size(BFI_REGISTER_BYTES), aligned(1), may_alias));
+typedef int8_t BfiChars __attribute__((vector_size(BFI_REGISTER_BYTES), aligned(1), may_alias));
+
+#define BFI_WORDS(p) (*(const BfiWords *) (p))
+#define BFI_CHARS(p) (*(const BfiChars *) (p))
+
+/* With the 7 bits that may stand before it, a number of this width still lies in four bytes. */
+#define BFI_UNPACK_WIDTH_MAX 25
+
+/* Whole words: `signs` gives the bits of `step` rows from row i on. */
+#define BFI_TO_WORDS(step, signs)                                    \
+	for (; done + 64 <= n; done += 64)                               \
+	{                                                                \
+		uint64_t word = 0;                                           \
+                                                                     \
+		for (int32_t i = done + 64 - (step); i >= done; i -= (step)) \
+			word = word << (step) | (signs);                         \
+		*bits++ = word;                                              \
+	}
+
+static inline BFI_TARGET BfiWords
+bfi_mixed(BfiWords h)
+{
+	h = (h ^ h >> 32) * BFI_HASH_FACTOR;
+	h = (h ^ h >> 32) * BFI_HASH_FACTOR;
+	return h ^ h >> 32;
+}
+
+#define BFI_PAIRWISE(name, result)           \
+	int32_t i = 0;                           \
+                                             \
+	for (; i + BFI_STEP <= n; i += BFI_STEP) \
+		*(BfiWords *) (out + i) = (result);  \
+	bfi_kernels_scalar()->name(x + i, y + i, n - i, out + i)
+
+static inline BFI_TARGET void
+bfi_add(const int64_t *x, const int64_t *y, int32_t n, int64_t *out)
+{
+	BFI_PAIRWISE(add, BFI_WORDS(x + i) + BFI_WORDS(y + i));
+}
+
+static inline BFI_TARGET void
+bfi_subtract(const int64_t *x, const int64_t *y, int32_t n, int64_t *out)
+{
+	BFI_PAIRWISE(subtract, BFI_WORDS(x + i) - BFI_WORDS(y + i));
+}
+
+static inline BFI_TARGET void
+bfi_multiply(const int64_t *x, const int64_t *y, int32_t n, int64_t *out)
+{
+	BFI_PAIRWISE(multiply, BFI_WORDS(x + i) * BFI_WORDS(y + i));
+}
+
+static inline BFI_TARGET void
+bfi_hash(const int64_t *x, const int64_t *y, int32_t n, int64_t *out)
+{
+	BFI_PAIRWISE(hash, bfi_mixed(BFI_WORDS(x + i) ^ BFI_WORDS(y + i)));
+}
+
+static inline BFI_TARGET uint64_t
+bfi_sum_across(BfiWords v)
+{
+	uint64_t total = 0;
+
+	for (int lane = 0; lane < BFI_STEP; lane++)
+		total += v[lane];
+	return total;
+}
+
+static inline BFI_TARGET int64_t
+bfi_sum(const int64_t *x, int32_t n)
+{
+	BfiWords total = {0};
+	int32_t i = 0;
+
+	for (; i + 2 * BFI_STEP <= n; i += 2 * BFI_STEP)
+		total += BFI_WORDS(x + i) + BFI_WORDS(x + i + BFI_STEP);
+	return (int64_t) (bfi_sum_across(total) + (uint64_t) bfi_kernels_scalar()->sum(x + i, n - i));
+}
+
+/* With 2^63 added nothing is negative, and the halves of fewer than 2^31 values can be summed
+ * apart. */
+static inline BFI_TARGET bf_i128
+bfi_sum_exact(const int64_t *x, int32_t n)
+{
+	BfiWords low = {0};
+	BfiWords high = {0};
+	int32_t i = 0;
+
+	BF_ASSERT(n >= 0);
+	for (; i + BFI_STEP <= n; i += BFI_STEP)
+	{
+		low += BFI_WORDS(x + i) & UINT32_MAX;
+		high += (BFI_WORDS(x + i) ^ UINT64_C(1) << 63) >> 32;
+	}
+	return ((bf_i128) bfi_sum_across(high) << 32) + bfi_sum_across(low) - ((bf_i128) i << 63) +
+		   bfi_kernels_scalar()->sum_exact(x + i, n - i);
+}
+
+/* Whether a byte may stand where it does in UTF-8 follows from the three before it. */
+#define BFI_LOOK_BACK 3
+/* Bytes are compared with signs: 0x80 is the least, and ASCII is above 0xff. */
+#define BFI_BYTE(b) ((int8_t) ((b) -256))
+
+/* The top bit of each byte that is wrong. */
+static inline BFI_TARGET BfiChars
+bfi_wrong_bytes(const uint8_t *p)
+{
+	BfiChars c = BFI_CHARS(p);
+	BfiChars back1 = BFI_CHARS(p - 1);
+	BfiChars back2 = BFI_CHARS(p - 2);
+	BfiChars back3 = BFI_CHARS(p - 3);
+	BfiChars must_continue = (back1 & (back1 > BFI_BYTE(0xbf))) |
+							 (back2 & (back2 > BFI_BYTE(0xdf))) |
+							 (back3 & (back3 > BFI_BYTE(0xef)));
+	BfiChars never = (c == 0) | ((c | 1) == BFI_BYTE(0xc1)) | (c & (c > BFI_BYTE(0xf4)));
+	BfiChars too_long = ((back1 == BFI_BYTE(0xe0)) & (c < BFI_BYTE(0xa0))) |
+						((back1 == BFI_BYTE(0xf0)) & (c < BFI_BYTE(0x90)));
+	BfiChars no_character = ((back1 == BFI_BYTE(0xed)) & (c > BFI_BYTE(0x9f))) |
+							((back1 == BFI_BYTE(0xf4)) & (c > BFI_BYTE(0x8f)));
+
+	return (must_continue ^ (c < BFI_BYTE(0xc0))) | never | too_long | no_character;
+}
+
+/* Both ends are looked at in a copy with blanks around, which a cut character runs into. */
+static inline BFI_TARGET bool
+bfi_is_text(const uint8_t *text, size_t n)
+{
+	BfiChars wrong = {0};
+
+	if (n < 16)
+		return bfi_kernels_scalar()->is_text(text, n);
+	for (size_t i = 0; i <= n; i += BFI_REGISTER_BYTES)
+	{
+		uint8_t copy[BFI_LOOK_BACK + BFI_REGISTER_BYTES];
+		size_t back = i == 0 ? 0 : BFI_LOOK_BACK;
+
+		for (; i > 0 && i + BFI_REGISTER_BYTES <= n; i += BFI_REGISTER_BYTES)
+			wrong |= bfi_wrong_bytes(text + i);
+		BF_ASSERT(i <= n);
+		memset(copy, ' ', sizeof copy);
+		memcpy(copy + BFI_LOOK_BACK - back, text + i - back,
+			   back + (n - i < BFI_REGISTER_BYTES ? n - i : BFI_REGISTER_BYTES));
+		wrong |= bfi_wrong_bytes(copy + BFI_LOOK_BACK);
+	}
+	return bfi_sum_across((BfiWords) wrong >> 7 & UINT64_C(0x0101010101010101)) == 0;
+}
+
+/* Not multiply and hash: they pay only from four words on. */
+static inline void
+bfi_take_any_width(BfKernels *k)
+{
+	k->add = bfi_add;
+	k->subtract = bfi_subtract;
+	k->sum = bfi_sum;
+	k->sum_exact = bfi_sum_exact;
+	k->is_text = bfi_is_text;
+}
+
+#endif
