@@ -31,7 +31,7 @@ PG_CFLAGS = -std=gnu11 -O2 -Wno-declaration-after-statement -Wno-maybe-uninitial
 # What servers from 16 on ask for, so that all tell the same; clang does not know it.
 SHADOW = $(shell $(CC) -Werror -Wshadow=compatible-local -E -x c /dev/null >/dev/null 2>&1 && echo -Wshadow=compatible-local)
 EXPORTS = $(SRC)src/pg/exports.map
-SHLIB_LINK = $(CORE_LIBS) -lpq -Wl,--version-script=$(EXPORTS)
+SHLIB_LINK = $(CORE_LIBS) -lpq -pthread -Wl,--version-script=$(EXPORTS)
 
 EXTRA_CLEAN = $(BUILD) $(OBJS:.o=.d)
 

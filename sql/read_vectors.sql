@@ -49,13 +49,17 @@ SELECT how($$SELECT date_trunc('day', ts), coalesce(sum(price), 0), count(*) FIL
 	sum(CASE WHEN id < 9 THEN price ELSE 0 END) FROM t GROUP BY 1 HAVING min(k) = 0$$);
 SELECT how($$SELECT upper(name), max(name), stddev(price) FROM t WHERE name ~ '[1-3]' GROUP BY 1$$);
 SELECT how('SELECT name, count(DISTINCT k) FROM t GROUP BY 1');
+SELECT how('SELECT name, count(DISTINCT k), count(*), avg(price) FROM t GROUP BY 1 HAVING sum(k) > 0 ORDER BY 2, 4 LIMIT 3');
+SELECT how('SELECT count(DISTINCT k), count(*), sum(k) FROM t WHERE k + 1 > id + 5');
+SELECT how($$SELECT upper(name) || '!', k, grouping(k), rank() OVER (ORDER BY sum(price)) FROM parent GROUP BY ROLLUP (upper(name), k)$$);
+SELECT how('SELECT sum(price / 3), variance(100.0 / k) FILTER (WHERE k > 0) FROM t');
 SELECT how('SELECT DISTINCT name FROM t');
 SELECT how('SELECT name, sum(price) FROM parent GROUP BY 1');
 SELECT how('SELECT sum(price) FROM parent WHERE id > (SELECT 45000)');
 SELECT how('SELECT count(*), sum(price), avg(k) FROM t WHERE k + 1 > id + 5');
 SELECT how('SELECT g, (SELECT sum(k + g) FROM t WHERE name = ''n'' || g) FROM generate_series(1, 3) g');
 SELECT why_not('SELECT sum(k * random()) FROM t');
-SELECT why_not('SELECT sum(price / 3) FROM t');
+SELECT why_not('SELECT max(price / 3) FROM t');
 SELECT why_not('SELECT array_agg(k) FROM t');
 SELECT why_not('SELECT sum(f) FROM parent');
 SELECT why_not('SELECT sum(f), max(name) FROM t');
@@ -107,7 +111,16 @@ SELECT bifang.set_property('long', 'write.parquet.row-group-size-bytes', '65536'
 INSERT INTO long SELECT g, nullif(hashint4(g) & 4095, 7) FROM generate_series(1, 400000) g;
 SELECT rows FROM bifang.commit('long');
 SELECT rows FROM bifang.optimize('long');
+SELECT plan_lines('SELECT max(id), min(k) FROM long', true, 'Parquet Read', '^$');
+SELECT plan_lines('SELECT count(*), max(id), min(k) FROM long', true, 'Parquet Read', '^$') ~ ': from footer=\d+$';
+SELECT count(*), max(id), min(k) FROM long;
+SELECT count(k), max(id) FROM long;
+SELECT max(id) FROM long WHERE id <> 400000;
+SELECT id FROM long WHERE id IS NOT NULL ORDER BY id LIMIT 1 OFFSET 1;
+SELECT count(*), max(id) FROM narrow;
+SET bifang.footer_answers = off;
 SELECT substring(l FROM 'row groups=\d+|Pruned') FROM plan_lines('SELECT max(id), max(k) FROM long', true, 'Parquet Read|Pruned', '^$') l;
+RESET bifang.footer_answers;
 DELETE FROM long WHERE id > 399990;
 INSERT INTO long VALUES (0, NULL);
 SELECT min(id), max(id) FROM long;
@@ -132,6 +145,7 @@ RESET enable_mergejoin;
 
 -- In parallel.
 SET max_parallel_workers_per_gather = 2;
+SET bifang.threads = off;
 SET parallel_setup_cost = 0;
 SET min_parallel_table_scan_size = 0;
 INSERT INTO t SELECT * FROM t;

@@ -27,6 +27,8 @@ typedef enum BfCodec
 typedef struct BfCodecContext BfCodecContext;
 
 extern BfStatus bf_codec_context_new(BfArena *a, BfCodecContext **out, BfError *err) BF_MUST_CHECK;
+/* Frees what the calling thread has kept for its next contexts. */
+extern void bf_codec_end_thread(void);
 extern const char *bf_codec_name(BfCodec c);
 
 /* Exactly dst_len bytes must come out (Parquet knows the size); anything else is corrupt. Errors

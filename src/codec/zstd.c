@@ -40,6 +40,13 @@ bfi_zstd_give_back(ZSTD_DCtx *d)
 		spare[n_spare++] = d;
 }
 
+void
+bf_codec_end_thread(void)
+{
+	while (n_spare > 0)
+		ZSTD_freeDCtx(spare[--n_spare]);
+}
+
 static BfStatus
 zstd_failure(size_t code, BfError *err)
 {

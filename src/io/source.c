@@ -8,7 +8,7 @@
 
 /* What one small read brings in, and from which length on a read goes past the window. */
 #define WINDOW_BYTES ((size_t) 256 * 1024)
-#define DIRECT_BYTES (WINDOW_BYTES / 2)
+#define DIRECT_BYTES ((size_t) 8 * 1024)
 /* The first step of reading ahead behind a look: a marker and the next header fit into it. */
 #define AHEAD_BYTES_MIN ((size_t) 128)
 /* Between two looks at the cancel flag. */

@@ -25,14 +25,18 @@ typedef int8_t BfiChars __attribute__((vector_size(BFI_REGISTER_BYTES), aligned(
 #define BFI_UNPACK_WIDTH_MAX 25
 
 /* Whole words: `signs` gives the bits of `step` rows from row i on. */
-#define BFI_TO_WORDS(step, signs)                                    \
-	for (; done + 64 <= n; done += 64)                               \
-	{                                                                \
-		uint64_t word = 0;                                           \
-                                                                     \
-		for (int32_t i = done + 64 - (step); i >= done; i -= (step)) \
-			word = word << (step) | (signs);                         \
-		*bits++ = word;                                              \
+#define BFI_TO_WORDS(step, signs)                                           \
+	for (; done + 64 <= n; done += 64)                                      \
+	{                                                                       \
+		uint64_t word = 0;                                                  \
+                                                                            \
+		_Pragma("GCC unroll 16") for (int bit = 0; bit < 64; bit += (step)) \
+		{                                                                   \
+			size_t i = (size_t) done + (size_t) bit;                        \
+                                                                            \
+			word |= (uint64_t) (signs) << bit;                              \
+		}                                                                   \
+		*bits++ = word;                                                     \
 	}
 
 static inline BFI_TARGET BfiWords
@@ -114,6 +118,20 @@ bfi_sum_exact(const int64_t *x, int32_t n)
 		   bfi_kernels_scalar()->sum_exact(x + i, n - i);
 }
 
+/* The types have no operator for it, but compilers know this loop. */
+static inline BFI_TARGET uint32_t
+bfi_greatest_code(const uint32_t *codes, int32_t n)
+{
+	uint32_t lanes[BFI_REGISTER_BYTES + 1] = {0};
+
+	for (; n >= BFI_REGISTER_BYTES; n -= BFI_REGISTER_BYTES, codes += BFI_REGISTER_BYTES)
+#pragma GCC unroll 4
+		for (size_t i = 0; i < BFI_REGISTER_BYTES; i++)
+			lanes[i] = codes[i] > lanes[i] ? codes[i] : lanes[i];
+	lanes[BFI_REGISTER_BYTES] = bfi_kernels_scalar()->greatest_code(codes, n);
+	return bfi_kernels_scalar()->greatest_code(lanes, BFI_REGISTER_BYTES + 1);
+}
+
 /* Whether a byte may stand where it does in UTF-8 follows from the three before it. */
 #define BFI_LOOK_BACK 3
 /* Bytes are compared with signs: 0x80 is the least, and ASCII is above 0xff. */
@@ -171,6 +189,7 @@ bfi_take_any_width(BfKernels *k)
 	k->subtract = bfi_subtract;
 	k->sum = bfi_sum;
 	k->sum_exact = bfi_sum_exact;
+	k->greatest_code = bfi_greatest_code;
 	k->is_text = bfi_is_text;
 }
 

@@ -98,6 +98,35 @@ widen(const int32_t *x, int32_t n, int64_t plus, int64_t *out)
 	bfi_kernels_scalar()->widen(x + i, n - i, plus, out + i);
 }
 
+/* There are instructions for the least and greatest of 32 bits, and most values lie that near to
+ * the first. Returns how many were looked at; 0 if some are further away. */
+static BFI_TARGET int32_t
+near_bounds(const int64_t *x, int32_t n, __m256i *least, __m256i *greatest)
+{
+	__m256i low = _mm256_set1_epi32(-1);
+	__m256i high = _mm256_setzero_si256();
+	__m256i base;
+	size_t i = 0;
+
+	if (n < 16 || x[0] < INT64_MIN / 2 || x[0] > INT64_MAX / 2)
+		return 0;
+	base = _mm256_set1_epi64x(x[0] + INT32_MIN);
+	for (; i + 16 <= (size_t) n; i += 16)
+#pragma GCC unroll 4
+		for (size_t part = 0; part < 16; part += 4)
+		{
+			__m256i v = _mm256_sub_epi64(LOAD(x + i + part), base);
+
+			low = _mm256_min_epu32(low, v);
+			high = _mm256_max_epu32(high, v);
+		}
+	if (!_mm256_testz_si256(high, _mm256_set1_epi64x(~(int64_t) UINT32_MAX)))
+		return 0;
+	*least = _mm256_add_epi64(low, base);
+	*greatest = _mm256_add_epi64(high, base);
+	return (int32_t) i;
+}
+
 /* Pairs are put in order first, which halves the chains that wait for themselves. */
 static BFI_TARGET void
 bounds(const int64_t *x, int32_t n, int64_t *low, int64_t *high)
@@ -106,7 +135,7 @@ bounds(const int64_t *x, int32_t n, int64_t *low, int64_t *high)
 	__m256i greatest = _mm256_set1_epi64x(INT64_MIN);
 	int64_t lows[4];
 	int64_t highs[4];
-	int32_t i = 0;
+	int32_t i = near_bounds(x, n, &least, &greatest);
 
 	for (; i + 8 <= n; i += 8)
 	{

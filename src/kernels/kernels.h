@@ -39,6 +39,7 @@ typedef struct BfKernels
 	void (*hash)(const int64_t *x, const int64_t *seeds, int32_t n, int64_t *out);
 	/* The least and the greatest; of none INT64_MAX and INT64_MIN. */
 	void (*bounds)(const int64_t *x, int32_t n, int64_t *low, int64_t *high);
+	uint32_t (*greatest_code)(const uint32_t *codes, int32_t n);
 	int32_t (*count_bits)(const uint64_t *words, int32_t n_words);
 	/* Where a needle of at least one byte first stands in the text; -1: nowhere. */
 	int64_t (*find)(const uint8_t *text, size_t n, BfView needle);

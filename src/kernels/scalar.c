@@ -201,6 +201,16 @@ bounds(const int64_t *x, int32_t n, int64_t *low, int64_t *high)
 	*high = greatest;
 }
 
+static uint32_t
+greatest_code(const uint32_t *codes, int32_t n)
+{
+	uint32_t greatest = 0;
+
+	for (int32_t i = 0; i < n; i++)
+		greatest = codes[i] > greatest ? codes[i] : greatest;
+	return greatest;
+}
+
 static int32_t
 count_bits(const uint64_t *words, int32_t n_words)
 {
@@ -255,6 +265,7 @@ bfi_kernels_scalar(void)
 		.sum_exact = sum_exact,
 		.hash = hash,
 		.bounds = bounds,
+		.greatest_code = greatest_code,
 		.count_bits = count_bits,
 		.find = find,
 		.is_text = is_text,

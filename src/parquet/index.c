@@ -23,7 +23,7 @@ read_bytes(const BfParquetFile *f, int64_t at, int32_t len, const uint8_t **out,
 	if (at < 4 || len <= 0 || at > f->footer.pos || len > f->footer.pos - at ||
 		(size_t) len > f->limits.footer_bytes_max)
 		return BF_OK;
-	return bf_source_window(f->source, at, (size_t) len, out, err);
+	return bf_source_peek(f->source, at, (size_t) len, out, err);
 }
 
 /* ---- offset index ---- */

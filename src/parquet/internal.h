@@ -165,8 +165,8 @@ struct BfParquetFile
 	uint32_t *chunk_at; /* row group * n_leaves + leaf: where its ColumnChunk is in the footer */
 	/* Likewise, what those who read the file found: 1 + the values of a dictionary that all of the
 	 * chunk is in; 0 = not known. Shared by all that have opened it with the same footer. */
-	uint32_t *dictionary_sizes;
-	uint32_t *n_dictionary_sizes; /* how many are known */
+	_Atomic uint32_t *dictionary_sizes;
+	_Atomic uint32_t *n_dictionary_sizes; /* how many are known */
 	BfiTree tree;
 	uint8_t *orders; /* per leaf: BfiOrder; NULL = the file has none */
 	const char *created_by;

@@ -109,6 +109,7 @@ extern BfStatus bf_parquet_chunk_info(const BfParquetFile *f, BfArena *a, int32_
 typedef struct BfParquetCounters
 {
 	int64_t row_groups_read;
+	int64_t row_groups_by_footer; /* of which that said all that was wanted */
 	int64_t pages_read;
 	int64_t pages_decompressed;
 	int64_t pages_kept; /* that an earlier scan has left */

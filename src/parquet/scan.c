@@ -318,7 +318,7 @@ BfStatus
 bf_parquet_scan_rest(BfParquetScan *s, const uint64_t *rows, BfError *err)
 {
 	BF_ASSERT(s->batch.n_rows > 0 && s->row >= s->batch.n_rows);
-	if (rows != NULL && !is_sparse(rows, s->batch.n_rows))
+	if (rows != NULL && s->n_early < s->n_columns && !is_sparse(rows, s->batch.n_rows))
 		rows = NULL;
 	for (int32_t i = s->n_early; i < s->n_columns; i++)
 	{

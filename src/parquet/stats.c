@@ -191,6 +191,8 @@ bf_parquet_row_group_stats(const BfParquetFile *f, int32_t rg, int32_t field, Bf
 	out->has_max = bounds.has_max;
 	out->min = bounds.min;
 	out->max = bounds.max;
+	out->exact =
+		bounds.has_min && bounds.has_max && m->statistics.min_exact && m->statistics.max_exact;
 	out->row_count = m->n_values;
 	out->null_count = bounds.null_count;
 	if (f->tree.leaves[leaf].max_def == 0)
@@ -233,7 +235,8 @@ bfi_chunk_is_dictionary(const BfiColumnMetaData *m)
 void
 bfi_dictionary_note(const BfParquetFile *f, int32_t rg, int32_t leaf, int32_t n)
 {
-	uint32_t *size = &f->dictionary_sizes[(size_t) rg * (size_t) f->tree.n_leaves + (size_t) leaf];
+	_Atomic uint32_t *size =
+		&f->dictionary_sizes[(size_t) rg * (size_t) f->tree.n_leaves + (size_t) leaf];
 
 	BF_ASSERT(rg >= 0 && rg < f->n_row_groups && leaf >= 0 && leaf < f->tree.n_leaves && n >= 0);
 	if (*size == 0)

@@ -45,6 +45,7 @@ begin_scan(ForeignScanState *node, int eflags)
 	if (OidIsValid(bifang_scan_user(node)))
 		n->scan->options.userid = bifang_scan_user(node);
 	n->scan->explain = (eflags & EXEC_FLAG_EXPLAIN_ONLY) != 0;
+	n->scan->use.threads = true;
 	/* Every parallel scan depends on a parameter of its Gather, whether or not that runs again. */
 	n->scan->again = bms_num_members(plan->scan.plan.extParam) > plan->scan.plan.parallel_aware;
 	if (plan->fsSystemCol && changes_rows(node->ss.ps.state->es_plannedstmt))
@@ -122,6 +123,7 @@ end_scan(ForeignScanState *node)
 
 	if (n != NULL)
 	{
+		bifang_scan_stop(n->scan);
 		MemoryContextDelete(n->scan->cxt);
 		if (n->shared_plan != NULL)
 			dsm_detach(n->shared_plan);

@@ -17,6 +17,8 @@ pieces_of(const BfScanList *l, const BfScanUnit *u)
 {
 	int64_t n = u->bytes / (l->tiers[u->tier].log ? PIECE_LOG_BYTES : PIECE_BYTES) + 1;
 
+	if (l->piece_rows > 0)
+		n = u->rows / l->piece_rows + 1;
 	return n < PIECES_MAX ? n : PIECES_MAX;
 }
 
@@ -119,6 +121,29 @@ bf_scan_unit_cut_ranges(BfScanList *l, BfError *err)
 		*u = whole;
 		u->ranges = ranges;
 		u->rows = bf_rangeset_count(&ranges);
+	}
+	return BF_OK;
+}
+
+BfStatus
+bf_scan_list_cut(const BfScanList *l, BfArena *a, int32_t n, BfScanList *out, BfError *err)
+{
+	BF_ASSERT(l->how == BF_SCAN_UNITS && n > 0);
+	*out = (BfScanList){
+		.tiers = l->tiers, .how = BF_SCAN_CUT, .piece_rows = l->totals.rows / n + 1, .arena = a};
+	for (int32_t i = 0; i < l->n_units; i++)
+	{
+		BfScanUnit *u;
+
+		BF_TRY(bf_scan_unit_add(out, l->units[i].tier, l->units[i].path, &u, err));
+		*u = l->units[i];
+		if (u->part != NULL)
+			continue;
+		if (u->ledger_id >= 0)
+			BF_TRY(bf_scan_unit_cut_ranges(out, err));
+		else if (!l->tiers[u->tier].log &&
+				 (u->file == NULL || u->file->format == BF_ICE_FORMAT_PARQUET))
+			BF_TRY(bf_scan_unit_cut_file(out, err));
 	}
 	return BF_OK;
 }

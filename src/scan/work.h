@@ -92,6 +92,7 @@ typedef struct BfScanList
 	BfScanFieldStats field_stats; /* NULL = nothing is known before units are opened */
 	const BfPred *pred;			  /* NULL = all rows */
 	BfScanHow how;
+	int64_t piece_rows; /* 0: pieces are as large as suits processes */
 	BfArena *arena;
 	/* Planned. */
 	int32_t n_units;
@@ -178,6 +179,9 @@ extern BfStatus bf_scan_unit_ranges(const BfScanList *l, const BfScanUnit *u, in
 									BfRangeSet *out, BfError *err) BF_MUST_CHECK;
 extern bool bf_scan_unit_hull(const BfScanList *l, const BfScanUnit *u, int32_t field, int64_t *low,
 							  int64_t *high);
+/* The units of a list again, files and ledgers in about n pieces altogether; without totals. */
+extern BfStatus bf_scan_list_cut(const BfScanList *l, BfArena *a, int32_t n, BfScanList *out,
+								 BfError *err) BF_MUST_CHECK;
 /* Into how many pieces all units would be cut. */
 extern int64_t bf_scan_list_pieces(const BfScanList *l);
 /* What tells lists apart: those who share one by numbers must have made the same. Never 0. */

@@ -68,7 +68,7 @@ bfi_pred_effective_kind(const BfPred *p, BfType type)
 	if (p->values[0].is_null)
 		return BF_PRED_FALSE;
 	if (!bf_pred_comparable(p->values[0].type, type) ||
-		(p->kind == BF_PRED_PREFIX && !bfi_pred_is_bytes(type)))
+		(p->kind == BF_PRED_PREFIX && (!bfi_pred_is_bytes(type) || p->values[0].v.view.len == 0)))
 		return BF_PRED_NOT_NULL;
 	/* What comes behind the first value is the builder's word. */
 	for (int32_t i = 1; i < p->n_values; i++)

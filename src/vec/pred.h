@@ -86,6 +86,7 @@ typedef struct BfColumnStats
 	int64_t null_count; /* -1 = unknown */
 	int64_t row_count;	/* -1 = unknown; = null_count means all NULL */
 	bool may_have_nan;	/* floats: bounds say nothing about NaN unless this is false */
+	bool exact; /* there are both bounds, and the writer says that they are values of rows */
 } BfColumnStats;
 
 /* Fills *stats, which comes with nothing known (counts -1, may_have_nan true), for a field; false =

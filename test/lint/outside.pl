@@ -14,7 +14,7 @@ use Source;
 chdir "$FindBin::Bin/../.." or die;
 
 my %words = map { $_ => 1 } qw(if for while switch return sizeof defined offsetof
-	va_start va_end va_copy va_arg _Static_assert _Alignof _Generic void int bool char
+	va_start va_end va_copy va_arg _Static_assert _Alignof _Generic _Pragma void int bool char
 	int8_t int16_t int32_t int64_t uint8_t uint16_t uint32_t uint64_t bf_i128 size_t double float);
 my %pure = map { $_ => 1 } qw(memcpy memmove memset memcmp memchr strlen strcmp strncmp strchr strrchr strstr
 	strspn strcspn strnlen snprintf vsnprintf bsearch

@@ -38,7 +38,7 @@ sub check_spelling
 	complain($file, line_of($code, $-[0]), 'a line goes on in the middle of a word') while $code =~ /\S\\$/gm;
 	complain($file, line_of($code, $-[0]), 'assembler') while $code =~ /\b(?:__)?asm(?:__)?\b/g;
 	complain($file, line_of($text, $-[0]), "a pragma, $1")
-		while $text =~ /(^[ \t]*#[ \t]*pragma(?![ \t]+$harmless$).*|\b_Pragma\b)/gm;
+		while $text =~ /(^[ \t]*#[ \t]*pragma(?![ \t]+$harmless$).*|\b_Pragma\b(?!\("$harmless"\)))/gm;
 	complain($file, line_of($code, $-[0]), 'a line goes on, and is no macro')
 		while $plain =~ /\\$/gm;
 }

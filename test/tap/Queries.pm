@@ -44,7 +44,7 @@ my %grammar = (
 			'<bool>::int', 'length(<text>)', q{day - date '2000-01-01'}, 'extract(<unit> FROM <time>)::int', 'greatest(s, i)' ] ],
 	numeric => [ [qw(n m)], [ '0::numeric', '1.5', '(-0.001)', '100.00' ],
 		[ map({ ("<numeric> $_ <numeric>", "<numeric> $_ <int>") } qw(+ - *)), '<int>::numeric', 'round(n / 3, 3)', 'abs(n)',
-			'round(d::numeric, 1)', 'extract(<unit> FROM <time>)' ] ],
+			'round(d::numeric, 1)', 'n / 7', '(s / 3.0)::numeric(38,18)', 'extract(<unit> FROM <time>)' ] ],
 	float => [ [qw(f d)], [ '0::float8', '2.5::float4', '1e30::float4', q{'NaN'::float8} ],
 		[ map({ "<float> $_ <float>" } qw(+ - * /)), '<int>::float8', '<int>::float4', '<numeric>::float8', 'sqrt(f)' ] ],
 	text => [ [qw(t v)], [ q{'a'::text}, q{''::text}, q{'größe'::text} ],
@@ -106,7 +106,12 @@ sub random_query
 	my $kind = rand;
 
 	return grouped($from, map { $_ . (rand() < 0.2 ? expand(' FILTER (WHERE <bool>)', 1) : '') } some(1, 3, @aggregates))
-		. (rand() < 0.1 ? ' HAVING count(i) > 2' : '') if $kind < 0.65;
+		. (rand() < 0.1 ? ' HAVING count(i) > 2' : '') if $kind < 0.55;
+	return 'SELECT s, lower(t), grouping(s), ' . join(', ', some(1, 3, @aggregates, 'count(DISTINCT c)')) . " $from GROUP BY "
+		. pick('ROLLUP (1, 2)', 'CUBE (1, 2)', 'GROUPING SETS (1, 2)', '1, ROLLUP (2) HAVING sum(i) > 0') if $kind < 0.6;
+	return 'SELECT ' . join(', ', some(1, 3, @aggregates), some(1, 2, 'count(DISTINCT c)', 'avg(DISTINCT s) FILTER (WHERE b)'))
+		. " $from" . pick('', ' GROUP BY t', ' GROUP BY u HAVING avg(n) > 10 ORDER BY 2') if $kind < 0.65;
+	return 'SELECT count(*), ' . join(', ', map { "$_(" . pick(qw(id s i l n m day ts tz)) . ')' } qw(min max)) . ' FROM TABLE' if $kind < 0.67;
 	return "SELECT s, " . join(', ', some(1, 2, 'count(DISTINCT <any>)', 'sum(DISTINCT <int>)')) . " $from GROUP BY 1" if $kind < 0.7;
 	return 'SELECT DISTINCT ' . join(', ', some(1, 2, '<any>')) . " $from" if $kind < 0.75;
 	return "SELECT id $from ORDER BY " . pick((map { $_->[0] } @columns), 'v COLLATE "C"') . pick('', ' DESC')

@@ -6,6 +6,7 @@
 
 #include "exec/compute/aggregate.h"
 #include "exec/compute/key_set.h"
+#include "exec/compute/partial.h"
 #include "exec/compute/top.h"
 #include "unit/lib/faults.h"
 #include "unit/lib/runner.h"
@@ -210,12 +211,79 @@ sum_squares(BfArena *a, BfError *err)
 	return BF_OK;
 }
 
+/* One odd byte anywhere in a page is found, whatever the lengths between the texts look like. */
+TEST(compute_feed_takes_only_texts)
+{
+	static uint8_t page[N * 304];
+	static BfView views[N];
+	BfVector v = {BF_TYPE(STRING), BF_STORE_VIEW, .n = N, .data.view = views};
+	BfBatch b = {N, 1, .cols = &v};
+	BfFeedRule rule = {UINT64_MAX, .bytes = BF_FEED_UTF8, .text_bytes_max = N,
+					   .kind = BF_LANE_BYTES};
+	uint8_t *at = memset(page, 'a', sizeof page);
+	BfProgram *p;
+	BfFeed *f;
+
+	for (uint32_t len = 0; len < N; at += 4 + len++)
+	{
+		bf_store32le(at, len);
+		views[len] = (BfView){at + 4, len};
+	}
+	REQUIRE_OK(bf_program_new(test_arena(), 0, &p, &test_err));
+	REQUIRE_OK(bf_feed_new(test_arena(), p, &rule, 1, &f, &test_err));
+	for (int32_t i = 2; i < N; i++)
+	{
+		at = page + (views[i].ptr - page) + test_random_below(views[i].len - 1);
+		*at = i % 2 ? 0 : 0xc3;
+		EXPECT(!bf_feed_batch(f, &b, 0));
+		memcpy(at, "\xc3\xa4", 2);
+		EXPECT(bf_feed_batch(f, &b, 0));
+		memset(at, 'a', 2);
+	}
+}
+
+/* sum(x), max(x) GROUP BY x in two parts; each sum wraps around several times. */
+static BfStatus
+sum_in_parts(BfArena *a, BfError *err)
+{
+	int64_t values[] = {INT64_MAX, INT64_MIN, INT64_MAX, INT64_MIN, INT64_MAX, INT64_MIN, 0};
+	uint64_t valid[BF_VALIDITY_WORDS] = {0x3f};
+	BfVector v = {BF_TYPE(INT64), BF_STORE_I64, .n = 7, .validity = valid, .data.i64 = values};
+	BfFeedRule rule = {UINT64_MAX, INT64_MIN, .high = INT64_MAX};
+	BfFold folds[] = {{BF_FOLD_SUM, 0, BF_EXPR_NONE}, {BF_FOLD_MAX, 0, BF_EXPR_NONE}};
+	int32_t key;
+	BfAggregation what = {NULL, 1, &key, 2, folds, 0};
+	BfAggregate *g;
+	BfFolded r;
+
+	BF_TRY(bf_program_new(a, 0, &what.program, err));
+	BF_TRY(bf_program_add(what.program, &(BfExpr){.op = BF_OP_INPUT}, &key, err));
+	BF_TRY(bf_aggregate_new(a, &what, &g, err));
+	for (int part = 0; part < 2; part++)
+	{
+		BfPartial *p;
+
+		BF_TRY(bf_partial_new(a, what, BF_EXPR_NONE, &rule, 1, &p, err));
+		BF_TRY(p->taker.take(&p->taker, &(BfBatch){7, 1, .cols = &v}, 0, err));
+		BF_TRY(bf_aggregate_merge(g, p->aggregate, err));
+	}
+	for (uint32_t group = 0; group < 2; group++)
+	{
+		EXPECT(bf_aggregate_result(g, group, 0, &r) == 6 && r.sum == (bf_i128) values[group] * 6);
+		EXPECT(bf_aggregate_result(g, group, 1, &r) == 6 && r.i == values[group]);
+	}
+	EXPECT(bf_aggregate_groups(g) == 3 && bf_aggregate_result(g, 2, 0, &r) == 0);
+	return BF_OK;
+}
+
 static BfStatus
 run_aggregation(const BfHost *host)
 {
 	BfArena *a = bf_arena_new(host, "test", SIZE_MAX);
 	BfStatus status = a == NULL ? BF_ERR_NOMEM : sum_squares(a, &test_err);
 
+	if (status == BF_OK)
+		status = sum_in_parts(a, &test_err);
 	bf_arena_free(a);
 	return status;
 }

@@ -71,9 +71,16 @@ check_numbers(const BfKernels *k, int32_t n, int32_t shift)
 	EXPECT(k->sum_exact(x, n) == bf_kernels_level(0)->sum_exact(x, n));
 	EXPECT_EQ(k->count_bits((uint64_t *) x, n), bf_kernels_level(0)->count_bits((uint64_t *) x, n));
 	EXPECT_EQ(k->sum(x, n), bf_kernels_level(0)->sum(x, n));
-	k->bounds(x, n, &bounds[0], &bounds[1]);
-	bf_kernels_level(0)->bounds(x, n, &bounds[2], &bounds[3]);
-	EXPECT(bounds[0] == bounds[2] && bounds[1] == bounds[3]);
+	EXPECT_EQ(k->greatest_code((uint32_t *) small, n),
+			  bf_kernels_level(0)->greatest_code((uint32_t *) small, n));
+	for (int bits = 33; bits > 29; bits--)
+	{
+		k->bounds(x, n, &bounds[0], &bounds[1]);
+		bf_kernels_level(0)->bounds(x, n, &bounds[2], &bounds[3]);
+		EXPECT(bounds[0] == bounds[2] && bounds[1] == bounds[3]);
+		for (int32_t i = 0; i < n; i++)
+			x[i] = (int64_t) ((uint64_t) a + test_random_below(UINT64_C(1) << bits));
+	}
 }
 
 static void

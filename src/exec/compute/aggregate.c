@@ -3,6 +3,10 @@
  *
  * Rows are counted once per group. A fold counts only those that it leaves out, so that it pays
  * nothing where there is no NULL and no condition.
+ *
+ * Neighbouring rows often belong to one group, and then each addition waits for the one before it.
+ * So sums over the same rows share a loop, and wait together. A sum has 64 bits; how often it has
+ * wrapped around is counted apart.
  */
 #include "exec/compute/aggregate.h"
 
@@ -19,10 +23,20 @@
 #define GROUPS_MAX ((uint32_t) 1 << 30)
 #define SHORTCUT_BYTES_MAX ((size_t) 16 << 20)
 
+#define SUMS_AT_ONCE 5
+
+typedef union Word
+{
+	int64_t i;
+	double f;
+} Word;
+
 typedef struct Fold
 {
 	BfFoldKind kind;
-	BfBuffer *results;				  /* BfFolded by group; empty for COUNT */
+	bool floats;
+	BfBuffer *results;				  /* Word by group; empty for COUNT */
+	BfBuffer *wraps;				  /* int64_t by group, of a SUM of INT: times 2^64 */
 	BfBuffer *missed;				  /* int64_t by group, as far as any was */
 	const BfLane *values;			  /* of the batch; NULL: none */
 	uint64_t rows[BF_VALIDITY_WORDS]; /* that it takes of the batch */
@@ -39,7 +53,7 @@ struct BfAggregate
 };
 
 #define COUNTS(buffer) ((int64_t *) (void *) (buffer)->data)
-#define RESULTS(fold) ((BfFolded *) (void *) (fold)->results->data)
+#define RESULTS(fold) ((Word *) (void *) (fold)->results->data)
 
 BfStatus
 bf_aggregate_new(BfArena *a, const BfAggregation *what, BfAggregate **out, BfError *err)
@@ -51,6 +65,13 @@ bf_aggregate_new(BfArena *a, const BfAggregation *what, BfAggregate **out, BfErr
 	g->what = *what;
 	g->what.bytes_max = what->bytes_max < BYTES_MIN ? BYTES_MIN : what->bytes_max;
 	BF_NEW(a, g->folds, what->n_folds, err);
+	for (int32_t i = 0; i < what->n_folds; i++)
+	{
+		g->folds[i].kind = what->folds[i].kind;
+		g->folds[i].floats =
+			what->folds[i].kind != BF_FOLD_COUNT &&
+			bf_program_expr(what->program, what->folds[i].value)->kind == BF_LANE_FLOAT;
+	}
 	BF_TRY(bf_arena_child(a, "groups", SIZE_MAX, &g->arena, err));
 	bf_arena_dense(g->arena);
 	*out = g;
@@ -66,6 +87,7 @@ begin(BfAggregate *g, BfError *err)
 	for (int32_t i = 0; i < g->what.n_folds; i++)
 	{
 		BF_TRY(bf_buffer_new(g->arena, SIZE_MAX, &g->folds[i].results, err));
+		BF_TRY(bf_buffer_new(g->arena, SIZE_MAX, &g->folds[i].wraps, err));
 		BF_TRY(bf_buffer_new(g->arena, SIZE_MAX, &g->folds[i].missed, err));
 	}
 	return bf_groups_new(g->arena, g->what.n_keys,
@@ -82,7 +104,6 @@ compute_fold(BfProgram *p, const BfFold *what, Fold *f, const uint64_t *rows, in
 	bool too_large = false;
 	const double *x;
 
-	f->kind = what->kind;
 	memcpy(f->rows, rows, (size_t) bf_lane_words(n) * sizeof *rows);
 	BF_TRY(bf_program_narrow(p, what->condition, f->rows, err));
 	if (what->value == BF_EXPR_NONE)
@@ -90,8 +111,7 @@ compute_fold(BfProgram *p, const BfFold *what, Fold *f, const uint64_t *rows, in
 	BF_TRY(bf_program_compute(p, what->value, f->rows, &f->values, err));
 	for (int32_t w = 0; w < bf_lane_words(n); w++)
 		f->rows[w] &= bf_lane_valid(f->values, w);
-	if (f->values->kind != BF_LANE_FLOAT ||
-		(f->kind != BF_FOLD_SUM && f->kind != BF_FOLD_SUM_SINGLE))
+	if (!f->floats || (f->kind != BF_FOLD_SUM && f->kind != BF_FOLD_SUM_SINGLE))
 		return BF_OK;
 	x = f->values->data.floats;
 	BF_EACH_ROW(f->rows, n, too_large |= fabs(x[i]) > most && !isinf(x[i]));
@@ -100,57 +120,86 @@ compute_fold(BfProgram *p, const BfFold *what, Fold *f, const uint64_t *rows, in
 	return BF_OK;
 }
 
-/* ---- folding ---- */
+/* ---- groups ---- */
 
-static BfStatus
-count_rows(BfAggregate *g, BfBuffer *to, const uint64_t *rows, int32_t n, BfError *err)
+static bool
+sums_ints(const Fold *f)
 {
-	int64_t *counts;
-
-	BF_TRY(bfi_compute_grow(to, bf_aggregate_groups(g) * sizeof *counts, err));
-	counts = COUNTS(to);
-	if (g->what.n_keys == 0)
-		counts[0] += bf_validity_count(rows, n);
-	else
-		BF_EACH_ROW(rows, n, counts[g->ids[i]]++);
-	return BF_OK;
+	return f->kind == BF_FOLD_SUM && !f->floats;
 }
 
 /* What the first value folds into as itself. */
-static BfFolded
+static Word
 neutral(const Fold *f)
 {
-	if (f->values->kind == BF_LANE_FLOAT)
-		return (BfFolded){.f = f->kind == BF_FOLD_MIN	? NAN
-							   : f->kind == BF_FOLD_MAX ? -INFINITY
-														: -0.0};
+	if (f->floats)
+		return (Word){.f = f->kind == BF_FOLD_MIN	? NAN
+						   : f->kind == BF_FOLD_MAX ? -INFINITY
+													: -0.0};
 	switch (f->kind)
 	{
-		case BF_FOLD_MIN: return (BfFolded){.i = INT64_MAX};
-		case BF_FOLD_MAX: return (BfFolded){.i = INT64_MIN};
-		case BF_FOLD_BIT_AND: return (BfFolded){.i = -1};
-		default: return (BfFolded){.sum = 0};
+		case BF_FOLD_MIN: return (Word){INT64_MAX};
+		case BF_FOLD_MAX: return (Word){INT64_MIN};
+		case BF_FOLD_BIT_AND: return (Word){-1};
+		default: return (Word){0};
 	}
 }
 
+/* Into g->ids; new groups get their first state. */
+static BfStatus
+find_groups(BfAggregate *g, const BfLane *const *keys, const uint64_t *rows, int32_t n,
+			BfError *err)
+{
+	uint32_t known = bf_aggregate_groups(g);
+	size_t now;
+
+	if (g->groups == NULL)
+		BF_TRY(begin(g, err));
+	if (g->what.n_keys > 0)
+		BF_TRY(bf_groups_find(g->groups, keys, rows, n, g->ids, err));
+	now = bf_aggregate_groups(g);
+	for (Fold *f = g->folds; now > known && f < g->folds + g->what.n_folds; f++)
+	{
+		BF_TRY(bfi_compute_grow(g->counts, now * sizeof(int64_t), err));
+		if (f->kind == BF_FOLD_COUNT)
+			continue;
+		BF_TRY(bfi_compute_grow(f->results, now * sizeof(Word), err));
+		BF_TRY(bfi_compute_grow(f->wraps, sums_ints(f) ? now * sizeof(int64_t) : 0, err));
+		for (size_t group = known; group < now; group++)
+			RESULTS(f)[group] = neutral(f);
+	}
+	return BF_OK;
+}
+
+/* ---- folding ---- */
+
+static inline void
+add_to_sum(const Fold *f, Word *sums, uint32_t group, int64_t x)
+{
+	int64_t sum;
+
+	if (BF_UNLIKELY(__builtin_add_overflow(sums[group].i, x, &sum)))
+		COUNTS(f->wraps)[group] += sum < 0 ? 1 : -1;
+	sums[group].i = sum;
+}
+
 /* `step` folds x[i] into *r. */
-#define FOLD(step)                      \
-	BF_EACH_ROW(f->rows, n, {           \
-		BfFolded *r = &results[ids[i]]; \
-                                        \
-		step;                           \
+#define FOLD(step)                  \
+	BF_EACH_ROW(f->rows, n, {       \
+		Word *r = &results[ids[i]]; \
+                                    \
+		step;                       \
 	})
 
 static void
-fold_ints(const Fold *f, const uint32_t *ids, int32_t n)
+fold_ints(const Fold *f, const int64_t *x, const uint32_t *ids, int32_t n)
 {
-	const int64_t *x = f->values->data.ints;
-	BfFolded *results = RESULTS(f);
+	Word *results = RESULTS(f);
 
-	BF_ASSERT(f->values->kind == BF_LANE_INT && f->kind != BF_FOLD_SUM_SINGLE);
+	BF_ASSERT(!f->floats && f->kind != BF_FOLD_SUM_SINGLE);
 	switch (f->kind)
 	{
-		case BF_FOLD_SUM: FOLD(r->sum += x[i]); break;
+		case BF_FOLD_SUM: BF_EACH_ROW(f->rows, n, add_to_sum(f, results, ids[i], x[i])); break;
 		case BF_FOLD_MIN: FOLD(if (x[i] < r->i) r->i = x[i]); break;
 		case BF_FOLD_MAX: FOLD(if (x[i] > r->i) r->i = x[i]); break;
 		case BF_FOLD_BIT_AND: FOLD(r->i &= x[i]); break;
@@ -163,7 +212,7 @@ static void
 fold_floats(const Fold *f, const uint32_t *ids, int32_t n)
 {
 	const double *x = f->values->data.floats;
-	BfFolded *results = RESULTS(f);
+	Word *results = RESULTS(f);
 
 	BF_ASSERT(f->kind <= BF_FOLD_MAX);
 	switch (f->kind)
@@ -175,49 +224,105 @@ fold_floats(const Fold *f, const uint32_t *ids, int32_t n)
 	}
 }
 
-/* Every integer of the batch into one group. false: no kernel does it. */
+/* Integers into the only group, without going through memory. false: it can't be done so. */
 static bool
-fold_by_kernel(const Fold *f, int32_t n)
+fold_in_registers(const Fold *f, int32_t n)
 {
 	const BfLane *l = f->values;
-	BfFolded *r = RESULTS(f);
+	bool all = bf_validity_count(f->rows, n) == n;
+	Word *r = RESULTS(f);
 	int64_t low;
 	int64_t high;
 
-	if (f->kind == BF_FOLD_SUM && l->low > INT64_MIN / BF_BATCH_ROWS &&
-		l->high < INT64_MAX / BF_BATCH_ROWS)
+	if (f->kind == BF_FOLD_SUM)
 	{
-		r->sum += bf_kernels()->sum(l->data.ints, n);
+		bf_i128 sum = r->i;
+
+		if (!all)
+			BF_EACH_ROW(f->rows, n, sum += l->data.ints[i])
+		else if (l->low > INT64_MIN / BF_BATCH_ROWS && l->high < INT64_MAX / BF_BATCH_ROWS)
+			sum += bf_kernels()->sum(l->data.ints, n);
+		else
+			sum += bf_kernels()->sum_exact(l->data.ints, n);
+		r->i = (int64_t) sum;
+		COUNTS(f->wraps)[0] += (int64_t) ((sum - r->i) >> 64);
 		return true;
 	}
-	if (f->kind != BF_FOLD_MIN && f->kind != BF_FOLD_MAX)
+	if (!all || (f->kind != BF_FOLD_MIN && f->kind != BF_FOLD_MAX))
 		return false;
 	bf_kernels()->bounds(l->data.ints, n, &low, &high);
 	r->i = f->kind == BF_FOLD_MIN ? (low < r->i ? low : r->i) : (high > r->i ? high : r->i);
 	return true;
 }
 
-static BfStatus
-fold(BfAggregate *g, Fold *f, const uint64_t *rows, int32_t n, BfError *err)
+/* One copy for each number of sums. */
+static inline __attribute__((always_inline)) void
+count_and_add(const uint32_t *ids, const uint64_t *rows, int32_t n, int64_t *counts,
+			  Fold *const *folds, const int n_sums)
 {
-	uint64_t missed[BF_VALIDITY_WORDS];
-	size_t known = f->results->len / sizeof(BfFolded);
+	const int64_t *x[SUMS_AT_ONCE];
+	Word *sums[SUMS_AT_ONCE];
 
-	if (memcmp(rows, f->rows, (size_t) bf_lane_words(n) * sizeof *rows) != 0)
+#pragma GCC unroll 8
+	for (int k = 0; k < n_sums; k++)
 	{
-		for (int32_t w = 0; w < bf_lane_words(n); w++)
-			missed[w] = rows[w] & ~f->rows[w];
-		BF_TRY(count_rows(g, f->missed, missed, n, err));
+		x[k] = folds[k]->values->data.ints;
+		sums[k] = RESULTS(folds[k]);
 	}
-	if (f->kind == BF_FOLD_COUNT)
-		return BF_OK;
-	BF_TRY(bfi_compute_grow(f->results, bf_aggregate_groups(g) * sizeof(BfFolded), err));
-	for (; known < bf_aggregate_groups(g); known++)
-		RESULTS(f)[known] = neutral(f);
-	if (f->values->kind == BF_LANE_FLOAT)
-		fold_floats(f, g->ids, n);
-	else if (g->what.n_keys > 0 || bf_validity_count(f->rows, n) < n || !fold_by_kernel(f, n))
-		fold_ints(f, g->ids, n);
+	BF_EACH_ROW(rows, n, {
+		uint32_t group = ids[i];
+
+		counts[group]++;
+		_Pragma("GCC unroll 8") for (int k = 0; k < n_sums; k++)
+			add_to_sum(folds[k], sums[k], group, x[k][i]);
+	});
+}
+
+static void
+count_rows(const BfAggregate *g, const uint64_t *rows, int32_t n, int64_t *counts,
+		   Fold *const *sums, int n_sums)
+{
+	BF_ASSERT(n_sums <= (g->what.n_keys == 0 ? 0 : SUMS_AT_ONCE));
+	switch (g->what.n_keys == 0 ? -1 : n_sums)
+	{
+		case -1: counts[0] += bf_validity_count(rows, n); break;
+		case 0: count_and_add(g->ids, rows, n, counts, sums, 0); break;
+		case 1: count_and_add(g->ids, rows, n, counts, sums, 1); break;
+		case 2: count_and_add(g->ids, rows, n, counts, sums, 2); break;
+		case 3: count_and_add(g->ids, rows, n, counts, sums, 3); break;
+		case 4: count_and_add(g->ids, rows, n, counts, sums, 4); break;
+		default: count_and_add(g->ids, rows, n, counts, sums, SUMS_AT_ONCE); break;
+	}
+}
+
+static BfStatus
+fold_all(BfAggregate *g, const uint64_t *rows, int32_t n, BfError *err)
+{
+	bool grouped = g->what.n_keys > 0;
+	Fold *sums[SUMS_AT_ONCE];
+	int n_sums = 0;
+
+	for (Fold *f = g->folds; f < g->folds + g->what.n_folds; f++)
+	{
+		bool all = memcmp(rows, f->rows, (size_t) bf_lane_words(n) * sizeof *rows) == 0;
+		uint64_t missed[BF_VALIDITY_WORDS];
+
+		if (!all)
+		{
+			for (int32_t w = 0; w < bf_lane_words(n); w++)
+				missed[w] = rows[w] & ~f->rows[w];
+			BF_TRY(bfi_compute_grow(f->missed, g->counts->len, err));
+			count_rows(g, missed, n, COUNTS(f->missed), NULL, 0);
+		}
+		if (f->floats)
+			fold_floats(f, g->ids, n);
+		else if (grouped && all && sums_ints(f) && n_sums < SUMS_AT_ONCE)
+			sums[n_sums++] = f;
+		else if (f->kind != BF_FOLD_COUNT && (grouped || !fold_in_registers(f, n)))
+			fold_ints(f, f->values->data.ints, g->ids, n);
+	}
+	if (g->what.n_folds > 0)
+		count_rows(g, rows, n, COUNTS(g->counts), sums, n_sums);
 	return BF_OK;
 }
 
@@ -233,14 +338,90 @@ bf_aggregate_add(BfAggregate *g, const uint64_t *rows, int32_t n, BfError *err)
 		BF_TRY(bf_program_compute(what->program, what->keys[k], rows, &keys[k], err));
 	for (int32_t i = 0; i < what->n_folds; i++)
 		BF_TRY(compute_fold(what->program, &what->folds[i], &g->folds[i], rows, n, err));
-	if (g->groups == NULL)
-		BF_TRY(begin(g, err));
-	if (what->n_keys > 0)
-		BF_TRY(bf_groups_find(g->groups, keys, rows, n, g->ids, err));
-	if (what->n_folds > 0)
-		BF_TRY(count_rows(g, g->counts, rows, n, err));
-	for (int32_t i = 0; i < what->n_folds; i++)
-		BF_TRY(fold(g, &g->folds[i], rows, n, err));
+	BF_TRY(find_groups(g, keys, rows, n, err));
+	return fold_all(g, rows, n, err);
+}
+
+BfStatus
+bf_aggregate_count_more(BfAggregate *g, int64_t rows, BfError *err)
+{
+	BF_ASSERT(g->what.n_keys == 0 && g->what.n_folds > 0 && rows >= 0);
+	BF_TRY(find_groups(g, NULL, NULL, 0, err));
+	if (rows > INT64_MAX / 2 - COUNTS(g->counts)[0])
+		BF_FAIL(err, BF_ERR_LIMIT, "there are more rows than can be counted");
+	COUNTS(g->counts)[0] += rows;
+	for (int32_t i = 0; i < g->what.n_folds; i++)
+		if (g->what.folds[i].value != BF_EXPR_NONE)
+		{
+			BF_TRY(bfi_compute_grow(g->folds[i].missed, sizeof rows, err));
+			COUNTS(g->folds[i].missed)[0] += rows;
+		}
+	return BF_OK;
+}
+
+/* ---- merging ---- */
+
+/* Of n groups from `first` on, which are g->ids here; `from` may end before. */
+static BfStatus
+merge_counts(BfAggregate *g, BfBuffer *to, const BfBuffer *from, uint32_t first, int32_t n,
+			 BfError *err)
+{
+	BF_TRY(bfi_compute_grow(to, from->len > 0 ? g->counts->len : 0, err));
+	for (size_t i = 0; i < (size_t) n && first + i < from->len / sizeof(int64_t); i++)
+		COUNTS(to)[g->ids[i]] += COUNTS(from)[first + i];
+	return BF_OK;
+}
+
+static BfStatus
+merge_some(BfAggregate *g, const BfAggregate *from, uint32_t first, int32_t n, BfLaneRoom *rooms,
+		   BfError *err)
+{
+	BfLane lanes[BF_GROUPS_KEYS_MAX];
+	const BfLane *keys[BF_GROUPS_KEYS_MAX];
+	uint64_t rows[BF_VALIDITY_WORDS];
+
+	for (int32_t k = 0; k < g->what.n_keys; k++)
+	{
+		BfLaneKind kind = bf_program_expr(g->what.program, g->what.keys[k])->kind;
+
+		if (rooms[k].data == NULL)
+			BF_TRY(bf_lane_room(from->arena, kind, &rooms[k], err));
+		for (int32_t i = 0; i < n; i++)
+			bf_lane_put(&rooms[k], kind, i, bf_groups_key(from->groups, first + (uint32_t) i, k));
+		lanes[k] = bf_lane_close(&rooms[k], kind, n);
+		keys[k] = &lanes[k];
+	}
+	bf_bits_first(rows, n, BF_VALIDITY_WORDS);
+	BF_TRY(find_groups(g, keys, rows, n, err));
+	for (int32_t i = 0; i < g->what.n_folds; i++)
+	{
+		Fold *f = &g->folds[i];
+
+		memcpy(f->rows, rows, sizeof rows);
+		if (f->kind != BF_FOLD_COUNT)
+			fold_ints(f, COUNTS(from->folds[i].results) + first, g->ids, n);
+		BF_TRY(merge_counts(g, f->wraps, from->folds[i].wraps, first, n, err));
+		BF_TRY(merge_counts(g, f->missed, from->folds[i].missed, first, n, err));
+	}
+	return merge_counts(g, g->counts, from->counts, first, n, err);
+}
+
+BfStatus
+bf_aggregate_merge(BfAggregate *g, BfAggregate *from, BfError *err)
+{
+	uint32_t n = bf_aggregate_groups(from);
+	BfLaneRoom *rooms;
+
+	BF_ASSERT(g->what.n_keys == from->what.n_keys && g->what.n_folds == from->what.n_folds);
+	BF_NEW(from->arena, rooms, g->what.n_keys, err);
+	for (uint32_t first = 0; first < n; first += BF_BATCH_ROWS)
+	{
+		BF_TRY(bf_check_cancel(bf_arena_host(g->arena), err));
+		BF_TRY(merge_some(g, from, first,
+						  (int32_t) (n - first < BF_BATCH_ROWS ? n - first : BF_BATCH_ROWS), rooms,
+						  err));
+	}
+	bf_aggregate_clear(from);
 	return BF_OK;
 }
 
@@ -255,7 +436,7 @@ bf_aggregate_full(const BfAggregate *g)
 		return false;
 	bytes += bf_groups_bytes(g->groups) + g->counts->len;
 	for (int32_t i = 0; i < g->what.n_folds; i++)
-		bytes += g->folds[i].results->len + g->folds[i].missed->len;
+		bytes += g->folds[i].results->len + g->folds[i].wraps->len + g->folds[i].missed->len;
 	return bytes >= g->what.bytes_max || bf_aggregate_groups(g) >= GROUPS_MAX;
 }
 
@@ -270,6 +451,13 @@ uint32_t
 bf_aggregate_groups(const BfAggregate *g)
 {
 	return g->groups == NULL ? 0 : g->what.n_keys == 0 ? 1 : bf_groups_count(g->groups);
+}
+
+void
+bf_aggregate_sort(BfAggregate *g)
+{
+	if (g->groups != NULL && g->what.n_folds == 0)
+		bf_groups_sort(g->groups);
 }
 
 BfCell
@@ -287,7 +475,9 @@ bf_aggregate_result(const BfAggregate *g, uint32_t group, int32_t fold, BfFolded
 
 	BF_ASSERT(group < bf_aggregate_groups(g) && fold < g->what.n_folds);
 	BF_ASSERT(missed <= COUNTS(g->counts)[group]);
-	if (f->kind != BF_FOLD_COUNT)
-		*out = RESULTS(f)[group];
+	if (sums_ints(f))
+		out->sum = COUNTS(f->wraps)[group] * ((bf_i128) 1 << 64) + RESULTS(f)[group].i;
+	else if (f->kind != BF_FOLD_COUNT)
+		out->i = RESULTS(f)[group].i;
 	return COUNTS(g->counts)[group] - missed;
 }

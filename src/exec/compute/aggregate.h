@@ -57,11 +57,17 @@ extern BfStatus bf_aggregate_new(BfArena *a, const BfAggregation *what, BfAggreg
  * large that their sums could overflow) leaves the aggregate as it was. */
 extern BfStatus
 bf_aggregate_add(BfAggregate *g, const uint64_t *rows, int32_t n, BfError *err) BF_MUST_CHECK;
+/* Rows of which nothing else is known, for the folds without a value. There are no keys. */
+extern BfStatus bf_aggregate_count_more(BfAggregate *g, int64_t rows, BfError *err) BF_MUST_CHECK;
+/* Takes all of an aggregate of the same keys and folds, none of them of floats, and clears it. */
+extern BfStatus bf_aggregate_merge(BfAggregate *g, BfAggregate *from, BfError *err) BF_MUST_CHECK;
 /* Has it reached bytes_max? A batch is always taken whole. */
 extern bool bf_aggregate_full(const BfAggregate *g);
 extern void bf_aggregate_clear(BfAggregate *g);
 
 extern uint32_t bf_aggregate_groups(const BfAggregate *g);
+/* As bf_groups_sort, where there are only keys: it spares a sort of them most of its work. */
+extern void bf_aggregate_sort(BfAggregate *g);
 extern BfCell bf_aggregate_key(const BfAggregate *g, uint32_t group, int32_t key);
 /* How many values were folded; of none *out means nothing. */
 extern int64_t

@@ -71,7 +71,7 @@ call_for_new(const BfExpr *e, BfiMemo *m, BfError *err)
 			BF_FAIL(err, BF_ERR_VALUE, "results are too large to be kept");
 		if (result.is_null)
 			memset(&result.v, 0, sizeof result.v);
-		else if (e->kind == BF_LANE_BYTES)
+		if (e->kind == BF_LANE_BYTES)
 			BF_TRY_PTR(m->arena, result.v.view.ptr,
 					   bf_arena_memdup(m->arena, result.v.view.ptr, result.v.view.len), err);
 		m->any_null |= result.is_null;

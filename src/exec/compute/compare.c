@@ -9,7 +9,7 @@
 #define GAP_MAX 4
 
 static inline void
-set_if(uint64_t *bits, int32_t i, bool test)
+set_if(uint64_t *bits, int64_t i, bool test)
 {
 	bits[i / 64] |= (uint64_t) test << (i % 64);
 }
@@ -23,7 +23,7 @@ few_entries(const BfLane *x, int32_t n)
 static void
 entries_to_rows(const uint64_t *entries, const BfLane *x, int32_t n, uint64_t *truth)
 {
-	BF_ASSERT(few_entries(x, n));
+	BF_ASSERT(x->codes != NULL);
 	for (int32_t first = 0; first < n; first += 64)
 	{
 		uint64_t word = 0;
@@ -172,7 +172,7 @@ match_all(const BfHost *host, const BfView *texts, int32_t n, BfView pattern, ui
 	{
 		BF_TRY(bf_check_cancel(host, err));
 		end = first + 1;
-		while (needle.len > 0 && end < n &&
+		while (needle.len > 0 && end < n && end - first < BF_BATCH_ROWS &&
 			   (uintptr_t) texts[end].ptr - end_of(texts[end - 1]) <= GAP_MAX)
 			end++;
 		if (end - first > 1)
@@ -183,26 +183,36 @@ match_all(const BfHost *host, const BfView *texts, int32_t n, BfView pattern, ui
 	return BF_OK;
 }
 
-BfStatus
-bfi_compute_like(const BfHost *host, BfiNode *node, const BfLane *x, int32_t n, BfError *err)
+/* Those of a dictionary that have not been seen before. */
+static BfStatus
+match_entries(BfArena *a, BfiNode *node, const BfLane *x, BfError *err)
 {
-	uint64_t entries[BF_VALIDITY_WORDS] = {0};
-	uint64_t *truth = node->room.data;
-	BfView pattern = node->expr.value.v.view;
+	int32_t word = node->epoch == x->epoch ? node->n_matched / 64 : 0;
 
-	BF_ASSERT(x->kind == BF_LANE_BYTES && pattern.ptr != NULL);
-	memset(truth, 0, sizeof entries);
-	if (x->codes == NULL)
-		return match_all(host, x->data.views, n, pattern, truth, err);
-	if (few_entries(x, n))
-	{
-		BF_TRY(match_all(host, x->data.views, x->n_entries, pattern, entries, err));
-		entries_to_rows(entries, x, n, truth);
+	if (node->matches == NULL)
+		BF_TRY(bf_buffer_new(a, SIZE_MAX, &node->matches, err));
+	else if (node->epoch == x->epoch && node->n_matched == x->n_entries)
 		return BF_OK;
-	}
-	BF_EACH_ROW(node->rows, n, {
-		BF_TRY(bf_check_cancel(host, err));
-		set_if(truth, i, matches(bf_lane_view(x, i), pattern));
-	});
+	BF_ASSERT(word * 64 <= x->n_entries);
+	node->matches->len = (size_t) word * 8;
+	node->epoch = x->epoch;
+	node->n_matched = x->n_entries;
+	BF_TRY(bfi_compute_grow(node->matches, ((size_t) x->n_entries / 64 + 1) * 8, err));
+	return match_all(bf_arena_host(a), x->data.views + word * 64, x->n_entries - word * 64,
+					 node->expr.value.v.view, (uint64_t *) (void *) node->matches->data + word,
+					 err);
+}
+
+BfStatus
+bfi_compute_like(BfArena *a, BfiNode *node, const BfLane *x, int32_t n, BfError *err)
+{
+	uint64_t *truth = node->room.data;
+
+	BF_ASSERT(x->kind == BF_LANE_BYTES && node->expr.value.v.view.ptr != NULL);
+	memset(truth, 0, BF_VALIDITY_WORDS * sizeof *truth);
+	if (x->codes == NULL)
+		return match_all(bf_arena_host(a), x->data.views, n, node->expr.value.v.view, truth, err);
+	BF_TRY(match_entries(a, node, x, err));
+	entries_to_rows((const uint64_t *) (const void *) node->matches->data, x, n, truth);
 	return BF_OK;
 }

@@ -27,16 +27,21 @@ bf_program_new(BfArena *a, size_t memo_bytes, BfProgram **out, BfError *err)
 }
 
 static bool
+has_bytes(const BfExpr *e)
+{
+	return !e->value.is_null &&
+		   (e->op == BF_OP_LIKE || (e->op == BF_OP_CONST && e->kind == BF_LANE_BYTES));
+}
+
+static bool
 same_expr(const BfExpr *a, const BfExpr *b)
 {
-	bool bytes = a->op == BF_OP_LIKE || (a->op == BF_OP_CONST && a->kind == BF_LANE_BYTES);
-
 	return a->op == b->op && a->kind == b->kind && a->n_args == b->n_args &&
 		   memcmp(a->args, b->args, (size_t) a->n_args * sizeof *a->args) == 0 &&
 		   a->low == b->low && a->high == b->high && a->single == b->single &&
 		   a->function == b->function && a->value.is_null == b->value.is_null &&
-		   (a->value.is_null || (bytes ? bf_view_equal(a->value.v.view, b->value.v.view)
-									   : a->value.v.i == b->value.v.i));
+		   (a->value.is_null || (has_bytes(a) ? bf_view_equal(a->value.v.view, b->value.v.view)
+											  : a->value.v.i == b->value.v.i));
 }
 
 BfStatus
@@ -60,6 +65,24 @@ bf_program_add(BfProgram *p, const BfExpr *e, int32_t *number, BfError *err)
 		p->n_calls += e->op == BF_OP_CALL;
 	}
 	*number = at;
+	return BF_OK;
+}
+
+BfStatus
+bf_program_copy(BfArena *a, const BfProgram *p, BfProgram **out, BfError *err)
+{
+	BF_TRY(bf_program_new(a, p->memo_bytes, out, err));
+	for (int32_t i = 0; i < p->n_nodes; i++)
+	{
+		BfExpr e = p->nodes[i]->expr;
+		BfView *bytes = &e.value.v.view;
+		int32_t number;
+
+		if (has_bytes(&e))
+			BF_TRY_PTR(a, bytes->ptr, bf_arena_memdup(a, bytes->ptr, bytes->len), err);
+		BF_TRY(bf_program_add(*out, &e, &number, err));
+		BF_ASSERT(number == i);
+	}
 	return BF_OK;
 }
 
@@ -203,7 +226,7 @@ apply(BfProgram *p, BfiNode *node, const BfLane *x, const BfLane *y, BfError *er
 		case BF_OP_CONVERT: bfi_compute_convert(node, x, p->n); break;
 		case BF_OP_EQUAL:
 		case BF_OP_LESS: bfi_compute_compare(node, x, y, p->n); break;
-		case BF_OP_LIKE: return bfi_compute_like(bf_arena_host(p->arena), node, x, p->n, err);
+		case BF_OP_LIKE: return bfi_compute_like(p->arena, node, x, p->n, err);
 		case BF_OP_NOT:
 		case BF_OP_IS_TRUE:
 		case BF_OP_IS_NULL: compute_test(node, x, p->n); break;
@@ -245,6 +268,7 @@ bf_program_compute(BfProgram *p, int32_t number, const uint64_t *rows, const BfL
 {
 	BfiNode *node = p->nodes[number];
 	bool known = node->batch == p->batch;
+	uint64_t more = 0;
 
 	BF_ASSERT(number >= 0 && number < p->n_nodes && p->batch > 0);
 	if (node->expr.op == BF_OP_INPUT)
@@ -257,11 +281,11 @@ bf_program_compute(BfProgram *p, int32_t number, const uint64_t *rows, const BfL
 		memset(node->rows, 0, sizeof node->rows);
 	for (int32_t w = 0; w < bf_lane_words(p->n); w++)
 	{
-		known &= (rows[w] & ~node->rows[w]) == 0;
+		more |= rows[w] & ~node->rows[w];
 		node->rows[w] |= rows[w];
 	}
 	node->batch = 0;
-	if (!known)
+	if (!known || more != 0)
 		BF_TRY(compute(p, node, err));
 	node->batch = p->batch;
 	*out = &node->lane;

@@ -69,6 +69,9 @@ bf_program_new(BfArena *a, size_t memo_bytes, BfProgram **out, BfError *err) BF_
 /* *number = BF_EXPR_NONE when the program is full, or an argument is BF_EXPR_NONE. */
 extern BfStatus
 bf_program_add(BfProgram *p, const BfExpr *e, int32_t *number, BfError *err) BF_MUST_CHECK;
+/* The same expressions under the same numbers; it borrows nothing but functions. */
+extern BfStatus
+bf_program_copy(BfArena *a, const BfProgram *p, BfProgram **out, BfError *err) BF_MUST_CHECK;
 extern const BfExpr *bf_program_expr(const BfProgram *p, int32_t number);
 /* Functions may give other results from now on. */
 extern void bf_program_forget(BfProgram *p);

@@ -4,14 +4,20 @@
  * Every key becomes a 64-bit word: a number its bits, bytes the number that they got when they
  * first came, looked up once per dictionary entry. A hash table over these words finds the group.
  *
- * Where all keys lie in small ranges, the shortcut stands in front of the table: an array with a
- * place for every combination. It is only a cache, so it is simply cleared when keys leave the
- * ranges; those at least double then, which keeps that rare.
+ * As long as all keys lie in small ranges, the shortcut stands in for the table: an array with a
+ * place for every combination. It is filled anew when keys leave the ranges; those at least double
+ * then, which keeps that rare.
  */
 #include "exec/compute/groups.h"
 
 #include "base/map.h"
 #include "exec/compute/internal.h"
+#include "kernels/kernels.h"
+
+/* Rows whose slots are on their way from memory. */
+#define ROWS_AHEAD 16
+/* Of a dictionary so small all entries get a number, and rows need no words. */
+#define FEW_ENTRIES 256
 
 typedef struct Key
 {
@@ -23,6 +29,7 @@ typedef struct Key
 	BfBuffer *texts;   /* BfView by number */
 	BfBuffer *entries; /* uint32_t by code: number + 1, 0 = not looked up */
 	uint64_t epoch;
+	const uint32_t *codes; /* of the batch, instead of words.data; NULL: none */
 	/* In the shortcut: `size` places from `base` on, and behind them one for NULL. */
 	int64_t base;
 	uint32_t size;
@@ -39,7 +46,7 @@ struct BfGroups
 	BfBuffer *slots;	/* uint32_t: group + 1, 0 = free; a power of two, at most half full */
 	BfBuffer *shortcut; /* likewise, by place; empty: there is none */
 	size_t places_max;
-	uint32_t *places; /* of the batch's rows */
+	int64_t *hashes; /* of a batch of rows or groups, and behind them the words of one key */
 };
 
 #define U32(buffer) ((uint32_t *) (void *) (buffer)->data)
@@ -58,7 +65,6 @@ bf_groups_new(BfArena *a, int32_t n_keys, size_t shortcut_bytes, BfGroups **out,
 	if (n_keys > 0)
 		BF_TRY(host->random(host, &g->seed, sizeof g->seed, err));
 	BF_NEW(a, g->keys, n_keys, err);
-	BF_NEW_RAW(a, g->places, BF_BATCH_ROWS, err);
 	BF_TRY(bf_buffer_new(a, SIZE_MAX, &g->words, err));
 	BF_TRY(bf_buffer_new(a, SIZE_MAX, &g->slots, err));
 	BF_TRY(bf_buffer_new(a, SIZE_MAX, &g->shortcut, err));
@@ -112,6 +118,16 @@ number_texts(BfArena *a, Key *k, const BfLane *l, const uint64_t *rows, int32_t 
 	k->epoch = l->epoch;
 	BF_TRY(bfi_compute_grow(k->entries, (size_t) l->n_entries * sizeof *entries, err));
 	entries = U32(k->entries);
+	if (l->n_entries <= FEW_ENTRIES)
+	{
+		k->codes = codes;
+		for (int32_t i = l->n_entries - 1; i >= 0 && entries[i] == 0; i--)
+		{
+			BF_TRY(number_of_text(a, k, l->data.views[i], out, err));
+			entries[i] = (uint32_t) *out + 1;
+		}
+		return BF_OK;
+	}
 	BF_EACH_ROW(wanted, n, {
 		BF_ASSERT(codes[i] < (uint32_t) l->n_entries);
 		if (BF_UNLIKELY(entries[codes[i]] == 0))
@@ -130,6 +146,7 @@ make_words(BfArena *a, Key *k, const BfLane *l, const uint64_t *rows, int32_t n,
 	BF_ASSERT(l->kind != BF_LANE_TRUTH);
 	k->kind = l->kind;
 	k->words = *l;
+	k->codes = NULL;
 	if (l->kind == BF_LANE_INT)
 		return BF_OK;
 	if (k->room == NULL)
@@ -147,6 +164,27 @@ make_words(BfArena *a, Key *k, const BfLane *l, const uint64_t *rows, int32_t n,
 	return BF_OK;
 }
 
+static inline int64_t
+word_of_row(const Key *k, int64_t row)
+{
+	return k->codes != NULL ? U32(k->entries)[k->codes[row]] - 1 : k->words.data.ints[row];
+}
+
+static inline void
+words_of_row(const BfGroups *g, int64_t row, int64_t *words)
+{
+	int64_t nulls = 0;
+
+	for (int32_t k = 0; k < g->n_keys; k++)
+	{
+		bool valid = bf_valid(g->keys[k].words.valid, (int32_t) row);
+
+		words[k] = valid ? word_of_row(&g->keys[k], row) : (int64_t) g->seed;
+		nulls |= (int64_t) !valid << k;
+	}
+	words[g->n_keys] = nulls;
+}
+
 /* ---- the table ---- */
 
 static inline const int64_t *
@@ -157,19 +195,44 @@ words_of(const BfGroups *g, uint32_t group)
 		   (size_t) group * ((size_t) g->n_keys + 1);
 }
 
-/* The slot of the group with these words, or the free one where it belongs. */
+/* Takes the words of one more key into the hashes. */
+static void
+mix(const BfGroups *g, int32_t key, const int64_t *words, int32_t n)
+{
+	for (int32_t i = 0; key == 0 && i < n; i++)
+		g->hashes[i] = (int64_t) g->seed;
+	bf_kernels()->hash(words, g->hashes, n, g->hashes);
+}
+
+static void
+hash_rows(const BfGroups *g, const uint64_t *rows, int32_t n)
+{
+	int64_t *words = g->hashes + BF_BATCH_ROWS;
+
+	for (int32_t key = 0; key < g->n_keys; key++)
+	{
+		const Key *k = &g->keys[key];
+		bool plain = k->codes == NULL && k->words.valid == NULL;
+
+		if (!plain)
+			BF_EACH_ROW(rows, n,
+						words[i] = bf_valid(k->words.valid, (int32_t) i) ? word_of_row(k, i)
+																		 : (int64_t) g->seed);
+		mix(g, key, plain ? k->words.data.ints : words, n);
+	}
+}
+
+/* The slot of the group with these words and the i-th hash, or the free one where it belongs. */
 static inline uint32_t *
-slot_of(const BfGroups *g, const int64_t *words)
+slot_of(const BfGroups *g, const int64_t *words, int64_t i)
 {
 	size_t mask = g->slots->len / sizeof(uint32_t) - 1;
-	uint64_t hash = g->seed;
+	uint64_t hash = (uint64_t) g->hashes[i];
+	uint32_t soon = U32(g->slots)[(uint64_t) g->hashes[i + ROWS_AHEAD / 2] & mask];
 
-	for (int32_t k = 0; k <= g->n_keys; k++)
-	{
-		bf_u128 product = (bf_u128) (hash ^ (uint64_t) words[k]) * UINT64_C(0x9e3779b97f4a7c15);
-
-		hash = (uint64_t) product ^ (uint64_t) (product >> 64);
-	}
+	__builtin_prefetch(&U32(g->slots)[(uint64_t) g->hashes[i + ROWS_AHEAD] & mask]);
+	if (g->n > 0)
+		__builtin_prefetch(words_of(g, soon - (soon > 0)));
 	for (;; hash++)
 	{
 		uint32_t *slot = &U32(g->slots)[hash & mask];
@@ -184,47 +247,36 @@ slot_of(const BfGroups *g, const int64_t *words)
 	}
 }
 
+/* Afterwards it is at most half full, and has room for a batch of new groups. */
 static BfStatus
-grow_table(BfGroups *g, BfError *err)
+fit_table(BfGroups *g, int32_t n_more, BfError *err)
 {
-	size_t bytes = g->slots->len == 0 ? 1024 : g->slots->len * 2;
+	size_t bytes = 1024;
 
 	BF_NEVER(err, g->n > INT32_MAX);
+	while (bytes <= ((size_t) g->n + (size_t) n_more) * 2 * sizeof(uint32_t))
+		bytes *= 2;
+	if (bytes <= g->slots->len)
+		return BF_OK;
+	if (g->hashes == NULL)
+		BF_NEW(g->arena, g->hashes, 2 * BF_BATCH_ROWS, err);
 	g->slots->len = 0;
 	BF_TRY(bfi_compute_grow(g->slots, bytes, err));
-	for (uint32_t group = 0; group < g->n; group++)
+	for (uint32_t first = 0; first < g->n; first += BF_BATCH_ROWS)
 	{
-		if (group % BF_BATCH_ROWS == 0)
-			BF_TRY(bf_check_cancel(bf_arena_host(g->arena), err));
-		*slot_of(g, words_of(g, group)) = group + 1;
-	}
-	return BF_OK;
-}
+		uint32_t n = g->n - first < BF_BATCH_ROWS ? g->n - first : BF_BATCH_ROWS;
+		int64_t *words = g->hashes + BF_BATCH_ROWS;
 
-static BfStatus
-find_row(BfGroups *g, int32_t row, uint32_t *id, BfError *err)
-{
-	int64_t words[BF_GROUPS_KEYS_MAX + 1];
-	int64_t nulls = 0;
-	uint32_t *slot;
-
-	for (int32_t k = 0; k < g->n_keys; k++)
-	{
-		bool valid = bf_valid(g->keys[k].words.valid, row);
-
-		words[k] = valid ? g->keys[k].words.data.ints[row] : 0;
-		nulls |= (int64_t) !valid << k;
+		BF_TRY(bf_check_cancel(bf_arena_host(g->arena), err));
+		for (int32_t key = 0; key < g->n_keys; key++)
+		{
+			for (uint32_t i = 0; i < n; i++)
+				words[i] = words_of(g, first + i)[key];
+			mix(g, key, words, (int32_t) n);
+		}
+		for (uint32_t i = 0; i < n; i++)
+			*slot_of(g, words_of(g, first + i), i) = first + i + 1;
 	}
-	words[g->n_keys] = nulls;
-	if (BF_UNLIKELY((size_t) g->n * 2 * sizeof *slot >= g->slots->len))
-		BF_TRY(grow_table(g, err));
-	slot = slot_of(g, words);
-	if (*slot == 0)
-	{
-		BF_TRY(bf_buffer_append(g->words, words, ((size_t) g->n_keys + 1) * sizeof *words, err));
-		*slot = ++g->n;
-	}
-	*id = *slot - 1;
 	return BF_OK;
 }
 
@@ -257,6 +309,22 @@ widen(Key *k, size_t places_max)
 	return true;
 }
 
+static inline uint32_t *
+place_of(const BfGroups *g, const int64_t *words)
+{
+	uint32_t place = 0;
+
+	for (int32_t i = 0; i < g->n_keys; i++)
+	{
+		const Key *k = &g->keys[i];
+
+		place = place * (k->size + 1) +
+				(words[g->n_keys] >> i & 1 ? k->size : (uint32_t) (words[i] - k->base));
+	}
+	BF_ASSERT(place < g->shortcut->len / sizeof place);
+	return &U32(g->shortcut)[place];
+}
+
 /* Afterwards there is a place for every row of the batch, or no shortcut. */
 static BfStatus
 fit_shortcut(BfGroups *g, BfError *err)
@@ -278,56 +346,118 @@ fit_shortcut(BfGroups *g, BfError *err)
 			return BF_OK;
 		}
 	}
-	return bfi_compute_grow(g->shortcut, places * sizeof(uint32_t), err);
+	if (g->shortcut->len > 0)
+		return BF_OK;
+	BF_TRY(bfi_compute_grow(g->shortcut, places * sizeof(uint32_t), err));
+	for (uint32_t group = 0; group < g->n; group++)
+		*place_of(g, words_of(g, group)) = group + 1;
+	return BF_OK;
 }
 
-static void
-add_to_places(const Key *k, int32_t n, uint32_t *restrict places)
+/* Takes one more key into the places of rows; behind the last key they become groups, UINT32_MAX
+ * where there is none yet. Returns the bits that any result has. One copy for each end. */
+static inline __attribute__((always_inline)) uint32_t
+add_key(const BfGroups *g, const Key *k, const uint64_t *rows, int32_t n, uint32_t *places,
+		const bool first, const bool last)
 {
-	const int64_t *restrict words = k->words.data.ints;
-	const uint64_t *valid = k->words.valid;
+	const uint32_t *shortcut = U32(g->shortcut);
+	const uint32_t *entries = U32(k->entries);
+	const uint32_t *codes = k->codes;
+	const int64_t *words = k->words.data.ints;
 	uint32_t base = (uint32_t) k->base;
 	uint32_t size = k->size;
-	int32_t i = 0;
+	uint32_t any = 0;
 
-	/* A count that it knows lets the compiler use vector instructions. */
-	for (; valid == NULL && i + 16 <= n; i += 16)
-		for (size_t j = (size_t) i; j < (size_t) i + 16; j++)
-			places[j] = places[j] * (size + 1) + ((uint32_t) words[j] - base);
-	for (; i < n; i++)
-		places[i] =
-			places[i] * (size + 1) + (bf_valid(valid, i) ? (uint32_t) words[i] - base : size);
+#define ADD(offset)                                                       \
+	BF_EACH_ROW(rows, n, {                                                \
+		uint32_t place = (first ? 0 : places[i] * (size + 1)) + (offset); \
+                                                                          \
+		BF_ASSERT(place < g->shortcut->len / sizeof place);               \
+		any |= places[i] = last ? shortcut[place] - 1 : place;            \
+	})
+
+	if (k->words.valid != NULL)
+		ADD(bf_valid(k->words.valid, (int32_t) i) ? (uint32_t) word_of_row(k, i) - base : size)
+	else if (codes != NULL)
+		ADD(entries[codes[i]] - 1)
+	else
+		ADD((uint32_t) words[i] - base)
+	return any;
+}
+
+/* false: some rows have no group yet. */
+static bool
+look_up(const BfGroups *g, const uint64_t *rows, int32_t n, uint32_t *ids)
+{
+	const Key *k = g->keys;
+
+	if (g->n_keys == 0)
+	{
+		BF_EACH_ROW(rows, n, ids[i] = g->n - 1);
+		return g->n > 0;
+	}
+	if (g->n_keys == 1)
+		return add_key(g, k, rows, n, ids, true, true) != UINT32_MAX;
+	add_key(g, k, rows, n, ids, true, false);
+	while (++k < g->keys + g->n_keys - 1)
+		add_key(g, k, rows, n, ids, false, false);
+	return add_key(g, k, rows, n, ids, false, true) != UINT32_MAX;
+}
+
+/* ---- both ---- */
+
+static BfStatus
+find_row(BfGroups *g, int64_t row, uint32_t *id, BfError *err)
+{
+	int64_t words[BF_GROUPS_KEYS_MAX + 1];
+	uint32_t *slot;
+
+	words_of_row(g, row, words);
+	slot = g->shortcut->len > 0 ? place_of(g, words) : slot_of(g, words, row);
+	if (*slot == 0)
+	{
+		BF_TRY(bf_buffer_append(g->words, words, ((size_t) g->n_keys + 1) * sizeof *words, err));
+		*slot = ++g->n;
+	}
+	*id = *slot - 1;
+	return BF_OK;
 }
 
 BfStatus
 bf_groups_find(BfGroups *g, const BfLane *const *keys, const uint64_t *rows, int32_t n,
 			   uint32_t *ids, BfError *err)
 {
-	uint32_t *places = g->places;
-	uint32_t *shortcut;
-
 	for (int32_t k = 0; k < g->n_keys; k++)
 		BF_TRY(make_words(g->arena, &g->keys[k], keys[k], rows, n, err));
 	BF_TRY(fit_shortcut(g, err));
 	if (g->shortcut->len == 0)
 	{
+		BF_TRY(fit_table(g, n, err));
+		hash_rows(g, rows, n);
 		BF_EACH_ROW(rows, n, BF_TRY(find_row(g, i, &ids[i], err)));
-		return BF_OK;
 	}
-	shortcut = U32(g->shortcut);
-	memset(places, 0, (size_t) n * sizeof *places);
-	for (int32_t k = 0; k < g->n_keys; k++)
-		add_to_places(&g->keys[k], n, places);
-	BF_EACH_ROW(rows, n, {
-		BF_ASSERT(places[i] < g->shortcut->len / sizeof *shortcut);
-		if (BF_UNLIKELY(shortcut[places[i]] == 0))
-		{
-			BF_TRY(find_row(g, i, &ids[i], err));
-			shortcut[places[i]] = ids[i] + 1;
-		}
-		ids[i] = shortcut[places[i]] - 1;
-	});
+	else if (!look_up(g, rows, n, ids))
+		BF_EACH_ROW(rows, n, if (ids[i] == UINT32_MAX) BF_TRY(find_row(g, i, &ids[i], err)))
 	return BF_OK;
+}
+
+void
+bf_groups_sort(BfGroups *g)
+{
+	int64_t *words = (int64_t *) (void *) g->words->data;
+	const Key *k = g->keys;
+	uint32_t n = 0;
+
+	if (g->n_keys != 1 || k->kind != BF_LANE_INT || g->shortcut->len == 0)
+		return;
+	for (uint32_t place = 0; place <= k->size; place++)
+		if (U32(g->shortcut)[place] != 0)
+		{
+			*words++ = place == k->size ? (int64_t) g->seed : k->base + place;
+			*words++ = place == k->size;
+			U32(g->shortcut)[place] = ++n;
+		}
+	BF_ASSERT(n == g->n);
 }
 
 uint32_t

@@ -18,6 +18,9 @@ typedef struct BfiNode
 	uint64_t rows[BF_VALIDITY_WORDS]; /* ... and for which of its rows it is right */
 	int32_t filled;					  /* CONST: rows that have the value */
 	BfiMemo *memo;					  /* CALL */
+	BfBuffer *matches;				  /* LIKE: a bit for each of so many entries ... */
+	int32_t n_matched;
+	uint64_t epoch; /* ... of this dictionary */
 } BfiNode;
 
 /* Each of these makes the node's lane, right for node->rows. Those without a status find
@@ -27,8 +30,8 @@ extern bool bfi_compute_floats(BfiNode *node, const BfLane *x, const BfLane *y, 
 extern void bfi_compute_floor(BfiNode *node, const BfLane *x, int32_t n);
 extern void bfi_compute_convert(BfiNode *node, const BfLane *x, int32_t n);
 extern void bfi_compute_compare(BfiNode *node, const BfLane *x, const BfLane *y, int32_t n);
-extern BfStatus bfi_compute_like(const BfHost *host, BfiNode *node, const BfLane *x, int32_t n,
-								 BfError *err) BF_MUST_CHECK;
+extern BfStatus
+bfi_compute_like(BfArena *a, BfiNode *node, const BfLane *x, int32_t n, BfError *err) BF_MUST_CHECK;
 extern BfStatus bfi_compute_call(BfArena *a, BfiNode *node, const BfLane *const *args, int32_t n,
 								 BfError *err) BF_MUST_CHECK;
 

@@ -171,7 +171,12 @@ bf_lane_of_vector(const BfVector *v, const uint16_t *rows, int32_t n, int64_t pl
 	switch (v->storage)
 	{
 		case BF_STORE_F32: GATHER(double, v->data.f32); break;
-		case BF_STORE_F64: GATHER(double, v->data.f64); break;
+		case BF_STORE_F64:
+			if (rows == NULL)
+				out->data.floats = v->data.f64;
+			else
+				GATHER(double, v->data.f64);
+			break;
 		case BF_STORE_VIEW: take_bytes(v, rows, n, room, out); break;
 		default: return take_ints(v, rows, n, plus, room, out);
 	}

@@ -73,7 +73,7 @@ bf_lane_valid(const BfLane *l, int32_t word)
 }
 
 static inline BfView
-bf_lane_view(const BfLane *l, int32_t row)
+bf_lane_view(const BfLane *l, int64_t row)
 {
 	BF_ASSERT(l->kind == BF_LANE_BYTES);
 	return l->data.views[l->codes == NULL ? (uint32_t) row : l->codes[row]];
@@ -90,23 +90,27 @@ bf_float_rank(double f)
 }
 
 /* Runs `body` for each row `i` below n whose bit is set; no bit is set from n on. */
-#define BF_EACH_ROW(bits, n, body)                                 \
-	for (int32_t word_ = 0; word_ < bf_lane_words(n); word_++)     \
-	{                                                              \
-		uint64_t left_ = (bits)[word_];                            \
-                                                                   \
-		if (left_ == UINT64_MAX)                                   \
-			for (int32_t i = word_ * 64; i < word_ * 64 + 64; i++) \
-			{                                                      \
-				body;                                              \
-			}                                                      \
-		else                                                       \
-			for (; left_ != 0; left_ &= left_ - 1)                 \
-			{                                                      \
-				int32_t i = word_ * 64 + __builtin_ctzll(left_);   \
-                                                                   \
-				body;                                              \
-			}                                                      \
+#define BF_EACH_ROW(bits, n, body)                                            \
+	for (int32_t word_ = 0; word_ < bf_lane_words(n); word_++)                \
+	{                                                                         \
+		uint64_t left_ = (bits)[word_];                                       \
+                                                                              \
+		if (left_ == UINT64_MAX)                                              \
+		{                                                                     \
+			_Pragma("GCC unroll 4") for (int64_t bit_ = 0; bit_ < 64; bit_++) \
+			{                                                                 \
+				int64_t i = word_ * INT64_C(64) + bit_;                       \
+                                                                              \
+				body;                                                         \
+			}                                                                 \
+		}                                                                     \
+		else                                                                  \
+			for (; left_ != 0; left_ &= left_ - 1)                            \
+			{                                                                 \
+				int64_t i = word_ * INT64_C(64) + __builtin_ctzll(left_);     \
+                                                                              \
+				body;                                                         \
+			}                                                                 \
 	}
 
 extern BfStatus

@@ -191,6 +191,16 @@ bf_filter_any(const BfFilter *f)
 
 /* ---- rows ---- */
 
+void
+bf_row_bound_follow(BfRowBound *b, const BfRowBound *to)
+{
+	if (b == NULL || !bf_type_equal(b->value.type, to->value.type))
+		return;
+	b->value = to->value;
+	b->values.kind = to->values.kind;
+	b->nulls.kind = to->nulls.kind;
+}
+
 static const BfVector *
 pred_column(void *arg, int32_t field)
 {

@@ -27,6 +27,19 @@ typedef struct BfFilterCounters
 	int64_t rows_deleted;  /* did not, but are deleted */
 } BfFilterCounters;
 
+/* Where only the best rows are wanted: `values OR nulls`, a part of the predicate that is made
+ * stricter between batches. At first they are NOT_NULL and IS_NULL. */
+typedef struct BfRowBound
+{
+	bool descending; /* greater values are better */
+	BfPred values;
+	BfValue value; /* what they are compared with */
+	BfPred nulls;
+} BfRowBound;
+
+/* Makes `b` (may be NULL) as strict as a bound of the same type is. */
+extern void bf_row_bound_follow(BfRowBound *b, const BfRowBound *to);
+
 /* What makes the rows of a unit count. */
 typedef struct BfRowFilter
 {
@@ -36,7 +49,10 @@ typedef struct BfRowFilter
 					 * without LATE rows are not asked, others are not for readers */
 	BfDeletes *deletes;			/* borrowed; of this file; NULL: none */
 	BfFilterCounters *counters; /* borrowed; NULL: nobody wants to know */
-	bool last_first;			/* row groups are read in that order */
+	const BfRowBound *bound;	/* borrowed; NULL: none. The best row groups are read first. */
+	/* All that matters is how many rows there are, and the least and greatest of each column; those
+	 * are integers of some kind. Such batches (BfBatch.n_unseen) don't go through the predicate. */
+	bool extremes;
 } BfRowFilter;
 
 typedef struct BfFilter BfFilter;

@@ -458,7 +458,7 @@ clear_container(const BfRowsContainer *c, uint32_t low, int32_t n, int32_t at, u
 }
 
 void
-bf_rows_clear(BfRows *s, uint64_t first, int32_t n, uint64_t *bits)
+bf_rows_clear(const BfRows *s, uint64_t first, int32_t n, uint64_t *bits)
 {
 	for (int32_t i = 0; i < n;)
 	{
@@ -469,8 +469,6 @@ bf_rows_clear(BfRows *s, uint64_t first, int32_t n, uint64_t *bits)
 		int32_t at = find_container(s, row >> 16);
 
 		BF_ASSERT(take > 0 && at >= 0 && at <= s->n);
-		if (at < s->n)
-			s->last = at;
 		if (at < s->n && s->containers[at].key == row >> 16)
 			clear_container(&s->containers[at], low, take, i, bits);
 		i += take;
@@ -478,7 +476,7 @@ bf_rows_clear(BfRows *s, uint64_t first, int32_t n, uint64_t *bits)
 }
 
 uint64_t
-bf_rows_from(BfRows *s, uint64_t first)
+bf_rows_from(const BfRows *s, uint64_t first)
 {
 	int32_t at = find_container(s, first >> 16);
 	int32_t n = CONTAINER_ROWS - (int32_t) (first & 0xffff);
@@ -502,7 +500,7 @@ bf_rows_from(BfRows *s, uint64_t first)
 }
 
 bool
-bf_rows_has(BfRows *s, uint64_t row)
+bf_rows_has(const BfRows *s, uint64_t row)
 {
 	uint64_t bit = 1;
 

@@ -50,7 +50,7 @@ typedef struct BfRows
 	BfArena *arena;
 	int32_t n;
 	int32_t capacity;
-	int32_t last;				 /* container that was used last */
+	int32_t last;				 /* container that was added to last */
 	BfRowsContainer *containers; /* by key */
 } BfRows;
 
@@ -69,11 +69,11 @@ bf_rows_read(BfRows *s, BfArena *a, BfCursor *c, int bits, BfError *err) BF_MUST
 
 extern uint64_t bf_rows_cardinality(const BfRows *s);
 /* Those of its rows that are `first` or above. */
-extern uint64_t bf_rows_from(BfRows *s, uint64_t first);
+extern uint64_t bf_rows_from(const BfRows *s, uint64_t first);
 /* Clears bit i of `bits` where first + i is in the set, for i in [0, n). `bits` has whole words for
  * n. */
-extern void bf_rows_clear(BfRows *s, uint64_t first, int32_t n, uint64_t *bits);
-extern bool bf_rows_has(BfRows *s, uint64_t row);
+extern void bf_rows_clear(const BfRows *s, uint64_t first, int32_t n, uint64_t *bits);
+extern bool bf_rows_has(const BfRows *s, uint64_t row);
 /* Each row, ascending. */
 typedef BfStatus (*BfRowVisit)(void *arg, uint64_t row, BfError *err);
 extern BfStatus

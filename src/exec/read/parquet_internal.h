@@ -28,6 +28,7 @@ typedef struct BfiParquetPred
 	uint32_t prune;		/* of BF_PRUNE_ */
 	int32_t n_fields;	/* of the table's schema */
 	int32_t *inputs;	/* per field of the table's schema, -1: not in the predicate */
+	int32_t ranked;		/* the field by which row groups are in order */
 } BfiParquetPred;
 
 /* The current row group. */
@@ -42,6 +43,14 @@ typedef struct BfiParquetGroup
 	bool in_range;	 /* it has been sent there */
 } BfiParquetGroup;
 
+/* A row group, and what is known of the column that the best rows are told by. */
+typedef struct BfiRankedGroup
+{
+	int32_t number;
+	bool descending;
+	const BfColumnStats *stats;
+} BfiRankedGroup;
+
 typedef struct BfiParquetReader
 {
 	BfReader base;
@@ -53,7 +62,8 @@ typedef struct BfiParquetReader
 	bool by_position; /* columns are found by their place in the file */
 	int32_t rg_next;
 	int32_t rg_end;
-	bool last_first;
+	BfiRankedGroup *order; /* by turn, as rg_next counts; NULL: that of the file */
+	BfBatch *extremes;	   /* NULL: rows are wanted */
 	BfiParquetGroup group;
 	BfFilter *filter;
 	BfiParquetPred pred;
@@ -68,6 +78,14 @@ typedef struct BfiParquetReader
 /* Inputs and the scan. */
 extern BfStatus bfi_parquet_resolve(BfArena *a, BfiParquetReader *r, const BfConstants *constants,
 									BfError *err) BF_MUST_CHECK;
+/* Puts the row groups in order, before any is read. */
+extern BfStatus bfi_parquet_order(BfArena *a, BfiParquetReader *r, const BfRowBound *bound,
+								  BfError *err) BF_MUST_CHECK;
+extern BfStatus
+bfi_parquet_extremes_new(BfArena *a, BfiParquetReader *r, BfError *err) BF_MUST_CHECK;
+/* Makes r->extremes those of the current row group; false: it has to be read. */
+extern bool bfi_parquet_extremes(BfiParquetReader *r);
+
 /* Can row group r->group.number have a row that matches? Fills the ranges. Nothing of it has been
  * opened. */
 /* Rows of a group that both may have, or either. Too many ranges are no error: then all may. */

@@ -29,14 +29,15 @@ fill_columns(BfiParquetReader *r, bool early, const BfBatch *from, BfError *err)
 	return BF_OK;
 }
 
-/* Opens the next row group, unless it can't have a row that is wanted. */
+/* Opens the next row group, unless it can't have a row that is wanted, or *out stands for it. */
 static BfStatus
-next_row_group(BfiParquetReader *r, BfError *err)
+next_row_group(BfiParquetReader *r, const BfBatch **out, BfError *err)
 {
 	bool may = true;
 
 	BF_ASSERT(!r->group.open && r->rg_next < r->rg_end);
-	r->group.number = r->last_first ? --r->rg_end : r->rg_next++;
+	r->group.number = r->order != NULL ? r->order[r->rg_next].number : r->rg_next;
+	r->rg_next++;
 	r->group.all_rows = true;
 	r->group.range = 0;
 	if (r->pred.tree != NULL)
@@ -44,7 +45,13 @@ next_row_group(BfiParquetReader *r, BfError *err)
 	if (!may)
 		return BF_OK;
 	BF_TRY(bf_parquet_scan_row_group(r->scan, r->group.number, err));
-	if (r->pred.tree != NULL && (r->pred.prune & BF_PRUNE_DICTIONARY) != 0)
+	if (r->extremes != NULL && bfi_parquet_extremes(r))
+	{
+		*out = r->extremes;
+		r->counters->row_groups_by_footer++;
+		may = false;
+	}
+	else if (r->pred.tree != NULL && (r->pred.prune & BF_PRUNE_DICTIONARY) != 0)
 		BF_TRY(bfi_parquet_prune_by_dictionary(r, &may, err));
 	if (!may)
 		r->counters->row_groups_read--;
@@ -91,7 +98,7 @@ next_batch(BfiParquetReader *r, const BfBatch **out, BfError *err)
 		r->group.open = r->group.in_range = false;
 		if (r->rg_next >= r->rg_end)
 			return BF_OK;
-		BF_TRY(next_row_group(r, err));
+		BF_TRY(next_row_group(r, out, err));
 	}
 }
 
@@ -102,7 +109,7 @@ next_narrowed(BfiParquetReader *r, const BfBatch **in, int32_t *n, BfError *err)
 	do
 	{
 		BF_TRY(next_batch(r, in, err));
-		if (*in == NULL)
+		if (*in == NULL || *in == r->extremes)
 			return BF_OK;
 		BF_ASSERT((*in)->n_rows > 0 && (*in)->n_rows <= BF_BATCH_ROWS);
 		r->batch.n_rows = *n = (*in)->n_rows;
@@ -126,8 +133,11 @@ reader_next(BfReader *base, const BfBatch **out, BfError *err)
 
 	*out = NULL;
 	BF_TRY(next_narrowed(r, &in, &n, err));
-	if (in == NULL)
+	if (in == NULL || in == r->extremes)
+	{
+		*out = in;
 		return BF_OK;
+	}
 	if (n < in->n_rows)
 		r->batch.selected = r->rows;
 	r->batch.n_selected = n;
@@ -150,7 +160,7 @@ bf_exec_parquet_reader_reset(BfReader *base, int32_t rg_first, int32_t rg_end)
 	BfiParquetReader *r = (BfiParquetReader *) base;
 	int32_t n = bf_parquet_n_row_groups(r->file);
 
-	BF_ASSERT(rg_first >= 0);
+	BF_ASSERT(rg_first >= 0 && r->order == NULL);
 	r->rg_next = rg_first;
 	r->rg_end = rg_end < 0 || rg_end > n ? n : rg_end;
 	BF_ASSERT(r->group.arena != NULL && r->filter != NULL);
@@ -175,7 +185,6 @@ bf_exec_parquet_reader_filtered(BfArena *a, BfParquetFile *file, const BfProject
 	{
 		r->pred.tree = filter->pred;
 		r->pred.prune = filter->prune;
-		r->last_first = filter->last_first;
 	}
 	BF_TRY(bf_filter_new(a, projection, filter, &r->filter, err));
 	r->n_outputs = projection->n_fields;
@@ -183,6 +192,10 @@ bf_exec_parquet_reader_filtered(BfArena *a, BfParquetFile *file, const BfProject
 	BF_TRY(bfi_parquet_resolve(a, r, constants, err));
 	BF_NEW(a, r->rows, BF_VALIDITY_WORDS, err);
 	bf_exec_parquet_reader_reset(&r->base, rg_first, rg_end);
+	if (filter != NULL && filter->bound != NULL)
+		BF_TRY(bfi_parquet_order(a, r, filter->bound, err));
+	if (filter != NULL && filter->extremes && filter->deletes == NULL)
+		BF_TRY(bfi_parquet_extremes_new(a, r, err));
 	*out = &r->base;
 	return BF_OK;
 }

@@ -3,15 +3,12 @@
  *
  *     section = u8 width, runs of codes of that many bits (rle.h)
  *
- * Codes are checked four at once when they are handed out, so that whoever looks them up, here or
+ * Codes are checked when they are handed out, so that whoever looks them up, here or
  * above, needs no check.
  */
 #include "parquet/encoding/encoding.h"
 
 #include "kernels/kernels.h"
-
-/* Four codes at once, in whatever registers the compiler has for that. */
-typedef uint32_t Codes4 __attribute__((vector_size(16)));
 
 static BfStatus
 begin(BfiValues *v, const uint8_t *p, size_t len, BfError *err)
@@ -24,33 +21,16 @@ begin(BfiValues *v, const uint8_t *p, size_t len, BfError *err)
 	return BF_OK;
 }
 
-/* All codes < dict.n: last - code borrows, and sets the top bit, where that is not so. */
 static BfStatus
 check_codes(const BfiValues *v, const uint32_t *codes, int32_t n, BfError *err)
 {
-	uint32_t last = (uint32_t) v->dict.n - 1;
-	Codes4 last4 = {last, last, last, last};
-	Codes4 bad4 = {0, 0, 0, 0};
-	uint32_t bad;
-	int32_t i = 0;
-
 	BF_DATA(err, v->dict.n > 0, v->at, "a code in an empty dictionary");
-	for (; i + 4 <= n; i += 4)
-	{
-		Codes4 four;
-
-		memcpy(&four, codes + i, sizeof four);
-		bad4 |= four | (last4 - four);
-	}
-	bad = bad4[0] | bad4[1] | bad4[2] | bad4[3];
-	for (; i < n; i++)
-		bad |= codes[i] | (last - codes[i]);
-	if (BF_LIKELY(bad >> 31 == 0))
+	if (BF_LIKELY(bf_kernels()->greatest_code(codes, n) < (uint32_t) v->dict.n))
 		return BF_OK;
-	for (i = 0; i < n && codes[i] <= last; i++)
-		;
-	BF_FAIL_AT(err, BF_ERR_CORRUPT, v->at, "code %u in a dictionary of %d values",
-			   i < n ? codes[i] : 0, v->dict.n);
+	while (*codes < (uint32_t) v->dict.n)
+		codes++;
+	BF_FAIL_AT(err, BF_ERR_CORRUPT, v->at, "code %u in a dictionary of %d values", *codes,
+			   v->dict.n);
 }
 
 static BfStatus

@@ -84,7 +84,8 @@ next_run(BfiRle *r, BfError *err)
 		return next_packed_run(r, header >> 1, err);
 	BF_DATA(err, (size_t) (r->end - r->pos) >= bytes, r->at, "a repeated value is cut short");
 	r->value = 0;
-	memcpy(&r->value, r->pos, bytes);
+	for (uint32_t i = 0; i < bytes; i++)
+		r->value |= (uint32_t) r->pos[i] << 8 * i;
 	r->pos += bytes;
 	BF_DATA(err, r->width == 32 || r->value >> r->width == 0, r->at,
 			"a repeated value of %u does not fit in %u bits", r->value, r->width);
@@ -105,6 +106,19 @@ take(BfiRle *r, uint32_t n, uint32_t *k, BfError *err)
 	return BF_OK;
 }
 
+/* Eight at a time, beyond n where there is room: the next run overwrites that. */
+static inline void
+repeat(uint32_t value, uint32_t *out, uint32_t n, uint32_t room)
+{
+	size_t i = 0;
+
+	for (; i < n && i + 8 <= room; i += 8)
+		for (size_t k = 0; k < 8; k++)
+			out[i + k] = value;
+	for (; i < n; i++)
+		out[i] = value;
+}
+
 BfStatus
 bfi_rle_u32(BfiRle *r, uint32_t *out, uint32_t n, BfError *err)
 {
@@ -119,8 +133,7 @@ bfi_rle_u32(BfiRle *r, uint32_t *out, uint32_t n, BfError *err)
 			r->bit += (uint64_t) k * r->width;
 		}
 		else
-			for (uint32_t i = 0; i < k; i++)
-				out[i] = r->value;
+			repeat(r->value, out, k, n);
 		out += k;
 		n -= k;
 	}

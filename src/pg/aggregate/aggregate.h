@@ -13,6 +13,9 @@
  * and becomes a state of its own.
  *
  * For DISTINCT there are only keys: most duplicates are gone before the server's node sees them.
+ *
+ * The server combines no states for grouping sets, or beside an aggregate with DISTINCT. There our
+ * node gives finished aggregates of finer groups, and the server's node aggregates those again.
  */
 #ifndef BIFANG_PG_AGGREGATE_AGGREGATE_H
 #define BIFANG_PG_AGGREGATE_AGGREGATE_H

@@ -2,6 +2,7 @@
  * pg/aggregate/internal.h: what the files of aggregate.h share.
  *
  *   paths.c (planner) --> node.c (executor) --> outputs.c (what is computed) --> states.c
+ *                    --> twice.c
  */
 #ifndef BIFANG_PG_AGGREGATE_INTERNAL_H
 #define BIFANG_PG_AGGREGATE_INTERNAL_H
@@ -34,7 +35,9 @@ typedef struct BifangAggregateFunction
 	bool squares;
 } BifangAggregateFunction;
 
-/* A column of the node's rows. Keys and folds are numbers in the aggregation, -1 = none. */
+/* A column of the node's rows. Keys and folds are numbers in the aggregation, -1 = none. An
+ * aggregate that lanes can't fold has its argument as a key: the server gets each value once, and
+ * how often it came. */
 typedef struct BifangOutput
 {
 	const BifangAggregateFunction *function; /* NULL: a key */
@@ -45,6 +48,7 @@ typedef struct BifangOutput
 	int32 fold;
 	int32 squares;
 	int32 digits;
+	bool finished; /* a result, not a state */
 } BifangOutput;
 
 typedef struct BifangOutputs
@@ -57,6 +61,8 @@ typedef struct BifangOutputs
 	List *keys;			 /* Expr * */
 	bool adds_floats;	 /* results depend on the order of rows */
 	bool splits_groups;	 /* keys tell rows apart that the query takes for one group */
+	bool in_any_order;	 /* and without the server: threads can take parts of the rows */
+	bool extremes;		 /* count(*), min and max of columns, and nothing else */
 	const char *why_not; /* NULL: all of it can be computed */
 } BifangOutputs;
 
@@ -72,5 +78,13 @@ extern NullableDatum bifang_output_of_row(const BifangOutput *o, NullableDatum v
 
 /* node.c */
 extern const CustomScanMethods *bifang_aggregate_node(void);
+extern TupleTableSlot *bifang_aggregate_project(CustomScanState *node, TupleTableSlot *row);
+
+/* twice.c */
+/* Rewrites both, and adds what they then need to `below`. false: it can't be done. */
+extern bool bifang_aggregate_twice(List **exprs, List **having, PathTarget *below);
+/* The rows of a path with such expressions, as those that its relation has. */
+extern Path *bifang_regrouped_path(Path *top);
+extern const CustomScanMethods *bifang_regrouped_node(void);
 
 #endif

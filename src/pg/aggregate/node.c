@@ -5,16 +5,22 @@
  * computed, else it reads on until there is one of the two. So states come in the order of their
  * rows. Sums of floats depend on more than that: (a + b) + (c + d) is not a + b + c + d. With
  * those, once states have been given, all further rows are given one by one.
+ *
+ * Where the order does not matter, the threads of the scan each fold what they can into an
+ * aggregate of their own. Those are merged into the node's when the scan has ended.
  */
 #include "pg/aggregate/internal.h"
 
 #include "miscadmin.h"
 #include "optimizer/tlist.h"
 
+#include "exec/compute/partial.h"
 #include "pg/scan/explain.h"
 #include "pg/scan/lanes.h"
 #include "pg/scan/node.h"
 #include "pg/server/error.h"
+#include "pg/server/host.h"
+#include "pg/server/settings.h"
 #include "pg/server/version.h"
 
 #define NODE_NAME "Vector Aggregate"
@@ -29,12 +35,32 @@ typedef struct State
 	BfAggregate *aggregate; /* NULL: nothing can be computed */
 	ExprState **values;		/* by output, for single rows */
 	ExprState **conditions;
-	uint32 groups; /* that are ready */
+	List *partials; /* BfPartial *, that are not merged yet */
+	uint32 groups;	/* that are ready */
 	uint32 next_group;
 	bool in_batch; /* whose rows are given one by one */
 	bool has_given;
 	bool ended;
 } State;
+
+static BfTaker *
+new_partial(void *arg, int n)
+{
+	State *s = arg;
+	MemoryContext old = MemoryContextSwitchTo(s->scan->cxt);
+	BfAggregation what = s->outputs->aggregation;
+	BfPartial *p;
+	BfError err = {0};
+
+	what.bytes_max /= n;
+	BIFANG_CHECK(bf_partial_new(bifang_arena(s->scan->cxt, "expressions", BIFANG_ARENA_MAX_SCAN),
+								what, s->outputs->condition, bifang_lanes_rules(s->lanes),
+								list_length(s->outputs->compiler->inputs), &p, &err),
+				 &err);
+	s->partials = lappend(s->partials, p);
+	MemoryContextSwitchTo(old);
+	return &p->taker;
+}
 
 static void
 begin(CustomScanState *node, EState *estate, int eflags)
@@ -64,6 +90,9 @@ begin(CustomScanState *node, EState *estate, int eflags)
 	/* Another time zone than the planner's may have made the program too long. */
 	if (all->why_not != NULL)
 		return;
+	s->scan->use.extremes = all->extremes && bifang_footer_answers;
+	s->scan->use.new_taker = all->in_any_order ? new_partial : NULL;
+	s->scan->use.arg = s;
 	s->lanes = bifang_lanes_new(s->scan, all->compiler, true);
 	bf_error_clear(&err);
 	BIFANG_CHECK(bf_aggregate_new(all->compiler->arena, &all->aggregation, &s->aggregate, &err),
@@ -72,7 +101,7 @@ begin(CustomScanState *node, EState *estate, int eflags)
 
 /* The executor counts rows that it is given; the scan gives it none. */
 static void
-count_for_scan(State *s, int32 seen, int32 passed)
+count_for_scan(State *s, int64 seen, int64 passed)
 {
 	if (s->child->ss.ps.instrument != NULL)
 		InstrUpdateTupleCount(s->child->ss.ps.instrument, passed);
@@ -100,24 +129,50 @@ static bool
 add_batch(State *s)
 {
 	int32 n = bf_batch_n(s->scan->open.batch);
-	uint64 rows[BF_VALIDITY_WORDS];
+	BfFeed *f = NULL;
 	BfStatus status;
 	BfError err;
 
-	if (s->aggregate == NULL || (s->outputs->adds_floats && s->has_given) ||
-		!bifang_lanes_load(s->lanes, rows))
+	if (s->aggregate != NULL && !(s->outputs->adds_floats && s->has_given))
+		f = bifang_lanes_load(s->lanes);
+	if (f == NULL)
 		return false;
 	bf_error_clear(&err);
-	status = bf_program_narrow(s->outputs->compiler->program, s->outputs->condition, rows, &err);
+	status = bf_program_narrow(f->program, s->outputs->condition, f->rows, &err);
 	if (status == BF_OK)
-		status = bf_aggregate_add(s->aggregate, rows, n, &err);
+		status = bf_aggregate_add(s->aggregate, f->rows, f->n, &err);
 	if (status == BF_ERR_VALUE)
 		return false;
 	BIFANG_CHECK(status, &err);
 	s->scan->count.aggregated.on_vectors += n;
 	if (s->child->ss.ps.instrument != NULL)
-		count_for_scan(s, n, bf_validity_count(rows, n));
+		count_for_scan(s, n, bf_validity_count(f->rows, f->n));
 	return true;
+}
+
+static void
+add_unseen(State *s, int64 n)
+{
+	BfError err;
+
+	Assert(s->outputs->extremes);
+	BIFANG_CHECK(bf_aggregate_count_more(s->aggregate, n, &err), &err);
+	s->scan->count.aggregated.on_vectors += n;
+	count_for_scan(s, n, n);
+}
+
+static void
+add_partial(State *s)
+{
+	BfPartial *p = linitial(s->partials);
+	BfError err;
+
+	Assert(s->scan->open.unit == NULL && s->outputs->in_any_order);
+	s->partials = list_delete_first(s->partials);
+	BIFANG_CHECK(bf_aggregate_merge(s->aggregate, p->aggregate, &err), &err);
+	s->scan->count.aggregated.on_vectors += p->rows_taken;
+	s->scan->count.aggregated.on_threads += p->rows_taken;
+	count_for_scan(s, p->rows_taken, p->rows_passed);
 }
 
 static void
@@ -128,10 +183,20 @@ read_on(State *s)
 		bf_aggregate_clear(s->aggregate);
 	do
 	{
-		s->ended = !next_batch(s);
-		s->in_batch = !s->ended && !add_batch(s);
+		if (next_batch(s))
+		{
+			if (s->scan->open.batch->n_unseen > 0)
+				add_unseen(s, s->scan->open.batch->n_unseen);
+			s->in_batch = !add_batch(s);
+		}
+		else if (s->partials != NIL)
+			add_partial(s);
+		else
+			s->ended = true;
 	} while (!s->ended && !s->in_batch && !bf_aggregate_full(s->aggregate));
 	s->groups = s->aggregate == NULL ? 0 : bf_aggregate_groups(s->aggregate);
+	if (s->groups > 0)
+		bf_aggregate_sort(s->aggregate);
 	s->next_group = 0;
 	s->has_given = true;
 }
@@ -207,16 +272,19 @@ next(ScanState *node)
 /* ---- callbacks ---- */
 
 /* Not by ExecScan: when a locked row is looked at again, that takes the node for a join. */
+TupleTableSlot *
+bifang_aggregate_project(CustomScanState *node, TupleTableSlot *row)
+{
+	node->ss.ps.ps_ExprContext->ecxt_scantuple = row;
+	return node->ss.ps.ps_ProjInfo == NULL || TupIsNull(row) ? row
+															 : ExecProject(node->ss.ps.ps_ProjInfo);
+}
+
 static TupleTableSlot *
 exec(CustomScanState *node)
 {
-	ExprContext *econtext = node->ss.ps.ps_ExprContext;
-
-	ResetExprContext(econtext);
-	econtext->ecxt_scantuple = next(&node->ss);
-	if (node->ss.ps.ps_ProjInfo == NULL || TupIsNull(econtext->ecxt_scantuple))
-		return econtext->ecxt_scantuple;
-	return ExecProject(node->ss.ps.ps_ProjInfo);
+	ResetExprContext(node->ss.ps.ps_ExprContext);
+	return bifang_aggregate_project(node, next(&node->ss));
 }
 
 static void
@@ -229,6 +297,7 @@ rescan(CustomScanState *node)
 		UpdateChangedParamSet(child, node->ss.ps.chgParam);
 	ExecReScan(child);
 	bf_program_forget(s->outputs->compiler->program);
+	s->partials = NIL;
 	s->groups = s->next_group = 0;
 	s->in_batch = s->has_given = s->ended = false;
 }
@@ -245,6 +314,7 @@ explain(CustomScanState *node, List *ancestors, ExplainState *es)
 	const BifangCounters *n = &((State *) node)->scan->count;
 	const BifangExplainCounter rows[] = {
 		{"on vectors", n->aggregated.on_vectors},
+		{"on threads", n->aggregated.on_threads},
 		{"one by one", n->aggregated.one_by_one},
 	};
 

@@ -5,7 +5,9 @@
 
 #include "catalog/pg_type.h"
 #include "miscadmin.h"
+#include "nodes/makefuncs.h"
 #include "nodes/nodeFuncs.h"
+#include "optimizer/optimizer.h"
 #include "utils/lsyscache.h"
 #include "utils/regproc.h"
 
@@ -30,7 +32,9 @@ add_key(BifangOutputs *all, BifangOutput *o)
 	o->form = t.form;
 	o->key = all->aggregation.n_keys++;
 	all->aggregation.keys[o->key] = t.expr;
-	all->keys = lappend(all->keys, o->value);
+	/* An argument has as many values as its columns, whatever is hoped of a computed key. */
+	all->keys = o->function == NULL ? lappend(all->keys, o->value)
+									: list_concat(all->keys, pull_var_clause((Node *) o->value, 0));
 	all->splits_groups |= o->function != NULL || t.form.kind == BF_LANE_FLOAT ||
 						  !bifang_form_equates(&t.form, exprCollation((Node *) o->value));
 	if (o->key >= BF_GROUPS_KEYS_MAX)
@@ -58,6 +62,29 @@ can_fold(const BifangAggregateFunction *f, BifangTerm t)
 			(!t.ragged || f->fold == BF_FOLD_SUM));
 }
 
+/* The argument, and NULL in rows that FILTER leaves out. */
+static void
+add_argument_as_key(BifangOutputs *all, BifangOutput *o)
+{
+	if (o->condition != NULL)
+	{
+		CaseExpr *e = makeNode(CaseExpr);
+		CaseWhen *when = makeNode(CaseWhen);
+
+		when->expr = o->condition;
+		when->result = o->value;
+		e->args = list_make1(when);
+		e->casetype = exprType((Node *) o->value);
+		e->casecollid = exprCollation((Node *) o->value);
+		e->defresult = (Expr *) makeNullConst(e->casetype, -1, e->casecollid);
+		o->value = (Expr *) e;
+		o->condition = NULL;
+	}
+	add_key(all, o);
+	if (o->function->fold == BF_FOLD_SUM)
+		o->fold = add_fold(&all->aggregation, (BfFold){BF_FOLD_COUNT, BF_EXPR_NONE, BF_EXPR_NONE});
+}
+
 static void
 add_folds(BifangOutputs *all, BifangOutput *o)
 {
@@ -74,9 +101,14 @@ add_folds(BifangOutputs *all, BifangOutput *o)
 		return;
 	if (!can_fold(f, t))
 	{
-		all->why_not = psprintf("%s() of %s", f->name,
-								t.form.type == NUMERICOID ? "numerics of varying or large scale"
-														  : "this type");
+		/* Of 1.0 and 1.00, min() gives the one that came last. */
+		if (t.form.type == NUMERICOID &&
+			(f->fold == BF_FOLD_SUM || exprTypmod((Node *) o->value) >= 0))
+			add_argument_as_key(all, o);
+		else
+			all->why_not =
+				psprintf("%s() of %s", f->name,
+						 t.form.type == NUMERICOID ? "numerics of varying scale" : "this type");
 		return;
 	}
 	o->form = t.form;
@@ -101,22 +133,41 @@ add_aggregate(BifangOutputs *all, BifangOutput *o, const Aggref *a)
 	if (o->function == NULL)
 	{
 		all->why_not = psprintf("%s%s", format_procedure(a->aggfnoid),
-								a->aggdistinct != NIL ? " with DISTINCT, beside others without"
-								: a->aggorder != NIL  ? " with ORDER BY"
-													  : "");
+								a->aggdistinct != NIL
+									? " with DISTINCT, beside others that cannot be regrouped"
+								: a->aggorder != NIL ? " with ORDER BY"
+													 : "");
 		return;
 	}
 	Assert(list_length(a->args) == !a->aggstar);
 	o->value = a->aggstar ? NULL : linitial_node(TargetEntry, a->args)->expr;
 	o->condition = a->aggfilter;
+	o->finished = a->aggsplit == AGGSPLIT_SIMPLE;
 	if (o->value != NULL)
 		o->form = bifang_form(exprType((Node *) o->value), -1);
 	/* Only the server knows the order of texts: it gets each one once, as a state. */
 	if (o->function->state == BIFANG_STATE_VALUE && o->form.type == TEXTOID &&
-		o->condition == NULL && bifang_form_equates(&o->form, a->inputcollid))
-		add_key(all, o);
+		bifang_form_equates(&o->form, a->inputcollid))
+		add_argument_as_key(all, o);
 	else
 		add_folds(all, o);
+}
+
+/* Of values that are equal but look different (0 and -0, 1.0 and 1.00) the order decides. */
+static void
+find_freedoms(BifangOutputs *all)
+{
+	all->in_any_order = all->compiler->calls == NIL && !all->splits_groups;
+	all->extremes = all->condition == BF_EXPR_NONE && all->aggregation.n_keys == 0 && all->n > 0;
+	for (const BifangOutput *o = all->list; o < all->list + all->n; o++)
+	{
+		BfFoldKind fold = o->function == NULL ? BF_FOLD_COUNT : o->function->fold;
+
+		all->in_any_order &= fold == BF_FOLD_COUNT || o->form.kind != BF_LANE_FLOAT;
+		all->extremes &= o->condition == NULL &&
+						 (o->value == NULL ||
+						  (IsA(o->value, Var) && (fold == BF_FOLD_MIN || fold == BF_FOLD_MAX)));
+	}
 }
 
 BifangOutputs *
@@ -149,5 +200,6 @@ bifang_outputs_new(List *exprs, List *clauses, ScanState *node)
 			add_key(all, o);
 	}
 	Assert(all->aggregation.n_folds <= all->n * FOLDS_PER_OUTPUT);
+	find_freedoms(all);
 	return all;
 }

@@ -5,9 +5,9 @@
 
 #include "pg/aggregate/internal.h"
 
+#include "nodes/makefuncs.h"
 #include "nodes/nodeFuncs.h"
 #include "optimizer/appendinfo.h"
-#include "optimizer/clauses.h"
 #include "optimizer/cost.h"
 #include "optimizer/optimizer.h"
 #include "optimizer/planner.h"
@@ -38,6 +38,7 @@ typedef struct Leaf
 	PathTarget *target;
 	double rows;
 	Cost run;
+	int threads; /* that take parts of it, where it has no workers */
 } Leaf;
 
 /* The server's node on top. */
@@ -49,7 +50,9 @@ typedef struct Top
 	AggSplit split;
 	List *keys; /* SortGroupClause * */
 	List *having;
-	List *order; /* PathKey *: how it needs its rows */
+	List *order;			/* PathKey *: how it needs its rows */
+	bool twice;				/* target and having are rewritten */
+	GroupingSetsPath *sets; /* the server's own, with its costs for one row of input; NULL: none */
 } Top;
 
 /* ---- tables ---- */
@@ -130,6 +133,7 @@ estimate(PlannerInfo *root, Leaf *leaf, const BifangOutputs *all)
 	double fit = (double) all->aggregation.bytes_max / ((all->n + 1) * STATE_BYTES);
 
 	Assert(groups >= 1);
+	leaf->threads = all->in_any_order && groups <= fit ? bifang_plan_threads(leaf->rel) : 0;
 	leaf->rows = clamp_row_est(groups <= fit ? groups : Max(groups, rows * (1 - fit / groups / 2)));
 	leaf->run = rows * all->n * cpu_operator_cost * VALUE_COST_FACTOR +
 				bifang_calls_cost(root, all->compiler, rows);
@@ -184,6 +188,8 @@ leaf_path(PlannerInfo *root, const Leaf *leaf, int workers)
 	p->parallel_workers = workers;
 	p->rows = clamp_row_est(Min(leaf->rows, scan->rows));
 	p->startup_cost = START_COST + scan->total_cost + leaf->run * scan->rows / leaf->rel->rows;
+	if (workers == 0 && leaf->threads > 0)
+		p->startup_cost = START_COST + (p->startup_cost - START_COST) / leaf->threads;
 	p->total_cost = p->startup_cost +
 					p->rows * list_length(leaf->target->exprs) * cpu_tuple_cost * STATE_COST_FACTOR;
 	custom->custom_paths = list_make1(scan);
@@ -213,20 +219,44 @@ gathered(PlannerInfo *root, RelOptInfo *input, PathTarget *target, List *leaves,
 	return workers == 0 ? p : (Path *) create_gather_path(root, input, p, target, NULL, &rows);
 }
 
-static void
-add_top(PlannerInfo *root, const Top *top, Path *below)
+static Path *
+groups_path(PlannerInfo *root, const Top *top, Path *below, double rows)
 {
 	double groups = estimate_num_groups(
 		root, get_sortgrouplist_exprs(top->keys, make_tlist_from_pathtarget(below->pathtarget)),
-		below->parent->rows, NULL, NULL);
+		rows, NULL, NULL);
 	AggClauseCosts costs = {0};
 
 	get_agg_clause_costs(root, top->split, &costs);
+	return (Path *) create_agg_path(root, top->rel, below, top->target, top->strategy, top->split,
+									top->keys, top->having, &costs, groups);
+}
+
+static Path *
+sets_path(const Top *top, Path *below)
+{
+	GroupingSetsPath *p = makeNode(GroupingSetsPath);
+
+	*p = *top->sets;
+	p->subpath = below;
+	p->qual = top->having;
+	p->path.pathtarget = top->target;
+	p->path.parallel_safe = top->rel->consider_parallel && below->parallel_safe;
+	p->path.total_cost = p->path.startup_cost =
+		below->total_cost + p->path.total_cost * below->rows;
+	return &p->path;
+}
+
+static void
+add_top(PlannerInfo *root, const Top *top, Path *below)
+{
+	double rows = below->parent->rows;
+	Path *p;
+
 	if (top->order != NIL)
 		below = (Path *) create_sort_path(root, top->rel, below, top->order, -1);
-	add_path(top->rel,
-			 (Path *) create_agg_path(root, top->rel, below, top->target, top->strategy, top->split,
-									  top->keys, top->having, &costs, groups));
+	p = top->sets != NULL ? sets_path(top, below) : groups_path(root, top, below, rows);
+	add_path(top->rel, top->twice ? bifang_regrouped_path(p) : p);
 }
 
 static void
@@ -257,7 +287,18 @@ add_paths(PlannerInfo *root, RelOptInfo *input, PathTarget *target, const Top *t
 
 /* ---- queries ---- */
 
-/* Keys, then what else the top needs, aggregates as partial ones. */
+/* What is computed from a key does not need the key's columns. */
+static Node *
+without_keys(Node *node, List *keys)
+{
+	if (node == NULL || IsA(node, Aggref))
+		return node;
+	if (IsA(node, GroupingFunc) || list_member(keys, node))
+		return (Node *) makeNullConst(exprType(node), -1, InvalidOid);
+	return expression_tree_mutator(node, without_keys, keys);
+}
+
+/* Keys, then what else the top needs, aggregates as partial ones unless they are rewritten. */
 static PathTarget *
 partial_target(PlannerInfo *root, const Top *top)
 {
@@ -274,26 +315,54 @@ partial_target(PlannerInfo *root, const Top *top)
 		else
 			others = lappend(others, lfirst(lc));
 	}
-	foreach (lc, pull_var_clause((Node *) others, PVC_INCLUDE_AGGREGATES | PVC_RECURSE_WINDOWFUNCS |
-													  PVC_INCLUDE_PLACEHOLDERS))
+	foreach (lc, pull_var_clause(without_keys((Node *) others, target->exprs),
+								 PVC_INCLUDE_AGGREGATES | PVC_RECURSE_WINDOWFUNCS |
+									 PVC_INCLUDE_PLACEHOLDERS))
 	{
 		Expr *e = copyObject(lfirst(lc));
 
+		if (IsA(e, Aggref) && top->twice)
+			continue;
 		if (IsA(e, Aggref))
 			mark_partial_aggref((Aggref *) e, AGGSPLIT_INITIAL_SERIAL);
 		add_new_column_to_pathtarget(target, e);
 	}
+	target->exprs = bifang_below_grouping(root, target->exprs);
 	return set_pathtarget_cost_width(root, target);
 }
 
-/* Is there an aggregate to which a row that comes twice makes a difference? */
-static bool
-counts_duplicates(Node *node, void *context)
+/* How the server has divided the sets between sorting and hashing is taken over. */
+static void
+take_sets(Top *top)
 {
-	if (node != NULL && IsA(node, Aggref))
-		return ((Aggref *) node)->aggdistinct == NIL || contain_volatile_functions(node) ||
-			   contain_subplans(node);
-	return expression_tree_walker(node, counts_duplicates, context);
+	GroupingSetsPath *own = top->rel->pathlist == NIL ? NULL : linitial(top->rel->pathlist);
+
+	if (own == NULL || !IsA(own, GroupingSetsPath))
+		return;
+	top->sets = makeNode(GroupingSetsPath);
+	*top->sets = *own;
+	top->sets->path.total_cost =
+		(own->path.total_cost - own->subpath->total_cost) / clamp_row_est(own->subpath->rows);
+	top->order = own->subpath->pathkeys;
+}
+
+/* false: the aggregates are not such that it can be done. */
+static bool
+plan_twice(PlannerInfo *root, RelOptInfo *input, Top top)
+{
+	PathTarget *below;
+
+	top.twice = true;
+	top.split = AGGSPLIT_SIMPLE;
+	top.order = root->group_pathkeys;
+	below = partial_target(root, &top);
+	top.target = copy_pathtarget(top.target);
+	if (!bifang_aggregate_twice(&top.target->exprs, &top.having, below))
+		return false;
+	take_sets(&top);
+	if (root->parse->groupingSets != NIL ? top.sets != NULL : grouping_is_sortable(top.keys))
+		add_paths(root, input, set_pathtarget_cost_width(root, below), &top);
+	return true;
 }
 
 static void
@@ -308,15 +377,13 @@ plan_groups(PlannerInfo *root, RelOptInfo *input, RelOptInfo *output,
 			   bifang_group_clause(root),
 			   (List *) extra->havingQual};
 
-	if (root->numOrderedAggs > 0 &&
-		!counts_duplicates((Node *) list_make2(top.target->exprs, top.having), NULL))
+	if (root->parse->groupingSets != NIL)
 	{
-		top.split = AGGSPLIT_SIMPLE;
-		top.order = root->group_pathkeys;
-		if (grouping_is_sortable(top.keys))
-			add_paths(root, input, input->reltarget, &top);
+		plan_twice(root, input, top);
 		return;
 	}
+	if (root->numOrderedAggs > 0 && plan_twice(root, input, top))
+		return;
 	if (top.keys != NIL)
 		top.strategy = AGG_HASHED;
 	if (grouping_is_hashable(top.keys))
@@ -341,8 +408,7 @@ upper_paths(PlannerInfo *root, UpperRelationKind stage, RelOptInfo *input, RelOp
 	if (next_hook != NULL)
 		next_hook(root, stage, input, output, extra);
 	if (!bifang_vector_aggregates || (stage != UPPERREL_GROUP_AGG && stage != UPPERREL_DISTINCT) ||
-		q->groupingSets != NIL || q->hasTargetSRFs || input->reloptkind != RELOPT_BASEREL ||
-		!all_ours(root, input))
+		q->hasTargetSRFs || input->reloptkind != RELOPT_BASEREL || !all_ours(root, input))
 		return;
 	if (stage == UPPERREL_DISTINCT)
 		plan_distinct(root, input, output);
@@ -354,6 +420,7 @@ void
 bifang_aggregate_init(void)
 {
 	RegisterCustomScanMethods(bifang_aggregate_node());
+	RegisterCustomScanMethods(bifang_regrouped_node());
 	next_hook = create_upper_paths_hook;
 	create_upper_paths_hook = upper_paths;
 }

@@ -86,15 +86,18 @@ send_number(StringInfo to, Datum numeric)
 }
 
 static Datum
-serialize(const BifangAggregateFunction *f, int64 n, Datum sum, Datum squares)
+serialize(const BifangOutput *o, int64 n, Datum sum, Datum squares)
 {
+	const BifangAggregateFunction *f = o->function;
 	int scale = bifang_numeric_scale(sum);
 	double special = scale < 0 ? DatumGetFloat8(DirectFunctionCall1(numeric_float8, sum)) : 0;
 	StringInfoData to;
 
+	if (o->finished)
+		return sum;
 	if (scale < 0)
 	{
-		Assert(n == 1 && f->state == BIFANG_STATE_NUMERIC_SUMS);
+		Assert(f->state == BIFANG_STATE_NUMERIC_SUMS);
 		n = scale = 0;
 		sum = squares = bifang_numeric_of(0, 0);
 	}
@@ -142,6 +145,21 @@ shortened(bf_i128 unscaled, int scale, int digits)
 	return bifang_numeric_of(unscaled / bf_power_of_ten(scale - digits), digits);
 }
 
+/* The state of n equal numerics. */
+static NullableDatum
+repeated(const BifangOutput *o, NullableDatum x, int64 n)
+{
+	Datum sum = x.value;
+
+	Assert(n > 0 && o->function->state >= BIFANG_STATE_INT_SUMS);
+	if (x.isnull)
+		return x;
+	if (n > 1)
+		sum = DirectFunctionCall2(numeric_mul, x.value, bifang_numeric_of(n, 0));
+	return (NullableDatum){serialize(
+		o, n, sum, o->function->squares ? DirectFunctionCall2(numeric_mul, sum, x.value) : sum)};
+}
+
 NullableDatum
 bifang_output_of_group(const BifangOutput *o, const BfAggregate *g, uint32 group)
 {
@@ -150,9 +168,13 @@ bifang_output_of_group(const BifangOutput *o, const BfAggregate *g, uint32 group
 	BfFolded r;
 	int64 n;
 
+	n = o->fold < 0 ? 0 : bf_aggregate_result(g, group, o->fold, &r);
 	if (o->key >= 0)
-		return bifang_form_datum(&o->form, bf_aggregate_key(g, group, o->key));
-	n = bf_aggregate_result(g, group, o->fold, &r);
+	{
+		NullableDatum key = bifang_form_datum(&o->form, bf_aggregate_key(g, group, o->key));
+
+		return o->fold < 0 ? key : repeated(o, key, n);
+	}
 	if (o->function->state == BIFANG_STATE_COUNT)
 		return (NullableDatum){Int64GetDatum(n)};
 	if (n == 0 || o->function->state == BIFANG_STATE_VALUE)
@@ -164,7 +186,7 @@ bifang_output_of_group(const BifangOutput *o, const BfAggregate *g, uint32 group
 	if (o->squares >= 0)
 		bf_aggregate_result(g, group, o->squares, &squares);
 	return (NullableDatum){
-		serialize(o->function, n, shortened(r.sum, o->form.scale, (int) digits.i),
+		serialize(o, n, shortened(r.sum, o->form.scale, (int) digits.i),
 				  shortened(squares.sum, 2 * o->form.scale, 2 * (int) digits.i))};
 }
 
@@ -190,6 +212,5 @@ bifang_output_of_row(const BifangOutput *o, NullableDatum value)
 												   : (BfFolded){.f = cell.v.f})};
 		number = bifang_numeric_of(cell.v.i, 0);
 	}
-	return (NullableDatum){serialize(
-		f, 1, number, f->squares ? DirectFunctionCall2(numeric_mul, number, number) : number)};
+	return repeated(o, (NullableDatum){number}, 1);
 }

@@ -85,7 +85,5 @@ bifang_out_fit(const BifangOut *o, const BfVector *v, const BifangRows *rows, in
 /* The rows into values[0..n) and isnull[0..n). Says whether one of them is NULL. */
 extern bool bifang_out_convert(BifangOut *o, const BfVector *v, const BifangRows *rows,
 							   Datum *values, bool *isnull);
-/* Of a column declared as text or varchar: would these bytes be its values as they are? */
-extern bool bifang_out_plain_texts(const BifangOut *o, const BfView *texts, int32 n);
 
 #endif

@@ -120,20 +120,6 @@ copy_ascii(char *to, const uint8 *from, uint32 len)
 	return (bad & ASCII_HIGH) == 0;
 }
 
-bool
-bifang_out_plain_texts(const BifangOut *o, const BfView *texts, int32 n)
-{
-	uint32 most = (o->to.typmod >= VARHDRSZ ? (uint32) o->to.typmod : MaxAllocSize) - VARHDRSZ;
-	bool utf8 = GetDatabaseEncoding() == PG_UTF8;
-
-	Assert(o->to.typid == TEXTOID || o->to.typid == VARCHAROID);
-	for (const BfView *v = texts; v < texts + n; v++)
-		if (v->len > most ||
-			(!plain_ascii(v->ptr, v->len) && !(utf8 && bf_kernels()->is_text(v->ptr, v->len))))
-			return false;
-	return true;
-}
-
 static void bad_text(const BifangOut *o, BfView v) BIFANG_NORETURN;
 
 static void

@@ -101,12 +101,14 @@ reads(const BifangWorklist *w, bool log)
 	return false;
 }
 
-/* Of files and logs that several processes shared. */
+/* Of files and logs that several processes or threads shared. */
 static void
 explain_pieces(const ForeignScanState *node, const BifangScan *s, ExplainState *es)
 {
 	if (node->ss.ps.plan->parallel_aware)
 		ExplainPropertyInteger("Pieces Read", NULL, s->count.units_read, es);
+	if (s->count.threads > 0)
+		ExplainPropertyInteger("Threads", NULL, s->count.threads, es);
 }
 
 static void
@@ -116,6 +118,7 @@ explain_read(const BifangScan *s, ExplainState *es)
 	const BifangCounters *n = &s->count;
 	const BifangExplainCounter parquet[] = {
 		{"row groups", n->parquet.row_groups_read},
+		{"from footer", n->parquet.row_groups_by_footer},
 		{"pages", n->parquet.pages_read},
 		{"pages decompressed", n->parquet.pages_decompressed},
 		{"pages kept", n->parquet.pages_kept},
@@ -201,6 +204,7 @@ bifangExplainForeignScan(ForeignScanState *node, ExplainState *es)
 		list_nth(((ForeignScan *) node->ss.ps.plan)->fdw_private, BIFANG_PLAN_WHY_NOT);
 	BifangWorklist *w;
 
+	bifang_scan_stop(n->scan);
 	n->scan->explain = true; /* what has not run by now will not */
 	w = bifang_scan_work(n->scan, node->ss.ps.state->es_snapshot);
 	explain_filter(node, es);

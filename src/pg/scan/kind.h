@@ -66,7 +66,7 @@ typedef struct BifangKind
 	/* The number in w->schema of the column with that field id (0 = none) or name; raises when
 	 * there is none. NULL: units have columns of their own, found by name when one is opened. */
 	int32 (*column)(const BifangWorklist *w, const char *relname, int32 field_id, const char *name);
-	/* Makes s->reader, which gives the unit's rows that count, and the conversions of s->columns.
+	/* Makes s->open.reader, which gives the unit's rows that count, and says s->open.schema.
 	 * unit.h has what kinds share. */
 	void (*open_unit)(BifangScan *s, BfArena *a, BfScanUnit *u);
 

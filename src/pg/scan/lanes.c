@@ -6,6 +6,7 @@
 #include "catalog/pg_type.h"
 #include "common/int.h"
 #include "datatype/timestamp.h"
+#include "mb/pg_wchar.h"
 #include "utils/memutils.h"
 
 #include "pg/scan/internal.h"
@@ -19,105 +20,84 @@
 #define UNIX_DAY ((int64) UNIX_EPOCH_JDATE - POSTGRES_EPOCH_JDATE)
 
 /* Conversions that add a constant at most, as long as the result is in range. */
-typedef struct Direct
+static const struct
 {
 	Oid type;
-	uint64 kinds;
-	int64 low;
-	int64 high;
-	int64 plus;
-} Direct;
-
-static const Direct directs[] = {
-	{BOOLOID, KIND(BOOL), 0, 1},
-	{INT2OID, INTEGERS, PG_INT16_MIN, PG_INT16_MAX},
-	{INT4OID, INTEGERS, PG_INT32_MIN, PG_INT32_MAX},
-	{INT8OID, INTEGERS, PG_INT64_MIN, PG_INT64_MAX},
-	{NUMERICOID, KIND(DECIMAL), PG_INT64_MIN, PG_INT64_MAX},
-	{DATEOID, KIND(DATE), -POSTGRES_EPOCH_JDATE, DATE_END_JULIAN - POSTGRES_EPOCH_JDATE - 1,
-	 UNIX_DAY},
-	{TIMEOID, KIND(TIME), 0, USECS_PER_DAY},
-	{TIMESTAMPOID, KIND(TIMESTAMP), MIN_TIMESTAMP, END_TIMESTAMP - 1, (UNIX_DAY * USECS_PER_DAY)},
-	{TIMESTAMPTZOID, KIND(TIMESTAMPTZ), MIN_TIMESTAMP, END_TIMESTAMP - 1,
-	 (UNIX_DAY * USECS_PER_DAY)},
-	{FLOAT4OID, KIND(FLOAT32)},
-	{FLOAT8OID, KIND(FLOAT32) | KIND(FLOAT64)},
-	{TEXTOID, BYTES},
-	{VARCHAROID, BYTES},
-	{BYTEAOID, BYTES},
-	{UUIDOID, KIND(UUID)},
+	BfFeedRule rule;
+} directs[] = {
+	{BOOLOID, {KIND(BOOL), 0, 1}},
+	{INT2OID, {INTEGERS, PG_INT16_MIN, PG_INT16_MAX}},
+	{INT4OID, {INTEGERS, PG_INT32_MIN, PG_INT32_MAX}},
+	{INT8OID, {INTEGERS, PG_INT64_MIN, PG_INT64_MAX}},
+	{NUMERICOID, {KIND(DECIMAL), PG_INT64_MIN, PG_INT64_MAX}},
+	{DATEOID,
+	 {KIND(DATE), -POSTGRES_EPOCH_JDATE, DATE_END_JULIAN - POSTGRES_EPOCH_JDATE - 1, UNIX_DAY}},
+	{TIMEOID, {KIND(TIME), 0, USECS_PER_DAY}},
+	{TIMESTAMPOID, {KIND(TIMESTAMP), MIN_TIMESTAMP, END_TIMESTAMP - 1, (UNIX_DAY * USECS_PER_DAY)}},
+	{TIMESTAMPTZOID,
+	 {KIND(TIMESTAMPTZ), MIN_TIMESTAMP, END_TIMESTAMP - 1, (UNIX_DAY * USECS_PER_DAY)}},
+	{FLOAT4OID, {KIND(FLOAT32)}},
+	{FLOAT8OID, {KIND(FLOAT32) | KIND(FLOAT64)}},
+	{TEXTOID, {BYTES, .bytes = BF_FEED_UTF8}},
+	{VARCHAROID, {BYTES, .bytes = BF_FEED_UTF8}},
+	{BYTEAOID, {BYTES}},
+	{UUIDOID, {KIND(UUID)}},
 };
 
 typedef struct Input
 {
 	BifangColumn *column;
 	BifangForm form;
-	BfLaneRoom room;
-	/* The dictionary that came last. Readers count their epochs each for itself. */
-	int64 unit;
-	const BfVector *dict;
-	uint64 dict_epoch;
-	uint64 epoch;
-	bool dict_plain;
 } Input;
 
 struct BifangLanes
 {
 	BifangScan *scan;
-	BfProgram *program;
+	BifangCompiler *compiler;
 	bool may_convert;
 	MemoryContext batch_cxt;
-	int32 n;
 	Input *inputs;
-	BfLane *lanes;
+	BfFeed *feed; /* NULL until the first batch */
 };
 
-BifangLanes *
-bifang_lanes_new(BifangScan *s, BifangCompiler *c, bool may_convert)
+static BfFeedRule
+rule_of_form(const BifangForm *form)
 {
-	BifangLanes *l = palloc(sizeof *l);
-	BfError err;
+	BfFeedRule rule = {0};
 
-	*l = (BifangLanes){s, c->program, may_convert, .n = list_length(c->inputs)};
-	l->batch_cxt =
-		AllocSetContextCreate(CurrentMemoryContext, "bifang lanes", ALLOCSET_SMALL_SIZES);
-	l->inputs = palloc0(l->n * sizeof *l->inputs);
-	l->lanes = palloc0(l->n * sizeof *l->lanes);
-	bf_error_clear(&err);
-	for (int32 i = 0; i < l->n; i++)
-	{
-		Input *in = &l->inputs[i];
-
-		for (in->column = s->cols.list; in->column < s->cols.list + s->cols.n; in->column++)
-			if (in->column->attnum == list_nth_int(c->inputs, i))
-				break;
-		if (in->column == s->cols.list + s->cols.n)
-			elog(ERROR, "the scan of \"%s\" lacks a column that is computed with", s->relname);
-		in->form = bifang_form(in->column->typid, in->column->typmod);
-		BIFANG_CHECK(bf_lane_room(c->arena, in->form.kind, &in->room, &err), &err);
-	}
-	return l;
+	for (size_t i = 0; i < lengthof(directs); i++)
+		if (directs[i].type == form->type &&
+			(form->type != NUMERICOID || form->kind == BF_LANE_INT))
+			rule = directs[i].rule;
+	rule.kind = form->kind;
+	rule.scale = form->scale;
+	rule.precision_max = PG_INT32_MAX;
+	return rule;
 }
 
-static const Direct *
-direct_of(const BifangForm *form, BfType type)
+BfFeedRule
+bifang_lane_rule(const BifangColumn *c)
 {
-	if (form->type == NUMERICOID && (form->kind != BF_LANE_INT || form->scale != type.scale ||
-									 bf_type_storage(type) == BF_STORE_VIEW))
-		return NULL;
-	for (const Direct *d = directs; d < directs + lengthof(directs); d++)
-		if (d->type == form->type && (d->kinds >> type.kind & 1) != 0)
-			return d;
-	return NULL;
+	BifangForm form = bifang_form(c->typid, c->typmod);
+	BfFeedRule rule = rule_of_form(&form);
+
+	if (c->vector < 0 || c->typid != form.type)
+		rule.kinds = 0;
+	if (rule.bytes == BF_FEED_UTF8 && GetDatabaseEncoding() != PG_UTF8)
+		rule.bytes = BF_FEED_ASCII;
+	rule.vector = c->vector;
+	rule.precision_max = (c->typmod - VARHDRSZ) >> 16;
+	rule.text_bytes_max = (c->typmod >= VARHDRSZ ? (uint32) c->typmod : MaxAllocSize) - VARHDRSZ;
+	return rule;
 }
 
 bool
 bifang_lane_value(const BifangForm *form, int64 value, BfType type, BfValue *out)
 {
-	const Direct *d = direct_of(form, type);
+	BfFeedRule rule = rule_of_form(form);
 
 	*out = (BfValue){.type = type};
-	if (d == NULL || pg_sub_s64_overflow(value, d->plus, &value))
+	if (!bf_feed_takes(&rule, type) || pg_sub_s64_overflow(value, rule.plus, &value))
 		return false;
 	switch (bf_type_storage(type))
 	{
@@ -128,79 +108,85 @@ bifang_lane_value(const BifangForm *form, int64 value, BfType type, BfValue *out
 	}
 }
 
-static bool
-bytes_are_plain(Input *in, int64 unit, const BfVector *v, int32 n, BfLane *l)
+BifangLanes *
+bifang_lanes_new(BifangScan *s, BifangCompiler *c, bool may_convert)
 {
-	bool text = in->form.type == TEXTOID || in->form.type == VARCHAROID;
+	BifangLanes *l = palloc(sizeof *l);
 
-	if (l->codes == NULL)
-		return !text || bifang_out_plain_texts(in->column->out, l->data.views, n);
-	if (in->unit != unit || in->dict != v->dict || in->dict_epoch != v->dict_epoch)
+	*l = (BifangLanes){s, c, may_convert};
+	l->batch_cxt =
+		AllocSetContextCreate(CurrentMemoryContext, "bifang lanes", ALLOCSET_SMALL_SIZES);
+	l->inputs = palloc(list_length(c->inputs) * sizeof *l->inputs);
+	for (int32 i = 0; i < list_length(c->inputs); i++)
 	{
-		in->unit = unit;
-		in->dict = v->dict;
-		in->dict_epoch = v->dict_epoch;
-		in->epoch++;
-		in->dict_plain =
-			!text || bifang_out_plain_texts(in->column->out, l->data.views, l->n_entries);
+		Input *in = &l->inputs[i];
+
+		for (in->column = s->cols.list; in->column < s->cols.list + s->cols.n; in->column++)
+			if (in->column->attnum == list_nth_int(c->inputs, i))
+				break;
+		if (in->column == s->cols.list + s->cols.n)
+			elog(ERROR, "the scan of \"%s\" lacks a column that is computed with", s->relname);
+		in->form = bifang_form(in->column->typid, in->column->typmod);
 	}
-	l->epoch = in->epoch;
-	return in->dict_plain;
+	return l;
+}
+
+BfFeedRule *
+bifang_lanes_rules(const BifangLanes *l)
+{
+	int32 n = list_length(l->compiler->inputs);
+	BfFeedRule *rules = palloc(n * sizeof *rules);
+
+	Assert(l->scan->cols.bound);
+	for (int32 i = 0; i < n; i++)
+		rules[i] = bifang_lane_rule(l->inputs[i].column);
+	return rules;
 }
 
 static bool
-load_direct(const BifangScan *s, Input *in, const BifangRows *rows, BfLane *l)
+load_datums(BifangLanes *l, int32 input)
 {
-	const BifangColumn *c = in->column;
-	const BfVector *v = c->vector < 0 ? NULL : &s->open.batch->cols[c->vector];
-	const Direct *d = v == NULL || c->typid != in->form.type ? NULL : direct_of(&in->form, v->type);
-
-	if (d == NULL || (v->form == BF_VEC_DICT && v->storage != BF_STORE_VIEW) ||
-		(d->type == NUMERICOID && v->type.precision > (c->typmod - VARHDRSZ) >> 16) ||
-		!bf_lane_of_vector(v, rows->list, rows->n, d->plus, &in->room, l))
-		return false;
-	Assert(l->kind == in->form.kind);
-	if (l->kind == BF_LANE_BYTES)
-		return bytes_are_plain(in, s->count.units_read, v, rows->n, l);
-	return l->kind == BF_LANE_FLOAT || (l->low >= d->low && l->high <= d->high);
-}
-
-static bool
-load_datums(BifangScan *s, Input *in, const BifangRows *rows, BfLane *l)
-{
+	const Input *in = &l->inputs[input];
 	BifangColumn *c = in->column;
+	BfLaneRoom *room = &l->feed->inputs[input].room;
+	BifangRows rows = {.list = l->feed->list, .n = l->feed->n};
 
-	if (bifang_scan_rows_that_fit(s, c, rows) < rows->n)
+	if (bifang_scan_rows_that_fit(l->scan, c, &rows) < rows.n)
 		return false;
-	bifang_scan_fill_column(s, c, rows);
-	for (int32 i = 0; i < rows->n; i++)
+	bifang_scan_fill_column(l->scan, c, &rows);
+	for (int32 i = 0; i < rows.n; i++)
 	{
 		BfCell cell;
 
 		if (!bifang_form_cell(&in->form, (NullableDatum){c->values[i], c->isnull[i]}, &cell))
 			return false;
-		bf_lane_put(&in->room, in->form.kind, i, cell);
+		bf_lane_put(room, in->form.kind, i, cell);
 	}
-	*l = bf_lane_close(&in->room, in->form.kind, rows->n);
+	l->feed->lanes[input] = bf_lane_close(room, in->form.kind, rows.n);
 	return true;
 }
 
-bool
-bifang_lanes_load(BifangLanes *l, uint64 *rows)
+BfFeed *
+bifang_lanes_load(BifangLanes *l)
 {
-	BifangScan *s = l->scan;
-	BifangRows all = {.list = s->open.batch->selected == NULL ? NULL : s->slice.rows,
-					  .n = bf_batch_n(s->open.batch)};
-	MemoryContext old = MemoryContextSwitchTo(l->batch_cxt);
+	const BfBatch *b = l->scan->open.batch;
+	MemoryContext old;
+	const BifangCompiler *c = l->compiler;
 	bool loaded = true;
+	BfError err;
 
-	Assert(s->slice.at == 0);
+	Assert(l->scan->slice.at == 0);
+	if (l->feed == NULL)
+		BIFANG_CHECK(bf_feed_new(c->arena, c->program, bifang_lanes_rules(l),
+								 list_length(c->inputs), &l->feed, &err),
+					 &err);
+	if (bf_feed_batch(l->feed, b, l->scan->count.units_read))
+		return l->feed;
+	old = MemoryContextSwitchTo(l->batch_cxt);
 	MemoryContextReset(l->batch_cxt);
-	for (int32 i = 0; loaded && i < l->n; i++)
-		loaded = load_direct(s, &l->inputs[i], &all, &l->lanes[i]) ||
-				 (l->may_convert && load_datums(s, &l->inputs[i], &all, &l->lanes[i]));
+	bf_feed_begin(l->feed, b, l->scan->count.units_read);
+	for (int32 i = 0; loaded && i < l->feed->n_inputs; i++)
+		loaded = bf_feed_load(l->feed, b, i) || (l->may_convert && load_datums(l, i));
 	MemoryContextSwitchTo(old);
-	bf_bits_first(rows, all.n, BF_VALIDITY_WORDS);
-	bf_program_begin(l->program, l->lanes, all.n);
-	return loaded;
+	return loaded ? l->feed : NULL;
 }

@@ -10,6 +10,7 @@
 
 #include "postgres.h"
 
+#include "exec/compute/feed.h"
 #include "pg/compute/compile.h"
 #include "pg/scan/scan.h"
 
@@ -18,9 +19,12 @@ typedef struct BifangLanes BifangLanes;
 /* For the inputs of a program that is complete; in the current context. `may_convert`: false
  * where no error may come of rows that nobody has asked for yet. */
 extern BifangLanes *bifang_lanes_new(BifangScan *s, BifangCompiler *c, bool may_convert);
-/* Begins the program's next batch, whose rows are then those of `rows`. false: its values cannot
- * be had as lanes. */
-extern bool bifang_lanes_load(BifangLanes *l, uint64 *rows);
+/* Begins the program's next batch. NULL: its values cannot be had as lanes. */
+extern BfFeed *bifang_lanes_load(BifangLanes *l);
+/* By input, once the scan is planned; in the current context. */
+extern BfFeedRule *bifang_lanes_rules(const BifangLanes *l);
+/* Which values of the column are taken straight from the vector. */
+extern BfFeedRule bifang_lane_rule(const BifangColumn *c);
 /* The value in the lake of an INT of a column declared so; false: there is none. */
 extern bool bifang_lane_value(const BifangForm *form, int64 value, BfType type, BfValue *out);
 

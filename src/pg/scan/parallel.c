@@ -23,8 +23,6 @@ struct BifangShared
 	uint8 pins[FLEXIBLE_ARRAY_MEMBER];
 };
 
-StaticAssertDecl(sizeof(BifangCounters) % sizeof(int64) == 0, "counters are int64");
-
 static void
 check_plan(BifangShared *shared, const BifangWorklist *w)
 {
@@ -156,16 +154,6 @@ bifangInitializeWorkerForeignScan(ForeignScanState *node, shm_toc *toc, void *co
 	take_plan(n, shared);
 }
 
-static void
-add(BifangCounters *to, const BifangCounters *from)
-{
-	int64 *a = (int64 *) to;
-	const int64 *b = (const int64 *) from;
-
-	for (size_t i = 0; i < sizeof *to / sizeof *a; i++)
-		a[i] += b[i];
-}
-
 /* Workers hand their counters over; the leader, last, takes all of them before the memory goes. */
 void
 bifangShutdownForeignScan(ForeignScanState *node)
@@ -179,7 +167,7 @@ bifangShutdownForeignScan(ForeignScanState *node)
 	if (IsParallelWorker())
 	{
 		SpinLockAcquire(&shared->mutex);
-		add(&shared->count, &n->scan->count);
+		bifang_counters_add(&shared->count, &n->scan->count);
 		SpinLockRelease(&shared->mutex);
 	}
 	else
@@ -187,7 +175,7 @@ bifangShutdownForeignScan(ForeignScanState *node)
 		SpinLockAcquire(&shared->mutex);
 		mine = shared->count;
 		SpinLockRelease(&shared->mutex);
-		add(&n->scan->count, &mine);
+		bifang_counters_add(&n->scan->count, &mine);
 	}
 	bifang_scan_share(n->scan, NULL, NULL, NULL);
 	/* A worker's plan points into the segment, which its end detaches. */

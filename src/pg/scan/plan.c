@@ -34,6 +34,7 @@
 #include "pg/scan/scan.h"
 #include "pg/scan/statistics.h"
 #include "pg/scan/top.h"
+#include "pg/server/threads.h"
 #include "pg/server/version.h"
 
 /* Files are compressed: what a heap would have. */
@@ -291,22 +292,29 @@ bifang_plan_workers(RelOptInfo *rel)
 	return Max(Min(workers, (int) Min(info->pieces, 1000) - 1), 0);
 }
 
+/* Does what was found so far rule out row groups? */
+static bool
+has_bound(const List *top)
+{
+	const Var *column = top == NIL ? NULL : list_nth(top, BIFANG_TOP_COLUMN);
+
+	return top != NIL && bifang_form(column->vartype, column->vartypmod).kind == BF_LANE_INT;
+}
+
 /* The best few rows, in order. With such a path the planner takes min() and max() as it would from
- * an index. Bounds of row groups then only rule out: the answer is a value that was read. */
+ * an index. That reads little also where bounds of row groups are not exact. */
 static void
 add_top_path(PlannerInfo *root, RelOptInfo *rel)
 {
 	RelInfo *info = rel->fdw_private;
 	List *top = bifang_top_plan(root, rel);
-	const Var *column = top == NIL ? NULL : list_nth(top, BIFANG_TOP_COLUMN);
 	BifangScanAsk ask = plain_ask(root, rel);
 	BifangScanSize size = info->size;
 	double part = TOP_PART + TOP_FIRST_ROWS / Max(size.files.rows, 1);
 
-	if (top == NIL || intVal(list_nth(top, BIFANG_TOP_TIES)) || part > 0.5 ||
+	if (!has_bound(top) || intVal(list_nth(top, BIFANG_TOP_TIES)) || part > 0.5 ||
 		rel->reloptkind != RELOPT_BASEREL || root->query_pathkeys == NIL ||
-		list_length(ask.pushed) < list_length(ask.quals) ||
-		bifang_form(column->vartype, column->vartypmod).kind != BF_LANE_INT)
+		list_length(ask.pushed) < list_length(ask.quals))
 		return;
 	size.files.rows *= part;
 	size.files.bytes *= part;
@@ -315,6 +323,23 @@ add_top_path(PlannerInfo *root, RelOptInfo *rel)
 	ask.rows = Min(ask.rows, root->limit_tuples);
 	add_path(rel, (Path *) create_sort_path(root, rel, scan_path(root, rel, &ask, 0),
 											root->query_pathkeys, -1));
+}
+
+int
+bifang_plan_threads(const RelOptInfo *rel)
+{
+	const RelInfo *info = rel->fdw_private;
+
+	return bifang_threads_for(info->size.files.rows + info->size.logs.rows);
+}
+
+static bool
+threads_find_top(PlannerInfo *root, RelOptInfo *rel)
+{
+	const RelInfo *info = rel->fdw_private;
+
+	return bifang_plan_threads(rel) > 0 && has_bound(bifang_top_plan(root, rel)) &&
+		   list_length(info->pushed) == list_length(rel->baserestrictinfo);
 }
 
 void
@@ -327,7 +352,8 @@ bifangGetForeignPaths(PlannerInfo *root, RelOptInfo *rel, Oid foreigntableid)
 	add_path(rel, scan_path(root, rel, &ask, 0));
 	add_param_paths(root, rel);
 	add_top_path(root, rel);
-	if (workers > 0)
+	/* Threads find the best rows with one bound for all, and start much sooner than processes. */
+	if (workers > 0 && !threads_find_top(root, rel))
 		add_partial_path(rel, scan_path(root, rel, &ask, workers));
 }
 

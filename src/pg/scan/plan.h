@@ -29,6 +29,8 @@ bifangGetForeignPlan(PlannerInfo *root, RelOptInfo *rel, Oid foreigntableid, For
 extern bool bifang_plan_is_ours(const RelOptInfo *rel);
 /* How many parallel workers the table is worth. */
 extern int bifang_plan_workers(RelOptInfo *rel);
+/* The same for threads. */
+extern int bifang_plan_threads(const RelOptInfo *rel);
 extern Path *bifang_plan_batches(PlannerInfo *root, RelOptInfo *rel, int workers);
 /* What EXPLAIN VERBOSE says if no such path is chosen. */
 extern void bifang_plan_note_aggregates(RelOptInfo *rel, const char *why_not);

@@ -10,7 +10,6 @@
 
 #include "pg/scan/kind.h"
 #include "pg/scan/unit.h"
-#include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/settings.h"
 
@@ -28,6 +27,7 @@ bifang_scan_new(MemoryContext cxt, Relation rel, List *attrs, BifangPushdown *pu
 
 	s->cxt = scan_cxt;
 	s->open.cxt = AllocSetContextCreate(scan_cxt, "bifang unit", ALLOCSET_SMALL_SIZES);
+	s->open.count = &s->count;
 	s->relid = RelationGetRelid(rel);
 	s->relname = pstrdup(RelationGetRelationName(rel));
 	if (rel->rd_rel->reltuples > 0)
@@ -126,11 +126,7 @@ bifang_scan_work(BifangScan *s, Snapshot snapshot)
 static void
 close_unit(BifangScan *s)
 {
-	s->open.unit = NULL;
-	s->open.kept = NULL;
-	s->open.reader = NULL;
-	s->open.batch = NULL;
-	s->open.types = NULL;
+	s->open = (BifangScanOpen){.cxt = s->open.cxt, .count = &s->count};
 	MemoryContextReset(s->open.cxt);
 }
 
@@ -168,9 +164,18 @@ bifang_scan_share(BifangScan *s, BifangShared *shared, BfScanCounter *next, Bifa
 }
 
 void
+bifang_scan_stop(BifangScan *s)
+{
+	if (s->crew != NULL)
+		bifang_crew_end(s->crew);
+	s->crew = NULL;
+	close_unit(s);
+}
+
+void
 bifang_scan_restart(BifangScan *s)
 {
-	close_unit(s);
+	bifang_scan_stop(s);
 	s->again |= s->count.units_read > 0;
 	if (s->pred.push != NULL && s->planned && bifang_pushdown_eval(s->pred.push, s->explain))
 		s->planned = false;
@@ -180,19 +185,10 @@ bifang_scan_restart(BifangScan *s)
 	s->slice.rows_max = 0;
 }
 
-bool
-bifang_scan_next_batch(BifangScan *s, Snapshot snapshot)
+static bool
+next_batch_alone(BifangScan *s)
 {
-	BfError err;
-
-	if (!s->planned)
-		bifang_scan_work(s, snapshot);
-	if (s->slice.rows == NULL)
-		bifang_scan_make_room(s);
-	s->slice.row = 0;
-	s->slice.n = 0;
-	bf_error_clear(&err);
-	for (;;)
+	for (;; close_unit(s))
 	{
 		CHECK_FOR_INTERRUPTS();
 		if (s->open.reader == NULL)
@@ -202,15 +198,27 @@ bifang_scan_next_batch(BifangScan *s, Snapshot snapshot)
 			if (u == NULL)
 				return false;
 			bifang_scan_open_unit(s, u);
+			bifang_scan_enter_unit(s);
 		}
-		Assert(s->open.unit != NULL && s->open.reader != NULL);
-		BIFANG_CHECK(s->open.reader->next(s->open.reader, &s->open.batch, &err), &err);
+		bifang_scan_read_unit(s);
+		Assert(s->open.batch == NULL || bf_batch_n(s->open.batch) > 0);
 		if (s->open.batch != NULL)
-			break;
-		close_unit(s);
+			return true;
 	}
-	bifang_scan_begin_batch(s);
-	return true;
+}
+
+bool
+bifang_scan_next_batch(BifangScan *s, Snapshot snapshot)
+{
+	if (!s->planned)
+		bifang_scan_work(s, snapshot);
+	if (s->slice.rows == NULL)
+	{
+		bifang_scan_make_room(s);
+		s->crew = bifang_crew_new(s);
+	}
+	s->slice.row = s->slice.n = s->slice.at = 0;
+	return s->crew != NULL ? bifang_crew_next_batch(s->crew) : next_batch_alone(s);
 }
 
 bool

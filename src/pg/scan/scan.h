@@ -20,6 +20,7 @@
 #include "utils/rel.h"
 #include "utils/snapshot.h"
 
+#include "exec/compute/feed.h"
 #include "exec/delete/load.h"
 #include "exec/filter/filter.h"
 #include "exec/keep/keep.h"
@@ -66,6 +67,7 @@ typedef struct BifangCounters
 {
 	int64 units_read;
 	int64 rows_out;
+	int64 threads;
 	BfFilterCounters filter;
 	BfIoCounters io;
 	BfParquetCounters parquet;
@@ -81,6 +83,7 @@ typedef struct BifangCounters
 	struct
 	{
 		int64 on_vectors;
+		int64 on_threads; /* of those */
 		int64 one_by_one;
 	} aggregated;
 } BifangCounters;
@@ -99,15 +102,12 @@ typedef struct BifangScanColumns
 	bool bound;		   /* columns have been matched with the schema */
 } BifangScanColumns;
 
-/* Where only the best rows are wanted: `values OR nulls`, a part of the units' predicates that is
- * made stricter while they are read. At first they are NOT_NULL and IS_NULL. */
+/* Where only the best rows are wanted. */
 typedef struct BifangScanBound
 {
 	AttrNumber attnum; /* 0: there is none */
 	bool last_first;   /* greater values are better, and those tend to be written later */
-	BfPred values;
-	BfValue value; /* what they are compared with; of the column's type once a unit uses it */
-	BfPred nulls;
+	BfRowBound rows;   /* which those of units follow; of the column's type once a unit has one */
 } BifangScanBound;
 
 /* What rows must be like. As long as the values of its parameters stay. */
@@ -145,9 +145,26 @@ typedef struct BifangScanOpen
 	BfReader *reader;
 	const BfType *types; /* by name: of its vectors */
 	int32 lineage_vector;
-	BifangSource source; /* key 0: its rows have no ctid */
+	BifangSource source;	/* key 0: its rows have no ctid */
+	const BfSchema *schema; /* of its values: the table's, or by name one field per vector */
+	BfParquetFile *file;	/* NULL: it reads none */
+	BfRowBound *bound;		/* NULL: none */
+	BifangCounters *count;	/* what its reader adds to */
+	bool for_thread; /* the reader calls nothing of the server's, and changes nothing shared */
 	const BfBatch *batch;
 } BifangScanOpen;
+
+/* What whoever reads the scan allows it; set before the first batch. */
+typedef struct BifangScanUse
+{
+	bool extremes; /* see BfRowFilter */
+	bool threads;  /* it promises to call bifang_scan_stop before the scan's context is deleted */
+	/* One of n takers for threads, all of it in the scan's context. NULL: batches are wanted. */
+	BfTaker *(*new_taker)(void *arg, int n);
+	void *arg;
+} BifangScanUse;
+
+typedef struct BifangCrew BifangCrew;
 
 /* Rows of the batch that are Datums. */
 typedef struct BifangScanSlice
@@ -181,7 +198,9 @@ typedef struct BifangScan
 	BifangScanTurn turn;
 	BifangScanOpen open;
 	BifangScanSlice slice;
-	BfKeep *keep; /* NULL: nothing is kept */
+	BifangScanUse use;
+	BifangCrew *crew; /* NULL: the backend reads alone */
+	BfKeep *keep;	  /* NULL: nothing is kept */
 	BifangCounters count;
 } BifangScan;
 
@@ -191,6 +210,9 @@ extern BifangScan *bifang_scan_new(MemoryContext cxt, Relation rel, List *attrs,
 								   BifangPushdown *push, const BifangOptions *options);
 /* To the first row again, or for the first time; predicates take their values anew. */
 extern void bifang_scan_restart(BifangScan *s);
+/* Nothing more is read until a restart: threads are joined, and the counters are complete. */
+extern void bifang_scan_stop(BifangScan *s);
+extern void bifang_counters_add(BifangCounters *to, const BifangCounters *from);
 /* Slices say which rows they are of (ctid.h). Before anything is read. */
 extern void bifang_scan_want_ctids(BifangScan *s);
 /* Only every n-th unit is read. For one that reads alone, before anything is read. */
@@ -203,8 +225,8 @@ extern bool bifang_scan_fill(BifangScan *s, Snapshot snapshot);
 /* The same in steps: the next batch into open.batch, and its slices. */
 extern bool bifang_scan_next_batch(BifangScan *s, Snapshot snapshot);
 extern bool bifang_scan_next_slice(BifangScan *s);
-/* Of the rows of a new batch that count, the i-th stays if bit i is set. */
-extern void bifang_scan_narrow_batch(BifangScan *s, const uint64 *stay);
+/* Of a new batch only those rows stay that still count in its feed. */
+extern void bifang_scan_narrow_batch(BifangScan *s, const BfFeed *f);
 /* The worklist, made and planned if it is not. */
 extern BifangWorklist *bifang_scan_work(BifangScan *s, Snapshot snapshot);
 /* The worklist, pinned but perhaps not planned. */

@@ -149,8 +149,11 @@ set_conversion(BifangScan *s, BifangColumn *c, const BfField *field)
 }
 
 void
-bifang_scan_set_conversions(BifangScan *s, const BfSchema *of_unit)
+bifang_scan_enter_unit(BifangScan *s)
 {
+	const BfSchema *of_unit = s->open.schema;
+
+	s->count.units_read++;
 	for (int32 i = 0; i < s->cols.n; i++)
 	{
 		BifangColumn *c = &s->cols.list[i];

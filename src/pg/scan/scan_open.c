@@ -8,9 +8,11 @@
 #include "exec/read/parquet_reader.h"
 #include "pg/scan/internal.h"
 #include "pg/scan/kind.h"
+#include "pg/scan/lanes.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/settings.h"
+#include "pg/server/threads.h"
 #include "scan/pred.h"
 
 /* ---- what is kept ---- */
@@ -99,19 +101,23 @@ with_bound(BifangScan *s, const BfPred *pred, int32 n_fields)
 {
 	BifangScanBound *b = &s->pred.bound;
 	BifangPushColumn c;
+	BfRowBound *own;
 	BfPred *either;
 
 	if (b->attnum == 0 || s->again || !bifang_scan_push_column(s, b->attnum, &c) ||
 		c.field >= n_fields || c.loses)
 		return pred;
-	if (b->values.values == NULL || !bf_type_equal(b->value.type, c.type))
-	{
-		b->value = (BfValue){.type = c.type};
-		b->values = (BfPred){BF_PRED_NOT_NULL, c.field, 1, &b->value};
-		b->nulls = (BfPred){BF_PRED_IS_NULL, c.field};
-	}
-	Assert(b->values.field == c.field);
-	either = join_preds(BF_PRED_OR, &b->values, &b->nulls);
+	own = s->open.bound;
+	if (own == NULL)
+		own = s->open.bound = palloc(sizeof *own);
+	*own = (BfRowBound){.descending = b->last_first,
+						.values = {BF_PRED_NOT_NULL, c.field, 1, &own->value},
+						.value.type = c.type,
+						.nulls = {BF_PRED_IS_NULL, c.field}};
+	if (b->rows.values.n_values == 0 || !bf_type_equal(b->rows.value.type, c.type))
+		b->rows = *own;
+	bf_row_bound_follow(own, &b->rows);
+	either = join_preds(BF_PRED_OR, &own->values, &own->nulls);
 	return pred == NULL ? either : join_preds(BF_PRED_AND, either, pred);
 }
 
@@ -120,16 +126,21 @@ bifang_scan_row_filter(BifangScan *s, BfArena *a, const BfPred *pred, int32 n_fi
 					   BfDeletes *deletes)
 {
 	const BfPred *below;
+	int32 n_keys = 0;
 	BfError err;
 
+	/* Keys of equality deletes are shared by units, and the next one may add to them. */
+	if (deletes != NULL)
+		bf_deletes_fields(deletes, &n_keys);
+	s->open.for_thread &= n_keys == 0;
 	bf_error_clear(&err);
 	BIFANG_CHECK(bf_scan_pred_below(a, pred, n_fields, &below, &err), &err);
 	below = with_bound(s, below, n_fields);
 	return (BfRowFilter){.pred = below,
 						 .prune = s->pred.prune,
 						 .deletes = deletes,
-						 .counters = &s->count.filter,
-						 .last_first = s->pred.bound.last_first && s->open.kept == NULL};
+						 .counters = &s->open.count->filter,
+						 .bound = s->open.bound};
 }
 
 BfFilter *
@@ -159,6 +170,25 @@ bifang_scan_read_through(BifangScan *s, BfArena *a, BfFilter *f, BfReader *below
 		BIFANG_CHECK(bf_filter_reader(a, f, below, &s->open.reader, &err), &err);
 }
 
+/* Are the least and the greatest in the file those that the query would see, and can no value
+ * between them be an error? */
+static bool
+extremes_will_do(const BifangScan *s, const BfProjection *p)
+{
+	bool will_do = s->use.extremes && s->slice.ctids == NULL;
+
+	for (int32 i = 0; will_do && i < s->cols.n; i++)
+	{
+		BfFeedRule rule = bifang_lane_rule(&s->cols.list[i]);
+
+		will_do = rule.kind == BF_LANE_INT && rule.vector >= 0 &&
+				  bf_feed_takes(&rule, p->schema->fields[p->fields[rule.vector]].type) &&
+				  s->options.out_of_range != BIFANG_RANGE_NULL &&
+				  (s->pred.prune & BF_PRUNE_ROW_GROUP) != 0;
+	}
+	return will_do;
+}
+
 void
 bifang_scan_open_row_groups(BifangScan *s, BfArena *a, const BfScanUnit *u, BfParquetFile *file,
 							const BfProjection *projection, const BfConstants *constants,
@@ -167,18 +197,21 @@ bifang_scan_open_row_groups(BifangScan *s, BfArena *a, const BfScanUnit *u, BfPa
 	int64 groups = bf_parquet_n_row_groups(file);
 	int32 first = (int32) (groups * u->piece / u->pieces);
 	int32 end = (int32) (groups * (u->piece + 1) / u->pieces);
+	BfRowFilter once = *filter;
 	BfError err;
 
 	Assert(u->piece >= 0 && u->piece < u->pieces);
+	once.extremes = extremes_will_do(s, projection);
+	s->open.file = file;
 	bf_error_clear(&err);
 	if (s->open.kept != NULL)
 		BIFANG_CHECK(bf_keep_row_groups(a, s->open.kept, file, projection, constants, first, end,
-										filter, &s->count.parquet, &s->open.reader, &err),
+										filter, &s->open.count->parquet, &s->open.reader, &err),
 					 &err);
 	else
 		BIFANG_CHECK(bf_exec_parquet_reader_filtered(a, file, projection, constants, first, end,
-													 filter, &s->count.parquet, &s->open.reader,
-													 &err),
+													 &once, &s->open.count->parquet,
+													 &s->open.reader, &err),
 					 &err);
 }
 
@@ -186,12 +219,34 @@ void
 bifang_scan_open_unit(BifangScan *s, BfScanUnit *u)
 {
 	MemoryContext old = MemoryContextSwitchTo(s->open.cxt);
-	BfArena *a = bifang_arena(s->open.cxt, "scan unit", BIFANG_ARENA_MAX_SCAN);
+	BfArena *a = NULL;
 
 	Assert(s->open.unit == NULL && s->planned);
+	if (s->open.for_thread)
+		a = bifang_thread_arena(s->open.cxt, "scan unit", BIFANG_ARENA_MAX_SCAN);
+	s->open.for_thread = a != NULL;
+	if (a == NULL)
+		a = bifang_arena(s->open.cxt, "scan unit", BIFANG_ARENA_MAX_SCAN);
 	s->open.unit = u;
-	s->count.units_read++;
 	s->work->kind->open_unit(s, a, u);
-	Assert(s->open.reader != NULL);
+	Assert(s->open.reader != NULL && s->open.schema != NULL);
 	MemoryContextSwitchTo(old);
+}
+
+void
+bifang_scan_read_unit(BifangScan *s)
+{
+	BfError err;
+
+	bf_error_clear(&err);
+	bf_row_bound_follow(s->open.bound, &s->pred.bound.rows);
+	BIFANG_CHECK(s->open.reader->next(s->open.reader, &s->open.batch, &err), &err);
+}
+
+void
+bifang_counters_add(BifangCounters *to, const BifangCounters *from)
+{
+	StaticAssertStmt(sizeof *to % sizeof(int64) == 0, "counters are int64");
+	for (size_t i = 0; i < sizeof *to / sizeof(int64); i++)
+		((int64 *) to)[i] += ((const int64 *) from)[i];
 }

@@ -7,7 +7,6 @@
 #include "utils/builtins.h"
 #include "utils/memutils.h"
 
-#include "exec/compute/lane.h"
 #include "pg/server/encoding.h"
 
 #define UNIX_MSECS ((int64) (POSTGRES_EPOCH_JDATE - UNIX_EPOCH_JDATE) * SECS_PER_DAY * 1000)
@@ -149,38 +148,25 @@ bifang_scan_want_ctids(BifangScan *s)
 }
 
 void
-bifang_scan_begin_batch(BifangScan *s)
-{
-	const BfBatch *b = s->open.batch;
-	int32 n PG_USED_FOR_ASSERTS_ONLY = b->n_selected;
-
-	s->slice.at = 0;
-	if (b->selected != NULL)
-		n = bf_bits_list(b->selected, b->n_rows, s->slice.rows);
-	Assert(b->selected == NULL || n == b->n_selected);
-	Assert(bf_batch_n(b) > 0);
-}
-
-void
-bifang_scan_narrow_batch(BifangScan *s, const uint64 *stay)
+bifang_scan_narrow_batch(BifangScan *s, const BfFeed *f)
 {
 	const BfBatch *b = s->open.batch;
 	BifangScanSlice *l = &s->slice;
-	int32 n = bf_batch_n(b);
+	int32 n = bf_validity_count(f->rows, f->n);
 
 	Assert(l->at == 0 && b != &l->narrowed);
-	if (bf_validity_count(stay, n) == n)
+	if (n == bf_batch_n(b))
 		return;
-	if (b->selected == NULL)
-		memcpy(l->wanted, stay, sizeof l->wanted);
+	if (f->list == NULL)
+		memcpy(l->wanted, f->rows, sizeof l->wanted);
 	else
 	{
 		memset(l->wanted, 0, sizeof l->wanted);
-		BF_EACH_ROW(stay, n, bf_validity_set(l->wanted, l->rows[i], true));
+		BF_EACH_ROW(f->rows, f->n, bf_validity_set(l->wanted, f->list[i], true));
 	}
 	l->narrowed = *b;
 	l->narrowed.selected = l->wanted;
-	l->narrowed.n_selected = bf_bits_list(l->wanted, b->n_rows, l->rows);
+	l->narrowed.n_selected = n;
 	s->open.batch = &l->narrowed;
 }
 
@@ -212,6 +198,8 @@ bifang_scan_fill_slice(BifangScan *s)
 					   .n = bf_batch_n(b) - s->slice.at};
 
 	Assert(rows.n > 0 && rows.n <= BF_BATCH_ROWS);
+	if (s->slice.at == 0 && b->selected != NULL)
+		bf_bits_list(b->selected, b->n_rows, s->slice.rows);
 	if (s->slice.rows_max < BF_BATCH_ROWS)
 	{
 		s->slice.rows_max =

@@ -67,6 +67,8 @@ bifang_sieve_new(ForeignScanState *node, BifangScan *s)
 		v->top_ties = intVal(list_nth(top, BIFANG_TOP_TIES));
 		s->pred.bound.attnum = v->top_column->varattno;
 		s->pred.bound.last_first = v->top.descending;
+		s->use.extremes =
+			bifang_footer_answers && intVal(list_nth(top, BIFANG_TOP_EXTREME)) && s->cols.n == 1;
 	}
 	return v;
 }
@@ -224,7 +226,7 @@ narrow_by_join(BifangSieve *v, JoinKeys *j, int32 n, uint64 *rows)
 static void
 narrow_to_top(BifangSieve *v, int32 n, uint64 *rows)
 {
-	BifangScanBound *b = &v->scan->pred.bound;
+	BfRowBound *b = &v->scan->pred.bound.rows;
 	int32 before = bf_validity_count(rows, n);
 	BfValue value;
 	int64 worst;
@@ -246,7 +248,7 @@ void
 bifang_sieve_batch(BifangSieve *v)
 {
 	int32 n = bf_batch_n(v->scan->open.batch);
-	uint64 rows[BF_VALIDITY_WORDS];
+	BfFeed *f;
 	BfStatus status;
 	BfError err;
 	ListCell *lc;
@@ -258,19 +260,20 @@ bifang_sieve_batch(BifangSieve *v)
 	v->rest = REST_BATCHES;
 	if (v->compiler == NULL)
 		prepare(v);
-	if (v->lanes == NULL || !bifang_lanes_load(v->lanes, rows))
+	f = v->lanes == NULL ? NULL : bifang_lanes_load(v->lanes);
+	if (f == NULL)
 		return;
 	bf_error_clear(&err);
-	status = bf_program_narrow(v->compiler->program, v->condition, rows, &err);
+	status = bf_program_narrow(v->compiler->program, v->condition, f->rows, &err);
 	if (status == BF_ERR_VALUE)
 		return;
 	BIFANG_CHECK(status, &err);
-	v->scan->count.sieve.by_filter += n - bf_validity_count(rows, n);
+	v->scan->count.sieve.by_filter += n - bf_validity_count(f->rows, f->n);
 	foreach (lc, v->joins)
-		narrow_by_join(v, lfirst(lc), n, rows);
+		narrow_by_join(v, lfirst(lc), f->n, f->rows);
 	if (v->top.heap != NULL)
-		narrow_to_top(v, n, rows);
-	bifang_scan_narrow_batch(v->scan, rows);
+		narrow_to_top(v, f->n, f->rows);
+	bifang_scan_narrow_batch(v->scan, f);
 	if (n - bf_batch_n(v->scan->open.batch) >= n / DROPS_ONE_OF)
 		v->rest = 0;
 }

@@ -61,6 +61,8 @@ bifang_top_plan(PlannerInfo *root, RelOptInfo *rel)
 	BifangForm form;
 	Node *key;
 	Node *column;
+	bool not_null;
+	bool ties;
 
 	if (!bifang_top_n || !takes_first_rows(root))
 		return NIL;
@@ -77,9 +79,12 @@ bifang_top_plan(PlannerInfo *root, RelOptInfo *rel)
 	if (!bifang_form_orders(&form, exprCollation(key)) ||
 		(order->sortop != type->lt_opr && order->sortop != type->gt_opr))
 		return NIL;
-	return list_make5(copyObject(column), makeInteger(order->sortop == type->gt_opr),
-					  makeInteger(order->nulls_first && !is_never_null(rel, column)),
-					  makeInteger((int) root->limit_tuples),
-					  makeInteger(list_length(root->parse->sortClause) > 1 ||
-								  root->parse->limitOption == LIMIT_OPTION_WITH_TIES));
+	not_null = is_never_null(rel, column);
+	ties = list_length(root->parse->sortClause) > 1 ||
+		   root->parse->limitOption == LIMIT_OPTION_WITH_TIES;
+	return lappend(list_make5(copyObject(column), makeInteger(order->sortop == type->gt_opr),
+							  makeInteger(order->nulls_first && !not_null),
+							  makeInteger((int) root->limit_tuples), makeInteger(ties)),
+				   makeInteger(root->limit_tuples == 1 && !ties && not_null &&
+							   list_length(rel->baserestrictinfo) == 1));
 }

@@ -15,7 +15,8 @@ typedef enum BifangTopMember
 	BIFANG_TOP_DESCENDING,
 	BIFANG_TOP_NULLS_FIRST,
 	BIFANG_TOP_LIMIT,
-	BIFANG_TOP_TIES /* rows that equal the last in this column matter */
+	BIFANG_TOP_TIES,   /* rows that equal the last in this column matter */
+	BIFANG_TOP_EXTREME /* Integer: it is min() or max() of all rows */
 } BifangTopMember;
 
 /* NIL: it may want any row. */

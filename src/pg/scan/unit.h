@@ -37,9 +37,6 @@ extern BfRowFilter bifang_scan_row_filter(BifangScan *s, BfArena *a, const BfPre
 extern void bifang_scan_open_row_groups(BifangScan *s, BfArena *a, const BfScanUnit *u,
 										BfParquetFile *file, const BfProjection *projection,
 										const BfConstants *constants, const BfRowFilter *filter);
-/* Makes all columns ready for the open unit's values: those of the table's schema, or those that
- * the unit has, one per vector. */
-extern void bifang_scan_set_conversions(BifangScan *s, const BfSchema *of_unit);
 /* The number of a column where all tables have the same, which `what` has; raises when it has none
  * of the name. */
 extern int32 bifang_scan_fixed_column(const BfSchema *schema, const char *what, const char *name);

@@ -3,6 +3,7 @@
  */
 #include "pg/server/host.h"
 
+#include <sys/random.h>
 #include <time.h>
 
 #include "lib/ilist.h"
@@ -10,6 +11,15 @@
 #include "utils/memutils.h"
 
 #include "pg/server/host_internal.h"
+
+/* NULL in the backend itself. */
+static _Thread_local const atomic_bool *thread_cancelled;
+
+void
+bifang_host_on_thread(const atomic_bool *cancelled)
+{
+	thread_cancelled = cancelled;
+}
 
 static int64_t
 host_now_us(const BfHost *h)
@@ -25,7 +35,7 @@ static BfStatus
 host_random(const BfHost *h, void *buf, size_t len, BfError *err)
 {
 	(void) h;
-	if (!pg_strong_random(buf, len))
+	if (thread_cancelled != NULL ? getentropy(buf, len) != 0 : !pg_strong_random(buf, len))
 		return bf_error(err, BF_ERR_HOST, "could not generate random bytes");
 	return BF_OK;
 }
@@ -35,6 +45,8 @@ static bool
 host_cancelled(const BfHost *h)
 {
 	(void) h;
+	if (thread_cancelled != NULL)
+		return atomic_load_explicit(thread_cancelled, memory_order_relaxed);
 	return unlikely(InterruptPending) && (QueryCancelPending || ProcDiePending) &&
 		   InterruptHoldoffCount == 0 && CritSectionCount == 0;
 }
@@ -105,9 +117,15 @@ holder_free(void *arg)
 BfArena *
 bifang_arena(MemoryContext cxt, const char *name, size_t bytes_max)
 {
+	return bifang_arena_of_host(&host, cxt, name, bytes_max);
+}
+
+BfArena *
+bifang_arena_of_host(const BfHost *h, MemoryContext cxt, const char *name, size_t bytes_max)
+{
 	ArenaHolder *holder = MemoryContextAllocZero(cxt, sizeof *holder);
 
-	holder->arena = bf_arena_new(&host, name, bytes_max);
+	holder->arena = bf_arena_new(h, name, bytes_max);
 	if (holder->arena == NULL)
 		ereport(ERROR, (errcode(ERRCODE_OUT_OF_MEMORY), errmsg("out of memory")));
 	dlist_push_head(&holders, &holder->node);

@@ -98,24 +98,15 @@ list_visit(const BfHost *h, const char *dir, const Names *l, BfListEntry each, v
 }
 
 BfStatus
-bifang_host_list(const BfHost *h, const char *dir, BfListEntry each, void *arg, BfError *err)
+bifang_host_raw_list(const BfHost *h, const char *dir, BfListEntry each, void *arg, BfError *err)
 {
 	Names l = {0};
 	BfStatus st = BF_OK;
-	DIR *d;
+	DIR *d = opendir(dir);
 	struct dirent *de;
 
-	if (!AcquireExternalFD())
-		return bf_error(err, BF_ERR_LIMIT, "too many open files: max_files_per_process is %d",
-						max_files_per_process);
-	d = opendir(dir);
 	if (d == NULL)
-	{
-		int e = errno;
-
-		ReleaseExternalFD();
-		return bf_error_errno(err, e, dir, "open directory");
-	}
+		return bf_error_errno(err, errno, dir, "open directory");
 	while (st == BF_OK && (errno = 0, de = readdir(d)) != NULL)
 	{
 		if (h->cancelled(h))
@@ -127,7 +118,6 @@ bifang_host_list(const BfHost *h, const char *dir, BfListEntry each, void *arg, 
 	if (st == BF_OK && errno != 0)
 		st = bf_error_errno(err, errno, dir, "read directory");
 	closedir(d);
-	ReleaseExternalFD();
 	if (st == BF_OK)
 	{
 		if (l.n > 1)
@@ -138,6 +128,17 @@ bifang_host_list(const BfHost *h, const char *dir, BfListEntry each, void *arg, 
 		free(l.name[i]);
 	free(l.name);
 	return st;
+}
+
+/* The directory is closed before anything else is opened, so making room for it is enough. */
+BfStatus
+bifang_host_list(const BfHost *h, const char *dir, BfListEntry each, void *arg, BfError *err)
+{
+	if (!AcquireExternalFD())
+		return bf_error(err, BF_ERR_LIMIT, "too many open files: max_files_per_process is %d",
+						max_files_per_process);
+	ReleaseExternalFD();
+	return bifang_host_raw_list(h, dir, each, arg, err);
 }
 
 BfStatus

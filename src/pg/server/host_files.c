@@ -16,6 +16,17 @@
 #include "storage/fd.h"
 #include "utils/wait_event.h"
 
+BfStatus
+bifang_host_check_regular(int fd, const char *path, BfError *err)
+{
+	struct stat st;
+
+	if (fd >= 0 && fstat(fd, &st) == 0 && S_ISREG(st.st_mode))
+		return BF_OK;
+	bf_error(err, BF_ERR_IO, "not a regular file");
+	return bf_error_object(err, path);
+}
+
 /*
  * Non-blocking, so that a FIFO put where a data file should be fails the test for a regular file
  * instead of hanging the backend.
@@ -24,7 +35,6 @@ BfStatus
 bifang_host_open(const BfHost *h, const char *path, BfOpenMode mode, int *file, BfError *err)
 {
 	int flags = PG_BINARY | O_CLOEXEC | O_NONBLOCK;
-	struct stat st;
 	File opened;
 	int fd;
 
@@ -48,11 +58,10 @@ bifang_host_open(const BfHost *h, const char *path, BfOpenMode mode, int *file, 
 		return bf_error_errno(err, e, path, "open file");
 	}
 	fd = bifang_raw_descriptor(opened);
-	if (fd < 0 || fstat(fd, &st) != 0 || !S_ISREG(st.st_mode))
+	if (bifang_host_check_regular(fd, path, err) != BF_OK)
 	{
 		FileClose(opened);
-		bf_error(err, BF_ERR_IO, "not a regular file");
-		return bf_error_object(err, path);
+		return err->code;
 	}
 	Assert(opened > 0 && fd > 2); /* never one of the standard ones */
 	*file = opened;
@@ -81,30 +90,47 @@ bifang_host_file_size(const BfHost *h, int file, int64_t *size, BfError *err)
 }
 
 int64_t
-bifang_host_data_end(const BfHost *h, int file, int64_t size)
+bifang_host_raw_data_end(const BfHost *h, int fd, int64_t size)
 {
 	off_t n = -1;
 
 	(void) h;
 #ifdef SEEK_HOLE
-	/* Asking for the size opens what the server has closed meanwhile. */
-	if (FileSize(file) >= 0)
-		n = lseek(FileGetRawDesc(file), 0, SEEK_HOLE);
+	n = lseek(fd, 0, SEEK_HOLE);
 #endif
 	return n < 0 ? size : Min(n, size);
+}
+
+/* Asking for the size opens what the server has closed meanwhile. */
+int64_t
+bifang_host_data_end(const BfHost *h, int file, int64_t size)
+{
+	return FileSize(file) < 0 ? size : bifang_host_raw_data_end(h, FileGetRawDesc(file), size);
+}
+
+static ssize_t
+read_virtual(int file, void *buf, size_t len, off_t pos)
+{
+	return FileRead(file, buf, (int) len, pos, WAIT_EVENT_DATA_FILE_READ);
 }
 
 BfStatus
 bifang_host_read_at(const BfHost *h, int file, int64_t pos, void *buf, size_t len, BfError *err)
 {
+	(void) h;
+	return bifang_host_read_with(read_virtual, file, pos, buf, len, err);
+}
+
+BfStatus
+bifang_host_read_with(ssize_t (*read_some)(int, void *, size_t, off_t), int file, int64_t pos,
+					  void *buf, size_t len, BfError *err)
+{
 	char *p = buf;
 
-	(void) h;
 	Assert(pos >= 0);
 	while (len > 0)
 	{
-		ssize_t n =
-			FileRead(file, p, (int) Min(len, (size_t) 1 << 30), pos, WAIT_EVENT_DATA_FILE_READ);
+		ssize_t n = read_some(file, p, Min(len, (size_t) 1 << 30), pos);
 
 		if (n < 0)
 		{

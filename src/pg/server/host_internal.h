@@ -7,9 +7,24 @@
 
 #include "postgres.h"
 
+#include <stdatomic.h>
+
 #include "storage/fd.h"
 
-#include "base/host.h"
+#include "base/arena.h"
+
+/* ---- for threads.c; all but the first call nothing of the server's ---- */
+
+extern BfArena *
+bifang_arena_of_host(const BfHost *h, MemoryContext cxt, const char *name, size_t bytes_max);
+/* The caller is a thread, and is cancelled by that flag. */
+extern void bifang_host_on_thread(const atomic_bool *cancelled);
+extern BfStatus bifang_host_check_regular(int fd, const char *path, BfError *err);
+extern int64_t bifang_host_raw_data_end(const BfHost *h, int fd, int64_t size);
+extern BfStatus bifang_host_read_with(ssize_t (*read_some)(int, void *, size_t, off_t), int file,
+									  int64_t pos, void *buf, size_t len, BfError *err);
+extern BfStatus
+bifang_host_raw_list(const BfHost *h, const char *dir, BfListEntry each, void *arg, BfError *err);
 
 /* --- host_dirty.c -------------------------------------------------------------------------------
  */

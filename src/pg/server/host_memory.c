@@ -9,6 +9,7 @@
  */
 #include "pg/server/host_internal.h"
 
+#include <pthread.h>
 #include <sys/mman.h>
 
 #define KEEP_BYTES_MIN ((size_t) 4 * 1024)
@@ -30,6 +31,8 @@ static struct
 
 /* By size, four to a power of two. */
 static Kept *kept[SIZES];
+/* Of both: threads allocate, too. */
+static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
 
 /* To a quarter of the power of two below; *list is where such blocks are kept, or -1. */
 static size_t
@@ -59,15 +62,17 @@ bifang_host_alloc(const BfHost *h, size_t size)
 	if (size > SIZE_MAX / 4)
 		return NULL;
 	size = block_size(size, &list);
-	if (list >= 0 && kept[list] != NULL)
+	pthread_mutex_lock(&lock);
+	ptr = list < 0 ? NULL : kept[list];
+	if (ptr != NULL)
 	{
-		Kept *k = kept[list];
-
-		kept[list] = k->next;
+		kept[list] = kept[list]->next;
 		Assert(room[size >= MAP_BYTES_MIN].bytes >= size);
 		room[size >= MAP_BYTES_MIN].bytes -= size;
-		return k;
 	}
+	pthread_mutex_unlock(&lock);
+	if (ptr != NULL)
+		return ptr;
 	if (size < MAP_BYTES_MIN)
 		return malloc(size);
 	ptr = mmap(NULL, size, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
@@ -90,6 +95,7 @@ bifang_host_free(const BfHost *h, void *ptr, size_t size)
 	}
 	size = block_size(size, &list);
 	large = size >= MAP_BYTES_MIN;
+	pthread_mutex_lock(&lock);
 	if (list >= 0 && room[large].bytes + size <= room[large].bytes_max)
 	{
 		Kept *k = ptr;
@@ -97,9 +103,10 @@ bifang_host_free(const BfHost *h, void *ptr, size_t size)
 		k->next = kept[list];
 		kept[list] = k;
 		room[large].bytes += size;
-		return;
+		ptr = NULL;
 	}
-	if (large)
+	pthread_mutex_unlock(&lock);
+	if (large && ptr != NULL)
 		munmap(ptr, size);
 	else
 		free(ptr);

@@ -52,6 +52,9 @@ bool bifang_vector_aggregates;
 bool bifang_vector_filters;
 bool bifang_join_filters;
 bool bifang_top_n;
+bool bifang_footer_answers;
+bool bifang_threads;
+int bifang_thread_rows_min;
 
 static char *log_compression;
 static bool simd;
@@ -362,6 +365,14 @@ static const Setting settings[] = {
 	 FLAG(bifang_join_filters, true)},
 	{"bifang.top_n", "Leaves out rows that cannot be among the first of ORDER BY with LIMIT.", NULL,
 	 FLAG(bifang_top_n, true)},
+	{"bifang.footer_answers", "Takes count(*), min and max from the footers of Parquet files.",
+	 "Only where no row is deleted, and the writer says that its bounds are exact.",
+	 FLAG(bifang_footer_answers, true)},
+	{"bifang.threads", "Reads and aggregates on threads.",
+	 "A session has at most max_parallel_workers_per_gather + 1; none if that setting is 0.",
+	 FLAG(bifang_threads, true)},
+	{"bifang.thread_rows_min", "Rows that a scan must have for threads to be started.", NULL,
+	 KB(bifang_thread_rows_min, 250000, 0, INT_MAX), .plain = true},
 	{"bifang.simd", "Uses the CPU's vector instructions (AVX2, AVX-512, NEON) where it has them.",
 	 NULL, FLAG(simd, true), .assign = assign_simd},
 };

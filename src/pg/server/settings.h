@@ -26,6 +26,9 @@ extern bool bifang_vector_aggregates;
 extern bool bifang_vector_filters;
 extern bool bifang_join_filters;
 extern bool bifang_top_n;
+extern bool bifang_footer_answers;
+extern bool bifang_threads;
+extern int bifang_thread_rows_min;
 
 extern int bifang_ledger_kb_max;	 /* bifang.ledger_size_max: a fuller ledger is closed */
 extern char *bifang_log_storage;	 /* bifang.log_storage: "wal" or "files" */

@@ -23,6 +23,7 @@
 #include "executor/executor.h"
 #include "optimizer/pathnode.h"
 #include "parser/parsetree.h"
+#include "rewrite/rewriteManip.h"
 #include "utils/pg_locale.h"
 #include "utils/wait_event.h"
 
@@ -110,6 +111,18 @@ bifang_scan_user(ForeignScanState *node)
 #else
 #define bifang_group_clause(root) ((root)->parse->groupClause)
 #define bifang_distinct_clause(root) ((root)->parse->distinctClause)
+#endif
+
+/* From 18 on keys of grouping sets are marked as made NULL by grouping; not so in what is grouped.
+ */
+#if PG_VERSION_NUM >= 180000
+#define bifang_below_grouping(root, exprs)                             \
+	((root)->parse->groupingSets == NIL || !(root)->parse->hasGroupRTE \
+		 ? (exprs)                                                     \
+		 : (List *) remove_nulling_relids((Node *) (exprs),            \
+										  bms_make_singleton((root)->group_rtindex), NULL))
+#else
+#define bifang_below_grouping(root, exprs) (exprs)
 #endif
 
 /* How sums of bigint and numeric are serialized is the server's own affair: newer ones than were

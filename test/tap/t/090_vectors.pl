@@ -20,6 +20,7 @@ sql('CREATE EXTENSION bifang_fdw; CREATE SERVER lake FOREIGN DATA WRAPPER bifang
 sql('INSERT INTO mixed ' . rows(@$_) . "; SELECT bifang.commit('mixed'); SELECT bifang.optimize('mixed', 1)") for [ 1, 1400 ], [ 1401, 2000 ];
 sql('INSERT INTO mixed ' . rows(2001, 2700) . "; SELECT bifang.roll('mixed'); SELECT bifang.offload('mixed')");
 sql('INSERT INTO mixed ' . rows(2701, 3000));
+sql('DELETE FROM mixed WHERE id > 1400 AND id % 37 = 0');
 sql(q{
 	CREATE TABLE heap AS SELECT * FROM mixed;
 	ANALYZE mixed, heap;
@@ -47,7 +48,8 @@ sql('INSERT INTO queries (query, zone) VALUES ' . join ', ', map { '($$' . rando
 
 # Dear operators make vectors pay for so few rows.
 my $eager = 'SET cpu_operator_cost = 0.5; SET enable_nestloop = off;';
-my $off = join '', map { "SET bifang.$_ = off;" } qw(vector_aggregates vector_filters join_filters top_n simd);
+my $threads = 'SET max_parallel_workers_per_gather = 2; SET parallel_setup_cost = 1e12; SET bifang.thread_rows_min = 0;';
+my $off = join '', map { "SET bifang.$_ = off;" } qw(vector_aggregates vector_filters join_filters top_n simd footer_answers);
 sql("$eager $off CREATE TABLE expected AS SELECT *, answer(query, 'mixed', zone) FROM queries");
 
 sub agree
@@ -64,13 +66,15 @@ my $no_error = "answer !~ '^error'";
 agree('on vectors', '', 'mixed', 'true', "e.answer ~ '^error' AND query ~ 'LIMIT'");
 agree('on a heap', '', 'heap', $no_error, "got ~ '^error' AND query ~ 'true AND'");
 agree('with scalar kernels', 'SET bifang.simd = off;', 'mixed', "$no_error AND number % 5 = 0", 'false');
+agree('on threads', $threads, 'mixed', 'true', "e.answer ~ '^error' AND query ~ 'LIMIT'");
 agree('in parallel', 'SET max_parallel_workers_per_gather = 1; SET parallel_setup_cost = 0; SET min_parallel_table_scan_size = 0;',
 	'mixed', "$no_error AND number % 5 = 0 AND query !~ 'float|numeric|\\m[fdnm]\\M'", 'false');
 
 cmp_ok(sql("SELECT count(*) FROM expected WHERE $no_error"), '>', 0.7 * $n, 'most queries have an answer');
-sql("$eager CREATE TABLE plans AS SELECT plan(query) FROM expected WHERE $no_error AND number <= 400");
-for ([ 'on vectors', 120 ], [ 'one by one', 10 ], [ 'by filter', 3 ], [ 'by limit', 10 ], [ 'by join', 1 ])
+sql("$eager $threads CREATE TABLE plans AS SELECT plan(query) FROM expected WHERE $no_error AND number <= 400");
+for ([ 'on vectors', 120 ], [ 'on threads', 30 ], [ 'from footer', 2 ], [ 'one by one', 10 ], [ 'by filter', 3 ], [ 'by limit', 10 ], [ 'by join', 1 ])
 {
 	cmp_ok(sql("SELECT count(*) FROM plans WHERE plan ~ '$_->[0]: [1-9]'"), '>=', $_->[1], "some count rows $_->[0]");
 }
+cmp_ok(sql("SELECT count(*) FROM plans WHERE plan ~ 'Regrouped'"), '>=', 5, 'some are aggregated twice');
 done_testing();

@@ -184,17 +184,17 @@ bifang_files_open_unit(BifangScan *s, BfArena *a, BfScanUnit *u)
 		ask(s, a, kept, projection, &filter);
 		if (bifang_scan_read_row_groups_again(s, a, projection, &filter))
 		{
-			bifang_scan_set_conversions(s, kept);
+			s->open.schema = kept;
 			return;
 		}
 	}
 	bf_error_clear(&err);
-	BIFANG_CHECK(open_file(a, u->path, &s->cols, &s->count.io, &file, &schema, &err), &err);
+	BIFANG_CHECK(open_file(a, u->path, &s->cols, &s->open.count->io, &file, &schema, &err), &err);
 	bf_parquet_verify_checksums(file, s->options.verify_checksums);
 	bifang_files_remember(u->path, u->bytes, bf_parquet_n_rows(file));
 	bifang_learned_file(s->relid, file);
 	note_schema(s, schema);
 	ask(s, a, schema, projection, &filter);
 	bifang_scan_open_row_groups(s, a, u, file, projection, NULL, &filter);
-	bifang_scan_set_conversions(s, schema);
+	s->open.schema = schema;
 }

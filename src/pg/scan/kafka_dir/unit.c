@@ -86,7 +86,7 @@ bifang_kafka_dir_open_unit(BifangScan *s, BfArena *a, BfScanUnit *u)
 	keep(s, u, &range);
 	if (bifang_scan_read_again(s, a, f))
 	{
-		bifang_scan_set_conversions(s, seen_as(s));
+		s->open.schema = seen_as(s);
 		return;
 	}
 	p = bf_filter_projection(f);
@@ -96,8 +96,8 @@ bifang_kafka_dir_open_unit(BifangScan *s, BfArena *a, BfScanUnit *u)
 	bf_error_clear(&err);
 	BIFANG_CHECK(bf_exec_kafka_reader(a, u->path, u->source->partition,
 									  s->options.isolation == BIFANG_READ_COMMITTED, &range,
-									  columns, p->n_fields, &s->count.log, &log, &err),
+									  columns, p->n_fields, &s->open.count->log, &log, &err),
 				 &err);
 	bifang_scan_read_through(s, a, f, log);
-	bifang_scan_set_conversions(s, seen_as(s));
+	s->open.schema = seen_as(s);
 }

@@ -134,13 +134,13 @@ open_file(BifangScan *s, BfArena *a, const BfScanUnit *u)
 		BfReader *avro;
 
 		BIFANG_CHECK(bf_exec_avro_reader(a, u->path, bf_filter_projection(rows), constants,
-										 &s->count.io, &avro, &err),
+										 &s->open.count->io, &avro, &err),
 					 &err);
 		BIFANG_CHECK(bf_counted_reader(a, avro, says, &avro, &err), &err);
 		bifang_scan_read_through(s, a, rows, avro);
 		return;
 	}
-	BIFANG_CHECK(bf_footer_open(bifang_footer_cache(), a, u->path, &s->count.io, &file, &err),
+	BIFANG_CHECK(bf_footer_open(bifang_footer_cache(), a, u->path, &s->open.count->io, &file, &err),
 				 &err);
 	BIFANG_CHECK(bf_counted_check("file", u->path, bf_parquet_n_rows(file), says, &err), &err);
 	bf_parquet_verify_checksums(file, s->options.verify_checksums);
@@ -148,14 +148,15 @@ open_file(BifangScan *s, BfArena *a, const BfScanUnit *u)
 	bifang_scan_open_row_groups(s, a, u, file, projection, constants, &filter);
 }
 
-/* What the ledger's directory does not have; NULL = nothing. In the unit's memory. */
+/* What the ledger's directory does not have of the unit; NULL = nothing. In the unit's memory. */
 static const BfLogTail *
 tail_of_unit(const BifangScan *s, const BfScanUnit *u)
 {
 	const BfScanLedger *l = bf_scan_pins_ledger(s->work->pins, u->ledger_id);
 
 	Assert(l != NULL && l->tail <= l->end && s->work->snap != NULL);
-	return u->tier == BF_SCAN_LIVE && l->tail > 0
+	return u->tier == BF_SCAN_LIVE && l->tail > 0 &&
+				   u->ranges.ranges[u->ranges.n - 1].last >= l->end - l->tail
 			   ? bifang_tail_of(l->id, l->end - l->tail, s->work->snap)
 			   : NULL;
 }
@@ -191,17 +192,20 @@ open_ledger(BifangScan *s, BfArena *a, const BfScanUnit *u)
 	BfLedgerWhere where;
 	BfFilter *f = bifang_scan_filter(s, a, unit_projection(s, a, u), s->work->schema->n_fields,
 									 deletes_of(s, a, u));
+	const BfLogTail *tail;
 	BfReader *ledger;
 	BfError err;
 
 	Assert(u->ledger_id >= 0 && u->ranges.n > 0);
 	if (bifang_scan_read_again(s, a, f))
 		return;
+	tail = tail_of_unit(s, u);
+	s->open.for_thread &= tail == NULL;
 	bf_error_clear(&err);
 	BIFANG_CHECK(bf_exec_ledger_reader_where(
 					 a, u->tier == BF_SCAN_OFFLOAD ? BF_LEDGER_OFFLOAD : BF_LEDGER_LIVE, u->path,
-					 tail_of_unit(s, u), &u->ranges, bf_filter_projection(f),
-					 where_of(s, a, u, &where) ? &where : NULL, &s->count.log, &ledger, &err),
+					 tail, &u->ranges, bf_filter_projection(f),
+					 where_of(s, a, u, &where) ? &where : NULL, &s->open.count->log, &ledger, &err),
 				 &err);
 	bifang_scan_read_through(s, a, f, ledger);
 }
@@ -230,5 +234,5 @@ bifang_lake_open_unit(BifangScan *s, BfArena *a, BfScanUnit *u)
 		open_file(s, a, u);
 	else
 		open_ledger(s, a, u);
-	bifang_scan_set_conversions(s, s->work->schema);
+	s->open.schema = s->work->schema;
 }

@@ -1,0 +1,29 @@
+/*
+ * exec/compute/partial.h: one thread's part of an aggregate.
+ *
+ * It shares nothing with the aggregation that it is made from. It declines the batches that it
+ * can't take as they are or can't compute exactly, and all of them once it is full.
+ */
+#ifndef BF_EXEC_COMPUTE_PARTIAL_H
+#define BF_EXEC_COMPUTE_PARTIAL_H
+
+#include "exec/compute/aggregate.h"
+#include "exec/compute/feed.h"
+#include "exec/reader.h"
+
+typedef struct BfPartial
+{
+	BfTaker taker; /* first: it stands for the whole */
+	BfFeed *feed;
+	int32_t condition;
+	BfAggregate *aggregate;
+	int64_t rows_taken;
+	int64_t rows_passed; /* the condition */
+} BfPartial;
+
+/* No expression that is used may be a call. */
+extern BfStatus
+bf_partial_new(BfArena *a, BfAggregation what, int32_t condition, const BfFeedRule *inputs,
+			   int32_t n_inputs, BfPartial **out, BfError *err) BF_MUST_CHECK;
+
+#endif

@@ -1,0 +1,238 @@
+/*
+ * pg/aggregate/twice.c: aggregates as aggregates of finished ones; see aggregate.h.
+ *
+ *   count(x)   coalesce(sum(count(x))::bigint, 0)
+ *   sum(x)     sum(sum(x))
+ *   avg(x)     sum(sum(x)) / sum(count(x)), which is how the server ends an average
+ *   min(x)     min(min(x)), and so all others whose state is a value
+ *
+ * Nodes further up look for the query's own expressions. A node that does nothing presents the
+ * columns as those.
+ */
+#include "pg/aggregate/internal.h"
+
+#include "catalog/pg_type.h"
+#include "nodes/makefuncs.h"
+#include "nodes/nodeFuncs.h"
+#include "optimizer/clauses.h"
+#include "optimizer/optimizer.h"
+#include "optimizer/tlist.h"
+#include "utils/fmgroids.h"
+
+#define NODE_NAME "Regrouped"
+
+typedef struct Rewrite
+{
+	PathTarget *below;
+	List *outer; /* Aggref *, by the numbers that they get */
+	bool failed;
+} Rewrite;
+
+/* ---- expressions ---- */
+
+static Aggref *
+unnumbered(const Aggref *a)
+{
+	Aggref *copy = copyObjectImpl(a);
+
+	copy->aggno = copy->aggtransno = -1;
+	return copy;
+}
+
+/* The executor wants numbers without gaps. */
+static Node *
+numbered(Rewrite *r, Aggref *a)
+{
+	a->aggno = a->aggtransno = 0;
+	while (a->aggno < list_length(r->outer) && !equal(a, list_nth(r->outer, a->aggno)))
+		a->aggtransno = ++a->aggno;
+	if (a->aggno == list_length(r->outer))
+		r->outer = lappend(r->outer, a);
+	return (Node *) a;
+}
+
+/* `function` of the arguments of `a`, computed below; and above the same again, or the sum. */
+static Node *
+twice(Rewrite *r, const Aggref *a, Oid function, Oid type, bool summed)
+{
+	Aggref *inner = unnumbered(a);
+	Aggref *outer = unnumbered(a);
+
+	inner->aggfnoid = function;
+	inner->aggtype = type;
+	add_new_column_to_pathtarget(r->below, (Expr *) inner);
+	outer->args = list_make1(makeTargetEntry((Expr *) inner, 1, NULL, false));
+	outer->aggargtypes = list_make1_oid(type);
+	outer->aggfilter = NULL;
+	outer->aggstar = false;
+	if (summed)
+	{
+		Assert(type == INT8OID || type == NUMERICOID);
+		outer->aggfnoid = type == INT8OID ? F_SUM_INT8 : F_SUM_NUMERIC;
+		outer->aggtype = NUMERICOID;
+		outer->aggtranstype = INTERNALOID;
+	}
+	return numbered(r, outer);
+}
+
+static Node *
+call(Oid function, Oid type, List *args)
+{
+	return (Node *) makeFuncExpr(function, type, args, InvalidOid, InvalidOid,
+								 COERCE_EXPLICIT_CALL);
+}
+
+static Node *
+count_twice(Rewrite *r, const Aggref *a)
+{
+	CoalesceExpr *e = makeNode(CoalesceExpr);
+
+	e->coalescetype = INT8OID;
+	e->args = list_make2(
+		call(F_INT8_NUMERIC, INT8OID, list_make1(twice(r, a, a->aggfnoid, INT8OID, true))),
+		makeConst(INT8OID, -1, InvalidOid, 8, Int64GetDatum(0), false, true));
+	e->location = -1;
+	return (Node *) e;
+}
+
+static Node *
+average_twice(Rewrite *r, const Aggref *a, Oid sum, Oid type)
+{
+	Node *dividend = twice(r, a, sum, type, true);
+
+	return call(F_NUMERIC_DIV, NUMERICOID,
+				list_make2(dividend, twice(r, a, F_COUNT_ANY, INT8OID, true)));
+}
+
+/* To one with DISTINCT a row that comes twice makes no difference: its columns are keys below. */
+static Node *
+once(Rewrite *r, Aggref *a)
+{
+	r->failed |= contain_volatile_functions((Node *) a) || contain_subplans((Node *) a);
+	add_new_columns_to_pathtarget(
+		r->below, pull_var_clause((Node *) a, PVC_RECURSE_AGGREGATES | PVC_INCLUDE_PLACEHOLDERS));
+	return numbered(r, unnumbered(a));
+}
+
+static Node *
+rewrite(Node *node, Rewrite *r)
+{
+	Aggref *a = (Aggref *) node;
+	const BifangAggregateFunction *f;
+
+	if (node == NULL || !IsA(node, Aggref))
+		return expression_tree_mutator(node, rewrite, r);
+	if (a->aggdistinct != NIL)
+		return once(r, a);
+	f = bifang_aggregate_function(a);
+	switch (f == NULL ? InvalidOid : a->aggfnoid)
+	{
+		case F_COUNT_:
+		case F_COUNT_ANY: return count_twice(r, a);
+		case F_SUM_INT2:
+		case F_SUM_INT4:
+			return call(F_INT8_NUMERIC, INT8OID,
+						list_make1(twice(r, a, a->aggfnoid, INT8OID, true)));
+		case F_SUM_INT8:
+		case F_SUM_NUMERIC: return twice(r, a, a->aggfnoid, NUMERICOID, true);
+		case F_AVG_INT2: return average_twice(r, a, F_SUM_INT2, INT8OID);
+		case F_AVG_INT4: return average_twice(r, a, F_SUM_INT4, INT8OID);
+		case F_AVG_INT8: return average_twice(r, a, F_SUM_INT8, NUMERICOID);
+		case F_AVG_NUMERIC: return average_twice(r, a, F_SUM_NUMERIC, NUMERICOID);
+		default: break;
+	}
+	/* Results of floats depend on the order of rows. */
+	r->failed |= f == NULL || f->state != BIFANG_STATE_VALUE || a->aggtype == FLOAT4OID ||
+				 a->aggtype == FLOAT8OID;
+	return twice(r, a, a->aggfnoid, a->aggtype, false);
+}
+
+bool
+bifang_aggregate_twice(List **exprs, List **having, PathTarget *below)
+{
+	Rewrite r = {below};
+
+	*exprs = (List *) rewrite((Node *) *exprs, &r);
+	*having = (List *) rewrite((Node *) *having, &r);
+	return !r.failed;
+}
+
+/* ---- the node ---- */
+
+static void
+begin(CustomScanState *node, EState *estate, int eflags)
+{
+	outerPlanState(node) = ExecInitNode(outerPlan(node->ss.ps.plan), estate, eflags);
+}
+
+static TupleTableSlot *
+exec(CustomScanState *node)
+{
+	TupleTableSlot *row = ExecProcNode(outerPlanState(node));
+
+	ResetExprContext(node->ss.ps.ps_ExprContext);
+	return TupIsNull(row)
+			   ? NULL
+			   : bifang_aggregate_project(node, ExecCopySlot(node->ss.ss_ScanTupleSlot, row));
+}
+
+static void
+end(CustomScanState *node)
+{
+	ExecEndNode(outerPlanState(node));
+}
+
+static void
+rescan(CustomScanState *node)
+{
+	ExecReScan(outerPlanState(node));
+}
+
+static Node *
+create(CustomScan *plan)
+{
+	static const CustomExecMethods methods = {NODE_NAME, begin, exec, end, rescan};
+	CustomScanState *node = makeNode(CustomScanState);
+
+	node->methods = &methods;
+	return (Node *) node;
+}
+
+const CustomScanMethods *
+bifang_regrouped_node(void)
+{
+	static const CustomScanMethods methods = {NODE_NAME, create};
+
+	return &methods;
+}
+
+static Plan *
+make_plan(PlannerInfo *root, RelOptInfo *rel, CustomPath *path, List *tlist, List *clauses,
+		  List *children)
+{
+	CustomScan *plan = makeNode(CustomScan);
+
+	outerPlan(plan) = linitial(children);
+	Assert(list_length(outerPlan(plan)->targetlist) == list_length(tlist));
+	plan->scan.plan.targetlist = tlist;
+	plan->custom_scan_tlist = copyObject(tlist);
+	plan->methods = bifang_regrouped_node();
+	return &plan->scan.plan;
+}
+
+Path *
+bifang_regrouped_path(Path *top)
+{
+	static const CustomPathMethods methods = {"bifang", make_plan};
+	CustomPath *custom = makeNode(CustomPath);
+
+	if (equal(top->pathtarget->exprs, top->parent->reltarget->exprs))
+		return top;
+	custom->path = *top;
+	custom->path.type = T_CustomPath;
+	custom->path.pathtype = T_CustomScan;
+	custom->path.pathtarget = top->parent->reltarget;
+	custom->custom_paths = list_make1(top);
+	custom->methods = &methods;
+	return &custom->path;
+}

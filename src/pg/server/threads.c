@@ -1,0 +1,146 @@
+/*
+ * pg/server/threads.c: see threads.h.
+ */
+#include "pg/server/threads.h"
+
+#include <fcntl.h>
+#include <signal.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "optimizer/cost.h"
+#include "storage/fd.h"
+
+#include "codec/codec.h"
+#include "pg/server/host.h"
+#include "pg/server/host_internal.h"
+#include "pg/server/settings.h"
+
+#define THREADS_MAX 64
+#define STACK_BYTES ((size_t) 4 << 20)
+/* What a reader has open at once: a segment and two indexes. */
+#define READER_FILES 3
+/* Of the backend's descriptors readers get one in so many. */
+#define FILES_PART 8
+
+static int n_threads;
+static int n_readers;
+
+int
+bifang_threads_for(double rows)
+{
+	if (!bifang_threads || max_parallel_workers_per_gather == 0 || rows < bifang_thread_rows_min)
+		return 0;
+	return Min(max_parallel_workers_per_gather + 1, THREADS_MAX);
+}
+
+static void *
+thread_main(void *arg)
+{
+	BifangThread *t = arg;
+
+	bifang_host_on_thread(&t->cancelled);
+	t->run(t);
+	bf_codec_end_thread();
+	return NULL;
+}
+
+bool
+bifang_thread_start(BifangThread *t)
+{
+	pthread_attr_t attributes;
+	sigset_t all;
+	sigset_t before;
+	bool started;
+
+	if (n_threads > max_parallel_workers_per_gather || pthread_attr_init(&attributes) != 0)
+		return false;
+	atomic_init(&t->cancelled, false);
+	pthread_attr_setstacksize(&attributes, STACK_BYTES);
+	sigfillset(&all);
+	pthread_sigmask(SIG_SETMASK, &all, &before);
+	started = pthread_create(&t->id, &attributes, thread_main, t) == 0;
+	pthread_sigmask(SIG_SETMASK, &before, NULL);
+	pthread_attr_destroy(&attributes);
+	n_threads += started;
+	return started;
+}
+
+void
+bifang_thread_join(BifangThread *t)
+{
+	Assert(n_threads > 0);
+	atomic_store(&t->cancelled, true);
+	pthread_join(t->id, NULL);
+	n_threads--;
+}
+
+/* ---- files ---- */
+
+static BfStatus
+open_file(const BfHost *h, const char *path, BfOpenMode mode, int *file, BfError *err)
+{
+	BF_NEVER(err, mode != BF_OPEN_READ);
+	*file = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+	if (*file < 0)
+		return bf_error_errno(err, errno, path, "open file");
+	if (bifang_host_check_regular(*file, path, err) == BF_OK)
+		return BF_OK;
+	close(*file);
+	return err->code;
+}
+
+static void
+close_file(const BfHost *h, int file)
+{
+	close(file);
+}
+
+static BfStatus
+file_size(const BfHost *h, int file, int64_t *size, BfError *err)
+{
+	*size = lseek(file, 0, SEEK_END);
+	return *size < 0 ? bf_error_errno(err, errno, "", "stat file") : BF_OK;
+}
+
+static BfStatus
+read_at(const BfHost *h, int file, int64_t pos, void *buf, size_t len, BfError *err)
+{
+	return bifang_host_read_with(pread, file, pos, buf, len, err);
+}
+
+static void
+release_files(void *arg)
+{
+	Assert(n_readers > 0);
+	n_readers--;
+	for (int i = 0; i < READER_FILES; i++)
+		ReleaseExternalFD();
+}
+
+BfArena *
+bifang_thread_arena(MemoryContext cxt, const char *name, size_t bytes_max)
+{
+	static BfHost host;
+	MemoryContextCallback *release;
+
+	if ((n_readers + 1) * READER_FILES > max_safe_fds / FILES_PART)
+		return NULL;
+	if (host.open == NULL)
+	{
+		host = *bifang_host();
+		host.open = open_file;
+		host.close = close_file;
+		host.file_size = file_size;
+		host.data_end = bifang_host_raw_data_end;
+		host.read_at = read_at;
+		host.list = bifang_host_raw_list;
+	}
+	release = MemoryContextAllocZero(cxt, sizeof *release);
+	release->func = release_files;
+	for (int i = 0; i < READER_FILES; i++)
+		ReserveExternalFD();
+	n_readers++;
+	MemoryContextRegisterResetCallback(cxt, release);
+	return bifang_arena_of_host(&host, cxt, name, bytes_max);
+}

@@ -1,0 +1,93 @@
+# Threads change no answer, no order of rows and no error, and however a query ends they are gone, with their files.
+use strict;
+use warnings;
+use File::Find;
+use PostgreSQL::Test::Utils;
+use Test::More;
+use Lake;
+
+rows_in_files();
+my $node = new_lake('threads', jit => 'off', parallel_setup_cost => '1e12', 'bifang.thread_rows_min' => 0);
+sub sql { return $node->safe_psql('postgres', "SET client_min_messages = warning; $_[0]"); }
+
+my $rows = q{INSERT INTO t SELECT g %% 7, g, nullif(hashint4(g) %% 9000, 5) / 8.0, CASE WHEN g %% 9 > 0 THEN 'ö' || g %% (g / 30 + 1) END,
+	to_timestamp(g) FROM generate_series(%d, %d) g;};
+sql(q{SELECT bifang.set_property('t', 'write.parquet.row-group-size-bytes', '65536');}
+	. sprintf($rows, 1, 120000) . q{SELECT bifang.commit('t'); SELECT bifang.optimize('t');}
+	. sprintf($rows, 120001, 150000) . q{SELECT bifang.roll('t'); SELECT bifang.offload('t');}
+	. sprintf($rows, 150001, 180000) . q{DELETE FROM t WHERE i % 1000 = 1; ANALYZE t;
+	CREATE FUNCTION threads() RETURNS bigint LANGUAGE sql AS $$SELECT count(*) - 1 FROM pg_ls_dir('/proc/self/task')$$;
+	-- The kernel lists a thread a little longer than it takes to join it.
+	CREATE FUNCTION left_over() RETURNS bigint LANGUAGE plpgsql AS $$
+	BEGIN
+		FOR attempt IN 1 .. 500 LOOP
+			EXIT WHEN threads() = 0;
+			PERFORM pg_sleep(0.01);
+		END LOOP;
+		RETURN threads() + (SELECT count(*) FROM pg_backend_memory_contexts WHERE name ~ '^bifang (scan|unit|threads)');
+	END$$});
+
+my %queries = (
+	'all rows, in order' => [ q{SELECT md5(string_agg(t::text, '')) FROM t}, qr/Threads: 1/ ],
+	'few rows' => [ 'SELECT * FROM t WHERE n = 1', qr/Threads: 1/ ],
+	'sums of floats' => [ 'SELECT sum(1 / i::float8) FROM t', qr/on vectors=\d+\n.*Threads: 1/s ],
+	'keys that the server computes' => [ q{SELECT date_trunc('day', ts), count(*) FROM t GROUP BY 1 ORDER BY 1}, qr/Threads: 1/ ],
+	'few groups' => [ q{SELECT w, count(s), sum(n), min(ts) FROM t WHERE s LIKE '%1%' GROUP BY 1 ORDER BY 1}, qr/on threads.*Threads: 3/s ],
+	'many groups' => [ 'SELECT i % 50000, sum(n) FROM t GROUP BY 1 ORDER BY 2, 1 LIMIT 50', qr/on threads/ ],
+	'batches beyond 64 bits' => [ 'SELECT sum(n * i * i * 300) FROM t', qr/on threads=\d+ one by one/ ],
+	'the best rows' => [ 'SELECT * FROM t ORDER BY n DESC NULLS LAST, i LIMIT 20', qr/Threads: 3/ ]);
+for my $name (sort keys %queries)
+{
+	my ($query, $plan) = @{ $queries{$name} };
+	my $alone = sql("SET bifang.threads = off; $query");
+
+	is(sql("SET work_mem = '$_'; $query"), $alone, "$name, with $_") for qw(4MB 64kB);
+	like(sql("EXPLAIN ANALYZE $query"), $plan, "$name: threads were there");
+}
+unlike(sql("SET $_; EXPLAIN ANALYZE SELECT sum(n) FROM t"), qr/threads/i, "none with $_")
+	for 'bifang.threads = off', 'max_parallel_workers_per_gather = 0', 'bifang.thread_rows_min = 200000';
+
+sub cursor { return "DECLARE $_[0] CURSOR FOR SELECT * FROM t; MOVE 9000 $_[0];"; }
+is(sql('BEGIN;' . join('', map { cursor("c$_") } 1 .. 6) . 'SELECT threads(); SELECT count(w) FROM t'), "3\n179820",
+	'a session has no more than it may, and goes on without');
+is(sql('BEGIN;' . cursor('c') . q{SELECT pg_read_file('/proc/self/task/' || id || '/status') ~ 'SigBlk:\s+f{7}.*feff\n'
+	FROM pg_ls_dir('/proc/self/task') id WHERE id::int <> pg_backend_pid()}), 't', 'they get no signals');
+
+my %endings = (
+	'a limit' => [ 'SELECT * FROM t OFFSET 9000 LIMIT 1', qr/^$/ ],
+	'an error above the scan' => [ 'SELECT s, 1 / (i - 9000) FROM t', qr/division by zero/ ],
+	'an error in an aggregate' => [ 'SELECT sum(1 / (i - 9000)) FROM t', qr/division by zero/ ],
+	'an error that is caught' => [ q{DO 'BEGIN PERFORM s, 1 / (i - 9000) FROM t; EXCEPTION WHEN OTHERS THEN END'}, qr/^$/ ],
+	'a cancel' => [ 'SELECT CASE i WHEN 9000 THEN pg_cancel_backend(pg_backend_pid()) END, s FROM t', qr/canceling statement/ ],
+	'a rollback' => [ 'BEGIN; SAVEPOINT s;' . cursor('c') . 'ROLLBACK TO s;' . cursor('c') . 'ROLLBACK', qr/^$/ ],
+	'a cursor that starts over' => [ 'BEGIN;' . cursor('c') . 'MOVE ABSOLUTE 0 c; MOVE 1 c; COMMIT', qr/^$|only scan forward/ ]);
+for my $name (sort keys %endings)
+{
+	my ($script, $error) = @{ $endings{$name} };
+	my $look = q{; SELECT 'left', left_over(), count(*) FROM pg_ls_dir('/proc/self/fd');};
+	my (undef, $out, $err) = outcome($node, "$script$look" x 4, on_error_stop => 0);
+	my @left = $out =~ /^left\|(.*)$/mg;
+
+	like($err, $error, "$name ends the query");
+	ok(@left == 4 && $left[1] eq $left[3] && $left[3] =~ /^0\|/, "$name leaves nothing") or diag "@left";
+}
+like((outcome($node, 'SELECT CASE i WHEN 9000 THEN pg_terminate_backend(pg_backend_pid()) END, s FROM t'))[2],
+	qr/terminating connection/, 'a backend is terminated');
+
+# A damaged page in the middle of the file: an error for those who come that far, and for nobody else.
+my $file;
+find(sub { $file = $File::Find::name if /\.parquet$/ }, $node->data_dir . '/bifang');
+open my $fh, '+<', $file or die "$file: $!";
+seek $fh, (-s $file) / 2, 0;
+print $fh "\xff" x 30000;
+close $fh;
+for my $query ('SELECT count(t) FROM t', 'SELECT sum(w + i + n), count(s), count(ts) FROM t')
+{
+	my $alone = (outcome($node, "SET bifang.threads = off; $query"))[2];
+
+	like($alone, qr/ERROR.*parquet/, 'damage is an error');
+	is((outcome($node, $query))[2], $alone, 'the same one on a thread');
+}
+is(sql('SELECT count(x) FROM (SELECT t, pg_sleep((i = 8000)::int * 0.2) FROM t LIMIT 9000) x'), 9000, 'not for who stops before it');
+unlike(slurp_file($node->logfile), qr/terminated by signal|TRAP/, 'nothing has crashed');
+done_testing();
