@@ -261,6 +261,10 @@ bench: bench-kernels
 bench-kernels: $(BUILD)/core/kernels ## GB/s of each kernel at each level of this CPU
 	@$<
 
+.PHONY: bench-readme
+bench-readme: ## The scans that make bench measured last, into README.md
+	@test/bench/report.py build/bench README.md
+
 .PHONY: bench-commits
 bench-commits: stage ## Cost of the 20,000th commit to the lake against the 100th, and the table's size
 	@test/bench/commit_cost.sh

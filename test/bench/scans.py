@@ -1,11 +1,12 @@
 #!/usr/bin/env python3
-"""Times queries on lineitem with each engine in turn, and prints medians of wall time as a Markdown table.
+"""Times queries on Parquet files with each engine in turn, and prints medians of wall time as a Markdown table.
 
-The server (libpq's variables) has the foreign table `lineitem` and its copy `heap`; the others read the file in this process.
+The server (libpq's variables) has a foreign table named as each file, and its copy NAME_heap; the others read the file in this process.
 All are held to the same number of cores. A first run of each is not timed: its answer has to be ours.
 """
 import argparse
 import csv
+import json
 import math
 import os
 import statistics
@@ -32,11 +33,19 @@ QUERIES = {
     "top 10": "SELECT l_orderkey, l_linenumber, l_extendedprice FROM {} ORDER BY l_extendedprice DESC, l_orderkey LIMIT 10",
     "one key": "SELECT l_orderkey, l_linenumber, l_comment FROM {} WHERE l_orderkey = 3000001",
 }
+EVENTS = {
+    "events: sum": "SELECT sum(amount) FROM {}",
+    "events: by kind": "SELECT kind, count(*), sum(amount) FROM {} GROUP BY kind ORDER BY 1",
+    "events: last 12 hours": "SELECT count(*), sum(amount) FROM {} WHERE ts >= timestamp '2026-01-30 12:00:00'",
+    "events: newest 10": "SELECT id, user_id FROM {} ORDER BY ts DESC LIMIT 10",
+}
+TABLES = {"lineitem": QUERIES, "events": EVENTS}
 
 
 def postgres(table, cores):
     c = psycopg.connect(autocommit=True, prepare_threshold=None)
     c.execute(f"SET max_parallel_workers_per_gather = {cores - 1}")
+    os.sched_setaffinity(c.info.backend_pid, os.sched_getaffinity(0))
     return lambda q: c.execute(q.format(table)).fetchall()
 
 
@@ -49,7 +58,7 @@ def duckdb(path, cores):
 def chdb(path, cores):
     from chdb import session
     s = session.Session()
-    s.query(f"SET max_threads = {cores}")
+    s.query(f"SET max_threads = {cores}, session_timezone = 'UTC'")
     return lambda q: list(csv.reader(s.query(q.format(f"file('{path}', Parquet)"), "CSV").bytes().decode().splitlines()))
 
 
@@ -97,32 +106,49 @@ def medians(engines, query, runs):
     return {name: statistics.median(t) for name, t in times.items()}
 
 
+def connect(table, o):
+    engines = {"bifang": postgres(table, o.cores)}
+    for name, engine in {"heap": lambda _, cores: postgres(f"{table}_heap", cores), **PEERS}.items():
+        try:
+            if name not in o.without.split(","):
+                engines[name] = engine(f"{o.directory}/{table}.parquet", o.cores)
+        except ImportError:
+            print(f"SKIPPED: {name} is not installed")
+    return engines
+
+
+def report(o, ratios):
+    """Line by line, while it measures."""
+    yield f"\nMilliseconds on {o.cores} core(s), medians of {o.runs} runs in turns\n"
+    for table, queries in TABLES.items():
+        engines = connect(table, o)
+        if queries is QUERIES:
+            yield "| query | " + " | ".join(engines) + " | bifang / best other |\n|---|" + "--:|" * (len(engines) + 1)
+        for name, query in queries.items():
+            if o.only and name not in o.only.split(","):
+                continue
+            ms = medians(engines, query, o.runs)
+            ratios[name] = ms["bifang"] / min((t for e, t in ms.items() if e != "bifang"), default=ms["bifang"])
+            yield f"| {name} | " + " | ".join(f"{ms[e]:.1f}" if e in ms else "differs" for e in engines) + f" | {ratios[name]:.2f} |"
+    yield f"\nGeometric mean {statistics.geometric_mean(ratios.values()):.2f}, worst {max(ratios.values()):.2f}\n"
+
+
 def main():
     p = argparse.ArgumentParser()
-    p.add_argument("file")
+    p.add_argument("directory")
+    p.add_argument("results", help="a JSON file for report.py")
     p.add_argument("--cores", type=int, default=1)
     p.add_argument("--runs", type=int, default=5)
     p.add_argument("--only", default="")
     p.add_argument("--without", default="")
     o = p.parse_args()
     os.sched_setaffinity(0, sorted(os.sched_getaffinity(0))[:o.cores])
-    engines = {"bifang": postgres("lineitem", o.cores)}
-    for name, connect in {"heap": lambda _, cores: postgres("heap", cores), **PEERS}.items():
-        try:
-            if name not in o.without.split(","):
-                engines[name] = connect(o.file, o.cores)
-        except ImportError:
-            print(f"SKIPPED: {name} is not installed")
-    print(f"\nMilliseconds on {o.cores} core(s), medians of {o.runs} runs in turns\n")
-    print("| query | " + " | ".join(engines) + " | bifang / best other |\n|---|" + "--:|" * (len(engines) + 1))
-    ratios = []
-    for name, query in QUERIES.items():
-        if o.only and name not in o.only.split(","):
-            continue
-        ms = medians(engines, query, o.runs)
-        ratios.append(ms["bifang"] / min((t for e, t in ms.items() if e != "bifang"), default=ms["bifang"]))
-        print(f"| {name} | " + " | ".join(f"{ms[e]:.1f}" if e in ms else "differs" for e in engines) + f" | {ratios[-1]:.2f} |", flush=True)
-    print(f"\nGeometric mean {statistics.geometric_mean(ratios):.2f}, worst {max(ratios):.2f}")
+    results = {"cores": o.cores, "ratios": {}, "table": ""}
+    for line in report(o, results["ratios"]):
+        print(line, flush=True)
+        results["table"] += line + "\n"
+    with open(o.results, "w") as f:
+        json.dump(results, f)
 
 
 main()

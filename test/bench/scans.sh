@@ -1,5 +1,5 @@
 #!/bin/bash
-# make bench: queries on one Parquet file (TPC-H lineitem, scale 1, made by tpchgen-cli) by us, by a heap table of the same
+# make bench: queries on two Parquet files (TPC-H lineitem, scale 1; a month of events) by us, by heap tables of the same
 # rows, and by DuckDB, ClickHouse (chdb), DataFusion and Polars, as far as those can be installed. scans.py says how.
 #   RUNS=5   CORES="1 2"   ONLY="Q1,Q6"   WITHOUT="heap,chdb"
 . "$(dirname "$0")/../lib.sh"
@@ -16,20 +16,32 @@ done
 	$venv/bin/tpchgen-cli parquet --compression='ZSTD(1)' -s 1 --tables lineitem --output-dir build/bench ||
 	die "tpchgen-cli failed"
 
+[ -s build/bench/events.parquet ] || $venv/bin/python - <<'PYTHON' || die "DuckDB cannot make the events"
+import duckdb
+duckdb.sql("""COPY (SELECT i AS id, timestamp '2026-01-01' + to_microseconds(i * 518400) AS ts, (hash(i) % 1000000)::bigint AS user_id,
+    ['view', 'click', 'cart', 'buy', 'refund'][(hash(i * 3) % 5)::int + 1] AS kind, (hash(i * 7) % 100000 / 100)::decimal(12, 2) AS amount
+    FROM range(5000000) r(i)) TO 'build/bench/events.parquet' (COMPRESSION zstd)""")
+PYTHON
 test/server.sh start bench fresh shared_buffers=2GB max_wal_size=4GB work_mem=64MB || exit 1
 trap 'test/server.sh drop bench' EXIT
-file=$(test/server.sh path bench)/lineitem.parquet
-install -p -m 644 build/bench/lineitem.parquet "$file"
+files=$(test/server.sh path bench)
+install -p -m 644 build/bench/{lineitem,events}.parquet "$files"
 eval "$(test/server.sh env bench)"
 psql -Xq -v ON_ERROR_STOP=1 <<SQL || exit 1
 SET client_min_messages = error;
 CREATE EXTENSION bifang_fdw;
 CREATE SERVER lake FOREIGN DATA WRAPPER bifang_fdw;
-IMPORT FOREIGN SCHEMA x FROM SERVER lake INTO public OPTIONS (format 'parquet', location '$file');
-CREATE UNLOGGED TABLE heap AS SELECT * FROM lineitem;
-VACUUM (FREEZE, ANALYZE) heap;
-ANALYZE lineitem;
 SQL
-for cores in ${CORES:-1 2}; do
-	$venv/bin/python test/bench/scans.py "$file" --cores="$cores" --runs="${RUNS:-5}" --only="$ONLY" --without="$WITHOUT" || exit 1
+for table in lineitem events; do
+	psql -Xq -v ON_ERROR_STOP=1 <<SQL || exit 1
+IMPORT FOREIGN SCHEMA x FROM SERVER lake INTO public OPTIONS (format 'parquet', location '$files/$table.parquet');
+CREATE UNLOGGED TABLE ${table}_heap AS SELECT * FROM $table $([[ $WITHOUT == *heap* ]] && echo WITH NO DATA);
+VACUUM (FREEZE, ANALYZE) ${table}_heap;
+ANALYZE $table;
+SQL
 done
+for cores in ${CORES:-1 2}; do
+	$venv/bin/python test/bench/scans.py "$files" "build/bench/scans-$cores.json" --cores="$cores" --runs="${RUNS:-5}" --only="$ONLY" \
+		--without="$WITHOUT" || exit 1
+done
+test/bench/report.py build/bench

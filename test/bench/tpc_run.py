@@ -14,6 +14,7 @@ the timeout. DIRECTORY is one that tpc_data.py made. Results must be equal in al
 compared, too, and counted, since order and ties under a LIMIT are its own.
 """
 import argparse
+import glob
 import json
 import math
 import os
@@ -21,6 +22,9 @@ import shlex
 import subprocess
 import sys
 import tempfile
+import time
+
+import duckdb
 
 CLOCK = "SELECT split_part(pg_read_file('/proc/self/schedstat'), ' ', 1) AS {} \\gset"
 
@@ -100,6 +104,19 @@ def measure(queries, o, out):
     return {k: min(v) for k, v in times.items()}
 
 
+def duckdb_times(queries, o):
+    """On the same files, with one thread."""
+    c = duckdb.connect(config={"threads": 1})
+    for path in glob.glob(os.path.join(o.directory, "*.parquet")):
+        c.read_parquet(path).create_view(os.path.basename(path).split(".")[0])
+
+    def once(query):
+        began = time.process_time()
+        c.execute(query).fetchall()
+        return (time.process_time() - began) * 1000
+    return {number: min(once(query) for _ in range(o.runs)) for number, query in queries}
+
+
 def main():
     o = arguments()
     with open(os.path.join(o.directory, "queries.json")) as f:
@@ -110,9 +127,10 @@ def main():
     first, others = o.schemas[0], o.schemas[1:]
     most, mean = limits(o.most), limits(o.mean)
     times = measure(queries, o, out)
+    peer = duckdb_times(queries, o)
     logs = {s: [] for s in others}
     bad, as_duckdb, compared = 0, 0, 0
-    print("query " + " ".join(f"{s + ' ms':>10}" for s in o.schemas) + " " + " ".join(f"{first + '/' + s:>7}" for s in others))
+    print("query " + " ".join(f"{s + ' ms':>10}" for s in o.schemas) + " " + " ".join(f"{first + '/' + s:>7}" for s in others) + f" {first}/DuckDB")
     for number, _ in queries:
         t = {s: times.get((number, s), (o.timeout * 1000.0, True)) for s in o.schemas}
         marks = []
@@ -128,7 +146,7 @@ def main():
             as_duckdb += same(rows_of(f"{out}/{number}.{first}"), answers[str(number)])
         bad += len(marks)
         print(f"{number:5} " + " ".join(f"{'>' if t[s][1] else ''}{t[s][0]:.1f}".rjust(10) for s in o.schemas) + " " +
-              " ".join(f"{t[first][0] / t[s][0]:7.2f}" for s in others) + "  " + ", ".join(marks))
+              " ".join(f"{t[first][0] / t[s][0]:7.2f}" for s in others) + f" {t[first][0] / peer[number]:8.2f}  " + ", ".join(marks))
     for s in others:
         g = math.exp(sum(logs[s]) / len(logs[s]))
         slow = s in mean and g > mean[s]

@@ -1,0 +1,42 @@
+#!/usr/bin/env python3
+"""What scans.py has measured, as a plot beside the results and, if one is named, as the tables of a README.
+
+    report.py DIRECTORY [README]
+"""
+import json
+import pathlib
+import re
+import sys
+
+LEFT, UNIT, LINE = 190, 300, 18
+
+
+def plot(runs):
+    """A bar for each query: our time over that of the best other engine."""
+    parts, y = [], 0
+    for run in runs:
+        y += 2 * LINE
+        parts.append(f'<text x="4" y="{y}" font-weight="bold">bifang / best other engine, {run["cores"]} core(s)</text>')
+        for name, ratio in run["ratios"].items():
+            y += LINE
+            width = min(ratio, 2) * UNIT
+            parts.append(f'<text x="4" y="{y}">{name}</text><text x="{LEFT + width + 4:.0f}" y="{y}">{ratio:.2f}</text>'
+                         f'<rect x="{LEFT}" y="{y - 12}" width="{width:.0f}" height="14" fill="{"steelblue" if ratio < 1 else "firebrick"}"/>')
+    parts.append(f'<path d="M{LEFT + UNIT} {LINE}V{y}" stroke="gray"/>')
+    return (f'<svg xmlns="http://www.w3.org/2000/svg" width="{LEFT + 2 * UNIT + 50}" height="{y + LINE}" font-family="sans-serif" '
+            f'font-size="13">{"".join(parts)}</svg>\n')
+
+
+def main():
+    directory = pathlib.Path(sys.argv[1])
+    runs = [json.loads(path.read_text()) for path in sorted(directory.glob("scans-*.json"))]
+    if not runs:
+        sys.exit("nothing has been measured: make bench")
+    (directory / "scans.svg").write_text(plot(runs))
+    print(f"The plot is {directory / 'scans.svg'}")
+    for readme in map(pathlib.Path, sys.argv[2:]):
+        tables = "".join(run["table"] for run in runs)
+        readme.write_text(re.sub(r"(?s)(<!-- measured -->\n).*(<!-- /measured -->)", lambda m: m[1] + tables + m[2], readme.read_text()))
+
+
+main()
