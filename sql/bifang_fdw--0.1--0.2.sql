@@ -606,3 +606,14 @@ CREATE EVENT TRIGGER bifang_on_import_foreign_schema ON ddl_command_end
 	EXECUTE FUNCTION bifang.on_import_foreign_schema();
 COMMENT ON EVENT TRIGGER bifang_on_import_foreign_schema IS
 	'gives imported tables and columns the comments that their lake tables have';
+
+-- Migration tools set session_replication_role to get past foreign keys. The lake has to follow them all the same.
+ALTER EVENT TRIGGER bifang_on_create_foreign_table ENABLE ALWAYS;
+ALTER EVENT TRIGGER bifang_on_drop_extension ENABLE ALWAYS;
+ALTER EVENT TRIGGER bifang_on_alter_server ENABLE ALWAYS;
+ALTER EVENT TRIGGER bifang_on_alter_foreign_table ENABLE ALWAYS;
+ALTER EVENT TRIGGER bifang_on_alter_columns ENABLE ALWAYS;
+ALTER EVENT TRIGGER bifang_on_altered_columns ENABLE ALWAYS;
+ALTER EVENT TRIGGER bifang_on_drop_server ENABLE ALWAYS;
+ALTER EVENT TRIGGER bifang_on_import_foreign_schema ENABLE ALWAYS;
+ALTER TABLE bifang.iceberg_tables ENABLE ALWAYS TRIGGER guard_deletes, ENABLE ALWAYS TRIGGER guard_log;

@@ -146,6 +146,25 @@ END $$;
 SELECT name FROM lake_columns('t');
 SELECT * FROM bifang.check('t');
 
+-- A migration: in one block, and with the triggers of ordinary tables switched off.
+SET client_min_messages = warning;
+SET session_replication_role = replica;
+DO $$ BEGIN
+	CREATE FOREIGN TABLE moved (i int, v int) SERVER evolve OPTIONS (partition_by 'bucket(2, i)');
+	PERFORM FROM moved;
+	INSERT INTO moved VALUES (1, 2);
+	ALTER TABLE moved DROP v;
+	ALTER TABLE moved ADD v int;
+	UPDATE moved SET v = 3 WHERE v IS NULL;
+END $$;
+RESET session_replication_role;
+TABLE moved;
+SELECT evtname FROM pg_event_trigger WHERE evtname ~ '^bifang' AND evtenabled <> 'A';
+-- What would make the table unreadable for Spark, or be passed over.
+SELECT left(failure(command), 5), command FROM unnest(ARRAY['ALTER TABLE moved ADD i_bucket text', 'ALTER TABLE moved RENAME v TO i_bucket',
+	$$SELECT bifang.set_property('moved', 'write.parquet.compression-codec', 'foo')$$,
+	$$SELECT bifang.set_property('moved', 'history.expire.min-snapshots-to-keep', '0')$$]) command;
+
 -- For its owner alone.
 CREATE ROLE evolve_other;
 GRANT USAGE ON SCHEMA evolve TO evolve_other;

@@ -46,7 +46,7 @@ SELECT failure(format('SELECT bifang.set_sort_order(''t'', %L)', o)) FROM unnest
 CREATE VIEW chunks AS SELECT m.* FROM bifang.files('t') f, bifang.parquet_metadata(f.file) m;
 SELECT count(DISTINCT row_group), bool_or(c::text ~* 'delta') AS delta, bool_or(c::text ~* 'snappy') AS snappy FROM chunks c;
 SELECT count(bifang.set_property('t', 'write.parquet.' || k, v)) FROM (VALUES ('encodings', 'basic'), ('compression-codec', 'snappy'), ('page-version', 'v2'),
-	('row-group-limit', '1500'), ('page-size-bytes', 'many'), ('bloom-filter-enabled.column.u', 'true'), ('bloom-filter-enabled.column.a', 'true')) p (k, v);
+	('row-group-limit', '1500'), ('page-size-bytes', '1'), ('bloom-filter-enabled.column.u', 'true'), ('bloom-filter-enabled.column.a', 'true')) p (k, v);
 SELECT sorted('id');
 SELECT count(DISTINCT row_group), bool_or(c::text ~* 'delta') AS delta, bool_or(c::text ~* 'snappy') AS snappy FROM chunks c;
 SELECT plan_lines($$SELECT id FROM t WHERE u = md5('7')::uuid$$, true, 'Row Groups');

@@ -189,6 +189,21 @@ check_no_identifier(const json_t *schema, const BfField *f, BfError *err)
 	return BF_OK;
 }
 
+/* Java does not load a table in which a partition field has the name of another column than its
+ * source. */
+static BfStatus
+check_no_partition_name(const Evolution *e, const char *name, int32_t id, BfError *err)
+{
+	const BfIceMetadata *m = e->c.table->metadata;
+	const BfIceSpec *spec = bf_ice_spec(m, m->specs.default_id);
+
+	for (int32_t n = 0; spec != NULL && n < spec->n_fields; n++)
+		if (spec->fields[n].source_id != id && strcmp(spec->fields[n].name, name) == 0)
+			BF_FAIL(err, BF_ERR_UNSUPPORTED,
+					"a partition field has the name \"%s\": no other column can", name);
+	return BF_OK;
+}
+
 static BfStatus
 add_column(Evolution *e, BfIceColumnChange *change, BfError *err)
 {
@@ -276,6 +291,8 @@ change_column(Evolution *e, const json_t *schema, BfIceColumnChange *change, BfE
 	size_t at = 0;
 	json_t *json;
 
+	if (change->kind == BF_ICE_COLUMN_ADD || change->kind == BF_ICE_COLUMN_RENAME)
+		BF_TRY(check_no_partition_name(e, change->field.name, change->id, err));
 	if (change->kind == BF_ICE_COLUMN_ADD)
 		return add_column(e, change, err);
 	json = find_field(e, change->id, &at);

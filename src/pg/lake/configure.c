@@ -6,6 +6,7 @@
  */
 #include "postgres.h"
 
+#include "catalog/pg_collation.h"
 #include "fmgr.h"
 #include "utils/builtins.h"
 
@@ -38,6 +39,45 @@ write_property(void *arg, BfArena *a, const BifangTable *t)
 	return path;
 }
 
+static bool
+matches(text *t, const char *pattern)
+{
+	return DatumGetBool(DirectFunctionCall2Coll(texticregexeq, C_COLLATION_OID, PointerGetDatum(t),
+												CStringGetTextDatum(psprintf("^(%s)$", pattern))));
+}
+
+/* What other engines have set wrongly is passed over; whoever does it here is told. */
+static void
+check_value(text *key, text *value)
+{
+	static const struct
+	{
+		const char *keys;
+		const char *values;
+		const char *in_words;
+	} rules[] = {
+		{"max-snapshot-age-ms|dict-size-bytes|previous-versions-max", "[0-9]{1,19}",
+		 "a whole number"},
+		{".*(-bytes|-limit|-age-ms|-to-keep|-to-merge)", "[1-9][0-9]{0,18}",
+		 "a positive whole number"},
+		{"enabled", "true|false", "true or false"},
+		{"parquet.compression-codec", "zstd|gzip|snappy|lz4|lz4_raw|brotli|uncompressed",
+		 "a codec of Parquet, such as zstd or snappy"},
+	};
+
+	for (size_t i = 0; i < lengthof(rules); i++)
+		if (matches(key, psprintf("(write|history|commit|gc)([.].*)?[.](%s)", rules[i].keys)) &&
+			!matches(key, ".*[.]column[.].*"))
+		{
+			if (!matches(value, rules[i].values))
+				ereport(ERROR, (errcode(ERRCODE_INVALID_PARAMETER_VALUE),
+								errmsg("invalid value for property \"%s\": \"%s\"",
+									   text_to_cstring(key), text_to_cstring(value)),
+								errhint("It must be %s.", rules[i].in_words)));
+			return;
+		}
+}
+
 Datum
 bifang_set_property(PG_FUNCTION_ARGS)
 {
@@ -53,6 +93,8 @@ bifang_set_property(PG_FUNCTION_ARGS)
 						errmsg("property \"%s\" can't be set", bifang_shown(change.key)),
 						errdetail("Properties that begin with \"%s\" are kept by commits.",
 								  OUR_PROPERTIES)));
+	if (change.value != NULL)
+		check_value(PG_GETARG_TEXT_PP(1), PG_GETARG_TEXT_PP(2));
 	bifang_amend_all(PG_GETARG_OID(0), "bifang.set_property()",
 					 &(BifangAmendment){write_property, NULL, &change});
 	PG_RETURN_VOID();

@@ -12,6 +12,7 @@
 #include "pg/scan/plan.h"
 
 #include "access/table.h"
+#include "access/xact.h"
 #include "foreign/fdwapi.h"
 #include "nodes/makefuncs.h"
 #include "nodes/nodeFuncs.h"
@@ -34,6 +35,7 @@
 #include "pg/scan/scan.h"
 #include "pg/scan/statistics.h"
 #include "pg/scan/top.h"
+#include "pg/server/pins.h"
 #include "pg/server/threads.h"
 #include "pg/server/version.h"
 
@@ -91,6 +93,15 @@ needed_attrs(RelOptInfo *rel, Oid relid)
 	return bifang_attrs_of((Node *) list_make2(rel->reltarget->exprs, clauses), rel, relid);
 }
 
+/* Inside a function the active snapshot is the calling statement's. It may be older than the
+ * table's columns, and than the one that the plan will run with. */
+static Snapshot
+planning_snapshot(const BifangOptions *o)
+{
+	return bifang_options_own(o) && !IsInParallelMode() ? bifang_work_snapshot()
+														: GetActiveSnapshot();
+}
+
 static void
 plan_size(PlannerInfo *root, RelOptInfo *rel, RelInfo *info, Oid relid)
 {
@@ -112,6 +123,7 @@ plan_size(PlannerInfo *root, RelOptInfo *rel, RelInfo *info, Oid relid)
 	scan = bifang_scan_new(cxt, relation, bifang_attrs_of((Node *) clauses, rel, relid), push,
 						   &info->options);
 	scan->estimate = true;
+	PushActiveSnapshot(planning_snapshot(&info->options));
 	w = bifang_scan_work(scan, GetActiveSnapshot());
 	t = &w->list.totals;
 	info->pieces = bf_scan_list_pieces(&w->list);
@@ -131,6 +143,7 @@ plan_size(PlannerInfo *root, RelOptInfo *rel, RelInfo *info, Oid relid)
 	bifang_scan_widths(RelationGetDescr(relation), &info->size);
 	table_close(relation, NoLock);
 	MemoryContextDelete(cxt);
+	PopActiveSnapshot();
 }
 
 void

@@ -54,7 +54,7 @@ $node->poll_query_until('postgres', q{SELECT count(*) = 1 FROM pg_stat_activity 
 sql(q{COMMIT PREPARED 'delete'});
 like((finish_script($engine))[1], qr/conflicts with deletes that are not in the lake yet/, 'a rewrite waits for a delete, and is refused');
 like((outcome($node, 'DELETE FROM bifang.iceberg_tables'))[2], qr/has deletes that are not in the lake yet/, 'so is their DROP TABLE');
-like(join('', outcome($node, 'BEGIN; SET session_replication_role = replica;' . point('t', $rewritten) . q{; SELECT bifang.check('t'); SELECT bifang.commit('t'); ROLLBACK})),
+like(join('', outcome($node, 'BEGIN; ALTER TABLE bifang.iceberg_tables DISABLE TRIGGER USER;' . point('t', $rewritten) . q{; SELECT bifang.check('t'); SELECT bifang.commit('t'); ROLLBACK})),
 	qr/has pending deletes but is not in the table.*WARNING:  1 data files with deleted rows/s, 'one that gets past the trigger is told of');
 
 my $left = 'SELECT array_agg(i ORDER BY i) FROM t';
