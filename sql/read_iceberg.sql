@@ -27,6 +27,8 @@ SELECT * FROM orders WHERE order_id IN (0, 77777, 119999) ORDER BY order_id;
 -- Plans: manifests only, until rows are wanted.
 SELECT plan('SELECT * FROM orders', false);
 SELECT plan('SELECT count(*) FROM orders');
+-- Its writer does not say that bounds are exact, so they are no answer.
+SELECT plan('SELECT count(*), max(items) FROM orders');
 SELECT plan('SELECT * FROM orders LIMIT 5');
 SELECT plan('SELECT * FROM orders WHERE 1 <> 1');
 SELECT plan('SELECT * FROM orders LIMIT 0');

@@ -45,6 +45,8 @@
  */
 #define TOP_FIRST_ROWS 100000.0
 #define TOP_PART 0.1
+/* Threads are counted on where logs have no more than this part of the rows that files have. */
+#define THREADS_LOG_PART 0.1
 
 typedef struct RelInfo
 {
@@ -343,7 +345,10 @@ bifang_plan_threads(const RelOptInfo *rel)
 {
 	const RelInfo *info = rel->fdw_private;
 
-	return bifang_threads_for(info->size.files.rows + info->size.logs.rows);
+	/* Processes can share any log; threads neither a tail nor one partition of a topic. */
+	return info->size.logs.rows > info->size.files.rows * THREADS_LOG_PART
+			   ? 0
+			   : bifang_threads_for(info->size.files.rows);
 }
 
 static bool
