@@ -51,6 +51,8 @@ else
 	"$ROOT/test/server.sh" start regress fresh || exit 1
 	eval "$("$ROOT/test/server.sh" env regress)"
 fi
+# What a scan counts shall not depend on the queries before it.
+export PGOPTIONS="${PGOPTIONS:-} -c bifang.predicate_cache=0 -c bifang.shared_page_cache=0"
 out=$ROOT/build/regress
 mkdir -p "$out"
 # Pg_regress runs as whoever calls; only the server needs another user.

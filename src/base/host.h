@@ -35,6 +35,7 @@ typedef struct BfPathInfo
 	int64_t size;
 	int64_t mtime_us; /* Unix time */
 	uint64_t inode;	  /* with size and mtime the identity of the content for caches */
+	int64_t ctime_us; /* part of that, too: mtime can be set back, and inodes are used again */
 } BfPathInfo;
 
 /* Is it still the file that it was, for what is kept of its content? */
@@ -42,7 +43,7 @@ static inline bool
 bf_same_file(const BfPathInfo *a, const BfPathInfo *b)
 {
 	return a->kind == b->kind && a->size == b->size && a->mtime_us == b->mtime_us &&
-		   a->inode == b->inode;
+		   a->inode == b->inode && a->ctime_us == b->ctime_us;
 }
 
 /* Called once per directory entry ("." and ".." left out); a status other than BF_OK ends the

@@ -355,6 +355,12 @@ bfi_chunk_bytes(const BfParquetFile *f, const BfiColumnChunk *chunk, int64_t *st
 		   !__builtin_add_overflow(*start, m->compressed_bytes, end) && *end <= f->footer.pos;
 }
 
+bool
+bf_parquet_verifies_checksums(const BfParquetFile *f)
+{
+	return f->limits.verify_crc;
+}
+
 void
 bf_parquet_verify_checksums(BfParquetFile *f, bool verify)
 {

@@ -158,6 +158,8 @@ struct BfParquetFile
 	BfSource *source; /* borrowed */
 	BfParquetLimits limits;
 	BfParquetKeeper *pages; /* borrowed; NULL: none are kept */
+	BfStash *stash;			/* borrowed; NULL: no pages are shared */
+	BfView identity;
 	BfiFooter footer;
 	int64_t n_rows; /* sum over the row groups */
 	int32_t n_row_groups;
@@ -376,8 +378,10 @@ typedef struct BfiColumn
 	/* The current page, until the next is loaded: body decompressed into page_buffer, or in the
 	 * window. */
 	BfiPage page;
-	const BfiKeptPage *kept; /* that page, from an earlier scan; NULL: from the file */
-	int32_t page_left;		 /* levels not yet delivered */
+	const BfiKeptPage *kept;   /* that page, from an earlier scan; NULL: from the file */
+	const uint8_t *kept_bytes; /* its levels and what was decompressed */
+	BfiKeptPage stashed;	   /* what `kept` is of a page of the stash */
+	int32_t page_left;		   /* levels not yet delivered */
 	BfiLeftPage left_page;
 	BfiLeftPage left_dict;
 	BfBuffer *page_buffer;
@@ -465,9 +469,9 @@ bfi_variant_texts(const BfField *field, const BfVector *parts, int32_t n, BfBuff
 				  BfView *views, BfBuffer *scratch, BfError *err) BF_MUST_CHECK;
 
 /* What an earlier scan has left of the page at c->chunk.next_page; NULL: nothing. */
-extern const BfiKeptPage *bfi_kept_find(const BfiColumn *c);
-/* The page's bytes behind what is said of it. */
-extern const uint8_t *bfi_kept_bytes(const BfiKeptPage *k);
+extern const BfiKeptPage *bfi_kept_find(BfiColumn *c);
+/* Sets c->kept_bytes of c->kept; or that to NULL, if the stash has forgotten the page since. */
+extern BfStatus bfi_kept_fetch(BfiColumn *c, BfError *err) BF_MUST_CHECK;
 /* c->page.at, with that header, is in use: its levels and what was decompressed. */
 extern void bfi_kept_note(const BfiColumn *c, BfiLeftPage *left, const BfiPageHeader *h,
 						  size_t header_bytes, BfView levels, BfView body);

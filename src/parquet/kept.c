@@ -5,6 +5,8 @@
  * in, decompressed. That is a copy per column and scan, and none for a scan that reads to the end.
  * Pages that were not compressed are not worth it, and those of nested columns are left alone.
  *
+ * A stash (bf_parquet_share_pages) gets every page that was decompressed, in the same form.
+ *
  * A kept page is as good as the one in the file: whoever keeps it knows by the file's identity that
  * it is the same. Only its checksum may still have to be looked at.
  */
@@ -19,8 +21,33 @@ bf_parquet_keep_pages(BfParquetFile *f, BfParquetKeeper *pages)
 	f->pages = pages;
 }
 
-const BfiKeptPage *
-bfi_kept_find(const BfiColumn *c)
+void
+bf_parquet_set_identity(BfParquetFile *f, BfView identity)
+{
+	f->identity = identity;
+}
+
+BfView
+bf_parquet_identity(const BfParquetFile *f)
+{
+	return f->identity;
+}
+
+void
+bf_parquet_share_pages(BfParquetFile *f, BfStash *stash)
+{
+	f->stash = f->identity.len > 0 ? stash : NULL;
+}
+
+static BfStashKey
+key_of(const BfiColumn *c)
+{
+	return (BfStashKey){c->file->identity,
+						{c->page.at, c->chunk.rg, c->leaf_index, c->file->limits.verify_crc}};
+}
+
+static const BfiKeptPage *
+find_left(const BfiColumn *c)
 {
 	BfParquetKeeper *pages = c->file->pages;
 	const BfiKeptPage *k = NULL;
@@ -36,10 +63,42 @@ bfi_kept_find(const BfiColumn *c)
 	return k;
 }
 
-const uint8_t *
-bfi_kept_bytes(const BfiKeptPage *k)
+const BfiKeptPage *
+bfi_kept_find(BfiColumn *c)
 {
-	return (const uint8_t *) (k + 1);
+	const BfiKeptPage *k = find_left(c);
+	const BfStashKey key = key_of(c);
+
+	BF_ASSERT(c->page.at == c->chunk.next_page);
+	if (k != NULL || c->file->stash == NULL || c->chunk.codec == BF_CODEC_NONE)
+		return k;
+	return bf_stash_get(c->file->stash, &key, 0, &c->stashed, sizeof c->stashed) < 0 ? NULL
+																					 : &c->stashed;
+}
+
+BfStatus
+bfi_kept_fetch(BfiColumn *c, BfError *err)
+{
+	const BfStashKey key = key_of(c);
+	BfBuffer *to = c->kept->header.type == BFI_PAGE_DICTIONARY ? c->dict.bytes : c->page_buffer;
+	size_t n = (size_t) c->kept->header.uncompressed_bytes;
+
+	if (c->kept != &c->stashed)
+	{
+		c->kept_bytes = (const uint8_t *) (c->kept + 1);
+		c->shared->counters->pages_kept++;
+		return BF_OK;
+	}
+	to->len = 0;
+	BF_TRY(bf_buffer_reserve(to, n + BFI_SLACK, err));
+	memset(to->data + n, 0, BFI_SLACK);
+	c->kept_bytes = to->data;
+	if (bf_stash_get(c->file->stash, &key, sizeof c->stashed, to->data, n) ==
+		(int64_t) (sizeof c->stashed + n))
+		c->shared->counters->pages_shared++;
+	else
+		c->kept = NULL;
+	return BF_OK;
 }
 
 void
@@ -47,12 +106,11 @@ bfi_kept_note(const BfiColumn *c, BfiLeftPage *left, const BfiPageHeader *h, siz
 			  BfView levels, BfView body)
 {
 	BF_ASSERT(!left->there);
-	if (c->file->pages == NULL || c->chunk.codec == BF_CODEC_NONE || c->levels != NULL ||
-		c->kept != NULL)
+	if (c->chunk.codec == BF_CODEC_NONE || c->kept != NULL)
 		return;
 	BF_ASSERT((size_t) levels.len + body.len == (size_t) h->uncompressed_bytes);
 	*left = (BfiLeftPage){
-		.there = true,
+		.there = c->file->pages != NULL && c->levels == NULL,
 		.at = c->page.at,
 		.is = {.header = *h,
 			   .verified = c->file->limits.verify_crc || (h->seen & BFI_PH_CRC) == 0,
@@ -64,6 +122,13 @@ bfi_kept_note(const BfiColumn *c, BfiLeftPage *left, const BfiPageHeader *h, siz
 		.levels = levels,
 		.body = body,
 	};
+	if (c->file->stash != NULL)
+	{
+		const BfView parts[] = {{(const uint8_t *) &left->is, sizeof left->is}, levels, body};
+		const BfStashKey key = key_of(c);
+
+		bf_stash_put(c->file->stash, &key, parts, 3);
+	}
 }
 
 static void

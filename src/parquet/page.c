@@ -126,8 +126,7 @@ expand(BfiColumn *c, const uint8_t *src, size_t src_len, BfBuffer *out, size_t l
 	BF_ASSERT(c->chunk.codec != BF_CODEC_NONE && c->chunk.codec_ratio > 0);
 	if (c->kept != NULL)
 	{
-		*body = (BfView){bfi_kept_bytes(c->kept) + c->kept->level_bytes, (uint32_t) len};
-		c->shared->counters->pages_kept++;
+		*body = (BfView){c->kept_bytes + c->kept->level_bytes, (uint32_t) len};
 		return BF_OK;
 	}
 	if (len > c->file->limits.page_bytes_max)
@@ -388,7 +387,9 @@ load_page(BfiColumn *c, const BfiPageHeader *h, size_t header_bytes, BfError *er
 
 	BF_ASSERT(h->compressed_bytes >= 0 && header_bytes > 0);
 	if (c->kept != NULL)
-		p = bfi_kept_bytes(c->kept);
+		BF_TRY(bfi_kept_fetch(c, err));
+	if (c->kept != NULL)
+		p = c->kept_bytes;
 	else
 	{
 		BF_TRY(window_fill(&c->chunk.window, c->chunk.next_page, total, &p, &got, err));

@@ -15,6 +15,7 @@
 #ifndef BF_PARQUET_PARQUET_H
 #define BF_PARQUET_PARQUET_H
 
+#include "base/stash.h"
 #include "codec/codec.h"
 #include "io/source.h"
 #include "vec/mapping.h"
@@ -61,6 +62,14 @@ struct BfParquetKeeper
 /* Scans that begin from now on look for pages there, and leave theirs; borrowed. */
 extern void bf_parquet_keep_pages(BfParquetFile *f, BfParquetKeeper *pages);
 
+/* What tells this content from any other (io/identity.h); borrowed. Empty until it is set. */
+extern void bf_parquet_set_identity(BfParquetFile *f, BfView identity);
+extern BfView bf_parquet_identity(const BfParquetFile *f);
+/* Scans of a file that has an identity look for decompressed pages there, and put all that they
+ * decompress; borrowed, NULL: nowhere. */
+extern void bf_parquet_share_pages(BfParquetFile *f, BfStash *stash);
+
+extern bool bf_parquet_verifies_checksums(const BfParquetFile *f);
 /* Are checksums of pages looked at from now on? */
 extern void bf_parquet_verify_checksums(BfParquetFile *f, bool verify);
 
@@ -112,7 +121,8 @@ typedef struct BfParquetCounters
 	int64_t row_groups_by_footer; /* of which that said all that was wanted */
 	int64_t pages_read;
 	int64_t pages_decompressed;
-	int64_t pages_kept; /* that an earlier scan has left */
+	int64_t pages_shared; /* found in the stash */
+	int64_t pages_kept;	  /* that an earlier scan has left */
 	int64_t rows_decoded;
 	/* What a predicate has left out, each thing counted where it was found out first. */
 	int64_t row_groups_by_statistics;

@@ -26,7 +26,7 @@ my %library = (
 	'assert.h' => qr/^base$/,
 	(map { $_ => qr/^kernels$/ } qw(immintrin.h arm_neon.h arm_acle.h sys/auxv.h)),
 	'jansson.h' => qr/^(avro|iceberg)$/,
-	'stdatomic.h' => qr/^scan$/,
+	'stdatomic.h' => qr/^(base|scan)$/,
 	'xxhash.h' => qr/^(base|exec|parquet)$/,
 	(map { $_ => qr/^codec$/ } qw(zlib.h zstd.h zstd_errors.h lz4.h lz4frame.h snappy-c.h brotli/decode.h)));
 

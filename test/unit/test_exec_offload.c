@@ -211,7 +211,7 @@ check_cases(const char *path, const BfRangeSet *ranges, bool bounds)
 	text_299999.v.view = (BfView){(const uint8_t *) "a long enough text 0299999", 26};
 	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++)
 	{
-		BfLedgerWhere where = {&cases[i].pred, INT64_MIN, INT64_MAX};
+		BfLedgerWhere where = {&cases[i].pred, INT64_MIN, INT64_MAX, NULL};
 		int64_t matching;
 		int64_t n = count_read(path, &where, ranges, cases[i].matches, &matching);
 
@@ -224,16 +224,16 @@ check_cases(const char *path, const BfRangeSet *ranges, bool bounds)
 static void
 check_times(const char *path, const BfRangeSet *ranges)
 {
-	BfLedgerWhere where = {NULL, time_of(150000), time_of(150000)};
+	BfLedgerWhere where = {NULL, time_of(150000), time_of(150000), NULL};
 	int64_t matching;
 
 	EXPECT_EQ(count_read(path, &where, ranges, in_the_middle, &matching), 1000);
 	EXPECT_EQ(matching, 1000);
-	where = (BfLedgerWhere){NULL, time_of(ROWS), INT64_MAX};
+	where = (BfLedgerWhere){NULL, time_of(ROWS), INT64_MAX, NULL};
 	EXPECT_EQ(count_read(path, &where, ranges, is_any, &matching), 0);
-	where = (BfLedgerWhere){NULL, INT64_MIN, 5};
+	where = (BfLedgerWhere){NULL, INT64_MIN, 5, NULL};
 	EXPECT_EQ(count_read(path, &where, ranges, is_any, &matching), 0);
-	where = (BfLedgerWhere){NULL, -5, INT64_MAX};
+	where = (BfLedgerWhere){NULL, -5, INT64_MAX, NULL};
 	EXPECT_EQ(count_read(path, &where, ranges, is_any, &matching), ROWS);
 }
 

@@ -15,6 +15,9 @@ struct BfFilter
 	int32_t *delete_columns; /* by field of the deletes */
 	BfFilterCounters *counters;
 	BfFilterCounters no_counters;
+	BfStash *cache;		  /* borrowed; NULL: none */
+	const BfPred *tree;	  /* borrowed; that of `pred` */
+	BfMisses *misses;	  /* NULL: none are noted */
 	const BfBatch *batch; /* that is being narrowed */
 };
 
@@ -145,6 +148,8 @@ bf_filter_new(BfArena *a, const BfProjection *projection, const BfRowFilter *wha
 			pred = what->pred;
 		if ((what->prune & BF_PRUNE_PAGE) != 0)
 			f->bounds = what->pred;
+		f->tree = pred;
+		f->cache = what->cache;
 		f->deletes = what->deletes;
 		f->projection.want_entry |= f->deletes != NULL && bf_deletes_by_entry(f->deletes);
 		if (what->counters != NULL)
@@ -183,6 +188,17 @@ bf_filter_bounds(const BfFilter *f)
 	return f->bounds;
 }
 
+BfStatus
+bf_filter_misses(BfArena *a, BfFilter *f, const BfMissesFile *file, BfMisses **out, BfError *err)
+{
+	BF_ASSERT(f->misses == NULL);
+	if (f->cache != NULL && f->tree != NULL)
+		BF_TRY(bf_misses_new(a, f->cache, file, f->projection.schema, f->tree,
+							 &f->counters->rows_skipped, &f->misses, err));
+	*out = f->misses;
+	return BF_OK;
+}
+
 bool
 bf_filter_any(const BfFilter *f)
 {
@@ -218,6 +234,17 @@ delete_column(void *arg, int32_t k)
 	return &f->batch->cols[f->delete_columns[k]];
 }
 
+/* Entries that a batch has left out between its own were not asked. */
+static void
+note_miss(BfMisses *m, const BfBatch *b)
+{
+	BF_ASSERT(b->n_rows > 0 && (b->first_row >= 0 || b->entry != NULL));
+	if (b->first_row >= 0)
+		bf_misses_note(m, b->first_row, b->n_rows);
+	else if (b->entry[b->n_rows - 1] - b->entry[0] == b->n_rows - 1)
+		bf_misses_note(m, b->entry[0], b->n_rows);
+}
+
 BfStatus
 bf_filter_narrow(BfFilter *f, const BfBatch *b, uint64_t *rows, int32_t *n, BfError *err)
 {
@@ -236,6 +263,8 @@ bf_filter_narrow(BfFilter *f, const BfBatch *b, uint64_t *rows, int32_t *n, BfEr
 		*n = bf_validity_count(rows, b->n_rows);
 		f->counters->rows_filtered += before - *n;
 		before = *n;
+		if (*n == 0 && f->misses != NULL && b->selected == NULL)
+			note_miss(f->misses, b);
 	}
 	if (f->deletes != NULL && before > 0)
 	{

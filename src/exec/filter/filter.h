@@ -18,11 +18,13 @@
 #define BF_EXEC_FILTER_FILTER_H
 
 #include "exec/filter/deletes.h"
+#include "exec/filter/misses.h"
 #include "exec/reader.h"
 
 /* Added to by whoever filters; for EXPLAIN. */
 typedef struct BfFilterCounters
 {
+	int64_t rows_skipped;  /* not read: the predicate cache knew that they fail */
 	int64_t rows_filtered; /* failed the predicate */
 	int64_t rows_deleted;  /* did not, but are deleted */
 } BfFilterCounters;
@@ -47,6 +49,7 @@ typedef struct BfRowFilter
 						 * and need not be projected */
 	uint32_t prune; /* of BF_PRUNE_: ROW_GROUP, PAGE, BLOOM, DICTIONARY are for readers that can;
 					 * without LATE rows are not asked, others are not for readers */
+	BfStash *cache; /* borrowed; of misses.h, for a predicate that stays as it is; or NULL */
 	BfDeletes *deletes;			/* borrowed; of this file; NULL: none */
 	BfFilterCounters *counters; /* borrowed; NULL: nobody wants to know */
 	const BfRowBound *bound;	/* borrowed; NULL: none. The best row groups are read first. */
@@ -70,6 +73,10 @@ extern int32_t bf_filter_n_outputs(const BfFilter *f);
 extern bool bf_filter_decides(const BfFilter *f, int32_t i);
 /* What rows must be like, for whoever knows bounds of some of them; NULL: bounds don't count. */
 extern const BfPred *bf_filter_bounds(const BfFilter *f);
+/* The predicate cache for the file that is read, or NULL. Narrowing notes misses there from now on:
+ * batches must have first_row or entries. */
+extern BfStatus bf_filter_misses(BfArena *a, BfFilter *f, const BfMissesFile *file, BfMisses **out,
+								 BfError *err) BF_MUST_CHECK;
 /* Can a row fail at all? If not, nothing has to be narrowed. */
 extern bool bf_filter_any(const BfFilter *f);
 /* Which rows of a batch count: sets their bits, of BF_VALIDITY_WORDS words, and clears all others;

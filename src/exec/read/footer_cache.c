@@ -4,9 +4,8 @@
 #include "exec/read/footer_cache.h"
 
 #include "base/lru.h"
+#include "io/identity.h"
 
-/* A file system may tell times no finer than this. */
-#define SETTLED_US 3000000
 #define FOOTER_BYTES_MAX ((size_t) 1 << 30)
 
 typedef struct Footer
@@ -64,10 +63,16 @@ static BfStatus
 hand_out(const BfFooterCache *c, Footer *f, BfArena *a, BfSource *source, BfParquetFile **out,
 		 BfError *err)
 {
+	BfView identity;
+
 	BF_ASSERT(f->file != NULL);
 	BF_TRY(bf_lru_hold(&f->item, a, err));
 	BF_TRY(bf_parquet_open_known(a, f->file, source, out, err));
-	if (c->pages == NULL || !f->item.kept)
+	if (!f->item.kept)
+		return BF_OK;
+	BF_TRY(bf_file_identity(a, f->item.path, &f->info, &identity, err));
+	bf_parquet_set_identity(*out, identity);
+	if (c->pages == NULL)
 		return BF_OK;
 	return bf_page_cache_attach(c->pages, a, f->item.path, &f->info, *out, err);
 }
@@ -111,17 +116,13 @@ open_new(BfFooterCache *c, BfArena *a, const char *path, const BfPathInfo *info,
 		 BfParquetFile **out, BfError *err)
 {
 	BfLru *l = &c->lru;
-	const BfHost *host = l->host;
-	BfPathInfo after;
-	BfError ignored;
 	BfStatus status;
 	Footer *f;
 
 	BF_ASSERT(info->size == bf_source_size(source));
 	BF_TRY(decode(l, path, source, &f, err));
 	f->info = *info;
-	if (info->mtime_us < host->now_us(host) - SETTLED_US &&
-		host->stat(host, path, &after, &ignored) == BF_OK && bf_same_file(info, &after))
+	if (bf_file_is_settled(l->host, path, info))
 		insert(l, f);
 	status = hand_out(c, f, a, source, out, err);
 	if (!f->item.kept && f->item.holds == 0)

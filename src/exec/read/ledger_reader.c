@@ -18,6 +18,7 @@
 
 #include "avro/rowcodec.h"
 #include "exec/read/resolve.h"
+#include "io/identity.h"
 
 #define HOLD_BYTES ((size_t) 1 << 20)
 #define HOLD_BATCH_BYTES (HOLD_BYTES / 4)
@@ -82,6 +83,8 @@ typedef struct LedgerReader
 	BfOffloadWalk *offload;	 /* offloaded */
 	BfLogCounters *counters; /* borrowed, or own_counters */
 	BfLogCounters own_counters;
+	const BfProjection *projection; /* borrowed */
+	BfMisses *misses;				/* NULL: no predicate cache */
 	Wanted want;
 	Rows rows;
 	LogBatch log_batch;
@@ -319,7 +322,11 @@ ledger_next(BfReader *base, const BfBatch **out, BfError *err)
 
 	BF_NEVER(err, r->failed);
 	if (next_batch(r, out, err) == BF_OK)
+	{
+		if (*out == NULL)
+			bf_misses_end(r->misses);
 		return BF_OK;
+	}
 	r->failed = true;
 	return bf_error_object(err, r->log_batch.file != NULL ? r->log_batch.file : r->path);
 }
@@ -417,28 +424,68 @@ narrow(BfArena *a, LedgerReader *r, BfOffloadFile *file, const BfSchema *ledger,
 	return BF_OK;
 }
 
+static int32_t
+column_of(const void *arg, int32_t field)
+{
+	const LedgerReader *r = arg;
+
+	for (int32_t i = 0; i < r->projection->n_fields; i++)
+		if (r->projection->fields[i] == field)
+			return r->rows.columns[i].is.column;
+	return -1;
+}
+
+/* The same by the predicate cache. `before` was taken of the file before it was opened. */
 static BfStatus
-open_reader(BfArena *a, LedgerReader *r, const BfProjection *projection, const BfLedgerWhere *where,
-			BfError *err)
+narrow_by_cache(BfArena *a, LedgerReader *r, const BfPathInfo *before, BfFilter *filter,
+				BfError *err)
+{
+	BfMissesFile file = {.verified = true, .column_of = column_of, .arg = r};
+	BfRangeSet *left;
+
+	if (bf_file_is_settled(r->host, r->path, before))
+		BF_TRY(bf_file_identity(a, r->path, before, &file.identity, err));
+	BF_TRY(bf_filter_misses(a, filter, &file, &r->misses, err));
+	if (r->misses == NULL)
+		return BF_OK;
+	r->rows.counting = false;
+	r->rows.out->entry = r->rows.entries;
+	BF_NEW(a, left, 1, err);
+	*left = *r->want.ranges;
+	r->want.ranges = left;
+	return bf_misses_begin(r->misses, a, 0, left, err);
+}
+
+static BfStatus
+open_offloaded(BfArena *a, LedgerReader *r, const BfLedgerWhere *where, BfError *err)
+{
+	BfFilter *filter = where != NULL ? where->filter : NULL;
+	BfPathInfo before;
+	BfOffloadFile *file;
+	BfSchema *ledger;
+
+	if (filter != NULL)
+		BF_TRY(r->host->stat(r->host, r->path, &before, err));
+	BF_TRY(bf_offload_open(a, r->path, r->counters, &file, err));
+	BF_TRY(bfi_ledger_offload_schema(a, file, &ledger, err));
+	BF_TRY(narrow(a, r, file, ledger, r->projection->schema, where, err));
+	BF_TRY(map_columns(a, r, ledger, r->projection, err));
+	BF_TRY(new_buffers(a, r, r->projection, err));
+	if (filter != NULL)
+		BF_TRY(narrow_by_cache(a, r, &before, filter, err));
+	return bf_offload_walk_new(a, file, r->want.ranges, &r->offload, err);
+}
+
+static BfStatus
+open_live(BfArena *a, LedgerReader *r, const BfLedgerWhere *where, BfError *err)
 {
 	BfSchema *ledger;
-	BfOffloadFile *file;
 
-	if (r->place == BF_LEDGER_LIVE)
-	{
-		BF_TRY(bfi_ledger_live_schema(a, r->path, r->tail, &ledger, err));
-		BF_TRY(narrow(a, r, NULL, ledger, projection->schema, where, err));
-		BF_TRY(bf_live_walk_new(a, r->path, r->tail, r->want.ranges, r->counters, &r->log, err));
-	}
-	else
-	{
-		BF_TRY(bf_offload_open(a, r->path, r->counters, &file, err));
-		BF_TRY(bfi_ledger_offload_schema(a, file, &ledger, err));
-		BF_TRY(narrow(a, r, file, ledger, projection->schema, where, err));
-		BF_TRY(bf_offload_walk_new(a, file, r->want.ranges, &r->offload, err));
-	}
-	BF_TRY(map_columns(a, r, ledger, projection, err));
-	return new_buffers(a, r, projection, err);
+	BF_TRY(bfi_ledger_live_schema(a, r->path, r->tail, &ledger, err));
+	BF_TRY(narrow(a, r, NULL, ledger, r->projection->schema, where, err));
+	BF_TRY(bf_live_walk_new(a, r->path, r->tail, r->want.ranges, r->counters, &r->log, err));
+	BF_TRY(map_columns(a, r, ledger, r->projection, err));
+	return new_buffers(a, r, r->projection, err);
 }
 
 BfStatus
@@ -461,7 +508,8 @@ bf_exec_ledger_reader_where(BfArena *a, BfLedgerPlace place, const char *path,
 	BF_TRY_PTR(a, r->path, bf_arena_strdup(a, path), err);
 	r->counters = counters != NULL ? counters : &r->own_counters;
 	r->want.ranges = ranges;
-	if (open_reader(a, r, projection, where, err) != BF_OK)
+	r->projection = projection;
+	if ((place == BF_LEDGER_LIVE ? open_live : open_offloaded)(a, r, where, err) != BF_OK)
 		return bf_error_object(err, path);
 	r->want.expected = r->want.ranges->n > 0 ? r->want.ranges->ranges[0].first : -1;
 	*out = &r->base;

@@ -5,6 +5,7 @@
 #ifndef BF_EXEC_READ_OFFLOAD_PRUNE_H
 #define BF_EXEC_READ_OFFLOAD_PRUNE_H
 
+#include "exec/filter/filter.h"
 #include "log/offload.h"
 #include "vec/pred.h"
 
@@ -14,6 +15,7 @@ typedef struct BfLedgerWhere
 	const BfPred *pred;	   /* over the table's schema; NULL = anything */
 	int64_t time_first_ms; /* they came between these two, both included; INT64_MIN, INT64_MAX: */
 	int64_t time_last_ms;  /* whenever */
+	BfFilter *filter;	   /* that the rows go through, for its predicate cache; or NULL */
 } BfLedgerWhere;
 
 /* What is left of the ranges. `ledger` is the file's schema, `table` that of the predicate. */

@@ -67,6 +67,7 @@ typedef struct BfiParquetReader
 	BfiParquetGroup group;
 	BfFilter *filter;
 	BfiParquetPred pred;
+	BfMisses *misses;  /* NULL: no predicate cache */
 	int32_t n_columns; /* inputs whose vectors are wanted */
 	int32_t n_inputs;
 	BfiInput *inputs;

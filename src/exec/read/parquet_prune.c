@@ -276,11 +276,28 @@ prune(BfiParquetReader *r, bool *may, BfError *err)
 	return prune_by_index(&p, may, err);
 }
 
+static BfStatus
+prune_by_cache(BfiParquetReader *r, bool *may, BfError *err)
+{
+	BfiParquetGroup *g = &r->group;
+	BfRange all = {0, bf_parquet_row_group_rows(r->file, g->number) - 1};
+
+	if (g->all_rows)
+		BF_TRY(bf_rangeset_make(g->arena, &all, all.last >= 0, &g->rows, err));
+	BF_TRY(bf_misses_begin(r->misses, g->arena, bf_parquet_row_group_first_row(r->file, g->number),
+						   &g->rows, err));
+	g->all_rows = bf_rangeset_count(&g->rows) == all.last + 1;
+	*may = g->all_rows || g->rows.n > 0;
+	return BF_OK;
+}
+
 BfStatus
 bfi_parquet_prune(BfiParquetReader *r, bool *may, BfError *err)
 {
 	BfStatus status = prune(r, may, err);
 
+	if (status == BF_OK && *may && r->misses != NULL)
+		status = prune_by_cache(r, may, err);
 	return status == BF_OK ? BF_OK : bf_error_object(err, r->name);
 }
 
@@ -362,6 +379,9 @@ bfi_parquet_prune_by_dictionary(BfiParquetReader *r, bool *may, BfError *err)
 {
 	BF_ASSERT(r->pred.tree != NULL && !r->group.open);
 	BF_TRY(dictionaries(r, r->pred.tree, 0, may, err));
+	if (!*may)
+		bf_misses_note(r->misses, bf_parquet_row_group_first_row(r->file, r->group.number),
+					   bf_parquet_row_group_rows(r->file, r->group.number));
 	r->counters->row_groups_by_dictionary += !*may;
 	return BF_OK;
 }

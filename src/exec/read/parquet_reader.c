@@ -95,6 +95,7 @@ next_batch(BfiParquetReader *r, const BfBatch **out, BfError *err)
 			BF_TRY(next_in_row_group(r, out, err));
 		if (*out != NULL)
 			return BF_OK;
+		bf_misses_end(r->misses);
 		r->group.open = r->group.in_range = false;
 		if (r->rg_next >= r->rg_end)
 			return BF_OK;

@@ -101,10 +101,23 @@ make_scan(BfArena *a, BfiParquetReader *r, BfError *err)
 	return BF_OK;
 }
 
+static int32_t
+column_of(const void *arg, int32_t field)
+{
+	const BfiParquetReader *r = arg;
+
+	BF_ASSERT(r->pred.inputs[field] >= 0);
+	return r->inputs[r->pred.inputs[field]].is.column;
+}
+
 BfStatus
 bfi_parquet_resolve(BfArena *a, BfiParquetReader *r, const BfConstants *constants, BfError *err)
 {
+	const BfMissesFile file = {bf_parquet_identity(r->file), bf_parquet_verifies_checksums(r->file),
+							   column_of, r};
+
 	BF_TRY(add_inputs(a, r, constants, err));
+	BF_TRY(bf_filter_misses(a, r->filter, &file, &r->misses, err));
 	BF_NEW(a, r->batch.cols, r->n_columns, err);
 	BF_ASSERT(r->n_outputs <= r->n_columns && r->n_columns <= r->n_inputs);
 	r->batch.n_cols = r->n_outputs;

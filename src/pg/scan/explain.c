@@ -183,6 +183,17 @@ explain_read(const BifangScan *s, ExplainState *es)
 }
 
 static void
+explain_caches(const BifangCounters *n, ExplainState *es)
+{
+	const BifangExplainCounter found[] = {
+		{"rows skipped", n->filter.rows_skipped},
+		{"pages", n->parquet.pages_shared},
+	};
+
+	bifang_explain_counters("Shared Caches", found, lengthof(found), es);
+}
+
+static void
 explain_sieve(const BifangScanNode *n, ExplainState *es)
 {
 	const BifangExplainCounter rows[] = {
@@ -215,6 +226,7 @@ bifangExplainForeignScan(ForeignScanState *node, ExplainState *es)
 	{
 		explain_pieces(node, n->scan, es);
 		explain_read(n->scan, es);
+		explain_caches(&n->scan->count, es);
 		explain_sieve(n, es);
 	}
 }

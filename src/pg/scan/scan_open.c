@@ -12,6 +12,7 @@
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/settings.h"
+#include "pg/server/stashes.h"
 #include "pg/server/threads.h"
 #include "scan/pred.h"
 
@@ -121,6 +122,15 @@ with_bound(BifangScan *s, const BfPred *pred, int32 n_fields)
 	return pred == NULL ? either : join_preds(BF_PRED_AND, either, pred);
 }
 
+/* Not for a bound, which changes while it is used, nor for the ever new values of rescans. */
+static BfStash *
+predicate_cache(const BifangScan *s, const BfPred *pred)
+{
+	return pred == NULL || s->again || s->pred.bound.attnum != 0
+			   ? NULL
+			   : bifang_stash(BIFANG_STASH_PREDICATES);
+}
+
 BfRowFilter
 bifang_scan_row_filter(BifangScan *s, BfArena *a, const BfPred *pred, int32 n_fields,
 					   BfDeletes *deletes)
@@ -138,6 +148,7 @@ bifang_scan_row_filter(BifangScan *s, BfArena *a, const BfPred *pred, int32 n_fi
 	below = with_bound(s, below, n_fields);
 	return (BfRowFilter){.pred = below,
 						 .prune = s->pred.prune,
+						 .cache = predicate_cache(s, below),
 						 .deletes = deletes,
 						 .counters = &s->open.count->filter,
 						 .bound = s->open.bound};
@@ -203,6 +214,7 @@ bifang_scan_open_row_groups(BifangScan *s, BfArena *a, const BfScanUnit *u, BfPa
 	Assert(u->piece >= 0 && u->piece < u->pieces);
 	once.extremes = extremes_will_do(s, projection);
 	s->open.file = file;
+	bf_parquet_share_pages(file, bifang_stash(BIFANG_STASH_PAGES));
 	bf_error_clear(&err);
 	if (s->open.kept != NULL)
 		BIFANG_CHECK(bf_keep_row_groups(a, s->open.kept, file, projection, constants, first, end,

@@ -35,6 +35,7 @@ bifang_host_stat(const BfHost *h, const char *path, BfPathInfo *info, BfError *e
 	}
 	info->kind = mode_kind(st.st_mode);
 	info->size = st.st_size;
+	info->ctime_us = (int64_t) st.st_ctim.tv_sec * 1000000 + st.st_ctim.tv_nsec / 1000;
 	info->mtime_us = (int64_t) st.st_mtim.tv_sec * 1000000 + st.st_mtim.tv_nsec / 1000;
 	info->inode = st.st_ino;
 	return BF_OK;

@@ -9,6 +9,7 @@
 #include "utils/guc.h"
 #include "utils/timestamp.h"
 
+#include "base/stash.h"
 #include "kernels/kernels.h"
 #include "pg/server/host.h"
 #include "scan/position.h"
@@ -28,6 +29,8 @@ int bifang_tail_kb;
 int bifang_metadata_cache_kb;
 int bifang_footer_cache_kb;
 int bifang_page_cache_kb;
+int bifang_predicate_cache_kb;
+int bifang_shared_page_cache_kb;
 int bifang_rescan_kb;
 int bifang_garbage_grace_s;
 bool bifang_worker;
@@ -256,6 +259,13 @@ static const Setting settings[] = {
 	 "Memory that a backend may use to keep decompressed pages of scans that stopped early.",
 	 "Of Parquet files whose footers are kept; 0 keeps nothing.",
 	 KB(bifang_page_cache_kb, 16384, 0, MAX_KILOBYTES)},
+	{"bifang.predicate_cache",
+	 "Shared memory that remembers which rows of files have failed a condition.",
+	 "With 0 it is not used. It keeps the size of its first use until the server restarts.",
+	 KB(bifang_predicate_cache_kb, 4096, 0, BF_STASH_BYTES_MAX / 1024), .administered = true},
+	{"bifang.shared_page_cache", "Shared memory for decompressed pages of Parquet files.",
+	 "With 0 it is not used. It keeps the size of its first use until the server restarts.",
+	 KB(bifang_shared_page_cache_kb, 0, 0, BF_STASH_BYTES_MAX / 1024), .administered = true},
 	{"bifang.rescan_memory",
 	 "Memory that a backend may use to keep decoded rows of scans that run again.",
 	 "Inner sides of nested loops and correlated subqueries; 0 keeps nothing.",

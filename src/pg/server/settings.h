@@ -39,6 +39,10 @@ extern int bifang_footer_cache_kb;	 /* bifang.footer_cache: footers of Parquet f
 extern int bifang_page_cache_kb;	 /* bifang.page_cache: their pages */
 extern int bifang_rescan_kb;		 /* bifang.rescan_memory: rows of scans that run again */
 
+/* Of all backends together; the settings have the same names. */
+extern int bifang_predicate_cache_kb;
+extern int bifang_shared_page_cache_kb;
+
 /* What the background worker is asked for: bifang.worker and bifang.worker_... */
 extern bool bifang_worker;
 extern int bifang_worker_naptime_s;

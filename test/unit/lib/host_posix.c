@@ -287,6 +287,7 @@ host_stat(const BfHost *host, const char *path, BfPathInfo *info, BfError *err)
 	}
 	info->kind = kind_of(st.st_mode);
 	info->size = st.st_size;
+	info->ctime_us = (int64_t) st.st_ctim.tv_sec * 1000000 + st.st_ctim.tv_nsec / 1000;
 	info->mtime_us = (int64_t) st.st_mtim.tv_sec * 1000000 + st.st_mtim.tv_nsec / 1000;
 	info->inode = st.st_ino;
 	return BF_OK;

@@ -164,7 +164,7 @@ tail_of_unit(const BifangScan *s, const BfScanUnit *u)
 /* What the index of an offload file or a live ledger is asked for; false: nothing. What is kept for
  * rescans does not depend on predicates, so then all is read. */
 static bool
-where_of(BifangScan *s, BfArena *a, const BfScanUnit *u, BfLedgerWhere *out)
+where_of(BifangScan *s, BfArena *a, const BfScanUnit *u, BfFilter *f, BfLedgerWhere *out)
 {
 	const BfScanList *l = &s->work->list;
 	int32 n_fields = s->work->schema->n_fields;
@@ -175,7 +175,8 @@ where_of(BifangScan *s, BfArena *a, const BfScanUnit *u, BfLedgerWhere *out)
 		return false;
 	*out = (BfLedgerWhere){.pred = bifang_scan_row_filter(s, a, s->pred.tree, n_fields, NULL).pred,
 						   .time_first_ms = PG_INT64_MIN,
-						   .time_last_ms = PG_INT64_MAX};
+						   .time_last_ms = PG_INT64_MAX,
+						   .filter = f};
 	/* Planning has left out units without any time. */
 	(void) bf_scan_unit_hull(l, u, bf_scan_fact_field(l, BF_FACT_TIMESTAMP), &low, &high);
 	if (low > PG_INT64_MIN)
@@ -205,7 +206,8 @@ open_ledger(BifangScan *s, BfArena *a, const BfScanUnit *u)
 	BIFANG_CHECK(bf_exec_ledger_reader_where(
 					 a, u->tier == BF_SCAN_OFFLOAD ? BF_LEDGER_OFFLOAD : BF_LEDGER_LIVE, u->path,
 					 tail, &u->ranges, bf_filter_projection(f),
-					 where_of(s, a, u, &where) ? &where : NULL, &s->open.count->log, &ledger, &err),
+					 where_of(s, a, u, f, &where) ? &where : NULL, &s->open.count->log, &ledger,
+					 &err),
 				 &err);
 	bifang_scan_read_through(s, a, f, ledger);
 }

@@ -1,0 +1,129 @@
+/*
+ * pg/server/stashes.c: see stashes.h.
+ */
+#include "pg/server/stashes.h"
+
+#include "miscadmin.h"
+#include "storage/dsm.h"
+#include "storage/lwlock.h"
+#include "storage/shmem.h"
+#include "utils/resowner.h"
+
+#include "pg/server/settings.h"
+
+/* To be changed with the form of anything in a stash: after an update, backends with the old
+ * library and with the new one run side by side. */
+#define DIRECTORY_NAME "bifang caches, form 1"
+
+static const struct
+{
+	const char *setting;
+	const int *kb;
+	size_t usual_bytes;
+} kinds[BIFANG_STASH_KINDS] = {
+	[BIFANG_STASH_PREDICATES] = {"bifang.predicate_cache", &bifang_predicate_cache_kb, 256},
+	[BIFANG_STASH_PAGES] = {"bifang.shared_page_cache", &bifang_shared_page_cache_kb, 4096},
+};
+
+typedef struct Listing
+{
+	pg_atomic_uint32 handle;
+	pg_atomic_uint32 refused_kb; /* a size that is not tried again */
+} Listing;
+
+/* These few bytes come out of what the server keeps spare for libraries that are loaded late. */
+static Listing *
+directory(void)
+{
+	Listing *all;
+	bool found;
+
+	LWLockAcquire(AddinShmemInitLock, LW_EXCLUSIVE);
+	all = ShmemInitStruct(DIRECTORY_NAME, BIFANG_STASH_KINDS * sizeof *all, &found);
+	for (int i = 0; i < BIFANG_STASH_KINDS && !found; i++)
+	{
+		pg_atomic_init_u32(&all[i].handle, DSM_HANDLE_INVALID);
+		pg_atomic_init_u32(&all[i].refused_kb, 0);
+	}
+	LWLockRelease(AddinShmemInitLock);
+	return all;
+}
+
+/* Of backends that make one at the same time, the first to be done is right. */
+static dsm_segment *
+attach_or_create(BifangStashKind kind, Listing *l)
+{
+	size_t bytes = Max((size_t) *kinds[kind].kb * 1024, BF_STASH_BYTES_MIN);
+	uint32 handle = pg_atomic_read_u32(&l->handle);
+	dsm_segment *segment;
+
+	if (handle != DSM_HANDLE_INVALID)
+		return dsm_attach(handle);
+	if (pg_atomic_read_u32(&l->refused_kb) == (uint32) *kinds[kind].kb)
+		return NULL;
+	segment = dsm_create(bytes, 0);
+	bf_stash_init(dsm_segment_address(segment), bytes, kinds[kind].usual_bytes);
+	dsm_pin_segment(segment);
+	if (pg_atomic_compare_exchange_u32(&l->handle, &handle, dsm_segment_handle(segment)))
+		return segment;
+	dsm_unpin_segment(dsm_segment_handle(segment));
+	dsm_detach(segment);
+	return dsm_attach(handle);
+}
+
+/* A query does not fail for want of a cache. There are no subtransactions in parallel mode, and
+ * none is needed: these errors come without a lock, and leave only the descriptor of a segment. */
+static BfStash *
+try_to_map(BifangStashKind kind, Listing *l)
+{
+	MemoryContext cxt = CurrentMemoryContext;
+	ResourceOwner outer = CurrentResourceOwner;
+	ResourceOwner owner = ResourceOwnerCreate(outer, "bifang cache");
+	dsm_segment *volatile segment = NULL;
+
+	Assert(INTERRUPTS_CAN_BE_PROCESSED());
+	CurrentResourceOwner = owner;
+	PG_TRY();
+	{
+		segment = attach_or_create(kind, l);
+	}
+	PG_CATCH();
+	{
+		ErrorData *e;
+
+		MemoryContextSwitchTo(cxt);
+		CurrentResourceOwner = outer;
+		e = CopyErrorData();
+		if (ERRCODE_TO_CATEGORY(e->sqlerrcode) != ERRCODE_INSUFFICIENT_RESOURCES)
+			PG_RE_THROW();
+		FlushErrorState();
+		pg_atomic_write_u32(&l->refused_kb, (uint32) *kinds[kind].kb);
+		ereport(LOG, (errcode(e->sqlerrcode),
+					  errmsg("going on without %s: %s", kinds[kind].setting, e->message),
+					  errhint("Make the setting smaller.")));
+	}
+	PG_END_TRY();
+	CurrentResourceOwner = outer;
+	if (segment != NULL)
+		dsm_pin_mapping(segment);
+	ResourceOwnerRelease(owner, RESOURCE_RELEASE_BEFORE_LOCKS, false, false);
+	ResourceOwnerDelete(owner);
+	return segment == NULL ? NULL : dsm_segment_address(segment);
+}
+
+BfStash *
+bifang_stash(BifangStashKind kind)
+{
+	static BfStash *mapped[BIFANG_STASH_KINDS];
+	static int tried_kb[BIFANG_STASH_KINDS];
+
+	Assert(kind < BIFANG_STASH_KINDS);
+	if (*kinds[kind].kb == 0 || !IsUnderPostmaster)
+		return NULL;
+	if (mapped[kind] == NULL && tried_kb[kind] != *kinds[kind].kb && INTERRUPTS_CAN_BE_PROCESSED())
+	{
+		mapped[kind] = try_to_map(kind, &directory()[kind]);
+		tried_kb[kind] = *kinds[kind].kb;
+	}
+	return mapped[kind];
+}

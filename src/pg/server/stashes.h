@@ -1,0 +1,26 @@
+/*
+ * pg/server/stashes.h: the caches that all backends share.
+ *
+ * Each is a segment of dynamic shared memory, so the library need not be preloaded. The first
+ * backend that wants one makes it, of the size that its setting says; it lasts until the server
+ * stops or starts over after a crash.
+ */
+#ifndef BIFANG_PG_SERVER_STASHES_H
+#define BIFANG_PG_SERVER_STASHES_H
+
+#include "postgres.h"
+
+#include "base/stash.h"
+
+typedef enum BifangStashKind
+{
+	BIFANG_STASH_PREDICATES,
+	BIFANG_STASH_PAGES,
+	BIFANG_STASH_KINDS
+} BifangStashKind;
+
+/* Mapped until the process ends. NULL: it is switched off, or the system has no memory for it,
+ * which is logged. */
+extern BfStash *bifang_stash(BifangStashKind kind);
+
+#endif
