@@ -101,6 +101,7 @@ struct BifangOut
 	const BfField *field;
 	BfType from; /* of the vectors: JSON for variants */
 	const char *column;
+	BfMembers members;
 	BifangTextPolicy invalid_text;
 	BifangRangePolicy out_of_range;
 	BifangFlatFn flat;
@@ -182,6 +183,8 @@ extern bool bifang_view_needs_input(BifangChoice c);
 extern BfView bifang_checked_text(BifangOut *o, BfView v);
 /* The same of a whole JSON value. */
 extern BfView bifang_checked_json(BifangOut *o, BfView v);
+/* Of a text in the database's encoding, with o->members. false: the input function must do it. */
+extern bool bifang_jsonb_by_hand(BifangOut *o, BfView text, Datum *out);
 /* By the type's input function. */
 extern Datum bifang_input_text(BifangOut *o, char *text);
 
@@ -197,6 +200,9 @@ typedef struct BifangMisfit
 extern bool bifang_out_fits(const BfField *from, Oid typid, BifangMisfit *why);
 /* The same for nested types. */
 extern bool bifang_nested_fits(const BfField *from, Oid typid, BifangMisfit *why);
+/* The same for some members of a struct. */
+extern bool
+bifang_members_fit(const BfField *from, const BfMembers *wanted, Oid typid, BifangMisfit *why);
 /* Makes the conversions of its parts. */
 extern BifangFlatFn bifang_choose_nested(BifangOut *o, const BifangOutWhat *what);
 

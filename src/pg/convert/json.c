@@ -35,16 +35,42 @@
 #include "pg/server/encoding.h"
 
 static void
+put_chars(StringInfo s, const char *text, size_t n)
+{
+	size_t plain = 0;
+	char *copy;
+
+	while (plain < n && (uint8) text[plain] >= ' ' && text[plain] != '"' && text[plain] != '\\')
+		plain++;
+	if (plain == n && n < MaxAllocSize)
+	{
+		appendStringInfoCharMacro(s, '"');
+		appendBinaryStringInfo(s, text, (int) n);
+		appendStringInfoCharMacro(s, '"');
+		return;
+	}
+	copy = pnstrdup(text, n);
+	escape_json(s, copy);
+	pfree(copy);
+}
+
+static void
 put_string(StringInfo s, const char *text)
 {
-	escape_json(s, text);
+	put_chars(s, text, strlen(text));
+}
+
+static void
+put_integer(int64 n, StringInfo s)
+{
+	enlargeStringInfo(s, MAXINT8LEN);
+	s->len += pg_lltoa(n, s->data + s->len);
 }
 
 static void
 put_text(BifangOut *o, BfView v, StringInfo s)
 {
 	BfView t = bifang_checked_text(o, v);
-	char *copy;
 
 	if (o->refused)
 	{
@@ -53,9 +79,7 @@ put_text(BifangOut *o, BfView v, StringInfo s)
 		appendStringInfoString(s, "null");
 		return;
 	}
-	copy = pnstrdup((const char *) t.ptr, t.len);
-	put_string(s, copy);
-	pfree(copy);
+	put_chars(s, (const char *) t.ptr, t.len);
 }
 
 /* A variant's value is JSON already. */
@@ -220,7 +244,7 @@ put_leaf(BifangOut *o, const BfField *f, const BfVector *v, const BfValue *x, St
 				put_date_time(o, DATEOID, x->v.i32, -UNIX_EPOCH_JDATE,
 							  DATE_END_JULIAN - UNIX_EPOCH_JDATE - 1, s);
 			else
-				appendStringInfo(s, "%d", x->v.i32);
+				put_integer(x->v.i32, s);
 			break;
 		case BF_STORE_I64:
 			switch (f->type.kind)
@@ -236,7 +260,7 @@ put_leaf(BifangOut *o, const BfField *f, const BfVector *v, const BfValue *x, St
 				case BF_KIND_TIMESTAMPTZ:
 				case BF_KIND_TIMESTAMP_NS:
 				case BF_KIND_TIMESTAMPTZ_NS: put_timestamp(o, f->type.kind, x->v.i64, s); break;
-				default: appendStringInfo(s, INT64_FORMAT, x->v.i64); break;
+				default: put_integer(x->v.i64, s); break;
 			}
 			break;
 		case BF_STORE_NESTED:

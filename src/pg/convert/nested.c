@@ -71,7 +71,16 @@ no_member(const BfField *from, const char *name, BifangMisfit *why)
 }
 
 static bool
-composite_fits(const BfField *from, Oid typid, BifangMisfit *why)
+is_wanted(const BfMembers *wanted, const FormData_pg_attribute *att)
+{
+	const char *name = NameStr(att->attname);
+
+	return !att->attisdropped &&
+		   bf_members_find(wanted, (BfView){(const uint8 *) name, (uint32) strlen(name)}) != NULL;
+}
+
+static bool
+composite_fits(const BfField *from, const BfMembers *wanted, Oid typid, BifangMisfit *why)
 {
 	TupleDesc desc = lookup_rowtype_tupdesc_noerror(typid, -1, true);
 	bool ok = desc != NULL;
@@ -82,7 +91,7 @@ composite_fits(const BfField *from, Oid typid, BifangMisfit *why)
 		const char *name = NameStr(att->attname);
 		int32 child = child_named(from, name);
 
-		if (att->attisdropped)
+		if (!is_wanted(wanted, att))
 			continue;
 		if (child < 0)
 			ok = no_member(from, name, why);
@@ -97,6 +106,12 @@ composite_fits(const BfField *from, Oid typid, BifangMisfit *why)
 bool
 bifang_nested_fits(const BfField *from, Oid typid, BifangMisfit *why)
 {
+	return bifang_members_fit(from, &(BfMembers){.n = 0}, typid, why);
+}
+
+bool
+bifang_members_fit(const BfField *from, const BfMembers *wanted, Oid typid, BifangMisfit *why)
+{
 	Oid elem = get_element_type(typid);
 	int32 levels;
 	const BfField *inner;
@@ -105,7 +120,7 @@ bifang_nested_fits(const BfField *from, Oid typid, BifangMisfit *why)
 	if (is_json(typid))
 		return true;
 	if (from->type.kind == BF_KIND_STRUCT && get_typtype(typid) == TYPTYPE_COMPOSITE)
-		return composite_fits(from, typid, why);
+		return composite_fits(from, wanted, typid, why);
 	inner = innermost(from, &levels);
 	if (from->type.kind == BF_KIND_LIST && OidIsValid(elem) && levels <= MAXDIM)
 		return bifang_out_fits(inner, getBaseType(elem), why) || misfit_below(why, "[]");
@@ -122,11 +137,14 @@ json_flat(BifangOut *o, const BfVector *vec, int32 first, int32 n, Datum *values
 {
 	for (int32 i = 0; i < n; i++)
 	{
+		BfView text;
+
 		if (isnull[i])
 			continue;
 		resetStringInfo(&o->json);
 		bifang_json_value(o, o->field, vec, first + i, &o->json);
-		if (!o->refused)
+		text = (BfView){(const uint8 *) o->json.data, (uint32) o->json.len};
+		if (!o->refused && !(o->to.typid == JSONBOID && bifang_jsonb_by_hand(o, text, &values[i])))
 			values[i] = bifang_input_text(o, o->json.data);
 		bifang_out_nulled(o, &isnull[i]);
 	}
@@ -311,6 +329,7 @@ part_of(BifangOut *o, const BifangOutWhat *what, const BfField *field, const cha
 
 	part.column = psprintf("%s%s", what->column, name);
 	part.field = field;
+	part.members.n = 0;
 	part.typid = typid;
 	part.typmod = typmod;
 	return bifang_out_new(o->cxt, &part);
@@ -349,6 +368,7 @@ bifang_choose_nested(BifangOut *o, const BifangOutWhat *what)
 		Form_pg_attribute att = TupleDescAttr(o->parts.desc, i);
 		int32 child;
 
+		att->attisdropped = !is_wanted(&o->members, att); /* in this copy: always NULL */
 		if (att->attisdropped)
 			continue;
 		child = child_named(o->field, NameStr(att->attname));

@@ -191,7 +191,9 @@ choose_conversion(BifangOut *o, const BifangOutWhat *what)
 	BifangChoice c;
 	bool fits;
 
-	if (!bifang_out_fits(what->field, o->to.typid, &why))
+	if (o->from.kind == BF_KIND_STRUCT
+			? !bifang_members_fit(o->field, &o->members, o->to.typid, &why)
+			: !bifang_out_fits(o->field, o->to.typid, &why))
 		no_conversion(what, &why);
 	if (bf_type_storage(o->from) == BF_STORE_NESTED)
 	{
@@ -226,6 +228,7 @@ bifang_out_new(MemoryContext cxt, const BifangOutWhat *what)
 	o = palloc0(sizeof *o);
 	o->cxt = cxt;
 	o->field = what->field;
+	o->members = what->members;
 	o->from = vector_type(what->field);
 	o->invalid_text = what->invalid_text;
 	o->out_of_range = what->out_of_range;

@@ -38,6 +38,7 @@
 
 #include "postgres.h"
 
+#include "base/json_pick.h"
 #include "pg/convert/policy.h"
 #include "vec/batch.h"
 
@@ -53,6 +54,7 @@ typedef struct BifangOutWhat
 	const char *file; /* NULL: errors of making it don't name one */
 	BifangTextPolicy invalid_text;
 	BifangRangePolicy out_of_range;
+	BfMembers members; /* borrowed; others may be missing in jsonb, are NULL in a composite value */
 } BifangOutWhat;
 
 /* Can a table's column be read into a foreign table's column declared so? */

@@ -14,6 +14,7 @@
 
 #include "base/ascii.h"
 #include "kernels/kernels.h"
+#include "pg/convert/jsonb_out.h"
 #include "pg/convert/numeric_out.h"
 #include "pg/convert/typemap.h"
 #include "pg/server/encoding.h"
@@ -409,16 +410,36 @@ bifang_input_text(BifangOut *o, char *text)
 	return result;
 }
 
+bool
+bifang_jsonb_by_hand(BifangOut *o, BfView text, Datum *out)
+{
+	static BfJsonNode nodes[BF_JSON_NODES_MAX];
+	size_t room;
+	size_t size;
+
+	if (!bf_json_pick(text, &o->members, nodes) || nodes[0].kind < BF_JSON_ARRAY)
+		return false;
+	room = bifang_jsonb_room(nodes, text);
+	/* Twice: the room that one value has not needed serves the next. */
+	if (o->bump->left < room)
+		bifang_bump_reserve(o, o->bump, 2 * room);
+	size = bifang_jsonb_write(o->bump->at, nodes);
+	Assert(size <= room);
+	*out = PointerGetDatum(bifang_bump_alloc(o, o->bump, size));
+	return true;
+}
+
 /* json, jsonb, numeric, enum types: through the type's own input function. */
 static Datum
 view_input(BifangOut *o, BfView v)
 {
 	BfView t = bifang_checked_json(o, v);
 	MemoryContext old;
+	Datum result = 0;
 	char *text;
 
-	if (o->refused)
-		return (Datum) 0;
+	if (o->refused || (o->to.typid == JSONBOID && bifang_jsonb_by_hand(o, t, &result)))
+		return result;
 	old = MemoryContextSwitchTo(o->bump->cxt);
 	text = pnstrdup((const char *) t.ptr, t.len);
 	MemoryContextSwitchTo(old);

@@ -8,6 +8,7 @@
 #include "utils/ruleutils.h"
 
 #include "pg/scan/kind.h"
+#include "pg/scan/members.h"
 #include "pg/scan/node.h"
 #include "pg/scan/plan.h"
 
@@ -25,6 +26,17 @@ explain_filter(ForeignScanState *node, ExplainState *es)
 						deparse_expression((Node *) make_ands_explicit(plan->fdw_exprs), context,
 										   es->verbose, false),
 						es);
+}
+
+static void
+explain_members(const BifangScan *s, ExplainState *es)
+{
+	List *shown = NIL;
+
+	for (const BifangColumn *c = s->cols.list; c < s->cols.list + s->cols.n; c++)
+		shown = bifang_members_shown(shown, quote_identifier(c->name), &c->members);
+	if (shown != NIL)
+		ExplainPropertyList("Members", shown, es);
 }
 
 /* "Parquet Files: 20 (rows 123)": a number and a second one that only text output puts beside it.
@@ -219,6 +231,7 @@ bifangExplainForeignScan(ForeignScanState *node, ExplainState *es)
 	n->scan->explain = true; /* what has not run by now will not */
 	w = bifang_scan_work(n->scan, node->ss.ps.state->es_snapshot);
 	explain_filter(node, es);
+	explain_members(n->scan, es);
 	if (es->verbose && why_not != NULL)
 		ExplainPropertyText("Not Aggregated on Vectors", strVal(why_not), es);
 	explain_work(w, es);

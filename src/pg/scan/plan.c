@@ -32,6 +32,7 @@
 #include "pg/push/pushdown.h"
 #include "pg/scan/cost.h"
 #include "pg/scan/kind.h"
+#include "pg/scan/members.h"
 #include "pg/scan/scan.h"
 #include "pg/scan/statistics.h"
 #include "pg/scan/top.h"
@@ -418,6 +419,7 @@ bifangGetForeignPlan(PlannerInfo *root, RelOptInfo *rel, Oid foreigntableid, For
 	attrs =
 		bifang_attrs_of((Node *) list_make2(rel->reltarget->exprs, clauses), rel, foreigntableid);
 	return make_foreignscan(tlist, clauses, rel->relid, pushed,
-							list_make3(attrs, bifang_top_plan(root, rel), why_not), NIL, NIL,
-							outer_plan);
+							list_make4(attrs, bifang_top_plan(root, rel), why_not,
+									   bifang_members_plan(root, rel, attrs, clauses)),
+							NIL, NIL, outer_plan);
 }

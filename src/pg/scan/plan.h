@@ -16,6 +16,7 @@ typedef enum BifangPlanPrivate
 	BIFANG_PLAN_ATTRS,	 /* IntList: attribute numbers that the query needs, ascending */
 	BIFANG_PLAN_TOP,	 /* List of top.h */
 	BIFANG_PLAN_WHY_NOT, /* String: why the executor aggregates its rows; NULL: none do */
+	BIFANG_PLAN_PATHS,	 /* List of members.h */
 	BIFANG_PLAN_MEMBERS
 } BifangPlanPrivate;
 

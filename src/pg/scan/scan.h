@@ -55,7 +55,8 @@ typedef struct BifangColumn
 	int32 vector;	/* number of the batch's vector; -1 for META */
 	BifangOut *out; /* NULL for META, and before the first unit */
 	BfType out_type;
-	Datum *values; /* of the current slice */
+	BfMembers members; /* that are wanted of its values */
+	Datum *values;	   /* of the current slice */
 	bool *isnull;
 	bool has_nulls; /* in the current slice; isnull is filled in any case */
 	Datum text;		/* META: tier or file of the unit ... */
@@ -98,8 +99,9 @@ typedef struct BifangScanColumns
 	const char **names; /* by vector */
 	int32 *occurrences; /* likewise */
 	bool want_entry;
-	bool want_lineage; /* row_id or last_updated_sequence_number */
-	bool bound;		   /* columns have been matched with the schema */
+	bool want_lineage;		/* row_id or last_updated_sequence_number */
+	bool bound;				/* columns have been matched with the schema */
+	const BfSchema *schema; /* the table's, without members of structs that nobody wants */
 } BifangScanColumns;
 
 /* Where only the best rows are wanted. */
@@ -213,6 +215,8 @@ extern void bifang_scan_restart(BifangScan *s);
 /* Nothing more is read until a restart: threads are joined, and the counters are complete. */
 extern void bifang_scan_stop(BifangScan *s);
 extern void bifang_counters_add(BifangCounters *to, const BifangCounters *from);
+/* Values need have only these members (members.h). Before anything is read. */
+extern void bifang_scan_want_members(BifangScan *s, List *paths);
 /* Slices say which rows they are of (ctid.h). Before anything is read. */
 extern void bifang_scan_want_ctids(BifangScan *s);
 /* Only every n-th unit is read. For one that reads alone, before anything is read. */

@@ -7,6 +7,7 @@
 
 #include "pg/convert/typemap.h"
 #include "pg/scan/kind.h"
+#include "pg/scan/members.h"
 #include "pg/scan/unit.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
@@ -100,6 +101,41 @@ vector_for(BifangScan *s, const BifangColumn *c)
 }
 
 void
+bifang_scan_want_members(BifangScan *s, List *paths)
+{
+	Assert(!s->cols.bound && list_length(paths) == s->cols.n);
+	for (int32 i = 0; i < s->cols.n; i++)
+		s->cols.list[i].members = bifang_members_of(list_nth(paths, i));
+}
+
+const BfSchema *
+bifang_scan_narrow_schema(const BifangScan *s, const BfSchema *all)
+{
+	const BifangColumn *end = s->cols.list + s->cols.n;
+	BfSchema *narrow = NULL;
+
+	for (const BifangColumn *c = s->cols.list; c < end; c++)
+	{
+		int readers = 0;
+
+		for (const BifangColumn *other = s->cols.list; c->members.n > 0 && other < end; other++)
+			readers += other->vector == c->vector;
+		if (readers != 1)
+			continue;
+		if (narrow == NULL)
+		{
+			Size bytes = (Size) all->n_fields * sizeof *all->fields;
+
+			narrow = memcpy(palloc(sizeof *all), all, sizeof *all);
+			narrow->fields = memcpy(palloc(bytes), all->fields, bytes);
+		}
+		bifang_members_narrow(&narrow->fields[c->kind == BIFANG_FROM_FIELD ? c->number : c->vector],
+							  &c->members);
+	}
+	return narrow != NULL ? narrow : all;
+}
+
+void
 bifang_scan_bind_columns(BifangScan *s)
 {
 	s->cols.numbers = palloc0((Size) (s->cols.n + 1) * sizeof *s->cols.numbers);
@@ -118,6 +154,8 @@ bifang_scan_bind_columns(BifangScan *s)
 		}
 		c->vector = vector_for(s, c);
 	}
+	if (s->work->kind->column != NULL)
+		s->cols.schema = bifang_scan_narrow_schema(s, s->work->schema);
 	s->cols.bound = true;
 }
 
@@ -136,6 +174,7 @@ set_conversion(BifangScan *s, BifangColumn *c, const BfField *field)
 							  .typid = c->typid,
 							  .typmod = c->typmod,
 							  .column = c->name,
+							  .members = c->members,
 							  .file = plain ? s->open.reader->name(s->open.reader) : NULL,
 							  .invalid_text = s->options.invalid_text,
 							  .out_of_range = s->options.out_of_range};

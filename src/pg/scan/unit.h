@@ -43,4 +43,8 @@ extern int32 bifang_scan_fixed_column(const BfSchema *schema, const char *what, 
 /* A BifangPushColumnOf over the scan. */
 extern bool bifang_scan_push_column(void *arg, AttrNumber attnum, BifangPushColumn *out);
 
+/* The table's schema, or a unit's with a field for each vector, without members of structs that
+ * nobody wants. */
+extern const BfSchema *bifang_scan_narrow_schema(const BifangScan *s, const BfSchema *all);
+
 #endif

@@ -193,6 +193,7 @@ bifang_files_open_unit(BifangScan *s, BfArena *a, BfScanUnit *u)
 	bf_parquet_verify_checksums(file, s->options.verify_checksums);
 	bifang_files_remember(u->path, u->bytes, bf_parquet_n_rows(file));
 	bifang_learned_file(s->relid, file);
+	*schema = *bifang_scan_narrow_schema(s, schema);
 	note_schema(s, schema);
 	ask(s, a, schema, projection, &filter);
 	bifang_scan_open_row_groups(s, a, u, file, projection, NULL, &filter);

@@ -20,7 +20,7 @@
 static BfProjection *
 unit_projection(BifangScan *s, BfArena *a, const BfScanUnit *u)
 {
-	const BfSchema *table = s->work->schema;
+	const BfSchema *table = s->cols.schema;
 	BfProjection *p = palloc0(sizeof *p);
 	BfError err;
 	int32 *fields;
@@ -236,5 +236,5 @@ bifang_lake_open_unit(BifangScan *s, BfArena *a, BfScanUnit *u)
 		open_file(s, a, u);
 	else
 		open_ledger(s, a, u);
-	s->open.schema = s->work->schema;
+	s->open.schema = s->cols.schema;
 }
