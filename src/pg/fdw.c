@@ -15,6 +15,7 @@
 #include "pg/scan/node.h"
 #include "pg/scan/parallel.h"
 #include "pg/scan/plan.h"
+#include "pg/scan/rows.h"
 #include "pg/server/pins.h"
 #include "pg/server/version.h"
 #include "pg/write/modify.h"
@@ -56,6 +57,7 @@ begin_scan(ForeignScanState *node, int eflags)
 	n->sieve = bifang_sieve_new(node, n->scan);
 	bifang_joins_note_scan();
 	node->fdw_state = n;
+	bifang_node_take_over(node);
 	/* Columns that nobody needs stay NULL in the slot for the whole scan. */
 	memset(slot->tts_isnull, true, (size_t) slot->tts_tupleDescriptor->natts);
 	memset(slot->tts_values, 0, (size_t) slot->tts_tupleDescriptor->natts * sizeof(Datum));
@@ -64,45 +66,6 @@ begin_scan(ForeignScanState *node, int eflags)
 	if (node->ss.ps.state->es_plannedstmt->parallelModeNeeded && !IsParallelWorker() &&
 		!n->scan->explain)
 		bifang_modify_flush(0);
-}
-
-/* A new slice. Its columns without NULLs are marked so in the slot once, not for every row. */
-static pg_noinline bool
-fill_scan(ForeignScanState *node, BifangScanNode *n)
-{
-	BifangScan *s = n->scan;
-
-	if (!bifang_node_fill(node))
-		return false;
-	for (int32 i = 0; i < s->cols.n; i++)
-		if (!s->cols.list[i].has_nulls)
-			node->ss.ss_ScanTupleSlot->tts_isnull[s->cols.list[i].attnum - 1] = false;
-	return true;
-}
-
-static TupleTableSlot *
-iterate_scan(ForeignScanState *node)
-{
-	BifangScanNode *n = node->fdw_state;
-	BifangScan *s = n->scan;
-	TupleTableSlot *slot = node->ss.ss_ScanTupleSlot;
-	const BifangColumn *c = s->cols.list;
-	const BifangColumn *end = c + s->cols.n;
-	int32 row;
-
-	ExecClearTuple(slot);
-	if (unlikely(s->slice.row >= s->slice.n) && !fill_scan(node, n))
-		return slot;
-	row = s->slice.row++;
-	if (unlikely(s->slice.ctids != NULL))
-		slot->tts_tid = s->slice.ctids[row];
-	for (; c < end; c++)
-	{
-		slot->tts_values[c->attnum - 1] = c->values[row];
-		if (c->has_nulls)
-			slot->tts_isnull[c->attnum - 1] = c->isnull[row];
-	}
-	return ExecStoreVirtualTuple(slot);
 }
 
 static void
@@ -156,7 +119,7 @@ bifang_fdw_handler(PG_FUNCTION_ARGS)
 	r->GetForeignPaths = bifangGetForeignPaths;
 	r->GetForeignPlan = bifangGetForeignPlan;
 	r->BeginForeignScan = begin_scan;
-	r->IterateForeignScan = iterate_scan;
+	r->IterateForeignScan = bifangIterateForeignScan;
 	r->ReScanForeignScan = rescan;
 	r->EndForeignScan = end_scan;
 	r->ExplainForeignScan = bifangExplainForeignScan;

@@ -1,0 +1,109 @@
+/*
+ * pg/scan/rows.c: see rows.h.
+ */
+#include "pg/scan/rows.h"
+
+#include "executor/executor.h"
+#include "miscadmin.h"
+
+#include "pg/scan/node.h"
+
+/* A new slice. Its columns without NULLs are marked so in the slot once, not for every row. */
+static pg_noinline bool
+fill_scan(ForeignScanState *node, BifangScanNode *n)
+{
+	BifangScan *s = n->scan;
+	MemoryContext scratch = node->ss.ps.ps_ExprContext->ecxt_per_tuple_memory;
+	MemoryContext old = MemoryContextSwitchTo(scratch);
+	bool found;
+
+	Assert(TTS_IS_HEAPTUPLE(node->ss.ss_ScanTupleSlot));
+	ExecClearTuple(node->ss.ss_ScanTupleSlot);
+	MemoryContextReset(scratch);
+	found = bifang_node_fill(node);
+	MemoryContextSwitchTo(old);
+	if (!found)
+		return false;
+	for (int32 i = 0; i < s->cols.n; i++)
+		if (!s->cols.list[i].has_nulls)
+			node->ss.ss_ScanTupleSlot->tts_isnull[s->cols.list[i].attnum - 1] = false;
+	return true;
+}
+
+/* The next row's Datums into the scan's slot; false: there is none, and the slot is empty. */
+static pg_attribute_always_inline bool
+store_row(ForeignScanState *node)
+{
+	BifangScanNode *n = node->fdw_state;
+	BifangScan *s = n->scan;
+	TupleTableSlot *slot = node->ss.ss_ScanTupleSlot;
+	const BifangColumn *c = s->cols.list;
+	const BifangColumn *end = c + s->cols.n;
+	int32 row;
+
+	/* Somebody above may have made a tuple of the last row; else there is nothing to clear. */
+	if (unlikely(((HeapTupleTableSlot *) slot)->tuple != NULL))
+		ExecClearTuple(slot);
+	if (unlikely(s->slice.row >= s->slice.n) && !fill_scan(node, n))
+		return false;
+	row = s->slice.row++;
+	if (unlikely(s->slice.ctids != NULL))
+		slot->tts_tid = s->slice.ctids[row];
+	for (; c < end; c++)
+	{
+		slot->tts_values[c->attnum - 1] = c->values[row];
+		if (c->has_nulls)
+			slot->tts_isnull[c->attnum - 1] = c->isnull[row];
+	}
+	slot->tts_flags &= ~TTS_FLAG_EMPTY;
+	slot->tts_nvalid = (AttrNumber) slot->tts_tupleDescriptor->natts;
+	return true;
+}
+
+TupleTableSlot *
+bifangIterateForeignScan(ForeignScanState *node)
+{
+	(void) store_row(node);
+	return node->ss.ss_ScanTupleSlot;
+}
+
+static TupleTableSlot *
+next_as_it_is(PlanState *ps)
+{
+	ForeignScanState *node = (ForeignScanState *) ps;
+
+	CHECK_FOR_INTERRUPTS();
+	(void) store_row(node);
+	return node->ss.ss_ScanTupleSlot;
+}
+
+static TupleTableSlot *
+next_with_expressions(PlanState *ps)
+{
+	ForeignScanState *node = (ForeignScanState *) ps;
+	ExprContext *econtext = ps->ps_ExprContext;
+	TupleTableSlot *slot = node->ss.ss_ScanTupleSlot;
+
+	for (;;)
+	{
+		CHECK_FOR_INTERRUPTS();
+		ResetExprContext(econtext);
+		if (!store_row(node))
+			return ps->ps_ProjInfo != NULL ? ExecClearTuple(ps->ps_ResultTupleSlot) : slot;
+		econtext->ecxt_scantuple = slot;
+		if (ExecQual(ps->qual, econtext))
+			return ps->ps_ProjInfo != NULL ? ExecProject(ps->ps_ProjInfo) : slot;
+		InstrCountFiltered1(ps, 1);
+	}
+}
+
+void
+bifang_node_take_over(ForeignScanState *node)
+{
+	PlanState *ps = &node->ss.ps;
+
+	/* Rows that are looked at again, and system columns, are the server's business. */
+	if (ps->state->es_epq_active == NULL && !((ForeignScan *) ps->plan)->fsSystemCol)
+		ps->ExecProcNode =
+			ps->qual == NULL && ps->ps_ProjInfo == NULL ? next_as_it_is : next_with_expressions;
+}
