@@ -27,6 +27,7 @@ struct BfAvroDecoder
 	const BfHost *host;
 	BfArena *arena; /* borrowed */
 	int32_t n_steps;
+	bool stops_early; /* rows have more fields than there are steps */
 	int32_t n_columns;
 	Step *steps;
 	BfType *types; /* of the columns */
@@ -78,6 +79,14 @@ bf_avro_decoder_new(BfArena *a, const BfSchema *writer, const int32_t *columns, 
 	}
 	*out = d;
 	return BF_OK;
+}
+
+void
+bf_avro_decoder_stop_early(BfAvroDecoder *d)
+{
+	for (; d->n_steps > 0 && d->steps[d->n_steps - 1].column < 0; d->n_steps--)
+		d->stops_early = true;
+	BF_ASSERT(d->n_steps >= d->n_columns);
 }
 
 /* The first NULL of a batch gives the vector its bits. */
@@ -458,6 +467,11 @@ decode_run(const BfAvroDecoder *d, const BfView *values, int32_t n, BfBatch *bat
 		if (good < run.n)
 			status = bf_error_column(err, s->name);
 		run.n = good;
+	}
+	if (d->stops_early)
+	{
+		batch->n_rows += run.n;
+		return status;
 	}
 	for (int32_t i = 0; i < run.n; i++, batch->n_rows++)
 	{

@@ -56,6 +56,8 @@ typedef struct BfAvroDecoder BfAvroDecoder;
 extern BfStatus
 bf_avro_decoder_new(BfArena *a, const BfSchema *writer, const int32_t *columns, int32_t n_columns,
 					BfAvroDecoder **out, BfError *err) BF_MUST_CHECK;
+/* For rows that a checksum has vouched for: what follows the last listed field is not looked at. */
+extern void bf_avro_decoder_stop_early(BfAvroDecoder *d);
 /* Decodes value i into row batch->n_rows + i of the batch's vectors (from bf_batch_new or
  * bf_vector_init, of the writer's types, in the order of `columns`); VIEW columns point into the
  * values' bytes. Every value must be consumed exactly. A batch with n_rows = 0 starts afresh: a

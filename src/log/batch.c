@@ -393,6 +393,59 @@ bf_records_columns(BfRecordIter *it, BfRecordColumns *c, int32_t n_max, int32_t 
 	return it->n_left == 0 ? at_end(it, err) : BF_OK;
 }
 
+/* A varint as it stands, so twice what is not negative; one of more than two bytes comes out odd.
+ */
+static inline size_t
+doubled(const uint8_t **p)
+{
+	size_t low = *(*p)++;
+	size_t high;
+
+	if (low < 0x80)
+		return low;
+	high = *(*p)++;
+	return (low - 0x80) | high << 7 | high >> 7;
+}
+
+int32_t
+bf_records_plain(BfRecordIter *it, int64_t first, int32_t n_max, BfView *values)
+{
+	const uint8_t *record = it->cursor.pos;
+	const uint8_t *end = it->cursor.end;
+	int64_t delta = first - it->header.base_offset;
+	int32_t n = 0;
+
+	n_max = n_max < it->n_left ? n_max : it->n_left;
+	if (delta < it->delta_min || n_max - 1 > it->header.last_offset - first ||
+		it->header.log_append_time)
+		return 0;
+	for (; n < n_max && end - record >= 16; n++)
+	{
+		const uint8_t *p = record;
+		size_t length = doubled(&p);
+		const uint8_t *next;
+		size_t value_length;
+
+		if (length / 2 > (size_t) (end - p) || p[1] != 0)
+			break;
+		next = p + length / 2;
+		p += 2;
+		if (doubled(&p) != 2 * (size_t) (delta + n) || *p++ != 1)
+			break;
+		value_length = doubled(&p);
+		if ((length | value_length) % 2 != 0 || (int64_t) (value_length / 2) + 1 != next - p ||
+			next[-1] != 0)
+			break;
+		values[n] = (BfView){p, (uint32_t) (value_length / 2)};
+		record = next;
+	}
+	BF_ASSERT(record <= end);
+	it->cursor.pos = record;
+	it->n_left -= n;
+	it->delta_min = n > 0 ? delta + n : it->delta_min;
+	return n;
+}
+
 BfStatus
 bf_record_header(BfView *rest, BfView *key, BfView *value, bool *value_null, BfError *err)
 {

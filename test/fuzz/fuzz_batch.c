@@ -54,6 +54,32 @@ rebuild(Target *t, const BfBatchHeader *h, const BfView *values, int32_t n, BfCo
 	FUZZ_CHECK(bf_records_next(&it, &r, &more, &err) == BF_OK && !more);
 }
 
+/* What is taken for plain records is what they are one by one. */
+static void
+plain_runs(BfRecordIter single, int32_t step)
+{
+	BfView values[64];
+	BfRecord r;
+	BfError err;
+	bool more;
+
+	do
+	{
+		BfRecordIter plain = single;
+		int64_t first = single.header.base_offset + single.delta_min;
+		int32_t n = bf_records_plain(&plain, first, step, values);
+
+		for (int32_t i = 0; i < n; i++)
+		{
+			FUZZ_CHECK(bf_records_next(&single, &r, &more, &err) == BF_OK && more);
+			FUZZ_CHECK(r.offset == first + i && r.timestamp == single.header.base_timestamp);
+			FUZZ_CHECK(r.value.ptr == values[i].ptr && r.value.len == values[i].len);
+		}
+		FUZZ_CHECK(plain.cursor.pos == single.cursor.pos && plain.n_left == single.n_left &&
+				   plain.delta_min == single.delta_min);
+	} while (bf_records_next(&single, &r, &more, &err) == BF_OK && more);
+}
+
 /* Many records a call against one by one: the same records, the same error. */
 static void
 both_ways(Target *t, const BfBatchHeader *h, const uint8_t *batch, int32_t step)
@@ -68,6 +94,7 @@ both_ways(Target *t, const BfBatchHeader *h, const uint8_t *batch, int32_t step)
 
 	if (bf_records_begin(t->ctx, h, batch, 0, t->scratch, &many, &err) != BF_OK)
 		return;
+	plain_runs(many, step);
 	single = many;
 	while (more)
 	{

@@ -206,6 +206,35 @@ row_error(const LedgerReader *r, int64_t entry, BfError *err)
 	return err->code;
 }
 
+/* A run of plain records of the current range, as rows from `at` on; how many. */
+static int32_t
+take_plain(LedgerReader *r, int32_t at)
+{
+	const int64_t first = r->want.expected;
+	const int64_t time = r->log_batch.records.header.base_timestamp;
+	int64_t wanted;
+	int32_t n;
+
+	if (first < 0)
+		return 0;
+	wanted = r->want.ranges->ranges[r->want.range].last - first + 1;
+	n = bf_records_plain(&r->log_batch.records, first,
+						 wanted < BF_BATCH_ROWS - at ? (int32_t) wanted : BF_BATCH_ROWS - at,
+						 r->rows.values + at);
+	BF_ASSERT(n <= wanted);
+	for (int32_t i = 0; i < n; i++)
+	{
+		r->rows.entries[at + i] = first + i;
+		r->rows.timestamps[at + i] = time;
+	}
+	if (n > 0)
+	{
+		r->want.expected += n - 1;
+		advance(r);
+	}
+	return n;
+}
+
 /* Takes records of the current log batch until it ends or the batch being filled is full. */
 static BfStatus
 take_rows(LedgerReader *r, BfError *err)
@@ -219,6 +248,9 @@ take_rows(LedgerReader *r, BfError *err)
 	{
 		BfRecord record;
 
+		n += take_plain(r, n);
+		if (n == BF_BATCH_ROWS)
+			break;
 		BF_TRY(bf_records_next(&r->log_batch.records, &record, &r->log_batch.active, err));
 		if (!r->log_batch.active || r->want.expected < 0 || record.offset < r->want.expected)
 			continue;
@@ -384,7 +416,9 @@ map_columns(BfArena *a, LedgerReader *r, const BfSchema *ledger, const BfProject
 	r->rows.counting = n == 0 && !projection->want_entry;
 	BF_ASSERT(!r->rows.counting || n_decoded == 0);
 	BF_TRY(bf_batch_new(a, decoded, n_decoded, &r->rows.decoded, err));
-	return bf_avro_decoder_new(a, ledger, fields, n_decoded, &r->rows.decoder, err);
+	BF_TRY(bf_avro_decoder_new(a, ledger, fields, n_decoded, &r->rows.decoder, err));
+	bf_avro_decoder_stop_early(r->rows.decoder);
+	return BF_OK;
 }
 
 static BfStatus

@@ -1,0 +1,55 @@
+-- Medians of the backend's CPU time, the tables in turns, after a run whose answers are compared.
+SET client_min_messages = warning;
+CREATE EXTENSION bifang_fdw;
+CREATE SERVER lake FOREIGN DATA WRAPPER bifang_fdw;
+-- About 100 bytes a row.
+CREATE UNLOGGED TABLE events_heap AS SELECT g::bigint AS id, now() + g * interval '1 ms' AS at, (random() * 1e5)::int AS person,
+	'kind ' || g % 7 AS kind, (random() * 1000)::numeric(12,2) AS amount, md5((g / 4)::text) AS session,
+	'/shop/catalog/articles/' || (random() * 1e4)::int || '/details' AS page FROM generate_series(1, :rows) g;
+CREATE TYPE item AS (person int, kind text, amount numeric(12,2), session text);
+CREATE UNLOGGED TABLE documents_heap AS SELECT to_jsonb(i) AS doc, i AS item
+	FROM (SELECT (person, kind, amount, session)::item FROM events_heap LIMIT :rows / 5) x (i);
+VACUUM (FREEZE, ANALYZE) events_heap, documents_heap;
+
+CREATE TABLE tiers AS SELECT * FROM unnest('{heap,live,live_lz4,offload,offload_lz4,parquet}'::text[]) tier;
+SELECT format('CREATE FOREIGN TABLE %s (%s) SERVER lake', t, columns),
+	format('SET bifang.log_compression = %s', CASE WHEN tier ~ 'lz4' THEN 'lz4' ELSE 'zstd' END),
+	format('INSERT INTO %s TABLE %s_heap', t, name),
+	CASE WHEN tier !~ 'live' THEN format('DO $$BEGIN PERFORM bifang.roll(%1$L), bifang.commit(%1$L), bifang.offload(%1$L); END$$', t) END,
+	CASE WHEN tier = 'parquet' THEN format('DO $$BEGIN PERFORM bifang.optimize(%L); END$$', t) END
+FROM (VALUES ('events', 'id bigint, at timestamptz, person int, kind text, amount numeric(12,2), session text, page text'),
+	('documents', 'doc jsonb, item item')) v (name, columns), tiers, concat(name, '_', tier) t WHERE tier <> 'heap' \gexec
+
+CREATE TABLE queries (n serial, what text, query text);
+INSERT INTO queries (what, query) VALUES
+	('pushed sum', 'SELECT sum(id) FROM events_%s'),
+	('pushed filter', 'SELECT count(*) FROM events_%s WHERE amount < 10'),
+	('rows: sum', 'SELECT sum(id) FROM (SELECT id FROM events_%s OFFSET 0) x'),
+	('rows: volatile filter', 'SELECT sum(amount) FROM events_%s WHERE random() <= person + 1'),
+	('binary COPY', $$COPY (TABLE events_%s) TO '/dev/null' (FORMAT binary)$$),
+	('jsonb member', $$SELECT count(*) FROM documents_%s WHERE doc->>'kind' = 'kind 3'$$),
+	('struct member', $$SELECT count(*) FROM documents_%s WHERE (item).kind = 'kind 3'$$);
+
+CREATE FUNCTION cpu_ms() RETURNS numeric LANGUAGE sql AS $$
+	SELECT pg_sleep(0.001); -- the kernel counts when a process stops running
+	SELECT split_part(pg_read_file('/proc/self/schedstat'), ' ', 1)::numeric / 1e6 $$;
+CREATE FUNCTION runs(query text, turns int) RETURNS TABLE (tier text, ms numeric) LANGUAGE plpgsql AS $$
+DECLARE
+	same boolean;
+BEGIN
+	FOR tier IN SELECT * FROM tiers WHERE query ~ '^SELECT' LOOP
+		EXECUTE format('SELECT (%s) = (%s)', format(query, tier), format(query, 'heap')) INTO same;
+		ASSERT same, 'DIFFERENT from the heap: ' || format(query, tier);
+	END LOOP;
+	FOR tier IN SELECT t.tier FROM generate_series(1, turns) turn, tiers t ORDER BY turn LOOP
+		ms := cpu_ms();
+		EXECUTE format(query, tier);
+		ms := cpu_ms() - ms;
+		RETURN NEXT;
+	END LOOP;
+END $$;
+
+\echo Milliseconds, and times the heap, for :rows events or a fifth as many documents
+SELECT what, tier, format('%s (%s)', round(ms), round(ms / min(ms) FILTER (WHERE tier = 'heap') OVER (PARTITION BY n), 2))
+FROM (SELECT n, what, tier, percentile_disc(0.5) WITHIN GROUP (ORDER BY ms) AS ms FROM queries, runs(query, :turns) GROUP BY 1, 2, 3) x
+ORDER BY n, tier \crosstabview
