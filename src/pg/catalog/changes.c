@@ -380,6 +380,6 @@ bifang_changes_delete(int64 table_id, int64 low, int64 high, bool known_to_all,
 	}
 	bifang_rows_end(&rows);
 	UnregisterSnapshot(snap);
-	table_close(rel, RowExclusiveLock);
+	table_close(rel, NoLock);
 	CommandCounterIncrement();
 }

@@ -162,7 +162,7 @@ delete_rows(int64 change_id, Snapshot snap)
 	while ((tuple = bifang_rows_next(&rows)) != NULL)
 		CatalogTupleDelete(rel, &tuple->t_self);
 	bifang_rows_end(&rows);
-	table_close(rel, RowExclusiveLock);
+	table_close(rel, NoLock);
 }
 
 void

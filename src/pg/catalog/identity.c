@@ -150,5 +150,5 @@ bifang_catalog_set_adopted(void)
 					   heap_modify_tuple(old, RelationGetDescr(rel), values, nulls, replace));
 	bifang_rows_end(&rows);
 	UnregisterSnapshot(snap);
-	table_close(rel, RowExclusiveLock);
+	table_close(rel, NoLock);
 }

@@ -64,7 +64,7 @@ bifang_catalog_insert_job(const BifangJob *job)
 	values[BIFANG_SLOT(JOB_TABLE_ID)] = Int64GetDatum(job->table_id);
 	values[BIFANG_SLOT(JOB_CATALOG)] = CStringGetTextDatum(job->catalog);
 	bifang_rows_insert(rel, values, nulls);
-	table_close(rel, RowExclusiveLock);
+	table_close(rel, NoLock);
 }
 
 void
@@ -87,5 +87,5 @@ bifang_catalog_forget_jobs(int64 before)
 	}
 	bifang_rows_end(&rows);
 	UnregisterSnapshot(snap);
-	table_close(rel, RowExclusiveLock);
+	table_close(rel, NoLock);
 }

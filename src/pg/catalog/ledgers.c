@@ -324,31 +324,35 @@ bifang_catalog_ledger_versions(int64 ledger_id)
 BifangLedger *
 bifang_catalog_ledger_at_rest(int64 ledger_id)
 {
-	static BifangRowHint hint;
-	Relation rel = bifang_rows_open("ledger", AccessShareLock);
-	BifangLedger *l;
+	Relation rel = bifang_rows_open("ledger", RowShareLock);
+	BifangLedger *l = NULL;
 	SnapshotData dirty;
+	ScanKeyData key;
+	BifangRows rows;
 	HeapTuple tuple;
 
 	InitDirtySnapshot(dirty);
-	tuple = bifang_rows_at(rel, hint, &dirty);
-	l = tuple != NULL ? ledger_from_tuple(rel, tuple) : NULL;
-	if (l == NULL || l->id != ledger_id)
+	bifang_rows_key_int8(&key, LEDGER_ID, ledger_id);
+	rows = bifang_rows_begin(rel, "ledger_pkey", &dirty, 1, &key);
+	tuple = bifang_rows_next(&rows);
+	if (tuple != NULL && !TransactionIdIsValid(dirty.xmin) && !TransactionIdIsValid(dirty.xmax))
 	{
-		ScanKeyData key;
-		BifangRows rows;
-
-		bifang_rows_key_int8(&key, LEDGER_ID, ledger_id);
-		rows = bifang_rows_begin(rel, "ledger_pkey", &dirty, 1, &key);
-		tuple = bifang_rows_next(&rows);
-		l = tuple != NULL ? ledger_from_tuple(rel, tuple) : NULL;
-		if (l != NULL)
-			hint = bifang_rows_hint(&rows);
-		bifang_rows_end(&rows);
+		l = ledger_from_tuple(rel, tuple);
+		l->stamp = bifang_rows_stamp(&rows);
 	}
-	table_close(rel, AccessShareLock);
-	return l == NULL || TransactionIdIsValid(dirty.xmin) || TransactionIdIsValid(dirty.xmax) ? NULL
-																							 : l;
+	bifang_rows_end(&rows);
+	table_close(rel, NoLock);
+	return l;
+}
+
+void
+bifang_catalog_sign_ledger(BifangLedger *l)
+{
+	Relation rel = bifang_rows_open("ledger", RowShareLock);
+
+	bifang_stamp_sign(rel, &l->stamp);
+	l->is_signed = true;
+	table_close(rel, NoLock);
 }
 
 List *
@@ -457,7 +461,7 @@ bifang_catalog_insert_ledger(const BifangLedger *l, const char *schema_json, Com
 	if (schema_json != NULL) /* bytea, since it is UTF-8 in any database; both are laid out alike */
 		values[BIFANG_SLOT(LEDGER_AVRO_SCHEMA)] = CStringGetTextDatum(schema_json);
 	bifang_rows_insert_at(rel, values, nulls, cid);
-	table_close(rel, RowExclusiveLock);
+	table_close(rel, NoLock);
 }
 
 /* The row that the transaction sees, locked, provided that it is the newest. Whoever changes
@@ -523,7 +527,7 @@ bifang_catalog_update_ledger(const BifangLedger *l)
 	}
 	CatalogTupleUpdate(rel, &old->t_self,
 					   heap_modify_tuple(old, RelationGetDescr(rel), values, nulls, replace));
-	table_close(rel, RowExclusiveLock);
+	table_close(rel, NoLock);
 }
 
 /* Replaces one column; an open ledger is closed along with it. */
@@ -547,7 +551,7 @@ set_and_close(int64 ledger_id, int column, const char *value)
 	}
 	CatalogTupleUpdate(rel, &old->t_self,
 					   heap_modify_tuple(old, RelationGetDescr(rel), values, nulls, replace));
-	table_close(rel, RowExclusiveLock);
+	table_close(rel, NoLock);
 }
 
 void
@@ -577,7 +581,7 @@ bifang_catalog_release_ledger(int64 ledger_id)
 	nulls[BIFANG_SLOT(LEDGER_OFFLOAD_PATH)] = nulls[BIFANG_SLOT(LEDGER_LOST)] = true;
 	nulls[BIFANG_SLOT(LEDGER_AVRO_SCHEMA)] = true;
 	CatalogTupleUpdate(rel, &old->t_self, heap_form_tuple(RelationGetDescr(rel), values, nulls));
-	table_close(rel, RowExclusiveLock);
+	table_close(rel, NoLock);
 }
 
 void
@@ -602,7 +606,7 @@ bifang_catalog_delete_ledger(int64 ledger_id)
 	HeapTuple old = lock_ledger_row(rel, ledger_id);
 
 	CatalogTupleDelete(rel, &old->t_self);
-	table_close(rel, RowExclusiveLock);
+	table_close(rel, NoLock);
 }
 
 /* Ends ---------------------------------------------------------------------------------------- */
@@ -664,7 +668,7 @@ bifang_catalog_insert_append(const BifangLedger *l, BfLedgerEnd end, CommandId c
 	values[BIFANG_SLOT(APPEND_WRITTEN)] = TimestampTzGetDatum(GetCurrentTimestamp());
 	bifang_rows_insert_at(rel, values, nulls, cid);
 	bifang_conflicts_write(rel, l->table_id);
-	table_close(rel, RowExclusiveLock);
+	table_close(rel, NoLock);
 }
 
 int64
@@ -743,6 +747,6 @@ bifang_catalog_prune_appends(int64 ledger_id, int64 keep_end, Snapshot snap)
 			deleted++;
 		}
 	bifang_rows_end(&rows);
-	table_close(rel, RowExclusiveLock);
+	table_close(rel, NoLock);
 	return deleted;
 }

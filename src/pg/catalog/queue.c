@@ -38,7 +38,7 @@ bifang_catalog_insert_garbage(const char *path, bool is_dir, const char *reason)
 	values[BIFANG_SLOT(GARBAGE_REASON)] = CStringGetTextDatum(reason);
 	values[BIFANG_SLOT(GARBAGE_QUEUED)] = TimestampTzGetDatum(GetCurrentTimestamp());
 	bifang_rows_insert(rel, values, nulls);
-	table_close(rel, RowExclusiveLock);
+	table_close(rel, NoLock);
 }
 
 List *
@@ -69,7 +69,7 @@ bifang_catalog_take_garbage(FullTransactionId horizon, Snapshot snap)
 		taken = lappend(taken, g);
 	}
 	bifang_rows_end(&rows);
-	table_close(rel, RowExclusiveLock);
+	table_close(rel, NoLock);
 	return taken;
 }
 
@@ -81,7 +81,7 @@ bifang_catalog_delete_garbage(const BifangGarbage *g)
 
 	Assert(ItemPointerIsValid(&row));
 	CatalogTupleDelete(rel, &row);
-	table_close(rel, RowExclusiveLock);
+	table_close(rel, NoLock);
 }
 
 List *

@@ -11,6 +11,7 @@
 #include "catalog/index.h"
 #include "catalog/indexing.h"
 #include "catalog/namespace.h"
+#include "catalog/pg_am.h"
 #include "catalog/pg_collation.h"
 #include "commands/extension.h"
 #include "executor/tuptable.h"
@@ -225,93 +226,92 @@ bifang_rows_end(BifangRows *r)
 		index_close(r->index, AccessShareLock);
 }
 
-BifangRowHint
-bifang_rows_hint(const BifangRows *r)
+BifangStamp
+bifang_rows_stamp(const BifangRows *r)
 {
+	const BufferHeapTupleTableSlot *slot = (BufferHeapTupleTableSlot *) r->scan->slot;
+
 	Assert(TTS_IS_BUFFERTUPLE(r->scan->slot));
-	return (BifangRowHint){r->scan->slot->tts_tid,
-						   ((BufferHeapTupleTableSlot *) r->scan->slot)->buffer};
-}
-
-/* Only while its page is in that buffer: VACUUM may have cut it off the file. */
-HeapTuple
-bifang_rows_at(Relation rel, BifangRowHint hint, Snapshot snap)
-{
-	OffsetNumber offset = hint.tid.ip_posid;
-	HeapTuple copy = NULL;
-	Page page;
-
-	if (hint.buffer == InvalidBuffer ||
-		!ReadRecentBuffer(bifang_relation_file(rel), MAIN_FORKNUM,
-						  ItemPointerGetBlockNumber(&hint.tid), hint.buffer))
-		return NULL;
-	LockBuffer(hint.buffer, BUFFER_LOCK_SHARE);
-	page = BufferGetPage(hint.buffer);
-	if (offset <= PageGetMaxOffsetNumber(page) && ItemIdIsNormal(PageGetItemId(page, offset)))
-	{
-		ItemId item = PageGetItemId(page, offset);
-		HeapTupleData tuple = {.t_len = ItemIdGetLength(item),
-							   .t_self = hint.tid,
-							   .t_tableOid = RelationGetRelid(rel),
-							   .t_data = (HeapTupleHeader) PageGetItem(page, item)};
-
-		if (HeapTupleSatisfiesVisibility(&tuple, snap, hint.buffer))
-			copy = heap_copytuple(&tuple);
-	}
-	UnlockReleaseBuffer(hint.buffer);
-	return copy;
+	return bifang_stamp_of(r->scan->heap_rel, slot->base.tuple, slot->buffer);
 }
 
 struct BifangInserter
 {
-	CatalogIndexState indexes;
-	TupleTableSlot *slot;
+	Relation rel;
+	int n;
+	struct
+	{
+		Relation rel;
+		IndexInfo *info; /* NULL: a B-tree, which asks for none */
+	} indexes[FLEXIBLE_ARRAY_MEMBER];
 };
 
 BifangInserter *
 bifang_inserter_begin(Relation rel)
 {
-	BifangInserter *in = palloc(sizeof *in);
+	List *oids = RelationGetIndexList(rel);
+	BifangInserter *in = palloc0(sizeof *in + sizeof *in->indexes * (Size) list_length(oids));
+	ListCell *lc;
 
 	Assert(CheckRelationLockedByMe(rel, RowExclusiveLock, true));
-	in->indexes = CatalogOpenIndexes(rel);
-	in->slot = MakeSingleTupleTableSlot(RelationGetDescr(rel), &TTSOpsHeapTuple);
+	in->rel = rel;
+	foreach (lc, oids)
+	{
+		Relation index = index_open(lfirst_oid(lc), RowExclusiveLock);
+
+		if (index->rd_rel->relam != BTREE_AM_OID)
+			in->indexes[in->n].info = BuildIndexInfo(index);
+		in->indexes[in->n++].rel = index;
+	}
+	list_free(oids);
 	return in;
+}
+
+static bool
+takes_rows(Relation index)
+{
+	return index->rd_index->indisready &&
+		   heap_attisnull(index->rd_indextuple, Anum_pg_index_indexprs, NULL) &&
+		   heap_attisnull(index->rd_indextuple, Anum_pg_index_indpred, NULL);
 }
 
 /* As CatalogTupleInsert, but for the command. */
 void
 bifang_inserter_put(BifangInserter *in, Datum *values, bool *nulls, CommandId cid)
 {
-	Relation rel = in->indexes->ri_RelationDesc;
-	HeapTuple tuple = heap_form_tuple(RelationGetDescr(rel), values, nulls);
+	HeapTuple tuple = heap_form_tuple(RelationGetDescr(in->rel), values, nulls);
 
 	Assert(cid <= GetCurrentCommandId(false));
-	heap_insert(rel, tuple, cid, 0, NULL);
-	ExecStoreHeapTuple(tuple, in->slot, true);
-	for (int i = 0; i < in->indexes->ri_NumIndices; i++)
+	heap_insert(in->rel, tuple, cid, 0, NULL);
+	for (int i = 0; i < in->n; i++)
 	{
-		Relation index = in->indexes->ri_IndexRelationDescs[i];
-		IndexInfo *info = in->indexes->ri_IndexRelationInfo[i];
+		Relation index = in->indexes[i].rel;
 		Datum keys[INDEX_MAX_KEYS];
 		bool key_nulls[INDEX_MAX_KEYS];
 
-		if (info->ii_ReadyForInserts && info->ii_Expressions == NIL && info->ii_Predicate == NIL)
+		if (!takes_rows(index))
+			continue;
+		for (int k = 0; k < index->rd_index->indnatts; k++)
 		{
-			FormIndexDatum(info, in->slot, NULL, keys, key_nulls);
-			index_insert(index, keys, key_nulls, &tuple->t_self, rel,
-						 index->rd_index->indisunique ? UNIQUE_CHECK_YES : UNIQUE_CHECK_NO, false,
-						 info);
+			keys[k] = values[BIFANG_SLOT(index->rd_index->indkey.values[k])];
+			key_nulls[k] = nulls[BIFANG_SLOT(index->rd_index->indkey.values[k])];
 		}
+		index_insert(index, keys, key_nulls, &tuple->t_self, in->rel,
+					 index->rd_index->indisunique ? UNIQUE_CHECK_YES : UNIQUE_CHECK_NO, false,
+					 in->indexes[i].info);
 	}
-	ExecClearTuple(in->slot);
+	heap_freetuple(tuple);
 }
 
 void
 bifang_inserter_end(BifangInserter *in)
 {
-	ExecDropSingleTupleTableSlot(in->slot);
-	CatalogCloseIndexes(in->indexes);
+	for (int i = 0; i < in->n; i++)
+	{
+		if (in->indexes[i].info != NULL)
+			bifang_index_inserts_end(in->indexes[i].rel, in->indexes[i].info);
+		index_close(in->indexes[i].rel, NoLock);
+	}
 	pfree(in);
 }
 

@@ -5,6 +5,9 @@
  * it and its index entries. Constraints other than unique indexes are not run by these paths, so
  * what is written here must obey them. Column numbers follow the CREATE TABLE statements of the
  * extension script.
+ *
+ * Who has written keeps the table's lock to the end of the transaction, as SQL does: by that lock
+ * REINDEX CONCURRENTLY and VACUUM FULL know whom to wait for.
  */
 #ifndef BIFANG_PG_CATALOG_ROWS_H
 #define BIFANG_PG_CATALOG_ROWS_H
@@ -13,10 +16,10 @@
 
 #include "access/genam.h"
 #include "access/htup_details.h"
-#include "storage/buf.h"
 #include "storage/lockdefs.h"
 #include "utils/rel.h"
 
+#include "pg/catalog/stamp.h"
 #include "pg/server/error.h"
 
 #define BIFANG_SLOT(att) ((att) -1)
@@ -59,18 +62,8 @@ extern HeapTuple bifang_rows_next(BifangRows *r);
 extern HeapTuple bifang_rows_previous(BifangRows *r);
 extern void bifang_rows_end(BifangRows *r);
 
-/* Where a row was when it was found last: who wants the same one in each transaction looks there
- * before asking an index. A hint only; all zero = none. */
-typedef struct BifangRowHint
-{
-	ItemPointerData tid;
-	Buffer buffer;
-} BifangRowHint;
-
 /* Of the scan's current row. */
-extern BifangRowHint bifang_rows_hint(const BifangRows *r);
-/* A copy of the row that the snapshot shows there, or NULL. It may be any row of the table. */
-extern HeapTuple bifang_rows_at(Relation rel, BifangRowHint hint, Snapshot snap);
+extern BifangStamp bifang_rows_stamp(const BifangRows *r);
 
 extern void bifang_rows_insert(Relation rel, Datum *values, bool *nulls);
 /* Visible to commands after `cid`, which may be older than the current one: a statement's rows are

@@ -77,7 +77,7 @@ lake_path(const char *location)
 	return path != NULL ? path : bifang_local_path(location, "metadata location of a lake table");
 }
 
-/* Fills in the rest of t, if this is the row of a table of its name. */
+/* Fills in the rest of t, if this is the row of a table and not of a view. */
 static bool
 take_table(Relation rel, HeapTuple tuple, BifangLakeTable *t)
 {
@@ -87,10 +87,7 @@ take_table(Relation rel, HeapTuple tuple, BifangLakeTable *t)
 
 	bifang_rows_read(rel, tuple, TABLES_NATTS, values, nulls);
 	type = bifang_rows_text(values, nulls, TABLES_TYPE);
-	if ((type != NULL && strcmp(type, "TABLE") != 0) ||
-		strcmp(bifang_rows_text(values, nulls, TABLES_NAME), t->name) != 0 ||
-		strcmp(bifang_rows_text(values, nulls, TABLES_NAMESPACE), t->ns) != 0 ||
-		strcmp(bifang_rows_text(values, nulls, TABLES_CATALOG), t->catalog) != 0)
+	if (type != NULL && strcmp(type, "TABLE") != 0)
 		return false;
 	if (nulls[BIFANG_SLOT(TABLES_LOCATION)])
 		ereport(ERROR, (errcode(ERRCODE_DATA_CORRUPTED),
@@ -106,11 +103,10 @@ bool
 bifang_catalog_find_table(const char *catalog, const BifangOptions *o, Snapshot snap,
 						  BifangLakeTable *out)
 {
-	static BifangRowHint hint;
 	Relation rel;
 	BifangRows rows;
 	HeapTuple tuple;
-	bool found;
+	bool found = false;
 
 	out->catalog = pstrdup(catalog);
 	out->ns = pstrdup(o->ns);
@@ -120,17 +116,12 @@ bifang_catalog_find_table(const char *catalog, const BifangOptions *o, Snapshot 
 	out->uuid = NULL;
 
 	rel = bifang_rows_open("iceberg_tables", AccessShareLock);
-	tuple = bifang_rows_at(rel, hint, snap);
-	found = tuple != NULL && take_table(rel, tuple, out);
-	if (!found)
-	{
-		rows = begin_table_scan(rel, catalog, o->ns, o->table, snap);
-		while (!found && HeapTupleIsValid(tuple = bifang_rows_next(&rows)))
-			found = take_table(rel, tuple, out);
-		if (found)
-			hint = bifang_rows_hint(&rows);
-		bifang_rows_end(&rows);
-	}
+	rows = begin_table_scan(rel, catalog, o->ns, o->table, snap);
+	while (!found && HeapTupleIsValid(tuple = bifang_rows_next(&rows)))
+		found = take_table(rel, tuple, out);
+	if (found)
+		out->stamp = bifang_rows_stamp(&rows);
+	bifang_rows_end(&rows);
 	table_close(rel, AccessShareLock);
 	return found;
 }
@@ -280,7 +271,7 @@ bifang_catalog_insert_table(BifangLakeTable *t)
 	values[BIFANG_SLOT(TABLES_ID)] = Int64GetDatum(t->id);
 	values[BIFANG_SLOT(TABLES_UUID)] = CStringGetTextDatum(t->uuid);
 	bifang_rows_insert(rel, values, nulls);
-	table_close(rel, RowExclusiveLock);
+	table_close(rel, NoLock);
 }
 
 /* Finds the row that still points at t->metadata_location and locks it. NULL: it does not. */
@@ -336,7 +327,7 @@ bifang_catalog_move_pointer(const BifangLakeTable *t, const char *new_location)
 		tuple = heap_modify_tuple(old, RelationGetDescr(rel), values, nulls, replace);
 		CatalogTupleUpdate(rel, &old->t_self, tuple);
 	}
-	table_close(rel, RowExclusiveLock);
+	table_close(rel, NoLock);
 	return old != NULL;
 }
 
@@ -348,7 +339,7 @@ bifang_catalog_delete_table(const BifangLakeTable *t)
 
 	if (old != NULL)
 		CatalogTupleDelete(rel, &old->t_self);
-	table_close(rel, RowExclusiveLock);
+	table_close(rel, NoLock);
 	return old != NULL;
 }
 

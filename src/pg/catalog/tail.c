@@ -81,9 +81,9 @@ bifang_catalog_insert_tail(int64 ledger_id, int64 table_id, int64 first, int64 e
 		Relation append = bifang_rows_open("append", RowExclusiveLock);
 
 		bifang_conflicts_write(append, table_id);
-		table_close(append, RowExclusiveLock);
+		table_close(append, NoLock);
 	}
-	table_close(rel, RowExclusiveLock);
+	table_close(rel, NoLock);
 }
 
 int64
@@ -104,7 +104,7 @@ bifang_catalog_delete_tail(int64 ledger_id, Snapshot snap)
 		deleted++;
 	}
 	bifang_rows_end(&rows);
-	table_close(rel, RowExclusiveLock);
+	table_close(rel, NoLock);
 	return deleted;
 }
 

@@ -128,6 +128,13 @@ visit_next(Visit *v, Row *row)
 	return tuple;
 }
 
+/* A row that means a server by its name depends on roles, too. */
+static BifangStamp
+visit_stamp(const Visit *v, const Row *row)
+{
+	return row->here ? bifang_rows_stamp(&v->rows) : (BifangStamp){0};
+}
+
 /* The lock stays: by it DROP EXTENSION waits for whoever has looked a table up. */
 static void
 visit_end(Visit *v)
@@ -162,7 +169,7 @@ has_content(const char *name)
 }
 
 static bool
-is_shared(const char *name, Oid serverid)
+is_shared(const char *name, Oid serverid, BifangStamp *stamp)
 {
 	Visit v = visit_begin("catalog_share", AccessShareLock);
 	bool found = false;
@@ -170,6 +177,8 @@ is_shared(const char *name, Oid serverid)
 
 	while (!found && HeapTupleIsValid(visit_next(&v, &row)))
 		found = row.server == serverid && strcmp(row.catalog, name) == 0;
+	if (found)
+		*stamp = visit_stamp(&v, &row);
 	visit_end(&v);
 	return found;
 }
@@ -189,12 +198,13 @@ bifang_catalog_named(const BifangOptions *o, const char *name)
 		{
 			known = true;
 			c.owner = row.server;
+			c.owned = visit_stamp(&v, &row);
 		}
 	visit_end(&v);
 	if (OidIsValid(c.owner))
-		c.standing = c.owner == o->serverid			? BIFANG_CATALOG_OWN
-					 : is_shared(name, o->serverid) ? BIFANG_CATALOG_SHARED
-													: BIFANG_CATALOG_OTHERS;
+		c.standing = c.owner == o->serverid					   ? BIFANG_CATALOG_OWN
+					 : is_shared(name, o->serverid, &c.shared) ? BIFANG_CATALOG_SHARED
+															   : BIFANG_CATALOG_OTHERS;
 	else if ((known || !superuser_arg(GetForeignServer(o->serverid)->owner)) && has_content(name))
 		c.standing = BIFANG_CATALOG_LEFT;
 	return c;
@@ -202,7 +212,7 @@ bifang_catalog_named(const BifangOptions *o, const char *name)
 
 /* The one that it made by the name that it had. */
 static char *
-own_by_name(Oid serverid)
+own_by_name(Oid serverid, BifangStamp *stamp)
 {
 	Visit v = visit_begin("catalog", AccessShareLock);
 	char *name = NULL;
@@ -211,6 +221,8 @@ own_by_name(Oid serverid)
 	while (name == NULL && HeapTupleIsValid(visit_next(&v, &row)))
 		if (row.server == serverid && row.by_name)
 			name = row.catalog;
+	if (name != NULL)
+		*stamp = visit_stamp(&v, &row);
 	visit_end(&v);
 	return name;
 }
@@ -218,12 +230,12 @@ own_by_name(Oid serverid)
 BifangCatalog
 bifang_catalog_of(const BifangOptions *o)
 {
-	char *own = o->names_catalog ? NULL : own_by_name(o->serverid);
+	BifangCatalog own = {.standing = BIFANG_CATALOG_OWN, .owner = o->serverid};
 
 	Assert(OidIsValid(o->serverid) && !o->remote_catalog);
-	if (own != NULL)
-		return (BifangCatalog){.name = own, .standing = BIFANG_CATALOG_OWN, .owner = o->serverid};
-	return bifang_catalog_named(o, o->catalog_name);
+	if (!o->names_catalog)
+		own.name = own_by_name(o->serverid, &own.owned);
+	return own.name != NULL ? own : bifang_catalog_named(o, o->catalog_name);
 }
 
 static void
@@ -249,13 +261,21 @@ refuse(const BifangOptions *o, const BifangCatalog *c)
 						 quote_literal_cstr(c->name), quote_literal_cstr(server))));
 }
 
-char *
-bifang_catalog_name(const BifangOptions *o)
+BifangCatalog
+bifang_catalog_enter(const BifangOptions *o)
 {
 	BifangCatalog c = bifang_catalog_of(o);
 
 	refuse(o, &c);
-	return c.name;
+	return c;
+}
+
+bool
+bifang_catalog_enter_again(const BifangCatalog *c)
+{
+	LockRelationOid(bifang_rows_relid("catalog"), AccessShareLock);
+	return bifang_stamp_holds(&c->owned) &&
+		   (c->standing == BIFANG_CATALOG_OWN || bifang_stamp_holds(&c->shared));
 }
 
 /* Changing ------------------------------------------------------------------------------------ */
@@ -282,7 +302,7 @@ insert_row(const char *table, const char *name, Oid serverid, bool by_name)
 	fill_server(values, serverid);
 	values[BIFANG_SLOT(CATALOG_BY_NAME)] = BoolGetDatum(by_name);
 	bifang_rows_insert(rel, values, nulls);
-	table_close(rel, RowExclusiveLock);
+	table_close(rel, NoLock);
 	CommandCounterIncrement();
 }
 
@@ -382,7 +402,7 @@ void
 bifang_catalog_share(const char *name, Oid serverid)
 {
 	lock_catalogs();
-	if (!is_shared(name, serverid))
+	if (!is_shared(name, serverid, &(BifangStamp){0}))
 		insert_row("catalog_share", name, serverid, false);
 }
 

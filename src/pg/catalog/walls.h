@@ -25,6 +25,7 @@
 #include "postgres.h"
 
 #include "pg/catalog/options.h"
+#include "pg/catalog/stamp.h"
 
 typedef enum BifangStanding
 {
@@ -40,15 +41,19 @@ typedef struct BifangCatalog
 	char *name;
 	Oid owner; /* the server; InvalidOid when there is none */
 	BifangStanding standing;
+	BifangStamp owned;	/* of the row that names the owner */
+	BifangStamp shared; /* of the one that lets this server in */
 } BifangCatalog;
 
 /* The catalog that the server's options mean, and how the server stands to it. Palloc'd. */
 extern BifangCatalog bifang_catalog_of(const BifangOptions *o);
 /* How it stands to the catalog of that name. */
 extern BifangCatalog bifang_catalog_named(const BifangOptions *o, const char *name);
-/* The name of one that the server may use; raises 42501 when it may not. */
-extern char *bifang_catalog_name(const BifangOptions *o);
-/* The same before a table is put into it: makes it the server's when it is nobody's. */
+/* The first again, but raises 42501 when the server may not use it. */
+extern BifangCatalog bifang_catalog_enter(const BifangOptions *o);
+/* In its place, where no server has been altered or dropped since: would it give the same? */
+extern bool bifang_catalog_enter_again(const BifangCatalog *c);
+/* Its name before a table is put into it: makes it the server's when it is nobody's. */
 extern char *bifang_catalog_claim(const BifangOptions *o);
 
 /* Makes the catalog the server's, whoever had it; all shares of others go. */

@@ -108,7 +108,7 @@ bifang_catalog_set_work(const BifangWork *w)
 	}
 	bifang_rows_end(&rows);
 	UnregisterSnapshot(snap);
-	table_close(rel, RowExclusiveLock);
+	table_close(rel, NoLock);
 	CommandCounterIncrement();
 }
 
@@ -159,5 +159,5 @@ bifang_catalog_forget_work(void)
 	}
 	bifang_rows_end(&rows);
 	UnregisterSnapshot(snap);
-	table_close(rel, RowExclusiveLock);
+	table_close(rel, NoLock);
 }

@@ -14,6 +14,7 @@
 #include "pg/server/host.h"
 #include "scan/position.h"
 #include "vec/pred.h"
+#include "pg/server/version.h"
 
 /* What they are without a configuration is said in the table. */
 bool bifang_create_on_ddl;
@@ -26,6 +27,7 @@ char *bifang_changes_since;
 int bifang_ledger_kb_max;
 char *bifang_log_storage;
 int bifang_tail_kb;
+bool bifang_write_cache;
 int bifang_metadata_cache_kb;
 int bifang_footer_cache_kb;
 int bifang_page_cache_kb;
@@ -187,17 +189,10 @@ is_timestamp(const char *text)
 	struct pg_tm tm;
 	fsec_t fsec;
 	TimestampTz t;
-#if PG_VERSION_NUM >= 160000
-	DateTimeErrorExtra why;
-#endif
 
 	if (ParseDateTime(text, fields_text, sizeof fields_text, field, ftype, MAXDATEFIELDS, &n) != 0)
 		return false;
-#if PG_VERSION_NUM >= 160000
-	if (DecodeDateTime(field, ftype, n, &kind, &tm, &fsec, &zone, &why) != 0)
-#else
-	if (DecodeDateTime(field, ftype, n, &kind, &tm, &fsec, &zone) != 0)
-#endif
+	if (bifang_decode_date_time(field, ftype, n, &kind, &tm, &fsec, &zone) != 0)
 		return false;
 	return kind != DTK_DATE || tm2timestamp(&tm, fsec, &zone, &t) == 0;
 }
@@ -289,6 +284,10 @@ static const Setting settings[] = {
 	 "Size up to which a transaction's rows are kept in bifang.tail until larger ones come.",
 	 "With log_storage files; such a commit syncs no file. 0 writes all rows to files at once.",
 	 KB(bifang_tail_kb, 8, 0, 65536)},
+	{"bifang.write_cache",
+	 "Lets a writer go on from its last commit while table and ledger are unchanged.",
+	 "Switched off, each statement reads the catalog anew. No rows are kept back either way.",
+	 FLAG(bifang_write_cache, true)},
 	{"bifang.garbage_grace",
 	 "Age at which files of commits that never came about, or have expired, are queued by "
 	 "remove_garbage(), and time that they wait then.",

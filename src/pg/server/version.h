@@ -25,6 +25,7 @@
 #include "parser/parsetree.h"
 #include "rewrite/rewriteManip.h"
 #include "utils/pg_locale.h"
+#include "utils/rel.h"
 #include "utils/wait_event.h"
 
 /* Plain scan path without target list, outer path or private data of the restriction list. */
@@ -57,9 +58,23 @@ bifang_scan_path(PlannerInfo *root, RelOptInfo *rel, double rows, Cost startup, 
 #endif
 
 #if PG_VERSION_NUM >= 160000
+typedef RelFileLocator BifangRelationFile;
 #define bifang_relation_file(rel) ((rel)->rd_locator)
 #else
+typedef RelFileNode BifangRelationFile;
 #define bifang_relation_file(rel) ((rel)->rd_node)
+#endif
+
+#if PG_VERSION_NUM >= 160000
+#define bifang_decode_date_time(...) DecodeDateTime(__VA_ARGS__, &(DateTimeErrorExtra){0})
+#else
+#define bifang_decode_date_time(...) DecodeDateTime(__VA_ARGS__)
+#endif
+
+#if PG_VERSION_NUM >= 170000
+#define bifang_index_inserts_end(index, info) index_insert_cleanup(index, info)
+#else
+#define bifang_index_inserts_end(index, info) ((void) 0)
 #endif
 
 /* Is order by this collation that of bytes? */

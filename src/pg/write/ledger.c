@@ -27,6 +27,7 @@
 #include "pg/server/settings.h"
 #include "pg/write/locks.h"
 #include "pg/write/owner.h"
+#include "pg/write/recent.h"
 
 #define NUMBERS_TRIED_MAX 100000
 
@@ -99,11 +100,13 @@ writer_open(BifangWriter *w, const BifangLedger *l, BfError *err)
 	w->ledger = *l;
 	w->ledger.live_dir = MemoryContextStrdup(w->cxt, l->live_dir);
 	w->ledger.table_uuid = w->ledger.catalog = w->ledger.ns = w->ledger.table = NULL;
-	w->ledger.origin = w->ledger.offload_path = NULL;
+	w->ledger.origin = w->ledger.offload_path = w->ledger.lost = NULL;
 	w->start = w->end = w->recorded = ledger_place(l);
 	w->tail_kept = w->end.tail_bytes;
 	if (!l->in_wal && bifang_tail_kb == 0 && !open_log(w, err))
 		return false;
+	if (!l->is_signed)
+		bifang_catalog_sign_ledger(&w->ledger);
 	old = MemoryContextSwitchTo(w->cxt);
 	initStringInfo(&w->batches);
 	MemoryContextSwitchTo(old);
@@ -118,6 +121,25 @@ ledger_full(BifangPlace end)
 		   end.files.position + end.tail_bytes >= (int64) bifang_ledger_kb_max * 1024;
 }
 
+/* Of who has its lock. NULL: it is not ours to write. */
+static BifangLedger *
+read_ledger(const BifangTarget *target, int64 ledger_id)
+{
+	/* Somebody may be closing it, who needs its lock no more. */
+	BifangLedger *l = bifang_catalog_ledger_at_rest(ledger_id);
+	Snapshot snap;
+
+	if (l == NULL || l->state != BIFANG_LEDGER_OPEN || l->table_id != target->table_id ||
+		strcmp(l->origin, bifang_catalog_origin()) != 0)
+		return NULL;
+	/* The previous holder is visible now: it left the list of running transactions before it let
+	 * the lock go. */
+	snap = RegisterSnapshot(GetLatestSnapshot());
+	bifang_catalog_ledger_ends(l, snap);
+	UnregisterSnapshot(snap);
+	return l;
+}
+
 /* Locked, still open, and not beyond what this transaction sees: then it is ours. Returns the
  * newest state of the ledger or NULL, unlocked. */
 static BifangLedger *
@@ -128,20 +150,10 @@ claim_ledger(const BifangTarget *target, int64 ledger_id)
 
 	if (!bifang_claim_ledger(ledger_id))
 		return NULL;
-	/* Somebody may be closing it, who needs its lock no more. */
-	l = bifang_catalog_ledger_at_rest(ledger_id);
-	good = l != NULL && l->state == BIFANG_LEDGER_OPEN && l->table_id == target->table_id &&
-		   strcmp(l->origin, bifang_catalog_origin()) == 0;
-	if (good)
-	{
-		/* The previous holder is visible now: it left the list of running transactions before it
-		 * let the lock go. */
-		Snapshot snap = RegisterSnapshot(GetLatestSnapshot());
-
-		bifang_catalog_ledger_ends(l, snap);
-		UnregisterSnapshot(snap);
-		good = !ledger_full(ledger_place(l));
-	}
+	l = bifang_recent_take(target->table_id, ledger_id);
+	if (l == NULL)
+		l = read_ledger(target, ledger_id);
+	good = l != NULL && !ledger_full(ledger_place(l));
 	if (good && IsolationUsesXactSnapshot())
 	{
 		const BifangLedger *seen = bifang_catalog_ledger(ledger_id, GetTransactionSnapshot());
@@ -218,6 +230,7 @@ create_ledger(const BifangTarget *target, CommandId cid)
 	BifangFileId taken;
 
 	l->state = BIFANG_LEDGER_OPEN;
+	l->is_signed = true; /* nobody knows it */
 	l->in_wal = target->in_wal;
 	l->schema_id = target->schema->schema_id;
 	l->table_id = target->table_id;
@@ -246,14 +259,6 @@ create_ledger(const BifangTarget *target, CommandId cid)
 	bifang_numbering_end(l->table_id);
 	return l;
 }
-
-/* The ledger that this backend wrote last: most likely nobody else has it, and whoever looks for
- * free ones finds others. */
-static struct
-{
-	int64 table_id;
-	int64 ledger_id;
-} last = {0, 0};
 
 /* A ledger has one schema, and one kind of storage. */
 static bool
@@ -288,6 +293,34 @@ write_ledger(const BifangTarget *target, int64 ledger_id)
 	return NULL;
 }
 
+/* The one that this backend wrote last, else the next that is free, all around: if everybody began
+ * at the first, writers would keep taking each other's. */
+static BifangWriter *
+write_free_ledger(const BifangTarget *target)
+{
+	int64 last = bifang_recent_ledger_id(target->table_id);
+	BifangWriter *w = last != 0 ? write_ledger(target, last) : NULL;
+	Snapshot snap;
+	List *ledgers;
+	int from = 0;
+
+	if (w != NULL)
+		return w;
+	snap = RegisterSnapshot(GetLatestSnapshot());
+	ledgers = bifang_catalog_open_ledgers(target->table_id, snap);
+	UnregisterSnapshot(snap);
+	for (int i = 0; i < list_length(ledgers); i++)
+		if (((BifangLedger *) list_nth(ledgers, i))->id == last)
+			from = i + 1;
+	for (int i = 0; w == NULL && i < list_length(ledgers); i++)
+	{
+		const BifangLedger *l = list_nth(ledgers, (from + i) % list_length(ledgers));
+
+		w = suits(l, target) ? write_ledger(target, l->id) : NULL;
+	}
+	return w;
+}
+
 bool
 bifang_writer_exists(int64 table_id)
 {
@@ -304,9 +337,6 @@ bifang_writer_get(const BifangTarget *target, CommandId cid)
 {
 	BfError err = {0};
 	BifangWriter *w;
-	Snapshot snap;
-	List *ledgers;
-	ListCell *lc;
 	dlist_iter it;
 
 	dlist_foreach(it, &writers)
@@ -317,29 +347,13 @@ bifang_writer_get(const BifangTarget *target, CommandId cid)
 			return w;
 	}
 
-	w = last.table_id == target->table_id ? write_ledger(target, last.ledger_id) : NULL;
+	w = write_free_ledger(target);
 	if (w != NULL)
 		return w;
-	snap = RegisterSnapshot(GetLatestSnapshot());
-	ledgers = bifang_catalog_open_ledgers(target->table_id, snap);
-	UnregisterSnapshot(snap);
-	foreach (lc, ledgers)
-	{
-		const BifangLedger *l = lfirst(lc);
-
-		w = suits(l, target) ? write_ledger(target, l->id) : NULL;
-		if (w == NULL)
-			continue;
-		last.table_id = target->table_id;
-		last.ledger_id = l->id;
-		return w;
-	}
 	w = writer_new(target);
 	w->created = !target->in_wal;
 	if (!writer_open(w, create_ledger(target, cid), &err))
 		bifang_report(&err);
-	last.table_id = target->table_id;
-	last.ledger_id = w->ledger.id;
 	return w;
 }
 
@@ -571,12 +585,24 @@ bifang_writers_sync(void)
 	}
 }
 
+static void
+leave_for_next(BifangWriter *w)
+{
+	w->ledger.end_entry = w->end.entry;
+	w->ledger.files_entry = w->end.files.entry;
+	w->ledger.end_segment = w->end.files.segment;
+	w->ledger.end_position = w->end.files.position;
+	w->ledger.tail_bytes = w->end.tail_bytes;
+	bifang_recent_leave(&w->ledger);
+}
+
 /* Runs in commit and abort: nothing here may raise. */
 static void
 forget_writer(BifangWriter *w, BifangFate fate)
 {
 	char dir[MAXPGPATH];
 	bool remove = fate == BIFANG_FATE_CUT && w->created;
+	bool goes_on = fate == BIFANG_FATE_KEEP && !w->retired && !w->broken;
 	BifangRemoved removed;
 	BfError err = {0};
 
@@ -584,11 +610,14 @@ forget_writer(BifangWriter *w, BifangFate fate)
 	Assert(fate == BIFANG_FATE_CUT || w->broken || bifang_place_same(w->end, w->recorded));
 
 	dlist_delete(&w->node);
-	strlcpy(dir, w->ledger.live_dir, sizeof dir);
+	if (goes_on)
+		leave_for_next(w);
+	if (remove)
+		strlcpy(dir, w->ledger.live_dir, sizeof dir);
 	if (w->log != NULL && fate == BIFANG_FATE_CUT && !remove &&
 		bf_ledger_writer_rewind(w->log->writer, w->start.files, &err) != BF_OK)
 		bifang_warn(LOG, &err);
-	if (w->log != NULL && fate == BIFANG_FATE_KEEP && !w->retired && !w->broken)
+	if (w->log != NULL && goes_on)
 		bifang_log_keep(w->log);
 	else if (w->log != NULL)
 		bifang_log_close(w->log);

@@ -22,15 +22,12 @@
 #include "utils/lsyscache.h"
 #include "utils/memutils.h"
 
-#include "iceberg/commit.h"
-#include "pg/convert/in.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/version.h"
+#include "pg/write/binding.h"
 #include "pg/write/groups.h"
-#include "pg/write/kept_options.h"
-#include "pg/write/table.h"
 #include "vec/fill.h"
 
 #define BATCH_BYTES_MAX ((size_t) 1 << 20) /* of strings; a larger row makes a batch of its own */
@@ -48,18 +45,11 @@ struct BifangModify
 
 	/* Where the rows go. */
 	Oid relid;
-	BifangTable table;
-	BifangTarget target;
+	const BifangBinding *to;
 	CommandId cid;
 	SubTransactionId subid;
 	BifangWriter *writer; /* NULL before the first row */
 	BifangGroups *groups; /* of the rows of a batch, by partition; NULL = there is one */
-
-	/* What of them. */
-	int n_cols;
-	BifangColumnIn *cols; /* in the order of the lake's schema */
-	int n_meta;
-	AttrNumber *meta; /* columns that are facts about rows: nothing can be stored there */
 
 	/* The buffer. */
 	MemoryContext row_cxt; /* what a conversion leaves behind; reset per batch */
@@ -89,101 +79,42 @@ unlink_modify(void *arg)
 	m->linked = false;
 }
 
-/* Pairs the lake's fields with the relation's columns: by field id where the column has one, else
- * by name. */
-static void
-bind_columns(BifangModify *m, Relation rel)
-{
-	TupleDesc desc = RelationGetDescr(rel);
-	const BfSchema *schema = m->target.schema;
-	const BifangColumnOptions *columns = bifang_kept_options(rel)->columns;
-
-	m->n_cols = schema->n_fields;
-	m->cols = palloc0(sizeof *m->cols * (Size) Max(m->n_cols, 1));
-	m->meta = palloc(sizeof *m->meta * (Size) Max(desc->natts, 1));
-	for (int f = 0; f < m->n_cols; f++)
-	{
-		m->cols[f].field = &schema->fields[f];
-		m->cols[f].name = schema->fields[f].name;
-		m->cols[f].store = bifang_in_store_default;
-	}
-	for (int i = 0; i < desc->natts; i++)
-	{
-		Form_pg_attribute att = TupleDescAttr(desc, i);
-		BifangColumnOptions options = columns[i];
-		int32_t f;
-
-		if (att->attisdropped)
-			continue;
-		if (options.meta != BF_FACT_NONE)
-		{
-			m->meta[m->n_meta++] = att->attnum;
-			continue;
-		}
-		f = options.field_id > 0
-				? bf_schema_find_id(schema, options.field_id)
-				: bf_schema_find_name(
-					  schema, bifang_to_utf8(bifang_column_name(&options, NameStr(att->attname))));
-		if (f < 0)
-			ereport(ERROR, (errcode(ERRCODE_FDW_COLUMN_NAME_NOT_FOUND),
-							errmsg("lake table %s.%s has no column \"%s\"", m->table.row.ns,
-								   m->table.row.name, NameStr(att->attname)),
-							errhint("IMPORT FOREIGN SCHEMA declares the columns as they are.")));
-		if (m->cols[f].attnum != 0)
-			ereport(ERROR,
-					(errcode(ERRCODE_FDW_INVALID_COLUMN_NUMBER),
-					 errmsg("columns \"%s\" and \"%s\" are the same column of the lake table",
-							m->cols[f].name, NameStr(att->attname))));
-		bifang_table_check_field(m->table.ice, RelationGetRelationName(rel), options.field_id,
-								 bifang_column_name(&options, NameStr(att->attname)));
-		bifang_in_prepare(&m->cols[f], &schema->fields[f], att);
-		Assert(m->cols[f].attnum == att->attnum);
-	}
-	for (int f = 0; f < m->n_cols; f++)
-		if (m->cols[f].attnum == 0 && schema->fields[f].required &&
-			schema->fields[f].write_default == NULL)
-			ereport(ERROR,
-					(errcode(ERRCODE_NOT_NULL_VIOLATION),
-					 errmsg("required column \"%s\" of the lake table is not a column of \"%s\"",
-							schema->fields[f].name, RelationGetRelationName(rel))));
-}
-
 static void
 prepare_partitions(BifangModify *m)
 {
-	const BfIceMetadata *md = m->table.ice->metadata;
+	const BfIceMetadata *md = m->to->table.ice->metadata;
 	const BfIceSpec *spec = bf_ice_spec(md, md->specs.default_id);
 
 	if (spec == NULL || spec->n_fields == 0)
 		return;
 	for (int32_t i = 0; i < spec->n_fields; i++)
 		if (spec->fields[i].transform.kind == BF_TRANSFORM_UNKNOWN ||
-			bf_fields_find_around(m->target.schema->fields, m->n_cols, spec->fields[i].source_id) <
-				0)
-			ereport(ERROR,
-					(errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
-					 errmsg("lake table %s.%s is partitioned by an unknown transform \"%s\"",
-							m->table.row.ns, m->table.row.name, spec->fields[i].transform_text)));
-	m->groups = bifang_groups_new(m->arena, spec, m->target.schema);
+			bf_fields_find_around(m->to->target.schema->fields, m->to->n_cols,
+								  spec->fields[i].source_id) < 0)
+			ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
+							errmsg("lake table %s.%s is partitioned by an unknown transform \"%s\"",
+								   m->to->table.row.ns, m->to->table.row.name,
+								   spec->fields[i].transform_text)));
+	m->groups = bifang_groups_new(m->arena, spec, m->to->target.schema);
 }
 
 /* An UPDATE writes the whole row as it was read. */
 static void
 check_lossless(const BifangModify *m, Relation rel)
 {
-	const BifangOptions *o = &m->table.options;
+	const BifangOptions *o = &m->to->table.options;
 	const char *why = NULL;
 
 	if (o->out_of_range != BIFANG_RANGE_ERROR || o->invalid_text != BIFANG_TEXT_ERROR)
 		why =
 			"With its option out_of_range or invalid_text, values would be written back as others.";
-	for (int f = 0; f < m->n_cols && why == NULL; f++)
-		if (m->cols[f].attnum == 0)
+	for (int f = 0; f < m->to->n_cols && why == NULL; f++)
+		if (m->to->cols[f].attnum == 0)
 			why = psprintf("It lacks column \"%s\" of the lake table, whose values would be lost.",
-						   bifang_shown(m->cols[f].name));
-		else if (m->cols[f].partial)
+						   bifang_shown(m->to->cols[f].name));
+		else if (m->to->cols[f].partial)
 			why = psprintf("Column \"%s\" lacks members or some digits, which would be lost.",
-						   m->cols[f].name);
+						   m->to->cols[f].name);
 	if (why != NULL)
 		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
 						errmsg("cannot update foreign table \"%s\"", RelationGetRelationName(rel)),
@@ -207,31 +138,15 @@ bifang_modify_begin(EState *estate, Relation rel, BifangChanger *changer)
 	MemoryContext cxt = estate->es_query_cxt;
 	MemoryContext old = MemoryContextSwitchTo(cxt);
 	BifangModify *m = palloc0(sizeof *m);
-	BfError err = {0};
 
 	m->relid = RelationGetRelid(rel);
 	m->changer = changer;
-	m->table.options = bifang_kept_options(rel)->table;
-	bifang_table_check_managed(&m->table.options, verb_of(operation));
-	bifang_options_check_write(&m->table.options);
-	bifang_catalog_check_adopted();
-	bifang_table_open_locked(&m->table, BIFANG_TABLE_WRITE, cxt);
-	/* Rows that could never leave the log are refused now, not when they are to. */
-	if (bf_ice_can_commit(m->table.ice, &err) != BF_OK)
-	{
-		bf_error_object(&err, psprintf("%s.%s", m->table.row.ns, m->table.row.name));
-		bifang_report(&err);
-	}
-	m->target = bifang_table_target(&m->table);
-	Assert(m->target.live_dir[0] == '/');
+	m->to = bifang_binding(rel, verb_of(operation), operation != CMD_DELETE);
 	m->row_cxt = AllocSetContextCreate(cxt, "bifang insert values", ALLOCSET_DEFAULT_SIZES);
 	m->arena = bifang_arena(cxt, "insert batch", MODIFY_ARENA_MAX);
 	m->bytes = bifang_arena(cxt, "insert strings", MODIFY_ARENA_MAX);
 	if (operation != CMD_DELETE)
-	{
-		bind_columns(m, rel);
 		prepare_partitions(m);
-	}
 	if (operation == CMD_UPDATE)
 		check_lossless(m, rel);
 	/* COPY has no plan and no command id in its state. */
@@ -256,7 +171,7 @@ bifang_modify_changer(const BifangModify *m)
 const BifangTable *
 bifang_modify_table(const BifangModify *m)
 {
-	return &m->table;
+	return &m->to->table;
 }
 
 /* Writing ------------------------------------------------------------------------------------- */
@@ -275,7 +190,7 @@ append_rows(void *arg, const int32 *rows, int32 n)
 	Appending *a = arg;
 	BifangModify *m = a->m;
 
-	bifang_writer_append(m->writer, m->target.schema, m->batch, rows, n, m->cid, m->subid);
+	bifang_writer_append(m->writer, m->to->target.schema, m->batch, rows, n, m->cid, m->subid);
 	m->n_batches++;
 	if (rows == NULL)
 		a->order = NULL;
@@ -293,7 +208,7 @@ write_out(BifangModify *m)
 		return;
 	Assert(m->linked && m->writer != NULL);
 	Assert(m->batch->n_rows <= BF_BATCH_ROWS);
-	for (int i = 0; i < m->n_cols; i++)
+	for (int i = 0; i < m->to->n_cols; i++)
 		m->batch->cols[i].n = m->batch->n_rows;
 	if (m->changer != NULL)
 		a.order = MemoryContextAlloc(m->row_cxt, (size_t) m->batch->n_rows * sizeof *a.order);
@@ -313,13 +228,14 @@ write_out(BifangModify *m)
 static void
 refuse_meta(const BifangModify *m, TupleTableSlot *slot)
 {
-	for (int i = 0; i < m->n_meta; i++)
-		if (!slot->tts_isnull[m->meta[i] - 1])
+	for (int i = 0; i < m->to->n_meta; i++)
+		if (!slot->tts_isnull[m->to->meta[i] - 1])
 			ereport(
 				ERROR,
 				(errcode(ERRCODE_GENERATED_ALWAYS),
 				 errmsg("cannot insert a value into column \"%s\"",
-						NameStr(TupleDescAttr(slot->tts_tupleDescriptor, m->meta[i] - 1)->attname)),
+						NameStr(
+							TupleDescAttr(slot->tts_tupleDescriptor, m->to->meta[i] - 1)->attname)),
 				 errdetail("The column tells where a row is kept.")));
 }
 
@@ -328,11 +244,11 @@ static BfStatus
 new_batch(BifangModify *m, BfError *err)
 {
 	BF_TRY(bf_batch_new(m->arena, NULL, 0, &m->batch, err));
-	BF_NEW(m->arena, m->batch->cols, m->n_cols, err);
-	m->batch->n_cols = m->n_cols;
-	for (int i = 0; i < m->n_cols; i++)
+	BF_NEW(m->arena, m->batch->cols, m->to->n_cols, err);
+	m->batch->n_cols = m->to->n_cols;
+	for (int i = 0; i < m->to->n_cols; i++)
 	{
-		const BfField *f = m->cols[i].field;
+		const BfField *f = m->to->cols[i].field;
 
 		BF_TRY(bf_vector_init_field(
 			m->arena, &m->batch->cols[i], f,
@@ -349,7 +265,7 @@ make_room(BifangModify *m)
 	if (m->batch == NULL)
 		BIFANG_CHECK(new_batch(m, &err), &err);
 	else
-		for (int i = 0; i < m->n_cols; i++)
+		for (int i = 0; i < m->to->n_cols; i++)
 			if (m->batch->cols[i].storage != BF_STORE_NESTED)
 				BIFANG_CHECK(bf_fill_reserve(m->arena, &m->batch->cols[i], BF_BATCH_ROWS, &err),
 							 &err);
@@ -364,19 +280,19 @@ add_row(BifangModify *m, TupleTableSlot *slot)
 	if (m->batch == NULL || m->n_rows == FEW_ROWS)
 		make_room(m);
 	if (m->writer == NULL && bifang_modify_before_rows != NULL &&
-		!bifang_writer_exists(m->target.table_id))
-		bifang_modify_before_rows(m->relid, &m->table);
+		!bifang_writer_exists(m->to->target.table_id))
+		bifang_modify_before_rows(m->relid, &m->to->table);
 	/* At the statement's own level: an inner subtransaction that reads the table writes this
 	 * buffer out, and the ledger must not go when that aborts. */
 	if (m->writer == NULL || bifang_writer_retired(m->writer))
-		m->writer = bifang_writer_get(&m->target, m->cid);
+		m->writer = bifang_writer_get(&m->to->target, m->cid);
 
 	old = MemoryContextSwitchTo(m->row_cxt);
 	row = m->batch->n_rows;
 	Assert(row < BF_BATCH_ROWS);
-	for (int i = 0; i < m->n_cols; i++)
+	for (int i = 0; i < m->to->n_cols; i++)
 	{
-		const BifangColumnIn *c = &m->cols[i];
+		const BifangColumnIn *c = &m->to->cols[i];
 		bool is_null =
 			c->attnum == 0 ? c->field->write_default == NULL : slot->tts_isnull[c->attnum - 1];
 
@@ -384,7 +300,7 @@ add_row(BifangModify *m, TupleTableSlot *slot)
 			ereport(ERROR,
 					(errcode(ERRCODE_NOT_NULL_VIOLATION),
 					 errmsg("null value in column \"%s\" of lake table %s.%s, which requires one",
-							c->name, m->table.row.ns, m->table.row.name)));
+							c->name, m->to->table.row.ns, m->to->table.row.name)));
 		bifang_in_store(c, &m->batch->cols[i], row,
 						c->attnum == 0 ? (Datum) 0 : slot->tts_values[c->attnum - 1], is_null,
 						m->bytes);
@@ -401,8 +317,8 @@ bifang_modify_add_version(BifangModify *m, TupleTableSlot *slot)
 {
 	Assert(m->changer != NULL && m->changer->operation == CMD_UPDATE);
 	slot_getallattrs(slot);
-	for (int i = 0; i < m->n_meta; i++)
-		slot->tts_isnull[m->meta[i] - 1] = true;
+	for (int i = 0; i < m->to->n_meta; i++)
+		slot->tts_isnull[m->to->meta[i] - 1] = true;
 	add_row(m, slot);
 }
 
@@ -431,11 +347,11 @@ bifang_modify_check_settled(int64 table_id, const char *what)
 	{
 		const BifangModify *m = dlist_container(BifangModify, node, it.cur);
 
-		if (m->changer != NULL && m->target.table_id == table_id)
+		if (m->changer != NULL && m->to->target.table_id == table_id)
 			ereport(ERROR,
 					(errcode(ERRCODE_OBJECT_IN_USE),
 					 errmsg("%s cannot be used within an UPDATE or DELETE of lake table %s.%s",
-							what, m->table.row.ns, m->table.row.name)));
+							what, m->to->table.row.ns, m->to->table.row.name)));
 	}
 }
 
@@ -449,7 +365,7 @@ bifang_modify_is_running(int64 table_id)
 	{
 		const BifangModify *m = dlist_container(BifangModify, node, it.cur);
 
-		found |= m->target.table_id == table_id;
+		found |= m->to->target.table_id == table_id;
 	}
 	return found;
 }
@@ -463,7 +379,7 @@ bifang_modify_flush(int64 table_id)
 	{
 		BifangModify *m = dlist_container(BifangModify, node, it.cur);
 
-		if (m->writer == NULL || (table_id != 0 && m->target.table_id != table_id))
+		if (m->writer == NULL || (table_id != 0 && m->to->target.table_id != table_id))
 			continue;
 		/* Recorded one by one: each under the command id of its statement. */
 		write_out(m);
@@ -520,9 +436,7 @@ bifang_modify_forget(void)
 int
 bifangIsForeignRelUpdatable(Relation rel)
 {
-	return bifang_options_own(&bifang_kept_options(rel)->table)
-			   ? 1 << CMD_INSERT | 1 << CMD_UPDATE | 1 << CMD_DELETE
-			   : 0;
+	return bifang_binding_is_own(rel) ? 1 << CMD_INSERT | 1 << CMD_UPDATE | 1 << CMD_DELETE : 0;
 }
 
 List *
@@ -563,6 +477,22 @@ bifangBeginForeignInsert(ModifyTableState *mtstate, ResultRelInfo *rri)
 		rri->ri_FdwState = m;
 }
 
+/* The executor packs each row into a heap tuple, only for us to take it apart again. Where nobody
+ * else looks at the row, it is given a slot that keeps the values as they are. */
+static void
+ask_for_values(EState *estate, ResultRelInfo *rri, TupleTableSlot *slot)
+{
+	MemoryContext old;
+
+	if (slot != rri->ri_newTupleSlot || rri->ri_projectNew != NULL || rri->ri_TrigDesc != NULL ||
+		rri->ri_projectReturning != NULL || rri->ri_WithCheckOptions != NIL)
+		return;
+	old = MemoryContextSwitchTo(estate->es_query_cxt);
+	rri->ri_newTupleSlot =
+		ExecInitExtraTupleSlot(estate, slot->tts_tupleDescriptor, &TTSOpsVirtual);
+	MemoryContextSwitchTo(old);
+}
+
 TupleTableSlot *
 bifangExecForeignInsert(EState *estate, ResultRelInfo *rri, TupleTableSlot *slot,
 						TupleTableSlot *plan_slot)
@@ -588,9 +518,11 @@ bifangExecForeignInsert(EState *estate, ResultRelInfo *rri, TupleTableSlot *slot
 		 (rri->ri_TrigDesc != NULL && rri->ri_TrigDesc->trig_insert_before_row)))
 		(void) ExecPartitionCheck(rri, slot, estate, true);
 	slot_getallattrs(slot);
-	if (m->n_meta > 0)
+	if (m->to->n_meta > 0)
 		refuse_meta(m, slot);
 	add_row(m, slot);
+	if (m->n_rows == FEW_ROWS)
+		ask_for_values(estate, rri, slot);
 	return slot;
 }
 

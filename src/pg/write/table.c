@@ -16,7 +16,6 @@
 #include "pg/catalog/cache.h"
 #include "pg/catalog/rows.h"
 #include "pg/server/encoding.h"
-#include "pg/server/encoding.h"
 #include "pg/server/remove.h"
 #include "pg/server/version.h"
 #include "pg/write/owner.h"
@@ -97,45 +96,12 @@ bifang_table_open(Oid relid, Snapshot snap, MemoryContext cxt, BifangTable *out)
 	MemoryContextSwitchTo(old);
 }
 
-/* What a foreign table was bound to when it was locked last: it is looked up once where that is so
- * still. */
-static struct
-{
-	Oid relid;
-	int64 table_id;
-} last = {InvalidOid, 0};
-
-static bool
-lock_last(const BifangOptions *o, BifangTableLock mode, BifangLakeTable *row)
-{
-	Snapshot snap;
-	bool fresh;
-
-	if (o->relid != last.relid || !OidIsValid(o->relid) || IsolationUsesXactSnapshot())
-		return false;
-	fresh = bifang_lock_table(last.table_id, mode);
-	snap = RegisterSnapshot(GetLatestSnapshot());
-	find_row(o, snap, row);
-	UnregisterSnapshot(snap);
-	if (row->id == last.table_id)
-		return true;
-	if (fresh)
-		bifang_unlock_table(last.table_id, mode);
-	return false;
-}
-
 /* Who comes too late for a table finds none of that name any more, or another one. */
 void
 bifang_table_lock(const BifangOptions *o, BifangTableLock mode, BifangLakeTable *row)
 {
-	Snapshot snap;
+	Snapshot snap = RegisterSnapshot(bifang_work_snapshot());
 
-	if (lock_last(o, mode, row))
-	{
-		Assert(bifang_table_is_locked(row->id, mode));
-		return;
-	}
-	snap = RegisterSnapshot(bifang_work_snapshot());
 	find_row(o, snap, row);
 	UnregisterSnapshot(snap);
 	while (bifang_lock_table(row->id, mode))
@@ -157,11 +123,6 @@ bifang_table_lock(const BifangOptions *o, BifangTableLock mode, BifangLakeTable 
 			break;
 	}
 	Assert(bifang_table_is_locked(row->id, mode));
-	if (OidIsValid(o->relid))
-	{
-		last.relid = o->relid;
-		last.table_id = row->id;
-	}
 }
 
 /* Who has an old snapshot would write rows as the table was then, with NULLs where it has none now.

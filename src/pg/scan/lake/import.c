@@ -159,7 +159,7 @@ import_catalog(LakeImport *l)
 		bifang_remote_visit_tables(&im->options, im->stmt->remote_schema, import_row, l);
 		return;
 	}
-	l->catalog = bifang_catalog_name(&im->options);
+	l->catalog = bifang_catalog_enter(&im->options).name;
 	bifang_catalog_visit_tables(import_row, l);
 	dir = psprintf("%s/%s", im->options.warehouse, bifang_to_utf8(im->stmt->remote_schema));
 	bf_error_clear(&err);
