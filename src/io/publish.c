@@ -15,8 +15,9 @@ struct BfPublish
 	const char *path;
 	const char *temporary;
 	const char *dir;
-	int file;		  /* -1 = not open */
-	bool exists;	  /* the temporary file has to be removed */
+	int file;	 /* -1 = not open */
+	bool exists; /* the temporary file has to be removed */
+	bool replaces;
 	uint8_t *buffer;  /* NULL until the first small write */
 	size_t used;	  /* bytes in the buffer */
 	int64_t position; /* bytes in the file */
@@ -160,27 +161,44 @@ bf_publish_finish(BfPublish *p, BfError *err)
 	if (p->host->sync(p->host, p->file, err) != BF_OK)
 		return bf_error_object(err, p->temporary);
 	close_file(p);
-	BF_TRY(p->host->rename_new(p->host, p->temporary, p->path, err));
+	BF_TRY(
+		(p->replaces ? p->host->rename : p->host->rename_new)(p->host, p->temporary, p->path, err));
 	p->exists = false;
 	if (p->host->sync_dir(p->host, p->dir, err) == BF_OK)
 		return BF_OK;
 	/* The name may or may not survive a crash, and the caller is told "failed": take it back, so
 	 * that a second try doesn't meet its own file. */
-	(void) p->host->unlink(p->host, p->path, &ignored);
+	if (!p->replaces)
+		(void) p->host->unlink(p->host, p->path, &ignored);
 	return err->code;
 }
 
-BfStatus
-bf_publish_bytes(BfArena *a, const char *path, const void *bytes, size_t n, BfError *err)
+static BfStatus
+put_bytes(BfArena *a, const char *path, const void *bytes, size_t n, bool replaces, BfError *err)
 {
 	BfArenaMark mark = bf_arena_mark(a);
 	BfPublish *p;
 	BfStatus status = bf_publish_begin(a, path, &p, err);
 
 	if (status == BF_OK)
+	{
+		p->replaces = replaces;
 		status = write_through(p, bytes, n, err);
+	}
 	if (status == BF_OK)
 		status = bf_publish_finish(p, err);
 	bf_arena_rewind(a, mark);
 	return status;
+}
+
+BfStatus
+bf_publish_bytes(BfArena *a, const char *path, const void *bytes, size_t n, BfError *err)
+{
+	return put_bytes(a, path, bytes, n, false, err);
+}
+
+BfStatus
+bf_publish_replace(BfArena *a, const char *path, const void *bytes, size_t n, BfError *err)
+{
+	return put_bytes(a, path, bytes, n, true, err);
 }

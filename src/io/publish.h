@@ -30,5 +30,8 @@ extern BfStatus bf_publish_finish(BfPublish *p, BfError *err) BF_MUST_CHECK;
 /* The common case in one call. */
 extern BfStatus bf_publish_bytes(BfArena *a, const char *path, const void *bytes, size_t n,
 								 BfError *err) BF_MUST_CHECK;
+/* In the place of a file that may be there: whatever fails, the one or the other is. */
+extern BfStatus bf_publish_replace(BfArena *a, const char *path, const void *bytes, size_t n,
+								   BfError *err) BF_MUST_CHECK;
 
 #endif

@@ -400,6 +400,31 @@ TEST(io_publish_survives_power_failure)
 		}
 }
 
+TEST(io_publish_replaces_in_one_step)
+{
+	const char *path = test_path("f");
+
+	for (int mode = 0; mode < TEST_CRASH_MODES; mode++)
+		for (int64_t call = 1, fired = 1; fired; call++)
+		{
+			TestHost h;
+			TestCrash c;
+			BfArena *a;
+			BfView v;
+
+			REQUIRE_OK(bf_publish_replace(test_arena(), path, "old", 3, &test_err));
+			test_host_init(&h);
+			test_crash_init(&c, &h);
+			test_fault_arm(&h, TEST_FAULT_WRITE, call, false);
+			a = bf_arena_new(&h.host, "publish", 1 << 20);
+			fired = bf_publish_replace(a, path, "newer", 5, &test_err) != BF_OK;
+			bf_arena_free(a);
+			test_crash(&c, (TestCrashMode) mode);
+			REQUIRE_OK(bf_source_read_all(test_arena(), path, 100, NULL, &v, &test_err));
+			EXPECT(v.len == 5 || (fired && v.len == 3));
+		}
+}
+
 /* The model itself: what is not synced is lost, what is synced stays. */
 TEST(io_crash_model)
 {

@@ -64,8 +64,7 @@ bifang_guest_note(const BifangLakeTable *row)
 		m.metadata = row->metadata_location;
 		m.guest_of = bifang_to_utf8(row->catalog);
 		text = bifang_mark_text(&m);
-		bifang_guest_forget(uuid);
-		BIFANG_CHECK(bf_publish_bytes(arena, path_of(uuid), text, strlen(text), &err), &err);
+		BIFANG_CHECK(bf_publish_replace(arena, path_of(uuid), text, strlen(text), &err), &err);
 		bifang_remove_on_abort(path_of(uuid), 0);
 	}
 	bifang_arena_free(arena);

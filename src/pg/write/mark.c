@@ -125,8 +125,7 @@ bifang_mark_write(const char *dir, const BifangMark *m)
 	if (info.kind == BF_PATH_DIR)
 	{
 		bifang_mark_rename(dir);
-		BIFANG_CHECK(host->unlink(host, path, &err), &err);
-		BIFANG_CHECK(bf_publish_bytes(arena, path, text, strlen(text), &err), &err);
+		BIFANG_CHECK(bf_publish_replace(arena, path, text, strlen(text), &err), &err);
 	}
 	bifang_arena_free(arena);
 }
@@ -160,13 +159,11 @@ bifang_mark_last_ledger(void)
 void
 bifang_mark_set_last_ledger(int64 id)
 {
-	const BfHost *host = bifang_host();
 	BfArena *arena = bifang_arena(CurrentMemoryContext, "last", BIFANG_ARENA_MAX_METADATA);
 	char *text = psprintf(INT64_FORMAT "\n", id);
 	BfError err = {0};
 
-	BIFANG_CHECK(host->unlink(host, last_ledger_path(), &err), &err);
-	BIFANG_CHECK(bf_publish_bytes(arena, last_ledger_path(), text, strlen(text), &err), &err);
+	BIFANG_CHECK(bf_publish_replace(arena, last_ledger_path(), text, strlen(text), &err), &err);
 	bifang_arena_free(arena);
 }
 
