@@ -90,6 +90,11 @@ bf_ice_commit_compacted(BfArena *a, const BfIceTable *t, const BfIcePlan *plan,
 						int32_t n_old, const char **metadata_path, int64_t *snapshot_id,
 						BfError *err) BF_MUST_CHECK;
 
+/* `replace` snapshots of both branches whose manifests say nothing of partitions without files.
+ * *metadata_path = NULL: those of now don't either. */
+extern BfStatus bf_ice_forget_partitions(BfArena *a, const BfIceTable *t,
+										 const char **metadata_path, BfError *err) BF_MUST_CHECK;
+
 /* Deletes -------------------------------------------------------------------------------------- */
 
 /* A data file of main that has fewer rows now. */

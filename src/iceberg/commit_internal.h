@@ -124,6 +124,9 @@ extern BfStatus
 bfi_main_remove(BfiCommit *c, BfiLeaves leaves, void *arg, BfError *err) BF_MUST_CHECK;
 extern BfStatus
 bfi_main_put_removed(const BfiCommit *c, json_t *summary, BfError *err) BF_MUST_CHECK;
+/* Its live lines, of which it has some, in a manifest of that snapshot. */
+extern BfStatus
+bfi_manifest_renew(BfiCommit *c, BfiListEntry *e, int64_t snapshot_id, BfError *err) BF_MUST_CHECK;
 /* Main's list and snapshot, which covers c->branch.parquet. */
 extern BfStatus
 bfi_main_end(BfiCommit *c, const char *operation, json_t **summary, BfError *err) BF_MUST_CHECK;
@@ -176,6 +179,8 @@ extern BfStatus bfi_rewrite_add(BfiRewrite *r, const BfIceNewFile *file, int64_t
 								BfError *err) BF_MUST_CHECK;
 /* Sequence number and snapshot of r->manifest are the caller's to set before. */
 extern BfStatus bfi_rewrite_write(BfiRewrite *r, BfError *err) BF_MUST_CHECK;
+/* The same, as the entry of a list, with summaries of the partitions that are left. */
+extern BfStatus bfi_rewrite_into(BfiRewrite *r, BfiListEntry *out, BfError *err) BF_MUST_CHECK;
 /* BF_ERR_CORRUPT: negative, or too much. */
 extern BfStatus bfi_count_add(int64_t *sum, int64_t more, BfError *err) BF_MUST_CHECK;
 

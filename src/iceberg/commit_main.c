@@ -36,31 +36,21 @@ static BfStatus
 write_as_one(BfiRewrite *r, BfiListEntry *const *old, int32_t n, BfError *err)
 {
 	BfiCommit *c = r->c;
-	BfiListEntry one = {.summaries = NULL};
-	const BfIceSpec *spec;
 
-	r->snapshot_id = c->main_id;
 	for (int32_t i = 0; i < n; i++)
 		BF_TRY(bfi_rewrite_read(r, &old[i]->manifest, err));
 	BF_DATA(err, r->n > 0, -1, "%.300s does not have the files that its list counts",
 			old[0]->manifest.path);
 	r->manifest.sequence_number = c->sequence_number;
-	r->manifest.added_snapshot_id = c->main_id;
-	r->manifest.partitions = NULL;
-	BF_TRY(bfi_rewrite_write(r, err));
-	one.manifest = r->manifest;
-	spec = bf_ice_spec(c->table->metadata, one.manifest.spec_id);
-	BF_ASSERT(spec != NULL);
-	one.n_summaries = spec->n_fields;
-	BF_TRY(bfi_commit_summaries(c, spec, r->entries, r->n, &one.summaries, err));
+	r->manifest.added_snapshot_id = r->snapshot_id;
+	BF_TRY(bfi_rewrite_into(r, old[0], err));
 	for (int32_t i = 1; i < n; i++)
 		old[i]->manifest.path = NULL;
-	*old[0] = one;
 	return BF_OK;
 }
 
 static BfStatus
-write_again(BfiCommit *c, BfiListEntry *const *old, int32_t n,
+write_again(BfiCommit *c, BfiListEntry *const *old, int32_t n, int64_t snapshot_id,
 			bool (*goes)(void *arg, const BfIceFile *file), void *arg, BfError *err)
 {
 	BfArena *arena = bf_arena_new(bf_arena_host(c->arena), "manifests", BFI_WORK_BYTES_MAX);
@@ -71,6 +61,7 @@ write_again(BfiCommit *c, BfiListEntry *const *old, int32_t n,
 	if (arena == NULL)
 		return bf_arena_fail(c->arena, 0, err);
 	bfi_rewrite_begin(&r, c, arena, goes, arg);
+	r.snapshot_id = snapshot_id;
 	status = write_as_one(&r, old, n, err);
 	bf_arena_free(arena);
 	return status;
@@ -140,7 +131,7 @@ remove_from(Leaving *l, BfiListEntry *e, BfError *err)
 	BF_TRY(bf_location_resolve(l->c->arena, &t->location, e->manifest.path, &path, err));
 	BF_TRY(bf_ice_read_manifest(l->scratch, path, &e->manifest, t->metadata, NULL, ask_of_line, l,
 								err));
-	return l->any ? write_again(l->c, &e, 1, as_answered, l, err) : BF_OK;
+	return l->any ? write_again(l->c, &e, 1, l->c->main_id, as_answered, l, err) : BF_OK;
 }
 
 BfStatus
@@ -171,6 +162,12 @@ none_goes(void *arg, const BfIceFile *file)
 	return false;
 }
 
+BfStatus
+bfi_manifest_renew(BfiCommit *c, BfiListEntry *e, int64_t snapshot_id, BfError *err)
+{
+	return write_again(c, &e, 1, snapshot_id, none_goes, NULL, err);
+}
+
 /* What this snapshot adds and deletes stays apart, where readers of its changes look for it. */
 static bool
 is_of_before(const BfiCommit *c, const BfIceManifest *m)
@@ -182,7 +179,7 @@ is_of_before(const BfiCommit *c, const BfIceManifest *m)
 static BfStatus
 merge_some(BfiCommit *c, BfiListEntry *const *old, int32_t n, BfError *err)
 {
-	BfStatus status = n > 1 ? write_again(c, old, n, none_goes, NULL, err) : BF_OK;
+	BfStatus status = n > 1 ? write_again(c, old, n, c->main_id, none_goes, NULL, err) : BF_OK;
 
 	if (status != BF_ERR_UNSUPPORTED && status != BF_ERR_LIMIT)
 		return status;

@@ -68,23 +68,20 @@ goes(void *arg, const BfIceFile *file)
 	return at >= 0;
 }
 
-/* `*old` becomes the manifest that takes its place, or stays when nothing of it goes. Its partition
- * summaries stay: they are of more files than are left, which only makes them wider. */
+/* `*old` becomes the manifest that takes its place, or stays when nothing of it goes. */
 static BfStatus
-write_again(Moved *m, BfArena *arena, BfIceManifest *old, BfError *err)
+write_again(Moved *m, BfArena *arena, BfiListEntry *old, BfError *err)
 {
 	BfiRewrite r;
 
 	bfi_rewrite_begin(&r, &m->c, arena, goes, m);
-	BF_TRY(bfi_rewrite_read(&r, old, err));
+	BF_TRY(bfi_rewrite_read(&r, &old->manifest, err));
 	if (r.manifest.deleted_files == 0)
 		return BF_OK;
 	BF_TRY(bfi_count_add(&m->bytes, r.bytes_gone, err));
 	r.manifest.sequence_number = m->c.sequence_number + 1;
 	r.manifest.added_snapshot_id = m->c.snapshot_id;
-	BF_TRY(bfi_rewrite_write(&r, err));
-	*old = r.manifest;
-	return BF_OK;
+	return bfi_rewrite_into(&r, old, err);
 }
 
 static BfStatus
@@ -99,7 +96,7 @@ write_all_again(Moved *m, BfError *err)
 
 		if (arena == NULL)
 			return bf_arena_fail(m->c.arena, 0, err);
-		status = write_again(m, arena, &b->list[i].manifest, err);
+		status = write_again(m, arena, &b->list[i], err);
 		bf_arena_free(arena);
 		BF_TRY(status);
 	}

@@ -172,3 +172,20 @@ bfi_rewrite_write(BfiRewrite *r, BfError *err)
 		r->manifest.min_sequence_number = r->manifest.sequence_number;
 	return bfi_commit_write_manifest(r->c, spec, r->entries, r->n, &r->manifest, err);
 }
+
+BfStatus
+bfi_rewrite_into(BfiRewrite *r, BfiListEntry *out, BfError *err)
+{
+	BfiListEntry e = {.summaries = NULL};
+	const BfIceSpec *spec;
+
+	r->manifest.partitions = NULL;
+	BF_TRY(bfi_rewrite_write(r, err));
+	e.manifest = r->manifest;
+	spec = bf_ice_spec(r->c->table->metadata, e.manifest.spec_id);
+	BF_ASSERT(spec != NULL);
+	e.n_summaries = spec->n_fields;
+	BF_TRY(bfi_commit_summaries(r->c, spec, r->entries, r->n, &e.summaries, err));
+	*out = e;
+	return BF_OK;
+}

@@ -40,6 +40,21 @@ log_job(const Expiry *e, const BifangTable *t, const char *kind, int64 n)
 	bifang_catalog_insert_job(&job);
 }
 
+/* Manifests that can't be written again keep no snapshot from expiring. */
+static const char *
+write_forgetting(void *arg, BfArena *a, const BifangTable *t)
+{
+	const char *path;
+	BfError err = {0};
+	BfStatus status = bf_ice_forget_partitions(a, t->ice, &path, &err);
+
+	if (status == BF_ERR_UNSUPPORTED || status == BF_ERR_LIMIT)
+		bifang_warn(WARNING, &err);
+	else
+		BIFANG_CHECK(status, &err);
+	return path;
+}
+
 static const char *
 write_expiry(void *arg, BfArena *a, const BifangTable *t)
 {
@@ -103,7 +118,8 @@ expire_table(Oid relid, Expiry *e)
 	e->started_at = GetCurrentTimestamp();
 	bifang_progress_begin(BIFANG_COMMAND_EXPIRE, relid);
 	bifang_progress_phase(BIFANG_PHASE_METADATA);
-	changed = bifang_amend(relid, &(BifangAmendment){write_expiry, expired, e});
+	changed = bifang_amend(relid, &(BifangAmendment){write_forgetting, NULL, NULL});
+	changed |= bifang_amend(relid, &(BifangAmendment){write_expiry, expired, e});
 	bifang_progress_phase(BIFANG_PHASE_LEDGERS);
 	changed |= bifang_amend(relid, &(BifangAmendment){write_release, released, e});
 	bifang_progress_end();

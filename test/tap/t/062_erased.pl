@@ -69,10 +69,12 @@ is(sql('SELECT count(*) FROM bifang.deleted'), 0, 'nor is it known any more wher
 sql("CREATE FOREIGN TABLE parts (id int, secret bytea) SERVER lake OPTIONS (partition_by 'secret');
 	INSERT INTO parts SELECT i, sha256(i::text::bytea) FROM generate_series(300, 301) i; SELECT bifang.commit('parts'), bifang.optimize('parts');
 	INSERT INTO parts SELECT i, sha256(i::text::bytea) FROM generate_series(302, 303) i; SELECT bifang.commit('parts'); DELETE FROM parts WHERE id % 2 = 0");
+like(places(300, 302), qr/avro/, 'manifests have the values of partitions');
 erase('parts');
-is(places(300, 302), 'avro', 'manifests say which partition a file has left');
-sql("SELECT bifang.optimize('parts', rewrite => 'all')");
+is(places(300, 302), '', 'until these have no rows');
+is(sql("SELECT sum(id) FROM parts; SELECT bifang.expire('parts', '0'); SELECT * FROM bifang.check('parts')"), "604\n(0,0)", 'the others stay, and then all is at rest');
+sql('TRUNCATE parts');
 erase('parts');
-is(places(300, 302), '', 'until all are written again');
+is(places(300 .. 303), '', 'also where no row is left');
 
 done_testing();
