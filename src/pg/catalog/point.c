@@ -3,8 +3,10 @@
  */
 #include "pg/catalog/point.h"
 
+#include "access/xact.h"
 #include "datatype/timestamp.h"
 #include "utils/fmgrprotos.h"
+#include "utils/snapmgr.h"
 #include "utils/timestamp.h"
 
 #include "pg/catalog/cache.h"
@@ -155,6 +157,29 @@ find_table(const BifangOptions *o, Snapshot snap, bool *known, BifangLakeTable *
 	return path;
 }
 
+/* Other engines remove old metadata without asking who reads it. The newer one does not go with
+ * this snapshot, so the second try is that of the transaction. */
+static void
+check_not_overtaken(const BifangOptions *o, const char *path)
+{
+	BfPathInfo info;
+	BfError err = {0};
+	Snapshot snap;
+	const char *now;
+
+	if (bifang_host()->stat(bifang_host(), path, &info, &err) != BF_OK ||
+		info.kind != BF_PATH_MISSING || IsInParallelMode())
+		return;
+	snap = RegisterSnapshot(GetLatestSnapshot());
+	now = find_metadata(o, snap);
+	UnregisterSnapshot(snap);
+	if (now != NULL && strcmp(now, path) != 0)
+		ereport(ERROR, (errcode(ERRCODE_T_R_SERIALIZATION_FAILURE),
+						errmsg("metadata file \"%s\" was replaced and removed meanwhile",
+							   bifang_shown(path)),
+						errhint("Run the transaction again.")));
+}
+
 void
 bifang_point_open(MemoryContext cxt, const BifangOptions *o, Snapshot snap, BifangPoint *out)
 {
@@ -172,6 +197,7 @@ bifang_point_open(MemoryContext cxt, const BifangOptions *o, Snapshot snap, Bifa
 						errmsg("lake table \"%s.%s\" does not exist in catalog \"%s\"",
 							   o->ns == NULL ? "" : o->ns, o->table == NULL ? "" : o->table,
 							   bifang_options_own(o) ? row.catalog : o->catalog_name)));
+	check_not_overtaken(o, path);
 	current = known ? strcmp(path, row.metadata_location) == 0 : o->location == NULL;
 	bifang_point_of(cxt, o, path, current, out);
 	if (known)
