@@ -268,6 +268,7 @@ bf_policy_ran(BfPolicyTable *t, BfJobKind job, const BfBacklog *before, int64_t 
 	BF_ASSERT(job >= 0 && job < BF_JOB_COUNT);
 	past->started = started;
 	if (rules[job].part != NO_PART && part_of(&t->backlog, job)->rows > 0 &&
+		part_of(&t->backlog, job)->rows >= part_of(before, job)->rows &&
 		part_of(&t->backlog, job)->since == part_of(before, job)->since)
 		past->idle++;
 	else

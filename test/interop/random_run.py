@@ -75,6 +75,9 @@ class Session:
                 if error.pgcode in (LOCKED, NOT_SERIALIZABLE):
                     raise Refused(error.diag.message_primary) from error
                 raise
+            # How optimize refuses to wait where that might be a deadlock.
+            if self.level and len(self.db.notices) == 1 and "another transaction is changing its rows" in self.db.notices[0]:
+                raise Refused(self.db.notices.pop())
             assert not self.db.notices, self.db.notices
             return cursor.fetchall() if cursor.description else None
 
@@ -215,6 +218,7 @@ def catch_up(s, table):
 
 def settings(s, table):
     s(f"SET bifang.tail_limit = {dice.choice([0, 1, 8, 100])}; SET bifang.log_storage = {dice.choice(['files', 'wal'])}")
+    s(f"SET bifang.job_size_max = {dice.choice([0, 0, 1])}; SET bifang.write_cache = {dice.random() < 0.8}")
 
 
 def remove_garbage(s, table):

@@ -299,12 +299,20 @@ typedef struct Search
 	int64 first; /* ledgers below it were released */
 } Search;
 
+static int
+compare_names(const ListCell *a, const ListCell *b)
+{
+	return strcmp(lfirst(a), lfirst(b));
+}
+
 static void
 search(const Search *s, const char *dir)
 {
 	List *names = bifang_names_if_readable(dir);
 	ListCell *lc;
 
+	/* A file goes before the one that casts doubt on it. */
+	list_sort(names, compare_names);
 	foreach (lc, names)
 	{
 		const char *name = lfirst(lc);
@@ -314,7 +322,7 @@ search(const Search *s, const char *dir)
 		bool ours;
 
 		CHECK_FOR_INTERRUPTS();
-		if (id < s->first)
+		if (id < s->first || bifang_writer_has_added(id))
 			continue;
 		g.path = psprintf("%s/%s", dir, name);
 		ours = !s->is_dir || is_our_ledger(g.path, s->table_uuid);
@@ -323,7 +331,8 @@ search(const Search *s, const char *dir)
 		if (!is_orphan(id, g.path, s->is_dir, &known))
 			continue;
 		Assert(bifang_ledger_is_locked(id));
-		if (!s->is_dir && !known && name[bifang_final_length(name)] == '\0')
+		if (!s->is_dir && !known && name[bifang_final_length(name)] == '\0' &&
+			!bifang_witness_doubts(g.path))
 			s->unknown(s->arg, &g);
 		else if (ours)
 			s->visit(s->arg, &g);

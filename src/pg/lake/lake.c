@@ -37,6 +37,7 @@
 #include "pg/lake/lake.h"
 #include "pg/lake/metrics.h"
 #include "pg/lake/partitions.h"
+#include "pg/lake/portion.h"
 #include "pg/lake/publish.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
@@ -232,6 +233,14 @@ compare_pieces(const void *a, const void *b)
 
 /* Files --------------------------------------------------------------------------------------- */
 
+/* There is no file; what rows take in the ledger's last segment and tail, on average. */
+static int64
+bytes_of_rows(const BifangLedger *l, int64 rows)
+{
+	return Max(1, (int64) ((double) (l->end_position + l->tail_bytes) /
+						   (double) (l->end_entry - l->end_segment) * (double) rows));
+}
+
 static void
 add_file(Commit *c, const BifangLedger *l, const Piece *pieces, int n)
 {
@@ -268,10 +277,7 @@ add_file(Commit *c, const BifangLedger *l, const Piece *pieces, int n)
 	f->n_partition = c->spec == NULL ? 0 : c->spec->n_fields;
 	f->partition = pieces[0].values;
 	f->record_count = bf_rangeset_count(&name.ranges);
-	/* There is no file; what its rows take in the ledger's last segment and tail, on average. */
-	f->file_size =
-		Max(1, (int64) ((double) (l->end_position + l->tail_bytes) /
-						(double) (l->end_entry - l->end_segment) * (double) f->record_count));
+	f->file_size = bytes_of_rows(l, f->record_count);
 	c->rows += f->record_count;
 	c->bytes += f->file_size;
 }
@@ -332,7 +338,7 @@ add_ledger(Commit *c, const BifangLedger *l, const BfRangeSet *uncovered)
 /* The commit ---------------------------------------------------------------------------------- */
 
 static void
-collect_files(Commit *c, const List *ledgers)
+collect_files(Commit *c, const List *ledgers, bool whole)
 {
 	const BifangLake *lake = bifang_lake_open(c->cxt, c->t.row.metadata_location);
 	const BfIceMetadata *md = c->t.ice->metadata;
@@ -374,8 +380,12 @@ collect_files(Commit *c, const List *ledgers)
 		BIFANG_CHECK(bf_rangeset_subtract(c->arena, &have, bf_coverage_of(&c->covered, l->id),
 										  &uncovered, &err),
 					 &err);
-		if (uncovered.n > 0)
-			add_ledger(c, l, &uncovered);
+		if (uncovered.n == 0)
+			continue;
+		if (!whole &&
+			!bifang_portion_fits(c->bytes, bytes_of_rows(l, bf_rangeset_count(&uncovered))))
+			break;
+		add_ledger(c, l, &uncovered);
 	}
 }
 
@@ -399,7 +409,8 @@ commit_once(Oid relid, BifangCommitResult *result)
 	ledgers = bifang_catalog_ledgers(c.t.row.id, snap);
 	bifang_ledgers_check_released(ledgers, bf_ice_released(c.t.ice->metadata));
 	deletes = bifang_publish_begin(c.arena, &c.t, snap);
-	collect_files(&c, ledgers);
+	/* No snapshot has an updated row gone without its new version. */
+	collect_files(&c, ledgers, deletes != NULL);
 	memset(result, 0, sizeof *result);
 	result->snapshot_id = -1;
 	if (c.n_files > 0 || deletes != NULL)

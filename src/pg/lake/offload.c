@@ -32,12 +32,14 @@
 #include "pg/lake/garbage.h"
 #include "pg/lake/lake.h"
 #include "pg/lake/partitions.h"
+#include "pg/lake/portion.h"
 #include "pg/server/backup.h"
 #include "pg/server/error.h"
 #include "pg/server/files.h"
 #include "pg/server/host.h"
 #include "pg/server/progress.h"
 #include "pg/write/owner.h"
+#include "pg/write/witness.h"
 
 PG_FUNCTION_INFO_V1(bifang_roll);
 PG_FUNCTION_INFO_V1(bifang_offload);
@@ -219,7 +221,7 @@ offload_path(const BifangTable *t, int64 ledger_id)
 		BfError err = {0};
 
 		BIFANG_CHECK(host->stat(host, path, &info, &err), &err);
-		if (info.kind == BF_PATH_MISSING)
+		if (info.kind == BF_PATH_MISSING && !bifang_witness_doubts(path))
 			return path;
 		CHECK_FOR_INTERRUPTS();
 	}
@@ -345,6 +347,8 @@ offload_ledger(const BifangTable *t, BifangLedger *l, int64 n_entries)
 	else
 	{
 		l->offload_path = offload_path(t, l->id);
+		if (bifang_writer_has_added(l->id))
+			bifang_witness_doubt(l->offload_path);
 		bytes = copy_ledger(t, l, n_entries, l->offload_path);
 		if (bytes < 0)
 			return bytes;
@@ -404,6 +408,8 @@ offload_table(Oid relid, BifangJob *sum)
 		CHECK_FOR_INTERRUPTS();
 		if (seen->state != BIFANG_LEDGER_CLOSED)
 			continue;
+		if (!bifang_portion_fits(job.bytes, seen->end_position + seen->tail_bytes))
+			break;
 		l = lock_and_read(seen->id, true, &sees);
 		if (l == NULL)
 			continue;

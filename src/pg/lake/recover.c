@@ -231,6 +231,23 @@ is_earlier(const char *path, const char *taken)
 		   attempt_of(path) < attempt_of(taken);
 }
 
+/* Its last rows are of the transaction that wrote it (pg/write/witness.h). If that was rolled back
+ * a later file may have other rows by these numbers, so it proves nothing that the lake names them.
+ */
+static bool
+is_in_doubt(Finding *f, const char *path)
+{
+	if (!bifang_witness_doubts(path))
+		return false;
+	if (f->problem == NULL)
+		f->problem =
+			psprintf("whether the last rows of \"%s\" were committed is not known; to take "
+					 "them remove the file beside it that ends in " BIFANG_DOUBT_SUFFIX
+					 ", else move both away",
+					 bifang_shown(path));
+	return true;
+}
+
 /* A copy of a ledger that is there as a directory too counts when it is whole. Another database
  * that had the table (`of`) gave numbers, too, to ledgers of its own. */
 static void
@@ -260,6 +277,8 @@ add_offload(Recovery *r, Finding *f, int64 id, const char *path, const char *of)
 	if (l != NULL &&
 		(l->state == BIFANG_LEDGER_OFFLOADED ? of != NULL || is_earlier(path, l->offload_path)
 											 : l->end_entry > n))
+		return;
+	if (is_in_doubt(f, path))
 		return;
 	if (l == NULL)
 		l = add_without_bytes(r, f, id);

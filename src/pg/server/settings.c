@@ -27,6 +27,7 @@ char *bifang_changes_since;
 int bifang_ledger_kb_max;
 char *bifang_log_storage;
 int bifang_tail_kb;
+int bifang_job_kb_max;
 bool bifang_write_cache;
 int bifang_metadata_cache_kb;
 int bifang_footer_cache_kb;
@@ -324,6 +325,10 @@ static const Setting settings[] = {
 	{"bifang.optimize_memory", "Memory that optimize may use for rows.",
 	 "Half is for sorting, which goes on in temporary files; a row group has an eighth at most.",
 	 KB(bifang_optimize_kb, 262144, 1024, MAX_KILOBYTES)},
+	{"bifang.job_size_max", "Size of the log that one commit, offload or optimize takes on.",
+	 "It takes whole ledgers, at least one. 0 means all; -1 means 1 GB for background workers, "
+	 "and all for others.",
+	 KB(bifang_job_kb_max, -1, -1, MAX_KILOBYTES)},
 	{"bifang.worker_commit_size", "Size at which rows are committed to the lake, however young.",
 	 NULL, KB(bifang_worker_commit_kb, 65536, 0, MAX_KILOBYTES), .configured = true},
 	{"bifang.worker_expire_age", "Time that snapshots stay which could expire.",

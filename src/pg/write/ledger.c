@@ -494,6 +494,14 @@ bifang_writer_ledger_id(const BifangWriter *w)
 }
 
 bool
+bifang_writer_has_added(int64 ledger_id)
+{
+	const BifangWriter *w = find_by_ledger(ledger_id);
+
+	return w != NULL && w->end.entry > w->start.entry;
+}
+
+bool
 bifang_writer_retire(int64 ledger_id)
 {
 	BifangWriter *w = find_by_ledger(ledger_id);

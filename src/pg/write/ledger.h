@@ -72,6 +72,8 @@ extern bool bifang_writer_settle(const BifangTarget *target, const BifangLedger 
 /* Who did nothing but settle the ledger, in this very call, and has changed its row, needs its lock
  * no more. */
 extern void bifang_writer_leave(int64 ledger_id);
+/* Has the ledger rows of this transaction? */
+extern bool bifang_writer_has_added(int64 ledger_id);
 
 /* What follows is for the transaction's events (xact.h). */
 

@@ -8,6 +8,7 @@
 
 #include "io/source.h"
 #include "pg/server/error.h"
+#include "pg/server/files.h"
 #include "pg/server/host.h"
 #include "pg/server/remove.h"
 #include "pg/write/owner.h"
@@ -20,7 +21,7 @@ typedef struct Due
 	const char *dir;
 	const char *path;
 	const char *next;
-	const char *text;
+	const char *text; /* NULL: the file is removed */
 } Due;
 
 /* In TopTransactionContext, oldest first. */
@@ -125,6 +126,44 @@ bifang_witness_says_dropped(const char *table_dir)
 	return strstr(read_text(table_dir), DROPPED) != NULL;
 }
 
+void
+bifang_witness_doubt(const char *offload_path)
+{
+	const BfHost *host = bifang_host();
+	MemoryContext old = MemoryContextSwitchTo(TopTransactionContext);
+	Due *d = palloc0(sizeof *d);
+	BfError err = {0};
+	int file;
+
+	d->subid = GetCurrentSubTransactionId();
+	d->dir = pnstrdup(offload_path, (Size) (strrchr(offload_path, '/') - offload_path));
+	d->path = psprintf("%s" BIFANG_DOUBT_SUFFIX, offload_path);
+	due = lappend(due, d);
+	MemoryContextSwitchTo(old);
+	BIFANG_CHECK(host->mkdirs(host, d->dir, &err), &err);
+	BIFANG_CHECK(host->open(host, d->path, BF_OPEN_CREATE_NEW, &file, &err), &err);
+	host->close(host, file);
+	bifang_remove_on_abort(d->path, 0);
+	BIFANG_CHECK(host->sync_dir(host, d->dir, &err), &err);
+}
+
+bool
+bifang_witness_doubts(const char *offload_path)
+{
+	BifangFileId id;
+
+	return bifang_file_id(psprintf("%s" BIFANG_DOUBT_SUFFIX, offload_path), &id);
+}
+
+static BfStatus
+end_doubt(const Due *d, BfError *err)
+{
+	const BfHost *host = bifang_host();
+
+	BF_TRY(host->unlink(host, d->path, err));
+	return host->sync_dir(host, d->dir, err);
+}
+
 /* A commit record that is flushed, whatever synchronous_commit says. It stands behind those of all
  * transactions whose pointers this one has seen. */
 void
@@ -169,9 +208,9 @@ bifang_witness_end(bool committed)
 		const ListCell *later = lnext(all, lc);
 		BfError err = {0};
 
-		if (later != NULL && strcmp(((Due *) lfirst(later))->dir, d->dir) == 0)
+		if (later != NULL && strcmp(((Due *) lfirst(later))->path, d->path) == 0)
 			continue;
-		if (replace(d, &err) != BF_OK)
+		if ((d->text != NULL ? replace(d, &err) : end_doubt(d, &err)) != BF_OK)
 			bifang_warn(LOG, &err);
 	}
 }

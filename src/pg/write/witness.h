@@ -32,6 +32,13 @@ extern void bifang_witness_purge(const char *table_uuid, const char *table_dir);
 extern const char *bifang_witness_read(const char *table_dir);
 extern bool bifang_witness_says_dropped(const char *table_dir);
 
+/* An offload file with rows of its own transaction proves as little. An empty file stands beside it
+ * from before it is written until the commit is durable. That has a temporary name, so that it goes
+ * with the next remove_garbage() where the backend could not remove it. */
+#define BIFANG_DOUBT_SUFFIX ".tmp.0000000000000000"
+extern void bifang_witness_doubt(const char *offload_path);
+extern bool bifang_witness_doubts(const char *offload_path);
+
 /* For the transaction's callbacks (xact.c); the last two raise nothing. */
 extern void bifang_witness_before_commit(void);
 extern void bifang_witness_end(bool committed);

@@ -14,10 +14,11 @@ $drill =~ s{/data/}{$dir/}g;
 my @parquet = qw(commit optimize);
 my @tables = (
 	caught_up => [ 'wal', 100, 'BEGIN', @parquet, "PREPARE TRANSACTION 'x'", "COMMIT PREPARED 'x'", 'SELECT bifang.remove_garbage()' ],
-	offloaded => [ 'wal', 100, qw(roll offload), 50, qw(roll commit offload), -5 ],
+	offloaded => [ 'wal', 100, qw(roll offload BEGIN), 50, qw(roll commit offload COMMIT), -5 ],
 	optimized => [ 'wal', 100, @parquet, 'BEGIN', 'DELETE FROM %', 'commit', "PREPARE TRANSACTION 'x'", "ROLLBACK PREPARED 'x'" ],
 	undecided => [ 'wal', 100, qw(commit crashed_commit crashed_commit optimize) ],
 	prepared => [ 'wal', 100, 'BEGIN', @parquet, "PREPARE TRANSACTION 'x'", "COMMIT PREPARED 'x'" ],
+	inserted => [ 'wal', 100, qw(roll offload BEGIN), -3, qw(roll offload), "PREPARE TRANSACTION 'x'", "ROLLBACK PREPARED 'x'" ],
 	savepoint => [ 'wal', 100, 'BEGIN', @parquet, 'SAVEPOINT s', 'TRUNCATE %', 'commit', 'ROLLBACK TO s', 'COMMIT' ],
 	theirs => [ 'wal', 100, 'commit', 'their_commit' ],
 	segments => [ 'files', 1000, @parquet, 1000, 'commit', 1000, -5 ],
@@ -79,9 +80,11 @@ my $new = cluster('new');
 my $said = $new->safe_psql('postgres', $drill);
 is(join(' ', $said =~ /^public\|(\w+)\|\d+\|\d+\|$/mg), 'caught_up changed offloaded released savepoint segments theirs undecided', 'tables that are whole');
 is(join(' ', $said =~ /^public\|(\w+)\|\|\|.*was committed is not known/mg), 'optimized prepared optimized prepared', 'force does not guess what was committed');
+my ($doubted) = $said =~ /^public\|inserted\|\|\|.*the last rows of "(.*?)" were committed/m;
+is(unlink(glob(($doubted // die 'rows that were rolled back are taken') . '*')), 2, 'nor of an offload file');
 $new->safe_psql('postgres', join('', map { "SELECT bifang.recover('lake', metadata => '$_');" }
 	$said =~ /^public\|optimized\|.*; "(.*?)" was;/m, $said =~ /^public\|prepared\|.*whether "(.*?)"/m)
-	. 'IMPORT FOREIGN SCHEMA public LIMIT TO (optimized, prepared) FROM SERVER lake INTO public; SELECT bifang.adopt()');
+	. 'IMPORT FOREIGN SCHEMA public LIMIT TO (optimized, prepared, inserted) FROM SERVER lake INTO public; SELECT bifang.adopt()');
 is(join(' ', $said =~ /^public\|(\w+)\|\|\|.*which the lake names, is not there/mg), 'cut lacking', 'others are told of');
 is(join(' ', $said =~ /^public\|(\w+)\|\d+\|(\d+)\|(\d+) entries .* are gone/mg), 'cut 50 4 lacking 0 7', 'and taken by force');
 like($said, qr/\n\d+\z/, 'check finds nothing');

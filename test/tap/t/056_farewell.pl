@@ -26,6 +26,7 @@ sql('SET bifang.tail_limit = 0; INSERT INTO offloaded VALUES (1); INSERT INTO co
 undone("INSERT INTO $_ SELECT generate_series(2, 9000)") for qw(never offloaded);
 sql(q{SELECT bifang.roll('offloaded'), bifang.offload('offloaded')});
 undone(q{INSERT INTO copied VALUES (2); SELECT bifang.roll('copied'), bifang.offload('copied')});
+undone(q{INSERT INTO never VALUES (2); SELECT bifang.roll('never'), bifang.offload('never')});
 
 # Nine tables have had the name; directories are listed in any order.
 my $heir = q{CREATE FOREIGN TABLE heir (i int) SERVER lake; INSERT INTO heir VALUES (%d);};

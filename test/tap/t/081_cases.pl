@@ -104,8 +104,18 @@ for my $begin (0 .. $#steps)
 }
 
 my $pointer = sql("SELECT substr(metadata_location, 8) FROM bifang.iceberg_tables WHERE table_name = 'r'");
-like(join(' ', (outcome($node, 'BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT;' . meanwhile($ledger) . "\\! rm '$pointer'\nTABLE r; ROLLBACK; SELECT count(*) FROM r",
-	on_error_stop => 0))[ 1, 2 ]), qr/^\s*14 .*ERROR.*\Q$pointer/, 'metadata that another engine removes: an error, and the next snapshot reads');
+like(join(' ', (outcome($node, 'BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT;' . meanwhile($ledger) . "\\! rm '$pointer'\nTABLE r;\n\\echo :SQLSTATE\nROLLBACK; SELECT count(*) FROM r",
+	on_error_stop => 0))[ 1, 2 ]), qr/^\s*40001\s14 .*ERROR.*\Q$pointer/, 'metadata that another engine removes: an error, and the next snapshot reads');
+
+sql('CREATE FOREIGN TABLE behind (i int, s text) SERVER lake;'
+	. "INSERT INTO behind SELECT g, md5(g::text) FROM generate_series(1, 1000) g; SELECT bifang.roll('behind');" x 5);
+for ([ 'rows', 'commit' ], [ 'entries', 'offload' ], [ 'rows', 'optimize' ])
+{
+	my $job = "SELECT $_->[0] FROM bifang.$_->[1]('behind');";
+
+	is(words("SET bifang.job_size_max = 1; $job SET bifang.job_size_max = '60kB'; $job $job $job SELECT count(*) FROM behind; SELECT bifang.check('behind')"),
+		'1000 2000 2000 0 5000', "$_->[1] catches up in portions");
+}
 
 my $segment = sql("CREATE FOREIGN TABLE d (i int, s text) SERVER lake OPTIONS (log_storage 'files'); SET bifang.tail_limit = 0;"
 	. 'INSERT INTO d SELECT g, md5(g::text) FROM generate_series(1, 10000) g;' x 3 . "SELECT FROM bifang.roll('d'); SELECT directory FROM bifang.ledger WHERE table_name = 'd'") =~ s/^\s+//r;

@@ -8,6 +8,7 @@
 
 #include "base/sort.h"
 #include "iceberg/commit.h"
+#include "pg/lake/portion.h"
 #include "pg/lake/times.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
@@ -125,8 +126,36 @@ find_ledger(const List *ledgers, const BfIceDataFile *f)
 	return found;
 }
 
+static int
+compare_ledgers(const void *a, const void *b)
+{
+	return ORDER(((const BifangInput *) a)->ledger->id, ((const BifangInput *) b)->ledger->id);
+}
+
+static void
+keep_portion(BifangInputs *inputs)
+{
+	int64 taken = 0;
+
+	qsort(inputs->all, (size_t) inputs->n, sizeof *inputs->all, compare_ledgers);
+	for (int start = 0, end = 0; start < inputs->n; start = end)
+	{
+		const BifangLedger *l = inputs->all[start].ledger;
+		int64 bytes = 0;
+
+		for (; end < inputs->n && inputs->all[end].ledger == l; end++)
+			bytes += Min(Max(inputs->all[end].file->file_size, 1), PG_INT32_MAX);
+		if (!bifang_portion_fits(taken, bytes))
+		{
+			inputs->n = start;
+			inputs->next_ledger = l->id;
+		}
+		taken += bytes;
+	}
+}
+
 BifangInputs
-bifang_inputs_of_log(BfArena *a, const BifangLake *lake, const List *ledgers)
+bifang_inputs_of_log(BfArena *a, const BifangLake *lake, const List *ledgers, int64 first_ledger)
 {
 	const BfIcePlan *plan = lake->plan;
 	BifangInputs inputs = room_for(plan);
@@ -140,7 +169,7 @@ bifang_inputs_of_log(BfArena *a, const BifangLake *lake, const List *ledgers)
 		BfRangeSet lost;
 
 		CHECK_FOR_INTERRUPTS();
-		if (!f->logical)
+		if (!f->logical || f->log.ledger_id < first_ledger)
 			continue;
 		BIFANG_CHECK(bf_rangeset_subtract(a, &f->log.ranges,
 										  bf_coverage_of(&plan->covered_parquet, f->log.ledger_id),
@@ -151,9 +180,12 @@ bifang_inputs_of_log(BfArena *a, const BifangLake *lake, const List *ledgers)
 		*input = (BifangInput){.file = f, .ledger = find_ledger(ledgers, f)};
 		lost = bifang_ledger_lost(a, input->ledger);
 		BIFANG_CHECK(bf_rangeset_subtract(a, &left, &lost, &input->ranges, &err), &err);
-		inputs.lost += bf_rangeset_count(&left) - bf_rangeset_count(&input->ranges);
+		input->lost = bf_rangeset_count(&left) - bf_rangeset_count(&input->ranges);
 		inputs.n++;
 	}
+	keep_portion(&inputs);
+	for (int i = 0; i < inputs.n; i++)
+		inputs.lost += inputs.all[i].lost;
 	sort_inputs(a, &inputs);
 	return inputs;
 }

@@ -18,6 +18,7 @@ typedef struct BifangInput
 	const BfIceDataFile *file;	/* borrowed from the lake's plan */
 	const BifangLedger *ledger; /* NULL: a data file */
 	BfRangeSet ranges;			/* that can be read; perhaps none */
+	int64 lost;					/* entries that bifang.repair() has given up */
 	BfView partition;			/* spec and values as bytes (vec/key.h) */
 } BifangInput;
 
@@ -26,11 +27,13 @@ typedef struct BifangInputs
 {
 	BifangInput *all;
 	int n;
-	int64 lost; /* entries that they name and bifang.repair() has given up */
+	int64 lost;		   /* of all */
+	int64 next_ledger; /* the first that is left for another job; 0 = none is */
 } BifangInputs;
 
-/* `ledgers` are the table's, by id. */
-extern BifangInputs bifang_inputs_of_log(BfArena *a, const BifangLake *lake, const List *ledgers);
+/* One portion (pg/lake/portion.h). `ledgers` are the table's, by id. */
+extern BifangInputs
+bifang_inputs_of_log(BfArena *a, const BifangLake *lake, const List *ledgers, int64 first_ledger);
 /* A partition of which only files of the snapshot `fresh` would be read (-1 = none is) is left out:
  * they were just written. */
 extern BifangInputs bifang_inputs_of_files(BfArena *a, const BifangLake *lake, BfRewrite rewrite,

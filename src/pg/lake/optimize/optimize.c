@@ -198,6 +198,22 @@ log_job(const Optimize *o, const BifangPass *p, const char *kind, TimestampTz st
 	bifang_catalog_insert_job(&job);
 }
 
+/* The first portion that is not all damaged. */
+static void
+write_log(Optimize *o)
+{
+	List *ledgers = bifang_catalog_ledgers(o->t.row.id, o->snap);
+	int64 first = 0;
+
+	do
+	{
+		o->log = begin_pass(o);
+		o->log.inputs = bifang_inputs_of_log(o->arena, o->log.lake, ledgers, first);
+		bifang_pass_write(&o->log);
+		first = o->log.inputs.next_ledger;
+	} while (o->log.n_done == 0 && first != 0);
+}
+
 static void
 optimize_table(Optimize *o)
 {
@@ -211,10 +227,7 @@ optimize_table(Optimize *o)
 	BIFANG_CHECK(bf_ice_can_commit(o->t.ice, &err), &err);
 	o->arena = bifang_arena(CurrentMemoryContext, "optimize", BIFANG_ARENA_MAX_METADATA);
 	o->metadata_path = o->t.row.metadata_location;
-	o->log = begin_pass(o);
-	o->log.inputs =
-		bifang_inputs_of_log(o->arena, o->log.lake, bifang_catalog_ledgers(o->t.row.id, o->snap));
-	bifang_pass_write(&o->log);
+	write_log(o);
 	log_done_at = GetCurrentTimestamp();
 	commit_passes(o);
 	log_job(o, &o->log, "optimize", started_at);
