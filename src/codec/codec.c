@@ -183,7 +183,7 @@ bf_compress_seamed(BfCodecContext *ctx, BfCodec c, int level, const void *src, s
 				   const BfSeams *seams, BfBuffer *out, BfError *err)
 {
 	BF_ASSERT(seams->n <= BF_SEAMS_MAX);
-	if (c != BF_CODEC_ZSTD || seams->n == 0)
+	if (c != BF_CODEC_ZSTD || (seams->n == 0 && level != 0))
 		return bf_compress_append(ctx, c, level, src, src_len, out, err);
 	BF_TRY(bf_check_cancel(ctx->host, err));
 	return bfi_zstd_compress_seamed(ctx, level, src, src_len, seams, out, err);

@@ -54,7 +54,8 @@ typedef struct BfSeams
 } BfSeams;
 
 /* As bf_compress_append; what is on both sides of a seam is modelled apart where the codec can
- * (ZSTD: a block ends there). It is decompressed as ever. */
+ * (ZSTD: a block ends there). It is decompressed as ever. Level 0 of ZSTD is tuned for
+ * pages that are written once and read often. */
 extern BfStatus
 bf_compress_seamed(BfCodecContext *ctx, BfCodec c, int level, const void *src, size_t src_len,
 				   const BfSeams *seams, BfBuffer *out, BfError *err) BF_MUST_CHECK;

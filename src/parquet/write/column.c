@@ -119,6 +119,36 @@ take_rows(const BfParquetWriter *w, const BfiColumnOut *c, const BfiPiece *p)
 
 /* ---- values ---- */
 
+/* Texts with a dictionary are compared once for each page that has them, at its end. */
+static bool
+is_bound_by_codes(const BfiColumnOut *c)
+{
+	return c->chunk.mode == BFI_MODE_DICT && c->leaf->physical == BFI_BYTE_ARRAY &&
+		   c->leaf->order == BFI_BOUNDS_BYTES;
+}
+
+static BfStatus
+bound_by_codes(BfBuffer *scratch, BfiColumnOut *c, BfError *err)
+{
+	const uint32_t *codes = (const uint32_t *) (const void *) c->fill.codes->data;
+	const BfiEntry *entries = (const BfiEntry *) (const void *) c->dict.entries->data;
+	uint8_t *seen;
+
+	BF_ASSERT(c->dict.n > 0 && c->fill.codes->len == (size_t) c->fill.n_values * 4);
+	scratch->len = 0;
+	BF_TRY(bf_buffer_reserve(scratch, c->dict.n, err));
+	seen = memset(scratch->data, 0, c->dict.n);
+	for (int32_t i = 0, n = c->fill.n_values; i < n; i++)
+		if (!seen[codes[i]])
+		{
+			BfView v = {c->dict.plain->data + entries[codes[i]].at, entries[codes[i]].len};
+
+			seen[codes[i]] = 1;
+			bfi_range_add(c->leaf, &c->fill.range, &v, 1);
+		}
+	return BF_OK;
+}
+
 static BfStatus
 append_values(BfParquetWriter *w, BfiColumnOut *c, const void *values, int32_t n, BfError *err)
 {
@@ -133,7 +163,8 @@ append_values(BfParquetWriter *w, BfiColumnOut *c, const void *values, int32_t n
 		const void *native;
 
 		BF_TRY(bfi_write_narrow(&w->scratch, leaf, storage, k, &native, err));
-		bfi_range_add(leaf, &c->fill.range, storage, k);
+		if (!is_bound_by_codes(c))
+			bfi_range_add(leaf, &c->fill.range, storage, k);
 		if (c->bloom != NULL)
 			bfi_bloom_add(c->bloom, leaf->physical, leaf->width, native, k);
 		BF_TRY(bfi_fill_values(c, native, k, err));
@@ -160,6 +191,8 @@ end_page(BfParquetWriter *w, BfiColumnOut *c, bool last, BfError *err)
 	BfiNative native;
 
 	BF_ASSERT(f->n_levels > 0);
+	if (is_bound_by_codes(c))
+		BF_TRY(bound_by_codes(w->scratch.encoded, c, err));
 	if (f->n_values > 0 && k->mode == BFI_MODE_RACE)
 		BF_TRY(bfi_race(w, c, last, err));
 	if (k->mode == BFI_MODE_DICT)

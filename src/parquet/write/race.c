@@ -39,6 +39,9 @@ static const Racer racers[] = {
 /* Without compression pages may be larger by a hundredth. */
 #define NO_CODEC_PERCENT 101
 
+/* The quickest tells encodings apart as well as any. */
+#define RACE_LEVEL 1
+
 /* Bytes of something, as they are and compressed. */
 typedef struct Bytes
 {
@@ -83,7 +86,7 @@ race_values(BfParquetWriter *w, const BfiNative *native, int32_t *encoding, Byte
 			continue;
 		w->scratch.encoded->len = 0;
 		BF_TRY(bfi_encode_values(r->encoding, native, w->scratch.encoded, &w->scratch.seams, err));
-		BF_TRY(measure(w, w->options.level, &b, err));
+		BF_TRY(measure(w, RACE_LEVEL, &b, err));
 		if (least(&b) * r->percent < fewest)
 		{
 			fewest = least(&b) * r->percent;
@@ -165,11 +168,11 @@ race_dictionary(BfParquetWriter *w, BfiColumnOut *c, const BfiNative *native, do
 	w->scratch.encoded->len = 0;
 	w->scratch.seams.n = 0;
 	BF_TRY(bf_buffer_append(w->scratch.encoded, c->dict.plain->data, c->dict.plain->len, err));
-	BF_TRY(measure(w, w->options.level, &plain, err));
+	BF_TRY(measure(w, RACE_LEVEL, &plain, err));
 	w->scratch.encoded->len = 0;
 	BF_TRY(
 		bfi_encode_values(BFI_RLE_DICTIONARY, &codes, w->scratch.encoded, &w->scratch.seams, err));
-	BF_TRY(measure(w, w->options.level, out, err));
+	BF_TRY(measure(w, RACE_LEVEL, out, err));
 	/* Codes of more bits when there are more entries. */
 	bits = code_bits(entries) / code_bits(c->dict.n);
 	each = entries / c->dict.n * n / (rows > n ? rows : n);

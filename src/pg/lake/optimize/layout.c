@@ -44,8 +44,6 @@ choose_codec(const BfIceMetadata *m, BfParquetWriteOptions *o)
 	for (int i = 0; i < (int) lengthof(codecs); i++)
 		if (name != NULL ? pg_strcasecmp(name, codecs[i].name) == 0 : codecs[i].codec == o->codec)
 		{
-			if (codecs[i].codec != o->codec)
-				o->level = 0;
 			o->codec = codecs[i].codec;
 			if (codecs[i].level_max > 0)
 				o->level = (int) bf_ice_property_number(m, PARQUET "compression-level", 1,
