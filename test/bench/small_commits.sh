@@ -2,7 +2,8 @@
 # Commits of few rows into a lake table and into a heap, in turns, with pgbench (prepared statements):
 #   SECONDS_EACH=5 TURNS=3 CLIENTS="1 4 16" test/bench/small_commits.sh
 # prints transactions per second of both and the ratio, of the median turns: of single rows by numbers of
-# clients, of 1000 rows; then what nine aggregates over COMMITS (30000) unsettled commits of ten rows take.
+# clients, of 1000 rows, of a COPY of 100,000; how many commits of 32 writers fail; then
+# what nine aggregates over COMMITS (30000) unsettled commits of ten rows take.
 # The server is of an ordinary build, with its own settings but for STORAGE (wal).
 . "$(dirname "$0")/../lib.sh"
 
@@ -28,6 +29,7 @@ for t in lake heap; do
 		\\set id random(1, 1000000000)
 		INSERT INTO t_$t VALUES (:id, '2024-01-01 00:00:00+00', 'an event', 12.34);
 	END
+	echo "COPY t_$t FROM 'rows.txt';" >"$dir/copied_$t.sql"
 	cat >"$dir/thousand_$t.sql" <<-END
 		\\set id random(1, 1000000000)
 		INSERT INTO t_$t SELECT :id + g, '2024-01-01 00:00:00+00', 'an event', 12.34 FROM generate_series(1, 1000) g;
@@ -49,10 +51,17 @@ compare() { # script clients
 	rm -f "$dir/lake" "$dir/heap"
 	echo "$1 row(s), $2 client(s): lake $l/s, heap $h/s, ratio $(echo "scale=2; $l / $h" | bc)"
 }
-for clients in ${CLIENTS:-1 4 16}; do
+for clients in ${CLIENTS-1 4 16}; do
 	compare one "$clients"
 done
 compare thousand 1
+sql "COPY (SELECT hashint4(g), to_timestamp(1.7e9 + g), 'event ' || g % 100, g * 0.01 FROM generate_series(1, 100000) g)
+	TO '$("$ROOT/test/server.sh" data bench)/rows.txt'"
+compare copied 1
+
+before=$(sql "SELECT count(*) FROM t_lake")
+"$PGBIN/pgbench" -n -U postgres -M prepared -c 32 -j 2 -t 1000 -f "$dir/one_lake.sql" postgres >/dev/null
+echo "32 writers: $(sql "SELECT $before + 32000 - count(*) FROM t_lake") of 32000 commits failed"
 
 commits=${COMMITS:-30000}
 [ "$commits" -gt 0 ] || exit 0

@@ -4,6 +4,7 @@
 #include "pg/write/witness.h"
 
 #include "access/xact.h"
+#include "common/string.h"
 #include "utils/memutils.h"
 
 #include "io/source.h"
@@ -153,6 +154,24 @@ bifang_witness_doubts(const char *offload_path)
 	BifangFileId id;
 
 	return bifang_file_id(psprintf("%s" BIFANG_DOUBT_SUFFIX, offload_path), &id);
+}
+
+static BfStatus
+find_doubt(void *arg, const char *name, BfPathKind kind, BfError *err)
+{
+	*(bool *) arg |= pg_str_endswith(name, BIFANG_DOUBT_SUFFIX);
+	return BF_OK;
+}
+
+bool
+bifang_witness_doubts_any(const char *table_dir)
+{
+	const BfHost *host = bifang_host();
+	const char *dir = psprintf("%s/" BIFANG_OFFLOAD_DIR, table_dir);
+	BfError err = {0};
+	bool found = false;
+
+	return host->list(host, dir, find_doubt, &found, &err) == BF_OK && found;
 }
 
 static BfStatus

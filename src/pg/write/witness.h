@@ -38,6 +38,7 @@ extern bool bifang_witness_says_dropped(const char *table_dir);
 #define BIFANG_DOUBT_SUFFIX ".tmp.0000000000000000"
 extern void bifang_witness_doubt(const char *offload_path);
 extern bool bifang_witness_doubts(const char *offload_path);
+extern bool bifang_witness_doubts_any(const char *table_dir);
 
 /* For the transaction's callbacks (xact.c); the last two raise nothing. */
 extern void bifang_witness_before_commit(void);

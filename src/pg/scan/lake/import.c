@@ -119,7 +119,7 @@ is_in_doubt(const char *dir)
 				 strcmp(bifang_base_name(newest), witnessed) != 0;
 
 	bifang_arena_free(a);
-	return doubt;
+	return doubt || bifang_witness_doubts_any(dir);
 }
 
 /* A table that only the directory tells of is read by its location. */
@@ -134,7 +134,7 @@ import_directory(LakeImport *l, const char *dir, const char *name)
 	if (is_in_doubt(dir))
 	{
 		bifang_import_left_out(
-			table, "it was purged, or its newest metadata is not known to be committed");
+			table, "it was purged, or what was written last is not known to be committed");
 		return;
 	}
 	schema = lake_schema(dir, table);
