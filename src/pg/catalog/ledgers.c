@@ -350,7 +350,8 @@ bifang_catalog_sign_ledger(BifangLedger *l)
 {
 	Relation rel = bifang_rows_open("ledger", RowShareLock);
 
-	bifang_stamp_sign(rel, &l->stamp);
+	if (!bifang_stamp_sign(rel, &l->stamp))
+		bifang_rows_refuse();
 	l->is_signed = true;
 	table_close(rel, NoLock);
 }

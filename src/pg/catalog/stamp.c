@@ -10,7 +10,6 @@
 #include "utils/snapmgr.h"
 #include "utils/syscache.h"
 
-#include "pg/catalog/rows.h"
 #include "pg/server/version.h"
 
 StaticAssertDecl(sizeof(BifangRelationFile) == 3 * sizeof(Oid), "a stamp has room for it");
@@ -80,17 +79,19 @@ bifang_stamp_holds(const BifangStamp *s)
 	return holds;
 }
 
-void
+bool
 bifang_stamp_sign(Relation rel, BifangStamp *s)
 {
 	HeapTupleData tuple = {.t_self = s->tid};
 	TM_FailureData failure;
 	Buffer buffer;
+	bool locked;
 
 	Assert(ItemPointerIsValid(&s->tid));
-	if (heap_lock_tuple(rel, &tuple, GetCurrentCommandId(true), LockTupleKeyShare, LockWaitBlock,
-						false, &buffer, &failure) != TM_Ok)
-		bifang_rows_refuse();
-	*s = bifang_stamp_of(rel, &tuple, buffer);
+	locked = heap_lock_tuple(rel, &tuple, GetCurrentCommandId(true), LockTupleKeyShare,
+							 LockWaitBlock, false, &buffer, &failure) == TM_Ok;
+	if (locked)
+		*s = bifang_stamp_of(rel, &tuple, buffer);
 	ReleaseBuffer(buffer);
+	return locked;
 }

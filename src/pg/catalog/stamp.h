@@ -33,7 +33,8 @@ extern BifangStamp bifang_stamp_of(Relation rel, HeapTuple tuple, Buffer buffer)
 /* The version is the newest, nobody has been at it since, and the transaction sees it. */
 extern bool bifang_stamp_holds(const BifangStamp *s);
 /* Ends all other stamps of the row, in every backend, and renews this one. The row is locked to the
- * end of the transaction, not changed. The table has been locked since the stamp was taken. */
-extern void bifang_stamp_sign(Relation rel, BifangStamp *s);
+ * end of the transaction, not changed. The table has been locked since the stamp was taken.
+ * False: somebody has changed the row. */
+extern bool bifang_stamp_sign(Relation rel, BifangStamp *s);
 
 #endif
