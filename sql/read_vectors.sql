@@ -126,6 +126,30 @@ INSERT INTO long VALUES (0, NULL);
 SELECT min(id), max(id) FROM long;
 SELECT max(k) FROM long WHERE id < 0;
 
+-- Rows that are stored in order, in whichever tier, are not sorted; one row out of place, and they are.
+CREATE FUNCTION sorted(rest text) RETURNS text LANGUAGE plpgsql AS $$
+DECLARE
+	query text := format('SELECT array_agg(x) FROM (SELECT %s) q (x)', rest);
+	result text := answer(query) || (SELECT string_agg(l, '') ~ 'never' FROM plan_lines(query, true, 'Sort ') l);
+BEGIN
+	SET LOCAL bifang.stored_order = off;
+	RETURN replace(result, answer(query), 'same; spared: ');
+END$$;
+CREATE FOREIGN TABLE ordered (id int, down numeric(9,1), k int) SERVER rvec;
+INSERT INTO ordered SELECT g, -g / 3, g % 5 FROM generate_series(1, 20000) g;
+SELECT (bifang.commit('ordered')).rows, (bifang.optimize('ordered')).rows;
+ANALYZE ordered;
+INSERT INTO ordered VALUES (-2, 2, 0), (-1, 1, 0);
+SELECT sorted('id * k FROM ordered WHERE k > 0 OR id < 0 ORDER BY id');
+SELECT sorted('id FROM ordered ORDER BY down DESC, k');
+SELECT sorted('id FROM parent ORDER BY ts');
+SELECT g, (SELECT sum(id + g) FROM (SELECT id FROM ordered ORDER BY id OFFSET 19999) o) FROM generate_series(1, 2) g;
+INSERT INTO ordered VALUES (7, NULL, 0);
+SELECT sorted('id FROM ordered ORDER BY id');
+SELECT sorted('down FROM ordered ORDER BY down DESC');
+UPDATE ordered SET id = -3 WHERE down IS NULL;
+SELECT sorted('id FROM ordered ORDER BY id');
+
 -- Joins.
 CREATE TABLE few AS SELECT unnest('{3,5,NULL}'::bigint[]) AS k;
 ANALYZE few;
@@ -155,7 +179,7 @@ SELECT answer(q) = plain(q) FROM unnest('{"SELECT name, sum(price) FROM parent G
 SET parallel_tuple_cost = 0;
 SELECT substring(l FROM 'Parallel|Pruned') FROM plan_lines('SELECT * FROM long ORDER BY id, k LIMIT 3', true, 'Parallel|Pruned') l;
 
-SELECT count(bifang.drop_table('rvec', 'rvec', t, true)) FROM unnest('{t,u,long,names}'::text[]) t;
+SELECT count(bifang.drop_table('rvec', 'rvec', t, true)) FROM unnest('{t,u,long,ordered,names}'::text[]) t;
 CALL sweep();
 DROP SCHEMA rvec CASCADE;
 DROP SERVER rvec CASCADE;

@@ -9,6 +9,7 @@
 #include "pg/lake/lag.h"
 #include "pg/scan/joins.h"
 #include "pg/scan/kind.h"
+#include "pg/scan/sorted.h"
 #include "pg/scan/statistics.h"
 #include "pg/server/settings.h"
 #include "pg/worker/worker.h"
@@ -26,6 +27,7 @@ _PG_init(void)
 	bifang_kinds_init();
 	bifang_statistics_init();
 	bifang_joins_init();
+	bifang_sorted_init();
 	bifang_aggregate_init();
 	bifang_lag_init();
 	bifang_worker_init();

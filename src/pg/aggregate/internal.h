@@ -78,7 +78,6 @@ extern NullableDatum bifang_output_of_row(const BifangOutput *o, NullableDatum v
 
 /* node.c */
 extern const CustomScanMethods *bifang_aggregate_node(void);
-extern TupleTableSlot *bifang_aggregate_project(CustomScanState *node, TupleTableSlot *row);
 
 /* twice.c */
 /* Rewrites both, and adds what they then need to `below`. false: it can't be done. */

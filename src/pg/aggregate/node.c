@@ -18,6 +18,7 @@
 #include "pg/scan/explain.h"
 #include "pg/scan/lanes.h"
 #include "pg/scan/node.h"
+#include "pg/server/custom.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/settings.h"
@@ -257,34 +258,19 @@ give(State *s, TupleTableSlot *slot)
 	return true;
 }
 
-static TupleTableSlot *
-next(ScanState *node)
-{
-	TupleTableSlot *slot = ExecClearTuple(node->ss_ScanTupleSlot);
-	MemoryContext old = MemoryContextSwitchTo(node->ps.ps_ExprContext->ecxt_per_tuple_memory);
-
-	if (give((State *) node, slot))
-		ExecStoreVirtualTuple(slot);
-	MemoryContextSwitchTo(old);
-	return slot;
-}
-
 /* ---- callbacks ---- */
-
-/* Not by ExecScan: when a locked row is looked at again, that takes the node for a join. */
-TupleTableSlot *
-bifang_aggregate_project(CustomScanState *node, TupleTableSlot *row)
-{
-	node->ss.ps.ps_ExprContext->ecxt_scantuple = row;
-	return node->ss.ps.ps_ProjInfo == NULL || TupIsNull(row) ? row
-															 : ExecProject(node->ss.ps.ps_ProjInfo);
-}
 
 static TupleTableSlot *
 exec(CustomScanState *node)
 {
+	TupleTableSlot *slot = ExecClearTuple(node->ss.ss_ScanTupleSlot);
+	MemoryContext old = MemoryContextSwitchTo(node->ss.ps.ps_ExprContext->ecxt_per_tuple_memory);
+
 	ResetExprContext(node->ss.ps.ps_ExprContext);
-	return bifang_aggregate_project(node, next(&node->ss));
+	if (give((State *) node, slot))
+		ExecStoreVirtualTuple(slot);
+	MemoryContextSwitchTo(old);
+	return bifang_custom_project(node);
 }
 
 static void

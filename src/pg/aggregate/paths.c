@@ -177,7 +177,7 @@ static Path *
 leaf_path(PlannerInfo *root, const Leaf *leaf, int workers)
 {
 	static const CustomPathMethods methods = {"bifang", make_plan};
-	Path *scan = bifang_plan_batches(root, leaf->rel, workers);
+	Path *scan = bifang_plan_scan(root, leaf->rel, true, workers);
 	CustomPath *custom = makeNode(CustomPath);
 	Path *p = &custom->path;
 

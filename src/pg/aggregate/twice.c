@@ -11,6 +11,8 @@
  */
 #include "pg/aggregate/internal.h"
 
+#include "pg/server/custom.h"
+
 #include "catalog/pg_type.h"
 #include "nodes/makefuncs.h"
 #include "nodes/nodeFuncs.h"
@@ -168,12 +170,7 @@ begin(CustomScanState *node, EState *estate, int eflags)
 static TupleTableSlot *
 exec(CustomScanState *node)
 {
-	TupleTableSlot *row = ExecProcNode(outerPlanState(node));
-
-	ResetExprContext(node->ss.ps.ps_ExprContext);
-	return TupIsNull(row)
-			   ? NULL
-			   : bifang_aggregate_project(node, ExecCopySlot(node->ss.ss_ScanTupleSlot, row));
+	return bifang_custom_pass(node, ExecProcNode(outerPlanState(node)));
 }
 
 static void
@@ -210,29 +207,16 @@ static Plan *
 make_plan(PlannerInfo *root, RelOptInfo *rel, CustomPath *path, List *tlist, List *clauses,
 		  List *children)
 {
-	CustomScan *plan = makeNode(CustomScan);
-
-	outerPlan(plan) = linitial(children);
-	Assert(list_length(outerPlan(plan)->targetlist) == list_length(tlist));
-	plan->scan.plan.targetlist = tlist;
-	plan->custom_scan_tlist = copyObject(tlist);
-	plan->methods = bifang_regrouped_node();
-	return &plan->scan.plan;
+	return bifang_custom_over(linitial(children), tlist, NIL, bifang_regrouped_node());
 }
 
 Path *
 bifang_regrouped_path(Path *top)
 {
 	static const CustomPathMethods methods = {"bifang", make_plan};
-	CustomPath *custom = makeNode(CustomPath);
+	Path *p = &bifang_custom_path_over(top, &methods)->path;
 
-	if (equal(top->pathtarget->exprs, top->parent->reltarget->exprs))
-		return top;
-	custom->path = *top;
-	custom->path.type = T_CustomPath;
-	custom->path.pathtype = T_CustomScan;
-	custom->path.pathtarget = top->parent->reltarget;
-	custom->custom_paths = list_make1(top);
-	custom->methods = &methods;
-	return &custom->path;
+	Assert(list_length(top->pathtarget->exprs) == list_length(top->parent->reltarget->exprs));
+	p->pathtarget = top->parent->reltarget;
+	return equal(top->pathtarget->exprs, p->pathtarget->exprs) ? top : p;
 }

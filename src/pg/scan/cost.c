@@ -105,9 +105,8 @@ bifang_scan_size(const BfScanList *l, Oid relid, double rows, BifangScanSize *ou
 
 /* ---- what predicates leave ---- */
 
-/* ANALYZE's word on how well the order of a column is that of the rows: 0 .. 1. */
-static double
-correlation(Oid relid, AttrNumber attnum)
+double
+bifang_correlation(Oid relid, AttrNumber attnum)
 {
 	HeapTuple tuple = SearchSysCache3(STATRELATTINH, ObjectIdGetDatum(relid), Int16GetDatum(attnum),
 									  BoolGetDatum(false));
@@ -120,7 +119,7 @@ correlation(Oid relid, AttrNumber attnum)
 						 ATTSTATSSLOT_NUMBERS))
 	{
 		if (slot.nnumbers > 0)
-			c = slot.numbers[0] * slot.numbers[0];
+			c = slot.numbers[0];
 		free_attstatsslot(&slot);
 	}
 	ReleaseSysCache(tuple);
@@ -170,7 +169,7 @@ part_read(PlannerInfo *root, RelOptInfo *rel, const BifangScanAsk *ask, double u
 		}
 		attrs = bifang_attrs_of((Node *) rinfo->clause, rel, ask->relid);
 		if (list_length(attrs) == 1)
-			c = correlation(ask->relid, (AttrNumber) linitial_int(attrs));
+			c = pow(bifang_correlation(ask->relid, (AttrNumber) linitial_int(attrs)), 2);
 		part = Min(part, c * Min(sel + unit, 1) + (1 - c));
 	}
 	return part;

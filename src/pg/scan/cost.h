@@ -57,6 +57,8 @@ typedef struct BifangScanAsk
 
 /* Attribute numbers of the relation that the expression has, ascending. */
 extern List *bifang_attrs_of(Node *node, RelOptInfo *rel, Oid relid);
+/* ANALYZE's word on how well the order of a column is that of the rows: -1 .. 1. */
+extern double bifang_correlation(Oid relid, AttrNumber attnum);
 /* `rows`: of the list, as the planner believes them. */
 extern void bifang_scan_size(const BfScanList *l, Oid relid, double rows, BifangScanSize *out);
 /* The rest of it, which is the same whatever there is to read; in the current context. */

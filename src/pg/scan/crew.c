@@ -99,6 +99,7 @@ start_threads(BifangCrew *c)
 												ALLOCSET_SMALL_SIZES);
 	MemoryContextCallback *callback = MemoryContextAlloc(guard, sizeof *callback);
 
+	Assert(c->guard == NULL && c->n_running == 0);
 	*callback = (MemoryContextCallback){guard_is_deleted, c};
 	MemoryContextRegisterResetCallback(guard, callback);
 	MemoryContextSetParent(s->cxt, TopMemoryContext);

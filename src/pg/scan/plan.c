@@ -384,12 +384,12 @@ bifang_plan_is_ours(const RelOptInfo *rel)
 }
 
 Path *
-bifang_plan_batches(PlannerInfo *root, RelOptInfo *rel, int workers)
+bifang_plan_scan(PlannerInfo *root, RelOptInfo *rel, bool batches, int workers)
 {
 	BifangScanAsk ask = plain_ask(root, rel);
 
 	Assert(bifang_plan_is_ours(rel) && ask.outer == NULL);
-	ask.batches = true;
+	ask.batches = batches;
 	return scan_path(root, rel, &ask, workers);
 }
 

@@ -32,7 +32,8 @@ extern bool bifang_plan_is_ours(const RelOptInfo *rel);
 extern int bifang_plan_workers(RelOptInfo *rel);
 /* The same for threads. */
 extern int bifang_plan_threads(const RelOptInfo *rel);
-extern Path *bifang_plan_batches(PlannerInfo *root, RelOptInfo *rel, int workers);
+/* A scan whose batches, or rows, a node of ours takes. */
+extern Path *bifang_plan_scan(PlannerInfo *root, RelOptInfo *rel, bool batches, int workers);
 /* What EXPLAIN VERBOSE says if no such path is chosen. */
 extern void bifang_plan_note_aggregates(RelOptInfo *rel, const char *why_not);
 

@@ -53,36 +53,46 @@ is_never_null(const RelOptInfo *rel, const Node *column)
 	return false;
 }
 
-List *
-bifang_top_plan(PlannerInfo *root, RelOptInfo *rel)
+Var *
+bifang_order_column(PlannerInfo *root, RelOptInfo *rel, bool *descending)
 {
+	SortGroupClause *order = linitial(root->parse->sortClause);
+	Node *key = get_sortgroupclause_expr(order, root->processed_tlist);
+	Node *column = IsA(key, RelabelType) ? (Node *) ((RelabelType *) key)->arg : key;
 	const TypeCacheEntry *type;
-	SortGroupClause *order;
 	BifangForm form;
-	Node *key;
-	Node *column;
-	bool not_null;
-	bool ties;
 
-	if (!bifang_top_n || !takes_first_rows(root))
-		return NIL;
-	order = linitial(root->parse->sortClause);
-	key = get_sortgroupclause_expr(order, root->processed_tlist);
-	column = IsA(key, RelabelType) ? (Node *) ((RelabelType *) key)->arg : key;
 	if (IsA(column, Var))
 		column = of_partition(root, rel->relid, column);
 	if (!IsA(column, Var) || ((Var *) column)->varattno <= 0)
-		return NIL;
+		return NULL;
 	Assert(((Var *) column)->varno == (int) rel->relid);
 	form = bifang_form(exprType(column), exprTypmod(column));
 	type = lookup_type_cache(form.type, TYPECACHE_LT_OPR | TYPECACHE_GT_OPR);
-	if (!bifang_form_orders(&form, exprCollation(key)) ||
-		(order->sortop != type->lt_opr && order->sortop != type->gt_opr))
+	*descending = order->sortop == type->gt_opr;
+	return bifang_form_orders(&form, exprCollation(key)) &&
+				   (*descending || order->sortop == type->lt_opr)
+			   ? copyObjectImpl(column)
+			   : NULL;
+}
+
+List *
+bifang_top_plan(PlannerInfo *root, RelOptInfo *rel)
+{
+	bool descending;
+	Var *column =
+		bifang_top_n && takes_first_rows(root) ? bifang_order_column(root, rel, &descending) : NULL;
+	const SortGroupClause *order;
+	bool not_null;
+	bool ties;
+
+	if (column == NULL)
 		return NIL;
-	not_null = is_never_null(rel, column);
+	order = linitial(root->parse->sortClause);
+	not_null = is_never_null(rel, (Node *) column);
 	ties = list_length(root->parse->sortClause) > 1 ||
 		   root->parse->limitOption == LIMIT_OPTION_WITH_TIES;
-	return lappend(list_make5(copyObject(column), makeInteger(order->sortop == type->gt_opr),
+	return lappend(list_make5(column, makeInteger(descending),
 							  makeInteger(order->nulls_first && !not_null),
 							  makeInteger((int) root->limit_tuples), makeInteger(ties)),
 				   makeInteger(root->limit_tuples == 1 && !ties && not_null &&

@@ -21,5 +21,8 @@ typedef enum BifangTopMember
 
 /* NIL: it may want any row. */
 extern List *bifang_top_plan(PlannerInfo *root, RelOptInfo *rel);
+/* The first key of ORDER BY, of a query of one table; NULL: it is no column that lanes can order.
+ */
+extern Var *bifang_order_column(PlannerInfo *root, RelOptInfo *rel, bool *descending);
 
 #endif

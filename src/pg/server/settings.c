@@ -59,6 +59,7 @@ bool bifang_vector_filters;
 bool bifang_join_filters;
 bool bifang_top_n;
 bool bifang_footer_answers;
+bool bifang_stored_order;
 bool bifang_threads;
 int bifang_thread_rows_min;
 
@@ -382,6 +383,9 @@ static const Setting settings[] = {
 	{"bifang.footer_answers", "Takes count(*), min and max from the footers of Parquet files.",
 	 "Only where no row is deleted, and the writer says that its bounds are exact.",
 	 FLAG(bifang_footer_answers, true)},
+	{"bifang.stored_order",
+	 "Leaves out the sort of ORDER BY where rows turn out to be stored in that order.", NULL,
+	 FLAG(bifang_stored_order, true)},
 	{"bifang.threads", "Reads and aggregates on threads.",
 	 "A session has at most max_parallel_workers_per_gather + 1; none if that setting is 0.",
 	 FLAG(bifang_threads, true)},

@@ -27,6 +27,7 @@ extern bool bifang_vector_filters;
 extern bool bifang_join_filters;
 extern bool bifang_top_n;
 extern bool bifang_footer_answers;
+extern bool bifang_stored_order;
 extern bool bifang_threads;
 extern int bifang_thread_rows_min;
 

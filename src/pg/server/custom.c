@@ -1,0 +1,59 @@
+/*
+ * pg/server/custom.c: see custom.h.
+ */
+#include "pg/server/custom.h"
+
+#include "executor/executor.h"
+
+CustomPath *
+bifang_custom_path_over(Path *below, const CustomPathMethods *methods)
+{
+	CustomPath *custom = makeNode(CustomPath);
+
+	custom->path = *below;
+	custom->path.type = T_CustomPath;
+	custom->path.pathtype = T_CustomScan;
+	custom->custom_paths = list_make1(below);
+	custom->methods = methods;
+	return custom;
+}
+
+Plan *
+bifang_custom_over(Plan *below, List *tlist, List *private, const CustomScanMethods *methods)
+{
+	CustomScan *plan = makeNode(CustomScan);
+
+	Assert(list_length(below->targetlist) >= list_length(tlist));
+	outerPlan(plan) = below;
+	plan->scan.plan.targetlist = tlist;
+	plan->custom_scan_tlist = copyObject(tlist);
+	plan->custom_private = private;
+	plan->methods = methods;
+	return &plan->scan.plan;
+}
+
+TupleTableSlot *
+bifang_custom_pass(CustomScanState *node, TupleTableSlot *row)
+{
+	TupleTableSlot *slot = ExecClearTuple(node->ss.ss_ScanTupleSlot);
+	int n = slot->tts_tupleDescriptor->natts;
+
+	ResetExprContext(node->ss.ps.ps_ExprContext);
+	if (TupIsNull(row))
+		return slot;
+	slot_getsomeattrs(row, n);
+	memcpy(slot->tts_values, row->tts_values, n * sizeof(Datum));
+	memcpy(slot->tts_isnull, row->tts_isnull, n * sizeof(bool));
+	ExecStoreVirtualTuple(slot);
+	return bifang_custom_project(node);
+}
+
+/* Not by ExecScan: when a locked row is looked at again, that takes the node for a join. */
+TupleTableSlot *
+bifang_custom_project(CustomScanState *node)
+{
+	TupleTableSlot *row = node->ss.ps.ps_ExprContext->ecxt_scantuple = node->ss.ss_ScanTupleSlot;
+
+	return node->ss.ps.ps_ProjInfo == NULL || TupIsNull(row) ? row
+															 : ExecProject(node->ss.ps.ps_ProjInfo);
+}

@@ -1,0 +1,21 @@
+/*
+ * pg/server/custom.h: what our plan nodes share, none of which scans a relation itself.
+ */
+#ifndef BIFANG_PG_SERVER_CUSTOM_H
+#define BIFANG_PG_SERVER_CUSTOM_H
+
+#include "postgres.h"
+
+#include "nodes/extensible.h"
+
+/* With the rows, order and costs of `below`. */
+extern CustomPath *bifang_custom_path_over(Path *below, const CustomPathMethods *methods);
+/* Its columns are the first of `below`, which becomes its outer plan. */
+extern Plan *
+bifang_custom_over(Plan *below, List *tlist, List *private, const CustomScanMethods *methods);
+/* A row from below, or the end, as such a node gives it. */
+extern TupleTableSlot *bifang_custom_pass(CustomScanState *node, TupleTableSlot *row);
+/* The node's scan slot as its result. */
+extern TupleTableSlot *bifang_custom_project(CustomScanState *node);
+
+#endif
