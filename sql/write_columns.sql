@@ -158,6 +158,12 @@ DO $$ BEGIN
 	UPDATE moved SET v = 3 WHERE v IS NULL;
 END $$;
 RESET session_replication_role;
+-- Deleted rows lack the columns that all others have now.
+ALTER TABLE moved ALTER v SET NOT NULL;
+TABLE moved;
+SELECT left(failure('INSERT INTO moved VALUES (2, NULL)'), 5);
+DELETE FROM moved;
+ALTER TABLE moved ADD w int NOT NULL;
 TABLE moved;
 SELECT evtname FROM pg_event_trigger WHERE evtname ~ '^bifang' AND evtenabled <> 'A';
 -- What would make the table unreadable for Spark, or be passed over.

@@ -14,6 +14,8 @@ objects=$ROOT/build/pg flags=
 if [ -n "$CHECKED" ]; then
 	objects=$ROOT/build/pg-checked flags="-DUSE_ASSERT_CHECKING -DBF_DEBUG -Werror -g1"
 fi
+# The copy has no headers, and comes first in the path of whoever has evaluated `server.sh env`.
+PATH=${PATH//"$PGBIN:"/}
 # A Makefile of its own there: PGXS takes the directory of the first one for VPATH, and through that
 # would find what `make` has left beside the sources.
 mkdir -p "$objects"

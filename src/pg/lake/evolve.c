@@ -36,6 +36,7 @@
 
 #include "iceberg/commit.h"
 #include "pg/catalog/cache.h"
+#include "pg/catalog/ledgers.h"
 #include "pg/convert/out.h"
 #include "pg/convert/typemap.h"
 #include "pg/lake/alter.h"
@@ -332,6 +333,32 @@ change_type(Alteration *a, const BfField *field, const Column *now)
 	add_change(a, BF_ICE_COLUMN_PROMOTE, field->id)->field.type = to->type;
 }
 
+/* No engine reads a file that lacks a required column, even if all of its rows are deleted. `id` 0:
+ * of a new column. */
+static bool
+is_in_all_files(const Alteration *a, int32 id)
+{
+	const BfIceMetadata *m = a->t.ice->metadata;
+	bool always = id > 0;
+
+	for (int32 i = 0; always && i < m->schemas.n; i++)
+		always = bf_schema_find_id(&m->schemas.all[i], id) >= 0;
+	if (always || m->snapshots.n > 0)
+		return always;
+	PushActiveSnapshot(GetLatestSnapshot());
+	always = bifang_catalog_ledgers(a->t.row.id, GetActiveSnapshot()) == NIL;
+	PopActiveSnapshot();
+	return always;
+}
+
+static void
+change_not_null(Alteration *a, const BfField *field, bool not_null)
+{
+	if (field->required != not_null &&
+		(!not_null || field->has_default || is_in_all_files(a, field->id)))
+		(void) add_change(a, not_null ? BF_ICE_COLUMN_REQUIRE : BF_ICE_COLUMN_RELAX, field->id);
+}
+
 static void
 compare_column(Alteration *a, int i)
 {
@@ -352,9 +379,8 @@ compare_column(Alteration *a, int i)
 		add_change(a, BF_ICE_COLUMN_RENAME, field->id)->field.name = now->name;
 	if (before->typid != now->typid || before->typmod != now->typmod)
 		change_type(a, field, now);
-	if (before->not_null != now->not_null && field->required != now->not_null)
-		(void) add_change(a, now->not_null ? BF_ICE_COLUMN_REQUIRE : BF_ICE_COLUMN_RELAX,
-						  field->id);
+	if (before->not_null != now->not_null)
+		change_not_null(a, field, now->not_null);
 }
 
 /* A new column that the lake has already is bound to that. */
@@ -372,8 +398,8 @@ bind_column(Alteration *a, int i, const BfField *field)
 					bifang_shown(field->name), a->t.row.ns, a->t.row.name,
 					bifang_type_text(field->type), bifang_pg_type_text(now->typid, now->typmod))));
 	Assert(i >= a->before->n && a->adds[i] == NULL);
-	if (now->not_null && !field->required)
-		(void) add_change(a, BF_ICE_COLUMN_REQUIRE, field->id);
+	if (now->not_null)
+		change_not_null(a, field, true);
 	a->binds[i] = field;
 }
 
@@ -456,7 +482,8 @@ check_added(const Alteration *a, BfArena *arena, int i, const char *table, const
 		bifang_default_of_column(arena, (const AlterTableStmt *) a->command, a->now->relid,
 								 (AttrNumber) (i + 1), a->t.ice->metadata, field);
 
-	if (field->has_default || (why == NULL && !field->required) ||
+	field->required = field->required && (field->has_default || is_in_all_files(a, 0));
+	if (field->has_default || (why == NULL && !a->now->all[i].not_null) ||
 		!has_row(psprintf("SELECT FROM ONLY %s", table)))
 		return;
 	if (why == NULL)
@@ -618,6 +645,23 @@ report_change(const Alteration *a, BfError *err)
 	bifang_report(err);
 }
 
+/* The foreign table's columns are the newest in any transaction, so the lake table's must be. */
+static void
+check_newest(const BifangTable *t, Oid relid)
+{
+	BifangTable newest;
+
+	PushActiveSnapshot(GetLatestSnapshot());
+	bifang_table_open(relid, GetActiveSnapshot(), CurrentMemoryContext, &newest);
+	PopActiveSnapshot();
+	if (newest.ice->schema->schema_id != t->ice->schema->schema_id)
+		ereport(ERROR,
+				(errcode(ERRCODE_T_R_SERIALIZATION_FAILURE),
+				 errmsg("columns of lake table %s.%s have changed since this transaction began",
+						t->row.ns, t->row.name),
+				 errhint("Run the transaction again.")));
+}
+
 /* False: the pointer moved meanwhile. */
 static bool
 change_once(const Node *command, const Columns *before, const Columns *now)
@@ -631,6 +675,8 @@ change_once(const Node *command, const Columns *before, const Columns *now)
 
 	bifang_table_open(now->relid, snap, CurrentMemoryContext, &a.t);
 	UnregisterSnapshot(snap);
+	if (IsolationUsesXactSnapshot())
+		check_newest(&a.t, now->relid);
 	/* A column gets another name, another type, and another NOT NULL. */
 	a.changes = bf_arena_alloc_array(arena, 3 * n, sizeof *a.changes);
 	if (a.changes == NULL)

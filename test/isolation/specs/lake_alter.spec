@@ -32,6 +32,8 @@ step i2		{ INSERT INTO other VALUES (2, NULL); }
 step j2		{ INSERT INTO other VALUES (3, 'three'); }
 step m2		{ SELECT rows FROM bifang.commit('other'); }
 step n2		{ ALTER FOREIGN TABLE other ADD z int; }
+step v2		{ ALTER FOREIGN TABLE t ADD v text; }
+step w2		{ ALTER FOREIGN TABLE t DROP w; }
 step c2		{ COMMIT; }
 step r2		{ SELECT * FROM other ORDER BY id; }
 
@@ -48,6 +50,8 @@ permutation b1 a1 n2 x1 r1
 permutation b2 i2 b1 a1 m2 c1 c2 r1
 # An old snapshot changes nothing and reads what was.
 permutation rr2 a1 n2 c2
+permutation rr2 d1 v2 c2 r1
+permutation rr2 a1 w2 c2 r1
 permutation rr2 t1 r2 c2 r2
 # Nor does it write what nobody may write any more.
 permutation rr2 n1 i2 c2 r1
