@@ -60,6 +60,10 @@ CREATE FOREIGN TABLE tight (unsigned_int64 bigint, unsigned_int32 int, value num
 \set signs :dir '/signs.parquet'
 ALTER FOREIGN TABLE tight OPTIONS (SET location :'signs');
 SELECT failure('SELECT unsigned_int64 FROM rp.tight');
+BEGIN;
+ALTER FOREIGN TABLE tight ALTER unsigned_int64 TYPE int, OPTIONS (out_of_range 'null');
+SELECT unsigned_int64 FROM tight;
+ROLLBACK;
 SELECT failure('SELECT unsigned_int32 FROM rp.tight');
 \set decimals :dir '/int64_decimal.parquet'
 ALTER FOREIGN TABLE tight OPTIONS (SET location :'decimals');

@@ -156,13 +156,17 @@ datetime_text(BifangOut *o, const BfVector *vec, int32 first, int32 n, Datum *va
 
 /* UINT64 is kept as its bits. */
 static void
-u64_int8(BifangOut *o, const BfVector *vec, int32 first, int32 n, Datum *values, bool *isnull)
+u64_int(BifangOut *o, const BfVector *vec, int32 first, int32 n, Datum *values, bool *isnull)
 {
+	uint64 most = o->to.typid == INT2OID   ? PG_INT16_MAX
+				  : o->to.typid == INT4OID ? PG_INT32_MAX
+										   : PG_INT64_MAX;
+
 	for (int32 i = 0; i < n; i++)
 	{
 		int64 v = vec->data.i64[first + i];
 
-		if (unlikely(v < 0) && !isnull[i])
+		if (unlikely((uint64) v > most) && !isnull[i])
 		{
 			bifang_out_of_range(o, psprintf(UINT64_FORMAT, (uint64) v));
 			bifang_out_nulled(o, &isnull[i]);
@@ -319,15 +323,13 @@ choose_number(BfStorage storage, BfKind kind, Oid typid, bool fits)
 {
 	bool i32 = storage == BF_STORE_I32;
 
+	if (kind == BF_KIND_UINT64 && (typid == INT2OID || typid == INT4OID || typid == INT8OID))
+		return (BifangChoice){u64_int, NULL};
 	switch (typid)
 	{
 		case INT2OID: return (BifangChoice){i32 ? i32_int2 : i64_int2, NULL};
 		case INT4OID: return (BifangChoice){i32 ? i32_int4 : i64_int4, NULL};
-		case INT8OID:
-			return (BifangChoice){i32					   ? i32_int8
-								  : kind == BF_KIND_UINT64 ? u64_int8
-														   : i64_int8,
-								  NULL};
+		case INT8OID: return (BifangChoice){i32 ? i32_int8 : i64_int8, NULL};
 		case FLOAT8OID:
 			return (BifangChoice){i32					   ? i32_float8
 								  : kind == BF_KIND_UINT64 ? NULL
