@@ -443,7 +443,7 @@ bf_aggregate_full(const BfAggregate *g)
 void
 bf_aggregate_clear(BfAggregate *g)
 {
-	bf_arena_reset(g->arena);
+	bf_arena_rewind(g->arena, (BfArenaMark){0});
 	g->groups = NULL;
 }
 

@@ -27,6 +27,7 @@ bf_partial_new(BfArena *a, BfAggregation what, int32_t condition, const BfFeedRu
 
 	BF_NEW(a, p, 1, err);
 	p->taker.take = take;
+	p->arena = a;
 	p->condition = condition;
 	BF_TRY(bf_program_copy(a, what.program, &what.program, err));
 	BF_TRY_PTR(a, what.keys,

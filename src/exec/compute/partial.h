@@ -13,7 +13,8 @@
 
 typedef struct BfPartial
 {
-	BfTaker taker; /* first: it stands for the whole */
+	BfTaker taker;	/* first: it stands for the whole */
+	BfArena *arena; /* borrowed; has all of it */
 	BfFeed *feed;
 	int32_t condition;
 	BfAggregate *aggregate;

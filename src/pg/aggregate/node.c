@@ -18,7 +18,6 @@
 #include "pg/scan/explain.h"
 #include "pg/scan/lanes.h"
 #include "pg/scan/node.h"
-#include "pg/server/custom.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/settings.h"
@@ -174,6 +173,7 @@ add_partial(State *s)
 	s->scan->count.aggregated.on_vectors += p->rows_taken;
 	s->scan->count.aggregated.on_threads += p->rows_taken;
 	count_for_scan(s, p->rows_taken, p->rows_passed);
+	bifang_arena_free(p->arena);
 }
 
 static void
@@ -243,6 +243,9 @@ give(State *s, TupleTableSlot *slot)
 	while (s->next_group == s->groups)
 	{
 		CHECK_FOR_INTERRUPTS();
+		/* The next partition needs the memory. */
+		if (s->ended && s->aggregate != NULL)
+			bf_aggregate_clear(s->aggregate);
 		if (s->ended)
 			return false;
 		if (!s->in_batch)
@@ -260,6 +263,7 @@ give(State *s, TupleTableSlot *slot)
 
 /* ---- callbacks ---- */
 
+/* Not by ExecScan: when a locked row is looked at again, that takes the node for a join. */
 static TupleTableSlot *
 exec(CustomScanState *node)
 {
@@ -270,7 +274,10 @@ exec(CustomScanState *node)
 	if (give((State *) node, slot))
 		ExecStoreVirtualTuple(slot);
 	MemoryContextSwitchTo(old);
-	return bifang_custom_project(node);
+	node->ss.ps.ps_ExprContext->ecxt_scantuple = slot;
+	return node->ss.ps.ps_ProjInfo == NULL || TupIsNull(slot)
+			   ? slot
+			   : ExecProject(node->ss.ps.ps_ProjInfo);
 }
 
 static void

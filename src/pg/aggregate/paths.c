@@ -356,6 +356,10 @@ plan_twice(PlannerInfo *root, RelOptInfo *input, Top top)
 	top.split = AGGSPLIT_SIMPLE;
 	top.order = root->group_pathkeys;
 	below = partial_target(root, &top);
+	/* A condition that the planner has taken apart would see the columns of some row of a set. */
+	if (root->parse->groupingSets != NIL && top.having != NIL &&
+		list_length(below->exprs) > list_length(top.keys))
+		return false;
 	top.target = copy_pathtarget(top.target);
 	if (!bifang_aggregate_twice(&top.target->exprs, &top.having, below))
 		return false;

@@ -13,6 +13,8 @@
 
 #include "pg/server/custom.h"
 
+#include "access/htup_details.h"
+#include "catalog/pg_proc.h"
 #include "catalog/pg_type.h"
 #include "nodes/makefuncs.h"
 #include "nodes/nodeFuncs.h"
@@ -20,6 +22,7 @@
 #include "optimizer/optimizer.h"
 #include "optimizer/tlist.h"
 #include "utils/fmgroids.h"
+#include "utils/syscache.h"
 
 #define NODE_NAME "Regrouped"
 
@@ -149,14 +152,37 @@ rewrite(Node *node, Rewrite *r)
 	return twice(r, a, a->aggfnoid, a->aggtype, false);
 }
 
+static bool
+has_privileges(Oid function, void *context)
+{
+	HeapTuple tuple;
+	bool has;
+
+	if (function >= FirstGenbkiObjectId)
+		return false;
+	tuple = SearchSysCache1(PROCOID, ObjectIdGetDatum(function));
+	Assert(HeapTupleIsValid(tuple));
+	has = !heap_attisnull(tuple, Anum_pg_proc_proacl, NULL);
+	ReleaseSysCache(tuple);
+	return has;
+}
+
+/* The executor asks who may call the functions that it sees, not those of the query. */
+static bool
+is_restricted(Node *node, void *context)
+{
+	return node != NULL && (check_functions_in_node(node, has_privileges, NULL) ||
+							expression_tree_walker(node, is_restricted, NULL));
+}
+
 bool
 bifang_aggregate_twice(List **exprs, List **having, PathTarget *below)
 {
-	Rewrite r = {below};
+	Rewrite r = {below, .failed = is_restricted((Node *) list_make2(*exprs, *having), NULL)};
 
 	*exprs = (List *) rewrite((Node *) *exprs, &r);
 	*having = (List *) rewrite((Node *) *having, &r);
-	return !r.failed;
+	return !r.failed && !is_restricted((Node *) list_make2(*exprs, *having), NULL);
 }
 
 /* ---- the node ---- */

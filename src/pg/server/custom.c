@@ -32,6 +32,8 @@ bifang_custom_over(Plan *below, List *tlist, List *private, const CustomScanMeth
 	return &plan->scan.plan;
 }
 
+/* By position. The node's projection goes by expressions, and above grouping sets equal ones, even
+ * constants, can have different values. */
 TupleTableSlot *
 bifang_custom_pass(CustomScanState *node, TupleTableSlot *row)
 {
@@ -44,16 +46,5 @@ bifang_custom_pass(CustomScanState *node, TupleTableSlot *row)
 	slot_getsomeattrs(row, n);
 	memcpy(slot->tts_values, row->tts_values, n * sizeof(Datum));
 	memcpy(slot->tts_isnull, row->tts_isnull, n * sizeof(bool));
-	ExecStoreVirtualTuple(slot);
-	return bifang_custom_project(node);
-}
-
-/* Not by ExecScan: when a locked row is looked at again, that takes the node for a join. */
-TupleTableSlot *
-bifang_custom_project(CustomScanState *node)
-{
-	TupleTableSlot *row = node->ss.ps.ps_ExprContext->ecxt_scantuple = node->ss.ss_ScanTupleSlot;
-
-	return node->ss.ps.ps_ProjInfo == NULL || TupIsNull(row) ? row
-															 : ExecProject(node->ss.ps.ps_ProjInfo);
+	return ExecStoreVirtualTuple(slot);
 }

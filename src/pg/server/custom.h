@@ -1,5 +1,5 @@
 /*
- * pg/server/custom.h: what our plan nodes share, none of which scans a relation itself.
+ * pg/server/custom.h: what plan nodes share that pass on the rows of another.
  */
 #ifndef BIFANG_PG_SERVER_CUSTOM_H
 #define BIFANG_PG_SERVER_CUSTOM_H
@@ -15,7 +15,5 @@ extern Plan *
 bifang_custom_over(Plan *below, List *tlist, List *private, const CustomScanMethods *methods);
 /* A row from below, or the end, as such a node gives it. */
 extern TupleTableSlot *bifang_custom_pass(CustomScanState *node, TupleTableSlot *row);
-/* The node's scan slot as its result. */
-extern TupleTableSlot *bifang_custom_project(CustomScanState *node);
 
 #endif
