@@ -19,8 +19,8 @@
  *
  * Ledgers that were released stay so, whatever is left of them. Numbers of ledgers stay, since the
  * lake names entries by them. A table whose lake names what is not there, or whose ledgers' numbers
- * are taken, is told of and left alone. Only rows are written here, marks are not: bifang.adopt()
- * does that once the rows are committed.
+ * are taken, is told of and left alone. A directory gets its new owner from bifang.adopt(), once
+ * the rows are committed; until then its mark names the heir, so that no second database takes it.
  */
 #include "postgres.h"
 
@@ -529,6 +529,25 @@ reserve_numbers(const Finding *f)
 		bifang_catalog_reserve_ledger_ids(id_max);
 }
 
+/* Whether the other's transaction has committed can't be seen from here. */
+static void
+become_heir(const Recovery *r, Finding *f)
+{
+	const char *name = strrchr(f->row.metadata_location, '/') + 1;
+	BifangMark m = f->mark;
+
+	if (m.heir != NULL && bifang_owner_lives(&(BifangMark){.origin = m.heir}) &&
+		strcmp(r->chosen, name) != 0)
+	{
+		f->problem = psprintf("database %s (system identifier/oid) has recovered it; if that has "
+							  "not kept it, metadata => '%s' takes it",
+							  bifang_shown(m.heir), bifang_shown(name));
+		return;
+	}
+	m.heir = bifang_catalog_origin();
+	bifang_mark_write(f->dir, &m);
+}
+
 static void
 write_rows(Recovery *r, Finding *f)
 {
@@ -624,6 +643,8 @@ recover_table(Recovery *r, const char *dir, const BifangMark *mark)
 			add_without_bytes(r, &f, f.released - 1)->released = true;
 		check_numbers(&f);
 		reserve_numbers(&f);
+		if (f.problem == NULL && mark->guest_of == NULL)
+			become_heir(r, &f);
 		if (f.problem == NULL)
 			write_rows(r, &f);
 	}

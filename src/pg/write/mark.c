@@ -77,6 +77,7 @@ bifang_mark_text(const BifangMark *m)
 	append_line(&text, "lost", m->lost);
 	append_line(&text, "metadata", m->metadata);
 	append_line(&text, "guest", m->guest_of);
+	append_line(&text, "heir", m->heir);
 	return text.data;
 }
 
@@ -230,6 +231,8 @@ take_line(BifangMark *m, const char *line)
 		m->metadata = decoded(line + 9);
 	else if (strncmp(line, "guest ", 6) == 0)
 		m->guest_of = decoded(line + 6);
+	else if (strncmp(line, "heir ", 5) == 0)
+		m->heir = decoded(line + 5);
 	else if (strncmp(line, "catalog ", 8) == 0)
 		m->catalog_id = decoded(line + 8);
 	else if (strncmp(line, "namespace ", 10) == 0)

@@ -17,6 +17,10 @@
  *   metadata <name of a file>   of a table: its current metadata
  *   guest <name of a catalog>   see pg/lake/guests.h
  *
+ * and by bifang.recover(), until the table is adopted:
+ *
+ *   heir <system identifier>/<oid of the database>
+ *
  * Lines of the second kind may be missing, in files of older versions, and others may come: readers
  * pass over what they don't know. Written as a whole by rename, durable. Version 0.1 called it
  * `table`, which is read too, and renamed by the first who claims the directory.
@@ -42,6 +46,7 @@ typedef struct BifangMark
 	const char *lost;	  /* "" = nothing, or not said */
 	const char *metadata; /* likewise */
 	const char *guest_of; /* NULL = not said */
+	const char *heir;	  /* likewise */
 } BifangMark;
 
 /* Has its catalog taken leave? */

@@ -80,5 +80,12 @@ $node->safe_psql('moved', "UPDATE bifang.iceberg_tables SET metadata_location = 
 like(complaint("\\c moved\nSELECT bifang.adopt()"), qr/missing.*copy, link or move/s, 'what is only in the old data directory is not adopted');
 system("cp -a $dir/old/bifang $data") == 0 or die;
 is(complaint("\\c moved\nSELECT bifang.adopt()"), '', 'until it is copied');
+my $elsewhere = "$server OPTIONS (warehouse '$dir/shared');";
+sql("CREATE DATABASE $_") for qw(lost one two);
+$node->safe_psql('lost', "$elsewhere CREATE FOREIGN TABLE t (i int) SERVER lake");
+sql('DROP DATABASE lost');
+like(join('|', map { $node->safe_psql($_, "$elsewhere SELECT coalesce(problem, 'taken') FROM bifang.recover('lake')") } qw(one two)),
+	qr/^taken\|.*has recovered it/, 'a table has one heir');
+
 $node->stop;
 done_testing();
