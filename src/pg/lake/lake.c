@@ -304,6 +304,15 @@ add_ledger(Commit *c, const BifangLedger *l, const BfRangeSet *uncovered)
 
 	if (collect_pieces(c, l, uncovered, &err) != BF_OK)
 	{
+		if (err.code == BF_ERR_VALUE)
+			ereport(
+				ERROR,
+				(errcode(ERRCODE_DATA_EXCEPTION),
+				 errmsg("a row of ledger " INT64_FORMAT " fits no partition: %s", l->id,
+						bifang_shown(err.text)),
+				 errdetail("It came before the table was partitioned so; deleted rows count, too."),
+				 errhint("Choose another partitioning with bifang.set_partitioning(), commit, and "
+						 "go back to this one.")));
 		if (!bifang_ledger_is_damaged(l, &err))
 			bifang_report(&err);
 		bifang_ledger_passed_over(l, &err, "is not committed");

@@ -107,6 +107,10 @@ my $pointer = sql("SELECT substr(metadata_location, 8) FROM bifang.iceberg_table
 like(join(' ', (outcome($node, 'BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT;' . meanwhile($ledger) . "\\! rm '$pointer'\nTABLE r;\n\\echo :SQLSTATE\nROLLBACK; SELECT count(*) FROM r",
 	on_error_stop => 0))[ 1, 2 ]), qr/^\s*40001\s14 .*ERROR.*\Q$pointer/, 'metadata that another engine removes: an error, and the next snapshot reads');
 
+like(join(' ', (outcome($node, q{CREATE FOREIGN TABLE far (ts timestamp) SERVER lake; INSERT INTO far VALUES ('294246-01-01');}
+	. join('', map { "SELECT FROM bifang.set_partitioning('far', '$_(ts)'); SELECT rows FROM bifang.commit('far');" } qw(hour day)), on_error_stop => 0))[ 1, 2 ]),
+	qr/^\s*1 .*fits no partition.*HINT.*set_partitioning/s, 'a row that a new partitioning cannot take: the way out is told, and works');
+
 sql('CREATE FOREIGN TABLE behind (i int, s text) SERVER lake;'
 	. "INSERT INTO behind SELECT g, md5(g::text) FROM generate_series(1, 1000) g; SELECT bifang.roll('behind');" x 5);
 for ([ 'rows', 'commit' ], [ 'entries', 'offload' ], [ 'rows', 'optimize' ])
