@@ -4,12 +4,13 @@
 # prints transactions per second of both and the ratio, of the median turns: of single rows by numbers of
 # clients, of 1000 rows, of a COPY of 100,000; how many commits of 32 writers fail; then
 # what nine aggregates over COMMITS (30000) unsettled commits of ten rows take.
-# The server is of an ordinary build, with its own settings but for STORAGE (wal).
+# The server is of an ordinary build, with its own settings but for STORAGE (wal). The library is
+# preloaded: else each client would spend part of its short turn on loading it.
 . "$(dirname "$0")/../lib.sh"
 
 seconds=${SECONDS_EACH:-5}
 turns=${TURNS:-3}
-"$ROOT/test/server.sh" start bench fresh >/dev/null || exit 1
+"$ROOT/test/server.sh" start bench fresh shared_preload_libraries=bifang_fdw bifang.worker=off >/dev/null || exit 1
 eval "$("$ROOT/test/server.sh" env bench)"
 dir=$(mktemp -d)
 trap '"$ROOT/test/server.sh" drop bench >/dev/null; rm -rf "$dir"' EXIT
