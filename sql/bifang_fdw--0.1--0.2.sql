@@ -51,7 +51,9 @@ ALTER TABLE bifang.ledger
 	ADD COLUMN table_id bigint,
 	ADD COLUMN catalog_name text,
 	ADD COLUMN avro_schema bytea,
-	ADD COLUMN released boolean NOT NULL DEFAULT false;
+	ADD COLUMN released boolean NOT NULL DEFAULT false,
+	ADD COLUMN timeline integer NOT NULL DEFAULT 1;
+COMMENT ON COLUMN bifang.ledger.timeline IS 'of WAL, on which alone it gets rows; 0: it was recovered from files';
 COMMENT ON COLUMN bifang.ledger.released IS 'Parquet alone has its rows, and those of all older ledgers of the table, which have no row here any more';
 UPDATE bifang.ledger l SET (table_id, catalog_name) = (
 	SELECT t.table_id, t.catalog_name FROM bifang.iceberg_tables t

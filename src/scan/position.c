@@ -9,8 +9,8 @@
 #define VERSION 1
 #define BYTES_MAX ((size_t) 1 << 28)
 #define CRC_BYTES 4
-#define TABLE_BYTES_MIN 6
-#define END_BYTES_MIN 2
+#define TABLE_BYTES_MIN 8
+#define END_BYTES_MIN 3
 
 static const char digits[] = "0123456789abcdef";
 
@@ -33,6 +33,7 @@ put_ends(BfBuffer *b, const BfPositionEnds *ends, BfError *err)
 		BF_ASSERT(ends->items[i].end >= 0);
 		BF_TRY(bf_buffer_varint(b, ends->items[i].id, err));
 		BF_TRY(bf_buffer_varint(b, ends->items[i].end, err));
+		BF_TRY(bf_buffer_varint(b, ends->items[i].made_at, err));
 	}
 	return BF_OK;
 }
@@ -55,6 +56,8 @@ bf_position_format(BfArena *a, const BfPosition *tables, int32_t n, const char *
 		BF_TRY(bf_buffer_varint(b, p->branch_id, err));
 		BF_TRY(put_ends(b, &p->ledgers, err));
 		BF_TRY(put_ends(b, &p->lanes, err));
+		BF_TRY(bf_buffer_varint(b, p->cluster, err));
+		BF_TRY(bf_buffer_varint(b, p->xid, err));
 	}
 	BF_TRY(bf_buffer_u32be(b, bf_crc32c(b->data, b->len), err));
 	BF_NEW(a, text, 2 * b->len + 1, err);
@@ -110,6 +113,7 @@ get_ends(BfArena *a, BfCursor *c, BfPositionEnds *ends, BfError *err)
 
 		BF_TRY(bf_cursor_varint(c, &e->id, err));
 		BF_TRY(bf_cursor_varint(c, &e->end, err));
+		BF_TRY(bf_cursor_varint(c, &e->made_at, err));
 		BF_DATA(err, e->end >= 0 && (i == 0 || e[-1].id < e->id), bf_cursor_offset(c),
 				"its ends are out of order");
 	}
@@ -136,6 +140,8 @@ bf_position_parse(BfArena *a, const char *text, BfPosition **tables, int32_t *n,
 		BF_TRY(bf_cursor_varint(&c, &p->branch_id, err));
 		BF_TRY(get_ends(a, &c, &p->ledgers, err));
 		BF_TRY(get_ends(a, &c, &p->lanes, err));
+		BF_TRY(bf_cursor_varint(&c, &p->cluster, err));
+		BF_TRY(bf_cursor_varint(&c, &p->xid, err));
 	}
 	BF_DATA(err, bf_cursor_left(&c) == 0, bf_cursor_offset(&c), "something follows its last table");
 	return BF_OK;

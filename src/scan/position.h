@@ -4,8 +4,8 @@
  * Hexadecimal digits of the following; numbers are zigzag LEB128.
  *
  *   position  1, number of tables, table ..., uint32 BE CRC-32C of all before
- *   table     uuid, name, head of main, head of bifang, ends of ledgers, ends of lanes
- *   ends      how many, of each: id, end; ids ascend
+ *   table     uuid, name, head of main, head of bifang, ends of ledgers, of lanes, cluster, xid
+ *   ends      how many, of each: id, end, made at; ids ascend
  */
 #ifndef BF_SCAN_POSITION_H
 #define BF_SCAN_POSITION_H
@@ -16,6 +16,7 @@ typedef struct BfPositionEnd
 {
 	int64_t id;
 	int64_t end;
+	int64_t made_at; /* tells the ledger, or change, from another that got its number */
 } BfPositionEnd;
 
 typedef struct BfPositionEnds
@@ -33,6 +34,9 @@ typedef struct BfPosition
 	int64_t branch_id;
 	BfPositionEnds ledgers; /* the next entry */
 	BfPositionEnds lanes;	/* the last change */
+	/* The transaction whose own rows it counts, before they are committed; both 0 = none. */
+	int64_t cluster;
+	int64_t xid;
 } BfPosition;
 
 /* 0 where it was not there yet. */

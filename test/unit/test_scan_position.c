@@ -4,9 +4,9 @@
 #include "codec/codec.h"
 #include "scan/position.h"
 
-static BfPositionEnd ends[] = {{0, 7}, {5, 0}, {INT64_MAX, INT64_MAX}};
-static const BfPosition tables[] = {{INT64_MIN, 1, -1, -1, {0, NULL}, {0, NULL}},
-									{2, 3, INT64_MAX, 4, {3, ends}, {1, ends}}};
+static BfPositionEnd ends[] = {{0, 7, -1}, {5, 0, 0}, {INT64_MAX, INT64_MAX, INT64_MAX}};
+static const BfPosition tables[] = {{INT64_MIN, 1, -1, -1, {0, NULL}, {0, NULL}, 0, 0},
+									{2, 3, INT64_MAX, 4, {3, ends}, {1, ends}, -5, 6}};
 
 TEST(scan_position_there_and_back)
 {

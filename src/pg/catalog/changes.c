@@ -231,6 +231,21 @@ bifang_changes_last(int64 table_id, Snapshot snap)
 	return changes;
 }
 
+BifangChange *
+bifang_changes_up_to(int64 table_id, int64 lane, int64 id, Snapshot snap)
+{
+	Relation rel = bifang_rows_open("change", AccessShareLock);
+	BifangRows rows = by_id(rel, &(BifangChange){.table_id = table_id, .lane = lane}, 0, id, snap);
+	BifangChange *c;
+	HeapTuple tuple;
+
+	tuple = bifang_rows_previous(&rows);
+	c = tuple != NULL ? change_of(rel, tuple) : NULL;
+	bifang_rows_end(&rows);
+	table_close(rel, AccessShareLock);
+	return c;
+}
+
 int64
 bifang_changes_lane_end(int64 table_id, int64 lane, Snapshot snap)
 {

@@ -64,6 +64,8 @@ extern List *bifang_changes_published(int64 table_id, int64 from, Snapshot snap)
 extern List *bifang_changes_last(int64 table_id, Snapshot snap);
 /* The id of a lane's last one; 0 = it has none. */
 extern int64 bifang_changes_lane_end(int64 table_id, int64 lane, Snapshot snap);
+/* A lane's last one with at most that id; NULL = it has none. */
+extern BifangChange *bifang_changes_up_to(int64 table_id, int64 lane, int64 id, Snapshot snap);
 /* Those that `now` shows and `then` does not. */
 extern List *bifang_changes_between(int64 table_id, Snapshot then, Snapshot now);
 extern BfView bifang_changes_detail(const BifangChange *c, Snapshot snap);

@@ -43,7 +43,8 @@ enum
 	LEDGER_CATALOG,
 	LEDGER_AVRO_SCHEMA,
 	LEDGER_RELEASED,
-	LEDGER_NATTS = LEDGER_RELEASED
+	LEDGER_TIMELINE,
+	LEDGER_NATTS = LEDGER_TIMELINE
 };
 
 enum
@@ -83,6 +84,7 @@ ledger_from_tuple(Relation rel, HeapTuple tuple)
 	l->table = bifang_rows_text(values, nulls, LEDGER_TABLE);
 	l->state = DatumGetChar(values[BIFANG_SLOT(LEDGER_STATE)]);
 	l->schema_id = DatumGetInt32(values[BIFANG_SLOT(LEDGER_SCHEMA_ID)]);
+	l->timeline = DatumGetUInt32(values[BIFANG_SLOT(LEDGER_TIMELINE)]);
 	l->origin = bifang_rows_text(values, nulls, LEDGER_ORIGIN);
 	l->live_dir = bifang_rows_full_path(bifang_rows_text(values, nulls, LEDGER_DIRECTORY));
 	l->offload_path = bifang_rows_full_path(bifang_rows_text(values, nulls, LEDGER_OFFLOAD_PATH));
@@ -439,6 +441,7 @@ bifang_catalog_insert_ledger(const BifangLedger *l, const char *schema_json, Com
 	values[BIFANG_SLOT(LEDGER_TABLE)] = CStringGetTextDatum(l->table);
 	values[BIFANG_SLOT(LEDGER_STATE)] = CharGetDatum(l->state);
 	values[BIFANG_SLOT(LEDGER_SCHEMA_ID)] = Int32GetDatum(l->schema_id);
+	values[BIFANG_SLOT(LEDGER_TIMELINE)] = UInt32GetDatum(l->timeline);
 	values[BIFANG_SLOT(LEDGER_ORIGIN)] = CStringGetTextDatum(l->origin);
 	values[BIFANG_SLOT(LEDGER_DIRECTORY)] =
 		bifang_rows_path_datum(bifang_rows_stored_path(l->live_dir));

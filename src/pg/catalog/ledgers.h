@@ -25,6 +25,7 @@ typedef struct BifangLedger
 	int64 table_id;
 	char state;
 	int32 schema_id;
+	uint32 timeline;		/* on which it was made; 0 = in another catalog */
 	const char *table_uuid; /* of the table when the ledger was made, as all of its name */
 	const char *catalog;
 	const char *ns;

@@ -3,8 +3,11 @@
  */
 #include "pg/catalog/position.h"
 
+#include "access/xlog.h"
 #include "common/hashfn.h"
+#include "utils/builtins.h"
 #include "utils/lsyscache.h"
+#include "utils/xid8.h"
 
 #include "iceberg/history.h"
 #include "pg/catalog/changes.h"
@@ -56,13 +59,14 @@ bifang_position_now(const BifangOptions *o, const BifangPoint *p, Snapshot snap)
 		const BifangLedger *l = lfirst(lc);
 
 		if (l->state != BIFANG_LEDGER_TRIMMED && l->end_entry > 0)
-			now.ledgers.items[now.ledgers.n++] = (BfPositionEnd){l->id, l->end_entry};
+			now.ledgers.items[now.ledgers.n++] =
+				(BfPositionEnd){l->id, l->end_entry, l->created_at};
 	}
 	foreach (lc, lanes)
 	{
 		const BifangChange *c = lfirst(lc);
 
-		now.lanes.items[now.lanes.n++] = (BfPositionEnd){c->lane, c->id};
+		now.lanes.items[now.lanes.n++] = (BfPositionEnd){c->lane, c->id, c->made_at};
 	}
 	return now;
 }
@@ -126,4 +130,51 @@ bifang_position_wanted(MemoryContext cxt, const BifangOptions *o, const BifangPo
 						get_rel_name(o->relid)),
 				 errhint("A table that was dropped and made again is another one.")));
 	return NULL;
+}
+
+/* Of another cluster's transactions, and of very old ones, nothing is known. */
+static bool
+was_rolled_back(const BfPosition *since)
+{
+	FullTransactionId xid = FullTransactionIdFromU64((uint64) since->xid);
+	LOCAL_FCINFO(call, 1);
+	Datum status;
+
+	if ((uint64) since->cluster != GetSystemIdentifier() ||
+		!FullTransactionIdPrecedes(xid, ReadNextFullTransactionId()))
+		return false;
+	InitFunctionCallInfoData(*call, NULL, 1, InvalidOid, NULL, NULL);
+	call->args[0] = (NullableDatum){FullTransactionIdGetDatum(xid), false};
+	status = pg_xact_status(call);
+	return !call->isnull && strcmp(TextDatumGetCString(status), "aborted") == 0;
+}
+
+bool
+bifang_position_is_undone(const BfPosition *since, const BifangPoint *p, Snapshot snap)
+{
+	int64 released = bf_ice_released(p->table->metadata);
+
+	Assert(p->newest);
+	if (p->table_id == 0)
+		return false;
+	for (int32 i = 0; i < since->ledgers.n; i++)
+	{
+		const BfPositionEnd *e = &since->ledgers.items[i];
+		const BifangLedger *l = e->id < released ? NULL : bifang_catalog_ledger(e->id, snap);
+
+		if (e->id >= released &&
+			(l == NULL || l->table_id != p->table_id || l->end_entry < e->end ||
+			 (l->timeline != 0 && l->created_at != e->made_at)))
+			return true;
+	}
+	for (int32 i = 0; i < since->lanes.n; i++)
+	{
+		const BfPositionEnd *e = &since->lanes.items[i];
+		const BifangChange *c = bifang_changes_up_to(p->table_id, e->id, e->end, snap);
+
+		/* The oldest are forgotten first. */
+		if (c != NULL && (c->id != e->end || c->made_at != e->made_at))
+			return true;
+	}
+	return was_rolled_back(since);
 }

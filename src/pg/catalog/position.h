@@ -15,5 +15,8 @@ extern const char *bifang_position_text(const BfPosition *tables, int32 n);
 /* What the option changes_since says of the table, else the setting; NULL = nothing. In cxt. */
 extern const BfPosition *
 bifang_position_wanted(MemoryContext cxt, const BifangOptions *o, const BifangPoint *p);
+/* Numbers of entries, ledgers and changes are given again after a rollback, a failover or a
+ * recovery to an earlier time. Does the position count any that were others than those of now? */
+extern bool bifang_position_is_undone(const BfPosition *since, const BifangPoint *p, Snapshot snap);
 
 #endif

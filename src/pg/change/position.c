@@ -4,6 +4,9 @@
 #include "postgres.h"
 
 #include "access/relation.h"
+#include "access/xact.h"
+#include "access/xlog.h"
+#include "access/xlog_internal.h"
 #include "catalog/pg_class.h"
 #include "catalog/pg_inherits.h"
 #include "fmgr.h"
@@ -24,6 +27,7 @@ position_of(Oid relid, Snapshot snap)
 	bool ours = bifang_table_is_ours(relid);
 	BifangOptions o;
 	BifangPoint point;
+	BfPosition now;
 
 	if (ours)
 		bifang_options_get(relid, &o);
@@ -38,7 +42,30 @@ position_of(Oid relid, Snapshot snap)
 						errmsg("\"%s\" is read as it was, and the past has no position",
 							   get_rel_name(relid))));
 	bifang_modify_check_settled(point.table_id, "bifang.position()");
-	return bifang_position_now(&o, &point, snap);
+	now = bifang_position_now(&o, &point, snap);
+	if (bifang_writer_exists(point.table_id))
+	{
+		/* None can be assigned under a Gather. */
+		bool top = IsInParallelMode() && !TransactionIdIsValid(GetCurrentTransactionIdIfAny());
+
+		now.cluster = (int64) GetSystemIdentifier();
+		now.xid = (int64) U64FromFullTransactionId(top ? GetTopFullTransactionIdIfAny()
+													   : GetCurrentFullTransactionId());
+	}
+	return now;
+}
+
+/* With synchronous_commit off, a crash could take back rows that the position counts. */
+static void
+flush_what_is_seen(void)
+{
+	XLogRecPtr end = GetXLogInsertRecPtr();
+
+	/* That is where the next record will be, perhaps behind a header that is not there yet. */
+	if (end % XLOG_BLCKSZ == SizeOfXLogShortPHD ||
+		XLogSegmentOffset(end, wal_segment_size) == SizeOfXLogLongPHD)
+		end -= end % XLOG_BLCKSZ;
+	XLogFlush(end);
 }
 
 Datum
@@ -59,5 +86,7 @@ bifang_position(PG_FUNCTION_ARGS)
 	foreach (lc, relids)
 		if (get_rel_relkind(lfirst_oid(lc)) != RELKIND_PARTITIONED_TABLE)
 			tables[n++] = position_of(lfirst_oid(lc), GetActiveSnapshot());
+	if (!RecoveryInProgress())
+		flush_what_is_seen();
 	PG_RETURN_TEXT_P(cstring_to_text(bifang_position_text(tables, n)));
 }

@@ -16,6 +16,7 @@
 #include "pg/write/ledger_internal.h"
 
 #include "access/xact.h"
+#include "access/xlog.h"
 #include "miscadmin.h"
 #include "utils/memutils.h"
 #include "utils/snapmgr.h"
@@ -232,6 +233,7 @@ create_ledger(const BifangTarget *target, CommandId cid)
 	l->state = BIFANG_LEDGER_OPEN;
 	l->is_signed = true; /* nobody knows it */
 	l->in_wal = target->in_wal;
+	l->timeline = GetWALInsertionTimeLine();
 	l->schema_id = target->schema->schema_id;
 	l->table_id = target->table_id;
 	l->table_uuid = target->table_uuid;
@@ -280,7 +282,8 @@ write_ledger(const BifangTarget *target, int64 ledger_id)
 	claimed = claim_ledger(target, ledger_id);
 	if (claimed == NULL)
 		return NULL;
-	if (suits(claimed, target))
+	/* On its own timeline it may have gone on, and positions may count those entries. */
+	if (suits(claimed, target) && claimed->timeline == GetWALInsertionTimeLine())
 	{
 		w = writer_new(target);
 		if (writer_open(w, claimed, &err))
@@ -343,7 +346,7 @@ bifang_writer_get(const BifangTarget *target, CommandId cid)
 	{
 		w = dlist_container(BifangWriter, node, it.cur);
 		if (!w->retired && !w->broken && suits(&w->ledger, target) &&
-			w->table_id == target->table_id)
+			w->ledger.timeline == GetWALInsertionTimeLine() && w->table_id == target->table_id)
 			return w;
 	}
 

@@ -427,6 +427,9 @@ bifang_lake_find_changes(BifangWorklist *w, Oid relid)
 	if (since->branch_id != bf_ice_head_id(s.table->metadata, BF_ICE_BRANCH_BIFANG))
 		branch = history_of(&s, BF_ICE_BRANCH_BIFANG,
 							since->branch_id != -1 ? since->branch_id : since->main_id);
+	if (bifang_position_is_undone(since, &lake->point, w->snap))
+		refuse(&s, "It counts rows or deletes that were rolled back, lost in a failover, or are "
+				   "not visible yet.");
 	changes = recent_changes(&s, branch);
 	fresh = unseen(&s, changes);
 	room = palloc(sizeof *room * (Size) list_length(fresh));

@@ -1,0 +1,41 @@
+# A position of a history that did not come about is an error, though its numbers have been given again.
+use strict;
+use warnings;
+use PostgreSQL::Test::Utils;
+use Test::More;
+use Lake;
+
+my $node = new_lake('positions', init => [ allows_streaming => 1 ], fsync => 'off', wal_writer_delay => '10s');
+my $position = "SELECT bifang.position('t');";
+my $refused = qr/since the position are not known/;
+
+sub sql { return $node->safe_psql('postgres', $_[0]); }
+sub put { return "INSERT INTO t (i) SELECT unnest(ARRAY[$_[0]]);"; }
+sub since { return join '', (outcome($node, "SET bifang.changes_since = '$_[0]'; SELECT string_agg(i::text, ' ' ORDER BY i) FROM t"))[ 1, 2 ]; }
+
+sql(put(1));
+my @undone = map { sql('BEGIN; SAVEPOINT s;' . put(-1) . "$position $_") } 'ROLLBACK', 'ROLLBACK TO s; COMMIT';
+my $kept = sql('BEGIN;' . put(2) . "$position COMMIT;" . put(3));
+like(since($_), $refused, 'own rows that were rolled back') for @undone;
+is(since($kept), 3, 'and that were committed');
+
+$kept = sql('SET synchronous_commit = off;' . put(4) . $position);
+crash($node);
+sql(put(5));
+is(since($kept), 5, 'no crash takes back what a position counts');
+
+$node->backup('b');
+my %lost = (deletes => sql('DELETE FROM t WHERE i = 1;' . $position), rows => sql(put(-1) . $position));
+$node->stop;
+my $standby = PostgreSQL::Test::Cluster->new('standby');
+$standby->init_from_backup($node, 'b', has_streaming => 1);
+$node = $standby;
+$node->start;
+$node->promote;
+sql(put('6, 7'));
+like(since($lost{rows}), $refused, 'rows that a failover has lost');
+sql('DELETE FROM t WHERE i = 2');
+like(since($lost{deletes}), $refused, 'and deletes');
+is(since($kept), '5 6 7', 'a position from before holds');
+
+done_testing();
