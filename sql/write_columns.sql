@@ -170,6 +170,7 @@ SELECT evtname FROM pg_event_trigger WHERE evtname ~ '^bifang' AND evtenabled <>
 SELECT left(failure(command), 5), command FROM unnest(ARRAY['ALTER TABLE moved ADD i_bucket text', 'ALTER TABLE moved RENAME v TO i_bucket',
 	$$SELECT bifang.set_property('moved', 'write.parquet.compression-codec', 'foo')$$,
 	$$SELECT bifang.set_property('moved', 'history.expire.min-snapshots-to-keep', '0')$$]) command;
+SELECT FROM bifang.drop_table('evolve', current_schema, 'moved', true) \gset
 
 -- For its owner alone.
 CREATE ROLE evolve_other;
