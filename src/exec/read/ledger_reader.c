@@ -22,6 +22,8 @@
 
 #define HOLD_BYTES ((size_t) 1 << 20)
 #define HOLD_BATCH_BYTES (HOLD_BYTES / 4)
+/* Smaller batches would use up the slots of a stash rather than its memory. */
+#define SHARED_BATCH_BYTES_MIN 1024
 
 /* What is still to come. */
 typedef struct Wanted
@@ -70,6 +72,8 @@ typedef struct Bytes
 	BfBuffer *scratch;
 	BfBuffer *hold;
 	bool pinned;
+	BfStash *stash; /* borrowed, as is `found`; or NULL */
+	int64_t *found;
 } Bytes;
 
 typedef struct LedgerReader
@@ -142,6 +146,36 @@ count_by_header(LedgerReader *r, const BfBatchHeader *h)
 	return true;
 }
 
+/* A live ledger has no identity: what was rolled back is cut off and written anew. So the key of a
+ * batch is all of its bytes, which also finds it once it has been offloaded. */
+static BfStatus
+begin_records(Bytes *b, const BfBatchHeader *h, const uint8_t *batch, LogBatch *to, BfError *err)
+{
+	const BfStashKey key = {{batch, (uint32_t) h->total_bytes}, {-1}};
+	bool shared =
+		b->stash != NULL && h->codec != BF_CODEC_NONE && h->total_bytes >= SHARED_BATCH_BYTES_MIN;
+	BfBuffer *records = b->scratch;
+	int64_t n = -1;
+
+	records->len = 0;
+	while (shared && (n = bf_stash_get(b->stash, &key, 0, records->data, records->cap)) >
+						 (int64_t) records->cap)
+		BF_TRY(bf_buffer_reserve(records, (size_t) n, err));
+	if (n > 0)
+	{
+		to->records = (BfRecordIter){.cursor = bf_cursor(records->data, (size_t) n, 0),
+									 .header = *h,
+									 .position = to->position,
+									 .n_left = h->n_records};
+		++*b->found;
+		return BF_OK;
+	}
+	BF_TRY(bf_records_begin(b->codec, h, batch, to->position, records, &to->records, err));
+	if (shared)
+		bf_stash_put(b->stash, &key, &(BfView){records->data, (uint32_t) records->len}, 1);
+	return BF_OK;
+}
+
 /* Makes the next log batch current. There must be one: an entry is still expected. */
 static BfStatus
 load(LedgerReader *r, BfError *err)
@@ -160,8 +194,7 @@ load(LedgerReader *r, BfError *err)
 	r->log_batch.placed = r->log_batch.in_hold = false;
 	if (count_by_header(r, &h))
 		return BF_OK;
-	return bf_records_begin(r->bytes.codec, &h, batch, r->log_batch.position, r->bytes.scratch,
-							&r->log_batch.records, err);
+	return begin_records(&r->bytes, &h, batch, &r->log_batch, err);
 }
 
 /* Decides where the bytes of the current log batch stay. false = the batch being filled must end
@@ -557,4 +590,14 @@ bf_exec_ledger_reader(BfArena *a, BfLedgerPlace place, const char *path, const B
 {
 	return bf_exec_ledger_reader_where(a, place, path, tail, ranges, projection, NULL, counters,
 									   out, err);
+}
+
+void
+bf_exec_ledger_share_batches(BfReader *base, BfStash *stash, int64_t *found)
+{
+	LedgerReader *r = (LedgerReader *) base;
+
+	BF_ASSERT(base->next == ledger_next);
+	r->bytes.stash = stash;
+	r->bytes.found = found;
 }

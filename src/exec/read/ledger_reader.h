@@ -36,4 +36,8 @@ bf_exec_ledger_reader_where(BfArena *a, BfLedgerPlace place, const char *path,
 							const BfProjection *projection, const BfLedgerWhere *where,
 							BfLogCounters *counters, BfReader **out, BfError *err) BF_MUST_CHECK;
 
+/* A reader made above looks for decompressed batches in the stash (NULL: none), counts those in
+ * *found, and puts the others there. */
+extern void bf_exec_ledger_share_batches(BfReader *r, BfStash *stash, int64_t *found);
+
 #endif

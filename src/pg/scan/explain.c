@@ -200,6 +200,7 @@ explain_caches(const BifangCounters *n, ExplainState *es)
 	const BifangExplainCounter found[] = {
 		{"rows skipped", n->filter.rows_skipped},
 		{"pages", n->parquet.pages_shared},
+		{"batches", n->batches_shared},
 	};
 
 	bifang_explain_counters("Shared Caches", found, lengthof(found), es);

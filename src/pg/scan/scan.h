@@ -73,6 +73,7 @@ typedef struct BifangCounters
 	BfIoCounters io;
 	BfParquetCounters parquet;
 	BfLogCounters log;
+	int64 batches_shared;
 	BfDeleteCounters deletes;
 	BfKeepCounters keep;
 	struct

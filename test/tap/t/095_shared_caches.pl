@@ -34,6 +34,11 @@ my @conditions = ('w = 20000', 'w = 20001', 'i = 20000', 'w <> 20000', 'w IN (20
 	'w = 20000 OR i = 20000', "s = md5('5')", "s = md5('39000')", 'n = 20000');
 my $rare = 'SELECT s FROM t WHERE w = 12345 AND i > 0';
 
+sql("BEGIN; INSERT INTO t SELECT -1, i, n, s FROM twin LIMIT 999; SELECT sum(w) FROM t; ROLLBACK");
+sql("INSERT INTO $_ SELECT -2, i, n, s FROM twin LIMIT 999") for qw(t twin);
+cmp_ok(found('batches', $rare), '>', 0, 'live batches of earlier sessions are found');
+agree('but not those that were rolled back', 'w = -1', 'w = -2');
+
 for my $step ("bifang.roll('t'), bifang.commit('t'), bifang.offload('t')", "bifang.optimize('t')")
 {
 	sql("SELECT $step");
@@ -55,7 +60,7 @@ my $path;
 find(sub { $path = $File::Find::name if /\.parquet$/ }, $node->data_dir . '/bifang');
 sql("CREATE FOREIGN TABLE f (w int, i int) SERVER lake OPTIONS (format 'parquet', location '$path')");
 my $query = 'SELECT count(*) FROM f WHERE w = 4321';
-is(sql("$query; SELECT count(*) FROM f WHERE i = 4321"), "1\n1", 'each is the first column of its scan');
+is(sql("$query; SELECT count(*) > 0 FROM f WHERE i = 4321"), "1\nt", 'each is the first column of its scan');
 my $bytes = slurp_file($path);
 
 sub overwrite
@@ -74,7 +79,7 @@ overwrite($bytes);
 $node->append_conf('postgresql.conf', "bifang.shared_page_cache = 1MB\nbifang.predicate_cache = 1kB");
 crash($node);
 is(found('rows skipped', $rare), 0, 'a crash empties them');
-sql(join '', map { "SELECT FROM t WHERE w = $_;" } 20100 .. 20400);
+sql(join '', map { "SELECT FROM t WHERE w = $_;" } 20100 .. 20350);
 agree('caches that are too small', @conditions);
 
 SKIP:

@@ -15,6 +15,7 @@
 #include "pg/scan/location.h"
 #include "pg/scan/unit.h"
 #include "pg/server/error.h"
+#include "pg/server/stashes.h"
 
 /* The table's fields, then those that row lineage needs. */
 static BfProjection *
@@ -209,6 +210,8 @@ open_ledger(BifangScan *s, BfArena *a, const BfScanUnit *u)
 					 where_of(s, a, u, f, &where) ? &where : NULL, &s->open.count->log, &ledger,
 					 &err),
 				 &err);
+	bf_exec_ledger_share_batches(ledger, bifang_stash(BIFANG_STASH_PAGES),
+								 &s->open.count->batches_shared);
 	bifang_scan_read_through(s, a, f, ledger);
 }
 
