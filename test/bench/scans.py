@@ -151,4 +151,5 @@ def main():
         json.dump(results, f)
 
 
-main()
+if __name__ == "__main__":
+    main()

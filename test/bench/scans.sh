@@ -44,4 +44,5 @@ for cores in ${CORES:-1 2}; do
 	$venv/bin/python test/bench/scans.py "$files" "build/bench/scans-$cores.json" --cores="$cores" --runs="${RUNS:-5}" --only="$ONLY" \
 		--without="$WITHOUT" || exit 1
 done
+$venv/bin/python -B test/bench/first_runs.py "$files" "${RUNS:-5}" || exit 1
 test/bench/report.py build/bench

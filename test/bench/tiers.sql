@@ -49,7 +49,13 @@ BEGIN
 	END LOOP;
 END $$;
 
+CREATE FUNCTION report(wanted text, turns int) RETURNS TABLE (what text, tier text, ms text) LANGUAGE sql AS $$
+	SELECT what, tier, format('%s (%s)', round(ms), round(ms / min(ms) FILTER (WHERE tier = 'heap') OVER (PARTITION BY n), 2))
+	FROM (SELECT n, what, tier, percentile_disc(0.5) WITHIN GROUP (ORDER BY ms) AS ms FROM queries, runs(query, turns)
+		WHERE what ~ wanted GROUP BY 1, 2, 3) x ORDER BY n, tier $$;
+
 \echo Milliseconds, and times the heap, for :rows events or a fifth as many documents
-SELECT what, tier, format('%s (%s)', round(ms), round(ms / min(ms) FILTER (WHERE tier = 'heap') OVER (PARTITION BY n), 2))
-FROM (SELECT n, what, tier, percentile_disc(0.5) WITHIN GROUP (ORDER BY ms) AS ms FROM queries, runs(query, :turns) GROUP BY 1, 2, 3) x
-ORDER BY n, tier \crosstabview
+SELECT * FROM report('', :turns) \crosstabview
+\echo The same from the shared page cache
+SET bifang.shared_page_cache = '4GB';
+SELECT * FROM report('pushed|rows', :turns) \crosstabview
