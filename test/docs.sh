@@ -30,7 +30,7 @@ SELECT '| setting | type | default | who may set it | what |';
 SELECT '|---|---|---|---|---|';
 LOAD 'bifang_fdw';
 SELECT format('| `%s` | %s | `%s` | %s | %s |', name, vartype,
-	CASE WHEN unit IN ('kB', '8kB', 'B', 'MB') THEN pg_size_pretty(pg_size_bytes(reset_val || unit)) ELSE reset_val || coalesce(unit, '') END,
+	CASE WHEN reset_val = '-1' THEN reset_val WHEN unit IN ('kB', '8kB', 'B', 'MB') THEN pg_size_pretty(pg_size_bytes(reset_val || unit)) ELSE reset_val || coalesce(unit, '') END,
 	CASE context WHEN 'user' THEN 'anyone' ELSE context END, concat_ws(' ', short_desc, extra_desc))
 FROM pg_settings WHERE name LIKE 'bifang.%' ORDER BY name COLLATE "C";
 SQL
