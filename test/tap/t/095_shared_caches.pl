@@ -24,7 +24,10 @@ sub agree
 {
 	my ($what, @conditions) = @_;
 	my $queries = join '', map { "SELECT count(*), sum(i), max(s) FROM % WHERE $_;\n" } @conditions, @conditions;
-	is(sql($queries =~ s/%/t/gr), sql($queries =~ s/%/twin/gr), $what);
+	my $expected = sql($queries =~ s/%/twin/gr);
+
+	is(sql('SET bifang.thread_rows_min = 0;' . $queries =~ s/%/t/gr), $expected, "$what, on threads");
+	is(sql($queries =~ s/%/t/gr), $expected, $what);
 }
 
 # Values in no order, so that no bounds help.
