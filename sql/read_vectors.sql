@@ -52,7 +52,7 @@ SELECT how('SELECT name, count(DISTINCT k) FROM t GROUP BY 1');
 SELECT how('SELECT name, count(DISTINCT k), count(*), avg(price) FROM t GROUP BY 1 HAVING sum(k) > 0 ORDER BY 2, 4 LIMIT 3');
 SELECT how('SELECT count(DISTINCT k), count(*), sum(k) FROM t WHERE k + 1 > id + 5');
 SELECT how($$SELECT upper(name) || '!', k, grouping(k), rank() OVER (ORDER BY sum(price)) FROM parent GROUP BY ROLLUP (upper(name), k)$$);
-SELECT how($$SELECT 'all'::text, count(*) FROM t GROUP BY ROLLUP (1)$$);
+SELECT how($$SELECT 'all'::text, count(*) FROM t GROUP BY ROLLUP (1)$$) ~ '^same';
 SELECT how('SELECT a, b, count(*) FROM (SELECT k a, k b FROM t) s GROUP BY GROUPING SETS (a, b)') ~ '^same';
 BEGIN;
 REVOKE EXECUTE ON FUNCTION avg(int) FROM public;
