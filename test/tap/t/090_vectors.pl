@@ -45,7 +45,7 @@ sql(q{
 	END$$});
 my @zones = qw(UTC Europe/Berlin Asia/Kathmandu America/St_Johns);
 # Joins are rare among the random ones, and few of those hash the smaller side.
-sql(q{INSERT INTO queries (query, zone) VALUES ('SELECT id FROM TABLE JOIN (SELECT i AS k FROM TABLE WHERE id < 5) o ON k = i', 'UTC')});
+sql(q{INSERT INTO queries (query, zone) VALUES ('SELECT id FROM TABLE JOIN generate_series(3, 99) k ON k = s', 'UTC')});
 sql('INSERT INTO queries (query, zone) VALUES ' . join ', ', map { '($$' . random_query() . "\$\$, '$zones[$_ % @zones]')" } 1 .. $n);
 
 # Dear operators make vectors pay for so few rows.
