@@ -66,7 +66,7 @@ typedef struct BifangOutputs
 	const char *why_not; /* NULL: all of it can be computed */
 } BifangOutputs;
 
-/* outputs.c: `exprs` are partial Aggrefs and keys; `node` is NULL in the planner. */
+/* outputs.c: `exprs` are Aggrefs, partial or not, and keys; `node` is NULL in the planner. */
 extern BifangOutputs *bifang_outputs_new(List *exprs, List *clauses, ScanState *node);
 
 /* states.c; results are in the current context. */
