@@ -8,7 +8,7 @@ cd "$ROOT" || exit 2
 
 out=$ROOT/build/test/docs
 mkdir -p "$out"
-test/server.sh start docs || exit 1
+test/server.sh start docs fresh || exit 1
 trap 'test/server.sh stop docs' EXIT
 sql() {
 	test/server.sh psql docs -qAt -v ON_ERROR_STOP=1 "$@" || exit 1
@@ -30,7 +30,7 @@ SELECT '| setting | type | default | who may set it | what |';
 SELECT '|---|---|---|---|---|';
 LOAD 'bifang_fdw';
 SELECT format('| `%s` | %s | `%s` | %s | %s |', name, vartype,
-	CASE WHEN reset_val = '-1' THEN reset_val WHEN unit IN ('kB', '8kB', 'B', 'MB') THEN pg_size_pretty(pg_size_bytes(reset_val || unit)) ELSE reset_val || coalesce(unit, '') END,
+	CASE WHEN boot_val = '-1' THEN boot_val WHEN unit IN ('kB', '8kB', 'B', 'MB') THEN pg_size_pretty(pg_size_bytes(boot_val || unit)) ELSE boot_val || coalesce(unit, '') END,
 	CASE context WHEN 'user' THEN 'anyone' ELSE context END, concat_ws(' ', short_desc, extra_desc))
 FROM pg_settings WHERE name LIKE 'bifang.%' ORDER BY name COLLATE "C";
 SQL
