@@ -154,18 +154,6 @@ bfi_zstd_compress(BfCodecContext *ctx, int level, const uint8_t *src, size_t n, 
 	return BF_OK;
 }
 
-/* Taking the first of many long matches packs text as well as level 6 does by weighing a few short
- * ones, in two thirds of the time. */
-static void
-tune_for_pages(ZSTD_CCtx *c)
-{
-	(void) ZSTD_CCtx_setParameter(c, ZSTD_c_compressionLevel, 5);
-	(void) ZSTD_CCtx_setParameter(c, ZSTD_c_strategy, ZSTD_greedy);
-	(void) ZSTD_CCtx_setParameter(c, ZSTD_c_minMatch, 6);
-	(void) ZSTD_CCtx_setParameter(c, ZSTD_c_hashLog, 17);
-	(void) ZSTD_CCtx_setParameter(c, ZSTD_c_searchLog, 4);
-}
-
 /* One frame of a known size; a block ends at each seam. */
 BfStatus
 bfi_zstd_compress_seamed(BfCodecContext *ctx, int level, const uint8_t *src, size_t n,
@@ -181,8 +169,6 @@ bfi_zstd_compress_seamed(BfCodecContext *ctx, int level, const uint8_t *src, siz
 	to.dst = out->data + out->len;
 	(void) ZSTD_CCtx_reset(ctx->zstd_c, ZSTD_reset_session_and_parameters);
 	(void) ZSTD_CCtx_setParameter(ctx->zstd_c, ZSTD_c_compressionLevel, level);
-	if (level == 0)
-		tune_for_pages(ctx->zstd_c);
 	(void) ZSTD_CCtx_setPledgedSrcSize(ctx->zstd_c, n);
 	for (uint32_t i = 0; i <= seams->n; i++)
 	{

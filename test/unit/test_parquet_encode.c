@@ -143,6 +143,9 @@ TEST(parquet_encode_table)
 				for (int32_t k = 0; k < N_COUNTS; k++)
 				{
 					in.n = counts[k];
+					in.aligned = false;
+					check(e, &in, v);
+					in.aligned = true;
 					check(e, &in, v);
 				}
 			}
@@ -203,7 +206,7 @@ TEST(parquet_encode_is_short)
 	REQUIRE_OK(bfi_rle_encode(same, 4, N, 2, &out, &test_err));
 	EXPECT_EQ(out.len, 3);
 	out.len = 0;
-	REQUIRE_OK(bfi_delta_encode(rising, 8, 8, N, &out, &test_err));
+	REQUIRE_OK(bfi_delta_encode((BfiDeltaInput){rising, 8, 8, N, false}, &out, &test_err));
 	/* Per block a difference in two bytes and four widths. */
 	EXPECT(out.len < 20 + N / 128 * 6);
 	bf_buffer_free(&out);

@@ -47,9 +47,19 @@ extern BfStatus bfi_delta_i32(BfiDelta *d, int32_t *out, uint32_t n, BfError *er
 /* Where the stream ends, found by walking the blocks without decoding. */
 extern BfStatus bfi_delta_end(BfiDelta d, const uint8_t **end, BfError *err) BF_MUST_CHECK;
 
-/* Appends n > 0 numbers, of 4 bytes each or of 8, as a stream; each is `stride` bytes behind the
- * one before. */
-extern BfStatus bfi_delta_encode(const void *values, uint32_t size, size_t stride, uint32_t n,
-								 BfBuffer *out, BfError *err) BF_MUST_CHECK;
+/* n > 0 numbers of `size` bytes, 4 or 8, each `stride` bytes behind the one before. */
+typedef struct BfiDeltaInput
+{
+	const void *values;
+	uint32_t size;
+	size_t stride;
+	uint32_t n;
+	/* Equal differences become equal bytes: all blocks have one min delta, and widths divide a byte
+	 * or are whole bytes. That takes more room, and often less once it is Huffman-coded. */
+	bool aligned;
+} BfiDeltaInput;
+
+/* Appends them as a stream. */
+extern BfStatus bfi_delta_encode(BfiDeltaInput in, BfBuffer *out, BfError *err) BF_MUST_CHECK;
 
 #endif

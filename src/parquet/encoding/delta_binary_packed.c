@@ -210,21 +210,13 @@ bfi_delta_i32(BfiDelta *d, int32_t *out, uint32_t n, BfError *err)
 
 /* ---- writing ---- */
 
-#define OUT_BLOCK 128
-#define OUT_MINI 32
-
-/* Numbers of `size` bytes, each `stride` bytes behind the one before. */
-typedef struct Numbers
-{
-	const uint8_t *at;
-	uint32_t size;
-	size_t stride;
-} Numbers;
+#define OUT_BLOCK 512
+#define OUT_MINI 128
 
 static inline uint64_t
-number(const Numbers *in, uint32_t i)
+number(const BfiDeltaInput *in, uint32_t i)
 {
-	const uint8_t *p = in->at + i * in->stride;
+	const uint8_t *p = (const uint8_t *) in->values + i * in->stride;
 
 	return in->size == 4 ? bf_load32le(p) : bf_load64le(p);
 }
@@ -232,15 +224,17 @@ number(const Numbers *in, uint32_t i)
 /* Differences of k numbers from `from` on, the first to the one before, sign-extended: those of 32
  * bits wrap at 32. Returns the smallest. */
 static int64_t
-differences(const Numbers *in, uint32_t from, uint32_t k, uint64_t *out)
+differences(const BfiDeltaInput *in, uint32_t from, uint32_t k, uint64_t *out)
 {
+	const size_t stride = in->stride;
+	const uint8_t *at = (const uint8_t *) in->values + from * stride;
 	uint64_t last = number(in, from - 1);
 	int64_t min = INT64_MAX;
 
 	if (in->size == 4)
 		for (uint32_t i = 0; i < k; i++)
 		{
-			uint32_t v = bf_load32le(in->at + (from + i) * in->stride);
+			uint32_t v = bf_load32le(at + i * stride);
 			int64_t d = (int32_t) (v - (uint32_t) last);
 
 			last = v;
@@ -250,7 +244,7 @@ differences(const Numbers *in, uint32_t from, uint32_t k, uint64_t *out)
 	else
 		for (uint32_t i = 0; i < k; i++)
 		{
-			uint64_t v = bf_load64le(in->at + (from + i) * in->stride);
+			uint64_t v = bf_load64le(at + i * stride);
 			int64_t d = (int64_t) (v - last);
 
 			last = v;
@@ -279,13 +273,38 @@ pack_mini(const uint64_t *above, uint32_t width, uint8_t *out)
 	bfi_pack32(narrow, OUT_MINI, width, out);
 }
 
+static uint8_t
+width_of(uint64_t any, bool aligned)
+{
+	int bits = any == 0 ? 0 : 64 - __builtin_clzll(any);
+
+	return (uint8_t) (!aligned || bits <= 2 ? bits : bits <= 4 ? 4 : (bits + 7) / 8 * 8);
+}
+
+static int64_t
+least_difference(const BfiDeltaInput *in)
+{
+	uint64_t unused[OUT_BLOCK];
+	int64_t least = INT64_MAX;
+
+	for (uint32_t i = 1; i < in->n; i += OUT_BLOCK)
+	{
+		int64_t min = differences(in, i, in->n - i < OUT_BLOCK ? in->n - i : OUT_BLOCK, unused);
+
+		least = min < least ? min : least;
+	}
+	return least;
+}
+
 static BfStatus
-put_block(const Numbers *in, uint32_t from, uint32_t k, BfBuffer *out, BfError *err)
+put_block(const BfiDeltaInput *in, uint32_t from, uint32_t k, int64_t least, BfBuffer *out,
+		  BfError *err)
 {
 	uint64_t above[OUT_BLOCK];
 	/* The last number may be put in with 9 bytes. */
 	uint8_t block[10 + OUT_BLOCK / OUT_MINI + OUT_BLOCK * 8 + 9];
-	int64_t min = differences(in, from, k, above);
+	int64_t own = differences(in, from, k, above);
+	int64_t min = in->aligned ? least : own;
 	size_t n = bf_put_uvarint(block, bf_zigzag(min));
 	uint8_t *widths = block + n;
 
@@ -302,7 +321,7 @@ put_block(const Numbers *in, uint32_t from, uint32_t k, BfBuffer *out, BfError *
 			mini[i] -= (uint64_t) min;
 			any |= mini[i];
 		}
-		widths[m] = any == 0 ? 0 : (uint8_t) (64 - __builtin_clzll(any));
+		widths[m] = width_of(any, in->aligned);
 		BF_ASSERT(widths[m] <= in->size * 8);
 		if (m * OUT_MINI >= k)
 			continue; /* a width without a body */
@@ -313,8 +332,10 @@ put_block(const Numbers *in, uint32_t from, uint32_t k, BfBuffer *out, BfError *
 }
 
 static BfStatus
-put_stream(const Numbers *in, uint32_t n, BfBuffer *out, BfError *err)
+put_stream(const BfiDeltaInput *in, BfBuffer *out, BfError *err)
 {
+	uint32_t n = in->n;
+	int64_t least = in->aligned ? least_difference(in) : 0;
 	int64_t first = in->size == 4 ? (int32_t) number(in, 0) : (int64_t) number(in, 0);
 
 	BF_TRY(bf_buffer_uvarint(out, OUT_BLOCK, err));
@@ -322,20 +343,19 @@ put_stream(const Numbers *in, uint32_t n, BfBuffer *out, BfError *err)
 	BF_TRY(bf_buffer_uvarint(out, n, err));
 	BF_TRY(bf_buffer_varint(out, first, err));
 	for (uint32_t i = 1; i < n; i += OUT_BLOCK)
-		BF_TRY(put_block(in, i, n - i < OUT_BLOCK ? n - i : OUT_BLOCK, out, err));
+		BF_TRY(put_block(in, i, n - i < OUT_BLOCK ? n - i : OUT_BLOCK, least, out, err));
 	return BF_OK;
 }
 
 BfStatus
-bfi_delta_encode(const void *values, uint32_t size, size_t stride, uint32_t n, BfBuffer *out,
-				 BfError *err)
+bfi_delta_encode(BfiDeltaInput in, BfBuffer *out, BfError *err)
 {
-	Numbers in = {values, size, stride};
 	size_t before = out->len;
 	BfStatus status;
 
-	BF_ASSERT(n > 0 && n <= INT32_MAX && (size == 4 || size == 8) && stride >= size);
-	status = put_stream(&in, n, out, err);
+	BF_ASSERT(in.n > 0 && in.n <= INT32_MAX && (in.size == 4 || in.size == 8) &&
+			  in.stride >= in.size);
+	status = put_stream(&in, out, err);
 	if (status != BF_OK)
 		out->len = before;
 	return status;
@@ -362,7 +382,8 @@ static BfStatus
 encode(const BfiNative *in, BfBuffer *out, BfSeams *seams, BfError *err)
 {
 	(void) seams;
-	return bfi_delta_encode(in->values, in->width, in->width, (uint32_t) in->n, out, err);
+	return bfi_delta_encode(
+		(BfiDeltaInput){in->values, in->width, in->width, (uint32_t) in->n, in->aligned}, out, err);
 }
 
 const BfiMethods bfi_encoding_delta_binary_packed = {

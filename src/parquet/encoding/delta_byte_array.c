@@ -157,11 +157,13 @@ typedef struct Lengths
 	uint32_t suffix;
 } Lengths;
 
-/* Both lengths of each value. */
+/* Both lengths of each value. Prefixes of less than a byte on average are shared by chance: their
+ * lengths cost what they save, and the codec would find words without their first letters. */
 static BfStatus
 all_lengths(const BfView *views, int32_t n, BfBuffer *lengths, BfError *err)
 {
 	BfView last = {NULL, 0};
+	int64_t shared = 0;
 	Lengths *l;
 
 	BF_TRY(bf_buffer_reserve(lengths, (size_t) n * sizeof *l, err));
@@ -170,22 +172,37 @@ all_lengths(const BfView *views, int32_t n, BfBuffer *lengths, BfError *err)
 	{
 		l[i].prefix = shared_bytes(last, views[i]);
 		l[i].suffix = views[i].len - l[i].prefix;
+		shared += l[i].prefix;
 		last = views[i];
 	}
+	for (int32_t i = 0; shared < n && i < n; i++)
+		l[i] = (Lengths){0, views[i].len};
 	return BF_OK;
 }
 
 static BfStatus
-put_values(const BfView *views, const Lengths *l, int32_t n, BfBuffer *out, BfSeams *seams,
-		   BfError *err)
+put_values(const BfiNative *in, const Lengths *l, BfBuffer *out, BfSeams *seams, BfError *err)
 {
-	BF_TRY(bfi_delta_encode(&l[0].prefix, 4, sizeof *l, (uint32_t) n, out, err));
+	BfiDeltaInput lengths = {&l->prefix, 4, sizeof *l, (uint32_t) in->n, in->aligned};
+	const BfView *views = in->values;
+
+	BF_TRY(bfi_delta_encode(lengths, out, err));
 	bfi_add_seam(seams, out->len);
-	BF_TRY(bfi_delta_encode(&l[0].suffix, 4, sizeof *l, (uint32_t) n, out, err));
+	lengths.values = &l->suffix;
+	BF_TRY(bfi_delta_encode(lengths, out, err));
 	bfi_add_seam(seams, out->len);
-	for (int32_t i = 0; i < n; i++)
-		if (l[i].suffix > 0)
-			BF_TRY(bf_buffer_append(out, views[i].ptr + l[i].prefix, l[i].suffix, err));
+	for (int32_t i = 0, next; i < in->n; i = next)
+	{
+		size_t bytes = l[i].suffix;
+
+		/* Suffixes that follow each other are copied as one. */
+		for (next = i + 1; bytes > 0 && next < in->n && l[next].prefix == 0 &&
+						   views[next].ptr == views[i].ptr + l[i].prefix + bytes;
+			 next++)
+			bytes += l[next].suffix;
+		if (bytes > 0)
+			BF_TRY(bf_buffer_append(out, views[i].ptr + l[i].prefix, bytes, err));
+	}
 	return BF_OK;
 }
 
@@ -200,8 +217,7 @@ encode(const BfiNative *in, BfBuffer *out, BfSeams *seams, BfError *err)
 	bf_buffer_init(&lengths, out->host, SIZE_MAX);
 	status = all_lengths(in->values, in->n, &lengths, err);
 	if (status == BF_OK)
-		status = put_values(in->values, (const Lengths *) (const void *) lengths.data, in->n, out,
-							seams, err);
+		status = put_values(in, (const Lengths *) (const void *) lengths.data, out, seams, err);
 	bf_buffer_free(&lengths);
 	if (status != BF_OK)
 		out->len = before;

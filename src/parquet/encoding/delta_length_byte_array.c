@@ -64,7 +64,8 @@ encode(const BfiNative *in, BfBuffer *out, BfSeams *seams, BfError *err)
 	BfStatus status;
 
 	BF_ASSERT(in->physical == BFI_BYTE_ARRAY && in->n > 0);
-	status = bfi_delta_encode(&views[0].len, 4, sizeof *views, (uint32_t) in->n, out, err);
+	status = bfi_delta_encode(
+		(BfiDeltaInput){&views[0].len, 4, sizeof *views, (uint32_t) in->n, in->aligned}, out, err);
 	for (int32_t i = 0; i < in->n; i++)
 		bytes += views[i].len;
 	if (status == BF_OK)

@@ -10,6 +10,9 @@
 
 #include "kernels/kernels.h"
 
+/* So many stay in the CPU's first cache, beside their values. */
+#define CODES_AT_ONCE 1024
+
 static BfStatus
 begin(BfiValues *v, const uint8_t *p, size_t len, BfError *err)
 {
@@ -66,7 +69,7 @@ gather(const uint8_t *dict, const uint32_t *codes, int32_t n, uint8_t *out, cons
 }
 
 static BfStatus
-decode(BfiValues *v, int32_t n, void *out, BfError *err)
+decode_some(BfiValues *v, int32_t n, void *out, BfError *err)
 {
 	uint32_t *codes = v->scratch;
 
@@ -86,6 +89,15 @@ decode(BfiValues *v, int32_t n, void *out, BfError *err)
 }
 
 static BfStatus
+decode(BfiValues *v, int32_t n, void *out, BfError *err)
+{
+	for (int32_t i = 0; i < n; i += CODES_AT_ONCE)
+		BF_TRY(decode_some(v, n - i < CODES_AT_ONCE ? n - i : CODES_AT_ONCE,
+						   (uint8_t *) out + (size_t) i * v->dict.value_bytes, err));
+	return BF_OK;
+}
+
+static BfStatus
 skip(BfiValues *v, int32_t n, BfError *err)
 {
 	return bfi_rle_skip(v->state, (uint32_t) n, err);
@@ -96,16 +108,13 @@ encode(const BfiNative *in, BfBuffer *out, BfSeams *seams, BfError *err)
 {
 	const uint32_t *codes = in->values;
 	size_t before = out->len;
-	uint32_t any = 0;
 	uint32_t width;
 	BfStatus status;
 
 	(void) seams;
 	BF_ASSERT(in->n > 0);
-	for (int32_t i = 0; i < in->n; i++)
-		any |= codes[i];
 	/* At least 1: not every reader knows codes of no bits. */
-	width = 32 - (uint32_t) __builtin_clz(any | 1);
+	width = 32 - (uint32_t) __builtin_clz(bf_kernels()->greatest_code(codes, in->n) | 1);
 	status = bf_buffer_u8(out, (uint8_t) width, err);
 	if (status == BF_OK)
 		status = bfi_rle_encode(codes, 4, (uint32_t) in->n, width, out, err);

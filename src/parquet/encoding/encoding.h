@@ -101,6 +101,7 @@ typedef struct BfiNative
 	uint32_t width; /* as in BfiValues */
 	int32_t n;
 	const void *values; /* borrowed; for a dictionary-encoded page the codes, uint32 */
+	bool aligned;		/* differences are packed for a codec that counts bytes; see delta.h */
 } BfiNative;
 
 /* What an encoding is. All are called with n > 0 and, but for `begin`, n <= v->left and n <=

@@ -335,16 +335,22 @@ put_packed(const void *values, uint32_t size, uint32_t n, uint32_t width, BfBuff
 	return BF_OK;
 }
 
+/* Each is like the next; a few wide comparisons instead of a branch for each. */
+static bool
+is_equal_group(const uint8_t *p, uint32_t size)
+{
+	return size == 1 ? memcmp(p, p + 1, GROUP - 1) == 0 : memcmp(p, p + 4, 4 * (GROUP - 1)) == 0;
+}
+
 /* How many numbers from `from` on are packed: whole groups, until one begins with enough equal
  * numbers, or all that is left. */
 static uint32_t
 packed_from(const void *values, uint32_t size, uint32_t from, uint32_t n)
 {
-	uint32_t end = from;
-
-	while (end < n && equal_from(values, size, end, n < end + GROUP ? n : end + GROUP) < GROUP)
-		end = n - end < GROUP ? n : end + GROUP;
-	return end - from;
+	for (uint32_t end = from; n - end >= GROUP; end += GROUP)
+		if (is_equal_group((const uint8_t *) values + (size_t) end * size, size))
+			return end - from;
+	return n - from;
 }
 
 static BfStatus

@@ -10,6 +10,7 @@
 
 #include <math.h>
 
+#include "kernels/kernels.h"
 #include "vec/bounds.h"
 
 /* ---- bytes ---- */
@@ -123,12 +124,17 @@ prefix_view(const BfiPrefix *p)
 static void
 add_signed(const BfiLeafOut *leaf, BfiRange *r, const void *values, int32_t n)
 {
+	int64_t ends[2];
+
 	switch (leaf->storage)
 	{
 		case BF_STORE_U8: ADD_NUMBERS(uint8_t, i64); break;
 		case BF_STORE_I32: ADD_NUMBERS(int32_t, i64); break;
 		default:
 			BF_ASSERT(leaf->storage == BF_STORE_I64);
+			bf_kernels()->bounds(values, n, &ends[0], &ends[1]);
+			values = ends;
+			n = 2;
 			ADD_NUMBERS(int64_t, i64);
 			break;
 	}

@@ -211,15 +211,16 @@ begin_near(BfiDictOut *d, const void *values, int32_t n, BfError *err)
 	do                                                                                 \
 	{                                                                                  \
 		const type *in = values;                                                       \
+		const uint64_t base = d->base, n_near = d->n_near;                             \
 		uint32_t *near = (uint32_t *) (void *) d->near->data;                          \
                                                                                        \
 		for (int32_t i = 0; i < n; i++)                                                \
 		{                                                                              \
-			uint64_t at = (uint64_t) (int64_t) (number) in[i] - d->base;               \
+			uint64_t at = (uint64_t) (int64_t) (number) in[i] - base;                  \
                                                                                        \
-			if (at < d->n_near && near[at] != 0)                                       \
+			if (BF_LIKELY(at < n_near && near[at] != 0))                               \
 				codes[i] = near[at] - 1;                                               \
-			else if (at < d->n_near)                                                   \
+			else if (at < n_near)                                                      \
 			{                                                                          \
 				BF_TRY(add_number(d, in[i], err));                                     \
 				codes[i] = d->n++;                                                     \
@@ -231,6 +232,25 @@ begin_near(BfiDictOut *d, const void *values, int32_t n, BfError *err)
 						add_number(d, in[i], err));                                    \
 		}                                                                              \
 	} while (0)
+
+/* Pieces overlap, so that lengths from 4 to 16, which no branch predictor could guess, go one way.
+ */
+static inline BfiEntry
+entry_of(BfView v)
+{
+	size_t step = v.len >= 8 ? 4 : 0;
+	const uint8_t *last;
+
+	if (v.len < 4)
+		return (BfiEntry){.first = v.len == 0 ? 0
+											  : (uint64_t) (v.ptr[0] | v.ptr[v.len / 2] << 8 |
+															v.ptr[v.len - 1] << 16),
+						  .len = v.len};
+	last = v.ptr + v.len - 4;
+	return (BfiEntry){.first = bf_load32le(v.ptr) | (uint64_t) bf_load32le(v.ptr + step) << 32,
+					  .last = bf_load32le(last - step) | (uint64_t) bf_load32le(last) << 32,
+					  .len = v.len};
+}
 
 static inline bool
 is_entry(const BfiDictOut *d, const BfiEntry *e, uint32_t code, const uint8_t *bytes)
@@ -260,10 +280,8 @@ bfi_dict_codes(BfiDictOut *d, const void *values, int32_t n, uint32_t *codes, Bf
 
 		for (int32_t i = 0; i < n; i++)
 		{
-			BfiEntry e = {.first = bfi_view_key(in[i]), .len = in[i].len};
+			BfiEntry e = entry_of(in[i]);
 
-			if (e.len > 8)
-				e.last = bf_load64be(in[i].ptr + e.len - 8);
 			LOOK_UP(hash_entry(&e, in[i].ptr), is_entry(d, &e, code, in[i].ptr),
 					add_bytes(d, in[i], &e, err));
 		}

@@ -96,11 +96,15 @@ keep_views(BfiColumnOut *c, const BfView *v, int32_t n, BfError *err)
 		bytes += v[i].len;
 	BF_TRY(bf_buffer_reserve(c->fill.values, bytes, err));
 	to = c->fill.values->data + c->fill.values->len;
-	for (int32_t i = 0; i < n; i++)
+	for (int32_t i = 0, next; i < n; i = next)
 	{
-		if (v[i].len > 0)
-			memcpy(to, v[i].ptr, v[i].len);
-		to += v[i].len;
+		size_t run = v[i].len;
+
+		for (next = i + 1; run > 0 && next < n && v[next].ptr == v[i].ptr + run; next++)
+			run += v[next].len;
+		if (run > 0)
+			memcpy(to, v[i].ptr, run);
+		to += run;
 	}
 	c->fill.values->len += bytes;
 	if (c->leaf->physical != BFI_BYTE_ARRAY)
@@ -147,8 +151,11 @@ bfi_fill_native(BfiScratch *s, const BfiColumnOut *c, BfiNative *out, BfError *e
 	const uint8_t *bytes = f->values->data;
 	BfView *views;
 
-	*out = (BfiNative){
-		.physical = c->leaf->physical, .width = c->leaf->width, .n = f->n_values, .values = bytes};
+	*out = (BfiNative){.physical = c->leaf->physical,
+					   .width = c->leaf->width,
+					   .n = f->n_values,
+					   .values = bytes,
+					   .aligned = c->chunk.aligned};
 	if (!is_bytes(c->leaf))
 		return BF_OK;
 	s->views->len = 0;

@@ -239,6 +239,7 @@ typedef struct BfiChunkOut
 {
 	BfiMode mode;
 	int32_t encoding;		/* of values outside of the dictionary */
+	bool aligned;			/* as in BfiNative */
 	uint32_t dict_expected; /* entries that the dictionary was reckoned with */
 	BfCodec codec;
 	int level;

@@ -23,15 +23,17 @@ typedef struct Racer
 	int32_t encoding;
 	uint32_t fits;
 	int percent;
+	bool aligned; /* where the codec counts bytes */
 } Racer;
 
 static const Racer racers[] = {
-	{BFI_PLAIN, BFI_FITS_ALL, 100},
-	{BFI_RLE, BFI_FITS(BOOLEAN), 100},
-	{BFI_DELTA_BINARY_PACKED, BFI_FITS_INTEGERS, 100},
-	{BFI_DELTA_LENGTH_BYTE_ARRAY, BFI_FITS(BYTE_ARRAY), 100},
-	{BFI_DELTA_BYTE_ARRAY, BFI_FITS(BYTE_ARRAY), 103},
-	{BFI_BYTE_STREAM_SPLIT, BFI_FITS_FLOATS, 100},
+	{BFI_PLAIN, BFI_FITS_ALL, 100, false},
+	{BFI_RLE, BFI_FITS(BOOLEAN), 100, false},
+	{BFI_DELTA_BINARY_PACKED, BFI_FITS_INTEGERS, 100, false},
+	{BFI_DELTA_BINARY_PACKED, BFI_FITS_INTEGERS, 103, true},
+	{BFI_DELTA_LENGTH_BYTE_ARRAY, BFI_FITS(BYTE_ARRAY), 100, true},
+	{BFI_DELTA_BYTE_ARRAY, BFI_FITS(BYTE_ARRAY), 103, true},
+	{BFI_BYTE_STREAM_SPLIT, BFI_FITS_FLOATS, 100, false},
 };
 #define N_RACERS ((int32_t) (sizeof racers / sizeof racers[0]))
 /* A dictionary has to be a bit better, but its readers like it. */
@@ -70,9 +72,9 @@ least(const Bytes *b)
 
 /* The best of the encodings without a dictionary. */
 static BfStatus
-race_values(BfParquetWriter *w, const BfiNative *native, int32_t *encoding, Bytes *best,
-			BfError *err)
+race_values(BfParquetWriter *w, BfiNative *native, BfiChunkOut *k, Bytes *best, BfError *err)
 {
+	bool counts_bytes = k->codec == BF_CODEC_ZSTD || k->codec == BF_CODEC_GZIP;
 	double fewest = INFINITY;
 
 	for (int32_t i = 0; i < N_RACERS; i++)
@@ -84,17 +86,20 @@ race_values(BfParquetWriter *w, const BfiNative *native, int32_t *encoding, Byte
 			(w->options.basic_encodings && r->encoding != BFI_PLAIN) ||
 			(!w->options.delta_lengths && r->encoding == BFI_DELTA_LENGTH_BYTE_ARRAY))
 			continue;
+		native->aligned = r->aligned && counts_bytes;
 		w->scratch.encoded->len = 0;
 		BF_TRY(bfi_encode_values(r->encoding, native, w->scratch.encoded, &w->scratch.seams, err));
 		BF_TRY(measure(w, RACE_LEVEL, &b, err));
 		if (least(&b) * r->percent < fewest)
 		{
 			fewest = least(&b) * r->percent;
-			*encoding = r->encoding;
+			k->encoding = r->encoding;
+			k->aligned = native->aligned;
 			*best = b;
 		}
 	}
 	BF_ASSERT(fewest < INFINITY);
+	native->aligned = k->aligned;
 	return BF_OK;
 }
 
@@ -232,7 +237,7 @@ bfi_race(BfParquetWriter *w, BfiColumnOut *c, bool last, BfError *err)
 
 	BF_ASSERT(c->fill.n_values > 0 && k->mode == BFI_MODE_RACE);
 	BF_TRY(bfi_fill_native(&w->scratch, c, &native, err));
-	BF_TRY(race_values(w, &native, &k->encoding, &values, err));
+	BF_TRY(race_values(w, &native, k, &values, err));
 	if (c->dict.n > 0)
 	{
 		k->mode = BFI_MODE_VALUES;
