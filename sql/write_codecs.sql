@@ -14,8 +14,9 @@ CREATE VIEW differences AS
 	(TABLE twin EXCEPT ALL TABLE in_wal) UNION ALL (TABLE in_wal EXCEPT ALL TABLE twin) UNION ALL
 	(TABLE twin EXCEPT ALL TABLE in_files) UNION ALL (TABLE in_files EXCEPT ALL TABLE twin);
 
+SET bifang.log_compression = zstd;
 CALL put();
-SET bifang.log_compression = lz4;
+RESET bifang.log_compression;
 CALL put();
 SET bifang.log_compression = 'none';
 CALL put();

@@ -114,32 +114,15 @@ set_null(BfVector *v, int32_t row)
 	}
 }
 
-/* The cursor's functions once more, inlined: they are called for every value. What is rare gets a
- * copy of the cursor, so that this can stay in registers. */
-static INLINED BfStatus
-too_short(BfCursor c, size_t n, BfError *err)
-{
-	(void) !bf_cursor_short(&c, n, err);
-	return BF_ERR_CORRUPT;
-}
-
-static INLINED BfStatus
-read_any_long(BfCursor *c, int64_t *v, BfError *err)
-{
-	BfCursor copy = *c;
-	int64_t value;
-
-	BF_TRY(bf_cursor_varint(&copy, &value, err));
-	c->pos = copy.pos;
-	*v = value;
-	return BF_OK;
-}
-
+/* The cursor's functions once more, inlined: they are called for every nested value. */
 static INLINED BfStatus
 take(BfCursor *c, size_t n, const uint8_t **p, BfError *err)
 {
 	if (BF_UNLIKELY(n > bf_cursor_left(c)))
-		return too_short(*c, n, err);
+	{
+		(void) !bf_cursor_short(c, n, err);
+		return BF_ERR_CORRUPT;
+	}
 	*p = c->pos;
 	c->pos += n;
 	return BF_OK;
@@ -156,44 +139,34 @@ skip(BfCursor *c, size_t n, BfError *err)
 static INLINED BfStatus
 read_byte(BfCursor *c, uint8_t *v, BfError *err)
 {
-	if (BF_UNLIKELY(c->pos == c->end))
-		return too_short(*c, 1, err);
-	*v = *c->pos++;
+	const uint8_t *p;
+
+	BF_TRY(take(c, 1, &p, err));
+	*v = *p;
 	return BF_OK;
 }
 
-/* The lengths that occur most are done in place. */
+/* The long that begins a word: lower seven bits of its bytes are pushed together, pair by pair.
+ * Returns its length; 0: it does not end there. */
+static INLINED size_t
+long_in_word(uint64_t word, int64_t *v)
+{
+	uint64_t ends = ~word & UINT64_C(0x8080808080808080);
+
+	word &= UINT64_C(0x7f7f7f7f7f7f7f7f) & (ends ^ (ends - 1));
+	word -= (word & UINT64_C(0x7f007f007f007f00)) >> 1;
+	word = (word & UINT64_C(0x00003fff00003fff)) | (word & UINT64_C(0x3fff00003fff0000)) >> 2;
+	*v = bf_unzigzag((uint32_t) word | word >> 32 << 28);
+	return BF_LIKELY(ends != 0) ? (unsigned) __builtin_ctzll(ends) / 8 + 1 : 0;
+}
+
 static INLINED BfStatus
 read_long(BfCursor *c, int64_t *v, BfError *err)
 {
-	if (c->pos < c->end && *c->pos < 0x80)
-	{
-		*v = bf_unzigzag(*c->pos++);
-		return BF_OK;
-	}
-	if (BF_LIKELY(c->end - c->pos >= 8))
-	{
-		uint64_t word = bf_load64le(c->pos);
-		uint64_t ends = ~word & UINT64_C(0x8080808080808080);
+	size_t n = bf_cursor_left(c) >= 8 ? long_in_word(bf_load64le(c->pos), v) : 0;
 
-		/* Up to eight bytes: their lower seven bits are pushed together, pair by pair. */
-		if (BF_LIKELY(ends != 0))
-		{
-			unsigned bits = (unsigned) __builtin_ctzll(ends) + 1;
-
-			word &= UINT64_C(0x7f7f7f7f7f7f7f7f) >> (64 - bits);
-			word =
-				(word & UINT64_C(0x007f007f007f007f)) | (word & UINT64_C(0x7f007f007f007f00)) >> 1;
-			word =
-				(word & UINT64_C(0x00003fff00003fff)) | (word & UINT64_C(0x3fff00003fff0000)) >> 2;
-			word =
-				(word & UINT64_C(0x000000000fffffff)) | (word & UINT64_C(0x0fffffff00000000)) >> 4;
-			*v = bf_unzigzag(word);
-			c->pos += bits / 8;
-			return BF_OK;
-		}
-	}
-	return read_any_long(c, v, err);
+	c->pos += n;
+	return n > 0 ? BF_OK : bf_cursor_varint(c, v, err);
 }
 
 static INLINED BfStatus
@@ -216,14 +189,13 @@ static INLINED BfStatus
 read_decimal(BfCursor *c, const Step *s, int32_t precision, bf_i128 *out, BfError *err)
 {
 	int64_t offset = bf_cursor_offset(c);
-	bool one_word = s->code == BFI_ROW_DECIMAL64 && bf_cursor_left(c) >= 8;
 	const uint8_t *p;
 	bf_i128 v;
 
 	BF_ASSERT(s->size >= 1 && s->size <= (int32_t) sizeof v);
 	BF_TRY(take(c, (size_t) s->size, &p, err));
-	v = one_word ? (int64_t) bf_load64be(p) >> (64 - 8 * s->size) : (int8_t) p[0];
-	for (int32_t i = 1; !one_word && i < s->size; i++)
+	v = (int8_t) p[0];
+	for (int32_t i = 1; i < s->size; i++)
 		v = (bf_i128) (((bf_u128) v << 8) | p[i]);
 	BF_DATA(err, v < s->limit && v > -s->limit, offset, "decimal has more than %d digits",
 			precision);
@@ -398,22 +370,100 @@ decode_field(BfCursor *c, const Step *s, BfVector *v, int32_t row, BfError *err)
 	return BF_OK;
 }
 
-/* These return how many rows are good. A constant for `code` makes a loop for that type. */
-static INLINED int32_t
-step_flat(Run *run, Step s, BfiRowCode code, BfVector *v, BfError *err)
+/* A value at p of a row that has eight bytes or more, into values[i] unless that is NULL. Returns
+ * its length; 0: it is rare or damaged, and left to store_value and skip_value. */
+static INLINED size_t
+usual_value(const uint8_t *p, size_t left, const Step *s, void *values, int32_t i)
 {
-	const int32_t n = run->n, first = run->first;
+	uint64_t word = left >= 8 ? bf_load64le(p) : bf_load64le(p + left - 8) >> (64 - 8 * left);
+	size_t length = s->code == BFI_ROW_DOUBLE ? 8 : (size_t) s->size;
+	int64_t v = (int64_t) word;
+
+	if (s->code == BFI_ROW_BYTES)
+	{
+		length = (word & 0x81) == 0 ? 1 + (word & 0x7f) / 2 : 0;
+		if (values != NULL)
+			((BfView *) values)[i] = (BfView){p + 1, (uint32_t) length - 1};
+		return length;
+	}
+	if (s->code == BFI_ROW_DECIMAL64)
+		v = (int64_t) __builtin_bswap64(word) >> (64 - 8 * length);
+	else if (s->code != BFI_ROW_DOUBLE)
+		length = long_in_word(word, &v);
+	if (values == NULL)
+		return length;
+	if (s->code == BFI_ROW_INT)
+	{
+		((int32_t *) values)[i] = (int32_t) v;
+		return v == (int32_t) v ? length : 0;
+	}
+	memcpy((int64_t *) values + i, &v, sizeof v);
+	return s->code != BFI_ROW_DECIMAL64 || (v < (int64_t) s->limit && v > -(int64_t) s->limit)
+			   ? length
+			   : 0;
+}
+
+/* Rows from i on, up to the first whose field is not usual, which is returned. It calls nothing, so
+ * all stays in registers; a constant for `code` makes a loop for that type. */
+static INLINED int32_t
+usual_rows(Run *run, int32_t i, Step s, BfiRowCode code, void *values)
+{
+	const BfView *rows = run->values;
 
 	s.code = code;
-	for (int32_t i = 0; i < n; i++)
+	for (const int32_t n = run->n; i < n; i++)
+	{
+		const uint8_t *p = run->at[i];
+		ptrdiff_t left = (ptrdiff_t) rows[i].len - (p - rows[i].ptr) - s.optional;
+		size_t length;
+
+		if (BF_UNLIKELY((left < 8 && (left < 1 || rows[i].len < 8)) || (s.optional && *p != 2)))
+			break;
+		p += s.optional;
+		length = usual_value(p, (size_t) left, &s, values, i);
+		if (BF_UNLIKELY(length - 1 >= (size_t) left))
+			break;
+		run->at[i] = p + length;
+	}
+	return i;
+}
+
+static __attribute__((noinline)) int32_t
+usual_step(Run *run, int32_t i, const Step *s, void *values)
+{
+#define USUAL(code)                                                \
+	case code:                                                     \
+		return values == NULL ? usual_rows(run, i, *s, code, NULL) \
+							  : usual_rows(run, i, *s, code, values)
+
+	switch (s->code)
+	{
+		USUAL(BFI_ROW_INT);
+		USUAL(BFI_ROW_LONG);
+		USUAL(BFI_ROW_DOUBLE);
+		USUAL(BFI_ROW_BYTES);
+		USUAL(BFI_ROW_DECIMAL64);
+		default: return i;
+	}
+}
+
+/* These return how many rows are good. */
+static int32_t
+step_flat(Run *run, const Step *s, BfVector *v, BfError *err)
+{
+	void *values = v == NULL || s->code == BFI_ROW_NULL
+					   ? NULL
+					   : v->data.u8 + (size_t) run->first * bf_storage_size(v->storage);
+
+	for (int32_t i = 0; (i = usual_step(run, i, s, values)) < run->n; i++)
 	{
 		BfCursor c = cursor_of(run, i);
 
-		if (BF_UNLIKELY(decode_field(&c, &s, v, first + i, err) != BF_OK))
+		if (decode_field(&c, s, v, run->first + i, err) != BF_OK)
 			return i;
 		run->at[i] = c.pos;
 	}
-	return n;
+	return run->n;
 }
 
 static int32_t
@@ -428,22 +478,6 @@ step_nested(BfArena *a, Run *run, const Step *s, BfVector *v, BfError *err)
 		run->at[i] = c.pos;
 	}
 	return run->n;
-}
-
-static INLINED int32_t
-step(BfArena *a, Run *run, const Step *s, BfVector *v, BfError *err)
-{
-	switch (s->code)
-	{
-		case BFI_ROW_INT: return step_flat(run, *s, BFI_ROW_INT, v, err);
-		case BFI_ROW_LONG: return step_flat(run, *s, BFI_ROW_LONG, v, err);
-		case BFI_ROW_DOUBLE: return step_flat(run, *s, BFI_ROW_DOUBLE, v, err);
-		case BFI_ROW_BYTES: return step_flat(run, *s, BFI_ROW_BYTES, v, err);
-		case BFI_ROW_DECIMAL64: return step_flat(run, *s, BFI_ROW_DECIMAL64, v, err);
-		case BFI_ROW_RECORD:
-		case BFI_ROW_ARRAY: return step_nested(a, run, s, v, err);
-		default: return step_flat(run, *s, s->code, v, err);
-	}
 }
 
 static BfStatus
@@ -461,8 +495,10 @@ decode_run(const BfAvroDecoder *d, const BfView *values, int32_t n, BfBatch *bat
 	for (int32_t i = 0; i < d->n_steps; i++)
 	{
 		const Step *s = &d->steps[i];
-		int32_t good = s->column < 0 ? step(d->arena, &run, s, NULL, err)
-									 : step(d->arena, &run, s, &batch->cols[s->column], err);
+		BfVector *v = s->column < 0 ? NULL : &batch->cols[s->column];
+		int32_t good = s->code == BFI_ROW_RECORD || s->code == BFI_ROW_ARRAY
+						   ? step_nested(d->arena, &run, s, v, err)
+						   : step_flat(&run, s, v, err);
 
 		if (good < run.n)
 			status = bf_error_column(err, s->name);

@@ -6,6 +6,7 @@
 
 /* Branch byte, and the longest value of fixed size. */
 #define SMALL_BYTES_MAX 24
+#define INLINED inline __attribute__((always_inline))
 
 _Static_assert(SMALL_BYTES_MAX >= 1 + sizeof(bf_i128) && SMALL_BYTES_MAX >= 1 + 10,
 			   "a branch and the largest decimal or long");
@@ -16,6 +17,7 @@ typedef struct Column
 	const BfVector *vector;
 	const BfVector *values; /* the vector, or its dictionary */
 	BfiRowType type;
+	bool plain;				 /* flat, and without a NULL among the rows of the batch */
 	bf_i128 limit;			 /* decimals are below it */
 	struct Column *children; /* NULL: not nested, or a vector of nothing but NULLs without any */
 } Column;
@@ -36,14 +38,14 @@ prepare(BfArena *a, const BfField *f, const BfVector *v, Column *c, BfError *err
 	return BF_OK;
 }
 
-static inline BfStatus
+static INLINED BfStatus
 make_room(BfBuffer *out, size_t bytes, BfError *err)
 {
 	return BF_LIKELY(bytes <= out->cap - out->len) ? BF_OK : bf_buffer_reserve(out, bytes, err);
 }
 
 /* Big-endian two's complement. All 16 bytes are stored, those that count first. */
-static inline BfStatus
+static INLINED BfStatus
 encode_decimal(const Column *c, bf_i128 value, BfBuffer *out, BfError *err)
 {
 	bf_u128 bits = (bf_u128) value << (128 - 8 * c->type.size);
@@ -57,7 +59,7 @@ encode_decimal(const Column *c, bf_i128 value, BfBuffer *out, BfError *err)
 	return BF_OK;
 }
 
-static inline BfStatus
+static INLINED BfStatus
 encode_view(const Column *c, BfView view, BfBuffer *out, BfError *err)
 {
 	if (c->type.code == BFI_ROW_BYTES)
@@ -72,11 +74,11 @@ encode_view(const Column *c, BfView view, BfBuffer *out, BfError *err)
 	return BF_OK;
 }
 
-static BfStatus encode_columns(const Column *columns, int32_t n, int32_t row, BfBuffer *out,
-							   int32_t *failed, BfError *err);
+static INLINED BfStatus encode_columns(const Column *columns, int32_t n, int32_t row, BfBuffer *out,
+									   int32_t *failed, BfError *err);
 
 /* A struct is one row of its children, a list or map a block of them. */
-static BfStatus
+static __attribute__((noinline)) BfStatus
 encode_nested(const Column *c, int32_t at, BfBuffer *out, BfError *err)
 {
 	bool array = c->field->type.kind != BF_KIND_STRUCT;
@@ -94,7 +96,7 @@ encode_nested(const Column *c, int32_t at, BfBuffer *out, BfError *err)
 }
 
 /* Element i of the values; SMALL_BYTES_MAX bytes are reserved. */
-static inline BfStatus
+static INLINED BfStatus
 encode_value(const Column *c, size_t i, BfBuffer *out, BfError *err)
 {
 	const BfVector *v = c->values;
@@ -128,16 +130,22 @@ encode_value(const Column *c, size_t i, BfBuffer *out, BfError *err)
 	return BF_OK;
 }
 
-static inline BfStatus
+static INLINED BfStatus
 encode_field(const Column *c, int32_t row, BfBuffer *out, BfError *err)
 {
 	const BfVector *v = c->vector;
-	int32_t at = v->form == BF_VEC_CONST ? 0 : row;
-	bool null = v->storage == BF_STORE_NONE || !bf_valid(v->validity, at);
+	size_t at = (size_t) row;
+	bool null = false;
 
 	BF_ASSERT(v->form != BF_VEC_DICT || v->codes[row] < (uint32_t) v->dict->n);
-	if (c->type.code == BFI_ROW_NULL)
-		return BF_OK;
+	if (!c->plain)
+	{
+		if (c->type.code == BFI_ROW_NULL)
+			return BF_OK;
+		at = v->form == BF_VEC_CONST ? 0 : at;
+		null = v->storage == BF_STORE_NONE || !bf_valid(v->validity, (int32_t) at);
+		at = v->form == BF_VEC_DICT ? v->codes[row] : at;
+	}
 	BF_TRY(make_room(out, SMALL_BYTES_MAX, err));
 	if (!c->field->required)
 		out->data[out->len++] = null ? 0 : 2;
@@ -145,18 +153,19 @@ encode_field(const Column *c, int32_t row, BfBuffer *out, BfError *err)
 		BF_FAIL(err, BF_ERR_VALUE, "NULL in a required column");
 	if (null)
 		return BF_OK;
-	return encode_value(c, v->form == BF_VEC_DICT ? v->codes[row] : (size_t) at, out, err);
+	return encode_value(c, at, out, err);
 }
 
-static BfStatus
+static INLINED BfStatus
 encode_columns(const Column *columns, int32_t n, int32_t row, BfBuffer *out, int32_t *failed,
 			   BfError *err)
 {
 	for (int32_t i = 0; i < n; i++)
-	{
-		*failed = i;
-		BF_TRY(encode_field(&columns[i], row, out, err));
-	}
+		if (BF_UNLIKELY(encode_field(&columns[i], row, out, err) != BF_OK))
+		{
+			*failed = i;
+			return err->code;
+		}
 	return BF_OK;
 }
 
@@ -172,8 +181,15 @@ bf_avro_encode_rows(BfArena *a, const BfSchema *schema, const BfBatch *batch, co
 	BF_NEVER(err, batch->n_cols != schema->n_fields || n_rows < 0 || n_rows > batch->n_rows);
 	BF_NEW_RAW(a, columns, schema->n_fields, err);
 	for (int32_t i = 0; i < schema->n_fields; i++)
-		if (prepare(a, &schema->fields[i], &batch->cols[i], &columns[i], err) != BF_OK)
+	{
+		const BfVector *v = &batch->cols[i];
+
+		if (prepare(a, &schema->fields[i], v, &columns[i], err) != BF_OK)
 			return bf_error_column(err, schema->fields[i].name);
+		columns[i].plain =
+			v->form == BF_VEC_FLAT && v->storage != BF_STORE_NONE &&
+			(v->validity == NULL || bf_validity_count(v->validity, batch->n_rows) == batch->n_rows);
+	}
 	BF_TRY(bf_buffer_new(a, BF_AVRO_ENCODED_BYTES_MAX, &out, err));
 	/* A guess, and a place for rows without bytes. */
 	BF_TRY(bf_buffer_reserve(out, 1 + 8 * (size_t) n_rows * (size_t) schema->n_fields, err));

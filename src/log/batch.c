@@ -492,38 +492,46 @@ typedef struct Times
 	const int64_t *each; /* NULL = all are the first */
 } Times;
 
+static inline size_t
+varint_bytes(uint64_t v)
+{
+	size_t n = 1;
+
+	for (; v >= 0x80; v >>= 7)
+		n++;
+	return n;
+}
+
 /* Appends the records section, uncompressed. */
 static BfStatus
 put_records(const BfView *values, int32_t n, const Times *times, BfBuffer *out, BfError *err)
 {
 	for (int32_t i = 0; i < n; i++)
 	{
-		uint8_t head[24];
-		uint8_t length[10];
-		size_t head_len = 0;
-		size_t length_len;
-		size_t body;
+		const BfView value = values[i];
+		uint64_t time = times->each == NULL ? 0 : bf_zigzag(times->each[i] - times->first);
+		uint64_t delta = bf_zigzag(i), length = bf_zigzag(value.len);
+		size_t body =
+			3 + varint_bytes(time) + varint_bytes(delta) + varint_bytes(length) + value.len;
+		size_t bytes = varint_bytes(2 * body) + body;
+		uint8_t *p;
 
-		if (values[i].len > BF_BATCH_BYTES_MAX)
-			BF_FAIL(err, BF_ERR_LIMIT, "a row of %u bytes is too large", values[i].len);
-		head[head_len++] = 0; /* attributes */
-		if (times->each == NULL)
-			head[head_len++] = 0; /* timestamp delta */
-		else
-			head_len += bf_put_uvarint(head + head_len, bf_zigzag(times->each[i] - times->first));
-		head_len += bf_put_uvarint(head + head_len, bf_zigzag(i));
-		head[head_len++] = 1; /* key: -1, null */
-		head_len += bf_put_uvarint(head + head_len, bf_zigzag(values[i].len));
-		BF_ASSERT(head_len <= sizeof head);
-		body = head_len + values[i].len + 1;
-		length_len = bf_put_uvarint(length, bf_zigzag((int64_t) body));
-		BF_TRY(bf_buffer_reserve(out, length_len + body, err));
-		memcpy(out->data + out->len, length, length_len);
-		memcpy(out->data + out->len + length_len, head, head_len);
-		if (values[i].len > 0)
-			memcpy(out->data + out->len + length_len + head_len, values[i].ptr, values[i].len);
-		out->len += length_len + body;
-		out->data[out->len - 1] = 0; /* header count */
+		if (value.len > BF_BATCH_BYTES_MAX)
+			BF_FAIL(err, BF_ERR_LIMIT, "a row of %u bytes is too large", value.len);
+		if (bytes > out->cap - out->len)
+			BF_TRY(bf_buffer_reserve(out, bytes, err));
+		p = out->data + out->len;
+		out->len += bytes;
+		p += bf_put_uvarint(p, 2 * body);
+		*p++ = 0; /* attributes */
+		p += bf_put_uvarint(p, time);
+		p += bf_put_uvarint(p, delta);
+		*p++ = 1; /* key: -1, null */
+		p += bf_put_uvarint(p, length);
+		BF_ASSERT(p + value.len + 1 == out->data + out->len);
+		p[value.len] = 0; /* header count */
+		if (value.len > 0)
+			memcpy(p, value.ptr, value.len);
 	}
 	return BF_OK;
 }

@@ -294,6 +294,14 @@ TEST(avro_rows_bad_values)
 		 16,
 		 0},
 		{{.kind = BF_KIND_NULL}, false, "\x00", 1, 0},
+		/* Rows of eight bytes are read by words. */
+		{{.kind = BF_KIND_INT32}, true, "\x80\x80\x80\x80\x10\0\0\0", 8, 0},
+		{{.kind = BF_KIND_INT64}, false, "\x04\0\0\0\0\0\0\0", 8, 0},
+		{{.kind = BF_KIND_INT64}, false, "\x02\x80\x80\x80\x80\x80\x80\x80", 8, 1},
+		{{.kind = BF_KIND_STRING}, true, "\x01\0\0\0\0\0\0\0", 8, 0},
+		{{.kind = BF_KIND_STRING}, true, "\x10\0\0\0\0\0\0\0", 8, 1},
+		{{.kind = BF_KIND_DECIMAL, .precision = 1}, true, "\x0a\0\0\0\0\0\0\0", 8, 0},
+		{{.kind = BF_KIND_DECIMAL, .precision = 1}, true, "\xf6\0\0\0\0\0\0\0", 8, 0},
 	};
 	static const int32_t columns[] = {0};
 	BfArena *a = test_arena();

@@ -256,10 +256,9 @@ take_plain(LedgerReader *r, int32_t at)
 						 r->rows.values + at);
 	BF_ASSERT(n <= wanted);
 	for (int32_t i = 0; i < n; i++)
-	{
 		r->rows.entries[at + i] = first + i;
+	for (int32_t i = 0; r->projection->want_entry && i < n; i++)
 		r->rows.timestamps[at + i] = time;
-	}
 	if (n > 0)
 	{
 		r->want.expected += n - 1;

@@ -16,6 +16,7 @@
 #include "pg/convert/typemap.h"
 #include "pg/server/error.h"
 #include "pg/server/version.h"
+#include "vec/powers.h"
 
 #define DAYS_TO_UNIX (POSTGRES_EPOCH_JDATE - UNIX_EPOCH_JDATE)
 #define USECS_TO_UNIX ((int64) DAYS_TO_UNIX * USECS_PER_DAY)
@@ -41,7 +42,7 @@ typedef struct NumericParts
 } NumericParts;
 
 /* False for NaN and the infinities. */
-static bool
+static inline bool
 numeric_parts(const char *data, int size, NumericParts *out)
 {
 	uint16 header;
@@ -187,6 +188,35 @@ store_float8(const BifangColumnIn *c, BfVector *v, int32 row, Datum d, BfArena *
 	v->data.f64[row] = DatumGetFloat8(d);
 }
 
+/* Prices and the like, in 64 bits. false: it is another, good or not. */
+static inline bool
+small_unscaled(Pointer v, BfType t, int64 *out)
+{
+	NumericParts parts;
+	int64 sum = 0;
+	int16 digit;
+	int exponent; /* of ten, of the last digit, at the wanted scale */
+
+	if (VARATT_IS_EXTERNAL(v) || VARATT_IS_COMPRESSED(v) ||
+		!numeric_parts(VARDATA_ANY(v), (int) VARSIZE_ANY_EXHDR(v), &parts))
+		return false;
+	exponent = (parts.weight + 1 - parts.n_digits) * NUM_BASE_DIGITS + t.scale;
+	if (exponent <= -NUM_BASE_DIGITS || parts.n_digits * NUM_BASE_DIGITS + Max(exponent, 0) > 18)
+		return false;
+	for (int i = 0; i < parts.n_digits; i++)
+	{
+		memcpy(&digit, parts.digits + (size_t) i * sizeof digit, sizeof digit);
+		sum = sum * 10000 + digit;
+	}
+	for (; exponent < 0 && sum % 10 == 0; exponent++)
+		sum /= 10;
+	if (exponent < 0)
+		return false;
+	sum *= bf_powers_of_ten[exponent];
+	*out = parts.negative ? -sum : sum;
+	return sum < bf_powers_of_ten[t.precision];
+}
+
 static void
 store_numeric(const BifangColumnIn *c, BfVector *v, int32 row, Datum d, BfArena *bytes)
 {
@@ -195,6 +225,8 @@ store_numeric(const BifangColumnIn *c, BfVector *v, int32 row, Datum d, BfArena 
 	bf_i128 unscaled;
 
 	Assert(t.precision > 0 && t.precision <= DECIMAL_DIGITS_MAX);
+	if (v->storage == BF_STORE_I64 && small_unscaled(DatumGetPointer(d), t, &v->data.i64[row]))
+		return;
 	if (!bifang_numeric_unscaled(d, t.precision, t.scale, &unscaled, &why))
 		refuse(c, ERRCODE_NUMERIC_VALUE_OUT_OF_RANGE,
 			   DatumGetCString(DirectFunctionCall1(numeric_out, d)), why);
