@@ -741,9 +741,11 @@ bifang_recover(PG_FUNCTION_ARGS)
 	bifang_options_check_write(&r.o);
 	r.arena = bifang_arena(CurrentMemoryContext, "recover", BIFANG_ARENA_MAX_METADATA);
 	r.catalog = bifang_catalog_claim(&r.o);
+	bifang_recovery_begin();
 	collect_all_live(&r);
 	recover_guests(&r);
 	recover_in(&r, r.o.warehouse, 1, false);
 	recover_in(&r, r.o.warehouse, 1, true);
+	bifang_recovery_end();
 	return (Datum) 0;
 }

@@ -17,6 +17,7 @@
 #define LOCK_UUID 0xBF03
 #define LOCK_NUMBERING 0xBF08
 #define LOCK_WORKER 0xBF04
+#define LOCK_RECOVERY 0xBF05
 #define LOCK_ROWS 0xBF10
 #define LOCK_LANE 0xBF11
 #define LOCK_ROW 0xBF12
@@ -238,6 +239,31 @@ bifang_lock_uuid(const char *uuid)
 
 	SET_LOCKTAG_ADVISORY(tag, MyDatabaseId, (uint32) (hash >> 32), (uint32) hash, LOCK_UUID);
 	(void) LockAcquire(&tag, ExclusiveLock, false, false);
+}
+
+static LOCKTAG
+recovery_tag(void)
+{
+	LOCKTAG tag;
+
+	SET_LOCKTAG_ADVISORY(tag, InvalidOid, 0, 0, LOCK_RECOVERY);
+	return tag;
+}
+
+void
+bifang_recovery_begin(void)
+{
+	LOCKTAG tag = recovery_tag();
+
+	(void) LockAcquire(&tag, ExclusiveLock, false, false);
+}
+
+void
+bifang_recovery_end(void)
+{
+	LOCKTAG tag = recovery_tag();
+
+	LockRelease(&tag, ExclusiveLock, false);
 }
 
 bool

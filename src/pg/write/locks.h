@@ -64,6 +64,11 @@ extern void bifang_unlatch_row(int64 source, int64 row);
 /* Against two that register one table at once. */
 extern void bifang_lock_uuid(const char *uuid);
 
+/* From reading the marks of left-over tables until they name their heir, in all databases (0xBF05).
+ */
+extern void bifang_recovery_begin(void);
+extern void bifang_recovery_end(void);
+
 /* Around taking a number for a ledger and making its row (objsubid 0xBF08). After a moment at which
  * nobody is in between, all numbers that were given before have their rows, or never will. */
 extern void bifang_numbering_begin(int64 table_id);

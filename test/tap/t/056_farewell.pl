@@ -87,5 +87,12 @@ sql('DROP DATABASE lost');
 like(join('|', map { $node->safe_psql($_, "$elsewhere SELECT coalesce(problem, 'taken') FROM bifang.recover('lake')") } qw(one two)),
 	qr/^taken\|.*has recovered it/, 'a table has one heir');
 
+$node->safe_psql('two', "BEGIN; LOCK bifang.iceberg_tables; PREPARE TRANSACTION 'in the way'");
+my $first = start_script($node, "\\c two\nSELECT bifang.recover('lake')");
+$node->poll_query_until('postgres', 'SELECT count(*) = 1 FROM pg_locks WHERE NOT granted');
+like(complaint("\\c one\nSET lock_timeout = 20; SELECT bifang.recover('lake')"), qr/lock timeout/, 'databases recover one after the other');
+$node->safe_psql('two', "ROLLBACK PREPARED 'in the way'");
+finish_script($first);
+
 $node->stop;
 done_testing();
