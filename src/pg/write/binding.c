@@ -137,6 +137,7 @@ bind_anew(Relation rel, const char *verb, bool columns)
 		changes++;
 	}
 	*k = (Kept){.log_storage = pstrdup(bifang_log_storage), .changes = changes, .holds = 1};
+	k->binding.spare = palloc0(sizeof *k->binding.spare);
 	bind_table(k, rel, verb);
 	if (columns)
 		bind_columns(&k->binding, rel);

@@ -69,8 +69,8 @@ find_by_ledger(int64 ledger_id)
 static BifangWriter *
 writer_new(const BifangTarget *target)
 {
-	MemoryContext cxt =
-		AllocSetContextCreate(TopTransactionContext, "bifang ledger writer", ALLOCSET_SMALL_SIZES);
+	MemoryContext cxt = AllocSetContextCreate(TopTransactionContext, "bifang ledger writer",
+											  ALLOCSET_DEFAULT_SIZES);
 	BifangWriter *w = MemoryContextAllocZero(cxt, sizeof *w);
 
 	w->cxt = cxt;

@@ -23,16 +23,11 @@
 #include "utils/memutils.h"
 
 #include "pg/server/encoding.h"
-#include "pg/server/error.h"
-#include "pg/server/host.h"
 #include "pg/server/version.h"
-#include "pg/write/binding.h"
-#include "pg/write/groups.h"
-#include "vec/fill.h"
+#include "pg/write/buffer.h"
 
-#define BATCH_BYTES_MAX ((size_t) 1 << 20) /* of strings; a larger row makes a batch of its own */
+/* Rows after which a slot of our own is worth making. */
 #define FEW_ROWS 16
-#define MODIFY_ARENA_MAX ((size_t) 4 << 30)
 
 /* A statement that writes a table. */
 struct BifangModify
@@ -49,13 +44,7 @@ struct BifangModify
 	CommandId cid;
 	SubTransactionId subid;
 	BifangWriter *writer; /* NULL before the first row */
-	BifangGroups *groups; /* of the rows of a batch, by partition; NULL = there is one */
-
-	/* The buffer. */
-	MemoryContext row_cxt; /* what a conversion leaves behind; reset per batch */
-	BfArena *arena;		   /* the batch */
-	BfArena *bytes;		   /* strings of the batch */
-	BfBatch *batch;
+	BifangBuffer *buffer; /* NULL: of a DELETE, or the statement has ended */
 
 	/* For EXPLAIN. */
 	int64 n_rows;
@@ -77,25 +66,6 @@ unlink_modify(void *arg)
 	if (m->linked)
 		dlist_delete(&m->node);
 	m->linked = false;
-}
-
-static void
-prepare_partitions(BifangModify *m)
-{
-	const BfIceMetadata *md = m->to->table.ice->metadata;
-	const BfIceSpec *spec = bf_ice_spec(md, md->specs.default_id);
-
-	if (spec == NULL || spec->n_fields == 0)
-		return;
-	for (int32_t i = 0; i < spec->n_fields; i++)
-		if (spec->fields[i].transform.kind == BF_TRANSFORM_UNKNOWN ||
-			bf_fields_find_around(m->to->target.schema->fields, m->to->n_cols,
-								  spec->fields[i].source_id) < 0)
-			ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
-							errmsg("lake table %s.%s is partitioned by an unknown transform \"%s\"",
-								   m->to->table.row.ns, m->to->table.row.name,
-								   spec->fields[i].transform_text)));
-	m->groups = bifang_groups_new(m->arena, spec, m->to->target.schema);
 }
 
 /* An UPDATE writes the whole row as it was read. */
@@ -142,11 +112,8 @@ bifang_modify_begin(EState *estate, Relation rel, BifangChanger *changer)
 	m->relid = RelationGetRelid(rel);
 	m->changer = changer;
 	m->to = bifang_binding(rel, verb_of(operation), operation != CMD_DELETE);
-	m->row_cxt = AllocSetContextCreate(cxt, "bifang insert values", ALLOCSET_DEFAULT_SIZES);
-	m->arena = bifang_arena(cxt, "insert batch", MODIFY_ARENA_MAX);
-	m->bytes = bifang_arena(cxt, "insert strings", MODIFY_ARENA_MAX);
 	if (operation != CMD_DELETE)
-		prepare_partitions(m);
+		m->buffer = bifang_buffer_take(m->to);
 	if (operation == CMD_UPDATE)
 		check_lossless(m, rel);
 	/* COPY has no plan and no command id in its state. */
@@ -190,7 +157,8 @@ append_rows(void *arg, const int32 *rows, int32 n)
 	Appending *a = arg;
 	BifangModify *m = a->m;
 
-	bifang_writer_append(m->writer, m->to->target.schema, m->batch, rows, n, m->cid, m->subid);
+	bifang_writer_append(m->writer, m->to->target.schema, m->buffer->batch, rows, n, m->cid,
+						 m->subid);
 	m->n_batches++;
 	if (rows == NULL)
 		a->order = NULL;
@@ -203,26 +171,25 @@ static void
 write_out(BifangModify *m)
 {
 	Appending a = {.m = m};
+	BifangBuffer *b = m->buffer;
 
-	if (m->batch == NULL || m->batch->n_rows == 0)
+	if (b == NULL || b->batch->n_rows == 0)
 		return;
 	Assert(m->linked && m->writer != NULL);
-	Assert(m->batch->n_rows <= BF_BATCH_ROWS);
+	Assert(b->batch->n_rows <= BF_BATCH_ROWS);
 	for (int i = 0; i < m->to->n_cols; i++)
-		m->batch->cols[i].n = m->batch->n_rows;
+		b->batch->cols[i].n = b->batch->n_rows;
 	if (m->changer != NULL)
-		a.order = MemoryContextAlloc(m->row_cxt, (size_t) m->batch->n_rows * sizeof *a.order);
-	if (m->groups != NULL)
-		bifang_groups_split(m->groups, m->batch, append_rows, &a);
+		a.order = MemoryContextAlloc(b->row_cxt, (size_t) b->batch->n_rows * sizeof *a.order);
+	if (b->groups != NULL)
+		bifang_groups_split(b->groups, b->batch, append_rows, &a);
 	else
-		append_rows(&a, NULL, m->batch->n_rows);
-	Assert(a.n == m->batch->n_rows);
+		append_rows(&a, NULL, b->batch->n_rows);
+	Assert(a.n == b->batch->n_rows);
 	if (m->changer != NULL)
 		m->changer->written(m->changer, bifang_writer_ledger_id(m->writer),
 							bifang_writer_end(m->writer) - a.n, a.order, a.n);
-	m->batch->n_rows = 0;
-	bf_arena_reset(m->bytes);
-	MemoryContextReset(m->row_cxt);
+	bifang_buffer_clear(b);
 }
 
 static void
@@ -239,46 +206,9 @@ refuse_meta(const BifangModify *m, TupleTableSlot *slot)
 				 errdetail("The column tells where a row is kept.")));
 }
 
-/* Room for a few rows: clearing that for a full batch takes longer than a small transaction. */
-static BfStatus
-new_batch(BifangModify *m, BfError *err)
-{
-	BF_TRY(bf_batch_new(m->arena, NULL, 0, &m->batch, err));
-	BF_NEW(m->arena, m->batch->cols, m->to->n_cols, err);
-	m->batch->n_cols = m->to->n_cols;
-	for (int i = 0; i < m->to->n_cols; i++)
-	{
-		const BfField *f = m->to->cols[i].field;
-
-		BF_TRY(bf_vector_init_field(
-			m->arena, &m->batch->cols[i], f,
-			bf_type_storage(f->type) == BF_STORE_NESTED ? BF_BATCH_ROWS : FEW_ROWS, err));
-	}
-	return BF_OK;
-}
-
-static void
-make_room(BifangModify *m)
-{
-	BfError err = {0};
-
-	if (m->batch == NULL)
-		BIFANG_CHECK(new_batch(m, &err), &err);
-	else
-		for (int i = 0; i < m->to->n_cols; i++)
-			if (m->batch->cols[i].storage != BF_STORE_NESTED)
-				BIFANG_CHECK(bf_fill_reserve(m->arena, &m->batch->cols[i], BF_BATCH_ROWS, &err),
-							 &err);
-}
-
 static void
 add_row(BifangModify *m, TupleTableSlot *slot)
 {
-	int32 row;
-	MemoryContext old;
-
-	if (m->batch == NULL || m->n_rows == FEW_ROWS)
-		make_room(m);
 	if (m->writer == NULL && bifang_modify_before_rows != NULL &&
 		!bifang_writer_exists(m->to->target.table_id))
 		bifang_modify_before_rows(m->relid, &m->to->table);
@@ -286,29 +216,8 @@ add_row(BifangModify *m, TupleTableSlot *slot)
 	 * buffer out, and the ledger must not go when that aborts. */
 	if (m->writer == NULL || bifang_writer_retired(m->writer))
 		m->writer = bifang_writer_get(&m->to->target, m->cid);
-
-	old = MemoryContextSwitchTo(m->row_cxt);
-	row = m->batch->n_rows;
-	Assert(row < BF_BATCH_ROWS);
-	for (int i = 0; i < m->to->n_cols; i++)
-	{
-		const BifangColumnIn *c = &m->to->cols[i];
-		bool is_null =
-			c->attnum == 0 ? c->field->write_default == NULL : slot->tts_isnull[c->attnum - 1];
-
-		if (is_null && c->field->required)
-			ereport(ERROR,
-					(errcode(ERRCODE_NOT_NULL_VIOLATION),
-					 errmsg("null value in column \"%s\" of lake table %s.%s, which requires one",
-							c->name, m->to->table.row.ns, m->to->table.row.name)));
-		bifang_in_store(c, &m->batch->cols[i], row,
-						c->attnum == 0 ? (Datum) 0 : slot->tts_values[c->attnum - 1], is_null,
-						m->bytes);
-	}
-	MemoryContextSwitchTo(old);
-	m->batch->n_rows++;
 	m->n_rows++;
-	if (m->batch->n_rows == BF_BATCH_ROWS || bf_arena_used(m->bytes) >= BATCH_BYTES_MAX)
+	if (bifang_buffer_add(m->buffer, m->to, slot))
 		write_out(m);
 }
 
@@ -335,6 +244,9 @@ modify_end(BifangModify *m)
 		m->changer->ended(m->changer);
 	if (m->routed != NULL)
 		modify_end(m->routed);
+	if (m->buffer != NULL)
+		bifang_buffer_leave(m->buffer, m->to);
+	m->buffer = NULL;
 	unlink_modify(m);
 }
 

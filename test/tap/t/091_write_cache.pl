@@ -20,6 +20,12 @@ my $reads = "$warm BEGIN; TABLE scans \\gset\nCALL put(); SELECT n > :n FROM sca
 
 is(said("$reads SET bifang.write_cache = off; $reads"), "f\nt", 'the catalog is read only when the cache is off');
 
+sql(q{CREATE FOREIGN TABLE kept (i int, a int[]) SERVER lake OPTIONS (partition_by 'bucket(2, i)');
+	CREATE FUNCTION inside() RETURNS int LANGUAGE sql AS 'INSERT INTO kept VALUES (100, ARRAY[100]) RETURNING 0'});
+like(said(q{INSERT INTO kept VALUES (1, NULL); INSERT INTO kept SELECT 1 / g, ARRAY[g] FROM generate_series(-30, 0) g; INSERT INTO kept VALUES (NULL, '{2}');
+	INSERT INTO kept SELECT g + inside(), ARRAY[g] FROM generate_series(1, 20) g; INSERT INTO kept VALUES (3, '{4}');
+	SELECT count(*), sum(i), sum(a[1]) FROM kept}), qr/^43\|2214\|2216\D.*division by zero/, 'statements that fail, or run inside others, share no rows');
+
 for my $storage (qw(wal files))
 {
 	my @events = ([ 'CALL put(3)' ], [ 'CALL put(400)' ], [ 'BEGIN', 'CALL put(400)', 'ROLLBACK' ], [ "SELECT bifang.settle('t')" ],
