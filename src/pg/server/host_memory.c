@@ -5,7 +5,9 @@
  * faults of fresh memory cost more than decoding into it, and a scan of a few rows takes no longer
  * than malloc() takes to give the top of the heap back to the system and to ask for it again. Sizes
  * are rounded up, so that scans of one table find theirs again. Large blocks are mapped, so that
- * they go back to the system when they are not kept.
+ * they go back to the system when they are not kept. Sizes that nobody has used for the longest
+ * time make room, or the blocks of a session's first queries would keep out those of all later
+ * ones.
  */
 #include "pg/server/host_internal.h"
 
@@ -20,6 +22,8 @@
 typedef struct Kept
 {
 	struct Kept *next;
+	size_t size;
+	uint64 since; /* in blocks that were freed */
 } Kept;
 
 /* Of small and of large blocks: those must not take the room of these. */
@@ -79,9 +83,36 @@ bifang_host_alloc(const BfHost *h, size_t size)
 	return ptr == MAP_FAILED ? NULL : ptr;
 }
 
+static void
+give_back(void *ptr, size_t size)
+{
+	if (size >= MAP_BYTES_MIN)
+		munmap(ptr, size);
+	else
+		free(ptr);
+}
+
+static void
+give_back_stalest(bool large)
+{
+	Kept **stalest = NULL;
+	Kept *k;
+
+	for (Kept **list = kept; list < kept + SIZES; list++)
+		if (*list != NULL && ((*list)->size >= MAP_BYTES_MIN) == large &&
+			(stalest == NULL || (*list)->since < (*stalest)->since))
+			stalest = list;
+	Assert(stalest != NULL);
+	k = *stalest;
+	*stalest = k->next;
+	room[large].bytes -= k->size;
+	give_back(k, k->size);
+}
+
 void
 bifang_host_free(const BfHost *h, void *ptr, size_t size)
 {
+	static uint64 n_freed = 0;
 	bool large;
 	int list;
 
@@ -95,19 +126,17 @@ bifang_host_free(const BfHost *h, void *ptr, size_t size)
 	}
 	size = block_size(size, &list);
 	large = size >= MAP_BYTES_MIN;
-	pthread_mutex_lock(&lock);
-	if (list >= 0 && room[large].bytes + size <= room[large].bytes_max)
+	if (size > room[large].bytes_max / 2)
 	{
-		Kept *k = ptr;
-
-		k->next = kept[list];
-		kept[list] = k;
-		room[large].bytes += size;
-		ptr = NULL;
+		give_back(ptr, size);
+		return;
 	}
+	Assert(list >= 0);
+	pthread_mutex_lock(&lock);
+	while (room[large].bytes + size > room[large].bytes_max)
+		give_back_stalest(large);
+	*(Kept *) ptr = (Kept){kept[list], size, n_freed++};
+	kept[list] = ptr;
+	room[large].bytes += size;
 	pthread_mutex_unlock(&lock);
-	if (large && ptr != NULL)
-		munmap(ptr, size);
-	else
-		free(ptr);
 }
