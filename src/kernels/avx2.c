@@ -16,11 +16,11 @@
 #define SIGNS64(v) ((uint64_t) _mm256_movemask_pd(_mm256_castsi256_pd(v)))
 
 /* Each half of the register gets the 16 bytes in which four numbers lie, each lane the four bytes
- * of its number. Groups for which that would read too far are left to the scalar loop. */
+ * of its number. Up to 16 bits both halves get the whole group. */
 static BFI_TARGET void
 unpack(const uint8_t *in, uint32_t width, uint32_t groups, uint32_t *out)
 {
-	uint32_t half = width / 2;
+	uint32_t half = width <= 16 ? 0 : width / 2;
 	int skipped = (int) half * 8;
 	__m256i bit =
 		_mm256_sub_epi32(_mm256_mullo_epi32(_mm256_setr_epi32(0, 1, 2, 3, 4, 5, 6, 7),
@@ -33,14 +33,18 @@ unpack(const uint8_t *in, uint32_t width, uint32_t groups, uint32_t *out)
 	__m256i mask = _mm256_set1_epi32((int) (UINT32_MAX >> (32 - width)));
 
 	BF_ASSERT(width >= 1 && width <= 32);
-	for (; width <= BFI_UNPACK_WIDTH_MAX && (size_t) groups * width >= half + 8;
-		 groups--, in += width, out += 8)
-	{
-		__m256i v = _mm256_loadu2_m128i((const void *) (in + half), (const void *) in);
+#define GROUPS(load)                                                                            \
+	_Pragma("GCC unroll 4") for (uint32_t i = groups; i > 0; i--, in += width, out += 8) STORE( \
+		out, _mm256_and_si256(_mm256_srlv_epi32(_mm256_shuffle_epi8(load, bytes), shift), mask))
 
-		STORE(out, _mm256_and_si256(_mm256_srlv_epi32(_mm256_shuffle_epi8(v, bytes), shift), mask));
-	}
-	bfi_kernels_scalar()->unpack(in, width, groups, out);
+	if (width <= 8)
+		GROUPS(_mm256_set1_epi64x((int64_t) bf_load64le(in)));
+	else if (width <= 16)
+		GROUPS(_mm256_broadcastsi128_si256(_mm_loadu_si128((const void *) in)));
+	else if (width <= BFI_UNPACK_WIDTH_MAX)
+		GROUPS(_mm256_loadu2_m128i((const void *) (in + half), (const void *) in));
+	else
+		bfi_kernels_scalar()->unpack(in, width, groups, out);
 }
 
 /* x - low <= high - low without signs; with the top bits flipped a signed comparison tells. */

@@ -214,6 +214,7 @@ typedef struct Reading
 {
 	bool first; /* nothing has been read */
 	bool any_null;
+	bool any_outside; /* of the dictionary */
 } Reading;
 
 static BfStatus
@@ -226,6 +227,7 @@ read_stretch(BfiColumn *c, int32_t start, int32_t k, Reading *r, BfError *err)
 	void *to;
 
 	BF_TRY(read_validity(c, start, k, &ones, err));
+	r->any_outside |= !bfi_column_has_codes(c);
 	r->any_null |= ones < (uint32_t) k;
 	BF_NEVER(err, (int32_t) ones > c->values.left);
 	if (codes && r->first)
@@ -449,6 +451,10 @@ bfi_column_read(BfiColumn *c, int32_t n, const uint64_t *rows, BfError *err)
 		done += k;
 	}
 	BF_ASSERT(done == n);
+	c->batch.vec.bounded =
+		r.any_null || r.any_outside || c->dict.vec.bounded == NULL ? NULL : c->batch.flat;
+	c->batch.vec.low = c->dict.vec.low;
+	c->batch.vec.high = c->dict.vec.high;
 	if (!r.any_null)
 		c->batch.vec.validity = NULL;
 	if (c->batch.vec.form == BF_VEC_DICT)

@@ -117,6 +117,7 @@ typedef struct BfiRowGroup
 {
 	int64_t n_rows;
 	int64_t first_row;
+	_Atomic bool rows_agree; /* with a column chunk, as some scan has seen */
 } BfiRowGroup;
 
 typedef struct BfiKeyValueText

@@ -166,8 +166,11 @@ bf_parquet_scan_row_group(BfParquetScan *s, int32_t rg, BfError *err)
 	s->row = s->n_rows = 0;
 	if (s->shared.index_arena != NULL)
 		bf_arena_reset(s->shared.index_arena);
-	if (s->n_columns == 0)
+	if (s->n_columns == 0 && !s->file->row_groups[rg].rows_agree)
+	{
 		BF_TRY(check_rows(s->file, rg, err));
+		s->file->row_groups[rg].rows_agree = true;
+	}
 	for (int32_t i = 0; i < s->n_columns; i++)
 	{
 		ScanColumn *c = &s->columns[i];

@@ -4,13 +4,28 @@
  */
 #include "parquet/thrift.h"
 
-BfStatus
-bfi_thrift_field(BfCursor *c, int16_t *id, int *type, BfError *err)
+#define INLINED inline __attribute__((always_inline))
+
+/* Most numbers of a footer have one byte. */
+static INLINED BfStatus
+read_number(BfCursor *c, uint64_t *v, BfError *err)
+{
+	if (c->pos == c->end || *c->pos >= 0x80)
+		return bf_cursor_uvarint(c, v, err);
+	*v = *c->pos++;
+	return BF_OK;
+}
+
+static INLINED BfStatus
+read_field(BfCursor *c, int16_t *id, int *type, BfError *err)
 {
 	uint8_t b;
 	int32_t next;
 
-	BF_TRY(bf_cursor_u8(c, &b, err));
+	*type = BFI_T_STOP;
+	if (c->pos == c->end)
+		return bf_cursor_short(c, 1, err);
+	b = *c->pos++;
 	*type = b & 15;
 	if (*type == BFI_T_STOP)
 		return BF_OK;
@@ -22,6 +37,12 @@ bfi_thrift_field(BfCursor *c, int16_t *id, int *type, BfError *err)
 			"thrift field id %d is out of range", next);
 	*id = (int16_t) next;
 	return BF_OK;
+}
+
+BfStatus
+bfi_thrift_field(BfCursor *c, int16_t *id, int *type, BfError *err)
+{
+	return read_field(c, id, type, err);
 }
 
 BfStatus
@@ -49,12 +70,23 @@ bfi_thrift_binary(BfCursor *c, BfView *out, BfError *err)
 {
 	uint64_t n;
 
-	BF_TRY(bf_cursor_uvarint(c, &n, err));
+	BF_TRY(read_number(c, &n, err));
 	BF_DATA(err, n <= bf_cursor_left(c) && n <= INT32_MAX, bf_cursor_offset(c),
 			"thrift string of %llu bytes, but only %zu are left", (unsigned long long) n,
 			bf_cursor_left(c));
-	out->len = (uint32_t) n;
-	return bf_cursor_take(c, (size_t) n, &out->ptr, err);
+	*out = (BfView){c->pos, (uint32_t) n};
+	c->pos += n;
+	return BF_OK;
+}
+
+static INLINED BfStatus
+skip_member(BfCursor *c, int type, int depth, BfError *err)
+{
+	uint64_t ignored;
+
+	return (type == BFI_T_I32 || type == BFI_T_I64) && depth < BFI_THRIFT_DEPTH_MAX
+			   ? read_number(c, &ignored, err)
+			   : bfi_thrift_skip(c, type, depth, err);
 }
 
 static BfStatus
@@ -70,7 +102,7 @@ skip_list(BfCursor *c, int depth, BfError *err)
 		case BFI_T_I8: return bf_cursor_skip(c, list.n, err);
 		default:
 			for (uint32_t i = 0; i < list.n; i++)
-				BF_TRY(bfi_thrift_skip(c, list.type, depth + 1, err));
+				BF_TRY(skip_member(c, list.type, depth + 1, err));
 			return BF_OK;
 	}
 }
@@ -131,10 +163,10 @@ bfi_thrift_skip(BfCursor *c, int type, int depth, BfError *err)
 			{
 				int field_type;
 
-				BF_TRY(bfi_thrift_field(c, &id, &field_type, err));
+				BF_TRY(read_field(c, &id, &field_type, err));
 				if (field_type == BFI_T_STOP)
 					return BF_OK;
-				BF_TRY(bfi_thrift_skip(c, field_type, depth + 1, err));
+				BF_TRY(skip_member(c, field_type, depth + 1, err));
 			}
 		default:
 			BF_FAIL_AT(err, BF_ERR_CORRUPT, bf_cursor_offset(c), "unknown thrift type %d", type);
@@ -194,7 +226,7 @@ decode_struct(BfCursor *c, const BfiThriftStruct *table, void *out, int depth, B
 		int type;
 		int i = next;
 
-		BF_TRY(bfi_thrift_field(c, &id, &type, err));
+		BF_TRY(read_field(c, &id, &type, err));
 		if (type == BFI_T_STOP)
 			break;
 		while (i < table->n_fields && table->fields[i].id != id)
@@ -212,7 +244,7 @@ decode_struct(BfCursor *c, const BfiThriftStruct *table, void *out, int depth, B
 			next = i + 1;
 		}
 		else
-			BF_TRY(bfi_thrift_skip(c, type, depth + 1, err));
+			BF_TRY(skip_member(c, type, depth + 1, err));
 	}
 	for (int i = 0; i < table->n_fields; i++)
 		BF_DATA(err, !table->fields[i].required || (seen >> i & 1) != 0, bf_cursor_offset(c),

@@ -5,6 +5,10 @@
  */
 #include "parquet/internal.h"
 
+#include "kernels/kernels.h"
+
+#define BOUNDED_ENTRIES_MAX 32768
+
 BfStatus
 bfi_column_init_values(BfArena *a, BfiColumn *c, BfError *err)
 {
@@ -76,6 +80,17 @@ decode_entries(BfiColumn *c, int32_t n, int64_t at, const void **values, BfError
 	return BF_OK;
 }
 
+/* Once for a few entries, instead of for each batch. */
+static void
+bound_entries(BfVector *dict)
+{
+	dict->bounded = dict->storage == BF_STORE_I64 && dict->n > 0 && dict->n <= BOUNDED_ENTRIES_MAX
+						? dict->data.raw
+						: NULL;
+	if (dict->bounded != NULL)
+		bf_kernels()->bounds(dict->data.i64, dict->n, &dict->low, &dict->high);
+}
+
 BfStatus
 bfi_dictionary_load(BfiColumn *c, int32_t n, int64_t at, BfError *err)
 {
@@ -95,6 +110,7 @@ bfi_dictionary_load(BfiColumn *c, int32_t n, int64_t at, BfError *err)
 	c->dict.vec.form = BF_VEC_FLAT;
 	c->dict.vec.n = n;
 	c->dict.vec.data.raw = (void *) (uintptr_t) values;
+	bound_entries(&c->dict.vec);
 	c->dict.vec.dict_epoch = ++c->shared->epoch;
 	return BF_OK;
 }

@@ -72,6 +72,10 @@ typedef struct BfVector
 	int32_t *offsets;			 /* LIST, MAP: n + 1 of them; CONST: 2 */
 	int32_t n_children;			 /* STRUCT, LIST, MAP; 0 of a NULL constant */
 	struct BfVector *children;
+	/* Integers at `bounded` lie in low..high. It tells nothing of a copy that got other data. */
+	const void *bounded;
+	int64_t low;
+	int64_t high;
 	/* The buffers from bf_vector_init; data and validity may point elsewhere for a while. */
 	void *own_data;				   /* owned by the arena; NULL for storage NONE and NESTED */
 	uint64_t *own_validity;		   /* owned by the arena; NULL: the vector owns nothing */

@@ -80,34 +80,59 @@ DEFINE_COMPARE(f32, float)
 DEFINE_COMPARE(f64, double)
 DEFINE_COMPARE(i128, bf_i128)
 
+/* `outside` has all bits or none. Words without candidates at both ends are passed over. */
+static void
+filter_range(const BfVector *v, int64_t low, int64_t high, uint64_t outside, uint64_t *rows)
+{
+	BF_ASSERT(low <= high);
+	for (int32_t first = 0, n; first < v->n; first += n)
+	{
+		uint64_t inside[BF_VALIDITY_WORDS];
+		uint64_t *words = rows + first / 64;
+
+		n = 64;
+		if (words[0] == 0)
+			continue;
+		n = v->n - first < BF_BATCH_ROWS ? v->n - first : BF_BATCH_ROWS;
+		while (words[(n - 1) / 64] == 0)
+			n = (n - 1) / 64 * 64;
+		if (v->storage == BF_STORE_I32)
+			bf_kernels()->between32(v->data.i32 + first, n, (int32_t) low, (int32_t) high, inside);
+		else
+			bf_kernels()->between64(v->data.i64 + first, n, low, high, inside);
+		for (size_t w = 0; w < bfi_pred_words(n); w++)
+			words[w] &= inside[w] ^ outside;
+	}
+}
+
 /* Every comparison of integers asks whether they lie inside a range, or outside. */
 static void
 compare_ints(const BfVector *v, BfPredKind op, int64_t to, uint64_t *rows)
 {
-	bool narrow = v->storage == BF_STORE_I32;
-	int64_t greatest = narrow ? INT32_MAX : INT64_MAX;
+	int64_t greatest = v->storage == BF_STORE_I32 ? INT32_MAX : INT64_MAX;
 	int64_t low = op == BF_PRED_LE || op == BF_PRED_GT ? -greatest - 1 : to;
 	int64_t high = op == BF_PRED_GE || op == BF_PRED_LT ? greatest : to;
 	uint64_t outside = op == BF_PRED_NE || op == BF_PRED_LT || op == BF_PRED_GT ? UINT64_MAX : 0;
 
-	BF_ASSERT(low <= high);
-	for (int32_t first = 0; first < v->n;)
-	{
-		uint64_t inside[BF_VALIDITY_WORDS];
-		int32_t n = 0;
+	filter_range(v, low, high, outside, rows);
+}
 
-		/* As many words with candidates as follow each other. */
-		while (n < BF_BATCH_ROWS && first + n < v->n && rows[(first + n) / 64] != 0)
-			n += 64;
-		n = n < v->n - first ? n : v->n - first;
-		if (n > 0 && narrow)
-			bf_kernels()->between32(v->data.i32 + first, n, (int32_t) low, (int32_t) high, inside);
-		else if (n > 0)
-			bf_kernels()->between64(v->data.i64 + first, n, low, high, inside);
-		for (int32_t w = 0; w * 64 < n; w++)
-			rows[first / 64 + w] &= inside[w] ^ outside;
-		first += n > 0 ? n : 64;
-	}
+bool
+bfi_pred_filter_between(const BfPred *from, const BfPred *to, const BfVector *v, uint64_t *rows)
+{
+	bool narrow = v->storage == BF_STORE_I32;
+	bf_i128 low, high;
+
+	if (v->form != BF_VEC_FLAT || (!narrow && v->storage != BF_STORE_I64) ||
+		v->type.kind == BF_KIND_UINT64 || bfi_pred_effective_kind(from, v->type) != from->kind ||
+		bfi_pred_effective_kind(to, v->type) != to->kind)
+		return false;
+	low =
+		(bf_i128) (narrow ? from->values->v.i32 : from->values->v.i64) + (from->kind == BF_PRED_GT);
+	high = (bf_i128) (narrow ? to->values->v.i32 : to->values->v.i64) - (to->kind == BF_PRED_LT);
+	if (low <= high)
+		filter_range(v, (int64_t) low, (int64_t) high, 0, rows);
+	return low <= high;
 }
 
 /* Comparison with NaN: a row is NaN, or it is below. */

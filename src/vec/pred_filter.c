@@ -10,6 +10,8 @@
  */
 #include "vec/pred_internal.h"
 
+#define CANCEL_ROWS (64 * BF_BATCH_ROWS)
+
 /* Dictionary entries by code, in words of 64. */
 typedef struct DictCache
 {
@@ -43,11 +45,10 @@ typedef struct Filter
 static bool
 any_bit(const uint64_t *words, size_t n)
 {
-	uint64_t any = 0;
-
 	for (size_t w = 0; w < n; w++)
-		any |= words[w];
-	return any != 0;
+		if (words[w] != 0)
+			return true;
+	return false;
 }
 
 /* Makes the cache one of this dictionary; what was known stays when it is the same one. */
@@ -179,7 +180,7 @@ filter_leaf(Filter *f, const BfPred *p, BfPredState *state, uint64_t *rows, BfEr
 	BfVector v;
 
 	f->rows_done += f->n_rows;
-	if (f->rows_done >= 64 * BF_BATCH_ROWS)
+	if (f->rows_done >= CANCEL_ROWS)
 	{
 		f->rows_done = 0;
 		BF_TRY(bf_check_cancel(bf_arena_host(f->scratch), err));
@@ -206,6 +207,24 @@ filter_leaf(Filter *f, const BfPred *p, BfPredState *state, uint64_t *rows, BfEr
 	if (!bfi_pred_has_values(op) || !any_bit(rows, f->words))
 		return BF_OK;
 	return filter_values(f, p, op, &v, state, rows, err);
+}
+
+/* Both ends of a range in one pass. false: they are something else. */
+static bool
+filter_between(Filter *f, const BfPred *from, const BfPred *to, uint64_t *rows)
+{
+	const BfVector *column;
+	BfVector v;
+
+	if ((from->kind != BF_PRED_GE && from->kind != BF_PRED_GT) ||
+		(to->kind != BF_PRED_LE && to->kind != BF_PRED_LT) || from->field != to->field ||
+		f->rows_done >= CANCEL_ROWS || (column = f->column_of(f->arg, from->field)) == NULL)
+		return false;
+	f->rows_done += f->n_rows;
+	v = *column;
+	v.n = f->n_rows;
+	keep_nulls(&v, f->words, false, rows);
+	return bfi_pred_filter_between(from, to, &v, rows);
 }
 
 static BfStatus
@@ -249,8 +268,12 @@ filter(Filter *f, const BfPred *p, BfPredState *state, int depth, uint64_t *rows
 		case BF_PRED_UNKNOWN: return BF_OK;
 		case BF_PRED_AND:
 			for (int32_t i = 0; i < p->n_children && any_bit(rows, f->words); i++)
-				BF_TRY(filter(f, p->children[i], state != NULL ? &state->children[i] : NULL,
-							  depth + 1, rows, err));
+				if (i + 1 < p->n_children && depth < BF_PRED_DEPTH_MAX &&
+					filter_between(f, p->children[i], p->children[i + 1], rows))
+					i++;
+				else
+					BF_TRY(filter(f, p->children[i], state != NULL ? &state->children[i] : NULL,
+								  depth + 1, rows, err));
 			return BF_OK;
 		case BF_PRED_OR: return filter_or(f, p, state, depth, rows, err);
 		default: return filter_leaf(f, p, state, rows, err);

@@ -55,5 +55,9 @@ bfi_pred_words(int32_t n)
 /* Clears the bits of rows of a flat vector for which the leaf, of this effective kind, is false.
  * NULLs are no candidates. v->n counts, which of a dictionary may be more than a batch has. */
 extern void bfi_pred_filter_flat(const BfPred *p, BfPredKind op, const BfVector *v, uint64_t *rows);
+/* The same for a leaf of > or >= and one of < or <= at once. false: not of these; nothing is done.
+ */
+extern bool
+bfi_pred_filter_between(const BfPred *from, const BfPred *to, const BfVector *v, uint64_t *rows);
 
 #endif

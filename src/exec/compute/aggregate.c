@@ -24,6 +24,11 @@
 #define SHORTCUT_BYTES_MAX ((size_t) 16 << 20)
 
 #define SUMS_AT_ONCE 5
+#define FEW_GROUPS 64
+#define COUNT_BITS 13
+#define SMALL_TERM_MAX (INT64_MAX >> 2 * COUNT_BITS)
+
+_Static_assert(BF_BATCH_ROWS < 1 << COUNT_BITS, "the rows of a batch can be counted");
 
 typedef union Word
 {
@@ -255,14 +260,75 @@ fold_in_registers(const Fold *f, int32_t n)
 	return true;
 }
 
+/* Can neither the sums of a batch overflow, nor the first with a count in its low bits? */
+static bool
+are_small(Fold *const *folds, int n_sums)
+{
+	for (int k = 0; k < n_sums; k++)
+	{
+		int64_t most = k == 0 ? SMALL_TERM_MAX : SMALL_TERM_MAX << COUNT_BITS;
+
+		if (folds[k]->values->low < -most || folds[k]->values->high > most)
+			return false;
+	}
+	return n_sums > 0;
+}
+
+/* Few groups and small values: the batch is summed up apart, with one addition for each sum and
+ * none for the count. Even and odd rows have places of their own and don't wait for each other.
+ * Rows that don't count go to a group behind the last. */
+static inline __attribute__((always_inline)) void
+add_to_few(uint32_t *ids, const uint64_t *rows, int32_t n, uint32_t n_groups, int64_t *counts,
+		   Fold *const *folds, const int n_sums)
+{
+	int64_t sums[SUMS_AT_ONCE][2][FEW_GROUPS + 1];
+	const int64_t *x[SUMS_AT_ONCE];
+	int64_t i;
+
+#pragma GCC unroll 8
+	for (int k = 0; k < n_sums; k++)
+		x[k] = folds[k]->values->data.ints;
+	memset(sums, 0, (size_t) n_sums * sizeof *sums);
+	for (int32_t w = 0; w < bf_lane_words(n); w++)
+		for (uint64_t out = ~rows[w]; out != 0; out &= out - 1)
+			ids[w * 64 + __builtin_ctzll(out)] = FEW_GROUPS;
+
+#define ADD(row, side)                                                                      \
+	_Pragma("GCC unroll 8") for (size_t k = 0, group = ids[row]; k != (size_t) n_sums; k++) \
+		sums[k][side][group] += k == 0 ? x[k][row] * (1 << COUNT_BITS) + 1 : x[k][row]
+
+	for (i = 0; i + 1 < n; i += 2)
+	{
+		ADD(i, 0);
+		ADD(i + 1, 1);
+	}
+	if (i < n)
+		ADD(i, 0);
+	for (int k = 0; k < n_sums; k++)
+		for (uint32_t group = 0; group < n_groups; group++)
+		{
+			int64_t sum = sums[k][0][group] + sums[k][1][group];
+
+			counts[group] += k == 0 ? sum & ((1 << COUNT_BITS) - 1) : 0;
+			add_to_sum(folds[k], RESULTS(folds[k]), group, k == 0 ? sum >> COUNT_BITS : sum);
+		}
+}
+
 /* One copy for each number of sums. */
 static inline __attribute__((always_inline)) void
-count_and_add(const uint32_t *ids, const uint64_t *rows, int32_t n, int64_t *counts,
-			  Fold *const *folds, const int n_sums)
+count_and_add(BfAggregate *g, const uint64_t *rows, int32_t n, int64_t *counts, Fold *const *folds,
+			  const int n_sums)
 {
 	const int64_t *x[SUMS_AT_ONCE];
 	Word *sums[SUMS_AT_ONCE];
+	const uint32_t *ids = g->ids;
 
+	if (are_small(folds, n_sums) && bf_aggregate_groups(g) <= FEW_GROUPS &&
+		bf_validity_count(rows, n) > n / 2 + FEW_GROUPS)
+	{
+		add_to_few(g->ids, rows, n, bf_aggregate_groups(g), counts, folds, n_sums);
+		return;
+	}
 #pragma GCC unroll 8
 	for (int k = 0; k < n_sums; k++)
 	{
@@ -279,19 +345,19 @@ count_and_add(const uint32_t *ids, const uint64_t *rows, int32_t n, int64_t *cou
 }
 
 static void
-count_rows(const BfAggregate *g, const uint64_t *rows, int32_t n, int64_t *counts,
-		   Fold *const *sums, int n_sums)
+count_rows(BfAggregate *g, const uint64_t *rows, int32_t n, int64_t *counts, Fold *const *sums,
+		   int n_sums)
 {
 	BF_ASSERT(n_sums <= (g->what.n_keys == 0 ? 0 : SUMS_AT_ONCE));
 	switch (g->what.n_keys == 0 ? -1 : n_sums)
 	{
 		case -1: counts[0] += bf_validity_count(rows, n); break;
-		case 0: count_and_add(g->ids, rows, n, counts, sums, 0); break;
-		case 1: count_and_add(g->ids, rows, n, counts, sums, 1); break;
-		case 2: count_and_add(g->ids, rows, n, counts, sums, 2); break;
-		case 3: count_and_add(g->ids, rows, n, counts, sums, 3); break;
-		case 4: count_and_add(g->ids, rows, n, counts, sums, 4); break;
-		default: count_and_add(g->ids, rows, n, counts, sums, SUMS_AT_ONCE); break;
+		case 0: count_and_add(g, rows, n, counts, sums, 0); break;
+		case 1: count_and_add(g, rows, n, counts, sums, 1); break;
+		case 2: count_and_add(g, rows, n, counts, sums, 2); break;
+		case 3: count_and_add(g, rows, n, counts, sums, 3); break;
+		case 4: count_and_add(g, rows, n, counts, sums, 4); break;
+		default: count_and_add(g, rows, n, counts, sums, SUMS_AT_ONCE); break;
 	}
 }
 

@@ -385,7 +385,53 @@ add_key(const BfGroups *g, const Key *k, const uint64_t *rows, int32_t n, uint32
 	return any;
 }
 
-/* false: some rows have no group yet. */
+/* One or two keys with few codes and no NULL. */
+static bool
+has_few_codes(const BfGroups *g)
+{
+	size_t combinations = 1;
+
+	if (g->n_keys > 2)
+		return false;
+	for (const Key *k = g->keys; k < g->keys + g->n_keys; k++)
+	{
+		if (k->codes == NULL || k->words.valid != NULL)
+			return false;
+		combinations *= k->entries->len / sizeof(uint32_t);
+	}
+	return combinations <= FEW_ENTRIES;
+}
+
+/* The group of each combination of codes first, then one step for a row, whether it counts or not.
+ */
+static bool
+look_up_codes(const BfGroups *g, const uint64_t *rows, int32_t n, uint32_t *restrict ids)
+{
+	const Key *a = g->keys, *b = a + g->n_keys - 1;
+	size_t n_a = a->entries->len / sizeof *ids, n_b = a == b ? 1 : b->entries->len / sizeof *ids;
+	uint32_t groups[FEW_ENTRIES];
+	uint32_t any = 0;
+
+	for (size_t i = 0; i < n_a; i++)
+		for (size_t k = 0; k < n_b; k++)
+		{
+			int64_t words[3] = {U32(a->entries)[i] - 1, a == b ? 0 : U32(b->entries)[k] - 1, 0};
+
+			any |= groups[i * n_b + k] = *place_of(g, words) - 1;
+		}
+	if (a == b)
+		bf_kernels()->gather32(groups, a->codes, n, ids);
+	else
+#pragma GCC unroll 8
+		for (int32_t i = 0; i < n; i++)
+			ids[i] = groups[a->codes[i] * n_b + b->codes[i]];
+	for (int32_t w = 0; w < bf_lane_words(n); w++)
+		for (uint64_t out = ~rows[w]; out != 0 && w * 64 + __builtin_ctzll(out) < n; out &= out - 1)
+			ids[w * 64 + __builtin_ctzll(out)] = 0;
+	return any != UINT32_MAX || bf_kernels()->greatest_code(ids, n) != UINT32_MAX;
+}
+
+/* false: some rows may have no group yet. */
 static bool
 look_up(const BfGroups *g, const uint64_t *rows, int32_t n, uint32_t *ids)
 {
@@ -396,6 +442,8 @@ look_up(const BfGroups *g, const uint64_t *rows, int32_t n, uint32_t *ids)
 		BF_EACH_ROW(rows, n, ids[i] = g->n - 1);
 		return g->n > 0;
 	}
+	if (n >= FEW_ENTRIES && has_few_codes(g) && bf_validity_count(rows, n) > n / 2)
+		return look_up_codes(g, rows, n, ids);
 	if (g->n_keys == 1)
 		return add_key(g, k, rows, n, ids, true, true) != UINT32_MAX;
 	add_key(g, k, rows, n, ids, true, false);

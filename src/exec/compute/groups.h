@@ -17,7 +17,7 @@ typedef struct BfGroups BfGroups;
 /* `shortcut_bytes`: what may be spent on finding groups without hashing. */
 extern BfStatus bf_groups_new(BfArena *a, int32_t n_keys, size_t shortcut_bytes, BfGroups **out,
 							  BfError *err) BF_MUST_CHECK;
-/* ids[i] = the group of row i, for the rows whose bits are set; others are left as they are. */
+/* ids[i] = the group of row i, for the rows whose bits are set; others stay or become 0. */
 extern BfStatus bf_groups_find(BfGroups *g, const BfLane *const *keys, const uint64_t *rows,
 							   int32_t n, uint32_t *ids, BfError *err) BF_MUST_CHECK;
 /* Numbers the groups anew, by their key, where that is one INT and the order costs nothing. */

@@ -106,7 +106,11 @@ take_ints(const BfVector *v, const uint16_t *rows, int32_t n, int64_t plus, BfLa
 		GATHER(int64_t, v->data.i128);
 	else
 		return false;
-	bf_kernels()->bounds(out->data.ints, n, &out->low, &out->high);
+	out->low = v->low;
+	out->high = v->high;
+	if (v->bounded != out->data.raw)
+		bf_kernels()->bounds(out->data.ints, n, &out->low, &out->high);
+	BF_ASSERT(out->data.ints[n - 1] >= out->low && out->data.ints[n - 1] <= out->high);
 	if (plus == 0)
 		return true;
 	if (__builtin_add_overflow(out->low, plus, &out->low) ||

@@ -6,6 +6,8 @@
  */
 #include "exec/compute/top.h"
 
+#include "kernels/kernels.h"
+
 static inline int64_t
 rank_of(const BfTop *t, const BfLane *key, int32_t row)
 {
@@ -56,6 +58,24 @@ replace_worst(BfTop *t, int64_t rank)
 	t->heap[at] = rank;
 }
 
+/* The rows of a word that are no worse than the worst of a full heap. */
+static uint64_t
+good_enough(const BfTop *t, const BfLane *key, int32_t w, int32_t n_rows)
+{
+	int32_t n = n_rows - w * 64 < 64 ? n_rows - w * 64 : 64;
+	uint64_t in = 0;
+
+	if (t->n < t->limit)
+		return UINT64_MAX >> (64 - n);
+	if (key->kind == BF_LANE_INT && key->valid == NULL)
+		bf_kernels()->between64(key->data.ints + w * 64, n, t->descending ? ~t->heap[0] : INT64_MIN,
+								t->descending ? INT64_MAX : t->heap[0], &in);
+	else
+		for (int32_t i = 0; i < n; i++)
+			in |= (uint64_t) (rank_of(t, key, w * 64 + i) <= t->heap[0]) << i;
+	return in;
+}
+
 void
 bf_top_narrow(BfTop *t, const BfLane *key, int32_t n, uint64_t *rows)
 {
@@ -63,26 +83,24 @@ bf_top_narrow(BfTop *t, const BfLane *key, int32_t n, uint64_t *rows)
 	bool backwards = rank_of(t, key, n - 1) < rank_of(t, key, 0);
 
 	BF_ASSERT(t->limit > 0 && key->kind != BF_LANE_TRUTH);
-	for (int32_t k = 0; k < n; k++)
+	for (int32_t k = 0; k < bf_lane_words(n); k++)
 	{
-		int32_t row = backwards ? n - 1 - k : k;
-		int64_t rank = rank_of(t, key, row);
+		int32_t w = backwards ? bf_lane_words(n) - 1 - k : k;
 
-		if (!bf_valid(rows, row))
-			continue;
-		if (t->n < t->limit)
-			insert(t, rank);
-		else if (rank < t->heap[0])
-			replace_worst(t, rank);
-	}
-	for (int32_t w = 0; t->n == t->limit && w < bf_lane_words(n); w++)
-	{
-		uint64_t in = 0;
+		rows[w] &= good_enough(t, key, w, n);
+		for (uint64_t left = rows[w]; left != 0; left &= left - 1)
+		{
+			int64_t rank = rank_of(t, key, w * 64 + __builtin_ctzll(left));
 
-		for (int32_t row = w * 64; row < n && row < w * 64 + 64; row++)
-			in |= (uint64_t) (rank_of(t, key, row) <= t->heap[0]) << (row % 64);
-		rows[w] &= in;
+			if (t->n < t->limit)
+				insert(t, rank);
+			else if (rank < t->heap[0])
+				replace_worst(t, rank);
+		}
 	}
+	for (int32_t w = 0; w < bf_lane_words(n); w++)
+		if (rows[w] != 0)
+			rows[w] &= good_enough(t, key, w, n);
 }
 
 bool

@@ -302,6 +302,13 @@ kept_cost(const BifangScanSize *size, const Columns *c, double part, Cost *cost)
 	return rows * (c->early + c->late + 1) * KEPT_VALUE_BYTES < bifang_rescan_kb * 1024.0;
 }
 
+double
+bifang_scan_part_read(PlannerInfo *root, RelOptInfo *rel, const BifangScanAsk *ask)
+{
+	return part_read(root, rel, ask,
+					 ask->size->unit_rows / Max(ask->size->files.rows, ask->size->unit_rows));
+}
+
 void
 bifang_scan_cost(PlannerInfo *root, RelOptInfo *rel, const BifangScanAsk *ask, Cost *startup,
 				 Cost *run)
@@ -310,8 +317,7 @@ bifang_scan_cost(PlannerInfo *root, RelOptInfo *rel, const BifangScanAsk *ask, C
 	double rows = Max(size->files.rows + size->logs.rows, 1);
 	double matches =
 		rel->tuples * clauselist_selectivity(root, ask->pushed, (int) rel->relid, JOIN_INNER, NULL);
-	double part =
-		part_read(root, rel, ask, Min(size->unit_rows / Max(size->files.rows, size->unit_rows), 1));
+	double part = bifang_scan_part_read(root, rel, ask);
 	Columns c = columns_of(rel, ask);
 	double read = Max(size->files.rows * part, 1);
 	double n = runs(root, ask);

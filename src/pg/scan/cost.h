@@ -63,6 +63,8 @@ extern double bifang_correlation(Oid relid, AttrNumber attnum);
 extern void bifang_scan_size(const BfScanList *l, Oid relid, double rows, BifangScanSize *out);
 /* The rest of it, which is the same whatever there is to read; in the current context. */
 extern void bifang_scan_widths(TupleDesc desc, BifangScanSize *size);
+/* Which part of the rows of files is likely to be decoded, 0 .. 1. */
+extern double bifang_scan_part_read(PlannerInfo *root, RelOptInfo *rel, const BifangScanAsk *ask);
 extern void bifang_scan_cost(PlannerInfo *root, RelOptInfo *rel, const BifangScanAsk *ask,
 							 Cost *startup, Cost *run);
 

@@ -245,7 +245,8 @@ wait_for_batch(BifangCrew *c)
 
 /* ---- a crew ---- */
 
-/* Where footers may answer, only logs are certain to be work. */
+/* Where footers may answer, only logs are certain to be work. Several files may be what pruning
+ * has left already. */
 static double
 rows_to_decode(const BifangScan *s)
 {
@@ -253,8 +254,10 @@ rows_to_decode(const BifangScan *s)
 	double rows = 0;
 
 	for (int i = 0; l->tiers[i].name != NULL; i++)
-		if (l->tiers[i].log || (!s->use.extremes && s->cols.n_vectors > 0))
+		if (l->tiers[i].log)
 			rows += (double) l->totals.rows_of_tier[i];
+		else if (!s->use.extremes && s->cols.n_vectors > 0)
+			rows += (double) l->totals.rows_of_tier[i] * (l->n_units == 1 ? 1 - s->use.pruned : 1);
 	return rows;
 }
 

@@ -50,11 +50,9 @@ bifang_learned_file(Oid relid, const BfParquetFile *file)
 	if (t->groups >= GROUPS_ENOUGH)
 		return;
 	for (int32 i = 0; i < n; i++)
-	{
 		t->rows += (double) bf_parquet_row_group_rows(file, i);
-		t->groups += 1;
-		t->indexed += bf_parquet_row_group_indexed(file, i);
-	}
+	t->groups += n;
+	t->indexed += n > 0 && bf_parquet_row_group_indexed(file, 0) ? n : 0;
 	Assert(t->indexed <= t->groups);
 }
 

@@ -408,6 +408,8 @@ bifangGetForeignPlan(PlannerInfo *root, RelOptInfo *rel, Oid foreigntableid, For
 	List *clauses = extract_actual_clauses(scan_clauses, false);
 	bool batches = linitial_int(best_path->fdw_private);
 	String *why_not = batches ? NULL : ((RelInfo *) rel->fdw_private)->why_not;
+	BifangScanAsk ask = plain_ask(root, rel);
+	int pruned = (int) (1000 * (1 - bifang_scan_part_read(root, rel, &ask)));
 	List *pushed = NIL;
 	List *attrs;
 	ListCell *lc;
@@ -419,7 +421,8 @@ bifangGetForeignPlan(PlannerInfo *root, RelOptInfo *rel, Oid foreigntableid, For
 	attrs =
 		bifang_attrs_of((Node *) list_make2(rel->reltarget->exprs, clauses), rel, foreigntableid);
 	return make_foreignscan(tlist, clauses, rel->relid, pushed,
-							list_make4(attrs, bifang_top_plan(root, rel), why_not,
-									   bifang_members_plan(root, rel, attrs, clauses)),
+							list_make5(attrs, bifang_top_plan(root, rel), why_not,
+									   bifang_members_plan(root, rel, attrs, clauses),
+									   makeInteger(pruned)),
 							NIL, NIL, outer_plan);
 }

@@ -17,6 +17,8 @@ typedef enum BifangPlanPrivate
 	BIFANG_PLAN_TOP,	 /* List of top.h */
 	BIFANG_PLAN_WHY_NOT, /* String: why the executor aggregates its rows; NULL: none do */
 	BIFANG_PLAN_PATHS,	 /* List of members.h */
+	BIFANG_PLAN_PRUNED,	 /* Integer: thousandths of the rows of files that are likely not to be read
+						  */
 	BIFANG_PLAN_MEMBERS
 } BifangPlanPrivate;
 
