@@ -5,7 +5,7 @@
 # for that in which others had the processor.
 . "$(dirname "$0")/../lib.sh"
 
-"$ROOT/test/server.sh" start bench fresh shared_buffers=128MB >/dev/null || exit 1
+"$ROOT/test/server.sh" start bench fresh shared_buffers=128MB min_wal_size=1GB >/dev/null || exit 1
 trap '"$ROOT/test/server.sh" drop bench >/dev/null' EXIT
 "$ROOT/test/server.sh" psql bench -q -v ON_ERROR_STOP=1 -v rows="${ROWS:-1000000}" -v turns="${TURNS:-5}" <<-'END'
 	SET client_min_messages = warning;
@@ -15,6 +15,10 @@ trap '"$ROOT/test/server.sh" drop bench >/dev/null' EXIT
 	CREATE UNLOGGED TABLE source AS SELECT g::bigint AS id, now() + g * interval '1 ms' AS at, 'kind ' || g % 7 AS kind,
 		(random() * 1000)::numeric(12,2) AS amount, md5(g::text) AS session FROM generate_series(1, :rows) g;
 	VACUUM source;
+	-- As in a server that has run for a while, WAL files are recycled.
+	CREATE TABLE warm AS SELECT repeat('x', 1000) FROM generate_series(1, 400000);
+	DROP TABLE warm;
+	CHECKPOINT;
 	CREATE TEMP TABLE took (what text, storage text, ms numeric);
 	CREATE FUNCTION ms() RETURNS numeric LANGUAGE sql AS $$
 		SELECT extract(epoch FROM clock_timestamp()) * 1000 - split_part(pg_read_file('/proc/self/schedstat'), ' ', 2)::numeric / 1e6 $$;

@@ -1,16 +1,15 @@
 #!/bin/bash
 # Commits of few rows into a lake table and into a heap, in turns, with pgbench (prepared statements):
-#   SECONDS_EACH=5 TURNS=3 CLIENTS="1 4 16" test/bench/small_commits.sh
-# prints transactions per second of both and the ratio, of the median turns: of single rows by numbers of
+#   SECONDS_EACH=10 CLIENTS="1 4 16" test/bench/small_commits.sh
+# prints transactions per second of both and the ratio: of single rows by numbers of
 # clients, of 1000 rows, of a COPY of 100,000; how many commits of 32 writers fail; then
 # what nine aggregates over COMMITS (30000) unsettled commits of ten rows take.
 # The server is of an ordinary build, with its own settings but for STORAGE (wal). The library is
-# preloaded: else each client would spend part of its short turn on loading it.
+# preloaded: as it is where the worker runs.
 . "$(dirname "$0")/../lib.sh"
 
-seconds=${SECONDS_EACH:-5}
-turns=${TURNS:-3}
-"$ROOT/test/server.sh" start bench fresh shared_preload_libraries=bifang_fdw bifang.worker=off >/dev/null || exit 1
+seconds=${SECONDS_EACH:-10}
+"$ROOT/test/server.sh" start bench fresh shared_preload_libraries=bifang_fdw bifang.worker=off min_wal_size=1GB >/dev/null || exit 1
 eval "$("$ROOT/test/server.sh" env bench)"
 dir=$(mktemp -d)
 trap '"$ROOT/test/server.sh" drop bench >/dev/null; rm -rf "$dir"' EXIT
@@ -20,6 +19,9 @@ sql "CREATE EXTENSION bifang_fdw; CREATE SERVER lake FOREIGN DATA WRAPPER bifang
 sql "ALTER DATABASE postgres SET bifang.log_storage = '${STORAGE:-wal}'"
 sql "ALTER SYSTEM SET max_wal_size = '8GB'"
 sql "SELECT pg_reload_conf()" >/dev/null
+# As in a server that has run for a while, shared buffers have been touched and WAL files are recycled.
+sql "CREATE TABLE warm (x text); INSERT INTO warm SELECT repeat('x', 1000) FROM generate_series(1, 400000); DROP TABLE warm"
+sql CHECKPOINT
 for t in lake heap; do
 	kind=TABLE
 	[ $t = lake ] && kind="FOREIGN TABLE"
@@ -37,28 +39,29 @@ for t in lake heap; do
 	END
 done
 
-rate() { # script table clients
-	"$PGBIN/pgbench" -n -U postgres -M prepared -c "$3" -j "$(($3 < 2 ? 1 : 2))" -T "$seconds" -f "$dir/$1_$2.sql" postgres 2>/dev/null |
-		sed -n 's/^tps = \([0-9.]*\).*/\1/p'
-}
-median() { sort -n | sed -n "$(((turns + 1) / 2))p"; }
-compare() { # script clients
-	for _ in $(seq "$turns"); do
-		rate "$1" lake "$2" >>"$dir/lake"
-		rate "$1" heap "$2" >>"$dir/heap"
+# Both pgbench stay connected and are stopped in turns, shorter than the moods of a shared machine.
+compare() { # script, clients, seconds of a turn
+	local pids=() t i
+	for t in lake heap; do
+		"$PGBIN/pgbench" -n -U postgres -M prepared -c "$2" -j "$(($2 < 2 ? 1 : 2))" -T $((2 * seconds)) -f "$dir/$1_$t.sql" postgres >"$dir/$t" &
+		pids+=($!)
 	done
-	l=$(median <"$dir/lake")
-	h=$(median <"$dir/heap")
-	rm -f "$dir/lake" "$dir/heap"
-	echo "$1 row(s), $2 client(s): lake $l/s, heap $h/s, ratio $(echo "scale=2; $l / $h" | bc)"
+	for ((i = 0; ; i = 1 - i)); do
+		kill -STOP "${pids[i]}" && kill -CONT "${pids[1 - i]}" || break
+		sleep "$3"
+	done 2>/dev/null
+	kill -CONT "${pids[@]}" 2>/dev/null
+	wait
+	awk -v what="$1 row(s), $2 client(s)" -v s="$seconds" '/actually processed/ { rate[++n] = $NF / s }
+		END { printf "%s: lake %.1f/s, heap %.1f/s, ratio %.2f\n", what, rate[1], rate[2], rate[1] / rate[2] }' "$dir/lake" "$dir/heap"
 }
 for clients in ${CLIENTS-1 4 16}; do
-	compare one "$clients"
+	compare one "$clients" 0.1
 done
-compare thousand 1
+compare thousand 1 0.1
 sql "COPY (SELECT hashint4(g), to_timestamp(1.7e9 + g), 'event ' || g % 100, g * 0.01 FROM generate_series(1, 100000) g)
 	TO '$("$ROOT/test/server.sh" data bench)/rows.txt'"
-compare copied 1
+compare copied 1 1
 
 before=$(sql "SELECT count(*) FROM t_lake")
 "$PGBIN/pgbench" -n -U postgres -M prepared -c 32 -j 2 -t 1000 -f "$dir/one_lake.sql" postgres >/dev/null
@@ -73,6 +76,6 @@ cat >"$dir/ten.sql" <<-END
 END
 PGOPTIONS="-c synchronous_commit=off" "$PGBIN/pgbench" -n -U postgres -M prepared -c 4 -j 2 -t "$((commits / 4))" -f "$dir/ten.sql" postgres >/dev/null 2>&1
 echo "unsettled: $(sql "SELECT count(*) || ' rows of bifang.tail, ' || pg_size_pretty(sum(length(batches))) FROM bifang.tail WHERE ledger_id IN (SELECT ledger_id FROM bifang.ledgers WHERE table_name = 'ten')")"
-for _ in $(seq "$turns"); do
+for _ in 1 2 3; do
 	"$PGBIN/psql" -X -A -t -q -U postgres -d postgres -c '\timing on' -c "SELECT count(*), sum(id), avg(id), min(id), max(id), min(at), max(at), sum(amount), count(kind) FROM ten" | tail -1
 done

@@ -6,18 +6,21 @@ CREATE SERVER lake FOREIGN DATA WRAPPER bifang_fdw;
 CREATE UNLOGGED TABLE events_heap AS SELECT g::bigint AS id, now() + g * interval '1 ms' AS at, (random() * 1e5)::int AS person,
 	'kind ' || g % 7 AS kind, (random() * 1000)::numeric(12,2) AS amount, md5((g / 4)::text) AS session,
 	'/shop/catalog/articles/' || (random() * 1e4)::int || '/details' AS page FROM generate_series(1, :rows) g;
+-- About 30 bytes.
+CREATE UNLOGGED TABLE short_heap AS SELECT id, at, person, kind, amount FROM events_heap;
 CREATE TYPE item AS (person int, kind text, amount numeric(12,2), session text);
 CREATE UNLOGGED TABLE documents_heap AS SELECT to_jsonb(i) AS doc, i AS item
 	FROM (SELECT (person, kind, amount, session)::item FROM events_heap LIMIT :rows / 5) x (i);
-VACUUM (FREEZE, ANALYZE) events_heap, documents_heap;
+VACUUM (FREEZE, ANALYZE) events_heap, short_heap, documents_heap;
 
-CREATE TABLE tiers AS SELECT * FROM unnest('{heap,live,live_lz4,offload,offload_lz4,parquet}'::text[]) tier;
+CREATE TABLE tiers AS SELECT * FROM unnest('{heap,live,offload,offload_zstd,parquet}'::text[]) tier;
 SELECT format('CREATE FOREIGN TABLE %s (%s) SERVER lake', t, columns),
-	format('SET bifang.log_compression = %s', CASE WHEN tier ~ 'lz4' THEN 'lz4' ELSE 'zstd' END),
+	format('SET bifang.log_compression = %s', CASE WHEN tier ~ 'zstd' THEN 'zstd' ELSE 'lz4' END),
 	format('INSERT INTO %s TABLE %s_heap', t, name),
 	CASE WHEN tier !~ 'live' THEN format('DO $$BEGIN PERFORM bifang.roll(%1$L), bifang.commit(%1$L), bifang.offload(%1$L); END$$', t) END,
 	CASE WHEN tier = 'parquet' THEN format('DO $$BEGIN PERFORM bifang.optimize(%L); END$$', t) END
 FROM (VALUES ('events', 'id bigint, at timestamptz, person int, kind text, amount numeric(12,2), session text, page text'),
+	('short', 'id bigint, at timestamptz, person int, kind text, amount numeric(12,2)'),
 	('documents', 'doc jsonb, item item')) v (name, columns), tiers, concat(name, '_', tier) t WHERE tier <> 'heap' \gexec
 
 CREATE TABLE queries (n serial, what text, query text);
@@ -26,6 +29,9 @@ INSERT INTO queries (what, query) VALUES
 	('pushed filter', 'SELECT count(*) FROM events_%s WHERE amount < 10'),
 	('rows: sum', 'SELECT sum(id) FROM (SELECT id FROM events_%s OFFSET 0) x'),
 	('rows: volatile filter', 'SELECT sum(amount) FROM events_%s WHERE random() <= person + 1'),
+	('short: pushed sum', 'SELECT sum(id) FROM short_%s'),
+	('short: pushed filter', 'SELECT count(*) FROM short_%s WHERE amount < 10'),
+	('short: rows: sum', 'SELECT sum(id) FROM (SELECT id FROM short_%s OFFSET 0) x'),
 	('binary COPY', $$COPY (TABLE events_%s) TO '/dev/null' (FORMAT binary)$$),
 	('jsonb member', $$SELECT count(*) FROM documents_%s WHERE doc->>'kind' = 'kind 3'$$),
 	('struct member', $$SELECT count(*) FROM documents_%s WHERE (item).kind = 'kind 3'$$);
@@ -58,4 +64,4 @@ CREATE FUNCTION report(wanted text, turns int) RETURNS TABLE (what text, tier te
 SELECT * FROM report('', :turns) \crosstabview
 \echo The same from the shared page cache
 SET bifang.shared_page_cache = '4GB';
-SELECT * FROM report('pushed|rows', :turns) \crosstabview
+SELECT * FROM report('^pushed', :turns) \crosstabview
