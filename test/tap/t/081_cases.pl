@@ -117,7 +117,7 @@ for ([ 'rows', 'commit' ], [ 'entries', 'offload' ], [ 'rows', 'optimize' ])
 {
 	my $job = "SELECT $_->[0] FROM bifang.$_->[1]('behind');";
 
-	is(words("SET bifang.job_size_max = 1; $job SET bifang.job_size_max = '60kB'; $job $job $job SELECT count(*) FROM behind; SELECT bifang.check('behind')"),
+	is(words("SET bifang.job_size_max = 1; $job SET bifang.job_size_max = '100kB'; $job $job $job SELECT count(*) FROM behind; SELECT bifang.check('behind')"),
 		'1000 2000 2000 0 5000', "$_->[1] catches up in portions");
 }
 
