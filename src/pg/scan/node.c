@@ -31,6 +31,7 @@ bifang_node_next_batch(ForeignScanState *node)
 		n->started = true;
 	}
 	found = bifang_scan_next_batch(n->scan, node->ss.ps.state->es_snapshot);
+	n->filtered = false;
 	n->had_rows |= found;
 	n->came_to_end |= !found;
 	return found;
@@ -60,7 +61,7 @@ bifang_node_fill(ForeignScanState *node)
 	{
 		if (!bifang_node_next_batch(node))
 			return false;
-		bifang_sieve_batch(n->sieve);
+		n->filtered = bifang_sieve_batch(n->sieve);
 	}
 	return true;
 }

@@ -91,7 +91,7 @@ next_with_expressions(PlanState *ps)
 		if (!store_row(node))
 			return ps->ps_ProjInfo != NULL ? ExecClearTuple(ps->ps_ResultTupleSlot) : slot;
 		econtext->ecxt_scantuple = slot;
-		if (ExecQual(ps->qual, econtext))
+		if (((BifangScanNode *) node->fdw_state)->filtered || ExecQual(ps->qual, econtext))
 			return ps->ps_ProjInfo != NULL ? ExecProject(ps->ps_ProjInfo) : slot;
 		InstrCountFiltered1(ps, 1);
 	}

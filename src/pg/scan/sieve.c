@@ -19,8 +19,8 @@
 /* The executor is done with fewer rows before a program is compiled, or its lanes loaded. */
 #define SCAN_ROWS_MIN 1024
 #define BATCH_ROWS_MIN 16
-/* What passes is tested twice. So a sieve that drops less than one row of eight, and keys that drop
- * none, rest for some batches. */
+/* What passes an incomplete sieve is tested twice. So one that drops less than one row of eight,
+ * and keys that drop none, rest for some batches. */
 #define DROPS_ONE_OF 8
 #define REST_BATCHES 15
 
@@ -44,6 +44,7 @@ struct BifangSieve
 	BifangCompiler *compiler; /* NULL: not yet */
 	BifangLanes *lanes;		  /* NULL: there is nothing to do */
 	int32 condition;
+	bool complete;	 /* that is all of the node's */
 	Var *top_column; /* NULL: all rows are wanted */
 	BifangTerm top_key;
 	bool top_ties;
@@ -117,6 +118,7 @@ compile(BifangSieve *v, bool top)
 	while (!top && n > 0 && predicate_suffices(plan, list_nth(clauses, n - 1)))
 		n--;
 	v->condition = BF_EXPR_NONE;
+	v->complete = false;
 	for (int i = 0; i < n; i++)
 	{
 		int32 longer = bifang_compile_clause(c, v->condition, list_nth(clauses, i));
@@ -126,6 +128,7 @@ compile(BifangSieve *v, bool top)
 		if (longer == BF_EXPR_NONE)
 			break;
 		v->condition = longer;
+		v->complete = i + 1 == list_length(clauses);
 	}
 	foreach (lc, v->joins)
 	{
@@ -244,7 +247,7 @@ narrow_to_top(BifangSieve *v, int32 n, uint64 *rows)
 	b->nulls.kind = v->top.nulls_first ? BF_PRED_IS_NULL : BF_PRED_FALSE;
 }
 
-void
+bool
 bifang_sieve_batch(BifangSieve *v)
 {
 	int32 n = bf_batch_n(v->scan->open.batch);
@@ -256,17 +259,17 @@ bifang_sieve_batch(BifangSieve *v)
 	v->rows_seen += n;
 	if (v->top_column == NULL &&
 		(v->rows_seen < SCAN_ROWS_MIN || n < BATCH_ROWS_MIN || v->rest-- > 0))
-		return;
+		return false;
 	v->rest = REST_BATCHES;
 	if (v->compiler == NULL)
 		prepare(v);
 	f = v->lanes == NULL ? NULL : bifang_lanes_load(v->lanes);
 	if (f == NULL)
-		return;
+		return false;
 	bf_error_clear(&err);
 	status = bf_program_narrow(v->compiler->program, v->condition, f->rows, &err);
 	if (status == BF_ERR_VALUE)
-		return;
+		return false;
 	BIFANG_CHECK(status, &err);
 	v->scan->count.sieve.by_filter += n - bf_validity_count(f->rows, f->n);
 	foreach (lc, v->joins)
@@ -274,6 +277,7 @@ bifang_sieve_batch(BifangSieve *v)
 	if (v->top.heap != NULL)
 		narrow_to_top(v, f->n, f->rows);
 	bifang_scan_narrow_batch(v->scan, f);
-	if (n - bf_batch_n(v->scan->open.batch) >= n / DROPS_ONE_OF)
+	if (v->complete || n - bf_batch_n(v->scan->open.batch) >= n / DROPS_ONE_OF)
 		v->rest = 0;
+	return v->complete;
 }

@@ -17,7 +17,7 @@ sub same
 # `late` leaves its dictionary half way, for far greater values; `holes` has NULLs, and no 0 among its values.
 sql(q{CREATE FOREIGN TABLE lake (i int, a text, b text, small bigint, late bigint, holes bigint) SERVER lake;
 	CREATE TABLE heap AS SELECT g AS i, 'a' || hashint4(g) % 3 AS a, 'b' || g / 9000 || hashint4(-g) % 2 AS b, hashint4(3 * g) % 9 * 1001::bigint AS small,
-		CASE WHEN g < 15000 THEN hashint4(g) % 5 * 1001 ELSE abs(hashint4(g))::bigint << 31 END AS late,
+		CASE WHEN g < 7000 THEN hashint4(g) % 5 * 1001 WHEN g < 15000 THEN g ELSE abs(hashint4(g))::bigint << 31 END AS late,
 		nullif(hashint4(g) & 7, 0) * 1001::bigint AS holes FROM generate_series(1, 30001) g;
 	INSERT INTO lake TABLE heap;
 	SELECT bifang.set_property('lake', 'write.parquet.page-row-limit', '3000'), bifang.commit('lake'), bifang.optimize('lake')});
@@ -37,8 +37,12 @@ for my $bits (36, 40, 49, 53)
 same('SELECT sum(late), sum(small) FROM x', 'values outside of the dictionary');
 same("SELECT count(*), sum(i) FROM x WHERE $_", $_)
 	for 'small >= -1001 AND small <= 2002', 'small > -1002 AND small < 2003', 'holes >= 0 AND holes < 2002', 'i > 5 AND i < 6',
-	'i > 2147483647 AND i <= 7', 'i >= 7 AND small <= 1001';
+	'i > 2147483647 AND i <= 7', 'holes >= 2002 AND small <= 3003';
 same("SELECT i FROM x ORDER BY $_, i LIMIT 70", "the best by $_") for 'small', 'small DESC', 'i DESC', 'holes DESC';
+
+# The executor is spared conditions that vectors have decided, but neither further ones nor batches that could not be computed.
+same("SELECT md5(string_agg(i::text, '' ORDER BY i)) FROM x WHERE $_", "rows where $_")
+	for "b NOT LIKE '%1-1'", "i % 3 = 0 AND md5(a) < 'c'", 'late::numeric * 1000 > small::numeric * late';
 
 # Numerics are stored by 64 bits as far as those go.
 for my $type ('numeric(18,0)', 'numeric(18,1)', 'numeric(17,6)', 'numeric(18,18)')
