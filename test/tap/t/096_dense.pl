@@ -42,7 +42,7 @@ same("SELECT i FROM x ORDER BY $_, i LIMIT 70", "the best by $_") for 'small', '
 
 # The executor is spared conditions that vectors have decided, but neither further ones nor batches that could not be computed.
 same("SELECT md5(string_agg(i::text, '' ORDER BY i)) FROM x WHERE $_", "rows where $_")
-	for "b NOT LIKE '%1-1'", "i % 3 = 0 AND md5(a) < 'c'", 'late::numeric * 1000 > small::numeric * late';
+	for "b NOT LIKE '%1-1'", 'i + small > 500 AND ascii(reverse(lower(a))) % 2 = 0', 'late::numeric * 1000 > small::numeric * late';
 
 # Numerics are stored by 64 bits as far as those go.
 for my $type ('numeric(18,0)', 'numeric(18,1)', 'numeric(17,6)', 'numeric(18,18)')
