@@ -66,6 +66,7 @@ bf_batch_header(const uint8_t *bytes, size_t n, int64_t position, BfBatchHeader 
 	BF_DATA(err, length >= BF_BATCH_HEADER_BYTES - 12 && length <= INT32_MAX - 12,
 			position + AT_LENGTH, "%d is not the length of a record batch", length);
 	out->total_bytes = length + 12;
+	out->converted = (BfView){NULL, 0};
 	out->base_offset = (int64_t) bf_load64be(bytes + AT_BASE_OFFSET);
 	last_delta = (int32_t) bf_load32be(bytes + AT_LAST_DELTA);
 	BF_DATA(err,
@@ -99,6 +100,9 @@ bf_batch_check_crc(const BfBatchHeader *h, const uint8_t *batch, int64_t positio
 {
 	uint32_t crc;
 
+	/* It would not have been converted with a wrong one. */
+	if (h->converted.ptr != NULL)
+		return BF_OK;
 	BF_ASSERT(h->total_bytes >= BF_BATCH_HEADER_BYTES);
 	crc = bf_crc32c(batch + AT_ATTRIBUTES, (size_t) h->total_bytes - AT_ATTRIBUTES);
 	BF_DATA(err, crc == h->crc, position,
@@ -111,17 +115,18 @@ BfStatus
 bf_records_begin(BfCodecContext *ctx, const BfBatchHeader *h, const uint8_t *batch,
 				 int64_t position, BfBuffer *scratch, BfRecordIter *it, BfError *err)
 {
-	const uint8_t *section = batch + BF_BATCH_HEADER_BYTES;
-	size_t n = (size_t) h->total_bytes - BF_BATCH_HEADER_BYTES;
+	bool old = h->converted.ptr != NULL;
+	const uint8_t *section = old ? h->converted.ptr : batch + BF_BATCH_HEADER_BYTES;
+	size_t n = old ? h->converted.len : (size_t) h->total_bytes - BF_BATCH_HEADER_BYTES;
 
-	BF_ASSERT(h->total_bytes >= BF_BATCH_HEADER_BYTES && h->n_records >= 0);
+	BF_ASSERT((old || h->total_bytes >= BF_BATCH_HEADER_BYTES) && h->n_records >= 0);
 	scratch->len = 0;
 	it->header = *h;
 	it->position = position;
 	it->n_left = h->n_records;
 	it->delta_min = 0;
 	/* Compaction leaves batches of a bare header, codec bits and all: nothing to decompress. */
-	if (h->codec == BF_CODEC_NONE || n == 0)
+	if (old || h->codec == BF_CODEC_NONE || n == 0)
 		it->cursor = bf_cursor(section, n, position + BF_BATCH_HEADER_BYTES);
 	else
 	{

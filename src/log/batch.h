@@ -26,7 +26,7 @@
  * lastOffsetDelta stays. So positions in a log move by batches, never by records seen.
  *
  * The magic byte is at the same place in all versions of the format; 0 and 1 (before Kafka 0.11)
- * are refused by name.
+ * are refused by name here, so that ledgers and offload files have none; see log/legacy.h.
  */
 #ifndef BF_LOG_BATCH_H
 #define BF_LOG_BATCH_H
@@ -56,6 +56,8 @@ typedef struct BfBatchHeader
 	bool log_append_time;
 	bool transactional;
 	bool control;
+	/* Of an old message (log/legacy.h) its records as v2 has them, borrowed; else ptr = NULL. */
+	BfView converted;
 } BfBatchHeader;
 
 typedef struct BfRecord

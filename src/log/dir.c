@@ -7,6 +7,7 @@
 #include "log/internal.h"
 
 #define NAME_DIGITS 20
+#define ID_CHARS 22
 #define FILES_MAX 4000000
 
 /* What a directory's file is, by its suffix. Everything else is ignored. */
@@ -34,6 +35,7 @@ typedef struct FoundFile
 {
 	int64_t offset;
 	FileKind kind;
+	char remote[NAME_DIGITS + 1 + ID_CHARS + 1]; /* the name without suffix; "" = a local file */
 } FoundFile;
 
 bool
@@ -46,19 +48,34 @@ bf_segment_name(const char *name, int64_t *base_offset, const char **suffix)
 	return true;
 }
 
+bool
+bf_segment_remote_name(const char *name, int64_t *base_offset, const char **suffix)
+{
+	size_t digits = bf_ascii_number(name, strlen(name), BF_ENTRY_MAX, base_offset);
+
+	if (digits == 0 || digits > NAME_DIGITS || *base_offset < 0 || name[digits] != '-')
+		return false;
+	*suffix = strchr(name, '.');
+	return *suffix != NULL && (size_t) (*suffix - name) == digits + 1 + ID_CHARS;
+}
+
 static bool
 parse_name(const char *name, FoundFile *out)
 {
 	const char *suffix;
 	int64_t offset;
+	bool remote = bf_segment_remote_name(name, &offset, &suffix);
 
-	if (!bf_segment_name(name, &offset, &suffix))
+	if (!remote && !bf_segment_name(name, &offset, &suffix))
 		return false;
 	for (int k = 0; k < FILE_KINDS; k++)
 		if (strcmp(suffix, suffixes[k]) == 0)
 		{
-			*out = (FoundFile){offset, (FileKind) k};
-			return true;
+			*out = (FoundFile){offset, (FileKind) k, ""};
+			if (remote)
+				memcpy(out->remote, name, (size_t) (suffix - name));
+			/* A remote snapshot is named after its segment's start and tells of its end. */
+			return !remote || k == FILE_LOG || k == FILE_INDEX || k == FILE_TIME_INDEX;
 		}
 	return false;
 }
@@ -81,7 +98,7 @@ compare_files(const void *x, const void *y)
 
 	if (p->offset != q->offset)
 		return p->offset < q->offset ? -1 : 1;
-	return (int) p->kind - (int) q->kind;
+	return strcmp(p->remote, q->remote);
 }
 
 BfStatus
@@ -104,10 +121,11 @@ collect(BfLogDir *d, const FoundFile *files, size_t n, BfError *err)
 	{
 		bool has[FILE_KINDS] = {false};
 		int64_t offset = files[i].offset;
+		const char *remote = files[i].remote;
 		BfSegmentInfo *s;
 
-		BF_ASSERT(i == 0 || files[i - 1].offset < offset);
-		for (; i < n && files[i].offset == offset; i++)
+		BF_ASSERT(i == 0 || files[i - 1].offset <= offset);
+		for (; i < n && files[i].offset == offset && strcmp(files[i].remote, remote) == 0; i++)
 			has[files[i].kind] = true;
 		if (has[FILE_SNAPSHOT])
 			d->snapshots[d->n_snapshots++] = offset;
@@ -119,7 +137,12 @@ collect(BfLogDir *d, const FoundFile *files, size_t n, BfError *err)
 		s->has_index = has[FILE_INDEX];
 		s->has_time_index = has[FILE_TIME_INDEX];
 		s->has_txn_index = has[FILE_TXN_INDEX];
-		BF_TRY(bfi_dir_path(d, d->arena, offset, s->swap ? "log.swap" : "log", &s->path, err));
+		s->remote = remote[0] != '\0';
+		if (s->remote)
+			BF_TRY_PTR(d->arena, s->path, bf_arena_printf(d->arena, "%s/%s.log", d->dir, remote),
+					   err);
+		else
+			BF_TRY(bfi_dir_path(d, d->arena, offset, s->swap ? "log.swap" : "log", &s->path, err));
 	}
 	return BF_OK;
 }
@@ -144,7 +167,16 @@ stat_segments(BfLogDir *d, bool *gone, BfError *err)
 			*gone = true;
 			continue;
 		}
+		/* Of an upload that was tried again the longest counts. */
+		if (kept > 0 && d->segments[kept - 1].base_offset == d->segments[i].base_offset)
+		{
+			BF_ASSERT(d->segments[i].remote);
+			if (!d->segments[kept - 1].remote || d->segments[kept - 1].size >= info.size)
+				continue;
+			kept--;
+		}
 		d->segments[kept] = d->segments[i];
+		d->segments[kept].inode = info.inode;
 		d->segments[kept++].size = info.size;
 	}
 	d->n_segments = kept;

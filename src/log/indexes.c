@@ -102,6 +102,7 @@ get_index(BfiSegment *s, BfIndexKind kind, IndexFile *f, BfIndex **out, BfError 
 {
 	bool there = kind == BF_INDEX_OFFSETS ? s->info->has_index : s->info->has_time_index;
 	const char *suffix = kind == BF_INDEX_OFFSETS ? "index" : "timeindex";
+	int stem = (int) (strlen(s->info->path) - strlen("log"));
 	BfiIndexes *slot;
 	BfIndex *ix;
 	BfError failed;
@@ -114,7 +115,8 @@ get_index(BfiSegment *s, BfIndexKind kind, IndexFile *f, BfIndex **out, BfError 
 		*ix = (BfIndex){.kind = kind};
 	if (!there || s->info->swap || (slot->known[kind] && ix->n == 0))
 		return BF_OK;
-	BF_TRY(bfi_dir_path(s->dir, s->arena, s->info->base_offset, suffix, &f->path, err));
+	BF_TRY_PTR(s->arena, f->path, bf_arena_printf(s->arena, "%.*s%s", stem, s->info->path, suffix),
+			   err);
 	ix->arg = f;
 	if (slot->known[kind])
 		return BF_OK;

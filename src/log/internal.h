@@ -78,6 +78,9 @@ typedef struct BfiSegment
 	int64_t size;		 /* bytes that count; never looked past */
 	int64_t pos;		 /* of the next batch */
 	int64_t last_offset; /* of the batch before pos; -1 = not known */
+	/* Records of the old message at pos, and of one that is looked ahead at; in arena, or NULL. */
+	BfBuffer *converted;
+	BfBuffer *ahead;
 } BfiSegment;
 
 extern BfStatus

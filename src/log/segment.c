@@ -4,6 +4,8 @@
  */
 #include "log/internal.h"
 
+#include "log/legacy.h"
+
 #define ARENA_BYTES_MAX ((size_t) 512 << 20)
 /* offset, length, leader epoch, magic: with fewer bytes one cannot even tell the version. */
 #define PREFIX_BYTES 17
@@ -30,21 +32,43 @@ bfi_segment_close(BfiSegment *s)
 	s->number = -1;
 	s->info = NULL;
 	s->source = NULL;
+	s->converted = s->ahead = NULL;
 }
 
-/* Retention and compaction rename a segment a minute before they delete it. */
+/* A file never gets a name back, so one that has it after the opening had it before. */
+static BfStatus
+open_listed(BfiSegment *s, const char *path, BfError *err)
+{
+	const BfHost *host = bf_arena_host(s->arena);
+	BfPathInfo now;
+
+	BF_ASSERT(s->tolerant);
+	BF_TRY(bf_source_open(s->arena, path, &s->dir->counters->io, &s->source, err));
+	BF_TRY(host->stat(host, path, &now, err));
+	if (now.kind != BF_PATH_MISSING && now.inode == s->info->inode)
+		return BF_OK;
+	bf_source_close(s->source);
+	bf_error(err, BF_ERR_CONFLICT, "the segment was replaced while the directory was being read");
+	return bf_error_object(err, s->info->path);
+}
+
+/* The very file that was listed. Retention and compaction rename a segment a minute before they
+ * delete it, and compaction gives its name to one with other records. */
 static BfStatus
 open_source(BfiSegment *s, BfError *err)
 {
-	BfIoCounters *io = &s->dir->counters->io;
-	BfStatus status = bf_source_open(s->arena, s->info->path, io, &s->source, err);
 	const char *renamed;
 	BfError ignored;
+	BfStatus status;
 
-	if (status != BF_ERR_NOTFOUND || !s->tolerant)
+	if (!s->tolerant)
+		return bf_source_open(s->arena, s->info->path, &s->dir->counters->io, &s->source, err);
+	status = open_listed(s, s->info->path, err);
+	if (status != BF_ERR_NOTFOUND && status != BF_ERR_CONFLICT)
 		return status;
-	BF_TRY_PTR(s->arena, renamed, bf_arena_printf(s->arena, "%s.deleted", s->info->path), err);
-	return bf_source_open(s->arena, renamed, io, &s->source, &ignored) == BF_OK ? BF_OK : status;
+	BF_TRY(bfi_dir_path(s->dir, s->arena, s->info->base_offset,
+						s->info->swap ? "log" : "log.deleted", &renamed, err));
+	return open_listed(s, renamed, &ignored) == BF_OK ? BF_OK : status;
 }
 
 BfStatus
@@ -107,21 +131,77 @@ bytes_at(BfiSegment *s, int64_t position, size_t n, const uint8_t **p, BfError *
 					 : bf_source_window(s->source, position, n, p, err);
 }
 
+/* ---- headers of all formats ---- */
+
+static BfStatus
+convert_at(BfiSegment *s, int64_t position, int64_t n, BfBuffer **records, BfBatchHeader *h,
+		   BfError *err)
+{
+	BfLogDir *d = s->dir;
+	const uint8_t *p;
+	BfStatus status;
+
+	BF_ASSERT(s->tolerant && position < s->size);
+	BF_DATA(err, n <= s->size - position && n <= BF_BATCH_BYTES_MAX, position,
+			"a message of %lld bytes is cut off or too large", (long long) n);
+	BF_TRY(bfi_dir_codec(d, err));
+	if (*records == NULL)
+		BF_TRY(bf_buffer_new(s->arena, BF_BATCH_BYTES_MAX, records, err));
+	BF_TRY(bytes_at(s, position, (size_t) n, &p, err));
+	status = bf_legacy_convert(d->codec, p, (size_t) n, position, d->scratch, *records, h, err);
+	if (status != BF_ERR_CORRUPT)
+		return status;
+	/* One more look, as for a batch (fetch). */
+	BF_TRY(bf_source_refresh_size(s->source, err));
+	BF_TRY(bytes_at(s, position, (size_t) n, &p, err));
+	return bf_legacy_convert(d->codec, p, (size_t) n, position, d->scratch, *records, h, err);
+}
+
+/* Of what begins with these n bytes. Only a broker's directory may have old messages. */
+static BfStatus
+parse_at(BfiSegment *s, int64_t position, const uint8_t *p, size_t n, BfBuffer **records,
+		 BfBatchHeader *h, BfError *err)
+{
+	if (s->tolerant && bf_legacy_begins(p, n))
+		return convert_at(s, position, (int64_t) bf_load32be(p + 8) + 12, records, h, err);
+	return bf_batch_header(p, n, position, h, err);
+}
+
+/* Of a place further on; *ok = false: nothing begins there. */
+static BfStatus
+parse_ahead(BfiSegment *s, int64_t position, BfBatchHeader *h, bool *ok, BfError *err)
+{
+	int64_t left = s->size - position;
+	size_t n = left < BF_BATCH_HEADER_BYTES ? (size_t) left : BF_BATCH_HEADER_BYTES;
+	const uint8_t *p;
+	BfError failed;
+	BfStatus status;
+
+	BF_ASSERT(position > s->pos);
+	*ok = false;
+	if (left < BF_LEGACY_BYTES_MIN)
+		return BF_OK;
+	BF_TRY(bytes_at(s, position, n, &p, err));
+	if (all_zero(p, n))
+		return BF_OK;
+	status = parse_at(s, position, p, n, &s->ahead, h, &failed);
+	*ok = status == BF_OK;
+	if (*ok || status == BF_ERR_CORRUPT || status == BF_ERR_UNSUPPORTED)
+		return BF_OK;
+	*err = failed;
+	return status;
+}
+
 /* ---- what an index says ---- */
 
 /* Is a batch at `position` that could follow one that ends with the offset `last`? */
 static BfStatus
 look_at(BfiSegment *s, int64_t position, int64_t last, BfBatchHeader *h, bool *ok, BfError *err)
 {
-	const uint8_t *p;
 	BfError ignored;
 
-	*ok = false;
-	if (position > s->size - BF_BATCH_HEADER_BYTES)
-		return BF_OK;
-	BF_TRY(bytes_at(s, position, BF_BATCH_HEADER_BYTES, &p, err));
-	*ok = bf_batch_header(p, BF_BATCH_HEADER_BYTES, position, h, &ignored) == BF_OK &&
-		  h->total_bytes <= s->size - position && h->total_bytes <= BF_BATCH_BYTES_MAX &&
+	BF_TRY(parse_ahead(s, position, h, ok, err));
+	*ok = *ok && h->total_bytes <= s->size - position && h->total_bytes <= BF_BATCH_BYTES_MAX &&
 		  h->base_offset > last && check_offsets(s, h, position, &ignored) == BF_OK;
 	return BF_OK;
 }
@@ -141,9 +221,10 @@ verify_entry(BfiSegment *s, int64_t offset, int64_t position, bool *ok, BfError 
 
 	BF_ASSERT(position > s->pos && offset >= s->info->base_offset);
 	BF_TRY(look_at(s, position, s->last_offset, &h, ok, err));
+	/* Brokers of their time named old messages by their first offset. */
 	if (!*ok || h.last_offset > offset)
 	{
-		*ok = false;
+		*ok = *ok && h.converted.ptr != NULL && h.base_offset == offset;
 		return BF_OK;
 	}
 	BF_TRY(bytes_at(s, position, (size_t) h.total_bytes, &p, err));
@@ -238,16 +319,21 @@ check_length(BfiSegment *s, int32_t length, int64_t left, BfError *err)
 	BfError ignored;
 
 	BF_ASSERT(length > left - 12);
-	if (n < BF_BATCH_HEADER_BYTES)
+	if (n < BF_LEGACY_BYTES_MIN)
 		return BF_OK;
 	BF_TRY(bytes_at(s, s->pos, (size_t) n, &p, err));
-	memcpy(changed, p, sizeof changed);
 	for (int bit = 0; bit < 31; bit++)
 	{
 		int32_t other = (int32_t) ((uint32_t) length ^ (uint32_t) 1 << bit);
 
 		if (other > n - 12)
 			continue;
+		BF_DATA(err, !bf_legacy_begins(p, (size_t) n) || !bf_legacy_intact(p, (size_t) other + 12),
+				s->pos + 8, "a message has the length %d, but its checksum is right for %d", length,
+				other);
+		if (n < BF_BATCH_HEADER_BYTES)
+			continue;
+		memcpy(changed, p, sizeof changed);
 		bf_store32be(changed + 8, (uint32_t) other);
 		if (bf_batch_header(changed, sizeof changed, s->pos, &h, &ignored) == BF_OK)
 			BF_DATA(err, bf_batch_check_crc(&h, p, s->pos, &ignored) != BF_OK, s->pos + 8,
@@ -294,6 +380,15 @@ header(BfiSegment *s, BfBatchHeader *h, bool *end, BfError *err)
 
 	BF_ASSERT(s->number >= 0 && left >= 0);
 	*end = left == 0;
+	/* Leaders roll at different offsets, so what they upload may overlap; it is never compacted. */
+	if (s->info->remote && s->number + 1 < s->dir->n_segments)
+	{
+		*end = s->last_offset + 1 == s->info[1].base_offset;
+		if (*end)
+			return BF_OK;
+		BF_DATA(err, left > 0, s->pos, "tiered storage lacks the records before offset %lld",
+				(long long) s->info[1].base_offset);
+	}
 	if (left > 0)
 	{
 		BF_TRY(bytes_at(s, s->pos, n, &p, err));
@@ -302,7 +397,7 @@ header(BfiSegment *s, BfBatchHeader *h, bool *end, BfError *err)
 	}
 	if (*end)
 		return may_end ? check_end(s, err) : BF_OK;
-	BF_TRY(bf_batch_header(p, n, s->pos, h, err));
+	BF_TRY(parse_at(s, s->pos, p, n, &s->converted, h, err));
 	BF_DATA(err, h->total_bytes <= left, s->pos,
 			"a record batch of %d bytes is cut off: %lld are left", h->total_bytes,
 			(long long) left);
@@ -321,15 +416,12 @@ static BfStatus
 check_next(BfiSegment *s, const BfBatchHeader *h, BfError *err)
 {
 	int64_t position = s->pos + h->total_bytes;
-	const uint8_t *p;
 	BfBatchHeader next;
-	BfError ignored;
+	bool ok;
 
 	BF_ASSERT(h->base_offset > s->last_offset);
-	if (h->total_bytes > s->size - s->pos - BF_BATCH_HEADER_BYTES)
-		return BF_OK;
-	BF_TRY(bytes_at(s, position, BF_BATCH_HEADER_BYTES, &p, err));
-	if (bf_batch_header(p, BF_BATCH_HEADER_BYTES, position, &next, &ignored) != BF_OK)
+	BF_TRY(parse_ahead(s, position, &next, &ok, err));
+	if (!ok)
 		return BF_OK;
 	BF_DATA(err, next.base_offset > h->last_offset, position,
 			"a record batch starts with offset %lld, at least %lld is expected",

@@ -7,6 +7,8 @@
  *   <20 digits>.txnindex   aborted transactions whose marker is in this segment; no more than a
  *                          hint, since the markers are in the log, under its checksums
  *   <20 digits>.snapshot   open transactions at this offset; a hint too
+ *   <digits>-<id>.log      a segment in tiered storage, with .index and .timeindex; it counts up to
+ *                          where the next one begins
  *   *.swap                 the result of a compaction, counts only while the plain file is missing
  *   *.deleted *.cleaned    leftovers, ignored; a segment that is renamed to .deleted after the
  *                          listing is still read
@@ -39,6 +41,7 @@ typedef struct BfLogCounters
 	int64_t batches_read;	 /* whole batches fetched */
 	int64_t batches_skipped; /* passed over by their header */
 	int64_t entries_decoded; /* counted by whoever decodes */
+	int64_t bad_records;	 /* whose values could not be decoded */
 } BfLogCounters;
 
 typedef struct BfSegmentInfo
@@ -46,6 +49,8 @@ typedef struct BfSegmentInfo
 	const char *path; /* of the .log */
 	int64_t base_offset;
 	int64_t size;
+	uint64_t inode;
+	bool remote; /* of tiered storage */
 	bool swap;
 	bool has_index;
 	bool has_time_index;
@@ -57,6 +62,9 @@ typedef struct BfLogDir BfLogDir;
 /* Is it the name of one of a segment's files, 20 digits and a suffix? The digits are its first
  * offset. */
 extern bool bf_segment_name(const char *name, int64_t *base_offset, const char **suffix);
+
+/* The same in tiered storage: digits, a dash, an id of 22 characters and a suffix. */
+extern bool bf_segment_remote_name(const char *name, int64_t *base_offset, const char **suffix);
 
 /* `counters` may be NULL; it is added to. */
 extern BfStatus bf_log_dir_open(BfArena *a, const char *dir, BfLogCounters *counters,

@@ -494,14 +494,15 @@ CREATE FOREIGN TABLE c.k (partition int, "offset" bigint, "timestamp" timestampt
 	OPTIONS (format 'kafka_log', location {literal(path)}, isolation '{level}');
 SELECT count(*), min("offset"), max("offset"), sum("offset"), count(*) - count(value),
 	(extract(epoch FROM min("timestamp")) * 1000)::bigint,
-	(extract(epoch FROM max("timestamp")) * 1000)::bigint FROM c.k;
+	(extract(epoch FROM max("timestamp")) * 1000)::bigint,
+	min(coalesce(extract(epoch FROM "timestamp") * 1000, 0))::bigint,
+	max(coalesce(extract(epoch FROM "timestamp") * 1000, 0))::bigint FROM c.k;
 COPY (SELECT encode(convert_to("offset"::text || '|', 'UTF8') || coalesce(key, '\\x00') || '|'::bytea
 	|| coalesce(value, '\\x00') || '\\x0a'::bytea, 'hex') FROM c.k ORDER BY "offset") TO STDOUT;
 """
         rows, errors, err = psql(script)
         if errors:
-            old = version == "kafka-2.8" and "0A000" in errors[0]
-            report(old, what, errors[:1])
+            report(False, what, errors[:1])
             continue
         lines = "\x1e".join("\x1f".join(r) for r in rows).replace("\x1e", "\n").split("\n")
         got = lines[0].split("\x1f")
@@ -512,6 +513,10 @@ COPY (SELECT encode(convert_to("offset"::text || '|', 'UTF8') || coalesce(key, '
         if want["records"] == 0:
             theirs[1:4] = [None, None, None]
             theirs[5:7] = [None, None]
+        # Where a message has no time (v0) the consumer said 0.
+        if 0 in want.get("timestamp_types", []):
+            got[5:7] = got[7:9]
+        del got[7:]
         if "first" not in want:
             theirs[1:3] = got[1:3]
         theirs = [none if v is None else str(v) for v in theirs]

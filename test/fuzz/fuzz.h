@@ -41,6 +41,7 @@
 	X(iceberg_manifest_list) \
 	X(iceberg_metadata)      \
 	X(index)                 \
+	X(legacy)                \
 	X(logical)               \
 	X(offload)               \
 	X(parquet)               \
@@ -76,6 +77,7 @@ FUZZ_TARGETS(FUZZ_DECLARE)
 	X(iceberg_manifest, 3000)       \
 	X(iceberg_manifest_list, 15000) \
 	X(iceberg_metadata, 10000)      \
+	X(legacy, 2000)                 \
 	X(offload, 40000)               \
 	X(parquet, 1000)                \
 	X(parquet_prune, 400)           \

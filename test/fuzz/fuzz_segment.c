@@ -78,6 +78,7 @@ typedef struct Batch
 	int64_t base;
 	int64_t last;
 	int64_t position;
+	int64_t converted_bytes;
 } Batch;
 
 #define BATCHES_MAX 5000
@@ -114,7 +115,7 @@ walk(int64_t first, int64_t last, bool strict, Batch *out)
 		FUZZ_CHECK(h.base_offset <= last && h.last_offset >= first);
 		FUZZ_CHECK(bf_batch_check_crc(&h, batch, position, &err) == BF_OK);
 		FUZZ_CHECK(n == 0 || h.base_offset > out[n - 1].last);
-		out[n++] = (Batch){h.base_offset, h.last_offset, position};
+		out[n++] = (Batch){h.base_offset, h.last_offset, position, h.converted.len};
 	}
 	bf_arena_free(a);
 	return n;
@@ -207,8 +208,11 @@ bf_fuzz_segment(const uint8_t *data, size_t size)
 	if (n > 0 && n < BATCHES_MAX)
 	{
 		int k = (int) (pick % (uint64_t) n);
+		bool strict = true;
 
-		FUZZ_CHECK(walk(all[k].last, all[k].last, true, one) == 1);
+		for (int i = 0; i <= k; i++)
+			strict &= all[i].converted_bytes == 0;
+		FUZZ_CHECK(walk(all[k].last, all[k].last, strict, one) == 1);
 		FUZZ_CHECK(one[0].position == all[k].position);
 	}
 	put_file("index", NULL, 0);

@@ -27,7 +27,7 @@ my %library = (
 	(map { $_ => qr/^kernels$/ } qw(immintrin.h arm_neon.h arm_acle.h sys/auxv.h)),
 	'jansson.h' => qr/^(avro|iceberg)$/,
 	'stdatomic.h' => qr/^(base|scan)$/,
-	'xxhash.h' => qr/^(base|exec|parquet)$/,
+	'xxhash.h' => qr/^(base|exec|log|parquet)$/,
 	(map { $_ => qr/^codec$/ } qw(zlib.h zstd.h zstd_errors.h lz4.h lz4frame.h snappy-c.h brotli/decode.h)));
 
 my %other_file = ('src/pg/exports.map' => 1);

@@ -18,7 +18,8 @@ static const char *const partitions[] = {
 
 #define PARTITIONS (sizeof partitions / sizeof *partitions)
 
-static const BfKafkaRange everything = {0, INT64_MAX, INT64_MIN, INT64_MAX, NULL, false, false};
+static const BfKafkaRange everything = {0,	   INT64_MAX, INT64_MIN, INT64_MAX, NULL,
+										false, false,	  false,	 0};
 static const BfKafkaColumn all_columns[] = {BF_KAFKA_VALUE, BF_KAFKA_OFFSET,  BF_KAFKA_PARTITION,
 											BF_KAFKA_KEY,	BF_KAFKA_HEADERS, BF_KAFKA_TIMESTAMP};
 
@@ -452,24 +453,6 @@ TEST(kafka_headers_are_json)
 	EXPECT_EQ(rows, 6000);
 	EXPECT(pairs > rows);
 	EXPECT(nulls > 0 && empty > 0);
-}
-
-TEST(kafka_old_formats_are_refused_by_name)
-{
-	Summary s;
-
-	if (test_corpus() == NULL)
-	{
-		test_skip("no corpus");
-		return;
-	}
-	for (int i = 0; i < 2; i++)
-		EXPECT_FAIL(summarise(bf_arena_printf(test_arena(), "%s/logs/kafka-2.8/stopped/%s",
-											  test_corpus(), i == 0 ? "v1-none-0" : "mixed-0"),
-							  i == 0, &everything, NULL, &s),
-					BF_ERR_UNSUPPORTED, 0);
-	EXPECT(strstr(test_err.object, "mixed-0/00000000000000000000.log") != NULL);
-	EXPECT(strstr(test_err.text, "v0") != NULL);
 }
 
 TEST(kafka_directory_names)

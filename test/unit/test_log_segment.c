@@ -330,7 +330,7 @@ TEST(segment_transactions_of_a_broker)
 	}
 }
 
-TEST(segment_old_formats_are_refused_by_name)
+TEST(segment_old_formats_are_no_ledgers)
 {
 	static const char *const names[] = {"mixed-0",		"v0-gzip-0", "v0-none-0", "v0-snappy-0",
 										"v1-compact-0", "v1-gzip-0", "v1-lz4-0",  "v1-none-0"};
@@ -355,7 +355,7 @@ TEST(segment_old_formats_are_refused_by_name)
 			bf_arena_printf(a, "%s/logs/kafka-2.8/stopped/%s", test_corpus(), names[i]);
 
 		REQUIRE_OK(bf_log_dir_open(a, dir, NULL, &d, &test_err));
-		REQUIRE_OK(bf_log_walk_new(a, d, &set, false, &w, &test_err));
+		REQUIRE_OK(bf_log_walk_new(a, d, &set, true, &w, &test_err));
 		EXPECT_FAIL(bf_log_walk_next(w, &h, &batch, &position, &path, &test_err),
 					BF_ERR_UNSUPPORTED, 0);
 		EXPECT(strstr(test_err.text, names[i][0] == 'm' || names[i][1] == '0' ? "v0" : "v1") !=

@@ -10,6 +10,7 @@ static BfField fields[BF_KAFKA_COLUMNS] = {
 	[BF_KAFKA_KEY] = {.name = "key", .type = {.kind = BF_KIND_BINARY}},
 	[BF_KAFKA_VALUE] = {.name = "value", .type = {.kind = BF_KIND_BINARY}},
 	[BF_KAFKA_HEADERS] = {.name = "headers", .type = {.kind = BF_KIND_JSON}},
+	[BF_KAFKA_LEADER_EPOCH] = {.name = "leader_epoch", .type = {.kind = BF_KIND_INT32}},
 };
 
 const BfSchema bf_kafka_schema = {.n_fields = BF_KAFKA_COLUMNS, .fields = fields};

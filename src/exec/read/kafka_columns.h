@@ -11,12 +11,13 @@
 
 typedef enum BfKafkaColumn
 {
-	BF_KAFKA_PARTITION, /* of the topic */
-	BF_KAFKA_OFFSET,	/* in the partition */
-	BF_KAFKA_TIMESTAMP, /* the producer's or the broker's; NULL when the record has none */
-	BF_KAFKA_KEY,		/* NULL when the record has none */
-	BF_KAFKA_VALUE,		/* likewise */
-	BF_KAFKA_HEADERS,	/* [{"key": ..., "value": base64 or null}], see kafka_reader.h */
+	BF_KAFKA_PARTITION,	   /* of the topic */
+	BF_KAFKA_OFFSET,	   /* in the partition */
+	BF_KAFKA_TIMESTAMP,	   /* the producer's or the broker's; NULL when the record has none */
+	BF_KAFKA_KEY,		   /* NULL when the record has none */
+	BF_KAFKA_VALUE,		   /* likewise */
+	BF_KAFKA_HEADERS,	   /* [{"key": ..., "value": base64 or null}], see kafka_reader.h */
+	BF_KAFKA_LEADER_EPOCH, /* under which it was appended; NULL in formats v0 and v1 */
 	BF_KAFKA_COLUMNS
 } BfKafkaColumn;
 

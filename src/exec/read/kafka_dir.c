@@ -5,15 +5,14 @@
 
 #include "base/ascii.h"
 
-bool
-bf_kafka_dir_name(const char *dir, const char **topic_end, int32_t *partition)
+#define ID_CHARS 22
+
+static bool
+split(const char *dir, size_t len, const char **topic_end, int32_t *partition)
 {
-	size_t len = strlen(dir);
 	size_t start, dash;
 	int64_t number;
 
-	while (len > 0 && dir[len - 1] == '/')
-		len--;
 	for (start = len; start > 0 && dir[start - 1] != '/';)
 		start--;
 	for (dash = len; dash > start && dir[dash - 1] != '-';)
@@ -26,4 +25,23 @@ bf_kafka_dir_name(const char *dir, const char **topic_end, int32_t *partition)
 	*topic_end = dir + dash - 1;
 	*partition = (int32_t) number;
 	return true;
+}
+
+bool
+bf_kafka_dir_name(const char *dir, const char **topic_end, int32_t *partition)
+{
+	size_t len = strlen(dir);
+	const char *id;
+
+	while (len > 0 && dir[len - 1] == '/')
+		len--;
+	if (split(dir, len, topic_end, partition))
+		return true;
+	if (len <= ID_CHARS)
+		return false;
+	/* 16 bytes in base64 end with one of four letters. */
+	id = dir + len - ID_CHARS;
+	return id[-1] == '-' && strcspn(id, "./") == ID_CHARS &&
+		   strchr("AQgw", id[ID_CHARS - 1]) != NULL &&
+		   split(dir, len - ID_CHARS - 1, topic_end, partition);
 }

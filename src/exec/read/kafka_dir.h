@@ -8,7 +8,8 @@
 #include <stdint.h>
 
 /* Splits `<topic>-<partition>`, the last part of a path, at the last '-' (*topic_end points to it);
- * false when the name is none or has a -delete, -future or -stray suffix. */
+ * false when the name is none or has a -delete, -future or -stray suffix. In tiered storage
+ * `-<id of the topic>` follows. */
 extern bool bf_kafka_dir_name(const char *dir, const char **topic_end, int32_t *partition);
 
 #endif

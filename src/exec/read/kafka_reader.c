@@ -32,6 +32,7 @@ typedef struct Scope
 	BfOutcomes *outcomes; /* NULL = uncommitted rows too */
 	bool at_open;		  /* an open transaction ends what is committed */
 	int64_t next_offset;  /* records before it were seen */
+	int64_t reached;	  /* one past the last batch that came up */
 } Scope;
 
 /* The log batch at hand. */
@@ -51,6 +52,7 @@ typedef struct Fill
 	int64_t *offsets;
 	int64_t *timestamps_ms;
 	int64_t *timestamps_us;
+	int32_t *epochs;
 	BfView *keys;
 	BfView *values;
 	BfView *headers; /* lengths at first, since `json` moves while it grows */
@@ -67,6 +69,8 @@ typedef struct KafkaReader
 	const char *dir;
 	BfLogCounters *counters;
 	BfLogCounters own_counters;
+	BfLogDir *listing;
+	BfiKafkaEpochs epochs;
 	BfLogWalk *walk;
 	BfCodecContext *codec;
 	BfBuffer *scratch; /* the decompressed batch */
@@ -97,6 +101,42 @@ passed_over(KafkaReader *r, const BfBatchHeader *h, bool *pass, BfError *err)
 	return BF_OK;
 }
 
+static BfStatus
+overtaken(const KafkaReader *r, const char *what, int64_t offset, BfError *err)
+{
+	BF_ASSERT(r->scope.range.pinned);
+	bf_error(err, BF_ERR_CONFLICT, "the log was %s offset %lld while it was being read", what,
+			 (long long) offset);
+	return bf_error_object(err, r->dir);
+}
+
+static BfStatus
+check_start(const KafkaReader *r, BfError *err)
+{
+	BfRange gone = {r->scope.range.pinned_start, 0};
+	const BfRangeSet set = {1, &gone};
+
+	if (!r->scope.range.pinned || bf_log_dir_n_segments(r->listing) == 0)
+		return BF_OK;
+	gone.last = bf_log_dir_segment(r->listing, 0)->base_offset - 1;
+	if (gone.first <= gone.last && bf_rangeset_overlaps(&r->scope.wanted, &set))
+		return overtaken(r, "deleted up to", gone.last + 1, err);
+	return BF_OK;
+}
+
+/* A walk that ends early has met a gap, or a log that a new leader has cut. */
+static BfStatus
+check_end(const KafkaReader *r, BfError *err)
+{
+	const Scope *s = &r->scope;
+	int64_t start, end;
+
+	if (!s->range.pinned || s->wanted.n == 0 || s->reached > s->wanted.ranges[s->wanted.n - 1].last)
+		return BF_OK;
+	BF_TRY(bf_log_dir_bounds(r->listing, &start, &end, err));
+	return end < s->range.offset_end ? overtaken(r, "truncated at", end, err) : BF_OK;
+}
+
 /* Brings up the next batch that may have rows; none = the end. */
 static BfStatus
 next_log_batch(KafkaReader *r, BfError *err)
@@ -111,7 +151,8 @@ next_log_batch(KafkaReader *r, BfError *err)
 
 		BF_TRY(bf_log_walk_next(r->walk, &h, &bytes, &position, &r->log_batch.path, err));
 		if (bytes == NULL)
-			return BF_OK;
+			return check_end(r, err);
+		r->scope.reached = h.last_offset + 1;
 		BF_TRY(passed_over(r, &h, &pass, err));
 		/* An end is believed once the next batch confirms the offsets of the one that made it. */
 		if (r->scope.at_open)
@@ -268,13 +309,35 @@ fill_some(KafkaReader *r, BfError *err)
 	return BF_OK;
 }
 
+static BfStatus
+fill_epochs(KafkaReader *r, int32_t first, BfError *err)
+{
+	const BfBatchHeader *h = &r->log_batch.records.header;
+
+	BF_ASSERT(first <= r->fill.batch.n_rows);
+	BF_DATA(err, bfi_kafka_epochs_allow(&r->epochs, h->base_offset, h->leader_epoch),
+			r->log_batch.records.position,
+			"leader epoch %d at offset %lld contradicts leader-epoch-checkpoint", h->leader_epoch,
+			(long long) h->base_offset);
+	for (int32_t i = first; i < r->fill.batch.n_rows; i++)
+	{
+		r->fill.epochs[i] = h->leader_epoch;
+		if (h->leader_epoch == -1)
+			set_null(r, BF_KAFKA_LEADER_EPOCH, i);
+	}
+	return BF_OK;
+}
+
 /* Rows of the batch at hand, until it or the column batch is at its end. */
 static BfStatus
 fill(KafkaReader *r, BfError *err)
 {
 	int32_t left = r->log_batch.records.n_left;
+	int32_t first = r->fill.batch.n_rows;
 
 	BF_TRY(takes_all(r) ? fill_all(r, err) : fill_some(r, err));
+	if (r->fill.asked_for[BF_KAFKA_LEADER_EPOCH])
+		BF_TRY(fill_epochs(r, first, err));
 	BF_ASSERT(r->log_batch.records.n_left <= left);
 	r->counters->entries_decoded += left - r->log_batch.records.n_left;
 	if (r->log_batch.records.n_left == 0 && bf_cursor_left(&r->log_batch.records.cursor) == 0)
@@ -314,11 +377,10 @@ convert_timestamps(KafkaReader *r, BfError *err)
 static BfStatus
 finish_batch(KafkaReader *r, BfError *err)
 {
-	void *const data[BF_KAFKA_COLUMNS] = {[BF_KAFKA_OFFSET] = r->fill.offsets,
-										  [BF_KAFKA_TIMESTAMP] = r->fill.timestamps_us,
-										  [BF_KAFKA_KEY] = r->fill.keys,
-										  [BF_KAFKA_VALUE] = r->fill.values,
-										  [BF_KAFKA_HEADERS] = r->fill.headers};
+	void *const data[BF_KAFKA_COLUMNS] = {
+		[BF_KAFKA_OFFSET] = r->fill.offsets,  [BF_KAFKA_TIMESTAMP] = r->fill.timestamps_us,
+		[BF_KAFKA_KEY] = r->fill.keys,		  [BF_KAFKA_VALUE] = r->fill.values,
+		[BF_KAFKA_HEADERS] = r->fill.headers, [BF_KAFKA_LEADER_EPOCH] = r->fill.epochs};
 	const uint8_t *text = r->fill.json->data;
 
 	if (r->fill.asked_for[BF_KAFKA_TIMESTAMP])
@@ -409,6 +471,7 @@ make_columns(BfArena *a, KafkaReader *r, int32_t partition, const BfKafkaColumn 
 	BF_NEW_RAW(a, r->fill.offsets, BF_BATCH_ROWS, err);
 	BF_NEW_RAW(a, r->fill.timestamps_ms, BF_BATCH_ROWS, err);
 	BF_NEW_RAW(a, r->fill.timestamps_us, BF_BATCH_ROWS, err);
+	BF_NEW_RAW(a, r->fill.epochs, BF_BATCH_ROWS, err);
 	BF_NEW_RAW(a, r->fill.keys, BF_BATCH_ROWS, err);
 	BF_NEW_RAW(a, r->fill.values, BF_BATCH_ROWS, err);
 	BF_NEW(a, r->fill.headers, BF_BATCH_ROWS, err);
@@ -523,6 +586,7 @@ plan_walk(BfArena *a, KafkaReader *r, BfLogDir *d, bool read_committed, BfError 
 	BF_TRY(keep_between(a, &r->scope.wanted, offset, r->scope.range.offset_end - 1, err));
 	if (r->scope.range.time_first_ms > r->scope.range.time_last_ms)
 		r->scope.wanted.n = 0;
+	BF_TRY(check_start(r, err));
 	if (r->scope.range.time_first_ms != INT64_MIN && search && r->scope.wanted.n > 0)
 	{
 		BF_TRY(bf_log_dir_offset_for_time(d, r->scope.range.time_first_ms, &offset, err));
@@ -553,7 +617,6 @@ bf_exec_kafka_reader(BfArena *a, const char *dir, int32_t partition, bool read_c
 					 BfLogCounters *counters, BfReader **out, BfError *err)
 {
 	KafkaReader *r;
-	BfLogDir *d;
 
 	BF_NEW(a, r, 1, err);
 	r->reader.next = kafka_next;
@@ -575,8 +638,10 @@ bf_exec_kafka_reader(BfArena *a, const char *dir, int32_t partition, bool read_c
 		return bf_arena_fail(a, 0, err);
 	}
 	BF_TRY(make_columns(a, r, partition, columns, n_columns, err));
-	BF_TRY(bf_log_dir_open(a, dir, r->counters, &d, err));
-	BF_TRY(plan_walk(a, r, d, read_committed, err));
+	BF_TRY(bf_log_dir_open(a, dir, r->counters, &r->listing, err));
+	if (r->fill.asked_for[BF_KAFKA_LEADER_EPOCH])
+		BF_TRY(bfi_kafka_epochs_read(a, dir, &r->epochs, err));
+	BF_TRY(plan_walk(a, r, r->listing, read_committed, err));
 	*out = &r->reader;
 	return BF_OK;
 }

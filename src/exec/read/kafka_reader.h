@@ -39,6 +39,10 @@ typedef struct BfKafkaRange
 	const BfRangeSet *offsets; /* NULL = all of them; copied */
 	bool none_open;			   /* no transaction that began before offset_end is open */
 	bool time_or_null; /* times that 64 bits of microseconds don't hold are NULL, not an error */
+	/* The log was seen to reach from pinned_start to offset_end: BF_ERR_CONFLICT when retention or
+	 * truncation has taken wanted records since. */
+	bool pinned;
+	int64_t pinned_start;
 } BfKafkaRange;
 
 /* `counters` may be NULL; it is added to. The column list is copied. */

@@ -4,6 +4,7 @@
 #include "exec/read/kafka_start.h"
 
 #include "base/ascii.h"
+#include "base/sort.h"
 #include "exec/read/kafka_dir.h"
 #include "io/source.h"
 
@@ -87,4 +88,51 @@ bfi_kafka_start_offset(BfArena *a, const char *dir, int64_t *start, BfError *err
 	status =
 		bfi_kafka_start_parse(text, topic, (size_t) (topic_end - topic), partition, start, err);
 	return status == BF_OK ? BF_OK : bf_error_object(err, path);
+}
+
+static BfStatus
+parse_epochs(BfArena *a, BfView text, BfiKafkaEpochs *e, BfError *err)
+{
+	BfCursor c = bf_cursor(text.ptr, text.len, 0);
+	int64_t version;
+
+	BF_ASSERT(text.len > 0);
+	BF_TRY(take_number(&c, '\n', &version, err));
+	BF_TRY(take_number(&c, '\n', &e->n, err));
+	BF_DATA(err, version == 0 && e->n <= text.len / 4, 0, "it is no checkpoint of leader epochs");
+	BF_NEW(a, e->epochs, e->n, err);
+	BF_NEW(a, e->starts, e->n, err);
+	for (int64_t i = 0; i < e->n; i++)
+	{
+		BF_TRY(take_number(&c, ' ', &e->epochs[i], err));
+		BF_TRY(take_number(&c, '\n', &e->starts[i], err));
+	}
+	BF_DATA(err, c.pos == c.end, bf_cursor_offset(&c), "there is text after the last entry");
+	return BF_OK;
+}
+
+BfStatus
+bfi_kafka_epochs_read(BfArena *a, const char *dir, BfiKafkaEpochs *out, BfError *err)
+{
+	const char *path;
+	BfView text;
+	BfStatus status;
+
+	out->n = 0;
+	BF_TRY_PTR(a, path, bf_arena_printf(a, "%s/leader-epoch-checkpoint", dir), err);
+	status = bf_source_read_all(a, path, CHECKPOINT_BYTES_MAX, NULL, &text, err);
+	if (status == BF_OK && text.len > 0)
+		status = parse_epochs(a, text, out, err);
+	return status == BF_OK || status == BF_ERR_NOTFOUND ? BF_OK : bf_error_object(err, path);
+}
+
+bool
+bfi_kafka_epochs_allow(const BfiKafkaEpochs *e, int64_t offset, int32_t epoch)
+{
+	int64_t at;
+
+	BF_ASSERT(offset >= 0 && e->n >= 0);
+	BF_SEARCH(int64_t, at, e->n, i, e->starts[i] <= offset);
+	return epoch == -1 || at == 0 || epoch == e->epochs[at - 1] ||
+		   (at == e->n && epoch > e->epochs[at - 1]);
 }

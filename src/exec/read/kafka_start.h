@@ -24,4 +24,18 @@ extern BfStatus
 bfi_kafka_start_parse(BfView text, const char *topic, size_t topic_len, int32_t partition,
 					  int64_t *start, BfError *err) BF_MUST_CHECK;
 
+/* A partition's leader-epoch-checkpoint is written alike, with lines of `<epoch> <first offset>`.
+ */
+typedef struct BfiKafkaEpochs
+{
+	int64_t n; /* 0 without the file */
+	int64_t *epochs;
+	int64_t *starts;
+} BfiKafkaEpochs;
+
+extern BfStatus
+bfi_kafka_epochs_read(BfArena *a, const char *dir, BfiKafkaEpochs *out, BfError *err) BF_MUST_CHECK;
+/* May the record have that epoch? No checksum covers it. The file may lack the newest ones. */
+extern bool bfi_kafka_epochs_allow(const BfiKafkaEpochs *e, int64_t offset, int32_t epoch);
+
 #endif

@@ -18,6 +18,7 @@ typedef struct BifangFormat
 	bool log;			  /* records of a log: partitions of topics, transactions */
 	bool parquet;		  /* rows may be in Parquet files */
 	bool needs_location;  /* without one there is no table */
+	bool values;		  /* values of records can be decoded into columns */
 } BifangFormat;
 
 /* The array ends with NULL, and is kept. */

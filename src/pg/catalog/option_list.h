@@ -18,6 +18,7 @@
 
 #include "postgres.h"
 
+#include "exec/value/format.h"
 #include "pg/catalog/formats.h"
 #include "pg/convert/policy.h"
 #include "scan/facts.h"
@@ -67,6 +68,9 @@ typedef enum BifangLogStorage
 #define BIFANG_TYPE_TEXT_POLICY BifangTextPolicy
 #define BIFANG_TYPE_RANGE_POLICY BifangRangePolicy
 #define BIFANG_TYPE_META BfFact
+#define BIFANG_TYPE_VALUE_FORMAT BfValueFormat
+#define BIFANG_TYPE_FRAMING BfValueFraming
+#define BIFANG_TYPE_BAD_RECORDS BfBadRecords
 
 /* clang-format off */
 
@@ -104,6 +108,22 @@ typedef enum BifangLogStorage
 	  NO_DEFAULT, ANYONE, LAKES, \
 	  "how a lake table made by CREATE FOREIGN TABLE is partitioned: 'day(ts), bucket(16, " \
 	  "user_id)'; used at creation only")
+
+/* What the values of records are. */
+#define BIFANG_RECORD_OPTIONS(X) \
+	X(value, "value", VALUE_FORMAT, ON_TABLE, \
+	  VALUE("bytes"), ANYONE, RECORDS, \
+	  "what the values of records are; members of JSON and fields of Avro can be columns") \
+	X(value_framing, "value_framing", FRAMING, ON_TABLE, \
+	  VALUE("none"), ANYONE, RECORDS, \
+	  "whether a zero byte and the id of a schema stand before each value") \
+	X(value_schema, "value_schema", TEXT, ON_TABLE, \
+	  NO_DEFAULT, ANYONE, RECORDS, \
+	  "the Avro schema that values were written with, or a JSON object of schemas by their ids") \
+	X(bad_records, "bad_records", BAD_RECORDS, ON_TABLE, \
+	  VALUE("error"), ANYONE, RECORDS, \
+	  "a value that cannot be decoded: an error, NULLs with the reason in column value_error, " \
+	  "or no row")
 
 /* What background workers do for a lake table. */
 #define BIFANG_WORKER_OPTIONS(X) \
@@ -242,6 +262,9 @@ typedef enum BifangLogStorage
 	X(occurrence, "occurrence", INT, ON_COLUMN, \
 	  VALUE("1"), ANYONE, FILES, \
 	  "which one it is of several columns of that name in a file, counted from 1") \
+	X(member, "member", TEXT, ON_COLUMN, \
+	  TOLD("the column's name"), ANYONE, RECORDS, \
+	  "which part of the value the column is, as a JSON pointer: '/customer/phones/0'") \
 	X(meta, "meta", META, ON_COLUMN, \
 	  NO_DEFAULT, ANYONE, ALL, \
 	  "the column is no column of the table but tells where a row came from")
@@ -251,6 +274,7 @@ typedef enum BifangLogStorage
 	PART(BIFANG_PLACE_OPTIONS) \
 	PART(BIFANG_LOG_OPTIONS) \
 	PART(BIFANG_WRITE_OPTIONS) \
+	PART(BIFANG_RECORD_OPTIONS) \
 	PART(BIFANG_WORKER_OPTIONS) \
 	PART(BIFANG_LAG_OPTIONS) \
 	PART(BIFANG_HISTORY_OPTIONS) \

@@ -265,6 +265,10 @@ OPTION_WORDS(RANGE_POLICY, {"error", BIFANG_RANGE_ERROR}, {"null", BIFANG_RANGE_
 OPTION_WORDS(LAG_ACTION, {"warn", BIFANG_LAG_WARN}, {"wait", BIFANG_LAG_WAIT},
 			 {"error", BIFANG_LAG_ERROR});
 OPTION_WORDS(LOG_STORAGE, {"wal", BIFANG_LOG_WAL}, {"files", BIFANG_LOG_FILES});
+OPTION_WORDS(VALUE_FORMAT, {"bytes", BF_VALUES_BYTES}, {"text", BF_VALUES_TEXT},
+			 {"json", BF_VALUES_JSON}, {"avro", BF_VALUES_AVRO});
+OPTION_WORDS(FRAMING, {"none", BF_FRAMING_NONE}, {"confluent", BF_FRAMING_CONFLUENT});
+OPTION_WORDS(BAD_RECORDS, {"error", BF_BAD_ERROR}, {"null", BF_BAD_NULL}, {"skip", BF_BAD_SKIP});
 OPTION_WORDS(META, {"ledger", BF_FACT_LEDGER}, {"entry", BF_FACT_ENTRY},
 			 {"timestamp", BF_FACT_TIMESTAMP}, {"tier", BF_FACT_TIER}, {"file", BF_FACT_FILE},
 			 {"pos", BF_FACT_POS}, {"row_id", BF_FACT_ROW_ID},
@@ -298,6 +302,12 @@ of_files(const BifangFormat *f)
 	return f->parquet && !f->lake;
 }
 
+static bool
+of_records(const BifangFormat *f)
+{
+	return f->values;
+}
+
 /* What the columns of option_list.h mean here. */
 #define ON_SERVER BIFANG_ON_SERVER
 #define ON_TABLE BIFANG_ON_TABLE
@@ -315,6 +325,7 @@ of_files(const BifangFormat *f)
 #define LOGS of_logs
 #define PARQUET of_parquet
 #define FILES of_files
+#define RECORDS of_records
 
 #define ROW(target, m, n, t, p, standard, r, k, text) \
 	{.name = n,                                       \
@@ -550,6 +561,20 @@ given_format(List *options)
 	return NULL;
 }
 
+/* What users of other systems will try, and is no slip of the pen. */
+static void
+refuse_unsupported(DefElem *def)
+{
+	if (strcmp(def->defname, "schema_registry") == 0)
+		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
+						errmsg("schema registries are not supported"),
+						errhint("Give the schemas by their ids in option \"value_schema\".")));
+	if (strcmp(def->defname, "value") == 0 && strcmp(defGetString(def), "protobuf") == 0)
+		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
+						errmsg("values in protobuf are not supported"),
+						errhint("They can be read as \"bytes\".")));
+}
+
 void
 bifang_option_check(List *options, int place)
 {
@@ -565,6 +590,7 @@ bifang_option_check(List *options, int place)
 		DefElem *def = lfirst(lc);
 		const OptionDef *d = find_option(def->defname, place);
 
+		refuse_unsupported(def);
 		if (d == NULL)
 			ereport(ERROR, (errcode(ERRCODE_FDW_INVALID_OPTION_NAME),
 							errmsg("invalid option \"%s\"", def->defname),

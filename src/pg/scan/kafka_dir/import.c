@@ -10,8 +10,11 @@
 static void
 import_topic(BifangImport *im, const char *topic)
 {
+	/* Few care for epochs. */
+	const BfSchema usual = {.n_fields = BF_KAFKA_LEADER_EPOCH, .fields = bf_kafka_schema.fields};
+
 	im->valid_json = true;
-	if (!bifang_import_begin(im, bifang_import_name(topic), &bf_kafka_schema) ||
+	if (!bifang_import_begin(im, bifang_import_name(topic), &usual) ||
 		!bifang_import_location(im, im->options.location))
 		return;
 	bifang_import_option(im, "topic", topic);

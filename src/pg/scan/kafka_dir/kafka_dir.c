@@ -40,7 +40,8 @@ add_segment(void *arg, const char *name, BfPathKind kind, BfError *err)
 	char path[MAXPGPATH * 2];
 
 	(void) err;
-	if (kind != BF_PATH_FILE || !bf_segment_name(name, &base, &suffix) ||
+	if (kind != BF_PATH_FILE ||
+		!(bf_segment_name(name, &base, &suffix) || bf_segment_remote_name(name, &base, &suffix)) ||
 		(strcmp(suffix, ".log") != 0 && strcmp(suffix, ".log.swap") != 0))
 		return BF_OK;
 	snprintf(path, sizeof path, "%s/%s", s->dir, name);

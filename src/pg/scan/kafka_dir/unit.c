@@ -19,6 +19,8 @@ kafka_range(const BifangScan *s, const BfScanUnit *u)
 					  .time_first_ms = PG_INT64_MIN,
 					  .time_last_ms = PG_INT64_MAX,
 					  .offsets = &u->ranges,
+					  .pinned = u->source->offset_start >= 0,
+					  .pinned_start = u->source->offset_start,
 					  .none_open = s->options.isolation == BIFANG_READ_COMMITTED,
 					  .time_or_null = s->options.out_of_range == BIFANG_RANGE_NULL};
 	int64 low;
