@@ -55,6 +55,7 @@
 	X(scan)                  \
 	X(segment)               \
 	X(source)                \
+	X(values)                \
 	X(vec_key)
 
 /* Weak, so that a program can be linked with some of them only (`make fuzz-replay TARGET=<name>`).
@@ -85,7 +86,8 @@ FUZZ_TARGETS(FUZZ_DECLARE)
 	X(position_deletes, 4000)       \
 	X(pred, 10000)                  \
 	X(segment, 1000)                \
-	X(source, 2000)
+	X(source, 2000)                 \
+	X(values, 1000)
 
 #define FUZZ_SECONDS_MAX 10
 #define FUZZ_INPUT_MAX ((size_t) 256 * 1024)

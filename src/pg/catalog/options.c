@@ -68,6 +68,14 @@ check_together(const BifangOptions *o)
 					"of the catalog",
 					get_rel_name(o->relid)),
 			 errhint("Drop either \"location\" or \"namespace\" and \"table\".")));
+	if ((o->value == BF_VALUES_AVRO) != (o->value_schema != NULL))
+		ereport(ERROR, (errcode(ERRCODE_FDW_OPTION_NAME_NOT_FOUND),
+						errmsg("values in Avro, and no others, need option \"value_schema\"")));
+	if (o->value == BF_VALUES_BYTES &&
+		(o->value_framing != BF_FRAMING_NONE || o->bad_records != BF_BAD_ERROR))
+		ereport(ERROR,
+				(errcode(ERRCODE_FDW_OPTION_NAME_NOT_FOUND),
+				 errmsg("options \"value_framing\" and \"bad_records\" need option \"value\"")));
 	if (o->format->needs_location && o->location == NULL)
 		ereport(ERROR, (errcode(ERRCODE_FDW_OPTION_NAME_NOT_FOUND),
 						errmsg("foreign table \"%s\" of format \"%s\" needs option \"location\"",

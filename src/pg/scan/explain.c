@@ -151,6 +151,7 @@ explain_read(const BifangScan *s, ExplainState *es)
 		{"batches", n->log.batches_read},
 		{"batches skipped", n->log.batches_skipped},
 		{"entries decoded", n->log.entries_decoded},
+		{"bad records", n->log.bad_records},
 		{"index probes", n->log.index.probes},
 		{"index pages", n->log.index.pages},
 		{"warm", n->log.index.warm_hits},

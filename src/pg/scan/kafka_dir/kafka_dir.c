@@ -12,6 +12,7 @@
 #include "pg/scan/kafka_dir/internal.h"
 #include "pg/scan/location.h"
 #include "pg/scan/unit.h"
+#include "pg/scan/values.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/pins.h"
@@ -71,6 +72,20 @@ bifang_kafka_dir_partition(const char *path, char **topic, int32 *partition)
 }
 
 static void
+describe(BifangWorklist *w, const BifangOptions *o)
+{
+	BfValueSpec *spec = bifang_values_spec(o, &bf_kafka_schema, BF_KAFKA_VALUE);
+	BifangKafkaDir *own = palloc(sizeof *own);
+	Size bytes = (Size) spec->schema.n_fields * sizeof(BfField);
+
+	*own = (BifangKafkaDir){spec, spec->schema};
+	own->time_as_number.fields = memcpy(palloc(bytes), spec->schema.fields, bytes);
+	own->time_as_number.fields[BF_KAFKA_TIMESTAMP].type = BF_TYPE(INT64);
+	w->own = own;
+	w->schema = &spec->schema;
+}
+
+static void
 open_kafka_dir(BifangWorklist *w, const BifangOptions *o)
 {
 	List *paths = bifang_pinned_location(o->location, NULL, o->format->name, w->snap);
@@ -78,6 +93,7 @@ open_kafka_dir(BifangWorklist *w, const BifangOptions *o)
 	const char *topic = o->topic;
 	ListCell *lc;
 
+	describe(w, o);
 	pins->sources =
 		palloc_extended((Size) list_length(paths) * sizeof *pins->sources, MCXT_ALLOC_HUGE);
 	foreach (lc, paths)
@@ -208,9 +224,11 @@ plan_partitions(BifangWorklist *w, uint32 prune)
 static int32
 column(const BifangWorklist *w, const char *relname, int32 field_id, const char *name)
 {
+	int32 member = bifang_values_column(((const BifangKafkaDir *) w->own)->values, name);
+
 	(void) relname;
 	(void) field_id;
-	return bifang_scan_fixed_column(w->schema, "a Kafka log", name);
+	return member >= 0 ? member : bifang_scan_fixed_column(w->schema, "a Kafka log", name);
 }
 
 static bool
@@ -226,10 +244,11 @@ const BifangKind bifang_kind_kafka_dir = {
 			   .is = "partition directories of a Kafka broker",
 			   .location = "partition directory or glob",
 			   .log = true,
+			   .values = true,
 			   .needs_location = true},
 	.tiers = bf_scan_kafka_tiers,
-	.schema = &bf_kafka_schema,
 	.open = open_kafka_dir,
+	.join = describe,
 	.fix = fix_ends,
 	.plan = plan_partitions,
 	.field_stats = bf_scan_partition_stats,

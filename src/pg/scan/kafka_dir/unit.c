@@ -7,6 +7,7 @@
 #include "utils/lsyscache.h"
 
 #include "exec/read/kafka_reader.h"
+#include "exec/value/decode.h"
 #include "pg/scan/unit.h"
 #include "pg/server/error.h"
 
@@ -50,18 +51,11 @@ keep(BifangScan *s, const BfScanUnit *u, const BfKafkaRange *r)
 static const BfSchema *
 seen_as(const BifangScan *s)
 {
-	static BfField fields[BF_KAFKA_COLUMNS];
-	static const BfSchema numbers = {.n_fields = BF_KAFKA_COLUMNS, .fields = fields};
-
 	for (int32 i = 0; i < s->cols.n; i++)
 		if (s->cols.list[i].kind == BIFANG_FROM_FIELD &&
 			s->cols.list[i].number == BF_KAFKA_TIMESTAMP &&
 			getBaseType(s->cols.list[i].typid) == INT8OID)
-		{
-			memcpy(fields, bf_kafka_schema.fields, sizeof fields);
-			fields[BF_KAFKA_TIMESTAMP].type = BF_TYPE(INT64);
-			return &numbers;
-		}
+			return &((const BifangKafkaDir *) s->work->own)->time_as_number;
 	return s->work->schema;
 }
 
@@ -69,10 +63,12 @@ void
 bifang_kafka_dir_open_unit(BifangScan *s, BfArena *a, BfScanUnit *u)
 {
 	BfProjection wanted = {
-		.schema = &bf_kafka_schema, .fields = s->cols.numbers, .n_fields = s->cols.n_vectors};
+		.schema = s->work->schema, .fields = s->cols.numbers, .n_fields = s->cols.n_vectors};
 	BfScanPins *pins = s->work->pins;
+	const BifangKafkaDir *own = s->work->own;
 	BfFilter *f;
-	const BfProjection *p;
+	BfProjection below;
+	BfValueDecoder *values;
 	BfKafkaColumn *columns;
 	BfKafkaRange range;
 	BfReader *log;
@@ -84,22 +80,24 @@ bifang_kafka_dir_open_unit(BifangScan *s, BfArena *a, BfScanUnit *u)
 								 &s->count.log.io);
 	Assert(u->source->offset_end >= 0);
 	range = kafka_range(s, u);
-	f = bifang_scan_filter(s, a, &wanted, BF_KAFKA_COLUMNS, NULL);
+	f = bifang_scan_filter(s, a, &wanted, wanted.schema->n_fields, NULL);
 	keep(s, u, &range);
 	if (bifang_scan_read_again(s, a, f))
 	{
 		s->open.schema = seen_as(s);
 		return;
 	}
-	p = bf_filter_projection(f);
-	columns = palloc0((Size) (p->n_fields + 1) * sizeof *columns);
-	for (int32 i = 0; i < p->n_fields; i++)
-		columns[i] = (BfKafkaColumn) p->fields[i];
 	bf_error_clear(&err);
+	BIFANG_CHECK(bf_value_decoder_new(a, own->values, bf_filter_projection(f),
+									  &s->open.count->log.bad_records, &below, &values, &err),
+				 &err);
+	columns = palloc0((Size) (below.n_fields + 1) * sizeof *columns);
+	for (int32 i = 0; i < below.n_fields; i++)
+		columns[i] = (BfKafkaColumn) below.fields[i];
 	BIFANG_CHECK(bf_exec_kafka_reader(a, u->path, u->source->partition,
 									  s->options.isolation == BIFANG_READ_COMMITTED, &range,
-									  columns, p->n_fields, &s->open.count->log, &log, &err),
+									  columns, below.n_fields, &s->open.count->log, &log, &err),
 				 &err);
-	bifang_scan_read_through(s, a, f, log);
+	bifang_scan_read_through(s, a, f, bf_value_decoder_over(values, log));
 	s->open.schema = seen_as(s);
 }
