@@ -172,6 +172,23 @@ SELECT left(failure(command), 5), command FROM unnest(ARRAY['ALTER TABLE moved A
 	$$SELECT bifang.set_property('moved', 'history.expire.min-snapshots-to-keep', '0')$$]) command;
 SELECT FROM bifang.drop_table('evolve', current_schema, 'moved', true) \gset
 
+-- A domain has to hold what the rows have: the NULLs of a new column, the values of one that gets wider.
+CREATE DOMAIN given AS text NOT NULL;
+CREATE DOMAIN checked AS text CHECK (VALUE IS NOT NULL);
+CREATE DOMAIN above_zero AS bigint CHECK (VALUE > 0);
+CREATE DOMAIN measured AS double precision NOT NULL;
+CREATE FOREIGN TABLE ruled (i int, f real, l int[]) SERVER evolve;
+INSERT INTO ruled VALUES (-1, NULL, '{-1}'), (1, 1, '{1}');
+SELECT left(failure('ALTER TABLE ruled ' || command), 8), command FROM unnest(ARRAY['ADD a given', 'ADD b checked', 'ADD c above_zero',
+	'ALTER i TYPE above_zero', 'ALTER f TYPE measured', 'ALTER l TYPE above_zero[]']) command;
+DELETE FROM ruled WHERE i < 0;
+ALTER TABLE ruled ALTER i TYPE above_zero, ALTER f TYPE measured, ALTER l TYPE above_zero[];
+TABLE ruled;
+DELETE FROM ruled;
+ALTER TABLE ruled ADD d given;
+TABLE ruled;
+SELECT FROM bifang.drop_table('evolve', current_schema, 'ruled', true) \gset
+
 -- For its owner alone.
 CREATE ROLE evolve_other;
 GRANT USAGE ON SCHEMA evolve TO evolve_other;

@@ -19,6 +19,7 @@
 #include "catalog/namespace.h"
 #include "catalog/pg_class.h"
 #include "catalog/pg_inherits.h"
+#include "catalog/pg_type.h"
 #include "commands/event_trigger.h"
 #include "commands/tablecmds.h"
 #include "datatype/timestamp.h"
@@ -473,30 +474,40 @@ has_row(const char *query)
 	return found;
 }
 
+static bool
+is_domain(Oid typid)
+{
+	return get_typtype(typid) == TYPTYPE_DOMAIN;
+}
+
 /* Older rows have the default, or NULL. */
 static void
 check_added(const Alteration *a, BfArena *arena, int i, const char *table, const char *column)
 {
+	const Column *now = &a->now->all[i];
 	BfField *field = &a->adds[i]->field;
 	const char *why =
 		bifang_default_of_column(arena, (const AlterTableStmt *) a->command, a->now->relid,
 								 (AttrNumber) (i + 1), a->t.ice->metadata, field);
 
 	field->required = field->required && (field->has_default || is_in_all_files(a, 0));
-	if (field->has_default || (why == NULL && !a->now->all[i].not_null) ||
+	if (field->has_default || (why == NULL && !now->not_null && !is_domain(now->typid)) ||
 		!has_row(psprintf("SELECT FROM ONLY %s", table)))
 		return;
-	if (why == NULL)
+	if (why != NULL)
+		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
+						errmsg("rows of lake table %s.%s cannot get the default of column \"%s\"",
+							   a->t.row.ns, a->t.row.name, column),
+						errdetail("%s", why),
+						errhint("Add the column without a default and SET DEFAULT afterwards: "
+								"older rows have NULL then.")));
+	if (now->not_null)
 		refuse_nulls(a, column);
-	ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
-					errmsg("rows of lake table %s.%s cannot get the default of column \"%s\"",
-						   a->t.row.ns, a->t.row.name, column),
-					errdetail("%s", why),
-					errhint("Add the column without a default and SET DEFAULT afterwards: older "
-							"rows have NULL then.")));
+	domain_check((Datum) 0, true, now->typid, NULL, NULL);
 }
 
-/* Has it another type in SQL alone, which may not hold what the rows have? */
+/* Has it another type, which may not hold what the rows have? A wider one of the lake does, unless
+ * a domain has its say. */
 static bool
 is_redeclared(const Alteration *a, int i)
 {
@@ -506,7 +517,7 @@ is_redeclared(const Alteration *a, int i)
 
 	for (int k = 0; field != NULL && k < a->n; k++)
 		if (a->changes[k].kind == BF_ICE_COLUMN_PROMOTE && a->changes[k].id == field->id)
-			return false;
+			return is_domain(now->typid) || is_domain(get_element_type(now->typid));
 	return field != NULL && (before->typid != now->typid || before->typmod != now->typmod);
 }
 
