@@ -39,6 +39,25 @@ ALTER FOREIGN TABLE again OPTIONS (SET "table" 'events');
 SET client_min_messages = warning;
 ALTER FOREIGN TABLE events OPTIONS (SET partition_by 'id');
 
+-- Owning a foreign table is no key to the others of its server. Nor when its name means another one by the end of the command.
+BEGIN;
+CREATE ROLE bind_keeper;
+GRANT USAGE ON SCHEMA bind TO bind_keeper;
+ALTER FOREIGN TABLE evnts OWNER TO bind_keeper;
+SET ROLE bind_keeper;
+CREATE DOMAIN pg_temp.astray AS int CHECK (set_config('search_path', 'public', true) <> '');
+SET bifang.create_on_ddl = off;
+SELECT failure('ALTER TABLE evnts ' || command), command FROM unnest(ARRAY[$$OPTIONS (SET "table" 'events')$$, $$OPTIONS (SET namespace 'other')$$,
+	$$OPTIONS (DROP "table", ADD "table" 'events')$$, $$OPTIONS (ADD commit_age '5')$$,
+	$$OPTIONS (SET "table" 'events'), ADD x pg_temp.astray[] DEFAULT '{1}'$$]) AS command;
+SELECT count(*) FROM bind.evnts;
+RESET ROLE;
+GRANT USAGE ON FOREIGN SERVER bind TO bind_keeper;
+SET ROLE bind_keeper;
+ALTER TABLE bind.evnts OPTIONS (SET "table" 'events');
+SELECT count(id) FROM bind.evnts;
+ROLLBACK;
+
 -- A second row for one table, as another engine may make it, is not written through.
 BEGIN;
 INSERT INTO bifang.iceberg_tables (catalog_name, table_namespace, table_name, metadata_location)

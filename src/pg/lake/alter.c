@@ -86,15 +86,17 @@ check_commands(const AlterTableStmt *stmt, const BifangFormat *format)
 	}
 }
 
-static bool
-binds_anew(const AlterTableStmt *stmt)
+bool
+bifang_binds_anew(const Node *command)
 {
 	List *names =
 		list_make3(makeString("namespace"), makeString("table"), makeString("partition_by"));
 	ListCell *lc;
 	ListCell *option;
 
-	foreach (lc, stmt->cmds)
+	if (IsBinaryUpgrade || !IsA(command, AlterTableStmt))
+		return false;
+	foreach (lc, ((const AlterTableStmt *) command)->cmds)
 	{
 		const AlterTableCmd *cmd = lfirst(lc);
 
@@ -109,7 +111,7 @@ binds_anew(const AlterTableStmt *stmt)
 	return false;
 }
 
-Oid
+void
 bifang_check_altered_table(const Node *command)
 {
 	const AlterTableStmt *stmt;
@@ -118,15 +120,14 @@ bifang_check_altered_table(const Node *command)
 	Oid relid;
 
 	if (IsBinaryUpgrade || !IsA(command, AlterTableStmt))
-		return InvalidOid;
+		return;
 	stmt = (const AlterTableStmt *) command;
 	relid = RangeVarGetRelid(stmt->relation, NoLock, true);
 	if (!OidIsValid(relid) || get_rel_relkind(relid) != RELKIND_FOREIGN_TABLE)
-		return InvalidOid;
+		return;
 	server = GetForeignServer(GetForeignTable(relid)->serverid);
 	if (server->fdwid != get_foreign_data_wrapper_oid("bifang_fdw", true))
-		return InvalidOid;
+		return;
 	bifang_server_options_get(server->serverid, &o);
 	check_commands(stmt, check_table(relid, &o));
-	return binds_anew(stmt) ? relid : InvalidOid;
 }

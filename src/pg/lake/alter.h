@@ -13,7 +13,9 @@
 extern void bifang_check_event(FunctionCallInfo fcinfo, const char *function);
 /* Raises when a foreign table of the server has options that mean nothing for what it is. */
 extern void bifang_check_tables_of_server(Oid serverid);
-/* The same for the table of an ALTER. Returns it if it may be another lake table now. */
-extern Oid bifang_check_altered_table(const Node *command);
+/* The same for the table of an ALTER. */
+extern void bifang_check_altered_table(const Node *command);
+/* Is it an ALTER after which its table may be another lake table? */
+extern bool bifang_binds_anew(const Node *command);
 
 #endif

@@ -46,6 +46,7 @@
 #include "pg/lake/alter.h"
 #include "pg/lake/bind.h"
 #include "pg/lake/create.h"
+#include "pg/lake/servers.h"
 #include "pg/lake/table_options.h"
 #include "pg/server/encoding.h"
 #include "pg/server/settings.h"
@@ -184,12 +185,14 @@ tell_bound(const BifangOptions *o, const BifangLakeTable *row)
 							get_rel_name(o->relid), row->ns, row->name, row->catalog)));
 }
 
+/* The server asks for USAGE when a foreign table is made, not when it is turned to another. */
 static void
 check_binding(Oid relid)
 {
 	BifangOptions o;
 	BifangLakeTable row;
 
+	bifang_check_server_usage(GetForeignServerIdByRelId(relid));
 	bifang_options_get(relid, &o);
 	if (!bifang_options_own(&o) || o.ns == NULL || o.table == NULL || !bifang_create_on_ddl)
 		return;
@@ -277,7 +280,7 @@ bind_table(Oid relid)
 /* The query has no operator: one of a schema that the caller's search_path puts in front would run
  * with the rights of the caller. */
 List *
-bifang_new_tables(void)
+bifang_tables_of_event(CommandTag tag)
 {
 	MemoryContext caller = CurrentMemoryContext;
 	Oid wrapper = get_foreign_data_wrapper_oid("bifang_fdw", true);
@@ -294,10 +297,10 @@ bifang_new_tables(void)
 		HeapTuple tuple = SPI_tuptable->vals[i];
 		bool is_null;
 		Oid relid = DatumGetObjectId(SPI_getbinval(tuple, SPI_tuptable->tupdesc, 1, &is_null));
-		const char *tag = SPI_getvalue(tuple, SPI_tuptable->tupdesc, 2);
+		const char *name = SPI_getvalue(tuple, SPI_tuptable->tupdesc, 2);
 		MemoryContext old;
 
-		if (tag == NULL || strcmp(tag, "CREATE FOREIGN TABLE") != 0)
+		if (name == NULL || GetCommandTagEnum(name) != tag)
 			continue;
 		if (GetForeignServer(GetForeignServerIdByRelId(relid))->fdwid != wrapper)
 			continue;
@@ -321,7 +324,7 @@ bifang_on_create_foreign_table(PG_FUNCTION_ARGS)
 				 errmsg("bifang.on_create_foreign_table() must be called as event trigger")));
 	if (!IsBinaryUpgrade)
 	{
-		tables = bifang_new_tables();
+		tables = bifang_tables_of_event(CMDTAG_CREATE_FOREIGN_TABLE);
 		foreach (lc, tables)
 			bind_table(lfirst_oid(lc));
 	}
@@ -331,11 +334,15 @@ bifang_on_create_foreign_table(PG_FUNCTION_ARGS)
 Datum
 bifang_on_alter_foreign_table(PG_FUNCTION_ARGS)
 {
-	Oid relid;
+	const EventTriggerData *trigger = (const EventTriggerData *) fcinfo->context;
+	List *tables;
+	ListCell *lc;
 
 	bifang_check_event(fcinfo, "bifang.on_alter_foreign_table()");
-	relid = bifang_check_altered_table(((EventTriggerData *) fcinfo->context)->parsetree);
-	if (OidIsValid(relid))
-		check_binding(relid);
+	bifang_check_altered_table(trigger->parsetree);
+	/* Not by the command's name for it, which may lead elsewhere by now. */
+	tables = bifang_binds_anew(trigger->parsetree) ? bifang_tables_of_event(trigger->tag) : NIL;
+	foreach (lc, tables)
+		check_binding(lfirst_oid(lc));
 	PG_RETURN_NULL();
 }

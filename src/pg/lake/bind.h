@@ -1,5 +1,5 @@
 /*
- * pg/lake/bind.h: new foreign tables, for event triggers.
+ * pg/lake/bind.h: new and altered foreign tables, for event triggers.
  */
 #ifndef BIFANG_PG_LAKE_BIND_H
 #define BIFANG_PG_LAKE_BIND_H
@@ -7,8 +7,10 @@
 #include "postgres.h"
 
 #include "nodes/pg_list.h"
+#include "tcop/cmdtag.h"
 
-/* Oids of the foreign tables of our wrapper that the current command made. */
-extern List *bifang_new_tables(void);
+/* Oids of the foreign tables of our wrapper that the current event's commands with that tag have
+ * made or altered. */
+extern List *bifang_tables_of_event(CommandTag tag);
 
 #endif

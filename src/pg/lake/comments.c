@@ -111,7 +111,7 @@ bifang_on_import_foreign_schema(PG_FUNCTION_ARGS)
 	bifang_check_event(fcinfo, "bifang.on_import_foreign_schema()");
 	if (IsBinaryUpgrade)
 		PG_RETURN_NULL();
-	tables = bifang_new_tables();
+	tables = bifang_tables_of_event(CMDTAG_CREATE_FOREIGN_TABLE);
 	foreach (lc, tables)
 	{
 		CHECK_FOR_INTERRUPTS();

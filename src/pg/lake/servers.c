@@ -40,15 +40,22 @@ PG_FUNCTION_INFO_V1(bifang_on_alter_server);
 PG_FUNCTION_INFO_V1(bifang_on_drop_server);
 
 void
+bifang_check_server_usage(Oid serverid)
+{
+	if (!DatumGetBool(DirectFunctionCall2(has_server_privilege_id, ObjectIdGetDatum(serverid),
+										  CStringGetTextDatum("USAGE"))))
+		aclcheck_error(ACLCHECK_NO_PRIV, OBJECT_FOREIGN_SERVER,
+					   GetForeignServer(serverid)->servername);
+}
+
+void
 bifang_server_argument(const char *function, const char *server, BifangOptions *o)
 {
 	ForeignServer *s;
 
 	PreventCommandIfReadOnly(function);
 	s = GetForeignServerByName(server, false);
-	if (!DatumGetBool(DirectFunctionCall2(has_server_privilege_id, ObjectIdGetDatum(s->serverid),
-										  CStringGetTextDatum("USAGE"))))
-		aclcheck_error(ACLCHECK_NO_PRIV, OBJECT_FOREIGN_SERVER, s->servername);
+	bifang_check_server_usage(s->serverid);
 	if (s->fdwid != get_foreign_data_wrapper_oid("bifang_fdw", false))
 		ereport(ERROR, (errcode(ERRCODE_WRONG_OBJECT_TYPE),
 						errmsg("server \"%s\" is not one of bifang_fdw", s->servername)));

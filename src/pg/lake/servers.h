@@ -8,6 +8,8 @@
 
 #include "pg/catalog/options.h"
 
+/* Raises 42501 unless the current user has USAGE on it. */
+extern void bifang_check_server_usage(Oid serverid);
 /* The options of a server of ours with a catalog here, on which the caller has USAGE; that the
  * transaction may write. `function` is for messages. */
 extern void bifang_server_argument(const char *function, const char *server, BifangOptions *o);
