@@ -486,7 +486,8 @@ bfi_entries_known_plain(BfiEntries *r, const BfIceManifest *m)
 
 /* *out = NULL when the cache has no room for the list. */
 static BfStatus
-load_list(BfiEntries *r, const char *path, const BfIceManifest **out, int32_t *n, BfError *err)
+load_list(BfiEntries *r, const BfIceSnapshot *s, const char *path, const BfIceManifest **out,
+		  int32_t *n, BfError *err)
 {
 	BfiCacheItem *item;
 	BfIceManifest *manifests;
@@ -496,7 +497,7 @@ load_list(BfiEntries *r, const char *path, const BfIceManifest **out, int32_t *n
 	BF_TRY(bfi_cache_begin(r->cache, path, &item, err));
 	if (item == NULL)
 		return BF_OK;
-	status = bf_ice_read_manifest_list(bfi_cache_arena(item), path, r->io, &manifests, n, err);
+	status = bf_ice_read_list_of(bfi_cache_arena(item), s, path, r->io, &manifests, n, err);
 	if (status != BF_OK)
 	{
 		bfi_cache_drop(item);
@@ -520,7 +521,7 @@ bfi_entries_manifests(BfiEntries *r, BfArena *a, const BfIceSnapshot *s, const B
 		BF_TRY(bf_location_resolve(a, &r->table->location, s->manifest_list, &path, err));
 		if (bfi_cache_find_list(r->cache, path, out, n))
 			return BF_OK;
-		BF_TRY(load_list(r, path, out, n, err));
+		BF_TRY(load_list(r, s, path, out, n, err));
 		if (*out != NULL)
 			return BF_OK;
 	}

@@ -473,6 +473,20 @@ choose_spec(ManifestRead *r, BfArena *own, const BfAvroReader *reader, BfError *
 	return BF_OK;
 }
 
+/* Cut between two blocks it is a well-formed file with fewer entries. There are writers whose lists
+ * have wrong lengths, and others with wrong counts: both must say that something is missing. */
+static BfStatus
+check_whole(const BfIceManifest *m, int64_t entries, int64_t bytes, BfError *err)
+{
+	bool counted = m->added_files >= 0 && m->existing_files >= 0 && m->deleted_files >= 0;
+	int64_t least = counted ? (int64_t) m->added_files + m->existing_files + m->deleted_files : 1;
+
+	BF_DATA(err, bytes >= m->length || entries >= least, bytes,
+			"the manifest is cut short after %lld entries: its list says %lld bytes",
+			(long long) entries, (long long) m->length);
+	return BF_OK;
+}
+
 static BfStatus
 read_entries(ManifestRead *r, BfArena *own, BfArena *row, BfSource *source, BfError *err)
 {
@@ -497,7 +511,7 @@ read_entries(ManifestRead *r, BfArena *own, BfArena *row, BfSource *source, BfEr
 		BF_TRY(bf_check_cancel(host, err));
 		BF_TRY(bf_avro_next(reader, row, &entry, err));
 		if (entry == NULL)
-			return BF_OK;
+			return check_whole(r->manifest, n - 1, bf_source_size(source), err);
 		BF_NEW(r->keep, file, 1, err);
 		if (read_entry(r, entry, file, err) != BF_OK)
 			return bfi_record_name(n, err);

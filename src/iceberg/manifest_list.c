@@ -174,6 +174,21 @@ bf_ice_read_manifest_list(BfArena *a, const char *path, BfIoCounters *io, BfIceM
 	return status;
 }
 
+/* Cut behind its header it is a well-formed list of nothing. Totals of a summary are inherited from
+ * whoever wrote before, and prove nothing; what the snapshot itself has added does. */
+BfStatus
+bf_ice_read_list_of(BfArena *a, const BfIceSnapshot *s, const char *path, BfIoCounters *io,
+					BfIceManifest **out, int32_t *n, BfError *err)
+{
+	const char *added = bf_ice_summary(s, "added-data-files");
+
+	BF_TRY(bf_ice_read_manifest_list(a, path, io, out, n, err));
+	if (*n > 0 || added == NULL || added[0] < '1' || added[0] > '9')
+		return BF_OK;
+	bf_error(err, BF_ERR_CORRUPT, "the manifest list is empty, but its snapshot has added files");
+	return bf_error_object(err, path);
+}
+
 BfStatus
 bfi_snapshot_manifests(BfArena *a, const BfIceTable *t, const BfIceSnapshot *s, BfIoCounters *io,
 					   BfIceManifest **out, int32_t *n, BfError *err)
@@ -185,7 +200,7 @@ bfi_snapshot_manifests(BfArena *a, const BfIceTable *t, const BfIceSnapshot *s, 
 	if (s->manifest_list != NULL)
 	{
 		BF_TRY(bf_location_resolve(a, &t->location, s->manifest_list, &path, err));
-		return bf_ice_read_manifest_list(a, path, io, out, n, err);
+		return bf_ice_read_list_of(a, s, path, io, out, n, err);
 	}
 	BF_NEW(a, *out, s->n_manifests, err);
 	for (int32_t i = 0; i < s->n_manifests; i++)

@@ -176,5 +176,23 @@ for my $n (undef, -1)
 	is($pruned, defined $n ? 'no' : 'some', "bounds leave $pruned file out");
 }
 
+# A manifest or a list that is cut where a block begins is a well-formed file. Its rows are not just missing, nor are their files left-overs.
+$node->safe_psql('postgres', q{INSERT INTO t SELECT 1, generate_series(1, 10); SELECT bifang.commit('t'), bifang.optimize('t'), bifang.expire('t', '0')});
+my ($manifest) = $node->safe_psql('postgres', q{SELECT * FROM bifang.manifests('t')}) =~ m{(/[^|]+\.avro)} or die;
+$node->safe_psql('postgres', 'SET bifang.garbage_grace = 0; SELECT bifang.remove_garbage()') for 1 .. 2;
+my @lists = glob($manifest =~ s{[^/]*$}{snap-*}r);
+for ([ 'manifest is cut short after 0 entries', $manifest ], [ 'manifest list is empty', @lists ])
+{
+	my ($error, @files) = @$_;
+	my %whole = map { $_ => slurp_file($_) } @files;
+
+	truncate $_, index($whole{$_}, substr $whole{$_}, -16) + 16 or die $! for @files;
+	like((outcome($node, 'SELECT count(*) FROM t'))[2], qr/\.avro": the $error/, "the $error");
+	$node->safe_psql('postgres', 'SET bifang.garbage_grace = 0; SELECT bifang.remove_garbage(); SELECT bifang.remove_garbage()');
+	unlink @files;
+	append_to_file($_, $whole{$_}) for @files;
+	is($node->safe_psql('postgres', 'SELECT sum(i) FROM t'), '55', 'and restored');
+}
+
 $node->stop;
 done_testing();
