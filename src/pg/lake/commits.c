@@ -233,7 +233,7 @@ name_by_list(HTAB *candidates, const BfIceTable *t, const BfIceSnapshot *s)
 	{
 		status = bf_location_resolve(a, &t->location, s->manifest_list, &path, &err);
 		if (status == BF_OK)
-			status = bf_ice_read_manifest_list(a, path, NULL, &list, &n, &err);
+			status = bf_ice_read_list_of(a, s, path, NULL, &list, &n, &err);
 	}
 	if (status == BF_ERR_CANCEL || status == BF_ERR_NOMEM)
 		bifang_report(&err);
@@ -311,6 +311,7 @@ bifang_files_of_failed_commits(const BifangLakeTable *row, const BfIceTable *t)
 	ListCell *lc;
 
 	if (!bifang_table_may_remove(t, row->metadata_location) ||
+		!bifang_is_reached_directly(bifang_parent_of(dir), dir) ||
 		kind_of(base_name(row->metadata_location)) != METADATA)
 		return NIL;
 	candidates =

@@ -359,8 +359,12 @@ bifang_orphan_offloads(const BifangLakeTable *row, const BfIceTable *t, BifangOr
 
 	if (bifang_table_is_own(t) && bifang_table_may_remove(t, row->metadata_location))
 	{
-		search(&s, bifang_table_offload_dir(t));
-		search(&s, psprintf("%s/" BIFANG_OLD_OFFLOAD_DIR, t->location.found));
+		const char *dirs[] = {bifang_table_offload_dir(t),
+							  psprintf("%s/" BIFANG_OLD_OFFLOAD_DIR, t->location.found)};
+
+		for (int i = 0; i < (int) lengthof(dirs); i++)
+			if (bifang_is_reached_directly(t->location.found, dirs[i]))
+				search(&s, dirs[i]);
 	}
 }
 

@@ -3,6 +3,8 @@
  */
 #include "pg/lake/places.h"
 
+#include <sys/stat.h>
+
 #include "access/genam.h"
 #include "access/table.h"
 #include "catalog/pg_foreign_server.h"
@@ -25,6 +27,17 @@ bifang_parent_of(const char *path)
 
 	Assert(path[0] == '/');
 	return slash == path ? pstrdup("/") : pnstrdup(path, (Size) (slash - path));
+}
+
+bool
+bifang_is_reached_directly(const char *root, const char *path)
+{
+	struct stat st;
+
+	for (; strlen(path) > strlen(root); path = bifang_parent_of(path))
+		if (lstat(path, &st) != 0 || S_ISLNK(st.st_mode))
+			return false;
+	return true;
 }
 
 bool

@@ -29,6 +29,9 @@ extern List *bifang_names_if_readable(const char *dir);
 /* "12", "12-1" with the given end, perhaps not finished: 12; anything else: -1. */
 extern int64 bifang_ledger_of_name(const char *name, const char *suffix);
 extern char *bifang_parent_of(const char *path);
+/* Is the way from a table's directory down to `path` without a symbolic link? What lies behind one
+ * may be another table's: nobody looks for left-overs there. */
+extern bool bifang_is_reached_directly(const char *root, const char *path);
 /* Is it the name of a part of a lake table's directory? */
 extern bool bifang_is_table_part(const char *name);
 /* For a file of ours in the directory data of a table. Raises nothing. */

@@ -13,8 +13,6 @@
  */
 #include "pg/lake/unnamed.h"
 
-#include <sys/stat.h>
-
 #include "miscadmin.h"
 #include "nodes/value.h"
 #include "utils/hsearch.h"
@@ -153,7 +151,7 @@ read_manifests(Search *s, BfArena *a, const BfIceSnapshot *snapshot, BfError *er
 	if (snapshot->manifest_list == NULL)
 		BF_FAIL(err, BF_ERR_UNSUPPORTED, "a snapshot has no manifest list");
 	BF_TRY(bf_location_resolve(a, &s->t->location, snapshot->manifest_list, &path, err));
-	BF_TRY(bf_ice_read_manifest_list(a, path, NULL, &list, &n, err));
+	BF_TRY(bf_ice_read_list_of(a, snapshot, path, NULL, &list, &n, err));
 	for (int32_t i = 0; i < n && hash_get_num_entries(s->left) > 0; i++)
 	{
 		bool known = false;
@@ -190,18 +188,6 @@ leave_what_is_named(Search *s)
 	return status == BF_OK;
 }
 
-/* Is the way from the table's directory to it without a symbolic link? */
-static bool
-is_reached_directly(const BfIceTable *t, const char *path)
-{
-	struct stat st;
-
-	for (; strlen(path) > strlen(t->location.found); path = bifang_parent_of(path))
-		if (lstat(path, &st) != 0 || S_ISLNK(st.st_mode))
-			return false;
-	return true;
-}
-
 static List *
 data_files(const BfIceTable *t, const List *of_commits)
 {
@@ -232,7 +218,7 @@ data_files(const BfIceTable *t, const List *of_commits)
 	hash_seq_init(&seq, s.left);
 	while ((c = hash_seq_search(&seq)) != NULL)
 		foreach (lc, c->paths)
-			if (is_reached_directly(t, strVal(lfirst(lc))))
+			if (bifang_is_reached_directly(t->location.found, strVal(lfirst(lc))))
 				result = lappend(result, strVal(lfirst(lc)));
 	return result;
 }
@@ -241,7 +227,9 @@ static List *
 offload_files(const BfIceTable *t, const char *dir)
 {
 	int64 released = bf_ice_released(t->metadata);
-	List *names = released > 0 && is_reached_directly(t, dir) ? bifang_names_if_readable(dir) : NIL;
+	List *names = released > 0 && bifang_is_reached_directly(t->location.found, dir)
+					  ? bifang_names_if_readable(dir)
+					  : NIL;
 	List *result = NIL;
 	ListCell *lc;
 

@@ -324,7 +324,9 @@ bifang_remove(const char *path, BifangRemoveKind kind, BifangIsNamed named, void
 	if (!AcquireExternalFD())
 		return bf_error(err, BF_ERR_LIMIT, "too many open files: max_files_per_process is %d",
 						max_files_per_process);
-	fd = open(dir[0] != '\0' ? dir : "/", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	/* A warehouse may be behind a link, a part of a table not, also if it has just become one. */
+	fd = open(dir[0] != '\0' ? dir : "/",
+			  O_RDONLY | O_DIRECTORY | O_CLOEXEC | (kind == BIFANG_REMOVE_FILE ? O_NOFOLLOW : 0));
 	if (fd < 0)
 	{
 		int e = errno;
