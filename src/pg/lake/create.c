@@ -327,6 +327,8 @@ check_purge(const BifangOptions *o, const BifangLakeTable *row, const BfIceTable
 	const char *origin = bf_ice_property(t->metadata, BIFANG_ORIGIN_PROPERTY);
 
 	bifang_options_check_write(o);
+	if (bifang_owner_of(t->location.found, t->metadata->uuid) == BIFANG_OWNER_COPY)
+		bifang_owner_refuse_copy(t->location.found);
 	if (origin != NULL && !bifang_table_is_own(t))
 		ereport(ERROR,
 				(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),

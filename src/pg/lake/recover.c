@@ -7,7 +7,8 @@
  *            that lives; its metadata is the last that is known to be committed
  *            (pg/write/witness.h). If there is a later one, either may lack rows that the other
  *            has: the caller must name one, `force` or not
- *            Tables without a mark are known from guests.h. Those that were dropped come last
+ *            Tables without a mark are known from guests.h. Those of this database come first,
+ *            those that were dropped last
  *   ledgers  directories and offload files with that table's uuid; a ledger that is there in both
  *            forms is read from the file. All are closed. Offload files that a copy of the
  *            database put beside them are taken when that is gone and their numbers are free.
@@ -706,8 +707,25 @@ recover_guests(Recovery *r)
 	}
 }
 
+/* Who comes first has the name and the numbers of ledgers, and each database counts those from 1.
+ */
+typedef enum Turn
+{
+	OWN_TABLES,
+	TABLES_OF_OTHERS,
+	DROPPED_TABLES
+} Turn;
+
+static Turn
+turn_of(const BifangMark *m, const char *dir)
+{
+	if (bifang_witness_says_dropped(dir))
+		return DROPPED_TABLES;
+	return bifang_owner_was_here(m, dir) ? OWN_TABLES : TABLES_OF_OTHERS;
+}
+
 static void
-recover_in(Recovery *r, const char *dir, int depth, bool dropped)
+recover_in(Recovery *r, const char *dir, int depth, Turn turn)
 {
 	List *names = bifang_names_in(dir);
 	ListCell *lc;
@@ -721,9 +739,9 @@ recover_in(Recovery *r, const char *dir, int depth, bool dropped)
 		if (bifang_mark_read(path, &mark) != BIFANG_MARK_READ)
 		{
 			if (depth > 0)
-				recover_in(r, path, depth - 1, dropped);
+				recover_in(r, path, depth - 1, turn);
 		}
-		else if (is_left(&mark, path) && bifang_witness_says_dropped(path) == dropped &&
+		else if (is_left(&mark, path) && turn_of(&mark, path) == turn &&
 				 bifang_names_in(psprintf("%s/metadata", path)) != NIL)
 			recover_table(r, path, &mark);
 	}
@@ -744,8 +762,9 @@ bifang_recover(PG_FUNCTION_ARGS)
 	bifang_recovery_begin();
 	collect_all_live(&r);
 	recover_guests(&r);
-	recover_in(&r, r.o.warehouse, 1, false);
-	recover_in(&r, r.o.warehouse, 1, true);
+	recover_in(&r, r.o.warehouse, 1, OWN_TABLES);
+	recover_in(&r, r.o.warehouse, 1, TABLES_OF_OTHERS);
+	recover_in(&r, r.o.warehouse, 1, DROPPED_TABLES);
 	bifang_recovery_end();
 	return (Datum) 0;
 }

@@ -13,6 +13,13 @@
 #include "pg/server/host.h"
 #include "pg/server/remove.h"
 
+bool
+bifang_owner_was_here(const BifangMark *m, const char *dir)
+{
+	return strcmp(m->origin, bifang_catalog_origin()) == 0 &&
+		   (strcmp(m->identity, bifang_mark_identity()) == 0 || bifang_in_data_directory(dir));
+}
+
 BifangOwner
 bifang_owner_by(const BifangMark *m, const char *dir, const char *table_uuid)
 {
@@ -21,9 +28,7 @@ bifang_owner_by(const BifangMark *m, const char *dir, const char *table_uuid)
 		return BIFANG_OWNER_OTHER;
 	if (m->catalog_id[0] != '\0' && strcmp(m->catalog_id, bifang_catalog_id()) != 0)
 		return BIFANG_OWNER_FORMER;
-	if (strcmp(m->identity, bifang_mark_identity()) != 0 && !bifang_in_data_directory(dir))
-		return BIFANG_OWNER_COPY;
-	return BIFANG_OWNER_OURS;
+	return bifang_owner_was_here(m, dir) ? BIFANG_OWNER_OURS : BIFANG_OWNER_COPY;
 }
 
 BifangOwner
@@ -89,6 +94,13 @@ refuse(const char *dir, const char *whom, const char *detail)
 			 errmsg("directory \"%s\" belongs to %s", dir, whom), errdetail("%s", detail),
 			 errhint("If that is gone for good, or is this one in another place, take over what it "
 					 "had with bifang.adopt().")));
+}
+
+void
+bifang_owner_refuse_copy(const char *dir)
+{
+	refuse(dir, "another copy of this cluster",
+		   "What that one has acknowledged there must not be changed from here.");
 }
 
 /* The directory that was found to be ours last, and its mark at that time: a writer claims the same
@@ -158,9 +170,6 @@ bifang_owner_claim(const char *dir, const BifangMark *ours)
 			refuse(dir, "a catalog that this database had before",
 				   "File \"" BIFANG_OWNER_FILE "\" in it says so.");
 			break;
-		case BIFANG_OWNER_COPY:
-			refuse(dir, "another copy of this cluster",
-				   "What that one has acknowledged there must not be changed from here.");
-			break;
+		case BIFANG_OWNER_COPY: bifang_owner_refuse_copy(dir); break;
 	}
 }

@@ -30,6 +30,8 @@ typedef enum BifangOwner
 extern BifangOwner bifang_owner_of(const char *dir, const char *table_uuid);
 /* By a mark that was read. */
 extern BifangOwner bifang_owner_by(const BifangMark *m, const char *dir, const char *table_uuid);
+/* Is it of this database in this copy of the cluster, whichever catalog that had then? */
+extern bool bifang_owner_was_here(const BifangMark *m, const char *dir);
 /* The oid that is the name of a database's directory, InvalidOid for any other name. */
 extern Oid bifang_database_of_name(const char *name);
 extern bool bifang_database_exists(Oid database);
@@ -39,6 +41,8 @@ extern bool bifang_owner_lives(const BifangMark *m);
  * one it was copied from. A ledger that is in_wal has one after a DROP EXTENSION that was rolled
  * back. */
 extern bool bifang_owner_has_directory(const BifangLedger *l);
+/* Raises, with a hint how to take it over. */
+extern void bifang_owner_refuse_copy(const char *dir);
 /* Before bytes in a known directory are changed: raises when it belongs to somebody else, with a
  * hint how to take it over. One that nobody has marked is marked as ours. */
 extern void bifang_owner_claim(const char *dir, const BifangMark *ours);

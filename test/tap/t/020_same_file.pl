@@ -73,6 +73,23 @@ ok(-l "$table/data/link" && -e "$table/data/letter.txt", 'with the link, and wha
 like($err, qr/NOTICE: .*is not removed/, 'a NOTICE tells of them');
 ok(!-e "$table/data/00000-0.parquet" && !-e "$table/metadata" && !-e "$table/_offload", 'the rest is gone');
 
+# Parts of a living table that are links: behind them lies what looks like its left-overs.
+sql(q{CREATE FOREIGN TABLE tk (i int) SERVER moving; INSERT INTO tk SELECT generate_series(1, 100);
+	SELECT bifang.commit('tk'), bifang.roll('tk'), bifang.offload('tk')});
+my %behind = (metadata => 'snap-1-1-other.avro', _offload => sql("SELECT ledger_id FROM bifang.ledger WHERE table_name = 'tk'") . '-1.bfo');
+for my $part (keys %behind)
+{
+	rename "$dir/second/public/tk/$part", "$dir/precious/$part" or die $!;
+	symlink("$dir/precious/$part", "$dir/second/public/tk/$part") or die $!;
+	append_to_file("$dir/precious/$part/$behind{$part}", 'x');
+}
+sql('SELECT bifang.remove_garbage()');
+is(sql('SELECT count(*) FROM bifang.garbage'), '0', 'nothing behind a link is queued');
+is(sql("SELECT count(*) FROM bifang.check('tk')"), '0', 'or called an orphan');
+sql('SELECT bifang.remove_garbage()');
+ok(-e "$dir/precious/$_/$behind{$_}", "or removed, where $_ is one") for sort keys %behind;
+is(rows('tk'), '100 5050', 'the table is read through them');
+
 # Metadata that says another directory is no reason to purge that one.
 my $victim = "$dir/victim";
 mkdir $victim; mkdir "$victim/data";
@@ -124,6 +141,8 @@ sql('INSERT INTO o SELECT generate_series(31, 100)');
 ($out, $err) = run($copy, 'INSERT INTO o VALUES (0)');
 like($err, qr/belongs to another copy of this cluster.*HINT:.*bifang\.adopt/s, 'a copy does not write into ledgers of the first');
 is(rows('o'), '100 5050', 'what that one acknowledged is there');
+(undef, $err) = run($copy, "SELECT bifang.drop_table('moving', 'public', 'tk', purge => true)");
+like($err, qr/belongs to another copy of this cluster.*HINT:.*bifang\.adopt/s, 'nor purge its tables');
 run($copy, "SELECT bifang.roll('o'), bifang.offload('o')");
 (undef, $err) = run($copy, 'SELECT bifang.remove_garbage()');
 like($err, qr/not marked as a directory of this database/, 'nor does its clean-up take them');

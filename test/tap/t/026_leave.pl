@@ -165,6 +165,19 @@ for my $second ('which lives', 'which is gone')
 	is($node->safe_psql('second', 'SELECT count(*) FROM c'), '15', 'the copy has its own');
 	$node->safe_psql('template1', 'DROP DATABASE second');
 }
+
+# What a dropped database has left in the same warehouse has the same names and numbers of ledgers. Directories are found in any order.
+mkdir "$dir/shared" or die $!;
+my $shared = "CREATE EXTENSION bifang_fdw; CREATE SERVER lake FOREIGN DATA WRAPPER bifang_fdw OPTIONS (warehouse '$dir/shared')";
+for my $database (qw(earlier own later))
+{
+	$node->safe_psql('template1', "CREATE DATABASE $database");
+	$node->safe_psql($database, join ';', $shared, map { "CREATE FOREIGN TABLE s$_ (w text) SERVER lake; INSERT INTO s$_ VALUES ('$database');
+		SELECT bifang.roll('s$_'), bifang.offload('s$_')" } 1 .. 6);
+}
+$node->safe_psql('template1', 'DROP DATABASE earlier; DROP DATABASE later');
+$node->safe_psql('own', "DROP EXTENSION bifang_fdw CASCADE; $shared; SELECT * FROM bifang.recover('lake'); IMPORT FOREIGN SCHEMA public FROM SERVER lake INTO public");
+is($node->safe_psql('own', join ';', map { "TABLE s$_" } 1 .. 6), join("\n", ('own') x 6), 'a database gets its own tables back before those of others');
 $node->stop;
 done_testing();
 
