@@ -3,6 +3,8 @@
  */
 #include "pg/catalog/remote_connection.h"
 
+#include <malloc.h>
+
 #include "access/parallel.h"
 #include "access/xact.h"
 #include "catalog/pg_type.h"
@@ -161,12 +163,35 @@ fail_remote(BifangRemote *r, const BifangRemoteParams *p, int sqlstate, const ch
 					detail[0] == '\0' ? 0 : errdetail_internal("%s", detail)));
 }
 
+static void
+refuse_long_answer(BifangRemote *r, const BifangRemoteParams *p)
+{
+	fail_remote(r, p, ERRCODE_PROGRAM_LIMIT_EXCEEDED, "too long an answer from",
+				psprintf("At most %d MB are taken.", BIFANG_REMOTE_ANSWER_MAX >> 20));
+}
+
+/* What the process has from malloc, but for the rows that were kept. libpq makes room for a message
+ * of up to 2 GB as soon as it sees its length, and has no other way to tell. */
+static int64
+allocated_besides_rows(const BifangRemote *r)
+{
+#if defined(__GLIBC__) && (__GLIBC__ > 2 || __GLIBC_MINOR__ >= 33)
+	struct mallinfo2 m = mallinfo2();
+
+	return (int64) (m.uordblks + m.hblkhd) - (int64) PQresultMemorySize(r->result);
+#else
+	return 0;
+#endif
+}
+
 /* Sleeps until the socket is ready. False: it took too long. */
 static bool
-wait_socket(BifangRemote *r, int wanted, TimestampTz deadline)
+wait_socket(BifangRemote *r, const BifangRemoteParams *p, int wanted, TimestampTz deadline)
 {
 	int events = WL_LATCH_SET | WL_TIMEOUT | WL_EXIT_ON_PM_DEATH | wanted;
 
+	if (allocated_besides_rows(r) - r->allocated > BIFANG_REMOTE_ANSWER_MAX)
+		refuse_long_answer(r, p);
 	for (;;)
 	{
 		long left = TimestampDifferenceMilliseconds(GetCurrentTimestamp(), deadline);
@@ -200,9 +225,10 @@ establish(BifangRemote *r, const BifangRemoteParams *p)
 
 	if (PQstatus(r->conn) == CONNECTION_BAD)
 		fail_remote(r, p, ERRCODE_SQLCLIENT_UNABLE_TO_ESTABLISH_SQLCONNECTION, what, NULL);
+	r->allocated = allocated_besides_rows(r);
 	while (poll != PGRES_POLLING_OK)
 	{
-		if (!wait_socket(r,
+		if (!wait_socket(r, p,
 						 poll == PGRES_POLLING_READING ? WL_SOCKET_READABLE : WL_SOCKET_WRITEABLE,
 						 deadline))
 			fail_remote(r, p, ERRCODE_SQLCLIENT_UNABLE_TO_ESTABLISH_SQLCONNECTION, what,
@@ -309,8 +335,7 @@ keep_row(BifangRemote *r, const BifangRemoteParams *p, PGresult *row)
 	if (!kept)
 		fail_remote(r, p, ERRCODE_OUT_OF_MEMORY, "no memory for the answer of", "");
 	if (PQresultMemorySize(r->result) > BIFANG_REMOTE_ANSWER_MAX)
-		fail_remote(r, p, ERRCODE_PROGRAM_LIMIT_EXCEEDED, "too long an answer from",
-					psprintf("At most %d MB are taken.", BIFANG_REMOTE_ANSWER_MAX >> 20));
+		refuse_long_answer(r, p);
 }
 
 /* False: the connection was lost before there was an answer. */
@@ -326,6 +351,7 @@ exchange(BifangRemote *r, const BifangRemoteParams *p, const char *sql, int n,
 	Assert(r->busy); /* so that an error closes it */
 	PQclear(r->result);
 	r->result = NULL;
+	r->allocated = allocated_besides_rows(r);
 	if (!PQsendQueryParams(r->conn, sql, n, types, args, NULL, NULL, 0) ||
 		!PQsetSingleRowMode(r->conn))
 		return false;
@@ -333,7 +359,7 @@ exchange(BifangRemote *r, const BifangRemoteParams *p, const char *sql, int n,
 	{
 		while (PQisBusy(r->conn))
 		{
-			if (!wait_socket(r, WL_SOCKET_READABLE, deadline))
+			if (!wait_socket(r, p, WL_SOCKET_READABLE, deadline))
 				fail_remote(r, p, ERRCODE_CONNECTION_FAILURE, "no answer from",
 							psprintf("There was none within %d s.", p->timeout));
 			if (!PQconsumeInput(r->conn))

@@ -40,15 +40,16 @@ typedef struct BifangRemote
 	uint64 hash;
 	struct pg_conn *conn;
 	struct pg_result *result; /* the last answer; owned */
-	bool busy; /* an error or a cancel broke in when this is still set at the next use */
+	bool busy;		 /* an error or a cancel broke in when this is still set at the next use */
+	int64 allocated; /* by the process, when it began to wait for the other side */
 } BifangRemote;
 
 /* Raises when there is no user mapping, it names no user, or a password is needed and not there. */
 extern void bifang_remote_params(const BifangOptions *o, BifangRemoteParams *p);
 
 /* Asks, over the transaction's connection or a new one. The answer is r->result until the next; one
- * that is longer than the maximum raises when it is. The limit is looked at by rows, so the
- * question has to bound what it asks for in each. */
+ * that is longer than the maximum raises when it is. The limit is looked at by rows; a single
+ * message is bounded with glibc alone, so the question bounds what it asks for in each. */
 extern BifangRemote *bifang_remote_ask(const BifangOptions *o, const BifangRemoteParams *p,
 									   const char *sql, int n, const char *const *args);
 /* A value of the answer, palloc'd and valid in this database's encoding; NULL for NULL. */

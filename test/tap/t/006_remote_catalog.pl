@@ -239,6 +239,10 @@ cmp_ok(peak('PERFORM * FROM one.orders'), '<', 250000, 'takes little memory');
 in("ALTER SERVER v1 OPTIONS (SET catalog_schema 'huge')");
 like(failure('SELECT count(*) FROM one.orders'), qr/^ERROR:  HV024: metadata location of a lake table is too long$/m, 'a value of 100 MB');
 cmp_ok(peak('PERFORM * FROM one.orders'), '<', 250000, 'takes little memory, too');
+$remote->safe_psql('postgres', q{
+	CREATE FUNCTION huge.talk() RETURNS text LANGUAGE plpgsql AS $$ BEGIN RAISE NOTICE '%', repeat('x', 70000000); RETURN '/x'; END $$;
+	CREATE OR REPLACE VIEW huge.iceberg_tables AS SELECT 'spark' AS catalog_name, 'shop' AS table_namespace, 'orders' AS table_name, huge.talk() AS metadata_location});
+like(failure('SELECT count(*) FROM one.orders'), qr/^ERROR:  54000: too long an answer/m, 'a single message that is longer than that');
 in('ALTER SERVER v1 OPTIONS (DROP catalog_schema, DROP catalog_timeout)');
 
 # The other server is restarted in the middle of a transaction.
