@@ -480,14 +480,17 @@ CREATE FUNCTION bifang.check(OUT foreign_table regclass, OUT severity text, OUT 
 	LANGUAGE sql VOLATILE SET search_path = pg_catalog AS $$
 	SELECT t.one, c.severity, c.subject, c.what
 	FROM (SELECT DISTINCT ON (b.table_id) b.foreign_table AS one FROM bifang.tables b
-			WHERE b.foreign_table IS NOT NULL ORDER BY b.table_id, b.foreign_table) t,
+			JOIN pg_foreign_table f ON f.ftrelid = b.foreign_table
+			WHERE NOT EXISTS (SELECT FROM pg_options_to_table(f.ftoptions) o
+				WHERE o.option_name IN ('as_of_snapshot', 'as_of_timestamp', 'ref', 'changes_since'))
+			ORDER BY b.table_id, b.foreign_table) t,
 		LATERAL bifang.check(t.one) c
 	WHERE NOT starts_with(c.what, 'left over: ')
 	UNION ALL
 	SELECT NULL, 'notice', l.path, 'left over: ' || l.what FROM bifang.leftovers() l
 	$$;
 COMMENT ON FUNCTION bifang.check() IS
-	'verifies all lake tables of the database, and tells of what others have left as bifang.leftovers() does; for superusers';
+	'verifies all lake tables of the database that a foreign table can write, and tells of what others have left as bifang.leftovers() does; for superusers';
 REVOKE ALL ON FUNCTION bifang.check() FROM PUBLIC;
 
 CREATE FUNCTION bifang.on_drop_extension() RETURNS event_trigger

@@ -13,7 +13,8 @@
  *   each entry of E that is not in P can be read      else "lost": bytes missing or damaged; but
  *                                                     for those that repair() has told of before
  *
- * What is in neither L nor P is live, so there can be no gap between them.
+ * What is in neither L nor P is live, so there can be no gap between them. Metadata, or a manifest,
+ * that can't be read ends the check of its table ("unreadable").
  *
  * And beyond single ledgers: logical files and coverage name known ledgers only ("dangling"), files
  * of the lake exist, and nothing lies about that nothing names ("orphan", severity notice: it
@@ -36,6 +37,8 @@
 #include "pg/lake/garbage.h"
 #include "pg/lake/leftovers.h"
 #include "pg/lake/partitions.h"
+#include "pg/server/attempt.h"
+#include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/progress.h"
@@ -107,38 +110,57 @@ check_orphans(BifangCheck *c)
 }
 
 static void
-check_table(Oid relid, ReturnSetInfo *rsinfo, const char *partition)
+check_all_of(void *arg)
 {
-	BifangCheck c = {.rsinfo = rsinfo, .partition = partition, .cxt = CurrentMemoryContext};
+	BifangCheck *c = arg;
 	Snapshot snap;
 
-	bifang_table_check_owner(relid);
-	bifang_progress_begin(BIFANG_COMMAND_CHECK, relid);
-	c.snap = snap = RegisterSnapshot(bifang_work_snapshot());
-	bifang_table_open(relid, snap, c.cxt, &c.t);
+	bifang_progress_begin(BIFANG_COMMAND_CHECK, c->relid);
+	c->snap = snap = RegisterSnapshot(bifang_work_snapshot());
+	bifang_table_open(c->relid, snap, c->cxt, &c->t);
 	if (!bifang_catalog_is_adopted())
-		bifang_check_found(&c, "error", "catalog", "not adopted: %s %s",
+		bifang_check_found(c, "error", "catalog", "not adopted: %s %s",
 						   bifang_catalog_not_adopted_text(), bifang_catalog_adoption_hint());
-	c.arena = bifang_arena(c.cxt, "check", BIFANG_ARENA_MAX_METADATA);
-	c.scratch = bifang_arena(c.cxt, "check, a file", BIFANG_ARENA_MAX_METADATA);
-	read_ledgers(&c, snap);
+	c->arena = bifang_arena(c->cxt, "check", BIFANG_ARENA_MAX_METADATA);
+	c->scratch = bifang_arena(c->cxt, "check, a file", BIFANG_ARENA_MAX_METADATA);
+	read_ledgers(c, snap);
 	bifang_progress_phase(BIFANG_PHASE_FILES);
-	bifang_check_lake(&c);
-	bifang_check_missed(&c);
-	bifang_check_deletes(&c);
+	bifang_check_lake(c);
+	bifang_check_missed(c);
+	bifang_check_deletes(c);
 	bifang_progress_phase(BIFANG_PHASE_LEDGERS);
-	bifang_progress_total(c.n_ledgers, 0);
-	for (int32 i = 0; i < c.n_ledgers; i++)
+	bifang_progress_total(c->n_ledgers, 0);
+	for (int32 i = 0; i < c->n_ledgers; i++)
 	{
 		CHECK_FOR_INTERRUPTS();
 		bifang_progress_add(1, 0);
-		if (c.ledgers[i]->end_entry > 0)
-			bifang_check_bytes(&c, c.ledgers[i]);
+		if (c->ledgers[i]->end_entry > 0)
+			bifang_check_bytes(c, c->ledgers[i]);
 	}
 	UnregisterSnapshot(snap);
 	bifang_progress_phase(BIFANG_PHASE_LEFTOVERS);
-	check_orphans(&c);
+	check_orphans(c);
 	bifang_progress_end();
+}
+
+/* Until the table's row is found an error is the caller's. After that it is something that was
+ * found, and other tables are checked all the same. */
+static void
+check_table(Oid relid, ReturnSetInfo *rsinfo, const char *partition)
+{
+	BifangCheck c = {
+		.relid = relid, .rsinfo = rsinfo, .partition = partition, .cxt = CurrentMemoryContext};
+	ErrorData *error;
+
+	bifang_table_check_owner(relid);
+	error = bifang_attempt(check_all_of, &c);
+	if (error == NULL)
+		return;
+	if (c.t.row.id == 0 || ERRCODE_TO_CATEGORY(error->sqlerrcode) == ERRCODE_TRANSACTION_ROLLBACK)
+		ReThrowError(error);
+	bifang_check_found(&c, "error", "table", "unreadable: %s%s%s", bifang_to_utf8(error->message),
+					   error->hint != NULL ? ". " : "",
+					   error->hint != NULL ? bifang_to_utf8(error->hint) : "");
 }
 
 Datum

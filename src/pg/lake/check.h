@@ -13,6 +13,7 @@
 
 typedef struct BifangCheck
 {
+	Oid relid;
 	ReturnSetInfo *rsinfo;
 	const char *partition; /* of the table that was asked for; NULL: it is that table */
 	MemoryContext cxt;

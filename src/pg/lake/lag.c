@@ -26,13 +26,13 @@
 #include "storage/lock.h"
 #include "utils/builtins.h"
 #include "utils/memutils.h"
-#include "utils/resowner.h"
 #include "utils/snapmgr.h"
 #include "utils/timestamp.h"
 
 #include "pg/catalog/catalog.h"
 #include "pg/lake/backlog.h"
 #include "pg/lake/show.h"
+#include "pg/server/attempt.h"
 #include "pg/server/settings.h"
 #include "pg/server/version.h"
 #include "pg/write/locks.h"
@@ -213,14 +213,17 @@ bifang_lag_init(void)
 
 typedef struct Seen
 {
+	const BifangOptions *options;
 	BfBacklog backlog;
 	BfLagOver over;
 	char *problem; /* NULL = none; then there is nothing else */
 } Seen;
 
 static void
-see(const BifangOptions *o, Seen *s)
+see(void *arg)
 {
+	Seen *s = arg;
+	const BifangOptions *o = s->options;
 	Snapshot snap = GetActiveSnapshot();
 	BfLagLimits limits;
 	BifangLakeTable row;
@@ -238,34 +241,12 @@ see(const BifangOptions *o, Seen *s)
 static void
 see_safely(const BifangOptions *o, Seen *s)
 {
-	MemoryContext cxt = CurrentMemoryContext;
-	ResourceOwner owner = CurrentResourceOwner;
+	const ErrorData *error;
 
-	memset(s, 0, sizeof *s);
-	BeginInternalSubTransaction(NULL);
-	MemoryContextSwitchTo(cxt);
-	PG_TRY();
-	{
-		see(o, s);
-		ReleaseCurrentSubTransaction();
-		MemoryContextSwitchTo(cxt);
-		CurrentResourceOwner = owner;
-	}
-	PG_CATCH();
-	{
-		ErrorData *e;
-
-		MemoryContextSwitchTo(cxt);
-		e = CopyErrorData();
-		FlushErrorState();
-		RollbackAndReleaseCurrentSubTransaction();
-		MemoryContextSwitchTo(cxt);
-		CurrentResourceOwner = owner;
-		if (e->sqlerrcode == ERRCODE_QUERY_CANCELED)
-			ReThrowError(e);
-		s->problem = e->message;
-	}
-	PG_END_TRY();
+	*s = (Seen){.options = o};
+	error = bifang_attempt(see, s);
+	if (error != NULL)
+		s->problem = error->message;
 }
 
 static const char *

@@ -161,5 +161,17 @@ chmod(0700, $live);
 sql('INSERT INTO t VALUES (1, 1)');
 is(found(), '', 'and all is well after it');
 is(sql('SELECT count(*) FROM t'), '15003', 'with every row');
+
+# What can't be read is found too, and hides nothing of other tables. Foreign tables that only show the past are not asked.
+sql(q{CREATE FOREIGN TABLE past (i int) SERVER lake OPTIONS ("table" 'second'); CREATE FOREIGN TABLE second (i int) SERVER lake;
+	INSERT INTO second VALUES (1); SELECT bifang.commit('second'), bifang.commit('t'); ALTER FOREIGN TABLE past OPTIONS (ADD ref 'main')});
+my $errors = q{SELECT string_agg(foreign_table || ' ' || split_part(what, ':', 1), ', ' ORDER BY foreign_table::text) FROM bifang.check() WHERE severity = 'error'};
+is(sql($errors), '', 'a check of all tables');
+my ($of_second, $of_t) = map { sql("SELECT metadata_location FROM bifang.tables WHERE foreign_table = '$_'::regclass") =~ s{^file://}{}r } qw(second t);
+unlink $of_t or die $!;
+is(sql($errors), 't unreadable', 'of which one has no metadata');
+unlink glob($of_second =~ s{[^/]*$}{snap-*}r) or die $!;
+is(sql($errors), 'second unreadable, t unreadable', 'and another no manifest list');
+like(fails(q{SELECT bifang.check('past')}), qr/cannot change foreign table/, 'a wrong call is an error');
 $node->stop;
 done_testing();

@@ -41,11 +41,13 @@ for my $name (qw(mine fresh))
 {
 	rewrite($name, $uuid{$name}, $uuid{theirs});
 	for my $sql ("SELECT * FROM $name", "INSERT INTO $name VALUES (2)", "SELECT bifang.commit('$name')", "SELECT bifang.roll('$name')",
-		"SELECT bifang.offload('$name')", "SELECT bifang.check('$name')", "SELECT bifang.manifest('$name')", "SELECT bifang.drop_table('lake', 'public', '$name', true)")
+		"SELECT bifang.offload('$name')", "SELECT bifang.manifest('$name')", "SELECT bifang.drop_table('lake', 'public', '$name', true)")
 	{
 		like(failure($sql), qr/ERROR:  metadata of lake table public\.$name is that of another table\nDETAIL:  It has uuid $uuid{theirs}; the table has been $uuid{$name} here\.\nHINT:  Put/,
 			'with the reason');
 	}
+	like(in("SELECT * FROM bifang.check('$name')"), qr/\Aerror\|table\|unreadable: metadata of lake table public\.$name is that of another table\. Put[^\n]*\z/,
+		'check says that, and nothing of the other table');
 }
 is(in('SELECT count(*), sum(i) FROM theirs'), '200|20100', 'the other table has its rows');
 is(in("SELECT count(*) FROM bifang.check('theirs')"), '0', 'and nothing to complain of');

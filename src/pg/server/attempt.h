@@ -1,0 +1,12 @@
+/*
+ * pg/server/attempt.h: work whose failure is a row of a result, not the end of the statement.
+ */
+#ifndef BIFANG_PG_SERVER_ATTEMPT_H
+#define BIFANG_PG_SERVER_ATTEMPT_H
+
+#include "postgres.h"
+
+/* In a subtransaction. Returns the error that ended it, palloc'd, or NULL; a cancel is raised. */
+extern ErrorData *bifang_attempt(void (*work)(void *arg), void *arg);
+
+#endif
