@@ -4,15 +4,7 @@
 #ifndef BIFANG_PG_SCAN_KAFKA_DIR_INTERNAL_H
 #define BIFANG_PG_SCAN_KAFKA_DIR_INTERNAL_H
 
-#include "exec/value/decode.h"
 #include "pg/scan/kind.h"
-
-/* A work list's `own`. */
-typedef struct BifangKafkaDir
-{
-	const BfValueSpec *values;
-	BfSchema time_as_number; /* its schema, for tables that declare the timestamp as bigint */
-} BifangKafkaDir;
 
 /* kafka_dir.c */
 /* Is it the directory of a partition? *topic is palloc'd. */

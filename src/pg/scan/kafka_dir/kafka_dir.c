@@ -11,8 +11,7 @@
 #include "log/segment.h"
 #include "pg/scan/kafka_dir/internal.h"
 #include "pg/scan/location.h"
-#include "pg/scan/unit.h"
-#include "pg/scan/values.h"
+#include "pg/scan/records.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/pins.h"
@@ -74,15 +73,10 @@ bifang_kafka_dir_partition(const char *path, char **topic, int32 *partition)
 static void
 describe(BifangWorklist *w, const BifangOptions *o)
 {
-	BfValueSpec *spec = bifang_values_spec(o, &bf_kafka_schema, BF_KAFKA_VALUE);
-	BifangKafkaDir *own = palloc(sizeof *own);
-	Size bytes = (Size) spec->schema.n_fields * sizeof(BfField);
+	static const BifangLogColumns log = {"a Kafka log", &bf_kafka_schema, BF_KAFKA_VALUE,
+										 BF_KAFKA_TIMESTAMP};
 
-	*own = (BifangKafkaDir){spec, spec->schema};
-	own->time_as_number.fields = memcpy(palloc(bytes), spec->schema.fields, bytes);
-	own->time_as_number.fields[BF_KAFKA_TIMESTAMP].type = BF_TYPE(INT64);
-	w->own = own;
-	w->schema = &spec->schema;
+	bifang_records_describe(w, o, &log);
 }
 
 static void
@@ -221,16 +215,6 @@ plan_partitions(BifangWorklist *w, uint32 prune)
 	BIFANG_CHECK(bf_scan_plan_partitions(&w->list, w->pins, &err), &err);
 }
 
-static int32
-column(const BifangWorklist *w, const char *relname, int32 field_id, const char *name)
-{
-	int32 member = bifang_values_column(((const BifangKafkaDir *) w->own)->values, name);
-
-	(void) relname;
-	(void) field_id;
-	return member >= 0 ? member : bifang_scan_fixed_column(w->schema, "a Kafka log", name);
-}
-
 static bool
 searches(const char *name)
 {
@@ -252,7 +236,7 @@ const BifangKind bifang_kind_kafka_dir = {
 	.fix = fix_ends,
 	.plan = plan_partitions,
 	.field_stats = bf_scan_partition_stats,
-	.column = column,
+	.column = bifang_records_column,
 	.open_unit = bifang_kafka_dir_open_unit,
 	.searches = searches,
 	.import = bifang_kafka_dir_import,
