@@ -11,6 +11,7 @@
 static const uint8_t magic[4] = {'B', 'F', 'P', '2'};
 
 #define FLAG_CURRENT 1
+#define FLAG_OWN 2
 
 /* The least that one of them can take: a byte for each of its numbers and texts. */
 #define LEDGER_BYTES_MIN 7
@@ -84,7 +85,8 @@ bf_scan_pins_pack(BfArena *a, const BfScanPins *pins, BfView *out, BfError *err)
 	BF_ASSERT(pins->n_ledgers >= 0 && pins->n_sources >= 0);
 	BF_TRY(bf_buffer_new(a, BYTES_MAX, &b, err));
 	BF_TRY(bf_buffer_append(b, magic, sizeof magic, err));
-	BF_TRY(bf_buffer_varint(b, pins->current ? FLAG_CURRENT : 0, err));
+	BF_TRY(bf_buffer_varint(
+		b, (pins->current ? FLAG_CURRENT : 0) | (pins->own.ptr != NULL ? FLAG_OWN : 0), err));
 	BF_TRY(put_text(b, pins->metadata_path, err));
 	BF_TRY(bf_buffer_varint(b, pins->snapshot_id, err));
 	BF_TRY(bf_buffer_varint(b, pins->n_ledgers, err));
@@ -96,6 +98,11 @@ bf_scan_pins_pack(BfArena *a, const BfScanPins *pins, BfView *out, BfError *err)
 	BF_TRY(bf_buffer_varint(b, pins->n_sources, err));
 	for (int32_t i = 0; i < pins->n_sources; i++)
 		BF_TRY(put_source(b, &pins->sources[i], err));
+	if (pins->own.ptr != NULL)
+	{
+		BF_TRY(bf_buffer_varint(b, pins->own.len, err));
+		BF_TRY(bf_buffer_append(b, pins->own.ptr, pins->own.len, err));
+	}
 	*out = (BfView){b->data, (uint32_t) b->len};
 	return BF_OK;
 }
@@ -207,6 +214,19 @@ get_source(BfArena *a, BfCursor *c, BfScanSource *s, BfError *err)
 	return get_number(c, -1, INT64_MAX, "end of a partition", &s->offset_end, err);
 }
 
+static BfStatus
+get_own(BfArena *a, BfCursor *c, BfView *own, BfError *err)
+{
+	const uint8_t *bytes;
+	int32_t n;
+
+	BF_TRY(get_count(c, 1, "number of own bytes", &n, err));
+	BF_TRY(bf_cursor_take(c, (size_t) n, &bytes, err));
+	BF_TRY_PTR(a, own->ptr, bf_arena_memdup(a, bytes, (size_t) n), err);
+	own->len = (uint32_t) n;
+	return BF_OK;
+}
+
 BfStatus
 bf_scan_pins_unpack(BfArena *a, BfView bytes, BfScanPins **out, BfError *err)
 {
@@ -219,8 +239,8 @@ bf_scan_pins_unpack(BfArena *a, BfView bytes, BfScanPins **out, BfError *err)
 	BF_NEW(a, pins, 1, err);
 	BF_TRY(bf_cursor_take(&c, sizeof magic, &start, err));
 	BF_DATA(err, memcmp(start, magic, sizeof magic) == 0, 0, "these bytes are no pins of a scan");
-	BF_TRY(get_number(&c, 0, FLAG_CURRENT, "flags", &flags, err));
-	pins->current = flags == FLAG_CURRENT;
+	BF_TRY(get_number(&c, 0, FLAG_CURRENT | FLAG_OWN, "flags", &flags, err));
+	pins->current = (flags & FLAG_CURRENT) != 0;
 	BF_TRY(get_text(a, &c, "metadata path", &pins->metadata_path, err));
 	BF_TRY(get_number(&c, INT64_MIN, INT64_MAX, "snapshot", &pins->snapshot_id, err));
 	BF_TRY(get_count(&c, LEDGER_BYTES_MIN, "number of ledgers", &pins->n_ledgers, err));
@@ -234,6 +254,8 @@ bf_scan_pins_unpack(BfArena *a, BfView bytes, BfScanPins **out, BfError *err)
 	BF_NEW(a, pins->sources, pins->n_sources, err);
 	for (int32_t i = 0; i < pins->n_sources; i++)
 		BF_TRY(get_source(a, &c, &pins->sources[i], err));
+	if ((flags & FLAG_OWN) != 0)
+		BF_TRY(get_own(a, &c, &pins->own, err));
 	BF_DATA(err, bf_cursor_left(&c) == 0, bf_cursor_offset(&c), "%zu bytes follow the last source",
 			bf_cursor_left(&c));
 	*out = pins;

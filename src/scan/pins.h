@@ -13,6 +13,7 @@
  *            number of ledgers, of each: id less that of the one before, place, path, end, tail,
  *              bytes, number of lost ranges, of each: first, last
  *            number of sources, of each: path, bytes, rows, counted, partition, start, end
+ *            if a flag says so: number of the kind's own bytes, the bytes
  *
  * Bytes come from this library, and are checked all the same: a reader of other bytes fails with
  * BF_ERR_CORRUPT, the position, and what was expected.
@@ -63,6 +64,9 @@ typedef struct BfScanPins
 	BfScanLedger *ledgers; /* ascending ids */
 	int32_t n_sources;
 	BfScanSource *sources;
+	/* What else a kind of tables has pinned, in a form of its own; ptr NULL = nothing. Unpacked it
+	 * is aligned for any type, and not looked into. */
+	BfView own;
 } BfScanPins;
 
 /* Of that id; NULL = it is none of the pins'. */

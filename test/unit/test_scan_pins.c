@@ -168,7 +168,7 @@ TEST(scan_pins_values_that_cannot_be)
 		int offset;
 		const char *text;
 	} cases[] = {
-		{BYTES("\4\0\0\0\0"), 4, "flags is 2"},
+		{BYTES("\10\0\0\0\0"), 4, "flags is 4"},
 		{BYTES("\0\0\0\0\0x"), 9, "1 bytes follow the last source"},
 		{BYTES("\0\0\0\1\0"), 7, "number of ledgers is -1"},
 		{BYTES("\0\0\0\20\0\0"), 7, "number of ledgers is 8, but 2 bytes follow"},
@@ -320,4 +320,18 @@ TEST(scan_next_shared_gives_each_unit_to_one)
 	EXPECT_EQ(late.next.take(&late.next, SHARED_UNITS), -1);
 	EXPECT_EQ(late.next.take(&late.next, 0), -1);
 	EXPECT_EQ(at, SHARED_UNITS);
+}
+
+TEST(scan_pins_own_bytes)
+{
+	const BfScanPins pins = {.snapshot_id = -1, .own = {(const uint8_t *) "a\0b", 3}};
+	BfScanPins *back;
+	BfView bytes;
+
+	REQUIRE_OK(bf_scan_pins_pack(test_arena(), &pins, &bytes, &test_err));
+	REQUIRE_OK(bf_scan_pins_unpack(test_arena(), bytes, &back, &test_err));
+	EXPECT(bf_view_equal(back->own, pins.own) && !back->current);
+	EXPECT_EQ((uintptr_t) back->own.ptr % 8, 0);
+	bytes.len--;
+	EXPECT_FAIL(bf_scan_pins_unpack(test_arena(), bytes, &back, &test_err), BF_ERR_CORRUPT, 9);
 }
