@@ -121,10 +121,8 @@ bifang_lanes_new(BifangScan *s, BifangCompiler *c, bool may_convert)
 	{
 		Input *in = &l->inputs[i];
 
-		for (in->column = s->cols.list; in->column < s->cols.list + s->cols.n; in->column++)
-			if (in->column->attnum == list_nth_int(c->inputs, i))
-				break;
-		if (in->column == s->cols.list + s->cols.n)
+		in->column = bifang_scan_column(s, (AttrNumber) list_nth_int(c->inputs, i));
+		if (in->column == NULL)
 			elog(ERROR, "the scan of \"%s\" lacks a column that is computed with", s->relname);
 		in->form = bifang_form(in->column->typid, in->column->typmod);
 	}

@@ -22,6 +22,7 @@ typedef struct BifangScanNode
 	bool spared;			   /* it has none */
 	bool had_rows;
 	bool came_to_end;
+	const BifangColumn **picked; /* the node's outputs, if all are columns as they are; else NULL */
 } BifangScanNode;
 
 /* NULL: it is no scan of ours. */

@@ -97,13 +97,66 @@ next_with_expressions(PlanState *ps)
 	}
 }
 
+/* Straight into the node's result: the scan's slot and the projection would only pass them on. */
+static TupleTableSlot *
+next_picked(PlanState *ps)
+{
+	ForeignScanState *node = (ForeignScanState *) ps;
+	BifangScanNode *n = node->fdw_state;
+	BifangScan *s = n->scan;
+	TupleTableSlot *slot = ps->ps_ResultTupleSlot;
+	const int natts = slot->tts_tupleDescriptor->natts;
+	int32 row;
+
+	Assert(TTS_IS_VIRTUAL(slot));
+	CHECK_FOR_INTERRUPTS();
+	if (unlikely(TTS_SHOULDFREE(slot)))
+		ExecClearTuple(slot);
+	if (unlikely(s->slice.row >= s->slice.n) && !fill_scan(node, n))
+		return ExecClearTuple(slot);
+	if (ps->qual != NULL && !n->filtered)
+		return next_with_expressions(ps);
+	row = s->slice.row++;
+	for (int i = 0; i < natts; i++)
+	{
+		slot->tts_values[i] = n->picked[i]->values[row];
+		slot->tts_isnull[i] = n->picked[i]->isnull[row];
+	}
+	slot->tts_flags &= ~TTS_FLAG_EMPTY;
+	slot->tts_nvalid = (AttrNumber) natts;
+	return slot;
+}
+
+static const BifangColumn **
+pick_columns(const BifangScan *s, List *outputs)
+{
+	const BifangColumn **picked = palloc(sizeof *picked * (Size) list_length(outputs));
+
+	for (int i = 0; i < list_length(outputs); i++)
+	{
+		Expr *e = list_nth_node(TargetEntry, outputs, i)->expr;
+
+		picked[i] = IsA(e, Var) ? bifang_scan_column(s, ((Var *) e)->varattno) : NULL;
+		if (picked[i] == NULL)
+			return NULL;
+	}
+	return picked;
+}
+
 void
 bifang_node_take_over(ForeignScanState *node)
 {
+	BifangScanNode *n = node->fdw_state;
 	PlanState *ps = &node->ss.ps;
 
 	/* Rows that are looked at again, and system columns, are the server's business. */
-	if (ps->state->es_epq_active == NULL && !((ForeignScan *) ps->plan)->fsSystemCol)
+	if (ps->state->es_epq_active != NULL || ((ForeignScan *) ps->plan)->fsSystemCol)
+		return;
+	if (ps->ps_ProjInfo != NULL)
+		n->picked = pick_columns(n->scan, ps->plan->targetlist);
+	if (n->picked != NULL)
+		ps->ExecProcNode = next_picked;
+	else
 		ps->ExecProcNode =
 			ps->qual == NULL && ps->ps_ProjInfo == NULL ? next_as_it_is : next_with_expressions;
 }

@@ -212,6 +212,8 @@ typedef struct BifangScan
  * `options`: of the table, from who has them already; NULL: they are looked up. Opens nothing. */
 extern BifangScan *bifang_scan_new(MemoryContext cxt, Relation rel, List *attrs,
 								   BifangPushdown *push, const BifangOptions *options);
+/* NULL: it is none of those that are filled. */
+extern BifangColumn *bifang_scan_column(const BifangScan *s, AttrNumber attnum);
 /* To the first row again, or for the first time; predicates take their values anew. */
 extern void bifang_scan_restart(BifangScan *s);
 /* Nothing more is read until a restart: threads are joined, and the counters are complete. */

@@ -210,17 +210,25 @@ is_text(Oid typid)
 	return typid == TEXTOID || typid == VARCHAROID || typid == BPCHAROID || typid == NAMEOID;
 }
 
+BifangColumn *
+bifang_scan_column(const BifangScan *s, AttrNumber attnum)
+{
+	for (int32 i = 0; i < s->cols.n; i++)
+		if (s->cols.list[i].attnum == attnum)
+			return &s->cols.list[i];
+	return NULL;
+}
+
 /* The column of a predicate in terms of the lake, for one file of a plain table or for all units.
  */
 bool
 bifang_scan_push_column(void *arg, AttrNumber attnum, BifangPushColumn *out)
 {
 	const BifangScan *s = arg;
-	const BifangColumn *c = s->cols.list;
+	const BifangColumn *c = bifang_scan_column(s, attnum);
 
-	while (c->attnum != attnum)
-		if (++c == s->cols.list + s->cols.n)
-			return false;
+	if (c == NULL)
+		return false;
 	memset(out, 0, sizeof *out);
 	out->loses =
 		s->options.out_of_range == BIFANG_RANGE_NULL || s->options.invalid_text == BIFANG_TEXT_NULL;

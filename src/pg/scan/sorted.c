@@ -150,17 +150,16 @@ begin(CustomScanState *node, EState *estate, int eflags)
 
 /* Somebody may replace a plain file between the two passes. */
 static void
-check_order(State *s, const ScanState *scan)
+check_order(State *s, const BifangScan *scan)
 {
 	MemoryContext old = MemoryContextSwitchTo(s->css.ss.ps.ps_ExprContext->ecxt_per_tuple_memory);
-	NullableDatum d;
+	const BifangColumn *c = bifang_scan_column(scan, s->column->varattno);
+	NullableDatum d = {c->values[scan->slice.row - 1], c->isnull[scan->slice.row - 1]};
 	BfCell cell;
 
-	d.value = slot_getattr(scan->ss_ScanTupleSlot, s->column->varattno, &d.isnull);
 	if (d.isnull || !bifang_form_cell(&s->form, d, &cell) || (cell.v.i ^ s->flip) < s->rank)
 		ereport(ERROR, (errcode(ERRCODE_T_R_SERIALIZATION_FAILURE),
-						errmsg("files of \"%s\" have changed while they were read",
-							   RelationGetRelationName(scan->ss_currentRelation)),
+						errmsg("files of \"%s\" have changed while they were read", scan->relname),
 						errhint("Run the query again.")));
 	s->rank = cell.v.i ^ s->flip;
 	MemoryContextSwitchTo(old);
@@ -183,7 +182,7 @@ exec(CustomScanState *node)
 	}
 	row = ExecProcNode(s->proved ? outerPlanState(sort) : sort);
 	if (s->proved && !TupIsNull(row))
-		check_order(s, (ScanState *) outerPlanState(sort));
+		check_order(s, bifang_node_of(outerPlanState(sort))->scan);
 	return bifang_custom_pass(node, row);
 }
 
