@@ -28,6 +28,14 @@ SELECT get_byte(batches, 22) & 7 AS codec FROM bifang.tail JOIN bifang.ledger US
 SELECT codec FROM bifang.ledger, bifang.log_segment(current_setting('data_directory') || '/' || directory)
 	WHERE table_namespace = 'codecs' AND table_name = 'in_files';
 TABLE differences;
+-- Batches that came by way of another table may be compressed by the server.
+CREATE TABLE copied (ledger_id bigint, end_entry bigint, batches bytea);
+INSERT INTO copied SELECT ledger_id, end_entry, batches || '' FROM bifang.tail JOIN bifang.ledger USING (ledger_id)
+	WHERE table_namespace = 'codecs';
+WITH back AS (UPDATE bifang.tail t SET batches = c.batches FROM copied c
+	WHERE (t.ledger_id, t.end_entry) = (c.ledger_id, c.end_entry) RETURNING t.batches)
+SELECT bool_or(pg_column_compression(batches) IS NOT NULL) AS compressed FROM back;
+TABLE differences;
 SELECT bifang.roll(t), (bifang.offload(t)).entries, (bifang.commit(t)).rows FROM unnest('{in_wal,in_files}'::regclass[]) t;
 TABLE differences;
 

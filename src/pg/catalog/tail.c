@@ -7,7 +7,9 @@
  */
 #include "pg/catalog/tail.h"
 
+#include "access/detoast.h"
 #include "access/table.h"
+#include "access/tableam.h"
 #include "access/xact.h"
 #include "catalog/indexing.h"
 #include "miscadmin.h"
@@ -18,9 +20,10 @@
 #include "pg/catalog/conflicts.h"
 #include "pg/catalog/rows.h"
 #include "pg/server/error.h"
+#include "pg/server/version.h"
 
-/* A reader takes rows until they have so many bytes. */
-#define PIECE_BYTES ((size_t) 256 * 1024)
+/* A reader takes rows until they have so many bytes; they are to stay in the CPU's cache. */
+#define PIECE_BYTES ((size_t) 128 * 1024)
 /* PostgreSQL's epoch in the log's time. */
 #define EPOCH_MS ((int64) (POSTGRES_EPOCH_JDATE - UNIX_EPOCH_JDATE) * SECS_PER_DAY * 1000)
 
@@ -226,6 +229,41 @@ bifang_catalog_next_tail_row(int64 ledger_id, int64 entry, Snapshot snap)
 	return first;
 }
 
+/* The chunks of a long value are put together where they are wanted. The server takes the place for
+ * that of a varlena, whose header it leaves alone. */
+static BfStatus
+append_chunks(const struct varlena *pointer, BfBuffer *out, BfError *err)
+{
+	struct varatt_external stored;
+	Relation toast;
+	int32 n;
+
+	VARATT_EXTERNAL_GET_POINTER(stored, pointer);
+	n = (int32) VARATT_EXTERNAL_GET_EXTSIZE(stored);
+	BF_TRY(bf_buffer_reserve(out, (size_t) n, err));
+	toast = table_open(stored.va_toastrelid, AccessShareLock);
+	table_relation_fetch_toast_slice(toast, stored.va_valueid, n, 0, n,
+									 (struct varlena *) (out->data + out->len - VARHDRSZ));
+	table_close(toast, AccessShareLock);
+	out->len += (size_t) n;
+	return BF_OK;
+}
+
+static BfStatus
+append_bytea(Datum d, BfBuffer *out, BfError *err)
+{
+	struct varlena *v = (struct varlena *) DatumGetPointer(d);
+	BfStatus status;
+
+	if (VARATT_IS_EXTERNAL_ONDISK(v) && toast_datum_size(d) + VARHDRSZ == toast_raw_datum_size(d))
+		return append_chunks(v, out, err);
+	v = pg_detoast_datum_packed(v);
+	status = bf_buffer_append(out, VARDATA_ANY(v), VARSIZE_ANY_EXHDR(v), err);
+	if (PointerGetDatum(v) != d)
+		pfree(v);
+	return status;
+}
+
 /* *done: it has `last`. */
 static BfStatus
 take_batches(Relation rel, HeapTuple tuple, int64 last, BfBuffer *out, bool *done, BfError *err)
@@ -233,25 +271,19 @@ take_batches(Relation rel, HeapTuple tuple, int64 last, BfBuffer *out, bool *don
 	Datum values[TAIL_NATTS];
 	bool nulls[TAIL_NATTS];
 	int64 first;
-	bytea *bytes;
-	BfStatus status;
+	size_t at = out->len;
 
 	bifang_rows_read(rel, tuple, TAIL_NATTS, values, nulls);
 	first = DatumGetInt64(values[BIFANG_SLOT(TAIL_FIRST)]);
 	*done = DatumGetInt64(values[BIFANG_SLOT(TAIL_END)]) > last;
 	if (first > last)
 		return BF_OK;
-	bytes = DatumGetByteaPP(values[BIFANG_SLOT(TAIL_BATCHES)]);
+	BF_TRY(append_bytea(values[BIFANG_SLOT(TAIL_BATCHES)], out, err));
 	/* The checksums don't cover it. */
-	if (VARSIZE_ANY_EXHDR(bytes) < BF_BATCH_HEADER_BYTES ||
-		(int64) bf_load64be(VARDATA_ANY(bytes)) != first)
-		status =
-			bf_error(err, BF_ERR_CORRUPT, "a row does not begin with entry " INT64_FORMAT, first);
-	else
-		status = bf_buffer_append(out, VARDATA_ANY(bytes), VARSIZE_ANY_EXHDR(bytes), err);
-	if (PointerGetDatum(bytes) != values[BIFANG_SLOT(TAIL_BATCHES)])
-		pfree(bytes);
-	return status;
+	if (out->len - at >= BF_BATCH_HEADER_BYTES && (int64) bf_load64be(out->data + at) == first)
+		return BF_OK;
+	out->len = at;
+	return bf_error(err, BF_ERR_CORRUPT, "a row does not begin with entry " INT64_FORMAT, first);
 }
 
 static BfStatus
