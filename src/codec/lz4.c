@@ -220,9 +220,10 @@ BfStatus
 bfi_lz4_frame_compress(BfCodecContext *ctx, int level, const uint8_t *src, size_t n, BfBuffer *out,
 					   BfError *err)
 {
-	/* As Java's Kafka client writes it, the one reader that refuses linked blocks. */
+	/* Java's Kafka client refuses linked blocks. In those of more than 64 KiB the library looks for
+	 * matches of five bytes instead of four: they are fewer, and decoding pays by the match. */
 	LZ4F_preferences_t prefs = {
-		.frameInfo = {.blockSizeID = LZ4F_max64KB, .blockMode = LZ4F_blockIndependent},
+		.frameInfo = {.blockSizeID = LZ4F_max256KB, .blockMode = LZ4F_blockIndependent},
 		.compressionLevel = level,
 	};
 	size_t got;
