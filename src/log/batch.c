@@ -5,6 +5,8 @@
 
 /* length, attributes, timestamp, offset, key, value and header count of the smallest record */
 #define RECORD_BYTES_MIN 7
+/* The beginning of a long run of records tells whether compressing all of it is worth trying. */
+#define SAMPLE_BYTES_MIN ((size_t) 16 << 10)
 
 enum
 {
@@ -554,21 +556,36 @@ kafka_codec_number(BfCodec codec)
 	return 0;
 }
 
+/* Appends the first n bytes compressed; where that does not pay, *codec becomes none. LZ4 is chosen
+ * for speed, and must halve them: else expanding takes longer than fetching what it saved. */
+static BfStatus
+try_codec(BfCodecContext *ctx, BfCodec *codec, int level, const BfBuffer *raw, size_t n,
+		  BfBuffer *out, BfError *err)
+{
+	size_t start = out->len;
+
+	BF_TRY(bf_compress_append(ctx, *codec, level, raw->data, n, out, err));
+	if (out->len - start >= (*codec == BF_CODEC_LZ4_FRAME ? n / 2 : n))
+		*codec = BF_CODEC_NONE;
+	return BF_OK;
+}
+
 static BfStatus
 put_section(BfCodecContext *ctx, BfCodec *codec, int level, BfBuffer *raw, BfBuffer *out,
 			BfError *err)
 {
 	size_t start = out->len;
+	size_t sample = raw->len / 16 > SAMPLE_BYTES_MIN ? raw->len / 16 : SAMPLE_BYTES_MIN;
 
 	BF_ASSERT(raw != out && raw->len > 0);
+	if (*codec == BF_CODEC_LZ4_FRAME && raw->len >= 4 * sample)
+		BF_TRY(try_codec(ctx, codec, level, raw, sample, out, err));
+	out->len = start;
 	if (*codec != BF_CODEC_NONE)
-	{
-		BF_TRY(bf_compress_append(ctx, *codec, level, raw->data, raw->len, out, err));
-		if (out->len - start < raw->len)
-			return BF_OK;
-		out->len = start;
-		*codec = BF_CODEC_NONE;
-	}
+		BF_TRY(try_codec(ctx, codec, level, raw, raw->len, out, err));
+	if (*codec != BF_CODEC_NONE)
+		return BF_OK;
+	out->len = start;
 	return bf_buffer_append(out, raw->data, raw->len, err);
 }
 

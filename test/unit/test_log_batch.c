@@ -365,3 +365,39 @@ TEST(batch_build_stores_what_does_not_shrink)
 	REQUIRE_OK(read_batch(&s, &n));
 	EXPECT_EQ(n, 2);
 }
+
+/* The codec that a batch gets of rows of 100 bytes, of which so many are noise: in the first 400
+ * rows, and in the others. */
+static BfCodec
+codec_for_noise(Setup *s, BfCodec asked, size_t at_first, size_t later)
+{
+	static uint8_t bytes[4000][100];
+	static BfView values[4000];
+	BfBatchHeader h = {.codec = BF_CODEC_COUNT};
+	int32_t n = 0;
+
+	for (size_t i = 0; i < 4000; i++)
+	{
+		for (size_t k = 0; k < 100; k++)
+			bytes[i][k] = k < (i < 400 ? at_first : later) ? (uint8_t) test_random() : 'x';
+		values[i] = (BfView){bytes[i], 100};
+	}
+	s->out->len = 0;
+	EXPECT_EQ(bf_batch_build(s->ctx, asked, 1, 10, values, 4000, 5, s->scratch, s->out, &test_err),
+			  BF_OK);
+	EXPECT_EQ(bf_batch_header(s->out->data, s->out->len, 0, &h, &test_err), BF_OK);
+	EXPECT_EQ(read_batch(s, &n), BF_OK);
+	EXPECT_EQ(n, 4000);
+	return h.codec;
+}
+
+TEST(batch_build_takes_lz4_where_it_halves)
+{
+	Setup s;
+
+	REQUIRE_OK(setup(&s));
+	EXPECT_EQ(codec_for_noise(&s, BF_CODEC_LZ4_FRAME, 25, 25), BF_CODEC_LZ4_FRAME);
+	EXPECT_EQ(codec_for_noise(&s, BF_CODEC_LZ4_FRAME, 25, 70), BF_CODEC_NONE);
+	EXPECT_EQ(codec_for_noise(&s, BF_CODEC_LZ4_FRAME, 70, 25), BF_CODEC_NONE);
+	EXPECT_EQ(codec_for_noise(&s, BF_CODEC_ZSTD, 100, 70), BF_CODEC_ZSTD);
+}

@@ -7,7 +7,8 @@ use PostgreSQL::Test::Utils;
 use Test::More;
 
 $SIG{XFSZ} = 'IGNORE';    # for the server, whose shared memory gets a limit below
-my $node = new_lake('caches', 'bifang.shared_page_cache' => '16MB', fsync => 'off');
+# Only compressed batches are shared, and lz4 would leave these rows as they are.
+my $node = new_lake('caches', 'bifang.shared_page_cache' => '16MB', 'bifang.log_compression' => 'zstd', fsync => 'off');
 
 sub sql { return $node->safe_psql('postgres', $_[0]) }
 
