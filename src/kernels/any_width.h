@@ -118,6 +118,26 @@ bfi_sum_exact(const int64_t *x, int32_t n)
 		   bfi_kernels_scalar()->sum_exact(x + i, n - i);
 }
 
+/* Half the loads of codes and half the stores. Not by the instruction for it: on many CPUs that is
+ * five times slower since their microcode was mended. */
+static inline BFI_TARGET void
+bfi_gather64(const void *entries, const uint32_t *codes, int32_t n, void *out)
+{
+	typedef uint64_t Pair __attribute__((vector_size(16), aligned(1), may_alias));
+	const uint8_t *from = entries;
+	size_t pairs = (size_t) n / 2;
+
+#pragma GCC unroll 4
+	for (size_t i = 0; i < pairs; i++)
+	{
+		uint64_t two = bf_load64le((const uint8_t *) (codes + 2 * i));
+
+		((Pair *) out)[i] =
+			(Pair){bf_load64le(from + (two & UINT32_MAX) * 8), bf_load64le(from + (two >> 32) * 8)};
+	}
+	bfi_kernels_scalar()->gather64(entries, codes + 2 * pairs, n % 2, (Pair *) out + pairs);
+}
+
 /* The types have no operator for it, but compilers know this loop. */
 static inline BFI_TARGET uint32_t
 bfi_greatest_code(const uint32_t *codes, int32_t n)
@@ -185,6 +205,7 @@ bfi_is_text(const uint8_t *text, size_t n)
 static inline void
 bfi_take_any_width(BfKernels *k)
 {
+	k->gather64 = bfi_gather64;
 	k->add = bfi_add;
 	k->subtract = bfi_subtract;
 	k->sum = bfi_sum;
