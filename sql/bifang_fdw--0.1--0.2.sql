@@ -592,6 +592,24 @@ CREATE FUNCTION bifang.optimize("table" regclass, target_bytes bigint DEFAULT NU
 COMMENT ON FUNCTION bifang.optimize(regclass, bigint, text) IS
 	'writes rows that bifang.commit has named as Parquet files of about target_bytes (NULL: the table''s property write.target-file-size-bytes, else 128 MiB) of the lake (branch main of the Iceberg table, which every engine reads), and data files again (rewrite: small ones and those with deletes, those that are due, all or none); returns the new snapshot of main, the files, rows and bytes made of the log, and how many files were rewritten to how many; of a partitioned table, of each partition: sums, and a snapshot_id if one partition alone has a new one';
 
+-- What readers in other databases ask for (option remote).
+CREATE FUNCTION bifang.serve_tables(server name, namespace text) RETURNS TABLE (table_name text, metadata_location text)
+	LANGUAGE C STABLE STRICT AS 'MODULE_PATHNAME', 'bifang_serve_tables';
+COMMENT ON FUNCTION bifang.serve_tables(name, text) IS
+	'for readers in other databases: the lake tables of a namespace, and their metadata files';
+
+CREATE FUNCTION bifang.serve_manifest(server name, namespace text, table_name text)
+	RETURNS TABLE (kind text, path bytea, ledger_id bigint, entries bigint, entry_bytes bigint, lost text, deleted bytea)
+	LANGUAGE C STABLE STRICT AS 'MODULE_PATHNAME', 'bifang_serve_manifest';
+COMMENT ON FUNCTION bifang.serve_manifest(name, text, text) IS
+	'for readers in other databases: a table''s metadata file (kind metadata), its ledgers (live, offloaded, released) and data files with deletes that the lake lacks (file, truncated); paths in UTF-8, deleted rows as 64-bit Roaring bitmaps';
+
+CREATE FUNCTION bifang.serve_ranges(server name, namespace text, table_name text, ledger_id bigint, ranges text, bytes integer,
+	OUT avro_schema bytea, OUT batches bytea)
+	LANGUAGE C STABLE STRICT AS 'MODULE_PATHNAME', 'bifang_serve_ranges';
+COMMENT ON FUNCTION bifang.serve_ranges(name, text, text, bigint, text, integer) IS
+	'for readers in other databases: the Kafka record batches of a live ledger that have entries of the ranges (''1-5_20-24''), as they are stored, until they are that many bytes (at most 64 MiB); at least one';
+
 -- A partitioned table stands for its partitions.
 COMMENT ON FUNCTION bifang.commit(regclass) IS
 	'names all acknowledged rows of the log in the lake (branch bifang of the Iceberg table); of a partitioned table, of each partition: sums, and a snapshot_id if one partition alone has a new one';

@@ -20,7 +20,10 @@ typedef enum BfLedgerPlace
 extern BfStatus
 bf_exec_ledger_schema(BfArena *a, BfLedgerPlace place, const char *path, const BfLogTail *tail,
 					  BfSchema **out, BfError *err) BF_MUST_CHECK;
-/* The same for readers, which have the offload file open. */
+/* That of a live ledger as it is stored. */
+extern BfStatus bf_exec_ledger_live_json(BfArena *a, const char *dir, const BfLogTail *tail,
+										 BfView *out, BfError *err) BF_MUST_CHECK;
+/* For readers, which have the offload file open. */
 extern BfStatus bfi_ledger_live_schema(BfArena *a, const char *dir, const BfLogTail *tail,
 									   BfSchema **out, BfError *err) BF_MUST_CHECK;
 extern BfStatus bfi_ledger_offload_schema(BfArena *a, const BfOffloadFile *f, BfSchema **out,

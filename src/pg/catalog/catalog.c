@@ -9,11 +9,7 @@
 bool
 bifang_catalog_lookup(const BifangOptions *o, Snapshot snap, BifangLakeTable *out)
 {
-	if (o->ns == NULL || o->table == NULL)
-		ereport(ERROR, (errcode(ERRCODE_FDW_OPTION_NAME_NOT_FOUND),
-						errmsg("foreign table has no options \"namespace\" and \"table\""),
-						errhint("They say which lake table it is. ALTER FOREIGN TABLE ... OPTIONS "
-								"(ADD namespace '...', ADD \"table\" '...').")));
+	bifang_options_check_named(o);
 	if (o->remote_catalog)
 	{
 		bifang_remote_lookup(o, snap, out);

@@ -214,6 +214,10 @@ typedef enum BifangLogStorage
 	  NO_DEFAULT, READERS, ALL, \
 	  "host, address or socket directory of another PostgreSQL server that holds the catalog; " \
 	  "its tables are read-only here") \
+	X(remote, "remote", TEXT, ON_SERVER, \
+	  NO_DEFAULT, ANYONE, ALL, \
+	  "a foreign server of bifang_fdw in the database of catalog_host: its tables are read with " \
+	  "all their rows, those of the log over the connection") \
 	X(catalog_port, "catalog_port", PORT, ON_SERVER, \
 	  TOLD("5432"), ANYONE, ALL, \
 	  "port of catalog_host") \

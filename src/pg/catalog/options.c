@@ -113,6 +113,16 @@ bifang_login_options_get(Oid userid, Oid serverid, BifangLoginOptions *out)
 	bifang_option_take(GetUserMapping(userid, serverid)->options, BIFANG_ON_MAPPING, out);
 }
 
+void
+bifang_options_check_named(const BifangOptions *o)
+{
+	if (o->ns == NULL || o->table == NULL)
+		ereport(ERROR, (errcode(ERRCODE_FDW_OPTION_NAME_NOT_FOUND),
+						errmsg("foreign table has no options \"namespace\" and \"table\""),
+						errhint("They say which lake table it is. ALTER FOREIGN TABLE ... OPTIONS "
+								"(ADD namespace '...', ADD \"table\" '...').")));
+}
+
 static Oid
 server_owner(Oid serverid)
 {

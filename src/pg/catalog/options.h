@@ -42,6 +42,9 @@ bifang_options_own(const BifangOptions *o)
 	return o->format->lake && o->location == NULL && !o->remote_catalog;
 }
 
+/* Raises unless they name a table of a catalog. */
+extern void bifang_options_check_named(const BifangOptions *o);
+
 /* The owner of the foreign table (of the server for server options) must still have the role that
  * reading (writing) the files of its explicit location, warehouse or live_dir needs; a table under
  * the default warehouse needs none. Raises 42501. */

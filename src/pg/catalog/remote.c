@@ -9,6 +9,7 @@
  */
 #include "pg/catalog/remote.h"
 
+#include "access/parallel.h"
 #include "access/xact.h"
 #include "common/hashfn.h"
 #include "lib/ilist.h"
@@ -97,7 +98,7 @@ other_catalogs(const BifangOptions *o, const BifangRemoteParams *p)
 	const char *sql =
 		psprintf("SELECT DISTINCT " SHORT("t.catalog_name") " FROM %s t ORDER BY 1 LIMIT %d",
 				 tables_name(p), CATALOGS_NAMED + 1);
-	BifangRemote *r = bifang_remote_ask(o, p, sql, 0, NULL);
+	BifangRemote *r = bifang_remote_ask(p, sql, 0, NULL);
 	int n = PQntuples(r->result);
 	StringInfoData s;
 
@@ -156,20 +157,55 @@ local_location(const BifangOptions *o, const char *location)
 	return result;
 }
 
+char *
+bifang_remote_metadata(const BifangOptions *o, const char *location)
+{
+	char *local = local_location(o, location);
+
+	if (local == NULL)
+		ereport(ERROR,
+				(errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
+				 errmsg("metadata of lake table \"%s.%s\" is not a local file: \"%s\"", o->ns,
+						o->table, location),
+				 errhint("Option \"location_map\" says which directories stand for others.")));
+	if (o->remote != NULL && !is_file(local))
+		ereport(ERROR, (errcode(ERRCODE_UNDEFINED_FILE),
+						errmsg("metadata of lake table \"%s.%s\" is not here: \"%s\"", o->ns,
+							   o->table, location),
+						errhint("Both servers have to reach the warehouse. Option \"location_map\" "
+								"says which directories stand for others.")));
+	return local;
+}
+
+/* Rows that the catalog has of namespace $2, as `t`. Of a foreign server there, the table itself
+ * takes no rights, and need not be called as its catalog. */
+static const char *
+rows_of_namespace(const BifangOptions *o, const BifangRemoteParams *p)
+{
+	return o->remote != NULL ? "bifang.serve_tables($1::pg_catalog.name, $2) t WHERE true"
+							 : psprintf("%s t WHERE " IS("catalog_name",
+														 "$1") " AND " IS("table_namespace", "$2"),
+										tables_name(p));
+}
+
+static const char *
+catalog_there(const BifangOptions *o)
+{
+	return o->remote != NULL ? o->remote : o->catalog_name;
+}
+
 static char *
 ask_pointer(const BifangOptions *o, const BifangRemoteParams *p)
 {
-	const char *args[3] = {o->catalog_name, o->ns, o->table};
+	const char *args[3] = {catalog_there(o), o->ns, o->table};
 	BifangRemote *r = bifang_remote_ask(
-		o, p,
-		psprintf("SELECT " SHORT("t.metadata_location") ", " TYPE_OF_T " FROM %s t WHERE " IS(
-					 "catalog_name", "$1") " AND " IS("table_namespace",
-													  "$2") " AND " IS("table_name", "$3"),
-				 tables_name(p)),
+		p,
+		psprintf("SELECT " SHORT("t.metadata_location") ", " TYPE_OF_T
+														" FROM %s AND " IS("table_name", "$3"),
+				 rows_of_namespace(o, p)),
 		3, args);
 	bool found = PQntuples(r->result) > 0;
 	char *location;
-	char *local;
 	char *hint;
 
 	if (found && !is_table(r, 0, 1))
@@ -178,11 +214,11 @@ ask_pointer(const BifangOptions *o, const BifangRemoteParams *p)
 							   o->table, o->catalog_name, p->server)));
 	if (!found)
 	{
-		hint = other_catalogs(o, p);
+		hint = o->remote != NULL ? NULL : other_catalogs(o, p);
 		ereport(ERROR, (errcode(ERRCODE_FDW_TABLE_NOT_FOUND),
 						errmsg("lake table \"%s.%s\" does not exist in catalog \"%s\" of server "
 							   "\"%s\"",
-							   o->ns, o->table, o->catalog_name, p->server),
+							   o->ns, o->table, catalog_there(o), p->server),
 						hint == NULL ? 0 : errhint("%s", hint)));
 	}
 	location = bifang_remote_value(r, 0, 0);
@@ -190,14 +226,7 @@ ask_pointer(const BifangOptions *o, const BifangRemoteParams *p)
 		ereport(ERROR, (errcode(ERRCODE_DATA_CORRUPTED),
 						errmsg("catalog row of lake table \"%s.%s\" has no metadata location",
 							   o->ns, o->table)));
-	local = local_location(o, location);
-	if (local == NULL)
-		ereport(ERROR,
-				(errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
-				 errmsg("metadata of lake table \"%s.%s\" is not a local file: \"%s\"", o->ns,
-						o->table, location),
-				 errhint("Option \"location_map\" says which directories stand for others.")));
-	return local;
+	return bifang_remote_metadata(o, location);
 }
 
 /* Answers ------------------------------------------------------------------------------------- */
@@ -300,6 +329,8 @@ bifang_remote_lookup(const BifangOptions *o, Snapshot snap, BifangLakeTable *out
 	KnownPointer key = {0};
 	BifangRemoteParams p;
 
+	if (IsParallelWorker())
+		elog(ERROR, "a parallel worker must not ask for a lake table's pointer");
 	bifang_remote_params(o, &p);
 	key.of_xact = IsolationUsesXactSnapshot();
 	if (!key.of_xact)
@@ -309,8 +340,8 @@ bifang_remote_lookup(const BifangOptions *o, Snapshot snap, BifangLakeTable *out
 	}
 	key.serverid = o->serverid;
 	key.userid = o->userid;
-	key.hash = hash_bytes_extended((const unsigned char *) o->catalog_name,
-								   (int) strlen(o->catalog_name), p.hash);
+	key.hash = hash_bytes_extended((const unsigned char *) catalog_there(o),
+								   (int) strlen(catalog_there(o)), p.hash);
 	key.ns = unconstify(char *, o->ns);
 	key.table = unconstify(char *, o->table);
 	hold = palloc(sizeof *hold);
@@ -346,21 +377,18 @@ void
 bifang_remote_visit_tables(const BifangOptions *o, const char *ns, BifangTableVisit visit,
 						   void *arg)
 {
-	const char *args[2] = {o->catalog_name, ns};
+	const char *args[2] = {catalog_there(o), ns};
 	BifangLakeTable *rows;
 	int n = 0;
 	BifangRemote *r;
 	BifangRemoteParams p;
 
 	bifang_remote_params(o, &p);
-	r = bifang_remote_ask(
-		o, &p,
-		psprintf("SELECT " SHORT("t.table_name") ", " SHORT(
-					 "t.metadata_location") ", " TYPE_OF_T
-											" FROM %s t WHERE " IS("catalog_name", "$1") " AND " IS(
-												"table_namespace", "$2") " ORDER BY 1",
-				 tables_name(&p)),
-		2, args);
+	r = bifang_remote_ask(&p,
+						  psprintf("SELECT " SHORT("t.table_name") ", " SHORT(
+									   "t.metadata_location") ", " TYPE_OF_T " FROM %s ORDER BY 1",
+								   rows_of_namespace(o, &p)),
+						  2, args);
 	rows = palloc_extended((Size) PQntuples(r->result) * sizeof *rows + 1, MCXT_ALLOC_HUGE);
 	for (int i = 0; i < PQntuples(r->result); i++)
 		if (is_table(r, i, 2))
@@ -370,11 +398,11 @@ bifang_remote_visit_tables(const BifangOptions *o, const char *ns, BifangTableVi
 										  .metadata_location = bifang_remote_value(r, i, 1)};
 	if (n == 0)
 	{
-		char *hint = other_catalogs(o, &p);
+		char *hint = o->remote != NULL ? NULL : other_catalogs(o, &p);
 
 		ereport(ERROR, (errcode(ERRCODE_FDW_SCHEMA_NOT_FOUND),
 						errmsg("namespace \"%s\" has no tables in catalog \"%s\" of server \"%s\"",
-							   ns, o->catalog_name, p.server),
+							   ns, catalog_there(o), p.server),
 						hint == NULL ? 0 : errhint("%s", hint)));
 	}
 	for (int i = 0; i < n; i++)

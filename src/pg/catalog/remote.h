@@ -3,7 +3,9 @@
  *
  * Spark's JdbcCatalog, PyIceberg's SqlCatalog and this extension itself keep the pointer of each
  * table in a row of `iceberg_tables` (with column iceberg_type: layout V1, without: V0). A server
- * with option catalog_host reads it there, over libpq; its tables are read-only here.
+ * with option catalog_host reads it there, over libpq; its tables are read-only here. With
+ * option remote the other database has this extension, and gives the log as well
+ * (pg/scan/lake/served.c).
  *
  *   option of the server                             of the user mapping
  *   catalog_host, catalog_port, catalog_dbname       user, password
@@ -23,7 +25,7 @@
  *    (socket, files, tickets) would be lent out.
  * 5. Whoever may write the catalog names files that this server reads; hence setting catalog_host
  *    takes pg_read_server_files, and the server's owner must still have it at use.
- * 6. Parallel workers never ask: the leader has the answer.
+ * 6. Parallel workers never ask for a pointer: the leader has the answer.
  */
 #ifndef BIFANG_PG_CATALOG_REMOTE_H
 #define BIFANG_PG_CATALOG_REMOTE_H
@@ -38,6 +40,9 @@
 /* As bifang_catalog_lookup, for a server with catalog_host; o->ns and o->table are given. Raises
  * when there is no such table, naming the catalogs that do exist when none has this one's name. */
 extern void bifang_remote_lookup(const BifangOptions *o, Snapshot snap, BifangLakeTable *out);
+
+/* The local file that the other database means by the location of the table's metadata. */
+extern char *bifang_remote_metadata(const BifangOptions *o, const char *location);
 
 /* Every table of the namespace, by name, until `visit` returns false. Those whose metadata is not
  * among the local files are left out with a WARNING. Raises when the namespace has none. */

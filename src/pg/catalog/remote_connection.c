@@ -5,7 +5,6 @@
 
 #include <malloc.h>
 
-#include "access/parallel.h"
 #include "access/xact.h"
 #include "catalog/pg_type.h"
 #include "common/hashfn.h"
@@ -17,6 +16,7 @@
 #include "pgstat.h"
 #include "storage/fd.h"
 #include "storage/latch.h"
+#include "utils/builtins.h"
 #include "utils/memutils.h"
 #include "utils/timestamp.h"
 
@@ -60,6 +60,8 @@ bifang_remote_params(const BifangOptions *o, BifangRemoteParams *p)
 
 	memset(p, 0, sizeof *p);
 	bifang_login_options_get(o->userid, o->serverid, &p->login);
+	p->serverid = o->serverid;
+	p->userid = o->userid;
 	p->server = GetForeignServer(o->serverid)->servername;
 	p->schema = o->catalog_schema;
 	p->timeout = o->catalog_timeout;
@@ -164,10 +166,11 @@ fail_remote(BifangRemote *r, const BifangRemoteParams *p, int sqlstate, const ch
 }
 
 static void
-refuse_long_answer(BifangRemote *r, const BifangRemoteParams *p)
+check_length(BifangRemote *r, const BifangRemoteParams *p, int64 bytes, int most)
 {
-	fail_remote(r, p, ERRCODE_PROGRAM_LIMIT_EXCEEDED, "too long an answer from",
-				psprintf("At most %d MB are taken.", BIFANG_REMOTE_ANSWER_MAX >> 20));
+	if (bytes > most)
+		fail_remote(r, p, ERRCODE_PROGRAM_LIMIT_EXCEEDED, "too long an answer from",
+					psprintf("At most %d MB are taken.", most >> 20));
 }
 
 /* What the process has from malloc, but for the rows that were kept. libpq makes room for a message
@@ -190,8 +193,8 @@ wait_socket(BifangRemote *r, const BifangRemoteParams *p, int wanted, TimestampT
 {
 	int events = WL_LATCH_SET | WL_TIMEOUT | WL_EXIT_ON_PM_DEATH | wanted;
 
-	if (allocated_besides_rows(r) - r->allocated > BIFANG_REMOTE_ANSWER_MAX)
-		refuse_long_answer(r, p);
+	check_length(r, p, allocated_besides_rows(r) - r->allocated,
+				 r->transaction != 0 ? BIFANG_REMOTE_BATCHES_MAX : BIFANG_REMOTE_ANSWER_MAX);
 	for (;;)
 	{
 		long left = TimestampDifferenceMilliseconds(GetCurrentTimestamp(), deadline);
@@ -258,7 +261,7 @@ ignore_notice(void *arg, const char *message)
 }
 
 static BifangRemote *
-connect_remote(const BifangOptions *o, const BifangRemoteParams *p)
+connect_remote(const BifangRemoteParams *p)
 {
 	static bool registered = false;
 	BifangRemote *r = MemoryContextAllocZero(TopMemoryContext, sizeof *r);
@@ -269,8 +272,8 @@ connect_remote(const BifangOptions *o, const BifangRemoteParams *p)
 		RegisterSubXactCallback(on_subxact, NULL);
 		registered = true;
 	}
-	r->serverid = o->serverid;
-	r->userid = o->userid;
+	r->serverid = p->serverid;
+	r->userid = p->userid;
 	r->hash = p->hash;
 	if (!AcquireExternalFD())
 	{
@@ -298,7 +301,7 @@ connect_remote(const BifangOptions *o, const BifangRemoteParams *p)
 
 /* NULL = none that can be used. */
 static BifangRemote *
-open_remote(const BifangOptions *o, const BifangRemoteParams *p)
+open_remote(const BifangRemoteParams *p)
 {
 	dlist_mutable_iter it;
 
@@ -308,7 +311,8 @@ open_remote(const BifangOptions *o, const BifangRemoteParams *p)
 
 		if (r->busy)
 			close_remote(r);
-		else if (r->serverid == o->serverid && r->userid == o->userid && r->hash == p->hash)
+		else if (r->serverid == p->serverid && r->userid == p->userid && r->hash == p->hash &&
+				 r->transaction == 0)
 			return r;
 	}
 	return NULL;
@@ -316,17 +320,28 @@ open_remote(const BifangOptions *o, const BifangRemoteParams *p)
 
 /* Questions ----------------------------------------------------------------------------------- */
 
+static bool
+is_answer(const PGresult *result)
+{
+	ExecStatusType status = PQresultStatus(result);
+
+	return status == PGRES_SINGLE_TUPLE || status == PGRES_TUPLES_OK || status == PGRES_COMMAND_OK;
+}
+
 /* Adds a row to the answer, or ends the connection: what the other side sends is as long as it
  * likes. */
 static void
 keep_row(BifangRemote *r, const BifangRemoteParams *p, PGresult *row)
 {
-	int at = r->result == NULL ? 0 : PQntuples(r->result);
+	int at = PQntuples(r->result);
 	bool kept = true;
 
 	Assert(PQntuples(row) == 1);
 	if (r->result == NULL)
-		kept = (r->result = PQcopyResult(row, PG_COPYRES_ATTRS)) != NULL;
+	{
+		r->result = row;
+		return;
+	}
 	for (int i = 0; kept && i < PQnfields(row); i++)
 		kept = PQgetisnull(row, 0, i)
 				   ? PQsetvalue(r->result, at, i, NULL, -1)
@@ -334,27 +349,20 @@ keep_row(BifangRemote *r, const BifangRemoteParams *p, PGresult *row)
 	PQclear(row);
 	if (!kept)
 		fail_remote(r, p, ERRCODE_OUT_OF_MEMORY, "no memory for the answer of", "");
-	if (PQresultMemorySize(r->result) > BIFANG_REMOTE_ANSWER_MAX)
-		refuse_long_answer(r, p);
+	check_length(r, p, (int64) PQresultMemorySize(r->result), BIFANG_REMOTE_ANSWER_MAX);
 }
 
-/* False: the connection was lost before there was an answer. */
+/* All that was asked for. False: the connection was lost before there was an answer. */
 static bool
-exchange(BifangRemote *r, const BifangRemoteParams *p, const char *sql, int n,
-		 const char *const *args)
+receive(BifangRemote *r, const BifangRemoteParams *p)
 {
-	static const Oid types[3] = {TEXTOID, TEXTOID, TEXTOID};
 	TimestampTz deadline = deadline_of(p);
 	PGresult *next;
 
-	Assert(n <= (int) lengthof(types));
 	Assert(r->busy); /* so that an error closes it */
 	PQclear(r->result);
 	r->result = NULL;
 	r->allocated = allocated_besides_rows(r);
-	if (!PQsendQueryParams(r->conn, sql, n, types, args, NULL, NULL, 0) ||
-		!PQsetSingleRowMode(r->conn))
-		return false;
 	for (;;)
 	{
 		while (PQisBusy(r->conn))
@@ -367,7 +375,7 @@ exchange(BifangRemote *r, const BifangRemoteParams *p, const char *sql, int n,
 		}
 		next = PQgetResult(r->conn);
 		if (next == NULL)
-			break;
+			return r->result != NULL && PQstatus(r->conn) != CONNECTION_BAD;
 		if (PQresultStatus(next) == PGRES_SINGLE_TUPLE)
 			keep_row(r, p, next);
 		else if (PQresultStatus(next) == PGRES_TUPLES_OK && r->result != NULL)
@@ -376,9 +384,41 @@ exchange(BifangRemote *r, const BifangRemoteParams *p, const char *sql, int n,
 		{
 			PQclear(r->result);
 			r->result = next;
+			/* Of a COPY there is no last result. */
+			if (!is_answer(next) && PQresultStatus(next) != PGRES_FATAL_ERROR)
+				return true;
 		}
 	}
-	return r->result != NULL && PQstatus(r->conn) != CONNECTION_BAD;
+}
+
+static bool
+exchange(BifangRemote *r, const BifangRemoteParams *p, const char *sql, int n,
+		 const char *const *args)
+{
+	static const Oid types[] = {TEXTOID, TEXTOID, TEXTOID, TEXTOID, TEXTOID, TEXTOID};
+
+	Assert(n <= (int) lengthof(types));
+	r->busy = true;
+	if (r->ending && !receive(r, p))
+		return false;
+	r->ending = false;
+	return PQsendQueryParams(r->conn, sql, n, types, args, NULL, NULL, r->transaction != 0) &&
+		   PQsetSingleRowMode(r->conn) && receive(r, p);
+}
+
+static int
+hint_of(int sqlstate)
+{
+	switch (sqlstate)
+	{
+		case ERRCODE_UNDEFINED_TABLE:
+			return errhint("Option \"catalog_schema\" says where the catalog's tables "
+						   "are, \"catalog_dbname\" in which database.");
+		case ERRCODE_UNDEFINED_SCHEMA:
+		case ERRCODE_UNDEFINED_FUNCTION:
+			return errhint("Option \"remote\" needs bifang_fdw 0.2 or later in that database.");
+		default: return 0;
+	}
 }
 
 /* The other server's refusal, under its own SQLSTATE. */
@@ -389,7 +429,6 @@ refuse(BifangRemote *r, const BifangRemoteParams *p)
 {
 	const char *state = PQresultErrorField(r->result, PG_DIAG_SQLSTATE);
 	const char *primary = PQresultErrorField(r->result, PG_DIAG_MESSAGE_PRIMARY);
-	bool no_table = state != NULL && strcmp(state, "42P01") == 0;
 	int sqlstate = ERRCODE_CONNECTION_FAILURE;
 	char *text = clean_text(p, primary != NULL ? primary : PQerrorMessage(r->conn));
 
@@ -398,42 +437,123 @@ refuse(BifangRemote *r, const BifangRemoteParams *p)
 	close_remote(r);
 	ereport(ERROR, (errcode(sqlstate),
 					errmsg("could not read the catalog of server \"%s\": %s", p->server, text),
-					no_table ? errhint("Option \"catalog_schema\" says where the catalog's tables "
-									   "are, \"catalog_dbname\" in which database.")
-							 : 0));
+					hint_of(sqlstate)));
 }
 
-BifangRemote *
-bifang_remote_ask(const BifangOptions *o, const BifangRemoteParams *p, const char *sql, int n,
-				  const char *const *args)
+static BifangRemote *
+answered(BifangRemote *r, const BifangRemoteParams *p, bool connected)
 {
-	BifangRemote *r;
-	bool kept;
-
-	if (IsParallelWorker())
-		ereport(ERROR, (errcode(ERRCODE_INTERNAL_ERROR),
-						errmsg("a parallel worker must not ask for a lake table's pointer")));
-	CHECK_FOR_INTERRUPTS();
-	r = open_remote(o, p);
-	kept = r != NULL;
-	if (r == NULL)
-		r = connect_remote(o, p);
-	r->busy = true;
-	if (!exchange(r, p, sql, n, args))
-	{
-		if (!kept)
-			fail_remote(r, p, ERRCODE_CONNECTION_FAILURE, "lost the connection to", NULL);
-		/* The other server was restarted since the last question. */
-		close_remote(r);
-		r = connect_remote(o, p);
-		r->busy = true;
-		if (!exchange(r, p, sql, n, args))
-			fail_remote(r, p, ERRCODE_CONNECTION_FAILURE, "lost the connection to", NULL);
-	}
-	if (PQresultStatus(r->result) != PGRES_TUPLES_OK)
+	if (!connected)
+		fail_remote(r, p, ERRCODE_CONNECTION_FAILURE, "lost the connection to", NULL);
+	if (!is_answer(r->result))
 		refuse(r, p);
 	r->busy = false;
 	return r;
+}
+
+BifangRemote *
+bifang_remote_ask(const BifangRemoteParams *p, const char *sql, int n, const char *const *args)
+{
+	BifangRemote *r;
+
+	CHECK_FOR_INTERRUPTS();
+	r = open_remote(p);
+	if (r != NULL && exchange(r, p, sql, n, args))
+		return answered(r, p, true);
+	/* The other server may have been restarted since the last question. */
+	if (r != NULL)
+		close_remote(r);
+	r = connect_remote(p);
+	return answered(r, p, exchange(r, p, sql, n, args));
+}
+
+/* Transactions -------------------------------------------------------------------------------- */
+
+typedef struct Transaction
+{
+	MemoryContextCallback end;
+	uint64 number;
+} Transaction;
+
+/* NULL: its connection has ended. */
+static BifangRemote *
+remote_of(uint64 transaction)
+{
+	dlist_iter it;
+
+	Assert(transaction != 0);
+	dlist_foreach(it, &remotes)
+	{
+		BifangRemote *r = dlist_container(BifangRemote, node, it.cur);
+
+		if (r->transaction == transaction)
+			return r;
+	}
+	return NULL;
+}
+
+/* Nothing is waited for here: who asks next takes the answer. */
+static void
+end_transaction(void *arg)
+{
+	BifangRemote *r = remote_of(((Transaction *) arg)->number);
+
+	if (r == NULL)
+		return;
+	r->transaction = 0;
+	r->ending = true;
+	if (r->busy || !PQsendQuery(r->conn, "ROLLBACK"))
+		close_remote(r);
+}
+
+uint64
+bifang_remote_begin(const BifangRemoteParams *p, MemoryContext cxt, const char *exported)
+{
+	static uint64 last = 0;
+	Transaction *t = MemoryContextAlloc(cxt, sizeof *t);
+
+	*t = (Transaction){{end_transaction, t}, ++last};
+	MemoryContextRegisterResetCallback(cxt, &t->end);
+	bifang_remote_ask(p, "BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY", 0, NULL)->transaction =
+		t->number;
+	if (exported != NULL)
+		bifang_remote_fetch(p, t->number,
+							psprintf("SET TRANSACTION SNAPSHOT %s", quote_literal_cstr(exported)),
+							0, NULL);
+	return t->number;
+}
+
+BifangRemote *
+bifang_remote_fetch(const BifangRemoteParams *p, uint64 transaction, const char *sql, int n,
+					const char *const *args)
+{
+	BifangRemote *r = remote_of(transaction);
+
+	CHECK_FOR_INTERRUPTS();
+	if (r == NULL || r->busy)
+		ereport(ERROR,
+				(errcode(ERRCODE_CONNECTION_FAILURE),
+				 errmsg("the snapshot of server \"%s\" has gone with an earlier error", p->server),
+				 errhint("Run the transaction again.")));
+	return answered(r, p, exchange(r, p, sql, n, args));
+}
+
+/* Answers ------------------------------------------------------------------------------------- */
+
+int
+bifang_remote_rows(const BifangRemote *r, int columns)
+{
+	return PQnfields(r->result) == columns ? PQntuples(r->result) : -1;
+}
+
+BfView
+bifang_remote_bytes(const BifangRemote *r, int row, int column)
+{
+	Assert(row >= 0 && row < PQntuples(r->result) && column < PQnfields(r->result));
+	if (PQgetisnull(r->result, row, column))
+		return (BfView){NULL, 0};
+	return (BfView){(const uint8_t *) PQgetvalue(r->result, row, column),
+					(uint32) PQgetlength(r->result, row, column)};
 }
 
 char *

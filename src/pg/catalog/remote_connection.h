@@ -4,6 +4,9 @@
  * One per server, user and what their options are now; it ends with the transaction, one in the
  * middle of an exchange when an error or a cancel broke in with the subtransaction, a failed one at
  * once. What invariants hold is said in remote.h.
+ *
+ * A transaction over there has a connection to itself, and is known by a number: should the
+ * connection end, nothing dangles, and who asks on is told that its snapshot is gone.
  */
 #ifndef BIFANG_PG_CATALOG_REMOTE_CONNECTION_H
 #define BIFANG_PG_CATALOG_REMOTE_CONNECTION_H
@@ -12,13 +15,19 @@
 
 #include "lib/ilist.h"
 
+#include "base/bytes.h"
 #include "pg/catalog/options.h"
 
 #define BIFANG_REMOTE_PARAMS_MAX 16
 #define BIFANG_REMOTE_ANSWER_MAX (64 << 20) /* bytes; some 300,000 tables of a namespace */
 
+/* What libpq may set aside for a row with the largest batch: it doubles its buffer. */
+#define BIFANG_REMOTE_BATCHES_MAX (512 << 20)
+
 typedef struct BifangRemoteParams
 {
+	Oid serverid;
+	Oid userid;
 	const char *server; /* name of the foreign server */
 	const char *host;
 	const char *port;
@@ -38,6 +47,8 @@ typedef struct BifangRemote
 	Oid serverid;
 	Oid userid;
 	uint64 hash;
+	uint64 transaction; /* that is open there; 0 = none */
+	bool ending;		/* a ROLLBACK is on its way */
 	struct pg_conn *conn;
 	struct pg_result *result; /* the last answer; owned */
 	bool busy;		 /* an error or a cancel broke in when this is still set at the next use */
@@ -50,8 +61,21 @@ extern void bifang_remote_params(const BifangOptions *o, BifangRemoteParams *p);
 /* Asks, over the transaction's connection or a new one. The answer is r->result until the next; one
  * that is longer than the maximum raises when it is. The limit is looked at by rows; a single
  * message is bounded with glibc alone, so the question bounds what it asks for in each. */
-extern BifangRemote *bifang_remote_ask(const BifangOptions *o, const BifangRemoteParams *p,
-									   const char *sql, int n, const char *const *args);
+extern BifangRemote *
+bifang_remote_ask(const BifangRemoteParams *p, const char *sql, int n, const char *const *args);
+
+/* A transaction that reads one snapshot, the exported one unless that is NULL, and ends with cxt.
+ */
+extern uint64
+bifang_remote_begin(const BifangRemoteParams *p, MemoryContext cxt, const char *exported);
+/* Asks in it, for an answer in binary whose first row may have any record batch. */
+extern BifangRemote *bifang_remote_fetch(const BifangRemoteParams *p, uint64 transaction,
+										 const char *sql, int n, const char *const *args);
+
+/* How many rows the answer has; -1 where it has not so many columns. */
+extern int bifang_remote_rows(const BifangRemote *r, int columns);
+/* A value as it came, until the next answer; no pointer for NULL. */
+extern BfView bifang_remote_bytes(const BifangRemote *r, int row, int column);
 /* A value of the answer, palloc'd and valid in this database's encoding; NULL for NULL. */
 extern char *bifang_remote_value(const BifangRemote *r, int row, int column);
 

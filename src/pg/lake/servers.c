@@ -49,12 +49,10 @@ bifang_check_server_usage(Oid serverid)
 }
 
 void
-bifang_server_argument(const char *function, const char *server, BifangOptions *o)
+bifang_server_to_read(const char *server, BifangOptions *o)
 {
-	ForeignServer *s;
+	ForeignServer *s = GetForeignServerByName(server, false);
 
-	PreventCommandIfReadOnly(function);
-	s = GetForeignServerByName(server, false);
 	bifang_check_server_usage(s->serverid);
 	if (s->fdwid != get_foreign_data_wrapper_oid("bifang_fdw", false))
 		ereport(ERROR, (errcode(ERRCODE_WRONG_OBJECT_TYPE),
@@ -65,6 +63,13 @@ bifang_server_argument(const char *function, const char *server, BifangOptions *
 				(errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
 				 errmsg("catalog of server \"%s\" is in another database, which is only read",
 						s->servername)));
+}
+
+void
+bifang_server_argument(const char *function, const char *server, BifangOptions *o)
+{
+	PreventCommandIfReadOnly(function);
+	bifang_server_to_read(server, o);
 }
 
 void

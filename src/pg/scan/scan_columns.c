@@ -66,7 +66,7 @@ bifang_scan_init_column(BifangScan *s, BifangColumn *c, Form_pg_attribute att)
 int32
 bifang_scan_fixed_column(const BfSchema *schema, const char *what, const char *name)
 {
-	int32 found = bf_schema_find_name(schema, name);
+	int32 found = bf_schema_find_name(schema, bifang_to_utf8(name));
 	StringInfoData names;
 
 	if (found >= 0)
@@ -77,7 +77,7 @@ bifang_scan_fixed_column(const BfSchema *schema, const char *what, const char *n
 						 i == 0						 ? ""
 						 : i == schema->n_fields - 1 ? " and "
 													 : ", ",
-						 schema->fields[i].name);
+						 bifang_shown(schema->fields[i].name));
 	ereport(ERROR, (errcode(ERRCODE_FDW_COLUMN_NAME_NOT_FOUND),
 					errmsg("%s has no column \"%s\"", what, name),
 					errhint("Its columns are %s.", names.data)));

@@ -120,17 +120,40 @@ bifang_taken_touches(const BifangTaken *t, BifangSource source)
 		   bifang_touched_find(t->touched, source) != NULL;
 }
 
+static BfStatus
+begin_rows(BfArena *a, const BifangTouched *of, BfRows **out, BfError *err)
+{
+	BfView told = ((const BifangChange *) linitial(of->changes))->detail;
+	BfCursor c = bf_cursor(told.ptr, told.len, 0);
+
+	BF_NEW(a, *out, 1, err);
+	if (told.ptr != NULL)
+	{
+		BF_DATA(err, list_length(of->changes) == 1, -1, "deleted rows of a file are told twice");
+		return bf_rows_read(*out, a, &c, 64, err);
+	}
+	bf_rows_init(*out, a);
+	return of->truncated == NULL
+			   ? BF_OK
+			   : bf_rows_add_range(*out, 0, (uint64) of->truncated->end_entry, err);
+}
+
+BfRows *
+bifang_touched_rows(BfArena *a, const BifangTouched *of, Snapshot snap)
+{
+	BfRows *rows;
+	BfError err = {0};
+
+	BIFANG_CHECK(begin_rows(a, of, &rows, &err), &err);
+	if (((const BifangChange *) linitial(of->changes))->detail.ptr == NULL)
+		bifang_deleted_rows(of->changes, 0, snap, rows);
+	return rows;
+}
+
 static BfRows *
 pending_rows(const BifangTaken *t, const BifangTouched *of)
 {
-	BfRows *rows = MemoryContextAlloc(t->cxt, sizeof *rows);
-	BfError err = {0};
-
-	bf_rows_init(rows, t->arena);
-	if (of->truncated != NULL)
-		BIFANG_CHECK(bf_rows_add_range(rows, 0, (uint64) of->truncated->end_entry, &err), &err);
-	bifang_deleted_rows(of->changes, 0, t->snap, rows);
-	return rows;
+	return bifang_touched_rows(t->arena, of, t->snap);
 }
 
 BfStatus

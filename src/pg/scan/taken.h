@@ -25,6 +25,9 @@ typedef struct BifangTouched
 extern List *bifang_touched(const List *changes);
 /* NULL = it has no change. */
 extern BifangTouched *bifang_touched_find(const List *touched, BifangSource source);
+/* The rows that pending changes take of it. A change of another database brings them along, as its
+ * detail. */
+extern BfRows *bifang_touched_rows(BfArena *a, const BifangTouched *of, Snapshot snap);
 
 /* Raises nothing. */
 extern BfStatus

@@ -13,6 +13,7 @@
 
 #include "postgres.h"
 
+#include "log/live.h"
 #include "pg/scan/scan.h"
 
 /* Which rows count of a unit whose reader gives whole batches; `deletes` may be NULL. The reader is
@@ -37,6 +38,9 @@ extern BfRowFilter bifang_scan_row_filter(BifangScan *s, BfArena *a, const BfPre
 extern void bifang_scan_open_row_groups(BifangScan *s, BfArena *a, const BfScanUnit *u,
 										BfParquetFile *file, const BfProjection *projection,
 										const BfConstants *constants, const BfRowFilter *filter);
+/* The reader of a unit of a ledger, live or offloaded, through the filter. `tail` may be NULL. */
+extern void bifang_scan_read_ledger(BifangScan *s, BfArena *a, const BfScanUnit *u, BfFilter *f,
+									const BfLogTail *tail);
 /* The number of a column where all tables have the same, which `what` has; raises when it has none
  * of the name. */
 extern int32 bifang_scan_fixed_column(const BfSchema *schema, const char *what, const char *name);

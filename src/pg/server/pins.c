@@ -86,6 +86,14 @@ bifang_pins_begin(Snapshot snap, MemoryContext cxt)
 		new_group(snap, cxt);
 }
 
+MemoryContext
+bifang_pins_context(Snapshot snap, MemoryContext otherwise)
+{
+	const Group *g = group_of(snap);
+
+	return g != NULL ? g->cxt : otherwise;
+}
+
 const char *
 bifang_pin_get(Snapshot snap, const char *key, Size *n)
 {

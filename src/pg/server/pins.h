@@ -20,6 +20,8 @@
 /* A query begins whose snapshot lives at least as long as cxt. Without it nothing is kept, but for
  * snapshots of transactions. */
 extern void bifang_pins_begin(Snapshot snap, MemoryContext cxt);
+/* What lives as long as the snapshot's pins; `otherwise` where none are kept. */
+extern MemoryContext bifang_pins_context(Snapshot snap, MemoryContext otherwise);
 /* The bytes under a key, or NULL. They are valid until the query ends. */
 extern const char *bifang_pin_get(Snapshot snap, const char *key, Size *n);
 extern void bifang_pin_put(Snapshot snap, const char *key, const char *bytes, Size n);

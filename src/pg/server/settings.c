@@ -34,6 +34,7 @@ int bifang_footer_cache_kb;
 int bifang_page_cache_kb;
 int bifang_predicate_cache_kb;
 int bifang_shared_page_cache_kb;
+int bifang_remote_fetch_kb;
 int bifang_rescan_kb;
 int bifang_garbage_grace_s;
 bool bifang_worker;
@@ -268,6 +269,9 @@ static const Setting settings[] = {
 	 "Memory that a backend may use to keep decoded rows of scans that run again.",
 	 "Inner sides of nested loops and correlated subqueries; 0 keeps nothing.",
 	 KB(bifang_rescan_kb, 262144, 0, MAX_KILOBYTES)},
+	{"bifang.remote_fetch_size", "Size of the batches that one request asks a remote server for.",
+	 "With 0 each record batch is asked for by itself.",
+	 KB(bifang_remote_fetch_kb, 1024, 0, 65536)},
 	{"bifang.planner_statistics",
 	 "Plans tables that were not analyzed with what their files say of columns.",
 	 "NULLs, bounds, widths and numbers of different values, as far as they are known without "

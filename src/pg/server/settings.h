@@ -42,6 +42,9 @@ extern int bifang_footer_cache_kb;	 /* bifang.footer_cache: footers of Parquet f
 extern int bifang_page_cache_kb;	 /* bifang.page_cache: their pages */
 extern int bifang_rescan_kb;		 /* bifang.rescan_memory: rows of scans that run again */
 
+/* bifang.remote_fetch_size */
+extern int bifang_remote_fetch_kb;
+
 /* Of all backends together; the settings have the same names. */
 extern int bifang_predicate_cache_kb;
 extern int bifang_shared_page_cache_kb;

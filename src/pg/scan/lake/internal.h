@@ -4,16 +4,20 @@
 #ifndef BIFANG_PG_SCAN_LAKE_INTERNAL_H
 #define BIFANG_PG_SCAN_LAKE_INTERNAL_H
 
+#include "log/live.h"
 #include "pg/catalog/point.h"
 #include "pg/catalog/position.h"
 #include "pg/scan/kind.h"
 #include "pg/scan/deletes.h"
 #include "pg/scan/taken.h"
 
+typedef struct BifangServed BifangServed;
+
 /* BifangWorklist.own of a lake table. */
 typedef struct BifangLakeWork
 {
 	BifangPoint point;
+	BifangServed *served;	  /* NULL: no other database has its log */
 	const BfIcePlan *plan;	  /* NULL before it is planned */
 	BifangDeleteSet *deletes; /* NULL before a file has some */
 	List *pending;			  /* BifangChange * */
@@ -45,6 +49,15 @@ bifang_lake_column(const BifangWorklist *w, const char *relname, int32 field_id,
 /* known.c; of BifangKind */
 extern uint64 bifang_lake_news(const BifangWorklist *w);
 extern void bifang_lake_known(const BifangWorklist *w, BifangKnown *k);
+
+/* served.c */
+/* Makes the point, the pins' ledgers and the pending changes. */
+extern void bifang_served_open(BifangWorklist *w, const BifangOptions *o);
+/* Afterwards those who get the pins open the same state. */
+extern void bifang_served_share(BifangWorklist *w);
+/* All of a live unit, in the current context and `a`. */
+extern const BfLogTail *bifang_served_tail(BifangServed *s, BfArena *a, const BfScanUnit *u);
+extern int64 bifang_served_requests(const BifangServed *s);
 
 /* unit.c */
 extern void bifang_lake_open_unit(BifangScan *s, BfArena *a, BfScanUnit *u);

@@ -98,8 +98,17 @@ open_changes(BifangWorklist *w, const BifangOptions *o)
 	lake->taken =
 		bifang_taken_new(w->cxt, p->table, p->newest ? NULL : then, lake->touched, w->snap);
 	lake->since = bifang_position_wanted(w->cxt, o, p);
+	if (lake->since != NULL && lake->served != NULL)
+		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
+						errmsg("changes of a table are read in its own database alone")));
 	if (lake->since != NULL)
 		bifang_lake_find_changes(w, o->relid);
+}
+
+static bool
+is_served(const BifangOptions *o)
+{
+	return o->remote != NULL && o->location == NULL;
 }
 
 static void
@@ -108,7 +117,10 @@ open_lake(BifangWorklist *w, const BifangOptions *o)
 	BifangLakeWork *lake = palloc0(sizeof *lake);
 
 	w->own = lake;
-	bifang_point_open(w->cxt, o, w->snap, &lake->point);
+	if (is_served(o))
+		bifang_served_open(w, o);
+	else
+		bifang_point_open(w->cxt, o, w->snap, &lake->point);
 	w->schema = bifang_lake_columns(w);
 	w->pins->metadata_path = lake->point.metadata_path;
 	w->pins->snapshot_id = snapshot_of(&lake->point);
@@ -119,12 +131,24 @@ open_lake(BifangWorklist *w, const BifangOptions *o)
 }
 
 static void
+fix_lake(BifangWorklist *w, const BifangOptions *o)
+{
+	if (is_served(o))
+		bifang_served_share(w);
+}
+
+static void
 join_lake(BifangWorklist *w, const BifangOptions *o)
 {
-	BifangLakeWork *lake = palloc0(sizeof *lake);
+	BifangLakeWork *lake;
 	BifangLakeTable row;
 
-	w->own = lake;
+	if (is_served(o))
+	{
+		open_lake(w, o);
+		return;
+	}
+	w->own = lake = palloc0(sizeof *lake);
 	Assert(w->pins->metadata_path != NULL && w->pins->n_sources == 0);
 	bifang_point_of(w->cxt, o, w->pins->metadata_path, w->pins->current, &lake->point);
 	w->schema = bifang_lake_columns(w);
@@ -321,6 +345,9 @@ explain_lake(const BifangWorklist *w, BifangExplainPart part, ExplainState *es)
 				bifang_explain_counters("Files Pruned", pruned, lengthof(pruned), es);
 			break;
 		case BIFANG_EXPLAIN_REST:
+			if (bifang_lake_work(w)->served != NULL && es->analyze)
+				ExplainPropertyInteger("Remote Requests", NULL,
+									   bifang_served_requests(bifang_lake_work(w)->served), es);
 			if (bifang_lake_work(w)->pending != NIL)
 				ExplainPropertyInteger("Pending Changes", NULL,
 									   list_length(bifang_lake_work(w)->pending), es);
@@ -340,6 +367,7 @@ const BifangKind bifang_kind_lake = {
 			   .parquet = true},
 	.tiers = bf_scan_lake_tiers,
 	.open = open_lake,
+	.fix = fix_lake,
 	.join = join_lake,
 	.plan = plan_lake,
 	.pack_plan = pack_plan,

@@ -5,7 +5,6 @@
 
 #include "exec/read/avro_reader.h"
 #include "exec/read/counted.h"
-#include "exec/read/ledger_reader.h"
 #include "exec/read/lineage.h"
 #include "exec/read/parquet_reader.h"
 #include "iceberg/commit.h"
@@ -15,7 +14,6 @@
 #include "pg/scan/location.h"
 #include "pg/scan/unit.h"
 #include "pg/server/error.h"
-#include "pg/server/stashes.h"
 
 /* The table's fields, then those that row lineage needs. */
 static BfProjection *
@@ -151,68 +149,29 @@ open_file(BifangScan *s, BfArena *a, const BfScanUnit *u)
 
 /* What the ledger's directory does not have of the unit; NULL = nothing. In the unit's memory. */
 static const BfLogTail *
-tail_of_unit(const BifangScan *s, const BfScanUnit *u)
+tail_of_unit(const BifangScan *s, BfArena *a, const BfScanUnit *u)
 {
 	const BfScanLedger *l = bf_scan_pins_ledger(s->work->pins, u->ledger_id);
+	BifangServed *served = bifang_lake_work(s->work)->served;
 
 	Assert(l != NULL && l->tail <= l->end && s->work->snap != NULL);
-	return u->tier == BF_SCAN_LIVE && l->tail > 0 &&
-				   u->ranges.ranges[u->ranges.n - 1].last >= l->end - l->tail
+	if (u->tier != BF_SCAN_LIVE)
+		return NULL;
+	if (served != NULL)
+		return bifang_served_tail(served, a, u);
+	return l->tail > 0 && u->ranges.ranges[u->ranges.n - 1].last >= l->end - l->tail
 			   ? bifang_tail_of(l->id, l->end - l->tail, s->work->snap)
 			   : NULL;
-}
-
-/* What the index of an offload file or a live ledger is asked for; false: nothing. What is kept for
- * rescans does not depend on predicates, so then all is read. */
-static bool
-where_of(BifangScan *s, BfArena *a, const BfScanUnit *u, BfFilter *f, BfLedgerWhere *out)
-{
-	const BfScanList *l = &s->work->list;
-	int32 n_fields = s->work->schema->n_fields;
-	int64 low;
-	int64 high;
-
-	if (s->pred.tree == NULL || s->open.kept != NULL || (s->pred.prune & BF_PRUNE_ROW_GROUP) == 0)
-		return false;
-	*out = (BfLedgerWhere){.pred = bifang_scan_row_filter(s, a, s->pred.tree, n_fields, NULL).pred,
-						   .time_first_ms = PG_INT64_MIN,
-						   .time_last_ms = PG_INT64_MAX,
-						   .filter = f};
-	/* Planning has left out units without any time. */
-	(void) bf_scan_unit_hull(l, u, bf_scan_fact_field(l, BF_FACT_TIMESTAMP), &low, &high);
-	if (low > PG_INT64_MIN)
-		out->time_first_ms = low / 1000 + (low % 1000 > 0);
-	if (high < PG_INT64_MAX)
-		out->time_last_ms = high / 1000 - (high % 1000 < 0);
-	/* A live one has times alone. */
-	return u->tier == BF_SCAN_OFFLOAD || out->time_first_ms > 0;
 }
 
 static void
 open_ledger(BifangScan *s, BfArena *a, const BfScanUnit *u)
 {
-	BfLedgerWhere where;
 	BfFilter *f = bifang_scan_filter(s, a, unit_projection(s, a, u), s->work->schema->n_fields,
 									 deletes_of(s, a, u));
-	const BfLogTail *tail;
-	BfReader *ledger;
-	BfError err;
 
-	Assert(u->ledger_id >= 0 && u->ranges.n > 0);
-	if (bifang_scan_read_again(s, a, f))
-		return;
-	tail = tail_of_unit(s, u);
-	s->open.for_thread &= tail == NULL;
-	bf_error_clear(&err);
-	BIFANG_CHECK(bf_exec_ledger_reader_where(
-					 a, u->tier == BF_SCAN_OFFLOAD ? BF_LEDGER_OFFLOAD : BF_LEDGER_LIVE, u->path,
-					 tail, &u->ranges, bf_filter_projection(f),
-					 where_of(s, a, u, f, &where) ? &where : NULL, &s->open.count->log, &ledger,
-					 &err),
-				 &err);
-	bf_exec_ledger_share_batches(ledger, bifang_stash(BIFANG_STASH_PAGES),
-								 &s->open.count->batches_shared);
-	bifang_scan_read_through(s, a, f, ledger);
+	if (!bifang_scan_read_again(s, a, f))
+		bifang_scan_read_ledger(s, a, u, f, tail_of_unit(s, a, u));
 }
 
 /* Only rows of the table as it is can be changed. */
