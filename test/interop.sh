@@ -2,7 +2,8 @@
 # Other programs read what we wrote and write what we read: PyIceberg, Spark and DuckDB (the lake),
 # Kafka's dump tool (the log). Their packages go into build/venv, build/spark-jars and
 # build/kafka-dump; what can't be had is skipped, loudly and counted. Not part of `make test`.
-#   test/interop.sh [step ...]        unit parquet sql kafka random pyiceberg spark; only when named: turns
+#   test/interop.sh [step ...]        unit parquet sql kafka random pyiceberg spark; only when named: turns logic smith
+#   QUERY_SECONDS                     how long logic and smith run, each (60)
 #   BIFANG_SEED, BIFANG_STEPS         of the random run (1, 1000)
 #   INTEROP_PYTHON, DUCKDB_PYTHON, SPARK_PYTHON   interpreters that have the packages already
 #   INTEROP_SECONDS                   how long all of it may take, roughly (540): Spark gets what is left
@@ -64,7 +65,7 @@ venv() {
 peers=${INTEROP_PYTHON:-$(venv peers 'pyiceberg[sql-postgres,sql-sqlite,pyarrow,pyiceberg-core]==0.12.*' fastavro)}
 if [ -z "$peers" ]; then
 	why="PyIceberg cannot be installed: $(tail -1 build/venv/peers.log)"
-	for part in unit sql random pyiceberg spark; do
+	for part in unit sql random pyiceberg spark logic smith; do
 		wanted $part && skip "$part: $why"
 	done
 fi
@@ -156,6 +157,21 @@ if { wanted random || wanted pyiceberg || wanted spark || wanted turns; } && [ -
 			wanted spark && SPARK_SECONDS=$((seconds < 150 ? seconds : 150)) theirs spark \
 				"$spark" test/interop/spark_tables.py "$INTEROP_DIR/spark" "$jars"
 		fi
+	fi
+fi
+if { wanted logic || wanted smith; } && [ -n "$peers" ]; then
+	test/server.sh start interop || exit 1
+	eval "$(test/server.sh env interop)"
+	queries=("$peers" test/interop/foreign_queries.py)
+	if wanted logic && ! mvn -q -B dependency:copy -Dartifact=net.hydromatic:sql-logic-test:0.3 -DoutputDirectory=build >build/logic.log 2>&1; then
+		skip "logic: sqllogictest cannot be had (Maven is needed)"
+	elif wanted logic; then
+		step logic "${queries[@]}" logic build/sql-logic-test-0.3.jar "${QUERY_SECONDS:-60}"
+	fi
+	if wanted smith && ! command -v sqlsmith >/dev/null; then
+		skip "smith: the package sqlsmith is not installed"
+	elif wanted smith; then
+		step smith "${queries[@]}" smith "${QUERY_SECONDS:-60}"
 	fi
 fi
 test/server.sh stop interop >/dev/null 2>&1
