@@ -28,7 +28,7 @@ inside() {
 	local tree=$1
 	shift
 	unshare --mount --fork sh -c 'mount -t proc proc "$1/proc" && mount --bind /dev "$1/dev" &&
-		mount -t devpts devpts "$1/dev/pts" && shift && exec chroot "$@"' sh "$tree" "$tree" \
+		mount -t devpts devpts "$1/dev/pts" && mount -t tmpfs shm "$1/dev/shm" && shift && exec chroot "$@"' sh "$tree" "$tree" \
 		env -i PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin HOME=/srv LANG=C.UTF-8 "$@"
 }
 

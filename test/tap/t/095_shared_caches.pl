@@ -89,6 +89,7 @@ agree('caches that are too small', @conditions);
 SKIP:
 {
 	skip 'needs prlimit', 2 unless grep { -x "$_/prlimit" } split /:/, $ENV{PATH};
+	skip 'shared memory is no file here', 2 if sql('SHOW dynamic_shared_memory_type') eq 'sysv';
 	$node->restart;
 	my ($postmaster) = slurp_file($node->data_dir . '/postmaster.pid') =~ /(\d+)/;
 	system_or_bail('prlimit', "--pid=$postmaster", '--fsize=' . (64 << 20));
