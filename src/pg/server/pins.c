@@ -124,6 +124,29 @@ bifang_pin_put(Snapshot snap, const char *key, const char *bytes, Size n)
 	g->pins = p;
 }
 
+bool
+bifang_pinned_number(Snapshot snap, const char *what, const char *of, int64 *out)
+{
+	char *key = psprintf("%s %s", what, of);
+	Size n;
+	const char *pin = bifang_pin_get(snap, key, &n);
+
+	Assert(pin == NULL || n == sizeof *out);
+	if (pin != NULL)
+		memcpy(out, pin, sizeof *out);
+	pfree(key);
+	return pin != NULL;
+}
+
+void
+bifang_pin_number(Snapshot snap, const char *what, const char *of, int64 n)
+{
+	char *key = psprintf("%s %s", what, of);
+
+	bifang_pin_put(snap, key, (const char *) &n, sizeof n);
+	pfree(key);
+}
+
 Snapshot
 bifang_work_snapshot(void)
 {

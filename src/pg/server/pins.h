@@ -25,6 +25,9 @@ extern MemoryContext bifang_pins_context(Snapshot snap, MemoryContext otherwise)
 /* The bytes under a key, or NULL. They are valid until the query ends. */
 extern const char *bifang_pin_get(Snapshot snap, const char *key, Size *n);
 extern void bifang_pin_put(Snapshot snap, const char *key, const char *bytes, Size n);
+/* The same for a number, `what` of something: the end of a log. */
+extern bool bifang_pinned_number(Snapshot snap, const char *what, const char *of, int64 *out);
+extern void bifang_pin_number(Snapshot snap, const char *what, const char *of, int64 n);
 
 /* What maintenance looks at: the transaction's snapshot where it has one for all statements, else
  * the newest. */

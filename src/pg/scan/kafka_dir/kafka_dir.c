@@ -130,29 +130,6 @@ open_kafka_dir(BifangWorklist *w, const BifangOptions *o)
 
 /* ---- ends ---- */
 
-/* A number that the first scan of the snapshot found. */
-static bool
-pinned(const BifangWorklist *w, const char *what, const BfScanSource *f, int64 *out)
-{
-	char *key = psprintf("%s %s", what, f->path);
-	Size n;
-	const char *pin = bifang_pin_get(w->snap, key, &n);
-
-	if (pin != NULL)
-		memcpy(out, pin, sizeof *out);
-	pfree(key);
-	return pin != NULL;
-}
-
-static void
-pin(const BifangWorklist *w, const char *what, const BfScanSource *f, int64 n)
-{
-	char *key = psprintf("%s %s", what, f->path);
-
-	bifang_pin_put(w->snap, key, (const char *) &n, sizeof n);
-	pfree(key);
-}
-
 /* Of two tables over one log, one with and one without what is not committed, neither sees past the
  * end that the other has found. */
 void
@@ -168,7 +145,7 @@ bifang_kafka_dir_fix_end(const BifangWorklist *w, const BifangOptions *o, BfScan
 	int64 stable;
 	BfError err;
 
-	if (pinned(w, committed ? "stable" : "end", f, &f->offset_end))
+	if (bifang_pinned_number(w->snap, committed ? "stable" : "end", f->path, &f->offset_end))
 		return;
 	a = bifang_arena(w->cxt, "log end", BIFANG_ARENA_MAX_SCAN);
 	if (io != NULL)
@@ -177,16 +154,16 @@ bifang_kafka_dir_fix_end(const BifangWorklist *w, const BifangOptions *o, BfScan
 	BIFANG_CHECK(bf_log_dir_open(a, f->path, &counters, &dir, &err), &err);
 	if (!bifang_enable_header_walk)
 		bf_log_dir_check_all(dir);
-	if (!pinned(w, "end", f, &end))
+	if (!bifang_pinned_number(w->snap, "end", f->path, &end))
 	{
 		BIFANG_CHECK(bf_log_dir_bounds(dir, &start, &end, &err), &err);
-		pin(w, "end", f, end);
+		bifang_pin_number(w->snap, "end", f->path, end);
 	}
 	if (committed)
 	{
 		BIFANG_CHECK(bf_log_dir_stable_offset(dir, &stable, &err), &err);
 		end = Min(end, stable);
-		pin(w, "stable", f, end);
+		bifang_pin_number(w->snap, "stable", f->path, end);
 	}
 	Assert(end >= 0);
 	f->offset_end = end;
