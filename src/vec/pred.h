@@ -13,7 +13,7 @@
  *
  *   kind          matches a row when
  *   FALSE, TRUE   never, always
- *   UNKNOWN       nobody knows: always a candidate
+ *   UNKNOWN       nobody knows: always a candidate; with a field, that list has one of the values
  *   EQ..GE        the column is not NULL and compares so with values[0]
  *   IN            it equals one of values[0..n_values): of one type, ascending, without NULLs and
  *                 repeats (bf_pred_sort_values)

@@ -3,6 +3,7 @@
  */
 #include "pg/push/internal.h"
 
+#include "catalog/pg_type.h"
 #include "miscadmin.h"
 #include "utils/array.h"
 #include "utils/builtins.h"
@@ -139,6 +140,26 @@ build_array(Build *b, const BifangCond *c, const BifangPushColumn *column, Datum
 	return bifang_pred_join(b->a, c->any ? BF_PRED_OR : BF_PRED_AND, others, n_others);
 }
 
+static BfPred *
+build_has(Build *b, const BifangCond *c, const BifangPushColumn *column, Datum value)
+{
+	Datum *texts;
+	bool *nulls;
+	int n;
+	int32 n_texts = 0;
+
+	if (c->cmp.value_type == TEXTOID)
+		return bifang_push_has(b->a, column, &value, 1);
+	deconstruct_array(DatumGetArrayTypeP(value), TEXTOID, -1, false, TYPALIGN_INT, &texts, &nulls,
+					  &n);
+	for (int i = 0; i < n; i++)
+		if (!nulls[i])
+			texts[n_texts++] = texts[i];
+	if (n_texts == 0)
+		return bifang_pred_new(b->a, BF_PRED_UNKNOWN);
+	return bifang_push_has(b->a, column, texts, c->any ? n_texts : 1);
+}
+
 /* Whatever the column is: compared with NULL, or with any of no values. */
 static bool
 never_true(const Build *b, const BifangCond *c)
@@ -184,6 +205,7 @@ build_comparison(Build *b, const BifangCond *c, const BifangPushColumn *column)
 	{
 		case BIFANG_COND_LIKE:
 		case BIFANG_COND_PREFIX: return build_like(b, c, column, v->datum);
+		case BIFANG_COND_HAS: return build_has(b, c, column, v->datum);
 		case BIFANG_COND_ARRAY: return build_array(b, c, column, v->datum);
 		case BIFANG_COND_DISTINCT:
 			both[0] = bifang_push_compare(b->a, column, c->cmp, v->datum);

@@ -37,14 +37,15 @@ typedef enum BifangCondKind
 	BIFANG_COND_DISTINCT, /* NULL is a value like others; op is = or <> */
 	BIFANG_COND_ARRAY,	  /* column op ANY/ALL (array) */
 	BIFANG_COND_LIKE,
-	BIFANG_COND_PREFIX
+	BIFANG_COND_PREFIX,
+	BIFANG_COND_HAS /* the column is an array with the text, or with any or all of the texts */
 } BifangCondKind;
 
 typedef struct BifangCond
 {
 	BifangCondKind kind;
 	bool negate; /* VALUE */
-	bool any;	 /* ARRAY: ANY, not ALL */
+	bool any;	 /* ARRAY, HAS: any, not all */
 	AttrNumber attnum;
 	BifangComparison cmp;
 	int value; /* number of the value */
@@ -100,5 +101,7 @@ bifang_push_compare(BfArena *a, const BifangPushColumn *c, BifangComparison cmp,
 /* Texts that begin with the bytes (prefix), or are them. */
 extern BfPred *
 bifang_push_text(BfArena *a, const BifangPushColumn *c, const char *text, size_t n, bool prefix);
+/* Lists that have one of n > 0 texts. */
+extern BfPred *bifang_push_has(BfArena *a, const BifangPushColumn *c, const Datum *texts, int32 n);
 
 #endif

@@ -236,6 +236,34 @@ parse_like(BifangPushParse *p, Node *left, Node *right, Oid collation, BifangCon
 	return c;
 }
 
+/* `texts` is one of that type, or an array of them. */
+static BifangCond *
+parse_has(BifangPushParse *p, Node *list, Node *texts, Oid type, Oid collation, bool any)
+{
+	BifangCond *c = cond_new(BIFANG_COND_HAS);
+
+	if (!match_column(p, list, &c->attnum, &c->cmp.domain, &c->cmp.as_date) ||
+		c->cmp.domain != TEXTARRAYOID || exprType(texts) != type || !is_value(p, texts) ||
+		!bytewise_equality(collation))
+		return unknown();
+	c->cmp.value_type = type;
+	c->any = any;
+	c->value = add_value(p, (Expr *) texts);
+	return c;
+}
+
+static BifangCond *
+parse_between_arrays(BifangPushParse *p, OpExpr *e)
+{
+	bool overlap = e->opno == OID_ARRAY_OVERLAP_OP;
+	Node *left = linitial(e->args);
+	Node *right = lsecond(e->args);
+
+	if (e->opno == OID_ARRAY_CONTAINED_OP || (overlap && is_value(p, left)))
+		return parse_has(p, right, left, TEXTARRAYOID, e->inputcollid, overlap);
+	return parse_has(p, left, right, TEXTARRAYOID, e->inputcollid, overlap);
+}
+
 static BifangCond *
 parse_operator(BifangPushParse *p, OpExpr *e, bool negate)
 {
@@ -245,6 +273,9 @@ parse_operator(BifangPushParse *p, OpExpr *e, bool negate)
 		return unknown();
 	if (e->opno == OID_TEXT_LIKE_OP && !negate)
 		return parse_like(p, linitial(e->args), lsecond(e->args), e->inputcollid, BIFANG_COND_LIKE);
+	if (!negate && (e->opno == OID_ARRAY_CONTAINS_OP || e->opno == OID_ARRAY_CONTAINED_OP ||
+					e->opno == OID_ARRAY_OVERLAP_OP))
+		return parse_between_arrays(p, e);
 	if (e->opfuncid == F_STARTS_WITH && !negate)
 		return parse_like(p, linitial(e->args), lsecond(e->args), e->inputcollid,
 						  BIFANG_COND_PREFIX);
@@ -272,6 +303,8 @@ parse_array(BifangPushParse *p, ScalarArrayOpExpr *e, bool negate)
 	BifangCond *c = parse_comparison(p, e->opno, e->inputcollid, linitial(e->args),
 									 lsecond(e->args), negate, true);
 
+	if (c == NULL && e->opno == TextEqualOperator && e->useOr && !negate)
+		return parse_has(p, lsecond(e->args), linitial(e->args), TEXTOID, e->inputcollid, true);
 	if (c == NULL)
 		return unknown();
 	c->kind = BIFANG_COND_ARRAY;
@@ -411,21 +444,22 @@ bifang_push_parse(BifangPushParse *p, Node *node, bool negate)
 
 /* Could it ever leave out a row? */
 static bool
-is_useful(const BifangCond *c)
+is_useful(const BifangCond *c, bool lists)
 {
 	ListCell *lc;
 
 	switch (c->kind)
 	{
 		case BIFANG_COND_UNKNOWN: return false;
+		case BIFANG_COND_HAS: return lists;
 		case BIFANG_COND_AND:
 			foreach (lc, c->children)
-				if (is_useful(lfirst(lc)))
+				if (is_useful(lfirst(lc), lists))
 					return true;
 			return false;
 		case BIFANG_COND_OR:
 			foreach (lc, c->children)
-				if (!is_useful(lfirst(lc)))
+				if (!is_useful(lfirst(lc), lists))
 					return false;
 			return true;
 		default: return true;
@@ -433,12 +467,11 @@ is_useful(const BifangCond *c)
 }
 
 bool
-bifang_push_clause(PlannerInfo *root, RelOptInfo *rel, RestrictInfo *rinfo)
+bifang_push_clause(RelOptInfo *rel, RestrictInfo *rinfo, bool lists)
 {
 	BifangPushParse p = {.varno = rel->relid};
 
-	(void) root;
 	if (rinfo->pseudoconstant || !restriction_is_securely_promotable(rinfo, rel))
 		return false;
-	return is_useful(bifang_push_parse(&p, (Node *) rinfo->clause, false));
+	return is_useful(bifang_push_parse(&p, (Node *) rinfo->clause, false), lists);
 }

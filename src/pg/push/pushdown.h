@@ -16,6 +16,7 @@
  *   boolean column, IS [NOT] TRUE/FALSE/UNKNOWN      comparison
  *   column LIKE pattern, ^@, starts_with             prefix, or = without wildcards
  *   (column, ...) < (value, ...)                     comparison of the first column
+ *   text = ANY (column), column @> or && texts       UNKNOWN, with the texts for an index
  *   AND OR NOT                                       the same; NOT is pushed down to the leaves
  *   no column of the table at all                    TRUE or FALSE
  *
@@ -50,8 +51,9 @@ typedef bool (*BifangPushColumnOf)(void *arg, AttrNumber attnum, BifangPushColum
 
 typedef struct BifangPushdown BifangPushdown;
 
-/* Is there anything in the clause that could leave out rows of this relation? For the planner. */
-extern bool bifang_push_clause(PlannerInfo *root, RelOptInfo *rel, RestrictInfo *rinfo);
+/* Is there anything in the clause that could leave out rows of this relation? For the planner.
+ * `lists`: the table has an index on the elements of a list. */
+extern bool bifang_push_clause(RelOptInfo *rel, RestrictInfo *rinfo, bool lists);
 
 /* Clauses over range table entry `varno`, lives in the current context. node NULL: only constants
  * have values. */

@@ -532,6 +532,28 @@ bifang_push_text(BfArena *a, const BifangPushColumn *c, const char *text, size_t
 	return bytes_leaf(a, c, prefix ? BF_PRED_PREFIX : BF_PRED_EQ, text, n);
 }
 
+BfPred *
+bifang_push_has(BfArena *a, const BifangPushColumn *c, const Datum *texts, int32 n)
+{
+	BifangPushColumn element = {.field = c->field, .type = BF_TYPE(STRING)};
+	BfPred *p = bifang_pred_new(a, BF_PRED_UNKNOWN);
+
+	Assert(n > 0);
+	if (!same_text(c) || c->type.kind != BF_KIND_LIST)
+		return p;
+	p->field = c->field;
+	p->n_values = n;
+	p->values = need(a, (size_t) n * sizeof *p->values);
+	for (int32 i = 0; i < n; i++)
+	{
+		text *t = DatumGetTextPP(texts[i]);
+
+		p->values[i] =
+			*bytes_leaf(a, &element, BF_PRED_EQ, VARDATA_ANY(t), VARSIZE_ANY_EXHDR(t))->values;
+	}
+	return p;
+}
+
 static BfPred *
 compare_bytes(BfArena *a, const BifangPushColumn *c, const BifangComparison *cmp, Datum value)
 {

@@ -82,6 +82,7 @@ typedef struct BifangKind
 	/* Is the column searched for by an index, so that the rows read are those that match? NULL: no
 	 * column is, and their order decides. */
 	bool (*searches)(const char *column);
+	bool searches_lists; /* also for texts among the elements of a list */
 
 	/* A number that changes whenever `known` could say something else. */
 	uint64 (*news)(const BifangWorklist *w);

@@ -59,6 +59,14 @@ typedef struct RelInfo
 	String *why_not; /* BIFANG_PLAN_WHY_NOT */
 } RelInfo;
 
+static bool
+is_pushed(RelOptInfo *rel, RestrictInfo *rinfo)
+{
+	const RelInfo *info = rel->fdw_private;
+
+	return bifang_push_clause(rel, rinfo, bifang_kind_of(&info->options)->searches_lists);
+}
+
 /* ---- size ---- */
 
 /* Rows of the whole table: t->rows, and those that planning has left out. */
@@ -158,10 +166,10 @@ bifangGetForeignRelSize(PlannerInfo *root, RelOptInfo *rel, Oid foreigntableid)
 	bifang_options_get(foreigntableid, &info->options);
 	if (OidIsValid(bifang_rel_user(root, rel)))
 		info->options.userid = bifang_rel_user(root, rel);
-	foreach (lc, rel->baserestrictinfo)
-		if (bifang_push_clause(root, rel, lfirst(lc)))
-			info->pushed = lappend(info->pushed, lfirst(lc));
 	rel->fdw_private = info;
+	foreach (lc, rel->baserestrictinfo)
+		if (is_pushed(rel, lfirst(lc)))
+			info->pushed = lappend(info->pushed, lfirst(lc));
 	plan_size(root, rel, info, foreigntableid);
 	set_baserel_size_estimates(root, rel);
 	rel->rows = clamp_row_est(Min(rel->rows, rel->tuples * info->part));
@@ -244,7 +252,7 @@ join_clauses(PlannerInfo *root, RelOptInfo *rel)
 	{
 		RestrictInfo *rinfo = lfirst(lc);
 
-		if (join_clause_is_movable_to(rinfo, rel) && bifang_push_clause(root, rel, rinfo))
+		if (join_clause_is_movable_to(rinfo, rel) && is_pushed(rel, rinfo))
 			result = lappend(result, rinfo);
 	}
 	if (!rel->has_eclass_joins)
@@ -258,7 +266,7 @@ join_clauses(PlannerInfo *root, RelOptInfo *rel)
 		{
 			RestrictInfo *rinfo = lfirst(lc);
 
-			if (join_clause_is_movable_to(rinfo, rel) && bifang_push_clause(root, rel, rinfo))
+			if (join_clause_is_movable_to(rinfo, rel) && is_pushed(rel, rinfo))
 				result = lappend(result, rinfo);
 		}
 	}
@@ -291,7 +299,7 @@ add_param_paths(PlannerInfo *root, RelOptInfo *rel)
 		ask.quals = list_concat_copy(param->ppi_clauses, ask.quals);
 		ask.pushed = list_copy(ask.pushed);
 		foreach (other, param->ppi_clauses)
-			if (bifang_push_clause(root, rel, lfirst(other)))
+			if (is_pushed(rel, lfirst(other)))
 				ask.pushed = lappend(ask.pushed, lfirst(other));
 		add_path(rel, scan_path(root, rel, &ask, 0));
 	}
@@ -415,7 +423,7 @@ bifangGetForeignPlan(PlannerInfo *root, RelOptInfo *rel, Oid foreigntableid, For
 	ListCell *lc;
 
 	foreach (lc, scan_clauses)
-		if (bifang_push_clause(root, rel, lfirst(lc)))
+		if (is_pushed(rel, lfirst(lc)))
 			pushed = lappend(pushed, copyObject(lfirst_node(RestrictInfo, lc)->clause));
 	/* What the relation's parents want, and what its own clauses test. */
 	attrs =

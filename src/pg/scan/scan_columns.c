@@ -207,7 +207,8 @@ bifang_scan_enter_unit(BifangScan *s)
 static bool
 is_text(Oid typid)
 {
-	return typid == TEXTOID || typid == VARCHAROID || typid == BPCHAROID || typid == NAMEOID;
+	return typid == TEXTOID || typid == VARCHAROID || typid == BPCHAROID || typid == NAMEOID ||
+		   typid == TEXTARRAYOID;
 }
 
 BifangColumn *
