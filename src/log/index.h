@@ -49,6 +49,8 @@ typedef struct BfIndexStats
 	int64_t pages;	   /* read */
 	int64_t warm_hits; /* searches that ended in the warm section */
 	int64_t cold_hits;
+	int64_t slots;		   /* of hash tables, looked at */
+	int64_t bytes_checked; /* read only to see that an index is sound */
 } BfIndexStats;
 
 typedef enum BfIndexKind

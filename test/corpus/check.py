@@ -7,6 +7,7 @@ line per difference, what was skipped and why, what came of each file that nobod
 read, how each source fared, and `N passed, N failed, N skipped` at the end.
 """
 import hashlib
+import ipaddress
 import json
 import math
 import os
@@ -535,6 +536,85 @@ def check_kafka():
                     check_kafka_partition(version, state, partition, levels)
 
 
+def rocketmq_host(text):
+    address, port = text.split("|")
+    return f"[{ipaddress.ip_address(address)}]:{port}" if ":" in address else f"{address}:{port}"
+
+
+def rocketmq_row(queue, m):
+    """A message of the record, in the columns of ROCKETMQ_ROW. One inside of a batch has no size."""
+    keys = m["keys"]
+    return [queue, m["queueOffset"], m["commitLogOffset"], m["size"] or None, m["storeTimestamp"],
+            m["bornTimestamp"], m["msgId"], m["uniqKey"], m["tags"], keys,
+            keys and [k for k in keys.split(" ") if k], m["bodyLen"], m["bodyMd5"], m["storedBodyLen"],
+            m["sysFlag"], m["flag"], m["reconsumeTimes"], m["preparedTransactionOffset"], m["bodyCRC"],
+            rocketmq_host(m["bornHost"]), rocketmq_host(m["storeHost"]), m["properties"]]
+
+
+ROCKETMQ_COLUMNS = """queue_id int, queue_offset bigint, commit_log_offset bigint, size int, store_time timestamptz,
+	born_time timestamptz, msg_id text, uniq_key text, tags text, key text, keys text[], body bytea,
+	stored_body_size int, sys_flag int, flag int, reconsume_times int, prepared_offset bigint, body_crc int,
+	born_host text, store_host text, properties jsonb"""
+ROCKETMQ_ROW = """jsonb_build_array(queue_id, queue_offset, commit_log_offset, size,
+	(extract(epoch FROM store_time) * 1000)::bigint, (extract(epoch FROM born_time) * 1000)::bigint, msg_id,
+	uniq_key, tags, key, keys, length(body), md5(body), stored_body_size, sys_flag, flag, reconsume_times,
+	prepared_offset, body_crc, born_host, store_host, properties)"""
+
+
+def check_rocketmq_topic(path, record, topic):
+    """All rows, and by way of the indexes those of each key, tag and time that the record names."""
+    queues = record["topics"][topic]["queues"]
+    want = [rocketmq_row(q["queueId"], dict(zip(record["fields"], m))) for q in queues for m in q["messages"]]
+    asked = {}
+    for key in {q["key"] for q in record["queries"] if q["topic"] == topic}:
+        asked[f"{literal(key)} = ANY (keys) OR uniq_key = {literal(key)}"] = \
+            [r for r in want if key in (r[10] or []) or key == r[7]]
+    for tags in {r[8] for r in want} - {None}:
+        asked[f"tags = {literal(tags)}"] = [r for r in want if r[8] == tags]
+    for q in queues:
+        own = [r for r in want if r[0] == q["queueId"]]
+        for ms, lower, _ in q["timeSearch"][::3]:
+            time = f"timestamptz 'epoch' + {ms} * interval '1 ms'"
+            asked[f"queue_id = {q['queueId']} AND store_time >= {time}"] = [r for r in own if r[4] >= ms]
+            asked[f"store_time = {time}"] = [r for r in want if r[4] == ms]
+            asked[f"queue_offset = {lower}"] = [r for r in want if r[1] == lower]
+    script = SETUP + f"""
+BEGIN;
+CREATE SCHEMA c;
+CREATE FOREIGN TABLE c.r ({ROCKETMQ_COLUMNS}) SERVER corpus
+	OPTIONS (format 'rocketmq', location {literal(path)}, topic {literal(topic)});
+SELECT jsonb_agg({ROCKETMQ_ROW} ORDER BY queue_id, queue_offset) FROM c.r;
+""" + "".join(f"SELECT to_jsonb(ARRAY(SELECT ARRAY[queue_id, queue_offset] FROM c.r WHERE {c} ORDER BY 1));\n"
+              for c in asked)
+    rows, errors, err = psql(script)
+    what = f"rocketmq {topic[:40]}"
+    if errors:
+        report(False, what, errors[:1])
+        return
+    got = [json.loads(line) for line in rows[0][0].split("\n")]
+    for g, w in zip(got[0], want):
+        w[-1] = w[-1] or g[-1]  # the record has the properties of some messages only
+    report(got[0] == want, what, next((f"{g} instead of {w}" for g, w in zip(got[0], want) if g != w), "rows differ"))
+    wrong = [c for c, found in zip(asked, got[1:]) if found != [r[:2] for r in asked[c]]]
+    report(len(got) == len(asked) + 1 and not wrong, what + " look-ups", wrong[:3])
+
+
+def check_rocketmq():
+    path = f"{CORPUS}/logs/rocketmq-5.3/stopped"
+    if not os.path.isdir(path) or ONLY not in path:
+        return
+    with open(f"{path}/../expected.json") as f:
+        record = json.load(f)
+    for topic in record["topics"]:
+        check_rocketmq_topic(path, record, topic)
+    rows, errors, err = psql(SETUP + f"""
+BEGIN;
+CREATE SCHEMA c;
+IMPORT FOREIGN SCHEMA x FROM SERVER corpus INTO c OPTIONS (format 'rocketmq', location {literal(path)});
+SELECT relname FROM pg_class WHERE relnamespace = 'c'::regnamespace;""")
+    report(sorted(r[0] for r in rows) == sorted(t[:63] for t in record["topics"]), "rocketmq import", errors or rows)
+
+
 rows, errors, err = psql(SETUP + "SELECT pg_postmaster_start_time();")
 if errors:
     sys.exit("\n".join(errors))
@@ -542,6 +622,7 @@ started = rows
 check_spark()
 check_iceberg()
 check_kafka()
+check_rocketmq()
 check_parquet()
 rows, errors, err = psql(SETUP + "SELECT pg_postmaster_start_time();")
 report(rows == started, "server", "was restarted meanwhile")

@@ -124,6 +124,27 @@ explain_pieces(const ForeignScanState *node, const BifangScan *s, ExplainState *
 }
 
 static void
+explain_log(const BifangCounters *n, ExplainState *es)
+{
+	const BifangExplainCounter log[] = {
+		{"segments", n->log.segments_read},
+		{"segments skipped", n->log.segments_skipped},
+		{"batches", n->log.batches_read},
+		{"batches skipped", n->log.batches_skipped},
+		{"entries decoded", n->log.entries_decoded},
+		{"bad records", n->log.bad_records},
+		{"hash slots", n->log.index.slots},
+		{"index probes", n->log.index.probes},
+		{"index pages", n->log.index.pages},
+		{"index bytes checked", n->log.index.bytes_checked},
+		{"warm", n->log.index.warm_hits},
+		{"cold", n->log.index.cold_hits},
+	};
+
+	bifang_explain_counters("Log Read", log, lengthof(log), es);
+}
+
+static void
 explain_read(const BifangScan *s, ExplainState *es)
 {
 	const BifangWorklist *w = s->work;
@@ -144,18 +165,6 @@ explain_read(const BifangScan *s, ExplainState *es)
 	const BifangExplainCounter pages[] = {
 		{"pages", n->parquet.pages_skipped},
 		{"rows by page index", n->parquet.rows_by_index},
-	};
-	const BifangExplainCounter log[] = {
-		{"segments", n->log.segments_read},
-		{"segments skipped", n->log.segments_skipped},
-		{"batches", n->log.batches_read},
-		{"batches skipped", n->log.batches_skipped},
-		{"entries decoded", n->log.entries_decoded},
-		{"bad records", n->log.bad_records},
-		{"index probes", n->log.index.probes},
-		{"index pages", n->log.index.pages},
-		{"warm", n->log.index.warm_hits},
-		{"cold", n->log.index.cold_hits},
 	};
 	const BifangExplainCounter deletes[] = {
 		{"files", n->deletes.files_read},  {"positions", n->deletes.positions},
@@ -185,7 +194,7 @@ explain_read(const BifangScan *s, ExplainState *es)
 								   n->parquet.files_by_position, es);
 	}
 	if (reads(w, true))
-		bifang_explain_counters("Log Read", log, lengthof(log), es);
+		explain_log(n, es);
 	if (n->deletes.files_read > 0)
 		bifang_explain_counters("Deletes", deletes, lengthof(deletes), es);
 	if (n->filter.rows_filtered > 0)

@@ -19,6 +19,7 @@
 /* What they are without a configuration is said in the table. */
 bool bifang_create_on_ddl;
 bool bifang_enable_header_walk;
+bool bifang_enable_rocketmq_indexes;
 bool bifang_planner_statistics;
 char *bifang_as_of_snapshot;
 char *bifang_as_of_timestamp;
@@ -376,6 +377,9 @@ static const Setting settings[] = {
 	 "Looks for the end of a Kafka log and for open transactions in the headers of its batches.",
 	 "Switched off, all of the batches are read and their checksums are looked at.",
 	 FLAG(bifang_enable_header_walk, true)},
+	{"bifang.enable_rocketmq_indexes",
+	 "Leaves out what ConsumeQueues and IndexFiles rule out of a RocketMQ store.", NULL,
+	 FLAG(bifang_enable_rocketmq_indexes, true)},
 	{"bifang.vector_aggregates",
 	 "Computes GROUP BY, aggregates and DISTINCT of one table on vectors.", NULL,
 	 FLAG(bifang_vector_aggregates, true)},

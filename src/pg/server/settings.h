@@ -20,6 +20,8 @@ extern char *bifang_changes_since;
 
 /* bifang.enable_header_walk: open transactions of a Kafka log are found by headers of batches */
 extern bool bifang_enable_header_walk;
+/* bifang.enable_rocketmq_indexes: what they rule out of a commit log is not read */
+extern bool bifang_enable_rocketmq_indexes;
 
 /* What is done on vectors instead of the executor's rows; the settings have the same names. */
 extern bool bifang_vector_aggregates;
