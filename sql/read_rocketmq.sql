@@ -78,6 +78,8 @@ SELECT condition, s.* FROM unnest(ARRAY[
 	$$keys @> '{}'$$]) condition, searched(condition) s;
 SELECT regexp_replace(l, '=\d+', '', 'g') AS counted
 	FROM plan_lines($$SELECT flag FROM rq.orders WHERE 'o-77' = ANY (keys)$$, true, 'Pushed Filter|Log Read|I/O', '^$') l;
+-- A small topic is not sought in all of the commit log.
+SELECT substring(l, 'batches skipped=(\d+)')::int < 60 AS few FROM plan_lines('SELECT flag FROM rq.rare', true, 'Log Read') l;
 -- Keys with one hash, and beyond ASCII; a key for each row of a join.
 SELECT k, (SELECT count(*) FROM rare WHERE k = ANY (keys)) FROM unnest(ARRAY['Aa', 'BB', U&'\043A\043B\044E\0447\+01F600']) WITH ORDINALITY u (k, n)
 	WHERE n < 3 OR (SELECT count(*) FROM rare WHERE k = ANY (keys)) <> 1;

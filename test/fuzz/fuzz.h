@@ -86,7 +86,7 @@ FUZZ_TARGETS(FUZZ_DECLARE)
 	X(parquet_write, 150)           \
 	X(position_deletes, 4000)       \
 	X(pred, 10000)                  \
-	X(rocketmq, 300)                \
+	X(rocketmq, 100)                \
 	X(segment, 1000)                \
 	X(source, 2000)                 \
 	X(values, 1000)

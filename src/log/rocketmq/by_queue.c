@@ -299,8 +299,15 @@ pick(Choice *c, int64_t runs_bytes, BfError *err)
 {
 	const Run *runs = (const void *) c->runs->data;
 	const Pick *picks;
+	int64_t n = 0;
 
 	BF_TRY(want_codes(c, err));
+	for (size_t i = 0; i < c->runs->len / sizeof *runs && c->wanted_codes.n == 0; i++)
+	{
+		n += runs[i].entries.last - runs[i].entries.first + 1;
+		BF_DATA(err, n <= BFI_ROCKET_PICKS_MAX && n * PICK_BYTES < runs_bytes, -1,
+				"too many messages are wanted");
+	}
 	for (size_t i = 0; i < c->runs->len / sizeof *runs; i++)
 		BF_TRY(add_picks(c, &runs[i], runs_bytes, err));
 	picks = (const void *) c->picks->data;

@@ -155,7 +155,10 @@ pass_slots(Check *c, int64_t *out, BfError *err)
 
 	for (int64_t at = HEADER_BYTES; at < c->size; at += n)
 	{
-		BF_TRY(read_piece(c, at, c->size, &n, err));
+		/* Little at first: the entries are read later. */
+		int64_t end = 2 * at + BF_INDEX_PAGE_BYTES;
+
+		BF_TRY(read_piece(c, at, end < c->size ? end : c->size, &n, err));
 		for (int64_t i = 0; i < n; i += SLOT_BYTES)
 			if (bf_load32be(c->piece + i) > c->size / ENTRY_BYTES)
 			{

@@ -11,7 +11,7 @@
 #include "log/rocketmq/internal.h"
 
 /* Queues fill at about the same pace, so that more of them tell little more. */
-#define QUEUES_MAX 4
+#define QUEUES_MAX 2
 #define SAMPLES 16
 
 typedef struct Mark

@@ -8,6 +8,22 @@
 #include "pg/server/settings.h"
 #include "pg/server/stashes.h"
 
+/* With the path that it is of. */
+#define VERDICT_BYTES 128
+
+/* Without the shared cache each backend checks an IndexFile, but not each look-up. */
+static BfStash *
+checked_indexes(void)
+{
+	static _Alignas(16) char block[BF_STASH_BYTES_MIN];
+	static BfStash *own;
+	BfStash *shared = bifang_stash(BIFANG_STASH_PREDICATES);
+
+	if (shared == NULL && own == NULL)
+		own = bf_stash_init(block, sizeof block, VERDICT_BYTES);
+	return shared != NULL ? shared : own;
+}
+
 /* Indexes are asked once for all pieces that this process takes. */
 static void
 select_spans(BifangScan *s, const BfScanUnit *u, BfRocketStore *store)
@@ -25,11 +41,10 @@ select_spans(BifangScan *s, const BfScanUnit *u, BfRocketStore *store)
 	if (bifang_enable_rocketmq_indexes)
 	{
 		BIFANG_CHECK(bf_scan_rocket_wants(list, u, &wants, &err), &err);
-		BIFANG_CHECK(
-			bf_rocket_select(list->arena, store, &wants,
-							 wants.keys.n > 0 ? bifang_stash(BIFANG_STASH_PREDICATES) : NULL,
-							 &own->spans, &err),
-			&err);
+		BIFANG_CHECK(bf_rocket_select(list->arena, store, &wants,
+									  wants.keys.n > 0 ? checked_indexes() : NULL, &own->spans,
+									  &err),
+					 &err);
 	}
 	else
 		BIFANG_CHECK(bf_rangeset_make(list->arena, &all, all.first <= all.last, &own->spans, &err),
