@@ -63,6 +63,17 @@ written_bytes(const BfRocketStore *store)
 	return bytes;
 }
 
+/* Where retention has moved it since, reading there fails: the snapshot's rows don't get fewer. */
+static int64
+pinned_start(const BifangWorklist *w, const char *path, const BfRocketStore *store)
+{
+	int64 start = bf_rocket_start(store);
+
+	if (!bifang_pinned_number(w->snap, "commit log start", path, &start))
+		bifang_pin_number(w->snap, "commit log start", path, start);
+	return start;
+}
+
 static void
 open_stores(BifangWorklist *w, const BifangOptions *o)
 {
@@ -82,11 +93,12 @@ open_stores(BifangWorklist *w, const BifangOptions *o)
 		if (store == NULL)
 			continue;
 		bytes = written_bytes(store);
-		pins->sources[pins->n_sources++] = (BfScanSource){.path = lfirst(lc),
-														  .bytes = bytes,
-														  .rows = bytes / MESSAGE_BYTES,
-														  .offset_start = bf_rocket_start(store),
-														  .offset_end = -1};
+		pins->sources[pins->n_sources++] =
+			(BfScanSource){.path = lfirst(lc),
+						   .bytes = bytes,
+						   .rows = bytes / MESSAGE_BYTES,
+						   .offset_start = pinned_start(w, lfirst(lc), store),
+						   .offset_end = -1};
 		bf_arena_reset(a);
 	}
 	bifang_arena_free(a);
