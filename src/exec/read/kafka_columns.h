@@ -30,4 +30,20 @@ bf_kafka_searchable(BfKafkaColumn column)
 	return column <= BF_KAFKA_TIMESTAMP;
 }
 
+/* Column timestamp of the record at that offset. `or_null`: also what 64 bits of microseconds don't
+ * hold is NULL, and no error. */
+static inline BfStatus
+bf_kafka_time(int64_t ms, int64_t offset, bool or_null, int64_t *us, bool *null, BfError *err)
+{
+	*null = __builtin_mul_overflow(ms, 1000, us) || ms == -1;
+	if (BF_LIKELY(!*null))
+		return BF_OK;
+	*us = 0;
+	if (ms != -1 && !or_null)
+		BF_FAIL(err, BF_ERR_VALUE,
+				"the timestamp of the record at offset %lld, %lld ms, is out of range",
+				(long long) offset, (long long) ms);
+	return BF_OK;
+}
+
 #endif

@@ -6,6 +6,18 @@
 #include "base/text.h"
 
 BfStatus
+bfi_kafka_header_json(bool first, BfView key, const BfView *value, BfBuffer *out, BfError *err)
+{
+	BF_TRY(bf_text_put(out, first ? "{\"key\":" : ",{\"key\":", err));
+	BF_TRY(bf_text_json(out, key, BF_JSON_REPAIR, err));
+	if (value == NULL)
+		return bf_text_put(out, ",\"value\":null}", err);
+	BF_TRY(bf_text_put(out, ",\"value\":\"", err));
+	BF_TRY(bf_text_base64(out, *value, err));
+	return bf_text_put(out, "\"}", err);
+}
+
+BfStatus
 bfi_kafka_headers_json(const BfRecord *r, BfBuffer *out, BfError *err)
 {
 	BfView rest = r->headers;
@@ -17,20 +29,7 @@ bfi_kafka_headers_json(const BfRecord *r, BfBuffer *out, BfError *err)
 		bool value_null;
 
 		BF_TRY(bf_record_header(&rest, &key, &value, &value_null, err));
-		if (i > 0)
-			BF_TRY(bf_text_put(out, ",", err));
-		BF_TRY(bf_text_put(out, "{\"key\":", err));
-		BF_TRY(bf_text_json(out, key, BF_JSON_REPAIR, err));
-		BF_TRY(bf_text_put(out, ",\"value\":", err));
-		if (value_null)
-			BF_TRY(bf_text_put(out, "null", err));
-		else
-		{
-			BF_TRY(bf_text_put(out, "\"", err));
-			BF_TRY(bf_text_base64(out, value, err));
-			BF_TRY(bf_text_put(out, "\"", err));
-		}
-		BF_TRY(bf_text_put(out, "}", err));
+		BF_TRY(bfi_kafka_header_json(i == 0, key, value_null ? NULL : &value, out, err));
 	}
 	BF_TRY(bf_text_put(out, "]", err));
 	BF_DATA(err, rest.len == 0, -1,

@@ -9,5 +9,8 @@
 /* Appends the text. */
 extern BfStatus
 bfi_kafka_headers_json(const BfRecord *r, BfBuffer *out, BfError *err) BF_MUST_CHECK;
+/* That of one element, with the comma before it. `value` NULL = it is null. */
+extern BfStatus bfi_kafka_header_json(bool first, BfView key, const BfView *value, BfBuffer *out,
+									  BfError *err) BF_MUST_CHECK;
 
 #endif

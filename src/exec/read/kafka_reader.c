@@ -354,22 +354,13 @@ convert_timestamps(KafkaReader *r, BfError *err)
 {
 	for (int32_t i = 0; i < r->fill.batch.n_rows; i++)
 	{
-		int64_t ms = r->fill.timestamps_ms[i];
+		bool null;
 
-		bool fits = !__builtin_mul_overflow(ms, 1000, &r->fill.timestamps_us[i]);
-
-		if (ms == -1 || (BF_UNLIKELY(!fits) && r->scope.range.time_or_null))
-		{
-			r->fill.timestamps_us[i] = 0;
-			set_null(r, BF_KAFKA_TIMESTAMP, i);
-		}
-		else if (BF_UNLIKELY(!fits))
-		{
-			bf_error(err, BF_ERR_VALUE,
-					 "the timestamp of the record at offset %lld, %lld ms, is out of range",
-					 (long long) r->fill.offsets[i], (long long) ms);
+		if (bf_kafka_time(r->fill.timestamps_ms[i], r->fill.offsets[i], r->scope.range.time_or_null,
+						  &r->fill.timestamps_us[i], &null, err) != BF_OK)
 			return bf_error_object(err, r->dir);
-		}
+		if (null)
+			set_null(r, BF_KAFKA_TIMESTAMP, i);
 	}
 	return BF_OK;
 }

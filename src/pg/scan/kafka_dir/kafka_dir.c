@@ -11,14 +11,11 @@
 #include "log/segment.h"
 #include "pg/scan/kafka_dir/internal.h"
 #include "pg/scan/location.h"
-#include "pg/scan/records.h"
+#include "pg/scan/topics.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/pins.h"
 #include "pg/server/settings.h"
-
-/* A guess. */
-#define KAFKA_RECORD_BYTES 100
 
 /* A partition's segments by name and size: what can be said without opening one. */
 typedef struct Segments
@@ -71,15 +68,6 @@ bifang_kafka_dir_partition(const char *path, char **topic, int32 *partition)
 }
 
 static void
-describe(BifangWorklist *w, const BifangOptions *o)
-{
-	static const BifangLogColumns log = {"a Kafka log", &bf_kafka_schema, BF_KAFKA_VALUE,
-										 BF_KAFKA_TIMESTAMP};
-
-	bifang_records_describe(w, o, &log);
-}
-
-static void
 open_kafka_dir(BifangWorklist *w, const BifangOptions *o)
 {
 	List *paths = bifang_pinned_location(o->location, NULL, o->format->name, w->snap);
@@ -87,7 +75,7 @@ open_kafka_dir(BifangWorklist *w, const BifangOptions *o)
 	const char *topic = o->topic;
 	ListCell *lc;
 
-	describe(w, o);
+	bifang_topic_describe(w, o);
 	pins->sources =
 		palloc_extended((Size) list_length(paths) * sizeof *pins->sources, MCXT_ALLOC_HUGE);
 	foreach (lc, paths)
@@ -117,7 +105,7 @@ open_kafka_dir(BifangWorklist *w, const BifangOptions *o)
 		f->bytes = s.bytes;
 		f->rows = s.first < 0 ? 0
 							  : Min(s.last - s.first, PG_INT64_MAX / 2) +
-									s.last_bytes / KAFKA_RECORD_BYTES + 1;
+									s.last_bytes / BIFANG_TOPIC_RECORD_BYTES + 1;
 	}
 	if (pins->n_sources == 0)
 		ereport(ERROR,
@@ -182,24 +170,6 @@ fix_ends(BifangWorklist *w, const BifangOptions *o)
 
 /* ---- the kind ---- */
 
-static void
-plan_partitions(BifangWorklist *w, uint32 prune)
-{
-	BfError err;
-
-	(void) prune;
-	bf_error_clear(&err);
-	BIFANG_CHECK(bf_scan_plan_partitions(&w->list, w->pins, &err), &err);
-}
-
-static bool
-searches(const char *name)
-{
-	int32 found = bf_schema_find_name(&bf_kafka_schema, name);
-
-	return found >= 0 && bf_kafka_searchable((BfKafkaColumn) found);
-}
-
 const BifangKind bifang_kind_kafka_dir = {
 	.format = {.name = "kafka_log",
 			   .is = "partition directories of a Kafka broker",
@@ -209,12 +179,12 @@ const BifangKind bifang_kind_kafka_dir = {
 			   .needs_location = true},
 	.tiers = bf_scan_kafka_tiers,
 	.open = open_kafka_dir,
-	.join = describe,
+	.join = bifang_topic_describe,
 	.fix = fix_ends,
-	.plan = plan_partitions,
+	.plan = bifang_topic_plan,
 	.field_stats = bf_scan_partition_stats,
 	.column = bifang_records_column,
 	.open_unit = bifang_kafka_dir_open_unit,
-	.searches = searches,
+	.searches = bifang_topic_searches,
 	.import = bifang_kafka_dir_import,
 };
