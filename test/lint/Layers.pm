@@ -8,13 +8,13 @@ our @EXPORT = qw(layer_of folder_of is_layer is_placed why_not);
 
 my @ground = qw(base kernels);
 my @second = (@ground, qw(vec codec io));
-my @third = (@second, qw(parquet avro log));
+my @third = (@second, qw(parquet avro log net));
 my @fourth = (@third, qw(iceberg exec));
 my %may = (
 	base => ['base'],
 	kernels => [@ground],
 	(map { $_ => [@ground, $_] } qw(vec codec io)),
-	(map { $_ => [@second, $_] } qw(parquet avro log)),
+	(map { $_ => [@second, $_] } qw(parquet avro log net)),
 	(map { $_ => [@third, $_] } qw(iceberg exec)),
 	policy => [@ground, 'policy'],
 	scan => [@fourth, 'scan'],

@@ -26,7 +26,8 @@ my %library = (
 	'assert.h' => qr/^base$/,
 	(map { $_ => qr/^kernels$/ } qw(immintrin.h arm_neon.h arm_acle.h sys/auxv.h)),
 	'jansson.h' => qr/^(avro|iceberg)$/,
-	'stdatomic.h' => qr/^(base|scan)$/,
+	'stdatomic.h' => qr/^(base|net|scan)$/,
+	(map { $_ => qr/^net$/ } qw(librdkafka/rdkafka.h curl/curl.h)),
 	'xxhash.h' => qr/^(base|exec|log|parquet)$/,
 	(map { $_ => qr/^codec$/ } qw(zlib.h zstd.h zstd_errors.h lz4.h lz4frame.h snappy-c.h brotli/decode.h)));
 

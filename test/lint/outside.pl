@@ -26,7 +26,9 @@ my @library = (
 	[qr/^base$/, qr/^XXH3_64bits/],
 	[qr/^kernels$/, qr/^(_mm|__crc32c|v\w+_[su]\d+$)/],
 	[qr/^base$/, qr/^(assert|strerror)$/],
-	[qr/^(base|scan)$/, qr/^atomic_/],
+	[qr/^(base|net|scan)$/, qr/^atomic_/],
+	# The libraries of net are loaded at first use: it knows the types of their functions, and calls none by name.
+	[qr/^net$/, qr/^(__typeof__|CURLcode)$/],
 	[qr/./, qr/^__has_/],
 	[qr/./, qr/^__builtin_(clz|ctz|clrsb|popcount)l*$/],
 	[qr/./, qr/^__builtin_(bswap\d+|(add|sub|mul)_overflow|expect|prefetch|memset|shufflevector|types_compatible_p)$/],

@@ -1,0 +1,73 @@
+/*
+ * net/internal.h: a client of Kafka, as its files share it.
+ */
+#ifndef BF_NET_INTERNAL_H
+#define BF_NET_INTERNAL_H
+
+#include <stdatomic.h>
+
+#include "net/kafka_client.h"
+#include "net/rdkafka.h"
+
+/* How long the library may wait before somebody looks whether we are cancelled. */
+#define BFI_KAFKA_WAIT_MS 50
+/* What is fetched ahead, or is on its way to the brokers. */
+#define BFI_KAFKA_QUEUE_RECORDS 100000
+#define BFI_KAFKA_QUEUE_KB 32768
+
+/* The errand's own while that runs. */
+typedef struct BfiKafkaQuestion
+{
+	bool all_topics;
+	bool wants_metadata;
+	int timeout_ms;
+	rd_kafka_topic_partition_list_t *offsets; /* owned; NULL: none are asked for */
+	const rd_kafka_metadata_t *metadata;	  /* owned */
+	rd_kafka_resp_err_t code;
+} BfiKafkaQuestion;
+
+struct BfKafkaClient
+{
+	const BfNetHost *net;
+	const BfiRdkafka *rd;
+	BfArena *arena;	  /* owned; the client itself is in it */
+	atomic_int users; /* whoever opened it, and an errand */
+	BfKafkaSettings settings;
+	rd_kafka_t *handle;
+	rd_kafka_topic_t *topic; /* the one last used */
+	BfiKafkaQuestion question;
+	bool broken;
+	bool answered;					 /* a broker has, ever */
+	bool sleeps;					 /* see wake() in kafka_fetch.c */
+	rd_kafka_resp_err_t refusal;	 /* of the login or of the broker's certificate */
+	char trouble[BF_ERROR_TEXT_MAX]; /* the last that was heard of */
+	struct
+	{
+		int32_t partition;		 /* -1: nothing is being fetched */
+		rd_kafka_queue_t *queue; /* the partition's */
+		int64_t records;		 /* taken since the fetcher was woken */
+		int64_t bytes;
+	} fetch;
+	struct
+	{
+		int64_t given;
+		int64_t delivered;
+		rd_kafka_resp_err_t failure; /* the first */
+	} produce;
+};
+
+/* Makes it c->topic. */
+extern BfStatus
+bfi_kafka_use_topic(BfKafkaClient *c, const char *topic, BfError *err) BF_MUST_CHECK;
+/* When the timeout is over, if it begins now. */
+extern int64_t bfi_kafka_deadline(const BfKafkaClient *c);
+/* Between attempts: listens to the library for so long, and fails when there is no use in going on.
+ * `code` is why the last attempt failed. */
+extern BfStatus bfi_kafka_go_on(BfKafkaClient *c, int wait_ms, int64_t deadline,
+								rd_kafka_resp_err_t code, BfError *err) BF_MUST_CHECK;
+/* The error for a code that no further attempt would change; BF_OK for others. */
+extern BfStatus
+bfi_kafka_refused(BfKafkaClient *c, rd_kafka_resp_err_t code, BfError *err) BF_MUST_CHECK;
+extern void bfi_kafka_fetch_stop(BfKafkaClient *c);
+
+#endif

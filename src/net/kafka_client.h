@@ -1,0 +1,64 @@
+/*
+ * net/kafka_client.h: connections to the brokers of a Kafka cluster, and questions to them.
+ *
+ * A client either fetches (kafka_fetch.h) or produces (kafka_produce.h). It belongs to no consumer
+ * group, commits no offset and creates no topic. Its threads are librdkafka's, which blocks all
+ * signals in them; they call nothing of ours.
+ *
+ * What may pass, a broker that restarts or a leader that moves, is waited for, but no longer than
+ * the timeout. All waiting can be cancelled. No error has a secret of the settings in it.
+ */
+#ifndef BF_NET_KAFKA_CLIENT_H
+#define BF_NET_KAFKA_CLIENT_H
+
+#include "base/bytes.h"
+#include "net/outside.h"
+
+/* Texts are NULL where there is none. */
+typedef struct BfKafkaSettings
+{
+	const char *brokers;   /* host:port, ... */
+	const char *protocol;  /* Kafka's security.protocol */
+	const char *mechanism; /* of SASL */
+	const char *user;
+	const char *password;
+	const char *ca_file;
+	const char *cert_file;
+	const char *key_file;
+	const char *key_password;
+	int32_t timeout_s;
+	bool committed; /* records of aborted and open transactions are not there */
+	bool produces;
+} BfKafkaSettings;
+
+extern BfStatus bf_kafka_settings_copy(BfArena *a, const BfKafkaSettings *from, BfKafkaSettings *to,
+									   BfError *err) BF_MUST_CHECK;
+extern bool bf_kafka_settings_equal(const BfKafkaSettings *x, const BfKafkaSettings *y);
+
+typedef struct BfKafkaClient BfKafkaClient;
+
+/* Does not wait for a connection. The settings are copied. */
+extern BfStatus bf_kafka_open(const BfNetHost *net, const BfKafkaSettings *settings,
+							  BfKafkaClient **out, BfError *err) BF_MUST_CHECK;
+/* Waits a part of a second at most: threads that hang, in a name server say, end later. */
+extern void bf_kafka_close(BfKafkaClient *c);
+/* Ends what it fetches. false: it has failed or was cancelled, and can only be closed. */
+extern bool bf_kafka_rest(BfKafkaClient *c);
+extern const BfKafkaSettings *bf_kafka_settings(const BfKafkaClient *c);
+
+/* Names of all topics that the user may know of, in `a` and in no order. */
+extern BfStatus bf_kafka_topics(BfKafkaClient *c, BfArena *a, const char ***names, int32_t *n,
+								BfError *err) BF_MUST_CHECK;
+/* How many the topic has; BF_ERR_NOTFOUND when there is no such topic. */
+extern BfStatus
+bf_kafka_partitions(BfKafkaClient *c, const char *topic, int32_t *n, BfError *err) BF_MUST_CHECK;
+
+#define BF_KAFKA_START (-2)
+#define BF_KAFKA_END (-1) /* the high watermark; `committed`: the last stable offset */
+
+/* An offset for each of n partitions from `first` on. `when` is one of the above, or milliseconds
+ * since 1970: then it is that of the first record that is no older, -1 where none is. */
+extern BfStatus bf_kafka_offsets(BfKafkaClient *c, const char *topic, int32_t first, int32_t n,
+								 int64_t when, int64_t *offsets, BfError *err) BF_MUST_CHECK;
+
+#endif

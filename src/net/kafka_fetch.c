@@ -1,0 +1,135 @@
+/*
+ * net/kafka_fetch.c: see kafka_fetch.h.
+ */
+#include "net/kafka_fetch.h"
+
+#include <stdio.h>
+
+#include "net/internal.h"
+
+typedef struct Taking
+{
+	BfKafkaClient *client;
+	BfKafkaEach each;
+	void *arg;
+	BfKafkaFetched *out;
+	BfStatus status;
+	BfError *err;
+} Taking;
+
+BfStatus
+bf_kafka_fetch_start(BfKafkaClient *c, const char *topic, int32_t partition, int64_t offset,
+					 BfError *err)
+{
+	BF_ASSERT(!c->settings.produces && partition >= 0 && offset >= 0);
+	bfi_kafka_fetch_stop(c);
+	BF_TRY(bfi_kafka_use_topic(c, topic, err));
+	c->fetch.queue = c->rd->queue_get_partition(c->handle, topic, partition);
+	BF_NEVER(err, c->fetch.queue == NULL);
+	c->rd->queue_forward(c->fetch.queue, NULL);
+	if (c->rd->consume_start(c->topic, partition, offset) != 0)
+		BF_FAIL(err, BF_ERR_IO, "%s", c->rd->err2str(c->rd->last_error()));
+	c->fetch.partition = partition;
+	c->fetch.records = c->fetch.bytes = 0;
+	return BF_OK;
+}
+
+static void
+take(rd_kafka_message_t *m, void *arg)
+{
+	Taking *t = arg;
+	BfKafkaClient *c = t->client;
+
+	/* The library goes on behind a batch that it could not read. */
+	if (t->status != BF_OK || t->out->lost)
+		return;
+	if (BF_LIKELY(m->err == RD_KAFKA_RESP_ERR_NO_ERROR))
+	{
+		const BfKafkaRecord r = {m->offset,
+								 c->rd->message_timestamp(m, NULL),
+								 {m->key, (uint32_t) m->key_len},
+								 {m->payload, (uint32_t) m->len},
+								 c,
+								 m};
+
+		BF_ASSERT(m->partition == c->fetch.partition);
+		c->fetch.bytes += (int64_t) m->len;
+		t->status = t->each(t->arg, &r, t->err);
+	}
+	else if (m->err == RD_KAFKA_RESP_ERR__PARTITION_EOF)
+		t->out->log_end = m->offset;
+	else
+	{
+		t->status = bfi_kafka_refused(c, m->err, t->err);
+		t->out->lost = true;
+		snprintf(c->trouble, sizeof c->trouble, "%s", c->rd->err2str(m->err));
+	}
+}
+
+/* Before version 2.2 a thread that has filled the queue sleeps for a second, however soon there is
+ * room again, unless it has a request to send. So it gets one whose answer nobody waits for. */
+static void
+wake(BfKafkaClient *c)
+{
+	rd_kafka_topic_partition_list_t *list = c->rd->topic_partition_list_new(1);
+
+	c->rd->topic_partition_list_add(list, c->rd->topic_name(c->topic), c->fetch.partition)->offset =
+		BF_KAFKA_START;
+	c->rd->offsets_for_times(c->handle, list, 0);
+	c->rd->topic_partition_list_destroy(list);
+	c->fetch.records = c->fetch.bytes = 0;
+}
+
+BfStatus
+bf_kafka_fetch(BfKafkaClient *c, BfKafkaEach each, void *arg, BfKafkaFetched *out, BfError *err)
+{
+	Taking t = {c, each, arg, out, BF_OK, err};
+	int64_t deadline = bfi_kafka_deadline(c);
+	int n;
+
+	BF_ASSERT(c->fetch.partition >= 0);
+	*out = (BfKafkaFetched){.log_end = -1};
+	BF_TRY(bf_check_cancel(c->net->host, err));
+	while ((n = c->rd->consume_callback(c->topic, c->fetch.partition, BFI_KAFKA_WAIT_MS, take,
+										&t)) == 0)
+		BF_TRY(bfi_kafka_go_on(c, 0, deadline, RD_KAFKA_RESP_ERR__TIMED_OUT, err));
+	out->lost |= n < 0;
+	c->fetch.records += n;
+	if (c->sleeps && (c->fetch.records >= BFI_KAFKA_QUEUE_RECORDS / 2 ||
+					  c->fetch.bytes >= BFI_KAFKA_QUEUE_KB / 2 * 1000))
+		wake(c);
+	return t.status;
+}
+
+BfStatus
+bf_kafka_record_header(const BfKafkaRecord *r, size_t i, BfView *key, BfView *value, bool *found,
+					   BfError *err)
+{
+	const BfiRdkafka *rd = r->client->rd;
+	rd_kafka_headers_t *headers;
+	rd_kafka_resp_err_t code = rd->message_headers(r->message, &headers);
+	const char *name;
+	const void *bytes;
+	size_t n;
+
+	if (code == RD_KAFKA_RESP_ERR_NO_ERROR)
+		code = rd->header_get_all(headers, i, &name, &bytes, &n);
+	*found = code == RD_KAFKA_RESP_ERR_NO_ERROR;
+	BF_DATA(err, *found || code == RD_KAFKA_RESP_ERR__NOENT, -1,
+			"the headers of the record at offset %lld are damaged", (long long) r->offset);
+	if (!*found)
+		return BF_OK;
+	BF_ASSERT(name != NULL && n <= INT32_MAX);
+	*key = (BfView){(const uint8_t *) name, (uint32_t) strlen(name)};
+	*value = (BfView){bytes, (uint32_t) n};
+	return BF_OK;
+}
+
+BfStatus
+bf_kafka_record_epoch(const BfKafkaRecord *r, int32_t *epoch, BfError *err)
+{
+	if (r->client->rd->message_leader_epoch == NULL)
+		BF_FAIL(err, BF_ERR_UNSUPPORTED, "leader epochs need librdkafka 2.1 or later");
+	*epoch = r->client->rd->message_leader_epoch(r->message);
+	return BF_OK;
+}

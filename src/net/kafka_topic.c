@@ -1,0 +1,281 @@
+/*
+ * net/kafka_topic.c: see kafka_topic.h.
+ */
+#include "net/kafka_topic.h"
+
+#include "base/map.h"
+#include "net/internal.h"
+
+/* Offsets that nobody wants are fetched all the same unless they are more. */
+#define GAP_OFFSETS 20000
+/* The last offset of a log of transactions is a marker. */
+#define WITNESS_FIRST_DISTANCE 2
+#define WITNESS_WIDENING 16
+
+/* ---- what went wrong ---- */
+
+static BfStatus
+replaced(BfKafkaClient *c, BfError *err)
+{
+	c->broken = true;
+	BF_FAIL(err, BF_ERR_CONFLICT,
+			"the topic was truncated, or deleted and made again, while it was being read");
+}
+
+static BfStatus
+ask_bounds(BfKafkaClient *c, const char *topic, int32_t partition, int64_t *start, int64_t *end,
+		   BfError *err)
+{
+	int32_t n;
+
+	BF_TRY(bf_kafka_partitions(c, topic, &n, err));
+	if (partition >= n)
+		return replaced(c, err);
+	BF_TRY(bf_kafka_offsets(c, topic, partition, 1, BF_KAFKA_END, end, err));
+	return bf_kafka_offsets(c, topic, partition, 1, BF_KAFKA_START, start, err);
+}
+
+/* Where the partition starts now, unless it ends before `end`. */
+static BfStatus
+start_now(BfKafkaClient *c, const char *topic, int32_t partition, int64_t end, int64_t *start,
+		  BfError *err)
+{
+	int64_t end_now;
+	BfStatus status;
+
+	BF_ASSERT(partition >= 0 && end > 0);
+	bfi_kafka_fetch_stop(c);
+	status = ask_bounds(c, topic, partition, start, &end_now, err);
+	if (status == BF_ERR_NOTFOUND)
+		BF_FAIL(err, BF_ERR_CONFLICT, "the topic was deleted while it was being read");
+	BF_TRY(status);
+	return end_now < end ? replaced(c, err) : BF_OK;
+}
+
+/* ---- the witness ---- */
+
+typedef struct First
+{
+	int64_t offset; /* -1: none has come */
+	uint64_t hash;
+	BfKafkaFetched behind;
+} First;
+
+static BfStatus
+note_first(void *arg, const BfKafkaRecord *r, BfError *err)
+{
+	First *f = arg;
+
+	(void) err;
+	if (f->offset >= 0)
+		return BF_OK;
+	f->offset = r->offset;
+	f->hash = bf_hash(bf_hash((uint64_t) r->timestamp_ms, r->key.ptr, r->key.len), r->value.ptr,
+					  r->value.len);
+	return BF_OK;
+}
+
+/* The first record at that offset or behind it. */
+static BfStatus
+fetch_first(BfKafkaClient *c, const char *topic, int32_t partition, int64_t offset, First *f,
+			BfError *err)
+{
+	*f = (First){.offset = -1};
+	BF_TRY(bf_kafka_fetch_start(c, topic, partition, offset, err));
+	do
+		BF_TRY(bf_kafka_fetch(c, note_first, f, &f->behind, err));
+	while (f->offset < 0 && f->behind.log_end < 0 && !f->behind.lost);
+	bfi_kafka_fetch_stop(c);
+	return BF_OK;
+}
+
+static BfStatus
+find_witness(BfKafkaClient *c, const char *topic, BfKafkaMoment *m, BfError *err)
+{
+	int32_t p = 0;
+	int64_t span;
+
+	for (int32_t i = 1; i < m->n_partitions; i++)
+		if (m->ends[i] - m->starts[i] > m->ends[p] - m->starts[p])
+			p = i;
+	span = m->ends[p] - m->starts[p];
+	BF_ASSERT(span >= 0);
+	for (int64_t back = WITNESS_FIRST_DISTANCE; span > 0;)
+	{
+		First f;
+
+		back = back < span ? back : span;
+		BF_TRY(fetch_first(c, topic, p, m->ends[p] - back, &f, err));
+		if (f.offset >= 0 && f.offset < m->ends[p])
+		{
+			m->witness = (BfKafkaWitness){p, f.offset, m->ends[p], f.hash};
+			break;
+		}
+		if (back == span)
+			break;
+		back = back < span / WITNESS_WIDENING ? back * WITNESS_WIDENING : span;
+	}
+	return BF_OK;
+}
+
+BfStatus
+bf_kafka_moment(BfKafkaClient *c, BfArena *a, const char *topic, BfKafkaMoment *out, BfError *err)
+{
+	BfKafkaMoment m = {.witness.partition = -1};
+
+	BF_TRY(bf_kafka_partitions(c, topic, &m.n_partitions, err));
+	BF_NEW(a, m.starts, m.n_partitions, err);
+	BF_NEW(a, m.ends, m.n_partitions, err);
+	BF_TRY(bf_kafka_offsets(c, topic, 0, m.n_partitions, BF_KAFKA_END, m.ends, err));
+	BF_TRY(bf_kafka_offsets(c, topic, 0, m.n_partitions, BF_KAFKA_START, m.starts, err));
+	for (int32_t i = 0; i < m.n_partitions; i++)
+		m.starts[i] = m.starts[i] < m.ends[i] ? m.starts[i] : m.ends[i];
+	*out = m;
+	return find_witness(c, topic, out, err);
+}
+
+BfStatus
+bf_kafka_check_witness(BfKafkaClient *c, const char *topic, const BfKafkaWitness *w, BfError *err)
+{
+	int64_t deadline = bfi_kafka_deadline(c);
+
+	bfi_kafka_fetch_stop(c);
+	while (w->partition >= 0)
+	{
+		int64_t start;
+		First f;
+
+		BF_ASSERT(w->offset >= 0 && w->offset < w->end);
+		BF_TRY(fetch_first(c, topic, (int32_t) w->partition, w->offset, &f, err));
+		if (f.offset == w->offset)
+			return f.hash == w->hash ? BF_OK : replaced(c, err);
+		BF_TRY(start_now(c, topic, (int32_t) w->partition, w->end, &start, err));
+		if (start > w->offset || f.offset > w->offset || f.behind.log_end >= w->end)
+			break;
+		BF_TRY(bfi_kafka_go_on(c, BFI_KAFKA_WAIT_MS, deadline, RD_KAFKA_RESP_ERR__FAIL, err));
+	}
+	return BF_OK;
+}
+
+/* ---- the cursor ---- */
+
+typedef struct Passing
+{
+	BfKafkaCursor *cursor;
+	BfKafkaEach each;
+	void *arg;
+} Passing;
+
+BfKafkaCursor
+bf_kafka_cursor(BfKafkaClient *c, const BfKafkaPart *part)
+{
+	BF_ASSERT(part->offsets.n > 0 && part->offsets.ranges[0].first >= 0);
+	return (BfKafkaCursor){.client = c, .part = *part, .next = -1, .lost_at = -1};
+}
+
+/* The first wanted offset from k->next on; -1 = none. */
+static inline int64_t
+next_wanted(BfKafkaCursor *k)
+{
+	const BfRangeSet *set = &k->part.offsets;
+
+	while (k->at_range < set->n && set->ranges[k->at_range].last < k->next)
+		k->at_range++;
+	if (k->at_range == set->n)
+		return -1;
+	return set->ranges[k->at_range].first > k->next ? set->ranges[k->at_range].first : k->next;
+}
+
+static BfStatus
+pass_wanted(void *arg, const BfKafkaRecord *r, BfError *err)
+{
+	Passing *p = arg;
+	BfKafkaCursor *k = p->cursor;
+	bool wanted;
+
+	k->n_fetched++;
+	if (r->offset < k->next)
+		return BF_OK;
+	BF_DATA(err, r->offset <= BF_ENTRY_MAX, -1, "a record has an offset that cannot be");
+	k->next = r->offset;
+	wanted = next_wanted(k) == r->offset;
+	k->next++;
+	return wanted ? p->each(p->arg, r, err) : BF_OK;
+}
+
+/* Is the offset still there, and all that is wanted behind it? */
+static BfStatus
+check_kept(BfKafkaCursor *k, int64_t offset, BfError *err)
+{
+	const BfKafkaPart *p = &k->part;
+	int64_t start;
+
+	BF_ASSERT(offset >= 0);
+	BF_TRY(start_now(k->client, p->topic, p->partition,
+					 p->offsets.ranges[p->offsets.n - 1].last + 1, &start, err));
+	if (start > offset)
+		BF_FAIL(err, BF_ERR_CONFLICT,
+				"the log was deleted up to offset %lld while it was being read", (long long) start);
+	return BF_OK;
+}
+
+static BfStatus
+begin(BfKafkaCursor *k, BfError *err)
+{
+	const BfKafkaPart *p = &k->part;
+	int64_t found;
+
+	k->next = p->offsets.ranges[0].first;
+	if (p->time_first_ms <= 0)
+		return BF_OK;
+	BF_TRY(bf_kafka_offsets(k->client, p->topic, p->partition, 1, p->time_first_ms, &found, err));
+	/* The search did not see what retention took before it. */
+	BF_TRY(check_kept(k, k->next, err));
+	k->next = found < 0 ? INT64_MAX : found > k->next ? found : k->next;
+	return BF_OK;
+}
+
+/* Fails unless it is worth fetching again. */
+static BfStatus
+recover(BfKafkaCursor *k, BfError *err)
+{
+	if (k->lost_at != k->next)
+		k->lost_before = bfi_kafka_deadline(k->client);
+	k->lost_at = k->next;
+	BF_TRY(check_kept(k, next_wanted(k), err));
+	return bfi_kafka_go_on(k->client, BFI_KAFKA_WAIT_MS, k->lost_before, RD_KAFKA_RESP_ERR__FAIL,
+						   err);
+}
+
+BfStatus
+bf_kafka_cursor_next(BfKafkaCursor *k, BfKafkaEach each, void *arg, BfError *err)
+{
+	BfKafkaClient *c = k->client;
+	Passing passing = {k, each, arg};
+	BfKafkaFetched behind;
+	int64_t wanted;
+
+	BF_ASSERT(!k->done);
+	if (k->next < 0)
+		BF_TRY(begin(k, err));
+	wanted = next_wanted(k);
+	if (wanted < 0)
+	{
+		k->done = true;
+		return bf_kafka_check_witness(c, k->part.topic, &k->part.witness, err);
+	}
+	if (c->fetch.partition < 0 || wanted - k->next > GAP_OFFSETS)
+	{
+		k->next = wanted;
+		BF_TRY(bf_kafka_fetch_start(c, k->part.topic, k->part.partition, wanted, err));
+	}
+	BF_ASSERT(c->fetch.partition == k->part.partition);
+	BF_TRY(bf_kafka_fetch(c, pass_wanted, &passing, &behind, err));
+	if (behind.log_end > k->next)
+		k->next = behind.log_end;
+	if (next_wanted(k) < 0)
+		bfi_kafka_fetch_stop(c);
+	else if (behind.lost || behind.log_end >= 0)
+		return recover(k, err);
+	return BF_OK;
+}

@@ -1,0 +1,37 @@
+/*
+ * net/rdkafka.h: the functions of librdkafka that this folder calls, without their prefix.
+ */
+#ifndef BF_NET_RDKAFKA_H
+#define BF_NET_RDKAFKA_H
+
+#include <librdkafka/rdkafka.h>
+
+#include "net/outside.h"
+
+/* clang-format off */
+#define BFI_RDKAFKA_FUNCTIONS(X) \
+	X(conf_new) X(conf_set) X(conf_destroy) X(conf_set_opaque) \
+	X(conf_set_log_cb) X(conf_set_error_cb) X(conf_set_dr_msg_cb) \
+	X(new) X(destroy) X(poll) X(err2str) X(last_error) \
+	X(topic_new) X(topic_name) X(topic_destroy) \
+	X(metadata) X(metadata_destroy) X(offsets_for_times) \
+	X(topic_partition_list_new) X(topic_partition_list_add) X(topic_partition_list_destroy) \
+	X(consume_start) X(consume_stop) X(consume_callback) \
+	X(queue_get_partition) X(queue_new) X(queue_forward) X(queue_destroy) \
+	X(message_timestamp) X(message_headers) X(header_get_all) \
+	X(produceva) X(flush) X(error_code) X(error_destroy)
+/* clang-format on */
+
+#define BFI_RDKAFKA_MEMBER(name) __typeof__(rd_kafka_##name) *name;
+
+typedef struct BfiRdkafka
+{
+	BFI_RDKAFKA_FUNCTIONS(BFI_RDKAFKA_MEMBER)
+	int32_t (*message_leader_epoch)(const rd_kafka_message_t *m); /* NULL before version 2.1 */
+} BfiRdkafka;
+
+/* Loads the library, once. Not for threads. */
+extern BfStatus
+bfi_rdkafka(const BfNetHost *net, const BfiRdkafka **out, BfError *err) BF_MUST_CHECK;
+
+#endif
