@@ -23,8 +23,9 @@ void
 _PG_init(void)
 {
 	bifang_settings_define();
-	bifang_write_init();
+	/* Callbacks of transactions run last to first, and what a kind sends cannot be taken back. */
 	bifang_kinds_init();
+	bifang_write_init();
 	bifang_statistics_init();
 	bifang_joins_init();
 	bifang_sorted_init();

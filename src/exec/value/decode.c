@@ -148,17 +148,29 @@ put_member(BfValueDecoder *d, const BfJsonNode *n, const Member *m, int32_t row,
 
 /* ---- a record ---- */
 
+/* *out = NULL: there is none of that id. */
+static BfStatus
+writer_type(BfValueDecoder *d, int64_t id, const BfAvroDatumType **out, BfError *err)
+{
+	if (d->spec->registry != NULL)
+		return bf_registry_type(d->spec->registry, id, out, err);
+	BF_ASSERT(d->n_writers > 0);
+	*out = NULL;
+	for (const Writer *w = d->writers; *out == NULL && w < d->writers + d->n_writers; w++)
+		if (w->id == ANY_ID || w->id == id)
+			*out = &w->type;
+	return BF_OK;
+}
+
 static BfStatus
 avro_as_json(BfValueDecoder *d, int64_t id, BfView *value, BfError *err)
 {
-	const Writer *w = d->writers;
+	const BfAvroDatumType *type;
 
-	BF_ASSERT(d->n_writers > 0);
-	while (w->id != ANY_ID && w->id != id)
-		BF_DATA(err, ++w < d->writers + d->n_writers, -1, "schema %lld is not known",
-				(long long) id);
+	BF_TRY(writer_type(d, id, &type, err));
+	BF_DATA(err, type != NULL, -1, "schema %lld is not known", (long long) id);
 	d->json->len = 0;
-	BF_TRY(bf_avro_datum_json(d->of_record, &w->type, *value, d->json, err));
+	BF_TRY(bf_avro_datum_json(d->of_record, type, *value, d->json, err));
 	value->len = (uint32_t) d->json->len;
 	BF_TRY_PTR(d->of_batch, value->ptr, bf_arena_memdup(d->of_batch, d->json->data, value->len),
 			   err);
@@ -401,7 +413,8 @@ bf_value_decoder_new(BfArena *a, const BfValueSpec *spec, const BfProjection *wa
 	BF_TRY(bf_arena_child(a, "one value", RECORD_BYTES_MAX, &d->of_record, err));
 	BF_TRY(bf_buffer_new(a, RECORD_BYTES_MAX, &d->json, err));
 	BF_TRY(bf_buffer_new(a, RECORD_BYTES_MAX, &d->nodes, err));
-	if (spec->format == BF_VALUES_AVRO && make_writers(d, spec->avro_schemas, err) != BF_OK)
+	if (spec->format == BF_VALUES_AVRO && spec->registry == NULL &&
+		make_writers(d, spec->avro_schemas, err) != BF_OK)
 	{
 		err->code = err->code == BF_ERR_CORRUPT ? BF_ERR_VALUE : err->code;
 		return bf_error_object(err, "value_schema");

@@ -16,6 +16,7 @@
 
 #include "exec/reader.h"
 #include "exec/value/format.h"
+#include "exec/value/registry.h"
 
 /* As the `doc` of a STRING field: its text must be a number. */
 #define BF_VALUE_NUMERIC "numeric"
@@ -27,6 +28,7 @@ typedef struct BfValueSpec
 	BfValueFraming framing;
 	BfBadRecords bad_records;
 	const char *avro_schemas; /* one, or a JSON object of them by id */
+	BfRegistry *registry;	  /* where there are none; then the decoder is for no thread */
 	BfSchema schema;
 	int32_t value_field;
 	int32_t reason_field;

@@ -5,7 +5,7 @@
 #define BF_EXEC_VALUE_INTERNAL_H
 
 #include "base/json_pick.h"
-#include "exec/value/decode.h"
+#include "vec/batch.h"
 
 /* json.c. Unlike bf_json_pick it takes any JSON and says what is wrong. A node's text is all of it,
  * quotes included; names are unescaped, in `a`. The buffer is cleared first. */

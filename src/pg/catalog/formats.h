@@ -9,6 +9,18 @@
 
 #include "postgres.h"
 
+struct BifangOptions;
+struct RelationData;
+struct TupleTableSlot;
+
+/* Where the rows of one INSERT or COPY go that are for no lake table. */
+typedef struct BifangSink BifangSink;
+struct BifangSink
+{
+	void (*add)(BifangSink *sink, struct TupleTableSlot *row);
+	void (*end)(BifangSink *sink);
+};
+
 typedef struct BifangFormat
 {
 	const char *name;	  /* the option's word: "kafka_log" */
@@ -16,9 +28,13 @@ typedef struct BifangFormat
 	const char *location; /* what option location names; NULL = it has none */
 	bool lake;			  /* an Iceberg table, in the catalog unless there is a location */
 	bool log;			  /* records of a log: partitions of topics, transactions */
+	bool cluster;		  /* rows are asked of brokers, by the backend itself */
 	bool parquet;		  /* rows may be in Parquet files */
 	bool needs_location;  /* without one there is no table */
 	bool values;		  /* values of records can be decoded into columns */
+	/* Makes one in the current context, which lives as long as the statement. NULL: tables are lake
+	 * tables, or read only. */
+	BifangSink *(*sink)(struct RelationData *rel, const struct BifangOptions *o);
 } BifangFormat;
 
 /* The array ends with NULL, and is kept. */

@@ -29,6 +29,12 @@ typedef enum BifangIsolation
 	BIFANG_READ_UNCOMMITTED
 } BifangIsolation;
 
+typedef enum BifangDeliver
+{
+	BIFANG_DELIVER_AT_COMMIT,
+	BIFANG_DELIVER_AT_STATEMENT
+} BifangDeliver;
+
 typedef enum BifangLagAction
 {
 	BIFANG_LAG_AS_SET, /* the setting says */
@@ -56,11 +62,15 @@ typedef enum BifangLogStorage
 #define BIFANG_TYPE_INT int32		  /* positive */
 #define BIFANG_TYPE_PORT const char * /* 1 to 65535, as text */
 #define BIFANG_TYPE_BOOL bool
-#define BIFANG_TYPE_INT8 const char *	 /* a bigint, as text */
-#define BIFANG_TYPE_TIME const char *	 /* a timestamptz, as text */
-#define BIFANG_TYPE_MAP const char *	 /* prefixes and directories */
-#define BIFANG_TYPE_SSLMODE const char * /* a word of libpq's */
+#define BIFANG_TYPE_INT8 const char *	   /* a bigint, as text */
+#define BIFANG_TYPE_TIME const char *	   /* a timestamptz, as text */
+#define BIFANG_TYPE_MAP const char *	   /* prefixes and directories */
+#define BIFANG_TYPE_SSLMODE const char *   /* a word of libpq's */
+#define BIFANG_TYPE_PROTOCOL const char *  /* a word of Kafka's */
+#define BIFANG_TYPE_MECHANISM const char * /* likewise */
+#define BIFANG_TYPE_URL const char *	   /* of HTTP, with nothing secret in it */
 /* One of some words each. */
+#define BIFANG_TYPE_DELIVER BifangDeliver
 #define BIFANG_TYPE_FORMAT const BifangFormat *
 #define BIFANG_TYPE_ISOLATION BifangIsolation
 #define BIFANG_TYPE_LAG_ACTION BifangLagAction
@@ -93,7 +103,7 @@ typedef enum BifangLogStorage
 #define BIFANG_LOG_OPTIONS(X) \
 	X(topic, "topic", TEXT, ON_TABLE, \
 	  NO_DEFAULT, ANYONE, LOGS, \
-	  "the topic whose partitions are read, where the location names those of several") \
+	  "the topic; with a location needed only where that names partitions of several") \
 	X(isolation, "isolation", ISOLATION, ON_TABLE | ON_IMPORT, \
 	  VALUE("read_committed"), ANYONE, LOGS, \
 	  "whether records of aborted and open transactions are shown")
@@ -237,7 +247,41 @@ typedef enum BifangLogStorage
 	  VALUE("10"), ANYONE, ALL, \
 	  "seconds to wait for a connection to catalog_host, and for each answer")
 
-/* Who asks it. */
+/* Where the brokers of a cluster are. */
+#define BIFANG_BROKER_OPTIONS(X) \
+	X(brokers, "brokers", TEXT, ON_SERVER, \
+	  NO_DEFAULT, READERS, CLUSTERS, \
+	  "some of the cluster's brokers: 'host:9092,other:9092'") \
+	X(broker_protocol, "broker_protocol", PROTOCOL, ON_SERVER, \
+	  VALUE("plaintext"), ANYONE, CLUSTERS, \
+	  "how connections to brokers are secured, as Kafka's security.protocol") \
+	X(broker_mechanism, "broker_mechanism", MECHANISM, ON_SERVER, \
+	  VALUE("PLAIN"), ANYONE, CLUSTERS, \
+	  "how broker_user logs in, as Kafka's sasl.mechanism") \
+	X(broker_sslrootcert, "broker_sslrootcert", PATH, ON_SERVER, \
+	  TOLD("the system's"), SUPERUSERS, CLUSTERS, \
+	  "file with certificates that the brokers' must be signed by") \
+	X(broker_timeout, "broker_timeout", INT, ON_SERVER, \
+	  VALUE("30"), ANYONE, CLUSTERS, \
+	  "seconds to wait for brokers that do not answer, or for a new leader") \
+	X(deliver, "deliver", DELIVER, ON_SERVER | ON_TABLE, \
+	  VALUE("commit"), ANYONE, CLUSTERS, \
+	  "when INSERT's records are sent: as the transaction commits, or as the statement ends, " \
+	  "whatever becomes of the transaction")
+
+/* Where schemas of values are. */
+#define BIFANG_REGISTRY_OPTIONS(X) \
+	X(schema_registry, "schema_registry", URL, ON_SERVER, \
+	  NO_DEFAULT, READERS, RECORDS, \
+	  "registry that has the Avro schemas of framed values, for tables without value_schema") \
+	X(registry_sslrootcert, "registry_sslrootcert", PATH, ON_SERVER, \
+	  TOLD("the system's"), SUPERUSERS, RECORDS, \
+	  "file with certificates that the registry's must be signed by") \
+	X(registry_timeout, "registry_timeout", INT, ON_SERVER, \
+	  VALUE("10"), ANYONE, RECORDS, \
+	  "seconds to wait for each schema")
+
+/* Who asks catalog, brokers and registry. */
 #define BIFANG_LOGIN_OPTIONS(X) \
 	X(user, "user", TEXT, ON_MAPPING, \
 	  NO_DEFAULT, ANYONE, ALL, \
@@ -253,7 +297,28 @@ typedef enum BifangLogStorage
 	  "file with a client certificate") \
 	X(sslkey, "sslkey", PATH, ON_MAPPING, \
 	  NO_DEFAULT, SUPERUSERS, ALL, \
-	  "file with the certificate's key")
+	  "file with the certificate's key") \
+	X(broker_user, "broker_user", TEXT, ON_MAPPING, \
+	  NO_DEFAULT, ANYONE, CLUSTERS, \
+	  "user to log in as with SASL") \
+	X(broker_password, "broker_password", TEXT, ON_MAPPING, \
+	  NO_DEFAULT, ANYONE, CLUSTERS, \
+	  "the password of broker_user") \
+	X(broker_sslcert, "broker_sslcert", PATH, ON_MAPPING, \
+	  NO_DEFAULT, SUPERUSERS, CLUSTERS, \
+	  "file with a client certificate for the brokers") \
+	X(broker_sslkey, "broker_sslkey", PATH, ON_MAPPING, \
+	  NO_DEFAULT, SUPERUSERS, CLUSTERS, \
+	  "file with the key of broker_sslcert") \
+	X(broker_sslpassword, "broker_sslpassword", TEXT, ON_MAPPING, \
+	  NO_DEFAULT, ANYONE, CLUSTERS, \
+	  "the password of broker_sslkey") \
+	X(registry_user, "registry_user", TEXT, ON_MAPPING, \
+	  NO_DEFAULT, ANYONE, RECORDS, \
+	  "user for basic authentication at the schema registry") \
+	X(registry_password, "registry_password", TEXT, ON_MAPPING, \
+	  NO_DEFAULT, ANYONE, RECORDS, \
+	  "the password of registry_user")
 
 /* What a column is. */
 #define BIFANG_COLUMN_OPTIONS(X) \
@@ -284,7 +349,9 @@ typedef enum BifangLogStorage
 	PART(BIFANG_HISTORY_OPTIONS) \
 	PART(BIFANG_VALUE_OPTIONS) \
 	PART(BIFANG_SERVER_OPTIONS) \
-	PART(BIFANG_REMOTE_OPTIONS)
+	PART(BIFANG_REMOTE_OPTIONS) \
+	PART(BIFANG_BROKER_OPTIONS) \
+	PART(BIFANG_REGISTRY_OPTIONS)
 
 /* clang-format on */
 

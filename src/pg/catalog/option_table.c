@@ -20,6 +20,7 @@
 
 #include "base/ascii.h"
 #include "iceberg/location.h"
+#include "net/http.h"
 #include "pg/catalog/option_list.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
@@ -157,6 +158,19 @@ check_map(const OptionDef *d, const char *value)
 	bifang_arena_free(a);
 }
 
+/* The value is not repeated: it may have a password in it. */
+static void
+take_url(const OptionDef *d, const char *value, void *at)
+{
+	if (!bf_http_url_is_plain(value))
+		ereport(ERROR,
+				(errcode(ERRCODE_FDW_INVALID_ATTRIBUTE_VALUE),
+				 errmsg("option \"%s\" must be http:// or https://, a host and perhaps a path",
+						d->name),
+				 errhint("User and password belong in the user mapping.")));
+	*(const char **) at = value;
+}
+
 /* "a", "b" or "c". */
 static char *
 words_text(const Word *words)
@@ -255,10 +269,21 @@ static const Word words_SSLMODE[] = {{"disable"},	{"allow"},		 {"prefer"}, {"req
 									 {"verify-ca"}, {"verify-full"}, {NULL}};
 OPTION_TYPE(SSLMODE, const char *, .words = words_SSLMODE, .take = take_word_text);
 
+static const Word words_PROTOCOL[] = {
+	{"plaintext"}, {"ssl"}, {"sasl_plaintext"}, {"sasl_ssl"}, {NULL}};
+OPTION_TYPE(PROTOCOL, const char *, .words = words_PROTOCOL, .take = take_word_text);
+
+/* Not Kerberos: the server's tickets are nobody else's. */
+static const Word words_MECHANISM[] = {{"PLAIN"}, {"SCRAM-SHA-256"}, {"SCRAM-SHA-512"}, {NULL}};
+OPTION_TYPE(MECHANISM, const char *, .words = words_MECHANISM, .take = take_word_text);
+
+OPTION_TYPE(URL, const char *, .kind = "URL", .take = take_url);
 OPTION_TYPE(FORMAT, const BifangFormat *, .make_words = format_words, .take = take_format);
 
 OPTION_WORDS(ISOLATION, {"read_committed", BIFANG_READ_COMMITTED},
 			 {"read_uncommitted", BIFANG_READ_UNCOMMITTED});
+OPTION_WORDS(DELIVER, {"commit", BIFANG_DELIVER_AT_COMMIT},
+			 {"statement", BIFANG_DELIVER_AT_STATEMENT});
 OPTION_WORDS(TEXT_POLICY, {"error", BIFANG_TEXT_ERROR}, {"replace", BIFANG_TEXT_REPLACE},
 			 {"null", BIFANG_TEXT_NULL});
 OPTION_WORDS(RANGE_POLICY, {"error", BIFANG_RANGE_ERROR}, {"null", BIFANG_RANGE_NULL});
@@ -288,6 +313,12 @@ static bool
 of_logs(const BifangFormat *f)
 {
 	return f->log;
+}
+
+static bool
+of_clusters(const BifangFormat *f)
+{
+	return f->cluster;
 }
 
 static bool
@@ -323,6 +354,7 @@ of_records(const BifangFormat *f)
 #define ALL NULL
 #define LAKES of_lakes
 #define LOGS of_logs
+#define CLUSTERS of_clusters
 #define PARQUET of_parquet
 #define FILES of_files
 #define RECORDS of_records
@@ -565,10 +597,6 @@ given_format(List *options)
 static void
 refuse_unsupported(DefElem *def)
 {
-	if (strcmp(def->defname, "schema_registry") == 0)
-		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
-						errmsg("schema registries are not supported"),
-						errhint("Give the schemas by their ids in option \"value_schema\".")));
 	if (strcmp(def->defname, "value") == 0 && strcmp(defGetString(def), "protobuf") == 0)
 		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
 						errmsg("values in protobuf are not supported"),

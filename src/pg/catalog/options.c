@@ -10,6 +10,7 @@
 #include "foreign/foreign.h"
 #include "miscadmin.h"
 #include "utils/lsyscache.h"
+#include "utils/syscache.h"
 
 #include "pg/catalog/option_table.h"
 #include "pg/server/roles.h"
@@ -68,9 +69,16 @@ check_together(const BifangOptions *o)
 					"of the catalog",
 					get_rel_name(o->relid)),
 			 errhint("Drop either \"location\" or \"namespace\" and \"table\".")));
-	if ((o->value == BF_VALUES_AVRO) != (o->value_schema != NULL))
+	if ((o->value == BF_VALUES_AVRO) != (o->value_schema != NULL || bifang_options_ask_registry(o)))
 		ereport(ERROR, (errcode(ERRCODE_FDW_OPTION_NAME_NOT_FOUND),
-						errmsg("values in Avro, and no others, need option \"value_schema\"")));
+						errmsg("values in Avro, and no others, need option \"value_schema\""),
+						errhint("With option \"value_framing\" the server's \"schema_registry\" "
+								"can have the schemas.")));
+	if (o->format->cluster && (o->topic == NULL || o->location != NULL))
+		ereport(ERROR, (errcode(ERRCODE_FDW_OPTION_NAME_NOT_FOUND),
+						errmsg("foreign table \"%s\" of format \"%s\" needs option \"topic\", and "
+							   "has no \"location\"",
+							   get_rel_name(o->relid), o->format->name)));
 	if (o->value == BF_VALUES_BYTES &&
 		(o->value_framing != BF_FRAMING_NONE || o->bad_records != BF_BAD_ERROR))
 		ereport(ERROR,
@@ -114,6 +122,21 @@ bifang_login_options_get(Oid userid, Oid serverid, BifangLoginOptions *out)
 }
 
 void
+bifang_login_options_find(Oid userid, Oid serverid, BifangLoginOptions *out)
+{
+	if (SearchSysCacheExists2(USERMAPPINGUSERSERVER, ObjectIdGetDatum(userid),
+							  ObjectIdGetDatum(serverid)) ||
+		SearchSysCacheExists2(USERMAPPINGUSERSERVER, ObjectIdGetDatum(InvalidOid),
+							  ObjectIdGetDatum(serverid)))
+		bifang_login_options_get(userid, serverid, out);
+	else
+	{
+		memset(out, 0, sizeof *out);
+		bifang_option_defaults(BIFANG_ON_MAPPING, out);
+	}
+}
+
+void
 bifang_options_check_named(const BifangOptions *o)
 {
 	if (o->ns == NULL || o->table == NULL)
@@ -139,6 +162,11 @@ check_use(const BifangOptions *o, Oid role)
 	if (o->remote_catalog && o->location == NULL)
 		bifang_check_option_role(server_owner(o->serverid), ROLE_PG_READ_SERVER_FILES,
 								 "catalog_host");
+	if (o->format->cluster)
+		bifang_check_option_role(server_owner(o->serverid), ROLE_PG_READ_SERVER_FILES, "brokers");
+	if (bifang_options_ask_registry(o))
+		bifang_check_option_role(server_owner(o->serverid), ROLE_PG_READ_SERVER_FILES,
+								 "schema_registry");
 }
 
 void

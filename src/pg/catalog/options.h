@@ -31,6 +31,8 @@ bifang_column_name(const BifangColumnOptions *o, const char *sql_name)
 
 /* Of the user mapping that counts for this user on the server; raises when there is none. */
 extern void bifang_login_options_get(Oid userid, Oid serverid, BifangLoginOptions *out);
+/* The same; where there is none, the defaults. */
+extern void bifang_login_options_find(Oid userid, Oid serverid, BifangLoginOptions *out);
 /* Options of IMPORT FOREIGN SCHEMA, checked, over those of the server in *io. */
 extern void bifang_import_options_get(List *options, BifangOptions *io);
 
@@ -44,6 +46,14 @@ bifang_options_own(const BifangOptions *o)
 
 /* Raises unless they name a table of a catalog. */
 extern void bifang_options_check_named(const BifangOptions *o);
+
+/* Do the schemas of values come from the server's registry? */
+static inline bool
+bifang_options_ask_registry(const BifangOptions *o)
+{
+	return o->value == BF_VALUES_AVRO && o->value_framing == BF_FRAMING_CONFLUENT &&
+		   o->value_schema == NULL && o->schema_registry != NULL;
+}
 
 /* The owner of the foreign table (of the server for server options) must still have the role that
  * reading (writing) the files of its explicit location, warehouse or live_dir needs; a table under

@@ -26,6 +26,7 @@
  * for a file whose footer says no. */
 #define FILE_COST 8.0
 #define LOG_COST 30.0
+#define BROKER_COST 1000.0
 #define PRUNED_COST 4.0
 /* Decompressing, in terms of sequential pages. */
 #define PAGE_COST_FACTOR 0.5
@@ -336,6 +337,9 @@ bifang_scan_cost(PlannerInfo *root, RelOptInfo *rel, const BifangScanAsk *ask, C
 		kept_cost(size, &c, part_read(root, rel, ask, Min(BF_BATCH_ROWS / rows, 1)), &kept) &&
 		kept < *startup + *run)
 		*run = kept + (*startup + *run - kept) * 2 / n - *startup;
+	/* Each search is some questions to brokers. */
+	if (ask->outer != NULL && ask->kind->format.cluster)
+		*run += size->logs.units * BROKER_COST;
 	if (ask->outer != NULL && n > rows)
 		*run = Max(*run, rows * cpu_tuple_cost / RUNS_FOR_LARGER);
 	*startup += qual.startup + rel->reltarget->cost.startup;

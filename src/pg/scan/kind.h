@@ -43,6 +43,8 @@ typedef struct BifangKind
 	const BfScanTier *tiers;
 	/* Columns, where all tables of the kind have the same; else NULL. */
 	const BfSchema *schema;
+	/* Once, when the library is loaded. NULL: nothing. */
+	void (*init)(void);
 
 	/* ---- the work list ---- */
 

@@ -4,6 +4,7 @@
 #include "pg/scan/kind.h"
 
 #include "pg/scan/files/files.h"
+#include "pg/scan/kafka/kafka.h"
 #include "pg/scan/kafka_dir/kafka_dir.h"
 #include "pg/scan/lake/lake.h"
 #include "pg/scan/offload_files/offload_files.h"
@@ -11,8 +12,8 @@
 
 /* In the order in which people are told of them. */
 static const BifangKind *const kinds[] = {
-	&bifang_kind_lake,		&bifang_kind_files,	   &bifang_kind_offload_files,
-	&bifang_kind_kafka_dir, &bifang_kind_rocketmq,
+	&bifang_kind_lake,		&bifang_kind_files, &bifang_kind_offload_files,
+	&bifang_kind_kafka_dir, &bifang_kind_kafka, &bifang_kind_rocketmq,
 };
 
 void
@@ -28,6 +29,8 @@ bifang_kinds_init(void)
 		Assert(kinds[i]->open != NULL && kinds[i]->plan != NULL);
 		Assert(kinds[i]->open_unit != NULL && kinds[i]->import != NULL);
 		formats[i] = &kinds[i]->format;
+		if (kinds[i]->init != NULL)
+			kinds[i]->init();
 	}
 	bifang_formats_set(formats);
 }

@@ -78,6 +78,7 @@ bifang_records_read(BifangScan *s, BfArena *a, BifangRecordsOpen open, const voi
 
 	Assert(s->open.unit != NULL && s->open.reader == NULL);
 	s->open.schema = seen_as(s);
+	s->open.for_thread &= own->values->registry == NULL;
 	if (bifang_scan_read_again(s, a, f))
 		return;
 	bf_error_clear(&err);

@@ -11,9 +11,12 @@
 
 #include "pg/convert/typemap.h"
 #include "pg/server/encoding.h"
+#include "pg/server/error.h"
+#include "pg/server/host.h"
+#include "pg/server/net.h"
 
 #define REASON_COLUMN "value_error"
-#define BYTES_COLUMN "value_bytes"
+#define SCHEMAS_BYTES_MAX ((size_t) 256 << 20)
 
 /* Where the lake would store a wider type, the decoder has to know the declared one. */
 static void
@@ -69,7 +72,9 @@ path_of(const BfValueSpec *spec, const char *name, const char *member, Oid typid
 		return bifang_to_utf8(member[0] == '/' ? member : pointer_to(member));
 	if (field == spec->value_field)
 		return spec->format == BF_VALUES_BYTES || getBaseType(typid) == BYTEAOID ? NULL : "";
-	return field >= 0 || !has_members || strcmp(name, BYTES_COLUMN) == 0 ? NULL : pointer_to(name);
+	return field >= 0 || !has_members || strcmp(name, BIFANG_VALUE_BYTES_COLUMN) == 0
+			   ? NULL
+			   : pointer_to(name);
 }
 
 static void
@@ -107,6 +112,26 @@ add_members(BfValueSpec *spec, Relation rel)
 	}
 }
 
+static BfRegistry *
+new_registry(const BifangOptions *o)
+{
+	BfHttpSettings settings = {.ca_file = o->registry_sslrootcert,
+							   .timeout_s = o->registry_timeout};
+	BifangLoginOptions login;
+	BfRegistry *r;
+	BfError err;
+
+	bifang_login_options_find(o->userid, o->serverid, &login);
+	settings.user = bifang_to_utf8_or_null(login.registry_user);
+	settings.password = bifang_to_utf8_or_null(login.registry_password);
+	bf_error_clear(&err);
+	BIFANG_CHECK(bf_registry_new(bifang_net_host(),
+								 bifang_arena(CurrentMemoryContext, "schemas", SCHEMAS_BYTES_MAX),
+								 bifang_to_utf8(o->schema_registry), &settings, &r, &err),
+				 &err);
+	return r;
+}
+
 BfValueSpec *
 bifang_values_spec(const BifangOptions *o, const BfSchema *log, int32 value_field)
 {
@@ -125,6 +150,8 @@ bifang_values_spec(const BifangOptions *o, const BfSchema *log, int32 value_fiel
 	memcpy(spec->schema.fields, log->fields, (Size) log->n_fields * sizeof *log->fields);
 	if (o->value_schema != NULL)
 		spec->avro_schemas = pstrdup(bifang_to_utf8(o->value_schema));
+	if (bifang_options_ask_registry(o))
+		spec->registry = new_registry(o);
 	if (o->value != BF_VALUES_BYTES)
 		spec->schema.fields[spec->schema.n_fields++] =
 			(BfField){.name = REASON_COLUMN, .type = BF_TYPE(STRING)};
@@ -140,5 +167,5 @@ bifang_values_column(const BfValueSpec *spec, const char *name)
 	for (int32 i = spec->reason_field + 1; i < spec->schema.n_fields; i++)
 		if (strcmp(spec->schema.fields[i].name, name) == 0)
 			return i;
-	return strcmp(name, BYTES_COLUMN) == 0 ? spec->value_field : -1;
+	return strcmp(name, BIFANG_VALUE_BYTES_COLUMN) == 0 ? spec->value_field : -1;
 }

@@ -9,6 +9,9 @@
 #include "exec/value/decode.h"
 #include "pg/catalog/options.h"
 
+/* The value as it is stored, whatever column value makes of it. */
+#define BIFANG_VALUE_BYTES_COLUMN "value_bytes"
+
 /* Palloc'd. Where values are bytes its schema is the log's. */
 extern BfValueSpec *
 bifang_values_spec(const BifangOptions *o, const BfSchema *log, int32 value_field);

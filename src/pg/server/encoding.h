@@ -16,6 +16,13 @@
 extern bool bifang_same_encoding(void);
 /* Text of the database; the argument itself where that is UTF-8 already. */
 extern char *bifang_to_utf8(const char *text);
+
+static inline const char *
+bifang_to_utf8_or_null(const char *text)
+{
+	return text == NULL ? NULL : bifang_to_utf8(text);
+}
+
 /* NULL: the text is damaged, or has a character that the database lacks. */
 extern char *bifang_from_utf8(const char *text);
 /* For people: '?' for what the database lacks. Also where no transaction is open. */

@@ -21,6 +21,8 @@ sqlstate_of(const BfError *err)
 		case BF_ERR_CORRUPT: return ERRCODE_DATA_CORRUPTED;
 		case BF_ERR_UNSUPPORTED: return ERRCODE_FEATURE_NOT_SUPPORTED;
 		case BF_ERR_IO:
+			if (err->sys_errno == ENOTCONN)
+				return ERRCODE_CONNECTION_FAILURE;
 			return err->sys_errno == ENOSPC || err->sys_errno == EDQUOT ? ERRCODE_DISK_FULL
 																		: ERRCODE_IO_ERROR;
 		case BF_ERR_NOTFOUND: return ERRCODE_UNDEFINED_FILE;

@@ -5,6 +5,7 @@
  *   CORRUPT       XX001 data_corrupted                     "<object>": <text>
  *   UNSUPPORTED   0A000 feature_not_supported              likewise
  *   IO            58030 io_error, or by errno               <text>: %m
+ *                 08006 connection_failure for ENOTCONN
  *   NOTFOUND      58P01 undefined_file
  *   CONFLICT      40001 serialization_failure
  *   LIMIT, NOMEM  54000 program_limit_exceeded, 53200 out_of_memory

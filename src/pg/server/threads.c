@@ -46,24 +46,33 @@ thread_main(void *arg)
 }
 
 bool
-bifang_thread_start(BifangThread *t)
+bifang_thread_create(pthread_t *id, void *(*start)(void *arg), void *arg)
 {
 	pthread_attr_t attributes;
 	sigset_t all;
 	sigset_t before;
 	bool started;
 
-	if (n_threads > max_parallel_workers_per_gather || pthread_attr_init(&attributes) != 0)
+	if (pthread_attr_init(&attributes) != 0)
 		return false;
-	atomic_init(&t->cancelled, false);
 	pthread_attr_setstacksize(&attributes, STACK_BYTES);
 	sigfillset(&all);
 	pthread_sigmask(SIG_SETMASK, &all, &before);
-	started = pthread_create(&t->id, &attributes, thread_main, t) == 0;
+	started = pthread_create(id, &attributes, start, arg) == 0;
 	pthread_sigmask(SIG_SETMASK, &before, NULL);
 	pthread_attr_destroy(&attributes);
-	n_threads += started;
 	return started;
+}
+
+bool
+bifang_thread_start(BifangThread *t)
+{
+	atomic_init(&t->cancelled, false);
+	if (n_threads > max_parallel_workers_per_gather ||
+		!bifang_thread_create(&t->id, thread_main, t))
+		return false;
+	n_threads++;
+	return true;
 }
 
 void

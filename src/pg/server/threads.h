@@ -26,6 +26,8 @@ typedef struct BifangThread
 extern int bifang_threads_for(double rows);
 /* false: the backend has as many as it may, or the system gives none. */
 extern bool bifang_thread_start(BifangThread *t);
+/* Any thread with all signals blocked; it does not count as one of those. */
+extern bool bifang_thread_create(pthread_t *id, void *(*start)(void *arg), void *arg);
 /* Cancels it first. Raises no error. */
 extern void bifang_thread_join(BifangThread *t);
 

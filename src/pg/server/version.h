@@ -109,6 +109,19 @@ bifang_scan_user(ForeignScanState *node)
 #endif
 }
 
+/* The same of a table that is written, also as a partition that rows are routed to. */
+static inline Oid
+bifang_result_user(ResultRelInfo *rri, EState *estate)
+{
+#if PG_VERSION_NUM >= 160000
+	return ExecGetResultRelCheckAsUser(rri, estate);
+#else
+	ResultRelInfo *named = rri->ri_RangeTableIndex == 0 ? rri->ri_RootResultRelInfo : rri;
+
+	return exec_rt_fetch(named->ri_RangeTableIndex, estate)->checkAsUser;
+#endif
+}
+
 /* May the current user see all rows of the column? Minor releases of August 2025 brought the
  * server's own answer; before them nobody may. */
 #if PG_VERSION_NUM >= 180000 || (PG_VERSION_NUM >= 170006 && PG_VERSION_NUM < 180000) || \

@@ -39,6 +39,7 @@ struct BifangModify
 	BifangModify *routed;	/* of an UPDATE: rows that come from other partitions */
 
 	/* Where the rows go. */
+	BifangSink *sink; /* of a table that is none of the lake; then nothing else is set */
 	Oid relid;
 	const BifangBinding *to;
 	CommandId cid;
@@ -235,6 +236,9 @@ bifang_modify_add_version(BifangModify *m, TupleTableSlot *slot)
 static void
 modify_end(BifangModify *m)
 {
+	if (m->sink != NULL)
+		m->sink->end(m->sink);
+	m->sink = NULL;
 	if (!m->linked)
 		return;
 	write_out(m);
@@ -348,7 +352,12 @@ bifang_modify_forget(void)
 int
 bifangIsForeignRelUpdatable(Relation rel)
 {
-	return bifang_binding_is_own(rel) ? 1 << CMD_INSERT | 1 << CMD_UPDATE | 1 << CMD_DELETE : 0;
+	BifangOptions o;
+
+	if (bifang_binding_is_own(rel))
+		return 1 << CMD_INSERT | 1 << CMD_UPDATE | 1 << CMD_DELETE;
+	bifang_options_get(RelationGetRelid(rel), &o);
+	return o.format->sink != NULL ? 1 << CMD_INSERT : 0;
 }
 
 List *
@@ -359,13 +368,37 @@ bifangPlanForeignModify(PlannerInfo *root, ModifyTable *plan, Index result_relat
 	BifangOptions o;
 
 	bifang_options_get(rte->relid, &o);
-	bifang_table_check_managed(&o, verb_of(plan->operation));
+	if (o.format->sink == NULL || plan->operation != CMD_INSERT)
+		bifang_table_check_managed(&o, verb_of(plan->operation));
 	if (plan->onConflictAction != ONCONFLICT_NONE)
 		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
 						errmsg("ON CONFLICT is not supported on foreign table \"%s\"",
 							   get_rel_name(rte->relid)),
 						errdetail("Lake tables have no unique constraints.")));
 	return NIL;
+}
+
+static BifangModify *
+begin_insert(EState *estate, ResultRelInfo *rri)
+{
+	Relation rel = rri->ri_RelationDesc;
+	MemoryContext old;
+	BifangOptions o;
+	BifangModify *m;
+
+	if (bifang_binding_is_own(rel))
+		return bifang_modify_begin(estate, rel, NULL);
+	old = MemoryContextSwitchTo(estate->es_query_cxt);
+	bifang_options_get(RelationGetRelid(rel), &o);
+	if (o.format->sink == NULL)
+		bifang_table_check_managed(&o, verb_of(CMD_INSERT));
+	Assert(o.format->sink != NULL);
+	if (OidIsValid(bifang_result_user(rri, estate)))
+		o.userid = bifang_result_user(rri, estate);
+	m = palloc0(sizeof *m);
+	m->sink = o.format->sink(rel, &o);
+	MemoryContextSwitchTo(old);
+	return m;
 }
 
 void
@@ -382,7 +415,7 @@ bifangBeginForeignInsert(ModifyTableState *mtstate, ResultRelInfo *rri)
 						errmsg("ON CONFLICT is not supported on foreign table \"%s\"",
 							   RelationGetRelationName(rri->ri_RelationDesc)),
 						errdetail("Lake tables have no unique constraints.")));
-	m = bifang_modify_begin(mtstate->ps.state, rri->ri_RelationDesc, NULL);
+	m = begin_insert(mtstate->ps.state, rri);
 	if (updating != NULL)
 		updating->routed = m;
 	else
@@ -430,6 +463,11 @@ bifangExecForeignInsert(EState *estate, ResultRelInfo *rri, TupleTableSlot *slot
 		 (rri->ri_TrigDesc != NULL && rri->ri_TrigDesc->trig_insert_before_row)))
 		(void) ExecPartitionCheck(rri, slot, estate, true);
 	slot_getallattrs(slot);
+	if (m->sink != NULL)
+	{
+		m->sink->add(m->sink, slot);
+		return slot;
+	}
 	if (m->to->n_meta > 0)
 		refuse_meta(m, slot);
 	add_row(m, slot);
@@ -462,7 +500,7 @@ bifangExplainForeignModify(ModifyTableState *mtstate, ResultRelInfo *rri, List *
 	bifang_options_get(RelationGetRelid(rri->ri_RelationDesc), &o);
 	if (o.ns != NULL && o.table != NULL)
 		ExplainPropertyText("Lake Table", psprintf("%s.%s", o.ns, o.table), es);
-	if (m == NULL || !es->analyze || mtstate->operation == CMD_DELETE)
+	if (m == NULL || m->sink != NULL || !es->analyze || mtstate->operation == CMD_DELETE)
 		return;
 	/* What is buffered still would be counted by nobody. */
 	write_out(m);

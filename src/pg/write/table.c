@@ -36,7 +36,10 @@ bifang_table_check_managed(const BifangOptions *o, const char *verb)
 	if (!o->format->lake)
 		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
 						errmsg("cannot %s foreign table \"%s\"", verb, name),
-						errdetail("Tables of format %s are read only.", o->format->name)));
+						errdetail(o->format->sink != NULL
+									  ? "Rows can only be added to tables of format %s."
+									  : "Tables of format %s are read only.",
+								  o->format->name)));
 	if (o->remote_catalog && o->location == NULL)
 		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
 						errmsg("cannot %s foreign table \"%s\"", verb, name),

@@ -1,0 +1,255 @@
+/*
+ * pg/scan/kafka/kafka.c: a topic of a cluster as a kind; see kafka.h.
+ */
+#include "pg/scan/kafka/kafka.h"
+
+#include "utils/memutils.h"
+
+#include "exec/read/kafka_columns.h"
+#include "exec/read/kafka_fetched.h"
+#include "pg/scan/kafka/clients.h"
+#include "pg/scan/kafka/insert.h"
+#include "pg/scan/kafka/outbox.h"
+#include "pg/scan/topics.h"
+#include "pg/scan/unit.h"
+#include "pg/server/encoding.h"
+#include "pg/server/error.h"
+#include "pg/server/host.h"
+#include "pg/server/pins.h"
+
+/* What is fetched ahead at the end of a piece is fetched twice, so pieces are few and large. */
+#define PIECES 16
+#define PIECE_ROWS_MIN 50000
+/* More offsets than that are not believed to be rows. */
+#define ROWS_MAX (INT64CONST(1) << 40)
+
+/* A topic as a snapshot has it. */
+typedef struct Moment
+{
+	BfKafkaWitness witness;
+	int64 n_partitions;
+	BfRange bounds[FLEXIBLE_ARRAY_MEMBER]; /* `last` is the end less one */
+} Moment;
+
+static MemoryContext
+asking_context(void)
+{
+	return AllocSetContextCreate(CurrentMemoryContext, "bifang brokers", ALLOCSET_SMALL_SIZES);
+}
+
+/* ---- ends ---- */
+
+static Size
+moment_bytes(int64 n_partitions)
+{
+	return offsetof(Moment, bounds) + (Size) n_partitions * sizeof(BfRange);
+}
+
+static char *
+pin_key(const BifangOptions *o, bool committed)
+{
+	return psprintf("topic %d %s %s", committed, o->topic, o->brokers);
+}
+
+/* NULL: the snapshot has none yet. Palloc'd. */
+static Moment *
+pinned(const BifangWorklist *w, const BifangOptions *o, bool committed)
+{
+	Size n;
+	const char *pin = bifang_pin_get(w->snap, pin_key(o, committed), &n);
+
+	return pin == NULL ? NULL : memcpy(palloc(n), pin, n);
+}
+
+static Moment *
+ask_moment(MemoryContext cxt, BfKafkaClient *c, const char *topic)
+{
+	BfKafkaMoment found;
+	Moment *m;
+	BfError err;
+
+	bf_error_clear(&err);
+	bifang_kafka_check(bf_kafka_moment(c, bifang_arena(cxt, "ends", BIFANG_ARENA_MAX_METADATA),
+									   topic, &found, &err),
+					   topic, &err);
+	m = palloc(moment_bytes(found.n_partitions));
+	m->witness = found.witness;
+	m->n_partitions = found.n_partitions;
+	for (int32 i = 0; i < found.n_partitions; i++)
+		m->bounds[i] = (BfRange){found.starts[i], found.ends[i] - 1};
+	return m;
+}
+
+/* What counts as committed is no more than all that the snapshot has seen. */
+static void
+keep_within(Moment *m, const Moment *all)
+{
+	for (int64 i = 0; all != NULL && i < m->n_partitions; i++)
+	{
+		BfRange *r = &m->bounds[i];
+
+		r->last = Min(r->last, i < all->n_partitions ? all->bounds[i].last : -1);
+		r->first = Min(r->first, r->last + 1);
+	}
+}
+
+static Moment *
+moment_of(const BifangWorklist *w, const BifangOptions *o, const char *topic)
+{
+	BfKafkaSettings settings = bifang_kafka_settings(o, false);
+	MemoryContext cxt = asking_context();
+	BfKafkaClient *c = bifang_kafka_client(cxt, &settings);
+	Moment *m = pinned(w, o, settings.committed);
+	BfError err;
+
+	bf_error_clear(&err);
+	if (m != NULL)
+		bifang_kafka_check(bf_kafka_check_witness(c, topic, &m->witness, &err), topic, &err);
+	else
+	{
+		m = ask_moment(cxt, c, topic);
+		if (settings.committed)
+			keep_within(m, pinned(w, o, false));
+		bifang_pin_put(w->snap, pin_key(o, settings.committed), (const char *) m,
+					   moment_bytes(m->n_partitions));
+	}
+	MemoryContextDelete(cxt);
+	return m;
+}
+
+static void
+open_kafka(BifangWorklist *w, const BifangOptions *o)
+{
+	const char *topic = bifang_to_utf8(o->topic);
+	const Moment *m;
+
+	bifang_topic_describe(w, o);
+	m = moment_of(w, o, topic);
+	w->pins->own = (BfView){(const uint8 *) &m->witness, sizeof m->witness};
+	w->pins->n_sources = (int32) m->n_partitions;
+	w->pins->sources = palloc((Size) m->n_partitions * sizeof *w->pins->sources);
+	for (int32 i = 0; i < m->n_partitions; i++)
+	{
+		const BfRange *r = &m->bounds[i];
+		int64 rows = Min(r->last + 1 - r->first, ROWS_MAX);
+
+		Assert(rows >= 0);
+		w->pins->sources[i] = (BfScanSource){.path = psprintf("%s-%d", topic, i),
+											 .bytes = rows * BIFANG_TOPIC_RECORD_BYTES,
+											 .rows = rows,
+											 .partition = i,
+											 .offset_start = r->first,
+											 .offset_end = r->last + 1};
+	}
+}
+
+/* ---- units ---- */
+
+static void
+plan_partitions(BifangWorklist *w, uint32 prune)
+{
+	int64 rows = 0;
+
+	for (int32 i = 0; i < w->pins->n_sources; i++)
+		rows += Min(w->pins->sources[i].rows, ROWS_MAX);
+	w->list.piece_rows = Max(rows / PIECES, PIECE_ROWS_MIN);
+	bifang_topic_plan(w, prune);
+}
+
+/* Whether it is still the same topic has to be asked behind the last unit that a process reads. One
+ * that reads alone goes through the list from either end. */
+static bool
+may_be_last(const BifangScan *s, const BfScanUnit *u)
+{
+	const BfScanList *l = &s->work->list;
+
+	Assert(u >= l->units && u < l->units + l->n_units);
+	return s->turn.shared != NULL || u == l->units || u == l->units + l->n_units - 1;
+}
+
+static BfReader *
+open_log(BifangScan *s, BfArena *a, const BfProjection *fields, const void *part)
+{
+	BfKafkaSettings settings = bifang_kafka_settings(&s->options, false);
+	BfKafkaFetchedHow how = {.name = s->open.unit->path,
+							 .time_or_null = s->options.out_of_range == BIFANG_RANGE_NULL,
+							 .n_fetched = &s->open.count->log.entries_decoded};
+	BfReader *log;
+	BfError err;
+
+	Assert(!s->open.for_thread);
+	bf_error_clear(&err);
+	BIFANG_CHECK(bf_exec_kafka_fetched(a, bifang_kafka_client(s->open.cxt, &settings), part, fields,
+									   &how, &log, &err),
+				 &err);
+	return log;
+}
+
+static void
+open_unit(BifangScan *s, BfArena *a, BfScanUnit *u)
+{
+	BfKafkaPart part = {.topic = bifang_to_utf8(s->options.topic),
+						.partition = u->source->partition,
+						.offsets = u->ranges,
+						.witness.partition = -1};
+	int64 time_last_ms;
+
+	Assert(s->work->pins->own.len == sizeof part.witness);
+	if (may_be_last(s, u))
+		memcpy(&part.witness, s->work->pins->own.ptr, sizeof part.witness);
+	bifang_records_times(s, u, &part.time_first_ms, &time_last_ms);
+	bifang_scan_keep(s, u, &part.time_first_ms, sizeof part.time_first_ms);
+	bifang_records_read(s, a, open_log, &part);
+}
+
+/* ---- IMPORT ---- */
+
+static int
+compare_names(const void *a, const void *b)
+{
+	return strcmp(*(const char *const *) a, *(const char *const *) b);
+}
+
+static void
+import_topics(BifangImport *im)
+{
+	BfKafkaSettings settings = bifang_kafka_settings(&im->options, false);
+	MemoryContext cxt = asking_context();
+	const char **names;
+	int32 n;
+	BfError err;
+
+	if (im->options.location != NULL)
+		ereport(ERROR, (errcode(ERRCODE_FDW_INVALID_OPTION_NAME),
+						errmsg("topics of brokers have no option \"location\"")));
+	bf_error_clear(&err);
+	bifang_kafka_check(bf_kafka_topics(bifang_kafka_client(cxt, &settings),
+									   bifang_arena(cxt, "topics", BIFANG_ARENA_MAX_METADATA),
+									   &names, &n, &err),
+					   bifang_to_utf8(im->stmt->server_name), &err);
+	qsort(names, (size_t) n, sizeof *names, compare_names);
+	for (int32 i = 0; i < n; i++)
+		/* Those with two underscores are the brokers' own. */
+		if (strncmp(names[i], "__", 2) != 0 || im->stmt->list_type == FDW_IMPORT_SCHEMA_LIMIT_TO)
+			bifang_topic_import(im, names[i]);
+	MemoryContextDelete(cxt);
+}
+
+const BifangKind bifang_kind_kafka = {
+	.format = {.name = "kafka",
+			   .is = "a topic of a Kafka cluster",
+			   .log = true,
+			   .cluster = true,
+			   .values = true,
+			   .sink = bifang_kafka_sink},
+	.tiers = bf_scan_kafka_tiers,
+	.init = bifang_outbox_init,
+	.open = open_kafka,
+	.join = bifang_topic_describe,
+	.plan = plan_partitions,
+	.field_stats = bf_scan_partition_stats,
+	.column = bifang_records_column,
+	.open_unit = open_unit,
+	.searches = bifang_topic_searches,
+	.import = import_topics,
+};

@@ -1,0 +1,142 @@
+/*
+ * pg/server/net.c: see net.h.
+ */
+#include "pg/server/net.h"
+
+#include <dlfcn.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "storage/ipc.h"
+#include "utils/wait_event.h"
+
+#include "pg/server/host.h"
+#include "pg/server/host_internal.h"
+#include "pg/server/threads.h"
+
+#define LOOK_MS 20
+#define BRIEFLY_MS 300
+
+typedef struct Errand
+{
+	void (*work)(void *arg);
+	void *arg;
+	atomic_bool abandoned;
+	atomic_int users;
+} Errand;
+
+static atomic_int n_running;
+static int exit_code;
+
+static BfStatus
+find_function(const char *library, const char *name, void **out, BfError *err)
+{
+	void *handle = dlopen(library, RTLD_NOW | RTLD_LOCAL);
+
+	if (handle == NULL)
+		return bf_error(err, BF_ERR_UNSUPPORTED, "could not load a library: %s", dlerror());
+	*out = dlsym(handle, name);
+	return BF_OK;
+}
+
+static void
+release(Errand *e)
+{
+	if (atomic_fetch_sub(&e->users, 1) == 1)
+		free(e);
+}
+
+static void *
+errand_main(void *arg)
+{
+	Errand *e = arg;
+
+	bifang_host_on_thread(&e->abandoned);
+	e->work(e->arg);
+	release(e);
+	atomic_fetch_sub(&n_running, 1);
+	return NULL;
+}
+
+static bool
+has_ended(pthread_t id)
+{
+	struct timespec until;
+
+	clock_gettime(CLOCK_REALTIME, &until);
+	until.tv_nsec += LOOK_MS * 1000000L;
+	until.tv_sec += until.tv_nsec / 1000000000L;
+	until.tv_nsec %= 1000000000L;
+	return pthread_timedjoin_np(id, NULL, &until) == 0;
+}
+
+static bool
+await(pthread_t id, BfErrandWait wait)
+{
+	const BfHost *host = bifang_host();
+
+	for (int64 ms = LOOK_MS; !has_ended(id); ms += LOOK_MS)
+		if (wait == BF_ERRAND_BRIEFLY ? ms >= BRIEFLY_MS : host->cancelled(host))
+			return false;
+	return true;
+}
+
+static bool
+run_errand(void (*work)(void *arg), void *arg, BfErrandWait wait)
+{
+	Errand *e = malloc(sizeof *e);
+	pthread_t id;
+	bool ended;
+
+	Assert(atomic_load(&n_running) >= 0);
+	if (e != NULL)
+		*e = (Errand){work, arg, false, 2};
+	atomic_fetch_add(&n_running, 1);
+	if (e == NULL || !bifang_thread_create(&id, errand_main, e))
+	{
+		/* It has a timeout of its own. */
+		atomic_fetch_sub(&n_running, 1);
+		free(e);
+		work(arg);
+		return true;
+	}
+	pgstat_report_wait_start(PG_WAIT_EXTENSION);
+	ended = await(id, wait);
+	pgstat_report_wait_end();
+	if (!ended)
+	{
+		atomic_store(&e->abandoned, true);
+		pthread_detach(id);
+	}
+	release(e);
+	return ended;
+}
+
+static void
+exit_at_once(void)
+{
+	fflush(NULL);
+	_exit(exit_code);
+}
+
+/* The handler that is registered last runs first. */
+static void
+on_end(int code, Datum arg)
+{
+	exit_code = code;
+	if (atomic_load(&n_running) > 0)
+		atexit(exit_at_once);
+}
+
+const BfNetHost *
+bifang_net_host(void)
+{
+	static BfNetHost net;
+
+	if (net.host == NULL)
+	{
+		on_proc_exit(on_end, 0);
+		net = (BfNetHost){bifang_host(), find_function, run_errand};
+	}
+	return &net;
+}

@@ -1,0 +1,94 @@
+# Schemas of framed values from a registry, which a script plays; records are in a mock cluster and in a directory.
+use strict;
+use warnings;
+use IO::Socket::INET;
+use MIME::Base64;
+use POSIX ();
+use PostgreSQL::Test::Utils;
+use Test::More;
+use Lake;
+use Peer;
+
+my $brokers = start_peer();
+my $asked = PostgreSQL::Test::Utils::tempdir() . '/asked';
+my $listener = IO::Socket::INET->new(LocalAddr => '127.0.0.1', Listen => 20) or die $!;
+my $url = 'http://127.0.0.1:' . $listener->sockport;
+
+sub schema { return '{"schema": "' . qq({"type": "record", "name": "r", "fields": [$_[0]]}) =~ s/"/\\"/gr . '"' . ($_[1] // '') . '}'; }
+my $id = '{"name": "id", "type": "long"}';
+my %schemas = (1 => schema($id), 2 => schema(qq({"name": "s", "type": "string"}, $id), ', "schemaType": "AVRO", "references": []'));
+my $moods = qq({"name": "mood", "type": {"type": "enum", "name": "m", "symbols": ["sad", "glad"]}}, $id);
+# By the first part of the path: the answer to everything, and the error that it must be whatever bad_records says.
+my %faults = (
+	broken => [ 500, '{}', qr/^58030: .*status 500/ ],
+	elsewhere => [ "302 Found\r\nLocation: $url/good/schemas/ids/1", '', qr/^58030: .*status 302/ ],
+	lost => [ 404, '{"error_code": 404}', qr/^22000: .*none of a schema registry/ ],
+	html => [ 200, '<html>', qr/^22000: .*none of a schema registry/ ],
+	empty => [ 200, '{}', qr/^22000: .*has no schema/ ],
+	nonsense => [ 200, '{"schema": "{"}', qr/^22000/ ],
+	protobuf => [ 200, schema($id, ', "schemaType": "PROTOBUF"'), qr/^0A000/ ],
+	refers => [ 200, schema($id, ', "references": [{"name": "x"}]'), qr/^0A000/ ],
+	long => [ 200, ' ' x 5_000_000 . schema($id), qr/^54000: .*too long/ ]);
+
+my $parent = $$;
+if (fork == 0)
+{
+	my @silent;
+
+	$SIG{PIPE} = 'IGNORE';
+	$listener->timeout(1);
+	while (getppid == $parent)
+	{
+		my $client = $listener->accept or next;
+		my $request = do { local $/ = "\r\n\r\n"; <$client> } // next;
+		my ($how, $number) = $request =~ m{^GET /(\w+)/schemas/ids/(\d+) };
+		my $known = encode_base64('me:secret', '');
+		my ($status, $body) =
+			$request !~ /^Authorization: Basic \Q$known\E\r$/m ? (401, $request)
+			: $faults{$how} ? @{ $faults{$how} }
+			: $how eq 'moods' && $number == 2 ? (200, schema($moods))
+			: $how eq 'good' && $schemas{$number} ? (200, $schemas{$number})
+			: (404, '{"error_code": 40403}');
+
+		append_to_file($asked, "$number ");
+		push @silent, $client and next if $how eq 'silent';
+		print $client "HTTP/1.0 $status\r\n\r\n$body";
+	}
+	POSIX::_exit(0);
+}
+
+# A proxy of the environment is not for us.
+$ENV{http_proxy} = 'http://127.0.0.1:1';
+delete @ENV{qw(no_proxy NO_PROXY)};
+my $node = new_lake('registry', fsync => 'off', jit => 'off', 'bifang.thread_rows_min' => 0);
+my $session = open_session($node);
+sub sql { return said($session, $_[0]); }
+sub with { return sql("BEGIN; ALTER SERVER k OPTIONS ($_[0]); $_[1]; ROLLBACK"); }
+
+peer('create a 2');
+sql(qq{$THREADS CREATE SERVER k FOREIGN DATA WRAPPER bifang_fdw
+		OPTIONS (format 'kafka', brokers '$brokers', broker_timeout '170', schema_registry '$url/good/', registry_timeout '170');
+	CREATE USER MAPPING FOR PUBLIC SERVER k OPTIONS (registry_user 'me', registry_password 'secret');
+	CREATE FOREIGN TABLE a (partition int, value_bytes bytea, id int, s text, value_error text) SERVER k
+		OPTIONS (topic 'a', value 'avro', value_framing 'confluent', bad_records 'null');
+	INSERT INTO a SELECT p, decode(v, 'hex') FROM generate_series(0, 1) p, unnest('{000000000102,0000000002027804,000000000902}'::text[]) v});
+is(sql('SELECT id, s, value_error FROM a'), join("\n", ("1||", "2|x|", "||schema 9 is not known") x 2), 'each record by its schema');
+is(slurp_file($asked), '1 2 9 ', 'each of which is asked for once');
+my $avro = "format 'kafka_log', location '$ENV{BIFANG_TEST_DATA}/records/*', topic 'avro', value 'avro', value_framing 'confluent', bad_records 'skip'";
+my $given = '{"2": {"type": "record", "name": "r", "fields": [' . $moods . ']}}';
+sql("CREATE FOREIGN TABLE d (id bigint, mood text) SERVER k OPTIONS ($avro);
+	CREATE FOREIGN TABLE given (id bigint, mood text) SERVER k OPTIONS ($avro, value_schema '$given')");
+like(sql('TABLE given'), qr/glad|sad/, 'a directory with its schemas');
+is(with("SET schema_registry '$url/moods'", "SELECT $_ FROM d"), sql("SELECT $_ FROM given"), "and with the registry's: $_") for '*', 'sum(id)';
+
+like(with("SET schema_registry '$url/$_'", 'SELECT id FROM a'), $faults{$_}[2], "a registry that is $_") for sort keys %faults;
+like(with("SET schema_registry 'http://127.0.0.1:1'", 'SELECT id FROM a'), qr/^08006/, 'none at all');
+like(with("SET schema_registry '$url/silent', SET registry_timeout '1'", 'SELECT id FROM a'), qr/^08006: .*imeout/, 'a silent one');
+like(with("SET schema_registry '$url/silent'", 'DECLARE c CURSOR FOR SELECT id FROM a; SET LOCAL statement_timeout = 300; FETCH c'), qr/^57014/, 'is cancelled');
+is(sql('SELECT threads_left()'), 0, 'and no thread stays');
+is(sql(q{BEGIN; ALTER USER MAPPING FOR PUBLIC SERVER k OPTIONS (SET registry_password 'wrong'); SELECT id FROM a; ROLLBACK}),
+	qq{42501: "$url/good/schemas/ids/1": the schema registry refuses with status 401}, 'a wrong password');
+like(with("SET schema_registry '$_'", ''), qr/^HV024: (?!.*secret)/, "no URL like $_") for 'file:///etc/passwd', 'http://me:secret@host', 'host', 'http://host?secret';
+like(sql('BEGIN; CREATE ROLE u; CREATE SERVER d FOREIGN DATA WRAPPER bifang_fdw; ALTER SERVER d OWNER TO u; SET ROLE u;'
+	. "ALTER SERVER d OPTIONS (schema_registry '$url'); ROLLBACK"), qr/^42501/, 'the option is not for everybody');
+done_testing();
