@@ -2,7 +2,7 @@
 # Other programs read what we wrote and write what we read: PyIceberg, Spark and DuckDB (the lake),
 # Kafka's dump tool (the log). Their packages go into build/venv, build/spark-jars and
 # build/kafka-dump; what can't be had is skipped, loudly and counted. Not part of `make test`.
-#   test/interop.sh [step ...]        unit parquet sql kafka random pyiceberg spark; only when named: turns logic smith
+#   test/interop.sh [step ...]        unit parquet sql kafka random pyiceberg spark; only when named: turns logic smith cluster
 #   QUERY_SECONDS                     how long logic and smith run, each (60)
 #   BIFANG_SEED, BIFANG_STEPS         of the random run (1, 1000)
 #   INTEROP_PYTHON, DUCKDB_PYTHON, SPARK_PYTHON   interpreters that have the packages already
@@ -41,6 +41,16 @@ step() {
 	passed=$((passed + ${p:-0})) failed=$((failed + ${f:-0})) skipped=$((skipped + ${s:-0}))
 }
 
+finish() {
+	for part in "${missing[@]}"; do
+		echo "SKIPPED $part"
+	done
+	tell_failed
+	echo "$passed passed, $failed failed, $skipped skipped"
+	[ $failed = 0 ]
+	exit
+}
+
 wanted() {
 	case " $steps " in *" $1 "*) return 0 ;; esac
 	return 1
@@ -61,6 +71,11 @@ venv() {
 	fi
 	echo "$dir/bin/python"
 }
+
+if wanted cluster; then
+	step cluster test/interop/kafka_cluster.sh
+	[ "$steps" != cluster ] || finish
+fi
 
 peers=${INTEROP_PYTHON:-$(venv peers 'pyiceberg[sql-postgres,sql-sqlite,pyarrow,pyiceberg-core]==0.12.*' fastavro)}
 if [ -z "$peers" ]; then
@@ -175,9 +190,4 @@ if { wanted logic || wanted smith; } && [ -n "$peers" ]; then
 	fi
 fi
 test/server.sh stop interop >/dev/null 2>&1
-for part in "${missing[@]}"; do
-	echo "SKIPPED $part"
-done
-tell_failed
-echo "$passed passed, $failed failed, $skipped skipped"
-[ $failed = 0 ]
+finish

@@ -15,6 +15,7 @@ dir=$RUN/tap
 rm -rf "$dir"
 mkdir -p "$dir/tmp"
 cp -r "$ROOT/test/tap/." "$dir/"
+cp $files "$dir/t/"
 cp "$ROOT/README.md" "$dir/"
 make --no-print-directory -s -C "$ROOT" large-table >/dev/null || die "the tool for large tables cannot be built"
 cp "$ROOT/build/core/large_table" "$dir/tmp/"

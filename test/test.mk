@@ -276,6 +276,10 @@ bench-optimize: stage ## Speed and memory of optimize over 10 million rows; quer
 bench-day: stage ## What a table consists of during a simulated day with an insert each minute
 	@DAY_STEP=60 DAY_ROWS=100 test/tap.sh test/tap/t/072_day.pl
 
+.PHONY: bench-kafka
+bench-kafka: stage ## Scans of a topic of a real broker against librdkafka's own consumer (ROWS=10000000)
+	@test/interop/kafka_cluster.sh test/bench/kafka_cluster.pl
+
 .PHONY: bench-plan
 bench-plan: stage large-table ## Plans over Iceberg tables of 100,000 data files
 	@test/bench/plan_large.sh

@@ -9,36 +9,7 @@
 # `N passed, N failed, N skipped`.
 set -eu
 cd "$(dirname "$0")/../.."
-BUILD=${BUILD:-build}
-work=$BUILD/kafka-dump
-version=4.1.1
-
-if ! command -v java >/dev/null || ! command -v mvn >/dev/null; then
-	echo "SKIPPED: Kafka's dump tool needs java and mvn"
-	echo "0 passed, 0 failed, 1 skipped"
-	exit 0
-fi
-
-if [ ! -e "$work/jars-$version/complete" ]; then
-	rm -rf "$work/jars-$version"
-	mkdir -p "$work/jars-$version"
-	cat >"$work/pom.xml" <<XML
-<project xmlns="http://maven.apache.org/POM/4.0.0">
-  <modelVersion>4.0.0</modelVersion>
-  <groupId>bifang</groupId><artifactId>kafka-dump</artifactId><version>1</version><packaging>pom</packaging>
-  <dependencies>
-    <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka_2.13</artifactId><version>$version</version></dependency>
-  </dependencies>
-</project>
-XML
-	mvn -q -B -f "$work/pom.xml" dependency:copy-dependencies \
-		-DoutputDirectory="$PWD/$work/jars-$version" -DincludeScope=runtime || {
-		echo "SKIPPED: Maven does not get the jars of Kafka $version"
-		echo "0 passed, 0 failed, 1 skipped"
-		exit 0
-	}
-	touch "$work/jars-$version/complete"
-fi
+. test/interop/kafka_jars.sh
 
 if [ $# -eq 0 ]; then
 	rm -rf "$work/ledgers"
