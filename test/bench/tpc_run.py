@@ -97,8 +97,10 @@ def measure(queries, o, out):
     for line in r.stdout.splitlines():
         w = line.split()
         if len(w) == 6 and w[0] == "at":
-            t = o.timeout * 1000.0 if w[3] == "true" else (int(w[5]) - int(w[4])) / 1e6
-            times.setdefault((int(w[1]), w[2]), []).append((t, w[3] == "true"))
+            # A timeout that comes as the query ends hits the look at the clock behind it.
+            t = (int(w[5]) - int(w[4])) / 1e6
+            cancelled = w[3] == "true" or t <= 0
+            times.setdefault((int(w[1]), w[2]), []).append((o.timeout * 1000.0 if cancelled else t, cancelled))
     for e in sorted({line for line in r.stderr.splitlines() if "ERROR" in line and "statement timeout" not in line}):
         print(e)
     return {k: min(v) for k, v in times.items()}
