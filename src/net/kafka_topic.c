@@ -44,12 +44,28 @@ start_now(BfKafkaClient *c, const char *topic, int32_t partition, int64_t end, i
 	BfStatus status;
 
 	BF_ASSERT(partition >= 0 && end > 0);
-	bfi_kafka_fetch_stop(c);
 	status = ask_bounds(c, topic, partition, start, &end_now, err);
 	if (status == BF_ERR_NOTFOUND)
 		BF_FAIL(err, BF_ERR_CONFLICT, "the topic was deleted while it was being read");
 	BF_TRY(status);
 	return end_now < end ? replaced(c, err) : BF_OK;
+}
+
+/* The same after trouble, through another client: some versions of the library never find the
+ * leaders again of a topic whose id has changed. */
+static BfStatus
+start_afresh(BfKafkaClient *c, const char *topic, int32_t partition, int64_t end, int64_t *start,
+			 BfError *err)
+{
+	BfKafkaClient *other;
+	BfStatus status;
+
+	bfi_kafka_fetch_stop(c);
+	BF_TRY(bf_kafka_open(c->net, &c->settings, &other, err));
+	status = start_now(other, topic, partition, end, start, err);
+	bf_kafka_close(other);
+	c->broken |= status != BF_OK;
+	return status;
 }
 
 /* ---- the witness ---- */
@@ -149,7 +165,7 @@ bf_kafka_check_witness(BfKafkaClient *c, const char *topic, const BfKafkaWitness
 		BF_TRY(fetch_first(c, topic, (int32_t) w->partition, w->offset, &f, err));
 		if (f.offset == w->offset)
 			return f.hash == w->hash ? BF_OK : replaced(c, err);
-		BF_TRY(start_now(c, topic, (int32_t) w->partition, w->end, &start, err));
+		BF_TRY(start_afresh(c, topic, (int32_t) w->partition, w->end, &start, err));
 		if (start > w->offset || f.offset > w->offset || f.behind.log_end >= w->end)
 			break;
 		BF_TRY(bfi_kafka_go_on(c, BFI_KAFKA_WAIT_MS, deadline, RD_KAFKA_RESP_ERR__FAIL, err));
@@ -208,11 +224,12 @@ static BfStatus
 check_kept(BfKafkaCursor *k, int64_t offset, BfError *err)
 {
 	const BfKafkaPart *p = &k->part;
+	int64_t end = p->offsets.ranges[p->offsets.n - 1].last + 1;
 	int64_t start;
 
 	BF_ASSERT(offset >= 0);
-	BF_TRY(start_now(k->client, p->topic, p->partition,
-					 p->offsets.ranges[p->offsets.n - 1].last + 1, &start, err));
+	BF_TRY(k->lost_at < 0 ? start_now(k->client, p->topic, p->partition, end, &start, err)
+						  : start_afresh(k->client, p->topic, p->partition, end, &start, err));
 	if (start > offset)
 		BF_FAIL(err, BF_ERR_CONFLICT,
 				"the log was deleted up to offset %lld while it was being read", (long long) start);
