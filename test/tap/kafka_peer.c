@@ -437,6 +437,12 @@ version(void)
 	printf("%d", rd_kafka_version());
 }
 
+static void
+pid(void)
+{
+	printf("%d", (int) getpid());
+}
+
 static const struct
 {
 	const char *name;
@@ -459,6 +465,7 @@ static const struct
 	{"end", end},
 	/* Of both. */
 	{"version", version},
+	{"pid", pid},
 	{"create", create},
 	{"produce", produce},
 	{"produce_odd", produce_odd},
