@@ -6,6 +6,7 @@ in a session of its own; afterwards the server must still be the one that was st
 line per difference, what was skipped and why, what came of each file that nobody can be required to
 read, how each source fared, and `N passed, N failed, N skipped` at the end.
 """
+import base64
 import hashlib
 import ipaddress
 import json
@@ -615,6 +616,64 @@ SELECT relname FROM pg_class WHERE relnamespace = 'c'::regnamespace;""")
     report(sorted(r[0] for r in rows) == sorted(t[:63] for t in record["topics"]), "rocketmq import", errors or rows)
 
 
+def pulsar_message(m):
+    """As check_pulsar_table selects it."""
+    def hex_of(name):
+        return base64.b64decode(m[name]).hex() if name in m else None
+    return [m["ledgerId"], m["entryId"], m["batchIndex"], m["batchSize"] or None,
+            m.get("firstChunk", [None, None]), m["publishTime"], m["eventTime"] or None,
+            m.get("brokerPublishTime"), m.get("index"), m["sequenceId"], m["producer"], m["key"],
+            m["keyB64"], hex_of("orderingKey"), hex_of("schemaVersion"), m["properties"],
+            None if m["nullValue"] else [m["length"], m["md5"]]]
+
+
+def check_pulsar_table(what, topic, options, where, messages):
+    def ms(column):
+        return f"(extract(epoch FROM {column}) * 1000)::bigint"
+    rows, errors, err = psql(SETUP + f"""
+BEGIN;
+CREATE SCHEMA c;
+CREATE FOREIGN TABLE c.p (topic text, ledger bigint, entry bigint, batch_index int, batch_size int,
+	first_chunk_ledger bigint, first_chunk_entry bigint, publish_time timestamptz,
+	event_time timestamptz, broker_time timestamptz, broker_index bigint, sequence_id bigint,
+	producer text, key text, key_base64 bool, ordering_key bytea, schema_version bytea,
+	properties jsonb, value bytea) SERVER corpus OPTIONS (format 'pulsar', {options});
+SELECT jsonb_agg(jsonb_build_array(topic, ledger, entry, batch_index, batch_size,
+	ARRAY[first_chunk_ledger, first_chunk_entry], {ms("publish_time")}, {ms("event_time")},
+	{ms("broker_time")}, broker_index, sequence_id, producer, key, key_base64,
+	encode(ordering_key, 'hex'), encode(schema_version, 'hex'), properties,
+	CASE WHEN value IS NOT NULL THEN jsonb_build_array(length(value), md5(value)) END))
+	FROM c.p WHERE {where};
+""")
+    if errors:
+        report(False, what, errors[:1])
+        return
+    got = json.loads(rows[0][0]) if rows[0][0].startswith("[") else []
+    theirs = [[topic] + pulsar_message(m) for m in messages]
+    report(got == theirs, what, next((f"{g} instead of {t}" for g, t in zip(got, theirs) if g != t),
+                                     f"{len(got)} rows instead of {len(theirs)}"))
+
+
+def check_pulsar():
+    for form in ("mem", "fs"):
+        base = f"{CORPUS}/logs/pulsar-3.0/{form}"
+        if not os.path.isdir(base) or ONLY not in base:
+            continue
+        with open(f"{base}/expected.json") as f:
+            topics = json.load(f)["topics"]
+        for t in topics:
+            named = f"topic {literal(t['topic'])}"
+            listed = named + ", ledgers '%s'" % ",".join(
+                str(l["ledgerId"]) for l in t["ledgers"] if l["entries"] > 0)
+            some = [m for m in t["messages"] if m["entryId"] in (4, 13, 27, 40, 128, 251, 299)]
+            for part, options in (("offload", named), ("bookie", listed), ("", listed)):
+                what = f"pulsar-3.0 {form}/{part} {t['topic']}"
+                options += f", location {literal(f'{base}/{part}')}"
+                check_pulsar_table(what, t["topic"], options, "true", t["messages"])
+                check_pulsar_table(what + " by entry", t["topic"], options,
+                                   "entry IN (4, 13, 27, 40, 128, 251, 299)", some)
+
+
 rows, errors, err = psql(SETUP + "SELECT pg_postmaster_start_time();")
 if errors:
     sys.exit("\n".join(errors))
@@ -623,6 +682,7 @@ check_spark()
 check_iceberg()
 check_kafka()
 check_rocketmq()
+check_pulsar()
 check_parquet()
 rows, errors, err = psql(SETUP + "SELECT pg_postmaster_start_time();")
 report(rows == started, "server", "was restarted meanwhile")

@@ -51,6 +51,7 @@
 	X(position_deletes)      \
 	X(pred)                  \
 	X(puffin_dv)             \
+	X(pulsar)                \
 	X(rangeset)              \
 	X(rocketmq)              \
 	X(scan)                  \
@@ -86,6 +87,7 @@ FUZZ_TARGETS(FUZZ_DECLARE)
 	X(parquet_write, 150)           \
 	X(position_deletes, 4000)       \
 	X(pred, 10000)                  \
+	X(pulsar, 3000)                 \
 	X(rocketmq, 100)                \
 	X(segment, 1000)                \
 	X(source, 2000)                 \

@@ -32,6 +32,7 @@ typedef struct BifangFormat
 	bool parquet;		  /* rows may be in Parquet files */
 	bool needs_location;  /* without one there is no table */
 	bool values;		  /* values of records can be decoded into columns */
+	bool ledgers;		  /* a topic is a list of ledgers */
 	/* Makes one in the current context, which lives as long as the statement. NULL: tables are lake
 	 * tables, or read only. */
 	BifangSink *(*sink)(struct RelationData *rel, const struct BifangOptions *o);

@@ -69,6 +69,7 @@ typedef enum BifangLogStorage
 #define BIFANG_TYPE_PROTOCOL const char *  /* a word of Kafka's */
 #define BIFANG_TYPE_MECHANISM const char * /* likewise */
 #define BIFANG_TYPE_URL const char *	   /* of HTTP, with nothing secret in it */
+#define BIFANG_TYPE_IDS const char *	   /* of ledgers, with commas between them */
 /* One of some words each. */
 #define BIFANG_TYPE_DELIVER BifangDeliver
 #define BIFANG_TYPE_FORMAT const BifangFormat *
@@ -104,6 +105,9 @@ typedef enum BifangLogStorage
 	X(topic, "topic", TEXT, ON_TABLE, \
 	  NO_DEFAULT, ANYONE, LOGS, \
 	  "the topic; with a location needed only where that names partitions of several") \
+	X(ledgers, "ledgers", IDS, ON_TABLE, \
+	  TOLD("all that hold messages"), ANYONE, LEDGERS, \
+	  "the ledgers that are read; each must be there") \
 	X(isolation, "isolation", ISOLATION, ON_TABLE | ON_IMPORT, \
 	  VALUE("read_committed"), ANYONE, LOGS, \
 	  "whether records of aborted and open transactions are shown")

@@ -20,6 +20,7 @@
 
 #include "base/ascii.h"
 #include "iceberg/location.h"
+#include "log/pulsar/store.h"
 #include "net/http.h"
 #include "pg/catalog/option_list.h"
 #include "pg/server/encoding.h"
@@ -171,6 +172,20 @@ take_url(const OptionDef *d, const char *value, void *at)
 	*(const char **) at = value;
 }
 
+static void
+check_ids(const OptionDef *d, const char *value)
+{
+	BfArena *a = bifang_arena(CurrentMemoryContext, "ledger ids", BIFANG_ARENA_MAX_METADATA);
+	BfRangeSet ids;
+	BfError err;
+
+	bf_error_clear(&err);
+	if (bf_pulsar_ledger_list(a, value, &ids, &err) != BF_OK)
+		ereport(ERROR, (errcode(ERRCODE_FDW_INVALID_ATTRIBUTE_VALUE),
+						errmsg("option \"%s\": %s", d->name, err.text)));
+	bifang_arena_free(a);
+}
+
 /* "a", "b" or "c". */
 static char *
 words_text(const Word *words)
@@ -264,6 +279,7 @@ OPTION_TYPE(INT8, const char *, .kind = "bigint", .take = take_text, .check = ch
 OPTION_TYPE(TIME, const char *, .kind = "timestamptz", .take = take_text, .check = check_time);
 OPTION_TYPE(MAP, const char *, .kind = "prefix=directory, ...", .take = take_text,
 			.check = check_map);
+OPTION_TYPE(IDS, const char *, .kind = "id, ...", .take = take_text, .check = check_ids);
 
 static const Word words_SSLMODE[] = {{"disable"},	{"allow"},		 {"prefer"}, {"require"},
 									 {"verify-ca"}, {"verify-full"}, {NULL}};
@@ -339,6 +355,12 @@ of_records(const BifangFormat *f)
 	return f->values;
 }
 
+static bool
+of_ledgers(const BifangFormat *f)
+{
+	return f->ledgers;
+}
+
 /* What the columns of option_list.h mean here. */
 #define ON_SERVER BIFANG_ON_SERVER
 #define ON_TABLE BIFANG_ON_TABLE
@@ -358,6 +380,7 @@ of_records(const BifangFormat *f)
 #define PARQUET of_parquet
 #define FILES of_files
 #define RECORDS of_records
+#define LEDGERS of_ledgers
 
 #define ROW(target, m, n, t, p, standard, r, k, text) \
 	{.name = n,                                       \

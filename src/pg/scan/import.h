@@ -8,6 +8,8 @@
  *       a table per file, named after it; the remote schema's name does not matter
  *   ... OPTIONS (format 'kafka_log', location '<dir>/<glob>')
  *       a table per topic, with all its partitions
+ *   ... OPTIONS (format 'pulsar', location '<dir>')
+ *       likewise, and one per ledger that does not say whose it is
  *   ... OPTIONS (format 'kafka')
  *       a table per topic of the server's brokers
  *   ... OPTIONS (location '<dir>/<glob>')

@@ -8,12 +8,13 @@
 #include "pg/scan/kafka_dir/kafka_dir.h"
 #include "pg/scan/lake/lake.h"
 #include "pg/scan/offload_files/offload_files.h"
+#include "pg/scan/pulsar/pulsar.h"
 #include "pg/scan/rocketmq/rocketmq.h"
 
 /* In the order in which people are told of them. */
 static const BifangKind *const kinds[] = {
-	&bifang_kind_lake,		&bifang_kind_files, &bifang_kind_offload_files,
-	&bifang_kind_kafka_dir, &bifang_kind_kafka, &bifang_kind_rocketmq,
+	&bifang_kind_lake,	&bifang_kind_files,	   &bifang_kind_offload_files, &bifang_kind_kafka_dir,
+	&bifang_kind_kafka, &bifang_kind_rocketmq, &bifang_kind_pulsar,
 };
 
 void

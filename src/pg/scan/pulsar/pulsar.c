@@ -1,0 +1,169 @@
+/*
+ * pg/scan/pulsar/pulsar.c: ledgers of Pulsar as a kind; see pulsar.h.
+ */
+#include "pg/scan/pulsar/pulsar.h"
+
+#include "exec/read/pulsar_reader.h"
+#include "pg/scan/location.h"
+#include "pg/scan/pulsar/internal.h"
+#include "pg/scan/records.h"
+#include "pg/scan/unit.h"
+#include "pg/server/encoding.h"
+#include "pg/server/error.h"
+#include "pg/server/host.h"
+#include "pg/server/pins.h"
+#include "scan/plan_pulsar.h"
+
+/* Enough for a hundred million entries, where a bookie has sorted them by ledger. */
+#define SCANNED_BYTES_MAX ((size_t) 64 << 20)
+
+/* ---- the store ---- */
+
+static BfLru *
+scanned_logs(void)
+{
+	static BfLru lru;
+
+	if (lru.host == NULL)
+		bf_lru_init(&lru, bifang_host(), SCANNED_BYTES_MAX, NULL);
+	return &lru;
+}
+
+const BfPulsarStore *
+bifang_pulsar_store(BfArena *a, const BifangOptions *o, int elevel)
+{
+	List *found = bifang_expand_location(o->location, NULL, elevel);
+	const char **paths = palloc((Size) list_length(found) * sizeof *paths);
+	BfPulsarWanted wanted = {.paths = paths, .scanned = scanned_logs()};
+	const BfPulsarStore *store;
+	BfRangeSet ledgers;
+	ListCell *lc;
+	BfError err;
+
+	foreach (lc, found)
+		paths[wanted.n_paths++] = lfirst(lc);
+	if (o->topic != NULL)
+		wanted.topic = bifang_to_utf8(o->topic);
+	bf_error_clear(&err);
+	if (o->ledgers != NULL)
+	{
+		BIFANG_CHECK(bf_pulsar_ledger_list(a, o->ledgers, &ledgers, &err), &err);
+		wanted.ledgers = &ledgers;
+	}
+	BIFANG_CHECK(bf_pulsar_store_open(a, &wanted, &store, &err), &err);
+	if (store->n_ledgers == 0)
+		ereport(ERROR,
+				(errcode(ERRCODE_UNDEFINED_FILE),
+				 errmsg(o->topic == NULL ? "location \"%s\" has no ledger with messages"
+										 : "location \"%s\" has no ledger of topic \"%s\"",
+						bifang_shown(o->location), o->topic),
+				 errhint("Offloaded ledgers are called <uuid>-ledger-<id> or <id>-<uuid>, entry "
+						 "logs of a bookie <number>.log.")));
+	return store;
+}
+
+static const BfPulsarStore *
+pinned_store(BfArena *a, const BifangOptions *o, Snapshot snap)
+{
+	const char *topic = o->topic != NULL ? o->topic : "";
+	char *key = psprintf("%s %s;%zu %s %s", o->format->name, o->ledgers != NULL ? o->ledgers : "",
+						 strlen(topic), topic, o->location);
+	const BfPulsarStore *store;
+	Size n;
+	const char *pin = bifang_pin_get(snap, key, &n);
+
+	if (pin != NULL)
+		return memcpy(palloc(n), pin, n);
+	store = bifang_pulsar_store(a, o, ERROR);
+	bifang_pin_put(snap, key, (const char *) store, store->bytes);
+	return store;
+}
+
+/* ---- the kind ---- */
+
+static void
+describe(BifangWorklist *w, const BifangOptions *o)
+{
+	static const BifangLogColumns log = {"a Pulsar ledger", &bf_pulsar_schema, BF_PULSAR_VALUE,
+										 BF_PULSAR_PUBLISH_TIME};
+
+	Assert(w->pins->own.len == bf_scan_pulsar_store(w->pins)->bytes);
+	bifang_records_describe(w, o, &log);
+}
+
+static void
+open_ledgers(BifangWorklist *w, const BifangOptions *o)
+{
+	BfArena *a = bifang_arena(w->cxt, "ledgers", BIFANG_ARENA_MAX_METADATA);
+	const BfPulsarStore *store = pinned_store(a, o, w->snap);
+	BfError err;
+
+	bf_error_clear(&err);
+	BIFANG_CHECK(bf_scan_pin_pulsar(a, store, w->pins, &err), &err);
+	describe(w, o);
+}
+
+static void
+plan_ledgers(BifangWorklist *w, uint32 prune)
+{
+	BfError err;
+
+	(void) prune;
+	bf_error_clear(&err);
+	BIFANG_CHECK(bf_scan_plan_pulsar(&w->list, w->pins, &err), &err);
+}
+
+static BfReader *
+open_messages(BifangScan *s, BfArena *a, const BfProjection *fields, const void *part)
+{
+	BfReader *messages;
+	BfError err;
+
+	bf_error_clear(&err);
+	BIFANG_CHECK(bf_exec_pulsar_reader(a, part, fields,
+									   s->options.out_of_range == BIFANG_RANGE_NULL,
+									   &s->open.count->log, &messages, &err),
+				 &err);
+	return messages;
+}
+
+static void
+open_unit(BifangScan *s, BfArena *a, BfScanUnit *u)
+{
+	const BfScanPins *pins = s->work->pins;
+	const BfPulsarStore *store = bf_scan_pulsar_store(pins);
+	BfPulsarPart part = {store, &store->ledgers[u->source - pins->sources], u->ranges,
+						 s->options.isolation == BIFANG_READ_COMMITTED};
+
+	Assert(part.ledger->id == u->ledger_id);
+	/* Ledgers share entry logs. */
+	bifang_scan_keep(s, u, &u->ledger_id, sizeof u->ledger_id);
+	bifang_records_read(s, a, open_messages, &part);
+}
+
+static bool
+searches(const char *name)
+{
+	int32 found = bf_schema_find_name(&bf_pulsar_schema, name);
+
+	return found >= 0 && bf_pulsar_searchable((BfPulsarColumn) found);
+}
+
+const BifangKind bifang_kind_pulsar = {
+	.format = {.name = "pulsar",
+			   .is = "ledgers of Pulsar",
+			   .location = "directory, file or glob of offloaded ledgers and entry logs",
+			   .log = true,
+			   .values = true,
+			   .ledgers = true,
+			   .needs_location = true},
+	.tiers = bf_scan_pulsar_tiers,
+	.open = open_ledgers,
+	.join = describe,
+	.plan = plan_ledgers,
+	.field_stats = bf_scan_pulsar_stats,
+	.column = bifang_records_column,
+	.open_unit = open_unit,
+	.searches = searches,
+	.import = bifang_pulsar_import,
+};
