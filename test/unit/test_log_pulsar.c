@@ -147,6 +147,16 @@ TEST(pulsar_some_entries_are_those_of_all)
 	}
 }
 
+TEST(pulsar_rows_behind_their_marker)
+{
+	BfBuffer *rows = new_text();
+	const char *text;
+
+	REQUIRE_OK(read_rows(wanted(MADE "odd", NULL, "44"), 0, ROWS_BRIEF, rows));
+	REQUIRE_OK(bf_text_end(rows, &text, &test_err));
+	EXPECT_STR(text, "44:0:-1 NULL in time {} -1\n");
+}
+
 TEST(pulsar_chunks_far_apart)
 {
 	BfBuffer *rows = new_text(), *want = new_text();

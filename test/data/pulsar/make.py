@@ -238,6 +238,8 @@ objects(f"odd/{uuid(1)}-ledger-40", 40, [message(b"clear"), message(b"secret", (
 objects(f"odd/{uuid(1)}-ledger-41", 41, [entry(b"", (8, 5))], "codec")
 objects(f"odd/{uuid(1)}-ledger-42", 42, [message(b"", (12, 2**62))], "late")
 objects(f"odd/{uuid(1)}-ledger-43", 43, [chunk("A", 0, 2, b"a"), chunk("A", 1, 2, b"b", (28, 3))], "short")
+objects(f"odd/{uuid(1)}-ledger-44", 44, [message(b"in time", *txn(1)), marker(21, *txn(1)), message(b"too late", *txn(1))],
+        "marked")
 # Forty producers take turns, in blocks of some fifty entries.
 objects(f"far/{uuid(1)}-ledger-50", 50, [chunk(str(p), n, 3, b"%d" % p) for n in range(3) for p in range(40)], room=2500)
 write(f"streamed/{uuid(1)}-index", b"\x3d\x1f\xb0\xbc")
