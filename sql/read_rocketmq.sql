@@ -103,6 +103,7 @@ ALTER FOREIGN TABLE items OPTIONS (SET topic '../consumequeue/orders');
 SELECT count(*) FROM items;
 ALTER FOREIGN TABLE rare ADD COLUMN partition int;
 SELECT left(failure('SELECT partition FROM rare'), 70) AS failure;
+SELECT failure($$ALTER FOREIGN TABLE rare OPTIONS (isolation 'read_uncommitted')$$);
 ALTER FOREIGN TABLE rare OPTIONS (SET location :'messages');
 SELECT failure('SELECT flag FROM rare');
 CREATE ROLE regress_rq;

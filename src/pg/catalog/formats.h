@@ -27,7 +27,8 @@ typedef struct BifangFormat
 	const char *is;		  /* what a table of it is: "plain Parquet files" */
 	const char *location; /* what option location names; NULL = it has none */
 	bool lake;			  /* an Iceberg table, in the catalog unless there is a location */
-	bool log;			  /* records of a log: partitions of topics, transactions */
+	bool log;			  /* records of a log, in topics */
+	bool transactions;	  /* of producers: records may be aborted, or not committed yet */
 	bool cluster;		  /* rows are asked of brokers, by the backend itself */
 	bool parquet;		  /* rows may be in Parquet files */
 	bool needs_location;  /* without one there is no table */

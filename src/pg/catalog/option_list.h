@@ -109,7 +109,7 @@ typedef enum BifangLogStorage
 	  TOLD("all that hold messages"), ANYONE, LEDGERS, \
 	  "the ledgers that are read; each must be there") \
 	X(isolation, "isolation", ISOLATION, ON_TABLE | ON_IMPORT, \
-	  VALUE("read_committed"), ANYONE, LOGS, \
+	  VALUE("read_committed"), ANYONE, TRANSACTIONS, \
 	  "whether records of aborted and open transactions are shown")
 
 /* How a lake table is written. */

@@ -332,6 +332,12 @@ of_logs(const BifangFormat *f)
 }
 
 static bool
+of_transactions(const BifangFormat *f)
+{
+	return f->transactions;
+}
+
+static bool
 of_clusters(const BifangFormat *f)
 {
 	return f->cluster;
@@ -376,6 +382,7 @@ of_ledgers(const BifangFormat *f)
 #define ALL NULL
 #define LAKES of_lakes
 #define LOGS of_logs
+#define TRANSACTIONS of_transactions
 #define CLUSTERS of_clusters
 #define PARQUET of_parquet
 #define FILES of_files

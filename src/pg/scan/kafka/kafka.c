@@ -239,6 +239,7 @@ const BifangKind bifang_kind_kafka = {
 	.format = {.name = "kafka",
 			   .is = "a topic of a Kafka cluster",
 			   .log = true,
+			   .transactions = true,
 			   .cluster = true,
 			   .values = true,
 			   .sink = bifang_kafka_sink},

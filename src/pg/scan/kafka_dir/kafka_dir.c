@@ -175,6 +175,7 @@ const BifangKind bifang_kind_kafka_dir = {
 			   .is = "partition directories of a Kafka broker",
 			   .location = "partition directory or glob",
 			   .log = true,
+			   .transactions = true,
 			   .values = true,
 			   .needs_location = true},
 	.tiers = bf_scan_kafka_tiers,

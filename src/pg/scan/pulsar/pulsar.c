@@ -154,6 +154,7 @@ const BifangKind bifang_kind_pulsar = {
 			   .is = "ledgers of Pulsar",
 			   .location = "directory, file or glob of offloaded ledgers and entry logs",
 			   .log = true,
+			   .transactions = true,
 			   .values = true,
 			   .ledgers = true,
 			   .needs_location = true},
