@@ -44,7 +44,10 @@ BEGIN;
 CREATE ROLE bind_keeper;
 GRANT USAGE ON SCHEMA bind TO bind_keeper;
 ALTER FOREIGN TABLE evnts OWNER TO bind_keeper;
+CREATE FOREIGN TABLE topic (value bytea) SERVER bind OPTIONS (format 'kafka', topic 'clicks');
+ALTER FOREIGN TABLE topic OWNER TO bind_keeper;
 SET ROLE bind_keeper;
+SELECT failure($$ALTER TABLE topic OPTIONS (SET topic 'salaries')$$);
 CREATE DOMAIN pg_temp.astray AS int CHECK (set_config('search_path', 'public', true) <> '');
 SET bifang.create_on_ddl = off;
 SELECT failure('ALTER TABLE evnts ' || command), command FROM unnest(ARRAY[$$OPTIONS (SET "table" 'events')$$, $$OPTIONS (SET namespace 'other')$$,

@@ -89,8 +89,8 @@ check_commands(const AlterTableStmt *stmt, const BifangFormat *format)
 bool
 bifang_binds_anew(const Node *command)
 {
-	List *names =
-		list_make3(makeString("namespace"), makeString("table"), makeString("partition_by"));
+	List *names = list_make4(makeString("namespace"), makeString("table"),
+							 makeString("partition_by"), makeString("topic"));
 	ListCell *lc;
 	ListCell *option;
 

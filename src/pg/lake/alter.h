@@ -15,7 +15,7 @@ extern void bifang_check_event(FunctionCallInfo fcinfo, const char *function);
 extern void bifang_check_tables_of_server(Oid serverid);
 /* The same for the table of an ALTER. */
 extern void bifang_check_altered_table(const Node *command);
-/* Is it an ALTER after which its table may be another lake table? */
+/* Is it an ALTER after which its table may be another lake table, or topic? */
 extern bool bifang_binds_anew(const Node *command);
 
 #endif
