@@ -8,7 +8,7 @@
 
 #include "log/pulsar/store.h"
 
-/* pulsar.c */
+/* store.c */
 /* What the options mean, as it is now; raises when that is no ledger. That a directory below a glob
  * can't be read is said at `elevel`. */
 extern const BfPulsarStore *bifang_pulsar_store(BfArena *a, const BifangOptions *o, int elevel);

@@ -4,63 +4,15 @@
 #include "pg/scan/pulsar/pulsar.h"
 
 #include "exec/read/pulsar_reader.h"
-#include "pg/scan/location.h"
 #include "pg/scan/pulsar/internal.h"
 #include "pg/scan/records.h"
 #include "pg/scan/unit.h"
-#include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/pins.h"
 #include "scan/plan_pulsar.h"
 
-/* Enough for a hundred million entries, where a bookie has sorted them by ledger. */
-#define SCANNED_BYTES_MAX ((size_t) 64 << 20)
-
 /* ---- the store ---- */
-
-static BfLru *
-scanned_logs(void)
-{
-	static BfLru lru;
-
-	if (lru.host == NULL)
-		bf_lru_init(&lru, bifang_host(), SCANNED_BYTES_MAX, NULL);
-	return &lru;
-}
-
-const BfPulsarStore *
-bifang_pulsar_store(BfArena *a, const BifangOptions *o, int elevel)
-{
-	List *found = bifang_expand_location(o->location, NULL, elevel);
-	const char **paths = palloc((Size) list_length(found) * sizeof *paths);
-	BfPulsarWanted wanted = {.paths = paths, .scanned = scanned_logs()};
-	const BfPulsarStore *store;
-	BfRangeSet ledgers;
-	ListCell *lc;
-	BfError err;
-
-	foreach (lc, found)
-		paths[wanted.n_paths++] = lfirst(lc);
-	if (o->topic != NULL)
-		wanted.topic = bifang_to_utf8(o->topic);
-	bf_error_clear(&err);
-	if (o->ledgers != NULL)
-	{
-		BIFANG_CHECK(bf_pulsar_ledger_list(a, o->ledgers, &ledgers, &err), &err);
-		wanted.ledgers = &ledgers;
-	}
-	BIFANG_CHECK(bf_pulsar_store_open(a, &wanted, &store, &err), &err);
-	if (store->n_ledgers == 0)
-		ereport(ERROR,
-				(errcode(ERRCODE_UNDEFINED_FILE),
-				 errmsg(o->topic == NULL ? "location \"%s\" has no ledger with messages"
-										 : "location \"%s\" has no ledger of topic \"%s\"",
-						bifang_shown(o->location), o->topic),
-				 errhint("Offloaded ledgers are called <uuid>-ledger-<id> or <id>-<uuid>, entry "
-						 "logs of a bookie <number>.log.")));
-	return store;
-}
 
 static const BfPulsarStore *
 pinned_store(BfArena *a, const BifangOptions *o, Snapshot snap)

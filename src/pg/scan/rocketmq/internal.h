@@ -20,7 +20,7 @@ typedef struct BifangRocket
 	int64 reached;
 } BifangRocket;
 
-/* rocketmq.c */
+/* store.c */
 /* NULL: the path is no store. `topic` and `counters` may be NULL. */
 extern BfRocketStore *
 bifang_rocket_open(BfArena *a, const char *path, const char *topic, BfLogCounters *counters);

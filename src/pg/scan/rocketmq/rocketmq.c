@@ -15,28 +15,6 @@
 /* A guess. */
 #define MESSAGE_BYTES 400
 
-BfRocketStore *
-bifang_rocket_open(BfArena *a, const char *path, const char *topic, BfLogCounters *counters)
-{
-	BfRocketStore *store;
-	BfError err;
-
-	if (bifang_path_kind(path) != BF_PATH_DIR)
-		return NULL;
-	bf_error_clear(&err);
-	BIFANG_CHECK(bf_rocket_open(a, path, topic, counters, &store, &err), &err);
-	return store;
-}
-
-void
-bifang_rocket_no_store(const char *location)
-{
-	ereport(ERROR, (errcode(ERRCODE_UNDEFINED_FILE),
-					errmsg("location \"%s\" names no store of RocketMQ", bifang_shown(location)),
-					errhint("A store is the directory that has \"commitlog\" in it, or "
-							"\"dledger-<member>\".")));
-}
-
 static void
 describe(BifangWorklist *w, const BifangOptions *o)
 {
@@ -104,19 +82,6 @@ open_stores(BifangWorklist *w, const BifangOptions *o)
 	bifang_arena_free(a);
 	if (pins->n_sources == 0)
 		bifang_rocket_no_store(o->location);
-}
-
-void
-bifang_rocket_fix_end(const BifangWorklist *w, BfScanSource *f, BfRocketStore *store)
-{
-	BfError err;
-
-	if (bifang_pinned_number(w->snap, "commit log end", f->path, &f->offset_end))
-		return;
-	bf_error_clear(&err);
-	BIFANG_CHECK(bf_rocket_end(store, &f->offset_end, &err), &err);
-	Assert(f->offset_end >= 0);
-	bifang_pin_number(w->snap, "commit log end", f->path, f->offset_end);
 }
 
 static void
