@@ -112,13 +112,25 @@ like(sql("SAVEPOINT s; SELECT count(*) FROM short $_; ROLLBACK TO s"), qr/^40001
 	for '', q{WHERE timestamp > '2023-01-01'};
 is(sql('SELECT count(*) FROM short WHERE partition = 0; END'), 100, 'of that partition');
 
+# The mock makes a topic that it is asked about, and a client of the session may ask first.
+sub renew
+{
+	until (eval { peer('renew', 'create again 2'); 1 })
+	{
+		die $@ unless $@ =~ /already exists/;
+	}
+	return;
+}
+
 sub made_again
 {
 	my ($before, $records, $then) = @_;
 
-	peer('renew', 'create again 2', 'produce again 0 20 old', 'produce again 1 10 old');
+	renew();
+	peer('produce again 0 20 old', 'produce again 1 10 old');
 	sql($before);
-	peer('renew', 'create again 2', map { "produce again $_ $records new" } 0, 1);
+	renew();
+	peer(map { "produce again $_ $records new" } 0, 1);
 	return sql("$then; ROLLBACK");
 }
 topic('again', 2);
