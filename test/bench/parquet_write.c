@@ -245,7 +245,7 @@ main(int argc, char **argv)
 			case 'r': s.runs = atoi(optarg); break;
 			case 'l': s.options.level = atoi(optarg); break;
 			case 'v': s.options.page_version = atoi(optarg); break;
-			case 'd': s.options.delta_lengths = true; break;
+			case 'd': s.options.all_encodings = true; break;
 			case 'b': s.options.basic_encodings = true; break;
 			case 'g': s.options.row_group_bytes = (size_t) atol(optarg) << 20; break;
 			case 'p': s.options.page_rows = atoi(optarg); break;

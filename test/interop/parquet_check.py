@@ -30,7 +30,7 @@ ROWS = 12000
 WAYS = {
     "default": [],
     "v2 pages": ["-v", "2"],
-    "lengths": ["-d"],
+    "all encodings": ["-d"],
     "basic": ["-b"],
     "basic v2": ["-b", "-v", "2"],
     "small pages": ["-p", "700"],
@@ -195,7 +195,7 @@ def main():
                         failed += 1
                         print(f"FAIL {name} reads {what}, {way}: {found[:300]} not {wanted[:300]}")
             if SPARK and what != "times":  # which it does not have
-                del files["lengths"]  # Spark 3.5 reads them wrongly, PyArrow's too
+                del files["all encodings"]  # Spark 3.5 lacks one, and reads another wrongly, PyArrow's too
                 out = subprocess.run([SPARK, "-c", SPARK_CODE, source, *files.values()], capture_output=True, text=True)
                 if out.returncode != 0:
                     failed += 1

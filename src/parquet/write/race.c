@@ -24,16 +24,17 @@ typedef struct Racer
 	uint32_t fits;
 	int percent;
 	bool aligned; /* where the codec counts bytes */
+	bool on_request;
 } Racer;
 
 static const Racer racers[] = {
-	{BFI_PLAIN, BFI_FITS_ALL, 100, false},
-	{BFI_RLE, BFI_FITS(BOOLEAN), 100, false},
-	{BFI_DELTA_BINARY_PACKED, BFI_FITS_INTEGERS, 100, false},
-	{BFI_DELTA_BINARY_PACKED, BFI_FITS_INTEGERS, 103, true},
-	{BFI_DELTA_LENGTH_BYTE_ARRAY, BFI_FITS(BYTE_ARRAY), 100, true},
-	{BFI_DELTA_BYTE_ARRAY, BFI_FITS(BYTE_ARRAY), 103, true},
-	{BFI_BYTE_STREAM_SPLIT, BFI_FITS_FLOATS, 100, false},
+	{BFI_PLAIN, BFI_FITS_ALL, 100, false, false},
+	{BFI_RLE, BFI_FITS(BOOLEAN), 100, false, false},
+	{BFI_DELTA_BINARY_PACKED, BFI_FITS_INTEGERS, 100, false, false},
+	{BFI_DELTA_BINARY_PACKED, BFI_FITS_INTEGERS, 103, true, false},
+	{BFI_DELTA_LENGTH_BYTE_ARRAY, BFI_FITS(BYTE_ARRAY), 100, true, true},
+	{BFI_DELTA_BYTE_ARRAY, BFI_FITS(BYTE_ARRAY), 103, true, false},
+	{BFI_BYTE_STREAM_SPLIT, BFI_FITS_FLOATS, 100, false, true},
 };
 #define N_RACERS ((int32_t) (sizeof racers / sizeof racers[0]))
 /* A dictionary has to be a bit better, but its readers like it. */
@@ -84,7 +85,7 @@ race_values(BfParquetWriter *w, BfiNative *native, BfiChunkOut *k, Bytes *best, 
 
 		if ((r->fits >> native->physical & 1) == 0 ||
 			(w->options.basic_encodings && r->encoding != BFI_PLAIN) ||
-			(!w->options.delta_lengths && r->encoding == BFI_DELTA_LENGTH_BYTE_ARRAY))
+			(!w->options.all_encodings && r->on_request))
 			continue;
 		native->aligned = r->aligned && counts_bytes;
 		w->scratch.encoded->len = 0;

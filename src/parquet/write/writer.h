@@ -51,9 +51,9 @@ typedef struct BfParquetWriteOptions
 
 	/* For readers that know nothing else: PLAIN and dictionaries. */
 	bool basic_encodings;
-	/* DELTA_LENGTH_BYTE_ARRAY, too, the shortest for most texts. Spark 3.5 fails on it, or finds
-	 * other rows, whoever wrote it. */
-	bool delta_lengths;
+	/* Also those that Spark 3.5 fails on, whoever wrote them: DELTA_LENGTH_BYTE_ARRAY, the shortest
+	 * for most texts, and BYTE_STREAM_SPLIT. */
+	bool all_encodings;
 	int32_t page_version; /* 1 or 2; 1 */
 	bool page_index;
 	bool checksums;

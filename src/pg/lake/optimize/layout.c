@@ -145,5 +145,6 @@ bifang_layout_of(BfArena *a, const BfIceTable *t, bool lineage, BifangLayout *ou
 	choose_bloom_filters(t, &out->parquet);
 	tell_order(schema, &out->order, &out->parquet);
 	out->parquet.basic_encodings = property_is(m, PARQUET "encodings", "basic");
+	out->parquet.all_encodings = property_is(m, PARQUET "encodings", "all");
 	out->parquet.page_version = property_is(m, PARQUET "page-version", "v2") ? 2 : 1;
 }
