@@ -22,6 +22,8 @@ SEED = int(os.environ.get("BIFANG_SEED") or 1)
 DATABASE = "foreign_queries"
 DATA_EXCEPTION, INTERNAL_ERROR, TOO_SLOW = "22", "XX", "57014"
 counts = collections.Counter()
+# Values stay the server's texts: Python has no dates before the year 1.
+psycopg2.extensions.string_types.clear()
 
 
 class Twins:
@@ -48,7 +50,7 @@ class Twins:
         for table, columns in self("""SELECT relname, string_agg(attname || ' ' || format_type(atttypid, atttypmod), ', ' ORDER BY attnum)
                 FROM pg_class c JOIN pg_attribute ON attrelid = c.oid AND attnum > 0
                 WHERE relnamespace = 'heap'::regnamespace AND relkind = 'r' GROUP BY 1"""):
-            third = self(f"SELECT count(*) / 3 FROM heap.{table}")[0][0]
+            third = int(self(f"SELECT count(*) / 3 FROM heap.{table}")[0][0])
             self(f"CREATE FOREIGN TABLE lake.{table} ({columns}) SERVER lake")
             for part, steps in (f"LIMIT {third}", "commit optimize"), (f"OFFSET {third} LIMIT {third}", "roll offload"), (f"OFFSET {2 * third}", ""):
                 self(f"INSERT INTO lake.{table} SELECT * FROM heap.{table} {part}")
