@@ -11,6 +11,7 @@
 #define CLIENT_BYTES_MAX ((size_t) 16 << 20)
 #define FIRST_ATTEMPT_MS 500
 #define ATTEMPT_MS_MAX 60000
+#define VERSION(major, minor) ((major) << 24 | (minor) << 16)
 #define TEXT_OF(x) #x
 #define TEXT(x) TEXT_OF(x)
 #define COUNT(array) (sizeof(array) / sizeof *(array))
@@ -31,7 +32,6 @@ static const Property of_all[] = {
 	{"reconnect.backoff.max.ms", "1000"},
 	/* A leader that died does not say who follows it. */
 	{"topic.metadata.refresh.interval.ms", "2000"},
-	{"metadata.max.age.ms", "900000"},
 	{"topic.metadata.propagation.max.ms", "0"},
 };
 
@@ -242,11 +242,21 @@ set_if_known(const BfKafkaClient *c, rd_kafka_conf_t *conf, const char *name, co
 	return c->rd->conf_set(conf, name, value, why, sizeof why) == RD_KAFKA_CONF_OK;
 }
 
+/* These versions go on using memory that they have freed once the answer of a broker gives a topic
+ * in their cache another id: it was deleted and made again. What has expired is removed as it
+ * should be, so they may keep a topic for no longer than a question takes. */
+static bool
+must_forget_topics(const BfKafkaClient *c)
+{
+	return c->rd->version() >= VERSION(2, 4) && c->rd->version() < VERSION(2, 10);
+}
+
 static BfStatus
 configure(BfKafkaClient *c, rd_kafka_conf_t *conf, BfError *err)
 {
 	const Property isolation = {"isolation.level",
 								c->settings.committed ? "read_committed" : "read_uncommitted"};
+	const Property cache = {"metadata.max.age.ms", must_forget_topics(c) ? "50" : "900000"};
 
 	c->rd->conf_set_opaque(conf, c);
 	c->rd->conf_set_log_cb(conf, NULL);
@@ -255,6 +265,7 @@ configure(BfKafkaClient *c, rd_kafka_conf_t *conf, BfError *err)
 	for (size_t i = 0; i < COUNT(texts); i++)
 		BF_TRY(set_all(c, conf, &(Property){texts[i].property, text_at(&c->settings, i)}, 1, err));
 	BF_TRY(set_all(c, conf, of_all, COUNT(of_all), err));
+	BF_TRY(set_all(c, conf, &cache, 1, err));
 	if (c->settings.produces)
 	{
 		c->rd->conf_set_dr_msg_cb(conf, on_delivery);
@@ -497,7 +508,7 @@ bf_kafka_offsets(BfKafkaClient *c, const char *topic, int32_t first, int32_t n, 
 	{
 		forget_answer(c);
 		/* What failed may have gone to a broker that leads no more. */
-		q->wants_metadata = t.timeout_ms > FIRST_ATTEMPT_MS;
+		q->wants_metadata = t.timeout_ms > FIRST_ATTEMPT_MS || must_forget_topics(c);
 		q->offsets = c->rd->topic_partition_list_new(n);
 		for (int32_t i = 0; i < n; i++)
 			c->rd->topic_partition_list_add(q->offsets, topic, first + i)->offset = when;

@@ -127,7 +127,11 @@ renew(void)
 {
 	forget();
 	if (mock != NULL)
+	{
 		rd_kafka_mock_cluster_destroy(mock);
+		/* As long as brokers take to delete a topic and to make it. */
+		usleep(300 * 1000);
+	}
 	else
 		mock_owner = client(RD_KAFKA_PRODUCER, (const char *[]){NULL});
 	mock = rd_kafka_mock_cluster_new(mock_owner, MOCK_BROKERS);

@@ -8,6 +8,8 @@ use Lake;
 use Peer;
 
 my $brokers = start_peer();
+# Memory that the library uses after it has freed it is no longer what it was.
+local $ENV{GLIBC_TUNABLES} = 'glibc.malloc.tcache_count=0:glibc.malloc.perturb=165';
 my $node = new_lake('kafka', fsync => 'off', jit => 'off', timezone => 'UTC', log_min_error_statement => 'panic', log_statement => 'none');
 my $session = open_session($node);
 sub sql { return said($session, $_[0]); }
