@@ -57,6 +57,13 @@ bifang_scan_path(PlannerInfo *root, RelOptInfo *rel, double rows, Cost startup, 
 #define bifang_lock_held(tag, mode) LockHeldByMe(tag, mode)
 #endif
 
+#if PG_VERSION_NUM >= 180000
+#define bifang_lock_try(tag, mode, held) \
+	LockAcquireExtended(tag, mode, false, true, true, held, false)
+#else
+#define bifang_lock_try(tag, mode, held) LockAcquireExtended(tag, mode, false, true, true, held)
+#endif
+
 #if PG_VERSION_NUM >= 160000
 typedef RelFileLocator BifangRelationFile;
 #define bifang_relation_file(rel) ((rel)->rd_locator)

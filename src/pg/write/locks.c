@@ -2,7 +2,7 @@
  * pg/write/locks.c: see locks.h.
  *
  * Modes of a ledger's lock: its holder has ExclusiveLock. A reservation is AccessShareLock, which
- * that does not conflict with; a claim has AccessExclusiveLock for a moment, which it does.
+ * that does not conflict with. A claim that finds one lets go at once.
  */
 #include "pg/write/locks.h"
 
@@ -126,16 +126,28 @@ bifang_numbering_is_idle(int64 table_id)
 	return true;
 }
 
+/* Of a lock that we hold, which therefore stays where it is. Taking it has shown every earlier
+ * reservation; who makes one later waits for us. */
+static bool
+is_reserved_by_others(const LOCKTAG *tag, const LOCALLOCK *held)
+{
+	int reservations = *(volatile int *) &held->lock->granted[AccessShareLock];
+
+	return reservations > 0 && reservations > (bifang_lock_held(tag, AccessShareLock) ? 1 : 0);
+}
+
 bool
 bifang_claim_ledger(int64 ledger_id)
 {
 	LOCKTAG tag = ledger_tag(ledger_id);
+	LOCALLOCK *held;
 
-	if (LockAcquire(&tag, AccessExclusiveLock, false, true) == LOCKACQUIRE_NOT_AVAIL)
+	if (bifang_lock_try(&tag, ExclusiveLock, &held) == LOCKACQUIRE_NOT_AVAIL)
 		return false;
-	(void) LockAcquire(&tag, ExclusiveLock, false, false);
-	LockRelease(&tag, AccessExclusiveLock, false);
-	return true;
+	if (!is_reserved_by_others(&tag, held))
+		return true;
+	LockRelease(&tag, ExclusiveLock, false);
+	return false;
 }
 
 bool
@@ -143,6 +155,8 @@ bifang_lock_ledger(int64 ledger_id, bool wait)
 {
 	LOCKTAG tag = ledger_tag(ledger_id);
 
+	/* Once its writer has ended, others have a reserved ledger for moments only. */
+	wait = wait || bifang_lock_held(&tag, AccessShareLock);
 	return LockAcquire(&tag, ExclusiveLock, false, !wait) != LOCKACQUIRE_NOT_AVAIL;
 }
 
