@@ -121,7 +121,7 @@ bfi_column_open(BfiColumn *c, int32_t rg, BfError *err)
 	c->chunk.row = 0;
 	c->page_left = 0;
 	c->left_page.there = c->left_dict.there = false;
-	c->chunk.all_dictionary = false;
+	c->chunk.all_dictionary = c->chunk.dictionary_waits = false;
 	c->chunk.index = NULL;
 	c->chunk.index_tried = c->chunk.jumped = false;
 	bfi_values_reset(&c->values, bfi_writer_before(w, BFI_APP_PARQUET_MR, 1, 8, 0));
@@ -358,6 +358,18 @@ run_of(const uint64_t *rows, int32_t at, int32_t end)
 	return (pos < end ? pos : end) - at;
 }
 
+/* Behind the last of n rows whose bit is set. */
+static int32_t
+end_of(const uint64_t *rows, int32_t n)
+{
+	int32_t w = (n - 1) / 64;
+	uint64_t word = rows[w] & UINT64_MAX >> (63 - (n - 1) % 64);
+
+	while (word == 0)
+		word = rows[--w];
+	return w * 64 + 64 - __builtin_clzll(word);
+}
+
 /* Rows [start, start + k) of the batch, all of the current page. */
 static BfStatus
 read_in_page(BfiColumn *c, int32_t start, int32_t k, const uint64_t *rows, Reading *r, BfError *err)
@@ -418,14 +430,15 @@ BfStatus
 bfi_column_read(BfiColumn *c, int32_t n, const uint64_t *rows, BfError *err)
 {
 	Reading r = {.first = true, .any_null = rows != NULL};
-	int32_t page_first = 0; /* first row whose views point into the current page */
-	int32_t done = 0;
+	int32_t done = rows == NULL ? 0 : bf_bits_next(rows, n, 0);
+	int32_t end = rows == NULL ? n : end_of(rows, n);
+	int32_t page_first = done; /* first row whose views point into the current page */
 
-	BF_ASSERT(n > 0 && n <= BF_BATCH_ROWS);
+	BF_ASSERT(done >= 0 && done < end && n <= BF_BATCH_ROWS);
 	if (c->leaf->storage == BF_STORE_NONE)
 	{
 		all_null(c, n);
-		c->chunk.row += n;
+		c->chunk.row += end - done;
 		return BF_OK;
 	}
 	BF_TRY(bfi_column_begin_batch(c, err));
@@ -435,7 +448,7 @@ bfi_column_read(BfiColumn *c, int32_t n, const uint64_t *rows, BfError *err)
 	c->batch.vec.n = n;
 	if (rows != NULL)
 		clear_batch(c, n);
-	while (done < n)
+	while (done < end)
 	{
 		int32_t k;
 
@@ -443,14 +456,14 @@ bfi_column_read(BfiColumn *c, int32_t n, const uint64_t *rows, BfError *err)
 		{
 			if (done > page_first && bfi_column_has_views(c) && c->batch.vec.form != BF_VEC_DICT)
 				BF_TRY(bfi_column_keep_views(c, c->batch.flat, page_first, done, err));
-			BF_TRY(next_page_of(c, &done, n, rows, err));
+			BF_TRY(next_page_of(c, &done, end, rows, err));
 			page_first = done;
 		}
-		k = c->page_left < n - done ? c->page_left : n - done;
+		k = c->page_left < end - done ? c->page_left : end - done;
 		BF_TRY(read_in_page(c, done, k, rows, &r, err));
 		done += k;
 	}
-	BF_ASSERT(done == n);
+	BF_ASSERT(done == end);
 	c->batch.vec.bounded =
 		r.any_null || r.any_outside || c->dict.vec.bounded == NULL ? NULL : c->batch.flat;
 	c->batch.vec.low = c->dict.vec.low;

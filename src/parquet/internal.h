@@ -340,6 +340,7 @@ typedef struct BfiChunk
 	int64_t levels_left; /* not yet in a page that was loaded; after a jump of a repeated column not
 						  * more than this */
 	bool all_dictionary; /* all data pages are dictionary-encoded, for certain */
+	bool dictionary_waits; /* was passed over, if there is one, and is loaded when codes come */
 	bool index_tried;
 	bool jumped;		   /* pages are checked against the index */
 	BfiOffsetIndex *index; /* NULL: none, not wanted, or not tried; in the shared index_arena */
@@ -404,8 +405,8 @@ extern BfStatus bfi_column_init_levels(BfArena *a, BfiColumn *c, BfiShared *shar
 extern BfStatus bfi_column_open(BfiColumn *c, int32_t rg, BfError *err) BF_MUST_CHECK;
 /* How many rows at most the next batch should have, so that views need not be copied. */
 extern int32_t bfi_column_room(const BfiColumn *c);
-/* The next n rows into c->batch.vec. With `rows`, only those whose bits are set; the others are
- * NULL. */
+/* The next n rows into c->batch.vec. With `rows`, only those whose bits are set, and the others are
+ * NULL: the column has to be at the first of them, and is left behind the last. */
 extern BfStatus
 bfi_column_read(BfiColumn *c, int32_t n, const uint64_t *rows, BfError *err) BF_MUST_CHECK;
 /* Passes over rows, so that `row` is the next; it is not before the current one. */

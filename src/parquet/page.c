@@ -164,7 +164,8 @@ load_dictionary(BfiColumn *c, const BfiPageHeader *h, size_t header_bytes, const
 	BF_ASSERT(h->uncompressed_bytes >= 0 && h->compressed_bytes >= 0);
 	BF_DATA(err, (h->seen & BFI_PH_DICTIONARY) != 0, c->page.at,
 			"a dictionary page without its header");
-	BF_DATA(err, c->values.dict.n < 0, c->page.at, "a second dictionary page in a column chunk");
+	BF_DATA(err, c->values.dict.n < 0 && !c->chunk.dictionary_waits, c->page.at,
+			"a second dictionary page in a column chunk");
 	BF_DATA(err, h->dictionary.n_values >= 0, c->page.at, "a dictionary of %d values",
 			h->dictionary.n_values);
 	if (h->dictionary.encoding != BFI_PLAIN && h->dictionary.encoding != BFI_PLAIN_DICTIONARY)
@@ -403,39 +404,75 @@ load_page(BfiColumn *c, const BfiPageHeader *h, size_t header_bytes, BfError *er
 	return load_data_page(c, h, header_bytes, p, err);
 }
 
-/* Reads the next page's header, then loads the page, or passes over it. */
+/* Of the page at chunk.next_page. */
 static BfStatus
-next_page(BfiColumn *c, int64_t *skip, bool dictionary_only, bool *done, BfError *err)
+next_header(BfiColumn *c, BfiPageHeader *h, size_t *header_bytes, BfError *err)
 {
-	BfiPageHeader h;
-	size_t header_bytes = 0;
-	size_t total;
-	bool is_data;
-	int32_t n;
-
 	BF_TRY(bf_check_cancel(bf_arena_host(c->batch.arena), err));
 	c->page.at = c->chunk.next_page;
 	c->kept = bfi_kept_find(c);
 	if (c->kept != NULL)
 	{
-		h = c->kept->header;
-		header_bytes = c->kept->header_bytes;
+		*h = c->kept->header;
+		*header_bytes = c->kept->header_bytes;
 	}
 	else
-		BF_TRY(read_header(c, &h, &header_bytes, err));
-	total = header_bytes + (size_t) (h.compressed_bytes > 0 ? h.compressed_bytes : 0);
-	BF_TRY(check_page_size(c, &h, total, err));
-	is_data = h.type == BFI_PAGE_DATA || h.type == BFI_PAGE_DATA_V2;
-	*done = dictionary_only;
-	if (dictionary_only && h.type != BFI_PAGE_DICTIONARY)
-		return BF_OK;
-	if (!is_data && h.type != BFI_PAGE_DICTIONARY)
+		BF_TRY(read_header(c, h, header_bytes, err));
+	return check_page_size(
+		c, h, *header_bytes + (size_t) (h->compressed_bytes > 0 ? h->compressed_bytes : 0), err);
+}
+
+/* A writer whose dictionary has grown too large goes on without it. It is the largest page of the
+ * chunk then, and of no use to whoever passes over the first rows. */
+static bool
+dictionary_may_wait(const BfiColumn *c)
+{
+	return c->chunk.next_page == c->chunk.start && !c->chunk.all_dictionary && c->levels == NULL &&
+		   !c->values.carry_previous;
+}
+
+/* Goes back for it; the next page stays the same. */
+static BfStatus
+fetch_dictionary(BfiColumn *c, BfError *err)
+{
+	int64_t next = c->chunk.next_page;
+
+	BF_ASSERT(c->chunk.dictionary_waits && c->values.dict.n < 0);
+	c->chunk.dictionary_waits = false;
+	c->chunk.next_page = c->chunk.start;
+	BF_TRY(bfi_page_dictionary(c, err));
+	c->chunk.next_page = next;
+	return BF_OK;
+}
+
+static bool
+has_codes(const BfiPageHeader *h)
+{
+	const BfiEncoding *e =
+		bfi_encoding_find(h->type == BFI_PAGE_DATA ? h->data.encoding : h->v2.encoding);
+
+	return e != NULL && e->methods->codes;
+}
+
+/* Loads the next page, or passes over it. */
+static BfStatus
+next_page(BfiColumn *c, int64_t *skip, bool *done, BfError *err)
+{
+	BfiPageHeader h;
+	size_t header_bytes = 0;
+	size_t total;
+	int32_t n;
+
+	BF_TRY(next_header(c, &h, &header_bytes, err));
+	total = header_bytes + (size_t) h.compressed_bytes;
+	if (h.type == BFI_PAGE_DICTIONARY && (*skip == 0 || !dictionary_may_wait(c)))
+		return load_page(c, &h, header_bytes, err);
+	if (h.type != BFI_PAGE_DATA && h.type != BFI_PAGE_DATA_V2)
 	{
-		c->chunk.next_page += (int64_t) total; /* index pages and what may come */
+		c->chunk.dictionary_waits |= h.type == BFI_PAGE_DICTIONARY;
+		c->chunk.next_page += (int64_t) total; /* also index pages and what may come */
 		return BF_OK;
 	}
-	if (!is_data)
-		return load_page(c, &h, header_bytes, err);
 	n = h.type == BFI_PAGE_DATA ? h.data.n_values : h.v2.n_values;
 	BF_TRY(check_levels(c, n, err));
 	if (c->chunk.jumped && n > 0)
@@ -450,6 +487,8 @@ next_page(BfiColumn *c, int64_t *skip, bool dictionary_only, bool *done, BfError
 		*done = *skip == 0;
 		return BF_OK;
 	}
+	if (c->chunk.dictionary_waits && has_codes(&h))
+		return fetch_dictionary(c, err);
 	BF_TRY(load_page(c, &h, header_bytes, err));
 	count_levels(c, n);
 	*done = c->page_left > 0;
@@ -463,7 +502,7 @@ bfi_page_next_after(BfiColumn *c, int64_t *skip, BfError *err)
 
 	BF_ASSERT(c->page_left == 0);
 	while (!done)
-		BF_TRY(next_page(c, skip, false, &done, err));
+		BF_TRY(next_page(c, skip, &done, err));
 	return BF_OK;
 }
 
@@ -478,19 +517,23 @@ bfi_page_next(BfiColumn *c, BfError *err)
 BfStatus
 bfi_page_dictionary(BfiColumn *c, BfError *err)
 {
-	int64_t none = 0;
-	bool done;
+	BfiPageHeader h;
+	size_t header_bytes = 0;
 
 	if (c->values.dict.n >= 0 || c->chunk.next_page != c->chunk.start || c->chunk.levels_left == 0)
 		return BF_OK;
-	return next_page(c, &none, true, &done, err);
+	BF_TRY(next_header(c, &h, &header_bytes, err));
+	return h.type == BFI_PAGE_DICTIONARY ? load_page(c, &h, header_bytes, err) : BF_OK;
 }
 
 BfStatus
 bfi_page_jump(BfiColumn *c, int32_t p, BfError *err)
 {
 	BF_ASSERT(c->chunk.index != NULL && p >= 0 && p < c->chunk.index->n);
-	BF_TRY(bfi_page_dictionary(c, err));
+	if (dictionary_may_wait(c))
+		c->chunk.dictionary_waits = true;
+	else
+		BF_TRY(bfi_page_dictionary(c, err));
 	c->chunk.next_page = c->chunk.index->pages[p].offset;
 	c->page_left = 0;
 	c->chunk.jumped = true;

@@ -231,7 +231,7 @@ choose_rows(BfParquetScan *s, int32_t *n, BfError *err)
 	return BF_OK;
 }
 
-/* The batch's rows of one column, which is at its first row. */
+/* The batch's rows of one column, which is at the first that it is to read. */
 static BfStatus
 read_column(BfParquetScan *s, int32_t i, const uint64_t *rows, BfError *err)
 {
@@ -320,13 +320,24 @@ is_sparse(const uint64_t *rows, int32_t n)
 BfStatus
 bf_parquet_scan_rest(BfParquetScan *s, const uint64_t *rows, BfError *err)
 {
-	BF_ASSERT(s->batch.n_rows > 0 && s->row >= s->batch.n_rows);
-	if (rows != NULL && s->n_early < s->n_columns && !is_sparse(rows, s->batch.n_rows))
+	int64_t start = s->row - s->batch.n_rows;
+	int32_t first;
+
+	BF_ASSERT(s->batch.n_rows > 0 && start >= 0);
+	if (s->n_early == s->n_columns)
+		return BF_OK;
+	first = rows != NULL && is_sparse(rows, s->batch.n_rows)
+				? bf_bits_next(rows, s->batch.n_rows, 0)
+				: -1;
+	if (first < 0)
+	{
 		rows = NULL;
+		first = 0;
+	}
 	for (int32_t i = s->n_early; i < s->n_columns; i++)
 	{
 		ScanColumn *c = &s->columns[i];
-		BfStatus status = seek_column(s, c, s->row - s->batch.n_rows, err);
+		BfStatus status = seek_column(s, c, c->nested == NULL ? start + first : start, err);
 		int32_t room; /* more or less: the batch has its rows already */
 
 		if (status == BF_OK && c->nested != NULL &&

@@ -170,7 +170,7 @@ def alp():
 
 
 # Several files of the same rows.
-SAME = {n: "prune" for n in ("delta", "dictionary", "no_index", "plain_v2")}
+SAME = {n: "prune" for n in ("delta", "dictionary", "fallback", "no_index", "plain_v2")}
 SAME.update({n: "nested" for n in ("v1_dict", "v1_plain", "v2_delta")})
 # Deeper than we read.
 TOO_DEEP = ("lists_101", "structs_120")

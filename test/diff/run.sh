@@ -41,7 +41,7 @@ twins() {
 	for file in "$here"/values/*.csv.gz; do
 		table=$(basename "$file" .csv.gz)
 		case $table in
-			files.prune) tables="files.delta files.dictionary files.no_index files.plain_v2" ;;
+			files.prune) tables="files.delta files.dictionary files.fallback files.no_index files.plain_v2" ;;
 			files.nested) tables="files.v1_dict files.v1_plain files.v2_delta" ;;
 			*[!a-z0-9_.]* | *.*.* | transforms) continue ;;
 			*) tables=$table ;;

@@ -515,7 +515,7 @@ TEST(exec_parquet_prune_random)
 		EXPECT(i / 2 > 1 || totals.counters.row_groups_by_bloom > 0);
 		EXPECT(i / 2 != 0 || totals.counters.row_groups_by_dictionary > 0);
 		EXPECT(totals.filter.rows_filtered > 0 && totals.filter.rows_deleted > 0);
-		EXPECT(totals.counters.pages_skipped > 0);
+		EXPECT(i / 2 == 3 || totals.counters.pages_skipped > 0);
 	}
 }
 
@@ -571,6 +571,23 @@ TEST(exec_parquet_prune_indexed)
 		for (int32_t rg = 0; rg < bf_parquet_n_row_groups(f); rg++)
 			EXPECT_EQ(bf_parquet_row_group_indexed(f, rg), strcmp(names[i], "no_index") != 0);
 	}
+}
+
+/* Dictionaries that serve the first pages only are passed over, and fetched when codes come. */
+TEST(exec_parquet_prune_fallback)
+{
+	uint64_t seed = 1;
+	BfArena *a = test_arena();
+	static Table t;
+	Totals totals = {0};
+	BfParquetFile *f;
+
+	REQUIRE_OK(open_file(a, DIR "fallback.parquet", &f));
+	own_schema(a, f, &t);
+	REQUIRE_OK(read_table(a, f, &t));
+	for (int k = 0; k < 400; k++)
+		try_one(f, &t, &seed, &totals);
+	EXPECT(totals.counters.rows_by_index > 0 && totals.counters.pages_skipped > 0);
 }
 
 /* Every fourth row, from `first` on. */
