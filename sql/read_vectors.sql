@@ -111,6 +111,23 @@ SELECT how('SELECT id FROM parent ORDER BY price DESC FETCH FIRST 3 ROWS WITH TI
 SELECT how('SELECT id FROM t WHERE id > random() + 500 ORDER BY ts LIMIT 3');
 SELECT how('SELECT id, count(*) OVER () FROM t ORDER BY ts LIMIT 3');
 SELECT how('SELECT g, ARRAY(SELECT id FROM t WHERE k + 0 = g ORDER BY id LIMIT 2) FROM generate_series(1, 3) g') ~ '^same.*by limit';
+-- Exact bounds of row groups are values of rows, and tell beforehand how good the N-th is at least.
+CREATE FOREIGN TABLE spread (id int, k int) SERVER rvec;
+SELECT bifang.set_property('spread', 'write.parquet.row-group-limit', '2000');
+INSERT INTO spread SELECT g, CASE WHEN g % 9000 > 0 THEN hashint4(g) / 20000 END FROM generate_series(1, 100000) g;
+SELECT rows FROM bifang.commit('spread');
+SELECT rows FROM bifang.optimize('spread');
+CREATE VIEW best AS SELECT format('SELECT k FROM spread %s ORDER BY k %s %s', w, o, l) AS query
+	FROM unnest('{"", WHERE k IS NOT NULL, WHERE id % 2 = 0}'::text[]) w, unnest('{ASC, DESC, ASC NULLS FIRST, DESC NULLS LAST}'::text[]) o,
+		unnest('{LIMIT 1, LIMIT 2, LIMIT 20, LIMIT 3 OFFSET 5, FETCH FIRST 7 ROWS WITH TIES, LIMIT 50, LIMIT 51}'::text[]) l;
+SELECT query FROM best WHERE answer(query) <> plain(query);
+SELECT plan_lines('SELECT id FROM spread ORDER BY k LIMIT 10', true, 'Pruned|Removed', '^$');
+SET bifang.footer_answers = off;
+SELECT plan_lines('SELECT id FROM spread ORDER BY k LIMIT 10', true, 'Pruned|Removed', '^$');
+RESET bifang.footer_answers;
+DELETE FROM spread WHERE abs(k) > 107000;
+SELECT query FROM best WHERE query ~ 'LIMIT 2$' AND answer(query) <> plain(query);
+
 -- min and max are the first of an order.
 CREATE FOREIGN TABLE long (id int, k int) SERVER rvec;
 SELECT bifang.set_property('long', 'write.parquet.row-group-size-bytes', '65536');
@@ -185,7 +202,7 @@ SELECT answer(q) = plain(q) FROM unnest('{"SELECT name, sum(price) FROM parent G
 SET parallel_tuple_cost = 0;
 SELECT substring(l FROM 'Parallel|Pruned') FROM plan_lines('SELECT * FROM long ORDER BY id, k LIMIT 3', true, 'Parallel|Pruned') l;
 
-SELECT count(bifang.drop_table('rvec', 'rvec', t, true)) FROM unnest('{t,u,long,ordered,names}'::text[]) t;
+SELECT count(bifang.drop_table('rvec', 'rvec', t, true)) FROM unnest('{t,u,spread,long,ordered,names}'::text[]) t;
 CALL sweep();
 DROP SCHEMA rvec CASCADE;
 DROP SERVER rvec CASCADE;

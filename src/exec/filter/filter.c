@@ -210,11 +210,15 @@ bf_filter_any(const BfFilter *f)
 void
 bf_row_bound_follow(BfRowBound *b, const BfRowBound *to)
 {
-	if (b == NULL || !bf_type_equal(b->value.type, to->value.type))
+	if (b == NULL || to->values.kind == BF_PRED_NOT_NULL ||
+		!bf_type_equal(b->value.type, to->value.type))
+		return;
+	b->nulls.kind = to->nulls.kind;
+	if (b->values.kind != BF_PRED_NOT_NULL &&
+		bf_value_compare(&to->value, &b->value) * (b->descending ? 1 : -1) < 0)
 		return;
 	b->value = to->value;
 	b->values.kind = to->values.kind;
-	b->nulls.kind = to->nulls.kind;
 }
 
 static const BfVector *

@@ -39,7 +39,7 @@ typedef struct BfRowBound
 	BfPred nulls;
 } BfRowBound;
 
-/* Makes `b` (may be NULL) as strict as a bound of the same type is. */
+/* Makes `b` (may be NULL) at least as strict as a bound of the same type is. */
 extern void bf_row_bound_follow(BfRowBound *b, const BfRowBound *to);
 
 /* What makes the rows of a unit count. */
@@ -52,7 +52,10 @@ typedef struct BfRowFilter
 	BfStash *cache; /* borrowed; of misses.h, for a predicate that stays as it is; or NULL */
 	BfDeletes *deletes;			/* borrowed; of this file; NULL: none */
 	BfFilterCounters *counters; /* borrowed; NULL: nobody wants to know */
-	const BfRowBound *bound;	/* borrowed; NULL: none. The best row groups are read first. */
+	BfRowBound *bound;			/* borrowed; NULL: none. The best row groups are read first. */
+	/* So many of the best are wanted, of integers of some kind, and no condition but the bound's
+	 * takes any out: the reader may make that stricter by what the footer says. 0: it may not. */
+	int32_t n_best;
 	/* All that matters is how many rows there are, and the least and greatest of each column; those
 	 * are integers of some kind. Such batches (BfBatch.n_unseen) don't go through the predicate. */
 	bool extremes;

@@ -1,10 +1,13 @@
 /*
  * What bounds of row groups are good for beside pruning: the order in which the groups are read,
- * and two rows that stand for a whole one (filter.h).
+ * a first bound for the best rows, and two rows that stand for a whole group (filter.h).
  */
 #include "exec/read/parquet_internal.h"
 
 #include "base/sort.h"
+
+/* The reader of a piece of a file looks at the bounds of all of it, unless too many would. */
+#define PIECES_MAX 16
 
 static int
 compare_groups(const void *x, const void *y)
@@ -21,27 +24,63 @@ compare_groups(const void *x, const void *y)
 	return order != 0 ? order : a->descending ? b->number - a->number : a->number - b->number;
 }
 
-BfStatus
-bfi_parquet_order(BfArena *a, BfiParquetReader *r, const BfRowBound *bound, BfError *err)
+/* An exact bound of a row group is the value of a row, so n of them that are as good as some value
+ * rule out all that is worse. */
+static void
+bound_by_groups(const BfiRankedGroup *order, int32_t n_groups, int32_t n, BfRowBound *b)
 {
-	int32_t field = r->pred.ranked = bound->values.field;
-	int32_t n = r->rg_end - r->rg_next;
+	BfError ignored;
+
+	BF_ASSERT(n > 0);
+	bf_error_clear(&ignored);
+	for (const BfiRankedGroup *g = order; g < order + n_groups; g++)
+		if (g->stats->exact && g->stats->null_count != g->stats->row_count && --n == 0)
+		{
+			BfRowBound nth = *b;
+
+			nth.values.kind = b->descending ? BF_PRED_GE : BF_PRED_LE;
+			if (bf_value_promote(b->descending ? &g->stats->max : &g->stats->min, b->value.type,
+								 &nth.value, &ignored) == BF_OK)
+				bf_row_bound_follow(b, &nth);
+			return;
+		}
+}
+
+BfStatus
+bfi_parquet_order(BfArena *a, BfiParquetReader *r, const BfRowFilter *filter, BfError *err)
+{
+	int32_t field = r->pred.ranked = filter->bound->values.field;
+	int32_t n_best = filter->deletes == NULL ? filter->n_best : 0;
+	int32_t own = r->rg_end - r->rg_next;
+	int32_t all = bf_parquet_n_row_groups(r->file);
+	bool whole = n_best > 0 && n_best < all && all / PIECES_MAX <= own;
+	int32_t first = whole ? 0 : r->rg_next;
+	int32_t n = whole ? all : own;
 	const BfiResolved *in;
 	BfColumnStats *stats;
+	BfiRankedGroup *ranked;
 
 	BF_ASSERT(field >= 0 && field < r->pred.n_fields && r->pred.inputs[field] >= 0);
 	in = &r->inputs[r->pred.inputs[field]].is;
 	if (in->mapping == NULL || n < 2)
 		return BF_OK;
-	BF_NEW_RAW(a, r->order, r->rg_end, err);
+	BF_NEW_RAW(a, r->order, first + n, err);
 	BF_NEW_RAW(a, stats, n, err);
-	for (int32_t rg = r->rg_next; rg < r->rg_end; rg++, stats++)
+	ranked = r->order + first;
+	for (int32_t i = 0; i < n; i++)
 	{
 		BF_TRY(bf_check_cancel(bf_arena_host(a), err));
-		(void) bf_parquet_row_group_stats(r->file, rg, in->column, stats);
-		r->order[rg] = (BfiRankedGroup){rg, bound->descending, stats};
+		(void) bf_parquet_row_group_stats(r->file, first + i, in->column, &stats[i]);
+		ranked[i] = (BfiRankedGroup){first + i, filter->bound->descending, &stats[i]};
 	}
-	bf_sort(r->order + r->rg_next, (size_t) n, sizeof *r->order, compare_groups);
+	bf_sort(ranked, (size_t) n, sizeof *ranked, compare_groups);
+	if (n_best > 0)
+		bound_by_groups(ranked, n, n_best, filter->bound);
+	own = 0;
+	for (int32_t i = 0; i < n; i++)
+		if (ranked[i].number >= r->rg_next && ranked[i].number < r->rg_end)
+			ranked[own++] = ranked[i];
+	memmove(r->order + r->rg_next, ranked, (size_t) own * sizeof *ranked);
 	return BF_OK;
 }
 

@@ -80,7 +80,7 @@ typedef struct BfiParquetReader
 extern BfStatus bfi_parquet_resolve(BfArena *a, BfiParquetReader *r, const BfConstants *constants,
 									BfError *err) BF_MUST_CHECK;
 /* Puts the row groups in order, before any is read. */
-extern BfStatus bfi_parquet_order(BfArena *a, BfiParquetReader *r, const BfRowBound *bound,
+extern BfStatus bfi_parquet_order(BfArena *a, BfiParquetReader *r, const BfRowFilter *filter,
 								  BfError *err) BF_MUST_CHECK;
 extern BfStatus
 bfi_parquet_extremes_new(BfArena *a, BfiParquetReader *r, BfError *err) BF_MUST_CHECK;

@@ -194,7 +194,7 @@ bf_exec_parquet_reader_filtered(BfArena *a, BfParquetFile *file, const BfProject
 	BF_NEW(a, r->rows, BF_VALIDITY_WORDS, err);
 	bf_exec_parquet_reader_reset(&r->base, rg_first, rg_end);
 	if (filter != NULL && filter->bound != NULL)
-		BF_TRY(bfi_parquet_order(a, r, filter->bound, err));
+		BF_TRY(bfi_parquet_order(a, r, filter, err));
 	if (filter != NULL && filter->extremes && filter->deletes == NULL)
 		BF_TRY(bfi_parquet_extremes_new(a, r, err));
 	*out = &r->base;

@@ -110,6 +110,7 @@ typedef struct BifangScanBound
 {
 	AttrNumber attnum; /* 0: there is none */
 	bool last_first;   /* greater values are better, and those tend to be written later */
+	int32 n_best;	   /* how many, if no condition has a say and footers may; else 0 */
 	BfRowBound rows;   /* which those of units follow; of the column's type once a unit has one */
 } BifangScanBound;
 

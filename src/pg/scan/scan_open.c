@@ -184,20 +184,28 @@ bifang_scan_read_through(BifangScan *s, BfArena *a, BfFilter *f, BfReader *below
 /* Are the least and the greatest in the file those that the query would see, and can no value
  * between them be an error? */
 static bool
-extremes_will_do(const BifangScan *s, const BfProjection *p)
+footer_tells(const BifangScan *s, const BfProjection *p, const BifangColumn *c)
 {
-	bool will_do = s->use.extremes && s->slice.ctids == NULL;
+	BfFeedRule rule = bifang_lane_rule(c);
 
-	for (int32 i = 0; will_do && i < s->cols.n; i++)
+	return rule.kind == BF_LANE_INT && rule.vector >= 0 &&
+		   bf_feed_takes(&rule, p->schema->fields[p->fields[rule.vector]].type) &&
+		   s->options.out_of_range != BIFANG_RANGE_NULL &&
+		   (s->pred.prune & BF_PRUNE_ROW_GROUP) != 0;
+}
+
+static void
+ask_footer(const BifangScan *s, const BfProjection *p, BfRowFilter *filter)
+{
+	if (s->slice.ctids != NULL)
+		return;
+	filter->extremes = s->use.extremes;
+	for (const BifangColumn *c = s->cols.list; c < s->cols.list + s->cols.n; c++)
 	{
-		BfFeedRule rule = bifang_lane_rule(&s->cols.list[i]);
-
-		will_do = rule.kind == BF_LANE_INT && rule.vector >= 0 &&
-				  bf_feed_takes(&rule, p->schema->fields[p->fields[rule.vector]].type) &&
-				  s->options.out_of_range != BIFANG_RANGE_NULL &&
-				  (s->pred.prune & BF_PRUNE_ROW_GROUP) != 0;
+		filter->extremes = filter->extremes && footer_tells(s, p, c);
+		if (c->attnum == s->pred.bound.attnum && footer_tells(s, p, c))
+			filter->n_best = s->pred.bound.n_best;
 	}
-	return will_do;
 }
 
 void
@@ -212,7 +220,7 @@ bifang_scan_open_row_groups(BifangScan *s, BfArena *a, const BfScanUnit *u, BfPa
 	BfError err;
 
 	Assert(u->piece >= 0 && u->piece < u->pieces);
-	once.extremes = extremes_will_do(s, projection);
+	ask_footer(s, projection, &once);
 	s->open.file = file;
 	bf_parquet_share_pages(file, bifang_stash(BIFANG_STASH_PAGES));
 	bf_error_clear(&err);

@@ -68,6 +68,8 @@ bifang_sieve_new(ForeignScanState *node, BifangScan *s)
 		v->top_ties = intVal(list_nth(top, BIFANG_TOP_TIES));
 		s->pred.bound.attnum = v->top_column->varattno;
 		s->pred.bound.last_first = v->top.descending;
+		if (bifang_footer_answers && intVal(list_nth(top, BIFANG_TOP_OF_ALL)))
+			s->pred.bound.n_best = v->top.limit;
 		s->use.extremes =
 			bifang_footer_answers && intVal(list_nth(top, BIFANG_TOP_EXTREME)) && s->cols.n == 1;
 	}

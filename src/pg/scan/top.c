@@ -85,6 +85,7 @@ bifang_top_plan(PlannerInfo *root, RelOptInfo *rel)
 	const SortGroupClause *order;
 	bool not_null;
 	bool ties;
+	bool of_all;
 
 	if (column == NULL)
 		return NIL;
@@ -92,9 +93,10 @@ bifang_top_plan(PlannerInfo *root, RelOptInfo *rel)
 	not_null = is_never_null(rel, (Node *) column);
 	ties = list_length(root->parse->sortClause) > 1 ||
 		   root->parse->limitOption == LIMIT_OPTION_WITH_TIES;
-	return lappend(list_make5(column, makeInteger(descending),
-							  makeInteger(order->nulls_first && !not_null),
-							  makeInteger((int) root->limit_tuples), makeInteger(ties)),
-				   makeInteger(root->limit_tuples == 1 && !ties && not_null &&
-							   list_length(rel->baserestrictinfo) == 1));
+	of_all = list_length(rel->baserestrictinfo) == (not_null ? 1 : 0);
+	return list_concat(
+		list_make4(column, makeInteger(descending), makeInteger(order->nulls_first && !not_null),
+				   makeInteger((int) root->limit_tuples)),
+		list_make3(makeInteger(ties), makeInteger(of_all),
+				   makeInteger(root->limit_tuples == 1 && !ties && not_null && of_all)));
 }

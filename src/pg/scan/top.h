@@ -16,7 +16,8 @@ typedef enum BifangTopMember
 	BIFANG_TOP_NULLS_FIRST,
 	BIFANG_TOP_LIMIT,
 	BIFANG_TOP_TIES,   /* rows that equal the last in this column matter */
-	BIFANG_TOP_EXTREME /* Integer: it is min() or max() of all rows */
+	BIFANG_TOP_OF_ALL, /* no condition takes a row out that has a value in this column */
+	BIFANG_TOP_EXTREME /* it is min() or max() of all rows */
 } BifangTopMember;
 
 /* NIL: it may want any row. */
