@@ -142,14 +142,17 @@ bfi_gather64(const void *entries, const uint32_t *codes, int32_t n, void *out)
 static inline BFI_TARGET uint32_t
 bfi_greatest_code(const uint32_t *codes, int32_t n)
 {
-	uint32_t lanes[BFI_REGISTER_BYTES + 1] = {0};
+	uint32_t lanes[BFI_REGISTER_BYTES] = {0};
+	uint32_t greatest;
 
 	for (; n >= BFI_REGISTER_BYTES; n -= BFI_REGISTER_BYTES, codes += BFI_REGISTER_BYTES)
 #pragma GCC unroll 4
 		for (size_t i = 0; i < BFI_REGISTER_BYTES; i++)
 			lanes[i] = codes[i] > lanes[i] ? codes[i] : lanes[i];
-	lanes[BFI_REGISTER_BYTES] = bfi_kernels_scalar()->greatest_code(codes, n);
-	return bfi_kernels_scalar()->greatest_code(lanes, BFI_REGISTER_BYTES + 1);
+	greatest = n > 0 ? bfi_kernels_scalar()->greatest_code(codes, n) : 0;
+	for (size_t i = 0; i < BFI_REGISTER_BYTES; i++)
+		greatest = lanes[i] > greatest ? lanes[i] : greatest;
+	return greatest;
 }
 
 /* Whether a byte may stand where it does in UTF-8 follows from the three before it. */

@@ -47,6 +47,18 @@ unpack(const uint8_t *in, uint32_t width, uint32_t groups, uint32_t *out)
 		bfi_kernels_scalar()->unpack(in, width, groups, out);
 }
 
+static BFI_TARGET void
+gather_of_eight(const uint32_t *entries, const uint32_t *codes, int32_t n, uint32_t *out)
+{
+	__m256i table = LOAD(entries);
+	int32_t i = 0;
+
+#pragma GCC unroll 4
+	for (; i + 8 <= n; i += 8)
+		STORE(out + i, _mm256_permutevar8x32_epi32(table, LOAD(codes + i)));
+	bfi_kernels_scalar()->gather32(entries, codes + i, n - i, out + i);
+}
+
 /* x - low <= high - low without signs; with the top bits flipped a signed comparison tells. */
 static BFI_TARGET void
 between32(const int32_t *x, int32_t n, int32_t low, int32_t high, uint64_t *bits)
@@ -207,6 +219,7 @@ bfi_kernels_avx2(BfKernels *k)
 #ifdef __x86_64__
 	bfi_take_any_width(k);
 	k->unpack = unpack;
+	k->gather_of_eight = gather_of_eight;
 	k->between32 = between32;
 	k->between64 = between64;
 	k->less = less;

@@ -19,6 +19,9 @@ typedef struct BfKernels
 	/* entries[codes[i]], of 4 or 8 bytes each; codes are below 2^31. */
 	void (*gather32)(const void *entries, const uint32_t *codes, int32_t n, void *out);
 	void (*gather64)(const void *entries, const uint32_t *codes, int32_t n, void *out);
+	/* The same as gather32, of a table that has exactly eight entries. */
+	void (*gather_of_eight)(const uint32_t *entries, const uint32_t *codes, int32_t n,
+							uint32_t *out);
 	/* A bit for each low <= x[i] <= high, where low <= high. */
 	void (*between32)(const int32_t *x, int32_t n, int32_t low, int32_t high, uint64_t *bits);
 	void (*between64)(const int64_t *x, int32_t n, int64_t low, int64_t high, uint64_t *bits);

@@ -91,6 +91,12 @@ gather64(const void *entries, const uint32_t *codes, int32_t n, void *out)
 	gather(entries, codes, n, out, 8);
 }
 
+static void
+gather_of_eight(const uint32_t *entries, const uint32_t *codes, int32_t n, uint32_t *out)
+{
+	gather32(entries, codes, n, out);
+}
+
 /* A bit for each row i of which `test` is true. */
 #define TO_BITS(test)                                                            \
 	for (int32_t first = 0; first < n; first += 64)                              \
@@ -253,6 +259,7 @@ bfi_kernels_scalar(void)
 		.unpack = unpack,
 		.gather32 = gather32,
 		.gather64 = gather64,
+		.gather_of_eight = gather_of_eight,
 		.between32 = between32,
 		.between64 = between64,
 		.less = less,

@@ -69,8 +69,17 @@ bf_bits_list(const uint64_t *bits, int32_t n, uint16_t *out)
 			for (int32_t i = 0; i < 64; i++)
 				out[k++] = (uint16_t) (w * 64 + i);
 		else
+		{
+			/* Of few bits no CPU guesses how many a word has, so two are taken without a branch.
+			 * What is written in vain has room: a bit of the word is not set. */
+			for (int i = 0; i < 2 && w < n / 64; i++, word &= word - 1)
+			{
+				out[k] = (uint16_t) (w * 64 + __builtin_ctzll(word | UINT64_C(1) << 63));
+				k += word != 0;
+			}
 			for (; word != 0; word &= word - 1)
 				out[k++] = (uint16_t) (w * 64 + __builtin_ctzll(word));
+		}
 	}
 	return k;
 }

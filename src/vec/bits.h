@@ -32,7 +32,7 @@ extern int32_t bf_validity_count(const uint64_t *validity, int32_t n);
 extern void bf_bits_first(uint64_t *bits, int32_t n, int32_t n_words);
 /* The first set bit at i or above, -1 = none below n. */
 extern int32_t bf_bits_next(const uint64_t *bits, int32_t n, int32_t i);
-/* Which of the first n <= 65536 bits are set, ascending, and how many; `out` has room for them. */
+/* Which of the first n <= 65536 bits are set, ascending, and how many; `out` has room for n. */
 extern int32_t bf_bits_list(const uint64_t *bits, int32_t n, uint16_t *out);
 
 #endif

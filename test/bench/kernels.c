@@ -11,14 +11,14 @@
 #define CALLS 5000
 
 static _Alignas(64) int64_t x[N], y[N], out[N];
-static uint32_t codes[N];
+static uint32_t codes[N], eighths[N];
 static uint64_t bits[N / 64];
 static uint8_t text[N * 8];
 
 #define MEASURE(kernel, value_bytes, ...)                                       \
 	do                                                                          \
 	{                                                                           \
-		printf("\n%-12s", #kernel);                                             \
+		printf("\n%-16s", #kernel);                                             \
 		for (int32_t level = 0; bf_kernels_level(level) != NULL; level++)       \
 		{                                                                       \
 			const BfKernels *k = bf_kernels_level(level);                       \
@@ -38,13 +38,16 @@ main(void)
 
 	for (uint32_t i = 0; i < N; i++)
 		x[i] = y[N - 1 - i] = codes[i] = i * 7919 % N;
+	for (uint32_t i = 0; i < N; i++)
+		eighths[i] = codes[i] % 8;
 	for (uint32_t i = 0; i < sizeof text; i++)
 		text[i] = (uint8_t) ('a' + (i * i * 2654435761U >> 20) % 26);
-	printf("%-12s", "GB/s");
+	printf("%-16s", "GB/s");
 	for (int32_t level = 0; bf_kernels_level(level) != NULL; level++)
 		printf("%9s", bf_kernels_level(level)->name);
 	MEASURE(unpack, 4, text, 11, N / 8, (uint32_t *) out);
 	MEASURE(gather32, 4, x, codes, N, out);
+	MEASURE(gather_of_eight, 4, codes, eighths, N, (uint32_t *) out);
 	MEASURE(gather64, 8, x, codes, N, out);
 	MEASURE(between32, 4, (int32_t *) codes, N, 10, 500, bits);
 	MEASURE(between64, 8, x, N, 10, 500, bits);

@@ -68,6 +68,10 @@ check_numbers(const BfKernels *k, int32_t n, int32_t shift)
 	AGREE(hash, n, x, y, n);
 	AGREE(gather32, n / 2, small, codes, n / 2 * 2);
 	AGREE(gather64, n, x, codes, n);
+	for (int32_t i = 0; i < n; i++)
+		codes[i] %= 8;
+	if (n >= 8)
+		AGREE(gather_of_eight, n / 2, (uint32_t *) small, codes, n / 2 * 2);
 	EXPECT(k->sum_exact(x, n) == bf_kernels_level(0)->sum_exact(x, n));
 	EXPECT_EQ(k->count_bits((uint64_t *) x, n), bf_kernels_level(0)->count_bits((uint64_t *) x, n));
 	EXPECT_EQ(k->sum(x, n), bf_kernels_level(0)->sum(x, n));

@@ -161,7 +161,8 @@ find_groups(BfAggregate *g, const BfLane *const *keys, const uint64_t *rows, int
 	if (g->groups == NULL)
 		BF_TRY(begin(g, err));
 	if (g->what.n_keys > 0)
-		BF_TRY(bf_groups_find(g->groups, keys, rows, n, g->ids, err));
+		BF_TRY((g->what.n_folds > 0 ? bf_groups_find : bf_groups_add)(g->groups, keys, rows, n,
+																	  g->ids, err));
 	now = bf_aggregate_groups(g);
 	for (Fold *f = g->folds; now > known && f < g->folds + g->what.n_folds; f++)
 	{

@@ -45,6 +45,7 @@ struct BfGroups
 	BfBuffer *words;	/* per group: n_keys words, then one with a bit for each NULL */
 	BfBuffer *slots;	/* uint32_t: group + 1, 0 = free; a power of two, at most half full */
 	BfBuffer *shortcut; /* likewise, by place; empty: there is none */
+	BfBuffer *seen;		/* a bit by place, set only where there is a group; as far as any is */
 	size_t places_max;
 	int64_t *hashes; /* of a batch of rows or groups, and behind them the words of one key */
 };
@@ -68,6 +69,7 @@ bf_groups_new(BfArena *a, int32_t n_keys, size_t shortcut_bytes, BfGroups **out,
 	BF_TRY(bf_buffer_new(a, SIZE_MAX, &g->words, err));
 	BF_TRY(bf_buffer_new(a, SIZE_MAX, &g->slots, err));
 	BF_TRY(bf_buffer_new(a, SIZE_MAX, &g->shortcut, err));
+	BF_TRY(bf_buffer_new(a, SIZE_MAX, &g->seen, err));
 	for (Key *k = g->keys; k < g->keys + n_keys; k++)
 	{
 		bf_map_init(&k->numbers, a, g->seed);
@@ -348,6 +350,7 @@ fit_shortcut(BfGroups *g, BfError *err)
 	}
 	if (g->shortcut->len > 0)
 		return BF_OK;
+	g->seen->len = 0;
 	BF_TRY(bfi_compute_grow(g->shortcut, places * sizeof(uint32_t), err));
 	for (uint32_t group = 0; group < g->n; group++)
 		*place_of(g, words_of(g, group)) = group + 1;
@@ -419,7 +422,9 @@ look_up_codes(const BfGroups *g, const uint64_t *rows, int32_t n, uint32_t *rest
 
 			any |= groups[i * n_b + k] = *place_of(g, words) - 1;
 		}
-	if (a == b)
+	if (a == b && n_a <= 8)
+		bf_kernels()->gather_of_eight(groups, a->codes, n, ids);
+	else if (a == b)
 		bf_kernels()->gather32(groups, a->codes, n, ids);
 	else
 #pragma GCC unroll 8
@@ -471,13 +476,41 @@ find_row(BfGroups *g, int64_t row, uint32_t *id, BfError *err)
 	return BF_OK;
 }
 
-BfStatus
-bf_groups_find(BfGroups *g, const BfLane *const *keys, const uint64_t *rows, int32_t n,
-			   uint32_t *ids, BfError *err)
+/* Of one key without NULLs. Bits stay in the CPU's cache where the shortcut would not. */
+static BfStatus
+add_unseen(BfGroups *g, const uint64_t *rows, int32_t n, BfError *err)
+{
+	const int64_t *words = g->keys->words.data.ints;
+	uint32_t base = (uint32_t) g->keys->base;
+	uint32_t *seen;
+	uint32_t id;
+
+	BF_ASSERT(g->n_keys == 1 && g->shortcut->len > 0);
+	BF_TRY(bfi_compute_grow(g->seen, ((size_t) g->keys->size / 32 + 1) * sizeof *seen, err));
+	seen = U32(g->seen);
+	BF_EACH_ROW(rows, n, {
+		uint32_t place = (uint32_t) words[i] - base;
+
+		if (BF_UNLIKELY((seen[place / 32] >> place % 32 & 1) == 0))
+		{
+			BF_TRY(find_row(g, i, &id, err));
+			seen[place / 32] |= (uint32_t) 1 << place % 32;
+		}
+	});
+	return BF_OK;
+}
+
+static BfStatus
+take_keys(BfGroups *g, const BfLane *const *keys, const uint64_t *rows, int32_t n, BfError *err)
 {
 	for (int32_t k = 0; k < g->n_keys; k++)
 		BF_TRY(make_words(g->arena, &g->keys[k], keys[k], rows, n, err));
-	BF_TRY(fit_shortcut(g, err));
+	return fit_shortcut(g, err);
+}
+
+static BfStatus
+find_rows(BfGroups *g, const uint64_t *rows, int32_t n, uint32_t *ids, BfError *err)
+{
 	if (g->shortcut->len == 0)
 	{
 		BF_TRY(fit_table(g, n, err));
@@ -487,6 +520,25 @@ bf_groups_find(BfGroups *g, const BfLane *const *keys, const uint64_t *rows, int
 	else if (!look_up(g, rows, n, ids))
 		BF_EACH_ROW(rows, n, if (ids[i] == UINT32_MAX) BF_TRY(find_row(g, i, &ids[i], err)))
 	return BF_OK;
+}
+
+BfStatus
+bf_groups_find(BfGroups *g, const BfLane *const *keys, const uint64_t *rows, int32_t n,
+			   uint32_t *ids, BfError *err)
+{
+	BF_TRY(take_keys(g, keys, rows, n, err));
+	return find_rows(g, rows, n, ids, err);
+}
+
+BfStatus
+bf_groups_add(BfGroups *g, const BfLane *const *keys, const uint64_t *rows, int32_t n,
+			  uint32_t *scratch, BfError *err)
+{
+	BF_TRY(take_keys(g, keys, rows, n, err));
+	if (g->n_keys == 1 && g->shortcut->len > 0 && g->keys->codes == NULL &&
+		g->keys->words.valid == NULL)
+		return add_unseen(g, rows, n, err);
+	return find_rows(g, rows, n, scratch, err);
 }
 
 void
@@ -517,7 +569,7 @@ bf_groups_count(const BfGroups *g)
 size_t
 bf_groups_bytes(const BfGroups *g)
 {
-	size_t bytes = g->words->len + g->slots->len + g->shortcut->len;
+	size_t bytes = g->words->len + g->slots->len + g->shortcut->len + g->seen->len;
 
 	for (int32_t k = 0; k < g->n_keys; k++)
 		bytes += g->keys[k].texts->len + g->keys[k].entries->len;

@@ -20,6 +20,9 @@ extern BfStatus bf_groups_new(BfArena *a, int32_t n_keys, size_t shortcut_bytes,
 /* ids[i] = the group of row i, for the rows whose bits are set; others stay or become 0. */
 extern BfStatus bf_groups_find(BfGroups *g, const BfLane *const *keys, const uint64_t *rows,
 							   int32_t n, uint32_t *ids, BfError *err) BF_MUST_CHECK;
+/* The same where only the groups matter, not whose they are; `scratch` is as large as ids. */
+extern BfStatus bf_groups_add(BfGroups *g, const BfLane *const *keys, const uint64_t *rows,
+							  int32_t n, uint32_t *scratch, BfError *err) BF_MUST_CHECK;
 /* Numbers the groups anew, by their key, where that is one INT and the order costs nothing. */
 extern void bf_groups_sort(BfGroups *g);
 extern uint32_t bf_groups_count(const BfGroups *g);
