@@ -50,6 +50,16 @@ SELECT count(bifang.set_property('t', 'write.parquet.' || k, v)) FROM (VALUES ('
 SELECT sorted('id');
 SELECT count(DISTINCT row_group), bool_or(c::text ~* 'delta') AS delta, bool_or(c::text ~* 'snappy') AS snappy FROM chunks c;
 SELECT plan_lines($$SELECT id FROM t WHERE u = md5('7')::uuid$$, true, 'Row Groups');
+-- What Spark 3.5 can't read takes a word.
+CREATE FOREIGN TABLE floats (f float8) SERVER la;
+INSERT INTO floats SELECT 20 + sin(g) FROM generate_series(1, 20000) g;
+CREATE VIEW split AS SELECT bool_or(encodings ~ 'BYTE_STREAM_SPLIT') FROM bifang.files('floats') f, bifang.parquet_metadata(f.file);
+SELECT rows FROM bifang.commit('floats');
+SELECT rows FROM bifang.optimize('floats');
+TABLE split;
+SELECT bifang.set_property('floats', 'write.parquet.encodings', 'all');
+SELECT rows FROM bifang.optimize('floats', rewrite => 'all');
+TABLE split;
 
 -- Rows have the partitions of when they are committed; fields and specs of before are taken up again.
 CREATE FOREIGN TABLE p (id int, s text) SERVER la OPTIONS (partition_by 'truncate(10, id)');
