@@ -60,6 +60,8 @@ SELECT how('SELECT avg(id) FROM t GROUP BY ROLLUP (k)');
 ROLLBACK;
 SELECT how('SELECT sum(price / 3), variance(100.0 / k) FILTER (WHERE k > 0) FROM t');
 SELECT how('SELECT DISTINCT name FROM t');
+-- Each batch has smaller keys than all before it.
+SELECT how('SELECT DISTINCT 0 - id FROM t');
 SELECT how('SELECT name, sum(price) FROM parent GROUP BY 1');
 SELECT how('SELECT sum(price) FROM parent WHERE id > (SELECT 45000)');
 SELECT how('SELECT count(*), sum(price), avg(k) FROM t WHERE k + 1 > id + 5');

@@ -427,8 +427,8 @@ next_header(BfiColumn *c, BfiPageHeader *h, size_t *header_bytes, BfError *err)
 static bool
 dictionary_may_wait(const BfiColumn *c)
 {
-	return c->chunk.next_page == c->chunk.start && !c->chunk.all_dictionary && c->levels == NULL &&
-		   !c->values.carry_previous;
+	return c->chunk.next_page == c->chunk.start && c->values.dict.n < 0 &&
+		   !c->chunk.all_dictionary && c->levels == NULL && !c->values.carry_previous;
 }
 
 /* Goes back for it; the next page stays the same. */

@@ -328,6 +328,7 @@ typedef struct Totals
 	int64_t matching;
 	BfParquetCounters counters;
 	BfFilterCounters filter;
+	int64_t skipped_without_index; /* pages */
 } Totals;
 
 static void
@@ -401,6 +402,8 @@ try_one(BfParquetFile *f, const Table *t, uint64_t *seed, Totals *totals)
 		totals->matching += certainly;
 	}
 	totals->scans++;
+	if ((filter.prune & BF_PRUNE_PAGE) == 0)
+		totals->skipped_without_index += found.counters.pages_skipped;
 	add_counters(totals, &found);
 	bf_arena_free(a);
 }
@@ -515,6 +518,7 @@ TEST(exec_parquet_prune_random)
 		EXPECT(i / 2 > 1 || totals.counters.row_groups_by_bloom > 0);
 		EXPECT(i / 2 != 0 || totals.counters.row_groups_by_dictionary > 0);
 		EXPECT(totals.filter.rows_filtered > 0 && totals.filter.rows_deleted > 0);
+		/* All that no_index has to spare lies behind the last wanted row, where nobody looks. */
 		EXPECT(i / 2 == 3 || totals.counters.pages_skipped > 0);
 	}
 }
@@ -588,6 +592,7 @@ TEST(exec_parquet_prune_fallback)
 	for (int k = 0; k < 400; k++)
 		try_one(f, &t, &seed, &totals);
 	EXPECT(totals.counters.rows_by_index > 0 && totals.counters.pages_skipped > 0);
+	EXPECT(totals.skipped_without_index > 0);
 }
 
 /* Every fourth row, from `first` on. */
