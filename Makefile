@@ -30,6 +30,8 @@ PG_CPPFLAGS = -I$(SRC)src -I$(libpq_srcdir) -D_GNU_SOURCE -MMD -MP
 PG_CFLAGS = -std=gnu11 -O2 -Wno-declaration-after-statement -Wno-maybe-uninitialized $(SHADOW)
 # Nobody replaces a function of ours: any may be inlined, and all are called directly.
 PG_CFLAGS += -fno-semantic-interposition
+# Calls of the server go straight through the GOT: a small commit makes some hundred, with cold caches.
+PG_CFLAGS += -fno-plt
 # What servers from 16 on ask for, so that all tell the same; clang does not know it.
 SHADOW = $(shell $(CC) -Werror -Wshadow=compatible-local -E -x c /dev/null >/dev/null 2>&1 && echo -Wshadow=compatible-local)
 EXPORTS = $(SRC)src/pg/exports.map
