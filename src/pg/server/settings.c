@@ -438,32 +438,47 @@ bifang_session_restores_dump(void)
 		   (search_path[0] == '\0' || strcmp(search_path, "\"\"") == 0);
 }
 
+static void
+define(const Setting *s, const char *name)
+{
+	GucContext who = s->configured					 ? PGC_SIGHUP
+					 : s->seconds || s->administered ? PGC_SUSET
+													 : PGC_USERSET;
+
+	Assert((s->flag != NULL) + (s->kb != NULL) + (s->text != NULL) == 1);
+	if (s->flag != NULL)
+		DefineCustomBoolVariable(name, s->about, s->more, s->flag, s->on, who,
+								 s->prune != 0 ? GUC_EXPLAIN : 0, NULL, s->assign, NULL);
+	else if (s->kb != NULL)
+		DefineCustomIntVariable(name, s->about, s->more, s->kb, s->size, s->least, s->most, who,
+								s->plain	 ? 0
+								: s->seconds ? GUC_UNIT_S
+											 : GUC_UNIT_KB,
+								NULL, NULL, NULL);
+	else
+		DefineCustomStringVariable(name, s->about, s->more, s->text,
+								   s->initial != NULL ? s->initial : "", who, 0, s->check, NULL,
+								   NULL);
+}
+
+/* Those first that have been given a value: they are found by their names, and defining them may
+ * fail. */
 void
 bifang_settings_define(void)
 {
-	for (int i = 0; i < (int) lengthof(settings); i++)
-	{
-		const Setting *s = &settings[i];
+	const Setting *unheard_of[lengthof(settings)];
+	int n = 0;
 
-		GucContext who = s->configured					 ? PGC_SIGHUP
-						 : s->seconds || s->administered ? PGC_SUSET
-														 : PGC_USERSET;
-
-		Assert((s->flag != NULL) + (s->kb != NULL) + (s->text != NULL) == 1);
-		if (s->flag != NULL)
-			DefineCustomBoolVariable(s->name, s->about, s->more, s->flag, s->on, who,
-									 s->prune != 0 ? GUC_EXPLAIN : 0, NULL, s->assign, NULL);
-		else if (s->kb != NULL)
-			DefineCustomIntVariable(s->name, s->about, s->more, s->kb, s->size, s->least, s->most,
-									who,
-									s->plain	 ? 0
-									: s->seconds ? GUC_UNIT_S
-												 : GUC_UNIT_KB,
-									NULL, NULL, NULL);
+	for (const Setting *s = settings; s < settings + lengthof(settings); s++)
+		if (GetConfigOptionFlags(s->name, true) != 0 ||
+			GetConfigOption(s->name, true, false) != NULL)
+			define(s, s->name);
 		else
-			DefineCustomStringVariable(s->name, s->about, s->more, s->text,
-									   s->initial != NULL ? s->initial : "", who, 0, s->check, NULL,
-									   NULL);
-	}
+			unheard_of[n++] = s;
+	for (int i = 1; i < n; i++)
+		define(unheard_of[i], bifang_setting_alias(unheard_of[i]->name, i));
+	bifang_drop_setting_aliases();
+	if (n > 0)
+		define(unheard_of[0], unheard_of[0]->name);
 	MarkGUCPrefixReserved("bifang");
 }

@@ -24,6 +24,7 @@
 #include "optimizer/pathnode.h"
 #include "parser/parsetree.h"
 #include "rewrite/rewriteManip.h"
+#include "utils/guc_tables.h"
 #include "utils/pg_locale.h"
 #include "utils/rel.h"
 #include "utils/wait_event.h"
@@ -189,6 +190,33 @@ bifang_wait_event(uint32 *known, const char *name)
 }
 #else
 #define bifang_wait_event(known, name) ((void) (known), (void) (name), PG_WAIT_EXTENSION)
+#endif
+
+/* Before 16 each new setting has the server sort all of them, which for ours takes as long as
+ * making a connection, unless the new name is the greatest. So the n-th is defined under an alias
+ * that is. When the aliases have been dropped, one more new setting must have all put in order. */
+#if PG_VERSION_NUM >= 160000
+#define bifang_setting_alias(name, n) (name)
+#define bifang_drop_setting_aliases() ((void) 0)
+#else
+#define BIFANG_ALIAS_BYTES 4
+#define bifang_setting_alias(name, n) psprintf("~%0*d%s", BIFANG_ALIAS_BYTES - 1, n, name)
+
+static inline void
+bifang_drop_setting_aliases(void)
+{
+	struct config_generic **all = get_guc_variables();
+
+	for (int i = 0; i < GetNumConfigOptions(); i++)
+		if (all[i]->name[0] == '~')
+			all[i]->name += BIFANG_ALIAS_BYTES;
+}
+#endif
+
+#if PG_VERSION_NUM >= 180000
+#define bifang_executor_run(query) ExecutorRun(query, ForwardScanDirection, 0)
+#else
+#define bifang_executor_run(query) ExecutorRun(query, ForwardScanDirection, 0, true)
 #endif
 
 /* pg_foreign_server and friends: ownership checks were renamed in 16. */
