@@ -143,6 +143,7 @@ decode_row_groups(BfParquetFile *f, BfCursor *c, BfError *err)
 	BF_NEW_RAW(f->arena, f->chunk_at, (size_t) list.n * (size_t) f->tree.n_leaves, err);
 	BF_NEW(f->arena, f->dictionary_sizes, (size_t) list.n * (size_t) f->tree.n_leaves, err);
 	BF_NEW(f->arena, f->n_dictionary_sizes, 1, err);
+	BF_NEW(f->arena, f->stats, (size_t) list.n * (size_t) f->tree.n_leaves, err);
 	for (int32_t i = 0; i < f->n_row_groups; i++)
 		BF_TRY(decode_row_group(f, c, i, err));
 	return BF_OK;

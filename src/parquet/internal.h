@@ -152,6 +152,20 @@ typedef struct BfiTree
 	bool has_field_ids;
 } BfiTree;
 
+/* What bf_parquet_row_group_stats said of a chunk whose values have at most 8 bytes. */
+typedef struct BfiChunkStats
+{
+	_Atomic uint16_t writers; /* threads that would; the first does */
+	_Atomic bool written;
+	bool has_min;
+	bool has_max;
+	bool exact;
+	bool may_have_nan;
+	int64_t null_count;
+	int64_t min;
+	int64_t max;
+} BfiChunkStats;
+
 /* As the footer has it; all of it lasts as long as the arena. */
 struct BfParquetFile
 {
@@ -170,6 +184,7 @@ struct BfParquetFile
 	 * chunk is in; 0 = not known. Shared by all that have opened it with the same footer. */
 	_Atomic uint32_t *dictionary_sizes;
 	_Atomic uint32_t *n_dictionary_sizes; /* how many are known */
+	BfiChunkStats *stats; /* likewise: decoding them is most of what a small query does */
 	BfiTree tree;
 	uint8_t *orders; /* per leaf: BfiOrder; NULL = the file has none */
 	const char *created_by;

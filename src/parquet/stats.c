@@ -166,20 +166,16 @@ bfi_page_bounds(const BfParquetFile *f, int32_t leaf, const BfiPageBounds *b, Bf
 		out->has_min = out->has_max = false;
 }
 
-bool
-bf_parquet_row_group_stats(const BfParquetFile *f, int32_t rg, int32_t field, BfColumnStats *out)
+static bool
+decode_stats(const BfParquetFile *f, int32_t rg, int32_t leaf, BfColumnStats *out)
 {
-	int32_t leaf = f->tree.shapes[field].leaf;
 	const BfiColumnMetaData *m;
 	BfiColumnChunk chunk;
 	BfiBounds bounds;
 	BfError ignored;
 
-	BF_ASSERT(rg >= 0 && rg < f->n_row_groups && field >= 0 && field < f->tree.schema.n_fields);
-	memset(out, 0, sizeof *out);
 	bf_error_clear(&ignored);
-	if (leaf < 0 || f->tree.leaves[leaf].problem != NULL ||
-		bfi_chunk_meta(f, rg, leaf, &chunk, &ignored) != BF_OK)
+	if (bfi_chunk_meta(f, rg, leaf, &chunk, &ignored) != BF_OK)
 		return false;
 	m = &chunk.meta;
 	/* Reading the column will tell what is wrong. */
@@ -202,6 +198,53 @@ bf_parquet_row_group_stats(const BfParquetFile *f, int32_t rg, int32_t field, Bf
 	out->may_have_nan = (m->seen & BFI_CM_STATISTICS) == 0 ||
 						(m->statistics.seen & BFI_STAT_NAN_COUNT) == 0 ||
 						m->statistics.nan_count != 0;
+	return true;
+}
+
+static void
+keep_stats(const BfColumnStats *s, BfiChunkStats *kept)
+{
+	BF_ASSERT(s->known);
+	if (kept->writers++ > 0)
+		return;
+	kept->has_min = s->has_min;
+	kept->has_max = s->has_max;
+	kept->exact = s->exact;
+	kept->may_have_nan = s->may_have_nan;
+	kept->null_count = s->null_count;
+	kept->min = s->min.v.i64;
+	kept->max = s->max.v.i64;
+	kept->written = true;
+}
+
+bool
+bf_parquet_row_group_stats(const BfParquetFile *f, int32_t rg, int32_t field, BfColumnStats *out)
+{
+	int32_t leaf = f->tree.shapes[field].leaf;
+	BfiChunkStats *kept;
+
+	BF_ASSERT(rg >= 0 && rg < f->n_row_groups && field >= 0 && field < f->tree.schema.n_fields);
+	memset(out, 0, sizeof *out);
+	if (leaf < 0 || f->tree.leaves[leaf].problem != NULL)
+		return false;
+	kept = &f->stats[(size_t) rg * (size_t) f->tree.n_leaves + (size_t) leaf];
+	if (kept->written)
+	{
+		*out = (BfColumnStats){.known = true,
+							   .has_min = kept->has_min,
+							   .has_max = kept->has_max,
+							   .min = {.type = f->tree.leaves[leaf].type, .v.i64 = kept->min},
+							   .max = {.type = f->tree.leaves[leaf].type, .v.i64 = kept->max},
+							   .null_count = kept->null_count,
+							   .row_count = f->row_groups[rg].n_rows,
+							   .may_have_nan = kept->may_have_nan,
+							   .exact = kept->exact};
+		return true;
+	}
+	if (!decode_stats(f, rg, leaf, out))
+		return false;
+	if (bf_storage_size(f->tree.leaves[leaf].storage) <= sizeof kept->min)
+		keep_stats(out, kept);
 	return true;
 }
 

@@ -71,6 +71,16 @@ check_stats(BfBatch *const *batches, int32_t n, int32_t column, int64_t first, i
 	EXPECT_EQ(s->row_count, end - first);
 }
 
+static bool
+same_stats(const BfColumnStats *x, const BfColumnStats *y)
+{
+	return x->known == y->known && x->has_min == y->has_min && x->has_max == y->has_max &&
+		   (!x->has_min || bf_value_compare(&x->min, &y->min) == 0) &&
+		   (!x->has_max || bf_value_compare(&x->max, &y->max) == 0) &&
+		   x->null_count == y->null_count && x->row_count == y->row_count &&
+		   x->may_have_nan == y->may_have_nan && x->exact == y->exact;
+}
+
 static void
 check_all_stats(BfArena *a, BfParquetFile *f, BfBatch *const *batches, int32_t n)
 {
@@ -80,10 +90,12 @@ check_all_stats(BfArena *a, BfParquetFile *f, BfBatch *const *batches, int32_t n
 			int64_t first = bf_parquet_row_group_first_row(f, rg);
 			int64_t rows = bf_parquet_row_group_rows(f, rg);
 			const BfParquetPages *pages;
-			BfColumnStats s;
+			BfColumnStats s, again;
 
 			EXPECT(bf_parquet_row_group_stats(f, rg, c, &s) && s.null_count >= 0);
 			check_stats(batches, n, c, first, first + rows, &s);
+			/* The second time they are not decoded. */
+			EXPECT(bf_parquet_row_group_stats(f, rg, c, &again) && same_stats(&s, &again));
 			REQUIRE_OK(bf_parquet_pages(f, a, rg, c, &pages, &test_err));
 			if (pages == NULL)
 			{
