@@ -118,6 +118,27 @@ bfi_sum_exact(const int64_t *x, int32_t n)
 		   bfi_kernels_scalar()->sum_exact(x + i, n - i);
 }
 
+/* Half the loads of codes, a quarter of the stores. */
+static inline BFI_TARGET void
+bfi_gather32(const void *entries, const uint32_t *codes, int32_t n, void *out)
+{
+	typedef uint32_t Four __attribute__((vector_size(16), aligned(1), may_alias));
+	const uint8_t *from = entries;
+	size_t fours = (size_t) n / 4;
+
+#pragma GCC unroll 2
+	for (size_t i = 0; i < fours; i++)
+	{
+		uint64_t a = bf_load64le((const uint8_t *) (codes + 4 * i));
+		uint64_t b = bf_load64le((const uint8_t *) (codes + 4 * i + 2));
+
+		((Four *) out)[i] =
+			(Four){bf_load32le(from + (a & UINT32_MAX) * 4), bf_load32le(from + (a >> 32) * 4),
+				   bf_load32le(from + (b & UINT32_MAX) * 4), bf_load32le(from + (b >> 32) * 4)};
+	}
+	bfi_kernels_scalar()->gather32(entries, codes + 4 * fours, n % 4, (Four *) out + fours);
+}
+
 /* Half the loads of codes and half the stores. Not by the instruction for it: on many CPUs that is
  * five times slower since their microcode was mended. */
 static inline BFI_TARGET void
@@ -208,6 +229,7 @@ bfi_is_text(const uint8_t *text, size_t n)
 static inline void
 bfi_take_any_width(BfKernels *k)
 {
+	k->gather32 = bfi_gather32;
 	k->gather64 = bfi_gather64;
 	k->add = bfi_add;
 	k->subtract = bfi_subtract;

@@ -11,6 +11,7 @@
 #include "kernels/any_width.h"
 
 #define LOAD(p) _mm256_loadu_si256((const __m256i *) (const void *) (p))
+#define LOAD_TWICE(p) _mm256_broadcastsi128_si256(_mm_loadu_si128((const void *) (p)))
 #define STORE(p, v) _mm256_storeu_si256((__m256i *) (void *) (p), (v))
 #define SIGNS32(v) ((uint64_t) _mm256_movemask_ps(_mm256_castsi256_ps(v)))
 #define SIGNS64(v) ((uint64_t) _mm256_movemask_pd(_mm256_castsi256_pd(v)))
@@ -40,7 +41,7 @@ unpack(const uint8_t *in, uint32_t width, uint32_t groups, uint32_t *out)
 	if (width <= 8)
 		GROUPS(_mm256_set1_epi64x((int64_t) bf_load64le(in)));
 	else if (width <= 16)
-		GROUPS(_mm256_broadcastsi128_si256(_mm_loadu_si128((const void *) in)));
+		GROUPS(LOAD_TWICE(in));
 	else if (width <= BFI_UNPACK_WIDTH_MAX)
 		GROUPS(_mm256_loadu2_m128i((const void *) (in + half), (const void *) in));
 	else
@@ -57,6 +58,62 @@ gather_of_eight(const uint32_t *entries, const uint32_t *codes, int32_t n, uint3
 	for (; i + 8 <= n; i += 8)
 		STORE(out + i, _mm256_permutevar8x32_epi32(table, LOAD(codes + i)));
 	bfi_kernels_scalar()->gather32(entries, codes + i, n - i, out + i);
+}
+
+/* 32 codes as bytes. Each four of the result are a column of every second group of four rows:
+ * 0 8 16 24, 1 9 17 25, 4 12 20 28, 5 13 21 29; in the upper half the rows that are 2 further. */
+static inline BFI_TARGET __m256i
+transposed_bytes(const uint32_t *codes)
+{
+	__m256i bytes = _mm256_packus_epi16(_mm256_packus_epi32(LOAD(codes), LOAD(codes + 8)),
+										_mm256_packus_epi32(LOAD(codes + 16), LOAD(codes + 24)));
+	__m128i columns = _mm_setr_epi8(0, 4, 8, 12, 1, 5, 9, 13, 2, 6, 10, 14, 3, 7, 11, 15);
+
+	return _mm256_permutevar8x32_epi32(
+		_mm256_shuffle_epi8(bytes, _mm256_broadcastsi128_si256(columns)),
+		_mm256_setr_epi32(0, 1, 4, 5, 2, 3, 6, 7));
+}
+
+/* A shuffle looks 16 bytes up, and gives 0 where the index has its top bit. In the order above,
+ * shifts put rows in their places. */
+static inline __attribute__((always_inline)) BFI_TARGET void
+gather_32_near(const BfNearNumbers *entries, const int n, const uint32_t *codes, int64_t *out)
+{
+	__m256i bytes = transposed_bytes(codes);
+	__m256i low = _mm256_setzero_si256();
+	__m256i high = low;
+
+#pragma GCC unroll 4
+	for (int first = 0; first < n; first += 16)
+	{
+		__m256i index = _mm256_add_epi8(_mm256_xor_si256(bytes, _mm256_set1_epi8((char) first)),
+										_mm256_set1_epi8(0x70));
+
+		low = _mm256_or_si256(low, _mm256_shuffle_epi8(LOAD_TWICE(entries->low + first), index));
+		high = _mm256_or_si256(high, _mm256_shuffle_epi8(LOAD_TWICE(entries->high + first), index));
+	}
+#pragma GCC unroll 8
+	for (int group = 0; group < 8; group++)
+	{
+		BfiWords four = (BfiWords) (group % 2 == 0 ? _mm256_unpacklo_epi8(low, high)
+												   : _mm256_unpackhi_epi8(low, high));
+
+		*(BfiWords *) (out + 4 * group) =
+			(four >> group / 2 * 16 & UINT16_MAX) + (uint64_t) entries->base;
+	}
+}
+
+static BFI_TARGET void
+gather_near(const BfNearNumbers *entries, const uint32_t *codes, int32_t n, int64_t *out)
+{
+	const BfNearNumbers own = *entries; /* which no store can change */
+	int32_t i = 0;
+
+	for (; own.n <= 16 && i + 32 <= n; i += 32)
+		gather_32_near(&own, 16, codes + i, out + i);
+	for (; i + 32 <= n; i += 32)
+		gather_32_near(&own, BF_NEAR_MAX, codes + i, out + i);
+	bfi_kernels_scalar()->gather_near(entries, codes + i, n - i, out + i);
 }
 
 /* x - low <= high - low without signs; with the top bits flipped a signed comparison tells. */
@@ -220,6 +277,7 @@ bfi_kernels_avx2(BfKernels *k)
 	bfi_take_any_width(k);
 	k->unpack = unpack;
 	k->gather_of_eight = gather_of_eight;
+	k->gather_near = gather_near;
 	k->between32 = between32;
 	k->between64 = between64;
 	k->less = less;

@@ -10,6 +10,17 @@
 
 #include "base/bytes.h"
 
+#define BF_NEAR_MAX 64
+
+/* A few numbers that lie near each other: the i-th is base + low[i] + 256 * high[i]. */
+typedef struct BfNearNumbers
+{
+	int32_t n;
+	int64_t base;
+	uint8_t low[BF_NEAR_MAX];
+	uint8_t high[BF_NEAR_MAX];
+} BfNearNumbers;
+
 typedef struct BfKernels
 {
 	const char *name;
@@ -22,6 +33,9 @@ typedef struct BfKernels
 	/* The same as gather32, of a table that has exactly eight entries. */
 	void (*gather_of_eight)(const uint32_t *entries, const uint32_t *codes, int32_t n,
 							uint32_t *out);
+	/* The same as gather64, of numbers that fit into registers. */
+	void (*gather_near)(const BfNearNumbers *entries, const uint32_t *codes, int32_t n,
+						int64_t *out);
 	/* A bit for each low <= x[i] <= high, where low <= high. */
 	void (*between32)(const int32_t *x, int32_t n, int32_t low, int32_t high, uint64_t *bits);
 	void (*between64)(const int64_t *x, int32_t n, int64_t low, int64_t high, uint64_t *bits);

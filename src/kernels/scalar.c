@@ -97,6 +97,17 @@ gather_of_eight(const uint32_t *entries, const uint32_t *codes, int32_t n, uint3
 	gather32(entries, codes, n, out);
 }
 
+static void
+gather_near(const BfNearNumbers *entries, const uint32_t *codes, int32_t n, int64_t *out)
+{
+	int64_t numbers[BF_NEAR_MAX];
+
+	BF_ASSERT(entries->n <= BF_NEAR_MAX);
+	for (int32_t i = 0; n > 0 && i < entries->n; i++)
+		numbers[i] = entries->base + (entries->low[i] + 256 * entries->high[i]);
+	gather64(numbers, codes, n, out);
+}
+
 /* A bit for each row i of which `test` is true. */
 #define TO_BITS(test)                                                            \
 	for (int32_t first = 0; first < n; first += 64)                              \
@@ -260,6 +271,7 @@ bfi_kernels_scalar(void)
 		.gather32 = gather32,
 		.gather64 = gather64,
 		.gather_of_eight = gather_of_eight,
+		.gather_near = gather_near,
 		.between32 = between32,
 		.between64 = between64,
 		.less = less,

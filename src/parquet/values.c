@@ -91,6 +91,21 @@ bound_entries(BfVector *dict)
 		bf_kernels()->bounds(dict->data.i64, dict->n, &dict->low, &dict->high);
 }
 
+/* Quantities, rates, codes of states. */
+static void
+make_near(const BfVector *dict, BfNearNumbers *out)
+{
+	if (dict->bounded == NULL || dict->n > BF_NEAR_MAX ||
+		(uint64_t) dict->high - (uint64_t) dict->low > UINT16_MAX)
+		return;
+	*out = (BfNearNumbers){.n = dict->n, .base = dict->low};
+	for (int32_t i = 0; i < dict->n; i++)
+	{
+		out->low[i] = (uint8_t) (dict->data.i64[i] - dict->low);
+		out->high[i] = (uint8_t) ((dict->data.i64[i] - dict->low) >> 8);
+	}
+}
+
 BfStatus
 bfi_dictionary_load(BfiColumn *c, int32_t n, int64_t at, BfError *err)
 {
@@ -111,6 +126,7 @@ bfi_dictionary_load(BfiColumn *c, int32_t n, int64_t at, BfError *err)
 	c->dict.vec.n = n;
 	c->dict.vec.data.raw = (void *) (uintptr_t) values;
 	bound_entries(&c->dict.vec);
+	make_near(&c->dict.vec, &c->values.dict.near);
 	c->dict.vec.dict_epoch = ++c->shared->epoch;
 	return BF_OK;
 }

@@ -48,6 +48,7 @@ main(void)
 	MEASURE(unpack, 4, text, 11, N / 8, (uint32_t *) out);
 	MEASURE(gather32, 4, x, codes, N, out);
 	MEASURE(gather_of_eight, 4, codes, eighths, N, (uint32_t *) out);
+	MEASURE(gather_near, 8, &(BfNearNumbers){.n = BF_NEAR_MAX}, eighths, N, out);
 	MEASURE(gather64, 8, x, codes, N, out);
 	MEASURE(between32, 4, (int32_t *) codes, N, 10, 500, bits);
 	MEASURE(between64, 8, x, N, 10, 500, bits);

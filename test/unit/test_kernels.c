@@ -88,6 +88,23 @@ check_numbers(const BfKernels *k, int32_t n, int32_t shift)
 }
 
 static void
+check_near(const BfKernels *k, int32_t n, int32_t shift)
+{
+	BfNearNumbers near = {.n = 1 + (int32_t) test_random_below(BF_NEAR_MAX),
+						  .base = some_number() / 2};
+	uint32_t *codes = room(n, shift, 4);
+
+	for (int32_t i = 0; i < BF_NEAR_MAX; i++)
+	{
+		near.low[i] = (uint8_t) test_random();
+		near.high[i] = (uint8_t) test_random();
+	}
+	for (int32_t i = 0; i < n; i++)
+		codes[i] = (uint32_t) test_random_below((uint64_t) near.n);
+	AGREE(gather_near, n, &near, codes, n);
+}
+
+static void
 check_bytes(const BfKernels *k, int32_t n, int32_t shift)
 {
 	uint8_t *text = room(n, shift, 1);
@@ -120,6 +137,7 @@ TEST(kernels_agree_with_scalar)
 			for (int32_t shift = 0; shift < 4; shift++)
 			{
 				check_numbers(bf_kernels_level(level), n, shift);
+				check_near(bf_kernels_level(level), n, shift);
 				check_bytes(bf_kernels_level(level), n, shift);
 			}
 }

@@ -116,6 +116,35 @@ TEST(parquet_write_forms)
 	bf_buffer_free(&out);
 }
 
+/* Dictionaries on both sides of what is looked up in registers. */
+TEST(parquet_write_near_numbers)
+{
+	static const int64_t firsts[] = {INT64_MIN, -300, INT64_MAX - 65536};
+	static const int32_t counts[] = {2, 16, 17, 64, 65};
+	BfField field = {.id = 1, .name = "n", .type = BF_TYPE(INT64), .required = true};
+	BfSchema s = {.n_fields = 1, .fields = &field};
+	BfArena *a = test_arena();
+	BfParquetWritten file;
+	BfBatch *b;
+
+	REQUIRE_OK(bf_batch_new(a, &field, 1, &b, &test_err));
+	b->n_rows = b->cols->n = BF_BATCH_ROWS - 3;
+	for (int k = 0; k < 3 * 5 * 2; k++)
+	{
+		int64_t last = counts[k / 3 % 5] - 1;
+		BfBuffer out;
+
+		for (int32_t i = 0; i < b->n_rows; i++)
+			b->cols->data.i64[i] =
+				firsts[k % 3] +
+				(int64_t) test_random_below((uint64_t) last + 1) * (65535 + k / 15) / last;
+		bf_buffer_init(&out, test_host(), (size_t) 1 << 26);
+		REQUIRE_OK(write_file(a, &s, &b, 1, NULL, &out, &file));
+		check_rows(a, &s, &b, 1, &out);
+		bf_buffer_free(&out);
+	}
+}
+
 /* A file of no rows is a file. */
 TEST(parquet_write_empty)
 {

@@ -8,8 +8,6 @@
  */
 #include "parquet/encoding/encoding.h"
 
-#include "kernels/kernels.h"
-
 /* So many stay in the CPU's first cache, beside their values. */
 #define CODES_AT_ONCE 1024
 
@@ -75,6 +73,11 @@ decode_some(BfiValues *v, int32_t n, void *out, BfError *err)
 
 	BF_ASSERT(v->dict.value_bytes == 1 || v->dict.value_bytes % 4 == 0);
 	BF_TRY(decode_codes(v, n, codes, err));
+	if (v->dict.near.n > 0 && n >= BF_NEAR_MAX)
+	{
+		bf_kernels()->gather_near(&v->dict.near, codes, n, out);
+		return BF_OK;
+	}
 	switch (v->dict.value_bytes)
 	{
 		case 1: gather(v->dict.values, codes, n, out, 1); break;

@@ -25,6 +25,7 @@
 #ifndef BF_PARQUET_ENCODING_ENCODING_H
 #define BF_PARQUET_ENCODING_ENCODING_H
 
+#include "kernels/kernels.h"
 #include "codec/codec.h"
 #include "parquet/encoding/rle.h"
 #include "parquet/format.h"
@@ -65,6 +66,7 @@ typedef struct BfiDictionary
 	int32_t n;			  /* -1: the chunk has none */
 	uint32_t value_bytes; /* 1, 4, 8 or 16 */
 	const void *values;	  /* borrowed */
+	BfNearNumbers near;	  /* the same values; n = 0: they are not such */
 } BfiDictionary;
 
 typedef struct BfiMethods BfiMethods;
