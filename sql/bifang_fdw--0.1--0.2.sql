@@ -381,7 +381,7 @@ WHERE l.table_id IN (SELECT t.table_id FROM bifang.tables t)
 CREATE FUNCTION bifang.table_lag("table" regclass, OUT live_rows bigint, OUT live_bytes bigint,
 	OUT tail_rows bigint, OUT tail_bytes bigint, OUT open_ledgers bigint, OUT closed_ledgers bigint,
 	OUT closed_bytes bigint, OUT uncommitted_rows bigint, OUT uncommitted_bytes bigint,
-	OUT uncommitted_since timestamptz, OUT beyond text, OUT problem text) RETURNS SETOF record
+	OUT uncommitted_since timestamptz, OUT topic_offsets bigint, OUT beyond text, OUT problem text) RETURNS SETOF record
 	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_table_lag';
 COMMENT ON FUNCTION bifang.table_lag(regclass) IS
 	'what of a table is still on its way into the lake; the view bifang.lag has it for all tables';
@@ -401,6 +401,7 @@ SELECT t.namespace,
 	l.uncommitted_bytes,
 	l.uncommitted_since,
 	pg_catalog.clock_timestamp() - l.uncommitted_since AS age,
+	l.topic_offsets,
 	l.beyond,
 	w.failing,
 	w.retry_at,
@@ -561,6 +562,11 @@ CREATE EVENT TRIGGER bifang_on_drop_server ON sql_drop
 	EXECUTE FUNCTION bifang.on_drop_server();
 COMMENT ON EVENT TRIGGER bifang_on_drop_server IS
 	'keeps the tables of servers that are dropped from whoever takes the name';
+
+CREATE FUNCTION bifang.ingest("table" regclass, at_most bigint DEFAULT NULL, accept_loss boolean DEFAULT false) RETURNS bigint
+	LANGUAGE C VOLATILE AS 'MODULE_PATHNAME', 'bifang_ingest';
+COMMENT ON FUNCTION bifang.ingest(regclass, bigint, boolean) IS
+	'makes rows of the table of what the topics that feed it have (option feeds_parent), of about at_most offsets each (NULL: 10 million); accept_loss goes on where retention was quicker, or the topic is another one; returns how many rows';
 
 CREATE FUNCTION bifang.settle("table" regclass) RETURNS integer
 	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_settle';

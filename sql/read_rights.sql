@@ -32,6 +32,7 @@ INSERT INTO calls VALUES
 	('expire(regclass,interval,integer)', $$'rights.t'$$, '42501'),
 	('files(regclass)', $$'rights.t'$$, '42501'),
 	('history(regclass)', $$'rights.t'$$, '42501'),
+	('ingest(regclass,bigint,boolean)', $$'rights.t'$$, '42501'),
 	('leftovers()', '', '42501'),
 	('log_segment(text)', $$'/etc'$$, '42501'),
 	('manifest(regclass)', $$'rights.t'$$, '42501'),

@@ -6,7 +6,7 @@
 
 #include <stdatomic.h>
 
-#include "net/kafka_client.h"
+#include "net/kafka_fetch.h"
 #include "net/rdkafka.h"
 
 /* How long the library may wait before somebody looks whether we are cancelled. */
@@ -69,5 +69,17 @@ extern BfStatus bfi_kafka_go_on(BfKafkaClient *c, int wait_ms, int64_t deadline,
 extern BfStatus
 bfi_kafka_refused(BfKafkaClient *c, rd_kafka_resp_err_t code, BfError *err) BF_MUST_CHECK;
 extern void bfi_kafka_fetch_stop(BfKafkaClient *c);
+
+typedef struct BfiKafkaFirst
+{
+	int64_t offset; /* -1: none has come */
+	int64_t time_ms;
+	uint64_t hash;
+	BfKafkaFetched behind;
+} BfiKafkaFirst;
+
+/* The first record at that offset or behind it. */
+extern BfStatus bfi_kafka_fetch_first(BfKafkaClient *c, const char *topic, int32_t partition,
+									  int64_t offset, BfiKafkaFirst *f, BfError *err) BF_MUST_CHECK;
 
 #endif

@@ -70,33 +70,26 @@ start_afresh(BfKafkaClient *c, const char *topic, int32_t partition, int64_t end
 
 /* ---- the witness ---- */
 
-typedef struct First
-{
-	int64_t offset; /* -1: none has come */
-	uint64_t hash;
-	BfKafkaFetched behind;
-} First;
-
 static BfStatus
 note_first(void *arg, const BfKafkaRecord *r, BfError *err)
 {
-	First *f = arg;
+	BfiKafkaFirst *f = arg;
 
 	(void) err;
 	if (f->offset >= 0)
 		return BF_OK;
 	f->offset = r->offset;
+	f->time_ms = r->timestamp_ms;
 	f->hash = bf_hash(bf_hash((uint64_t) r->timestamp_ms, r->key.ptr, r->key.len), r->value.ptr,
 					  r->value.len);
 	return BF_OK;
 }
 
-/* The first record at that offset or behind it. */
-static BfStatus
-fetch_first(BfKafkaClient *c, const char *topic, int32_t partition, int64_t offset, First *f,
-			BfError *err)
+BfStatus
+bfi_kafka_fetch_first(BfKafkaClient *c, const char *topic, int32_t partition, int64_t offset,
+					  BfiKafkaFirst *f, BfError *err)
 {
-	*f = (First){.offset = -1};
+	*f = (BfiKafkaFirst){.offset = -1};
 	BF_TRY(bf_kafka_fetch_start(c, topic, partition, offset, err));
 	do
 		BF_TRY(bf_kafka_fetch(c, note_first, f, &f->behind, err));
@@ -118,10 +111,10 @@ find_witness(BfKafkaClient *c, const char *topic, BfKafkaMoment *m, BfError *err
 	BF_ASSERT(span >= 0);
 	for (int64_t back = WITNESS_FIRST_DISTANCE; span > 0;)
 	{
-		First f;
+		BfiKafkaFirst f;
 
 		back = back < span ? back : span;
-		BF_TRY(fetch_first(c, topic, p, m->ends[p] - back, &f, err));
+		BF_TRY(bfi_kafka_fetch_first(c, topic, p, m->ends[p] - back, &f, err));
 		if (f.offset >= 0 && f.offset < m->ends[p])
 		{
 			m->witness = (BfKafkaWitness){p, f.offset, m->ends[p], f.hash};
@@ -159,10 +152,10 @@ bf_kafka_check_witness(BfKafkaClient *c, const char *topic, const BfKafkaWitness
 	while (w->partition >= 0)
 	{
 		int64_t start;
-		First f;
+		BfiKafkaFirst f;
 
 		BF_ASSERT(w->offset >= 0 && w->offset < w->end);
-		BF_TRY(fetch_first(c, topic, (int32_t) w->partition, w->offset, &f, err));
+		BF_TRY(bfi_kafka_fetch_first(c, topic, (int32_t) w->partition, w->offset, &f, err));
 		if (f.offset == w->offset)
 			return f.hash == w->hash ? BF_OK : replaced(c, err);
 		BF_TRY(start_afresh(c, topic, (int32_t) w->partition, w->end, &start, err));

@@ -19,6 +19,10 @@
 	X(consume_start) X(consume_stop) X(consume_callback) \
 	X(queue_get_partition) X(queue_new) X(queue_forward) X(queue_destroy) \
 	X(message_timestamp) X(message_headers) X(header_get_all) \
+	X(ConfigResource_new) X(ConfigResource_destroy) X(DescribeConfigs) X(queue_poll) \
+	X(event_error) X(event_destroy) X(event_DescribeConfigs_result) \
+	X(DescribeConfigs_result_resources) X(ConfigResource_configs) \
+	X(ConfigEntry_name) X(ConfigEntry_value) \
 	X(produceva) X(flush) X(error_code) X(error_destroy)
 /* clang-format on */
 

@@ -35,6 +35,19 @@ when(const BfBacklogPart *p, int64_t age, bool too_much, int64_t now)
 }
 
 static int64_t
+want_ingest(const BfPolicyTable *t, int64_t now)
+{
+	const BfJobPast *past = &t->past[BF_JOB_INGEST];
+
+	BF_ASSERT(t->backlog.feeds_behind <= t->backlog.feeds);
+	if (t->backlog.feeds == 0)
+		return BF_TIME_NEVER;
+	if (past->started == BF_TIME_NEVER)
+		return now;
+	return later(past->started, t->backlog.feeds_behind > 0 ? 0 : t->limits.ingest_age);
+}
+
+static int64_t
 want_settle(const BfPolicyTable *t, int64_t now)
 {
 	const BfBacklogPart *tail = &t->backlog.tail;
@@ -118,6 +131,7 @@ want_garbage(const BfPolicyTable *t, int64_t now)
 #define NO_PART SIZE_MAX
 
 static const Rule rules[] = {
+	[BF_JOB_INGEST] = {"ingest", false, want_ingest, NO_PART},
 	[BF_JOB_SETTLE] = {"settle", false, want_settle, PART(tail)},
 	[BF_JOB_ROLL] = {"roll", false, want_roll, PART(open)},
 	[BF_JOB_COMMIT] = {"commit", false, want_commit, PART(uncommitted)},

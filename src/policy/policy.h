@@ -5,6 +5,7 @@
  * clock and catalog, does the job, looks again. Times are microseconds of whatever clock the caller
  * has, BF_TIME_NEVER is beyond all of them.
  *
+ *   ingest    records of topics that feed the table become its rows
  *   settle    rows of small transactions, kept apart, go to their ledger's files
  *   roll      open ledgers are closed
  *   commit    rows get names in the lake
@@ -34,6 +35,7 @@
 
 typedef enum BfJobKind
 {
+	BF_JOB_INGEST,
 	BF_JOB_SETTLE,
 	BF_JOB_ROLL,
 	BF_JOB_COMMIT,
@@ -80,6 +82,9 @@ typedef struct BfBacklog
 	int64_t open_ledgers;
 	int64_t closed_ledgers;
 	int64_t closed_uncommitted; /* of these, with rows that are not named by the lake */
+	/* Brokers are not asked what they have: the job does that. */
+	int32_t feeds;
+	int32_t feeds_behind; /* never ingested, or not all that there was */
 } BfBacklog;
 
 /* A job's past. */
@@ -109,6 +114,7 @@ typedef enum BfLagOver
 /* What is asked of a table; ages in microseconds. */
 typedef struct BfPolicyLimits
 {
+	int64_t ingest_age;
 	int64_t settle_age;
 	int64_t settle_bytes;
 	int64_t roll_age;

@@ -71,6 +71,31 @@ eventually('the marker is written', sub { peer('consume txn 1') =~ /^18\|/ });
 is(sql('SELECT count(*) FROM txn; END; SELECT count(*) FROM txn'), "10\n18", 'for all of a snapshot');
 as_in_files('txn', $_) for '', 'WHERE "offset" BETWEEN 10 AND 111', 'WHERE "offset" > 50';
 
+# ---- feeds
+
+sub fed
+{
+	sql(qq{CREATE FOREIGN TABLE $_[0]_lake ("offset" bigint, value text) SERVER lake;
+		CREATE FOREIGN TABLE $_[0]_feed () INHERITS ($_[0]_lake) SERVER k OPTIONS (topic '$_[0]', feeds_parent 'true')});
+}
+fed('txn');
+peer('begin', 'produce txn 0 4 open', 'aside', 'produce txn 0 2 behind');
+is(sql(q{SELECT bifang.ingest('txn_lake')}), 18, 'what is aborted or open is not ingested');
+peer('end commit');
+eventually('its marker is written', sub { peer('consume txn 1') =~ /^24\|/ });
+is(sql(q{SELECT count(*) FROM txn_lake; SELECT bifang.ingest('txn_lake'); SELECT count(*) FROM txn_lake}), "24\n6\n24", 'until it is committed');
+
+# The peer's records are of one day in 2023.
+for ([ old => 1.5, 'retention' ], [ young => 3, '' ])
+{
+	my ($name, $lives, $beyond) = @$_;
+
+	topic($name, 1, '1', sprintf('retention.ms %d', (time - 1.7e9) * 1000 * $lives));
+	peer("produce $name 0 3 x");
+	fed($name);
+	is(sql("SELECT topic_offsets, beyond FROM bifang.lag WHERE table_name = '${name}_lake'"), "3|$beyond", "records that are $name for their topic");
+}
+
 # ---- INSERT
 
 topic('made', 2, '2,3,1', 'min.insync.replicas 2');

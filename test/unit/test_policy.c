@@ -62,6 +62,21 @@ TEST(policy_nothing_is_due)
 	EXPECT_EQ(c.due, BF_TIME_NEVER);
 }
 
+TEST(policy_feeds)
+{
+	BfPolicyTable t = table_of();
+
+	t.limits.ingest_age = MINUTE;
+	t.backlog.feeds = 2;
+	EXPECT_EQ(bf_policy_next(&t, START).job, BF_JOB_INGEST);
+	/* Finding nothing is no reason to ask less often. */
+	for (int i = 0; i < 10; i++)
+		bf_policy_ran(&t, BF_JOB_INGEST, &t.backlog, START);
+	EXPECT_EQ(bf_policy_due(&t, BF_JOB_INGEST, START), START + MINUTE);
+	t.backlog.feeds_behind = 1;
+	EXPECT_EQ(bf_policy_due(&t, BF_JOB_INGEST, START), START + t.limits.pause);
+}
+
 /* What is there, how old it may get, what is done then. */
 TEST(policy_ages)
 {

@@ -108,6 +108,10 @@ typedef enum BifangLogStorage
 	X(ledgers, "ledgers", IDS, ON_TABLE, \
 	  TOLD("all that hold messages"), ANYONE, LEDGERS, \
 	  "the ledgers that are read; each must be there") \
+	X(feeds_parent, "feeds_parent", BOOL, ON_TABLE, \
+	  VALUE("false"), ANYONE, CLUSTERS, \
+	  "whether the table has only the records that the lake table which it inherits from has not " \
+	  "ingested yet") \
 	X(isolation, "isolation", ISOLATION, ON_TABLE | ON_IMPORT, \
 	  VALUE("read_committed"), ANYONE, TRANSACTIONS, \
 	  "whether records of aborted and open transactions are shown")
@@ -144,6 +148,9 @@ typedef enum BifangLogStorage
 	X(worker, "worker", BOOL, ON_SERVER | ON_TABLE, \
 	  VALUE("true"), ANYONE, LAKES, \
 	  "whether background workers look after the table") \
+	X(ingest_age, "ingest_age", INT, ON_SERVER | ON_TABLE, \
+	  TOLD("setting bifang.worker_ingest_age"), ANYONE, LAKES, \
+	  "seconds after which topics that feed the table are ingested again") \
 	X(settle_age, "settle_age", INT, ON_SERVER | ON_TABLE, \
 	  TOLD("setting bifang.worker_settle_age"), ANYONE, LAKES, \
 	  "seconds after which rows of small transactions go from bifang.tail to files") \

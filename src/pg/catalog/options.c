@@ -7,6 +7,7 @@
 #include "access/htup_details.h"
 #include "access/table.h"
 #include "catalog/pg_foreign_table.h"
+#include "foreign/fdwapi.h"
 #include "foreign/foreign.h"
 #include "miscadmin.h"
 #include "utils/lsyscache.h"
@@ -179,6 +180,14 @@ void
 bifang_options_check_write(const BifangOptions *o)
 {
 	check_use(o, ROLE_PG_WRITE_SERVER_FILES);
+}
+
+bool
+bifang_table_is_ours(Oid relid)
+{
+	return get_rel_relkind(relid) == RELKIND_FOREIGN_TABLE &&
+		   GetForeignServer(GetForeignServerIdByRelId(relid))->fdwid ==
+			   get_foreign_data_wrapper_oid("bifang_fdw", false);
 }
 
 List *

@@ -44,6 +44,9 @@ bifang_options_own(const BifangOptions *o)
 	return o->format->lake && o->location == NULL && !o->remote_catalog;
 }
 
+/* Is the relation a foreign table of this wrapper? */
+extern bool bifang_table_is_ours(Oid relid);
+
 /* Raises unless they name a table of a catalog. */
 extern void bifang_options_check_named(const BifangOptions *o);
 

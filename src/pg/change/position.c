@@ -55,6 +55,18 @@ position_of(Oid relid, Snapshot snap)
 	return now;
 }
 
+/* Its records are changes of its parent once that has ingested them. */
+static bool
+is_feed(Oid relid)
+{
+	BifangOptions o;
+
+	if (!bifang_table_is_ours(relid))
+		return false;
+	bifang_options_get(relid, &o);
+	return o.feeds_parent;
+}
+
 /* With synchronous_commit off, a crash could take back rows that the position counts. */
 static void
 flush_what_is_seen(void)
@@ -84,7 +96,8 @@ bifang_position(PG_FUNCTION_ARGS)
 	Assert(linitial_oid(relids) == relid);
 	tables = palloc(sizeof *tables * (Size) list_length(relids));
 	foreach (lc, relids)
-		if (get_rel_relkind(lfirst_oid(lc)) != RELKIND_PARTITIONED_TABLE)
+		if (get_rel_relkind(lfirst_oid(lc)) != RELKIND_PARTITIONED_TABLE &&
+			(lfirst_oid(lc) == relid || !is_feed(lfirst_oid(lc))))
 			tables[n++] = position_of(lfirst_oid(lc), GetActiveSnapshot());
 	if (!RecoveryInProgress())
 		flush_what_is_seen();

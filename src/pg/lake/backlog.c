@@ -16,6 +16,7 @@
 #include "miscadmin.h"
 #include "datatype/timestamp.h"
 #include "utils/memutils.h"
+#include "utils/snapmgr.h"
 #include "utils/timestamp.h"
 
 #include "pg/catalog/cache.h"
@@ -24,6 +25,8 @@
 #include "pg/lake/optimize/inputs.h"
 #include "pg/lake/release.h"
 #include "pg/lake/times.h"
+#include "pg/scan/kind.h"
+#include "pg/server/attempt.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/write/table.h"
@@ -222,4 +225,39 @@ bifang_backlog_add_upkeep(const BifangLakeTable *row, BfBacklog *b)
 	}
 	MemoryContextSwitchTo(old);
 	MemoryContextDelete(cxt);
+}
+
+void
+bifang_backlog_add_feeds(Oid relid, const BifangLakeTable *row, BfBacklog *b)
+{
+	ListCell *lc;
+
+	foreach (lc, bifang_feeds_of(relid, false))
+	{
+		const BfIceTable *t = bifang_lake_table(CurrentMemoryContext, row->metadata_location);
+
+		b->feeds++;
+		b->feeds_behind += !bifang_feed_mark_in(t, lfirst(lc)).all;
+	}
+}
+
+static void
+ask_feed(void *arg)
+{
+	BifangFeedBacklog *f = arg;
+	BifangFeedMark mark;
+
+	bifang_options_check_read(f->feed);
+	(void) bifang_feed_mark(f->feed, GetActiveSnapshot(), &mark);
+	f->lag = bifang_kind_of(f->feed)->feed_lag(f->feed, &mark);
+}
+
+BifangFeedBacklog
+bifang_backlog_of_feed(const BifangOptions *feed)
+{
+	BifangFeedBacklog f = {.feed = feed};
+	const ErrorData *error = bifang_attempt(ask_feed, &f);
+
+	f.problem = error != NULL ? error->message : f.lag.loss;
+	return f;
 }

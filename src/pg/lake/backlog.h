@@ -9,6 +9,7 @@
 #include "utils/snapshot.h"
 
 #include "pg/catalog/tables.h"
+#include "pg/catalog/feeds.h"
 #include "policy/policy.h"
 
 /* As the snapshot shows it; times are TimestampTz. A time that the catalog has not kept is told as
@@ -18,5 +19,18 @@ extern void bifang_backlog_of(const BifangLakeTable *row, Snapshot snap, BfBackl
 /* Adds what no row waits for, and what takes longer to find: files to write again, history to end.
  * Nothing of a table that was never inserted into here. */
 extern void bifang_backlog_add_upkeep(const BifangLakeTable *row, BfBacklog *b);
+
+/* Counts the feeds of a foreign table of it, without asking brokers or waiting for locks. */
+extern void bifang_backlog_add_feeds(Oid relid, const BifangLakeTable *row, BfBacklog *b);
+
+typedef struct BifangFeedBacklog
+{
+	const BifangOptions *feed;
+	BifangFeedLag lag;
+	const char *problem; /* why it can't be read; NULL: it can */
+} BifangFeedBacklog;
+
+/* Asks the brokers. */
+extern BifangFeedBacklog bifang_backlog_of_feed(const BifangOptions *feed);
 
 #endif

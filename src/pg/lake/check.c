@@ -37,6 +37,7 @@
 #include "pg/lake/garbage.h"
 #include "pg/lake/leftovers.h"
 #include "pg/lake/partitions.h"
+#include "pg/lake/backlog.h"
 #include "pg/server/attempt.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
@@ -110,6 +111,27 @@ check_orphans(BifangCheck *c)
 }
 
 static void
+check_feeds(BifangCheck *c)
+{
+	ListCell *lc;
+
+	foreach (lc, bifang_feeds_of(c->relid, true))
+	{
+		BifangFeedBacklog f = bifang_backlog_of_feed(lfirst(lc));
+		char *subject = psprintf("topic %s", f.feed->topic);
+
+		if (f.problem != NULL)
+			bifang_check_found(c, "error", subject, "unreadable: %s", f.problem);
+		else if (f.lag.near_loss)
+			bifang_check_found(
+				c, "error", subject,
+				"retention: it is near records that are not ingested, of which there "
+				"are " INT64_FORMAT "; bifang.ingest() saves them",
+				f.lag.offsets);
+	}
+}
+
+static void
 check_all_of(void *arg)
 {
 	BifangCheck *c = arg;
@@ -128,6 +150,7 @@ check_all_of(void *arg)
 	bifang_check_lake(c);
 	bifang_check_missed(c);
 	bifang_check_deletes(c);
+	check_feeds(c);
 	bifang_progress_phase(BIFANG_PHASE_LEDGERS);
 	bifang_progress_total(c->n_ledgers, 0);
 	for (int32 i = 0; i < c->n_ledgers; i++)

@@ -216,7 +216,11 @@ typedef struct Seen
 	const BifangOptions *options;
 	BfBacklog backlog;
 	BfLagOver over;
-	char *problem; /* NULL = none; then there is nothing else */
+	const char *problem; /* NULL = none; then there is nothing else */
+	List *feeds;
+	int64 topic_offsets;
+	bool near_loss;
+	const char *feed_problem;
 } Seen;
 
 static void
@@ -247,6 +251,23 @@ see_safely(const BifangOptions *o, Seen *s)
 	error = bifang_attempt(see, s);
 	if (error != NULL)
 		s->problem = error->message;
+}
+
+static void
+see_feeds(Seen *s)
+{
+	ListCell *lc;
+
+	s->feeds = bifang_feeds_of(s->options->relid, true);
+	foreach (lc, s->feeds)
+	{
+		BifangFeedBacklog f = bifang_backlog_of_feed(lfirst(lc));
+
+		s->topic_offsets += Min(f.lag.offsets, PG_INT64_MAX - s->topic_offsets);
+		s->near_loss |= f.lag.near_loss;
+		if (f.problem != NULL)
+			s->feed_problem = f.problem;
+	}
 }
 
 static const char *
@@ -280,7 +301,10 @@ show_numbers(BifangShow *r, const Seen *s)
 		bifang_show_null(r);
 	else
 		bifang_show(r, TimestampTzGetDatum(b->uncommitted.since));
-	if (s->over == BF_LAG_WITHIN)
+	bifang_show_count(r, s->feeds == NIL || s->feed_problem != NULL ? -1 : s->topic_offsets);
+	if (s->near_loss)
+		bifang_show(r, CStringGetTextDatum("retention"));
+	else if (s->over == BF_LAG_WITHIN)
 		bifang_show_null(r);
 	else
 		bifang_show(r, CStringGetTextDatum(limit_name(s->over)));
@@ -296,7 +320,11 @@ bifang_table_lag(PG_FUNCTION_ARGS)
 	bifang_show_lake_argument(fcinfo, &o);
 	see_safely(&o, &s);
 	if (s.problem == NULL)
+	{
+		see_feeds(&s);
 		show_numbers(&r, &s);
+		s.problem = s.feed_problem;
+	}
 	else
 		while (r.n < r.rsinfo->setDesc->natts - 1)
 			bifang_show_null(&r);

@@ -22,6 +22,7 @@
 
 #include "commands/explain.h"
 
+#include "pg/catalog/feeds.h"
 #include "pg/scan/import.h"
 #include "pg/scan/known.h"
 #include "pg/scan/scan.h"
@@ -91,6 +92,15 @@ typedef struct BifangKind
 	/* Answers what is known of the columns without reading anything; the work list is planned.
 	 * NULL, and then `news` is too: nothing is, ever. */
 	void (*known)(const BifangWorklist *w, BifangKnown *k);
+
+	/* ---- feeds; NULL unless format.cluster ---- */
+
+	BifangFeedLag (*feed_lag)(const BifangOptions *o, const BifangFeedMark *mark);
+	/* Fixes what scans with that snapshot, which has pins of its own, will read: about `at_most`
+	 * offsets behind the mark, which is moved behind them. Returns how many. What is lost is an
+	 * error, or with `accept_loss` a warning. */
+	int64 (*feed_take)(const BifangOptions *o, Snapshot snap, int64 at_most, bool accept_loss,
+					   BifangFeedMark *mark);
 
 	/* ---- people ---- */
 

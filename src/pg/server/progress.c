@@ -24,10 +24,11 @@ PG_FUNCTION_INFO_V1(bifang_progress_rows);
 static const char *const command_names[BIFANG_COMMAND_COUNT] = {
 	[BIFANG_COMMAND_COMMIT] = "commit", [BIFANG_COMMAND_OFFLOAD] = "offload",
 	[BIFANG_COMMAND_CHECK] = "check",	[BIFANG_COMMAND_OPTIMIZE] = "optimize",
-	[BIFANG_COMMAND_EXPIRE] = "expire",
+	[BIFANG_COMMAND_EXPIRE] = "expire", [BIFANG_COMMAND_INGEST] = "ingest",
 };
 static const char *const phase_names[BIFANG_PHASE_COUNT] = {
 	[BIFANG_PHASE_CATALOG] = "reading the catalog",
+	[BIFANG_PHASE_TOPICS] = "reading topics",
 	[BIFANG_PHASE_SETTLE] = "settling",
 	[BIFANG_PHASE_LEDGERS] = "ledgers",
 	[BIFANG_PHASE_FILES] = "files of the lake",

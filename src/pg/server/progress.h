@@ -18,6 +18,7 @@ typedef enum BifangCommand
 	BIFANG_COMMAND_CHECK,
 	BIFANG_COMMAND_OPTIMIZE,
 	BIFANG_COMMAND_EXPIRE,
+	BIFANG_COMMAND_INGEST,
 	BIFANG_COMMAND_COUNT
 } BifangCommand;
 
@@ -31,6 +32,7 @@ typedef enum BifangPhase
 	BIFANG_PHASE_COMPACT,  /* the same of data files */
 	BIFANG_PHASE_METADATA, /* writing manifests and metadata */
 	BIFANG_PHASE_LEFTOVERS,
+	BIFANG_PHASE_TOPICS, /* total are offsets, done those of the partitions that are begun */
 	BIFANG_PHASE_COUNT
 } BifangPhase;
 

@@ -47,6 +47,7 @@ int bifang_worker_roll_rows;
 int bifang_worker_commit_age_s;
 int bifang_worker_optimize_age_s;
 int bifang_worker_compact_age_s;
+int bifang_worker_ingest_age_s;
 int bifang_optimize_kb;
 int bifang_worker_commit_kb;
 int bifang_worker_expire_age_s;
@@ -312,6 +313,8 @@ static const Setting settings[] = {
 	{"bifang.worker_launch_interval",
 	 "Time after which a database without a background worker is looked at again.", NULL,
 	 WORKER_SECONDS(bifang_worker_launch_interval_s, 60, 1)},
+	{"bifang.worker_ingest_age", "Time after which topics that feed a table are ingested again.",
+	 NULL, WORKER_SECONDS(bifang_worker_ingest_age_s, 60, 0)},
 	{"bifang.worker_settle_age",
 	 "Age at which rows of small transactions go from bifang.tail to files.", NULL,
 	 WORKER_SECONDS(bifang_worker_settle_age_s, 60, 0)},

@@ -55,6 +55,7 @@ extern int bifang_shared_page_cache_kb;
 extern bool bifang_worker;
 extern int bifang_worker_naptime_s;
 extern int bifang_worker_launch_interval_s;
+extern int bifang_worker_ingest_age_s;
 extern int bifang_worker_settle_age_s;
 extern int bifang_worker_roll_age_s;
 extern int bifang_worker_roll_rows;

@@ -51,6 +51,7 @@ typedef struct JobFunction
 } JobFunction;
 
 static const JobFunction jobs[BF_JOB_COUNT] = {
+	[BF_JOB_INGEST] = {"ingest", {INT8OID, BOOLOID}, false, NULL},
 	[BF_JOB_SETTLE] = {"settle", {InvalidOid}, false, NULL},
 	[BF_JOB_ROLL] = {"roll", {BOOLOID}, true, NULL}, /* does not wait for writers */
 	[BF_JOB_COMMIT] = {"commit", {InvalidOid}, false, NULL},

@@ -36,6 +36,7 @@ seconds(int64 option, int64 setting)
 static void
 set_limits(const BifangOptions *o, BfPolicyLimits *l)
 {
+	l->ingest_age = seconds(o == NULL ? 0 : o->ingest_age, bifang_worker_ingest_age_s);
 	l->settle_age = seconds(o == NULL ? 0 : o->settle_age, bifang_worker_settle_age_s);
 	l->settle_bytes = SETTLE_BYTES;
 	l->roll_age = seconds(o == NULL ? 0 : o->roll_age, bifang_worker_roll_age_s);
@@ -136,6 +137,7 @@ look(void *arg)
 		l->served = true;
 		bifang_backlog_of(&row, snap, &t->backlog);
 		bifang_backlog_add_upkeep(&row, &t->backlog);
+		bifang_backlog_add_feeds(b->relid, &row, &t->backlog);
 		warn_of_lag(b, t);
 	}
 	bifang_become_again(before);

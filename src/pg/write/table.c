@@ -312,14 +312,6 @@ kind_of_relation(Oid relid)
 	}
 }
 
-bool
-bifang_table_is_ours(Oid relid)
-{
-	return get_rel_relkind(relid) == RELKIND_FOREIGN_TABLE &&
-		   GetForeignServer(GetForeignServerIdByRelId(relid))->fdwid ==
-			   get_foreign_data_wrapper_oid("bifang_fdw", false);
-}
-
 void
 bifang_table_check_owner(Oid relid)
 {

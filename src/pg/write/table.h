@@ -55,9 +55,7 @@ bifang_table_check_write(const BifangOptions *o, const BfIceTable *t, Oid role, 
 extern void bifang_table_check_field(const BfIceTable *t, const char *relname, int32 field_id,
 									 const char *column);
 
-/* Is the relation a foreign table of this wrapper? */
-extern bool bifang_table_is_ours(Oid relid);
-/* Raises unless it is one and the current user owns it. */
+/* Raises unless it is a foreign table of this wrapper and the current user owns it. */
 extern void bifang_table_check_owner(Oid relid);
 
 /* Whose job it is; strings are borrowed from t. */

@@ -8,6 +8,7 @@
 #include "exec/read/kafka_columns.h"
 #include "exec/read/kafka_fetched.h"
 #include "pg/scan/kafka/clients.h"
+#include "pg/scan/kafka/feed.h"
 #include "pg/scan/kafka/insert.h"
 #include "pg/scan/kafka/outbox.h"
 #include "pg/scan/topics.h"
@@ -15,7 +16,7 @@
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
-#include "pg/server/pins.h"
+#include "pg/server/progress.h"
 
 /* What is fetched ahead at the end of a piece is fetched twice, so pieces are few and large. */
 #define PIECES 16
@@ -23,123 +24,29 @@
 /* More offsets than that are not believed to be rows. */
 #define ROWS_MAX (INT64CONST(1) << 40)
 
-/* A topic as a snapshot has it. */
-typedef struct Moment
-{
-	BfKafkaWitness witness;
-	int64 n_partitions;
-	BfRange bounds[FLEXIBLE_ARRAY_MEMBER]; /* `last` is the end less one */
-} Moment;
-
-static MemoryContext
-asking_context(void)
-{
-	return AllocSetContextCreate(CurrentMemoryContext, "bifang brokers", ALLOCSET_SMALL_SIZES);
-}
-
-/* ---- ends ---- */
-
-static Size
-moment_bytes(int64 n_partitions)
-{
-	return offsetof(Moment, bounds) + (Size) n_partitions * sizeof(BfRange);
-}
-
-static char *
-pin_key(const BifangOptions *o, bool committed)
-{
-	return psprintf("topic %d %s %s", committed, o->topic, o->brokers);
-}
-
-/* NULL: the snapshot has none yet. Palloc'd. */
-static Moment *
-pinned(const BifangWorklist *w, const BifangOptions *o, bool committed)
-{
-	Size n;
-	const char *pin = bifang_pin_get(w->snap, pin_key(o, committed), &n);
-
-	return pin == NULL ? NULL : memcpy(palloc(n), pin, n);
-}
-
-static Moment *
-ask_moment(MemoryContext cxt, BfKafkaClient *c, const char *topic)
-{
-	BfKafkaMoment found;
-	Moment *m;
-	BfError err;
-
-	bf_error_clear(&err);
-	bifang_kafka_check(bf_kafka_moment(c, bifang_arena(cxt, "ends", BIFANG_ARENA_MAX_METADATA),
-									   topic, &found, &err),
-					   topic, &err);
-	m = palloc(moment_bytes(found.n_partitions));
-	m->witness = found.witness;
-	m->n_partitions = found.n_partitions;
-	for (int32 i = 0; i < found.n_partitions; i++)
-		m->bounds[i] = (BfRange){found.starts[i], found.ends[i] - 1};
-	return m;
-}
-
-/* What counts as committed is no more than all that the snapshot has seen. */
-static void
-keep_within(Moment *m, const Moment *all)
-{
-	for (int64 i = 0; all != NULL && i < m->n_partitions; i++)
-	{
-		BfRange *r = &m->bounds[i];
-
-		r->last = Min(r->last, i < all->n_partitions ? all->bounds[i].last : -1);
-		r->first = Min(r->first, r->last + 1);
-	}
-}
-
-static Moment *
-moment_of(const BifangWorklist *w, const BifangOptions *o, const char *topic)
-{
-	BfKafkaSettings settings = bifang_kafka_settings(o, false);
-	MemoryContext cxt = asking_context();
-	BfKafkaClient *c = bifang_kafka_client(cxt, &settings);
-	Moment *m = pinned(w, o, settings.committed);
-	BfError err;
-
-	bf_error_clear(&err);
-	if (m != NULL)
-		bifang_kafka_check(bf_kafka_check_witness(c, topic, &m->witness, &err), topic, &err);
-	else
-	{
-		m = ask_moment(cxt, c, topic);
-		if (settings.committed)
-			keep_within(m, pinned(w, o, false));
-		bifang_pin_put(w->snap, pin_key(o, settings.committed), (const char *) m,
-					   moment_bytes(m->n_partitions));
-	}
-	MemoryContextDelete(cxt);
-	return m;
-}
-
 static void
 open_kafka(BifangWorklist *w, const BifangOptions *o)
 {
 	const char *topic = bifang_to_utf8(o->topic);
-	const Moment *m;
+	BfKafkaMoment m;
 
 	bifang_topic_describe(w, o);
-	m = moment_of(w, o, topic);
-	w->pins->own = (BfView){(const uint8 *) &m->witness, sizeof m->witness};
-	w->pins->n_sources = (int32) m->n_partitions;
-	w->pins->sources = palloc((Size) m->n_partitions * sizeof *w->pins->sources);
-	for (int32 i = 0; i < m->n_partitions; i++)
+	m = o->feeds_parent ? bifang_feed_moment(o, w->snap) : bifang_moment_of(o, w->snap);
+	w->pins->own =
+		(BfView){memcpy(palloc(sizeof m.witness), &m.witness, sizeof m.witness), sizeof m.witness};
+	w->pins->n_sources = m.n_partitions;
+	w->pins->sources = palloc((Size) m.n_partitions * sizeof *w->pins->sources);
+	for (int32 i = 0; i < m.n_partitions; i++)
 	{
-		const BfRange *r = &m->bounds[i];
-		int64 rows = Min(r->last + 1 - r->first, ROWS_MAX);
+		int64 rows = Min(m.ends[i] - m.starts[i], ROWS_MAX);
 
 		Assert(rows >= 0);
 		w->pins->sources[i] = (BfScanSource){.path = psprintf("%s-%d", topic, i),
 											 .bytes = rows * BIFANG_TOPIC_RECORD_BYTES,
 											 .rows = rows,
 											 .partition = i,
-											 .offset_start = r->first,
-											 .offset_end = r->last + 1};
+											 .offset_start = m.starts[i],
+											 .offset_end = m.ends[i]};
 	}
 }
 
@@ -197,6 +104,8 @@ open_unit(BifangScan *s, BfArena *a, BfScanUnit *u)
 	Assert(s->work->pins->own.len == sizeof part.witness);
 	if (may_be_last(s, u))
 		memcpy(&part.witness, s->work->pins->own.ptr, sizeof part.witness);
+	if (s->options.feeds_parent)
+		bifang_progress_add(bf_rangeset_count(&u->ranges), 0);
 	bifang_records_times(s, u, &part.time_first_ms, &time_last_ms);
 	bifang_scan_keep(s, u, &part.time_first_ms, sizeof part.time_first_ms);
 	bifang_records_read(s, a, open_log, &part);
@@ -214,7 +123,7 @@ static void
 import_topics(BifangImport *im)
 {
 	BfKafkaSettings settings = bifang_kafka_settings(&im->options, false);
-	MemoryContext cxt = asking_context();
+	MemoryContext cxt = bifang_asking_context();
 	const char **names;
 	int32 n;
 	BfError err;
@@ -252,5 +161,7 @@ const BifangKind bifang_kind_kafka = {
 	.column = bifang_records_column,
 	.open_unit = open_unit,
 	.searches = bifang_topic_searches,
+	.feed_lag = bifang_feed_lag,
+	.feed_take = bifang_feed_take,
 	.import = import_topics,
 };

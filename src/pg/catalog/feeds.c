@@ -1,0 +1,160 @@
+/*
+ * pg/catalog/feeds.c: see feeds.h.
+ */
+#include "pg/catalog/feeds.h"
+
+#include "access/genam.h"
+#include "access/htup_details.h"
+#include "access/table.h"
+#include "catalog/pg_inherits.h"
+#include "lib/stringinfo.h"
+#include "storage/lmgr.h"
+#include "utils/fmgroids.h"
+#include "utils/lsyscache.h"
+
+#include "pg/catalog/point.h"
+#include "pg/catalog/position.h"
+#include "pg/server/encoding.h"
+
+/* ---- tables ---- */
+
+/* NULL: it is no table of ours, or gone. */
+static BifangOptions *
+options_of(Oid relid)
+{
+	BifangOptions *o;
+
+	if (!bifang_table_is_ours(relid))
+		return NULL;
+	o = palloc(sizeof *o);
+	bifang_options_get(relid, o);
+	return o;
+}
+
+List *
+bifang_feeds_of(Oid relid, bool wait)
+{
+	List *feeds = NIL;
+	ListCell *lc;
+
+	foreach (lc, find_inheritance_children(relid, wait ? AccessShareLock : NoLock))
+	{
+		BifangOptions *o = wait || ConditionalLockRelationOid(lfirst_oid(lc), AccessShareLock)
+							   ? options_of(lfirst_oid(lc))
+							   : NULL;
+
+		if (o != NULL && o->feeds_parent && o->format->cluster)
+			feeds = lappend(feeds, o);
+	}
+	return feeds;
+}
+
+/* InvalidOid: it has none, or several. */
+static Oid
+only_parent(Oid relid)
+{
+	Relation rel = table_open(InheritsRelationId, AccessShareLock);
+	Oid parent = InvalidOid;
+	ScanKeyData key;
+	SysScanDesc scan;
+	HeapTuple tuple;
+
+	ScanKeyInit(&key, Anum_pg_inherits_inhrelid, BTEqualStrategyNumber, F_OIDEQ,
+				ObjectIdGetDatum(relid));
+	scan = systable_beginscan(rel, InheritsRelidSeqnoIndexId, true, NULL, 1, &key);
+	if (HeapTupleIsValid(tuple = systable_getnext(scan)))
+		parent = ((Form_pg_inherits) GETSTRUCT(tuple))->inhparent;
+	if (OidIsValid(parent) && HeapTupleIsValid(systable_getnext(scan)))
+		parent = InvalidOid;
+	systable_endscan(scan);
+	table_close(rel, AccessShareLock);
+	return parent;
+}
+
+static BifangOptions *
+parent_of(const BifangOptions *feed)
+{
+	Oid relid = only_parent(feed->relid);
+	BifangOptions *parent;
+	ListCell *lc;
+
+	if (OidIsValid(relid))
+		LockRelationOid(relid, AccessShareLock);
+	parent = options_of(relid);
+	if (parent == NULL || !bifang_options_own(parent))
+		ereport(ERROR, (errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+						errmsg("\"%s\" has no lake table to feed", get_rel_name(feed->relid)),
+						errhint("With option feeds_parent it must inherit from exactly one table, "
+								"a lake table of this database's catalog.")));
+	foreach (lc, bifang_feeds_of(relid, true))
+	{
+		const BifangOptions *other = lfirst(lc);
+
+		if (other->relid != feed->relid && strcmp(other->topic, feed->topic) == 0)
+			ereport(ERROR, (errcode(ERRCODE_DUPLICATE_OBJECT),
+							errmsg("\"%s\" and \"%s\" both feed \"%s\" from a topic called \"%s\"",
+								   get_rel_name(feed->relid), get_rel_name(other->relid),
+								   get_rel_name(relid), feed->topic),
+							errhint("Drop one of them.")));
+	}
+	return parent;
+}
+
+bool
+bifang_feed_mark(const BifangOptions *feed, Snapshot snap, BifangFeedMark *out)
+{
+	const BifangOptions *parent = parent_of(feed);
+	BifangPoint point;
+
+	Assert(feed->feeds_parent && feed->topic != NULL);
+	bifang_point_open(CurrentMemoryContext, parent, snap, &point);
+	*out = bifang_feed_mark_in(point.table, feed);
+	return point.current && bifang_position_wanted(CurrentMemoryContext, parent, &point) == NULL;
+}
+
+/* ---- marks ---- */
+
+char *
+bifang_feed_property(const BifangOptions *feed)
+{
+	return psprintf("bifang.topic.%s", bifang_to_utf8(feed->topic));
+}
+
+char *
+bifang_feed_mark_text(const BifangFeedMark *mark)
+{
+	StringInfoData text;
+
+	if (mark->n == 0)
+		return NULL;
+	Assert(strchr(mark->witness, ' ') == NULL);
+	initStringInfo(&text);
+	appendStringInfo(&text, "%s %s", mark->all ? "all" : "some", mark->witness);
+	for (int32 i = 0; i < mark->n; i++)
+		appendStringInfo(&text, " " INT64_FORMAT, mark->offsets[i]);
+	return text.data;
+}
+
+/* Other engines can change properties: it is a mark if it is written as we would. */
+BifangFeedMark
+bifang_feed_mark_in(const BfIceTable *t, const BifangOptions *feed)
+{
+	const char *text = bf_ice_property(t->metadata, bifang_feed_property(feed));
+	BifangFeedMark mark = {0};
+	char *word;
+	char *rest;
+
+	if (text == NULL)
+		return mark;
+	mark.offsets = palloc(sizeof *mark.offsets * (strlen(text) / 2 + 1));
+	word = strtok_r(pstrdup(text), " ", &rest);
+	mark.all = word != NULL && strcmp(word, "all") == 0;
+	mark.witness = strtok_r(NULL, " ", &rest);
+	while ((word = strtok_r(NULL, " ", &rest)) != NULL && word[0] != '-')
+		mark.offsets[mark.n++] = strtoi64(word, NULL, 10);
+	if (mark.n == 0 || strcmp(bifang_feed_mark_text(&mark), text) != 0)
+		ereport(ERROR, (errcode(ERRCODE_DATA_CORRUPTED),
+						errmsg("\"%s\": property \"%s\" does not say how far a topic is ingested",
+							   t->metadata_path, bifang_shown(bifang_feed_property(feed)))));
+	return mark;
+}

@@ -1,0 +1,52 @@
+/*
+ * pg/catalog/feeds.h: topics that feed a lake table, and how far it has ingested them.
+ *
+ * A feed is a table of a topic that inherits from a lake table and has option feeds_parent. The
+ * server reads both for a query of the parent, and the feed has what the parent lacks:
+ *
+ *   partition 0   0 ............. mark ............. end
+ *                 rows of the parent | rows of the feed
+ *
+ * The mark is a property of the Iceberg table, and moves in the transaction that inserts the
+ * records (lake/ingest.c). Every snapshot therefore has each record on exactly one side.
+ *
+ *   bifang.topic.<name> = all|some <witness> <first offset not ingested, of each partition> ...
+ */
+#ifndef BIFANG_PG_CATALOG_FEEDS_H
+#define BIFANG_PG_CATALOG_FEEDS_H
+
+#include "postgres.h"
+
+#include "utils/snapshot.h"
+
+#include "iceberg/table.h"
+#include "pg/catalog/options.h"
+
+typedef struct BifangFeedMark
+{
+	int32 n; /* partitions; 0: nothing was ever ingested */
+	int64 *offsets;
+	bool all;			 /* that there was then */
+	const char *witness; /* a word of the kind's, by which it knows the topic again */
+} BifangFeedMark;
+
+/* What a feed has beyond its mark. */
+typedef struct BifangFeedLag
+{
+	int64 offsets;
+	bool near_loss;	  /* retention will take some of them soon */
+	const char *loss; /* what it has taken already, in words; NULL: nothing */
+} BifangFeedLag;
+
+/* BifangOptions * of the table's feeds, which are locked; without `wait` those that can be. */
+extern List *bifang_feeds_of(Oid relid, bool wait);
+/* Of a feed, as the snapshot has its parent. false: the parent is read as it was, or for its
+ * changes, to which nothing of the topic belongs yet. Raises when the table can be no feed. */
+extern bool bifang_feed_mark(const BifangOptions *feed, Snapshot snap, BifangFeedMark *out);
+
+extern char *bifang_feed_property(const BifangOptions *feed);
+extern BifangFeedMark bifang_feed_mark_in(const BfIceTable *t, const BifangOptions *feed);
+/* NULL for a mark that is none. */
+extern char *bifang_feed_mark_text(const BifangFeedMark *mark);
+
+#endif
