@@ -78,12 +78,15 @@ sub fed
 	sql(qq{CREATE FOREIGN TABLE $_[0]_lake ("offset" bigint, value text) SERVER lake;
 		CREATE FOREIGN TABLE $_[0]_feed () INHERITS ($_[0]_lake) SERVER k OPTIONS (topic '$_[0]', feeds_parent 'true')});
 }
-fed('txn');
-peer('begin', 'produce txn 0 4 open', 'aside', 'produce txn 0 2 behind');
-is(sql(q{SELECT bifang.ingest('txn_lake')}), 18, 'what is aborted or open is not ingested');
+topic('sales', 1, '1,2');
+fed('sales');
+peer('begin', 'produce sales 0 100 aborted', 'end abort', 'begin', 'produce sales 0 10 committed', 'end commit');
+peer('begin', 'produce sales 0 4 open', 'aside', 'produce sales 0 2 behind');
+eventually('the first markers are written', sub { peer('consume sales 1') =~ /^10\|/ });
+is(sql(q{SELECT bifang.ingest('sales_lake')}), 10, 'what is aborted or open is not ingested');
 peer('end commit');
-eventually('its marker is written', sub { peer('consume txn 1') =~ /^24\|/ });
-is(sql(q{SELECT count(*) FROM txn_lake; SELECT bifang.ingest('txn_lake'); SELECT count(*) FROM txn_lake}), "24\n6\n24", 'until it is committed');
+eventually('the last is', sub { peer('consume sales 1') =~ /^16\|/ });
+is(sql(q{SELECT count(*) FROM sales_lake; SELECT bifang.ingest('sales_lake'); SELECT count(*) FROM sales_lake}), "16\n6\n16", 'until it is committed');
 
 # The peer's records are of one day in 2023.
 for ([ old => 1.5, 'retention' ], [ young => 3, '' ])
