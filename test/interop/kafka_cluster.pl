@@ -109,7 +109,7 @@ like(sql(q{INSERT INTO made (value) VALUES (repeat('x', 2000000))}), qr/^54000: 
 like(sql(q{CREATE FOREIGN TABLE none (value text) SERVER k OPTIONS (topic 'none'); INSERT INTO none VALUES ('x'); TABLE none}),
 	qr/^58P01.*\n58P01/, 'no topic is made by the way');
 is(sql(q{CREATE SCHEMA i; IMPORT FOREIGN SCHEMA x FROM SERVER k INTO i;
-	SELECT string_agg(relname, ' ' ORDER BY relname) FROM pg_class WHERE relnamespace = 'i'::regnamespace}), 'a gzip lz4 made snappy txn zstd', 'IMPORT');
+	SELECT string_agg(relname, ' ' ORDER BY relname) FROM pg_class WHERE relnamespace = 'i'::regnamespace}), 'a gzip lz4 made old sales snappy txn young zstd', 'IMPORT');
 
 # ---- SASL and TLS
 

@@ -152,7 +152,7 @@ my $rounds = 1 + int(($ENV{BIFANG_STEPS} || 60) / 20);
 my @busy = map { start_script($node, "$_\n" x $rounds) }
 	q{SELECT bifang.ingest('r') \; SELECT bifang.commit('r'); SELECT bifang.optimize('r');},
 	q{SELECT partition FROM r GROUP BY 1 HAVING count(*) <> max("offset") + 1 OR count(*) <> count(DISTINCT "offset");} x 2;
-produce(1 + int rand 2, 5, 4) while grep { $_->{handle}->reap_nb; $_->{handle}->pumpable } @busy;
+produce(1 + int rand 2, 5, 4), select(undef, undef, undef, 0.05) while grep { $_->{handle}->reap_nb; $_->{handle}->pumpable } @busy;
 is(join('', (finish_script($busy[0]))[1], finish_script($busy[1])) . sql($digest), truth(), 'and with all of it at once');
 ingest();
 is(sql(q{CREATE FOREIGN TABLE kept ("offset" bigint, partition int) SERVER k OPTIONS (topic 'r');
