@@ -182,6 +182,22 @@ COMMENT ON COLUMN bifang.tail.total_bytes IS
 REVOKE ALL ON bifang.tail FROM PUBLIC;
 SELECT pg_catalog.pg_extension_config_dump('bifang.tail', '');
 
+CREATE TABLE bifang.tail_keys (
+	ledger_id bigint NOT NULL,
+	first_byte bigint NOT NULL,
+	last_entry bigint NOT NULL,
+	written_at timestamptz NOT NULL,
+	run bytea NOT NULL,
+	PRIMARY KEY (ledger_id, first_byte)
+) USING heap;
+ALTER TABLE bifang.tail_keys ALTER COLUMN run SET STORAGE EXTERNAL, ALTER COLUMN run SET STATISTICS 0;
+COMMENT ON TABLE bifang.tail_keys IS
+	'the key index of what a ledger has in bifang.tail; without it those rows are scanned';
+COMMENT ON COLUMN bifang.tail_keys.written_at IS
+	'of the row of bifang.tail that has the last entry';
+REVOKE ALL ON bifang.tail_keys FROM PUBLIC;
+SELECT pg_catalog.pg_extension_config_dump('bifang.tail_keys', '');
+
 -- DELETE, UPDATE and TRUNCATE -----------------------------------------------------------------
 -- These tables say where rows are, never what is in them.
 
@@ -586,6 +602,10 @@ CREATE FUNCTION bifang.set_partitioning("table" regclass, partition_by text) RET
 	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_set_partitioning';
 COMMENT ON FUNCTION bifang.set_partitioning(regclass, text) IS
 	'says how rows are partitioned that are committed to the lake from now on: ''day(ts), bucket(16, id)''; an empty text: not at all';
+CREATE FUNCTION bifang.set_key("table" regclass, key_column text) RETURNS void
+	LANGUAGE C VOLATILE AS 'MODULE_PATHNAME', 'bifang_set_key';
+COMMENT ON FUNCTION bifang.set_key(regclass, text) IS
+	'says by which column rows are looked up (NULL: none): ledgers that are written or offloaded from now on get an index of it, Parquet files a Bloom filter';
 CREATE FUNCTION bifang.set_sort_order("table" regclass, sort_by text) RETURNS void
 	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_set_sort_order';
 COMMENT ON FUNCTION bifang.set_sort_order(regclass, text) IS

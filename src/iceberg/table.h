@@ -51,6 +51,16 @@ extern int64_t bf_ice_released(const BfIceMetadata *m);
 /* The least id that a new ledger may have: rows of a lower one would count as covered. */
 extern int64_t bf_ice_first_ledger(const BfIceMetadata *m);
 
+/* The column by whose values rows are looked up; it may have been dropped since. */
+#define BF_ICE_KEY_FIELD_ID "bifang.key-field-id"
+
+/* 0 = the table has none. */
+static inline int32_t
+bf_ice_key_id(const BfIceMetadata *m)
+{
+	return (int32_t) bf_ice_property_number(m, BF_ICE_KEY_FIELD_ID, 1, INT32_MAX, 0);
+}
+
 typedef struct BfIceTable
 {
 	const char *metadata_path; /* local */

@@ -1,7 +1,8 @@
 /*
  * Bringing a ledger's files to an end (entry, segment, position) that was acknowledged.
  *
- *   1. Segments with a greater base are removed, the greatest first.
+ *   1. Key indexes lose the runs that reach beyond the end. Segments with a greater base are
+ *      removed, the greatest first.
  *   2. In the segment of the end, index entries of batches before the end are kept, and the time
  *      entries that were made along with them: those with an offset up to the last kept entry's.
  *      Later ones come from a roll or a close that does not count any more.
@@ -14,6 +15,8 @@
 #include "log/writer_internal.h"
 
 #include <stdio.h>
+
+#include "log/keys_internal.h"
 
 void
 bfi_writer_close_files(BfLedgerWriter *w)
@@ -73,11 +76,12 @@ bfi_writer_open_files(BfLedgerWriter *w, int64_t base, bool fresh, BfError *err)
 }
 
 static BfStatus
-remove_segments_after(BfLedgerWriter *w, const BfLogDir *d, BfError *err)
+remove_segments_after(BfLedgerWriter *w, BfLogDir *d, BfError *err)
 {
 	static const char *const suffixes[] = {"log", "index", "timeindex"};
 
 	BF_ASSERT(!w->settled);
+	BF_TRY(bfi_keys_cut(w->work, d, w->end.entry, err));
 	for (int32_t i = d->n_segments; i-- > 0 && d->segments[i].base_offset > w->end.segment;)
 	{
 		w->dir_dirty = true;

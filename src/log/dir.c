@@ -18,6 +18,7 @@ typedef enum FileKind
 	FILE_INDEX,
 	FILE_TIME_INDEX,
 	FILE_TXN_INDEX,
+	FILE_KEY_INDEX,
 	FILE_SNAPSHOT,
 	FILE_KINDS
 } FileKind;
@@ -28,6 +29,7 @@ static const char *const suffixes[FILE_KINDS] = {
 	[FILE_INDEX] = ".index",
 	[FILE_TIME_INDEX] = ".timeindex",
 	[FILE_TXN_INDEX] = ".txnindex",
+	[FILE_KEY_INDEX] = ".keyindex",
 	[FILE_SNAPSHOT] = ".snapshot",
 };
 
@@ -137,6 +139,7 @@ collect(BfLogDir *d, const FoundFile *files, size_t n, BfError *err)
 		s->has_index = has[FILE_INDEX];
 		s->has_time_index = has[FILE_TIME_INDEX];
 		s->has_txn_index = has[FILE_TXN_INDEX];
+		s->has_key_index = has[FILE_KEY_INDEX];
 		s->remote = remote[0] != '\0';
 		if (s->remote)
 			BF_TRY_PTR(d->arena, s->path, bf_arena_printf(d->arena, "%s/%s.log", d->dir, remote),

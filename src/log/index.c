@@ -38,6 +38,7 @@ need_pages(BfIndex *ix, int64_t first, int64_t last, BfError *err)
 		BF_NEW_RAW(ix->arena, bytes, n, err);
 		BF_TRY(ix->read(ix->arg, first * PAGE, bytes, n, err));
 		ix->stats->pages += end - first;
+		ix->stats->bytes += (int64_t) n;
 		for (int64_t i = first; i < end; i++)
 			ix->pages[i] = bytes + (i - first) * PAGE;
 		first = end;

@@ -47,6 +47,7 @@ typedef struct BfIndexStats
 {
 	int64_t probes;	   /* entries looked at */
 	int64_t pages;	   /* read */
+	int64_t bytes;	   /* of those */
 	int64_t warm_hits; /* searches that ended in the warm section */
 	int64_t cold_hits;
 	int64_t slots;		   /* of hash tables, looked at */

@@ -11,7 +11,7 @@
 #ifndef BF_LOG_LIVE_H
 #define BF_LOG_LIVE_H
 
-#include "log/segment.h"
+#include "log/keys.h"
 #include "log/writer.h"
 
 typedef struct BfLogTail
@@ -27,6 +27,8 @@ typedef struct BfLogTail
 	/* An entry before which all of the tail came earlier than t_ms. NULL = it does not know. */
 	BfStatus (*since)(void *arg, int64_t t_ms, int64_t *entry, BfError *err);
 	const char *schema_json; /* of a ledger that has no directory, else NULL */
+	/* The key index of its entries, which it keeps with them. NULL = it can't. */
+	BfStatus (*keys)(void *arg, BfKeyStore *out, BfError *err);
 } BfLogTail;
 
 typedef struct BfLiveWalk BfLiveWalk;
@@ -40,6 +42,14 @@ bf_live_walk_new(BfArena *a, const char *dir, const BfLogTail *tail, const BfRan
 extern BfStatus
 bf_live_leave_before(BfArena *a, const char *dir, const BfLogTail *tail, int64_t t_ms,
 					 BfLogCounters *counters, BfRangeSet *ranges, BfError *err) BF_MUST_CHECK;
+/* Takes entries out of `ranges` of which a key index says that they are not looked for. */
+extern BfStatus bf_live_leave_other_keys(BfArena *a, const char *dir, const BfLogTail *tail,
+										 const BfKeyLookup *lookup, BfLogCounters *counters,
+										 BfRangeSet *ranges, BfError *err) BF_MUST_CHECK;
+/* The ledger's writer brings the key index of the tail up to `end`, or without a tail those of the
+ * segments. Nothing is synced, and a failure leaves no more than less of an index. */
+extern BfStatus bf_live_index_keys(BfArena *a, const char *dir, const BfLogTail *tail, int64_t end,
+								   const BfKeyHasher *hasher, BfError *err) BF_MUST_CHECK;
 /* As bf_log_walk_next. The position of a batch of the tail is that in a piece. */
 extern BfStatus bf_live_walk_next(BfLiveWalk *w, BfBatchHeader *h, const uint8_t **batch,
 								  int64_t *position, const char **path, BfError *err) BF_MUST_CHECK;

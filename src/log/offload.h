@@ -5,7 +5,7 @@
  *
  *   header   OFFSET SIZE DESCRIPTION
  *            0      8    magic "BFOFFLD1"
- *            8      4    version: 2; 1 is read, too
+ *            8      4    version: 3 with a key index, else 2; 1 is read, too
  *            12     4    flags = 0; unknown ones are refused
  *            16     4    S
  *            20     4    CRC-32C over bytes 0..19 and the schema block
@@ -23,6 +23,7 @@
  *            28     4    row count
  *            32     8    smallest timestamp in ms, -1 = none
  *            40     8    largest timestamp
+ *   keys     K bytes: a key index (log/keys.h), version 3 only
  *   root     0      8    number of entries
  *            8      8    number of batches
  *            16     8    smallest timestamp of the file
@@ -30,9 +31,13 @@
  *            32     4    S
  *            36     4    B
  *            40     S    the schema block again, so that opening needs no look at the header
- *            40+S   32*B per block: first entry 8, last entry 8, position 8, N 4, M 4 (version 1:
- * 0) end    4    CRC-32C over all of the above tail     0      8    position of the root 8      4
- * length of the root 12     4    CRC-32C over bytes 0..11 16     8    magic "BFOFTAIL"
+ *            40+S   32*B per block: first entry 8, last entry 8, position 8, N 4, M 4 (0 in v. 1)
+ *            ..     8    K, version 3 only: the root's length tells
+ *            end    4    CRC-32C over all of the above
+ *   tail     0      8    position of the root
+ *            8      4    length of the root
+ *            12     4    CRC-32C over bytes 0..11
+ *            16     8    magic "BFOFTAIL"
  *
  * Entries are dense: the first batch begins with entry 0 and each next one where the last one
  * ended. Opening is one read of the file's end (a second one for a root above 64 KiB); a range read
@@ -56,6 +61,7 @@ typedef struct BfOffloadRows
 	BfStatus (*see)(void *arg, const BfView *rows, int32_t n, BfError *err);
 	/* The block is complete; appends to `out`. */
 	BfStatus (*finish_block)(void *arg, BfBuffer *out, BfError *err);
+	const BfKeyHasher *key; /* NULL = the file gets no key index */
 } BfOffloadRows;
 
 #define BF_OFFLOAD_BOUNDS_BYTES_MAX (1 << 20)
@@ -115,6 +121,10 @@ bf_offload_block(BfArena *a, BfOffloadFile *f, int32_t number, const BfOffloadRe
 /* The entries of a block. */
 extern BfRange bf_offload_block_entries(const BfOffloadFile *f, int32_t number);
 extern bool bf_offload_block_has_bounds(const BfOffloadFile *f, int32_t number);
+
+/* As bf_live_leave_other_keys. */
+extern BfStatus bf_offload_leave_other_keys(BfArena *a, BfOffloadFile *f, const BfKeyLookup *lookup,
+											BfRangeSet *ranges, BfError *err) BF_MUST_CHECK;
 
 typedef struct BfOffloadWalk BfOffloadWalk;
 

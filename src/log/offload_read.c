@@ -5,6 +5,7 @@
 #include "log/offload_format.h"
 
 #include "base/sort.h"
+#include "log/keys_internal.h"
 
 /* Neighbours with a smaller hole between them are read together... */
 #define HOLE_BYTES_MAX (64 << 10)
@@ -23,7 +24,17 @@ struct BfOffloadFile
 	int32_t n_blocks;
 	int64_t data_start; /* of the first batch's length */
 	int64_t data_end;
+	int64_t keys_start; /* where the index blocks end */
+	int64_t keys_bytes;
 };
+
+/* The root or a block. */
+static void
+count_index(const BfOffloadFile *f, size_t bytes)
+{
+	f->counters->index.pages += (int64_t) ((bytes + BF_INDEX_PAGE_BYTES - 1) / BF_INDEX_PAGE_BYTES);
+	f->counters->index.bytes += (int64_t) bytes;
+}
 
 /* ---- opening ---- */
 
@@ -60,14 +71,14 @@ block_bytes(const BfiOffloadBlock *b)
 	return (int64_t) b->n * BFI_OFFLOAD_RECORD_BYTES + b->n_bounds;
 }
 
-/* The blocks must follow each other from the end of the data to the root, and so must their
+/* The blocks must follow each other from the end of the data to the keys, and so must their
  * entries from 0 to the number of entries. */
 static BfStatus
 parse_blocks(BfOffloadFile *f, const uint8_t *p, int64_t root_at, BfError *err)
 {
 	int64_t entry = 0;
 	int64_t batches = 0;
-	int64_t position = root_at;
+	int64_t position = f->keys_start;
 
 	BF_ASSERT(f->n_blocks >= 0 && f->data_start <= root_at);
 	for (int32_t i = 0; i < f->n_blocks; i++, p += BFI_OFFLOAD_ROOT_BLOCK_BYTES)
@@ -85,7 +96,7 @@ parse_blocks(BfOffloadFile *f, const uint8_t *p, int64_t root_at, BfError *err)
 				b->first == entry && b->last >= b->first && b->last <= BF_ENTRY_MAX && b->n > 0 &&
 					b->n <= BFI_OFFLOAD_BLOCK_RECORDS &&
 					b->n_bounds <= BF_OFFLOAD_BOUNDS_BYTES_MAX && b->position == position &&
-					b->position >= f->data_start && b->position < root_at,
+					b->position >= f->data_start && b->position < f->keys_start,
 				root_at, "index block %d with entries %lld-%lld at %lld does not fit the file", i,
 				(long long) b->first, (long long) b->last, (long long) b->position);
 		entry = b->last + 1;
@@ -93,13 +104,14 @@ parse_blocks(BfOffloadFile *f, const uint8_t *p, int64_t root_at, BfError *err)
 		position += block_bytes(b) + 4;
 	}
 	BF_DATA(
-		err, entry == f->info.n_entries && batches == f->info.n_batches && position == root_at,
+		err,
+		entry == f->info.n_entries && batches == f->info.n_batches && position == f->keys_start,
 		root_at,
 		"the index blocks have %lld entries and %lld batches up to position %lld, the root says "
 		"%lld, %lld and %lld",
 		(long long) entry, (long long) batches, (long long) position, (long long) f->info.n_entries,
-		(long long) f->info.n_batches, (long long) root_at);
-	f->data_end = f->n_blocks > 0 ? f->blocks[0].position : root_at;
+		(long long) f->info.n_batches, (long long) f->keys_start);
+	f->data_end = f->n_blocks > 0 ? f->blocks[0].position : f->keys_start;
 	BF_DATA(err, f->n_blocks > 0 || f->data_end == f->data_start, root_at,
 			"the file has data but no index");
 	BF_ASSERT(f->data_start <= f->data_end && f->data_end <= root_at);
@@ -111,10 +123,12 @@ parse_root(BfArena *a, BfOffloadFile *f, int64_t root_at, uint32_t length, BfErr
 {
 	uint8_t *p;
 	uint32_t schema_len, n_blocks;
+	uint64_t without_keys;
 	char *schema;
 
 	BF_NEW_RAW(a, p, length, err);
 	BF_TRY(bf_source_read(f->source, root_at, p, length, err));
+	count_index(f, length);
 	BF_DATA(err, bf_crc32c(p, length - 4) == bf_load32be(p + length - 4), root_at,
 			"the checksum of the root is wrong");
 	f->info.n_entries = (int64_t) bf_load64be(p);
@@ -123,9 +137,9 @@ parse_root(BfArena *a, BfOffloadFile *f, int64_t root_at, uint32_t length, BfErr
 	f->info.max_timestamp = (int64_t) bf_load64be(p + 24);
 	schema_len = bf_load32be(p + 32);
 	n_blocks = bf_load32be(p + 36);
-	BF_DATA(err,
-			(uint64_t) schema_len + (uint64_t) n_blocks * BFI_OFFLOAD_ROOT_BLOCK_BYTES ==
-				length - BFI_OFFLOAD_ROOT_BYTES - 4,
+	without_keys = BFI_OFFLOAD_ROOT_BYTES + (uint64_t) schema_len +
+				   (uint64_t) n_blocks * BFI_OFFLOAD_ROOT_BLOCK_BYTES + 4;
+	BF_DATA(err, length == without_keys || length == without_keys + BFI_OFFLOAD_ROOT_KEYS_BYTES,
 			root_at + 32, "%u bytes of schema and %u index blocks don't fit the root", schema_len,
 			n_blocks);
 	BF_DATA(err, schema_len <= root_at - BFI_OFFLOAD_HEADER_BYTES, root_at + 32,
@@ -138,6 +152,10 @@ parse_root(BfArena *a, BfOffloadFile *f, int64_t root_at, uint32_t length, BfErr
 	f->info.n_index_blocks = n_blocks;
 	f->n_blocks = (int32_t) n_blocks;
 	f->data_start = BFI_OFFLOAD_HEADER_BYTES + (int64_t) schema_len;
+	f->keys_bytes = length > without_keys ? (int64_t) bf_load64be(p + without_keys - 4) : 0;
+	BF_DATA(err, f->keys_bytes >= 0 && f->keys_bytes <= root_at - f->data_start, root_at,
+			"%lld bytes of keys don't fit before the root", (long long) f->keys_bytes);
+	f->keys_start = root_at - f->keys_bytes;
 	BF_NEW_RAW(a, f->blocks, n_blocks, err);
 	return parse_blocks(f, p + BFI_OFFLOAD_ROOT_BYTES + schema_len, root_at, err);
 }
@@ -155,7 +173,7 @@ check_header(BfOffloadFile *f, BfError *err)
 	BF_TRY(bf_source_window(f->source, 0, BFI_OFFLOAD_HEADER_BYTES + schema_len, &p, err));
 	BF_DATA(err, memcmp(p, BFI_OFFLOAD_MAGIC, 8) == 0, 0, "not an offload file");
 	if (bf_load32be(p + 8) < BFI_OFFLOAD_VERSION_OLDEST ||
-		bf_load32be(p + 8) > BFI_OFFLOAD_VERSION || bf_load32be(p + 12) != 0)
+		bf_load32be(p + 8) > BFI_OFFLOAD_VERSION_KEYS || bf_load32be(p + 12) != 0)
 		BF_FAIL_AT(err, BF_ERR_UNSUPPORTED, 8, "version %u with flags %x is not supported",
 				   bf_load32be(p + 8), bf_load32be(p + 12));
 	BF_DATA(err,
@@ -209,6 +227,28 @@ bf_offload_info(const BfOffloadFile *f)
 	return &f->info;
 }
 
+/* ---- keys ---- */
+
+static BfStatus
+read_keys(void *arg, int64_t position, uint8_t *to, size_t n, BfError *err)
+{
+	const BfOffloadFile *f = arg;
+
+	BF_ASSERT(position >= 0 && (int64_t) n <= f->keys_bytes - position);
+	return bfi_keys_read(f->source, f->keys_start + position, to, n, err);
+}
+
+BfStatus
+bf_offload_leave_other_keys(BfArena *a, BfOffloadFile *f, const BfKeyLookup *lookup,
+							BfRangeSet *ranges, BfError *err)
+{
+	const BfKeyStore store = {.arg = f, .size = f->keys_bytes, .read = read_keys};
+	BfiKeyIndex ix;
+
+	BF_TRY(bfi_keys_open(a, &store, 0, &f->counters->index, &ix, err));
+	return bfi_keys_narrow(a, &ix, lookup, ranges, err);
+}
+
 /* ---- walking ---- */
 
 struct BfOffloadWalk
@@ -259,7 +299,8 @@ read_block(const BfOffloadFile *f, int32_t number, BfOffloadRecord *records, BfV
 	const uint8_t *p;
 
 	BF_ASSERT(number >= 0 && number < f->n_blocks);
-	BF_TRY(bf_source_window(f->source, b->position, len + 4, &p, err));
+	BF_TRY(bf_source_peek(f->source, b->position, len + 4, &p, err));
+	count_index(f, len + 4);
 	BF_DATA(err, bf_crc32c(p, len) == bf_load32be(p + len), b->position,
 			"the checksum of the index block of entries %lld-%lld is wrong", (long long) b->first,
 			(long long) b->last);
@@ -368,6 +409,7 @@ next_block(BfOffloadWalk *w, bool *more, BfError *err)
 	{
 		int32_t mid = lo + (hi - lo) / 2;
 
+		f->counters->index.probes++;
 		if (f->blocks[mid].last < need)
 			lo = mid + 1;
 		else

@@ -5,12 +5,15 @@
 
 #include "io/publish.h"
 #include "log/internal.h"
+#include "log/keys_internal.h"
 
 /* From here on a batch is copied inside the kernel; below, its bytes are at hand anyway. */
 #define COPY_BYTES_MIN (64 << 10)
 #define INDEX_BYTES_MAX ((size_t) 2 << 30)
 /* Rows that somebody sees together. */
-#define ROWS_AT_ONCE 1024
+#define ROWS_AT_ONCE BF_KEY_ROWS_AT_ONCE
+/* The key index waits in memory; it ends with the run that makes it so large. */
+#define KEYS_BYTES_ENOUGH ((size_t) 256 << 20)
 
 typedef struct Writer
 {
@@ -26,7 +29,10 @@ typedef struct Writer
 	BfBuffer *blocks;		   /* BfiOffloadBlock; positions come last */
 	BfBuffer *bounds;		   /* of all blocks, one after the other */
 	BfBuffer *encoded;		   /* block or root being built */
-	int64_t blocked;		   /* records that are in blocks */
+	BfBuffer *keys;			   /* runs; NULL = the file has no key index */
+	BfiKeyMaker key_maker;
+	bool keys_ended; /* no further row gets into it */
+	int64_t blocked; /* records that are in blocks */
 	const char *source_path;
 	int source; /* of source_path; -1 = none */
 	int64_t min_timestamp;
@@ -51,7 +57,7 @@ write_header(Writer *w, const char *schema, size_t schema_len, BfError *err)
 
 	BF_ASSERT(bf_publish_position(w->out) == 0 && schema_len <= BFI_OFFLOAD_SCHEMA_BYTES_MAX);
 	memcpy(h, BFI_OFFLOAD_MAGIC, 8);
-	bf_store32be(h + 8, BFI_OFFLOAD_VERSION);
+	bf_store32be(h + 8, w->keys != NULL ? BFI_OFFLOAD_VERSION_KEYS : BFI_OFFLOAD_VERSION);
 	bf_store32be(h + 12, 0);
 	bf_store32be(h + 16, (uint32_t) schema_len);
 	crc = bf_crc32c_extend(bf_crc32c(h, 20), schema, schema_len);
@@ -61,10 +67,38 @@ write_header(Writer *w, const char *schema, size_t schema_len, BfError *err)
 }
 
 static BfStatus
+end_key_run(Writer *w, BfError *err)
+{
+	if (w->key_maker.n_entries == 0)
+		return BF_OK;
+	BF_TRY(bfi_key_maker_finish(&w->key_maker, (BfiKeyStamp){0, 0}, w->keys, err));
+	w->keys_ended |= w->keys->len >= KEYS_BYTES_ENOUGH;
+	return BF_OK;
+}
+
+/* The index ends before a row that can't be decoded: whoever reads it is told. */
+static BfStatus
+add_keys(Writer *w, int32_t n, BfError *err)
+{
+	BfStatus status;
+
+	if (n > BFI_KEY_RUN_ENTRIES_MAX - w->key_maker.n_entries)
+		BF_TRY(end_key_run(w, err));
+	if (w->keys == NULL || w->keys_ended)
+		return BF_OK;
+	status = bfi_key_maker_add(&w->key_maker, w->values, n, err);
+	w->keys_ended = status == BF_ERR_CORRUPT || status == BF_ERR_VALUE;
+	return w->keys_ended ? BF_OK : status;
+}
+
+static BfStatus
 show(Writer *w, int32_t n, BfError *err)
 {
 	BF_ASSERT(n >= 0 && n <= ROWS_AT_ONCE);
-	return n > 0 ? w->rows->see(w->rows->arg, w->values, n, err) : BF_OK;
+	if (n == 0)
+		return BF_OK;
+	BF_TRY(add_keys(w, n, err));
+	return w->rows->see(w->rows->arg, w->values, n, err);
 }
 
 static void
@@ -93,6 +127,8 @@ examine(Writer *w, const BfBatchHeader *h, const uint8_t *batch, int64_t positio
 	out->length = h->total_bytes;
 	out->n_records = h->n_records;
 	out->min_timestamp = out->max_timestamp = -1;
+	/* Entries of a key index are counted. */
+	w->keys_ended |= h->last_offset - h->base_offset != (int64_t) h->n_records - 1;
 	BF_TRY(bf_records_begin(w->codec, h, batch, position, w->scratch, &it, err));
 	for (;;)
 	{
@@ -263,7 +299,7 @@ write_blocks(Writer *w, BfiOffloadBlock *blocks, size_t n_blocks, BfError *err)
 	return BF_OK;
 }
 
-/* Index blocks; then the root, whose block list needs their positions. */
+/* Index blocks and keys; then the root, whose block list needs their positions. */
 static BfStatus
 write_index(Writer *w, int64_t n_entries, const char *schema, size_t schema_len, BfError *err)
 {
@@ -274,6 +310,9 @@ write_index(Writer *w, int64_t n_entries, const char *schema, size_t schema_len,
 
 	BF_ASSERT((n == 0) == (n_entries == 0) && w->blocked == (int64_t) n);
 	BF_TRY(write_blocks(w, blocks, n_blocks, err));
+	BF_TRY(end_key_run(w, err));
+	if (w->keys != NULL && w->keys->len > 0)
+		BF_TRY(bf_publish_write(w->out, w->keys->data, w->keys->len, err));
 	b->len = 0;
 	BF_TRY(bf_buffer_u64be(b, (uint64_t) n_entries, err));
 	BF_TRY(bf_buffer_u64be(b, n, err));
@@ -292,6 +331,8 @@ write_index(Writer *w, int64_t n_entries, const char *schema, size_t schema_len,
 	}
 	BF_ASSERT(b->len ==
 			  BFI_OFFLOAD_ROOT_BYTES + schema_len + n_blocks * BFI_OFFLOAD_ROOT_BLOCK_BYTES);
+	if (w->keys != NULL)
+		BF_TRY(bf_buffer_u64be(b, w->keys->len, err));
 	BF_TRY(seal(b, err));
 	if (b->len > BFI_OFFLOAD_ROOT_BYTES_MAX)
 		BF_FAIL(err, BF_ERR_LIMIT, "the ledger has too many batches for one file");
@@ -330,6 +371,11 @@ write_file(Writer *w, const char *ledger_dir, const BfLogTail *tail, int64_t n_e
 	BF_TRY(bf_buffer_new(w->arena, INDEX_BYTES_MAX, &w->blocks, err));
 	BF_TRY(bf_buffer_new(w->arena, INDEX_BYTES_MAX, &w->bounds, err));
 	BF_NEW_RAW(w->arena, w->values, ROWS_AT_ONCE, err);
+	if (w->rows != NULL && w->rows->key != NULL)
+	{
+		BF_TRY(bf_buffer_new(w->arena, INDEX_BYTES_MAX, &w->keys, err));
+		BF_TRY(bfi_key_maker_init(w->arena, w->rows->key, 0, &w->key_maker, err));
+	}
 	BF_TRY(bf_live_walk_new(w->arena, ledger_dir, tail, &all, NULL, &w->walk, err));
 	BF_TRY(bf_publish_begin(w->arena, path, &w->out, err));
 	BF_TRY(write_header(w, schema, schema_len, err));

@@ -4,6 +4,7 @@
  *   <20 digits>.log        batches from this offset on, up to the next segment's
  *   <20 digits>.index      log/index.h; may be missing, preallocated, or wrong
  *   <20 digits>.timeindex  likewise
+ *   <20 digits>.keyindex   of ledgers: log/keys.h
  *   <20 digits>.txnindex   aborted transactions whose marker is in this segment; no more than a
  *                          hint, since the markers are in the log, under its checksums
  *   <20 digits>.snapshot   open transactions at this offset; a hint too
@@ -55,6 +56,7 @@ typedef struct BfSegmentInfo
 	bool has_index;
 	bool has_time_index;
 	bool has_txn_index;
+	bool has_key_index;
 } BfSegmentInfo;
 
 typedef struct BfLogDir BfLogDir;

@@ -42,7 +42,8 @@
 #define BF_PRUNE_BLOOM 0x10		 /* bloom filters */
 #define BF_PRUNE_DICTIONARY 0x20 /* dictionaries of chunks that have no other pages */
 #define BF_PRUNE_LATE 0x40 /* late materialisation: columns are read for rows that match so far */
-#define BF_PRUNE_ALL 0x7f
+#define BF_PRUNE_KEY 0x80  /* key indexes of ledgers */
+#define BF_PRUNE_ALL 0xff
 
 typedef enum BfPredKind
 {

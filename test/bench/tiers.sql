@@ -15,6 +15,7 @@ VACUUM (FREEZE, ANALYZE) events_heap, short_heap, documents_heap;
 
 CREATE TABLE tiers AS SELECT * FROM unnest('{heap,live,offload,offload_zstd,parquet}'::text[]) tier;
 SELECT format('CREATE FOREIGN TABLE %s (%s) SERVER lake', t, columns),
+	CASE WHEN name = 'events' THEN format('DO $$BEGIN PERFORM bifang.set_key(%L, ''session''); END$$', t) END,
 	format('SET bifang.log_compression = %s', CASE WHEN tier ~ 'zstd' THEN 'zstd' ELSE 'lz4' END),
 	format('INSERT INTO %s TABLE %s_heap', t, name),
 	CASE WHEN tier !~ 'live' THEN format('DO $$BEGIN PERFORM bifang.roll(%1$L), bifang.commit(%1$L), bifang.offload(%1$L); END$$', t) END,
@@ -65,3 +66,28 @@ SELECT * FROM report('', :turns) \crosstabview
 \echo The same from the shared page cache
 SET bifang.shared_page_cache = '4GB';
 SELECT * FROM report('^pushed', :turns) \crosstabview
+RESET bifang.shared_page_cache;
+
+-- Sessions are in no order, and each query asks for another one.
+CREATE FOREIGN TABLE events_live_files (id bigint, at timestamptz, person int, kind text, amount numeric(12,2), session text, page text)
+	SERVER lake OPTIONS (log_storage 'files', key_column 'session');
+SET bifang.log_compression = lz4;
+INSERT INTO events_live_files TABLE events_heap;
+CREATE FUNCTION lookup_ms(tier text, by_key boolean, rows bigint) RETURNS numeric LANGUAGE plpgsql AS $$
+DECLARE
+	times int := CASE WHEN by_key THEN 50 ELSE 1 END;
+	ms numeric := cpu_ms();
+	n bigint;
+BEGIN
+	PERFORM set_config(name, by_key::text, true) FROM unnest('{bifang.enable_key_indexes,bifang.enable_bloom_pruning}'::text[]) name;
+	FOR i IN 1 .. times LOOP
+		EXECUTE format('SELECT count(page) FROM events_%s WHERE session = %L', tier, md5((1 + floor(random() * (rows / 4 - 2)))::text)) INTO n;
+		ASSERT n = 4, 'DIFFERENT from the heap: a key of ' || tier;
+	END LOOP;
+	RETURN (cpu_ms() - ms) / times;
+END $$;
+\echo Key lookup against a scan, milliseconds with planning
+SELECT tier, round(by_key, 2) AS by_key, round(scan, 1) AS scan, round(scan / by_key) AS times
+FROM (SELECT tier, percentile_disc(0.5) WITHIN GROUP (ORDER BY lookup_ms(tier, true, :rows)) AS by_key,
+		percentile_disc(0.5) WITHIN GROUP (ORDER BY lookup_ms(tier, false, :rows)) AS scan
+	FROM generate_series(1, :turns), (TABLE tiers EXCEPT VALUES ('heap') UNION VALUES ('live_files')) t GROUP BY 1) x ORDER BY 1;

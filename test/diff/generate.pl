@@ -268,6 +268,7 @@ sub table
 	print "\\echo $table: $name, ", $transform || 'not partitioned', "\n";
 	print "CREATE TABLE diff.${table}_heap (id int, v $name, w $name);\n";
 	print "CREATE FOREIGN TABLE diff.$table (id int, v $name, w $name) SERVER diff", $transform ? " OPTIONS (partition_by '$transform')" : '', ";\n";
+	print "DO \$\$BEGIN PERFORM bifang.set_key('diff.$table', 'v'); EXCEPTION WHEN datatype_mismatch THEN END\$\$;\n" if !$transform;
 	for my $step (1 .. 4)
 	{
 		fill($table, $name, $step);

@@ -41,6 +41,7 @@
 	X(iceberg_manifest_list) \
 	X(iceberg_metadata)      \
 	X(index)                 \
+	X(keys)                  \
 	X(legacy)                \
 	X(logical)               \
 	X(offload)               \
@@ -80,6 +81,7 @@ FUZZ_TARGETS(FUZZ_DECLARE)
 	X(iceberg_manifest, 3000)       \
 	X(iceberg_manifest_list, 15000) \
 	X(iceberg_metadata, 10000)      \
+	X(keys, 2000)                   \
 	X(legacy, 2000)                 \
 	X(offload, 40000)               \
 	X(parquet, 1000)                \

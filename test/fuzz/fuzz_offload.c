@@ -132,6 +132,10 @@ bf_fuzz_offload(const uint8_t *data, size_t size)
 			FUZZ_CHECK(batches < 0 || batches == bf_offload_info(f)->n_batches);
 			FUZZ_CHECK(bf_rangeset_make(a, some, 3, &set, &err) == BF_OK);
 			FUZZ_CHECK(walk(a, f, &set) >= (batches < 0 ? -1 : 1));
+			FUZZ_CHECK(bf_offload_leave_other_keys(
+						   a, f, &(BfKeyLookup){1, 1, (const uint32_t[]){what << 20}}, &all,
+						   &err) == BF_OK);
+			FUZZ_CHECK(walk(a, f, &all) >= (batches < 0 ? -1 : 0));
 		}
 	}
 	free(bytes);

@@ -211,7 +211,7 @@ check_cases(const char *path, const BfRangeSet *ranges, bool bounds)
 	text_299999.v.view = (BfView){(const uint8_t *) "a long enough text 0299999", 26};
 	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++)
 	{
-		BfLedgerWhere where = {&cases[i].pred, INT64_MIN, INT64_MAX, NULL};
+		BfLedgerWhere where = {&cases[i].pred, INT64_MIN, INT64_MAX, NULL, 0, false};
 		int64_t matching;
 		int64_t n = count_read(path, &where, ranges, cases[i].matches, &matching);
 
@@ -224,16 +224,16 @@ check_cases(const char *path, const BfRangeSet *ranges, bool bounds)
 static void
 check_times(const char *path, const BfRangeSet *ranges)
 {
-	BfLedgerWhere where = {NULL, time_of(150000), time_of(150000), NULL};
+	BfLedgerWhere where = {NULL, time_of(150000), time_of(150000), NULL, 0, false};
 	int64_t matching;
 
 	EXPECT_EQ(count_read(path, &where, ranges, in_the_middle, &matching), 1000);
 	EXPECT_EQ(matching, 1000);
-	where = (BfLedgerWhere){NULL, time_of(ROWS), INT64_MAX, NULL};
+	where = (BfLedgerWhere){NULL, time_of(ROWS), INT64_MAX, NULL, 0, false};
 	EXPECT_EQ(count_read(path, &where, ranges, is_any, &matching), 0);
-	where = (BfLedgerWhere){NULL, INT64_MIN, 5, NULL};
+	where = (BfLedgerWhere){NULL, INT64_MIN, 5, NULL, 0, false};
 	EXPECT_EQ(count_read(path, &where, ranges, is_any, &matching), 0);
-	where = (BfLedgerWhere){NULL, -5, INT64_MAX, NULL};
+	where = (BfLedgerWhere){NULL, -5, INT64_MAX, NULL, 0, false};
 	EXPECT_EQ(count_read(path, &where, ranges, is_any, &matching), ROWS);
 }
 
@@ -281,7 +281,7 @@ TEST(exec_offload_bounds)
 	BfOffloadRows rows;
 	BfOffloadFile *f;
 
-	REQUIRE_OK(bf_exec_offload_rows(a, json, &rows, &test_err));
+	REQUIRE_OK(bf_exec_offload_rows(a, json, 0, &rows, &test_err));
 	REQUIRE_OK(bf_offload_write_shown(a, dir, NULL, ROWS, json, &rows, path, NULL, &test_err));
 	REQUIRE_OK(bf_offload_open(a, path, NULL, &f, &test_err));
 	EXPECT_EQ(bf_offload_info(f)->n_index_blocks, 5);
@@ -295,7 +295,7 @@ TEST(exec_offload_bounds)
 	check_times(path, &whole);
 	for (size_t i = 0; i < sizeof junk / sizeof junk[0]; i++)
 	{
-		rows = (BfOffloadRows){(void *) (uintptr_t) &junk[i], see_nothing, put_junk};
+		rows = (BfOffloadRows){(void *) (uintptr_t) &junk[i], see_nothing, put_junk, NULL};
 		path = test_path(bf_arena_printf(a, "junk%zu.bfo", i));
 		REQUIRE_OK(bf_offload_write_shown(a, dir, NULL, ROWS, json, &rows, path, NULL, &test_err));
 		check_cases(path, &ranges, false);
@@ -314,7 +314,7 @@ TEST(exec_offload_rows_of_another_schema)
 	REQUIRE_OK(bf_exec_offload_rows(a,
 									"{\"type\":\"record\",\"name\":\"r\",\"fields\":[{\"name\":"
 									"\"x\",\"field-id\":1,\"type\":\"double\"}]}",
-									&rows, &test_err));
+									0, &rows, &test_err));
 	REQUIRE_OK(bf_buffer_new(a, 1 << 20, &out, &test_err));
 	REQUIRE_OK(rows.see(rows.arg, &odd, 1, &test_err));
 	REQUIRE_OK(rows.finish_block(rows.arg, out, &test_err));
@@ -323,5 +323,5 @@ TEST(exec_offload_rows_of_another_schema)
 	REQUIRE_OK(rows.see(rows.arg, &odd, 1, &test_err));
 	REQUIRE_OK(rows.finish_block(rows.arg, out, &test_err));
 	EXPECT(out->len > 0);
-	EXPECT_FAIL(bf_exec_offload_rows(a, "\"string\"", &rows, &test_err), BF_ERR_CORRUPT, -1);
+	EXPECT_FAIL(bf_exec_offload_rows(a, "\"string\"", 0, &rows, &test_err), BF_ERR_CORRUPT, -1);
 }

@@ -284,7 +284,8 @@ TEST(offload_damage_is_found)
 /* Files of before there were bounds, and of what may come. */
 TEST(offload_versions)
 {
-	static const BfStatus expected[] = {BF_ERR_UNSUPPORTED, BF_OK, BF_OK, BF_ERR_UNSUPPORTED};
+	static const BfStatus expected[] = {BF_ERR_UNSUPPORTED, BF_OK, BF_OK, BF_OK,
+										BF_ERR_UNSUPPORTED};
 	static uint8_t bytes[1 << 16];
 	Model m;
 	BfArena *a = test_arena();
@@ -297,7 +298,7 @@ TEST(offload_versions)
 	size = read_file(path, bytes, sizeof bytes);
 	REQUIRE(size < sizeof bytes);
 	EXPECT_EQ(bf_load32be(bytes + 8), BFI_OFFLOAD_VERSION);
-	for (uint32_t version = 0; version < 4; version++)
+	for (uint32_t version = 0; version < 5; version++)
 	{
 		Bytes have;
 

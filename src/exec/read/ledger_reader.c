@@ -17,6 +17,7 @@
 #include <stdio.h>
 
 #include "avro/rowcodec.h"
+#include "exec/read/ledger_keys.h"
 #include "exec/read/resolve.h"
 #include "io/identity.h"
 
@@ -477,17 +478,24 @@ static BfStatus
 narrow(BfArena *a, LedgerReader *r, BfOffloadFile *file, const BfSchema *ledger,
 	   const BfSchema *table, const BfLedgerWhere *where, BfError *err)
 {
+	const BfKeyLookup *keys;
 	BfRangeSet *left;
 
 	if (where == NULL)
 		return BF_OK;
 	BF_NEW(a, left, 1, err);
 	*left = *r->want.ranges;
-	BF_TRY(file != NULL ? bfi_offload_prune(a, file, ledger, table, where, left, r->counters, err)
-						: bf_live_leave_before(a, r->path, r->tail, where->time_first_ms,
-											   r->counters, left, err));
 	r->want.ranges = left;
-	return BF_OK;
+	BF_TRY(bf_exec_key_lookup(a, where->pred, table, ledger, where->key_id, &keys, err));
+	if (keys != NULL)
+		BF_TRY(file != NULL
+				   ? bf_offload_leave_other_keys(a, file, keys, left, err)
+				   : bf_live_leave_other_keys(a, r->path, r->tail, keys, r->counters, left, err));
+	if (where->keys_only || (file == NULL && where->time_first_ms <= 0))
+		return BF_OK;
+	if (file != NULL)
+		return bfi_offload_prune(a, file, ledger, table, where, left, r->counters, err);
+	return bf_live_leave_before(a, r->path, r->tail, where->time_first_ms, r->counters, left, err);
 }
 
 static int32_t

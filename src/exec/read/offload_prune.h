@@ -16,6 +16,8 @@ typedef struct BfLedgerWhere
 	int64_t time_first_ms; /* they came between these two, both included; INT64_MIN, INT64_MAX: */
 	int64_t time_last_ms;  /* whenever */
 	BfFilter *filter;	   /* that the rows go through, for its predicate cache; or NULL */
+	int32_t key_id;		   /* field id of the column that key indexes are asked for; 0 = none */
+	bool keys_only;		   /* neither bounds nor times are asked */
 } BfLedgerWhere;
 
 /* What is left of the ranges. `ledger` is the file's schema, `table` that of the predicate. */

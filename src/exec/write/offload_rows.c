@@ -4,6 +4,7 @@
 #include "exec/write/offload_rows.h"
 
 #include "avro/rowcodec.h"
+#include "exec/read/ledger_keys.h"
 #include "vec/bounds.h"
 
 #define BOUND_LENGTH 16
@@ -130,7 +131,8 @@ free_kept(void *arg)
 }
 
 BfStatus
-bf_exec_offload_rows(BfArena *a, const char *schema_json, BfOffloadRows *out, BfError *err)
+bf_exec_offload_rows(BfArena *a, const char *schema_json, int32_t key_id, BfOffloadRows *out,
+					 BfError *err)
 {
 	OffloadRows *r;
 	BfSchema *schema;
@@ -162,6 +164,6 @@ bf_exec_offload_rows(BfArena *a, const char *schema_json, BfOffloadRows *out, Bf
 		return bf_arena_fail(a, 0, err);
 	}
 	begin_block(r);
-	*out = (BfOffloadRows){r, see, finish_block};
-	return BF_OK;
+	*out = (BfOffloadRows){r, see, finish_block, NULL};
+	return bf_exec_key_hasher(a, schema, key_id, &out->key, err);
 }

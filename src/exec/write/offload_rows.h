@@ -19,8 +19,9 @@
 
 #include "log/offload.h"
 
-/* For bf_offload_write_shown. Rows that can't be decoded leave their block without bounds. */
-extern BfStatus bf_exec_offload_rows(BfArena *a, const char *schema_json, BfOffloadRows *out,
-									 BfError *err) BF_MUST_CHECK;
+/* For bf_offload_write_shown. Rows that can't be decoded leave their block without bounds.
+ * key_id: the field id of the key, 0 = there is none. */
+extern BfStatus bf_exec_offload_rows(BfArena *a, const char *schema_json, int32_t key_id,
+									 BfOffloadRows *out, BfError *err) BF_MUST_CHECK;
 
 #endif

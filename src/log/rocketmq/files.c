@@ -116,6 +116,7 @@ bfi_rocket_index_bytes(BfRocketStore *s, const BfiRocketFile *f, int64_t at, siz
 		s->counters->index.pages += (pages.last + 1 - pages.first) / BF_INDEX_PAGE_BYTES;
 		if (pages.last >= bf_source_size(o->source))
 			pages.last = bf_source_size(o->source) - 1;
+		s->counters->index.bytes += pages.last + 1 - pages.first;
 		BF_TRY(bf_source_peek(o->source, pages.first, (size_t) (pages.last + 1 - pages.first), out,
 							  err));
 		o->pages = pages;

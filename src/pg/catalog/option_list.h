@@ -125,7 +125,11 @@ typedef enum BifangLogStorage
 	X(partition_by, "partition_by", TEXT, ON_TABLE, \
 	  NO_DEFAULT, ANYONE, LAKES, \
 	  "how a lake table made by CREATE FOREIGN TABLE is partitioned: 'day(ts), bucket(16, " \
-	  "user_id)'; used at creation only")
+	  "user_id)'; used at creation only") \
+	X(key_column, "key_column", TEXT, ON_TABLE, \
+	  NO_DEFAULT, ANYONE, LAKES, \
+	  "the column by whose values rows of a lake table made by CREATE FOREIGN TABLE are looked " \
+	  "up; used at creation only")
 
 /* What the values of records are. */
 #define BIFANG_RECORD_OPTIONS(X) \

@@ -19,6 +19,7 @@
 
 #include "pg/catalog/conflicts.h"
 #include "pg/catalog/rows.h"
+#include "pg/catalog/tail_keys.h"
 #include "pg/server/error.h"
 #include "pg/server/version.h"
 
@@ -108,6 +109,7 @@ bifang_catalog_delete_tail(int64 ledger_id, Snapshot snap)
 	}
 	bifang_rows_end(&rows);
 	table_close(rel, NoLock);
+	bifang_catalog_delete_tail_keys(ledger_id, snap);
 	return deleted;
 }
 
@@ -366,6 +368,14 @@ tail_since(void *arg, int64_t t_ms, int64_t *entry, BfError *err)
 	return status;
 }
 
+static BfStatus
+tail_keys(void *arg, BfKeyStore *out, BfError *err)
+{
+	const Tail *t = arg;
+
+	return bifang_tail_keys(t->ledger_id, t->snap, bifang_catalog_tail_written_at, out, err);
+}
+
 const BfLogTail *
 bifang_tail_new(int64 ledger_id, int64 first, const char *schema_json, Snapshot snap)
 {
@@ -380,6 +390,7 @@ bifang_tail_new(int64 ledger_id, int64 first, const char *schema_json, Snapshot 
 						  .read = read_tail,
 						  .arg = t,
 						  .since = tail_since,
+						  .keys = tail_keys,
 						  .schema_json = schema_json};
 	return &t->base;
 }

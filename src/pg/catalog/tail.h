@@ -25,7 +25,7 @@
 extern void
 bifang_catalog_insert_tail(int64 ledger_id, int64 table_id, int64 first, int64 end,
 						   int64 total_bytes, BfView batches, int64 newest_ms, CommandId cid);
-/* All rows that the snapshot shows. */
+/* All rows that the snapshot shows, and their key index. */
 extern int64 bifang_catalog_delete_tail(int64 ledger_id, Snapshot snap);
 /* First entry of the row behind the one that has `entry`; -1 = there is none. */
 extern int64 bifang_catalog_next_tail_row(int64 ledger_id, int64 entry, Snapshot snap);

@@ -89,8 +89,9 @@ check_commands(const AlterTableStmt *stmt, const BifangFormat *format)
 bool
 bifang_binds_anew(const Node *command)
 {
-	List *names = list_make4(makeString("namespace"), makeString("table"),
-							 makeString("partition_by"), makeString("topic"));
+	List *names =
+		list_make5(makeString("namespace"), makeString("table"), makeString("partition_by"),
+				   makeString("key_column"), makeString("topic"));
 	ListCell *lc;
 	ListCell *option;
 

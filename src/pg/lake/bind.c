@@ -46,6 +46,7 @@
 #include "pg/lake/alter.h"
 #include "pg/lake/bind.h"
 #include "pg/lake/create.h"
+#include "pg/lake/key.h"
 #include "pg/lake/servers.h"
 #include "pg/lake/table_options.h"
 #include "pg/server/encoding.h"
@@ -177,9 +178,23 @@ check_partition(const BifangOptions *o, const BifangLakeTable *row)
 }
 
 static void
+check_key(const BifangOptions *o, const BifangLakeTable *row)
+{
+	const BfIceTable *t = bifang_lake_table(CurrentMemoryContext, row->metadata_location);
+
+	if (o->key_column != NULL &&
+		bifang_key_named(t->schema, o->key_column) != bf_ice_key_id(t->metadata))
+		ereport(ERROR, (errcode(ERRCODE_FDW_INVALID_ATTRIBUTE_VALUE),
+						errmsg("lake table %s.%s exists already and its key is not \"%s\"", row->ns,
+							   row->name, o->key_column),
+						errhint("Drop option \"key_column\", and call bifang.set_key().")));
+}
+
+static void
 tell_bound(const BifangOptions *o, const BifangLakeTable *row)
 {
 	check_partition(o, row);
+	check_key(o, row);
 	ereport(NOTICE, (errmsg("foreign table \"%s\" is bound to lake table %s.%s of catalog \"%s\", "
 							"which exists already",
 							get_rel_name(o->relid), row->ns, row->name, row->catalog)));

@@ -36,6 +36,7 @@
 #include "pg/catalog/tail.h"
 #include "pg/catalog/walls.h"
 #include "pg/convert/typemap.h"
+#include "pg/lake/key.h"
 #include "pg/lake/places.h"
 #include "pg/lake/publish.h"
 #include "pg/lake/servers.h"
@@ -225,8 +226,10 @@ bifang_make_table(const BifangOptions *o, BfSchema *schema, List *partition_by)
 	BifangLakeTable row = {.catalog = o->catalog_name, .ns = o->ns, .name = o->table};
 	BfArena *arena = bifang_arena(CurrentMemoryContext, "new table", BIFANG_ARENA_MAX_METADATA);
 	/* Each commit writes a metadata file, so tables that are ours from the start don't keep all. */
-	const char *const keys[] = {BIFANG_ORIGIN_PROPERTY, BF_ICE_DELETE_OLD_METADATA};
-	const char *const values[] = {bifang_catalog_origin(), "true"};
+	const char *const keys[] = {BIFANG_ORIGIN_PROPERTY, BF_ICE_DELETE_OLD_METADATA,
+								BF_ICE_KEY_FIELD_ID};
+	const char *values[] = {bifang_catalog_origin(), "true", NULL};
+	int32 n_properties = lengthof(keys) - 1;
 	const char *metadata_path;
 	const BfIceTable *t;
 	int32 last_id = 0;
@@ -240,9 +243,11 @@ bifang_make_table(const BifangOptions *o, BfSchema *schema, List *partition_by)
 	check_duplicates(schema);
 	bf_fields_number(schema->fields, schema->n_fields, &last_id);
 	spec = bifang_partition_spec(schema, partition_by);
+	if (o->key_column != NULL)
+		values[n_properties++] = psprintf("%d", bifang_key_named(schema, o->key_column));
 	row.catalog = bifang_catalog_claim(o);
 	BIFANG_CHECK(bf_ice_create(arena, new_directory(o), NULL, schema, spec, keys, values,
-							   lengthof(keys), &metadata_path, &err),
+							   n_properties, &metadata_path, &err),
 				 &err);
 	bifang_remove_on_abort(metadata_path, 2);
 	Assert(metadata_path[0] == '/');

@@ -245,6 +245,7 @@ bifang_on_drop_extension(PG_FUNCTION_ARGS)
 	LockRelationOid(bifang_rows_relid("ledger"), AccessExclusiveLock);
 	LockRelationOid(bifang_rows_relid("append"), AccessExclusiveLock);
 	LockRelationOid(bifang_rows_relid("tail"), AccessExclusiveLock);
+	LockRelationOid(bifang_rows_relid("tail_keys"), AccessExclusiveLock);
 	LockRelationOid(bifang_rows_relid("change"), AccessExclusiveLock);
 	/* Without the catalog nobody could tell what transactions have left that did not commit. */
 	if (bifang_catalog_is_adopted())

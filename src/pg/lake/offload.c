@@ -246,11 +246,11 @@ entries_to_copy(const BifangLedger *l)
 
 /* NULL: nothing can be said of its rows. */
 static const BfOffloadRows *
-rows_of(BfArena *arena, const char *schema_json)
+rows_of(BfArena *arena, const char *schema_json, int32 key_id)
 {
 	BfOffloadRows *rows = palloc(sizeof *rows);
 	BfError err = {0};
-	BfStatus status = bf_exec_offload_rows(arena, schema_json, rows, &err);
+	BfStatus status = bf_exec_offload_rows(arena, schema_json, key_id, rows, &err);
 
 	if (status == BF_ERR_NOMEM || status == BF_ERR_CANCEL || status == BF_ERR_HOST)
 		bifang_report(&err);
@@ -258,7 +258,7 @@ rows_of(BfArena *arena, const char *schema_json)
 }
 
 static BfStatus
-write_file(BfArena *arena, const BifangLedger *l, const BfLogTail *tail, bool merge,
+write_file(BfArena *arena, const BifangLedger *l, const BfLogTail *tail, BifangTarget table,
 		   int64 n_entries, const char *path, int64_t *bytes, BfError *err)
 {
 	const char *json = tail != NULL ? tail->schema_json : NULL;
@@ -271,10 +271,10 @@ write_file(BfArena *arena, const BifangLedger *l, const BfLogTail *tail, bool me
 								  NULL, &schema, err));
 		json = pnstrdup((const char *) schema.ptr, schema.len);
 	}
-	if (tail != NULL && merge)
+	if (tail != NULL && !table.partitioned)
 		BF_TRY(bf_tail_merged(arena, tail, n_entries, &tail, err));
-	return bf_offload_write_shown(arena, l->live_dir, tail, n_entries, json, rows_of(arena, json),
-								  path, bytes, err);
+	return bf_offload_write_shown(arena, l->live_dir, tail, n_entries, json,
+								  rows_of(arena, json, table.key_id), path, bytes, err);
 }
 
 /* -1: the ledger is damaged, which keeps no others from being offloaded. */
@@ -287,9 +287,8 @@ copy_ledger(const BifangTable *t, const BifangLedger *l, int64 n_entries, const 
 	BfArena *arena = bifang_arena(cxt, "offload", BIFANG_ARENA_MAX_SCAN);
 	int64_t bytes = 0;
 	BfError err = {0};
-	BfStatus status =
-		write_file(arena, l, bifang_ledger_tail(l, snap), !bifang_table_target(t).partitioned,
-				   n_entries, path, &bytes, &err);
+	BfStatus status = write_file(arena, l, bifang_ledger_tail(l, snap), bifang_table_target(t),
+								 n_entries, path, &bytes, &err);
 
 	if (status != BF_OK && bifang_ledger_is_damaged(l, &err))
 	{

@@ -15,6 +15,8 @@
 #include "optimizer/cost.h"
 #include "optimizer/optimizer.h"
 #include "optimizer/restrictinfo.h"
+#include "utils/array.h"
+#include "utils/fmgroids.h"
 #include "utils/lsyscache.h"
 #include "utils/selfuncs.h"
 #include "utils/syscache.h"
@@ -54,6 +56,8 @@
 #define RUNS_FOR_LARGER 10.0
 /* How often a correlated subquery runs; nobody says. */
 #define SUBQUERY_RUNS 20.0
+/* Of an array that is not known yet, as the server guesses. */
+#define ARRAY_VALUES 10
 
 /* Rows whose other columns are decoded for one that is left: about a page. */
 #define LATE_ROWS 1000.0
@@ -172,6 +176,50 @@ part_read(PlannerInfo *root, RelOptInfo *rel, const BifangScanAsk *ask, double u
 		if (list_length(attrs) == 1)
 			c = pow(bifang_correlation(ask->relid, (AttrNumber) linitial_int(attrs)), 2);
 		part = Min(part, c * Min(sel + unit, 1) + (1 - c));
+	}
+	return part;
+}
+
+/* Of how many values the clause wants a column to have one; 0: it says something else. */
+static int
+values_wanted(const Node *clause)
+{
+	const ScalarArrayOpExpr *any = (const ScalarArrayOpExpr *) clause;
+	const Const *array;
+	ArrayType *values;
+
+	if (IsA(clause, OpExpr))
+		return get_oprrest(((const OpExpr *) clause)->opno) == F_EQSEL;
+	if (!IsA(clause, ScalarArrayOpExpr) || !any->useOr || get_oprrest(any->opno) != F_EQSEL)
+		return 0;
+	array = lsecond(any->args);
+	if (!IsA(array, Const) || array->constisnull)
+		return ARRAY_VALUES;
+	values = DatumGetArrayTypeP(array->constvalue);
+	return ArrayGetNItems(ARR_NDIM(values), ARR_DIMS(values));
+}
+
+/* Of ledgers: all, or a batch for each value of their key and the rows that have it. */
+static double
+part_by_key(PlannerInfo *root, RelOptInfo *rel, const BifangScanAsk *ask)
+{
+	double part = 1;
+	ListCell *lc;
+
+	foreach (lc, ask->size->key_id > 0 ? ask->pushed : NIL)
+	{
+		RestrictInfo *rinfo = lfirst(lc);
+		List *attrs = bifang_attrs_of((Node *) rinfo->clause, rel, ask->relid);
+		double values = values_wanted((Node *) rinfo->clause);
+		BifangColumnOptions o;
+
+		if (values == 0 || list_length(attrs) != 1)
+			continue;
+		bifang_column_options_get(ask->relid, (AttrNumber) linitial_int(attrs), &o);
+		if (o.field_id == ask->size->key_id)
+			part = Min(part, values * BF_BATCH_ROWS / Max(ask->size->logs.rows, 1) +
+								 clause_selectivity(root, (Node *) rinfo, (int) rel->relid,
+													JOIN_INNER, NULL));
 	}
 	return part;
 }
@@ -328,9 +376,10 @@ bifang_scan_cost(PlannerInfo *root, RelOptInfo *rel, const BifangScanAsk *ask, C
 	matches = Min(matches, rows);
 	cost_qual_eval(&qual, ask->quals, root);
 	*startup = FILE_COST;
-	*run = file_cost(&size->files, &c, part,
-					 ask->pushed == NIL ? 1 : Min(matches * size->files.rows / rows / read, 1)) +
-		   log_cost(&size->logs, &c, ask->kind->searches == NULL ? 1 : part);
+	*run =
+		file_cost(&size->files, &c, part,
+				  ask->pushed == NIL ? 1 : Min(matches * size->files.rows / rows / read, 1)) +
+		log_cost(&size->logs, &c, ask->kind->searches == NULL ? part_by_key(root, rel, ask) : part);
 	/* The first two runs read as always, and so do all of a table that is read for less. The first
 	 * row comes as early either way. */
 	if (n > 2 &&

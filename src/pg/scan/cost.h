@@ -37,6 +37,7 @@ typedef struct BifangScanSize
 {
 	BifangScanPart files;
 	BifangScanPart logs;
+	int32 key_id;	  /* field id of the column that logs are looked up by; 0 = none */
 	double unit_rows; /* of files: in what is read or left out as a whole */
 	double width;	  /* of a row's values, by their types */
 	int32 *widths;	  /* of each, by attribute number */

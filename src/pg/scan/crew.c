@@ -21,6 +21,7 @@
 #include "utils/wait_event.h"
 
 #include "pg/scan/ahead.h"
+#include "pg/scan/unit.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/settings.h"
@@ -255,7 +256,7 @@ rows_to_decode(const BifangScan *s)
 
 	for (int i = 0; l->tiers[i].name != NULL; i++)
 		if (l->tiers[i].log)
-			rows += (double) l->totals.rows_of_tier[i];
+			rows += bifang_scan_by_key(s) ? 0 : (double) l->totals.rows_of_tier[i];
 		else if (!s->use.extremes && s->cols.n_vectors > 0)
 			rows += (double) l->totals.rows_of_tier[i] * (l->n_units == 1 ? 1 - s->use.pruned : 1);
 	return rows;

@@ -136,6 +136,7 @@ explain_log(const BifangCounters *n, ExplainState *es)
 		{"hash slots", n->log.index.slots},
 		{"index probes", n->log.index.probes},
 		{"index pages", n->log.index.pages},
+		{"index bytes", n->log.index.bytes},
 		{"index bytes checked", n->log.index.bytes_checked},
 		{"warm", n->log.index.warm_hits},
 		{"cold", n->log.index.cold_hits},

@@ -142,6 +142,7 @@ plan_size(PlannerInfo *root, RelOptInfo *rel, RelInfo *info, Oid relid)
 	info->part = total > 0 ? Min((double) t->rows / total, 1.0) : 1.0;
 	Assert(info->part >= 0 && info->part <= 1);
 	bifang_scan_size(&w->list, relid, total * info->part, &info->size);
+	info->size.key_id = (scan->pred.prune & BF_PRUNE_KEY) != 0 ? w->key_id : 0;
 	rel->tuples = total;
 	rel->pages = (BlockNumber) Min((double) t->bytes / Max(info->part, 1e-6) / BLCKSZ + 1,
 								   (double) MaxBlockNumber);

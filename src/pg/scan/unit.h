@@ -38,6 +38,10 @@ extern BfRowFilter bifang_scan_row_filter(BifangScan *s, BfArena *a, const BfPre
 extern void bifang_scan_open_row_groups(BifangScan *s, BfArena *a, const BfScanUnit *u,
 										BfParquetFile *file, const BfProjection *projection,
 										const BfConstants *constants, const BfRowFilter *filter);
+/* Are ledgers asked for some values of their key? */
+extern bool bifang_scan_by_key(const BifangScan *s);
+/* Is that cheaper than to keep them whole for the runs to come? */
+extern bool bifang_scan_stays_by_key(const BifangScan *s);
 /* The reader of a unit of a ledger, live or offloaded, through the filter. `tail` may be NULL. */
 extern void bifang_scan_read_ledger(BifangScan *s, BfArena *a, const BfScanUnit *u, BfFilter *f,
 									const BfLogTail *tail);

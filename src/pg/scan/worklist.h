@@ -30,6 +30,7 @@ typedef struct BifangWorklist
 	/* Pinned. */
 	BfScanPins *pins;
 	const BfSchema *schema; /* columns; NULL: each unit has its own, found by name */
+	int32 key_id;			/* field id of the column that its ledgers have an index of; 0 = none */
 	void *own;				/* the kind's */
 	BfView given; /* the plan that another process made for the first planning; ptr NULL = none */
 	/* Lake tables: nothing is read but this ledger from that entry on, deleted or not; 0 = all is.

@@ -132,7 +132,7 @@ is_mark(const char *name, size_t len)
 static bool
 is_ledger_name(const char *name, size_t len)
 {
-	static const char *const segment[] = {".log", ".index", ".timeindex"};
+	static const char *const segment[] = {".log", ".index", ".timeindex", ".keyindex"};
 	const char *suffix;
 	int64_t base;
 

@@ -75,6 +75,7 @@ static bool prune_pages;
 static bool prune_bloom;
 static bool prune_dictionaries;
 static bool prune_late;
+static bool prune_keys;
 
 static const char *const log_codec_words[] = {"zstd", "lz4", "none", NULL};
 static const BfCodec log_codecs[] = {BF_CODEC_ZSTD, BF_CODEC_LZ4_FRAME, BF_CODEC_NONE};
@@ -373,6 +374,8 @@ static const Setting settings[] = {
 	 PRUNES(prune_bloom, BF_PRUNE_BLOOM)},
 	{"bifang.enable_dictionary_pruning", "Leaves out row groups by their dictionaries.", NULL,
 	 PRUNES(prune_dictionaries, BF_PRUNE_DICTIONARY)},
+	{"bifang.enable_key_indexes", "Leaves out entries of ledgers by the index of the table's key.",
+	 NULL, PRUNES(prune_keys, BF_PRUNE_KEY)},
 	{"bifang.enable_late_materialization",
 	 "Reads columns that no predicate needs only where rows match.", NULL,
 	 PRUNES(prune_late, BF_PRUNE_LATE)},

@@ -75,6 +75,7 @@ writer_new(const BifangTarget *target)
 
 	w->cxt = cxt;
 	w->table_id = target->table_id;
+	w->key_id = target->key_id;
 	w->subid = GetCurrentSubTransactionId();
 	w->merges = !target->partitioned;
 	return w;
@@ -593,6 +594,7 @@ bifang_writers_sync(void)
 		close_if_full(w);
 		if (w->in_files && !bifang_place_same(w->recorded, w->start))
 			BIFANG_CHECK(bf_ledger_writer_sync(w->log->writer, &err), &err);
+		bifang_writer_index_keys(w);
 	}
 }
 
@@ -649,6 +651,7 @@ bifang_writer_leave(int64 ledger_id)
 	Assert(bifang_place_same(w->end, w->recorded));
 	if (w->log != NULL)
 		BIFANG_CHECK(bf_ledger_writer_sync(w->log->writer, &err), &err);
+	bifang_writer_index_keys(w);
 	forget_writer(w, BIFANG_FATE_CLOSE);
 	bifang_unlock_ledger(ledger_id);
 }

@@ -35,6 +35,7 @@ typedef struct BifangTarget
 	bool partitioned;		/* rows of a batch are of one partition */
 	const BfSchema *schema; /* borrowed: the caller's statement */
 	int64 first_ledger;		/* the least id of a new one */
+	int32 key_id;			/* field id of its key; 0 = it has none */
 } BifangTarget;
 
 /* Called before a subtransaction's first change to a writer: what statements of other ones have
@@ -77,7 +78,7 @@ extern bool bifang_writer_has_added(int64 ledger_id);
 
 /* What follows is for the transaction's events (xact.h). */
 
-/* Full ledgers are closed, all that was recorded is synced. Raises. */
+/* Full ledgers are closed, all that was recorded is synced, key indexes follow. Raises. */
 extern void bifang_writers_sync(void);
 
 typedef enum BifangFate

@@ -37,6 +37,7 @@ struct BifangWriter
 	BifangLog *log;		 /* owned; NULL = its files were not needed yet */
 	BifangLedger ledger; /* strings in cxt */
 	int64 table_id;
+	int32 key_id;
 	SubTransactionId subid; /* in which it was opened; gone when that aborts */
 	bool in_files;			/* rows go to the files: the tail has none any more */
 	BifangPlace start;		/* when it was opened */
@@ -76,5 +77,10 @@ extern void bifang_tail_rewind(BifangWriter *w);
  * current subtransaction's: w is marked for it. False: what is in the tail is damaged, says *err,
  * and nothing has changed. */
 extern bool bifang_tail_settle(BifangWriter *w, CommandId cid, BfError *err);
+
+/* ledger_keys.c */
+
+/* Of a writer that takes no more rows in this transaction. */
+extern void bifang_writer_index_keys(BifangWriter *w);
 
 #endif

@@ -345,6 +345,7 @@ bifang_table_target(const BifangTable *t)
 
 	return (BifangTarget){.table_id = t->row.id,
 						  .first_ledger = bf_ice_first_ledger(t->ice->metadata),
+						  .key_id = bf_ice_key_id(md),
 						  .table_uuid = t->uuid,
 						  .catalog = t->row.catalog,
 						  .ns = t->row.ns,

@@ -44,13 +44,13 @@ sub insert
 
 my @garbage = ('SELECT bifang.remove_garbage()') x 2;
 my @to_parquet = map { "SELECT bifang.$_" } "roll('t')", "commit('t')", "offload('t')", "optimize('t')", "expire('t', '0')";
-my @life = (insert(0, 'files', 3), "SELECT bifang.settle('t')", insert(2, 'files', 3), insert(3, 'files', 200), insert(4, 'wal', 200),
+my @life = (insert(0, 'files', 3), "SELECT bifang.settle('t')", insert(2, 'files', 3), insert(3, 'files', 1100), insert(4, 'wal', 1100),
 	"SELECT bifang.commit('t')", insert(6, 'files', 2),
 	"WITH d AS (INSERT INTO done VALUES (7)), x AS (DELETE FROM twin WHERE s < '2') DELETE FROM t WHERE s < '2'",
 	@to_parquet[ 0 .. 2 ], $garbage[0], @to_parquet[ 3, 4 ], @garbage);
 my $differences = 'SELECT count(*) FROM ((TABLE t EXCEPT ALL TABLE twin) UNION ALL (TABLE twin EXCEPT ALL TABLE t)) x';
 my $create = q{
-	CREATE FOREIGN TABLE t (i int, s text) SERVER lake;
+	CREATE FOREIGN TABLE t (i int, s text) SERVER lake OPTIONS (key_column 's');
 	SELECT bifang.set_property('t', 'write.metadata.previous-versions-max', '1');};
 
 $node->safe_psql('postgres', "CREATE EXTENSION bifang_fdw; CREATE SERVER lake FOREIGN DATA WRAPPER bifang_fdw;

@@ -70,7 +70,8 @@ choose_sizes(const BfIceMetadata *m, BfParquetWriteOptions *o)
 		m, PARQUET "dict-size-bytes", 0, PAGE_BYTES_MAX, (int64) o->dictionary_bytes);
 }
 
-/* All filters are as exact as the most exact one is asked to be. */
+/* The key has one unless it is not to. All filters are as exact as the most exact one is asked to
+ * be. */
 static void
 choose_bloom_filters(const BfIceTable *t, BfParquetWriteOptions *o)
 {
@@ -82,11 +83,12 @@ choose_bloom_filters(const BfIceTable *t, BfParquetWriteOptions *o)
 		const BfField *f = &t->schema->fields[i];
 		const char *text =
 			bf_ice_property(t->metadata, psprintf(PARQUET "bloom-filter-fpp.column.%s", f->name));
+		const char *enabled = psprintf(PARQUET "bloom-filter-enabled.column.%s", f->name);
 		double wanted = text != NULL ? strtod(text, NULL) : 0;
 
 		if (f->n_children > 0 || f->type.kind == BF_KIND_BOOL ||
-			!property_is(t->metadata, psprintf(PARQUET "bloom-filter-enabled.column.%s", f->name),
-						 "true"))
+			(f->id == bf_ice_key_id(t->metadata) ? property_is(t->metadata, enabled, "false")
+												 : !property_is(t->metadata, enabled, "true")))
 			continue;
 		if (!(wanted >= BLOOM_FALSE_MIN && wanted < 1))
 			wanted = bf_parquet_write_defaults.bloom_false;

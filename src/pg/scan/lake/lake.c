@@ -122,6 +122,7 @@ open_lake(BifangWorklist *w, const BifangOptions *o)
 	else
 		bifang_point_open(w->cxt, o, w->snap, &lake->point);
 	w->schema = bifang_lake_columns(w);
+	w->key_id = bf_ice_key_id(lake->point.table->metadata);
 	w->pins->metadata_path = lake->point.metadata_path;
 	w->pins->snapshot_id = snapshot_of(&lake->point);
 	w->pins->current = lake->point.current;
@@ -152,6 +153,7 @@ join_lake(BifangWorklist *w, const BifangOptions *o)
 	Assert(w->pins->metadata_path != NULL && w->pins->n_sources == 0);
 	bifang_point_of(w->cxt, o, w->pins->metadata_path, w->pins->current, &lake->point);
 	w->schema = bifang_lake_columns(w);
+	w->key_id = bf_ice_key_id(lake->point.table->metadata);
 	if (snapshot_of(&lake->point) != w->pins->snapshot_id)
 		ereport(ERROR, (errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
 						errmsg("processes of a parallel scan see different snapshots")));

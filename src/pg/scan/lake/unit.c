@@ -193,7 +193,8 @@ void
 bifang_lake_open_unit(BifangScan *s, BfArena *a, BfScanUnit *u)
 {
 	s->open.source = source_of(s, u);
-	bifang_scan_keep(s, u, &u->part, sizeof u->part);
+	if (u->tier == BF_SCAN_PARQUET || !bifang_scan_stays_by_key(s))
+		bifang_scan_keep(s, u, &u->part, sizeof u->part);
 	if (u->tier == BF_SCAN_PARQUET)
 		open_file(s, a, u);
 	else
