@@ -9,7 +9,6 @@
 
 #include "access/detoast.h"
 #include "access/table.h"
-#include "access/tableam.h"
 #include "access/xact.h"
 #include "catalog/indexing.h"
 #include "miscadmin.h"
@@ -17,6 +16,7 @@
 #include "utils/fmgroids.h"
 #include "utils/timestamp.h"
 
+#include "pg/catalog/chunks.h"
 #include "pg/catalog/conflicts.h"
 #include "pg/catalog/rows.h"
 #include "pg/catalog/tail_keys.h"
@@ -231,23 +231,18 @@ bifang_catalog_next_tail_row(int64 ledger_id, int64 entry, Snapshot snap)
 	return first;
 }
 
-/* The chunks of a long value are put together where they are wanted. The server takes the place for
- * that of a varlena, whose header it leaves alone. */
+/* The chunks of a long value are put together where they are wanted. */
 static BfStatus
 append_chunks(const struct varlena *pointer, BfBuffer *out, BfError *err)
 {
 	struct varatt_external stored;
-	Relation toast;
-	int32 n;
+	size_t n;
 
 	VARATT_EXTERNAL_GET_POINTER(stored, pointer);
-	n = (int32) VARATT_EXTERNAL_GET_EXTSIZE(stored);
-	BF_TRY(bf_buffer_reserve(out, (size_t) n, err));
-	toast = table_open(stored.va_toastrelid, AccessShareLock);
-	table_relation_fetch_toast_slice(toast, stored.va_valueid, n, 0, n,
-									 (struct varlena *) (out->data + out->len - VARHDRSZ));
-	table_close(toast, AccessShareLock);
-	out->len += (size_t) n;
+	n = VARATT_EXTERNAL_GET_EXTSIZE(stored);
+	BF_TRY(bf_buffer_reserve(out, n, err));
+	bifang_chunks_read(&stored, out->data + out->len);
+	out->len += n;
 	return BF_OK;
 }
 
