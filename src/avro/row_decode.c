@@ -344,6 +344,7 @@ typedef struct Run
 {
 	const BfView *values;
 	const uint8_t *at[RUN_ROWS]; /* each row's next field */
+	const uint8_t *end[RUN_ROWS];
 	int32_t first;				 /* in the batch */
 	int32_t n;
 } Run;
@@ -370,26 +371,33 @@ decode_field(BfCursor *c, const Step *s, BfVector *v, int32_t row, BfError *err)
 	return BF_OK;
 }
 
-/* A value at p of a row that has eight bytes or more, into values[i] unless that is NULL. Returns
- * its length; 0: it is rare or damaged, and left to store_value and skip_value. */
+/* long_in_word for most numbers: those of up to four bytes take half the steps. */
 static INLINED size_t
-usual_value(const uint8_t *p, size_t left, const Step *s, void *values, int32_t i)
+number_in_word(uint64_t word, int64_t *v)
 {
-	uint64_t word = left >= 8 ? bf_load64le(p) : bf_load64le(p + left - 8) >> (64 - 8 * left);
+	uint32_t half = (uint32_t) word;
+	uint32_t ends = ~half & 0x80808080;
+
+	if (ends == 0)
+		return long_in_word(word, v);
+	half &= 0x7f7f7f7f & (ends ^ (ends - 1));
+	half -= (half & 0x7f007f00) >> 1;
+	*v = bf_unzigzag(half - (half >> 16) * 0xc000);
+	return (unsigned) __builtin_ctz(ends) / 8 + 1;
+}
+
+/* A value that begins a word, into values[i] unless that is NULL. Returns its length; 0: it is rare
+ * or damaged, and left to store_value and skip_value. */
+static INLINED size_t
+usual_value(uint64_t word, const Step *s, void *values, size_t i)
+{
 	size_t length = s->code == BFI_ROW_DOUBLE ? 8 : (size_t) s->size;
 	int64_t v = (int64_t) word;
 
-	if (s->code == BFI_ROW_BYTES)
-	{
-		length = (word & 0x81) == 0 ? 1 + (word & 0x7f) / 2 : 0;
-		if (values != NULL)
-			((BfView *) values)[i] = (BfView){p + 1, (uint32_t) length - 1};
-		return length;
-	}
 	if (s->code == BFI_ROW_DECIMAL64)
 		v = (int64_t) __builtin_bswap64(word) >> (64 - 8 * length);
 	else if (s->code != BFI_ROW_DOUBLE)
-		length = long_in_word(word, &v);
+		length = values != NULL ? number_in_word(word, &v) : long_in_word(word, &v);
 	if (values == NULL)
 		return length;
 	if (s->code == BFI_ROW_INT)
@@ -403,46 +411,68 @@ usual_value(const uint8_t *p, size_t left, const Step *s, void *values, int32_t 
 			   : 0;
 }
 
-/* Rows from i on, up to the first whose field is not usual, which is returned. It calls nothing, so
- * all stays in registers; a constant for `code` makes a loop for that type. */
-static INLINED int32_t
-usual_rows(Run *run, int32_t i, Step s, BfiRowCode code, void *values)
+/* The same for bytes whose length takes one. */
+static INLINED size_t
+usual_bytes(const uint8_t *p, BfView *values, size_t i)
 {
-	const BfView *rows = run->values;
+	const uint32_t doubled = *p;
+
+	if (values != NULL)
+		values[i] = (BfView){p + 1, doubled / 2};
+	return BF_LIKELY((doubled & 0x81) == 0) ? 1 + doubled / 2 : 0;
+}
+
+/* Rows from `first` on, up to the first whose field is not usual, which is returned. It calls
+ * nothing, so all stays in registers; constants for `code` and `optional` make a loop for them. */
+static INLINED int32_t
+usual_rows(Run *run, int32_t first, Step s, BfiRowCode code, bool optional, void *values)
+{
+	const size_t n = (size_t) run->n;
+	size_t i = (size_t) first;
 
 	s.code = code;
-	for (const int32_t n = run->n; i < n; i++)
+	for (; i < n; i++)
 	{
 		const uint8_t *p = run->at[i];
-		ptrdiff_t left = (ptrdiff_t) rows[i].len - (p - rows[i].ptr) - s.optional;
+		const ptrdiff_t left = run->end[i] - p - optional;
 		size_t length;
 
-		if (BF_UNLIKELY((left < 8 && (left < 1 || rows[i].len < 8)) || (s.optional && *p != 2)))
+		if (BF_UNLIKELY((left < 8 && (left < 1 || run->values[i].len < 8)) || (optional && *p != 2)))
 			break;
-		p += s.optional;
-		length = usual_value(p, (size_t) left, &s, values, i);
+		p += optional;
+		if (code == BFI_ROW_BYTES)
+			length = usual_bytes(p, values, i);
+		else
+			length = usual_value(BF_LIKELY(left >= 8) ? bf_load64le(p)
+													  : bf_load64le(p + left - 8) >> (64 - 8 * left),
+								 &s, values, i);
 		if (BF_UNLIKELY(length - 1 >= (size_t) left))
 			break;
 		run->at[i] = p + length;
 	}
-	return i;
+	return (int32_t) i;
+}
+
+static INLINED int32_t
+usual_type(Run *run, int32_t i, const Step *s, BfiRowCode code, void *values)
+{
+	if (values == NULL)
+		return s->optional ? usual_rows(run, i, *s, code, true, NULL)
+						   : usual_rows(run, i, *s, code, false, NULL);
+	return s->optional ? usual_rows(run, i, *s, code, true, values)
+					   : usual_rows(run, i, *s, code, false, values);
 }
 
 static __attribute__((noinline)) int32_t
 usual_step(Run *run, int32_t i, const Step *s, void *values)
 {
-#define USUAL(code)                                                \
-	case code:                                                     \
-		return values == NULL ? usual_rows(run, i, *s, code, NULL) \
-							  : usual_rows(run, i, *s, code, values)
-
 	switch (s->code)
 	{
-		USUAL(BFI_ROW_INT);
-		USUAL(BFI_ROW_LONG);
-		USUAL(BFI_ROW_DOUBLE);
-		USUAL(BFI_ROW_BYTES);
-		USUAL(BFI_ROW_DECIMAL64);
+		case BFI_ROW_INT: return usual_type(run, i, s, BFI_ROW_INT, values);
+		case BFI_ROW_LONG: return usual_type(run, i, s, BFI_ROW_LONG, values);
+		case BFI_ROW_DOUBLE: return usual_type(run, i, s, BFI_ROW_DOUBLE, values);
+		case BFI_ROW_BYTES: return usual_type(run, i, s, BFI_ROW_BYTES, values);
+		case BFI_ROW_DECIMAL64: return usual_type(run, i, s, BFI_ROW_DECIMAL64, values);
 		default: return i;
 	}
 }
@@ -484,6 +514,7 @@ static BfStatus
 decode_run(const BfAvroDecoder *d, const BfView *values, int32_t n, BfBatch *batch, BfError *err)
 {
 	BfStatus status = BF_OK;
+	int32_t whole = 0;
 	Run run;
 
 	BF_ASSERT(n > 0 && n <= RUN_ROWS);
@@ -491,7 +522,10 @@ decode_run(const BfAvroDecoder *d, const BfView *values, int32_t n, BfBatch *bat
 	run.first = batch->n_rows;
 	run.n = n;
 	for (int32_t i = 0; i < n; i++)
+	{
 		run.at[i] = values[i].ptr;
+		run.end[i] = bf_cursor(values[i].ptr, values[i].len, 0).end;
+	}
 	for (int32_t i = 0; i < d->n_steps; i++)
 	{
 		const Step *s = &d->steps[i];
@@ -509,13 +543,11 @@ decode_run(const BfAvroDecoder *d, const BfView *values, int32_t n, BfBatch *bat
 		batch->n_rows += run.n;
 		return status;
 	}
-	for (int32_t i = 0; i < run.n; i++, batch->n_rows++)
-	{
-		BfCursor c = cursor_of(&run, i);
-
-		BF_DATA(err, bf_cursor_left(&c) == 0, bf_cursor_offset(&c), "row has %zu bytes too many",
-				bf_cursor_left(&c));
-	}
+	while (whole < run.n && run.at[whole] == run.end[whole])
+		whole++;
+	batch->n_rows += whole;
+	BF_DATA(err, whole == run.n, run.at[whole] - values[whole].ptr, "row has %zu bytes too many",
+			(size_t) (run.end[whole] - run.at[whole]));
 	return status;
 }
 

@@ -23,6 +23,8 @@
 
 #define HOLD_BYTES ((size_t) 1 << 20)
 #define HOLD_BATCH_BYTES (HOLD_BYTES / 4)
+/* Records are decoded while walking them has left them in the CPU's first cache. */
+#define STEP_ROWS 128
 /* Smaller batches would use up the slots of a stash rather than its memory. */
 #define SHARED_BATCH_BYTES_MIN 1024
 
@@ -242,7 +244,7 @@ row_error(const LedgerReader *r, int64_t entry, BfError *err)
 
 /* A run of plain records of the current range, as rows from `at` on; how many. */
 static int32_t
-take_plain(LedgerReader *r, int32_t at)
+take_plain(LedgerReader *r, int32_t at, int32_t end)
 {
 	const int64_t first = r->want.expected;
 	const int64_t time = r->log_batch.records.header.base_timestamp;
@@ -253,7 +255,7 @@ take_plain(LedgerReader *r, int32_t at)
 		return 0;
 	wanted = r->want.ranges->ranges[r->want.range].last - first + 1;
 	n = bf_records_plain(&r->log_batch.records, first,
-						 wanted < BF_BATCH_ROWS - at ? (int32_t) wanted : BF_BATCH_ROWS - at,
+						 wanted < end - at ? (int32_t) wanted : end - at,
 						 r->rows.values + at);
 	BF_ASSERT(n <= wanted);
 	for (int32_t i = 0; i < n; i++)
@@ -268,21 +270,23 @@ take_plain(LedgerReader *r, int32_t at)
 	return n;
 }
 
-/* Takes records of the current log batch until it ends or the batch being filled is full. */
+/* Takes a step's records of the current log batch, fewer if it ends or the batch being filled is
+ * full. */
 static BfStatus
 take_rows(LedgerReader *r, BfError *err)
 {
 	int32_t start = r->rows.decoded->n_rows;
+	int32_t end = start + STEP_ROWS < BF_BATCH_ROWS ? start + STEP_ROWS : BF_BATCH_ROWS;
 	int32_t n = start;
 
 	BF_ASSERT(r->log_batch.placed && start >= 0 && start < BF_BATCH_ROWS);
 
-	while (n < BF_BATCH_ROWS && r->log_batch.active)
+	while (n < end && r->log_batch.active)
 	{
 		BfRecord record;
 
-		n += take_plain(r, n);
-		if (n == BF_BATCH_ROWS)
+		n += take_plain(r, n, end);
+		if (n == end)
 			break;
 		BF_TRY(bf_records_next(&r->log_batch.records, &record, &r->log_batch.active, err));
 		if (!r->log_batch.active || r->want.expected < 0 || record.offset < r->want.expected)
