@@ -23,6 +23,7 @@ typedef struct BifangScanNode
 	bool had_rows;
 	bool came_to_end;
 	const BifangColumn **picked; /* the node's outputs, if all are columns as they are; else NULL */
+	int32 n_leading; /* columns of the slice that are the slot's first ones, and have no NULL */
 } BifangScanNode;
 
 /* NULL: it is no scan of ours. */

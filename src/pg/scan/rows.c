@@ -24,9 +24,17 @@ fill_scan(ForeignScanState *node, BifangScanNode *n)
 	MemoryContextSwitchTo(old);
 	if (!found)
 		return false;
+	n->n_leading = 0;
 	for (int32 i = 0; i < s->cols.n; i++)
-		if (!s->cols.list[i].has_nulls)
-			node->ss.ss_ScanTupleSlot->tts_isnull[s->cols.list[i].attnum - 1] = false;
+	{
+		const BifangColumn *c = &s->cols.list[i];
+
+		if (c->has_nulls)
+			continue;
+		node->ss.ss_ScanTupleSlot->tts_isnull[c->attnum - 1] = false;
+		if (i == n->n_leading && c->attnum == i + 1)
+			n->n_leading++;
+	}
 	return true;
 }
 
@@ -37,9 +45,10 @@ store_row(ForeignScanState *node)
 	BifangScanNode *n = node->fdw_state;
 	BifangScan *s = n->scan;
 	TupleTableSlot *slot = node->ss.ss_ScanTupleSlot;
+	Datum *values = slot->tts_values;
 	const BifangColumn *c = s->cols.list;
 	const BifangColumn *end = c + s->cols.n;
-	int32 row;
+	int32 row, n_leading;
 
 	/* Somebody above may have made a tuple of the last row; else there is nothing to clear. */
 	if (unlikely(((HeapTupleTableSlot *) slot)->tuple != NULL))
@@ -47,11 +56,14 @@ store_row(ForeignScanState *node)
 	if (unlikely(s->slice.row >= s->slice.n) && !fill_scan(node, n))
 		return false;
 	row = s->slice.row++;
+	n_leading = n->n_leading;
 	if (unlikely(s->slice.ctids != NULL))
 		slot->tts_tid = s->slice.ctids[row];
+	for (int32 i = 0; i < n_leading; i++)
+		values[i] = c++->values[row];
 	for (; c < end; c++)
 	{
-		slot->tts_values[c->attnum - 1] = c->values[row];
+		values[c->attnum - 1] = c->values[row];
 		if (c->has_nulls)
 			slot->tts_isnull[c->attnum - 1] = c->isnull[row];
 	}

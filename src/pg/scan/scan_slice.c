@@ -18,6 +18,9 @@
  * wants one row has not made two thousand. */
 #define SLICE_ROWS_FIRST 64
 #define SLICE_ROWS_FACTOR 8
+/* A slice is made by columns and read by rows, so it is to stay in the CPU's cache. */
+#define SLICE_DATUMS 4096
+#define SLICE_ROWS_MIN 256
 
 static void
 fill_same(BifangColumn *c, int32 n, Datum value, bool isnull)
@@ -206,6 +209,8 @@ bifang_scan_fill_slice(BifangScan *s)
 			s->slice.rows_max == 0 ? SLICE_ROWS_FIRST : s->slice.rows_max * SLICE_ROWS_FACTOR;
 		rows.n = Min(rows.n, s->slice.rows_max);
 	}
+	if (s->cols.n > 1)
+		rows.n = Min(rows.n, Max(SLICE_DATUMS / s->cols.n, SLICE_ROWS_MIN));
 	for (int32 i = 0; i < s->cols.n; i++)
 		rows.n = bifang_scan_rows_that_fit(s, &s->cols.list[i], &rows);
 	for (int32 i = 0; i < s->cols.n; i++)
