@@ -7,7 +7,7 @@ CREATE FOREIGN TABLE in_wal (id int, s text) SERVER codecs OPTIONS (log_storage 
 CREATE FOREIGN TABLE in_files (id int, s text) SERVER codecs OPTIONS (log_storage 'files');
 CREATE TABLE twin (id int, s text);
 CREATE PROCEDURE put() LANGUAGE sql AS $$
-	WITH x AS (INSERT INTO twin SELECT g, repeat(md5(g::text), 5) FROM generate_series(1, 2000) g RETURNING *),
+	WITH x AS (INSERT INTO twin SELECT g, repeat(md5(g::text), 9) FROM generate_series(1, 2000) g RETURNING *),
 		y AS (INSERT INTO in_wal TABLE x)
 	INSERT INTO in_files TABLE x $$;
 CREATE VIEW differences AS

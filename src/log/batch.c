@@ -7,6 +7,8 @@
 #define RECORD_BYTES_MIN 7
 /* The beginning of a long run of records tells whether compressing all of it is worth trying. */
 #define SAMPLE_BYTES_MIN ((size_t) 16 << 10)
+/* From here on PostgreSQL compresses a row. */
+#define LONG_RECORD_BYTES 2000
 
 enum
 {
@@ -556,33 +558,44 @@ kafka_codec_number(BfCodec codec)
 	return 0;
 }
 
-/* Appends the first n bytes compressed; where that does not pay, *codec becomes none. LZ4 is chosen
- * for speed, and must halve them: else expanding takes longer than fetching what it saved. */
+/* How many times smaller the codec must make records. LZ4 is chosen for speed, and below four times
+ * expanding takes longer than fetching what it saved. Of long rows less is asked: an ordinary table
+ * would compress them too, and the log is not to be larger than that. */
+static size_t
+factor_min(BfCodec codec, size_t record_bytes)
+{
+	if (codec != BF_CODEC_LZ4_FRAME)
+		return 1;
+	return record_bytes < LONG_RECORD_BYTES ? 4 : 2;
+}
+
+/* Appends the first n bytes compressed; where that does not pay, *codec becomes none. */
 static BfStatus
-try_codec(BfCodecContext *ctx, BfCodec *codec, int level, const BfBuffer *raw, size_t n,
-		  BfBuffer *out, BfError *err)
+try_codec(BfCodecContext *ctx, BfCodec *codec, int level, size_t factor, const BfBuffer *raw,
+		  size_t n, BfBuffer *out, BfError *err)
 {
 	size_t start = out->len;
 
 	BF_TRY(bf_compress_append(ctx, *codec, level, raw->data, n, out, err));
-	if (out->len - start >= (*codec == BF_CODEC_LZ4_FRAME ? n / 2 : n))
+	if (out->len - start >= n / factor)
 		*codec = BF_CODEC_NONE;
 	return BF_OK;
 }
 
 static BfStatus
-put_section(BfCodecContext *ctx, BfCodec *codec, int level, BfBuffer *raw, BfBuffer *out,
-			BfError *err)
+put_section(BfCodecContext *ctx, BfCodec *codec, int level, BfBuffer *raw, int32_t n_records,
+			BfBuffer *out, BfError *err)
 {
 	size_t start = out->len;
 	size_t sample = raw->len / 16 > SAMPLE_BYTES_MIN ? raw->len / 16 : SAMPLE_BYTES_MIN;
+	size_t factor = factor_min(*codec, raw->len / (size_t) n_records);
 
 	BF_ASSERT(raw != out && raw->len > 0);
 	if (*codec == BF_CODEC_LZ4_FRAME && raw->len >= 4 * sample)
-		BF_TRY(try_codec(ctx, codec, level, raw, sample, out, err));
+		BF_TRY(try_codec(ctx, codec, level, factor, raw, sample, out, err));
 	out->len = start;
 	if (*codec != BF_CODEC_NONE)
-		BF_TRY(try_codec(ctx, codec, level, raw, raw->len, out, err));
+		BF_TRY(try_codec(ctx, codec, level, factor, raw, raw->len, out, err));
 	if (*codec != BF_CODEC_NONE)
 		return BF_OK;
 	out->len = start;
@@ -601,7 +614,7 @@ build(BfCodecContext *ctx, BfCodec codec, int level, int64_t base_offset, const 
 	BF_TRY(put_records(values, n, times, scratch, err));
 	BF_TRY(bf_buffer_reserve(out, BF_BATCH_HEADER_BYTES, err));
 	out->len += BF_BATCH_HEADER_BYTES;
-	BF_TRY(put_section(ctx, &codec, level, scratch, out, err));
+	BF_TRY(put_section(ctx, &codec, level, scratch, n, out, err));
 	if (out->len - start > BF_BATCH_BYTES_MAX)
 		BF_FAIL(err, BF_ERR_LIMIT, "a record batch would have %zu bytes, %d are allowed",
 				out->len - start, BF_BATCH_BYTES_MAX);

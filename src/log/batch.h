@@ -136,8 +136,9 @@ extern BfStatus bf_batch_control_type(BfCodecContext *ctx, const BfBatchHeader *
 
 /*
  * Builds one batch with key null, no headers, offsets base_offset + i; appends it to out. n > 0.
- * Records that the codec does not make smaller are stored without it; LZ4 must halve them, and the
- * beginning of many by itself. After a failure out is unchanged.
+ * Records that the codec does not make smaller are stored without it; LZ4 must leave less than
+ * a quarter (of long ones half), and of the beginning of many by itself. After a failure out is
+ * unchanged.
  */
 extern BfStatus bf_batch_build(BfCodecContext *ctx, BfCodec codec, int level, int64_t base_offset,
 							   const BfView *values, int32_t n, int64_t timestamp_ms,

@@ -391,13 +391,34 @@ codec_for_noise(Setup *s, BfCodec asked, size_t at_first, size_t later)
 	return h.codec;
 }
 
-TEST(batch_build_takes_lz4_where_it_halves)
+TEST(batch_build_takes_lz4_where_it_pays)
 {
 	Setup s;
 
 	REQUIRE_OK(setup(&s));
-	EXPECT_EQ(codec_for_noise(&s, BF_CODEC_LZ4_FRAME, 25, 25), BF_CODEC_LZ4_FRAME);
-	EXPECT_EQ(codec_for_noise(&s, BF_CODEC_LZ4_FRAME, 25, 70), BF_CODEC_NONE);
-	EXPECT_EQ(codec_for_noise(&s, BF_CODEC_LZ4_FRAME, 70, 25), BF_CODEC_NONE);
+	EXPECT_EQ(codec_for_noise(&s, BF_CODEC_LZ4_FRAME, 10, 10), BF_CODEC_LZ4_FRAME);
+	EXPECT_EQ(codec_for_noise(&s, BF_CODEC_LZ4_FRAME, 25, 25), BF_CODEC_NONE);
+	EXPECT_EQ(codec_for_noise(&s, BF_CODEC_LZ4_FRAME, 10, 70), BF_CODEC_NONE);
+	EXPECT_EQ(codec_for_noise(&s, BF_CODEC_LZ4_FRAME, 70, 10), BF_CODEC_NONE);
 	EXPECT_EQ(codec_for_noise(&s, BF_CODEC_ZSTD, 100, 70), BF_CODEC_ZSTD);
+}
+
+TEST(batch_build_takes_lz4_where_it_halves_long_rows)
+{
+	static uint8_t bytes[3000];
+	const BfView value = {bytes, sizeof bytes};
+	BfBatchHeader h;
+	Setup s;
+
+	REQUIRE_OK(setup(&s));
+	for (size_t noise = 1200; noise <= 1800; noise += 600)
+	{
+		for (size_t k = 0; k < noise; k++)
+			bytes[k] = (uint8_t) test_random();
+		s.out->len = 0;
+		REQUIRE_OK(bf_batch_build(s.ctx, BF_CODEC_LZ4_FRAME, 1, 10, &value, 1, 5, s.scratch, s.out,
+								  &test_err));
+		REQUIRE_OK(bf_batch_header(s.out->data, s.out->len, 0, &h, &test_err));
+		EXPECT_EQ(h.codec, noise == 1200 ? BF_CODEC_LZ4_FRAME : BF_CODEC_NONE);
+	}
 }

@@ -288,8 +288,8 @@ static const Setting settings[] = {
 	 TEXT(bifang_log_storage, check_log_storage), .initial = "wal", .administered = true},
 	{"bifang.log_compression",
 	 "Codec of the batches that INSERT and COPY write: zstd, lz4 or none.",
-	 "With zstd the log is smaller, and slower to write and to read. Rows that lz4 does not halve "
-	 "stay as they are. Ledgers may mix them.",
+	 "With zstd the log is smaller, and slower to write and to read. Rows that lz4 does not bring "
+	 "to a quarter, long ones to half, stay as they are. Ledgers may mix them.",
 	 TEXT(log_compression, check_log_compression), .initial = "lz4"},
 	{"bifang.tail_limit",
 	 "Size up to which a transaction's rows are kept in bifang.tail until larger ones come.",
