@@ -345,7 +345,7 @@ typedef struct Run
 	const BfView *values;
 	const uint8_t *at[RUN_ROWS]; /* each row's next field */
 	const uint8_t *end[RUN_ROWS];
-	int32_t first;				 /* in the batch */
+	int32_t first; /* in the batch */
 	int32_t n;
 } Run;
 
@@ -384,6 +384,13 @@ number_in_word(uint64_t word, int64_t *v)
 	half -= (half & 0x7f007f00) >> 1;
 	*v = bf_unzigzag(half - (half >> 16) * 0xc000);
 	return (unsigned) __builtin_ctz(ends) / 8 + 1;
+}
+
+/* Of a row that has eight bytes or more, of which so many are left from p on. */
+static INLINED uint64_t
+word_at(const uint8_t *p, ptrdiff_t left)
+{
+	return BF_LIKELY(left >= 8) ? bf_load64le(p) : bf_load64le(p + left - 8) >> (64 - 8 * left);
 }
 
 /* A value that begins a word, into values[i] unless that is NULL. Returns its length; 0: it is rare
@@ -437,15 +444,12 @@ usual_rows(Run *run, int32_t first, Step s, BfiRowCode code, bool optional, void
 		const ptrdiff_t left = run->end[i] - p - optional;
 		size_t length;
 
-		if (BF_UNLIKELY((left < 8 && (left < 1 || run->values[i].len < 8)) || (optional && *p != 2)))
+		if (BF_UNLIKELY((left < 8 && (left < 1 || run->values[i].len < 8)) ||
+						(optional && *p != 2)))
 			break;
 		p += optional;
-		if (code == BFI_ROW_BYTES)
-			length = usual_bytes(p, values, i);
-		else
-			length = usual_value(BF_LIKELY(left >= 8) ? bf_load64le(p)
-													  : bf_load64le(p + left - 8) >> (64 - 8 * left),
-								 &s, values, i);
+		length = code == BFI_ROW_BYTES ? usual_bytes(p, values, i)
+									   : usual_value(word_at(p, left), &s, values, i);
 		if (BF_UNLIKELY(length - 1 >= (size_t) left))
 			break;
 		run->at[i] = p + length;

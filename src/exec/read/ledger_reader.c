@@ -255,8 +255,7 @@ take_plain(LedgerReader *r, int32_t at, int32_t end)
 		return 0;
 	wanted = r->want.ranges->ranges[r->want.range].last - first + 1;
 	n = bf_records_plain(&r->log_batch.records, first,
-						 wanted < end - at ? (int32_t) wanted : end - at,
-						 r->rows.values + at);
+						 wanted < end - at ? (int32_t) wanted : end - at, r->rows.values + at);
 	BF_ASSERT(n <= wanted);
 	for (int32_t i = 0; i < n; i++)
 		r->rows.entries[at + i] = first + i;
