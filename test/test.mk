@@ -249,7 +249,7 @@ random-run: stage ## 20,000 random steps of three sessions and PyIceberg; SEED=<
 
 .PHONY: bench
 bench: stage parquet-write ## Scans of 6 million rows in Parquet, TPC-H and TPC-DS, against heap tables; writing
-	@test/bench/scans.sh; rc=$$?; test/bench/tiers.sh || rc=1; test/bench/parquet_write.sh || rc=1; test/bench/optimize.sh || rc=1; test/bench/tpc.sh && exit $$rc
+	@test/bench/scans.sh; rc=$$?; test/bench/tiers.sh || rc=1; test/bench/kafka_dir.sh || rc=1; test/bench/parquet_write.sh || rc=1; test/bench/optimize.sh || rc=1; test/bench/tpc.sh && exit $$rc
 
 $(BUILD)/core/kernels: $(BUILD)/core/test/bench/kernels.o $(CORE_OBJ)
 	$(CORE_CC) $^ $(CORE_LIBS) -o $@
