@@ -375,6 +375,7 @@ TEST(rocketmq_torn_tail)
 		last = everything.list[everything.n - 1];
 		f = file_at(last.position);
 		size = f->size;
+		model_add(&model, "abort", NULL, 0);
 		for (int64_t n = last.size - 1; n >= (s == 2 ? -48 : 0); n--)
 		{
 			*bytes_at(last.position + n) = 0;
@@ -388,6 +389,23 @@ TEST(rocketmq_torn_tail)
 		EXPECT_EQ(expected[ALL_TOPICS].n, everything.n - 1);
 		EXPECT_EQ(first_wrong(), -1);
 	}
+}
+
+TEST(rocketmq_cut_after_stop)
+{
+	ModelRow cut;
+	ModelFile *f;
+
+	REQUIRE_OK(load("plain"));
+	cut = everything.list[everything.n - 1];
+	f = file_at(cut.position);
+	f->size = cut.position - start_of(f);
+	file("checkpoint", 0)->bytes[1] = 1; /* long after all of them */
+	EXPECT_FAIL(model_select(&model, &queries[TOPIC], true, 1, &rows, &test_err), BF_ERR_CORRUPT,
+				-1);
+	model_add(&model, "abort", NULL, 0);
+	REQUIRE_OK(model_select(&model, &queries[TOPIC], true, 1, &rows, &test_err));
+	EXPECT_EQ(rows.n, expected[TOPIC].n - 1);
 }
 
 TEST(rocketmq_end_or_damage)

@@ -8,6 +8,7 @@
  *   a message follows that is not older than the last one     damage
  *   else, the file `abort` is there (in use, or crashed)      the end
  *   else, a message is there up to its last byte              damage
+ *   else, checkpoint and a ConsumeQueue know of later ones    damage
  *   else                                                      the end
  *
  * Older messages behind the end are what a broker leaves when it cuts its log.
@@ -24,6 +25,7 @@ typedef struct End
 	BfRocketStore *store;
 	int64_t position; /* of the last record that is known; later, behind it */
 	int64_t last_ms;  /* of the last message; INT64_MIN = none */
+	int64_t queued;	  /* the greatest position that a ConsumeQueue has; -1 = none */
 } End;
 
 /* What is behind the end. */
@@ -99,6 +101,7 @@ consider_queue(End *e, const BfiRocketQueue *q, BfError *err)
 	if (n == bfi_rocket_queue_first(q))
 		return BF_OK;
 	BF_TRY(bfi_rocket_queue_entry(e->store, q, n - 1, &entry, err));
+	e->queued = entry.record > e->queued ? entry.record : e->queued;
 	return consider(e, entry.record, err);
 }
 
@@ -247,13 +250,25 @@ is_written(const End *e, const Rest *rest, bool *out, BfError *err)
 	return BF_OK;
 }
 
+/* By a broker that runs, or has crashed. */
+static BfStatus
+is_in_use(BfRocketStore *s, bool *out, BfError *err)
+{
+	const BfHost *h = bf_arena_host(s->arena);
+	const char *path;
+	BfPathInfo abort_file;
+
+	BF_TRY_PTR(s->arena, path, bf_arena_printf(s->arena, "%s/abort", s->dir), err);
+	BF_TRY(h->stat(h, path, &abort_file, err));
+	*out = abort_file.kind != BF_PATH_MISSING;
+	return BF_OK;
+}
+
 static BfStatus
 is_damage(const End *e, bool *out, BfError *err)
 {
 	BfRocketStore *s = e->store;
-	const BfHost *h = bf_arena_host(s->arena);
-	const char *path;
-	BfPathInfo abort_file;
+	bool in_use;
 	Rest rest;
 
 	BF_TRY(bfi_rocket_use(s, &s->log, bfi_rocket_file_at(&s->files, e->position), err));
@@ -261,15 +276,33 @@ is_damage(const End *e, bool *out, BfError *err)
 	*out = rest.has_message;
 	if (rest.has_message || rest.written_end == e->position)
 		return BF_OK;
-	BF_TRY_PTR(s->arena, path, bf_arena_printf(s->arena, "%s/abort", s->dir), err);
-	BF_TRY(h->stat(h, path, &abort_file, err));
-	return abort_file.kind == BF_PATH_MISSING ? is_written(e, &rest, out, err) : BF_OK;
+	BF_TRY(is_in_use(s, &in_use, err));
+	return in_use ? BF_OK : is_written(e, &rest, out, err);
+}
+
+/* One witness alone may be damaged itself. */
+static BfStatus
+check_not_cut(const End *e, BfError *err)
+{
+	int64_t durable_ms = INT64_MIN;
+	bool in_use;
+
+	if (e->queued < e->position)
+		return BF_OK;
+	BF_TRY(bfi_rocket_do_without(read_checkpoint(e->store, &durable_ms, err), err));
+	BF_TRY(is_in_use(e->store, &in_use, err));
+	if (in_use || durable_ms <= e->last_ms)
+		return BF_OK;
+	bf_error(err, BF_ERR_CORRUPT,
+			 "the commit log ends at position %lld, but the broker has stored a message at %lld",
+			 (long long) e->position, (long long) e->queued);
+	return bf_error_object(err, e->store->dir);
 }
 
 BfStatus
 bf_rocket_end(BfRocketStore *s, int64_t *out, BfError *err)
 {
-	End e = {s, bf_rocket_start(s), INT64_MIN};
+	End e = {s, bf_rocket_start(s), INT64_MIN, -1};
 	BfiRocketRecord r;
 	bool damage;
 
@@ -284,5 +317,5 @@ bf_rocket_end(BfRocketStore *s, int64_t *out, BfError *err)
 	/* What was read ahead may be older than the end. If the broker has merely gone on, the record
 	 * is sound by now; else it says what is wrong. */
 	bfi_rocket_close(&s->log);
-	return damage ? read_complete(s, e.position, &r, err) : BF_OK;
+	return damage ? read_complete(s, e.position, &r, err) : check_not_cut(&e, err);
 }
