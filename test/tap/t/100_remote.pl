@@ -76,6 +76,8 @@ $before = there(sum_of('twin'));
 $session->query_safe('BEGIN ISOLATION LEVEL REPEATABLE READ;' . sum_of('far.t'));
 there(put(30001, 30010) . both('DELETE FROM %s WHERE i %% 19 = 0'));
 is($session->query_safe(sum_of('far.t')), $before, 'REPEATABLE READ: one state');
+$near->safe_psql('postgres', q{ALTER SERVER far OPTIONS (ADD catalog_sslmode 'disable')});
+is($session->query_safe(sum_of('far.t')), $before, 'also when the server is altered');
 is($session->query_safe($parallel =~ s/SET/SET LOCAL/gr . sum_of('far.t') . '; COMMIT'), $before, 'for workers too');
 $session->query_safe('BEGIN;' . sum_of('far.t'));
 ok($far->poll_query_until('postgres', "SELECT count(backend_xmin) = 0 FROM pg_stat_activity WHERE usename = 'reader'"), 'no snapshot outlives its statement');

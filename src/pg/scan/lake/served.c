@@ -188,7 +188,7 @@ take_manifest(BifangWorklist *w, const BifangOptions *o, const BifangRemote *ans
 static uint64
 transaction_for(BifangWorklist *w, const BifangRemoteParams *p)
 {
-	const char *key = psprintf("served %u %u " UINT64_FORMAT, p->serverid, p->userid, p->hash);
+	const char *key = psprintf("served %u %u", p->serverid, p->userid);
 	Size n;
 	const char *pinned = bifang_pin_get(w->snap, key, &n);
 	uint64 transaction;
