@@ -8,8 +8,7 @@
 
 /* Offsets that nobody wants are fetched all the same unless they are more. */
 #define GAP_OFFSETS 20000
-/* The last offset of a log of transactions is a marker. */
-#define WITNESS_FIRST_DISTANCE 2
+/* Of the search for a record; the last offset of a log of transactions is a marker. */
 #define WITNESS_WIDENING 16
 
 /* ---- what went wrong ---- */
@@ -98,33 +97,51 @@ bfi_kafka_fetch_first(BfKafkaClient *c, const char *topic, int32_t partition, in
 	return BF_OK;
 }
 
-static BfStatus
-find_witness(BfKafkaClient *c, const char *topic, BfKafkaMoment *m, BfError *err)
+BfStatus
+bf_kafka_witness(BfKafkaClient *c, const char *topic, int32_t partition, BfRange offsets,
+				 BfKafkaWitness *out, BfError *err)
 {
-	int32_t p = 0;
-	int64_t span;
+	int64_t end = offsets.last + 1;
+	int64_t span = end - offsets.first;
 
-	for (int32_t i = 1; i < m->n_partitions; i++)
-		if (m->ends[i] - m->starts[i] > m->ends[p] - m->starts[p])
-			p = i;
-	span = m->ends[p] - m->starts[p];
 	BF_ASSERT(span >= 0);
-	for (int64_t back = WITNESS_FIRST_DISTANCE; span > 0;)
+	for (int64_t back = 1; span > 0;)
 	{
 		BfiKafkaFirst f;
 
-		back = back < span ? back : span;
-		BF_TRY(bfi_kafka_fetch_first(c, topic, p, m->ends[p] - back, &f, err));
-		if (f.offset >= 0 && f.offset < m->ends[p])
+		BF_TRY(bfi_kafka_fetch_first(c, topic, partition, end - back, &f, err));
+		if (f.offset >= 0 && f.offset < end)
 		{
-			m->witness = (BfKafkaWitness){p, f.offset, m->ends[p], f.hash};
+			*out = (BfKafkaWitness){partition, f.offset, end, f.hash};
 			break;
 		}
 		if (back == span)
 			break;
-		back = back < span / WITNESS_WIDENING ? back * WITNESS_WIDENING : span;
+		back = back == 1 ? 2 : back < span / WITNESS_WIDENING ? back * WITNESS_WIDENING : span;
 	}
 	return BF_OK;
+}
+
+BfStatus
+bf_kafka_origin(BfKafkaClient *c, const char *topic, int32_t partition, uint64_t *hash,
+				BfError *err)
+{
+	BfiKafkaFirst f;
+
+	BF_TRY(bfi_kafka_fetch_first(c, topic, partition, 0, &f, err));
+	*hash = f.hash;
+	return BF_OK;
+}
+
+static BfStatus
+find_witness(BfKafkaClient *c, const char *topic, BfKafkaMoment *m, BfError *err)
+{
+	int32_t p = 0;
+
+	for (int32_t i = 1; i < m->n_partitions; i++)
+		if (m->ends[i] - m->starts[i] > m->ends[p] - m->starts[p])
+			p = i;
+	return bf_kafka_witness(c, topic, p, (BfRange){m->starts[p], m->ends[p] - 1}, &m->witness, err);
 }
 
 BfStatus

@@ -11,6 +11,7 @@
 #include "storage/lmgr.h"
 #include "utils/fmgroids.h"
 #include "utils/lsyscache.h"
+#include "utils/rel.h"
 
 #include "pg/catalog/point.h"
 #include "pg/catalog/position.h"
@@ -47,6 +48,55 @@ bifang_feeds_of(Oid relid, bool wait)
 			feeds = lappend(feeds, o);
 	}
 	return feeds;
+}
+
+void
+bifang_feeds_check_parent(Oid relid)
+{
+	if (get_rel_relispartition(relid) && bifang_feeds_of(relid, true) != NIL)
+		ereport(ERROR,
+				(errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
+				 errmsg("\"%s\" is a partition, which a topic cannot feed", get_rel_name(relid)),
+				 errhint("Detach it. A table that INHERITS from another one can be fed.")));
+}
+
+void
+bifang_feeds_check_rename(Oid relid, const char *column)
+{
+	ListCell *lc;
+
+	foreach (lc, bifang_feeds_of(relid, true))
+	{
+		Oid feed = ((BifangOptions *) lfirst(lc))->relid;
+		AttrNumber attnum = get_attnum(feed, column);
+		BifangColumnOptions o;
+
+		if (attnum <= 0)
+			continue;
+		bifang_column_options_get(feed, attnum, &o);
+		if (o.column_name == NULL && o.member == NULL && o.meta == BF_FACT_NONE)
+			ereport(
+				ERROR,
+				(errcode(ERRCODE_DEPENDENT_OBJECTS_STILL_EXIST),
+				 errmsg("\"%s\" finds column \"%s\" in its records by that name",
+						get_rel_name(feed), column),
+				 errhint(
+					 "Give its column option column_name first, with the name that it has now.")));
+	}
+}
+
+static void
+check_columns(Oid relid)
+{
+	Relation rel = table_open(relid, NoLock);
+	const TupleConstr *rules = RelationGetDescr(rel)->constr;
+
+	if (rules != NULL && rules->has_generated_stored)
+		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
+						errmsg("\"%s\" has a generated column, which records of a topic lack",
+							   RelationGetRelationName(rel)),
+						errhint("Compute it in a view.")));
+	table_close(rel, NoLock);
 }
 
 /* InvalidOid: it has none, or several. */
@@ -86,6 +136,8 @@ parent_of(const BifangOptions *feed)
 						errmsg("\"%s\" has no lake table to feed", get_rel_name(feed->relid)),
 						errhint("With option feeds_parent it must inherit from exactly one table, "
 								"a lake table of this database's catalog.")));
+	bifang_feeds_check_parent(relid);
+	check_columns(relid);
 	foreach (lc, bifang_feeds_of(relid, true))
 	{
 		const BifangOptions *other = lfirst(lc);
@@ -127,11 +179,10 @@ bifang_feed_mark_text(const BifangFeedMark *mark)
 
 	if (mark->n == 0)
 		return NULL;
-	Assert(strchr(mark->witness, ' ') == NULL);
 	initStringInfo(&text);
-	appendStringInfo(&text, "%s %s", mark->all ? "all" : "some", mark->witness);
+	appendStringInfoString(&text, mark->all ? "all" : "some");
 	for (int32 i = 0; i < mark->n; i++)
-		appendStringInfo(&text, " " INT64_FORMAT, mark->offsets[i]);
+		appendStringInfo(&text, " " INT64_FORMAT "/%s", mark->offsets[i], mark->witnesses[i]);
 	return text.data;
 }
 
@@ -147,11 +198,15 @@ bifang_feed_mark_in(const BfIceTable *t, const BifangOptions *feed)
 	if (text == NULL)
 		return mark;
 	mark.offsets = palloc(sizeof *mark.offsets * (strlen(text) / 2 + 1));
+	mark.witnesses = palloc(sizeof *mark.witnesses * (strlen(text) / 2 + 1));
 	word = strtok_r(pstrdup(text), " ", &rest);
 	mark.all = word != NULL && strcmp(word, "all") == 0;
-	mark.witness = strtok_r(NULL, " ", &rest);
-	while ((word = strtok_r(NULL, " ", &rest)) != NULL && word[0] != '-')
-		mark.offsets[mark.n++] = strtoi64(word, NULL, 10);
+	while ((word = strtok_r(NULL, " ", &rest)) != NULL && word[0] != '-' &&
+		   strchr(word, '/') != NULL)
+	{
+		mark.offsets[mark.n] = strtoi64(word, NULL, 10);
+		mark.witnesses[mark.n++] = strchr(word, '/') + 1;
+	}
 	if (mark.n == 0 || strcmp(bifang_feed_mark_text(&mark), text) != 0)
 		ereport(ERROR, (errcode(ERRCODE_DATA_CORRUPTED),
 						errmsg("\"%s\": property \"%s\" does not say how far a topic is ingested",

@@ -10,7 +10,8 @@
  * The mark is a property of the Iceberg table, and moves in the transaction that inserts the
  * records (lake/ingest.c). Every snapshot therefore has each record on exactly one side.
  *
- *   bifang.topic.<name> = all|some <witness> <first offset not ingested, of each partition> ...
+ *   bifang.topic.<name> = all|some <first offset that is not ingested>/<witness> ... of each
+ * partition
  */
 #ifndef BIFANG_PG_CATALOG_FEEDS_H
 #define BIFANG_PG_CATALOG_FEEDS_H
@@ -26,8 +27,8 @@ typedef struct BifangFeedMark
 {
 	int32 n; /* partitions; 0: nothing was ever ingested */
 	int64 *offsets;
-	bool all;			 /* that there was then */
-	const char *witness; /* a word of the kind's, by which it knows the topic again */
+	bool all;		  /* that there was then */
+	char **witnesses; /* words of the kind's, by which it knows each partition again */
 } BifangFeedMark;
 
 /* What a feed has beyond its mark. */
@@ -43,6 +44,11 @@ extern List *bifang_feeds_of(Oid relid, bool wait);
 /* Of a feed, as the snapshot has its parent. false: the parent is read as it was, or for its
  * changes, to which nothing of the topic belongs yet. Raises when the table can be no feed. */
 extern bool bifang_feed_mark(const BifangOptions *feed, Snapshot snap, BifangFeedMark *out);
+
+/* Raises when the server would read the table without its feeds. */
+extern void bifang_feeds_check_parent(Oid relid);
+/* Raises when a feed would take the column for another part of its records under another name. */
+extern void bifang_feeds_check_rename(Oid relid, const char *column);
 
 extern char *bifang_feed_property(const BifangOptions *feed);
 extern BifangFeedMark bifang_feed_mark_in(const BfIceTable *t, const BifangOptions *feed);

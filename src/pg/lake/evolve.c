@@ -37,6 +37,7 @@
 
 #include "iceberg/commit.h"
 #include "pg/catalog/cache.h"
+#include "pg/catalog/feeds.h"
 #include "pg/catalog/ledgers.h"
 #include "pg/convert/out.h"
 #include "pg/convert/typemap.h"
@@ -225,6 +226,8 @@ note_columns(const Node *command)
 	if (!OidIsValid(relid))
 		return;
 	relids = relation->inh ? find_all_inheritors(relid, lock, NULL) : list_make1_oid(relid);
+	foreach (lc, IsA(command, RenameStmt) ? relids : NIL)
+		bifang_feeds_check_rename(lfirst_oid(lc), ((const RenameStmt *) command)->subname);
 	old = MemoryContextSwitchTo(transaction_context());
 	b = palloc0(sizeof *b);
 	b->command = command;

@@ -2,9 +2,12 @@
  * pg/lake/ingest.c: bifang.ingest(): records of the table's feeds (catalog/feeds.h) become its
  * rows.
  *
- * Of each feed, under the lock that commits take and with one snapshot: the offsets are fixed, an
- * INSERT ... SELECT copies their records, and the mark moves behind them. The lake's snapshots thus
- * never name a record that retention or compaction could take from them.
+ * Of each feed, under the lock that commits take and with one snapshot: the offsets are fixed,
+ * their records are copied, and the mark moves behind them. The lake's snapshots thus never name a
+ * record that retention or compaction could take from them.
+ *
+ * The records were rows of the table before, so no trigger fires. Constraints are the owner's code:
+ * all is done as he would.
  */
 #include "postgres.h"
 
@@ -12,6 +15,7 @@
 #include "access/xact.h"
 #include "executor/executor.h"
 #include "fmgr.h"
+#include "storage/lmgr.h"
 #include "tcop/tcopprot.h"
 #include "utils/builtins.h"
 #include "utils/lsyscache.h"
@@ -23,12 +27,13 @@
 #include "pg/catalog/feeds.h"
 #include "pg/lake/amend.h"
 #include "pg/lake/lake.h"
-#include "pg/lake/partitions.h"
 #include "pg/scan/kind.h"
 #include "pg/server/error.h"
 #include "pg/server/pins.h"
 #include "pg/server/progress.h"
+#include "pg/server/roles.h"
 #include "pg/server/version.h"
+#include "pg/write/modify.h"
 
 PG_FUNCTION_INFO_V1(bifang_ingest);
 
@@ -45,57 +50,83 @@ typedef struct Ingest
 	BifangJob job;
 } Ingest;
 
-static char *
-qualified_name(Oid relid)
+/* Takes the rows of a query into a lake table. */
+typedef struct Copier
 {
-	return quote_qualified_identifier(get_namespace_name(get_rel_namespace(relid)),
-									  get_rel_name(relid));
-}
+	DestReceiver receiver;
+	EState *estate;
+	ResultRelInfo *to;
+	TupleTableSlot *row;
+} Copier;
 
+/* Has the feed's values where the table has its own columns. */
 static char *
-insert_statement(const Ingest *in)
+select_statement(Relation rel, Oid feed)
 {
-	Relation rel = relation_open(in->relid, NoLock);
 	StringInfoData columns;
 
 	initStringInfo(&columns);
 	for (int i = 0; i < RelationGetDescr(rel)->natts; i++)
 	{
 		Form_pg_attribute att = TupleDescAttr(RelationGetDescr(rel), i);
-		BifangColumnOptions options;
+		BifangColumnOptions options = {0};
 
-		if (att->attisdropped || att->attgenerated != '\0')
-			continue;
-		bifang_column_options_get(in->relid, att->attnum, &options);
-		if (options.meta == BF_FACT_NONE)
-			appendStringInfo(&columns, "%s%s", columns.len > 0 ? ", " : "",
-							 quote_identifier(NameStr(att->attname)));
+		if (!att->attisdropped)
+			bifang_column_options_get(RelationGetRelid(rel), att->attnum, &options);
+		appendStringInfo(&columns, "%s%s", i > 0 ? ", " : "",
+						 att->attisdropped || options.meta != BF_FACT_NONE
+							 ? "NULL"
+							 : quote_identifier(NameStr(att->attname)));
 	}
-	relation_close(rel, NoLock);
-	return psprintf("INSERT INTO %s (%s) OVERRIDING SYSTEM VALUE SELECT %s FROM ONLY %s",
-					qualified_name(in->relid), columns.data, columns.data,
-					qualified_name(in->feed->relid));
+	return psprintf("SELECT %s FROM ONLY %s", columns.data,
+					quote_qualified_identifier(get_namespace_name(get_rel_namespace(feed)),
+											   get_rel_name(feed)));
+}
+
+static bool
+copy_row(TupleTableSlot *from, DestReceiver *self)
+{
+	Copier *c = (Copier *) self;
+	int n = c->row->tts_tupleDescriptor->natts;
+
+	Assert(n == from->tts_tupleDescriptor->natts);
+	slot_getallattrs(from);
+	ResetPerTupleExprContext(c->estate);
+	ExecClearTuple(c->row);
+	memcpy(c->row->tts_values, from->tts_values, (Size) n * sizeof(Datum));
+	memcpy(c->row->tts_isnull, from->tts_isnull, (Size) n * sizeof(bool));
+	(void) bifangExecForeignInsert(c->estate, c->to, ExecStoreVirtualTuple(c->row), NULL);
+	bifang_progress_add(1, 0);
+	return true;
 }
 
 /* Under the active snapshot itself, which has the pins: SPI would make a copy. Returns the rows. */
 static int64
-execute(const char *sql)
+copy_records(Oid relid, Oid feed)
 {
+	Relation rel = relation_open(relid, RowExclusiveLock);
+	const char *sql = select_statement(rel, feed);
 	List *queries = pg_analyze_and_rewrite_fixedparams(linitial_node(RawStmt, pg_parse_query(sql)),
 													   sql, NULL, 0, NULL);
-	QueryDesc *query;
+	Copier c = {*None_Receiver, CreateExecutorState(), makeNode(ResultRelInfo)};
+	QueryDesc *query =
+		CreateQueryDesc(pg_plan_query(linitial(queries), sql, 0, NULL), sql, GetActiveSnapshot(),
+						InvalidSnapshot, &c.receiver, NULL, NULL, 0);
 	int64 rows;
 
-	/* Foreign tables have no rules. */
-	Assert(list_length(queries) == 1);
-	query = CreateQueryDesc(pg_plan_query(linitial(queries), sql, 0, NULL), sql,
-							GetActiveSnapshot(), InvalidSnapshot, None_Receiver, NULL, NULL, 0);
+	c.receiver.receiveSlot = copy_row;
+	c.row = MakeSingleTupleTableSlot(CreateTupleDescCopy(RelationGetDescr(rel)), &TTSOpsVirtual);
 	ExecutorStart(query, 0);
+	InitResultRelInfo(c.to, rel, 0, NULL, 0);
+	c.to->ri_FdwState = bifang_modify_begin(c.estate, rel, NULL);
 	bifang_executor_run(query);
 	rows = (int64) query->estate->es_processed;
+	bifangEndForeignInsert(c.estate, c.to);
 	ExecutorFinish(query);
 	ExecutorEnd(query);
 	FreeQueryDesc(query);
+	FreeExecutorState(c.estate);
+	relation_close(rel, NoLock);
 	CommandCounterIncrement();
 	return rows;
 }
@@ -155,7 +186,7 @@ ingest_feed(Ingest *in)
 	in->mark_after = bifang_feed_mark_text(&mark);
 	bifang_progress_phase(BIFANG_PHASE_TOPICS);
 	bifang_progress_total(offsets, 0);
-	in->job.rows = execute(insert_statement(in));
+	in->job.rows = copy_records(in->relid, in->feed->relid);
 	PopActiveSnapshot();
 	(void) bifang_amend(in->relid, &(BifangAmendment){write_mark, note_job, in});
 	MemoryContextSwitchTo(old);
@@ -170,6 +201,7 @@ bifang_ingest(PG_FUNCTION_ARGS)
 	Ingest in = {.at_most = PG_ARGISNULL(1) ? OFFSETS_AT_ONCE : PG_GETARG_INT64(1),
 				 .accept_loss = !PG_ARGISNULL(2) && PG_GETARG_BOOL(2)};
 	int64 rows = 0;
+	BifangIdentitySwitch caller;
 	List *feeds;
 	ListCell *lc;
 
@@ -183,19 +215,25 @@ bifang_ingest(PG_FUNCTION_ARGS)
 	if (IsolationUsesXactSnapshot())
 		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
 						errmsg("bifang.ingest() runs in READ COMMITTED only")));
-	(void) bifang_table_begin_work(in.relid, "bifang.ingest()");
+	bifang_table_check_owner(in.relid);
+	/* In the order of those who alter a feed, and ingest then. */
+	LockRelationOid(in.relid, RowExclusiveLock);
 	feeds = bifang_feeds_of(in.relid, true);
+	(void) bifang_table_begin_work(in.relid, "bifang.ingest()");
 	if (feeds == NIL)
 		ereport(ERROR, (errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
 						errmsg("no topic feeds \"%s\"", get_rel_name(in.relid)),
 						errhint("Make a table of format kafka that INHERITS from it, with options "
 								"topic and feeds_parent.")));
 	bifang_progress_begin(BIFANG_COMMAND_INGEST, in.relid);
-	foreach (lc, feeds)
+	caller = bifang_become_owner(in.relid);
+	/* With the owner's user mappings. */
+	foreach (lc, bifang_feeds_of(in.relid, true))
 	{
 		in.feed = lfirst(lc);
 		rows += ingest_feed(&in);
 	}
+	bifang_become_again(caller);
 	bifang_progress_end();
 	PG_RETURN_INT64(rows);
 }

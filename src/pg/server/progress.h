@@ -32,7 +32,7 @@ typedef enum BifangPhase
 	BIFANG_PHASE_COMPACT,  /* the same of data files */
 	BIFANG_PHASE_METADATA, /* writing manifests and metadata */
 	BIFANG_PHASE_LEFTOVERS,
-	BIFANG_PHASE_TOPICS, /* total are offsets, done those of the partitions that are begun */
+	BIFANG_PHASE_TOPICS, /* total are offsets, done are rows */
 	BIFANG_PHASE_COUNT
 } BifangPhase;
 

@@ -9,6 +9,7 @@
 #include "commands/extension.h"
 #include "miscadmin.h"
 #include "utils/acl.h"
+#include "utils/guc.h"
 #include "utils/syscache.h"
 
 Oid
@@ -22,6 +23,26 @@ bifang_relation_owner(Oid relid)
 	owner = ((Form_pg_class) GETSTRUCT(tup))->relowner;
 	ReleaseSysCache(tup);
 	return owner;
+}
+
+BifangIdentitySwitch
+bifang_become_owner(Oid relid)
+{
+	Oid owner = bifang_relation_owner(relid);
+	BifangIdentitySwitch before;
+
+	GetUserIdAndSecContext(&before.user, &before.context);
+	SetUserIdAndSecContext(owner, before.context | SECURITY_RESTRICTED_OPERATION);
+	before.settings_level = NewGUCNestLevel();
+	Assert(InSecurityRestrictedOperation());
+	return before;
+}
+
+void
+bifang_become_again(BifangIdentitySwitch before)
+{
+	AtEOXact_GUC(false, before.settings_level);
+	SetUserIdAndSecContext(before.user, before.context);
 }
 
 bool

@@ -13,6 +13,17 @@
 
 extern Oid bifang_relation_owner(Oid relid);
 
+/* As the owner of a relation, with no rights beyond his, until the transaction fails or one becomes
+ * what one was again. What his functions have set is undone then. */
+typedef struct BifangIdentitySwitch
+{
+	Oid user;
+	int context;
+	int settings_level;
+} BifangIdentitySwitch;
+extern BifangIdentitySwitch bifang_become_owner(Oid relid);
+extern void bifang_become_again(BifangIdentitySwitch before);
+
 /* Is the object of that class a member of the extension? What only has a name in schema bifang may
  * be anybody's: who owns a schema can rename it and make another one. */
 extern bool bifang_is_member(Oid class, Oid object);

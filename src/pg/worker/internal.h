@@ -57,15 +57,6 @@ extern bool bifang_database_is_wanted(Oid database);
  * current context; NULL: nothing. */
 typedef void (*BifangWorkFn)(void *arg);
 extern char *bifang_in_transaction(BifangWorkFn work, void *arg, const char *activity);
-/* As the owner of a relation, with no rights beyond his, until the transaction ends or the id and
- * context that are returned are set again. */
-typedef struct BifangIdentitySwitch
-{
-	Oid user;
-	int context;
-} BifangIdentitySwitch;
-extern BifangIdentitySwitch bifang_become_owner(Oid relid);
-extern void bifang_become_again(BifangIdentitySwitch before);
 /* Writes into bifang.job that something failed, which is tried again at that time. */
 extern void bifang_tell_failure(const BifangSubject *b, const char *kind, const char *error,
 								int32 failures, int64 started, int64 retry_at);

@@ -16,6 +16,7 @@
 
 #include "access/htup_details.h"
 #include "access/xact.h"
+#include "catalog/pg_inherits.h"
 #include "catalog/pg_proc.h"
 #include "catalog/pg_type.h"
 #include "fmgr.h"
@@ -141,12 +142,17 @@ wait_for_changers(const Run *r)
 
 /* False: somebody else has it, or it is gone. */
 static bool
-lock_subject(const BifangSubject *b)
+lock_subject(const BifangSubject *b, BfJobKind job)
 {
+	ListCell *lc;
+
 	if (b->table_id == 0)
 		return true;
 	if (!ConditionalLockRelationOid(b->relid, BIFANG_WORK_LOCK))
 		return false;
+	foreach (lc, job == BF_JOB_INGEST ? find_inheritance_children(b->relid, NoLock) : NIL)
+		if (!ConditionalLockRelationOid(lfirst_oid(lc), AccessShareLock))
+			return false;
 	return get_rel_name(b->relid) != NULL && bifang_table_is_ours(b->relid) &&
 		   bifang_try_lock_table(b->table_id, BIFANG_TABLE_MAINTAIN);
 }
@@ -171,7 +177,7 @@ do_job(void *arg)
 
 	if (r->job == BF_JOB_OPTIMIZE || r->job == BF_JOB_COMPACT)
 		wait_for_changers(r);
-	r->busy = !lock_subject(r->subject) || meets_backup(r->subject);
+	r->busy = !lock_subject(r->subject, r->job) || meets_backup(r->subject);
 	if (r->busy)
 		return;
 	if (r->subject->table_id == 0)

@@ -15,7 +15,6 @@
 
 #include "pg/catalog/jobs.h"
 #include "pg/catalog/work.h"
-#include "pg/server/roles.h"
 
 char *
 bifang_in_transaction(BifangWorkFn work, void *arg, const char *activity)
@@ -54,24 +53,6 @@ bifang_in_transaction(BifangWorkFn work, void *arg, const char *activity)
 	pgstat_report_stat(true);
 	pgstat_report_activity(STATE_IDLE, NULL);
 	return error;
-}
-
-BifangIdentitySwitch
-bifang_become_owner(Oid relid)
-{
-	Oid owner = bifang_relation_owner(relid);
-	BifangIdentitySwitch before;
-
-	GetUserIdAndSecContext(&before.user, &before.context);
-	SetUserIdAndSecContext(owner, before.context | SECURITY_RESTRICTED_OPERATION);
-	Assert(InSecurityRestrictedOperation());
-	return before;
-}
-
-void
-bifang_become_again(BifangIdentitySwitch before)
-{
-	SetUserIdAndSecContext(before.user, before.context);
 }
 
 /* What is remembered ----------------------------------------------------------------------------

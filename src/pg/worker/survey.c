@@ -20,6 +20,7 @@
 #include "pg/catalog/work.h"
 #include "pg/lake/backlog.h"
 #include "pg/lake/lag.h"
+#include "pg/server/roles.h"
 #include "pg/server/settings.h"
 #include "pg/write/table.h"
 

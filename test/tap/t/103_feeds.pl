@@ -65,11 +65,26 @@ like(sql("BEGIN; $_->[0]; ROLLBACK"), $_->[1], $_->[2]) for
 	[ q{CREATE TABLE h (); ALTER FOREIGN TABLE a_topic INHERIT h; TABLE a}, qr/^55000: .* no lake table to feed/, 'two parents' ],
 	[ q{CREATE FOREIGN TABLE twice () INHERITS (a) SERVER k OPTIONS (topic 'a', feeds_parent 'true'); TABLE a}, qr/^42710/, 'one topic twice' ],
 	[ q{CREATE ROLE r; GRANT ALL ON a, a_topic TO r; SET LOCAL ROLE r; SELECT bifang.ingest('a')}, qr/^42501/, 'who does not own the table' ],
+	[ q{ALTER FOREIGN TABLE a RENAME value TO v}, qr/^2BP01/, 'a name that records lack' ],
+	[ q{ALTER FOREIGN TABLE a_topic ALTER value OPTIONS (column_name 'value'); ALTER FOREIGN TABLE a RENAME value TO v; SELECT count(v) FROM a},
+		qr/^153$/, 'unless the feed keeps the old one' ],
+	[ q{CREATE TABLE top (value text) PARTITION BY LIST (value); ALTER TABLE top ATTACH PARTITION a DEFAULT; TABLE top}, qr/^0A000/, 'a partition' ],
+	[ q{SET LOCAL bifang.create_on_ddl = off; ALTER FOREIGN TABLE a ADD g int GENERATED ALWAYS AS (1) STORED; TABLE a_topic}, qr/^0A000/, 'generated columns' ],
 	[ q{SELECT bifang.set_property('a', 'bifang.topic.a', NULL)}, qr/^22023/, 'a mark by hand' ];
+
+# ---- the owner's code
+
+peer('produce a 1 2 x');
+is(sql(q{BEGIN; CREATE ROLE owner; ALTER FOREIGN TABLE a OWNER TO owner; ALTER FOREIGN TABLE a_topic OWNER TO owner;
+	CREATE FUNCTION fail() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RAISE division_by_zero; END';
+	CREATE TRIGGER t BEFORE INSERT ON a FOR EACH ROW EXECUTE FUNCTION fail();
+	ALTER FOREIGN TABLE a ADD CHECK (current_user = 'owner' AND set_config('work_mem', '77kB', false) <> '') NO INHERIT NOT VALID;
+	SELECT bifang.ingest('a'), current_setting('work_mem') <> '77kB'; ROLLBACK}), '2|t', 'no trigger fires; constraints run as the owner and leave no setting');
+like(sql(q{BEGIN; ALTER FOREIGN TABLE a ADD CHECK (value = '') NOT VALID; SELECT bifang.ingest('a'); ROLLBACK}), qr/^23514/, 'and they hold');
 
 # ---- two at once, and a crash
 
-peer('produce a 0 10 x');
+peer('produce a 0 8 x');
 sql(q{BEGIN; SELECT bifang.ingest('a')});
 my $second = start_script($node, q{SELECT bifang.ingest('a')});
 $node->poll_query_until('postgres', 'SELECT count(*) > 0 FROM pg_locks WHERE NOT granted');
@@ -87,15 +102,18 @@ is(sides('a') . errors('a'), '163|10|173', 'a crash before the commit leaves the
 # ---- retention: the mock keeps 5 MB of a partition
 
 fed('short', 1);
+sql(q{SELECT bifang.ingest('short')});
 peer('produce short 0 50 x 90000');
+said($other, 'BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1');
 sql(q{SELECT bifang.ingest('short')});
 peer('produce short 0 10 y 90000');
 is(lag_of('short') . errors('short'), '10||', 'retention takes what is ingested');
+like(said($other, 'TABLE short; END'), qr/^40001/, 'which an older snapshot misses');
 peer('produce short 0 25 y 90000');
 is(sides('short') . ' ' . lag_of('short'), '50|35|85 35|retention|', 'it comes near the rest');
 like(errors('short'), qr/retention: it is near/, 'which is an error before it is a loss');
 peer('produce short 0 35 y 90000');
-my $lost = qr/topic "short" has lost records that were not ingested: offsets 50 to (\d+) of partition 0/;
+my $lost = qr/topic "short" does not go on from what was ingested: offsets 50 to (\d+) of partition 0 are gone/;
 like(sql($_), qr/^55000: $lost/, "a loss is never fewer rows: $_") for 'SELECT count(*) FROM short', q{SELECT bifang.ingest('short')};
 my ($last) = lag_of('short') =~ $lost;
 is(sql(q{SELECT bifang.ingest('short', accept_loss => true)}), 119 - $last, 'until it is accepted');
@@ -130,7 +148,7 @@ my @steps = (
 	sub {
 		my $now = said($other, $digest);
 
-		push @wrong, "held: $now" if defined $held && $now ne $held && $now !~ /^40001: .*log was deleted up to/;
+		push @wrong, "held: $now" if defined $held && $now ne $held && $now !~ /^40001: /;
 		$held = said($other, "ROLLBACK; BEGIN ISOLATION LEVEL REPEATABLE READ; $digest");
 	});
 
@@ -170,15 +188,30 @@ $node->append_conf('postgresql.conf', 'bifang.worker = off');
 $node->reload;
 $node->poll_query_until('postgres', q{SELECT count(*) = 0 FROM pg_stat_activity WHERE backend_type ~ 'bifang.*worker'});
 
-# ---- another topic of that name
+# ---- another topic of that name, or a shorter one
 
+# The mock truncates nothing, but can be given the same records again.
+sub anew
+{
+	1 until eval { peer('renew', 'create y 2'); 1 } || $@ !~ /already exists/;
+	return peer(map { "produce y $_" } @_);
+}
+sub accepted { return sql(q{BEGIN; SELECT bifang.ingest('y', accept_loss => true); SELECT count(*) FROM y; ROLLBACK}); }
+fed('y', 2);
+peer('produce y 0 100 old', 'produce y 1 100 old');
+sql(q{SELECT bifang.ingest('y')});
 for my $records (5, 500)
 {
-	1 until eval { peer('renew', 'create a 3'); 1 } || $@ !~ /already exists/;
-	peer(map { "produce a $_ $records new" } 0 .. 2);
-	like(sql('SELECT count(*) FROM a'), qr/^55000: topic "a" was truncated, or deleted and made again/, "with $records records");
+	anew(map { "$_ $records new" } 0, 1);
+	like(sql('SELECT count(*) FROM y'), qr/^55000: .*partition 0 was made again/, "another topic with $records records");
+	is(accepted(), join("\n", 2 * $records, 200 + 2 * $records), 'is read from its start');
 }
-is(sql(q{SELECT bifang.ingest('a', accept_loss => true)}) . ' ' . sides('a'), '1500 1677|0|1677', 'is read from its start');
+anew('0 101 old', '1 99 old');
+like(sql('SELECT count(*) FROM y'), qr/^55000: .*: partition 1 was truncated/, 'a partition that is shorter');
+is(accepted(), "1\n201", 'is not read again, nor are the others');
+anew('0 100 old', '1 99 old', '1 21 new');
+like(sql($_), qr/^(55000|40001): .*truncated/, "one that has grown again: $_") for 'SELECT count(*) FROM y', q{SELECT bifang.ingest('y')};
+is(accepted(), "20\n220", 'goes on at the mark');
 
 $_->quit for $session, $other;
 $node->stop;

@@ -6,78 +6,136 @@
 #include <inttypes.h>
 #include <math.h>
 
+#include "access/xact.h"
 #include "utils/memutils.h"
+#include "utils/snapmgr.h"
 
 #include "net/kafka_retention.h"
 #include "pg/scan/kafka/clients.h"
 #include "pg/server/encoding.h"
 #include "pg/server/host.h"
 
-/* Lengths that can't overflow. */
-#define WITNESS_READ "%9" SCNd64 ":%18" SCNd64 ":%18" SCNd64 ":%16" SCNx64
-#define WITNESS_WRITTEN "%" PRId64 ":%" PRId64 ":%" PRId64 ":%" PRIx64
-
-static BfKafkaWitness
-witness_of(const BifangFeedMark *mark)
+/* What a mark knows a partition by. */
+typedef struct Known
 {
-	BfKafkaWitness w;
+	BfKafkaWitness last; /* of what was ingested */
+	uint64_t origin;	 /* 0: retention had begun, or nothing was there */
+} Known;
 
-	if (sscanf(mark->witness, WITNESS_READ, &w.partition, &w.offset, &w.end, &w.hash) != 4 ||
-		w.offset < 0 || w.offset >= w.end)
-		return (BfKafkaWitness){.partition = -1};
-	return w;
+/* A feed, with a client and a moment of its topic. */
+typedef struct Asking
+{
+	const BifangOptions *o;
+	const char *topic;
+	MemoryContext cxt;
+	BfKafkaClient *client;
+	BfKafkaMoment m;
+} Asking;
+
+static Asking
+begin_asking(const BifangOptions *o, Snapshot snap)
+{
+	BfKafkaSettings settings = bifang_kafka_settings(o, false);
+	Asking a = {o, bifang_to_utf8(o->topic), .m = bifang_moment_of(o, snap)};
+
+	a.cxt = bifang_asking_context();
+	a.client = bifang_kafka_client(a.cxt, &settings);
+	return a;
 }
 
-/* Does the topic go on from the mark? */
-static bool
-is_same_topic(const BifangOptions *o, const BfKafkaMoment *m, const BifangFeedMark *mark)
+static int64
+marked_offset(const BifangFeedMark *mark, int32 partition)
 {
-	const char *topic = bifang_to_utf8(o->topic);
-	BfKafkaSettings settings = bifang_kafka_settings(o, false);
-	BfKafkaWitness witness = witness_of(mark);
-	MemoryContext cxt;
-	BfStatus status;
-	BfError err = {0};
+	return partition < mark->n ? mark->offsets[partition] : 0;
+}
 
-	for (int32 i = 0; i < mark->n; i++)
-		if (i >= m->n_partitions || m->ends[i] < mark->offsets[i])
-			return false;
-	if (memcmp(&witness, &m->witness, sizeof witness) == 0)
-		return true;
-	cxt = bifang_asking_context();
-	status = bf_kafka_check_witness(bifang_kafka_client(cxt, &settings), topic, &witness, &err);
-	MemoryContextDelete(cxt);
+static Known
+known_of(const BifangFeedMark *mark, int32 partition)
+{
+	Known k = {.last = {.partition = partition, .end = marked_offset(mark, partition)}};
+
+	if (partition >= mark->n ||
+		sscanf(mark->witnesses[partition], "%18" SCNd64 ":%16" SCNx64 ":%16" SCNx64, &k.last.offset,
+			   &k.last.hash, &k.origin) != 3 ||
+		k.last.offset < 0 || k.last.offset >= k.last.end)
+		k.last = (BfKafkaWitness){.partition = -1, .offset = -1};
+	return k;
+}
+
+static char *
+known_text(const Known *k)
+{
+	return psprintf("%" PRId64 ":%" PRIx64 ":%" PRIx64, k->last.offset, k->last.hash, k->origin);
+}
+
+static bool
+is_still_there(Asking *a, const BfKafkaWitness *w)
+{
+	BfKafkaSettings settings = bifang_kafka_settings(a->o, false);
+	BfError err = {0};
+	BfStatus status = bf_kafka_check_witness(a->client, a->topic, w, &err);
+
 	if (status != BF_ERR_CONFLICT)
-		bifang_kafka_check(status, topic, &err);
+		bifang_kafka_check(status, a->topic, &err);
+	else
+		a->client = bifang_kafka_client(a->cxt, &settings);
 	return status == BF_OK;
 }
 
-/* Moves the starts up to the mark. Returns what is lost, in words, or NULL. */
+static uint64_t
+origin_of(Asking *a, int32 partition)
+{
+	uint64_t hash = 0;
+	BfError err = {0};
+
+	if (a->m.starts[partition] == 0 && a->m.ends[partition] > 0)
+		bifang_kafka_check(bf_kafka_origin(a->client, a->topic, partition, &hash, &err), a->topic,
+						   &err);
+	return hash;
+}
+
+/* Moves a partition's start to where ingesting goes on. Returns what is lost, in words, or NULL.
+ * Where a log was truncated nobody knows from which offset on, so nothing is read again. */
 static const char *
-start_at_mark(const BifangOptions *o, BfKafkaMoment *m, const BifangFeedMark *mark)
+start_at_mark(Asking *a, const BifangFeedMark *mark, int32 p, bool ask)
+{
+	int64 first = marked_offset(mark, p);
+	int64 start = a->m.starts[p];
+	Known k = known_of(mark, p);
+	bool changed =
+		a->m.ends[p] < first || (ask && start <= k.last.offset && !is_still_there(a, &k.last));
+
+	if (changed && start == 0 && origin_of(a, p) != k.origin)
+		return psprintf("partition %d was made again", p);
+	a->m.starts[p] = Max(start, Min(first, a->m.ends[p]));
+	if (changed)
+		return psprintf("partition %d was truncated before offset " INT64_FORMAT, p, first);
+	if (start > first)
+		return psprintf("offsets " INT64_FORMAT " to " INT64_FORMAT " of partition %d are gone",
+						first, start - 1, p);
+	return NULL;
+}
+
+/* The same of all. `thorough`: each is asked for its witness, not the first that has one alone. */
+static const char *
+start_all_at_mark(Asking *a, const BifangFeedMark *mark, bool thorough)
 {
 	StringInfoData lost;
+	bool ask = true;
 
-	if (mark->n == 0)
-		return NULL;
-	if (!is_same_topic(o, m, mark))
-		return psprintf("topic \"%s\" was truncated, or deleted and made again, since it was "
-						"ingested",
-						o->topic);
 	initStringInfo(&lost);
-	for (int32 i = 0; i < m->n_partitions; i++)
+	for (int32 p = 0; mark->n > 0 && p < Max(mark->n, a->m.n_partitions); p++)
 	{
-		int64 first = i < mark->n ? mark->offsets[i] : 0;
+		const char *what = p < a->m.n_partitions ? start_at_mark(a, mark, p, ask)
+												 : psprintf("partition %d is gone", p);
 
-		if (m->starts[i] > first)
-			appendStringInfo(&lost,
-							 "%soffsets " INT64_FORMAT " to " INT64_FORMAT " of partition %d",
-							 lost.len > 0 ? ", " : "", first, m->starts[i] - 1, i);
-		m->starts[i] = Max(m->starts[i], first);
+		if (what != NULL)
+			appendStringInfo(&lost, "%s%s", lost.len > 0 ? ", " : "", what);
+		ask &= thorough || known_of(mark, p).last.partition < 0;
 	}
 	return lost.len == 0 ? NULL
-						 : psprintf("topic \"%s\" has lost records that were not ingested: %s",
-									o->topic, lost.data);
+						 : psprintf("topic \"%s\" does not go on from what was ingested: %s",
+									a->o->topic, lost.data);
 }
 
 static void
@@ -105,72 +163,117 @@ taken_key(const BifangOptions *o)
 	return psprintf("taken of %u", o->relid);
 }
 
+/* Others may have ingested what an old snapshot can no longer find. */
+static void
+check_not_overtaken(const BifangOptions *o, const BifangFeedMark *mark)
+{
+	Snapshot snap;
+	BifangFeedMark now;
+
+	if (IsInParallelMode())
+		return;
+	snap = RegisterSnapshot(GetLatestSnapshot());
+	(void) bifang_feed_mark(o, snap, &now);
+	UnregisterSnapshot(snap);
+	if (now.n > 0 && strcmp(bifang_feed_mark_text(&now), bifang_feed_mark_text(mark)) != 0)
+		ereport(ERROR, (errcode(ERRCODE_T_R_SERIALIZATION_FAILURE),
+						errmsg("topic \"%s\" no longer has what was ingested after this snapshot",
+							   o->topic),
+						errhint("Run the transaction again.")));
+}
+
 BfKafkaMoment
-bifang_feed_moment(const BifangOptions *o, Snapshot snap)
+bifang_feed_moment(const BifangOptions *o, Snapshot snap, BfKafkaWitness **witnesses)
 {
 	BfKafkaMoment m = {.witness.partition = -1};
 	BifangFeedMark mark;
 	const char *loss;
+	Asking a;
 
+	*witnesses = NULL;
 	if (bifang_moment_pinned(snap, taken_key(o), &m) || !bifang_feed_mark(o, snap, &mark))
 		return m;
-	m = bifang_moment_of(o, snap);
-	loss = start_at_mark(o, &m, &mark);
+	a = begin_asking(o, snap);
+	loss = start_all_at_mark(&a, &mark, false);
+	MemoryContextDelete(a.cxt);
 	if (loss != NULL)
+	{
+		check_not_overtaken(o, &mark);
 		refuse(loss);
-	return m;
+	}
+	*witnesses = palloc((Size) a.m.n_partitions * sizeof **witnesses);
+	for (int32 p = 0; p < a.m.n_partitions; p++)
+		(*witnesses)[p] = known_of(&mark, p).last;
+	return a.m;
 }
 
 BifangFeedLag
 bifang_feed_lag(const BifangOptions *o, const BifangFeedMark *mark)
 {
-	const char *topic = bifang_to_utf8(o->topic);
-	BfKafkaSettings settings = bifang_kafka_settings(o, false);
-	BfKafkaMoment kept = bifang_moment_of(o, NULL);
-	BfKafkaMoment unread = kept;
+	Asking a = begin_asking(o, NULL);
+	BfKafkaMoment kept = a.m;
 	Size bytes = (Size) kept.n_partitions * sizeof *kept.starts;
-	MemoryContext cxt = bifang_asking_context();
 	BifangFeedLag lag = {0};
 	BfError err = {0};
 
-	unread.starts = memcpy(palloc(bytes), kept.starts, bytes);
-	lag.loss = start_at_mark(o, &unread, mark);
-	lag.offsets = offsets_of(&unread);
+	kept.starts = memcpy(palloc(bytes), a.m.starts, bytes);
+	lag.loss = start_all_at_mark(&a, mark, true);
+	lag.offsets = offsets_of(&a.m);
 	if (lag.offsets > 0 && lag.loss == NULL)
-		bifang_kafka_check(bf_kafka_retention_is_near(
-							   bifang_kafka_client(cxt, &settings), topic, &kept, unread.starts,
-							   bifang_host()->now_us(bifang_host()) / 1000, &lag.near_loss, &err),
-						   topic, &err);
-	MemoryContextDelete(cxt);
+		bifang_kafka_check(bf_kafka_retention_is_near(a.client, a.topic, &kept, a.m.starts,
+													  bifang_host()->now_us(bifang_host()) / 1000,
+													  &lag.near_loss, &err),
+						   a.topic, &err);
+	MemoryContextDelete(a.cxt);
 	return lag;
+}
+
+/* Before the records are read: what happens to them from now on shows the next time. */
+static char *
+next_witness(Asking *a, const BifangFeedMark *mark, int32 p, bool after_loss)
+{
+	Known k = known_of(mark, p);
+	BfError err = {0};
+
+	if (after_loss)
+		k.last = (BfKafkaWitness){.partition = -1, .offset = -1};
+	if (a->m.starts[p] == 0)
+		k.origin = origin_of(a, p);
+	bifang_kafka_check(bf_kafka_witness(a->client, a->topic, p,
+										(BfRange){a->m.starts[p], a->m.ends[p] - 1}, &k.last, &err),
+					   a->topic, &err);
+	return known_text(&k);
 }
 
 int64
 bifang_feed_take(const BifangOptions *o, Snapshot snap, int64 at_most, bool accept_loss,
 				 BifangFeedMark *mark)
 {
-	BfKafkaMoment m = bifang_moment_of(o, snap);
-	const char *loss = start_at_mark(o, &m, mark);
-	int64 all = offsets_of(&m);
+	Asking a = begin_asking(o, snap);
+	const char *loss = start_all_at_mark(&a, mark, true);
+	int64 all = offsets_of(&a.m);
+	char **witnesses = palloc((Size) a.m.n_partitions * sizeof *witnesses);
 
 	Assert(at_most > 0);
 	if (loss != NULL && !accept_loss)
 		refuse(loss);
 	if (loss != NULL)
 		ereport(WARNING, (errmsg("%s", loss)));
-	for (int32 i = 0; all > at_most && i < m.n_partitions; i++)
+	for (int32 p = 0; p < a.m.n_partitions; p++)
 	{
-		int64 own = m.ends[i] - m.starts[i];
-		double share = ceil((double) own / (double) all * (double) at_most);
+		int64 own = a.m.ends[p] - a.m.starts[p];
+		double share =
+			all <= at_most ? INFINITY : ceil((double) own / (double) all * (double) at_most);
 
 		if (share < (double) own)
-			m.ends[i] = m.starts[i] + (int64) share;
+			a.m.ends[p] = a.m.starts[p] + (int64) share;
+		witnesses[p] = next_witness(&a, mark, p, loss != NULL);
 	}
-	bifang_moment_pin(snap, taken_key(o), &m);
-	*mark = (BifangFeedMark){.n = m.n_partitions,
-							 .offsets = m.ends,
-							 .all = offsets_of(&m) == all,
-							 .witness = psprintf(WITNESS_WRITTEN, m.witness.partition,
-												 m.witness.offset, m.witness.end, m.witness.hash)};
-	return offsets_of(&m);
+	MemoryContextDelete(a.cxt);
+	bifang_moment_pin(snap, taken_key(o), &a.m);
+	*mark = (BifangFeedMark){.n = a.m.n_partitions,
+							 .offsets = a.m.ends,
+							 .all = offsets_of(&a.m) == all,
+							 .witnesses = witnesses};
+	return offsets_of(&a.m);
 }

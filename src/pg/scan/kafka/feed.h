@@ -11,8 +11,9 @@
 #include "pg/scan/kafka/moment.h"
 #include "pg/scan/kind.h"
 
-/* What a scan reads. */
-extern BfKafkaMoment bifang_feed_moment(const BifangOptions *o, Snapshot snap);
+/* What a scan reads. *witnesses: NULL, or one of each partition, for whoever reads that. */
+extern BfKafkaMoment
+bifang_feed_moment(const BifangOptions *o, Snapshot snap, BfKafkaWitness **witnesses);
 /* See BifangKind. */
 extern BifangFeedLag bifang_feed_lag(const BifangOptions *o, const BifangFeedMark *mark);
 extern int64 bifang_feed_take(const BifangOptions *o, Snapshot snap, int64 at_most,

@@ -16,7 +16,6 @@
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
-#include "pg/server/progress.h"
 
 /* What is fetched ahead at the end of a piece is fetched twice, so pieces are few and large. */
 #define PIECES 16
@@ -24,16 +23,29 @@
 /* More offsets than that are not believed to be rows. */
 #define ROWS_MAX (INT64CONST(1) << 40)
 
+/* The moment's, and behind it those that partitions have of their own. */
+static BfView
+pack_witnesses(const BfKafkaMoment *m, const BfKafkaWitness *of_each)
+{
+	Size n = 1 + (of_each != NULL ? (Size) m->n_partitions : 0);
+	BfKafkaWitness *all = palloc(n * sizeof *all);
+
+	all[0] = m->witness;
+	for (Size i = 1; i < n; i++)
+		all[i] = of_each[i - 1];
+	return (BfView){(const uint8 *) all, (uint32) (n * sizeof *all)};
+}
+
 static void
 open_kafka(BifangWorklist *w, const BifangOptions *o)
 {
 	const char *topic = bifang_to_utf8(o->topic);
+	BfKafkaWitness *of_each = NULL;
 	BfKafkaMoment m;
 
 	bifang_topic_describe(w, o);
-	m = o->feeds_parent ? bifang_feed_moment(o, w->snap) : bifang_moment_of(o, w->snap);
-	w->pins->own =
-		(BfView){memcpy(palloc(sizeof m.witness), &m.witness, sizeof m.witness), sizeof m.witness};
+	m = o->feeds_parent ? bifang_feed_moment(o, w->snap, &of_each) : bifang_moment_of(o, w->snap);
+	w->pins->own = pack_witnesses(&m, of_each);
 	w->pins->n_sources = m.n_partitions;
 	w->pins->sources = palloc((Size) m.n_partitions * sizeof *w->pins->sources);
 	for (int32 i = 0; i < m.n_partitions; i++)
@@ -99,13 +111,15 @@ open_unit(BifangScan *s, BfArena *a, BfScanUnit *u)
 						.partition = u->source->partition,
 						.offsets = u->ranges,
 						.witness.partition = -1};
+	BfView witnesses = s->work->pins->own;
 	int64 time_last_ms;
 
-	Assert(s->work->pins->own.len == sizeof part.witness);
-	if (may_be_last(s, u))
-		memcpy(&part.witness, s->work->pins->own.ptr, sizeof part.witness);
-	if (s->options.feeds_parent)
-		bifang_progress_add(bf_rangeset_count(&u->ranges), 0);
+	Assert(witnesses.len >= sizeof part.witness);
+	if (witnesses.len > sizeof part.witness)
+		memcpy(&part.witness, witnesses.ptr + (Size) (1 + part.partition) * sizeof part.witness,
+			   sizeof part.witness);
+	if (part.witness.partition < 0 && may_be_last(s, u))
+		memcpy(&part.witness, witnesses.ptr, sizeof part.witness);
 	bifang_records_times(s, u, &part.time_first_ms, &time_last_ms);
 	bifang_scan_keep(s, u, &part.time_first_ms, sizeof part.time_first_ms);
 	bifang_records_read(s, a, open_log, &part);

@@ -6,6 +6,7 @@
 #include "base/ascii.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/catalog.h"
+#include "pg/catalog/feeds.h"
 #include "pg/scan/explain.h"
 #include "pg/scan/lake/internal.h"
 #include "pg/server/error.h"
@@ -117,6 +118,7 @@ open_lake(BifangWorklist *w, const BifangOptions *o)
 	BifangLakeWork *lake = palloc0(sizeof *lake);
 
 	w->own = lake;
+	bifang_feeds_check_parent(o->relid);
 	if (is_served(o))
 		bifang_served_open(w, o);
 	else
