@@ -32,7 +32,7 @@ fed('a', 3);
 is(sql(q{SELECT bifang.ingest('a')}), 0, 'an empty topic');
 peer('produce a 0 100 x', 'produce a 2 50 y');
 is(sides('a') . ' ' . lag_of('a'), '0|150|150 150||', 'records are rows at once');
-is(sql(q{SELECT bifang.ingest('a', 30)}) . ' ' . sides('a'), '30 30|120|150', 'some are ingested');
+is(sql(q{SELECT bifang.ingest('a', 30)}) . ' ' . sides('a'), '30 30|120|150', 'some are ingested') or die 'nothing else can work';
 is(sql(q{BEGIN; SELECT bifang.ingest('a'); SELECT count(*) FROM a; ROLLBACK}) . ' ' . sides('a'), "120\n150 30|120|150", 'with the transaction');
 is(sql(q{BEGIN; DECLARE c CURSOR FOR SELECT count(*) FROM a; SELECT bifang.ingest('a'); FETCH c; END}), "120\n150", 'under a cursor');
 is(sides('a') . ' ' . lag_of('a') . errors('a'), '150|0|150 0||', 'all are');
