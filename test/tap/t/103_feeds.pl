@@ -212,6 +212,9 @@ is(accepted(), "1\n201", 'is not read again, nor are the others');
 anew('0 100 old', '1 99 old', '1 21 new');
 like(sql($_), qr/^(55000|40001): .*truncated/, "one that has grown again: $_") for 'SELECT count(*) FROM y', q{SELECT bifang.ingest('y')};
 is(accepted(), "20\n220", 'goes on at the mark');
+sql(q{SELECT bifang.ingest('y', accept_loss => true)});
+anew('0 99 old', '0 5 new', '1 99 old', '1 21 new');
+like(sql(q{SELECT bifang.ingest('y')}), qr/^55000: .*: partition 0 was truncated/, 'the loss of one partition leaves the others watched');
 
 $_->quit for $session, $other;
 $node->stop;

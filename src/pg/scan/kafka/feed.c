@@ -235,7 +235,7 @@ next_witness(Asking *a, const BifangFeedMark *mark, int32 p, bool after_loss)
 	Known k = known_of(mark, p);
 	BfError err = {0};
 
-	if (after_loss)
+	if (after_loss && (k.last.end != a->m.starts[p] || !is_still_there(a, &k.last)))
 		k.last = (BfKafkaWitness){.partition = -1, .offset = -1};
 	if (a->m.starts[p] == 0)
 		k.origin = origin_of(a, p);
