@@ -303,19 +303,9 @@ read_rows(const Tail *t, int64 first, int64 last, BfBuffer *out, BfError *err)
 static BfStatus
 read_tail(void *arg, int64_t first, int64_t last, BfBuffer *out, BfError *err)
 {
-	MemoryContext cxt = CurrentMemoryContext;
-	BfStatus status;
+	volatile BfStatus status = BF_OK;
 
-	PG_TRY();
-	{
-		status = read_rows(arg, first, last, out, err);
-	}
-	PG_CATCH();
-	{
-		MemoryContextSwitchTo(cxt);
-		status = bifang_keep_error(err);
-	}
-	PG_END_TRY();
+	BIFANG_GUARDED(status, status = read_rows(arg, first, last, out, err), err);
 	return status;
 }
 
@@ -346,20 +336,9 @@ end_of_early_rows(const Tail *t, int64 t_ms)
 static BfStatus
 tail_since(void *arg, int64_t t_ms, int64_t *entry, BfError *err)
 {
-	MemoryContext cxt = CurrentMemoryContext;
-	BfStatus status;
+	volatile BfStatus status = BF_OK;
 
-	PG_TRY();
-	{
-		*entry = end_of_early_rows(arg, t_ms);
-		status = BF_OK;
-	}
-	PG_CATCH();
-	{
-		MemoryContextSwitchTo(cxt);
-		status = bifang_keep_error(err);
-	}
-	PG_END_TRY();
+	BIFANG_GUARDED(status, *entry = end_of_early_rows(arg, t_ms), err);
 	return status;
 }
 

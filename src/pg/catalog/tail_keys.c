@@ -38,36 +38,6 @@ typedef struct Keys
 	int64 size;
 } Keys;
 
-/* What the core asks for. */
-typedef struct Call
-{
-	Keys *keys;
-	int64 position;
-	uint8_t *to;
-	BfView bytes; /* of reading, their length alone */
-	int64 last;
-} Call;
-
-static BfStatus
-guarded(void (*work)(const Call *c), const Call *c, BfError *err)
-{
-	MemoryContext cxt = CurrentMemoryContext;
-	BfStatus status;
-
-	PG_TRY();
-	{
-		work(c);
-		status = BF_OK;
-	}
-	PG_CATCH();
-	{
-		MemoryContextSwitchTo(cxt);
-		status = bifang_keep_error(err);
-	}
-	PG_END_TRY();
-	return status;
-}
-
 static TimestampTz
 written_at(const Keys *k, int64 entry)
 {
@@ -75,15 +45,15 @@ written_at(const Keys *k, int64 entry)
 }
 
 static void
-list_runs(const Call *c)
+list_runs(Keys *k)
 {
 	Relation rel = bifang_rows_open("tail_keys", AccessShareLock);
 	ScanKeyData key;
 	BifangRows rows;
 	HeapTuple tuple;
 
-	bifang_rows_key_int8(&key, KEYS_LEDGER, c->keys->ledger_id);
-	rows = bifang_rows_begin(rel, "tail_keys_pkey", c->keys->snap, 1, &key);
+	bifang_rows_key_int8(&key, KEYS_LEDGER, k->ledger_id);
+	rows = bifang_rows_begin(rel, "tail_keys_pkey", k->snap, 1, &key);
 	while (HeapTupleIsValid(tuple = bifang_rows_next(&rows)))
 	{
 		Run *r = palloc(sizeof *r);
@@ -93,11 +63,11 @@ list_runs(const Call *c)
 		bifang_rows_read(rel, tuple, KEYS_NATTS, values, nulls);
 		*r = (Run){tuple->t_self, DatumGetInt64(values[BIFANG_SLOT(KEYS_POSITION)]),
 				   datumCopy(values[BIFANG_SLOT(KEYS_RUN)], false, -1)};
-		c->keys->runs = lappend(c->keys->runs, r);
-		if (c->keys->when != NULL && r->position == c->keys->size &&
+		k->runs = lappend(k->runs, r);
+		if (k->when != NULL && r->position == k->size &&
 			DatumGetTimestampTz(values[BIFANG_SLOT(KEYS_WRITTEN)]) ==
-				written_at(c->keys, DatumGetInt64(values[BIFANG_SLOT(KEYS_LAST)])))
-			c->keys->size += (int64) toast_raw_datum_size(r->bytes) - VARHDRSZ;
+				written_at(k, DatumGetInt64(values[BIFANG_SLOT(KEYS_LAST)])))
+			k->size += (int64) toast_raw_datum_size(r->bytes) - VARHDRSZ;
 	}
 	bifang_rows_end(&rows);
 	table_close(rel, AccessShareLock);
@@ -105,20 +75,20 @@ list_runs(const Call *c)
 
 /* What the row does not have is zeroes, which no checksum takes. */
 static void
-read_slice(const Call *c)
+read_slice(const Keys *k, int64 position, uint8 *to, int32 n)
 {
 	const Run *r = NULL;
 	struct varlena *slice;
 	ListCell *lc;
 
-	foreach (lc, c->keys->runs)
-		if (((Run *) lfirst(lc))->position <= c->position)
+	foreach (lc, k->runs)
+		if (((Run *) lfirst(lc))->position <= position)
 			r = lfirst(lc);
-	Assert(r != NULL && c->position + c->bytes.len <= c->keys->size);
+	Assert(r != NULL && position + n <= k->size);
 	slice = detoast_attr_slice((struct varlena *) DatumGetPointer(r->bytes),
-							   (int32) (c->position - r->position), (int32) c->bytes.len);
-	memset(c->to, 0, c->bytes.len);
-	memcpy(c->to, VARDATA_ANY(slice), VARSIZE_ANY_EXHDR(slice));
+							   (int32) (position - r->position), n);
+	memset(to, 0, n);
+	memcpy(to, VARDATA_ANY(slice), VARSIZE_ANY_EXHDR(slice));
 	pfree(slice);
 }
 
@@ -131,19 +101,19 @@ delete_from(Relation rel, Keys *k, int64 position)
 }
 
 static void
-replace_rows(const Call *c)
+replace_rows(Keys *k, int64 position, BfView bytes, int64 last)
 {
 	Relation rel = bifang_rows_open("tail_keys", RowExclusiveLock);
-	bytea *run = palloc((Size) c->bytes.len + VARHDRSZ);
-	Datum values[KEYS_NATTS] = {
-		Int64GetDatum(c->keys->ledger_id), Int64GetDatum(c->position), Int64GetDatum(c->last),
-		TimestampTzGetDatum(written_at(c->keys, c->last)), PointerGetDatum(run)};
+	bytea *run = palloc((Size) bytes.len + VARHDRSZ);
+	Datum values[KEYS_NATTS] = {Int64GetDatum(k->ledger_id), Int64GetDatum(position),
+								Int64GetDatum(last), TimestampTzGetDatum(written_at(k, last)),
+								PointerGetDatum(run)};
 	bool nulls[KEYS_NATTS] = {false};
 
-	Assert(c->position >= 0 && c->bytes.len > 0);
-	SET_VARSIZE(run, c->bytes.len + VARHDRSZ);
-	memcpy(VARDATA(run), c->bytes.ptr, c->bytes.len);
-	delete_from(rel, c->keys, c->position);
+	Assert(position >= 0 && bytes.len > 0);
+	SET_VARSIZE(run, bytes.len + VARHDRSZ);
+	memcpy(VARDATA(run), bytes.ptr, bytes.len);
+	delete_from(rel, k, position);
 	bifang_rows_insert(rel, values, nulls);
 	pfree(run);
 	table_close(rel, NoLock);
@@ -152,13 +122,19 @@ replace_rows(const Call *c)
 static BfStatus
 read_keys(void *arg, int64_t position, uint8_t *to, size_t n, BfError *err)
 {
-	return guarded(read_slice, &(Call){arg, position, to, {NULL, (uint32_t) n}, -1}, err);
+	volatile BfStatus status = BF_OK;
+
+	BIFANG_GUARDED(status, read_slice(arg, position, to, (int32) n), err);
+	return status;
 }
 
 static BfStatus
 replace_keys(void *arg, int64_t position, BfView run, int64_t last, BfError *err)
 {
-	return guarded(replace_rows, &(Call){arg, position, NULL, run, last}, err);
+	volatile BfStatus status = BF_OK;
+
+	BIFANG_GUARDED(status, replace_rows(arg, position, run, last), err);
+	return status;
 }
 
 BfStatus
@@ -166,13 +142,14 @@ bifang_tail_keys(int64 ledger_id, Snapshot snap, BifangWrittenAt when, BfKeyStor
 				 BfError *err)
 {
 	Keys *k = palloc_extended(sizeof *k, MCXT_ALLOC_NO_OOM);
+	volatile BfStatus status = BF_OK;
 
 	if (k == NULL)
 		return bf_error(err, BF_ERR_NOMEM, "out of memory");
 	*k = (Keys){.ledger_id = ledger_id, .snap = snap, .when = when};
-	BF_TRY(guarded(list_runs, &(Call){.keys = k}, err));
+	BIFANG_GUARDED(status, list_runs(k), err);
 	*out = (BfKeyStore){k, k->size, read_keys, replace_keys};
-	return BF_OK;
+	return status;
 }
 
 void
@@ -181,7 +158,7 @@ bifang_catalog_delete_tail_keys(int64 ledger_id, Snapshot snap)
 	Keys k = {.ledger_id = ledger_id, .snap = snap};
 	Relation rel;
 
-	list_runs(&(Call){.keys = &k});
+	list_runs(&k);
 	if (k.runs == NIL)
 		return;
 	rel = bifang_rows_open("tail_keys", RowExclusiveLock);

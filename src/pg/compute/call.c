@@ -59,17 +59,11 @@ call_server(BfFunction *f, const BfCell *args, BfCell *out, BfError *err)
 
 	Assert(call->state != NULL);
 	ResetExprContext(call->econtext);
-	PG_TRY();
-	{
-		if (!evaluate(call, args, out))
-			status = bf_error(err, BF_ERR_VALUE, "a result does not fit its lane");
-	}
-	PG_CATCH();
-	{
-		MemoryContextSwitchTo(old);
-		status = bifang_keep_error(err);
-	}
-	PG_END_TRY();
+	BIFANG_GUARDED(status,
+				   status = evaluate(call, args, out)
+								? BF_OK
+								: bf_error(err, BF_ERR_VALUE, "a result does not fit its lane"),
+				   err);
 	MemoryContextSwitchTo(old);
 	return status;
 }

@@ -27,8 +27,7 @@
 #define BIFANG_NORETURN __attribute__((noreturn))
 
 extern void bifang_report(const BfError *err) BIFANG_NORETURN;
-/* In PG_CATCH, of a callback of the core's: the error is kept until it is reported, by which the
- * core's frames are left. Returns BF_ERR_HOST. The caller has switched back to its own context. */
+/* For BIFANG_GUARDED. */
 extern BfStatus bifang_keep_error(BfError *err);
 /* Core errors raised below `elevel` ERROR: a WARNING or LOG line, returns. */
 extern void bifang_warn(int elevel, const BfError *err);
@@ -38,6 +37,25 @@ extern void bifang_warn(int elevel, const BfError *err);
 	{                                  \
 		if (unlikely((expr) != BF_OK)) \
 			bifang_report(err);        \
+	} while (0)
+
+/* In a callback of the core's, through whose frames no error may pass: an error of the statement is
+ * kept until it is reported, and `status` becomes BF_ERR_HOST. Memory context stays the same. */
+#define BIFANG_GUARDED(status, statement, err)            \
+	do                                                    \
+	{                                                     \
+		MemoryContext guarded_cxt = CurrentMemoryContext; \
+                                                          \
+		PG_TRY();                                         \
+		{                                                 \
+			statement;                                    \
+		}                                                 \
+		PG_CATCH();                                       \
+		{                                                 \
+			MemoryContextSwitchTo(guarded_cxt);           \
+			(status) = bifang_keep_error(err);            \
+		}                                                 \
+		PG_END_TRY();                                     \
 	} while (0)
 
 #endif

@@ -325,21 +325,11 @@ hand_over(Tail *t, int64 last, BfBuffer *out, BfError *err)
 static BfStatus
 read_served(void *arg, int64_t first, int64_t last, BfBuffer *out, BfError *err)
 {
-	MemoryContext cxt = CurrentMemoryContext;
 	volatile BfStatus status = BF_OK;
 	Tail *t = arg;
 
-	PG_TRY();
-	{
-		if (t->at == t->answer->len)
-			fetch(t, first);
-	}
-	PG_CATCH();
-	{
-		MemoryContextSwitchTo(cxt);
-		status = bifang_keep_error(err);
-	}
-	PG_END_TRY();
+	if (t->at == t->answer->len)
+		BIFANG_GUARDED(status, fetch(t, first), err);
 	return status == BF_OK ? hand_over(t, last, out, err) : status;
 }
 
