@@ -476,10 +476,12 @@ merge_some(BfAggregate *g, const BfAggregate *from, uint32_t first, int32_t n, B
 BfStatus
 bf_aggregate_merge(BfAggregate *g, BfAggregate *from, BfError *err)
 {
-	uint32_t n = bf_aggregate_groups(from);
 	BfLaneRoom *rooms;
+	uint32_t n;
 
 	BF_ASSERT(g->what.n_keys == from->what.n_keys && g->what.n_folds == from->what.n_folds);
+	BF_TRY(bf_aggregate_settle(from, err));
+	n = bf_aggregate_groups(from);
 	BF_NEW(from->arena, rooms, g->what.n_keys, err);
 	for (uint32_t first = 0; first < n; first += BF_BATCH_ROWS)
 	{
@@ -520,11 +522,10 @@ bf_aggregate_groups(const BfAggregate *g)
 	return g->groups == NULL ? 0 : g->what.n_keys == 0 ? 1 : bf_groups_count(g->groups);
 }
 
-void
-bf_aggregate_sort(BfAggregate *g)
+BfStatus
+bf_aggregate_settle(BfAggregate *g, BfError *err)
 {
-	if (g->groups != NULL && g->what.n_folds == 0)
-		bf_groups_sort(g->groups);
+	return g->groups == NULL ? BF_OK : bf_groups_settle(g->groups, err);
 }
 
 BfCell

@@ -65,9 +65,10 @@ extern BfStatus bf_aggregate_merge(BfAggregate *g, BfAggregate *from, BfError *e
 extern bool bf_aggregate_full(const BfAggregate *g);
 extern void bf_aggregate_clear(BfAggregate *g);
 
+/* After adding or merging, before groups are asked for. Keys without folds may come out in order,
+ * which spares a sort of them most of its work. */
+extern BfStatus bf_aggregate_settle(BfAggregate *g, BfError *err) BF_MUST_CHECK;
 extern uint32_t bf_aggregate_groups(const BfAggregate *g);
-/* As bf_groups_sort, where there are only keys: it spares a sort of them most of its work. */
-extern void bf_aggregate_sort(BfAggregate *g);
 extern BfCell bf_aggregate_key(const BfAggregate *g, uint32_t group, int32_t key);
 /* How many values were folded; of none *out means nothing. */
 extern int64_t

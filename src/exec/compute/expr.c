@@ -278,7 +278,7 @@ bf_program_compute(BfProgram *p, int32_t number, const uint64_t *rows, const BfL
 		return BF_OK;
 	}
 	if (!known)
-		memset(node->rows, 0, sizeof node->rows);
+		memset(node->rows, 0, (size_t) bf_lane_words(p->n) * sizeof *node->rows);
 	for (int32_t w = 0; w < bf_lane_words(p->n); w++)
 	{
 		more |= rows[w] & ~node->rows[w];

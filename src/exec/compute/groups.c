@@ -6,7 +6,8 @@
  *
  * As long as all keys lie in small ranges, the shortcut stands in for the table: an array with a
  * place for every combination. It is filled anew when keys leave the ranges; those at least double
- * then, which keeps that rare.
+ * then, which keeps that rare. Where nobody asks for the group of a row, a single key only sets the
+ * bit of its place: bits stay in the CPU's cache where the shortcut would not.
  */
 #include "exec/compute/groups.h"
 
@@ -45,7 +46,8 @@ struct BfGroups
 	BfBuffer *words;	/* per group: n_keys words, then one with a bit for each NULL */
 	BfBuffer *slots;	/* uint32_t: group + 1, 0 = free; a power of two, at most half full */
 	BfBuffer *shortcut; /* likewise, by place; empty: there is none */
-	BfBuffer *seen;		/* a bit by place, set only where there is a group; as far as any is */
+	BfBuffer *seen;		/* a bit by place for keys that may have no group yet; or empty */
+	uint32_t n_seen;
 	size_t places_max;
 	int64_t *hashes; /* of a batch of rows or groups, and behind them the words of one key */
 };
@@ -327,6 +329,33 @@ place_of(const BfGroups *g, const int64_t *words)
 	return &U32(g->shortcut)[place];
 }
 
+BfStatus
+bf_groups_settle(BfGroups *g, BfError *err)
+{
+	uint32_t *shortcut = U32(g->shortcut);
+	const uint32_t *seen = U32(g->seen);
+	uint32_t n = 0;
+	int64_t *words;
+	Key k;
+
+	if (g->n_seen == 0)
+		return BF_OK;
+	BF_TRY(bf_buffer_reserve(g->words, (size_t) g->n_seen * 2 * sizeof *words, err));
+	words = (int64_t *) (void *) g->words->data;
+	k = *g->keys; /* which no store can change */
+	for (uint32_t place = 0; place <= k.size; place++)
+		if ((shortcut[place] | (seen[place / 32] >> place % 32 & 1)) != 0)
+		{
+			*words++ = place == k.size ? (int64_t) g->seed : k.base + place;
+			*words++ = place == k.size;
+			shortcut[place] = ++n;
+		}
+	g->n = n;
+	g->words->len = (size_t) g->n * 2 * sizeof *words;
+	g->seen->len = g->n_seen = 0;
+	return BF_OK;
+}
+
 /* Afterwards there is a place for every row of the batch, or no shortcut. */
 static BfStatus
 fit_shortcut(BfGroups *g, BfError *err)
@@ -337,6 +366,7 @@ fit_shortcut(BfGroups *g, BfError *err)
 	{
 		if (!has_places(k))
 		{
+			BF_TRY(bf_groups_settle(g, err));
 			g->shortcut->len = 0;
 			if (!widen(k, g->places_max))
 				g->places_max = 0;
@@ -350,7 +380,6 @@ fit_shortcut(BfGroups *g, BfError *err)
 	}
 	if (g->shortcut->len > 0)
 		return BF_OK;
-	g->seen->len = 0;
 	BF_TRY(bfi_compute_grow(g->shortcut, places * sizeof(uint32_t), err));
 	for (uint32_t group = 0; group < g->n; group++)
 		*place_of(g, words_of(g, group)) = group + 1;
@@ -476,27 +505,26 @@ find_row(BfGroups *g, int64_t row, uint32_t *id, BfError *err)
 	return BF_OK;
 }
 
-/* Of one key without NULLs. Bits stay in the CPU's cache where the shortcut would not. */
+/* Of one key without NULLs. */
 static BfStatus
-add_unseen(BfGroups *g, const uint64_t *rows, int32_t n, BfError *err)
+mark_seen(BfGroups *g, const uint64_t *rows, int32_t n, BfError *err)
 {
 	const int64_t *words = g->keys->words.data.ints;
 	uint32_t base = (uint32_t) g->keys->base;
+	uint32_t fresh = 0;
 	uint32_t *seen;
-	uint32_t id;
 
 	BF_ASSERT(g->n_keys == 1 && g->shortcut->len > 0);
 	BF_TRY(bfi_compute_grow(g->seen, ((size_t) g->keys->size / 32 + 1) * sizeof *seen, err));
 	seen = U32(g->seen);
 	BF_EACH_ROW(rows, n, {
 		uint32_t place = (uint32_t) words[i] - base;
+		uint32_t before = seen[place / 32];
 
-		if (BF_UNLIKELY((seen[place / 32] >> place % 32 & 1) == 0))
-		{
-			BF_TRY(find_row(g, i, &id, err));
-			seen[place / 32] |= (uint32_t) 1 << place % 32;
-		}
+		seen[place / 32] = before | (uint32_t) 1 << place % 32;
+		fresh += seen[place / 32] != before;
 	});
+	g->n_seen += fresh;
 	return BF_OK;
 }
 
@@ -537,27 +565,8 @@ bf_groups_add(BfGroups *g, const BfLane *const *keys, const uint64_t *rows, int3
 	BF_TRY(take_keys(g, keys, rows, n, err));
 	if (g->n_keys == 1 && g->shortcut->len > 0 && g->keys->codes == NULL &&
 		g->keys->words.valid == NULL)
-		return add_unseen(g, rows, n, err);
+		return mark_seen(g, rows, n, err);
 	return find_rows(g, rows, n, scratch, err);
-}
-
-void
-bf_groups_sort(BfGroups *g)
-{
-	int64_t *words = (int64_t *) (void *) g->words->data;
-	const Key *k = g->keys;
-	uint32_t n = 0;
-
-	if (g->n_keys != 1 || k->kind != BF_LANE_INT || g->shortcut->len == 0)
-		return;
-	for (uint32_t place = 0; place <= k->size; place++)
-		if (U32(g->shortcut)[place] != 0)
-		{
-			*words++ = place == k->size ? (int64_t) g->seed : k->base + place;
-			*words++ = place == k->size;
-			U32(g->shortcut)[place] = ++n;
-		}
-	BF_ASSERT(n == g->n);
 }
 
 uint32_t
@@ -571,6 +580,7 @@ bf_groups_bytes(const BfGroups *g)
 {
 	size_t bytes = g->words->len + g->slots->len + g->shortcut->len + g->seen->len;
 
+	bytes += (size_t) g->n_seen * 2 * sizeof(int64_t);
 	for (int32_t k = 0; k < g->n_keys; k++)
 		bytes += g->keys[k].texts->len + g->keys[k].entries->len;
 	return bytes;
@@ -580,10 +590,11 @@ BfCell
 bf_groups_key(const BfGroups *g, uint32_t group, int32_t key)
 {
 	const int64_t *words = words_of(g, group);
-	BfCell cell = {.is_null = (words[g->n_keys] >> key & 1) != 0, .v.i = words[key]};
+	bool is_null = (words[g->n_keys] >> key & 1) != 0;
 
-	BF_ASSERT(key >= 0 && key < g->n_keys);
-	if (!cell.is_null && g->keys[key].kind == BF_LANE_BYTES)
-		cell.v.view = ((const BfView *) (const void *) g->keys[key].texts->data)[words[key]];
-	return cell;
+	BF_ASSERT(key >= 0 && key < g->n_keys && g->n_seen == 0);
+	if (is_null || g->keys[key].kind != BF_LANE_BYTES)
+		return (BfCell){.is_null = is_null, .v.i = words[key]};
+	return (BfCell){.v.view =
+						((const BfView *) (const void *) g->keys[key].texts->data)[words[key]]};
 }

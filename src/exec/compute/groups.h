@@ -20,13 +20,14 @@ extern BfStatus bf_groups_new(BfArena *a, int32_t n_keys, size_t shortcut_bytes,
 /* ids[i] = the group of row i, for the rows whose bits are set; others stay or become 0. */
 extern BfStatus bf_groups_find(BfGroups *g, const BfLane *const *keys, const uint64_t *rows,
 							   int32_t n, uint32_t *ids, BfError *err) BF_MUST_CHECK;
-/* The same where only the groups matter, not whose they are; `scratch` is as large as ids. */
+/* The same where only the groups matter, not whose they are; `scratch` is as large as ids. Some
+ * may be there only once they are settled, which can number all anew, in the order of an INT key.
+ */
 extern BfStatus bf_groups_add(BfGroups *g, const BfLane *const *keys, const uint64_t *rows,
 							  int32_t n, uint32_t *scratch, BfError *err) BF_MUST_CHECK;
-/* Numbers the groups anew, by their key, where that is one INT and the order costs nothing. */
-extern void bf_groups_sort(BfGroups *g);
+extern BfStatus bf_groups_settle(BfGroups *g, BfError *err) BF_MUST_CHECK;
 extern uint32_t bf_groups_count(const BfGroups *g);
-/* Memory that goes with the arena, but that it does not count. */
+/* Memory that goes with the arena, but that it does not count, or that settling will take. */
 extern size_t bf_groups_bytes(const BfGroups *g);
 extern BfCell bf_groups_key(const BfGroups *g, uint32_t group, int32_t key);
 

@@ -179,6 +179,8 @@ add_partial(State *s)
 static void
 read_on(State *s)
 {
+	BfError err;
+
 	Assert(s->next_group == s->groups && !s->in_batch);
 	if (s->aggregate != NULL)
 		bf_aggregate_clear(s->aggregate);
@@ -195,9 +197,9 @@ read_on(State *s)
 		else
 			s->ended = true;
 	} while (!s->ended && !s->in_batch && !bf_aggregate_full(s->aggregate));
+	if (s->aggregate != NULL)
+		BIFANG_CHECK(bf_aggregate_settle(s->aggregate, &err), &err);
 	s->groups = s->aggregate == NULL ? 0 : bf_aggregate_groups(s->aggregate);
-	if (s->groups > 0)
-		bf_aggregate_sort(s->aggregate);
 	s->next_group = 0;
 	s->has_given = true;
 }
