@@ -38,7 +38,8 @@ typedef struct Leaf
 	PathTarget *target;
 	double rows;
 	Cost run;
-	int threads; /* that take parts of it, where it has no workers */
+	int threads;	  /* that take parts of it, where it has no workers */
+	Path *by_footers; /* its scan, where they will say all; else NULL */
 } Leaf;
 
 /* The server's node on top. */
@@ -124,6 +125,15 @@ groups_of(PlannerInfo *root, List *keys, double rows)
 			   computed * estimate_num_groups(root, columns, rows, NULL, NULL));
 }
 
+static bool
+footers_may_tell(const BifangOutputs *all)
+{
+	for (const BifangOutput *o = all->list; o < all->list + all->n; o++)
+		if (o->value != NULL && o->form.kind != BF_LANE_INT)
+			return false;
+	return all->extremes && bifang_footer_answers;
+}
+
 /* Where groups don't all fit, a row finds its own with the chance that it is one of those. */
 static void
 estimate(PlannerInfo *root, Leaf *leaf, const BifangOutputs *all)
@@ -137,6 +147,9 @@ estimate(PlannerInfo *root, Leaf *leaf, const BifangOutputs *all)
 	leaf->rows = clamp_row_est(groups <= fit ? groups : Max(groups, rows * (1 - fit / groups / 2)));
 	leaf->run = rows * all->n * cpu_operator_cost * VALUE_COST_FACTOR +
 				bifang_calls_cost(root, all->compiler, rows);
+	leaf->by_footers = footers_may_tell(all) ? bifang_plan_scan_extremes(root, leaf->rel) : NULL;
+	if (leaf->by_footers != NULL)
+		leaf->run = leaf->threads = 0;
 }
 
 /* NULL: it can be done, and the leaf has its estimates. */
@@ -177,7 +190,9 @@ static Path *
 leaf_path(PlannerInfo *root, const Leaf *leaf, int workers)
 {
 	static const CustomPathMethods methods = {"bifang", make_plan};
-	Path *scan = bifang_plan_scan(root, leaf->rel, true, workers);
+	Path *scan = leaf->by_footers != NULL && workers == 0
+					 ? leaf->by_footers
+					 : bifang_plan_scan(root, leaf->rel, true, workers);
 	CustomPath *custom = makeNode(CustomPath);
 	Path *p = &custom->path;
 
@@ -276,7 +291,7 @@ add_paths(PlannerInfo *root, RelOptInfo *input, PathTarget *target, const Top *t
 		if (why_not != NULL)
 			return;
 		parallel &= leaf->rel->consider_parallel;
-		workers = Max(workers, bifang_plan_workers(leaf->rel));
+		workers = Max(workers, leaf->by_footers != NULL ? 0 : bifang_plan_workers(leaf->rel));
 	}
 	if (leaves == NIL)
 		return;

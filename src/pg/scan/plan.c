@@ -46,6 +46,8 @@
  */
 #define TOP_FIRST_ROWS 100000.0
 #define TOP_PART 0.1
+/* So many files are opened for their footers in less time than two such searches take. */
+#define FOOTERS_MAX 2
 /* Threads are counted on where logs have no more than this part of the rows that files have. */
 #define THREADS_LOG_PART 0.1
 
@@ -54,6 +56,7 @@ typedef struct RelInfo
 	BifangOptions options;
 	BifangScanSize size;
 	double part;	 /* of the table's rows that are in what planning leaves */
+	bool exact;		 /* the number of rows, so none are deleted */
 	int64 pieces;	 /* that processes could share */
 	List *pushed;	 /* RestrictInfo * of baserestrictinfo that the scan can use */
 	String *why_not; /* BIFANG_PLAN_WHY_NOT */
@@ -137,6 +140,7 @@ plan_size(PlannerInfo *root, RelOptInfo *rel, RelInfo *info, Oid relid)
 	PushActiveSnapshot(planning_snapshot(&info->options));
 	w = bifang_scan_work(scan, GetActiveSnapshot());
 	t = &w->list.totals;
+	info->exact = t->exact;
 	info->pieces = bf_scan_list_pieces(&w->list);
 	total = table_rows(w);
 	info->part = total > 0 ? Min((double) t->rows / total, 1.0) : 1.0;
@@ -400,6 +404,22 @@ bifang_plan_scan(PlannerInfo *root, RelOptInfo *rel, bool batches, int workers)
 	Assert(bifang_plan_is_ours(rel) && ask.outer == NULL);
 	ask.batches = batches;
 	return scan_path(root, rel, &ask, workers);
+}
+
+Path *
+bifang_plan_scan_extremes(PlannerInfo *root, RelOptInfo *rel)
+{
+	const RelInfo *info = rel->fdw_private;
+	BifangScanAsk ask = plain_ask(root, rel);
+	BifangScanSize size = info->size;
+
+	if (!info->exact || size.files.units > FOOTERS_MAX || size.logs.rows > 0 ||
+		info->options.out_of_range == BIFANG_RANGE_NULL)
+		return NULL;
+	size.files.rows = size.files.bytes = 0;
+	ask.size = &size;
+	ask.batches = true;
+	return scan_path(root, rel, &ask, 0);
 }
 
 void
