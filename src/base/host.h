@@ -50,6 +50,16 @@ bf_same_file(const BfPathInfo *a, const BfPathInfo *b)
  * listing and is returned. The order is that of strcmp on the names. */
 typedef BfStatus (*BfListEntry)(void *arg, const char *name, BfPathKind kind, BfError *err);
 
+/* For short work that needs nothing of the host but memory and `cancelled`. */
+typedef struct BfThreads
+{
+	/* How many there are now, beside the caller's own, for a file of so many rows. */
+	int (*spare)(int64_t rows);
+	/* Calls `work` on up to n at once, numbered from 0, which is the caller's, and waits for all.
+	 */
+	void (*run)(int n, void (*work)(void *arg, int thread), void *arg);
+} BfThreads;
+
 struct BfHost
 {
 	void *ctx; /* the implementation's own */
@@ -92,8 +102,7 @@ struct BfHost
 	BfStatus (*random)(const BfHost *h, void *buf, size_t len, BfError *err);
 	/* Polled in every loop that can run for more than a millisecond. */
 	bool (*cancelled)(const BfHost *h);
-	/* A line for the operator's log. */
-	void (*log)(const BfHost *h, const char *text);
+	const BfThreads *threads; /* NULL: there are none */
 };
 
 /* BF_ERR_CANCEL when the host wants us to stop. */

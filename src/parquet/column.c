@@ -122,6 +122,7 @@ bfi_column_open(BfiColumn *c, int32_t rg, BfError *err)
 	c->page_left = 0;
 	c->left_page.there = c->left_dict.there = false;
 	c->chunk.all_dictionary = c->chunk.dictionary_waits = false;
+	c->chunk.first_bytes = 0;
 	c->chunk.index = NULL;
 	c->chunk.index_tried = c->chunk.jumped = false;
 	bfi_values_reset(&c->values, bfi_writer_before(w, BFI_APP_PARQUET_MR, 1, 8, 0));

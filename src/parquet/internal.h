@@ -361,6 +361,7 @@ typedef struct BfiChunk
 	BfiOffsetIndex *index; /* NULL: none, not wanted, or not tried; in the shared index_arena */
 	BfCodec codec;
 	uint32_t codec_ratio;
+	size_t first_bytes; /* of the page at `start`, if they are decompressed already; else 0 */
 } BfiChunk;
 
 /* The dictionary of the chunk, as long as that; values.dict has the decoder's view of it. */
@@ -494,6 +495,22 @@ extern void bfi_kept_note(const BfiColumn *c, BfiLeftPage *left, const BfiPageHe
 						  size_t header_bytes, BfView levels, BfView body);
 /* The scan stops: leaves the pages in use for the next one. */
 extern void bfi_kept_leave(const BfiColumn *c);
+
+/* What decompressing a page takes. */
+typedef struct BfiFirstPage
+{
+	BfiColumn *column;
+	BfView from;  /* in the window */
+	BfBuffer *to; /* has room */
+	size_t bytes;
+} BfiFirstPage;
+
+/* Of a flat column that has not begun. false: its first page may not be needed for every row, is
+ * not of such a size, needs no decompressing, or cannot be read. */
+extern bool bfi_page_first(BfiColumn *c, size_t bytes_min, size_t bytes_max, BfiFirstPage *out);
+/* For the first n_needed columns, and for as many of the others as threads would be idle. */
+extern void
+bfi_first_pages(BfiShared *shared, BfiColumn *const *columns, int32_t n_needed, int32_t n);
 
 /* Loads the next data page that has levels, the dictionary before it if there is one. */
 extern BfStatus bfi_page_next(BfiColumn *c, BfError *err) BF_MUST_CHECK;

@@ -121,9 +121,11 @@ static BfStatus
 expand(BfiColumn *c, const uint8_t *src, size_t src_len, BfBuffer *out, size_t len, BfView *body,
 	   BfError *err)
 {
+	bool done = c->page.at == c->chunk.start && c->chunk.first_bytes == len;
 	BfStatus status;
 
 	BF_ASSERT(c->chunk.codec != BF_CODEC_NONE && c->chunk.codec_ratio > 0);
+	c->chunk.first_bytes = 0;
 	if (c->kept != NULL)
 	{
 		*body = (BfView){c->kept_bytes + c->kept->level_bytes, (uint32_t) len};
@@ -136,7 +138,7 @@ expand(BfiColumn *c, const uint8_t *src, size_t src_len, BfBuffer *out, size_t l
 			"%zu bytes can't expand to the %zu that the page claims", src_len, len);
 	out->len = 0;
 	BF_TRY(bf_buffer_reserve(out, len + BFI_SLACK, err));
-	if (len > 0)
+	if (len > 0 && !done)
 	{
 		BF_DATA(err, src_len > 0, c->page.at, "a page of no bytes that claims %zu", len);
 		status = bf_decompress_exact(c->shared->codecs, c->chunk.codec, src, src_len, out->data,
@@ -524,6 +526,44 @@ bfi_page_dictionary(BfiColumn *c, BfError *err)
 		return BF_OK;
 	BF_TRY(next_header(c, &h, &header_bytes, err));
 	return h.type == BFI_PAGE_DICTIONARY ? load_page(c, &h, header_bytes, err) : BF_OK;
+}
+
+static bool
+is_for_every_row(const BfiColumn *c, const BfiPageHeader *h)
+{
+	if (h->type == BFI_PAGE_DICTIONARY)
+		return c->chunk.all_dictionary;
+	return h->type == BFI_PAGE_DATA && h->data.n_values == c->chunk.n_values;
+}
+
+bool
+bfi_page_first(BfiColumn *c, size_t bytes_min, size_t bytes_max, BfiFirstPage *out)
+{
+	BfiPageHeader h;
+	size_t header_bytes = 0;
+	BfError ignored = {0};
+	const uint8_t *p;
+	size_t got;
+
+	BF_ASSERT(c->levels == NULL);
+	if (c->chunk.codec == BF_CODEC_NONE || c->chunk.levels_left == 0 ||
+		c->chunk.next_page != c->chunk.start || c->chunk.first_bytes > 0 ||
+		next_header(c, &h, &header_bytes, &ignored) != BF_OK || c->kept != NULL ||
+		!is_for_every_row(c, &h))
+		return false;
+	*out = (BfiFirstPage){.column = c,
+						  .from.len = (uint32_t) h.compressed_bytes,
+						  .to = h.type == BFI_PAGE_DICTIONARY ? c->dict.bytes : c->page_buffer,
+						  .bytes = (size_t) h.uncompressed_bytes};
+	out->to->len = 0;
+	if (out->bytes < bytes_min || out->bytes > bytes_max || out->from.len > bytes_max ||
+		bf_buffer_reserve(out->to, out->bytes + BFI_SLACK, &ignored) != BF_OK ||
+		window_fill(&c->chunk.window, c->chunk.start, header_bytes + out->from.len, &p, &got,
+					&ignored) != BF_OK)
+		return false;
+	BF_ASSERT(got >= header_bytes + out->from.len);
+	out->from.ptr = p + header_bytes;
+	return true;
 }
 
 BfStatus

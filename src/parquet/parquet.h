@@ -83,6 +83,8 @@ extern bool bf_parquet_has_field_ids(const BfParquetFile *f);
 extern int64_t bf_parquet_n_rows(const BfParquetFile *f);
 extern int32_t bf_parquet_n_row_groups(const BfParquetFile *f);
 extern int64_t bf_parquet_row_group_rows(const BfParquetFile *f, int32_t rg);
+/* For who relies on that number without reading a column: does a chunk agree with it? */
+extern BfStatus bf_parquet_check_rows(BfParquetFile *f, int32_t rg, BfError *err) BF_MUST_CHECK;
 /* Number in the file of the row group's first row. */
 extern int64_t bf_parquet_row_group_first_row(const BfParquetFile *f, int32_t rg);
 extern const char *bf_parquet_created_by(const BfParquetFile *f); /* "" = unknown */
@@ -121,8 +123,9 @@ typedef struct BfParquetCounters
 	int64_t row_groups_by_footer; /* of which that said all that was wanted */
 	int64_t pages_read;
 	int64_t pages_decompressed;
-	int64_t pages_shared; /* found in the stash */
-	int64_t pages_kept;	  /* that an earlier scan has left */
+	int64_t pages_side_by_side; /* at the same time, on threads of the host */
+	int64_t pages_shared;		/* found in the stash */
+	int64_t pages_kept;			/* that an earlier scan has left */
 	int64_t rows_decoded;
 	/* What a predicate has left out, each thing counted where it was found out first. */
 	int64_t row_groups_by_statistics;

@@ -25,6 +25,8 @@ struct BfParquetScan
 	int64_t n_rows;	   /* of the row group */
 	int64_t first_row; /* of the row group in the file */
 	bool begun;		   /* a batch has been read */
+	bool late_begun;   /* with its late columns */
+	BfiColumn **flats; /* room for all */
 	BfBatch batch;
 };
 
@@ -99,6 +101,7 @@ bf_parquet_scan_new_mapped(BfArena *a, BfParquetFile *f, const int32_t *columns,
 	s->shared.counters = counters != NULL ? counters : &s->no_counters;
 	BF_TRY(bf_arena_child(a, "Parquet page index", INDEX_BYTES_MAX, &s->shared.index_arena, err));
 	BF_NEW(a, s->columns, n_columns, err);
+	BF_NEW(a, s->flats, n_columns, err);
 	BF_NEW(a, s->batch.cols, n_columns, err);
 	s->batch.n_cols = n_columns;
 	if (n_columns > 0)
@@ -160,17 +163,25 @@ check_rows(const BfParquetFile *f, int32_t rg, BfError *err)
 }
 
 BfStatus
+bf_parquet_check_rows(BfParquetFile *f, int32_t rg, BfError *err)
+{
+	if (!f->row_groups[rg].rows_agree)
+	{
+		BF_TRY(check_rows(f, rg, err));
+		f->row_groups[rg].rows_agree = true;
+	}
+	return BF_OK;
+}
+
+BfStatus
 bf_parquet_scan_row_group(BfParquetScan *s, int32_t rg, BfError *err)
 {
 	BF_ASSERT(rg >= 0 && rg < s->file->n_row_groups);
 	s->row = s->n_rows = 0;
 	if (s->shared.index_arena != NULL)
 		bf_arena_reset(s->shared.index_arena);
-	if (s->n_columns == 0 && !s->file->row_groups[rg].rows_agree)
-	{
-		BF_TRY(check_rows(s->file, rg, err));
-		s->file->row_groups[rg].rows_agree = true;
-	}
+	if (s->n_columns == 0)
+		BF_TRY(bf_parquet_check_rows(s->file, rg, err));
 	for (int32_t i = 0; i < s->n_columns; i++)
 	{
 		ScanColumn *c = &s->columns[i];
@@ -199,6 +210,22 @@ seek_column(const BfParquetScan *s, ScanColumn *c, int64_t row, BfError *err)
 										: bfi_column_seek(&c->flat, row, err);
 
 	return status == BF_OK ? BF_OK : in_column(s->file, c, -1, err);
+}
+
+/* Columns [first, end) are about to be read for the first time, and those behind them may be. */
+static void
+expect_columns(BfParquetScan *s, int32_t first, int32_t end)
+{
+	int32_t n_needed = 0;
+	int32_t n = 0;
+
+	for (int32_t i = first; i < s->n_columns; i++)
+		if (s->columns[i].nested == NULL)
+		{
+			s->flats[n++] = &s->columns[i].flat;
+			n_needed += i < end;
+		}
+	bfi_first_pages(&s->shared, s->flats, n_needed, n);
 }
 
 /* How many rows the next batch should have, at most *n. Early columns are brought to its first row.
@@ -279,6 +306,8 @@ bf_parquet_scan_next_early(BfParquetScan *s, int64_t end, const BfBatch **out, B
 	*out = NULL;
 	if (left <= 0)
 		return BF_OK;
+	if (!s->begun)
+		expect_columns(s, 0, s->n_early);
 	s->begun = true;
 	status = next_early(s, left < most ? (int32_t) left : most, err);
 	if (status != BF_OK)
@@ -326,6 +355,9 @@ bf_parquet_scan_rest(BfParquetScan *s, const uint64_t *rows, BfError *err)
 	BF_ASSERT(s->batch.n_rows > 0 && start >= 0);
 	if (s->n_early == s->n_columns)
 		return BF_OK;
+	if (!s->late_begun)
+		expect_columns(s, s->n_early, s->n_columns);
+	s->late_begun = true;
 	first = rows != NULL && is_sparse(rows, s->batch.n_rows)
 				? bf_bits_next(rows, s->batch.n_rows, 0)
 				: -1;

@@ -53,6 +53,10 @@ typedef struct BfRowFilter
 	BfDeletes *deletes;			/* borrowed; of this file; NULL: none */
 	BfFilterCounters *counters; /* borrowed; NULL: nobody wants to know */
 	BfRowBound *bound;			/* borrowed; NULL: none. The best row groups are read first. */
+	/* With a bound, of so many readers of the same row groups this is number `share`: they take
+	 * turns in that order, so that all have some of the best. 0: it is alone. */
+	int32_t shares;
+	int32_t share;
 	/* So many of the best are wanted, of integers of some kind, and no condition but the bound's
 	 * takes any out: the reader may make that stricter by what the footer says. 0: it may not. */
 	int32_t n_best;

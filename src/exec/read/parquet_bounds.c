@@ -6,9 +6,6 @@
 
 #include "base/sort.h"
 
-/* The reader of a piece of a file looks at the bounds of all of it, unless too many would. */
-#define PIECES_MAX 16
-
 static int
 compare_groups(const void *x, const void *y)
 {
@@ -50,37 +47,28 @@ BfStatus
 bfi_parquet_order(BfArena *a, BfiParquetReader *r, const BfRowFilter *filter, BfError *err)
 {
 	int32_t field = r->pred.ranked = filter->bound->values.field;
-	int32_t n_best = filter->deletes == NULL ? filter->n_best : 0;
-	int32_t own = r->rg_end - r->rg_next;
-	int32_t all = bf_parquet_n_row_groups(r->file);
-	bool whole = n_best > 0 && n_best < all && all / PIECES_MAX <= own;
-	int32_t first = whole ? 0 : r->rg_next;
-	int32_t n = whole ? all : own;
+	int32_t first = r->rg_next;
+	int32_t n = r->rg_end - first;
 	const BfiResolved *in;
 	BfColumnStats *stats;
-	BfiRankedGroup *ranked;
 
 	BF_ASSERT(field >= 0 && field < r->pred.n_fields && r->pred.inputs[field] >= 0);
 	in = &r->inputs[r->pred.inputs[field]].is;
+	r->rg_next += filter->share;
+	r->rg_step = filter->shares > 0 ? filter->shares : 1;
 	if (in->mapping == NULL || n < 2)
 		return BF_OK;
 	BF_NEW_RAW(a, r->order, first + n, err);
 	BF_NEW_RAW(a, stats, n, err);
-	ranked = r->order + first;
 	for (int32_t i = 0; i < n; i++)
 	{
 		BF_TRY(bf_check_cancel(bf_arena_host(a), err));
 		(void) bf_parquet_row_group_stats(r->file, first + i, in->column, &stats[i]);
-		ranked[i] = (BfiRankedGroup){first + i, filter->bound->descending, &stats[i]};
+		r->order[first + i] = (BfiRankedGroup){first + i, filter->bound->descending, &stats[i]};
 	}
-	bf_sort(ranked, (size_t) n, sizeof *ranked, compare_groups);
-	if (n_best > 0)
-		bound_by_groups(ranked, n, n_best, filter->bound);
-	own = 0;
-	for (int32_t i = 0; i < n; i++)
-		if (ranked[i].number >= r->rg_next && ranked[i].number < r->rg_end)
-			ranked[own++] = ranked[i];
-	memmove(r->order + r->rg_next, ranked, (size_t) own * sizeof *ranked);
+	bf_sort(r->order + first, (size_t) n, sizeof *r->order, compare_groups);
+	if (filter->n_best > 0 && filter->deletes == NULL)
+		bound_by_groups(r->order + first, n, filter->n_best, filter->bound);
 	return BF_OK;
 }
 

@@ -61,6 +61,7 @@ typedef struct BfiParquetReader
 	BfParquetCounters no_counters;
 	bool by_position; /* columns are found by their place in the file */
 	int32_t rg_next;
+	int32_t rg_step;
 	int32_t rg_end;
 	BfiRankedGroup *order; /* by turn, as rg_next counts; NULL: that of the file */
 	BfBatch *extremes;	   /* NULL: rows are wanted */

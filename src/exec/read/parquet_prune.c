@@ -75,7 +75,7 @@ row_group_stats(void *arg, int32_t field, BfColumnStats *s)
 		constant_stats(&in->is.constant, bf_parquet_row_group_rows(p->r->file, p->r->group.number),
 					   s);
 	else if (p->r->order != NULL && field == p->r->pred.ranked)
-		*s = *p->r->order[p->r->rg_next - 1].stats;
+		*s = *p->r->order[p->r->rg_next - p->r->rg_step].stats;
 	else if (!bf_parquet_row_group_stats(p->r->file, p->r->group.number, in->is.column, s))
 		return false;
 	promote_bound(&s->has_min, &s->min, in->is.want->type);

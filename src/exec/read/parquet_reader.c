@@ -37,21 +37,22 @@ next_row_group(BfiParquetReader *r, const BfBatch **out, BfError *err)
 
 	BF_ASSERT(!r->group.open && r->rg_next < r->rg_end);
 	r->group.number = r->order != NULL ? r->order[r->rg_next].number : r->rg_next;
-	r->rg_next++;
+	r->rg_next += r->rg_step;
 	r->group.all_rows = true;
 	r->group.range = 0;
 	if (r->pred.tree != NULL)
 		BF_TRY(bfi_parquet_prune(r, &may, err));
 	if (!may)
 		return BF_OK;
-	BF_TRY(bf_parquet_scan_row_group(r->scan, r->group.number, err));
 	if (r->extremes != NULL && bfi_parquet_extremes(r))
 	{
+		BF_TRY(bf_parquet_check_rows(r->file, r->group.number, err));
 		*out = r->extremes;
 		r->counters->row_groups_by_footer++;
-		may = false;
+		return BF_OK;
 	}
-	else if (r->pred.tree != NULL && (r->pred.prune & BF_PRUNE_DICTIONARY) != 0)
+	BF_TRY(bf_parquet_scan_row_group(r->scan, r->group.number, err));
+	if (r->pred.tree != NULL && (r->pred.prune & BF_PRUNE_DICTIONARY) != 0)
 		BF_TRY(bfi_parquet_prune_by_dictionary(r, &may, err));
 	if (!may)
 		r->counters->row_groups_read--;
@@ -163,6 +164,7 @@ bf_exec_parquet_reader_reset(BfReader *base, int32_t rg_first, int32_t rg_end)
 
 	BF_ASSERT(rg_first >= 0 && r->order == NULL);
 	r->rg_next = rg_first;
+	r->rg_step = 1;
 	r->rg_end = rg_end < 0 || rg_end > n ? n : rg_end;
 	BF_ASSERT(r->group.arena != NULL && r->filter != NULL);
 	r->group.open = r->group.in_range = false;

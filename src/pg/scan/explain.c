@@ -155,6 +155,7 @@ explain_read(const BifangScan *s, ExplainState *es)
 		{"from footer", n->parquet.row_groups_by_footer},
 		{"pages", n->parquet.pages_read},
 		{"pages decompressed", n->parquet.pages_decompressed},
+		{"side by side", n->parquet.pages_side_by_side},
 		{"pages kept", n->parquet.pages_kept},
 		{"rows decoded", n->parquet.rows_decoded},
 	};

@@ -221,6 +221,15 @@ bifang_scan_open_row_groups(BifangScan *s, BfArena *a, const BfScanUnit *u, BfPa
 
 	Assert(u->piece >= 0 && u->piece < u->pieces);
 	ask_footer(s, projection, &once);
+	/* The best row groups are often neighbours, and would all be one thread's. */
+	if (s->crew != NULL && once.bound != NULL)
+	{
+		Assert(s->open.kept == NULL);
+		once.shares = u->pieces;
+		once.share = s->pred.bound.last_first ? u->pieces - 1 - u->piece : u->piece;
+		first = 0;
+		end = (int32) groups;
+	}
 	s->open.file = file;
 	bf_parquet_share_pages(file, bifang_stash(BIFANG_STASH_PAGES));
 	bf_error_clear(&err);

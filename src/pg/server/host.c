@@ -51,12 +51,13 @@ host_cancelled(const BfHost *h)
 		   InterruptHoldoffCount == 0 && CritSectionCount == 0;
 }
 
-static void
-host_log(const BfHost *h, const char *text)
+static int
+spare_threads(int64_t rows)
 {
-	(void) h;
-	ereport(LOG, (errmsg_internal("bifang_fdw: %s", text)));
+	return thread_cancelled != NULL ? 0 : bifang_host_spare_threads(rows);
 }
+
+static const BfThreads threads = {spare_threads, bifang_host_on_threads};
 
 static const BfHost host = {
 	.mem_alloc = bifang_host_alloc,
@@ -81,7 +82,7 @@ static const BfHost host = {
 	.now_us = host_now_us,
 	.random = host_random,
 	.cancelled = host_cancelled,
-	.log = host_log,
+	.threads = &threads,
 };
 
 const BfHost *

@@ -8,6 +8,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "access/xact.h"
 #include "optimizer/cost.h"
 #include "storage/fd.h"
 
@@ -75,13 +76,62 @@ bifang_thread_start(BifangThread *t)
 	return true;
 }
 
+static void
+wait_for(BifangThread *t)
+{
+	Assert(n_threads > 0);
+	pthread_join(t->id, NULL);
+	n_threads--;
+}
+
 void
 bifang_thread_join(BifangThread *t)
 {
-	Assert(n_threads > 0);
 	atomic_store(&t->cancelled, true);
-	pthread_join(t->id, NULL);
-	n_threads--;
+	wait_for(t);
+}
+
+/* ---- for the core ---- */
+
+typedef struct Helper
+{
+	BifangThread thread; /* first: it stands for the whole */
+	void (*work)(void *arg, int thread);
+	void *arg;
+	int number;
+} Helper;
+
+/* Where threads or workers are at it already, the cores are taken. */
+int
+bifang_host_spare_threads(int64 rows)
+{
+	return n_threads > 0 || IsInParallelMode() ? 0 : Max(bifang_threads_for((double) rows) - 1, 0);
+}
+
+static void
+help(BifangThread *t)
+{
+	Helper *h = (Helper *) t;
+
+	h->work(h->arg, h->number);
+}
+
+void
+bifang_host_on_threads(int n, void (*work)(void *arg, int thread), void *arg)
+{
+	Helper helpers[THREADS_MAX];
+	int started = 1;
+
+	Assert(n <= THREADS_MAX && n_threads == 0);
+	for (; started < n; started++)
+	{
+		helpers[started] = (Helper){{help}, work, arg, started};
+		if (!bifang_thread_start(&helpers[started].thread))
+			break;
+	}
+	work(arg, 0);
+	while (--started > 0)
+		wait_for(&helpers[started].thread);
 }
 
 /* ---- files ---- */

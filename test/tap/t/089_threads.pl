@@ -35,7 +35,9 @@ my %queries = (
 	'few groups' => [ q{SELECT w, count(s), sum(n), min(ts) FROM t WHERE s LIKE '%1%' GROUP BY 1 ORDER BY 1}, qr/on threads.*Threads: 3/s ],
 	'many groups' => [ 'SELECT i % 50000, sum(n) FROM t GROUP BY 1 ORDER BY 2, 1 LIMIT 50', qr/on threads/ ],
 	'batches beyond 64 bits' => [ 'SELECT sum(n * i * i * 300) FROM t', qr/on threads=\d+ one by one/ ],
-	'the best rows' => [ 'SELECT * FROM t ORDER BY n DESC NULLS LAST, i LIMIT 20', qr/Threads: 3/ ]);
+	'the best rows' => [ 'SELECT * FROM t ORDER BY n DESC NULLS LAST, i LIMIT 20', qr/Threads: 3/ ],
+	'the best rows of many row groups' => [ q{SELECT md5(string_agg(i::text, '')) FROM (SELECT i FROM t ORDER BY w, n, i LIMIT 500) x}, qr/Threads: 3/ ],
+	'different numbers' => [ 'SELECT count(*), sum(k) FROM (SELECT DISTINCT nullif(i / 9, 5000) AS k FROM t) x', qr/on threads/ ]);
 for my $name (sort keys %queries)
 {
 	my ($query, $plan) = @{ $queries{$name} };
@@ -51,6 +53,17 @@ sql(q{CREATE FOREIGN TABLE plain (i int) SERVER lake OPTIONS (format 'parquet', 
 find(sub { link $_, $node->data_dir . '/plain.parquet' if /\.parquet$/ }, $node->data_dir . '/bifang');
 is(join('', map { 0 + (sql("ANALYZE plain; SET bifang.thread_rows_min = 100000; EXPLAIN ANALYZE SELECT sum(i) FROM plain WHERE i > $_") =~ /Threads/) } 5, 119000),
 	'10', 'none for a small part of a file');
+
+# Two columns with large dictionaries in one row group.
+sql(q{CREATE FOREIGN TABLE wide (a text, b text) SERVER lake OPTIONS (verify_checksums 'false');
+	INSERT INTO wide SELECT repeat(md5((g % 3000)::text), 2), repeat(md5((-g % 3001)::text), 2) FROM generate_series(1, 30000) g;
+	SELECT bifang.commit('wide'); SELECT bifang.optimize('wide')});
+my $small = 'SET bifang.thread_rows_min = 30000;';
+my $both = q{SELECT md5(string_agg(a || b, '')) FROM wide};
+is(sql("$small $both"), sql("SET bifang.threads = off; $both"), 'pages that are decompressed side by side');
+like(sql("$small EXPLAIN ANALYZE $both"), qr/side by side=2/, '... were so');
+unlike(sql("$small SET $_; EXPLAIN ANALYZE $both"), qr/side by side/, "... but not with $_")
+	for 'bifang.threads = off', 'max_parallel_workers_per_gather = 0', 'bifang.thread_rows_min = 30001';
 
 sub cursor { return "DECLARE $_[0] CURSOR FOR SELECT * FROM t; MOVE 9000 $_[0];"; }
 is(sql('BEGIN;' . join('', map { cursor("c$_") } 1 .. 6) . 'SELECT threads(); SELECT count(w) FROM t'), "3\n179820",
@@ -80,13 +93,21 @@ like((outcome($node, 'SELECT CASE i WHEN 9000 THEN pg_terminate_backend(pg_backe
 	qr/terminating connection/, 'a backend is terminated');
 
 # A damaged page in the middle of the file: an error for those who come that far, and for nobody else.
-my $file;
-find(sub { $file = $File::Find::name if /\.parquet$/ }, $node->data_dir . '/bifang');
-open my $fh, '+<', $file or die "$file: $!";
-seek $fh, (-s $file) / 2, 0;
-print $fh "\xff" x 30000;
-close $fh;
-for my $query ('SELECT count(t) FROM t', 'SELECT sum(w + i + n), count(s), count(ts) FROM t')
+sub damage
+{
+	my ($table, $where, $bytes) = @_;
+	my $file = sql("SELECT file FROM bifang.files('$table') WHERE file ~ 'parquet\$' LIMIT 1") =~ s/^file://r;
+
+	open my $fh, '+<', $file or die "$file: $!";
+	seek $fh, (-s $file) * $where, 0;
+	print $fh "\xff" x $bytes;
+	close $fh;
+}
+damage('t', 0.5, 30000);
+damage('wide', 0.55, 3000);
+like(sql("$small SET bifang.enable_dictionary_pruning = off; EXPLAIN ANALYZE SELECT b FROM wide WHERE a = '8'"), qr/side by side=2/,
+	'a damaged page that is decompressed in vain is no error');
+for my $query ('SELECT count(t) FROM t', 'SELECT sum(w + i + n), count(s), count(ts) FROM t', "$small $both")
 {
 	my $alone = (outcome($node, "SET bifang.threads = off; $query"))[2];
 

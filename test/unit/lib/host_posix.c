@@ -467,14 +467,6 @@ host_cancelled(const BfHost *host)
 	return fault(host, TEST_FAULT_CANCEL);
 }
 
-static void
-host_log(const BfHost *host, const char *text)
-{
-	self(host)->log_lines++;
-	if (self(host)->log_print)
-		fprintf(stderr, "log: %s\n", text);
-}
-
 void
 test_host_init(TestHost *h)
 {
@@ -504,7 +496,6 @@ test_host_init(TestHost *h)
 		.now_us = host_now_us,
 		.random = host_random,
 		.cancelled = host_cancelled,
-		.log = host_log,
 	};
 }
 
