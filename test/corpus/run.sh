@@ -10,10 +10,12 @@ fi
 server=$(dirname "$0")/../server.sh
 "$server" start corpus || exit 1
 eval "$("$server" env corpus)"
-# What was once read wrongly first, then everything; the last line is the sum.
+BIFANG_SERVER_FILES=$("$server" path corpus)
+export BIFANG_SERVER_FILES
+# What was once read wrongly first, then everything, then the logs with damage; the last line is the sum.
 sums=$(mktemp)
 status=0
-for part in found check; do
+for part in found check damage; do
 	python3 "$(dirname "$0")/$part.py" "$@" | tee "$sums.$part"
 	[ "${PIPESTATUS[0]}" = 0 ] || status=1
 done
