@@ -48,6 +48,7 @@ SELECT plan_lines('SELECT name, sum(price) FROM t GROUP BY name', false, 'Aggreg
 SELECT how($$SELECT date_trunc('day', ts), coalesce(sum(price), 0), count(*) FILTER (WHERE k > 5), avg(f),
 	sum(CASE WHEN id < 9 THEN price ELSE 0 END) FROM t GROUP BY 1 HAVING min(k) = 0$$);
 SELECT how($$SELECT upper(name), max(name), stddev(price) FROM t WHERE name ~ '[1-3]' GROUP BY 1$$);
+SELECT how($$SELECT octet_length(nullif(name, 'n3')), sum(length(convert_to(name || k, 'UTF8'))) FROM t WHERE octet_length(name) < k GROUP BY 1$$);
 SELECT how('SELECT name, count(DISTINCT k) FROM t GROUP BY 1');
 SELECT how('SELECT name, count(DISTINCT k), count(*), avg(price) FROM t GROUP BY 1 HAVING sum(k) > 0 ORDER BY 2, 4 LIMIT 3');
 SELECT how('SELECT count(DISTINCT k), count(*), sum(k) FROM t WHERE k + 1 > id + 5');

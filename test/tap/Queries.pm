@@ -41,7 +41,7 @@ sub rows
 my %grammar = (
 	int => [ [qw(s i l id)], [ 0, 1, '(-1)', 7, 30000, '3::int2', 5000000000 ],
 		[ map({ "<int> $_ <int>" } qw(+ - *)), '<int> / nullif(<int>, 0)', '<int> % 5', '<int> / <int>', '<int>::int8', '<int>::int2',
-			'<bool>::int', 'length(<text>)', q{day - date '2000-01-01'}, 'extract(<unit> FROM <time>)::int', 'greatest(s, i)' ] ],
+			'<bool>::int', 'length(<text>)', 'octet_length(<text>)', q{day - date '2000-01-01'}, 'extract(<unit> FROM <time>)::int', 'greatest(s, i)' ] ],
 	numeric => [ [qw(n m)], [ '0::numeric', '1.5', '(-0.001)', '100.00' ],
 		[ map({ ("<numeric> $_ <numeric>", "<numeric> $_ <int>") } qw(+ - *)), '<int>::numeric', 'round(n / 3, 3)', 'abs(n)',
 			'round(d::numeric, 1)', 'n / 7', '(s / 3.0)::numeric(38,18)', 'extract(<unit> FROM <time>)' ] ],

@@ -160,3 +160,14 @@ bfi_compute_convert(BfiNode *node, const BfLane *x, int32_t n)
 		for (int32_t i = 0; i < n; i++)
 			floats[i] = node->expr.single ? (float) x->data.ints[i] : (double) x->data.ints[i];
 }
+
+void
+bfi_compute_length(BfiNode *node, const BfLane *x, int32_t n)
+{
+	int64_t *ints = node->room.data;
+	int64_t any = 0;
+
+	memset(ints, 0, (size_t) n * sizeof *ints);
+	BF_EACH_ROW(node->rows, n, any |= ints[i] = bf_lane_view(x, i).len);
+	node->lane.high = any;
+}

@@ -224,6 +224,7 @@ apply(BfProgram *p, BfiNode *node, const BfLane *x, const BfLane *y, BfError *er
 	{
 		case BF_OP_FLOOR: bfi_compute_floor(node, x, p->n); break;
 		case BF_OP_CONVERT: bfi_compute_convert(node, x, p->n); break;
+		case BF_OP_LENGTH: bfi_compute_length(node, x, p->n); break;
 		case BF_OP_EQUAL:
 		case BF_OP_LESS: bfi_compute_compare(node, x, y, p->n); break;
 		case BF_OP_LIKE: return bfi_compute_like(p->arena, node, x, p->n, err);

@@ -30,6 +30,7 @@ typedef enum BfOp
 	BF_OP_MODULO,  /* INT only */
 	BF_OP_FLOOR,   /* an INT from low to high, down to a multiple of value.v.i; others stay */
 	BF_OP_CONVERT, /* INT to FLOAT, TRUTH to INT */
+	BF_OP_LENGTH,  /* BYTES to INT: how many */
 	/* Of two of one kind, but TRUTH. */
 	BF_OP_EQUAL,
 	BF_OP_LESS,

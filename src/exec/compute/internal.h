@@ -29,6 +29,7 @@ extern bool bfi_compute_ints(BfiNode *node, const BfLane *x, const BfLane *y, in
 extern bool bfi_compute_floats(BfiNode *node, const BfLane *x, const BfLane *y, int32_t n);
 extern void bfi_compute_floor(BfiNode *node, const BfLane *x, int32_t n);
 extern void bfi_compute_convert(BfiNode *node, const BfLane *x, int32_t n);
+extern void bfi_compute_length(BfiNode *node, const BfLane *x, int32_t n);
 extern void bfi_compute_compare(BfiNode *node, const BfLane *x, const BfLane *y, int32_t n);
 extern BfStatus
 bfi_compute_like(BfArena *a, BfiNode *node, const BfLane *x, int32_t n, BfError *err) BF_MUST_CHECK;

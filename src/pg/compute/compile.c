@@ -8,6 +8,7 @@
 #include "miscadmin.h"
 #include "nodes/nodeFuncs.h"
 #include "utils/array.h"
+#include "utils/fmgroids.h"
 
 #include "pg/server/error.h"
 #include "pg/server/host.h"
@@ -221,6 +222,18 @@ cast(BifangCompiler *c, const FuncExpr *e)
 }
 
 static BifangTerm
+function(BifangCompiler *c, const FuncExpr *e)
+{
+	BfExpr length = {BF_OP_LENGTH, BF_LANE_INT, 1};
+
+	if (e->funcid != F_LENGTH_BYTEA && e->funcid != F_OCTET_LENGTH_BYTEA &&
+		e->funcid != F_OCTET_LENGTH_TEXT)
+		return cast(c, e);
+	length.args[0] = bifang_compile(c, linitial(e->args)).expr;
+	return (BifangTerm){bifang_emit(c, length), bifang_form(INT4OID, -1)};
+}
+
+static BifangTerm
 relabel(BifangCompiler *c, const RelabelType *e)
 {
 	BifangTerm t = bifang_compile(c, e->arg);
@@ -243,7 +256,7 @@ operations(BifangCompiler *c, const void *e)
 			return constant(c, k->consttype, (NullableDatum){k->constvalue, k->constisnull});
 		case T_OpExpr:
 		case T_NullIfExpr: return binary(c, e);
-		case T_FuncExpr: return cast(c, e);
+		case T_FuncExpr: return function(c, e);
 		case T_RelabelType: return relabel(c, e);
 		case T_CaseExpr: return cases(c, e);
 		case T_CoalesceExpr: return coalesce(c, e);
