@@ -11,6 +11,9 @@
 #define DIRECT_BYTES ((size_t) 8 * 1024)
 /* The first step of reading ahead behind a look: a marker and the next header fit into it. */
 #define AHEAD_BYTES_MIN ((size_t) 128)
+/* Small reads stop filling whole windows when so many have given so small a part of their bytes. */
+#define WINDOWS_IN_VAIN 4
+#define USED_PART_MIN 8
 /* Between two looks at the cancel flag. */
 #define PIECE_BYTES ((size_t) 4 * 1024 * 1024)
 
@@ -29,6 +32,8 @@ struct BfSource
 	int64_t window_pos;
 	size_t window_used; /* bytes that were looked at in it, some of them twice */
 	size_t ahead;		/* of the window, read without being asked for */
+	uint64_t fetched;	/* into all windows so far */
+	uint64_t used;		/* of that */
 };
 
 void
@@ -192,6 +197,7 @@ read_window(BfSource *s, int64_t start, size_t n, BfError *err)
 	s->window_pos = start;
 	s->window_len = n;
 	s->window_used = 0;
+	s->fetched += n;
 	return BF_OK;
 }
 
@@ -282,6 +288,7 @@ look_at(BfSource *s, int64_t pos, size_t len, Fill fill, const uint8_t **p, BfEr
 	BF_ASSERT(in_window(s, pos, len) && s->window_len <= s->window_cap);
 	*p = s->window + (pos - s->window_pos);
 	s->window_used += len;
+	s->used += len;
 	return BF_OK;
 }
 
@@ -297,6 +304,12 @@ bf_source_peek(BfSource *s, int64_t pos, size_t len, const uint8_t **p, BfError 
 	return look_at(s, pos, len, fill_sparsely, p, err);
 }
 
+static bool
+windows_pay(const BfSource *s)
+{
+	return s->fetched < WINDOWS_IN_VAIN * WINDOW_BYTES + USED_PART_MIN * s->used;
+}
+
 BfStatus
 bf_source_read(BfSource *s, int64_t pos, void *buf, size_t len, BfError *err)
 {
@@ -305,7 +318,7 @@ bf_source_read(BfSource *s, int64_t pos, void *buf, size_t len, BfError *err)
 	BF_TRY(check_range(s, pos, len, err));
 	if (s->memory == NULL && len >= DIRECT_BYTES && !in_window(s, pos, len))
 		return read_host(s, pos, buf, len, err);
-	BF_TRY(bf_source_window(s, pos, len, &p, err));
+	BF_TRY(look_at(s, pos, len, windows_pay(s) ? fill_window : fill_sparsely, &p, err));
 	if (len > 0)
 		memcpy(buf, p, len);
 	return BF_OK;

@@ -2,7 +2,7 @@
  * io/source.h: a byte source that is read by position.
  *
  * One interface over local files now and object stores later. Small reads are served from a
- * read-ahead window of 256 KiB or more, reused for the life of the source; large ones go straight
+ * read-ahead window of 256 KiB or more, as long as enough of it is used; large ones go straight
  * to the caller's memory. Counters tell EXPLAIN what was really read.
  */
 #ifndef BF_IO_SOURCE_H

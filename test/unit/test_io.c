@@ -177,6 +177,26 @@ TEST(io_source_tail_window)
 	EXPECT_EQ(counters.reads, 1);
 }
 
+TEST(io_source_small_reads_here_and_there)
+{
+	BfArena *a = test_arena();
+	const char *path = test_path("f");
+	BfIoCounters counters = {0};
+	uint8_t *bytes = make_file(a, path, BIG);
+	uint8_t buf[100];
+	BfSource *s;
+
+	REQUIRE_OK(bf_source_open(a, path, &counters, &s, &test_err));
+	for (size_t i = 0; i < 200; i++)
+	{
+		size_t at = i * 300007 % (BIG - sizeof buf);
+
+		REQUIRE_OK(bf_source_read(s, (int64_t) at, buf, sizeof buf, &test_err));
+		EXPECT(memcmp(buf, bytes + at, sizeof buf) == 0);
+	}
+	EXPECT(counters.bytes_read < 6 * 256 * 1024);
+}
+
 TEST(io_source_growth)
 {
 	BfArena *a = test_arena();
