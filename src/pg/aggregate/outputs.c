@@ -133,10 +133,10 @@ add_aggregate(BifangOutputs *all, BifangOutput *o, const Aggref *a)
 	if (o->function == NULL)
 	{
 		all->why_not = psprintf("%s%s", format_procedure(a->aggfnoid),
-								a->aggdistinct != NIL
-									? " with DISTINCT, beside others that cannot be regrouped"
-								: a->aggorder != NIL ? " with ORDER BY"
-													 : "");
+								a->aggdistinct != NIL ? " with DISTINCT, beside others that cannot "
+														"be regrouped or functions with privileges"
+								: a->aggorder != NIL  ? " with ORDER BY"
+													  : "");
 		return;
 	}
 	Assert(list_length(a->args) == !a->aggstar);
