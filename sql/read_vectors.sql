@@ -105,6 +105,13 @@ RESET cpu_operator_cost;
 -- Conditions; none is moved before one with an effect.
 CREATE SEQUENCE calls;
 SELECT how('SELECT id FROM t WHERE k * 2 > price');
+DO $$
+DECLARE
+	plan jsonb;
+BEGIN
+	EXPLAIN (ANALYZE, VERBOSE, FORMAT json) SELECT id FROM t WHERE k < id AND upper(name) = 'N1' INTO plan;
+	ASSERT plan->0->'Plan'->>'Not Filtered on Vectors' ~ '^from condition 2 on', plan;
+END$$;
 SELECT how($$SELECT id FROM t WHERE nextval('calls') > 0 AND k * 2 + 1 > price$$);
 
 -- The best N.

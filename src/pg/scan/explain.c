@@ -228,6 +228,12 @@ explain_sieve(const BifangScanNode *n, ExplainState *es)
 	};
 
 	bifang_explain_counters("Rows Removed on Vectors", rows, lengthof(rows), es);
+	if (es->verbose && bifang_sieve_first_left(n->sieve) > 0)
+		ExplainPropertyText("Not Filtered on Vectors",
+							psprintf("from condition %d on, which needs a function of the server, "
+									 "a parameter or a subquery",
+									 bifang_sieve_first_left(n->sieve)),
+							es);
 	if (n->spared)
 		ExplainPropertyText("Not Read", "another input of the join is empty", es);
 }

@@ -45,6 +45,7 @@ struct BifangSieve
 	BifangLanes *lanes;		  /* NULL: there is nothing to do */
 	int32 condition;
 	bool complete;	 /* that is all of the node's */
+	int first_left;	 /* of the conditions, from 1; 0: none */
 	Var *top_column; /* NULL: all rows are wanted */
 	BifangTerm top_key;
 	bool top_ties;
@@ -128,7 +129,10 @@ compile(BifangSieve *v, bool top)
 		if (longer == BF_EXPR_NONE && top)
 			return false;
 		if (longer == BF_EXPR_NONE)
+		{
+			v->first_left = i + 1;
 			break;
+		}
 		v->condition = longer;
 		v->complete = i + 1 == list_length(clauses);
 	}
@@ -158,6 +162,12 @@ prepare(BifangSieve *v)
 	if (top || v->condition != BF_EXPR_NONE || v->joins != NIL)
 		v->lanes = bifang_lanes_new(v->scan, v->compiler, top);
 	MemoryContextSwitchTo(old);
+}
+
+int
+bifang_sieve_first_left(const BifangSieve *v)
+{
+	return v->first_left;
 }
 
 /* ---- joins ---- */

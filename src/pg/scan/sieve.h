@@ -27,5 +27,7 @@ extern void bifang_sieve_add_join(BifangSieve *v, Var *column, HashJoinState *jo
 extern void bifang_sieve_restart(BifangSieve *v);
 /* Of the scan's new batch. true: the rows that are left have passed all conditions. */
 extern bool bifang_sieve_batch(BifangSieve *v);
+/* The number of the first condition that has been found to need the executor, from 1; 0: none. */
+extern int bifang_sieve_first_left(const BifangSieve *v);
 
 #endif
