@@ -208,14 +208,25 @@ ask_footer(const BifangScan *s, const BfProjection *p, BfRowFilter *filter)
 	}
 }
 
+/* For takers pieces get smaller and smaller, so that none waits long for another's last. */
+static int32
+first_row_group(const BifangScan *s, const BfScanUnit *u, int64 groups, int64 piece)
+{
+	int64 left = u->pieces - piece;
+
+	if (s->crew != NULL && s->use.new_taker != NULL)
+		return (int32) (groups - groups * left * left / u->pieces / u->pieces);
+	return (int32) (groups * piece / u->pieces);
+}
+
 void
 bifang_scan_open_row_groups(BifangScan *s, BfArena *a, const BfScanUnit *u, BfParquetFile *file,
 							const BfProjection *projection, const BfConstants *constants,
 							const BfRowFilter *filter)
 {
 	int64 groups = bf_parquet_n_row_groups(file);
-	int32 first = (int32) (groups * u->piece / u->pieces);
-	int32 end = (int32) (groups * (u->piece + 1) / u->pieces);
+	int32 first = first_row_group(s, u, groups, u->piece);
+	int32 end = first_row_group(s, u, groups, u->piece + 1);
 	BfRowFilter once = *filter;
 	BfError err;
 

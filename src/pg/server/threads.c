@@ -5,6 +5,7 @@
 
 #include <fcntl.h>
 #include <signal.h>
+#include <sys/prctl.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -40,14 +41,16 @@ thread_main(void *arg)
 {
 	BifangThread *t = arg;
 
+	if (CPU_COUNT(&t->cpus) > 1)
+		(void) sched_setaffinity(0, sizeof t->cpus, &t->cpus);
 	bifang_host_on_thread(&t->cancelled);
 	t->run(t);
 	bf_codec_end_thread();
 	return NULL;
 }
 
-bool
-bifang_thread_create(pthread_t *id, void *(*start)(void *arg), void *arg)
+static bool
+create(pthread_t *id, void *(*start)(void *arg), void *arg, const cpu_set_t *first_cpus)
 {
 	pthread_attr_t attributes;
 	sigset_t all;
@@ -57,6 +60,8 @@ bifang_thread_create(pthread_t *id, void *(*start)(void *arg), void *arg)
 	if (pthread_attr_init(&attributes) != 0)
 		return false;
 	pthread_attr_setstacksize(&attributes, STACK_BYTES);
+	if (first_cpus != NULL)
+		pthread_attr_setaffinity_np(&attributes, sizeof *first_cpus, first_cpus);
 	sigfillset(&all);
 	pthread_sigmask(SIG_SETMASK, &all, &before);
 	started = pthread_create(id, &attributes, start, arg) == 0;
@@ -66,11 +71,40 @@ bifang_thread_create(pthread_t *id, void *(*start)(void *arg), void *arg)
 }
 
 bool
+bifang_thread_create(pthread_t *id, void *(*start)(void *arg), void *arg)
+{
+	return create(id, start, arg, NULL);
+}
+
+/* The kernel may put a new thread behind its maker or a sibling, and leave it there for longer than
+ * a query takes while another CPU is idle. So each begins in a share of the CPUs that is its own,
+ * the last in the backend's, and is then free to be moved. false: there is nothing to share. */
+static bool
+share_of_next(const cpu_set_t *all, cpu_set_t *share)
+{
+	int n = CPU_COUNT(all);
+	int shares = Min(n, max_parallel_workers_per_gather + 1);
+
+	CPU_ZERO(share);
+	for (int cpu = Max(sched_getcpu(), 0), seen = 0; seen < n; cpu = (cpu + 1) % CPU_SETSIZE)
+		if (CPU_ISSET(cpu, all) && seen++ % shares == (n_threads + 1) % shares)
+			CPU_SET(cpu, share);
+	return shares > 1;
+}
+
+bool
 bifang_thread_start(BifangThread *t)
 {
+	cpu_set_t share;
+
 	atomic_init(&t->cancelled, false);
-	if (n_threads > max_parallel_workers_per_gather ||
-		!bifang_thread_create(&t->id, thread_main, t))
+	if (n_threads > max_parallel_workers_per_gather)
+		return false;
+	/* A filter of system calls may kill whoever chooses CPUs, as systemd's for @resources does. */
+	if (prctl(PR_GET_SECCOMP) != 0 || sched_getaffinity(0, sizeof t->cpus, &t->cpus) != 0)
+		CPU_ZERO(&t->cpus);
+	if (!(share_of_next(&t->cpus, &share) && create(&t->id, thread_main, t, &share)) &&
+		!create(&t->id, thread_main, t, NULL))
 		return false;
 	n_threads++;
 	return true;

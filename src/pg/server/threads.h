@@ -11,6 +11,7 @@
 #include "postgres.h"
 
 #include <pthread.h>
+#include <sched.h>
 #include <stdatomic.h>
 
 #include "base/arena.h"
@@ -20,6 +21,7 @@ typedef struct BifangThread
 	void (*run)(struct BifangThread *t);
 	pthread_t id;
 	atomic_bool cancelled;
+	cpu_set_t cpus; /* the backend's; none: they are not to be chosen */
 } BifangThread;
 
 /* How many a backend may have at a time, for work on so many rows; 0: it does that alone. */

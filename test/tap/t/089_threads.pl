@@ -37,6 +37,7 @@ my %queries = (
 	'batches beyond 64 bits' => [ 'SELECT sum(n * i * i * 300) FROM t', qr/on threads=\d+ one by one/ ],
 	'the best rows' => [ 'SELECT * FROM t ORDER BY n DESC NULLS LAST, i LIMIT 20', qr/Threads: 3/ ],
 	'the best rows of many row groups' => [ q{SELECT md5(string_agg(i::text, '')) FROM (SELECT i FROM t ORDER BY w, n, i LIMIT 500) x}, qr/Threads: 3/ ],
+	'how many different ones' => [ 'SELECT (SELECT count(DISTINCT n) FROM t), (SELECT count(DISTINCT s) FROM t)', qr/on threads/ ],
 	'different numbers' => [ 'SELECT count(*), sum(k) FROM (SELECT DISTINCT nullif(i / 9, 5000) AS k FROM t) x', qr/on threads/ ]);
 for my $name (sort keys %queries)
 {
@@ -70,6 +71,8 @@ is(sql('BEGIN;' . join('', map { cursor("c$_") } 1 .. 6) . 'SELECT threads(); SE
 	'a session has no more than it may, and goes on without');
 is(sql('BEGIN;' . cursor('c') . q{SELECT pg_read_file('/proc/self/task/' || id || '/status') ~ 'SigBlk:\s+f{7}.*feff\n'
 	FROM pg_ls_dir('/proc/self/task') id WHERE id::int <> pg_backend_pid()}), 't', 'they get no signals');
+is(sql('BEGIN;' . cursor('c') . q{SELECT count(*), count(DISTINCT substring(pg_read_file('/proc/self/task/' || id || '/status'), 'Cpus_allowed:\s+\S+'))
+	FROM pg_ls_dir('/proc/self/task') id}), '2|1', 'they may run where the backend may');
 
 my %endings = (
 	'a limit' => [ 'SELECT * FROM t OFFSET 9000 LIMIT 1', qr/^$/ ],
