@@ -50,6 +50,10 @@ SELECT how($$SELECT date_trunc('day', ts), coalesce(sum(price), 0), count(*) FIL
 SELECT how($$SELECT upper(name), max(name), stddev(price) FROM t WHERE name ~ '[1-3]' GROUP BY 1$$);
 SELECT how($$SELECT octet_length(nullif(name, 'n3')), sum(length(convert_to(name || k, 'UTF8'))) FROM t WHERE octet_length(name) < k GROUP BY 1$$);
 SELECT how('SELECT name, count(DISTINCT k) FROM t GROUP BY 1');
+-- Their number stands for the values only where one node has them all, and tells them apart as the server does.
+SELECT plan_lines('SELECT count(DISTINCT price) FROM t', true, 'Vector Aggregate') ~ 'rows=1[ .]';
+SELECT how(format('SELECT count(DISTINCT %s', rest)) ~ '^same; Rows Taken'
+FROM unnest('{price) FROM t, name) FROM t, k) FROM parent, k) FROM t WHERE (40001 - id) * 1e15 > k}'::text[]) rest;
 SELECT how('SELECT name, count(DISTINCT k), count(*), avg(price) FROM t GROUP BY 1 HAVING sum(k) > 0 ORDER BY 2, 4 LIMIT 3');
 SELECT how('SELECT count(DISTINCT k), count(*), sum(k) FROM t WHERE k + 1 > id + 5');
 SELECT how($$SELECT upper(name) || '!', k, grouping(k), rank() OVER (ORDER BY sum(price)) FROM parent GROUP BY ROLLUP (upper(name), k)$$);

@@ -480,7 +480,12 @@ bf_aggregate_merge(BfAggregate *g, BfAggregate *from, BfError *err)
 	uint32_t n;
 
 	BF_ASSERT(g->what.n_keys == from->what.n_keys && g->what.n_folds == from->what.n_folds);
-	BF_TRY(bf_aggregate_settle(from, err));
+	if (from->groups == NULL)
+		return BF_OK;
+	if (g->groups == NULL && g->what.n_keys > 0)
+		BF_TRY(begin(g, err));
+	BF_TRY(bf_groups_take_unsettled(g->groups, from->groups, g->ids, err));
+	BF_TRY(bf_groups_settle(from->groups, err));
 	n = bf_aggregate_groups(from);
 	BF_NEW(from->arena, rooms, g->what.n_keys, err);
 	for (uint32_t first = 0; first < n; first += BF_BATCH_ROWS)
@@ -526,6 +531,12 @@ BfStatus
 bf_aggregate_settle(BfAggregate *g, BfError *err)
 {
 	return g->groups == NULL ? BF_OK : bf_groups_settle(g->groups, err);
+}
+
+uint32_t
+bf_aggregate_count_keys(const BfAggregate *g)
+{
+	return bf_groups_count_keys(g->groups);
 }
 
 BfCell

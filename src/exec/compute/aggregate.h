@@ -69,6 +69,8 @@ extern void bf_aggregate_clear(BfAggregate *g);
  * which spares a sort of them most of its work. */
 extern BfStatus bf_aggregate_settle(BfAggregate *g, BfError *err) BF_MUST_CHECK;
 extern uint32_t bf_aggregate_groups(const BfAggregate *g);
+/* The groups, of which there are some, whose first key is not NULL. */
+extern uint32_t bf_aggregate_count_keys(const BfAggregate *g);
 extern BfCell bf_aggregate_key(const BfAggregate *g, uint32_t group, int32_t key);
 /* How many values were folded; of none *out means nothing. */
 extern int64_t

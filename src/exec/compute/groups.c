@@ -569,10 +569,59 @@ bf_groups_add(BfGroups *g, const BfLane *const *keys, const uint64_t *rows, int3
 	return find_rows(g, rows, n, scratch, err);
 }
 
+static int64_t
+word_of_last_seen(const BfGroups *g)
+{
+	size_t at = g->seen->len / sizeof(uint32_t);
+
+	BF_ASSERT(g->n_seen > 0);
+	while (U32(g->seen)[--at] == 0)
+		continue;
+	return g->keys->base + ((int64_t) at * 32 + 31 - __builtin_clz(U32(g->seen)[at]));
+}
+
+BfStatus
+bf_groups_take_unsettled(BfGroups *g, BfGroups *from, uint32_t *scratch, BfError *err)
+{
+	uint64_t rows[BF_VALIDITY_WORDS];
+	int64_t *words;
+	BfLane l;
+
+	if (from->n_seen == 0 || from->keys->kind != BF_LANE_INT)
+		return BF_OK;
+	BF_NEW_RAW(from->arena, words, BF_BATCH_ROWS, err);
+	l = (BfLane){BF_LANE_INT, .data.ints = words, .high = word_of_last_seen(from)};
+	for (int64_t at = 0; from->n_seen > 0;)
+	{
+		int32_t n = 0;
+
+		for (; n + 32 <= BF_BATCH_ROWS && (uint32_t) n < from->n_seen; at++)
+			for (uint32_t left = U32(from->seen)[at]; left != 0; left &= left - 1)
+				words[n++] = from->keys->base + (at * 32 + __builtin_ctz(left));
+		from->n_seen -= (uint32_t) n;
+		l.low = words[0];
+		bf_bits_first(rows, n, BF_VALIDITY_WORDS);
+		BF_TRY(bf_groups_add(g, &(const BfLane *){&l}, rows, n, scratch, err));
+	}
+	from->seen->len = 0;
+	return BF_OK;
+}
+
 uint32_t
 bf_groups_count(const BfGroups *g)
 {
 	return g->n;
+}
+
+uint32_t
+bf_groups_count_keys(const BfGroups *g)
+{
+	uint32_t n = g->n;
+
+	BF_ASSERT(g->n_keys > 0 && g->n_seen == 0);
+	for (uint32_t group = 0; group < g->n; group++)
+		n -= (uint32_t) (words_of(g, group)[g->n_keys] & 1);
+	return n;
 }
 
 size_t

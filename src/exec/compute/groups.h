@@ -26,7 +26,12 @@ extern BfStatus bf_groups_find(BfGroups *g, const BfLane *const *keys, const uin
 extern BfStatus bf_groups_add(BfGroups *g, const BfLane *const *keys, const uint64_t *rows,
 							  int32_t n, uint32_t *scratch, BfError *err) BF_MUST_CHECK;
 extern BfStatus bf_groups_settle(BfGroups *g, BfError *err) BF_MUST_CHECK;
+/* Adds those of `from` that can be had without settling it, and takes them out there. */
+extern BfStatus bf_groups_take_unsettled(BfGroups *g, BfGroups *from, uint32_t *scratch,
+										 BfError *err) BF_MUST_CHECK;
 extern uint32_t bf_groups_count(const BfGroups *g);
+/* Those whose first key is not NULL. */
+extern uint32_t bf_groups_count_keys(const BfGroups *g);
 /* Memory that goes with the arena, but that it does not count, or that settling will take. */
 extern size_t bf_groups_bytes(const BfGroups *g);
 extern BfCell bf_groups_key(const BfGroups *g, uint32_t group, int32_t key);

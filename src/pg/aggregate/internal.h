@@ -48,7 +48,8 @@ typedef struct BifangOutput
 	int32 fold;
 	int32 squares;
 	int32 digits;
-	bool finished; /* a result, not a state */
+	bool counts_keys; /* count(DISTINCT) of the only key; NULL beside a key */
+	bool finished;	  /* a result, not a state */
 } BifangOutput;
 
 typedef struct BifangOutputs
@@ -68,6 +69,8 @@ typedef struct BifangOutputs
 
 /* outputs.c: `exprs` are Aggrefs, partial or not, and keys; `node` is NULL in the planner. */
 extern BifangOutputs *bifang_outputs_new(List *exprs, List *clauses, ScanState *node);
+/* Is it count(DISTINCT column), and nothing more? */
+extern bool bifang_counts_column(const Aggref *a);
 
 /* states.c; results are in the current context. */
 extern const BifangAggregateFunction *bifang_aggregate_function(const Aggref *a);
@@ -80,8 +83,9 @@ extern NullableDatum bifang_output_of_row(const BifangOutput *o, NullableDatum v
 extern const CustomScanMethods *bifang_aggregate_node(void);
 
 /* twice.c */
-/* Rewrites both, and adds what they then need to `below`. false: it can't be done. */
-extern bool bifang_aggregate_twice(List **exprs, List **having, PathTarget *below);
+/* `sets`: of a query with grouping sets. Rewrites both, and adds what they then need to `below`.
+ * false: it can't be done. */
+extern bool bifang_aggregate_twice(List **exprs, List **having, bool sets, PathTarget *below);
 /* The rows of a path with such expressions, as those that its relation has. */
 extern Path *bifang_regrouped_path(Path *top);
 extern const CustomScanMethods *bifang_regrouped_node(void);

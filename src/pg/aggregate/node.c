@@ -8,6 +8,8 @@
  *
  * Where the order does not matter, the threads of the scan each fold what they can into an
  * aggregate of their own. Those are merged into the node's when the scan has ended.
+ *
+ * The plan's private list says whether the node is the only one that has rows of the table.
  */
 #include "pg/aggregate/internal.h"
 
@@ -40,6 +42,7 @@ typedef struct State
 	uint32 next_group;
 	bool in_batch; /* whose rows are given one by one */
 	bool has_given;
+	bool only_count; /* of the groups, which are all that there are (twice.c) */
 	bool ended;
 } State;
 
@@ -176,6 +179,15 @@ add_partial(State *s)
 	bifang_arena_free(p->arena);
 }
 
+static bool
+number_will_do(const State *s)
+{
+	const BifangOutputs *all = s->outputs;
+
+	return all->n == 2 && all->list[1].counts_keys && !all->splits_groups && s->ended &&
+		   !s->has_given && linitial_int(((CustomScan *) s->css.ss.ps.plan)->custom_private);
+}
+
 static void
 read_on(State *s)
 {
@@ -201,6 +213,7 @@ read_on(State *s)
 		BIFANG_CHECK(bf_aggregate_settle(s->aggregate, &err), &err);
 	s->groups = s->aggregate == NULL ? 0 : bf_aggregate_groups(s->aggregate);
 	s->next_group = 0;
+	s->only_count = number_will_do(s);
 	s->has_given = true;
 }
 
@@ -239,6 +252,14 @@ give_row(State *s, TupleTableSlot *slot)
 	return passes;
 }
 
+static void
+give_count(State *s, TupleTableSlot *slot)
+{
+	put(slot, 0, (NullableDatum){.isnull = true});
+	put(slot, 1, (NullableDatum){Int64GetDatum(bf_aggregate_count_keys(s->aggregate))});
+	s->next_group = s->groups;
+}
+
 static bool
 give(State *s, TupleTableSlot *slot)
 {
@@ -256,6 +277,11 @@ give(State *s, TupleTableSlot *slot)
 			s->in_batch = bifang_scan_next_slice(s->scan);
 		else if (give_row(s, slot))
 			return true;
+	}
+	if (s->only_count)
+	{
+		give_count(s, slot);
+		return true;
 	}
 	for (int32 i = 0; i < s->outputs->n; i++)
 		put(slot, i, bifang_output_of_group(&s->outputs->list[i], s->aggregate, s->next_group));

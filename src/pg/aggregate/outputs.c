@@ -8,6 +8,7 @@
 #include "nodes/makefuncs.h"
 #include "nodes/nodeFuncs.h"
 #include "optimizer/optimizer.h"
+#include "utils/fmgroids.h"
 #include "utils/lsyscache.h"
 #include "utils/regproc.h"
 
@@ -126,6 +127,13 @@ add_folds(BifangOutputs *all, BifangOutput *o)
 					 (BfFold){BF_FOLD_MAX, required(all, bifang_compile_digits(c, t)), condition});
 }
 
+bool
+bifang_counts_column(const Aggref *a)
+{
+	return a->aggfnoid == F_COUNT_ANY && a->aggdistinct != NIL && a->aggfilter == NULL &&
+		   a->aggorder == NIL && IsA(linitial_node(TargetEntry, a->args)->expr, Var);
+}
+
 static void
 add_aggregate(BifangOutputs *all, BifangOutput *o, const Aggref *a)
 {
@@ -194,7 +202,10 @@ bifang_outputs_new(List *exprs, List *clauses, ScanState *node)
 
 		*o =
 			(BifangOutput){.value = lfirst(lc), .key = -1, .fold = -1, .squares = -1, .digits = -1};
-		if (IsA(o->value, Aggref))
+		if (IsA(o->value, Aggref) && bifang_counts_column(lfirst(lc)) &&
+			((Aggref *) o->value)->aggsplit == AGGSPLIT_SIMPLE)
+			*o = (BifangOutput){.counts_keys = true, .key = -1, .fold = -1};
+		else if (IsA(o->value, Aggref))
 			add_aggregate(all, o, lfirst(lc));
 		else
 			add_key(all, o);

@@ -182,6 +182,7 @@ make_plan(PlannerInfo *root, RelOptInfo *rel, CustomPath *path, List *tlist, Lis
 	plan->scan.plan.targetlist = tlist;
 	plan->custom_scan_tlist = copyObject(tlist);
 	plan->custom_plans = children;
+	plan->custom_private = path->custom_private;
 	plan->methods = bifang_aggregate_node();
 	return &plan->scan.plan;
 }
@@ -208,6 +209,8 @@ leaf_path(PlannerInfo *root, const Leaf *leaf, int workers)
 	p->total_cost = p->startup_cost +
 					p->rows * list_length(leaf->target->exprs) * cpu_tuple_cost * STATE_COST_FACTOR;
 	custom->custom_paths = list_make1(scan);
+	custom->custom_private =
+		list_make1_int(workers == 0 && leaf->rel->reloptkind == RELOPT_BASEREL);
 	custom->methods = &methods;
 	return p;
 }
@@ -376,7 +379,8 @@ plan_twice(PlannerInfo *root, RelOptInfo *input, Top top)
 		list_length(below->exprs) > list_length(top.keys))
 		return false;
 	top.target = copy_pathtarget(top.target);
-	if (!bifang_aggregate_twice(&top.target->exprs, &top.having, below))
+	if (!bifang_aggregate_twice(&top.target->exprs, &top.having, root->parse->groupingSets != NIL,
+								below))
 		return false;
 	take_sets(&top);
 	if (root->parse->groupingSets != NIL ? top.sets != NULL : grouping_is_sortable(top.keys))

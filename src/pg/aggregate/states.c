@@ -142,6 +142,8 @@ static Datum
 shortened(bf_i128 unscaled, int scale, int digits)
 {
 	Assert(digits <= scale && unscaled % bf_power_of_ten(scale - digits) == 0);
+	if (digits == scale)
+		return bifang_numeric_of(unscaled, scale);
 	return bifang_numeric_of(unscaled / bf_power_of_ten(scale - digits), digits);
 }
 
@@ -168,6 +170,8 @@ bifang_output_of_group(const BifangOutput *o, const BfAggregate *g, uint32 group
 	BfFolded r;
 	int64 n;
 
+	if (o->counts_keys)
+		return (NullableDatum){.isnull = true};
 	n = o->fold < 0 ? 0 : bf_aggregate_result(g, group, o->fold, &r);
 	if (o->key >= 0)
 	{
@@ -196,6 +200,8 @@ bifang_output_of_row(const BifangOutput *o, NullableDatum value)
 	const BifangAggregateFunction *f = o->function;
 	Datum number = value.value;
 
+	if (o->counts_keys)
+		return (NullableDatum){.isnull = true};
 	if (f != NULL && f->state == BIFANG_STATE_COUNT)
 		return (NullableDatum){Int64GetDatum(!value.isnull)};
 	if (f == NULL || f->state == BIFANG_STATE_VALUE || value.isnull)

@@ -6,6 +6,11 @@
  *   avg(x)     sum(sum(x)) / sum(count(x)), which is how the server ends an average
  *   min(x)     min(min(x)), and so all others whose state is a value
  *
+ * Where count(DISTINCT x) is all that a query wants, the node below may hold every x once, and then
+ * gives their number instead of them:
+ *
+ *   count(DISTINCT x)   count(DISTINCT x) + coalesce(sum(count(DISTINCT x))::bigint, 0)
+ *
  * Nodes further up look for the query's own expressions. A node that does nothing presents the
  * columns as those.
  */
@@ -30,7 +35,8 @@
 typedef struct Rewrite
 {
 	PathTarget *below;
-	List *outer; /* Aggref *, by the numbers that they get */
+	List *outer;	 /* Aggref *, by the numbers that they get */
+	bool one_column; /* there are no keys, and one aggregate */
 	bool failed;
 } Rewrite;
 
@@ -71,6 +77,7 @@ twice(Rewrite *r, const Aggref *a, Oid function, Oid type, bool summed)
 	outer->aggargtypes = list_make1_oid(type);
 	outer->aggfilter = NULL;
 	outer->aggstar = false;
+	outer->aggdistinct = NIL;
 	if (summed)
 	{
 		Assert(type == INT8OID || type == NUMERICOID);
@@ -121,6 +128,16 @@ once(Rewrite *r, Aggref *a)
 }
 
 static Node *
+distinct(Rewrite *r, Aggref *a)
+{
+	Node *of_rows = once(r, a);
+
+	if (!r->one_column || !bifang_counts_column(a))
+		return of_rows;
+	return call(F_INT8PL, INT8OID, list_make2(of_rows, count_twice(r, a)));
+}
+
+static Node *
 rewrite(Node *node, Rewrite *r)
 {
 	Aggref *a = (Aggref *) node;
@@ -129,7 +146,7 @@ rewrite(Node *node, Rewrite *r)
 	if (node == NULL || !IsA(node, Aggref))
 		return expression_tree_mutator(node, rewrite, r);
 	if (a->aggdistinct != NIL)
-		return once(r, a);
+		return distinct(r, a);
 	f = bifang_aggregate_function(a);
 	switch (f == NULL ? InvalidOid : a->aggfnoid)
 	{
@@ -177,10 +194,14 @@ is_restricted(Node *node, void *context)
 }
 
 bool
-bifang_aggregate_twice(List **exprs, List **having, PathTarget *below)
+bifang_aggregate_twice(List **exprs, List **having, bool sets, PathTarget *below)
 {
 	Rewrite r = {below, .failed = is_restricted((Node *) list_make2(*exprs, *having), NULL)};
 
+	r.one_column = below->exprs == NIL && !sets &&
+				   list_length(pull_var_clause((Node *) list_make2(*exprs, *having),
+											   PVC_INCLUDE_AGGREGATES | PVC_RECURSE_WINDOWFUNCS |
+												   PVC_INCLUDE_PLACEHOLDERS)) == 1;
 	*exprs = (List *) rewrite((Node *) *exprs, &r);
 	*having = (List *) rewrite((Node *) *having, &r);
 	return !r.failed && !is_restricted((Node *) list_make2(*exprs, *having), NULL);

@@ -52,7 +52,10 @@ bifang_numeric_of(bf_i128 unscaled, int scale)
 	void *numeric = palloc(BIFANG_NUMERIC_BYTES);
 
 	Assert(scale >= 0 && scale <= 2 * BIFANG_FORM_SCALE_MAX);
-	bifang_numeric_i128(numeric, unscaled, scale);
+	if (unscaled == (int64) unscaled)
+		bifang_numeric_i64(numeric, (int64) unscaled, scale);
+	else
+		bifang_numeric_i128(numeric, unscaled, scale);
 	return PointerGetDatum(numeric);
 }
 
