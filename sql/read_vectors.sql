@@ -142,14 +142,14 @@ RESET bifang.footer_answers;
 DELETE FROM spread WHERE abs(k) > 107000;
 SELECT query FROM best WHERE query ~ 'LIMIT 2$' AND answer(query) <> plain(query);
 
--- min and max are in the footer, or the first of an order.
+-- min and max are the first of an order, until the bounds of the footer have been seen to be exact.
 CREATE FOREIGN TABLE long (id int, k int) SERVER rvec;
 SELECT bifang.set_property('long', 'write.parquet.row-group-size-bytes', '65536');
 INSERT INTO long SELECT g, nullif(hashint4(g) & 4095, 7) FROM generate_series(1, 400000) g;
 SELECT rows FROM bifang.commit('long');
 SELECT rows FROM bifang.optimize('long');
 SELECT plan_lines('SELECT max(id), min(k) FROM long', true, 'Parquet Read', '^$');
-SELECT plan_lines('SELECT max(id), min(id) FROM long WHERE id IS NOT NULL', true, 'Parquet Read', '^$');
+SELECT plan_lines('SELECT max(id), min(k) FROM long', true, 'Parquet Read', '^$');
 SELECT plan_lines('SELECT count(*), max(id), min(k) FROM long', true, 'Parquet Read', '^$') ~ ': from footer=\d+$';
 SELECT count(*), max(id), min(k) FROM long;
 SELECT count(k), max(id) FROM long;

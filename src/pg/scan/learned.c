@@ -24,9 +24,28 @@ typedef struct Learned
 	double rows;
 	double groups;
 	double indexed; /* of them: with a page index */
+	bool inexact;	/* a file does not call its bounds exact */
 } Learned;
 
 static HTAB *tables;
+
+/* A writer says so of all integers or of none. */
+static bool
+has_exact_bounds(const BfParquetFile *file)
+{
+	const BfSchema *schema = bf_parquet_schema(file);
+
+	for (int32 i = 0; i < schema->n_fields; i++)
+	{
+		BfStorage storage = bf_type_storage(schema->fields[i].type);
+		BfColumnStats stats;
+
+		if ((storage == BF_STORE_I32 || storage == BF_STORE_I64) &&
+			bf_parquet_row_group_stats(file, 0, i, &stats) && stats.has_min)
+			return stats.exact;
+	}
+	return false;
+}
 
 void
 bifang_learned_file(Oid relid, const BfParquetFile *file)
@@ -52,6 +71,7 @@ bifang_learned_file(Oid relid, const BfParquetFile *file)
 	for (int32 i = 0; i < n; i++)
 		t->rows += (double) bf_parquet_row_group_rows(file, i);
 	t->groups += n;
+	t->inexact |= n > 0 && !has_exact_bounds(file);
 	t->indexed += n > 0 && bf_parquet_row_group_indexed(file, 0) ? n : 0;
 	Assert(t->indexed <= t->groups);
 }
@@ -66,4 +86,12 @@ bifang_learned_unit_rows(Oid relid)
 		return GROUP_ROWS;
 	rows = t->rows / t->groups;
 	return rows + (Min(rows, PAGE_ROWS) - rows) * (t->indexed / t->groups);
+}
+
+bool
+bifang_learned_exact_bounds(Oid relid)
+{
+	const Learned *t = tables == NULL ? NULL : hash_search(tables, &relid, HASH_FIND, NULL);
+
+	return t != NULL && t->groups > 0 && !t->inexact;
 }

@@ -16,5 +16,7 @@ extern void bifang_learned_file(Oid relid, const BfParquetFile *file);
 /* Rows of what is read or left out as a whole: pages with an index, else row groups; a guess where
  * nothing is known of the table. */
 extern double bifang_learned_unit_rows(Oid relid);
+/* Have files been seen, and did they all call their bounds exact? */
+extern bool bifang_learned_exact_bounds(Oid relid);
 
 #endif

@@ -32,6 +32,7 @@
 #include "pg/push/pushdown.h"
 #include "pg/scan/cost.h"
 #include "pg/scan/kind.h"
+#include "pg/scan/learned.h"
 #include "pg/scan/members.h"
 #include "pg/scan/scan.h"
 #include "pg/scan/statistics.h"
@@ -414,7 +415,7 @@ bifang_plan_scan_extremes(PlannerInfo *root, RelOptInfo *rel)
 	BifangScanSize size = info->size;
 
 	if (!info->exact || size.files.units > FOOTERS_MAX || size.logs.rows > 0 ||
-		info->options.out_of_range == BIFANG_RANGE_NULL)
+		info->options.out_of_range == BIFANG_RANGE_NULL || !bifang_learned_exact_bounds(ask.relid))
 		return NULL;
 	size.files.rows = size.files.bytes = 0;
 	ask.size = &size;
