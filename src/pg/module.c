@@ -12,6 +12,7 @@
 #include "pg/scan/sorted.h"
 #include "pg/scan/statistics.h"
 #include "pg/server/settings.h"
+#include "pg/server/threads.h"
 #include "pg/worker/worker.h"
 #include "pg/write/xact.h"
 
@@ -29,6 +30,7 @@ _PG_init(void)
 	bifang_statistics_init();
 	bifang_joins_init();
 	bifang_sorted_init();
+	bifang_threads_init();
 	bifang_aggregate_init();
 	bifang_lag_init();
 	bifang_worker_init();

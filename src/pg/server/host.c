@@ -21,6 +21,12 @@ bifang_host_on_thread(const atomic_bool *cancelled)
 	thread_cancelled = cancelled;
 }
 
+bool
+bifang_host_is_on_thread(void)
+{
+	return thread_cancelled != NULL;
+}
+
 static int64_t
 host_now_us(const BfHost *h)
 {
@@ -51,15 +57,7 @@ host_cancelled(const BfHost *h)
 		   InterruptHoldoffCount == 0 && CritSectionCount == 0;
 }
 
-static int
-spare_threads(int64_t rows)
-{
-	return thread_cancelled != NULL ? 0 : bifang_host_spare_threads(rows);
-}
-
-static const BfThreads threads = {spare_threads, bifang_host_on_threads};
-
-static const BfHost host = {
+static BfHost host = {
 	.mem_alloc = bifang_host_alloc,
 	.mem_free = bifang_host_free,
 	.open = bifang_host_open,
@@ -82,8 +80,13 @@ static const BfHost host = {
 	.now_us = host_now_us,
 	.random = host_random,
 	.cancelled = host_cancelled,
-	.threads = &threads,
 };
+
+void
+bifang_host_lend(const BfThreads *threads)
+{
+	host.threads = threads;
+}
 
 const BfHost *
 bifang_host(void)

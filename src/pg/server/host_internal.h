@@ -67,8 +67,8 @@ bifang_host_rename_new(const BfHost *h, const char *from, const char *to, BfErro
 extern BfStatus bifang_host_unlink(const BfHost *h, const char *path, BfError *err);
 extern BfStatus bifang_host_rmdir(const BfHost *h, const char *dir, BfError *err);
 
-/* threads.c; the first is asked only in the backend itself. */
-extern int bifang_host_spare_threads(int64 rows);
-extern void bifang_host_on_threads(int n, void (*work)(void *arg, int thread), void *arg);
+/* For threads.c. */
+extern bool bifang_host_is_on_thread(void);
+extern void bifang_host_lend(const BfThreads *threads);
 
 #endif

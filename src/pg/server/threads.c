@@ -136,9 +136,11 @@ typedef struct Helper
 } Helper;
 
 /* Where threads or workers are at it already, the cores are taken. */
-int
-bifang_host_spare_threads(int64 rows)
+static int
+spare(int64_t rows)
 {
+	if (bifang_host_is_on_thread())
+		return 0;
 	return n_threads > 0 || IsInParallelMode() ? 0 : Max(bifang_threads_for((double) rows) - 1, 0);
 }
 
@@ -150,8 +152,8 @@ help(BifangThread *t)
 	h->work(h->arg, h->number);
 }
 
-void
-bifang_host_on_threads(int n, void (*work)(void *arg, int thread), void *arg)
+static void
+run(int n, void (*work)(void *arg, int thread), void *arg)
 {
 	Helper helpers[THREADS_MAX];
 	int started = 1;
@@ -166,6 +168,14 @@ bifang_host_on_threads(int n, void (*work)(void *arg, int thread), void *arg)
 	work(arg, 0);
 	while (--started > 0)
 		wait_for(&helpers[started].thread);
+}
+
+void
+bifang_threads_init(void)
+{
+	static const BfThreads threads = {spare, run};
+
+	bifang_host_lend(&threads);
 }
 
 /* ---- files ---- */

@@ -24,6 +24,8 @@ typedef struct BifangThread
 	cpu_set_t cpus; /* the backend's; none: they are not to be chosen */
 } BifangThread;
 
+/* Once, when the library is loaded: the host has threads from then on. */
+extern void bifang_threads_init(void);
 /* How many a backend may have at a time, for work on so many rows; 0: it does that alone. */
 extern int bifang_threads_for(double rows);
 /* false: the backend has as many as it may, or the system gives none. */
