@@ -8,6 +8,18 @@
 
 #include "pg/scan/node.h"
 
+/* How many rows before its use an entry of a large dictionary is sent for, and what is large. */
+#define ROWS_AHEAD 2
+#define NEAR_ENTRIES_MAX 1024
+
+static bool
+lies_far(const BifangScan *s, const BifangColumn *c)
+{
+	const BfVector *v = c->vector < 0 ? NULL : &s->open.batch->cols[c->vector];
+
+	return v != NULL && v->form == BF_VEC_DICT && v->dict->n > NEAR_ENTRIES_MAX;
+}
+
 /* A new slice. Its columns without NULLs are marked so in the slot once, not for every row. */
 static pg_noinline bool
 fill_scan(ForeignScanState *node, BifangScanNode *n)
@@ -24,11 +36,13 @@ fill_scan(ForeignScanState *node, BifangScanNode *n)
 	MemoryContextSwitchTo(old);
 	if (!found)
 		return false;
-	n->n_leading = 0;
+	n->n_leading = n->n_far = 0;
 	for (int32 i = 0; i < s->cols.n; i++)
 	{
 		const BifangColumn *c = &s->cols.list[i];
 
+		if (n->n_far < lengthof(n->far) && lies_far(s, c))
+			n->far[n->n_far++] = c->values;
 		if (c->has_nulls)
 			continue;
 		node->ss.ss_ScanTupleSlot->tts_isnull[c->attnum - 1] = false;
@@ -59,6 +73,8 @@ store_row(ForeignScanState *node)
 	n_leading = n->n_leading;
 	if (unlikely(s->slice.ctids != NULL))
 		slot->tts_tid = s->slice.ctids[row];
+	for (uint32 i = 0; i < n->n_far && row + ROWS_AHEAD < s->slice.n; i++)
+		__builtin_prefetch(DatumGetPointer(n->far[i][row + ROWS_AHEAD]));
 	for (int32 i = 0; i < n_leading; i++)
 		values[i] = c++->values[row];
 	for (; c < end; c++)
