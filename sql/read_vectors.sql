@@ -54,6 +54,10 @@ SELECT how('SELECT name, count(DISTINCT k) FROM t GROUP BY 1');
 SELECT plan_lines('SELECT count(DISTINCT price) FROM t', true, 'Vector Aggregate') ~ 'rows=1[ .]';
 SELECT how(format('SELECT count(DISTINCT %s', rest)) ~ '^same; Rows Taken'
 FROM unnest('{price) FROM t, name) FROM t, k) FROM parent, k) FROM t WHERE (40001 - id) * 1e15 > k}'::text[]) rest;
+CREATE FOREIGN TABLE zeros (f float8) SERVER rvec;
+INSERT INTO zeros SELECT (g % 2 - 0.5)::float8 * 0 FROM generate_series(1, 20000) g;
+ANALYZE zeros;
+SELECT how('SELECT count(DISTINCT f) FROM zeros');
 SELECT how('SELECT name, count(DISTINCT k), count(*), avg(price) FROM t GROUP BY 1 HAVING sum(k) > 0 ORDER BY 2, 4 LIMIT 3');
 SELECT how('SELECT count(DISTINCT k), count(*), sum(k) FROM t WHERE k + 1 > id + 5');
 SELECT how($$SELECT upper(name) || '!', k, grouping(k), rank() OVER (ORDER BY sum(price)) FROM parent GROUP BY ROLLUP (upper(name), k)$$);

@@ -17,6 +17,7 @@
 
 typedef struct Work
 {
+	const BfHost *host;
 	BfiFirstPage pages[PAGES_MAX];
 	int32_t n;
 	_Atomic int32_t next;
@@ -46,6 +47,9 @@ decompress(void *arg, int thread)
 		if (bf_decompress_exact(w->codecs[thread], p->column->chunk.codec, p->from.ptr, p->from.len,
 								p->to->data, p->bytes, &ignored) == BF_OK)
 			p->column->chunk.first_bytes = p->bytes;
+		/* Only the caller's own thread hears of it, and leaves the others nothing to take. */
+		if (w->host->cancelled(w->host))
+			w->next = w->n;
 	}
 }
 
@@ -55,7 +59,7 @@ bfi_first_pages(BfiShared *shared, BfiColumn *const *columns, int32_t n_needed, 
 	const BfThreads *host = bf_arena_host(shared->arena)->threads;
 	int threads = host == NULL ? 1 : 1 + host->spare(shared->file->n_rows);
 	BfError ignored = {0};
-	Work w = {.codecs[0] = shared->codecs};
+	Work w = {bf_arena_host(shared->arena), .codecs[0] = shared->codecs};
 
 	BF_ASSERT(n_needed <= n);
 	if (threads == 1 || n < 2)

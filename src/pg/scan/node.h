@@ -17,8 +17,7 @@ typedef struct BifangScanNode
 	BfView pins;			  /* parallel, the leader: what goes into shared memory */
 	dsm_segment *shared_plan; /* parallel: the leader's plan; NULL = none */
 	BifangSieve *sieve;
-	const Datum
-		*far[4]; /* of the slice: columns whose values are unlikely to be in the CPU's cache */
+	const Datum *far[4]; /* columns of the slice that are hardly in the CPU's cache */
 	uint32 n_far;
 	bool filtered;			   /* the batch, by all of the node's conditions */
 	ForeignScanState *witness; /* when that has no row, none of this one is of use; or NULL */
