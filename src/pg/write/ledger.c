@@ -461,7 +461,11 @@ bifang_writer_append(BifangWriter *w, const BfSchema *schema, const BfBatch *bat
 	/* The statement does not come back to a writer that has retired. */
 	if (own && !w->in_files &&
 		(w->retired || w->end.tail_bytes - w->recorded.tail_bytes >= TAIL_ROW_BYTES))
+	{
 		bifang_tail_record(w);
+		/* More rows follow. Meanwhile the WAL writer does what they and COMMIT would wait for. */
+		XLogSetAsyncXactLSN(XactLastRecEnd);
+	}
 }
 
 void
