@@ -2,7 +2,7 @@
 # Commits of few rows into a lake table and into a heap, in turns, with pgbench (prepared statements):
 #   SECONDS_EACH=10 CLIENTS="1 4 16" test/bench/small_commits.sh
 # prints transactions per second of both and the ratio: of single rows by numbers of
-# clients, of 1000 rows, of a COPY of 100,000; how many commits of 32 writers fail; then
+# clients, of 1000 rows; how many commits of 32 writers fail; then
 # what nine aggregates over COMMITS (30000) unsettled commits of ten rows take.
 # The server is of an ordinary build, with its own settings but for STORAGE (wal). The library is
 # preloaded: as it is where the worker runs.
@@ -32,7 +32,6 @@ for t in lake heap; do
 		\\set id random(1, 1000000000)
 		INSERT INTO t_$t VALUES (:id, '2024-01-01 00:00:00+00', 'an event', 12.34);
 	END
-	echo "COPY t_$t FROM 'rows.txt';" >"$dir/copied_$t.sql"
 	cat >"$dir/thousand_$t.sql" <<-END
 		\\set id random(1, 1000000000)
 		INSERT INTO t_$t SELECT :id + g, '2024-01-01 00:00:00+00', 'an event', 12.34 FROM generate_series(1, 1000) g;
@@ -40,7 +39,7 @@ for t in lake heap; do
 done
 
 # Both pgbench stay connected and are stopped in turns, shorter than the moods of a shared machine.
-compare() { # script, clients, seconds of a turn
+compare() { # script, clients
 	local pids=() t i
 	for t in lake heap; do
 		"$PGBIN/pgbench" -n -U postgres -M prepared -c "$2" -j "$(($2 < 2 ? 1 : 2))" -T $((2 * seconds)) -f "$dir/$1_$t.sql" postgres >"$dir/$t" &
@@ -48,7 +47,7 @@ compare() { # script, clients, seconds of a turn
 	done
 	for ((i = 0; ; i = 1 - i)); do
 		kill -STOP "${pids[i]}" && kill -CONT "${pids[1 - i]}" || break
-		sleep "$3"
+		sleep 0.1
 	done 2>/dev/null
 	kill -CONT "${pids[@]}" 2>/dev/null
 	wait
@@ -56,12 +55,9 @@ compare() { # script, clients, seconds of a turn
 		END { printf "%s: lake %.1f/s, heap %.1f/s, ratio %.2f\n", what, rate[1], rate[2], rate[1] / rate[2] }' "$dir/lake" "$dir/heap"
 }
 for clients in ${CLIENTS-1 4 16}; do
-	compare one "$clients" 0.1
+	compare one "$clients"
 done
-compare thousand 1 0.1
-sql "COPY (SELECT hashint4(g), to_timestamp(1.7e9 + g), 'event ' || g % 100, g * 0.01 FROM generate_series(1, 100000) g)
-	TO '$("$ROOT/test/server.sh" data bench)/rows.txt'"
-compare copied 1 1
+compare thousand 1
 
 before=$(sql "SELECT count(*) FROM t_lake")
 "$PGBIN/pgbench" -n -U postgres -M prepared -c 32 -j 2 -t 1000 -f "$dir/one_lake.sql" postgres >/dev/null
