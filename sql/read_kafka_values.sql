@@ -51,7 +51,6 @@ SET parallel_setup_cost = 0;
 SET parallel_tuple_cost = 0;
 SET min_parallel_table_scan_size = 0;
 SELECT count(id), bool_and(value = convert_from(value_bytes, 'UTF8')::jsonb AND id = (value->>'id')::bigint) FROM m;
-ALTER FOREIGN TABLE m OPTIONS (SET value 'protobuf');
 ALTER FOREIGN TABLE a OPTIONS (SET value_schema '{"type": "nothing"}');
 SELECT id FROM a;
 \set VERBOSITY sqlstate

@@ -2,7 +2,7 @@
 # Other programs read what we wrote and write what we read: PyIceberg, Spark and DuckDB (the lake),
 # Kafka's dump tool (the log). Their packages go into build/venv, build/spark-jars and
 # build/kafka-dump; what can't be had is skipped, loudly and counted. Not part of `make test`.
-#   test/interop.sh [step ...]        unit parquet sql kafka random pyiceberg spark; only when named: turns logic smith cluster
+#   test/interop.sh [step ...]        unit parquet protobuf sql kafka random pyiceberg spark; only when named: turns logic smith cluster
 #   QUERY_SECONDS                     how long logic and smith run, each (60)
 #   BIFANG_SEED, BIFANG_STEPS         of the random run (1, 1000)
 #   INTEROP_PYTHON, DUCKDB_PYTHON, SPARK_PYTHON   interpreters that have the packages already
@@ -55,7 +55,7 @@ wanted() {
 	case " $steps " in *" $1 "*) return 0 ;; esac
 	return 1
 }
-steps=${*:-unit parquet sql kafka random pyiceberg spark}
+steps=${*:-unit parquet protobuf sql kafka random pyiceberg spark}
 
 # A virtual environment with some packages; says the path of its interpreter.
 venv() {
@@ -105,6 +105,16 @@ if wanted parquet; then
 	else
 		failed=$((failed + 1))
 		tail -20 "$logs/interop-parquet-build.log"
+	fi
+fi
+if wanted protobuf; then
+	google=$(venv protobuf 'protobuf==7.*' grpcio-tools googleapis-common-protos)
+	if [ -z "$google" ]; then
+		skip "protobuf: Google's library cannot be installed: $(tail -1 build/venv/protobuf.log)"
+	else
+		test/server.sh start interop || exit 1
+		eval "$(test/server.sh env interop)"
+		INTEROP_DIR=$(test/server.sh path interop) step protobuf "$google" -B test/interop/protobuf_check.py "${BIFANG_SEED:-1}"
 	fi
 fi
 segments=

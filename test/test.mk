@@ -92,6 +92,7 @@ fuzz: $(LIBFUZZER_OBJ) ## libFuzzer on TARGET=<name> for SECONDS=60
 	@test -n "$(TARGET)" || { echo "make fuzz TARGET=<name>, one of:"; \
 		sed -n 's/^\tX(\([a-z_]*\)).*/  \1/p' test/fuzz/fuzz.h; exit 2; }
 	@mkdir -p $(BUILD)/libfuzzer/$(TARGET) test/fuzz/seeds/$(TARGET)
+	test/fuzz/seeds.py $(TARGET) $(BUILD)/libfuzzer/$(TARGET)
 	$(FUZZ_CC) $(CORE_CFLAGS) $(FUZZ_FLAGS) -fsanitize=fuzzer -DFUZZ_TARGET=$(TARGET) \
 		test/fuzz/libfuzzer.c $^ $(TEST_LIBS) -o $(BUILD)/libfuzzer/run-$(TARGET)
 	$(BUILD)/libfuzzer/run-$(TARGET) -max_total_time=$(SECONDS) -rss_limit_mb=2048 -timeout=10 \
@@ -247,9 +248,12 @@ test-interop: $(BUILD)/unit/run stage ## Other programs against ours, in both di
 random-run: stage ## 20,000 random steps of three sessions and PyIceberg; SEED=<n> replays a run
 	@BIFANG_SEED=$(or $(SEED),$$(date +%s)) BIFANG_STEPS=20000 test/interop.sh random && cat build/test/interop-random.log
 
+BENCH_KAFKA = test/interop/kafka_cluster.sh test/bench/kafka_cluster.pl
+
 .PHONY: bench
-bench: stage parquet-write ## Scans of 6 million rows in Parquet, TPC-H and TPC-DS, against heap tables; writing
-	@test/bench/scans.sh; rc=$$?; test/bench/tiers.sh || rc=1; test/bench/kafka_dir.sh || rc=1; test/bench/parquet_write.sh || rc=1; test/bench/optimize.sh || rc=1; test/bench/tpc.sh && exit $$rc
+bench: stage parquet-write ## Scans of Parquet, of all logs, TPC-H and TPC-DS, against peers and heap tables; writing
+	@rc=0; for b in scans tiers copy_in kafka_dir remote parquet_write optimize tpc; do test/bench/$$b.sh || rc=1; done; \
+		$(BENCH_KAFKA) && exit $$rc
 
 $(BUILD)/core/kernels: $(BUILD)/core/test/bench/kernels.o $(CORE_OBJ)
 	$(CORE_CC) $^ $(CORE_LIBS) -o $@
@@ -278,7 +282,7 @@ bench-day: stage ## What a table consists of during a simulated day with an inse
 
 .PHONY: bench-kafka
 bench-kafka: stage ## Scans of a topic of a real broker against librdkafka's own consumer (ROWS=10000000)
-	@test/interop/kafka_cluster.sh test/bench/kafka_cluster.pl
+	@$(BENCH_KAFKA)
 
 .PHONY: bench-plan
 bench-plan: stage large-table ## Plans over Iceberg tables of 100,000 data files

@@ -1,10 +1,6 @@
 /* One value as JSON text; see datum.h. */
 #include "avro/datum.h"
 
-#include <math.h>
-#include <stdio.h>
-#include <stdlib.h>
-
 #include "avro/internal.h"
 #include "base/text.h"
 #include "vec/iso.h"
@@ -33,14 +29,6 @@ means(const BfAvroSchema *s, const char *logical)
 }
 
 static BfStatus
-put_name(BfBuffer *out, const char *name, BfError *err)
-{
-	BF_ASSERT(name != NULL);
-	return bf_text_json(out, (BfView){(const uint8_t *) name, (uint32_t) strlen(name)},
-						BF_JSON_KEEP, err);
-}
-
-static BfStatus
 put_integer(BfBuffer *out, const BfAvroValue *v, BfError *err)
 {
 	for (size_t i = 0; i < sizeof times / sizeof *times; i++)
@@ -55,26 +43,9 @@ put_integer(BfBuffer *out, const BfAvroValue *v, BfError *err)
 				!__builtin_mul_overflow(v->u.i, times[i].factor, &t) &&
 					bf_iso_text(times[i].kind, t, text, sizeof text),
 				-1, "an Avro %s is out of range", times[i].name);
-		return put_name(out, text, err);
+		return bf_text_name(out, text, err);
 	}
 	return bf_text_number(out, v->u.i, err);
-}
-
-/* With no more digits than it takes to get it back. */
-static BfStatus
-put_floating(BfBuffer *out, double d, bool wide, BfError *err)
-{
-	char text[40];
-
-	if (!isfinite(d))
-		return put_name(out, isnan(d) ? "NaN" : d > 0 ? "Infinity" : "-Infinity", err);
-	for (int digits = wide ? 15 : 6; digits <= 17; digits++)
-	{
-		snprintf(text, sizeof text, "%.*g", digits, d);
-		if ((wide ? strtod(text, NULL) : (double) strtof(text, NULL)) == d)
-			break;
-	}
-	return bf_text_put(out, text, err);
 }
 
 static BfStatus
@@ -108,11 +79,11 @@ put_value(BfBuffer *out, const BfAvroValue *v, BfError *err)
 		case BF_AVRO_INT:
 		case BF_AVRO_LONG: return put_integer(out, v, err);
 		case BF_AVRO_FLOAT:
-		case BF_AVRO_DOUBLE: return put_floating(out, v->u.d, s->type == BF_AVRO_DOUBLE, err);
+		case BF_AVRO_DOUBLE: return bf_text_floating(out, v->u.d, s->type == BF_AVRO_DOUBLE, err);
 		case BF_AVRO_BYTES:
 		case BF_AVRO_FIXED: return put_bytes(out, s, v->u.bytes, err);
 		case BF_AVRO_STRING: return bf_text_json(out, v->u.bytes, BF_JSON_KEEP, err);
-		case BF_AVRO_ENUM: return put_name(out, s->symbols[v->u.i], err);
+		case BF_AVRO_ENUM: return bf_text_name(out, s->symbols[v->u.i], err);
 		default: break;
 	}
 	BF_ASSERT(s->type != BF_AVRO_UNION);
@@ -126,7 +97,7 @@ put_value(BfBuffer *out, const BfAvroValue *v, BfError *err)
 		if (!array)
 		{
 			BF_TRY(s->type == BF_AVRO_MAP ? bf_text_json(out, v->u.list.keys[i], BF_JSON_KEEP, err)
-										  : put_name(out, s->field_names[i], err));
+										  : bf_text_name(out, s->field_names[i], err));
 			BF_TRY(bf_text_put(out, ":", err));
 		}
 		BF_TRY(put_value(out, &v->u.list.items[i], err));

@@ -3,6 +3,10 @@
  */
 #include "base/text.h"
 
+#include <math.h>
+#include <stdio.h>
+#include <stdlib.h>
+
 #define NUMBER_BYTES 20
 
 _Static_assert(BF_DECIMAL_TEXT_BYTES >= 1 + BF_DECIMAL_SCALE_MAX + 1 + 1 + 1,
@@ -30,6 +34,30 @@ bf_text_number(BfBuffer *b, int64_t v, BfError *err)
 		digits[--at] = '-';
 	BF_ASSERT(at < sizeof digits);
 	return bf_buffer_append(b, digits + at, sizeof digits - at, err);
+}
+
+BfStatus
+bf_text_floating(BfBuffer *b, double d, bool wide, BfError *err)
+{
+	char text[40];
+
+	if (!isfinite(d))
+		return bf_text_name(b, isnan(d) ? "NaN" : d > 0 ? "Infinity" : "-Infinity", err);
+	for (int digits = wide ? 15 : 6; digits <= 17; digits++)
+	{
+		snprintf(text, sizeof text, "%.*g", digits, d);
+		if ((wide ? strtod(text, NULL) : (double) strtof(text, NULL)) == d)
+			break;
+	}
+	return bf_text_put(b, text, err);
+}
+
+BfStatus
+bf_text_name(BfBuffer *b, const char *name, BfError *err)
+{
+	BF_ASSERT(name != NULL);
+	return bf_text_json(b, (BfView){(const uint8_t *) name, (uint32_t) strlen(name)}, BF_JSON_KEEP,
+						err);
 }
 
 void

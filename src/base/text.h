@@ -2,7 +2,7 @@
  * base/text.h: text, built in a bounded buffer.
  *
  * Everything here appends to a BfBuffer: its bytes_max is what the text may have at most, and a
- * failure leaves what was there. Numbers don't go through printf, which looks at the locale;
+ * failure leaves what was there. Integers don't go through printf, which looks at the locale;
  * bf_buffer_printf is for what has a format. What is one formatted text and no more is
  * bf_arena_printf.
  *
@@ -38,6 +38,11 @@ typedef enum BfJsonText
 } BfJsonText;
 
 extern BfStatus bf_text_json(BfBuffer *b, BfView text, BfJsonText how, BfError *err) BF_MUST_CHECK;
+/* The same of UTF-8 that ends with a NUL. */
+extern BfStatus bf_text_name(BfBuffer *b, const char *name, BfError *err) BF_MUST_CHECK;
+/* A double (`wide`) or a float in JSON, with digits enough to get it back; NaN and the infinities
+ * are strings. */
+extern BfStatus bf_text_floating(BfBuffer *b, double d, bool wide, BfError *err) BF_MUST_CHECK;
 
 /* The text so far, with a NUL behind it that is not counted; lives as long as the buffer stays as
  * it is. */

@@ -31,12 +31,19 @@ typedef struct Request
 	long status;
 } Request;
 
-bool
-bf_http_url_is_plain(const char *url)
+static bool
+is_http_without(const char *url, const char *characters)
 {
 	size_t host = strncmp(url, "https://", 8) == 0 ? 8 : strncmp(url, "http://", 7) == 0 ? 7 : 0;
 
-	return host > 0 && url[host] != '\0' && url[host] != '/' && url[strcspn(url, "@?# ")] == '\0';
+	return host > 0 && url[host] != '\0' && url[host] != '/' &&
+		   url[strcspn(url, characters)] == '\0';
+}
+
+bool
+bf_http_url_is_plain(const char *url)
+{
+	return is_http_without(url, "@?# ");
 }
 
 static BfStatus
@@ -154,7 +161,7 @@ bf_http_get(const BfNetHost *net, BfArena *a, const BfHttpSettings *settings, co
 	BfStatus result;
 
 	BF_ASSERT(settings->timeout_s > 0 && settings->bytes_max <= UINT32_MAX);
-	BF_NEVER(err, !bf_http_url_is_plain(url));
+	BF_NEVER(err, !is_http_without(url, "@# "));
 	BF_TRY(load(net, err));
 	own = bf_arena_new(net->host, "request", REQUEST_BYTES_MAX);
 	if (own == NULL)

@@ -21,7 +21,7 @@ typedef struct BfHttpSettings
 
 /* Is it http:// or https://, a host and perhaps a path, without user, query or fragment? */
 extern bool bf_http_url_is_plain(const char *url);
-/* Any status is an answer. The body is in `a`. */
+/* Of a plain URL, perhaps with a query behind it. Any status is an answer. The body is in `a`. */
 extern BfStatus
 bf_http_get(const BfNetHost *net, BfArena *a, const BfHttpSettings *settings, const char *url,
 			int32_t *status, BfView *body, BfError *err) BF_MUST_CHECK;

@@ -51,6 +51,7 @@
 	X(parquet_write)         \
 	X(position_deletes)      \
 	X(pred)                  \
+	X(protobuf)              \
 	X(puffin_dv)             \
 	X(pulsar)                \
 	X(rangeset)              \
@@ -89,6 +90,7 @@ FUZZ_TARGETS(FUZZ_DECLARE)
 	X(parquet_write, 150)           \
 	X(position_deletes, 4000)       \
 	X(pred, 10000)                  \
+	X(protobuf, 1000)               \
 	X(pulsar, 3000)                 \
 	X(rocketmq, 100)                \
 	X(segment, 1000)                \

@@ -34,12 +34,13 @@ read_as(BfField member, const char *path, const uint8_t *data, size_t size)
 	const uint8_t *value = zero != NULL ? zero + 1 : data;
 	BfField fields[] = {{.type = BF_TYPE(BINARY)}, {.type = BF_TYPE(STRING)}, member};
 	const char *paths[] = {NULL, NULL, path};
-	BfValueSpec spec = {.format = zero != NULL ? BF_VALUES_AVRO : BF_VALUES_JSON,
-						.bad_records = BF_BAD_NULL,
-						.avro_schemas = (const char *) data,
-						.schema = {0, 3, fields},
-						.reason_field = 1,
-						.paths = paths};
+	BfValueSpec spec = {
+		.encoding = {zero == NULL ? BF_VALUES_JSON : BF_VALUES_AVRO, BF_FRAMING_NONE, NULL},
+		.bad_records = BF_BAD_NULL,
+		.schemas = (const char *) data,
+		.schema = {0, 3, fields},
+		.reason_field = 1,
+		.paths = paths};
 	BfProjection wanted = {&spec.schema, asked, 2, false}, below;
 	BfReader log = {next, name};
 	BfValueDecoder *d;

@@ -1,7 +1,6 @@
 /* Values as columns; see decode.h. */
 #include "exec/value/decode.h"
 
-#include "avro/datum.h"
 #include "base/ascii.h"
 #include "base/text.h"
 #include "exec/value/internal.h"
@@ -15,7 +14,7 @@
 typedef struct Writer
 {
 	int64_t id;
-	BfAvroDatumType type;
+	const BfValueSchema *schema;
 } Writer;
 
 typedef struct Member
@@ -113,7 +112,7 @@ put_node(BfValueDecoder *d, const BfJsonNode *n, const BfField *f, BfVector *v, 
 	}
 	text = n->text;
 	if (n->kind == BF_JSON_STRING)
-		BF_TRY(bfi_json_unescape(d->of_batch, (BfView){text.ptr + 1, text.len - 2}, &text, err));
+		BF_TRY(bfi_json_string(d->of_batch, n, &text, err));
 	return put_text(d, text, n->kind == BF_JSON_STRING, f, v, row, err);
 }
 
@@ -150,27 +149,27 @@ put_member(BfValueDecoder *d, const BfJsonNode *n, const Member *m, int32_t row,
 
 /* *out = NULL: there is none of that id. */
 static BfStatus
-writer_type(BfValueDecoder *d, int64_t id, const BfAvroDatumType **out, BfError *err)
+writer_schema(BfValueDecoder *d, int64_t id, const BfValueSchema **out, BfError *err)
 {
 	if (d->spec->registry != NULL)
-		return bf_registry_type(d->spec->registry, id, out, err);
+		return bf_registry_schema(d->spec->registry, id, out, err);
 	BF_ASSERT(d->n_writers > 0);
 	*out = NULL;
 	for (const Writer *w = d->writers; *out == NULL && w < d->writers + d->n_writers; w++)
 		if (w->id == ANY_ID || w->id == id)
-			*out = &w->type;
+			*out = w->schema;
 	return BF_OK;
 }
 
 static BfStatus
-avro_as_json(BfValueDecoder *d, int64_t id, BfView *value, BfError *err)
+as_json(BfValueDecoder *d, int64_t id, BfView *value, BfError *err)
 {
-	const BfAvroDatumType *type;
+	const BfValueSchema *schema;
 
-	BF_TRY(writer_type(d, id, &type, err));
-	BF_DATA(err, type != NULL, -1, "schema %lld is not known", (long long) id);
+	BF_TRY(writer_schema(d, id, &schema, err));
+	BF_DATA(err, schema != NULL, -1, "schema %lld is not known", (long long) id);
 	d->json->len = 0;
-	BF_TRY(bf_avro_datum_json(d->of_record, type, *value, d->json, err));
+	BF_TRY(bf_value_schema_json(schema, d->of_record, *value, d->json, err));
 	value->len = (uint32_t) d->json->len;
 	BF_TRY_PTR(d->of_batch, value->ptr, bf_arena_memdup(d->of_batch, d->json->data, value->len),
 			   err);
@@ -184,21 +183,21 @@ decode(BfValueDecoder *d, BfView value, int32_t row, BfError *err)
 	int64_t id = ANY_ID;
 
 	bf_arena_reset(d->of_record);
-	if (d->spec->framing == BF_FRAMING_CONFLUENT)
+	if (d->spec->encoding.framing == BF_FRAMING_CONFLUENT)
 	{
 		BF_DATA(err, value.len >= FRAME_BYTES && value.ptr[0] == 0, -1,
 				"the value does not begin with a zero byte and the id of a schema");
 		id = bf_load32be(value.ptr + 1);
 		value = (BfView){value.ptr + FRAME_BYTES, value.len - FRAME_BYTES};
 	}
-	if (d->spec->format == BF_VALUES_AVRO)
-		BF_TRY(avro_as_json(d, id, &value, err));
+	if (bf_values_have_schemas(d->spec->encoding.format))
+		BF_TRY(as_json(d, id, &value, err));
 	for (uint32_t i = 0, n; i < value.len; i += n)
 	{
 		n = value.ptr[i] < 0x80 ? value.ptr[i] != 0 : bf_utf8_length(value.ptr + i, value.len - i);
 		BF_DATA(err, n > 0, -1, "the value has bytes that are no text in UTF-8");
 	}
-	if (d->spec->format != BF_VALUES_TEXT)
+	if (d->spec->encoding.format != BF_VALUES_TEXT)
 		BF_TRY(bfi_json_parse(d->of_record, value, d->nodes, &root, err));
 	for (const Member *m = d->members; m < d->members + d->n_members; m++)
 	{
@@ -314,28 +313,41 @@ decoder_name(const BfReader *reader)
 /* ---- making one ---- */
 
 static BfStatus
+add_writer(BfValueDecoder *d, int64_t id, BfView text, BfError *err)
+{
+	Writer *w = &d->writers[d->n_writers++];
+
+	w->id = id;
+	if (d->spec->encoding.format == BF_VALUES_PROTOBUF)
+		BF_TRY(bfi_descriptors(d->arena, text, &text, err));
+	return bf_value_schema_new(d->arena, &d->spec->encoding, text, &w->schema, err);
+}
+
+static BfStatus
 make_writers(BfValueDecoder *d, const char *schemas, BfError *err)
 {
 	BfView text = {(const uint8_t *) schemas, (uint32_t) strlen(schemas)};
-	const BfJsonNode *root;
+	bool avro = d->spec->encoding.format == BF_VALUES_AVRO;
+	const BfJsonNode *root = NULL;
 
-	BF_TRY(bfi_json_parse(d->of_record, text, d->nodes, &root, err));
-	BF_NEW(d->arena, d->writers, root->n_nodes, err);
-	if (root->kind != BF_JSON_OBJECT || root->n_nodes == 1 || bfi_json_member(root, "type") != NULL)
-	{
-		d->writers[d->n_writers++].id = ANY_ID;
-		return bf_avro_datum_type(d->arena, text, &d->writers->type, err);
-	}
-	BF_DATA(err, d->spec->framing != BF_FRAMING_NONE, -1, "schemas by id need a framing");
+	if (schemas[strspn(schemas, " \t\r\n")] == '{')
+		BF_TRY(bfi_json_parse(d->of_record, text, d->nodes, &root, err));
+	BF_NEW(d->arena, d->writers, root != NULL ? root->n_nodes : 1, err);
+	if (root == NULL || root->n_nodes == 1 || bfi_json_member(root, "type") != NULL)
+		return add_writer(d, ANY_ID, text, err);
+	BF_DATA(err, d->spec->encoding.framing != BF_FRAMING_NONE, -1, "schemas by id need a framing");
 	for (const BfJsonNode *n = root + 1; n < root + root->n_nodes; n += n->n_nodes)
 	{
-		Writer *w = &d->writers[d->n_writers++];
+		int64_t id;
 
 		BF_DATA(err,
-				bf_ascii_number(n->name.ptr, n->name.len, UINT32_MAX, &w->id) == n->name.len &&
-					w->id >= 0,
+				bf_ascii_number(n->name.ptr, n->name.len, UINT32_MAX, &id) == n->name.len &&
+					id >= 0,
 				-1, "the id of a schema is no number");
-		BF_TRY(bf_avro_datum_type(d->arena, n->text, &w->type, err));
+		text = n->text;
+		if (!avro && n->kind == BF_JSON_STRING)
+			BF_TRY(bfi_json_string(d->arena, n, &text, err));
+		BF_TRY(add_writer(d, id, text, err));
 	}
 	return BF_OK;
 }
@@ -408,13 +420,13 @@ bf_value_decoder_new(BfArena *a, const BfValueSpec *spec, const BfProjection *wa
 		d->needed |= wanted->fields[i] >= spec->reason_field;
 	if (!d->needed)
 		return BF_OK;
-	BF_ASSERT(spec->format != BF_VALUES_BYTES);
+	BF_ASSERT(spec->encoding.format != BF_VALUES_BYTES);
 	BF_TRY(bf_arena_child(a, "decoded values", BATCH_BYTES_MAX, &d->of_batch, err));
 	BF_TRY(bf_arena_child(a, "one value", RECORD_BYTES_MAX, &d->of_record, err));
 	BF_TRY(bf_buffer_new(a, RECORD_BYTES_MAX, &d->json, err));
 	BF_TRY(bf_buffer_new(a, RECORD_BYTES_MAX, &d->nodes, err));
-	if (spec->format == BF_VALUES_AVRO && spec->registry == NULL &&
-		make_writers(d, spec->avro_schemas, err) != BF_OK)
+	if (bf_values_have_schemas(spec->encoding.format) && spec->registry == NULL &&
+		make_writers(d, spec->schemas, err) != BF_OK)
 	{
 		err->code = err->code == BF_ERR_CORRUPT ? BF_ERR_VALUE : err->code;
 		return bf_error_object(err, "value_schema");

@@ -3,10 +3,10 @@
  *
  * A reader over any reader of records; it knows nothing of where they come from.
  *
- *   bytes -> framing off -> (Avro: as JSON text) -> nodes -> a member by its path -> vector
+ *   bytes -> framing off -> (by a schema: as JSON text) -> nodes -> a member by its path -> vector
  *
- * Avro goes by way of JSON, so that there is one set of rules for what can be read as what, and
- * schemas of any version meet the columns by name.
+ * Avro and Protocol Buffers go by way of JSON, so that there is one set of rules for what can be
+ * read as what, and schemas of any version meet the columns by name.
  *
  * With BF_BAD_ERROR only members that are asked for are looked at. Else all are, so that which
  * records are bad does not depend on the query. A NULL value is not bad; its members are NULL.
@@ -24,11 +24,10 @@
 /* The schema has the log's own fields, then why a record is bad, then the members. */
 typedef struct BfValueSpec
 {
-	BfValueFormat format;
-	BfValueFraming framing;
+	BfValueEncoding encoding;
 	BfBadRecords bad_records;
-	const char *avro_schemas; /* one, or a JSON object of them by id */
-	BfRegistry *registry;	  /* where there are none; then the decoder is for no thread */
+	const char *schemas;  /* one, or a JSON object of them by id; descriptors in base64 */
+	BfRegistry *registry; /* where there are none; then the decoder is for no thread */
 	BfSchema schema;
 	int32_t value_field;
 	int32_t reason_field;

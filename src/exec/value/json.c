@@ -144,6 +144,13 @@ bfi_json_unescape(BfArena *a, BfView text, BfView *out, BfError *err)
 	return BF_OK;
 }
 
+BfStatus
+bfi_json_string(BfArena *a, const BfJsonNode *n, BfView *out, BfError *err)
+{
+	BF_ASSERT(n->kind == BF_JSON_STRING && n->text.len >= 2);
+	return bfi_json_unescape(a, (BfView){n->text.ptr + 1, n->text.len - 2}, out, err);
+}
+
 static BfStatus
 parse_name(BfArena *a, BfCursor *c, BfView *name, BfError *err)
 {

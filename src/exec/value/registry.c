@@ -3,25 +3,39 @@
  */
 #include "exec/value/registry.h"
 
+#include "base/ascii.h"
 #include "base/map.h"
+#include "base/protobuf.h"
+#include "base/text.h"
 #include "exec/value/internal.h"
 
 #define NODES_BYTES_MAX ((size_t) 16 << 20)
+#define TEXT_BYTES_MAX ((size_t) 64 << 20)
 
 struct BfRegistry
 {
 	const BfNetHost *net;
 	BfArena *arena;
-	const char *url;
+	const char *url; /* ends with a slash */
 	BfHttpSettings settings;
+	const BfValueEncoding *encoding;
 	BfBuffer *nodes;
-	BfMap numbers; /* id -> place in `types` */
-	const BfAvroDatumType *types[BF_REGISTRY_IDS_MAX];
+	BfBuffer *text; /* a URL or a set of descriptors, while it is put together */
+	BfMap numbers;	/* id -> place in `schemas` */
+	const BfValueSchema *schemas[BF_REGISTRY_IDS_MAX];
 };
+
+/* A schema and what it refers to. */
+typedef struct Files
+{
+	int32_t n;
+	const char *urls[1 + BF_REGISTRY_REFERENCES_MAX];
+	BfView sources[1 + BF_REGISTRY_REFERENCES_MAX]; /* of those that were asked for */
+} Files;
 
 BfStatus
 bf_registry_new(const BfNetHost *net, BfArena *a, const char *url, const BfHttpSettings *settings,
-				BfRegistry **out, BfError *err)
+				const BfValueEncoding *encoding, BfRegistry **out, BfError *err)
 {
 	BfRegistry *r;
 
@@ -29,11 +43,14 @@ bf_registry_new(const BfNetHost *net, BfArena *a, const char *url, const BfHttpS
 	BF_NEW(a, r, 1, err);
 	r->net = net;
 	r->arena = a;
-	r->url = url;
+	BF_TRY_PTR(a, r->url, bf_arena_printf(a, "%s%s", url, url[strlen(url) - 1] == '/' ? "" : "/"),
+			   err);
+	r->encoding = encoding;
 	r->settings = *settings;
 	r->settings.bytes_max = BF_REGISTRY_ANSWER_BYTES_MAX;
 	bf_map_init(&r->numbers, a, 0);
 	*out = r;
+	BF_TRY(bf_buffer_new(a, TEXT_BYTES_MAX, &r->text, err));
 	return bf_buffer_new(a, NODES_BYTES_MAX, &r->nodes, err);
 }
 
@@ -46,50 +63,131 @@ member_is(const BfJsonNode *object, const char *name, const char *json)
 }
 
 static BfStatus
-read_schema(BfRegistry *r, const BfJsonNode *root, const BfAvroDatumType **out, BfError *err)
+add_reference(BfRegistry *r, const BfJsonNode *reference, Files *files, BfError *err)
+{
+	bool object = reference->kind == BF_JSON_OBJECT;
+	const BfJsonNode *subject = object ? bfi_json_member(reference, "subject") : NULL;
+	const BfJsonNode *version = object ? bfi_json_member(reference, "version") : NULL;
+	const char *text;
+	BfBuffer *url = r->text;
+	BfView name;
+
+	BF_DATA(err,
+			subject != NULL && subject->kind == BF_JSON_STRING && version != NULL &&
+				version->kind == BF_JSON_NUMBER,
+			-1, "a reference has no subject or no version");
+	BF_TRY(bfi_json_string(r->arena, subject, &name, err));
+	/* Dots alone would lead out of the path. */
+	BF_DATA(err, name.len > 2 || (name.len > 0 && name.ptr[0] != '.'), -1,
+			"a reference has no subject");
+	url->len = 0;
+	BF_TRY(bf_buffer_printf(url, err, "%ssubjects/", r->url));
+	for (const uint8_t *p = name.ptr; p < name.ptr + name.len; p++)
+		BF_TRY(bf_ascii_letter(*p) || bf_ascii_digit(*p) || strchr("-._", *p) != NULL
+				   ? bf_buffer_u8(url, *p, err)
+				   : bf_buffer_printf(url, err, "%%%02X", *p));
+	BF_TRY(bf_buffer_printf(url, err, "/versions/%.*s?format=serialized&deleted=true",
+							(int) version->text.len, (const char *) version->text.ptr));
+	BF_TRY(bf_text_end(url, &text, err));
+	for (int32_t i = 0; i < files->n; i++)
+		if (strcmp(files->urls[i], text) == 0)
+			return BF_OK;
+	if (files->n > BF_REGISTRY_REFERENCES_MAX)
+		BF_FAIL(err, BF_ERR_LIMIT, "a schema refers to more than %d others",
+				BF_REGISTRY_REFERENCES_MAX);
+	BF_TRY_PTR(r->arena, files->urls[files->n], bf_arena_strdup(r->arena, text), err);
+	files->n++;
+	return BF_OK;
+}
+
+static BfStatus
+read_answer(BfRegistry *r, const BfJsonNode *root, Files *files, BfView *source, BfError *err)
 {
 	const BfJsonNode *schema = bfi_json_member(root, "schema");
 	const BfJsonNode *references = bfi_json_member(root, "references");
-	BfAvroDatumType *type;
-	BfView text;
+	bool avro = r->encoding->format == BF_VALUES_AVRO;
 
 	BF_ASSERT(root->kind == BF_JSON_OBJECT);
 	BF_DATA(err, schema != NULL && schema->kind == BF_JSON_STRING, -1, "the answer has no schema");
-	if (bfi_json_member(root, "schemaType") != NULL && !member_is(root, "schemaType", "\"AVRO\""))
-		BF_FAIL(err, BF_ERR_UNSUPPORTED, "the schema is none of Avro");
-	if (references != NULL && references->n_nodes > 1)
-		BF_FAIL(err, BF_ERR_UNSUPPORTED, "schemas that refer to others are not supported");
-	BF_TRY(bfi_json_unescape(r->arena, (BfView){schema->text.ptr + 1, schema->text.len - 2}, &text,
-							 err));
-	BF_NEW(r->arena, type, 1, err);
-	*out = type;
-	return bf_avro_datum_type(r->arena, text, type, err);
+	if (bfi_json_member(root, "schemaType") == NULL
+			? !avro
+			: !member_is(root, "schemaType", avro ? "\"AVRO\"" : "\"PROTOBUF\""))
+		BF_FAIL(err, BF_ERR_UNSUPPORTED, "the schema is none of %s",
+				avro ? "Avro" : "Protocol Buffers");
+	if (avro && references != NULL && references->n_nodes > 1)
+		BF_FAIL(err, BF_ERR_UNSUPPORTED, "Avro schemas that refer to others are not supported");
+	for (int32_t i = 1; references != NULL && i < references->n_nodes; i += references[i].n_nodes)
+		BF_TRY(add_reference(r, &references[i], files, err));
+	BF_TRY(bfi_json_string(r->arena, schema, source, err));
+	return avro ? BF_OK : bfi_descriptors(r->arena, *source, source, err);
 }
 
-/* What the registry says of a failure is not repeated: it may be what it was told. */
+/* *root = NULL: it knows no such id. What the registry says of a failure is not repeated: it may be
+ * what it was told. */
 static BfStatus
-ask(BfRegistry *r, const char *url, const BfAvroDatumType **out, BfError *err)
+ask(BfRegistry *r, const char *url, bool by_id, const BfJsonNode **root, BfError *err)
 {
-	const BfJsonNode *root;
 	int32_t status;
 	BfView body;
 
-	*out = NULL;
 	BF_TRY(bf_http_get(r->net, r->arena, &r->settings, url, &status, &body, err));
 	if (status == 401 || status == 403)
 		BF_FAIL(err, BF_ERR_AUTH, "the schema registry refuses with status %d", status);
-	if (status != 200 && status != 404)
+	if (status != 200 && (status != 404 || !by_id))
 		BF_FAIL(err, BF_ERR_IO, "the schema registry answers with status %d", status);
 	BF_DATA(err,
-			bfi_json_parse(r->arena, body, r->nodes, &root, err) == BF_OK &&
-				root->kind == BF_JSON_OBJECT &&
-				(status == 200 || member_is(root, "error_code", "40403")),
+			bfi_json_parse(r->arena, body, r->nodes, root, err) == BF_OK &&
+				(*root)->kind == BF_JSON_OBJECT &&
+				(status == 200 || member_is(*root, "error_code", "40403")),
 			-1, "the answer, with status %d, is none of a schema registry", status);
-	return status == 200 ? read_schema(r, root, out, err) : BF_OK;
+	*root = status == 200 ? *root : NULL;
+	return BF_OK;
+}
+
+/* A FileDescriptorSet, which ends with the file that was asked for. */
+static BfStatus
+join_files(BfRegistry *r, const Files *files, BfView *out, BfError *err)
+{
+	BfBuffer *set = r->text;
+
+	set->len = 0;
+	for (int32_t i = files->n - 1; i >= 0; i--)
+	{
+		BF_TRY(bf_buffer_u8(set, BF_PROTO_BYTES(1), err));
+		BF_TRY(bf_buffer_uvarint(set, files->sources[i].len, err));
+		BF_TRY(bf_buffer_append(set, files->sources[i].ptr, files->sources[i].len, err));
+	}
+	BF_TRY_PTR(r->arena, out->ptr, bf_arena_memdup(r->arena, set->data, set->len), err);
+	out->len = (uint32_t) set->len;
+	return BF_OK;
+}
+
+/* *url: what is being asked for. */
+static BfStatus
+fetch(BfRegistry *r, const char **url, const BfValueSchema **out, BfError *err)
+{
+	Files files = {1, {*url}, {{0}}};
+	BfView source;
+
+	for (int32_t i = 0; i < files.n; i++)
+	{
+		const BfJsonNode *root;
+
+		*url = files.urls[i];
+		BF_TRY(ask(r, *url, i == 0, &root, err));
+		if (root == NULL)
+			return BF_OK;
+		BF_TRY(read_answer(r, root, &files, &files.sources[i], err));
+	}
+	*url = files.urls[0];
+	source = files.sources[0];
+	if (r->encoding->format == BF_VALUES_PROTOBUF)
+		BF_TRY(join_files(r, &files, &source, err));
+	return bf_value_schema_new(r->arena, r->encoding, source, out, err);
 }
 
 BfStatus
-bf_registry_type(BfRegistry *r, int64_t id, const BfAvroDatumType **out, BfError *err)
+bf_registry_schema(BfRegistry *r, int64_t id, const BfValueSchema **out, BfError *err)
 {
 	int64_t *number = bf_map_find_number(&r->numbers, id);
 	const char *url;
@@ -97,22 +195,22 @@ bf_registry_type(BfRegistry *r, int64_t id, const BfAvroDatumType **out, BfError
 	BF_ASSERT(id >= 0 && id <= UINT32_MAX);
 	if (number != NULL)
 	{
-		*out = r->types[*number];
+		*out = r->schemas[*number];
 		return BF_OK;
 	}
 	if (r->numbers.n == BF_REGISTRY_IDS_MAX)
 		BF_FAIL(err, BF_ERR_LIMIT, "the records name more than %d schemas", BF_REGISTRY_IDS_MAX);
 	BF_TRY_PTR(r->arena, url,
-			   bf_arena_printf(r->arena, "%s%sschemas/ids/%lld", r->url,
-							   r->url[strlen(r->url) - 1] == '/' ? "" : "/", (long long) id),
+			   bf_arena_printf(r->arena, "%sschemas/ids/%lld%s", r->url, (long long) id,
+							   r->encoding->format == BF_VALUES_AVRO ? "" : "?format=serialized"),
 			   err);
 	*out = NULL;
 	/* Ids are Java's int. */
-	if (id <= INT32_MAX && ask(r, url, out, err) != BF_OK)
+	if (id <= INT32_MAX && fetch(r, &url, out, err) != BF_OK)
 	{
 		err->code = err->code == BF_ERR_CORRUPT ? BF_ERR_VALUE : err->code;
 		return bf_error_object(err, url);
 	}
-	r->types[r->numbers.n] = *out;
+	r->schemas[r->numbers.n] = *out;
 	return bf_map_put_number(&r->numbers, id, r->numbers.n, &number, err);
 }

@@ -199,6 +199,21 @@ base64(BfView text, uint8_t *room, BfView *out)
 	return text.len % 4 != 1;
 }
 
+BfStatus
+bfi_descriptors(BfArena *a, BfView text, BfView *out, BfError *err)
+{
+	uint8_t *room;
+	uint32_t n = 0;
+
+	BF_NEW_RAW(a, room, text.len, err);
+	for (uint32_t i = 0; i < text.len; i++)
+		if (text.ptr[i] > ' ')
+			room[n++] = text.ptr[i];
+	BF_DATA(err, base64((BfView){room, n}, room, out), -1,
+			"descriptors in base64 are expected, not the text of a .proto file");
+	return BF_OK;
+}
+
 bool
 bfi_value_scalar(BfView text, bool quoted, uint8_t *room, BfVector *v, int32_t row)
 {

@@ -135,13 +135,19 @@ typedef enum BifangLogStorage
 #define BIFANG_RECORD_OPTIONS(X) \
 	X(value, "value", VALUE_FORMAT, ON_TABLE, \
 	  VALUE("bytes"), ANYONE, RECORDS, \
-	  "what the values of records are; members of JSON and fields of Avro can be columns") \
+	  "what the values of records are; members of JSON, fields of Avro and protobuf can be " \
+	  "columns") \
 	X(value_framing, "value_framing", FRAMING, ON_TABLE, \
 	  VALUE("none"), ANYONE, RECORDS, \
 	  "whether a zero byte and the id of a schema stand before each value") \
 	X(value_schema, "value_schema", TEXT, ON_TABLE, \
 	  NO_DEFAULT, ANYONE, RECORDS, \
-	  "the Avro schema that values were written with, or a JSON object of schemas by their ids") \
+	  "what values were written with: an Avro schema, or a set of protobuf descriptors in " \
+	  "base64; or a JSON object of such by their ids") \
+	X(value_message, "value_message", TEXT, ON_TABLE, \
+	  NO_DEFAULT, ANYONE, RECORDS, \
+	  "the protobuf message that values are, with its package; else the one that the framing " \
+	  "names, or the first of the last file") \
 	X(bad_records, "bad_records", BAD_RECORDS, ON_TABLE, \
 	  VALUE("error"), ANYONE, RECORDS, \
 	  "a value that cannot be decoded: an error, NULLs with the reason in column value_error, " \
@@ -288,7 +294,7 @@ typedef enum BifangLogStorage
 #define BIFANG_REGISTRY_OPTIONS(X) \
 	X(schema_registry, "schema_registry", URL, ON_SERVER, \
 	  NO_DEFAULT, READERS, RECORDS, \
-	  "registry that has the Avro schemas of framed values, for tables without value_schema") \
+	  "registry that has the schemas of framed values, for tables without value_schema") \
 	X(registry_sslrootcert, "registry_sslrootcert", PATH, ON_SERVER, \
 	  TOLD("the system's"), SUPERUSERS, RECORDS, \
 	  "file with certificates that the registry's must be signed by") \

@@ -307,7 +307,7 @@ OPTION_WORDS(LAG_ACTION, {"warn", BIFANG_LAG_WARN}, {"wait", BIFANG_LAG_WAIT},
 			 {"error", BIFANG_LAG_ERROR});
 OPTION_WORDS(LOG_STORAGE, {"wal", BIFANG_LOG_WAL}, {"files", BIFANG_LOG_FILES});
 OPTION_WORDS(VALUE_FORMAT, {"bytes", BF_VALUES_BYTES}, {"text", BF_VALUES_TEXT},
-			 {"json", BF_VALUES_JSON}, {"avro", BF_VALUES_AVRO});
+			 {"json", BF_VALUES_JSON}, {"avro", BF_VALUES_AVRO}, {"protobuf", BF_VALUES_PROTOBUF});
 OPTION_WORDS(FRAMING, {"none", BF_FRAMING_NONE}, {"confluent", BF_FRAMING_CONFLUENT});
 OPTION_WORDS(BAD_RECORDS, {"error", BF_BAD_ERROR}, {"null", BF_BAD_NULL}, {"skip", BF_BAD_SKIP});
 OPTION_WORDS(META, {"ledger", BF_FACT_LEDGER}, {"entry", BF_FACT_ENTRY},
@@ -623,16 +623,6 @@ given_format(List *options)
 	return NULL;
 }
 
-/* What users of other systems will try, and is no slip of the pen. */
-static void
-refuse_unsupported(DefElem *def)
-{
-	if (strcmp(def->defname, "value") == 0 && strcmp(defGetString(def), "protobuf") == 0)
-		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
-						errmsg("values in protobuf are not supported"),
-						errhint("They can be read as \"bytes\".")));
-}
-
 void
 bifang_option_check(List *options, int place)
 {
@@ -648,7 +638,6 @@ bifang_option_check(List *options, int place)
 		DefElem *def = lfirst(lc);
 		const OptionDef *d = find_option(def->defname, place);
 
-		refuse_unsupported(def);
 		if (d == NULL)
 			ereport(ERROR, (errcode(ERRCODE_FDW_INVALID_OPTION_NAME),
 							errmsg("invalid option \"%s\"", def->defname),

@@ -70,11 +70,16 @@ check_together(const BifangOptions *o)
 					"of the catalog",
 					get_rel_name(o->relid)),
 			 errhint("Drop either \"location\" or \"namespace\" and \"table\".")));
-	if ((o->value == BF_VALUES_AVRO) != (o->value_schema != NULL || bifang_options_ask_registry(o)))
+	if (bf_values_have_schemas(o->value) !=
+		(o->value_schema != NULL || bifang_options_ask_registry(o)))
+		ereport(ERROR,
+				(errcode(ERRCODE_FDW_OPTION_NAME_NOT_FOUND),
+				 errmsg("values in Avro or protobuf, and no others, need option \"value_schema\""),
+				 errhint("With option \"value_framing\" the server's \"schema_registry\" "
+						 "can have the schemas.")));
+	if (o->value_message != NULL && o->value != BF_VALUES_PROTOBUF)
 		ereport(ERROR, (errcode(ERRCODE_FDW_OPTION_NAME_NOT_FOUND),
-						errmsg("values in Avro, and no others, need option \"value_schema\""),
-						errhint("With option \"value_framing\" the server's \"schema_registry\" "
-								"can have the schemas.")));
+						errmsg("option \"value_message\" needs values in protobuf")));
 	if (o->format->cluster && (o->topic == NULL || o->location != NULL))
 		ereport(ERROR, (errcode(ERRCODE_FDW_OPTION_NAME_NOT_FOUND),
 						errmsg("foreign table \"%s\" of format \"%s\" needs option \"topic\", and "

@@ -54,7 +54,7 @@ extern void bifang_options_check_named(const BifangOptions *o);
 static inline bool
 bifang_options_ask_registry(const BifangOptions *o)
 {
-	return o->value == BF_VALUES_AVRO && o->value_framing == BF_FRAMING_CONFLUENT &&
+	return bf_values_have_schemas(o->value) && o->value_framing == BF_FRAMING_CONFLUENT &&
 		   o->value_schema == NULL && o->schema_registry != NULL;
 }
 

@@ -63,15 +63,16 @@ static const char *
 path_of(const BfValueSpec *spec, const char *name, const char *member, Oid typid)
 {
 	int32 field = bf_schema_find_name(&spec->schema, name);
-	bool has_members = spec->format == BF_VALUES_JSON || spec->format == BF_VALUES_AVRO;
+	BfValueFormat format = spec->encoding.format;
+	bool has_members = format == BF_VALUES_JSON || bf_values_have_schemas(format);
 
 	if (member != NULL && !has_members)
 		ereport(ERROR, (errcode(ERRCODE_FDW_INVALID_OPTION_NAME),
-						errmsg("option \"member\" needs values in JSON or Avro")));
+						errmsg("option \"member\" needs values in JSON, Avro or protobuf")));
 	if (member != NULL)
 		return bifang_to_utf8(member[0] == '/' ? member : pointer_to(member));
 	if (field == spec->value_field)
-		return spec->format == BF_VALUES_BYTES || getBaseType(typid) == BYTEAOID ? NULL : "";
+		return format == BF_VALUES_BYTES || getBaseType(typid) == BYTEAOID ? NULL : "";
 	return field >= 0 || !has_members || strcmp(name, BIFANG_VALUE_BYTES_COLUMN) == 0
 			   ? NULL
 			   : pointer_to(name);
@@ -96,7 +97,7 @@ add_members(BfValueSpec *spec, Relation rel)
 		if (co.meta != BF_FACT_NONE)
 			continue;
 		name = pstrdup(bifang_to_utf8(bifang_column_name(&co, NameStr(att->attname))));
-		if (spec->format != BF_VALUES_BYTES && list_member(names, makeString(name)))
+		if (spec->encoding.format != BF_VALUES_BYTES && list_member(names, makeString(name)))
 			ereport(ERROR, (errcode(ERRCODE_FDW_INVALID_COLUMN_NAME),
 							errmsg("two columns read \"%s\"", bifang_shown(name)),
 							errhint("Use option \"member\" instead of \"column_name\".")));
@@ -113,7 +114,7 @@ add_members(BfValueSpec *spec, Relation rel)
 }
 
 static BfRegistry *
-new_registry(const BifangOptions *o)
+new_registry(const BifangOptions *o, const BfValueEncoding *encoding)
 {
 	BfHttpSettings settings = {.ca_file = o->registry_sslrootcert,
 							   .timeout_s = o->registry_timeout};
@@ -127,7 +128,7 @@ new_registry(const BifangOptions *o)
 	bf_error_clear(&err);
 	BIFANG_CHECK(bf_registry_new(bifang_net_host(),
 								 bifang_arena(CurrentMemoryContext, "schemas", SCHEMAS_BYTES_MAX),
-								 bifang_to_utf8(o->schema_registry), &settings, &r, &err),
+								 bifang_to_utf8(o->schema_registry), &settings, encoding, &r, &err),
 				 &err);
 	return r;
 }
@@ -140,8 +141,7 @@ bifang_values_spec(const BifangOptions *o, const BfSchema *log, int32 value_fiel
 	BfValueSpec *spec = palloc(sizeof *spec);
 
 	Assert(o->format->values && value_field < log->n_fields);
-	*spec = (BfValueSpec){.format = o->value,
-						  .framing = o->value_framing,
+	*spec = (BfValueSpec){.encoding = {o->value, o->value_framing, NULL},
 						  .bad_records = o->bad_records,
 						  .schema = {.n_fields = log->n_fields, .fields = bifang_fields_new(n)},
 						  .value_field = value_field,
@@ -149,9 +149,11 @@ bifang_values_spec(const BifangOptions *o, const BfSchema *log, int32 value_fiel
 						  .paths = palloc0((Size) n * sizeof *spec->paths)};
 	memcpy(spec->schema.fields, log->fields, (Size) log->n_fields * sizeof *log->fields);
 	if (o->value_schema != NULL)
-		spec->avro_schemas = pstrdup(bifang_to_utf8(o->value_schema));
+		spec->schemas = pstrdup(bifang_to_utf8(o->value_schema));
+	if (o->value_message != NULL)
+		spec->encoding.message = pstrdup(bifang_to_utf8(o->value_message));
 	if (bifang_options_ask_registry(o))
-		spec->registry = new_registry(o);
+		spec->registry = new_registry(o, &spec->encoding);
 	if (o->value != BF_VALUES_BYTES)
 		spec->schema.fields[spec->schema.n_fields++] =
 			(BfField){.name = REASON_COLUMN, .type = BF_TYPE(STRING)};

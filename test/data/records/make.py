@@ -5,7 +5,8 @@ import os
 import zlib
 from struct import pack
 
-T = 1700000000000
+from records import T, batch, long, sized, string, unsigned
+
 FIRST = "00000000000000000000.log"
 
 
@@ -14,22 +15,6 @@ def write(folder, name, data):
     os.makedirs(folder, exist_ok=True)
     with open(os.path.join(folder, name), "wb") as f:
         f.write(data)
-
-
-def sized(b):
-    return pack(">i", -1) if b is None else pack(">i", len(b)) + b
-
-
-def unsigned(n):
-    return bytes([n]) if n < 128 else bytes([n & 127 | 128]) + unsigned(n >> 7)
-
-
-def long(n):
-    return unsigned(n << 1 ^ n >> 63)
-
-
-def string(b):
-    return long(-1) if b is None else long(len(b)) + b
 
 
 def message(magic, offset, value, time, attributes=0, key=None):
@@ -47,18 +32,6 @@ def wrapper(magic, codec, offsets, append_time=0):
         + pack("<I", len(raw) | 1 << 31) + raw + bytes(4),
     }[codec]
     return message(magic, offsets[-1], packed, T + offsets[-1], codec | append_time << 3)
-
-
-def batch(base, values, epoch=0):
-    body = pack(">hiqqqhii", 0, len(values) - 1, T + base, T + base, -1, -1, -1, len(values))
-    for i, v in enumerate(values):
-        body += string(b"\0\0" + long(i) + string(None) + string(v) + b"\0")
-    crc = 0xFFFFFFFF
-    for byte in body:
-        crc ^= byte
-        for _ in range(8):
-            crc = crc >> 1 ^ 0x82F63B78 * (crc & 1)
-    return pack(">q", base) + sized(pack(">ibI", epoch, 2, crc ^ 0xFFFFFFFF) + body)
 
 
 write("old-0", FIRST, message(0, 0, None, 0, key=b"k") + message(0, 1, b"", 0)
@@ -91,3 +64,34 @@ one = (long(1) + long(1) + string(b"one") + string(pack(">h", -1250)) + long(T) 
 write("avro-0", FIRST, batch(0, [
     pack(">bi", 0, 1) + one, pack(">bi", 0, 2) + long(1) + long(2), None,
     pack(">bi", 0, 3) + one, one, pack(">bi", 0, 1) + one[:-1], pack(">bi", 0, 1) + one + b"x"]))
+
+
+def field(number, value):
+    if isinstance(value, float):
+        return unsigned(number << 3 | 1) + pack("<d", value)
+    if isinstance(value, int):
+        return unsigned(number << 3) + unsigned(value % 2**64)
+    return unsigned(number << 3 | 2) + unsigned(len(value)) + value
+
+
+# Messages of shop.proto.
+ulm = field(1, b"Ulm") + field(2, 89073)
+deep = b""
+for _ in range(100):
+    deep = field(14, deep)
+write("protobuf-0", FIRST, batch(0, [
+    field(1, -1) + field(2, b"") + field(3, long(-1) + long(300)) + field(3, 4) + field(4, ulm) + field(5, 1)
+    + field(6, field(1, -7) + field(2, b"x")) + field(6, b"") + field(7, 0.1)
+    + field(9, field(1, -1) + field(2, 250000000)) + field(10, field(1, -90) + field(2, -500000000))
+    + field(11, b"") + field(12, field(1, field(1, b"k") + field(2, field(6, field(1, field(4, 1)) + field(1, field(1, 0))))))
+    + field(13, b"\0\xff"),
+    b"", None,
+    # The last scalar, all parts of a message, the last of a oneof; what is unknown or of another wire type.
+    field(1, 1) + field(1, 3) + field(4, ulm) + field(4, field(2, 1)) + field(8, ulm) + field(7, 1.0) + field(8, field(2, 2))
+    + field(5, 9) + field(99, b"?") + field(1, b"?"),
+    field(2, b"abc")[:-1], field(2, b"\xff"), field(3, b"\x80"), field(9, field(2, -1)), deep, b"\x0b\x0c",
+    field(15, b"")]))
+frame = pack(">bi", 0, 7)
+write("framed-0", FIRST, batch(0, [
+    frame + b"\0" + field(1, 1), frame + long(1) + long(1) + field(2, 2), frame + long(2) + long(0) + long(0) + ulm,
+    frame + long(1) + long(2), frame, pack(">bi", 0, 8) + b"\0"]))

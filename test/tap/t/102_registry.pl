@@ -30,6 +30,21 @@ my %faults = (
 	refers => [ 200, schema($id, ', "references": [{"name": "x"}]'), qr/^0A000/ ],
 	long => [ 200, ' ' x 5_000_000 . schema($id), qr/^54000: .*too long/ ]);
 
+# Protocol Buffers: message M { N n = 1; } imports a file with message N { int64 id = 1; }, which imports itself.
+sub field { return pack('Cw/a', $_[0] << 3 | 2, $_[1]); }
+sub proto
+{
+	my ($message, $field, $type, $subject) = @_;
+	my $file = field(4, field(1, $message) . field(2, field(1, $field) . "\x18\x01$type"));
+
+	return sprintf '{"schemaType": "PROTOBUF", "schema": "%s", "references": [{"subject": "%s", "version": 3}]}', encode_base64($file, ''), $subject;
+}
+my $imported = 'subjects/a%2Fn.proto/versions/3?format=serialized&deleted=true';
+my %protos = (
+	(map { ("$_/schemas/ids/1?format=serialized" => proto('M', 'n', field(6, 'N'), $_ eq 'dots' ? '..' : 'a/n.proto')) } qw(proto torn dots)),
+	"proto/$imported" => proto('N', 'id', "\x28\x03", 'a/n.proto'),
+	'text/schemas/ids/1?format=serialized' => '{"schemaType": "PROTOBUF", "schema": "message M {}"}');
+
 my $parent = $$;
 if (fork == 0)
 {
@@ -41,11 +56,13 @@ if (fork == 0)
 	{
 		my $client = $listener->accept or next;
 		my $request = do { local $/ = "\r\n\r\n"; <$client> } // next;
-		my ($how, $number) = $request =~ m{^GET /(\w+)/schemas/ids/(\d+) };
+		my ($path, $how, $number) = $request =~ m{^GET /((\w+)/\S*/(\d+)\S*) };
 		my $known = encode_base64('me:secret', '');
 		my ($status, $body) =
 			$request !~ /^Authorization: Basic \Q$known\E\r$/m ? (401, $request)
 			: $faults{$how} ? @{ $faults{$how} }
+			: $protos{$path} ? (200, $protos{$path})
+			: $how eq 'endless' ? (200, proto('M', 'n', field(6, 'M'), 's' . rand))
 			: $how eq 'moods' && $number == 2 ? (200, schema($moods))
 			: $how eq 'good' && $schemas{$number} ? (200, $schemas{$number})
 			: (404, '{"error_code": 40403}');
@@ -80,6 +97,16 @@ sql("CREATE FOREIGN TABLE d (id bigint, mood text) SERVER k OPTIONS ($avro);
 	CREATE FOREIGN TABLE given (id bigint, mood text) SERVER k OPTIONS ($avro, value_schema '$given')");
 like(sql('TABLE given'), qr/glad|sad/, 'a directory with its schemas');
 is(with("SET schema_registry '$url/moods'", "SELECT $_ FROM d"), sql("SELECT $_ FROM given"), "and with the registry's: $_") for '*', 'sum(id)';
+
+peer('create p 1');
+sql(q{CREATE FOREIGN TABLE pb (value_bytes bytea, n jsonb, value_error text) SERVER k OPTIONS (topic 'p', value 'protobuf', value_framing 'confluent', bad_records 'null');
+	INSERT INTO pb SELECT decode(v, 'hex') FROM unnest('{0000000001000a020807,000000000200}'::text[]) v});
+is(with("SET schema_registry '$url/proto'", 'SELECT n, value_error FROM pb'), qq({"id": 7}|\n|schema 2 is not known), 'protobuf, with the files that it imports');
+like(with("SET schema_registry '$url/$$_[0]'", 'SELECT n FROM pb'), $$_[1], "protobuf from a registry that is $$_[0]")
+	for [ torn => qr/^58030: .*subjects.*status 404/ ], [ dots => qr/^22000: .*no subject/ ], [ text => qr/^22000: .*not the text/ ],
+	[ endless => qr/^54000: .*more than 200/ ], [ good => qr/^0A000: .*none of Protocol/ ];
+like(sql(q{BEGIN; CREATE FOREIGN TABLE w (value text) SERVER k OPTIONS (topic 'p', value 'protobuf', value_schema 'CgA='); INSERT INTO w VALUES ('x'); ROLLBACK}),
+	qr/^428C9/, 'INSERT does not encode');
 
 like(with("SET schema_registry '$url/$_'", 'SELECT id FROM a'), $faults{$_}[2], "a registry that is $_") for sort keys %faults;
 like(with("SET schema_registry 'http://127.0.0.1:1'", 'SELECT id FROM a'), qr/^08006/, 'none at all');

@@ -193,8 +193,9 @@ writes_value(const BifangOptions *o, Oid type)
 {
 	bool json = type == JSONOID || type == JSONBOID;
 
-	return type == BYTEAOID || (o->value_framing == BF_FRAMING_NONE && o->value != BF_VALUES_AVRO &&
-								(o->value != BF_VALUES_JSON || json));
+	return type == BYTEAOID ||
+		   (o->value_framing == BF_FRAMING_NONE && !bf_values_have_schemas(o->value) &&
+			(o->value != BF_VALUES_JSON || json));
 }
 
 static int
