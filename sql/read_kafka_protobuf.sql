@@ -11,14 +11,19 @@ SET search_path = rkp;
 CREATE SERVER rkp FOREIGN DATA WRAPPER bifang_fdw OPTIONS (format 'kafka_log');
 CREATE TYPE place AS (city text, zip int);
 CREATE FOREIGN TABLE orders ("offset" bigint, id numeric, name text, steps int[], who place, mood text, notes jsonb,
-	cash float8, card place, at timestamptz, took text, stars int, extra jsonb, raw bytea, value_error text)
+	cash float8, depth text OPTIONS (member '/before/id'), card place, at timestamptz, took text, stars int, extra jsonb, raw bytea, value_error text)
 	SERVER rkp OPTIONS (location :'dir', topic 'protobuf', value 'protobuf', value_schema :'shop', bad_records 'null');
 \pset null -
 SELECT * FROM orders WHERE "offset" < 10;
+-- Fields that no column reads are not decoded.
+CREATE FOREIGN TABLE ids ("offset" bigint, "ID" numeric OPTIONS (member 'ID'), value_error text)
+	SERVER rkp OPTIONS (location :'dir', topic 'protobuf', value 'protobuf', value_schema :'shop', bad_records 'null');
+SELECT * FROM ids WHERE "offset" > 2;
 -- A type that the descriptors lack is no fault of the record.
+ALTER FOREIGN TABLE ids ADD source jsonb;
 DO $$
 BEGIN
-	PERFORM id FROM orders WHERE "offset" = 10;
+	PERFORM "ID" FROM ids WHERE "offset" = 10;
 EXCEPTION WHEN data_exception THEN
 	RAISE WARNING '%', regexp_replace(SQLERRM, '.*/', '');
 END $$;
@@ -29,6 +34,8 @@ CREATE FOREIGN TABLE framed (id int, city text, value_error text) SERVER rkp
 TABLE framed;
 SELECT jsonb_build_object('7', :'shop') AS by_id \gset
 ALTER FOREIGN TABLE framed OPTIONS (SET value_schema :'by_id', ADD value_message 'shop.Refund');
+TABLE framed;
+ALTER FOREIGN TABLE framed OPTIONS (SET value_message 'shop.Refunds');
 TABLE framed;
 
 ALTER FOREIGN TABLE orders OPTIONS (ADD value_message 'shop.Refund');

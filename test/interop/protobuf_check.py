@@ -28,9 +28,11 @@ WORK = Path(os.environ["INTEROP_DIR"]) / "protobuf"
 SCALARS = "double float int64 uint64 int32 fixed64 fixed32 bool string bytes uint32 sfixed32 sfixed64 sint32 sint64".split()
 KNOWN = ["google.protobuf." + t for t in "Timestamp Duration Struct Value ListValue Empty Any FieldMask DoubleValue FloatValue "
          "Int64Value UInt64Value Int32Value UInt32Value BoolValue StringValue BytesValue".split()]
-KNOWN += ["google.type." + t for t in "Date TimeOfDay LatLng Money".split()] + ["confluent.type.Decimal"]
+KNOWN += ["google.type." + t for t in "Date TimeOfDay LatLng Money CalendarPeriod DayOfWeek Month Color DateTime Decimal Expr "
+          "Fraction Interval LocalizedText PhoneNumber PostalAddress Quaternion".split()] + ["confluent.type.Decimal"]
 IMPORTS = [f"google/protobuf/{n}" for n in "timestamp duration struct empty any field_mask wrappers".split()]
-IMPORTS += [f"google/type/{n}" for n in "date timeofday latlng money".split()] + ["decimal"]
+IMPORTS += [f"google/type/{n}" for n in "date timeofday latlng money calendar_period dayofweek month color datetime decimal expr "
+            "fraction interval localized_text phone_number postal_address quaternion".split()] + ["decimal"]
 DECIMAL = 'syntax = "proto3"; package confluent.type; message Decimal { bytes value = 1; uint32 precision = 2; int32 scale = 3; }'
 SYNTAXES = {
     "proto2": ('syntax = "proto2";', ["optional {}", "repeated {}"]),
@@ -42,7 +44,7 @@ rng = random.Random(int(sys.argv[1]) if len(sys.argv) > 1 else 1)
 
 
 def proto_text(head, labels):
-    numbers = iter(rng.sample(range(1, 3000), 400) + [2**29 - 1])
+    numbers = iter([2**29 - 1] + rng.sample(range(1, 3000), 400))
     types = SCALARS + ["Mood", "Inner", "All", "Inner.Mood"] + KNOWN
 
     def declare(kind):
@@ -99,6 +101,10 @@ def is_map(f):
     return f.message_type is not None and f.message_type.GetOptions().map_entry
 
 
+def name_of(m):
+    return m.DESCRIPTOR.name if m.DESCRIPTOR.full_name.startswith("google") else m.DESCRIPTOR.full_name
+
+
 def fill(m, depth):
     m.SetInParent()
     nanos = rng.choice([1, 500_000_000, rng.randrange(1, 10**9)])
@@ -106,11 +112,11 @@ def fill(m, depth):
              "Duration": rng.choice([dict(seconds=-rng.randrange(1, 9), nanos=-nanos), dict(seconds=315576000000, nanos=nanos)]),
              "TimeOfDay": dict(hours=rng.randrange(24), minutes=rng.randrange(60), seconds=rng.randrange(60), nanos=nanos),
              "Date": dict(year=rng.randrange(10000), month=rng.randrange(13), day=rng.randrange(29)),
-             "Decimal": dict(value=rng.randbytes(rng.randint(0, 12)), scale=rng.randint(-3, 20))}.get(m.DESCRIPTOR.name)
+             "confluent.type.Decimal": dict(value=rng.randbytes(rng.randint(0, 12)), scale=rng.randint(-3, 20))}.get(name_of(m))
     if given is not None:
         return m.MergeFrom(type(m)(**given))
     fields = list(m.DESCRIPTOR.fields)
-    for f in rng.sample(fields, min(len(fields), rng.randint(0, 40 >> 2 * depth))):
+    for f in rng.sample(fields, min(len(fields), rng.randint(0, 64 >> 2 * depth))):
         for _ in range(rng.randint(1, 3) if f.is_repeated else 1):
             target = getattr(m, f.name)
             if is_map(f):
@@ -148,7 +154,7 @@ def value_of(f, v):
 
 
 def expected(m):
-    name = m.DESCRIPTOR.name
+    name = name_of(m)
     if name == "Timestamp":
         return (datetime.datetime(1970, 1, 1) + datetime.timedelta(seconds=m.seconds)).isoformat() + fraction(m.nanos) + "Z"
     if name == "Duration":
@@ -157,7 +163,7 @@ def expected(m):
         return f"{m.year:04}-{m.month:02}-{m.day:02}"
     if name == "TimeOfDay":
         return f"{m.hours:02}:{m.minutes:02}:{m.seconds:02}{fraction(m.nanos)}"
-    if name == "Decimal":
+    if name == "confluent.type.Decimal":
         return decimal.Decimal(f"{int.from_bytes(m.value, 'big', signed=True)}e{-m.scale}")
     members = {}
     for f in m.DESCRIPTOR.fields:
@@ -168,7 +174,7 @@ def expected(m):
             members[f.name] = [value_of(f, item) for item in v]
         elif not f.has_presence or m.HasField(f.name):
             members[f.name] = value_of(f, v)
-    return next(iter(members.values()), None) if name.endswith(("Value", "Struct", "FieldMask")) else members
+    return next(iter(members.values()), None) if name.endswith(("Value", "Struct", "FieldMask", "Decimal")) else members
 
 
 def ours(files, folder):

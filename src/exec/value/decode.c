@@ -41,9 +41,10 @@ struct BfValueDecoder
 	int32_t n_writers;
 	Writer *writers;
 	int32_t n_members;
-	Member *members;   /* those that are looked at */
-	int32_t *below;	   /* by field of the log: its vector there */
-	BfVector *vectors; /* by field, from the reason on */
+	Member *members;	 /* those that are looked at */
+	BfValueNames *names; /* their first steps; NULL: one is the whole value */
+	int32_t *below;		 /* by field of the log: its vector there */
+	BfVector *vectors;	 /* by field, from the reason on */
 	BfVector *cols;
 	BfBatch batch;
 	uint64_t good[BF_VALIDITY_WORDS];
@@ -161,6 +162,16 @@ writer_schema(BfValueDecoder *d, int64_t id, const BfValueSchema **out, BfError 
 	return BF_OK;
 }
 
+/* A record that is too much by itself is a bad one, or it would end every scan that meets it. */
+static BfStatus
+of_one_record(BfStatus status, BfError *err)
+{
+	if (status == BF_ERR_LIMIT)
+		BF_FAIL(err, BF_ERR_CORRUPT, "decoding the value takes more than %zu MB",
+				RECORD_BYTES_MAX >> 20);
+	return status;
+}
+
 static BfStatus
 as_json(BfValueDecoder *d, int64_t id, BfView *value, BfError *err)
 {
@@ -169,7 +180,8 @@ as_json(BfValueDecoder *d, int64_t id, BfView *value, BfError *err)
 	BF_TRY(writer_schema(d, id, &schema, err));
 	BF_DATA(err, schema != NULL, -1, "schema %lld is not known", (long long) id);
 	d->json->len = 0;
-	BF_TRY(bf_value_schema_json(schema, d->of_record, *value, d->json, err));
+	BF_TRY(of_one_record(bf_value_schema_json(schema, d->of_record, d->names, *value, d->json, err),
+						 err));
 	value->len = (uint32_t) d->json->len;
 	BF_TRY_PTR(d->of_batch, value->ptr, bf_arena_memdup(d->of_batch, d->json->data, value->len),
 			   err);
@@ -198,7 +210,7 @@ decode(BfValueDecoder *d, BfView value, int32_t row, BfError *err)
 		BF_DATA(err, n > 0, -1, "the value has bytes that are no text in UTF-8");
 	}
 	if (d->spec->encoding.format != BF_VALUES_TEXT)
-		BF_TRY(bfi_json_parse(d->of_record, value, d->nodes, &root, err));
+		BF_TRY(of_one_record(bfi_json_parse(d->of_record, value, d->nodes, &root, err), err));
 	for (const Member *m = d->members; m < d->members + d->n_members; m++)
 	{
 		bf_fill_begin(m->vector, row, true);
@@ -353,6 +365,15 @@ make_writers(BfValueDecoder *d, const char *schemas, BfError *err)
 }
 
 static BfStatus
+check_message(const BfValueDecoder *d, BfError *err)
+{
+	for (int32_t i = 0; i < d->n_writers; i++)
+		if (bf_value_schema_fits(d->writers[i].schema))
+			return BF_OK;
+	BF_FAIL(err, BF_ERR_VALUE, "there is no message %s", d->spec->encoding.message);
+}
+
+static BfStatus
 add_member(BfValueDecoder *d, int32_t field, BfError *err)
 {
 	Member *m = &d->members[d->n_members++];
@@ -400,6 +421,19 @@ make_columns(BfValueDecoder *d, BfProjection *below, BfError *err)
 	return bf_vector_init(d->arena, &d->vectors[spec->reason_field], BF_TYPE(STRING), err);
 }
 
+static BfStatus
+make_names(BfValueDecoder *d, BfError *err)
+{
+	for (int32_t i = 0; i < d->n_members; i++)
+		if (d->members[i].n_steps == 0)
+			return BF_OK;
+	BF_NEW(d->arena, d->names, 1, err);
+	BF_NEW(d->arena, d->names->names, d->n_members, err);
+	for (; d->names->n < d->n_members; d->names->n++)
+		d->names->names[d->names->n] = d->members[d->names->n].steps;
+	return bf_buffer_new(d->arena, RECORD_BYTES_MAX, &d->names->flags, err);
+}
+
 BfStatus
 bf_value_decoder_new(BfArena *a, const BfValueSpec *spec, const BfProjection *wanted,
 					 int64_t *n_bad, BfProjection *below, BfValueDecoder **out, BfError *err)
@@ -426,12 +460,13 @@ bf_value_decoder_new(BfArena *a, const BfValueSpec *spec, const BfProjection *wa
 	BF_TRY(bf_buffer_new(a, RECORD_BYTES_MAX, &d->json, err));
 	BF_TRY(bf_buffer_new(a, RECORD_BYTES_MAX, &d->nodes, err));
 	if (bf_values_have_schemas(spec->encoding.format) && spec->registry == NULL &&
-		make_writers(d, spec->schemas, err) != BF_OK)
+		(make_writers(d, spec->schemas, err) != BF_OK || check_message(d, err) != BF_OK))
 	{
 		err->code = err->code == BF_ERR_CORRUPT ? BF_ERR_VALUE : err->code;
 		return bf_error_object(err, "value_schema");
 	}
-	return make_columns(d, below, err);
+	BF_TRY(make_columns(d, below, err));
+	return make_names(d, err);
 }
 
 BfReader *

@@ -132,7 +132,8 @@ bfi_json_unescape(BfArena *a, BfView text, BfView *out, BfError *err)
 			BF_ASSERT(code >= 0 && low >= 0);
 			if (low >> 10 == 0x37)
 				code = 0x10000 + ((code & 0x3ff) << 10) + (low & 0x3ff);
-			BF_DATA(err, code != 0 && code >> 11 != 0x1b, -1, "an escape is no character of text");
+			BF_DATA(err, code != 0 && code >> 11 != 0x1b, -1,
+					"text has U+0000, or half a surrogate pair");
 			to = put_character(to, code);
 		}
 		else if (take(&c, "\\"))

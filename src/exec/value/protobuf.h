@@ -103,8 +103,9 @@ extern const BfiProtoType *bfi_proto_known(const char *name);
  */
 extern BfStatus bfi_proto_indexed(const BfiProtoSchema *s, BfView *value, const BfiProtoType **out,
 								  BfError *err) BF_MUST_CHECK;
-/* Appends to `out`. A field whose type is missing is no fault of the bytes: BF_ERR_VALUE. */
-extern BfStatus bfi_proto_json(BfArena *scratch, const BfiProtoType *type, BfView bytes,
-							   BfBuffer *out, BfError *err) BF_MUST_CHECK;
+/* Appends to `out` the fields that are wanted (a flag for each member; NULL: all). One whose type
+ * is missing is no fault of the bytes: BF_ERR_VALUE. */
+extern BfStatus bfi_proto_json(BfArena *scratch, const BfiProtoType *type, const uint8_t *wanted,
+							   BfView bytes, BfBuffer *out, BfError *err) BF_MUST_CHECK;
 
 #endif

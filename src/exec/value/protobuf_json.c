@@ -52,6 +52,7 @@ typedef struct Writing
 {
 	BfArena *scratch;
 	BfBuffer *out;
+	const uint8_t *wanted; /* by field of the outermost message */
 	int depth;
 } Writing;
 
@@ -81,11 +82,7 @@ gather_field(Writing *w, const BfiProtoType *t, const BfProtoField *f, Field *fi
 
 	if (m == NULL)
 		return BF_OK;
-	if (m->kind == BFI_PROTO_MISSING)
-		BF_FAIL(err, BF_ERR_VALUE,
-				"type %s of %s.%s is not among the descriptors; protoc needs --include_imports",
-				m->type_name, t->name, m->name);
-	packed = wire != wire_types[m->kind];
+	packed = wire != wire_types[m->kind] && m->kind != BFI_PROTO_MISSING;
 	if (packed && (wire != WIRE_BYTES || !m->repeated || m->kind == BFI_PROTO_GROUP))
 		return BF_OK;
 	BF_NEW_RAW(w->scratch, o, 1, err);
@@ -290,6 +287,9 @@ put_field(Writing *w, const BfiProtoMember *m, const Field *f, BfError *err)
 	bool map = message && m->type->form == BFI_FORM_ENTRY;
 	size_t empty = w->out->len + 1;
 
+	if (m->kind == BFI_PROTO_MISSING && f->first != NULL)
+		BF_FAIL(err, BF_ERR_VALUE,
+				"type %s is not among the descriptors (protoc: --include_imports)", m->type_name);
 	if (!m->repeated)
 		return message ? put_message(w, m->type, f->first, false, err)
 					   : put_scalar(w->out, m, last_of(f), err);
@@ -326,14 +326,16 @@ put_members(Writing *w, const BfiProtoType *t, const Field *fields, BfError *err
 	BF_TRY(bf_text_put(w->out, bare ? "" : "{", err));
 	for (int32_t i = 0; i < t->n_members; i++)
 	{
-		if (fields[i].first == NULL && t->members[i].presence)
+		if ((fields[i].first == NULL && t->members[i].presence) ||
+			(w->depth == 1 && w->wanted != NULL && !w->wanted[i]))
 			continue;
 		if (bare)
 			return put_field(w, &t->members[i], &fields[i], err);
 		BF_TRY(put_comma(w->out, empty, err));
 		BF_TRY(bf_text_name(w->out, t->members[i].name, err));
 		BF_TRY(bf_text_put(w->out, ":", err));
-		BF_TRY(put_field(w, &t->members[i], &fields[i], err));
+		if (put_field(w, &t->members[i], &fields[i], err) != BF_OK)
+			return bf_error_column(err, t->members[i].name);
 	}
 	return bf_text_put(w->out, bare ? "null" : "}", err);
 }
@@ -357,11 +359,11 @@ put_message(Writing *w, const BfiProtoType *t, const Occurrence *pieces, bool in
 }
 
 BfStatus
-bfi_proto_json(BfArena *scratch, const BfiProtoType *type, BfView bytes, BfBuffer *out,
-			   BfError *err)
+bfi_proto_json(BfArena *scratch, const BfiProtoType *type, const uint8_t *wanted, BfView bytes,
+			   BfBuffer *out, BfError *err)
 {
-	return put_message(&(Writing){scratch, out, 0}, type, &(Occurrence){.bytes = bytes}, false,
-					   err);
+	return put_message(&(Writing){scratch, out, wanted, 0}, type, &(Occurrence){.bytes = bytes},
+					   false, err);
 }
 
 /* A count and as many indexes, all zigzag; a count of 0 stands for the first message. */

@@ -269,8 +269,11 @@ resolve(const Reading *r, const char *scope, const char *name)
 		memcpy(whole + n + (n > 0), name, strlen(name) + 1);
 		known = bfi_proto_known(whole);
 		d = declared_as(r, whole);
-		if (known != NULL || d != NULL || n == 0)
-			return known != NULL ? known : d != NULL ? d->type : NULL;
+		/* What is declared may be newer, but has no form of its own. */
+		if (d != NULL && (known == NULL || known->form == d->type->form))
+			return d->type;
+		if (known != NULL || n == 0)
+			return known;
 		while (n > 0 && scope[--n] != '.')
 			;
 	}

@@ -4,6 +4,7 @@
 #include "exec/value/schema.h"
 
 #include "avro/datum.h"
+#include "base/ascii.h"
 #include "exec/value/protobuf.h"
 
 struct BfValueSchema
@@ -31,9 +32,32 @@ bf_value_schema_new(BfArena *a, const BfValueEncoding *e, BfView source, const B
 	return BF_OK;
 }
 
+bool
+bf_value_schema_fits(const BfValueSchema *s)
+{
+	return s->encoding->message == NULL || s->protobuf.message != NULL;
+}
+
+static BfStatus
+flag_fields(BfValueNames *names, const BfiProtoType *message, BfError *err)
+{
+	names->type = NULL;
+	names->flags->len = 0;
+	for (int32_t f = 0; f < message->n_members; f++)
+	{
+		bool named = false;
+
+		for (int32_t i = 0; i < names->n && !named; i++)
+			named = bf_ascii_same(names->names[i], message->members[f].name);
+		BF_TRY(bf_buffer_u8(names->flags, named, err));
+	}
+	names->type = message;
+	return BF_OK;
+}
+
 BfStatus
-bf_value_schema_json(const BfValueSchema *s, BfArena *scratch, BfView value, BfBuffer *out,
-					 BfError *err)
+bf_value_schema_json(const BfValueSchema *s, BfArena *scratch, BfValueNames *names, BfView value,
+					 BfBuffer *out, BfError *err)
 {
 	const BfiProtoType *message = s->protobuf.message;
 
@@ -42,5 +66,8 @@ bf_value_schema_json(const BfValueSchema *s, BfArena *scratch, BfView value, BfB
 	if (s->encoding->framing == BF_FRAMING_CONFLUENT)
 		BF_TRY(bfi_proto_indexed(&s->protobuf, &value, &message, err));
 	BF_ASSERT(message != NULL);
-	return bfi_proto_json(scratch, message, value, out, err);
+	if (names != NULL && names->type != message)
+		BF_TRY(flag_fields(names, message, err));
+	return bfi_proto_json(scratch, message, names != NULL ? names->flags->data : NULL, value, out,
+						  err);
 }

@@ -10,11 +10,22 @@
 
 typedef struct BfValueSchema BfValueSchema;
 
+/* The members of values that somebody looks at, in whatever case. Others may be left out. */
+typedef struct BfValueNames
+{
+	int32_t n;
+	const char **names;
+	BfBuffer *flags;  /* for the schemas: which fields these are */
+	const void *type; /* likewise: of what; at first NULL */
+} BfValueNames;
+
 /* `source` is the JSON of Avro, or a FileDescriptorSet. It and the encoding are borrowed. */
 extern BfStatus bf_value_schema_new(BfArena *a, const BfValueEncoding *e, BfView source,
 									const BfValueSchema **out, BfError *err) BF_MUST_CHECK;
-/* Of what follows the schema's id; appends to `out`. `scratch` may be reset. */
-extern BfStatus bf_value_schema_json(const BfValueSchema *s, BfArena *scratch, BfView value,
-									 BfBuffer *out, BfError *err) BF_MUST_CHECK;
+/* false: the encoding names a message that it does not have. */
+extern bool bf_value_schema_fits(const BfValueSchema *s);
+/* Of what follows the schema's id; appends to `out`. `scratch` may be reset; names NULL: all. */
+extern BfStatus bf_value_schema_json(const BfValueSchema *s, BfArena *scratch, BfValueNames *names,
+									 BfView value, BfBuffer *out, BfError *err) BF_MUST_CHECK;
 
 #endif

@@ -31,7 +31,8 @@ my %faults = (
 	long => [ 200, ' ' x 5_000_000 . schema($id), qr/^54000: .*too long/ ]);
 
 # Protocol Buffers: message M { N n = 1; } imports a file with message N { int64 id = 1; }, which imports itself.
-sub field { return pack('Cw/a', $_[0] << 3 | 2, $_[1]); }
+sub varint { return $_[0] < 128 ? chr $_[0] : chr($_[0] & 127 | 128) . varint($_[0] >> 7); }
+sub field { return chr($_[0] << 3 | 2) . varint(length $_[1]) . $_[1]; }
 sub proto
 {
 	my ($message, $field, $type, $subject) = @_;
@@ -105,6 +106,14 @@ is(with("SET schema_registry '$url/proto'", 'SELECT n, value_error FROM pb'), qq
 like(with("SET schema_registry '$url/$$_[0]'", 'SELECT n FROM pb'), $$_[1], "protobuf from a registry that is $$_[0]")
 	for [ torn => qr/^58030: .*subjects.*status 404/ ], [ dots => qr/^22000: .*no subject/ ], [ text => qr/^22000: .*not the text/ ],
 	[ endless => qr/^54000: .*more than 200/ ], [ good => qr/^0A000: .*none of Protocol/ ];
+# message M { repeated M m = 1; } with 100 integers of long names, all zero: 600 kB are 300 MB of JSON.
+my $wide = field(1, field(12, 'proto3') . field(4, field(1, 'M') . field(2, field(1, 'm') . "\x18\x01\x20\x03" . field(6, 'M'))
+	. join '', map { field(2, field(1, "field$_") . pack('C4', 0x18, $_, 0x28, 5)) } 2 .. 101));
+peer('create wide 1');
+sql("CREATE FOREIGN TABLE wide (value_bytes bytea, m json, value_error text) SERVER k
+		OPTIONS (topic 'wide', value 'protobuf', value_schema '${\ encode_base64($wide)}', bad_records 'null');
+	INSERT INTO wide VALUES (decode(repeat('0a00', 300000), 'hex'))");
+like(sql('SELECT value_error FROM wide'), qr/takes more than 256 MB/, 'a record that grows too much is a bad one');
 like(sql(q{BEGIN; CREATE FOREIGN TABLE w (value text) SERVER k OPTIONS (topic 'p', value 'protobuf', value_schema 'CgA='); INSERT INTO w VALUES ('x'); ROLLBACK}),
 	qr/^428C9/, 'INSERT does not encode');
 
