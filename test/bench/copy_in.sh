@@ -1,6 +1,6 @@
 #!/bin/bash
 # COPY into a lake table of either log_storage and into a heap without indexes, in turns, each with its
-# COMMIT: median wall times, and the rate as times the heap's.
+# COMMIT: medians of the wall time, and of the rate as times the heap's in the same turn.
 #   ROWS=100000 TURNS=31 test/bench/copy_in.sh
 . "$(dirname "$0")/../lib.sh"
 
@@ -26,7 +26,7 @@ SELECT format('CREATE TABLE %1$s_heap (LIKE %1$s)', shape),
 FROM unnest('{short,long}'::text[]) shape, LATERAL (SELECT string_agg(attname || ' ' || format_type(atttypid, atttypmod), ', ' ORDER BY attnum)
 	FROM pg_attribute WHERE attrelid = shape::regclass AND attnum > 0) x (columns) \gexec
 
-CREATE UNLOGGED TABLE times (load text, target text, ms numeric);
+CREATE UNLOGGED TABLE times (turn int, load text, target text, ms numeric);
 CREATE PROCEDURE measure(turns int) LANGUAGE plpgsql AS $$
 DECLARE
 	r record;
@@ -36,7 +36,7 @@ BEGIN
 		began := clock_timestamp();
 		EXECUTE format('COPY %s_%s FROM %L (FORMAT %s)', r.shape, r.target, r.file, r.form);
 		COMMIT;
-		INSERT INTO times VALUES (r.shape || ' rows, ' || r.form, r.target, 1000 * extract(epoch FROM clock_timestamp() - began));
+		INSERT INTO times VALUES (r.turn, r.shape || ' rows, ' || r.form, r.target, 1000 * extract(epoch FROM clock_timestamp() - began));
 	END LOOP;
 END $$;
 CHECKPOINT;
@@ -46,7 +46,7 @@ DO $$BEGIN
 		UNION ALL SELECT sum(amount) FROM long_files) x (s)), 'DIFFERENT from the heap';
 END $$;
 \echo COPY of :rows rows of about 30 and 100 bytes: milliseconds, and times the rate of the heap
-SELECT load, target, format('%s (%s)', round(ms), round(min(ms) FILTER (WHERE target = 'heap') OVER (PARTITION BY load) / ms, 2))
-FROM (SELECT load, target, percentile_disc(0.5) WITHIN GROUP (ORDER BY ms) AS ms FROM times GROUP BY 1, 2) x
+SELECT load, target, format('%s (%s)', round(percentile_disc(0.5) WITHIN GROUP (ORDER BY ms)), round(percentile_disc(0.5) WITHIN GROUP (ORDER BY rate), 2))
+FROM (SELECT *, min(ms) FILTER (WHERE target = 'heap') OVER (PARTITION BY load, turn) / ms AS rate FROM times) x GROUP BY 1, 2
 ORDER BY load DESC, target <> 'heap', target DESC \crosstabview
 SQL

@@ -1,4 +1,5 @@
--- Medians of the backend's CPU time, the tables in turns, after a run whose answers are compared.
+-- Medians of the backend's CPU time, the tables in turns, after a run whose answers are compared. Ratios are taken within
+-- a turn, which is shorter than the moods of a shared machine.
 SET client_min_messages = warning;
 CREATE EXTENSION bifang_fdw;
 CREATE SERVER lake FOREIGN DATA WRAPPER bifang_fdw;
@@ -40,7 +41,7 @@ INSERT INTO queries (what, query) VALUES
 CREATE FUNCTION cpu_ms() RETURNS numeric LANGUAGE sql AS $$
 	SELECT pg_sleep(0.001); -- the kernel counts when a process stops running
 	SELECT split_part(pg_read_file('/proc/self/schedstat'), ' ', 1)::numeric / 1e6 $$;
-CREATE FUNCTION runs(query text, turns int) RETURNS TABLE (tier text, ms numeric) LANGUAGE plpgsql AS $$
+CREATE FUNCTION runs(query text, turns int) RETURNS TABLE (turn int, tier text, ms numeric) LANGUAGE plpgsql AS $$
 DECLARE
 	same boolean;
 BEGIN
@@ -48,7 +49,7 @@ BEGIN
 		EXECUTE format('SELECT (%s) = (%s)', format(query, tier), format(query, 'heap')) INTO same;
 		ASSERT same, 'DIFFERENT from the heap: ' || format(query, tier);
 	END LOOP;
-	FOR tier IN SELECT t.tier FROM generate_series(1, turns) turn, tiers t ORDER BY turn LOOP
+	FOR turn, tier IN SELECT g, t.tier FROM generate_series(1, turns) g, tiers t ORDER BY g, random() LOOP
 		ms := cpu_ms();
 		EXECUTE format(query, tier);
 		ms := cpu_ms() - ms;
@@ -57,9 +58,10 @@ BEGIN
 END $$;
 
 CREATE FUNCTION report(wanted text, turns int) RETURNS TABLE (what text, tier text, ms text) LANGUAGE sql AS $$
-	SELECT what, tier, format('%s (%s)', round(ms), round(ms / min(ms) FILTER (WHERE tier = 'heap') OVER (PARTITION BY n), 2))
-	FROM (SELECT n, what, tier, percentile_disc(0.5) WITHIN GROUP (ORDER BY ms) AS ms FROM queries, runs(query, turns)
-		WHERE what ~ wanted GROUP BY 1, 2, 3) x ORDER BY n, tier $$;
+	SELECT what, tier, format('%s (%s)', round(percentile_disc(0.5) WITHIN GROUP (ORDER BY ms)),
+		round(percentile_disc(0.5) WITHIN GROUP (ORDER BY ratio), 2))
+	FROM (SELECT n, what, tier, ms, ms / min(ms) FILTER (WHERE tier = 'heap') OVER (PARTITION BY n, turn) AS ratio
+		FROM queries, runs(query, turns) WHERE what ~ wanted) x GROUP BY n, what, tier ORDER BY n, tier $$;
 
 \echo Milliseconds, and times the heap, for :rows events or a fifth as many documents
 SELECT * FROM report('', :turns) \crosstabview
@@ -73,6 +75,11 @@ CREATE FOREIGN TABLE events_live_files (id bigint, at timestamptz, person int, k
 	SERVER lake OPTIONS (log_storage 'files', key_column 'session');
 SET bifang.log_compression = lz4;
 INSERT INTO events_live_files TABLE events_heap;
+CREATE FOREIGN TABLE events_parquet_sorted (id bigint, at timestamptz, person int, kind text, amount numeric(12,2), session text, page text)
+	SERVER lake OPTIONS (key_column 'session');
+INSERT INTO events_parquet_sorted TABLE events_heap;
+SELECT format('DO $$BEGIN PERFORM bifang.%s; END$$', replace(step, 'T', '''events_parquet_sorted'''))
+FROM unnest(ARRAY['set_sort_order(T, ''session'')', 'roll(T)', 'commit(T)', 'offload(T)', 'optimize(T)']) step \gexec
 CREATE FUNCTION lookup_ms(tier text, by_key boolean, rows bigint) RETURNS numeric LANGUAGE plpgsql AS $$
 DECLARE
 	times int := CASE WHEN by_key THEN 50 ELSE 1 END;
@@ -90,4 +97,4 @@ END $$;
 SELECT tier, round(by_key, 2) AS by_key, round(scan, 1) AS scan, round(scan / by_key) AS times
 FROM (SELECT tier, percentile_disc(0.5) WITHIN GROUP (ORDER BY lookup_ms(tier, true, :rows)) AS by_key,
 		percentile_disc(0.5) WITHIN GROUP (ORDER BY lookup_ms(tier, false, :rows)) AS scan
-	FROM generate_series(1, :turns), (TABLE tiers EXCEPT VALUES ('heap') UNION VALUES ('live_files')) t GROUP BY 1) x ORDER BY 1;
+	FROM generate_series(1, :turns), (TABLE tiers EXCEPT VALUES ('heap') UNION VALUES ('live_files'), ('parquet_sorted')) t GROUP BY 1) x ORDER BY 1;
