@@ -569,37 +569,40 @@ factor_min(BfCodec codec, size_t record_bytes)
 	return record_bytes < LONG_RECORD_BYTES ? 4 : 2;
 }
 
-/* Appends the first n bytes compressed; where that does not pay, *codec becomes none. */
+/* Compresses into `packed`; where that does not pay, *codec becomes none. */
 static BfStatus
-try_codec(BfCodecContext *ctx, BfCodec *codec, int level, size_t factor, const BfBuffer *raw,
-		  size_t n, BfBuffer *out, BfError *err)
+try_codec(BfCodecContext *ctx, BfCodec *codec, int level, size_t factor, const uint8_t *raw,
+		  size_t n, BfBuffer *packed, BfError *err)
 {
-	size_t start = out->len;
-
-	BF_TRY(bf_compress_append(ctx, *codec, level, raw->data, n, out, err));
-	if (out->len - start >= n / factor)
+	packed->len = 0;
+	BF_TRY(bf_compress_append(ctx, *codec, level, raw, n, packed, err));
+	if (packed->len >= n / factor)
 		*codec = BF_CODEC_NONE;
 	return BF_OK;
 }
 
+/* The records with which `out` ends are replaced by their compressed form, or stay where they are.
+ */
 static BfStatus
-put_section(BfCodecContext *ctx, BfCodec *codec, int level, BfBuffer *raw, int32_t n_records,
-			BfBuffer *out, BfError *err)
+compress_records(BfCodecContext *ctx, BfCodec *codec, int level, size_t start, int32_t n_records,
+				 BfBuffer *packed, BfBuffer *out, BfError *err)
 {
-	size_t start = out->len;
-	size_t sample = raw->len / 16 > SAMPLE_BYTES_MIN ? raw->len / 16 : SAMPLE_BYTES_MIN;
-	size_t factor = factor_min(*codec, raw->len / (size_t) n_records);
+	size_t n = out->len - start;
+	size_t sample = n / 16 > SAMPLE_BYTES_MIN ? n / 16 : SAMPLE_BYTES_MIN;
+	size_t factor = factor_min(*codec, n / (size_t) n_records);
 
-	BF_ASSERT(raw != out && raw->len > 0);
-	if (*codec == BF_CODEC_LZ4_FRAME && raw->len >= 4 * sample)
-		BF_TRY(try_codec(ctx, codec, level, factor, raw, sample, out, err));
-	out->len = start;
+	BF_ASSERT(packed != out && n > 0);
+	if (n > BF_BATCH_BYTES_MAX)
+		BF_FAIL(err, BF_ERR_LIMIT, "the records of a batch would have %zu bytes, %d are allowed", n,
+				BF_BATCH_BYTES_MAX);
+	if (*codec == BF_CODEC_LZ4_FRAME && n >= 4 * sample)
+		BF_TRY(try_codec(ctx, codec, level, factor, out->data + start, sample, packed, err));
 	if (*codec != BF_CODEC_NONE)
-		BF_TRY(try_codec(ctx, codec, level, factor, raw, raw->len, out, err));
-	if (*codec != BF_CODEC_NONE)
+		BF_TRY(try_codec(ctx, codec, level, factor, out->data + start, n, packed, err));
+	if (*codec == BF_CODEC_NONE)
 		return BF_OK;
 	out->len = start;
-	return bf_buffer_append(out, raw->data, raw->len, err);
+	return bf_buffer_append(out, packed->data, packed->len, err);
 }
 
 static BfStatus
@@ -609,12 +612,11 @@ build(BfCodecContext *ctx, BfCodec codec, int level, int64_t base_offset, const 
 	size_t start = out->len;
 	uint8_t *h;
 
-	BF_ASSERT(scratch != out);
-	scratch->len = 0;
-	BF_TRY(put_records(values, n, times, scratch, err));
 	BF_TRY(bf_buffer_reserve(out, BF_BATCH_HEADER_BYTES, err));
 	out->len += BF_BATCH_HEADER_BYTES;
-	BF_TRY(put_section(ctx, &codec, level, scratch, n, out, err));
+	BF_TRY(put_records(values, n, times, out, err));
+	BF_TRY(
+		compress_records(ctx, &codec, level, start + BF_BATCH_HEADER_BYTES, n, scratch, out, err));
 	if (out->len - start > BF_BATCH_BYTES_MAX)
 		BF_FAIL(err, BF_ERR_LIMIT, "a record batch would have %zu bytes, %d are allowed",
 				out->len - start, BF_BATCH_BYTES_MAX);

@@ -37,6 +37,8 @@
 /* A batch that claims more is refused before memory is taken for it; the same bound holds for its
  * records after decompression, through the scratch buffer's bytes_max. */
 #define BF_BATCH_BYTES_MAX (256 << 20)
+/* Of each of the buffers with which any batch can be built. */
+#define BF_BATCH_BUILD_BYTES_MAX ((size_t) BF_BATCH_BYTES_MAX * 2)
 
 typedef struct BfBatchHeader
 {

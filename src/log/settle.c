@@ -17,9 +17,9 @@ typedef struct Merged
 	BfLiveWalk *walk; /* where they come from */
 	BfCodecContext *codec;
 	BfBuffer *scratch;
-	BfLedgerWriter *writer; /* where they go; NULL: to `out`, by way of `raw` */
+	BfLedgerWriter *writer; /* where they go; NULL: to `out` */
 	BfBuffer *out;
-	BfBuffer *raw;
+	BfBuffer *packed;
 	int64_t first;
 	BfBuffer *bytes; /* of their values, one after the other */
 	size_t *ends;	 /* of each value in them */
@@ -45,7 +45,7 @@ flush(Merged *m, BfError *err)
 		BF_TRY(bf_ledger_append_timed(m->writer, m->values, m->timestamps, m->n, err));
 	else
 		BF_TRY(bf_batch_build_timed(m->codec, BF_CODEC_ZSTD, 0, m->first, m->values, m->timestamps,
-									m->n, m->raw, m->out, err));
+									m->n, m->packed, m->out, err));
 	m->first += m->n;
 	m->n = 0;
 	m->bytes->len = 0;
@@ -96,7 +96,7 @@ begin(BfArena *a, const BfLogTail *tail, int64_t end, Merged *m, BfError *err)
 	BF_TRY(bf_buffer_new(a, BF_BATCH_BYTES_MAX * (size_t) 2, &m->bytes, err));
 	BF_TRY(bf_codec_context_new(a, &m->codec, err));
 	BF_TRY(bf_buffer_new(a, BF_BATCH_BYTES_MAX, &m->scratch, err));
-	BF_TRY(bf_buffer_new(a, BF_BATCH_BYTES_MAX, &m->raw, err));
+	BF_TRY(bf_buffer_new(a, BF_BATCH_BUILD_BYTES_MAX, &m->packed, err));
 	return bf_live_walk_new(a, NULL, tail, &all, NULL, &m->walk, err);
 }
 

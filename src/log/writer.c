@@ -42,8 +42,8 @@ bf_ledger_writer_open(BfArena *a, const char *dir, BfLedgerEnd end, const BfLedg
 	w->end = end;
 	BF_TRY_PTR(a, w->dir, bf_arena_strdup(a, dir), err);
 	BF_TRY(bf_codec_context_new(a, &w->codec, err));
-	BF_TRY(bf_buffer_new(a, BF_BATCH_BYTES_MAX, &w->raw, err));
-	BF_TRY(bf_buffer_new(a, (size_t) BF_BATCH_BYTES_MAX * 2, &w->batch, err));
+	BF_TRY(bf_buffer_new(a, BF_BATCH_BUILD_BYTES_MAX, &w->packed, err));
+	BF_TRY(bf_buffer_new(a, BF_BATCH_BUILD_BYTES_MAX, &w->batch, err));
 	BF_TRY(bf_buffer_new(a, ADDED_BYTES_MAX, &w->index.added, err));
 	BF_TRY(bf_buffer_new(a, ADDED_BYTES_MAX, &w->times.added, err));
 	w->work = bf_arena_new(w->host, "ledger writer", WORK_BYTES_MAX);
@@ -183,9 +183,9 @@ build(BfLedgerWriter *w, const BfView *values, const int64_t *timestamps_ms, int
 {
 	if (timestamps_ms == NULL)
 		return bf_batch_build(w->codec, w->options.codec, w->options.level, w->end.entry, values, n,
-							  timestamp_ms, w->raw, w->batch, err);
+							  timestamp_ms, w->packed, w->batch, err);
 	return bf_batch_build_timed(w->codec, w->options.codec, w->options.level, w->end.entry, values,
-								timestamps_ms, n, w->raw, w->batch, err);
+								timestamps_ms, n, w->packed, w->batch, err);
 }
 
 /* timestamp_ms is the largest. */
@@ -262,7 +262,7 @@ bf_ledger_writer_end(const BfLedgerWriter *w)
 size_t
 bf_ledger_writer_memory(const BfLedgerWriter *w)
 {
-	return w->raw->cap + w->batch->cap;
+	return w->packed->cap + w->batch->cap;
 }
 
 BfStatus

@@ -24,8 +24,8 @@ struct BfLedgerWriter
 	const char *dir;
 	BfLedgerOptions options;
 	BfCodecContext *codec;
-	BfBuffer *raw;	 /* a batch's records */
-	BfBuffer *batch; /* the batch */
+	BfBuffer *packed; /* a batch's records, compressed */
+	BfBuffer *batch;  /* the batch */
 	BfLedgerEnd end;
 
 	/* The open segment. Its base is end.segment except between a roll and the append after it. */

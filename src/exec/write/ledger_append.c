@@ -74,16 +74,15 @@ BfStatus
 bf_exec_batch_maker_new(BfArena *a, BfBatchMaker *out, BfError *err)
 {
 	BF_TRY(bf_codec_context_new(a, &out->codec, err));
-	BF_TRY(bf_buffer_new(a, BF_BATCH_BYTES_MAX, &out->raw, err));
-	return bf_buffer_new(a, (size_t) BF_BATCH_BYTES_MAX * 2, &out->out, err);
+	return bf_buffer_new(a, BF_BATCH_BUILD_BYTES_MAX, &out->packed, err);
 }
 
 BfStatus
 bf_exec_batch_make(BfBatchMaker *m, const BfEncodedRows *rows, int64_t first, int64_t timestamp_ms,
-				   BfError *err)
+				   BfBuffer *out, BfError *err)
 {
-	BF_ASSERT(rows->n > 0 && m->raw != m->out);
+	BF_ASSERT(rows->n > 0);
 	return bf_batch_build(m->codec,
 						  rows->bytes < COMPRESSED_BYTES_MIN ? BF_CODEC_NONE : rows->codec, LEVEL,
-						  first, rows->values, rows->n, timestamp_ms, m->raw, m->out, err);
+						  first, rows->values, rows->n, timestamp_ms, m->packed, out, err);
 }

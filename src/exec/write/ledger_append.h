@@ -36,13 +36,13 @@ extern BfStatus bf_exec_ledger_append(BfLedgerWriter *w, const BfEncodedRows *ro
 typedef struct BfBatchMaker
 {
 	BfCodecContext *codec;
-	BfBuffer *raw;
-	BfBuffer *out; /* batches are appended */
+	BfBuffer *packed;
 } BfBatchMaker;
 
 extern BfStatus bf_exec_batch_maker_new(BfArena *a, BfBatchMaker *out, BfError *err) BF_MUST_CHECK;
-/* Entries are numbered from `first`. What one record batch could not hold is BF_ERR_LIMIT. */
+/* Appends a batch whose entries are numbered from `first`. What one could not hold is BF_ERR_LIMIT.
+ */
 extern BfStatus bf_exec_batch_make(BfBatchMaker *m, const BfEncodedRows *rows, int64_t first,
-								   int64_t timestamp_ms, BfError *err) BF_MUST_CHECK;
+								   int64_t timestamp_ms, BfBuffer *out, BfError *err) BF_MUST_CHECK;
 
 #endif

@@ -13,6 +13,7 @@
 #include "catalog/indexing.h"
 #include "miscadmin.h"
 #include "utils/builtins.h"
+#include "utils/expandeddatum.h"
 #include "utils/fmgroids.h"
 #include "utils/timestamp.h"
 
@@ -56,28 +57,48 @@ static struct
 
 /* Writing ------------------------------------------------------------------------------------- */
 
+/* Bytes as an expanded bytea, which the server copies straight into its tuple. */
+typedef struct Expanded
+{
+	ExpandedObjectHeader header;
+	BfView bytes;
+} Expanded;
+
+static Size
+flat_size(ExpandedObjectHeader *header)
+{
+	return (Size) ((Expanded *) header)->bytes.len + VARHDRSZ;
+}
+
+static void
+flatten(ExpandedObjectHeader *header, void *flat, Size size)
+{
+	Assert(size == flat_size(header));
+	SET_VARSIZE(flat, size);
+	memcpy(VARDATA(flat), ((Expanded *) header)->bytes.ptr, size - VARHDRSZ);
+}
+
 void
 bifang_catalog_insert_tail(int64 ledger_id, int64 table_id, int64 first, int64 end,
 						   int64 total_bytes, BfView batches, int64 newest_ms, CommandId cid)
 {
+	static const ExpandedObjectMethods methods = {flat_size, flatten};
 	Relation rel = bifang_rows_open("tail", RowExclusiveLock);
 	Datum values[TAIL_NATTS] = {0};
 	bool nulls[TAIL_NATTS] = {false};
-	bytea *bytes = palloc((Size) batches.len + VARHDRSZ);
+	Expanded bytes = {.bytes = batches};
 
 	Assert(first >= 0 && first < end);
 	Assert(batches.len > 0 && total_bytes >= (int64) batches.len);
-	SET_VARSIZE(bytes, batches.len + VARHDRSZ);
-	memcpy(VARDATA(bytes), batches.ptr, batches.len);
+	EOH_init_header(&bytes.header, &methods, CurrentMemoryContext);
 	values[BIFANG_SLOT(TAIL_LEDGER)] = Int64GetDatum(ledger_id);
 	values[BIFANG_SLOT(TAIL_FIRST)] = Int64GetDatum(first);
 	values[BIFANG_SLOT(TAIL_END)] = Int64GetDatum(end);
 	values[BIFANG_SLOT(TAIL_TOTAL_BYTES)] = Int64GetDatum(total_bytes);
-	values[BIFANG_SLOT(TAIL_BATCHES)] = PointerGetDatum(bytes);
+	values[BIFANG_SLOT(TAIL_BATCHES)] = EOHPGetRODatum(&bytes.header);
 	values[BIFANG_SLOT(TAIL_WRITTEN)] =
 		TimestampTzGetDatum(Max(GetCurrentTimestamp(), (newest_ms - EPOCH_MS) * 1000));
 	bifang_rows_insert_at(rel, values, nulls, cid);
-	pfree(bytes);
 	written.ledger_id = ledger_id;
 	written.end = end;
 	if (IsolationIsSerializable())

@@ -95,8 +95,6 @@ open_log(BifangWriter *w, BfError *err)
 static bool
 writer_open(BifangWriter *w, const BifangLedger *l, BfError *err)
 {
-	MemoryContext old;
-
 	Assert(l->state == BIFANG_LEDGER_OPEN);
 	Assert(bifang_ledger_is_locked(l->id) && find_by_ledger(l->id) == NULL);
 	w->ledger = *l;
@@ -104,14 +102,11 @@ writer_open(BifangWriter *w, const BifangLedger *l, BfError *err)
 	w->ledger.table_uuid = w->ledger.catalog = w->ledger.ns = w->ledger.table = NULL;
 	w->ledger.origin = w->ledger.offload_path = w->ledger.lost = NULL;
 	w->start = w->end = w->recorded = ledger_place(l);
-	w->tail_kept = w->end.tail_bytes;
 	if (!l->in_wal && bifang_tail_kb == 0 && !open_log(w, err))
 		return false;
 	if (!l->is_signed)
 		bifang_catalog_sign_ledger(&w->ledger);
-	old = MemoryContextSwitchTo(w->cxt);
-	initStringInfo(&w->batches);
-	MemoryContextSwitchTo(old);
+	bifang_tail_begin(w);
 	dlist_push_tail(&writers, &w->node);
 	return true;
 }

@@ -8,7 +8,6 @@
 #include "pg/write/ledger.h"
 
 #include "lib/ilist.h"
-#include "lib/stringinfo.h"
 
 #include "pg/write/log_cache.h"
 
@@ -45,7 +44,8 @@ struct BifangWriter
 	BifangPlace recorded; /* what rows of the catalog say */
 	/* Batches of the tail, bytes tail_kept .. end.tail_bytes of it: those that are not recorded, or
 	 * would not be any more if a subtransaction aborted. */
-	StringInfoData batches;
+	BfBuffer batches;
+	MemoryContextCallback free_batches;
 	int64 tail_kept;
 	int64 newest_ms; /* time of those batches */
 	CommandId cid;	 /* of the youngest statement whose rows are in here */
@@ -66,6 +66,8 @@ bifang_place_same(BifangPlace a, BifangPlace b)
 
 /* ledger_tail.c */
 
+/* Its batches are kept from its end on, until its context goes. */
+extern void bifang_tail_begin(BifangWriter *w);
 /* Does a transaction that has written so much go on in the tail with `bytes` more? */
 extern bool bifang_tail_takes(const BifangWriter *w, size_t bytes);
 extern void bifang_tail_append(BifangWriter *w, const BfEncodedRows *rows, int64 timestamp_ms);

@@ -44,6 +44,21 @@
 /* Makes the batches of all of the backend's writers; codec NULL = there is none. */
 static BfBatchMaker maker = {0};
 
+static void
+free_batches(void *arg)
+{
+	bf_buffer_free(arg);
+}
+
+void
+bifang_tail_begin(BifangWriter *w)
+{
+	w->tail_kept = w->end.tail_bytes;
+	bf_buffer_init(&w->batches, bifang_host(), MaxAllocSize);
+	w->free_batches = (MemoryContextCallback){.func = free_batches, .arg = &w->batches};
+	MemoryContextRegisterResetCallback(w->cxt, &w->free_batches);
+}
+
 bool
 bifang_tail_takes(const BifangWriter *w, size_t bytes)
 {
@@ -63,7 +78,7 @@ renew_maker(void)
 	static BfArena *arena = NULL;
 	BfError err = {0};
 
-	if (maker.codec != NULL && maker.raw->cap + maker.out->cap <= MAKER_BYTES_KEPT)
+	if (maker.codec != NULL && maker.packed->cap <= MAKER_BYTES_KEPT)
 		return;
 	maker.codec = NULL;
 	if (arena != NULL)
@@ -78,14 +93,13 @@ bifang_tail_append(BifangWriter *w, const BfEncodedRows *rows, int64 timestamp_m
 {
 	BfError err = {0};
 
-	Assert(!w->in_files && w->end.tail_bytes == w->tail_kept + w->batches.len);
+	Assert(!w->in_files && w->end.tail_bytes == w->tail_kept + (int64) w->batches.len);
 	renew_maker();
-	maker.out->len = 0;
-	BIFANG_CHECK(bf_exec_batch_make(&maker, rows, w->end.entry, timestamp_ms, &err), &err);
-	appendBinaryStringInfo(&w->batches, (const char *) maker.out->data, (int) maker.out->len);
+	BIFANG_CHECK(bf_exec_batch_make(&maker, rows, w->end.entry, timestamp_ms, &w->batches, &err),
+				 &err);
 	w->newest_ms = Max(w->newest_ms, timestamp_ms);
 	w->end.entry += rows->n;
-	w->end.tail_bytes += (int64) maker.out->len;
+	w->end.tail_bytes = w->tail_kept + (int64) w->batches.len;
 }
 
 /* An abort back to a mark may take a row along that has batches from before the mark. */
@@ -102,17 +116,17 @@ void
 bifang_tail_record(BifangWriter *w)
 {
 	int64 from = w->recorded.tail_bytes - w->tail_kept;
-	BfView batches = {(const uint8_t *) w->batches.data + from,
+	BfView batches = {w->batches.data + from,
 					  (uint32_t) (w->end.tail_bytes - w->recorded.tail_bytes)};
 
-	Assert(!w->in_files && from >= 0 && from + batches.len == w->batches.len);
+	Assert(!w->in_files && from >= 0 && (size_t) from + batches.len == w->batches.len);
 	Assert(w->recorded.entry < w->end.entry);
 	bifang_catalog_insert_tail(w->ledger.id, w->table_id, w->recorded.entry, w->end.entry,
 							   w->end.tail_bytes, batches, w->newest_ms, w->cid);
 	w->recorded = w->end;
 	if (may_be_needed_again(w))
 		return;
-	resetStringInfo(&w->batches);
+	w->batches.len = 0;
 	w->tail_kept = w->end.tail_bytes;
 }
 
@@ -124,11 +138,10 @@ bifang_tail_rewind(BifangWriter *w)
 	{
 		Assert(w->recorded.tail_bytes == w->end.tail_bytes);
 		w->tail_kept = w->end.tail_bytes;
-		resetStringInfo(&w->batches);
+		w->batches.len = 0;
 		return;
 	}
-	w->batches.len = (int) (w->end.tail_bytes - w->tail_kept);
-	w->batches.data[w->batches.len] = '\0';
+	w->batches.len = (size_t) (w->end.tail_bytes - w->tail_kept);
 }
 
 /* The rows' entries behind those of the files. False: rows or files are damaged. */
