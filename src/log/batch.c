@@ -581,8 +581,7 @@ try_codec(BfCodecContext *ctx, BfCodec *codec, int level, size_t factor, const u
 	return BF_OK;
 }
 
-/* The records with which `out` ends are replaced by their compressed form, or stay where they are.
- */
+/* The records with which `out` ends give way to their compressed form, or stay where they are. */
 static BfStatus
 compress_records(BfCodecContext *ctx, BfCodec *codec, int level, size_t start, int32_t n_records,
 				 BfBuffer *packed, BfBuffer *out, BfError *err)

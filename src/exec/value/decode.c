@@ -167,8 +167,7 @@ static BfStatus
 of_one_record(BfStatus status, BfError *err)
 {
 	if (status == BF_ERR_LIMIT)
-		BF_FAIL(err, BF_ERR_CORRUPT, "decoding the value takes more than %zu MB",
-				RECORD_BYTES_MAX >> 20);
+		return err->code = BF_ERR_CORRUPT;
 	return status;
 }
 

@@ -113,7 +113,7 @@ peer('create wide 1');
 sql("CREATE FOREIGN TABLE wide (value_bytes bytea, m json, value_error text) SERVER k
 		OPTIONS (topic 'wide', value 'protobuf', value_schema '${\ encode_base64($wide)}', bad_records 'null');
 	INSERT INTO wide VALUES (decode(repeat('0a00', 300000), 'hex'))");
-like(sql('SELECT value_error FROM wide'), qr/takes more than 256 MB/, 'a record that grows too much is a bad one');
+like(sql('SELECT value_error FROM wide'), qr/^m: a buffer would grow past/, 'a record that grows too much is a bad one');
 like(sql(q{BEGIN; CREATE FOREIGN TABLE w (value text) SERVER k OPTIONS (topic 'p', value 'protobuf', value_schema 'CgA='); INSERT INTO w VALUES ('x'); ROLLBACK}),
 	qr/^428C9/, 'INSERT does not encode');
 
