@@ -78,7 +78,7 @@ add_reference(BfRegistry *r, const BfJsonNode *reference, Files *files, BfError 
 			-1, "a reference has no subject or no version");
 	BF_TRY(bfi_json_string(r->arena, subject, &name, err));
 	/* Dots alone would lead out of the path. */
-	BF_DATA(err, name.len > 2 || (name.len > 0 && name.ptr[0] != '.'), -1,
+	BF_DATA(err, name.len > 2 || memcmp(name.ptr, "..", name.len) != 0, -1,
 			"a reference has no subject");
 	url->len = 0;
 	BF_TRY(bf_buffer_printf(url, err, "%ssubjects/", r->url));
