@@ -163,7 +163,7 @@ WHERE EXISTS (SELECT FROM bifang.iceberg_tables t WHERE t.catalog_name = s.name)
 ORDER BY s.name, s.by_name DESC, s.oid;
 
 -- Small transactions --------------------------------------------------------------------------
--- Batches are compressed already; a row that fits into a page stays in it.
+-- Batches are compressed already; a row fits into a page and stays in it.
 
 CREATE TABLE bifang.tail (
 	ledger_id bigint NOT NULL,
@@ -172,13 +172,13 @@ CREATE TABLE bifang.tail (
 	total_bytes bigint NOT NULL,
 	batches bytea NOT NULL,
 	written_at timestamptz NOT NULL,
-	PRIMARY KEY (ledger_id, end_entry)
+	PRIMARY KEY (ledger_id, end_entry, total_bytes)
 ) USING heap WITH (toast_tuple_target = 8160);
 ALTER TABLE bifang.tail ALTER COLUMN batches SET STORAGE EXTERNAL, ALTER COLUMN batches SET STATISTICS 0;
 COMMENT ON TABLE bifang.tail IS
 	'record batches of ledgers that are in no file yet: those of small transactions, with log_storage wal all live ones';
 COMMENT ON COLUMN bifang.tail.total_bytes IS
-	'of all batches since the ledger''s tail began, up to these';
+	'of all batches since the ledger''s tail began, up to these; batches longer than a page are cut into rows that it orders';
 REVOKE ALL ON bifang.tail FROM PUBLIC;
 SELECT pg_catalog.pg_extension_config_dump('bifang.tail', '');
 

@@ -23,17 +23,17 @@ CALL put();
 SET bifang.log_compression = gzip;
 
 -- Kafka's numbers: 4 zstd, 3 lz4, 0 none.
-SELECT get_byte(batches, 22) & 7 AS codec FROM bifang.tail JOIN bifang.ledger USING (ledger_id)
-	WHERE table_namespace = 'codecs' ORDER BY first_entry;
+SELECT DISTINCT ON (first_entry) get_byte(batches, 22) & 7 AS codec FROM bifang.tail JOIN bifang.ledger USING (ledger_id)
+	WHERE table_namespace = 'codecs' ORDER BY first_entry, total_bytes;
 SELECT codec FROM bifang.ledger, bifang.log_segment(current_setting('data_directory') || '/' || directory)
 	WHERE table_namespace = 'codecs' AND table_name = 'in_files';
 TABLE differences;
 -- Batches that came by way of another table may be compressed by the server.
-CREATE TABLE copied (ledger_id bigint, end_entry bigint, batches bytea);
-INSERT INTO copied SELECT ledger_id, end_entry, batches || '' FROM bifang.tail JOIN bifang.ledger USING (ledger_id)
+CREATE TABLE copied (ledger_id bigint, total_bytes bigint, batches bytea);
+INSERT INTO copied SELECT ledger_id, total_bytes, batches || '' FROM bifang.tail JOIN bifang.ledger USING (ledger_id)
 	WHERE table_namespace = 'codecs';
 WITH back AS (UPDATE bifang.tail t SET batches = c.batches FROM copied c
-	WHERE (t.ledger_id, t.end_entry) = (c.ledger_id, c.end_entry) RETURNING t.batches)
+	WHERE (t.ledger_id, t.total_bytes) = (c.ledger_id, c.total_bytes) RETURNING t.batches)
 SELECT bool_or(pg_column_compression(batches) IS NOT NULL) AS compressed FROM back;
 TABLE differences;
 SELECT bifang.roll(t), (bifang.offload(t)).entries, (bifang.commit(t)).rows FROM unnest('{in_wal,in_files}'::regclass[]) t;

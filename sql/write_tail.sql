@@ -10,7 +10,7 @@ CREATE FOREIGN TABLE t (i int, s text, at timestamptz OPTIONS (meta 'timestamp')
 CREATE TABLE heap (i int, s text);
 -- Rows of the tail, entries in files, and whether all is well.
 CREATE FUNCTION has(OUT tail_rows bigint, OUT tail bigint, OUT ends bigint, OUT live bigint, OUT trouble text) LANGUAGE sql AS $$
-	SELECT (SELECT count(*) FROM bifang.tail WHERE ledger_id IN (SELECT ledger_id FROM bifang.ledgers WHERE namespace = 'tail')),
+	SELECT (SELECT count(DISTINCT (ledger_id, end_entry)) FROM bifang.tail WHERE ledger_id IN (SELECT ledger_id FROM bifang.ledgers WHERE namespace = 'tail')),
 		(SELECT coalesce(sum(end_entry - first_entry), 0) FROM bifang.tail WHERE ledger_id IN (SELECT ledger_id FROM bifang.ledgers WHERE namespace = 'tail')),
 		(SELECT sum(entries) FROM bifang.ledgers WHERE namespace = 'tail' AND table_name = 't'),
 		(SELECT coalesce(sum(rows), 0) FROM bifang.manifest('t') WHERE form = 'live'),

@@ -14,14 +14,14 @@ CREATE VIEW state AS SELECT
 	(SELECT count(*) FROM bifang.check('t')) AS troubles,
 	(SELECT string_agg(state::text, '' ORDER BY ledger_id) FROM ledger) AS ledgers,
 	(SELECT count((pg_stat_file(directory, true)).size) FROM ledger) AS directories,
-	(SELECT sum(end_entry - first_entry) FROM tail) AS in_tail;
+	(SELECT sum(end_entry - first_entry) FROM (SELECT DISTINCT ledger_id, first_entry, end_entry FROM tail) x) AS in_tail;
 
 -- Of any size, and in pieces; neither settle nor commit nor roll moves them.
 SET bifang.tail_limit = 0;
 CALL put(30000);
 CALL put(1, 100000);
 DO $$ BEGIN FOR i IN 1 .. 300 LOOP CALL put(1); END LOOP; END $$;
-SELECT max(length(batches)) < 300000 AS pieces FROM tail;
+SELECT max(bytes) < 300000 AS pieces FROM (SELECT sum(length(batches)) FROM tail GROUP BY ledger_id, end_entry) x (bytes);
 SELECT bifang.settle('t'), (bifang.commit('t')).rows, bifang.roll('t');
 TABLE state;
 

@@ -13,6 +13,7 @@ CREATE SERVER lake FOREIGN DATA WRAPPER bifang_fdw;
 -- As in a server that has run for a while, shared buffers have been touched and WAL files are recycled.
 CREATE TABLE warm AS SELECT repeat('x', 1000) FROM generate_series(1, 400000);
 DROP TABLE warm;
+DO $$BEGIN PERFORM pg_logical_emit_message(false, '', ''), pg_switch_wal() FROM generate_series(1, 100); END$$;
 CREATE UNLOGGED TABLE long AS SELECT g::bigint AS id, now() + g * interval '1 ms' AS at, (random() * 1e5)::int AS person,
 	'kind ' || g % 7 AS kind, (random() * 1000)::numeric(12,2) AS amount, md5((g / 4)::text) AS session,
 	'/shop/catalog/articles/' || (random() * 1e4)::int || '/details' AS page FROM generate_series(1, :rows) g;

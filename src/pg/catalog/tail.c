@@ -7,7 +7,6 @@
  */
 #include "pg/catalog/tail.h"
 
-#include "access/detoast.h"
 #include "access/table.h"
 #include "access/xact.h"
 #include "catalog/indexing.h"
@@ -17,15 +16,18 @@
 #include "utils/fmgroids.h"
 #include "utils/timestamp.h"
 
-#include "pg/catalog/chunks.h"
 #include "pg/catalog/conflicts.h"
 #include "pg/catalog/rows.h"
 #include "pg/catalog/tail_keys.h"
 #include "pg/server/error.h"
 #include "pg/server/version.h"
 
+/* Of batches in a row, which then fills a page, also one that has been used before. TOAST would
+ * make four tuples of them, each with an index entry and two records in the WAL. */
+#define ROW_BYTES ((uint32) MaxHeapTupleSize - 128)
 /* A reader takes rows until they have so many bytes; they are to stay in the CPU's cache. */
 #define PIECE_BYTES ((size_t) 128 * 1024)
+#define CACHE_LINE ((size_t) 64)
 /* PostgreSQL's epoch in the log's time. */
 #define EPOCH_MS ((int64) (POSTGRES_EPOCH_JDATE - UNIX_EPOCH_JDATE) * SECS_PER_DAY * 1000)
 
@@ -39,6 +41,15 @@ enum
 	TAIL_WRITTEN,
 	TAIL_NATTS = TAIL_WRITTEN
 };
+
+typedef struct Row
+{
+	int64 first;
+	int64 end;
+	int64 total_bytes;
+	Datum batches; /* until the scan goes on */
+	TimestampTz written_at;
+} Row;
 
 typedef struct Tail
 {
@@ -86,7 +97,8 @@ bifang_catalog_insert_tail(int64 ledger_id, int64 table_id, int64 first, int64 e
 	Relation rel = bifang_rows_open("tail", RowExclusiveLock);
 	Datum values[TAIL_NATTS] = {0};
 	bool nulls[TAIL_NATTS] = {false};
-	Expanded bytes = {.bytes = batches};
+	BifangInserter *in = bifang_inserter_begin(rel);
+	Expanded bytes = {0};
 
 	Assert(first >= 0 && first < end);
 	Assert(batches.len > 0 && total_bytes >= (int64) batches.len);
@@ -94,11 +106,18 @@ bifang_catalog_insert_tail(int64 ledger_id, int64 table_id, int64 first, int64 e
 	values[BIFANG_SLOT(TAIL_LEDGER)] = Int64GetDatum(ledger_id);
 	values[BIFANG_SLOT(TAIL_FIRST)] = Int64GetDatum(first);
 	values[BIFANG_SLOT(TAIL_END)] = Int64GetDatum(end);
-	values[BIFANG_SLOT(TAIL_TOTAL_BYTES)] = Int64GetDatum(total_bytes);
 	values[BIFANG_SLOT(TAIL_BATCHES)] = EOHPGetRODatum(&bytes.header);
 	values[BIFANG_SLOT(TAIL_WRITTEN)] =
 		TimestampTzGetDatum(Max(GetCurrentTimestamp(), (newest_ms - EPOCH_MS) * 1000));
-	bifang_rows_insert_at(rel, values, nulls, cid);
+	for (uint32 left = batches.len; left > 0;)
+	{
+		CHECK_FOR_INTERRUPTS();
+		bytes.bytes = (BfView){batches.ptr + batches.len - left, Min(left, ROW_BYTES)};
+		left -= bytes.bytes.len;
+		values[BIFANG_SLOT(TAIL_TOTAL_BYTES)] = Int64GetDatum(total_bytes - left);
+		bifang_inserter_put(in, values, nulls, cid);
+	}
+	bifang_inserter_end(in);
 	written.ledger_id = ledger_id;
 	written.end = end;
 	if (IsolationIsSerializable())
@@ -150,7 +169,25 @@ bifang_tail_close(BifangTailRel t)
 	table_close(t.rel, AccessShareLock);
 }
 
-/* The index has ledger and end. */
+/* False: there was no tuple. */
+static bool
+read_row(Relation rel, HeapTuple tuple, Row *out)
+{
+	Datum values[TAIL_NATTS];
+	bool nulls[TAIL_NATTS];
+
+	if (!HeapTupleIsValid(tuple))
+		return false;
+	bifang_rows_read(rel, tuple, TAIL_NATTS, values, nulls);
+	*out = (Row){.first = DatumGetInt64(values[BIFANG_SLOT(TAIL_FIRST)]),
+				 .end = DatumGetInt64(values[BIFANG_SLOT(TAIL_END)]),
+				 .total_bytes = DatumGetInt64(values[BIFANG_SLOT(TAIL_TOTAL_BYTES)]),
+				 .batches = values[BIFANG_SLOT(TAIL_BATCHES)],
+				 .written_at = DatumGetTimestampTz(values[BIFANG_SLOT(TAIL_WRITTEN)])};
+	return true;
+}
+
+/* The index has ledger, end and total bytes. */
 static void
 keys_behind(ScanKey keys, int64 ledger_id, int64 entry)
 {
@@ -165,23 +202,17 @@ last_row(BifangTailRel t, int64 ledger_id, int64 files_entry, Snapshot snap, boo
 {
 	ScanKeyData keys[2];
 	BifangRows rows;
-	HeapTuple tuple;
+	Row row;
 	bool found;
 
 	keys_behind(keys, ledger_id, files_entry);
 	rows = bifang_rows_begin_on(t.rel, t.index, snap, 2, keys);
 	rows.tell_conflicts = reader;
-	tuple = bifang_rows_previous(&rows);
-	found = HeapTupleIsValid(tuple);
+	found = read_row(t.rel, bifang_rows_previous(&rows), &row);
 	if (found)
 	{
-		Datum values[TAIL_NATTS];
-		bool nulls[TAIL_NATTS];
-
-		bifang_rows_read(t.rel, tuple, TAIL_NATTS, values, nulls);
-		out->entry = DatumGetInt64(values[BIFANG_SLOT(TAIL_END)]);
-		out->bytes = DatumGetInt64(values[BIFANG_SLOT(TAIL_TOTAL_BYTES)]);
-		Assert(out->entry > files_entry && out->bytes > 0);
+		Assert(row.end > files_entry && row.total_bytes > 0);
+		*out = (BifangTailEnd){.entry = row.end, .bytes = row.total_bytes};
 	}
 	bifang_rows_end(&rows);
 	return found;
@@ -210,98 +241,78 @@ rows_from(Relation rel, int64 ledger_id, int64 entry, Snapshot snap)
 	return bifang_rows_begin(rel, "tail_pkey", snap, 2, keys);
 }
 
+static bool
+first_row(int64 ledger_id, int64 entry, Snapshot snap, Row *out)
+{
+	Relation rel = bifang_rows_open("tail", AccessShareLock);
+	BifangRows rows = rows_from(rel, ledger_id, entry, snap);
+	bool found = read_row(rel, bifang_rows_next(&rows), out);
+
+	bifang_rows_end(&rows);
+	table_close(rel, AccessShareLock);
+	return found;
+}
+
 int64
 bifang_catalog_tail_written_at(int64 ledger_id, int64 entry, Snapshot snap)
 {
-	Relation rel = bifang_rows_open("tail", AccessShareLock);
-	BifangRows rows = rows_from(rel, ledger_id, entry, snap);
-	HeapTuple tuple = bifang_rows_next(&rows);
-	int64 at = PG_INT64_MAX;
+	Row row;
 
-	if (HeapTupleIsValid(tuple))
-	{
-		Datum values[TAIL_NATTS];
-		bool nulls[TAIL_NATTS];
-
-		bifang_rows_read(rel, tuple, TAIL_NATTS, values, nulls);
-		at = DatumGetTimestampTz(values[BIFANG_SLOT(TAIL_WRITTEN)]);
-	}
-	bifang_rows_end(&rows);
-	table_close(rel, AccessShareLock);
-	return at;
+	return first_row(ledger_id, entry, snap, &row) ? row.written_at : PG_INT64_MAX;
 }
 
 int64
-bifang_catalog_next_tail_row(int64 ledger_id, int64 entry, Snapshot snap)
+bifang_catalog_next_tail_range(int64 ledger_id, int64 entry, Snapshot snap)
 {
-	Relation rel = bifang_rows_open("tail", AccessShareLock);
-	BifangRows rows = rows_from(rel, ledger_id, entry, snap);
-	HeapTuple tuple = bifang_rows_next(&rows);
-	int64 first = -1;
+	Row row;
 
-	if (HeapTupleIsValid(tuple) && HeapTupleIsValid(tuple = bifang_rows_next(&rows)))
-	{
-		Datum values[TAIL_NATTS];
-		bool nulls[TAIL_NATTS];
-
-		bifang_rows_read(rel, tuple, TAIL_NATTS, values, nulls);
-		first = DatumGetInt64(values[BIFANG_SLOT(TAIL_FIRST)]);
-	}
-	bifang_rows_end(&rows);
-	table_close(rel, AccessShareLock);
-	return first;
+	if (first_row(ledger_id, entry, snap, &row) && first_row(ledger_id, row.end, snap, &row))
+		return row.first;
+	return -1;
 }
 
-/* The chunks of a long value are put together where they are wanted. */
+/* Waiting for memory is most of what a row costs. The next one mostly lies in the next buffer,
+ * which is fetched meanwhile; a wrong guess does no harm. */
 static BfStatus
-append_chunks(const struct varlena *pointer, BfBuffer *out, BfError *err)
+append_and_fetch(BfBuffer *out, const uint8 *from, size_t n, BfError *err)
 {
-	struct varatt_external stored;
-	size_t n;
+	uintptr_t next = (uintptr_t) from + BLCKSZ;
+	uint8 *to;
+	size_t i = 0;
 
-	VARATT_EXTERNAL_GET_POINTER(stored, pointer);
-	n = VARATT_EXTERNAL_GET_EXTSIZE(stored);
 	BF_TRY(bf_buffer_reserve(out, n, err));
-	bifang_chunks_read(&stored, out->data + out->len);
+	to = out->data + out->len;
+	for (size_t before = CACHE_LINE; before <= BLCKSZ - ROW_BYTES; before += CACHE_LINE)
+		__builtin_prefetch((const void *) (next - before), 0, 2);
+	for (; i + CACHE_LINE <= n; i += CACHE_LINE)
+	{
+		__builtin_prefetch((const void *) (next + i), 0, 2);
+		memcpy(to + i, from + i, CACHE_LINE);
+	}
+	__builtin_prefetch((const void *) (next + n), 0, 2);
+	memcpy(to + i, from + i, n - i);
 	out->len += n;
 	return BF_OK;
 }
 
+/* begins: it is the first of its range. */
 static BfStatus
-append_bytea(Datum d, BfBuffer *out, BfError *err)
+take_batches(const Row *row, bool begins, BfBuffer *out, BfError *err)
 {
-	struct varlena *v = (struct varlena *) DatumGetPointer(d);
+	bytea *v = DatumGetByteaPP(row->batches);
+	const uint8 *bytes = (const uint8 *) VARDATA_ANY(v);
+	size_t n = VARSIZE_ANY_EXHDR(v);
 	BfStatus status;
 
-	if (VARATT_IS_EXTERNAL_ONDISK(v) && toast_datum_size(d) + VARHDRSZ == toast_raw_datum_size(d))
-		return append_chunks(v, out, err);
-	v = pg_detoast_datum_packed(v);
-	status = bf_buffer_append(out, VARDATA_ANY(v), VARSIZE_ANY_EXHDR(v), err);
-	if (PointerGetDatum(v) != d)
+	/* The checksums don't cover it. */
+	if (begins && (n < BF_BATCH_HEADER_BYTES || (int64) bf_load64be(bytes) != row->first))
+		status = bf_error(err, BF_ERR_CORRUPT, "a row does not begin with entry " INT64_FORMAT,
+						  row->first);
+	else
+		status = append_and_fetch(out, bytes, n, err);
+	if (PointerGetDatum(v) != row->batches)
 		pfree(v);
 	return status;
-}
-
-/* *done: it has `last`. */
-static BfStatus
-take_batches(Relation rel, HeapTuple tuple, int64 last, BfBuffer *out, bool *done, BfError *err)
-{
-	Datum values[TAIL_NATTS];
-	bool nulls[TAIL_NATTS];
-	int64 first;
-	size_t at = out->len;
-
-	bifang_rows_read(rel, tuple, TAIL_NATTS, values, nulls);
-	first = DatumGetInt64(values[BIFANG_SLOT(TAIL_FIRST)]);
-	*done = DatumGetInt64(values[BIFANG_SLOT(TAIL_END)]) > last;
-	if (first > last)
-		return BF_OK;
-	BF_TRY(append_bytea(values[BIFANG_SLOT(TAIL_BATCHES)], out, err));
-	/* The checksums don't cover it. */
-	if (out->len - at >= BF_BATCH_HEADER_BYTES && (int64) bf_load64be(out->data + at) == first)
-		return BF_OK;
-	out->len = at;
-	return bf_error(err, BF_ERR_CORRUPT, "a row does not begin with entry " INT64_FORMAT, first);
 }
 
 static BfStatus
@@ -310,12 +321,17 @@ read_rows(const Tail *t, int64 first, int64 last, BfBuffer *out, BfError *err)
 	Relation rel = bifang_rows_open("tail", AccessShareLock);
 	BifangRows rows = rows_from(rel, t->ledger_id, first, t->snap);
 	BfStatus status = BF_OK;
-	bool done = false;
-	HeapTuple tuple;
+	Row row;
 
-	while (status == BF_OK && !done && out->len < PIECE_BYTES &&
-		   HeapTupleIsValid(tuple = bifang_rows_next(&rows)))
-		status = take_batches(rel, tuple, last, out, &done, err);
+	for (int64 end = -1; status == BF_OK && read_row(rel, bifang_rows_next(&rows), &row);
+		 end = row.end)
+	{
+		bool begins = row.end != end;
+
+		if (begins && (end > last || row.first > last || out->len >= PIECE_BYTES))
+			break;
+		status = take_batches(&row, begins, out, err);
+	}
 	bifang_rows_end(&rows);
 	table_close(rel, AccessShareLock);
 	return status;
@@ -337,17 +353,16 @@ end_of_early_rows(const Tail *t, int64 t_ms)
 	Relation rel = bifang_rows_open("tail", AccessShareLock);
 	BifangRows rows = rows_from(rel, t->ledger_id, t->base.first, t->snap);
 	int64 end = t->base.first;
-	HeapTuple tuple;
+	Row row;
 
-	while (HeapTupleIsValid(tuple = bifang_rows_next(&rows)))
+	while (read_row(rel, bifang_rows_next(&rows), &row) && row.written_at / 1000 + EPOCH_MS < t_ms)
 	{
-		Datum values[TAIL_NATTS];
-		bool nulls[TAIL_NATTS];
-
-		bifang_rows_read(rel, tuple, TAIL_NATTS, values, nulls);
-		if (DatumGetTimestampTz(values[BIFANG_SLOT(TAIL_WRITTEN)]) / 1000 + EPOCH_MS >= t_ms)
-			break;
-		end = DatumGetInt64(values[BIFANG_SLOT(TAIL_END)]);
+		if (row.end == end) /* a long range, whose other pages need not be read */
+		{
+			bifang_rows_end(&rows);
+			rows = rows_from(rel, t->ledger_id, end, t->snap);
+		}
+		end = row.end;
 	}
 	bifang_rows_end(&rows);
 	table_close(rel, AccessShareLock);

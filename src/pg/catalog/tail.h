@@ -2,8 +2,11 @@
  * pg/catalog/tail.h: rows of bifang.tail, batches of ledgers that are not in their files.
  *
  *   ledger   0 ............ in_files .................... end
- *            segments, up to  | rows of bifang.tail: [first_entry, end_entry), whole batches
+ *            segments, up to  | ranges in bifang.tail: [first_entry, end_entry), whole batches
  *            the last append row
+ *
+ * A range is one row. Where it is longer than a page its bytes are cut into several, which differ
+ * in nothing else but total_bytes, their order.
  *
  * A row is written once and deleted by whoever moves its entries into the ledger's files or its
  * offload file, in the transaction that acknowledges them there. Both show under one snapshot: a
@@ -27,8 +30,8 @@ bifang_catalog_insert_tail(int64 ledger_id, int64 table_id, int64 first, int64 e
 						   int64 total_bytes, BfView batches, int64 newest_ms, CommandId cid);
 /* All rows that the snapshot shows, and their key index. */
 extern int64 bifang_catalog_delete_tail(int64 ledger_id, Snapshot snap);
-/* First entry of the row behind the one that has `entry`; -1 = there is none. */
-extern int64 bifang_catalog_next_tail_row(int64 ledger_id, int64 entry, Snapshot snap);
+/* First entry of the range behind the one that has `entry`; -1 = there is none. */
+extern int64 bifang_catalog_next_tail_range(int64 ledger_id, int64 entry, Snapshot snap);
 
 /* When the first row that ends behind `entry` was written; PG_INT64_MAX = there is none. */
 extern int64 bifang_catalog_tail_written_at(int64 ledger_id, int64 entry, Snapshot snap);

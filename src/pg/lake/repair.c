@@ -97,7 +97,7 @@ read_tail(Repair *r, const BifangLedger *l, const BfLogTail *tail, int64 entry, 
 	}
 }
 
-/* Of a row of bifang.tail what is behind a damaged place is gone. */
+/* Of a range in bifang.tail what is behind a damaged place is gone. */
 static void
 find_gone_in_tail(Repair *r, const BifangLedger *l, Snapshot snap, BfGoneList *gone)
 {
@@ -118,7 +118,7 @@ find_gone_in_tail(Repair *r, const BifangLedger *l, Snapshot snap, BfGoneList *g
 			break;
 		if (status != BF_ERR_CORRUPT)
 			bifang_report(&err);
-		entry = bifang_catalog_next_tail_row(l->id, good, snap);
+		entry = bifang_catalog_next_tail_range(l->id, good, snap);
 		if (entry < 0)
 			entry = l->end_entry;
 		Assert(entry > good);
