@@ -129,6 +129,12 @@ SELECT how('SELECT id FROM parent ORDER BY price DESC FETCH FIRST 3 ROWS WITH TI
 SELECT how('SELECT id FROM t WHERE id > random() + 500 ORDER BY ts LIMIT 3');
 SELECT how('SELECT id, count(*) OVER () FROM t ORDER BY ts LIMIT 3');
 SELECT how('SELECT g, ARRAY(SELECT id FROM t WHERE k + 0 = g ORDER BY id LIMIT 2) FROM generate_series(1, 3) g') ~ '^same.*by limit';
+-- By what lanes compute; they leave to the executor what they can't hold, and what would be calls.
+SELECT how('SELECT id FROM t ORDER BY price * (1 - k) - id, id LIMIT 3');
+SELECT how('SELECT id FROM parent ORDER BY coalesce(price, 7) + f DESC LIMIT 3') ~ '^same.*by limit.*by limit';
+SELECT how('SELECT id FROM t ORDER BY price * id * id * id * id DESC NULLS LAST LIMIT 3');
+SELECT id FROM t ORDER BY id * 60000 LIMIT 3;
+SELECT how('SELECT id FROM t ORDER BY sin(id) LIMIT 3');
 -- Exact bounds of row groups are values of rows, and tell beforehand how good the N-th is at least.
 CREATE FOREIGN TABLE spread (id int, k int) SERVER rvec;
 SELECT bifang.set_property('spread', 'write.parquet.row-group-limit', '2000');
@@ -157,6 +163,18 @@ SELECT plan_lines('SELECT max(id), min(k) FROM long', true, 'Parquet Read', '^$'
 SELECT plan_lines('SELECT count(*), max(id), min(k) FROM long', true, 'Parquet Read', '^$') ~ ': from footer=\d+$';
 SELECT count(*), max(id), min(k) FROM long;
 SELECT count(k), max(id) FROM long;
+SELECT plan_lines('SELECT count(k), count(id) FROM long', true, 'Parquet Read', '^$') ~ ': from footer=\d+$';
+-- Of a column that the files lack, and of row groups with one value or none.
+ALTER FOREIGN TABLE long ADD COLUMN later int;
+SELECT count(later), count(k), count(*) FROM long;
+ALTER FOREIGN TABLE long DROP COLUMN later;
+CREATE FOREIGN TABLE sparse (k int) SERVER rvec;
+SELECT bifang.set_property('sparse', 'write.parquet.row-group-limit', '2000');
+INSERT INTO sparse SELECT CASE WHEN g % 2000 < g / 2000 % 4 THEN g END FROM generate_series(0, 23999) g;
+SELECT rows FROM bifang.commit('sparse');
+SELECT rows FROM bifang.optimize('sparse');
+SELECT count(k), count(*), max(k) FROM sparse;
+SELECT substring(l FROM 'from footer=\d+') FROM plan_lines('SELECT count(k) FROM sparse', true, 'Parquet Read', '^$') l;
 SELECT max(id) FROM long WHERE id <> 400000;
 SELECT id FROM long WHERE id IS NOT NULL ORDER BY id LIMIT 1 OFFSET 1;
 SELECT count(*), max(id) FROM narrow;
@@ -221,7 +239,7 @@ SELECT answer(q) = plain(q) FROM unnest('{"SELECT name, sum(price) FROM parent G
 SET parallel_tuple_cost = 0;
 SELECT substring(l FROM 'Parallel|Pruned') FROM plan_lines('SELECT * FROM long ORDER BY id, k LIMIT 3', true, 'Parallel|Pruned') l;
 
-SELECT count(bifang.drop_table('rvec', 'rvec', t, true)) FROM unnest('{t,u,spread,long,ordered,names}'::text[]) t;
+SELECT count(bifang.drop_table('rvec', 'rvec', t, true)) FROM unnest('{t,u,spread,long,sparse,ordered,names}'::text[]) t;
 CALL sweep();
 DROP SCHEMA rvec CASCADE;
 DROP SERVER rvec CASCADE;

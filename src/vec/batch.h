@@ -100,6 +100,7 @@ typedef struct BfBatch
 	/* Only for whoever has asked for extremes (exec/filter/filter.h): so many more rows count,
 	 * whose values are NULL or lie between those that are here. */
 	int64_t n_unseen;
+	const int64_t *unseen_nulls; /* among those, by column; NULL: that was not asked */
 } BfBatch;
 
 /* How many rows count. */

@@ -90,6 +90,7 @@ put_batch(Block *to, const BfBatch *b, uint64_t epoch)
 	out.selected = put(to, b->selected, BITS_BYTES);
 	out.entry = put(to, b->entry, (size_t) b->n_rows * sizeof *b->entry);
 	out.timestamp = put(to, b->timestamp, (size_t) b->n_rows * sizeof *b->timestamp);
+	out.unseen_nulls = put(to, b->unseen_nulls, (size_t) b->n_cols * sizeof *b->unseen_nulls);
 	for (int32_t i = 0; i < b->n_cols; i++)
 	{
 		BfVector v = put_vector(to, &b->cols[i], b->n_rows, b->selected, epoch);

@@ -111,10 +111,10 @@ sub random_query
 		. pick('ROLLUP (1, 2)', 'CUBE (1, 2)', 'GROUPING SETS (1, 2)', '1, ROLLUP (2) HAVING sum(i) > 0') if $kind < 0.6;
 	return 'SELECT ' . join(', ', some(1, 3, @aggregates), some(1, 2, 'count(DISTINCT c)', 'avg(DISTINCT s) FILTER (WHERE b)'))
 		. " $from" . pick('', ' GROUP BY t', ' GROUP BY u HAVING avg(n) > 10 ORDER BY 2') if $kind < 0.65;
-	return 'SELECT count(*), ' . join(', ', map { "$_(" . pick(qw(id s i l n m day ts tz)) . ')' } qw(min max)) . ' FROM TABLE' if $kind < 0.67;
+	return 'SELECT count(*), ' . join(', ', map { "$_(" . pick(qw(id s i l n m day ts tz)) . ')' } qw(min max count)) . ' FROM TABLE' if $kind < 0.67;
 	return "SELECT s, " . join(', ', some(1, 2, 'count(DISTINCT <any>)', 'sum(DISTINCT <int>)')) . " $from GROUP BY 1" if $kind < 0.7;
 	return 'SELECT DISTINCT ' . join(', ', some(1, 2, '<any>')) . " $from" if $kind < 0.75;
-	return "SELECT id $from ORDER BY " . pick((map { $_->[0] } @columns), 'v COLLATE "C"') . pick('', ' DESC')
+	return "SELECT id $from ORDER BY " . (rand() < 0.5 ? expand('coalesce(<any>)', 2) : pick((map { $_->[0] } @columns), 'v COLLATE "C"')) . pick('', ' DESC')
 		. pick('', ' NULLS FIRST', ' NULLS LAST') . ', id LIMIT ' . pick(1, 10, 400) . pick('', ' OFFSET 3') if $kind < 0.85;
 	return 'SELECT ' . pick(qw(s i l n day tz)) . " $from ORDER BY 1" . pick('', ' DESC') . ' LIMIT ' . pick(1, 400) if $kind < 0.88;
 	return "SELECT id $from" if $kind < 0.95;

@@ -410,7 +410,7 @@ bf_aggregate_add(BfAggregate *g, const uint64_t *rows, int32_t n, BfError *err)
 }
 
 BfStatus
-bf_aggregate_count_more(BfAggregate *g, int64_t rows, BfError *err)
+bf_aggregate_count_more(BfAggregate *g, int64_t rows, const int64_t *values, BfError *err)
 {
 	BF_ASSERT(g->what.n_keys == 0 && g->what.n_folds > 0 && rows >= 0);
 	BF_TRY(find_groups(g, NULL, NULL, 0, err));
@@ -420,8 +420,9 @@ bf_aggregate_count_more(BfAggregate *g, int64_t rows, BfError *err)
 	for (int32_t i = 0; i < g->what.n_folds; i++)
 		if (g->what.folds[i].value != BF_EXPR_NONE)
 		{
+			BF_ASSERT(values[i] >= 0 && values[i] <= rows);
 			BF_TRY(bfi_compute_grow(g->folds[i].missed, sizeof rows, err));
-			COUNTS(g->folds[i].missed)[0] += rows;
+			COUNTS(g->folds[i].missed)[0] += rows - values[i];
 		}
 	return BF_OK;
 }

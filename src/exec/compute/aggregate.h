@@ -57,8 +57,10 @@ extern BfStatus bf_aggregate_new(BfArena *a, const BfAggregation *what, BfAggreg
  * large that their sums could overflow) leaves the aggregate as it was. */
 extern BfStatus
 bf_aggregate_add(BfAggregate *g, const uint64_t *rows, int32_t n, BfError *err) BF_MUST_CHECK;
-/* Rows of which nothing else is known, for the folds without a value. There are no keys. */
-extern BfStatus bf_aggregate_count_more(BfAggregate *g, int64_t rows, BfError *err) BF_MUST_CHECK;
+/* Rows of which nothing is known but, by fold, how many values are to be counted. There are no
+ * keys. */
+extern BfStatus bf_aggregate_count_more(BfAggregate *g, int64_t rows, const int64_t *values,
+										BfError *err) BF_MUST_CHECK;
 /* Takes all of an aggregate of the same keys and folds, none of them of floats, and clears it. */
 extern BfStatus bf_aggregate_merge(BfAggregate *g, BfAggregate *from, BfError *err) BF_MUST_CHECK;
 /* Has it reached bytes_max? A batch is always taken whole. */

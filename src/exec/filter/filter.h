@@ -63,6 +63,7 @@ typedef struct BfRowFilter
 	/* All that matters is how many rows there are, and the least and greatest of each column; those
 	 * are integers of some kind. Such batches (BfBatch.n_unseen) don't go through the predicate. */
 	bool extremes;
+	bool null_counts; /* with extremes: and how many values each column has */
 } BfRowFilter;
 
 typedef struct BfFilter BfFilter;

@@ -72,9 +72,9 @@ bfi_parquet_order(BfArena *a, BfiParquetReader *r, const BfRowFilter *filter, Bf
 	return BF_OK;
 }
 
-/* false: the footer does not vouch for them. */
+/* false: the footer does not vouch for them. *nulls: beside those two rows; -1 = unknown. */
 static bool
-extremes_of(const BfiParquetReader *r, const BfiInput *in, BfVector *out)
+extremes_of(const BfiParquetReader *r, const BfiInput *in, BfVector *out, int64_t *nulls)
 {
 	size_t size = bf_storage_size(out->storage);
 	BfColumnStats s;
@@ -85,11 +85,13 @@ extremes_of(const BfiParquetReader *r, const BfiInput *in, BfVector *out)
 	{
 		*out = in->is.constant;
 		out->n = 2;
+		*nulls = bf_vector_get(out, 0, &s.min) ? 0 : r->extremes->n_unseen;
 		return true;
 	}
 	if (!bf_parquet_row_group_stats(r->file, r->group.number, in->is.column, &s) || !s.exact ||
 		s.null_count == s.row_count)
 		return false;
+	*nulls = s.null_count;
 	for (size_t row = 0; row < 2; row++)
 	{
 		BfValue value;
@@ -102,7 +104,7 @@ extremes_of(const BfiParquetReader *r, const BfiInput *in, BfVector *out)
 }
 
 BfStatus
-bfi_parquet_extremes_new(BfArena *a, BfiParquetReader *r, BfError *err)
+bfi_parquet_extremes_new(BfArena *a, BfiParquetReader *r, bool null_counts, BfError *err)
 {
 	BfBatch *b;
 
@@ -116,6 +118,9 @@ bfi_parquet_extremes_new(BfArena *a, BfiParquetReader *r, BfError *err)
 		b->cols[i] = (BfVector){.type = type, .storage = bf_type_storage(type), .n = 2};
 		BF_NEW(a, b->cols[i].data.i128, 2, err);
 	}
+	if (null_counts)
+		BF_NEW(a, r->unseen_nulls, b->n_cols, err);
+	b->unseen_nulls = r->unseen_nulls;
 	r->extremes = b;
 	return BF_OK;
 }
@@ -127,7 +132,16 @@ bfi_parquet_extremes(BfiParquetReader *r)
 
 	b->n_unseen = bf_parquet_row_group_rows(r->file, r->group.number) - b->n_rows;
 	for (int32_t i = 0; i < b->n_cols; i++)
-		if (!extremes_of(r, &r->inputs[i], &b->cols[i]))
+	{
+		int64_t nulls;
+
+		if (!extremes_of(r, &r->inputs[i], &b->cols[i], &nulls))
 			return false;
+		if (r->unseen_nulls == NULL)
+			continue;
+		if (nulls < 0 || nulls > b->n_unseen)
+			return false;
+		r->unseen_nulls[i] = nulls;
+	}
 	return b->n_unseen >= 0;
 }

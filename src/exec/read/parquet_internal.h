@@ -65,6 +65,7 @@ typedef struct BfiParquetReader
 	int32_t rg_end;
 	BfiRankedGroup *order; /* by turn, as rg_next counts; NULL: that of the file */
 	BfBatch *extremes;	   /* NULL: rows are wanted */
+	int64_t *unseen_nulls; /* its own; NULL: not wanted */
 	BfiParquetGroup group;
 	BfFilter *filter;
 	BfiParquetPred pred;
@@ -83,8 +84,8 @@ extern BfStatus bfi_parquet_resolve(BfArena *a, BfiParquetReader *r, const BfCon
 /* Puts the row groups in order, before any is read. */
 extern BfStatus bfi_parquet_order(BfArena *a, BfiParquetReader *r, const BfRowFilter *filter,
 								  BfError *err) BF_MUST_CHECK;
-extern BfStatus
-bfi_parquet_extremes_new(BfArena *a, BfiParquetReader *r, BfError *err) BF_MUST_CHECK;
+extern BfStatus bfi_parquet_extremes_new(BfArena *a, BfiParquetReader *r, bool null_counts,
+										 BfError *err) BF_MUST_CHECK;
 /* Makes r->extremes those of the current row group; false: it has to be read. */
 extern bool bfi_parquet_extremes(BfiParquetReader *r);
 

@@ -198,7 +198,7 @@ bf_exec_parquet_reader_filtered(BfArena *a, BfParquetFile *file, const BfProject
 	if (filter != NULL && filter->bound != NULL)
 		BF_TRY(bfi_parquet_order(a, r, filter, err));
 	if (filter != NULL && filter->extremes && filter->deletes == NULL)
-		BF_TRY(bfi_parquet_extremes_new(a, r, err));
+		BF_TRY(bfi_parquet_extremes_new(a, r, filter->null_counts, err));
 	*out = &r->base;
 	return BF_OK;
 }

@@ -63,7 +63,8 @@ typedef struct BifangOutputs
 	bool adds_floats;	 /* results depend on the order of rows */
 	bool splits_groups;	 /* keys tell rows apart that the query takes for one group */
 	bool in_any_order;	 /* and without the server: threads can take parts of the rows */
-	bool extremes;		 /* count(*), min and max of columns, and nothing else */
+	bool extremes;		 /* footers may tell all: count(*); count, min, max of integers */
+	bool counts_values;	 /* count of something */
 	const char *why_not; /* NULL: all of it can be computed */
 } BifangOutputs;
 

@@ -22,7 +22,6 @@
 #include "pg/scan/node.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
-#include "pg/server/settings.h"
 #include "pg/server/version.h"
 
 #define NODE_NAME "Vector Aggregate"
@@ -93,7 +92,8 @@ begin(CustomScanState *node, EState *estate, int eflags)
 	/* Another time zone than the planner's may have made the program too long. */
 	if (all->why_not != NULL)
 		return;
-	s->scan->use.extremes = all->extremes && bifang_footer_answers;
+	s->scan->use.extremes = all->extremes;
+	s->scan->use.null_counts = all->counts_values;
 	s->scan->use.new_taker = all->in_any_order ? new_partial : NULL;
 	s->scan->use.arg = s;
 	s->lanes = bifang_lanes_new(s->scan, all->compiler, true);
@@ -154,12 +154,23 @@ add_batch(State *s)
 }
 
 static void
-add_unseen(State *s, int64 n)
+add_unseen(State *s, const BfBatch *b)
 {
+	const BifangOutputs *all = s->outputs;
+	int64_t *values = palloc0(all->aggregation.n_folds * sizeof *values);
+	int64 n = b->n_unseen;
 	BfError err;
 
-	Assert(s->outputs->extremes);
-	BIFANG_CHECK(bf_aggregate_count_more(s->aggregate, n, &err), &err);
+	Assert(all->extremes);
+	for (const BifangOutput *o = all->list; o < all->list + all->n; o++)
+		if (o->value != NULL && o->function->fold == BF_FOLD_COUNT)
+		{
+			const BifangColumn *c = bifang_scan_column(s->scan, castNode(Var, o->value)->varattno);
+
+			values[o->fold] = n - b->unseen_nulls[c->vector];
+		}
+	BIFANG_CHECK(bf_aggregate_count_more(s->aggregate, n, values, &err), &err);
+	pfree(values);
 	s->scan->count.aggregated.on_vectors += n;
 	count_for_scan(s, n, n);
 }
@@ -201,7 +212,7 @@ read_on(State *s)
 		if (next_batch(s))
 		{
 			if (s->scan->open.batch->n_unseen > 0)
-				add_unseen(s, s->scan->open.batch->n_unseen);
+				add_unseen(s, s->scan->open.batch);
 			s->in_batch = !add_batch(s);
 		}
 		else if (s->partials != NIL)

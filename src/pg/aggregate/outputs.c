@@ -12,6 +12,8 @@
 #include "utils/lsyscache.h"
 #include "utils/regproc.h"
 
+#include "pg/server/settings.h"
+
 /* The value, its squares and its digits. */
 #define FOLDS_PER_OUTPUT 3
 
@@ -161,6 +163,16 @@ add_aggregate(BifangOutputs *all, BifangOutput *o, const Aggref *a)
 		add_folds(all, o);
 }
 
+static bool
+footers_may_tell(const BifangOutput *o, BfFoldKind fold)
+{
+	if (!bifang_footer_answers || o->condition != NULL)
+		return false;
+	return o->value == NULL ||
+		   (IsA(o->value, Var) && o->form.kind == BF_LANE_INT &&
+			(fold == BF_FOLD_COUNT || fold == BF_FOLD_MIN || fold == BF_FOLD_MAX));
+}
+
 /* Of values that are equal but look different (0 and -0, 1.0 and 1.00) the order decides. */
 static void
 find_freedoms(BifangOutputs *all)
@@ -172,9 +184,8 @@ find_freedoms(BifangOutputs *all)
 		BfFoldKind fold = o->function == NULL ? BF_FOLD_COUNT : o->function->fold;
 
 		all->in_any_order &= fold == BF_FOLD_COUNT || o->form.kind != BF_LANE_FLOAT;
-		all->extremes &= o->condition == NULL &&
-						 (o->value == NULL ||
-						  (IsA(o->value, Var) && (fold == BF_FOLD_MIN || fold == BF_FOLD_MAX)));
+		all->extremes &= footers_may_tell(o, fold);
+		all->counts_values |= fold == BF_FOLD_COUNT && o->value != NULL;
 	}
 }
 

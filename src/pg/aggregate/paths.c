@@ -125,15 +125,6 @@ groups_of(PlannerInfo *root, List *keys, double rows)
 			   computed * estimate_num_groups(root, columns, rows, NULL, NULL));
 }
 
-static bool
-footers_may_tell(const BifangOutputs *all)
-{
-	for (const BifangOutput *o = all->list; o < all->list + all->n; o++)
-		if (o->value != NULL && o->form.kind != BF_LANE_INT)
-			return false;
-	return all->extremes && bifang_footer_answers;
-}
-
 /* Where groups don't all fit, a row finds its own with the chance that it is one of those. */
 static void
 estimate(PlannerInfo *root, Leaf *leaf, const BifangOutputs *all)
@@ -147,7 +138,7 @@ estimate(PlannerInfo *root, Leaf *leaf, const BifangOutputs *all)
 	leaf->rows = clamp_row_est(groups <= fit ? groups : Max(groups, rows * (1 - fit / groups / 2)));
 	leaf->run = rows * all->n * cpu_operator_cost * VALUE_COST_FACTOR +
 				bifang_calls_cost(root, all->compiler, rows);
-	leaf->by_footers = footers_may_tell(all) ? bifang_plan_scan_extremes(root, leaf->rel) : NULL;
+	leaf->by_footers = all->extremes ? bifang_plan_scan_extremes(root, leaf->rel) : NULL;
 	if (leaf->by_footers != NULL)
 		leaf->run = leaf->threads = 0;
 }

@@ -21,6 +21,7 @@
 #include "utils/wait_event.h"
 
 #include "pg/scan/ahead.h"
+#include "pg/scan/learned.h"
 #include "pg/scan/unit.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
@@ -246,18 +247,19 @@ wait_for_batch(BifangCrew *c)
 
 /* ---- a crew ---- */
 
-/* Where footers may answer, only logs are certain to be work. Several files may be what pruning
+/* Where footers are likely to answer, only logs are work. Several files may be what pruning
  * has left already. */
 static double
 rows_to_decode(const BifangScan *s)
 {
 	const BfScanList *l = &s->work->list;
+	bool by_footers = s->use.extremes && bifang_learned_exact_bounds(s->relid);
 	double rows = 0;
 
 	for (int i = 0; l->tiers[i].name != NULL; i++)
 		if (l->tiers[i].log)
 			rows += bifang_scan_by_key(s) ? 0 : (double) l->totals.rows_of_tier[i];
-		else if (!s->use.extremes && s->cols.n_vectors > 0)
+		else if (!by_footers && s->cols.n_vectors > 0)
 			rows += (double) l->totals.rows_of_tier[i] * (l->n_units == 1 ? 1 - s->use.pruned : 1);
 	return rows;
 }

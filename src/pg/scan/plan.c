@@ -326,9 +326,7 @@ bifang_plan_workers(RelOptInfo *rel)
 static bool
 has_bound(const List *top)
 {
-	const Var *column = top == NIL ? NULL : list_nth(top, BIFANG_TOP_COLUMN);
-
-	return top != NIL && bifang_form(column->vartype, column->vartypmod).kind == BF_LANE_INT;
+	return top != NIL && bifang_order_integers(list_nth(top, BIFANG_TOP_KEY)) != NULL;
 }
 
 /* The best few rows, in order. With such a path the planner takes min() and max() as it would from

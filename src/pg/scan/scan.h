@@ -162,6 +162,7 @@ typedef struct BifangScanOpen
 typedef struct BifangScanUse
 {
 	bool extremes; /* see BfRowFilter */
+	bool null_counts;
 	bool threads;  /* it promises to call bifang_scan_stop before the scan's context is deleted */
 	double pruned; /* the part of the rows of files that the planner expects not to be read */
 	/* One of n takers for threads, all of it in the scan's context. NULL: batches are wanted. */

@@ -200,6 +200,7 @@ ask_footer(const BifangScan *s, const BfProjection *p, BfRowFilter *filter)
 	if (s->slice.ctids != NULL)
 		return;
 	filter->extremes = s->use.extremes;
+	filter->null_counts = s->use.null_counts;
 	for (const BifangColumn *c = s->cols.list; c < s->cols.list + s->cols.n; c++)
 	{
 		filter->extremes = filter->extremes && footer_tells(s, p, c);

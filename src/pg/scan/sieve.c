@@ -44,9 +44,9 @@ struct BifangSieve
 	BifangCompiler *compiler; /* NULL: not yet */
 	BifangLanes *lanes;		  /* NULL: there is nothing to do */
 	int32 condition;
-	bool complete;	 /* that is all of the node's */
-	int first_left;	 /* of the conditions, from 1; 0: none */
-	Var *top_column; /* NULL: all rows are wanted */
+	bool complete;	/* that is all of the node's */
+	int first_left; /* of the conditions, from 1; 0: none */
+	Expr *top_expr; /* NULL: all rows are wanted */
 	BifangTerm top_key;
 	bool top_ties;
 	BfTop top;
@@ -62,12 +62,15 @@ bifang_sieve_new(ForeignScanState *node, BifangScan *s)
 	v->scan = s;
 	if (top != NIL)
 	{
-		v->top_column = list_nth(top, BIFANG_TOP_COLUMN);
+		v->top_expr = list_nth(top, BIFANG_TOP_KEY);
 		v->top.descending = intVal(list_nth(top, BIFANG_TOP_DESCENDING));
 		v->top.nulls_first = intVal(list_nth(top, BIFANG_TOP_NULLS_FIRST));
 		v->top.limit = intVal(list_nth(top, BIFANG_TOP_LIMIT));
 		v->top_ties = intVal(list_nth(top, BIFANG_TOP_TIES));
-		s->pred.bound.attnum = v->top_column->varattno;
+	}
+	if (top != NIL && IsA(v->top_expr, Var))
+	{
+		s->pred.bound.attnum = ((Var *) v->top_expr)->varattno;
 		s->pred.bound.last_first = v->top.descending;
 		if (bifang_footer_answers && intVal(list_nth(top, BIFANG_TOP_OF_ALL)))
 			s->pred.bound.n_best = v->top.limit;
@@ -83,7 +86,7 @@ bifang_sieve_add_join(BifangSieve *v, Var *column, HashJoinState *join, Var *key
 	MemoryContext old = MemoryContextSwitchTo(v->scan->cxt);
 	JoinKeys *j = palloc(sizeof *j);
 
-	Assert(v->compiler == NULL && v->top_column == NULL);
+	Assert(v->compiler == NULL && v->top_expr == NULL);
 	*j = (JoinKeys){column, join, key};
 	v->joins = lappend(v->joins, j);
 	MemoryContextSwitchTo(old);
@@ -145,7 +148,7 @@ compile(BifangSieve *v, bool top)
 			v->joins = foreach_delete_current(v->joins, lc);
 	}
 	if (top)
-		v->top_key = bifang_compile(c, (Expr *) v->top_column);
+		v->top_key = bifang_compile(c, v->top_expr);
 	return !top || v->top_key.expr != BF_EXPR_NONE;
 }
 
@@ -153,7 +156,7 @@ static void
 prepare(BifangSieve *v)
 {
 	MemoryContext old = MemoryContextSwitchTo(v->scan->cxt);
-	bool top = v->top_column != NULL && compile(v, true);
+	bool top = v->top_expr != NULL && compile(v, true);
 
 	if (top)
 		v->top.heap = palloc(v->top.limit * sizeof *v->top.heap);
@@ -243,12 +246,19 @@ narrow_to_top(BifangSieve *v, int32 n, uint64 *rows)
 {
 	BfRowBound *b = &v->scan->pred.bound.rows;
 	int32 before = bf_validity_count(rows, n);
+	const BfLane *key;
 	BfValue value;
 	int64 worst;
+	BfError err = {0};
+	BfStatus status = bf_program_compute(v->compiler->program, v->top_key.expr, rows, &key, &err);
 
-	bf_top_narrow(&v->top, column_lane(v, v->top_key.expr, rows), n, rows);
+	if (status == BF_ERR_VALUE) /* the executor has the value, or the error */
+		return;
+	BIFANG_CHECK(status, &err);
+	bf_top_narrow(&v->top, key, n, rows);
 	v->scan->count.sieve.by_limit += before - bf_validity_count(rows, n);
-	if (v->top_key.form.kind != BF_LANE_INT || !bf_top_bound(&v->top, &worst) ||
+	if (!IsA(v->top_expr, Var) || v->top_key.form.kind != BF_LANE_INT ||
+		!bf_top_bound(&v->top, &worst) ||
 		!bifang_lane_value(&v->top_key.form, worst, b->value.type, &value))
 		return;
 	b->value = value;
@@ -269,7 +279,7 @@ bifang_sieve_batch(BifangSieve *v)
 	ListCell *lc;
 
 	v->rows_seen += n;
-	if (v->top_column == NULL &&
+	if (v->top_expr == NULL &&
 		(v->rows_seen < SCAN_ROWS_MIN || n < BATCH_ROWS_MIN || v->rest-- > 0))
 		return false;
 	v->rest = REST_BATCHES;

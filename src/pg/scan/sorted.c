@@ -252,8 +252,8 @@ add_paths(PlannerInfo *root, RelOptInfo *rel, Index rti, RangeTblEntry *rte)
 	if (!bifang_stored_order || rte->inh || !bifang_plan_is_ours(rel) || rel->rows < ROWS_MIN ||
 		!only_sorts(root, rel))
 		return;
-	column = bifang_order_column(root, rel, &descending);
-	if (column == NULL || bifang_form(column->vartype, column->vartypmod).kind != BF_LANE_INT ||
+	column = bifang_order_integers(bifang_order_key(root, rel, &descending));
+	if (column == NULL ||
 		bifang_correlation(rte->relid, column->varattno) * (descending ? -1 : 1) <
 			CORRELATION_MIN ||
 		find_ec_member_matching_expr(linitial_node(PathKey, root->sort_pathkeys)->pk_eclass,

@@ -397,7 +397,7 @@ static const Setting settings[] = {
 	{"bifang.top_n", "Leaves out rows that cannot be among the first of ORDER BY with LIMIT.", NULL,
 	 FLAG(bifang_top_n, true)},
 	{"bifang.footer_answers",
-	 "Takes count(*), min, max and a first bound for LIMIT from the footers of Parquet files.",
+	 "Takes count, min, max and a first bound for LIMIT from the footers of Parquet files.",
 	 "Only where no row is deleted, and the writer says that its bounds are exact.",
 	 FLAG(bifang_footer_answers, true)},
 	{"bifang.stored_order",
