@@ -2,12 +2,12 @@
 # make bench: TPC-H and TPC-DS on Parquet files against heap tables of the same rows, in turns, in one
 # session; CPU time of the backend, so that other load does not count. Tables are made by DuckDB, in a
 # virtual environment of its own; without a network this is skipped, loudly.
-#   SUITES="tpch-0.2 tpch-1 tpcds-0.3"   RUNS=3   TIMEOUT=30   ONLY=9,20
+#   SUITES="tpch-1 tpcds-0.3"   RUNS=5   TIMEOUT=30   ONLY=9,20
 # Schemas: p Parquet, not analysed; q Parquet, analysed; h heap without indexes; k heap with primary keys.
 . "$(dirname "$0")/../lib.sh"
 cd "$ROOT" || exit 2
 
-suites=${SUITES:-tpch-0.2 tpch-1 tpcds-0.3}
+suites=${SUITES:-tpch-1 tpcds-0.3}
 python=build/venv/tpc/bin/python
 $python -c 'import duckdb' 2>/dev/null || {
 	python3 -m venv build/venv/tpc &&
@@ -58,14 +58,14 @@ for suite in $suites; do
 	dir=$(test/server.sh path tpc)/$suite
 	cp -r "$data" "$dir" && chmod -R a+rX "$dir"
 	load "${suite//[-.]/_}" "$dir" "$kind"
-	echo "$suite, analysed; CPU milliseconds, the least of ${RUNS:-3} runs in turns"
+	echo "$suite, analysed; CPU milliseconds, medians of ${RUNS:-5} runs in turns"
 	if [ "$kind" = tpch ]; then
-		schemas="q h k" bars="--most=h:1.2 --most=k:2"
+		schemas="q h k" bars="--most=h:1 --mean=h:0.5 --most=k:2"
 	else
 		schemas="q h" bars="--most=h:2 --mean=h:0.8"
 	fi
 	# shellcheck disable=SC2086
-	$python test/bench/tpc_run.py "$data" $schemas $bars --runs="${RUNS:-3}" --timeout="${TIMEOUT:-30}" --only="$ONLY" \
+	$python test/bench/tpc_run.py "$data" $schemas $bars --runs="${RUNS:-5}" --timeout="${TIMEOUT:-30}" --only="$ONLY" \
 		--psql="test/server.sh psql tpc -d ${suite//[-.]/_}" || rc=1
 	rm -r "$dir"
 done

@@ -3,14 +3,15 @@
 
     tpc_run.py [options] DIRECTORY SCHEMA...      the first is the one to be judged
       --psql='psql -d x'   how to reach the server, as a superuser
-      --runs=3             the least of so many counts
+      --runs=5             the median of so many counts
       --timeout=30         seconds, of one query
       --only=1,9           queries
       --most=h:1.2         fails when a query takes more than 1.2 times what it takes in schema h
       --mean=h:0.8         likewise the geometric mean
 
 Time is that of the backend's CPU (schedstat), so that other load does not count; a query that was cancelled counts as
-the timeout. DIRECTORY is one that tpc_data.py made. Results must be equal in all schemas; what DuckDB answers is
+the timeout, and is not run again. DIRECTORY is one that tpc_data.py made.
+Results must be equal in all schemas; what DuckDB answers is
 compared, too, and counted, since order and ties under a LIMIT are its own.
 """
 import argparse
@@ -19,6 +20,7 @@ import json
 import math
 import os
 import shlex
+import statistics
 import subprocess
 import sys
 import tempfile
@@ -35,11 +37,11 @@ def script(queries, o, out):
     for run in range(o.runs):
         for number, query in queries:
             for schema in o.schemas:
-                # A run that was cancelled doesn't take the place of a whole one.
-                lines += [f"SET search_path = {schema};", CLOCK.format("a"), f"\\o {out}/run",
+                cancelled = f"cancelled_{number}_{schema}"
+                lines += [f"\\if :{{?{cancelled}}}", "\\else", f"SET search_path = {schema};", CLOCK.format("a"), f"\\o {out}/run",
                           query.rstrip().rstrip(";") + "\n;", "\\set failed :ERROR", "\\o", CLOCK.format("b"),
-                          "\\if :failed", "\\else", f"\\! mv {out}/run {out}/{number}.{schema}", "\\endif",
-                          f"\\echo at {number} {schema} :failed :a :b"]
+                          "\\if :failed", f"\\set {cancelled}", "\\else", f"\\! mv {out}/run {out}/{number}.{schema}", "\\endif",
+                          f"\\echo at {number} {schema} :failed :a :b", "\\endif"]
     return "\n".join(lines) + "\n"
 
 
@@ -83,7 +85,7 @@ def arguments():
     p.add_argument("directory")
     p.add_argument("schemas", nargs="+")
     p.add_argument("--psql", default="psql")
-    p.add_argument("--runs", type=int, default=3)
+    p.add_argument("--runs", type=int, default=5)
     p.add_argument("--timeout", type=int, default=30)
     p.add_argument("--only", default="")
     p.add_argument("--most", action="append", default=[])
@@ -103,7 +105,7 @@ def measure(queries, o, out):
             times.setdefault((int(w[1]), w[2]), []).append((o.timeout * 1000.0 if cancelled else t, cancelled))
     for e in sorted({line for line in r.stderr.splitlines() if "ERROR" in line and "statement timeout" not in line}):
         print(e)
-    return {k: min(v) for k, v in times.items()}
+    return {k: statistics.median_high(v) for k, v in times.items()}
 
 
 def duckdb_times(queries, o):
@@ -116,7 +118,7 @@ def duckdb_times(queries, o):
         began = time.process_time()
         c.execute(query).fetchall()
         return (time.process_time() - began) * 1000
-    return {number: min(once(query) for _ in range(o.runs)) for number, query in queries}
+    return {number: statistics.median_high(once(query) for _ in range(o.runs)) for number, query in queries}
 
 
 def main():
