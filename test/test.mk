@@ -251,7 +251,7 @@ random-run: stage ## 20,000 random steps of three sessions and PyIceberg; SEED=<
 BENCH_KAFKA = test/interop/kafka_cluster.sh test/bench/kafka_cluster.pl
 
 .PHONY: bench
-bench: stage parquet-write ## Scans of Parquet, of all logs, TPC-H and TPC-DS, against peers and heap tables; writing
+bench: stage parquet-write ## Scans of Parquet, of all logs, TPC-H, against peers and heap tables; writing
 	@rc=0; for b in scans tiers copy_in kafka_dir remote parquet_write optimize tpc; do test/bench/$$b.sh || rc=1; done; \
 		$(BENCH_KAFKA) && exit $$rc
 

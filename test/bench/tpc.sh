@@ -2,12 +2,12 @@
 # make bench: TPC-H and TPC-DS on Parquet files against heap tables of the same rows, in turns, in one
 # session; CPU time of the backend, so that other load does not count. Tables are made by DuckDB, in a
 # virtual environment of its own; without a network this is skipped, loudly.
-#   SUITES="tpch-1 tpcds-0.3"   RUNS=5   TIMEOUT=30   ONLY=9,20
+#   SUITES=tpch-1 (others: "tpch-0.2 tpcds-0.3")   RUNS=5   TIMEOUT=30   ONLY=9,20
 # Schemas: p Parquet, not analysed; q Parquet, analysed; h heap without indexes; k heap with primary keys.
 . "$(dirname "$0")/../lib.sh"
 cd "$ROOT" || exit 2
 
-suites=${SUITES:-tpch-1 tpcds-0.3}
+suites=${SUITES:-tpch-1}
 python=build/venv/tpc/bin/python
 $python -c 'import duckdb' 2>/dev/null || {
 	python3 -m venv build/venv/tpc &&

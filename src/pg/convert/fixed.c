@@ -255,10 +255,22 @@ NUMERIC_LOOP(i64_numeric, bifang_numeric_i64(to, vec->data.i64[first + i], 0), f
 NUMERIC_LOOP(i64_numeric_fit, bifang_numeric_i64(to, vec->data.i64[first + i], 0), true)
 NUMERIC_LOOP(u64_numeric, bifang_numeric_i128(to, (uint64) vec->data.i64[first + i], 0), false)
 NUMERIC_LOOP(u64_numeric_fit, bifang_numeric_i128(to, (uint64) vec->data.i64[first + i], 0), true)
-NUMERIC_LOOP(d64_numeric, bifang_numeric_i64(to, vec->data.i64[first + i], scale), false)
 NUMERIC_LOOP(d64_numeric_fit, bifang_numeric_i64(to, vec->data.i64[first + i], scale), true)
 NUMERIC_LOOP(d128_numeric, bifang_numeric_i128(to, vec->data.i128[first + i], scale), false)
 NUMERIC_LOOP(d128_numeric_fit, bifang_numeric_i128(to, vec->data.i128[first + i], scale), true)
+
+/* The hot one. */
+static void
+d64_numeric(BifangOut *o, const BfVector *vec, int32 first, int32 n, Datum *values, bool *isnull)
+{
+	size_t used;
+
+	bifang_bump_reserve(o, o->bump, (size_t) n * BIFANG_NUMERIC_BYTES);
+	used =
+		bifang_numerics_i64(o->bump->at, vec->data.i64 + first, isnull, n, o->from.scale, values);
+	o->bump->at += used;
+	o->bump->left -= used;
+}
 
 /* The fewest digits that mean this double. */
 static void

@@ -10,6 +10,7 @@
 #define SHORT_DSCALE_MAX 63
 #define SHORT_WEIGHT_MIN (-64)
 #define SHORT_WEIGHT_MAX 63
+#define USUAL_BYTES 16
 
 /* Digits [0, n) with the first of weight `weight`, none stripped yet. */
 static size_t
@@ -152,6 +153,38 @@ bifang_numeric_i64(void *to, int64 unscaled, int scale)
 				return numeric_small(to, unscaled, scale);
 			return bifang_numeric_i128(to, unscaled, scale);
 	}
+}
+
+/* Sizes are rounded up to one of two, so that the next value need not wait for this one's. */
+static inline __attribute__((always_inline)) size_t
+numerics(char *to, const int64 *unscaled, const bool *isnull, int32 n, int scale, Datum *values)
+{
+	char *at = to;
+
+	for (int32 i = 0; i < n; i++)
+	{
+		size_t size;
+
+		if (isnull[i])
+			continue;
+		values[i] = PointerGetDatum(at);
+		size = scale <= 4 ? numeric_small(at, unscaled[i], scale)
+						  : bifang_numeric_i64(at, unscaled[i], scale);
+		if (likely(size <= USUAL_BYTES))
+			at += USUAL_BYTES;
+		else
+			at += BIFANG_NUMERIC_BYTES;
+	}
+	return (size_t) (at - to);
+}
+
+size_t
+bifang_numerics_i64(char *to, const int64 *unscaled, const bool *isnull, int32 n, int scale,
+					Datum *values)
+{
+	Assert(scale >= 0 && n >= 0);
+	return scale == 2 ? numerics(to, unscaled, isnull, n, 2, values)
+					  : numerics(to, unscaled, isnull, n, scale, values);
 }
 
 /* Divides by 10^16 first: three 64-bit pieces, each with its own base-10000 digits. */

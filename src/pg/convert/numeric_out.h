@@ -24,6 +24,9 @@
 /* Both return the bytes used. `to` is 4-byte aligned. */
 extern size_t bifang_numeric_i64(void *to, int64 unscaled, int scale);
 extern size_t bifang_numeric_i128(void *to, bf_i128 unscaled, int scale);
+/* The same for those of n that are not NULL, one behind the other; there is room for n. */
+extern size_t bifang_numerics_i64(char *to, const int64 *unscaled, const bool *isnull, int32 n,
+								  int scale, Datum *values);
 /* Big-endian two's complement of any length, palloc'd; scale 0 .. 16383. */
 extern Datum bifang_numeric_bytes(const uint8 *bytes, uint32 n, int scale);
 

@@ -10,6 +10,15 @@
 
 #include "pg/scan/sieve.h"
 
+/* A column of the slice, and its place in the scan's slot. */
+typedef struct BifangMove
+{
+	const Datum *values;
+	Datum *value;
+	const bool *nulls;
+	bool *null;
+} BifangMove;
+
 typedef struct BifangScanNode
 {
 	BifangScan *scan;
@@ -25,7 +34,9 @@ typedef struct BifangScanNode
 	bool had_rows;
 	bool came_to_end;
 	const BifangColumn **picked; /* the node's outputs, if all are columns as they are; else NULL */
-	int32 n_leading; /* columns of the slice that are the slot's first ones, and have no NULL */
+	BifangMove *moves;			 /* by column; those that have NULLs in the slice come first */
+	uint32 n_moves;
+	uint32 n_with_nulls;
 } BifangScanNode;
 
 /* NULL: it is no scan of ours. */

@@ -20,11 +20,31 @@ lies_far(const BifangScan *s, const BifangColumn *c)
 	return v != NULL && v->form == BF_VEC_DICT && v->dict->n > NEAR_ENTRIES_MAX;
 }
 
-/* A new slice. Its columns without NULLs are marked so in the slot once, not for every row. */
+/* Columns without NULLs are marked so in the slot once, not for every row. */
+static void
+prepare_moves(BifangScanNode *n, TupleTableSlot *slot)
+{
+	const BifangScan *s = n->scan;
+	uint32 last = n->n_moves = (uint32) s->cols.n;
+
+	if (n->moves == NULL)
+		n->moves = MemoryContextAlloc(s->cxt, n->n_moves * sizeof *n->moves);
+	n->n_with_nulls = n->n_far = 0;
+	for (const BifangColumn *c = s->cols.list; c < s->cols.list + s->cols.n; c++)
+	{
+		n->moves[c->has_nulls ? n->n_with_nulls++ : --last] =
+			(BifangMove){c->values, &slot->tts_values[c->attnum - 1], c->isnull,
+						 &slot->tts_isnull[c->attnum - 1]};
+		slot->tts_isnull[c->attnum - 1] = false;
+		if (n->n_far < lengthof(n->far) && lies_far(s, c))
+			n->far[n->n_far++] = c->values;
+	}
+	Assert(last == n->n_with_nulls);
+}
+
 static pg_noinline bool
 fill_scan(ForeignScanState *node, BifangScanNode *n)
 {
-	BifangScan *s = n->scan;
 	MemoryContext scratch = node->ss.ps.ps_ExprContext->ecxt_per_tuple_memory;
 	MemoryContext old = MemoryContextSwitchTo(scratch);
 	bool found;
@@ -34,22 +54,9 @@ fill_scan(ForeignScanState *node, BifangScanNode *n)
 	MemoryContextReset(scratch);
 	found = bifang_node_fill(node);
 	MemoryContextSwitchTo(old);
-	if (!found)
-		return false;
-	n->n_leading = n->n_far = 0;
-	for (int32 i = 0; i < s->cols.n; i++)
-	{
-		const BifangColumn *c = &s->cols.list[i];
-
-		if (n->n_far < lengthof(n->far) && lies_far(s, c))
-			n->far[n->n_far++] = c->values;
-		if (c->has_nulls)
-			continue;
-		node->ss.ss_ScanTupleSlot->tts_isnull[c->attnum - 1] = false;
-		if (i == n->n_leading && c->attnum == i + 1)
-			n->n_leading++;
-	}
-	return true;
+	if (found)
+		prepare_moves(n, node->ss.ss_ScanTupleSlot);
+	return found;
 }
 
 /* The next row's Datums into the scan's slot; false: there is none, and the slot is empty. */
@@ -59,10 +66,9 @@ store_row(ForeignScanState *node)
 	BifangScanNode *n = node->fdw_state;
 	BifangScan *s = n->scan;
 	TupleTableSlot *slot = node->ss.ss_ScanTupleSlot;
-	Datum *values = slot->tts_values;
-	const BifangColumn *c = s->cols.list;
-	const BifangColumn *end = c + s->cols.n;
-	int32 row, n_leading;
+	const BifangMove *moves;
+	uint32 n_moves, n_with_nulls;
+	int32 row;
 
 	/* Somebody above may have made a tuple of the last row; else there is nothing to clear. */
 	if (unlikely(((HeapTupleTableSlot *) slot)->tuple != NULL))
@@ -70,19 +76,17 @@ store_row(ForeignScanState *node)
 	if (unlikely(s->slice.row >= s->slice.n) && !fill_scan(node, n))
 		return false;
 	row = s->slice.row++;
-	n_leading = n->n_leading;
+	moves = n->moves;
+	n_moves = n->n_moves;
+	n_with_nulls = n->n_with_nulls;
 	if (unlikely(s->slice.ctids != NULL))
 		slot->tts_tid = s->slice.ctids[row];
 	for (uint32 i = 0; i < n->n_far && row + ROWS_AHEAD < s->slice.n; i++)
 		__builtin_prefetch(DatumGetPointer(n->far[i][row + ROWS_AHEAD]));
-	for (int32 i = 0; i < n_leading; i++)
-		values[i] = c++->values[row];
-	for (; c < end; c++)
-	{
-		values[c->attnum - 1] = c->values[row];
-		if (c->has_nulls)
-			slot->tts_isnull[c->attnum - 1] = c->isnull[row];
-	}
+	for (uint32 i = 0; i < n_with_nulls; i++)
+		*moves[i].null = moves[i].nulls[row];
+	for (uint32 i = 0; i < n_moves; i++)
+		*moves[i].value = moves[i].values[row];
 	slot->tts_flags &= ~TTS_FLAG_EMPTY;
 	slot->tts_nvalid = (AttrNumber) slot->tts_tupleDescriptor->natts;
 	return true;
@@ -110,12 +114,15 @@ next_with_expressions(PlanState *ps)
 {
 	ForeignScanState *node = (ForeignScanState *) ps;
 	ExprContext *econtext = ps->ps_ExprContext;
+	MemoryContext scratch = econtext->ecxt_per_tuple_memory;
 	TupleTableSlot *slot = node->ss.ss_ScanTupleSlot;
 
 	for (;;)
 	{
 		CHECK_FOR_INTERRUPTS();
-		ResetExprContext(econtext);
+		if (!scratch->isReset ||
+			scratch->firstchild != NULL) /* the call costs as much as a column */
+			MemoryContextReset(scratch);
 		if (!store_row(node))
 			return ps->ps_ProjInfo != NULL ? ExecClearTuple(ps->ps_ResultTupleSlot) : slot;
 		econtext->ecxt_scantuple = slot;
