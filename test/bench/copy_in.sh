@@ -1,19 +1,19 @@
 #!/bin/bash
 # COPY into a lake table of either log_storage and into a heap without indexes, in turns, each with its
 # COMMIT: medians of the wall time, and of the rate as times the heap's in the same turn.
-#   ROWS=100000 TURNS=31 test/bench/copy_in.sh
+#   ROWS=100000 TURNS=51 test/bench/copy_in.sh
 . "$(dirname "$0")/../lib.sh"
 
-"$ROOT/test/server.sh" start bench fresh shared_buffers=128MB min_wal_size=2GB max_wal_size=8GB >/dev/null || exit 1
+"$ROOT/test/server.sh" start bench fresh shared_buffers=128MB min_wal_size=3GB max_wal_size=8GB >/dev/null || exit 1
 trap '"$ROOT/test/server.sh" drop bench >/dev/null' EXIT
-"$ROOT/test/server.sh" psql bench -q -v ON_ERROR_STOP=1 -v rows="${ROWS:-100000}" -v turns="${TURNS:-31}" <<'SQL'
+"$ROOT/test/server.sh" psql bench -q -v ON_ERROR_STOP=1 -v rows="${ROWS:-100000}" -v turns="${TURNS:-51}" <<'SQL'
 SET client_min_messages = warning;
 CREATE EXTENSION bifang_fdw;
 CREATE SERVER lake FOREIGN DATA WRAPPER bifang_fdw;
 -- As in a server that has run for a while, shared buffers have been touched and WAL files are recycled.
 CREATE TABLE warm AS SELECT repeat('x', 1000) FROM generate_series(1, 400000);
 DROP TABLE warm;
-DO $$BEGIN PERFORM pg_logical_emit_message(false, '', ''), pg_switch_wal() FROM generate_series(1, 100); END$$;
+DO $$BEGIN PERFORM pg_logical_emit_message(false, '', ''), pg_switch_wal() FROM generate_series(1, 150); END$$;
 CREATE UNLOGGED TABLE long AS SELECT g::bigint AS id, now() + g * interval '1 ms' AS at, (random() * 1e5)::int AS person,
 	'kind ' || g % 7 AS kind, (random() * 1000)::numeric(12,2) AS amount, md5((g / 4)::text) AS session,
 	'/shop/catalog/articles/' || (random() * 1e4)::int || '/details' AS page FROM generate_series(1, :rows) g;

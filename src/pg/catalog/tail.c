@@ -17,7 +17,7 @@
 #include "utils/timestamp.h"
 
 #include "pg/catalog/conflicts.h"
-#include "pg/catalog/rows.h"
+#include "pg/catalog/pages.h"
 #include "pg/catalog/tail_keys.h"
 #include "pg/server/error.h"
 #include "pg/server/version.h"
@@ -27,7 +27,6 @@
 #define ROW_BYTES ((uint32) MaxHeapTupleSize - 128)
 /* A reader takes rows until they have so many bytes; they are to stay in the CPU's cache. */
 #define PIECE_BYTES ((size_t) 128 * 1024)
-#define CACHE_LINE ((size_t) 64)
 /* PostgreSQL's epoch in the log's time. */
 #define EPOCH_MS ((int64) (POSTGRES_EPOCH_JDATE - UNIX_EPOCH_JDATE) * SECS_PER_DAY * 1000)
 
@@ -271,33 +270,9 @@ bifang_catalog_next_tail_range(int64 ledger_id, int64 entry, Snapshot snap)
 	return -1;
 }
 
-/* Waiting for memory is most of what a row costs. The next one mostly lies in the next buffer,
- * which is fetched meanwhile; a wrong guess does no harm. */
-static BfStatus
-append_and_fetch(BfBuffer *out, const uint8 *from, size_t n, BfError *err)
-{
-	uintptr_t next = (uintptr_t) from + BLCKSZ;
-	uint8 *to;
-	size_t i = 0;
-
-	BF_TRY(bf_buffer_reserve(out, n, err));
-	to = out->data + out->len;
-	for (size_t before = CACHE_LINE; before <= BLCKSZ - ROW_BYTES; before += CACHE_LINE)
-		__builtin_prefetch((const void *) (next - before), 0, 2);
-	for (; i + CACHE_LINE <= n; i += CACHE_LINE)
-	{
-		__builtin_prefetch((const void *) (next + i), 0, 2);
-		memcpy(to + i, from + i, CACHE_LINE);
-	}
-	__builtin_prefetch((const void *) (next + n), 0, 2);
-	memcpy(to + i, from + i, n - i);
-	out->len += n;
-	return BF_OK;
-}
-
 /* begins: it is the first of its range. */
 static BfStatus
-take_batches(const Row *row, bool begins, BfBuffer *out, BfError *err)
+take_batches(const BifangPages *pages, const Row *row, bool begins, BfBuffer *out, BfError *err)
 {
 	bytea *v = DatumGetByteaPP(row->batches);
 	const uint8 *bytes = (const uint8 *) VARDATA_ANY(v);
@@ -309,7 +284,12 @@ take_batches(const Row *row, bool begins, BfBuffer *out, BfError *err)
 		status = bf_error(err, BF_ERR_CORRUPT, "a row does not begin with entry " INT64_FORMAT,
 						  row->first);
 	else
-		status = append_and_fetch(out, bytes, n, err);
+		status = bf_buffer_reserve(out, n, err);
+	if (status == BF_OK)
+	{
+		bifang_pages_copy(pages, out->data + out->len, bytes, n);
+		out->len += n;
+	}
 	if (PointerGetDatum(v) != row->batches)
 		pfree(v);
 	return status;
@@ -319,20 +299,20 @@ static BfStatus
 read_rows(const Tail *t, int64 first, int64 last, BfBuffer *out, BfError *err)
 {
 	Relation rel = bifang_rows_open("tail", AccessShareLock);
-	BifangRows rows = rows_from(rel, t->ledger_id, first, t->snap);
+	BifangPages pages = bifang_pages_begin(rows_from(rel, t->ledger_id, first, t->snap));
 	BfStatus status = BF_OK;
 	Row row;
 
-	for (int64 end = -1; status == BF_OK && read_row(rel, bifang_rows_next(&rows), &row);
+	for (int64 end = -1; status == BF_OK && read_row(rel, bifang_pages_next(&pages), &row);
 		 end = row.end)
 	{
 		bool begins = row.end != end;
 
 		if (begins && (end > last || row.first > last || out->len >= PIECE_BYTES))
 			break;
-		status = take_batches(&row, begins, out, err);
+		status = take_batches(&pages, &row, begins, out, err);
 	}
-	bifang_rows_end(&rows);
+	bifang_pages_end(&pages);
 	table_close(rel, AccessShareLock);
 	return status;
 }

@@ -24,6 +24,7 @@ is(sql('SELECT sum(length(batches)) = max(total_bytes) FROM bifang.tail'), 't', 
 
 sql('CREATE TABLE kept AS TABLE bifang.tail');
 my $anew = 'BEGIN; DELETE FROM bifang.tail; INSERT INTO bifang.tail SELECT';
+is(sql("BEGIN ISOLATION LEVEL SERIALIZABLE; $digest long"), $rows, 'in a serializable transaction');
 is(sql("$anew * FROM kept ORDER BY md5(total_bytes::text); $digest long"), $rows, 'rows in any order');
 is( sql("$anew ledger_id, first_entry, end_entry, max(total_bytes), string_agg(batches, '' ORDER BY total_bytes), written_at
 		FROM kept GROUP BY 1, 2, 3, 6; $digest long"),
