@@ -275,14 +275,9 @@ takes_rows(Relation index)
 		   heap_attisnull(index->rd_indextuple, Anum_pg_index_indpred, NULL);
 }
 
-/* As CatalogTupleInsert, but for the command. */
-void
-bifang_inserter_put(BifangInserter *in, Datum *values, bool *nulls, CommandId cid)
+static void
+index_tuple(BifangInserter *in, HeapTuple tuple)
 {
-	HeapTuple tuple = heap_form_tuple(RelationGetDescr(in->rel), values, nulls);
-
-	Assert(cid <= GetCurrentCommandId(false));
-	heap_insert(in->rel, tuple, cid, 0, NULL);
 	for (int i = 0; i < in->n; i++)
 	{
 		Relation index = in->indexes[i].rel;
@@ -292,15 +287,53 @@ bifang_inserter_put(BifangInserter *in, Datum *values, bool *nulls, CommandId ci
 		if (!takes_rows(index))
 			continue;
 		for (int k = 0; k < index->rd_index->indnatts; k++)
-		{
-			keys[k] = values[BIFANG_SLOT(index->rd_index->indkey.values[k])];
-			key_nulls[k] = nulls[BIFANG_SLOT(index->rd_index->indkey.values[k])];
-		}
+			keys[k] = heap_getattr(tuple, index->rd_index->indkey.values[k],
+								   RelationGetDescr(in->rel), &key_nulls[k]);
 		index_insert(index, keys, key_nulls, &tuple->t_self, in->rel,
 					 index->rd_index->indisunique ? UNIQUE_CHECK_YES : UNIQUE_CHECK_NO, false,
 					 in->indexes[i].info);
 	}
+}
+
+/* As CatalogTupleInsert, but for the command. */
+static void
+put_one(BifangInserter *in, HeapTuple tuple, CommandId cid)
+{
+	Assert(cid <= GetCurrentCommandId(false));
+	heap_insert(in->rel, tuple, cid, 0, NULL);
+	index_tuple(in, tuple);
 	heap_freetuple(tuple);
+}
+
+void
+bifang_inserter_put(BifangInserter *in, Datum *values, bool *nulls, CommandId cid)
+{
+	put_one(in, heap_form_tuple(RelationGetDescr(in->rel), values, nulls), cid);
+}
+
+void
+bifang_inserter_put_tuples(BifangInserter *in, HeapTuple *tuples, int n, CommandId cid)
+{
+	TupleTableSlot **slots;
+
+	Assert(n > 0 && cid <= GetCurrentCommandId(false));
+	if (n == 1)
+	{
+		put_one(in, tuples[0], cid);
+		return;
+	}
+	slots = palloc(sizeof *slots * (Size) n);
+	for (int i = 0; i < n; i++)
+		slots[i] = ExecStoreHeapTuple(
+			tuples[i], MakeSingleTupleTableSlot(RelationGetDescr(in->rel), &TTSOpsHeapTuple), true);
+	heap_multi_insert(in->rel, slots, n, cid, 0, NULL);
+	for (int i = 0; i < n; i++)
+	{
+		tuples[i]->t_self = slots[i]->tts_tid;
+		index_tuple(in, tuples[i]);
+		ExecDropSingleTupleTableSlot(slots[i]);
+	}
+	pfree(slots);
 }
 
 void

@@ -73,6 +73,8 @@ extern void bifang_rows_insert_at(Relation rel, Datum *values, bool *nulls, Comm
 typedef struct BifangInserter BifangInserter;
 extern BifangInserter *bifang_inserter_begin(Relation rel);
 extern void bifang_inserter_put(BifangInserter *in, Datum *values, bool *nulls, CommandId cid);
+/* Frees the tuples. From PostgreSQL 16 on the table grows by all their pages in one step. */
+extern void bifang_inserter_put_tuples(BifangInserter *in, HeapTuple *tuples, int n, CommandId cid);
 extern void bifang_inserter_end(BifangInserter *in);
 
 /* Locks the row version so that it can be changed or deleted without surprise. False: somebody

@@ -25,6 +25,7 @@
 /* Of batches in a row, which then fills a page, also one that has been used before. TOAST would
  * make four tuples of them, each with an index entry and two records in the WAL. */
 #define ROW_BYTES ((uint32) MaxHeapTupleSize - 128)
+#define ROWS_AT_ONCE 32
 /* A reader takes rows until they have so many bytes; they are to stay in the CPU's cache. */
 #define PIECE_BYTES ((size_t) 128 * 1024)
 /* PostgreSQL's epoch in the log's time. */
@@ -88,35 +89,52 @@ flatten(ExpandedObjectHeader *header, void *flat, Size size)
 	memcpy(VARDATA(flat), ((Expanded *) header)->bytes.ptr, size - VARHDRSZ);
 }
 
+/* `values` are those of the last row, but for its batches. */
+static void
+insert_range(Relation rel, Datum *values, BfView batches, CommandId cid)
+{
+	static const ExpandedObjectMethods methods = {flat_size, flatten};
+	const int64 total_bytes = DatumGetInt64(values[BIFANG_SLOT(TAIL_TOTAL_BYTES)]);
+	BifangInserter *in = bifang_inserter_begin(rel);
+	bool nulls[TAIL_NATTS] = {false};
+	Expanded part = {0};
+
+	EOH_init_header(&part.header, &methods, CurrentMemoryContext);
+	values[BIFANG_SLOT(TAIL_BATCHES)] = EOHPGetRODatum(&part.header);
+	for (uint32 left = batches.len; left > 0;)
+	{
+		HeapTuple tuples[ROWS_AT_ONCE];
+		int n = 0;
+
+		CHECK_FOR_INTERRUPTS();
+		while (n < ROWS_AT_ONCE && left > 0)
+		{
+			part.bytes = (BfView){batches.ptr + batches.len - left, Min(left, ROW_BYTES)};
+			left -= part.bytes.len;
+			values[BIFANG_SLOT(TAIL_TOTAL_BYTES)] = Int64GetDatum(total_bytes - left);
+			tuples[n++] = heap_form_tuple(RelationGetDescr(rel), values, nulls);
+		}
+		bifang_inserter_put_tuples(in, tuples, n, cid);
+	}
+	bifang_inserter_end(in);
+}
+
 void
 bifang_catalog_insert_tail(int64 ledger_id, int64 table_id, int64 first, int64 end,
 						   int64 total_bytes, BfView batches, int64 newest_ms, CommandId cid)
 {
-	static const ExpandedObjectMethods methods = {flat_size, flatten};
 	Relation rel = bifang_rows_open("tail", RowExclusiveLock);
 	Datum values[TAIL_NATTS] = {0};
-	bool nulls[TAIL_NATTS] = {false};
-	BifangInserter *in = bifang_inserter_begin(rel);
-	Expanded bytes = {0};
 
 	Assert(first >= 0 && first < end);
 	Assert(batches.len > 0 && total_bytes >= (int64) batches.len);
-	EOH_init_header(&bytes.header, &methods, CurrentMemoryContext);
 	values[BIFANG_SLOT(TAIL_LEDGER)] = Int64GetDatum(ledger_id);
 	values[BIFANG_SLOT(TAIL_FIRST)] = Int64GetDatum(first);
 	values[BIFANG_SLOT(TAIL_END)] = Int64GetDatum(end);
-	values[BIFANG_SLOT(TAIL_BATCHES)] = EOHPGetRODatum(&bytes.header);
+	values[BIFANG_SLOT(TAIL_TOTAL_BYTES)] = Int64GetDatum(total_bytes);
 	values[BIFANG_SLOT(TAIL_WRITTEN)] =
 		TimestampTzGetDatum(Max(GetCurrentTimestamp(), (newest_ms - EPOCH_MS) * 1000));
-	for (uint32 left = batches.len; left > 0;)
-	{
-		CHECK_FOR_INTERRUPTS();
-		bytes.bytes = (BfView){batches.ptr + batches.len - left, Min(left, ROW_BYTES)};
-		left -= bytes.bytes.len;
-		values[BIFANG_SLOT(TAIL_TOTAL_BYTES)] = Int64GetDatum(total_bytes - left);
-		bifang_inserter_put(in, values, nulls, cid);
-	}
-	bifang_inserter_end(in);
+	insert_range(rel, values, batches, cid);
 	written.ledger_id = ledger_id;
 	written.end = end;
 	if (IsolationIsSerializable())
