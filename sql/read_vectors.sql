@@ -122,6 +122,10 @@ BEGIN
 END$$;
 SELECT how($$SELECT id FROM t WHERE nextval('calls') > 0 AND k * 2 + 1 > price$$);
 
+-- Of 0 and -0 max() gives the last, so rows of one group must not be taken apart.
+SELECT how('SELECT (0.5 - id % 2)::float8 * 0, max((1.5 - id % 3)::float8 * 0) FROM t WHERE id < 39999 GROUP BY 1');
+SELECT why_not('SELECT max(name), min(f) FROM t');
+
 -- The best N.
 SELECT how('SELECT id FROM t ORDER BY ts DESC LIMIT 3');
 SELECT plan_lines('SELECT id FROM t ORDER BY ts LIMIT 3', true, 'Removed');

@@ -61,6 +61,7 @@ typedef struct BifangOutputs
 	BifangOutput *list;
 	List *keys;			 /* Expr * */
 	bool adds_floats;	 /* results depend on the order of rows */
+	bool picks_floats;	 /* min or max: of 0 and -0 the last one */
 	bool splits_groups;	 /* keys tell rows apart that the query takes for one group */
 	bool in_any_order;	 /* and without the server: threads can take parts of the rows */
 	bool extremes;		 /* footers may tell all: count(*); count, min, max of integers */

@@ -116,6 +116,8 @@ add_folds(BifangOutputs *all, BifangOutput *o)
 	}
 	o->form = t.form;
 	o->fold = add_fold(&all->aggregation, (BfFold){f->fold, t.expr, condition});
+	all->picks_floats |=
+		t.form.kind == BF_LANE_FLOAT && (f->fold == BF_FOLD_MIN || f->fold == BF_FOLD_MAX);
 	if (f->fold != BF_FOLD_SUM && f->fold != BF_FOLD_SUM_SINGLE)
 		return;
 	all->adds_floats |= t.form.kind == BF_LANE_FLOAT;

@@ -155,6 +155,8 @@ examine(PlannerInfo *root, Leaf *leaf, bool alone)
 		all->why_not = "a condition is tested once, above the scan";
 	if (all->adds_floats && (all->splits_groups || !alone))
 		all->why_not = "floats would be added in another order";
+	if (all->picks_floats && all->splits_groups)
+		all->why_not = "floats would be compared in another order";
 	if (all->why_not == NULL)
 		estimate(root, leaf, all);
 	bifang_arena_free(all->compiler->arena);
