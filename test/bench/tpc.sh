@@ -1,5 +1,5 @@
 #!/bin/bash
-# make bench: TPC-H and TPC-DS on Parquet files against heap tables of the same rows, in turns, in one
+# make bench: TPC-H (or TPC-DS) on Parquet files against heap tables of the same rows, in turns, in one
 # session; CPU time of the backend, so that other load does not count. Tables are made by DuckDB, in a
 # virtual environment of its own; without a network this is skipped, loudly.
 #   SUITES=tpch-1 (others: "tpch-0.2 tpcds-0.3")   RUNS=5   TIMEOUT=30   ONLY=9,20
