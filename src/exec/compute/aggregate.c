@@ -156,13 +156,13 @@ find_groups(BfAggregate *g, const BfLane *const *keys, const uint64_t *rows, int
 			BfError *err)
 {
 	uint32_t known = bf_aggregate_groups(g);
+	bool in_order = g->what.n_folds > 0 || g->what.keeps_order;
 	size_t now;
 
 	if (g->groups == NULL)
 		BF_TRY(begin(g, err));
 	if (g->what.n_keys > 0)
-		BF_TRY((g->what.n_folds > 0 ? bf_groups_find : bf_groups_add)(g->groups, keys, rows, n,
-																	  g->ids, err));
+		BF_TRY((in_order ? bf_groups_find : bf_groups_add)(g->groups, keys, rows, n, g->ids, err));
 	now = bf_aggregate_groups(g);
 	for (Fold *f = g->folds; now > known && f < g->folds + g->what.n_folds; f++)
 	{

@@ -47,6 +47,7 @@ typedef struct BfAggregation
 	int32_t n_folds;
 	BfFold *folds;
 	size_t bytes_max;
+	bool keeps_order; /* groups are numbered as they first come, also without folds */
 } BfAggregation;
 
 typedef struct BfAggregate BfAggregate;

@@ -179,6 +179,7 @@ footers_may_tell(const BifangOutput *o, BfFoldKind fold)
 static void
 find_freedoms(BifangOutputs *all)
 {
+	all->aggregation.keeps_order = all->splits_groups;
 	all->in_any_order = all->compiler->calls == NIL && !all->splits_groups;
 	all->extremes = all->condition == BF_EXPR_NONE && all->aggregation.n_keys == 0 && all->n > 0;
 	for (const BifangOutput *o = all->list; o < all->list + all->n; o++)
