@@ -182,7 +182,7 @@ sum_squares(BfArena *a, BfError *err)
 	BfFunction function = {parity};
 	BfFold fold = {BF_FOLD_SUM, 0, BF_EXPR_NONE};
 	int32_t key;
-	BfAggregation what = {NULL, 1, &key, 1, &fold, 0};
+	BfAggregation what = {NULL, 1, &key, 1, &fold, 0, false};
 	BfAggregate *g;
 	BfFolded r;
 
@@ -252,7 +252,7 @@ sum_in_parts(BfArena *a, BfError *err)
 	BfFeedRule rule = {UINT64_MAX, INT64_MIN, .high = INT64_MAX};
 	BfFold folds[] = {{BF_FOLD_SUM, 0, BF_EXPR_NONE}, {BF_FOLD_MAX, 0, BF_EXPR_NONE}};
 	int32_t key;
-	BfAggregation what = {NULL, 1, &key, 2, folds, 0};
+	BfAggregation what = {NULL, 1, &key, 2, folds, 0, false};
 	BfAggregate *g;
 	BfFolded r;
 
