@@ -514,6 +514,58 @@ step_nested(BfArena *a, Run *run, const Step *s, BfVector *v, BfError *err)
 	return run->n;
 }
 
+static bool
+has_no_null(const Run *run, const Step *s)
+{
+	for (int32_t i = 0; s->optional && i < run->n; i++)
+		if (run->at[i] == run->end[i] || *run->at[i] != 2)
+			return false;
+	return true;
+}
+
+static void
+set_valid(const Run *run, BfVector *v)
+{
+	BF_ASSERT(v->validity == v->own_validity && run->first + run->n <= v->capacity);
+	for (int32_t i = 0; i < run->n; i++)
+		bf_validity_set(v->validity, run->first + i, true);
+}
+
+static int32_t step(BfArena *a, Run *run, const Step *s, BfVector *v, BfError *err);
+
+/* Of a struct that all rows have, the members are fields like any other. */
+static int32_t
+step_members(BfArena *a, Run *run, const Step *s, BfVector *v, BfError *err)
+{
+	const int32_t all = run->n;
+	int32_t good;
+
+	for (int32_t i = 0; i < all; i++)
+		run->at[i] += s->optional;
+	if (v != NULL)
+		set_valid(run, v);
+	for (int32_t i = 0; i < s->n_parts; i++)
+	{
+		BfVector *member = v != NULL ? &v->children[i] : NULL;
+
+		if (member != NULL)
+			set_valid(run, member);
+		run->n = step(a, run, &s->parts[i], member, err);
+	}
+	good = run->n;
+	run->n = all;
+	return good;
+}
+
+static int32_t
+step(BfArena *a, Run *run, const Step *s, BfVector *v, BfError *err)
+{
+	if (s->code != BFI_ROW_RECORD && s->code != BFI_ROW_ARRAY)
+		return step_flat(run, s, v, err);
+	return s->code == BFI_ROW_RECORD && has_no_null(run, s) ? step_members(a, run, s, v, err)
+															: step_nested(a, run, s, v, err);
+}
+
 static BfStatus
 decode_run(const BfAvroDecoder *d, const BfView *values, int32_t n, BfBatch *batch, BfError *err)
 {
@@ -533,10 +585,7 @@ decode_run(const BfAvroDecoder *d, const BfView *values, int32_t n, BfBatch *bat
 	for (int32_t i = 0; i < d->n_steps; i++)
 	{
 		const Step *s = &d->steps[i];
-		BfVector *v = s->column < 0 ? NULL : &batch->cols[s->column];
-		int32_t good = s->code == BFI_ROW_RECORD || s->code == BFI_ROW_ARRAY
-						   ? step_nested(d->arena, &run, s, v, err)
-						   : step_flat(&run, s, v, err);
+		int32_t good = step(d->arena, &run, s, s->column < 0 ? NULL : &batch->cols[s->column], err);
 
 		if (good < run.n)
 			status = bf_error_column(err, s->name);

@@ -58,6 +58,22 @@ damage(BfArena *a, BfAvroDecoder *d, BfView row, BfBatch *batch)
 	}
 }
 
+/* Among others, it leaves those before it as they are. */
+static void
+cut_one_short(BfAvroDecoder *d, BfEncodedRows *encoded, const BfBatch *rows, BfBatch *back)
+{
+	int32_t cut = (int32_t) test_random_below((uint64_t) encoded->n);
+
+	if (encoded->values[cut].len == 0)
+		return;
+	encoded->values[cut].len = (uint32_t) test_random_below(encoded->values[cut].len);
+	back->n_rows = 0;
+	EXPECT_EQ(bf_avro_decode_rows(d, encoded->values, encoded->n, back, &test_err), BF_ERR_CORRUPT);
+	EXPECT_EQ(back->n_rows, cut);
+	for (int32_t i = 0; i < cut; i++)
+		REQUIRE(made_same(&rows->cols[2], i, &back->cols[1], i));
+}
+
 static void
 there_and_back(BfArena *a, int32_t n_rows)
 {
@@ -88,11 +104,12 @@ there_and_back(BfArena *a, int32_t n_rows)
 			REQUIRE(made_same(&rows->cols[1], i, &back->cols[0], i) &&
 					made_same(&rows->cols[2], i, &back->cols[1], i));
 		damage(a, d, encoded.values[0], back);
+		cut_one_short(d, &encoded, rows, back);
 	}
 }
 
 TEST(exec_ledger_nested_rows)
 {
-	for (int i = 0; i < 30 && !test_failed(); i++)
+	for (int i = 0; i < 100 && !test_failed(); i++)
 		there_and_back(test_arena(), i < 2 ? BF_BATCH_ROWS : i);
 }
