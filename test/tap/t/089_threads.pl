@@ -55,6 +55,12 @@ find(sub { link $_, $node->data_dir . '/plain.parquet' if /\.parquet$/ }, $node-
 is(join('', map { 0 + (sql("ANALYZE plain; SET bifang.thread_rows_min = 100000; EXPLAIN ANALYZE SELECT sum(i) FROM plain WHERE i > $_") =~ /Threads/) } 5, 119000),
 	'10', 'none for a small part of a file');
 
+# Spark does not call its bounds exact, so its rows have to be read.
+my ($of_spark) = glob "$ENV{BIFANG_TEST_DATA}/lake/mor2/data/g=0/00000-903-*.parquet";
+sql(qq{CREATE FOREIGN TABLE inexact (i bigint OPTIONS (column_name 'id')) SERVER lake OPTIONS (format 'parquet', location '$of_spark')});
+is(join('', map { 0 + (sql("SET bifang.thread_rows_min = 1000; EXPLAIN ANALYZE SELECT count(*), min(i) FROM $_") =~ /Threads/) } qw(inexact plain)),
+	'10', 'for min and max only where footers do not tell them');
+
 # Two columns with large dictionaries in one row group.
 sql(q{CREATE FOREIGN TABLE wide (a text, b text) SERVER lake OPTIONS (verify_checksums 'false');
 	INSERT INTO wide SELECT repeat(md5((g % 3000)::text), 2), repeat(md5((-g % 3001)::text), 2) FROM generate_series(1, 30000) g;
