@@ -38,6 +38,14 @@ def cold_start(runs):
         print(f"| {name} | {ms:.1f} | {ms - medians[0]:.1f} |")
 
 
+def smallest_aggregate(runs):
+    query = "SELECT sum(i) FROM small"
+    with connect() as c:
+        if "Vector Aggregate" not in str(c.execute(f"EXPLAIN {query}").fetchall()):
+            sys.exit(f"NOT on vectors: {query}")
+        print(f"\nA sum of 10,000 rows on vectors, with planning: {statistics.median(timed(c.execute, query)[0] for _ in range(runs)):.2f} ms")
+
+
 def three_runs(c, path, query):
     """Without the caches, then twice with them. Setting a file's times makes it one that they don't know."""
     os.utime(path, (1e9, 1e9))
@@ -68,4 +76,5 @@ def second_runs(directory, runs):
 
 
 cold_start(int(sys.argv[2]) * 5)
+smallest_aggregate(int(sys.argv[2]) * 5)
 second_runs(sys.argv[1], int(sys.argv[2]))

@@ -40,6 +40,12 @@ VACUUM (FREEZE, ANALYZE) ${table}_heap;
 ANALYZE $table;
 SQL
 done
+psql -Xq -v ON_ERROR_STOP=1 <<SQL || exit 1
+SET client_min_messages = error;
+CREATE FOREIGN TABLE small (i int) SERVER lake;
+INSERT INTO small SELECT generate_series(1, 10000);
+DO 'BEGIN PERFORM bifang.commit(''small''), bifang.optimize(''small''); END';
+SQL
 for cores in ${CORES:-1 2}; do
 	$venv/bin/python test/bench/scans.py "$files" "build/bench/scans-$cores.json" --cores="$cores" --runs="${RUNS:-5}" --only="$ONLY" \
 		--without="$WITHOUT" || exit 1
