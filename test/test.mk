@@ -252,7 +252,8 @@ BENCH_KAFKA = test/interop/kafka_cluster.sh test/bench/kafka_cluster.pl
 
 .PHONY: bench
 bench: stage parquet-write ## Scans of Parquet, of all logs, TPC-H, against peers and heap tables; writing
-	@rc=0; for b in scans tiers copy_in kafka_dir remote parquet_write optimize tpc; do test/bench/$$b.sh || rc=1; done; \
+	@mkdir -p build/bench; rc=0; for b in scans tiers copy_in kafka_dir remote parquet_write optimize tpc; do \
+		bash -o pipefail -c "test/bench/$$b.sh | tee build/bench/$$b.txt" || rc=1; done; \
 		$(BENCH_KAFKA) && exit $$rc
 
 $(BUILD)/core/kernels: $(BUILD)/core/test/bench/kernels.o $(CORE_OBJ)
@@ -266,7 +267,7 @@ bench-kernels: $(BUILD)/core/kernels ## GB/s of each kernel at each level of thi
 	@$<
 
 .PHONY: bench-readme
-bench-readme: ## The scans that make bench measured last, into README.md
+bench-readme: ## What make bench measured last, into README.md
 	@test/bench/report.py build/bench README.md
 
 .PHONY: bench-commits

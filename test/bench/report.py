@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""What scans.py has measured, as a plot beside the results and, if one is named, as the tables of a README.
+"""What scans.py has measured, as a plot beside the results; and, if one is named, what make bench has measured as the tables of a README.
 
     report.py DIRECTORY [README]
 """
@@ -27,6 +27,15 @@ def plot(runs):
             f'font-size="13">{"".join(parts)}</svg>\n')
 
 
+def fill(readme, directory, scans):
+    """Between <!-- measured NAME --> and <!-- /measured --> comes what NAME.sh has printed."""
+    def block(m):
+        body = scans if m[2] == "scans" else f"```text\n{(directory / f'{m[2]}.txt').read_text().strip()}\n```\n"
+        return m[1] + re.sub(r"(?m) +$|^\(\d+ rows\)\n", "", body) + m[3]
+
+    readme.write_text(re.sub(r"(?s)(<!-- measured (\w+) -->\n).*?(<!-- /measured -->)", block, readme.read_text()))
+
+
 def main():
     directory = pathlib.Path(sys.argv[1])
     runs = [json.loads(path.read_text()) for path in sorted(directory.glob("scans-*.json"))]
@@ -35,8 +44,7 @@ def main():
     (directory / "scans.svg").write_text(plot(runs))
     print(f"The plot is {directory / 'scans.svg'}")
     for readme in map(pathlib.Path, sys.argv[2:]):
-        tables = "".join(run["table"] for run in runs)
-        readme.write_text(re.sub(r"(?s)(<!-- measured -->\n).*(<!-- /measured -->)", lambda m: m[1] + tables + m[2], readme.read_text()))
+        fill(readme, directory, "".join(run["table"] for run in runs))
 
 
 main()
