@@ -1,5 +1,5 @@
 # Random queries give the same rows, to the last digit, and the same errors: on vectors, without them, and on a heap twin.
-# QUERIES=3000 SEED=7 for more and others.
+# QUERIES=3000 SEED=7 for more and others; then none is left out of the slow comparisons either.
 use strict;
 use warnings;
 use PostgreSQL::Test::Utils;
@@ -8,6 +8,7 @@ use Lake;
 use Queries;
 
 my $n = $ENV{QUERIES} // 1000;
+my $sampled = $ENV{QUERIES} ? 'true' : 'number % 5 = 0';
 my $seed = $ENV{SEED} // 1;
 my $node = new_lake('vectors', jit => 'off', log_statement => 'none', enable_sort => 'off', max_parallel_workers_per_gather => 0);
 
@@ -67,10 +68,10 @@ sub agree
 my $no_error = "answer !~ '^error'";
 agree('on vectors', '', 'mixed', 'true', "e.answer ~ '^error' AND query ~ 'LIMIT'");
 agree('on a heap', '', 'heap', $no_error, "got ~ '^error' AND query ~ 'true AND'");
-agree('with scalar kernels', 'SET bifang.simd = off;', 'mixed', "$no_error AND number % 5 = 0", 'false');
+agree('with scalar kernels', 'SET bifang.simd = off;', 'mixed', "$no_error AND $sampled", 'false');
 agree('on threads', $threads, 'mixed', 'true', "e.answer ~ '^error' AND query ~ 'LIMIT'");
 agree('in parallel', 'SET max_parallel_workers_per_gather = 1; SET parallel_setup_cost = 0; SET min_parallel_table_scan_size = 0;',
-	'mixed', "$no_error AND number % 5 = 0 AND query !~ 'float|numeric|\\m[fdnm]\\M'", 'false');
+	'mixed', "$no_error AND $sampled AND query !~ 'float|numeric|\\m[fdnm]\\M'", 'false');
 
 cmp_ok(sql("SELECT count(*) FROM expected WHERE $no_error"), '>', 0.7 * $n, 'most queries have an answer');
 sql("$eager $threads CREATE TABLE plans AS SELECT plan(query) FROM expected WHERE $no_error AND number <= 400");
