@@ -79,7 +79,25 @@ EXCEPTION WHEN data_exception THEN
 END $$;
 SELECT j FROM texts WHERE outcome($$SELECT j->'a' FROM docs WHERE id = $$ || id) <> outcome(format($$SELECT %L::jsonb->'a'$$, j));
 
-SELECT count(bifang.drop_table('rmem', 'rmem', t, true)) FROM unnest('{raw,texts}'::text[]) t;
+-- A struct that is NULL has no members that a domain could refuse; one that is there has.
+CREATE DOMAIN given AS int NOT NULL;
+CREATE TYPE strict_part AS (x given, y text);
+CREATE TYPE strict_whole AS (b strict_part, many strict_part[]);
+RESET bifang.create_on_ddl;
+CREATE FOREIGN TABLE strict_ones (s strict_whole) SERVER rmem;
+INSERT INTO strict_ones VALUES (NULL), ('(,)'), (((1, 'y')::strict_part, ARRAY[NULL, (2, NULL)::strict_part])::strict_whole);
+SELECT s, ((s).b).x FROM strict_ones;
+SELECT rows FROM bifang.commit('strict_ones');
+SELECT rows FROM bifang.optimize('strict_ones');
+SELECT s, ((s).b).x FROM strict_ones;
+SET bifang.create_on_ddl = off;
+CREATE TYPE too_strict AS (a given, z int);
+CREATE FOREIGN TABLE refusing (s too_strict) SERVER rmem OPTIONS (namespace 'rmem', table 'raw');
+SELECT left(failure('SELECT count((s).a) FROM rmem.refusing'), 60);
+-- Only what was asked for is known of the struct here.
+SELECT failure('SELECT count((s).z) FROM rmem.refusing');
+
+SELECT count(bifang.drop_table('rmem', 'rmem', t, true)) FROM unnest('{raw,texts,strict_ones}'::text[]) t;
 CALL sweep();
 DROP SCHEMA rmem CASCADE;
 DROP SERVER rmem CASCADE;

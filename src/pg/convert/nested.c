@@ -53,19 +53,20 @@ misfit_below(BifangMisfit *why, const char *part)
 	return false;
 }
 
+/* `whole`: the struct has not been narrowed to what is wanted of it. */
 static bool
-no_member(const BfField *from, const char *name, BifangMisfit *why)
+no_member(const BfField *from, bool whole, const char *name, BifangMisfit *why)
 {
 	StringInfoData names;
 
 	if (why == NULL)
 		return false;
 	initStringInfo(&names);
-	for (int32 i = 0; i < from->n_children && names.len < 200; i++)
-		appendStringInfo(&names, "%s\"%s\"", i > 0 ? ", " : "", from->children[i].name);
+	for (int32 i = 0; whole && i < from->n_children && names.len < 200; i++)
+		appendStringInfo(&names, "%s\"%s\"", i > 0 ? ", " : ", it has ", from->children[i].name);
 	*why = (BifangMisfit){psprintf(".%s", name),
 						  psprintf("the struct has no such member (or several that differ in "
-								   "case), it has %s",
+								   "case)%s",
 								   names.data)};
 	return false;
 }
@@ -94,7 +95,7 @@ composite_fits(const BfField *from, const BfMembers *wanted, Oid typid, BifangMi
 		if (!is_wanted(wanted, att))
 			continue;
 		if (child < 0)
-			ok = no_member(from, name, why);
+			ok = no_member(from, wanted->n == 0, name, why);
 		else if (!bifang_out_fits(&from->children[child], getBaseType(att->atttypid), why))
 			ok = misfit_below(why, psprintf(".%s", name));
 	}

@@ -382,14 +382,16 @@ convert_dict(BifangOut *o, const BfVector *v, int32 first, int32 n, Datum *value
 	o->bump = &o->row_bump;
 }
 
+/* Of a NULL struct there are no members, not even NULL ones. */
 static void
-check_domain(BifangOut *o, int32 n, Datum *values, bool *isnull)
+check_domain(BifangOut *o, int32 n, const Datum *values, const bool *isnull, const bool *parent)
 {
 	ErrorContextCallback callback = {error_context_stack, bifang_out_context, o};
 
 	error_context_stack = &callback;
 	for (int32 i = 0; i < n; i++)
-		domain_check(values[i], isnull[i], o->to.declared, &o->to.domain, o->cxt);
+		if (parent == NULL || !parent[i])
+			domain_check(values[i], isnull[i], o->to.declared, &o->to.domain, o->cxt);
 	error_context_stack = callback.previous;
 }
 
@@ -438,7 +440,7 @@ bifang_out_run(BifangOut *o, const BfVector *v, int32 first, int32 n, Datum *val
 	any_null |= o->nulled;
 	o->nulled = false;
 	if (unlikely(o->to.has_domain))
-		check_domain(o, n, values, isnull);
+		check_domain(o, n, values, isnull, parent);
 	return any_null;
 }
 
