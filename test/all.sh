@@ -104,6 +104,9 @@ installcheck() {
 make="make --no-print-directory -j${JOBS:-2}"
 # With the tool that TAP needs, which shares objects with the unit tests.
 step core work $make core large-table
+for part in unit fuzz-replay; do
+	run $part $make $part
+done &
 step lint-needs work test/lint/needs.sh build/core/core.so
 for lint in layers objects outside names kinds style asserts headers words cases format; do
 	step "lint-$lint" work test/lint/$lint.*
@@ -112,9 +115,6 @@ step lint-selftest sum test/lint/selftest.sh
 # Mutants rot where nobody sees that their lines have moved.
 step mutants-fit work $make mutants-check
 step package sum test/package.sh check
-for part in unit fuzz-replay; do
-	run $part $make $part
-done &
 if step stage work $make stage; then
 	step objects-pg work test/lint/objects.pl build/pg
 	step symbols work test/lint/symbols.sh build/pg/bifang_fdw.so
