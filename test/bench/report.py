@@ -30,7 +30,11 @@ def plot(runs):
 def fill(readme, directory, scans):
     """Between <!-- measured NAME --> and <!-- /measured --> comes what NAME.sh has printed."""
     def block(m):
-        body = scans if m[2] == "scans" else f"```text\n{(directory / f'{m[2]}.txt').read_text().strip()}\n```\n"
+        printed = directory / f"{m[2]}.txt"
+        if m[2] != "scans" and not printed.exists():
+            print(f"{m[2]} has not been measured by make bench and stays as it is")
+            return m[0]
+        body = scans if m[2] == "scans" else f"```text\n{printed.read_text().strip()}\n```\n"
         return m[1] + re.sub(r"(?m) +$|^\(\d+ rows\)\n", "", body) + m[3]
 
     readme.write_text(re.sub(r"(?s)(<!-- measured (\w+) -->\n).*?(<!-- /measured -->)", block, readme.read_text()))
