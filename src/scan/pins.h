@@ -38,7 +38,7 @@ typedef struct BfScanLedger
 	BfScanPlace place;
 	const char *path;	 /* of directory or file; NULL = GONE */
 	int64_t end;		 /* entries 0 .. end-1 count */
-	int64_t tail;		 /* so many, the last ones, are not in the directory (log/live.h) */
+	int64_t tail;		 /* so many, the last ones, are not in the directory (log/ledger/live.h) */
 	int64_t entry_bytes; /* estimated, of one; > 0 */
 	BfRangeSet lost;	 /* entries that are known to be gone for good: nothing reads them */
 } BfScanLedger;

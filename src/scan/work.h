@@ -18,7 +18,7 @@
 #define BF_SCAN_WORK_H
 
 #include "exec/filter/rows.h"
-#include "iceberg/table.h"
+#include "iceberg/table/table.h"
 #include "scan/facts.h"
 #include "scan/pins.h"
 #include "vec/pred.h"

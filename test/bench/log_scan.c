@@ -22,7 +22,7 @@
 #include <time.h>
 
 #include "exec/read/kafka_reader.h"
-#include "log/writer.h"
+#include "log/ledger/writer.h"
 #include "unit/lib/host_posix.h"
 
 #define ROUNDS 7

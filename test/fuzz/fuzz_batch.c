@@ -1,7 +1,7 @@
 /* Record batches one after the other; their values built into a new batch and read back. */
 #include "fuzz/fuzz.h"
 
-#include "log/batch.h"
+#include "log/kafka/batch.h"
 
 #define VALUES_MAX 4096
 

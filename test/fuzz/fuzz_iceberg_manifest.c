@@ -5,8 +5,8 @@
  */
 #include "fuzz/fuzz.h"
 
-#include "iceberg/internal.h"
-#include "iceberg/prune.h"
+#include "iceberg/commit/internal.h"
+#include "iceberg/plan/prune.h"
 
 static const char metadata[] =
 	"{\"format-version\":2,\"table-uuid\":\"u\",\"location\":\"/t\",\"last-sequence-number\":1,"

@@ -1,7 +1,7 @@
 /* Manifest lists: what is read, written by us and read again is the same. */
 #include "fuzz/fuzz.h"
 
-#include "iceberg/internal.h"
+#include "iceberg/commit/internal.h"
 
 static bool
 same_text(const char *x, const char *y)

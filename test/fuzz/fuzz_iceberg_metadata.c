@@ -1,7 +1,7 @@
 /* Table metadata: what parses is consistent, and parses to the same again after being dumped. */
 #include "fuzz/fuzz.h"
 
-#include "iceberg/internal.h"
+#include "iceberg/commit/internal.h"
 
 static void
 check_consistent(const BfIceMetadata *m)

@@ -2,7 +2,7 @@
  * harm where they don't. The targets are taken from the end. */
 #include "fuzz/fuzz.h"
 
-#include "log/index.h"
+#include "log/kafka/index.h"
 
 static BfStatus
 read_bytes(void *arg, int64_t pos, uint8_t *buf, size_t n, BfError *err)

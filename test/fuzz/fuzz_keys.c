@@ -6,7 +6,7 @@
 #include "fuzz/fuzz.h"
 
 #include "codec/codec.h"
-#include "log/keys_internal.h"
+#include "log/ledger/keys_internal.h"
 
 #define FIELD_ID 1
 

@@ -1,7 +1,7 @@
 /* Any bytes as old messages with right checksums: what is converted must be a sound batch. */
 #include "fuzz/fuzz.h"
 
-#include "log/legacy.h"
+#include "log/kafka/legacy.h"
 
 static void
 check_records(BfCodecContext *ctx, const BfBatchHeader *h, BfBuffer *scratch)

@@ -5,7 +5,7 @@
 #include "fuzz/fuzz.h"
 
 #include "codec/codec.h"
-#include "log/offload_format.h"
+#include "log/offload/offload_format.h"
 
 static bool
 inside(size_t size, uint64_t pos, uint64_t len)

@@ -8,7 +8,7 @@
 
 #include <unistd.h>
 
-#include "log/segment.h"
+#include "log/kafka/segment.h"
 
 static char dir[64];
 

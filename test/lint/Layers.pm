@@ -4,7 +4,7 @@ package Layers;
 use strict;
 use warnings;
 use Exporter 'import';
-our @EXPORT = qw(layer_of folder_of is_layer is_placed why_not);
+our @EXPORT = qw(layer_of folder_of is_layer is_placed why_not shares_internals);
 
 my @ground = qw(base kernels);
 my @second = (@ground, qw(vec codec io));
@@ -21,9 +21,16 @@ my %may = (
 	pg => [@fourth, qw(policy scan pg)]);
 
 # From below to above; behind them what stands in src/pg itself.
-my @pg = qw(server convert catalog push compute write scan aggregate change lake worker);
+my @pg = qw(server convert catalog push compute write scan aggregate change gc maintain ddl recovery inspect worker);
 my @pg_top = qw(src/pg/fdw src/pg/module);
-my $kinds = 'src/pg/scan/kinds';
+my $kinds = 'src/pg/scan/source/kinds';
+
+# Folders that are divided into rooms, from below to above. A room may use the internal headers of
+# those below it.
+my %rooms = (
+	'src/iceberg' => [qw(spec table plan commit)],
+	'src/log' => [qw(kafka ledger offload)],
+	'src/pg/scan' => [qw(read planner executor source)]);
 
 my %rank;
 @rank{@pg} = 0 .. $#pg;
@@ -57,6 +64,27 @@ sub is_placed
 	return defined $in ? defined $rank{$in} : scalar grep { $_ eq $file =~ s/\.[cho]$//r } @pg_top;
 }
 
+# The divided folder that a path is in, and the rank of its room there.
+sub room_of
+{
+	my ($path) = @_;
+	for my $house (keys %rooms)
+	{
+		my @names = @{ $rooms{$house} };
+		return ($house, $_) for grep { index($path, "$house/$names[$_]/") == 0 } 0 .. $#names;
+	}
+	return ('', 0);
+}
+
+# May one file use what another one's folder keeps to itself?
+sub shares_internals
+{
+	my ($from, $to) = @_;
+	my ($house, $upper) = room_of($from);
+	my ($other, $lower) = room_of($to);
+	return $house ne '' && $house eq $other && $lower < $upper;
+}
+
 sub why_not_in_pg
 {
 	my ($from, $to) = @_;
@@ -64,8 +92,8 @@ sub why_not_in_pg
 	return undef unless defined $a && $to =~ m{^src/pg/};
 	return 'which stands above it' if !defined $b;
 	return "an arrow from pg/$a up to pg/$b" if ($rank{$b} // 0) > ($rank{$a} // 0);
-	return "the kind of tables pg/scan/$1 is known by more than the table of kinds"
-		if $to =~ m{^src/pg/scan/([^/]+)/} && $from !~ m{^src/pg/scan/\Q$1\E/} && $from !~ /^\Q$kinds\E\.\w$/;
+	return "the kind of tables pg/scan/source/$1 is known by more than the table of kinds"
+		if $to =~ m{^src/pg/scan/source/([^/]+)/} && $from !~ m{^src/pg/scan/source/\Q$1\E/} && $from !~ /^\Q$kinds\E\.\w$/;
 	return undef;
 }
 
@@ -75,6 +103,7 @@ sub why_not
 	my ($from, $to) = @_;
 	my ($a, $b) = (layer_of($from), layer_of($to));
 	return "$a is not above " . ($b // 'it') unless grep { $_ eq ($b // '') } @{ $may{$a} // [] };
+	return 'an arrow from ' . join(' up to ', map { folder_of($_) =~ s{^src/}{}r } $from, $to) if shares_internals($to, $from);
 	return why_not_in_pg($from, $to);
 }
 

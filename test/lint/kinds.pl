@@ -10,15 +10,15 @@ use Source;
 chdir "$FindBin::Bin/../.." or die;
 
 except('src/pg/catalog/option_list.h: "iceberg" is the word of a format', # the default of option format
-	'src/pg/lake/show_table.c: "parquet" is the word of a format', # a format of files, not of tables
-	map({ "src/pg/$_: \"offload\" is the word of a format" } qw(lake/offload.c server/progress.c server/remove.h worker/run.c)), # a job, and its directory
+	'src/pg/inspect/show_table.c: "parquet" is the word of a format', # a format of files, not of tables
+	map({ "src/pg/$_: \"offload\" is the word of a format" } qw(maintain/offload.c server/progress.c server/remove.h worker/run.c)), # a job, and its directory
 	'src/pg/server/settings.c: a kind of tables is told by comparing "off"', # of a setting
-	'src/pg/scan/import.c: formats or kinds are compared'); # with the default, whichever that is
+	'src/pg/scan/read/import.c: formats or kinds are compared'); # with the default, whichever that is
 
 my (%folder, %word);
-for my $file (files(qr/\.c$/, grep { -d } glob 'src/pg/scan/*'))
+for my $file (files(qr/\.c$/, grep { -d } glob 'src/pg/scan/source/*'))
 {
-	$folder{ (split m{/}, $file)[3] } = 1;
+	$folder{ (split m{/}, $file)[4] } = 1;
 	$word{$1} = 1 if without_comments($file) =~ /\.format\s*=\s*\{\s*\.name\s*=\s*"(\w+)"/;
 }
 if (!%word)
@@ -53,7 +53,7 @@ my $format = qr/\b(?:o|opts|options|opt)(?:->|\.)format\b|\bbifang_kind_of\s*$ne
 
 for my $file (files(qr/\.[ch]$/, 'src'))
 {
-	next if $file =~ m{^src/pg/scan/(\w+)/} && $folder{$1};
+	next if $file =~ m{^src/pg/scan/source/(\w+)/} && $folder{$1};
 	my $text = joined(without_comments($file));
 	if ($file =~ m{^src/pg/})
 	{
@@ -76,6 +76,6 @@ for my $file (files(qr/\.[ch]$/, 'src'))
 	complain($file, line_of($text, $-[0]), 'a function of a kind is compared')
 		while $text =~ /\bkind(?:->|\.)\w+\s*[!=]=(?!\s*NULL\b)/g;
 	complain($file, line_of($text, $-[0]), "$& is the row of a kind")
-		while $file ne 'src/pg/scan/kinds.c' && $text =~ /\bbifang_kind_(?!of\b)\w+/g;
+		while $file ne 'src/pg/scan/source/kinds.c' && $text =~ /\bbifang_kind_(?!of\b)\w+/g;
 }
 finish();

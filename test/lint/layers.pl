@@ -3,10 +3,11 @@
 #
 # - Between layers an arrow goes down, and neighbours don't see each other: Layers.pm. Only pg/
 #   includes the server's headers, only some folders those of a library: the table %library.
-# - In src/pg an arrow goes down the list there; a kind of tables (a folder in pg/scan/) is named by
+# - In src/pg an arrow goes down the list there; a kind of tables (a folder in pg/scan/source/) is named by
 #   nobody but the one table of kinds, and names no other kind.
 # - Elsewhere folders next to each other don't need each other in a circle.
-# - A header called internal.h or *_internal.h is its folder's own (tests may look into it).
+# - A header called internal.h or *_internal.h is its folder's own, and that of the rooms above it
+#   in a divided folder (tests may look into it).
 # - Modules (x.h with x.c) don't need each other in a circle, nor do headers alone.
 # - One spelling: `#include "layer/header.h"` for ours, `#include <header.h>` for what is not. What
 #   is spelled otherwise would escape these rules.
@@ -47,7 +48,7 @@ sub check_target
 	my $why = why_not($file, $target);
 	complain($file, $line, sprintf('"%s" must not be included, %s', $target =~ s{^src/}{}r, $why)) if defined $why;
 	complain($file, $line, "\"$target\" is another folder's own")
-		if $target =~ m{[/_]internal\.h$} && folder_of($file) ne folder_of($target);
+		if $target =~ m{[/_]internal\.h$} && folder_of($file) ne folder_of($target) && !shares_internals($file, $target);
 
 	remember("header $file", "header $target", $file, $line) if $file =~ /\.h$/;
 	my ($a, $b) = map { s/\.[ch]$//r } $file, $target;

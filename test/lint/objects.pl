@@ -2,7 +2,8 @@
 # What the linker sees of the objects in a build directory, whatever their sources look like:
 #
 # - What is not static has the prefix of its layer, variables too; what is static has none.
-# - What is called bfi_ is needed in its own folder alone, or by the folder above or below it.
+# - What is called bfi_ is needed in its own folder alone, or by the folder above or below it,
+#   or by a higher room of a divided folder.
 # - The arrows between layers and folders (Layers.pm), where the need was not declared in a header.
 # - Files don't need each other in a circle, but for tables whose rows use what stands beside the
 #   table: @circles.
@@ -19,10 +20,10 @@ chdir "$FindBin::Bin/../.." or die;
 # Circles that are meant, as the set of the files that need each other.
 my @circles = (
 	'codec/brotli codec/codec codec/lz4 codec/snappy codec/zlib codec/zstd',
-	'log/cut log/writer',
+	'log/ledger/cut log/ledger/writer',
 	'parquet/encoding/alp parquet/encoding/byte_stream_split parquet/encoding/delta_byte_array parquet/encoding/table',
 	'pg/convert/fixed pg/convert/json pg/convert/nested pg/convert/out pg/convert/views',
-	'pg/scan/kafka_dir/import pg/scan/kafka_dir/kafka_dir pg/scan/kafka_dir/unit');
+	'pg/scan/source/kafka_dir/import pg/scan/source/kafka_dir/kafka_dir pg/scan/source/kafka_dir/unit');
 
 my %global = (core => qr/^bfi?_[a-z]/, pg => qr/^(bifang(_[a-z]|[A-Z])|_PG_init$|Pg_magic_func$|pg_finfo_bifang_)/);
 
@@ -89,7 +90,7 @@ sub check_need
 	complain("$file.c", 0, "$name of $target.c is needed, $why") if defined $why;
 	my ($a, $b) = map { folder_of($_) . '/' } $file, $target;
 	complain("$file.c", 0, "$name of $target.c is needed, another folder's own")
-		if $name =~ /^bfi_/ && index($a, $b) != 0 && index($b, $a) != 0;
+		if $name =~ /^bfi_/ && index($a, $b) != 0 && index($b, $a) != 0 && !shares_internals($file, $target);
 }
 
 my $seen = 0;

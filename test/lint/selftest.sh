@@ -81,7 +81,7 @@ plant src/vec/plant_dots.c 'is spelled as a path below src, in quotes' <<<'#incl
 plant src/vec/plant_near.c 'there is no src/batch.h' <<<'#include "batch.h"'
 plant src/vec/plant_after.c 'an include is spelled' <<<'/* here */ #include "exec/reader.h"'
 plant src/iceberg/plant_neighbour.c '"exec/reader.h" must not be included, iceberg is not above' <<<'#include "exec/reader.h"'
-plant src/exec/plant_neighbour.h '"iceberg/table.h" must not be included, exec is not above' <<<'#include "iceberg/table.h"'
+plant src/exec/plant_neighbour.h '"iceberg/table/table.h" must not be included, exec is not above' <<<'#include "iceberg/table/table.h"'
 plant src/exec/plant_pg.c '"pg/server/error.h" must not be included, exec is not above' <<<'#include "pg/server/error.h"'
 plant src/scan/plant_pg.c '"pg/server/error.h" must not be included, scan is not above' <<<'#include "pg/server/error.h"'
 plant src/exec/plant_scan.c '"scan/plant.h" must not be included, exec is not above' <<<'#include "scan/plant.h"'
@@ -96,19 +96,21 @@ plant src/exec/read/plant_internal.c "is another folder's own" <<<'#include "exe
 plant src/plant/plant.c 'src/plant is not in the table of layers' <<<''
 plant src/pg/plant.c 'not in the order of the folders of src/pg' <<<''
 plant src/pg/plant/plant.c 'not in the order of the folders of src/pg' <<<''
+plant src/iceberg/spec/plant_up.c 'an arrow from iceberg/spec up to iceberg/commit' <<<'#include "iceberg/commit/commit.h"'
+plant src/log/pulsar/plant_internal.c "is another folder's own" <<<'#include "log/kafka/internal.h"'
 plant src/pg/catalog/plant_up.c 'an arrow from pg/catalog up to pg/scan' <<<'#include "pg/scan/plant.h"'
 plant src/pg/server/plant_up.h 'an arrow from pg/server up to pg/convert' <<<'#include "pg/convert/plant.h"'
-plant src/pg/scan/plant_up.c 'an arrow from pg/scan up to pg/lake' <<<'#include "pg/lake/plant.h"'
-plant src/pg/lake/plant_top.c 'which stands above it' <<<'#include "pg/plant.h"'
-plant src/pg/lake/plant_gone.c 'there is no src/pg/gone.h' <<<'#include "pg/gone.h"'
+plant src/pg/scan/plant_up.c 'an arrow from pg/scan up to pg/ddl' <<<'#include "pg/ddl/plant.h"'
+plant src/pg/ddl/plant_top.c 'which stands above it' <<<'#include "pg/plant.h"'
+plant src/pg/ddl/plant_gone.c 'there is no src/pg/gone.h' <<<'#include "pg/gone.h"'
 for header in scan convert lake; do echo "/* Planted. */" >src/pg/$header/plant.h; done
 echo "/* Planted. */" >src/pg/plant.h
-mkdir -p src/pg/scan/one src/pg/scan/two
-echo "/* Planted. */" >src/pg/scan/one/one.h
-plant src/pg/scan/two/two.c 'the kind of tables pg/scan/one is known by more than the table of kinds' \
-	<<<'#include "pg/scan/one/one.h"'
-plant src/pg/lake/plant_kind.c 'the kind of tables pg/scan/one is known by more than the table of kinds' \
-	<<<'#include "pg/scan/one/one.h"'
+mkdir -p src/pg/scan/source/one src/pg/scan/source/two
+echo "/* Planted. */" >src/pg/scan/source/one/one.h
+plant src/pg/scan/source/two/two.c 'the kind of tables pg/scan/source/one is known by more than the table of kinds' \
+	<<<'#include "pg/scan/source/one/one.h"'
+plant src/pg/ddl/plant_kind.c 'the kind of tables pg/scan/source/one is known by more than the table of kinds' \
+	<<<'#include "pg/scan/source/one/one.h"'
 circle() {
 	local last=${!#} name
 	for name in "$@"; do
@@ -332,9 +334,9 @@ else
 fi
 
 # --- kinds.pl -----------------------------------------------------------------------------------
-plant src/pg/lake/plant.c 'a kind of tables is told by comparing "lake"' <<<'static int a = strcmp(kind, "lake") == 0;'
-plant src/pg/lake/plant2.c 'a kind of tables is told by comparing "kafka_dir"' <<<$'static int a = !pg_strcasecmp("kafka_dir",\n\tkind);'
-plant src/pg/lake/plant3.c 'a kind of tables is told by comparing "ice"' <<<'static int a = strncmp(f(kind, 3), "ice", 3);'
+plant src/pg/ddl/plant.c 'a kind of tables is told by comparing "lake"' <<<'static int a = strcmp(kind, "lake") == 0;'
+plant src/pg/ddl/plant2.c 'a kind of tables is told by comparing "kafka_dir"' <<<$'static int a = !pg_strcasecmp("kafka_dir",\n\tkind);'
+plant src/pg/ddl/plant3.c 'a kind of tables is told by comparing "ice"' <<<'static int a = strncmp(f(kind, 3), "ice", 3);'
 plant src/pg/write/plant4.c '"iceberg" is the word of a format' <<<'#define LAKE "iceberg"'
 plant src/pg/write/plant5.c '"kafka_log" is the word of a format' <<<$'static const char *const k = "kafka"\n\t"_log";'
 plant src/scan/plant6.c 'a kind of tables is told by comparing "kafka_log"' <<<'static int a = memcmp(kind, "kafka_log", 9);'
@@ -345,7 +347,7 @@ plant src/pg/write/plant10.c 'formats or kinds are compared' <<<'static int a = 
 plant src/pg/scan/plant11.c 'formats or kinds are compared' <<<'static int a = bifang_kind_of(&w->options) != k;'
 plant src/pg/scan/plant12.c 'a function of a kind is compared' <<<'static int a = w->kind->open == f;'
 plant src/pg/scan/plant13.c 'bifang_kind_lake is the row of a kind' <<<'static const void *k = &bifang_kind_lake;'
-plant src/pg/scan/files/plant14.c 'plant' <<<'static int a = strcmp(kind, "parquet");'
+plant src/pg/scan/source/files/plant14.c 'plant' <<<'static int a = strcmp(kind, "parquet");'
 unset 'planted[-1]' # its own
 judge test/lint/kinds.pl
 
@@ -434,7 +436,7 @@ judge test/lint/style.pl
 
 # --- asserts.pl ---------------------------------------------------------------------------------
 # What is only spoken of is no assert, nor is what defines one.
-for file in src/io/plant.c src/pg/push/plant.h src/pg/scan/files/plant.c; do
+for file in src/io/plant.c src/pg/push/plant.h src/pg/scan/source/files/plant.c; do
 	repeat 3000 '#define PLANT Assert(a) /* BF_ASSERT(a); Assert(a); */' >$file
 done
 planted+=('src/io:|less than 20 of a thousand')

@@ -7,7 +7,7 @@
 
 #include "exec/delete/load.h"
 #include "exec/read/parquet_reader.h"
-#include "iceberg/columns.h"
+#include "iceberg/table/columns.h"
 #include "unit/lib/runner.h"
 #include "unit/test_parquet_expected.h"
 

@@ -6,7 +6,7 @@
 #include "exec/read/avro_reader.h"
 #include "exec/delete/load.h"
 #include "exec/read/parquet_reader.h"
-#include "iceberg/columns.h"
+#include "iceberg/table/columns.h"
 #include "io/publish.h"
 #include "unit/lib/runner.h"
 

@@ -6,7 +6,7 @@
 
 #include "exec/read/kafka_dir.h"
 #include "exec/read/kafka_reader.h"
-#include "log/writer.h"
+#include "log/ledger/writer.h"
 #include "unit/lib/md5.h"
 
 static const char *const partitions[] = {

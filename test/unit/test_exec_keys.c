@@ -9,7 +9,7 @@
 #include "exec/read/ledger_reader.h"
 #include "exec/write/ledger_append.h"
 #include "exec/write/offload_rows.h"
-#include "log/keys_internal.h"
+#include "log/ledger/keys_internal.h"
 
 #define KEY_ID 7
 #define KEY_INDEX "ledger/00000000000000000000.keyindex"

@@ -5,7 +5,7 @@
 #include "exec/read/ledger_reader.h"
 #include "exec/write/ledger_append.h"
 #include "exec/write/offload_rows.h"
-#include "log/offload_format.h"
+#include "log/offload/offload_format.h"
 
 /* Row i of the ledger follows from i: ascending, descending with NULLs, text, a float now and then
  * NaN. */

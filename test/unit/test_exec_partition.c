@@ -5,7 +5,7 @@
 #include "unit/lib/runner.h"
 
 #include "exec/read/parquet_reader.h"
-#include "iceberg/table.h"
+#include "iceberg/table/table.h"
 
 typedef struct Checked
 {

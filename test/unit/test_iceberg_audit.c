@@ -1,7 +1,7 @@
 /* What a table names, told file by file: also of tables that no plan is made of. */
-#include "iceberg/audit.h"
+#include "iceberg/plan/audit.h"
 
-#include "iceberg/internal.h"
+#include "iceberg/commit/internal.h"
 #include "unit/lib/host_posix.h"
 #include "unit/lib/runner.h"
 #include "unit/test_iceberg_make.h"

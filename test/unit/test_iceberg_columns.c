@@ -1,5 +1,5 @@
 /* Columns of other times: which column of a snapshot a reader's column is. */
-#include "iceberg/columns.h"
+#include "iceberg/table/columns.h"
 
 #include "io/publish.h"
 #include "unit/lib/runner.h"

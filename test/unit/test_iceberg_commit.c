@@ -2,9 +2,9 @@
  * Commits: what is written is read back as it was meant, main stays what other engines know, and a
  * failure leaves the table as it was.
  */
-#include "iceberg/commit.h"
+#include "iceberg/commit/commit.h"
 
-#include "iceberg/internal.h"
+#include "iceberg/commit/internal.h"
 #include "unit/lib/crash.h"
 #include "unit/lib/host_posix.h"
 #include "unit/lib/runner.h"

@@ -1,7 +1,7 @@
 /*
  * Which snapshots and refs expire, and that nothing else of the table does.
  */
-#include "iceberg/internal.h"
+#include "iceberg/commit/internal.h"
 #include "unit/lib/host_posix.h"
 #include "unit/lib/runner.h"
 #include "unit/test_iceberg_make.h"

@@ -13,7 +13,7 @@
 #include <stdlib.h>
 #include <sys/stat.h>
 
-#include "iceberg/commit.h"
+#include "iceberg/commit/commit.h"
 #include "unit/lib/runner.h"
 
 static BfField columns[] = {

@@ -2,8 +2,8 @@
  * Manifests of logical files that become one, and files of one ledger and partition with them:
  * every entry is there once, and what is known of columns and partitions is true of all.
  */
-#include "iceberg/file_metrics.h"
-#include "iceberg/internal.h"
+#include "iceberg/spec/file_metrics.h"
+#include "iceberg/commit/internal.h"
 #include "unit/lib/host_posix.h"
 #include "unit/lib/runner.h"
 #include "unit/test_iceberg_make.h"

@@ -2,8 +2,8 @@
  * Rows that move from logical files to Parquet: both branches in one commit, each row once
  * whichever of them is read, and what others committed meanwhile stays.
  */
-#include "iceberg/file_metrics.h"
-#include "iceberg/internal.h"
+#include "iceberg/spec/file_metrics.h"
+#include "iceberg/commit/internal.h"
 #include "unit/lib/host_posix.h"
 #include "unit/lib/runner.h"
 #include "unit/test_iceberg_make.h"

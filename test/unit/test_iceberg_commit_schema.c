@@ -1,7 +1,7 @@
 /* Changes of columns: what becomes the current schema, what is kept, what is refused. */
-#include "iceberg/commit.h"
+#include "iceberg/commit/commit.h"
 
-#include "iceberg/internal.h"
+#include "iceberg/commit/internal.h"
 #include "unit/lib/runner.h"
 
 /* Keys of other programs, a name mapping, metrics by name, a schema of before, a sort order. */

@@ -1,7 +1,7 @@
 /* Commits into tables of format version 1: the metadata becomes version 2, what it said stays. */
-#include "iceberg/commit.h"
+#include "iceberg/commit/commit.h"
 
-#include "iceberg/internal.h"
+#include "iceberg/commit/internal.h"
 #include "unit/lib/runner.h"
 
 static const char oldest[] =

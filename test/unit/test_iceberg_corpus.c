@@ -5,7 +5,7 @@
 #include <jansson.h>
 #include <stdlib.h>
 
-#include "iceberg/table.h"
+#include "iceberg/table/table.h"
 #include "unit/lib/runner.h"
 
 typedef struct Tally

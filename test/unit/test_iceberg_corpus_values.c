@@ -10,7 +10,7 @@
 
 #include "exec/delete/load.h"
 #include "exec/read/parquet_reader.h"
-#include "iceberg/columns.h"
+#include "iceberg/table/columns.h"
 #include "unit/lib/runner.h"
 
 #pragma weak bf_exec_parquet_open

@@ -1,7 +1,7 @@
 /* Initial defaults of version 3: every type from JSON, and what is no value of its type. */
 #include <math.h>
 
-#include "iceberg/internal.h"
+#include "iceberg/commit/internal.h"
 #include "unit/lib/runner.h"
 
 static BfStatus

@@ -2,7 +2,7 @@
  * the rules applied to every pair. */
 #include <stdlib.h>
 
-#include "iceberg/internal.h"
+#include "iceberg/commit/internal.h"
 #include "unit/lib/runner.h"
 #include "unit/test_iceberg_make.h"
 

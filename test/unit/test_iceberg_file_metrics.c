@@ -1,8 +1,8 @@
 /* What a commit writes of columns, by the table's properties, and what a manifest gives back of it.
  */
-#include "iceberg/file_metrics.h"
+#include "iceberg/spec/file_metrics.h"
 
-#include "iceberg/internal.h"
+#include "iceberg/commit/internal.h"
 #include "unit/lib/runner.h"
 
 static BfField columns[] = {

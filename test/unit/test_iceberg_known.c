@@ -1,5 +1,5 @@
 /* What is known of columns without reading: cached manifests, counts of statistics files. */
-#include "iceberg/known.h"
+#include "iceberg/plan/known.h"
 
 #include <string.h>
 

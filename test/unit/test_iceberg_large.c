@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <time.h>
 
-#include "iceberg/internal.h"
+#include "iceberg/commit/internal.h"
 #include "unit/lib/runner.h"
 #include "unit/test_iceberg_make.h"
 

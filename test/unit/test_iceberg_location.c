@@ -1,7 +1,7 @@
 /* Recorded and local paths of moved tables. */
 #include "unit/lib/runner.h"
 
-#include "iceberg/location.h"
+#include "iceberg/spec/location.h"
 
 TEST(location_canonical)
 {

@@ -1,7 +1,7 @@
 /* The maker of test_iceberg_make.h, and a test that what it makes is what is read. */
 #include "unit/test_iceberg_make.h"
 
-#include "iceberg/internal.h"
+#include "iceberg/commit/internal.h"
 #include "unit/lib/runner.h"
 
 #define TRY(expr)                      \

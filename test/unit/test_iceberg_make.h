@@ -6,7 +6,7 @@
 #ifndef TEST_ICEBERG_MAKE_H
 #define TEST_ICEBERG_MAKE_H
 
-#include "iceberg/table.h"
+#include "iceberg/table/table.h"
 
 typedef struct MakeColumn
 {

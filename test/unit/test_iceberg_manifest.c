@@ -1,8 +1,8 @@
 /* Manifests and lists as strange writers make them, and damaged ones. */
-#include "iceberg/manifest.h"
+#include "iceberg/spec/manifest.h"
 
 #include "avro/container.h"
-#include "iceberg/internal.h"
+#include "iceberg/commit/internal.h"
 #include "unit/lib/runner.h"
 
 static const char metadata_text[] =

@@ -1,5 +1,5 @@
 /* Partition values out of manifests: what writers put there, and what the table's types are. */
-#include "iceberg/internal.h"
+#include "iceberg/commit/internal.h"
 #include "unit/lib/runner.h"
 
 #define LOGICAL(base, name) (&(const BfAvroSchema){.type = BF_AVRO_##base, .logical_type = (name)})

@@ -1,6 +1,6 @@
 /* Table metadata JSON: what is read, what is tolerated, what is refused and how. */
-#include "iceberg/metadata.h"
-#include "iceberg/metrics.h"
+#include "iceberg/spec/metadata.h"
+#include "iceberg/spec/metrics.h"
 #include "unit/lib/runner.h"
 
 #define SCHEMA_V2                                                                        \

@@ -1,5 +1,5 @@
 /* Packed metrics, and bounds of the types that columns had before. */
-#include "iceberg/metrics.h"
+#include "iceberg/spec/metrics.h"
 
 #include "unit/lib/runner.h"
 

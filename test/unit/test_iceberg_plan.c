@@ -1,5 +1,5 @@
 /* Plans with a predicate, at points of a table's history, and over a cache of manifests. */
-#include "iceberg/internal.h"
+#include "iceberg/commit/internal.h"
 #include "unit/lib/runner.h"
 #include "unit/test_iceberg_make.h"
 

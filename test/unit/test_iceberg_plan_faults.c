@@ -1,6 +1,6 @@
 /* Every allocation, read and poll of planning fails once, with a cache and without: nothing leaks,
  * and the cache is as good afterwards as before. */
-#include "iceberg/internal.h"
+#include "iceberg/commit/internal.h"
 #include "unit/lib/host_posix.h"
 #include "unit/lib/runner.h"
 #include "unit/test_iceberg_make.h"

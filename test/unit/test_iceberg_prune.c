@@ -3,13 +3,13 @@
  * takes, with metrics as writers (also odd ones) make them; random predicates around the rows'
  * values. What is pruned must have no row that matches. That pruning happens at all is counted.
  */
-#include "iceberg/prune.h"
+#include "iceberg/plan/prune.h"
 
 #include <math.h>
 #include <stdlib.h>
 
-#include "iceberg/cache_internal.h"
-#include "iceberg/internal.h"
+#include "iceberg/plan/cache_internal.h"
+#include "iceberg/commit/internal.h"
 #include "unit/lib/runner.h"
 
 #define ROWS 48

@@ -2,9 +2,9 @@
  * Statuses of manifest entries: EXISTING files are as old as they are, not as the manifest that
  * names them again; what was deleted takes no row ids and is no reason to read a manifest.
  */
-#include "iceberg/commit.h"
+#include "iceberg/commit/commit.h"
 
-#include "iceberg/internal.h"
+#include "iceberg/commit/internal.h"
 #include "unit/lib/runner.h"
 #include "unit/test_iceberg_make.h"
 

@@ -1,7 +1,7 @@
 /* Finding metadata, and what a plan says about coverage as main moves under other engines. */
-#include "iceberg/table.h"
+#include "iceberg/table/table.h"
 
-#include "iceberg/internal.h"
+#include "iceberg/commit/internal.h"
 #include "unit/lib/runner.h"
 #include "unit/test_iceberg_make.h"
 

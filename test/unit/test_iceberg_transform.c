@@ -3,7 +3,7 @@
 
 #include <math.h>
 
-#include "iceberg/transform.h"
+#include "iceberg/spec/transform.h"
 
 #define TS_2017_11_16_22_31_08 INT64_C(1510871468000000)
 #define DATE_2017_11_16 17486

@@ -1,7 +1,7 @@
 /* Record batches: what others write, what is damaged, what we build. */
 #include "unit/lib/runner.h"
 
-#include "log/batch.h"
+#include "log/kafka/batch.h"
 #include "unit/test_log_build.h"
 
 typedef struct Setup

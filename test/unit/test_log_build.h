@@ -1,6 +1,7 @@
 /*
  * Record batches as producers and brokers write them, with all fields free: keys, headers, gaps,
- * transactions, control records. Written apart from src/log/batch.c, from the format's description.
+ * transactions, control records. Written apart from src/log/kafka/batch.c, from the format's
+ * description.
  */
 #ifndef TEST_UNIT_TEST_LOG_BUILD_H
 #define TEST_UNIT_TEST_LOG_BUILD_H

@@ -4,8 +4,8 @@
  */
 #include "unit/test_log_model.h"
 
-#include "log/gone.h"
-#include "log/offload.h"
+#include "log/offload/gone.h"
+#include "log/offload/offload.h"
 #include "unit/lib/host_posix.h"
 
 #define LEDGER_ROWS 3000

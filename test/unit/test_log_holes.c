@@ -5,7 +5,7 @@
  */
 #include "unit/lib/runner.h"
 
-#include "log/offload.h"
+#include "log/offload/offload.h"
 #include "unit/test_log_build.h"
 #include "unit/test_log_model.h"
 

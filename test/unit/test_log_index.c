@@ -4,7 +4,7 @@
 #include <stdlib.h>
 
 #include "base/rangeset.h"
-#include "log/index.h"
+#include "log/kafka/index.h"
 
 #define BASE 1000
 

@@ -6,7 +6,7 @@
 
 #include <stdlib.h>
 
-#include "log/offload.h"
+#include "log/offload/offload.h"
 #include "unit/test_log_model.h"
 
 static void

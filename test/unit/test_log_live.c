@@ -2,7 +2,7 @@
  * Ledgers whose last entries are kept elsewhere: walks over segments and tail, tails that are not
  * what they should be, and settling.
  */
-#include "log/live.h"
+#include "log/ledger/live.h"
 #include "unit/lib/runner.h"
 
 #define N_ENTRIES 600

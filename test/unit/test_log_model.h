@@ -7,7 +7,7 @@
 #include <fcntl.h>
 #include <unistd.h>
 
-#include "log/writer.h"
+#include "log/ledger/writer.h"
 #include "unit/lib/runner.h"
 
 #define ROWS_MAX 20000

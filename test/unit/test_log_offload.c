@@ -3,7 +3,7 @@
 
 #include <stdlib.h>
 
-#include "log/offload_format.h"
+#include "log/offload/offload_format.h"
 #include "unit/lib/host_posix.h"
 #include "unit/test_log_model.h"
 

@@ -10,7 +10,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "log/writer.h"
+#include "log/ledger/writer.h"
 
 #define TRANSACTIONS 120
 

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 
 #include "io/publish.h"
-#include "log/segment.h"
+#include "log/kafka/segment.h"
 
 static const char *const partitions[] = {
 	"stopped/big-index-0", "stopped/c-gzip-0",	"stopped/c-none-0",	  "stopped/c-snappy-0",

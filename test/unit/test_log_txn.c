@@ -9,7 +9,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "log/segment.h"
+#include "log/kafka/segment.h"
 #include "unit/test_log_build.h"
 
 #define PRODUCERS 6

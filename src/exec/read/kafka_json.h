@@ -4,7 +4,7 @@
 #ifndef BF_EXEC_READ_KAFKA_JSON_H
 #define BF_EXEC_READ_KAFKA_JSON_H
 
-#include "log/batch.h"
+#include "log/kafka/batch.h"
 
 /* Appends the text. */
 extern BfStatus

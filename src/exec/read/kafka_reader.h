@@ -28,7 +28,7 @@
 
 #include "exec/read/kafka_columns.h"
 #include "exec/reader.h"
-#include "log/segment.h"
+#include "log/kafka/segment.h"
 
 typedef struct BfKafkaRange
 {

@@ -8,7 +8,7 @@
 #define BF_EXEC_READ_LEDGER_BOUNDS_H
 
 #include "exec/read/ledger_schema.h"
-#include "log/live.h"
+#include "log/ledger/live.h"
 #include "log/rangeset.h"
 #include "vec/bounds.h"
 

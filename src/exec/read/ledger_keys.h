@@ -1,5 +1,5 @@
 /*
- * exec/read/ledger_keys.h: what the key index of a ledger (log/keys.h) knows of rows.
+ * exec/read/ledger_keys.h: what the key index of a ledger (log/ledger/keys.h) knows of rows.
  *
  * A key is one column. Its hash is the upper 28 bits of XXH64, seed 0, over
  *
@@ -14,7 +14,7 @@
 #ifndef BF_EXEC_READ_LEDGER_KEYS_H
 #define BF_EXEC_READ_LEDGER_KEYS_H
 
-#include "log/live.h"
+#include "log/ledger/live.h"
 #include "vec/pred.h"
 
 extern bool bf_exec_can_be_key(BfType type);

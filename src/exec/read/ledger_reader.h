@@ -18,7 +18,7 @@
 #include "exec/read/ledger_schema.h"
 #include "exec/read/offload_prune.h"
 #include "exec/reader.h"
-#include "log/live.h"
+#include "log/ledger/live.h"
 
 /* `tail`: of a live ledger, what its directory does not have; NULL = nothing. Tail, ranges and
  * projection are borrowed while the reader is used. Without fields and entries

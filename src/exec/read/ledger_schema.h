@@ -5,7 +5,7 @@
 #ifndef BF_EXEC_READ_LEDGER_SCHEMA_H
 #define BF_EXEC_READ_LEDGER_SCHEMA_H
 
-#include "log/offload.h"
+#include "log/offload/offload.h"
 #include "vec/type.h"
 
 /* In a ledger's directory: an Avro schema with field ids. */

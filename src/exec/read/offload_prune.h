@@ -6,7 +6,7 @@
 #define BF_EXEC_READ_OFFLOAD_PRUNE_H
 
 #include "exec/filter/filter.h"
-#include "log/offload.h"
+#include "log/offload/offload.h"
 #include "vec/pred.h"
 
 /* What rows must be like. */

@@ -4,7 +4,7 @@
 #ifndef BF_EXEC_WRITE_LEDGER_APPEND_H
 #define BF_EXEC_WRITE_LEDGER_APPEND_H
 
-#include "log/writer.h"
+#include "log/ledger/writer.h"
 #include "vec/batch.h"
 
 /* What a ledger says of its rows: an Avro schema with field ids. */

@@ -17,7 +17,7 @@
 #ifndef BF_EXEC_WRITE_OFFLOAD_ROWS_H
 #define BF_EXEC_WRITE_OFFLOAD_ROWS_H
 
-#include "log/offload.h"
+#include "log/offload/offload.h"
 
 /* For bf_offload_write_shown. Rows that can't be decoded leave their block without bounds.
  * key_id: the field id of the key, 0 = there is none. */

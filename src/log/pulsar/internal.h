@@ -6,7 +6,7 @@
 
 #include "log/pulsar/entry.h"
 #include "log/pulsar/store.h"
-#include "log/segment.h"
+#include "log/kafka/segment.h"
 
 #define BFI_PULSAR_ENTRIES_MAX (INT64_C(1) << 40)
 

@@ -13,7 +13,7 @@
 
 #include "log/pulsar/entry.h"
 #include "log/pulsar/store.h"
-#include "log/segment.h"
+#include "log/kafka/segment.h"
 
 typedef struct BfPulsarPart
 {

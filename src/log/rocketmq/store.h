@@ -14,7 +14,7 @@
 
 #include "base/stash.h"
 #include "log/rocketmq/message.h"
-#include "log/segment.h"
+#include "log/kafka/segment.h"
 
 /* A message stands no further behind the beginning of its record. */
 #define BF_ROCKET_ENVELOPE_BYTES_MAX 48

@@ -17,9 +17,9 @@
 #include "optimizer/tlist.h"
 
 #include "exec/compute/partial.h"
-#include "pg/scan/explain.h"
-#include "pg/scan/lanes.h"
-#include "pg/scan/node.h"
+#include "pg/scan/executor/explain.h"
+#include "pg/scan/read/lanes.h"
+#include "pg/scan/executor/node.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/version.h"

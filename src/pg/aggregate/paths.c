@@ -16,7 +16,7 @@
 #include "optimizer/tlist.h"
 #include "utils/selfuncs.h"
 
-#include "pg/scan/plan.h"
+#include "pg/scan/planner/plan.h"
 #include "pg/server/host.h"
 #include "pg/server/settings.h"
 #include "pg/server/version.h"

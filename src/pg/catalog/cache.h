@@ -13,8 +13,8 @@
 #include "postgres.h"
 
 #include "exec/read/footer_cache.h"
-#include "iceberg/cache.h"
-#include "iceberg/table.h"
+#include "iceberg/plan/cache.h"
+#include "iceberg/table/table.h"
 
 /* With all files that the current snapshots name, and what they cover. */
 typedef struct BifangLake

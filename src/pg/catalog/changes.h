@@ -15,7 +15,7 @@
 #include "nodes/pg_list.h"
 #include "utils/snapshot.h"
 
-#include "iceberg/table.h"
+#include "iceberg/table/table.h"
 
 #define BIFANG_CHANGE_DELETE 'd'   /* rows: deleted.h */
 #define BIFANG_CHANGE_BEFORE 'b'   /* likewise, by an UPDATE */

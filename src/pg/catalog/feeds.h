@@ -8,7 +8,7 @@
  *                 rows of the parent | rows of the feed
  *
  * The mark is a property of the Iceberg table, and moves in the transaction that inserts the
- * records (lake/ingest.c). Every snapshot therefore has each record on exactly one side.
+ * records (maintain/ingest.c). Every snapshot therefore has each record on exactly one side.
  *
  *   bifang.topic.<name> = all|some <first offset that is not ingested>/<witness> ... of each
  * partition
@@ -20,7 +20,7 @@
 
 #include "utils/snapshot.h"
 
-#include "iceberg/table.h"
+#include "iceberg/table/table.h"
 #include "pg/catalog/options.h"
 
 typedef struct BifangFeedMark

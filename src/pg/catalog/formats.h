@@ -1,8 +1,8 @@
 /*
  * pg/catalog/formats.h: the kinds of tables, as options and messages know them.
  *
- * A kind is a row of the table in pg/scan/kinds.c, which stands above; here is what those below
- * have to know of it. The rows are made known when the library is loaded.
+ * A kind is a row of the table in pg/scan/source/kinds.c, which stands above; here is what those
+ * below have to know of it. The rows are made known when the library is loaded.
  */
 #ifndef BIFANG_PG_CATALOG_FORMATS_H
 #define BIFANG_PG_CATALOG_FORMATS_H

@@ -10,8 +10,8 @@
 #include "nodes/pg_list.h"
 #include "utils/snapshot.h"
 
-#include "log/live.h"
-#include "log/writer.h"
+#include "log/ledger/live.h"
+#include "log/ledger/writer.h"
 #include "pg/catalog/stamp.h"
 
 #define BIFANG_LEDGER_OPEN 'o'
@@ -42,9 +42,9 @@ typedef struct BifangLedger
 	int64 created_at;	/* TimestampTz */
 	int64 closed_at;	/* 0 = it is open */
 	const char *lost;	/* entries that are gone for good, as ranges; NULL = none */
-	bool released;		/* trimmed, without an end; stands for all older ones (pg/lake/release.h) */
-	BifangStamp stamp;	/* set by bifang_catalog_ledger_at_rest() alone */
-	bool is_signed;		/* by this backend */
+	bool released; /* trimmed, without an end; stands for all older ones (pg/maintain/release.h) */
+	BifangStamp stamp; /* set by bifang_catalog_ledger_at_rest() alone */
+	bool is_signed;	   /* by this backend */
 } BifangLedger;
 
 /* Called before the ledgers of a table are read: rows that a running statement of this backend has

@@ -19,7 +19,7 @@
 #include "utils/varlena.h"
 
 #include "base/ascii.h"
-#include "iceberg/location.h"
+#include "iceberg/spec/location.h"
 #include "log/pulsar/store.h"
 #include "net/http.h"
 #include "pg/catalog/option_list.h"

@@ -13,7 +13,7 @@
 
 #include "utils/snapshot.h"
 
-#include "iceberg/table.h"
+#include "iceberg/table/table.h"
 #include "pg/catalog/options.h"
 
 typedef struct BifangPoint

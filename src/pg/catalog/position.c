@@ -9,7 +9,7 @@
 #include "utils/lsyscache.h"
 #include "utils/xid8.h"
 
-#include "iceberg/history.h"
+#include "iceberg/table/history.h"
 #include "pg/catalog/changes.h"
 #include "pg/catalog/ledgers.h"
 #include "pg/server/error.h"

@@ -18,7 +18,7 @@
 #include "miscadmin.h"
 #include "utils/memutils.h"
 
-#include "iceberg/location.h"
+#include "iceberg/spec/location.h"
 #include "pg/catalog/remote_connection.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"

@@ -5,7 +5,7 @@
  * table in a row of `iceberg_tables` (with column iceberg_type: layout V1, without: V0). A server
  * with option catalog_host reads it there, over libpq; its tables are read-only here. With
  * option remote the other database has this extension, and gives the log as well
- * (pg/scan/lake/served.c).
+ * (pg/scan/source/lake/served.c).
  *
  *   option of the server                             of the user mapping
  *   catalog_host, catalog_port, catalog_dbname       user, password

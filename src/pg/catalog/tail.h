@@ -20,7 +20,7 @@
 #include "utils/rel.h"
 #include "utils/snapshot.h"
 
-#include "log/live.h"
+#include "log/ledger/live.h"
 
 /* Acknowledges entries [first, end) of a ledger of the table, which `batches` has, visible to
  * commands after `cid`. total_bytes: of all batches since the tail began, these included. None of

@@ -1,5 +1,6 @@
 /*
- * pg/catalog/tail_keys.h: rows of bifang.tail_keys, the key index (log/keys.h) of a ledger's tail.
+ * pg/catalog/tail_keys.h: rows of bifang.tail_keys, the key index (log/ledger/keys.h) of a ledger's
+ * tail.
  *
  * A row is a run, and says where it stands in the index. It is written by the ledger's writer in
  * the transaction of its last entries and deleted with the tail, so a snapshot shows no run of
@@ -13,7 +14,7 @@
 
 #include "utils/snapshot.h"
 
-#include "log/keys.h"
+#include "log/ledger/keys.h"
 
 /* bifang_catalog_tail_written_at */
 typedef int64 (*BifangWrittenAt)(int64 ledger_id, int64 entry, Snapshot snap);

@@ -8,7 +8,7 @@
 
 #include "executor/tuptable.h"
 
-#include "pg/scan/scan.h"
+#include "pg/scan/read/scan.h"
 
 /* Zeroed at first. The scan stays open, since two large statements meet row after row. */
 typedef struct BifangFetch

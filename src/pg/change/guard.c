@@ -6,8 +6,8 @@
  * Iceberg's own validation does once the deletes are published. Appends neither wait nor fail. Our
  * own commits fire no trigger.
  *
- * A second trigger keeps the boundary between main and the log (iceberg/boundary.h), and lets their
- * DROP TABLE wait for our writers as ours does.
+ * A second trigger keeps the boundary between main and the log (iceberg/table/boundary.h), and lets
+ * their DROP TABLE wait for our writers as ours does.
  */
 #include "postgres.h"
 
@@ -18,13 +18,13 @@
 #include "utils/builtins.h"
 #include "utils/snapmgr.h"
 
-#include "iceberg/boundary.h"
-#include "iceberg/history.h"
+#include "iceberg/table/boundary.h"
+#include "iceberg/table/history.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/deleted.h"
 #include "pg/catalog/rows.h"
 #include "pg/catalog/tables.h"
-#include "pg/scan/taken.h"
+#include "pg/scan/read/taken.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"

@@ -15,7 +15,7 @@
 #include "utils/syscache.h"
 #include "utils/wait_event.h"
 
-#include "iceberg/history.h"
+#include "iceberg/table/history.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/changes.h"
 #include "pg/catalog/rows.h"

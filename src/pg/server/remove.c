@@ -12,7 +12,7 @@
 #include "storage/fd.h"
 
 #include "io/publish.h"
-#include "log/segment.h"
+#include "log/kafka/segment.h"
 #include "pg/server/host.h"
 
 #define DEPTH_MAX 32

@@ -8,7 +8,7 @@
 #include "utils/memutils.h"
 #include "utils/syscache.h"
 
-#include "iceberg/commit.h"
+#include "iceberg/commit/commit.h"
 #include "pg/catalog/walls.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"

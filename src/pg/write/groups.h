@@ -6,7 +6,7 @@
 
 #include "postgres.h"
 
-#include "iceberg/metadata.h"
+#include "iceberg/spec/metadata.h"
 #include "vec/batch.h"
 
 typedef struct BifangGroups BifangGroups;

@@ -1,5 +1,5 @@
 /*
- * pg/write/ledger_keys.c: when a ledger's key index (log/keys.h) is brought up to date.
+ * pg/write/ledger_keys.c: when a ledger's key index (log/ledger/keys.h) is brought up to date.
  *
  * By the transaction that takes the ledger's end past a multiple of ENTRIES_AT_ONCE, when nothing
  * but all of it can be taken back any more. It reads back what the index lacks, its own entries and

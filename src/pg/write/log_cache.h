@@ -12,7 +12,7 @@
 
 #include "postgres.h"
 
-#include "log/writer.h"
+#include "log/ledger/writer.h"
 
 typedef struct BifangLog
 {

@@ -15,7 +15,7 @@
  *   end <entry> <base entry of its segment> <position>   of a ledger: what was acknowledged
  *   lost <ranges>               of a ledger: what is gone
  *   metadata <name of a file>   of a table: its current metadata
- *   guest <name of a catalog>   see pg/lake/guests.h
+ *   guest <name of a catalog>   see pg/gc/guests.h
  *
  * and by bifang.recover(), until the table is adopted:
  *
@@ -30,7 +30,7 @@
 
 #include "postgres.h"
 
-#include "log/writer.h"
+#include "log/ledger/writer.h"
 #include "pg/server/remove.h"
 
 typedef struct BifangMark
@@ -41,7 +41,7 @@ typedef struct BifangMark
 	const char *catalog_id; /* "" = it does not say */
 	const char *ns;			/* likewise */
 	const char *name;
-	/* Said by a catalog that goes (pg/lake/leave.c), taken back when it goes on. */
+	/* Said by a catalog that goes (pg/recovery/leave.c), taken back when it goes on. */
 	BfLedgerEnd end;	  /* entry -1 = not said */
 	const char *lost;	  /* "" = nothing, or not said */
 	const char *metadata; /* likewise */

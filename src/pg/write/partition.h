@@ -16,7 +16,7 @@
 #include "nodes/pg_list.h"
 #include "utils/array.h"
 
-#include "iceberg/sort_order.h"
+#include "iceberg/spec/sort_order.h"
 
 /* Elements as a List of char *. */
 extern List *bifang_partition_list(ArrayType *elements);

@@ -6,7 +6,7 @@
 
 #include "postgres.h"
 
-#include "iceberg/table.h"
+#include "iceberg/table/table.h"
 #include "pg/catalog/catalog.h"
 #include "pg/write/ledger.h"
 #include "pg/write/locks.h"

@@ -1,0 +1,16 @@
+/*
+ * pg/ddl/bind.h: new and altered foreign tables, for event triggers.
+ */
+#ifndef BIFANG_PG_LAKE_BIND_H
+#define BIFANG_PG_LAKE_BIND_H
+
+#include "postgres.h"
+
+#include "nodes/pg_list.h"
+#include "tcop/cmdtag.h"
+
+/* Oids of the foreign tables of our wrapper that the current event's commands with that tag have
+ * made or altered. */
+extern List *bifang_tables_of_event(CommandTag tag);
+
+#endif

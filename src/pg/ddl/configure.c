@@ -1,0 +1,145 @@
+/*
+ * pg/ddl/configure.c: bifang.set_property(), set_partitioning() and set_sort_order().
+ *
+ * Writers are not waited for: a row gets its partition when it is committed to the lake, and its
+ * place in the order when it becomes Parquet.
+ */
+#include "postgres.h"
+
+#include "catalog/pg_collation.h"
+#include "fmgr.h"
+#include "utils/builtins.h"
+
+#include "iceberg/commit/commit.h"
+#include "pg/maintain/amend.h"
+#include "pg/server/encoding.h"
+#include "pg/server/error.h"
+#include "pg/write/partition.h"
+
+PG_FUNCTION_INFO_V1(bifang_set_property);
+PG_FUNCTION_INFO_V1(bifang_set_partitioning);
+PG_FUNCTION_INFO_V1(bifang_set_sort_order);
+
+#define OUR_PROPERTIES "bifang."
+
+typedef struct Property
+{
+	const char *key;
+	const char *value; /* NULL: it goes */
+} Property;
+
+static const char *
+write_property(void *arg, BfArena *a, const BifangTable *t)
+{
+	const Property *p = arg;
+	const char *path;
+	BfError err = {0};
+
+	BIFANG_CHECK(bf_ice_set_property(a, t->ice, p->key, p->value, &path, &err), &err);
+	return path;
+}
+
+static bool
+matches(text *t, const char *pattern)
+{
+	return DatumGetBool(DirectFunctionCall2Coll(texticregexeq, C_COLLATION_OID, PointerGetDatum(t),
+												CStringGetTextDatum(psprintf("^(%s)$", pattern))));
+}
+
+/* What other engines have set wrongly is passed over; whoever does it here is told. */
+static void
+check_value(text *key, text *value)
+{
+	static const struct
+	{
+		const char *keys;
+		const char *values;
+		const char *in_words;
+	} rules[] = {
+		{"max-snapshot-age-ms|dict-size-bytes|previous-versions-max", "[0-9]{1,19}",
+		 "a whole number"},
+		{".*(-bytes|-limit|-age-ms|-to-keep|-to-merge)", "[1-9][0-9]{0,18}",
+		 "a positive whole number"},
+		{"enabled", "true|false", "true or false"},
+		{"parquet.compression-codec", "zstd|gzip|snappy|lz4|lz4_raw|brotli|uncompressed",
+		 "a codec of Parquet, such as zstd or snappy"},
+	};
+
+	for (size_t i = 0; i < lengthof(rules); i++)
+		if (matches(key, psprintf("(write|history|commit|gc)([.].*)?[.](%s)", rules[i].keys)) &&
+			!matches(key, ".*[.]column[.].*"))
+		{
+			if (!matches(value, rules[i].values))
+				ereport(ERROR, (errcode(ERRCODE_INVALID_PARAMETER_VALUE),
+								errmsg("invalid value for property \"%s\": \"%s\"",
+									   text_to_cstring(key), text_to_cstring(value)),
+								errhint("It must be %s.", rules[i].in_words)));
+			return;
+		}
+}
+
+Datum
+bifang_set_property(PG_FUNCTION_ARGS)
+{
+	Property change = {0};
+
+	if (PG_ARGISNULL(0) || PG_ARGISNULL(1))
+		PG_RETURN_NULL();
+	change.key = bifang_to_utf8(text_to_cstring(PG_GETARG_TEXT_PP(1)));
+	if (!PG_ARGISNULL(2))
+		change.value = bifang_to_utf8(text_to_cstring(PG_GETARG_TEXT_PP(2)));
+	if (change.key[0] == '\0' || strncmp(change.key, OUR_PROPERTIES, strlen(OUR_PROPERTIES)) == 0)
+		ereport(ERROR, (errcode(ERRCODE_INVALID_PARAMETER_VALUE),
+						errmsg("property \"%s\" can't be set", bifang_shown(change.key)),
+						errdetail("Properties that begin with \"%s\" are kept by commits.",
+								  OUR_PROPERTIES)));
+	if (change.value != NULL)
+		check_value(PG_GETARG_TEXT_PP(1), PG_GETARG_TEXT_PP(2));
+	bifang_amend_all(PG_GETARG_OID(0), "bifang.set_property()",
+					 &(BifangAmendment){write_property, NULL, &change});
+	PG_RETURN_VOID();
+}
+
+static const char *
+write_partitioning(void *arg, BfArena *a, const BifangTable *t)
+{
+	const char *path;
+	BfError err = {0};
+
+	BIFANG_CHECK(bf_ice_set_spec(a, t->ice,
+								 bifang_partition_spec(t->ice->schema, bifang_partition_split(arg)),
+								 &path, &err),
+				 &err);
+	return path;
+}
+
+Datum
+bifang_set_partitioning(PG_FUNCTION_ARGS)
+{
+	const BifangAmendment what = {write_partitioning, NULL, text_to_cstring(PG_GETARG_TEXT_PP(1))};
+
+	bifang_amend_all(PG_GETARG_OID(0), "bifang.set_partitioning()", &what);
+	PG_RETURN_VOID();
+}
+
+static const char *
+write_sort_order(void *arg, BfArena *a, const BifangTable *t)
+{
+	const char *path;
+	BfError err = {0};
+
+	BIFANG_CHECK(
+		bf_ice_set_sort_order(
+			a, t->ice, bifang_sort_order(t->ice->schema, bifang_partition_split(arg)), &path, &err),
+		&err);
+	return path;
+}
+
+Datum
+bifang_set_sort_order(PG_FUNCTION_ARGS)
+{
+	const BifangAmendment what = {write_sort_order, NULL, text_to_cstring(PG_GETARG_TEXT_PP(1))};
+
+	bifang_amend_all(PG_GETARG_OID(0), "bifang.set_sort_order()", &what);
+	PG_RETURN_VOID();
+}

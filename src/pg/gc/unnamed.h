@@ -1,0 +1,18 @@
+/*
+ * pg/gc/unnamed.h: files of a table that none of its snapshots needs.
+ */
+#ifndef BIFANG_PG_LAKE_UNNAMED_H
+#define BIFANG_PG_LAKE_UNNAMED_H
+
+#include "postgres.h"
+
+#include "nodes/pg_list.h"
+
+#include "iceberg/table/table.h"
+#include "pg/catalog/tables.h"
+
+/* In a table's directory that is ours, in the order in which they are to go; char *, palloc'd. A
+ * transaction that still runs may be about to name them. */
+extern List *bifang_unnamed_files(const BifangLakeTable *row, const BfIceTable *t);
+
+#endif

@@ -1,0 +1,263 @@
+/*
+ * pg/maintain/backlog.c: see backlog.h.
+ *
+ *   ledger      0 ......... covered ......... end
+ *               named by the lake | uncommitted
+ *               Parquet | log
+ *
+ * When rows were acknowledged stands in bifang.append and bifang.tail, of which commit and roll
+ * prune what is older than the last end. Of a ledger of which the lake has nothing the oldest row
+ * is as old as the ledger.
+ */
+#include "iceberg/commit/commit.h"
+#include "pg/catalog/deleted.h"
+#include "pg/maintain/backlog.h"
+
+#include "miscadmin.h"
+#include "datatype/timestamp.h"
+#include "utils/memutils.h"
+#include "utils/snapmgr.h"
+#include "utils/timestamp.h"
+
+#include "pg/catalog/cache.h"
+#include "pg/catalog/ledgers.h"
+#include "pg/catalog/tail.h"
+#include "pg/maintain/optimize/inputs.h"
+#include "pg/maintain/release.h"
+#include "pg/maintain/times.h"
+#include "pg/scan/read/kind.h"
+#include "pg/server/attempt.h"
+#include "pg/server/error.h"
+#include "pg/server/host.h"
+#include "pg/write/table.h"
+
+/* Bytes of so many of its rows, on average. */
+static int64
+bytes_of(const BifangLedger *l, int64 rows)
+{
+	int64 known = l->end_entry - l->end_segment;
+
+	Assert(rows >= 0 && rows <= l->end_entry);
+	return known <= 0 ? 0
+					  : (int64) ((double) (l->end_position + l->tail_bytes) / (double) known *
+								 (double) rows);
+}
+
+static void
+add_uncommitted(BfBacklog *b, BfArena *a, const BifangLedger *l, const BfCoverage *covered,
+				Snapshot snap)
+{
+	BfRange all = {0, l->end_entry - 1};
+	BfRangeSet have = {1, &all};
+	BfRangeSet lost = bifang_ledger_lost(a, l);
+	BfRangeSet left;
+	BfError err = {0};
+	int64 since;
+
+	BIFANG_CHECK(bf_rangeset_subtract(a, &have, &lost, &have, &err), &err);
+	BIFANG_CHECK(bf_rangeset_subtract(a, &have, bf_coverage_of(covered, l->id), &left, &err), &err);
+	if (left.n == 0)
+		return;
+	since = left.ranges[0].first == 0
+				? l->created_at
+				: bifang_catalog_written_at(l->id, left.ranges[0].first, snap);
+	if (since == PG_INT64_MAX)
+		since = l->created_at;
+	bf_backlog_add(&b->uncommitted, bf_rangeset_count(&left), bytes_of(l, bf_rangeset_count(&left)),
+				   since);
+	b->closed_uncommitted += l->state == BIFANG_LEDGER_CLOSED;
+}
+
+static void
+add_deleted(BfBacklog *b, int64 table_id, Snapshot snap)
+{
+	List *changes = bifang_changes_pending(table_id, snap, false);
+	int64 since = BF_TIME_NEVER;
+	ListCell *lc;
+
+	foreach (lc, changes)
+		since = Min(since, ((BifangChange *) lfirst(lc))->made_at);
+	if (changes != NIL)
+		bf_backlog_add(
+			&b->deleted,
+			Max(list_length(changes), bifang_deleted_count(changes, BF_DELETED_ROWS_MAX, snap)), 0,
+			since);
+}
+
+static void
+add_ledger(BfBacklog *b, BfArena *a, const BifangLedger *l, const BfCoverage *covered,
+		   Snapshot snap)
+{
+	int64 bytes = bytes_of(l, l->end_entry);
+
+	add_uncommitted(b, a, l, covered, snap);
+	if (l->state == BIFANG_LEDGER_OPEN)
+	{
+		bf_backlog_add(&b->open, l->end_entry, bytes, l->created_at);
+		b->open_ledgers++;
+		b->fullest_bytes = Max(b->fullest_bytes, bytes);
+		b->fullest_rows = Max(b->fullest_rows, l->end_entry);
+	}
+	if (l->state == BIFANG_LEDGER_CLOSED)
+	{
+		bf_backlog_add(&b->closed, l->end_entry, bytes, l->closed_at);
+		b->closed_ledgers++;
+	}
+	if (l->state == BIFANG_LEDGER_OPEN && !l->in_wal && l->files_entry < l->end_entry)
+		bf_backlog_add(&b->tail, l->end_entry - l->files_entry, l->tail_bytes,
+					   bifang_catalog_tail_written_at(l->id, l->files_entry, snap));
+}
+
+/* Files that were merged keep the sequence number of the oldest. */
+static void
+add_logical(BfBacklog *b, BfArena *a, const BifangLake *lake)
+{
+	BifangTimes times;
+
+	bifang_times_begin(&times, a, lake->table->metadata);
+	for (int32_t i = 0; i < lake->plan->n_files; i++)
+	{
+		const BfIceDataFile *f = &lake->plan->files[i];
+
+		if (f->logical && f->record_count > 0)
+			bf_backlog_add(&b->log, f->record_count, f->file_size,
+						   bifang_times_of(&times, f->sequence_number));
+	}
+}
+
+static bool
+is_head(const BfIceMetadata *m, int64 snapshot_id)
+{
+	for (int32_t i = 0; i < m->refs.n; i++)
+		if (m->refs.all[i].snapshot_id == snapshot_id)
+			return true;
+	return false;
+}
+
+/* Ledgers that can be released, and snapshots that might expire. Which of them do, what refs say of
+ * themselves, is known when they are to: where it is none the job is not tried again soon. */
+static void
+add_history(BfBacklog *b, BfArena *a, int64 table_id, const BfIceTable *t)
+{
+	const BfIceMetadata *m = t->metadata;
+	int64 now = GetCurrentTimestamp();
+	BfIceExpiry rule;
+	List *ledgers;
+
+	/* History that another engine made goes only where its table says so. */
+	if (!bf_ice_expiry(m, &rule) && bf_ice_property(m, BIFANG_ORIGIN_PROPERTY) == NULL)
+		return;
+	ledgers = bifang_ledgers_releasable(a, table_id, t);
+	if (ledgers != NIL)
+		bf_backlog_add(&b->history, list_length(ledgers), 0,
+					   ((BifangLedger *) linitial(ledgers))->created_at);
+	if (m->snapshots.n <= rule.min_snapshots)
+		return;
+	for (int32_t i = 0; i < m->snapshots.n; i++)
+	{
+		int64 made = bifang_snapshot_time(&m->snapshots.all[i]);
+
+		if (!is_head(m, m->snapshots.all[i].id) && made < now &&
+			(now - made) / 1000 > rule.max_snapshot_age_ms)
+			bf_backlog_add(&b->history, 1, 0, made + rule.max_snapshot_age_ms * 1000);
+	}
+}
+
+void
+bifang_backlog_of(const BifangLakeTable *row, Snapshot snap, BfBacklog *out)
+{
+	MemoryContext cxt =
+		AllocSetContextCreate(CurrentMemoryContext, "bifang backlog", ALLOCSET_DEFAULT_SIZES);
+	MemoryContext old = MemoryContextSwitchTo(cxt);
+	BfArena *arena = bifang_arena(cxt, "backlog", BIFANG_ARENA_MAX_METADATA);
+	List *ledgers = bifang_catalog_ledgers(row->id, snap);
+	const BifangLake *lake = NULL;
+	ListCell *lc;
+
+	bf_backlog_clear(out);
+	add_deleted(out, row->id, snap);
+	foreach (lc, ledgers)
+	{
+		const BifangLedger *l = lfirst(lc);
+
+		CHECK_FOR_INTERRUPTS();
+		if (l->end_entry == 0 || l->state == BIFANG_LEDGER_TRIMMED)
+			continue;
+		if (lake == NULL)
+			lake = bifang_lake_open(cxt, row->metadata_location);
+		add_ledger(out, arena, l, &lake->plan->covered, snap);
+	}
+	if (lake != NULL)
+		add_logical(out, arena, lake);
+	MemoryContextSwitchTo(old);
+	MemoryContextDelete(cxt);
+}
+
+static void
+add_files(BfBacklog *b, BfArena *a, const BifangLake *lake)
+{
+	const BfIceMetadata *m = lake->table->metadata;
+	BifangInputs due = bifang_inputs_of_files(a, lake, BF_REWRITE_DUE, bifang_target_bytes(m), -1);
+
+	for (int i = 0; i < due.n; i++)
+		bf_backlog_add(&b->files, 1, 0, bifang_snapshot_time(bf_ice_ref(m, BF_ICE_BRANCH_MAIN)));
+}
+
+void
+bifang_backlog_add_upkeep(const BifangLakeTable *row, BfBacklog *b)
+{
+	MemoryContext cxt =
+		AllocSetContextCreate(CurrentMemoryContext, "bifang upkeep", ALLOCSET_DEFAULT_SIZES);
+	MemoryContext old = MemoryContextSwitchTo(cxt);
+	BfError err = {0};
+
+	Assert(b->files.rows == 0 && b->history.rows == 0);
+	if (bifang_catalog_there_or_coming(row->id) != NIL)
+	{
+		BfArena *arena = bifang_arena(cxt, "upkeep", BIFANG_ARENA_MAX_METADATA);
+		const BifangLake *lake = bifang_lake_open(cxt, row->metadata_location);
+
+		if (bf_ice_can_commit(lake->table, &err) == BF_OK)
+		{
+			add_files(b, arena, lake);
+			add_history(b, arena, row->id, lake->table);
+		}
+	}
+	MemoryContextSwitchTo(old);
+	MemoryContextDelete(cxt);
+}
+
+void
+bifang_backlog_add_feeds(Oid relid, const BifangLakeTable *row, BfBacklog *b)
+{
+	ListCell *lc;
+
+	foreach (lc, bifang_feeds_of(relid, false))
+	{
+		const BfIceTable *t = bifang_lake_table(CurrentMemoryContext, row->metadata_location);
+
+		b->feeds++;
+		b->feeds_behind += !bifang_feed_mark_in(t, lfirst(lc)).all;
+	}
+}
+
+static void
+ask_feed(void *arg)
+{
+	BifangFeedBacklog *f = arg;
+	BifangFeedMark mark;
+
+	bifang_options_check_read(f->feed);
+	(void) bifang_feed_mark(f->feed, GetActiveSnapshot(), &mark);
+	f->lag = bifang_kind_of(f->feed)->feed_lag(f->feed, &mark);
+}
+
+BifangFeedBacklog
+bifang_backlog_of_feed(const BifangOptions *feed)
+{
+	BifangFeedBacklog f = {.feed = feed};
+	const ErrorData *error = bifang_attempt(ask_feed, &f);
+
+	f.problem = error != NULL ? error->message : f.lag.loss;
+	return f;
+}

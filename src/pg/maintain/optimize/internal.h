@@ -1,0 +1,79 @@
+/*
+ * pg/maintain/optimize/internal.h: what the files of this folder share.
+ *
+ *   inputs.c --> read.c --> [sort.c] --> write.c --> optimize.c commits
+ *                           layout.c says how
+ */
+#ifndef BIFANG_PG_LAKE_OPTIMIZE_INTERNAL_H
+#define BIFANG_PG_LAKE_OPTIMIZE_INTERNAL_H
+
+#include "postgres.h"
+
+#include "exec/reader.h"
+#include "iceberg/commit/commit.h"
+#include "iceberg/spec/file_metrics.h"
+#include "iceberg/spec/sort_order.h"
+#include "parquet/write/writer.h"
+#include "pg/maintain/optimize/inputs.h"
+#include "pg/scan/read/deletes.h"
+#include "pg/scan/read/taken.h"
+#include "pg/write/table.h"
+
+/* What new files are like. */
+typedef struct BifangLayout
+{
+	BfProjection columns; /* all of the table's, and with `lineage` those of that */
+	bool lineage;
+	BfParquetWriteOptions parquet;
+	BfIceSortOrder order;
+	int sort_kb;				 /* of memory */
+	BfIceMetricsColumn *metrics; /* the columns that manifests tell of */
+	int32_t n_metrics;
+} BifangLayout;
+
+/* Inputs of one kind, and the files that they become. */
+typedef struct BifangPass
+{
+	BfArena *arena;
+	Oid relid;
+	const BifangTable *table; /* borrowed */
+	Snapshot snap;
+	const BifangLake *lake; /* that the inputs are of */
+	int64 target_bytes;
+	BifangInputs inputs;
+	BifangLayout layout;
+	BifangDeleteSet *deletes; /* of the partition that is read */
+	BifangTaken *taken;		  /* deleted entries */
+	List *damaged;			  /* const BifangLedger *: passed over */
+
+	const BfIceDataFile **done; /* inputs whose rows are in the files */
+	int n_done;
+	BfIceNewFile *files;
+	int n_files;
+	int n_files_max;
+	int64 rows;
+	int64 bytes;
+} BifangPass;
+
+/* layout.c. `lineage`: rows have ids, and keep them. */
+extern void bifang_layout_of(BfArena *a, const BfIceTable *t, bool lineage, BifangLayout *out);
+
+/* read.c: the rows of an input that count, with the layout's columns. */
+extern BfStatus bifang_pass_read(const BifangPass *p, const BifangInput *input, BfArena *a,
+								 BfReader **out, BfError *err) BF_MUST_CHECK;
+
+/* sort.c */
+typedef struct BifangSort BifangSort;
+
+extern BifangSort *bifang_sort_begin(BfArena *a, const BifangLayout *layout);
+extern void bifang_sort_put(BifangSort *s, const BfBatch *batch);
+/* After the last put; NULL at the end. */
+extern const BfBatch *bifang_sort_next(BifangSort *s);
+extern void bifang_sort_end(BifangSort *s);
+
+/* write.c: makes the files of the inputs; they go when the transaction is rolled back. */
+extern void bifang_pass_write(BifangPass *p);
+/* Removes those from the n-th on, which were nobody's yet. */
+extern void bifang_pass_take_back(BifangPass *p, int n);
+
+#endif

@@ -1,0 +1,152 @@
+/*
+ * pg/maintain/optimize/layout.c: what a table asks of its files
+ * (https://iceberg.apache.org/docs/latest/configuration/#write-properties).
+ *
+ * Of bifang.optimize_memory half is for sorting and an eighth for a row group, whose buffers may be
+ * twice as large as what they hold; the rest is left to readers and compression.
+ */
+#include "pg/maintain/optimize/internal.h"
+
+#include "exec/read/lineage.h"
+#include "pg/server/error.h"
+#include "pg/server/settings.h"
+
+#define PARQUET "write.parquet."
+#define PAGE_BYTES_MIN 64
+#define PAGE_BYTES_MAX ((int64) 64 << 20)
+#define ROW_GROUP_BYTES_MIN ((int64) 1 << 16)
+#define ROW_GROUP_BYTES_MAX ((size_t) 256 << 20)
+#define BLOOM_FALSE_MIN 1e-6
+
+static bool
+property_is(const BfIceMetadata *m, const char *key, const char *word)
+{
+	const char *text = bf_ice_property(m, key);
+
+	return text != NULL && pg_strcasecmp(text, word) == 0;
+}
+
+static void
+choose_codec(const BfIceMetadata *m, BfParquetWriteOptions *o)
+{
+	static const struct
+	{
+		const char *name;
+		BfCodec codec;
+		int level_max; /* 0 = it has none */
+	} codecs[] = {{"zstd", BF_CODEC_ZSTD, 22},
+				  {"gzip", BF_CODEC_GZIP, 9},
+				  {"snappy", BF_CODEC_SNAPPY, 0},
+				  {"lz4", BF_CODEC_LZ4_RAW, 0},
+				  {"uncompressed", BF_CODEC_NONE, 0}};
+	const char *name = bf_ice_property(m, PARQUET "compression-codec");
+
+	for (int i = 0; i < (int) lengthof(codecs); i++)
+		if (name != NULL ? pg_strcasecmp(name, codecs[i].name) == 0 : codecs[i].codec == o->codec)
+		{
+			o->codec = codecs[i].codec;
+			if (codecs[i].level_max > 0)
+				o->level = (int) bf_ice_property_number(m, PARQUET "compression-level", 1,
+														codecs[i].level_max, o->level);
+		}
+}
+
+static void
+choose_sizes(const BfIceMetadata *m, BfParquetWriteOptions *o)
+{
+	size_t most = Min((size_t) bifang_optimize_kb * 1024 / 8, ROW_GROUP_BYTES_MAX);
+
+	o->row_group_bytes =
+		(size_t) bf_ice_property_number(m, PARQUET "row-group-size-bytes", ROW_GROUP_BYTES_MIN,
+										PG_INT64_MAX, (int64) o->row_group_bytes);
+	o->row_group_bytes = Min(o->row_group_bytes, most);
+	o->row_group_rows =
+		bf_ice_property_number(m, PARQUET "row-group-limit", 1, PG_INT32_MAX, o->row_group_rows);
+	o->page_bytes = (size_t) bf_ice_property_number(m, PARQUET "page-size-bytes", PAGE_BYTES_MIN,
+													PAGE_BYTES_MAX, (int64) o->page_bytes);
+	o->page_rows =
+		(int32_t) bf_ice_property_number(m, PARQUET "page-row-limit", 1, 1 << 20, o->page_rows);
+	o->dictionary_bytes = (size_t) bf_ice_property_number(
+		m, PARQUET "dict-size-bytes", 0, PAGE_BYTES_MAX, (int64) o->dictionary_bytes);
+}
+
+/* The key has one unless it is not to. All filters are as exact as the most exact one is asked to
+ * be. */
+static void
+choose_bloom_filters(const BfIceTable *t, BfParquetWriteOptions *o)
+{
+	int32_t *columns = palloc(sizeof *columns * (Size) t->schema->n_fields);
+
+	Assert(o->n_bloom == 0);
+	for (int32_t i = 0; i < t->schema->n_fields; i++)
+	{
+		const BfField *f = &t->schema->fields[i];
+		const char *text =
+			bf_ice_property(t->metadata, psprintf(PARQUET "bloom-filter-fpp.column.%s", f->name));
+		const char *enabled = psprintf(PARQUET "bloom-filter-enabled.column.%s", f->name);
+		double wanted = text != NULL ? strtod(text, NULL) : 0;
+
+		if (f->n_children > 0 || f->type.kind == BF_KIND_BOOL ||
+			(f->id == bf_ice_key_id(t->metadata) ? property_is(t->metadata, enabled, "false")
+												 : !property_is(t->metadata, enabled, "true")))
+			continue;
+		if (!(wanted >= BLOOM_FALSE_MIN && wanted < 1))
+			wanted = bf_parquet_write_defaults.bloom_false;
+		o->bloom_false = o->n_bloom == 0 ? wanted : Min(wanted, o->bloom_false);
+		columns[o->n_bloom++] = i;
+	}
+	o->bloom = columns;
+}
+
+/* Parquet knows no transforms, and has no place for NaN and -0 in its order. */
+static void
+tell_order(const BfSchema *schema, const BfIceSortOrder *order, BfParquetWriteOptions *o)
+{
+	BfParquetSort *sort = palloc(sizeof *sort * (Size) order->n_fields);
+
+	o->sort = sort;
+	for (int32_t i = 0; i < order->n_fields; i++)
+	{
+		const BfIceSortField *f = &order->fields[i];
+		BfKind kind = schema->fields[f->column].type.kind;
+
+		if (f->transform.kind != BF_TRANSFORM_IDENTITY || kind == BF_KIND_FLOAT32 ||
+			kind == BF_KIND_FLOAT64)
+			return;
+		sort[o->n_sort++] = (BfParquetSort){f->column, f->descending, f->nulls_first};
+	}
+}
+
+static BfProjection
+whole_schema(const BfSchema *schema)
+{
+	int32_t *fields = palloc(sizeof *fields * (Size) schema->n_fields);
+
+	for (int32_t i = 0; i < schema->n_fields; i++)
+		fields[i] = i;
+	return (BfProjection){.schema = schema, .fields = fields, .n_fields = schema->n_fields};
+}
+
+void
+bifang_layout_of(BfArena *a, const BfIceTable *t, bool lineage, BifangLayout *out)
+{
+	const BfIceMetadata *m = t->metadata;
+	const BfSchema *schema = t->schema;
+	BfError err = {0};
+
+	if (lineage)
+		BIFANG_CHECK(bf_lineage_schema(a, t->schema, &schema, &err), &err);
+	*out = (BifangLayout){.columns = whole_schema(schema),
+						  .lineage = lineage,
+						  .parquet = bf_parquet_write_defaults,
+						  .sort_kb = bifang_optimize_kb / 2};
+	BIFANG_CHECK(bf_ice_metrics_columns(a, m, &out->metrics, &out->n_metrics, &err), &err);
+	BIFANG_CHECK(bf_ice_sort_order(a, m, &out->order, &err), &err);
+	choose_codec(m, &out->parquet);
+	choose_sizes(m, &out->parquet);
+	choose_bloom_filters(t, &out->parquet);
+	tell_order(schema, &out->order, &out->parquet);
+	out->parquet.basic_encodings = property_is(m, PARQUET "encodings", "basic");
+	out->parquet.all_encodings = property_is(m, PARQUET "encodings", "all");
+	out->parquet.page_version = property_is(m, PARQUET "page-version", "v2") ? 2 : 1;
+}

@@ -1,0 +1,329 @@
+/*
+ * pg/maintain/optimize/optimize.c: bifang.optimize(): rows become Parquet files of a good size.
+ *
+ *   1. logical files of the bifang branch  --> Parquet; an `append` snapshot of main
+ *   2. small files and files with deletes  --> Parquet; a `replace` snapshot on top of that
+ *   3. the pointer moves, once
+ *
+ * Two passes and not one, though the last file of the first may be read by the second: whoever
+ * follows main's snapshots takes an `append` for nothing but new rows and a `replace` for none.
+ *
+ * All of it belongs to the caller's transaction; when that is rolled back the files go, and after a
+ * crash they are garbage that nothing names. Each commit asks for nothing but its inputs, so what
+ * others have committed meanwhile stays: another engine that moves the pointer in between makes us
+ * write metadata again. Only when it has removed an input of the second pass, or deleted rows of
+ * one, that pass is made again.
+ */
+#include "pg/maintain/optimize/internal.h"
+
+#include "access/xact.h"
+#include "fmgr.h"
+#include "miscadmin.h"
+#include "utils/builtins.h"
+#include "utils/lsyscache.h"
+#include "utils/memutils.h"
+#include "utils/snapmgr.h"
+#include "utils/timestamp.h"
+
+#include "pg/change/turn.h"
+#include "pg/maintain/lake.h"
+#include "pg/maintain/partitions.h"
+#include "pg/maintain/publish.h"
+#include "pg/maintain/release.h"
+#include "pg/server/encoding.h"
+#include "pg/server/error.h"
+#include "pg/server/files.h"
+#include "pg/server/host.h"
+#include "pg/server/progress.h"
+#include "pg/write/witness.h"
+
+PG_FUNCTION_INFO_V1(bifang_optimize);
+
+#define COMMIT_TRIES 10
+
+typedef struct Request
+{
+	int64 target_bytes; /* 0 = as the table says */
+	BfRewrite rewrite;
+} Request;
+
+typedef struct Result
+{
+	int32 tables;	   /* that have changed */
+	int64 snapshot_id; /* of the last of them */
+	int32 files;
+	int64 rows;
+	int64 bytes;
+	int32 rewritten;
+	int32 rewritten_to;
+} Result;
+
+typedef struct Optimize
+{
+	Oid relid;
+	const Request *request;
+	BfArena *arena;
+	Snapshot snap;
+	BifangTable t;
+	BifangPass log;
+	BifangPass files;		   /* without a lake: not made yet */
+	const char *metadata_path; /* the newest, of the catalog or of a pass */
+	int64_t snapshot_id;	   /* of main by a pass; -1 = none */
+} Optimize;
+
+static BifangPass
+begin_pass(const Optimize *o)
+{
+	const BifangLake *lake = bifang_lake_open(CurrentMemoryContext, o->metadata_path);
+
+	return (BifangPass){
+		.arena = o->arena,
+		.relid = o->relid,
+		.table = &o->t,
+		.snap = o->snap,
+		.lake = lake,
+		.taken = bifang_taken_new(CurrentMemoryContext, lake->table, NULL, NIL, o->snap),
+		.target_bytes = o->request->target_bytes > 0 ? o->request->target_bytes
+													 : bifang_target_bytes(lake->table->metadata)};
+}
+
+/* The branch is another one than that whose rows were read. */
+static void
+refuse_conflict(const Optimize *o, const BfError *err)
+{
+	ereport(ERROR, (errcode(ERRCODE_T_R_SERIALIZATION_FAILURE),
+					errmsg("lake table %s.%s changed while its rows were written", o->t.row.ns,
+						   o->t.row.name),
+					errdetail("%s", bifang_shown(err->text))));
+}
+
+static void
+commit_log(Optimize *o)
+{
+	const BifangPass *p = &o->log;
+	const BfIceLedgerFacts ledgers = {bifang_ledgers_ended(o->arena, o->t.row.id, o->t.ice),
+									  p->inputs.lost};
+	const char **moved = palloc_extended(sizeof *moved * (Size) p->n_done, MCXT_ALLOC_HUGE);
+	BfError err = {0};
+	BfStatus status;
+
+	bifang_progress_phase(BIFANG_PHASE_METADATA);
+	for (int i = 0; i < p->n_done; i++)
+		moved[i] = p->done[i]->path;
+	status = bf_ice_commit_moved(o->arena, o->t.ice, p->files, p->n_files, moved, p->n_done,
+								 &ledgers, &o->metadata_path, &o->snapshot_id, &err);
+	if (status == BF_ERR_CONFLICT)
+		refuse_conflict(o, &err);
+	BIFANG_CHECK(status, &err);
+	bifang_remove_on_abort(o->metadata_path, 0);
+}
+
+/* False: an input is not what it was when it was read. */
+static bool
+commit_files(Optimize *o)
+{
+	const BifangPass *p = &o->files;
+	const BifangLake *lake;
+	BfError err = {0};
+	BfStatus status;
+
+	if (p->n_done == 0)
+		return true;
+	bifang_progress_phase(BIFANG_PHASE_METADATA);
+	lake = bifang_lake_open(CurrentMemoryContext, o->metadata_path);
+	status = bf_ice_commit_compacted(o->arena, lake->table, lake->plan, p->files, p->n_files,
+									 p->done, p->n_done, &o->metadata_path, &o->snapshot_id, &err);
+	if (status == BF_ERR_CONFLICT)
+		return false;
+	BIFANG_CHECK(status, &err);
+	bifang_remove_on_abort(o->metadata_path, 0);
+	return true;
+}
+
+static void
+compact(Optimize *o)
+{
+	BifangPass *p = &o->files;
+
+	if (p->lake != NULL && commit_files(o))
+		return;
+	bifang_pass_take_back(p, 0);
+	*p = begin_pass(o);
+	p->inputs = bifang_inputs_of_files(o->arena, p->lake, o->request->rewrite, p->target_bytes,
+									   o->snapshot_id);
+	bifang_pass_write(p);
+	if (!commit_files(o))
+		elog(ERROR, "metadata does not name the files that were planned from it");
+}
+
+static void
+commit_passes(Optimize *o)
+{
+	for (int attempt = 0; attempt < COMMIT_TRIES; attempt++)
+	{
+		Snapshot snap;
+
+		CHECK_FOR_INTERRUPTS();
+		o->metadata_path = o->t.row.metadata_location;
+		o->snapshot_id = -1;
+		if (o->log.n_done > 0)
+			commit_log(o);
+		if (o->request->rewrite != BF_REWRITE_NONE)
+			compact(o);
+		o->t.row.uuid = o->t.uuid;
+		if (o->snapshot_id == -1 || bifang_move_pointer(&o->t.row, o->metadata_path))
+			return;
+		snap = RegisterSnapshot(bifang_work_snapshot());
+		bifang_table_open(o->relid, snap, CurrentMemoryContext, &o->t);
+		UnregisterSnapshot(snap);
+	}
+	ereport(ERROR, (errcode(ERRCODE_T_R_SERIALIZATION_FAILURE),
+					errmsg("another engine changed the table in each of %d tries to commit",
+						   COMMIT_TRIES)));
+}
+
+static void
+log_job(const Optimize *o, const BifangPass *p, const char *kind, TimestampTz started_at)
+{
+	BifangJob job = {.kind = kind, .started_at = started_at};
+
+	if (p->n_done == 0)
+		return;
+	Assert(o->snapshot_id > 0);
+	bifang_table_set_job(&o->t, &job);
+	job.rows = p->rows;
+	job.files = p->n_files;
+	job.bytes = p->bytes;
+	job.snapshot_id = o->snapshot_id;
+	bifang_catalog_insert_job(&job);
+}
+
+/* The first portion that is not all damaged. */
+static void
+write_log(Optimize *o)
+{
+	List *ledgers = bifang_catalog_ledgers(o->t.row.id, o->snap);
+	int64 first = 0;
+
+	do
+	{
+		o->log = begin_pass(o);
+		o->log.inputs = bifang_inputs_of_log(o->arena, o->log.lake, ledgers, first);
+		bifang_pass_write(&o->log);
+		first = o->log.inputs.next_ledger;
+	} while (o->log.n_done == 0 && first != 0);
+}
+
+static void
+optimize_table(Optimize *o)
+{
+	TimestampTz started_at = GetCurrentTimestamp();
+	TimestampTz log_done_at;
+	BfError err = {0};
+
+	o->snap = RegisterSnapshot(bifang_work_snapshot());
+	bifang_table_open(o->relid, o->snap, CurrentMemoryContext, &o->t);
+	Assert(bifang_table_is_locked(o->t.row.id, BIFANG_TABLE_MAINTAIN));
+	BIFANG_CHECK(bf_ice_can_commit(o->t.ice, &err), &err);
+	o->arena = bifang_arena(CurrentMemoryContext, "optimize", BIFANG_ARENA_MAX_METADATA);
+	o->metadata_path = o->t.row.metadata_location;
+	write_log(o);
+	log_done_at = GetCurrentTimestamp();
+	commit_passes(o);
+	log_job(o, &o->log, "optimize", started_at);
+	log_job(o, &o->files, "compact", log_done_at);
+	UnregisterSnapshot(o->snap);
+	CommandCounterIncrement();
+}
+
+static void
+optimize_one(Oid relid, const Request *request, Result *sum)
+{
+	int64 table_id = bifang_table_begin_work(relid, "bifang.optimize()");
+	MemoryContext cxt;
+	MemoryContext caller;
+	Optimize o = {.relid = relid, .request = request};
+	BifangCommitResult deletes = {.snapshot_id = -1};
+
+	/* Deletes name places, so they are all in the lake before any row leaves its own. */
+	if (!bifang_turn_to_move(table_id))
+	{
+		ereport(WARNING,
+				(errcode(ERRCODE_LOCK_NOT_AVAILABLE),
+				 errmsg("skipping \"%s\": another transaction is changing its rows",
+						get_rel_name(relid)),
+				 errhint("In a transaction of its own bifang.optimize() waits for that.")));
+		return;
+	}
+	cxt = AllocSetContextCreate(CurrentMemoryContext, "bifang optimize", ALLOCSET_DEFAULT_SIZES);
+	caller = MemoryContextSwitchTo(cxt);
+	bifang_progress_begin(BIFANG_COMMAND_OPTIMIZE, relid);
+	if (bifang_publish_is_due(table_id))
+		bifang_commit_table(relid, &deletes);
+	optimize_table(&o);
+	bifang_progress_end();
+	MemoryContextSwitchTo(caller);
+	MemoryContextDelete(cxt);
+	if (o.snapshot_id == -1)
+	{
+		bifang_unlock_rows(table_id, BIFANG_ROWS_MOVE);
+		if (deletes.snapshot_id == -1)
+			bifang_unlock_table(table_id, BIFANG_TABLE_MAINTAIN);
+		return;
+	}
+	sum->tables++;
+	sum->snapshot_id = o.snapshot_id;
+	sum->files += o.log.n_files;
+	sum->rows += o.log.rows;
+	sum->bytes += o.log.bytes;
+	sum->rewritten += o.files.n_done;
+	sum->rewritten_to += o.files.n_files;
+}
+
+static BfRewrite
+rewrite_of(const char *word)
+{
+	static const char *const words[BF_REWRITE_COUNT] = {[BF_REWRITE_NONE] = "none",
+														[BF_REWRITE_DUE] = "due",
+														[BF_REWRITE_SMALL] = "small",
+														[BF_REWRITE_ALL] = "all"};
+
+	for (BfRewrite rewrite = 0; rewrite < BF_REWRITE_COUNT; rewrite++)
+		if (strcmp(word, words[rewrite]) == 0)
+			return rewrite;
+	ereport(ERROR, (errcode(ERRCODE_INVALID_PARAMETER_VALUE),
+					errmsg("invalid value for rewrite: \"%s\"", word),
+					errhint("It is \"none\", \"due\", \"small\" or \"all\".")));
+}
+
+Datum
+bifang_optimize(PG_FUNCTION_ARGS)
+{
+	Request request = {PG_ARGISNULL(1) ? 0 : PG_GETARG_INT64(1), BF_REWRITE_SMALL};
+	Result result = {0};
+	List *tables;
+	ListCell *lc;
+	Datum values[6];
+	bool nulls[6] = {false};
+
+	if (PG_ARGISNULL(0))
+		PG_RETURN_NULL();
+	if (!PG_ARGISNULL(1) &&
+		(request.target_bytes < 1 || request.target_bytes > BIFANG_TARGET_BYTES_MAX))
+		ereport(ERROR, (errcode(ERRCODE_INVALID_PARAMETER_VALUE),
+						errmsg("target_bytes must be between 1 and " INT64_FORMAT,
+							   BIFANG_TARGET_BYTES_MAX)));
+	if (!PG_ARGISNULL(2))
+		request.rewrite = rewrite_of(text_to_cstring(PG_GETARG_TEXT_PP(2)));
+	tables = bifang_tables_of(PG_GETARG_OID(0));
+	foreach (lc, tables)
+		optimize_one(lfirst_oid(lc), &request, &result);
+	values[0] = Int64GetDatum(result.snapshot_id);
+	nulls[0] = result.tables != 1;
+	values[1] = Int32GetDatum(result.files);
+	values[2] = Int64GetDatum(result.rows);
+	values[3] = Int64GetDatum(result.bytes);
+	values[4] = Int32GetDatum(result.rewritten);
+	values[5] = Int32GetDatum(result.rewritten_to);
+	return bifang_lake_row(fcinfo, values, nulls);
+}

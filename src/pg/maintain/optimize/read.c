@@ -1,0 +1,76 @@
+/*
+ * pg/maintain/optimize/read.c: from an input to the reader of its rows that count.
+ *
+ * Checksums and counts are looked at whatever the table's options say: what is written would hide
+ * the damage under new ones.
+ */
+#include "pg/maintain/optimize/internal.h"
+
+#include "exec/read/avro_reader.h"
+#include "exec/read/counted.h"
+#include "exec/read/ledger_reader.h"
+#include "exec/read/lineage.h"
+#include "exec/read/parquet_reader.h"
+#include "pg/catalog/tail.h"
+#include "pg/scan/source/location.h"
+
+static BfStatus
+open_ledger(const BifangPass *p, const BifangInput *input, BfArena *a, const BfProjection *columns,
+			BfReader **out, BfError *err)
+{
+	const BifangLedger *l = input->ledger;
+	bool offloaded = l->state == BIFANG_LEDGER_OFFLOADED;
+
+	Assert(input->ranges.n > 0 && !p->layout.lineage);
+	return bf_exec_ledger_reader(a, offloaded ? BF_LEDGER_OFFLOAD : BF_LEDGER_LIVE,
+								 offloaded ? l->offload_path : l->live_dir,
+								 bifang_ledger_tail(l, p->snap), &input->ranges, columns, NULL, out,
+								 err);
+}
+
+static BfStatus
+open_data_file(const BfIceDataFile *f, BfArena *a, const BfProjection *columns, BfReader **out,
+			   BfError *err)
+{
+	const BfRowClaim says = {.n = f->record_count};
+	BfConstants *constants;
+	BfParquetFile *file;
+
+	BF_NEW(a, constants, 1, err);
+	*constants = (BfConstants){f->n_constants, f->constant_ids, f->constants};
+	if (f->format == BF_ICE_FORMAT_AVRO)
+	{
+		BF_TRY(bf_exec_avro_reader(a, f->path, columns, constants, NULL, out, err));
+		return bf_counted_reader(a, *out, says, out, err);
+	}
+	Assert(f->format == BF_ICE_FORMAT_PARQUET);
+	BF_TRY(bf_exec_parquet_open(a, f->path, NULL, &file, err));
+	BF_TRY(bf_counted_check("file", f->path, bf_parquet_n_rows(file), says, err));
+	bf_parquet_verify_checksums(file, true);
+	return bf_exec_parquet_reader_over(a, file, columns, constants, 0, -1, NULL, out, err);
+}
+
+BfStatus
+bifang_pass_read(const BifangPass *p, const BifangInput *input, BfArena *a, BfReader **out,
+				 BfError *err)
+{
+	const BfIceDataFile *f = input->file;
+	BfRowFilter *counting;
+	BfFilter *filter;
+
+	if (!f->logical)
+		bifang_check_inside(p->relid, p->lake->table, f);
+	BF_NEW(a, counting, 1, err);
+	counting->deletes = f->logical ? bifang_taken_of_ledger(p->taken, f->log.ledger_id)
+								   : bifang_delete_set_of(p->deletes, a, f, false);
+	BF_TRY(bf_filter_new(a, &p->layout.columns, counting, &filter, err));
+	if (f->logical)
+		BF_TRY(open_ledger(p, input, a, bf_filter_projection(filter), out, err));
+	else
+		BF_TRY(open_data_file(f, a, bf_filter_projection(filter), out, err));
+	BF_TRY(bf_filter_reader(a, filter, *out, out, err));
+	if (!p->layout.lineage || f->first_row_id < 0)
+		return BF_OK;
+	return bf_lineage_reader(a, *out, p->layout.columns.n_fields, f->first_row_id,
+							 f->sequence_number, out, err);
+}

@@ -1,0 +1,266 @@
+/*
+ * pg/maintain/optimize/write.c: the rows of one partition after the other become
+ * <table>/data/bifang-<uuid>.parquet, of about a wanted size.
+ *
+ * Rows of a ledger that can't be read stay where they are; those of others move.
+ */
+#include "pg/maintain/optimize/internal.h"
+
+#include "access/xact.h"
+#include "miscadmin.h"
+#include "utils/memutils.h"
+
+#include "exec/write/data_files.h"
+#include "pg/maintain/damage.h"
+#include "pg/gc/places.h"
+#include "pg/server/error.h"
+#include "pg/server/files.h"
+#include "pg/server/host.h"
+#include "pg/server/progress.h"
+#include "pg/server/remove.h"
+
+/* Where the rows of a partition go. */
+typedef struct Output
+{
+	BfArena *arena;
+	const char *dir;
+	BifangSort *sort; /* NULL: as they come */
+	BfDataFiles *files;
+	int32_t n_watched;
+} Output;
+
+/* ---- files ---- */
+
+static BfStatus
+next_name(void *arg, const char **path, BfError *err)
+{
+	const Output *o = arg;
+
+	return bifang_new_data_path(o->arena, o->dir, BIFANG_DATA_FILE_SUFFIX, path, err);
+}
+
+/* Files that have come are the transaction's before anything else can fail. A NULL batch ends. */
+static void
+write_batch(Output *o, const BfBatch *batch)
+{
+	BfError err = {0};
+	BfStatus status = batch != NULL ? bf_data_files_write(o->files, batch, &err)
+									: bf_data_files_end(o->files, &err);
+	int32_t n;
+	const BfDataFile *files = bf_data_files_all(o->files, &n);
+
+	for (; o->n_watched < n; o->n_watched++)
+		bifang_remove_on_abort(files[o->n_watched].path, 1);
+	BIFANG_CHECK(status, &err);
+}
+
+/* What Parquet's own statistics have is what manifests want to know. */
+static void
+bounds_of_column(const BfSchema *schema, const BfIceMetricsColumn *column,
+				 const BfParquetWritten *written, BfBounds *out)
+{
+	bf_ice_metrics_begin(schema, column, out);
+	for (int32_t i = 0; i < written->n_columns; i++)
+	{
+		const BfParquetColumnMetrics *m = &written->columns[i];
+
+		if (m->field_id != column->field_id || m->repeated || !bf_type_equal(m->type, out->type))
+			continue;
+		out->values = m->values;
+		out->nulls = m->nulls;
+		out->nans = m->nans;
+		out->has = m->has_lower && m->has_upper;
+		if (out->has)
+		{
+			out->min = m->lower;
+			out->max = m->upper;
+		}
+	}
+}
+
+static void
+add_file(BifangPass *p, const BifangInput *input, const BfDataFile *file)
+{
+	BfBounds *bounds = palloc0(sizeof *bounds * (Size) Max(p->layout.n_metrics, 1));
+	int64_t *splits = palloc(sizeof *splits * (Size) file->is.n_row_groups);
+	BfIceNewFile *f;
+	BfError err = {0};
+
+	if (p->n_files == p->n_files_max)
+	{
+		p->n_files_max = Max(16, 2 * p->n_files_max);
+		p->files = p->files == NULL ? palloc(sizeof *f * (Size) p->n_files_max)
+									: repalloc_huge(p->files, sizeof *f * (Size) p->n_files_max);
+	}
+	Assert(file->is.rows > 0 && file->is.n_row_groups > 0);
+	memcpy(splits, file->is.splits, sizeof *splits * (Size) file->is.n_row_groups);
+	f = &p->files[p->n_files++];
+	*f = (BfIceNewFile){.path = pstrdup(file->path),
+						.spec_id = input->file->spec_id,
+						.n_partition = input->file->n_partition,
+						.partition = input->file->partition,
+						.record_count = file->is.rows,
+						.file_size = file->is.bytes,
+						.n_splits = file->is.n_row_groups,
+						.splits = splits,
+						.sort_order_id = p->layout.order.id};
+	for (int32_t i = 0; i < p->layout.n_metrics; i++)
+		bounds_of_column(p->lake->table->schema, &p->layout.metrics[i], &file->is, &bounds[i]);
+	BIFANG_CHECK(bf_ice_metrics_write(p->arena, p->layout.metrics, bounds, p->layout.n_metrics,
+									  &f->metrics, &err),
+				 &err);
+	pfree(bounds);
+	p->rows += file->is.rows;
+	p->bytes += file->is.bytes;
+}
+
+void
+bifang_pass_take_back(BifangPass *p, int n)
+{
+	const BfHost *host = bifang_host();
+	BfError err = {0};
+
+	while (p->n_files > n)
+	{
+		const BfIceNewFile *f = &p->files[--p->n_files];
+
+		p->rows -= f->record_count;
+		p->bytes -= f->file_size;
+		BIFANG_CHECK(host->unlink(host, f->path, &err), &err);
+	}
+	Assert(p->rows >= 0 && p->bytes >= 0);
+}
+
+/* ---- rows ---- */
+
+/* What it returns is of reading. */
+static BfStatus
+copy_rows(const BifangPass *p, const BifangInput *input, Output *o, BfError *err)
+{
+	MemoryContext cxt =
+		AllocSetContextCreate(CurrentMemoryContext, "bifang input", ALLOCSET_DEFAULT_SIZES);
+	MemoryContext caller = MemoryContextSwitchTo(cxt);
+	BfReader *reader = NULL;
+	const BfBatch *batch = NULL;
+	BfStatus status =
+		bifang_pass_read(p, input, bifang_arena(cxt, "rows", BIFANG_ARENA_MAX_SCAN), &reader, err);
+
+	while (status == BF_OK)
+	{
+		CHECK_FOR_INTERRUPTS();
+		status = reader->next(reader, &batch, err);
+		if (status != BF_OK || batch == NULL)
+			break;
+		if (o->sort != NULL)
+			bifang_sort_put(o->sort, batch);
+		else
+			write_batch(o, batch);
+	}
+	MemoryContextSwitchTo(caller);
+	MemoryContextDelete(cxt);
+	return status;
+}
+
+/* Returns a ledger that was found to be damaged; then the files are of no use. */
+static const BifangLedger *
+copy_inputs(BifangPass *p, const BifangInput *inputs, int n, Output *o)
+{
+	const BfBatch *batch;
+	BfError err = {0};
+
+	for (int i = 0; i < n; i++)
+	{
+		const BifangLedger *l = inputs[i].ledger;
+
+		if (list_member_ptr(p->damaged, l))
+			continue;
+		if ((l == NULL || inputs[i].ranges.n > 0) && copy_rows(p, &inputs[i], o, &err) != BF_OK)
+		{
+			if (l == NULL || !bifang_ledger_is_damaged(l, &err))
+				bifang_report(&err);
+			bifang_ledger_passed_over(l, &err, "is not optimized");
+			return l;
+		}
+		p->done[p->n_done++] = inputs[i].file;
+		bifang_progress_add(1, inputs[i].file->file_size);
+	}
+	while (o->sort != NULL && (batch = bifang_sort_next(o->sort)) != NULL)
+	{
+		CHECK_FOR_INTERRUPTS();
+		write_batch(o, batch);
+	}
+	write_batch(o, NULL);
+	return NULL;
+}
+
+/* False: one more ledger was found to be damaged, and nothing was written. */
+static bool
+write_partition(BifangPass *p, const BifangInput *inputs, int n)
+{
+	MemoryContext cxt =
+		AllocSetContextCreate(CurrentMemoryContext, "bifang partition", ALLOCSET_DEFAULT_SIZES);
+	MemoryContext caller = MemoryContextSwitchTo(cxt);
+	Output o = {.arena = bifang_arena(cxt, "partition", BIFANG_ARENA_MAX_SCAN),
+				.dir = p->lake->table->location.found};
+	const BfDataFilesWhat what = {.schema = p->layout.columns.schema,
+								  .parquet = &p->layout.parquet,
+								  .target_bytes = p->target_bytes,
+								  .name = next_name,
+								  .arg = &o};
+	const int first_done = p->n_done;
+	const int first_file = p->n_files;
+	const BifangLedger *damaged;
+	const BfDataFile *files;
+	int32_t n_files;
+	BfError err = {0};
+
+	BIFANG_CHECK(bf_data_files_new(o.arena, &what, &o.files, &err), &err);
+	p->deletes =
+		bifang_delete_set_new(cxt, p->lake->table, true, NULL, palloc0(sizeof(BfDeleteCounters)));
+	if (p->layout.order.n_fields > 0)
+		o.sort = bifang_sort_begin(o.arena, &p->layout);
+	damaged = copy_inputs(p, inputs, n, &o);
+	if (o.sort != NULL)
+		bifang_sort_end(o.sort);
+	MemoryContextSwitchTo(caller);
+	files = bf_data_files_all(o.files, &n_files);
+	for (int32_t i = 0; i < n_files; i++)
+		add_file(p, inputs, &files[i]);
+	MemoryContextDelete(cxt);
+	p->deletes = NULL;
+	if (damaged == NULL)
+		return true;
+	p->damaged = lappend(p->damaged, unconstify(BifangLedger *, damaged));
+	p->n_done = first_done;
+	bifang_pass_take_back(p, first_file);
+	return false;
+}
+
+void
+bifang_pass_write(BifangPass *p)
+{
+	const BifangInputs *inputs = &p->inputs;
+	const BfIceTable *t = p->lake->table;
+	int64 bytes = 0;
+	bool of_log;
+
+	Assert(p->n_done == 0 && p->n_files == 0);
+	if (inputs->n == 0)
+		return;
+	/* Garbage waits for transactions that had their id when it was found. */
+	(void) GetTopTransactionId();
+	of_log = inputs->all[0].ledger != NULL;
+	bifang_layout_of(p->arena, t, !of_log && t->metadata->format_version >= 3, &p->layout);
+	for (int i = 0; i < inputs->n; i++)
+		bytes += inputs->all[i].file->file_size;
+	bifang_progress_phase(of_log ? BIFANG_PHASE_PARQUET : BIFANG_PHASE_COMPACT);
+	bifang_progress_total(inputs->n, bytes);
+	p->done = palloc_extended(sizeof *p->done * (Size) inputs->n, MCXT_ALLOC_HUGE);
+	for (int start = 0, n; start < inputs->n; start += n)
+	{
+		n = bifang_inputs_partition(inputs, start);
+		while (!write_partition(p, &inputs->all[start], n))
+			CHECK_FOR_INTERRUPTS();
+	}
+	Assert(p->n_done <= inputs->n);
+}

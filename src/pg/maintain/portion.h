@@ -1,0 +1,32 @@
+/*
+ * pg/maintain/portion.h: how much of the log one commit, offload or optimize takes on.
+ *
+ * After hours without the lake, a job that took all would hold its locks for long and lose all to
+ * one error. So it takes whole ledgers, oldest first, as many as fit into bifang.job_size_max and
+ * at least one.
+ */
+#ifndef BIFANG_PG_LAKE_PORTION_H
+#define BIFANG_PG_LAKE_PORTION_H
+
+#include "postgres.h"
+
+#include "postmaster/bgworker.h"
+
+#include "pg/server/settings.h"
+
+#define BIFANG_WORKER_PORTION_KB (1 << 20)
+
+/* May a job that has taken so many bytes take more? */
+static inline bool
+bifang_portion_fits(int64 taken, int64 more)
+{
+	int64 kb = bifang_job_kb_max;
+
+	Assert(taken >= 0 && more >= 0);
+	if (kb < 0 && MyBgworkerEntry != NULL &&
+		strcmp(MyBgworkerEntry->bgw_type, "bifang worker") == 0)
+		kb = BIFANG_WORKER_PORTION_KB;
+	return kb <= 0 || taken == 0 || taken + more <= kb * 1024;
+}
+
+#endif

@@ -1,0 +1,265 @@
+/*
+ * pg/maintain/publish.c: see publish.h.
+ */
+#include "pg/maintain/publish.h"
+
+#include "access/xact.h"
+#include "miscadmin.h"
+#include "utils/memutils.h"
+#include "utils/snapmgr.h"
+
+#include "exec/delete/write.h"
+#include "iceberg/table/history.h"
+#include "pg/catalog/cache.h"
+#include "pg/catalog/deleted.h"
+#include "pg/catalog/rows.h"
+#include "pg/gc/places.h"
+#include "pg/scan/read/deletes.h"
+#include "pg/scan/source/location.h"
+#include "pg/scan/read/taken.h"
+#include "pg/server/encoding.h"
+#include "pg/server/error.h"
+#include "pg/server/files.h"
+#include "pg/server/host.h"
+#include "pg/server/remove.h"
+#include "pg/write/modify.h"
+#include "pg/write/witness.h"
+
+typedef struct Writing
+{
+	BfArena *arena;
+	const BifangTable *t;
+	Snapshot snap;
+	List *touched;
+	BifangTaken *taken;
+	BfIceDeleting *out;
+} Writing;
+
+/* ---- data files ---- */
+
+/* The guard (change/guard.c) was passed by. To fail would keep every later commit from coming
+ * about. */
+static void
+warn_of_missing(const Writing *w)
+{
+	int n = -w->out->n_files;
+	ListCell *lc;
+
+	foreach (lc, w->touched)
+		n += ((BifangTouched *) lfirst(lc))->source.file != NULL;
+	if (n > 0)
+		ereport(WARNING,
+				(errcode(ERRCODE_DATA_CORRUPTED),
+				 errmsg("%d data files with deleted rows are not in lake table %s.%s any more", n,
+						w->t->row.ns, w->t->row.name),
+				 errdetail("If another engine has rewritten them, those rows are back."),
+				 errhint("Trigger guard_deletes of bifang.iceberg_tables has to be enabled.")));
+}
+
+static const BifangTouched *
+touched_file(const Writing *w, const BfIceDataFile *f)
+{
+	return bifang_touched_find(w->touched, bifang_source_of_file(w->t->ice, f->path));
+}
+
+/* Also where these are all of its rows: whoever asks what has changed finds the file in this
+ * snapshot then. */
+static void
+write_positions(const Writing *w, BifangDeleteSet *before, BfIceThinned *thinned)
+{
+	BfArena *a = bifang_arena(CurrentMemoryContext, "positions", BIFANG_ARENA_MAX_SCAN);
+	bool vector = w->t->ice->metadata->format_version >= 3;
+	BfIceDataFile f = *thinned->data;
+	BfDeletes *deletes;
+	BfRows rows;
+	BfDeleteWritten is;
+	BfError err = {0};
+
+	f.equality.n = 0;
+	if (OidIsValid(w->t->options.relid))
+		bifang_check_inside(w->t->options.relid, w->t->ice, &f);
+	deletes = bifang_taken_of_file(w->taken, a, &f, bifang_delete_set_of(before, a, &f, false));
+	bf_rows_init(&rows, a);
+	if (deletes != NULL)
+		BIFANG_CHECK(bf_deletes_rows(deletes, &rows, &err), &err);
+	BIFANG_CHECK(bifang_new_data_path(w->arena, w->t->ice->location.found,
+									  vector ? BIFANG_VECTOR_FILE_SUFFIX : BIFANG_DATA_FILE_SUFFIX,
+									  &thinned->path, &err),
+				 &err);
+	bifang_remove_on_abort(thinned->path, 0);
+	BIFANG_CHECK((vector ? bf_delete_write_vector : bf_delete_write_positions)(
+					 a, thinned->path, thinned->recorded, &rows, &is, &err),
+				 &err);
+	thinned->rows = is.rows;
+	thinned->bytes = is.bytes;
+	thinned->vector_offset = BF_DELETE_VECTOR_OFFSET;
+	thinned->vector_length = is.vector_length;
+	bifang_arena_free(a);
+}
+
+static void
+write_of_files(const Writing *w)
+{
+	const BfIcePlan *plan =
+		bifang_lake_open(CurrentMemoryContext, w->t->row.metadata_location)->plan;
+	BfDeleteCounters counters = {0};
+	BifangDeleteSet *before =
+		bifang_delete_set_new(CurrentMemoryContext, w->t->ice, true, NULL, &counters);
+	BfIceDeleting *d = w->out;
+	BfError err = {0};
+
+	d->files = palloc0(sizeof *d->files * (Size) list_length(w->touched));
+	d->empties = true;
+	for (int32 i = 0; i < plan->n_files; i++)
+	{
+		const BifangTouched *touched = touched_file(w, &plan->files[i]);
+
+		CHECK_FOR_INTERRUPTS();
+		if (touched != NULL)
+			d->files[d->n_files++].data = &plan->files[i];
+		d->empties &= plan->files[i].logical || (touched != NULL && touched->truncated != NULL);
+	}
+	Assert(d->n_files <= list_length(w->touched));
+	warn_of_missing(w);
+	BIFANG_CHECK(bf_ice_find_recorded(w->arena, w->t->ice, d, &err), &err);
+	for (int32 i = 0; i < d->n_files; i++)
+		if (touched_file(w, d->files[i].data)->truncated == NULL)
+			write_positions(w, before, &d->files[i]);
+}
+
+/* ---- ledgers ---- */
+
+static BfIceLedgerVector
+write_vector(const Writing *w, int64 ledger_id)
+{
+	BfArena *a = bifang_arena(CurrentMemoryContext, "deleted entries", BIFANG_ARENA_MAX_SCAN);
+	const BfDeletes *deletes = bifang_taken_of_ledger(w->taken, ledger_id);
+	int64 number;
+	const char *path;
+	BfRows rows;
+	BfDeleteWritten is;
+	BfError err = {0};
+
+	bf_rows_init(&rows, a);
+	if (deletes != NULL)
+		BIFANG_CHECK(bf_deletes_rows(deletes, &rows, &err), &err);
+	BIFANG_CHECK(bifang_host()->random(bifang_host(), &number, sizeof number, &err), &err);
+	number &= PG_INT64_MAX;
+	BIFANG_CHECK(bf_ice_ledger_vector_path(a, w->t->ice, number, &path, &err), &err);
+	bifang_remove_on_abort(path, 0);
+	BIFANG_CHECK(bf_delete_write_vector(a, path, psprintf("ledger " INT64_FORMAT, ledger_id), &rows,
+										&is, &err),
+				 &err);
+	bifang_arena_free(a);
+	return (BfIceLedgerVector){ledger_id, number, is.vector_length, is.rows};
+}
+
+/* Vectors of ledgers that were released are left behind. */
+static void
+write_of_ledgers(const Writing *w)
+{
+	List *ledgers = bifang_catalog_ledgers(w->t->row.id, w->snap);
+	BfIceLedgerDeletes *out = &w->out->ledgers;
+	BfIceLedgerDeletes old;
+	ListCell *lc;
+	BfError err = {0};
+
+	BIFANG_CHECK(bf_ice_ledger_deletes(w->arena, w->t->ice->metadata, NULL, &old, &err), &err);
+	out->items = palloc(sizeof *out->items * (Size) list_length(ledgers));
+	foreach (lc, ledgers)
+	{
+		const BifangLedger *l = lfirst(lc);
+		const BfIceLedgerVector *kept = bf_ice_ledger_vector(&old, l->id);
+
+		if (bifang_touched_find(w->touched, (BifangSource){l->id, NULL}) != NULL)
+			out->items[out->n++] = write_vector(w, l->id);
+		else if (kept != NULL && l->state != BIFANG_LEDGER_TRIMMED)
+			out->items[out->n++] = *kept;
+	}
+}
+
+/* ---- the commit ---- */
+
+BifangPublish *
+bifang_publish_begin(BfArena *a, const BifangTable *t, Snapshot snap)
+{
+	BifangPublish *p = palloc0(sizeof *p);
+	Writing w = {.arena = a, .t = t, .snap = snap, .out = &p->deleting};
+
+	bifang_modify_check_settled(t->row.id, "bifang.commit()");
+	p->snap = snap;
+	p->changes = bifang_changes_pending(t->row.id, snap, false);
+	if (p->changes == NIL)
+		return NULL;
+	p->deleting.n_changes = list_length(p->changes);
+	w.touched = bifang_touched(p->changes);
+	w.taken = bifang_taken_new(CurrentMemoryContext, t->ice, NULL, w.touched, snap);
+	write_of_files(&w);
+	write_of_ledgers(&w);
+	return p;
+}
+
+void
+bifang_publish_end(const BifangPublish *p, const char *metadata_path)
+{
+	const BfIceMetadata *m = bifang_lake_table(CurrentMemoryContext, metadata_path)->metadata;
+	const BfIceSnapshot *head = bf_ice_ref(m, BF_ICE_BRANCH_BIFANG);
+
+	Assert(head != NULL && bf_ice_effect(head) == BF_ICE_PUBLISHES);
+	bifang_changes_publish(p->changes, head->sequence_number, bf_ice_head_id(m, BF_ICE_BRANCH_MAIN),
+						   p->snap);
+}
+
+bool
+bifang_publish_is_due(int64 table_id)
+{
+	Snapshot snap = RegisterSnapshot(GetLatestSnapshot());
+	bool due = bifang_changes_pending(table_id, snap, false) != NIL;
+
+	UnregisterSnapshot(snap);
+	return due;
+}
+
+void
+bifang_publish_before_leaving(BifangLakeTable *row)
+{
+	BifangTable t = {.row = *row};
+	Snapshot snap;
+	BfArena *a;
+	const BifangPublish *p;
+	const char *metadata_path;
+	int64_t snapshot_id;
+	BfError err = {0};
+
+	if (!bifang_publish_is_due(row->id))
+		return;
+	bifang_catalog_check_adopted();
+	t.ice = bifang_lake_table(CurrentMemoryContext, row->metadata_location);
+	bifang_catalog_check_uuid(row, t.ice->metadata->uuid);
+	t.row.uuid = t.ice->metadata->uuid;
+	bifang_table_claim(t.ice, row);
+	snap = RegisterSnapshot(GetLatestSnapshot());
+	a = bifang_arena(CurrentMemoryContext, "commit", BIFANG_ARENA_MAX_METADATA);
+	p = bifang_publish_begin(a, &t, snap);
+	Assert(p != NULL);
+	BIFANG_CHECK(bf_ice_commit_changes(a, t.ice, NULL, 0, NULL, &p->deleting, &metadata_path,
+									   &snapshot_id, &err),
+				 &err);
+	bifang_remove_on_abort(metadata_path, 0);
+	if (!bifang_move_pointer(&t.row, metadata_path))
+		bifang_rows_refuse();
+	bifang_publish_end(p, metadata_path);
+	UnregisterSnapshot(snap);
+	CommandCounterIncrement();
+	row->metadata_location = metadata_path;
+}
+
+void
+bifang_publish_forget(const BifangTable *t)
+{
+	BfIceSince kept = bf_ice_since(t->ice->metadata, BF_ICE_BRANCH_BIFANG, -1);
+
+	Assert(bifang_table_is_locked(t->row.id, BIFANG_TABLE_MAINTAIN));
+	if (!kept.whole && kept.oldest != NULL)
+		bifang_deleted_forget(t->row.id, kept.oldest->sequence_number);
+}

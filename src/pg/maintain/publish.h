@@ -1,0 +1,37 @@
+/*
+ * pg/maintain/publish.h: pending changes (catalog/changes.h) become files of the lake.
+ *
+ *   bifang_publish_begin    writes the files
+ *   bf_ice_commit_changes   names them; the pointer moves
+ *   bifang_publish_end      the changes are not pending any more
+ *
+ * All in one transaction, so a snapshot finds each deleted row in the one place or the other. Rows
+ * stay where they are, so DELETE and UPDATE go on meanwhile.
+ */
+#ifndef BIFANG_PG_LAKE_PUBLISH_H
+#define BIFANG_PG_LAKE_PUBLISH_H
+
+#include "postgres.h"
+
+#include "iceberg/commit/commit.h"
+#include "pg/write/table.h"
+
+typedef struct BifangPublish
+{
+	List *changes;
+	Snapshot snap;
+	BfIceDeleting deleting;
+} BifangPublish;
+
+/* NULL = nothing is pending. The table is as the snapshot shows it, and nobody else maintains it.
+ */
+extern BifangPublish *bifang_publish_begin(BfArena *a, const BifangTable *t, Snapshot snap);
+extern void bifang_publish_end(const BifangPublish *p, const char *metadata_path);
+
+extern bool bifang_publish_is_due(int64 table_id);
+/* All of it, for a table that is about to leave the catalog; *row follows the pointer. */
+extern void bifang_publish_before_leaving(BifangLakeTable *row);
+/* Forgets the changes whose snapshots have expired. */
+extern void bifang_publish_forget(const BifangTable *t);
+
+#endif

@@ -1,0 +1,170 @@
+/*
+ * pg/maintain/release.c: see release.h.
+ *
+ * "All ledgers below this id" must not take in one that is not to be seen yet. Ids are given out of
+ * order with commits, so ledgers are looked at as of now, whatever the transaction's snapshot is,
+ * and only up to the first that a running transaction is making.
+ */
+#include "pg/maintain/release.h"
+
+#include "miscadmin.h"
+#include "utils/snapmgr.h"
+
+#include "iceberg/commit/commit.h"
+#include "pg/catalog/tail.h"
+#include "pg/server/error.h"
+#include "pg/write/owner.h"
+
+static List *
+latest_ledgers(int64 table_id)
+{
+	Snapshot snap = RegisterSnapshot(GetLatestSnapshot());
+	List *ledgers = bifang_catalog_ledgers(table_id, snap);
+
+	UnregisterSnapshot(snap);
+	return ledgers;
+}
+
+static int64
+id_at(const List *ledgers, int i)
+{
+	return ((const BifangLedger *) list_nth(ledgers, i))->id;
+}
+
+/* `known` up to the first of `others` that it lacks. Both ascend. */
+static List *
+before_unknown(List *known, const List *others)
+{
+	int at = 0;
+
+	for (int i = 0; i < list_length(others); i++)
+	{
+		Assert(i == 0 || id_at(others, i - 1) <= id_at(others, i));
+		while (at < list_length(known) && id_at(known, at) < id_at(others, i))
+			at++;
+		if (at == list_length(known) || id_at(known, at) != id_at(others, i))
+			return list_truncate(known, at);
+	}
+	return known;
+}
+
+/* The first ones that are not released, with no other between them, now or later. */
+static List *
+first_ledgers(int64 table_id, const BfIceTable *t)
+{
+	List *ledgers = latest_ledgers(table_id);
+
+	if (ledgers == NIL || !bifang_numbering_is_idle(table_id))
+		return NIL;
+	ledgers = before_unknown(ledgers, bifang_catalog_there_or_coming(table_id));
+	/* That scan can miss a row whose update is committed under it. */
+	ledgers = before_unknown(ledgers, latest_ledgers(table_id));
+	if (ledgers == NIL || !((BifangLedger *) linitial(ledgers))->released)
+		return ledgers;
+	return id_at(ledgers, 0) < bf_ice_released(t->metadata) ? list_delete_first(ledgers) : NIL;
+}
+
+static BfCoverage
+entries_of(BfArena *a, const List *ledgers)
+{
+	BfCoverage entries = {.n = list_length(ledgers)};
+	BfError err = {0};
+
+	entries.items = palloc(sizeof *entries.items * (Size) entries.n);
+	for (int i = 0; i < entries.n; i++)
+	{
+		const BifangLedger *l = list_nth(ledgers, i);
+		BfRangeSet lost = bifang_ledger_lost(a, l);
+		BfRangeSet have = {l->end_entry > 0, palloc(sizeof(BfRange))};
+
+		have.ranges[0] = (BfRange){0, l->end_entry - 1};
+		entries.items[i].ledger_id = l->id;
+		BIFANG_CHECK(bf_rangeset_subtract(a, &have, &lost, &entries.items[i].ranges, &err), &err);
+	}
+	return entries;
+}
+
+BfCoverage
+bifang_ledgers_ended(BfArena *a, int64 table_id, const BfIceTable *t)
+{
+	List *ledgers = first_ledgers(table_id, t);
+	int n = 0;
+
+	while (n < list_length(ledgers) &&
+		   ((BifangLedger *) list_nth(ledgers, n))->state != BIFANG_LEDGER_OPEN)
+		n++;
+	return entries_of(a, list_truncate(ledgers, n));
+}
+
+List *
+bifang_ledgers_releasable(BfArena *a, int64 table_id, const BfIceTable *t)
+{
+	List *ledgers = first_ledgers(table_id, t);
+	BfCoverage entries = entries_of(a, ledgers);
+	BfError err = {0};
+
+	BIFANG_CHECK(bf_ice_releasable(a, t, &entries, &err), &err);
+	return list_truncate(ledgers, entries.n);
+}
+
+/* One that this transaction writes still has its commit before it. */
+static bool
+hold(const BifangLedger *l)
+{
+	const BifangLedger *now;
+	Snapshot snap;
+
+	if (bifang_ledger_is_locked(l->id))
+		return false;
+	if (l->state != BIFANG_LEDGER_OPEN)
+		return true;
+	if (!bifang_lock_ledger(l->id, false))
+		return false;
+	snap = RegisterSnapshot(GetLatestSnapshot());
+	now = bifang_catalog_ledger(l->id, snap);
+	UnregisterSnapshot(snap);
+	if (now != NULL && now->end_entry == l->end_entry)
+		return true;
+	bifang_unlock_ledger(l->id);
+	return false;
+}
+
+List *
+bifang_ledgers_hold(List *releasable)
+{
+	int n = 0;
+
+	while (n < list_length(releasable) && hold(list_nth(releasable, n)))
+		n++;
+	return list_truncate(releasable, n);
+}
+
+void
+bifang_ledgers_release(const List *held)
+{
+	const BifangLedger *last = llast(held);
+	const BifangLedger *before = linitial(latest_ledgers(last->table_id));
+	Snapshot snap = RegisterSnapshot(GetLatestSnapshot());
+	ListCell *lc;
+
+	Assert(bifang_table_is_locked(last->table_id, BIFANG_TABLE_MAINTAIN));
+	if (before->released)
+		bifang_catalog_delete_ledger(before->id);
+	foreach (lc, held)
+	{
+		const BifangLedger *l = lfirst(lc);
+		bool live = l->state == BIFANG_LEDGER_OPEN || l->state == BIFANG_LEDGER_CLOSED;
+
+		CHECK_FOR_INTERRUPTS();
+		Assert(!l->released);
+		if (l == last)
+			bifang_catalog_release_ledger(l->id);
+		else
+			bifang_catalog_delete_ledger(l->id);
+		(void) bifang_catalog_prune_appends(l->id, PG_INT64_MAX, snap);
+		(void) bifang_catalog_delete_tail(l->id, snap);
+		if (live && bifang_owner_has_directory(l))
+			bifang_catalog_insert_garbage(l->live_dir, true, "ledger released");
+	}
+	UnregisterSnapshot(snap);
+}

@@ -1,0 +1,25 @@
+/*
+ * pg/maintain/release.h: ledgers go once every snapshot of their table has their rows as Parquet.
+ *
+ * They go in the order of their ids, so that one number in the table's metadata says which
+ * (iceberg/table/table.h), whatever is still lying about of them. The last one keeps its row: by it
+ * metadata from before is known for what it is.
+ */
+#ifndef BIFANG_PG_LAKE_RELEASE_H
+#define BIFANG_PG_LAKE_RELEASE_H
+
+#include "postgres.h"
+
+#include "pg/write/table.h"
+
+/* The table's first ledgers that are closed, with their entries, as bf_coverage_cut wants them. */
+extern BfCoverage bifang_ledgers_ended(BfArena *a, int64 table_id, const BfIceTable *t);
+/* Those that could go now, open ones too; BifangLedger *. */
+extern List *bifang_ledgers_releasable(BfArena *a, int64 table_id, const BfIceTable *t);
+/* Of these the first that can't get another row; open ones are locked for that. */
+extern List *bifang_ledgers_hold(List *releasable);
+/* Once the pointer has moved: rows go, directories are queued. Offload files are found by who
+ * removes garbage. */
+extern void bifang_ledgers_release(const List *held);
+
+#endif

@@ -1,0 +1,170 @@
+/*
+ * pg/maintain/retention.c: bifang.expire() ends snapshots, and then the ledgers that only those
+ * needed (release.h). Files of both are garbage from then on.
+ */
+#include "postgres.h"
+
+#include "fmgr.h"
+#include "utils/timestamp.h"
+
+#include "iceberg/commit/commit.h"
+#include "pg/maintain/amend.h"
+#include "pg/maintain/lake.h"
+#include "pg/maintain/partitions.h"
+#include "pg/maintain/publish.h"
+#include "pg/maintain/release.h"
+#include "pg/server/error.h"
+#include "pg/server/progress.h"
+
+PG_FUNCTION_INFO_V1(bifang_expire);
+
+#define DAY_MS INT64CONST(86400000)
+#define MONTH_DAYS 30
+
+typedef struct Expiry
+{
+	int64 max_age_ms; /* -1 = as the table says */
+	int32 keep;		  /* 0 = as the table says */
+	TimestampTz started_at;
+	BfIceExpired gone; /* by this try */
+	List *ledgers;	   /* likewise */
+	BfIceExpired sum;  /* of all tables */
+} Expiry;
+
+static void
+log_job(const Expiry *e, const BifangTable *t, const char *kind, int64 n)
+{
+	BifangJob job = {.kind = kind, .started_at = e->started_at, .files = n, .snapshot_id = -1};
+
+	bifang_table_set_job(t, &job);
+	bifang_catalog_insert_job(&job);
+}
+
+/* Manifests that can't be written again keep no snapshot from expiring. */
+static const char *
+write_forgetting(void *arg, BfArena *a, const BifangTable *t)
+{
+	const char *path;
+	BfError err = {0};
+	BfStatus status = bf_ice_forget_partitions(a, t->ice, &path, &err);
+
+	if (status == BF_ERR_UNSUPPORTED || status == BF_ERR_LIMIT)
+		bifang_warn(WARNING, &err);
+	else
+		BIFANG_CHECK(status, &err);
+	return path;
+}
+
+static const char *
+write_expiry(void *arg, BfArena *a, const BifangTable *t)
+{
+	Expiry *e = arg;
+	const char *path;
+	BfIceExpiry rule;
+	BfError err = {0};
+
+	(void) bf_ice_expiry(t->ice->metadata, &rule);
+	if (e->max_age_ms >= 0)
+		rule.max_snapshot_age_ms = e->max_age_ms;
+	if (e->keep > 0)
+		rule.min_snapshots = e->keep;
+	BIFANG_CHECK(bf_ice_expire(a, t->ice, &rule, &e->gone, &path, &err), &err);
+	return path;
+}
+
+static void
+expired(void *arg, const BifangTable *t)
+{
+	Expiry *e = arg;
+
+	Assert(e->gone.snapshots > 0 || e->gone.refs > 0);
+	e->sum.snapshots += e->gone.snapshots;
+	e->sum.refs += e->gone.refs;
+	bifang_publish_forget(t);
+	log_job(e, t, "expire", e->gone.snapshots);
+}
+
+static const char *
+write_release(void *arg, BfArena *a, const BifangTable *t)
+{
+	Expiry *e = arg;
+	const char *path;
+	BfError err = {0};
+
+	e->ledgers = bifang_ledgers_hold(bifang_ledgers_releasable(a, t->row.id, t->ice));
+	if (e->ledgers == NIL)
+		return NULL;
+	BIFANG_CHECK(
+		bf_ice_release(a, t->ice, ((BifangLedger *) llast(e->ledgers))->id + 1, &path, &err), &err);
+	return path;
+}
+
+static void
+released(void *arg, const BifangTable *t)
+{
+	const Expiry *e = arg;
+
+	Assert(e->ledgers != NIL);
+	bifang_ledgers_release(e->ledgers);
+	log_job(e, t, "release", list_length(e->ledgers));
+}
+
+static void
+expire_table(Oid relid, Expiry *e)
+{
+	int64 table_id = bifang_table_begin_work(relid, "bifang.expire()");
+	bool changed;
+
+	e->started_at = GetCurrentTimestamp();
+	bifang_progress_begin(BIFANG_COMMAND_EXPIRE, relid);
+	bifang_progress_phase(BIFANG_PHASE_METADATA);
+	changed = bifang_amend(relid, &(BifangAmendment){write_forgetting, NULL, NULL});
+	changed |= bifang_amend(relid, &(BifangAmendment){write_expiry, expired, e});
+	bifang_progress_phase(BIFANG_PHASE_LEDGERS);
+	changed |= bifang_amend(relid, &(BifangAmendment){write_release, released, e});
+	bifang_progress_end();
+	if (!changed)
+		bifang_unlock_table(table_id, BIFANG_TABLE_MAINTAIN);
+}
+
+static int64
+interval_ms(const Interval *i)
+{
+	int64 days;
+	int64 ms;
+
+	if (__builtin_mul_overflow((int64) i->month, MONTH_DAYS, &days) ||
+		__builtin_add_overflow(days, i->day, &days) || __builtin_mul_overflow(days, DAY_MS, &ms) ||
+		__builtin_add_overflow(ms, i->time / 1000, &ms) || ms < 0)
+		ereport(ERROR, (errcode(ERRCODE_INVALID_PARAMETER_VALUE),
+						errmsg("older_than must be an interval of zero or more")));
+	return ms;
+}
+
+Datum
+bifang_expire(PG_FUNCTION_ARGS)
+{
+	Expiry e = {.max_age_ms = -1};
+	List *tables;
+	ListCell *lc;
+	Datum values[2];
+	bool nulls[2] = {false};
+
+	if (PG_ARGISNULL(0))
+		PG_RETURN_NULL();
+	if (!PG_ARGISNULL(1))
+		e.max_age_ms = interval_ms(PG_GETARG_INTERVAL_P(1));
+	if (!PG_ARGISNULL(2))
+	{
+		e.keep = PG_GETARG_INT32(2);
+		if (e.keep < 1)
+			ereport(ERROR,
+					(errcode(ERRCODE_INVALID_PARAMETER_VALUE), errmsg("keep must be at least 1")));
+	}
+	tables = bifang_tables_of(PG_GETARG_OID(0));
+	foreach (lc, tables)
+		expire_table(lfirst_oid(lc), &e);
+	values[0] = Int32GetDatum(e.sum.snapshots);
+	values[1] = Int32GetDatum(e.sum.refs);
+	return bifang_lake_row(fcinfo, values, nulls);
+}

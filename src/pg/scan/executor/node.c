@@ -1,0 +1,67 @@
+/*
+ * pg/scan/executor/node.c: see node.h.
+ */
+#include "pg/scan/executor/node.h"
+
+#include "foreign/fdwapi.h"
+
+#include "pg/scan/planner/plan.h"
+
+BifangScanNode *
+bifang_node_of(PlanState *ps)
+{
+	ForeignScanState *node = (ForeignScanState *) ps;
+
+	return IsA(ps, ForeignScanState) && node->fdwroutine->GetForeignPlan == bifangGetForeignPlan
+			   ? node->fdw_state
+			   : NULL;
+}
+
+bool
+bifang_node_next_batch(ForeignScanState *node)
+{
+	BifangScanNode *n = node->fdw_state;
+	bool found;
+
+	if (!n->started)
+	{
+		/* The first row, or the first after a rescan: parameters have their values now. */
+		bifang_scan_restart(n->scan);
+		bifang_sieve_restart(n->sieve);
+		n->started = true;
+	}
+	found = bifang_scan_next_batch(n->scan, node->ss.ps.state->es_snapshot);
+	n->filtered = false;
+	n->had_rows |= found;
+	n->came_to_end |= !found;
+	return found;
+}
+
+/* The batch that it finds stays there for its own first row. */
+static bool
+is_empty(ForeignScanState *witness)
+{
+	BifangScanNode *n = witness->fdw_state;
+
+	Assert(bms_is_empty(witness->ss.ps.plan->allParam));
+	if (!n->had_rows && !n->came_to_end)
+		bifang_node_next_batch(witness);
+	return !n->had_rows;
+}
+
+bool
+bifang_node_fill(ForeignScanState *node)
+{
+	BifangScanNode *n = node->fdw_state;
+
+	n->spared = n->witness != NULL && is_empty(n->witness);
+	if (n->spared)
+		return false;
+	while (!n->started || !bifang_scan_next_slice(n->scan))
+	{
+		if (!bifang_node_next_batch(node))
+			return false;
+		n->filtered = bifang_sieve_batch(n->sieve);
+	}
+	return true;
+}

@@ -1,0 +1,49 @@
+/*
+ * pg/scan/executor/node.h: a scan as a plan node's state.
+ */
+#ifndef BIFANG_PG_SCAN_NODE_H
+#define BIFANG_PG_SCAN_NODE_H
+
+#include "postgres.h"
+
+#include "storage/dsm.h"
+
+#include "pg/scan/executor/sieve.h"
+
+/* A column of the slice, and its place in the scan's slot. */
+typedef struct BifangMove
+{
+	const Datum *values;
+	Datum *value;
+	const bool *nulls;
+	bool *null;
+} BifangMove;
+
+typedef struct BifangScanNode
+{
+	BifangScan *scan;
+	bool started;			  /* false: at the first row, values of predicates not taken yet */
+	BfView pins;			  /* parallel, the leader: what goes into shared memory */
+	dsm_segment *shared_plan; /* parallel: the leader's plan; NULL = none */
+	BifangSieve *sieve;
+	const Datum *far[4]; /* columns of the slice that are hardly in the CPU's cache */
+	uint32 n_far;
+	bool filtered;			   /* the batch, by all of the node's conditions */
+	ForeignScanState *witness; /* when that has no row, none of this one is of use; or NULL */
+	bool spared;			   /* it has none */
+	bool had_rows;
+	bool came_to_end;
+	const BifangColumn **picked; /* the node's outputs, if all are columns as they are; else NULL */
+	BifangMove *moves;			 /* by column; those that have NULLs in the slice come first */
+	uint32 n_moves;
+	uint32 n_with_nulls;
+} BifangScanNode;
+
+/* NULL: it is no scan of ours. */
+extern BifangScanNode *bifang_node_of(PlanState *ps);
+/* The scan's next slice, of rows that have passed the sieve; false at the end. */
+extern bool bifang_node_fill(ForeignScanState *node);
+/* Its next batch, as it is. */
+extern bool bifang_node_next_batch(ForeignScanState *node);
+
+#endif

@@ -1,0 +1,38 @@
+/*
+ * pg/scan/read/internal.h: what the files of scan.h share.
+ */
+#ifndef BIFANG_PG_SCAN_INTERNAL_H
+#define BIFANG_PG_SCAN_INTERNAL_H
+
+#include "pg/scan/read/scan.h"
+
+/* scan_columns.c */
+extern void bifang_scan_init_column(BifangScan *s, BifangColumn *c, Form_pg_attribute att);
+/* Matches columns with the schema: which vectors readers are asked for. */
+extern void bifang_scan_bind_columns(BifangScan *s);
+/* The open unit is the one whose rows come now: makes the columns ready for its values. */
+extern void bifang_scan_enter_unit(BifangScan *s);
+
+/* scan_open.c */
+extern void bifang_scan_open_unit(BifangScan *s, BfScanUnit *u);
+/* The open unit's next batch, by the backend. */
+extern void bifang_scan_read_unit(BifangScan *s);
+
+/* crew.c */
+/* For a scan that is planned and has read nothing; NULL: threads are not for it. */
+extern BifangCrew *bifang_crew_new(BifangScan *s);
+/* Into the scan's `open`; at the end, false, the threads have been joined. */
+extern bool bifang_crew_next_batch(BifangCrew *c);
+extern void bifang_crew_end(BifangCrew *c);
+
+/* scan_slice.c */
+/* Not before there is something to read: planning makes scans, too. */
+extern void bifang_scan_make_room(BifangScan *s);
+/* Of rows of the batch: how many may be Datums at once; and those into the column's arrays. */
+extern int32
+bifang_scan_rows_that_fit(const BifangScan *s, const BifangColumn *c, const BifangRows *rows);
+extern void bifang_scan_fill_column(BifangScan *s, BifangColumn *c, const BifangRows *rows);
+/* The next rows of the batch that count, as many as fit. */
+extern void bifang_scan_fill_slice(BifangScan *s);
+
+#endif

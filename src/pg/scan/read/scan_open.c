@@ -1,0 +1,293 @@
+/*
+ * pg/scan/read/scan_open.c: from a unit of the worklist to the reader of its rows; see unit.h.
+ */
+#include "pg/scan/read/unit.h"
+
+#include "utils/memutils.h"
+
+#include "exec/read/parquet_reader.h"
+#include "pg/scan/read/internal.h"
+#include "pg/scan/read/kind.h"
+#include "pg/scan/read/lanes.h"
+#include "pg/server/error.h"
+#include "pg/server/host.h"
+#include "pg/server/settings.h"
+#include "pg/server/stashes.h"
+#include "pg/server/threads.h"
+#include "scan/pred.h"
+
+/* ---- what is kept ---- */
+
+/* Of all scans of this process. */
+static BfKeepBudget budget;
+
+static void
+begin_keeping(BifangScan *s)
+{
+	BfError err;
+
+	budget.bytes_max = (size_t) bifang_rescan_kb * 1024;
+	bf_error_clear(&err);
+	BIFANG_CHECK(bf_keep_new(bifang_arena(s->cxt, "units kept", BIFANG_ARENA_MAX_METADATA), &budget,
+							 &s->count.keep, &s->keep, &err),
+				 &err);
+}
+
+void
+bifang_scan_keep(BifangScan *s, const BfScanUnit *u, const void *more, size_t n)
+{
+	StringInfoData key;
+	BfError err;
+
+	Assert(s->open.unit == u && s->open.kept == NULL);
+	if (!s->again || bifang_rescan_kb == 0)
+		return;
+	if (s->keep == NULL)
+		begin_keeping(s);
+	initStringInfo(&key);
+	appendStringInfoString(&key, u->path);
+	appendBinaryStringInfo(&key, (const char *) &u->piece, sizeof u->piece);
+	appendBinaryStringInfo(&key, (const char *) &u->pieces, sizeof u->pieces);
+	if (u->ranges.n > 0)
+		appendBinaryStringInfo(&key, (const char *) u->ranges.ranges,
+							   (int) (u->ranges.n * sizeof *u->ranges.ranges));
+	if (n > 0)
+		appendBinaryStringInfo(&key, more, (int) n);
+	bf_error_clear(&err);
+	BIFANG_CHECK(bf_keep_unit(s->keep, key.data, (size_t) key.len, &s->open.kept, &err), &err);
+}
+
+bool
+bifang_scan_read_again(BifangScan *s, BfArena *a, BfFilter *f)
+{
+	BfError err;
+
+	if (s->open.kept == NULL || !bf_kept_whole(s->open.kept, f))
+		return false;
+	bf_error_clear(&err);
+	BIFANG_CHECK(bf_keep_again(a, s->open.kept, f, s->open.unit->path, &s->open.reader, &err),
+				 &err);
+	return true;
+}
+
+bool
+bifang_scan_read_row_groups_again(BifangScan *s, BfArena *a, const BfProjection *projection,
+								  const BfRowFilter *what)
+{
+	BfFilter *f;
+	BfError err;
+
+	if (s->open.kept == NULL)
+		return false;
+	bf_error_clear(&err);
+	BIFANG_CHECK(bf_filter_new(a, projection, what, &f, &err), &err);
+	return bifang_scan_read_again(s, a, f);
+}
+
+/* ---- readers ---- */
+
+static BfPred *
+join_preds(BfPredKind kind, const BfPred *x, const BfPred *y)
+{
+	BfPred *p = palloc(sizeof *p);
+
+	*p = (BfPred){kind, -1, .n_children = 2, .children = palloc(2 * sizeof p)};
+	p->children[0] = unconstify(BfPred *, x);
+	p->children[1] = unconstify(BfPred *, y);
+	return p;
+}
+
+static const BfPred *
+with_bound(BifangScan *s, const BfPred *pred, int32 n_fields)
+{
+	BifangScanBound *b = &s->pred.bound;
+	BifangPushColumn c;
+	BfRowBound *own;
+	BfPred *either;
+
+	if (b->attnum == 0 || s->again || !bifang_scan_push_column(s, b->attnum, &c) ||
+		c.field >= n_fields || c.loses)
+		return pred;
+	own = s->open.bound;
+	if (own == NULL)
+		own = s->open.bound = palloc(sizeof *own);
+	*own = (BfRowBound){.descending = b->last_first,
+						.values = {BF_PRED_NOT_NULL, c.field, 1, &own->value},
+						.value.type = c.type,
+						.nulls = {BF_PRED_IS_NULL, c.field}};
+	if (b->rows.values.n_values == 0 || !bf_type_equal(b->rows.value.type, c.type))
+		b->rows = *own;
+	bf_row_bound_follow(own, &b->rows);
+	either = join_preds(BF_PRED_OR, &own->values, &own->nulls);
+	return pred == NULL ? either : join_preds(BF_PRED_AND, either, pred);
+}
+
+/* Not for a bound, which changes while it is used, nor for the ever new values of rescans. */
+static BfStash *
+predicate_cache(const BifangScan *s, const BfPred *pred)
+{
+	return pred == NULL || s->again || s->pred.bound.attnum != 0
+			   ? NULL
+			   : bifang_stash(BIFANG_STASH_PREDICATES);
+}
+
+BfRowFilter
+bifang_scan_row_filter(BifangScan *s, BfArena *a, const BfPred *pred, int32 n_fields,
+					   BfDeletes *deletes)
+{
+	const BfPred *below;
+	int32 n_keys = 0;
+	BfError err;
+
+	/* Keys of equality deletes are shared by units, and the next one may add to them. */
+	if (deletes != NULL)
+		bf_deletes_fields(deletes, &n_keys);
+	s->open.for_thread &= n_keys == 0;
+	bf_error_clear(&err);
+	BIFANG_CHECK(bf_scan_pred_below(a, pred, n_fields, &below, &err), &err);
+	below = with_bound(s, below, n_fields);
+	return (BfRowFilter){.pred = below,
+						 .prune = s->pred.prune,
+						 .cache = predicate_cache(s, below),
+						 .deletes = deletes,
+						 .counters = &s->open.count->filter,
+						 .bound = s->open.bound};
+}
+
+BfFilter *
+bifang_scan_filter(BifangScan *s, BfArena *a, const BfProjection *projection, int32 n_fields,
+				   BfDeletes *deletes)
+{
+	BfRowFilter what = bifang_scan_row_filter(s, a, s->pred.tree, n_fields, deletes);
+	BfFilter *f;
+	BfError err;
+
+	bf_error_clear(&err);
+	BIFANG_CHECK(bf_filter_new(a, projection, &what, &f, &err), &err);
+	return f;
+}
+
+void
+bifang_scan_read_through(BifangScan *s, BfArena *a, BfFilter *f, BfReader *below)
+{
+	BfError err;
+
+	bf_error_clear(&err);
+	if (s->open.kept != NULL)
+		BIFANG_CHECK(
+			bf_keep_reader(a, s->open.kept, f, s->open.unit->rows, below, &s->open.reader, &err),
+			&err);
+	else
+		BIFANG_CHECK(bf_filter_reader(a, f, below, &s->open.reader, &err), &err);
+}
+
+/* Are the least and the greatest in the file those that the query would see, and can no value
+ * between them be an error? */
+static bool
+footer_tells(const BifangScan *s, const BfProjection *p, const BifangColumn *c)
+{
+	BfFeedRule rule = bifang_lane_rule(c);
+
+	return rule.kind == BF_LANE_INT && rule.vector >= 0 &&
+		   bf_feed_takes(&rule, p->schema->fields[p->fields[rule.vector]].type) &&
+		   s->options.out_of_range != BIFANG_RANGE_NULL &&
+		   (s->pred.prune & BF_PRUNE_ROW_GROUP) != 0;
+}
+
+static void
+ask_footer(const BifangScan *s, const BfProjection *p, BfRowFilter *filter)
+{
+	if (s->slice.ctids != NULL)
+		return;
+	filter->extremes = s->use.extremes;
+	filter->null_counts = s->use.null_counts;
+	for (const BifangColumn *c = s->cols.list; c < s->cols.list + s->cols.n; c++)
+	{
+		filter->extremes = filter->extremes && footer_tells(s, p, c);
+		if (c->attnum == s->pred.bound.attnum && footer_tells(s, p, c))
+			filter->n_best = s->pred.bound.n_best;
+	}
+}
+
+/* For takers pieces get smaller and smaller, so that none waits long for another's last. */
+static int32
+first_row_group(const BifangScan *s, const BfScanUnit *u, int64 groups, int64 piece)
+{
+	int64 left = u->pieces - piece;
+
+	if (s->crew != NULL && s->use.new_taker != NULL)
+		return (int32) (groups - groups * left * left / u->pieces / u->pieces);
+	return (int32) (groups * piece / u->pieces);
+}
+
+void
+bifang_scan_open_row_groups(BifangScan *s, BfArena *a, const BfScanUnit *u, BfParquetFile *file,
+							const BfProjection *projection, const BfConstants *constants,
+							const BfRowFilter *filter)
+{
+	int64 groups = bf_parquet_n_row_groups(file);
+	int32 first = first_row_group(s, u, groups, u->piece);
+	int32 end = first_row_group(s, u, groups, u->piece + 1);
+	BfRowFilter once = *filter;
+	BfError err;
+
+	Assert(u->piece >= 0 && u->piece < u->pieces);
+	ask_footer(s, projection, &once);
+	/* The best row groups are often neighbours, and would all be one thread's. */
+	if (s->crew != NULL && once.bound != NULL)
+	{
+		Assert(s->open.kept == NULL);
+		once.shares = u->pieces;
+		once.share = s->pred.bound.last_first ? u->pieces - 1 - u->piece : u->piece;
+		first = 0;
+		end = (int32) groups;
+	}
+	s->open.file = file;
+	bf_parquet_share_pages(file, bifang_stash(BIFANG_STASH_PAGES));
+	bf_error_clear(&err);
+	if (s->open.kept != NULL)
+		BIFANG_CHECK(bf_keep_row_groups(a, s->open.kept, file, projection, constants, first, end,
+										filter, &s->open.count->parquet, &s->open.reader, &err),
+					 &err);
+	else
+		BIFANG_CHECK(bf_exec_parquet_reader_filtered(a, file, projection, constants, first, end,
+													 &once, &s->open.count->parquet,
+													 &s->open.reader, &err),
+					 &err);
+}
+
+void
+bifang_scan_open_unit(BifangScan *s, BfScanUnit *u)
+{
+	MemoryContext old = MemoryContextSwitchTo(s->open.cxt);
+	BfArena *a = NULL;
+
+	Assert(s->open.unit == NULL && s->planned);
+	if (s->open.for_thread)
+		a = bifang_thread_arena(s->open.cxt, "scan unit", BIFANG_ARENA_MAX_SCAN);
+	s->open.for_thread = a != NULL;
+	if (a == NULL)
+		a = bifang_arena(s->open.cxt, "scan unit", BIFANG_ARENA_MAX_SCAN);
+	s->open.unit = u;
+	s->work->kind->open_unit(s, a, u);
+	Assert(s->open.reader != NULL && s->open.schema != NULL);
+	MemoryContextSwitchTo(old);
+}
+
+void
+bifang_scan_read_unit(BifangScan *s)
+{
+	BfError err;
+
+	bf_error_clear(&err);
+	bf_row_bound_follow(s->open.bound, &s->pred.bound.rows);
+	BIFANG_CHECK(s->open.reader->next(s->open.reader, &s->open.batch, &err), &err);
+}
+
+void
+bifang_counters_add(BifangCounters *to, const BifangCounters *from)
+{
+	StaticAssertStmt(sizeof *to % sizeof(int64) == 0, "counters are int64");
+	for (size_t i = 0; i < sizeof *to / sizeof(int64); i++)
+		((int64 *) to)[i] += ((const int64 *) from)[i];
+}

@@ -1,0 +1,227 @@
+/*
+ * pg/scan/read/taken.c: see taken.h.
+ */
+#include "pg/scan/read/taken.h"
+
+#include "miscadmin.h"
+
+#include "base/map.h"
+#include "base/sort.h"
+#include "exec/delete/load.h"
+#include "exec/delete/write.h"
+#include "pg/catalog/deleted.h"
+#include "pg/server/error.h"
+#include "pg/server/host.h"
+
+static int
+compare_sources(BifangSource a, BifangSource b)
+{
+	if (a.key != b.key)
+		return a.key < b.key ? -1 : 1;
+	Assert((a.file == NULL) == (b.file == NULL));
+	return a.file == NULL ? 0 : strcmp(a.file, b.file);
+}
+
+static int
+compare_changes(const ListCell *a, const ListCell *b)
+{
+	const BifangChange *x = lfirst(a);
+	const BifangChange *y = lfirst(b);
+	int order = compare_sources(x->source, y->source);
+
+	CHECK_FOR_INTERRUPTS();
+	return order != 0 ? order : (x->id > y->id) - (x->id < y->id);
+}
+
+List *
+bifang_touched(const List *changes)
+{
+	List *sorted = list_copy(changes);
+	List *all = NIL;
+	BifangTouched *last = NULL;
+	ListCell *lc;
+
+	list_sort(sorted, compare_changes);
+	foreach (lc, sorted)
+	{
+		BifangChange *c = lfirst(lc);
+
+		if (c->kind == BIFANG_CHANGE_AFTER)
+			continue;
+		if (last == NULL || compare_sources(last->source, c->source) != 0)
+		{
+			last = palloc0(sizeof *last);
+			last->source = c->source;
+			all = lappend(all, last);
+		}
+		last->changes = lappend(last->changes, c);
+		if (c->kind == BIFANG_CHANGE_TRUNCATE)
+			last->truncated = c;
+	}
+	list_free(sorted);
+	return all;
+}
+
+static int
+compare_nth(const List *touched, int i, BifangSource source)
+{
+	return compare_sources(((const BifangTouched *) list_nth(touched, i))->source, source);
+}
+
+BifangTouched *
+bifang_touched_find(const List *touched, BifangSource source)
+{
+	int at;
+
+	BF_SEARCH(int, at, list_length(touched), i, compare_nth(touched, i, source) < 0);
+	return at < list_length(touched) && compare_nth(touched, at, source) == 0
+			   ? list_nth(touched, at)
+			   : NULL;
+}
+
+struct BifangTaken
+{
+	MemoryContext cxt;
+	BfArena *arena;
+	const BfIceTable *table;
+	const List *touched;
+	Snapshot snap;
+	BfIceLedgerDeletes vectors;
+	BfMap of_ledgers; /* id -> BfDeletes * */
+	BfMap of_files;	  /* BifangTouched * -> BfRows * */
+};
+
+BifangTaken *
+bifang_taken_new(MemoryContext cxt, const BfIceTable *table, const BfIceSnapshot *then,
+				 const List *touched, Snapshot snap)
+{
+	BifangTaken *t = MemoryContextAlloc(cxt, sizeof *t);
+	BfError err = {0};
+
+	*t = (BifangTaken){.cxt = cxt,
+					   .arena = bifang_arena(cxt, "deleted rows", BIFANG_ARENA_MAX_METADATA),
+					   .table = table,
+					   .touched = touched,
+					   .snap = snap};
+	bf_map_init(&t->of_ledgers, t->arena, 0);
+	bf_map_init(&t->of_files, t->arena, 0);
+	if (bf_ice_ledger_deletes(t->arena, table->metadata, then, &t->vectors, &err) != BF_OK)
+	{
+		bf_error_object(&err, table->metadata_path);
+		bifang_report(&err);
+	}
+	return t;
+}
+
+bool
+bifang_taken_touches(const BifangTaken *t, BifangSource source)
+{
+	return bf_ice_ledger_vector(&t->vectors, source.key) != NULL ||
+		   bifang_touched_find(t->touched, source) != NULL;
+}
+
+static BfStatus
+begin_rows(BfArena *a, const BifangTouched *of, BfRows **out, BfError *err)
+{
+	BfView told = ((const BifangChange *) linitial(of->changes))->detail;
+	BfCursor c = bf_cursor(told.ptr, told.len, 0);
+
+	BF_NEW(a, *out, 1, err);
+	if (told.ptr != NULL)
+	{
+		BF_DATA(err, list_length(of->changes) == 1, -1, "deleted rows of a file are told twice");
+		return bf_rows_read(*out, a, &c, 64, err);
+	}
+	bf_rows_init(*out, a);
+	return of->truncated == NULL
+			   ? BF_OK
+			   : bf_rows_add_range(*out, 0, (uint64) of->truncated->end_entry, err);
+}
+
+BfRows *
+bifang_touched_rows(BfArena *a, const BifangTouched *of, Snapshot snap)
+{
+	BfRows *rows;
+	BfError err = {0};
+
+	BIFANG_CHECK(begin_rows(a, of, &rows, &err), &err);
+	if (((const BifangChange *) linitial(of->changes))->detail.ptr == NULL)
+		bifang_deleted_rows(of->changes, 0, snap, rows);
+	return rows;
+}
+
+static BfRows *
+pending_rows(const BifangTaken *t, const BifangTouched *of)
+{
+	return bifang_touched_rows(t->arena, of, t->snap);
+}
+
+BfStatus
+bifang_read_ledger_vector(BfArena *a, const BfIceTable *t, const BfIceLedgerVector *v, BfRows *out,
+						  BfError *err)
+{
+	BfDeleteSource source = {.kind = BF_DELETE_VECTOR,
+							 .offset = BF_DELETE_VECTOR_OFFSET,
+							 .length = v->length,
+							 .record_count = v->rows};
+
+	BF_TRY(bf_ice_ledger_vector_path(a, t, v->number, &source.path, err));
+	return bf_delete_read_vector(a, &source, out, err);
+}
+
+static BfRows *
+published_rows(const BifangTaken *t, const BfIceLedgerVector *v)
+{
+	BfRows *rows = MemoryContextAlloc(t->cxt, sizeof *rows);
+	BfError err = {0};
+
+	BIFANG_CHECK(bifang_read_ledger_vector(t->arena, t->table, v, rows, &err), &err);
+	return rows;
+}
+
+BfDeletes *
+bifang_taken_of_ledger(BifangTaken *t, int64 ledger_id)
+{
+	const BfIceLedgerVector *vector = bf_ice_ledger_vector(&t->vectors, ledger_id);
+	const BifangTouched *pending = bifang_touched_find(t->touched, (BifangSource){ledger_id, NULL});
+	int64_t *known = bf_map_find_number(&t->of_ledgers, ledger_id);
+	BfDeletes *d;
+	BfError err = {0};
+
+	Assert(ledger_id >= 0);
+	if (vector == NULL && pending == NULL)
+		return NULL;
+	if (known == NULL)
+	{
+		BIFANG_CHECK(bf_deletes_of_entries(t->arena, &d, &err), &err);
+		if (vector != NULL)
+			BIFANG_CHECK(bf_deletes_add_rows(t->arena, d, published_rows(t, vector), &err), &err);
+		if (pending != NULL)
+			BIFANG_CHECK(bf_deletes_add_rows(t->arena, d, pending_rows(t, pending), &err), &err);
+		BIFANG_CHECK(bf_map_put_number(&t->of_ledgers, ledger_id, (intptr_t) d, &known, &err),
+					 &err);
+	}
+	d = (BfDeletes *) (intptr_t) *known;
+	return bf_deletes_any(d) ? d : NULL;
+}
+
+BfDeletes *
+bifang_taken_of_file(BifangTaken *t, BfArena *a, const BfIceDataFile *f, BfDeletes *deletes)
+{
+	const BifangTouched *pending =
+		bifang_touched_find(t->touched, bifang_source_of_file(t->table, f->path));
+	int64_t *known = bf_map_find_number(&t->of_files, (intptr_t) pending);
+	BfError err = {0};
+
+	if (pending == NULL)
+		return deletes;
+	Assert(pending->truncated == NULL);
+	if (known == NULL)
+		BIFANG_CHECK(bf_map_put_number(&t->of_files, (intptr_t) pending,
+									   (intptr_t) pending_rows(t, pending), &known, &err),
+					 &err);
+	if (deletes == NULL)
+		BIFANG_CHECK(bf_deletes_new(a, f->sequence_number, &deletes, &err), &err);
+	BIFANG_CHECK(bf_deletes_add_rows(a, deletes, (BfRows *) (intptr_t) *known, &err), &err);
+	return bf_deletes_any(deletes) ? deletes : NULL;
+}

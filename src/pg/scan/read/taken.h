@@ -1,0 +1,52 @@
+/*
+ * pg/scan/read/taken.h: rows that DELETE, UPDATE and TRUNCATE have taken and Iceberg's deletes
+ * lack.
+ *
+ * These are pending changes (catalog/changes.h) and the vectors of ledgers
+ * (iceberg/table/ledger_deletes.h). The rows of a file or ledger are read when it is first asked
+ * for.
+ */
+#ifndef BIFANG_PG_SCAN_TAKEN_H
+#define BIFANG_PG_SCAN_TAKEN_H
+
+#include "postgres.h"
+
+#include "exec/filter/deletes.h"
+#include "iceberg/table/ledger_deletes.h"
+#include "pg/catalog/changes.h"
+
+/* The changes of one file or ledger. */
+typedef struct BifangTouched
+{
+	BifangSource source;
+	List *changes;
+	const BifangChange *truncated; /* the one of them that reaches furthest; NULL = none is */
+} BifangTouched;
+
+/* BifangTouched *, by key: files, then ledgers in their order. */
+extern List *bifang_touched(const List *changes);
+/* NULL = it has no change. */
+extern BifangTouched *bifang_touched_find(const List *touched, BifangSource source);
+/* The rows that pending changes take of it. A change of another database brings them along, as its
+ * detail. */
+extern BfRows *bifang_touched_rows(BfArena *a, const BifangTouched *of, Snapshot snap);
+
+/* Raises nothing. */
+extern BfStatus
+bifang_read_ledger_vector(BfArena *a, const BfIceTable *t, const BfIceLedgerVector *v, BfRows *out,
+						  BfError *err) BF_MUST_CHECK;
+
+typedef struct BifangTaken BifangTaken;
+
+/* `then`: the snapshot whose vectors count, NULL = the table's. All is borrowed; lives in cxt. */
+extern BifangTaken *bifang_taken_new(MemoryContext cxt, const BfIceTable *t,
+									 const BfIceSnapshot *then, const List *touched, Snapshot snap);
+/* Is anything taken of it? Reads nothing. */
+extern bool bifang_taken_touches(const BifangTaken *t, BifangSource source);
+/* NULL = none. */
+extern BfDeletes *bifang_taken_of_ledger(BifangTaken *t, int64 ledger_id);
+/* Added to the file's other deletes, which may be NULL. Not for one that is truncated. */
+extern BfDeletes *
+bifang_taken_of_file(BifangTaken *t, BfArena *a, const BfIceDataFile *f, BfDeletes *deletes);
+
+#endif

@@ -1,0 +1,159 @@
+/*
+ * pg/scan/source/kafka/clients.c: see clients.h.
+ */
+#include "pg/scan/source/kafka/clients.h"
+
+#include "foreign/foreign.h"
+#include "miscadmin.h"
+#include "storage/fd.h"
+#include "utils/memutils.h"
+
+#include "pg/server/encoding.h"
+#include "pg/server/error.h"
+#include "pg/server/net.h"
+
+#define IDLE_MAX 4
+/* A socket and a pipe for each broker that it knows; this is for a few. */
+#define CLIENT_FILES 12
+
+typedef struct Loan
+{
+	MemoryContextCallback callback;
+	BfKafkaClient *client;
+} Loan;
+
+/* In the transaction's context; NULL: there is none, or it has had no client. */
+static struct
+{
+	MemoryContextCallback callback;
+	int n;
+	BfKafkaClient *clients[IDLE_MAX];
+} * idle;
+
+BfKafkaSettings
+bifang_kafka_settings(const BifangOptions *o, bool produces)
+{
+	BfKafkaSettings s = {.brokers = bifang_to_utf8_or_null(o->brokers),
+						 .protocol = o->broker_protocol,
+						 .timeout_s = o->broker_timeout,
+						 .committed = o->isolation == BIFANG_READ_COMMITTED,
+						 .produces = produces};
+	const char *server = GetForeignServer(o->serverid)->servername;
+	BifangLoginOptions login;
+
+	if (o->brokers == NULL)
+		ereport(ERROR, (errcode(ERRCODE_FDW_OPTION_NAME_NOT_FOUND),
+						errmsg("server \"%s\" has no option \"brokers\"", server)));
+	bifang_options_check_read(o);
+	bifang_login_options_find(o->userid, o->serverid, &login);
+	if (strstr(s.protocol, "ssl") != NULL)
+	{
+		s.ca_file = o->broker_sslrootcert;
+		s.cert_file = login.broker_sslcert;
+		s.key_file = login.broker_sslkey;
+		s.key_password = bifang_to_utf8_or_null(login.broker_sslpassword);
+	}
+	if (strstr(s.protocol, "sasl") == NULL)
+		return s;
+	if (login.broker_user == NULL || login.broker_password == NULL)
+		ereport(ERROR, (errcode(ERRCODE_FDW_OPTION_NAME_NOT_FOUND),
+						errmsg("role \"%s\" needs a user mapping on server \"%s\" with options "
+							   "\"broker_user\" and \"broker_password\"",
+							   GetUserNameFromId(o->userid, false), server)));
+	s.mechanism = o->broker_mechanism;
+	s.user = bifang_to_utf8_or_null(login.broker_user);
+	s.password = bifang_to_utf8_or_null(login.broker_password);
+	return s;
+}
+
+void
+bifang_kafka_check(BfStatus status, const char *object, BfError *err)
+{
+	if (status == BF_OK)
+		return;
+	bf_error_object(err, object);
+	bifang_report(err);
+}
+
+static void
+release_files(int n)
+{
+	while (n-- > 0)
+		ReleaseExternalFD();
+}
+
+static BfKafkaClient *
+open_client(const BfKafkaSettings *settings)
+{
+	const BfNetHost *net = bifang_net_host();
+	BfKafkaClient *c;
+	BfError err;
+
+	for (int i = 0; i < CLIENT_FILES; i++)
+		if (!AcquireExternalFD())
+		{
+			release_files(i);
+			ereport(ERROR, (errcode(ERRCODE_CONFIGURATION_LIMIT_EXCEEDED),
+							errmsg("too many open files for another connection to Kafka"),
+							errhint("Raise max_files_per_process.")));
+		}
+	bf_error_clear(&err);
+	if (bf_kafka_open(net, settings, &c, &err) == BF_OK)
+		return c;
+	release_files(CLIENT_FILES);
+	bifang_report(&err);
+}
+
+static void
+close_client(BfKafkaClient *c)
+{
+	bf_kafka_close(c);
+	release_files(CLIENT_FILES);
+}
+
+static void
+close_idle(void *arg)
+{
+	Assert(idle == arg);
+	while (idle->n > 0)
+		close_client(idle->clients[--idle->n]);
+	idle = NULL;
+}
+
+static void
+give_back(void *arg)
+{
+	BfKafkaClient *c = ((Loan *) arg)->client;
+
+	if (idle != NULL && idle->n < IDLE_MAX && bf_kafka_rest(c))
+		idle->clients[idle->n++] = c;
+	else
+		close_client(c);
+}
+
+BfKafkaClient *
+bifang_kafka_client(MemoryContext cxt, const BfKafkaSettings *settings)
+{
+	Loan *loan = MemoryContextAllocZero(cxt, sizeof *loan);
+
+	if (idle == NULL)
+	{
+		idle = MemoryContextAllocZero(TopTransactionContext, sizeof *idle);
+		idle->callback = (MemoryContextCallback){close_idle, idle};
+		MemoryContextRegisterResetCallback(TopTransactionContext, &idle->callback);
+	}
+	Assert(idle->n >= 0 && idle->n <= IDLE_MAX);
+	for (int i = 0; i < idle->n && loan->client == NULL; i++)
+		if (bf_kafka_settings_equal(bf_kafka_settings(idle->clients[i]), settings))
+		{
+			loan->client = idle->clients[i];
+			idle->clients[i] = idle->clients[--idle->n];
+		}
+	if (loan->client == NULL && idle->n == IDLE_MAX)
+		close_client(idle->clients[--idle->n]);
+	if (loan->client == NULL)
+		loan->client = open_client(settings);
+	loan->callback = (MemoryContextCallback){give_back, loan};
+	MemoryContextRegisterResetCallback(cxt, &loan->callback);
+	return loan->client;
+}

@@ -1,0 +1,181 @@
+/*
+ * pg/scan/source/kafka/kafka.c: a topic of a cluster as a kind; see kafka.h.
+ */
+#include "pg/scan/source/kafka/kafka.h"
+
+#include "utils/memutils.h"
+
+#include "exec/read/kafka_columns.h"
+#include "exec/read/kafka_fetched.h"
+#include "pg/scan/source/kafka/clients.h"
+#include "pg/scan/source/kafka/feed.h"
+#include "pg/scan/source/kafka/insert.h"
+#include "pg/scan/source/kafka/outbox.h"
+#include "pg/scan/source/topics.h"
+#include "pg/scan/read/unit.h"
+#include "pg/server/encoding.h"
+#include "pg/server/error.h"
+#include "pg/server/host.h"
+
+/* What is fetched ahead at the end of a piece is fetched twice, so pieces are few and large. */
+#define PIECES 16
+#define PIECE_ROWS_MIN 50000
+/* More offsets than that are not believed to be rows. */
+#define ROWS_MAX (INT64CONST(1) << 40)
+
+/* The moment's, and behind it those that partitions have of their own. */
+static BfView
+pack_witnesses(const BfKafkaMoment *m, const BfKafkaWitness *of_each)
+{
+	Size n = 1 + (of_each != NULL ? (Size) m->n_partitions : 0);
+	BfKafkaWitness *all = palloc(n * sizeof *all);
+
+	all[0] = m->witness;
+	for (Size i = 1; i < n; i++)
+		all[i] = of_each[i - 1];
+	return (BfView){(const uint8 *) all, (uint32) (n * sizeof *all)};
+}
+
+static void
+open_kafka(BifangWorklist *w, const BifangOptions *o)
+{
+	const char *topic = bifang_to_utf8(o->topic);
+	BfKafkaWitness *of_each = NULL;
+	BfKafkaMoment m;
+
+	bifang_topic_describe(w, o);
+	m = o->feeds_parent ? bifang_feed_moment(o, w->snap, &of_each) : bifang_moment_of(o, w->snap);
+	w->pins->own = pack_witnesses(&m, of_each);
+	w->pins->n_sources = m.n_partitions;
+	w->pins->sources = palloc((Size) m.n_partitions * sizeof *w->pins->sources);
+	for (int32 i = 0; i < m.n_partitions; i++)
+	{
+		int64 rows = Min(m.ends[i] - m.starts[i], ROWS_MAX);
+
+		Assert(rows >= 0);
+		w->pins->sources[i] = (BfScanSource){.path = psprintf("%s-%d", topic, i),
+											 .bytes = rows * BIFANG_TOPIC_RECORD_BYTES,
+											 .rows = rows,
+											 .partition = i,
+											 .offset_start = m.starts[i],
+											 .offset_end = m.ends[i]};
+	}
+}
+
+/* ---- units ---- */
+
+static void
+plan_partitions(BifangWorklist *w, uint32 prune)
+{
+	int64 rows = 0;
+
+	for (int32 i = 0; i < w->pins->n_sources; i++)
+		rows += Min(w->pins->sources[i].rows, ROWS_MAX);
+	w->list.piece_rows = Max(rows / PIECES, PIECE_ROWS_MIN);
+	bifang_topic_plan(w, prune);
+}
+
+/* Whether it is still the same topic has to be asked behind the last unit that a process reads. One
+ * that reads alone goes through the list from either end. */
+static bool
+may_be_last(const BifangScan *s, const BfScanUnit *u)
+{
+	const BfScanList *l = &s->work->list;
+
+	Assert(u >= l->units && u < l->units + l->n_units);
+	return s->turn.shared != NULL || u == l->units || u == l->units + l->n_units - 1;
+}
+
+static BfReader *
+open_log(BifangScan *s, BfArena *a, const BfProjection *fields, const void *part)
+{
+	BfKafkaSettings settings = bifang_kafka_settings(&s->options, false);
+	BfKafkaFetchedHow how = {.name = s->open.unit->path,
+							 .time_or_null = s->options.out_of_range == BIFANG_RANGE_NULL,
+							 .n_fetched = &s->open.count->log.entries_decoded};
+	BfReader *log;
+	BfError err;
+
+	Assert(!s->open.for_thread);
+	bf_error_clear(&err);
+	BIFANG_CHECK(bf_exec_kafka_fetched(a, bifang_kafka_client(s->open.cxt, &settings), part, fields,
+									   &how, &log, &err),
+				 &err);
+	return log;
+}
+
+static void
+open_unit(BifangScan *s, BfArena *a, BfScanUnit *u)
+{
+	BfKafkaPart part = {.topic = bifang_to_utf8(s->options.topic),
+						.partition = u->source->partition,
+						.offsets = u->ranges,
+						.witness.partition = -1};
+	BfView witnesses = s->work->pins->own;
+	int64 time_last_ms;
+
+	Assert(witnesses.len >= sizeof part.witness);
+	if (witnesses.len > sizeof part.witness)
+		memcpy(&part.witness, witnesses.ptr + (Size) (1 + part.partition) * sizeof part.witness,
+			   sizeof part.witness);
+	if (part.witness.partition < 0 && may_be_last(s, u))
+		memcpy(&part.witness, witnesses.ptr, sizeof part.witness);
+	bifang_records_times(s, u, &part.time_first_ms, &time_last_ms);
+	bifang_scan_keep(s, u, &part.time_first_ms, sizeof part.time_first_ms);
+	bifang_records_read(s, a, open_log, &part);
+}
+
+/* ---- IMPORT ---- */
+
+static int
+compare_names(const void *a, const void *b)
+{
+	return strcmp(*(const char *const *) a, *(const char *const *) b);
+}
+
+static void
+import_topics(BifangImport *im)
+{
+	BfKafkaSettings settings = bifang_kafka_settings(&im->options, false);
+	MemoryContext cxt = bifang_asking_context();
+	const char **names;
+	int32 n;
+	BfError err;
+
+	if (im->options.location != NULL)
+		ereport(ERROR, (errcode(ERRCODE_FDW_INVALID_OPTION_NAME),
+						errmsg("topics of brokers have no option \"location\"")));
+	bf_error_clear(&err);
+	bifang_kafka_check(bf_kafka_topics(bifang_kafka_client(cxt, &settings),
+									   bifang_arena(cxt, "topics", BIFANG_ARENA_MAX_METADATA),
+									   &names, &n, &err),
+					   bifang_to_utf8(im->stmt->server_name), &err);
+	qsort(names, (size_t) n, sizeof *names, compare_names);
+	for (int32 i = 0; i < n; i++)
+		/* Those with two underscores are the brokers' own. */
+		if (strncmp(names[i], "__", 2) != 0 || im->stmt->list_type == FDW_IMPORT_SCHEMA_LIMIT_TO)
+			bifang_topic_import(im, names[i]);
+	MemoryContextDelete(cxt);
+}
+
+const BifangKind bifang_kind_kafka = {
+	.format = {.name = "kafka",
+			   .is = "a topic of a Kafka cluster",
+			   .log = true,
+			   .transactions = true,
+			   .cluster = true,
+			   .values = true,
+			   .sink = bifang_kafka_sink},
+	.tiers = bf_scan_kafka_tiers,
+	.init = bifang_outbox_init,
+	.open = open_kafka,
+	.join = bifang_topic_describe,
+	.plan = plan_partitions,
+	.field_stats = bf_scan_partition_stats,
+	.column = bifang_records_column,
+	.open_unit = open_unit,
+	.searches = bifang_topic_searches,
+	.feed_lag = bifang_feed_lag,
+	.feed_take = bifang_feed_take,
+	.import = import_topics,
+};

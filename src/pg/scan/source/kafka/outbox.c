@@ -1,0 +1,288 @@
+/*
+ * pg/scan/source/kafka/outbox.c: see outbox.h.
+ */
+#include "pg/scan/source/kafka/outbox.h"
+
+#include "access/xact.h"
+#include "catalog/pg_type.h"
+#include "executor/tuptable.h"
+#include "miscadmin.h"
+#include "nodes/bitmapset.h"
+#include "utils/memutils.h"
+#include "utils/resowner.h"
+#include "utils/tuplestore.h"
+
+#include "net/kafka_produce.h"
+#include "pg/scan/source/kafka/clients.h"
+#include "pg/server/host.h"
+#include "pg/server/version.h"
+
+/* What is stored behind the fields of a record. */
+enum
+{
+	ADDRESS = BIFANG_OUTBOX_FIELDS,
+	SUBTRANSACTION,
+	COLUMNS
+};
+
+typedef struct Address
+{
+	BfKafkaSettings settings;
+	const char *topic;
+	BfKafkaClient *client; /* while sending; NULL: nothing went there yet */
+} Address;
+
+struct BifangOutbox
+{
+	MemoryContext cxt;
+	TupleDesc desc;
+	Tuplestorestate *records;
+	List *addresses;
+	bool torn;				 /* a record could not be stored, and the store is of no use any more */
+	SubTransactionId newest; /* that has put something */
+	Bitmapset *aborted;		 /* subtransactions */
+};
+
+static BifangOutbox *of_transaction;
+
+BifangOutbox *
+bifang_outbox_new(void)
+{
+	static const Oid types[] = {INT4OID, INT8OID, BYTEAOID, BYTEAOID, BYTEAOID, INT4OID, INT4OID};
+	BifangOutbox *box = palloc0(sizeof *box);
+
+	StaticAssertStmt(lengthof(types) == COLUMNS, "a type for each column");
+	box->cxt = CurrentMemoryContext;
+	box->desc = CreateTemplateTupleDesc(COLUMNS);
+	for (int i = 0; i < COLUMNS; i++)
+		TupleDescInitEntry(box->desc, (AttrNumber) (i + 1), NULL, types[i], -1, 0);
+	box->records = tuplestore_begin_heap(false, false, work_mem);
+	return box;
+}
+
+int32
+bifang_outbox_address(BifangOutbox *box, const BfKafkaSettings *settings, const char *topic)
+{
+	MemoryContext old;
+	ListCell *lc;
+	Address *to;
+	BfError err;
+
+	Assert(settings->produces);
+	foreach (lc, box->addresses)
+	{
+		to = lfirst(lc);
+		if (strcmp(to->topic, topic) == 0 && bf_kafka_settings_equal(&to->settings, settings))
+			return foreach_current_index(lc);
+	}
+	old = MemoryContextSwitchTo(box->cxt);
+	to = palloc0(sizeof *to);
+	to->topic = pstrdup(topic);
+	bf_error_clear(&err);
+	bifang_kafka_check(
+		bf_kafka_settings_copy(bifang_arena(box->cxt, "address", BIFANG_ARENA_MAX_METADATA),
+							   settings, &to->settings, &err),
+		topic, &err);
+	box->addresses = lappend(box->addresses, to);
+	MemoryContextSwitchTo(old);
+	return list_length(box->addresses) - 1;
+}
+
+static void
+check_whole(const BifangOutbox *box)
+{
+	if (box->torn)
+		ereport(ERROR, (errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+						errmsg("records for Kafka could not be kept earlier in this transaction")));
+}
+
+void
+bifang_outbox_put(BifangOutbox *box, int32 address, const Datum *values, const bool *isnull)
+{
+	Datum all[COLUMNS];
+	bool nulls[COLUMNS] = {false};
+
+	Assert(address >= 0 && address < list_length(box->addresses));
+	check_whole(box);
+	memcpy(all, values, BIFANG_OUTBOX_FIELDS * sizeof *values);
+	memcpy(nulls, isnull, BIFANG_OUTBOX_FIELDS * sizeof *isnull);
+	all[ADDRESS] = Int32GetDatum(address);
+	all[SUBTRANSACTION] = Int32GetDatum((int32) GetCurrentSubTransactionId());
+	box->newest = Max(box->newest, GetCurrentSubTransactionId());
+	box->torn = true;
+	tuplestore_putvalues(box->records, box->desc, all, nulls);
+	box->torn = false;
+}
+
+/* ---- sending ---- */
+
+static BfView
+bytes_of(const TupleTableSlot *slot, BifangOutboxField field)
+{
+	const bytea *b = (const bytea *) DatumGetPointer(slot->tts_values[field]);
+
+	return slot->tts_isnull[field] ? (BfView){NULL, 0}
+								   : (BfView){(const uint8 *) VARDATA_ANY(b), VARSIZE_ANY_EXHDR(b)};
+}
+
+/* How many there are; `out` may be NULL. */
+static int32
+unpack_headers(BfView packed, BfKafkaHeader *out)
+{
+	int32 n = 0;
+
+	for (uint32 at = 0; at < packed.len; n++)
+	{
+		const char *key = (const char *) packed.ptr + at;
+		int32 len;
+
+		at += (uint32) strlen(key) + 1;
+		memcpy(&len, packed.ptr + at, sizeof len);
+		at += sizeof len;
+		if (out != NULL)
+			out[n] = (BfKafkaHeader){key, {len < 0 ? NULL : packed.ptr + at, (uint32) Max(len, 0)}};
+		at += (uint32) Max(len, 0);
+		Assert(at <= packed.len);
+	}
+	return n;
+}
+
+static void
+send_record(Address *to, BfArena *scratch, const TupleTableSlot *slot)
+{
+	BfView packed = bytes_of(slot, BIFANG_OUTBOX_HEADERS);
+	BfKafkaNewRecord r = {.topic = to->topic,
+						  .partition = -1,
+						  .key = bytes_of(slot, BIFANG_OUTBOX_KEY),
+						  .value = bytes_of(slot, BIFANG_OUTBOX_VALUE),
+						  .n_headers = unpack_headers(packed, NULL)};
+	BfKafkaHeader *headers = palloc((Size) r.n_headers * sizeof *headers);
+	BfError err;
+
+	if (!slot->tts_isnull[BIFANG_OUTBOX_PARTITION])
+		r.partition = DatumGetInt32(slot->tts_values[BIFANG_OUTBOX_PARTITION]);
+	if (!slot->tts_isnull[BIFANG_OUTBOX_TIME])
+		r.timestamp_ms = DatumGetInt64(slot->tts_values[BIFANG_OUTBOX_TIME]);
+	unpack_headers(packed, headers);
+	r.headers = headers;
+	bf_error_clear(&err);
+	bifang_kafka_check(bf_kafka_produce(to->client, scratch, &r, &err), to->topic, &err);
+	pfree(headers);
+}
+
+/* Topics of the same brokers share a client. */
+static BfKafkaClient *
+client_for(const BifangOutbox *box, MemoryContext cxt, const Address *to)
+{
+	ListCell *lc;
+
+	foreach (lc, box->addresses)
+	{
+		const Address *other = lfirst(lc);
+
+		if (other->client != NULL && bf_kafka_settings_equal(&other->settings, &to->settings))
+			return other->client;
+	}
+	return bifang_kafka_client(cxt, &to->settings);
+}
+
+static void
+while_sending(void *arg)
+{
+	errcontext("sending records to Kafka, of which some may have arrived");
+}
+
+void
+bifang_outbox_send(BifangOutbox *box)
+{
+	MemoryContext cxt = AllocSetContextCreate(box->cxt, "bifang sending", ALLOCSET_DEFAULT_SIZES);
+	MemoryContext old = MemoryContextSwitchTo(cxt);
+	TupleTableSlot *slot = MakeSingleTupleTableSlot(box->desc, &TTSOpsMinimalTuple);
+	BfArena *scratch = bifang_arena(cxt, "a record", BIFANG_ARENA_MAX_METADATA);
+	ErrorContextCallback context = {error_context_stack, while_sending};
+	ListCell *lc;
+	BfError err;
+
+	check_whole(box);
+	error_context_stack = &context;
+	while (tuplestore_gettupleslot(box->records, true, false, slot))
+	{
+		Address *to;
+
+		CHECK_FOR_INTERRUPTS();
+		slot_getallattrs(slot);
+		if (bms_is_member(DatumGetInt32(slot->tts_values[SUBTRANSACTION]), box->aborted))
+			continue;
+		to = list_nth(box->addresses, DatumGetInt32(slot->tts_values[ADDRESS]));
+		if (to->client == NULL)
+			to->client = client_for(box, cxt, to);
+		send_record(to, scratch, slot);
+	}
+	bf_error_clear(&err);
+	foreach (lc, box->addresses)
+	{
+		const Address *to = lfirst(lc);
+
+		if (to->client != NULL)
+			bifang_kafka_check(bf_kafka_flush(to->client, &err), to->topic, &err);
+	}
+	error_context_stack = context.previous;
+	ExecDropSingleTupleTableSlot(slot);
+	tuplestore_end(box->records);
+	MemoryContextSwitchTo(old);
+	MemoryContextDelete(cxt);
+}
+
+/* ---- the transaction's ---- */
+
+static void
+on_xact(XactEvent event, void *arg)
+{
+	BifangOutbox *box = of_transaction;
+
+	of_transaction = NULL;
+	if (box != NULL && event == XACT_EVENT_PRE_COMMIT)
+		bifang_outbox_send(box);
+	if (box != NULL && event == XACT_EVENT_PRE_PREPARE)
+		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
+						errmsg("cannot PREPARE a transaction that has records for Kafka"),
+						errhint("With option \"deliver\" set to \"statement\" they are sent at "
+								"once, whatever becomes of the transaction.")));
+}
+
+/* Subtransactions with greater numbers were its own. */
+static void
+on_subxact(SubXactEvent event, SubTransactionId subid, SubTransactionId parent, void *arg)
+{
+	BifangOutbox *box = of_transaction;
+	MemoryContext old;
+
+	if (box == NULL || event != SUBXACT_EVENT_ABORT_SUB || subid > box->newest)
+		return;
+	old = MemoryContextSwitchTo(box->cxt);
+	box->aborted = bms_add_range(box->aborted, (int) subid, (int) box->newest);
+	MemoryContextSwitchTo(old);
+}
+
+void
+bifang_outbox_init(void)
+{
+	RegisterXactCallback(on_xact, NULL);
+	RegisterSubXactCallback(on_subxact, NULL);
+}
+
+BifangOutbox *
+bifang_outbox_of_transaction(void)
+{
+	ResourceOwner owner = CurrentResourceOwner;
+	MemoryContext old;
+
+	if (of_transaction != NULL)
+		return of_transaction;
+	old = MemoryContextSwitchTo(TopTransactionContext);
+	CurrentResourceOwner = TopTransactionResourceOwner;
+	of_transaction = bifang_outbox_new();
+	CurrentResourceOwner = owner;
+	MemoryContextSwitchTo(old);
+	return of_transaction;
+}

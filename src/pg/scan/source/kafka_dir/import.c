@@ -1,0 +1,32 @@
+/*
+ * pg/scan/source/kafka_dir/import.c: a table per topic, with all its partitions.
+ */
+#include "pg/scan/source/kafka_dir/internal.h"
+
+#include "pg/scan/source/location.h"
+#include "pg/scan/source/topics.h"
+#include "pg/server/encoding.h"
+
+void
+bifang_kafka_dir_import(BifangImport *im)
+{
+	List *topics = NIL;
+	ListCell *lc;
+
+	foreach (lc, bifang_expand_location(im->options.location, NULL, WARNING))
+	{
+		char *topic;
+		int32 partition;
+
+		if (bifang_kafka_dir_partition(lfirst(lc), &topic, &partition) &&
+			!bifang_import_has_name(topics, topic))
+			topics = lappend(topics, topic);
+	}
+	if (topics == NIL)
+		ereport(ERROR, (errcode(ERRCODE_UNDEFINED_FILE),
+						errmsg("location \"%s\" names no partition directory",
+							   bifang_shown(im->options.location)),
+						errhint("Directories of a Kafka broker are called <topic>-<partition>.")));
+	foreach (lc, topics)
+		bifang_topic_import(im, lfirst(lc));
+}

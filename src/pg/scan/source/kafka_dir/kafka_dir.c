@@ -1,0 +1,191 @@
+/*
+ * pg/scan/source/kafka_dir/kafka_dir.c: partition directories of a Kafka broker as a kind; see
+ * kafka_dir.h.
+ */
+#include "pg/scan/source/kafka_dir/kafka_dir.h"
+
+#include <sys/stat.h>
+
+#include "exec/read/kafka_dir.h"
+#include "exec/read/kafka_reader.h"
+#include "log/kafka/segment.h"
+#include "pg/scan/source/kafka_dir/internal.h"
+#include "pg/scan/source/location.h"
+#include "pg/scan/source/topics.h"
+#include "pg/server/error.h"
+#include "pg/server/host.h"
+#include "pg/server/pins.h"
+#include "pg/server/settings.h"
+
+/* A partition's segments by name and size: what can be said without opening one. */
+typedef struct Segments
+{
+	const char *dir;
+	int64 first; /* base offset of the first segment; -1 = none */
+	int64 last;	 /* of the last one */
+	int64 bytes; /* of all */
+	int64 last_bytes;
+} Segments;
+
+static BfStatus
+add_segment(void *arg, const char *name, BfPathKind kind, BfError *err)
+{
+	Segments *s = arg;
+	const char *suffix;
+	int64_t base;
+	struct stat st;
+	char path[MAXPGPATH * 2];
+
+	(void) err;
+	if (kind != BF_PATH_FILE ||
+		!(bf_segment_name(name, &base, &suffix) || bf_segment_remote_name(name, &base, &suffix)) ||
+		(strcmp(suffix, ".log") != 0 && strcmp(suffix, ".log.swap") != 0))
+		return BF_OK;
+	snprintf(path, sizeof path, "%s/%s", s->dir, name);
+	if (stat(path, &st) != 0)
+		return BF_OK; /* retention was faster */
+	s->last = Max(s->last, base);
+	s->first = s->first < 0 ? base : Min(s->first, base);
+	/* A merged segment that counts stands for those that are gone already. */
+	if (strcmp(suffix, ".log") != 0)
+		return BF_OK;
+	s->last_bytes =
+		st.st_blocks * INT64CONST(512) < st.st_size ? st.st_blocks * INT64CONST(512) : st.st_size;
+	s->bytes += s->last_bytes;
+	return BF_OK;
+}
+
+bool
+bifang_kafka_dir_partition(const char *path, char **topic, int32 *partition)
+{
+	const char *name = bifang_base_name(path);
+	const char *end;
+
+	if (bifang_path_kind(path) != BF_PATH_DIR || !bf_kafka_dir_name(name, &end, partition))
+		return false;
+	*topic = pnstrdup(name, (Size) (end - name));
+	return true;
+}
+
+static void
+open_kafka_dir(BifangWorklist *w, const BifangOptions *o)
+{
+	List *paths = bifang_pinned_location(o->location, NULL, o->format->name, w->snap);
+	BfScanPins *pins = w->pins;
+	const char *topic = o->topic;
+	ListCell *lc;
+
+	bifang_topic_describe(w, o);
+	pins->sources =
+		palloc_extended((Size) list_length(paths) * sizeof *pins->sources, MCXT_ALLOC_HUGE);
+	foreach (lc, paths)
+	{
+		const char *path = lfirst(lc);
+		char *found;
+		int32 partition;
+		Segments s = {path, -1, -1, 0, 0};
+		BfScanSource *f;
+		BfError err;
+
+		if (!bifang_kafka_dir_partition(path, &found, &partition) ||
+			(o->topic != NULL && strcmp(found, o->topic) != 0))
+			continue;
+		if (topic == NULL)
+			topic = found;
+		if (strcmp(found, topic) != 0)
+			ereport(ERROR, (errcode(ERRCODE_FDW_INVALID_ATTRIBUTE_VALUE),
+							errmsg("location \"%s\" names partitions of topics \"%s\" and \"%s\"",
+								   o->location, topic, found),
+							errhint("Choose one with option \"topic\".")));
+		f = &pins->sources[pins->n_sources++];
+		*f = (BfScanSource){.path = path, .partition = partition, .offset_end = -1};
+		bf_error_clear(&err);
+		BIFANG_CHECK(bifang_host()->list(bifang_host(), path, add_segment, &s, &err), &err);
+		f->offset_start = s.first;
+		f->bytes = s.bytes;
+		f->rows = s.first < 0 ? 0
+							  : Min(s.last - s.first, PG_INT64_MAX / 2) +
+									s.last_bytes / BIFANG_TOPIC_RECORD_BYTES + 1;
+	}
+	if (pins->n_sources == 0)
+		ereport(ERROR,
+				(errcode(ERRCODE_UNDEFINED_FILE),
+				 errmsg(o->topic == NULL ? "location \"%s\" names no partition directory"
+										 : "location \"%s\" names no partition of topic \"%s\"",
+						o->location, o->topic),
+				 errhint("Directories of a Kafka broker are called <topic>-<partition>.")));
+}
+
+/* ---- ends ---- */
+
+/* Of two tables over one log, one with and one without what is not committed, neither sees past the
+ * end that the other has found. */
+void
+bifang_kafka_dir_fix_end(const BifangWorklist *w, const BifangOptions *o, BfScanSource *f,
+						 BfIoCounters *io)
+{
+	bool committed = o->isolation == BIFANG_READ_COMMITTED;
+	BfArena *a;
+	BfLogDir *dir;
+	BfLogCounters counters = {0};
+	int64 start;
+	int64 end;
+	int64 stable;
+	BfError err;
+
+	if (bifang_pinned_number(w->snap, committed ? "stable" : "end", f->path, &f->offset_end))
+		return;
+	a = bifang_arena(w->cxt, "log end", BIFANG_ARENA_MAX_SCAN);
+	if (io != NULL)
+		counters.io = *io;
+	bf_error_clear(&err);
+	BIFANG_CHECK(bf_log_dir_open(a, f->path, &counters, &dir, &err), &err);
+	if (!bifang_enable_header_walk)
+		bf_log_dir_check_all(dir);
+	if (!bifang_pinned_number(w->snap, "end", f->path, &end))
+	{
+		BIFANG_CHECK(bf_log_dir_bounds(dir, &start, &end, &err), &err);
+		bifang_pin_number(w->snap, "end", f->path, end);
+	}
+	if (committed)
+	{
+		BIFANG_CHECK(bf_log_dir_stable_offset(dir, &stable, &err), &err);
+		end = Min(end, stable);
+		bifang_pin_number(w->snap, "stable", f->path, end);
+	}
+	Assert(end >= 0);
+	f->offset_end = end;
+	bifang_arena_free(a);
+	if (io != NULL)
+		*io = counters.io;
+}
+
+static void
+fix_ends(BifangWorklist *w, const BifangOptions *o)
+{
+	for (int32 i = 0; i < w->pins->n_sources; i++)
+		if (w->pins->sources[i].offset_end < 0)
+			bifang_kafka_dir_fix_end(w, o, &w->pins->sources[i], NULL);
+}
+
+/* ---- the kind ---- */
+
+const BifangKind bifang_kind_kafka_dir = {
+	.format = {.name = "kafka_log",
+			   .is = "partition directories of a Kafka broker",
+			   .location = "partition directory or glob",
+			   .log = true,
+			   .transactions = true,
+			   .values = true,
+			   .needs_location = true},
+	.tiers = bf_scan_kafka_tiers,
+	.open = open_kafka_dir,
+	.join = bifang_topic_describe,
+	.fix = fix_ends,
+	.plan = bifang_topic_plan,
+	.field_stats = bf_scan_partition_stats,
+	.column = bifang_records_column,
+	.open_unit = bifang_kafka_dir_open_unit,
+	.searches = bifang_topic_searches,
+	.import = bifang_kafka_dir_import,
+};

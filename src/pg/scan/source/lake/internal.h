@@ -1,0 +1,68 @@
+/*
+ * pg/scan/source/lake/internal.h: what the files of lake.h share.
+ */
+#ifndef BIFANG_PG_SCAN_LAKE_INTERNAL_H
+#define BIFANG_PG_SCAN_LAKE_INTERNAL_H
+
+#include "log/ledger/live.h"
+#include "pg/catalog/point.h"
+#include "pg/catalog/position.h"
+#include "pg/scan/read/kind.h"
+#include "pg/scan/read/deletes.h"
+#include "pg/scan/read/taken.h"
+
+typedef struct BifangServed BifangServed;
+
+/* BifangWorklist.own of a lake table. */
+typedef struct BifangLakeWork
+{
+	BifangPoint point;
+	BifangServed *served;	  /* NULL: no other database has its log */
+	const BfIcePlan *plan;	  /* NULL before it is planned */
+	BifangDeleteSet *deletes; /* NULL before a file has some */
+	List *pending;			  /* BifangChange * */
+	List *touched;			  /* the same by their sources */
+	BifangTaken *taken;
+	const BfPosition *since; /* NULL: rows are read, not changes */
+	List *parts;			 /* what has changed since; see changes.c */
+} BifangLakeWork;
+
+static inline BifangLakeWork *
+bifang_lake_work(const BifangWorklist *w)
+{
+	return w->own;
+}
+
+/* changes.c */
+/* Finds out what has changed; raises unless all of it is known. */
+extern void bifang_lake_find_changes(BifangWorklist *w, Oid relid);
+extern void bifang_lake_plan_changes(BifangWorklist *w);
+
+/* columns.c */
+/* The schema of the point with, behind it, what it lacks of the table's other schemas
+ * (iceberg/table/columns.h). Lives in w->cxt. */
+extern const BfSchema *bifang_lake_columns(BifangWorklist *w);
+/* Of BifangKind. */
+extern int32
+bifang_lake_column(const BifangWorklist *w, const char *relname, int32 field_id, const char *name);
+
+/* known.c; of BifangKind */
+extern uint64 bifang_lake_news(const BifangWorklist *w);
+extern void bifang_lake_known(const BifangWorklist *w, BifangKnown *k);
+
+/* served.c */
+/* Makes the point, the pins' ledgers and the pending changes. */
+extern void bifang_served_open(BifangWorklist *w, const BifangOptions *o);
+/* Afterwards those who get the pins open the same state. */
+extern void bifang_served_share(BifangWorklist *w);
+/* All of a live unit, in the current context and `a`. */
+extern const BfLogTail *bifang_served_tail(BifangServed *s, BfArena *a, const BfScanUnit *u);
+extern int64 bifang_served_requests(const BifangServed *s);
+
+/* unit.c */
+extern void bifang_lake_open_unit(BifangScan *s, BfArena *a, BfScanUnit *u);
+
+/* import.c */
+extern void bifang_lake_import(BifangImport *im);
+
+#endif

@@ -1,0 +1,203 @@
+/*
+ * pg/scan/source/lake/unit.c: from a unit of a lake table to the reader of its rows.
+ */
+#include "pg/scan/source/lake/internal.h"
+
+#include "exec/read/avro_reader.h"
+#include "exec/read/counted.h"
+#include "exec/read/lineage.h"
+#include "exec/read/parquet_reader.h"
+#include "iceberg/commit/commit.h"
+#include "pg/catalog/cache.h"
+#include "pg/catalog/ledgers.h"
+#include "pg/scan/read/learned.h"
+#include "pg/scan/source/location.h"
+#include "pg/scan/read/unit.h"
+#include "pg/server/error.h"
+
+/* The table's fields, then those that row lineage needs. */
+static BfProjection *
+unit_projection(BifangScan *s, BfArena *a, const BfScanUnit *u)
+{
+	const BfSchema *table = s->cols.schema;
+	BfProjection *p = palloc0(sizeof *p);
+	BfError err;
+	int32 *fields;
+
+	Assert(s->cols.bound);
+	p->want_entry = s->cols.want_entry;
+	p->schema = table;
+	p->fields = s->cols.numbers;
+	p->n_fields = s->cols.n_vectors;
+	s->open.lineage_vector = s->cols.want_lineage && u->file != NULL ? s->cols.n_vectors : -1;
+	if (s->open.lineage_vector < 0)
+		return p;
+	bf_error_clear(&err);
+	BIFANG_CHECK(bf_lineage_schema(a, table, &p->schema, &err), &err);
+	fields = palloc((Size) (s->cols.n_vectors + 2) * sizeof *fields);
+	memcpy(fields, s->cols.numbers, (Size) s->cols.n_vectors * sizeof *fields);
+	for (int32 i = 0; i < 2; i++)
+		fields[s->cols.n_vectors + i] = table->n_fields + i;
+	p->fields = fields;
+	p->n_fields = s->cols.n_vectors + 2;
+	return p;
+}
+
+/* What is deleted in one state of the unit. Keys are kept by partition whichever snapshot has them,
+ * so two states share no set. */
+static BfDeletes *
+deletes_of_state(BifangScan *s, BfArena *a, const BfScanUnit *u, const BfIceDataFile *f,
+				 BfRows *rows)
+{
+	const BfIceTable *t = bifang_lake_work(s->work)->point.table;
+	BfDeletes *d = NULL;
+	BfError err = {0};
+
+	if (f != NULL)
+	{
+		bifang_check_inside(s->relid, t, f);
+		d = bifang_delete_set_of(bifang_delete_set_new(s->open.cxt, t, s->options.verify_checksums,
+													   &s->count.io, &s->count.deletes),
+								 a, f, false);
+	}
+	if (d == NULL)
+		BIFANG_CHECK(u->file != NULL ? bf_deletes_new(a, 0, &d, &err)
+									 : bf_deletes_of_entries(a, &d, &err),
+					 &err);
+	if (rows != NULL)
+		BIFANG_CHECK(bf_deletes_add_rows(a, d, rows, &err), &err);
+	return d;
+}
+
+static BfDeletes *
+deletes_of_part(BifangScan *s, BfArena *a, const BfScanUnit *u)
+{
+	const BfScanPart *p = u->part;
+	BfDeletes *d = deletes_of_state(s, a, u, p->before, p->except);
+	BfError err = {0};
+
+	if (p->after != NULL || p->only != NULL)
+		BIFANG_CHECK(bf_deletes_until(a, d, deletes_of_state(s, a, u, p->after, p->only), &err),
+					 &err);
+	return bf_deletes_any(d) ? d : NULL;
+}
+
+/* The unit's rows that don't count; NULL = all do. */
+static BfDeletes *
+deletes_of(BifangScan *s, BfArena *a, const BfScanUnit *u)
+{
+	BifangLakeWork *lake = bifang_lake_work(s->work);
+	const BfIceDataFile *f = u->file;
+	BfDeletes *deletes = NULL;
+
+	if (u->part != NULL)
+		return deletes_of_part(s, a, u);
+	if (f == NULL)
+		return bifang_taken_of_ledger(lake->taken, u->ledger_id);
+	if (bf_ice_n_deletes(f) > 0)
+	{
+		if (lake->deletes == NULL)
+			lake->deletes =
+				bifang_delete_set_new(s->work->cxt, lake->point.table, s->options.verify_checksums,
+									  &s->count.io, &s->count.deletes);
+		deletes = bifang_delete_set_of(lake->deletes, a, f, u->piece == 0);
+	}
+	return bifang_taken_of_file(lake->taken, a, f, deletes);
+}
+
+static void
+open_file(BifangScan *s, BfArena *a, const BfScanUnit *u)
+{
+	BifangLakeWork *lake = bifang_lake_work(s->work);
+	const BfIceDataFile *f = u->file;
+	BfRowClaim says = {.n = s->options.verify_checksums ? f->record_count : -1};
+	BfConstants *constants = palloc(sizeof *constants);
+	int32 n_fields = s->work->schema->n_fields;
+	BfDeletes *deletes;
+	BfProjection *projection;
+	BfRowFilter filter;
+	BfParquetFile *file;
+	BfError err;
+
+	bifang_check_inside(s->relid, lake->point.table, f);
+	deletes = deletes_of(s, a, u);
+	*constants = (BfConstants){f->n_constants, f->constant_ids, f->constants};
+	projection = unit_projection(s, a, u);
+	filter = bifang_scan_row_filter(s, a, s->pred.tree, n_fields, deletes);
+	if (bifang_scan_read_row_groups_again(s, a, projection, &filter))
+		return;
+	bf_error_clear(&err);
+	if (f->format == BF_ICE_FORMAT_AVRO)
+	{
+		BfFilter *rows = bifang_scan_filter(s, a, projection, n_fields, deletes);
+		BfReader *avro;
+
+		BIFANG_CHECK(bf_exec_avro_reader(a, u->path, bf_filter_projection(rows), constants,
+										 &s->open.count->io, &avro, &err),
+					 &err);
+		BIFANG_CHECK(bf_counted_reader(a, avro, says, &avro, &err), &err);
+		bifang_scan_read_through(s, a, rows, avro);
+		return;
+	}
+	BIFANG_CHECK(bf_footer_open(bifang_footer_cache(), a, u->path, &s->open.count->io, &file, &err),
+				 &err);
+	BIFANG_CHECK(bf_counted_check("file", u->path, bf_parquet_n_rows(file), says, &err), &err);
+	bf_parquet_verify_checksums(file, s->options.verify_checksums);
+	bifang_learned_file(s->relid, file);
+	bifang_scan_open_row_groups(s, a, u, file, projection, constants, &filter);
+}
+
+/* What the ledger's directory does not have of the unit; NULL = nothing. In the unit's memory. */
+static const BfLogTail *
+tail_of_unit(const BifangScan *s, BfArena *a, const BfScanUnit *u)
+{
+	const BfScanLedger *l = bf_scan_pins_ledger(s->work->pins, u->ledger_id);
+	BifangServed *served = bifang_lake_work(s->work)->served;
+
+	Assert(l != NULL && l->tail <= l->end && s->work->snap != NULL);
+	if (u->tier != BF_SCAN_LIVE)
+		return NULL;
+	if (served != NULL)
+		return bifang_served_tail(served, a, u);
+	return l->tail > 0 && u->ranges.ranges[u->ranges.n - 1].last >= l->end - l->tail
+			   ? bifang_tail_of(l->id, l->end - l->tail, s->work->snap)
+			   : NULL;
+}
+
+static void
+open_ledger(BifangScan *s, BfArena *a, const BfScanUnit *u)
+{
+	BfFilter *f = bifang_scan_filter(s, a, unit_projection(s, a, u), s->work->schema->n_fields,
+									 deletes_of(s, a, u));
+
+	if (!bifang_scan_read_again(s, a, f))
+		bifang_scan_read_ledger(s, a, u, f, tail_of_unit(s, a, u));
+}
+
+/* Only rows of the table as it is can be changed. */
+static BifangSource
+source_of(const BifangScan *s, const BfScanUnit *u)
+{
+	const BifangPoint *p = &bifang_lake_work(s->work)->point;
+	BfError err = {0};
+
+	if (s->slice.ctids == NULL || !p->current || p->table_id == 0 || u->part != NULL)
+		return (BifangSource){0, NULL};
+	if (u->file == NULL)
+		return (BifangSource){u->ledger_id, NULL};
+	BIFANG_CHECK(bf_ice_can_delete(p->table->metadata, u->file, &err), &err);
+	return bifang_source_of_file(p->table, u->path);
+}
+
+void
+bifang_lake_open_unit(BifangScan *s, BfArena *a, BfScanUnit *u)
+{
+	s->open.source = source_of(s, u);
+	if (u->tier == BF_SCAN_PARQUET || !bifang_scan_stays_by_key(s))
+		bifang_scan_keep(s, u, &u->part, sizeof u->part);
+	if (u->tier == BF_SCAN_PARQUET)
+		open_file(s, a, u);
+	else
+		open_ledger(s, a, u);
+	s->open.schema = s->cols.schema;
+}

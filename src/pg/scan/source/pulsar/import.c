@@ -1,0 +1,94 @@
+/*
+ * pg/scan/source/pulsar/import.c: a table per topic, and one per ledger that does not say whose it
+ * is.
+ */
+#include "pg/scan/source/pulsar/internal.h"
+
+#include "exec/read/pulsar_reader.h"
+#include "pg/scan/source/location.h"
+#include "pg/server/encoding.h"
+#include "pg/server/host.h"
+
+static const char *
+topic_of(const BfPulsarStore *s, int32 ledger)
+{
+	Assert(ledger >= 0 && ledger < s->n_ledgers);
+	return bf_pulsar_text(s, s->ledgers[ledger].topic);
+}
+
+static char *
+ledgers_of(const BfPulsarStore *s, const char *topic)
+{
+	StringInfoData list;
+
+	initStringInfo(&list);
+	for (int32 i = 0; i < s->n_ledgers; i++)
+		if (strcmp(topic_of(s, i), topic) == 0)
+			appendStringInfo(&list, "%s%lld", list.len > 0 ? "," : "",
+							 (long long) s->ledgers[i].id);
+	return list.data;
+}
+
+/* With tenant and namespace only where another topic has the same name. */
+static const char *
+table_of(List *topics, const char *topic)
+{
+	ListCell *lc;
+
+	foreach (lc, topics)
+		if (lfirst(lc) != topic &&
+			strcmp(bifang_base_name(lfirst(lc)), bifang_base_name(topic)) == 0)
+			return strstr(topic, "//") + 2;
+	return bifang_base_name(topic);
+}
+
+/* One of topic and ledgers may be NULL. */
+static void
+import_table(BifangImport *im, const char *name, const char *topic, const char *ledgers)
+{
+	Assert(topic != NULL || ledgers != NULL);
+	if (topic != NULL && (topic = bifang_from_utf8(topic)) == NULL)
+	{
+		if (bifang_import_wants(im, bifang_import_name(name)))
+			bifang_import_left_out(bifang_import_name(name),
+								   "its topic is no text of this database");
+		return;
+	}
+	im->valid_json = true;
+	if (!bifang_import_begin(im, bifang_import_name(name), &bf_pulsar_schema) ||
+		!bifang_import_location(im, im->options.location))
+		return;
+	if (topic != NULL)
+		bifang_import_option(im, "topic", topic);
+	if (ledgers != NULL)
+		bifang_import_option(im, "ledgers", ledgers);
+	if (im->options.isolation != BIFANG_READ_COMMITTED)
+		bifang_import_option(im, "isolation", "read_uncommitted");
+	bifang_import_end(im);
+}
+
+void
+bifang_pulsar_import(BifangImport *im)
+{
+	BfArena *a = bifang_arena(CurrentMemoryContext, "ledgers", BIFANG_ARENA_MAX_METADATA);
+	const BfPulsarStore *s = bifang_pulsar_store(a, &im->options, WARNING);
+	List *topics = NIL;
+	bool some_unknown = false;
+	ListCell *lc;
+
+	for (int32 i = 0; i < s->n_ledgers; i++)
+	{
+		const char *topic = topic_of(s, i);
+		char *id = psprintf("%lld", (long long) s->ledgers[i].id);
+
+		some_unknown |= topic[0] == '\0';
+		if (topic[0] == '\0')
+			import_table(im, psprintf("ledger_%s", id), NULL, id);
+		else if (!bifang_import_has_name(topics, topic))
+			topics = lappend(topics, unconstify(char *, topic));
+	}
+	foreach (lc, topics)
+		import_table(im, table_of(topics, lfirst(lc)), lfirst(lc),
+					 some_unknown ? ledgers_of(s, lfirst(lc)) : NULL);
+	bifang_arena_free(a);
+}

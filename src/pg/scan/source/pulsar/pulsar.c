@@ -1,0 +1,122 @@
+/*
+ * pg/scan/source/pulsar/pulsar.c: ledgers of Pulsar as a kind; see pulsar.h.
+ */
+#include "pg/scan/source/pulsar/pulsar.h"
+
+#include "exec/read/pulsar_reader.h"
+#include "pg/scan/source/pulsar/internal.h"
+#include "pg/scan/source/records.h"
+#include "pg/scan/read/unit.h"
+#include "pg/server/error.h"
+#include "pg/server/host.h"
+#include "pg/server/pins.h"
+#include "scan/plan_pulsar.h"
+
+/* ---- the store ---- */
+
+static const BfPulsarStore *
+pinned_store(BfArena *a, const BifangOptions *o, Snapshot snap)
+{
+	const char *topic = o->topic != NULL ? o->topic : "";
+	char *key = psprintf("%s %s;%zu %s %s", o->format->name, o->ledgers != NULL ? o->ledgers : "",
+						 strlen(topic), topic, o->location);
+	const BfPulsarStore *store;
+	Size n;
+	const char *pin = bifang_pin_get(snap, key, &n);
+
+	if (pin != NULL)
+		return memcpy(palloc(n), pin, n);
+	store = bifang_pulsar_store(a, o, ERROR);
+	bifang_pin_put(snap, key, (const char *) store, store->bytes);
+	return store;
+}
+
+/* ---- the kind ---- */
+
+static void
+describe(BifangWorklist *w, const BifangOptions *o)
+{
+	static const BifangLogColumns log = {"a Pulsar ledger", &bf_pulsar_schema, BF_PULSAR_VALUE,
+										 BF_PULSAR_PUBLISH_TIME};
+
+	Assert(w->pins->own.len == bf_scan_pulsar_store(w->pins)->bytes);
+	bifang_records_describe(w, o, &log);
+}
+
+static void
+open_ledgers(BifangWorklist *w, const BifangOptions *o)
+{
+	BfArena *a = bifang_arena(w->cxt, "ledgers", BIFANG_ARENA_MAX_METADATA);
+	const BfPulsarStore *store = pinned_store(a, o, w->snap);
+	BfError err;
+
+	bf_error_clear(&err);
+	BIFANG_CHECK(bf_scan_pin_pulsar(a, store, w->pins, &err), &err);
+	describe(w, o);
+}
+
+static void
+plan_ledgers(BifangWorklist *w, uint32 prune)
+{
+	BfError err;
+
+	(void) prune;
+	bf_error_clear(&err);
+	BIFANG_CHECK(bf_scan_plan_pulsar(&w->list, w->pins, &err), &err);
+}
+
+static BfReader *
+open_messages(BifangScan *s, BfArena *a, const BfProjection *fields, const void *part)
+{
+	BfReader *messages;
+	BfError err;
+
+	bf_error_clear(&err);
+	BIFANG_CHECK(bf_exec_pulsar_reader(a, part, fields,
+									   s->options.out_of_range == BIFANG_RANGE_NULL,
+									   &s->open.count->log, &messages, &err),
+				 &err);
+	return messages;
+}
+
+static void
+open_unit(BifangScan *s, BfArena *a, BfScanUnit *u)
+{
+	const BfScanPins *pins = s->work->pins;
+	const BfPulsarStore *store = bf_scan_pulsar_store(pins);
+	BfPulsarPart part = {store, &store->ledgers[u->source - pins->sources], u->ranges,
+						 s->options.isolation == BIFANG_READ_COMMITTED};
+
+	Assert(part.ledger->id == u->ledger_id);
+	/* Ledgers share entry logs. */
+	bifang_scan_keep(s, u, &u->ledger_id, sizeof u->ledger_id);
+	bifang_records_read(s, a, open_messages, &part);
+}
+
+static bool
+searches(const char *name)
+{
+	int32 found = bf_schema_find_name(&bf_pulsar_schema, name);
+
+	return found >= 0 && bf_pulsar_searchable((BfPulsarColumn) found);
+}
+
+const BifangKind bifang_kind_pulsar = {
+	.format = {.name = "pulsar",
+			   .is = "ledgers of Pulsar",
+			   .location = "directory, file or glob of offloaded ledgers and entry logs",
+			   .log = true,
+			   .transactions = true,
+			   .values = true,
+			   .ledgers = true,
+			   .needs_location = true},
+	.tiers = bf_scan_pulsar_tiers,
+	.open = open_ledgers,
+	.join = describe,
+	.plan = plan_ledgers,
+	.field_stats = bf_scan_pulsar_stats,
+	.column = bifang_records_column,
+	.open_unit = open_unit,
+	.searches = searches,
+	.import = bifang_pulsar_import,
+};

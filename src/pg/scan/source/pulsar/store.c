@@ -1,0 +1,55 @@
+/*
+ * pg/scan/source/pulsar/store.c: the ledgers that a table's options mean.
+ */
+#include "pg/scan/source/pulsar/internal.h"
+
+#include "pg/scan/source/location.h"
+#include "pg/server/encoding.h"
+#include "pg/server/error.h"
+#include "pg/server/host.h"
+
+/* Enough for a hundred million entries, where a bookie has sorted them by ledger. */
+#define SCANNED_BYTES_MAX ((size_t) 64 << 20)
+
+static BfLru *
+scanned_logs(void)
+{
+	static BfLru lru;
+
+	if (lru.host == NULL)
+		bf_lru_init(&lru, bifang_host(), SCANNED_BYTES_MAX, NULL);
+	return &lru;
+}
+
+const BfPulsarStore *
+bifang_pulsar_store(BfArena *a, const BifangOptions *o, int elevel)
+{
+	List *found = bifang_expand_location(o->location, NULL, elevel);
+	const char **paths = palloc((Size) list_length(found) * sizeof *paths);
+	BfPulsarWanted wanted = {.paths = paths, .scanned = scanned_logs()};
+	const BfPulsarStore *store;
+	BfRangeSet ledgers;
+	ListCell *lc;
+	BfError err;
+
+	foreach (lc, found)
+		paths[wanted.n_paths++] = lfirst(lc);
+	if (o->topic != NULL)
+		wanted.topic = bifang_to_utf8(o->topic);
+	bf_error_clear(&err);
+	if (o->ledgers != NULL)
+	{
+		BIFANG_CHECK(bf_pulsar_ledger_list(a, o->ledgers, &ledgers, &err), &err);
+		wanted.ledgers = &ledgers;
+	}
+	BIFANG_CHECK(bf_pulsar_store_open(a, &wanted, &store, &err), &err);
+	if (store->n_ledgers == 0)
+		ereport(ERROR,
+				(errcode(ERRCODE_UNDEFINED_FILE),
+				 errmsg(o->topic == NULL ? "location \"%s\" has no ledger with messages"
+										 : "location \"%s\" has no ledger of topic \"%s\"",
+						bifang_shown(o->location), o->topic),
+				 errhint("Offloaded ledgers are called <uuid>-ledger-<id> or <id>-<uuid>, entry "
+						 "logs of a bookie <number>.log.")));
+	return store;
+}

@@ -1,0 +1,53 @@
+/*
+ * pg/scan/source/records.h: what kinds share whose rows are the records of a log.
+ *
+ * A log has columns of its own, one of which is the record's value and one its time. The table's
+ * other columns are members of the value (values.h). The kind makes a reader of the log's columns,
+ * and here it gets all that stands on top of it:
+ *
+ *   log's reader -> decoder of values -> filter -> what is kept for rescans
+ */
+#ifndef BIFANG_PG_SCAN_RECORDS_H
+#define BIFANG_PG_SCAN_RECORDS_H
+
+#include "postgres.h"
+
+#include "exec/value/decode.h"
+#include "pg/scan/read/scan.h"
+
+typedef struct BifangLogColumns
+{
+	const char *what; /* for messages: "a Kafka log" */
+	const BfSchema *schema;
+	int32 value_field;
+	int32 time_field; /* may be declared as bigint: microseconds since 1970 */
+} BifangLogColumns;
+
+/* A work list's `own`. */
+typedef struct BifangRecords
+{
+	const BifangLogColumns *log;
+	const BfValueSpec *values;
+	BfSchema time_as_number;
+} BifangRecords;
+
+/* Says w->own and w->schema; `log` is kept. */
+extern void
+bifang_records_describe(BifangWorklist *w, const BifangOptions *o, const BifangLogColumns *log);
+/* A kind's `column`. */
+extern int32 bifang_records_column(const BifangWorklist *w, const char *relname, int32 field_id,
+								   const char *name);
+
+/* The times that the predicate leaves of a unit, in milliseconds and inclusive; the least and the
+ * greatest int64 where there is no bound. */
+extern void
+bifang_records_times(const BifangScan *s, const BfScanUnit *u, int64 *first_ms, int64 *last_ms);
+
+/* A reader of those fields of the log, as bf_value_decoder_over wants it. */
+typedef BfReader *(*BifangRecordsOpen)(BifangScan *s, BfArena *a, const BfProjection *fields,
+									   const void *arg);
+/* The rest of a kind's open_unit, behind bifang_scan_keep. `open` is not called where all is kept.
+ */
+extern void bifang_records_read(BifangScan *s, BfArena *a, BifangRecordsOpen open, const void *arg);
+
+#endif

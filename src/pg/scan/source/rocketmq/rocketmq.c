@@ -1,0 +1,180 @@
+/*
+ * pg/scan/source/rocketmq/rocketmq.c: store directories of RocketMQ brokers as a kind; see
+ * rocketmq.h.
+ */
+#include "pg/scan/source/rocketmq/rocketmq.h"
+
+#include <sys/stat.h>
+
+#include "pg/scan/source/location.h"
+#include "pg/scan/source/rocketmq/internal.h"
+#include "pg/server/encoding.h"
+#include "pg/server/error.h"
+#include "pg/server/host.h"
+#include "pg/server/pins.h"
+
+/* A guess. */
+#define MESSAGE_BYTES 400
+
+static void
+describe(BifangWorklist *w, const BifangOptions *o)
+{
+	static const BifangLogColumns columns = {"a RocketMQ store", &bf_rocket_schema, BF_ROCKET_BODY,
+											 BF_ROCKET_STORE_TIME};
+	BifangRocket *own = palloc0(sizeof *own);
+
+	bifang_records_describe(w, o, &columns);
+	own->records = *(BifangRecords *) w->own;
+	own->topic = o->topic == NULL ? NULL : pstrdup(bifang_to_utf8(o->topic));
+	w->own = own;
+}
+
+/* Files are made at their full size, and are holes where nothing is written. */
+static int64
+written_bytes(const BfRocketStore *store)
+{
+	int64 bytes = 0;
+	struct stat st;
+
+	for (int32 i = 0; i < bf_rocket_n_files(store); i++)
+		if (stat(bf_rocket_file_path(store, i), &st) == 0)
+			bytes += Min(st.st_blocks * INT64CONST(512), st.st_size);
+	return bytes;
+}
+
+/* Where retention has moved it since, reading there fails: the snapshot's rows don't get fewer. */
+static int64
+pinned_start(const BifangWorklist *w, const char *path, const BfRocketStore *store)
+{
+	int64 start = bf_rocket_start(store);
+
+	if (!bifang_pinned_number(w->snap, "commit log start", path, &start))
+		bifang_pin_number(w->snap, "commit log start", path, start);
+	return start;
+}
+
+static void
+open_stores(BifangWorklist *w, const BifangOptions *o)
+{
+	List *paths = bifang_pinned_location(o->location, NULL, o->format->name, w->snap);
+	BfArena *a = bifang_arena(w->cxt, "store", BIFANG_ARENA_MAX_METADATA);
+	BfScanPins *pins = w->pins;
+	ListCell *lc;
+
+	describe(w, o);
+	pins->sources =
+		palloc_extended((Size) list_length(paths) * sizeof *pins->sources, MCXT_ALLOC_HUGE);
+	foreach (lc, paths)
+	{
+		BfRocketStore *store = bifang_rocket_open(a, lfirst(lc), NULL, NULL);
+		int64 bytes;
+
+		if (store == NULL)
+			continue;
+		bytes = written_bytes(store);
+		pins->sources[pins->n_sources++] =
+			(BfScanSource){.path = lfirst(lc),
+						   .bytes = bytes,
+						   .rows = bytes / MESSAGE_BYTES,
+						   .offset_start = pinned_start(w, lfirst(lc), store),
+						   .offset_end = -1};
+		bf_arena_reset(a);
+	}
+	bifang_arena_free(a);
+	if (pins->n_sources == 0)
+		bifang_rocket_no_store(o->location);
+}
+
+static void
+for_each_store(BifangWorklist *w,
+			   void (*each)(const BifangWorklist *w, BfScanSource *f, BfRocketStore *store))
+{
+	const BifangRocket *own = w->own;
+	BfArena *a = bifang_arena(w->cxt, "store", BIFANG_ARENA_MAX_SCAN);
+
+	for (int32 i = 0; i < w->pins->n_sources; i++)
+	{
+		BfScanSource *f = &w->pins->sources[i];
+		BfRocketStore *store = bifang_rocket_open(a, f->path, own->topic, NULL);
+
+		if (store == NULL)
+			bifang_rocket_no_store(f->path);
+		each(w, f, store);
+		bf_arena_reset(a);
+	}
+	bifang_arena_free(a);
+}
+
+static void
+fix_ends(BifangWorklist *w, const BifangOptions *o)
+{
+	(void) o;
+	for_each_store(w, bifang_rocket_fix_end);
+}
+
+static void
+estimate(const BifangWorklist *w, BfScanSource *f, BfRocketStore *store)
+{
+	int64 rows;
+	BfError err;
+
+	(void) w;
+	bf_error_clear(&err);
+	BIFANG_CHECK(bf_rocket_estimate(store, &rows, &err), &err);
+	if (rows >= 0)
+		f->rows = rows;
+}
+
+static void
+look(BifangWorklist *w, Oid relid)
+{
+	(void) relid;
+	for_each_store(w, estimate);
+}
+
+static void
+plan_stores(BifangWorklist *w, uint32 prune)
+{
+	BfError err;
+
+	(void) prune;
+	((BifangRocket *) w->own)->selected = NULL;
+	bf_error_clear(&err);
+	BIFANG_CHECK(bf_scan_plan_stores(&w->list, w->pins, &err), &err);
+}
+
+static bool
+searches(const char *name)
+{
+	switch (bf_schema_find_name(&bf_rocket_schema, name))
+	{
+		case BF_ROCKET_QUEUE_ID:
+		case BF_ROCKET_QUEUE_OFFSET:
+		case BF_ROCKET_POSITION:
+		case BF_ROCKET_STORE_TIME:
+		case BF_ROCKET_UNIQ_KEY:
+		case BF_ROCKET_KEY:
+		case BF_ROCKET_KEYS: return true;
+		default: return false;
+	}
+}
+
+const BifangKind bifang_kind_rocketmq = {
+	.format = {.name = "rocketmq",
+			   .is = "store directories of RocketMQ brokers",
+			   .location = "store directory or glob",
+			   .log = true,
+			   .values = true,
+			   .needs_location = true},
+	.tiers = bf_scan_rocket_tiers,
+	.open = open_stores,
+	.join = describe,
+	.fix = fix_ends,
+	.plan = plan_stores,
+	.column = bifang_records_column,
+	.open_unit = bifang_rocket_open_unit,
+	.look = look,
+	.searches = searches,
+	.searches_lists = true,
+	.import = bifang_rocket_import,
+};

@@ -1,0 +1,43 @@
+/*
+ * pg/scan/source/rocketmq/store.c: opening a store, and where it ends for a snapshot.
+ */
+#include "pg/scan/source/rocketmq/internal.h"
+
+#include "pg/scan/source/location.h"
+#include "pg/server/encoding.h"
+#include "pg/server/pins.h"
+
+BfRocketStore *
+bifang_rocket_open(BfArena *a, const char *path, const char *topic, BfLogCounters *counters)
+{
+	BfRocketStore *store;
+	BfError err;
+
+	if (bifang_path_kind(path) != BF_PATH_DIR)
+		return NULL;
+	bf_error_clear(&err);
+	BIFANG_CHECK(bf_rocket_open(a, path, topic, counters, &store, &err), &err);
+	return store;
+}
+
+void
+bifang_rocket_no_store(const char *location)
+{
+	ereport(ERROR, (errcode(ERRCODE_UNDEFINED_FILE),
+					errmsg("location \"%s\" names no store of RocketMQ", bifang_shown(location)),
+					errhint("A store is the directory that has \"commitlog\" in it, or "
+							"\"dledger-<member>\".")));
+}
+
+void
+bifang_rocket_fix_end(const BifangWorklist *w, BfScanSource *f, BfRocketStore *store)
+{
+	BfError err;
+
+	if (bifang_pinned_number(w->snap, "commit log end", f->path, &f->offset_end))
+		return;
+	bf_error_clear(&err);
+	BIFANG_CHECK(bf_rocket_end(store, &f->offset_end, &err), &err);
+	Assert(f->offset_end >= 0);
+	bifang_pin_number(w->snap, "commit log end", f->path, f->offset_end);
+}

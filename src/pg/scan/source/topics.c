@@ -1,0 +1,52 @@
+/*
+ * pg/scan/source/topics.c: see topics.h.
+ */
+#include "pg/scan/source/topics.h"
+
+#include "exec/read/kafka_columns.h"
+#include "pg/server/encoding.h"
+#include "pg/server/error.h"
+
+void
+bifang_topic_describe(BifangWorklist *w, const BifangOptions *o)
+{
+	static const BifangLogColumns log = {"a Kafka log", &bf_kafka_schema, BF_KAFKA_VALUE,
+										 BF_KAFKA_TIMESTAMP};
+
+	bifang_records_describe(w, o, &log);
+}
+
+void
+bifang_topic_plan(BifangWorklist *w, uint32 prune)
+{
+	BfError err;
+
+	(void) prune;
+	bf_error_clear(&err);
+	BIFANG_CHECK(bf_scan_plan_partitions(&w->list, w->pins, &err), &err);
+}
+
+bool
+bifang_topic_searches(const char *column)
+{
+	int32 found = bf_schema_find_name(&bf_kafka_schema, column);
+
+	return found >= 0 && bf_kafka_searchable((BfKafkaColumn) found);
+}
+
+void
+bifang_topic_import(BifangImport *im, const char *topic)
+{
+	/* Few care for epochs. */
+	const BfSchema usual = {.n_fields = BF_KAFKA_LEADER_EPOCH, .fields = bf_kafka_schema.fields};
+
+	Assert(im->options.format->log);
+	im->valid_json = true;
+	if (!bifang_import_begin(im, bifang_import_name(topic), &usual) ||
+		(im->options.location != NULL && !bifang_import_location(im, im->options.location)))
+		return;
+	bifang_import_option(im, "topic", bifang_shown(topic));
+	if (im->options.isolation != BIFANG_READ_COMMITTED)
+		bifang_import_option(im, "isolation", "read_uncommitted");
+	bifang_import_end(im);
+}

@@ -1,0 +1,25 @@
+/*
+ * pg/scan/source/topics.h: what kinds share whose tables are topics of Kafka, wherever the records
+ * are.
+ *
+ * Their columns are in exec/read/kafka_columns.h and values.h; sources are partitions.
+ */
+#ifndef BIFANG_PG_SCAN_TOPICS_H
+#define BIFANG_PG_SCAN_TOPICS_H
+
+#include "postgres.h"
+
+#include "pg/scan/read/import.h"
+#include "pg/scan/source/records.h"
+
+/* A guess. */
+#define BIFANG_TOPIC_RECORD_BYTES 100
+
+/* A kind's `join`, `plan` and `searches`. */
+extern void bifang_topic_describe(BifangWorklist *w, const BifangOptions *o);
+extern void bifang_topic_plan(BifangWorklist *w, uint32 prune);
+extern bool bifang_topic_searches(const char *column);
+/* The command for a table with all partitions of the topic, if it is wanted. */
+extern void bifang_topic_import(BifangImport *im, const char *topic);
+
+#endif
