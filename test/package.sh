@@ -16,7 +16,7 @@ extension=$(sed -n "s/^default_version = '\(.*\)'$/\1/p" bifang_fdw.control)
 
 check() {
 	local passed=0 failed=0 ref script
-	script=$(ls sql/bifang_fdw--*"-$extension.sql")
+	script=sql/bifang_fdw--$extension.sql
 	agree() {
 		if [ "$2" = "$3" ]; then
 			passed=$((passed + 1))
@@ -33,12 +33,14 @@ check() {
 		"bifang_fdw $version $script README.md"
 	agree "a version of three numbers" "$(echo "$version" | grep -cE '^[0-9]+\.[0-9]+\.[0-9]+$')" 1
 	agree "the extension's version within it" "${version%.*}" "$extension"
-	agree "one script leads to the control file's version" "$(echo "$script" | grep -c '^sql/bifang_fdw--')" 1
+	agree "an install script and an update lead to the control file's version" \
+		"$(ls sql/bifang_fdw--*"$extension.sql" | wc -l) $(ls "$script")" "2 $script"
 	agree "the newest entry of CHANGELOG.md" "$(sed -n 's/^## \([^,]*\).*/\1/p' CHANGELOG.md | head -1)" "$version ($extension)"
 	agree "the newest entry of debian/changelog" "$(sed -n '1s/.*(\(.*\)).*/\1/p' debian/changelog)" "$version"
-	# Who has a released version goes on from what it left.
-	for ref in $(ls sql/bifang_fdw--*.sql | grep -v -- "-$extension.sql$"); do
-		agree "$ref is as it was released" "$(sha256sum "$ref")" "$(grep "  $ref$" test/released.sha256)"
+	# A database that has run a script never sees an edit of it. Every listed script is frozen, and
+	# every script of an earlier version must be listed.
+	for ref in $({ cut -d' ' -f3 test/released.sha256; ls sql/bifang_fdw--*.sql | grep -v -- "-$extension.sql$"; } | sort -u); do
+		agree "$ref is as it was released" "$(sha256sum "$ref" 2>&1)" "$(grep "  $ref$" test/released.sha256)"
 	done
 	# Libraries that are linked stand in both lists of packages.
 	for ref in $(sed -n '/^Build-Depends/,/^Standards/p' debian/control.in | grep -oE 'lib[a-z0-9]+-dev|zlib1g-dev' | sort -u); do

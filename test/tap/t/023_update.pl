@@ -72,11 +72,24 @@ like($err, qr/catalog "other" belongs to server "second"/, 'another does not');
 is(in("SELECT bifang.register_table('lake', 'public', 'back', '$location') IS NOT NULL; CREATE FOREIGN TABLE back (i int) SERVER lake; SELECT count(*) FROM back"), "t\n2", 'a table that had been dropped comes back with its rows');
 
 # Both ways lead to the same objects.
-my $objects = q{SELECT string_agg(pg_describe_object(classid, objid, 0), E'\n' ORDER BY pg_describe_object(classid, objid, 0)) FROM pg_depend
-	WHERE deptype = 'e' AND refclassid = 'pg_extension'::regclass AND refobjid = (SELECT oid FROM pg_extension WHERE extname = 'bifang_fdw')};
+my $objects = q{
+	SELECT string_agg(concat_ws(' | ', pg_describe_object(classid, objid, 0), obj_description(objid, classid::regclass::name),
+		(SELECT concat(pg_get_functiondef(oid), proacl) FROM pg_proc WHERE oid = objid),
+		(SELECT concat(evtevent, evttags, evtenabled, evtfoid::regproc) FROM pg_event_trigger WHERE oid = objid),
+		(SELECT concat(relacl, reloptions, pg_get_viewdef(oid), oid = ANY (e.extconfig)) FROM pg_class WHERE oid = objid),
+		(SELECT string_agg(concat_ws(' ', attnum, attname, format_type(atttypid, atttypmod), attnotnull, attstorage, attidentity, attstattarget,
+				pg_get_expr(adbin, adrelid), col_description(attrelid, attnum)), E'\n' ORDER BY attnum)
+			FROM pg_attribute LEFT JOIN pg_attrdef ON (adrelid, adnum) = (attrelid, attnum) WHERE attrelid = objid AND attnum > 0),
+		(SELECT string_agg(d, E'\n' ORDER BY d) FROM (
+			SELECT pg_get_indexdef(indexrelid) FROM pg_index WHERE indrelid = objid
+			UNION ALL SELECT pg_get_constraintdef(oid) FROM pg_constraint WHERE conrelid = objid
+			UNION ALL SELECT pg_get_triggerdef(oid) || tgenabled::text FROM pg_trigger WHERE tgrelid = objid) x (d))),
+		E'\n' ORDER BY pg_describe_object(classid, objid, 0))
+	FROM pg_depend JOIN pg_extension e ON e.oid = refobjid
+	WHERE deptype = 'e' AND refclassid = 'pg_extension'::regclass AND extname = 'bifang_fdw'};
 my $updated = in($objects);
 in('CREATE DATABASE fresh');
 $node->safe_psql('fresh', 'CREATE EXTENSION bifang_fdw');
-is($node->safe_psql('fresh', $objects), $updated, 'the objects of a fresh extension');
+is_deeply([ split /\n/, $updated ], [ split /\n/, $node->safe_psql('fresh', $objects) ], 'the objects of a fresh extension');
 $node->stop;
 done_testing();
