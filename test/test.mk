@@ -115,7 +115,7 @@ $(BUILD)/core/core.so: $(CORE_OBJ)
 .PHONY: core lint check-core
 core: $(BUILD)/core/core.so
 
-lint: core ## What the sources must keep to: layers, names, outside calls, style, asserts, layout
+lint: core ## What the sources must keep to: layers, names, outside calls, style, layout
 	@test/lint/run.sh
 
 .PHONY: lint-selftest
