@@ -108,7 +108,7 @@ for part in unit fuzz-replay; do
 	run $part $make $part
 done &
 step lint-needs work test/lint/needs.sh build/core/core.so
-for lint in layers objects outside names kinds style headers words cases format; do
+for lint in layers objects outside names kinds style headers words cases manual format; do
 	step "lint-$lint" work test/lint/$lint.*
 done
 step lint-selftest sum test/lint/selftest.sh

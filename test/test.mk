@@ -266,9 +266,9 @@ bench: bench-kernels
 bench-kernels: $(BUILD)/core/kernels ## GB/s of each kernel at each level of this CPU
 	@$<
 
-.PHONY: bench-readme
-bench-readme: ## What make bench measured last, into README.md
-	@test/bench/report.py build/bench README.md
+.PHONY: bench-docs
+bench-docs: ## What make bench measured last, into docs/benchmarks.md
+	@test/bench/report.py build/bench docs/benchmarks.md
 
 .PHONY: bench-commits
 bench-commits: stage ## Cost of the 20,000th commit to the lake against the 100th, and the table's size
@@ -290,10 +290,12 @@ bench-plan: stage large-table ## Plans over Iceberg tables of 100,000 data files
 	@test/bench/plan_large.sh
 
 .PHONY: docs docs-tables
-docs: stage ## README.md says what the extension says
+docs: stage ## The manual: its reference is up to date, its links lead somewhere, its examples run
+	@test/lint/manual.pl
 	@test/docs.sh check
+	@test/tap.sh test/tap/t/110_manual.pl
 
-docs-tables: stage ## Write options, settings, functions and views into README.md
+docs-tables: stage ## Write options, settings, functions and views into docs/reference.md
 	@test/docs.sh write
 
 # --- Packages -----------------------------------------------------------------------------------

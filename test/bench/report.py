@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
-"""What scans.py has measured, as a plot beside the results; and, if one is named, what make bench has measured as the tables of a README.
+"""What scans.py has measured, as a plot beside the results; and, if one is named, what make bench has measured as the tables of a page of the manual.
 
-    report.py DIRECTORY [README]
+    report.py DIRECTORY [PAGE]
 """
 import json
 import pathlib

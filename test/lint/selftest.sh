@@ -7,12 +7,12 @@ copy=$(mktemp -d)
 trap 'rm -rf "$copy"' EXIT
 
 mkdir -p "$copy/test" "$copy/sql"
-cp -r .clang-format Makefile src "$copy/"
+cp -r .clang-format Makefile src docs ./*.md LICENSE "$copy/"
 cp -r test/lint test/unit test/test.mk "$copy/test/"
 mkdir "$copy/test/fuzz"
 cp test/fuzz/*.[ch] "$copy/test/fuzz/"
 cp sql/*.sql "$copy/sql/"
-cp -r test/CASES.md test/tap test/isolation test/interop "$copy/test/"
+cp -r test/*.md test/tap test/isolation test/interop "$copy/test/"
 cd "$copy" || exit 2
 find . -name '*.[od]' -delete
 git init -q . && git add -A &&
@@ -463,6 +463,16 @@ plant test/CASES.md 'T1 has neither' <<<'| T1 | what | somewhere |'
 plant test/CASES.md 'T2: there is no' <<<'| T2 | what | `unit nothing` |'
 plant test/CASES.md 'T3: there is no' <<<'| T3 | what | `tap 001_crash` "no such words" |'
 judge test/lint/cases.pl
+
+plant docs/limits.md 'there is no docs/nothing.md' <<<'[a](nothing.md)'
+plant docs/limits.md 'docs/kafka.md has no heading #nothing' <<<'[a](kafka.md#nothing)'
+plant docs/limits.md 'docs/limits.md has no heading #avro' <<<'[a](#avro)'
+plant docs/limits.md 'is no https address' <<<'[a](htp://a.example)'
+plant docs/limits.md 'a code block needs a language' <<<$'```\nSELECT 1;\n```'
+plant docs/plant.md 'README.md does not list' <<<'# Planted'
+plant docs/kafka.md 'more than 25000' < <(repeat 2500 'ten bytes')
+plant README.md 'more than 10000' < <(repeat 1000 'ten bytes')
+judge test/lint/manual.pl
 
 test/lint/format.sh src/vec/type.h >/dev/null
 if [ $? = 77 ]; then

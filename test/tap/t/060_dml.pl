@@ -15,7 +15,7 @@ srand $seed;
 sub sql { return $node->safe_psql('postgres', $_[0]); }
 sub any { return $_[ rand @_ ]; }
 
-# The consumer is the one that README.md shows.
+# The consumer is the one that docs/time-travel.md shows.
 my $begin = q{
 ALTER FOREIGN TABLE events ADD change text OPTIONS (meta 'change');
 BEGIN ISOLATION LEVEL REPEATABLE READ;
