@@ -45,7 +45,7 @@ SELECT failure(format('SELECT bifang.set_sort_order(''t'', %L)', o)) FROM unnest
 -- The writer follows the table's properties.
 CREATE VIEW chunks AS SELECT m.* FROM bifang.files('t') f, bifang.parquet_metadata(f.file) m;
 SELECT count(DISTINCT row_group), bool_or(c::text ~* 'delta') AS delta, bool_or(c::text ~* 'snappy') AS snappy FROM chunks c;
-SELECT count(bifang.set_property('t', 'write.parquet.' || k, v)) FROM (VALUES ('encodings', 'basic'), ('compression-codec', 'snappy'), ('page-version', 'v2'),
+SELECT count(bifang.set_property('t', 'write.parquet.' || k, v)) FROM (VALUES ('encodings', 'delta'), ('compression-codec', 'snappy'), ('page-version', 'v2'),
 	('row-group-limit', '1500'), ('page-size-bytes', '1'), ('bloom-filter-enabled.column.u', 'true'), ('bloom-filter-enabled.column.a', 'true')) p (k, v);
 SELECT sorted('id');
 SELECT count(DISTINCT row_group), bool_or(c::text ~* 'delta') AS delta, bool_or(c::text ~* 'snappy') AS snappy FROM chunks c;

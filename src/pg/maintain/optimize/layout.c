@@ -146,7 +146,9 @@ bifang_layout_of(BfArena *a, const BfIceTable *t, bool lineage, BifangLayout *ou
 	choose_sizes(m, &out->parquet);
 	choose_bloom_filters(t, &out->parquet);
 	tell_order(schema, &out->order, &out->parquet);
-	out->parquet.basic_encodings = property_is(m, PARQUET "encodings", "basic");
+	/* Iceberg's vectorized reader, which Spark uses, takes only plain and dictionary pages. */
 	out->parquet.all_encodings = property_is(m, PARQUET "encodings", "all");
+	out->parquet.basic_encodings =
+		!out->parquet.all_encodings && !property_is(m, PARQUET "encodings", "delta");
 	out->parquet.page_version = property_is(m, PARQUET "page-version", "v2") ? 2 : 1;
 }
