@@ -6,12 +6,16 @@
 #include "fmgr.h"
 
 #include "pg/aggregate/aggregate.h"
+#include "pg/change/snapshot.h"
 #include "pg/maintain/lag.h"
 #include "pg/scan/executor/joins.h"
 #include "pg/scan/read/kind.h"
 #include "pg/scan/executor/sorted.h"
 #include "pg/scan/planner/statistics.h"
+#include "pg/server/host.h"
+#include "pg/server/jansson.h"
 #include "pg/server/settings.h"
+#include "pg/server/shared.h"
 #include "pg/server/threads.h"
 #include "pg/worker/worker.h"
 #include "pg/write/xact.h"
@@ -23,12 +27,16 @@ extern PGDLLEXPORT void _PG_init(void);
 void
 _PG_init(void)
 {
+	bifang_jansson_check();
+	bifang_host_init();
 	bifang_settings_define();
+	bifang_shared_init();
 	/* Callbacks of transactions run last to first, and what a kind sends cannot be taken back. */
 	bifang_kinds_init();
 	bifang_write_init();
 	bifang_statistics_init();
 	bifang_joins_init();
+	bifang_snapshot_hooks_init();
 	bifang_sorted_init();
 	bifang_threads_init();
 	bifang_aggregate_init();

@@ -6,7 +6,6 @@
 #include "access/table.h"
 #include "access/tableam.h"
 #include "access/xact.h"
-#include "catalog/indexing.h"
 #include "commands/sequence.h"
 #include "common/hashfn.h"
 #include "miscadmin.h"
@@ -353,7 +352,7 @@ void
 bifang_changes_publish(const List *changes, int64 sequence_number, int64 snapshot_id, Snapshot snap)
 {
 	Relation rel = bifang_rows_open("change", RowExclusiveLock);
-	CatalogIndexState indexes = CatalogOpenIndexes(rel);
+	BifangInserter *in = bifang_inserter_begin(rel);
 	int atts[] = {CHANGE_SEQUENCE, CHANGE_SNAPSHOT};
 	Datum values[] = {Int64GetDatum(sequence_number), Int64GetDatum(snapshot_id)};
 	bool nulls[] = {false, false};
@@ -366,11 +365,11 @@ bifang_changes_publish(const List *changes, int64 sequence_number, int64 snapsho
 		HeapTuple tuple = heap_modify_tuple_by_cols(old, RelationGetDescr(rel), lengthof(atts),
 													atts, values, nulls);
 
-		CatalogTupleUpdateWithInfo(rel, &old->t_self, tuple, indexes);
+		bifang_inserter_replace(in, &old->t_self, tuple);
 		heap_freetuple(tuple);
 		heap_freetuple(old);
 	}
-	CatalogCloseIndexes(indexes);
+	bifang_inserter_end(in);
 	table_close(rel, NoLock);
 }
 
@@ -391,7 +390,7 @@ bifang_changes_delete(int64 table_id, int64 low, int64 high, bool known_to_all,
 		if (known_to_all && !TransactionIdPrecedes(HeapTupleHeaderGetXmin(tuple->t_data), horizon))
 			continue;
 		goes(DatumGetInt64(heap_getattr(tuple, CHANGE_ID, RelationGetDescr(rel), &isnull)), snap);
-		CatalogTupleDelete(rel, &tuple->t_self);
+		bifang_rows_delete(rel, &tuple->t_self);
 	}
 	bifang_rows_end(&rows);
 	UnregisterSnapshot(snap);

@@ -7,7 +7,6 @@
 #include "access/table.h"
 #include "access/xact.h"
 #include "catalog/index.h"
-#include "catalog/indexing.h"
 #include "utils/snapmgr.h"
 
 #include "pg/catalog/rows.h"
@@ -160,7 +159,7 @@ delete_rows(int64 change_id, Snapshot snap)
 	bifang_rows_key_int8(&key, DELETED_CHANGE, change_id);
 	rows = bifang_rows_begin(rel, "deleted_change_idx", snap, 1, &key);
 	while ((tuple = bifang_rows_next(&rows)) != NULL)
-		CatalogTupleDelete(rel, &tuple->t_self);
+		bifang_rows_delete(rel, &tuple->t_self);
 	bifang_rows_end(&rows);
 	table_close(rel, NoLock);
 }

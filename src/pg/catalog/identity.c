@@ -6,7 +6,6 @@
 #include "access/table.h"
 #include "access/xact.h"
 #include "access/xlog.h"
-#include "catalog/indexing.h"
 #include "miscadmin.h"
 #include "utils/builtins.h"
 #include "utils/memutils.h"
@@ -146,7 +145,7 @@ bifang_catalog_set_adopted(void)
 		bifang_rows_refuse();
 	values[BIFANG_SLOT(IDENTITY_SYSTEM)] = CStringGetTextDatum(system_text());
 	replace[BIFANG_SLOT(IDENTITY_SYSTEM)] = true;
-	CatalogTupleUpdate(rel, &old->t_self,
+	bifang_rows_update(rel, &old->t_self,
 					   heap_modify_tuple(old, RelationGetDescr(rel), values, nulls, replace));
 	bifang_rows_end(&rows);
 	UnregisterSnapshot(snap);

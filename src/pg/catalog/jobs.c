@@ -4,7 +4,6 @@
 #include "pg/catalog/jobs.h"
 
 #include "access/table.h"
-#include "catalog/indexing.h"
 #include "commands/sequence.h"
 #include "utils/builtins.h"
 #include "utils/snapmgr.h"
@@ -83,7 +82,7 @@ bifang_catalog_forget_jobs(int64 before)
 		bifang_rows_read(rel, tuple, JOB_NATTS, values, nulls);
 		if (DatumGetTimestampTz(values[BIFANG_SLOT(JOB_ENDED)]) < before &&
 			bifang_rows_lock(rel, tuple))
-			CatalogTupleDelete(rel, &tuple->t_self);
+			bifang_rows_delete(rel, &tuple->t_self);
 	}
 	bifang_rows_end(&rows);
 	UnregisterSnapshot(snap);

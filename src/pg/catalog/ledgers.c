@@ -6,7 +6,6 @@
 #include "access/table.h"
 #include "access/xact.h"
 #include "access/xlog.h"
-#include "catalog/indexing.h"
 #include "catalog/pg_authid.h"
 #include "commands/sequence.h"
 #include "miscadmin.h"
@@ -338,23 +337,26 @@ bifang_catalog_ledger_at_rest(int64 ledger_id)
 	rows = bifang_rows_begin(rel, "ledger_pkey", &dirty, 1, &key);
 	tuple = bifang_rows_next(&rows);
 	if (tuple != NULL && !TransactionIdIsValid(dirty.xmin) && !TransactionIdIsValid(dirty.xmax))
-	{
 		l = ledger_from_tuple(rel, tuple);
-		l->stamp = bifang_rows_stamp(&rows);
-	}
 	bifang_rows_end(&rows);
 	table_close(rel, NoLock);
 	return l;
 }
 
 void
-bifang_catalog_sign_ledger(BifangLedger *l)
+bifang_catalog_sign_ledger(int64 ledger_id)
 {
 	Relation rel = bifang_rows_open("ledger", RowShareLock);
+	ScanKeyData key;
+	BifangRows rows;
+	HeapTuple tuple;
 
-	if (!bifang_stamp_sign(rel, &l->stamp))
+	bifang_rows_key_int8(&key, LEDGER_ID, ledger_id);
+	rows = bifang_rows_begin(rel, "ledger_pkey", SnapshotSelf, 1, &key);
+	tuple = bifang_rows_next(&rows);
+	if (tuple == NULL || !bifang_rows_share(rel, tuple))
 		bifang_rows_refuse();
-	l->is_signed = true;
+	bifang_rows_end(&rows);
 	table_close(rel, NoLock);
 }
 
@@ -529,7 +531,7 @@ bifang_catalog_update_ledger(const BifangLedger *l)
 			bifang_rows_path_datum(bifang_rows_stored_path(l->offload_path));
 		replace[BIFANG_SLOT(LEDGER_OFFLOAD_PATH)] = true;
 	}
-	CatalogTupleUpdate(rel, &old->t_self,
+	bifang_rows_update(rel, &old->t_self,
 					   heap_modify_tuple(old, RelationGetDescr(rel), values, nulls, replace));
 	table_close(rel, NoLock);
 }
@@ -553,7 +555,7 @@ set_and_close(int64 ledger_id, int column, const char *value)
 		values[BIFANG_SLOT(LEDGER_CLOSED)] = TimestampTzGetDatum(GetCurrentTimestamp());
 		replace[BIFANG_SLOT(LEDGER_STATE)] = replace[BIFANG_SLOT(LEDGER_CLOSED)] = true;
 	}
-	CatalogTupleUpdate(rel, &old->t_self,
+	bifang_rows_update(rel, &old->t_self,
 					   heap_modify_tuple(old, RelationGetDescr(rel), values, nulls, replace));
 	table_close(rel, NoLock);
 }
@@ -584,7 +586,7 @@ bifang_catalog_release_ledger(int64 ledger_id)
 	values[BIFANG_SLOT(LEDGER_RELEASED)] = BoolGetDatum(true);
 	nulls[BIFANG_SLOT(LEDGER_OFFLOAD_PATH)] = nulls[BIFANG_SLOT(LEDGER_LOST)] = true;
 	nulls[BIFANG_SLOT(LEDGER_AVRO_SCHEMA)] = true;
-	CatalogTupleUpdate(rel, &old->t_self, heap_form_tuple(RelationGetDescr(rel), values, nulls));
+	bifang_rows_update(rel, &old->t_self, heap_form_tuple(RelationGetDescr(rel), values, nulls));
 	table_close(rel, NoLock);
 }
 
@@ -609,7 +611,7 @@ bifang_catalog_delete_ledger(int64 ledger_id)
 	Relation rel = bifang_rows_open("ledger", RowExclusiveLock);
 	HeapTuple old = lock_ledger_row(rel, ledger_id);
 
-	CatalogTupleDelete(rel, &old->t_self);
+	bifang_rows_delete(rel, &old->t_self);
 	table_close(rel, NoLock);
 }
 
@@ -747,7 +749,7 @@ bifang_catalog_prune_appends(int64 ledger_id, int64 keep_end, Snapshot snap)
 	while (HeapTupleIsValid(tuple = bifang_rows_next(&rows)))
 		if (bifang_rows_lock(rel, tuple))
 		{
-			CatalogTupleDelete(rel, &tuple->t_self);
+			bifang_rows_delete(rel, &tuple->t_self);
 			deleted++;
 		}
 	bifang_rows_end(&rows);

@@ -12,7 +12,6 @@
 
 #include "log/ledger/live.h"
 #include "log/ledger/writer.h"
-#include "pg/catalog/stamp.h"
 
 #define BIFANG_LEDGER_OPEN 'o'
 #define BIFANG_LEDGER_CLOSED 'c'
@@ -43,8 +42,6 @@ typedef struct BifangLedger
 	int64 closed_at;	/* 0 = it is open */
 	const char *lost;	/* entries that are gone for good, as ranges; NULL = none */
 	bool released; /* trimmed, without an end; stands for all older ones (pg/maintain/release.h) */
-	BifangStamp stamp; /* set by bifang_catalog_ledger_at_rest() alone */
-	bool is_signed;	   /* by this backend */
 } BifangLedger;
 
 /* Called before the ledgers of a table are read: rows that a running statement of this backend has
@@ -65,8 +62,9 @@ extern BifangLedger *bifang_catalog_ledger(int64 ledger_id, Snapshot snap);
 extern List *bifang_catalog_ledger_versions(int64 ledger_id);
 /* The ledger as of now, without ends; NULL where there is none, or another transaction is at it. */
 extern BifangLedger *bifang_catalog_ledger_at_rest(int64 ledger_id);
-/* Before the end of such a one is moved: tells who wrote it last (pg/write/recent.h). */
-extern void bifang_catalog_sign_ledger(BifangLedger *l);
+/* Locks the row of such a ledger without changing it. A session that still runs the library of 0.2
+ * assumes that its last ledger ends where it left it, until somebody has locked that row. */
+extern void bifang_catalog_sign_ledger(int64 ledger_id);
 /* Fills in the ends of a ledger that was read without. */
 extern void bifang_catalog_ledger_ends(BifangLedger *l, Snapshot snap);
 /* Ids of open ledgers of the table, those included that running transactions are making. */

@@ -192,7 +192,7 @@ bifang_table_is_ours(Oid relid)
 {
 	return get_rel_relkind(relid) == RELKIND_FOREIGN_TABLE &&
 		   GetForeignServer(GetForeignServerIdByRelId(relid))->fdwid ==
-			   get_foreign_data_wrapper_oid("bifang_fdw", false);
+			   get_foreign_data_wrapper_oid("bifang_fdw", true);
 }
 
 List *

@@ -5,7 +5,6 @@
 
 #include "access/table.h"
 #include "access/xact.h"
-#include "catalog/indexing.h"
 #include "miscadmin.h"
 #include "utils/builtins.h"
 #include "utils/timestamp.h"
@@ -80,7 +79,7 @@ bifang_catalog_delete_garbage(const BifangGarbage *g)
 	ItemPointerData row = g->row;
 
 	Assert(ItemPointerIsValid(&row));
-	CatalogTupleDelete(rel, &row);
+	bifang_rows_delete(rel, &row);
 	table_close(rel, NoLock);
 }
 

@@ -7,14 +7,14 @@
 #include "access/heapam.h"
 #include "access/relscan.h"
 #include "access/table.h"
+#include "access/tableam.h"
 #include "access/xact.h"
 #include "catalog/index.h"
-#include "catalog/indexing.h"
 #include "catalog/namespace.h"
 #include "catalog/pg_am.h"
 #include "catalog/pg_collation.h"
 #include "commands/extension.h"
-#include "executor/tuptable.h"
+#include "executor/executor.h"
 #include "mb/pg_wchar.h"
 #include "miscadmin.h"
 #include "storage/bufmgr.h"
@@ -173,19 +173,31 @@ bifang_rows_begin(Relation rel, const char *index, Snapshot snap, int n_keys, Sc
 	return r;
 }
 
+/* Reading all versions and testing them here returns the rows of an ordinary scan under shown_by:
+ *
+ * 1. SnapshotAny returns every version that exists, including each member of a HOT chain.
+ * 2. A version that the snapshot shows exists. The snapshot is registered or active, which keeps
+ *    pruning and VACUUM from it, and an index entry is killed only when nobody can see its row.
+ * 3. The test is the table access method's own, which an ordinary scan applies too. The server's
+ *    foreign key checks call it in the same way.
+ * 4. No column of a version is read before the test, so a dead row's TOAST data is not touched.
+ *
+ * The only difference is that no predicate lock is taken. conflicts.h says what replaces them. */
 static bool
 is_shown(const BifangRows *r, HeapTuple tuple)
 {
-	Buffer buffer = ((BufferHeapTupleTableSlot *) r->scan->slot)->buffer;
-	bool shown;
+	Buffer buffer;
 
-	Assert(TTS_IS_BUFFERTUPLE(r->scan->slot) && BufferIsValid(buffer));
+	if (table_tuple_satisfies_snapshot(r->scan->heap_rel, r->scan->slot, r->shown_by))
+		return true;
+	if (!r->tell_conflicts)
+		return false;
+	Assert(TTS_IS_BUFFERTUPLE(r->scan->slot));
+	buffer = ((BufferHeapTupleTableSlot *) r->scan->slot)->buffer;
 	LockBuffer(buffer, BUFFER_LOCK_SHARE);
-	shown = HeapTupleSatisfiesVisibility(tuple, r->shown_by, buffer);
-	if (!shown && r->tell_conflicts)
-		HeapCheckForSerializableConflictOut(shown, r->scan->heap_rel, tuple, buffer, r->shown_by);
+	HeapCheckForSerializableConflictOut(false, r->scan->heap_rel, tuple, buffer, r->shown_by);
 	LockBuffer(buffer, BUFFER_LOCK_UNLOCK);
-	return shown;
+	return false;
 }
 
 static HeapTuple
@@ -226,31 +238,49 @@ bifang_rows_end(BifangRows *r)
 		index_close(r->index, AccessShareLock);
 }
 
-BifangStamp
-bifang_rows_stamp(const BifangRows *r)
-{
-	const BufferHeapTupleTableSlot *slot = (BufferHeapTupleTableSlot *) r->scan->slot;
-
-	Assert(TTS_IS_BUFFERTUPLE(r->scan->slot));
-	return bifang_stamp_of(r->scan->heap_rel, slot->base.tuple, slot->buffer);
-}
-
+/* Plain B-trees are filled directly. A table with any other index, such as one on an expression,
+ * a partial one or an exclusion constraint, has all its indexes maintained by the executor. */
 struct BifangInserter
 {
 	Relation rel;
-	int n;
-	struct
-	{
-		Relation rel;
-		IndexInfo *info; /* NULL: a B-tree, which asks for none */
-	} indexes[FLEXIBLE_ARRAY_MEMBER];
+	EState *estate; /* NULL: all indexes are plain */
+	ResultRelInfo *result;
+	TupleTableSlot *slot;
+	int n_indexes;
+	Relation indexes[FLEXIBLE_ARRAY_MEMBER];
 };
+
+static bool
+is_plain(Relation index)
+{
+	const FormData_pg_index *form = index->rd_index;
+
+	return index->rd_rel->relam == BTREE_AM_OID && form->indisready && form->indimmediate &&
+		   !form->indisexclusion &&
+		   heap_attisnull(index->rd_indextuple, Anum_pg_index_indexprs, NULL) &&
+		   heap_attisnull(index->rd_indextuple, Anum_pg_index_indpred, NULL);
+}
+
+static void
+begin_executor(BifangInserter *in)
+{
+	MemoryContext old;
+
+	in->estate = CreateExecutorState();
+	old = MemoryContextSwitchTo(in->estate->es_query_cxt);
+	in->result = makeNode(ResultRelInfo);
+	InitResultRelInfo(in->result, in->rel, 0, NULL, 0);
+	ExecOpenIndices(in->result, false);
+	in->slot = MakeSingleTupleTableSlot(RelationGetDescr(in->rel), &TTSOpsHeapTuple);
+	MemoryContextSwitchTo(old);
+}
 
 BifangInserter *
 bifang_inserter_begin(Relation rel)
 {
 	List *oids = RelationGetIndexList(rel);
 	BifangInserter *in = palloc0(sizeof *in + sizeof *in->indexes * (Size) list_length(oids));
+	bool plain = true;
 	ListCell *lc;
 
 	Assert(CheckRelationLockedByMe(rel, RowExclusiveLock, true));
@@ -259,50 +289,75 @@ bifang_inserter_begin(Relation rel)
 	{
 		Relation index = index_open(lfirst_oid(lc), RowExclusiveLock);
 
-		if (index->rd_rel->relam != BTREE_AM_OID)
-			in->indexes[in->n].info = BuildIndexInfo(index);
-		in->indexes[in->n++].rel = index;
+		plain &= is_plain(index);
+		in->indexes[in->n_indexes++] = index;
 	}
 	list_free(oids);
+	if (!plain)
+		begin_executor(in);
 	return in;
 }
 
-static bool
-takes_rows(Relation index)
+/* An index's functions may need an active snapshot, and rows are also written at COMMIT. */
+static void
+index_by_executor(BifangInserter *in, HeapTuple tuple, BifangIndexesDue due)
 {
-	return index->rd_index->indisready &&
-		   heap_attisnull(index->rd_indextuple, Anum_pg_index_indexprs, NULL) &&
-		   heap_attisnull(index->rd_indextuple, Anum_pg_index_indpred, NULL);
+	bool needs_snapshot = !ActiveSnapshotSet();
+
+	if (needs_snapshot)
+		PushActiveSnapshot(GetTransactionSnapshot());
+	ExecStoreHeapTuple(tuple, in->slot, false);
+	in->slot->tts_tableOid = RelationGetRelid(in->rel);
+	list_free(bifang_insert_index_tuples(in->result, in->slot, in->estate, due));
+	ExecClearTuple(in->slot);
+	ResetPerTupleExprContext(in->estate);
+	if (needs_snapshot)
+		PopActiveSnapshot();
 }
 
 static void
-index_tuple(BifangInserter *in, HeapTuple tuple)
+index_tuple(BifangInserter *in, HeapTuple tuple, BifangIndexesDue due)
 {
-	for (int i = 0; i < in->n; i++)
+	if (in->estate != NULL && due != BIFANG_INDEXES_NONE)
+		index_by_executor(in, tuple, due);
+	if (in->estate != NULL || due != BIFANG_INDEXES_ALL)
+		return;
+	for (int i = 0; i < in->n_indexes; i++)
 	{
-		Relation index = in->indexes[i].rel;
+		Relation index = in->indexes[i];
 		Datum keys[INDEX_MAX_KEYS];
 		bool key_nulls[INDEX_MAX_KEYS];
 
-		if (!takes_rows(index))
-			continue;
 		for (int k = 0; k < index->rd_index->indnatts; k++)
 			keys[k] = heap_getattr(tuple, index->rd_index->indkey.values[k],
 								   RelationGetDescr(in->rel), &key_nulls[k]);
 		index_insert(index, keys, key_nulls, &tuple->t_self, in->rel,
 					 index->rd_index->indisunique ? UNIQUE_CHECK_YES : UNIQUE_CHECK_NO, false,
-					 in->indexes[i].info);
+					 NULL);
 	}
 }
 
-/* As CatalogTupleInsert, but for the command. */
 static void
 put_one(BifangInserter *in, HeapTuple tuple, CommandId cid)
 {
 	Assert(cid <= GetCurrentCommandId(false));
 	heap_insert(in->rel, tuple, cid, 0, NULL);
-	index_tuple(in, tuple);
+	index_tuple(in, tuple, BIFANG_INDEXES_ALL);
 	heap_freetuple(tuple);
+}
+
+void
+bifang_inserter_replace(BifangInserter *in, ItemPointer old, HeapTuple tuple)
+{
+	TupleTableSlot *slot = MakeSingleTupleTableSlot(RelationGetDescr(in->rel), &TTSOpsHeapTuple);
+	ItemPointerData place = *old;
+	BifangIndexesDue due;
+
+	simple_table_tuple_update(in->rel, &place, ExecStoreHeapTuple(tuple, slot, false),
+							  InvalidSnapshot, &due);
+	tuple->t_self = slot->tts_tid;
+	ExecDropSingleTupleTableSlot(slot);
+	index_tuple(in, tuple, due);
 }
 
 void
@@ -330,7 +385,7 @@ bifang_inserter_put_tuples(BifangInserter *in, HeapTuple *tuples, int n, Command
 	for (int i = 0; i < n; i++)
 	{
 		tuples[i]->t_self = slots[i]->tts_tid;
-		index_tuple(in, tuples[i]);
+		index_tuple(in, tuples[i], BIFANG_INDEXES_ALL);
 		ExecDropSingleTupleTableSlot(slots[i]);
 	}
 	pfree(slots);
@@ -339,12 +394,14 @@ bifang_inserter_put_tuples(BifangInserter *in, HeapTuple *tuples, int n, Command
 void
 bifang_inserter_end(BifangInserter *in)
 {
-	for (int i = 0; i < in->n; i++)
+	if (in->estate != NULL)
 	{
-		if (in->indexes[i].info != NULL)
-			bifang_index_inserts_end(in->indexes[i].rel, in->indexes[i].info);
-		index_close(in->indexes[i].rel, NoLock);
+		ExecDropSingleTupleTableSlot(in->slot);
+		ExecCloseIndices(in->result);
+		FreeExecutorState(in->estate);
 	}
+	for (int i = 0; i < in->n_indexes; i++)
+		index_close(in->indexes[i], NoLock);
 	pfree(in);
 }
 
@@ -360,25 +417,49 @@ bifang_rows_insert_at(Relation rel, Datum *values, bool *nulls, CommandId cid)
 void
 bifang_rows_insert(Relation rel, Datum *values, bool *nulls)
 {
-	HeapTuple tuple = heap_form_tuple(RelationGetDescr(rel), values, nulls);
+	bifang_rows_insert_at(rel, values, nulls, GetCurrentCommandId(true));
+}
 
-	CatalogTupleInsert(rel, tuple);
-	heap_freetuple(tuple);
+void
+bifang_rows_update(Relation rel, ItemPointer old, HeapTuple tuple)
+{
+	BifangInserter *in = bifang_inserter_begin(rel);
+
+	bifang_inserter_replace(in, old, tuple);
+	bifang_inserter_end(in);
+}
+
+void
+bifang_rows_delete(Relation rel, ItemPointer row)
+{
+	simple_table_tuple_delete(rel, row, InvalidSnapshot);
+}
+
+static bool
+lock_row(Relation rel, HeapTuple tuple, LockTupleMode mode)
+{
+	HeapTupleData target = *tuple;
+	TM_FailureData failure;
+	Buffer buffer;
+	TM_Result result = heap_lock_tuple(rel, &target, GetCurrentCommandId(true), mode, LockWaitBlock,
+									   false, &buffer, &failure);
+
+	Assert(result != TM_Invisible);
+	ReleaseBuffer(buffer);
+	return result == TM_Ok || result == TM_BeingModified;
 }
 
 bool
 bifang_rows_lock(Relation rel, HeapTuple tuple)
 {
-	HeapTupleData target = *tuple;
-	TM_FailureData failure;
-	Buffer buffer;
-	TM_Result result = heap_lock_tuple(rel, &target, GetCurrentCommandId(true), LockTupleExclusive,
-									   LockWaitBlock, false, &buffer, &failure);
-
 	Assert(CheckRelationLockedByMe(rel, RowExclusiveLock, true));
-	Assert(result != TM_Invisible);
-	ReleaseBuffer(buffer);
-	return result == TM_Ok || result == TM_BeingModified;
+	return lock_row(rel, tuple, LockTupleExclusive);
+}
+
+bool
+bifang_rows_share(Relation rel, HeapTuple tuple)
+{
+	return lock_row(rel, tuple, LockTupleKeyShare);
 }
 
 void

@@ -19,7 +19,6 @@
 #include "storage/lockdefs.h"
 #include "utils/rel.h"
 
-#include "pg/catalog/stamp.h"
 #include "pg/server/error.h"
 
 #define BIFANG_SLOT(att) ((att) -1)
@@ -62,9 +61,6 @@ extern HeapTuple bifang_rows_next(BifangRows *r);
 extern HeapTuple bifang_rows_previous(BifangRows *r);
 extern void bifang_rows_end(BifangRows *r);
 
-/* Of the scan's current row. */
-extern BifangStamp bifang_rows_stamp(const BifangRows *r);
-
 extern void bifang_rows_insert(Relation rel, Datum *values, bool *nulls);
 /* Visible to commands after `cid`, which may be older than the current one: a statement's rows are
  * visible to whatever comes after that statement began. */
@@ -75,11 +71,20 @@ extern BifangInserter *bifang_inserter_begin(Relation rel);
 extern void bifang_inserter_put(BifangInserter *in, Datum *values, bool *nulls, CommandId cid);
 /* Frees the tuples. From PostgreSQL 16 on the table grows by all their pages in one step. */
 extern void bifang_inserter_put_tuples(BifangInserter *in, HeapTuple *tuples, int n, CommandId cid);
+/* As bifang_rows_update. */
+extern void bifang_inserter_replace(BifangInserter *in, ItemPointer old, HeapTuple tuple);
 extern void bifang_inserter_end(BifangInserter *in);
+
+/* Both raise an error if another transaction has changed the row. Use these and not the server's
+ * routines for system catalogs, which cannot maintain partial or expression indexes. */
+extern void bifang_rows_update(Relation rel, ItemPointer old, HeapTuple tuple);
+extern void bifang_rows_delete(Relation rel, ItemPointer row);
 
 /* Locks the row version so that it can be changed or deleted without surprise. False: somebody
  * changed it since the snapshot under which it was found. */
 extern bool bifang_rows_lock(Relation rel, HeapTuple tuple);
+/* The same as FOR KEY SHARE. */
+extern bool bifang_rows_share(Relation rel, HeapTuple tuple);
 /* Raises 40001: the transaction's snapshot does not show the newest version. */
 extern void bifang_rows_refuse(void) BIFANG_NORETURN;
 

@@ -5,7 +5,6 @@
 
 #include "access/table.h"
 #include "access/xact.h"
-#include "catalog/indexing.h"
 #include "commands/sequence.h"
 #include "mb/pg_wchar.h"
 #include "miscadmin.h"
@@ -119,8 +118,6 @@ bifang_catalog_find_table(const char *catalog, const BifangOptions *o, Snapshot 
 	rows = begin_table_scan(rel, catalog, o->ns, o->table, snap);
 	while (!found && HeapTupleIsValid(tuple = bifang_rows_next(&rows)))
 		found = take_table(rel, tuple, out);
-	if (found)
-		out->stamp = bifang_rows_stamp(&rows);
 	bifang_rows_end(&rows);
 	table_close(rel, AccessShareLock);
 	return found;
@@ -325,7 +322,7 @@ bifang_catalog_move_pointer(const BifangLakeTable *t, const char *new_location)
 		values[BIFANG_SLOT(TABLES_UUID)] = CStringGetTextDatum(t->uuid);
 		replace[BIFANG_SLOT(TABLES_UUID)] = true;
 		tuple = heap_modify_tuple(old, RelationGetDescr(rel), values, nulls, replace);
-		CatalogTupleUpdate(rel, &old->t_self, tuple);
+		bifang_rows_update(rel, &old->t_self, tuple);
 	}
 	table_close(rel, NoLock);
 	return old != NULL;
@@ -338,7 +335,7 @@ bifang_catalog_delete_table(const BifangLakeTable *t)
 	HeapTuple old = lock_table_row(rel, t);
 
 	if (old != NULL)
-		CatalogTupleDelete(rel, &old->t_self);
+		bifang_rows_delete(rel, &old->t_self);
 	table_close(rel, NoLock);
 	return old != NULL;
 }

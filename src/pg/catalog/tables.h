@@ -14,7 +14,6 @@
 #include "utils/snapshot.h"
 
 #include "pg/catalog/options.h"
-#include "pg/catalog/stamp.h"
 
 typedef struct BifangLakeTable
 {
@@ -24,7 +23,6 @@ typedef struct BifangLakeTable
 	const char *ns;
 	const char *name;
 	const char *metadata_location; /* local path of the current metadata file */
-	BifangStamp stamp;			   /* set by bifang_catalog_find_table() alone */
 } BifangLakeTable;
 
 /* The table that namespace and table of the options name, both given; false = there is none (*out

@@ -9,7 +9,6 @@
 
 #include "access/table.h"
 #include "access/xact.h"
-#include "catalog/indexing.h"
 #include "miscadmin.h"
 #include "utils/builtins.h"
 #include "utils/expandeddatum.h"
@@ -17,7 +16,7 @@
 #include "utils/timestamp.h"
 
 #include "pg/catalog/conflicts.h"
-#include "pg/catalog/pages.h"
+#include "pg/catalog/rows.h"
 #include "pg/catalog/tail_keys.h"
 #include "pg/server/error.h"
 #include "pg/server/version.h"
@@ -161,7 +160,7 @@ bifang_catalog_delete_tail(int64 ledger_id, Snapshot snap)
 	while (HeapTupleIsValid(tuple = bifang_rows_next(&rows)))
 	{
 		CHECK_FOR_INTERRUPTS();
-		CatalogTupleDelete(rel, &tuple->t_self);
+		bifang_rows_delete(rel, &tuple->t_self);
 		deleted++;
 	}
 	bifang_rows_end(&rows);
@@ -290,7 +289,7 @@ bifang_catalog_next_tail_range(int64 ledger_id, int64 entry, Snapshot snap)
 
 /* begins: it is the first of its range. */
 static BfStatus
-take_batches(const BifangPages *pages, const Row *row, bool begins, BfBuffer *out, BfError *err)
+take_batches(const Row *row, bool begins, BfBuffer *out, BfError *err)
 {
 	bytea *v = DatumGetByteaPP(row->batches);
 	const uint8 *bytes = (const uint8 *) VARDATA_ANY(v);
@@ -302,12 +301,7 @@ take_batches(const BifangPages *pages, const Row *row, bool begins, BfBuffer *ou
 		status = bf_error(err, BF_ERR_CORRUPT, "a row does not begin with entry " INT64_FORMAT,
 						  row->first);
 	else
-		status = bf_buffer_reserve(out, n, err);
-	if (status == BF_OK)
-	{
-		bifang_pages_copy(pages, out->data + out->len, bytes, n);
-		out->len += n;
-	}
+		status = bf_buffer_append(out, bytes, n, err);
 	if (PointerGetDatum(v) != row->batches)
 		pfree(v);
 	return status;
@@ -317,20 +311,20 @@ static BfStatus
 read_rows(const Tail *t, int64 first, int64 last, BfBuffer *out, BfError *err)
 {
 	Relation rel = bifang_rows_open("tail", AccessShareLock);
-	BifangPages pages = bifang_pages_begin(rows_from(rel, t->ledger_id, first, t->snap));
+	BifangRows rows = rows_from(rel, t->ledger_id, first, t->snap);
 	BfStatus status = BF_OK;
 	Row row;
 
-	for (int64 end = -1; status == BF_OK && read_row(rel, bifang_pages_next(&pages), &row);
+	for (int64 end = -1; status == BF_OK && read_row(rel, bifang_rows_next(&rows), &row);
 		 end = row.end)
 	{
 		bool begins = row.end != end;
 
 		if (begins && (end > last || row.first > last || out->len >= PIECE_BYTES))
 			break;
-		status = take_batches(&pages, &row, begins, out, err);
+		status = take_batches(&row, begins, out, err);
 	}
-	bifang_pages_end(&pages);
+	bifang_rows_end(&rows);
 	table_close(rel, AccessShareLock);
 	return status;
 }

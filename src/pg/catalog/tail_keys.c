@@ -5,7 +5,6 @@
 
 #include "access/detoast.h"
 #include "access/table.h"
-#include "catalog/indexing.h"
 #include "utils/datum.h"
 #include "utils/timestamp.h"
 
@@ -97,7 +96,7 @@ delete_from(Relation rel, Keys *k, int64 position)
 {
 	for (; k->runs != NIL && ((Run *) llast(k->runs))->position >= position;
 		 k->runs = list_delete_last(k->runs))
-		CatalogTupleDelete(rel, &((Run *) llast(k->runs))->row);
+		bifang_rows_delete(rel, &((Run *) llast(k->runs))->row);
 }
 
 static void

@@ -6,7 +6,6 @@
 #include "access/table.h"
 #include "access/xact.h"
 #include "access/xlog.h"
-#include "catalog/indexing.h"
 #include "foreign/foreign.h"
 #include "miscadmin.h"
 #include "storage/lmgr.h"
@@ -128,13 +127,6 @@ visit_next(Visit *v, Row *row)
 	return tuple;
 }
 
-/* A row that means a server by its name depends on roles, too. */
-static BifangStamp
-visit_stamp(const Visit *v, const Row *row)
-{
-	return row->here ? bifang_rows_stamp(&v->rows) : (BifangStamp){0};
-}
-
 /* The lock stays: by it DROP EXTENSION waits for whoever has looked a table up. */
 static void
 visit_end(Visit *v)
@@ -169,7 +161,7 @@ has_content(const char *name)
 }
 
 static bool
-is_shared(const char *name, Oid serverid, BifangStamp *stamp)
+is_shared(const char *name, Oid serverid)
 {
 	Visit v = visit_begin("catalog_share", AccessShareLock);
 	bool found = false;
@@ -177,8 +169,6 @@ is_shared(const char *name, Oid serverid, BifangStamp *stamp)
 
 	while (!found && HeapTupleIsValid(visit_next(&v, &row)))
 		found = row.server == serverid && strcmp(row.catalog, name) == 0;
-	if (found)
-		*stamp = visit_stamp(&v, &row);
 	visit_end(&v);
 	return found;
 }
@@ -198,13 +188,12 @@ bifang_catalog_named(const BifangOptions *o, const char *name)
 		{
 			known = true;
 			c.owner = row.server;
-			c.owned = visit_stamp(&v, &row);
 		}
 	visit_end(&v);
 	if (OidIsValid(c.owner))
-		c.standing = c.owner == o->serverid					   ? BIFANG_CATALOG_OWN
-					 : is_shared(name, o->serverid, &c.shared) ? BIFANG_CATALOG_SHARED
-															   : BIFANG_CATALOG_OTHERS;
+		c.standing = c.owner == o->serverid			? BIFANG_CATALOG_OWN
+					 : is_shared(name, o->serverid) ? BIFANG_CATALOG_SHARED
+													: BIFANG_CATALOG_OTHERS;
 	else if ((known || !superuser_arg(GetForeignServer(o->serverid)->owner)) && has_content(name))
 		c.standing = BIFANG_CATALOG_LEFT;
 	return c;
@@ -212,7 +201,7 @@ bifang_catalog_named(const BifangOptions *o, const char *name)
 
 /* The one that it made by the name that it had. */
 static char *
-own_by_name(Oid serverid, BifangStamp *stamp)
+own_by_name(Oid serverid)
 {
 	Visit v = visit_begin("catalog", AccessShareLock);
 	char *name = NULL;
@@ -221,8 +210,6 @@ own_by_name(Oid serverid, BifangStamp *stamp)
 	while (name == NULL && HeapTupleIsValid(visit_next(&v, &row)))
 		if (row.server == serverid && row.by_name)
 			name = row.catalog;
-	if (name != NULL)
-		*stamp = visit_stamp(&v, &row);
 	visit_end(&v);
 	return name;
 }
@@ -234,7 +221,7 @@ bifang_catalog_of(const BifangOptions *o)
 
 	Assert(OidIsValid(o->serverid) && !o->remote_catalog);
 	if (!o->names_catalog)
-		own.name = own_by_name(o->serverid, &own.owned);
+		own.name = own_by_name(o->serverid);
 	return own.name != NULL ? own : bifang_catalog_named(o, o->catalog_name);
 }
 
@@ -268,14 +255,6 @@ bifang_catalog_enter(const BifangOptions *o)
 
 	refuse(o, &c);
 	return c;
-}
-
-bool
-bifang_catalog_enter_again(const BifangCatalog *c)
-{
-	LockRelationOid(bifang_rows_relid("catalog"), AccessShareLock);
-	return bifang_stamp_holds(&c->owned) &&
-		   (c->standing == BIFANG_CATALOG_OWN || bifang_stamp_holds(&c->shared));
 }
 
 /* Changing ------------------------------------------------------------------------------------ */
@@ -323,7 +302,7 @@ update_server(Visit *v, HeapTuple tuple, Oid serverid)
 	else
 		values[BIFANG_SLOT(CATALOG_ORIGIN)] = CStringGetTextDatum(origin_here());
 	tuple = heap_modify_tuple(tuple, RelationGetDescr(v->rel), values, nulls, replace);
-	CatalogTupleUpdate(v->rel, &tuple->t_self, tuple);
+	bifang_rows_update(v->rel, &tuple->t_self, tuple);
 }
 
 /* Changes of whose catalogs are come one after the other; who reads them need not wait. */
@@ -346,7 +325,7 @@ delete_rows(const char *table, const char *name, Oid serverid)
 	while (HeapTupleIsValid(tuple = visit_next(&v, &row)))
 		if (strcmp(row.catalog, name) == 0 && (!OidIsValid(serverid) || row.server == serverid))
 		{
-			CatalogTupleDelete(v.rel, &tuple->t_self);
+			bifang_rows_delete(v.rel, &tuple->t_self);
 			found = true;
 		}
 	visit_end(&v);
@@ -402,7 +381,7 @@ void
 bifang_catalog_share(const char *name, Oid serverid)
 {
 	lock_catalogs();
-	if (!is_shared(name, serverid, &(BifangStamp){0}))
+	if (!is_shared(name, serverid))
 		insert_row("catalog_share", name, serverid, false);
 }
 
@@ -531,13 +510,13 @@ bifang_catalog_server_dropped(Oid serverid, const char *name)
 			left = lappend(left, row.catalog);
 		}
 		else
-			CatalogTupleDelete(v.rel, &tuple->t_self);
+			bifang_rows_delete(v.rel, &tuple->t_self);
 	}
 	visit_end(&v);
 	v = visit_begin("catalog_share", RowExclusiveLock);
 	while (HeapTupleIsValid(tuple = visit_next(&v, &row)))
 		if (means_server(&row, serverid, name))
-			CatalogTupleDelete(v.rel, &tuple->t_self);
+			bifang_rows_delete(v.rel, &tuple->t_self);
 	visit_end(&v);
 	CommandCounterIncrement();
 	return left;

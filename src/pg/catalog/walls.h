@@ -25,7 +25,6 @@
 #include "postgres.h"
 
 #include "pg/catalog/options.h"
-#include "pg/catalog/stamp.h"
 
 typedef enum BifangStanding
 {
@@ -41,8 +40,6 @@ typedef struct BifangCatalog
 	char *name;
 	Oid owner; /* the server; InvalidOid when there is none */
 	BifangStanding standing;
-	BifangStamp owned;	/* of the row that names the owner */
-	BifangStamp shared; /* of the one that lets this server in */
 } BifangCatalog;
 
 /* The catalog that the server's options mean, and how the server stands to it. Palloc'd. */
@@ -51,8 +48,6 @@ extern BifangCatalog bifang_catalog_of(const BifangOptions *o);
 extern BifangCatalog bifang_catalog_named(const BifangOptions *o, const char *name);
 /* The first again, but raises 42501 when the server may not use it. */
 extern BifangCatalog bifang_catalog_enter(const BifangOptions *o);
-/* In its place, where no server has been altered or dropped since: would it give the same? */
-extern bool bifang_catalog_enter_again(const BifangCatalog *c);
 /* Its name before a table is put into it: makes it the server's when it is nobody's. */
 extern char *bifang_catalog_claim(const BifangOptions *o);
 

@@ -5,7 +5,6 @@
 
 #include "access/table.h"
 #include "access/xact.h"
-#include "catalog/indexing.h"
 #include "utils/builtins.h"
 #include "utils/snapmgr.h"
 #include "utils/timestamp.h"
@@ -104,7 +103,7 @@ bifang_catalog_set_work(const BifangWork *w)
 		HeapTuple tuple = heap_form_tuple(RelationGetDescr(rel), values, nulls);
 
 		tuple->t_self = old->t_self;
-		CatalogTupleUpdate(rel, &old->t_self, tuple);
+		bifang_rows_update(rel, &old->t_self, tuple);
 	}
 	bifang_rows_end(&rows);
 	UnregisterSnapshot(snap);
@@ -155,7 +154,7 @@ bifang_catalog_forget_work(void)
 		int64 id = work_from_tuple(rel, tuple)->table_id;
 
 		if (id != 0 && !has_id(&tables, id) && bifang_rows_lock(rel, tuple))
-			CatalogTupleDelete(rel, &tuple->t_self);
+			bifang_rows_delete(rel, &tuple->t_self);
 	}
 	bifang_rows_end(&rows);
 	UnregisterSnapshot(snap);

@@ -121,6 +121,7 @@ end_statement(BifangChanger *changer)
 	bifang_fetch_end(&s->fetch);
 	if (s->deleted != NULL)
 		bifang_deleted_close(s->deleted);
+	bifang_turn_end_statement(s->like.table_id);
 }
 
 BIFANG_NORETURN static void
@@ -176,7 +177,7 @@ bifang_change_begin(ModifyTableState *mtstate, ResultRelInfo *rri)
 	bifang_point_of(CurrentMemoryContext, &t->options, t->row.metadata_location, true, &point);
 	if (!point.newest || bifang_position_wanted(CurrentMemoryContext, &t->options, &point) != NULL)
 		refuse_past(rri->ri_RelationDesc);
-	bifang_turn_to_change(t, estate);
+	bifang_turn_begin_statement(t, estate->es_snapshot);
 	s->like.table_id = t->row.id;
 	s->like.kind = mtstate->operation == CMD_UPDATE ? BIFANG_CHANGE_BEFORE : BIFANG_CHANGE_DELETE;
 }

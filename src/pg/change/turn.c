@@ -3,36 +3,32 @@
  */
 #include "pg/change/turn.h"
 
-#include "access/relation.h"
 #include "access/xact.h"
 #include "miscadmin.h"
-#include "nodes/execnodes.h"
 #include "storage/latch.h"
 #include "storage/proc.h"
-#include "utils/memutils.h"
-#include "utils/rel.h"
 #include "utils/snapmgr.h"
-#include "utils/syscache.h"
 #include "utils/wait_event.h"
 
 #include "iceberg/table/history.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/changes.h"
 #include "pg/catalog/rows.h"
+#include "pg/change/yield.h"
 #include "pg/write/modify.h"
 
 #define RETRY_MS 10
 
 static bool
-rows_have_moved(const BifangTable *t, Snapshot then, Snapshot now)
+rows_have_moved(const BifangOptions *o, Snapshot then, Snapshot now)
 {
 	BifangLakeTable old;
 	BifangLakeTable new;
 	int64 main_id;
 	BfIceSince since;
 
-	if (!bifang_catalog_lookup(&t->options, then, &old) ||
-		!bifang_catalog_lookup(&t->options, now, &new) || old.id != new.id)
+	if (!bifang_catalog_lookup(o, then, &old) || !bifang_catalog_lookup(o, now, &new) ||
+		old.id != new.id)
 		return true;
 	if (strcmp(old.metadata_location, new.metadata_location) == 0)
 		return false;
@@ -55,85 +51,44 @@ was_truncated(int64 table_id, Snapshot then, Snapshot now)
 	return false;
 }
 
-static TransactionId *
-copy_xids(const TransactionId *xids, size_t n)
-{
-	return n == 0 ? NULL
-				  : memcpy(MemoryContextAlloc(TopTransactionContext, n * sizeof *xids), xids,
-						   n * sizeof *xids);
-}
-
-/* A statement that waits for VACUUM FULL of a heap takes its snapshot afterwards. A wrapper is
- * first called when a cached plan has one, so that one is changed where it is: all tables of the
- * statement, and the functions that it calls, go on seeing one moment. Its xmin stays, by which the
- * server keeps snapshots in order; too old a one only says less. */
 static void
-renew(Snapshot snap, Snapshot now)
+wait_for_movers(int64 table_id, BifangRowsLock mode)
 {
-	TransactionId *xip = copy_xids(now->xip, now->xcnt);
-	TransactionId *subxip = copy_xids(now->subxip, now->suboverflowed ? 0 : (size_t) now->subxcnt);
-
-	Assert(snap->snapshot_type == SNAPSHOT_MVCC && snap->copied && !now->takenDuringRecovery);
-	Assert(TransactionIdPrecedesOrEquals(snap->xmin, now->xmin));
-	snap->xmax = now->xmax;
-	snap->xip = xip;
-	snap->xcnt = now->xcnt;
-	snap->subxip = subxip;
-	snap->subxcnt = now->subxcnt;
-	snap->suboverflowed = now->suboverflowed;
+	if (bifang_lock_rows(table_id, mode, false))
+		return;
+	bifang_yield_ask(table_id);
+	(void) bifang_lock_rows(table_id, mode, true);
 }
 
-static bool
-has_rules_for_changes(Oid relid)
+bool
+bifang_turn_to_change(const BifangOptions *o, int64 table_id, Snapshot snap)
 {
-	Relation rel = relation_open(relid, AccessShareLock);
-	bool found = false;
+	Snapshot now;
+	bool usable;
 
-	for (int i = 0; rel->rd_rules != NULL && i < rel->rd_rules->numLocks; i++)
-		found |= rel->rd_rules->rules[i]->event != CMD_SELECT;
-	relation_close(rel, AccessShareLock);
-	return found;
-}
-
-/* No plan has run when a wrapper is called, but for those that rules have made of the same
- * statement, and functions by which partitions were left out. What they saw can't be renewed. */
-static bool
-may_have_read(const EState *estate)
-{
-	ListCell *lc;
-
-	foreach (lc, estate->es_range_table)
-	{
-		const RangeTblEntry *rte = lfirst(lc);
-
-		if (OidIsValid(rte->relid) && has_rules_for_changes(rte->relid))
-			return true;
-	}
-	/* Pruning at run time makes the directory; a plan depends on users' functions alone. */
-	if (estate->es_partition_directory != NULL)
-		foreach (lc, estate->es_plannedstmt->invalItems)
-			if (lfirst_node(PlanInvalItem, lc)->cacheId == PROCOID)
-				return true;
-	return false;
+	wait_for_movers(table_id, BIFANG_ROWS_CHANGE);
+	wait_for_movers(table_id, BIFANG_ROWS_STATEMENT);
+	now = RegisterSnapshot(GetLatestSnapshot());
+	usable = !rows_have_moved(o, snap, now) && !was_truncated(table_id, snap, now);
+	UnregisterSnapshot(now);
+	return usable;
 }
 
 void
-bifang_turn_to_change(const BifangTable *t, const EState *estate)
+bifang_turn_begin_statement(const BifangTable *t, Snapshot snap)
 {
-	Snapshot snap = estate->es_snapshot;
-	Snapshot now;
+	if (bifang_rows_are_locked(t->row.id, BIFANG_ROWS_STATEMENT))
+		(void) bifang_lock_rows(t->row.id, BIFANG_ROWS_STATEMENT, true);
+	else if (!bifang_turn_to_change(&t->options, t->row.id, snap))
+		bifang_rows_refuse();
+}
 
-	(void) bifang_lock_rows(t->row.id, BIFANG_ROWS_CHANGE, true);
-	now = RegisterSnapshot(GetLatestSnapshot());
-	if (rows_have_moved(t, snap, now) || was_truncated(t->row.id, snap, now))
-	{
-		if (IsolationUsesXactSnapshot())
-			bifang_rows_refuse();
-		if (may_have_read(estate))
-			bifang_rows_refuse();
-		renew(snap, now);
-	}
-	UnregisterSnapshot(now);
+/* A transaction with one snapshot needs all rows to stay in place for its next statement too. */
+void
+bifang_turn_end_statement(int64 table_id)
+{
+	if (!IsolationUsesXactSnapshot())
+		bifang_unlock_rows(table_id, BIFANG_ROWS_STATEMENT);
 }
 
 /* Who sees a change must see those before it in its lane, also its own transaction. */
@@ -210,6 +165,8 @@ bifang_turn_to_move(int64 table_id)
 
 	Assert(bifang_table_is_locked(table_id, BIFANG_TABLE_MAINTAIN));
 	bifang_modify_check_settled(table_id, "bifang.optimize()");
+	if (bifang_yield_is_on(table_id))
+		return true;
 	if (!lock_both(table_id))
 		return false;
 	if (!IsolationUsesXactSnapshot())
@@ -221,4 +178,11 @@ bifang_turn_to_move(int64 table_id)
 	UnregisterSnapshot(now);
 	UnregisterSnapshot(own);
 	return true;
+}
+
+void
+bifang_turn_moved_nothing(int64 table_id)
+{
+	if (!bifang_yield_is_on(table_id))
+		bifang_unlock_rows(table_id, BIFANG_ROWS_MOVE);
 }

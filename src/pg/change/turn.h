@@ -8,17 +8,21 @@
 
 #include "pg/write/table.h"
 
-struct EState;
-
-/* Waits until nobody moves rows of the table, and keeps it so. If they are not where the snapshot
- * shows them any more, one of a statement that has read nothing yet becomes one of now; for that of
- * a transaction, or one that may have been read under, it is 40001. */
-extern void bifang_turn_to_change(const BifangTable *t, const struct EState *estate);
+/* Waits until nobody moves rows of the table, and keeps it so until bifang_turn_end_statement.
+ * False: the rows are not where the snapshot shows them any more (snapshot.h). */
+extern bool bifang_turn_to_change(const BifangOptions *o, int64 table_id, Snapshot snap);
+/* Holds the turn once more, for the executor's node. Where the statement has not got its turn yet,
+ * takes it, and raises 40001 if the rows have moved. */
+extern void bifang_turn_begin_statement(const BifangTable *t, Snapshot snap);
+/* Once for each call of the two above. Changed rows stay in place until the transaction ends. */
+extern void bifang_turn_end_statement(int64 table_id);
 /* A lane (catalog/changes.h) for the rest of the transaction. */
 extern int64 bifang_turn_lane(int64 table_id);
 /* Waits until nobody changes rows of the table, and keeps it so. The caller has
  * BIFANG_TABLE_MAINTAIN, and may be without it meanwhile. False: its transaction had that before,
  * so that waiting could be a deadlock. */
 extern bool bifang_turn_to_move(int64 table_id);
+/* Ends that turn early. */
+extern void bifang_turn_moved_nothing(int64 table_id);
 
 #endif

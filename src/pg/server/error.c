@@ -105,6 +105,48 @@ bifang_keep_error(BfError *err)
 	return bf_error(err, BF_ERR_HOST, "%s", kept->message != NULL ? kept->message : "?");
 }
 
+/* The error of an interrupt that was served inside the core; NULL = none. */
+static ErrorData *interruption = NULL;
+
+static void
+forget_interruption(void *arg)
+{
+	interruption = NULL;
+}
+
+/* It is left pending as a cancel, so that it cannot get lost on its way out of the core. */
+static void
+keep_interruption(void)
+{
+	MemoryContextCallback *callback;
+
+	MemoryContextSwitchTo(TopTransactionContext);
+	callback = palloc0(sizeof *callback);
+	callback->func = forget_interruption;
+	MemoryContextRegisterResetCallback(TopTransactionContext, callback);
+	interruption = CopyErrorData();
+	FlushErrorState();
+	QueryCancelPending = true;
+	InterruptPending = true;
+}
+
+void
+bifang_serve_interrupts(void)
+{
+	MemoryContext cxt = CurrentMemoryContext;
+
+	PG_TRY();
+	{
+		CHECK_FOR_INTERRUPTS();
+	}
+	PG_CATCH();
+	{
+		keep_interruption();
+		MemoryContextSwitchTo(cxt);
+	}
+	PG_END_TRY();
+}
+
 void
 bifang_report(const BfError *err)
 {
@@ -114,6 +156,14 @@ bifang_report(const BfError *err)
 		ErrorData *error = kept;
 
 		kept = NULL;
+		ReThrowError(error);
+	}
+	if (err->code == BF_ERR_CANCEL && interruption != NULL)
+	{
+		ErrorData *error = interruption;
+
+		interruption = NULL;
+		QueryCancelPending = false;
 		ReThrowError(error);
 	}
 	if (err->code == BF_ERR_CANCEL)

@@ -29,6 +29,9 @@
 extern void bifang_report(const BfError *err) BIFANG_NORETURN;
 /* For BIFANG_GUARDED. */
 extern BfStatus bifang_keep_error(BfError *err);
+/* CHECK_FOR_INTERRUPTS inside a callback of the core. An error becomes a pending cancel, and
+ * bifang_report raises it for BF_ERR_CANCEL. */
+extern void bifang_serve_interrupts(void);
 /* Core errors raised below `elevel` ERROR: a WARNING or LOG line, returns. */
 extern void bifang_warn(int elevel, const BfError *err);
 

@@ -3,22 +3,46 @@
  */
 #include "pg/server/host.h"
 
+#include <locale.h>
 #include <sys/random.h>
 #include <time.h>
 
+#include "access/xact.h"
 #include "lib/ilist.h"
 #include "miscadmin.h"
 #include "utils/memutils.h"
 
+#include "pg/server/error.h"
 #include "pg/server/host_internal.h"
 
 /* NULL in the backend itself. */
 static _Thread_local const atomic_bool *thread_cancelled;
 
+/* The backend changes the locale of the process for moments, as when it checks lc_numeric. A thread
+ * that followed it would read "1.5" as 1. */
+static locale_t c_locale;
+static bool interrupts_deferred;
+
+void
+bifang_host_init(void)
+{
+	c_locale = newlocale(LC_ALL_MASK, "C", (locale_t) 0);
+	if (c_locale == (locale_t) 0)
+		ereport(ERROR,
+				(errcode(ERRCODE_OUT_OF_MEMORY), errmsg("could not create locale \"C\": %m")));
+}
+
 void
 bifang_host_on_thread(const atomic_bool *cancelled)
 {
 	thread_cancelled = cancelled;
+	uselocale(c_locale);
+}
+
+void
+bifang_host_defer_interrupts(bool deferred)
+{
+	interrupts_deferred = deferred;
 }
 
 bool
@@ -46,15 +70,20 @@ host_random(const BfHost *h, void *buf, size_t len, BfError *err)
 	return BF_OK;
 }
 
-/* Where interrupts are held off, CHECK_FOR_INTERRUPTS would not raise, so we don't stop either. */
+/* A cancel and a termination stop the core and are raised by its caller. Other interrupts, such as
+ * barriers, recovery conflicts and the check of the client's connection, are served here, because
+ * most of them let the work go on. Where interrupts are held off, nothing stops. */
 static bool
 host_cancelled(const BfHost *h)
 {
 	(void) h;
 	if (thread_cancelled != NULL)
 		return atomic_load_explicit(thread_cancelled, memory_order_relaxed);
-	return unlikely(InterruptPending) && (QueryCancelPending || ProcDiePending) &&
-		   InterruptHoldoffCount == 0 && CritSectionCount == 0;
+	if (likely(!InterruptPending) || !INTERRUPTS_CAN_BE_PROCESSED())
+		return false;
+	if (!QueryCancelPending && !ProcDiePending && !interrupts_deferred && IsTransactionState())
+		bifang_serve_interrupts();
+	return QueryCancelPending || ProcDiePending;
 }
 
 static BfHost host = {

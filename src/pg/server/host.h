@@ -18,6 +18,8 @@
 #define BIFANG_ARENA_MAX_METADATA ((size_t) 1 << 30) /* manifests, footers, schemas */
 #define BIFANG_ARENA_MAX_SCAN ((size_t) 2 << 30)	 /* decode buffers of one scan */
 
+/* Once, when the library is loaded. */
+extern void bifang_host_init(void);
 extern const BfHost *bifang_host(void);
 
 /* An arena that lives as long as `cxt`'s content. Raises out of memory. `name` is a literal. */

@@ -30,6 +30,7 @@ char *bifang_log_storage;
 int bifang_tail_kb;
 int bifang_job_kb_max;
 bool bifang_write_cache;
+bool bifang_change_cache;
 int bifang_metadata_cache_kb;
 int bifang_footer_cache_kb;
 int bifang_page_cache_kb;
@@ -296,9 +297,13 @@ static const Setting settings[] = {
 	 "With log_storage files; such a commit syncs no file. 0 writes all rows to files at once.",
 	 KB(bifang_tail_kb, 8, 0, 65536)},
 	{"bifang.write_cache",
-	 "Lets a writer go on from its last commit while table and ledger are unchanged.",
-	 "Switched off, each statement reads the catalog anew. No rows are kept back either way.",
+	 "Lets a writer reuse a table's options, columns and metadata while they are unchanged.",
+	 "Switched off, each statement prepares them anew. No rows are kept back either way.",
 	 FLAG(bifang_write_cache, true)},
+	{"bifang.change_cache",
+	 "Lets a session remember the deleted rows that bifang.commit() has not published yet.",
+	 "Switched off, each scan reads all pending changes of its table from the catalog.",
+	 FLAG(bifang_change_cache, true)},
 	{"bifang.garbage_grace",
 	 "Age at which files of commits that never came about, or have expired, are queued by "
 	 "remove_garbage(), and time that they wait then.",
@@ -445,7 +450,7 @@ bifang_session_restores_dump(void)
 }
 
 static void
-define(const Setting *s, const char *name)
+define(const Setting *s)
 {
 	GucContext who = s->configured					 ? PGC_SIGHUP
 					 : s->seconds || s->administered ? PGC_SUSET
@@ -453,38 +458,24 @@ define(const Setting *s, const char *name)
 
 	Assert((s->flag != NULL) + (s->kb != NULL) + (s->text != NULL) == 1);
 	if (s->flag != NULL)
-		DefineCustomBoolVariable(name, s->about, s->more, s->flag, s->on, who,
+		DefineCustomBoolVariable(s->name, s->about, s->more, s->flag, s->on, who,
 								 s->prune != 0 ? GUC_EXPLAIN : 0, NULL, s->assign, NULL);
 	else if (s->kb != NULL)
-		DefineCustomIntVariable(name, s->about, s->more, s->kb, s->size, s->least, s->most, who,
+		DefineCustomIntVariable(s->name, s->about, s->more, s->kb, s->size, s->least, s->most, who,
 								s->plain	 ? 0
 								: s->seconds ? GUC_UNIT_S
 											 : GUC_UNIT_KB,
 								NULL, NULL, NULL);
 	else
-		DefineCustomStringVariable(name, s->about, s->more, s->text,
+		DefineCustomStringVariable(s->name, s->about, s->more, s->text,
 								   s->initial != NULL ? s->initial : "", who, 0, s->check, NULL,
 								   NULL);
 }
 
-/* Those first that have been given a value: they are found by their names, and defining them may
- * fail. */
 void
 bifang_settings_define(void)
 {
-	const Setting *unheard_of[lengthof(settings)];
-	int n = 0;
-
 	for (const Setting *s = settings; s < settings + lengthof(settings); s++)
-		if (GetConfigOptionFlags(s->name, true) != 0 ||
-			GetConfigOption(s->name, true, false) != NULL)
-			define(s, s->name);
-		else
-			unheard_of[n++] = s;
-	for (int i = 1; i < n; i++)
-		define(unheard_of[i], bifang_setting_alias(unheard_of[i]->name, i));
-	bifang_drop_setting_aliases();
-	if (n > 0)
-		define(unheard_of[0], unheard_of[0]->name);
+		define(s);
 	MarkGUCPrefixReserved("bifang");
 }

@@ -33,10 +33,11 @@ extern bool bifang_stored_order;
 extern bool bifang_threads;
 extern int bifang_thread_rows_min;
 
-extern int bifang_ledger_kb_max;	 /* bifang.ledger_size_max: a fuller ledger is closed */
-extern char *bifang_log_storage;	 /* bifang.log_storage: "wal" or "files" */
-extern int bifang_tail_kb;			 /* bifang.tail_limit: smaller transactions go to the tail */
-extern bool bifang_write_cache;		 /* bifang.write_cache: bindings and ends are kept */
+extern int bifang_ledger_kb_max; /* bifang.ledger_size_max: a fuller ledger is closed */
+extern char *bifang_log_storage; /* bifang.log_storage: "wal" or "files" */
+extern int bifang_tail_kb;		 /* bifang.tail_limit: smaller transactions go to the tail */
+extern bool bifang_write_cache;	 /* bifang.write_cache: bindings and ends are kept */
+extern bool bifang_change_cache;
 extern int bifang_job_kb_max;		 /* bifang.job_size_max: see pg/maintain/portion.h */
 extern int bifang_garbage_grace_s;	 /* bifang.garbage_grace: age of left-overs that go */
 extern int bifang_metadata_cache_kb; /* bifang.metadata_cache: decoded manifests of a backend */

@@ -5,15 +5,10 @@
 
 #include "miscadmin.h"
 #include "storage/dsm.h"
-#include "storage/lwlock.h"
-#include "storage/shmem.h"
 #include "utils/resowner.h"
 
 #include "pg/server/settings.h"
-
-/* To be changed with the form of anything in a stash: after an update, backends with the old
- * library and with the new one run side by side. */
-#define DIRECTORY_NAME "bifang caches, form 1"
+#include "pg/server/shared.h"
 
 static const struct
 {
@@ -31,23 +26,8 @@ typedef struct Listing
 	pg_atomic_uint32 refused_kb; /* a size that is not tried again */
 } Listing;
 
-/* These few bytes come out of what the server keeps spare for libraries that are loaded late. */
-static Listing *
-directory(void)
-{
-	Listing *all;
-	bool found;
-
-	LWLockAcquire(AddinShmemInitLock, LW_EXCLUSIVE);
-	all = ShmemInitStruct(DIRECTORY_NAME, BIFANG_STASH_KINDS * sizeof *all, &found);
-	for (int i = 0; i < BIFANG_STASH_KINDS && !found; i++)
-	{
-		pg_atomic_init_u32(&all[i].handle, DSM_HANDLE_INVALID);
-		pg_atomic_init_u32(&all[i].refused_kb, 0);
-	}
-	LWLockRelease(AddinShmemInitLock);
-	return all;
-}
+StaticAssertDecl(DSM_HANDLE_INVALID == 0 && BIFANG_STASH_KINDS == 2,
+				 "shared.c has two counters for each stash, which begin at 0");
 
 /* Of backends that make one at the same time, the first to be done is right. */
 static dsm_segment *
@@ -122,7 +102,9 @@ bifang_stash(BifangStashKind kind)
 		return NULL;
 	if (mapped[kind] == NULL && tried_kb[kind] != *kinds[kind].kb && INTERRUPTS_CAN_BE_PROCESSED())
 	{
-		mapped[kind] = try_to_map(kind, &directory()[kind]);
+		Listing *all = (Listing *) bifang_shared(BIFANG_SHARED_STASHES);
+
+		mapped[kind] = all == NULL ? NULL : try_to_map(kind, &all[kind]);
 		tried_kb[kind] = *kinds[kind].kb;
 	}
 	return mapped[kind];

@@ -5,18 +5,20 @@
 
 #include <fcntl.h>
 #include <signal.h>
-#include <sys/prctl.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include "access/xact.h"
+#include "miscadmin.h"
 #include "optimizer/cost.h"
 #include "storage/fd.h"
+#include "storage/ipc.h"
 
 #include "codec/codec.h"
 #include "pg/server/host.h"
 #include "pg/server/host_internal.h"
 #include "pg/server/settings.h"
+#include "pg/server/shared.h"
 
 #define THREADS_MAX 64
 #define STACK_BYTES ((size_t) 4 << 20)
@@ -27,13 +29,14 @@
 
 static int n_threads;
 static int n_readers;
+static bool exiting; /* shared memory must not be touched any more */
 
 int
 bifang_threads_for(double rows)
 {
 	if (!bifang_threads || max_parallel_workers_per_gather == 0 || rows < bifang_thread_rows_min)
 		return 0;
-	return Min(max_parallel_workers_per_gather + 1, THREADS_MAX);
+	return Min(Min(max_parallel_workers_per_gather + 1, max_parallel_workers), THREADS_MAX);
 }
 
 static void *
@@ -41,16 +44,14 @@ thread_main(void *arg)
 {
 	BifangThread *t = arg;
 
-	if (CPU_COUNT(&t->cpus) > 1)
-		(void) sched_setaffinity(0, sizeof t->cpus, &t->cpus);
 	bifang_host_on_thread(&t->cancelled);
 	t->run(t);
 	bf_codec_end_thread();
 	return NULL;
 }
 
-static bool
-create(pthread_t *id, void *(*start)(void *arg), void *arg, const cpu_set_t *first_cpus)
+bool
+bifang_thread_create(pthread_t *id, void *(*start)(void *arg), void *arg)
 {
 	pthread_attr_t attributes;
 	sigset_t all;
@@ -60,8 +61,6 @@ create(pthread_t *id, void *(*start)(void *arg), void *arg, const cpu_set_t *fir
 	if (pthread_attr_init(&attributes) != 0)
 		return false;
 	pthread_attr_setstacksize(&attributes, STACK_BYTES);
-	if (first_cpus != NULL)
-		pthread_attr_setaffinity_np(&attributes, sizeof *first_cpus, first_cpus);
 	sigfillset(&all);
 	pthread_sigmask(SIG_SETMASK, &all, &before);
 	started = pthread_create(id, &attributes, start, arg) == 0;
@@ -70,52 +69,63 @@ create(pthread_t *id, void *(*start)(void *arg), void *arg, const cpu_set_t *fir
 	return started;
 }
 
-bool
-bifang_thread_create(pthread_t *id, void *(*start)(void *arg), void *arg)
+/* Threads that are still running when the process exits end with it. */
+static void
+give_back_all(int code, Datum arg)
 {
-	return create(id, start, arg, NULL);
+	pg_atomic_sub_fetch_u32(bifang_shared(BIFANG_SHARED_THREADS), n_threads);
+	exiting = true;
 }
 
-/* The kernel may put a new thread behind its maker or a sibling, and leave it there for longer than
- * a query takes while another CPU is idle. So each begins in a share of the CPUs that is its own,
- * the last in the backend's, and is then free to be moved. false: there is nothing to share. */
+/* Counts one more thread, unless all sessions together have max_parallel_workers of them. */
 static bool
-share_of_next(const cpu_set_t *all, cpu_set_t *share)
+take_place(void)
 {
-	int n = CPU_COUNT(all);
-	int shares = Min(n, max_parallel_workers_per_gather + 1);
+	static bool registered = false;
+	pg_atomic_uint32 *running = bifang_shared(BIFANG_SHARED_THREADS);
+	uint32 n;
 
-	CPU_ZERO(share);
-	for (int cpu = Max(sched_getcpu(), 0), seen = 0; seen < n; cpu = (cpu + 1) % CPU_SETSIZE)
-		if (CPU_ISSET(cpu, all) && seen++ % shares == (n_threads + 1) % shares)
-			CPU_SET(cpu, share);
-	return shares > 1;
-}
-
-bool
-bifang_thread_start(BifangThread *t)
-{
-	cpu_set_t share;
-
-	atomic_init(&t->cancelled, false);
-	if (n_threads > max_parallel_workers_per_gather)
+	if (running == NULL || exiting)
 		return false;
-	/* A filter of system calls may kill whoever chooses CPUs, as systemd's for @resources does. */
-	if (prctl(PR_GET_SECCOMP) != 0 || sched_getaffinity(0, sizeof t->cpus, &t->cpus) != 0)
-		CPU_ZERO(&t->cpus);
-	if (!(share_of_next(&t->cpus, &share) && create(&t->id, thread_main, t, &share)) &&
-		!create(&t->id, thread_main, t, NULL))
-		return false;
+	if (!registered)
+		on_shmem_exit(give_back_all, 0);
+	registered = true;
+	n = pg_atomic_read_u32(running);
+	do
+	{
+		if (n >= (uint32) max_parallel_workers)
+			return false;
+	} while (!pg_atomic_compare_exchange_u32(running, &n, n + 1));
 	n_threads++;
 	return true;
 }
 
 static void
-wait_for(BifangThread *t)
+give_back_place(void)
 {
 	Assert(n_threads > 0);
-	pthread_join(t->id, NULL);
 	n_threads--;
+	if (!exiting)
+		pg_atomic_sub_fetch_u32(bifang_shared(BIFANG_SHARED_THREADS), 1);
+}
+
+bool
+bifang_thread_start(BifangThread *t)
+{
+	atomic_init(&t->cancelled, false);
+	if (n_threads > max_parallel_workers_per_gather || !take_place())
+		return false;
+	if (bifang_thread_create(&t->id, thread_main, t))
+		return true;
+	give_back_place();
+	return false;
+}
+
+static void
+wait_for(BifangThread *t)
+{
+	pthread_join(t->id, NULL);
+	give_back_place();
 }
 
 void
@@ -159,6 +169,8 @@ run(int n, void (*work)(void *arg, int thread), void *arg)
 	int started = 1;
 
 	Assert(n <= THREADS_MAX && n_threads == 0);
+	/* An interrupt may end the process, and free what the helpers are using. */
+	bifang_host_defer_interrupts(true);
 	for (; started < n; started++)
 	{
 		helpers[started] = (Helper){{help}, work, arg, started};
@@ -168,6 +180,7 @@ run(int n, void (*work)(void *arg, int thread), void *arg)
 	work(arg, 0);
 	while (--started > 0)
 		wait_for(&helpers[started].thread);
+	bifang_host_defer_interrupts(false);
 }
 
 void

@@ -1,7 +1,8 @@
 /*
  * pg/server/threads.h: threads in a backend.
  *
- * They run the core's code and nothing of the server's, with all signals blocked. Of any arena's
+ * They run the core's code and nothing of the server's, with all signals blocked and in the C
+ * locale. All sessions together run at most max_parallel_workers of them. Of any arena's
  * host they may use memory, clock, random bytes and `cancelled`, which for them means that they are
  * being joined; files only through an arena of bifang_thread_arena, and only to read.
  */
@@ -11,7 +12,6 @@
 #include "postgres.h"
 
 #include <pthread.h>
-#include <sched.h>
 #include <stdatomic.h>
 
 #include "base/arena.h"
@@ -21,14 +21,13 @@ typedef struct BifangThread
 	void (*run)(struct BifangThread *t);
 	pthread_t id;
 	atomic_bool cancelled;
-	cpu_set_t cpus; /* the backend's; none: they are not to be chosen */
 } BifangThread;
 
 /* Once, when the library is loaded: the host has threads from then on. */
 extern void bifang_threads_init(void);
 /* How many a backend may have at a time, for work on so many rows; 0: it does that alone. */
 extern int bifang_threads_for(double rows);
-/* false: the backend has as many as it may, or the system gives none. */
+/* false: the backend or the cluster has as many as it may, or the system gives none. */
 extern bool bifang_thread_start(BifangThread *t);
 /* Any thread with all signals blocked; it does not count as one of those. */
 extern bool bifang_thread_create(pthread_t *id, void *(*start)(void *arg), void *arg);

@@ -19,12 +19,13 @@
 #else
 #include "commands/explain.h"
 #endif
+#include "access/tableam.h"
 #include "commands/vacuum.h"
 #include "executor/executor.h"
 #include "optimizer/pathnode.h"
 #include "parser/parsetree.h"
 #include "rewrite/rewriteManip.h"
-#include "utils/guc_tables.h"
+#include "utils/guc.h"
 #include "utils/pg_locale.h"
 #include "utils/rel.h"
 #include "utils/wait_event.h"
@@ -58,31 +59,25 @@ bifang_scan_path(PlannerInfo *root, RelOptInfo *rel, double rows, Cost startup, 
 #define bifang_lock_held(tag, mode) LockHeldByMe(tag, mode)
 #endif
 
-#if PG_VERSION_NUM >= 180000
-#define bifang_lock_try(tag, mode, held) \
-	LockAcquireExtended(tag, mode, false, true, true, held, false)
-#else
-#define bifang_lock_try(tag, mode, held) LockAcquireExtended(tag, mode, false, true, true, held)
-#endif
-
-#if PG_VERSION_NUM >= 160000
-typedef RelFileLocator BifangRelationFile;
-#define bifang_relation_file(rel) ((rel)->rd_locator)
-#else
-typedef RelFileNode BifangRelationFile;
-#define bifang_relation_file(rel) ((rel)->rd_node)
-#endif
-
 #if PG_VERSION_NUM >= 160000
 #define bifang_decode_date_time(...) DecodeDateTime(__VA_ARGS__, &(DateTimeErrorExtra){0})
 #else
 #define bifang_decode_date_time(...) DecodeDateTime(__VA_ARGS__)
 #endif
 
-#if PG_VERSION_NUM >= 170000
-#define bifang_index_inserts_end(index, info) index_insert_cleanup(index, info)
+/* From 16 on, a heap-only update may still need entries in summarizing (BRIN) indexes. */
+#if PG_VERSION_NUM >= 160000
+typedef TU_UpdateIndexes BifangIndexesDue;
+#define BIFANG_INDEXES_ALL TU_All
+#define BIFANG_INDEXES_NONE TU_None
+#define bifang_insert_index_tuples(rri, slot, estate, due) \
+	ExecInsertIndexTuples(rri, slot, estate, false, false, NULL, NIL, (due) == TU_Summarizing)
 #else
-#define bifang_index_inserts_end(index, info) ((void) 0)
+typedef bool BifangIndexesDue;
+#define BIFANG_INDEXES_ALL true
+#define BIFANG_INDEXES_NONE false
+#define bifang_insert_index_tuples(rri, slot, estate, due) \
+	ExecInsertIndexTuples(rri, slot, estate, false, false, NULL, NIL)
 #endif
 
 /* Is order by this collation that of bytes? */
@@ -165,6 +160,13 @@ bifang_result_user(ResultRelInfo *rri, EState *estate)
  * tested compute them themselves. */
 #define BIFANG_KNOWS_SERIALIZED_SUMS (PG_VERSION_NUM < 190000)
 
+/* Three optimizations depend on how the executor works inside: runtime filters walk a hash join's
+ * table, scans replace ExecProcNode, and INSERT replaces ri_newTupleSlot. They are left out on a
+ * major version whose executor nobody has compared with them. */
+#ifndef BIFANG_KNOWS_EXECUTOR
+#define BIFANG_KNOWS_EXECUTOR (PG_VERSION_NUM < 190000)
+#endif
+
 /* reverse(bytea) came in 18. */
 #if PG_VERSION_NUM >= 180000
 #define BIFANG_F_REVERSE_TEXT F_REVERSE_TEXT
@@ -192,25 +194,13 @@ bifang_wait_event(uint32 *known, const char *name)
 #define bifang_wait_event(known, name) ((void) (known), (void) (name), PG_WAIT_EXTENSION)
 #endif
 
-/* Before 16 each new setting has the server sort all of them, which for ours takes as long as
- * making a connection, unless the new name is the greatest. So the n-th is defined under an alias
- * that is. When the aliases have been dropped, one more new setting must have all put in order. */
-#if PG_VERSION_NUM >= 160000
-#define bifang_setting_alias(name, n) (name)
-#define bifang_drop_setting_aliases() ((void) 0)
+/* What ExecutorRun_hook takes after the query, as parameters and as arguments. */
+#if PG_VERSION_NUM >= 180000
+#define BIFANG_RUN_PARAMETERS ScanDirection direction, uint64 count
+#define BIFANG_RUN_ARGUMENTS direction, count
 #else
-#define BIFANG_ALIAS_BYTES 4
-#define bifang_setting_alias(name, n) psprintf("~%0*d%s", BIFANG_ALIAS_BYTES - 1, n, name)
-
-static inline void
-bifang_drop_setting_aliases(void)
-{
-	struct config_generic **all = get_guc_variables();
-
-	for (int i = 0; i < GetNumConfigOptions(); i++)
-		if (all[i]->name[0] == '~')
-			all[i]->name += BIFANG_ALIAS_BYTES;
-}
+#define BIFANG_RUN_PARAMETERS ScanDirection direction, uint64 count, bool execute_once
+#define BIFANG_RUN_ARGUMENTS direction, count, execute_once
 #endif
 
 #if PG_VERSION_NUM >= 180000

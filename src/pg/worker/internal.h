@@ -57,6 +57,8 @@ extern bool bifang_database_is_wanted(Oid database);
  * current context; NULL: nothing. */
 typedef void (*BifangWorkFn)(void *arg);
 extern char *bifang_in_transaction(BifangWorkFn work, void *arg, const char *activity);
+/* Returned instead, and nothing is logged, when the work gave way (pg/change/yield.h). */
+extern char bifang_gave_way[];
 /* Writes into bifang.job that something failed, which is tried again at that time. */
 extern void bifang_tell_failure(const BifangSubject *b, const char *kind, const char *error,
 								int32 failures, int64 started, int64 retry_at);

@@ -45,6 +45,10 @@ PG_FUNCTION_INFO_V1(bifang_start_worker);
 #define RESTART_S 5
 #define START_PAUSE_MS 200
 
+/* What an interrupted DROP DATABASE leaves in datconnlimit. Older minor releases have no name for
+ * it. */
+#define INVALID_DATABASE_LIMIT (-2)
+
 /* Found nothing to work for so many times in a row. */
 #define ABSENT_MAX 2
 
@@ -111,7 +115,8 @@ note_database(HeapTuple tuple, Oid only)
 {
 	Form_pg_database form = (Form_pg_database) GETSTRUCT(tuple);
 
-	if (form->datallowconn && !form->datistemplate && (!OidIsValid(only) || form->oid == only))
+	if (form->datallowconn && !form->datistemplate &&
+		form->datconnlimit != INVALID_DATABASE_LIMIT && (!OidIsValid(only) || form->oid == only))
 		mind(form->oid)->found = true;
 }
 

@@ -10,7 +10,8 @@
  * after any other failure.
  *
  * Locks are not waited for: somebody who has the table for maintenance does the job, or another
- * one, by hand; it is looked at again after the pause.
+ * one, by hand; it is looked at again after the pause. The same holds for an optimize that has
+ * given way to an UPDATE or DELETE.
  */
 #include "pg/worker/internal.h"
 
@@ -28,19 +29,39 @@
 #include "utils/builtins.h"
 #include "utils/guc.h"
 #include "utils/lsyscache.h"
+#include "utils/memutils.h"
 #include "utils/syscache.h"
 #include "utils/timestamp.h"
 
 #include "pg/catalog/jobs.h"
 #include "pg/catalog/work.h"
+#include "pg/change/yield.h"
 #include "pg/server/backup.h"
 #include "pg/server/roles.h"
 #include "pg/server/settings.h"
 #include "pg/write/locks.h"
 #include "pg/write/table.h"
 
-#define CHANGERS_WAIT_MS 500
-#define CHANGERS_DOUBLINGS 7
+/* A job that ends so soon tries the previous way of running next time. */
+#define QUICK_US 200000
+
+/* How optimize runs beside UPDATE and DELETE (pg/change/yield.h). A job that has given way tries
+ * the next way, and in the end alternates between the last two. */
+static const struct
+{
+	bool optimistic;
+	int portion_kb; /* 0: as bifang.job_size_max says */
+} ways[] = {{false, 0}, {true, 0}, {false, 16 << 10}, {true, 16 << 10}, {false, 1}, {true, 1}};
+
+/* Of a job that has given way. */
+typedef struct Way
+{
+	int64 table_id;
+	BfJobKind job;
+	int number;
+} Way;
+
+static List *chosen_ways = NIL; /* Way *, in TopMemoryContext */
 
 /* What does a job: a function of schema bifang, of the table or of nothing. */
 typedef struct JobFunction
@@ -75,6 +96,7 @@ typedef struct Run
 	BfJobKind job;
 	BifangWork work; /* as it is while it runs */
 	bool busy;		 /* somebody else is at the table */
+	int way;		 /* in ways[] */
 } Run;
 
 static void
@@ -124,20 +146,57 @@ call(const Run *r)
 	(void) FunctionCallInvoke(arguments);
 }
 
-/* New DELETEs and UPDATEs queue behind whoever waits for those that are open: so not for long,
- * unless that has been in vain before. */
-static void
-wait_for_changers(const Run *r)
+static int
+way_of(int64 table_id, BfJobKind job)
 {
-	int level = NewGUCNestLevel();
+	ListCell *lc;
 
-	Assert(r->work.failures > 0); /* this run counts until it has ended */
-	(void) set_config_option(
-		"lock_timeout",
-		psprintf("%d", CHANGERS_WAIT_MS << Min(r->work.failures - 1, CHANGERS_DOUBLINGS)),
-		PGC_SUSET, PGC_S_SESSION, GUC_ACTION_SAVE, true, 0, false);
-	(void) bifang_lock_rows(r->subject->table_id, BIFANG_ROWS_MOVE, true);
-	AtEOXact_GUC(true, level);
+	foreach (lc, chosen_ways)
+	{
+		const Way *w = lfirst(lc);
+
+		if (w->table_id == table_id && w->job == job)
+			return w->number;
+	}
+	return 0;
+}
+
+static void
+choose_way(const Run *r, int number)
+{
+	MemoryContext old = MemoryContextSwitchTo(TopMemoryContext);
+	ListCell *lc;
+	Way *w;
+
+	foreach (lc, chosen_ways)
+	{
+		w = lfirst(lc);
+		if (w->table_id != r->subject->table_id || w->job != r->job)
+			continue;
+		chosen_ways = foreach_delete_current(chosen_ways, lc);
+		pfree(w);
+	}
+	if (number > 0)
+	{
+		w = palloc(sizeof *w);
+		*w = (Way){r->subject->table_id, r->job, number};
+		chosen_ways = lappend(chosen_ways, w);
+	}
+	MemoryContextSwitchTo(old);
+}
+
+/* False: running statements are in the way. */
+static bool
+begin_moving(const Run *r)
+{
+	int kb = ways[r->way].portion_kb;
+
+	if (r->job != BF_JOB_OPTIMIZE && r->job != BF_JOB_COMPACT)
+		return true;
+	if (kb > 0 && (bifang_job_kb_max <= 0 || kb < bifang_job_kb_max))
+		(void) set_config_option("bifang.job_size_max", psprintf("%d", kb), PGC_SUSET,
+								 PGC_S_SESSION, GUC_ACTION_LOCAL, true, 0, false);
+	return bifang_yield_begin(r->subject->table_id, ways[r->way].optimistic);
 }
 
 /* False: somebody else has it, or it is gone. */
@@ -175,11 +234,12 @@ do_job(void *arg)
 	Run *r = arg;
 	BifangWork done = r->work;
 
-	if (r->job == BF_JOB_OPTIMIZE || r->job == BF_JOB_COMPACT)
-		wait_for_changers(r);
-	r->busy = !lock_subject(r->subject, r->job) || meets_backup(r->subject);
+	r->busy = !begin_moving(r) || !lock_subject(r->subject, r->job) || meets_backup(r->subject);
 	if (r->busy)
+	{
+		bifang_yield_end();
 		return;
+	}
 	if (r->subject->table_id == 0)
 	{
 		call(r);
@@ -192,6 +252,7 @@ do_job(void *arg)
 		BifangIdentitySwitch before = bifang_become_owner(r->subject->relid);
 
 		call(r);
+		bifang_yield_end();
 		bifang_become_again(before);
 	}
 	done.ended_at = GetCurrentTimestamp();
@@ -211,7 +272,7 @@ bifang_run_job(BifangSurvey *s, int32 i, BfJobKind job)
 	int64 now = GetCurrentTimestamp();
 	char *activity = psprintf("bifang: %s %s", bf_job_name(job), b->name);
 	char *error;
-	Run r = {.subject = b, .job = job};
+	Run r = {.subject = b, .job = job, .way = way_of(b->table_id, job)};
 
 	r.work = (BifangWork){.table_id = b->table_id,
 						  .kind = bf_job_name(job),
@@ -228,7 +289,14 @@ bifang_run_job(BifangSurvey *s, int32 i, BfJobKind job)
 		return;
 	}
 	error = bifang_in_transaction(do_job, &r, activity);
-	if (error != NULL)
+	if (error == bifang_gave_way)
+	{
+		ereport(LOG, (errmsg("%s of table %s gave way to UPDATE or DELETE and is tried again",
+							 bf_job_name(job), b->name)));
+		choose_way(&r, r.way + 1 < (int) lengthof(ways) ? r.way + 1 : r.way - 1);
+		r.busy = true;
+	}
+	else if (error != NULL)
 	{
 		past->failures++;
 		bifang_tell_failure(b, bf_job_name(job), error, past->failures, now, r.work.retry_at);
@@ -243,6 +311,8 @@ bifang_run_job(BifangSurvey *s, int32 i, BfJobKind job)
 		return;
 	}
 	past->failures = 0;
+	if (r.way > 0 && GetCurrentTimestamp() - now < QUICK_US)
+		choose_way(&r, r.way - 2);
 	if (b->table_id != 0)
 		bifang_survey_again(s, i);
 	bf_policy_ran(t, job, &before, now);

@@ -15,6 +15,9 @@
 
 #include "pg/catalog/jobs.h"
 #include "pg/catalog/work.h"
+#include "pg/change/yield.h"
+
+char bifang_gave_way[] = "gave way";
 
 char *
 bifang_in_transaction(BifangWorkFn work, void *arg, const char *activity)
@@ -36,15 +39,20 @@ bifang_in_transaction(BifangWorkFn work, void *arg, const char *activity)
 	PG_CATCH();
 	{
 		ErrorData *e;
+		bool gave_way;
 
 		HOLD_INTERRUPTS();
 		MemoryContextSwitchTo(cxt);
 		e = CopyErrorData();
-		EmitErrorReport();
+		gave_way = bifang_yield_gave_way() && e->sqlerrcode == ERRCODE_QUERY_CANCELED;
+		bifang_yield_end();
+		if (!gave_way)
+			EmitErrorReport();
 		FlushErrorState();
 		AbortOutOfAnyTransaction();
 		MemoryContextSwitchTo(cxt);
-		error = pstrdup(e->message != NULL ? e->message : "unknown error");
+		error =
+			gave_way ? bifang_gave_way : pstrdup(e->message != NULL ? e->message : "unknown error");
 		FreeErrorData(e);
 		RESUME_INTERRUPTS();
 	}

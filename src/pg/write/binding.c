@@ -3,9 +3,11 @@
  */
 #include "pg/write/binding.h"
 
+#include "access/xact.h"
 #include "miscadmin.h"
 #include "utils/inval.h"
 #include "utils/memutils.h"
+#include "utils/snapmgr.h"
 #include "utils/syscache.h"
 
 #include "iceberg/commit/commit.h"
@@ -21,7 +23,6 @@
 typedef struct Kept
 {
 	BifangBinding binding;
-	BifangCatalog catalog;
 	const char *log_storage; /* the setting, when it was made */
 	uint64 changes;			 /* before that */
 	int holds;
@@ -101,8 +102,6 @@ bind_table(Kept *k, Relation rel, const char *verb)
 	bifang_table_check_managed(&t->options, verb);
 	bifang_options_check_write(&t->options);
 	bifang_catalog_check_adopted();
-	/* Before the table is looked for: what changes in between ends the stamps. */
-	k->catalog = bifang_catalog_of(&t->options);
 	bifang_table_open_locked(t, BIFANG_TABLE_WRITE, CurrentMemoryContext);
 	/* Rows that could never leave the log are refused now, not when they are to. */
 	if (bf_ice_can_commit(t->ice, &err) != BF_OK)
@@ -180,19 +179,37 @@ is_declared_alike(const Kept *k, Relation rel)
 		   strcmp(k->log_storage, bifang_log_storage) == 0;
 }
 
+/* Does the snapshot show the catalog row that the binding was made of? */
+static bool
+is_same_row(const BifangTable *t, const char *catalog, Snapshot snap)
+{
+	BifangLakeTable row;
+	bool found;
+
+	snap = RegisterSnapshot(snap);
+	found = bifang_catalog_find_table(catalog, &t->options, snap, &row);
+	UnregisterSnapshot(snap);
+	return found && row.id == t->row.id && row.uuid != NULL && strcmp(row.uuid, t->row.uuid) == 0 &&
+		   strcmp(row.metadata_location, t->row.metadata_location) == 0;
+}
+
 /* False, and not locked: it may be another table by now, or have other columns. */
 static bool
 lock_again(const Kept *k)
 {
 	const BifangTable *t = &k->binding.table;
+	const char *catalog;
 
 	bifang_options_check_write(&t->options);
 	bifang_catalog_check_adopted();
 	/* Whether a row without uuid is a second name depends on all other rows. */
-	if (t->row.uuid == NULL || !bifang_catalog_enter_again(&k->catalog))
+	if (t->row.uuid == NULL)
 		return false;
+	catalog = bifang_catalog_enter(&t->options).name;
 	(void) bifang_lock_table(t->row.id, BIFANG_TABLE_WRITE);
-	if (bifang_stamp_holds(&t->row.stamp) && k->changes == changes)
+	if (is_same_row(t, catalog, GetLatestSnapshot()) &&
+		(!IsolationUsesXactSnapshot() || is_same_row(t, catalog, GetTransactionSnapshot())) &&
+		k->changes == changes)
 		return true;
 	bifang_unlock_table(t->row.id, BIFANG_TABLE_WRITE);
 	return false;

@@ -6,8 +6,7 @@
  *
  *   options, columns, types           the server tells (syscache callbacks)
  *   role, bifang.log_storage          compared
- *   whose catalog it is, the pointer  stamps of their rows (catalog/stamp.h), under the table's
- * lock
+ *   whose catalog it is, the pointer  read again, the pointer under the table's lock
  *
  * Rights are looked at each time.
  */

@@ -104,8 +104,6 @@ writer_open(BifangWriter *w, const BifangLedger *l, BfError *err)
 	w->start = w->end = w->recorded = ledger_place(l);
 	if (!l->in_wal && bifang_tail_kb == 0 && !open_log(w, err))
 		return false;
-	if (!l->is_signed)
-		bifang_catalog_sign_ledger(&w->ledger);
 	bifang_tail_begin(w);
 	dlist_push_tail(&writers, &w->node);
 	return true;
@@ -147,9 +145,7 @@ claim_ledger(const BifangTarget *target, int64 ledger_id)
 
 	if (!bifang_claim_ledger(ledger_id))
 		return NULL;
-	l = bifang_recent_take(target->table_id, ledger_id);
-	if (l == NULL)
-		l = read_ledger(target, ledger_id);
+	l = read_ledger(target, ledger_id);
 	good = l != NULL && !ledger_full(ledger_place(l));
 	if (good && IsolationUsesXactSnapshot())
 	{
@@ -163,6 +159,8 @@ claim_ledger(const BifangTarget *target, int64 ledger_id)
 
 		bifang_owner_claim(l->live_dir, &ours);
 	}
+	if (good && !bifang_recent_is_unchanged(l))
+		bifang_catalog_sign_ledger(ledger_id);
 	if (good)
 		return l;
 	bifang_unlock_ledger(ledger_id);
@@ -227,7 +225,6 @@ create_ledger(const BifangTarget *target, CommandId cid)
 	BifangFileId taken;
 
 	l->state = BIFANG_LEDGER_OPEN;
-	l->is_signed = true; /* nobody knows it */
 	l->in_wal = target->in_wal;
 	l->timeline = GetWALInsertionTimeLine();
 	l->schema_id = target->schema->schema_id;
@@ -602,9 +599,6 @@ leave_for_next(BifangWriter *w)
 {
 	w->ledger.end_entry = w->end.entry;
 	w->ledger.files_entry = w->end.files.entry;
-	w->ledger.end_segment = w->end.files.segment;
-	w->ledger.end_position = w->end.files.position;
-	w->ledger.tail_bytes = w->end.tail_bytes;
 	bifang_recent_leave(&w->ledger);
 }
 

@@ -1,8 +1,8 @@
 /*
  * pg/write/locks.c: see locks.h.
  *
- * Modes of a ledger's lock: its holder has ExclusiveLock. A reservation is AccessShareLock, which
- * that does not conflict with. A claim that finds one lets go at once.
+ * A ledger's holder has ExclusiveLock on its tag. A reservation is ShareLock on a second tag. A
+ * writer that has claimed the ledger probes that tag, and lets go at once if it is reserved.
  */
 #include "pg/write/locks.h"
 
@@ -18,9 +18,11 @@
 #define LOCK_NUMBERING 0xBF08
 #define LOCK_WORKER 0xBF04
 #define LOCK_RECOVERY 0xBF05
+#define LOCK_RESERVATION 0xBF06
 #define LOCK_ROWS 0xBF10
 #define LOCK_LANE 0xBF11
 #define LOCK_ROW 0xBF12
+#define LOCK_STATEMENT 0xBF13
 
 static const LOCKMODE table_modes[] = {[BIFANG_TABLE_WRITE] = RowExclusiveLock,
 									   [BIFANG_TABLE_MAINTAIN] = ShareUpdateExclusiveLock,
@@ -126,25 +128,35 @@ bifang_numbering_is_idle(int64 table_id)
 	return true;
 }
 
-/* Of a lock that we hold, which therefore stays where it is. Taking it has shown every earlier
- * reservation; who makes one later waits for us. */
-static bool
-is_reserved_by_others(const LOCKTAG *tag, const LOCALLOCK *held)
+static LOCKTAG
+reservation_tag(int64 ledger_id)
 {
-	int reservations = *(volatile int *) &held->lock->granted[AccessShareLock];
+	LOCKTAG tag = ledger_tag(ledger_id);
 
-	return reservations > 0 && reservations > (bifang_lock_held(tag, AccessShareLock) ? 1 : 0);
+	tag.locktag_field4 = LOCK_RESERVATION;
+	return tag;
+}
+
+/* For the holder of the ledger. Whoever reserves it later waits for the holder. */
+static bool
+is_reserved_by_others(int64 ledger_id)
+{
+	LOCKTAG tag = reservation_tag(ledger_id);
+
+	if (LockAcquire(&tag, RowExclusiveLock, false, true) == LOCKACQUIRE_NOT_AVAIL)
+		return true;
+	LockRelease(&tag, RowExclusiveLock, false);
+	return false;
 }
 
 bool
 bifang_claim_ledger(int64 ledger_id)
 {
 	LOCKTAG tag = ledger_tag(ledger_id);
-	LOCALLOCK *held;
 
-	if (bifang_lock_try(&tag, ExclusiveLock, &held) == LOCKACQUIRE_NOT_AVAIL)
+	if (LockAcquire(&tag, ExclusiveLock, false, true) == LOCKACQUIRE_NOT_AVAIL)
 		return false;
-	if (!is_reserved_by_others(&tag, held))
+	if (!is_reserved_by_others(ledger_id))
 		return true;
 	LockRelease(&tag, ExclusiveLock, false);
 	return false;
@@ -154,9 +166,10 @@ bool
 bifang_lock_ledger(int64 ledger_id, bool wait)
 {
 	LOCKTAG tag = ledger_tag(ledger_id);
+	LOCKTAG reservation = reservation_tag(ledger_id);
 
 	/* Once its writer has ended, others have a reserved ledger for moments only. */
-	wait = wait || bifang_lock_held(&tag, AccessShareLock);
+	wait = wait || bifang_lock_held(&reservation, ShareLock);
 	return LockAcquire(&tag, ExclusiveLock, false, !wait) != LOCKACQUIRE_NOT_AVAIL;
 }
 
@@ -171,17 +184,17 @@ bifang_unlock_ledger(int64 ledger_id)
 void
 bifang_reserve_ledger(int64 ledger_id)
 {
-	LOCKTAG tag = ledger_tag(ledger_id);
+	LOCKTAG tag = reservation_tag(ledger_id);
 
-	(void) LockAcquire(&tag, AccessShareLock, false, false);
+	(void) LockAcquire(&tag, ShareLock, false, false);
 }
 
 void
 bifang_release_ledger(int64 ledger_id)
 {
-	LOCKTAG tag = ledger_tag(ledger_id);
+	LOCKTAG tag = reservation_tag(ledger_id);
 
-	LockRelease(&tag, AccessShareLock, false);
+	LockRelease(&tag, ShareLock, false);
 }
 
 /* Pairs that share a tag are only in each other's way more than they have to be. */
@@ -194,23 +207,37 @@ pair_tag(int64 a, int64 b, uint16 kind)
 	return tag;
 }
 
-static const LOCKMODE rows_modes[] = {
-	[BIFANG_ROWS_CHANGE] = RowExclusiveLock, [BIFANG_ROWS_MOVE] = ShareLock};
+static const struct
+{
+	uint16 kind;
+	LOCKMODE mode;
+} rows_locks[] = {[BIFANG_ROWS_CHANGE] = {LOCK_ROWS, RowExclusiveLock},
+				  [BIFANG_ROWS_MOVE] = {LOCK_ROWS, ShareLock},
+				  [BIFANG_ROWS_STATEMENT] = {LOCK_STATEMENT, RowExclusiveLock},
+				  [BIFANG_ROWS_MOVE_UNCHANGED] = {LOCK_STATEMENT, ShareLock}};
 
 bool
 bifang_lock_rows(int64 table_id, BifangRowsLock mode, bool wait)
 {
-	LOCKTAG tag = pair_tag(0, table_id, LOCK_ROWS);
+	LOCKTAG tag = pair_tag(0, table_id, rows_locks[mode].kind);
 
-	return LockAcquire(&tag, rows_modes[mode], false, !wait) != LOCKACQUIRE_NOT_AVAIL;
+	return LockAcquire(&tag, rows_locks[mode].mode, false, !wait) != LOCKACQUIRE_NOT_AVAIL;
 }
 
 void
 bifang_unlock_rows(int64 table_id, BifangRowsLock mode)
 {
-	LOCKTAG tag = pair_tag(0, table_id, LOCK_ROWS);
+	LOCKTAG tag = pair_tag(0, table_id, rows_locks[mode].kind);
 
-	LockRelease(&tag, rows_modes[mode], false);
+	LockRelease(&tag, rows_locks[mode].mode, false);
+}
+
+bool
+bifang_rows_are_locked(int64 table_id, BifangRowsLock mode)
+{
+	LOCKTAG tag = pair_tag(0, table_id, rows_locks[mode].kind);
+
+	return bifang_lock_held(&tag, rows_locks[mode].mode);
 }
 
 bool

@@ -46,11 +46,17 @@ extern void bifang_unlock_table(int64 table_id, BifangTableLock mode);
 extern bool bifang_table_is_wanted_alone(Oid relid, int64 table_id);
 
 /* Rows are deleted by their places, so nobody may move them meanwhile (objsubid 0xBF10). Any number
- * of transactions do the one, or the other, each to its end. Before BIFANG_TABLE_MAINTAIN. */
+ * of transactions do the one, or the other, each to its end. Before BIFANG_TABLE_MAINTAIN.
+ *
+ * The second pair (0xBF13) lets a worker proceed beside open transactions: an UPDATE or DELETE
+ * holds STATEMENT while it runs, and the holder of MOVE_UNCHANGED moves only files and ledgers that
+ * have no pending change. */
 typedef enum BifangRowsLock
 {
 	BIFANG_ROWS_CHANGE,
-	BIFANG_ROWS_MOVE
+	BIFANG_ROWS_MOVE,
+	BIFANG_ROWS_STATEMENT,
+	BIFANG_ROWS_MOVE_UNCHANGED
 } BifangRowsLock;
 extern bool bifang_lock_rows(int64 table_id, BifangRowsLock mode, bool wait);
 extern void bifang_unlock_rows(int64 table_id, BifangRowsLock mode);
@@ -80,7 +86,7 @@ extern bool bifang_claim_ledger(int64 ledger_id);
 /* To change its row or to look at its files. */
 extern bool bifang_lock_ledger(int64 ledger_id, bool wait);
 extern void bifang_unlock_ledger(int64 ledger_id);
-/* It gets no new writer. */
+/* It gets no new writer (0xBF06). */
 extern void bifang_reserve_ledger(int64 ledger_id);
 extern void bifang_release_ledger(int64 ledger_id);
 
@@ -97,5 +103,6 @@ extern bool bifang_has_worker(Oid database, BifangWorkerRole role);
 /* Does this backend hold it? */
 extern bool bifang_ledger_is_locked(int64 ledger_id);
 extern bool bifang_table_is_locked(int64 table_id, BifangTableLock mode);
+extern bool bifang_rows_are_locked(int64 table_id, BifangRowsLock mode);
 
 #endif

@@ -471,7 +471,7 @@ bifangExecForeignInsert(EState *estate, ResultRelInfo *rri, TupleTableSlot *slot
 	if (m->to->n_meta > 0)
 		refuse_meta(m, slot);
 	add_row(m, slot);
-	if (m->n_rows == FEW_ROWS)
+	if (BIFANG_KNOWS_EXECUTOR && m->n_rows == FEW_ROWS)
 		ask_for_values(estate, rri, slot);
 	return slot;
 }

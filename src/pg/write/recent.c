@@ -3,16 +3,14 @@
  */
 #include "pg/write/recent.h"
 
-#include "pg/server/settings.h"
-#include "pg/write/locks.h"
-
 #define TABLES_MAX 16
 
 typedef struct Recent
 {
-	BifangLedger ledger; /* its strings are gone */
-	bool known;			 /* more than its id */
-	char live_dir[MAXPGPATH];
+	int64 table_id;
+	int64 ledger_id;
+	int64 end_entry;
+	int64 files_entry;
 } Recent;
 
 static Recent recent[TABLES_MAX];
@@ -22,7 +20,7 @@ find(int64 table_id)
 {
 	Assert(table_id > 0);
 	for (int i = 0; i < TABLES_MAX; i++)
-		if (recent[i].ledger.table_id == table_id)
+		if (recent[i].table_id == table_id)
 			return &recent[i];
 	return NULL;
 }
@@ -32,25 +30,16 @@ bifang_recent_ledger_id(int64 table_id)
 {
 	const Recent *r = find(table_id);
 
-	return r != NULL ? r->ledger.id : 0;
+	return r != NULL ? r->ledger_id : 0;
 }
 
-BifangLedger *
-bifang_recent_take(int64 table_id, int64 ledger_id)
+bool
+bifang_recent_is_unchanged(const BifangLedger *l)
 {
-	Recent *r = find(table_id);
-	BifangLedger *l;
+	const Recent *r = find(l->table_id);
 
-	Assert(bifang_ledger_is_locked(ledger_id));
-	if (r == NULL || r->ledger.id != ledger_id || !r->known)
-		return NULL;
-	r->known = false;
-	if (!bifang_write_cache || !bifang_stamp_holds(&r->ledger.stamp))
-		return NULL;
-	l = palloc(sizeof *l);
-	*l = r->ledger;
-	l->live_dir = pstrdup(r->live_dir);
-	return l;
+	return r != NULL && r->ledger_id == l->id && r->end_entry == l->end_entry &&
+		   r->files_entry == l->files_entry;
 }
 
 void
@@ -58,13 +47,8 @@ bifang_recent_leave(const BifangLedger *l)
 {
 	static unsigned int turn = 0;
 	Recent *r = find(l->table_id);
-	size_t n = strlen(l->live_dir) + 1;
 
-	Assert(l->origin == NULL && l->lost == NULL);
 	if (r == NULL)
 		r = &recent[turn++ % TABLES_MAX];
-	r->ledger = *l;
-	r->known = n <= sizeof r->live_dir;
-	if (r->known)
-		memcpy(r->live_dir, l->live_dir, n);
+	*r = (Recent){l->table_id, l->id, l->end_entry, l->files_entry};
 }

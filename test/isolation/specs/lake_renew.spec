@@ -1,4 +1,4 @@
-# Who has waited for optimize goes on under a new snapshot, unless the statement has read under the old one.
+# Who has waited for optimize goes on under a new snapshot, unless a rule has made several queries of the statement.
 
 setup
 {
@@ -34,9 +34,15 @@ session s2
 step by_rule	{ DELETE FROM v; }
 step pruned		{ DELETE FROM t WHERE id NOT IN (SELECT id FROM wanted WHERE edition = newest()); }
 step plain		{ DELETE FROM t WHERE id > newest(); }
+step prepare	{ PREPARE cached AS WITH d AS (DELETE FROM t WHERE id = newest() RETURNING id) INSERT INTO archive SELECT -id FROM d; EXECUTE cached; }
+step cached		{ EXECUTE cached; }
+step unread		{ WITH d AS (UPDATE t SET id = id + 10 * newest() RETURNING id) SELECT newest(); }
+step again		{ INSERT INTO t VALUES (1); SELECT rows FROM bifang.commit('t'); }
 step both		{ TABLE t UNION ALL TABLE archive ORDER BY id; }
 
 # Under either snapshot no row is lost.
 permutation optimize by_rule more both
 permutation optimize pruned more both
 permutation optimize plain more both
+permutation prepare again optimize cached more both
+permutation optimize unread more both

@@ -77,8 +77,15 @@ is(sql('BEGIN;' . join('', map { cursor("c$_") } 1 .. 6) . 'SELECT threads(); SE
 	'a session has no more than it may, and goes on without');
 is(sql('BEGIN;' . cursor('c') . q{SELECT pg_read_file('/proc/self/task/' || id || '/status') ~ 'SigBlk:\s+f{7}.*feff\n'
 	FROM pg_ls_dir('/proc/self/task') id WHERE id::int <> pg_backend_pid()}), 't', 'they get no signals');
-is(sql('BEGIN;' . cursor('c') . q{SELECT count(*), count(DISTINCT substring(pg_read_file('/proc/self/task/' || id || '/status'), 'Cpus_allowed:\s+\S+'))
-	FROM pg_ls_dir('/proc/self/task') id}), '2|1', 'they may run where the backend may');
+
+my $holder = $node->background_psql('postgres');
+my $three_cursors = 'BEGIN; SET LOCAL max_parallel_workers = 3;' . join('', map { cursor("c$_") } 1 .. 3) . 'SELECT threads()';
+is(sql('SET max_parallel_workers = 0; BEGIN;' . cursor('c') . 'SELECT threads()'), 0, 'none with max_parallel_workers = 0');
+$holder->query_safe('BEGIN;' . cursor('c') . cursor('d'));
+is(sql($three_cursors), 1, 'all sessions together have no more than max_parallel_workers');
+sql('SELECT pg_terminate_backend(' . $holder->query_safe('SELECT pg_backend_pid()') . ', 180000)');
+$holder->{run}->kill_kill;
+is(sql($three_cursors), 3, 'a session that ends gives its share back');
 
 my %endings = (
 	'a limit' => [ 'SELECT * FROM t OFFSET 9000 LIMIT 1', qr/^$/ ],

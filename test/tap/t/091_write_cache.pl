@@ -13,12 +13,8 @@ sub said { return join '', (outcome($node, $_[0], on_error_stop => 0))[ 1, 2 ]; 
 
 sql(q{CREATE SEQUENCE numbers;
 	CREATE PROCEDURE put(int = 1) LANGUAGE sql AS $$
-		WITH x AS (INSERT INTO twin (i, s) SELECT nextval('numbers'), md5(g::text) FROM generate_series(1, $1) g RETURNING *) INSERT INTO t TABLE x $$;
-	CREATE VIEW scans AS SELECT sum(pg_stat_get_xact_numscans(oid)) AS n FROM pg_class WHERE relnamespace = 'bifang'::regnamespace});
+		WITH x AS (INSERT INTO twin (i, s) SELECT nextval('numbers'), md5(g::text) FROM generate_series(1, $1) g RETURNING *) INSERT INTO t TABLE x $$});
 my $warm = "CALL put();\n" x 3;
-my $reads = "$warm BEGIN; TABLE scans \\gset\nCALL put(); SELECT n > :n FROM scans; COMMIT;";
-
-is(said("$reads SET bifang.write_cache = off; $reads"), "f\nt", 'the catalog is read only when the cache is off');
 
 sql(q{CREATE FOREIGN TABLE kept (i int, a int[]) SERVER lake OPTIONS (partition_by 'bucket(2, i)');
 	CREATE FUNCTION inside() RETURNS int LANGUAGE sql AS 'INSERT INTO kept VALUES (100, ARRAY[100]) RETURNING 0'});

@@ -26,6 +26,7 @@
 #include "utils/timestamp.h"
 
 #include "pg/change/turn.h"
+#include "pg/change/yield.h"
 #include "pg/maintain/lake.h"
 #include "pg/maintain/partitions.h"
 #include "pg/maintain/publish.h"
@@ -85,6 +86,44 @@ begin_pass(const Optimize *o)
 		.taken = bifang_taken_new(CurrentMemoryContext, lake->table, NULL, NIL, o->snap),
 		.target_bytes = o->request->target_bytes > 0 ? o->request->target_bytes
 													 : bifang_target_bytes(lake->table->metadata)};
+}
+
+static bool
+is_pinned(const Optimize *o, const List *pinned, const BfIceDataFile *f)
+{
+	return bifang_touched_find(pinned, f->logical
+										   ? (BifangSource){f->log.ledger_id, NULL}
+										   : bifang_source_of_file(o->t.ice, f->path)) != NULL;
+}
+
+/* A worker runs beside open transactions, and leaves their files and ledgers for a later job. */
+static void
+leave_out_pinned(const Optimize *o, BifangInputs *inputs)
+{
+	List *pinned = bifang_yield_pinned(o->t.row.id);
+	int n = 0;
+
+	for (int i = 0; i < inputs->n; i++)
+		if (is_pinned(o, pinned, inputs->all[i].file))
+			inputs->lost -= inputs->all[i].lost;
+		else
+			inputs->all[n++] = inputs->all[i];
+	inputs->n = n;
+}
+
+/* A worker may have read its inputs while their rows could still be changed. */
+static void
+check_inputs_unchanged(const Optimize *o)
+{
+	const BifangPass *passes[] = {&o->log, &o->files};
+	List *pinned;
+
+	bifang_yield_before_commit(o->t.row.id);
+	pinned = bifang_yield_pinned(o->t.row.id);
+	for (size_t p = 0; p < lengthof(passes); p++)
+		for (int i = 0; i < passes[p]->n_done; i++)
+			if (is_pinned(o, pinned, passes[p]->done[i]))
+				bifang_yield_give_way();
 }
 
 /* The branch is another one than that whose rows were read. */
@@ -151,6 +190,7 @@ compact(Optimize *o)
 	*p = begin_pass(o);
 	p->inputs = bifang_inputs_of_files(o->arena, p->lake, o->request->rewrite, p->target_bytes,
 									   o->snapshot_id);
+	leave_out_pinned(o, &p->inputs);
 	bifang_pass_write(p);
 	if (!commit_files(o))
 		elog(ERROR, "metadata does not name the files that were planned from it");
@@ -171,7 +211,10 @@ commit_passes(Optimize *o)
 		if (o->request->rewrite != BF_REWRITE_NONE)
 			compact(o);
 		o->t.row.uuid = o->t.uuid;
-		if (o->snapshot_id == -1 || bifang_move_pointer(&o->t.row, o->metadata_path))
+		if (o->snapshot_id == -1)
+			return;
+		check_inputs_unchanged(o);
+		if (bifang_move_pointer(&o->t.row, o->metadata_path))
 			return;
 		snap = RegisterSnapshot(bifang_work_snapshot());
 		bifang_table_open(o->relid, snap, CurrentMemoryContext, &o->t);
@@ -209,6 +252,7 @@ write_log(Optimize *o)
 	{
 		o->log = begin_pass(o);
 		o->log.inputs = bifang_inputs_of_log(o->arena, o->log.lake, ledgers, first);
+		leave_out_pinned(o, &o->log.inputs);
 		bifang_pass_write(&o->log);
 		first = o->log.inputs.next_ledger;
 	} while (o->log.n_done == 0 && first != 0);
@@ -266,7 +310,7 @@ optimize_one(Oid relid, const Request *request, Result *sum)
 	MemoryContextDelete(cxt);
 	if (o.snapshot_id == -1)
 	{
-		bifang_unlock_rows(table_id, BIFANG_ROWS_MOVE);
+		bifang_turn_moved_nothing(table_id);
 		if (deletes.snapshot_id == -1)
 			bifang_unlock_table(table_id, BIFANG_TABLE_MAINTAIN);
 		return;

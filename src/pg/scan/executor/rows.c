@@ -7,6 +7,7 @@
 #include "miscadmin.h"
 
 #include "pg/scan/executor/node.h"
+#include "pg/server/version.h"
 
 /* How many rows before its use an entry of a large dictionary is sent for, and what is large. */
 #define ROWS_AHEAD 2
@@ -185,7 +186,8 @@ bifang_node_take_over(ForeignScanState *node)
 	PlanState *ps = &node->ss.ps;
 
 	/* Rows that are looked at again, and system columns, are the server's business. */
-	if (ps->state->es_epq_active != NULL || ((ForeignScan *) ps->plan)->fsSystemCol)
+	if (!BIFANG_KNOWS_EXECUTOR || ps->state->es_epq_active != NULL ||
+		((ForeignScan *) ps->plan)->fsSystemCol)
 		return;
 	if (ps->ps_ProjInfo != NULL)
 		n->picked = pick_columns(n->scan, ps->plan->targetlist);

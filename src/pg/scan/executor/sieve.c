@@ -15,6 +15,7 @@
 #include "pg/scan/planner/top.h"
 #include "pg/server/error.h"
 #include "pg/server/settings.h"
+#include "pg/server/version.h"
 
 /* The executor is done with fewer rows before a program is compiled, or its lanes loaded. */
 #define SCAN_ROWS_MIN 1024
@@ -187,7 +188,8 @@ read_keys(BifangSieve *v, JoinKeys *j)
 	int32 n = 0;
 	BfError err;
 
-	if (table == NULL || table->nbatch != 1 || table->parallel_state != NULL ||
+	if (!BIFANG_KNOWS_EXECUTOR || table == NULL || table->nbatch != 1 ||
+		table->parallel_state != NULL ||
 		table->totalTuples > Min(v->rows_seen * 16, MaxAllocSize / sizeof *keys))
 		return;
 	form = bifang_form(j->key->vartype, -1);

@@ -1,0 +1,119 @@
+/*
+ * pg/server/shared.c: see shared.h.
+ */
+#include "pg/server/shared.h"
+
+#include "miscadmin.h"
+#include "storage/ipc.h"
+#include "storage/lwlock.h"
+#include "storage/shmem.h"
+
+/* After an update, backends with the old library and with the new one run side by side. So a name
+ * changes with the meaning of its counters, and the first also with the form of a stash's content.
+ */
+static const struct
+{
+	const char *name;
+	int n;
+} kinds[BIFANG_SHARED_KINDS] = {
+	[BIFANG_SHARED_STASHES] = {"bifang caches, form 1", 4},
+	[BIFANG_SHARED_THREADS] = {"bifang threads", 1},
+	[BIFANG_SHARED_WAITS] = {"bifang waits", BIFANG_SHARED_WAITS_COUNT},
+};
+
+static pg_atomic_uint32 *attached[BIFANG_SHARED_KINDS];
+static shmem_request_hook_type next_request;
+static shmem_startup_hook_type next_startup;
+
+static Size
+size_of(BifangSharedKind kind)
+{
+	return (Size) kinds[kind].n * sizeof(pg_atomic_uint32);
+}
+
+static void
+attach(BifangSharedKind kind)
+{
+	pg_atomic_uint32 *counters;
+	bool found;
+
+	LWLockAcquire(AddinShmemInitLock, LW_EXCLUSIVE);
+	counters = ShmemInitStruct(kinds[kind].name, size_of(kind), &found);
+	for (int i = 0; i < kinds[kind].n && !found; i++)
+		pg_atomic_init_u32(&counters[i], 0);
+	LWLockRelease(AddinShmemInitLock);
+	attached[kind] = counters;
+}
+
+/* A subtransaction is impossible in parallel mode, and the error leaves only our lock behind. */
+static void
+try_to_attach(BifangSharedKind kind)
+{
+	MemoryContext cxt = CurrentMemoryContext;
+	uint32 holdoff = InterruptHoldoffCount;
+
+	PG_TRY();
+	{
+		attach(kind);
+	}
+	PG_CATCH();
+	{
+		MemoryContextSwitchTo(cxt);
+		FlushErrorState();
+		InterruptHoldoffCount = holdoff;
+		if (LWLockHeldByMe(AddinShmemInitLock))
+		{
+			HOLD_INTERRUPTS();
+			LWLockRelease(AddinShmemInitLock);
+		}
+		HOLD_INTERRUPTS();
+		ereport(LOG, (errcode(ERRCODE_OUT_OF_MEMORY),
+					  errmsg("no shared memory is left for \"%s\"", kinds[kind].name),
+					  errhint("Add bifang_fdw to shared_preload_libraries.")));
+		RESUME_INTERRUPTS();
+	}
+	PG_END_TRY();
+}
+
+pg_atomic_uint32 *
+bifang_shared(BifangSharedKind kind)
+{
+	static bool tried[BIFANG_SHARED_KINDS];
+
+	if (attached[kind] == NULL && !tried[kind])
+	{
+		tried[kind] = true;
+		try_to_attach(kind);
+	}
+	return attached[kind];
+}
+
+static void
+request_space(void)
+{
+	if (next_request != NULL)
+		next_request();
+	for (BifangSharedKind kind = 0; kind < BIFANG_SHARED_KINDS; kind++)
+		RequestAddinShmemSpace(CACHELINEALIGN(size_of(kind)));
+}
+
+/* Also runs when the server starts over after a crash. */
+static void
+attach_all(void)
+{
+	if (next_startup != NULL)
+		next_startup();
+	for (BifangSharedKind kind = 0; kind < BIFANG_SHARED_KINDS; kind++)
+		attach(kind);
+}
+
+void
+bifang_shared_init(void)
+{
+	if (!process_shared_preload_libraries_in_progress)
+		return;
+	next_request = shmem_request_hook;
+	shmem_request_hook = request_space;
+	next_startup = shmem_startup_hook;
+	shmem_startup_hook = attach_all;
+}

@@ -1,0 +1,109 @@
+# The extension beside things that a server may have: a DBA's indexes on its tables, other locales, an invalid database, a Jansson
+# that calls the server's functions, and no spare shared memory.
+use strict;
+use warnings;
+use PostgreSQL::Test::Utils;
+use Test::More;
+use Lake;
+
+my $dir = PostgreSQL::Test::Utils::tempdir();
+my $has_locale = system("localedef -i de_DE -f ISO-8859-1 '$dir/de_DE' >/dev/null 2>&1") == 0;
+local $ENV{LOCPATH} = "$dir:/usr/lib/locale";
+my $node = new_lake('server', fsync => 'off', jit => 'off', parallel_setup_cost => '1e12', 'bifang.thread_rows_min' => 0,
+	'bifang.worker_launch_interval' => '1s');
+
+sub sql { return $node->safe_psql('postgres', "SET client_min_messages = warning; $_[0]"); }
+
+# Indexes. The predicate of each is true for some rows only, and the function needs a snapshot.
+my %indexes = (
+	job => [ '(ended_at - started_at)', q{kind = 'optimize'} ],
+	tail => [ '(twice(end_entry))', 'end_entry % 2 = 0' ],
+	ledger => [ q{(state::text || '!')}, q{state = 'c'} ],
+	change => [ '(twice(sequence_number))', 'sequence_number > 0' ],
+	deleted => [ '(twice(row_number))', 'row_number % 2 = 0' ],
+	iceberg_tables => [ '(md5(metadata_location))', q{table_name = 't'} ]);
+sql(q{CREATE FUNCTION twice(bigint) RETURNS bigint IMMUTABLE LANGUAGE plpgsql AS 'BEGIN RETURN (SELECT $1 * 2); END';
+	CREATE INDEX ON bifang.ledger USING brin (closed_at);}
+	. join '', map { "CREATE INDEX ON bifang.$_ ($indexes{$_}[0]); CREATE INDEX ON bifang.$_ ((1)) WHERE $indexes{$_}[1];" } sort keys %indexes);
+sql(q{INSERT INTO t VALUES (1, 1); INSERT INTO t VALUES (1, 2); INSERT INTO t SELECT 2, g, 0, md5(g::text) FROM generate_series(1, 2000) g;
+	DELETE FROM t WHERE w = 2 AND i <= 10; SELECT bifang.commit('t'), bifang.optimize('t'), bifang.roll('t');
+	INSERT INTO t VALUES (3, 1); INSERT INTO t VALUES (3, 2); UPDATE t SET s = 'x' WHERE w = 1});
+is(sql('SELECT count(*) FROM t'), 1994, 'a table works with such indexes');
+for my $table (sort keys %indexes)
+{
+	my ($expression, $predicate) = @{ $indexes{$table} };
+	my $counts = "SELECT count(*) FROM bifang.$table WHERE $predicate;
+		SELECT count(*) FROM (SELECT FROM bifang.$table ORDER BY $expression) ordered";
+
+	is(sql("SET enable_seqscan = off; SET enable_sort = off; $counts"),
+		sql("SET enable_indexscan = off; SET enable_indexonlyscan = off; SET enable_bitmapscan = off; $counts"),
+		"the indexes of bifang.$table have the right rows");
+}
+
+# Locales.
+sub crc32c
+{
+	my $crc = 0xFFFFFFFF;
+
+	for my $byte (unpack 'C*', $_[0])
+	{
+		$crc ^= $byte;
+		$crc = $crc >> 1 ^ ($crc & 1) * 0x82F63B78 for 1 .. 8;
+	}
+	return $crc ^ 0xFFFFFFFF;
+}
+
+# A Kafka log of so many batches, each with 60 records {"d":1.5}.
+sub write_log
+{
+	my ($path, $batches) = @_;
+	my $records = join '', map { pack 'C6 a9 C', 30, 0, 0, 2 * $_, 1, 18, '{"d":1.5}', 0 } 0 .. 59;
+	my $checked = pack('n N q> q> q> s> l> N', 0, 59, 0, 0, -1, -1, -1, 60) . $records;
+	my $batch = pack('N N C N', 9 + length $checked, 0, 2, crc32c($checked)) . $checked;
+
+	mkdir $path;
+	append_to_file("$path/00000000000000000000.log", join '', map { pack('q>', 60 * $_) . $batch } 0 .. $batches - 1);
+	return;
+}
+
+SKIP:
+{
+	skip 'needs localedef and the sources of locales', 2 unless $has_locale;
+	write_log("$dir/numbers-0", 1000);
+	sql(qq{CREATE FOREIGN TABLE numbers (d float8) SERVER lake OPTIONS (format 'kafka_log', location '$dir/numbers-0', value 'json');
+		CREATE FUNCTION german(float8) RETURNS text LANGUAGE plpgsql SET lc_numeric = 'de_DE' AS 'BEGIN RETURN to_char(\$1, ''FM9D9''); END'});
+	my $query = 'SELECT g, count(*) FROM (SELECT german(d) g FROM numbers OFFSET 0) n GROUP BY 1';
+
+	like(sql('EXPLAIN ANALYZE SELECT d FROM numbers'), qr/Threads: 1/, 'a thread reads the numbers');
+	is(sql($query), '1,5|60000', 'and all of them right while the backend changes the locale');
+}
+
+# The lock table takes all spare shared memory, and keeps it.
+$node->restart;
+my $fill = q{DO 'BEGIN FOR i IN 1 .. 10000000 LOOP PERFORM pg_advisory_xact_lock(i); END LOOP; END'};
+like((outcome($node, $fill))[2], qr/out of shared memory/, 'the lock table has overflowed');
+is(sql('SELECT count(s) FROM t'), 1992, 'queries work without spare shared memory');
+
+# This is what an interrupted DROP DATABASE leaves. Workers are started in the order of the databases' rows.
+sql(q{CREATE DATABASE invalid; UPDATE pg_database SET datconnlimit = -2 WHERE datname = 'invalid'; CREATE DATABASE later});
+$node->safe_psql('later', 'CREATE EXTENSION bifang_fdw');
+$node->append_conf('postgresql.conf', "shared_preload_libraries = 'bifang_fdw'");
+$node->restart;
+ok($node->poll_query_until('postgres', q{SELECT count(*) = 2 FROM pg_stat_activity WHERE backend_type = 'bifang worker' AND datname IN ('postgres', 'later')}),
+	'valid databases get a worker');
+unlike(slurp_file($node->logfile), qr/invalid database/, 'an invalid one gets none');
+is(sql(q{SELECT count(*) FROM pg_shmem_allocations WHERE name LIKE 'bifang %'}), 3, 'a preloaded library has its shared memory from the start');
+
+SKIP:
+{
+	skip 'needs a static Jansson that can be linked into a shared library', 1
+		if system("cc -shared -o '$dir/libjansson.so.4' -Wl,-soname,libjansson.so.4,--whole-archive -l:libjansson.a -Wl,--no-whole-archive >/dev/null 2>&1") != 0;
+	$node->stop;
+	$node->append_conf('postgresql.conf', "shared_preload_libraries = ''");
+	local $ENV{LD_LIBRARY_PATH} = join ':', $dir, $ENV{LD_LIBRARY_PATH} // ();
+	$node->start;
+	like((outcome($node, 'SELECT count(*) FROM t'))[2], qr/libjansson.* cannot be used in PostgreSQL.*Bsymbolic/s,
+		'a Jansson that would call json_object() of the server is refused');
+}
+
+done_testing();
