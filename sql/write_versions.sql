@@ -28,7 +28,7 @@ SELECT * FROM bifang.check('t');
 SELECT v, failure(format($$SELECT bifang.set_property('t', 'format-version', %L)$$, v)) FROM unnest('{3,2,4,three,NULL}'::text[]) v;
 SELECT failure($$SELECT bifang.set_property('t', 'encryption.key-id', 'k')$$);
 
--- Version 1 becomes 2 by any change, also by one without a snapshot.
+-- Version 1 stays 1.
 CREATE FOREIGN TABLE first (id int) SERVER fv;
 CALL rewrite_metadata('fv', 'first', 'last-sequence-number', '{"format-version": 1}');
 ALTER FOREIGN TABLE first ADD more int;

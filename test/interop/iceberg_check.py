@@ -272,17 +272,15 @@ def check_foreign(work, name, version, n_rows):
     check(f"{name}: rows", plan(metadata)[2], n_rows + 5)
     with open(metadata) as f:
         new = json.load(f)
-    check(f"{name}: kept keys", {k for k in old if k not in new} - {"schema", "partition-spec"},
-          set())
+    check(f"{name}: kept keys", {k for k in old if k not in new}, set())
     check(f"{name}: snapshots kept", new["snapshots"][:-1], old["snapshots"])
     static = StaticTable.from_metadata(metadata)
-    check(f"{name}: now version 2", static.metadata.format_version, 2)
+    check(f"{name}: version as before", static.metadata.format_version, version)
     check(f"{name}: main", static.current_snapshot().snapshot_id, old["current-snapshot-id"])
     check(f"{name}: branch", static.snapshot_by_name("bifang").parent_snapshot_id,
           old["current-snapshot-id"])
     check(f"{name}: uuid", str(static.metadata.table_uuid), old["table-uuid"])
-    # DuckDB 1.4 reads no manifest of version 1 in a table of version 2, whoever upgraded it.
-    if DUCKDB is None or version == 1:
+    if DUCKDB is None:
         skipped += 1
         return
     check(f"{name}: DuckDB", duckdb_count(metadata, "count(*)", moved=True), f"({n_rows},)")

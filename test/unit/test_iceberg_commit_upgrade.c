@@ -1,4 +1,5 @@
-/* Commits into tables of format version 1: the metadata becomes version 2, what it said stays. */
+/* Commits into tables of format version 1: the metadata gets the lists of later versions, what it
+ * said stays. */
 #include "iceberg/commit/commit.h"
 
 #include "iceberg/commit/internal.h"
@@ -59,7 +60,7 @@ TEST(iceberg_commit_upgrades)
 	REQUIRE_OK(commit(t, &path));
 	EXPECT(strstr(path, "/00008-") != NULL);
 	REQUIRE_OK(bf_ice_load(a, path, NULL, &t2, &test_err));
-	EXPECT_EQ(t2->metadata->format_version, 2);
+	EXPECT_EQ(t2->metadata->format_version, 1);
 	EXPECT_EQ(strlen(t2->metadata->uuid), 36);
 	EXPECT_STR(t2->schema->fields[0].doc, "kept");
 	EXPECT(t2->schema->fields[0].required);
@@ -69,8 +70,10 @@ TEST(iceberg_commit_upgrades)
 	EXPECT_EQ(t2->metadata->specs.last_partition_id, 1000);
 	EXPECT_STR(bf_ice_property(t2->metadata, "owner"), "me");
 	json = t2->metadata->json;
-	EXPECT(json_object_get(json, "schema") == NULL);
-	EXPECT(json_object_get(json, "partition-spec") == NULL);
+	EXPECT(json_equal(json_object_get(json, "schema"),
+					  json_array_get(json_object_get(json, "schemas"), 0)));
+	EXPECT_EQ(json_array_size(json_object_get(json, "partition-spec")), 1);
+	EXPECT(json_object_get(json, "last-sequence-number") == NULL);
 	EXPECT_EQ(json_array_size(json_object_get(json, "schemas")), 1);
 	EXPECT_EQ(json_array_size(json_object_get(json, "sort-orders")), 1);
 	EXPECT_EQ(json_array_size(json_object_get(json, "of-another-program")), 1);
@@ -114,6 +117,9 @@ TEST(iceberg_commit_upgrades_both_forms)
 	EXPECT_EQ(t2->metadata->specs.last_partition_id, 1004);
 	EXPECT_EQ(json_array_size(json_object_get(t2->metadata->json, "schemas")), 2);
 	EXPECT_EQ(json_integer_value(json_object_get(t2->metadata->json, "default-sort-order-id")), 5);
+	EXPECT_EQ(json_array_size(json_object_get(t2->metadata->json, "partition-spec")), 1);
+	REQUIRE_OK(bf_ice_set_property(a, t2, "format-version", "2", &path, &test_err));
+	REQUIRE_OK(bf_ice_load(a, path, NULL, &t2, &test_err));
 	/* Nothing of version 1 is left to contradict. */
 	EXPECT(json_object_get(t2->metadata->json, "schema") == NULL);
 	EXPECT(json_object_get(t2->metadata->json, "partition-spec") == NULL);

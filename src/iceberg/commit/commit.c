@@ -1,8 +1,12 @@
 /* The steps that commits are made of. */
 #include "iceberg/commit/commit.h"
 
+#include <math.h>
+
 #include "base/ascii.h"
+#include "iceberg/commit/choices.h"
 #include "iceberg/commit/commit_internal.h"
+#include "iceberg/table/private.h"
 
 /* What Iceberg has without the property that says it. */
 #define METADATA_LOG_MAX 100
@@ -43,6 +47,19 @@ keep_bound(const BfiCommit *c, const BfValue *v, BfView *out, BfError *err)
 	return bfi_copy_view(c->arena, bytes, out, err);
 }
 
+/* In Iceberg's order, which has -0 below +0. */
+static bool
+is_below(const BfValue *x, const BfValue *y)
+{
+	int order = bf_value_compare(x, y);
+
+	if (order == 0 && x->type.kind == BF_KIND_FLOAT32)
+		return signbit(x->v.f32) && !signbit(y->v.f32);
+	if (order == 0 && x->type.kind == BF_KIND_FLOAT64)
+		return signbit(x->v.f64) && !signbit(y->v.f64);
+	return order < 0;
+}
+
 static BfStatus
 summarise_field(const BfiCommit *c, const BfiNewEntry *entries, int32_t n, int32_t field,
 				BfiPartitionSummary *s, BfError *err)
@@ -54,16 +71,14 @@ summarise_field(const BfiCommit *c, const BfiNewEntry *entries, int32_t n, int32
 		const BfValue *v = &entries[i].file->partition[field];
 
 		BF_ASSERT(field < entries[i].file->n_partition);
-		if (entries[i].status == BF_ICE_DELETED)
-			continue;
 		if (v->is_null)
 			s->contains_null = true;
 		else if (bfi_value_is_nan(v))
 			s->contains_nan = 1;
 		else
 		{
-			low = low == NULL || bf_value_compare(v, low) < 0 ? v : low;
-			high = high == NULL || bf_value_compare(v, high) > 0 ? v : high;
+			low = low == NULL || is_below(v, low) ? v : low;
+			high = high == NULL || is_below(high, v) ? v : high;
 		}
 	}
 	BF_ASSERT((low == NULL) == (high == NULL));
@@ -97,11 +112,17 @@ BfStatus
 bfi_commit_write_manifest(BfiCommit *c, const BfIceSpec *spec, const BfiNewEntry *entries,
 						  int32_t n, BfIceManifest *m, BfError *err)
 {
+	bool hidden = c->private_branch && n > 0 && bf_is_logical_path(entries[0].file->path);
 	const char *name;
 	BfView bytes;
 
+	for (int32_t i = 0; i < n; i++)
+		if (entries[i].status != BF_ICE_EXISTING && entries[i].snapshot_id == c->main_id)
+			BF_TRY(bfi_main_note_partition(c, entries[i].file, err));
 	BF_TRY(bfi_manifest_bytes(c->arena, c->table->metadata, spec, entries, n, &bytes, err));
-	BF_TRY_PTR(c->arena, name, bf_arena_printf(c->arena, "%s-m%d.avro", c->uuid, c->n_manifests++),
+	BF_TRY_PTR(c->arena, name,
+			   bf_arena_printf(c->arena, "%s%s-m%d.avro", hidden ? BF_ICE_PRIVATE_PREFIX : "",
+							   c->uuid, c->n_manifests++),
 			   err);
 	BF_TRY(publish(c, name, bytes, &m->path, err));
 	m->length = bytes.len;
@@ -134,6 +155,7 @@ add_manifest(BfiCommit *c, const BfIceSpec *spec, int64_t snapshot_id, BfError *
 	e->n_summaries = spec->n_fields;
 	BF_TRY(bfi_commit_summaries(c, spec, entries, m->added_files, &e->summaries, err));
 	c->branch.n_list++;
+	c->n_new_logical += snapshot_id != c->main_id;
 	return BF_OK;
 }
 
@@ -186,9 +208,14 @@ bfi_commit_write_list(BfiCommit *c, BfiListEntry *entries, int32_t n, int64_t id
 	c->first_row_id = c->next_row_id;
 	if (header.format_version == 3 && id == c->main_id)
 		BF_TRY(give_row_ids(c, entries, n, err));
+	for (int32_t i = 0; i < n; i++)
+		BF_TRY(bfi_forget_uuid_ranges(c->table->metadata, &entries[i], err));
 	BF_TRY(bfi_manifest_list_bytes(c->arena, entries, n, &header, &bytes, err));
 	BF_TRY_PTR(c->arena, name,
-			   bf_arena_printf(c->arena, "snap-%lld-1-%s.avro", (long long) id, c->uuid), err);
+			   bf_arena_printf(c->arena, "%ssnap-%lld-1-%s.avro",
+							   c->private_branch && id != c->main_id ? BF_ICE_PRIVATE_PREFIX : "",
+							   (long long) id, c->uuid),
+			   err);
 	return publish(c, name, bytes, recorded, err);
 }
 
@@ -296,6 +323,41 @@ bfi_commit_put_added(BfiCommit *c, const char *operation, json_t *summary, BfErr
 	return bfi_commit_set_count(summary, "added-files-size", size, err);
 }
 
+/* A private list leaves out main's manifests, which stand between the old logical ones and the new.
+ */
+static BfStatus
+write_branch_list(BfiCommit *c, const char **recorded, BfError *err)
+{
+	const BfiBranch *b = &c->branch;
+	BfiListEntry *list = b->list;
+	int32_t n = b->n_list;
+
+	if (c->private_branch)
+	{
+		BF_NEW(c->arena, list, b->n_list, err);
+		n = 0;
+		for (int32_t i = 0; i < b->n_list; i++)
+			if (i < b->n_logical_manifests || i >= b->n_list - c->n_new_logical)
+				list[n++] = b->list[i];
+	}
+	return bfi_commit_write_list(c, list, n, c->snapshot_id, c->parent_id, c->sequence_number,
+								 recorded, err);
+}
+
+/* The keys of coverage tell a private snapshot from others, so it has them also when they are
+ * empty.
+ */
+static BfStatus
+mark_private(BfiCommit *c, json_t *summary, BfError *err)
+{
+	int64_t main_id = -1;
+
+	BF_TRY(bfi_json_get_i64(c->root, "", "current-snapshot-id", false, &main_id, err));
+	BF_TRY(bfi_commit_set_count(summary, BFI_MAIN_SNAPSHOT, main_id, err));
+	BF_TRY(bfi_json_set(summary, BF_ICE_COVERED, json_string(""), err));
+	return bfi_json_set(summary, BF_ICE_COVERED_PARQUET, json_string(""), err);
+}
+
 BfStatus
 bfi_commit_end_branch(BfiCommit *c, const char *operation, json_t **out, BfError *err)
 {
@@ -303,10 +365,13 @@ bfi_commit_end_branch(BfiCommit *c, const char *operation, json_t **out, BfError
 	const char *recorded;
 	json_t *summary;
 
-	BF_TRY(bfi_commit_write_list(c, b->list, b->n_list, c->snapshot_id, c->parent_id,
-								 c->sequence_number, &recorded, err));
+	BF_TRY(write_branch_list(c, &recorded, err));
 	BF_TRY(bfi_commit_add_snapshot(c, BF_ICE_BRANCH_BIFANG, c->snapshot_id, c->parent_id,
 								   c->sequence_number, recorded, &summary, err));
+	if (c->private_branch)
+		BF_TRY(mark_private(c, summary, err));
+	if (c->table->metadata->format_version == 1)
+		BF_TRY(bfi_commit_set_count(summary, BFI_V1_SEQUENCE, c->sequence_number, err));
 	BF_TRY(bfi_commit_put_added(c, operation, summary, err));
 	BF_TRY(bfi_commit_put_totals(c, b->list, b->n_list, b->logical, b->n_logical, summary, err));
 	BF_TRY(bfi_commit_set_coverage(c, summary, BF_ICE_COVERED, &b->covered, err));
@@ -328,7 +393,8 @@ bfi_commit_add_snapshot(BfiCommit *c, const char *ref_name, int64_t id, int64_t 
 	BF_TRY(bfi_json_set(snapshot, "snapshot-id", json_integer(id), err));
 	if (parent_id >= 0)
 		BF_TRY(bfi_json_set(snapshot, "parent-snapshot-id", json_integer(parent_id), err));
-	BF_TRY(bfi_json_set(snapshot, "sequence-number", json_integer(sequence_number), err));
+	if (c->table->metadata->format_version > 1)
+		BF_TRY(bfi_json_set(snapshot, "sequence-number", json_integer(sequence_number), err));
 	BF_TRY(bfi_json_set(snapshot, "timestamp-ms", json_integer(c->now_ms), err));
 	BF_TRY(bfi_json_set(snapshot, "manifest-list", json_string(manifest_list), err));
 	BF_TRY(bfi_json_set(snapshot, "schema-id", json_integer(c->table->metadata->schemas.current_id),
@@ -451,11 +517,12 @@ bfi_commit_begin(BfiCommit *c, BfError *err)
 	c->branch.branch_head = bf_ice_ref(m, BF_ICE_BRANCH_BIFANG);
 	c->sequence_number = m->last_sequence_number + 1;
 	c->next_row_id = m->next_row_id;
+	c->private_branch = bf_ice_is_private(m);
 	BF_TRY(bfi_commit_new_id(c, &c->main_id, err));
 	BF_TRY(bfi_commit_new_id(c, &c->snapshot_id, err));
 	c->root = json_deep_copy(m->json);
 	BF_TRY(bfi_json_own(c->arena, c->root, err));
-	return m->format_version == 1 ? bfi_metadata_upgrade(m, host, c->root, err) : BF_OK;
+	return m->format_version == 1 ? bfi_metadata_begin_v1(m, host, c->root, err) : BF_OK;
 }
 
 BfStatus
@@ -463,11 +530,17 @@ bfi_commit_publish(BfiCommit *c, const char **metadata_path, BfError *err)
 {
 	const char *name = strrchr(c->table->metadata_path, '/') + 1;
 	int64_t version = bfi_metadata_version(name);
+	int32_t format_version = 0;
 
 	BF_ASSERT(c->now_ms >= c->table->metadata->last_updated_ms);
 	BF_TRY(bfi_json_set(c->root, "last-updated-ms", json_integer(c->now_ms), err));
 	BF_TRY(bfi_commit_keep_boundary(c->arena, c->table->metadata, c->root, err));
 	BF_TRY(log_metadata(c, err));
+	BF_TRY(bfi_json_get_i32(c->root, "", "format-version", true, &format_version, err));
+	if (format_version == 1)
+		BF_TRY(bfi_metadata_end_v1(c->root, err));
+	if (c->private_branch)
+		BF_TRY(bfi_commit_hide_branch(c, err));
 	return bfi_metadata_publish(c->arena, c->dir, version + 1, c->root, metadata_path, err);
 }
 
@@ -479,11 +552,16 @@ bfi_commit_finish(BfiCommit *c, const char **metadata_path, BfError *err)
 	json_t *properties;
 
 	BF_ASSERT(c->sequence_number > c->table->metadata->last_sequence_number);
-	BF_TRY(bfi_json_set(c->root, "last-sequence-number", json_integer(c->sequence_number), err));
 	BF_TRY(bfi_json_child(c->root, "properties", false, &properties, err));
+	if (c->table->metadata->format_version == 1)
+		BF_TRY(bfi_commit_set_count(properties, BFI_V1_SEQUENCE, c->sequence_number, err));
+	else
+		BF_TRY(
+			bfi_json_set(c->root, "last-sequence-number", json_integer(c->sequence_number), err));
 	BF_TRY(bfi_commit_set_coverage(c, properties, BF_ICE_COVERED, &c->branch.covered, err));
 	BF_TRY(bfi_commit_set_coverage(c, properties, BF_ICE_COVERED_PARQUET, &c->branch.parquet, err));
-	if (bf_ice_expiry(c->table->metadata, &rule))
+	if (bf_ice_expiry(c->table->metadata, &rule) &&
+		bf_ice_property_bool(c->table->metadata, BF_ICE_GC_ENABLED, true))
 		BF_TRY(bfi_commit_expire(c, &rule, &gone, err));
 	return bfi_commit_publish(c, metadata_path, err);
 }
@@ -508,6 +586,9 @@ bf_ice_expire(BfArena *a, const BfIceTable *t, const BfIceExpiry *rule, BfIceExp
 	BfStatus status;
 
 	*metadata_path = NULL;
+	if (!bf_ice_property_bool(t->metadata, BF_ICE_GC_ENABLED, true))
+		BF_FAIL(err, BF_ERR_UNSUPPORTED,
+				"snapshots cannot expire while table property \"" BF_ICE_GC_ENABLED "\" is false");
 	BF_NEW(a, c, 1, err);
 	bfi_commit_init(c, a, t, NULL, 0);
 	status = bfi_commit_begin(c, err);

@@ -1,5 +1,5 @@
 /*
- * iceberg/commit/commit.h: making new table metadata (v2 and v3 are written; v1 tables become v2).
+ * iceberg/commit/commit.h: making new table metadata in the format version that the table has.
  *
  * A commit writes a manifest per partition spec, a manifest list per snapshot and a new metadata
  * file, all durable before it returns the new file's path. Moving the catalog's pointer is the
@@ -30,7 +30,8 @@ bf_ice_create(BfArena *a, const char *dir, const char *location, const BfSchema 
 /* Of the ranges in a logical file's name; the catalog of some engines holds 1000. */
 #define BF_ICE_RANGES_TEXT_MAX 600
 
-/* Is the table one that the next function can write? Whoever takes rows for it asks first. */
+/* Is the table one that the next function can write? Whoever takes rows for it asks first, and asks
+ * bf_ice_check_choices (choices.h). */
 extern BfStatus bf_ice_can_commit(const BfIceTable *t, BfError *err) BF_MUST_CHECK;
 /* Appends logical files to the `bifang` branch (started from main's head when missing) in one
  * `append` snapshot, and sets bifang.covered in the summary and in the table properties to
@@ -168,6 +169,11 @@ extern BfStatus
 bf_ice_set_property(BfArena *a, const BfIceTable *t, const char *key, const char *value,
 					const char **metadata_path, BfError *err) BF_MUST_CHECK;
 
+/* Hides the bifang branch from other engines, or shows it (iceberg/table/private.h).
+ * *metadata_path = NULL: the table has it so already. */
+extern BfStatus bf_ice_set_private(BfArena *a, const BfIceTable *t, bool private_branch,
+								   const char **metadata_path, BfError *err) BF_MUST_CHECK;
+
 /* Columns ---------------------------------------------------------------------------------------
  *
  * https://iceberg.apache.org/spec/#schema-evolution. Rows keep their field ids, so nothing is
@@ -179,7 +185,8 @@ typedef enum BfIceColumnChangeKind
 	BF_ICE_COLUMN_RENAME,
 	BF_ICE_COLUMN_PROMOTE,
 	BF_ICE_COLUMN_REQUIRE,
-	BF_ICE_COLUMN_RELAX
+	BF_ICE_COLUMN_RELAX,
+	BF_ICE_COLUMN_DEFAULT /* version 3: what writers store who are given no value */
 } BfIceColumnChangeKind;
 
 typedef struct BfIceColumnChange
@@ -187,7 +194,7 @@ typedef struct BfIceColumnChange
 	BfIceColumnChangeKind kind;
 	int32_t id; /* field id; of ADD: 0, gets the new one */
 	/* ADD: all but the ids, which it gets; RENAME: name; PROMOTE: type, of lists that of the
-	 * innermost elements */
+	 * innermost elements; DEFAULT: name, type and write_default, NULL = none */
 	BfField field;
 } BfIceColumnChange;
 

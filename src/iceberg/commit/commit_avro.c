@@ -1,5 +1,5 @@
 /*
- * Manifests and manifest lists, versions 2 and 3, as Avro files in memory.
+ * Manifests and manifest lists, versions 1 to 3, as Avro files in memory.
  */
 #include "base/ascii.h"
 #include "iceberg/commit/internal.h"
@@ -15,9 +15,19 @@ typedef struct AvroField
 	int32_t key_id;
 } AvroField;
 
+/* Version 1 alone has this field; it means nothing, and has the value that Java writes. */
+#define BLOCK_SIZE_ID 105
+#define BLOCK_SIZE ((int64_t) 64 << 20)
+
 static const AvroField entry_fields[] = {
 	{0, "status", "\"int\"", false, 0},			 {1, "snapshot_id", "\"long\"", true, 0},
 	{3, "sequence_number", "\"long\"", true, 0}, {4, "file_sequence_number", "\"long\"", true, 0},
+	{2, "data_file", "%data_file", false, 0},
+};
+
+static const AvroField v1_entry_fields[] = {
+	{0, "status", "\"int\"", false, 0},
+	{1, "snapshot_id", "\"long\"", false, 0},
 	{2, "data_file", "%data_file", false, 0},
 };
 
@@ -28,6 +38,7 @@ static const AvroField data_file_fields[] = {
 	{102, "partition", "%partition", false, 0},
 	{103, "record_count", "\"long\"", false, 0},
 	{104, "file_size_in_bytes", "\"long\"", false, 0},
+	{BLOCK_SIZE_ID, "block_size_in_bytes", "\"long\"", false, 0},
 	{108, "column_sizes", "\"long\"", true, 117},
 	{109, "value_counts", "\"long\"", true, 119},
 	{110, "null_value_counts", "\"long\"", true, 121},
@@ -44,7 +55,7 @@ static const AvroField data_file_fields[] = {
 	{145, "content_size_in_bytes", "\"long\"", true, 0},
 };
 
-/* The fields after file_size_in_bytes: metrics, which come as bytes (file_metrics.h) or are null,
+/* The fields after block_size_in_bytes: metrics, which come as bytes (file_metrics.h) or are null,
  * five more, and those that came with version 3. */
 #define N_METRICS_FIELDS 6
 #define N_LAST_FIELDS 5
@@ -78,8 +89,8 @@ static const AvroField summary_fields[] = {
 
 #define COUNT(table) ((int32_t) (sizeof(table) / sizeof((table)[0])))
 
-_Static_assert(COUNT(data_file_fields) == 6 + N_METRICS_FIELDS + N_LAST_FIELDS + N_V3_FIELDS,
-			   "put_entry writes six fields, the metrics, then the rest");
+_Static_assert(COUNT(data_file_fields) == 7 + N_METRICS_FIELDS + N_LAST_FIELDS + N_V3_FIELDS,
+			   "put_entry writes seven fields, the metrics, then the rest");
 _Static_assert(COUNT(entry_fields) == 5 && COUNT(summary_fields) == 4,
 			   "put_entry and put_summary write so many fields");
 _Static_assert(COUNT(manifest_file_fields) == 16, "put_list_entry writes so many fields");
@@ -88,8 +99,28 @@ _Static_assert(COUNT(manifest_file_fields) == 16, "put_list_entry writes so many
 typedef struct FileLayout
 {
 	const char *partition; /* its fields, as JSON */
-	bool v3;
+	int32_t version;
 } FileLayout;
+
+static bool
+version_has(int32_t version, int32_t field_id)
+{
+	switch (field_id)
+	{
+		case BLOCK_SIZE_ID: return version == 1;
+		case 134:
+		case 135:
+		case 143:
+		case 515:
+		case 516:
+		case 517: return version >= 2;
+		case 142:
+		case 144:
+		case 145:
+		case 520: return version >= 3;
+		default: return true;
+	}
+}
 
 static BfStatus put_record(BfBuffer *b, const char *name, const AvroField *fields, int32_t n,
 						   const FileLayout *layout, BfError *err) BF_MUST_CHECK;
@@ -106,15 +137,14 @@ put_type(BfBuffer *b, const AvroField *f, const FileLayout *layout, BfError *err
 			"{\"name\":\"value\",\"type\":%s,\"field-id\":%d}]}}",
 			f->key_id, f->key_id + 1, f->key_id, f->type, f->key_id + 1);
 	if (strcmp(f->type, "%data_file") == 0)
-		return put_record(b, "r2", data_file_fields,
-						  COUNT(data_file_fields) - (layout->v3 ? 0 : N_V3_FIELDS), layout, err);
+		return put_record(b, "r2", data_file_fields, COUNT(data_file_fields), layout, err);
 	if (strcmp(f->type, "%partition") == 0)
 		return bf_buffer_printf(b, err, "{\"type\":\"record\",\"name\":\"r102\",\"fields\":%s}",
 								layout->partition);
 	if (strcmp(f->type, "%summaries") != 0)
 		return bf_buffer_printf(b, err, "%s", f->type);
 	BF_TRY(bf_buffer_printf(b, err, "{\"type\":\"array\",\"element-id\":508,\"items\":"));
-	BF_TRY(put_record(b, "r508", summary_fields, COUNT(summary_fields), NULL, err));
+	BF_TRY(put_record(b, "r508", summary_fields, COUNT(summary_fields), layout, err));
 	return bf_buffer_printf(b, err, "}");
 }
 
@@ -123,12 +153,14 @@ put_record(BfBuffer *b, const char *name, const AvroField *fields, int32_t n,
 		   const FileLayout *layout, BfError *err)
 {
 	BF_TRY(bf_buffer_printf(b, err, "{\"type\":\"record\",\"name\":\"%s\",\"fields\":[", name));
-	for (int32_t i = 0; i < n; i++)
+	for (int32_t i = 0, written = 0; i < n; i++)
 	{
 		const AvroField *f = &fields[i];
 
-		BF_TRY(bf_buffer_printf(b, err, "%s{\"name\":\"%s\",\"field-id\":%d,", i > 0 ? "," : "",
-								f->name, f->id));
+		if (!version_has(layout->version, f->id))
+			continue;
+		BF_TRY(bf_buffer_printf(b, err, "%s{\"name\":\"%s\",\"field-id\":%d,",
+								written++ > 0 ? "," : "", f->name, f->id));
 		BF_TRY(bf_buffer_printf(
 			b, err, f->nullable ? "\"default\":null,\"type\":[\"null\"," : "\"type\":"));
 		BF_TRY(put_type(b, f, layout, err));
@@ -201,11 +233,16 @@ partition_fields_json(BfArena *a, const BfIceMetadata *m, const BfIceSpec *spec,
 					f->name, f->transform_text);
 		item = json_pack("{s:[s,o], s:n, s:i}", "type", "null", type, "default", "field-id",
 						 f->field_id);
+		BF_TRY(bfi_json_own(a, item, err));
 		BF_TRY(avro_name(a, f->name, &name, err));
-		if (item == NULL || json_object_set_new(item, "name", json_string(name)) != 0 ||
+		/* Readers go by ids, but a record cannot have a name twice. */
+		for (int32_t k = 0; k < i; k++)
+			if (bfi_same_avro_name(spec->fields[k].name, f->name))
+				BF_TRY_PTR(a, name, bf_arena_printf(a, "%s_%u", name, (unsigned) f->field_id), err);
+		if (json_object_set_new(item, "name", json_string(name)) != 0 ||
 			(strcmp(name, f->name) != 0 &&
 			 json_object_set_new(item, "iceberg-field-name", json_string(f->name)) != 0) ||
-			json_array_append_new(list, item) != 0)
+			json_array_append(list, item) != 0)
 			BF_FAIL(err, BF_ERR_NOMEM, "out of memory for a manifest's schema");
 	}
 	*out = list;
@@ -265,7 +302,10 @@ manifest_header(BfArena *a, BfAvroWriter *w, const BfIceMetadata *m, const BfIce
 	BF_TRY(bf_avro_writer_metadata(w, "partition-spec", text, err));
 	snprintf(number, sizeof number, "%d", spec->spec_id);
 	BF_TRY(bf_avro_writer_metadata(w, "partition-spec-id", number, err));
-	BF_TRY(bf_avro_writer_metadata(w, "format-version", m->format_version == 3 ? "3" : "2", err));
+	snprintf(number, sizeof number, "%d", m->format_version);
+	BF_TRY(bf_avro_writer_metadata(w, "format-version", number, err));
+	if (m->format_version == 1)
+		return BF_OK;
 	return bf_avro_writer_metadata(w, "content", deletes ? "deletes" : "data", err);
 }
 
@@ -321,36 +361,51 @@ put_v3_fields(BfBuffer *b, const BfiNewEntry *e, BfError *err)
 }
 
 static BfStatus
-put_entry(BfBuffer *b, const BfiNewEntry *e, bool v3, BfError *err)
+put_entry(BfBuffer *b, const BfiNewEntry *e, int32_t version, BfError *err)
 {
 	const BfIceNewFile *f = e->file;
 
 	BF_ASSERT(e->status == BF_ICE_ADDED || (e->sequence_number >= 0 && e->snapshot_id != -1));
 	BF_ASSERT(f->record_count >= 0 && f->file_size >= 0);
 	BF_TRY(bf_buffer_varint(b, e->status, err));
-	BF_TRY(bf_buffer_varint(b, 1, err));
+	if (version > 1)
+		BF_TRY(bf_buffer_varint(b, 1, err));
 	BF_TRY(bf_buffer_varint(b, e->snapshot_id, err));
-	BF_TRY(put_number_or_null(b, e->sequence_number, err));
-	BF_TRY(put_number_or_null(b, e->file_sequence_number, err));
-	BF_TRY(bf_buffer_varint(b, f->content, err));
+	BF_DATA(err, version > 1 || f->content == BF_ICE_DATA, -1,
+			"a table of format-version 1 has the delete file %.300s", f->path);
+	if (version > 1)
+	{
+		BF_TRY(put_number_or_null(b, e->sequence_number, err));
+		BF_TRY(put_number_or_null(b, e->file_sequence_number, err));
+		BF_TRY(bf_buffer_varint(b, f->content, err));
+	}
 	BF_TRY(put_text(b, f->path, err));
 	BF_TRY(put_text(b, f->format != NULL ? f->format : "LOG", err));
 	for (int32_t i = 0; i < f->n_partition; i++)
 		BF_TRY(bfi_avro_put_value(b, &f->partition[i], err));
 	BF_TRY(bf_buffer_varint(b, f->record_count, err));
 	BF_TRY(bf_buffer_varint(b, f->file_size, err));
+	if (version == 1)
+		BF_TRY(bf_buffer_varint(b, BLOCK_SIZE, err));
 	if (f->metrics.len > 0)
 		BF_TRY(bf_buffer_append(b, f->metrics.ptr, f->metrics.len, err));
 	else
+	{
+		/* The sizes are an empty map, as in file_metrics.c. */
+		BF_TRY(bf_buffer_varint(b, 1, err));
 		BF_TRY(put_nulls(b, N_METRICS_FIELDS, err));
+	}
 	BF_TRY(put_nulls(b, 1, err)); /* key_metadata */
 	BF_TRY(put_splits(b, f, err));
-	BF_TRY(put_equality_ids(b, &f->deletes, err));
+	if (version > 1)
+		BF_TRY(put_equality_ids(b, &f->deletes, err));
 	BF_TRY(put_number_or_null(b, f->sort_order_id > 0 ? f->sort_order_id : -1, err));
+	if (version == 1)
+		return BF_OK;
 	BF_TRY(bf_buffer_varint(b, f->deletes.referenced_data_file != NULL ? 1 : 0, err));
 	if (f->deletes.referenced_data_file != NULL)
 		BF_TRY(put_text(b, f->deletes.referenced_data_file, err));
-	return v3 ? put_v3_fields(b, e, err) : BF_OK;
+	return version == 3 ? put_v3_fields(b, e, err) : BF_OK;
 }
 
 BfStatus
@@ -359,14 +414,15 @@ bfi_manifest_bytes(BfArena *a, const BfIceMetadata *m, const BfIceSpec *spec,
 {
 	BfAvroWriter *w;
 	json_t *fields;
-	FileLayout layout = {.v3 = m->format_version == 3};
+	FileLayout layout = {.version = m->format_version};
 	bool deletes = n > 0 && entries[0].file->content != BF_ICE_DATA;
 	const char *schema;
 
 	BF_TRY(partition_fields_json(a, m, spec, &fields, err));
 	BF_TRY(bfi_json_text(a, fields, &layout.partition, err));
-	BF_TRY(record_schema(a, "manifest_entry", entry_fields, COUNT(entry_fields), &layout, &schema,
-						 err));
+	BF_TRY(record_schema(a, "manifest_entry", layout.version == 1 ? v1_entry_fields : entry_fields,
+						 layout.version == 1 ? COUNT(v1_entry_fields) : COUNT(entry_fields),
+						 &layout, &schema, err));
 	BF_TRY(bf_avro_writer_new(a, schema, &w, err));
 	BF_TRY(manifest_header(a, w, m, spec, deletes, err));
 	for (int32_t i = 0; i < n; i++)
@@ -374,7 +430,7 @@ bfi_manifest_bytes(BfArena *a, const BfIceMetadata *m, const BfIceSpec *spec,
 		BF_ASSERT(entries[i].file->spec_id == spec->spec_id);
 		BF_ASSERT((entries[i].file->content != BF_ICE_DATA) == deletes);
 		BF_TRY(bf_check_cancel(bf_arena_host(a), err));
-		BF_TRY(put_entry(bf_avro_writer_buffer(w), &entries[i], layout.v3, err));
+		BF_TRY(put_entry(bf_avro_writer_buffer(w), &entries[i], layout.version, err));
 		BF_TRY(bf_avro_writer_end_record(w, err));
 	}
 	return bf_avro_writer_finish(w, out, err);
@@ -424,6 +480,35 @@ summary_of(const BfAvroValue *v, BfiPartitionSummary *s, BfError *err)
 	return BF_OK;
 }
 
+BfStatus
+bfi_forget_uuid_ranges(const BfIceMetadata *m, BfiListEntry *e, BfError *err)
+{
+	const BfIceSpec *spec = bf_ice_spec(m, e->manifest.spec_id);
+	const BfAvroValue *read = e->manifest.partitions;
+	int32_t n = e->summaries != NULL ? e->n_summaries : read != NULL ? read->u.list.n : 0;
+
+	for (int32_t i = 0; spec != NULL && i < spec->n_fields && i < n; i++)
+	{
+		BfiPartitionSummary s;
+		BfType type;
+
+		if (bfi_partition_type(m, &spec->fields[i], &type) != BF_OK || type.kind != BF_KIND_UUID)
+			continue;
+		if (e->summaries != NULL)
+			s = e->summaries[i];
+		else
+			BF_TRY(summary_of(&read->u.list.items[i], &s, err));
+		if (s.lower.len > 0 && s.lower.len == s.upper.len &&
+			memcmp(s.lower.ptr, s.upper.ptr, s.lower.len) != 0)
+		{
+			e->summaries = NULL;
+			e->manifest.partitions = NULL;
+			break;
+		}
+	}
+	return BF_OK;
+}
+
 static BfStatus
 put_summaries(BfBuffer *b, const BfiListEntry *e, BfError *err)
 {
@@ -450,7 +535,7 @@ put_summaries(BfBuffer *b, const BfiListEntry *e, BfError *err)
 }
 
 static BfStatus
-put_list_entry(BfBuffer *b, const BfiListEntry *e, bool v3, BfError *err)
+put_list_entry(BfBuffer *b, const BfiListEntry *e, int32_t version, BfError *err)
 {
 	const BfIceManifest *m = &e->manifest;
 
@@ -460,9 +545,14 @@ put_list_entry(BfBuffer *b, const BfiListEntry *e, bool v3, BfError *err)
 	BF_TRY(put_text(b, m->path, err));
 	BF_TRY(bf_buffer_varint(b, m->length, err));
 	BF_TRY(bf_buffer_varint(b, m->spec_id, err));
-	BF_TRY(bf_buffer_varint(b, m->deletes ? 1 : 0, err));
-	BF_TRY(bf_buffer_varint(b, m->sequence_number, err));
-	BF_TRY(bf_buffer_varint(b, m->min_sequence_number, err));
+	BF_DATA(err, version > 1 || !m->deletes, -1,
+			"a table of format-version 1 has the delete manifest %.300s", m->path);
+	if (version > 1)
+	{
+		BF_TRY(bf_buffer_varint(b, m->deletes ? 1 : 0, err));
+		BF_TRY(bf_buffer_varint(b, m->sequence_number, err));
+		BF_TRY(bf_buffer_varint(b, m->min_sequence_number, err));
+	}
 	BF_TRY(bf_buffer_varint(b, m->added_snapshot_id, err));
 	BF_TRY(bf_buffer_varint(b, m->added_files, err));
 	BF_TRY(bf_buffer_varint(b, m->existing_files, err));
@@ -472,7 +562,7 @@ put_list_entry(BfBuffer *b, const BfiListEntry *e, bool v3, BfError *err)
 	BF_TRY(bf_buffer_varint(b, m->deleted_rows, err));
 	BF_TRY(put_summaries(b, e, err));
 	BF_TRY(put_bytes_or_null(b, &m->key_metadata, err));
-	return v3 ? put_number_or_null(b, m->first_row_id, err) : BF_OK;
+	return version == 3 ? put_number_or_null(b, m->first_row_id, err) : BF_OK;
 }
 
 static BfStatus
@@ -488,23 +578,24 @@ BfStatus
 bfi_manifest_list_bytes(BfArena *a, const BfiListEntry *entries, int32_t n,
 						const BfiListHeader *header, BfView *out, BfError *err)
 {
-	bool v3 = header->format_version == 3;
+	const FileLayout layout = {.version = header->format_version};
 	BfAvroWriter *w;
 	const char *schema;
 
-	BF_TRY(record_schema(a, "manifest_file", manifest_file_fields,
-						 COUNT(manifest_file_fields) - (v3 ? 0 : 1), NULL, &schema, err));
+	BF_TRY(record_schema(a, "manifest_file", manifest_file_fields, COUNT(manifest_file_fields),
+						 &layout, &schema, err));
 	BF_TRY(bf_avro_writer_new(a, schema, &w, err));
 	BF_TRY(header_number(w, "snapshot-id", header->snapshot_id, err));
 	BF_TRY(header_number(w, "parent-snapshot-id", header->parent_id, err));
-	BF_TRY(header_number(w, "sequence-number", header->sequence_number, err));
-	BF_TRY(header_number(w, "format-version", v3 ? 3 : 2, err));
-	if (v3)
+	if (layout.version > 1)
+		BF_TRY(header_number(w, "sequence-number", header->sequence_number, err));
+	BF_TRY(header_number(w, "format-version", layout.version, err));
+	if (layout.version == 3)
 		BF_TRY(header_number(w, "first-row-id", header->first_row_id, err));
 	for (int32_t i = 0; i < n; i++)
 	{
 		BF_TRY(bf_check_cancel(bf_arena_host(a), err));
-		BF_TRY(put_list_entry(bf_avro_writer_buffer(w), &entries[i], v3, err));
+		BF_TRY(put_list_entry(bf_avro_writer_buffer(w), &entries[i], layout.version, err));
 		BF_TRY(bf_avro_writer_end_record(w, err));
 	}
 	return bf_avro_writer_finish(w, out, err);

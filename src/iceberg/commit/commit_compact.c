@@ -43,7 +43,12 @@ bool
 bf_ice_can_compact(const BfIceMetadata *m, const BfIceDataFile *f)
 {
 	const BfSchema *schema = bf_ice_current_schema(m);
+	BfError ignored;
 
+	/* The new file would have two columns of one name. */
+	if (m->format_version >= 3 &&
+		bfi_check_lineage_names(schema->fields, schema->n_fields, &ignored) != BF_OK)
+		return false;
 	return f->record_count >= 0 && !would_change(schema->fields, schema->n_fields) &&
 		   partition_can_be_written(m, f->spec_id, f->partition, f->n_partition);
 }

@@ -56,7 +56,7 @@ assign_schema(Create *c, const BfSchema *schema, BfError *err)
 			if (strcmp(c->schema.fields[i].name, c->schema.fields[k].name) == 0)
 				BF_FAIL(err, BF_ERR_VALUE, "two columns have the name \"%s\"",
 						c->schema.fields[i].name);
-	return BF_OK;
+	return bfi_check_names(c->arena, NULL, &c->schema, err);
 }
 
 static bool
@@ -64,7 +64,7 @@ name_is_taken(const Create *c, const char *name, int32_t n_before, const BfField
 			  bool identity)
 {
 	for (int32_t i = 0; i < n_before; i++)
-		if (strcmp(c->spec.fields[i].name, name) == 0)
+		if (bfi_same_avro_name(c->spec.fields[i].name, name))
 			return true;
 	for (int32_t i = 0; i < c->schema.n_fields; i++)
 		if (strcmp(c->schema.fields[i].name, name) == 0 &&

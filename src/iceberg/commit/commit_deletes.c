@@ -7,6 +7,7 @@
 #include "iceberg/commit/commit_internal.h"
 
 #include "base/map.h"
+#include "iceberg/commit/choices.h"
 #include "iceberg/table/history.h"
 
 typedef struct Deleting
@@ -174,6 +175,8 @@ describe(BfiCommit *c, const BfIceThinned *t, BfIceNewFile *out, BfError *err)
 	BfIceFileMetrics bounds = {.n_lower = 1, .n_upper = 1, .lower = &path, .upper = &path};
 	bool vector = t->vector_length > 0;
 
+	if (c->table->metadata->format_version == 1)
+		return bf_ice_check_row_changes(c->table->metadata, false, err);
 	BF_NEVER(err, vector != (c->table->metadata->format_version >= 3) || t->rows <= 0);
 	*out = (BfIceNewFile){.path = t->path,
 						  .format = vector ? "PUFFIN" : "PARQUET",
@@ -219,6 +222,11 @@ thin_main(BfiCommit *c, const BfIceDeleting *what, BfError *err)
 	c->n_files = n_logical;
 	c->sequence_number++;
 	BF_TRY(bfi_commit_set_count(summary, "added-delete-files", n, err));
+	if (n > 0)
+		BF_TRY(bfi_commit_set_count(
+			summary,
+			c->table->metadata->format_version >= 3 ? "added-dvs" : "added-position-delete-files",
+			n, err));
 	BF_TRY(bfi_commit_set_count(summary, "added-position-deletes", c->added_positions, err));
 	BF_TRY(bfi_commit_set_count(summary, "added-files-size", c->added_delete_bytes, err));
 	return bfi_commit_set_count(summary, BF_ICE_CHANGES, what->n_changes, err);

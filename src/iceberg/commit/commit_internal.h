@@ -4,6 +4,7 @@
 #ifndef BF_ICEBERG_COMMIT_INTERNAL_H
 #define BF_ICEBERG_COMMIT_INTERNAL_H
 
+#include "base/map.h"
 #include "iceberg/commit/internal.h"
 
 /* What leaves main; by BfIceContent. */
@@ -12,6 +13,7 @@ typedef struct BfiRemoved
 	int64_t files[3];
 	int64_t rows[3];
 	int64_t bytes;
+	int64_t vectors; /* of the files of position deletes */
 } BfiRemoved;
 
 typedef struct BfiCommit
@@ -36,6 +38,10 @@ typedef struct BfiCommit
 	int32_t n_manifests;	 /* that were written */
 	int64_t first_row_id;	 /* version 3: of the list that was written last */
 	int64_t next_row_id;
+	bool private_branch;   /* iceberg/table/private.h */
+	int32_t n_new_logical; /* manifests at the end of the branch's list */
+	BfMap partitions;	   /* that main's new snapshot adds files to or removes files from */
+	BfBuffer *partition_key;
 
 	json_t *root; /* the new metadata */
 } BfiCommit;
@@ -53,7 +59,8 @@ extern BfStatus bfi_commit_begin(BfiCommit *c, BfError *err) BF_MUST_CHECK;
 extern BfStatus
 bfi_commit_write_manifest(BfiCommit *c, const BfIceSpec *spec, const BfiNewEntry *entries,
 						  int32_t n, BfIceManifest *m, BfError *err) BF_MUST_CHECK;
-/* One per field of the spec, over the files of the lines that are not DELETED. */
+/* One per field of the spec, over the files of all lines. Java looks for a DELETED line that
+ * conflicts with its commit only in manifests whose summaries match. */
 extern BfStatus
 bfi_commit_summaries(const BfiCommit *c, const BfIceSpec *spec, const BfiNewEntry *entries,
 					 int32_t n, BfiPartitionSummary **out, BfError *err) BF_MUST_CHECK;
@@ -114,6 +121,9 @@ extern BfiMergeRule bfi_merge_rule(const BfIceMetadata *m);
 typedef BfStatus (*BfiLeaves)(void *arg, const BfIceFile *file, const char *path, bool *out,
 							  BfError *err);
 
+/* Of a line that main's new snapshot adds or deletes. */
+extern BfStatus
+bfi_main_note_partition(BfiCommit *c, const BfIceNewFile *f, BfError *err) BF_MUST_CHECK;
 /* Checks the new files, and gives them the paths that metadata has. */
 extern BfStatus bfi_main_record_files(BfiCommit *c, BfError *err) BF_MUST_CHECK;
 /* After the branch was collected, before manifests are added. */
@@ -127,6 +137,9 @@ bfi_manifest_renew(BfiCommit *c, BfiListEntry *e, int64_t snapshot_id, BfError *
 /* Main's list and snapshot, which covers c->branch.parquet. */
 extern BfStatus
 bfi_main_end(BfiCommit *c, const char *operation, json_t **summary, BfError *err) BF_MUST_CHECK;
+
+/* commit_private.c: moves the branch from the new tree to a file of its own. */
+extern BfStatus bfi_commit_hide_branch(BfiCommit *c, BfError *err) BF_MUST_CHECK;
 
 /* commit_deletes.c */
 

@@ -68,7 +68,8 @@ static bool
 another_is_called_so(const BfIceSpec *spec, const BfIcePartitionField *f)
 {
 	for (int32_t i = 0; i < spec->n_fields; i++)
-		if (spec->fields[i].field_id != f->field_id && strcmp(spec->fields[i].name, f->name) == 0)
+		if (spec->fields[i].field_id != f->field_id &&
+			bfi_same_avro_name(spec->fields[i].name, f->name))
 			return true;
 	return false;
 }
@@ -114,6 +115,21 @@ add_partition_field(const BfiCommit *c, BfIceSpec *spec, BfIcePartitionField f, 
 	return BF_OK;
 }
 
+/* Version 1 knows a partition field by its position, so none may move or go. */
+static BfStatus
+check_v1_spec(const BfIceMetadata *m, const BfIceSpec *made, BfError *err)
+{
+	bool fits = made->n_fields >= bf_ice_spec(m, m->specs.default_id)->n_fields;
+
+	for (int32_t i = 0; i < made->n_fields; i++)
+		fits = fits && made->fields[i].field_id == PARTITION_ID_FIRST + i;
+	if (!fits)
+		BF_FAIL(err, BF_ERR_UNSUPPORTED,
+				"table property \"format-version\" is \"1\", so partition fields can only be added "
+				"behind the others");
+	return BF_OK;
+}
+
 BfStatus
 bf_ice_set_spec(BfArena *a, const BfIceTable *t, const BfIceSpec *spec, const char **metadata_path,
 				BfError *err)
@@ -131,6 +147,8 @@ bf_ice_set_spec(BfArena *a, const BfIceTable *t, const BfIceSpec *spec, const ch
 	BF_NEW(a, made.fields, spec->n_fields, err);
 	for (int32_t i = 0; i < spec->n_fields; i++)
 		BF_TRY(add_partition_field(&c, &made, spec->fields[i], &last_id, err));
+	if (t->metadata->format_version == 1)
+		BF_TRY(check_v1_spec(t->metadata, &made, err));
 	BF_TRY(bfi_json_set(c.root, "last-partition-id", json_integer(last_id), err));
 	fields = bfi_spec_fields_json(&made);
 	BF_TRY(bfi_json_own(a, fields, err));

@@ -8,6 +8,27 @@
  */
 #include "iceberg/commit/commit_internal.h"
 #include "iceberg/table/history.h"
+#include "vec/key.h"
+
+BfStatus
+bfi_main_note_partition(BfiCommit *c, const BfIceNewFile *f, BfError *err)
+{
+	BfBuffer *key;
+	int64_t *ignored;
+
+	if (c->partition_key == NULL)
+	{
+		bf_map_init(&c->partitions, c->arena, (uint64_t) c->main_id);
+		BF_TRY(bf_buffer_new(c->arena, BFI_WORK_BYTES_MAX, &c->partition_key, err));
+	}
+	key = c->partition_key;
+	key->len = 0;
+	BF_TRY(bf_buffer_append(key, &f->spec_id, sizeof f->spec_id, err));
+	for (int32_t i = 0; i < f->n_partition; i++)
+		BF_TRY(bf_key_value(key, &f->partition[i], BF_KEY_ZERO_SIGNED, err));
+	return bf_map_put(&c->partitions, key->data, key->len,
+					  bf_map_hash(&c->partitions, key->data, key->len), 0, &ignored, err);
+}
 
 BfStatus
 bfi_main_record_files(BfiCommit *c, BfError *err)
@@ -101,6 +122,7 @@ ask_of_line(void *arg, const BfIceFile *file, BfError *err)
 		BF_ASSERT((size_t) file->content < sizeof sum->files / sizeof *sum->files);
 		l->any = true;
 		sum->files[file->content]++;
+		sum->vectors += file->deletes.content_size > 0;
 		BF_TRY(bfi_count_add(&sum->rows[file->content],
 							 file->record_count > 0 ? file->record_count : 0, err));
 		BF_TRY(bfi_count_add(
@@ -253,6 +275,9 @@ bfi_main_put_removed(const BfiCommit *c, json_t *summary, BfError *err)
 				  {"deleted-records", r->rows[BF_ICE_DATA]},
 				  {"removed-delete-files",
 				   r->files[BF_ICE_POSITION_DELETES] + r->files[BF_ICE_EQUALITY_DELETES]},
+				  {"removed-dvs", r->vectors},
+				  {"removed-position-delete-files", r->files[BF_ICE_POSITION_DELETES] - r->vectors},
+				  {"removed-equality-delete-files", r->files[BF_ICE_EQUALITY_DELETES]},
 				  {"removed-position-deletes", r->rows[BF_ICE_POSITION_DELETES]},
 				  {"removed-equality-deletes", r->rows[BF_ICE_EQUALITY_DELETES]},
 				  {"removed-files-size", r->bytes}};
@@ -280,6 +305,8 @@ bfi_main_end(BfiCommit *c, const char *operation, json_t **summary, BfError *err
 								   recorded, summary, err));
 	BF_TRY(bfi_commit_put_added(c, operation, *summary, err));
 	BF_TRY(bfi_main_put_removed(c, *summary, err));
+	BF_TRY(
+		bfi_commit_set_count(*summary, "changed-partition-count", (int64_t) c->partitions.n, err));
 	BF_TRY(bfi_commit_put_totals(c, list, n, NULL, 0, *summary, err));
 	BF_TRY(bfi_json_set(*summary, BF_ICE_WRITER, json_string("bifang_fdw"), err));
 	/* Also where it is empty: no ancestor has to be asked then. */

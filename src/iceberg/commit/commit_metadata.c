@@ -56,13 +56,11 @@ upgrade_specs(const BfIceMetadata *m, json_t *root, BfError *err)
 }
 
 BfStatus
-bfi_metadata_upgrade(const BfIceMetadata *m, const BfHost *host, json_t *root, BfError *err)
+bfi_metadata_begin_v1(const BfIceMetadata *m, const BfHost *host, json_t *root, BfError *err)
 {
 	BF_ASSERT(m->format_version == 1);
 	char uuid[37];
 
-	BF_TRY(bfi_json_set(root, "format-version", json_integer(2), err));
-	BF_TRY(bfi_json_set(root, "last-sequence-number", json_integer(0), err));
 	if (m->uuid[0] == '\0')
 	{
 		BF_TRY(bfi_uuid(host, uuid, err));
@@ -74,8 +72,8 @@ bfi_metadata_upgrade(const BfIceMetadata *m, const BfHost *host, json_t *root, B
 
 		BF_TRY(bfi_json_set(schema, "schema-id", json_integer(m->schemas.current_id), err));
 		BF_TRY(bfi_json_set(root, "schemas", json_pack("[O]", schema), err));
-		BF_TRY(bfi_json_set(root, "current-schema-id", json_integer(m->schemas.current_id), err));
 	}
+	BF_TRY(bfi_json_set(root, "current-schema-id", json_integer(m->schemas.current_id), err));
 	json_object_del(root, "schema");
 	BF_TRY(upgrade_specs(m, root, err));
 	if (json_object_get(root, "sort-orders") == NULL)
@@ -85,4 +83,37 @@ bfi_metadata_upgrade(const BfIceMetadata *m, const BfHost *host, json_t *root, B
 		BF_TRY(bfi_json_set(root, "default-sort-order-id", json_integer(0), err));
 	}
 	return BF_OK;
+}
+
+/* The item of a list that has the id which the tree's key `current` says; NULL = none. */
+static json_t *
+current_item(const json_t *root, const char *list, const char *id, const char *current)
+{
+	const json_t *items = json_object_get(root, list);
+	int32_t wanted = 0;
+	BfError ignored = {0};
+
+	if (bfi_json_get_i32(root, "", current, true, &wanted, &ignored) != BF_OK)
+		return NULL;
+	for (size_t i = 0; i < json_array_size(items); i++)
+	{
+		int32_t found = 0;
+
+		if (bfi_json_get_i32(json_array_get(items, i), list, id, false, &found, &ignored) ==
+				BF_OK &&
+			found == wanted)
+			return json_array_get(items, i);
+	}
+	return NULL;
+}
+
+BfStatus
+bfi_metadata_end_v1(json_t *root, BfError *err)
+{
+	json_t *schema = current_item(root, "schemas", "schema-id", "current-schema-id");
+	json_t *spec = current_item(root, "partition-specs", "spec-id", "default-spec-id");
+
+	BF_NEVER(err, schema == NULL || spec == NULL);
+	BF_TRY(bfi_json_set(root, "schema", json_incref(schema), err));
+	return bfi_json_set(root, "partition-spec", json_incref(json_object_get(spec, "fields")), err);
 }

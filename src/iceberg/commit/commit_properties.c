@@ -1,7 +1,9 @@
 /* Properties of a table, one at a time; no snapshot is made. */
+#include "iceberg/commit/choices.h"
 #include "iceberg/commit/commit_internal.h"
 
 #define FORMAT_VERSION "format-version"
+#define COLUMN_METRICS "write.metadata.metrics.column."
 
 /* Rows that the table has get their ids with the next snapshot of main. */
 static BfStatus
@@ -14,11 +16,42 @@ set_version(BfiCommit *c, const char *value, const char **metadata_path, BfError
 		return BF_OK;
 	if (version < old || version > 3)
 		BF_FAIL(err, BF_ERR_VALUE, "format-version %d can only become a later one, 3 at most", old);
+	if (version == 3)
+		BF_TRY(bfi_check_lineage_names(c->table->schema->fields, c->table->schema->n_fields, err));
 	BF_TRY(bfi_commit_begin(c, err));
 	BF_TRY(bfi_json_set(c->root, FORMAT_VERSION, json_integer(version), err));
+	BF_TRY(bfi_json_set(c->root, "last-sequence-number",
+						json_integer(c->table->metadata->last_sequence_number), err));
 	if (version == 3)
 		BF_TRY(bfi_json_set(c->root, "next-row-id", json_integer(0), err));
 	return bfi_commit_publish(c, metadata_path, err);
+}
+
+/* Java refuses every change of a table's properties while one names the metrics of no column. */
+static BfStatus
+check_column(const BfSchema *schema, const char *key, BfError *err)
+{
+	const char *name = key + strlen(COLUMN_METRICS);
+
+	for (int32_t i = 0; i < schema->n_fields; i++)
+		if (bfi_name_is_in_column(&schema->fields[i], name))
+			return BF_OK;
+	BF_FAIL(err, BF_ERR_VALUE, "property \"%.200s\" names no column of the table", key);
+}
+
+/* The metadata stays where it is, so the property can only go where it has never been followed. */
+static BfStatus
+check_metadata_path(BfArena *a, const BfIceTable *t, const char *value, BfError *err)
+{
+	const char *usual;
+
+	BF_TRY_PTR(a, usual, bf_arena_printf(a, "%s/metadata/", t->location.found), err);
+	if (value != NULL || strncmp(t->metadata_path, usual, strlen(usual)) != 0)
+		BF_FAIL(err, BF_ERR_UNSUPPORTED,
+				"table property \"" BF_ICE_METADATA_PATH
+				"\" cannot be changed here, since metadata "
+				"can be written only beside the current metadata file");
+	return BF_OK;
 }
 
 static BfStatus
@@ -51,6 +84,10 @@ bf_ice_set_property(BfArena *a, const BfIceTable *t, const char *key, const char
 		return set_version(c, value, metadata_path, err);
 	if (value == NULL ? old == NULL : old != NULL && strcmp(old, value) == 0)
 		return BF_OK;
+	if (value != NULL && strncmp(key, COLUMN_METRICS, strlen(COLUMN_METRICS)) == 0)
+		BF_TRY(check_column(t->schema, key, err));
+	if (strcmp(key, BF_ICE_METADATA_PATH) == 0)
+		BF_TRY(check_metadata_path(a, t, value, err));
 	if (set_property(c, key, value, metadata_path, err) != BF_OK)
 		return bf_error_object(err, t->metadata_path);
 	return BF_OK;

@@ -13,7 +13,6 @@
 #include "iceberg/commit/commit_internal.h"
 
 #define NAME_MAPPING "schema.name-mapping.default"
-#define COLUMN_METRICS "write.metadata.metrics.column."
 
 typedef struct Evolution
 {
@@ -109,38 +108,128 @@ take_name(const Evolution *e, const char *name)
 }
 
 static BfStatus
-map_name(const Evolution *e, int32_t id, const char *name, BfError *err)
+map_name(const Evolution *e, const BfField *f, const char *name, BfError *err)
 {
 	json_t *entry;
 
 	if (e->mapping == NULL)
 		return BF_OK;
 	take_name(e, name);
-	entry = mapped_entry(e, id);
-	if (entry == NULL)
-		return bfi_json_append(e->mapping, json_pack("{s:i, s:[s]}", "field-id", id, "names", name),
-							   err);
-	return bfi_json_append(json_object_get(entry, "names"), json_string(name), err);
+	entry = mapped_entry(e, f->id);
+	if (entry != NULL)
+		return bfi_json_append(json_object_get(entry, "names"), json_string(name), err);
+	BF_TRY(bfi_mapping_json(f, name, &entry, err));
+	return bfi_json_append(e->mapping, entry, err);
 }
 
-/* What a property says of a column's metrics goes with its name; new_name NULL: it is dropped. */
-static BfStatus
-move_metrics(const Evolution *e, const char *name, const char *new_name, BfError *err)
+/* What follows the beginning of a property's key if that is about a column; else NULL. */
+static const char *
+column_in_key(const char *key)
 {
-	json_t *properties = json_object_get(e->c.root, "properties"), *value;
-	const char *key, *new_key;
+	static const char *const prefixes[] = {
+		"write.metadata.metrics.column.", "write.parquet.bloom-filter-enabled.column.",
+		"write.parquet.bloom-filter-fpp.column.", "write.parquet.bloom-filter-ndv.column.",
+		"write.parquet.stats-enabled.column."};
 
-	BF_TRY_PTR(e->c.arena, key, bf_arena_printf(e->c.arena, COLUMN_METRICS "%s", name), err);
-	value = json_object_get(properties, key);
-	if (value == NULL)
-		return BF_OK;
-	if (new_name != NULL)
+	for (size_t i = 0; i < sizeof prefixes / sizeof prefixes[0]; i++)
+		if (strncmp(key, prefixes[i], strlen(prefixes[i])) == 0)
+			return key + strlen(prefixes[i]);
+	return NULL;
+}
+
+/* Properties of a column and of the fields in it go with its name; new_name NULL: it is dropped. */
+static BfStatus
+move_properties(const Evolution *e, const BfField *f, const char *new_name, BfError *err)
+{
+	const BfIceProperties *old = &e->c.table->metadata->properties;
+	json_t *properties = json_object_get(e->c.root, "properties");
+
+	for (int32_t i = 0; i < old->n; i++)
 	{
-		BF_TRY_PTR(e->c.arena, new_key, bf_arena_printf(e->c.arena, COLUMN_METRICS "%s", new_name),
+		const char *key = old->keys[i], *name = column_in_key(key), *new_key;
+
+		if (name == NULL || !bfi_name_is_in_column(f, name))
+			continue;
+		json_object_del(properties, key);
+		if (new_name == NULL)
+			continue;
+		BF_TRY_PTR(e->c.arena, new_key,
+				   bf_arena_printf(e->c.arena, "%.*s%s%s", (int) (name - key), key, new_name,
+								   name + strlen(f->name)),
 				   err);
-		BF_TRY(bfi_json_set(properties, new_key, json_incref(value), err));
+		BF_TRY(bfi_json_set(properties, new_key, json_string(old->values[i]), err));
 	}
-	json_object_del(properties, key);
+	return BF_OK;
+}
+
+/* Earlier partition specs ---------------------------------------------------------------------- */
+
+static BfStatus
+spec_is_in_use(Evolution *e, int32_t spec_id, bool *out, BfError *err)
+{
+	const BfIceTable *t = e->c.table;
+	BfArena *a = bf_arena_new(bf_arena_host(e->c.arena), "manifest list", BFI_WORK_BYTES_MAX);
+	BfStatus status = BF_OK;
+
+	*out = false;
+	if (a == NULL)
+		return bf_arena_fail(e->c.arena, 0, err);
+	for (int32_t i = t->metadata->snapshots.n; status == BF_OK && !*out && i-- > 0;)
+	{
+		BfIceManifest *list;
+		int32_t n = 0;
+
+		bf_arena_reset(a);
+		status = bfi_snapshot_manifests(a, t, &t->metadata->snapshots.all[i], NULL, &list, &n, err);
+		for (int32_t k = 0; status == BF_OK && k < n; k++)
+			*out = *out || list[k].spec_id == spec_id || list[k].spec_id < 0;
+	}
+	bf_arena_free(a);
+	return status;
+}
+
+static void
+remove_spec(Evolution *e, int32_t spec_id)
+{
+	json_t *specs = json_object_get(e->c.root, "partition-specs");
+	BfError ignored = {0};
+
+	for (size_t i = json_array_size(specs); i-- > 0;)
+	{
+		int32_t id = 0;
+
+		if (bfi_json_get_i32(json_array_get(specs, i), "", "spec-id", true, &id, &ignored) ==
+				BF_OK &&
+			id == spec_id)
+			json_array_remove(specs, i);
+	}
+}
+
+/* Iceberg 1.9 and ClickHouse misread a table with a spec whose source is gone, so such a spec goes
+ * with the column. It cannot while a snapshot has a manifest of it. */
+static BfStatus
+remove_specs_of(Evolution *e, const BfField *f, BfError *err)
+{
+	const BfIceSpecs *specs = &e->c.table->metadata->specs;
+
+	for (int32_t i = 0; i < specs->n; i++)
+	{
+		const BfIceSpec *spec = &specs->all[i];
+		bool needs = false, in_use;
+
+		for (int32_t k = 0; k < spec->n_fields; k++)
+			needs = needs || bf_fields_find_around(f, 1, spec->fields[k].source_id) >= 0;
+		if (!needs)
+			continue;
+		BF_TRY(spec_is_in_use(e, spec->spec_id, &in_use, err));
+		if (in_use)
+			BF_FAIL(
+				err, BF_ERR_UNSUPPORTED,
+				"column \"%s\" partitions files of an earlier partitioning: it can't be dropped "
+				"until their rows are written again and their snapshots have expired",
+				f->name);
+		remove_spec(e, spec->spec_id);
+	}
 	return BF_OK;
 }
 
@@ -189,19 +278,25 @@ check_no_identifier(const json_t *schema, const BfField *f, BfError *err)
 	return BF_OK;
 }
 
-/* Java does not load a table in which a partition field has the name of another column than its
- * source. */
 static BfStatus
-check_no_partition_name(const Evolution *e, const char *name, int32_t id, BfError *err)
+set_write_default(Evolution *e, json_t *json, const BfField *f, const BfValue *value, BfError *err)
 {
-	const BfIceMetadata *m = e->c.table->metadata;
-	const BfIceSpec *spec = bf_ice_spec(m, m->specs.default_id);
+	json_t *text;
+	BfStatus status;
 
-	for (int32_t n = 0; spec != NULL && n < spec->n_fields; n++)
-		if (spec->fields[n].source_id != id && strcmp(spec->fields[n].name, name) == 0)
-			BF_FAIL(err, BF_ERR_UNSUPPORTED,
-					"a partition field has the name \"%s\": no other column can", name);
-	return BF_OK;
+	BF_NEVER(err, e->c.table->metadata->format_version < 3);
+	json_object_del(json, "write-default");
+	if (value == NULL)
+		return BF_OK;
+	status = bfi_default_json(e->c.arena, f, value, &text, err);
+	/* A value that JSON has no form for, such as NaN, is a default in PostgreSQL alone. */
+	if (status == BF_ERR_UNSUPPORTED)
+	{
+		bf_error_clear(err);
+		return BF_OK;
+	}
+	BF_TRY(status);
+	return bfi_json_set(json, "write-default", json_incref(text), err);
 }
 
 static BfStatus
@@ -219,12 +314,13 @@ add_column(Evolution *e, BfIceColumnChange *change, BfError *err)
 	if (change->field.has_default)
 	{
 		BF_NEVER(err, e->c.table->metadata->format_version < 3);
-		BF_TRY(bfi_default_json(e->c.arena, &change->field, &value, err));
+		BF_TRY(bfi_default_json(e->c.arena, &change->field, &change->field.initial_default, &value,
+								err));
 		BF_TRY(bfi_json_set(field, "initial-default", json_incref(value), err));
 		BF_TRY(bfi_json_set(field, "write-default", json_incref(value), err));
 	}
 	BF_TRY(bfi_json_append(e->fields, json_incref(field), err));
-	return map_name(e, change->id, change->field.name, err);
+	return map_name(e, &change->field, change->field.name, err);
 }
 
 static BfStatus
@@ -232,16 +328,17 @@ drop_column(Evolution *e, const json_t *schema, const BfField *f, size_t at, BfE
 {
 	BF_TRY(check_unused(e, f, err));
 	BF_TRY(check_no_identifier(schema, f, err));
+	BF_TRY(remove_specs_of(e, f, err));
 	json_array_remove(e->fields, at);
-	return move_metrics(e, f->name, NULL, err);
+	return move_properties(e, f, NULL, err);
 }
 
 static BfStatus
 rename_column(Evolution *e, json_t *json, const BfField *f, const char *name, BfError *err)
 {
 	BF_TRY(bfi_json_set(json, "name", json_string(name), err));
-	BF_TRY(map_name(e, f->id, name, err));
-	return move_metrics(e, f->name, name, err);
+	BF_TRY(map_name(e, f, name, err));
+	return move_properties(e, f, name, err);
 }
 
 bool
@@ -291,8 +388,6 @@ change_column(Evolution *e, const json_t *schema, BfIceColumnChange *change, BfE
 	size_t at = 0;
 	json_t *json;
 
-	if (change->kind == BF_ICE_COLUMN_ADD || change->kind == BF_ICE_COLUMN_RENAME)
-		BF_TRY(check_no_partition_name(e, change->field.name, change->id, err));
 	if (change->kind == BF_ICE_COLUMN_ADD)
 		return add_column(e, change, err);
 	json = find_field(e, change->id, &at);
@@ -303,6 +398,8 @@ change_column(Evolution *e, const json_t *schema, BfIceColumnChange *change, BfE
 		case BF_ICE_COLUMN_DROP: return drop_column(e, schema, f, at, err);
 		case BF_ICE_COLUMN_RENAME: return rename_column(e, json, f, change->field.name, err);
 		case BF_ICE_COLUMN_PROMOTE: return promote_column(json, "type", f, change->field.type, err);
+		case BF_ICE_COLUMN_DEFAULT:
+			return set_write_default(e, json, &change->field, change->field.write_default, err);
 		case BF_ICE_COLUMN_REQUIRE: return bfi_json_set(json, "required", json_true(), err);
 		default:
 			BF_ASSERT(change->kind == BF_ICE_COLUMN_RELAX);
@@ -315,9 +412,11 @@ change_column(Evolution *e, const json_t *schema, BfIceColumnChange *change, BfE
  */
 
 static BfStatus
-check_names(const Evolution *e, BfError *err)
+check_names(const Evolution *e, const json_t *schema, BfError *err)
 {
 	size_t n = json_array_size(e->fields);
+	const char *refusal = NULL;
+	BfSchema parsed = {.n_fields = 0};
 
 	if (n == 0)
 		BF_FAIL(err, BF_ERR_UNSUPPORTED, "the last column can't be dropped");
@@ -327,7 +426,8 @@ check_names(const Evolution *e, BfError *err)
 						   json_object_get(json_array_get(e->fields, k), "name")))
 				BF_FAIL(err, BF_ERR_VALUE, "two columns would have the name \"%s\"",
 						json_string_value(json_object_get(json_array_get(e->fields, i), "name")));
-	return BF_OK;
+	BF_TRY(bfi_schema_parse(e->c.arena, schema, "schema", &parsed, &refusal, err));
+	return bfi_check_names(e->c.arena, e->c.table->metadata, &parsed, err);
 }
 
 /* Same columns and same identifier. */
@@ -409,7 +509,7 @@ evolve(Evolution *e, BfIceColumnChange *changes, int32_t n, const char **metadat
 	e->last_id = m->last_column_id;
 	for (int32_t i = 0; i < n; i++)
 		BF_TRY(change_column(e, schema, &changes[i], err));
-	BF_TRY(check_names(e, err));
+	BF_TRY(check_names(e, schema, err));
 	BF_TRY(store_mapping(e, err));
 	BF_TRY(use_schema(e, schemas, json_incref(schema), err));
 	BF_TRY(bfi_json_set(e->c.root, "last-column-id", json_integer(e->last_id), err));

@@ -43,6 +43,12 @@ extern BfStatus
 bfi_manifest_bytes(BfArena *a, const BfIceMetadata *m, const BfIceSpec *spec,
 				   const BfiNewEntry *entries, int32_t n, BfView *out, BfError *err) BF_MUST_CHECK;
 
+/* Java orders UUIDs as signed numbers and the specification as bytes, so no range of them is right
+ * for both. A manifest with such a range gets no summaries: bounds that are null mean "all NULL".
+ */
+extern BfStatus
+bfi_forget_uuid_ranges(const BfIceMetadata *m, BfiListEntry *e, BfError *err) BF_MUST_CHECK;
+
 /* Whose list it is. */
 typedef struct BfiListHeader
 {
@@ -89,6 +95,23 @@ extern BfStatus bfi_branch_add(BfiBranch *b, const BfIceNewFile *files, int32_t 
 extern BfStatus
 bfi_transform_text(BfArena *a, BfTransform t, const char **out, BfError *err) BF_MUST_CHECK;
 
+/* commit_names.c */
+
+/* Refuses the names of new and renamed columns that other engines cannot take. `before`: the table
+ * that gets the schema; NULL = a new one. */
+extern BfStatus bfi_check_names(BfArena *a, const BfIceMetadata *before, const BfSchema *schema,
+								BfError *err) BF_MUST_CHECK;
+/* Refuses the names that version 3 gives to columns of its own in data files. */
+extern BfStatus
+bfi_check_lineage_names(const BfField *fields, int32_t n, BfError *err) BF_MUST_CHECK;
+/* Is it the full name of the column, or of a field in it? */
+extern bool bfi_name_is_in_column(const BfField *column, const char *name);
+/* A new entry of a name mapping, with those of the fields in `f`. */
+extern BfStatus
+bfi_mapping_json(const BfField *f, const char *name, json_t **out, BfError *err) BF_MUST_CHECK;
+/* Would two partition fields have one name in a manifest, as "a b" and a_x20b? */
+extern bool bfi_same_avro_name(const char *x, const char *y);
+
 /* commit_metadata.c */
 
 /* A random (version 4) uuid in its text form. */
@@ -98,8 +121,11 @@ bfi_uuid(const BfHost *host, char out[BF_UUID_TEXT_BYTES], BfError *err) BF_MUST
 extern BfStatus
 bfi_metadata_publish(BfArena *a, const char *dir, int64_t version, const json_t *root,
 					 const char **path, BfError *err) BF_MUST_CHECK;
-/* Puts a version 1 tree into the form of version 2. */
-extern BfStatus bfi_metadata_upgrade(const BfIceMetadata *m, const BfHost *host, json_t *root,
-									 BfError *err) BF_MUST_CHECK;
+/* Gives a version 1 tree the lists of schemas, specs and sort orders, which it need not have, in
+ * place of its keys for the current schema and spec. */
+extern BfStatus bfi_metadata_begin_v1(const BfIceMetadata *m, const BfHost *host, json_t *root,
+									  BfError *err) BF_MUST_CHECK;
+/* Puts those keys back. */
+extern BfStatus bfi_metadata_end_v1(json_t *root, BfError *err) BF_MUST_CHECK;
 
 #endif

@@ -102,6 +102,27 @@ put_decimal(BfBuffer *out, const BfValue *v, BfError *err)
 	return bf_buffer_append(out, bytes, n, err);
 }
 
+BfStatus
+bf_transform_check_result(BfTransform t, const BfValue *result, bool of_new_row, BfError *err)
+{
+	BfKind kind = result->type.kind;
+	char type[64];
+
+	if (t.kind != BF_TRANSFORM_TRUNCATE || result->is_null)
+		return BF_OK;
+	if ((kind == BF_KIND_DECIMAL &&
+		 minimal_decimal_bytes(decimal_of(result)) > decimal_bytes(result->type.precision)) ||
+		(of_new_row && kind == BF_KIND_INT32 && result->v.i32 % t.param != 0) ||
+		(of_new_row && kind == BF_KIND_INT64 && result->v.i64 % t.param != 0))
+	{
+		bf_type_name(result->type, type, sizeof type);
+		BF_FAIL(err, BF_ERR_VALUE,
+				"the result of partition transform truncate[%d] is out of range for type %s",
+				t.param, type);
+	}
+	return BF_OK;
+}
+
 static BfStatus
 put_floating(BfBuffer *out, const BfValue *v, BfError *err)
 {

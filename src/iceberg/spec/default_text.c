@@ -50,23 +50,22 @@ value_json(const BfValue *v)
 }
 
 BfStatus
-bfi_default_json(BfArena *a, const BfField *f, json_t **out, BfError *err)
+bfi_default_json(BfArena *a, const BfField *f, const BfValue *value, json_t **out, BfError *err)
 {
 	BfStatus status = BF_ERR_CORRUPT;
 	BfValue back;
 
-	BF_ASSERT(f->has_default && !f->initial_default.is_null);
+	BF_ASSERT(!value->is_null);
 	if (f->type.kind == BF_KIND_BINARY)
-		BF_TRY(hex_json(a, f->initial_default.v.view, out, err));
+		BF_TRY(hex_json(a, value->v.view, out, err));
 	else
-		*out = value_json(&f->initial_default);
+		*out = value_json(value);
 	if (*out != NULL)
 	{
 		BF_TRY(bfi_json_own(a, *out, err));
 		status = bfi_default_value(a, *out, f, &back, err);
 	}
-	if (status == BF_ERR_CORRUPT ||
-		(status == BF_OK && bf_value_compare(&back, &f->initial_default) != 0))
+	if (status == BF_ERR_CORRUPT || (status == BF_OK && bf_value_compare(&back, value) != 0))
 		BF_FAIL(err, BF_ERR_UNSUPPORTED,
 				"Iceberg has no way to write the default of column \"%.100s\"", f->name);
 	return status;

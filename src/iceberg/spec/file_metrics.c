@@ -85,16 +85,62 @@ inferred_columns(const BfIceMetadata *m)
 	return (int32_t) n;
 }
 
-static BfStatus
-column_mode(BfArena *scratch, const BfIceMetadata *m, const BfField *f, BfIceMetricsColumn *c,
-			BfError *err)
+/* While the columns that have metrics are collected. */
+typedef struct Selection
 {
+	BfArena *arena;
+	const BfIceMetadata *metadata;
+	BfIceMetricsColumn usual;
+	int32_t left; /* columns that may still get the usual mode */
+	BfIceMetricsColumn *columns;
+	int32_t n;
+} Selection;
+
+static BfStatus
+select_column(Selection *s, const BfField *f, const char *name, int32_t top, BfError *err)
+{
+	BfIceMetricsColumn c = s->usual;
 	const char *key;
 
-	BF_TRY_PTR(scratch, key, bf_arena_printf(scratch, "write.metadata.metrics.column.%s", f->name),
+	if (bf_type_storage(f->type) == BF_STORE_NESTED || bf_type_storage(f->type) == BF_STORE_NONE)
+		return BF_OK;
+	if (s->left-- <= 0)
+		c.kind = BF_ICE_METRICS_NONE;
+	BF_TRY_PTR(s->arena, key, bf_arena_printf(s->arena, "write.metadata.metrics.column.%s", name),
 			   err);
-	(void) parse_mode(bf_ice_property(m, key), c);
+	(void) parse_mode(bf_ice_property(s->metadata, key), &c);
+	c.field = top;
+	c.field_id = f->id;
+	if (f->type.kind == BF_KIND_UUID && c.kind != BF_ICE_METRICS_NONE)
+		c.kind = BF_ICE_METRICS_COUNTS;
+	if (c.kind != BF_ICE_METRICS_NONE)
+		s->columns[s->n++] = c;
 	return BF_OK;
+}
+
+static BfStatus
+select_members(Selection *s, const BfField *f, const char *name, int32_t top, BfError *err)
+{
+	for (int32_t i = 0; f->type.kind == BF_KIND_STRUCT && i < f->n_children; i++)
+	{
+		const char *full;
+
+		BF_TRY_PTR(s->arena, full, bf_arena_printf(s->arena, "%s.%s", name, f->children[i].name),
+				   err);
+		BF_TRY(select_column(s, &f->children[i], full, top, err));
+		BF_TRY(select_members(s, &f->children[i], full, top, err));
+	}
+	return BF_OK;
+}
+
+static int64_t
+count_fields(const BfField *fields, int32_t n)
+{
+	int64_t count = n;
+
+	for (int32_t i = 0; i < n; i++)
+		count += count_fields(fields[i].children, fields[i].n_children);
+	return count;
 }
 
 static int
@@ -106,44 +152,45 @@ compare_ids(const void *a, const void *b)
 	return (x->field_id > y->field_id) - (x->field_id < y->field_id);
 }
 
+static BfStatus
+select_all(BfArena *a, const BfIceMetadata *m, bool members, BfIceMetricsColumn **out, int32_t *n,
+		   BfError *err)
+{
+	const BfSchema *schema = bf_ice_current_schema(m);
+	Selection s = {a, m, .usual = {.kind = BF_ICE_METRICS_TRUNCATE, .length = DEFAULT_LENGTH}};
+	bool given = parse_mode(bf_ice_property(m, "write.metadata.metrics.default"), &s.usual);
+
+	s.left = given ? INT32_MAX : inferred_columns(m);
+	BF_NEW(a, s.columns, count_fields(schema->fields, schema->n_fields), err);
+	for (int32_t i = 0; i < schema->n_fields; i++)
+		BF_TRY(select_column(&s, &schema->fields[i], schema->fields[i].name, i, err));
+	for (int32_t i = 0; members && i < schema->n_fields; i++)
+		BF_TRY(select_members(&s, &schema->fields[i], schema->fields[i].name, i, err));
+	if (s.n > 1)
+		bf_sort(s.columns, (size_t) s.n, sizeof *s.columns, compare_ids);
+	*out = s.columns;
+	*n = s.n;
+	return BF_OK;
+}
+
 BfStatus
 bf_ice_metrics_columns(BfArena *a, const BfIceMetadata *m, BfIceMetricsColumn **out, int32_t *n,
 					   BfError *err)
 {
-	const BfSchema *schema = bf_ice_current_schema(m);
-	BfIceMetricsColumn usual = {.kind = BF_ICE_METRICS_TRUNCATE, .length = DEFAULT_LENGTH};
-	bool given = parse_mode(bf_ice_property(m, "write.metadata.metrics.default"), &usual);
-	int32_t left = given ? INT32_MAX : inferred_columns(m);
+	return select_all(a, m, false, out, n, err);
+}
 
-	*n = 0;
-	BF_NEW(a, *out, schema->n_fields, err);
-	for (int32_t i = 0; i < schema->n_fields; i++)
-	{
-		const BfField *f = &schema->fields[i];
-		BfIceMetricsColumn c = usual;
-
-		if (bf_type_storage(f->type) == BF_STORE_NESTED ||
-			bf_type_storage(f->type) == BF_STORE_NONE)
-			continue;
-		if (left-- <= 0)
-			c.kind = BF_ICE_METRICS_NONE;
-		BF_TRY(column_mode(a, m, f, &c, err));
-		c.field = i;
-		c.field_id = f->id;
-		if (f->type.kind == BF_KIND_UUID && c.kind != BF_ICE_METRICS_NONE)
-			c.kind = BF_ICE_METRICS_COUNTS;
-		if (c.kind != BF_ICE_METRICS_NONE)
-			(*out)[(*n)++] = c;
-	}
-	BF_ASSERT(*n <= schema->n_fields);
-	if (*n > 1)
-		bf_sort(*out, (size_t) *n, sizeof **out, compare_ids);
-	return BF_OK;
+BfStatus
+bf_ice_metrics_leaves(BfArena *a, const BfIceMetadata *m, BfIceMetricsColumn **out, int32_t *n,
+					  BfError *err)
+{
+	return select_all(a, m, true, out, n, err);
 }
 
 void
 bf_ice_metrics_begin(const BfSchema *schema, const BfIceMetricsColumn *c, BfBounds *bounds)
 {
+	const BfField *f = &schema->fields[c->field];
 	uint32_t bytes = FULL_BYTES_MAX;
 
 	BF_ASSERT(c->field >= 0 && c->field < schema->n_fields && c->kind != BF_ICE_METRICS_NONE);
@@ -151,7 +198,9 @@ bf_ice_metrics_begin(const BfSchema *schema, const BfIceMetricsColumn *c, BfBoun
 		bytes = 0;
 	else if (c->kind == BF_ICE_METRICS_TRUNCATE && c->length < FULL_BYTES_MAX / 4)
 		bytes = BF_BOUNDS_TEXT_BYTES((uint32_t) c->length);
-	bf_bounds_init(bounds, schema->fields[c->field].type, bytes);
+	if (f->type.kind == BF_KIND_STRUCT)
+		f = bf_ice_field(schema, c->field_id);
+	bf_bounds_init(bounds, f->type, bytes);
 }
 
 /* ---- bytes ---- */
@@ -161,6 +210,7 @@ typedef struct MetricsWrite
 	BfArena *arena; /* of bounds while they are written */
 	const BfIceMetricsColumn *columns;
 	const BfBounds *bounds;
+	const int64_t *sizes; /* NULL = the file is a logical one */
 	int32_t n;
 	BfBuffer *out;
 } MetricsWrite;
@@ -223,6 +273,8 @@ bound_of(MetricsWrite *w, int32_t i, bool upper, BfView *out, bool *has, BfError
 		BF_TRY(bf_bounds_upper(w->arena, &w->bounds[i], length, &v, has, err));
 	else
 		bf_bounds_lower(&w->bounds[i], length, &v, has);
+	if (*has && w->sizes != NULL && has_nans(&w->bounds[i]))
+		v = upper ? w->bounds[i].max : w->bounds[i].min;
 	return *has ? bfi_single_value(w->arena, &v, out, err) : BF_OK;
 }
 
@@ -252,10 +304,32 @@ put_bounds(MetricsWrite *w, bool upper, BfError *err)
 	return n > 0 ? bf_buffer_varint(w->out, 0, err) : BF_OK;
 }
 
+/* PyIceberg takes no null for the sizes, so their map may be empty. */
+static BfStatus
+put_sizes(BfBuffer *out, const BfIceCount *sizes, int32_t n, BfError *err)
+{
+	BF_TRY(bf_buffer_varint(out, 1, err));
+	if (n > 0)
+		BF_TRY(bf_buffer_varint(out, n, err));
+	for (int32_t i = 0; i < n; i++)
+	{
+		BF_TRY(bf_buffer_varint(out, sizes[i].field_id, err));
+		BF_TRY(bf_buffer_varint(out, sizes[i].count, err));
+	}
+	return bf_buffer_varint(out, 0, err);
+}
+
 static BfStatus
 put_metrics(MetricsWrite *w, BfError *err)
 {
-	BF_TRY(bf_buffer_varint(w->out, 0, err)); /* sizes of columns: there are none */
+	BfIceCount *sizes;
+	int32_t n_sizes = 0;
+
+	BF_NEW(w->arena, sizes, w->n, err);
+	for (int32_t i = 0; w->sizes != NULL && i < w->n; i++)
+		if (w->sizes[i] >= 0)
+			sizes[n_sizes++] = (BfIceCount){w->columns[i].field_id, w->sizes[i]};
+	BF_TRY(put_sizes(w->out, sizes, n_sizes, err));
 	for (int which = 0; which < 3; which++)
 		BF_TRY(put_counts(w, which, err));
 	BF_TRY(put_bounds(w, false, err));
@@ -274,7 +348,14 @@ BfStatus
 bf_ice_metrics_write(BfArena *a, const BfIceMetricsColumn *columns, const BfBounds *bounds,
 					 int32_t n, BfView *out, BfError *err)
 {
-	MetricsWrite w = {.columns = columns, .bounds = bounds, .n = n};
+	return bf_ice_metrics_write_parquet(a, columns, bounds, NULL, n, out, err);
+}
+
+BfStatus
+bf_ice_metrics_write_parquet(BfArena *a, const BfIceMetricsColumn *columns, const BfBounds *bounds,
+							 const int64_t *sizes, int32_t n, BfView *out, BfError *err)
+{
+	MetricsWrite w = {.columns = columns, .bounds = bounds, .sizes = sizes, .n = n};
 	BfBuffer buffer;
 	BfStatus status;
 
@@ -320,7 +401,7 @@ put_bounds_again(BfBuffer *out, const BfIceBound *bounds, int32_t n, BfError *er
 static BfStatus
 put_again(BfBuffer *out, const BfIceFileMetrics *m, BfError *err)
 {
-	BF_TRY(put_counts_again(out, m->sizes, m->n_sizes, err));
+	BF_TRY(put_sizes(out, m->sizes, m->n_sizes, err));
 	BF_TRY(put_counts_again(out, m->value_counts, m->n_value_counts, err));
 	BF_TRY(put_counts_again(out, m->null_counts, m->n_null_counts, err));
 	BF_TRY(put_counts_again(out, m->nan_counts, m->n_nan_counts, err));

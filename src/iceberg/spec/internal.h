@@ -21,6 +21,18 @@
 #define BFI_WHERE_MAX 160
 #define BFI_WORK_BYTES_MAX ((size_t) 1 << 30) /* while a plan is made, or files are looked at */
 
+/* Version 1 has no sequence numbers, but published deletes are ordered by those of the bifang
+ * branch. They stand in the summaries of its snapshots, and the last one in the properties. */
+#define BFI_V1_SEQUENCE "bifang.sequence-number"
+/* In the summary of a private snapshot (iceberg/table/private.h): main's head when it was made. */
+#define BFI_MAIN_SNAPSHOT "bifang.main-snapshot-id"
+
+/* metadata.c */
+
+/* `root` is borrowed. */
+extern BfStatus
+bfi_metadata_of_tree(BfArena *a, json_t *root, BfIceMetadata **out, BfError *err) BF_MUST_CHECK;
+
 /* metadata_json.c */
 
 /* Loads bounded JSON text; the tree is freed with the arena. `what` names it in messages. */
@@ -119,9 +131,9 @@ bfi_partition_type(const BfIceMetadata *m, const BfIcePartitionField *f, BfType 
 extern BfStatus bfi_partition_value(BfArena *keep, const BfAvroValue *v, BfType type,
 									const char *name, BfValue *out, BfError *err) BF_MUST_CHECK;
 
-/* default_text.c: the field's initial default; *out is the arena's. */
-extern BfStatus
-bfi_default_json(BfArena *a, const BfField *f, json_t **out, BfError *err) BF_MUST_CHECK;
+/* default_text.c: a default of the field; *out is the arena's. */
+extern BfStatus bfi_default_json(BfArena *a, const BfField *f, const BfValue *value, json_t **out,
+								 BfError *err) BF_MUST_CHECK;
 
 /* commit_value.c */
 

@@ -200,6 +200,27 @@ bf_location_new(BfArena *a, const char *recorded, const char *metadata_path, BfL
 	return parent(a, dir, &out->found, err);
 }
 
+BfStatus
+bf_location_metadata_apart(BfArena *a, BfLocation *l, const char *metadata_path, const char *dir,
+						   BfError *err)
+{
+	const char *wanted, *file, *actual;
+	BfStatus status = bf_location_canonical(a, dir, &wanted, err);
+
+	/* A property that is no path keeps nobody from reading. */
+	if (status == BF_ERR_CORRUPT)
+	{
+		bf_error_clear(err);
+		return BF_OK;
+	}
+	BF_TRY(status);
+	BF_TRY(bf_location_canonical(a, metadata_path, &file, err));
+	BF_TRY(parent(a, file, &actual, err));
+	if (l->recorded[0] == '/' && strcmp(wanted, actual) == 0)
+		l->found = l->recorded;
+	return BF_OK;
+}
+
 /* The usual case without taking paths apart: what follows the location as it was written, with
  * nothing to normalise in it. */
 static const char *

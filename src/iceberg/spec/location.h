@@ -69,6 +69,10 @@ extern BfStatus bf_location_map_parse(BfArena *a, const char *text, BfLocationMa
  * the metadata says. */
 extern BfStatus bf_location_new(BfArena *a, const char *recorded, const char *metadata_path,
 								BfLocation *out, BfError *err) BF_MUST_CHECK;
+/* `dir` is the table's property write.metadata.path. A metadata file that lies there was put there
+ * on purpose, so a local table is where the metadata says, whatever that directory is called. */
+extern BfStatus bf_location_metadata_apart(BfArena *a, BfLocation *l, const char *metadata_path,
+										   const char *dir, BfError *err) BF_MUST_CHECK;
 /* Local path for a recorded one. Logical paths (bifang://) must not be passed. A local path outside
  * the table is returned as it is: see bf_location_inside. A relative path or another scheme outside
  * the table is BF_ERR_UNSUPPORTED; `..` out of the table is BF_ERR_CORRUPT. */

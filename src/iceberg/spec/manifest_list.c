@@ -183,7 +183,8 @@ bf_ice_read_list_of(BfArena *a, const BfIceSnapshot *s, const char *path, BfIoCo
 	const char *added = bf_ice_summary(s, "added-data-files");
 
 	BF_TRY(bf_ice_read_manifest_list(a, path, io, out, n, err));
-	if (*n > 0 || added == NULL || added[0] < '1' || added[0] > '9')
+	if (*n > 0 || added == NULL || added[0] < '1' || added[0] > '9' ||
+		bf_ice_summary(s, BFI_MAIN_SNAPSHOT) != NULL)
 		return BF_OK;
 	bf_error(err, BF_ERR_CORRUPT, "the manifest list is empty, but its snapshot has added files");
 	return bf_error_object(err, path);

@@ -266,7 +266,7 @@ parse_snapshot(BfArena *a, const json_t *json, const char *where, int32_t versio
 			   BfError *err)
 {
 	json_t *summary, *manifests;
-	const char *key_id = NULL;
+	const char *key_id = NULL, *sequence;
 
 	if (!json_is_object(json))
 		BF_FAIL(err, BF_ERR_CORRUPT, "%s: an object expected", where);
@@ -301,6 +301,12 @@ parse_snapshot(BfArena *a, const json_t *json, const char *where, int32_t versio
 	BF_TRY(bfi_json_text_map(a, summary, where, &s->n_summary, &s->summary_keys, &s->summary_values,
 							 err));
 	s->operation = bf_ice_summary(s, "operation");
+	sequence = bf_ice_summary(s, BFI_V1_SEQUENCE);
+	if (sequence != NULL && s->sequence_number == 0)
+		BF_DATA(err,
+				bf_ascii_number(sequence, strlen(sequence), INT64_MAX, &s->sequence_number) > 0 &&
+					s->sequence_number > 0,
+				-1, "%s: " BFI_V1_SEQUENCE " is not a positive number", where);
 	return BF_OK;
 }
 
@@ -408,6 +414,8 @@ parse_table(BfArena *a, const json_t *root, BfIceMetadata *m, BfError *err)
 	json_t *properties;
 	const char *mapping;
 
+	if (json_object_get(root, "view-uuid") != NULL)
+		BF_FAIL(err, BF_ERR_UNSUPPORTED, "this is an Iceberg view, not a table");
 	BF_TRY(bfi_json_get_i32(root, "", "format-version", true, &m->format_version, err));
 	if (m->format_version < 1)
 		BF_FAIL(err, BF_ERR_CORRUPT, "format-version %d does not exist", m->format_version);
@@ -430,6 +438,11 @@ parse_table(BfArena *a, const json_t *root, BfIceMetadata *m, BfError *err)
 	BF_TRY(bfi_json_get_object(root, "", "properties", false, &properties, err));
 	BF_TRY(bfi_json_text_map(a, properties, "properties", &m->properties.n, &m->properties.keys,
 							 &m->properties.values, err));
+	m->last_sequence_number =
+		m->last_sequence_number < 0
+			? m->last_sequence_number
+			: bf_ice_property_number(m, BFI_V1_SEQUENCE, m->last_sequence_number, INT64_MAX,
+									 m->last_sequence_number);
 	mapping = bf_ice_property(m, "schema.name-mapping.default");
 	if (mapping != NULL)
 		BF_TRY(bfi_name_mapping_apply(a, mapping, m->schemas.all, m->schemas.n, err));
@@ -441,10 +454,17 @@ parse_table(BfArena *a, const json_t *root, BfIceMetadata *m, BfError *err)
 BfStatus
 bf_ice_metadata_parse(BfArena *a, const void *bytes, size_t n, BfIceMetadata **out, BfError *err)
 {
-	BfIceMetadata *m;
 	json_t *root;
 
 	BF_TRY(load_tree(a, bytes, n, &root, err));
+	return bfi_metadata_of_tree(a, root, out, err);
+}
+
+BfStatus
+bfi_metadata_of_tree(BfArena *a, json_t *root, BfIceMetadata **out, BfError *err)
+{
+	BfIceMetadata *m;
+
 	if (!json_is_object(root))
 		BF_FAIL_AT(err, BF_ERR_CORRUPT, 0, "table metadata: a JSON object expected");
 	BF_NEW(a, m, 1, err);

@@ -81,6 +81,11 @@ bf_transform_result_type(BfTransform t, BfType source, BfType *out, BfError *err
  * its type (hours beyond year 244983). */
 extern BfStatus
 bf_transform_apply(BfTransform t, const BfValue *source, BfValue *out, BfError *err) BF_MUST_CHECK;
+/* Truncation rounds down, so its result can leave the type. BF_ERR_VALUE: `result` is a decimal
+ * that no manifest can hold, or with `of_new_row` an integer that has wrapped around, which
+ * manifests hold but other engines' filters miss. */
+extern BfStatus bf_transform_check_result(BfTransform t, const BfValue *result, bool of_new_row,
+										  BfError *err) BF_MUST_CHECK;
 /* The 32-bit hash behind bucket; the source is not NULL. */
 extern BfStatus bf_transform_hash(const BfValue *source, int32_t *out, BfError *err) BF_MUST_CHECK;
 /* Human form as in partition paths: 2017-11-16, null, base64 for binary; not escaped. Appended. */

@@ -15,6 +15,19 @@ or_nothing(const char *text)
 	return text != NULL ? text : "";
 }
 
+/* Some engines strike out parents that expire. Version 1 has no sequence numbers to tell by. */
+static bool
+is_first(const BfIceSnapshot *s)
+{
+	const char *total = bf_ice_summary(s, "total-records");
+	const char *added = bf_ice_summary(s, "added-records");
+
+	if (s->parent_id != -1 || s->sequence_number > 1)
+		return false;
+	return s->sequence_number == 1 || total == NULL ||
+		   strcmp(total, added != NULL ? added : "0") == 0;
+}
+
 /* `known`, NULL or by index of snapshot, shortens the way. *teller = NULL: the property. */
 static BfStatus
 find_text(const BfIceMetadata *m, const BfIceSnapshot *head, const char *const *known,
@@ -27,7 +40,7 @@ find_text(const BfIceMetadata *m, const BfIceSnapshot *head, const char *const *
 		*text = bf_ice_summary(s, BF_ICE_COVERED_PARQUET);
 		if (*text == NULL && known != NULL)
 			*text = known[s - m->snapshots.all];
-		if (*text == NULL && s->parent_id == -1 && s->sequence_number <= 1)
+		if (*text == NULL && is_first(s))
 			*text = ""; /* nothing was before it */
 		if (*text != NULL)
 			return BF_OK;

@@ -17,6 +17,10 @@ extern BfStatus
 bfi_snapshot_manifests(BfArena *a, const BfIceTable *t, const BfIceSnapshot *s, BfIoCounters *io,
 					   BfIceManifest **out, int32_t *n, BfError *err) BF_MUST_CHECK;
 
+/* private.c: gives a table that was just loaded its private branch. */
+extern BfStatus bfi_private_load(BfArena *a, BfArena *scratch, BfIceTable *t, BfIoCounters *io,
+								 BfError *err) BF_MUST_CHECK;
+
 /* table_coverage.c */
 
 /* Shares range sets with x and y. */

@@ -1,6 +1,7 @@
 /*
  * Points in a table's history.
  */
+#include "base/ascii.h"
 #include "iceberg/table/internal.h"
 
 /* Commits to the bifang branch say what it covers; snapshots of main don't. */
@@ -26,6 +27,28 @@ bf_ice_snapshot_schema(const BfIceTable *t, int64_t snapshot_id, const BfSchema 
 	return bf_ice_schema_check(t->metadata, *out, err);
 }
 
+/* What one snapshot names. A private one leaves main's files to the snapshot that it was made on.
+ */
+static BfStatus
+at_snapshot(const BfIceMetadata *m, const BfIceSnapshot *s, BfIcePoint *out, BfError *err)
+{
+	const char *text = s != NULL ? bf_ice_summary(s, BFI_MAIN_SNAPSHOT) : NULL;
+	int64_t id;
+
+	out->main = s;
+	if (text == NULL)
+		return BF_OK;
+	out->bifang = s;
+	out->main = NULL;
+	if (bf_ascii_number(text, strlen(text), INT64_MAX, &id) == 0)
+		return BF_OK; /* -1: main had none */
+	out->main = bf_ice_snapshot(m, id);
+	if (out->main == NULL)
+		BF_FAIL(err, BF_ERR_NOTFOUND, "snapshot %lld was made on snapshot %lld, which has expired",
+				(long long) s->id, (long long) id);
+	return BF_OK;
+}
+
 static BfStatus
 at_ref(const BfIceTable *t, const char *name, BfIcePoint *out, BfError *err)
 {
@@ -35,11 +58,10 @@ at_ref(const BfIceTable *t, const char *name, BfIcePoint *out, BfError *err)
 	{
 		if (strcmp(m->refs.all[i].name, name) != 0)
 			continue;
-		out->main = bf_ice_snapshot(m, m->refs.all[i].snapshot_id);
-		BF_ASSERT(out->main != NULL);
+		BF_TRY(at_snapshot(m, bf_ice_snapshot(m, m->refs.all[i].snapshot_id), out, err));
 		out->past = !m->refs.all[i].is_branch;
 		if (out->past)
-			return bf_ice_snapshot_schema(t, out->main->id, &out->schema, err);
+			return bf_ice_snapshot_schema(t, m->refs.all[i].snapshot_id, &out->schema, err);
 		out->schema = t->schema;
 		return BF_OK;
 	}
@@ -149,7 +171,8 @@ bf_ice_at_resolve(const BfIceTable *t, const BfIceAt *at, BfIcePoint *out, BfErr
 			return BF_OK;
 		case BF_ICE_AT_SNAPSHOT:
 			out->past = true;
-			out->main = bf_ice_snapshot(t->metadata, at->snapshot_id);
+			BF_TRY(
+				at_snapshot(t->metadata, bf_ice_snapshot(t->metadata, at->snapshot_id), out, err));
 			return bf_ice_snapshot_schema(t, at->snapshot_id, &out->schema, err);
 		case BF_ICE_AT_REF: return at_ref(t, at->ref, out, err);
 		case BF_ICE_AT_TIME: return at_time(t, at->time_ms, out, err);

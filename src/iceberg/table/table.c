@@ -245,13 +245,19 @@ bf_ice_find_metadata(BfArena *a, const char *dir_or_file, const char **out, BfEr
 }
 
 static BfStatus
-load_bytes(BfArena *a, BfArena *scratch, const char *path, BfIoCounters *io, BfIceMetadata **out,
-		   BfError *err)
+load_files(BfArena *a, BfArena *scratch, BfIceTable *t, BfIoCounters *io, BfError *err)
 {
+	const char *apart;
 	BfView bytes;
 
-	BF_TRY(bf_source_read_all(scratch, path, BF_ICE_JSON_BYTES_MAX, io, &bytes, err));
-	return bf_ice_metadata_parse(a, bytes.ptr, bytes.len, out, err);
+	BF_TRY(bf_source_read_all(scratch, t->metadata_path, BF_ICE_JSON_BYTES_MAX, io, &bytes, err));
+	BF_TRY(bf_ice_metadata_parse(a, bytes.ptr, bytes.len, &t->metadata, err));
+	BF_TRY(bf_location_new(a, t->metadata->location, t->metadata_path, &t->location, err));
+	apart = bf_ice_property(t->metadata, "write.metadata.path");
+	if (apart != NULL)
+		BF_TRY(bf_location_metadata_apart(a, &t->location, t->metadata_path, apart, err));
+	bf_arena_reset(scratch);
+	return bfi_private_load(a, scratch, t, io, err);
 }
 
 BfStatus
@@ -273,10 +279,8 @@ bf_ice_load_mapped(BfArena *a, const char *metadata_path, const BfLocationMap *m
 	scratch = bf_arena_new(bf_arena_host(a), "table metadata", BF_ICE_JSON_BYTES_MAX * 2);
 	if (scratch == NULL)
 		BF_FAIL(err, BF_ERR_NOMEM, "out of memory");
-	status = load_bytes(a, scratch, metadata_path, io, &t->metadata, err);
+	status = load_files(a, scratch, t, io, err);
 	bf_arena_free(scratch);
-	if (status == BF_OK)
-		status = bf_location_new(a, t->metadata->location, metadata_path, &t->location, err);
 	if (status != BF_OK)
 		return bf_error_object(err, metadata_path);
 	t->location.map = map;

@@ -97,28 +97,40 @@ prefix_view(const BfiPrefix *p)
 		r->has = true;                      \
 	} while (0)
 
+/* With -0 below +0. */
+static inline bool
+is_below(double a, double b)
+{
+	return a < b || (a == 0 && b == 0 && signbit(a) && !signbit(b));
+}
+
 /* Comparisons with NaN are false, so that it changes nothing. */
-#define ADD_FLOATS(type)                                    \
-	do                                                      \
-	{                                                       \
-		const type *v = values;                             \
-		type min = (type) INFINITY, max = (type) -INFINITY; \
-		int32_t nans = 0;                                   \
-                                                            \
-		for (int32_t i = 0; i < n; i++)                     \
-		{                                                   \
-			min = v[i] < min ? v[i] : min;                  \
-			max = v[i] > max ? v[i] : max;                  \
-			nans += v[i] != v[i];                           \
-		}                                                   \
-		r->nans += nans;                                    \
-		if (nans == n)                                      \
-			return;                                         \
-		if (!r->has || (double) min < r->min.f64)           \
-			r->min.f64 = (double) min;                      \
-		if (!r->has || (double) max > r->max.f64)           \
-			r->max.f64 = (double) max;                      \
-		r->has = true;                                      \
+#define ADD_FLOATS(type)                                          \
+	do                                                            \
+	{                                                             \
+		const type *v = values;                                   \
+		type min = (type) INFINITY, max = (type) -INFINITY;       \
+		int32_t nans = 0;                                         \
+                                                                  \
+		for (int32_t i = 0; i < n; i++)                           \
+		{                                                         \
+			min = v[i] < min ? v[i] : min;                        \
+			max = v[i] > max ? v[i] : max;                        \
+			nans += v[i] != v[i];                                 \
+		}                                                         \
+		r->nans += nans;                                          \
+		if (nans == n)                                            \
+			return;                                               \
+		for (int32_t i = 0; (min == 0 || max == 0) && i < n; i++) \
+		{                                                         \
+			min = is_below(v[i], min) ? v[i] : min;               \
+			max = is_below(max, v[i]) ? v[i] : max;               \
+		}                                                         \
+		if (!r->has || is_below(min, r->min.f64))                 \
+			r->min.f64 = (double) min;                            \
+		if (!r->has || is_below(r->max.f64, max))                 \
+			r->max.f64 = (double) max;                            \
+		r->has = true;                                            \
 	} while (0)
 
 static void
@@ -168,7 +180,7 @@ bfi_number_less(const BfiLeafOut *leaf, BfiNumber a, BfiNumber b)
 	switch (leaf->order)
 	{
 		case BFI_BOUNDS_UNSIGNED: return a.u64 < b.u64;
-		case BFI_BOUNDS_FLOAT: return a.f64 < b.f64;
+		case BFI_BOUNDS_FLOAT: return is_below(a.f64, b.f64);
 		case BFI_BOUNDS_I128: return a.i128 < b.i128;
 		default: return a.i64 < b.i64;
 	}
@@ -322,12 +334,12 @@ bfi_range_values(const BfiLeafOut *leaf, const BfiRange *r, BfValue *min, BfValu
 			max->v.i32 = (int32_t) r->max.i64;
 			break;
 		case BF_STORE_F32:
-			min->v.f32 = r->min.f64 == 0 ? -0.0F : (float) r->min.f64;
-			max->v.f32 = r->max.f64 == 0 ? 0.0F : (float) r->max.f64;
+			min->v.f32 = (float) r->min.f64;
+			max->v.f32 = (float) r->max.f64;
 			break;
 		case BF_STORE_F64:
-			min->v.f64 = r->min.f64 == 0 ? -0.0 : r->min.f64;
-			max->v.f64 = r->max.f64 == 0 ? 0.0 : r->max.f64;
+			min->v.f64 = r->min.f64;
+			max->v.f64 = r->max.f64;
 			break;
 		case BF_STORE_I128:
 			min->v.i128 = r->min.i128;

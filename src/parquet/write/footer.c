@@ -426,7 +426,7 @@ put_chunk(BfiThriftOut *t, const BfiFooterOut *f, const ChunkParts *p, int64_t c
 		  int64_t offset_indexes)
 {
 	bfi_put_element_struct(t);
-	bfi_put_i64(t, 2, p->start);
+	bfi_put_i64(t, 2, 0); /* file_offset, which parquet.thrift deprecates */
 	bfi_put_embedded(t, 3, f->metas->data + p->meta, p->meta_bytes);
 	if (p->offset_index_bytes > 0)
 	{

@@ -99,7 +99,7 @@ typedef struct BfParquetColumnMetrics
 	int64_t values; /* NULLs included */
 	int64_t nulls;
 	int64_t nans; /* 0 for types that have none */
-	/* Never NaN; of zeroes -0 below and +0 above. Bytes are cut to bound_bytes, texts between
+	/* Never NaN; -0 lies below +0. Bytes are cut to bound_bytes, texts between
 	 * characters; a cut upper bound is above all values. */
 	bool has_lower;
 	bool has_upper;

@@ -426,13 +426,22 @@ choose_store(BifangColumnIn *c, Oid typid)
 		c->store = store;
 }
 
+static void
+store_unknown(const BifangColumnIn *c, BfVector *v, int32 row, Datum d, BfArena *bytes)
+{
+	ereport(ERROR,
+			(errcode(ERRCODE_FDW_INVALID_DATA_TYPE),
+			 errmsg("column \"%s\" has the lake's type unknown, which holds only null values",
+					c->name)));
+}
+
 void
 bifang_in_choose_leaf(BifangColumnIn *c, Oid typid, int32 typmod)
 {
 	int32 base_typmod = typmod;
 	Oid base = getBaseTypeAndTypmod(typid, &base_typmod);
 
-	c->store = NULL;
+	c->store = c->field->type.kind == BF_KIND_NULL ? store_unknown : NULL;
 	c->partial = c->field->type.kind == BF_KIND_TIMESTAMP_NS ||
 				 c->field->type.kind == BF_KIND_TIMESTAMPTZ_NS ||
 				 (c->field->type.kind == BF_KIND_FLOAT64 && base == FLOAT4OID);

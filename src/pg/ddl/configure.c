@@ -14,6 +14,7 @@
 #include "pg/maintain/amend.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
+#include "pg/write/choices.h"
 #include "pg/write/partition.h"
 
 PG_FUNCTION_INFO_V1(bifang_set_property);
@@ -37,6 +38,13 @@ write_property(void *arg, BfArena *a, const BifangTable *t)
 
 	BIFANG_CHECK(bf_ice_set_property(a, t->ice, p->key, p->value, &path, &err), &err);
 	return path;
+}
+
+/* An error takes the change back. */
+static void
+check_followed(void *arg, const BifangTable *t)
+{
+	bifang_choices_check(t, ((const Property *) arg)->key);
 }
 
 static bool
@@ -63,6 +71,14 @@ check_value(text *key, text *value)
 		{"enabled", "true|false", "true or false"},
 		{"parquet.compression-codec", "zstd|gzip|snappy|lz4|lz4_raw|brotli|uncompressed",
 		 "a codec of Parquet, such as zstd or snappy"},
+		{"parquet.encodings", "basic|delta|all", "basic, delta or all"},
+		{"(delete|update|merge).mode", "copy-on-write|merge-on-read",
+		 "copy-on-write or merge-on-read"},
+		{"(delete|update|merge).isolation-level", "serializable|snapshot",
+		 "serializable or snapshot"},
+		{"distribution-mode", "none|hash|range", "none, hash or range"},
+		{"retry.(num-retries|min-wait-ms|max-wait-ms|total-timeout-ms)", "[0-9]{1,9}",
+		 "a whole number"},
 	};
 
 	for (size_t i = 0; i < lengthof(rules); i++)
@@ -96,7 +112,7 @@ bifang_set_property(PG_FUNCTION_ARGS)
 	if (change.value != NULL)
 		check_value(PG_GETARG_TEXT_PP(1), PG_GETARG_TEXT_PP(2));
 	bifang_amend_all(PG_GETARG_OID(0), "bifang.set_property()",
-					 &(BifangAmendment){write_property, NULL, &change});
+					 &(BifangAmendment){write_property, check_followed, &change});
 	PG_RETURN_VOID();
 }
 

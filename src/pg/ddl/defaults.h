@@ -18,5 +18,9 @@
 extern const char *
 bifang_default_of_column(BfArena *arena, const AlterTableStmt *command, Oid relid,
 						 AttrNumber attnum, const BfIceMetadata *m, BfField *field);
+/* What other writers are to store where they are given no value: the column's default if that is
+ * the same at all times, else NULL. The field has the lake's type. */
+extern const BfValue *
+bifang_write_default(BfArena *arena, Oid relid, AttrNumber attnum, const BfField *field);
 
 #endif

@@ -4,9 +4,9 @@
  * What a column was bound to is gone from the catalog once it is dropped, and an ALTER of a parent
  * reaches tables that its text does not name. So the columns of all tables that a command may
  * change are noted when it starts, under the lock that it takes itself, and compared when it ends:
- * a column that is new, gone, or has another name, type or NOT NULL changes the lake table, in the
- * same transaction. What Iceberg can't do fails there. Options of columns bind them anew and change
- * nothing.
+ * a column that is new, gone, or has another name, type, NOT NULL or DEFAULT changes the lake
+ * table, in the same transaction. What Iceberg can't do fails there. Options of columns bind them
+ * anew and change nothing.
  *
  * Tables that are only read (a location, another server's catalog, a point in time) are left alone,
  * as are all with bifang.create_on_ddl off and while a dump is restored.
@@ -27,6 +27,7 @@
 #include "fmgr.h"
 #include "miscadmin.h"
 #include "nodes/parsenodes.h"
+#include "rewrite/rewriteHandler.h"
 #include "storage/lmgr.h"
 #include "utils/builtins.h"
 #include "utils/guc.h"
@@ -57,6 +58,8 @@
 PG_FUNCTION_INFO_V1(bifang_on_alter_columns);
 
 #define TRIES 10
+/* Another name, another type, another NOT NULL and another DEFAULT. */
+#define CHANGES_PER_COLUMN 4
 
 /* A column of a foreign table, by its number; one that is dropped or a fact about rows has no name.
  */
@@ -69,6 +72,7 @@ typedef struct Column
 	int32 typmod;
 	int n_dims;
 	bool not_null;
+	const Node *default_expr; /* NULL = none */
 } Column;
 
 typedef struct Columns
@@ -142,6 +146,8 @@ columns_of(Oid relid)
 		column->typmod = att->atttypmod;
 		column->n_dims = att->attndims;
 		column->not_null = att->attnotnull;
+		if (att->atthasdef)
+			column->default_expr = build_column_default(rel, att->attnum);
 	}
 	relation_close(rel, NoLock);
 	return c;
@@ -170,6 +176,7 @@ changes_columns(const AlterTableStmt *stmt)
 			case AT_AddColumn:
 			case AT_DropColumn:
 			case AT_AlterColumnType:
+			case AT_ColumnDefault:
 			case AT_SetNotNull:
 			case AT_DropNotNull:
 			case AT_AddConstraint: /* NOT NULL may be one */
@@ -263,7 +270,7 @@ same_column(const Column *a, const Column *b)
 	if (a->name == NULL || b->name == NULL)
 		return a->name == b->name;
 	return strcmp(a->name, b->name) == 0 && a->typid == b->typid && a->typmod == b->typmod &&
-		   a->not_null == b->not_null;
+		   a->not_null == b->not_null && equal(a->default_expr, b->default_expr);
 }
 
 static bool
@@ -303,7 +310,7 @@ add_change(Alteration *a, BfIceColumnChangeKind kind, int32 id)
 {
 	BfIceColumnChange *change = &a->changes[a->n++];
 
-	Assert(a->n <= 3 * a->now->n && id >= 0);
+	Assert(a->n <= CHANGES_PER_COLUMN * a->now->n && id >= 0);
 	*change = (BfIceColumnChange){.kind = kind, .id = id};
 	return change;
 }
@@ -363,8 +370,26 @@ change_not_null(Alteration *a, const BfField *field, bool not_null)
 		(void) add_change(a, not_null ? BF_ICE_COLUMN_REQUIRE : BF_ICE_COLUMN_RELAX, field->id);
 }
 
+/* Other engines store a field's write-default where they are given no value. */
 static void
-compare_column(Alteration *a, int i)
+change_default(Alteration *a, BfArena *arena, int i, const BfField *field)
+{
+	BfField wanted = *field;
+
+	if (a->t.ice->metadata->format_version < 3)
+		return;
+	for (int k = 0; k < a->n; k++)
+		if (a->changes[k].kind == BF_ICE_COLUMN_PROMOTE && a->changes[k].id == field->id &&
+			field->n_children == 0)
+			wanted.type = a->changes[k].field.type;
+	wanted.write_default =
+		bifang_write_default(arena, a->now->relid, (AttrNumber) (i + 1), &wanted);
+	if (wanted.write_default != NULL || field->write_default != NULL)
+		add_change(a, BF_ICE_COLUMN_DEFAULT, field->id)->field = wanted;
+}
+
+static void
+compare_column(Alteration *a, BfArena *arena, int i)
 {
 	const Column *before = &a->before->all[i];
 	const Column *now = &a->now->all[i];
@@ -385,6 +410,8 @@ compare_column(Alteration *a, int i)
 		change_type(a, field, now);
 	if (before->not_null != now->not_null)
 		change_not_null(a, field, now->not_null);
+	if (!equal(before->default_expr, now->default_expr))
+		change_default(a, arena, i, field);
 }
 
 /* A new column that the lake has already is bound to that. */
@@ -691,8 +718,7 @@ change_once(const Node *command, const Columns *before, const Columns *now)
 	UnregisterSnapshot(snap);
 	if (IsolationUsesXactSnapshot())
 		check_newest(&a.t, now->relid);
-	/* A column gets another name, another type, and another NOT NULL. */
-	a.changes = bf_arena_alloc_array(arena, 3 * n, sizeof *a.changes);
+	a.changes = bf_arena_alloc_array(arena, CHANGES_PER_COLUMN * n, sizeof *a.changes);
 	if (a.changes == NULL)
 	{
 		(void) bf_arena_fail(arena, 0, &err);
@@ -702,7 +728,7 @@ change_once(const Node *command, const Columns *before, const Columns *now)
 	a.binds = palloc0(sizeof(void *) * n);
 	Assert(before->n <= now->n);
 	for (int i = 0; i < before->n; i++)
-		compare_column(&a, i);
+		compare_column(&a, arena, i);
 	for (int i = before->n; i < now->n; i++)
 		add_column(&a, i);
 	check_partition_option(&a);

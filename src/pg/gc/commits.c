@@ -11,6 +11,8 @@
  *   snap-<id>-1-<uuid>.avro      when no snapshot names it
  *   <uuid>-m0.avro               when no manifest list of any snapshot names it
  *   _deleted-<number>.puffin     when neither the table nor a snapshot has it as a ledger's vector
+ *   _<number>.branch.json        when the table has another one as its private branch, whose lists
+ *                                and manifests have an underscore before their names, too
  *   any of these, unfinished     with the ".tmp.<digits>" of io/publish.h
  *
  * The same goes for lists and manifests of snapshots that have expired.
@@ -26,6 +28,7 @@
 
 #include "iceberg/commit/commit.h"
 #include "iceberg/spec/manifest.h"
+#include "iceberg/table/private.h"
 #include "io/source.h"
 #include "pg/gc/places.h"
 #include "pg/server/error.h"
@@ -43,7 +46,8 @@ typedef enum Kind
 	METADATA,
 	MANIFEST_LIST,
 	MANIFEST,
-	LEDGER_VECTOR
+	LEDGER_VECTOR,
+	PRIVATE_BRANCH
 } Kind;
 
 /* A file of one of these kinds, by its name: all are in one directory. */
@@ -64,6 +68,14 @@ ends_in(const char *name, size_t len, const char *suffix)
 	return len > n && memcmp(name + len - n, suffix, n) == 0;
 }
 
+static const char *
+without_private_prefix(const char *name)
+{
+	size_t n = strlen(BF_ICE_PRIVATE_PREFIX);
+
+	return strncmp(name, BF_ICE_PRIVATE_PREFIX, n) == 0 ? name + n : name;
+}
+
 static Kind
 kind_of(const char *name)
 {
@@ -75,9 +87,11 @@ kind_of(const char *name)
 	if (ends_in(name, len, BF_ICE_LEDGER_VECTOR_SUFFIX) &&
 		strncmp(name, BF_ICE_LEDGER_VECTOR_PREFIX, strlen(BF_ICE_LEDGER_VECTOR_PREFIX)) == 0)
 		return LEDGER_VECTOR;
+	if (ends_in(name, len, BF_ICE_PRIVATE_SUFFIX))
+		return PRIVATE_BRANCH;
 	if (!ends_in(name, len, ".avro"))
 		return OTHER;
-	if (strncmp(name, "snap-", 5) == 0)
+	if (strncmp(without_private_prefix(name), "snap-", 5) == 0)
 		return MANIFEST_LIST;
 	len -= 5;
 	for (digits = 0;
@@ -182,7 +196,7 @@ keep_old_metadata(HTAB *candidates, const char *current)
 static void
 name_by_commit(HTAB *candidates, const char *list)
 {
-	const char *uuid = base_name(list);
+	const char *uuid = without_private_prefix(base_name(list));
 	size_t len;
 	bool more = strncmp(uuid, "snap-", 5) == 0;
 
@@ -196,9 +210,11 @@ name_by_commit(HTAB *candidates, const char *list)
 	len = strlen(++uuid) - strlen(".avro");
 	for (int k = 0; more; k++)
 	{
-		char *name = psprintf("%.*s-m%d.avro", (int) len, uuid, k);
+		char *name = psprintf(BF_ICE_PRIVATE_PREFIX "%.*s-m%d.avro", (int) len, uuid, k);
+		const char *plain = without_private_prefix(name);
 
-		more = name_one(candidates, name, strlen(name));
+		more =
+			name_one(candidates, plain, strlen(plain)) || name_one(candidates, name, strlen(name));
 		pfree(name);
 	}
 }
@@ -268,6 +284,24 @@ name_vectors(HTAB *candidates, const BfIceTable *t)
 	return all;
 }
 
+/* The file of a private branch, and the lists that only that file names. */
+static void
+name_private(HTAB *candidates, BfArena *a, const BfIceTable *t)
+{
+	const BfIceSnapshots *snapshots = &t->metadata->snapshots;
+	int64 number = bf_ice_private_number(t->metadata);
+	const char *path;
+	BfError err = {0};
+
+	if (number == 0)
+		return;
+	BIFANG_CHECK(bf_ice_private_path(a, t, number, &path, &err), &err);
+	name_by_text(candidates, path, strlen(path));
+	for (int32_t i = 0; i < snapshots->n; i++)
+		if ((path = snapshots->all[i].manifest_list) != NULL)
+			name_by_text(candidates, path, strlen(path));
+}
+
 /* False: not all of it could be read. */
 static bool
 find_named(HTAB *candidates, const char *metadata_path, const BfIceTable *t)
@@ -282,6 +316,7 @@ find_named(HTAB *candidates, const char *metadata_path, const BfIceTable *t)
 	/* The file itself, its log, lists of snapshots, statistics. */
 	if (all)
 		name_by_text(candidates, (const char *) bytes.ptr, bytes.len);
+	name_private(candidates, a, t);
 	bifang_arena_free(a);
 	name_by_text(candidates, metadata_path, strlen(metadata_path));
 	if (!bf_ice_property_bool(t->metadata, BF_ICE_DELETE_OLD_METADATA, false))

@@ -12,7 +12,6 @@
 #include "foreign/foreign.h"
 #include "miscadmin.h"
 
-#include "base/text.h"
 #include "pg/catalog/catalog.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
@@ -173,22 +172,4 @@ List *
 bifang_warehouses(void)
 {
 	return add_servers(list_make1(psprintf("%s/" BIFANG_EMBEDDED_WAREHOUSE, DataDir)), true);
-}
-
-BfStatus
-bifang_new_data_path(BfArena *a, const char *dir, const char *suffix, const char **path,
-					 BfError *err)
-{
-	const BfHost *host = bf_arena_host(a);
-	uint8_t random[16];
-	char uuid[BF_UUID_TEXT_BYTES];
-
-	BF_TRY(host->random(host, random, sizeof random, err));
-	random[6] = (uint8_t) ((random[6] & 0x0f) | 0x40);
-	random[8] = (uint8_t) ((random[8] & 0x3f) | 0x80);
-	bf_uuid_text(uuid, random);
-	BF_TRY_PTR(a, *path,
-			   bf_arena_printf(a, "%s/data/" BIFANG_DATA_FILE_PREFIX "%s%s", dir, uuid, suffix),
-			   err);
-	return BF_OK;
 }

@@ -34,8 +34,5 @@ extern char *bifang_parent_of(const char *path);
 extern bool bifang_is_reached_directly(const char *root, const char *path);
 /* Is it the name of a part of a lake table's directory? */
 extern bool bifang_is_table_part(const char *name);
-/* For a file of ours in the directory data of a table. Raises nothing. */
-extern BfStatus bifang_new_data_path(BfArena *a, const char *dir, const char *suffix,
-									 const char **path, BfError *err) BF_MUST_CHECK;
 
 #endif

@@ -37,6 +37,8 @@ extern char *bifang_check_ranges_text(const BfRangeSet *s);
 
 /* check_lake.c: the files that the lake names, and the entries that those name. */
 extern void bifang_check_lake(BifangCheck *c);
+/* check_engines.c: what other engines cannot read, or have removed. */
+extern void bifang_check_engines(BifangCheck *c);
 /* check_missed.c: rows that other engines' deletes did not see. */
 extern void bifang_check_missed(BifangCheck *c);
 /* check_bytes.c: what was acknowledged of a ledger that has entries. */

@@ -191,4 +191,5 @@ bifang_check_lake(BifangCheck *c)
 	check_files(c);
 	check_twice(c);
 	check_coverage(c);
+	bifang_check_engines(c);
 }

@@ -13,7 +13,6 @@
 #include "pg/catalog/cache.h"
 #include "pg/catalog/deleted.h"
 #include "pg/catalog/rows.h"
-#include "pg/gc/places.h"
 #include "pg/scan/read/deletes.h"
 #include "pg/scan/source/location.h"
 #include "pg/scan/read/taken.h"
@@ -22,6 +21,7 @@
 #include "pg/server/files.h"
 #include "pg/server/host.h"
 #include "pg/server/remove.h"
+#include "pg/write/choices.h"
 #include "pg/write/modify.h"
 #include "pg/write/witness.h"
 
@@ -82,7 +82,7 @@ write_positions(const Writing *w, BifangDeleteSet *before, BfIceThinned *thinned
 	bf_rows_init(&rows, a);
 	if (deletes != NULL)
 		BIFANG_CHECK(bf_deletes_rows(deletes, &rows, &err), &err);
-	BIFANG_CHECK(bifang_new_data_path(w->arena, w->t->ice->location.found,
+	BIFANG_CHECK(bifang_new_data_path(w->arena, bifang_data_place(w->arena, w->t),
 									  vector ? BIFANG_VECTOR_FILE_SUFFIX : BIFANG_DATA_FILE_SUFFIX,
 									  &thinned->path, &err),
 				 &err);

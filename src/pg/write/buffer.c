@@ -7,6 +7,7 @@
 
 #include "pg/server/error.h"
 #include "pg/server/host.h"
+#include "pg/write/choices.h"
 #include "vec/fill.h"
 
 #define BATCH_BYTES_MAX ((size_t) 1 << 20) /* of strings; a larger row makes a batch of its own */
@@ -64,6 +65,7 @@ new_buffer(const BifangBinding *to)
 	b->row_cxt = AllocSetContextCreate(cxt, "bifang insert values", ALLOCSET_DEFAULT_SIZES);
 	b->arena = bifang_arena(cxt, "insert batch", ARENA_BYTES_MAX);
 	b->bytes = bifang_arena(cxt, "insert strings", ARENA_BYTES_MAX);
+	bifang_choices_check(&to->table, NULL);
 	prepare_partitions(b, to);
 	BIFANG_CHECK(new_batch(b, to, &err), &err);
 	MemoryContextSwitchTo(old);

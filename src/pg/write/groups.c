@@ -64,6 +64,10 @@ number_rows(BifangGroups *g, const BfBatch *batch)
 		BIFANG_CHECK(
 			bifang_partition_of_row(g->spec, g->schema, batch, row, g->values, g->keys, &err),
 			&err);
+		for (int32 i = 0; i < g->spec->n_fields; i++)
+			BIFANG_CHECK(
+				bf_transform_check_result(g->spec->fields[i].transform, &g->values[i], true, &err),
+				&err);
 		g->key_at[row + 1] = g->keys->len;
 	}
 	/* Only now are the keys where they stay. */

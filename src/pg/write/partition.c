@@ -318,6 +318,7 @@ bifang_partition_of_row(const BfIceSpec *spec, const BfSchema *schema, const BfB
 		source_value(schema->fields, batch->cols, schema->n_fields, spec->fields[i].source_id, row,
 					 &source);
 		BF_TRY(bf_transform_apply(spec->fields[i].transform, &source, &values[i], err));
+		BF_TRY(bf_transform_check_result(spec->fields[i].transform, &values[i], false, err));
 		BF_TRY(bf_key_value(key, &values[i], BF_KEY_ZERO_SIGNED, err));
 	}
 	return BF_OK;

@@ -17,7 +17,7 @@
 #include "pg/maintain/optimize/inputs.h"
 #include "pg/scan/read/deletes.h"
 #include "pg/scan/read/taken.h"
-#include "pg/write/table.h"
+#include "pg/write/choices.h"
 
 /* What new files are like. */
 typedef struct BifangLayout
@@ -42,6 +42,7 @@ typedef struct BifangPass
 	int64 target_bytes;
 	BifangInputs inputs;
 	BifangLayout layout;
+	BifangDataPlace place;
 	BifangDeleteSet *deletes; /* of the partition that is read */
 	BifangTaken *taken;		  /* deleted entries */
 	List *damaged;			  /* const BifangLedger *: passed over */

@@ -8,6 +8,7 @@
 #include "pg/maintain/optimize/internal.h"
 
 #include "exec/read/lineage.h"
+#include "iceberg/commit/choices.h"
 #include "pg/server/error.h"
 #include "pg/server/settings.h"
 
@@ -29,26 +30,12 @@ property_is(const BfIceMetadata *m, const char *key, const char *word)
 static void
 choose_codec(const BfIceMetadata *m, BfParquetWriteOptions *o)
 {
-	static const struct
-	{
-		const char *name;
-		BfCodec codec;
-		int level_max; /* 0 = it has none */
-	} codecs[] = {{"zstd", BF_CODEC_ZSTD, 22},
-				  {"gzip", BF_CODEC_GZIP, 9},
-				  {"snappy", BF_CODEC_SNAPPY, 0},
-				  {"lz4", BF_CODEC_LZ4_RAW, 0},
-				  {"uncompressed", BF_CODEC_NONE, 0}};
-	const char *name = bf_ice_property(m, PARQUET "compression-codec");
+	BfError err = {0};
 
-	for (int i = 0; i < (int) lengthof(codecs); i++)
-		if (name != NULL ? pg_strcasecmp(name, codecs[i].name) == 0 : codecs[i].codec == o->codec)
-		{
-			o->codec = codecs[i].codec;
-			if (codecs[i].level_max > 0)
-				o->level = (int) bf_ice_property_number(m, PARQUET "compression-level", 1,
-														codecs[i].level_max, o->level);
-		}
+	BIFANG_CHECK(bf_ice_parquet_codec(m, &o->codec, &err), &err);
+	if (o->codec == BF_CODEC_ZSTD || o->codec == BF_CODEC_GZIP)
+		o->level = (int) bf_ice_property_number(m, PARQUET "compression-level", 1,
+												o->codec == BF_CODEC_ZSTD ? 22 : 9, o->level);
 }
 
 static void
@@ -73,14 +60,14 @@ choose_sizes(const BfIceMetadata *m, BfParquetWriteOptions *o)
 /* The key has one unless it is not to. All filters are as exact as the most exact one is asked to
  * be. */
 static void
-choose_bloom_filters(const BfIceTable *t, BfParquetWriteOptions *o)
+choose_bloom_filters(const BfIceTable *t, const BfSchema *schema, BfParquetWriteOptions *o)
 {
-	int32_t *columns = palloc(sizeof *columns * (Size) t->schema->n_fields);
+	int32_t *columns = palloc(sizeof *columns * (Size) schema->n_fields);
 
 	Assert(o->n_bloom == 0);
-	for (int32_t i = 0; i < t->schema->n_fields; i++)
+	for (int32_t i = 0; i < schema->n_fields; i++)
 	{
-		const BfField *f = &t->schema->fields[i];
+		const BfField *f = &schema->fields[i];
 		const char *text =
 			bf_ice_property(t->metadata, psprintf(PARQUET "bloom-filter-fpp.column.%s", f->name));
 		const char *enabled = psprintf(PARQUET "bloom-filter-enabled.column.%s", f->name);
@@ -117,6 +104,50 @@ tell_order(const BfSchema *schema, const BfIceSortOrder *order, BfParquetWriteOp
 	}
 }
 
+/* Data files leave out fields of type unknown (specification, appendix A). A struct with no others
+ * keeps them, since Parquet has no empty group. */
+static void
+leave_out_unknown(BfArena *a, BfField **fields, int32_t *n, bool are_members)
+{
+	BfField *kept = bf_arena_alloc_array(a, (size_t) *n, sizeof *kept);
+	int32_t n_kept = 0;
+	BfError err = {0};
+
+	if (kept == NULL)
+		BIFANG_CHECK(bf_arena_fail(a, sizeof *kept * (size_t) *n, &err), &err);
+	for (int32_t i = 0; i < *n; i++)
+	{
+		BfField f = (*fields)[i];
+
+		if (f.n_children > 0)
+			leave_out_unknown(a, &f.children, &f.n_children, f.type.kind == BF_KIND_STRUCT);
+		if (f.type.kind != BF_KIND_NULL || !are_members)
+			kept[n_kept++] = f;
+	}
+	if (n_kept > 0)
+	{
+		*fields = kept;
+		*n = n_kept;
+	}
+}
+
+/* The order's columns become those of `stored`. Sorting by a column of NULLs does nothing. */
+static void
+fit_order(const BfSchema *table, const BfSchema *stored, BfIceSortOrder *order)
+{
+	int32_t n = 0;
+
+	for (int32_t i = 0; i < order->n_fields; i++)
+	{
+		BfIceSortField f = order->fields[i];
+
+		f.column = bf_schema_find_id(stored, table->fields[f.column].id);
+		if (f.column >= 0)
+			order->fields[n++] = f;
+	}
+	order->n_fields = n;
+}
+
 static BfProjection
 whole_schema(const BfSchema *schema)
 {
@@ -131,20 +162,24 @@ void
 bifang_layout_of(BfArena *a, const BfIceTable *t, bool lineage, BifangLayout *out)
 {
 	const BfIceMetadata *m = t->metadata;
-	const BfSchema *schema = t->schema;
+	BfSchema *stored = palloc(sizeof *stored);
+	const BfSchema *schema = stored;
 	BfError err = {0};
 
+	*stored = *t->schema;
+	leave_out_unknown(a, &stored->fields, &stored->n_fields, true);
 	if (lineage)
-		BIFANG_CHECK(bf_lineage_schema(a, t->schema, &schema, &err), &err);
+		BIFANG_CHECK(bf_lineage_schema(a, stored, &schema, &err), &err);
 	*out = (BifangLayout){.columns = whole_schema(schema),
 						  .lineage = lineage,
 						  .parquet = bf_parquet_write_defaults,
 						  .sort_kb = bifang_optimize_kb / 2};
-	BIFANG_CHECK(bf_ice_metrics_columns(a, m, &out->metrics, &out->n_metrics, &err), &err);
+	BIFANG_CHECK(bf_ice_metrics_leaves(a, m, &out->metrics, &out->n_metrics, &err), &err);
 	BIFANG_CHECK(bf_ice_sort_order(a, m, &out->order, &err), &err);
+	fit_order(t->schema, stored, &out->order);
 	choose_codec(m, &out->parquet);
 	choose_sizes(m, &out->parquet);
-	choose_bloom_filters(t, &out->parquet);
+	choose_bloom_filters(t, stored, &out->parquet);
 	tell_order(schema, &out->order, &out->parquet);
 	/* Iceberg's vectorized reader, which Spark uses, takes only plain and dictionary pages. */
 	out->parquet.all_encodings = property_is(m, PARQUET "encodings", "all");

@@ -12,7 +12,6 @@
 
 #include "exec/write/data_files.h"
 #include "pg/maintain/damage.h"
-#include "pg/gc/places.h"
 #include "pg/server/error.h"
 #include "pg/server/files.h"
 #include "pg/server/host.h"
@@ -23,7 +22,7 @@
 typedef struct Output
 {
 	BfArena *arena;
-	const char *dir;
+	BifangDataPlace place;
 	BifangSort *sort; /* NULL: as they come */
 	BfDataFiles *files;
 	int32_t n_watched;
@@ -36,7 +35,7 @@ next_name(void *arg, const char **path, BfError *err)
 {
 	const Output *o = arg;
 
-	return bifang_new_data_path(o->arena, o->dir, BIFANG_DATA_FILE_SUFFIX, path, err);
+	return bifang_new_data_path(o->arena, o->place, BIFANG_DATA_FILE_SUFFIX, path, err);
 }
 
 /* Files that have come are the transaction's before anything else can fail. A NULL batch ends. */
@@ -54,8 +53,9 @@ write_batch(Output *o, const BfBatch *batch)
 	BIFANG_CHECK(status, &err);
 }
 
-/* What Parquet's own statistics have is what manifests want to know. */
-static void
+/* What Parquet's own statistics have is what manifests want to know. Returns the column's bytes;
+ * -1: the file does not have it. */
+static int64_t
 bounds_of_column(const BfSchema *schema, const BfIceMetricsColumn *column,
 				 const BfParquetWritten *written, BfBounds *out)
 {
@@ -69,19 +69,24 @@ bounds_of_column(const BfSchema *schema, const BfIceMetricsColumn *column,
 		out->values = m->values;
 		out->nulls = m->nulls;
 		out->nans = m->nans;
-		out->has = m->has_lower && m->has_upper;
+		/* Spark takes a bound of mode "full" for a value, so it must not be a cut one. */
+		out->has = m->has_lower && m->has_upper &&
+				   (column->kind != BF_ICE_METRICS_FULL || (m->lower_exact && m->upper_exact));
 		if (out->has)
 		{
 			out->min = m->lower;
 			out->max = m->upper;
 		}
+		return m->bytes;
 	}
+	return -1;
 }
 
 static void
 add_file(BifangPass *p, const BifangInput *input, const BfDataFile *file)
 {
 	BfBounds *bounds = palloc0(sizeof *bounds * (Size) Max(p->layout.n_metrics, 1));
+	int64_t *sizes = palloc(sizeof *sizes * (Size) Max(p->layout.n_metrics, 1));
 	int64_t *splits = palloc(sizeof *splits * (Size) file->is.n_row_groups);
 	BfIceNewFile *f;
 	BfError err = {0};
@@ -105,11 +110,13 @@ add_file(BifangPass *p, const BifangInput *input, const BfDataFile *file)
 						.splits = splits,
 						.sort_order_id = p->layout.order.id};
 	for (int32_t i = 0; i < p->layout.n_metrics; i++)
-		bounds_of_column(p->lake->table->schema, &p->layout.metrics[i], &file->is, &bounds[i]);
-	BIFANG_CHECK(bf_ice_metrics_write(p->arena, p->layout.metrics, bounds, p->layout.n_metrics,
-									  &f->metrics, &err),
+		sizes[i] =
+			bounds_of_column(p->lake->table->schema, &p->layout.metrics[i], &file->is, &bounds[i]);
+	BIFANG_CHECK(bf_ice_metrics_write_parquet(p->arena, p->layout.metrics, bounds, sizes,
+											  p->layout.n_metrics, &f->metrics, &err),
 				 &err);
 	pfree(bounds);
+	pfree(sizes);
 	p->rows += file->is.rows;
 	p->bytes += file->is.bytes;
 }
@@ -200,8 +207,7 @@ write_partition(BifangPass *p, const BifangInput *inputs, int n)
 	MemoryContext cxt =
 		AllocSetContextCreate(CurrentMemoryContext, "bifang partition", ALLOCSET_DEFAULT_SIZES);
 	MemoryContext caller = MemoryContextSwitchTo(cxt);
-	Output o = {.arena = bifang_arena(cxt, "partition", BIFANG_ARENA_MAX_SCAN),
-				.dir = p->lake->table->location.found};
+	Output o = {.arena = bifang_arena(cxt, "partition", BIFANG_ARENA_MAX_SCAN), .place = p->place};
 	const BfDataFilesWhat what = {.schema = p->layout.columns.schema,
 								  .parquet = &p->layout.parquet,
 								  .target_bytes = p->target_bytes,
@@ -250,6 +256,8 @@ bifang_pass_write(BifangPass *p)
 	/* Garbage waits for transactions that had their id when it was found. */
 	(void) GetTopTransactionId();
 	of_log = inputs->all[0].ledger != NULL;
+	bifang_choices_check(p->table, NULL);
+	p->place = bifang_data_place(p->arena, p->table);
 	bifang_layout_of(p->arena, t, !of_log && t->metadata->format_version >= 3, &p->layout);
 	for (int i = 0; i < inputs->n; i++)
 		bytes += inputs->all[i].file->file_size;

@@ -6,13 +6,16 @@
 #include "access/htup_details.h"
 #include "catalog/heap.h"
 #include "catalog/pg_type.h"
+#include "common/shortest_dec.h"
 #include "mb/pg_wchar.h"
 #include "utils/builtins.h"
 
+#include "base/text.h"
 #include "pg/convert/typemap.h"
 #include "pg/scan/read/kind.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
+#include "vec/iso.h"
 
 bool
 bifang_import_wants(const BifangImport *im, const char *name)
@@ -183,6 +186,55 @@ append_column_options(BifangImport *im, const BfSchema *schema, int32 i, const c
 	appendStringInfoChar(&im->command, ')');
 }
 
+/* As the input function of its SQL type takes it; NULL: it has no such text. */
+static const char *
+value_text(const BfValue *v)
+{
+	char *text = palloc(BF_ISO_BYTES);
+	BfStorage storage = bf_type_storage(v->type);
+
+	switch (v->type.kind)
+	{
+		case BF_KIND_BOOL: return v->v.u8 ? "true" : "false";
+		case BF_KIND_INT32: return psprintf("%d", v->v.i32);
+		case BF_KIND_INT64: return psprintf(INT64_FORMAT, (int64) v->v.i64);
+		case BF_KIND_FLOAT32: return float_to_shortest_decimal(v->v.f32);
+		case BF_KIND_FLOAT64: return double_to_shortest_decimal(v->v.f64);
+		case BF_KIND_UUID: bf_uuid_text(text, v->v.view.ptr); return text;
+		case BF_KIND_DECIMAL:
+			bf_decimal_text(text, storage == BF_STORE_I64 ? v->v.i64 : v->v.i128, v->type.scale);
+			return text;
+		case BF_KIND_STRING:
+			text = pnstrdup((const char *) v->v.view.ptr, v->v.view.len);
+			return strlen(text) == v->v.view.len ? bifang_from_utf8(text) : NULL;
+		case BF_KIND_BINARY:
+		case BF_KIND_FIXED:
+			text = palloc0((Size) v->v.view.len * 2 + 1);
+			(void) hex_encode((const char *) v->v.view.ptr, v->v.view.len, text);
+			return psprintf("\\x%s", text);
+		default:
+			return (storage == BF_STORE_I32 || storage == BF_STORE_I64) &&
+						   bf_iso_text(v->type.kind, storage == BF_STORE_I32 ? v->v.i32 : v->v.i64,
+									   text, BF_ISO_BYTES)
+					   ? text
+					   : NULL;
+	}
+}
+
+/* A writer that is given no value stores the write-default (Iceberg's specification). */
+static void
+append_default(BifangImport *im, const BfField *f, const char *name)
+{
+	const char *text = value_text(f->write_default);
+
+	if (text != NULL)
+		appendStringInfo(&im->command, " DEFAULT %s", quote_literal_cstr(text));
+	else
+		ereport(WARNING, (errmsg("column \"%s\" of table \"%s\" is imported without its default",
+								 name, im->table),
+						  errdetail("PostgreSQL cannot hold the value.")));
+}
+
 /* Column definitions; false (with a WARNING) when one of them cannot be declared. */
 static bool
 append_columns(BifangImport *im, const char *table, const BfSchema *schema)
@@ -217,6 +269,8 @@ append_columns(BifangImport *im, const char *table, const BfSchema *schema)
 		appendStringInfo(s, "%s\n\t%s %s", i == 0 ? "" : ",", quote_identifier(name),
 						 bifang_pg_type_text(typid, typmod));
 		append_column_options(im, schema, i, name);
+		if (f->write_default != NULL && !f->write_default->is_null)
+			append_default(im, f, name);
 	}
 	return true;
 }

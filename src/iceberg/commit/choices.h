@@ -1,0 +1,42 @@
+/*
+ * iceberg/commit/choices.h: what a table's owner has chosen, by its format version and its write
+ * properties (https://iceberg.apache.org/docs/latest/configuration/#write-properties).
+ *
+ * A choice is followed, or the write is refused with BF_ERR_UNSUPPORTED and the property's name.
+ *
+ *   format-version                    followed; version 1 has no delete files, so no DELETE or
+ * UPDATE write.data.path                   followed where it is local write.object-storage.enabled
+ * followed: files are spread over directories write.metadata.path               followed where the
+ * current metadata file lies there write.format.default              parquet, else refused;
+ * write.delete.format.default likewise write.parquet.compression-codec   followed, but for brotli
+ * and lzo write.location-provider.impl      refused write.delete.mode                 copy-on-write
+ * refuses DELETE; write.update.mode likewise write.wap.enabled                 as in Spark, a write
+ * without a WAP id goes to main gc.enabled                        false refuses the expiry of
+ * snapshots
+ */
+#ifndef BF_ICEBERG_CHOICES_H
+#define BF_ICEBERG_CHOICES_H
+
+#include "codec/codec.h"
+#include "iceberg/table/table.h"
+
+#define BF_ICE_DATA_PATH "write.data.path"
+#define BF_ICE_METADATA_PATH "write.metadata.path"
+#define BF_ICE_GC_ENABLED "gc.enabled"
+
+/* Can new rows become files as the table wants them? `only`: the one property that is looked at;
+ * NULL = all. */
+extern BfStatus
+bf_ice_check_choices(BfArena *a, const BfIceTable *t, const char *only, BfError *err) BF_MUST_CHECK;
+/* May rows be deleted, or updated, by delete files? */
+extern BfStatus
+bf_ice_check_row_changes(const BfIceMetadata *m, bool update, BfError *err) BF_MUST_CHECK;
+
+/* The local directory of new data and delete files. *key = the property that names it; NULL: it is
+ * the table's directory `data`. */
+extern BfStatus bf_ice_data_dir(BfArena *a, const BfIceTable *t, const char **dir, const char **key,
+								BfError *err) BF_MUST_CHECK;
+extern BfStatus
+bf_ice_parquet_codec(const BfIceMetadata *m, BfCodec *out, BfError *err) BF_MUST_CHECK;
+
+#endif

@@ -1,0 +1,48 @@
+/*
+ * iceberg/table/private.h: a bifang branch that other engines do not see.
+ *
+ * Logical files have the format LOG, on which everything fails that looks at all snapshots of a
+ * table. With the property bifang.private-branch the metadata file has neither the branch nor its
+ * snapshots. They stand in a file of their own, which the property names by its number (0 = the
+ * branch has no snapshot yet):
+ *
+ *   <table>/metadata/_<number>.branch.json     {"ref": {...}, "snapshots": [...]}
+ *
+ * Both members have the form that they have in table metadata. Each of our commits writes a new
+ * file before the metadata that names it, and other engines' commits keep the property. Loading
+ * puts the two files together, so that all other code sees a table with a branch.
+ *
+ *   1. The manifest list of a private snapshot names logical manifests only. Other engines do not
+ *      know of it when they expire snapshots, so it must not depend on a file of theirs. Its
+ * summary says which snapshot of main it was made on.
+ *   2. Private files have names that begin with an underscore, which Iceberg's removal of orphan
+ *      files passes over.
+ *   3. A table whose file is missing, such as a copy that another engine made, has no branch. That
+ *      loses no row: what the branch named is live until the next commit.
+ */
+#ifndef BF_ICEBERG_PRIVATE_H
+#define BF_ICEBERG_PRIVATE_H
+
+#include "iceberg/table/table.h"
+
+#define BF_ICE_PRIVATE_BRANCH "bifang.private-branch"
+#define BF_ICE_PRIVATE_PREFIX "_"
+#define BF_ICE_PRIVATE_SUFFIX ".branch.json"
+
+static inline bool
+bf_ice_is_private(const BfIceMetadata *m)
+{
+	return bf_ice_property(m, BF_ICE_PRIVATE_BRANCH) != NULL;
+}
+
+/* 0 = the table names no such file. */
+static inline int64_t
+bf_ice_private_number(const BfIceMetadata *m)
+{
+	return bf_ice_property_number(m, BF_ICE_PRIVATE_BRANCH, 1, INT64_MAX, 0);
+}
+
+extern BfStatus bf_ice_private_path(BfArena *a, const BfIceTable *t, int64_t number,
+									const char **out, BfError *err) BF_MUST_CHECK;
+
+#endif
