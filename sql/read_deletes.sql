@@ -37,22 +37,22 @@ ANALYZE mor2;
 SELECT reltuples FROM pg_class WHERE oid = 'mor2'::regclass;
 
 -- Equality deletes: NULL equals NULL; keys that nobody asks for; together with position deletes.
-SELECT * FROM iceberg_v2_delete_equality_nulls ORDER BY i, s;
-SELECT count(*) FROM iceberg_v2_delete_equality_nulls;
-SELECT * FROM iceberg_v2_delete_pos_and_multi_eq_ids ORDER BY i;
-SELECT i FROM iceberg_v2_delete_pos_and_multi_eq_ids ORDER BY i;
-SELECT deletes('SELECT d FROM rd.iceberg_v2_delete_pos_and_multi_eq_ids');
+SELECT * FROM equality_nulls ORDER BY i, s;
+SELECT count(*) FROM equality_nulls;
+SELECT * FROM mixed_deletes ORDER BY i;
+SELECT i FROM mixed_deletes ORDER BY i;
+SELECT deletes('SELECT d FROM rd.mixed_deletes');
 -- Every row that a predicate lets through is as deleted as without one.
-SELECT count(*) FROM iceberg_v2_delete_pos_and_multi_eq_ids WHERE s IS NULL OR s IS NOT NULL;
+SELECT count(*) FROM mixed_deletes WHERE s IS NULL OR s IS NOT NULL;
 
 -- Deletion vectors, and where rows were: row lineage of version 3.
-SELECT * FROM iceberg_v3_deletion_vectors ORDER BY i;
-SELECT deletes('SELECT i FROM rd.iceberg_v3_deletion_vectors');
-ALTER FOREIGN TABLE iceberg_v3_deletion_vectors ADD COLUMN row_id bigint OPTIONS (meta 'row_id'),
+SELECT * FROM deletion_vectors ORDER BY i;
+SELECT deletes('SELECT i FROM rd.deletion_vectors');
+ALTER FOREIGN TABLE deletion_vectors ADD COLUMN row_id bigint OPTIONS (meta 'row_id'),
 	ADD COLUMN seq bigint OPTIONS (meta 'last_updated_sequence_number'),
 	ADD COLUMN pos bigint OPTIONS (meta 'pos'), ADD COLUMN tier text OPTIONS (meta 'tier');
-SELECT * FROM iceberg_v3_deletion_vectors ORDER BY i;
-SELECT count(*) FROM iceberg_v3_deletion_vectors WHERE tier = 'live';
+SELECT * FROM deletion_vectors ORDER BY i;
+SELECT count(*) FROM deletion_vectors WHERE tier = 'live';
 ALTER FOREIGN TABLE mor2 ADD COLUMN row_id bigint OPTIONS (meta 'row_id');
 SELECT count(row_id) FROM mor2;
 
@@ -84,8 +84,8 @@ SELECT deletes('SELECT id FROM rd.dangling');
 -- Columns of other times.
 SELECT id, c, b_old, f, "dec", st, b FROM evolve ORDER BY id;
 -- Avro data files, columns that they lack with initial defaults.
-SELECT * FROM iceberg_v3_default_value_avro ORDER BY 1;
-SELECT count(*) FROM iceberg_v3_default_value_avro;
+SELECT * FROM avro_defaults ORDER BY 1;
+SELECT count(*) FROM avro_defaults;
 
 DROP SCHEMA rd CASCADE;
 DROP SERVER rd;

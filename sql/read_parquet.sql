@@ -12,26 +12,26 @@ CREATE SERVER rp FOREIGN DATA WRAPPER bifang_fdw OPTIONS (format 'parquet');
 \set helpers :root '/test/regress/helpers.sql'
 \i :helpers
 
--- One table per file. Nested columns are not read yet, which a WARNING says.
+-- One table per file.
 \set glob :dir '/*.parquet'
 SET client_min_messages = notice;
 IMPORT FOREIGN SCHEMA x FROM SERVER rp INTO rp OPTIONS (format 'parquet', location :'glob');
 SET client_min_messages = warning;
 SELECT relname FROM pg_class WHERE relnamespace = 'rp'::regnamespace AND relkind = 'f' ORDER BY relname COLLATE "C";
-SELECT * FROM alltypes_plain;
+SELECT * FROM primitives;
 SELECT count(*) FROM "odd name 100% [a-b]='x'" o WHERE o.int_col IS NOT NULL;
 SELECT * FROM signs;
 SELECT * FROM uuid;
-SELECT * FROM float16_nonzeros_and_nans;
+SELECT * FROM float16;
 SELECT count(*), sum(value), pg_typeof(sum(value)) FROM byte_array_decimal;
 SELECT count(*), sum(value) FROM int64_decimal;
 SELECT count(*), sum(value) FROM fixed_length_decimal;
 SELECT count(*), min(id COLLATE "C"), max(id COLLATE "C") FROM alpha;
 
 -- Several row groups and files; a rescan starts from the first row of the first file.
-\set two :dir '/al*.parquet'
+\set two :dir '/[ap]*.parquet'
 CREATE FOREIGN TABLE several (id text, file text OPTIONS (meta 'file'), pos bigint OPTIONS (meta 'pos'))
-	SERVER rp OPTIONS (location :'glob');
+	SERVER rp OPTIONS (location :'two');
 SELECT failure('SELECT id FROM rp.several');
 CREATE FOREIGN TABLE alphas (id text, pos bigint OPTIONS (meta 'pos')) SERVER rp OPTIONS (location :'glob');
 \set alpha :dir '/alpha*'
@@ -48,7 +48,7 @@ SELECT count(*) > 700 AS many FROM everything;
 CREATE FOREIGN TABLE other (string_col text, date_string_col varchar(8), timestamp_col timestamptz,
 	bigint_col numeric, double_col real, float_col float8, id bigint, bool_col bool)
 	SERVER rp OPTIONS (location :'glob');
-\set plain :dir '/alltypes_plain.parquet'
+\set plain :dir '/primitives.parquet'
 ALTER FOREIGN TABLE other OPTIONS (SET location :'plain');
 SELECT string_col, date_string_col, timestamp_col, bigint_col, id FROM other LIMIT 2;
 SELECT failure('SELECT double_col FROM rp.other');
@@ -75,7 +75,7 @@ CREATE FOREIGN TABLE domains (id small) SERVER rp OPTIONS (location :'plain');
 SELECT failure('SELECT count(id) FROM rp.domains');
 
 -- Out of range, damaged, nested, missing: the error says where. EXPLAIN does not open the file.
-SELECT failure('SELECT * FROM rp.int96_from_spark');
+SELECT failure('SELECT * FROM rp.int96_far');
 SELECT failure('SELECT * FROM rp.damaged');
 ALTER FOREIGN TABLE damaged OPTIONS (ADD verify_checksums 'off');
 SELECT count(*), count(d::text) FROM damaged d;
@@ -93,7 +93,7 @@ ALTER FOREIGN TABLE lake OPTIONS (ADD verify_checksums 'true');
 SELECT left(failure('SELECT sum(v) FROM rp.lake'), 5);
 ALTER SERVER rp OPTIONS (DROP verify_checksums);
 CREATE FOREIGN TABLE nested (a text) SERVER rp OPTIONS (location :'glob');
-\set nested :dir '/nested_lists.snappy.parquet'
+\set nested :dir '/deep_lists.snappy.parquet'
 ALTER FOREIGN TABLE nested OPTIONS (SET location :'nested');
 SELECT failure('SELECT a FROM rp.nested');
 SELECT count(*) FROM nested;

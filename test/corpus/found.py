@@ -48,8 +48,6 @@ CHECKS = [
      "SELECT count(*) FROM t WHERE r = 200", "100"),
     ("corrupt_stats.parquet", '"A" timestamp', PARQUET, "UTF8",
      "SELECT count(*) FROM t WHERE \"A\" = '2021-01-01 12:00'", "5"),
-    ("broken_structure.parquet", "b bigint", PARQUET, "UTF8",
-     "SET statement_timeout = '5s'; SELECT count(*) FROM t", ERROR),
     ("int64_min.parquet", "a double precision", PARQUET, "UTF8",
      "SELECT a = 2::float8 ^ 62 OR a = -(2::float8 ^ 62) OR a = -(2::float8 ^ 63) FROM t",
      "t\nt\nt"),

@@ -19,5 +19,5 @@ IMPORT FOREIGN SCHEMA x FROM SERVER diff INTO lakes OPTIONS (location :'where');
 IMPORT FOREIGN SCHEMA x FROM SERVER diff INTO lakes OPTIONS (location :'where');
 \set where :data '/kafka/*'
 IMPORT FOREIGN SCHEMA x FROM SERVER diff INTO topics OPTIONS (format 'kafka_log', location :'where');
-INSERT INTO diff.refused VALUES ('files.lists_101', '54000'), ('files.structs_120', '54000'), ('files.damaged', 'XX001'), ('files.int96_from_spark', '22008');
+INSERT INTO diff.refused VALUES ('files.lists_101', '54000'), ('files.structs_120', '54000'), ('files.damaged', 'XX001'), ('files.int96_far', '22008');
 SELECT 'tables of others: ' || count(*) FROM pg_class WHERE relkind = 'f' AND relnamespace IN ('files'::regnamespace, 'lakes'::regnamespace, 'topics'::regnamespace);

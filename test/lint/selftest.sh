@@ -103,7 +103,7 @@ plant src/pg/server/plant_up.h 'an arrow from pg/server up to pg/convert' <<<'#i
 plant src/pg/scan/plant_up.c 'an arrow from pg/scan up to pg/ddl' <<<'#include "pg/ddl/plant.h"'
 plant src/pg/ddl/plant_top.c 'which stands above it' <<<'#include "pg/plant.h"'
 plant src/pg/ddl/plant_gone.c 'there is no src/pg/gone.h' <<<'#include "pg/gone.h"'
-for header in scan convert lake; do echo "/* Planted. */" >src/pg/$header/plant.h; done
+for header in scan convert ddl; do echo "/* Planted. */" >src/pg/$header/plant.h; done
 echo "/* Planted. */" >src/pg/plant.h
 mkdir -p src/pg/scan/source/one src/pg/scan/source/two
 echo "/* Planted. */" >src/pg/scan/source/one/one.h

@@ -155,8 +155,8 @@ refused('Parquet data', 'dels/avro_deletes', 'id bigint', 'PARQUET', 'file', $al
 refused('Avro deletes', 'dels/avro_deletes', 'id bigint', 'AVRO', 'file', $all, only => 1);
 refused('Avro data and deletes', 'dels/avro_all', 'id bigint', 'AVRO', 'file', $all);
 refused('data or position deletes', 'dels/dangling', 'id bigint', 'PARQUET', 'file', $all);
-refused('equality deletes', 'lake/iceberg_v2_delete_pos_and_multi_eq_ids', 'i bigint', 'PARQUET', 'file', 'SELECT count(*), sum(i) FROM %s');
-refused('deletion vectors', 'lake/iceberg_v3_deletion_vectors', 'i bigint', 'PUFFIN', 'deletion vector', 'SELECT count(*), sum(i) FROM %s');
+refused('equality deletes', 'lake/mixed_deletes', 'i bigint', 'PARQUET', 'file', 'SELECT count(*), sum(i) FROM %s');
+refused('deletion vectors', 'lake/deletion_vectors', 'i bigint', 'PUFFIN', 'deletion vector', 'SELECT count(*), sum(i) FROM %s');
 
 # They are nobody's to add up, and guessed in plans; bounds beside no count are none.
 my $uncounted = copy_of('dels/avro_all', 'id bigint', 'AVRO', sub { -7, $_[1] });

@@ -13,7 +13,7 @@ sub rows_of { return "SELECT count(*), md5(string_agg(x::text, ',' ORDER BY x::t
 sub pointer { return sql("SELECT metadata_location FROM bifang.iceberg_tables WHERE table_name = '$_[0]'"); }
 sub point { return "UPDATE bifang.iceberg_tables SET metadata_location = '$_[1]' WHERE table_name = '$_[0]'"; }
 
-for my $t (qw(mor2 evolve iceberg_v2_delete_pos_and_multi_eq_ids iceberg_v3_deletion_vectors))
+for my $t (qw(mor2 evolve mixed_deletes deletion_vectors))
 {
 	system_or_bail('cp', '-rL', '--no-preserve=mode', "$ENV{BIFANG_TEST_DATA}/lake/$t", "$dir/$t");
 	sql("SELECT bifang.register_table('lake', 'x', '$t', '$dir/$t'); IMPORT FOREIGN SCHEMA x LIMIT TO ($t) FROM SERVER lake INTO public");
@@ -26,7 +26,7 @@ for my $t (qw(mor2 evolve iceberg_v2_delete_pos_and_multi_eq_ids iceberg_v3_dele
 }
 
 # What other engines did, as changes: with them the rows of each metadata file become those of the last.
-for my $source (qw(lake/mor2 lake/iceberg_v2_delete_pos_and_multi_eq_ids lake/iceberg_v3_deletion_vectors dels/avro_all dels/nested_keys))
+for my $source (qw(lake/mor2 lake/mixed_deletes lake/deletion_vectors dels/avro_all dels/nested_keys))
 {
 	my $path = "$ENV{BIFANG_TEST_DATA}/$source";
 	my @files = sort glob "$path/metadata/*.metadata.json";

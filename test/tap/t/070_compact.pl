@@ -23,8 +23,8 @@ sub adopt
 	return;
 }
 
-for my $source ((map { "lake/$_" } qw(mor2 evolve iceberg_v2_delete_equality_nulls iceberg_v2_delete_pos_and_multi_eq_ids iceberg_v3_deletion_vectors
-		iceberg_v3_default_value_avro)), (map { "dels/$_" } qw(avro_all dangling nested_keys)), 'spark/bucket_decimal', 'odd/partition_values_missing')
+for my $source ((map { "lake/$_" } qw(mor2 evolve equality_nulls mixed_deletes deletion_vectors
+		avro_defaults)), (map { "dels/$_" } qw(avro_all dangling nested_keys)), 'spark/bucket_decimal', 'odd/partition_values_missing')
 {
 	my $t = $source =~ s{.*/}{}r;
 
@@ -63,7 +63,7 @@ sub earlier
 	return $path;
 }
 
-for my $source (qw(mor2 iceberg_v2_delete_pos_and_multi_eq_ids iceberg_v3_deletion_vectors))
+for my $source (qw(mor2 mixed_deletes deletion_vectors))
 {
 	for my $what (qw(deleted rolled_back))
 	{
