@@ -1,10 +1,10 @@
 #!/bin/bash
 # Installs the Debian packages that building and testing need, or says which command would.
-#   test/deps.sh build|test|deb [check]
+#   test/deps.sh build|test|deb|linters [check]
 # `build` is what building and the demo need, `test` (the default) the tests' own on top, `deb` what
-# makes Debian packages. With `check` it only tells whether something is missing.
+# makes Debian packages, `linters` the linters (ruff by pip, into build/linters). With `check` it only tells whether something is missing.
 for=test
-case ${1:-} in build | test | deb) for=$1 && shift ;; esac
+case ${1:-} in build | test | deb | linters) for=$1 && shift ;; esac
 
 if ! command -v apt-get >/dev/null; then
 	echo "deps: no apt here. Needed: PostgreSQL 15 or later with server headers and pg_regress, and the" \
@@ -46,6 +46,9 @@ packages="gcc make libc6-dev util-linux procps
 	libzstd-dev liblz4-dev libsnappy-dev zlib1g-dev libbrotli-dev libjansson-dev libxxhash-dev
 	libpq-dev libicu-dev librdkafka-dev libcurl4-openssl-dev"
 if [ "$for" = deb ]; then packages="$packages build-essential debhelper postgresql-server-dev-all"; fi
+if [ "$for" = linters ]; then
+	packages="$packages git libroaring-dev clang-tidy shellcheck libperl-critic-perl python3-venv"
+fi
 if [ "$for" = test ]; then
 	packages="$packages git bsdextrautils libipc-run-perl libroaring-dev"
 	# The layout is checked with the release that Debian 12 has, where there is one.
@@ -56,7 +59,15 @@ missing=
 for p in $packages; do
 	dpkg-query -W -f '${db:Status-Status}' "$p" 2>/dev/null | grep -qx installed || missing="$missing $p"
 done
-[ -n "$missing" ] || exit 0
+# Debian 12 has no package of ruff.
+finish() {
+	local venv
+	venv=$(dirname "$0")/../build/linters
+	[ "$for" = linters ] && [ ! -x "$venv/bin/ruff" ] || exit 0
+	python3 -m venv "$venv" && "$venv/bin/pip" install -q --disable-pip-version-check 'ruff==0.17.*'
+	exit
+}
+[ -n "$missing" ] || finish
 [ "$1" = check ] && {
 	echo "deps: missing:$missing"
 	exit 1
@@ -75,4 +86,4 @@ if [ ! -e /etc/postgresql-common/createcluster.conf ]; then
 	echo "create_main_cluster = false" | $sudo tee /etc/postgresql-common/createcluster.conf >/dev/null
 fi
 export DEBIAN_FRONTEND=noninteractive
-$sudo apt-get update -qq && $sudo env DEBIAN_FRONTEND=noninteractive $install >/dev/null
+$sudo apt-get update -qq && $sudo env DEBIAN_FRONTEND=noninteractive $install >/dev/null && finish

@@ -1,0 +1,51 @@
+#!/bin/bash
+# Runs clang-tidy, ruff, shellcheck and perlcritic on every source file that test/lint/exempt.txt does not list.
+#   test/lint/linters.sh [FILE ...]
+# Their rules are in .clang-tidy, ruff.toml, .shellcheckrc and .perlcriticrc. `make linters` installs them first.
+# Ends with `N passed, N failed, N skipped`, where a file is one test.
+cd "$(dirname "$0")/../.." || exit 2
+PATH=$PATH:$PWD/build/linters/bin
+PG_CONFIG=${PG_CONFIG:-pg_config}
+
+new_files() {
+	{ git ls-files -co --exclude-standard 2>/dev/null || find . -path ./build -prune -o -type f -printf '%P\n'; } |
+		grep -E '\.(c|h|py|sh|pl|pm)$' | grep -vxFf test/lint/exempt.txt
+}
+
+tidy() {
+	local flags=(-x c -std=gnu11 -D_GNU_SOURCE -Isrc -Itest -Wno-unused-function)
+
+	case $1 in
+		src/pg/*)
+			flags+=(-isystem "$("$PG_CONFIG" --includedir-server)" -isystem "$("$PG_CONFIG" --includedir)")
+			flags+=(-DUSE_ASSERT_CHECKING -include postgres.h)
+			;;
+	esac
+	# With assertions the analyzer knows what the code may rely on.
+	clang-tidy --quiet "$1" -- "${flags[@]}" -DBF_DEBUG
+}
+
+lint() {
+	local said
+
+	if said=$(case $1 in
+		*.[ch]) tidy "$1" ;;
+		*.py) ruff check --quiet --no-cache "$1" ;;
+		*.sh) shellcheck "$1" ;;
+		*.p[lm]) perlcritic --quiet --profile .perlcriticrc "$1" ;;
+	esac 2>&1); then
+		echo "ok $1"
+	else
+		printf 'FAIL %s\n%s\n' "$1" "$said"
+	fi
+}
+
+export -f tidy lint
+export PG_CONFIG
+results=$(if [ $# = 0 ]; then new_files; else printf '%s\n' "$@"; fi | while read -r file; do
+	[ ! -e "$file" ] || echo "$file"
+done | xargs -r -d '\n' -n 1 -P "${JOBS:-2}" bash -c "lint \"\$1\"" -)
+failed=$(grep -c '^FAIL ' <<<"$results")
+grep -v '^ok ' <<<"$results"
+echo "$(grep -c '^ok ' <<<"$results") passed, $failed failed, 0 skipped"
+[ "$failed" = 0 ]
