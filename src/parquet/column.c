@@ -104,6 +104,8 @@ open_chunk(BfiColumn *c, int32_t rg, BfError *err)
 			"the column chunk has %lld bytes at %lld, the footer begins at %lld",
 			(long long) m->compressed_bytes, (long long) start, (long long) f->footer.pos);
 	c->chunk.next_page = c->chunk.start = start;
+	c->chunk.text_bytes = bfi_wide_chunk_bytes(c->leaf, m);
+	c->chunk.ahead = (BfiPagesAhead){.next_at = start};
 	c->chunk.window.pos = start;
 	c->chunk.window.len = 0;
 	c->chunk.window.end = end;
@@ -123,6 +125,7 @@ bfi_column_open(BfiColumn *c, int32_t rg, BfError *err)
 	c->left_page.there = c->left_dict.there = false;
 	c->chunk.all_dictionary = c->chunk.dictionary_waits = false;
 	c->chunk.first_bytes = 0;
+	c->chunk.text_bytes = 0;
 	c->chunk.index = NULL;
 	c->chunk.index_tried = c->chunk.jumped = false;
 	bfi_values_reset(&c->values, bfi_writer_before(w, BFI_APP_PARQUET_MR, 1, 8, 0));

@@ -322,6 +322,7 @@ typedef struct BfiShared
 	uint64_t epoch;				 /* of dictionaries: the last that was given out */
 	bool use_index;				 /* offset indexes may be used to pass over pages */
 	BfArena *index_arena;		 /* of the current row group */
+	BfBuffer *header;			 /* of a page that wide.c looks at */
 	uint8_t *native; /* BF_BATCH_ROWS physical values before conversion, 16 bytes each */
 	uint8_t *dense;	 /* storage values before NULLs are put between, one more */
 } BfiShared;
@@ -343,6 +344,15 @@ typedef struct BfiLevels
 	uint8_t *rep_def; /* per repetition level: what def must be at least */
 } BfiLevels;
 
+/* The last page whose header wide.c has read. */
+typedef struct BfiPagesAhead
+{
+	int64_t next_at; /* file position of the page behind it */
+	int64_t first_row;
+	int64_t end_row;
+	int64_t bytes;
+} BfiPagesAhead;
+
 /* Where a column is in its chunk: until the next bfi_column_open. */
 typedef struct BfiChunk
 {
@@ -361,6 +371,8 @@ typedef struct BfiChunk
 	BfiOffsetIndex *index; /* NULL: none, not wanted, or not tried; in the shared index_arena */
 	BfCodec codec;
 	uint32_t codec_ratio;
+	int64_t text_bytes; /* bfi_wide_chunk_bytes() */
+	BfiPagesAhead ahead;
 	size_t first_bytes; /* of the page at `start`, if they are decompressed already; else 0 */
 } BfiChunk;
 
@@ -421,6 +433,15 @@ extern BfStatus bfi_column_init_levels(BfArena *a, BfiColumn *c, BfiShared *shar
 extern BfStatus bfi_column_open(BfiColumn *c, int32_t rg, BfError *err) BF_MUST_CHECK;
 /* How many rows at most the next batch should have, so that views need not be copied. */
 extern int32_t bfi_column_room(const BfiColumn *c);
+/* Batches of a row group with more text than this are bounded in bytes. */
+#define BFI_WIDE_BYTES ((int64_t) 32 << 20)
+/* The bytes of text that batches may have to copy out of the chunk's pages, at most
+ * BFI_WIDE_BYTES + 1. */
+extern int64_t bfi_wide_chunk_bytes(const BfiLeaf *leaf, const BfiColumnMetaData *m);
+/* Lowers *n so that the pages of a flat column's rows from `row` on have about bytes_max bytes at
+ * most, or are one page. `row` never goes back. */
+extern BfStatus
+bfi_wide_room(BfiColumn *c, int64_t row, int64_t bytes_max, int32_t *n, BfError *err) BF_MUST_CHECK;
 /* The next n rows into c->batch.vec. With `rows`, only those whose bits are set, and the others are
  * NULL: the column has to be at the first of them, and is left behind the last. */
 extern BfStatus
@@ -473,6 +494,8 @@ extern BfStatus bfi_nested_read(BfiNested *t, int32_t n, bool last, BfError *err
 extern BfStatus bfi_nested_seek(BfiNested *t, int64_t row, BfError *err) BF_MUST_CHECK;
 /* Items per row, on average, of the leaf that has most of them. */
 extern int64_t bfi_nested_items_per_row(const BfiNested *t);
+/* The sum of text_bytes over its leaves. */
+extern int64_t bfi_nested_text_bytes(const BfiNested *t);
 extern const BfVector *bfi_nested_vector(const BfiNested *t);
 /* The leaf whose reading failed last, -1: none. */
 extern int32_t bfi_nested_failed_leaf(const BfiNested *t);

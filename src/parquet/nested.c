@@ -435,6 +435,16 @@ bfi_nested_items_per_row(const BfiNested *t)
 	return most;
 }
 
+int64_t
+bfi_nested_text_bytes(const BfiNested *t)
+{
+	int64_t sum = 0;
+
+	for (int32_t i = 0; i < t->n_streams; i++)
+		sum += t->streams[i].chunk.text_bytes;
+	return sum;
+}
+
 const BfVector *
 bfi_nested_vector(const BfiNested *t)
 {

@@ -20,15 +20,20 @@ struct BfParquetScan
 	BfParquetCounters no_counters; /* counts for a caller that does not */
 	int32_t n_columns;
 	ScanColumn *columns;
-	int32_t n_early;   /* columns that bf_parquet_scan_next_early reads */
-	int64_t row;	   /* of the row group: the next */
-	int64_t n_rows;	   /* of the row group */
-	int64_t first_row; /* of the row group in the file */
-	bool begun;		   /* a batch has been read */
-	bool late_begun;   /* with its late columns */
-	BfiColumn **flats; /* room for all */
+	int32_t n_early;	/* columns that bf_parquet_scan_next_early reads */
+	int64_t row;		/* of the row group: the next */
+	int64_t n_rows;		/* of the row group */
+	int64_t first_row;	/* of the row group in the file */
+	int64_t text_share; /* bytes of a batch for each text column; 0: the row group is not wide */
+	bool begun;			/* a batch has been read */
+	bool late_begun;	/* with its late columns */
+	BfiColumn **flats;	/* room for all */
 	BfBatch batch;
 };
+
+/* The pages of text that a batch of wide rows spans. */
+#define BATCH_TEXT_BYTES ((int64_t) 8 << 20)
+#define HEADER_BUFFER_MAX ((size_t) 32 << 20)
 
 /* Rows of the first batch of a scan: whoever wants one row has not decoded two thousand. */
 #define FIRST_ROWS 256
@@ -173,6 +178,29 @@ bf_parquet_check_rows(BfParquetFile *f, int32_t rg, BfError *err)
 	return BF_OK;
 }
 
+static int64_t
+text_bytes(const ScanColumn *c)
+{
+	return c->nested != NULL ? bfi_nested_text_bytes(c->nested) : c->flat.chunk.text_bytes;
+}
+
+static BfStatus
+share_text_bytes(BfParquetScan *s, BfError *err)
+{
+	int64_t sum = 0;
+	int32_t n = 0;
+
+	for (int32_t i = 0; i < s->n_columns; i++)
+	{
+		sum += text_bytes(&s->columns[i]);
+		n += text_bytes(&s->columns[i]) > 0;
+	}
+	s->text_share = sum > BFI_WIDE_BYTES ? BATCH_TEXT_BYTES / n : 0;
+	if (s->text_share == 0 || s->shared.header != NULL)
+		return BF_OK;
+	return bf_buffer_new(s->shared.arena, HEADER_BUFFER_MAX, &s->shared.header, err);
+}
+
 BfStatus
 bf_parquet_scan_row_group(BfParquetScan *s, int32_t rg, BfError *err)
 {
@@ -191,6 +219,7 @@ bf_parquet_scan_row_group(BfParquetScan *s, int32_t rg, BfError *err)
 		if (status != BF_OK)
 			return in_column(s->file, c, -1, err);
 	}
+	BF_TRY(share_text_bytes(s, err));
 	s->n_rows = s->file->row_groups[rg].n_rows;
 	s->first_row = s->file->row_groups[rg].first_row;
 	s->batch.n_rows = 0;
@@ -229,23 +258,28 @@ expect_columns(BfParquetScan *s, int32_t first, int32_t end)
 }
 
 /* How many rows the next batch should have, at most *n. Early columns are brought to its first row.
- */
+ * So are nested ones of wide rows, since only their levels tell where a page's rows end. */
 static BfStatus
 choose_rows(BfParquetScan *s, int32_t *n, BfError *err)
 {
 	for (int32_t i = 0; i < s->n_columns; i++)
 	{
 		ScanColumn *c = &s->columns[i];
+		bool wide = s->text_share > 0 && text_bytes(c) > s->text_share;
+		bool early = i < s->n_early || (wide && c->nested != NULL);
 		int32_t room = *n;
 
-		if (i < s->n_early)
+		if (early)
 			BF_TRY(seek_column(s, c, s->row, err));
 		if (c->nested == NULL)
 		{
 			if (c->flat.chunk.row == s->row)
 				room = bfi_column_room(&c->flat);
+			room = room < *n ? room : *n;
+			if (wide && bfi_wide_room(&c->flat, s->row, s->text_share, &room, err) != BF_OK)
+				return in_column(s->file, c, -1, err);
 		}
-		else if (i >= s->n_early)
+		else if (!early)
 		{
 			int64_t rows = LATE_ITEMS / bfi_nested_items_per_row(c->nested);
 

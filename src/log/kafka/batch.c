@@ -526,7 +526,8 @@ put_records(const BfView *values, int32_t n, const Times *times, BfBuffer *out, 
 		uint8_t *p;
 
 		if (value.len > BF_BATCH_BYTES_MAX)
-			BF_FAIL(err, BF_ERR_LIMIT, "a row of %u bytes is too large", value.len);
+			BF_FAIL(err, BF_ERR_LIMIT, "a row of %u bytes is too large: the limit is %d MB",
+					value.len, BF_BATCH_BYTES_MAX >> 20);
 		if (bytes > out->cap - out->len)
 			BF_TRY(bf_buffer_reserve(out, bytes, err));
 		p = out->data + out->len;

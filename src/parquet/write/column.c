@@ -222,7 +222,7 @@ end_page(BfParquetWriter *w, BfiColumnOut *c, bool last, BfError *err)
 }
 
 /* In codes a page's bytes are known only with the dictionary's: they are looked at every
- * BFI_PIECE_ROWS rows. */
+ * BFI_PIECE_ROWS rows, and sooner where rows are wide. */
 static bool
 is_full(const BfParquetWriter *w, const BfiColumnOut *c)
 {
@@ -230,7 +230,7 @@ is_full(const BfParquetWriter *w, const BfiColumnOut *c)
 		return true;
 	if (c->chunk.mode != BFI_MODE_DICT)
 		return c->leaf->max_rep == 0 && bfi_fill_bytes(c) >= w->options.page_bytes;
-	return (c->chunk.n_rows + c->fill.n_rows) % BFI_PIECE_ROWS == 0 &&
+	return w->checks_sizes &&
 		   bfi_fill_bytes(c) + c->dict.plain->len - c->chunk.dict_before >= w->options.page_bytes;
 }
 

@@ -6,6 +6,10 @@
 
 #define SCRATCH_BYTES_MAX ((size_t) 1 << 30)
 #define SCRATCH_ARENA_BYTES_MAX ((size_t) 1 << 32)
+/* Wide rows end a piece early. */
+#define PIECE_BYTES ((size_t) 4 << 20)
+/* Readers hold a row group uncompressed, however well it compresses. */
+#define GROUP_RAW_BYTES ((size_t) 128 << 20)
 
 const BfParquetWriteOptions bf_parquet_write_defaults = {
 	.codec = BF_CODEC_ZSTD,
@@ -131,7 +135,72 @@ end_row_group(BfParquetWriter *w, BfError *err)
 		bfi_column_begin(w, &w->columns[i]);
 	w->expected_rows = w->group_rows;
 	w->group_rows = 0;
+	w->group_bytes = w->unchecked_bytes = 0;
 	return BF_OK;
+}
+
+/* The bytes of the texts in rows [first, end) of a vector, and 8 for each item of a list. */
+static size_t
+raw_bytes(const BfVector *v, int32_t first, int32_t end)
+{
+	size_t n = 0;
+
+	if (v->storage != BF_STORE_VIEW && v->storage != BF_STORE_NESTED)
+		return 0;
+	for (int32_t row = first; row < end; row++)
+	{
+		int32_t at = v->form == BF_VEC_CONST ? 0 : row;
+		bool items = v->type.kind != BF_KIND_STRUCT;
+
+		if (!bf_valid(v->validity, at))
+			continue;
+		if (v->storage == BF_STORE_VIEW)
+			n += v->form == BF_VEC_DICT ? v->dict->data.view[v->codes[at]].len
+										: v->data.view[at].len;
+		else if (items)
+			n += 8 * (size_t) (v->offsets[at + 1] - v->offsets[at]);
+		for (int32_t i = 0; v->storage == BF_STORE_NESTED && i < v->n_children; i++)
+			n += items ? raw_bytes(&v->children[i], v->offsets[at], v->offsets[at + 1])
+					   : raw_bytes(&v->children[i], at, at + 1);
+	}
+	return n;
+}
+
+static size_t
+bytes_of_rows(const BfBatch *batch, const BfiRows *rows, int32_t first, int32_t end)
+{
+	size_t n = 0;
+
+	for (int32_t c = 0; c < batch->n_cols; c++)
+		if (rows->list == NULL)
+			n += raw_bytes(&batch->cols[c], rows->first + first, rows->first + end);
+		else
+			for (int32_t i = first; i < end; i++)
+				n += raw_bytes(&batch->cols[c], rows->list[i], rows->list[i] + 1);
+	return n;
+}
+
+/* Ends the piece at the row that brings the bytes since the last check of sizes to PIECE_BYTES.
+ * That row does not depend on how the input is cut into batches. */
+static void
+limit_piece(BfParquetWriter *w, const BfBatch *batch, BfiRows *rows)
+{
+	size_t room = PIECE_BYTES - w->unchecked_bytes;
+	size_t bytes = bytes_of_rows(batch, rows, 0, rows->n);
+
+	if (bytes >= room)
+		for (bytes = 0, rows->n = 0; bytes < room; rows->n++)
+			bytes += bytes_of_rows(batch, rows, rows->n, rows->n + 1);
+	w->checks_sizes = bytes >= room || (w->group_rows + rows->n) % BFI_PIECE_ROWS == 0;
+	w->unchecked_bytes = w->checks_sizes ? 0 : w->unchecked_bytes + bytes;
+	w->group_bytes += bytes;
+}
+
+static bool
+group_is_full(const BfParquetWriter *w)
+{
+	return held_bytes(w) >= w->options.row_group_bytes ||
+		   (w->group_bytes >= GROUP_RAW_BYTES && w->group_bytes >= w->options.row_group_bytes);
 }
 
 /* The rows of a piece, and the end of the row group where they fill it. */
@@ -152,8 +221,7 @@ write_piece(BfParquetWriter *w, const BfBatch *batch, const BfiRows *rows, BfErr
 		while (leaf < w->n_leaves && w->leaves[leaf].top == i)
 			leaf++;
 	}
-	if (w->group_rows == w->options.row_group_rows ||
-		(w->group_rows % BFI_PIECE_ROWS == 0 && held_bytes(w) >= w->options.row_group_bytes))
+	if (w->group_rows == w->options.row_group_rows || (w->checks_sizes && group_is_full(w)))
 		return end_row_group(w, err);
 	return BF_OK;
 }
@@ -177,6 +245,7 @@ write_rows(BfParquetWriter *w, const BfBatch *batch, BfError *err)
 		if (batch->selected != NULL)
 			rows.list = list + done;
 		BF_TRY(bf_check_cancel(bf_arena_host(w->arena), err));
+		limit_piece(w, batch, &rows);
 		BF_TRY(write_piece(w, batch, &rows, err));
 		done += rows.n;
 	}

@@ -8,7 +8,9 @@
  * Batches have a vector for each field of the schema, of its type, in any form; their selected rows
  * count. Nothing of a batch is kept. A row group ends when what is held of it (encoded pages, pages
  * that are being filled, dictionaries) comes to row_group_bytes, or with row_group_rows; no more
- * than that is ever held, but for what one batch adds and for buffers that grow by doubling.
+ * than that is ever held, but for 4 MiB or one row, and for buffers that grow by doubling. It also
+ * ends at 128 MiB of uncompressed text and list items, or at row_group_bytes of them if that is
+ * more.
  *
  * How a column chunk is encoded is found out at its first page: the encodings that fit its type
  * race, in compressed bytes; a dictionary is reckoned with the entries that it is likely to have at

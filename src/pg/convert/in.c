@@ -3,6 +3,7 @@
  */
 #include "pg/convert/in.h"
 
+#include "access/detoast.h"
 #include "catalog/pg_type.h"
 #include "mb/pg_wchar.h"
 #include "utils/builtins.h"
@@ -14,6 +15,7 @@
 
 #include "pg/convert/in_internal.h"
 #include "pg/convert/typemap.h"
+#include "log/kafka/batch.h"
 #include "pg/server/error.h"
 #include "pg/server/version.h"
 #include "vec/powers.h"
@@ -279,11 +281,35 @@ store_timestamp(const BifangColumnIn *c, BfVector *v, int32 row, Datum d, BfAren
 	v->data.i64[row] = unix_time;
 }
 
+/* A row goes into one log batch, with less than a megabyte of the rows before it. */
+static void
+check_row_size(size_t n, const BfArena *bytes)
+{
+	if (unlikely(n + bf_arena_used(bytes) > BF_BATCH_BYTES_MAX))
+		ereport(ERROR, (errcode(ERRCODE_PROGRAM_LIMIT_EXCEEDED),
+						errmsg("row is too large for a lake table"),
+						errdetail("It has a value of %zu bytes, and all values of a row together "
+								  "must stay below %d MB.",
+								  n, BF_BATCH_BYTES_MAX >> 20)));
+}
+
+/* A value that is too large is refused before it is fetched or decompressed. */
+static struct varlena *
+detoast_checked(Datum d, const BfArena *bytes)
+{
+	if (unlikely(VARATT_IS_EXTERNAL(DatumGetPointer(d)) ||
+				 VARATT_IS_COMPRESSED(DatumGetPointer(d))))
+		check_row_size(toast_raw_datum_size(d) - VARHDRSZ, bytes);
+	return PG_DETOAST_DATUM_PACKED(d);
+}
+
 static void
 put_bytes(BfVector *v, int32 row, const void *p, size_t n, BfArena *bytes)
 {
-	uint8_t *copy = bf_arena_alloc(bytes, n);
+	uint8_t *copy;
 
+	check_row_size(n, bytes);
+	copy = bf_arena_alloc(bytes, n);
 	if (copy == NULL)
 	{
 		BfError err = {0};
@@ -307,7 +333,7 @@ put_text(BfVector *v, int32 row, const char *p, int n, BfArena *bytes)
 static void
 store_text(const BifangColumnIn *c, BfVector *v, int32 row, Datum d, BfArena *bytes)
 {
-	struct varlena *p = PG_DETOAST_DATUM_PACKED(d);
+	struct varlena *p = detoast_checked(d, bytes);
 
 	put_text(v, row, VARDATA_ANY(p), (int) VARSIZE_ANY_EXHDR(p), bytes);
 	if ((Pointer) p != DatumGetPointer(d))
@@ -317,7 +343,7 @@ store_text(const BifangColumnIn *c, BfVector *v, int32 row, Datum d, BfArena *by
 static void
 store_bytea(const BifangColumnIn *c, BfVector *v, int32 row, Datum d, BfArena *bytes)
 {
-	struct varlena *p = PG_DETOAST_DATUM_PACKED(d);
+	struct varlena *p = detoast_checked(d, bytes);
 	const BfType t = c->field->type;
 	int n = (int) VARSIZE_ANY_EXHDR(p);
 
