@@ -18,6 +18,7 @@
 
 /* What they are without a configuration is said in the table. */
 bool bifang_create_on_ddl;
+bool bifang_optimize_spool;
 bool bifang_enable_header_walk;
 bool bifang_enable_rocketmq_indexes;
 bool bifang_planner_statistics;
@@ -384,6 +385,10 @@ static const Setting settings[] = {
 	{"bifang.enable_late_materialization",
 	 "Reads columns that no predicate needs only where rows match.", NULL,
 	 PRUNES(prune_late, BF_PRUNE_LATE)},
+	{"bifang.optimize_spool",
+	 "Lets bifang.optimize read a ledger once and sort its rows by partition.",
+	 "Switched off, the ledger is read once for each partition.",
+	 FLAG(bifang_optimize_spool, true)},
 	{"bifang.enable_header_walk",
 	 "Looks for the end of a Kafka log and for open transactions in the headers of its batches.",
 	 "Switched off, all of the batches are read and their checksums are looked at.",

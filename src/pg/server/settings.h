@@ -18,6 +18,8 @@ extern char *bifang_as_of_timestamp;
 extern char *bifang_ref;
 extern char *bifang_changes_since;
 
+/* bifang.optimize_spool: interleaved partitions of a ledger are sorted, not read one by one */
+extern bool bifang_optimize_spool;
 /* bifang.enable_header_walk: open transactions of a Kafka log are found by headers of batches */
 extern bool bifang_enable_header_walk;
 /* bifang.enable_rocketmq_indexes: what they rule out of a commit log is not read */

@@ -1,8 +1,8 @@
 /*
  * pg/maintain/optimize/internal.h: what the files of this folder share.
  *
- *   inputs.c --> read.c --> [sort.c] --> write.c --> optimize.c commits
- *                           layout.c says how
+ *   inputs.c --> read.c --> [spool.c] --> [sort.c] --> write.c --> optimize.c commits
+ *                                         layout.c says how
  */
 #ifndef BIFANG_PG_LAKE_OPTIMIZE_INTERNAL_H
 #define BIFANG_PG_LAKE_OPTIMIZE_INTERNAL_H
@@ -31,6 +31,8 @@ typedef struct BifangLayout
 	int32_t n_metrics;
 } BifangLayout;
 
+typedef struct BifangSort BifangSort;
+
 /* Inputs of one kind, and the files that they become. */
 typedef struct BifangPass
 {
@@ -45,6 +47,7 @@ typedef struct BifangPass
 	BifangDataPlace place;
 	BifangDeleteSet *deletes; /* of the partition that is read */
 	BifangTaken *taken;		  /* deleted entries */
+	BifangSort *spool;		  /* NULL: each input is read by itself */
 	List *damaged;			  /* const BifangLedger *: passed over */
 
 	const BfIceDataFile **done; /* inputs whose rows are in the files */
@@ -64,13 +67,19 @@ extern BfStatus bifang_pass_read(const BifangPass *p, const BifangInput *input, 
 								 BfReader **out, BfError *err) BF_MUST_CHECK;
 
 /* sort.c */
-typedef struct BifangSort BifangSort;
-
 extern BifangSort *bifang_sort_begin(BfArena *a, const BifangLayout *layout);
-extern void bifang_sort_put(BifangSort *s, const BfBatch *batch);
-/* After the last put; NULL at the end. */
-extern const BfBatch *bifang_sort_next(BifangSort *s);
+/* Sorts by a group number instead of the layout's order. */
+extern BifangSort *bifang_sort_begin_grouped(BfArena *a, const BifangLayout *layout);
+/* `groups` has a number for each row of the batch, or is NULL if the sort is not grouped. */
+extern void bifang_sort_put(BifangSort *s, const BfBatch *batch, const int32 *groups);
+/* After the last put: rows of the group (0 if not grouped), or NULL at its end. Groups are asked
+ * for in ascending order, and those that are left out are dropped. */
+extern const BfBatch *bifang_sort_next(BifangSort *s, int32 group);
 extern void bifang_sort_end(BifangSort *s);
+
+/* spool.c: the rows of all inputs, grouped by their index. Damaged ledgers are added to the pass.
+ * Returns NULL where reading input by input is cheaper. */
+extern BifangSort *bifang_spool_begin(BifangPass *p);
 
 /* write.c: makes the files of the inputs; they go when the transaction is rolled back. */
 extern void bifang_pass_write(BifangPass *p);

@@ -6,12 +6,15 @@
  *
  *   key | the row's number, so that equal keys keep their order | row | uint32 where the row begins
  *
+ * The key of a grouped sort is the uint32 of the group.
+ *
  * It is the one column of a tuple: a sort of Datums does not count their bytes in PostgreSQL 18.
  */
 #include "pg/maintain/optimize/internal.h"
 
 #include "catalog/pg_operator.h"
 #include "catalog/pg_type.h"
+#include "miscadmin.h"
 #include "utils/memutils.h"
 #include "utils/tuplesort.h"
 
@@ -25,10 +28,11 @@
 struct BifangSort
 {
 	BfArena *arena;
-	const BfIceSortOrder *order; /* borrowed */
+	const BfIceSortOrder *order; /* borrowed; NULL: by group */
 	Tuplesortstate *sort;
 	TupleTableSlot *slot;
 	bool sorted;
+	bool pending;	/* the slot has an item that was not handed out */
 	BfValue number; /* of the next row */
 	BfBuffer *item;
 	BfBatch *batch;
@@ -43,7 +47,6 @@ bifang_sort_begin(BfArena *a, const BifangLayout *layout)
 	TupleDesc desc = CreateTemplateTupleDesc(1);
 	BfError err = {0};
 
-	Assert(layout->order.n_fields > 0);
 	*s = (BifangSort){.arena = a, .order = &layout->order, .number = {.type = BF_TYPE(INT64)}};
 	s->rows =
 		AllocSetContextCreate(CurrentMemoryContext, "bifang sorted rows", ALLOCSET_DEFAULT_SIZES);
@@ -57,14 +60,25 @@ bifang_sort_begin(BfArena *a, const BifangLayout *layout)
 	return s;
 }
 
+BifangSort *
+bifang_sort_begin_grouped(BfArena *a, const BifangLayout *layout)
+{
+	BifangSort *s = bifang_sort_begin(a, layout);
+
+	s->order = NULL;
+	return s;
+}
+
 static BfStatus
-make_item(BifangSort *s, const BfBatch *batch, int32 row, BfError *err)
+make_item(BifangSort *s, const BfBatch *batch, int32 row, const int32 *groups, BfError *err)
 {
 	uint32 start;
 
 	s->item->len = 0;
 	BF_TRY(bf_buffer_u32be(s->item, 0, err));
-	for (int32_t i = 0; i < s->order->n_fields; i++)
+	if (groups != NULL)
+		BF_TRY(bf_buffer_u32be(s->item, (uint32) groups[row], err));
+	for (int32_t i = 0; s->order != NULL && i < s->order->n_fields; i++)
 	{
 		const BfIceSortField *f = &s->order->fields[i];
 		BfValue source;
@@ -84,14 +98,14 @@ make_item(BifangSort *s, const BfBatch *batch, int32 row, BfError *err)
 }
 
 void
-bifang_sort_put(BifangSort *s, const BfBatch *batch)
+bifang_sort_put(BifangSort *s, const BfBatch *batch, const int32 *groups)
 {
 	BfError err = {0};
 
 	Assert(!s->sorted && batch->n_cols == s->batch->n_cols);
 	for (int32 row = bf_batch_next(batch, 0); row >= 0; row = bf_batch_next(batch, row + 1))
 	{
-		BIFANG_CHECK(make_item(s, batch, row, &err), &err);
+		BIFANG_CHECK(make_item(s, batch, row, groups, &err), &err);
 		ExecClearTuple(s->slot);
 		s->slot->tts_values[0] = PointerGetDatum(s->item->data);
 		s->slot->tts_isnull[0] = false;
@@ -100,7 +114,7 @@ bifang_sort_put(BifangSort *s, const BfBatch *batch)
 }
 
 const BfBatch *
-bifang_sort_next(BifangSort *s)
+bifang_sort_next(BifangSort *s, int32 group)
 {
 	MemoryContext caller;
 	Size bytes = 0;
@@ -114,12 +128,20 @@ bifang_sort_next(BifangSort *s)
 	bf_packed_clear(s->batch);
 	caller = MemoryContextSwitchTo(s->rows);
 	while (s->batch->n_rows < BF_BATCH_ROWS && bytes < BATCH_BYTES &&
-		   tuplesort_gettupleslot(s->sort, true, false, s->slot, NULL))
+		   (s->pending || tuplesort_gettupleslot(s->sort, true, false, s->slot, NULL)))
 	{
 		const bytea *value = DatumGetByteaPP(slot_getattr(s->slot, 1, &isnull));
 		Size size = VARSIZE_ANY_EXHDR(value);
-		const uint8 *item = memcpy(palloc(size), VARDATA_ANY(value), size);
+		int32 of = s->order == NULL ? (int32) bf_load32be((const uint8 *) VARDATA_ANY(value)) : 0;
+		const uint8 *item;
 
+		CHECK_FOR_INTERRUPTS();
+		s->pending = of > group;
+		if (s->pending)
+			break;
+		if (of < group)
+			continue;
+		item = memcpy(palloc(size), VARDATA_ANY(value), size);
 		BIFANG_CHECK(bf_packed_append(s->arena, s->batch,
 									  item + bf_load32be(item + size - sizeof(uint32)), &err),
 					 &err);

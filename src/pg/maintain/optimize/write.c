@@ -140,6 +140,15 @@ bifang_pass_take_back(BifangPass *p, int n)
 
 /* ---- rows ---- */
 
+static void
+put_rows(Output *o, const BfBatch *batch)
+{
+	if (o->sort != NULL)
+		bifang_sort_put(o->sort, batch, NULL);
+	else
+		write_batch(o, batch);
+}
+
 /* What it returns is of reading. */
 static BfStatus
 copy_rows(const BifangPass *p, const BifangInput *input, Output *o, BfError *err)
@@ -158,10 +167,7 @@ copy_rows(const BifangPass *p, const BifangInput *input, Output *o, BfError *err
 		status = reader->next(reader, &batch, err);
 		if (status != BF_OK || batch == NULL)
 			break;
-		if (o->sort != NULL)
-			bifang_sort_put(o->sort, batch);
-		else
-			write_batch(o, batch);
+		put_rows(o, batch);
 	}
 	MemoryContextSwitchTo(caller);
 	MemoryContextDelete(cxt);
@@ -181,7 +187,11 @@ copy_inputs(BifangPass *p, const BifangInput *inputs, int n, Output *o)
 
 		if (list_member_ptr(p->damaged, l))
 			continue;
-		if ((l == NULL || inputs[i].ranges.n > 0) && copy_rows(p, &inputs[i], o, &err) != BF_OK)
+		while (p->spool != NULL &&
+			   (batch = bifang_sort_next(p->spool, (int32) (&inputs[i] - p->inputs.all))) != NULL)
+			put_rows(o, batch);
+		if (p->spool == NULL && (l == NULL || inputs[i].ranges.n > 0) &&
+			copy_rows(p, &inputs[i], o, &err) != BF_OK)
 		{
 			if (l == NULL || !bifang_ledger_is_damaged(l, &err))
 				bifang_report(&err);
@@ -191,7 +201,7 @@ copy_inputs(BifangPass *p, const BifangInput *inputs, int n, Output *o)
 		p->done[p->n_done++] = inputs[i].file;
 		bifang_progress_add(1, inputs[i].file->file_size);
 	}
-	while (o->sort != NULL && (batch = bifang_sort_next(o->sort)) != NULL)
+	while (o->sort != NULL && (batch = bifang_sort_next(o->sort, 0)) != NULL)
 	{
 		CHECK_FOR_INTERRUPTS();
 		write_batch(o, batch);
@@ -264,11 +274,15 @@ bifang_pass_write(BifangPass *p)
 	bifang_progress_phase(of_log ? BIFANG_PHASE_PARQUET : BIFANG_PHASE_COMPACT);
 	bifang_progress_total(inputs->n, bytes);
 	p->done = palloc_extended(sizeof *p->done * (Size) inputs->n, MCXT_ALLOC_HUGE);
+	p->spool = bifang_spool_begin(p);
 	for (int start = 0, n; start < inputs->n; start += n)
 	{
 		n = bifang_inputs_partition(inputs, start);
 		while (!write_partition(p, &inputs->all[start], n))
 			CHECK_FOR_INTERRUPTS();
 	}
+	if (p->spool != NULL)
+		bifang_sort_end(p->spool);
+	p->spool = NULL;
 	Assert(p->n_done <= inputs->n);
 }
