@@ -100,6 +100,22 @@ bifang_rel_user(PlannerInfo *root, RelOptInfo *rel)
 #endif
 }
 
+/* The columns of a range table entry that the query reads, offset as by pull_varattnos(). */
+static inline const Bitmapset *
+bifang_selected_columns(PlannerInfo *root, Index rti)
+{
+	const RangeTblEntry *rte = planner_rt_fetch(rti, root);
+
+#if PG_VERSION_NUM >= 160000
+	if (rte->perminfoindex == 0)
+		return NULL;
+	return list_nth_node(RTEPermissionInfo, root->parse->rteperminfos, (int) rte->perminfoindex - 1)
+		->selectedCols;
+#else
+	return rte->selectedCols;
+#endif
+}
+
 static inline Oid
 bifang_scan_user(ForeignScanState *node)
 {

@@ -31,6 +31,7 @@
 #include "pg/compute/form.h"
 #include "pg/push/pushdown.h"
 #include "pg/scan/planner/cost.h"
+#include "pg/scan/planner/ctid_use.h"
 #include "pg/scan/read/kind.h"
 #include "pg/scan/read/learned.h"
 #include "pg/scan/read/members.h"
@@ -442,6 +443,7 @@ bifangGetForeignPlan(PlannerInfo *root, RelOptInfo *rel, Oid foreigntableid, For
 	List *attrs;
 	ListCell *lc;
 
+	bifang_check_ctid_use(root, rel, &((RelInfo *) rel->fdw_private)->options, clauses);
 	foreach (lc, scan_clauses)
 		if (is_pushed(rel, lfirst(lc)))
 			pushed = lappend(pushed, copyObject(lfirst_node(RestrictInfo, lc)->clause));

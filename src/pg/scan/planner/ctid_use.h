@@ -1,0 +1,21 @@
+/*
+ * pg/scan/planner/ctid_use.h: where a query may mention ctid.
+ *
+ * Rows have a ctid only inside one UPDATE or DELETE of a lake table (scan/read/ctid.h). Wherever a
+ * ctid could leave that statement or come from outside, it would name another row, so it is
+ * refused.
+ */
+#ifndef BIFANG_PG_SCAN_CTID_USE_H
+#define BIFANG_PG_SCAN_CTID_USE_H
+
+#include "postgres.h"
+
+#include "nodes/pathnodes.h"
+
+#include "pg/catalog/options.h"
+
+/* For a scan with these clauses. Raises 0A000. */
+extern void
+bifang_check_ctid_use(PlannerInfo *root, RelOptInfo *rel, const BifangOptions *o, List *clauses);
+
+#endif
