@@ -104,6 +104,7 @@ struct BifangOut
 	BfMembers members;
 	BifangTextPolicy invalid_text;
 	BifangRangePolicy out_of_range;
+	bool hide_values;
 	BifangFlatFn flat;
 	BifangViewFn view; /* VIEW storage: one value; `flat` is then run by it */
 	BifangTarget to;

@@ -232,6 +232,7 @@ bifang_out_new(MemoryContext cxt, const BifangOutWhat *what)
 	o->from = vector_type(what->field);
 	o->invalid_text = what->invalid_text;
 	o->out_of_range = what->out_of_range;
+	o->hide_values = what->hide_values;
 	o->to.declared = what->typid;
 	o->to.typmod = what->typmod;
 	o->to.typid = getBaseTypeAndTypmod(what->typid, &o->to.typmod);
@@ -452,9 +453,8 @@ bifang_out_reset(BifangOut *o)
 		bifang_out_reset(o->parts.outs[i]);
 }
 
-bool
-bifang_out_convert(BifangOut *o, const BfVector *v, const BifangRows *rows, Datum *values,
-				   bool *isnull)
+static bool
+convert_rows(BifangOut *o, const BfVector *v, const BifangRows *rows, Datum *values, bool *isnull)
 {
 	const uint16 *list = rows->list;
 	int32 n = rows->n;
@@ -476,5 +476,43 @@ bifang_out_convert(BifangOut *o, const BfVector *v, const BifangRows *rows, Datu
 		any_null |= bifang_out_run(o, v, list[i], end - i, values + i, isnull + i, NULL);
 		i = end;
 	}
+	return any_null;
+}
+
+/* Input functions of any type may quote the value, so the error is replaced as a whole. */
+static void
+raise_without_value(const BifangOut *o, MemoryContext cxt)
+{
+	int code = geterrcode();
+
+	if (ERRCODE_TO_CATEGORY(code) != ERRCODE_DATA_EXCEPTION)
+		return;
+	MemoryContextSwitchTo(cxt);
+	FlushErrorState();
+	ereport(ERROR, (errcode(code),
+					errmsg("a value of column \"%s\" cannot be read as type %s", o->column,
+						   bifang_pg_type_text(o->to.typid, o->to.typmod)),
+					errhint("A role with SELECT on the foreign table is shown the value.")));
+}
+
+bool
+bifang_out_convert(BifangOut *o, const BfVector *v, const BifangRows *rows, Datum *values,
+				   bool *isnull)
+{
+	MemoryContext cxt = CurrentMemoryContext;
+	volatile bool any_null = false;
+
+	if (!o->hide_values)
+		return convert_rows(o, v, rows, values, isnull);
+	PG_TRY();
+	{
+		any_null = convert_rows(o, v, rows, values, isnull);
+	}
+	PG_CATCH();
+	{
+		raise_without_value(o, cxt);
+		PG_RE_THROW();
+	}
+	PG_END_TRY();
 	return any_null;
 }

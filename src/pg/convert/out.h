@@ -54,6 +54,7 @@ typedef struct BifangOutWhat
 	const char *file; /* NULL: errors of making it don't name one */
 	BifangTextPolicy invalid_text;
 	BifangRangePolicy out_of_range;
+	bool hide_values;  /* errors name neither the value nor its file: the row may be a hidden one */
 	BfMembers members; /* borrowed; others may be missing in jsonb, are NULL in a composite value */
 } BifangOutWhat;
 

@@ -15,6 +15,7 @@
 
 #include "pg/catalog/cache.h"
 #include "pg/catalog/point.h"
+#include "pg/inspect/visible.h"
 
 static const BfIceMetadata *
 lake_metadata(FunctionCallInfo fcinfo)
@@ -46,8 +47,9 @@ put_refs(BifangShow *r, const BfIceMetadata *m, int64 snapshot_id)
 		bifang_show_text(r, s.data);
 }
 
+/* Keys such as "partitions.country=DE" have values of columns. */
 static void
-put_summary(BifangShow *r, const BfIceSnapshot *snapshot)
+put_summary(BifangShow *r, const BfIceSnapshot *snapshot, bool with_partitions)
 {
 	StringInfoData s;
 
@@ -55,7 +57,9 @@ put_summary(BifangShow *r, const BfIceSnapshot *snapshot)
 	appendStringInfoChar(&s, '{');
 	for (int32 i = 0; i < snapshot->n_summary; i++)
 	{
-		if (i > 0)
+		if (!with_partitions && strncmp(snapshot->summary_keys[i], "partitions.", 11) == 0)
+			continue;
+		if (s.len > 1)
 			appendStringInfoString(&s, ", ");
 		escape_json(&s, snapshot->summary_keys[i]);
 		appendStringInfoString(&s, ": ");
@@ -75,7 +79,9 @@ bifang_snapshots(PG_FUNCTION_ARGS)
 {
 	const BfIceMetadata *m = lake_metadata(fcinfo);
 	BifangShow r = bifang_show_begin(fcinfo);
+	BifangOptions o;
 
+	bifang_options_get(PG_GETARG_OID(0), &o);
 	for (int32 i = 0; i < m->snapshots.n; i++)
 	{
 		const BfIceSnapshot *s = &m->snapshots.all[i];
@@ -86,7 +92,7 @@ bifang_snapshots(PG_FUNCTION_ARGS)
 		bifang_show_time_ms(&r, s->timestamp_ms);
 		bifang_show_text(&r, s->operation);
 		put_refs(&r, m, s->id);
-		put_summary(&r, s);
+		put_summary(&r, s, bifang_sees_all_columns(&o));
 		bifang_show_end_row(&r);
 	}
 	return (Datum) 0;

@@ -13,6 +13,7 @@
 #include "pg/catalog/cache.h"
 #include "pg/catalog/catalog.h"
 #include "pg/catalog/point.h"
+#include "pg/inspect/visible.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 
@@ -81,7 +82,7 @@ put_data_file(BifangShow *r, BfArena *a, const BfIcePlan *plan, const BfCoverage
 	bifang_show_text(r, f->logical						? "logical"
 						: f->format < BF_ICE_FORMAT_LOG ? "parquet"
 														: format_text(f->format));
-	bifang_show_text(r, f->path);
+	bifang_show_text(r, bifang_visible_path(f->path));
 	if (f->logical)
 	{
 		bifang_show(r, Int64GetDatum(f->log.ledger_id));
@@ -118,8 +119,9 @@ put_live(BifangShow *r, BfArena *a, const BfIcePlan *plan, const BfCoverage *los
 		return;
 	Assert(live.ranges[live.n - 1].last < ledger->end_entry);
 	bifang_show_text(r, "live");
-	bifang_show_text(r, ledger->state == BIFANG_LEDGER_OFFLOADED ? ledger->offload_path
-																 : ledger->live_dir);
+	bifang_show_text(r, bifang_visible_path(ledger->state == BIFANG_LEDGER_OFFLOADED
+												? ledger->offload_path
+												: ledger->live_dir));
 	bifang_show(r, Int64GetDatum(ledger->id));
 	bifang_show_ranges(r, &live);
 	bifang_show_count(r, bf_rangeset_count(&live));
@@ -198,20 +200,38 @@ bifang_manifest(PG_FUNCTION_ARGS)
 	return (Datum) 0;
 }
 
+/* Ids of the partition columns whose values the caller may not read. */
+static List *
+hidden_sources(const BifangOptions *o, const BfIceTable *t)
+{
+	List *hidden = NIL;
+
+	for (int32 i = 0; i < t->metadata->specs.n; i++)
+	{
+		const BfIceSpec *spec = &t->metadata->specs.all[i];
+
+		for (int32 f = 0; f < spec->n_fields; f++)
+			if (!bifang_sees_field(o, t->schema, spec->fields[f].source_id))
+				hidden = lappend_int(hidden, spec->fields[f].source_id);
+	}
+	return hidden;
+}
+
 /* The plan of all files at the point that the table's options and settings name. */
 static const BfIcePlan *
-lake_plan(FunctionCallInfo fcinfo, BifangPoint *point)
+lake_plan(FunctionCallInfo fcinfo, BifangPoint *point, List **hidden)
 {
 	BifangOptions o;
 
 	bifang_show_lake_argument(fcinfo, &o);
 	bifang_point_open(CurrentMemoryContext, &o, GetActiveSnapshot(), point);
+	*hidden = hidden_sources(&o, point->table);
 	return all_files(point->table, &point->at);
 }
 
-/* `ts_day=2024-02-29/country=DE`; NULL without partitions. */
+/* `ts_day=2024-02-29/country=DE`; NULL without partitions. Hidden columns are left out. */
 static char *
-partition_text(const BfIceTable *t, const BfIceDataFile *f)
+partition_text(const BfIceTable *t, const BfIceDataFile *f, const List *hidden)
 {
 	const BfIceSpec *spec = bf_ice_spec(t->metadata, f->spec_id);
 	StringInfoData s;
@@ -224,16 +244,18 @@ partition_text(const BfIceTable *t, const BfIceDataFile *f)
 		BfBuffer b;
 		BfError err;
 
+		if (list_member_int(hidden, spec->fields[i].source_id))
+			continue;
 		bf_error_clear(&err);
 		bf_buffer_init(&b, bifang_host(), 1 << 20);
-		appendStringInfo(&s, "%s%s=", i == 0 ? "" : "/", spec->fields[i].name);
+		appendStringInfo(&s, "%s%s=", s.len == 0 ? "" : "/", spec->fields[i].name);
 		if (bf_transform_human(spec->fields[i].transform, &f->partition[i], &b, &err) == BF_OK)
 			appendBinaryStringInfo(&s, (const char *) b.data, (int) b.len);
 		else
 			appendStringInfoChar(&s, '?');
 		bf_buffer_free(&b);
 	}
-	return s.data;
+	return s.len > 0 ? s.data : NULL;
 }
 
 PG_FUNCTION_INFO_V1(bifang_files);
@@ -242,7 +264,8 @@ Datum
 bifang_files(PG_FUNCTION_ARGS)
 {
 	BifangPoint point;
-	const BfIcePlan *plan = lake_plan(fcinfo, &point);
+	List *hidden;
+	const BfIcePlan *plan = lake_plan(fcinfo, &point, &hidden);
 	BifangShow r = bifang_show_begin(fcinfo);
 
 	for (int32 i = 0; i < plan->n_files; i++)
@@ -250,9 +273,9 @@ bifang_files(PG_FUNCTION_ARGS)
 		const BfIceDataFile *f = &plan->files[i];
 
 		CHECK_FOR_INTERRUPTS();
-		bifang_show_text(&r, f->path);
+		bifang_show_text(&r, bifang_visible_path(f->path));
 		bifang_show_text(&r, format_text(f->format));
-		bifang_show_text(&r, partition_text(point.table, f));
+		bifang_show_text(&r, partition_text(point.table, f, hidden));
 		bifang_show(&r, Int32GetDatum(f->spec_id));
 		bifang_show_count(&r, f->record_count);
 		bifang_show_count(&r, f->file_size);
@@ -293,7 +316,8 @@ Datum
 bifang_partitions(PG_FUNCTION_ARGS)
 {
 	BifangPoint point;
-	const BfIcePlan *plan = lake_plan(fcinfo, &point);
+	List *hidden;
+	const BfIcePlan *plan = lake_plan(fcinfo, &point, &hidden);
 	int32 n = plan->n_files;
 	Partition *all = palloc_extended((Size) (n + 1) * sizeof *all, MCXT_ALLOC_HUGE);
 	BifangShow r = bifang_show_begin(fcinfo);
@@ -302,9 +326,12 @@ bifang_partitions(PG_FUNCTION_ARGS)
 	{
 		const BfIceDataFile *f = &plan->files[i];
 
-		all[i] = (Partition){
-			partition_text(point.table, f), f->spec_id, 1, f->record_count, f->file_size,
-			bf_ice_n_deletes(f) > 0};
+		all[i] = (Partition){partition_text(point.table, f, hidden),
+							 f->spec_id,
+							 1,
+							 f->record_count,
+							 f->file_size,
+							 bf_ice_n_deletes(f) > 0};
 	}
 	qsort(all, (size_t) n, sizeof *all, compare_partitions);
 	for (int32 i = 0; i < n;)
@@ -334,7 +361,7 @@ bifang_partitions(PG_FUNCTION_ARGS)
 static void
 put_manifest(BifangShow *r, const BfIceManifest *m)
 {
-	bifang_show_text(r, m->path);
+	bifang_show_text(r, bifang_visible_path(m->path));
 	bifang_show_text(r, m->deletes ? "deletes" : "data");
 	bifang_show_count(r, m->length);
 	bifang_show_count(r, m->spec_id);

@@ -4,6 +4,9 @@
  */
 #include "pg/scan/read/internal.h"
 
+#include "miscadmin.h"
+#include "utils/acl.h"
+#include "utils/lsyscache.h"
 #include "catalog/pg_type.h"
 
 #include "pg/convert/typemap.h"
@@ -162,6 +165,16 @@ bifang_scan_bind_columns(BifangScan *s)
 
 /* Plain files may describe a column differently, so what was made for one is compared with the next
  * one's; fields of tables live as long as the scan. */
+/* A role that reads through a view or a parent may be kept from some rows by a barrier or policy.
+ */
+static bool
+may_read_all_rows(Oid relid, const char *column)
+{
+	return pg_class_aclcheck(relid, GetUserId(), ACL_SELECT) == ACLCHECK_OK ||
+		   pg_attribute_aclcheck(relid, get_attnum(relid, column), GetUserId(), ACL_SELECT) ==
+			   ACLCHECK_OK;
+}
+
 static void
 set_conversion(BifangScan *s, BifangColumn *c, const BfField *field)
 {
@@ -176,6 +189,7 @@ set_conversion(BifangScan *s, BifangColumn *c, const BfField *field)
 							  .typmod = c->typmod,
 							  .column = c->name,
 							  .members = c->members,
+							  .hide_values = !may_read_all_rows(s->options.relid, c->name),
 							  .file = plain ? s->open.reader->name(s->open.reader) : NULL,
 							  .invalid_text = s->options.invalid_text,
 							  .out_of_range = s->options.out_of_range};

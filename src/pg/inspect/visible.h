@@ -1,0 +1,26 @@
+/*
+ * pg/inspect/visible.h: how much of a lake table's metadata the functions show to a role.
+ *
+ * SELECT on a foreign table covers the columns of that foreign table, and the lake table may have
+ * others. Their values also stand in partition tuples, in the directories that other engines name
+ * after partitions, and in snapshot summaries.
+ */
+#ifndef BIFANG_PG_INSPECT_VISIBLE_H
+#define BIFANG_PG_INSPECT_VISIBLE_H
+
+#include "postgres.h"
+
+#include "nodes/pg_list.h"
+
+#include "pg/catalog/options.h"
+#include "vec/type.h"
+
+/* The path for a member of pg_read_server_files, as in the view bifang.tables. Other roles get the
+ * name of the file without its directories. */
+extern const char *bifang_visible_path(const char *path);
+/* Does the current user have USAGE on the server? Then it can bind a table to every column. */
+extern bool bifang_sees_all_columns(const BifangOptions *o);
+/* Is the field with this id a column of the foreign table, or are all columns visible? */
+extern bool bifang_sees_field(const BifangOptions *o, const BfSchema *schema, int32 id);
+
+#endif
