@@ -270,6 +270,10 @@ bench-kernels: $(BUILD)/core/kernels ## GB/s of each kernel at each level of thi
 bench-docs: ## What make bench measured last, into docs/benchmarks.md
 	@test/bench/report.py build/bench docs/benchmarks.md
 
+.PHONY: bench-updates
+bench-updates: stage ## Cost of 3,000 single-row updates against 300; fails above 15 times
+	@test/bench/update_growth.sh
+
 .PHONY: bench-commits
 bench-commits: stage ## Cost of the 20,000th commit to the lake against the 100th, and the table's size
 	@test/bench/commit_cost.sh

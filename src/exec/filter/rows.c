@@ -536,10 +536,37 @@ add_visited(void *arg, uint64_t row, BfError *err)
 	return bf_rows_add(arg, row, err);
 }
 
+/* Into an empty set, of one that was made by adding. */
+static BfStatus
+copy_containers(BfRows *s, const BfRows *from, BfError *err)
+{
+	BF_TRY(reserve_containers(s, from->n, err));
+	for (; s->n < from->n; s->n++)
+	{
+		BfRowsContainer c = from->containers[s->n];
+		size_t bytes = c.form == BF_ROWS_ARRAY ? 2 * (size_t) c.capacity : BITSET_BYTES;
+
+		BF_TRY_PTR(s->arena, c.bytes, bf_arena_memdup(s->arena, c.bytes, bytes), err);
+		s->containers[s->n] = c;
+	}
+	return BF_OK;
+}
+
+static bool
+can_be_added_to(const BfRows *s)
+{
+	for (const BfRowsContainer *c = s->containers; c != NULL && c < s->containers + s->n; c++)
+		if (c->form == BF_ROWS_RUNS || (c->form == BF_ROWS_ARRAY && c->capacity == 0))
+			return false;
+	return true;
+}
+
 BfStatus
 bf_rows_add_all(BfRows *s, const BfRows *more, BfError *err)
 {
 	BF_ASSERT(s != more);
+	if (s->n == 0 && can_be_added_to(more))
+		return copy_containers(s, more, err);
 	return bf_rows_visit(more, add_visited, s, err);
 }
 

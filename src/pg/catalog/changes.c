@@ -95,6 +95,24 @@ change_of(Relation rel, HeapTuple tuple)
 	return c;
 }
 
+/* The latest command that has made a change, and its transaction. */
+static CommandId last_cid;
+static TransactionId last_xid = InvalidTransactionId;
+
+static void
+note_command(CommandId cid)
+{
+	last_cid = last_xid == GetTopTransactionId() ? Max(last_cid, cid) : cid;
+	last_xid = GetTopTransactionId();
+}
+
+bool
+bifang_changes_sees_own(Snapshot snap)
+{
+	return !TransactionIdIsValid(last_xid) || last_xid != GetTopTransactionIdIfAny() ||
+		   snap->curcid > last_cid;
+}
+
 void
 bifang_changes_insert(BifangChange *c, CommandId cid)
 {
@@ -124,6 +142,7 @@ bifang_changes_insert(BifangChange *c, CommandId cid)
 	Assert((file != NULL) == (c->source.key < 0) && c->first_entry <= c->end_entry);
 	bifang_rows_insert_at(rel, values, nulls, cid);
 	bifang_conflicts_write(append, c->table_id);
+	note_command(cid);
 	c->id = id;
 	c->statement_id = statement_id;
 	table_close(rel, NoLock);
@@ -251,6 +270,17 @@ bifang_changes_lane_end(int64 table_id, int64 lane, Snapshot snap)
 	const BifangChange *c = last_of_lanes(table_id, lane, lane, snap);
 
 	return c == NULL ? 0 : c->id;
+}
+
+List *
+bifang_changes_of_lane(int64 table_id, int64 lane, int64 after, int64 up_to, Snapshot snap)
+{
+	Relation rel = bifang_rows_open("change", AccessShareLock);
+	const BifangChange of_lane = {.table_id = table_id, .lane = lane};
+	List *changes = append_all(NIL, rel, by_id(rel, &of_lane, after + 1, up_to, snap));
+
+	table_close(rel, AccessShareLock);
+	return changes;
 }
 
 List *

@@ -54,6 +54,9 @@ typedef struct BifangChange
 /* Gives it its id, and a statement_id where that is 0. Commands after `cid` see it. */
 extern void bifang_changes_insert(BifangChange *c, CommandId cid);
 
+/* Was the snapshot taken after the last command of this transaction that has made a change? */
+extern bool bifang_changes_sees_own(Snapshot snap);
+
 /* Lists are of BifangChange *, palloc'd, without details. */
 
 /* `reads`: the caller reads the table's rows, and has read its ledgers (conflicts.h). */
@@ -66,6 +69,9 @@ extern List *bifang_changes_last(int64 table_id, Snapshot snap);
 extern int64 bifang_changes_lane_end(int64 table_id, int64 lane, Snapshot snap);
 /* A lane's last one with at most that id; NULL = it has none. */
 extern BifangChange *bifang_changes_up_to(int64 table_id, int64 lane, int64 id, Snapshot snap);
+/* Those of a lane with ids in (after, up_to]. */
+extern List *
+bifang_changes_of_lane(int64 table_id, int64 lane, int64 after, int64 up_to, Snapshot snap);
 /* Those that `now` shows and `then` does not. */
 extern List *bifang_changes_between(int64 table_id, Snapshot then, Snapshot now);
 extern BfView bifang_changes_detail(const BifangChange *c, Snapshot snap);

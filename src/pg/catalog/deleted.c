@@ -105,35 +105,54 @@ bifang_deleted_insert(BifangDeleted *d, const BifangChange *c, int64 row, int64 
 	bifang_inserter_put(d->inserter, values, nulls, cid);
 }
 
-/* Returns how many; `out` may be NULL. */
+/* Returns how many, at most `most`; `out` may be NULL. */
+static int64
+read_change(Relation rel, Relation index, int64 id, int64 most, Snapshot snap, BfRows *out)
+{
+	int64 n = 0;
+	ScanKeyData key;
+	BifangRows rows;
+	HeapTuple tuple;
+	BfError err = {0};
+
+	bifang_rows_key_int8(&key, DELETED_CHANGE, id);
+	rows = bifang_rows_begin_on(rel, index, snap, 1, &key);
+	for (; n < most && (tuple = bifang_rows_next(&rows)) != NULL; n++)
+		if (out != NULL)
+			BIFANG_CHECK(bf_rows_add(out, (uint64) number_of(rel, tuple, DELETED_ROW), &err), &err);
+	bifang_rows_end(&rows);
+	return n;
+}
+
 static int64
 read_rows(const List *changes, char kind, int64 most, Snapshot snap, BfRows *out)
 {
 	Relation rel = bifang_rows_open("deleted", AccessShareLock);
 	Relation index = index_open(bifang_rows_relid("deleted_change_idx"), AccessShareLock);
 	int64 n = 0;
-	BfError err = {0};
 
 	for (int i = 0; i < list_length(changes) && n < most; i++)
 	{
 		const BifangChange *c = list_nth(changes, i);
-		ScanKeyData key;
-		BifangRows rows;
-		HeapTuple tuple;
 
-		if (c->kind == BIFANG_CHANGE_AFTER || (kind != 0 && c->kind != kind))
-			continue;
-		bifang_rows_key_int8(&key, DELETED_CHANGE, c->id);
-		rows = bifang_rows_begin_on(rel, index, snap, 1, &key);
-		for (; n < most && (tuple = bifang_rows_next(&rows)) != NULL; n++)
-			if (out != NULL)
-				BIFANG_CHECK(bf_rows_add(out, (uint64) number_of(rel, tuple, DELETED_ROW), &err),
-							 &err);
-		bifang_rows_end(&rows);
+		if (c->kind != BIFANG_CHANGE_AFTER && (kind == 0 || c->kind == kind))
+			n += read_change(rel, index, c->id, most - n, snap, out);
 	}
 	index_close(index, AccessShareLock);
 	table_close(rel, AccessShareLock);
 	return n;
+}
+
+void
+bifang_deleted_rows_of_ids(const int64 *ids, int64 n, Snapshot snap, BfRows *out)
+{
+	Relation rel = bifang_rows_open("deleted", AccessShareLock);
+	Relation index = index_open(bifang_rows_relid("deleted_change_idx"), AccessShareLock);
+
+	for (int64 i = 0; i < n; i++)
+		(void) read_change(rel, index, ids[i], PG_INT64_MAX, snap, out);
+	index_close(index, AccessShareLock);
+	table_close(rel, AccessShareLock);
 }
 
 void

@@ -37,6 +37,8 @@ extern void bifang_deleted_insert(BifangDeleted *d, const BifangChange *c, int64
 
 /* Adds the rows that changes of that kind have taken; of kind 0: that any has taken one by one. */
 extern void bifang_deleted_rows(const List *changes, char kind, Snapshot snap, BfRows *out);
+/* The same of changes by their ids. */
+extern void bifang_deleted_rows_of_ids(const int64 *ids, int64 n, Snapshot snap, BfRows *out);
 /* How many those are, counted up to `most`. */
 extern int64 bifang_deleted_count(const List *changes, int64 most, Snapshot snap);
 

@@ -29,7 +29,9 @@
 #include "pg/catalog/position.h"
 #include "pg/change/fetch.h"
 #include "pg/change/turn.h"
+#include "pg/scan/read/pending.h"
 #include "pg/server/error.h"
+#include "pg/write/ledger.h"
 #include "pg/write/modify.h"
 
 /* The statement's change of one file or ledger. */
@@ -56,7 +58,8 @@ typedef struct Statement
 	BifangFetch fetch;
 	int64 n_added;
 	int64 n_written;
-	List *written; /* BifangChange * of new rows, not in the catalog yet */
+	int64 last_ledger; /* that it wrote; 0 = none */
+	List *written;	   /* BifangChange * of new rows, not in the catalog yet */
 } Statement;
 
 void
@@ -95,6 +98,7 @@ note_written(BifangChanger *changer, int64 ledger_id, int64 first, const int32 *
 		c->detail = (BfView){memcpy(c + 1, order, bytes), bytes};
 	s->written = lappend(s->written, c);
 	s->n_written += n;
+	s->last_ledger = ledger_id;
 	MemoryContextSwitchTo(old);
 }
 
@@ -121,6 +125,8 @@ end_statement(BifangChanger *changer)
 	bifang_fetch_end(&s->fetch);
 	if (s->deleted != NULL)
 		bifang_deleted_close(s->deleted);
+	if (s->last_ledger != 0)
+		bifang_writer_updated(s->last_ledger);
 	bifang_turn_end_statement(s->like.table_id);
 }
 
@@ -224,9 +230,14 @@ try_take(Statement *s, BifangSource source, int64 row, BifangTaker *taker)
 	taken = bifang_deleted_find(s->deleted, s->like.table_id, source.key, row,
 								s->estate->es_snapshot, taker);
 	if (!taken)
-		bifang_deleted_insert(s->deleted, change_of(s, source), row,
+	{
+		const BifangChange *c = change_of(s, source);
+
+		bifang_pending_grows(c);
+		bifang_deleted_insert(s->deleted, c, row,
 							  s->changer.operation == CMD_UPDATE ? s->n_added : -1,
 							  s->estate->es_output_cid);
+	}
 	bifang_unlatch_row(source.key, row);
 	return !taken;
 }

@@ -493,6 +493,18 @@ bifang_writer_ledger_id(const BifangWriter *w)
 	return w->ledger.id;
 }
 
+void
+bifang_writer_updated(int64 ledger_id)
+{
+	BifangWriter *w = find_by_ledger(ledger_id);
+
+	if (w == NULL)
+		return;
+	w->updates = true;
+	if (w->ledger.in_wal)
+		bifang_writer_index_keys(w);
+}
+
 bool
 bifang_writer_has_added(int64 ledger_id)
 {
@@ -679,6 +691,7 @@ writer_abort_sub(BifangWriter *w, SubTransactionId subid)
 	if (!w->in_files)
 		bifang_tail_rewind(w);
 	w->cid = mark->cid;
+	w->indexed = Min(w->indexed, w->recorded.entry);
 	w->marks = mark->outer;
 	pfree(mark);
 }

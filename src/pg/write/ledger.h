@@ -59,6 +59,8 @@ extern void bifang_writer_record(BifangWriter *w);
 /* Takes no more rows: ask for another writer. */
 extern bool bifang_writer_retired(const BifangWriter *w);
 extern int64 bifang_writer_ledger_id(const BifangWriter *w);
+/* An UPDATE that has written to the ledger has ended. May increment the command counter. */
+extern void bifang_writer_updated(int64 ledger_id);
 /* The entry that the next row will be. */
 extern int64 bifang_writer_end(const BifangWriter *w);
 

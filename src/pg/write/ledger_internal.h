@@ -37,6 +37,8 @@ struct BifangWriter
 	BifangLedger ledger; /* strings in cxt */
 	int64 table_id;
 	int32 key_id;
+	bool updates;  /* an UPDATE has written to it */
+	int64 indexed; /* its key index was brought up to this entry in this transaction; 0 = not yet */
 	SubTransactionId subid; /* in which it was opened; gone when that aborts */
 	bool in_files;			/* rows go to the files: the tail has none any more */
 	BifangPlace start;		/* when it was opened */
@@ -82,7 +84,7 @@ extern bool bifang_tail_settle(BifangWriter *w, CommandId cid, BfError *err);
 
 /* ledger_keys.c */
 
-/* Of a writer that takes no more rows in this transaction. */
+/* Of a writer that takes no more rows in this transaction, or whose ledger is in WAL. */
 extern void bifang_writer_index_keys(BifangWriter *w);
 
 #endif

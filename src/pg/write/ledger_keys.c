@@ -5,6 +5,10 @@
  * but all of it can be taken back any more. It reads back what the index lacks, its own entries and
  * those of others; every other transaction does nothing, and fewer than so many entries are read by
  * every look-up.
+ *
+ * Each UPDATE by key is such a look-up and adds a batch of one row, so its writer uses a smaller
+ * multiple. The index of a ledger in WAL consists of rows, which a rollback takes back, so it is
+ * brought up to date at the end of the statement. A long transaction of updates then stays linear.
  */
 #include "pg/write/ledger_internal.h"
 
@@ -18,14 +22,15 @@
 #include "pg/write/locks.h"
 
 #define ENTRIES_AT_ONCE 1024
+#define UPDATED_AT_ONCE 64
 
 static bool
 is_due(const BifangWriter *w)
 {
 	int64 before = w->in_files ? w->start.files.entry : w->start.entry;
+	int64 step = w->updates ? UPDATED_AT_ONCE : ENTRIES_AT_ONCE;
 
-	return w->key_id > 0 && !w->broken &&
-		   w->recorded.entry / ENTRIES_AT_ONCE > before / ENTRIES_AT_ONCE;
+	return w->key_id > 0 && !w->broken && w->recorded.entry / step > Max(before, w->indexed) / step;
 }
 
 /* A ledger that is damaged, or a disk that is full, costs the index and not the transaction. */
@@ -62,6 +67,7 @@ bifang_writer_index_keys(BifangWriter *w)
 	/* This transaction may have offloaded it, or dropped its table. */
 	if (l != NULL && (l->state == BIFANG_LEDGER_OPEN || l->state == BIFANG_LEDGER_CLOSED))
 		index_ledger(w, l, snap);
+	w->indexed = w->recorded.entry;
 	UnregisterSnapshot(snap);
 	MemoryContextSwitchTo(old);
 	MemoryContextDelete(cxt);

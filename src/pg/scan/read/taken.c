@@ -13,8 +13,8 @@
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 
-static int
-compare_sources(BifangSource a, BifangSource b)
+int
+bifang_source_compare(BifangSource a, BifangSource b)
 {
 	if (a.key != b.key)
 		return a.key < b.key ? -1 : 1;
@@ -27,7 +27,7 @@ compare_changes(const ListCell *a, const ListCell *b)
 {
 	const BifangChange *x = lfirst(a);
 	const BifangChange *y = lfirst(b);
-	int order = compare_sources(x->source, y->source);
+	int order = bifang_source_compare(x->source, y->source);
 
 	CHECK_FOR_INTERRUPTS();
 	return order != 0 ? order : (x->id > y->id) - (x->id < y->id);
@@ -48,7 +48,7 @@ bifang_touched(const List *changes)
 
 		if (c->kind == BIFANG_CHANGE_AFTER)
 			continue;
-		if (last == NULL || compare_sources(last->source, c->source) != 0)
+		if (last == NULL || bifang_source_compare(last->source, c->source) != 0)
 		{
 			last = palloc0(sizeof *last);
 			last->source = c->source;
@@ -65,7 +65,7 @@ bifang_touched(const List *changes)
 static int
 compare_nth(const List *touched, int i, BifangSource source)
 {
-	return compare_sources(((const BifangTouched *) list_nth(touched, i))->source, source);
+	return bifang_source_compare(((const BifangTouched *) list_nth(touched, i))->source, source);
 }
 
 BifangTouched *
@@ -120,10 +120,18 @@ bifang_taken_touches(const BifangTaken *t, BifangSource source)
 		   bifang_touched_find(t->touched, source) != NULL;
 }
 
+/* The rows that a change of another database has brought along; no pointer for others. */
+static BfView
+rows_told(const BifangTouched *of)
+{
+	return of->kept != NULL ? (BfView){NULL, 0}
+							: ((const BifangChange *) linitial(of->changes))->detail;
+}
+
 static BfStatus
 begin_rows(BfArena *a, const BifangTouched *of, BfRows **out, BfError *err)
 {
-	BfView told = ((const BifangChange *) linitial(of->changes))->detail;
+	BfView told = rows_told(of);
 	BfCursor c = bf_cursor(told.ptr, told.len, 0);
 
 	BF_NEW(a, *out, 1, err);
@@ -145,7 +153,9 @@ bifang_touched_rows(BfArena *a, const BifangTouched *of, Snapshot snap)
 	BfError err = {0};
 
 	BIFANG_CHECK(begin_rows(a, of, &rows, &err), &err);
-	if (((const BifangChange *) linitial(of->changes))->detail.ptr == NULL)
+	if (of->kept != NULL)
+		of->add_kept_rows(of, snap, rows);
+	else if (rows_told(of).ptr == NULL)
 		bifang_deleted_rows(of->changes, 0, snap, rows);
 	return rows;
 }

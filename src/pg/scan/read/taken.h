@@ -15,14 +15,21 @@
 #include "iceberg/table/ledger_deletes.h"
 #include "pg/catalog/changes.h"
 
+typedef struct BifangKeptSource BifangKeptSource;
+
 /* The changes of one file or ledger. */
 typedef struct BifangTouched
 {
 	BifangSource source;
 	List *changes;
 	const BifangChange *truncated; /* the one of them that reaches furthest; NULL = none is */
+	/* In place of `changes`: the first n_kept of those that the session keeps (pending.h). */
+	BifangKeptSource *kept;
+	int64 n_kept;
+	void (*add_kept_rows)(const struct BifangTouched *of, Snapshot snap, BfRows *out);
 } BifangTouched;
 
+extern int bifang_source_compare(BifangSource a, BifangSource b);
 /* BifangTouched *, by key: files, then ledgers in their order. */
 extern List *bifang_touched(const List *changes);
 /* NULL = it has no change. */

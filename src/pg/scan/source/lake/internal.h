@@ -20,8 +20,9 @@ typedef struct BifangLakeWork
 	BifangServed *served;	  /* NULL: no other database has its log */
 	const BfIcePlan *plan;	  /* NULL before it is planned */
 	BifangDeleteSet *deletes; /* NULL before a file has some */
-	List *pending;			  /* BifangChange * */
-	List *touched;			  /* the same by their sources */
+	List *pending; /* BifangChange *; only where changes are read, or another database has them */
+	int64 n_pending;
+	List *touched; /* pending changes by their sources */
 	BifangTaken *taken;
 	const BfPosition *since; /* NULL: rows are read, not changes */
 	List *parts;			 /* what has changed since; see changes.c */

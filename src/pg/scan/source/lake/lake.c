@@ -8,6 +8,7 @@
 #include "pg/catalog/catalog.h"
 #include "pg/catalog/feeds.h"
 #include "pg/scan/executor/explain.h"
+#include "pg/scan/read/pending.h"
 #include "pg/scan/source/lake/internal.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
@@ -92,13 +93,21 @@ open_changes(BifangWorklist *w, const BifangOptions *o)
 	BifangLakeWork *lake = bifang_lake_work(w);
 	const BifangPoint *p = &lake->point;
 	const BfIceSnapshot *then = p->at.bifang != NULL ? p->at.bifang : p->at.main;
+	bool own = p->current && p->table_id != 0;
 
-	if (p->current && p->table_id != 0)
-		lake->pending = bifang_changes_pending(p->table_id, w->snap, true);
-	lake->touched = bifang_touched(lake->pending);
+	lake->since = bifang_position_wanted(w->cxt, o, p);
+	if (own && lake->since == NULL)
+		lake->touched =
+			bifang_pending_touched(p->table_id, p->metadata_path, w->snap, &lake->n_pending);
+	else
+	{
+		if (own)
+			lake->pending = bifang_changes_pending(p->table_id, w->snap, true);
+		lake->n_pending = list_length(lake->pending);
+		lake->touched = bifang_touched(lake->pending);
+	}
 	lake->taken =
 		bifang_taken_new(w->cxt, p->table, p->newest ? NULL : then, lake->touched, w->snap);
-	lake->since = bifang_position_wanted(w->cxt, o, p);
 	if (lake->since != NULL && lake->served != NULL)
 		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
 						errmsg("changes of a table are read in its own database alone")));
@@ -352,9 +361,8 @@ explain_lake(const BifangWorklist *w, BifangExplainPart part, ExplainState *es)
 			if (bifang_lake_work(w)->served != NULL && es->analyze)
 				ExplainPropertyInteger("Remote Requests", NULL,
 									   bifang_served_requests(bifang_lake_work(w)->served), es);
-			if (bifang_lake_work(w)->pending != NIL)
-				ExplainPropertyInteger("Pending Changes", NULL,
-									   list_length(bifang_lake_work(w)->pending), es);
+			if (bifang_lake_work(w)->n_pending > 0)
+				ExplainPropertyInteger("Pending Changes", NULL, bifang_lake_work(w)->n_pending, es);
 			if (c->delete_files > 0)
 				ExplainPropertyInteger("Delete Files", NULL, c->delete_files, es);
 			if (c->delete_files_unused > 0)

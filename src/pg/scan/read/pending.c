@@ -1,0 +1,327 @@
+/*
+ * pg/scan/read/pending.c: see pending.h.
+ *
+ * What is kept only grows, and each scan notes how much of it is its own. So a cursor goes on with
+ * its part while later statements add more.
+ */
+#include "pg/scan/read/pending.h"
+
+#include "access/parallel.h"
+#include "access/xact.h"
+#include "miscadmin.h"
+#include "utils/memutils.h"
+
+#include "base/sort.h"
+#include "pg/catalog/deleted.h"
+#include "pg/server/error.h"
+#include "pg/server/host.h"
+#include "pg/server/settings.h"
+
+#define TABLES_MAX 8
+#define FIRST_IDS 4
+
+/* The changes of one file or ledger. */
+struct BifangKeptSource
+{
+	BifangSource source;
+	const BifangChange *truncated; /* the latest such one; NULL = none */
+	int64 *ids;					   /* of those that take rows one by one */
+	int64 n_ids;
+	int64 n_ids_max;
+	BfRows rows; /* of the first n_read of them; after an error also some of the first n_begun */
+	int64 n_read;
+	int64 n_begun;
+};
+
+/* With a memory context of its own. */
+typedef struct Table
+{
+	int64 id;
+	const char *metadata_path;
+	BfArena *arena;
+	List *lane_ends; /* BifangChange *: the last of each lane, pending or not */
+	List *sources;	 /* BifangKeptSource *, in the order of bifang_touched */
+	int64 n_changes;
+	bool whole; /* false while it is extended, and after an error in that */
+	int holds;	/* of `tables` and of scans */
+} Table;
+
+static Table *tables[TABLES_MAX];
+
+/* ---- tables ---- */
+
+static void
+let_go(void *arg)
+{
+	Table *t = arg;
+
+	if (--t->holds == 0)
+		MemoryContextDelete(GetMemoryChunkContext(t));
+}
+
+static void
+forget(Table **place)
+{
+	if (*place != NULL)
+		let_go(*place);
+	*place = NULL;
+}
+
+/* NULL: nothing is kept of it. */
+static Table **
+place_of(int64 table_id)
+{
+	for (int i = 0; i < TABLES_MAX; i++)
+		if (tables[i] != NULL && tables[i]->id == table_id)
+			return &tables[i];
+	return NULL;
+}
+
+static Table *
+new_table(int64 table_id, const char *metadata_path)
+{
+	static unsigned int turn = 0;
+	MemoryContext cxt =
+		AllocSetContextCreate(CurrentMemoryContext, "bifang pending changes", ALLOCSET_SMALL_SIZES);
+	Table *t = MemoryContextAlloc(cxt, sizeof *t);
+	Table **place = NULL;
+
+	*t = (Table){.id = table_id,
+				 .metadata_path = MemoryContextStrdup(cxt, metadata_path),
+				 .arena = bifang_arena(cxt, "deleted rows", BIFANG_ARENA_MAX_METADATA),
+				 .holds = 1};
+	for (int i = 0; i < TABLES_MAX && place == NULL; i++)
+		place = tables[i] == NULL ? &tables[i] : NULL;
+	place = place != NULL ? place : &tables[turn++ % TABLES_MAX];
+	forget(place);
+	MemoryContextSetParent(cxt, TopMemoryContext);
+	return *place = t;
+}
+
+/* 0: it has none. */
+static int64
+lane_end(const Table *t, int64 lane)
+{
+	ListCell *lc;
+
+	foreach (lc, t->lane_ends)
+		if (((const BifangChange *) lfirst(lc))->lane == lane)
+			return ((const BifangChange *) lfirst(lc))->id;
+	return 0;
+}
+
+/* Does the snapshot show all that is kept? An extension that was created anew repeats the ids. */
+static bool
+is_shown(const Table *t, const char *metadata_path, Snapshot snap)
+{
+	ListCell *lc;
+
+	if (!t->whole || strcmp(t->metadata_path, metadata_path) != 0)
+		return false;
+	foreach (lc, t->lane_ends)
+	{
+		const BifangChange *end = lfirst(lc);
+		List *found = bifang_changes_of_lane(t->id, end->lane, end->id - 1, end->id, snap);
+		const BifangChange *now = found == NIL ? NULL : linitial(found);
+
+		if (now == NULL || now->made_at != end->made_at ||
+			now->sequence_number != end->sequence_number)
+			return false;
+	}
+	return true;
+}
+
+/* ---- adding changes; the table's memory context is current ---- */
+
+static BifangKeptSource *
+source_at(const Table *t, int i)
+{
+	return list_nth(t->sources, i);
+}
+
+static BifangKeptSource *
+kept_source(Table *t, BifangSource source)
+{
+	BifangKeptSource *s;
+	int at;
+
+	BF_SEARCH(int, at, list_length(t->sources), i,
+			  bifang_source_compare(source_at(t, i)->source, source) < 0);
+	if (at < list_length(t->sources) &&
+		bifang_source_compare(source_at(t, at)->source, source) == 0)
+		return source_at(t, at);
+	s = palloc(sizeof *s);
+	*s = (BifangKeptSource){
+		.source = {source.key, source.file == NULL ? NULL : pstrdup(source.file)},
+		.ids = palloc(FIRST_IDS * sizeof *s->ids),
+		.n_ids_max = FIRST_IDS};
+	bf_rows_init(&s->rows, t->arena);
+	t->sources = list_insert_nth(t->sources, at, s);
+	return s;
+}
+
+static BifangChange *
+copy_change(const BifangChange *c, BifangSource source)
+{
+	BifangChange *copy = palloc(sizeof *copy);
+
+	*copy = *c;
+	copy->source = source;
+	return copy;
+}
+
+static void
+add_change(Table *t, const BifangChange *c)
+{
+	BifangKeptSource *s;
+
+	t->n_changes++;
+	if (c->kind == BIFANG_CHANGE_AFTER)
+		return;
+	s = kept_source(t, c->source);
+	if (c->kind == BIFANG_CHANGE_TRUNCATE)
+	{
+		if (s->truncated == NULL || s->truncated->id < c->id)
+			s->truncated = copy_change(c, s->source);
+		return;
+	}
+	if (s->n_ids == s->n_ids_max)
+	{
+		s->ids = repalloc_huge(s->ids, 2 * (Size) s->n_ids_max * sizeof *s->ids);
+		s->n_ids_max *= 2;
+	}
+	s->ids[s->n_ids++] = c->id;
+}
+
+static void
+extend(Table *t, const List *changes, const List *lane_ends)
+{
+	MemoryContext old = MemoryContextSwitchTo(GetMemoryChunkContext(t));
+	ListCell *lc;
+
+	t->whole = false;
+	foreach (lc, changes)
+	{
+		CHECK_FOR_INTERRUPTS();
+		if (((const BifangChange *) lfirst(lc))->sequence_number == 0)
+			add_change(t, lfirst(lc));
+	}
+	list_free_deep(t->lane_ends);
+	t->lane_ends = NIL;
+	foreach (lc, lane_ends)
+		t->lane_ends = lappend(t->lane_ends, copy_change(lfirst(lc), (BifangSource){0}));
+	t->whole = true;
+	MemoryContextSwitchTo(old);
+}
+
+/* ---- for scans ---- */
+
+static void
+catch_up(Table *t, Snapshot snap)
+{
+	List *lane_ends = bifang_changes_last(t->id, snap);
+	List *changes = NIL;
+	ListCell *lc;
+
+	foreach (lc, lane_ends)
+	{
+		const BifangChange *end = lfirst(lc);
+		int64 known = lane_end(t, end->lane);
+
+		if (known < end->id)
+			changes = list_concat(changes,
+								  bifang_changes_of_lane(t->id, end->lane, known, end->id, snap));
+	}
+	extend(t, changes, lane_ends);
+}
+
+/* NULL: no change is pending. */
+static Table *
+table_under(int64 table_id, const char *metadata_path, Snapshot snap)
+{
+	Table **place = place_of(table_id);
+	List *changes;
+	Table *t;
+
+	if (place != NULL && is_shown(*place, metadata_path, snap))
+	{
+		catch_up(*place, snap);
+		return *place;
+	}
+	if (place != NULL)
+		forget(place);
+	changes = bifang_changes_pending(table_id, snap, true);
+	if (changes == NIL)
+		return NULL;
+	t = new_table(table_id, metadata_path);
+	extend(t, changes, bifang_changes_last(table_id, snap));
+	list_free_deep(changes);
+	return t;
+}
+
+static void
+add_rows(const BifangTouched *of, Snapshot snap, BfRows *out)
+{
+	BifangKeptSource *s = of->kept;
+	BfError err = {0};
+
+	/* A later scan has read rows that this one must not lose, or has begun to. */
+	if (s->n_begun > of->n_kept)
+	{
+		bifang_deleted_rows_of_ids(s->ids, of->n_kept, snap, out);
+		return;
+	}
+	s->n_begun = of->n_kept;
+	if (s->n_read < of->n_kept)
+		bifang_deleted_rows_of_ids(s->ids + s->n_read, of->n_kept - s->n_read, snap, &s->rows);
+	s->n_read = of->n_kept;
+	BIFANG_CHECK(bf_rows_add_all(out, &s->rows, &err), &err);
+}
+
+List *
+bifang_pending_touched(int64 table_id, const char *metadata_path, Snapshot snap, int64 *n_changes)
+{
+	MemoryContextCallback *release;
+	List *touched = NIL;
+	ListCell *lc;
+	Table *t;
+
+	if (!bifang_change_cache || IsolationIsSerializable() || IsParallelWorker() ||
+		!bifang_changes_sees_own(snap))
+	{
+		List *changes = bifang_changes_pending(table_id, snap, true);
+
+		*n_changes = list_length(changes);
+		return bifang_touched(changes);
+	}
+	t = table_under(table_id, metadata_path, snap);
+	*n_changes = t == NULL ? 0 : t->n_changes;
+	if (t == NULL)
+		return NIL;
+	release = palloc(sizeof *release);
+	*release = (MemoryContextCallback){.func = let_go, .arg = t};
+	MemoryContextRegisterResetCallback(CurrentMemoryContext, release);
+	t->holds++;
+	foreach (lc, t->sources)
+	{
+		BifangKeptSource *s = lfirst(lc);
+		BifangTouched *of = palloc(sizeof *of);
+
+		*of = (BifangTouched){.source = s->source,
+							  .truncated = s->truncated,
+							  .kept = s,
+							  .n_kept = s->n_ids,
+							  .add_kept_rows = add_rows};
+		touched = lappend(touched, of);
+	}
+	return touched;
+}
+
+void
+bifang_pending_grows(const BifangChange *c)
+{
+	Table **place = place_of(c->table_id);
+
+	if (place != NULL && c->id <= lane_end(*place, c->lane))
+		forget(place);
+}
