@@ -3,7 +3,8 @@
  */
 #include "pg/catalog/remote_connection.h"
 
-#include <malloc.h>
+#include <poll.h>
+#include <stdatomic.h>
 
 #include "access/xact.h"
 #include "catalog/pg_type.h"
@@ -21,8 +22,14 @@
 #include "utils/timestamp.h"
 
 #include "pg/server/error.h"
+#include "pg/server/net.h"
+
+/* A cancel request to a silent server may wait long, on a thread of its own. */
+#define CANCELS_MAX 4
+#define LAST_ANSWER_MS 300
 
 static dlist_head remotes = DLIST_STATIC_INIT(remotes);
+static atomic_int n_cancels;
 
 /* Options ------------------------------------------------------------------------------------- */
 
@@ -92,10 +99,50 @@ bifang_remote_params(const BifangOptions *o, BifangRemoteParams *p)
 
 /* Connections --------------------------------------------------------------------------------- */
 
+/* An errand. */
+static void
+send_cancel(void *arg)
+{
+	char ignored[256];
+
+	(void) PQcancel(arg, ignored, sizeof ignored);
+	PQfreeCancel(arg);
+	atomic_fetch_sub(&n_cancels, 1);
+}
+
+/* A backend that waits for a lock does not notice that its client has gone. */
+static void
+cancel_query(const BifangRemote *r)
+{
+	PGcancel *cancel;
+
+	if (PQtransactionStatus(r->conn) != PQTRANS_ACTIVE || r->ending ||
+		atomic_load(&n_cancels) >= CANCELS_MAX)
+		return;
+	cancel = PQgetCancel(r->conn);
+	if (cancel == NULL)
+		return;
+	atomic_fetch_add(&n_cancels, 1);
+	(void) bifang_net_host()->errand(send_cancel, cancel, BF_ERRAND_BRIEFLY);
+}
+
+/* The other server logs a FATAL error if its answer to ROLLBACK finds the connection closed. This
+ * runs in commit and abort, so it waits briefly and serves no interrupt. */
+static void
+await_rollback(const BifangRemote *r)
+{
+	struct pollfd answer = {.fd = PQsocket(r->conn), .events = POLLIN};
+
+	if (r->ending && !r->busy && answer.fd >= 0 && poll(&answer, 1, LAST_ANSWER_MS) > 0)
+		(void) PQconsumeInput(r->conn);
+}
+
 static void
 close_remote(BifangRemote *r)
 {
 	dlist_delete(&r->node);
+	await_rollback(r);
+	cancel_query(r);
 	PQclear(r->result);
 	PQfinish(r->conn);
 	ReleaseExternalFD();
@@ -107,7 +154,8 @@ on_xact(XactEvent event, void *arg)
 {
 	dlist_mutable_iter it;
 
-	if (event != XACT_EVENT_COMMIT && event != XACT_EVENT_ABORT && event != XACT_EVENT_PREPARE)
+	if (event != XACT_EVENT_COMMIT && event != XACT_EVENT_ABORT && event != XACT_EVENT_PREPARE &&
+		event != XACT_EVENT_PARALLEL_COMMIT && event != XACT_EVENT_PARALLEL_ABORT)
 		return;
 	dlist_foreach_modify(it, &remotes) close_remote(dlist_container(BifangRemote, node, it.cur));
 	Assert(dlist_is_empty(&remotes));
@@ -173,28 +221,12 @@ check_length(BifangRemote *r, const BifangRemoteParams *p, int64 bytes, int most
 					psprintf("At most %d MB are taken.", most >> 20));
 }
 
-/* What the process has from malloc, but for the rows that were kept. libpq makes room for a message
- * of up to 2 GB as soon as it sees its length, and has no other way to tell. */
-static int64
-allocated_besides_rows(const BifangRemote *r)
-{
-#if defined(__GLIBC__) && (__GLIBC__ > 2 || __GLIBC_MINOR__ >= 33)
-	struct mallinfo2 m = mallinfo2();
-
-	return (int64) (m.uordblks + m.hblkhd) - (int64) PQresultMemorySize(r->result);
-#else
-	return 0;
-#endif
-}
-
 /* Sleeps until the socket is ready. False: it took too long. */
 static bool
-wait_socket(BifangRemote *r, const BifangRemoteParams *p, int wanted, TimestampTz deadline)
+wait_socket(BifangRemote *r, int wanted, TimestampTz deadline)
 {
 	int events = WL_LATCH_SET | WL_TIMEOUT | WL_EXIT_ON_PM_DEATH | wanted;
 
-	check_length(r, p, allocated_besides_rows(r) - r->allocated,
-				 r->transaction != 0 ? BIFANG_REMOTE_BATCHES_MAX : BIFANG_REMOTE_ANSWER_MAX);
 	for (;;)
 	{
 		long left = TimestampDifferenceMilliseconds(GetCurrentTimestamp(), deadline);
@@ -219,26 +251,80 @@ deadline_of(const BifangRemoteParams *p)
 	return TimestampTzPlusMilliseconds(GetCurrentTimestamp(), (int64) p->timeout * 1000);
 }
 
+/* They would go to the server's log as they are. */
+static void
+ignore_notice(void *arg, const char *message)
+{
+	BifangRemote *r = arg;
+
+	r->longest_notice = Max(r->longest_notice, (int64) strlen(message));
+}
+
+/* In place of the connection that there may be. */
+static void
+start_connecting(BifangRemote *r, const BifangRemoteParams *p, const char *hosts)
+{
+	const char *values[lengthof(p->values)];
+
+	for (size_t i = 0; i < lengthof(values); i++)
+		values[i] = p->values[i] == p->host ? hosts : p->values[i];
+	PQfinish(r->conn);
+	r->conn = PQconnectStartParams(p->keywords, values, 0);
+	if (r->conn == NULL)
+	{
+		close_remote(r);
+		ereport(ERROR, (errcode(ERRCODE_OUT_OF_MEMORY), errmsg("out of memory")));
+	}
+	PQsetNoticeProcessor(r->conn, ignore_notice, r);
+}
+
+/* The rest of a list with commas, behind that host; NULL = there is none. */
+static const char *
+hosts_after(const char *hosts, const char *host)
+{
+	for (const char *comma; (comma = strchr(hosts, ',')) != NULL; hosts = comma + 1)
+		if (strlen(host) == (size_t) (comma - hosts) && strncmp(hosts, host, strlen(host)) == 0)
+			return comma + 1;
+	return NULL;
+}
+
+/* False: the host that libpq has come to did not answer in time. */
+static bool
+poll_connection(BifangRemote *r, const BifangRemoteParams *p)
+{
+	TimestampTz deadline = deadline_of(p);
+	PostgresPollingStatusType state =
+		PQstatus(r->conn) == CONNECTION_BAD ? PGRES_POLLING_FAILED : PGRES_POLLING_WRITING;
+
+	while (state != PGRES_POLLING_OK)
+	{
+		if (state == PGRES_POLLING_FAILED)
+			fail_remote(r, p, ERRCODE_SQLCLIENT_UNABLE_TO_ESTABLISH_SQLCONNECTION,
+						"could not connect to", NULL);
+		if (!wait_socket(r,
+						 state == PGRES_POLLING_READING ? WL_SOCKET_READABLE : WL_SOCKET_WRITEABLE,
+						 deadline))
+			return false;
+		state = PQconnectPoll(r->conn);
+	}
+	return true;
+}
+
+/* When it is polled, libpq goes on to the next host after a refusal, but not after silence. */
 static void
 establish(BifangRemote *r, const BifangRemoteParams *p)
 {
-	static const char what[] = "could not connect to";
-	TimestampTz deadline = deadline_of(p);
-	PostgresPollingStatusType poll = PGRES_POLLING_WRITING;
+	const char *hosts = p->host;
 
-	if (PQstatus(r->conn) == CONNECTION_BAD)
-		fail_remote(r, p, ERRCODE_SQLCLIENT_UNABLE_TO_ESTABLISH_SQLCONNECTION, what, NULL);
-	r->allocated = allocated_besides_rows(r);
-	while (poll != PGRES_POLLING_OK)
+	start_connecting(r, p, hosts);
+	while (!poll_connection(r, p))
 	{
-		if (!wait_socket(r, p,
-						 poll == PGRES_POLLING_READING ? WL_SOCKET_READABLE : WL_SOCKET_WRITEABLE,
-						 deadline))
-			fail_remote(r, p, ERRCODE_SQLCLIENT_UNABLE_TO_ESTABLISH_SQLCONNECTION, what,
+		hosts = hosts_after(hosts, PQhost(r->conn));
+		if (hosts == NULL)
+			fail_remote(r, p, ERRCODE_SQLCLIENT_UNABLE_TO_ESTABLISH_SQLCONNECTION,
+						"could not connect to",
 						psprintf("There was no answer within %d s.", p->timeout));
-		poll = PQconnectPoll(r->conn);
-		if (poll == PGRES_POLLING_FAILED)
-			fail_remote(r, p, ERRCODE_SQLCLIENT_UNABLE_TO_ESTABLISH_SQLCONNECTION, what, NULL);
+		start_connecting(r, p, hosts);
 	}
 	if (p->login.password_required && !PQconnectionUsedPassword(r->conn))
 	{
@@ -250,14 +336,6 @@ establish(BifangRemote *r, const BifangRemoteParams *p)
 						errhint("Its authentication method must be changed, or a superuser sets "
 								"password_required 'false' in the user mapping.")));
 	}
-}
-
-/* They would go to the server's log as they are. */
-static void
-ignore_notice(void *arg, const char *message)
-{
-	(void) arg;
-	(void) message;
 }
 
 static BifangRemote *
@@ -284,14 +362,6 @@ connect_remote(const BifangRemoteParams *p)
 							   p->server),
 						errhint("Raise max_files_per_process.")));
 	}
-	r->conn = PQconnectStartParams(p->keywords, p->values, 0);
-	if (r->conn == NULL)
-	{
-		ReleaseExternalFD();
-		pfree(r);
-		ereport(ERROR, (errcode(ERRCODE_OUT_OF_MEMORY), errmsg("out of memory")));
-	}
-	PQsetNoticeProcessor(r->conn, ignore_notice, NULL);
 	dlist_push_head(&remotes, &r->node);
 	r->busy = true;
 	establish(r, p);
@@ -340,6 +410,8 @@ keep_row(BifangRemote *r, const BifangRemoteParams *p, PGresult *row)
 	if (r->result == NULL)
 	{
 		r->result = row;
+		check_length(r, p, (int64) PQresultMemorySize(row),
+					 r->transaction != 0 ? BIFANG_REMOTE_BATCHES_MAX : BIFANG_REMOTE_ANSWER_MAX);
 		return;
 	}
 	for (int i = 0; kept && i < PQnfields(row); i++)
@@ -362,17 +434,17 @@ receive(BifangRemote *r, const BifangRemoteParams *p)
 	Assert(r->busy); /* so that an error closes it */
 	PQclear(r->result);
 	r->result = NULL;
-	r->allocated = allocated_besides_rows(r);
 	for (;;)
 	{
 		while (PQisBusy(r->conn))
 		{
-			if (!wait_socket(r, p, WL_SOCKET_READABLE, deadline))
+			if (!wait_socket(r, WL_SOCKET_READABLE, deadline))
 				fail_remote(r, p, ERRCODE_CONNECTION_FAILURE, "no answer from",
 							psprintf("There was none within %d s.", p->timeout));
 			if (!PQconsumeInput(r->conn))
 				return false;
 		}
+		check_length(r, p, r->longest_notice, BIFANG_REMOTE_ANSWER_MAX);
 		next = PQgetResult(r->conn);
 		if (next == NULL)
 			return r->result != NULL && PQstatus(r->conn) != CONNECTION_BAD;

@@ -21,7 +21,7 @@
 #define BIFANG_REMOTE_PARAMS_MAX 16
 #define BIFANG_REMOTE_ANSWER_MAX (64 << 20) /* bytes; some 300,000 tables of a namespace */
 
-/* What libpq may set aside for a row with the largest batch: it doubles its buffer. */
+/* Of a row with the largest batch. */
 #define BIFANG_REMOTE_BATCHES_MAX (512 << 20)
 
 typedef struct BifangRemoteParams
@@ -51,8 +51,8 @@ typedef struct BifangRemote
 	bool ending;		/* a ROLLBACK is on its way */
 	struct pg_conn *conn;
 	struct pg_result *result; /* the last answer; owned */
-	bool busy;		 /* an error or a cancel broke in when this is still set at the next use */
-	int64 allocated; /* by the process, when it began to wait for the other side */
+	bool busy;			  /* an error or a cancel broke in when this is still set at the next use */
+	int64 longest_notice; /* bytes */
 } BifangRemote;
 
 /* Raises when there is no user mapping, it names no user, or a password is needed and not there. */
@@ -60,7 +60,7 @@ extern void bifang_remote_params(const BifangOptions *o, BifangRemoteParams *p);
 
 /* Asks, over the transaction's connection or a new one. The answer is r->result until the next; one
  * that is longer than the maximum raises when it is. The limit is looked at by rows; a single
- * message is bounded with glibc alone, so the question bounds what it asks for in each. */
+ * message has only the limit of libpq, so the question bounds what it asks for in each. */
 extern BifangRemote *
 bifang_remote_ask(const BifangRemoteParams *p, const char *sql, int n, const char *const *args);
 

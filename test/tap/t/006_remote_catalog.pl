@@ -3,6 +3,7 @@
 use strict;
 use warnings;
 use IO::Socket::INET;
+use IO::Socket::UNIX;
 use PostgreSQL::Test::Cluster;
 use Lake qw(outcome);
 use PostgreSQL::Test::Utils;
@@ -244,6 +245,18 @@ $remote->safe_psql('postgres', q{
 	CREATE OR REPLACE VIEW huge.iceberg_tables AS SELECT 'spark' AS catalog_name, 'shop' AS table_namespace, 'orders' AS table_name, huge.talk() AS metadata_location});
 like(failure('SELECT count(*) FROM one.orders'), qr/^ERROR:  54000: too long an answer/m, 'a single message that is longer than that');
 in('ALTER SERVER v1 OPTIONS (DROP catalog_schema, DROP catalog_timeout)');
+
+# A query that is given up is cancelled over there.
+my $blocker = $remote->background_psql('postgres');
+$blocker->query_safe('BEGIN; LOCK public.iceberg_tables');
+like(failure(q{BEGIN; ALTER SERVER v1 OPTIONS (ADD catalog_timeout '1'); SELECT count(*) FROM one.orders}), qr/no answer from/, 'a catalog that is locked');
+ok($remote->poll_query_until('postgres', q{SELECT count(*) = 0 FROM pg_stat_activity WHERE application_name = 'bifang_fdw'}), 'keeps no backend of ours');
+$blocker->quit;
+
+my $mute_dir = PostgreSQL::Test::Utils::tempdir_short();
+my $mute = IO::Socket::UNIX->new(Local => "$mute_dir/.s.PGSQL." . $remote->port, Listen => 5) or die $!;
+is($local->safe_psql('postgres', "BEGIN; ALTER SERVER v1 OPTIONS (SET catalog_host '$mute_dir,${\ $remote->host}', ADD catalog_timeout '2');
+	SELECT count(*) FROM one.orders; ROLLBACK"), 120000, 'the second host is tried when the first is silent');
 
 # The other server is restarted in the middle of a transaction.
 my $session = $local->background_psql('postgres', on_error_stop => 0);

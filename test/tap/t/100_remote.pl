@@ -53,6 +53,8 @@ agree('batch by batch', 'SET bifang.remote_fetch_size = 0;');
 my $parallel = 'SET parallel_setup_cost = 0; SET min_parallel_table_scan_size = 0; SET parallel_leader_participation = off; SET cpu_operator_cost = 1;';
 agree('in parallel', $parallel);
 like(here("$parallel EXPLAIN (ANALYZE) " . sum_of('far.t')), qr/Workers Launched: [1-9]/, 'by workers');
+$far->poll_query_until('postgres', q{SELECT count(*) = 0 FROM pg_stat_activity WHERE application_name = 'bifang_fdw'});
+is(there('SELECT sum(sessions_abandoned) FROM pg_stat_database'), 0, 'which close their connections');
 
 my $some = "tier = 'live' AND e IN (" . join(', ', map { 10 * $_ } 1 .. 1200) . ')';
 is(here("SELECT sum(i) FROM far.t WHERE $some"), here("SELECT sum(i) FROM (TABLE far.t OFFSET 0) t WHERE $some"), 'many ranges');
