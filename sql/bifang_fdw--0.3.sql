@@ -19,6 +19,19 @@ DROP FUNCTION bifang.secure_schema();
 
 GRANT USAGE ON SCHEMA bifang TO PUBLIC;
 
+-- PostgreSQL cannot leave an extension's tables out of a publication FOR ALL TABLES.
+DO $$
+DECLARE
+	publication name;
+BEGIN
+	FOR publication IN SELECT pubname FROM pg_publication WHERE puballtables ORDER BY 1 LOOP
+		RAISE WARNING 'publication "%" includes the tables of extension bifang_fdw', publication
+			USING DETAIL = 'Its subscribers stop at these tables, and its consumers see the rows of lake tables.',
+				HINT = 'Publish schemas or single tables instead of ALL TABLES.';
+	END LOOP;
+END
+$$;
+
 -- The wrapper -------------------------------------------------------------------------------------
 
 CREATE FUNCTION bifang.fdw_handler() RETURNS fdw_handler

@@ -28,7 +28,10 @@
 
 #include "access/xact.h"
 #include "fmgr.h"
+#include "catalog/namespace.h"
+#include "catalog/pg_publication.h"
 #include "miscadmin.h"
+#include "utils/lsyscache.h"
 #include "utils/memutils.h"
 #include "utils/snapmgr.h"
 #include "utils/tuplestore.h"
@@ -131,6 +134,23 @@ check_feeds(BifangCheck *c)
 	}
 }
 
+/* PostgreSQL cannot leave an extension's tables out of such publications. */
+static void
+check_publications(BifangCheck *c)
+{
+	List *publications = list_concat(GetAllTablesPublications(),
+									 GetSchemaPublications(get_namespace_oid("bifang", false)));
+	ListCell *lc;
+
+	foreach (lc, publications)
+		bifang_check_found(
+			c, "warning", "catalog",
+			"publication \"%s\" includes the tables of schema bifang, which stops its "
+			"subscribers and shows them the rows of lake tables. Publish other "
+			"schemas or single tables instead.",
+			bifang_to_utf8(get_publication_name(lfirst_oid(lc), false)));
+}
+
 static void
 check_all_of(void *arg)
 {
@@ -151,6 +171,7 @@ check_all_of(void *arg)
 	bifang_check_missed(c);
 	bifang_check_deletes(c);
 	check_feeds(c);
+	check_publications(c);
 	bifang_progress_phase(BIFANG_PHASE_LEDGERS);
 	bifang_progress_total(c->n_ledgers, 0);
 	for (int32 i = 0; i < c->n_ledgers; i++)

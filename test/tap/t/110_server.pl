@@ -1,4 +1,4 @@
-# The extension beside things that a server may have: a DBA's indexes on its tables, other locales, an invalid database, a Jansson
+# The extension beside things that a server may have: a DBA's indexes on its tables, publications, dumps by its owner, other locales, an invalid database, a Jansson
 # that calls the server's functions, and no spare shared memory.
 use strict;
 use warnings;
@@ -39,6 +39,21 @@ for my $table (sort keys %indexes)
 		sql("SET enable_indexscan = off; SET enable_indexonlyscan = off; SET enable_bitmapscan = off; $counts"),
 		"the indexes of bifang.$table have the right rows");
 }
+
+# Publications.
+my $published = q{SELECT severity FROM bifang.check('t') c WHERE c::text LIKE '%publication%'};
+is(sql("SET client_min_messages = error; CREATE PUBLICATION own FOR TABLE twin; $published"), '', 'a publication of other tables is fine');
+is(sql("SET client_min_messages = error; BEGIN; CREATE PUBLICATION everything FOR $_; $published; ROLLBACK"), 'warning', "check warns of one for $_")
+	for 'ALL TABLES', 'TABLES IN SCHEMA bifang';
+sql('CREATE DATABASE published');
+like((outcome($node, "\\c published\nCREATE PUBLICATION everything FOR ALL TABLES; CREATE EXTENSION bifang_fdw"))[2],
+	qr/WARNING:  publication "everything" includes/, 'and so does CREATE EXTENSION');
+
+# The rights that the manual names for a dump.
+sql('CREATE ROLE dumper LOGIN; CREATE DATABASE dumped OWNER dumper');
+$node->safe_psql('dumped', 'CREATE EXTENSION bifang_fdw; GRANT SELECT ON ALL TABLES IN SCHEMA bifang TO dumper; GRANT SELECT ON ALL SEQUENCES IN SCHEMA bifang TO dumper');
+$node->command_ok([ qw(pg_dump -U dumper -f), "$dir/dump.sql", 'dumped' ], "a database's owner dumps it with SELECT on schema bifang");
+sql('DROP DATABASE dumped; DROP DATABASE published');
 
 # Locales.
 sub crc32c
@@ -94,10 +109,16 @@ ok($node->poll_query_until('postgres', q{SELECT count(*) = 2 FROM pg_stat_activi
 unlike(slurp_file($node->logfile), qr/invalid database/, 'an invalid one gets none');
 is(sql(q{SELECT count(*) FROM pg_shmem_allocations WHERE name LIKE 'bifang %'}), 3, 'a preloaded library has its shared memory from the start');
 
+# This library takes the name of Jansson and calls json_object() as one without -Bsymbolic-functions does.
 SKIP:
 {
-	skip 'needs a static Jansson that can be linked into a shared library', 1
-		if system("cc -shared -o '$dir/libjansson.so.4' -Wl,-soname,libjansson.so.4,--whole-archive -l:libjansson.a -Wl,--no-whole-archive >/dev/null 2>&1") != 0;
+	my ($real) = qx(cc -print-file-name=libjansson.so.4 2>/dev/null) =~ m{^(/.*)};
+	skip 'needs a C compiler and a shared Jansson', 1 unless $real;
+	my @functions = qx(nm -D --defined-only '$real') =~ / T (\w+)/g;
+
+	append_to_file("$dir/stand_in.c", 'void *json_object(void); void *parse(void) { return json_object(); }'
+		. join '', map { $_ eq 'json_object' ? 'void *json_object(void) { return 0; }' : "void $_(void) {}" } @functions);
+	system_or_bail(qw(cc -shared -fPIC -Wl,-soname,libjansson.so.4,--default-symver -o), "$dir/libjansson.so.4", "$dir/stand_in.c");
 	$node->stop;
 	$node->append_conf('postgresql.conf', "shared_preload_libraries = ''");
 	local $ENV{LD_LIBRARY_PATH} = join ':', $dir, $ENV{LD_LIBRARY_PATH} // ();
