@@ -37,6 +37,7 @@ struct BfKafkaClient
 	rd_kafka_topic_t *topic; /* the one last used */
 	BfiKafkaQuestion question;
 	bool broken;
+	int32_t n_files;				 /* descriptors that were reserved for its brokers */
 	bool answered;					 /* a broker has, ever */
 	bool sleeps;					 /* see wake() in kafka_fetch.c */
 	rd_kafka_resp_err_t refusal;	 /* of the login or of the broker's certificate */
@@ -47,6 +48,12 @@ struct BfKafkaClient
 		rd_kafka_queue_t *queue; /* the partition's */
 		int64_t records;		 /* taken since the fetcher was woken */
 		int64_t bytes;
+		/* After bf_kafka_fetch_rest. */
+		bool halted; /* the library fetches no more */
+		rd_kafka_message_t *
+			*held; /* room for BFI_KAFKA_QUEUE_RECORDS; those from `next` on are owned */
+		int32_t n_held;
+		int32_t next;
 	} fetch;
 	struct
 	{
@@ -69,6 +76,15 @@ extern BfStatus bfi_kafka_go_on(BfKafkaClient *c, int wait_ms, int64_t deadline,
 extern BfStatus
 bfi_kafka_refused(BfKafkaClient *c, rd_kafka_resp_err_t code, BfError *err) BF_MUST_CHECK;
 extern void bfi_kafka_fetch_stop(BfKafkaClient *c);
+/* Lets the library stop fetching, and keeps the held records. */
+extern void bfi_kafka_fetch_halt(BfKafkaClient *c);
+
+/* kafka_config.c. *answer = NULL: the brokers do not tell it soon. Else the caller destroys it. */
+extern BfStatus bfi_kafka_ask_config(BfKafkaClient *c, const char *topic, rd_kafka_event_t **answer,
+									 BfError *err) BF_MUST_CHECK;
+/* NULL: the answer lacks it. */
+extern const char *
+bfi_kafka_config_value(const BfiRdkafka *rd, rd_kafka_event_t *answer, const char *name);
 
 typedef struct BfiKafkaFirst
 {

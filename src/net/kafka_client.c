@@ -11,6 +11,8 @@
 #define CLIENT_BYTES_MAX ((size_t) 16 << 20)
 #define FIRST_ATTEMPT_MS 500
 #define ATTEMPT_MS_MAX 60000
+/* A pipe for each broker that the library knows of, and perhaps a connection. */
+#define BROKER_FILES 3
 #define VERSION(major, minor) ((major) << 24 | (minor) << 16)
 #define TEXT_OF(x) #x
 #define TEXT(x) TEXT_OF(x)
@@ -50,7 +52,6 @@ static const Property of_fetchers[] = {
 };
 
 static const Property of_producers[] = {
-	{"enable.idempotence", "true"},
 	/* Where Java's producer would put a key. */
 	{"partitioner", "murmur2_random"},
 	/* How long and how large is for our timeout and for the broker to say. */
@@ -110,7 +111,8 @@ bf_kafka_settings_equal(const BfKafkaSettings *x, const BfKafkaSettings *y)
 			return false;
 	}
 	return x->timeout_s == y->timeout_s && x->committed == y->committed &&
-		   x->produces == y->produces;
+		   x->produces == y->produces && x->batch_bytes == y->batch_bytes &&
+		   x->idempotent == y->idempotent;
 }
 
 /* ---- trouble ---- */
@@ -127,6 +129,23 @@ without_secrets(const BfKafkaClient *c, const char *text)
 	return text;
 }
 
+/* The library has the same codes for a connection that was lost during a handshake, as to a load
+ * balancer's dead address. Only its text tells that from a verdict of TLS or of the broker. */
+static bool
+is_refusal(const BfKafkaClient *c, int code, const char *reason)
+{
+	static const rd_kafka_resp_err_t passing[] = {
+		RD_KAFKA_RESP_ERR__TRANSPORT, RD_KAFKA_RESP_ERR__TIMED_OUT, RD_KAFKA_RESP_ERR__DESTROY};
+
+	if (code == RD_KAFKA_RESP_ERR__SSL)
+		return strstr(reason, "certificate verify failed") != NULL ||
+			   strstr(reason, " alert ") != NULL;
+	for (size_t i = 0; i < COUNT(passing); i++)
+		if (strstr(reason, c->rd->err2str(passing[i])) != NULL)
+			return false;
+	return code == RD_KAFKA_RESP_ERR__AUTHENTICATION;
+}
+
 /* As the next one, called by rd->poll and rd->flush, on the caller's thread. */
 static void
 on_error(rd_kafka_t *handle, int code, const char *reason, void *arg)
@@ -138,8 +157,7 @@ on_error(rd_kafka_t *handle, int code, const char *reason, void *arg)
 		return;
 	snprintf(c->trouble, sizeof c->trouble, "%s", without_secrets(c, reason));
 	/* Later it is more likely a broker that went away in the middle of it. */
-	if (!c->answered &&
-		(code == RD_KAFKA_RESP_ERR__AUTHENTICATION || code == RD_KAFKA_RESP_ERR__SSL))
+	if (!c->answered && is_refusal(c, code, reason))
 		c->refusal = (rd_kafka_resp_err_t) code;
 }
 
@@ -251,6 +269,21 @@ must_forget_topics(const BfKafkaClient *c)
 	return c->rd->version() >= VERSION(2, 4) && c->rd->version() < VERSION(2, 10);
 }
 
+/* Without idempotence, one request at a time keeps the order of records that are sent again. */
+static BfStatus
+configure_producer(BfKafkaClient *c, rd_kafka_conf_t *conf, BfError *err)
+{
+	char bytes[16];
+	const Property chosen[] = {{"enable.idempotence", c->settings.idempotent ? "true" : "false"},
+							   {"max.in.flight", c->settings.idempotent ? NULL : "1"},
+							   {"batch.size", c->settings.batch_bytes > 0 ? bytes : NULL}};
+
+	snprintf(bytes, sizeof bytes, "%d", c->settings.batch_bytes);
+	c->rd->conf_set_dr_msg_cb(conf, on_delivery);
+	BF_TRY(set_all(c, conf, of_producers, COUNT(of_producers), err));
+	return set_all(c, conf, chosen, COUNT(chosen), err);
+}
+
 static BfStatus
 configure(BfKafkaClient *c, rd_kafka_conf_t *conf, BfError *err)
 {
@@ -267,10 +300,7 @@ configure(BfKafkaClient *c, rd_kafka_conf_t *conf, BfError *err)
 	BF_TRY(set_all(c, conf, of_all, COUNT(of_all), err));
 	BF_TRY(set_all(c, conf, &cache, 1, err));
 	if (c->settings.produces)
-	{
-		c->rd->conf_set_dr_msg_cb(conf, on_delivery);
-		return set_all(c, conf, of_producers, COUNT(of_producers), err);
-	}
+		return configure_producer(c, conf, err);
 	c->sleeps = !set_if_known(c, conf, "fetch.queue.backoff.ms", "5");
 	BF_TRY(set_all(c, conf, &isolation, 1, err));
 	return set_all(c, conf, of_fetchers, COUNT(of_fetchers), err);
@@ -349,6 +379,7 @@ void
 bf_kafka_close(BfKafkaClient *c)
 {
 	BF_ASSERT(atomic_load(&c->users) >= 1);
+	c->net->release_files(c->n_files);
 	c->net->errand(leave, c, BF_ERRAND_BRIEFLY);
 }
 
@@ -356,9 +387,10 @@ bf_kafka_close(BfKafkaClient *c)
  * long as the client. Should the partition be deleted they even keep older versions of the library
  * from ever closing. So they go to a queue that is gone. */
 void
-bfi_kafka_fetch_stop(BfKafkaClient *c)
+bfi_kafka_fetch_halt(BfKafkaClient *c)
 {
-	if (c->fetch.partition >= 0 && c->rd->consume_stop(c->topic, c->fetch.partition) != 0)
+	if (c->fetch.partition >= 0 && !c->fetch.halted &&
+		c->rd->consume_stop(c->topic, c->fetch.partition) != 0)
 		c->broken = true;
 	if (c->fetch.queue != NULL)
 	{
@@ -369,6 +401,17 @@ bfi_kafka_fetch_stop(BfKafkaClient *c)
 		c->rd->queue_destroy(c->fetch.queue);
 	}
 	c->fetch.queue = NULL;
+	c->fetch.halted = true;
+}
+
+void
+bfi_kafka_fetch_stop(BfKafkaClient *c)
+{
+	while (c->fetch.next < c->fetch.n_held)
+		c->rd->message_destroy(c->fetch.held[c->fetch.next++]);
+	bfi_kafka_fetch_halt(c);
+	c->fetch.next = c->fetch.n_held = 0;
+	c->fetch.halted = false;
 	c->fetch.partition = -1;
 }
 
@@ -449,6 +492,8 @@ ask(BfKafkaClient *c, Attempts *t, BfError *err)
 	}
 	t->done = q->code == RD_KAFKA_RESP_ERR_NO_ERROR;
 	c->answered |= q->metadata != NULL || t->done;
+	if (q->metadata != NULL && q->metadata->broker_cnt > c->n_files / BROKER_FILES)
+		c->n_files += c->net->reserve_files(q->metadata->broker_cnt * BROKER_FILES - c->n_files);
 	if (t->done)
 		return BF_OK;
 	if (q->metadata != NULL && q->metadata->topic_cnt == 1 &&

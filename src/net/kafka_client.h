@@ -27,7 +27,9 @@ typedef struct BfKafkaSettings
 	const char *key_file;
 	const char *key_password;
 	int32_t timeout_s;
-	bool committed; /* records of aborted and open transactions are not there */
+	int32_t batch_bytes; /* of a producer's batches, at most; 0: as the library has it */
+	bool idempotent;	 /* of a producer */
+	bool committed;		 /* records of aborted and open transactions are not there */
 	bool produces;
 } BfKafkaSettings;
 
@@ -57,7 +59,8 @@ bf_kafka_partitions(BfKafkaClient *c, const char *topic, int32_t *n, BfError *er
 #define BF_KAFKA_END (-1) /* the high watermark; `committed`: the last stable offset */
 
 /* An offset for each of n partitions from `first` on. `when` is one of the above, or milliseconds
- * since 1970: then it is that of the first record that is no older, -1 where none is. */
+ * since 1970: then it is that of the first record that is no older, or -1. A broker searches
+ * one segment only, so -1 does not prove that there is no such record. */
 extern BfStatus bf_kafka_offsets(BfKafkaClient *c, const char *topic, int32_t first, int32_t n,
 								 int64_t when, int64_t *offsets, BfError *err) BF_MUST_CHECK;
 

@@ -6,6 +6,7 @@
 #include <stdio.h>
 
 #include "net/internal.h"
+#include "vec/batch.h"
 
 typedef struct Taking
 {
@@ -81,6 +82,50 @@ wake(BfKafkaClient *c)
 }
 
 BfStatus
+bf_kafka_fetch_rest(BfKafkaClient *c, int64_t last, BfError *err)
+{
+	size_t bytes = 0;
+	bool more = true;
+
+	BF_ASSERT(c->fetch.partition >= 0);
+	if (c->fetch.halted)
+		return BF_OK;
+	if (c->fetch.held == NULL)
+		BF_NEW_RAW(c->arena, c->fetch.held, BFI_KAFKA_QUEUE_RECORDS, err);
+	while (more && c->fetch.n_held < BFI_KAFKA_QUEUE_RECORDS &&
+		   bytes < (size_t) BFI_KAFKA_QUEUE_KB / 2 * 1000)
+	{
+		rd_kafka_message_t *m = c->rd->consume(c->topic, c->fetch.partition, BFI_KAFKA_WAIT_MS);
+
+		if (m == NULL)
+			break;
+		c->fetch.held[c->fetch.n_held++] = m;
+		bytes += m->len + m->key_len;
+		more = m->err == RD_KAFKA_RESP_ERR_NO_ERROR && m->offset < last;
+		BF_TRY(bf_check_cancel(c->net->host, err));
+	}
+	bfi_kafka_fetch_halt(c);
+	if (c->fetch.n_held == 0)
+		bfi_kafka_fetch_stop(c);
+	return BF_OK;
+}
+
+static BfStatus
+take_held(Taking *t)
+{
+	BfKafkaClient *c = t->client;
+
+	for (int32_t i = 0; i < BF_BATCH_ROWS && c->fetch.next < c->fetch.n_held; i++)
+	{
+		take(c->fetch.held[c->fetch.next], t);
+		c->rd->message_destroy(c->fetch.held[c->fetch.next++]);
+	}
+	if (c->fetch.next == c->fetch.n_held)
+		bfi_kafka_fetch_stop(c);
+	return t->status;
+}
+
+BfStatus
 bf_kafka_fetch(BfKafkaClient *c, BfKafkaEach each, void *arg, BfKafkaFetched *out, BfError *err)
 {
 	Taking t = {c, each, arg, out, BF_OK, err};
@@ -90,6 +135,8 @@ bf_kafka_fetch(BfKafkaClient *c, BfKafkaEach each, void *arg, BfKafkaFetched *ou
 	BF_ASSERT(c->fetch.partition >= 0);
 	*out = (BfKafkaFetched){.log_end = -1};
 	BF_TRY(bf_check_cancel(c->net->host, err));
+	if (c->fetch.halted)
+		return take_held(&t);
 	while ((n = c->rd->consume_callback(c->topic, c->fetch.partition, BFI_KAFKA_WAIT_MS, take,
 										&t)) == 0)
 		BF_TRY(bfi_kafka_go_on(c, 0, deadline, RD_KAFKA_RESP_ERR__TIMED_OUT, err));

@@ -35,6 +35,11 @@ extern BfStatus bf_kafka_fetch_start(BfKafkaClient *c, const char *topic, int32_
 /* Waits for something, and gives `each` the records that are there, BF_BATCH_ROWS at most. */
 extern BfStatus bf_kafka_fetch(BfKafkaClient *c, BfKafkaEach each, void *arg, BfKafkaFetched *out,
 							   BfError *err) BF_MUST_CHECK;
+/* At the end of a log the library polls the broker without pause, also while nobody takes records.
+ * This takes over the records up to offset `last`, as far as they come promptly and fit the queue,
+ * and stops the library. When bf_kafka_fetch has given them all, fetching has to be started again.
+ */
+extern BfStatus bf_kafka_fetch_rest(BfKafkaClient *c, int64_t last, BfError *err) BF_MUST_CHECK;
 
 /* Header i; *found = false behind the last. A key ends at its first zero byte. */
 extern BfStatus bf_kafka_record_header(const BfKafkaRecord *r, size_t i, BfView *key, BfView *value,

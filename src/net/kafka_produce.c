@@ -3,20 +3,30 @@
  */
 #include "net/kafka_produce.h"
 
+#include "base/ascii.h"
 #include "net/internal.h"
 
 #define FIXED_ARGUMENTS 6
+/* The library's batch.size. */
+#define USUAL_BATCH_BYTES 1000000
 /* The library refuses what its queue could never hold as if there were no room yet. */
 #define VALUE_BYTES_MAX ((uint32_t) BFI_KAFKA_QUEUE_KB * 1024)
 
 static BfStatus
 not_taken(BfKafkaClient *c, rd_kafka_resp_err_t code, BfError *err)
 {
+	char why[BF_ERROR_TEXT_MAX];
+	rd_kafka_resp_err_t fatal = c->rd->fatal_error(c->handle, why, sizeof why);
 	bool large = code == RD_KAFKA_RESP_ERR_MSG_SIZE_TOO_LARGE ||
 				 code == RD_KAFKA_RESP_ERR_RECORD_LIST_TOO_LARGE;
 
 	BF_ASSERT(code != RD_KAFKA_RESP_ERR_NO_ERROR);
 	c->broken = true;
+	/* After a fatal error, the records' own code says only that they were purged. */
+	if (fatal != RD_KAFKA_RESP_ERR_NO_ERROR)
+		BF_FAIL(err,
+				bfi_kafka_refused(c, fatal, &(BfError){0}) == BF_ERR_AUTH ? BF_ERR_AUTH : BF_ERR_IO,
+				"the producer has failed: %s", why);
 	BF_TRY(bfi_kafka_refused(c, code, err));
 	BF_FAIL(err, large ? BF_ERR_LIMIT : BF_ERR_IO, "a record was not taken: %s",
 			c->rd->err2str(code));
@@ -106,4 +116,24 @@ bf_kafka_flush(BfKafkaClient *c, BfError *err)
 {
 	BF_ASSERT(c->settings.produces);
 	return await_deliveries(c, 0, err);
+}
+
+BfStatus
+bf_kafka_batch_limit(BfKafkaClient *c, const char *topic, int32_t *bytes, BfError *err)
+{
+	rd_kafka_event_t *answer;
+	const char *text;
+	int64_t limit = 0;
+	int32_t n_partitions;
+
+	/* This waits for a connection as long as the timeout allows. */
+	BF_TRY(bf_kafka_partitions(c, topic, &n_partitions, err));
+	BF_TRY(bfi_kafka_ask_config(c, topic, &answer, err));
+	text = answer == NULL ? NULL : bfi_kafka_config_value(c->rd, answer, "max.message.bytes");
+	if (text != NULL && bf_ascii_digit(text[0]))
+		(void) bf_ascii_number(text, strlen(text), INT64_MAX, &limit);
+	if (answer != NULL)
+		c->rd->event_destroy(answer);
+	*bytes = limit > 0 && limit < USUAL_BATCH_BYTES ? (int32_t) limit : 0;
+	return BF_OK;
 }

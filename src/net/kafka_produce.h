@@ -1,9 +1,9 @@
 /*
  * net/kafka_produce.h: records to a topic.
  *
- * The producer is idempotent and waits for all replicas in sync: what it sends again is there once,
- * and in the order in which it was given. After an error or a cancel any part of the records may
- * have arrived.
+ * The producer waits for all replicas in sync. If it is idempotent, what it sends again is there
+ * once, and in the order in which it was given. After an error or a cancel any part of the records
+ * may have arrived.
  */
 #ifndef BF_NET_KAFKA_PRODUCE_H
 #define BF_NET_KAFKA_PRODUCE_H
@@ -32,6 +32,11 @@ typedef struct BfKafkaNewRecord
  * for good. */
 extern BfStatus bf_kafka_produce(BfKafkaClient *c, BfArena *scratch, const BfKafkaNewRecord *r,
 								 BfError *err) BF_MUST_CHECK;
+/* A broker refuses a whole batch that exceeds the topic's max.message.bytes, and the library does
+ * not split it. *bytes: the batch_bytes that the topic needs; 0 if it needs none or does not tell.
+ */
+extern BfStatus bf_kafka_batch_limit(BfKafkaClient *c, const char *topic, int32_t *bytes,
+									 BfError *err) BF_MUST_CHECK;
 /* Waits until the brokers have all of them. */
 extern BfStatus bf_kafka_flush(BfKafkaClient *c, BfError *err) BF_MUST_CHECK;
 

@@ -6,42 +6,18 @@
 #include "base/ascii.h"
 #include "net/internal.h"
 
-/* Whoever does not answer at once is taken not to tell. */
-#define CONFIG_WAITS 40
-
 typedef struct Retention
 {
 	int64_t ms; /* -1: none is known */
 	bool by_size;
 } Retention;
 
-/* NULL: the answer lacks it. */
-static const char *
-config_value(const BfiRdkafka *rd, rd_kafka_event_t *answer, const char *name)
-{
-	const rd_kafka_DescribeConfigs_result_t *result = rd->event_DescribeConfigs_result(answer);
-	const rd_kafka_ConfigResource_t **topics;
-	const rd_kafka_ConfigEntry_t **entries;
-	size_t n = 0;
-
-	if (result == NULL || rd->event_error(answer) != RD_KAFKA_RESP_ERR_NO_ERROR)
-		return NULL;
-	topics = rd->DescribeConfigs_result_resources(result, &n);
-	if (n != 1)
-		return NULL;
-	entries = rd->ConfigResource_configs(topics[0], &n);
-	for (size_t i = 0; i < n; i++)
-		if (strcmp(rd->ConfigEntry_name(entries[i]), name) == 0)
-			return rd->ConfigEntry_value(entries[i]);
-	return NULL;
-}
-
 static void
 read_config(const BfiRdkafka *rd, rd_kafka_event_t *answer, Retention *out)
 {
-	const char *policy = config_value(rd, answer, "cleanup.policy");
-	const char *ms = config_value(rd, answer, "retention.ms");
-	const char *bytes = config_value(rd, answer, "retention.bytes");
+	const char *policy = bfi_kafka_config_value(rd, answer, "cleanup.policy");
+	const char *ms = bfi_kafka_config_value(rd, answer, "retention.ms");
+	const char *bytes = bfi_kafka_config_value(rd, answer, "retention.bytes");
 
 	if (policy == NULL || ms == NULL || bytes == NULL)
 		return;
@@ -56,27 +32,15 @@ read_config(const BfiRdkafka *rd, rd_kafka_event_t *answer, Retention *out)
 static BfStatus
 ask_retention(BfKafkaClient *c, const char *topic, Retention *out, BfError *err)
 {
-	rd_kafka_ConfigResource_t *what = c->rd->ConfigResource_new(RD_KAFKA_RESOURCE_TOPIC, topic);
-	rd_kafka_queue_t *queue = c->rd->queue_new(c->handle);
-	rd_kafka_event_t *answer = NULL;
-	BfStatus status = BF_OK;
+	rd_kafka_event_t *answer;
 
-	BF_ASSERT(what != NULL && queue != NULL);
 	*out = (Retention){-1, true};
-	c->rd->DescribeConfigs(c->handle, &what, 1, NULL, queue);
-	for (int i = 0; i < CONFIG_WAITS && answer == NULL && status == BF_OK; i++)
-	{
-		answer = c->rd->queue_poll(queue, BFI_KAFKA_WAIT_MS);
-		status = bf_check_cancel(bf_arena_host(c->arena), err);
-	}
-	if (answer != NULL)
-	{
-		read_config(c->rd, answer, out);
-		c->rd->event_destroy(answer);
-	}
-	c->rd->queue_destroy(queue);
-	c->rd->ConfigResource_destroy(what);
-	return status;
+	BF_TRY(bfi_kafka_ask_config(c, topic, &answer, err));
+	if (answer == NULL)
+		return BF_OK;
+	read_config(c->rd, answer, out);
+	c->rd->event_destroy(answer);
+	return BF_OK;
 }
 
 BfStatus

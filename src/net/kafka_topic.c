@@ -8,6 +8,10 @@
 
 /* Offsets that nobody wants are fetched all the same unless they are more. */
 #define GAP_OFFSETS 20000
+/* A search by time is not refined once it leaves no more offsets to read. */
+#define SEARCH_OFFSETS 2000
+#define SEARCH_FIRST_STEP_MS 60000
+#define SEARCH_WIDENING 16
 /* Of the search for a record; the last offset of a log of transactions is a marker. */
 #define WITNESS_WIDENING 16
 
@@ -246,6 +250,43 @@ check_kept(BfKafkaCursor *k, int64_t offset, BfError *err)
 	return BF_OK;
 }
 
+static int64_t
+last_wanted(const BfKafkaPart *p)
+{
+	return p->offsets.ranges[p->offsets.n - 1].last;
+}
+
+/* An offset before which all records are older than time_first_ms; -1 = none is known.
+ *
+ * A broker searches only the first segment whose largest time reaches the bound. If compaction or
+ * DeleteRecords has taken that record, it answers -1 although later segments have newer ones. An
+ * offset that it does find is right, and is a lower bound for every later time too. So after -1 we
+ * step back in time until it finds one, and then bisect. */
+static BfStatus
+search_time(BfKafkaCursor *k, int64_t *offset, BfError *err)
+{
+	const BfKafkaPart *p = &k->part;
+	int64_t missed = p->time_first_ms; /* the broker has said -1 for this time */
+	int64_t hit = 0;				   /* and an offset for this one */
+	int64_t step = SEARCH_FIRST_STEP_MS;
+
+	BF_TRY(bf_kafka_offsets(k->client, p->topic, p->partition, 1, missed, offset, err));
+	if (*offset >= 0)
+		return BF_OK;
+	while (missed - hit > 1 &&
+		   last_wanted(p) - (*offset > k->next ? *offset : k->next) > SEARCH_OFFSETS)
+	{
+		int64_t time = hit > 0 ? hit + (missed - hit) / 2 : missed > step ? missed - step : 1;
+		int64_t found;
+
+		step = step < missed / SEARCH_WIDENING ? step * SEARCH_WIDENING : missed;
+		BF_TRY(bf_kafka_offsets(k->client, p->topic, p->partition, 1, time, &found, err));
+		*(found < 0 ? &missed : &hit) = time;
+		*offset = found > *offset ? found : *offset;
+	}
+	return BF_OK;
+}
+
 static BfStatus
 begin(BfKafkaCursor *k, BfError *err)
 {
@@ -255,10 +296,10 @@ begin(BfKafkaCursor *k, BfError *err)
 	k->next = p->offsets.ranges[0].first;
 	if (p->time_first_ms <= 0)
 		return BF_OK;
-	BF_TRY(bf_kafka_offsets(k->client, p->topic, p->partition, 1, p->time_first_ms, &found, err));
+	BF_TRY(search_time(k, &found, err));
 	/* The search did not see what retention took before it. */
 	BF_TRY(check_kept(k, k->next, err));
-	k->next = found < 0 ? INT64_MAX : found > k->next ? found : k->next;
+	k->next = found > k->next ? found : k->next;
 	return BF_OK;
 }
 
@@ -304,5 +345,8 @@ bf_kafka_cursor_next(BfKafkaCursor *k, BfKafkaEach each, void *arg, BfError *err
 		bfi_kafka_fetch_stop(c);
 	else if (behind.lost || behind.log_end >= 0)
 		return recover(k, err);
+	/* With more to come, a cursor that rests lets the queue fill, which stops the library too. */
+	else if (c->fetch.partition >= 0 && last_wanted(&k->part) - k->next < BFI_KAFKA_QUEUE_RECORDS)
+		return bf_kafka_fetch_rest(c, last_wanted(&k->part), err);
 	return BF_OK;
 }

@@ -24,6 +24,11 @@ typedef struct BfNetHost
 	/* Runs work(arg) with all signals blocked. It may use the host's memory and `cancelled`, which
 	 * says that nobody waits for it any more. false: it is still running. */
 	bool (*errand)(void (*work)(void *arg), void *arg, BfErrandWait wait);
+	/* Sleeps for so long, or until it is cancelled. */
+	void (*pause)(int32_t ms);
+	/* Makes room for up to n more file descriptors, and returns for how many. */
+	int32_t (*reserve_files)(int32_t n);
+	void (*release_files)(int32_t n);
 } BfNetHost;
 
 typedef struct BfNetFunction

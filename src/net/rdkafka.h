@@ -12,11 +12,11 @@
 #define BFI_RDKAFKA_FUNCTIONS(X) \
 	X(conf_new) X(conf_set) X(conf_destroy) X(conf_set_opaque) \
 	X(conf_set_log_cb) X(conf_set_error_cb) X(conf_set_dr_msg_cb) \
-	X(version) X(new) X(destroy) X(poll) X(err2str) X(last_error) \
+	X(version) X(new) X(destroy) X(poll) X(err2str) X(last_error) X(fatal_error) \
 	X(topic_new) X(topic_name) X(topic_destroy) \
 	X(metadata) X(metadata_destroy) X(offsets_for_times) \
 	X(topic_partition_list_new) X(topic_partition_list_add) X(topic_partition_list_destroy) \
-	X(consume_start) X(consume_stop) X(consume_callback) \
+	X(consume_start) X(consume_stop) X(consume_callback) X(consume) X(message_destroy) \
 	X(queue_get_partition) X(queue_new) X(queue_forward) X(queue_destroy) \
 	X(message_timestamp) X(message_headers) X(header_get_all) \
 	X(ConfigResource_new) X(ConfigResource_destroy) X(DescribeConfigs) X(queue_poll) \

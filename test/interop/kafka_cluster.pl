@@ -2,6 +2,8 @@
 # consumer gets, and with what our reader of directories finds in a broker's files.
 use strict;
 use warnings;
+use IO::Socket::INET;
+use POSIX ();
 use PostgreSQL::Test::Utils;
 use Test::More;
 use Brokers;
@@ -149,6 +151,39 @@ eventually('the log is compacted', sub { $node->safe_psql('postgres', 'SELECT co
 my @offsets = split /\n/, sql('FETCH ALL c; END');
 ok(@offsets < 49999 && !grep({ $offsets[$_] <= $offsets[ $_ - 1 ] } 1 .. $#offsets), 'compaction takes records from a scan, and none comes twice');
 is("@offsets[-5000 .. -1]", join(' ', 45000 .. 49999), 'all that have no successor are there, up to the end of the snapshot');
+
+# The first segment's largest time is that of a deleted record, and the broker searches no other.
+topic('late', 1, 1, 'segment.bytes 1048576');
+sql(q{INSERT INTO late (timestamp, value) VALUES (now() + interval '30 min', 'future');
+	INSERT INTO late (timestamp, value) SELECT now() - interval '1 day', repeat('x', 1000) FROM generate_series(1, 3000);
+	INSERT INTO late (timestamp, value) SELECT now(), 'new' FROM generate_series(1, 500)});
+peer('trim late 1');
+is(sql(q{SELECT count(*) FROM late WHERE timestamp > now() - interval '1 hour'}), 500, 'a search by time that finds nothing loses no records');
+cmp_ok(fetched(q{SELECT * FROM a WHERE partition = 0 AND timestamp > '2100-01-01'}), '<', 5000, 'and is narrowed by earlier times');
+
+topic('narrow', 1, 1, 'max.message.bytes 262144');
+is(sql(q{INSERT INTO narrow (value) SELECT repeat('x', 100) FROM generate_series(1, 20000); SELECT count(*) FROM narrow}), 20000,
+	"batches keep to the topic's max.message.bytes");
+
+# An address that closes each connection after the first bytes, as a load balancer without a backend does.
+my $closing = IO::Socket::INET->new(LocalAddr => '127.0.0.1', Listen => 20, Timeout => 1) or die $!;
+my $parent = $$;
+my $closer = fork // die $!;
+if ($closer == 0)
+{
+	while (getppid == $parent)
+	{
+		my $client = $closing->accept or next;
+		sysread $client, my $hello, 65536;
+	}
+	POSIX::_exit(0);
+}
+sql("CREATE SERVER half FOREIGN DATA WRAPPER bifang_fdw OPTIONS (format 'kafka', brokers '127.0.0.1:${\ $closing->sockport},${\ address('LOGIN')}',
+		broker_protocol 'sasl_ssl', broker_sslrootcert '$dir/ca.crt', broker_timeout '120');
+	CREATE USER MAPPING FOR PUBLIC SERVER half OPTIONS (broker_user 'alice', broker_password 'alice-secret');
+	CREATE FOREIGN TABLE half (value text) SERVER half OPTIONS (topic 'late')");
+is(sql('SELECT length(value) FROM half LIMIT 1;' x 20), join("\n", (1000) x 20), 'one bad address among the brokers fails no query');
+kill 'KILL', $closer;
 
 topic('trimmed', 1, 1);
 peer("produce trimmed 0 $large");

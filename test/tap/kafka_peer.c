@@ -23,6 +23,7 @@
 #define FIRST_TIME_MS 1700000000000LL
 #define FETCH_REQUEST 1
 #define PRODUCE_REQUEST 0
+#define INIT_PRODUCER_ID_REQUEST 22
 
 static char brokers[512];
 static char why[512];
@@ -181,11 +182,14 @@ topic_error(void)
 	rd_kafka_mock_topic_set_error(mock, topic, number());
 }
 
-/* fetch|produce code ...: what the next requests get */
+/* fetch|produce|init code ...: what the next requests get */
 static void
 request_errors(void)
 {
-	int16_t request = strcmp(word(), "fetch") == 0 ? FETCH_REQUEST : PRODUCE_REQUEST;
+	const char *name = word();
+	int16_t request = strcmp(name, "fetch") == 0	 ? FETCH_REQUEST
+					  : strcmp(name, "produce") == 0 ? PRODUCE_REQUEST
+													 : INIT_PRODUCER_ID_REQUEST;
 
 	rd_kafka_mock_clear_request_errors(mock, request);
 	while (words[next_word] != NULL)

@@ -8,19 +8,20 @@
 #include "base/protobuf.h"
 #include "base/text.h"
 #include "exec/value/internal.h"
+#include "net/http_service.h"
 
 #define NODES_BYTES_MAX ((size_t) 16 << 20)
 #define TEXT_BYTES_MAX ((size_t) 64 << 20)
 
 struct BfRegistry
 {
-	const BfNetHost *net;
 	BfArena *arena;
-	const char *url; /* ends with a slash */
-	BfHttpSettings settings;
+	BfHttpService service;
+	const char *subject;
+	BfRegistryCache cache;
 	const BfValueEncoding *encoding;
 	BfBuffer *nodes;
-	BfBuffer *text; /* a URL or a set of descriptors, while it is put together */
+	BfBuffer *text; /* a path or a set of descriptors, while it is put together */
 	BfMap numbers;	/* id -> place in `schemas` */
 	const BfValueSchema *schemas[BF_REGISTRY_IDS_MAX];
 };
@@ -29,29 +30,37 @@ struct BfRegistry
 typedef struct Files
 {
 	int32_t n;
-	const char *urls[1 + BF_REGISTRY_REFERENCES_MAX];
+	const char *paths[1 + BF_REGISTRY_REFERENCES_MAX];
 	BfView sources[1 + BF_REGISTRY_REFERENCES_MAX]; /* of those that were asked for */
 } Files;
 
 BfStatus
-bf_registry_new(const BfNetHost *net, BfArena *a, const char *url, const BfHttpSettings *settings,
+bf_registry_new(const BfNetHost *net, BfArena *a, const BfRegistrySource *source,
 				const BfValueEncoding *encoding, BfRegistry **out, BfError *err)
 {
 	BfRegistry *r;
 
-	BF_ASSERT(url[0] != '\0');
 	BF_NEW(a, r, 1, err);
-	r->net = net;
 	r->arena = a;
-	BF_TRY_PTR(a, r->url, bf_arena_printf(a, "%s%s", url, url[strlen(url) - 1] == '/' ? "" : "/"),
-			   err);
+	r->subject = source->subject;
+	r->cache = source->cache;
 	r->encoding = encoding;
-	r->settings = *settings;
-	r->settings.bytes_max = BF_REGISTRY_ANSWER_BYTES_MAX;
+	BF_TRY(bf_http_service_init(&r->service, net, a, source->urls, &source->settings, err));
+	r->service.settings.bytes_max = BF_REGISTRY_ANSWER_BYTES_MAX;
 	bf_map_init(&r->numbers, a, 0);
 	*out = r;
 	BF_TRY(bf_buffer_new(a, TEXT_BYTES_MAX, &r->text, err));
 	return bf_buffer_new(a, NODES_BYTES_MAX, &r->nodes, err);
+}
+
+static BfStatus
+append_escaped(BfBuffer *path, BfView name, BfError *err)
+{
+	for (const uint8_t *p = name.ptr; p < name.ptr + name.len; p++)
+		BF_TRY(bf_ascii_letter(*p) || bf_ascii_digit(*p) || strchr("-._", *p) != NULL
+				   ? bf_buffer_u8(path, *p, err)
+				   : bf_buffer_printf(path, err, "%%%02X", *p));
+	return BF_OK;
 }
 
 static bool
@@ -81,21 +90,18 @@ add_reference(BfRegistry *r, const BfJsonNode *reference, Files *files, BfError 
 	BF_DATA(err, name.len > 2 || memcmp(name.ptr, "..", name.len) != 0, -1,
 			"a reference has no subject");
 	url->len = 0;
-	BF_TRY(bf_buffer_printf(url, err, "%ssubjects/", r->url));
-	for (const uint8_t *p = name.ptr; p < name.ptr + name.len; p++)
-		BF_TRY(bf_ascii_letter(*p) || bf_ascii_digit(*p) || strchr("-._", *p) != NULL
-				   ? bf_buffer_u8(url, *p, err)
-				   : bf_buffer_printf(url, err, "%%%02X", *p));
+	BF_TRY(bf_buffer_printf(url, err, "subjects/"));
+	BF_TRY(append_escaped(url, name, err));
 	BF_TRY(bf_buffer_printf(url, err, "/versions/%.*s?format=serialized&deleted=true",
 							(int) version->text.len, (const char *) version->text.ptr));
 	BF_TRY(bf_text_end(url, &text, err));
 	for (int32_t i = 0; i < files->n; i++)
-		if (strcmp(files->urls[i], text) == 0)
+		if (strcmp(files->paths[i], text) == 0)
 			return BF_OK;
 	if (files->n > BF_REGISTRY_REFERENCES_MAX)
 		BF_FAIL(err, BF_ERR_LIMIT, "a schema refers to more than %d others",
 				BF_REGISTRY_REFERENCES_MAX);
-	BF_TRY_PTR(r->arena, files->urls[files->n], bf_arena_strdup(r->arena, text), err);
+	BF_TRY_PTR(r->arena, files->paths[files->n], bf_arena_strdup(r->arena, text), err);
 	files->n++;
 	return BF_OK;
 }
@@ -125,22 +131,46 @@ read_answer(BfRegistry *r, const BfJsonNode *root, Files *files, BfView *source,
 /* *root = NULL: it knows no such id. What the registry says of a failure is not repeated: it may be
  * what it was told. */
 static BfStatus
-ask(BfRegistry *r, const char *url, bool by_id, const BfJsonNode **root, BfError *err)
+ask(BfRegistry *r, const char *path, bool by_id, const BfJsonNode **root, BfError *err)
 {
-	int32_t status;
-	BfView body;
+	BfHttpAnswer answer;
 
-	BF_TRY(bf_http_get(r->net, r->arena, &r->settings, url, &status, &body, err));
-	if (status == 401 || status == 403)
-		BF_FAIL(err, BF_ERR_AUTH, "the schema registry refuses with status %d", status);
-	if (status != 200 && (status != 404 || !by_id))
-		BF_FAIL(err, BF_ERR_IO, "the schema registry answers with status %d", status);
+	BF_TRY(bf_http_service_get(&r->service, r->arena, path, &answer, err));
+	if (answer.status == 401 || answer.status == 403 || answer.status == 407)
+		BF_FAIL(err, BF_ERR_AUTH, "the %s refuses with status %d",
+				answer.status == 407 ? "proxy" : "schema registry", answer.status);
+	if (answer.status != 200 && (answer.status != 404 || !by_id))
+		BF_FAIL(err, BF_ERR_IO, "the schema registry answers with status %d%s", answer.status,
+				answer.status == 307 || answer.status == 308
+					? ", which is followed only to the addresses in option \"schema_registry\""
+					: "");
 	BF_DATA(err,
-			bfi_json_parse(r->arena, body, r->nodes, root, err) == BF_OK &&
+			bfi_json_parse(r->arena, answer.body, r->nodes, root, err) == BF_OK &&
 				(*root)->kind == BF_JSON_OBJECT &&
-				(status == 200 || member_is(*root, "error_code", "40403")),
-			-1, "the answer, with status %d, is none of a schema registry", status);
-	*root = status == 200 ? *root : NULL;
+				(answer.status == 200 || member_is(*root, "error_code", "40403") ||
+				 (r->subject != NULL && member_is(*root, "error_code", "40401"))),
+			-1, "the answer, with status %d, is none of a schema registry", answer.status);
+	*root = answer.status == 200 ? *root : NULL;
+	return BF_OK;
+}
+
+/* From the cache, else from the registry. `plain` is the path of an id without the subject, and
+ * NULL for a reference. */
+static BfStatus
+look_up(BfRegistry *r, const char *path, const char *plain, const BfJsonNode **root, BfError *err)
+{
+	BfView kept;
+
+	if (r->cache.find != NULL && r->cache.find(r->cache.arg, path, &kept))
+	{
+		BF_TRY_PTR(r->arena, kept.ptr, bf_arena_memdup(r->arena, kept.ptr, kept.len), err);
+		return bfi_json_parse(r->arena, kept, r->nodes, root, err);
+	}
+	BF_TRY(ask(r, path, plain != NULL, root, err));
+	if (*root == NULL && r->subject != NULL)
+		BF_TRY(ask(r, plain, true, root, err));
+	if (*root != NULL && r->cache.keep != NULL && bfi_json_member(*root, "schema") != NULL)
+		r->cache.keep(r->cache.arg, path, (*root)->text);
 	return BF_OK;
 }
 
@@ -162,24 +192,48 @@ join_files(BfRegistry *r, const Files *files, BfView *out, BfError *err)
 	return BF_OK;
 }
 
-/* *url: what is being asked for. */
+/* `subject` may be NULL. */
 static BfStatus
-fetch(BfRegistry *r, const char **url, const BfValueSchema **out, BfError *err)
+path_of_id(BfRegistry *r, int64_t id, const char *subject, const char **out, BfError *err)
 {
-	Files files = {1, {*url}, {{0}}};
+	bool avro = r->encoding->format == BF_VALUES_AVRO;
+	BfBuffer *path = r->text;
+
+	path->len = 0;
+	BF_TRY(bf_buffer_printf(path, err, "schemas/ids/%lld%s", (long long) id,
+							avro ? "" : "?format=serialized"));
+	if (subject != NULL)
+	{
+		BF_TRY(bf_buffer_printf(path, err, "%csubject=", avro ? '?' : '&'));
+		BF_TRY(append_escaped(path, (BfView){(const uint8_t *) subject, (uint32_t) strlen(subject)},
+							  err));
+	}
+	BF_TRY(bf_text_end(path, out, err));
+	BF_TRY_PTR(r->arena, *out, bf_arena_strdup(r->arena, *out), err);
+	return BF_OK;
+}
+
+/* *path: what is being asked for. */
+static BfStatus
+fetch(BfRegistry *r, int64_t id, const char **path, const BfValueSchema **out, BfError *err)
+{
+	Files files = {.n = 1};
+	const char *plain;
 	BfView source;
 
+	BF_TRY(path_of_id(r, id, r->subject, &files.paths[0], err));
+	BF_TRY(path_of_id(r, id, NULL, &plain, err));
 	for (int32_t i = 0; i < files.n; i++)
 	{
 		const BfJsonNode *root;
 
-		*url = files.urls[i];
-		BF_TRY(ask(r, *url, i == 0, &root, err));
+		*path = i == 0 ? plain : files.paths[i];
+		BF_TRY(look_up(r, files.paths[i], i == 0 ? plain : NULL, &root, err));
 		if (root == NULL)
 			return BF_OK;
 		BF_TRY(read_answer(r, root, &files, &files.sources[i], err));
 	}
-	*url = files.urls[0];
+	*path = plain;
 	source = files.sources[0];
 	if (r->encoding->format == BF_VALUES_PROTOBUF)
 		BF_TRY(join_files(r, &files, &source, err));
@@ -190,7 +244,7 @@ BfStatus
 bf_registry_schema(BfRegistry *r, int64_t id, const BfValueSchema **out, BfError *err)
 {
 	int64_t *number = bf_map_find_number(&r->numbers, id);
-	const char *url;
+	const char *path = "";
 
 	BF_ASSERT(id >= 0 && id <= UINT32_MAX);
 	if (number != NULL)
@@ -200,16 +254,15 @@ bf_registry_schema(BfRegistry *r, int64_t id, const BfValueSchema **out, BfError
 	}
 	if (r->numbers.n == BF_REGISTRY_IDS_MAX)
 		BF_FAIL(err, BF_ERR_LIMIT, "the records name more than %d schemas", BF_REGISTRY_IDS_MAX);
-	BF_TRY_PTR(r->arena, url,
-			   bf_arena_printf(r->arena, "%sschemas/ids/%lld%s", r->url, (long long) id,
-							   r->encoding->format == BF_VALUES_AVRO ? "" : "?format=serialized"),
-			   err);
 	*out = NULL;
 	/* Ids are Java's int. */
-	if (id <= INT32_MAX && fetch(r, &url, out, err) != BF_OK)
+	if (id <= INT32_MAX && fetch(r, id, &path, out, err) != BF_OK)
 	{
+		const char *url =
+			bf_arena_printf(r->arena, "%s%s", r->service.urls[r->service.current], path);
+
 		err->code = err->code == BF_ERR_CORRUPT ? BF_ERR_VALUE : err->code;
-		return bf_error_object(err, url);
+		return bf_error_object(err, url != NULL ? url : path);
 	}
 	r->schemas[r->numbers.n] = *out;
 	return bf_map_put_number(&r->numbers, id, r->numbers.n, &number, err);

@@ -4,6 +4,10 @@
  *   GET <url>/schemas/ids/<id>    200 {"schema": "<JSON, as a string>"}
  *                                 404 {"error_code": 40403}
  *
+ * The id is asked for with ?subject=<subject> first, since only then a registry looks into its
+ * other contexts. Some registries then search that subject alone, so 40403 is followed by a request
+ * without it.
+ *
  * Those of Protocol Buffers are asked for with ?format=serialized, and come as a file's descriptor
  * in base64. The files that it imports are its "references", and theirs in turn:
  *
@@ -26,9 +30,27 @@
 
 typedef struct BfRegistry BfRegistry;
 
+/* Answers that outlast a scan, for one identity. Only schemas that were found are kept. */
+typedef struct BfRegistryCache
+{
+	void *arg;
+	/* False: it has none. The answer is valid until the next call. */
+	bool (*find)(void *arg, const char *path, BfView *answer);
+	/* Copies both, or does nothing. */
+	void (*keep)(void *arg, const char *path, BfView answer);
+} BfRegistryCache;
+
+typedef struct BfRegistrySource
+{
+	const char *urls;	 /* a list with commas */
+	const char *subject; /* NULL = none */
+	BfHttpSettings settings;
+	BfRegistryCache cache; /* all NULL = none */
+} BfRegistrySource;
+
 /* Asks nothing yet. Texts and the encoding are borrowed; what it learns stays in `a`. */
 extern BfStatus
-bf_registry_new(const BfNetHost *net, BfArena *a, const char *url, const BfHttpSettings *settings,
+bf_registry_new(const BfNetHost *net, BfArena *a, const BfRegistrySource *source,
 				const BfValueEncoding *encoding, BfRegistry **out, BfError *err) BF_MUST_CHECK;
 /* *out = NULL: the registry has none of that id. Each id is asked for once. */
 extern BfStatus bf_registry_schema(BfRegistry *r, int64_t id, const BfValueSchema **out,

@@ -7,6 +7,8 @@
 #include "base/ascii.h"
 #include "exec/value/protobuf.h"
 
+#define RAW_SPARE_BYTES 65536
+
 struct BfValueSchema
 {
 	const BfValueEncoding *encoding;
@@ -55,6 +57,35 @@ flag_fields(BfValueNames *names, const BfiProtoType *message, BfError *err)
 	return BF_OK;
 }
 
+/* For the schema "bytes", Confluent's serializers write the bytes without Avro's length. */
+static bool
+is_raw_bytes(const BfValueSchema *s)
+{
+	return s->encoding->framing == BF_FRAMING_CONFLUENT && s->avro.schema->type == BF_AVRO_BYTES;
+}
+
+static BfStatus
+raw_bytes_json(const BfValueSchema *s, BfArena *scratch, BfView value, BfBuffer *out, BfError *err)
+{
+	size_t bytes_max = (size_t) value.len + RAW_SPARE_BYTES;
+	BfArena *a = bf_arena_new(bf_arena_host(scratch), "Avro bytes", 4 * bytes_max);
+	BfBuffer *datum;
+	BfStatus status;
+
+	if (a == NULL)
+		BF_FAIL(err, BF_ERR_NOMEM, "out of memory");
+	status = bf_buffer_new(a, bytes_max, &datum, err);
+	if (status == BF_OK)
+		status = bf_buffer_uvarint(datum, (uint64_t) value.len << 1, err);
+	if (status == BF_OK)
+		status = bf_buffer_append(datum, value.ptr, value.len, err);
+	if (status == BF_OK)
+		status = bf_avro_datum_json(scratch, &s->avro, (BfView){datum->data, (uint32_t) datum->len},
+									out, err);
+	bf_arena_free(a);
+	return status;
+}
+
 BfStatus
 bf_value_schema_json(const BfValueSchema *s, BfArena *scratch, BfValueNames *names, BfView value,
 					 BfBuffer *out, BfError *err)
@@ -62,7 +93,8 @@ bf_value_schema_json(const BfValueSchema *s, BfArena *scratch, BfValueNames *nam
 	const BfiProtoType *message = s->protobuf.message;
 
 	if (s->encoding->format == BF_VALUES_AVRO)
-		return bf_avro_datum_json(scratch, &s->avro, value, out, err);
+		return is_raw_bytes(s) ? raw_bytes_json(s, scratch, value, out, err)
+							   : bf_avro_datum_json(scratch, &s->avro, value, out, err);
 	if (s->encoding->framing == BF_FRAMING_CONFLUENT)
 		BF_TRY(bfi_proto_indexed(&s->protobuf, &value, &message, err));
 	BF_ASSERT(message != NULL);

@@ -69,6 +69,8 @@ typedef enum BifangLogStorage
 #define BIFANG_TYPE_PROTOCOL const char *  /* a word of Kafka's */
 #define BIFANG_TYPE_MECHANISM const char * /* likewise */
 #define BIFANG_TYPE_URL const char *	   /* of HTTP, with nothing secret in it */
+#define BIFANG_TYPE_URLS const char *	   /* such ones, with commas between them */
+#define BIFANG_TYPE_TOKEN const char *	   /* fit for a header of HTTP */
 #define BIFANG_TYPE_IDS const char *	   /* of ledgers, with commas between them */
 /* One of some words each. */
 #define BIFANG_TYPE_DELIVER BifangDeliver
@@ -144,6 +146,9 @@ typedef enum BifangLogStorage
 	  NO_DEFAULT, ANYONE, RECORDS, \
 	  "what values were written with: an Avro schema, or a set of protobuf descriptors in " \
 	  "base64; or a JSON object of such by their ids") \
+	X(value_subject, "value_subject", TEXT, ON_TABLE, \
+	  TOLD("the topic, followed by -value"), ANYONE, RECORDS, \
+	  "the subject under which the registry looks for schemas first, which selects their context") \
 	X(value_message, "value_message", TEXT, ON_TABLE, \
 	  NO_DEFAULT, ANYONE, RECORDS, \
 	  "the protobuf message that values are, with its package; else the one that the framing " \
@@ -285,6 +290,14 @@ typedef enum BifangLogStorage
 	X(broker_timeout, "broker_timeout", INT, ON_SERVER, \
 	  VALUE("30"), ANYONE, CLUSTERS, \
 	  "seconds to wait for brokers that do not answer, or for a new leader") \
+	X(broker_batch_size, "broker_batch_size", INT, ON_SERVER | ON_TABLE, \
+	  TOLD("the topic's max.message.bytes, at most 1000000"), ANYONE, CLUSTERS, \
+	  "bytes in a batch of INSERT's records; needed only where the topic's configuration cannot " \
+	  "be read") \
+	X(broker_idempotence, "broker_idempotence", BOOL, ON_SERVER, \
+	  VALUE("true"), ANYONE, CLUSTERS, \
+	  "whether INSERT uses an idempotent producer; without, a record that is sent again may " \
+	  "arrive twice") \
 	X(deliver, "deliver", DELIVER, ON_SERVER | ON_TABLE, \
 	  VALUE("commit"), ANYONE, CLUSTERS, \
 	  "when INSERT's records are sent: as the transaction commits, or as the statement ends, " \
@@ -292,15 +305,22 @@ typedef enum BifangLogStorage
 
 /* Where schemas of values are. */
 #define BIFANG_REGISTRY_OPTIONS(X) \
-	X(schema_registry, "schema_registry", URL, ON_SERVER, \
+	X(schema_registry, "schema_registry", URLS, ON_SERVER, \
 	  NO_DEFAULT, READERS, RECORDS, \
-	  "registry that has the schemas of framed values, for tables without value_schema") \
+	  "registry that has the schemas of framed values, for tables without value_schema; " \
+	  "several addresses of it are separated by commas") \
+	X(registry_proxy, "registry_proxy", URL, ON_SERVER, \
+	  NO_DEFAULT, READERS, RECORDS, \
+	  "HTTP proxy through which the registry is reached") \
+	X(registry_cache, "registry_cache", BOOL, ON_SERVER, \
+	  VALUE("true"), ANYONE, RECORDS, \
+	  "whether a session keeps the registry's schemas for five minutes") \
 	X(registry_sslrootcert, "registry_sslrootcert", PATH, ON_SERVER, \
 	  TOLD("the system's"), SUPERUSERS, RECORDS, \
 	  "file with certificates that the registry's must be signed by") \
 	X(registry_timeout, "registry_timeout", INT, ON_SERVER, \
 	  VALUE("10"), ANYONE, RECORDS, \
-	  "seconds to wait for each schema")
+	  "seconds to wait for each answer of the registry, and to go on retrying")
 
 /* Who asks catalog, brokers and registry. */
 #define BIFANG_LOGIN_OPTIONS(X) \
@@ -339,7 +359,25 @@ typedef enum BifangLogStorage
 	  "user for basic authentication at the schema registry") \
 	X(registry_password, "registry_password", TEXT, ON_MAPPING, \
 	  NO_DEFAULT, ANYONE, RECORDS, \
-	  "the password of registry_user")
+	  "the password of registry_user") \
+	X(registry_token, "registry_token", TOKEN, ON_MAPPING, \
+	  NO_DEFAULT, ANYONE, RECORDS, \
+	  "bearer token for the schema registry; it is used instead of registry_user") \
+	X(registry_sslcert, "registry_sslcert", PATH, ON_MAPPING, \
+	  NO_DEFAULT, SUPERUSERS, RECORDS, \
+	  "file with a client certificate for the schema registry") \
+	X(registry_sslkey, "registry_sslkey", PATH, ON_MAPPING, \
+	  NO_DEFAULT, SUPERUSERS, RECORDS, \
+	  "file with the key of registry_sslcert") \
+	X(registry_sslpassword, "registry_sslpassword", TEXT, ON_MAPPING, \
+	  NO_DEFAULT, ANYONE, RECORDS, \
+	  "the password of registry_sslkey") \
+	X(registry_proxy_user, "registry_proxy_user", TEXT, ON_MAPPING, \
+	  NO_DEFAULT, ANYONE, RECORDS, \
+	  "user for basic authentication at registry_proxy") \
+	X(registry_proxy_password, "registry_proxy_password", TEXT, ON_MAPPING, \
+	  NO_DEFAULT, ANYONE, RECORDS, \
+	  "the password of registry_proxy_user")
 
 /* What a column is. */
 #define BIFANG_COLUMN_OPTIONS(X) \

@@ -173,6 +173,29 @@ take_url(const OptionDef *d, const char *value, void *at)
 }
 
 static void
+take_urls(const OptionDef *d, const char *value, void *at)
+{
+	for (const char *rest = value; rest != NULL;)
+	{
+		BfView url = bf_http_next_url(&rest);
+
+		take_url(d, pnstrdup((const char *) url.ptr, url.len), at);
+	}
+	*(const char **) at = value;
+}
+
+static void
+take_token(const OptionDef *d, const char *value, void *at)
+{
+	if (!bf_http_is_token(value))
+		ereport(ERROR, (errcode(ERRCODE_FDW_INVALID_ATTRIBUTE_VALUE),
+						errmsg("option \"%s\" must be ASCII without spaces or control characters",
+							   d->name),
+						errhint("Leave out the word \"Bearer\".")));
+	*(const char **) at = value;
+}
+
+static void
 check_ids(const OptionDef *d, const char *value)
 {
 	BfArena *a = bifang_arena(CurrentMemoryContext, "ledger ids", BIFANG_ARENA_MAX_METADATA);
@@ -294,6 +317,8 @@ static const Word words_MECHANISM[] = {{"PLAIN"}, {"SCRAM-SHA-256"}, {"SCRAM-SHA
 OPTION_TYPE(MECHANISM, const char *, .words = words_MECHANISM, .take = take_word_text);
 
 OPTION_TYPE(URL, const char *, .kind = "URL", .take = take_url);
+OPTION_TYPE(URLS, const char *, .kind = "list of URLs", .take = take_urls);
+OPTION_TYPE(TOKEN, const char *, .kind = "text", .take = take_token);
 OPTION_TYPE(FORMAT, const BifangFormat *, .make_words = format_words, .take = take_format);
 
 OPTION_WORDS(ISOLATION, {"read_committed", BIFANG_READ_COMMITTED},

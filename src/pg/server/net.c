@@ -7,7 +7,10 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "miscadmin.h"
+#include "storage/fd.h"
 #include "storage/ipc.h"
+#include "storage/pmsignal.h"
 #include "utils/wait_event.h"
 
 #include "pg/server/host.h"
@@ -16,6 +19,8 @@
 
 #define LOOK_MS 20
 #define BRIEFLY_MS 300
+/* The server gives a third of its descriptors to libraries, and needs some of those itself. */
+#define FILES_PART 5
 
 typedef struct Errand
 {
@@ -27,6 +32,16 @@ typedef struct Errand
 
 static atomic_int n_running;
 static int exit_code;
+static int n_files;
+
+/* The server's own waits end when the postmaster has died, and so do these. */
+static bool
+wait_is_cancelled(const BfHost *h)
+{
+	if (!bifang_host_is_on_thread() && IsUnderPostmaster && !PostmasterIsAlive())
+		ProcDiePending = InterruptPending = true;
+	return bifang_host()->cancelled(h);
+}
 
 static BfStatus
 find_function(const char *library, const char *name, void **out, BfError *err)
@@ -73,10 +88,8 @@ has_ended(pthread_t id)
 static bool
 await(pthread_t id, BfErrandWait wait)
 {
-	const BfHost *host = bifang_host();
-
 	for (int64 ms = LOOK_MS; !has_ended(id); ms += LOOK_MS)
-		if (wait == BF_ERRAND_BRIEFLY ? ms >= BRIEFLY_MS : host->cancelled(host))
+		if (wait == BF_ERRAND_BRIEFLY ? ms >= BRIEFLY_MS : wait_is_cancelled(bifang_host()))
 			return false;
 	return true;
 }
@@ -113,6 +126,33 @@ run_errand(void (*work)(void *arg), void *arg, BfErrandWait wait)
 }
 
 static void
+pause_for(int32_t ms)
+{
+	pgstat_report_wait_start(PG_WAIT_EXTENSION);
+	for (; ms > 0 && !wait_is_cancelled(bifang_host()); ms -= LOOK_MS)
+		pg_usleep(Min(ms, LOOK_MS) * 1000L);
+	pgstat_report_wait_end();
+}
+
+/* The server closes as many of the files that it keeps open. */
+static int32_t
+reserve_files(int32_t n)
+{
+	int32_t got = 0;
+
+	for (; got < n && n_files < max_safe_fds / FILES_PART && AcquireExternalFD(); got++)
+		n_files++;
+	return got;
+}
+
+static void
+release_files(int32_t n)
+{
+	for (; n > 0; n--, n_files--)
+		ReleaseExternalFD();
+}
+
+static void
 exit_at_once(void)
 {
 	fflush(NULL);
@@ -132,11 +172,15 @@ const BfNetHost *
 bifang_net_host(void)
 {
 	static BfNetHost net;
+	static BfHost host;
 
 	if (net.host == NULL)
 	{
 		on_proc_exit(on_end, 0);
-		net = (BfNetHost){bifang_host(), find_function, run_errand};
+		host = *bifang_host();
+		host.cancelled = wait_is_cancelled;
+		net =
+			(BfNetHost){&host, find_function, run_errand, pause_for, reserve_files, release_files};
 	}
 	return &net;
 }

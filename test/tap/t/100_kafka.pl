@@ -2,6 +2,7 @@
 # those are in interop/kafka_cluster.pl.
 use strict;
 use warnings;
+use IO::Socket::INET;
 use PostgreSQL::Test::Utils;
 use Test::More;
 use Lake;
@@ -38,7 +39,8 @@ is(sql('SELECT * FROM a WHERE partition = 1 AND "offset" = 3'), '1|3|2023-11-14 
 is(sql('SELECT string_agg(value, \' \') FROM a WHERE partition = 2 AND "offset" IN (5, 7, 90000, 119999, 120000)'), 'z5 z7 z90000 z119999', 'some offsets');
 cmp_ok(fetched('SELECT * FROM a WHERE partition = 2 AND "offset" IN (5, 119999)'), '<', 20000, 'what is between them is not fetched');
 is(fetched('SELECT * FROM a WHERE partition = 1'), 10, 'nor are other partitions');
-is(fetched(q{SELECT * FROM a WHERE timestamp > '2100-01-01'}), 0, 'nor what is too old');
+# The mock answers every search by time with -1, as a broker may after compaction.
+is(sql(q{SELECT count(*) FROM a WHERE timestamp >= '2023-11-14 22:13:20'}), 121010 - 6 - 1 - 6, 'a failed search by time loses no records');
 is(sql(q{SELECT count(*) FROM a WHERE partition = 0 AND timestamp < '2023-11-14 22:13:21'}), 7, 'times need not ascend');
 is(sql('SELECT count(*) FROM a x JOIN a y USING (partition, "offset") WHERE partition < 2'), 1010, 'two scans of a partition at a time');
 is(sql('SELECT (SELECT value FROM a WHERE partition = 0 AND "offset" = g) FROM generate_series(998, 1000) g'), "x998\nx999\n", 'rescans');
@@ -141,6 +143,28 @@ like(made_again('BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT count(*) FROM aga
 	"a new topic of $_ records between statements") for 5, 50;
 like(made_again('BEGIN; DECLARE c CURSOR FOR SELECT * FROM again; MOVE c', $_, 'MOVE ALL c'), $replaced, "a new topic of $_ records within a scan")
 	for 5, 50;
+
+# ---- waiting
+
+my $silent = IO::Socket::INET->new(LocalAddr => '127.0.0.1', Listen => 20) or die $!;
+my $waiter = $node->background_psql('postgres', on_error_stop => 0);
+my $waits = q{SELECT count(*) FROM pg_stat_activity WHERE query LIKE 'TABLE silent%' AND state = 'active'};
+sql("CREATE SERVER silent FOREIGN DATA WRAPPER bifang_fdw OPTIONS (format 'kafka', brokers '127.0.0.1:${\ $silent->sockport}', broker_timeout '3600');
+	CREATE FOREIGN TABLE silent (value text) SERVER silent OPTIONS (topic 'a'); CREATE DATABASE unrelated");
+$waiter->query_until(qr/asking/, "SET client_connection_check_interval = 100;\n\\echo asking\nTABLE silent;\n");
+ok($node->poll_query_until('postgres', $waits, 1), 'a session waits for a silent broker');
+is((outcome($node, 'DROP DATABASE unrelated'))[0], 0, 'DROP DATABASE does not wait for it');
+$waiter->{run}->kill_kill;
+ok($node->poll_query_until('postgres', $waits, 0), 'it ends when its client has gone');
+
+topic('resting', 1);
+peer('produce resting 0 5000 x');
+sql('BEGIN; DECLARE c CURSOR FOR SELECT "offset" FROM resting; MOVE 10 c');
+peer('request_errors fetch 29');
+sql('SELECT pg_sleep(0.3)');
+like($node->safe_psql('postgres', q{DO 'BEGIN PERFORM count(*) FROM resting; EXCEPTION WHEN insufficient_privilege THEN PERFORM set_config(''my.fetch'', ''refused'', false); END';
+	SELECT current_setting('my.fetch', true)}), qr/refused/, 'a resting cursor sends no fetch request, so the next one is that of another session');
+is(sql('MOVE 4989 c; FETCH ALL c; END'), 4999, 'and the cursor goes on to its end');
 
 # ---- who may
 

@@ -66,6 +66,13 @@ like(sql('END'), qr/^08006/m, 'nor without a leader');
 peer('up 1');
 is(sql('SELECT threads_left()') . ' ' . arrived(), '0 1 2 3 4 5', 'and is not sent later');
 
+fresh(1);
+peer('request_errors init' . ' 31' x 9);
+like(sql(put(1)), qr/^42501: .*producer has failed.*Cluster authorization failed/, 'a producer that gets no id says why');
+is(sql("ALTER SERVER k OPTIONS (ADD broker_idempotence 'off');" . put(2) . 'ALTER SERVER k OPTIONS (DROP broker_idempotence)') . arrived(), 2,
+	'one that is not idempotent needs none');
+peer('request_errors init');
+
 fresh(1, q{, deliver 'statement'});
 is(sql('BEGIN ISOLATION LEVEL SERIALIZABLE;' . put(1) . q{SELECT count(*) FROM a; INSERT INTO a (value) VALUES ('2'), ('bad'); ROLLBACK}) =~ s/: .*//r . ' ' . arrived(),
 	"1\n23514 1", 'with option deliver each statement that ends is sent');

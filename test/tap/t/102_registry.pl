@@ -2,6 +2,7 @@
 use strict;
 use warnings;
 use IO::Socket::INET;
+use IPC::Run ();
 use MIME::Base64;
 use POSIX ();
 use PostgreSQL::Test::Utils;
@@ -22,6 +23,7 @@ my $moods = qq({"name": "mood", "type": {"type": "enum", "name": "m", "symbols":
 my %faults = (
 	broken => [ 500, '{}', qr/^58030: .*status 500/ ],
 	elsewhere => [ "302 Found\r\nLocation: $url/good/schemas/ids/1", '', qr/^58030: .*status 302/ ],
+	abroad => [ "307 Temporary Redirect\r\nLocation: http://127.0.0.1:1/good/schemas/ids/1", '', qr/^58030: .*status 307, which is followed only/ ],
 	lost => [ 404, '{"error_code": 404}', qr/^22000: .*none of a schema registry/ ],
 	html => [ 200, '<html>', qr/^22000: .*none of a schema registry/ ],
 	empty => [ 200, '{}', qr/^22000: .*has no schema/ ],
@@ -49,7 +51,7 @@ my %protos = (
 my $parent = $$;
 if (fork == 0)
 {
-	my @silent;
+	my (@silent, %tries);
 
 	$SIG{PIPE} = 'IGNORE';
 	$listener->timeout(1);
@@ -57,15 +59,22 @@ if (fork == 0)
 	{
 		my $client = $listener->accept or next;
 		my $request = do { local $/ = "\r\n\r\n"; <$client> } // next;
-		my ($path, $how, $number) = $request =~ m{^GET /((\w+)/\S*/(\d+)\S*) };
-		my $known = encode_base64('me:secret', '');
+		my ($proxied, $path, $how, $number) = $request =~ m{^GET (http://[^/]*)?/((\w+)/\S*/(\d+)\S*) };
+		my $subject = $path =~ s/[?&]subject=(.*)// ? $1 : '';
+		my ($known, $to_proxy) = map { encode_base64($_, '') } 'me:secret', 'gate:keeper';
 		my ($status, $body) =
-			$request !~ /^Authorization: Basic \Q$known\E\r$/m ? (401, $request)
+			$proxied && $request !~ /^Proxy-Authorization: Basic \Q$to_proxy\E\r$/m ? (407, '')
+			: $request !~ /^Authorization: (Basic \Q$known\E|Bearer t0ken)\r$/m ? (401, $request)
+			: $how eq 'busy' && ++$tries{$path} % 3 != 0 ? ($tries{$path} % 3 == 1 ? 429 : 503, '')
+			: $how eq 'moved' ? ("307 Temporary Redirect\r\nLocation: /good/schemas/ids/$number", '')
+			: $how eq 'context' && $schemas{$number} && $subject =~ /^(a-value|%3A\.c%3Ax)$/ ? (200, $schemas{$number})
+			: $how eq 'unnamed' && $schemas{$number} && $subject eq '' ? (200, $schemas{$number})
+			: $how eq 'bytes' ? (200, '{"schema": "\\"bytes\\""}')
 			: $faults{$how} ? @{ $faults{$how} }
 			: $protos{$path} ? (200, $protos{$path})
 			: $how eq 'endless' ? (200, proto('M', 'n', field(6, 'M'), 's' . rand))
 			: $how eq 'moods' && $number == 2 ? (200, schema($moods))
-			: $how eq 'good' && $schemas{$number} ? (200, $schemas{$number})
+			: $how =~ /^(good|busy)$/ && $schemas{$number} ? (200, $schemas{$number})
 			: (404, '{"error_code": 40403}');
 
 		append_to_file($asked, "$number ");
@@ -91,7 +100,53 @@ sql(qq{$THREADS CREATE SERVER k FOREIGN DATA WRAPPER bifang_fdw
 		OPTIONS (topic 'a', value 'avro', value_framing 'confluent', bad_records 'null');
 	INSERT INTO a SELECT p, decode(v, 'hex') FROM generate_series(0, 1) p, unnest('{000000000102,0000000002027804,000000000902}'::text[]) v});
 is(sql('SELECT id, s, value_error FROM a'), join("\n", ("1||", "2|x|", "||schema 9 is not known") x 2), 'each record by its schema');
-is(slurp_file($asked), '1 2 9 ', 'each of which is asked for once');
+is(slurp_file($asked), '1 2 9 9 ', 'each of which is asked for once, an unknown one also without the subject');
+
+sub requests { truncate $asked, 0; sql($_[0]); return slurp_file($asked); }
+sub mapped { return "ALTER USER MAPPING FOR PUBLIC SERVER k OPTIONS ($_[0])"; }
+my $count = 'SELECT count(id) FROM a';
+is(requests($count), '9 9 ', 'a session keeps the schemas that it has found');
+sql('CREATE ROLE other; GRANT SELECT ON a TO other; SELECT count(id) FROM a');
+is(requests("SET ROLE other; $count; RESET ROLE"), '1 2 9 9 ', 'but not for another role');
+is(requests("BEGIN; ALTER SERVER k OPTIONS (ADD registry_cache 'off'); $count; $count; ROLLBACK"), '1 2 9 9 ' x 2, 'nor with registry_cache off');
+is(with("SET schema_registry '$_->[0]'", $count), 4, $_->[1])
+	for [ "$url/context", "a schema in another context is found by the topic's subject" ], [ "$url/unnamed", 'and one of another subject without it' ],
+	[ "$url/busy", '429 and 503 are retried' ], [ "$url/moved", '307 is followed' ],
+	[ "http://127.0.0.1:1, $url/broken,$url/good", 'the next address of a list is tried' ];
+is(with("SET schema_registry '$url/context'", "ALTER FOREIGN TABLE a OPTIONS (ADD value_subject '$_->[0]'); $count"), $_->[1], "option value_subject: $_->[0]")
+	for [ ':.c:x', 4 ], [ 'y', 0 ];
+is(with("SET schema_registry '$url/bytes'", q{CREATE FOREIGN TABLE raw (value text) SERVER k OPTIONS (topic 'a', value 'avro', value_framing 'confluent');
+	SELECT decode(value, 'base64') FROM raw LIMIT 2}), "\\x02\n\\x027804", 'values of the schema "bytes" have no length');
+is(sql('BEGIN;' . mapped(q{SET registry_password 'wrong', ADD registry_token 't0ken'}) . "; $count; ROLLBACK"), 4, 'a bearer token');
+like(sql(mapped(qq{ADD registry_token E'secret\\r\\nX: y'})), qr/^HV024: (?!.*secret)/, 'which cannot add a header');
+my $by_proxy = "SET schema_registry 'http://127.0.0.1:1/good', ADD registry_proxy '$url'";
+like(with($by_proxy, $count), qr/^42501: .*the proxy refuses/, 'a proxy');
+is(with($by_proxy, mapped(q{ADD registry_proxy_user 'gate', ADD registry_proxy_password 'keeper'}) . "; $count"), 4, 'with its login');
+like(with("ADD $_ 'x'", ''), qr/^HV00D/, "no $_ on a server") for qw(registry_token registry_proxy_password registry_sslpassword);
+
+# openssl's server sends files, and wants a client certificate.
+SKIP:
+{
+	my $tls = PostgreSQL::Test::Utils::tempdir();
+	my $new = "cd '$tls' && openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -days 2 2>/dev/null";
+	skip 'needs openssl', 2 if system("$new -subj /CN=server -nodes -addext subjectAltName=IP:127.0.0.1 -keyout server.key -out server.crt"
+		. " && $new -subj /CN=client -passout pass:phrase -keyout client.key -out client.crt && mkdir -p schemas/ids") != 0;
+	my $port = PostgreSQL::Test::Cluster::get_free_port();
+
+	append_to_file("$tls/schemas/ids/$_?subject=a-value", $schemas{$_} // $schemas{1}) for 1, 2, 9;
+	my $server = IPC::Run::start([ qw(openssl s_server -quiet -WWW -cert server.crt -key server.key -CAfile client.crt -Verify 1 -accept), "127.0.0.1:$port" ],
+		init => sub { chdir $tls }, '<', '/dev/null', '>&', '/dev/null');
+	for (1 .. 10 * $PostgreSQL::Test::Utils::timeout_default)
+	{
+		last if IO::Socket::INET->new("127.0.0.1:$port");
+		select undef, undef, undef, 0.1;
+	}
+	my $secure = "SET schema_registry 'https://127.0.0.1:$port', ADD registry_sslrootcert '$tls/server.crt'";
+	like(with($secure, $count), qr/^08006/, 'a registry that wants a client certificate');
+	is(with($secure, mapped("ADD registry_sslcert '$tls/client.crt', ADD registry_sslkey '$tls/client.key', ADD registry_sslpassword 'phrase'") . "; $count"), 6,
+		'gets that of the user mapping');
+	$server->kill_kill;
+}
 my $avro = "format 'kafka_log', location '$ENV{BIFANG_TEST_DATA}/records/*', topic 'avro', value 'avro', value_framing 'confluent', bad_records 'skip'";
 my $given = '{"2": {"type": "record", "name": "r", "fields": [' . $moods . ']}}';
 sql("CREATE FOREIGN TABLE d (id bigint, mood text) SERVER k OPTIONS ($avro);
@@ -124,7 +179,8 @@ like(with("SET schema_registry '$url/silent'", 'DECLARE c CURSOR FOR SELECT id F
 is(sql('SELECT threads_left()'), 0, 'and no thread stays');
 is(sql(q{BEGIN; ALTER USER MAPPING FOR PUBLIC SERVER k OPTIONS (SET registry_password 'wrong'); SELECT id FROM a; ROLLBACK}),
 	qq{42501: "$url/good/schemas/ids/1": the schema registry refuses with status 401}, 'a wrong password');
-like(with("SET schema_registry '$_'", ''), qr/^HV024: (?!.*secret)/, "no URL like $_") for 'file:///etc/passwd', 'http://me:secret@host', 'host', 'http://host?secret';
+like(with("SET schema_registry '$_'", ''), qr/^HV024: (?!.*secret)/, "no URL like $_") for 'file:///etc/passwd', 'http://me:secret@host', 'host', 'http://host?secret',
+	'http://host,other', 'http://host/a,file:///secret', 'http://host,';
 like(sql('BEGIN; CREATE ROLE u; CREATE SERVER d FOREIGN DATA WRAPPER bifang_fdw; ALTER SERVER d OWNER TO u; SET ROLE u;'
 	. "ALTER SERVER d OPTIONS (schema_registry '$url'); ROLLBACK"), qr/^42501/, 'the option is not for everybody');
 done_testing();

@@ -10,6 +10,7 @@
 #include "utils/typcache.h"
 
 #include "pg/convert/typemap.h"
+#include "pg/scan/source/schema_cache.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
@@ -113,22 +114,42 @@ add_members(BfValueSpec *spec, Relation rel)
 	}
 }
 
+static BfHttpSettings
+registry_settings(const BifangOptions *o)
+{
+	BifangLoginOptions login;
+
+	bifang_login_options_find(o->userid, o->serverid, &login);
+	return (BfHttpSettings){.user = bifang_to_utf8_or_null(login.registry_user),
+							.password = bifang_to_utf8_or_null(login.registry_password),
+							.token = login.registry_token,
+							.ca_file = o->registry_sslrootcert,
+							.cert_file = login.registry_sslcert,
+							.key_file = login.registry_sslkey,
+							.key_password = bifang_to_utf8_or_null(login.registry_sslpassword),
+							.proxy = bifang_to_utf8_or_null(o->registry_proxy),
+							.proxy_user = bifang_to_utf8_or_null(login.registry_proxy_user),
+							.proxy_password = bifang_to_utf8_or_null(login.registry_proxy_password),
+							.timeout_s = o->registry_timeout};
+}
+
 static BfRegistry *
 new_registry(const BifangOptions *o, const BfValueEncoding *encoding)
 {
-	BfHttpSettings settings = {.ca_file = o->registry_sslrootcert,
-							   .timeout_s = o->registry_timeout};
-	BifangLoginOptions login;
+	BfRegistrySource source = {.urls = bifang_to_utf8(o->schema_registry),
+							   .subject = bifang_to_utf8_or_null(o->value_subject)};
 	BfRegistry *r;
 	BfError err;
 
-	bifang_login_options_find(o->userid, o->serverid, &login);
-	settings.user = bifang_to_utf8_or_null(login.registry_user);
-	settings.password = bifang_to_utf8_or_null(login.registry_password);
+	if (source.subject == NULL && o->topic != NULL)
+		source.subject = psprintf("%s-value", bifang_to_utf8(o->topic));
+	if (o->registry_cache)
+		source.cache = bifang_schema_cache(o->serverid, o->userid);
+	source.settings = registry_settings(o);
 	bf_error_clear(&err);
 	BIFANG_CHECK(bf_registry_new(bifang_net_host(),
 								 bifang_arena(CurrentMemoryContext, "schemas", SCHEMAS_BYTES_MAX),
-								 bifang_to_utf8(o->schema_registry), &settings, encoding, &r, &err),
+								 &source, encoding, &r, &err),
 				 &err);
 	return r;
 }

@@ -13,7 +13,7 @@
 #include "pg/server/net.h"
 
 #define IDLE_MAX 4
-/* A socket and a pipe for each broker that it knows; this is for a few. */
+/* For its queues and bootstrap brokers. A client reserves more when it learns of the cluster. */
 #define CLIENT_FILES 12
 
 typedef struct Loan
@@ -36,6 +36,8 @@ bifang_kafka_settings(const BifangOptions *o, bool produces)
 	BfKafkaSettings s = {.brokers = bifang_to_utf8_or_null(o->brokers),
 						 .protocol = o->broker_protocol,
 						 .timeout_s = o->broker_timeout,
+						 .batch_bytes = produces ? o->broker_batch_size : 0,
+						 .idempotent = produces && o->broker_idempotence,
 						 .committed = o->isolation == BIFANG_READ_COMMITTED,
 						 .produces = produces};
 	const char *server = GetForeignServer(o->serverid)->servername;

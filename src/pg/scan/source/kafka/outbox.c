@@ -17,6 +17,11 @@
 #include "pg/server/host.h"
 #include "pg/server/version.h"
 
+/* Sending less than this is not worth a request for the topic's limit of a batch. */
+#define SMALL_BYTES 4096
+/* What a record takes in a batch besides its key, value and headers, about. */
+#define RECORD_BYTES 16
+
 /* What is stored behind the fields of a record. */
 enum
 {
@@ -29,6 +34,7 @@ typedef struct Address
 {
 	BfKafkaSettings settings;
 	const char *topic;
+	int64 bytes;		   /* that were put for it, about */
 	BfKafkaClient *client; /* while sending; NULL: nothing went there yet */
 } Address;
 
@@ -96,6 +102,18 @@ check_whole(const BifangOutbox *box)
 						errmsg("records for Kafka could not be kept earlier in this transaction")));
 }
 
+static void
+count_bytes(Address *to, const Datum *values, const bool *isnull)
+{
+	static const BifangOutboxField fields[] = {BIFANG_OUTBOX_KEY, BIFANG_OUTBOX_VALUE,
+											   BIFANG_OUTBOX_HEADERS};
+
+	to->bytes += RECORD_BYTES;
+	for (size_t i = 0; i < lengthof(fields); i++)
+		if (!isnull[fields[i]])
+			to->bytes += VARSIZE_ANY_EXHDR(DatumGetPointer(values[fields[i]]));
+}
+
 void
 bifang_outbox_put(BifangOutbox *box, int32 address, const Datum *values, const bool *isnull)
 {
@@ -106,6 +124,7 @@ bifang_outbox_put(BifangOutbox *box, int32 address, const Datum *values, const b
 	check_whole(box);
 	memcpy(all, values, BIFANG_OUTBOX_FIELDS * sizeof *values);
 	memcpy(nulls, isnull, BIFANG_OUTBOX_FIELDS * sizeof *isnull);
+	count_bytes(list_nth(box->addresses, address), values, isnull);
 	all[ADDRESS] = Int32GetDatum(address);
 	all[SUBTRANSACTION] = Int32GetDatum((int32) GetCurrentSubTransactionId());
 	box->newest = Max(box->newest, GetCurrentSubTransactionId());
@@ -186,6 +205,20 @@ client_for(const BifangOutbox *box, MemoryContext cxt, const Address *to)
 	return bifang_kafka_client(cxt, &to->settings);
 }
 
+/* The size of batches is a setting of the client, so a topic with a low limit gets its own. */
+static BfKafkaClient *
+client_within_limit(const BifangOutbox *box, MemoryContext cxt, Address *to)
+{
+	BfKafkaClient *usual = client_for(box, cxt, to);
+	BfError err = {0};
+
+	if (to->settings.batch_bytes > 0 || to->bytes < SMALL_BYTES)
+		return usual;
+	bifang_kafka_check(bf_kafka_batch_limit(usual, to->topic, &to->settings.batch_bytes, &err),
+					   to->topic, &err);
+	return to->settings.batch_bytes == 0 ? usual : client_for(box, cxt, to);
+}
+
 static void
 while_sending(void *arg)
 {
@@ -215,7 +248,7 @@ bifang_outbox_send(BifangOutbox *box)
 			continue;
 		to = list_nth(box->addresses, DatumGetInt32(slot->tts_values[ADDRESS]));
 		if (to->client == NULL)
-			to->client = client_for(box, cxt, to);
+			to->client = client_within_limit(box, cxt, to);
 		send_record(to, scratch, slot);
 	}
 	bf_error_clear(&err);

@@ -1,0 +1,109 @@
+/*
+ * net/http_service.c: see http_service.h.
+ */
+#include "net/http_service.h"
+
+#define ROUNDS 4
+#define REDIRECTS_MAX 5
+#define FIRST_PAUSE_MS 100
+#define PAUSE_MS_MAX 2000
+#define TOO_MANY_REQUESTS 429
+
+BfStatus
+bf_http_service_init(BfHttpService *s, const BfNetHost *net, BfArena *a, const char *urls,
+					 const BfHttpSettings *settings, BfError *err)
+{
+	size_t n = 0;
+
+	*s = (BfHttpService){.net = net, .settings = *settings};
+	for (const char *rest = urls; rest != NULL; n++)
+		(void) bf_http_next_url(&rest);
+	BF_NEW(a, s->urls, n, err);
+	for (const char *rest = urls; rest != NULL; s->n_urls++)
+	{
+		BfView url = bf_http_next_url(&rest);
+
+		BF_NEVER(err, url.len == 0);
+		BF_TRY_PTR(a, s->urls[s->n_urls],
+				   bf_arena_printf(a, "%.*s%s", (int) url.len, (const char *) url.ptr,
+								   url.ptr[url.len - 1] == '/' ? "" : "/"),
+				   err);
+	}
+	return BF_OK;
+}
+
+static bool
+redirects_inside(const BfHttpService *s, const BfHttpAnswer *answer)
+{
+	if ((answer->status != 307 && answer->status != 308) || answer->location == NULL)
+		return false;
+	for (int32_t i = 0; i < s->n_urls; i++)
+		if (bf_http_same_origin(s->urls[i], answer->location))
+			return true;
+	return false;
+}
+
+static BfStatus
+ask_current(const BfHttpService *s, BfArena *a, const char *path, BfHttpAnswer *out, BfError *err)
+{
+	const char *url;
+
+	BF_TRY_PTR(a, url, bf_arena_printf(a, "%s%s", s->urls[s->current], path), err);
+	BF_TRY(bf_http_get(s->net, a, &s->settings, url, out, err));
+	for (int i = 0; i < REDIRECTS_MAX && redirects_inside(s, out); i++)
+		BF_TRY(bf_http_get(s->net, a, &s->settings, out->location, out, err));
+	return BF_OK;
+}
+
+static bool
+may_pass(BfStatus status, const BfHttpAnswer *answer)
+{
+	if (status != BF_OK)
+		return status == BF_ERR_IO;
+	return answer->status == 408 || answer->status == TOO_MANY_REQUESTS || answer->status == 500 ||
+		   (answer->status >= 502 && answer->status <= 504);
+}
+
+static int64_t
+now_ms(const BfHttpService *s)
+{
+	return s->net->host->now_us(s->net->host) / 1000;
+}
+
+/* Sessions that were turned away together do not come back together. */
+static int64_t
+pause_ms(const BfHttpService *s, int32_t round)
+{
+	int64_t ms = FIRST_PAUSE_MS;
+
+	while (--round > 0 && ms < PAUSE_MS_MAX)
+		ms *= 2;
+	return ms / 2 + s->net->host->now_us(s->net->host) % (ms / 2);
+}
+
+BfStatus
+bf_http_service_get(BfHttpService *s, BfArena *a, const char *path, BfHttpAnswer *out, BfError *err)
+{
+	int64_t deadline = now_ms(s) + (int64_t) s->settings.timeout_s * 1000;
+
+	for (int32_t round = 1;; round++)
+	{
+		BfArenaMark mark = bf_arena_mark(a);
+		BfStatus status = ask_current(s, a, path, out, err);
+		int64_t ms = pause_ms(s, round);
+
+		for (int32_t i = 1; i < s->n_urls && may_pass(status, out); i++)
+		{
+			s->current = (s->current + 1) % s->n_urls;
+			status = ask_current(s, a, path, out, err);
+		}
+		if (status == BF_OK && out->retry_after_s > 0)
+			ms += (out->retry_after_s < 86400 ? out->retry_after_s : 86400) * 1000;
+		if (!may_pass(status, out) || now_ms(s) + ms >= deadline ||
+			(round >= ROUNDS && (status != BF_OK || out->status != TOO_MANY_REQUESTS)))
+			return status;
+		bf_arena_rewind(a, mark);
+		s->net->pause((int32_t) ms);
+		BF_TRY(bf_check_cancel(s->net->host, err));
+	}
+}
