@@ -75,13 +75,11 @@ bifang_feeds_check_rename(Oid relid, const char *column)
 			continue;
 		bifang_column_options_get(feed, attnum, &o);
 		if (o.column_name == NULL && o.member == NULL && o.meta == BF_FACT_NONE)
-			ereport(
-				ERROR,
-				(errcode(ERRCODE_DEPENDENT_OBJECTS_STILL_EXIST),
-				 errmsg("\"%s\" finds column \"%s\" in its records by that name",
-						get_rel_name(feed), column),
-				 errhint(
-					 "Give its column option column_name first, with the name that it has now.")));
+			ereport(ERROR,
+					(errcode(ERRCODE_DEPENDENT_OBJECTS_STILL_EXIST),
+					 errmsg("\"%s\" matches column \"%s\" to a record member by its name",
+							get_rel_name(feed), column),
+					 errhint("Set the column option \"column_name\" to the current name first.")));
 	}
 }
 
@@ -209,7 +207,7 @@ bifang_feed_mark_in(const BfIceTable *t, const BifangOptions *feed)
 	}
 	if (mark.n == 0 || strcmp(bifang_feed_mark_text(&mark), text) != 0)
 		ereport(ERROR, (errcode(ERRCODE_DATA_CORRUPTED),
-						errmsg("\"%s\": property \"%s\" does not say how far a topic is ingested",
+						errmsg("\"%s\": property \"%s\" is not a valid list of ingest offsets",
 							   t->metadata_path, bifang_shown(bifang_feed_property(feed)))));
 	return mark;
 }

@@ -68,7 +68,7 @@ read_identity(void)
 	if (!HeapTupleIsValid(tuple))
 		ereport(ERROR, (errcode(ERRCODE_DATA_CORRUPTED),
 						errmsg("the row of \"bifang.identity\" is missing"),
-						errdetail("It tells this catalog's directories from those of others.")));
+						errdetail("It identifies the directories that this database owns.")));
 	bifang_rows_read(rel, tuple, IDENTITY_NATTS, values, nulls);
 	keep(&known.catalog_id, bifang_rows_text(values, nulls, IDENTITY_CATALOG));
 	keep(&known.system, bifang_rows_text(values, nulls, IDENTITY_SYSTEM));

@@ -72,11 +72,11 @@ check_together(const BifangOptions *o)
 			 errhint("Drop either \"location\" or \"namespace\" and \"table\".")));
 	if (bf_values_have_schemas(o->value) !=
 		(o->value_schema != NULL || bifang_options_ask_registry(o)))
-		ereport(ERROR,
-				(errcode(ERRCODE_FDW_OPTION_NAME_NOT_FOUND),
-				 errmsg("values in Avro or protobuf, and no others, need option \"value_schema\""),
-				 errhint("With option \"value_framing\" the server's \"schema_registry\" "
-						 "can have the schemas.")));
+		ereport(ERROR, (errcode(ERRCODE_FDW_OPTION_NAME_NOT_FOUND),
+						errmsg("option \"value_schema\" is required for Avro and protobuf values, "
+							   "and not allowed for others"),
+						errhint("With option \"value_framing\", the schemas can come from the "
+								"server's \"schema_registry\" instead.")));
 	if (o->value_message != NULL && o->value != BF_VALUES_PROTOBUF)
 		ereport(ERROR, (errcode(ERRCODE_FDW_OPTION_NAME_NOT_FOUND),
 						errmsg("option \"value_message\" needs values in protobuf")));

@@ -89,7 +89,7 @@ wanted_point(const BifangOptions *o)
 					(errcode(ERRCODE_INVALID_PARAMETER_VALUE),
 					 errmsg("more than one of bifang.as_of_snapshot, bifang.as_of_timestamp and "
 							"bifang.ref is set"),
-					 errhint("RESET those that are not wanted.")));
+					 errhint("RESET all but one of them.")));
 	}
 	if (ref != NULL)
 	{

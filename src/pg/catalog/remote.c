@@ -163,17 +163,20 @@ bifang_remote_metadata(const BifangOptions *o, const char *location)
 	char *local = local_location(o, location);
 
 	if (local == NULL)
-		ereport(ERROR,
-				(errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
-				 errmsg("metadata of lake table \"%s.%s\" is not a local file: \"%s\"", o->ns,
-						o->table, location),
-				 errhint("Option \"location_map\" says which directories stand for others.")));
+		ereport(
+			ERROR,
+			(errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
+			 errmsg("metadata of lake table \"%s.%s\" is not a local file: \"%s\"", o->ns, o->table,
+					location),
+			 errhint(
+				 "Use option \"location_map\" to map the recorded path to a local directory.")));
 	if (o->remote != NULL && !is_file(local))
-		ereport(ERROR, (errcode(ERRCODE_UNDEFINED_FILE),
-						errmsg("metadata of lake table \"%s.%s\" is not here: \"%s\"", o->ns,
-							   o->table, location),
-						errhint("Both servers have to reach the warehouse. Option \"location_map\" "
-								"says which directories stand for others.")));
+		ereport(ERROR,
+				(errcode(ERRCODE_UNDEFINED_FILE),
+				 errmsg("metadata of lake table \"%s.%s\" is not here: \"%s\"", o->ns, o->table,
+						location),
+				 errhint("Both servers have to reach the warehouse. Use option \"location_map\" to "
+						 "map the recorded path to a local directory.")));
 	return local;
 }
 

@@ -239,13 +239,15 @@ refuse(const BifangOptions *o, const BifangCatalog *c)
 						 "this one, let the owner call bifang.share_catalog().",
 						 server)));
 	if (c->standing == BIFANG_CATALOG_LEFT)
-		ereport(ERROR,
-				(errcode(ERRCODE_INSUFFICIENT_PRIVILEGE),
-				 errmsg("tables of catalog \"%s\" belong to no server", c->name),
-				 errdetail("The server that had them was dropped, or another engine made them."),
-				 errhint("A superuser gives them to this one: SELECT bifang.adopt_catalog(%s, %s). "
-						 "Option \"catalog_name\" makes another catalog.",
-						 quote_literal_cstr(c->name), quote_literal_cstr(server))));
+		ereport(
+			ERROR,
+			(errcode(ERRCODE_INSUFFICIENT_PRIVILEGE),
+			 errmsg("tables of catalog \"%s\" belong to no server", c->name),
+			 errdetail("The server that had them was dropped, or another engine made them."),
+			 errhint(
+				 "A superuser can assign them to this server with SELECT bifang.adopt_catalog(%s, "
+				 "%s). To start a new catalog instead, set option \"catalog_name\".",
+				 quote_literal_cstr(c->name), quote_literal_cstr(server))));
 }
 
 BifangCatalog

@@ -158,8 +158,8 @@ check_successor(const TriggerData *data, const char *old_path, const char *new_p
 						column_of(data, data->tg_trigtuple, "table_name"), bifang_shown(err.text)),
 				 errdetail("Rows that were inserted in PostgreSQL could be lost or doubled."),
 				 errhint("Snapshots can expire after the next bifang.commit() that has rows, or by "
-						 "bifang.expire(). Branch and properties called \"bifang\" are kept by "
-						 "PostgreSQL.")));
+						 "bifang.expire(). Only PostgreSQL may change the branch \"bifang\" and "
+						 "the properties \"bifang.*\".")));
 	bifang_arena_free(arena);
 }
 

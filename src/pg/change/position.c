@@ -34,13 +34,14 @@ position_of(Oid relid, Snapshot snap)
 	if (!ours || !o.format->lake)
 		ereport(ERROR,
 				(errcode(ERRCODE_WRONG_OBJECT_TYPE),
-				 errmsg("\"%s\" is no lake table, so it has no position", get_rel_name(relid))));
+				 errmsg("\"%s\" is not a lake table, so it has no position", get_rel_name(relid))));
 	bifang_options_check_read(&o);
 	bifang_point_open(CurrentMemoryContext, &o, snap, &point);
 	if (!point.newest || (point.table_id != 0 && !point.current))
-		ereport(ERROR, (errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
-						errmsg("\"%s\" is read as it was, and the past has no position",
-							   get_rel_name(relid))));
+		ereport(ERROR,
+				(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+				 errmsg("cannot take a position of \"%s\" while it is read at an earlier state",
+						get_rel_name(relid))));
 	bifang_modify_check_settled(point.table_id, "bifang.position()");
 	now = bifang_position_now(&o, &point, snap);
 	if (bifang_writer_exists(point.table_id))

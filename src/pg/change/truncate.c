@@ -130,8 +130,8 @@ lock_alone(Oid relid, BifangTable *t)
 	BIFANG_CHECK(bf_ice_can_commit(t->ice, &err), &err);
 	if (bifang_modify_is_running(t->row.id))
 		ereport(ERROR, (errcode(ERRCODE_OBJECT_IN_USE),
-						errmsg("a statement of this session writes lake table %s.%s", t->row.ns,
-							   t->row.name)));
+						errmsg("a running statement of this session is writing to lake table %s.%s",
+							   t->row.ns, t->row.name)));
 	(void) bifang_lock_rows(t->row.id, BIFANG_ROWS_CHANGE, true);
 	if (IsolationUsesXactSnapshot() && strcmp(position_under(t, GetTransactionSnapshot()),
 											  position_under(t, GetLatestSnapshot())) != 0)

@@ -462,8 +462,8 @@ view_uuid(BifangOut *o, BfView v)
 
 	if (v.len != UUID_LEN)
 		ereport(ERROR, (errcode(ERRCODE_DATA_CORRUPTED),
-						errmsg("value of column \"%s\" in \"%s\" is no uuid: %u bytes", o->column,
-							   o->file, v.len)));
+						errmsg("value of column \"%s\" in \"%s\" is not a valid uuid: %u bytes",
+							   o->column, o->file, v.len)));
 	to = bifang_bump_alloc(o, o->bump, UUID_LEN);
 	memcpy(to, v.ptr, UUID_LEN);
 	return PointerGetDatum(to);
@@ -490,7 +490,7 @@ view_interval(BifangOut *o, BfView v)
 
 	if (v.len != 12)
 		ereport(ERROR, (errcode(ERRCODE_DATA_CORRUPTED),
-						errmsg("value of column \"%s\" in \"%s\" is no interval: %u bytes",
+						errmsg("value of column \"%s\" in \"%s\" is not a valid interval: %u bytes",
 							   o->column, o->file, v.len)));
 	memcpy(part, v.ptr, sizeof part);
 	if (part[0] > PG_INT32_MAX || part[1] > PG_INT32_MAX)
@@ -515,8 +515,8 @@ view_int96(BifangOut *o, BfView v)
 
 	if (v.len != 12)
 		ereport(ERROR, (errcode(ERRCODE_DATA_CORRUPTED),
-						errmsg("value of column \"%s\" in \"%s\" is no INT96: %u bytes", o->column,
-							   o->file, v.len)));
+						errmsg("value of column \"%s\" in \"%s\" is not a valid INT96: %u bytes",
+							   o->column, o->file, v.len)));
 	nanos = (int64) bf_load64le(v.ptr);
 	day = (int32) bf_load32le(v.ptr + 8);
 	us = ((bf_i128) day - POSTGRES_EPOCH_JDATE) * USECS_PER_DAY + nanos / 1000 - (nanos % 1000 < 0);

@@ -664,8 +664,7 @@ finish(const Alteration *a)
 			bifang_add_column_option(a->now->relid, (AttrNumber) (i + 1), "field_id",
 									 psprintf("%d", id));
 		if (a->binds[i] != NULL)
-			ereport(NOTICE, (errmsg("column \"%s\" is bound to that of lake table %s.%s, which "
-									"has one already",
+			ereport(NOTICE, (errmsg("column \"%s\" already exists in lake table %s.%s and is used",
 									bifang_shown(a->binds[i]->name), a->t.row.ns, a->t.row.name)));
 	}
 	if (a->n > 0)
@@ -766,9 +765,12 @@ change_table(const Node *command, const Columns *before)
 	}
 	table_id = bifang_table_begin_work(before->relid, "ALTER FOREIGN TABLE");
 	if (bifang_modify_is_running(table_id))
-		ereport(ERROR, (errcode(ERRCODE_OBJECT_IN_USE),
-						errmsg("a statement of this session inserts into the lake table of \"%s\"",
-							   get_rel_name(before->relid))));
+		ereport(
+			ERROR,
+			(errcode(ERRCODE_OBJECT_IN_USE),
+			 errmsg(
+				 "a running statement of this session is inserting into the lake table of \"%s\"",
+				 get_rel_name(before->relid))));
 	for (int attempt = 0; !done && attempt < TRIES; attempt++)
 		done = change_once(command, before, now);
 	if (!done)

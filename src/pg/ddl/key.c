@@ -30,7 +30,7 @@ bifang_key_named(const BfSchema *schema, const char *column)
 		return schema->fields[at].id;
 	bf_type_name(schema->fields[at].type, type, sizeof type);
 	ereport(ERROR, (errcode(ERRCODE_DATATYPE_MISMATCH),
-					errmsg("column \"%s\" of type %s can't be a key", column, type),
+					errmsg("column \"%s\" of type %s cannot be a key", column, type),
 					errhint("Keys are integers, decimals, dates, times, text, bytes or UUIDs.")));
 }
 

@@ -94,7 +94,7 @@ bifang_check_types_used(const Node *command, bool (*counts)(Oid relid))
 		ereport(
 			ERROR,
 			(errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
-			 errmsg("cannot alter type %s because foreign table \"%s\" keeps it in a lake table",
+			 errmsg("cannot alter type %s because foreign table \"%s\" stores it in a lake table",
 					format_type_be(typid), get_rel_name(user)),
 			 errhint("Add a column of a new type. To follow what another engine did to the lake "
 					 "table, set bifang.create_on_ddl to off.")));

@@ -94,7 +94,7 @@ refuse_of_others(const Named *n, HeapTuple tuple, TupleDesc desc)
 					NameStr(*DatumGetName(heap_getattr(tuple, n->name, desc, &is_null))),
 					GetUserNameFromId(owner, true)),
 			 errdetail("It could be called instead of one of the extension's."),
-			 errhint("Drop it, or have a superuser own it who knows what it does.")));
+			 errhint("Drop it, or review it and make a superuser its owner.")));
 }
 
 /* What transactions have made that are still open counts, too: they could wait for this one. */
@@ -166,13 +166,12 @@ bifang_secure_schema(PG_FUNCTION_ARGS)
 		elog(ERROR, "cache lookup failed for schema %u", schema);
 	owner = ((const FormData_pg_namespace *) GETSTRUCT(tuple))->nspowner;
 	if (!superuser_arg(owner))
-		ereport(ERROR,
-				(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
-				 errmsg("schema \"bifang\" belongs to role \"%s\", who is no superuser",
-						GetUserNameFromId(owner, true)),
-				 errdetail("Who owns it could put functions into it that are called instead of "
-						   "the extension's."),
-				 errhint("ALTER SCHEMA bifang OWNER TO CURRENT_USER, or drop it.")));
+		ereport(ERROR, (errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+						errmsg("schema \"bifang\" belongs to role \"%s\", who is no superuser",
+							   GetUserNameFromId(owner, true)),
+						errdetail("Its owner could create functions in it that are called instead "
+								  "of the extension's."),
+						errhint("ALTER SCHEMA bifang OWNER TO CURRENT_USER, or drop it.")));
 	revoke_create(tuple);
 	ReleaseSysCache(tuple);
 	for (int i = 0; i < (int) lengthof(callable); i++)

@@ -310,7 +310,8 @@ add_ledger(Commit *c, const BifangLedger *l, const BfRangeSet *uncovered)
 				(errcode(ERRCODE_DATA_EXCEPTION),
 				 errmsg("a row of ledger " INT64_FORMAT " fits no partition: %s", l->id,
 						bifang_shown(err.text)),
-				 errdetail("It came before the table was partitioned so; deleted rows count, too."),
+				 errdetail("The row was inserted before this partitioning was set. Deleted rows "
+						   "count too."),
 				 errhint("Choose another partitioning with bifang.set_partitioning(), commit, and "
 						 "go back to this one.")));
 		if (!bifang_ledger_is_damaged(l, &err))

@@ -289,14 +289,15 @@ check_missing(const Adoption *a)
 {
 	if (a->n_missing == 0)
 		return;
-	ereport(a->force ? WARNING : ERROR,
-			(errcode(ERRCODE_UNDEFINED_FILE),
-			 errmsg("%d files and directories that the catalog names are missing", a->n_missing),
-			 errdetail("\"%s\" is one of them.", bifang_shown(a->missing)),
-			 a->force ? 0
-					  : errhint("%s If they are gone for good, bifang.adopt(force => true) goes on "
-								"without them.",
-								bifang_catalog_adoption_hint())));
+	ereport(
+		a->force ? WARNING : ERROR,
+		(errcode(ERRCODE_UNDEFINED_FILE),
+		 errmsg("%d files and directories that the catalog references are missing", a->n_missing),
+		 errdetail("\"%s\" is one of them.", bifang_shown(a->missing)),
+		 a->force ? 0
+				  : errhint("%s If they are lost, call bifang.adopt(force => true) to continue "
+							"without them.",
+							bifang_catalog_adoption_hint())));
 }
 
 Datum

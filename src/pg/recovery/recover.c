@@ -262,7 +262,7 @@ add_offload(Recovery *r, Finding *f, int64 id, const char *path, const char *of)
 	if (l != NULL && of != NULL && strcmp(l->origin, of) != 0)
 	{
 		ereport(NOTICE,
-				(errmsg("\"%s\" is not taken", bifang_shown(path)),
+				(errmsg("\"%s\" is not recovered", bifang_shown(path)),
 				 errdetail("It is of database %s (system identifier/oid), and the table has "
 						   "a ledger of that number.",
 						   of)));
@@ -454,8 +454,8 @@ find_metadata(Recovery *r, Finding *f)
 	}
 	if (f->problem == NULL && strcmp(f->mark.metadata, name) != 0)
 		ereport(NOTICE, (errmsg("the last deletes in \"%s\" are not known", bifang_shown(f->dir)),
-						 errdetail("Rows that were deleted or updated after its last commit are "
-								   "back as they were.")));
+						 errdetail("Rows that were deleted or updated after its last commit have "
+								   "their old values again.")));
 	f->row.metadata_location = path;
 	f->row.uuid = f->mark.uuid;
 	f->released = bf_ice_released(t->metadata);
@@ -628,7 +628,7 @@ recover_table(Recovery *r, const char *dir, const BifangMark *mark)
 	f.row.ns = o.ns = bifang_shown(mark->ns);
 	f.row.name = o.table = bifang_shown(mark->name);
 	if (mark->ns[0] == '\0' || mark->name[0] == '\0')
-		f.problem = pstrdup("its mark does not say the table's name");
+		f.problem = pstrdup("its ownership marker lacks the table's name");
 	else if (mark->guest_of != NULL && strcmp(bifang_shown(mark->guest_of), r->catalog) != 0)
 		f.problem =
 			psprintf("it is for the server of catalog \"%s\"", bifang_shown(mark->guest_of));

@@ -43,11 +43,11 @@ bifang_backup_wait(const char *path)
 {
 	if (!bifang_backup_copies(path))
 		return;
-	ereport(MyBackendType == B_BG_WORKER ? ERROR : NOTICE,
-			(errcode(ERRCODE_OBJECT_IN_USE), errmsg("a base backup has to end first"),
-			 errdetail("It may lack \"%s\", which is new.", bifang_shown(path)),
-			 errhint("Nothing waits for backups where the server's warehouse is outside of the "
-					 "data directory.")));
+	ereport(
+		MyBackendType == B_BG_WORKER ? ERROR : NOTICE,
+		(errcode(ERRCODE_OBJECT_IN_USE), errmsg("waiting for a base backup to finish"),
+		 errdetail("The backup could miss the new file \"%s\".", bifang_shown(path)),
+		 errhint("To avoid this wait, give the server a warehouse outside the data directory.")));
 	while (backup_runs())
 	{
 		(void) WaitLatch(MyLatch, WL_LATCH_SET | WL_TIMEOUT | WL_EXIT_ON_PM_DEATH, LOOK_AGAIN_MS,

@@ -57,7 +57,7 @@ static int
 hint(const BfError *err)
 {
 	if (err->unverified != NULL)
-		return errhint("With option \"verify_checksums\" off the %s is read in spite of that.",
+		return errhint("Set option \"verify_checksums\" to off to read the %s anyway.",
 					   err->unverified);
 	if (embedded_lake_is_missing(err))
 		return errhint(

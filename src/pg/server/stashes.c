@@ -79,7 +79,7 @@ try_to_map(BifangStashKind kind, Listing *l)
 		FlushErrorState();
 		pg_atomic_write_u32(&l->refused_kb, (uint32) *kinds[kind].kb);
 		ereport(LOG, (errcode(e->sqlerrcode),
-					  errmsg("going on without %s: %s", kinds[kind].setting, e->message),
+					  errmsg("continuing without %s: %s", kinds[kind].setting, e->message),
 					  errhint("Make the setting smaller.")));
 	}
 	PG_END_TRY();

@@ -199,7 +199,7 @@ start_one(Minded *m, int64 now)
 	MemoryContextSwitchTo(old);
 	if (!started && !complained)
 		ereport(WARNING, (errcode(ERRCODE_CONFIGURATION_LIMIT_EXCEEDED),
-						  errmsg("no background worker is left for database %u", m->database),
+						  errmsg("no background worker slot is free for database %u", m->database),
 						  errhint("Increase max_worker_processes.")));
 	complained = !started;
 }
@@ -347,7 +347,7 @@ bifang_start_worker(PG_FUNCTION_ARGS)
 	PreventCommandDuringRecovery("bifang.start_worker()");
 	if (preloaded || bifang_has_worker(MyDatabaseId, BIFANG_ROLE_LAUNCHER))
 	{
-		ereport(NOTICE, (errmsg("a background worker of this database is kept running already")));
+		ereport(NOTICE, (errmsg("a background worker is already running for this database")));
 		PG_RETURN_NULL();
 	}
 	describe(&w, "bifang_launcher_main", "bifang launcher", MyDatabaseId);
@@ -355,7 +355,7 @@ bifang_start_worker(PG_FUNCTION_ARGS)
 	w.bgw_notify_pid = MyProcPid;
 	if (!RegisterDynamicBackgroundWorker(&w, &handle))
 		ereport(ERROR, (errcode(ERRCODE_CONFIGURATION_LIMIT_EXCEEDED),
-						errmsg("no background worker is left"),
+						errmsg("no background worker slot is free"),
 						errhint("Increase max_worker_processes: two are needed here.")));
 	if (WaitForBackgroundWorkerStartup(handle, &pid) != BGWH_STARTED)
 		ereport(ERROR, (errcode(ERRCODE_INSUFFICIENT_RESOURCES),

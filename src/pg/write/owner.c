@@ -89,18 +89,17 @@ bifang_owner_has_directory(const BifangLedger *l)
 static void
 refuse(const char *dir, const char *whom, const char *detail)
 {
-	ereport(ERROR,
-			(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
-			 errmsg("directory \"%s\" belongs to %s", dir, whom), errdetail("%s", detail),
-			 errhint("If that is gone for good, or is this one in another place, take over what it "
-					 "had with bifang.adopt().")));
+	ereport(ERROR, (errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+					errmsg("directory \"%s\" belongs to %s", dir, whom), errdetail("%s", detail),
+					errhint("If the previous owner is gone for good, or this cluster was moved, "
+							"call bifang.adopt() to take over its directories.")));
 }
 
 void
 bifang_owner_refuse_copy(const char *dir)
 {
 	refuse(dir, "another copy of this cluster",
-		   "What that one has acknowledged there must not be changed from here.");
+		   "Rows that the owner has committed there must not be changed from this database.");
 }
 
 /* The directory that was found to be ours last, and its mark at that time: a writer claims the same

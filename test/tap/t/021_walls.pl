@@ -201,7 +201,7 @@ in(as('mallory', 'DROP SERVER own'));
 in('GRANT USAGE ON FOREIGN DATA WRAPPER bifang_fdw TO owner; SET ROLE owner; CREATE SERVER own FOREIGN DATA WRAPPER bifang_fdw');
 for my $role (qw(owner postgres))
 {
-	like(failure(as($role, 'CREATE FOREIGN TABLE secret (i int) SERVER own')), qr/ERROR:  tables of catalog "own" belong to no server\nDETAIL:  .*\nHINT:  A superuser gives them to this one: SELECT bifang\.adopt_catalog\('own', 'own'\)/, "made again, for $role");
+	like(failure(as($role, 'CREATE FOREIGN TABLE secret (i int) SERVER own')), qr/ERROR:  tables of catalog "own" belong to no server\nDETAIL:  .*\nHINT:  A superuser can assign them to this server with SELECT bifang\.adopt_catalog\('own', 'own'\)/, "made again, for $role");
 }
 like(failure(as('owner', "SELECT bifang.adopt_catalog('own', 'own')")), qr/permission denied for a catalog that belongs to no server/, "a superuser's word");
 in("SELECT bifang.adopt_catalog('own', 'own')");

@@ -159,7 +159,7 @@ for my $second ('which lives', 'which is gone')
 	first('CREATE FOREIGN TABLE IF NOT EXISTS c (w text, i int) SERVER lake');
 	is(first(q{SELECT string_agg(w || n, ' ' ORDER BY w) FROM (SELECT w, count(*) AS n FROM c GROUP BY w) x}), 'both10 first3',
 		"recovered beside a copy $second: its own rows and no others");
-	$second =~ /lives/ ? unlike($err, qr/is not taken/, 'nothing to say of it') : like($err, qr/NOTICE: .*2\.bfo" is not taken/, 'what is not taken is told');
+	$second =~ /lives/ ? unlike($err, qr/is not recovered/, 'nothing to say of it') : like($err, qr/NOTICE: .*2\.bfo" is not recovered/, 'what is not taken is told');
 	first('SELECT bifang.adopt()');
 	next if $second =~ /gone/;
 	is($node->safe_psql('second', 'SELECT count(*) FROM c'), '15', 'the copy has its own');

@@ -127,7 +127,7 @@ sub refused
 				"$what, $by: an error, $workers workers");
 			$err =~ /has (\d+) rows, its manifest entry says (\d+)/;
 			is(($2 // 0) - ($1 // 0), $by, "$what, $by: both numbers");
-			like($err, qr/HINT:  With option "verify_checksums" off the $said is read in spite of that\./, "$what, $by: what helps");
+			like($err, qr/HINT:  Set option "verify_checksums" to off to read the $said anyway\./, "$what, $by: what helps");
 		}
 		$node->safe_psql('postgres', "ALTER FOREIGN TABLE $false OPTIONS (ADD verify_checksums 'off')");
 		is($node->safe_psql('postgres', sprintf $query, $false), $rows, "$what, $by: what is there");

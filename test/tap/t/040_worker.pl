@@ -59,7 +59,7 @@ becomes("SELECT count(*) = 2 FROM pg_stat_activity WHERE backend_type LIKE 'bifa
 is(sql($workers), 'bifang launcher, bifang worker postgres', 'of this database');
 my (undef, $second, $said) = outcome($node, 'SELECT bifang.start_worker() IS NULL');
 is($second, 't', 'not twice');
-like($said, qr/is kept running already/, 'which is said');
+like($said, qr/is already running/, 'which is said');
 
 sql(both(1, 3)) for 1 .. 10;
 becomes("SELECT count(*) = 1 FROM bifang.work WHERE kind = 'settle'", 'small transactions are settled');

@@ -32,7 +32,7 @@ for my $run (@runs)
 }
 is($primary->safe_psql('postgres', "SELECT to_regclass('u')"), '', 'rows come during a backup, new files wait');
 $slow->kill_kill;
-like((finish_script($runs[$_]))[1], qr/\A(?!.*ERROR).*a base backup has to end first.*done/s, "$work[$_] says so, and goes on afterwards") for 0 .. $#work;
+like((finish_script($runs[$_]))[1], qr/\A(?!.*ERROR).*waiting for a base backup to finish.*done/s, "$work[$_] says so, and goes on afterwards") for 0 .. $#work;
 
 my $standby = PostgreSQL::Test::Cluster->new('standby');
 $standby->init_from_backup($primary, 'base', has_streaming => 1);

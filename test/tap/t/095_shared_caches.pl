@@ -94,7 +94,7 @@ SKIP:
 	my ($postmaster) = slurp_file($node->data_dir . '/postmaster.pid') =~ /(\d+)/;
 	system_or_bail('prlimit', "--pid=$postmaster", '--fsize=' . (64 << 20));
 	is_deeply([ $node->psql('postgres', "SET bifang.shared_page_cache = '1GB'; $query") ], [ 0, 1, '' ], 'no memory, no error');
-	like(slurp_file($node->logfile), qr/going on without bifang.shared_page_cache/, 'the log tells');
+	like(slurp_file($node->logfile), qr/continuing without bifang.shared_page_cache/, 'the log tells');
 }
 
 done_testing();

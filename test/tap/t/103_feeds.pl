@@ -113,7 +113,7 @@ peer('produce short 0 25 y 90000');
 is(sides('short') . ' ' . lag_of('short'), '50|35|85 35|retention|', 'it comes near the rest');
 like(errors('short'), qr/retention: it is near/, 'which is an error before it is a loss');
 peer('produce short 0 35 y 90000');
-my $lost = qr/topic "short" does not go on from what was ingested: offsets 50 to (\d+) of partition 0 are gone/;
+my $lost = qr/topic "short" does not continue from the ingest offsets: offsets 50 to (\d+) of partition 0 are gone/;
 like(sql($_), qr/^55000: $lost/, "a loss is never fewer rows: $_") for 'SELECT count(*) FROM short', q{SELECT bifang.ingest('short')};
 my ($last) = lag_of('short') =~ $lost;
 is(sql(q{SELECT bifang.ingest('short', accept_loss => true)}), 119 - $last, 'until it is accepted');

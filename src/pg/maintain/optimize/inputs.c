@@ -122,7 +122,7 @@ find_ledger(const List *ledgers, const BfIceDataFile *f)
 				(errcode(ERRCODE_DATA_CORRUPTED),
 				 errmsg("logical file \"%s\" is of a ledger that this database does not have",
 						bifang_shown(f->path)),
-				 errhint("bifang.check() tells what else is wrong with the table.")));
+				 errhint("Call bifang.check() to find other problems of the table.")));
 	return found;
 }
 

@@ -134,7 +134,7 @@ start_all_at_mark(Asking *a, const BifangFeedMark *mark, bool thorough)
 		ask &= thorough || known_of(mark, p).last.partition < 0;
 	}
 	return lost.len == 0 ? NULL
-						 : psprintf("topic \"%s\" does not go on from what was ingested: %s",
+						 : psprintf("topic \"%s\" does not continue from the ingest offsets: %s",
 									a->o->topic, lost.data);
 }
 
@@ -143,8 +143,8 @@ refuse(const char *loss)
 {
 	ereport(ERROR,
 			(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE), errmsg("%s", loss),
-			 errhint("FROM ONLY reads what was ingested. bifang.ingest() with accept_loss => true "
-					 "goes on with what the topic has now.")));
+			 errhint("Use FROM ONLY to read the ingested rows. Call bifang.ingest() with "
+					 "accept_loss => true to continue with the topic's remaining records.")));
 }
 
 static int64
@@ -176,10 +176,12 @@ check_not_overtaken(const BifangOptions *o, const BifangFeedMark *mark)
 	(void) bifang_feed_mark(o, snap, &now);
 	UnregisterSnapshot(snap);
 	if (now.n > 0 && strcmp(bifang_feed_mark_text(&now), bifang_feed_mark_text(mark)) != 0)
-		ereport(ERROR, (errcode(ERRCODE_T_R_SERIALIZATION_FAILURE),
-						errmsg("topic \"%s\" no longer has what was ingested after this snapshot",
-							   o->topic),
-						errhint("Run the transaction again.")));
+		ereport(
+			ERROR,
+			(errcode(ERRCODE_T_R_SERIALIZATION_FAILURE),
+			 errmsg("topic \"%s\" no longer has the records that were ingested after this snapshot",
+					o->topic),
+			 errhint("Run the transaction again.")));
 }
 
 BfKafkaMoment
