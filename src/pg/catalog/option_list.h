@@ -61,6 +61,7 @@ typedef enum BifangLogStorage
 #define BIFANG_TYPE_PATH const char * /* absolute and local; file:// is allowed and gone here */
 #define BIFANG_TYPE_INT int32		  /* positive */
 #define BIFANG_TYPE_PORT const char * /* 1 to 65535, as text */
+#define BIFANG_TYPE_MODE int32		  /* permissions of a file; 0 = none are given */
 #define BIFANG_TYPE_BOOL bool
 #define BIFANG_TYPE_INT8 const char *	   /* a bigint, as text */
 #define BIFANG_TYPE_TIME const char *	   /* a timestamptz, as text */
@@ -163,6 +164,12 @@ typedef enum BifangLogStorage
 	X(worker, "worker", BOOL, ON_SERVER | ON_TABLE, \
 	  VALUE("true"), ANYONE, LAKES, \
 	  "whether background workers look after the table") \
+	X(freshness, "freshness", INT, ON_SERVER | ON_TABLE, \
+	  TOLD("setting bifang.worker_freshness"), ANYONE, LAKES, \
+	  "seconds after which rows are written as Parquet, where other engines see them") \
+	X(thin_age, "thin_age", INT, ON_SERVER | ON_TABLE, \
+	  TOLD("setting bifang.worker_thin_age"), ANYONE, LAKES, \
+	  "seconds after which the snapshots that background workers made are thinned") \
 	X(ingest_age, "ingest_age", INT, ON_SERVER | ON_TABLE, \
 	  TOLD("setting bifang.worker_ingest_age"), ANYONE, LAKES, \
 	  "seconds after which topics that feed the table are ingested again") \
@@ -237,6 +244,9 @@ typedef enum BifangLogStorage
 	X(warehouse, "warehouse", PATH, ON_SERVER, \
 	  TOLD(BIFANG_EMBEDDED_WAREHOUSE " in the data directory"), READERS, ALL, \
 	  "directory under which the catalog's tables live") \
+	X(file_mode, "file_mode", MODE, ON_SERVER, \
+	  TOLD("the mode of PostgreSQL's own files"), READERS, ALL, \
+	  "permissions of the tables' files, such as '0640' or '0660'; directories follow") \
 	X(live_dir, "live_dir", PATH, ON_SERVER, \
 	  TOLD("bifang/live/<database oid> in the data directory"), READERS, ALL, \
 	  "directory of live ledgers") \

@@ -114,6 +114,22 @@ take_int(const OptionDef *d, const char *value, void *at)
 }
 
 static void
+take_mode(const OptionDef *d, const char *value, void *at)
+{
+	size_t digits = strspn(value, "01234567");
+	long mode = value[digits] == '\0' && digits <= 4 ? strtol(value, NULL, 8) : 0;
+
+	if ((mode & ~0066) != 0600 || ((mode & 0022) << 1 & ~mode) != 0)
+		ereport(
+			ERROR,
+			(errcode(ERRCODE_FDW_INVALID_ATTRIBUTE_VALUE),
+			 errmsg("invalid value for option \"%s\": \"%s\"", d->name, value),
+			 errdetail("The owner must be able to read and write, and files are not executable."),
+			 errhint("Use '0640' to let the group read, or '0660' to let it read and write.")));
+	*(int32 *) at = (int32) mode;
+}
+
+static void
 take_port(const OptionDef *d, const char *value, void *at)
 {
 	if (number_of(value, PG_UINT16_MAX) == 0)
@@ -297,6 +313,7 @@ OPTION_TYPE(ANY, const char *, .kind = "text", .take = take_text);
 OPTION_TYPE(PATH, const char *, .kind = "path", .take = take_path);
 OPTION_TYPE(INT, int32, .kind = "positive integer", .take = take_int);
 OPTION_TYPE(PORT, const char *, .kind = "port number", .take = take_port);
+OPTION_TYPE(MODE, int32, .kind = "octal mode", .take = take_mode);
 OPTION_TYPE(BOOL, bool, .kind = "boolean", .take = take_bool);
 OPTION_TYPE(INT8, const char *, .kind = "bigint", .take = take_text, .check = check_int8);
 OPTION_TYPE(TIME, const char *, .kind = "timestamptz", .take = take_text, .check = check_time);
@@ -637,15 +654,41 @@ check_place(List *options)
 }
 
 /* The table's own format; that of its server is not known to a validator. NULL: not given. */
-static const BifangFormat *
-given_format(List *options)
+/* NULL: it is not among them. */
+static const char *
+given_value(List *options, const char *name)
 {
 	ListCell *lc;
 
 	foreach (lc, options)
-		if (strcmp(((DefElem *) lfirst(lc))->defname, "format") == 0)
-			return bifang_format_find(defGetString(lfirst(lc)));
+		if (strcmp(((DefElem *) lfirst(lc))->defname, name) == 0)
+			return defGetString(lfirst(lc));
 	return NULL;
+}
+
+static const BifangFormat *
+given_format(List *options)
+{
+	const char *format = given_value(options, "format");
+
+	return format == NULL ? NULL : bifang_format_find(format);
+}
+
+/* Nobody else can enter the data directory, and PostgreSQL refuses to start if they could. */
+static void
+check_file_mode(List *options)
+{
+	const char *warehouse = given_value(options, "warehouse");
+
+	if (given_value(options, "file_mode") == NULL)
+		return;
+	if (warehouse == NULL ||
+		path_is_prefix_of_path(DataDir, bifang_local_path(warehouse, "warehouse")))
+		ereport(
+			ERROR,
+			(errcode(ERRCODE_FDW_INVALID_ATTRIBUTE_VALUE),
+			 errmsg("option \"file_mode\" needs a warehouse outside of the data directory"),
+			 errhint("Set option \"warehouse\" to a directory that the other users can reach.")));
 }
 
 void
@@ -674,7 +717,10 @@ bifang_option_check(List *options, int place)
 			bifang_check_option_role(GetUserId(), d->role, d->name);
 	}
 	if (place == ON_SERVER)
+	{
 		check_catalog_options(options);
+		check_file_mode(options);
+	}
 	if (place == ON_TABLE && given_format(options) != NULL)
 		bifang_option_check_format(options, BIFANG_ON_TABLE, given_format(options));
 	if (place == ON_TABLE)

@@ -42,6 +42,7 @@
 #include "pg/ddl/servers.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
+#include "pg/server/file_mode.h"
 #include "pg/server/files.h"
 #include "pg/server/host.h"
 #include "pg/write/modify.h"
@@ -214,8 +215,10 @@ new_directory(const BifangOptions *o)
 								 : psprintf("%s-%08x", dir, random);
 		}
 		BIFANG_CHECK(host->stat(host, candidate, &info, &err), &err);
-		if (info.kind == BF_PATH_MISSING)
-			return candidate;
+		if (info.kind != BF_PATH_MISSING)
+			continue;
+		bifang_file_mode_set(candidate, o->file_mode);
+		return candidate;
 	}
 	ereport(ERROR, (errcode(ERRCODE_DUPLICATE_FILE), errmsg("no free directory \"%s\"", dir)));
 }

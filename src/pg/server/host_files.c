@@ -16,6 +16,8 @@
 #include "storage/fd.h"
 #include "utils/wait_event.h"
 
+#include "pg/server/file_mode.h"
+
 BfStatus
 bifang_host_check_regular(int fd, const char *path, BfError *err)
 {
@@ -60,6 +62,12 @@ bifang_host_open(const BfHost *h, const char *path, BfOpenMode mode, int *file, 
 	fd = bifang_raw_descriptor(opened);
 	if (bifang_host_check_regular(fd, path, err) != BF_OK)
 	{
+		FileClose(opened);
+		return err->code;
+	}
+	if (mode == BF_OPEN_CREATE_NEW && !bifang_file_mode_of_new_file(path, fd))
+	{
+		(void) bf_error_errno(err, errno, path, "change permissions of file");
 		FileClose(opened);
 		return err->code;
 	}

@@ -16,6 +16,7 @@
 #include "pg/catalog/cache.h"
 #include "pg/catalog/rows.h"
 #include "pg/server/encoding.h"
+#include "pg/server/file_mode.h"
 #include "pg/server/remove.h"
 #include "pg/server/version.h"
 #include "pg/write/owner.h"
@@ -85,6 +86,7 @@ open_row(MemoryContext cxt, BifangTable *out)
 						errmsg("lake table %s.%s has no uuid", out->row.ns, out->row.name),
 						errhint("Let another engine upgrade it to format version 2.")));
 	bifang_catalog_check_uuid(&out->row, out->uuid);
+	bifang_file_mode_set(out->ice->location.found, out->options.file_mode);
 }
 
 void
