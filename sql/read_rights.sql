@@ -63,6 +63,8 @@ INSERT INTO calls VALUES
 	('snapshots(regclass)', $$'rights.t'$$, '42501'),
 	('start_worker()', '', '42501'),
 	('table_lag(regclass)', $$'rights.t'$$, '42501'),
+	('lag_of(regclass)', $$'rights.t'$$, '42501'),
+	('flush(regclass)', $$'rights.t'$$, '42501'),
 	('unshare_catalog(name,name)', $$'rights', 'rights_of_others'$$, '42501'),
 	-- For PostgreSQL to call: not as an event trigger is 39P01, and an option that names a file needs a right.
 	('fdw_handler()', '', 'no error'),

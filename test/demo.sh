@@ -71,3 +71,24 @@ sql -c "SELECT form, count(*) AS files, sum(rows) AS rows, string_agg(ranges, ' 
 
 say "Every entry is covered exactly once: no row from bifang.check means all is well"
 sql -c "SELECT count(*) AS findings FROM bifang.check('orders')"
+
+say "Flush writes the rest as Parquet; a background worker does that every minute"
+sql -c "SELECT files, rows FROM bifang.flush('orders')" -c "$tiers"
+
+# The files that Spark wrote still record their old place, so other engines get a table of its own.
+say "A new table, flushed to Parquet"
+sql -c "SET client_min_messages = warning" \
+	-c "CREATE FOREIGN TABLE open_orders (order_id bigint, ordered_at timestamp, country text, amount numeric(12,2))
+	SERVER lake OPTIONS (partition_by 'month(ordered_at)')" \
+	-c "INSERT INTO open_orders SELECT order_id, ordered_at, country, amount FROM orders WHERE status = 'open'" \
+	-c "SELECT files, rows FROM bifang.flush('open_orders')"
+
+metadata=$(sql -At -c "SELECT metadata_location FROM bifang.iceberg_tables WHERE table_name = 'open_orders'")
+say "Other engines read it, for example PyIceberg or DuckDB"
+cat <<LINES
+pip install 'pyiceberg[pyarrow]'
+python3 -c "from pyiceberg.table import StaticTable
+print(StaticTable.from_metadata('$metadata').scan().to_arrow().num_rows)"
+
+duckdb -c "INSTALL iceberg; LOAD iceberg; SELECT count(*) FROM iceberg_scan('$metadata')"
+LINES

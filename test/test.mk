@@ -285,6 +285,10 @@ bench-optimize: stage ## Speed and memory of optimize over 10 million rows; quer
 bench-day: stage ## What a table consists of during a simulated day with an insert each minute
 	@DAY_STEP=60 DAY_ROWS=100 test/tap.sh test/tap/t/072_day.pl
 
+.PHONY: bench-week
+bench-week: stage ## Metadata, files and cost of a simulated week with an insert each second
+	@test/tap.sh test/bench/week.pl
+
 .PHONY: bench-kafka
 bench-kafka: stage ## Scans of a topic of a real broker against librdkafka's own consumer (ROWS=10000000)
 	@$(BENCH_KAFKA)

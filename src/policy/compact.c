@@ -6,7 +6,9 @@
 #include "base/sort.h"
 
 #define MANY_FILES 32
+#define TOO_MANY_FILES 96
 #define GROWTH 4.0
+#define GROWTH_MANY 24.0
 #define GROWTH_QUIET 1.5
 #define DELETED_SHARE 5
 
@@ -40,8 +42,9 @@ small_ones_due(const BfCompactRule *rule, const BfCompactFile *files, int32_t n,
 		one_commit = one_commit && files[i].commit == files[0].commit;
 		if (i == 0 || (full && one_commit))
 			continue;
-		if (quiet ? sum >= GROWTH_QUIET * largest
-				  : (full || i + 1 >= MANY_FILES) && sum >= GROWTH * largest)
+		if ((quiet && sum >= GROWTH_QUIET * largest) ||
+			((full || i + 1 >= TOO_MANY_FILES) && sum >= GROWTH * largest) ||
+			(i + 1 >= MANY_FILES && sum >= GROWTH_MANY * largest))
 			due = i + 1;
 	}
 	return due;

@@ -5,10 +5,11 @@
  * all deletes applied. Done after each new file that would write a row again and again, so what
  * runs by itself waits until it is due:
  *
- *   small files    32 of them, or enough for a whole file, of which none is more than a quarter of
- *                  all; once the partition has been quiet for `age`, two of which none is more than
- *                  two thirds. So a row's file grows by that factor each time that it is written.
- *   deletes        a fifth of the file's rows, or the oldest has waited for `age`
+ *   small files    32 of them, of which none is more than a 24th of all; 96 of them, or enough for
+ *                  a whole file, of which none is more than a quarter; once the partition has been
+ *                  quiet for `age`, two of which none is more than two thirds. So a row's file
+ * grows by that factor each time that it is written. deletes        a fifth of the file's rows, or
+ * the oldest has waited for `age`
  */
 #ifndef BF_POLICY_COMPACT_H
 #define BF_POLICY_COMPACT_H

@@ -5,7 +5,13 @@
 
 #include <string.h>
 
-#define HOUR ((int64_t) 3600 * 1000000)
+#define MINUTE ((int64_t) 60 * 1000000)
+#define HOUR (60 * MINUTE)
+/* Where no flush has come about, rows and deletes are at least committed. */
+#define COMMIT_AGE (5 * MINUTE)
+/* Little is compacted once in so many flushes, since each compaction may keep a snapshot. */
+#define COMPACT_FLUSHES 30
+#define COMPACT_PAUSE_MAX (30 * MINUTE)
 
 typedef struct Rule
 {
@@ -20,7 +26,7 @@ static int64_t
 later(int64_t time, int64_t by)
 {
 	BF_ASSERT(by >= 0);
-	return time > BF_TIME_NEVER - by ? BF_TIME_NEVER : time + by;
+	return by == BF_TIME_NEVER || time > BF_TIME_NEVER - by ? BF_TIME_NEVER : time + by;
 }
 
 /* Too old at since + age, or too much since `since`. A time to come is none to wait for: the clock
@@ -63,6 +69,17 @@ want_roll(const BfPolicyTable *t, int64_t now)
 	return when(&b->open, t->limits.roll_age,
 				b->fullest_bytes >= t->limits.roll_bytes || b->fullest_rows >= t->limits.roll_rows,
 				now);
+}
+
+static int64_t
+want_flush(const BfPolicyTable *t, int64_t now)
+{
+	int64_t rows = when(&t->backlog.unpublished, t->limits.flush_age, false, now);
+	int64_t deletes = when(&t->backlog.deleted, t->limits.flush_age, false, now);
+
+	if (t->limits.flush_age == 0)
+		return BF_TIME_NEVER;
+	return rows < deletes ? rows : deletes;
 }
 
 /* A ledger that is closed is offloaded next, and is committed at less cost before that. */
@@ -109,7 +126,15 @@ want_optimize(const BfPolicyTable *t, int64_t now)
 static int64_t
 want_compact(const BfPolicyTable *t, int64_t now)
 {
-	return when(&t->backlog.files, 0, true, now);
+	const int64_t last = t->past[BF_JOB_COMPACT].started;
+	int64_t due = when(&t->backlog.files, 0, true, now);
+	int64_t pause = t->limits.flush_age < COMPACT_PAUSE_MAX / COMPACT_FLUSHES
+						? t->limits.flush_age * COMPACT_FLUSHES
+						: COMPACT_PAUSE_MAX;
+
+	if (last == BF_TIME_NEVER || t->backlog.files.bytes >= t->limits.optimize_bytes)
+		return due;
+	return due > later(last, pause) ? due : later(last, pause);
 }
 
 static int64_t
@@ -134,6 +159,7 @@ static const Rule rules[] = {
 	[BF_JOB_INGEST] = {"ingest", false, want_ingest, NO_PART},
 	[BF_JOB_SETTLE] = {"settle", false, want_settle, PART(tail)},
 	[BF_JOB_ROLL] = {"roll", false, want_roll, PART(open)},
+	[BF_JOB_FLUSH] = {"flush", false, want_flush, PART(unpublished)},
 	[BF_JOB_COMMIT] = {"commit", false, want_commit, PART(uncommitted)},
 	[BF_JOB_OFFLOAD] = {"offload", false, want_offload, PART(closed)},
 	[BF_JOB_OPTIMIZE] = {"optimize", false, want_optimize, PART(log)},
@@ -175,11 +201,23 @@ bf_job_is_database(BfJobKind job)
 }
 
 void
+bf_policy_set_freshness(BfPolicyLimits *l, const BfFreshness *f)
+{
+	BF_ASSERT(f->freshness > 0);
+	l->commit_age = f->commit_age >= 0 ? f->commit_age : COMMIT_AGE;
+	l->optimize_age = f->optimize_age >= 0 ? f->optimize_age : BF_TIME_NEVER;
+	l->flush_age = f->commit_age > f->freshness ? f->commit_age : f->freshness;
+	if (f->optimize_age >= 0)
+		l->flush_age = 0;
+}
+
+void
 bf_backlog_clear(BfBacklog *b)
 {
 	memset(b, 0, sizeof *b);
 	b->deleted.since = b->tail.since = b->open.since = b->closed.since = BF_TIME_NEVER;
 	b->uncommitted.since = b->log.since = b->files.since = b->history.since = BF_TIME_NEVER;
+	b->unpublished.since = BF_TIME_NEVER;
 }
 
 void

@@ -8,6 +8,7 @@
  *   ingest    records of topics that feed the table become its rows
  *   settle    rows of small transactions, kept apart, go to their ledger's files
  *   roll      open ledgers are closed
+ *   flush     rows get names in the lake and become Parquet, which other engines read
  *   commit    rows get names in the lake
  *   offload   closed ledgers are copied to the lake
  *   optimize  rows that the lake names in the log become Parquet
@@ -38,6 +39,7 @@ typedef enum BfJobKind
 	BF_JOB_INGEST,
 	BF_JOB_SETTLE,
 	BF_JOB_ROLL,
+	BF_JOB_FLUSH,
 	BF_JOB_COMMIT,
 	BF_JOB_OFFLOAD,
 	BF_JOB_OPTIMIZE,
@@ -75,6 +77,7 @@ typedef struct BfBacklog
 	BfBacklogPart uncommitted; /* acknowledged, not named by the lake */
 	BfBacklogPart deleted;	   /* in PostgreSQL alone; need not be counted beyond the most */
 	BfBacklogPart log;		   /* named by the lake, no Parquet yet; since: their commit */
+	BfBacklogPart unpublished; /* acknowledged, no Parquet yet: the sum of uncommitted and log */
 	BfBacklogPart files;	   /* due to be written again, as rows; since: main's last commit */
 	BfBacklogPart history;	   /* snapshots, as rows; since: the first might expire */
 	int64_t fullest_bytes;	   /* of one open ledger */
@@ -86,6 +89,15 @@ typedef struct BfBacklog
 	int32_t feeds;
 	int32_t feeds_behind; /* never ingested, or not all that there was */
 } BfBacklog;
+
+/* The ages that decide how soon other engines see a row, as the user has set them; below 0: not
+ * set. */
+typedef struct BfFreshness
+{
+	int64_t freshness; /* is always set */
+	int64_t commit_age;
+	int64_t optimize_age;
+} BfFreshness;
 
 /* A job's past. */
 typedef struct BfJobPast
@@ -120,6 +132,7 @@ typedef struct BfPolicyLimits
 	int64_t roll_age;
 	int64_t roll_bytes;
 	int64_t roll_rows;
+	int64_t flush_age; /* 0: there are no flushes */
 	int64_t commit_age;
 	int64_t commit_bytes;
 	int64_t optimize_age;
@@ -143,6 +156,9 @@ typedef struct BfChoice
 	BfJobKind job; /* BF_JOB_NONE: nothing is due yet */
 	int64_t due;   /* since when the job is; without one, when the first will be */
 } BfChoice;
+
+/* Sets the ages of flush, commit and optimize. An age that is set wins over the freshness. */
+extern void bf_policy_set_freshness(BfPolicyLimits *l, const BfFreshness *f);
 
 extern void bf_backlog_clear(BfBacklog *b);
 /* Adds rows that came at `since` or later. */

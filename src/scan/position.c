@@ -6,7 +6,7 @@
 #include "base/sort.h"
 #include "codec/codec.h"
 
-#define VERSION 1
+#define VERSION 2
 #define BYTES_MAX ((size_t) 1 << 28)
 #define CRC_BYTES 4
 #define TABLE_BYTES_MIN 8
@@ -58,6 +58,8 @@ bf_position_format(BfArena *a, const BfPosition *tables, int32_t n, const char *
 		BF_TRY(put_ends(b, &p->lanes, err));
 		BF_TRY(bf_buffer_varint(b, p->cluster, err));
 		BF_TRY(bf_buffer_varint(b, p->xid, err));
+		BF_TRY(bf_buffer_varint(b, p->main_sequence, err));
+		BF_TRY(bf_buffer_varint(b, p->branch_sequence, err));
 	}
 	BF_TRY(bf_buffer_u32be(b, bf_crc32c(b->data, b->len), err));
 	BF_NEW(a, text, 2 * b->len + 1, err);
@@ -129,7 +131,7 @@ bf_position_parse(BfArena *a, const char *text, BfPosition **tables, int32_t *n,
 	BF_TRY(open_text(a, text, &c, err));
 	BF_ASSERT(bf_cursor_left(&c) > 0);
 	BF_TRY(bf_cursor_varint(&c, &version, err));
-	BF_DATA(err, version == VERSION, 0, "it is of another version");
+	BF_DATA(err, version >= 1 && version <= VERSION, 0, "it is of another version");
 	BF_TRY(get_count(&c, TABLE_BYTES_MIN, n, err));
 	BF_NEW(a, *tables, *n, err);
 	for (BfPosition *p = *tables; p < *tables + *n; p++)
@@ -142,6 +144,11 @@ bf_position_parse(BfArena *a, const char *text, BfPosition **tables, int32_t *n,
 		BF_TRY(get_ends(a, &c, &p->lanes, err));
 		BF_TRY(bf_cursor_varint(&c, &p->cluster, err));
 		BF_TRY(bf_cursor_varint(&c, &p->xid, err));
+		p->main_sequence = p->branch_sequence = -1;
+		if (version == 1)
+			continue;
+		BF_TRY(bf_cursor_varint(&c, &p->main_sequence, err));
+		BF_TRY(bf_cursor_varint(&c, &p->branch_sequence, err));
 	}
 	BF_DATA(err, bf_cursor_left(&c) == 0, bf_cursor_offset(&c), "something follows its last table");
 	return BF_OK;

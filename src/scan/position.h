@@ -3,8 +3,9 @@
  *
  * Hexadecimal digits of the following; numbers are zigzag LEB128.
  *
- *   position  1, number of tables, table ..., uint32 BE CRC-32C of all before
- *   table     uuid, name, head of main, head of bifang, ends of ledgers, of lanes, cluster, xid
+ *   position  version, number of tables, table ..., uint32 BE CRC-32C of all before
+ *   table     uuid, name, head of main, head of bifang, ends of ledgers, of lanes, cluster, xid;
+ *             from version 2 on also the sequence numbers of the two heads
  *   ends      how many, of each: id, end, made at; ids ascend
  */
 #ifndef BF_SCAN_POSITION_H
@@ -32,6 +33,8 @@ typedef struct BfPosition
 	int64_t name;
 	int64_t main_id; /* -1 = there was none */
 	int64_t branch_id;
+	int64_t main_sequence; /* -1 = not known */
+	int64_t branch_sequence;
 	BfPositionEnds ledgers; /* the next entry */
 	BfPositionEnds lanes;	/* the last change */
 	/* The transaction whose own rows it counts, before they are committed; both 0 = none. */

@@ -1,11 +1,14 @@
 /*
  * A clock that a test sets forward, between a server and the C library (LD_PRELOAD). The file
- * CLOCK_FILE has the seconds that it is ahead, as a 64-bit number.
+ * CLOCK_FILE has the seconds that it is ahead, as a 64-bit number. A file that is renamed gets that
+ * clock's time, so that files are as old as they would be.
  */
 #include <fcntl.h>
 #include <stdint.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <sys/mman.h>
+#include <sys/stat.h>
 #include <sys/syscall.h>
 #include <sys/time.h>
 #include <time.h>
@@ -43,4 +46,15 @@ gettimeofday(struct timeval *out, void *zone)
 	clock_gettime(CLOCK_REALTIME, &now);
 	*out = (struct timeval){now.tv_sec, now.tv_nsec / 1000};
 	return 0;
+}
+
+int
+renameat2(int from_dir, const char *from, int to_dir, const char *to, unsigned int flags)
+{
+	struct timespec now[2];
+
+	clock_gettime(CLOCK_REALTIME, &now[0]);
+	now[1] = now[0];
+	(void) utimensat(from_dir, from, now, 0);
+	return (int) syscall(SYS_renameat2, from_dir, from, to_dir, to, flags);
 }

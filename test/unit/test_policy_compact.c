@@ -5,7 +5,7 @@
 #include "unit/lib/runner.h"
 
 #define TARGET ((int64_t) 128 << 20)
-#define FILES_MAX 64
+#define FILES_MAX 100
 
 static BfCompactFile
 file_of(int64_t bytes, int64_t hour)
@@ -53,7 +53,7 @@ TEST(policy_compact_a_year_of_hourly_files)
 			if (bytes % TARGET > 0 && bytes % TARGET < TARGET / 2)
 				files[n++] = file_of(bytes % TARGET, hour);
 		}
-		EXPECT(again <= 5 * size * hour);
+		EXPECT(again <= 3 * size * hour);
 	}
 }
 

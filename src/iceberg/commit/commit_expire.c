@@ -8,12 +8,16 @@
  *   tags       keep their snapshot
  *   the rest   what no ref leads to keeps those that are younger than the table's age
  *
+ * Where history is thinned (commit_thin.h), main also keeps the snapshot before a young one: it was
+ * current within the age, and it keeps the ledgers that positions of that time need.
+ *
  * A ref's own values come before those of the table. All is decided by ids in the new metadata's
  * tree: what it says besides of snapshots and refs stays. Files stay too; whoever removes garbage
  * finds that nothing names them.
  */
 #include "base/sort.h"
 #include "iceberg/commit/commit_internal.h"
+#include "iceberg/table/history.h"
 
 #define MAX_SNAPSHOT_AGE "history.expire.max-snapshot-age-ms"
 #define MIN_SNAPSHOTS "history.expire.min-snapshots-to-keep"
@@ -24,7 +28,7 @@
 typedef struct Snapshot
 {
 	int64_t id;
-	int64_t parent_id; /* -1 = none */
+	int64_t parent_id; /* or the ancestor before a gap; -1 = none */
 	int64_t ms;
 	json_t *json;
 	bool kept;
@@ -38,6 +42,7 @@ typedef struct Expiry
 	Snapshot *all; /* in the order of the tree */
 	int32_t n;
 	int32_t *by_id;
+	bool thinned; /* a snapshot has a gap */
 	BfIceExpired *gone;
 } Expiry;
 
@@ -63,11 +68,19 @@ compare_ids(const void *x, const void *y)
 }
 
 static BfStatus
-read_snapshot(const json_t *json, Snapshot *s, BfError *err)
+read_snapshot(Expiry *e, const json_t *json, Snapshot *s, BfError *err)
 {
+	const BfIceSnapshot *loaded;
+
 	s->parent_id = -1;
 	BF_TRY(bfi_json_get_i64(json, "snapshots", "snapshot-id", true, &s->id, err));
 	BF_TRY(bfi_json_get_i64(json, "snapshots", "parent-snapshot-id", false, &s->parent_id, err));
+	loaded = bf_ice_snapshot(e->c->table->metadata, s->id);
+	if (loaded != NULL && bf_ice_gap(loaded).ancestor_id != s->parent_id)
+	{
+		s->parent_id = bf_ice_gap(loaded).ancestor_id;
+		e->thinned = true;
+	}
 	return bfi_json_get_i64(json, "snapshots", "timestamp-ms", true, &s->ms, err);
 }
 
@@ -85,7 +98,7 @@ read_snapshots(Expiry *e, json_t *list, BfError *err)
 	{
 		sorted[i] = &e->all[i];
 		e->all[i].json = json_array_get(list, (size_t) i);
-		BF_TRY(read_snapshot(e->all[i].json, &e->all[i], err));
+		BF_TRY(read_snapshot(e, e->all[i].json, &e->all[i], err));
 	}
 	if (e->n > 1)
 		bf_sort(sorted, (size_t) e->n, sizeof *sorted, compare_ids);
@@ -117,18 +130,21 @@ is_older(const Expiry *e, int64_t ms, int64_t age)
 }
 
 static BfStatus
-keep_branch(Expiry *e, Snapshot *head, int64_t min_snapshots, int64_t max_age, BfError *err)
+keep_branch(Expiry *e, Snapshot *head, bool is_main, int64_t min_snapshots, int64_t max_age,
+			BfError *err)
 {
+	const Snapshot *child = head;
 	bool enough = false;
 	int64_t n = 0;
 
 	BF_ASSERT(head != NULL && min_snapshots >= 1);
-	for (Snapshot *s = head; s != NULL; s = find(e, s->parent_id))
+	for (Snapshot *s = head; s != NULL; child = s, s = find(e, s->parent_id))
 	{
 		BF_DATA(err, n++ <= e->n, -1, "snapshots: the parents of %lld go round in a circle",
 				(long long) head->id);
 		s->referenced = true;
-		enough = enough || (n > min_snapshots && is_older(e, s->ms, max_age));
+		enough = enough || (n > min_snapshots &&
+							is_older(e, is_main && e->thinned ? child->ms : s->ms, max_age));
 		s->kept = s->kept || !enough;
 	}
 	return BF_OK;
@@ -155,7 +171,8 @@ keep_ref(Expiry *e, const char *name, const json_t *ref, bool *stays, BfError *e
 	if (!*stays)
 		return BF_OK;
 	if (strcmp(type, "branch") == 0)
-		return keep_branch(e, head, min_snapshots > 1 ? min_snapshots : 1, max_age, err);
+		return keep_branch(e, head, strcmp(name, BF_ICE_BRANCH_MAIN) == 0,
+						   min_snapshots > 1 ? min_snapshots : 1, max_age, err);
 	head->kept = head->referenced = true;
 	return BF_OK;
 }
@@ -181,7 +198,8 @@ keep_refs(Expiry *e, json_t *refs, BfError *err)
 	}
 	/* Of a table that names it by its id alone. */
 	if (json_object_get(refs, BF_ICE_BRANCH_MAIN) == NULL && main != NULL)
-		BF_TRY(keep_branch(e, main, e->rule->min_snapshots, e->rule->max_snapshot_age_ms, err));
+		BF_TRY(
+			keep_branch(e, main, true, e->rule->min_snapshots, e->rule->max_snapshot_age_ms, err));
 	for (int32_t i = 0; i < e->n; i++)
 	{
 		Snapshot *s = &e->all[i];

@@ -6,6 +6,7 @@
 #include "base/ascii.h"
 #include "iceberg/plan/cache_internal.h"
 #include "iceberg/plan/internal.h"
+#include "iceberg/table/history.h"
 #include "iceberg/plan/prune_internal.h"
 
 /* How far back in a history statistics are looked for. */
@@ -227,7 +228,7 @@ bf_ice_known_distinct(const BfIceMetadata *m, const BfIceSnapshot *snapshot, int
 			*rows = rows_of(snapshot);
 			return *rows < 0 || *distinct <= *rows;
 		}
-		snapshot = snapshot->parent_id == -1 ? NULL : bf_ice_snapshot(m, snapshot->parent_id);
+		snapshot = bf_ice_ancestor(m, snapshot);
 	}
 	return false;
 }

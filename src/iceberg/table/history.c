@@ -3,6 +3,89 @@
  */
 #include "iceberg/table/history.h"
 
+#include <stdio.h>
+
+#include "base/ascii.h"
+
+#define GAP_NUMBERS 5
+
+BfIceGap
+bf_ice_gap(const BfIceSnapshot *s)
+{
+	const BfIceGap none = {s->parent_id, s->sequence_number, s->timestamp_ms, 0, false};
+	const char *text = bf_ice_summary(s, BF_ICE_THINNED);
+	int64_t numbers[GAP_NUMBERS];
+
+	if (text == NULL)
+		return none;
+	for (int i = 0; i < GAP_NUMBERS; i++)
+	{
+		size_t n =
+			bf_ascii_number(text, strlen(text), i == 0 ? INT64_MAX : INT64_MAX >> 20, &numbers[i]);
+
+		if (n == 0 || numbers[i] < 0 || text[n] != (i < GAP_NUMBERS - 1 ? ',' : '\0'))
+			return none;
+		text += n + 1;
+	}
+	return (BfIceGap){numbers[0], numbers[1], numbers[2], numbers[3], numbers[4] != 0};
+}
+
+void
+bf_ice_gap_format(const BfIceGap *gap, char out[BF_ICE_GAP_TEXT_BYTES])
+{
+	(void) snprintf(out, BF_ICE_GAP_TEXT_BYTES, "%lld,%lld,%lld,%lld,%d",
+					(long long) gap->ancestor_id, (long long) gap->first_sequence,
+					(long long) gap->first_ms, (long long) gap->changes, gap->removes_files);
+}
+
+const BfIceSnapshot *
+bf_ice_ancestor(const BfIceMetadata *m, const BfIceSnapshot *s)
+{
+	int64_t id = bf_ice_gap(s).ancestor_id;
+
+	return id == -1 ? NULL : bf_ice_snapshot(m, id);
+}
+
+/* Commits to the branch say what it covers; snapshots of main don't. */
+bool
+bf_ice_is_of_bifang(const BfIceSnapshot *s)
+{
+	return bf_ice_summary(s, BF_ICE_COVERED) != NULL;
+}
+
+bool
+bf_ice_adds_nothing(const BfIceSnapshot *s)
+{
+	const char *covered = bf_ice_summary(s, BF_ICE_COVERED);
+	const char *parquet = bf_ice_summary(s, BF_ICE_COVERED_PARQUET);
+
+	return covered != NULL && parquet != NULL && strcmp(covered, parquet) == 0;
+}
+
+/* 0 where the key is missing or holds no count. */
+static int64_t
+summary_count(const BfIceSnapshot *s, const char *key)
+{
+	const char *text = bf_ice_summary(s, key);
+	int64_t count = 0;
+
+	if (text != NULL)
+		(void) bf_ascii_number(text, strlen(text), INT32_MAX, &count);
+	return count > 0 ? count : 0;
+}
+
+bool
+bf_ice_removes_files(const BfIceSnapshot *s)
+{
+	return summary_count(s, "deleted-data-files") > 0;
+}
+
+int64_t
+bf_ice_changes(const BfIceSnapshot *s)
+{
+	return summary_count(s, BF_ICE_CHANGES);
+}
+
 static bool
 does(const BfIceSnapshot *s, const char *operation)
 {
@@ -45,12 +128,20 @@ is_first(const BfIceSnapshot *s)
 BfIceSince
 bf_ice_since(const BfIceMetadata *m, const char *branch, int64_t snapshot_id)
 {
+	return bf_ice_since_thinned(m, branch, snapshot_id, -1);
+}
+
+BfIceSince
+bf_ice_since_thinned(const BfIceMetadata *m, const char *branch, int64_t snapshot_id,
+					 int64_t sequence_number)
+{
 	BfIceSince since = {.expired = -1};
 	int64_t id = bf_ice_head_id(m, branch);
 
 	while (id != snapshot_id && id != -1)
 	{
 		const BfIceSnapshot *s = bf_ice_snapshot(m, id);
+		BfIceGap gap;
 
 		if (s == NULL)
 			since.expired = id;
@@ -59,7 +150,13 @@ bf_ice_since(const BfIceMetadata *m, const char *branch, int64_t snapshot_id)
 		since.n++;
 		since.oldest = s;
 		since.effects |= bf_ice_effect(s);
-		id = s->parent_id;
+		gap = bf_ice_gap(s);
+		if (gap.ancestor_id != s->parent_id)
+			since.effects |= BF_ICE_MOVES | (gap.changes > 0 ? BF_ICE_PUBLISHES : 0);
+		since.in_gap = gap.first_sequence <= sequence_number &&
+					   sequence_number < s->sequence_number &&
+					   bf_ice_snapshot(m, snapshot_id) == NULL;
+		id = since.in_gap ? snapshot_id : gap.ancestor_id;
 	}
 	since.whole = id == snapshot_id && (id != -1 || since.n == 0 || is_first(since.oldest));
 	BF_ASSERT(!since.whole || since.expired == -1);

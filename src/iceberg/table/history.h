@@ -12,6 +12,38 @@
 /* In summaries of all that we commit to main with files. */
 #define BF_ICE_WRITER "bifang.writer"
 
+/* In summaries of the snapshots that background workers made. Only these are thinned. */
+#define BF_ICE_ROUTINE "bifang.routine"
+
+/* In the summary of a snapshot whose nearest ancestors were thinned (commit/commit_thin.h): the
+ * members of a BfIceGap as decimal numbers, with commas between them. */
+#define BF_ICE_THINNED "bifang.thinned"
+#define BF_ICE_GAP_TEXT_BYTES 96
+
+/* The thinned snapshots between a snapshot and its nearest ancestor that was not thinned. */
+typedef struct BfIceGap
+{
+	int64_t ancestor_id;	/* may have expired; -1 = none */
+	int64_t first_sequence; /* of the oldest thinned snapshot */
+	int64_t first_ms;
+	int64_t changes;	/* the sum of their BF_ICE_CHANGES */
+	bool removes_files; /* one of them removed data files */
+} BfIceGap;
+
+/* Without a gap: the snapshot's parent, and its own sequence number and time. */
+extern BfIceGap bf_ice_gap(const BfIceSnapshot *s);
+extern void bf_ice_gap_format(const BfIceGap *gap, char out[BF_ICE_GAP_TEXT_BYTES]);
+/* The parent, or the ancestor before the gap. NULL: it has expired, or there is none. */
+extern const BfIceSnapshot *bf_ice_ancestor(const BfIceMetadata *m, const BfIceSnapshot *s);
+
+/* Was it made on the branch bifang? */
+extern bool bf_ice_is_of_bifang(const BfIceSnapshot *s);
+/* Is it a snapshot of the branch bifang all of whose rows were in main at that time? */
+extern bool bf_ice_adds_nothing(const BfIceSnapshot *s);
+extern bool bf_ice_removes_files(const BfIceSnapshot *s);
+/* Its BF_ICE_CHANGES; 0 without that key. */
+extern int64_t bf_ice_changes(const BfIceSnapshot *s);
+
 /* What a snapshot of main does to rows; bits. */
 typedef enum BfIceEffect
 {
@@ -29,12 +61,16 @@ typedef struct BfIceSince
 	int64_t expired; /* else: the snapshot that is missing on the way; -1 = they lead elsewhere */
 	int32_t n;		 /* snapshots on the way, the head among them */
 	const BfIceSnapshot *oldest; /* of those; NULL = there are none */
-	uint32_t effects;			 /* of those */
+	uint32_t effects;			 /* of those, and of their gaps */
+	bool in_gap;				 /* the way ends within the gap of `oldest` */
 } BfIceSince;
 
 /* From the head of a branch back to a snapshot, which may have expired itself; -1: to the
  * beginning. */
 extern BfIceSince bf_ice_since(const BfIceMetadata *m, const char *branch, int64_t snapshot_id);
+/* The same for a snapshot that may have been thinned; its sequence number tells in which gap. */
+extern BfIceSince bf_ice_since_thinned(const BfIceMetadata *m, const char *branch,
+									   int64_t snapshot_id, int64_t sequence_number);
 /* -1 = there is no such branch. */
 extern int64_t bf_ice_head_id(const BfIceMetadata *m, const char *branch);
 

@@ -4,12 +4,7 @@
 #include "base/ascii.h"
 #include "iceberg/table/internal.h"
 
-/* Commits to the bifang branch say what it covers; snapshots of main don't. */
-static bool
-is_bifang(const BfIceSnapshot *s)
-{
-	return bf_ice_summary(s, BF_ICE_COVERED) != NULL;
-}
+#include "iceberg/table/history.h"
 
 BfStatus
 bf_ice_snapshot_schema(const BfIceTable *t, int64_t snapshot_id, const BfSchema **out, BfError *err)
@@ -79,14 +74,17 @@ was_main(const BfIceMetadata *m, int64_t id)
 
 /* The newest one not later than `ms`, of s and its ancestors; NULL = there was none then. Where the
  * ancestors that are left are all later, nobody knows what the branch had; but one that main named
- * is where the branch began, which the caller knows better. */
+ * is where the branch began, which the caller knows better. A thinned snapshot that was current
+ * together with `main` (NULL = not known) added nothing to it. */
 static BfStatus
-ancestor_at(const BfIceMetadata *m, const BfIceSnapshot *s, int64_t ms, const BfIceSnapshot **out,
-			BfError *err)
+ancestor_at(const BfIceMetadata *m, const BfIceSnapshot *s, int64_t ms, const BfIceSnapshot *main,
+			const BfIceSnapshot **out, BfError *err)
 {
 	for (int32_t steps = 0; s != NULL && s->timestamp_ms > ms; steps++)
 	{
-		int64_t parent = steps < m->snapshots.n ? s->parent_id : -1;
+		BfIceGap gap = bf_ice_gap(s);
+		bool needed = steps < m->snapshots.n && (main == NULL || main->timestamp_ms < gap.first_ms);
+		int64_t parent = needed ? gap.ancestor_id : -1;
 
 		s = parent == -1 ? NULL : bf_ice_snapshot(m, parent);
 		if (s == NULL && parent != -1 && !was_main(m, parent))
@@ -124,7 +122,7 @@ main_at(const BfIceMetadata *m, int64_t ms, const BfIceSnapshot **out, BfError *
 
 	*out = NULL;
 	if (m->snapshot_log.n == 0)
-		return ancestor_at(m, bf_ice_ref(m, BF_ICE_BRANCH_MAIN), ms, out, err);
+		return ancestor_at(m, bf_ice_ref(m, BF_ICE_BRANCH_MAIN), ms, NULL, out, err);
 	for (int32_t i = 0; i < m->snapshot_log.n; i++)
 		if (m->snapshot_log.ms[i] <= ms &&
 			(latest < 0 || m->snapshot_log.ms[i] >= m->snapshot_log.ms[latest]))
@@ -146,9 +144,9 @@ at_time(const BfIceTable *t, int64_t ms, BfIcePoint *out, BfError *err)
 
 	out->past = true;
 	BF_TRY(main_at(m, ms, &out->main, err));
-	BF_TRY(ancestor_at(m, bf_ice_ref(m, BF_ICE_BRANCH_BIFANG), ms, &out->bifang, err));
+	BF_TRY(ancestor_at(m, bf_ice_ref(m, BF_ICE_BRANCH_BIFANG), ms, out->main, &out->bifang, err));
 	/* The branch began at a snapshot of main, which is no news. */
-	if (out->bifang != NULL && !is_bifang(out->bifang))
+	if (out->bifang != NULL && !bf_ice_is_of_bifang(out->bifang))
 		out->bifang = NULL;
 	if (out->main == NULL && out->bifang == NULL)
 		BF_FAIL(err, BF_ERR_NOTFOUND, "the table had no snapshot at that time");

@@ -49,6 +49,7 @@
 #include "pg/ddl/key.h"
 #include "pg/ddl/servers.h"
 #include "pg/ddl/table_options.h"
+#include "pg/maintain/lag.h"
 #include "pg/server/encoding.h"
 #include "pg/server/settings.h"
 #include "pg/write/partition.h"
@@ -290,6 +291,8 @@ bind_table(Oid relid)
 	Assert(row.metadata_location != NULL);
 	bind_columns(relid, &row);
 	CommandCounterIncrement();
+	if (bifang_table_is_managed(&o))
+		bifang_lag_tell_of_no_worker(&o);
 }
 
 /* The query has no operator: one of a schema that the caller's search_path puts in front would run

@@ -26,6 +26,7 @@
 #include "utils/hsearch.h"
 #include "utils/memutils.h"
 
+#include "base/ascii.h"
 #include "iceberg/commit/commit.h"
 #include "iceberg/spec/manifest.h"
 #include "iceberg/table/private.h"
@@ -319,7 +320,9 @@ find_named(HTAB *candidates, const char *metadata_path, const BfIceTable *t)
 	name_private(candidates, a, t);
 	bifang_arena_free(a);
 	name_by_text(candidates, metadata_path, strlen(metadata_path));
-	if (!bf_ice_property_bool(t->metadata, BF_ICE_DELETE_OLD_METADATA, false))
+	/* Version 0.1 did not give its tables the property. */
+	if (!bf_ice_property_bool(t->metadata, BF_ICE_DELETE_OLD_METADATA,
+							  bf_ice_property(t->metadata, BIFANG_ORIGIN_PROPERTY) != NULL))
 		keep_old_metadata(candidates, base_name(metadata_path));
 	for (int32_t i = 0; i < snapshots->n; i++)
 		if (snapshots->all[i].manifest_list != NULL)
@@ -330,6 +333,14 @@ find_named(HTAB *candidates, const char *metadata_path, const BfIceTable *t)
 		all = name_by_list(candidates, t, &snapshots->all[i]);
 	}
 	return all;
+}
+
+/* No commit that still runs can make such a metadata file current, however young it is. */
+static bool
+is_superseded(const Candidate *c, const BifangLakeTable *row)
+{
+	return c->kind == METADATA && bf_ascii_digit(c->name[0]) &&
+		   strtoi64(c->name, NULL, 10) < strtoi64(base_name(row->metadata_location), NULL, 10) - 1;
 }
 
 List *
@@ -371,7 +382,7 @@ bifang_files_of_failed_commits(const BifangLakeTable *row, const BfIceTable *t)
 			char *path = psprintf("%s/%s", dir, c->name);
 
 			Assert(c->kind != OTHER);
-			if (!c->named && bifang_is_past_grace(path))
+			if (!c->named && (is_superseded(c, row) || bifang_is_past_grace(path)))
 				result = lappend(result, path);
 		}
 	}

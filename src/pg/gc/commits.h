@@ -11,9 +11,9 @@
 #include "iceberg/table/table.h"
 #include "pg/catalog/tables.h"
 
-/* Metadata files, manifest lists and manifests in a table's directory that is ours, older than
- * bifang.garbage_grace, which nothing in its metadata names; char *, palloc'd. It may be that
- * something did until just now. */
+/* Metadata files, manifest lists and manifests in a table's directory that is ours, superseded or
+ * older than bifang.garbage_grace, which nothing in its metadata names; char *, palloc'd. It may be
+ * that something did until just now. */
 extern List *bifang_files_of_failed_commits(const BifangLakeTable *row, const BfIceTable *t);
 
 /* Is it a file, and has nobody changed it for bifang.garbage_grace? */

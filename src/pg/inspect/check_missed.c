@@ -96,6 +96,6 @@ bifang_check_missed(BifangCheck *c)
 			check_snapshot(c, s);
 			left--;
 		}
-		s = bf_ice_snapshot(m, s->parent_id);
+		s = bf_ice_ancestor(m, s);
 	}
 }

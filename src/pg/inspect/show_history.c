@@ -5,6 +5,7 @@
  *   bifang.refs(regclass)        branches and tags
  *   bifang.history(regclass)     which snapshot was the current one since when
  */
+#include "iceberg/table/history.h"
 #include "pg/catalog/show.h"
 
 #include "mb/pg_wchar.h"
@@ -132,7 +133,7 @@ is_ancestor(const BfIceMetadata *m, int64 id)
 	{
 		if (s->id == id)
 			return true;
-		s = s->parent_id == -1 ? NULL : bf_ice_snapshot(m, s->parent_id);
+		s = bf_ice_ancestor(m, s);
 	}
 	return false;
 }

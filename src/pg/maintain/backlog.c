@@ -43,6 +43,14 @@ bytes_of(const BifangLedger *l, int64 rows)
 								 (double) rows);
 }
 
+static int64
+acknowledged_at(const BifangLedger *l, int64 entry, Snapshot snap)
+{
+	int64 at = entry == 0 ? l->created_at : bifang_catalog_written_at(l->id, entry, snap);
+
+	return at == PG_INT64_MAX ? l->created_at : at;
+}
+
 static void
 add_uncommitted(BfBacklog *b, BfArena *a, const BifangLedger *l, const BfCoverage *covered,
 				Snapshot snap)
@@ -58,11 +66,7 @@ add_uncommitted(BfBacklog *b, BfArena *a, const BifangLedger *l, const BfCoverag
 	BIFANG_CHECK(bf_rangeset_subtract(a, &have, bf_coverage_of(covered, l->id), &left, &err), &err);
 	if (left.n == 0)
 		return;
-	since = left.ranges[0].first == 0
-				? l->created_at
-				: bifang_catalog_written_at(l->id, left.ranges[0].first, snap);
-	if (since == PG_INT64_MAX)
-		since = l->created_at;
+	since = acknowledged_at(l, left.ranges[0].first, snap);
 	bf_backlog_add(&b->uncommitted, bf_rangeset_count(&left), bytes_of(l, bf_rangeset_count(&left)),
 				   since);
 	b->closed_uncommitted += l->state == BIFANG_LEDGER_CLOSED;
@@ -110,8 +114,10 @@ add_ledger(BfBacklog *b, BfArena *a, const BifangLedger *l, const BfCoverage *co
 
 /* Files that were merged keep the sequence number of the oldest. */
 static void
-add_logical(BfBacklog *b, BfArena *a, const BifangLake *lake)
+add_logical(BfBacklog *b, BfArena *a, const BifangLake *lake, Snapshot snap)
 {
+	const BfLogicalFile *oldest = NULL;
+	const BifangLedger *ledger;
 	BifangTimes times;
 
 	bifang_times_begin(&times, a, lake->table->metadata);
@@ -119,10 +125,23 @@ add_logical(BfBacklog *b, BfArena *a, const BifangLake *lake)
 	{
 		const BfIceDataFile *f = &lake->plan->files[i];
 
-		if (f->logical && f->record_count > 0)
-			bf_backlog_add(&b->log, f->record_count, f->file_size,
-						   bifang_times_of(&times, f->sequence_number));
+		if (!f->logical || f->record_count <= 0)
+			continue;
+		bf_backlog_add(&b->log, f->record_count, f->file_size,
+					   bifang_times_of(&times, f->sequence_number));
+		if (oldest == NULL || f->log.ledger_id < oldest->ledger_id ||
+			(f->log.ledger_id == oldest->ledger_id &&
+			 f->log.ranges.ranges[0].first < oldest->ranges.ranges[0].first))
+			oldest = &f->log;
 	}
+	b->unpublished = b->uncommitted;
+	if (oldest == NULL)
+		return;
+	ledger = bifang_catalog_ledger(oldest->ledger_id, snap);
+	bf_backlog_add(&b->unpublished, b->log.rows, b->log.bytes, b->log.since);
+	if (ledger != NULL)
+		b->unpublished.since = Min(b->unpublished.since,
+								   acknowledged_at(ledger, oldest->ranges.ranges[0].first, snap));
 }
 
 static bool
@@ -188,7 +207,7 @@ bifang_backlog_of(const BifangLakeTable *row, Snapshot snap, BfBacklog *out)
 		add_ledger(out, arena, l, &lake->plan->covered, snap);
 	}
 	if (lake != NULL)
-		add_logical(out, arena, lake);
+		add_logical(out, arena, lake, snap);
 	MemoryContextSwitchTo(old);
 	MemoryContextDelete(cxt);
 }
@@ -200,7 +219,8 @@ add_files(BfBacklog *b, BfArena *a, const BifangLake *lake)
 	BifangInputs due = bifang_inputs_of_files(a, lake, BF_REWRITE_DUE, bifang_target_bytes(m), -1);
 
 	for (int i = 0; i < due.n; i++)
-		bf_backlog_add(&b->files, 1, 0, bifang_snapshot_time(bf_ice_ref(m, BF_ICE_BRANCH_MAIN)));
+		bf_backlog_add(&b->files, 1, due.all[i].file->file_size,
+					   bifang_snapshot_time(bf_ice_ref(m, BF_ICE_BRANCH_MAIN)));
 }
 
 void

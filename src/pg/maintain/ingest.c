@@ -9,7 +9,7 @@
  * The records were rows of the table before, so no trigger fires. Constraints are the owner's code:
  * all is done as he would.
  */
-#include "postgres.h"
+#include "pg/maintain/ingest.h"
 
 #include "access/relation.h"
 #include "access/xact.h"
@@ -195,19 +195,15 @@ ingest_feed(Ingest *in)
 	return in->job.rows;
 }
 
-Datum
-bifang_ingest(PG_FUNCTION_ARGS)
+int64
+bifang_ingest_table(Oid relid, int64 at_most, bool accept_loss)
 {
-	Ingest in = {.at_most = PG_ARGISNULL(1) ? OFFSETS_AT_ONCE : PG_GETARG_INT64(1),
-				 .accept_loss = !PG_ARGISNULL(2) && PG_GETARG_BOOL(2)};
+	Ingest in = {.relid = relid, .at_most = at_most, .accept_loss = accept_loss};
 	int64 rows = 0;
 	BifangIdentitySwitch caller;
 	List *feeds;
 	ListCell *lc;
 
-	if (PG_ARGISNULL(0))
-		PG_RETURN_NULL();
-	in.relid = PG_GETARG_OID(0);
 	if (in.at_most <= 0)
 		ereport(ERROR,
 				(errcode(ERRCODE_INVALID_PARAMETER_VALUE), errmsg("at_most must be positive")));
@@ -235,5 +231,15 @@ bifang_ingest(PG_FUNCTION_ARGS)
 	}
 	bifang_become_again(caller);
 	bifang_progress_end();
-	PG_RETURN_INT64(rows);
+	return rows;
+}
+
+Datum
+bifang_ingest(PG_FUNCTION_ARGS)
+{
+	if (PG_ARGISNULL(0))
+		PG_RETURN_NULL();
+	PG_RETURN_INT64(bifang_ingest_table(PG_GETARG_OID(0),
+										PG_ARGISNULL(1) ? OFFSETS_AT_ONCE : PG_GETARG_INT64(1),
+										!PG_ARGISNULL(2) && PG_GETARG_BOOL(2)));
 }

@@ -25,6 +25,7 @@
 #include "storage/lmgr.h"
 #include "storage/lock.h"
 #include "utils/builtins.h"
+#include "utils/guc.h"
 #include "utils/memutils.h"
 #include "utils/snapmgr.h"
 #include "utils/timestamp.h"
@@ -42,6 +43,9 @@ PG_FUNCTION_INFO_V1(bifang_table_lag);
 
 #define LOOK_MS 200
 #define TELL_MS 5000
+#define BROKER_WAIT_S 2
+#define PROBLEM_COLUMN 12
+#define WORKER_COLUMN 15
 
 void
 bifang_lag_limits(const BifangOptions *o, BfLagLimits *out)
@@ -78,6 +82,33 @@ bifang_lag_text(const BfBacklogPart *p, BfLagOver over)
 		case BF_LAG_WITHIN: break;
 	}
 	return pstrdup("it is not");
+}
+
+static bool
+worker_runs(void)
+{
+	return bifang_has_worker(MyDatabaseId, BIFANG_ROLE_WORKER);
+}
+
+/* A launcher that is preloaded, or has just been started, finds the database by itself. */
+void
+bifang_lag_tell_of_no_worker(const BifangOptions *o)
+{
+	static bool told = false;
+	const char *preloaded = GetConfigOption("shared_preload_libraries", false, false);
+	bool launched = strstr(preloaded, "bifang_fdw") != NULL ||
+					bifang_has_worker(MyDatabaseId, BIFANG_ROLE_LAUNCHER);
+
+	if (told || !o->worker || worker_runs() || (launched && bifang_worker))
+		return;
+	told = true;
+	ereport(
+		NOTICE,
+		(errmsg("no background worker runs in this database"),
+		 errdetail("Other engines see new rows only after bifang.flush()."),
+		 bifang_worker
+			 ? errhint("Add bifang_fdw to shared_preload_libraries, or call bifang.start_worker().")
+			 : errhint("Set bifang.worker to on in the server's configuration.")));
 }
 
 /* INSERT ----------------------------------------------------------------------------------------
@@ -253,6 +284,32 @@ see_safely(const BifangOptions *o, Seen *s)
 		s->problem = error->message;
 }
 
+/* Monitoring must answer while brokers don't: each cluster gets a short wait, and one that has used
+ * it up is not asked again in the same statement. */
+static BifangFeedBacklog
+see_feed(const BifangOptions *feed)
+{
+	static TimestampTz statement = 0;
+	static Oid silent[16];
+	static int n_silent = 0;
+	const TimestampTz began = GetCurrentTimestamp();
+	BifangOptions *hurried = memcpy(palloc(sizeof *feed), feed, sizeof *feed);
+	BifangFeedBacklog f;
+
+	if (statement != GetCurrentStatementStartTimestamp())
+		n_silent = 0;
+	statement = GetCurrentStatementStartTimestamp();
+	for (int i = 0; i < n_silent; i++)
+		if (silent[i] == feed->serverid)
+			return (BifangFeedBacklog){.feed = feed, .problem = "the Kafka brokers do not answer"};
+	hurried->broker_timeout = Min(feed->broker_timeout, BROKER_WAIT_S);
+	f = bifang_backlog_of_feed(hurried);
+	if (f.problem != NULL && n_silent < (int) lengthof(silent) &&
+		TimestampDifferenceExceeds(began, GetCurrentTimestamp(), hurried->broker_timeout * 1000))
+		silent[n_silent++] = feed->serverid;
+	return f;
+}
+
 static void
 see_feeds(Seen *s)
 {
@@ -261,7 +318,7 @@ see_feeds(Seen *s)
 	s->feeds = bifang_feeds_of(s->options->relid, true);
 	foreach (lc, s->feeds)
 	{
-		BifangFeedBacklog f = bifang_backlog_of_feed(lfirst(lc));
+		BifangFeedBacklog f = see_feed(lfirst(lc));
 
 		s->topic_offsets += Min(f.lag.offsets, PG_INT64_MAX - s->topic_offsets);
 		s->near_loss |= f.lag.near_loss;
@@ -310,28 +367,48 @@ show_numbers(BifangShow *r, const Seen *s)
 		bifang_show(r, CStringGetTextDatum(limit_name(s->over)));
 }
 
+static void
+show_unpublished(BifangShow *r, const BfBacklogPart *unpublished)
+{
+	bifang_show(r, Int64GetDatum(unpublished->rows));
+	if (unpublished->rows == 0)
+		bifang_show_null(r);
+	else
+		bifang_show(r, TimestampTzGetDatum(unpublished->since));
+}
+
 Datum
 bifang_table_lag(PG_FUNCTION_ARGS)
 {
 	BifangShow r = bifang_show_begin(fcinfo);
 	BifangOptions o;
 	Seen s;
+	bool seen;
 
 	bifang_show_lake_argument(fcinfo, &o);
 	see_safely(&o, &s);
-	if (s.problem == NULL)
+	seen = s.problem == NULL;
+	if (seen)
 	{
 		see_feeds(&s);
 		show_numbers(&r, &s);
 		s.problem = s.feed_problem;
 	}
-	else
-		while (r.n < r.rsinfo->setDesc->natts - 1)
-			bifang_show_null(&r);
+	while (r.n < PROBLEM_COLUMN)
+		bifang_show_null(&r);
 	if (s.problem == NULL)
 		bifang_show_null(&r);
 	else
 		bifang_show(&r, CStringGetTextDatum(s.problem));
+	if (seen)
+		show_unpublished(&r, &s.backlog.unpublished);
+	while (r.n < WORKER_COLUMN)
+		bifang_show_null(&r);
+	bifang_show(&r, CStringGetTextDatum(!o.worker		? "off"
+										: worker_runs() ? "running"
+														: "not running"));
+	/* bifang.table_lag() has only the first columns of bifang.lag_of(). */
+	r.n = Min(r.n, r.rsinfo->setDesc->natts);
 	bifang_show_end_row(&r);
 	return (Datum) 0;
 }

@@ -16,4 +16,8 @@ extern char *bifang_lag_text(const BfBacklogPart *uncommitted, BfLagOver over);
 /* INSERT looks at it from then on. */
 extern void bifang_lag_init(void);
 
+/* For a foreign table that was just created: a NOTICE, once in a session, if no worker will look
+ * after it. */
+extern void bifang_lag_tell_of_no_worker(const BifangOptions *o);
+
 #endif

@@ -261,5 +261,5 @@ bifang_publish_forget(const BifangTable *t)
 
 	Assert(bifang_table_is_locked(t->row.id, BIFANG_TABLE_MAINTAIN));
 	if (!kept.whole && kept.oldest != NULL)
-		bifang_deleted_forget(t->row.id, kept.oldest->sequence_number);
+		bifang_deleted_forget(t->row.id, bf_ice_gap(kept.oldest).first_sequence);
 }

@@ -3,6 +3,7 @@
  */
 #include "pg/maintain/times.h"
 
+#include "base/sort.h"
 #include "pg/server/error.h"
 
 TimestampTz
@@ -14,30 +15,42 @@ bifang_snapshot_time(const BfIceSnapshot *s)
 		   (int64) (POSTGRES_EPOCH_JDATE - UNIX_EPOCH_JDATE) * USECS_PER_DAY;
 }
 
+static int
+compare_sequences(const void *a, const void *b)
+{
+	int64 x = (*(const BfIceSnapshot *const *) a)->sequence_number;
+	int64 y = (*(const BfIceSnapshot *const *) b)->sequence_number;
+
+	return (x > y) - (x < y);
+}
+
+static BfStatus
+sort_snapshots(BifangTimes *t, BfArena *a, const BfIceMetadata *m, BfError *err)
+{
+	t->n = m->snapshots.n;
+	BF_NEW(a, t->by_sequence, t->n, err);
+	for (int32 i = 0; i < t->n; i++)
+		t->by_sequence[i] = &m->snapshots.all[i];
+	if (t->n > 1)
+		bf_sort(t->by_sequence, (size_t) t->n, sizeof *t->by_sequence, compare_sequences);
+	return BF_OK;
+}
+
 void
 bifang_times_begin(BifangTimes *t, BfArena *a, const BfIceMetadata *m)
 {
 	BfError err = {0};
-	uint64 seed;
 
-	BIFANG_CHECK(bf_arena_host(a)->random(bf_arena_host(a), &seed, sizeof seed, &err), &err);
-	bf_map_init(&t->by_sequence, a, seed);
-	for (int32_t i = 0; i < m->snapshots.n; i++)
-	{
-		const BfIceSnapshot *s = &m->snapshots.all[i];
-		int64_t *time;
-
-		BIFANG_CHECK(bf_map_put_number(&t->by_sequence, s->sequence_number, bifang_snapshot_time(s),
-									   &time, &err),
-					 &err);
-	}
-	Assert(t->by_sequence.n <= (uint32) m->snapshots.n);
+	BIFANG_CHECK(sort_snapshots(t, a, m, &err), &err);
 }
 
 TimestampTz
 bifang_times_of(const BifangTimes *t, int64 sequence_number)
 {
-	const int64_t *time = bf_map_find_number(&t->by_sequence, sequence_number);
+	int32 at;
 
-	return time != NULL ? *time : 0;
+	BF_SEARCH(int32, at, t->n, i, t->by_sequence[i]->sequence_number < sequence_number);
+	if (at == t->n || sequence_number < t->by_sequence[0]->sequence_number)
+		return 0;
+	return bifang_snapshot_time(t->by_sequence[at]);
 }

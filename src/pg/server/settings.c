@@ -46,6 +46,8 @@ int bifang_worker_launch_interval_s;
 int bifang_worker_settle_age_s;
 int bifang_worker_roll_age_s;
 int bifang_worker_roll_rows;
+int bifang_worker_freshness_s;
+int bifang_worker_thin_age_s;
 int bifang_worker_commit_age_s;
 int bifang_worker_optimize_age_s;
 int bifang_worker_compact_age_s;
@@ -331,11 +333,20 @@ static const Setting settings[] = {
 	{"bifang.worker_roll_rows",
 	 "Rows at which the background worker closes a ledger, however young.", NULL,
 	 KB(bifang_worker_roll_rows, 100000000, 1, INT_MAX), .plain = true, .configured = true},
-	{"bifang.worker_commit_age", "Age at which rows are committed to the lake.", NULL,
-	 WORKER_SECONDS(bifang_worker_commit_age_s, 300, 0)},
+	{"bifang.worker_freshness",
+	 "Age at which rows are written as Parquet, where other engines see them.",
+	 "A commit age or optimize age that is set wins over it.",
+	 WORKER_SECONDS(bifang_worker_freshness_s, 60, 1)},
+	{"bifang.worker_thin_age",
+	 "Age at which the snapshots that background workers made are thinned.",
+	 "-1 keeps all of them until they expire.", WORKER_SECONDS(bifang_worker_thin_age_s, 3600, -1)},
+	{"bifang.worker_commit_age", "Age at which rows are committed to the lake.",
+	 "-1 leaves it to the freshness, and commits after 5 minutes at the latest.",
+	 WORKER_SECONDS(bifang_worker_commit_age_s, -1, -1)},
 	{"bifang.worker_optimize_age", "Age at which committed rows become Parquet.",
-	 "Counted from their commit. They do so earlier where they are 128 MiB.",
-	 WORKER_SECONDS(bifang_worker_optimize_age_s, 3600, 0)},
+	 "Counted from their commit. They do so earlier where they are 128 MiB. -1 leaves it to the "
+	 "freshness.",
+	 WORKER_SECONDS(bifang_worker_optimize_age_s, -1, -1)},
 	{"bifang.worker_compact_age",
 	 "Time after which files with few deleted rows, and few small files of a quiet partition, are "
 	 "written again.",

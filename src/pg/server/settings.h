@@ -62,6 +62,8 @@ extern int bifang_worker_ingest_age_s;
 extern int bifang_worker_settle_age_s;
 extern int bifang_worker_roll_age_s;
 extern int bifang_worker_roll_rows;
+extern int bifang_worker_freshness_s;
+extern int bifang_worker_thin_age_s;
 extern int bifang_worker_commit_age_s;
 extern int bifang_worker_optimize_age_s;
 extern int bifang_worker_compact_age_s;

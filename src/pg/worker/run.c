@@ -13,6 +13,7 @@
  * one, by hand; it is looked at again after the pause. The same holds for an optimize that has
  * given way to an UPDATE or DELETE.
  */
+#include "pg/maintain/routine.h"
 #include "pg/worker/internal.h"
 
 #include "access/htup_details.h"
@@ -63,7 +64,8 @@ typedef struct Way
 
 static List *chosen_ways = NIL; /* Way *, in TopMemoryContext */
 
-/* What does a job: a function of schema bifang, of the table or of nothing. */
+/* What does a job: a function of schema bifang, of the table or of nothing. A flush is a commit
+ * and an optimize, each of one portion. */
 typedef struct JobFunction
 {
 	const char *name;
@@ -121,9 +123,9 @@ is_trusted(Oid function)
 }
 
 static void
-call(const Run *r)
+call(const Run *r, BfJobKind job)
 {
-	const JobFunction *f = &jobs[r->job];
+	const JobFunction *f = &jobs[job];
 	Oid types[3] = {REGCLASSOID, f->more[0], f->more[1]};
 	int n = bf_job_is_database(r->job) ? 0 : 1 + OidIsValid(f->more[0]) + OidIsValid(f->more[1]);
 	LOCAL_FCINFO(arguments, 3);
@@ -191,7 +193,7 @@ begin_moving(const Run *r)
 {
 	int kb = ways[r->way].portion_kb;
 
-	if (r->job != BF_JOB_OPTIMIZE && r->job != BF_JOB_COMPACT)
+	if (r->job != BF_JOB_FLUSH && r->job != BF_JOB_OPTIMIZE && r->job != BF_JOB_COMPACT)
 		return true;
 	if (kb > 0 && (bifang_job_kb_max <= 0 || kb < bifang_job_kb_max))
 		(void) set_config_option("bifang.job_size_max", psprintf("%d", kb), PGC_SUSET,
@@ -242,7 +244,7 @@ do_job(void *arg)
 	}
 	if (r->subject->table_id == 0)
 	{
-		call(r);
+		call(r, r->job);
 		bifang_catalog_forget_jobs(GetCurrentTimestamp() -
 								   (int64) bifang_worker_history_s * USECS_PER_SEC);
 		bifang_catalog_forget_work();
@@ -250,8 +252,12 @@ do_job(void *arg)
 	else
 	{
 		BifangIdentitySwitch before = bifang_become_owner(r->subject->relid);
+		BifangRoutine routine = bifang_routine_begin(r->subject->relid);
 
-		call(r);
+		if (r->job == BF_JOB_FLUSH)
+			call(r, BF_JOB_COMMIT);
+		call(r, r->job == BF_JOB_FLUSH ? BF_JOB_OPTIMIZE : r->job);
+		bifang_routine_end(&routine);
 		bifang_yield_end();
 		bifang_become_again(before);
 	}

@@ -27,6 +27,7 @@ typedef struct Due
 
 /* In TopTransactionContext, oldest first. */
 static List *due = NIL;
+static const char *first_left = NULL; /* in TopTransactionContext */
 
 static char *
 table_dir_of(const char *metadata_path)
@@ -87,8 +88,16 @@ bifang_move_pointer(const BifangLakeTable *row, const char *metadata_path)
 {
 	if (!bifang_catalog_move_pointer(row, metadata_path))
 		return false;
+	if (first_left == NULL)
+		first_left = MemoryContextStrdup(TopTransactionContext, row->metadata_location);
 	bifang_witness(row->uuid, metadata_path);
 	return true;
+}
+
+const char *
+bifang_pointer_first_left(void)
+{
+	return first_left;
 }
 
 void
@@ -221,6 +230,7 @@ bifang_witness_end(bool committed)
 	ListCell *lc;
 
 	due = NIL;
+	first_left = NULL;
 	foreach (lc, all)
 	{
 		const Due *d = lfirst(lc);

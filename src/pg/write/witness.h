@@ -23,6 +23,8 @@
 extern void bifang_witness(const char *table_uuid, const char *metadata_path);
 /* bifang_catalog_move_pointer(), witnessed. */
 extern bool bifang_move_pointer(const BifangLakeTable *row, const char *metadata_path);
+/* The metadata file from which this transaction first moved a pointer; NULL: it has moved none. */
+extern const char *bifang_pointer_first_left(void);
 /* For a pointer that stands: costs a write only where the file says something else. */
 extern void bifang_witness_catch_up(const BifangLakeTable *row);
 /* The table leaves the catalog with this file: a second line says so. */

@@ -31,20 +31,18 @@ is(sql(q{SELECT count(*) FROM bifang.snapshots('t')}), '7', 'what is younger tha
 is(sql(q{SELECT count(*) FROM bifang.work WHERE kind = 'expire'}), '0', 'nothing is tried');
 
 sql(q{SELECT bifang.set_property('t', 'history.expire.min-snapshots-to-keep', '3'), bifang.set_property('t', 'history.expire.max-snapshot-age-ms', '10')});
-# Rows whose commit has expired count as old, so they become Parquet: another snapshot of main, of which three may be there.
-ok($node->poll_query_until('postgres', q{SELECT count(*) = 5 AND (SELECT count(*) = 1 FROM bifang.jobs WHERE kind = 'optimize') FROM bifang.snapshots('t')}),
-	'what the table does not keep goes');
+ok($node->poll_query_until('postgres', q{SELECT count(*) = 4 FROM bifang.snapshots('t')}), 'what the table does not keep goes');
 is(sql(q{SELECT string_agg(DISTINCT kind || coalesce(error, ''), ' ') FROM bifang.jobs WHERE kind = 'expire'}), 'expire', 'which is told');
 for (1 .. 2 * $PostgreSQL::Test::Utils::timeout_default)
 {
-	last if lists() == 5;
+	last if lists() == 4;
 	select undef, undef, undef, 0.1;
 }
-is(lists(), 5, 'so do its files');
+is(lists(), 4, 'so do its files');
 is(differences($node), $same, 'all rows');
 is(sql(q{SELECT * FROM bifang.check('t')}), '', 'check');
 commits(3);
-is(sql(q{SELECT count(*) FROM bifang.snapshots('t')}), '5', 'commits look after it then');
+is(sql(q{SELECT count(*) FROM bifang.snapshots('t')}), '4', 'commits look after it then');
 is(differences($node), $same, 'all rows');
 
 # History that another engine made long ago stays where its table does not say how long.

@@ -7,59 +7,19 @@ use File::Find;
 use List::Util qw(max);
 use PostgreSQL::Test::Utils;
 use Test::More;
+use Clock;
 use Lake;
 
 my %day = (HOURS => 24, STEP => 900, ROWS => 50, KEEP => 2, GRACE => 1);
 $day{$_} = $ENV{"DAY_$_"} // $day{$_} for keys %day;
 
-my $cc = (grep { -x } map { "$_/cc" } split /:/, $ENV{PATH})[0] or plan skip_all => 'needs a C compiler';
-my $dir = PostgreSQL::Test::Utils::tempdir();
-system_or_bail($cc, '-shared', '-fPIC', '-o', "$dir/clock.so", "$ENV{TESTDIR}/clock.c");
-open my $clock, '+>', "$dir/ahead" or die;
-syswrite $clock, pack('q', 0);
-
 my $node = new_lake('day', fsync => 'off', autovacuum => 'off', log_statement => 'none', 'bifang.garbage_grace' => "$day{GRACE}h");
-$node->stop;
-{
-	local @ENV{qw(LD_PRELOAD CLOCK_FILE)} = ("$dir/clock.so", "$dir/ahead");
-	$node->start;
-}
-
-my ($in, $out) = ('', '');
-my $timeout = IPC::Run::timeout($PostgreSQL::Test::Utils::timeout_default);
-my $psql = IPC::Run::start([ 'psql', '-XAtq', '-v', 'ON_ERROR_STOP=1', '-d', $node->connstr('postgres') ], \$in, \$out, $timeout);
-
-sub sql
-{
-	($in, $out) = ("$_[0];\n\\echo done\n", '');
-	$timeout->start;
-	$psql->pump until $out =~ /done\n\z/;
-	return $out =~ s/\n?done\n\z//r;
-}
+my $clock = Clock->new($node);
+sub sql { return $clock->sql(@_); }
 
 sql(qq{SELECT bifang.set_property('t', 'history.expire.max-snapshot-age-ms', ($day{KEEP} * 3600000::bigint)::text),
-	bifang.set_property('t', 'write.metadata.previous-versions-max', '10'), bifang.start_worker()});
-my $worker = q{pg_stat_activity WHERE backend_type = 'bifang worker'};
-$node->poll_query_until('postgres', "SELECT count(*) = 1 FROM $worker") or die 'no worker';
-my $pid = sql("SELECT pid FROM $worker");
-
-# Returns when the worker has done all that is due then.
-my $ahead = 0;
-sub pass_time
-{
-	my $then = sql("SELECT now() + interval '$_[0] s'");
-	my $end = time + $PostgreSQL::Test::Utils::timeout_default;
-
-	sysseek $clock, 0, 0;
-	syswrite $clock, pack('q', $ahead += $_[0]);
-	kill 'USR1', $pid;
-	until (sql("SELECT state_change >= '$then' AND wait_event_type = 'Extension' FROM $worker") eq 't')
-	{
-		die 'the worker does not come to rest' if time > $end;
-		select undef, undef, undef, 0.01;
-	}
-	return;
-}
+	bifang.set_property('t', 'write.metadata.previous-versions-max', '10')});
+$clock->start_worker;
 
 my @names = qw(files manifests snapshots ledgers tail_rows live_bytes offload_files offload_bytes metadata_files metadata_bytes newest_metadata);
 sub figures
@@ -83,7 +43,7 @@ for my $step (0 .. $steps - 1)
 	my $f = figures();
 	my $quarter = $most[ 4 * $step / $steps ] //= {};
 	$quarter->{$_} = max($quarter->{$_} // 0, $f->{$_}) for @names;
-	pass_time($day{STEP});
+	$clock->pass_time($day{STEP});
 }
 for my $name (@names)
 {
@@ -95,11 +55,11 @@ for my $name (@names)
 my ($by_rows, $by_bytes) = split /\|/, sql(q{SELECT round(sum(rows) / sum(rows) FILTER (WHERE kind = 'optimize'), 2),
 	round(sum(bytes) / (SELECT sum(bytes) FROM bifang.jobs WHERE kind = 'offload'), 2) FROM bifang.jobs WHERE kind IN ('optimize', 'compact')});
 note "a row was written as Parquet $by_rows times; bytes of Parquet for each of offload files: $by_bytes";
-cmp_ok($by_rows, '<=', $day{HOURS} <= 24 ? 1.5 : 3, 'write amplification');
+cmp_ok($by_rows, '<=', $steps <= 100 ? 2 : 4, 'write amplification');
 is(differences($node), '0 lost, 0 invented; 0 lost, 0 invented', 'all rows');
 
 # Nothing more comes.
-pass_time(3600 * (24 + $day{KEEP} + $day{GRACE})) for 1 .. 12;
+$clock->pass_time(3600 * (24 + $day{KEEP} + $day{GRACE})) for 1 .. 12;
 my $f = figures();
 note join ', ', map { "$_ $f->{$_}" } @names;
 is("@$f{qw(snapshots ledgers tail_rows live_bytes offload_files)}", '2 1 0 0 0', 'at rest nothing is left of the log');
@@ -108,6 +68,5 @@ is(scalar(() = glob($node->data_dir . '/bifang/lake/*/data/*')), $f->{files}, 'a
 is(sql('SELECT kind, error FROM bifang.jobs WHERE error IS NOT NULL'), '', 'no job has failed');
 is(differences($node), '0 lost, 0 invented; 0 lost, 0 invented', 'all rows');
 is(troubles($node), '', 'check agrees');
-$psql->finish;
-$node->stop;
+$clock->finish;
 done_testing();

@@ -14,7 +14,7 @@
  * write metadata again. Only when it has removed an input of the second pass, or deleted rows of
  * one, that pass is made again.
  */
-#include "pg/maintain/optimize/internal.h"
+#include "pg/maintain/optimize/optimize.h"
 
 #include "access/xact.h"
 #include "fmgr.h"
@@ -27,7 +27,9 @@
 
 #include "pg/change/turn.h"
 #include "pg/change/yield.h"
+#include "pg/maintain/backlog.h"
 #include "pg/maintain/lake.h"
+#include "pg/maintain/optimize/internal.h"
 #include "pg/maintain/partitions.h"
 #include "pg/maintain/publish.h"
 #include "pg/maintain/release.h"
@@ -42,27 +44,10 @@ PG_FUNCTION_INFO_V1(bifang_optimize);
 
 #define COMMIT_TRIES 10
 
-typedef struct Request
-{
-	int64 target_bytes; /* 0 = as the table says */
-	BfRewrite rewrite;
-} Request;
-
-typedef struct Result
-{
-	int32 tables;	   /* that have changed */
-	int64 snapshot_id; /* of the last of them */
-	int32 files;
-	int64 rows;
-	int64 bytes;
-	int32 rewritten;
-	int32 rewritten_to;
-} Result;
-
 typedef struct Optimize
 {
 	Oid relid;
-	const Request *request;
+	const BifangOptimizeRequest *request;
 	BfArena *arena;
 	Snapshot snap;
 	BifangTable t;
@@ -281,7 +266,25 @@ optimize_table(Optimize *o)
 }
 
 static void
-optimize_one(Oid relid, const Request *request, Result *sum)
+tell_of_uncommitted(const Optimize *o)
+{
+	Snapshot snap = RegisterSnapshot(bifang_work_snapshot());
+	BifangLakeTable row = o->t.row;
+	BfBacklog backlog;
+
+	row.metadata_location = o->metadata_path;
+	bifang_backlog_of(&row, snap, &backlog);
+	UnregisterSnapshot(snap);
+	if (backlog.uncommitted.rows > 0)
+		ereport(
+			NOTICE,
+			(errmsg("\"%s\" has uncommitted rows that other engines do not see yet: " INT64_FORMAT,
+					get_rel_name(o->relid), backlog.uncommitted.rows),
+			 errhint("bifang.flush() commits all rows and writes them as Parquet.")));
+}
+
+void
+bifang_optimize_table(Oid relid, const BifangOptimizeRequest *request, BifangOptimizeResult *sum)
 {
 	int64 table_id = bifang_table_begin_work(relid, "bifang.optimize()");
 	MemoryContext cxt;
@@ -292,6 +295,12 @@ optimize_one(Oid relid, const Request *request, Result *sum)
 	/* Deletes name places, so they are all in the lake before any row leaves its own. */
 	if (!bifang_turn_to_move(table_id))
 	{
+		if (request->flush)
+			ereport(ERROR,
+					(errcode(ERRCODE_LOCK_NOT_AVAILABLE),
+					 errmsg("cannot flush \"%s\" while another transaction is changing its rows",
+							get_rel_name(relid)),
+					 errhint("In a transaction of its own bifang.flush() waits for that.")));
 		ereport(WARNING,
 				(errcode(ERRCODE_LOCK_NOT_AVAILABLE),
 				 errmsg("skipping \"%s\": another transaction is changing its rows",
@@ -302,9 +311,11 @@ optimize_one(Oid relid, const Request *request, Result *sum)
 	cxt = AllocSetContextCreate(CurrentMemoryContext, "bifang optimize", ALLOCSET_DEFAULT_SIZES);
 	caller = MemoryContextSwitchTo(cxt);
 	bifang_progress_begin(BIFANG_COMMAND_OPTIMIZE, relid);
-	if (bifang_publish_is_due(table_id))
+	if (request->flush || bifang_publish_is_due(table_id))
 		bifang_commit_table(relid, &deletes);
 	optimize_table(&o);
+	if (!request->flush && !bifang_yield_is_on(table_id))
+		tell_of_uncommitted(&o);
 	bifang_progress_end();
 	MemoryContextSwitchTo(caller);
 	MemoryContextDelete(cxt);
@@ -343,8 +354,9 @@ rewrite_of(const char *word)
 Datum
 bifang_optimize(PG_FUNCTION_ARGS)
 {
-	Request request = {PG_ARGISNULL(1) ? 0 : PG_GETARG_INT64(1), BF_REWRITE_SMALL};
-	Result result = {0};
+	BifangOptimizeRequest request = {PG_ARGISNULL(1) ? 0 : PG_GETARG_INT64(1), BF_REWRITE_SMALL,
+									 false};
+	BifangOptimizeResult result = {0};
 	List *tables;
 	ListCell *lc;
 	Datum values[6];
@@ -361,7 +373,7 @@ bifang_optimize(PG_FUNCTION_ARGS)
 		request.rewrite = rewrite_of(text_to_cstring(PG_GETARG_TEXT_PP(2)));
 	tables = bifang_tables_of(PG_GETARG_OID(0));
 	foreach (lc, tables)
-		optimize_one(lfirst_oid(lc), &request, &result);
+		bifang_optimize_table(lfirst_oid(lc), &request, &result);
 	values[0] = Int64GetDatum(result.snapshot_id);
 	nulls[0] = result.tables != 1;
 	values[1] = Int32GetDatum(result.files);

@@ -9,7 +9,8 @@
  * parent
  *
  * All snapshots of both branches since the position must be there. Then so is all else: no ledger
- * is released, no file removed and no change forgotten while a snapshot names it.
+ * is released, no file removed and no change forgotten while a snapshot names it. Snapshots that
+ * were thinned count as part of the next one (iceberg/commit/commit_thin.h).
  */
 #include "pg/scan/source/lake/internal.h"
 
@@ -75,9 +76,9 @@ refuse_expired(const Search *s, int64 snapshot_id)
 }
 
 static BfIceSince
-history_of(const Search *s, const char *branch, int64 from)
+history_of(const Search *s, const char *branch, int64 from, int64 sequence_number)
 {
-	BfIceSince since = bf_ice_since(s->table->metadata, branch, from);
+	BfIceSince since = bf_ice_since_thinned(s->table->metadata, branch, from, sequence_number);
 
 	if (since.expired != -1)
 		refuse_expired(s, since.expired);
@@ -188,7 +189,7 @@ add_of_others(Search *s, int32 n_snapshots)
 	const State *run = NULL;
 	BfError err = {0};
 
-	for (; n_snapshots-- > 0; at = bf_ice_snapshot(m, at->parent_id))
+	for (; n_snapshots-- > 0; at = bf_ice_ancestor(m, at))
 	{
 		BfIceEffect effect = bf_ice_effect(at);
 		int64_t *unused;
@@ -208,6 +209,26 @@ add_of_others(Search *s, int32 n_snapshots)
 
 /* ---- what was done here ---- */
 
+/* The snapshot of main that published a change to a data file, or the one in whose gap that was.
+ * NULL: main has no such snapshot since the position. */
+static const BfIceSnapshot *
+publisher_of(const Search *s, const BifangChange *c)
+{
+	const BfIceMetadata *m = s->table->metadata;
+	const BfIceSnapshot *at = bf_ice_ref(m, BF_ICE_BRANCH_MAIN);
+
+	if (bf_map_find_number(&s->on_main, c->snapshot_id) != NULL)
+		return bf_ice_snapshot(m, c->snapshot_id);
+	for (uint32 i = 0; i < s->on_main.n; i++, at = bf_ice_ancestor(m, at))
+	{
+		BfIceGap gap = bf_ice_gap(at);
+
+		if (gap.first_sequence < c->sequence_number)
+			return gap.changes > 0 && c->sequence_number < at->sequence_number ? at : NULL;
+	}
+	return NULL;
+}
+
 /* All that the lake did not have at the position; it may have seen some of them pending. */
 static List *
 recent_changes(const Search *s, BfIceSince branch)
@@ -222,18 +243,20 @@ recent_changes(const Search *s, BfIceSince branch)
 		return s->lake->pending;
 	if (s->lake->point.table_id == 0 || !s->lake->point.current)
 		refuse(s, "The table is written through another catalog.");
-	for (int32 i = 0; i < branch.n; i++, at = bf_ice_snapshot(m, at->parent_id))
-		if (bf_ice_effect(at) == BF_ICE_PUBLISHES)
-			published += strtou64(bf_ice_summary(at, BF_ICE_CHANGES), NULL, 10);
-	changes = bifang_changes_published(s->lake->point.table_id, branch.oldest->sequence_number,
-									   s->w->snap);
+	for (int32 i = 0; i < branch.n; i++, at = bf_ice_ancestor(m, at))
+		published += (uint64) (bf_ice_changes(at) + bf_ice_gap(at).changes);
+	changes = bifang_changes_published(s->lake->point.table_id,
+									   bf_ice_gap(branch.oldest).first_sequence, s->w->snap);
 	if ((uint64) list_length(changes) != published)
 		refuse(s, "Rows were deleted before the table came into this catalog.");
 	foreach (lc, changes)
 	{
 		const BifangChange *c = lfirst(lc);
 
-		if (c->source.file != NULL && bf_map_find_number(&s->on_main, c->snapshot_id) == NULL)
+		CHECK_FOR_INTERRUPTS();
+		if (c->sequence_number <= s->lake->since->branch_sequence)
+			changes = foreach_delete_current(changes, lc);
+		else if (c->source.file != NULL && publisher_of(s, c) == NULL)
 			refuse(s, psprintf("Snapshot " INT64_FORMAT " was rolled back.", c->snapshot_id));
 	}
 	return list_concat(changes, s->lake->pending);
@@ -334,9 +357,8 @@ file_of(Search *s, const BifangTouched *t)
 		f = file_in(list_nth(s->states, i), t->source.file);
 	if (f == NULL)
 		f = file_in(state_of(s, c->sequence_number == 0 ? bf_ice_head_id(m, BF_ICE_BRANCH_MAIN)
-								: t->truncated != NULL
-									? bf_ice_snapshot(m, c->snapshot_id)->parent_id
-									: c->snapshot_id),
+								: t->truncated != NULL	? publisher_of(s, c)->parent_id
+														: publisher_of(s, c)->id),
 					t->source.file);
 	if (f == NULL)
 		refuse(s, "Another engine has removed a file of which rows were deleted.");
@@ -402,6 +424,19 @@ has_change_column(Oid relid)
 	return options.meta == BF_FACT_CHANGE;
 }
 
+/* Where the snapshots right after the position were thinned, only main's snapshot of that time, or
+ * an earlier one, keeps the ledgers that have the new rows from being released. */
+static void
+check_ledgers_are_kept(const Search *s, BfIceSince main, BfIceSince branch)
+{
+	int64 keeper = main.in_gap ? bf_ice_gap(main.oldest).ancestor_id : s->lake->since->main_id;
+	bool thinned =
+		branch.n > 0 && bf_ice_gap(branch.oldest).ancestor_id != branch.oldest->parent_id;
+
+	if (thinned && keeper != -1 && bf_ice_snapshot(s->table->metadata, keeper) == NULL)
+		refuse_expired(s, keeper);
+}
+
 void
 bifang_lake_find_changes(BifangWorklist *w, Oid relid)
 {
@@ -413,6 +448,7 @@ bifang_lake_find_changes(BifangWorklist *w, Oid relid)
 				.relid = relid,
 				.arena = bifang_arena(w->cxt, "changes", BIFANG_ARENA_MAX_METADATA),
 				.tells_kinds = has_change_column(relid)};
+	BfIceSince main;
 	BfIceSince branch = {.n = 0};
 	List *changes;
 	List *fresh;
@@ -422,11 +458,14 @@ bifang_lake_find_changes(BifangWorklist *w, Oid relid)
 	Assert(lake->parts == NIL && lake->point.newest);
 	bifang_modify_check_settled(lake->point.table_id, "changes_since");
 	bf_map_init(&s.on_main, s.arena, (uint64) MyStartTimestamp);
-	add_of_others(&s, history_of(&s, BF_ICE_BRANCH_MAIN, since->main_id).n);
+	main = history_of(&s, BF_ICE_BRANCH_MAIN, since->main_id, since->main_sequence);
+	add_of_others(&s, main.n);
 	/* The branch began at a snapshot of main. */
 	if (since->branch_id != bf_ice_head_id(s.table->metadata, BF_ICE_BRANCH_BIFANG))
 		branch = history_of(&s, BF_ICE_BRANCH_BIFANG,
-							since->branch_id != -1 ? since->branch_id : since->main_id);
+							since->branch_id != -1 ? since->branch_id : since->main_id,
+							since->branch_sequence);
+	check_ledgers_are_kept(&s, main, branch);
 	if (bifang_position_is_undone(since, &lake->point, w->snap))
 		refuse(&s, "It counts rows or deletes that were rolled back, lost in a failover, or are "
 				   "not visible yet.");

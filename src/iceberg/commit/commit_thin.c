@@ -1,0 +1,427 @@
+/*
+ * iceberg/commit/commit_thin.c: see commit_thin.h.
+ */
+#include "iceberg/commit/commit_thin.h"
+
+#include "base/sort.h"
+#include "iceberg/commit/commit_internal.h"
+#include "iceberg/table/history.h"
+
+#define MINUTE_MS ((int64_t) 60 * 1000)
+#define HOUR_MS (60 * MINUTE_MS)
+
+#define STEP "step" /* the job made a later snapshot on the same branch */
+#define END "end"
+
+typedef struct Node
+{
+	const BfIceSnapshot *snapshot;
+	BfIceGap gap;	  /* grows as ancestors are thinned */
+	const char *mark; /* STEP, END, or NULL if it is no routine snapshot */
+	int32_t children;
+	bool kept;
+	bool thinned;
+} Node;
+
+/* A branch, from its oldest snapshot to its head. */
+typedef struct Line
+{
+	Node **nodes; /* points into Thinning.nodes */
+	int32_t n;
+} Line;
+
+typedef struct Thinning
+{
+	BfiCommit commit;
+	const BfIceMetadata *metadata;
+	const BfIceRoutine *job;
+	Node *nodes; /* in the order of the metadata's snapshots */
+	Line main;
+	Line bifang;
+} Thinning;
+
+/* NULL: there is no such snapshot. */
+static Node *
+node_of(const Thinning *t, int64_t id)
+{
+	const BfIceSnapshot *s = bf_ice_snapshot(t->metadata, id);
+
+	return s == NULL ? NULL : &t->nodes[s - t->metadata->snapshots.all];
+}
+
+int64_t
+bf_ice_heads_sequence(const BfIceMetadata *m)
+{
+	const BfIceSnapshot *main = bf_ice_ref(m, BF_ICE_BRANCH_MAIN);
+	const BfIceSnapshot *bifang = bf_ice_ref(m, BF_ICE_BRANCH_BIFANG);
+	int64_t sequence = main == NULL ? 0 : main->sequence_number;
+
+	return bifang != NULL && bifang->sequence_number > sequence ? bifang->sequence_number
+																: sequence;
+}
+
+/* Reading the history ------------------------------------------------------------------------- */
+
+/* The branch bifang ends where its ancestors are main's. */
+static BfStatus
+read_line(Thinning *t, const char *branch, Line *line, BfError *err)
+{
+	const int32_t n_max = t->metadata->snapshots.n;
+	const bool is_bifang = strcmp(branch, BF_ICE_BRANCH_BIFANG) == 0;
+	Node *node = node_of(t, bf_ice_head_id(t->metadata, branch));
+
+	BF_NEW(t->commit.arena, line->nodes, n_max, err);
+	line->nodes += n_max;
+	for (; node != NULL && bf_ice_is_of_bifang(node->snapshot) == is_bifang;
+		 node = node_of(t, node->gap.ancestor_id))
+	{
+		BF_DATA(err, line->n++ < n_max, -1, "snapshots: the parents of %s go round in a circle",
+				branch);
+		*--line->nodes = node;
+	}
+	return BF_OK;
+}
+
+static BfStatus
+read_history(Thinning *t, BfError *err)
+{
+	const BfIceSnapshots *snapshots = &t->metadata->snapshots;
+
+	BF_NEW(t->commit.arena, t->nodes, snapshots->n, err);
+	for (int32_t i = 0; i < snapshots->n; i++)
+	{
+		Node *node = &t->nodes[i];
+		Node *ancestor;
+
+		node->snapshot = &snapshots->all[i];
+		node->gap = bf_ice_gap(node->snapshot);
+		node->mark = bf_ice_summary(node->snapshot, BF_ICE_ROUTINE);
+		ancestor = node_of(t, node->gap.ancestor_id);
+		if (ancestor != NULL)
+			ancestor->children++;
+	}
+	BF_TRY(read_line(t, BF_ICE_BRANCH_MAIN, &t->main, err));
+	return read_line(t, BF_ICE_BRANCH_BIFANG, &t->bifang, err);
+}
+
+/* Marks the job's snapshots on a line, and returns how many sequence numbers they account for. The
+ * table's first snapshot stays unmarked: positions from before it are measured against it. */
+static int64_t
+mark_line(const Thinning *t, const Line *line)
+{
+	int64_t ours = 0;
+
+	for (int32_t i = line->n; i-- > 0; ours++)
+	{
+		Node *node = line->nodes[i];
+		const BfIceSnapshot *s = node->snapshot;
+
+		if (s->sequence_number <= t->job->heads_sequence)
+			break;
+		if (bf_ice_is_of_bifang(s) || bf_ice_summary(s, BF_ICE_WRITER) != NULL)
+			node->mark = s->parent_id == -1 ? NULL : i == line->n - 1 ? END : STEP;
+		else if (s->parent_id != -1)
+			break;
+	}
+	return ours;
+}
+
+/* A gap is known by its range of sequence numbers. So no snapshot that was rolled back, or is on
+ * another branch, may have a number within a run of marked ones. */
+static bool
+mark_job(const Thinning *t)
+{
+	int64_t made = t->metadata->last_sequence_number - t->job->heads_sequence;
+
+	return made > 0 && mark_line(t, &t->main) + mark_line(t, &t->bifang) == made;
+}
+
+/* What is kept -------------------------------------------------------------------------------- */
+
+static void
+keep_id(const Thinning *t, int64_t id)
+{
+	Node *node = node_of(t, id);
+
+	if (node != NULL)
+		node->kept = true;
+}
+
+/* Rule 1, as far as it does not depend on the line. */
+static void
+keep_referenced(const Thinning *t)
+{
+	static const char *const lists[] = {"statistics", "partition-statistics"};
+	const BfIceMetadata *m = t->metadata;
+
+	for (int32_t i = 0; i < m->snapshots.n; i++)
+		t->nodes[i].kept = t->nodes[i].mark == NULL || t->nodes[i].children != 1;
+	for (int32_t i = 0; i < m->refs.n; i++)
+		keep_id(t, m->refs.all[i].snapshot_id);
+	for (size_t k = 0; k < sizeof lists / sizeof lists[0]; k++)
+	{
+		const json_t *list = json_object_get(m->json, lists[k]);
+
+		for (size_t i = 0; i < json_array_size(list); i++)
+			keep_id(t, json_integer_value(json_object_get(json_array_get(list, i), "snapshot-id")));
+	}
+}
+
+static int64_t
+period_ms(int64_t age_ms)
+{
+	if (age_ms < 6 * HOUR_MS)
+		return 15 * MINUTE_MS;
+	return age_ms < 24 * HOUR_MS ? HOUR_MS : 4 * HOUR_MS;
+}
+
+static bool
+is_step(const Node *node)
+{
+	return node->mark != NULL && strcmp(node->mark, STEP) == 0;
+}
+
+/* Has main moved after `made_ms`, within the same period? */
+static bool
+main_moves_in_period(const Line *main, int64_t made_ms, int64_t period)
+{
+	int32_t at;
+
+	BF_SEARCH(int32_t, at, main->n, i, main->nodes[i]->snapshot->timestamp_ms <= made_ms);
+	return at < main->n && main->nodes[at]->snapshot->timestamp_ms / period == made_ms / period;
+}
+
+/* Rules 2 and 3. A count of changes stays in its period, so that it expires with them. */
+static bool
+is_scheduled(const Thinning *t, const Line *line, int32_t at)
+{
+	const Node *node = line->nodes[at];
+	const int64_t made_ms = node->snapshot->timestamp_ms;
+	const int64_t age_ms = t->commit.now_ms - made_ms;
+	int32_t next = at + 1;
+
+	if (line == &t->bifang &&
+		(is_step(node) || (bf_ice_adds_nothing(node->snapshot) && node->gap.changes == 0)))
+		return false;
+	if (age_ms < t->job->age_ms)
+		return true;
+	if (line == &t->bifang && node->gap.changes + bf_ice_changes(node->snapshot) == 0 &&
+		main_moves_in_period(&t->main, made_ms, period_ms(age_ms)))
+		return false;
+	while (next < line->n - 1 && is_step(line->nodes[next]))
+		next++;
+	return !is_step(node) && made_ms / period_ms(age_ms) !=
+								 line->nodes[next]->snapshot->timestamp_ms / period_ms(age_ms);
+}
+
+/* Rules 1 to 3. */
+static void
+keep_on_line(const Thinning *t, const Line *line, int64_t min_snapshots)
+{
+	for (int32_t i = 0; i < line->n; i++)
+	{
+		Node *node = line->nodes[i];
+
+		node->kept = node->kept || line->n - i <= min_snapshots ||
+					 line->nodes[i + 1]->mark == NULL || is_scheduled(t, line, i);
+	}
+}
+
+/* Rule 4. A snapshot that publishes deletes and removes files, a TRUNCATE, is read with its parent.
+ */
+static void
+keep_files_of_changes(const Line *main)
+{
+	bool published = false; /* since the last snapshot that is kept */
+
+	for (int32_t i = 0; i + 1 < main->n; i++)
+	{
+		Node *node = main->nodes[i];
+		Node *child = main->nodes[i + 1];
+
+		if (bf_ice_removes_files(child->snapshot) && bf_ice_changes(child->snapshot) > 0)
+			node->kept = child->kept = true;
+		published = published || node->gap.changes > 0 || bf_ice_changes(node->snapshot) > 0;
+		if (published && (child->gap.removes_files || bf_ice_removes_files(child->snapshot)))
+			node->kept = true;
+		published = published && !node->kept;
+	}
+}
+
+/* Rule 5, for the kept snapshots of one line. True: another snapshot is kept for it. */
+static bool
+keep_partners(const Line *line, const Line *other)
+{
+	bool more = false;
+	int32_t before = 0; /* snapshots of the other line that are not later */
+
+	for (int32_t i = 0; i < line->n; i++)
+	{
+		const BfIceSnapshot *s = line->nodes[i]->snapshot;
+		Node *partner;
+
+		while (before < other->n && other->nodes[before]->snapshot->timestamp_ms <= s->timestamp_ms)
+			before++;
+		if (!line->nodes[i]->kept || before == 0 || bf_ice_adds_nothing(s))
+			continue;
+		partner = other->nodes[before - 1];
+		if (!partner->kept && !bf_ice_adds_nothing(partner->snapshot))
+			more = partner->kept = true;
+	}
+	return more;
+}
+
+/* Each snapshot that is not kept becomes part of its child's gap. */
+static void
+thin_line(const Line *line)
+{
+	for (int32_t i = 0; i + 1 < line->n; i++)
+	{
+		Node *node = line->nodes[i];
+		BfIceGap *gap = &line->nodes[i + 1]->gap;
+
+		if (node->kept)
+			continue;
+		node->thinned = true;
+		gap->ancestor_id = node->gap.ancestor_id;
+		gap->first_sequence = node->gap.first_sequence;
+		gap->first_ms = node->gap.first_ms;
+		gap->changes += node->gap.changes + bf_ice_changes(node->snapshot);
+		gap->removes_files |= node->gap.removes_files || bf_ice_removes_files(node->snapshot);
+	}
+}
+
+static void
+choose(const Thinning *t)
+{
+	BfIceExpiry rule;
+	bool more = true;
+
+	(void) bf_ice_expiry(t->metadata, &rule);
+	keep_referenced(t);
+	keep_on_line(t, &t->main, rule.min_snapshots);
+	keep_on_line(t, &t->bifang, rule.min_snapshots);
+	keep_files_of_changes(&t->main);
+	while (more)
+	{
+		more = keep_partners(&t->main, &t->bifang);
+		more |= keep_partners(&t->bifang, &t->main);
+	}
+	thin_line(&t->main);
+	thin_line(&t->bifang);
+}
+
+/* The new metadata ---------------------------------------------------------------------------- */
+
+static BfStatus
+write_summary(const Node *node, const json_t *snapshot, BfError *err)
+{
+	json_t *summary = json_object_get(snapshot, "summary");
+	char gap[BF_ICE_GAP_TEXT_BYTES];
+
+	BF_TRY(bfi_json_set(summary, BF_ICE_ROUTINE, json_string(node->mark), err));
+	if (node->gap.ancestor_id == node->snapshot->parent_id)
+		return BF_OK;
+	bf_ice_gap_format(&node->gap, gap);
+	return bfi_json_set(summary, BF_ICE_THINNED, json_string(gap), err);
+}
+
+/* Takes the thinned snapshots out of a list of the tree. */
+static BfStatus
+write_list(const Thinning *t, const char *key, BfError *err)
+{
+	const json_t *old = json_object_get(t->commit.root, key);
+	json_t *left = json_array();
+
+	BF_TRY(bfi_json_own(t->commit.arena, left, err));
+	for (size_t i = 0; i < json_array_size(old); i++)
+	{
+		json_t *item = json_array_get(old, i);
+		const Node *node = node_of(t, json_integer_value(json_object_get(item, "snapshot-id")));
+
+		if (node != NULL && node->thinned)
+			continue;
+		if (node != NULL && node->mark != NULL && json_object_get(item, "summary") != NULL)
+			BF_TRY(write_summary(node, item, err));
+		BF_TRY(bfi_json_append(left, json_incref(item), err));
+	}
+	return bfi_json_set(t->commit.root, key, json_incref(left), err);
+}
+
+/* Walks the log of metadata files back to the one that others can see. *seen = its entry; NULL if
+ * the log is too short to have it. */
+static BfStatus
+find_unseen(const Thinning *t, BfIceThinning *out, const json_t **seen, BfError *err)
+{
+	const BfiCommit *c = &t->commit;
+	const json_t *log = json_object_get(t->metadata->json, "metadata-log");
+	const size_t n = json_array_size(log);
+
+	*seen = NULL;
+	BF_NEW(c->arena, out->unseen_paths, n + 1, err);
+	out->unseen_paths[0] = c->table->metadata_path;
+	for (size_t back = 1; back <= n && *seen == NULL; back++)
+	{
+		const json_t *entry = json_array_get(log, n - back);
+		const char *recorded;
+
+		BF_TRY(bfi_json_get_text(entry, "metadata-log", "metadata-file", true, &recorded, err));
+		BF_TRY(bf_location_resolve(c->arena, &c->table->location, recorded,
+								   &out->unseen_paths[back], err));
+		if (strcmp(out->unseen_paths[back], t->job->seen_path) != 0)
+			continue;
+		*seen = entry;
+		out->n_unseen = (int32_t) back;
+	}
+	return BF_OK;
+}
+
+/* Makes the commit follow that file, so that the new log names none of the unseen ones. */
+static BfStatus
+follow_seen(Thinning *t, BfIceThinning *out, BfError *err)
+{
+	BfiCommit *c = &t->commit;
+	json_t *log = json_object_get(c->root, "metadata-log");
+	const json_t *seen;
+	BfIceMetadata *metadata;
+	BfIceTable *table;
+
+	BF_TRY(find_unseen(t, out, &seen, err));
+	if (seen == NULL)
+		return BF_OK;
+	BF_TRY_PTR(c->arena, table, bf_arena_memdup(c->arena, c->table, sizeof *table), err);
+	BF_TRY_PTR(c->arena, metadata, bf_arena_memdup(c->arena, t->metadata, sizeof *metadata), err);
+	BF_TRY(bfi_json_get_i64(seen, "metadata-log", "timestamp-ms", true, &metadata->last_updated_ms,
+							err));
+	table->metadata_path = t->job->seen_path;
+	table->metadata = metadata;
+	c->table = table;
+	for (int32_t i = 0; i < out->n_unseen; i++)
+		json_array_remove(log, json_array_size(log) - 1);
+	return BF_OK;
+}
+
+static BfStatus
+thin(Thinning *t, BfIceThinning *out, BfError *err)
+{
+	BF_TRY(read_history(t, err));
+	if (!mark_job(t))
+		return BF_OK;
+	BF_TRY(bfi_commit_begin(&t->commit, err));
+	choose(t);
+	BF_TRY(write_list(t, "snapshots", err));
+	BF_TRY(write_list(t, "snapshot-log", err));
+	BF_TRY(follow_seen(t, out, err));
+	return bfi_commit_publish(&t->commit, &out->metadata_path, err);
+}
+
+BfStatus
+bf_ice_thin(BfArena *a, const BfIceTable *t, const BfIceRoutine *job, BfIceThinning *out,
+			BfError *err)
+{
+	Thinning thinning = {.metadata = t->metadata, .job = job};
+
+	*out = (BfIceThinning){.metadata_path = NULL};
+	bfi_commit_init(&thinning.commit, a, t, NULL, 0);
+	return thin(&thinning, out, err) == BF_OK ? BF_OK : bf_error_object(err, t->metadata_path);
+}

@@ -1,0 +1,52 @@
+/*
+ * iceberg/commit/commit_thin.h: thinning the snapshots of routine maintenance.
+ *
+ * A table that is flushed every minute gains 20,000 snapshots in five days, and every metadata file
+ * repeats them all. So the snapshots of background workers are marked (table/history.h), and a
+ * marked snapshot is kept only while one of these holds:
+ *
+ *   1. Something else relies on it: a ref, a statistics file, history.expire.min-snapshots-to-keep,
+ *      or a child that is not marked. Changes of other engines are computed against their parent.
+ *   2. It is younger than the rule's age. Other engines validate their commits against these.
+ *   3. It is the last state of its period: of 15 minutes up to an age of 6 hours, of an hour up to
+ *      a day, and of 4 hours after that. Periods nest, so a decision never has to be taken back.
+ *   4. It names a data file whose deleted rows a change feed may have to show, and the next
+ *      snapshot that is kept might not.
+ *   5. It was the head of its branch when a kept snapshot of the other branch was made. Time travel
+ *      reads the two as a pair.
+ *
+ * Rules 2, 3 and 5 do not keep a snapshot of the branch bifang that adds nothing to main.
+ *
+ * A kept snapshot keeps its real parent-snapshot-id, which then names no snapshot, as after an
+ * expiry. An engine that needs an unbroken history therefore fails instead of missing a commit.
+ */
+#ifndef BF_ICEBERG_COMMIT_THIN_H
+#define BF_ICEBERG_COMMIT_THIN_H
+
+#include "iceberg/table/table.h"
+
+/* One maintenance job, which has committed in a transaction that is still open. */
+typedef struct BfIceRoutine
+{
+	int64_t heads_sequence; /* bf_ice_heads_sequence() before the job */
+	const char *seen_path;	/* the newest metadata file that other transactions can see */
+	int64_t age_ms;			/* rule 2 */
+} BfIceRoutine;
+
+/* The greater sequence number of the heads of main and bifang; 0 if there are none. */
+extern int64_t bf_ice_heads_sequence(const BfIceMetadata *m);
+typedef struct BfIceThinning
+{
+	/* NULL: nothing was done, because the job made no snapshot or because other commits lie between
+	 * its snapshots and the earlier heads. */
+	const char *metadata_path;
+	/* The job's own metadata files. The new one takes their place, and nothing names them. */
+	const char **unseen_paths;
+	int32_t n_unseen;
+} BfIceThinning;
+
+/* Marks the job's snapshots and thins the history. */
+extern BfStatus bf_ice_thin(BfArena *a, const BfIceTable *t, const BfIceRoutine *job,
+							BfIceThinning *out, BfError *err) BF_MUST_CHECK;
+
+#endif

@@ -1,0 +1,12 @@
+/*
+ * pg/maintain/ingest.h: records of the topics that feed a table become its rows.
+ */
+#ifndef BIFANG_PG_MAINTAIN_INGEST_H
+#define BIFANG_PG_MAINTAIN_INGEST_H
+
+#include "postgres.h"
+
+/* bifang.ingest(), with its checks and locks; returns how many rows it made. */
+extern int64 bifang_ingest_table(Oid relid, int64 at_most, bool accept_loss);
+
+#endif

@@ -1,0 +1,33 @@
+/*
+ * pg/maintain/optimize/optimize.h: bifang.optimize() of one table.
+ */
+#ifndef BIFANG_PG_MAINTAIN_OPTIMIZE_OPTIMIZE_H
+#define BIFANG_PG_MAINTAIN_OPTIMIZE_OPTIMIZE_H
+
+#include "postgres.h"
+
+#include "policy/compact.h"
+
+typedef struct BifangOptimizeRequest
+{
+	int64 target_bytes; /* 0 = as the table says */
+	BfRewrite rewrite;
+	bool flush; /* all rows are committed first, and the table is never skipped */
+} BifangOptimizeRequest;
+
+typedef struct BifangOptimizeResult
+{
+	int32 tables;	   /* that have changed */
+	int64 snapshot_id; /* of the last of them */
+	int32 files;
+	int64 rows;
+	int64 bytes;
+	int32 rewritten;
+	int32 rewritten_to;
+} BifangOptimizeResult;
+
+/* Checks rights, takes the locks, and adds to `sum`. */
+extern void
+bifang_optimize_table(Oid relid, const BifangOptimizeRequest *request, BifangOptimizeResult *sum);
+
+#endif
