@@ -5,13 +5,16 @@ SET client_min_messages = warning;
 CREATE SCHEMA ro;
 SET search_path = ro, public;
 
-SELECT name, applies_to, kind, role FROM bifang.options() ORDER BY name;
+-- The options that need a role. The check of the manual's reference compares all the others.
+SELECT name || ': ' || role AS guarded FROM bifang.options() WHERE role IS NOT NULL ORDER BY name \g (format=unaligned tuples_only)
 
 -- Misspelt, in the wrong place, of the wrong kind.
 \set ON_ERROR_STOP 0
 CREATE SERVER s FOREIGN DATA WRAPPER bifang_fdw OPTIONS (warehose '/x');
 CREATE SERVER s FOREIGN DATA WRAPPER bifang_fdw OPTIONS (location '/x');
-CREATE SERVER s FOREIGN DATA WRAPPER bifang_fdw OPTIONS (zzz '/x');
+DO $$ DECLARE hint text; BEGIN CREATE SERVER s FOREIGN DATA WRAPPER bifang_fdw OPTIONS (zzz '/x');
+EXCEPTION WHEN OTHERS THEN GET STACKED DIAGNOSTICS hint = PG_EXCEPTION_HINT;
+	RAISE '%; the hint lists the options: %', SQLERRM, hint LIKE 'Options of a server: format, %warehouse%'; END $$;
 CREATE SERVER s FOREIGN DATA WRAPPER bifang_fdw OPTIONS (warehouse 'relative/dir');
 CREATE SERVER s FOREIGN DATA WRAPPER bifang_fdw OPTIONS (warehouse 'file://host/dir');
 CREATE SERVER s FOREIGN DATA WRAPPER bifang_fdw OPTIONS (format 'orc');
