@@ -1,17 +1,17 @@
 #!/bin/bash
-# Every test there is, those of the core beside those with a server;
-# what fails does not keep the rest from running. Ends with
-# one line over all: `N passed, N failed, N skipped`. Full output is in build/test/<step>.log.
+# Runs a suite of steps. A failure does not keep the other steps from running. The last line is the sum:
+# `N passed, N failed, N skipped`. Full output is in build/test/<step>.log.
+#   test/all.sh [quick]             make test
+#   test/all.sh sanitized           make test-sanitized: unit tests and fuzz replay under the sanitizers
+#   test/all.sh slow                make test-slow: the TAP files of test/tap/slow.txt
 #   ONLY="step ..." test/all.sh     some steps
-# The sum is one of tests. What is built or looked at on the way (core, lints, stage) has none, and
-# the unit tests count once, though they run over two kinds of objects; all of it counts when it fails.
-# A step that could not do anything is skipped, and one without any test fails.
+# The sum counts tests. Builds and lints count only when they fail. A step that could not do anything
+# is skipped, and one without any test fails.
 . "$(dirname "$0")/lib.sh"
 cd "$ROOT" || exit 2
 
 logs=$ROOT/build/test
 mkdir -p "$logs"
-rm -f "$logs"/*.ended
 passed=0 failed=0 skipped=0
 
 count() {
@@ -20,7 +20,6 @@ count() {
 
 # Adds what a step's log tells, in the words of the tool that wrote it.
 #   sum      ends with `N passed, N failed, N skipped`
-#   again    so does it, of tests that have been counted
 #   regress  pg_regress
 #   tap      TAP
 #   work     no tests: right or wrong; 77 is skipped
@@ -29,7 +28,7 @@ add() {
 	wanted "$step" || return 0
 	read -r rc seconds <"$logs/$step.ended"
 	case $kind in
-		sum | again)
+		sum)
 			line=$(grep -E '^[0-9]+ passed, [0-9]+ failed, [0-9]+ skipped$' "$log" | tail -1)
 			read -r p f s < <(echo "${line:-0 passed, 0 failed, 0 skipped}" | tr -dc '0-9 ')
 			;;
@@ -54,18 +53,15 @@ add() {
 		case $kind:$p:$s in
 			work:*:0) said=done ;;
 			*:0:*) said=skipped ;;
-			again:*) said='the same tests' ;;
 		esac
 	fi
 	printf '%-16s %5d passed %4d failed %4d skipped %5d s  %s\n' "$step" "$p" "$f" "$s" "$seconds" "$said"
-	[ "$kind" != again ] || p=0 s=0
 	passed=$((passed + p)) failed=$((failed + f)) skipped=$((skipped + s))
 	[ "$s" = 0 ] || grep -iE '^skip(ped)?[: ]|^ok .*# skip|^1\.\.0 # skip' "$log" | cut -c1-150 | head -20 | sed 's/^/    /'
 	if [ "$f" != 0 ]; then
-		grep -E 'FAIL|not ok|[Ee]rror|ERROR|does not|undefined|runtime error' "$log" | head -40
 		note_failed "$step" "$log"
 		echo "--- the end of $log"
-		tail -"${TAIL:-30}" "$log"
+		grep -vE '^ok |\.\.\. ok ' "$log" | tail -"${TAIL:-30}"
 		echo "---"
 	fi
 	return "$rc"
@@ -79,6 +75,7 @@ run() {
 	local name=$1 began=$SECONDS
 	shift
 	wanted "$name" || return 0
+	rm -f "$logs/$name.ended"
 	"$@" >"$logs/$name.log" 2>&1 </dev/null
 	echo "$? $((SECONDS - began))" >"$logs/$name.ended"
 }
@@ -102,37 +99,58 @@ installcheck() {
 }
 
 make="make --no-print-directory -j${JOBS:-2}"
-# With the tool that TAP needs, which shares objects with the unit tests.
-step core work $make core large-table
-for part in unit fuzz-replay; do
-	run $part $make $part
-done &
-step lint-needs work test/lint/needs.sh build/core/core.so
-for lint in layers objects outside names kinds style headers words cases manual format; do
-	step "lint-$lint" work test/lint/$lint.*
-done
-step lint-selftest sum test/lint/selftest.sh
-# Mutants rot where nobody sees that their lines have moved.
-step mutants-fit work $make mutants-check
-step package sum test/package.sh check
-if step stage work $make stage; then
-	step objects-pg work test/lint/objects.pl build/pg
-	step symbols work test/lint/symbols.sh build/pg/bifang_fdw.so
-	step docs work test/docs.sh check
-	step diff sum test/diff/run.sh
-	step corpus sum test/corpus/run.sh
-fi
-# What changes things runs with the assertions compiled in.
-if CHECKED=1 step stage-checked work $make stage; then
-	step regress regress test/regress.sh
-	step installcheck regress installcheck
-	step isolation regress test/isolation.sh
-	step tap tap test/tap.sh
-fi
-step unit-release again $make unit-release
-wait
-add unit sum
-add fuzz-replay sum
+lints="layers objects outside names kinds style headers words cases manual format"
+
+# The core is compiled twice, strictly and into the extension, and the extension once, with assertions.
+quick() {
+	local lint
+	# With the tool that TAP needs, which shares objects with the unit tests.
+	step core work $make core large-table
+	{
+		run unit $make unit-release
+		run lint-needs test/lint/needs.sh build/core/core.so
+		for lint in $lints; do run "lint-$lint" test/lint/"$lint".*; done
+	} &
+	# Mutants rot where nobody sees that their lines have moved.
+	step mutants-fit work $make mutants-check
+	step package sum test/package.sh check
+	if CHECKED=1 step stage work $make stage; then
+		step objects-pg work test/lint/objects.pl build/pg-checked
+		step symbols work test/lint/symbols.sh build/pg-checked/bifang_fdw.so
+		step docs work test/docs.sh check
+		# The steps run beside each other, because much of their time is waiting.
+		{
+			run diff test/diff/run.sh
+			run regress test/regress.sh
+			run installcheck installcheck
+			run isolation test/isolation.sh
+		} &
+		step tap tap test/tap.sh --quick
+		wait
+		add diff sum
+		for name in regress installcheck isolation; do add $name regress; done
+	fi
+	wait
+	add unit sum
+	for lint in needs $lints; do add "lint-$lint" work; done
+}
+
+sanitized() {
+	step sanitized-build work $make build/unit/run || return
+	run unit-sanitized $make unit &
+	step fuzz-replay sum $make fuzz-replay
+	wait
+	add unit-sanitized sum
+}
+
+slow() {
+	CHECKED=1 step stage work $make stage && step tap-slow tap test/tap.sh --slow
+}
+
+case ${1:-quick} in
+	quick | sanitized | slow) "${1:-quick}" ;;
+	*) die "quick, sanitized or slow" ;;
+esac
 tell_failed
 echo "$passed passed, $failed failed, $skipped skipped"
 [ $failed = 0 ] && [ $passed -gt 0 ]

@@ -73,20 +73,22 @@ find_stage() {
 	PGSHARE=$(server_path --sharedir)
 }
 
-# What failed is told again at the end, where it is seen even when only the end is kept: of each
-# step the first failures, with where they were, what came and what should have.
+# The end of a run repeats each step's first failures, so that they are seen when only the end is kept.
+# A line that begins with FAILED is a failure. The indented lines after it are its diagnostics.
 failures=()
 note_failed() {
-	local what line
-	what=$(grep -E -A8 '^(test .*\.\.\. FAILED|not ok|FAIL|@@ )' "$2" | grep -vE '^ok |\.\.\. ok ' | head -40)
-	[ -n "$what" ] || what=$(tail -15 "$2")
-	while read -r line; do failures+=("$1: $line"); done < <(cut -c1-220 <<<"$what")
+	local what
+	what=$(awk -v step="$1" '
+		/^# [0-9]+_[a-z_0-9]+\.pl$/ { file = " " $2 }
+		/^(test .*\.\.\. FAILED|not ok|FAIL)/ { print "FAILED " step file ": " $0; left = 8; next }
+		/^@@ / { left = 9 }
+		/^ok |\.\.\. ok |\) ok [0-9]|^1\.\.[0-9]|^# .* took [0-9]+ s$|^=====|^[0-9]+ passed, / { left = 0 }
+		left > 0 && NF { print "    " $0; left-- }' "$2" | head -40)
+	grep -q '^FAILED' <<<"$what" || what=$(echo "FAILED $1: see $2" && tail -15 "$2" | grep -v '^ok ' | sed 's/^/    /')
+	failures+=("$(cut -c1-220 <<<"$what")")
 }
 tell_failed() {
-	local line
-	for line in "${failures[@]}"; do
-		echo "FAILED $line"
-	done
+	[ ${#failures[@]} = 0 ] || printf '%s\n' "${failures[@]}"
 }
 
 find_run_dir

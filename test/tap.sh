@@ -1,11 +1,20 @@
 #!/bin/bash
 # TAP tests with PostgreSQL::Test: test/tap/t/*.pl, each with servers of its own.
-#   test/tap.sh [file ...]          TAP_JOBS=3: how many run at once; much of their time is waiting
+#   test/tap.sh [file ...]          TAP_JOBS=4: how many run at once; much of their time is waiting
+#   test/tap.sh --quick | --slow    all but the files that test/tap/slow.txt lists; only those
 # They start servers, so they run as the server's user, from copies where that user can go.
 . "$(dirname "$0")/lib.sh"
 
-files=$*
-[ -n "$files" ] || files=$(ls "$ROOT"/test/tap/t/*.pl 2>/dev/null)
+listed() {
+	grep "$@" -Ff <(sed -n 's|^\([0-9][^ ]*\.pl\).*|/\1|p' "$ROOT/test/tap/slow.txt")
+}
+all=$(ls "$ROOT"/test/tap/t/*.pl 2>/dev/null)
+case ${1:-} in
+	"") files=$all ;;
+	--quick) files=$(listed -v <<<"$all") ;;
+	--slow) files=$(listed <<<"$all") ;;
+	*) files=$* ;;
+esac
 [ -n "$files" ] || {
 	echo "no TAP tests"
 	exit 1
@@ -42,7 +51,7 @@ run_one() {
 }
 
 for f in $files; do
-	while [ "$(jobs -rp | wc -l)" -ge "${TAP_JOBS:-3}" ]; do wait -n; done
+	while [ "$(jobs -rp | wc -l)" -ge "${TAP_JOBS:-4}" ]; do wait -n; done
 	name=$(basename "$f")
 	{
 		run_one "$name" >"$dir/$name.out"
