@@ -148,8 +148,8 @@ bifang_options_check_named(const BifangOptions *o)
 	if (o->ns == NULL || o->table == NULL)
 		ereport(ERROR, (errcode(ERRCODE_FDW_OPTION_NAME_NOT_FOUND),
 						errmsg("foreign table has no options \"namespace\" and \"table\""),
-						errhint("They say which lake table it is. ALTER FOREIGN TABLE ... OPTIONS "
-								"(ADD namespace '...', ADD \"table\" '...').")));
+						errhint("Name the lake table with ALTER FOREIGN TABLE ... OPTIONS (ADD "
+								"namespace '...', ADD \"table\" '...').")));
 }
 
 static Oid

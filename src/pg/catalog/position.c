@@ -127,18 +127,17 @@ bifang_position_wanted(MemoryContext cxt, const BifangOptions *o, const BifangPo
 		if (tables[i].uuid != uuid_of(p))
 			continue;
 		if (!p->newest)
-			ereport(
-				ERROR,
-				(errcode(ERRCODE_INVALID_PARAMETER_VALUE),
-				 errmsg("changes_since does not go with as_of_snapshot, as_of_timestamp or ref")));
+			ereport(ERROR, (errcode(ERRCODE_INVALID_PARAMETER_VALUE),
+							errmsg("changes_since cannot be combined with as_of_snapshot, "
+								   "as_of_timestamp or ref")));
 		return &tables[i];
 	}
 	if (meant)
-		ereport(ERROR,
-				(errcode(ERRCODE_INVALID_PARAMETER_VALUE),
-				 errmsg("changes_since is a position of another lake table than that of \"%s\"",
-						get_rel_name(o->relid)),
-				 errhint("A table that was dropped and made again is another one.")));
+		ereport(ERROR, (errcode(ERRCODE_INVALID_PARAMETER_VALUE),
+						errmsg("changes_since is not a position of the lake table of \"%s\"",
+							   get_rel_name(o->relid)),
+						errhint("If the table was dropped and created again, take a new position "
+								"with bifang.position().")));
 	return NULL;
 }
 

@@ -605,7 +605,7 @@ bifang_remote_fetch(const BifangRemoteParams *p, uint64 transaction, const char 
 	if (r == NULL || r->busy)
 		ereport(ERROR,
 				(errcode(ERRCODE_CONNECTION_FAILURE),
-				 errmsg("the snapshot of server \"%s\" has gone with an earlier error", p->server),
+				 errmsg("the snapshot of server \"%s\" was lost in an earlier error", p->server),
 				 errhint("Run the transaction again.")));
 	return answered(r, p, exchange(r, p, sql, n, args));
 }

@@ -105,10 +105,11 @@ bifang_set_property(PG_FUNCTION_ARGS)
 	if (!PG_ARGISNULL(2))
 		change.value = bifang_to_utf8(text_to_cstring(PG_GETARG_TEXT_PP(2)));
 	if (change.key[0] == '\0' || strncmp(change.key, OUR_PROPERTIES, strlen(OUR_PROPERTIES)) == 0)
-		ereport(ERROR, (errcode(ERRCODE_INVALID_PARAMETER_VALUE),
-						errmsg("property \"%s\" can't be set", bifang_shown(change.key)),
-						errdetail("Properties that begin with \"%s\" are kept by commits.",
-								  OUR_PROPERTIES)));
+		ereport(ERROR,
+				(errcode(ERRCODE_INVALID_PARAMETER_VALUE),
+				 errmsg("property \"%s\" cannot be set", bifang_shown(change.key)),
+				 errdetail("Properties that begin with \"%s\" are maintained by the extension.",
+						   OUR_PROPERTIES)));
 	if (change.value != NULL)
 		check_value(PG_GETARG_TEXT_PP(1), PG_GETARG_TEXT_PP(2));
 	bifang_amend_all(PG_GETARG_OID(0), "bifang.set_property()",

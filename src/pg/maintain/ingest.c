@@ -146,9 +146,9 @@ write_mark(void *arg, BfArena *a, const BifangTable *t)
 	BfError err = {0};
 
 	if (!same_text(bf_ice_property(t->ice->metadata, key), in->mark_before))
-		ereport(ERROR,
-				(errcode(ERRCODE_T_R_SERIALIZATION_FAILURE),
-				 errmsg("somebody else has ingested topic \"%s\" meanwhile", in->feed->topic)));
+		ereport(ERROR, (errcode(ERRCODE_T_R_SERIALIZATION_FAILURE),
+						errmsg("topic \"%s\" was ingested concurrently by another session",
+							   in->feed->topic)));
 	BIFANG_CHECK(bf_ice_set_property(a, t->ice, key, in->mark_after, &path, &err), &err);
 	return path;
 }
@@ -177,9 +177,11 @@ ingest_feed(Ingest *in)
 	Assert(GetActiveSnapshot() == snap);
 	bifang_pins_begin(snap, cxt);
 	if (!bifang_feed_mark(in->feed, snap, &mark))
-		ereport(ERROR, (errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
-						errmsg("a table that is read as it was, or for its changes, cannot ingest"),
-						errhint("RESET the setting that says so.")));
+		ereport(ERROR,
+				(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+				 errmsg("cannot ingest while a time travel or change feed setting is active"),
+				 errhint("RESET bifang.as_of_snapshot, bifang.as_of_timestamp, bifang.ref and "
+						 "bifang.changes_since.")));
 	in->mark_before = bifang_feed_mark_text(&mark);
 	offsets =
 		bifang_kind_of(in->feed)->feed_take(in->feed, snap, in->at_most, in->accept_loss, &mark);

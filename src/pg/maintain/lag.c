@@ -142,8 +142,8 @@ refuse(const BifangTable *t, const BfBacklog *b, BfLagOver over, int elevel)
 			(errcode(elevel == ERROR ? ERRCODE_CONFIGURATION_LIMIT_EXCEEDED : ERRCODE_WARNING),
 			 errmsg("the lake is too far behind table %s.%s: %s", t->row.ns, t->row.name,
 					bifang_lag_text(&b->uncommitted, over)),
-			 errhint("bifang.commit() or a background worker puts them there; the view bifang.lag "
-					 "tells what keeps it from that.")));
+			 errhint("Call bifang.commit(), or start a background worker. The view bifang.lag "
+					 "shows failing jobs.")));
 }
 
 /* Has the transaction a lock that bifang.commit() waits for, and a worker goes away from? */

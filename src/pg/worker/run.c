@@ -134,10 +134,11 @@ call(const Run *r, BfJobKind job)
 	Oid function = LookupFuncName(name, n, types, false);
 
 	if (!is_trusted(function))
-		ereport(ERROR, (errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
-						errmsg("function bifang.%s is not one of extension bifang_fdw that a "
-							   "superuser owns",
-							   f->name)));
+		ereport(
+			ERROR,
+			(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+			 errmsg("function bifang.%s is not a superuser-owned function of extension bifang_fdw",
+					f->name)));
 	fmgr_info(function, &info);
 	InitFunctionCallInfoData(*arguments, &info, (short) n, InvalidOid, NULL, NULL);
 	arguments->args[0] = (NullableDatum){ObjectIdGetDatum(r->subject->relid), false};

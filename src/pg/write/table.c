@@ -44,12 +44,13 @@ bifang_table_check_managed(const BifangOptions *o, const char *verb)
 	if (o->remote_catalog && o->location == NULL)
 		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
 						errmsg("cannot %s foreign table \"%s\"", verb, name),
-						errdetail("Its catalog is in another database, which is only read.")));
+						errdetail("Its catalog is in another database and is read-only.")));
 	if (o->as_of_snapshot != NULL || o->as_of_timestamp != NULL || o->ref != NULL)
 		ereport(ERROR,
 				(errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
 				 errmsg("cannot %s foreign table \"%s\"", verb, name),
-				 errdetail("Its options show the lake table as it was, or another branch.")));
+				 errdetail(
+					 "Its options select an earlier state or another branch of the lake table.")));
 	if (o->changes_since != NULL)
 		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
 						errmsg("cannot %s foreign table \"%s\"", verb, name),
@@ -58,9 +59,9 @@ bifang_table_check_managed(const BifangOptions *o, const char *verb)
 		ereport(ERROR,
 				(errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
 				 errmsg("cannot %s foreign table \"%s\"", verb, name),
-				 errdetail("It is found by its location; its current state is kept elsewhere."),
-				 errhint("Adopt the table with bifang.register_table() and make a foreign table "
-						 "with options \"namespace\" and \"table\".")));
+				 errdetail("It is read by its location and is not in this database's catalog."),
+				 errhint("Register the table with bifang.register_table(), and create a foreign "
+						 "table with options \"namespace\" and \"table\".")));
 }
 
 static void
@@ -173,8 +174,7 @@ refuse_same_table(void *arg, const BifangLakeTable *other)
 				(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
 				 errmsg("lake table %s.%s is a second name for another table of this database",
 						t->row.ns, t->row.name),
-				 errdetail(
-					 "Each would miss what the other commits, and take its files for left-overs."),
+				 errdetail("Each would miss the other's commits and treat its files as garbage."),
 				 errhint("Write to the first one, and drop this one with bifang.drop_table() "
 						 "without purge.")));
 	return true;
@@ -219,7 +219,7 @@ bifang_table_offload_dir(const BfIceTable *t)
 		ereport(ERROR, (errcode(ERRCODE_IO_ERROR),
 						errmsg("could not read \"%s/" BIFANG_OWNER_FILE "\"",
 							   bifang_shown(t->location.found)),
-						errdetail("It says whose the directory is.")));
+						errdetail("The file is the directory's ownership marker.")));
 	if (state == BIFANG_MARK_READ
 			? bifang_owner_by(&m, t->location.found, t->metadata->uuid) == BIFANG_OWNER_OURS
 			: bifang_table_is_own(t))
@@ -294,7 +294,7 @@ bifang_table_check_field(const BfIceTable *t, const char *relname, int32 field_i
 			 errdetail("Another column there has its name. The lake table may have been dropped "
 					   "and made again."),
 			 errhint(
-				 "Import the table again, or say by option \"column_name\" that this is meant.")));
+				 "Import the table again, or confirm the binding with option \"column_name\".")));
 }
 
 static const char *

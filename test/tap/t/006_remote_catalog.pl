@@ -105,7 +105,7 @@ like(failure(q{CREATE FOREIGN TABLE new (id int) SERVER v1 OPTIONS (namespace 's
 like(failure(q{CREATE FOREIGN TABLE v (id int) SERVER v1 OPTIONS (namespace 'shop', "table" 'a_view')}), qr/^ERROR:  42809: "shop.a_view" in catalog "spark" of server "v1" is not a table/m, 'a view is none');
 like(failure(q{CREATE FOREIGN TABLE f (id int) SERVER v1 OPTIONS (namespace 'shop', "table" 'far')}), qr/^ERROR:  0A000: metadata of lake table "shop.far" is not a local file: "s3:/m, 'elsewhere');
 like(failure(q{INSERT INTO hand VALUES (1)}), qr/^ERROR:  \w+: cannot insert into foreign table "hand"|does not allow inserts/m, 'read only: INSERT');
-like(failure(q{SELECT bifang.commit('hand')}), qr/^ERROR:  0A000: .*\nDETAIL:  Its catalog is in another database, which is only read\.$/m, 'read only: commit');
+like(failure(q{SELECT bifang.commit('hand')}), qr/^ERROR:  0A000: .*\nDETAIL:  Its catalog is in another database and is read-only\.$/m, 'read only: commit');
 like(failure(q{SELECT bifang.create_table('v1', 'shop', 'x', 'id int')}), qr/^ERROR:  0A000: catalog of server "v1" is in another database/m, 'read only: create_table');
 like(failure(q{SELECT bifang.drop_table('v1', 'shop', 'orders')}), qr/^ERROR:  0A000: catalog of server "v1" is in another database/m, 'read only: drop_table');
 is(in("SELECT count(*) FROM bifang.snapshots('hand')"), '1', 'functions that look at a table find it');

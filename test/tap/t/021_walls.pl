@@ -59,7 +59,7 @@ my $dir = PostgreSQL::Test::Utils::tempdir() . '/copy';
 my $theirs = in("SELECT regexp_replace(substr(metadata_location, 8), '/metadata/.*', '') FROM bifang.iceberg_tables WHERE table_name = 'theirs'");
 system('cp', '-a', $theirs, $dir);
 in("CREATE FOREIGN TABLE copy (i int) SERVER lake OPTIONS (location '$dir'); CREATE FOREIGN TABLE original (i int) SERVER lake OPTIONS (location '$theirs')");
-like(failure('SELECT count(*) FROM copy'), qr/names rows of ledger \d+, which this database does not have/, 'a copy of a directory');
+like(failure('SELECT count(*) FROM copy'), qr/references rows of ledger \d+, which this database does not have/, 'a copy of a directory');
 is(in('SELECT count(*), sum(i) FROM original'), '200|20100', 'the directory itself');
 
 # Dropped and registered again, the table is the same one.

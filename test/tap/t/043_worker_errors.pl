@@ -122,12 +122,12 @@ is(sql("SELECT rolsuper FROM pg_roles WHERE rolname = 'nobody'"), 'f', 'nobody g
 sql('DROP DATABASE theirs');
 
 sql('ALTER EXTENSION bifang_fdw DROP FUNCTION bifang.remove_garbage()');
-becomes("SELECT count(*) >= 1 FROM bifang.jobs WHERE kind = 'garbage' AND error ~ 'remove_garbage is not one of extension'", 'a function that left the extension is not called');
+becomes("SELECT count(*) >= 1 FROM bifang.jobs WHERE kind = 'garbage' AND error ~ 'remove_garbage is not a superuser-owned function'", 'a function that left the extension is not called');
 sql('ALTER EXTENSION bifang_fdw ADD FUNCTION bifang.remove_garbage()');
 becomes("SELECT failures = 0 FROM bifang.work WHERE kind = 'garbage'", 'until it is back');
 # As that of a role that has made the extension and is no superuser any more.
 sql('ALTER FUNCTION bifang.remove_garbage() OWNER TO nobody');
-becomes("SELECT failures > 0 AND error ~ 'that a superuser owns' FROM bifang.work WHERE kind = 'garbage'", 'nor one that a role could replace that is no superuser');
+becomes("SELECT failures > 0 AND error ~ 'superuser-owned' FROM bifang.work WHERE kind = 'garbage'", 'nor one that a role could replace that is no superuser');
 sql('ALTER FUNCTION bifang.remove_garbage() OWNER TO CURRENT_USER');
 becomes("SELECT failures = 0 FROM bifang.work WHERE kind = 'garbage'", 'until it can not');
 

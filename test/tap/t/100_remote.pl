@@ -88,7 +88,7 @@ $session->query_safe('COMMIT');
 # ---- who may ----
 
 like(failure(server('guest', $far, 'guest')), qr/42501: .*permission denied for foreign server lake/, 'SELECT on a foreign table is not enough');
-like(failure('INSERT INTO far.t VALUES (1)'), qr/0A000: cannot .*only read/s, 'it is only read');
+like(failure('INSERT INTO far.t VALUES (1)'), qr/0A000: cannot .*read-only/s, 'it is only read');
 like(failure("SET bifang.changes_since = '" . there("SELECT bifang.position('t')") . "'; TABLE far.t"), qr/0A000: changes/, 'and not its changes');
 my ($ledger, $entries) = split /\|/, there("SELECT ledger_id, entries FROM bifang.serve_manifest('lake', 'public', 't') WHERE kind = 'live' ORDER BY 2 DESC LIMIT 1");
 like((outcome($far, "SELECT bifang.serve_ranges('lake', 'public', 'p', $ledger, '0-0', 1)"))[2], qr/no live ledger/, 'no ledger of another table is served');
@@ -127,7 +127,7 @@ for (
 	[ 'no manifest', "$true_manifest WHERE false", undef, qr/not understood/ ],
 	[ 'a kind of later times', "$true_manifest UNION ALL SELECT 'new', NULL, 1000, 1, 1, NULL, NULL", undef, qr/not understood.*newer/s ],
 	[ 'a ledger twice', "$true_manifest UNION ALL SELECT $true_manifest WHERE kind = 'live'", undef, qr/not understood/ ],
-	[ 'a ledger left out', "$true_manifest WHERE kind <> 'offloaded'", undef, qr/names rows of ledger/ ],
+	[ 'a ledger left out', "$true_manifest WHERE kind <> 'offloaded'", undef, qr/references rows of ledger/ ],
 	[ 'an endless manifest', "$true_manifest UNION ALL SELECT 'file', repeat('x', 1000000)::bytea, 1, 1, 1, NULL, NULL FROM generate_series(1, 70)", undef, qr/54000: too long/ ],
 	[ 'more entries than there are', 'kind, path, ledger_id, entries + (kind = \'live\')::int, entry_bytes, lost, deleted FROM manifest', undef, qr/XX001: .*is missing/ ],
 	[ 'half a bitmap', 'kind, path, ledger_id, entries, entry_bytes, lost, substr(deleted, 1, 20) FROM manifest', undef, qr/XX001/ ],

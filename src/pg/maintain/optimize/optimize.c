@@ -305,7 +305,7 @@ bifang_optimize_table(Oid relid, const BifangOptimizeRequest *request, BifangOpt
 				(errcode(ERRCODE_LOCK_NOT_AVAILABLE),
 				 errmsg("skipping \"%s\": another transaction is changing its rows",
 						get_rel_name(relid)),
-				 errhint("In a transaction of its own bifang.optimize() waits for that.")));
+				 errhint("Run bifang.optimize() in its own transaction to make it wait.")));
 		return;
 	}
 	cxt = AllocSetContextCreate(CurrentMemoryContext, "bifang optimize", ALLOCSET_DEFAULT_SIZES);

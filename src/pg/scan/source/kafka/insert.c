@@ -269,8 +269,8 @@ bifang_kafka_sink(Relation rel, const BifangOptions *o)
 							   "transaction",
 							   RelationGetRelationName(rel)),
 						errdetail("It may fail after the records were delivered."),
-						errhint("With option \"deliver\" set to \"statement\" they are sent at "
-								"once, whatever becomes of the transaction.")));
+						errhint("Set option \"deliver\" to \"statement\" to send records at the "
+								"end of each statement, even if the transaction fails later.")));
 	in->n_columns = desc->natts;
 	for (int i = 0; i < desc->natts; i++)
 		if (!TupleDescAttr(desc, i)->attisdropped)

@@ -98,8 +98,9 @@ static void
 check_whole(const BifangOutbox *box)
 {
 	if (box->torn)
-		ereport(ERROR, (errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
-						errmsg("records for Kafka could not be kept earlier in this transaction")));
+		ereport(ERROR,
+				(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+				 errmsg("records for Kafka could not be buffered earlier in this transaction")));
 }
 
 static void
@@ -279,8 +280,8 @@ on_xact(XactEvent event, void *arg)
 	if (box != NULL && event == XACT_EVENT_PRE_PREPARE)
 		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
 						errmsg("cannot PREPARE a transaction that has records for Kafka"),
-						errhint("With option \"deliver\" set to \"statement\" they are sent at "
-								"once, whatever becomes of the transaction.")));
+						errhint("Set option \"deliver\" to \"statement\" to send records at the "
+								"end of each statement, even if the transaction fails later.")));
 }
 
 /* Subtransactions with greater numbers were its own. */

@@ -110,7 +110,7 @@ open_changes(BifangWorklist *w, const BifangOptions *o)
 		bifang_taken_new(w->cxt, p->table, p->newest ? NULL : then, lake->touched, w->snap);
 	if (lake->since != NULL && lake->served != NULL)
 		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
-						errmsg("changes of a table are read in its own database alone")));
+						errmsg("changes cannot be read through a remote server")));
 	if (lake->since != NULL)
 		bifang_lake_find_changes(w, o->relid);
 }
@@ -251,7 +251,7 @@ plan_rows(BifangWorklist *w, uint32 prune)
 	BIFANG_CHECK(bf_scan_plan_lake(&w->list, w->pins, plan, &unknown, &err), &err);
 	if (unknown >= 0)
 		ereport(ERROR, (errcode(ERRCODE_FDW_TABLE_NOT_FOUND),
-						errmsg("\"%s\" names rows of ledger " INT64_FORMAT
+						errmsg("\"%s\" references rows of ledger " INT64_FORMAT
 							   ", which this database does not have",
 							   w->pins->metadata_path, unknown),
 						errhint("The table is written through another database.")));
