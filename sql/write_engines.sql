@@ -133,6 +133,10 @@ SELECT failure('INSERT INTO chosen VALUES (3)');
 SELECT bifang.set_property('chosen', 'write.metadata.path', NULL), bifang.set_property('chosen', 'write.wap.enabled', 'true');
 INSERT INTO chosen VALUES (3);
 SELECT flushed('chosen'), summary('chosen')->>'total-records';
+SELECT bifang.set_property('chosen', 'write.delete.mode', 'copy-on-write');
+SELECT failure('DELETE FROM chosen WHERE id = 1'), failure('UPDATE chosen SET id = 5 WHERE id = 0');
+SELECT bifang.set_property('chosen', 'write.delete.mode', 'merge-on-read'), bifang.set_property('chosen', 'write.update.mode', 'copy-on-write');
+SELECT failure('DELETE FROM chosen WHERE id = 0'), failure('UPDATE chosen SET id = 5');
 SELECT bifang.set_property('chosen', 'gc.enabled', 'false'), bifang.set_property('chosen', 'history.expire.max-snapshot-age-ms', '0');
 SELECT failure($$SELECT bifang.expire('chosen', '0')$$);
 INSERT INTO chosen VALUES (4);
@@ -177,6 +181,7 @@ SELECT rewritten FROM bifang.optimize('first');
 SELECT failure($$SELECT bifang.set_partitioning('first', 'id')$$), failure($$SELECT bifang.set_partitioning('first', 'p, id')$$);
 SELECT m->'format-version', m ? 'last-sequence-number', m @? '$.snapshots[*]."sequence-number"',
 	jsonb_path_query_array(m, '$.schema.fields[*].name'), jsonb_path_query_array(m, '$."partition-spec"[*].name') FROM metadata('first') m;
+SELECT failure('DELETE FROM first WHERE id = 3');
 SELECT bifang.set_property('first', 'format-version', '2');
 DELETE FROM first WHERE id = 3;
 SELECT files FROM bifang.commit('first');

@@ -50,6 +50,13 @@ typedef enum BifangLogStorage
 	BIFANG_LOG_WAL
 } BifangLogStorage;
 
+typedef enum BifangLogicalFiles
+{
+	BIFANG_LOGICAL_AS_IS, /* as the lake table has it */
+	BIFANG_LOGICAL_BRANCH,
+	BIFANG_LOGICAL_PRIVATE
+} BifangLogicalFiles;
+
 /* Where lake tables are when the server has no option warehouse, below the data directory. Short:
  * PostgreSQL takes a base backup of no file whose path there is longer than 99 bytes, and a table's
  * files have names of up to 68 (create.c). */
@@ -79,6 +86,7 @@ typedef enum BifangLogStorage
 #define BIFANG_TYPE_ISOLATION BifangIsolation
 #define BIFANG_TYPE_LAG_ACTION BifangLagAction
 #define BIFANG_TYPE_LOG_STORAGE BifangLogStorage
+#define BIFANG_TYPE_LOGICAL_FILES BifangLogicalFiles
 #define BIFANG_TYPE_TEXT_POLICY BifangTextPolicy
 #define BIFANG_TYPE_RANGE_POLICY BifangRangePolicy
 #define BIFANG_TYPE_META BfFact
@@ -125,6 +133,9 @@ typedef enum BifangLogStorage
 	  TOLD("files with live_dir, else setting bifang.log_storage"), ANYONE, LAKES, \
 	  "where new rows are until they are offloaded: in bifang.tail, which standbys and backups " \
 	  "have, or in segment files") \
+	X(logical_files, "logical_files", LOGICAL_FILES, ON_SERVER | ON_TABLE, \
+	  TOLD("branch, unless the lake table is private already"), ANYONE, LAKES, \
+	  "whether other engines see the branch bifang and its logical files in the metadata") \
 	X(partition_by, "partition_by", TEXT, ON_TABLE, \
 	  NO_DEFAULT, ANYONE, LAKES, \
 	  "how a lake table made by CREATE FOREIGN TABLE is partitioned: 'day(ts), bucket(16, " \

@@ -31,6 +31,7 @@
 #include "pg/change/turn.h"
 #include "pg/scan/read/pending.h"
 #include "pg/server/error.h"
+#include "pg/write/choices.h"
 #include "pg/write/ledger.h"
 #include "pg/write/modify.h"
 
@@ -183,6 +184,7 @@ bifang_change_begin(ModifyTableState *mtstate, ResultRelInfo *rri)
 	bifang_point_of(CurrentMemoryContext, &t->options, t->row.metadata_location, true, &point);
 	if (!point.newest || bifang_position_wanted(CurrentMemoryContext, &t->options, &point) != NULL)
 		refuse_past(rri->ri_RelationDesc);
+	bifang_choices_check_change(t, mtstate->operation == CMD_UPDATE);
 	bifang_turn_begin_statement(t, estate->es_snapshot);
 	s->like.table_id = t->row.id;
 	s->like.kind = mtstate->operation == CMD_UPDATE ? BIFANG_CHANGE_BEFORE : BIFANG_CHANGE_DELETE;

@@ -43,6 +43,8 @@
 #include "pg/convert/out.h"
 #include "pg/convert/typemap.h"
 #include "pg/ddl/alter.h"
+#include "pg/ddl/alter_branch.h"
+#include "pg/ddl/bind.h"
 #include "pg/ddl/defaults.h"
 #include "pg/maintain/lake.h"
 #include "pg/ddl/table_options.h"
@@ -799,6 +801,24 @@ change_tables(const Node *command)
 		change_table(command, lfirst(lc));
 }
 
+/* Of the table's options, logical_files changes the lake table, too. */
+static void
+follow_options(const EventTriggerData *trigger)
+{
+	const Node *command = trigger->parsetree;
+	ListCell *lc;
+	ListCell *table;
+
+	foreach (lc, IsA(command, AlterTableStmt) ? ((const AlterTableStmt *) command)->cmds : NIL)
+	{
+		const AlterTableCmd *cmd = lfirst(lc);
+
+		if (cmd->subtype == AT_GenericOptions && bifang_logical_files_is_among((List *) cmd->def))
+			foreach (table, bifang_tables_of_event(trigger->tag))
+				bifang_logical_files_altered(lfirst_oid(table));
+	}
+}
+
 Datum
 bifang_on_alter_columns(PG_FUNCTION_ARGS)
 {
@@ -814,6 +834,9 @@ bifang_on_alter_columns(PG_FUNCTION_ARGS)
 		note_columns(trigger->parsetree);
 	}
 	else
+	{
 		change_tables(trigger->parsetree);
+		follow_options(trigger);
+	}
 	PG_RETURN_NULL();
 }

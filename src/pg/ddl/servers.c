@@ -31,6 +31,7 @@
 #include "pg/catalog/rows.h"
 #include "pg/catalog/walls.h"
 #include "pg/ddl/alter.h"
+#include "pg/ddl/alter_branch.h"
 #include "pg/ddl/share_files.h"
 
 PG_FUNCTION_INFO_V1(bifang_share_catalog);
@@ -248,6 +249,7 @@ bifang_on_alter_server(PG_FUNCTION_ARGS)
 	else if (IsA(command, AlterForeignServerStmt))
 	{
 		options_altered(((const AlterForeignServerStmt *) command)->servername);
+		bifang_logical_files_server_altered((const AlterForeignServerStmt *) command);
 		bifang_share_files((const AlterForeignServerStmt *) command);
 	}
 	PG_RETURN_NULL();

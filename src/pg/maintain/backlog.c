@@ -9,6 +9,7 @@
  * prune what is older than the last end. Of a ledger of which the lake has nothing the oldest row
  * is as old as the ledger.
  */
+#include "iceberg/commit/choices.h"
 #include "iceberg/commit/commit.h"
 #include "pg/catalog/deleted.h"
 #include "pg/maintain/backlog.h"
@@ -165,6 +166,8 @@ add_history(BfBacklog *b, BfArena *a, int64 table_id, const BfIceTable *t)
 
 	/* History that another engine made goes only where its table says so. */
 	if (!bf_ice_expiry(m, &rule) && bf_ice_property(m, BIFANG_ORIGIN_PROPERTY) == NULL)
+		return;
+	if (!bf_ice_property_bool(m, BF_ICE_GC_ENABLED, true))
 		return;
 	ledgers = bifang_ledgers_releasable(a, table_id, t);
 	if (ledgers != NIL)

@@ -35,6 +35,7 @@
 #include "pg/maintain/damage.h"
 #include "pg/gc/garbage.h"
 #include "pg/maintain/lake.h"
+#include "pg/maintain/logical_files.h"
 #include "pg/maintain/metrics.h"
 #include "pg/maintain/partitions.h"
 #include "pg/maintain/portion.h"
@@ -479,6 +480,7 @@ bifang_table_begin_work(Oid relid, const char *function)
 	bifang_table_open_locked(&t, BIFANG_TABLE_MAINTAIN, CurrentMemoryContext);
 	bifang_table_check_write(&t.options, t.ice, bifang_relation_owner(relid), "write to");
 	bifang_table_claim(t.ice, &t.row);
+	bifang_logical_files_follow(&t);
 	return t.row.id;
 }
 

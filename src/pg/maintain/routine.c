@@ -6,6 +6,7 @@
 #include "access/xact.h"
 #include "utils/snapmgr.h"
 
+#include "iceberg/commit/choices.h"
 #include "iceberg/commit/commit_thin.h"
 #include "pg/server/error.h"
 #include "pg/server/files.h"
@@ -60,6 +61,8 @@ bifang_routine_end(const BifangRoutine *routine)
 	if (routine->age_s < 0 || job.seen_path == NULL)
 		return;
 	open_table(routine->relid, &t);
+	if (!bf_ice_property_bool(t.ice->metadata, BF_ICE_GC_ENABLED, true))
+		return;
 	arena = bifang_arena(CurrentMemoryContext, "thinning", BIFANG_ARENA_MAX_METADATA);
 	BIFANG_CHECK(bf_ice_thin(arena, t.ice, &job, &thinned, &err), &err);
 	if (thinned.metadata_path == NULL)

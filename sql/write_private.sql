@@ -1,0 +1,113 @@
+-- With logical_files 'private' the metadata has no branch bifang, and everything works as it does with one.
+SET client_min_messages = warning;
+CREATE SCHEMA pv;
+SET search_path = pv, public;
+\getenv root PG_ABS_SRCDIR
+\set helpers :root '/test/regress/helpers.sql'
+\i :helpers
+\pset format unaligned
+\pset tuples_only on
+CREATE SERVER pv FOREIGN DATA WRAPPER bifang_fdw;
+CREATE FUNCTION metadata(t regclass) RETURNS jsonb LANGUAGE sql AS
+	$$ SELECT pg_read_file(replace(metadata_location, 'file://', ''))::jsonb FROM bifang.tables WHERE foreign_table = t $$;
+-- What other engines see: the refs, and how many snapshots are of the branch.
+CREATE FUNCTION seen(t regclass) RETURNS text LANGUAGE sql AS $$
+	SELECT concat(ARRAY(SELECT jsonb_object_keys(m->'refs') ORDER BY 1), ' ', jsonb_array_length(jsonb_path_query_array(m, '$.snapshots[*].summary."bifang.covered"')))
+	FROM metadata(t) m $$;
+CREATE FUNCTION ids(t regclass, setting text = NULL, value text = NULL) RETURNS text LANGUAGE plpgsql AS $$
+DECLARE
+	result text;
+BEGIN
+	PERFORM set_config('bifang.' || setting, value, true) WHERE setting IS NOT NULL;
+	EXECUTE format('SELECT array_agg(id ORDER BY id) FROM %s', t) INTO result;
+	PERFORM set_config('bifang.' || setting, '', true) WHERE setting IS NOT NULL;
+	RETURN result;
+END$$;
+CREATE FUNCTION private_files(t regclass, pattern text) RETURNS bigint LANGUAGE sql AS
+	$$ SELECT count(*) FROM pg_ls_dir(replace(metadata(t)->>'location', 'file://', '') || '/metadata') f WHERE f ~ pattern $$;
+
+-- The same steps on a table of each kind; after each one the points in time are noted.
+CREATE FOREIGN TABLE shown (id int, p int) SERVER pv OPTIONS (partition_by 'p');
+CREATE FOREIGN TABLE hidden (id int, p int) SERVER pv OPTIONS (partition_by 'p', logical_files 'private');
+CREATE FOREIGN TABLE switched (id int, p int) SERVER pv OPTIONS (partition_by 'p', logical_files 'branch');
+CREATE TABLE points (step int, t regclass, snapshot bigint, moment timestamptz, position text, ids text);
+CREATE PROCEDURE step(n int, statement text, optimize bool = false) LANGUAGE plpgsql AS $$
+DECLARE
+	t regclass;
+	snapshot bigint;
+BEGIN
+	FOREACH t IN ARRAY '{shown,hidden,switched}'::regclass[] LOOP
+		EXECUTE format(statement, t);
+		COMMIT;
+		snapshot := (bifang.commit(t)).snapshot_id;
+		PERFORM bifang.optimize(t) WHERE optimize;
+		COMMIT;
+		INSERT INTO points VALUES (n, t, snapshot, clock_timestamp(), bifang.position(t), ids(t));
+		PERFORM pg_sleep(0.002);
+	END LOOP;
+END$$;
+SELECT count(bifang.set_property(t, 'commit.manifest.min-count-to-merge', '2')) FROM unnest('{shown,hidden,switched}'::regclass[]) t;
+CALL step(1, 'INSERT INTO %s VALUES (1, 1), (2, 2)');
+CALL step(2, 'INSERT INTO %s VALUES (3, 1)', true);
+CALL step(3, 'INSERT INTO %s VALUES (4, 1), (5, 2)');
+ALTER FOREIGN TABLE switched OPTIONS (SET logical_files 'private');
+SELECT seen('shown'), seen('hidden'), seen('switched');
+CALL step(4, 'DELETE FROM %s WHERE id IN (1, 4)');
+CALL step(5, 'UPDATE %s SET id = id + 10 WHERE p = 2', true);
+CALL step(6, 'INSERT INTO %s VALUES (6, 1)');
+ALTER FOREIGN TABLE switched OPTIONS (DROP logical_files);
+CALL step(7, 'INSERT INTO %s VALUES (7, 3)');
+CALL step(8, 'INSERT INTO %s VALUES (8, 3)');
+SELECT seen('hidden'), seen('switched') ~ 'bifang,main';
+SELECT step, min(ids), count(DISTINCT ids), bool_and(ids(t, 'as_of_snapshot', snapshot::text) = ids), bool_and(ids(t, 'as_of_timestamp', moment::text) = ids),
+	count(DISTINCT coalesce(ids(t, 'changes_since', position), '')), min(ids(t, 'changes_since', position)) FROM points GROUP BY step ORDER BY step;
+SELECT ids('hidden', 'ref', 'bifang'), ids('hidden', 'ref', 'main'), (SELECT count(*) FROM bifang.files('hidden') WHERE format = 'log');
+SELECT count(*) FROM unnest('{hidden,switched}'::regclass[]) t, bifang.check(t);
+
+-- Garbage removal keeps the files of the current branch, and takes those of expired snapshots.
+CALL sweep();
+SET bifang.garbage_grace = 0;
+SELECT bifang.remove_garbage() IS NOT NULL;
+CALL sweep();
+SELECT private_files('hidden', 'branch.json$'), bool_and(ids(t, 'as_of_snapshot', snapshot::text) = ids) FROM points WHERE t = 'hidden'::regclass;
+SELECT snapshots > 0 FROM bifang.expire('hidden', '0');
+SELECT bifang.remove_garbage() IS NOT NULL;
+CALL sweep();
+RESET bifang.garbage_grace;
+SELECT private_files('hidden', '^_snap'), ids('hidden'), ids('hidden', 'ref', 'bifang');
+
+-- A second foreign table without the option changes nothing; a server's option reaches its tables.
+CREATE FOREIGN TABLE second (id int, p int) SERVER pv OPTIONS ("table" 'hidden');
+INSERT INTO second VALUES (9, 1);
+SELECT rows, seen('second') FROM bifang.commit('second');
+ALTER SERVER pv OPTIONS (ADD logical_files 'private');
+SELECT seen('shown'), ids('shown');
+ALTER SERVER pv OPTIONS (DROP logical_files);
+SELECT seen('shown') ~ 'bifang,main';
+
+-- A tag must not lose its snapshot.
+SELECT jsonb_build_object('refs', m->'refs' || jsonb_build_object('kept', m->'refs'->'bifang' || '{"type": "tag"}')) AS refs FROM metadata('shown') m \gset
+CALL rewrite_metadata('pv', 'shown', '', :'refs');
+SELECT regexp_replace(failure($$ALTER FOREIGN TABLE shown OPTIONS (ADD logical_files 'private')$$), '\d{6,}', 'N');
+
+-- Without the branch's file the rows are read from the log, and are committed again.
+ALTER FOREIGN TABLE hidden OPTIONS (SET logical_files 'private');
+SELECT jsonb_build_object('properties', metadata('hidden')->'properties' || '{"bifang.private-branch": "1"}') AS properties \gset
+CALL rewrite_metadata('pv', 'hidden', '', :'properties');
+SELECT ids('hidden'), severity, subject FROM bifang.check('hidden');
+SELECT rows FROM bifang.commit('hidden');
+SELECT rows, ids('hidden', 'ref', 'main') FROM bifang.optimize('hidden');
+SELECT count(*) FROM bifang.check('hidden');
+
+-- The worker's way: commit and optimize in one step, with history thinned.
+ALTER FOREIGN TABLE hidden OPTIONS (ADD thin_age '1');
+INSERT INTO hidden VALUES (20, 1);
+SELECT bifang.flush('hidden') IS NULL;
+UPDATE hidden SET id = 21 WHERE id = 20;
+SELECT bifang.flush('hidden') IS NULL;
+SELECT seen('hidden'), ids('hidden', 'ref', 'main'), ids('hidden', 'ref', 'bifang'), (SELECT count(*) FROM bifang.check('hidden'));
+
+SET client_min_messages = error;
+DROP SCHEMA pv CASCADE;
+SELECT count(bifang.drop_table('pv', namespace, table_name, true)) FROM bifang.tables WHERE namespace = 'pv';
+DROP SERVER pv CASCADE;
