@@ -8,6 +8,9 @@
 #include "net/internal.h"
 #include "vec/batch.h"
 
+/* How long bf_kafka_fetch_rest collects records. */
+#define REST_MS 500
+
 typedef struct Taking
 {
 	BfKafkaClient *client;
@@ -84,6 +87,8 @@ wake(BfKafkaClient *c)
 BfStatus
 bf_kafka_fetch_rest(BfKafkaClient *c, int64_t last, BfError *err)
 {
+	const BfHost *host = c->net->host;
+	int64_t until_us = host->now_us(host) + REST_MS * 1000;
 	size_t bytes = 0;
 	bool more = true;
 
@@ -97,12 +102,15 @@ bf_kafka_fetch_rest(BfKafkaClient *c, int64_t last, BfError *err)
 	{
 		rd_kafka_message_t *m = c->rd->consume(c->topic, c->fetch.partition, BFI_KAFKA_WAIT_MS);
 
-		if (m == NULL)
-			break;
-		c->fetch.held[c->fetch.n_held++] = m;
-		bytes += m->len + m->key_len;
-		more = m->err == RD_KAFKA_RESP_ERR_NO_ERROR && m->offset < last;
-		BF_TRY(bf_check_cancel(c->net->host, err));
+		if (m != NULL)
+		{
+			c->fetch.held[c->fetch.n_held++] = m;
+			bytes += m->len + m->key_len;
+			more = m->err == RD_KAFKA_RESP_ERR_NO_ERROR && m->offset < last;
+		}
+		if (m == NULL || c->fetch.n_held % BF_BATCH_ROWS == 0)
+			more &= host->now_us(host) < until_us;
+		BF_TRY(bf_check_cancel(host, err));
 	}
 	bfi_kafka_fetch_halt(c);
 	if (c->fetch.n_held == 0)

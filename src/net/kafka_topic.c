@@ -321,6 +321,7 @@ bf_kafka_cursor_next(BfKafkaCursor *k, BfKafkaEach each, void *arg, BfError *err
 	BfKafkaClient *c = k->client;
 	Passing passing = {k, each, arg};
 	BfKafkaFetched behind;
+	int64_t fetched_before = k->n_fetched;
 	int64_t wanted;
 
 	BF_ASSERT(!k->done);
@@ -345,8 +346,10 @@ bf_kafka_cursor_next(BfKafkaCursor *k, BfKafkaEach each, void *arg, BfError *err
 		bfi_kafka_fetch_stop(c);
 	else if (behind.lost || behind.log_end >= 0)
 		return recover(k, err);
-	/* With more to come, a cursor that rests lets the queue fill, which stops the library too. */
-	else if (c->fetch.partition >= 0 && last_wanted(&k->part) - k->next < BFI_KAFKA_QUEUE_RECORDS)
+	/* With more to come, a cursor that rests lets the queue fill, which stops the library too. A
+	 * fetch may return without a record, and stopping then would never get past a slow broker. */
+	else if (c->fetch.partition >= 0 && k->n_fetched > fetched_before &&
+			 last_wanted(&k->part) - k->next < BFI_KAFKA_QUEUE_RECORDS)
 		return bf_kafka_fetch_rest(c, last_wanted(&k->part), err);
 	return BF_OK;
 }

@@ -425,7 +425,8 @@ static const Setting settings[] = {
 	 "Leaves out the sort of ORDER BY where rows turn out to be stored in that order.", NULL,
 	 FLAG(bifang_stored_order, true)},
 	{"bifang.threads", "Reads and aggregates on threads.",
-	 "A session has at most max_parallel_workers_per_gather + 1; none if that setting is 0.",
+	 "A session has at most max_parallel_workers_per_gather + 1; none if that setting is 0. All "
+	 "sessions together have at most max_parallel_workers.",
 	 FLAG(bifang_threads, true)},
 	{"bifang.thread_rows_min", "Rows that a scan must have for threads to be started.", NULL,
 	 KB(bifang_thread_rows_min, 250000, 0, INT_MAX), .plain = true},

@@ -78,6 +78,7 @@ is(sql('BEGIN;' . join('', map { cursor("c$_") } 1 .. 6) . 'SELECT threads(); SE
 is(sql('BEGIN;' . cursor('c') . q{SELECT pg_read_file('/proc/self/task/' || id || '/status') ~ 'SigBlk:\s+f{7}.*feff\n'
 	FROM pg_ls_dir('/proc/self/task') id WHERE id::int <> pg_backend_pid()}), 't', 'they get no signals');
 
+is(sql("SET max_parallel_workers = 1; $queries{$_}[0]"), sql($queries{$_}[0]), "$_, with one thread") for 'few groups', 'the best rows';
 my $holder = $node->background_psql('postgres');
 my $three_cursors = 'BEGIN; SET LOCAL max_parallel_workers = 3;' . join('', map { cursor("c$_") } 1 .. 3) . 'SELECT threads()';
 is(sql('SET max_parallel_workers = 0; BEGIN;' . cursor('c') . 'SELECT threads()'), 0, 'none with max_parallel_workers = 0');

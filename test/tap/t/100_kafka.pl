@@ -165,6 +165,9 @@ sql('SELECT pg_sleep(0.3)');
 like($node->safe_psql('postgres', q{DO 'BEGIN PERFORM count(*) FROM resting; EXCEPTION WHEN insufficient_privilege THEN PERFORM set_config(''my.fetch'', ''refused'', false); END';
 	SELECT current_setting('my.fetch', true)}), qr/refused/, 'a resting cursor sends no fetch request, so the next one is that of another session');
 is(sql('MOVE 4989 c; FETCH ALL c; END'), 4999, 'and the cursor goes on to its end');
+peer('slow 150');
+is(sql('SELECT count(value) FROM resting'), 5000, 'a scan gets past a broker that answers slowly');
+peer('slow 0');
 
 # ---- who may
 
