@@ -350,6 +350,35 @@ SELECT pg_catalog.pg_extension_config_dump('bifang.change', '');
 SELECT pg_catalog.pg_extension_config_dump('bifang.change_id_seq', '');
 SELECT pg_catalog.pg_extension_config_dump('bifang.deleted', '');
 
+-- Renamed and dropped tables ----------------------------------------------------------------------
+
+CREATE TABLE bifang.table_alias (
+	table_id bigint PRIMARY KEY,
+	catalog_name text NOT NULL,
+	namespace text,
+	name text
+) USING heap;
+CREATE UNIQUE INDEX table_alias_name_idx ON bifang.table_alias (catalog_name, namespace, name);
+COMMENT ON TABLE bifang.table_alias IS
+	'the name by which CREATE FOREIGN TABLE finds a lake table, where that is not its name in the catalog';
+COMMENT ON COLUMN bifang.table_alias.name IS 'NULL: only option "table" finds the lake table';
+
+CREATE TABLE bifang.dropped_table (
+	table_id bigint PRIMARY KEY,
+	table_uuid text NOT NULL,
+	catalog_name text NOT NULL,
+	namespace text NOT NULL,
+	table_name text NOT NULL,
+	metadata_path text NOT NULL,
+	dropped_at timestamptz NOT NULL
+) USING heap;
+COMMENT ON TABLE bifang.dropped_table IS
+	'lake tables that were dropped with their managed foreign tables, until bifang.garbage_grace has passed';
+
+REVOKE ALL ON bifang.table_alias, bifang.dropped_table FROM PUBLIC;
+SELECT pg_catalog.pg_extension_config_dump('bifang.table_alias', '');
+SELECT pg_catalog.pg_extension_config_dump('bifang.dropped_table', '');
+
 -- Views -------------------------------------------------------------------------------------------
 -- A role sees the tables that it could read: those with a foreign table that it may SELECT from, and
 -- all tables of a catalog whose server it has USAGE on. Jobs and ledgers of dropped tables go with
@@ -401,6 +430,14 @@ WHERE (t.iceberg_type IS NULL OR t.iceberg_type = 'TABLE')
 COMMENT ON VIEW bifang.tables IS
 	'lake tables of the catalog and the foreign tables bound to them, if any';
 GRANT SELECT ON bifang.tables TO PUBLIC;
+
+CREATE VIEW bifang.dropped_tables WITH (security_barrier) AS
+SELECT d.catalog_name, d.namespace, d.table_name, d.dropped_at, d.table_id
+FROM bifang.dropped_table d
+WHERE d.catalog_name IN (SELECT u.catalog_name FROM bifang.usable_catalog u)
+	OR (SELECT rolsuper FROM pg_catalog.pg_roles WHERE rolname = current_user);
+COMMENT ON VIEW bifang.dropped_tables IS 'managed tables that bifang.undrop_table() can bring back';
+GRANT SELECT ON bifang.dropped_tables TO PUBLIC;
 
 CREATE VIEW bifang.jobs WITH (security_barrier) AS
 SELECT job_id, kind, table_namespace AS namespace, table_name, started_at, ended_at,
@@ -550,6 +587,17 @@ CREATE FUNCTION bifang.drop_table(server name, namespace text, table_name text,
 	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_drop_table';
 COMMENT ON FUNCTION bifang.drop_table(name, text, text, boolean) IS
 	'removes a lake table from the catalog; with purge its files go as well, once nobody can see them';
+
+CREATE FUNCTION bifang.undrop_table(server name, namespace text, table_name text) RETURNS void
+	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_undrop_table';
+COMMENT ON FUNCTION bifang.undrop_table(name, text, text) IS
+	'puts the managed table of that name that was dropped last back into the catalog';
+
+CREATE FUNCTION bifang.rename_table(server name, namespace text, table_name text,
+	new_namespace text, new_name text) RETURNS void
+	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_rename_table';
+COMMENT ON FUNCTION bifang.rename_table(name, text, text, text, text) IS
+	'renames a lake table in the catalog; the foreign tables that are bound to it follow';
 
 CREATE FUNCTION bifang.set_property("table" regclass, key text, value text) RETURNS void
 	LANGUAGE C VOLATILE AS 'MODULE_PATHNAME', 'bifang_set_property';
@@ -842,6 +890,26 @@ CREATE EVENT TRIGGER bifang_on_altered_columns ON ddl_command_end
 COMMENT ON EVENT TRIGGER bifang_on_altered_columns IS
 	'changes columns of lake tables as those of their foreign tables were altered';
 ALTER EVENT TRIGGER bifang_on_altered_columns ENABLE ALWAYS;
+
+CREATE FUNCTION bifang.on_table_command() RETURNS event_trigger
+	LANGUAGE C AS 'MODULE_PATHNAME', 'bifang_on_table_command';
+COMMENT ON FUNCTION bifang.on_table_command() IS
+	'follows foreign tables that are renamed or dropped, and validates their new constraints';
+CREATE EVENT TRIGGER bifang_on_table_command_start ON ddl_command_start
+	WHEN TAG IN ('ALTER FOREIGN TABLE', 'ALTER TABLE', 'ALTER INDEX', 'ALTER SCHEMA', 'ALTER EXTENSION',
+		'DROP FOREIGN TABLE', 'DROP TABLE', 'DROP SCHEMA', 'DROP SERVER', 'DROP OWNED', 'DROP EXTENSION')
+	EXECUTE FUNCTION bifang.on_table_command();
+COMMENT ON EVENT TRIGGER bifang_on_table_command_start IS
+	'watches for foreign tables that the command renames or drops';
+ALTER EVENT TRIGGER bifang_on_table_command_start ENABLE ALWAYS;
+-- Triggers fire in the order of their names, so this one follows those that bind tables and columns.
+CREATE EVENT TRIGGER bifang_on_table_command_end ON ddl_command_end
+	WHEN TAG IN ('ALTER FOREIGN TABLE', 'ALTER TABLE', 'ALTER INDEX', 'ALTER SCHEMA', 'ALTER EXTENSION',
+		'CREATE FOREIGN TABLE', 'CREATE TABLE')
+	EXECUTE FUNCTION bifang.on_table_command();
+COMMENT ON EVENT TRIGGER bifang_on_table_command_end IS
+	'follows renamed foreign tables, and validates new constraints against the rows of lake tables';
+ALTER EVENT TRIGGER bifang_on_table_command_end ENABLE ALWAYS;
 
 CREATE FUNCTION bifang.on_import_foreign_schema() RETURNS event_trigger
 	LANGUAGE C AS 'MODULE_PATHNAME', 'bifang_on_import_foreign_schema';

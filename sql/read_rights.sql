@@ -49,6 +49,7 @@ INSERT INTO calls VALUES
 	('refs(regclass)', $$'rights.t'$$, '42501'),
 	('register_table(name,text,text,text)', $$'rights', 'a', 'b', '/etc'$$, '42501'),
 	('remove_garbage()', '', '42501'),
+	('rename_table(name,text,text,text,text)', $$'rights', 'rights', 't', 'a', 'b'$$, '42501'),
 	('repair(regclass)', $$'rights.t'$$, '42501'),
 	('roll(regclass,boolean)', $$'rights.t'$$, '42501'),
 	('serve_manifest(name,text,text)', $$'rights', 'rights', 't'$$, '42501'),
@@ -65,6 +66,7 @@ INSERT INTO calls VALUES
 	('table_lag(regclass)', $$'rights.t'$$, '42501'),
 	('lag_of(regclass)', $$'rights.t'$$, '42501'),
 	('flush(regclass)', $$'rights.t'$$, '42501'),
+	('undrop_table(name,text,text)', $$'rights', 'rights', 't'$$, '42501'),
 	('unshare_catalog(name,name)', $$'rights', 'rights_of_others'$$, '42501'),
 	-- For PostgreSQL to call: not as an event trigger is 39P01, and an option that names a file needs a right.
 	('fdw_handler()', '', 'no error'),
@@ -75,6 +77,7 @@ INSERT INTO calls VALUES
 	('on_create_foreign_table()', '', '39P01'),
 	('on_drop_extension()', '', '39P01'),
 	('on_drop_server()', '', '39P01'),
+	('on_table_command()', '', '39P01'),
 	('on_import_foreign_schema()', '', '39P01'),
 	-- Nothing that is not in the documentation, and the catalog's name as pg_foreign_server tells it to everyone.
 	('catalog_of(oid)', $$(SELECT oid FROM pg_foreign_server WHERE srvname = 'rights')$$, 'no error'),

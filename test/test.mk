@@ -282,6 +282,10 @@ bench-commits: stage ## Cost of the 20,000th commit to the lake against the 100t
 bench-optimize: stage ## Speed and memory of optimize over 10 million rows; queries before and after it
 	@test/bench/optimize.sh
 
+.PHONY: bench-optimize-growth
+bench-optimize-growth: stage ## CPU time of optimize over ten times the partitions; fails above 15 times
+	@test/bench/optimize_growth.sh
+
 bench-day: stage ## What a table consists of during a simulated day with an insert each minute
 	@DAY_STEP=60 DAY_ROWS=100 test/tap.sh test/tap/t/072_day.pl
 

@@ -7,6 +7,7 @@
 
 #include "pg/aggregate/aggregate.h"
 #include "pg/change/snapshot.h"
+#include "pg/ddl/events.h"
 #include "pg/maintain/lag.h"
 #include "pg/scan/executor/joins.h"
 #include "pg/scan/read/kind.h"
@@ -40,6 +41,7 @@ _PG_init(void)
 	bifang_sorted_init();
 	bifang_threads_init();
 	bifang_aggregate_init();
+	bifang_events_init();
 	bifang_lag_init();
 	bifang_worker_init();
 }

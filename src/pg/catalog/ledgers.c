@@ -410,7 +410,7 @@ bifang_catalog_ledger(int64 ledger_id, Snapshot snap)
 int64
 bifang_catalog_new_ledger_id(void)
 {
-	return nextval_internal(bifang_rows_relid("ledger_id_seq"), false);
+	return bifang_rows_new_id("ledger_id_seq", "ledger", "ledger_pkey", LEDGER_ID);
 }
 
 void

@@ -109,7 +109,11 @@ typedef enum BifangLogicalFiles
 	  "namespace of the lake table in the server's catalog") \
 	X(table, "table", TEXT, ON_TABLE, \
 	  TOLD("the relation's name at creation"), ANYONE, LAKES, \
-	  "name of the lake table in the server's catalog")
+	  "name of the lake table in the server's catalog") \
+	X(managed, "managed", BOOL, ON_SERVER | ON_TABLE, \
+	  VALUE("false"), ANYONE, LAKES, \
+	  "whether the foreign table owns its lake table: DROP drops it, RENAME renames it, and " \
+	  "CREATE never binds to an existing one; on a server the default for new tables")
 
 /* What of a log counts. */
 #define BIFANG_LOG_OPTIONS(X) \

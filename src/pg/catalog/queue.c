@@ -26,6 +26,13 @@ enum
 void
 bifang_catalog_insert_garbage(const char *path, bool is_dir, const char *reason)
 {
+	bifang_catalog_insert_garbage_since(path, is_dir, reason, GetCurrentTimestamp());
+}
+
+void
+bifang_catalog_insert_garbage_since(const char *path, bool is_dir, const char *reason,
+									TimestampTz since)
+{
 	Relation rel = bifang_rows_open("garbage", RowExclusiveLock);
 	Datum values[GARBAGE_NATTS] = {0};
 	bool nulls[GARBAGE_NATTS] = {false};
@@ -35,7 +42,7 @@ bifang_catalog_insert_garbage(const char *path, bool is_dir, const char *reason)
 	values[BIFANG_SLOT(GARBAGE_IS_DIR)] = BoolGetDatum(is_dir);
 	values[BIFANG_SLOT(GARBAGE_XID)] = FullTransactionIdGetDatum(GetTopFullTransactionId());
 	values[BIFANG_SLOT(GARBAGE_REASON)] = CStringGetTextDatum(reason);
-	values[BIFANG_SLOT(GARBAGE_QUEUED)] = TimestampTzGetDatum(GetCurrentTimestamp());
+	values[BIFANG_SLOT(GARBAGE_QUEUED)] = TimestampTzGetDatum(since);
 	bifang_rows_insert(rel, values, nulls);
 	table_close(rel, NoLock);
 }

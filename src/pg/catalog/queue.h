@@ -14,6 +14,9 @@
 
 /* Queues a path for removal once the current transaction is older than every snapshot. */
 extern void bifang_catalog_insert_garbage(const char *path, bool is_dir, const char *reason);
+/* The same for a path whose grace period began earlier. */
+extern void bifang_catalog_insert_garbage_since(const char *path, bool is_dir, const char *reason,
+												TimestampTz since);
 /* A path that nothing names, with all below it when it is a directory. */
 typedef struct BifangGarbage
 {

@@ -13,6 +13,7 @@
 #include "catalog/namespace.h"
 #include "catalog/pg_am.h"
 #include "catalog/pg_collation.h"
+#include "commands/sequence.h"
 #include "commands/extension.h"
 #include "executor/executor.h"
 #include "mb/pg_wchar.h"
@@ -499,4 +500,27 @@ bifang_rows_path_datum(const char *path)
 						errmsg("path \"%s\" has a character that encoding \"%s\" lacks",
 							   bifang_shown(path), GetDatabaseEncodingName())));
 	return CStringGetTextDatum(text);
+}
+
+int64
+bifang_rows_new_id(const char *sequence, const char *table, const char *index, AttrNumber att)
+{
+	Relation rel = bifang_rows_open(table, AccessShareLock);
+	bool used;
+	int64 id;
+
+	do
+	{
+		ScanKeyData key;
+		BifangRows rows;
+
+		CHECK_FOR_INTERRUPTS();
+		id = nextval_internal(bifang_rows_relid(sequence), false);
+		bifang_rows_key_int8(&key, att, id);
+		rows = bifang_rows_begin(rel, index, SnapshotSelf, 1, &key);
+		used = HeapTupleIsValid(bifang_rows_next(&rows));
+		bifang_rows_end(&rows);
+	} while (used);
+	table_close(rel, AccessShareLock);
+	return id;
 }

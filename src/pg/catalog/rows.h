@@ -88,6 +88,11 @@ extern bool bifang_rows_share(Relation rel, HeapTuple tuple);
 /* Raises 40001: the transaction's snapshot does not show the newest version. */
 extern void bifang_rows_refuse(void) BIFANG_NORETURN;
 
+/* The sequence's next value that no row has in the indexed column. A restore loads rows before it
+ * sets sequences, and may then set them back behind numbers that were given meanwhile. */
+extern int64
+bifang_rows_new_id(const char *sequence, const char *table, const char *index, AttrNumber att);
+
 /* Paths. A copy of the cluster at another place, say a restored base backup, must find its own
  * files and leave the first one's alone. So paths below the data directory are kept without it. */
 extern const char *bifang_rows_stored_path(const char *path);

@@ -258,7 +258,8 @@ bifang_catalog_insert_table(BifangLakeTable *t)
 	bifang_catalog_check_names(t);
 	bifang_backup_wait(t->metadata_location);
 	if (t->id == 0)
-		t->id = nextval_internal(bifang_rows_relid("iceberg_tables_table_id_seq"), false);
+		t->id = bifang_rows_new_id("iceberg_tables_table_id_seq", "iceberg_tables",
+								   "iceberg_tables_table_id_key", TABLES_ID);
 	values[BIFANG_SLOT(TABLES_CATALOG)] = CStringGetTextDatum(t->catalog);
 	values[BIFANG_SLOT(TABLES_NAMESPACE)] = CStringGetTextDatum(t->ns);
 	values[BIFANG_SLOT(TABLES_NAME)] = CStringGetTextDatum(t->name);

@@ -8,14 +8,23 @@
  */
 #include "pg/ddl/alter.h"
 
+#include "access/htup_details.h"
+#include "access/table.h"
 #include "catalog/namespace.h"
+#include "catalog/objectaddress.h"
+#include "catalog/pg_extension.h"
+#include "catalog/pg_namespace.h"
 #include "commands/defrem.h"
 #include "commands/event_trigger.h"
+#include "commands/extension.h"
 #include "foreign/foreign.h"
 #include "miscadmin.h"
 #include "nodes/parsenodes.h"
+#include "parser/parse_type.h"
+#include "utils/acl.h"
 #include "utils/lsyscache.h"
 #include "utils/rel.h"
+#include "utils/syscache.h"
 
 #include "pg/catalog/option_table.h"
 #include "pg/catalog/options.h"
@@ -95,6 +104,7 @@ bifang_binds_anew(const Node *command)
 	ListCell *lc;
 	ListCell *option;
 
+	names = lappend(names, makeString("managed"));
 	if (IsBinaryUpgrade || !IsA(command, AlterTableStmt))
 		return false;
 	foreach (lc, ((const AlterTableStmt *) command)->cmds)
@@ -131,4 +141,79 @@ bifang_check_altered_table(const Node *command)
 		return;
 	bifang_server_options_get(server->serverid, &o);
 	check_commands(stmt, check_table(relid, &o));
+}
+
+static bool
+owns_extension_or_schema(Oid role)
+{
+	Relation rel = table_open(ExtensionRelationId, AccessShareLock);
+	HeapTuple row = get_catalog_object_by_oid(rel, Anum_pg_extension_oid,
+											  get_extension_oid("bifang_fdw", false));
+
+	table_close(rel, AccessShareLock);
+	return (row != NULL && ((Form_pg_extension) GETSTRUCT(row))->extowner == role) ||
+		   GetSysCacheOid1(NAMESPACENAME, Anum_pg_namespace_nspowner, CStringGetDatum("bifang")) ==
+			   role;
+}
+
+bool
+bifang_drops_extension(const Node *parsetree)
+{
+	const DropStmt *stmt = (const DropStmt *) parsetree;
+	bool meant = false;
+	ListCell *lc;
+
+	if (IsA(parsetree, DropOwnedStmt))
+		foreach (lc, ((const DropOwnedStmt *) parsetree)->roles)
+			meant |= owns_extension_or_schema(get_rolespec_oid(lfirst(lc), true));
+	else if (IsA(parsetree, DropStmt) && stmt->removeType == OBJECT_EXTENSION)
+		meant = list_member(stmt->objects, makeString("bifang_fdw"));
+	else if (IsA(parsetree, DropStmt) && stmt->removeType == OBJECT_SCHEMA)
+		meant = stmt->behavior == DROP_CASCADE && list_member(stmt->objects, makeString("bifang"));
+	return meant;
+}
+
+/* Is the expression the column itself, or its cast to the new type? */
+static bool
+is_plain_cast(const Node *expression, const AlterTableCmd *cmd)
+{
+	if (IsA(expression, TypeCast))
+	{
+		Oid types[2];
+		int32 typmods[2];
+
+		typenameTypeIdAndMod(NULL, ((const TypeCast *) expression)->typeName, &types[0],
+							 &typmods[0]);
+		typenameTypeIdAndMod(NULL, ((ColumnDef *) cmd->def)->typeName, &types[1], &typmods[1]);
+		if (types[0] != types[1] || (typmods[0] != -1 && typmods[0] != typmods[1]))
+			return false;
+		expression = ((const TypeCast *) expression)->arg;
+	}
+	return IsA(expression, ColumnRef) &&
+		   equal(((const ColumnRef *) expression)->fields, list_make1(makeString(cmd->name)));
+}
+
+void
+bifang_check_using(Node *command)
+{
+	AlterTableStmt *stmt = (AlterTableStmt *) command;
+	ListCell *lc;
+
+	foreach (lc, IsA(command, AlterTableStmt) ? stmt->cmds : NIL)
+	{
+		const AlterTableCmd *cmd = lfirst(lc);
+		ColumnDef *column = (ColumnDef *) cmd->def;
+
+		if (cmd->subtype != AT_AlterColumnType || column->raw_default == NULL ||
+			!bifang_table_is_ours(RangeVarGetRelid(stmt->relation, NoLock, true)))
+			continue;
+		if (!is_plain_cast(column->raw_default, cmd))
+			ereport(ERROR,
+					(errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
+					 errmsg("cannot compute new values for column \"%s\" of foreign table \"%s\"",
+							cmd->name, stmt->relation->relname),
+					 errdetail("USING may only cast the column to its new type."),
+					 errhint("Add a column, fill it by UPDATE, and drop the old one.")));
+		column->raw_default = NULL;
+	}
 }

@@ -5,9 +5,10 @@
  * options must be of use for its format, which the server may have said. Then, when it is a table
  * of the catalog (format iceberg, no location):
  *
- *   1. options namespace and table, where left out, become the schema's and the relation's name
+ *   1. options namespace and table, where left out, follow from the relation's name (names.h)
  *   2. the catalog has no such table: it is made from the columns (option partition_by)
- *      it has one: every column must be there with a type that can be read as declared
+ *      it has one: every column must be there with a type that can be read as declared, and the
+ *      foreign table must not be managed (managed.h)
  *   3. each column's field id becomes its option field_id
  *
  * Step 2 and 3 are left out with bifang.create_on_ddl off and in a session that restores a dump:
@@ -41,15 +42,19 @@
 
 #include "pg/catalog/cache.h"
 #include "pg/catalog/option_table.h"
+#include "pg/catalog/walls.h"
 #include "pg/convert/out.h"
 #include "pg/convert/typemap.h"
 #include "pg/ddl/alter.h"
 #include "pg/ddl/bind.h"
 #include "pg/ddl/create.h"
 #include "pg/ddl/key.h"
+#include "pg/ddl/managed.h"
+#include "pg/ddl/names.h"
 #include "pg/ddl/servers.h"
 #include "pg/ddl/table_options.h"
 #include "pg/maintain/lag.h"
+#include "pg/server/attempt.h"
 #include "pg/server/encoding.h"
 #include "pg/server/settings.h"
 #include "pg/write/partition.h"
@@ -209,6 +214,8 @@ check_binding(Oid relid)
 	BifangLakeTable row;
 
 	bifang_check_server_usage(GetForeignServerIdByRelId(relid));
+	if (bifang_owns_lake_table(relid))
+		bifang_check_new_owner(relid);
 	bifang_options_get(relid, &o);
 	if (!bifang_options_own(&o) || o.ns == NULL || o.table == NULL || !bifang_create_on_ddl)
 		return;
@@ -236,56 +243,118 @@ check_column_options(Oid relid, const BifangFormat *format)
 	relation_close(rel, NoLock);
 }
 
+typedef struct Naming
+{
+	BifangOptions *o;
+	bool may_bind;
+	bool ns_given;
+} Naming;
+
+/* For a table without option "table": the lake table that has the foreign table's name as its SQL
+ * name, or else a name for a new lake table. */
+static void
+choose_name(void *arg)
+{
+	const Naming *n = arg;
+	BifangOptions *o = n->o;
+	const BifangName name = {o->ns, get_rel_name(o->relid)};
+	BifangLakeTable row;
+	BifangCatalog c;
+
+	o->table = name.name;
+	if (o->remote_catalog || bifang_session_restores_dump())
+		return;
+	c = bifang_catalog_of(o);
+	if (c.standing != BIFANG_CATALOG_OWN && c.standing != BIFANG_CATALOG_SHARED)
+		return;
+	if (n->may_bind && bifang_name_find(c.name, name, &row) &&
+		(!n->ns_given || strcmp(row.ns, o->ns) == 0))
+	{
+		o->ns = row.ns;
+		o->table = row.name;
+	}
+	else
+		o->table = bifang_name_unused(c.name, name);
+}
+
+/* `named`: the name is the user's option, which may be misspelt. */
+static void
+create_lake_table(const BifangOptions *o, bool named, BifangLakeTable *row)
+{
+	const char *near = named ? nearest_table(row) : NULL;
+	const char *relname = get_rel_name(o->relid);
+
+	(void) bifang_make_table(o, bifang_schema_of_relation(o->relid),
+							 o->partition_by == NULL ? NIL
+													 : bifang_partition_split(o->partition_by));
+	if (!bifang_lookup_now(o, row))
+		elog(ERROR, "lake table %s.%s vanished", o->ns, o->table);
+	if (!named)
+		bifang_name_give(row, (BifangName){row->ns, relname});
+	ereport(NOTICE, (errmsg("lake table %s.%s is created in catalog \"%s\"", row->ns, row->name,
+							row->catalog),
+					 !named && strcmp(row->name, relname) != 0
+						 ? errdetail("Another lake table is called %s.%s.", row->ns, relname)
+						 : 0,
+					 near != NULL ? errhint("The catalog has a table %s.%s; drop the new one with "
+											"bifang.drop_table() if that was meant.",
+											row->ns, near)
+								  : 0));
+}
+
+static void
+make_owner(const BifangOptions *o, const BifangLakeTable *row)
+{
+	if (row->metadata_location != NULL)
+		ereport(ERROR, (errcode(ERRCODE_DUPLICATE_TABLE),
+						errmsg("lake table %s.%s already exists in catalog \"%s\"", row->ns,
+							   row->name, row->catalog),
+						errdetail("A managed foreign table creates its own lake table."),
+						errhint("Add option managed 'false' to bind the foreign table to it.")));
+	bifang_check_catalog_owner(o);
+	if (bifang_owns_lake_table(o->relid))
+		return;
+	bifang_alter_table_options(o->relid, list_make1(bifang_option_change("managed", "true")));
+	CommandCounterIncrement();
+}
+
 static void
 bind_table(Oid relid)
 {
+	const bool creates = bifang_create_on_ddl && !bifang_session_restores_dump();
 	BifangOptions o;
 	BifangLakeTable row;
-	List *added = NIL;
-	bool given;
+	bool ns_given;
+	bool named;
+	bool owns;
+	bool found;
 
 	bifang_options_get(relid, &o);
-	given = o.table != NULL;
 	bifang_option_check_format(GetForeignTable(relid)->options, BIFANG_ON_TABLE, o.format);
 	check_column_options(relid, o.format);
+	if (bifang_owns_lake_table(relid) && !(creates && bifang_options_own(&o)))
+		bifang_check_new_owner(relid);
 	if (!o.format->lake || o.location != NULL)
 		return;
-	if (o.ns == NULL)
-	{
+	owns = o.managed && !o.remote_catalog &&
+		   (bifang_table_is_managed(&o) || bifang_owns_lake_table(relid));
+	named = o.table != NULL;
+	ns_given = o.ns != NULL;
+	if (!ns_given)
 		o.ns = get_namespace_name(get_rel_namespace(relid));
-		added = lappend(added, bifang_option_change("namespace", o.ns));
-	}
-	if (o.table == NULL)
-	{
-		o.table = get_rel_name(relid);
-		added = lappend(added, bifang_option_change("table", o.table));
-	}
-	if (added != NIL)
-	{
-		bifang_alter_table_options(relid, added);
-		CommandCounterIncrement();
-	}
-	if (!bifang_create_on_ddl || bifang_session_restores_dump())
+	/* A broken catalog row is reported by the lookup below, or else by the first query. */
+	if (!named)
+		(void) bifang_attempt(choose_name, &(Naming){&o, !owns, ns_given});
+	bifang_bind_options(relid, o.ns, o.table);
+	if (!creates)
 		return;
-	if (!bifang_lookup_now(&o, &row))
-	{
-		const char *near = given ? nearest_table(&row) : NULL;
-
-		(void) bifang_make_table(&o, bifang_schema_of_relation(relid),
-								 o.partition_by == NULL ? NIL
-														: bifang_partition_split(o.partition_by));
-		if (!bifang_lookup_now(&o, &row))
-			elog(ERROR, "lake table %s.%s vanished", o.ns, o.table);
-		ereport(
-			NOTICE,
-			(errmsg("lake table %s.%s is created in catalog \"%s\"", row.ns, row.name, row.catalog),
-			 near != NULL ? errhint("The catalog has a table %s.%s; drop the new one with "
-									"bifang.drop_table() if that was meant.",
-									row.ns, near)
-						  : 0));
-	}
-	else
+	found = bifang_lookup_now(&o, &row);
+	if (owns)
+		make_owner(&o, &row);
+	if (found)
 		tell_bound(&o, &row);
+	else
+		create_lake_table(&o, named, &row);
 	if (!o.remote_catalog) /* nobody here drops what is another server's */
 		bifang_table_lock(&o, BIFANG_TABLE_WRITE, &row);
 	Assert(row.metadata_location != NULL);
@@ -293,6 +362,32 @@ bind_table(Oid relid)
 	CommandCounterIncrement();
 	if (bifang_table_is_managed(&o))
 		bifang_lag_tell_of_no_worker(&o);
+}
+
+void
+bifang_bind_to_new_table(Oid relid)
+{
+	BifangOptions o;
+	BifangLakeTable row;
+
+	bifang_table_check_owner(relid);
+	bifang_check_server_usage(GetForeignServerIdByRelId(relid));
+	bifang_options_get(relid, &o);
+	o.table = bifang_name_unused(bifang_catalog_enter(&o).name, (BifangName){o.ns, o.table});
+	bifang_bind_options(relid, o.ns, o.table);
+	for (AttrNumber attnum = 1;
+		 SearchSysCacheExists2(ATTNUM, ObjectIdGetDatum(relid), Int16GetDatum(attnum)); attnum++)
+	{
+		BifangColumnOptions column;
+
+		bifang_column_options_get(relid, attnum, &column);
+		if (column.field_id > 0 && OidIsValid(get_atttype(relid, attnum)))
+			bifang_add_column_option(relid, attnum, "field_id", NULL);
+	}
+	CommandCounterIncrement();
+	create_lake_table(&o, false, &row);
+	bind_columns(relid, &row);
+	CommandCounterIncrement();
 }
 
 /* The query has no operator: one of a schema that the caller's search_path puts in front would run

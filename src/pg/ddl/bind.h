@@ -12,5 +12,7 @@
 /* Oids of the foreign tables of our wrapper that the current event's commands with that tag have
  * made or altered. */
 extern List *bifang_tables_of_event(CommandTag tag);
+/* Makes a new lake table from the columns of a foreign table, and binds the foreign table to it. */
+extern void bifang_bind_to_new_table(Oid relid);
 
 #endif

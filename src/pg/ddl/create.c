@@ -1,5 +1,5 @@
 /*
- * pg/ddl/create.c: making and dropping lake tables; see create.h.
+ * pg/ddl/create.c: making lake tables; see create.h.
  *
  * A new table's directory is <warehouse>/<namespace>/<table>, with unusual characters replaced and
  * a few digits of a random number behind it when that name is taken; below the data directory it is
@@ -32,20 +32,16 @@
 #include "base/ascii.h"
 #include "iceberg/commit/commit.h"
 #include "pg/catalog/cache.h"
-#include "pg/catalog/deleted.h"
-#include "pg/catalog/tail.h"
 #include "pg/catalog/walls.h"
 #include "pg/convert/typemap.h"
 #include "pg/ddl/key.h"
-#include "pg/gc/places.h"
-#include "pg/maintain/publish.h"
+#include "pg/ddl/names.h"
 #include "pg/ddl/servers.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/file_mode.h"
 #include "pg/server/files.h"
 #include "pg/server/host.h"
-#include "pg/write/modify.h"
 #include "pg/write/partition.h"
 #include "pg/write/owner.h"
 #include "pg/write/table.h"
@@ -53,7 +49,6 @@
 
 PG_FUNCTION_INFO_V1(bifang_create_table_like);
 PG_FUNCTION_INFO_V1(bifang_create_table_text);
-PG_FUNCTION_INFO_V1(bifang_drop_table);
 
 /* Columns ------------------------------------------------------------------------------------- */
 
@@ -223,6 +218,14 @@ new_directory(const BifangOptions *o)
 	ereport(ERROR, (errcode(ERRCODE_DUPLICATE_FILE), errmsg("no free directory \"%s\"", dir)));
 }
 
+void
+bifang_add_to_catalog(BifangLakeTable *row)
+{
+	bifang_catalog_insert_table(row);
+	CommandCounterIncrement();
+	bifang_name_give(row, (BifangName){row->ns, row->name});
+}
+
 const char *
 bifang_make_table(const BifangOptions *o, BfSchema *schema, List *partition_by)
 {
@@ -257,24 +260,13 @@ bifang_make_table(const BifangOptions *o, BfSchema *schema, List *partition_by)
 	t = bifang_lake_table(CurrentMemoryContext, metadata_path);
 	row.metadata_location = metadata_path;
 	row.uuid = t->metadata->uuid;
-	bifang_catalog_insert_table(&row);
-	CommandCounterIncrement();
+	bifang_add_to_catalog(&row);
 	ours = bifang_mark_ours(t->metadata->uuid, row.ns, row.name);
 	bifang_owner_claim(t->location.found, &ours);
 	/* Removed before the directory that it is in. */
 	bifang_remove_on_abort(psprintf("%s/" BIFANG_OWNER_FILE, t->location.found), 0);
 	bifang_witness(row.uuid, metadata_path);
 	return t->metadata->uuid;
-}
-
-bool
-bifang_lookup_now(const BifangOptions *o, BifangLakeTable *row)
-{
-	Snapshot snap = RegisterSnapshot(GetLatestSnapshot());
-	bool found = bifang_catalog_lookup(o, snap, row);
-
-	UnregisterSnapshot(snap);
-	return found;
 }
 
 void
@@ -322,113 +314,4 @@ bifang_create_table_text(PG_FUNCTION_ARGS)
 {
 	refuse_null_arguments(fcinfo);
 	return create_named(fcinfo, schema_of_text(text_to_cstring(PG_GETARG_TEXT_PP(3))));
-}
-
-/* Dropping ------------------------------------------------------------------------------------ */
-
-/* Files of a table that another database made are not ours to remove, nor those of a directory that
- * the metadata calls its own but that we did not make. Files that the server's own directories
- * don't hold need the role that can write there. */
-static void
-check_purge(const BifangOptions *o, const BifangLakeTable *row, const BfIceTable *t)
-{
-	const char *origin = bf_ice_property(t->metadata, BIFANG_ORIGIN_PROPERTY);
-
-	bifang_options_check_write(o);
-	if (bifang_owner_of(t->location.found, t->metadata->uuid) == BIFANG_OWNER_COPY)
-		bifang_owner_refuse_copy(t->location.found);
-	if (origin != NULL && !bifang_table_is_own(t))
-		ereport(ERROR,
-				(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
-				 errmsg("files of the table belong to another database"),
-				 errdetail("They were made by database %s (system identifier/oid), this is %s.",
-						   origin, bifang_catalog_origin()),
-				 errhint("Drop the table without purge.")));
-	if (!bifang_table_may_remove(t, row->metadata_location))
-		ereport(ERROR,
-				(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
-				 errmsg("directory \"%s\" is not known to belong to this table", t->location.found),
-				 errhint("Drop the table without purge, and remove what is to go by hand.")));
-	bifang_table_check_write(o, t, GetUserId(), "remove");
-}
-
-static void
-purge_table(const BifangOptions *o, const BifangLakeTable *row, const BfIceTable *t)
-{
-	Snapshot snap;
-	List *ledgers;
-	ListCell *lc;
-
-	bifang_catalog_check_uuid(row, t->metadata->uuid);
-	check_purge(o, row, t);
-	Assert(bifang_table_is_locked(row->id, BIFANG_TABLE_DROP));
-	snap = RegisterSnapshot(GetLatestSnapshot());
-	ledgers = bifang_catalog_ledgers(row->id, snap);
-	foreach (lc, ledgers)
-	{
-		BifangLedger *l = lfirst(lc);
-
-		CHECK_FOR_INTERRUPTS();
-		(void) bifang_writer_retire(l->id);
-		bifang_catalog_delete_ledger(l->id);
-		(void) bifang_catalog_prune_appends(l->id, PG_INT64_MAX, snap);
-		(void) bifang_catalog_delete_tail(l->id, snap);
-		if (l->state != BIFANG_LEDGER_OFFLOADED && bifang_owner_has_directory(l))
-			bifang_catalog_insert_garbage(l->live_dir, true, "table dropped");
-	}
-	UnregisterSnapshot(snap);
-	bifang_witness_purge(t->metadata->uuid, t->location.found);
-	/* Not the directory as a whole: what else somebody keeps there is not ours. */
-	for (int i = 0; i < (int) lengthof(bifang_table_subdirs); i++)
-	{
-		const char *part = psprintf("%s/%s", t->location.found, bifang_table_subdirs[i]);
-		BifangFileId id;
-
-		if (strcmp(bifang_table_subdirs[i], BIFANG_OLD_OFFLOAD_DIR) != 0 ||
-			bifang_file_id(part, &id))
-			bifang_catalog_insert_garbage(part, true, "table dropped");
-	}
-}
-
-/* Whoever takes the directory up again must not find the rows that were deleted. */
-static void
-keep_deletes(const BifangOptions *o, BifangLakeTable *row)
-{
-	if (!bifang_publish_is_due(row->id))
-		return;
-	bifang_options_check_write(o);
-	bifang_table_check_write(o, bifang_lake_table(CurrentMemoryContext, row->metadata_location),
-							 GetUserId(), "write to");
-	bifang_publish_before_leaving(row);
-}
-
-Datum
-bifang_drop_table(PG_FUNCTION_ARGS)
-{
-	BifangOptions o;
-	BifangLakeTable row;
-
-	bifang_name_arguments("bifang.drop_table()", NameStr(*PG_GETARG_NAME(0)),
-						  text_to_cstring(PG_GETARG_TEXT_PP(1)),
-						  text_to_cstring(PG_GETARG_TEXT_PP(2)), &o);
-	bifang_check_server_owner(o.serverid);
-	bifang_table_lock(&o, BIFANG_TABLE_DROP, &row);
-	/* Who was let use the tables may not take them from their owner. */
-	bifang_check_server_owner(bifang_catalog_named(&o, row.catalog).owner);
-	if (bifang_modify_is_running(row.id))
-		ereport(ERROR, (errcode(ERRCODE_OBJECT_IN_USE),
-						errmsg("a statement of this session inserts into lake table %s.%s", row.ns,
-							   row.name)));
-	if (!PG_GETARG_BOOL(3))
-		keep_deletes(&o, &row);
-	bifang_deleted_drop(row.id);
-	if (!bifang_catalog_delete_table(&row))
-		ereport(ERROR, (errcode(ERRCODE_T_R_SERIALIZATION_FAILURE),
-						errmsg("lake table %s.%s changed meanwhile", row.ns, row.name)));
-	if (PG_GETARG_BOOL(3))
-		purge_table(&o, &row, bifang_lake_table(CurrentMemoryContext, row.metadata_location));
-	else
-		bifang_witness_drop(row.uuid, row.metadata_location);
-	CommandCounterIncrement();
-	PG_RETURN_VOID();
 }

@@ -23,14 +23,12 @@
 #include "commands/event_trigger.h"
 #include "commands/tablecmds.h"
 #include "datatype/timestamp.h"
-#include "executor/spi.h"
 #include "fmgr.h"
 #include "miscadmin.h"
 #include "nodes/parsenodes.h"
 #include "rewrite/rewriteHandler.h"
 #include "storage/lmgr.h"
 #include "utils/builtins.h"
-#include "utils/guc.h"
 #include "utils/lsyscache.h"
 #include "utils/memutils.h"
 #include "utils/rel.h"
@@ -46,6 +44,7 @@
 #include "pg/ddl/alter_branch.h"
 #include "pg/ddl/bind.h"
 #include "pg/ddl/defaults.h"
+#include "pg/ddl/probe.h"
 #include "pg/maintain/lake.h"
 #include "pg/ddl/table_options.h"
 #include "pg/ddl/types_used.h"
@@ -482,30 +481,6 @@ refuse_nulls(const Alteration *a, const char *column)
 						   a->t.row.ns, a->t.row.name)));
 }
 
-/* Does the query have a row, of all that is there now? Whatever point of time the session reads at.
- */
-static bool
-has_row(const char *query)
-{
-	static const char *const points[] = {"bifang.as_of_snapshot", "bifang.as_of_timestamp",
-										 "bifang.ref", "bifang.changes_since"};
-	int level = NewGUCNestLevel();
-	bool found;
-
-	for (int i = 0; i < (int) lengthof(points); i++)
-		(void) set_config_option(points[i], "", PGC_USERSET, PGC_S_SESSION, GUC_ACTION_SAVE, true,
-								 0, false);
-	PushActiveSnapshot(GetLatestSnapshot());
-	SPI_connect();
-	if (SPI_execute(query, true, 1) != SPI_OK_SELECT)
-		elog(ERROR, "cannot look for rows");
-	found = SPI_processed > 0;
-	SPI_finish();
-	PopActiveSnapshot();
-	AtEOXact_GUC(true, level);
-	return found;
-}
-
 static bool
 is_domain(Oid typid)
 {
@@ -524,7 +499,7 @@ check_added(const Alteration *a, BfArena *arena, int i, const char *table, const
 
 	field->required = field->required && (field->has_default || is_in_all_files(a, 0));
 	if (field->has_default || (why == NULL && !now->not_null && !is_domain(now->typid)) ||
-		!has_row(psprintf("SELECT FROM ONLY %s", table)))
+		!bifang_has_row(psprintf("SELECT FROM ONLY %s", table)))
 		return;
 	if (why != NULL)
 		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
@@ -581,7 +556,7 @@ check_cast(const Alteration *a, int i, const char *table, const char *column)
 	else if (to != TEXTOID && (a->t.options.out_of_range != BIFANG_RANGE_ERROR ||
 							   a->t.options.invalid_text != BIFANG_TEXT_ERROR))
 		why = "With option out_of_range or invalid_text, values that don't fit would go unnoticed.";
-	if (why != NULL && has_row(psprintf("SELECT FROM ONLY %s", table)))
+	if (why != NULL && bifang_has_row(psprintf("SELECT FROM ONLY %s", table)))
 		ereport(ERROR,
 				(errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
 				 errmsg("cannot change the type of column \"%s\" without writing its rows again",
@@ -613,9 +588,9 @@ check_rows(const Alteration *a, BfArena *arena)
 		/* The planner takes the table's word for NOT NULL by now, so IS NULL would find nothing. A
 		 * value that the new type can't hold is the scan's error. */
 		else if ((no_nulls || (redeclared && a->now->all[i].typid != TEXTOID)) &&
-				 has_row(psprintf("SELECT FROM ONLY %s WHERE pg_catalog.num_nulls(%s) "
-								  "OPERATOR(pg_catalog.>) %d",
-								  table, quote_identifier(column), no_nulls ? 0 : 1)))
+				 bifang_has_row(psprintf("SELECT FROM ONLY %s WHERE pg_catalog.num_nulls(%s) "
+										 "OPERATOR(pg_catalog.>) %d",
+										 table, quote_identifier(column), no_nulls ? 0 : 1)))
 			refuse_nulls(a, column);
 	}
 }

@@ -17,7 +17,9 @@
 #include "utils/snapmgr.h"
 
 #include "pg/catalog/cache.h"
+#include "pg/catalog/dropped.h"
 #include "pg/catalog/option_table.h"
+#include "pg/catalog/rows.h"
 #include "pg/catalog/walls.h"
 #include "pg/ddl/create.h"
 #include "pg/gc/guests.h"
@@ -172,6 +174,19 @@ refuse_left(const char *dir, const char *uuid)
 								"of its ledgers, register one of its metadata files.")));
 }
 
+/* A managed table that is registered again must not be purged. */
+static void
+forget_dropped(const char *uuid)
+{
+	List *dropped = bifang_dropped_tables();
+	ListCell *lc;
+
+	foreach (lc, dropped)
+		if (strcmp(((BifangDropped *) lfirst(lc))->table.uuid, uuid) == 0 &&
+			!bifang_dropped_take(lfirst(lc)))
+			bifang_rows_refuse();
+}
+
 /* Foreign tables ---------------------------------------------------------------------------------
  */
 
@@ -275,9 +290,9 @@ bifang_register_table(PG_FUNCTION_ARGS)
 		row.id = ((BifangLedger *) linitial(left))->table_id;
 	check_foreign_coverage(lake, left);
 	bifang_catalog_check_names(&row);
-	bifang_catalog_insert_table(&row);
+	forget_dropped(uuid);
+	bifang_add_to_catalog(&row);
 	bifang_witness(uuid, metadata_path);
-	CommandCounterIncrement();
 	bind_foreign_tables(&o, &row);
 	return CStringGetTextDatum(uuid);
 }

@@ -5,6 +5,7 @@
 
 #include "access/htup_details.h"
 #include "access/table.h"
+#include "access/xact.h"
 #include "catalog/indexing.h"
 #include "catalog/pg_attribute.h"
 #include "catalog/pg_foreign_table.h"
@@ -44,6 +45,7 @@ add_options(Oid catalog, Oid relid, HeapTuple tuple, Datum old, int n, AttrNumbe
 
 	Assert(RelationGetDescr(rel)->natts == n && at > 0 && at <= n);
 	values[at - 1] = transformGenericOptions(catalog, old, options, wrapper_validator(relid));
+	nulls[at - 1] = DatumGetPointer(values[at - 1]) == NULL;
 	replace[at - 1] = true;
 	tuple = heap_modify_tuple(tuple, RelationGetDescr(rel), values, nulls, replace);
 	CatalogTupleUpdate(rel, &tuple->t_self, tuple);
@@ -78,4 +80,24 @@ bifang_add_column_option(Oid relid, AttrNumber attnum, const char *name, const c
 	add_options(AttributeRelationId, relid, tuple, is_null ? PointerGetDatum(NULL) : old,
 				Natts_pg_attribute, Anum_pg_attribute_attfdwoptions,
 				list_make1(bifang_option_change(name, value)));
+}
+
+static DefElem *
+set_option(Oid relid, const char *name, const char *value)
+{
+	DefElem *change = bifang_option_change(name, value);
+	ListCell *lc;
+
+	foreach (lc, GetForeignTable(relid)->options)
+		if (strcmp(lfirst_node(DefElem, lc)->defname, name) == 0)
+			change->defaction = DEFELEM_SET;
+	return change;
+}
+
+void
+bifang_bind_options(Oid relid, const char *ns, const char *table)
+{
+	bifang_alter_table_options(
+		relid, list_make2(set_option(relid, "namespace", ns), set_option(relid, "table", table)));
+	CommandCounterIncrement();
 }

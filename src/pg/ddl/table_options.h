@@ -14,5 +14,7 @@ extern DefElem *bifang_option_change(const char *name, const char *value);
 extern void bifang_alter_table_options(Oid relid, List *changes);
 extern void
 bifang_add_column_option(Oid relid, AttrNumber attnum, const char *name, const char *value);
+/* Adds or sets the options "namespace" and "table". */
+extern void bifang_bind_options(Oid relid, const char *ns, const char *table);
 
 #endif

@@ -2,7 +2,7 @@
  * pg/gc/garbage.c: bifang.remove_garbage() and the search for left-overs.
  *
  * A queued path was named by rows until transaction `xid` changed them. Once xid is older than what
- * any snapshot of the cluster may still need (running transactions, prepared ones, replication
+ * any snapshot of the database may still need (running transactions, prepared ones, physical
  * slots and standbys that report), nobody can be shown the path any more and the files go. The
  * queue row is deleted in the same transaction; should that roll back, the next run finds nothing
  * to remove and deletes the row again.
@@ -24,6 +24,7 @@
  */
 #include "pg/gc/garbage.h"
 
+#include "access/table.h"
 #include "access/transam.h"
 #include "access/xact.h"
 #include "access/xlog.h"
@@ -38,9 +39,11 @@
 
 #include "pg/catalog/cache.h"
 #include "pg/catalog/catalog.h"
+#include "pg/catalog/rows.h"
 #include "pg/catalog/walls.h"
 #include "pg/gc/named.h"
 #include "pg/gc/places.h"
+#include "pg/gc/purge.h"
 #include "pg/gc/unnamed.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
@@ -165,13 +168,17 @@ remove_path(const BifangGarbage *g, HTAB *named)
 
 /* The queue ----------------------------------------------------------------------------------- */
 
+/* The horizon of this database's ordinary tables. That of system catalogs would also wait for the
+ * logical replication slots of every database, which read no files of ours. */
 static FullTransactionId
 oldest_visible_horizon(void)
 {
-	TransactionId horizon = GetOldestNonRemovableTransactionId(NULL);
+	Relation queue = bifang_rows_open("garbage", AccessShareLock);
+	TransactionId horizon = GetOldestNonRemovableTransactionId(queue);
 	FullTransactionId next = ReadNextFullTransactionId();
 	uint32 epoch = EpochFromFullTransactionId(next);
 
+	table_close(queue, AccessShareLock);
 	if (horizon > XidFromFullTransactionId(next))
 		epoch--;
 	return FullTransactionIdFromEpochAndXid(epoch, horizon);
@@ -224,6 +231,20 @@ remove_queued(HTAB *named, List **files)
 
 /* Looking for left-overs ---------------------------------------------------------------------- */
 
+/* After a warehouse or live_dir was moved or copied, a ledger's row names the old place. The file
+ * or directory at the new place may then be the only copy of its rows. */
+static bool
+may_have_moved(const BifangLedger *l, const char *path, bool is_dir)
+{
+	const char *named = is_dir ? l->live_dir : l->offload_path;
+	bool live = l->state == BIFANG_LEDGER_OPEN || l->state == BIFANG_LEDGER_CLOSED;
+	BifangFileId id;
+
+	if (named == NULL || (is_dir && (!live || l->in_wal)))
+		return false;
+	return strcmp(strrchr(named, '/'), strrchr(path, '/')) == 0 || !bifang_file_id(named, &id);
+}
+
 /* Nobody writes the ledger, and its row, if there is one, names another path. *known: there is. */
 static bool
 is_orphan(int64 ledger_id, const char *path, bool is_dir, bool *known)
@@ -246,6 +267,7 @@ is_orphan(int64 ledger_id, const char *path, bool is_dir, bool *known)
 		 */
 		orphan = orphan && (is_dir || !l->released);
 		orphan = orphan && (named == NULL || !bifang_same_file(named, path));
+		orphan = orphan && !may_have_moved(l, path, is_dir);
 	}
 	snap = RegisterSnapshot(GetLatestSnapshot());
 	orphan = orphan && !bifang_catalog_is_queued(path, snap);
@@ -491,6 +513,18 @@ sweep_commits(Sweep *s, const BifangLakeTable *row, const BfIceTable *t)
 	}
 }
 
+void
+bifang_update_marked_name(const BifangLakeTable *row, const BfIceTable *t)
+{
+	const BifangMark ours = bifang_mark_ours(t->metadata->uuid, row->ns, row->name);
+	BifangMark m;
+
+	if (bifang_table_may_remove(t, row->metadata_location) &&
+		bifang_mark_read(t->location.found, &m) == BIFANG_MARK_READ && !bifang_mark_has_left(&m) &&
+		m.name[0] != '\0' && (strcmp(m.ns, ours.ns) != 0 || strcmp(m.name, ours.name) != 0))
+		bifang_mark_write(t->location.found, &ours);
+}
+
 /* There may be very many tables: nothing stays of one. */
 static bool
 sweep_table(void *arg, const BifangLakeTable *row)
@@ -509,6 +543,7 @@ sweep_table(void *arg, const BifangLakeTable *row)
 		if (!((Sweep *) arg)->orphans_only)
 			sweep_commits(arg, row, t);
 		bifang_witness_catch_up(row);
+		bifang_update_marked_name(row, t);
 	}
 	MemoryContextSwitchTo(old);
 	MemoryContextDelete(cxt);
@@ -557,6 +592,7 @@ bifang_remove_garbage(PG_FUNCTION_ARGS)
 	PreventCommandIfReadOnly("bifang.remove_garbage()");
 	bifang_catalog_check_adopted();
 	bifang_catalog_refresh_names();
+	bifang_purge_dropped_tables();
 	ledgers = bifang_ledgers_now();
 	s.named = bifang_named(ledgers, false);
 	s.removed = remove_queued(s.named, &files);

@@ -25,4 +25,8 @@ extern void bifang_orphan_offloads(const BifangLakeTable *row, const BfIceTable 
 /* Removes those of all tables, as remove_garbage() does, and nothing else. */
 extern void bifang_remove_orphans(void);
 
+/* bifang.recover() takes a table's name from the marker in its directory. This writes the name of
+ * a renamed table there. After a rename that was rolled back, remove_garbage() corrects it. */
+extern void bifang_update_marked_name(const BifangLakeTable *row, const BfIceTable *t);
+
 #endif

@@ -8,6 +8,7 @@
 #include "utils/snapmgr.h"
 
 #include "pg/catalog/catalog.h"
+#include "pg/catalog/dropped.h"
 #include "pg/gc/places.h"
 
 List *
@@ -60,6 +61,8 @@ bifang_named(List *ledgers, bool all)
 		add(named, l->offload_path);
 	}
 	bifang_catalog_visit_tables(add_table, named);
+	foreach (lc, bifang_dropped_tables())
+		(void) add_table(named, &((BifangDropped *) lfirst(lc))->table);
 	return named;
 }
 

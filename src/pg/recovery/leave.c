@@ -30,6 +30,7 @@
 #include "io/publish.h"
 #include "pg/catalog/catalog.h"
 #include "pg/catalog/rows.h"
+#include "pg/ddl/alter.h"
 #include "pg/gc/garbage.h"
 #include "pg/gc/guests.h"
 #include "pg/gc/places.h"
@@ -41,37 +42,6 @@
 #include "pg/write/witness.h"
 
 PG_FUNCTION_INFO_V1(bifang_on_drop_extension);
-
-static bool
-owns_extension_or_schema(Oid role)
-{
-	Relation rel = table_open(ExtensionRelationId, AccessShareLock);
-	HeapTuple row = get_catalog_object_by_oid(rel, Anum_pg_extension_oid,
-											  get_extension_oid("bifang_fdw", false));
-
-	table_close(rel, AccessShareLock);
-	return (row != NULL && ((Form_pg_extension) GETSTRUCT(row))->extowner == role) ||
-		   GetSysCacheOid1(NAMESPACENAME, Anum_pg_namespace_nspowner, CStringGetDatum("bifang")) ==
-			   role;
-}
-
-/* Does the command drop this extension: by its name, with its schema, or with what a role owns? */
-static bool
-is_meant(const Node *parsetree)
-{
-	const DropStmt *stmt = (const DropStmt *) parsetree;
-	bool meant = false;
-	ListCell *lc;
-
-	if (IsA(parsetree, DropOwnedStmt))
-		foreach (lc, ((const DropOwnedStmt *) parsetree)->roles)
-			meant |= owns_extension_or_schema(get_rolespec_oid(lfirst(lc), true));
-	else if (IsA(parsetree, DropStmt) && stmt->removeType == OBJECT_EXTENSION)
-		meant = list_member(stmt->objects, makeString("bifang_fdw"));
-	else if (IsA(parsetree, DropStmt) && stmt->removeType == OBJECT_SCHEMA)
-		meant = stmt->behavior == DROP_CASCADE && list_member(stmt->objects, makeString("bifang"));
-	return meant;
-}
 
 /* What is in bifang.tail goes with the catalog, so it is put into the ledger's files, behind their
  * acknowledged end: should the command roll back, the next writer cuts it off again. */
@@ -235,8 +205,8 @@ bifang_on_drop_extension(PG_FUNCTION_ARGS)
 	if (!CALLED_AS_EVENT_TRIGGER(fcinfo))
 		ereport(ERROR, (errcode(ERRCODE_E_R_I_E_TRIGGER_PROTOCOL_VIOLATED),
 						errmsg("bifang.on_drop_extension() must be called as event trigger")));
-	if (!is_meant(((EventTriggerData *) fcinfo->context)->parsetree) || !superuser() ||
-		IsBinaryUpgrade)
+	if (!bifang_drops_extension(((EventTriggerData *) fcinfo->context)->parsetree) ||
+		!superuser() || IsBinaryUpgrade)
 		PG_RETURN_NULL();
 	/* In the order that writers take them. The first one they keep until they end, so all their
 	 * rows are seen here. The command itself wants these locks a little later. */

@@ -53,6 +53,7 @@ struct BifangModify
 };
 
 void (*bifang_modify_before_rows)(Oid relid, const BifangTable *t) = NULL;
+BifangSink *(*bifang_modify_divert)(Relation rel, bool is_copy) = NULL;
 
 /* Statements that are running in this backend, outermost first. */
 static dlist_head running = DLIST_STATIC_INIT(running);
@@ -378,25 +379,31 @@ bifangPlanForeignModify(PlannerInfo *root, ModifyTable *plan, Index result_relat
 	return NIL;
 }
 
-static BifangModify *
-begin_insert(EState *estate, ResultRelInfo *rri)
+static BifangSink *
+sink_of_format(EState *estate, ResultRelInfo *rri)
 {
-	Relation rel = rri->ri_RelationDesc;
-	MemoryContext old;
 	BifangOptions o;
-	BifangModify *m;
 
-	if (bifang_binding_is_own(rel))
-		return bifang_modify_begin(estate, rel, NULL);
-	old = MemoryContextSwitchTo(estate->es_query_cxt);
-	bifang_options_get(RelationGetRelid(rel), &o);
+	bifang_options_get(RelationGetRelid(rri->ri_RelationDesc), &o);
 	if (o.format->sink == NULL)
 		bifang_table_check_managed(&o, verb_of(CMD_INSERT));
 	Assert(o.format->sink != NULL);
 	if (OidIsValid(bifang_result_user(rri, estate)))
 		o.userid = bifang_result_user(rri, estate);
-	m = palloc0(sizeof *m);
-	m->sink = o.format->sink(rel, &o);
+	return o.format->sink(rri->ri_RelationDesc, &o);
+}
+
+static BifangModify *
+begin_insert(EState *estate, ResultRelInfo *rri)
+{
+	Relation rel = rri->ri_RelationDesc;
+	MemoryContext old = MemoryContextSwitchTo(estate->es_query_cxt);
+	BifangSink *sink = bifang_binding_is_own(rel)
+						   ? bifang_modify_divert(rel, estate->es_plannedstmt == NULL)
+						   : sink_of_format(estate, rri);
+	BifangModify *m = sink != NULL ? palloc0(sizeof *m) : bifang_modify_begin(estate, rel, NULL);
+
+	m->sink = sink;
 	MemoryContextSwitchTo(old);
 	return m;
 }

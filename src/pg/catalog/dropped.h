@@ -1,0 +1,29 @@
+/*
+ * pg/catalog/dropped.h: rows of bifang.dropped_table: managed tables that DROP took out of the
+ * catalog. Their ledgers and files stay until pg/gc/purge.c removes them.
+ */
+#ifndef BIFANG_PG_CATALOG_DROPPED_H
+#define BIFANG_PG_CATALOG_DROPPED_H
+
+#include "postgres.h"
+
+#include "access/htup.h"
+#include "datatype/timestamp.h"
+#include "nodes/pg_list.h"
+
+#include "pg/catalog/tables.h"
+
+typedef struct BifangDropped
+{
+	BifangLakeTable table; /* as it stood in the catalog */
+	TimestampTz dropped_at;
+	HeapTuple tuple;
+} BifangDropped;
+
+extern void bifang_dropped_insert(const BifangLakeTable *t);
+/* The newest rows, as BifangDropped *. Before ALTER EXTENSION UPDATE there are none. */
+extern List *bifang_dropped_tables(void);
+/* Deletes the row. Returns false if another transaction has done so. */
+extern bool bifang_dropped_take(const BifangDropped *d);
+
+#endif

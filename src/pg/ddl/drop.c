@@ -1,0 +1,235 @@
+/*
+ * pg/ddl/drop.c: see drop.h; bifang.drop_table() and bifang.undrop_table().
+ *
+ * The lake table of a managed table leaves the catalog as with bifang.drop_table() without purge,
+ * and gets a row in bifang.dropped_table. bifang.undrop_table() puts it back until
+ * bifang.remove_garbage() purges it.
+ */
+#include "pg/ddl/drop.h"
+
+#include "access/xact.h"
+#include "fmgr.h"
+#include "miscadmin.h"
+#include "utils/builtins.h"
+#include "utils/timestamp.h"
+
+#include "pg/catalog/cache.h"
+#include "pg/catalog/deleted.h"
+#include "pg/catalog/dropped.h"
+#include "pg/catalog/walls.h"
+#include "pg/ddl/create.h"
+#include "pg/ddl/managed.h"
+#include "pg/ddl/names.h"
+#include "pg/ddl/servers.h"
+#include "pg/gc/purge.h"
+#include "pg/maintain/publish.h"
+#include "pg/write/modify.h"
+#include "pg/write/owner.h"
+#include "pg/write/witness.h"
+
+PG_FUNCTION_INFO_V1(bifang_drop_table);
+PG_FUNCTION_INFO_V1(bifang_undrop_table);
+
+/* Files of a table that another database made are not ours to remove, nor those of a directory that
+ * the metadata calls its own but that we did not make. Files that the server's own directories
+ * don't hold need the role that can write there. */
+static void
+check_purge(const BifangOptions *o, const BifangLakeTable *row, const BfIceTable *t)
+{
+	const char *origin = bf_ice_property(t->metadata, BIFANG_ORIGIN_PROPERTY);
+
+	bifang_options_check_write(o);
+	if (bifang_owner_of(t->location.found, t->metadata->uuid) == BIFANG_OWNER_COPY)
+		bifang_owner_refuse_copy(t->location.found);
+	if (origin != NULL && !bifang_table_is_own(t))
+		ereport(ERROR,
+				(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+				 errmsg("files of the table belong to another database"),
+				 errdetail("They were made by database %s (system identifier/oid), this is %s.",
+						   origin, bifang_catalog_origin()),
+				 errhint("Drop the table without purge.")));
+	if (!bifang_table_may_remove(t, row->metadata_location))
+		ereport(ERROR,
+				(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+				 errmsg("directory \"%s\" is not known to belong to this table", t->location.found),
+				 errhint("Drop the table without purge, and remove what is to go by hand.")));
+	bifang_table_check_write(o, t, GetUserId(), "remove");
+}
+
+/* Whoever takes the directory up again must not find the rows that were deleted. */
+static void
+keep_deletes(const BifangOptions *o, BifangLakeTable *row)
+{
+	if (!bifang_publish_is_due(row->id))
+		return;
+	bifang_options_check_write(o);
+	bifang_table_check_write(o, bifang_lake_table(CurrentMemoryContext, row->metadata_location),
+							 GetUserId(), "write to");
+	bifang_publish_before_leaving(row);
+}
+
+void
+bifang_refuse_running_insert(const BifangLakeTable *row)
+{
+	if (bifang_modify_is_running(row->id))
+		ereport(ERROR, (errcode(ERRCODE_OBJECT_IN_USE),
+						errmsg("a statement of this session inserts into lake table %s.%s", row->ns,
+							   row->name)));
+}
+
+void
+bifang_remove_from_catalog(const BifangLakeTable *row)
+{
+	if (!bifang_catalog_delete_table(row))
+		ereport(ERROR, (errcode(ERRCODE_T_R_SERIALIZATION_FAILURE),
+						errmsg("lake table %s.%s changed meanwhile", row->ns, row->name)));
+	bifang_alias_delete(row->id);
+	CommandCounterIncrement();
+}
+
+static void
+drop_keeping_files(const BifangOptions *o, BifangLakeTable *row)
+{
+	keep_deletes(o, row);
+	bifang_deleted_drop(row->id);
+	bifang_remove_from_catalog(row);
+	bifang_witness_drop(row->uuid, row->metadata_location);
+}
+
+static void
+drop_with_files(const BifangOptions *o, const BifangLakeTable *row)
+{
+	const BfIceTable *t = bifang_lake_table(CurrentMemoryContext, row->metadata_location);
+
+	bifang_catalog_check_uuid(row, t->metadata->uuid);
+	check_purge(o, row, t);
+	bifang_deleted_drop(row->id);
+	bifang_remove_from_catalog(row);
+	bifang_purge_table(row, t, GetCurrentTimestamp());
+}
+
+Datum
+bifang_drop_table(PG_FUNCTION_ARGS)
+{
+	BifangOptions o;
+	BifangLakeTable row;
+
+	bifang_name_arguments("bifang.drop_table()", NameStr(*PG_GETARG_NAME(0)),
+						  text_to_cstring(PG_GETARG_TEXT_PP(1)),
+						  text_to_cstring(PG_GETARG_TEXT_PP(2)), &o);
+	bifang_check_server_owner(o.serverid);
+	bifang_table_lock(&o, BIFANG_TABLE_DROP, &row);
+	/* Who was let use the tables may not take them from their owner. */
+	bifang_check_server_owner(bifang_catalog_named(&o, row.catalog).owner);
+	bifang_refuse_running_insert(&row);
+	if (PG_GETARG_BOOL(3))
+		drop_with_files(&o, &row);
+	else
+		drop_keeping_files(&o, &row);
+	CommandCounterIncrement();
+	PG_RETURN_VOID();
+}
+
+/* DROP FOREIGN TABLE -------------------------------------------------------------------------- */
+
+static void
+drop_managed(const BifangOptions *o)
+{
+	BifangTable t = {.options = *o};
+
+	bifang_catalog_check_adopted();
+	bifang_check_catalog_owner(o);
+	bifang_options_check_write(o);
+	bifang_table_open_locked(&t, BIFANG_TABLE_DROP, CurrentMemoryContext);
+	bifang_table_check_write(o, t.ice, GetUserId(), "remove");
+	bifang_refuse_running_insert(&t.row);
+	t.row.uuid = t.uuid;
+	drop_keeping_files(o, &t.row);
+	bifang_dropped_insert(&t.row);
+	CommandCounterIncrement();
+	ereport(NOTICE, (errmsg("lake table %s.%s is dropped", t.row.ns, t.row.name),
+					 errhint("bifang.undrop_table() brings it back until bifang.garbage_grace has "
+							 "passed.")));
+}
+
+static void
+tell_kept(Oid relid, const BifangLakeTable *row)
+{
+	const BifangName table = bifang_name_of_relation(relid);
+
+	ereport(NOTICE,
+			(errmsg("lake table %s.%s stays in catalog \"%s\", with its rows", row->ns, row->name,
+					row->catalog),
+			 bifang_name_equal(bifang_alias_of(row), table)
+				 ? errdetail("A new foreign table \"%s\" will be bound to it.", table.name)
+				 : 0,
+			 errhint("bifang.drop_table() drops a lake table. With option \"managed\" it is "
+					 "dropped with its foreign table.")));
+}
+
+void
+bifang_follow_drop(Oid relid)
+{
+	BifangLakeTable row;
+	BifangOptions o;
+
+	if (!bifang_find_bound(relid, &o, &row))
+		return;
+	if (bifang_owns_lake_table(relid))
+		drop_managed(&o);
+	else if (bifang_table_is_managed(&o))
+		tell_kept(relid, &row);
+}
+
+/* The table of that name which was dropped last; NULL if there is none. */
+static const BifangDropped *
+last_dropped(const char *catalog, BifangName name)
+{
+	List *all = bifang_dropped_tables();
+	const BifangDropped *last = NULL;
+	ListCell *lc;
+
+	foreach (lc, all)
+	{
+		const BifangDropped *d = lfirst(lc);
+
+		if (strcmp(d->table.catalog, catalog) == 0 &&
+			bifang_name_equal((BifangName){d->table.ns, d->table.name}, name) &&
+			(last == NULL || d->dropped_at > last->dropped_at))
+			last = d;
+	}
+	return last;
+}
+
+Datum
+bifang_undrop_table(PG_FUNCTION_ARGS)
+{
+	const BifangDropped *d;
+	BifangLakeTable row;
+	BifangOptions o;
+	const char *catalog;
+
+	bifang_name_arguments("bifang.undrop_table()", NameStr(*PG_GETARG_NAME(0)),
+						  text_to_cstring(PG_GETARG_TEXT_PP(1)),
+						  text_to_cstring(PG_GETARG_TEXT_PP(2)), &o);
+	bifang_check_server_owner(o.serverid);
+	bifang_check_catalog_owner(&o);
+	/* After DROP SERVER the catalog's name may be taken by a stranger. */
+	if (bifang_catalog_of(&o).standing == BIFANG_CATALOG_FREE)
+		bifang_check_server_owner(InvalidOid);
+	catalog = bifang_catalog_claim(&o);
+	bifang_refuse_existing(&o, &row);
+	d = last_dropped(catalog, (BifangName){o.ns, o.table});
+	if (d != NULL)
+		(void) bifang_lock_table(d->table.id, BIFANG_TABLE_DROP);
+	if (d == NULL || !bifang_dropped_take(d))
+		ereport(ERROR,
+				(errcode(ERRCODE_FDW_TABLE_NOT_FOUND),
+				 errmsg("catalog \"%s\" has no dropped lake table %s.%s", catalog, o.ns, o.table),
+				 errhint("The view bifang.dropped_tables lists the tables that can be "
+						 "brought back.")));
+	row = d->table;
+	bifang_add_to_catalog(&row);
+	bifang_witness(row.uuid, row.metadata_location);
+	PG_RETURN_VOID();
+}

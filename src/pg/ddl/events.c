@@ -1,0 +1,159 @@
+/*
+ * pg/ddl/events.c: see events.h.
+ *
+ * Event triggers learn neither the old name of a renamed table nor the options of a dropped one,
+ * and a command reaches tables that its text does not name. The object access hook sees each table
+ * while the system catalogs still show it as it was. So the work is divided:
+ *
+ *   ddl_command_start   loads the library and switches the hook on for the transaction
+ *   object access hook  follows a DROP at once, and notes the names of tables that are altered
+ *   ddl_command_end     follows the tables whose names have changed, and validates constraints
+ */
+#include "pg/ddl/events.h"
+
+#include "catalog/dependency.h"
+#include "catalog/objectaccess.h"
+#include "catalog/pg_class.h"
+#include "catalog/pg_foreign_server.h"
+#include "catalog/pg_namespace.h"
+#include "commands/event_trigger.h"
+#include "fmgr.h"
+#include "miscadmin.h"
+#include "utils/lsyscache.h"
+#include "utils/memutils.h"
+
+#include "pg/ddl/alter.h"
+#include "pg/ddl/constraints.h"
+#include "pg/ddl/drop.h"
+#include "pg/ddl/names.h"
+#include "pg/ddl/rename.h"
+#include "pg/ddl/restore.h"
+
+PG_FUNCTION_INFO_V1(bifang_on_table_command);
+
+typedef struct Altered
+{
+	Oid relid;
+	BifangName old;
+} Altered;
+
+/* In the transaction's memory. */
+static struct
+{
+	bool watching;
+	List *altered; /* Altered * */
+	MemoryContextCallback at_end;
+} transaction;
+
+static object_access_hook_type next_hook;
+
+static void
+note_name(Oid relid)
+{
+	MemoryContext old;
+	Altered *a;
+	ListCell *lc;
+
+	if (!bifang_table_is_ours(relid))
+		return;
+	foreach (lc, transaction.altered)
+		if (((Altered *) lfirst(lc))->relid == relid)
+			return;
+	old = MemoryContextSwitchTo(TopTransactionContext);
+	a = palloc(sizeof *a);
+	*a = (Altered){relid, bifang_name_of_relation(relid)};
+	transaction.altered = lappend(transaction.altered, a);
+	MemoryContextSwitchTo(old);
+}
+
+static void
+note_names_in_schema(Oid schema)
+{
+	List *tables = bifang_foreign_tables(InvalidOid);
+	ListCell *lc;
+
+	foreach (lc, tables)
+		if (get_rel_namespace(lfirst_oid(lc)) == schema)
+			note_name(lfirst_oid(lc));
+}
+
+static void
+on_object_access(ObjectAccessType access, Oid class, Oid object, int column, void *arg)
+{
+	if (next_hook != NULL)
+		next_hook(access, class, object, column, arg);
+	if (access == OAT_POST_CREATE && class == ForeignServerRelationId)
+		bifang_restore_note_server(object);
+	if (!transaction.watching || column != 0)
+		return;
+	if (access == OAT_POST_ALTER && class == RelationRelationId)
+		note_name(object);
+	else if (access == OAT_POST_ALTER && class == NamespaceRelationId)
+		note_names_in_schema(object);
+	else if (access == OAT_DROP && class == RelationRelationId &&
+			 (((ObjectAccessDrop *) arg)->dropflags & PERFORM_DELETION_INTERNAL) == 0 &&
+			 bifang_table_is_ours(object))
+		bifang_follow_drop(object);
+}
+
+static void
+forget(void *arg)
+{
+	memset(&transaction, 0, sizeof transaction);
+}
+
+/* DROP EXTENSION leaves all lake tables in their directories, managed ones too. */
+static void
+begin_command(Node *command)
+{
+	if (transaction.at_end.func == NULL)
+	{
+		transaction.at_end.func = forget;
+		MemoryContextRegisterResetCallback(TopTransactionContext, &transaction.at_end);
+	}
+	transaction.watching = !bifang_drops_extension(command);
+	bifang_check_using(command);
+}
+
+/* A table that a failed command noted has its old name again. */
+static void
+end_command(const Node *command)
+{
+	List *altered = transaction.altered;
+	ListCell *lc;
+
+	transaction.altered = NIL;
+	foreach (lc, altered)
+	{
+		const Altered *a = lfirst(lc);
+
+		if (bifang_table_is_ours(a->relid))
+			bifang_follow_rename(a->relid, a->old);
+	}
+	if (IsA(command, CreateForeignTableStmt))
+		bifang_restore_note_tables();
+	bifang_validate_constraints(command);
+}
+
+Datum
+bifang_on_table_command(PG_FUNCTION_ARGS)
+{
+	const EventTriggerData *trigger = (const EventTriggerData *) fcinfo->context;
+
+	bifang_check_event(fcinfo, "bifang.on_table_command()");
+	if (IsBinaryUpgrade)
+		PG_RETURN_NULL();
+	if (strcmp(trigger->event, "ddl_command_start") == 0)
+		begin_command(trigger->parsetree);
+	else
+		end_command(trigger->parsetree);
+	PG_RETURN_NULL();
+}
+
+void
+bifang_events_init(void)
+{
+	next_hook = object_access_hook;
+	object_access_hook = on_object_access;
+	bifang_restore_init();
+}

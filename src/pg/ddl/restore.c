@@ -1,0 +1,166 @@
+/*
+ * pg/ddl/restore.c: see restore.h.
+ */
+#include "pg/ddl/restore.h"
+
+#include "access/xact.h"
+#include "miscadmin.h"
+#include "utils/builtins.h"
+#include "utils/lsyscache.h"
+#include "utils/memutils.h"
+#include "utils/rel.h"
+
+#include "pg/ddl/bind.h"
+#include "pg/ddl/create.h"
+#include "pg/ddl/names.h"
+#include "pg/ddl/probe.h"
+#include "pg/gc/places.h"
+#include "pg/server/encoding.h"
+#include "pg/server/settings.h"
+#include "pg/write/modify.h"
+#include "pg/write/owner.h"
+
+/* What this session's restore has done, as oids. */
+static List *created_servers;
+static List *created_tables;
+static List *told_tables; /* pg_dump --inserts writes a statement for each row */
+
+static void
+remember(List **list, Oid oid)
+{
+	MemoryContext old = MemoryContextSwitchTo(TopMemoryContext);
+
+	*list = lappend_oid(*list, oid);
+	MemoryContextSwitchTo(old);
+}
+
+void
+bifang_restore_note_server(Oid serverid)
+{
+	if (bifang_session_restores_dump())
+		remember(&created_servers, serverid);
+}
+
+void
+bifang_restore_note_tables(void)
+{
+	List *tables =
+		bifang_session_restores_dump() ? bifang_tables_of_event(CMDTAG_CREATE_FOREIGN_TABLE) : NIL;
+	ListCell *lc;
+
+	foreach (lc, tables)
+		remember(&created_tables, lfirst_oid(lc));
+}
+
+/* Rows that are left out ---------------------------------------------------------------------- */
+
+typedef struct Skipper
+{
+	BifangSink sink;
+	Oid relid;
+	bool has_catalog; /* the lake table can be read */
+	bool whole_table; /* the statement has all rows of the dump's table */
+	int64 n_rows;
+} Skipper;
+
+static void
+skip_row(BifangSink *sink, TupleTableSlot *row)
+{
+	((Skipper *) sink)->n_rows++;
+}
+
+static void
+check_count(const Skipper *s)
+{
+	BifangName table = bifang_name_of_relation(s->relid);
+
+	if (bifang_has_row(psprintf(
+			"SELECT FROM ONLY %s HAVING pg_catalog.count(*) OPERATOR(pg_catalog.<>) " INT64_FORMAT,
+			quote_qualified_identifier(table.ns, table.name), s->n_rows)))
+		ereport(ERROR,
+				(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+				 errmsg("foreign table \"%s\" does not have the " INT64_FORMAT " rows of the dump",
+						table.name, s->n_rows),
+				 errdetail("Its lake table came with a dump and uses another database's files."),
+				 errhint("Drop the lake table with bifang.drop_table(), create the foreign table "
+						 "again, and restore its data.")));
+}
+
+static void
+end_skipping(BifangSink *sink)
+{
+	const Skipper *s = (const Skipper *) sink;
+
+	if (s->has_catalog && s->whole_table)
+		check_count(s);
+	if (s->n_rows == 0 || (!s->whole_table && list_member_oid(told_tables, s->relid)))
+		return;
+	remember(&told_tables, s->relid);
+	ereport(s->has_catalog ? NOTICE : WARNING,
+			(errmsg("rows of foreign table \"%s\" are not loaded from the dump",
+					get_rel_name(s->relid)),
+			 errdetail("The dump also has the catalog, which names these rows in the lake."),
+			 s->has_catalog ? 0
+							: errhint("If the files of the lake are not on this machine, restore "
+									  "the data of this table again afterwards.")));
+}
+
+static BifangSink *
+new_skipper(Oid relid, bool has_catalog, bool whole_table)
+{
+	Skipper *s = palloc(sizeof *s);
+
+	*s = (Skipper){{skip_row, end_skipping}, relid, has_catalog, whole_table, 0};
+	return &s->sink;
+}
+
+/* The decision -------------------------------------------------------------------------------- */
+
+/* The workers of a parallel restore have not seen the server being created. */
+static bool
+came_with_dump(const BifangOptions *o, const BifangLakeTable *row)
+{
+	const char *dir = bifang_parent_of(bifang_parent_of(row->metadata_location));
+	BifangOwner owner = bifang_owner_of(dir, row->uuid);
+
+	return owner == BIFANG_OWNER_NONE ? list_member_oid(created_servers, o->serverid)
+									  : owner != BIFANG_OWNER_OURS;
+}
+
+static BifangSink *
+choose_destination(Relation rel, bool whole_table)
+{
+	const Oid relid = RelationGetRelid(rel);
+	BifangLakeTable row;
+	BifangFileId file;
+	BifangOptions o;
+
+	if (!bifang_session_restores_dump())
+		return NULL;
+	bifang_options_get(relid, &o);
+	if (!bifang_lookup_now(&o, &row))
+	{
+		if (list_member_oid(created_servers, o.serverid))
+			return new_skipper(relid, false, whole_table);
+		if (list_member_oid(created_tables, relid) && bifang_table_is_managed(&o))
+			bifang_bind_to_new_table(relid);
+	}
+	else if (bifang_file_id(row.metadata_location, &file))
+		return came_with_dump(&o, &row) ? new_skipper(relid, true, whole_table) : NULL;
+	else if (errno == ENOENT && bifang_table_is_managed(&o))
+	{
+		ereport(WARNING,
+				(errmsg("files of lake table %s.%s are missing", row.ns, row.name),
+				 errdetail("Foreign table \"%s\" gets a new lake table for the rows of the dump.",
+						   get_rel_name(relid)),
+				 errhint("Remove the old lake table with bifang.drop_table().")));
+		bifang_bind_to_new_table(relid);
+	}
+	return NULL;
+}
+
+void
+bifang_restore_init(void)
+{
+	bifang_modify_divert = choose_destination;
+}

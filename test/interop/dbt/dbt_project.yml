@@ -1,0 +1,4 @@
+name: lake
+profile: lake
+flags:
+  send_anonymous_usage_stats: false

@@ -1,0 +1,2 @@
+{{ config(materialized='lake_table', column_list='run int', managed=true) }}
+select run from {{ ref('bound') }}

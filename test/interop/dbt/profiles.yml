@@ -1,0 +1,11 @@
+lake:
+  target: test
+  outputs:
+    test:
+      type: postgres
+      host: "{{ env_var('PGHOST') }}"
+      port: "{{ env_var('PGPORT') | int }}"
+      user: postgres
+      password: ""
+      dbname: postgres
+      schema: public
