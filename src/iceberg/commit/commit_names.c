@@ -146,7 +146,8 @@ bfi_name_is_in_column(const BfField *column, const char *name)
 BfStatus
 bfi_mapping_json(const BfField *f, const char *name, json_t **out, BfError *err)
 {
-	json_t *entry = json_pack("{s:i, s:[s]}", "field-id", f->id, "names", name), *fields, *child;
+	json_t *entry = json_pack("{s:i, s:[s]}", "field-id", f->id, "names", name), *fields;
+	json_t *child = NULL;
 	BfStatus status = BF_OK;
 
 	if (entry == NULL)

@@ -55,7 +55,7 @@ is_interleaved(const BifangInputs *inputs, int64 *n_runs)
 		*n_runs += inputs->all[i].ranges.n;
 		rows += bf_rangeset_count(&inputs->all[i].ranges);
 	}
-	return *n_runs > 2 * (int64) inputs->n && rows / *n_runs < RUN_ROWS_MAX;
+	return *n_runs > 2 * (int64) inputs->n && rows < RUN_ROWS_MAX * *n_runs;
 }
 
 static Run *
