@@ -55,5 +55,5 @@ endif
 
 -include $(OBJS:.o=.d)
 ifeq ($(SRC),)
-include test/test.mk
+include test/test.mk test/checks.mk
 endif
