@@ -136,3 +136,164 @@ CREATE EVENT TRIGGER bifang_on_table_command_end ON ddl_command_end
 COMMENT ON EVENT TRIGGER bifang_on_table_command_end IS
 	'follows renamed foreign tables, and validates new constraints against the rows of lake tables';
 ALTER EVENT TRIGGER bifang_on_table_command_end ENABLE ALWAYS;
+
+-- Comments ----------------------------------------------------------------------------------------
+
+COMMENT ON TABLE bifang.iceberg_tables IS
+	'The current metadata file of each Iceberg table, in the layout of the Iceberg SQL catalog (V1).';
+COMMENT ON COLUMN bifang.iceberg_tables.table_id IS
+	'The number by which ledgers and jobs refer to the table. A rename keeps it.';
+COMMENT ON TABLE bifang.iceberg_namespace_properties IS
+	'The namespaces of the Iceberg SQL catalog.';
+COMMENT ON FUNCTION bifang.guard_deletes() IS
+	'Trigger that refuses commits of other engines that would bring back rows with pending deletes.';
+COMMENT ON FUNCTION bifang.guard_log() IS
+	'Trigger that refuses commits of other engines that would lose or duplicate log rows, and makes their drops wait for writers.';
+COMMENT ON TABLE bifang.identity IS
+	'One row with the id of this catalog in ownership markers, and the cluster that it belongs to.';
+COMMENT ON TABLE bifang.catalog IS
+	'The server that owns each catalog.';
+COMMENT ON COLUMN bifang.catalog.server IS
+	'The OID of the server, or 0 after it was dropped.';
+COMMENT ON COLUMN bifang.catalog.by_name IS
+	'True if the catalog was named after the server, not by the option catalog_name.';
+COMMENT ON COLUMN bifang.catalog.origin IS
+	'The database in which the server''s OID is valid: <system identifier>/<database oid>/<oid of this table>.';
+COMMENT ON TABLE bifang.catalog_share IS
+	'The other servers that may use each catalog.';
+COMMENT ON TABLE bifang.ledger IS
+	'The ledgers, which are the append-only row sequences that make up each table''s log.';
+COMMENT ON COLUMN bifang.ledger.timeline IS
+	'The only WAL timeline on which the ledger accepts rows, or 0 if it was recovered from files.';
+COMMENT ON COLUMN bifang.ledger.released IS
+	'True if the rows of this ledger and of all older ones are only in Parquet. The older ledgers have no row here.';
+COMMENT ON COLUMN bifang.ledger.avro_schema IS
+	'The row schema of a ledger without a directory (log_storage wal), else NULL.';
+COMMENT ON TABLE bifang.append IS
+	'The committed end of each ledger''s files. The largest visible end counts.';
+COMMENT ON TABLE bifang.tail IS
+	'Record batches that are in no file yet: all live rows with log_storage wal, else those of small transactions.';
+COMMENT ON COLUMN bifang.tail.total_bytes IS
+	'The running total of bytes in the ledger''s tail. It orders the rows into which a long batch is split.';
+COMMENT ON TABLE bifang.tail_keys IS
+	'The key index of the rows in bifang.tail.';
+COMMENT ON COLUMN bifang.tail_keys.written_at IS
+	'The written_at of the bifang.tail row that has the last indexed entry.';
+COMMENT ON TABLE bifang.change IS
+	'One row for each file or ledger that a DELETE, UPDATE or TRUNCATE changed. It stays until the snapshot that published it expires.';
+COMMENT ON COLUMN bifang.change.lane IS
+	'The writer slot. One transaction uses it at a time, so its changes become visible in id order.';
+COMMENT ON COLUMN bifang.change.sequence_number IS
+	'The sequence number of the snapshot that published the change, or 0 while it is pending.';
+COMMENT ON TABLE bifang.deleted IS
+	'The rows that each change deleted or updated, by position or entry.';
+COMMENT ON COLUMN bifang.deleted.source IS
+	'The ledger id, or if negative, a hash of the data file''s path.';
+COMMENT ON COLUMN bifang.deleted.ordinal IS
+	'The number of the statement''s new row that replaced this one, or -1.';
+COMMENT ON TABLE bifang.garbage IS
+	'Unreferenced files that wait for removal until xid is older than every snapshot.';
+COMMENT ON TABLE bifang.job IS
+	'The rows behind the view bifang.jobs.';
+COMMENT ON TABLE bifang.work IS
+	'The worker''s last run of each job for each table, and the retry time of a failed one.';
+COMMENT ON FUNCTION bifang.catalog_of(oid) IS
+	'Returns the name of the catalog that a server uses, or NULL if it may use none.';
+COMMENT ON VIEW bifang.usable_catalog IS
+	'The catalogs whose tables the current role may all use. The other views are built on it.';
+COMMENT ON VIEW bifang.tables IS
+	'The lake tables and the foreign tables that are bound to them.';
+COMMENT ON VIEW bifang.jobs IS
+	'Finished maintenance jobs, and the jobs of background workers that failed.';
+COMMENT ON VIEW bifang.ledgers IS
+	'The ledgers, with their states and numbers of committed entries.';
+COMMENT ON FUNCTION bifang.table_lag(regclass) IS
+	'Returns the lag of one table. The view bifang.lag shows it for all tables.';
+COMMENT ON VIEW bifang.lag IS
+	'The rows of each table that have not reached the lake, their age, and the worker''s failing jobs.';
+COMMENT ON FUNCTION bifang.progress_rows() IS
+	'Returns the running commands for the view bifang.progress.';
+COMMENT ON VIEW bifang.progress IS
+	'The progress of running commit, offload, optimize, expire, check and COPY commands.';
+COMMENT ON FUNCTION bifang.create_table(name, text, text, regclass, text[]) IS
+	'Creates a lake table with the columns of a relation. Returns its UUID.';
+COMMENT ON FUNCTION bifang.create_table(name, text, text, text, text[]) IS
+	'Creates a lake table from a column list such as ''id bigint not null, ts timestamptz''. Returns its UUID.';
+COMMENT ON FUNCTION bifang.register_table(name, text, text, text) IS
+	'Adds an existing Iceberg table to the catalog, by its directory or metadata file. Returns its UUID.';
+COMMENT ON FUNCTION bifang.drop_table(name, text, text, boolean) IS
+	'Removes a lake table from the catalog. With purge, its files are deleted after bifang.garbage_grace.';
+COMMENT ON FUNCTION bifang.set_property(regclass, text, text) IS
+	'Sets an Iceberg table property, or removes it if the value is NULL. Also accepts a partitioned table.';
+COMMENT ON FUNCTION bifang.set_partitioning(regclass, text) IS
+	'Sets the partitioning of rows that are committed afterwards, such as ''day(ts), bucket(16, id)''. An empty text means no partitioning.';
+COMMENT ON FUNCTION bifang.set_key(regclass, text) IS
+	'Sets the key column, or removes it with NULL. Ledgers that are written or offloaded afterwards get an index on it, and Parquet files get a Bloom filter.';
+COMMENT ON FUNCTION bifang.set_sort_order(regclass, text) IS
+	'Sets the sort order of files that optimize writes afterwards, such as ''kind, day(ts) DESC NULLS LAST''. An empty text means no order.';
+COMMENT ON FUNCTION bifang.share_catalog(name, name) IS
+	'Lets another server read and write the tables of a server''s catalog. The caller must own the first server.';
+COMMENT ON FUNCTION bifang.unshare_catalog(name, name) IS
+	'Revokes the access that share_catalog gave.';
+COMMENT ON FUNCTION bifang.adopt_catalog(text, name) IS
+	'Makes a server the owner of a catalog. The caller must be a superuser or own both the old and the new server.';
+COMMENT ON FUNCTION bifang.commit(regclass) IS
+	'Records the log''s new rows in the Iceberg metadata as logical files, and publishes pending deletes. For a partitioned table it returns sums, and a snapshot_id only if exactly one partition changed.';
+COMMENT ON FUNCTION bifang.roll(regclass, boolean) IS
+	'Closes the open ledgers that have rows and no writer. With wait, it waits for the writers. Returns the number of closed ledgers. Also accepts a partitioned table.';
+COMMENT ON FUNCTION bifang.offload(regclass) IS
+	'Copies closed ledgers to offload files in the warehouse, and queues their live files for removal. Also accepts a partitioned table.';
+COMMENT ON FUNCTION bifang.settle(regclass) IS
+	'Moves the rows of small transactions from bifang.tail to files, for ledgers without a writer. Returns the number of ledgers.';
+COMMENT ON FUNCTION bifang.optimize(regclass, bigint, text) IS
+	'Writes committed rows as Parquet files on the branch main, and compacts the files that rewrite selects: small, due, all or none. target_bytes defaults to the property write.target-file-size-bytes, or 128 MiB. Returns the new snapshot, the files, rows and bytes written from the log, and the numbers of files before and after compaction. For a partitioned table it returns sums.';
+COMMENT ON FUNCTION bifang.expire(regclass, interval, integer) IS
+	'Expires old snapshots and releases the ledgers that no snapshot needs. older_than defaults to the property history.expire.max-snapshot-age-ms, or 5 days. keep is the minimum number of snapshots on each branch, and defaults to history.expire.min-snapshots-to-keep, or 1. Returns the numbers of expired snapshots and refs. Also accepts a partitioned table.';
+COMMENT ON FUNCTION bifang.ingest(regclass, bigint, boolean) IS
+	'Copies new records into the table from the topics that feed it, about at_most offsets from each (10 million by default). accept_loss continues after retention has removed records or a topic was re-created. Returns the number of rows.';
+COMMENT ON FUNCTION bifang.remove_garbage() IS
+	'Deletes unreferenced files that no snapshot can see. Returns the number of deleted paths.';
+COMMENT ON FUNCTION bifang.start_worker() IS
+	'Starts the background worker of this database if the library is not preloaded. Returns the launcher''s process id, or NULL if one is already running.';
+COMMENT ON FUNCTION bifang.leftovers() IS
+	'Lists the unreferenced ledger and table directories that remove_garbage() does not delete.';
+COMMENT ON FUNCTION bifang.check(regclass) IS
+	'Verifies the coverage and the files of a table. Returns no rows if it is consistent. Also accepts a partitioned table.';
+COMMENT ON FUNCTION bifang.check() IS
+	'Verifies all writable lake tables of the database, and lists leftover directories.';
+COMMENT ON FUNCTION bifang.repair(regclass) IS
+	'Ends damaged ledgers at their last intact entry, so that the table can be read. Returns the lost entries.';
+COMMENT ON FUNCTION bifang.adopt(boolean) IS
+	'Makes this database the owner of the directories that its catalog references, after a restore, a promotion or pg_upgrade. Returns their number.';
+COMMENT ON FUNCTION bifang.recover(name, boolean, text) IS
+	'Recovers the tables that a lost or dropped catalog has left in the server''s warehouse. force also recovers tables with missing rows. metadata chooses the metadata file if the committed one is unknown.';
+COMMENT ON FUNCTION bifang.options() IS
+	'Lists all options with their values, defaults and descriptions.';
+COMMENT ON FUNCTION bifang."position"(regclass) IS
+	'Returns the table''s current position, as the statement sees it, for use with changes_since. Also accepts a partitioned table.';
+COMMENT ON FUNCTION bifang.manifest(regclass) IS
+	'Lists the Parquet files, logical files and live ranges of a table, with their rows and sizes.';
+COMMENT ON FUNCTION bifang.snapshots(regclass) IS
+	'Lists the snapshots of a lake table.';
+COMMENT ON FUNCTION bifang.refs(regclass) IS
+	'Lists the branches and tags of a lake table.';
+COMMENT ON FUNCTION bifang.history(regclass) IS
+	'Lists the times at which snapshots became current.';
+COMMENT ON FUNCTION bifang.files(regclass) IS
+	'Lists the data files of the snapshot that the table reads.';
+COMMENT ON FUNCTION bifang.manifests(regclass) IS
+	'Lists the manifests of the snapshot that the table reads.';
+COMMENT ON FUNCTION bifang.partitions(regclass) IS
+	'Lists the partitions of a lake table, with their files, rows and sizes.';
+COMMENT ON FUNCTION bifang.parquet_metadata(text) IS
+	'Lists the row groups and columns of Parquet files, given by path or glob.';
+COMMENT ON FUNCTION bifang.log_segment(text) IS
+	'Lists the batches of a log segment, or of all segments in a Kafka partition or ledger directory.';
+COMMENT ON FUNCTION bifang.offload_file(text) IS
+	'Summarizes an offload file: its entries, size, time range and schema.';
+COMMENT ON FUNCTION bifang.serve_tables(name, text) IS
+	'Used by remote servers. Lists the lake tables of a namespace and their metadata files.';
+COMMENT ON FUNCTION bifang.serve_manifest(name, text, text) IS
+	'Used by remote servers. Returns a table''s metadata file (kind metadata), its ledgers (live, offloaded, released) and its data files with pending deletes (file, truncated). Paths are UTF-8, and deleted rows are 64-bit Roaring bitmaps.';
+COMMENT ON FUNCTION bifang.serve_ranges(name, text, text, bigint, text, integer) IS
+	'Used by remote servers. Returns the stored record batches of a live ledger for ranges such as ''1-5_20-24'': at least one batch, and up to the given bytes (at most 64 MiB).';

@@ -63,9 +63,9 @@ CREATE TABLE bifang.iceberg_tables (
 	PRIMARY KEY (catalog_name, table_namespace, table_name)
 ) USING heap;
 COMMENT ON TABLE bifang.iceberg_tables IS
-	'where the metadata of each Iceberg table stands; layout of the Iceberg SQL catalog, version V1';
+	'The current metadata file of each Iceberg table, in the layout of the Iceberg SQL catalog (V1).';
 COMMENT ON COLUMN bifang.iceberg_tables.table_id IS
-	'what ledgers and jobs know the table by; stays when the table is renamed';
+	'The number by which ledgers and jobs refer to the table. A rename keeps it.';
 COMMENT ON COLUMN bifang.iceberg_tables.table_uuid IS
 	'uuid that the table''s metadata had when it was made or registered here';
 COMMENT ON SEQUENCE bifang.iceberg_tables_table_id_seq IS 'numbers of lake tables';
@@ -78,12 +78,12 @@ CREATE TABLE bifang.iceberg_namespace_properties (
 	PRIMARY KEY (catalog_name, namespace, property_key)
 ) USING heap;
 COMMENT ON TABLE bifang.iceberg_namespace_properties IS
-	'namespaces of the Iceberg SQL catalog';
+	'The namespaces of the Iceberg SQL catalog.';
 
 CREATE FUNCTION bifang.guard_deletes() RETURNS trigger
 	LANGUAGE C VOLATILE AS 'MODULE_PATHNAME', 'bifang_guard_deletes';
 COMMENT ON FUNCTION bifang.guard_deletes() IS
-	'refuses commits of other engines that would bring rows back whose deletion is not in the lake yet';
+	'Trigger that refuses commits of other engines that would bring back rows with pending deletes.';
 REVOKE ALL ON FUNCTION bifang.guard_deletes() FROM PUBLIC;
 CREATE TRIGGER guard_deletes AFTER UPDATE ON bifang.iceberg_tables
 	FOR EACH ROW EXECUTE FUNCTION bifang.guard_deletes();
@@ -91,7 +91,7 @@ CREATE TRIGGER guard_deletes AFTER UPDATE ON bifang.iceberg_tables
 CREATE FUNCTION bifang.guard_log() RETURNS trigger
 	LANGUAGE C VOLATILE AS 'MODULE_PATHNAME', 'bifang_guard_log';
 COMMENT ON FUNCTION bifang.guard_log() IS
-	'refuses commits of other engines that would lose or double rows of the log; lets their drops wait for writers';
+	'Trigger that refuses commits of other engines that would lose or duplicate log rows, and makes their drops wait for writers.';
 REVOKE ALL ON FUNCTION bifang.guard_log() FROM PUBLIC;
 CREATE TRIGGER guard_log AFTER UPDATE OR DELETE ON bifang.iceberg_tables
 	FOR EACH ROW EXECUTE FUNCTION bifang.guard_log();
@@ -108,7 +108,7 @@ CREATE TABLE bifang.identity (
 ) USING heap;
 CREATE UNIQUE INDEX identity_one_row ON bifang.identity ((true));
 COMMENT ON TABLE bifang.identity IS
-	'one row: what tells this catalog''s directories from others'', and the cluster that it belongs to';
+	'One row with the id of this catalog in ownership markers, and the cluster that it belongs to.';
 INSERT INTO bifang.identity
 	SELECT pg_catalog.replace(pg_catalog.gen_random_uuid()::text, '-', ''), system_identifier::text
 	FROM pg_catalog.pg_control_system();
@@ -121,13 +121,15 @@ CREATE TABLE bifang.catalog (
 	origin text NOT NULL,
 	by_name boolean NOT NULL
 ) USING heap;
-COMMENT ON TABLE bifang.catalog IS 'which server the tables of a catalog belong to';
-COMMENT ON COLUMN bifang.catalog.server IS '0 once it was dropped';
+COMMENT ON TABLE bifang.catalog IS
+	'The server that owns each catalog.';
+COMMENT ON COLUMN bifang.catalog.server IS
+	'The OID of the server, or 0 after it was dropped.';
 COMMENT ON COLUMN bifang.catalog.owner_name IS 'owner of the server';
 COMMENT ON COLUMN bifang.catalog.by_name IS
-	'the server has no option catalog_name: the catalog has the name that the server had';
+	'True if the catalog was named after the server, not by the option catalog_name.';
 COMMENT ON COLUMN bifang.catalog.origin IS
-	'where the oid means something: <system identifier>/<database oid>/<oid of this table>';
+	'The database in which the server''s OID is valid: <system identifier>/<database oid>/<oid of this table>.';
 
 CREATE TABLE bifang.catalog_share (
 	catalog_name varchar(255) NOT NULL,
@@ -138,7 +140,7 @@ CREATE TABLE bifang.catalog_share (
 ) USING heap;
 CREATE INDEX catalog_share_idx ON bifang.catalog_share (catalog_name);
 COMMENT ON TABLE bifang.catalog_share IS
-	'which other servers may use the tables of a catalog that a server owns';
+	'The other servers that may use each catalog.';
 
 -- The log -----------------------------------------------------------------------------------------
 
@@ -167,17 +169,20 @@ CREATE TABLE bifang.ledger (
 ) USING heap;
 CREATE INDEX ledger_table_idx ON bifang.ledger (table_id, ledger_id);
 CREATE INDEX ledger_state_idx ON bifang.ledger (table_id, state);
-COMMENT ON TABLE bifang.ledger IS 'append-only sequences of rows, the log of each table';
+COMMENT ON TABLE bifang.ledger IS
+	'The ledgers, which are the append-only row sequences that make up each table''s log.';
 COMMENT ON COLUMN bifang.ledger.table_name IS 'name of the table when the ledger was made';
 COMMENT ON COLUMN bifang.ledger.state IS 'o open, c closed, f offloaded, t trimmed';
 COMMENT ON COLUMN bifang.ledger.origin IS
 	'cluster and database that may write it: <system identifier>/<database oid>';
-COMMENT ON COLUMN bifang.ledger.timeline IS 'of WAL, on which alone it gets rows; 0: it was recovered from files';
-COMMENT ON COLUMN bifang.ledger.released IS 'Parquet alone has its rows, and those of all older ledgers of the table, which have no row here any more';
+COMMENT ON COLUMN bifang.ledger.timeline IS
+	'The only WAL timeline on which the ledger accepts rows, or 0 if it was recovered from files.';
+COMMENT ON COLUMN bifang.ledger.released IS
+	'True if the rows of this ledger and of all older ones are only in Parquet. The older ledgers have no row here.';
 COMMENT ON COLUMN bifang.ledger.lost IS
 	'entries that repair() found to be gone, as ranges (5-7_9-9); nothing reads them';
 COMMENT ON COLUMN bifang.ledger.avro_schema IS
-	'of the rows of a live ledger that is all in bifang.tail and has no directory (log_storage wal), else NULL';
+	'The row schema of a ledger without a directory (log_storage wal), else NULL.';
 COMMENT ON COLUMN bifang.ledger.table_id IS 'the table, as bifang.iceberg_tables has it';
 COMMENT ON COLUMN bifang.ledger.table_uuid IS 'uuid of the table when the ledger was made';
 COMMENT ON COLUMN bifang.ledger.catalog_name IS 'catalog of the table when the ledger was made';
@@ -191,7 +196,7 @@ CREATE TABLE bifang.append (
 	PRIMARY KEY (ledger_id, end_entry)
 ) USING heap;
 COMMENT ON TABLE bifang.append IS
-	'acknowledged ends of ledgers; the largest visible one counts, smaller ones are pruned';
+	'The committed end of each ledger''s files. The largest visible end counts.';
 
 -- A row of the tail fits into a page and stays in it.
 CREATE TABLE bifang.tail (
@@ -205,9 +210,9 @@ CREATE TABLE bifang.tail (
 ) USING heap WITH (toast_tuple_target = 8160);
 ALTER TABLE bifang.tail ALTER COLUMN batches SET STORAGE EXTERNAL, ALTER COLUMN batches SET STATISTICS 0;
 COMMENT ON TABLE bifang.tail IS
-	'record batches of ledgers that are in no file yet: those of small transactions, with log_storage wal all live ones';
+	'Record batches that are in no file yet: all live rows with log_storage wal, else those of small transactions.';
 COMMENT ON COLUMN bifang.tail.total_bytes IS
-	'of all batches since the ledger''s tail began, up to these; batches longer than a page are cut into rows that it orders';
+	'The running total of bytes in the ledger''s tail. It orders the rows into which a long batch is split.';
 
 CREATE TABLE bifang.tail_keys (
 	ledger_id bigint NOT NULL,
@@ -219,9 +224,9 @@ CREATE TABLE bifang.tail_keys (
 ) USING heap;
 ALTER TABLE bifang.tail_keys ALTER COLUMN run SET STORAGE EXTERNAL, ALTER COLUMN run SET STATISTICS 0;
 COMMENT ON TABLE bifang.tail_keys IS
-	'the key index of what a ledger has in bifang.tail; without it those rows are scanned';
+	'The key index of the rows in bifang.tail.';
 COMMENT ON COLUMN bifang.tail_keys.written_at IS
-	'of the row of bifang.tail that has the last entry';
+	'The written_at of the bifang.tail row that has the last indexed entry.';
 
 -- DELETE, UPDATE and TRUNCATE ---------------------------------------------------------------------
 -- These tables say where rows are, never what is in them.
@@ -245,10 +250,11 @@ CREATE TABLE bifang.change (
 ) USING heap;
 CREATE INDEX change_sequence_idx ON bifang.change (table_id, sequence_number);
 COMMENT ON TABLE bifang.change IS
-	'what one DELETE, UPDATE or TRUNCATE did to one file or ledger; stays as long as the snapshot that published it';
+	'One row for each file or ledger that a DELETE, UPDATE or TRUNCATE changed. It stays until the snapshot that published it expires.';
 COMMENT ON COLUMN bifang.change.lane IS
-	'has one transaction at a time, so its changes become visible in the order of their numbers';
-COMMENT ON COLUMN bifang.change.sequence_number IS 'of the snapshot that published it; 0: none has yet';
+	'The writer slot. One transaction uses it at a time, so its changes become visible in id order.';
+COMMENT ON COLUMN bifang.change.sequence_number IS
+	'The sequence number of the snapshot that published the change, or 0 while it is pending.';
 COMMENT ON COLUMN bifang.change.kind IS
 	'd: rows deleted; b: rows before an update; a: entries that an update added; t: truncated';
 
@@ -267,10 +273,12 @@ CREATE TABLE bifang.deleted (
 ) USING heap;
 CREATE INDEX deleted_row_idx ON bifang.deleted (table_id, source, row_number);
 CREATE INDEX deleted_change_idx ON bifang.deleted (change_id);
-COMMENT ON TABLE bifang.deleted IS 'which rows a change deleted or updated, by position or entry';
-COMMENT ON COLUMN bifang.deleted.source IS 'the ledger; below 0 a hash of the file''s path';
+COMMENT ON TABLE bifang.deleted IS
+	'The rows that each change deleted or updated, by position or entry.';
+COMMENT ON COLUMN bifang.deleted.source IS
+	'The ledger id, or if negative, a hash of the data file''s path.';
 COMMENT ON COLUMN bifang.deleted.ordinal IS
-	'which of its statement''s new rows took its place; -1: none';
+	'The number of the statement''s new row that replaced this one, or -1.';
 
 -- Maintenance records -----------------------------------------------------------------------------
 
@@ -282,7 +290,7 @@ CREATE TABLE bifang.garbage (
 	queued_at timestamptz NOT NULL
 ) USING heap;
 COMMENT ON TABLE bifang.garbage IS
-	'files that no row names any more, to be removed once xid is older than every snapshot';
+	'Unreferenced files that wait for removal until xid is older than every snapshot.';
 
 CREATE SEQUENCE bifang.job_id_seq AS bigint;
 COMMENT ON SEQUENCE bifang.job_id_seq IS 'numbers of jobs';
@@ -306,7 +314,7 @@ CREATE TABLE bifang.job (
 	retry_at timestamptz
 ) USING heap;
 COMMENT ON TABLE bifang.job IS
-	'what commit, roll and offload did, and what background workers could not do';
+	'The rows behind the view bifang.jobs.';
 COMMENT ON COLUMN bifang.job.failures IS 'runs in a row that failed, up to this one';
 COMMENT ON COLUMN bifang.job.retry_at IS 'when the background worker tries it again';
 
@@ -321,7 +329,7 @@ CREATE TABLE bifang.work (
 	PRIMARY KEY (table_id, kind)
 ) USING heap;
 COMMENT ON TABLE bifang.work IS
-	'the background worker''s last run of each job of each table, and when one that failed is tried again';
+	'The worker''s last run of each job for each table, and the retry time of a failed one.';
 COMMENT ON COLUMN bifang.work.table_id IS '0: a job of the whole database';
 COMMENT ON COLUMN bifang.work.failures IS 'runs in a row that failed; one that runs counts until it has ended';
 
@@ -387,7 +395,7 @@ SELECT pg_catalog.pg_extension_config_dump('bifang.dropped_table', '');
 CREATE FUNCTION bifang.catalog_of(server oid) RETURNS text
 	LANGUAGE C STABLE STRICT AS 'MODULE_PATHNAME', 'bifang_catalog_of_server';
 COMMENT ON FUNCTION bifang.catalog_of(oid) IS
-	'the catalog that a server uses; NULL when it may use none';
+	'Returns the name of the catalog that a server uses, or NULL if it may use none.';
 
 CREATE VIEW bifang.usable_catalog AS
 SELECT bifang.catalog_of(s.oid) AS catalog_name
@@ -395,7 +403,7 @@ FROM pg_catalog.pg_foreign_server s
 JOIN pg_catalog.pg_foreign_data_wrapper w ON w.oid = s.srvfdw
 WHERE w.fdwname = 'bifang_fdw' AND pg_catalog.has_server_privilege(s.oid, 'USAGE');
 COMMENT ON VIEW bifang.usable_catalog IS
-	'catalogs all of whose tables the current role may use; for the other views';
+	'The catalogs whose tables the current role may all use. The other views are built on it.';
 
 CREATE VIEW bifang.tables WITH (security_barrier) AS
 SELECT t.catalog_name,
@@ -428,7 +436,7 @@ WHERE (t.iceberg_type IS NULL OR t.iceberg_type = 'TABLE')
 		OR t.catalog_name IN (SELECT u.catalog_name FROM bifang.usable_catalog u)
 		OR (SELECT rolsuper FROM pg_catalog.pg_roles WHERE rolname = current_user));
 COMMENT ON VIEW bifang.tables IS
-	'lake tables of the catalog and the foreign tables bound to them, if any';
+	'The lake tables and the foreign tables that are bound to them.';
 GRANT SELECT ON bifang.tables TO PUBLIC;
 
 CREATE VIEW bifang.dropped_tables WITH (security_barrier) AS
@@ -448,7 +456,7 @@ WHERE j.table_id IN (SELECT t.table_id FROM bifang.tables t)
 		AND NOT EXISTS (SELECT FROM bifang.iceberg_tables t WHERE t.table_id = j.table_id))
 	OR (SELECT rolsuper FROM pg_catalog.pg_roles WHERE rolname = current_user);
 COMMENT ON VIEW bifang.jobs IS
-	'what commit, roll and offload did, and what background workers could not do';
+	'Finished maintenance jobs, and the jobs of background workers that failed.';
 GRANT SELECT ON bifang.jobs TO PUBLIC;
 
 CREATE VIEW bifang.ledgers WITH (security_barrier) AS
@@ -478,7 +486,8 @@ WHERE l.table_id IN (SELECT t.table_id FROM bifang.tables t)
 	OR (l.catalog_name IN (SELECT u.catalog_name FROM bifang.usable_catalog u)
 		AND NOT EXISTS (SELECT FROM bifang.iceberg_tables t WHERE t.table_id = l.table_id))
 	OR (SELECT rolsuper FROM pg_catalog.pg_roles WHERE rolname = current_user);
-COMMENT ON VIEW bifang.ledgers IS 'ledgers and how many entries of each are acknowledged';
+COMMENT ON VIEW bifang.ledgers IS
+	'The ledgers, with their states and numbers of committed entries.';
 GRANT SELECT ON bifang.ledgers TO PUBLIC;
 
 CREATE FUNCTION bifang.table_lag("table" regclass, OUT live_rows bigint, OUT live_bytes bigint,
@@ -487,7 +496,7 @@ CREATE FUNCTION bifang.table_lag("table" regclass, OUT live_rows bigint, OUT liv
 	OUT uncommitted_since timestamptz, OUT topic_offsets bigint, OUT beyond text, OUT problem text) RETURNS SETOF record
 	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_table_lag';
 COMMENT ON FUNCTION bifang.table_lag(regclass) IS
-	'what of a table is still on its way into the lake; the view bifang.lag has it for all tables';
+	'Returns the lag of one table. The view bifang.lag shows it for all tables.';
 
 CREATE FUNCTION bifang.lag_of("table" regclass, OUT live_rows bigint, OUT live_bytes bigint,
 	OUT tail_rows bigint, OUT tail_bytes bigint, OUT open_ledgers bigint, OUT closed_ledgers bigint,
@@ -533,7 +542,7 @@ LEFT JOIN LATERAL (
 	FROM bifang.work f WHERE f.table_id = t.table_id AND f.failures > 0 AND f.ended_at IS NOT NULL
 ) w ON true;
 COMMENT ON VIEW bifang.lag IS
-	'what of each table is still on its way into the lake, how long it has been, and which jobs of the background worker fail';
+	'The rows of each table that have not reached the lake, their age, and the worker''s failing jobs.';
 GRANT SELECT ON bifang.lag TO PUBLIC;
 
 CREATE FUNCTION bifang.progress_rows(OUT pid integer, OUT command text, OUT relid oid, OUT phase text,
@@ -541,7 +550,7 @@ CREATE FUNCTION bifang.progress_rows(OUT pid integer, OUT command text, OUT reli
 	OUT started_at timestamptz) RETURNS SETOF record
 	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_progress_rows';
 COMMENT ON FUNCTION bifang.progress_rows() IS
-	'commands that run on tables that the caller may read; for the view bifang.progress';
+	'Returns the running commands for the view bifang.progress.';
 
 CREATE VIEW bifang.progress WITH (security_barrier) AS
 SELECT p.pid, p.command, t.namespace, t.table_name, t.foreign_table, p.phase, p.done, p.total,
@@ -557,7 +566,7 @@ FROM (
 ) p
 JOIN bifang.tables t ON t.foreign_table = p.relid;
 COMMENT ON VIEW bifang.progress IS
-	'commit, offload, optimize, expire, check and COPY that run on lake tables, and how far they are';
+	'The progress of running commit, offload, optimize, expire, check and COPY commands.';
 GRANT SELECT ON bifang.progress TO PUBLIC;
 
 -- Creating and configuring tables -----------------------------------------------------------------
@@ -568,25 +577,25 @@ CREATE FUNCTION bifang.create_table(server name, namespace text, table_name text
 	columns regclass, partition_by text[] DEFAULT '{}') RETURNS text
 	LANGUAGE C VOLATILE AS 'MODULE_PATHNAME', 'bifang_create_table_like';
 COMMENT ON FUNCTION bifang.create_table(name, text, text, regclass, text[]) IS
-	'makes a lake table with the columns of a relation; returns its uuid';
+	'Creates a lake table with the columns of a relation. Returns its UUID.';
 
 CREATE FUNCTION bifang.create_table(server name, namespace text, table_name text,
 	columns text, partition_by text[] DEFAULT '{}') RETURNS text
 	LANGUAGE C VOLATILE AS 'MODULE_PATHNAME', 'bifang_create_table_text';
 COMMENT ON FUNCTION bifang.create_table(name, text, text, text, text[]) IS
-	'makes a lake table from a column list such as ''id bigint not null, ts timestamptz''; returns its uuid';
+	'Creates a lake table from a column list such as ''id bigint not null, ts timestamptz''. Returns its UUID.';
 
 CREATE FUNCTION bifang.register_table(server name, namespace text, table_name text, location text)
 	RETURNS text
 	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_register_table';
 COMMENT ON FUNCTION bifang.register_table(name, text, text, text) IS
-	'adopts an existing Iceberg table (directory or metadata file) into the catalog; returns its uuid';
+	'Adds an existing Iceberg table to the catalog, by its directory or metadata file. Returns its UUID.';
 
 CREATE FUNCTION bifang.drop_table(server name, namespace text, table_name text,
 	purge boolean DEFAULT false) RETURNS void
 	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_drop_table';
 COMMENT ON FUNCTION bifang.drop_table(name, text, text, boolean) IS
-	'removes a lake table from the catalog; with purge its files go as well, once nobody can see them';
+	'Removes a lake table from the catalog. With purge, its files are deleted after bifang.garbage_grace.';
 
 CREATE FUNCTION bifang.undrop_table(server name, namespace text, table_name text) RETURNS void
 	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_undrop_table';
@@ -602,36 +611,37 @@ COMMENT ON FUNCTION bifang.rename_table(name, text, text, text, text) IS
 CREATE FUNCTION bifang.set_property("table" regclass, key text, value text) RETURNS void
 	LANGUAGE C VOLATILE AS 'MODULE_PATHNAME', 'bifang_set_property';
 COMMENT ON FUNCTION bifang.set_property(regclass, text, text) IS
-	'sets a property of the lake table, or removes it (NULL); of a partitioned table, of all partitions';
+	'Sets an Iceberg table property, or removes it if the value is NULL. Also accepts a partitioned table.';
 
 CREATE FUNCTION bifang.set_partitioning("table" regclass, partition_by text) RETURNS void
 	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_set_partitioning';
 COMMENT ON FUNCTION bifang.set_partitioning(regclass, text) IS
-	'says how rows are partitioned that are committed to the lake from now on: ''day(ts), bucket(16, id)''; an empty text: not at all';
+	'Sets the partitioning of rows that are committed afterwards, such as ''day(ts), bucket(16, id)''. An empty text means no partitioning.';
 
 CREATE FUNCTION bifang.set_key("table" regclass, key_column text) RETURNS void
 	LANGUAGE C VOLATILE AS 'MODULE_PATHNAME', 'bifang_set_key';
 COMMENT ON FUNCTION bifang.set_key(regclass, text) IS
-	'says by which column rows are looked up (NULL: none): ledgers that are written or offloaded from now on get an index of it, Parquet files a Bloom filter';
+	'Sets the key column, or removes it with NULL. Ledgers that are written or offloaded afterwards get an index on it, and Parquet files get a Bloom filter.';
 
 CREATE FUNCTION bifang.set_sort_order("table" regclass, sort_by text) RETURNS void
 	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_set_sort_order';
 COMMENT ON FUNCTION bifang.set_sort_order(regclass, text) IS
-	'says how bifang.optimize sorts the rows of files from now on: ''kind, day(ts) DESC NULLS LAST''; an empty text: not at all';
+	'Sets the sort order of files that optimize writes afterwards, such as ''kind, day(ts) DESC NULLS LAST''. An empty text means no order.';
 
 CREATE FUNCTION bifang.share_catalog(server name, with_server name) RETURNS void
 	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_share_catalog';
 COMMENT ON FUNCTION bifang.share_catalog(name, name) IS
-	'lets another server use the tables of a server''s catalog; for the owner of the first';
+	'Lets another server read and write the tables of a server''s catalog. The caller must own the first server.';
 
 CREATE FUNCTION bifang.unshare_catalog(server name, with_server name) RETURNS void
 	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_unshare_catalog';
-COMMENT ON FUNCTION bifang.unshare_catalog(name, name) IS 'takes back what share_catalog gave';
+COMMENT ON FUNCTION bifang.unshare_catalog(name, name) IS
+	'Revokes the access that share_catalog gave.';
 
 CREATE FUNCTION bifang.adopt_catalog(catalog_name text, server name) RETURNS void
 	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_adopt_catalog';
 COMMENT ON FUNCTION bifang.adopt_catalog(text, name) IS
-	'makes the tables of a catalog a server''s own; for who owns both servers, or superusers';
+	'Makes a server the owner of a catalog. The caller must be a superuser or own both the old and the new server.';
 
 -- Maintenance -------------------------------------------------------------------------------------
 
@@ -645,52 +655,52 @@ CREATE FUNCTION bifang.commit("table" regclass, OUT snapshot_id bigint, OUT file
 	OUT rows bigint)
 	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_commit';
 COMMENT ON FUNCTION bifang.commit(regclass) IS
-	'names all acknowledged rows of the log in the lake (branch bifang of the Iceberg table); of a partitioned table, of each partition: sums, and a snapshot_id if one partition alone has a new one';
+	'Records the log''s new rows in the Iceberg metadata as logical files, and publishes pending deletes. For a partitioned table it returns sums, and a snapshot_id only if exactly one partition changed.';
 
 CREATE FUNCTION bifang.roll("table" regclass, wait boolean DEFAULT false) RETURNS integer
 	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_roll';
 COMMENT ON FUNCTION bifang.roll(regclass, boolean) IS
-	'closes the open ledgers that hold rows and that nobody writes (wait: waits for writers), of a partitioned table those of all partitions; returns how many';
+	'Closes the open ledgers that have rows and no writer. With wait, it waits for the writers. Returns the number of closed ledgers. Also accepts a partitioned table.';
 
 CREATE FUNCTION bifang.offload("table" regclass, OUT ledgers integer, OUT entries bigint,
 	OUT bytes bigint)
 	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_offload';
 COMMENT ON FUNCTION bifang.offload(regclass) IS
-	'copies closed ledgers, of a partitioned table those of all partitions, to offload files in the lake; their live files become garbage';
+	'Copies closed ledgers to offload files in the warehouse, and queues their live files for removal. Also accepts a partitioned table.';
 
 CREATE FUNCTION bifang.settle("table" regclass) RETURNS integer
 	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_settle';
 COMMENT ON FUNCTION bifang.settle(regclass) IS
-	'moves rows of small transactions from bifang.tail into files, as far as nobody writes their ledgers; returns of how many ledgers';
+	'Moves the rows of small transactions from bifang.tail to files, for ledgers without a writer. Returns the number of ledgers.';
 
 CREATE FUNCTION bifang.optimize("table" regclass, target_bytes bigint DEFAULT NULL, rewrite text DEFAULT 'small',
 	OUT snapshot_id bigint, OUT files integer, OUT rows bigint, OUT bytes bigint, OUT rewritten integer, OUT rewritten_to integer)
 	RETURNS record
 	LANGUAGE C VOLATILE AS 'MODULE_PATHNAME', 'bifang_optimize';
 COMMENT ON FUNCTION bifang.optimize(regclass, bigint, text) IS
-	'writes rows that bifang.commit has named as Parquet files of about target_bytes (NULL: the table''s property write.target-file-size-bytes, else 128 MiB) of the lake (branch main of the Iceberg table, which every engine reads), and data files again (rewrite: small ones and those with deletes, those that are due, all or none); returns the new snapshot of main, the files, rows and bytes made of the log, and how many files were rewritten to how many; of a partitioned table, of each partition: sums, and a snapshot_id if one partition alone has a new one';
+	'Writes committed rows as Parquet files on the branch main, and compacts the files that rewrite selects: small, due, all or none. target_bytes defaults to the property write.target-file-size-bytes, or 128 MiB. Returns the new snapshot, the files, rows and bytes written from the log, and the numbers of files before and after compaction. For a partitioned table it returns sums.';
 
 CREATE FUNCTION bifang.expire("table" regclass, older_than interval DEFAULT NULL, keep integer DEFAULT NULL,
 	OUT snapshots integer, OUT refs integer) RETURNS record
 	LANGUAGE C VOLATILE AS 'MODULE_PATHNAME', 'bifang_expire';
 COMMENT ON FUNCTION bifang.expire(regclass, interval, integer) IS
-	'ends snapshots that are older (NULL: than the table''s property history.expire.max-snapshot-age-ms, else 5 days), but for the newest of each branch (NULL: history.expire.min-snapshots-to-keep, else 1), those with tags and what refs say of themselves, and releases ledgers that all other snapshots have as Parquet; returns how many snapshots and refs; of a partitioned table, of all partitions';
+	'Expires old snapshots and releases the ledgers that no snapshot needs. older_than defaults to the property history.expire.max-snapshot-age-ms, or 5 days. keep is the minimum number of snapshots on each branch, and defaults to history.expire.min-snapshots-to-keep, or 1. Returns the numbers of expired snapshots and refs. Also accepts a partitioned table.';
 
 CREATE FUNCTION bifang.ingest("table" regclass, at_most bigint DEFAULT NULL, accept_loss boolean DEFAULT false) RETURNS bigint
 	LANGUAGE C VOLATILE AS 'MODULE_PATHNAME', 'bifang_ingest';
 COMMENT ON FUNCTION bifang.ingest(regclass, bigint, boolean) IS
-	'makes rows of the table of what the topics that feed it have (option feeds_parent), of about at_most offsets each (NULL: 10 million); accept_loss goes on where retention was quicker, or the topic is another one; returns how many rows';
+	'Copies new records into the table from the topics that feed it, about at_most offsets from each (10 million by default). accept_loss continues after retention has removed records or a topic was re-created. Returns the number of rows.';
 
 CREATE FUNCTION bifang.remove_garbage() RETURNS integer
 	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_remove_garbage';
 COMMENT ON FUNCTION bifang.remove_garbage() IS
-	'removes files that nothing names and that no running snapshot can see; returns how many paths';
+	'Deletes unreferenced files that no snapshot can see. Returns the number of deleted paths.';
 REVOKE ALL ON FUNCTION bifang.remove_garbage() FROM PUBLIC;
 
 CREATE FUNCTION bifang.start_worker() RETURNS integer
 	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_start_worker';
 COMMENT ON FUNCTION bifang.start_worker() IS
-	'starts the background worker of this database where shared_preload_libraries does not; returns the process that keeps it running, NULL when there is one';
+	'Starts the background worker of this database if the library is not preloaded. Returns the launcher''s process id, or NULL if one is already running.';
 REVOKE ALL ON FUNCTION bifang.start_worker() FROM PUBLIC;
 
 -- Checking and recovery ---------------------------------------------------------------------------
@@ -698,14 +708,14 @@ REVOKE ALL ON FUNCTION bifang.start_worker() FROM PUBLIC;
 CREATE FUNCTION bifang.leftovers(OUT path text, OUT what text) RETURNS SETOF record
 	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_leftovers';
 COMMENT ON FUNCTION bifang.leftovers() IS
-	'directories of ledgers and tables that no catalog row names and remove_garbage() leaves alone';
+	'Lists the unreferenced ledger and table directories that remove_garbage() does not delete.';
 REVOKE ALL ON FUNCTION bifang.leftovers() FROM PUBLIC;
 
 CREATE FUNCTION bifang.check("table" regclass, OUT severity text, OUT subject text, OUT what text)
 	RETURNS SETOF record
 	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_check';
 COMMENT ON FUNCTION bifang.check(regclass) IS
-	'verifies coverage and files of a table, or of each partition of a partitioned table; no rows = all is well';
+	'Verifies the coverage and the files of a table. Returns no rows if it is consistent. Also accepts a partitioned table.';
 
 CREATE FUNCTION bifang.check(OUT foreign_table regclass, OUT severity text, OUT subject text, OUT what text)
 	RETURNS SETOF record
@@ -722,27 +732,27 @@ CREATE FUNCTION bifang.check(OUT foreign_table regclass, OUT severity text, OUT 
 	SELECT NULL, 'notice', l.path, 'left over: ' || l.what FROM bifang.leftovers() l
 	$$;
 COMMENT ON FUNCTION bifang.check() IS
-	'verifies all lake tables of the database that a foreign table can write, and tells of what others have left as bifang.leftovers() does; for superusers';
+	'Verifies all writable lake tables of the database, and lists leftover directories.';
 REVOKE ALL ON FUNCTION bifang.check() FROM PUBLIC;
 
 CREATE FUNCTION bifang.repair("table" regclass, OUT ledger_id bigint, OUT first_entry bigint,
 	OUT last_entry bigint, OUT why text) RETURNS SETOF record
 	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_repair';
 COMMENT ON FUNCTION bifang.repair(regclass) IS
-	'ends damaged ledgers at what is there, so that the rest can be read; returns which entries are gone';
+	'Ends damaged ledgers at their last intact entry, so that the table can be read. Returns the lost entries.';
 REVOKE ALL ON FUNCTION bifang.repair(regclass) FROM PUBLIC;
 
 CREATE FUNCTION bifang.adopt(force boolean DEFAULT false) RETURNS integer
 	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_adopt';
 COMMENT ON FUNCTION bifang.adopt(boolean) IS
-	'takes over the directories that the catalog names, after pg_upgrade or a move, from whoever had them; returns how many';
+	'Makes this database the owner of the directories that its catalog references, after a restore, a promotion or pg_upgrade. Returns their number.';
 REVOKE ALL ON FUNCTION bifang.adopt(boolean) FROM PUBLIC;
 
 CREATE FUNCTION bifang.recover(server name, force boolean DEFAULT false, metadata text DEFAULT '', OUT namespace text, OUT table_name text,
 	OUT ledgers integer, OUT entries bigint, OUT problem text) RETURNS SETOF record
 	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_recover';
 COMMENT ON FUNCTION bifang.recover(name, boolean, text) IS
-	'makes tables of directories that a dropped catalog has left in the server''s warehouse (force: also where rows that the lake names are gone; metadata: the file that counts, where that is not known); returns them';
+	'Recovers the tables that a lost or dropped catalog has left in the server''s warehouse. force also recovers tables with missing rows. metadata chooses the metadata file if the committed one is unknown.';
 REVOKE ALL ON FUNCTION bifang.recover(name, boolean, text) FROM PUBLIC;
 
 -- Looking at tables and files ---------------------------------------------------------------------
@@ -751,37 +761,39 @@ CREATE FUNCTION bifang.options(OUT name text, OUT applies_to text, OUT kind text
 	OUT default_value text, OUT role text, OUT description text) RETURNS SETOF record
 	LANGUAGE C STABLE STRICT AS 'MODULE_PATHNAME', 'bifang_options';
 COMMENT ON FUNCTION bifang.options() IS
-	'options of servers, foreign tables, columns and IMPORT FOREIGN SCHEMA';
+	'Lists all options with their values, defaults and descriptions.';
 
 CREATE FUNCTION bifang."position"("table" regclass) RETURNS text
 	LANGUAGE C STABLE STRICT PARALLEL RESTRICTED AS 'MODULE_PATHNAME', 'bifang_position';
 COMMENT ON FUNCTION bifang."position"(regclass) IS
-	'how far a table, or each partition of a partitioned table, has come as the statement sees it; for changes_since';
+	'Returns the table''s current position, as the statement sees it, for use with changes_since. Also accepts a partitioned table.';
 
 CREATE FUNCTION bifang.manifest("table" regclass, OUT form text, OUT file text,
 	OUT ledger_id bigint, OUT ranges text, OUT rows bigint, OUT bytes bigint, OUT spec_id integer,
 	OUT sequence_number bigint) RETURNS SETOF record
 	LANGUAGE C STABLE STRICT AS 'MODULE_PATHNAME', 'bifang_manifest';
 COMMENT ON FUNCTION bifang.manifest(regclass) IS
-	'Parquet files, logical ranges and live ranges that make up a table now';
+	'Lists the Parquet files, logical files and live ranges of a table, with their rows and sizes.';
 
 CREATE FUNCTION bifang.snapshots("table" regclass, OUT snapshot_id bigint, OUT parent_id bigint,
 	OUT sequence_number bigint, OUT committed_at timestamptz, OUT operation text, OUT refs text,
 	OUT summary jsonb) RETURNS SETOF record
 	LANGUAGE C STABLE STRICT AS 'MODULE_PATHNAME', 'bifang_snapshots';
-COMMENT ON FUNCTION bifang.snapshots(regclass) IS 'snapshots of a lake table''s metadata';
+COMMENT ON FUNCTION bifang.snapshots(regclass) IS
+	'Lists the snapshots of a lake table.';
 
 CREATE FUNCTION bifang.refs("table" regclass, OUT name text, OUT kind text, OUT snapshot_id bigint,
 	OUT committed_at timestamptz) RETURNS SETOF record
 	LANGUAGE C STABLE STRICT AS 'MODULE_PATHNAME', 'bifang_refs';
-COMMENT ON FUNCTION bifang.refs(regclass) IS 'branches and tags of a lake table';
+COMMENT ON FUNCTION bifang.refs(regclass) IS
+	'Lists the branches and tags of a lake table.';
 
 CREATE FUNCTION bifang.history("table" regclass, OUT made_current_at timestamptz,
 	OUT snapshot_id bigint, OUT parent_id bigint, OUT is_current_ancestor boolean)
 	RETURNS SETOF record
 	LANGUAGE C STABLE STRICT AS 'MODULE_PATHNAME', 'bifang_history';
 COMMENT ON FUNCTION bifang.history(regclass) IS
-	'when which snapshot became the current one of a lake table';
+	'Lists the times at which snapshots became current.';
 
 CREATE FUNCTION bifang.files("table" regclass, OUT file text, OUT format text, OUT partition text,
 	OUT spec_id integer, OUT rows bigint, OUT bytes bigint, OUT delete_files integer,
@@ -789,7 +801,7 @@ CREATE FUNCTION bifang.files("table" regclass, OUT file text, OUT format text, O
 	RETURNS SETOF record
 	LANGUAGE C STABLE STRICT AS 'MODULE_PATHNAME', 'bifang_files';
 COMMENT ON FUNCTION bifang.files(regclass) IS
-	'data files of a lake table at the point in time that it is read at';
+	'Lists the data files of the snapshot that the table reads.';
 
 CREATE FUNCTION bifang.manifests("table" regclass, OUT file text, OUT content text,
 	OUT bytes bigint, OUT spec_id bigint, OUT sequence_number bigint, OUT snapshot_id bigint,
@@ -797,14 +809,14 @@ CREATE FUNCTION bifang.manifests("table" regclass, OUT file text, OUT content te
 	OUT added_rows bigint, OUT existing_rows bigint, OUT deleted_rows bigint) RETURNS SETOF record
 	LANGUAGE C STABLE STRICT AS 'MODULE_PATHNAME', 'bifang_manifests';
 COMMENT ON FUNCTION bifang.manifests(regclass) IS
-	'manifests of the snapshot that a lake table is read at';
+	'Lists the manifests of the snapshot that the table reads.';
 
 CREATE FUNCTION bifang.partitions("table" regclass, OUT partition text, OUT spec_id integer,
 	OUT files bigint, OUT rows bigint, OUT bytes bigint, OUT files_with_deletes bigint)
 	RETURNS SETOF record
 	LANGUAGE C STABLE STRICT AS 'MODULE_PATHNAME', 'bifang_partitions';
 COMMENT ON FUNCTION bifang.partitions(regclass) IS
-	'partitions of a lake table, with what is in them';
+	'Lists the partitions of a lake table, with their files, rows and sizes.';
 
 CREATE FUNCTION bifang.parquet_metadata(path text, OUT file text, OUT row_group integer,
 	OUT rows bigint, OUT column_path text, OUT physical_type text, OUT codec text,
@@ -813,7 +825,7 @@ CREATE FUNCTION bifang.parquet_metadata(path text, OUT file text, OUT row_group 
 	RETURNS SETOF record
 	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_parquet_metadata';
 COMMENT ON FUNCTION bifang.parquet_metadata(text) IS
-	'row groups and columns of Parquet files, by path or glob';
+	'Lists the row groups and columns of Parquet files, given by path or glob.';
 
 CREATE FUNCTION bifang.log_segment(path text, OUT file text, OUT "position" bigint,
 	OUT bytes integer, OUT base_offset bigint, OUT last_offset bigint, OUT records integer,
@@ -821,32 +833,33 @@ CREATE FUNCTION bifang.log_segment(path text, OUT file text, OUT "position" bigi
 	OUT producer_id bigint, OUT transactional boolean, OUT control boolean) RETURNS SETOF record
 	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_log_segment';
 COMMENT ON FUNCTION bifang.log_segment(text) IS
-	'batches of a log segment, or of all segments of a Kafka partition or live ledger';
+	'Lists the batches of a log segment, or of all segments in a Kafka partition or ledger directory.';
 
 CREATE FUNCTION bifang.offload_file(path text, OUT entries bigint, OUT batches bigint,
 	OUT index_blocks bigint, OUT bytes bigint, OUT min_timestamp timestamptz,
 	OUT max_timestamp timestamptz, OUT avro_schema text) RETURNS SETOF record
 	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_offload_file';
-COMMENT ON FUNCTION bifang.offload_file(text) IS 'what an offload file holds';
+COMMENT ON FUNCTION bifang.offload_file(text) IS
+	'Summarizes an offload file: its entries, size, time range and schema.';
 
 -- Serving readers in other databases (option remote) ----------------------------------------------
 
 CREATE FUNCTION bifang.serve_tables(server name, namespace text) RETURNS TABLE (table_name text, metadata_location text)
 	LANGUAGE C STABLE STRICT AS 'MODULE_PATHNAME', 'bifang_serve_tables';
 COMMENT ON FUNCTION bifang.serve_tables(name, text) IS
-	'for readers in other databases: the lake tables of a namespace, and their metadata files';
+	'Used by remote servers. Lists the lake tables of a namespace and their metadata files.';
 
 CREATE FUNCTION bifang.serve_manifest(server name, namespace text, table_name text)
 	RETURNS TABLE (kind text, path bytea, ledger_id bigint, entries bigint, entry_bytes bigint, lost text, deleted bytea)
 	LANGUAGE C STABLE STRICT AS 'MODULE_PATHNAME', 'bifang_serve_manifest';
 COMMENT ON FUNCTION bifang.serve_manifest(name, text, text) IS
-	'for readers in other databases: a table''s metadata file (kind metadata), its ledgers (live, offloaded, released) and data files with deletes that the lake lacks (file, truncated); paths in UTF-8, deleted rows as 64-bit Roaring bitmaps';
+	'Used by remote servers. Returns a table''s metadata file (kind metadata), its ledgers (live, offloaded, released) and its data files with pending deletes (file, truncated). Paths are UTF-8, and deleted rows are 64-bit Roaring bitmaps.';
 
 CREATE FUNCTION bifang.serve_ranges(server name, namespace text, table_name text, ledger_id bigint, ranges text, bytes integer,
 	OUT avro_schema bytea, OUT batches bytea)
 	LANGUAGE C STABLE STRICT AS 'MODULE_PATHNAME', 'bifang_serve_ranges';
 COMMENT ON FUNCTION bifang.serve_ranges(name, text, text, bigint, text, integer) IS
-	'for readers in other databases: the Kafka record batches of a live ledger that have entries of the ranges (''1-5_20-24''), as they are stored, until they are that many bytes (at most 64 MiB); at least one';
+	'Used by remote servers. Returns the stored record batches of a live ledger for ranges such as ''1-5_20-24'': at least one batch, and up to the given bytes (at most 64 MiB).';
 
 -- Event triggers ----------------------------------------------------------------------------------
 -- They are ENABLE ALWAYS because migration tools set session_replication_role, and the lake must

@@ -596,13 +596,14 @@ bifang_ledgers_check_released(const List *ledgers, int64 released)
 	const BifangLedger *first = ledgers != NIL ? linitial(ledgers) : NULL;
 
 	if (first != NULL && first->released && first->id >= released)
-		ereport(ERROR, (errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
-						errmsg("lake table %s.%s was set back to before its ledgers were released",
-							   first->ns, first->table),
-						errdetail("Rows of ledgers up to " INT64_FORMAT
-								  " may be in none of its files, and are not in the log any more.",
-								  first->id),
-						errhint("Let the catalog name the newer metadata again.")));
+		ereport(ERROR,
+				(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+				 errmsg("lake table %s.%s was rolled back to metadata that needs released ledgers",
+						first->ns, first->table),
+				 errdetail("Rows of ledgers up to " INT64_FORMAT
+						   " may be in none of its files, and are not in the log any more.",
+						   first->id),
+				 errhint("Point the catalog at the newer metadata file again.")));
 }
 
 void

@@ -104,8 +104,8 @@ parse(MemoryContext cxt, const char *text, int32 *n)
 
 	if (status == BF_ERR_CORRUPT)
 		ereport(ERROR, (errcode(ERRCODE_INVALID_PARAMETER_VALUE),
-						errmsg("changes_since is no position: %s", err.text),
-						errhint("bifang.position() returns one.")));
+						errmsg("changes_since is not a valid position: %s", err.text),
+						errhint("Use a result of bifang.position().")));
 	BIFANG_CHECK(status, &err);
 	return tables;
 }

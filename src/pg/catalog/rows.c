@@ -78,7 +78,7 @@ look_up_relid(const char *name)
 		ereport(ERROR,
 				(errcode(ERRCODE_UNDEFINED_OBJECT), errmsg("\"bifang.%s\" does not exist", name),
 				 errhint(OidIsValid(get_extension_oid("bifang_fdw", true))
-							 ? "The extension is older than the library: ALTER EXTENSION "
+							 ? "The extension is older than the library. Run ALTER EXTENSION "
 							   "bifang_fdw UPDATE."
 							 : "Run CREATE EXTENSION bifang_fdw in this database.")));
 	return relid;
@@ -133,12 +133,11 @@ void
 bifang_rows_read(Relation rel, HeapTuple tuple, int natts, Datum *values, bool *nulls)
 {
 	if (RelationGetDescr(rel)->natts != natts)
-		ereport(ERROR,
-				(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
-				 errmsg("\"bifang.%s\" has %d columns, not %d", RelationGetRelationName(rel),
-						RelationGetDescr(rel)->natts, natts),
-				 errhint("The library and the extension's objects are of different versions: "
-						 "ALTER EXTENSION bifang_fdw UPDATE.")));
+		ereport(ERROR, (errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+						errmsg("\"bifang.%s\" has %d columns, not %d", RelationGetRelationName(rel),
+							   RelationGetDescr(rel)->natts, natts),
+						errhint("The library and the extension have different versions. Run ALTER "
+								"EXTENSION bifang_fdw UPDATE.")));
 	heap_deform_tuple(tuple, RelationGetDescr(rel), values, nulls);
 }
 

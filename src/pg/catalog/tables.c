@@ -229,10 +229,10 @@ bifang_catalog_check_uuid(const BifangLakeTable *t, const char *uuid)
 	ereport(ERROR,
 			(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
 			 errmsg("metadata of lake table %s.%s is that of another table", t->ns, t->name),
-			 errdetail("It has uuid %s; the table has been %s here.", bifang_shown(uuid), t->uuid),
-			 errhint("Put the table's own metadata back. If another table is meant to stand in "
-					 "its place: bifang.drop_table() without purge, then "
-					 "bifang.register_table().")));
+			 errdetail("The metadata has UUID %s, but the catalog has recorded %s.",
+					   bifang_shown(uuid), t->uuid),
+			 errhint("Restore the table's own metadata. To replace the table, call "
+					 "bifang.drop_table() without purge and then bifang.register_table().")));
 }
 
 static Datum

@@ -134,11 +134,13 @@ end_statement(BifangChanger *changer)
 BIFANG_NORETURN static void
 refuse_past(Relation rel)
 {
-	ereport(ERROR, (errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
-					errmsg("cannot change rows of \"%s\" while settings show its past",
-						   RelationGetRelationName(rel)),
-					errhint("RESET bifang.as_of_snapshot, bifang.as_of_timestamp, bifang.ref and "
-							"bifang.changes_since.")));
+	ereport(
+		ERROR,
+		(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+		 errmsg("cannot change rows of \"%s\" while a time travel or change feed setting is active",
+				RelationGetRelationName(rel)),
+		 errhint("RESET bifang.as_of_snapshot, bifang.as_of_timestamp, bifang.ref and "
+				 "bifang.changes_since.")));
 }
 
 static void
@@ -157,7 +159,7 @@ check_targets(ResultRelInfo *rri, EState *estate)
 			ereport(ERROR,
 					(errcode(ERRCODE_GENERATED_ALWAYS),
 					 errmsg("cannot update column \"%s\"", get_attname(relid, attnum, false)),
-					 errdetail("The column tells where a row is kept.")));
+					 errdetail("It is a metadata column.")));
 	}
 }
 

@@ -225,7 +225,7 @@ check_binding(Oid relid)
 		ereport(WARNING, (errcode(ERRCODE_FDW_TABLE_NOT_FOUND),
 						  errmsg("lake table %s.%s does not exist in catalog \"%s\"", row.ns,
 								 row.name, row.catalog),
-						  errhint("The view bifang.tables lists what exists.")));
+						  errhint("The view bifang.tables lists the existing lake tables.")));
 }
 
 /* The command --------------------------------------------------------------------------------- */

@@ -52,7 +52,7 @@ check_purge(const BifangOptions *o, const BifangLakeTable *row, const BfIceTable
 		ereport(ERROR,
 				(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
 				 errmsg("directory \"%s\" is not known to belong to this table", t->location.found),
-				 errhint("Drop the table without purge, and remove what is to go by hand.")));
+				 errhint("Drop the table without purge, and delete its files by hand.")));
 	bifang_table_check_write(o, t, GetUserId(), "remove");
 }
 
@@ -72,9 +72,10 @@ void
 bifang_refuse_running_insert(const BifangLakeTable *row)
 {
 	if (bifang_modify_is_running(row->id))
-		ereport(ERROR, (errcode(ERRCODE_OBJECT_IN_USE),
-						errmsg("a statement of this session inserts into lake table %s.%s", row->ns,
-							   row->name)));
+		ereport(ERROR,
+				(errcode(ERRCODE_OBJECT_IN_USE),
+				 errmsg("a running statement of this session is inserting into lake table %s.%s",
+						row->ns, row->name)));
 }
 
 void

@@ -154,10 +154,10 @@ check_foreign_coverage(const BifangLake *lake, List *known)
 		if (!found)
 			ereport(ERROR,
 					(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
-					 errmsg("the table names rows in ledger " INT64_FORMAT
+					 errmsg("the table references rows in ledger " INT64_FORMAT
 							", which this database does not have",
 							f->log.ledger_id),
-					 errhint("Let the database that wrote them turn them into Parquet first.")));
+					 errhint("Run bifang.optimize() in the database that wrote the rows first.")));
 	}
 	bifang_catalog_reserve_ledger_ids(id_max);
 }
@@ -168,10 +168,10 @@ refuse_left(const char *dir, const char *uuid)
 {
 	if (bifang_guest_waits(uuid) || bifang_owner_of(dir, uuid) == BIFANG_OWNER_FORMER)
 		ereport(ERROR, (errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
-						errmsg("table \"%s\" was in a catalog that this database had before",
+						errmsg("table \"%s\" belongs to a dropped catalog of this database",
 							   bifang_shown(dir)),
-						errhint("bifang.recover() takes it back with all rows. To do without those "
-								"of its ledgers, register one of its metadata files.")));
+						errhint("Call bifang.recover() to restore it with all rows. To register it "
+								"without the rows of its log, pass one of its metadata files.")));
 }
 
 /* A managed table that is registered again must not be purged. */
@@ -222,7 +222,7 @@ bind_foreign_table(Oid relid, const BifangLakeTable *row)
 
 	if (!bifang_owns_relation(relid, GetUserId()))
 	{
-		ereport(NOTICE, (errmsg("foreign table %s finds the table by its location still", name),
+		ereport(NOTICE, (errmsg("foreign table %s still reads the table by its location", name),
 						 errdetail("You do not own it.")));
 		return;
 	}

@@ -58,13 +58,12 @@ bifang_server_to_read(const char *server, BifangOptions *o)
 	bifang_check_server_usage(s->serverid);
 	if (s->fdwid != get_foreign_data_wrapper_oid("bifang_fdw", false))
 		ereport(ERROR, (errcode(ERRCODE_WRONG_OBJECT_TYPE),
-						errmsg("server \"%s\" is not one of bifang_fdw", s->servername)));
+						errmsg("server \"%s\" does not use bifang_fdw", s->servername)));
 	bifang_server_options_get(s->serverid, o);
 	if (o->remote_catalog)
-		ereport(ERROR,
-				(errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
-				 errmsg("catalog of server \"%s\" is in another database, which is only read",
-						s->servername)));
+		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
+						errmsg("catalog of server \"%s\" is in another database and is read-only",
+							   s->servername)));
 }
 
 void
@@ -111,11 +110,14 @@ shared_catalog(FunctionCallInfo fcinfo, const char *function, BifangOptions *wit
 	bifang_check_server_owner(o.serverid);
 	c = bifang_catalog_of(&o);
 	if (c.standing != BIFANG_CATALOG_OWN)
-		ereport(ERROR,
-				(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
-				 errmsg("server \"%s\" does not own catalog \"%s\"", NameStr(*PG_GETARG_NAME(0)),
-						c.name),
-				 c.standing == BIFANG_CATALOG_FREE ? errhint("It does once it has a table.") : 0));
+		ereport(
+			ERROR,
+			(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+			 errmsg("server \"%s\" does not own catalog \"%s\"", NameStr(*PG_GETARG_NAME(0)),
+					c.name),
+			 c.standing == BIFANG_CATALOG_FREE
+				 ? errhint("A server owns its catalog once it has created or registered a table.")
+				 : 0));
 	Assert(c.owner == o.serverid);
 	bifang_server_options_get(get_foreign_server_oid(NameStr(*PG_GETARG_NAME(1)), false), with);
 	if (with->serverid == o.serverid)
@@ -261,9 +263,10 @@ tell_left(const char *server, List *catalogs)
 	ListCell *lc;
 
 	foreach (lc, catalogs)
-		ereport(NOTICE, (errmsg("tables of catalog \"%s\" stay, without server \"%s\"",
-								(char *) lfirst(lc), server),
-						 errhint("bifang.adopt_catalog() gives them to another one.")));
+		ereport(NOTICE,
+				(errmsg("lake tables of catalog \"%s\" are kept after server \"%s\" is dropped",
+						(char *) lfirst(lc), server),
+				 errhint("Use bifang.adopt_catalog() to assign them to another server.")));
 }
 
 /* The query has no operator, as that of on_create_foreign_table has none. */

@@ -143,7 +143,7 @@ remove_path(const BifangGarbage *g, HTAB *named)
 	if (bifang_is_named(named, id) ||
 		(part && bifang_file_id(parent, &id) && bifang_is_named(named, id)))
 	{
-		notice(g->path, "The catalog still names it, or what it belongs to.");
+		notice(g->path, "The catalog still references it or its table or ledger.");
 		return false;
 	}
 	if (g->is_dir && !is_our_directory(marked))
@@ -359,7 +359,7 @@ search(const Search *s, const char *dir)
 		else if (ours)
 			s->visit(s->arg, &g);
 		else
-			notice(g.path, "Nothing names it, but it does not say that it is of this database.");
+			notice(g.path, "It is unreferenced, but it lacks this database's ownership marker.");
 		bifang_unlock_ledger(id);
 	}
 }
@@ -420,8 +420,7 @@ static void
 keep_unknown(void *arg, const BifangGarbage *g)
 {
 	(void) arg;
-	notice(g->path, "The catalog does not have its ledger: nobody can tell whether rows are lost "
-					"with it.");
+	notice(g->path, "Its ledger is not in the catalog, so it may hold the only copy of its rows.");
 }
 
 static int

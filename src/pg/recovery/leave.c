@@ -116,8 +116,9 @@ refuse_loss(const BifangLedger *l)
 			 errmsg("rows of lake table %s.%s would be lost with the extension", l->ns, l->table),
 			 errdetail("They are in bifang.tail, and directory \"%s\" is not this database's own.",
 					   bifang_shown(l->live_dir)),
-			 errhint("bifang.adopt() takes it over; bifang.roll() and bifang.offload() write the "
-					 "rows to the warehouse; TRUNCATE bifang.tail gives them up.")));
+			 errhint("Call bifang.adopt() to own the directory, or bifang.roll() and "
+					 "bifang.offload() to write the rows to the warehouse. To discard the rows, "
+					 "TRUNCATE bifang.tail.")));
 }
 
 /* Also one that was offloaded: its directory may wait for removal, with more than was acknowledged.
@@ -229,8 +230,8 @@ bifang_on_drop_extension(PG_FUNCTION_ARGS)
 		ereport(NOTICE,
 				(errmsg(INT64_FORMAT " lake tables stay in their directories, with all rows", s.n),
 				 errdetail("\"%s\" is one of them.", bifang_shown(s.dir)),
-				 errhint("bifang.recover() makes tables of them again after CREATE EXTENSION. "
-						 "To be rid of them, drop them with bifang.drop_table(..., purge => true) "
-						 "and call bifang.remove_garbage() before.")));
+				 errhint("After CREATE EXTENSION, bifang.recover() restores them. To delete them "
+						 "instead, call bifang.drop_table(..., purge => true) and "
+						 "bifang.remove_garbage() before you drop the extension.")));
 	PG_RETURN_NULL();
 }

@@ -234,8 +234,8 @@ check_position(char **value, void **extra, GucSource source)
 	bifang_arena_free(arena);
 	if (good)
 		return true;
-	GUC_check_errmsg("changes_since is no position: %s", err.text);
-	GUC_check_errhint("bifang.position() returns one.");
+	GUC_check_errmsg("changes_since is not a valid position: %s", err.text);
+	GUC_check_errhint("Use a result of bifang.position().");
 	return false;
 }
 

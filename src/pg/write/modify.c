@@ -79,7 +79,7 @@ check_lossless(const BifangModify *m, Relation rel)
 
 	if (o->out_of_range != BIFANG_RANGE_ERROR || o->invalid_text != BIFANG_TEXT_ERROR)
 		why =
-			"With its option out_of_range or invalid_text, values would be written back as others.";
+			"With its option out_of_range or invalid_text, replaced values would be written back.";
 	for (int f = 0; f < m->to->n_cols && why == NULL; f++)
 		if (m->to->cols[f].attnum == 0)
 			why = psprintf("It lacks column \"%s\" of the lake table, whose values would be lost.",
@@ -205,7 +205,7 @@ refuse_meta(const BifangModify *m, TupleTableSlot *slot)
 				 errmsg("cannot insert a value into column \"%s\"",
 						NameStr(
 							TupleDescAttr(slot->tts_tupleDescriptor, m->to->meta[i] - 1)->attname)),
-				 errdetail("The column tells where a row is kept.")));
+				 errdetail("It is a metadata column.")));
 }
 
 static void

@@ -68,12 +68,11 @@ static void
 find_row(const BifangOptions *o, Snapshot snap, BifangLakeTable *row)
 {
 	if (!bifang_catalog_lookup(o, snap, row))
-		ereport(ERROR,
-				(errcode(ERRCODE_FDW_TABLE_NOT_FOUND),
-				 errmsg("lake table %s.%s does not exist in catalog \"%s\"", row->ns, row->name,
-						row->catalog),
-				 errhint("The view bifang.tables lists what exists; bifang.create_table() makes a "
-						 "new one.")));
+		ereport(ERROR, (errcode(ERRCODE_FDW_TABLE_NOT_FOUND),
+						errmsg("lake table %s.%s does not exist in catalog \"%s\"", row->ns,
+							   row->name, row->catalog),
+						errhint("The view bifang.tables lists the existing lake tables, and "
+								"bifang.create_table() creates one.")));
 }
 
 /* What out->row names. */

@@ -141,7 +141,7 @@ ok(!-e "$rowless.tmp.0123456789abcdef", 'is removed');
 append_to_file($rowless, 'x');
 is(found(), 'notice: unknown: the catalog does not have its ledger', 'a finished one');
 my ($kept) = (outcome($node, 'SELECT bifang.remove_garbage()'))[2];
-like($kept, qr/NOTICE: .*\Q$stray.bfo\E" is not removed.*does not have its ledger/s, 'is told of');
+like($kept, qr/NOTICE: .*\Q$stray.bfo\E" is not removed.*ledger is not in the catalog/s, 'is told of');
 ok(-e $rowless, 'and kept');
 unlink $rowless or die $!;
 my $live = $log =~ s{/[^/]*/[^/]*$}{}r;

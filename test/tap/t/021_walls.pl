@@ -43,10 +43,10 @@ for my $name (qw(mine fresh))
 	for my $sql ("SELECT * FROM $name", "INSERT INTO $name VALUES (2)", "SELECT bifang.commit('$name')", "SELECT bifang.roll('$name')",
 		"SELECT bifang.offload('$name')", "SELECT bifang.manifest('$name')", "SELECT bifang.drop_table('lake', 'public', '$name', true)")
 	{
-		like(failure($sql), qr/ERROR:  metadata of lake table public\.$name is that of another table\nDETAIL:  It has uuid $uuid{theirs}; the table has been $uuid{$name} here\.\nHINT:  Put/,
+		like(failure($sql), qr/ERROR:  metadata of lake table public\.$name is that of another table\nDETAIL:  The metadata has UUID $uuid{theirs}, but the catalog has recorded $uuid{$name}\.\nHINT:  Restore/,
 			'with the reason');
 	}
-	like(in("SELECT * FROM bifang.check('$name')"), qr/\Aerror\|table\|unreadable: metadata of lake table public\.$name is that of another table\. Put[^\n]*\z/,
+	like(in("SELECT * FROM bifang.check('$name')"), qr/\Aerror\|table\|unreadable: metadata of lake table public\.$name is that of another table\. Restore[^\n]*\z/,
 		'check says that, and nothing of the other table');
 }
 is(in('SELECT count(*), sum(i) FROM theirs'), '200|20100', 'the other table has its rows');
@@ -196,7 +196,7 @@ is(in(as('analyst', 'SELECT string_agg(DISTINCT table_name, \',\' ORDER BY table
 
 # Dropped and made again: nobody's tables, until a superuser says whose they are.
 my ($code, $said, $notice) = outcome($node, 'DROP SERVER renamed CASCADE');
-like($notice, qr/NOTICE:  tables of catalog "own" stay, without server "renamed"\nHINT:  bifang\.adopt_catalog\(\)/, 'what stays is said');
+like($notice, qr/NOTICE:  lake tables of catalog "own" are kept after server "renamed" is dropped\nHINT:  Use bifang\.adopt_catalog\(\)/, 'what stays is said');
 in(as('mallory', 'DROP SERVER own'));
 in('GRANT USAGE ON FOREIGN DATA WRAPPER bifang_fdw TO owner; SET ROLE owner; CREATE SERVER own FOREIGN DATA WRAPPER bifang_fdw');
 for my $role (qw(owner postgres))

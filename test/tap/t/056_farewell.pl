@@ -50,7 +50,7 @@ sql(q{COMMIT PREPARED 'writer'});
 finish_script($dropper);
 
 sql($server);
-like(complaint($register), qr/had before.*HINT:.*recover/s, 'a directory is not registered without its ledgers');
+like(complaint($register), qr/dropped catalog.*HINT:.*recover/s, 'a directory is not registered without its ledgers');
 come_back();
 is(rows('t'), '1 2', 'a writer that was waited for');
 is(sql('SELECT count(*) FROM never'), 0, 'a ledger that was never committed');

@@ -36,7 +36,7 @@ is(sql("SET bifang.garbage_grace = '1h'; $sweep RESET ALL; SELECT * FROM bifang.
 
 my $late = pointer('t');
 point('t', $early);
-like((outcome($node, $_))[2], qr/set back to before its ledgers were released/, "set back: $_") for 'SELECT count(*) FROM t', "SELECT bifang.commit('t')";
+like((outcome($node, $_))[2], qr/rolled back to metadata that needs released ledgers/, "set back: $_") for 'SELECT count(*) FROM t', "SELECT bifang.commit('t')";
 like(sql("SELECT what FROM bifang.check('t')"), qr/^lost: the table was set back/, 'check tells');
 point('t', $late);
 is(differences($node), $same, 'set forward again');

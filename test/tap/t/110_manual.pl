@@ -51,7 +51,7 @@ sub localized
 	$sql =~ s{/mnt/offload}{$fixtures/pulsar/real/files}g;
 	$sql =~ s{kafka\.example:\d+}{$brokers}g;
 	$sql =~ s{'db\.example'}{'$host', catalog_port '$port'}g;
-	$sql =~ s{registry\.example}{127.0.0.1:$registry_port}g;
+	$sql =~ s{(?:registry|proxy)\.example(?::\d+)?}{127.0.0.1:$registry_port}g;
 	# Grafana's macros.
 	$sql =~ s{\$__timeFilter\((\w+)\)}{$1 <= now()}g;
 	$sql =~ s{\$__timeGroup\((\w+), '1m'\)}{date_trunc('minute', $1)}g;
