@@ -119,7 +119,7 @@ like(failure('CREATE SCHEMA mapped; IMPORT FOREIGN SCHEMA shop FROM SERVER v1 IN
 is(in('SELECT count(*) FROM mapped.far'), '80000', 'what the map says is read');
 is(in('SELECT count(*) FROM mapped.orders'), '40000', 'and what it does not speak of');
 in('ALTER SERVER v1 OPTIONS (DROP location_map)');
-like(failure('SELECT count(*) FROM mapped.far'), qr/^ERROR:  0A000: metadata of lake table "shop.far" is not a local file: "s3:.*\nHINT:  Option "location_map"/m, 'without it no more');
+like(failure('SELECT count(*) FROM mapped.far'), qr/^ERROR:  0A000: metadata of lake table "shop.far" is not a local file: "s3:.*\nHINT:  Use option "location_map"/m, 'without it no more');
 
 # One pointer per statement, or per transaction ------------------------------------------------------------------
 
