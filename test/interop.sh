@@ -1,15 +1,21 @@
 #!/bin/bash
-# Other programs read what we wrote and write what we read: PyIceberg, Spark and DuckDB (the lake),
+# Other programs read what we wrote and write what we read: PyIceberg, Spark, DuckDB and ClickHouse (the lake),
 # Kafka's dump tool (the log). Their packages go into build/venv, build/spark-jars and
 # build/kafka-dump; what can't be had is skipped, loudly and counted. Not part of `make test`.
-#   test/interop.sh [step ...]        unit parquet protobuf sql kafka random pyiceberg spark; only when named: turns logic smith cluster
+#   test/interop.sh [step ...]        unit parquet protobuf sql kafka random pyiceberg turns engines fresh spark;
+#                                     only when named: trino logic smith cluster
+#   engines: every engine reads every table that the steps before it wrote; trino: the same with Trino
+#   fresh: with the worker on its defaults, another user's engines have the rows within 90 seconds
+#   ENGINES                           a pattern: only the engines whose names match, such as "duckdb|1.9"
+#   TRINO_HOME                        where Trino is installed; else it comes from conda-forge
 #   QUERY_SECONDS                     how long logic and smith run, each (60)
 #   BIFANG_SEED, BIFANG_STEPS         of the random run (1, 1000)
 #   INTEROP_PYTHON, DUCKDB_PYTHON, SPARK_PYTHON   interpreters that have the packages already
-#   INTEROP_SECONDS                   how long all of it may take, roughly (540): Spark gets what is left
+#   INTEROP_SECONDS                   how long all of it may take, roughly (870): Spark gets what is left
 . "$(dirname "$0")/lib.sh"
 cd "$ROOT" || exit 2
 
+export SPARK_LOCAL_IP=127.0.0.1
 logs=$ROOT/build/test
 mkdir -p "$logs"
 passed=0 failed=0 skipped=0
@@ -64,11 +70,15 @@ wanted() {
 	return 1
 }
 # Of the whole, what needs no server runs beside the rest.
-steps=${*:-protobuf sql kafka random pyiceberg spark} beside=
+steps=${*:-protobuf sql kafka random pyiceberg turns engines fresh spark} beside=
 if [ $# = 0 ]; then
 	test/interop.sh unit parquet >"$logs/interop-beside.log" 2>&1 &
 	beside=$!
 fi
+
+# The system's interpreter is one that another user can run, too.
+base_python=python3
+if /usr/bin/python3 -c 'import ensurepip, tomllib' 2>/dev/null; then base_python=/usr/bin/python3; fi
 
 # A virtual environment with some packages; says the path of its interpreter.
 venv() (
@@ -80,7 +90,7 @@ venv() (
 	flock 9
 	if [ "$(cat "$dir/complete" 2>/dev/null)" != "$list" ]; then
 		rm -rf "$dir"
-		python3 -m venv "$dir" >"$dir.log" 2>&1 &&
+		"$base_python" -m venv "$dir" >"$dir.log" 2>&1 &&
 			timeout "${PIP_SECONDS:-400}" "$dir/bin/pip" install -q --disable-pip-version-check "$@" >>"$dir.log" 2>&1 || return 1
 		echo "$list" >"$dir/complete"
 	fi
@@ -95,7 +105,7 @@ serve() {
 }
 
 room() {
-	echo $((${INTEROP_SECONDS:-540} - SECONDS))
+	echo $((${INTEROP_SECONDS:-870} - SECONDS))
 }
 
 spark_python() {
@@ -110,7 +120,7 @@ fi
 peers=${INTEROP_PYTHON:-$(venv peers 'pyiceberg[sql-postgres,sql-sqlite,pyarrow,pyiceberg-core]==0.12.*' fastavro)}
 if [ -z "$peers" ]; then
 	why="PyIceberg cannot be installed: $(tail -1 build/venv/peers.log)"
-	for part in unit sql random pyiceberg spark logic smith; do
+	for part in unit sql random pyiceberg turns engines trino fresh spark logic smith; do
 		wanted $part && skip "$part: $why"
 	done
 fi
@@ -178,31 +188,110 @@ theirs() {
 	chmod -R a+rX "$dir"
 	[ -f "$dir/expected.json" ] && CHECK_SECONDS=50 step "$name-read" "$peers" test/interop/lake_check.py "$dir"
 }
-spark_jars() {
-	local jars=$ROOT/build/spark-jars jar
-	for jar in org.apache.iceberg:iceberg-spark-runtime-3.5_2.12:1.10.0 org.xerial:sqlite-jdbc:3.46.1.3 org.postgresql:postgresql:42.7.4; do
-		timeout 60 mvn -q -B dependency:copy -Dartifact=$jar -DoutputDirectory="$jars" >"$ROOT/build/spark-jars.log" 2>&1 || return 1
-	done
-	echo "$jars/iceberg-spark-runtime-3.5_2.12-1.10.0.jar,$jars/sqlite-jdbc-3.46.1.3.jar,$jars/postgresql-42.7.4.jar"
+# Says the path of an artifact of Maven.
+jar() {
+	local jars=$ROOT/build/spark-jars name=${1#*:}
+	name=$jars/${name/:/-}.jar
+	[ -s "$name" ] || timeout 60 mvn -q -B dependency:copy -Dartifact="$1" -DoutputDirectory="$jars" >"$ROOT/build/spark-jars.log" 2>&1 || return 1
+	echo "$name"
 }
-if { wanted random || wanted pyiceberg || wanted spark || wanted turns; } && [ -n "$peers" ]; then
-	serve
-	export INTEROP_DIR=$(test/server.sh path interop)
+iceberg_jar() {
+	jar "org.apache.iceberg:iceberg-spark-runtime-3.5_2.12:$1"
+}
+spark_jars() {
+	local iceberg sqlite postgresql
+	iceberg=$(iceberg_jar "$1") && sqlite=$(jar org.xerial:sqlite-jdbc:3.46.1.3) && postgresql=$(jar org.postgresql:postgresql:42.7.4) &&
+		echo "$iceberg,$sqlite,$postgresql"
+}
+# Adds NAME=COMMAND to `readers`; an empty argument is a program that could not be installed.
+add_reader() {
+	local name=$1 python=$2 argument
+	[[ $name =~ ${ENGINES:-.} ]] || return 0
+	for argument in "$@"; do
+		[ -n "$argument" ] || { skip "$name cannot be installed; see build/venv/*.log and build/spark-jars.log"; return; }
+	done
+	shift 2
+	readers+=("$name=$(printf '%q ' "$python" -B "$ROOT/test/interop/read_with.py" "$@")")
+}
+find_readers() {
+	local version
+	readers=()
+	add_reader pyiceberg "$peers" pyiceberg
+	add_reader duckdb "$(venv duckdb-reader duckdb==1.5.5 duckdb-extension-{iceberg,avro}==1.5.5 pytz)" duckdb
+	add_reader clickhouse "$(venv clickhouse chdb)" clickhouse
+	for version in 1.9.2 1.10.0 1.12.0; do
+		add_reader "spark-$version" "$(spark_python)" spark "$(iceberg_jar $version)"
+	done
+}
+trino_home() {
+	local prefix=$ROOT/build/venv/trino
+	[ -z "${TRINO_HOME:-}" ] || { echo "$TRINO_HOME"; return; }
+	[ -d "$prefix/opt/trino-server" ] || micromamba create -q -y -p "$prefix" -c conda-forge --no-deps trino-server=434 >"$prefix.log" 2>&1 || return 1
+	echo "$prefix/opt/trino-server"
+}
+# A server of its own, with the worker, whose warehouse another user of the server's group may use.
+fresh() (
+	local shared group other
+	shared=$(mktemp -d -t bifang-shared.XXXXXXXX)
+	trap 'test/server.sh drop fresh; rm -rf "$shared"' EXIT
+	group=$(id -gn "$SERVER_USER")
+	chown "$SERVER_USER:$group" "$shared"
+	chmod 770 "$shared"
+	other="setpriv --reuid=nobody --regid=$group --clear-groups env -C $shared HOME=$shared"
+	if ! $other test -x "$peers" -a -r "$ROOT/test/interop/read_with.py"; then
+		printf 'SKIPPED: user nobody cannot read the checkout, or run the interpreter of build/venv\n0 passed, 0 failed, 1 skipped\n'
+		return
+	fi
+	eval "$(test/server.sh env fresh)"
+	test/server.sh start fresh fresh shared_preload_libraries=bifang_fdw "unix_socket_directories=$PGHOST,$shared" || return
+	PGBIN=$PGBIN "$peers" -B test/interop/fresh.py "$shared" "$other" "${readers[@]}"
+)
+if [ -n "$peers" ]; then
+	if wanted random || wanted pyiceberg || wanted turns || wanted engines || wanted trino || wanted spark; then
+		serve
+		INTEROP_DIR=$(test/server.sh path interop)
+		export INTEROP_DIR
+	fi
 	wanted random && step random "$peers" test/interop/random_run.py
 	wanted pyiceberg && theirs pyiceberg "$peers" test/interop/pyiceberg_tables.py "$INTEROP_DIR/pyiceberg"
-	if wanted spark && [ "$(room)" -lt 200 ]; then
-		skip "spark: no time left"
-	elif wanted spark || wanted turns; then
+	if wanted turns; then
+		if spark=$(spark_python) && [ -n "$spark" ] && jars=$(spark_jars 1.12.0); then
+			PGBIN=$PGBIN step spark-turns "$spark" test/interop/spark_turns.py "$jars"
+		else
+			skip "turns: Spark 3.5.6 with Iceberg 1.12.0 cannot be had (PyPI, Maven and Java 17 are needed)"
+		fi
+	fi
+	if wanted engines || wanted trino; then
+		rm -rf "$INTEROP_DIR/engines"
+		install -d -m 755 -o "$SERVER_USER" "$INTEROP_DIR/engines"
+		if ! test/server.sh psql interop -q -v ON_ERROR_STOP=1 -v lake="$INTEROP_DIR/engines" -c 'DROP DATABASE IF EXISTS engines' \
+			-c 'CREATE DATABASE engines' -c '\connect engines' -f test/interop/engines.sql >"$logs/interop-engines-fill.log" 2>&1; then
+			failed=$((failed + 1))
+			tail -20 "$logs/interop-engines-fill.log"
+		fi
+	fi
+	if wanted trino; then
+		readers=()
+		ENGINES=trino add_reader trino "$peers" trino "$(trino_home)"
+		[ ${#readers[@]} = 0 ] || step trino "$peers" -B test/interop/read_all.py "${readers[@]}"
+	fi
+	if wanted engines || wanted fresh; then find_readers; fi
+	wanted engines && step engines "$peers" -B test/interop/read_all.py "${readers[@]}"
+	if wanted fresh && [ "$(id -u)" != 0 ]; then
+		skip "fresh: only root can run programs as another user"
+	elif wanted fresh; then
+		step fresh fresh
+	fi
+	if wanted spark; then
 		spark=$(spark_python)
-		jars=$(spark_jars)
+		jars=$(spark_jars 1.10.0)
 		seconds=$(($(room) - 100))
 		if [ -z "$spark" ] || [ -z "$jars" ]; then
 			skip "spark: Spark 3.5.6 with Iceberg 1.10.0 cannot be had (PyPI, Maven and Java 17 are needed)"
 		elif [ $seconds -lt 40 ]; then
 			skip "spark: no time left"
 		else
-			wanted turns && PGBIN=$PGBIN step spark-turns "$spark" test/interop/spark_turns.py "$jars"
-			wanted spark && SPARK_SECONDS=$((seconds < 150 ? seconds : 150)) theirs spark \
+			SPARK_SECONDS=$((seconds < 150 ? seconds : 150)) theirs spark \
 				"$spark" test/interop/spark_tables.py "$INTEROP_DIR/spark" "$jars"
 		fi
 	fi

@@ -125,6 +125,107 @@ def remove_orphans():
     check("rows without orphans", ours("SELECT id FROM first ORDER BY id", "SELECT * FROM bifang.check('first')"), ["1", "3"])
 
 
+def flush(t):
+    ours(f"SELECT bifang.commit('{t}'), bifang.optimize('{t}', rewrite => 'none')")
+
+
+def same_rows(t, expected):
+    query = f"SELECT id FROM {t} ORDER BY id"
+    check(f"rows of {t}", (ours(query), theirs(query)), ([str(i) for i in expected],) * 2)
+    check(f"errors of {t}", ours(f"SELECT * FROM bifang.check('{t}') WHERE severity <> 'notice'"), [])
+
+
+def failure(query):
+    try:
+        return theirs(query)
+    except Exception as error:
+        return str(error)
+
+
+def races():
+    """We commit after Spark has planned its statement and before it commits: Java must find the conflict."""
+    compact, delete = "SELECT bifang.optimize('{t}')", "DELETE FROM {t} WHERE id = 1; SELECT bifang.commit('{t}')"
+    their_delete, their_update = "DELETE FROM {t}", "UPDATE {t} SET id = 100"
+    for i, (version, mode, meanwhile, statement, message, left) in enumerate((
+            (2, "merge-on-read", compact, their_delete, "missing data files", [1, 2, 3, 4]),
+            (2, "merge-on-read", compact, their_update, "missing data files", [1, 2, 3, 4]),
+            (3, "merge-on-read", compact, their_delete, "missing data files", [1, 2, 3, 4]),
+            (2, "copy-on-write", compact, their_update, "Missing required files", [1, 2, 3, 4]),
+            (2, "merge-on-read", "TRUNCATE {t}; SELECT bifang.commit('{t}')", their_update, "missing data files", []),
+            (2, "merge-on-read", delete, their_update, "conflicting delete files", [2, 3, 4]),
+            (2, "copy-on-write", delete, their_update, "found new delete", [2, 3, 4]),
+            (3, "merge-on-read", delete, their_delete, "concurrently added DV", [2, 3, 4]))):
+        t = f"race{i}"
+        ours(f"CREATE FOREIGN TABLE {t} (id int, region text) SERVER lake OPTIONS (partition_by 'region')",
+             f"SELECT bifang.set_property('{t}', 'format-version', '{version}')",
+             f"SELECT bifang.set_property('{t}', 'write.{statement.split()[0].lower()}.mode', '{mode}')")
+        for rows in "(1, 'a'), (2, 'a')", "(3, 'a'), (4, 'a')":
+            ours(f"INSERT INTO {t} VALUES {rows}")
+            flush(t)
+        command = [f"{os.environ['PGBIN']}/psql", "-XAtq", "turns"] + [f"-c{c}" for c in meanwhile.format(t=t).split(";")]
+        SPARK.udf.register("meanwhile", lambda i, command=command: (subprocess.run(command, capture_output=True, check=True), i)[1], "int")
+        said = failure(statement.format(t=t) + " WHERE region = 'a' AND meanwhile(id) = 1")
+        check(f"{statement} while we {meanwhile}: {str(said)[:600]}", message in said, True)
+        same_rows(t, left)
+
+
+def metadata_tables():
+    """Bounds that Spark returns as values, and what manifests and their lists tell it."""
+    ours("CREATE TYPE place AS (x int)", "CREATE FOREIGN TABLE told (x float8, y float8, s text, p place, v float8) SERVER lake OPTIONS (partition_by 'v')",
+         "SELECT bifang.set_property('told', 'write.metadata.metrics.default', 'full')",
+         "INSERT INTO told VALUES (0, '-0', repeat('a', 70), ROW(1), '0'), (5, -5, repeat('b', 70), ROW(2), '-0')")
+    flush("told")
+    check("bounds of numbers", theirs("SELECT min(x), max(y) FROM told"), ["0.0|-0.0"])
+    check("bounds of texts", theirs("SELECT min(s), max(s) FROM told"), ["a" * 70 + "|" + "b" * 70])
+    check("summaries", [tuple(r.partition_summaries[0])[2:] for r in SPARK.table("lake.public.told.manifests").collect()], [("-0.0", "0.0")])
+    check("metrics", theirs("SELECT max(readable_metrics.`p.x`.upper_bound), min(readable_metrics.x.column_size) > 0 FROM lake.public.told.files"), ["2|True"])
+
+
+def their_choices():
+    """Tables that Spark has made, with its properties."""
+    for t, properties in (("apart", f"'write.metadata.path' = 'file://{LAKE}/fast/apart/metadata'"),
+                          ("old", f"'format-version' = '1', 'write.data.path' = 'file://{LAKE}/elsewhere', 'write.metadata.metrics.column.p.x' = 'full',"
+                                  "'write.parquet.bloom-filter-enabled.column.z' = 'true'")):
+        theirs(f"CREATE TABLE {t} (id int, z int, p struct<x: int>) USING iceberg PARTITIONED BY (truncate(2, id)) TBLPROPERTIES ({properties})")
+        theirs(f"INSERT INTO {t} VALUES (1, 1, NULL), (2, 2, NULL)")
+        ours(f"IMPORT FOREIGN SCHEMA public LIMIT TO ({t}) FROM SERVER lake INTO public", f"INSERT INTO {t} (id) VALUES (3)", f"SELECT bifang.commit('{t}')")
+        check(f"their rows of {t}", theirs(f"SELECT count(*) FROM {t}"), ["2"])
+        ours(f"SELECT bifang.optimize('{t}')", f"ALTER FOREIGN TABLE {t} RENAME z TO z2", f"ALTER FOREIGN TABLE {t} DROP p")
+        theirs(f"ALTER TABLE {t} SET TBLPROPERTIES ('a' = 'b')")
+        theirs(f"DELETE FROM {t} WHERE id = 2")
+        ours(f"INSERT INTO {t} (id) VALUES (4)")
+        flush(t)
+        same_rows(t, [1, 3, 4])
+    check("their properties", [p for p in theirs("SHOW TBLPROPERTIES old") if ".column." in p or "version" in p and "bifang" not in p],
+          ["format-version|1", "write.parquet.bloom-filter-enabled.column.z2|true"])
+    check("their directory", theirs("SELECT bool_and(file_path LIKE '%/elsewhere/%') FROM lake.public.old.files"), ["True"])
+    theirs("ALTER TABLE old SET TBLPROPERTIES ('format-version' = '2')")
+    ours("DELETE FROM old WHERE id = 3", "SELECT bifang.commit('old')")
+    same_rows("old", [1, 4])
+
+
+def private_branch():
+    """What looks at all snapshots works, and their maintenance leaves our hidden files alone."""
+    ours("CREATE FOREIGN TABLE hidden (id int) SERVER lake", "INSERT INTO hidden VALUES (1)")
+    flush("hidden")
+    ours("INSERT INTO hidden VALUES (2)", "SELECT bifang.commit('hidden')")
+    check("a visible branch", "LOG" in failure("SELECT * FROM lake.public.hidden.all_files"), True)
+    ours("ALTER FOREIGN TABLE hidden OPTIONS (ADD logical_files 'private')", "INSERT INTO hidden VALUES (3)", "SELECT bifang.commit('hidden')")
+    check("refs", theirs("SELECT name FROM lake.public.hidden.refs"), ["main"])
+    check("all files", theirs("SELECT file_format FROM lake.public.hidden.all_files"), ["PARQUET"])
+    check("by time", theirs("SELECT id FROM hidden TIMESTAMP AS OF '2100-01-01'"), ["1"])
+    theirs(f"CALL lake.system.rewrite_table_path(table => 'public.hidden', source_prefix => 'file://{LAKE}', target_prefix => 'file:///copy',"
+           f"staging_location => 'file://{LAKE}/staging')")
+    theirs("INSERT INTO hidden VALUES (4)")
+    theirs("CALL lake.system.rewrite_data_files(table => 'public.hidden', options => map('rewrite-all', 'true'))")
+    theirs("CALL lake.system.expire_snapshots('public.hidden', TIMESTAMP '2100-01-01 00:00:00', 1)")
+    subprocess.run(["find", f"{LAKE}/public/hidden", "-type", "f", "-exec", "touch", "-d", "2020-01-01", "{}", "+"], check=True)
+    theirs("CALL lake.system.remove_orphan_files(table => 'public.hidden')")
+    check("logical files", ours("SELECT sum(rows) FROM bifang.files('hidden') WHERE format <> 'parquet'"), ["2"])
+    flush("hidden")
+    same_rows("hidden", [1, 2, 3, 4])
+
+
 os.umask(0)
 shutil.rmtree(LAKE, ignore_errors=True)
 os.mkdir(LAKE)
@@ -138,5 +239,10 @@ for format_version in 2, 3:
         take_turns(format_version)
     except Exception as error:  # the other one still tells something
         check(f"version {format_version}", str(error), None)
+for scenario in races, metadata_tables, their_choices, private_branch:
+    try:
+        scenario()
+    except Exception as error:
+        check(scenario.__name__, str(error), None)
 print(f"{passed} passed, {failed} failed, 0 skipped")
 sys.exit(1 if failed else 0)

@@ -314,6 +314,24 @@ def check_types():
             check(f"DuckDB reads {t}", run.stdout.strip() or run.stderr[-300:], str((rows,)))
 
 
+def check_inspect():
+    """Their metadata tables: entries want the sizes of columns, all_files a table without a visible branch."""
+    sql("CREATE FOREIGN TABLE inspected (id bigint) SERVER lake OPTIONS (logical_files 'private')")
+    for i in 1, 2:
+        sql(f"INSERT INTO inspected VALUES ({i}); SELECT bifang.commit('inspected'), bifang.optimize('inspected')")
+    sql("INSERT INTO inspected VALUES (3); SELECT bifang.commit('inspected')")
+    loaded = CATALOG.load_table("sales.inspected")
+    entries = loaded.inspect.entries().to_pylist()
+    check("sizes of columns", [e["readable_metrics"]["id"]["column_size"] > 0 for e in entries if e["status"] != 2], [True])
+    check("formats", set(loaded.inspect.all_files()["file_format"].to_pylist()), {"PARQUET"})
+    if DUCKDB is not None:
+        run = subprocess.run([DUCKDB, "-c", DUCKDB_SCRIPT, "SELECT count(*) FROM iceberg_scan(?, snapshot_from_timestamp => '2100-01-01')",
+                              loaded.metadata_location.removeprefix("file://")], capture_output=True, text=True)
+        check("DuckDB by time", run.stdout.strip() or run.stderr[-300:], "(2,)")
+    loaded.append(pa.table({"id": [4]}))
+    check("after their append", sql("SELECT format, sum(rows) FROM bifang.files('inspected') GROUP BY 1 ORDER BY 1"), [("log", 1), ("parquet", 3)])
+
+
 def check_again():
     """They drop a table with rows in every tier, and make one of its name in its directory."""
     sql("CREATE FOREIGN TABLE again (id bigint) SERVER lake")
@@ -455,7 +473,7 @@ CATALOG = SqlCatalog(
     f"&port={os.environ['PGPORT']}&options=-csearch_path%3Dbifang", warehouse=f"file://{LAKE}")
 
 for step in (check_catalog, check_reflection, check_append, check_partitions, check_conflicts, check_moved, check_rewrites,
-             check_their_table, check_spark_table, check_types, check_again, check_optimize, check_deletes):
+             check_their_table, check_spark_table, check_types, check_inspect, check_again, check_optimize, check_deletes):
     try:
         step()
     except Exception as error:  # the other steps still tell something
