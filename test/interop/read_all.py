@@ -179,6 +179,7 @@ def limit_of(engine: str, read: Read, error: str) -> str | None:
         ("trino", read.name.endswith(".lz4"), "Trino 434 has no LZ4_RAW"),
         ("trino", read.name.endswith(".zeros"), "Trino reads a partition of -0 as 0"),
         ("trino", "larger than column precision" in error, "Trino takes no truncated decimal with one more digit"),
+        ("duckdb", read.name.endswith(".upgraded") and error != "", "DuckDB misreads manifests of version 1 in version 2"),
         ("spark", "does not support time fields" in error, "Spark has no type for times of day"),
     ]
     return next((why for name, applies, why in limits if engine.startswith(name) and applies), None)

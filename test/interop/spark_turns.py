@@ -184,9 +184,10 @@ def metadata_tables():
 def their_choices():
     """Tables that Spark has made, with its properties."""
     for t, properties in (("apart", f"'write.metadata.path' = 'file://{LAKE}/fast/apart/metadata'"),
+                          ("upgraded", "'format-version' = '1'"),
                           ("old", f"'format-version' = '1', 'write.data.path' = 'file://{LAKE}/elsewhere', 'write.metadata.metrics.column.p.x' = 'full',"
                                   "'write.parquet.bloom-filter-enabled.column.z' = 'true'")):
-        theirs(f"CREATE TABLE {t} (id int, z int, p struct<x: int>) USING iceberg PARTITIONED BY (truncate(2, id)) TBLPROPERTIES ({properties})")
+        theirs(f"CREATE TABLE {t} (id int, z int, p struct<x: int>) USING iceberg PARTITIONED BY (truncate(2, id)) LOCATION 'file://{LAKE}/{t}' TBLPROPERTIES ({properties})")
         theirs(f"INSERT INTO {t} VALUES (1, 1, NULL), (2, 2, NULL)")
         ours(f"IMPORT FOREIGN SCHEMA public LIMIT TO ({t}) FROM SERVER lake INTO public", f"INSERT INTO {t} (id) VALUES (3)", f"SELECT bifang.commit('{t}')")
         check(f"their rows of {t}", theirs(f"SELECT count(*) FROM {t}"), ["2"])
@@ -199,9 +200,9 @@ def their_choices():
     check("their properties", [p for p in theirs("SHOW TBLPROPERTIES old") if ".column." in p or "version" in p and "bifang" not in p],
           ["format-version|1", "write.parquet.bloom-filter-enabled.column.z2|true"])
     check("their directory", theirs("SELECT bool_and(file_path LIKE '%/elsewhere/%') FROM lake.public.old.files"), ["True"])
-    theirs("ALTER TABLE old SET TBLPROPERTIES ('format-version' = '2')")
-    ours("DELETE FROM old WHERE id = 3", "SELECT bifang.commit('old')")
-    same_rows("old", [1, 4])
+    theirs("ALTER TABLE upgraded SET TBLPROPERTIES ('format-version' = '2')")
+    ours("DELETE FROM upgraded WHERE id = 3", "SELECT bifang.commit('upgraded')")
+    same_rows("upgraded", [1, 4])
 
 
 def private_branch():
