@@ -186,6 +186,8 @@ keep_refs(Expiry *e, json_t *refs, BfError *err)
 	json_t *ref;
 	void *next;
 
+	/* It keeps nothing, and is put on the head again when the commit is published. */
+	json_object_del(refs, BF_ICE_THINNED_TAG);
 	json_object_foreach_safe(refs, next, name, ref)
 	{
 		bool stays;

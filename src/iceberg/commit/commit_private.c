@@ -2,6 +2,7 @@
  * The private branch (iceberg/table/private.h) on its way out, and tables that get or lose one.
  */
 #include "iceberg/commit/commit_internal.h"
+#include "iceberg/table/history.h"
 #include "iceberg/table/private.h"
 
 /* Takes the snapshots of the branch out of the tree. */
@@ -36,6 +37,22 @@ write_file(BfiCommit *c, const json_t *file, int64_t *number, BfError *err)
 	return bf_publish_bytes(c->arena, path, text, strlen(text), err);
 }
 
+/* After the snapshots of the branch were taken out. */
+static BfStatus
+tag_if_thinned(const BfiCommit *c, json_t *refs, BfError *err)
+{
+	const json_t *shown = json_object_get(c->root, "snapshots");
+	json_t *head = json_object_get(c->root, "current-snapshot-id");
+
+	json_object_del(refs, BF_ICE_THINNED_TAG);
+	for (size_t i = 0; json_integer_value(head) > 0 && i < json_array_size(shown); i++)
+		if (json_object_get(json_object_get(json_array_get(shown, i), "summary"), BF_ICE_THINNED) !=
+			NULL)
+			return bfi_json_set(refs, BF_ICE_THINNED_TAG,
+								json_pack("{s:O, s:s}", "snapshot-id", head, "type", "tag"), err);
+	return BF_OK;
+}
+
 BfStatus
 bfi_commit_hide_branch(BfiCommit *c, BfError *err)
 {
@@ -47,6 +64,7 @@ bfi_commit_hide_branch(BfiCommit *c, BfError *err)
 	BF_TRY(bfi_json_own(c->arena, file, err));
 	BF_TRY(bfi_json_child(file, "snapshots", true, &hidden, err));
 	BF_TRY(take_snapshots(c, hidden, err));
+	BF_TRY(tag_if_thinned(c, refs, err));
 	if (ref != NULL)
 	{
 		BF_TRY(bfi_json_set(file, "ref", json_incref(ref), err));
@@ -95,6 +113,7 @@ switch_branch(BfiCommit *c, bool private_branch, const char **metadata_path, BfE
 	BF_TRY(bfi_commit_begin(c, err));
 	c->private_branch = private_branch;
 	json_object_del(json_object_get(c->root, "properties"), BF_ICE_PRIVATE_BRANCH);
+	json_object_del(json_object_get(c->root, "refs"), BF_ICE_THINNED_TAG);
 	if (b->branch_head == NULL)
 		return bfi_commit_publish(c, metadata_path, err);
 	BF_TRY(bfi_branch_collect(b, 0, err));

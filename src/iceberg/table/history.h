@@ -20,6 +20,11 @@
 #define BF_ICE_THINNED "bifang.thinned"
 #define BF_ICE_GAP_TEXT_BYTES 96
 
+/* A tag on main's head, in tables that have gaps and no visible branch bifang. Up to 1.9, Java's
+ * expiry of a table with a single ref takes snapshots beyond a gap for ones that were rolled back,
+ * and deletes the data files that they added. With two refs it looks at what is reachable. */
+#define BF_ICE_THINNED_TAG "bifang-thinned"
+
 /* The thinned snapshots between a snapshot and its nearest ancestor that was not thinned. */
 typedef struct BfIceGap
 {

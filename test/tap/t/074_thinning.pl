@@ -22,7 +22,7 @@ sql(q{SET client_min_messages = warning;
 	DROP FOREIGN TABLE t, p;
 	CREATE FOREIGN TABLE thin (k int, v int, change text OPTIONS (meta 'change')) SERVER lake;
 	CREATE FOREIGN TABLE full_history (k int, v int, change text OPTIONS (meta 'change')) SERVER lake OPTIONS (thin_age '100000000');
-	CREATE FOREIGN TABLE appends (k int, v int) SERVER lake;
+	CREATE FOREIGN TABLE appends (k int, v int) SERVER lake OPTIONS (logical_files 'private');
 	CREATE TABLE heap (k int, v int);
 	CREATE TABLE log (id serial, k int, v int, sign int);
 	CREATE FUNCTION note() RETURNS trigger LANGUAGE plpgsql AS $$BEGIN
@@ -128,6 +128,7 @@ ok(-e sql(q{SELECT replace(previous_metadata_location, 'file://', '') FROM bifan
 is(scalar(grep { !$exists{ $_->{'snapshot-id'} } } @{ $metadata->{'snapshot-log'} }), 0, 'and only snapshots that exist');
 ok(scalar(grep { $_->{summary}{'bifang.thinned'} && !$exists{ $_->{'parent-snapshot-id'} } } @{ $metadata->{snapshots} }),
 	'other engines can see where snapshots are missing');
+is_deeply([ sort keys %{ $metadata->{refs} } ], [qw(bifang-thinned main)], 'a second ref makes their expiry look at what is reachable');
 
 # As the days pass, a position is right or refused; never fewer rows.
 my ($refused, $wrong, $early) = (0, 0, 0);
