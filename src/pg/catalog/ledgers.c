@@ -202,9 +202,20 @@ bifang_catalog_ledger_ends(BifangLedger *l, Snapshot snap)
 	close_ends(&ends);
 }
 
+static bool
+is_skipped(Relation rel, HeapTuple tuple, int64 done_below)
+{
+	bool isnull;
+	char state = DatumGetChar(heap_getattr(tuple, LEDGER_STATE, RelationGetDescr(rel), &isnull));
+
+	return DatumGetInt64(heap_getattr(tuple, LEDGER_ID, RelationGetDescr(rel), &isnull)) <
+			   done_below &&
+		   (state == BIFANG_LEDGER_OFFLOADED || state == BIFANG_LEDGER_TRIMMED);
+}
+
 /* By table or by id, whichever key is given. */
 static List *
-read_ledgers(const char *index_name, ScanKey key, Snapshot snap)
+read_ledgers(const char *index_name, ScanKey key, int64 done_below, int n_max, Snapshot snap)
 {
 	Relation rel = bifang_rows_open("ledger", AccessShareLock);
 	Ends ends = open_ends();
@@ -212,10 +223,13 @@ read_ledgers(const char *index_name, ScanKey key, Snapshot snap)
 	List *result = NIL;
 	HeapTuple tuple;
 
-	while (HeapTupleIsValid(tuple = bifang_rows_next(&rows)))
+	while (list_length(result) < n_max && HeapTupleIsValid(tuple = bifang_rows_next(&rows)))
 	{
-		BifangLedger *l = ledger_from_tuple(rel, tuple);
+		BifangLedger *l;
 
+		if (is_skipped(rel, tuple, done_below))
+			continue;
+		l = ledger_from_tuple(rel, tuple);
 		ledger_set_end(&ends, l, snap, false);
 		result = lappend(result, l);
 	}
@@ -228,12 +242,18 @@ read_ledgers(const char *index_name, ScanKey key, Snapshot snap)
 List *
 bifang_catalog_ledgers(int64 table_id, Snapshot snap)
 {
+	return bifang_catalog_some_ledgers(table_id, 0, PG_INT32_MAX, snap);
+}
+
+List *
+bifang_catalog_some_ledgers(int64 table_id, int64 done_below, int n_max, Snapshot snap)
+{
 	ScanKeyData key;
 
 	if (bifang_catalog_before_ledgers != NULL)
 		bifang_catalog_before_ledgers(table_id);
 	bifang_rows_key_int8(&key, LEDGER_TABLE_ID, table_id);
-	return read_ledgers("ledger_table_idx", &key, snap);
+	return read_ledgers("ledger_table_idx", &key, done_below, n_max, snap);
 }
 
 /* Ledgers that the snapshot doesn't show have writers, too, also those that were released since. */
@@ -402,7 +422,7 @@ bifang_catalog_ledger(int64 ledger_id, Snapshot snap)
 	List *found;
 
 	bifang_rows_key_int8(&key, LEDGER_ID, ledger_id);
-	found = read_ledgers("ledger_pkey", &key, snap);
+	found = read_ledgers("ledger_pkey", &key, 0, PG_INT32_MAX, snap);
 	Assert(list_length(found) <= 1);
 	return found == NIL ? NULL : linitial(found);
 }
@@ -658,7 +678,8 @@ bifang_ledger_tail(const BifangLedger *l, Snapshot snap)
 }
 
 void
-bifang_catalog_insert_append(const BifangLedger *l, BfLedgerEnd end, CommandId cid)
+bifang_catalog_insert_append(const BifangLedger *l, BfLedgerEnd end, int64 written_at,
+							 CommandId cid)
 {
 	Relation rel = bifang_rows_open("append", RowExclusiveLock);
 	Datum values[APPEND_NATTS] = {0};
@@ -672,7 +693,8 @@ bifang_catalog_insert_append(const BifangLedger *l, BfLedgerEnd end, CommandId c
 	values[BIFANG_SLOT(APPEND_END)] = Int64GetDatum(end.entry);
 	values[BIFANG_SLOT(APPEND_SEGMENT)] = Int64GetDatum(end.segment);
 	values[BIFANG_SLOT(APPEND_POSITION)] = Int64GetDatum(end.position);
-	values[BIFANG_SLOT(APPEND_WRITTEN)] = TimestampTzGetDatum(GetCurrentTimestamp());
+	values[BIFANG_SLOT(APPEND_WRITTEN)] =
+		TimestampTzGetDatum(Min(written_at, GetCurrentTimestamp()));
 	bifang_rows_insert_at(rel, values, nulls, cid);
 	bifang_conflicts_write(rel, l->table_id);
 	table_close(rel, NoLock);

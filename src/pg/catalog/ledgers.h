@@ -50,6 +50,10 @@ typedef struct BifangLedger
 extern void (*bifang_catalog_before_ledgers)(int64 table_id);
 /* All ledgers of a table in ascending id, as List of BifangLedger *, palloc'd. */
 extern List *bifang_catalog_ledgers(int64 table_id, Snapshot snap);
+/* The first n_max of them, without the offloaded ones below an id. Five days of history keep
+ * hundreds of those, and looking up their ends would be most of what a flush costs. */
+extern List *
+bifang_catalog_some_ledgers(int64 table_id, int64 done_below, int n_max, Snapshot snap);
 /* The same for who reads the table's rows (conflicts.h). */
 extern List *bifang_catalog_read_ledgers(int64 table_id, Snapshot snap);
 /* The open ones alone, without their ends: a table may have many ledgers, few of them open. */
@@ -112,7 +116,9 @@ extern const BfLogTail *bifang_tail_of(int64 ledger_id, int64 first, Snapshot sn
 extern const BfLogTail *bifang_ledger_tail(const BifangLedger *l, Snapshot snap);
 
 /* Acknowledges entries up to `end`, all of them in files, visible to commands after `cid`. */
-extern void bifang_catalog_insert_append(const BifangLedger *l, BfLedgerEnd end, CommandId cid);
+/* `written_at` is when the last entry was acknowledged; PG_INT64_MAX = now. */
+extern void bifang_catalog_insert_append(const BifangLedger *l, BfLedgerEnd end, int64 written_at,
+										 CommandId cid);
 /* When the first entries from `entry` on were acknowledged, as far as that was kept: a later time
  * where it was not; PG_INT64_MAX where there are none. */
 extern int64 bifang_catalog_written_at(int64 ledger_id, int64 entry, Snapshot snap);

@@ -162,17 +162,16 @@ add_history(BfBacklog *b, BfArena *a, int64 table_id, const BfIceTable *t)
 	const BfIceMetadata *m = t->metadata;
 	int64 now = GetCurrentTimestamp();
 	BfIceExpiry rule;
-	List *ledgers;
+	const BifangLedger *releasable;
 
 	/* History that another engine made goes only where its table says so. */
 	if (!bf_ice_expiry(m, &rule) && bf_ice_property(m, BIFANG_ORIGIN_PROPERTY) == NULL)
 		return;
 	if (!bf_ice_property_bool(m, BF_ICE_GC_ENABLED, true))
 		return;
-	ledgers = bifang_ledgers_releasable(a, table_id, t);
-	if (ledgers != NIL)
-		bf_backlog_add(&b->history, list_length(ledgers), 0,
-					   ((BifangLedger *) linitial(ledgers))->created_at);
+	releasable = bifang_ledgers_first_releasable(a, table_id, t);
+	if (releasable != NULL)
+		bf_backlog_add(&b->history, 1, 0, releasable->created_at);
 	if (m->snapshots.n <= rule.min_snapshots)
 		return;
 	for (int32_t i = 0; i < m->snapshots.n; i++)
@@ -192,12 +191,15 @@ bifang_backlog_of(const BifangLakeTable *row, Snapshot snap, BfBacklog *out)
 		AllocSetContextCreate(CurrentMemoryContext, "bifang backlog", ALLOCSET_DEFAULT_SIZES);
 	MemoryContext old = MemoryContextSwitchTo(cxt);
 	BfArena *arena = bifang_arena(cxt, "backlog", BIFANG_ARENA_MAX_METADATA);
-	List *ledgers = bifang_catalog_ledgers(row->id, snap);
+	List *ledgers = bifang_catalog_some_ledgers(row->id, 0, 1, snap);
 	const BifangLake *lake = NULL;
 	ListCell *lc;
 
 	bf_backlog_clear(out);
 	add_deleted(out, row->id, snap);
+	if (ledgers != NIL)
+		ledgers =
+			bifang_ledgers_at_work(row->id, bifang_lake_table(cxt, row->metadata_location), snap);
 	foreach (lc, ledgers)
 	{
 		const BifangLedger *l = lfirst(lc);
@@ -235,7 +237,7 @@ bifang_backlog_add_upkeep(const BifangLakeTable *row, BfBacklog *b)
 	BfError err = {0};
 
 	Assert(b->files.rows == 0 && b->history.rows == 0);
-	if (bifang_catalog_there_or_coming(row->id) != NIL)
+	if (bifang_catalog_some_ledgers(row->id, 0, 1, GetActiveSnapshot()) != NIL)
 	{
 		BfArena *arena = bifang_arena(cxt, "upkeep", BIFANG_ARENA_MAX_METADATA);
 		const BifangLake *lake = bifang_lake_open(cxt, row->metadata_location);

@@ -40,6 +40,7 @@
 #include "pg/maintain/partitions.h"
 #include "pg/maintain/portion.h"
 #include "pg/maintain/publish.h"
+#include "pg/maintain/release.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/files.h"
@@ -417,8 +418,9 @@ commit_once(Oid relid, BifangCommitResult *result)
 	bifang_table_open(relid, snap, c.cxt, &c.t);
 	Assert(bifang_table_is_locked(c.t.row.id, BIFANG_TABLE_MAINTAIN));
 	c.arena = bifang_arena(c.cxt, "commit", BIFANG_ARENA_MAX_METADATA);
-	ledgers = bifang_catalog_ledgers(c.t.row.id, snap);
-	bifang_ledgers_check_released(ledgers, bf_ice_released(c.t.ice->metadata));
+	ledgers = bifang_ledgers_at_work(c.t.row.id, c.t.ice, snap);
+	bifang_ledgers_check_released(bifang_catalog_some_ledgers(c.t.row.id, 0, 1, snap),
+								  bf_ice_released(c.t.ice->metadata));
 	deletes = bifang_publish_begin(c.arena, &c.t, snap);
 	/* No snapshot has an updated row gone without its new version. */
 	collect_files(&c, ledgers, deletes != NULL);
@@ -498,7 +500,7 @@ settle_tails(Oid relid)
 	int32 settled = 0;
 
 	bifang_table_open(relid, snap, CurrentMemoryContext, &t);
-	ledgers = bifang_catalog_ledgers(t.row.id, snap);
+	ledgers = bifang_catalog_some_ledgers(t.row.id, PG_INT64_MAX, PG_INT32_MAX, snap);
 	UnregisterSnapshot(snap);
 	target = bifang_table_target(&t);
 	foreach (lc, ledgers)

@@ -308,13 +308,15 @@ static void
 drop_tail(const BifangLedger *l, int64 file_bytes)
 {
 	Snapshot snap;
+	int64 written_at;
 
 	if (l->files_entry == l->end_entry)
 		return;
 	snap = RegisterSnapshot(GetLatestSnapshot());
+	written_at = bifang_catalog_tail_written_at(l->id, l->end_entry - 1, snap);
 	(void) bifang_catalog_delete_tail(l->id, snap);
 	UnregisterSnapshot(snap);
-	bifang_catalog_insert_append(l, (BfLedgerEnd){l->end_entry, 0, file_bytes},
+	bifang_catalog_insert_append(l, (BfLedgerEnd){l->end_entry, 0, file_bytes}, written_at,
 								 GetCurrentCommandId(true));
 }
 

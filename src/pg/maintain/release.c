@@ -11,15 +11,48 @@
 #include "utils/snapmgr.h"
 
 #include "iceberg/commit/commit.h"
+#include "iceberg/table/boundary.h"
 #include "pg/catalog/tail.h"
 #include "pg/server/error.h"
+#include "pg/server/host.h"
 #include "pg/write/owner.h"
 
+/* Main has all rows of the ledgers below this id. */
+static int64
+parquet_below(const BfIceTable *t)
+{
+	BfArena *a = bifang_arena(CurrentMemoryContext, "coverage", BIFANG_ARENA_MAX_METADATA);
+	BfCoverage covered;
+	BfError err = {0};
+
+	BIFANG_CHECK(
+		bf_ice_covered_parquet(a, t, bf_ice_ref(t->metadata, BF_ICE_BRANCH_MAIN), &covered, &err),
+		&err);
+	bifang_arena_free(a);
+	return covered.whole_below;
+}
+
+List *
+bifang_ledgers_at_work(int64 table_id, const BfIceTable *t, Snapshot snap)
+{
+	return bifang_catalog_some_ledgers(table_id, parquet_below(t), PG_INT32_MAX, snap);
+}
+
 static List *
-latest_ledgers(int64 table_id)
+from_id(List *ledgers, int64 first)
+{
+	int n = 0;
+
+	while (n < list_length(ledgers) && ((BifangLedger *) list_nth(ledgers, n))->id < first)
+		n++;
+	return list_copy_tail(ledgers, n);
+}
+
+static List *
+latest_ledgers(int64 table_id, int64 first, int n_max)
 {
 	Snapshot snap = RegisterSnapshot(GetLatestSnapshot());
-	List *ledgers = bifang_catalog_ledgers(table_id, snap);
+	List *ledgers = from_id(bifang_catalog_some_ledgers(table_id, first, n_max, snap), first);
 
 	UnregisterSnapshot(snap);
 	return ledgers;
@@ -48,17 +81,17 @@ before_unknown(List *known, const List *others)
 	return known;
 }
 
-/* The first ones that are not released, with no other between them, now or later. */
+/* The first ones from an id on that are not released, with no other between them, now or later. */
 static List *
-first_ledgers(int64 table_id, const BfIceTable *t)
+first_ledgers(int64 table_id, const BfIceTable *t, int64 first)
 {
-	List *ledgers = latest_ledgers(table_id);
+	List *ledgers = latest_ledgers(table_id, first, PG_INT32_MAX);
 
 	if (ledgers == NIL || !bifang_numbering_is_idle(table_id))
 		return NIL;
-	ledgers = before_unknown(ledgers, bifang_catalog_there_or_coming(table_id));
+	ledgers = before_unknown(ledgers, from_id(bifang_catalog_there_or_coming(table_id), first));
 	/* That scan can miss a row whose update is committed under it. */
-	ledgers = before_unknown(ledgers, latest_ledgers(table_id));
+	ledgers = before_unknown(ledgers, latest_ledgers(table_id, first, PG_INT32_MAX));
 	if (ledgers == NIL || !((BifangLedger *) linitial(ledgers))->released)
 		return ledgers;
 	return id_at(ledgers, 0) < bf_ice_released(t->metadata) ? list_delete_first(ledgers) : NIL;
@@ -87,7 +120,7 @@ entries_of(BfArena *a, const List *ledgers)
 BfCoverage
 bifang_ledgers_ended(BfArena *a, int64 table_id, const BfIceTable *t)
 {
-	List *ledgers = first_ledgers(table_id, t);
+	List *ledgers = first_ledgers(table_id, t, parquet_below(t));
 	int n = 0;
 
 	while (n < list_length(ledgers) &&
@@ -96,15 +129,31 @@ bifang_ledgers_ended(BfArena *a, int64 table_id, const BfIceTable *t)
 	return entries_of(a, list_truncate(ledgers, n));
 }
 
-List *
-bifang_ledgers_releasable(BfArena *a, int64 table_id, const BfIceTable *t)
+static List *
+cut_to_releasable(BfArena *a, List *ledgers, const BfIceTable *t)
 {
-	List *ledgers = first_ledgers(table_id, t);
 	BfCoverage entries = entries_of(a, ledgers);
 	BfError err = {0};
 
 	BIFANG_CHECK(bf_ice_releasable(a, t, &entries, &err), &err);
 	return list_truncate(ledgers, entries.n);
+}
+
+List *
+bifang_ledgers_releasable(BfArena *a, int64 table_id, const BfIceTable *t)
+{
+	return cut_to_releasable(a, first_ledgers(table_id, t, 0), t);
+}
+
+const BifangLedger *
+bifang_ledgers_first_releasable(BfArena *a, int64 table_id, const BfIceTable *t)
+{
+	List *ledgers = latest_ledgers(table_id, 0, 2);
+
+	if (ledgers != NIL && ((BifangLedger *) linitial(ledgers))->released)
+		ledgers = list_delete_first(ledgers);
+	ledgers = cut_to_releasable(a, list_truncate(ledgers, 1), t);
+	return ledgers == NIL ? NULL : linitial(ledgers);
 }
 
 /* One that this transaction writes still has its commit before it. */
@@ -143,7 +192,7 @@ void
 bifang_ledgers_release(const List *held)
 {
 	const BifangLedger *last = llast(held);
-	const BifangLedger *before = linitial(latest_ledgers(last->table_id));
+	const BifangLedger *before = linitial(latest_ledgers(last->table_id, 0, 1));
 	Snapshot snap = RegisterSnapshot(GetLatestSnapshot());
 	ListCell *lc;
 

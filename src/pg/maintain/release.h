@@ -22,4 +22,10 @@ extern List *bifang_ledgers_hold(List *releasable);
  * removes garbage. */
 extern void bifang_ledgers_release(const List *held);
 
+/* Of those that can be released, the first; NULL if there is none. It costs little, and may err. */
+extern const BifangLedger *
+bifang_ledgers_first_releasable(BfArena *a, int64 table_id, const BfIceTable *t);
+/* The table's ledgers, without the offloaded ones of which main has every row. */
+extern List *bifang_ledgers_at_work(int64 table_id, const BfIceTable *t, Snapshot snap);
+
 #endif

@@ -469,7 +469,7 @@ bifang_writer_record(BifangWriter *w)
 	set_mark(w);
 	Assert(w->end.entry > w->recorded.entry);
 	if (w->in_files)
-		bifang_catalog_insert_append(&w->ledger, w->end.files, w->cid);
+		bifang_catalog_insert_append(&w->ledger, w->end.files, PG_INT64_MAX, w->cid);
 	else
 		bifang_tail_record(w);
 	w->recorded = w->end;

@@ -146,7 +146,7 @@ bifang_tail_rewind(BifangWriter *w)
 
 /* The rows' entries behind those of the files. False: rows or files are damaged. */
 static bool
-move_entries(BifangWriter *w, BfError *err)
+move_entries(BifangWriter *w, int64 *written_at, BfError *err)
 {
 	MemoryContext cxt =
 		AllocSetContextCreate(CurrentMemoryContext, "bifang settle", ALLOCSET_DEFAULT_SIZES);
@@ -156,6 +156,7 @@ move_entries(BifangWriter *w, BfError *err)
 	const BfLogTail *tail = bifang_tail_of(w->ledger.id, w->end.files.entry, snap);
 	BfStatus status = bf_ledger_settle(arena, w->log->writer, tail, w->end.entry, w->merges, err);
 
+	*written_at = bifang_catalog_tail_written_at(w->ledger.id, w->end.entry - 1, snap);
 	if (status == BF_OK)
 		(void) bifang_catalog_delete_tail(w->ledger.id, snap);
 	UnregisterSnapshot(snap);
@@ -171,6 +172,8 @@ move_entries(BifangWriter *w, BfError *err)
 bool
 bifang_tail_settle(BifangWriter *w, CommandId cid, BfError *err)
 {
+	int64 written_at;
+
 	Assert(!w->in_files && w->log != NULL && bifang_ledger_is_locked(w->ledger.id));
 	if (w->end.entry == w->end.files.entry)
 	{
@@ -180,7 +183,7 @@ bifang_tail_settle(BifangWriter *w, CommandId cid, BfError *err)
 	if (!bifang_place_same(w->end, w->recorded))
 		bifang_tail_record(w);
 	CommandCounterIncrement();
-	if (!move_entries(w, err))
+	if (!move_entries(w, &written_at, err))
 	{
 		BfError rewind = {0};
 
@@ -192,7 +195,7 @@ bifang_tail_settle(BifangWriter *w, CommandId cid, BfError *err)
 	w->end.tail_bytes = 0;
 	Assert(w->end.files.entry == w->end.entry);
 	w->cid = Max(w->cid, cid);
-	bifang_catalog_insert_append(&w->ledger, w->end.files, w->cid);
+	bifang_catalog_insert_append(&w->ledger, w->end.files, written_at, w->cid);
 	w->recorded = w->end;
 	return true;
 }

@@ -230,7 +230,7 @@ log_job(const Optimize *o, const BifangPass *p, const char *kind, TimestampTz st
 static void
 write_log(Optimize *o)
 {
-	List *ledgers = bifang_catalog_ledgers(o->t.row.id, o->snap);
+	List *ledgers = bifang_ledgers_at_work(o->t.row.id, o->t.ice, o->snap);
 	int64 first = 0;
 
 	do
