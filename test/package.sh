@@ -73,7 +73,7 @@ deb() {
 	for package in build/deb/*.deb; do
 		case $package in *dbgsym*) continue ;; esac
 		files=$(dpkg-deb -c "$package")
-		for file in bifang_fdw.so bifang_fdw.control "bifang_fdw--$extension.sql"; do
+		for file in bifang_fdw.so bifang_fdw.control $(cd sql && ls bifang_fdw--*.sql); do
 			grep -q "/$file$" <<<"$files" || die "deb: $package lacks $file"
 		done
 		echo "$package"
