@@ -6,6 +6,20 @@
 
 SET LOCAL search_path = pg_catalog, pg_temp;
 
+-- Is the update safe? -----------------------------------------------------------------------------
+
+DO $$
+BEGIN
+	CREATE FUNCTION bifang.check_update() RETURNS void
+		LANGUAGE C VOLATILE AS 'MODULE_PATHNAME', 'bifang_check_update';
+EXCEPTION WHEN undefined_function THEN
+	RAISE object_in_use USING
+		MESSAGE = 'cannot update extension "bifang_fdw" in a session that has the old library',
+		HINT = 'Restart the server, and update again.';
+END $$;
+SELECT bifang.check_update();
+DROP FUNCTION bifang.check_update();
+
 -- Freshness ---------------------------------------------------------------------------------------
 
 CREATE FUNCTION bifang.flush("table" regclass, OUT snapshot_id bigint, OUT files integer,
@@ -297,3 +311,29 @@ COMMENT ON FUNCTION bifang.serve_manifest(name, text, text) IS
 	'Used by remote servers. Returns a table''s metadata file (kind metadata), its ledgers (live, offloaded, released) and its data files with pending deletes (file, truncated). Paths are UTF-8, and deleted rows are 64-bit Roaring bitmaps.';
 COMMENT ON FUNCTION bifang.serve_ranges(name, text, text, bigint, text, integer) IS
 	'Used by remote servers. Returns the stored record batches of a live ledger for ranges such as ''1-5_20-24'': at least one batch, and up to the given bytes (at most 64 MiB).';
+
+-- Dumps of version 0.1 ----------------------------------------------------------------------------
+-- Their ledgers and jobs come without table_id and catalog_name, and get the defaults at first.
+
+ALTER TABLE bifang.ledger ALTER table_id SET DEFAULT 0, ALTER catalog_name SET DEFAULT '';
+ALTER TABLE bifang.job ALTER table_id SET DEFAULT 0, ALTER catalog_name SET DEFAULT '';
+
+CREATE FUNCTION bifang.on_restore() RETURNS trigger
+	LANGUAGE C VOLATILE AS 'MODULE_PATHNAME', 'bifang_on_restore';
+COMMENT ON FUNCTION bifang.on_restore() IS
+	'gives the rows of a dump of version 0.1 to their tables';
+REVOKE ALL ON FUNCTION bifang.on_restore() FROM PUBLIC;
+CREATE TRIGGER on_restore AFTER INSERT ON bifang.iceberg_tables
+	FOR EACH STATEMENT EXECUTE FUNCTION bifang.on_restore();
+CREATE TRIGGER on_restore AFTER INSERT ON bifang.ledger
+	FOR EACH STATEMENT EXECUTE FUNCTION bifang.on_restore();
+CREATE TRIGGER on_restore AFTER INSERT ON bifang.job
+	FOR EACH STATEMENT EXECUTE FUNCTION bifang.on_restore();
+
+-- Rows and directories of version 0.1 -------------------------------------------------------------
+-- This stays last: it needs the catalog in its new form.
+
+CREATE FUNCTION bifang.mend_update() RETURNS void
+	LANGUAGE C VOLATILE AS 'MODULE_PATHNAME', 'bifang_mend_update';
+SELECT bifang.mend_update();
+DROP FUNCTION bifang.mend_update();

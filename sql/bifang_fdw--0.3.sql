@@ -387,6 +387,24 @@ REVOKE ALL ON bifang.table_alias, bifang.dropped_table FROM PUBLIC;
 SELECT pg_catalog.pg_extension_config_dump('bifang.table_alias', '');
 SELECT pg_catalog.pg_extension_config_dump('bifang.dropped_table', '');
 
+-- Dumps of version 0.1 ----------------------------------------------------------------------------
+-- Their ledgers and jobs come without table_id and catalog_name, and get the defaults at first.
+
+ALTER TABLE bifang.ledger ALTER table_id SET DEFAULT 0, ALTER catalog_name SET DEFAULT '';
+ALTER TABLE bifang.job ALTER table_id SET DEFAULT 0, ALTER catalog_name SET DEFAULT '';
+
+CREATE FUNCTION bifang.on_restore() RETURNS trigger
+	LANGUAGE C VOLATILE AS 'MODULE_PATHNAME', 'bifang_on_restore';
+COMMENT ON FUNCTION bifang.on_restore() IS
+	'gives the rows of a dump of version 0.1 to their tables';
+REVOKE ALL ON FUNCTION bifang.on_restore() FROM PUBLIC;
+CREATE TRIGGER on_restore AFTER INSERT ON bifang.iceberg_tables
+	FOR EACH STATEMENT EXECUTE FUNCTION bifang.on_restore();
+CREATE TRIGGER on_restore AFTER INSERT ON bifang.ledger
+	FOR EACH STATEMENT EXECUTE FUNCTION bifang.on_restore();
+CREATE TRIGGER on_restore AFTER INSERT ON bifang.job
+	FOR EACH STATEMENT EXECUTE FUNCTION bifang.on_restore();
+
 -- Views -------------------------------------------------------------------------------------------
 -- A role sees the tables that it could read: those with a foreign table that it may SELECT from, and
 -- all tables of a catalog whose server it has USAGE on. Jobs and ledgers of dropped tables go with

@@ -319,6 +319,14 @@ deb: ## Debian packages in build/deb
 	@$(DEPS) deb
 	@test/package.sh deb
 
+.PHONY: test-package test-upgrade
+test-package: ## The Debian package, and a build from make dist, run the main job outside of the checkout
+	@$(DEPS) deb
+	@test/try_packages.sh
+
+test-upgrade: stage ## Data and programs of each release with today's code (FROM=0.1, or FROM=newest)
+	@test/upgrade.sh $(FROM)
+
 package-check: ## Do META.json, changelogs and files agree?
 	@test/package.sh check
 

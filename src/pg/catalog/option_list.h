@@ -43,6 +43,13 @@ typedef enum BifangLagAction
 	BIFANG_LAG_ERROR
 } BifangLagAction;
 
+typedef enum BifangAlterColumns
+{
+	BIFANG_ALTER_AS_MADE, /* by the version that made the lake table */
+	BIFANG_ALTER_LAKE,
+	BIFANG_ALTER_LOCAL
+} BifangAlterColumns;
+
 typedef enum BifangLogStorage
 {
 	BIFANG_LOG_AS_SET, /* by live_dir and the setting; none is left so (options.c) */
@@ -81,6 +88,7 @@ typedef enum BifangLogicalFiles
 #define BIFANG_TYPE_TOKEN const char *	   /* fit for a header of HTTP */
 #define BIFANG_TYPE_IDS const char *	   /* of ledgers, with commas between them */
 /* One of some words each. */
+#define BIFANG_TYPE_ALTER_COLUMNS BifangAlterColumns
 #define BIFANG_TYPE_DELIVER BifangDeliver
 #define BIFANG_TYPE_FORMAT const BifangFormat *
 #define BIFANG_TYPE_ISOLATION BifangIsolation
@@ -140,6 +148,9 @@ typedef enum BifangLogicalFiles
 	X(logical_files, "logical_files", LOGICAL_FILES, ON_SERVER | ON_TABLE, \
 	  TOLD("branch, unless the lake table is private already"), ANYONE, LAKES, \
 	  "whether other engines see the branch bifang and its logical files in the metadata") \
+	X(alter_columns, "alter_columns", ALTER_COLUMNS, ON_SERVER | ON_TABLE, \
+	  TOLD("local for tables from release 0.1, else lake"), ANYONE, LAKES, \
+	  "whether DROP COLUMN and RENAME COLUMN also change the lake table") \
 	X(partition_by, "partition_by", TEXT, ON_TABLE, \
 	  NO_DEFAULT, ANYONE, LAKES, \
 	  "how a lake table made by CREATE FOREIGN TABLE is partitioned: 'day(ts), bucket(16, " \

@@ -44,6 +44,7 @@
 #include "pg/ddl/alter_branch.h"
 #include "pg/ddl/bind.h"
 #include "pg/ddl/defaults.h"
+#include "pg/ddl/local_columns.h"
 #include "pg/ddl/probe.h"
 #include "pg/maintain/lake.h"
 #include "pg/ddl/table_options.h"
@@ -251,6 +252,13 @@ note_columns(const Node *command)
 
 /* Changes -------------------------------------------------------------------------------------- */
 
+/* A column that leaves the foreign table and stays in the lake table. */
+typedef struct KeptColumn
+{
+	const BfField *field;
+	Oid user; /* the other foreign table that has it; InvalidOid: by the option alter_columns */
+} KeptColumn;
+
 /* What a command did to one table. */
 typedef struct Alteration
 {
@@ -263,6 +271,8 @@ typedef struct Alteration
 	/* By column: the change that adds it, and the field that a new one is bound to; NULL = none. */
 	BfIceColumnChange **adds;
 	const BfField **binds;
+	List *renamed_here; /* indexes of the columns whose new names the lake table does not get */
+	List *kept;			/* KeptColumn * */
 } Alteration;
 
 static bool
@@ -390,6 +400,18 @@ change_default(Alteration *a, BfArena *arena, int i, const BfField *field)
 }
 
 static void
+drop_column(Alteration *a, const BfField *field)
+{
+	bool local = bifang_columns_are_local(&a->t);
+	KeptColumn kept = {field, local ? InvalidOid : bifang_column_other_user(&a->t, field)};
+
+	if (local || OidIsValid(kept.user))
+		a->kept = lappend(a->kept, memcpy(palloc(sizeof kept), &kept, sizeof kept));
+	else
+		(void) add_change(a, BF_ICE_COLUMN_DROP, field->id);
+}
+
+static void
 compare_column(Alteration *a, BfArena *arena, int i)
 {
 	const Column *before = &a->before->all[i];
@@ -401,12 +423,17 @@ compare_column(Alteration *a, BfArena *arena, int i)
 	if (now->name == NULL)
 	{
 		if (!is_shared(a, field, i))
-			(void) add_change(a, BF_ICE_COLUMN_DROP, field->id);
+			drop_column(a, field);
 		return;
 	}
 	if (!now->named && !before->named && strcmp(before->name, now->name) != 0 &&
 		strcmp(field->name, now->name) != 0)
-		add_change(a, BF_ICE_COLUMN_RENAME, field->id)->field.name = now->name;
+	{
+		if (bifang_columns_are_local(&a->t))
+			a->renamed_here = lappend_int(a->renamed_here, i);
+		else
+			add_change(a, BF_ICE_COLUMN_RENAME, field->id)->field.name = now->name;
+	}
 	if (before->typid != now->typid || before->typmod != now->typmod)
 		change_type(a, field, now);
 	if (before->not_null != now->not_null)
@@ -629,10 +656,36 @@ check_partition_option(const Alteration *a)
 		}
 }
 
+/* A column that was renamed here alone keeps its place in the lake by an option. */
+static void
+finish_local(const Alteration *a)
+{
+	ListCell *lc;
+
+	foreach (lc, a->renamed_here)
+		bifang_add_column_option(
+			a->now->relid, (AttrNumber) (lfirst_int(lc) + 1), "column_name",
+			bifang_shown(find_field(a, &a->before->all[lfirst_int(lc)])->name));
+	foreach (lc, a->kept)
+	{
+		const KeptColumn *kept = lfirst(lc);
+
+		ereport(
+			NOTICE,
+			(errmsg("column \"%s\" stays in lake table %s.%s", bifang_shown(kept->field->name),
+					a->t.row.ns, a->t.row.name),
+			 OidIsValid(kept->user)
+				 ? errdetail("Foreign table \"%s\" uses it.", get_rel_name(kept->user))
+				 : errhint(
+					   "With the option alter_columns 'lake', DROP COLUMN drops it there too.")));
+	}
+}
+
 /* What the command did is told, and new columns keep the ids that they are bound to. */
 static void
 finish(const Alteration *a)
 {
+	finish_local(a);
 	for (int i = a->before->n; i < a->now->n; i++)
 	{
 		int32 id = a->adds[i] != NULL ? a->adds[i]->id : a->binds[i] != NULL ? a->binds[i]->id : 0;

@@ -17,6 +17,7 @@
 #include "catalog/pg_namespace.h"
 #include "catalog/pg_operator.h"
 #include "catalog/pg_proc.h"
+#include "catalog/pg_type.h"
 #include "executor/spi.h"
 #include "fmgr.h"
 #include "lib/stringinfo.h"
@@ -29,15 +30,35 @@
 #include "utils/syscache.h"
 
 #include "iceberg/table/table.h"
+#include "pg/catalog/rows.h"
 #include "pg/catalog/tables.h"
+#include "pg/ddl/update_guard.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 
 PG_FUNCTION_INFO_V1(bifang_uuid_of_metadata);
 PG_FUNCTION_INFO_V1(bifang_secure_schema);
 
+/* Does the table with that metadata have ledgers, to go by its name? */
+static bool
+has_ledgers(Datum location)
+{
+	Oid type = TEXTOID;
+	bool found;
+
+	SPI_connect();
+	if (SPI_execute_with_args("SELECT FROM bifang.iceberg_tables JOIN bifang.ledger USING "
+							  "(table_namespace, table_name) WHERE metadata_location = $1",
+							  1, &type, &location, NULL, true, 1) != SPI_OK_SELECT)
+		elog(ERROR, "could not look for ledgers");
+	found = SPI_processed > 0;
+	SPI_finish();
+	return found;
+}
+
 /* NULL when the file can't be read, with a WARNING when it is one of this machine: the row stays
- * without what version 0.1 did not keep. */
+ * without what version 0.1 did not keep. A table would lose its ledgers that way, so it is an error
+ * for one that has some. */
 Datum
 bifang_uuid_of_metadata(PG_FUNCTION_ARGS)
 {
@@ -51,7 +72,11 @@ bifang_uuid_of_metadata(PG_FUNCTION_ARGS)
 		PG_RETURN_NULL();
 	arena = bifang_arena(CurrentMemoryContext, "table metadata", BIFANG_ARENA_MAX_METADATA);
 	if (bf_ice_load(arena, path, NULL, &t, &err) != BF_OK)
+	{
 		bifang_warn(WARNING, &err);
+		if (has_ledgers(PG_GETARG_DATUM(0)))
+			bifang_update_refuse_unreadable(path);
+	}
 	else if (t->metadata->uuid[0] != '\0')
 		uuid = pstrdup(t->metadata->uuid);
 	bifang_arena_free(arena);
@@ -176,5 +201,8 @@ bifang_secure_schema(PG_FUNCTION_ARGS)
 	ReleaseSysCache(tuple);
 	for (int i = 0; i < (int) lengthof(callable); i++)
 		refuse_callable(&callable[i], schema);
+	/* The script that leads from 0.1 to 0.2 is frozen, and this is its first call. */
+	if (OidIsValid(bifang_rows_find("ledger")))
+		bifang_update_check(true);
 	PG_RETURN_VOID();
 }

@@ -31,6 +31,7 @@
 #include "pg/catalog/catalog.h"
 #include "pg/gc/guests.h"
 #include "pg/gc/places.h"
+#include "pg/recovery/old_marks.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
@@ -324,6 +325,7 @@ bifang_adopt(PG_FUNCTION_ARGS)
 	check_missing(&a);
 	if (!bifang_catalog_is_adopted())
 		bifang_catalog_set_adopted();
+	a.taken += bifang_old_marks_replace();
 	foreach (lc, ledgers)
 		adopt_ledger(&a, lfirst(lc));
 	t.look = false;

@@ -203,7 +203,7 @@ add_live(Recovery *r, Finding *f)
 			continue;
 		l = new_ledger(f, live->id);
 		l->live_dir = live->dir;
-		l->origin = live->mark.origin;
+		l->origin = live->mark.origin != NULL ? live->mark.origin : f->mark.origin;
 		l->lost = live->mark.lost[0] != '\0' ? live->mark.lost : NULL;
 		set_end(r, f, live, l);
 		if (l->end_entry <= 0)
@@ -570,11 +570,12 @@ write_rows(Recovery *r, Finding *f)
 		l->table = f->row.name;
 		bifang_catalog_insert_ledger(l, NULL, cid);
 		if (l->files_entry > 0)
-			bifang_catalog_insert_append(l, bifang_ledger_files_end(l), cid);
+			bifang_catalog_insert_append(l, bifang_ledger_files_end(l), PG_INT64_MAX, cid);
 		/* As if the files had been cut. */
 		if (l->end_entry > l->files_entry)
 			bifang_catalog_insert_append(
-				l, (BfLedgerEnd){l->end_entry, l->end_segment, l->end_position + 1}, cid);
+				l, (BfLedgerEnd){l->end_entry, l->end_segment, l->end_position + 1}, PG_INT64_MAX,
+				cid);
 		/* It waited in the queue of the catalog that is gone. */
 		if (l->state == BIFANG_LEDGER_OFFLOADED && bifang_file_id(l->live_dir, &id))
 			bifang_catalog_insert_garbage(l->live_dir, true, "ledger offloaded");
@@ -654,6 +655,17 @@ recover_table(Recovery *r, const char *dir, const BifangMark *mark)
 
 /* Directories --------------------------------------------------------------------------------- */
 
+/* A mark of version 0.1 has no origin. In the server's own directory it is that of its table. */
+static bool
+is_left_ledger(const Recovery *r, const char *root, Live *live)
+{
+	if (bifang_mark_read(live->dir, &live->mark) == BIFANG_MARK_READ)
+		return is_left(&live->mark, live->dir);
+	live->mark.uuid = bifang_mark_old_uuid(live->dir);
+	live->mark.origin = NULL;
+	return live->mark.uuid != NULL && strcmp(root, r->o.live_dir) == 0;
+}
+
 static void
 collect_live(Recovery *r, const char *root)
 {
@@ -666,8 +678,7 @@ collect_live(Recovery *r, const char *root)
 
 		CHECK_FOR_INTERRUPTS();
 		live.dir = psprintf("%s/%s", root, (char *) lfirst(lc));
-		if (live.id >= 0 && bifang_mark_read(live.dir, &live.mark) == BIFANG_MARK_READ &&
-			is_left(&live.mark, live.dir))
+		if (live.id >= 0 && is_left_ledger(r, root, &live))
 			r->live = lappend(r->live, memcpy(palloc(sizeof live), &live, sizeof live));
 	}
 }

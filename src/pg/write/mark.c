@@ -286,3 +286,20 @@ bifang_mark_read(const char *dir, BifangMark *out)
 		take_line(out, line);
 	return BIFANG_MARK_READ;
 }
+
+const char *
+bifang_mark_old_uuid(const char *dir)
+{
+	BfArena *arena = bifang_arena(CurrentMemoryContext, "mark", BIFANG_ARENA_MAX_METADATA);
+	const char *uuid = NULL;
+	BfError err = {0};
+	BfView bytes;
+	BfStatus status = read_bytes(arena, dir, &bytes, &err);
+
+	if (status == BF_OK && bytes.len > 0 && memchr(bytes.ptr, '\n', bytes.len) == NULL)
+		uuid = pnstrdup((const char *) bytes.ptr, bytes.len);
+	bifang_arena_free(arena);
+	if (status == BF_ERR_CANCEL)
+		bifang_report(&err);
+	return uuid;
+}

@@ -71,6 +71,9 @@ extern BifangMark bifang_mark_ours(const char *uuid, const char *ns, const char 
 extern char *bifang_mark_text(const BifangMark *m);
 /* In place of what is there. A directory that isn't there is left so. */
 extern void bifang_mark_write(const char *dir, const BifangMark *m);
+/* In a ledger's directory of version 0.1 the mark is just the table's uuid. NULL: there is no such.
+ */
+extern const char *bifang_mark_old_uuid(const char *dir);
 /* Gives a mark of version 0.1 the name of today, if there is one. */
 extern void bifang_mark_rename(const char *dir);
 /* The greatest number of a ledger that a catalog of this database had when it was dropped: ledgers

@@ -1,0 +1,60 @@
+#!/bin/bash
+# Upgrades from real releases: each is built from its commit, stores data, and today's code opens it.
+#   test/upgrade.sh [VERSION ...]     all of test/upgrade/releases by default; "newest" is the last of them
+# Ends with `N passed, N failed, N skipped`. It needs the git history, and skips a release whose commit is missing.
+# shellcheck source=test/lib.sh
+. "$(dirname "$0")/lib.sh"
+cd "$ROOT" || exit 2
+
+releases=$RUN/releases
+log=$ROOT/build/test/upgrade.log
+mkdir -p "$releases" "$(dirname "$log")"
+
+# Without optimization, which is three times quicker. The build is kept for the next run.
+build() {
+	local commit=$1 dir=$2
+	[ "$(cat "$dir/built" 2>/dev/null)" != "$commit $("$PG_CONFIG" --version)" ] || return 0
+	rm -rf "$dir"
+	mkdir -p "$dir"
+	git archive "$commit" | tar -xf - -C "$dir" &&
+		make -s -j"${JOBS:-2}" -C "$dir" PG_CONFIG="$PG_CONFIG" with_llvm=no \
+			PG_CFLAGS='-std=gnu11 -O0 -g0 -w -U_FORTIFY_SOURCE' all-lib &&
+		chmod -R a+rX "$dir" && echo "$commit $("$PG_CONFIG" --version)" >"$dir/built"
+}
+
+case ${1:-} in
+	"") wanted=$(cut -d' ' -f1 test/upgrade/releases) ;;
+	newest) wanted=$(tail -1 test/upgrade/releases | cut -d' ' -f1) ;;
+	*) wanted=$* ;;
+esac
+built=() skipped=0
+for version in $wanted; do
+	commit=$(sed -n "s/^$version //p" test/upgrade/releases)
+	[ -n "$commit" ] || die "no release $version in test/upgrade/releases"
+	if ! git cat-file -e "$commit^{commit}" 2>/dev/null; then
+		echo "SKIPPED upgrade from $version: commit $commit is not in this checkout"
+		skipped=$((skipped + 1))
+		continue
+	fi
+	build "$commit" "$releases/$version" || die "release $version does not build"
+	built+=("$version")
+done
+
+: >"$log"
+status=0
+if [ ${#built[@]} -gt 0 ]; then
+	mkdir -p "$releases/today/sql"
+	cp "$PGLIB/bifang_fdw.so" bifang_fdw.control "$releases/today/"
+	cp sql/bifang_fdw--*.sql "$releases/today/sql/"
+	cp -r test/upgrade "$releases/"
+	chmod -R a+rX "$releases"
+	BIFANG_RELEASES=$releases BIFANG_VERSIONS="${built[*]}" BIFANG_STAGE=$STAGE \
+		test/tap.sh test/upgrade/*.pl >"$log" 2>&1 || status=1
+fi
+skips=$(grep -cE '^ok .*# skip|^1\.\.0 # SKIP' "$log")
+passed=$(grep '^ok ' "$log" | grep -vc '# skip')
+failed=$(grep -c '^not ok ' "$log")
+[ $status = 0 ] || grep -A12 '^not ok ' "$log" | grep -v '^ok ' | head -"${TAIL:-80}"
+[ $status = 0 ] || [ "$failed" != 0 ] || failed=1
+echo "$passed passed, $failed failed, $((skipped + skips)) skipped"
+[ "$failed" = 0 ]

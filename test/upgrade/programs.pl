@@ -1,0 +1,91 @@
+# Programs that were written against a release keep working: its functions, columns, options and settings are all there, and its own
+# regression tests give their results. The wording of messages is no promise, so only the fact of an error is compared. The lines of a
+# release's expected output that today's code does not give are listed, with their reasons, in VERSION.changed.
+use strict;
+use warnings;
+use File::Basename;
+use PostgreSQL::Test::Utils;
+use Test::More;
+use Lake;
+use Release qw(versions old_node switch_to);
+
+my %surface = (
+	functions => q{SELECT format('%s(%s) %s %s', proname, pg_get_function_identity_arguments(oid), proretset, coalesce(pg_get_expr(proargdefaults, 0), ''))
+		FROM pg_proc WHERE pronamespace = 'bifang'::regnamespace},
+	columns => q{SELECT format('%s.%s %s %s', relname, attname, attnum, format_type(atttypid, atttypmod)) FROM pg_class c JOIN pg_attribute ON attrelid = c.oid
+		WHERE relnamespace = 'bifang'::regnamespace AND relkind IN ('r', 'v') AND attnum > 0},
+	options => q{SELECT name || ' of a ' || place FROM bifang.options(), regexp_split_to_table(applies_to, ', ') place},
+	settings => q{LOAD 'bifang_fdw'; SELECT concat_ws(' ', name, vartype, unit) FROM pg_settings WHERE name LIKE 'bifang.%'});
+
+sub surface_of
+{
+	my ($node) = @_;
+
+	return { map { $_ => [ split /\n/x, $node->safe_psql('postgres', $surface{$_}) ] } keys %surface };
+}
+
+# Without messages, and without the padding that follows the widest value.
+sub results_in
+{
+	my ($file) = @_;
+
+	return grep { !/\A(?:NOTICE|WARNING|DETAIL|HINT|CONTEXT|QUERY|LINE\ \d+):|\A[-+ ^]*\z|\A[(]\d+\ rows?[)]\z/x }
+		map { s/\AERROR:.*/ERROR/rx =~ s/\b((?:\d[0-9A-Z]|XX|HV)[0-9A-Z]{3}):?\ [^|]*[a-z]{2}[^|]*/$1 /grx
+			=~ s/\s+/ /grx =~ s/\A\ |\ \z//grx } split /\n/x, slurp_file($file);
+}
+
+sub missing
+{
+	my ($old, $new) = @_;
+	my %count;
+
+	$count{$_}++ for @{$new};
+	return grep { $count{$_}-- <= 0 } @{$old};
+}
+
+sub check_regression_tests
+{
+	my ($node, $version) = @_;
+	my $release = "$ENV{BIFANG_RELEASES}/$version";
+	my $out = PostgreSQL::Test::Utils::tempdir();
+	my @names = map { basename($_, '.out') } glob "$release/expected/*.out";
+	my @changed = grep { !/\A(?:[#]|\z)/x } split /\n/x, slurp_file("$ENV{BIFANG_RELEASES}/upgrade/$version.changed");
+
+	system_or_bail('cp', '-a', "$release/test/data", "$out/data");
+	local $ENV{BIFANG_TEST_DATA} = "$out/data";
+	local $ENV{PGOPTIONS} = '-c bifang.predicate_cache=0 -c bifang.shared_page_cache=0';
+	chdir $release or die "$release: $!\n";
+	run_log([ $ENV{PG_REGRESS}, "--inputdir=$release", "--outputdir=$out", '--bindir=', '--host=' . $node->host, '--port=' . $node->port,
+		'--dbname=regression', '--encoding=UTF8', '--load-extension=bifang_fdw', @names ]);
+	chdir $ENV{TESTDIR} or die "$ENV{TESTDIR}: $!\n";
+	system_or_bail('cp', '-r', "$out/results", "$ENV{TESTDIR}/results-$version");
+	for my $name (@names)
+	{
+		my @expected = results_in("$release/expected/$name.out");
+		my @got = results_in("$out/results/$name.out");
+		my @gone = map { "$name: $_" } missing(\@expected, \@got);
+
+		push @gone, map { "$name: a new ERROR" } grep { $_ eq 'ERROR' } missing(\@got, \@expected);
+		is(join("\n", missing(\@gone, \@changed)), q{}, "$version: $name gives its results");
+	}
+	return;
+}
+
+for my $version (versions())
+{
+	my $node = old_node("programs_$version", $version);
+
+	$node->safe_psql('postgres', 'CREATE EXTENSION bifang_fdw');
+	my $then = surface_of($node);
+	switch_to($node, 'today');
+	$node->safe_psql('postgres', 'ALTER EXTENSION bifang_fdw UPDATE');
+	my $now = surface_of($node);
+	for my $kind (sort keys %surface)
+	{
+		cmp_ok(scalar @{ $then->{$kind} }, '>', 10, "$version has $kind");
+		is(join("\n", missing($then->{$kind}, $now->{$kind})), q{}, "$version: all $kind are there");
+	}
+	check_regression_tests($node, $version);
+	$node->stop;
+}
+done_testing();

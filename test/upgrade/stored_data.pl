@@ -1,0 +1,158 @@
+# What a release has stored opens whole today: in the same data directory and from a dump, past prepared transactions and old sessions.
+use strict;
+use warnings;
+use PostgreSQL::Test::Utils;
+use Test::More;
+use Lake;
+use Release qw(versions old_node install switch_to);
+
+my $node;
+my $update = 'ALTER EXTENSION bifang_fdw UPDATE';
+my @tables = qw(embedded external partitioned keepers_table);
+
+sub sql { my ($sql, $database) = @_; return $node->safe_psql($database // 'postgres', $sql); }
+sub error_of { my ($sql) = @_; return (outcome($node, $sql))[2]; }
+
+# The statement goes to each table and its twin.
+sub each_table
+{
+	my ($statement) = @_;
+
+	sql(join q{;}, map { $statement =~ s/TABLE/$_/grx } map { ($_, "${_}_twin") } @tables);
+	return;
+}
+
+sub maintain
+{
+	my @functions = @_;
+
+	for my $function (@functions)
+	{
+		sql(join q{;}, map { "SELECT bifang.$function('$_')" } @tables);
+	}
+	return;
+}
+
+sub differing
+{
+	my ($database) = @_;
+
+	return join q{ }, grep { sql("SELECT count(*) FROM ((TABLE $_ EXCEPT ALL TABLE ${_}_twin) UNION ALL (TABLE ${_}_twin EXCEPT ALL TABLE $_)) d", $database) } @tables;
+}
+
+sub insert
+{
+	my ($from) = @_;
+
+	each_table("INSERT INTO TABLE SELECT g, g / 8.0, md5(g::text), '2026-01-01'::timestamptz + g * interval '1 minute' FROM generate_series($from, $from + 1499) g");
+	return;
+}
+
+# Rows in every form that the release has.
+sub store
+{
+	my ($version, $dir) = @_;
+	my $columns = '(i bigint, n numeric(12,3), s text, ts timestamptz)';
+
+	sql(qq{CREATE EXTENSION bifang_fdw;
+		CREATE ROLE keeper;
+		CREATE SERVER lake FOREIGN DATA WRAPPER bifang_fdw;
+		CREATE SERVER outside FOREIGN DATA WRAPPER bifang_fdw OPTIONS (warehouse '$dir/lake', live_dir '$dir/live');
+		GRANT USAGE ON FOREIGN DATA WRAPPER bifang_fdw TO keeper; GRANT CREATE ON SCHEMA public TO keeper;
+		CREATE FOREIGN TABLE embedded $columns SERVER lake;
+		CREATE FOREIGN TABLE external $columns SERVER outside;
+		CREATE FOREIGN TABLE partitioned $columns SERVER lake OPTIONS (partition_by 'day(ts), bucket(3, i)');
+		CREATE FOREIGN TABLE empty $columns SERVER outside;
+		SET ROLE keeper;
+		CREATE SERVER keepers FOREIGN DATA WRAPPER bifang_fdw;
+		CREATE FOREIGN TABLE keepers_table $columns SERVER keepers});
+	sql("CREATE TABLE ${_}_twin $columns") for @tables;
+	insert(0);
+	maintain(qw(commit roll offload));
+	if ($version ne '0.1')
+	{
+		sql(q{SELECT bifang.set_key('embedded', 'i'), bifang.set_property('external', 'format-version', '3')});
+		maintain('optimize');
+		insert(2000);
+		each_table('DELETE FROM TABLE WHERE i % 11 = 0');
+		maintain(qw(commit roll offload));
+	}
+	insert(4000);
+	maintain('commit');
+	insert(6000);
+	each_table(q{UPDATE TABLE SET s = 'pending' WHERE i % 13 = 0}) if $version ne '0.1';
+	return;
+}
+
+sub check_dump
+{
+	my ($version, $dump, $database, @how) = @_;
+
+	sql("CREATE DATABASE $database");
+	$node->command_ok([ 'pg_restore', '--exit-on-error', @how, '-d', $node->connstr($database), $dump ], "$version: the dump restores ($database)");
+	is(differing($database), q{}, "$version: with all rows");
+	is(sql('SET ROLE keeper; SELECT count(*) > 0 FROM keepers_table', $database), 't', "$version: a role keeps its catalog");
+	return;
+}
+
+# A parallel restore may load the tables in any order.
+sub reversed_list
+{
+	my ($dump) = @_;
+	my @lines = split /^/mx, (run_command([ 'pg_restore', '-l', $dump ]))[0] . "\n";
+	my @data = grep { $lines[$_] =~ /TABLE\ DATA\ bifang/x } 0 .. $#lines;
+
+	@lines[@data] = reverse @lines[@data];
+	append_to_file("$dump.list", join q{}, @lines);
+	return "$dump.list";
+}
+
+for my $version (versions())
+{
+	my $dir = PostgreSQL::Test::Utils::tempdir();
+
+	$node = old_node("stored_$version", $version);
+	store($version, $dir);
+	my $position = $version eq '0.1' ? undef : sql(q{SELECT bifang.position('embedded')});
+	$node->command_ok([ 'pg_dump', '-Fc', '-f', "$dir/dump", '-d', $node->connstr('postgres') ], "$version: dumped");
+	sql(q{BEGIN; CREATE FOREIGN TABLE prepared (i int) SERVER lake; INSERT INTO prepared VALUES (1), (2); PREPARE TRANSACTION 'p'});
+
+	# This session has the old library, and waits for the lock of the next one.
+	my $holder = start_script($node, 'SELECT pg_advisory_lock(1); SELECT pg_sleep(170)');
+	$node->poll_query_until('postgres', q{SELECT count(*) = 1 FROM pg_stat_activity WHERE wait_event = 'PgSleep'}) or die "no sleeper\n";
+	my $old = start_script($node, "SELECT count(*) FROM embedded; SELECT pg_advisory_lock(1); $update; SELECT count(*) FROM embedded");
+	$node->poll_query_until('postgres', q{SELECT count(*) = 1 FROM pg_locks WHERE NOT granted}) or die "no old session\n";
+	install('today');
+	like(error_of($update), qr/older\ sessions\ are\ connected.*HINT:\ \ Restart/sx, "$version: no update beside an old session");
+	sql(q{SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE wait_event = 'PgSleep'});
+	finish_script($holder);
+	my ($counts, $errors) = finish_script($old);
+	like($errors, qr/old\ library|could\ not\ find\ function/x, "$version: nor in it");
+	like($counts, qr/\A(\d+)\n+\1\n\z/x, "$version: which goes on reading");
+
+	$node->restart;
+	like(error_of($update), qr/transaction\ "p"\ is\ prepared.*HINT/sx, "$version: no update beside a prepared transaction");
+	sql(q{COMMIT PREPARED 'p'});
+	is(error_of($update), q{}, "$version: updated");
+	is(sql('SELECT count(*) FROM prepared'), 2, "$version: the prepared rows are there");
+	is(differing(), q{}, "$version: all rows of all tiers");
+	is(sql(q{SELECT * FROM bifang.check() WHERE what NOT LIKE 'encoding:%'}), q{}, "$version: check agrees");
+	is(sql(q{SELECT count(*) FROM bifang.check() WHERE what LIKE 'encoding:%'}), $version eq '0.2' ? 4 : 0, "$version: and names the files that Spark refuses");
+
+	check_dump($version, "$dir/dump", 'in_order');
+	check_dump($version, "$dir/dump", 'reversed', '-L', reversed_list("$dir/dump"));
+	check_dump($version, "$dir/dump", 'parallel', '-j', '4');
+
+	insert(8000);
+	maintain('flush');
+	is(sql("SET bifang.changes_since = '$position'; SELECT count(*) FROM embedded"), 1500, "$version: its position holds") if $position;
+	each_table('DELETE FROM TABLE WHERE i % 17 = 0');
+	maintain(qw(roll offload flush optimize));
+	is(differing(), q{}, "$version: the tables can be changed and maintained");
+
+	sql(q{SET bifang.garbage_grace = 0; SELECT bifang.drop_table('outside', 'public', 'empty', true)});
+	sql('SET bifang.garbage_grace = 0; SELECT bifang.remove_garbage()') for 1 .. 2;
+	is(join(q{ }, glob("$dir/live/*"), glob "$dir/lake/public/empt*"), q{}, "$version: its directories are removed");
+	$node->stop;
+}
+done_testing();
