@@ -3,7 +3,7 @@
 # Kafka's dump tool (the log). Their packages go into build/venv, build/spark-jars and
 # build/kafka-dump; what can't be had is skipped, loudly and counted. Not part of `make test`.
 #   test/interop.sh [step ...]        unit parquet protobuf sql kafka random pyiceberg turns engines fresh spark;
-#                                     only when named: trino logic smith cluster
+#                                     only when named: trino logic smith cluster dbt
 #   engines: every engine reads every table that the steps before it wrote; trino: the same with Trino
 #   fresh: with the worker on its defaults, another user's engines have the rows within 90 seconds
 #   ENGINES                           a pattern: only the engines whose names match, such as "duckdb|1.9"
@@ -112,6 +112,10 @@ spark_python() {
 	command -v java >/dev/null && echo "${SPARK_PYTHON:-$(PIP_SECONDS=$(($(room) > 200 ? $(room) - 160 : 40)) venv spark pyspark==3.5.6)}"
 }
 
+if wanted dbt; then
+	step dbt test/interop/dbt.sh
+	[ "$steps" != dbt ] || finish
+fi
 if wanted cluster; then
 	step cluster test/interop/kafka_cluster.sh
 	[ "$steps" != cluster ] || finish

@@ -166,7 +166,7 @@ parquet-write: $(BUILD)/core/parquet_write
 
 # --- Everything ---------------------------------------------------------------------------------
 .PHONY: test regress isolation tap
-test: deps ## Everything: core, lints, unit, fuzz replay, SQL, isolation, TAP
+test: deps ## The quick tests: core, lints, unit, SQL, isolation, TAP
 	@test/all.sh
 
 regress: stage ## SQL tests (TESTS="name ..." for some)

@@ -108,252 +108,254 @@ typedef enum BifangLogicalFiles
 #define BIFANG_PLACE_OPTIONS(X) \
 	X(format, "format", FORMAT, ON_SERVER | ON_TABLE | ON_IMPORT, \
 	  VALUE("iceberg"), ANYONE, ALL, \
-	  "what the table is: {formats}; on a server the default for its tables") \
+	  "Source type: {formats}. On a server it is the default for its tables.")                     \
 	X(location, "location", PATH, ON_TABLE | ON_IMPORT, \
 	  NO_DEFAULT, READERS, ALL, \
-	  "{locations}") \
+	  "{locations}")                                                                               \
 	X(ns, "namespace", TEXT, ON_TABLE, \
 	  TOLD("the schema's name at creation"), ANYONE, LAKES, \
-	  "namespace of the lake table in the server's catalog") \
+	  "Namespace of the lake table in the server's catalog.")                                      \
 	X(table, "table", TEXT, ON_TABLE, \
 	  TOLD("the relation's name at creation"), ANYONE, LAKES, \
-	  "name of the lake table in the server's catalog") \
+	  "Name of the lake table in the server's catalog.")                                           \
 	X(managed, "managed", BOOL, ON_SERVER | ON_TABLE, \
 	  VALUE("false"), ANYONE, LAKES, \
-	  "whether the foreign table owns its lake table: DROP drops it, RENAME renames it, and " \
+	  "whether the foreign table owns its lake table: DROP drops it, RENAME renames it, and "      \
 	  "CREATE never binds to an existing one; on a server the default for new tables")
 
 /* What of a log counts. */
 #define BIFANG_LOG_OPTIONS(X) \
 	X(topic, "topic", TEXT, ON_TABLE, \
 	  NO_DEFAULT, ANYONE, LOGS, \
-	  "the topic; with a location needed only where that names partitions of several") \
+	  "The topic to read. With a location, it is needed only if the location has several "         \
+	  "topics.")                                                                                   \
 	X(ledgers, "ledgers", IDS, ON_TABLE, \
 	  TOLD("all that hold messages"), ANYONE, LEDGERS, \
-	  "the ledgers that are read; each must be there") \
+	  "Ids of the ledgers to read. A missing ledger is an error.")                                 \
 	X(feeds_parent, "feeds_parent", BOOL, ON_TABLE, \
 	  VALUE("false"), ANYONE, CLUSTERS, \
-	  "whether the table has only the records that the lake table which it inherits from has not " \
-	  "ingested yet") \
+	  "The topic feeds the lake table that this table inherits from. This table then shows "       \
+	  "only the records that are not ingested yet.")                                               \
 	X(isolation, "isolation", ISOLATION, ON_TABLE | ON_IMPORT, \
 	  VALUE("read_committed"), ANYONE, TRANSACTIONS, \
-	  "whether records of aborted and open transactions are shown")
+	  "With read_uncommitted, records of aborted and open transactions are shown.")
 
 /* How a lake table is written. */
 #define BIFANG_WRITE_OPTIONS(X) \
 	X(log_storage, "log_storage", LOG_STORAGE, ON_SERVER | ON_TABLE, \
 	  TOLD("files with live_dir, else setting bifang.log_storage"), ANYONE, LAKES, \
-	  "where new rows are until they are offloaded: in bifang.tail, which standbys and backups " \
-	  "have, or in segment files") \
+	  "Where new rows stay until they are offloaded: in bifang.tail (wal), which standbys and"     \
+	  " backups contain, or in segment files.")                                                    \
 	X(logical_files, "logical_files", LOGICAL_FILES, ON_SERVER | ON_TABLE, \
 	  TOLD("branch, unless the lake table is private already"), ANYONE, LAKES, \
-	  "whether other engines see the branch bifang and its logical files in the metadata") \
+	  "whether other engines see the branch bifang and its logical files in the metadata")         \
 	X(alter_columns, "alter_columns", ALTER_COLUMNS, ON_SERVER | ON_TABLE, \
 	  TOLD("local for tables from release 0.1, else lake"), ANYONE, LAKES, \
-	  "whether DROP COLUMN and RENAME COLUMN also change the lake table") \
+	  "whether DROP COLUMN and RENAME COLUMN also change the lake table")                          \
 	X(partition_by, "partition_by", TEXT, ON_TABLE, \
 	  NO_DEFAULT, ANYONE, LAKES, \
-	  "how a lake table made by CREATE FOREIGN TABLE is partitioned: 'day(ts), bucket(16, " \
-	  "user_id)'; used at creation only") \
+	  "Partitioning of a new lake table, such as 'day(ts), bucket(16, user_id)'. Used only at"     \
+	  " creation.")                                                                                \
 	X(key_column, "key_column", TEXT, ON_TABLE, \
 	  NO_DEFAULT, ANYONE, LAKES, \
-	  "the column by whose values rows of a lake table made by CREATE FOREIGN TABLE are looked " \
-	  "up; used at creation only")
+	  "Column of a new lake table that gets an index for look-ups. Used only at creation.")
 
 /* What the values of records are. */
 #define BIFANG_RECORD_OPTIONS(X) \
 	X(value, "value", VALUE_FORMAT, ON_TABLE, \
 	  VALUE("bytes"), ANYONE, RECORDS, \
-	  "what the values of records are; members of JSON, fields of Avro and protobuf can be " \
-	  "columns") \
+	  "Format of record values. With JSON, Avro and Protobuf, members of the value can be "        \
+	  "columns.")                                                                                  \
 	X(value_framing, "value_framing", FRAMING, ON_TABLE, \
 	  VALUE("none"), ANYONE, RECORDS, \
-	  "whether a zero byte and the id of a schema stand before each value") \
+	  "With confluent, each value begins with a zero byte and a schema id.")                       \
 	X(value_schema, "value_schema", TEXT, ON_TABLE, \
 	  NO_DEFAULT, ANYONE, RECORDS, \
-	  "what values were written with: an Avro schema, or a set of protobuf descriptors in " \
-	  "base64; or a JSON object of such by their ids") \
+	  "The writer's schema: an Avro schema or a Protobuf descriptor set in base64, or a JSON "     \
+	  "object with one of these for each schema id.")                                              \
 	X(value_subject, "value_subject", TEXT, ON_TABLE, \
 	  TOLD("the topic, followed by -value"), ANYONE, RECORDS, \
 	  "the subject under which the registry looks for schemas first, which selects their context") \
 	X(value_message, "value_message", TEXT, ON_TABLE, \
 	  NO_DEFAULT, ANYONE, RECORDS, \
-	  "the protobuf message that values are, with its package; else the one that the framing " \
-	  "names, or the first of the last file") \
+	  "Full name of the Protobuf message type. Without it, the framing's type is used, or "        \
+	  "else the first type of the last file.")                                                     \
 	X(bad_records, "bad_records", BAD_RECORDS, ON_TABLE, \
 	  VALUE("error"), ANYONE, RECORDS, \
-	  "a value that cannot be decoded: an error, NULLs with the reason in column value_error, " \
-	  "or no row")
+	  "Handling of a value that cannot be decoded: raise an error, return NULLs with the "         \
+	  "reason in the column value_error, or skip the record.")
 
 /* What background workers do for a lake table. */
 #define BIFANG_WORKER_OPTIONS(X) \
 	X(worker, "worker", BOOL, ON_SERVER | ON_TABLE, \
 	  VALUE("true"), ANYONE, LAKES, \
-	  "whether background workers look after the table") \
+	  "Background workers maintain the table.")                                                    \
 	X(freshness, "freshness", INT, ON_SERVER | ON_TABLE, \
 	  TOLD("setting bifang.worker_freshness"), ANYONE, LAKES, \
-	  "seconds after which rows are written as Parquet, where other engines see them") \
+	  "seconds after which rows are written as Parquet, where other engines see them")             \
 	X(thin_age, "thin_age", INT, ON_SERVER | ON_TABLE, \
 	  TOLD("setting bifang.worker_thin_age"), ANYONE, LAKES, \
-	  "seconds after which the snapshots that background workers made are thinned") \
+	  "seconds after which the snapshots that background workers made are thinned")                \
 	X(ingest_age, "ingest_age", INT, ON_SERVER | ON_TABLE, \
 	  TOLD("setting bifang.worker_ingest_age"), ANYONE, LAKES, \
-	  "seconds after which topics that feed the table are ingested again") \
+	  "Seconds between two ingestions of the topics that feed the table.")                         \
 	X(settle_age, "settle_age", INT, ON_SERVER | ON_TABLE, \
 	  TOLD("setting bifang.worker_settle_age"), ANYONE, LAKES, \
-	  "seconds after which rows of small transactions go from bifang.tail to files") \
+	  "Seconds after which the rows of small transactions move from bifang.tail to files.")        \
 	X(roll_age, "roll_age", INT, ON_SERVER | ON_TABLE, \
 	  TOLD("setting bifang.worker_roll_age"), ANYONE, LAKES, \
-	  "seconds after which open ledgers are closed, and offloaded") \
+	  "Seconds after which an open ledger is closed and offloaded.")                               \
 	X(commit_age, "commit_age", INT, ON_SERVER | ON_TABLE, \
 	  TOLD("setting bifang.worker_commit_age"), ANYONE, LAKES, \
-	  "seconds after which rows are committed to the lake") \
+	  "Seconds after which new rows are committed to the lake.")                                   \
 	X(optimize_age, "optimize_age", INT, ON_SERVER | ON_TABLE, \
 	  TOLD("setting bifang.worker_optimize_age"), ANYONE, LAKES, \
-	  "seconds after which committed rows become Parquet")
+	  "Seconds after which committed rows are written as Parquet.")
 
 /* How far the lake may be behind, and what INSERT does then. */
 #define BIFANG_LAG_OPTIONS(X) \
 	X(lag_rows_max, "lag_rows_max", INT, ON_SERVER | ON_TABLE, \
 	  TOLD("setting bifang.lag_rows_max"), ANYONE, LAKES, \
-	  "rows that may not be in the lake yet") \
+	  "Maximum number of rows that are not yet committed to the lake.")                            \
 	X(lag_size_max, "lag_size_max", INT, ON_SERVER | ON_TABLE, \
 	  TOLD("setting bifang.lag_size_max"), ANYONE, LAKES, \
-	  "megabytes that may not be in the lake yet") \
+	  "Maximum megabytes of rows that are not yet committed to the lake.")                         \
 	X(lag_age_max, "lag_age_max", INT, ON_SERVER | ON_TABLE, \
 	  TOLD("setting bifang.lag_age_max"), ANYONE, LAKES, \
-	  "seconds after which rows have to be in the lake") \
+	  "Maximum age in seconds of a row that is not yet committed to the lake.")                    \
 	X(lag_action, "lag_action", LAG_ACTION, ON_SERVER | ON_TABLE, \
 	  TOLD("setting bifang.lag_action"), ANYONE, LAKES, \
-	  "what INSERT does where the lake is further behind: warns, waits until it is not, or fails")
+	  "What INSERT and COPY do when a lag limit is exceeded: warn, wait for the lake, or "         \
+	  "fail.")
 
 /* Where in the table's history: at most one of the first four; without them, settings say if they
  * may. */
 #define BIFANG_HISTORY_OPTIONS(X) \
 	X(as_of_snapshot, "as_of_snapshot", INT8, ON_TABLE, \
 	  NO_DEFAULT, ANYONE, LAKES, \
-	  "the snapshot that is read, by number; such a table cannot be written") \
+	  "Id of the snapshot to read. Makes the table read-only.")                                    \
 	X(as_of_timestamp, "as_of_timestamp", TIME, ON_TABLE, \
 	  NO_DEFAULT, ANYONE, LAKES, \
-	  "the table is read as the lake had it then; such a table cannot be written") \
+	  "Time as of which the table is read. Makes the table read-only.")                            \
 	X(ref, "ref", TEXT, ON_TABLE, \
 	  NO_DEFAULT, ANYONE, LAKES, \
-	  "the branch or tag that is read; such a table cannot be written") \
+	  "Branch or tag to read. Makes the table read-only.")                                         \
 	X(changes_since, "changes_since", TEXT, ON_TABLE, \
 	  NO_DEFAULT, ANYONE, LAKES, \
-	  "what bifang.position() returned: only what has changed since is read; such a table " \
-	  "cannot be written") \
+	  "A result of bifang.position(). Only later changes are read. Makes the table read-only.")    \
 	X(time_travel, "time_travel", BOOL, ON_SERVER | ON_TABLE, \
 	  VALUE("true"), ANYONE, LAKES, \
-	  "whether the settings bifang.as_of_snapshot, bifang.as_of_timestamp, bifang.ref and " \
-	  "bifang.changes_since of whoever reads say what is read; off: what stands there is read, " \
-	  "whoever asks")
+	  "Readers may select an earlier state with the settings bifang.as_of_snapshot, "              \
+	  "bifang.as_of_timestamp, bifang.ref and bifang.changes_since.")
 
 /* What becomes of what was recorded: paths, values, bytes. */
 #define BIFANG_VALUE_OPTIONS(X) \
 	X(location_map, "location_map", MAP, ON_SERVER | ON_TABLE | ON_IMPORT, \
 	  NO_DEFAULT, READERS, LAKES, \
-	  "where files are that the metadata names: 'hdfs://nn:8020/wh=/data/wh,s3://b/x=/mnt/x'") \
+	  "Maps path prefixes in the metadata to local directories, such as "                          \
+	  "'hdfs://nn:8020/wh=/data/wh,s3://b/x=/mnt/x'.")                                             \
 	X(invalid_text, "invalid_text", TEXT_POLICY, ON_SERVER | ON_TABLE, \
 	  VALUE("error"), ANYONE, ALL, \
-	  "text that the database cannot hold: an error, U+FFFD for what is wrong, or NULL") \
+	  "Handling of text that the database cannot hold: raise an error, replace the bad "           \
+	  "characters with U+FFFD, or return NULL.")                                                   \
 	X(out_of_range, "out_of_range", RANGE_POLICY, ON_SERVER | ON_TABLE, \
 	  VALUE("error"), ANYONE, ALL, \
-	  "numbers, dates and times that the declared type cannot hold: an error or NULL") \
+	  "Handling of numbers, dates and times that the declared type cannot hold: raise an "         \
+	  "error or return NULL.")                                                                     \
 	X(verify_checksums, "verify_checksums", BOOL, ON_SERVER | ON_TABLE, \
 	  VALUE("true"), ANYONE, PARQUET, \
-	  "whether checksums of Parquet pages are looked at, where the writer stored them, and " \
-	  "whether files have the rows that their manifest entries say")
+	  "Verifies the checksums of Parquet pages that have one, and each file's row count "          \
+	  "against its manifest entry.")
 
 /* Where the server keeps its tables. */
 #define BIFANG_SERVER_OPTIONS(X) \
 	X(warehouse, "warehouse", PATH, ON_SERVER, \
 	  TOLD(BIFANG_EMBEDDED_WAREHOUSE " in the data directory"), READERS, ALL, \
-	  "directory under which the catalog's tables live") \
+	  "Directory that holds the server's lake tables.")                                            \
 	X(file_mode, "file_mode", MODE, ON_SERVER, \
 	  TOLD("the mode of PostgreSQL's own files"), READERS, ALL, \
-	  "permissions of the tables' files, such as '0640' or '0660'; directories follow") \
+	  "permissions of the tables' files, such as '0640' or '0660'; directories follow")            \
 	X(live_dir, "live_dir", PATH, ON_SERVER, \
 	  TOLD("bifang/live/<database oid> in the data directory"), READERS, ALL, \
-	  "directory of live ledgers") \
+	  "Directory that holds the files of live ledgers.")                                           \
 	X(catalog_name, "catalog_name", TEXT, ON_SERVER, \
 	  TOLD("the server's name"), ANYONE, ALL, \
-	  "name under which the catalog table knows the server's tables")
+	  "Name of the server's Iceberg catalog.")
 
 /* Where another database has the server's catalog. All of it needs the host. */
 #define BIFANG_REMOTE_OPTIONS(X) \
 	X(catalog_host, "catalog_host", TEXT, ON_SERVER, \
 	  NO_DEFAULT, READERS, ALL, \
-	  "host, address or socket directory of another PostgreSQL server that holds the catalog; " \
-	  "its tables are read-only here") \
+	  "Host, address or socket directory of another PostgreSQL server that holds the catalog."     \
+	  " Its tables are read-only here.")                                                           \
 	X(remote, "remote", TEXT, ON_SERVER, \
 	  NO_DEFAULT, ANYONE, ALL, \
-	  "a foreign server of bifang_fdw in the database of catalog_host: its tables are read with " \
-	  "all their rows, those of the log over the connection") \
+	  "Name of a bifang_fdw server in the remote database. Its tables are read with their "        \
+	  "live rows, which come over the connection.")                                                \
 	X(catalog_port, "catalog_port", PORT, ON_SERVER, \
 	  TOLD("5432"), ANYONE, ALL, \
-	  "port of catalog_host") \
+	  "Port of catalog_host.")                                                                     \
 	X(catalog_dbname, "catalog_dbname", TEXT, ON_SERVER, \
 	  TOLD("the remote user's name"), ANYONE, ALL, \
-	  "database of catalog_host that has the table iceberg_tables") \
+	  "Database on catalog_host that has the table iceberg_tables.")                               \
 	X(catalog_schema, "catalog_schema", TEXT, ON_SERVER, \
 	  TOLD("the search_path there"), ANYONE, ALL, \
-	  "schema of the table iceberg_tables") \
+	  "Schema of the remote table iceberg_tables.")                                                \
 	X(catalog_sslmode, "catalog_sslmode", SSLMODE, ON_SERVER, \
 	  TOLD("prefer"), ANYONE, ALL, \
-	  "how the connection to catalog_host is secured, as libpq's sslmode") \
+	  "libpq's sslmode for the connection to catalog_host.")                                       \
 	X(catalog_sslrootcert, "catalog_sslrootcert", PATH, ON_SERVER, \
 	  NO_DEFAULT, READERS, ALL, \
-	  "file with certificates that catalog_host's must be signed by") \
+	  "File with the CA certificates for verifying catalog_host.")                                 \
 	X(catalog_timeout, "catalog_timeout", INT, ON_SERVER, \
 	  VALUE("10"), ANYONE, ALL, \
-	  "seconds to wait for a connection to catalog_host, and for each answer")
+	  "Seconds to wait for the connection to catalog_host, and for each response.")
 
 /* Where the brokers of a cluster are. */
 #define BIFANG_BROKER_OPTIONS(X) \
 	X(brokers, "brokers", TEXT, ON_SERVER, \
 	  NO_DEFAULT, READERS, CLUSTERS, \
-	  "some of the cluster's brokers: 'host:9092,other:9092'") \
+	  "Bootstrap brokers of the cluster, such as 'host:9092,other:9092'.")                         \
 	X(broker_protocol, "broker_protocol", PROTOCOL, ON_SERVER, \
 	  VALUE("plaintext"), ANYONE, CLUSTERS, \
-	  "how connections to brokers are secured, as Kafka's security.protocol") \
+	  "Kafka's security.protocol.")                                                                \
 	X(broker_mechanism, "broker_mechanism", MECHANISM, ON_SERVER, \
 	  VALUE("PLAIN"), ANYONE, CLUSTERS, \
-	  "how broker_user logs in, as Kafka's sasl.mechanism") \
+	  "Kafka's sasl.mechanism.")                                                                   \
 	X(broker_sslrootcert, "broker_sslrootcert", PATH, ON_SERVER, \
 	  TOLD("the system's"), SUPERUSERS, CLUSTERS, \
-	  "file with certificates that the brokers' must be signed by") \
+	  "File with the CA certificates for verifying the brokers.")                                  \
 	X(broker_timeout, "broker_timeout", INT, ON_SERVER, \
 	  VALUE("30"), ANYONE, CLUSTERS, \
-	  "seconds to wait for brokers that do not answer, or for a new leader") \
+	  "Seconds to wait for brokers that do not answer, or for a new leader.")                      \
 	X(broker_batch_size, "broker_batch_size", INT, ON_SERVER | ON_TABLE, \
 	  TOLD("the topic's max.message.bytes, at most 1000000"), ANYONE, CLUSTERS, \
-	  "bytes in a batch of INSERT's records; needed only where the topic's configuration cannot " \
-	  "be read") \
+	  "bytes in a batch of INSERT's records; needed only where the topic's configuration cannot "  \
+	  "be read")                                                                                   \
 	X(broker_idempotence, "broker_idempotence", BOOL, ON_SERVER, \
 	  VALUE("true"), ANYONE, CLUSTERS, \
-	  "whether INSERT uses an idempotent producer; without, a record that is sent again may " \
-	  "arrive twice") \
+	  "whether INSERT uses an idempotent producer; without, a record that is sent again may "      \
+	  "arrive twice")                                                                              \
 	X(deliver, "deliver", DELIVER, ON_SERVER | ON_TABLE, \
 	  VALUE("commit"), ANYONE, CLUSTERS, \
-	  "when INSERT's records are sent: as the transaction commits, or as the statement ends, " \
-	  "whatever becomes of the transaction")
+	  "When inserted records are sent: at commit, or at the end of each statement even if the"     \
+	  " transaction rolls back later.")
 
 /* Where schemas of values are. */
 #define BIFANG_REGISTRY_OPTIONS(X) \
 	X(schema_registry, "schema_registry", URLS, ON_SERVER, \
 	  NO_DEFAULT, READERS, RECORDS, \
-	  "registry that has the schemas of framed values, for tables without value_schema; " \
-	  "several addresses of it are separated by commas") \
+	  "registry that has the schemas of framed values, for tables without value_schema; "          \
+	  "several addresses of it are separated by commas")                                           \
 	X(registry_proxy, "registry_proxy", URL, ON_SERVER, \
 	  NO_DEFAULT, READERS, RECORDS, \
-	  "HTTP proxy through which the registry is reached") \
+	  "HTTP proxy through which the registry is reached")                                          \
 	X(registry_cache, "registry_cache", BOOL, ON_SERVER, \
 	  VALUE("true"), ANYONE, RECORDS, \
-	  "whether a session keeps the registry's schemas for five minutes") \
+	  "whether a session keeps the registry's schemas for five minutes")                           \
 	X(registry_sslrootcert, "registry_sslrootcert", PATH, ON_SERVER, \
 	  TOLD("the system's"), SUPERUSERS, RECORDS, \
-	  "file with certificates that the registry's must be signed by") \
+	  "File with the CA certificates for verifying the registry.")                                 \
 	X(registry_timeout, "registry_timeout", INT, ON_SERVER, \
 	  VALUE("10"), ANYONE, RECORDS, \
 	  "seconds to wait for each answer of the registry, and to go on retrying")
@@ -362,55 +364,55 @@ typedef enum BifangLogicalFiles
 #define BIFANG_LOGIN_OPTIONS(X) \
 	X(user, "user", TEXT, ON_MAPPING, \
 	  NO_DEFAULT, ANYONE, ALL, \
-	  "user to connect as to catalog_host") \
+	  "User name for the connection to catalog_host.")                                             \
 	X(password, "password", TEXT, ON_MAPPING, \
 	  NO_DEFAULT, ANYONE, ALL, \
-	  "the user's password") \
+	  "Password for the connection to catalog_host.")                                              \
 	X(password_required, "password_required", BOOL, ON_MAPPING, \
 	  VALUE("true"), SUPERUSERS, ALL, \
-	  "whether a role that is no superuser must connect with a password") \
+	  "Non-superusers must connect to catalog_host with a password.")                              \
 	X(sslcert, "sslcert", PATH, ON_MAPPING, \
 	  NO_DEFAULT, SUPERUSERS, ALL, \
-	  "file with a client certificate") \
+	  "File with the client certificate for catalog_host.")                                        \
 	X(sslkey, "sslkey", PATH, ON_MAPPING, \
 	  NO_DEFAULT, SUPERUSERS, ALL, \
-	  "file with the certificate's key") \
+	  "File with the private key of sslcert.")                                                     \
 	X(broker_user, "broker_user", TEXT, ON_MAPPING, \
 	  NO_DEFAULT, ANYONE, CLUSTERS, \
-	  "user to log in as with SASL") \
+	  "SASL user name.")                                                                           \
 	X(broker_password, "broker_password", TEXT, ON_MAPPING, \
 	  NO_DEFAULT, ANYONE, CLUSTERS, \
-	  "the password of broker_user") \
+	  "SASL password.")                                                                            \
 	X(broker_sslcert, "broker_sslcert", PATH, ON_MAPPING, \
 	  NO_DEFAULT, SUPERUSERS, CLUSTERS, \
-	  "file with a client certificate for the brokers") \
+	  "File with the client certificate for the brokers.")                                         \
 	X(broker_sslkey, "broker_sslkey", PATH, ON_MAPPING, \
 	  NO_DEFAULT, SUPERUSERS, CLUSTERS, \
-	  "file with the key of broker_sslcert") \
+	  "File with the private key of broker_sslcert.")                                              \
 	X(broker_sslpassword, "broker_sslpassword", TEXT, ON_MAPPING, \
 	  NO_DEFAULT, ANYONE, CLUSTERS, \
-	  "the password of broker_sslkey") \
+	  "Password of broker_sslkey.")                                                                \
 	X(registry_user, "registry_user", TEXT, ON_MAPPING, \
 	  NO_DEFAULT, ANYONE, RECORDS, \
-	  "user for basic authentication at the schema registry") \
+	  "User name for basic authentication at the schema registry.")                                \
 	X(registry_password, "registry_password", TEXT, ON_MAPPING, \
 	  NO_DEFAULT, ANYONE, RECORDS, \
-	  "the password of registry_user") \
+	  "Password of registry_user.")                                                                \
 	X(registry_token, "registry_token", TOKEN, ON_MAPPING, \
 	  NO_DEFAULT, ANYONE, RECORDS, \
-	  "bearer token for the schema registry; it is used instead of registry_user") \
+	  "bearer token for the schema registry; it is used instead of registry_user")                 \
 	X(registry_sslcert, "registry_sslcert", PATH, ON_MAPPING, \
 	  NO_DEFAULT, SUPERUSERS, RECORDS, \
-	  "file with a client certificate for the schema registry") \
+	  "file with a client certificate for the schema registry")                                    \
 	X(registry_sslkey, "registry_sslkey", PATH, ON_MAPPING, \
 	  NO_DEFAULT, SUPERUSERS, RECORDS, \
-	  "file with the key of registry_sslcert") \
+	  "file with the key of registry_sslcert")                                                     \
 	X(registry_sslpassword, "registry_sslpassword", TEXT, ON_MAPPING, \
 	  NO_DEFAULT, ANYONE, RECORDS, \
-	  "the password of registry_sslkey") \
+	  "the password of registry_sslkey")                                                           \
 	X(registry_proxy_user, "registry_proxy_user", TEXT, ON_MAPPING, \
 	  NO_DEFAULT, ANYONE, RECORDS, \
-	  "user for basic authentication at registry_proxy") \
+	  "user for basic authentication at registry_proxy")                                           \
 	X(registry_proxy_password, "registry_proxy_password", TEXT, ON_MAPPING, \
 	  NO_DEFAULT, ANYONE, RECORDS, \
 	  "the password of registry_proxy_user")
@@ -419,19 +421,20 @@ typedef enum BifangLogicalFiles
 #define BIFANG_COLUMN_OPTIONS(X) \
 	X(field_id, "field_id", INT, ON_COLUMN, \
 	  NO_DEFAULT, ANYONE, LAKES, \
-	  "the column's field id in the lake table; without it the name decides") \
+	  "Iceberg field id of the column. Without it, the column is matched by name.")                \
 	X(column_name, "column_name", ANY, ON_COLUMN, \
 	  TOLD("the column's name in SQL"), ANYONE, ALL, \
-	  "the column's name in what is read, where SQL cannot have it or has another one") \
+	  "Name of the column in the source, if it differs from the SQL name.")                        \
 	X(occurrence, "occurrence", INT, ON_COLUMN, \
 	  VALUE("1"), ANYONE, FILES, \
-	  "which one it is of several columns of that name in a file, counted from 1") \
+	  "Selects among several columns of the same name in a file, counting from 1.")                \
 	X(member, "member", TEXT, ON_COLUMN, \
 	  TOLD("the column's name"), ANYONE, RECORDS, \
-	  "which part of the value the column is, as a JSON pointer: '/customer/phones/0'") \
+	  "JSON pointer to the member of the record's value, such as '/customer/phones/0'.")           \
 	X(meta, "meta", META, ON_COLUMN, \
 	  NO_DEFAULT, ANYONE, ALL, \
-	  "the column is no column of the table but tells where a row came from")
+	  "Makes this a metadata column, which shows a fact about the row, such as its tier or "       \
+	  "file.")
 
 /* Options of tables, by subject. */
 #define BIFANG_TABLE_OPTION_PARTS(PART) \
