@@ -7,6 +7,7 @@
 #include "iceberg/commit/choices.h"
 #include "iceberg/commit/commit_internal.h"
 #include "iceberg/table/private.h"
+#include "vec/key.h"
 
 /* What Iceberg has without the property that says it. */
 #define METADATA_LOG_MAX 100
@@ -108,6 +109,27 @@ publish(BfiCommit *c, const char *name, BfView bytes, const char **recorded, BfE
 	return bf_location_record(c->arena, &c->table->location, path, recorded, err);
 }
 
+/* Of a line that main's new snapshot adds or deletes. */
+static BfStatus
+note_partition(BfiCommit *c, const BfIceNewFile *f, BfError *err)
+{
+	BfBuffer *key;
+	int64_t *ignored;
+
+	if (c->partition_key == NULL)
+	{
+		bf_map_init(&c->partitions, c->arena, (uint64_t) c->main_id);
+		BF_TRY(bf_buffer_new(c->arena, BFI_WORK_BYTES_MAX, &c->partition_key, err));
+	}
+	key = c->partition_key;
+	key->len = 0;
+	BF_TRY(bf_buffer_append(key, &f->spec_id, sizeof f->spec_id, err));
+	for (int32_t i = 0; i < f->n_partition; i++)
+		BF_TRY(bf_key_value(key, &f->partition[i], BF_KEY_ZERO_SIGNED, err));
+	return bf_map_put(&c->partitions, key->data, key->len,
+					  bf_map_hash(&c->partitions, key->data, key->len), 0, &ignored, err);
+}
+
 BfStatus
 bfi_commit_write_manifest(BfiCommit *c, const BfIceSpec *spec, const BfiNewEntry *entries,
 						  int32_t n, BfIceManifest *m, BfError *err)
@@ -118,7 +140,7 @@ bfi_commit_write_manifest(BfiCommit *c, const BfIceSpec *spec, const BfiNewEntry
 
 	for (int32_t i = 0; i < n; i++)
 		if (entries[i].status != BF_ICE_EXISTING && entries[i].snapshot_id == c->main_id)
-			BF_TRY(bfi_main_note_partition(c, entries[i].file, err));
+			BF_TRY(note_partition(c, entries[i].file, err));
 	BF_TRY(bfi_manifest_bytes(c->arena, c->table->metadata, spec, entries, n, &bytes, err));
 	BF_TRY_PTR(c->arena, name,
 			   bf_arena_printf(c->arena, "%s%s-m%d.avro", hidden ? BF_ICE_PRIVATE_PREFIX : "",
@@ -217,15 +239,6 @@ bfi_commit_write_list(BfiCommit *c, BfiListEntry *entries, int32_t n, int64_t id
 							   (long long) id, c->uuid),
 			   err);
 	return publish(c, name, bytes, recorded, err);
-}
-
-BfStatus
-bfi_commit_set_count(json_t *summary, const char *key, int64_t value, BfError *err)
-{
-	char digits[24];
-
-	snprintf(digits, sizeof digits, "%lld", (long long) value);
-	return bfi_json_set(summary, key, json_string(digits), err);
 }
 
 BfStatus
@@ -449,21 +462,6 @@ log_metadata(BfiCommit *c, BfError *err)
 						   err));
 	while ((int64_t) json_array_size(log) > (max > 1 ? max : 1))
 		json_array_remove(log, 0);
-	return BF_OK;
-}
-
-BfStatus
-bfi_commit_new_id(const BfiCommit *c, int64_t *out, BfError *err)
-{
-	const BfHost *host = bf_arena_host(c->arena);
-
-	do
-	{
-		uint64_t bits;
-
-		BF_TRY(host->random(host, &bits, sizeof bits, err));
-		*out = (int64_t) (bits & INT64_MAX);
-	} while (*out == 0 || bf_ice_snapshot(c->table->metadata, *out) != NULL);
 	return BF_OK;
 }
 

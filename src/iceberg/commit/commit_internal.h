@@ -121,9 +121,6 @@ extern BfiMergeRule bfi_merge_rule(const BfIceMetadata *m);
 typedef BfStatus (*BfiLeaves)(void *arg, const BfIceFile *file, const char *path, bool *out,
 							  BfError *err);
 
-/* Of a line that main's new snapshot adds or deletes. */
-extern BfStatus
-bfi_main_note_partition(BfiCommit *c, const BfIceNewFile *f, BfError *err) BF_MUST_CHECK;
 /* Checks the new files, and gives them the paths that metadata has. */
 extern BfStatus bfi_main_record_files(BfiCommit *c, BfError *err) BF_MUST_CHECK;
 /* After the branch was collected, before manifests are added. */
@@ -138,7 +135,7 @@ bfi_manifest_renew(BfiCommit *c, BfiListEntry *e, int64_t snapshot_id, BfError *
 extern BfStatus
 bfi_main_end(BfiCommit *c, const char *operation, json_t **summary, BfError *err) BF_MUST_CHECK;
 
-/* commit_private.c: moves the branch from the new tree to a file of its own. */
+/* commit_hide.c: moves the branch from the new tree to a file of its own. */
 extern BfStatus bfi_commit_hide_branch(BfiCommit *c, BfError *err) BF_MUST_CHECK;
 
 /* commit_deletes.c */

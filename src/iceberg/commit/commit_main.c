@@ -8,27 +8,6 @@
  */
 #include "iceberg/commit/commit_internal.h"
 #include "iceberg/table/history.h"
-#include "vec/key.h"
-
-BfStatus
-bfi_main_note_partition(BfiCommit *c, const BfIceNewFile *f, BfError *err)
-{
-	BfBuffer *key;
-	int64_t *ignored;
-
-	if (c->partition_key == NULL)
-	{
-		bf_map_init(&c->partitions, c->arena, (uint64_t) c->main_id);
-		BF_TRY(bf_buffer_new(c->arena, BFI_WORK_BYTES_MAX, &c->partition_key, err));
-	}
-	key = c->partition_key;
-	key->len = 0;
-	BF_TRY(bf_buffer_append(key, &f->spec_id, sizeof f->spec_id, err));
-	for (int32_t i = 0; i < f->n_partition; i++)
-		BF_TRY(bf_key_value(key, &f->partition[i], BF_KEY_ZERO_SIGNED, err));
-	return bf_map_put(&c->partitions, key->data, key->len,
-					  bf_map_hash(&c->partitions, key->data, key->len), 0, &ignored, err);
-}
 
 BfStatus
 bfi_main_record_files(BfiCommit *c, BfError *err)

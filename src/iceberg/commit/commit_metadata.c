@@ -1,7 +1,7 @@
 /*
  * Metadata JSON on its way out. Trees are changed in place: what is not touched is preserved.
  */
-#include "iceberg/commit/internal.h"
+#include "iceberg/commit/commit_internal.h"
 
 BfStatus
 bfi_uuid(const BfHost *host, char out[BF_UUID_TEXT_BYTES], BfError *err)
@@ -116,4 +116,28 @@ bfi_metadata_end_v1(json_t *root, BfError *err)
 	BF_NEVER(err, schema == NULL || spec == NULL);
 	BF_TRY(bfi_json_set(root, "schema", json_incref(schema), err));
 	return bfi_json_set(root, "partition-spec", json_incref(json_object_get(spec, "fields")), err);
+}
+
+BfStatus
+bfi_commit_new_id(const BfiCommit *c, int64_t *out, BfError *err)
+{
+	const BfHost *host = bf_arena_host(c->arena);
+
+	do
+	{
+		uint64_t bits;
+
+		BF_TRY(host->random(host, &bits, sizeof bits, err));
+		*out = (int64_t) (bits & INT64_MAX);
+	} while (*out == 0 || bf_ice_snapshot(c->table->metadata, *out) != NULL);
+	return BF_OK;
+}
+
+BfStatus
+bfi_commit_set_count(json_t *summary, const char *key, int64_t value, BfError *err)
+{
+	char digits[24];
+
+	snprintf(digits, sizeof digits, "%lld", (long long) value);
+	return bfi_json_set(summary, key, json_string(digits), err);
 }

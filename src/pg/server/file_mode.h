@@ -17,8 +17,4 @@ extern void bifang_file_mode_set(const char *dir, int mode);
  * server's user, and to the directories between it and `top`. Follows no link. */
 extern void bifang_file_mode_spread(const char *dir, const char *top);
 
-/* For the host: a file or directory has just been created. False, with errno: it failed. */
-extern bool bifang_file_mode_of_new_file(const char *path, int fd);
-extern bool bifang_file_mode_of_new_directory(const char *path);
-
 #endif

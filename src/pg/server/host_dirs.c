@@ -13,7 +13,7 @@
 #include "miscadmin.h"
 #include "storage/fd.h"
 
-#include "pg/server/file_mode.h"
+#include "pg/server/host_modes.h"
 
 static BfPathKind
 mode_kind(mode_t mode)
@@ -273,7 +273,7 @@ make_dirs(const BfHost *h, char *path, BfError *err)
 	BF_TRY(make_parents(h, path, err));
 	if (mkdir(path, pg_dir_create_mode) != 0 && errno != EEXIST)
 		return bf_error_errno(err, errno, path, "create directory");
-	if (!bifang_file_mode_of_new_directory(path))
+	if (!bifang_host_mode_of_new_directory(path))
 		return bf_error_errno(err, errno, path, "change permissions of directory");
 	return name_dir(h, path, err);
 }

@@ -16,7 +16,7 @@
 #include "storage/fd.h"
 #include "utils/wait_event.h"
 
-#include "pg/server/file_mode.h"
+#include "pg/server/host_modes.h"
 
 BfStatus
 bifang_host_check_regular(int fd, const char *path, BfError *err)
@@ -65,7 +65,7 @@ bifang_host_open(const BfHost *h, const char *path, BfOpenMode mode, int *file, 
 		FileClose(opened);
 		return err->code;
 	}
-	if (mode == BF_OPEN_CREATE_NEW && !bifang_file_mode_of_new_file(path, fd))
+	if (mode == BF_OPEN_CREATE_NEW && !bifang_host_mode_of_new_file(path, fd))
 	{
 		(void) bf_error_errno(err, errno, path, "change permissions of file");
 		FileClose(opened);
