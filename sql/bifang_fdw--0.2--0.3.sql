@@ -151,6 +151,88 @@ COMMENT ON EVENT TRIGGER bifang_on_table_command_end IS
 	'follows renamed foreign tables, and validates new constraints against the rows of lake tables';
 ALTER EVENT TRIGGER bifang_on_table_command_end ENABLE ALWAYS;
 
+-- Sizes, copies and Parquet files -----------------------------------------------------------------
+
+CREATE FUNCTION bifang.table_size("table" regclass, OUT tier text, OUT files bigint, OUT rows bigint,
+	OUT bytes bigint) RETURNS SETOF record
+	LANGUAGE C STABLE STRICT ROWS 3 AS 'MODULE_PATHNAME', 'bifang_table_size';
+COMMENT ON FUNCTION bifang.table_size(regclass) IS
+	'Returns the files, rows and bytes of a table in each tier. Also accepts a partitioned table.';
+
+CREATE FUNCTION bifang.tier_bytes("table" regclass, tier text) RETURNS bigint
+	LANGUAGE C STABLE STRICT COST 10000 AS 'MODULE_PATHNAME', 'bifang_tier_bytes';
+COMMENT ON FUNCTION bifang.tier_bytes(regclass, text) IS
+	'Returns the bytes of a table in one tier, or NULL if the table cannot be read. The view bifang.tables uses it.';
+
+CREATE OR REPLACE VIEW bifang.tables WITH (security_barrier) AS
+SELECT t.catalog_name,
+	t.table_namespace AS namespace,
+	t.table_name,
+	f.relid AS foreign_table,
+	CASE WHEN pg_catalog.pg_has_role(current_user, 'pg_read_server_files', 'MEMBER')
+		THEN t.metadata_location END AS metadata_location,
+	t.table_id,
+	bifang.tier_bytes(f.relid, 'parquet') AS parquet_bytes,
+	bifang.tier_bytes(f.relid, 'offload') AS offload_bytes,
+	bifang.tier_bytes(f.relid, 'live') AS live_bytes
+FROM bifang.iceberg_tables t
+LEFT JOIN (
+	SELECT ft.ftrelid::regclass AS relid,
+		s.catalog_name,
+		(SELECT o.option_value FROM pg_catalog.pg_options_to_table(ft.ftoptions) o
+			WHERE o.option_name = 'namespace') AS namespace,
+		(SELECT o.option_value FROM pg_catalog.pg_options_to_table(ft.ftoptions) o
+			WHERE o.option_name = 'table') AS table_name
+	FROM pg_catalog.pg_foreign_table ft
+	JOIN (
+		SELECT s.oid, bifang.catalog_of(s.oid) AS catalog_name
+		FROM pg_catalog.pg_foreign_server s
+		JOIN pg_catalog.pg_foreign_data_wrapper w ON w.oid = s.srvfdw
+		WHERE w.fdwname = 'bifang_fdw'
+		OFFSET 0
+	) s ON s.oid = ft.ftserver
+) f ON f.catalog_name = t.catalog_name AND f.namespace = t.table_namespace
+	AND f.table_name = t.table_name
+WHERE (t.iceberg_type IS NULL OR t.iceberg_type = 'TABLE')
+	AND (pg_catalog.has_table_privilege(f.relid, 'SELECT')
+		OR t.catalog_name IN (SELECT u.catalog_name FROM bifang.usable_catalog u)
+		OR (SELECT rolsuper FROM pg_catalog.pg_roles WHERE rolname = current_user));
+
+CREATE FUNCTION bifang.copy_table(server name, table_name text, source regclass,
+	options jsonb DEFAULT '{}') RETURNS bigint
+	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_copy_table';
+COMMENT ON FUNCTION bifang.copy_table(name, text, regclass, jsonb) IS
+	'Creates a lake table and its foreign table with the columns and rows of a table or view. Returns the number of rows.';
+
+CREATE FUNCTION bifang.copy_query(server name, table_name text, query text,
+	options jsonb DEFAULT '{}') RETURNS bigint
+	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_copy_query';
+COMMENT ON FUNCTION bifang.copy_query(name, text, text, jsonb) IS
+	'Creates a lake table and its foreign table from the result of a query. Returns the number of rows.';
+
+CREATE FUNCTION bifang.parquet_schema(path text, OUT column_name text, OUT data_type text,
+	OUT file_type text) RETURNS SETOF record
+	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_parquet_schema';
+COMMENT ON FUNCTION bifang.parquet_schema(text) IS
+	'Lists the columns of Parquet files, with the types that IMPORT FOREIGN SCHEMA would declare.';
+
+CREATE FUNCTION bifang.preview_parquet(path text, max_rows bigint DEFAULT 10) RETURNS SETOF jsonb
+	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_preview_parquet';
+COMMENT ON FUNCTION bifang.preview_parquet(text, bigint) IS
+	'Returns the first rows of Parquet files as JSON objects.';
+
+CREATE FUNCTION bifang.read_parquet(path text, missing_columns text DEFAULT 'error',
+	raw_files boolean DEFAULT false) RETURNS SETOF record
+	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_read_parquet';
+COMMENT ON FUNCTION bifang.read_parquet(text, text, boolean) IS
+	'Returns the rows of Parquet files. The call names the columns in a column definition list.';
+
+CREATE FUNCTION bifang.export_parquet(query text, path text, overwrite boolean DEFAULT false,
+	compression text DEFAULT 'zstd') RETURNS bigint
+	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_export_parquet';
+COMMENT ON FUNCTION bifang.export_parquet(text, text, boolean, text) IS
+	'Writes the result of a query to a Parquet file on the server. Returns the number of rows.';
+
 -- Comments ----------------------------------------------------------------------------------------
 
 COMMENT ON TABLE bifang.iceberg_tables IS

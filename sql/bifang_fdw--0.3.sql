@@ -423,6 +423,17 @@ WHERE w.fdwname = 'bifang_fdw' AND pg_catalog.has_server_privilege(s.oid, 'USAGE
 COMMENT ON VIEW bifang.usable_catalog IS
 	'The catalogs whose tables the current role may all use. The other views are built on it.';
 
+CREATE FUNCTION bifang.table_size("table" regclass, OUT tier text, OUT files bigint, OUT rows bigint,
+	OUT bytes bigint) RETURNS SETOF record
+	LANGUAGE C STABLE STRICT ROWS 3 AS 'MODULE_PATHNAME', 'bifang_table_size';
+COMMENT ON FUNCTION bifang.table_size(regclass) IS
+	'Returns the files, rows and bytes of a table in each tier. Also accepts a partitioned table.';
+
+CREATE FUNCTION bifang.tier_bytes("table" regclass, tier text) RETURNS bigint
+	LANGUAGE C STABLE STRICT COST 10000 AS 'MODULE_PATHNAME', 'bifang_tier_bytes';
+COMMENT ON FUNCTION bifang.tier_bytes(regclass, text) IS
+	'Returns the bytes of a table in one tier, or NULL if the table cannot be read. The view bifang.tables uses it.';
+
 CREATE VIEW bifang.tables WITH (security_barrier) AS
 SELECT t.catalog_name,
 	t.table_namespace AS namespace,
@@ -430,7 +441,10 @@ SELECT t.catalog_name,
 	f.relid AS foreign_table,
 	CASE WHEN pg_catalog.pg_has_role(current_user, 'pg_read_server_files', 'MEMBER')
 		THEN t.metadata_location END AS metadata_location,
-	t.table_id
+	t.table_id,
+	bifang.tier_bytes(f.relid, 'parquet') AS parquet_bytes,
+	bifang.tier_bytes(f.relid, 'offload') AS offload_bytes,
+	bifang.tier_bytes(f.relid, 'live') AS live_bytes
 FROM bifang.iceberg_tables t
 LEFT JOIN (
 	SELECT ft.ftrelid::regclass AS relid,
@@ -602,6 +616,18 @@ CREATE FUNCTION bifang.create_table(server name, namespace text, table_name text
 	LANGUAGE C VOLATILE AS 'MODULE_PATHNAME', 'bifang_create_table_text';
 COMMENT ON FUNCTION bifang.create_table(name, text, text, text, text[]) IS
 	'Creates a lake table from a column list such as ''id bigint not null, ts timestamptz''. Returns its UUID.';
+
+CREATE FUNCTION bifang.copy_table(server name, table_name text, source regclass,
+	options jsonb DEFAULT '{}') RETURNS bigint
+	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_copy_table';
+COMMENT ON FUNCTION bifang.copy_table(name, text, regclass, jsonb) IS
+	'Creates a lake table and its foreign table with the columns and rows of a table or view. Returns the number of rows.';
+
+CREATE FUNCTION bifang.copy_query(server name, table_name text, query text,
+	options jsonb DEFAULT '{}') RETURNS bigint
+	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_copy_query';
+COMMENT ON FUNCTION bifang.copy_query(name, text, text, jsonb) IS
+	'Creates a lake table and its foreign table from the result of a query. Returns the number of rows.';
 
 CREATE FUNCTION bifang.register_table(server name, namespace text, table_name text, location text)
 	RETURNS text
@@ -844,6 +870,29 @@ CREATE FUNCTION bifang.parquet_metadata(path text, OUT file text, OUT row_group 
 	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_parquet_metadata';
 COMMENT ON FUNCTION bifang.parquet_metadata(text) IS
 	'Lists the row groups and columns of Parquet files, given by path or glob.';
+
+CREATE FUNCTION bifang.parquet_schema(path text, OUT column_name text, OUT data_type text,
+	OUT file_type text) RETURNS SETOF record
+	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_parquet_schema';
+COMMENT ON FUNCTION bifang.parquet_schema(text) IS
+	'Lists the columns of Parquet files, with the types that IMPORT FOREIGN SCHEMA would declare.';
+
+CREATE FUNCTION bifang.preview_parquet(path text, max_rows bigint DEFAULT 10) RETURNS SETOF jsonb
+	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_preview_parquet';
+COMMENT ON FUNCTION bifang.preview_parquet(text, bigint) IS
+	'Returns the first rows of Parquet files as JSON objects.';
+
+CREATE FUNCTION bifang.read_parquet(path text, missing_columns text DEFAULT 'error',
+	raw_files boolean DEFAULT false) RETURNS SETOF record
+	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_read_parquet';
+COMMENT ON FUNCTION bifang.read_parquet(text, text, boolean) IS
+	'Returns the rows of Parquet files. The call names the columns in a column definition list.';
+
+CREATE FUNCTION bifang.export_parquet(query text, path text, overwrite boolean DEFAULT false,
+	compression text DEFAULT 'zstd') RETURNS bigint
+	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_export_parquet';
+COMMENT ON FUNCTION bifang.export_parquet(text, text, boolean, text) IS
+	'Writes the result of a query to a Parquet file on the server. Returns the number of rows.';
 
 CREATE FUNCTION bifang.log_segment(path text, OUT file text, OUT "position" bigint,
 	OUT bytes integer, OUT base_offset bigint, OUT last_offset bigint, OUT records integer,

@@ -64,6 +64,19 @@ typedef enum BifangLogicalFiles
 	BIFANG_LOGICAL_PRIVATE
 } BifangLogicalFiles;
 
+typedef enum BifangMissingColumns
+{
+	BIFANG_MISSING_ERROR,
+	BIFANG_MISSING_NULL
+} BifangMissingColumns;
+
+typedef enum BifangHiveMode
+{
+	BIFANG_HIVE_AUTO,
+	BIFANG_HIVE_ON,
+	BIFANG_HIVE_OFF
+} BifangHiveMode;
+
 /* Where lake tables are when the server has no option warehouse, below the data directory. Short:
  * PostgreSQL takes a base backup of no file whose path there is longer than 99 bytes, and a table's
  * files have names of up to 68 (create.c). */
@@ -91,6 +104,8 @@ typedef enum BifangLogicalFiles
 #define BIFANG_TYPE_ALTER_COLUMNS BifangAlterColumns
 #define BIFANG_TYPE_DELIVER BifangDeliver
 #define BIFANG_TYPE_FORMAT const BifangFormat *
+#define BIFANG_TYPE_HIVE_MODE BifangHiveMode
+#define BIFANG_TYPE_MISSING_COLUMNS BifangMissingColumns
 #define BIFANG_TYPE_ISOLATION BifangIsolation
 #define BIFANG_TYPE_LAG_ACTION BifangLagAction
 #define BIFANG_TYPE_LOG_STORAGE BifangLogStorage
@@ -122,6 +137,23 @@ typedef enum BifangLogicalFiles
 	  VALUE("false"), ANYONE, LAKES, \
 	  "whether the foreign table owns its lake table: DROP drops it, RENAME renames it, and "      \
 	  "CREATE never binds to an existing one; on a server the default for new tables")
+
+/* How a folder of Parquet files is read. */
+#define BIFANG_FOLDER_OPTIONS(X) \
+	X(missing_columns, "missing_columns", MISSING_COLUMNS, ON_TABLE | ON_IMPORT, \
+	  VALUE("error"), ANYONE, FILES, \
+	  "Handling of a file that lacks a column: raise an error or return NULL.") \
+	X(hive_partitioning, "hive_partitioning", HIVE_MODE, ON_TABLE | ON_IMPORT, \
+	  VALUE("auto"), ANYONE, FILES, \
+	  "Reads key=value directories as columns. With true, a directory always takes precedence " \
+	  "over a file's column of the same name.") \
+	X(raw_files, "raw_files", BOOL, ON_TABLE | ON_IMPORT, \
+	  VALUE("false"), ANYONE, FILES, \
+	  "Reads the data files of a Delta Lake, Hudi or Iceberg table as plain files, including " \
+	  "deleted rows.") \
+	X(as_table, "as_table", TEXT, ON_IMPORT, \
+	  NO_DEFAULT, ANYONE, FILES, \
+	  "Imports all files of the location as one table with this name.")
 
 /* What of a log counts. */
 #define BIFANG_LOG_OPTIONS(X) \
@@ -439,6 +471,7 @@ typedef enum BifangLogicalFiles
 /* Options of tables, by subject. */
 #define BIFANG_TABLE_OPTION_PARTS(PART) \
 	PART(BIFANG_PLACE_OPTIONS) \
+	PART(BIFANG_FOLDER_OPTIONS) \
 	PART(BIFANG_LOG_OPTIONS) \
 	PART(BIFANG_WRITE_OPTIONS) \
 	PART(BIFANG_RECORD_OPTIONS) \

@@ -3,6 +3,8 @@
  */
 #include "pg/catalog/point.h"
 
+#include <sys/stat.h>
+
 #include "access/xact.h"
 #include "datatype/timestamp.h"
 #include "utils/fmgrprotos.h"
@@ -13,9 +15,20 @@
 #include "pg/catalog/catalog.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
+#include "pg/server/files.h"
 #include "pg/server/host.h"
 #include "pg/server/pins.h"
 #include "pg/server/settings.h"
+
+#define PARQUET_HINT "To read plain Parquet files, add the option format 'parquet'."
+
+static bool
+may_name_files(const char *location)
+{
+	struct stat st;
+
+	return strpbrk(location, "*?[") != NULL || stat(location, &st) == 0;
+}
 
 static const char *
 find_metadata(const BifangOptions *o, Snapshot snap)
@@ -28,6 +41,11 @@ find_metadata(const BifangOptions *o, Snapshot snap)
 
 	if (o->location == NULL)
 		return bifang_catalog_lookup(o, snap, &lake) ? lake.metadata_location : NULL;
+	if (bifang_has_parquet_magic(o->location, DEBUG1))
+		ereport(ERROR, (errcode(ERRCODE_FDW_TABLE_NOT_FOUND),
+						errmsg("\"%s\" is a Parquet file, not an Iceberg table",
+							   bifang_shown(o->location)),
+						errhint(PARQUET_HINT)));
 	a = bifang_arena(CurrentMemoryContext, "metadata path", BIFANG_ARENA_MAX_METADATA);
 	bf_error_clear(&err);
 	status = bf_ice_find_metadata(a, o->location, &found, &err);
@@ -191,7 +209,8 @@ bifang_point_open(MemoryContext cxt, const BifangOptions *o, Snapshot snap, Bifa
 
 	if (path == NULL && o->location != NULL)
 		ereport(ERROR, (errcode(ERRCODE_FDW_TABLE_NOT_FOUND),
-						errmsg("there is no Iceberg table at \"%s\"", o->location)));
+						errmsg("there is no Iceberg table at \"%s\"", o->location),
+						may_name_files(o->location) ? errhint(PARQUET_HINT) : 0));
 	if (path == NULL)
 		ereport(ERROR, (errcode(ERRCODE_FDW_TABLE_NOT_FOUND),
 						errmsg("lake table \"%s.%s\" does not exist in catalog \"%s\"",

@@ -3,12 +3,15 @@
  */
 #include "pg/catalog/show.h"
 
+#include "catalog/pg_inherits.h"
 #include "funcapi.h"
 #include "mb/pg_wchar.h"
 #include "miscadmin.h"
+#include "storage/lmgr.h"
 #include "utils/acl.h"
 #include "utils/builtins.h"
 #include "utils/lsyscache.h"
+#include "utils/memutils.h"
 #include "utils/timestamp.h"
 
 #include "pg/server/encoding.h"
@@ -92,10 +95,10 @@ bifang_show_ranges(BifangShow *r, const BfRangeSet *ranges)
 	bifang_show(r, CStringGetTextDatum(s.data));
 }
 
-void
-bifang_show_lake_argument(FunctionCallInfo fcinfo, BifangOptions *o)
+static BifangOptions *
+readable_lake_table(Oid relid)
 {
-	Oid relid = PG_GETARG_OID(0);
+	BifangOptions *o = palloc(sizeof *o);
 	AclResult acl = pg_class_aclcheck(relid, GetUserId(), ACL_SELECT);
 
 	if (get_rel_relkind(relid) != RELKIND_FOREIGN_TABLE)
@@ -109,4 +112,57 @@ bifang_show_lake_argument(FunctionCallInfo fcinfo, BifangOptions *o)
 						errmsg("foreign table \"%s\" is of format %s, not a lake table",
 							   get_rel_name(relid), o->format->name)));
 	bifang_options_check_read(o);
+	return o;
+}
+
+static bool
+is_lake_table(Oid relid)
+{
+	BifangOptions o;
+
+	if (!bifang_table_is_ours(relid))
+		return false;
+	bifang_options_get(relid, &o);
+	return o.format->lake;
+}
+
+List *
+bifang_show_lake_tables(Oid relid)
+{
+	List *tables = NIL;
+	ListCell *lc;
+
+	if (get_rel_relkind(relid) != RELKIND_PARTITIONED_TABLE)
+		return list_make1(readable_lake_table(relid));
+	if (pg_class_aclcheck(relid, GetUserId(), ACL_SELECT) != ACLCHECK_OK)
+		aclcheck_error(ACLCHECK_NO_PRIV, OBJECT_TABLE, get_rel_name(relid));
+	LockRelationOid(relid, AccessShareLock);
+	foreach (lc, find_all_inheritors(relid, AccessShareLock, NULL))
+		if (is_lake_table(lfirst_oid(lc)))
+			tables = lappend(tables, readable_lake_table(lfirst_oid(lc)));
+	if (tables == NIL)
+		ereport(ERROR, (errcode(ERRCODE_WRONG_OBJECT_TYPE),
+						errmsg("no partition of \"%s\" is a lake table", get_rel_name(relid))));
+	return tables;
+}
+
+Datum
+bifang_show_each(FunctionCallInfo fcinfo, void (*show)(BifangShow *r, const BifangOptions *o))
+{
+	List *tables = bifang_show_lake_tables(PG_GETARG_OID(0));
+	BifangShow r = bifang_show_begin(fcinfo);
+	MemoryContext cxt =
+		AllocSetContextCreate(CurrentMemoryContext, "bifang show", ALLOCSET_DEFAULT_SIZES);
+	MemoryContext old = MemoryContextSwitchTo(cxt);
+	ListCell *lc;
+
+	foreach (lc, tables)
+	{
+		CHECK_FOR_INTERRUPTS();
+		show(&r, lfirst(lc));
+		MemoryContextReset(cxt);
+	}
+	MemoryContextSwitchTo(old);
+	MemoryContextDelete(cxt);
+	return (Datum) 0;
 }

@@ -44,8 +44,11 @@ extern void bifang_show_time_ms(BifangShow *r, int64 ms);
 extern void bifang_show_ranges(BifangShow *r, const BfRangeSet *ranges);
 extern void bifang_show_end_row(BifangShow *r);
 
-/* The options of the first argument, a foreign table: the caller must be allowed to read it, and it
- * must be one of a lake table. */
-extern void bifang_show_lake_argument(FunctionCallInfo fcinfo, BifangOptions *o);
+/* The options of a lake table, or of the lake tables among the partitions of a partitioned table.
+ * The caller must be allowed to read the relation and each of those partitions. */
+extern List *bifang_show_lake_tables(Oid relid);
+/* The body of a function whose first argument is such a relation: calls `show` for each table. */
+extern Datum
+bifang_show_each(FunctionCallInfo fcinfo, void (*show)(BifangShow *r, const BifangOptions *o));
 
 #endif

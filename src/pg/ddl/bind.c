@@ -11,6 +11,8 @@
  *      foreign table must not be managed (managed.h)
  *   3. each column's field id becomes its option field_id
  *
+ * A table without columns gets those of its source (infer.h), whatever its format.
+ *
  * Step 2 and 3 are left out with bifang.create_on_ddl off and in a session that restores a dump:
  * there the catalog rows come after the table definitions.
  */
@@ -48,6 +50,7 @@
 #include "pg/ddl/alter.h"
 #include "pg/ddl/bind.h"
 #include "pg/ddl/create.h"
+#include "pg/ddl/infer.h"
 #include "pg/ddl/key.h"
 #include "pg/ddl/managed.h"
 #include "pg/ddl/names.h"
@@ -284,7 +287,7 @@ create_lake_table(const BifangOptions *o, bool named, BifangLakeTable *row)
 	const char *near = named ? nearest_table(row) : NULL;
 	const char *relname = get_rel_name(o->relid);
 
-	(void) bifang_make_table(o, bifang_schema_of_relation(o->relid),
+	(void) bifang_make_table(o, bifang_columns_of_relation(o->relid),
 							 o->partition_by == NULL ? NIL
 													 : bifang_partition_split(o->partition_by));
 	if (!bifang_lookup_now(o, row))
@@ -335,7 +338,10 @@ bind_table(Oid relid)
 	if (bifang_owns_lake_table(relid) && !(creates && bifang_options_own(&o)))
 		bifang_check_new_owner(relid);
 	if (!o.format->lake || o.location != NULL)
+	{
+		bifang_infer_columns(&o);
 		return;
+	}
 	owns = o.managed && !o.remote_catalog &&
 		   (bifang_table_is_managed(&o) || bifang_owns_lake_table(relid));
 	named = o.table != NULL;
@@ -352,7 +358,10 @@ bind_table(Oid relid)
 	if (owns)
 		make_owner(&o, &row);
 	if (found)
+	{
 		tell_bound(&o, &row);
+		bifang_infer_columns(&o);
+	}
 	else
 		create_lake_table(&o, named, &row);
 	if (!o.remote_catalog) /* nobody here drops what is another server's */

@@ -33,6 +33,7 @@
 #include "iceberg/commit/commit.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/walls.h"
+#include "pg/convert/declared.h"
 #include "pg/convert/typemap.h"
 #include "pg/ddl/key.h"
 #include "pg/ddl/names.h"
@@ -52,32 +53,42 @@ PG_FUNCTION_INFO_V1(bifang_create_table_text);
 
 /* Columns ------------------------------------------------------------------------------------- */
 
-static void
-add_field(BfSchema *schema, const char *name, Oid typid, int32 typmod, int n_dims, bool required)
+struct BifangNewColumns
 {
-	BfField *f = &schema->fields[schema->n_fields++];
+	BfSchema schema;
+	const char **declared; /* for each field, as in convert/declared.h */
+};
+
+static void
+add_field(BifangNewColumns *columns, const char *name, Oid typid, int32 typmod, int n_dims,
+		  bool required)
+{
+	int32 i = columns->schema.n_fields++;
+	BfField *f = &columns->schema.fields[i];
 
 	Assert(f->name == NULL);
 	f->name = bifang_to_utf8(name);
 	f->required = required;
 	bifang_type_stored(typid, typmod, n_dims, f);
+	columns->declared[i] = bifang_declared_value(f, typid, typmod);
 }
 
-static BfSchema *
-new_schema(int n_fields_max)
+static BifangNewColumns *
+new_columns(int n_max)
 {
-	BfSchema *schema = palloc0(sizeof *schema);
+	BifangNewColumns *columns = palloc0(sizeof *columns);
 
-	schema->fields = bifang_fields_new(n_fields_max);
-	return schema;
+	columns->schema.fields = bifang_fields_new(n_max);
+	columns->declared = palloc0((Size) n_max * sizeof *columns->declared);
+	return columns;
 }
 
-BfSchema *
-bifang_schema_of_relation(Oid relid)
+BifangNewColumns *
+bifang_columns_of_relation(Oid relid)
 {
 	Relation rel = relation_open(relid, AccessShareLock);
 	TupleDesc desc = RelationGetDescr(rel);
-	BfSchema *schema = new_schema(desc->natts);
+	BifangNewColumns *columns = new_columns(desc->natts);
 
 	for (int i = 0; i < desc->natts; i++)
 	{
@@ -89,11 +100,11 @@ bifang_schema_of_relation(Oid relid)
 		if (rel->rd_rel->relkind == RELKIND_FOREIGN_TABLE)
 			bifang_column_options_get(relid, att->attnum, &options);
 		if (options.meta == BF_FACT_NONE)
-			add_field(schema, bifang_column_name(&options, NameStr(att->attname)), att->atttypid,
+			add_field(columns, bifang_column_name(&options, NameStr(att->attname)), att->atttypid,
 					  att->atttypmod, att->attndims, att->attnotnull);
 	}
 	relation_close(rel, AccessShareLock);
-	return schema;
+	return columns;
 }
 
 static bool
@@ -116,12 +127,12 @@ is_not_null(const ColumnDef *column)
 }
 
 /* "id bigint not null, ts timestamptz" as the server's own grammar reads it. */
-static BfSchema *
-schema_of_text(const char *columns)
+static BifangNewColumns *
+columns_of_text(const char *text)
 {
-	List *parsed = raw_parser(psprintf("CREATE TABLE columns (%s)", columns), RAW_PARSE_DEFAULT);
+	List *parsed = raw_parser(psprintf("CREATE TABLE columns (%s)", text), RAW_PARSE_DEFAULT);
 	CreateStmt *stmt = NULL;
-	BfSchema *schema;
+	BifangNewColumns *columns;
 	ListCell *lc;
 
 	if (list_length(parsed) == 1 && IsA(linitial_node(RawStmt, parsed)->stmt, CreateStmt))
@@ -130,9 +141,9 @@ schema_of_text(const char *columns)
 		stmt->options != NIL || stmt->tablespacename != NULL)
 		ereport(ERROR,
 				(errcode(ERRCODE_INVALID_PARAMETER_VALUE),
-				 errmsg("not a list of columns: \"%s\"", columns),
+				 errmsg("not a list of columns: \"%s\"", text),
 				 errhint("Write it as in CREATE TABLE: 'id bigint not null, ts timestamptz'.")));
-	schema = new_schema(list_length(stmt->tableElts));
+	columns = new_columns(list_length(stmt->tableElts));
 	foreach (lc, stmt->tableElts)
 	{
 		const ColumnDef *column = lfirst(lc);
@@ -143,10 +154,10 @@ schema_of_text(const char *columns)
 			ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
 							errmsg("lake tables have columns only, no table constraints")));
 		typenameTypeIdAndMod(NULL, column->typeName, &typid, &typmod);
-		add_field(schema, column->colname, typid, typmod,
+		add_field(columns, column->colname, typid, typmod,
 				  list_length(column->typeName->arrayBounds), is_not_null(column));
 	}
-	return schema;
+	return columns;
 }
 
 static void
@@ -226,16 +237,46 @@ bifang_add_to_catalog(BifangLakeTable *row)
 	bifang_name_give(row, (BifangName){row->ns, row->name});
 }
 
-const char *
-bifang_make_table(const BifangOptions *o, BfSchema *schema, List *partition_by)
+typedef struct Properties
 {
+	const char **keys;
+	const char **values;
+	int32 n;
+} Properties;
+
+static void
+add_property(Properties *p, const char *key, const char *value)
+{
+	p->keys[p->n] = key;
+	p->values[p->n++] = value;
+}
+
+static Properties
+initial_properties(const BifangOptions *o, const BifangNewColumns *columns)
+{
+	const BfSchema *schema = &columns->schema;
+	Size bytes = (Size) (schema->n_fields + 3) * sizeof(char *);
+	Properties p = {palloc(bytes), palloc(bytes), 0};
+
+	add_property(&p, BIFANG_ORIGIN_PROPERTY, bifang_catalog_origin());
+	/* Each commit writes a metadata file, so tables that are ours from the start don't keep all. */
+	add_property(&p, BF_ICE_DELETE_OLD_METADATA, "true");
+	if (o->key_column != NULL)
+		add_property(&p, BF_ICE_KEY_FIELD_ID,
+					 psprintf("%d", bifang_key_named(schema, o->key_column)));
+	for (int32 i = 0; i < schema->n_fields; i++)
+		if (columns->declared[i] != NULL)
+			add_property(&p, bifang_declared_key(schema->fields[i].id), columns->declared[i]);
+	return p;
+}
+
+const char *
+bifang_make_table(const BifangOptions *o, BifangNewColumns *columns, List *partition_by)
+{
+	BfSchema *schema = &columns->schema;
 	BifangLakeTable row = {.catalog = o->catalog_name, .ns = o->ns, .name = o->table};
 	BfArena *arena = bifang_arena(CurrentMemoryContext, "new table", BIFANG_ARENA_MAX_METADATA);
-	/* Each commit writes a metadata file, so tables that are ours from the start don't keep all. */
-	const char *const keys[] = {BIFANG_ORIGIN_PROPERTY, BF_ICE_DELETE_OLD_METADATA,
-								BF_ICE_KEY_FIELD_ID};
-	const char *values[] = {bifang_catalog_origin(), "true", NULL};
-	int32 n_properties = lengthof(keys) - 1;
+	Properties properties;
 	const char *metadata_path;
 	const BfIceTable *t;
 	int32 last_id = 0;
@@ -249,11 +290,10 @@ bifang_make_table(const BifangOptions *o, BfSchema *schema, List *partition_by)
 	check_duplicates(schema);
 	bf_fields_number(schema->fields, schema->n_fields, &last_id);
 	spec = bifang_partition_spec(schema, partition_by);
-	if (o->key_column != NULL)
-		values[n_properties++] = psprintf("%d", bifang_key_named(schema, o->key_column));
+	properties = initial_properties(o, columns);
 	row.catalog = bifang_catalog_claim(o);
-	BIFANG_CHECK(bf_ice_create(arena, new_directory(o), NULL, schema, spec, keys, values,
-							   n_properties, &metadata_path, &err),
+	BIFANG_CHECK(bf_ice_create(arena, new_directory(o), NULL, schema, spec, properties.keys,
+							   properties.values, properties.n, &metadata_path, &err),
 				 &err);
 	bifang_remove_on_abort(metadata_path, 2);
 	Assert(metadata_path[0] == '/');
@@ -280,7 +320,7 @@ bifang_refuse_existing(const BifangOptions *o, BifangLakeTable *row)
 }
 
 static Datum
-create_named(FunctionCallInfo fcinfo, BfSchema *schema)
+create_named(FunctionCallInfo fcinfo, BifangNewColumns *columns)
 {
 	BifangOptions o;
 	BifangLakeTable row;
@@ -290,7 +330,7 @@ create_named(FunctionCallInfo fcinfo, BfSchema *schema)
 						  text_to_cstring(PG_GETARG_TEXT_PP(2)), &o);
 	bifang_refuse_existing(&o, &row);
 	return CStringGetTextDatum(bifang_make_table(
-		&o, schema, PG_ARGISNULL(4) ? NIL : bifang_partition_list(PG_GETARG_ARRAYTYPE_P(4))));
+		&o, columns, PG_ARGISNULL(4) ? NIL : bifang_partition_list(PG_GETARG_ARRAYTYPE_P(4))));
 }
 
 static void
@@ -306,12 +346,12 @@ Datum
 bifang_create_table_like(PG_FUNCTION_ARGS)
 {
 	refuse_null_arguments(fcinfo);
-	return create_named(fcinfo, bifang_schema_of_relation(PG_GETARG_OID(3)));
+	return create_named(fcinfo, bifang_columns_of_relation(PG_GETARG_OID(3)));
 }
 
 Datum
 bifang_create_table_text(PG_FUNCTION_ARGS)
 {
 	refuse_null_arguments(fcinfo);
-	return create_named(fcinfo, schema_of_text(text_to_cstring(PG_GETARG_TEXT_PP(3))));
+	return create_named(fcinfo, columns_of_text(text_to_cstring(PG_GETARG_TEXT_PP(3))));
 }

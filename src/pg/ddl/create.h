@@ -12,12 +12,15 @@
 #include "pg/ddl/names.h"
 #include "vec/type.h"
 
+typedef struct BifangNewColumns BifangNewColumns;
+
 /* The columns of a relation, without those of a foreign table that are facts about rows. Raises
  * for a type that cannot be stored. */
-extern BfSchema *bifang_schema_of_relation(Oid relid);
+extern BifangNewColumns *bifang_columns_of_relation(Oid relid);
 /* Writes the metadata of a new table and its catalog row; field ids are given by position.
  * `partition_by` as in pg/write/partition.h. Returns the uuid. */
-extern const char *bifang_make_table(const BifangOptions *o, BfSchema *schema, List *partition_by);
+extern const char *
+bifang_make_table(const BifangOptions *o, BifangNewColumns *columns, List *partition_by);
 /* Inserts the catalog row. Its name becomes the table's SQL name (names.h). */
 extern void bifang_add_to_catalog(BifangLakeTable *row);
 /* Raises when the catalog has such a table; *row is then as bifang_catalog_lookup leaves it. */

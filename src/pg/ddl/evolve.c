@@ -38,6 +38,7 @@
 #include "pg/catalog/cache.h"
 #include "pg/catalog/feeds.h"
 #include "pg/catalog/ledgers.h"
+#include "pg/convert/declared.h"
 #include "pg/convert/out.h"
 #include "pg/convert/typemap.h"
 #include "pg/ddl/alter.h"
@@ -46,6 +47,7 @@
 #include "pg/ddl/defaults.h"
 #include "pg/ddl/local_columns.h"
 #include "pg/ddl/probe.h"
+#include "pg/maintain/amend.h"
 #include "pg/maintain/lake.h"
 #include "pg/ddl/table_options.h"
 #include "pg/ddl/types_used.h"
@@ -775,6 +777,40 @@ change_once(const Node *command, const Columns *before, const Columns *now)
 	return true;
 }
 
+/* Records the type of a column that is new or has another type; see convert/declared.h. */
+static const char *
+write_declared_type(void *arg, BfArena *arena, const BifangTable *t)
+{
+	const Column *column = arg;
+	const BfSchema *schema = t->ice->schema;
+	int32 f = column->field_id > 0 ? bf_schema_find_id(schema, column->field_id)
+								   : bf_schema_find_name(schema, column->name);
+	const char *metadata_path = NULL;
+	BfError err = {0};
+
+	if (f >= 0)
+		BIFANG_CHECK(bf_ice_set_property(
+						 arena, t->ice, bifang_declared_key(schema->fields[f].id),
+						 bifang_declared_value(&schema->fields[f], column->typid, column->typmod),
+						 &metadata_path, &err),
+					 &err);
+	return metadata_path;
+}
+
+static void
+record_declared_types(const Columns *before, const Columns *now)
+{
+	for (int i = 0; i < now->n; i++)
+	{
+		Column *c = &now->all[i];
+
+		if (c->name != NULL && (i >= before->n || before->all[i].typid != c->typid ||
+								before->all[i].typmod != c->typmod))
+			(void) bifang_amend(now->relid,
+								&(BifangAmendment){.write = write_declared_type, .arg = c});
+	}
+}
+
 static void
 change_table(const Node *command, const Columns *before)
 {
@@ -809,6 +845,7 @@ change_table(const Node *command, const Columns *before)
 			(errcode(ERRCODE_T_R_SERIALIZATION_FAILURE),
 			 errmsg("another engine changed the table in each of %d tries to change its columns",
 					TRIES)));
+	record_declared_types(before, now);
 }
 
 /* What the command did to columns of foreign tables is done to their lake tables. */

@@ -120,7 +120,7 @@ bifang_parquet_metadata(PG_FUNCTION_ARGS)
 	BifangShow r = bifang_show_begin(fcinfo);
 	ListCell *lc;
 
-	foreach (lc, bifang_expand_location(location, ".parquet", ERROR))
+	foreach (lc, bifang_require_parquet_files(location, bifang_expand_tree(location, ERROR)))
 	{
 		BfArena *a =
 			bifang_arena(CurrentMemoryContext, "parquet_metadata", BIFANG_ARENA_MAX_METADATA);

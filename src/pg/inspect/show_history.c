@@ -19,17 +19,14 @@
 #include "pg/inspect/visible.h"
 
 static const BfIceMetadata *
-lake_metadata(FunctionCallInfo fcinfo)
+lake_metadata(const BifangOptions *o)
 {
-	BifangOptions o;
-	const char *path;
+	const char *path = bifang_metadata_path(o, GetActiveSnapshot());
 
-	bifang_show_lake_argument(fcinfo, &o);
-	path = bifang_metadata_path(&o, GetActiveSnapshot());
 	if (path == NULL)
 		ereport(ERROR,
 				(errcode(ERRCODE_FDW_TABLE_NOT_FOUND), errmsg("the lake table does not exist")));
-	return bifang_lake_table_mapped(CurrentMemoryContext, path, o.location_map)->metadata;
+	return bifang_lake_table_mapped(CurrentMemoryContext, path, o->location_map)->metadata;
 }
 
 /* Names of the refs that point at the snapshot, comma-separated. */
@@ -73,30 +70,52 @@ put_summary(BifangShow *r, const BfIceSnapshot *snapshot, bool with_partitions)
 		bifang_show_null(r);
 }
 
+static void
+show_snapshots(BifangShow *r, const BifangOptions *o)
+{
+	const BfIceMetadata *m = lake_metadata(o);
+
+	for (int32 i = 0; i < m->snapshots.n; i++)
+	{
+		const BfIceSnapshot *s = &m->snapshots.all[i];
+
+		bifang_show(r, Int64GetDatum(s->id));
+		bifang_show_count(r, s->parent_id);
+		bifang_show_count(r, s->sequence_number);
+		bifang_show_time_ms(r, s->timestamp_ms);
+		bifang_show_text(r, s->operation);
+		put_refs(r, m, s->id);
+		put_summary(r, s, bifang_sees_all_columns(o));
+		bifang_show_end_row(r);
+	}
+}
+
 PG_FUNCTION_INFO_V1(bifang_snapshots);
 
 Datum
 bifang_snapshots(PG_FUNCTION_ARGS)
 {
-	const BfIceMetadata *m = lake_metadata(fcinfo);
-	BifangShow r = bifang_show_begin(fcinfo);
-	BifangOptions o;
+	return bifang_show_each(fcinfo, show_snapshots);
+}
 
-	bifang_options_get(PG_GETARG_OID(0), &o);
-	for (int32 i = 0; i < m->snapshots.n; i++)
+static void
+show_refs(BifangShow *r, const BifangOptions *o)
+{
+	const BfIceMetadata *m = lake_metadata(o);
+
+	for (int32 i = 0; i < m->refs.n; i++)
 	{
-		const BfIceSnapshot *s = &m->snapshots.all[i];
+		const BfIceSnapshot *s = bf_ice_snapshot(m, m->refs.all[i].snapshot_id);
 
-		bifang_show(&r, Int64GetDatum(s->id));
-		bifang_show_count(&r, s->parent_id);
-		bifang_show_count(&r, s->sequence_number);
-		bifang_show_time_ms(&r, s->timestamp_ms);
-		bifang_show_text(&r, s->operation);
-		put_refs(&r, m, s->id);
-		put_summary(&r, s, bifang_sees_all_columns(&o));
-		bifang_show_end_row(&r);
+		bifang_show_text(r, m->refs.all[i].name);
+		bifang_show_text(r, m->refs.all[i].is_branch ? "branch" : "tag");
+		bifang_show(r, Int64GetDatum(m->refs.all[i].snapshot_id));
+		if (s == NULL)
+			bifang_show_null(r);
+		else
+			bifang_show_time_ms(r, s->timestamp_ms);
+		bifang_show_end_row(r);
 	}
-	return (Datum) 0;
 }
 
 PG_FUNCTION_INFO_V1(bifang_refs);
@@ -104,23 +123,7 @@ PG_FUNCTION_INFO_V1(bifang_refs);
 Datum
 bifang_refs(PG_FUNCTION_ARGS)
 {
-	const BfIceMetadata *m = lake_metadata(fcinfo);
-	BifangShow r = bifang_show_begin(fcinfo);
-
-	for (int32 i = 0; i < m->refs.n; i++)
-	{
-		const BfIceSnapshot *s = bf_ice_snapshot(m, m->refs.all[i].snapshot_id);
-
-		bifang_show_text(&r, m->refs.all[i].name);
-		bifang_show_text(&r, m->refs.all[i].is_branch ? "branch" : "tag");
-		bifang_show(&r, Int64GetDatum(m->refs.all[i].snapshot_id));
-		if (s == NULL)
-			bifang_show_null(&r);
-		else
-			bifang_show_time_ms(&r, s->timestamp_ms);
-		bifang_show_end_row(&r);
-	}
-	return (Datum) 0;
+	return bifang_show_each(fcinfo, show_refs);
 }
 
 /* Is it main's head or before that? */
@@ -138,24 +141,28 @@ is_ancestor(const BfIceMetadata *m, int64 id)
 	return false;
 }
 
-PG_FUNCTION_INFO_V1(bifang_history);
-
-Datum
-bifang_history(PG_FUNCTION_ARGS)
+static void
+show_history(BifangShow *r, const BifangOptions *o)
 {
-	const BfIceMetadata *m = lake_metadata(fcinfo);
-	BifangShow r = bifang_show_begin(fcinfo);
+	const BfIceMetadata *m = lake_metadata(o);
 
 	for (int32 i = 0; i < m->snapshot_log.n; i++)
 	{
 		const BfIceSnapshot *s = bf_ice_snapshot(m, m->snapshot_log.ids[i]);
 
 		CHECK_FOR_INTERRUPTS();
-		bifang_show_time_ms(&r, m->snapshot_log.ms[i]);
-		bifang_show(&r, Int64GetDatum(m->snapshot_log.ids[i]));
-		bifang_show_count(&r, s == NULL ? -1 : s->parent_id);
-		bifang_show(&r, BoolGetDatum(is_ancestor(m, m->snapshot_log.ids[i])));
-		bifang_show_end_row(&r);
+		bifang_show_time_ms(r, m->snapshot_log.ms[i]);
+		bifang_show(r, Int64GetDatum(m->snapshot_log.ids[i]));
+		bifang_show_count(r, s == NULL ? -1 : s->parent_id);
+		bifang_show(r, BoolGetDatum(is_ancestor(m, m->snapshot_log.ids[i])));
+		bifang_show_end_row(r);
 	}
-	return (Datum) 0;
+}
+
+PG_FUNCTION_INFO_V1(bifang_history);
+
+Datum
+bifang_history(PG_FUNCTION_ARGS)
+{
+	return bifang_show_each(fcinfo, show_history);
 }

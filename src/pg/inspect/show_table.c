@@ -154,28 +154,22 @@ all_files(const BfIceTable *t, const BfIcePoint *at)
 	return plan;
 }
 
-PG_FUNCTION_INFO_V1(bifang_manifest);
-
-Datum
-bifang_manifest(PG_FUNCTION_ARGS)
+static void
+show_manifest(BifangShow *r, const BifangOptions *o)
 {
 	Snapshot snapshot = GetActiveSnapshot();
-	BifangOptions o;
 	BifangPoint point;
 	const BfIceAt now = {.kind = BF_ICE_AT_CURRENT};
 	const BfIcePlan *plan;
 	BfIcePoint current;
 	List *ledgers = NIL;
 	BfCoverage lost;
-	BifangShow r;
 	BfArenaMark mark;
 	BfArena *a;
 	ListCell *lc;
 	BfError err;
 
-	bifang_show_lake_argument(fcinfo, &o);
-	r = bifang_show_begin(fcinfo);
-	bifang_point_open(CurrentMemoryContext, &o, snapshot, &point);
+	bifang_point_open(CurrentMemoryContext, o, snapshot, &point);
 	bf_error_clear(&err);
 	BIFANG_CHECK(bf_ice_at_resolve(point.table, &now, &current, &err), &err);
 	plan = all_files(point.table, &current);
@@ -188,16 +182,23 @@ bifang_manifest(PG_FUNCTION_ARGS)
 	{
 		CHECK_FOR_INTERRUPTS();
 		bf_arena_rewind(a, mark);
-		put_data_file(&r, a, plan, &lost, &plan->files[i]);
+		put_data_file(r, a, plan, &lost, &plan->files[i]);
 	}
 	foreach (lc, ledgers)
 	{
 		CHECK_FOR_INTERRUPTS();
 		bf_arena_rewind(a, mark);
-		put_live(&r, a, plan, &lost, lfirst(lc));
+		put_live(r, a, plan, &lost, lfirst(lc));
 	}
 	bifang_arena_free(a);
-	return (Datum) 0;
+}
+
+PG_FUNCTION_INFO_V1(bifang_manifest);
+
+Datum
+bifang_manifest(PG_FUNCTION_ARGS)
+{
+	return bifang_show_each(fcinfo, show_manifest);
 }
 
 /* Ids of the partition columns whose values the caller may not read. */
@@ -219,13 +220,10 @@ hidden_sources(const BifangOptions *o, const BfIceTable *t)
 
 /* The plan of all files at the point that the table's options and settings name. */
 static const BfIcePlan *
-lake_plan(FunctionCallInfo fcinfo, BifangPoint *point, List **hidden)
+lake_plan(const BifangOptions *o, BifangPoint *point, List **hidden)
 {
-	BifangOptions o;
-
-	bifang_show_lake_argument(fcinfo, &o);
-	bifang_point_open(CurrentMemoryContext, &o, GetActiveSnapshot(), point);
-	*hidden = hidden_sources(&o, point->table);
+	bifang_point_open(CurrentMemoryContext, o, GetActiveSnapshot(), point);
+	*hidden = hidden_sources(o, point->table);
 	return all_files(point->table, &point->at);
 }
 
@@ -258,34 +256,38 @@ partition_text(const BfIceTable *t, const BfIceDataFile *f, const List *hidden)
 	return s.len > 0 ? s.data : NULL;
 }
 
-PG_FUNCTION_INFO_V1(bifang_files);
-
-Datum
-bifang_files(PG_FUNCTION_ARGS)
+static void
+show_files(BifangShow *r, const BifangOptions *o)
 {
 	BifangPoint point;
 	List *hidden;
-	const BfIcePlan *plan = lake_plan(fcinfo, &point, &hidden);
-	BifangShow r = bifang_show_begin(fcinfo);
+	const BfIcePlan *plan = lake_plan(o, &point, &hidden);
 
 	for (int32 i = 0; i < plan->n_files; i++)
 	{
 		const BfIceDataFile *f = &plan->files[i];
 
 		CHECK_FOR_INTERRUPTS();
-		bifang_show_text(&r, bifang_visible_path(f->path));
-		bifang_show_text(&r, format_text(f->format));
-		bifang_show_text(&r, partition_text(point.table, f, hidden));
-		bifang_show(&r, Int32GetDatum(f->spec_id));
-		bifang_show_count(&r, f->record_count);
-		bifang_show_count(&r, f->file_size);
-		bifang_show(&r, Int32GetDatum(bf_ice_n_deletes(f)));
-		bifang_show_count(&r, f->sequence_number);
-		bifang_show(&r, Int64GetDatum(f->snapshot_id));
-		bifang_show_count(&r, f->first_row_id);
-		bifang_show_end_row(&r);
+		bifang_show_text(r, bifang_visible_path(f->path));
+		bifang_show_text(r, format_text(f->format));
+		bifang_show_text(r, partition_text(point.table, f, hidden));
+		bifang_show(r, Int32GetDatum(f->spec_id));
+		bifang_show_count(r, f->record_count);
+		bifang_show_count(r, f->file_size);
+		bifang_show(r, Int32GetDatum(bf_ice_n_deletes(f)));
+		bifang_show_count(r, f->sequence_number);
+		bifang_show(r, Int64GetDatum(f->snapshot_id));
+		bifang_show_count(r, f->first_row_id);
+		bifang_show_end_row(r);
 	}
-	return (Datum) 0;
+}
+
+PG_FUNCTION_INFO_V1(bifang_files);
+
+Datum
+bifang_files(PG_FUNCTION_ARGS)
+{
+	return bifang_show_each(fcinfo, show_files);
 }
 
 typedef struct Partition
@@ -310,17 +312,14 @@ compare_partitions(const void *a, const void *b)
 	return c;
 }
 
-PG_FUNCTION_INFO_V1(bifang_partitions);
-
-Datum
-bifang_partitions(PG_FUNCTION_ARGS)
+static void
+show_partitions(BifangShow *r, const BifangOptions *o)
 {
 	BifangPoint point;
 	List *hidden;
-	const BfIcePlan *plan = lake_plan(fcinfo, &point, &hidden);
+	const BfIcePlan *plan = lake_plan(o, &point, &hidden);
 	int32 n = plan->n_files;
 	Partition *all = palloc_extended((Size) (n + 1) * sizeof *all, MCXT_ALLOC_HUGE);
-	BifangShow r = bifang_show_begin(fcinfo);
 
 	for (int32 i = 0; i < n; i++)
 	{
@@ -347,15 +346,22 @@ bifang_partitions(PG_FUNCTION_ARGS)
 			sum.with_deletes += all[i].with_deletes;
 		}
 		Assert(sum.files > 0 && sum.with_deletes <= sum.files);
-		bifang_show_text(&r, sum.text);
-		bifang_show(&r, Int32GetDatum(sum.spec_id));
-		bifang_show_count(&r, sum.files);
-		bifang_show_count(&r, sum.rows);
-		bifang_show_count(&r, sum.bytes);
-		bifang_show_count(&r, sum.with_deletes);
-		bifang_show_end_row(&r);
+		bifang_show_text(r, sum.text);
+		bifang_show(r, Int32GetDatum(sum.spec_id));
+		bifang_show_count(r, sum.files);
+		bifang_show_count(r, sum.rows);
+		bifang_show_count(r, sum.bytes);
+		bifang_show_count(r, sum.with_deletes);
+		bifang_show_end_row(r);
 	}
-	return (Datum) 0;
+}
+
+PG_FUNCTION_INFO_V1(bifang_partitions);
+
+Datum
+bifang_partitions(PG_FUNCTION_ARGS)
+{
+	return bifang_show_each(fcinfo, show_partitions);
 }
 
 static void
@@ -396,18 +402,19 @@ put_manifests(BifangShow *r, const BfIceTable *t, const BfIceSnapshot *s)
 	bifang_arena_free(a);
 }
 
+static void
+show_manifests(BifangShow *r, const BifangOptions *o)
+{
+	BifangPoint point;
+
+	bifang_point_open(CurrentMemoryContext, o, GetActiveSnapshot(), &point);
+	put_manifests(r, point.table, point.at.main);
+}
+
 PG_FUNCTION_INFO_V1(bifang_manifests);
 
 Datum
 bifang_manifests(PG_FUNCTION_ARGS)
 {
-	BifangOptions o;
-	BifangPoint point;
-	BifangShow r;
-
-	bifang_show_lake_argument(fcinfo, &o);
-	r = bifang_show_begin(fcinfo);
-	bifang_point_open(CurrentMemoryContext, &o, GetActiveSnapshot(), &point);
-	put_manifests(&r, point.table, point.at.main);
-	return (Datum) 0;
+	return bifang_show_each(fcinfo, show_manifests);
 }

@@ -377,38 +377,40 @@ show_unpublished(BifangShow *r, const BfBacklogPart *unpublished)
 		bifang_show(r, TimestampTzGetDatum(unpublished->since));
 }
 
-Datum
-bifang_table_lag(PG_FUNCTION_ARGS)
+static void
+show_table_lag(BifangShow *r, const BifangOptions *o)
 {
-	BifangShow r = bifang_show_begin(fcinfo);
-	BifangOptions o;
 	Seen s;
 	bool seen;
 
-	bifang_show_lake_argument(fcinfo, &o);
-	see_safely(&o, &s);
+	see_safely(o, &s);
 	seen = s.problem == NULL;
 	if (seen)
 	{
 		see_feeds(&s);
-		show_numbers(&r, &s);
+		show_numbers(r, &s);
 		s.problem = s.feed_problem;
 	}
-	while (r.n < PROBLEM_COLUMN)
-		bifang_show_null(&r);
+	while (r->n < PROBLEM_COLUMN)
+		bifang_show_null(r);
 	if (s.problem == NULL)
-		bifang_show_null(&r);
+		bifang_show_null(r);
 	else
-		bifang_show(&r, CStringGetTextDatum(s.problem));
+		bifang_show(r, CStringGetTextDatum(s.problem));
 	if (seen)
-		show_unpublished(&r, &s.backlog.unpublished);
-	while (r.n < WORKER_COLUMN)
-		bifang_show_null(&r);
-	bifang_show(&r, CStringGetTextDatum(!o.worker		? "off"
-										: worker_runs() ? "running"
-														: "not running"));
+		show_unpublished(r, &s.backlog.unpublished);
+	while (r->n < WORKER_COLUMN)
+		bifang_show_null(r);
+	bifang_show(r, CStringGetTextDatum(!o->worker	   ? "off"
+									   : worker_runs() ? "running"
+													   : "not running"));
 	/* bifang.table_lag() has only the first columns of bifang.lag_of(). */
-	r.n = Min(r.n, r.rsinfo->setDesc->natts);
-	bifang_show_end_row(&r);
-	return (Datum) 0;
+	r->n = Min(r->n, r->rsinfo->setDesc->natts);
+	bifang_show_end_row(r);
+}
+
+Datum
+bifang_table_lag(PG_FUNCTION_ARGS)
+{
+	return bifang_show_each(fcinfo, show_table_lag);
 }

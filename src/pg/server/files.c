@@ -3,9 +3,14 @@
  */
 #include "pg/server/files.h"
 
+#include <sys/stat.h>
+#include <unistd.h>
+
 #include "access/xact.h"
+#include "storage/fd.h"
 #include "utils/memutils.h"
 
+#include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 
@@ -129,4 +134,35 @@ bifang_on_abort_end_sub(SubTransactionId subid, SubTransactionId parent, bool ab
 	for (; abort && on_abort != NULL && on_abort->subid == subid; on_abort = on_abort->next)
 		remove_aborted(on_abort);
 	Assert(on_abort == NULL || on_abort->subid <= parent);
+}
+
+static bool
+has_magic_at(int fd, off_t position)
+{
+	char magic[4];
+
+	return pread(fd, magic, sizeof magic, position) == sizeof magic &&
+		   (memcmp(magic, "PAR1", 4) == 0 || memcmp(magic, "PARE", 4) == 0);
+}
+
+/* Either end is enough, so that a damaged Parquet file is reported by its reader. */
+bool
+bifang_has_parquet_magic(const char *path, int elevel)
+{
+	struct stat st;
+	bool found;
+	int fd;
+
+	if (stat(path, &st) != 0 || !S_ISREG(st.st_mode) || st.st_size < 4)
+		return false;
+	fd = OpenTransientFile(path, O_RDONLY | O_NONBLOCK | PG_BINARY);
+	if (fd < 0)
+	{
+		ereport(elevel, (errcode_for_file_access(),
+						 errmsg("could not open file \"%s\": %m", bifang_shown(path))));
+		return false;
+	}
+	found = has_magic_at(fd, 0) || has_magic_at(fd, st.st_size - 4);
+	(void) CloseTransientFile(fd);
+	return found;
 }

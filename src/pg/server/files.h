@@ -12,6 +12,10 @@ extern char *bifang_local_path(const char *path, const char *what);
 /* The same; NULL where that raises: other programs' rows name files too. */
 extern char *bifang_find_local_path(const char *path);
 
+/* Is it a regular file that begins or ends as Parquet files do? A file that cannot be read is
+ * reported at `elevel`. */
+extern bool bifang_has_parquet_magic(const char *path, int elevel);
+
 /* A file that only the current (sub)transaction's rows name: removed when that aborts, and with it
  * its directory and the next `parents` ones above if nothing else is in them. Best effort: after a
  * crash it stays, as a file that nothing names. */

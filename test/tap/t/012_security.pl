@@ -53,7 +53,8 @@ for my $role ('reader', 'plain')
 	denied($role, "CREATE SERVER mine FOREIGN DATA WRAPPER bifang_fdw OPTIONS (live_dir '/etc')", "$role: live_dir");
 	denied($role, "IMPORT FOREIGN SCHEMA x FROM SERVER s INTO public OPTIONS (format 'parquet', location '/etc/*')", "$role: IMPORT");
 	denied($role, "SELECT * FROM bifang.$_", "$role: $_")
-		for "parquet_metadata('$pq')", "log_segment('/etc')", "offload_file('/etc/passwd')", "register_table('s', 'a', 'b', '/etc')", 'remove_garbage()';
+		for "parquet_metadata('$pq')", "parquet_schema('$pq')", "preview_parquet('$pq')", "read_parquet('$pq') AS (id text)",
+		"log_segment('/etc')", "offload_file('/etc/passwd')", "register_table('s', 'a', 'b', '/etc')", 'remove_garbage()';
 	denied($role, "SELECT * FROM bifang.$_", "$role: bifang.$_")
 		for 'iceberg_tables', 'iceberg_namespace_properties', 'ledger', 'append', 'garbage', 'job';
 	denied($role, "$_", "$role: $_")

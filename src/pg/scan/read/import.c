@@ -7,10 +7,14 @@
 #include "catalog/heap.h"
 #include "catalog/pg_type.h"
 #include "common/shortest_dec.h"
+#include "foreign/foreign.h"
 #include "mb/pg_wchar.h"
+#include "nodes/makefuncs.h"
 #include "utils/builtins.h"
+#include "utils/lsyscache.h"
 
 #include "base/text.h"
+#include "pg/convert/declared.h"
 #include "pg/convert/typemap.h"
 #include "pg/scan/read/kind.h"
 #include "pg/server/encoding.h"
@@ -252,6 +256,7 @@ append_columns(BifangImport *im, const char *table, const BfSchema *schema)
 	{
 		const BfField *f = &schema->fields[i];
 		const char *name = column_name(im, table, schema, i, taken);
+		const char *declared = im->lake == NULL ? NULL : bifang_declared_type(im->lake, f);
 		Oid typid;
 		int32 typmod;
 
@@ -267,7 +272,7 @@ append_columns(BifangImport *im, const char *table, const BfSchema *schema)
 		if (im->valid_json && f->type.kind == BF_KIND_JSON)
 			typid = JSONBOID;
 		appendStringInfo(s, "%s\n\t%s %s", i == 0 ? "" : ",", quote_identifier(name),
-						 bifang_pg_type_text(typid, typmod));
+						 declared != NULL ? declared : bifang_pg_type_text(typid, typmod));
 		append_column_options(im, schema, i, name);
 		if (f->write_default != NULL && !f->write_default->is_null)
 			append_default(im, f, name);
@@ -333,6 +338,31 @@ bifang_import_end(BifangImport *im)
 	im->commands = lappend(im->commands, im->command.data);
 	im->names = lappend(im->names, pstrdup(im->table));
 	im->table = NULL;
+}
+
+const char *
+bifang_import_own_table(const BifangOptions *o)
+{
+	ImportForeignSchemaStmt *stmt = makeNode(ImportForeignSchemaStmt);
+	BifangImport im = {.stmt = stmt,
+					   .options = *o,
+					   .server_format = o->format,
+					   .server_map = o->location_map,
+					   .own_table = get_rel_name(o->relid)};
+
+	bifang_options_check_read(o);
+	stmt->server_name = GetForeignServer(o->serverid)->servername;
+	stmt->remote_schema = pstrdup(im.own_table);
+	stmt->list_type = FDW_IMPORT_SCHEMA_ALL;
+	/* Tables are named after their topics, except where a topic is a list of ledgers. */
+	if (o->topic != NULL && !o->format->ledgers)
+	{
+		stmt->list_type = FDW_IMPORT_SCHEMA_LIMIT_TO;
+		stmt->table_list =
+			list_make1(makeRangeVar(NULL, bifang_import_name(bifang_to_utf8(o->topic)), -1));
+	}
+	bifang_kind_of(o)->import(&im);
+	return im.commands == NIL ? NULL : linitial(im.commands);
 }
 
 List *

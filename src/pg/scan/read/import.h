@@ -5,7 +5,8 @@
  *       every table of namespace `sales` of the server's catalog, and of <warehouse>/sales/; of
  *       another database's catalog (option catalog_host) alone, where the server has one
  *   ... OPTIONS (format 'parquet', location '<dir>/<glob>')
- *       a table per file, named after it; the remote schema's name does not matter
+ *       a table per file or directory tree, named after it; the remote schema's name does not
+ * matter
  *   ... OPTIONS (format 'kafka_log', location '<dir>/<glob>')
  *       a table per topic, with all its partitions
  *   ... OPTIONS (format 'pulsar', location '<dir>')
@@ -32,6 +33,7 @@
 #include "lib/stringinfo.h"
 #include "nodes/parsenodes.h"
 
+#include "iceberg/table/table.h"
 #include "pg/catalog/options.h"
 #include "vec/type.h"
 
@@ -44,6 +46,10 @@ typedef struct BifangImport
 	List *commands;
 	List *names;	 /* of tables that have a command */
 	bool valid_json; /* what the schema calls JSON is, so that jsonb can hold it */
+	/* The name of an existing foreign table whose options these are: the command for its source is
+	 * wanted, and no other. NULL in IMPORT FOREIGN SCHEMA. */
+	const char *own_table;
+	const BfIceMetadata *lake; /* of the next table, for its declared types; may be NULL */
 	/* The command that is being made. */
 	StringInfoData command;
 	const char *table;
@@ -72,6 +78,9 @@ extern void bifang_import_option(BifangImport *im, const char *name, const char 
 /* Option location; false, with a WARNING, when the database has no text for the path. */
 extern bool bifang_import_location(BifangImport *im, const char *path);
 extern void bifang_import_end(BifangImport *im);
+
+/* The command that IMPORT would make for the source of an existing foreign table; NULL if none. */
+extern const char *bifang_import_own_table(const BifangOptions *o);
 
 extern List *bifangImportForeignSchema(ImportForeignSchemaStmt *stmt, Oid serverOid);
 

@@ -57,6 +57,9 @@ typedef struct BifangKind
 	void (*join)(BifangWorklist *w, const BifangOptions *o);
 	/* Pins what open leaves to the first pass. NULL: nothing. */
 	void (*fix)(BifangWorklist *w, const BifangOptions *o);
+	/* Before each plan of a scan: notes for `plan` which sources the conditions on columns without
+	 * a field in w->schema rule out. NULL: none. */
+	void (*prune)(BifangScan *s);
 	/* Units into w->list, which says what for; none that could have a row is left out. */
 	void (*plan)(BifangWorklist *w, uint32 prune);
 	/* What is known of a field in all rows of a unit; NULL: nothing. */

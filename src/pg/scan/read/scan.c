@@ -112,6 +112,8 @@ bifang_scan_work(BifangScan *s, Snapshot snapshot)
 		s->pred.tree =
 			bifang_pushdown_pred(s->pred.push, s->pred.arena, bifang_scan_push_column, s);
 	}
+	if (s->work->kind->prune != NULL)
+		s->work->kind->prune(s);
 	bifang_worklist_plan(s->work, s->pred.tree, s->pred.prune,
 						 s->estimate			  ? BF_SCAN_ESTIMATE
 						 : s->turn.shared != NULL ? BF_SCAN_CUT

@@ -87,20 +87,26 @@ bifang_scan_fixed_column(const BfSchema *schema, const char *what, const char *n
 					errhint("Its columns are %s.", names.data)));
 }
 
+/* A value in a directory's name is read as the declared type, so types must agree by name. */
+static bool
+same_source(const BifangColumn *a, const BifangColumn *b)
+{
+	if (a->kind != BIFANG_FROM_NAME)
+		return a->number == b->number;
+	return strcmp(a->source, b->source) == 0 && a->occurrence == b->occurrence &&
+		   a->typid == b->typid && a->typmod == b->typmod;
+}
+
 /* The vector that a column reads; columns of the same source share one. */
 static int32
 vector_for(BifangScan *s, const BifangColumn *c)
 {
-	for (int32 v = 0; v < s->cols.n_vectors; v++)
-		if (c->kind == BIFANG_FROM_NAME
-				? strcmp(s->cols.names[v], bifang_to_utf8(c->source)) == 0 &&
-					  s->cols.occurrences[v] == c->occurrence
-				: s->cols.numbers[v] == c->number)
-			return v;
+	for (const BifangColumn *earlier = s->cols.list; earlier < c; earlier++)
+		if (earlier->vector >= 0 && same_source(earlier, c))
+			return earlier->vector;
 	Assert(s->cols.n_vectors < s->cols.n);
 	s->cols.numbers[s->cols.n_vectors] = c->number;
 	s->cols.names[s->cols.n_vectors] = bifang_to_utf8(c->source);
-	s->cols.occurrences[s->cols.n_vectors] = c->occurrence;
 	return s->cols.n_vectors++;
 }
 
@@ -144,7 +150,6 @@ bifang_scan_bind_columns(BifangScan *s)
 {
 	s->cols.numbers = palloc0((Size) (s->cols.n + 1) * sizeof *s->cols.numbers);
 	s->cols.names = palloc0((Size) (s->cols.n + 1) * sizeof *s->cols.names);
-	s->cols.occurrences = palloc0((Size) (s->cols.n + 1) * sizeof *s->cols.occurrences);
 	for (int32 i = 0; i < s->cols.n; i++)
 	{
 		BifangColumn *c = &s->cols.list[i];
@@ -235,6 +240,15 @@ bifang_scan_column(const BifangScan *s, AttrNumber attnum)
 	return NULL;
 }
 
+BifangPushColumn
+bifang_scan_push_policy(const BifangScan *s, const BifangColumn *c)
+{
+	return (BifangPushColumn){.loses = s->options.out_of_range == BIFANG_RANGE_NULL ||
+									   s->options.invalid_text == BIFANG_TEXT_NULL,
+							  .changes = s->options.invalid_text == BIFANG_TEXT_REPLACE &&
+										 is_text(c->typid)};
+}
+
 /* The column of a predicate in terms of the lake, for one file of a plain table or for all units.
  */
 bool
@@ -245,10 +259,7 @@ bifang_scan_push_column(void *arg, AttrNumber attnum, BifangPushColumn *out)
 
 	if (c == NULL)
 		return false;
-	memset(out, 0, sizeof *out);
-	out->loses =
-		s->options.out_of_range == BIFANG_RANGE_NULL || s->options.invalid_text == BIFANG_TEXT_NULL;
-	out->changes = s->options.invalid_text == BIFANG_TEXT_REPLACE && is_text(c->typid);
+	*out = bifang_scan_push_policy(s, c);
 	switch (c->kind)
 	{
 		case BIFANG_FROM_FIELD:

@@ -50,6 +50,8 @@ extern void bifang_scan_read_ledger(BifangScan *s, BfArena *a, const BfScanUnit 
 extern int32 bifang_scan_fixed_column(const BfSchema *schema, const char *what, const char *name);
 /* A BifangPushColumnOf over the scan. */
 extern bool bifang_scan_push_column(void *arg, AttrNumber attnum, BifangPushColumn *out);
+/* What the table's options do to the column's values; field and type are left to the caller. */
+extern BifangPushColumn bifang_scan_push_policy(const BifangScan *s, const BifangColumn *c);
 
 /* The table's schema, or a unit's with a field for each vector, without members of structs that
  * nobody wants. */

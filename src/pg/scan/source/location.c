@@ -3,16 +3,17 @@
  */
 #include "pg/scan/source/location.h"
 
-#include <glob.h>
-
 #include "catalog/pg_authid.h"
 #include "lib/stringinfo.h"
 #include "miscadmin.h"
 #include "utils/acl.h"
 
+#include "base/ascii.h"
 #include "pg/catalog/options.h"
+#include "pg/scan/source/walk.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
+#include "pg/server/files.h"
 #include "pg/server/host.h"
 #include "pg/server/pins.h"
 
@@ -35,69 +36,6 @@ add_file(void *arg, const char *name, BfPathKind kind, BfError *err)
 		strcmp(name + n - k, d->suffix) == 0)
 		d->paths = lappend(d->paths, psprintf("%s/%s", d->dir, name));
 	return BF_OK;
-}
-
-static int
-compare_paths(const ListCell *a, const ListCell *b)
-{
-	return strcmp(lfirst(a), lfirst(b));
-}
-
-/* The first directory that is there and could not be read: glob() itself would say that it has no
- * files. */
-static char unreadable[MAXPGPATH];
-static int unreadable_errno;
-
-static int
-note_unreadable(const char *path, int error)
-{
-	if (unreadable_errno == 0 && error != ENOENT && error != ENOTDIR)
-	{
-		unreadable_errno = error;
-		strlcpy(unreadable, path, sizeof unreadable);
-	}
-	return 0;
-}
-
-/* glob() allocates by malloc, hence the care about errors in between. */
-static List *
-expand_glob(const char *pattern, int elevel)
-{
-	glob_t g;
-	int rc = (unreadable_errno = 0, glob(pattern, GLOB_NOSORT, note_unreadable, &g));
-	char **copy = NULL;
-	size_t n = rc == 0 ? g.gl_pathc : 0;
-	List *paths = NIL;
-
-	if (rc != 0 && rc != GLOB_NOMATCH)
-		ereport(ERROR, (errcode(rc == GLOB_NOSPACE ? ERRCODE_OUT_OF_MEMORY : ERRCODE_IO_ERROR),
-						errmsg("could not list files of location \"%s\"", bifang_shown(pattern))));
-	if (n > 0)
-		copy = palloc_extended(n * sizeof *copy, MCXT_ALLOC_NO_OOM | MCXT_ALLOC_HUGE);
-	for (size_t i = 0; copy != NULL && i < n; i++)
-	{
-		size_t len = strlen(g.gl_pathv[i]) + 1;
-
-		copy[i] = palloc_extended(len, MCXT_ALLOC_NO_OOM);
-		if (copy[i] == NULL)
-			copy = NULL;
-		else
-			memcpy(copy[i], g.gl_pathv[i], len);
-	}
-	if (rc == 0)
-		globfree(&g);
-	if (n > 0 && copy == NULL)
-		ereport(ERROR, (errcode(ERRCODE_OUT_OF_MEMORY), errmsg("out of memory")));
-	if (unreadable_errno != 0)
-	{
-		errno = unreadable_errno;
-		ereport(elevel, (errcode_for_file_access(),
-						 errmsg("could not open directory \"%s\": %m", bifang_shown(unreadable))));
-	}
-	for (size_t i = 0; i < n; i++)
-		paths = lappend(paths, copy[i]);
-	list_sort(paths, compare_paths);
-	return paths;
 }
 
 const char *
@@ -138,7 +76,7 @@ bifang_expand_location(const char *location, const char *suffix, int elevel)
 	else if (kind != BF_PATH_MISSING)
 		paths = list_make1(pstrdup(location));
 	else
-		paths = expand_glob(location, elevel);
+		paths = bifang_walk_pattern(location, false, elevel);
 	if (paths == NIL && kind == BF_PATH_DIR)
 		ereport(ERROR, (errcode(ERRCODE_UNDEFINED_FILE), errmsg("directory \"%s\" has no *%s files",
 																bifang_shown(location), suffix)));
@@ -149,28 +87,133 @@ bifang_expand_location(const char *location, const char *suffix, int elevel)
 }
 
 List *
-bifang_pinned_location(const char *location, const char *suffix, const char *what, Snapshot snap)
+bifang_location_entries(const char *location, int elevel)
 {
-	char *key = psprintf("%s %s", what, location);
-	List *paths = NIL;
-	StringInfoData s;
+	BfPathKind kind = bifang_path_kind(location);
+	List *paths = kind == BF_PATH_DIR		? bifang_walk_directory(location, elevel)
+				  : kind == BF_PATH_MISSING ? bifang_walk_pattern(location, true, elevel)
+											: list_make1(pstrdup(location));
+
+	if (paths == NIL && kind == BF_PATH_DIR)
+		bifang_report_not_parquet(location, NIL, true);
+	if (paths == NIL)
+		ereport(ERROR, (errcode(ERRCODE_UNDEFINED_FILE),
+						errmsg("no file matches location \"%s\"", bifang_shown(location))));
+	return paths;
+}
+
+List *
+bifang_expand_tree(const char *location, int elevel)
+{
+	List *paths = bifang_walk_trees(bifang_path_kind(location) == BF_PATH_DIR
+										? list_make1(pstrdup(location))
+										: bifang_location_entries(location, elevel),
+									elevel);
+
+	if (paths == NIL)
+		bifang_report_not_parquet(location, NIL, true);
+	return paths;
+}
+
+bool
+bifang_counts_as_parquet(const char *location, const char *path)
+{
+	const char *extension = strrchr(path, '.');
+
+	CHECK_FOR_INTERRUPTS();
+	return strcmp(location, path) == 0 ||
+		   (extension != NULL && bf_ascii_same(extension, ".parquet")) ||
+		   bifang_has_parquet_magic(path, ERROR);
+}
+
+void
+bifang_report_not_parquet(const char *location, List *skipped, bool nothing_else)
+{
+	int n = list_length(skipped);
+
+	if (nothing_else)
+		ereport(ERROR, (errcode(ERRCODE_UNDEFINED_FILE),
+						errmsg("location \"%s\" has no Parquet files", bifang_shown(location)),
+						n > 0 ? errdetail("File \"%s\" is not a Parquet file.",
+										  bifang_shown(linitial(skipped)))
+							  : 0));
+	if (n > 0)
+		ereport(WARNING,
+				(errmsg_plural("skipped %d file that is not a Parquet file",
+							   "skipped %d files that are not Parquet files", n, n),
+				 errdetail("The first is \"%s\".", bifang_shown(linitial(skipped))),
+				 errhint("A pattern that ends in \"**/*.parquet\" selects files by name.")));
+}
+
+List *
+bifang_parquet_files_among(const char *location, List *paths)
+{
+	List *files = NIL;
+	List *skipped = NIL;
 	ListCell *lc;
+
+	foreach (lc, paths)
+		if (bifang_counts_as_parquet(location, lfirst(lc)))
+			files = lappend(files, lfirst(lc));
+		else
+			skipped = lappend(skipped, lfirst(lc));
+	bifang_report_not_parquet(location, skipped, false);
+	return files;
+}
+
+List *
+bifang_require_parquet_files(const char *location, List *paths)
+{
+	List *files = bifang_parquet_files_among(location, paths);
+
+	bifang_report_not_parquet(location, NIL, files == NIL);
+	return files;
+}
+
+/* Returns NIL if nothing is pinned under the key. */
+static List *
+pinned_paths(Snapshot snap, const char *key)
+{
+	List *paths = NIL;
 	Size n;
 	const char *pin = bifang_pin_get(snap, key, &n);
 
-	if (pin != NULL)
-	{
-		for (const char *p = pin; p < pin + n; p += strlen(p) + 1)
-			paths = lappend(paths, pstrdup(p));
-		return paths;
-	}
-	paths = bifang_expand_location(location, suffix, ERROR);
+	for (const char *p = pin; pin != NULL && p < pin + n; p += strlen(p) + 1)
+		paths = lappend(paths, pstrdup(p));
+	return paths;
+}
+
+static List *
+pin_paths(Snapshot snap, const char *key, List *paths)
+{
+	StringInfoData s;
+	ListCell *lc;
+
 	initStringInfo(&s);
 	foreach (lc, paths)
 		appendBinaryStringInfo(&s, lfirst(lc), (int) strlen(lfirst(lc)) + 1);
 	bifang_pin_put(snap, key, s.data, (Size) s.len);
 	pfree(s.data);
 	return paths;
+}
+
+List *
+bifang_pinned_location(const char *location, const char *suffix, const char *what, Snapshot snap)
+{
+	char *key = psprintf("%s %s", what, location);
+	List *paths = pinned_paths(snap, key);
+
+	return paths != NIL ? paths
+						: pin_paths(snap, key, bifang_expand_location(location, suffix, ERROR));
+}
+
+List *
+bifang_pinned_tree(const char *location, Snapshot snap)
+{
+	char *key = psprintf("tree %s", location);
+	List *paths = pinned_paths(snap, key);
+
+	return paths != NIL ? paths : pin_paths(snap, key, bifang_expand_tree(location, ERROR));
 }
 
 /* Metadata comes from outside and may name any file of the machine. Who may read them all can make

@@ -3,6 +3,9 @@
  */
 #include "pg/scan/source/files/files.h"
 
+#include "access/parallel.h"
+#include "miscadmin.h"
+
 #include "pg/scan/source/files/internal.h"
 #include "pg/scan/source/location.h"
 #include "pg/server/error.h"
@@ -12,15 +15,29 @@
 #define PARQUET_ROW_BYTES 24
 
 static void
+join_files(BifangWorklist *w, const BifangOptions *o)
+{
+	BifangFilesWork *work = palloc(sizeof *work);
+	Size n = (Size) w->pins->n_sources;
+
+	*work = (BifangFilesWork){.location = pstrdup(o->location),
+							  .layout = bifang_hive_layout(o),
+							  .pruned = palloc0(n * sizeof(bool)),
+							  .checked = palloc0(n * sizeof(bool)),
+							  .foreign = palloc0(n * sizeof(bool))};
+	w->own = work;
+}
+
+static void
 open_files(BifangWorklist *w, const BifangOptions *o)
 {
-	List *paths =
-		bifang_pinned_location(o->location, BIFANG_FILES_SUFFIX, o->format->name, w->snap);
+	List *paths = bifang_pinned_tree(o->location, w->snap);
 	BfScanPins *pins = w->pins;
 	const BfHost *host = bifang_host();
 	BfError err = {0};
 	ListCell *lc;
 
+	(void) bifang_files_check_plain(o, paths, ERROR);
 	pins->sources =
 		palloc_extended((Size) list_length(paths) * sizeof *pins->sources, MCXT_ALLOC_HUGE);
 	foreach (lc, paths)
@@ -28,6 +45,7 @@ open_files(BifangWorklist *w, const BifangOptions *o)
 		BfScanSource *f = &pins->sources[pins->n_sources++];
 		BfPathInfo info;
 
+		CHECK_FOR_INTERRUPTS();
 		*f = (BfScanSource){.path = lfirst(lc)};
 		BIFANG_CHECK(host->stat(host, f->path, &info, &err), &err);
 		f->bytes = info.size;
@@ -35,16 +53,52 @@ open_files(BifangWorklist *w, const BifangOptions *o)
 		if (!f->counted)
 			f->rows = f->bytes / PARQUET_ROW_BYTES + 1;
 	}
+	join_files(w, o);
+}
+
+/* Files are checked after pruning, so that the files of other partitions stay closed. */
+static void
+check_contents(const BifangWorklist *w)
+{
+	BifangFilesWork *work = bifang_files_work(w);
+	List *skipped = NIL;
+	int32 n_foreign = 0;
+
+	for (int32 i = 0; i < w->pins->n_sources; i++)
+	{
+		const char *path = w->pins->sources[i].path;
+
+		if (!work->pruned[i] && !work->checked[i])
+		{
+			work->checked[i] = true;
+			work->foreign[i] = !bifang_counts_as_parquet(work->location, path);
+			if (work->foreign[i])
+				skipped = lappend(skipped, unconstify(char *, path));
+		}
+		n_foreign += work->foreign[i];
+	}
+	if (!IsParallelWorker())
+		bifang_report_not_parquet(work->location, skipped, n_foreign == w->pins->n_sources);
 }
 
 static void
 plan_files(BifangWorklist *w, uint32 prune)
 {
-	BfError err;
+	const BifangFilesWork *work = bifang_files_work(w);
+	BfScanPins left = {0};
+	BfError err = {0};
 
 	(void) prune;
-	bf_error_clear(&err);
-	BIFANG_CHECK(bf_scan_plan_files(&w->list, w->pins, true, &err), &err);
+	if (w->list.how != BF_SCAN_ESTIMATE)
+		check_contents(w);
+	left.sources =
+		palloc_extended((Size) w->pins->n_sources * sizeof *left.sources, MCXT_ALLOC_HUGE);
+	for (int32 i = 0; i < w->pins->n_sources; i++)
+		if (work->pruned[i])
+			w->list.totals.pruned++;
+		else if (!work->foreign[i])
+			left.sources[left.n_sources++] = w->pins->sources[i];
+	BIFANG_CHECK(bf_scan_plan_files(&w->list, &left, true, &err), &err);
 }
 
 const BifangKind bifang_kind_files = {
@@ -55,6 +109,8 @@ const BifangKind bifang_kind_files = {
 			   .needs_location = true},
 	.tiers = bf_scan_file_tiers,
 	.open = open_files,
+	.join = join_files,
+	.prune = bifang_files_prune,
 	.look = bifang_files_look,
 	.plan = plan_files,
 	.open_unit = bifang_files_open_unit,

@@ -1,5 +1,5 @@
 /*
- * pg/scan/source/files/files.h: plain Parquet files, a path, a directory or a glob.
+ * pg/scan/source/files/files.h: plain Parquet files, a path, a directory tree or a glob.
  *
  * Nothing says what columns they have but the files themselves, one by one; of the number of rows
  * there is what this backend saw when it read a file, else what ANALYZE found, else a guess from

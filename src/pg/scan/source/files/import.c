@@ -1,54 +1,168 @@
 /*
- * pg/scan/source/files/import.c: a table per Parquet file, named after it.
+ * pg/scan/source/files/import.c: foreign tables for Parquet files.
+ *
+ * Each file and each subdirectory of the location becomes a table that is named after it. The whole
+ * location becomes one table if the option as_table names it, or if it consists of key=value
+ * directories.
  */
 #include "pg/scan/source/files/internal.h"
 
 #include "miscadmin.h"
 
-#include "parquet/parquet.h"
 #include "pg/scan/source/location.h"
-#include "pg/server/error.h"
-#include "pg/server/host.h"
+#include "pg/scan/source/walk.h"
+#include "pg/server/encoding.h"
 
-static void
-import_file(BifangImport *im, const char *path)
+#define AS_TABLE_HINT "Set option \"as_table\" to a name to import all files as one table."
+
+static bool
+has_suffix(const char *name)
+{
+	size_t n = strlen(name);
+	size_t k = strlen(BIFANG_FILES_SUFFIX);
+
+	return n > k && strcmp(name + n - k, BIFANG_FILES_SUFFIX) == 0;
+}
+
+static const char *
+table_name(const char *path)
 {
 	const char *base = bifang_base_name(path);
-	size_t n = strlen(base);
-	size_t k = strlen(BIFANG_FILES_SUFFIX);
-	const char *name;
-	BfArena *a;
-	BfSource *source;
-	BfParquetFile *file;
-	BfError err;
-	BfStatus status;
 
-	if (n > k && strcmp(base + n - k, BIFANG_FILES_SUFFIX) == 0)
-		n -= k;
-	name = bifang_import_name(pnstrdup(base, n));
+	return bifang_import_name(
+		pnstrdup(base, strlen(base) - (has_suffix(base) ? strlen(BIFANG_FILES_SUFFIX) : 0)));
+}
+
+/* `paths` are the Parquet files of `location`. */
+static void
+import_table(BifangImport *im, const char *name, const char *location, List *paths)
+{
+	BifangOptions o = im->options;
+	BifangHiveLayout layout;
+	const BfSchema *schema;
+	BfError err = {0};
+	bool uneven;
+
+	o.location = location;
+	layout = bifang_hive_layout(&o);
+	schema = bifang_files_schema(&layout, paths, &uneven, &err);
+	if (schema == NULL)
+	{
+		bifang_import_unread(name, location, "its file cannot be read", &err);
+		return;
+	}
+	if (!bifang_import_begin(im, name, schema) || !bifang_import_location(im, location))
+		return;
+	if (uneven || o.missing_columns == BIFANG_MISSING_NULL)
+		bifang_import_option(im, "missing_columns", "null");
+	if (o.hive_partitioning != BIFANG_HIVE_AUTO)
+		bifang_import_option(im, "hive_partitioning",
+							 o.hive_partitioning == BIFANG_HIVE_ON ? "true" : "false");
+	if (o.raw_files)
+		bifang_import_option(im, "raw_files", "true");
+	bifang_import_end(im);
+}
+
+static void
+import_whole(BifangImport *im, const char *name)
+{
+	const char *location = im->options.location;
+	List *paths;
+
 	if (!bifang_import_wants(im, name))
 		return;
-	a = bifang_arena(CurrentMemoryContext, "import", BIFANG_ARENA_MAX_METADATA);
-	bf_error_clear(&err);
-	status = bf_source_open(a, path, NULL, &source, &err);
-	if (status == BF_OK)
-		status = bf_parquet_open(a, source, &bf_parquet_default_limits, &file, &err);
-	if (status != BF_OK)
-		bifang_import_unread(name, path, "its file cannot be read", &err);
-	else if (bifang_import_begin(im, name, bf_parquet_schema(file)) &&
-			 bifang_import_location(im, path))
-		bifang_import_end(im);
-	bifang_arena_free(a);
+	paths = bifang_expand_tree(location, ERROR);
+	(void) bifang_files_check_plain(&im->options, paths, ERROR);
+	import_table(im, name, location, bifang_require_parquet_files(location, paths));
+}
+
+static void
+import_directory(BifangImport *im, char *dir)
+{
+	const char *name = table_name(dir);
+	List *paths;
+
+	if (!bifang_import_wants(im, name))
+		return;
+	paths = bifang_walk_trees(list_make1(dir), WARNING);
+	if (!bifang_files_check_plain(&im->options, paths, WARNING))
+		return;
+	paths = bifang_parquet_files_among(dir, paths);
+	if (paths == NIL)
+		bifang_import_left_out(name, "its directory has no Parquet files");
+	else
+		import_table(im, name, dir, paths);
+}
+
+/* Returns whether the files look like the parts of one table. */
+static bool
+import_files(BifangImport *im, List *files)
+{
+	bool parts = false;
+	ListCell *lc;
+
+	(void) bifang_files_check_plain(&im->options, files, ERROR);
+	foreach (lc, bifang_parquet_files_among(im->options.location, files))
+	{
+		const char *name = table_name(lfirst(lc));
+
+		if (!bifang_import_wants(im, name))
+			continue;
+		parts |= im->names != NIL &&
+				 (strncmp(name, "part-", 5) == 0 || bifang_import_has_name(im->names, name));
+		import_table(im, name, lfirst(lc), list_make1(lfirst(lc)));
+	}
+	return parts;
+}
+
+static void
+import_entries(BifangImport *im)
+{
+	const BifangHiveLayout layout = bifang_hive_layout(&im->options);
+	List *files = NIL;
+	List *directories = NIL;
+	bool partitions = false;
+	bool named_files = false;
+	ListCell *lc;
+
+	foreach (lc, bifang_location_entries(im->options.location, WARNING))
+	{
+		const char *name = bifang_base_name(lfirst(lc));
+
+		CHECK_FOR_INTERRUPTS();
+		if (bifang_path_kind(lfirst(lc)) != BF_PATH_DIR)
+		{
+			files = lappend(files, lfirst(lc));
+			named_files |= has_suffix(name);
+		}
+		else if (layout.mode != BIFANG_HIVE_OFF && bifang_hive_is_key(name))
+			partitions = true;
+		else
+			directories = lappend(directories, lfirst(lc));
+	}
+	if (partitions && !named_files)
+	{
+		import_whole(im, table_name(pnstrdup(im->options.location, layout.base)));
+		return;
+	}
+	if (import_files(im, files) && !partitions)
+		ereport(NOTICE, (errmsg("each Parquet file is imported as a table of its own"),
+						 errhint(AS_TABLE_HINT)));
+	if (partitions)
+		ereport(WARNING, (errmsg("the key=value directories of location \"%s\" are left out",
+								 bifang_shown(im->options.location)),
+						  errhint(AS_TABLE_HINT)));
+	foreach (lc, directories)
+		import_directory(im, lfirst(lc));
 }
 
 void
 bifang_files_import(BifangImport *im)
 {
-	ListCell *lc;
-
-	foreach (lc, bifang_expand_location(im->options.location, BIFANG_FILES_SUFFIX, WARNING))
-	{
-		CHECK_FOR_INTERRUPTS();
-		import_file(im, lfirst(lc));
-	}
+	if (im->own_table != NULL)
+		import_whole(im, im->own_table);
+	else if (im->options.as_table != NULL)
+		import_whole(im, bifang_import_name(bifang_to_utf8(im->options.as_table)));
+	else
+		import_entries(im);
 }

@@ -5,8 +5,54 @@
 #define BIFANG_PG_SCAN_FILES_INTERNAL_H
 
 #include "pg/scan/read/kind.h"
+#include "pg/scan/source/files/hive.h"
 
 #define BIFANG_FILES_SUFFIX ".parquet"
+
+/* What a work list knows besides its pins. The arrays have an element for each source. */
+typedef struct BifangFilesWork
+{
+	const char *location;
+	BifangHiveLayout layout;
+	bool *pruned;  /* by the keys of its directories, for the current predicate */
+	bool *checked; /* it is known whether the file is Parquet */
+	bool *foreign; /* it is not Parquet */
+} BifangFilesWork;
+
+static inline BifangFilesWork *
+bifang_files_work(const BifangWorklist *w)
+{
+	return w->own;
+}
+
+typedef struct BifangFileColumn
+{
+	const char *name; /* UTF-8 */
+	int32 occurrence;
+	Oid typid;
+	int32 typmod;
+} BifangFileColumn;
+
+/* tree.c */
+/* Reports at `elevel` and returns false if one of the sorted files belongs to a Delta Lake, Hudi or
+ * Iceberg table, unless the option raw_files is set. */
+extern bool bifang_files_check_plain(const BifangOptions *o, List *paths, int elevel);
+
+/* columns.c */
+/* Returns the field to ask the file's reader for, for each column. */
+extern BfSchema *
+bifang_files_columns(BfArena *a, const BifangOptions *o, const BifangHiveLayout *layout,
+					 const char *path, BfParquetFile *file, const BifangFileColumn *columns,
+					 int32 n);
+
+/* schema.c */
+/* Returns the columns of all files followed by the keys of their directories, in the current
+ * context. Sets *uneven if a file lacks one of them. Returns NULL if a file cannot be read. */
+extern const BfSchema *
+bifang_files_schema(const BifangHiveLayout *layout, List *paths, bool *uneven, BfError *err);
+
+/* prune.c; of BifangKind */
+extern void bifang_files_prune(BifangScan *s);
 
 /* seen.c */
 /* Rows that a file was seen to have, for later estimates. */

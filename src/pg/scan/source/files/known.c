@@ -31,6 +31,15 @@ look_at(BfArena *a, BfScanSource *s, Oid relid)
 	bifang_learned_file(relid, file);
 }
 
+/* Such a file may be pruned, and must then stay closed. */
+static bool
+is_in_partition(const BifangWorklist *w, const char *path)
+{
+	List *keys = bifang_hive_keys(&bifang_files_work(w)->layout, path);
+
+	return keys != NIL && ((const BifangHiveKey *) llast(keys))->below;
+}
+
 void
 bifang_files_look(BifangWorklist *w, Oid relid)
 {
@@ -41,7 +50,7 @@ bifang_files_look(BifangWorklist *w, Oid relid)
 		return;
 	a = bifang_arena(CurrentMemoryContext, "footers of a plan", BIFANG_ARENA_MAX_METADATA);
 	for (int64 i = 0; i < pins->n_sources; i++)
-		if (!pins->sources[i].counted)
+		if (!pins->sources[i].counted && !is_in_partition(w, pins->sources[i].path))
 			look_at(a, &pins->sources[i], relid);
 	bifang_arena_free(a);
 }

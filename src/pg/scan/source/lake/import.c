@@ -5,14 +5,18 @@
 #include "pg/scan/source/lake/internal.h"
 
 #include "miscadmin.h"
+#include "utils/snapmgr.h"
 
 #include "pg/catalog/catalog.h"
+#include "pg/catalog/point.h"
 #include "pg/catalog/remote.h"
 #include "pg/catalog/walls.h"
 #include "pg/scan/source/location.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
+#include "pg/server/files.h"
 #include "pg/server/host.h"
+#include "pg/server/pins.h"
 #include "pg/write/witness.h"
 
 typedef struct LakeImport
@@ -47,9 +51,9 @@ table_directory(const char *metadata_path)
 
 /* The current schema of the table at a directory or metadata file, in the current context. NULL
  * when there is no table, or, with a WARNING, when it can't be read: one broken table must not keep
- * the others from being imported. */
+ * the others from being imported. Sets im->lake. */
 static const BfSchema *
-lake_schema(const char *place, const char *table)
+lake_schema(BifangImport *im, const char *place, const char *table)
 {
 	BfArena *a = bifang_arena(CurrentMemoryContext, "import", BIFANG_ARENA_MAX_METADATA);
 	BfIceTable *t;
@@ -64,7 +68,10 @@ lake_schema(const char *place, const char *table)
 	if (status == BF_OK)
 		status = bf_ice_load(a, metadata, NULL, &t, &err);
 	if (status == BF_OK)
+	{
+		im->lake = t->metadata;
 		return t->schema;
+	}
 	bifang_import_unread(table, place, "its metadata cannot be read", &err);
 	return NULL;
 }
@@ -83,7 +90,7 @@ import_row(void *arg, const BifangLakeTable *row)
 	l->found = true;
 	if (!bifang_import_wants(im, row->name))
 		return true;
-	schema = lake_schema(row->metadata_location, row->name);
+	schema = lake_schema(im, row->metadata_location, row->name);
 	if (schema == NULL || !bifang_import_begin(im, row->name, schema))
 		return true;
 	bifang_import_option(im, "namespace", row->ns);
@@ -138,7 +145,7 @@ import_directory(LakeImport *l, const char *dir, const char *name)
 			table, "it was purged, or what was written last is not known to be committed");
 		return;
 	}
-	schema = lake_schema(dir, table);
+	schema = lake_schema(l->im, dir, table);
 	if (schema != NULL && bifang_import_begin(l->im, table, schema) &&
 		bifang_import_location(l->im, dir))
 		bifang_import_end(l->im);
@@ -199,7 +206,30 @@ import_directories(LakeImport *l)
 		const char *dir = is_metadata_file(place) ? table_directory(place) : place;
 
 		CHECK_FOR_INTERRUPTS();
-		import_directory(l, place, bifang_base_name(dir));
+		if (!bifang_has_parquet_magic(place, DEBUG1))
+			import_directory(l, place, bifang_base_name(dir));
+	}
+	if (l->im->lake == NULL && l->im->stmt->list_type == FDW_IMPORT_SCHEMA_ALL)
+		ereport(WARNING,
+				(errmsg("location \"%s\" has no readable Iceberg table",
+						bifang_shown(l->im->options.location)),
+				 errhint("To import plain Parquet files, add the option format 'parquet'.")));
+}
+
+/* The columns are those of the snapshot that the table's options select. */
+static void
+import_own_table(BifangImport *im)
+{
+	Snapshot snap = RegisterSnapshot(bifang_work_snapshot());
+	BifangPoint point;
+
+	bifang_point_open(CurrentMemoryContext, &im->options, snap, &point);
+	UnregisterSnapshot(snap);
+	im->lake = point.table->metadata;
+	if (bifang_import_begin(im, im->own_table, point.at.schema))
+	{
+		bifang_import_option(im, "table", im->own_table);
+		bifang_import_end(im);
 	}
 }
 
@@ -208,7 +238,9 @@ bifang_lake_import(BifangImport *im)
 {
 	LakeImport l = {.im = im};
 
-	if (im->options.location != NULL)
+	if (im->own_table != NULL)
+		import_own_table(im);
+	else if (im->options.location != NULL)
 		import_directories(&l);
 	else
 		import_catalog(&l);

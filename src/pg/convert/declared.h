@@ -1,0 +1,27 @@
+/*
+ * pg/convert/declared.h: the PostgreSQL types that a lake table's columns were declared with.
+ *
+ * Several PostgreSQL types are stored as one Iceberg type: text, jsonb and numeric are all strings.
+ * A column whose type IMPORT would not arrive at by itself has it in a table property:
+ *
+ *     bifang.declared-type.<field id> = jsonb
+ *
+ * Anyone who can write the metadata can change the property. It is therefore used only if it names
+ * a type that the current user may use and that is stored as the field's current type.
+ */
+#ifndef BIFANG_PG_CONVERT_DECLARED_H
+#define BIFANG_PG_CONVERT_DECLARED_H
+
+#include "postgres.h"
+
+#include "iceberg/table/table.h"
+
+extern char *bifang_declared_key(int32 field_id);
+/* The property's value, in UTF-8; NULL if the field needs none. */
+extern char *bifang_declared_value(const BfField *field, Oid typid, int32 typmod);
+/* The recorded type as SQL; NULL if there is none that can be used. */
+extern char *bifang_declared_type(const BfIceMetadata *m, const BfField *field);
+/* A type as SQL, with a pair of brackets for each dimension of an array. */
+extern char *bifang_type_sql(Oid typid, int32 typmod, int n_dims);
+
+#endif

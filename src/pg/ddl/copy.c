@@ -1,0 +1,177 @@
+/*
+ * pg/ddl/copy.c: bifang.copy_table() and bifang.copy_query(), CREATE TABLE AS for lake tables.
+ *
+ * Both run CREATE FOREIGN TABLE and INSERT with the caller's privileges, in the caller's
+ * transaction. A table's NOT NULL constraints, defaults and collations are copied with its columns.
+ */
+#include "postgres.h"
+
+#include "access/relation.h"
+#include "catalog/namespace.h"
+#include "catalog/pg_type.h"
+#include "rewrite/rewriteHandler.h"
+#include "utils/builtins.h"
+#include "utils/lsyscache.h"
+#include "utils/rel.h"
+#include "utils/ruleutils.h"
+#include "utils/varlena.h"
+
+#include "pg/catalog/catalog.h"
+#include "pg/convert/declared.h"
+#include "pg/ddl/names.h"
+#include "pg/write/query.h"
+#include "pg/write/table.h"
+
+PG_FUNCTION_INFO_V1(bifang_copy_table);
+PG_FUNCTION_INFO_V1(bifang_copy_query);
+
+static void
+run(const char *sql, int expected)
+{
+	int status = SPI_execute(sql, false, 0);
+
+	if (status != expected)
+		elog(ERROR, "could not run \"%s\": %s", sql, SPI_result_code_string(status));
+}
+
+/* `source` is the relation that has the columns, or NULL for those of a query. */
+static char *
+column_definitions(TupleDesc desc, Relation source)
+{
+	StringInfoData s;
+
+	initStringInfo(&s);
+	for (int i = 0; i < desc->natts; i++)
+	{
+		Form_pg_attribute att = TupleDescAttr(desc, i);
+
+		if (att->attisdropped)
+			continue;
+		appendStringInfo(&s, "%s%s %s", s.len == 0 ? "" : ", ",
+						 quote_identifier(NameStr(att->attname)),
+						 bifang_type_sql(att->atttypid, att->atttypmod, att->attndims));
+		if (OidIsValid(att->attcollation) && att->attcollation != get_typcollation(att->atttypid))
+			appendStringInfo(&s, " COLLATE %s", generate_collation_name(att->attcollation));
+		if (source == NULL)
+			continue;
+		if (att->attnotnull)
+			appendStringInfoString(&s, " NOT NULL");
+		if (att->atthasdef && att->attgenerated == '\0')
+			appendStringInfo(
+				&s, " DEFAULT (%s)",
+				deparse_expression(build_column_default(source, i + 1), NIL, false, false));
+	}
+	return s.data;
+}
+
+/* The OPTIONS clause for a JSON object. Members that are null are left out. */
+static char *
+options_clause(Datum options)
+{
+	Oid type = JSONBOID;
+	StringInfoData s;
+
+	if (SPI_execute_with_args("SELECT * FROM pg_catalog.jsonb_each_text($1)", 1, &type, &options,
+							  NULL, true, 0) != SPI_OK_SELECT)
+		elog(ERROR, "could not read the options");
+	initStringInfo(&s);
+	for (uint64 i = 0; i < SPI_processed; i++)
+	{
+		const char *name = SPI_getvalue(SPI_tuptable->vals[i], SPI_tuptable->tupdesc, 1);
+		const char *value = SPI_getvalue(SPI_tuptable->vals[i], SPI_tuptable->tupdesc, 2);
+
+		if (value != NULL)
+			appendStringInfo(&s, "%s%s %s", s.len == 0 ? " OPTIONS (" : ", ",
+							 quote_identifier(name), quote_literal_cstr(value));
+	}
+	if (s.len > 0)
+		appendStringInfoChar(&s, ')');
+	return s.data;
+}
+
+static bool
+note_newest(void *arg, const BifangLakeTable *row)
+{
+	int64 *newest = arg;
+
+	*newest = Max(*newest, row->id);
+	return true;
+}
+
+/* CREATE FOREIGN TABLE may bind to an existing lake table, which must not receive the rows. */
+static void
+check_new(Oid relid, int64 newest_before)
+{
+	BifangOptions o;
+	BifangLakeTable row;
+
+	if (bifang_table_is_ours(relid))
+		bifang_options_get(relid, &o);
+	if (!bifang_table_is_ours(relid) || !bifang_table_is_managed(&o) ||
+		!bifang_lookup_now(&o, &row))
+		ereport(ERROR, (errcode(ERRCODE_WRONG_OBJECT_TYPE),
+						errmsg("foreign table \"%s\" would not be a writable lake table",
+							   get_rel_name(relid)),
+						errhint("Use a server of bifang_fdw with its own catalog, and no option "
+								"\"location\" or \"format\".")));
+	if (row.id <= newest_before)
+		ereport(ERROR, (errcode(ERRCODE_DUPLICATE_TABLE),
+						errmsg("lake table %s.%s already exists in catalog \"%s\"", row.ns,
+							   row.name, row.catalog),
+						errhint("Choose another name, or remove it with bifang.drop_table().")));
+}
+
+/* The arguments are the server, the new table's name, the source and the options. */
+static int64
+create_and_fill(FunctionCallInfo fcinfo, const char *columns, const BifangQuery *query)
+{
+	RangeVar *name = makeRangeVarFromNameList(textToQualifiedNameList(PG_GETARG_TEXT_PP(1)));
+	Oid schema = RangeVarGetCreationNamespace(name);
+	const char *target = quote_qualified_identifier(get_namespace_name(schema), name->relname);
+	int64 newest = 0;
+	Oid relid;
+
+	bifang_catalog_visit_tables(note_newest, &newest);
+	run(psprintf("CREATE FOREIGN TABLE %s (%s) SERVER %s%s", target, columns,
+				 quote_identifier(NameStr(*PG_GETARG_NAME(0))), options_clause(PG_GETARG_DATUM(3))),
+		SPI_OK_UTILITY);
+	relid = get_relname_relid(name->relname, schema);
+	check_new(relid, newest);
+	if (list_member_oid(bifang_query_prepare(query->text).relids, relid))
+		ereport(ERROR, (errcode(ERRCODE_AMBIGUOUS_ALIAS),
+						errmsg("the new table %s hides a table that the query reads", target),
+						errhint("Qualify the name in the query with its schema.")));
+	run(psprintf("INSERT INTO %s %s", target, query->text), SPI_OK_INSERT);
+	return (int64) SPI_processed;
+}
+
+Datum
+bifang_copy_table(PG_FUNCTION_ARGS)
+{
+	Relation source = relation_open(PG_GETARG_OID(2), AccessShareLock);
+	const char *name = quote_qualified_identifier(get_namespace_name(RelationGetNamespace(source)),
+												  RelationGetRelationName(source));
+	const char *columns = column_definitions(RelationGetDescr(source), source);
+	BifangQuery query;
+	int64 rows;
+
+	relation_close(source, NoLock);
+	SPI_connect();
+	query = bifang_query_prepare(psprintf("TABLE %s", name));
+	rows = create_and_fill(fcinfo, columns, &query);
+	SPI_finish();
+	PG_RETURN_INT64(rows);
+}
+
+Datum
+bifang_copy_query(PG_FUNCTION_ARGS)
+{
+	BifangQuery query;
+	int64 rows;
+
+	SPI_connect();
+	query = bifang_query_prepare(text_to_cstring(PG_GETARG_TEXT_PP(2)));
+	rows = create_and_fill(fcinfo, column_definitions(query.desc, NULL), &query);
+	SPI_finish();
+	PG_RETURN_INT64(rows);
+}

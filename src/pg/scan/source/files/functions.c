@@ -1,0 +1,268 @@
+/*
+ * pg/scan/source/files/functions.c: SQL functions that read Parquet files without a foreign table.
+ *
+ *   bifang.parquet_schema(path)    the columns that IMPORT FOREIGN SCHEMA would declare
+ *   bifang.preview_parquet(path)   the first rows, as jsonb objects
+ *   bifang.read_parquet(path)      all rows, with the columns of the call's column definition list
+ */
+#include "pg/scan/source/files/internal.h"
+
+#include "funcapi.h"
+#include "miscadmin.h"
+#include "nodes/makefuncs.h"
+#include "parser/scansup.h"
+#include "utils/builtins.h"
+#include "utils/memutils.h"
+
+#include "exec/read/parquet_reader.h"
+#include "pg/catalog/option_table.h"
+#include "pg/catalog/show.h"
+#include "pg/convert/typemap.h"
+#include "pg/scan/source/location.h"
+#include "pg/server/encoding.h"
+#include "pg/server/error.h"
+#include "pg/server/files.h"
+#include "pg/server/host.h"
+#include "pg/server/roles.h"
+
+PG_FUNCTION_INFO_V1(bifang_parquet_schema);
+PG_FUNCTION_INFO_V1(bifang_preview_parquet);
+PG_FUNCTION_INFO_V1(bifang_read_parquet);
+
+typedef struct Reading
+{
+	BifangOptions options;
+	BifangHiveLayout layout;
+	ReturnSetInfo *result;
+	bool as_json;
+	int64 rows_left;
+
+	/* Of the current file. */
+	TupleDesc desc;
+	BifangFileColumn *columns;
+	BifangOut **outs;
+} Reading;
+
+static void
+begin_reading(FunctionCallInfo fcinfo, const char *function, Reading *r)
+{
+	bifang_check_path_role(function);
+	*r = (Reading){.result = (ReturnSetInfo *) fcinfo->resultinfo, .rows_left = PG_INT64_MAX};
+	bifang_option_defaults(BIFANG_ON_TABLE, &r->options);
+	r->options.location =
+		bifang_to_utf8(bifang_local_path(text_to_cstring(PG_GETARG_TEXT_PP(0)), "path"));
+	r->layout = bifang_hive_layout(&r->options);
+}
+
+static List *
+parquet_files(const Reading *r)
+{
+	const char *location = r->options.location;
+
+	return bifang_require_parquet_files(location, bifang_expand_tree(location, ERROR));
+}
+
+static const BfSchema *
+schema_of(const Reading *r, List *paths)
+{
+	BfError err = {0};
+	bool uneven;
+	const BfSchema *schema = bifang_files_schema(&r->layout, paths, &uneven, &err);
+
+	if (schema == NULL)
+		bifang_report(&err);
+	return schema;
+}
+
+Datum
+bifang_parquet_schema(PG_FUNCTION_ARGS)
+{
+	const BfSchema *schema;
+	BifangShow show;
+	Reading r;
+
+	begin_reading(fcinfo, "bifang.parquet_schema", &r);
+	schema = schema_of(&r, parquet_files(&r));
+	show = bifang_show_begin(fcinfo);
+	for (int32 i = 0; i < schema->n_fields; i++)
+	{
+		const BfField *f = &schema->fields[i];
+		Oid typid;
+		int32 typmod;
+
+		bifang_show_text(&show, f->name);
+		bifang_show_text(&show, bifang_type_default(f, &typid, &typmod)
+									? bifang_pg_type_text(typid, typmod)
+									: NULL);
+		bifang_show_text(&show, bifang_type_text(f->type));
+		bifang_show_end_row(&show);
+	}
+	return (Datum) 0;
+}
+
+static void
+put_row(const Reading *r, const BfBatch *batch, int32 row, Datum *values, bool *nulls)
+{
+	for (int i = 0; i < r->desc->natts; i++)
+		(void) bifang_out_convert(r->outs[i], &batch->cols[i], &(BifangRows){.first = row, .n = 1},
+								  &values[i], &nulls[i]);
+	if (r->as_json)
+	{
+		Datum record = HeapTupleGetDatum(heap_form_tuple(r->desc, values, nulls));
+		const char *json = TextDatumGetCString(DirectFunctionCall1(row_to_json, record));
+
+		values[0] = DirectFunctionCall1(jsonb_in, CStringGetDatum(json));
+		nulls[0] = false;
+	}
+	tuplestore_putvalues(r->result->setResult, r->result->setDesc, values, nulls);
+}
+
+static void
+put_rows(Reading *r, BfReader *reader)
+{
+	Datum *values = palloc((Size) (r->desc->natts + 1) * sizeof *values);
+	bool *nulls = palloc((Size) (r->desc->natts + 1) * sizeof *nulls);
+	MemoryContext cxt =
+		AllocSetContextCreate(CurrentMemoryContext, "bifang row", ALLOCSET_DEFAULT_SIZES);
+	MemoryContext old = MemoryContextSwitchTo(cxt);
+	const BfBatch *batch;
+	BfError err = {0};
+
+	while (r->rows_left > 0)
+	{
+		BIFANG_CHECK(reader->next(reader, &batch, &err), &err);
+		if (batch == NULL)
+			break;
+		for (int32 row = 0; row < batch->n_rows && r->rows_left > 0; row++, r->rows_left--)
+		{
+			CHECK_FOR_INTERRUPTS();
+			put_row(r, batch, row, values, nulls);
+			MemoryContextReset(cxt);
+		}
+	}
+	MemoryContextSwitchTo(old);
+}
+
+/* Takes the columns from the file itself. */
+static void
+describe_file(Reading *r, const char *path)
+{
+	const BfSchema *schema = schema_of(r, list_make1(unconstify(char *, path)));
+
+	if (schema->n_fields > MaxTupleAttributeNumber)
+		ereport(ERROR, (errcode(ERRCODE_TOO_MANY_COLUMNS),
+						errmsg("\"%s\": the file has more than %d columns", bifang_shown(path),
+							   MaxTupleAttributeNumber)));
+	r->desc = CreateTemplateTupleDesc(schema->n_fields);
+	r->columns = palloc((Size) (schema->n_fields + 1) * sizeof *r->columns);
+	for (int32 i = 0; i < schema->n_fields; i++)
+	{
+		BifangFileColumn *c = &r->columns[i];
+		char *name = pstrdup(bifang_shown(schema->fields[i].name));
+
+		*c = (BifangFileColumn){.name = schema->fields[i].name, .occurrence = 1};
+		for (int32 k = 0; k < i; k++)
+			c->occurrence += strcmp(r->columns[k].name, c->name) == 0;
+		if (!bifang_type_default(&schema->fields[i], &c->typid, &c->typmod))
+			c->typid = TEXTOID;
+		truncate_identifier(name, (int) strlen(name), false);
+		TupleDescInitEntry(r->desc, (AttrNumber) (i + 1), name, c->typid, c->typmod, 0);
+	}
+	r->desc = BlessTupleDesc(r->desc);
+}
+
+static void
+read_file(Reading *r, const char *path)
+{
+	BfArena *a = bifang_arena(CurrentMemoryContext, "Parquet file", BIFANG_ARENA_MAX_SCAN);
+	int32 n = r->desc->natts;
+	int32 *fields = palloc((Size) (n + 1) * sizeof *fields);
+	BfProjection *projection = palloc(sizeof *projection);
+	BfParquetFile *file;
+	BfReader *reader;
+	BfError err = {0};
+
+	BIFANG_CHECK(bf_exec_parquet_open(a, path, NULL, &file, &err), &err);
+	bf_parquet_verify_checksums(file, r->options.verify_checksums);
+	*projection = (BfProjection){
+		.schema = bifang_files_columns(a, &r->options, &r->layout, path, file, r->columns, n),
+		.fields = fields,
+		.n_fields = n};
+	r->outs = palloc((Size) (n + 1) * sizeof(BifangOut *));
+	for (int32 i = 0; i < n; i++)
+	{
+		const BifangOutWhat what = {.field = &projection->schema->fields[i],
+									.typid = r->columns[i].typid,
+									.typmod = r->columns[i].typmod,
+									.column = NameStr(TupleDescAttr(r->desc, i)->attname),
+									.file = path};
+
+		fields[i] = i;
+		r->outs[i] = bifang_out_new(CurrentMemoryContext, &what);
+		bifang_out_begin(r->outs[i], path);
+	}
+	BIFANG_CHECK(bf_exec_parquet_reader_over(a, file, projection, NULL, 0, -1, NULL, &reader, &err),
+				 &err);
+	put_rows(r, reader);
+}
+
+static void
+read_files(Reading *r, List *paths)
+{
+	MemoryContext cxt =
+		AllocSetContextCreate(CurrentMemoryContext, "bifang file", ALLOCSET_DEFAULT_SIZES);
+	MemoryContext old = MemoryContextSwitchTo(cxt);
+
+	for (int i = 0; i < list_length(paths) && r->rows_left > 0; i++)
+	{
+		if (r->as_json)
+			describe_file(r, list_nth(paths, i));
+		read_file(r, list_nth(paths, i));
+		MemoryContextReset(cxt);
+	}
+	MemoryContextSwitchTo(old);
+	MemoryContextDelete(cxt);
+}
+
+Datum
+bifang_preview_parquet(PG_FUNCTION_ARGS)
+{
+	Reading r;
+
+	begin_reading(fcinfo, "bifang.preview_parquet", &r);
+	r.as_json = true;
+	r.rows_left = PG_GETARG_INT64(1);
+	if (r.rows_left < 0)
+		ereport(ERROR, (errcode(ERRCODE_INVALID_PARAMETER_VALUE),
+						errmsg("max_rows must not be negative")));
+	InitMaterializedSRF(fcinfo, MAT_SRF_USE_EXPECTED_DESC);
+	read_files(&r, parquet_files(&r));
+	return (Datum) 0;
+}
+
+Datum
+bifang_read_parquet(PG_FUNCTION_ARGS)
+{
+	Node *missing = (Node *) makeString(text_to_cstring(PG_GETARG_TEXT_PP(1)));
+	List *paths;
+	Reading r;
+
+	begin_reading(fcinfo, "bifang.read_parquet", &r);
+	bifang_option_take(list_make1(makeDefElem("missing_columns", missing, -1)), BIFANG_ON_TABLE,
+					   &r.options);
+	r.options.raw_files = PG_GETARG_BOOL(2);
+	InitMaterializedSRF(fcinfo, 0);
+	r.desc = r.result->setDesc;
+	r.columns = palloc((Size) (r.desc->natts + 1) * sizeof *r.columns);
+	for (int i = 0; i < r.desc->natts; i++)
+	{
+		Form_pg_attribute att = TupleDescAttr(r.desc, i);
+
+		r.columns[i] = (BifangFileColumn){bifang_to_utf8(NameStr(att->attname)), 1, att->atttypid,
+										  att->atttypmod};
+	}
+	paths = bifang_expand_tree(r.options.location, ERROR);
+	(void) bifang_files_check_plain(&r.options, paths, ERROR);
+	read_files(&r, bifang_require_parquet_files(r.options.location, paths));
+	return (Datum) 0;
+}

@@ -1,0 +1,199 @@
+/*
+ * pg/scan/source/files/prune.c: ruling out files by the keys of their directories.
+ *
+ * The conditions are translated with each column in the type that a key would have. A key then is
+ * the lower and the upper bound of its column in all files below the directory.
+ *
+ * Where a file's own column takes precedence over the key (hive.h), the key bounds nothing. One
+ * file is opened to see whether the files have such a column, a matching file if there is one.
+ */
+#include "pg/scan/source/files/internal.h"
+
+#include <math.h>
+
+#include "miscadmin.h"
+#include "utils/memutils.h"
+
+#include "pg/catalog/cache.h"
+#include "pg/scan/read/unit.h"
+#include "pg/scan/source/location.h"
+#include "pg/server/host.h"
+
+typedef struct Pruner
+{
+	const BifangScan *scan;
+	BifangFilesWork *work;
+	const BfPred *pred; /* its fields are positions in the scan's list of columns */
+	bool *in_files;		/* by column: the files have it themselves */
+	bool assumed;		/* a key was used that a file's column would override */
+
+	/* The directory that is being tested. */
+	MemoryContext cxt;
+	BfArena *arena;
+	List *keys;
+} Pruner;
+
+static bool
+may_be_key(const BifangColumn *c)
+{
+	return c != NULL && c->kind == BIFANG_FROM_NAME && c->occurrence == 1;
+}
+
+static bool
+column_of(void *arg, AttrNumber attnum, BifangPushColumn *out)
+{
+	const BifangScan *s = ((const Pruner *) arg)->scan;
+	const BifangColumn *c = bifang_scan_column(s, attnum);
+
+	if (!may_be_key(c))
+		return false;
+	*out = bifang_scan_push_policy(s, c);
+	out->field = (int32) (c - s->cols.list);
+	out->type = bifang_hive_type(c->typid, c->typmod);
+	return true;
+}
+
+static bool
+is_nan(const BfValue *v)
+{
+	return (v->type.kind == BF_KIND_FLOAT32 && isnan(v->v.f32)) ||
+		   (v->type.kind == BF_KIND_FLOAT64 && isnan(v->v.f64));
+}
+
+/* An invalid value rules out nothing, so that the scan reports it. */
+static bool
+stats_of(void *arg, int32_t field, BfColumnStats *stats)
+{
+	Pruner *p = arg;
+	const BifangColumn *c = &p->scan->cols.list[field];
+	const BifangHiveKey *key = bifang_hive_find(p->keys, p->scan->cols.names[c->vector]);
+	BfValue value;
+
+	if (key == NULL || (!key->wins && p->in_files[field]) ||
+		!bifang_hive_value(p->arena, key, c->typid, c->typmod, &value) || is_nan(&value))
+		return false;
+	p->assumed |= !key->wins;
+	*stats = (BfColumnStats){.known = true,
+							 .has_min = !value.is_null,
+							 .has_max = !value.is_null,
+							 .min = value,
+							 .max = value,
+							 .null_count = value.is_null,
+							 .row_count = 1};
+	return true;
+}
+
+static bool
+directory_may_match(Pruner *p, const char *path)
+{
+	MemoryContext old = MemoryContextSwitchTo(p->cxt);
+	bool may;
+
+	CHECK_FOR_INTERRUPTS();
+	p->keys = bifang_hive_keys(&p->work->layout, path);
+	may = p->keys == NIL || bf_pred_may_match(p->pred, stats_of, p);
+	MemoryContextSwitchTo(old);
+	MemoryContextReset(p->cxt);
+	bf_arena_reset(p->arena);
+	return may;
+}
+
+static bool
+same_directory(const char *a, const char *b)
+{
+	size_t n = (size_t) (bifang_base_name(a) - a);
+
+	return strncmp(a, b, n) == 0 && strchr(b + n, '/') == NULL;
+}
+
+/* Returns whether a file is ruled out. */
+static bool
+mark_files(Pruner *p)
+{
+	const BfScanPins *pins = p->scan->work->pins;
+	bool *pruned = p->work->pruned;
+	bool any = false;
+
+	for (int32 i = 0; i < pins->n_sources; i++)
+	{
+		const char *path = pins->sources[i].path;
+
+		pruned[i] = i > 0 && same_directory(pins->sources[i - 1].path, path)
+						? pruned[i - 1]
+						: !directory_may_match(p, path);
+		any |= pruned[i];
+	}
+	return any;
+}
+
+/* Returns NULL if none of the pruned files, or none of the others, can be opened. */
+static const BfSchema *
+sample_schema(Pruner *p, bool pruned)
+{
+	const BfScanPins *pins = p->scan->work->pins;
+
+	for (int32 i = 0; i < pins->n_sources; i++)
+	{
+		BfParquetFile *file;
+		BfError ignored = {0};
+
+		CHECK_FOR_INTERRUPTS();
+		if (p->work->pruned[i] != pruned)
+			continue;
+		if (bf_footer_open(bifang_footer_cache(), p->arena, pins->sources[i].path, NULL, &file,
+						   &ignored) == BF_OK)
+			return bf_parquet_schema(file);
+		bf_arena_reset(p->arena);
+	}
+	return NULL;
+}
+
+static void
+find_columns_in_files(Pruner *p)
+{
+	const BifangScanColumns *cols = &p->scan->cols;
+	const BfSchema *schema = sample_schema(p, false);
+
+	if (schema == NULL)
+		schema = sample_schema(p, true);
+	for (int32 i = 0; i < cols->n; i++)
+		p->in_files[i] = may_be_key(&cols->list[i]) &&
+						 (schema == NULL || bf_fields_find(schema->fields, schema->n_fields,
+														   cols->names[cols->list[i].vector]) >= 0);
+	bf_arena_reset(p->arena);
+}
+
+static bool
+has_keys(const BfScanPins *pins)
+{
+	for (int32 i = 0; i < pins->n_sources; i++)
+		if (strchr(pins->sources[i].path, '=') != NULL)
+			return true;
+	return false;
+}
+
+void
+bifang_files_prune(BifangScan *s)
+{
+	Pruner p = {.scan = s, .work = bifang_files_work(s->work)};
+	MemoryContext cxt;
+	MemoryContext old;
+
+	memset(p.work->pruned, 0, (size_t) s->work->pins->n_sources * sizeof *p.work->pruned);
+	if (s->pred.push == NULL || (s->pred.prune & BF_PRUNE_PARTITION) == 0 ||
+		!has_keys(s->work->pins))
+		return;
+	cxt = AllocSetContextCreate(CurrentMemoryContext, "bifang pruning", ALLOCSET_SMALL_SIZES);
+	old = MemoryContextSwitchTo(cxt);
+	p.cxt = AllocSetContextCreate(cxt, "bifang directory", ALLOCSET_DEFAULT_SIZES);
+	p.arena = bifang_arena(cxt, "directory keys", BIFANG_ARENA_MAX_METADATA);
+	p.in_files = palloc0((Size) s->cols.n * sizeof *p.in_files);
+	p.pred = bifang_pushdown_pred(s->pred.push, s->pred.arena, column_of, &p);
+	if (p.pred != NULL && mark_files(&p) && p.assumed)
+	{
+		find_columns_in_files(&p);
+		(void) mark_files(&p);
+	}
+	MemoryContextSwitchTo(old);
+	MemoryContextDelete(cxt);
+}

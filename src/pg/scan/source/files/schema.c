@@ -1,0 +1,183 @@
+/*
+ * pg/scan/source/files/schema.c: the columns of a set of Parquet files.
+ *
+ * Every footer is read, because later files often have more columns. A column has the widest of its
+ * types. If the types cannot be reconciled, the first one stays and the scan names the other file.
+ */
+#include "pg/scan/source/files/internal.h"
+
+#include "miscadmin.h"
+#include "utils/memutils.h"
+
+#include "base/ascii.h"
+#include "exec/read/parquet_reader.h"
+#include "pg/convert/typemap.h"
+#include "pg/server/host.h"
+
+typedef struct Column
+{
+	BfField *field;
+	int32 n_files; /* that have it, in themselves or in their path */
+	int32 last_file;
+} Column;
+
+typedef struct Union
+{
+	MemoryContext cxt;
+	List *columns; /* Column *, of the files */
+	List *keys;	   /* Column *, of the directories */
+} Union;
+
+static void
+copy_field(const BfField *from, BfField *to)
+{
+	*to =
+		(BfField){.name = pstrdup(from->name), .type = from->type, .n_children = from->n_children};
+	to->children = bifang_fields_new(from->n_children);
+	for (int32 i = 0; i < from->n_children; i++)
+		copy_field(&from->children[i], &to->children[i]);
+}
+
+/* Finds a column as the scan does, among those that file number `file` has not matched yet. */
+static Column *
+find_column(List *columns, const char *name, int32 file)
+{
+	Column *similar = NULL;
+	ListCell *lc;
+
+	foreach (lc, columns)
+	{
+		Column *c = lfirst(lc);
+
+		if (c->last_file != file && strcmp(c->field->name, name) == 0)
+			return c;
+		if (c->last_file != file && similar == NULL && bf_ascii_same(c->field->name, name))
+			similar = c;
+	}
+	return similar;
+}
+
+static void
+widen(BfField *f, const BfField *other)
+{
+	if (f->type.kind == BF_KIND_NULL)
+	{
+		const char *name = f->name;
+
+		copy_field(other, f);
+		f->name = name;
+	}
+	else if (f->type.kind == BF_KIND_LIST && other->type.kind == BF_KIND_LIST)
+		widen(f->children, other->children);
+	else if (f->n_children == 0 && other->n_children == 0 &&
+			 bf_type_storage(f->type) != BF_STORE_VIEW && bf_type_promotable(f->type, other->type))
+		f->type = other->type;
+}
+
+static Column *
+add_field(const Union *u, List **columns, const BfField *f, int32 file)
+{
+	MemoryContext old = MemoryContextSwitchTo(u->cxt);
+	Column *c = find_column(*columns, f->name, file);
+
+	if (c == NULL)
+	{
+		c = palloc0(sizeof *c);
+		c->field = bifang_fields_new(1);
+		copy_field(f, c->field);
+		*columns = lappend(*columns, c);
+	}
+	else if (f->type.kind != BF_KIND_NULL)
+		widen(c->field, f);
+	c->n_files++;
+	c->last_file = file;
+	MemoryContextSwitchTo(old);
+	return c;
+}
+
+static void
+add_keys(Union *u, List *keys, int32 file)
+{
+	ListCell *lc;
+
+	foreach (lc, keys)
+	{
+		const BifangHiveKey *key = lfirst(lc);
+		BfType *type;
+
+		if (!key->below || bifang_hive_find(keys, key->name) != key)
+			continue;
+		type = &add_field(u, &u->keys, &(BfField){.name = key->name}, file)->field->type;
+		type->kind = bifang_hive_infer(type->kind, key);
+	}
+}
+
+static BfStatus
+add_file(Union *u, const BifangHiveLayout *layout, const char *path, int32 number, BfError *err)
+{
+	BfArena *a = bifang_arena(CurrentMemoryContext, "footer", BIFANG_ARENA_MAX_METADATA);
+	const BfSchema *schema;
+	BfParquetFile *file;
+
+	if (bf_exec_parquet_open(a, path, NULL, &file, err) != BF_OK)
+		return bf_error_object(err, path);
+	schema = bf_parquet_schema(file);
+	for (int32 i = 0; i < schema->n_fields; i++)
+		(void) add_field(u, &u->columns, &schema->fields[i], number);
+	add_keys(u, bifang_hive_keys(layout, path), number);
+	return BF_OK;
+}
+
+/* A key that the files also have as a column keeps the column's place and type. */
+static List *
+all_columns(const Union *u)
+{
+	List *all = list_copy(u->columns);
+	ListCell *lc;
+
+	foreach (lc, u->keys)
+	{
+		Column *key = lfirst(lc);
+		Column *same = find_column(u->columns, key->field->name, -1);
+
+		if (same == NULL)
+			all = lappend(all, key);
+		else
+			same->n_files = Max(same->n_files, key->n_files);
+	}
+	return all;
+}
+
+const BfSchema *
+bifang_files_schema(const BifangHiveLayout *layout, List *paths, bool *uneven, BfError *err)
+{
+	Union u = {.cxt = CurrentMemoryContext};
+	MemoryContext cxt = AllocSetContextCreate(u.cxt, "bifang footer", ALLOCSET_DEFAULT_SIZES);
+	BfSchema *schema = palloc0(sizeof *schema);
+	BfStatus status = BF_OK;
+	List *all;
+	ListCell *lc;
+
+	MemoryContextSwitchTo(cxt);
+	for (int32 i = 0; status == BF_OK && i < list_length(paths); i++)
+	{
+		CHECK_FOR_INTERRUPTS();
+		status = add_file(&u, layout, list_nth(paths, i), i, err);
+		MemoryContextReset(cxt);
+	}
+	MemoryContextSwitchTo(u.cxt);
+	MemoryContextDelete(cxt);
+	if (status != BF_OK)
+		return NULL;
+	all = all_columns(&u);
+	schema->fields = bifang_fields_new(list_length(all));
+	*uneven = false;
+	foreach (lc, all)
+	{
+		const Column *c = lfirst(lc);
+
+		schema->fields[schema->n_fields++] = *c->field;
+		*uneven |= c->n_files < list_length(paths);
+	}
+	return schema;
+}

@@ -1,0 +1,259 @@
+/*
+ * pg/scan/source/walk.c: glob patterns and directory trees; see walk.h.
+ */
+#include "pg/scan/source/walk.h"
+
+#include <dirent.h>
+#include <fnmatch.h>
+#include <limits.h>
+#include <sys/stat.h>
+
+#include "miscadmin.h"
+#include "storage/fd.h"
+
+#include "pg/server/encoding.h"
+
+#define WILDCARDS "*?[\\"
+
+typedef struct Walk
+{
+	bool hide;
+	int elevel;
+	List *paths;
+} Walk;
+
+typedef struct Entry
+{
+	char *path;
+	const char *name; /* the end of the path */
+	bool is_directory;
+	bool leads_up; /* it is a link to a directory that contains it */
+} Entry;
+
+/* The directories through which the walk has descended, for detecting loops of links. */
+typedef struct Ancestor
+{
+	struct stat st;
+	const struct Ancestor *up;
+} Ancestor;
+
+static bool
+is_directory(const char *path)
+{
+	struct stat st;
+
+	return stat(path, &st) == 0 && S_ISDIR(st.st_mode);
+}
+
+static bool
+leads_up(const char *dir, const char *link)
+{
+	char here[PATH_MAX];
+	char target[PATH_MAX];
+
+	return realpath(dir, here) != NULL && realpath(link, target) != NULL &&
+		   (strcmp(target, "/") == 0 || path_is_prefix_of_path(target, here));
+}
+
+/* The root directory is the empty string here. */
+static List *
+read_entries(const Walk *w, const char *dir)
+{
+	const char *shown = bifang_shown(dir);
+	DIR *d = AllocateDir(dir[0] == '\0' ? "/" : dir);
+	List *entries = NIL;
+	const struct dirent *de;
+
+	if (d == NULL)
+	{
+		if (errno != ENOENT && errno != ENOTDIR)
+			ereport(w->elevel, (errcode_for_file_access(),
+								errmsg("could not open directory \"%s\": %m", shown)));
+		return NIL;
+	}
+	while ((de = ReadDir(d, shown)) != NULL)
+	{
+		Entry *e;
+
+		CHECK_FOR_INTERRUPTS();
+		if (strcmp(de->d_name, ".") == 0 || strcmp(de->d_name, "..") == 0)
+			continue;
+		e = palloc(sizeof *e);
+		e->path = psprintf("%s/%s", dir, de->d_name);
+		e->name = e->path + strlen(dir) + 1;
+		e->is_directory = de->d_type == DT_DIR || (de->d_type != DT_REG && is_directory(e->path));
+		e->leads_up = e->is_directory && de->d_type != DT_DIR && leads_up(dir, e->path);
+		entries = lappend(entries, e);
+	}
+	FreeDir(d);
+	return entries;
+}
+
+static bool
+is_hidden(const Walk *w, const Entry *e)
+{
+	if (e->name[0] == '.' || (w->hide && e->leads_up))
+		return true;
+	if (e->name[0] == '_')
+		return w->hide && !(e->is_directory && strchr(e->name, '=') != NULL);
+	return w->hide && e->is_directory && strcmp(e->name, "lost+found") == 0;
+}
+
+/* Returns false if the walk is inside this directory already. */
+static bool
+enter(const char *dir, const Ancestor *up, Ancestor *self)
+{
+	check_stack_depth();
+	*self = (Ancestor){.up = up};
+	if (stat(dir, &self->st) != 0)
+		return true; /* reading it reports the error */
+	for (; up != NULL; up = up->up)
+		if (up->st.st_ino == self->st.st_ino && up->st.st_dev == self->st.st_dev)
+			return false;
+	return true;
+}
+
+static void match(Walk *w, const char *dir, const char *pattern, const Ancestor *up);
+
+/* `pattern` begins with the component "**", and `rest` is what follows that. */
+static void
+match_any_depth(Walk *w, const char *dir, const char *pattern, const char *rest, const Ancestor *up)
+{
+	Ancestor self;
+	ListCell *lc;
+
+	if (!enter(dir, up, &self))
+		return;
+	match(w, dir, rest, up);
+	foreach (lc, read_entries(w, dir))
+	{
+		const Entry *e = lfirst(lc);
+
+		if (e->is_directory && !is_hidden(w, e))
+			match(w, e->path, pattern, &self);
+	}
+}
+
+/* `pattern` is relative to `dir`, and is empty or begins with a slash. */
+static void
+match(Walk *w, const char *dir, const char *pattern, const Ancestor *up)
+{
+	const char *rest;
+	const char *component;
+	struct stat st;
+	ListCell *lc;
+
+	check_stack_depth();
+	if (pattern[0] == '\0')
+	{
+		if (lstat(dir, &st) == 0)
+			w->paths = lappend(w->paths, pstrdup(dir));
+		return;
+	}
+	rest = pattern + 1 + strcspn(pattern + 1, "/");
+	component = pnstrdup(pattern + 1, (Size) (rest - pattern - 1));
+	if (strcmp(component, "**") == 0 && rest[0] != '\0')
+		match_any_depth(w, dir, pattern, rest, up);
+	else if (strpbrk(component, WILDCARDS) == NULL)
+		match(w, psprintf("%s/%s", dir, component), rest, up);
+	else
+		foreach (lc, read_entries(w, dir))
+		{
+			const Entry *e = lfirst(lc);
+
+			if ((is_hidden(w, e) && component[0] != e->name[0]) ||
+				fnmatch(component, e->name, 0) != 0)
+				continue;
+			if (rest[0] == '\0')
+				w->paths = lappend(w->paths, e->path);
+			else if (e->is_directory)
+				match(w, e->path, rest, up);
+		}
+}
+
+static void
+add_tree(Walk *w, const char *dir, const Ancestor *up)
+{
+	Ancestor self;
+	ListCell *lc;
+
+	if (!enter(dir, up, &self))
+		return;
+	foreach (lc, read_entries(w, dir))
+	{
+		const Entry *e = lfirst(lc);
+
+		if (is_hidden(w, e))
+			continue;
+		if (e->is_directory)
+			add_tree(w, e->path, &self);
+		else
+			w->paths = lappend(w->paths, e->path);
+	}
+}
+
+static int
+compare_paths(const ListCell *a, const ListCell *b)
+{
+	return strcmp(lfirst(a), lfirst(b));
+}
+
+static List *
+sorted_paths(Walk *w)
+{
+	List *unique = NIL;
+	ListCell *lc;
+
+	list_sort(w->paths, compare_paths);
+	foreach (lc, w->paths)
+		if (unique == NIL || strcmp(llast(unique), lfirst(lc)) != 0)
+			unique = lappend(unique, lfirst(lc));
+	list_free(w->paths);
+	return unique;
+}
+
+List *
+bifang_walk_pattern(const char *pattern, bool hide, int elevel)
+{
+	Walk w = {hide, elevel, NIL};
+
+	Assert(pattern[0] == '/');
+	match(&w, "", pattern, NULL);
+	return sorted_paths(&w);
+}
+
+List *
+bifang_walk_directory(const char *dir, int elevel)
+{
+	Walk w = {true, elevel, NIL};
+
+	match(&w, dir, "/*", NULL);
+	return sorted_paths(&w);
+}
+
+List *
+bifang_walk_trees(List *paths, int elevel)
+{
+	Walk w = {true, elevel, NIL};
+	ListCell *lc;
+
+	foreach (lc, paths)
+	{
+		CHECK_FOR_INTERRUPTS();
+		if (is_directory(lfirst(lc)))
+			add_tree(&w, lfirst(lc), NULL);
+		else
+			w.paths = lappend(w.paths, lfirst(lc));
+	}
+	return sorted_paths(&w);
+}
+
+size_t
+bifang_pattern_base(const char *pattern)
+{
+	size_t n = strcspn(pattern, WILDCARDS);
+
+	while (n > 0 && pattern[n] != '/')
+		n--;
+	return n;
+}

@@ -1,0 +1,32 @@
+/*
+ * pg/scan/source/walk.h: glob patterns and directory trees.
+ *
+ * A pattern is matched one path component at a time, as the shell does it. The component "**"
+ * matches any number of directories, including none; at the end of a pattern it is the same as "*".
+ * Symbolic links are followed, unless they lead to a directory that is already being walked.
+ *
+ * Wildcards never match a leading dot. With `hide`, wildcards and trees also skip the names that
+ * Hadoop's tools treat as bookkeeping: those that begin with an underscore, except for key=value
+ * directories. They skip links to parent directories as well. A pattern finds such a name by
+ * spelling out its first character.
+ *
+ * All functions return palloc'd paths, sorted bytewise and without duplicates. A directory that
+ * cannot be read is reported at `elevel`.
+ */
+#ifndef BIFANG_PG_SCAN_WALK_H
+#define BIFANG_PG_SCAN_WALK_H
+
+#include "postgres.h"
+
+#include "nodes/pg_list.h"
+
+/* The files and directories that match an absolute pattern. */
+extern List *bifang_walk_pattern(const char *pattern, bool hide, int elevel);
+/* The files and directories in a directory, without hidden ones. */
+extern List *bifang_walk_directory(const char *dir, int elevel);
+/* The files among the paths, and all files that are not hidden below the directories among them. */
+extern List *bifang_walk_trees(List *paths, int elevel);
+/* The length of the directories at the start of a pattern that have no wildcard. */
+extern size_t bifang_pattern_base(const char *pattern);
+
+#endif
