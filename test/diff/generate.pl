@@ -245,7 +245,8 @@ my $rows = 0;
 sub fill
 {
 	my ($table, $name, $step) = @_;
-	my @values = shuffled(@{ $types{$name}{values} });
+	# The least integers cannot be truncated, and INSERT refuses them.
+	my @values = grep { $table !~ /int.*truncate/ || !/^-(2147483648|9223372036854775808)$/ } shuffled(@{ $types{$name}{values} });
 	my @some = $step == 1 ? @values : @values[ 0 .. int($#values * (0.3 + rand(0.7))) ];
 	my @lines;
 

@@ -5,8 +5,8 @@
 #include "scan/position.h"
 
 static BfPositionEnd ends[] = {{0, 7, -1}, {5, 0, 0}, {INT64_MAX, INT64_MAX, INT64_MAX}};
-static const BfPosition tables[] = {{INT64_MIN, 1, -1, -1, {0, NULL}, {0, NULL}, 0, 0},
-									{2, 3, INT64_MAX, 4, {3, ends}, {1, ends}, -5, 6}};
+static const BfPosition tables[] = {{INT64_MIN, 1, -1, -1, -1, -1, {0, NULL}, {0, NULL}, 0, 0},
+									{2, 3, INT64_MAX, 4, 8, 9, {3, ends}, {1, ends}, -5, 6}};
 
 TEST(scan_position_there_and_back)
 {
@@ -19,6 +19,7 @@ TEST(scan_position_there_and_back)
 	REQUIRE_OK(bf_position_parse(a, text, &p, &n, &test_err));
 	REQUIRE_OK(bf_position_format(a, p, n, &again, &test_err));
 	EXPECT_STR(again, text);
+	EXPECT(p[1].main_sequence == 8 && p[1].branch_sequence == 9);
 	EXPECT_EQ(bf_position_end(&p[1].ledgers, INT64_MAX), INT64_MAX);
 	EXPECT_EQ(bf_position_end(&p[1].ledgers, 6), 0);
 	EXPECT_EQ(bf_position_end(&p[0].lanes, 0), 0);

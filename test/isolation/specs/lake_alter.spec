@@ -21,6 +21,7 @@ step n1		{ ALTER FOREIGN TABLE t ALTER v SET NOT NULL; }
 step a1		{ ALTER FOREIGN TABLE t ADD w int; }
 step t1		{ ALTER FOREIGN TABLE t ALTER id TYPE bigint; }
 step d1		{ ALTER FOREIGN TABLE t DROP v; }
+step o1		{ ALTER FOREIGN TABLE other DROP v; }
 step c1		{ COMMIT; }
 step x1		{ ROLLBACK; }
 step r1		{ SELECT * FROM t ORDER BY id; }
@@ -50,7 +51,7 @@ permutation b1 a1 n2 x1 r1
 permutation b2 i2 b1 a1 m2 c1 c2 r1
 # An old snapshot changes nothing and reads what was.
 permutation rr2 a1 n2 c2
-permutation rr2 d1 v2 c2 r1
+permutation o1 rr2 d1 v2 c2 r1
 permutation rr2 a1 w2 c2 r1
 permutation rr2 t1 r2 c2 r2
 # Nor does it write what nobody may write any more.

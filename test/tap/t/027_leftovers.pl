@@ -43,7 +43,7 @@ $node->poll_query_until('postgres', q{SELECT count(*) > 0 FROM pg_stat_activity 
 crash($node);
 finish_script($run);
 append_to_file("$table/metadata/00009-x.metadata.json.tmp.0123456789abcdef", 'x');
-append_to_file("$table/metadata/00000-older.metadata.json", 'x');
+append_to_file("$table/metadata/00002-older.metadata.json", 'x');
 append_to_file("$table/metadata/letter.txt", 'x');
 append_to_file("$table/metadata/somebody-else.avro", 'x');
 my %before = map { $_ => 1 } metadata();
@@ -81,7 +81,7 @@ my %after = map { $_ => 1 } metadata();
 is_deeply([ grep { !$after{$_} } @counting ], [], 'what counts is there');
 ok($after{'letter.txt'} && $after{'somebody-else.avro'}, 'and what is nobody\'s of ours');
 ok(!$after{'00009-x.metadata.json.tmp.0123456789abcdef'}, 'unfinished files are not');
-ok(!$after{'00000-older.metadata.json'}, 'nor one of a number that another one has');
+ok(!$after{'00002-older.metadata.json'}, 'nor one of a number that another one has');
 is(scalar(grep { /^snap-|-m\d+\.avro$/ } keys %after), 2 * 4 + 1, 'a list and a manifest for each commit, and the empty list of main');
 is(sql('SELECT count(*) FROM bifang.garbage'), '0', 'nothing waits');
 is(differences($node), '0 lost, 0 invented; 0 lost, 0 invented', 'all rows');

@@ -30,6 +30,7 @@ for my $source ((map { "lake/$_" } qw(mor2 evolve equality_nulls mixed_deletes d
 
 	adopt($source, $t);
 	sql("ALTER FOREIGN TABLE $t ADD rid bigint OPTIONS (meta 'row_id'), ADD seq bigint OPTIONS (meta 'last_updated_sequence_number')") if $t =~ /vectors/;
+	sql("SELECT bifang.set_property('$t', 'write.format.default', NULL)") if $t =~ /avro/;
 	my $before = sql(rows_of($t));
 	is(sql("SELECT rewritten FROM bifang.optimize('$t', rewrite => 'due')"), 0, "$t: others' files are never due");
 	is(sql("SELECT FROM bifang.optimize('$t', 1); " . rows_of($t)), $before, 'the same rows with deletes applied');
