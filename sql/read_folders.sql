@@ -77,7 +77,7 @@ CALL shell('cd read_folders && mkdir delta/orders/_delta_log hudi/.hoodie ice/me
 SELECT p, split_part(failure(format('SELECT ids(%L)', p)), ' DETAIL', 1)
 FROM unnest('{delta, delta/orders, delta/orders/d=1, delta/*/*/*.parquet, delta/orders/d=1/part-0.parquet, hudi, ice, ice/data}'::text[]) p;
 SELECT failure($$SELECT ids('delta')$$), ids('delta', $$, raw_files 'true'$$);
-SELECT left(failure($$SELECT imported('delta/orders')$$), 40);
+SELECT left(failure($$SELECT imported('delta/orders')$$), 40), left(failure($$SELECT imported('ice')$$), 31);
 
 -- A file that lacks a column.
 CALL put('days/1.parquet', 'SELECT 1 AS id');
@@ -143,7 +143,16 @@ SET LOCAL jit = off;
 SET LOCAL bifang.threads = off;
 SELECT plan_lines('SELECT id FROM t WHERE year = 2023', false, 'Gather');
 SELECT * FROM pruning() EXCEPT TABLE by_directory;
+SET LOCAL max_parallel_workers_per_gather = 2;
+SET LOCAL parallel_setup_cost = 1e9;
+SET LOCAL cpu_operator_cost = DEFAULT;
+SET LOCAL bifang.threads = on;
+SET LOCAL bifang.thread_rows_min = 0;
+SELECT plan_lines('SELECT city, sum(year) FROM t GROUP BY 1', true, 'Threads') ~ 'Threads' AS threads;
+SELECT city, sum(year) FROM t GROUP BY 1 ORDER BY city COLLATE "C";
 COMMIT;
+ANALYZE t;
+SELECT null_frac, n_distinct FROM pg_stats WHERE schemaname = 'rf' AND tablename = 't' AND attname = 'year';
 -- The files of other partitions are not opened: nobody can open this one.
 CALL shell('chmod 0 read_folders/sales/year=__*/*/000000_0');
 SELECT count(*) FROM t WHERE year = 2024;
@@ -155,6 +164,7 @@ CALL put('both/k=null/a.parquet', 'SELECT 1 AS id, NULL::text AS k');
 CALL put('both/k=a+b/a.parquet', $$SELECT 2 AS id, 'a b' AS k$$);
 CALL def('id int, k text', 'both');
 TABLE t;
+SELECT id FROM t WHERE k IS NULL;
 CALL def('id int, k text', 'both/*/*.parquet');
 SELECT (SELECT id FROM t WHERE k IS NULL), (SELECT id FROM t WHERE k = 'a b'), (SELECT id FROM t WHERE k = 'null');
 CALL def('id int, k text', 'both/*/*.parquet', $$, hive_partitioning 'true'$$);
@@ -185,6 +195,13 @@ SELECT columns('t');
 \set orders :data '/shop/orders'
 CREATE FOREIGN TABLE orders () SERVER rf_lake OPTIONS (location :'orders');
 SELECT columns('orders');
+\set log :data '/kafka/*'
+CREATE FOREIGN TABLE log () SERVER rf OPTIONS (format 'kafka_log', location :'log', topic 'tiny');
+\set store :data '/rocketmq/plain'
+CREATE FOREIGN TABLE store () SERVER rf OPTIONS (format 'rocketmq', location :'store');
+\set ledgers :data '/pulsar/real/files'
+CREATE FOREIGN TABLE ledgers () SERVER rf OPTIONS (format 'pulsar', location :'ledgers');
+SELECT rel, left(columns(rel), 50) FROM unnest('{log, store, ledgers}'::regclass[]) rel;
 
 -- The option format was forgotten.
 ALTER SERVER rf OPTIONS (DROP format);

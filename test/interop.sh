@@ -2,7 +2,7 @@
 # Other programs read what we wrote and write what we read: PyIceberg, Spark, DuckDB and ClickHouse (the lake),
 # Kafka's dump tool (the log). Their packages go into build/venv, build/spark-jars and
 # build/kafka-dump; what can't be had is skipped, loudly and counted. Not part of `make test`.
-#   test/interop.sh [step ...]        unit parquet protobuf sql kafka random pyiceberg turns engines fresh spark;
+#   test/interop.sh [step ...]        unit parquet protobuf folders sql kafka random pyiceberg turns engines fresh spark;
 #                                     only when named: trino logic smith cluster dbt
 #   engines: every engine reads every table that the steps before it wrote; trino: the same with Trino
 #   fresh: with the worker on its defaults, another user's engines have the rows within 90 seconds
@@ -70,7 +70,7 @@ wanted() {
 	return 1
 }
 # Of the whole, what needs no server runs beside the rest.
-steps=${*:-protobuf sql kafka random pyiceberg turns engines fresh spark} beside=
+steps=${*:-protobuf folders sql kafka random pyiceberg turns engines fresh spark} beside=
 if [ $# = 0 ]; then
 	test/interop.sh unit parquet >"$logs/interop-beside.log" 2>&1 &
 	beside=$!
@@ -160,6 +160,13 @@ if wanted protobuf; then
 		serve
 		INTEROP_DIR=$(test/server.sh path interop) step protobuf "$google" -B test/interop/protobuf_check.py "${BIFANG_SEED:-1}"
 	fi
+fi
+if wanted folders; then
+	serve
+	trees=$(test/server.sh path interop)/folders
+	rm -rf "$trees"
+	install -d -m 755 "$trees"
+	step folders python3 -B test/interop/folder_trees.py "$trees" pyarrow="$peers" duckdb="$duckdb" spark="$(spark_python)"
 fi
 segments=
 if wanted sql || wanted kafka; then

@@ -297,6 +297,10 @@ bench-week: stage ## Metadata, files and cost of a simulated week with an insert
 bench-kafka: stage ## Scans of a topic of a real broker against librdkafka's own consumer (ROWS=10000000)
 	@$(BENCH_KAFKA)
 
+.PHONY: bench-folders
+bench-folders: stage ## Plans over partitioned trees of 10,000 and 100,000 Parquet files
+	@test/bench/folders.sh
+
 .PHONY: bench-plan
 bench-plan: stage large-table ## Plans over Iceberg tables of 100,000 data files
 	@test/bench/plan_large.sh

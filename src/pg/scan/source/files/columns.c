@@ -53,7 +53,8 @@ by_place(BfArena *a, BfParquetFile *file, int32_t column, BfField *f, BfError *e
 }
 
 static BfField
-key_field(BfArena *a, const char *path, const BifangFileColumn *c, const BifangHiveKey *key)
+key_field(BfArena *a, const char *path, const BfParquetFile *file, const BifangFileColumn *c,
+		  const BifangHiveKey *key)
 {
 	/* The name must not find a column of the file. */
 	BfField f = {.name = psprintf("%s/", key->directory)};
@@ -68,7 +69,8 @@ key_field(BfArena *a, const char *path, const BifangFileColumn *c, const BifangH
 					 "false to ignore the names of directories.",
 					 bifang_shown(c->name))));
 	f.type = f.initial_default.type;
-	f.has_default = !f.initial_default.is_null;
+	f.has_default = !f.initial_default.is_null &&
+					!(key->may_be_null && strncmp(bf_parquet_created_by(file), "DuckDB", 6) == 0);
 	return f;
 }
 
@@ -118,8 +120,8 @@ bifang_files_columns(BfArena *a, const BifangOptions *o, const BifangHiveLayout 
 							 : find_occurrence(from, c->name, c->occurrence);
 		BfField *f = &schema->fields[i];
 
-		if (key != NULL && (key->wins || column < 0))
-			*f = key_field(a, path, c, key);
+		if (key != NULL && (column < 0 || (key->wins && !key->may_be_null)))
+			*f = key_field(a, path, file, c, key);
 		else if (column < 0)
 			*f = missing_field(o, path, c);
 		else

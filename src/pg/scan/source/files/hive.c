@@ -75,6 +75,8 @@ bifang_hive_keys(const BifangHiveLayout *layout, const char *path)
 		key->value = unescape(equals + 1, (size_t) (end - equals - 1));
 		if (strcmp(key->directory + (equals - at) + 1, HIVE_NULL) == 0)
 			key->value = (BfView){NULL, 0};
+		key->may_be_null =
+			key->value.len == 4 && bf_ascii_same((const char *) key->value.ptr, "null");
 		key->below = (size_t) (at - path) > layout->base;
 		key->wins = layout->mode == BIFANG_HIVE_ON || (layout->is_directory && key->below);
 		keys = lappend(keys, key);
@@ -174,7 +176,7 @@ try_convert(BfArena *a, const char *text, Form_pg_attribute att, const BfField *
 static bool
 spells_null(const BifangHiveKey *key)
 {
-	return key->value.len == 0 || bf_ascii_same((const char *) key->value.ptr, "null");
+	return key->value.len == 0 || key->may_be_null;
 }
 
 bool

@@ -4,7 +4,8 @@
  *     /data/sales/year=2024/city=New%20York/part-0.parquet
  *
  * Keys and values are percent-encoded, and the value __HIVE_DEFAULT_PARTITION__ is NULL. A value is
- * read by the input function of the column's declared type.
+ * read by the input function of the column's declared type. The word null, in any letter case, is
+ * text to Spark and PyArrow but NULL to DuckDB, so for a text column the file decides.
  *
  * A file can have a column with the name of a key. The directory takes precedence if it lies below
  * a location that is a directory, as in Spark and DuckDB. For other locations the file's column
@@ -29,9 +30,10 @@ typedef struct BifangHiveKey
 {
 	const char *directory; /* the path component as it is written */
 	const char *name;
-	BfView value; /* decoded and terminated; ptr NULL = the value is NULL */
-	bool below;	  /* the directory lies below the layout's base */
-	bool wins;	  /* it takes precedence over a column of the file */
+	BfView value;	  /* decoded and terminated; ptr NULL = the value is NULL */
+	bool may_be_null; /* the value is the word null */
+	bool below;		  /* the directory lies below the layout's base */
+	bool wins;		  /* it takes precedence over a column of the file */
 } BifangHiveKey;
 
 extern BifangHiveLayout bifang_hive_layout(const BifangOptions *o);

@@ -139,6 +139,10 @@ import_entries(BifangImport *im)
 			partitions = true;
 		else
 			directories = lappend(directories, lfirst(lc));
+		/* The subdirectories of an Iceberg table must not become tables. */
+		if (strcmp(name, "metadata") == 0)
+			(void) bifang_files_check_plain(
+				&im->options, bifang_walk_trees(list_make1(lfirst(lc)), WARNING), ERROR);
 	}
 	if (partitions && !named_files)
 	{

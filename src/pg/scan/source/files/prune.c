@@ -78,7 +78,7 @@ stats_of(void *arg, int32_t field, BfColumnStats *stats)
 							 .has_max = !value.is_null,
 							 .min = value,
 							 .max = value,
-							 .null_count = value.is_null,
+							 .null_count = key->may_be_null && !value.is_null ? -1 : value.is_null,
 							 .row_count = 1};
 	return true;
 }
