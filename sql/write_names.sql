@@ -105,6 +105,11 @@ DROP SCHEMA names_a CASCADE;
 SELECT FROM bifang.remove_garbage();
 SELECT count(*) AS in_catalog FROM listed WHERE table_name = 'm2';
 SELECT namespace, table_name FROM bifang.dropped_tables WHERE table_name = 'm2';
+-- A restore sets the sequence last. A table that is made before that must not get the dropped table's number and rows.
+SELECT FROM bifang.dropped_table, setval('bifang.iceberg_tables_table_id_seq', table_id, false) WHERE table_name = 'm2';
+CREATE FOREIGN TABLE after_m2 (id int) SERVER names OPTIONS (managed 'false');
+SELECT count(*) AS same_number FROM bifang.iceberg_tables JOIN bifang.dropped_table USING (table_id);
+SELECT count(*) FROM after_m2;
 SELECT bifang.undrop_table('names', 'names_a', 'm2');
 SELECT failure($$SELECT bifang.undrop_table('names', 'names_a', 'm3')$$);
 IMPORT FOREIGN SCHEMA names_a LIMIT TO (m2) FROM SERVER names INTO names;

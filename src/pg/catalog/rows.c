@@ -501,25 +501,31 @@ bifang_rows_path_datum(const char *path)
 	return CStringGetTextDatum(text);
 }
 
+bool
+bifang_rows_has_id(const char *table, const char *index, AttrNumber att, int64 id)
+{
+	Relation rel = bifang_rows_open(table, AccessShareLock);
+	ScanKeyData key;
+	BifangRows rows;
+	bool found;
+
+	bifang_rows_key_int8(&key, att, id);
+	rows = bifang_rows_begin(rel, index, SnapshotSelf, 1, &key);
+	found = HeapTupleIsValid(bifang_rows_next(&rows));
+	bifang_rows_end(&rows);
+	table_close(rel, AccessShareLock);
+	return found;
+}
+
 int64
 bifang_rows_new_id(const char *sequence, const char *table, const char *index, AttrNumber att)
 {
-	Relation rel = bifang_rows_open(table, AccessShareLock);
-	bool used;
 	int64 id;
 
 	do
 	{
-		ScanKeyData key;
-		BifangRows rows;
-
 		CHECK_FOR_INTERRUPTS();
 		id = nextval_internal(bifang_rows_relid(sequence), false);
-		bifang_rows_key_int8(&key, att, id);
-		rows = bifang_rows_begin(rel, index, SnapshotSelf, 1, &key);
-		used = HeapTupleIsValid(bifang_rows_next(&rows));
-		bifang_rows_end(&rows);
-	} while (used);
-	table_close(rel, AccessShareLock);
+	} while (bifang_rows_has_id(table, index, att, id));
 	return id;
 }

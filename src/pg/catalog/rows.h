@@ -88,6 +88,7 @@ extern bool bifang_rows_share(Relation rel, HeapTuple tuple);
 /* Raises 40001: the transaction's snapshot does not show the newest version. */
 extern void bifang_rows_refuse(void) BIFANG_NORETURN;
 
+extern bool bifang_rows_has_id(const char *table, const char *index, AttrNumber att, int64 id);
 /* The sequence's next value that no row has in the indexed column. A restore loads rows before it
  * sets sequences, and may then set them back behind numbers that were given meanwhile. */
 extern int64

@@ -248,6 +248,21 @@ location_datum(const char *path)
 	return bifang_rows_path_datum(location);
 }
 
+/* A dropped table keeps its number, because its ledgers and rows still carry it. */
+static int64
+new_table_id(void)
+{
+	for (;;)
+	{
+		int64 id = bifang_rows_new_id("iceberg_tables_table_id_seq", "iceberg_tables",
+									  "iceberg_tables_table_id_key", TABLES_ID);
+
+		if (!OidIsValid(bifang_rows_find("dropped_table")) ||
+			!bifang_rows_has_id("dropped_table", "dropped_table_pkey", 1, id))
+			return id;
+	}
+}
+
 void
 bifang_catalog_insert_table(BifangLakeTable *t)
 {
@@ -258,8 +273,7 @@ bifang_catalog_insert_table(BifangLakeTable *t)
 	bifang_catalog_check_names(t);
 	bifang_backup_wait(t->metadata_location);
 	if (t->id == 0)
-		t->id = bifang_rows_new_id("iceberg_tables_table_id_seq", "iceberg_tables",
-								   "iceberg_tables_table_id_key", TABLES_ID);
+		t->id = new_table_id();
 	values[BIFANG_SLOT(TABLES_CATALOG)] = CStringGetTextDatum(t->catalog);
 	values[BIFANG_SLOT(TABLES_NAMESPACE)] = CStringGetTextDatum(t->ns);
 	values[BIFANG_SLOT(TABLES_NAME)] = CStringGetTextDatum(t->name);
