@@ -128,6 +128,10 @@ def reads_of(database: str, table: str, location: str, comment: str | None) -> l
     path = location.removeprefix("file://")
     metadata = json.loads(Path(path).read_text())
     (fields,) = [s["fields"] for s in metadata["schemas"] if s["schema-id"] == metadata["current-schema-id"]]
+    if '"type": "map"' in json.dumps(fields):
+        counts["skipped"] += 1
+        print(f"SKIPPED {database}.{table}: canonical() has no common form for maps", flush=True)
+        return []
     names = ['"' + f["name"].replace('"', '""') + '"' for f in fields]
     # JSON has no exact numbers, and columns of other SQL types are stored as their text.
     exact = [f"{n}::text" if re.match("string|decimal|float|double", str(f["type"])) else n for n, f in zip(names, fields, strict=True)]
