@@ -12,7 +12,8 @@ cp -r test/lint test/unit test/*.mk "$copy/test/"
 mkdir "$copy/test/fuzz"
 cp test/fuzz/*.[ch] "$copy/test/fuzz/"
 cp sql/*.sql "$copy/sql/"
-cp -r test/*.md test/tap test/isolation test/interop "$copy/test/"
+cp -r test/tap test/isolation test/interop "$copy/test/"
+find test -name '*.md' -exec cp --parents -t "$copy" {} +
 cd "$copy" || exit 2
 find . -name '*.[od]' -delete
 git init -q . && git add -A &&

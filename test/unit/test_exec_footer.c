@@ -89,13 +89,17 @@ TEST(exec_footer_cache_bounded)
 	BfParquetFile *open[2];
 	BfFooterCache *c;
 	bool found;
+	int n_files;
 
 	REQUIRE_OK(bf_footer_cache_new(test_host(), bytes_max, &c, &test_err));
 	host->clock_us = test_host()->now_us(test_host()) + INT64_C(86400) * 1000000;
 	for (int i = 0; i < 2; i++)
 		REQUIRE_OK(bf_footer_open(c, test_arena(), sources[i], NULL, &open[i], &test_err));
+	/* Twice as many files as fit. A footer's size depends on how the build allocates arenas. */
+	REQUIRE(bf_footer_cache_bytes(c) > 0);
+	n_files = 4 * (int) (bytes_max / bf_footer_cache_bytes(c) + 1);
 	for (int round = 0; round < 2; round++)
-		for (int i = 0; i < 60; i++)
+		for (int i = 0; i < n_files; i++)
 		{
 			const char *path = test_path(bf_arena_printf(test_arena(), "f%d.parquet", i));
 
