@@ -38,6 +38,7 @@
 #include "pg/catalog/cache.h"
 #include "pg/catalog/feeds.h"
 #include "pg/catalog/ledgers.h"
+#include "pg/commit/commit.h"
 #include "pg/convert/declared.h"
 #include "pg/convert/out.h"
 #include "pg/convert/typemap.h"
@@ -57,11 +58,9 @@
 #include "pg/server/files.h"
 #include "pg/server/settings.h"
 #include "pg/write/modify.h"
-#include "pg/write/witness.h"
 
 PG_FUNCTION_INFO_V1(bifang_on_alter_columns);
 
-#define TRIES 10
 /* Another name, another type, another NOT NULL and another DEFAULT. */
 #define CHANGES_PER_COLUMN 4
 
@@ -734,47 +733,41 @@ check_newest(const BifangTable *t, Oid relid)
 				 errhint("Run the transaction again.")));
 }
 
-/* False: the pointer moved meanwhile. */
-static bool
-change_once(const Node *command, const Columns *before, const Columns *now)
+static void
+prepare_columns(void *arg, BifangUpdate *update)
 {
-	Snapshot snap = RegisterSnapshot(bifang_work_snapshot());
-	Alteration a = {.command = command, .before = before, .now = now};
+	Alteration *a = arg;
+	const Columns *before = a->before;
+	const Columns *now = a->now;
 	BfArena *arena = bifang_arena(CurrentMemoryContext, "columns", BIFANG_ARENA_MAX_METADATA);
 	Size n = (Size) Max(now->n, 1);
 	const char *metadata_path;
 	BfError err = {0};
 
-	bifang_table_open(now->relid, snap, CurrentMemoryContext, &a.t);
-	UnregisterSnapshot(snap);
+	*a = (Alteration){.command = a->command, .before = before, .now = now};
+	bifang_commit_open(now->relid, &a->t);
 	if (IsolationUsesXactSnapshot())
-		check_newest(&a.t, now->relid);
-	a.changes = bf_arena_alloc_array(arena, CHANGES_PER_COLUMN * n, sizeof *a.changes);
-	if (a.changes == NULL)
+		check_newest(&a->t, now->relid);
+	a->changes = bf_arena_alloc_array(arena, CHANGES_PER_COLUMN * n, sizeof *a->changes);
+	if (a->changes == NULL)
 	{
 		(void) bf_arena_fail(arena, 0, &err);
 		bifang_report(&err);
 	}
-	a.adds = palloc0(sizeof(void *) * n);
-	a.binds = palloc0(sizeof(void *) * n);
+	a->adds = palloc0(sizeof(void *) * n);
+	a->binds = palloc0(sizeof(void *) * n);
 	Assert(before->n <= now->n);
 	for (int i = 0; i < before->n; i++)
-		compare_column(&a, arena, i);
+		compare_column(a, arena, i);
 	for (int i = before->n; i < now->n; i++)
-		add_column(&a, i);
-	check_partition_option(&a);
-	check_rows(&a, arena);
-	if (a.n > 0)
-	{
-		if (bf_ice_change_columns(arena, a.t.ice, a.changes, a.n, &metadata_path, &err) != BF_OK)
-			report_change(&a, &err);
-		bifang_remove_on_abort(metadata_path, 0);
-		a.t.row.uuid = a.t.uuid;
-		if (!bifang_move_pointer(&a.t.row, metadata_path))
-			return false;
-	}
-	finish(&a);
-	return true;
+		add_column(a, i);
+	check_partition_option(a);
+	check_rows(a, arena);
+	if (a->n == 0)
+		return;
+	if (bf_ice_change_columns(arena, a->t.ice, a->changes, a->n, &metadata_path, &err) != BF_OK)
+		report_change(a, &err);
+	bifang_commit_propose(update, &a->t, metadata_path);
 }
 
 /* Records the type of a column that is new or has another type; see convert/declared.h. */
@@ -815,7 +808,7 @@ static void
 change_table(const Node *command, const Columns *before)
 {
 	const Columns *now = columns_of(before->relid);
-	bool done = false;
+	Alteration a = {.command = command, .before = before, .now = now};
 	int64 table_id;
 
 	if (same_columns(before, now) || !is_managed(before->relid))
@@ -837,14 +830,11 @@ change_table(const Node *command, const Columns *before)
 			 errmsg(
 				 "a running statement of this session is inserting into the lake table of \"%s\"",
 				 get_rel_name(before->relid))));
-	for (int attempt = 0; !done && attempt < TRIES; attempt++)
-		done = change_once(command, before, now);
-	if (!done)
-		ereport(
-			ERROR,
-			(errcode(ERRCODE_T_R_SERIALIZATION_FAILURE),
-			 errmsg("another engine changed the table in each of %d tries to change its columns",
-					TRIES)));
+	(void) bifang_commit_run(&(BifangCommitter){.prepare = prepare_columns,
+												.arg = &a,
+												.purpose = " to change its columns",
+												.keeps_memory = true});
+	finish(&a);
 	record_declared_types(before, now);
 }
 

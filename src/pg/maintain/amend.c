@@ -3,73 +3,57 @@
  */
 #include "pg/maintain/amend.h"
 
-#include "access/xact.h"
-#include "miscadmin.h"
-#include "utils/memutils.h"
-#include "utils/snapmgr.h"
-
 #include "iceberg/commit/commit.h"
+#include "pg/commit/commit.h"
 #include "pg/maintain/lake.h"
 #include "pg/maintain/partitions.h"
 #include "pg/server/error.h"
-#include "pg/server/files.h"
 #include "pg/server/host.h"
-#include "pg/write/witness.h"
 
-#define TRIES 10
-
-/* False: the pointer moved meanwhile. *changed: the table is another one. */
-static bool
-change_once(Oid relid, const BifangAmendment *what, bool *changed)
+typedef struct Amending
 {
-	Snapshot snap = RegisterSnapshot(bifang_work_snapshot());
+	Oid relid;
+	const BifangAmendment *what;
+	BifangTable t; /* of the attempt */
+} Amending;
+
+static void
+prepare_amendment(void *arg, BifangUpdate *update)
+{
+	Amending *a = arg;
 	BfArena *arena = bifang_arena(CurrentMemoryContext, "amendment", BIFANG_ARENA_MAX_METADATA);
-	const char *metadata_path;
 	BfIceTable *after;
-	BifangTable t;
 	BfError err = {0};
 
-	bifang_table_open(relid, snap, CurrentMemoryContext, &t);
-	Assert(bifang_table_is_locked(t.row.id, BIFANG_TABLE_MAINTAIN));
-	UnregisterSnapshot(snap);
-	metadata_path = what->write(what->arg, arena, &t);
-	*changed = metadata_path != NULL;
-	if (!*changed)
-		return true;
-	bifang_remove_on_abort(metadata_path, 0);
+	bifang_commit_open(a->relid, &a->t);
+	Assert(bifang_table_is_locked(a->t.row.id, BIFANG_TABLE_MAINTAIN));
+	bifang_commit_propose(update, &a->t, a->what->write(a->what->arg, arena, &a->t));
+	if (update->catalog == NULL)
+		return;
 	/* Some properties say how a table is read: one that nobody could read, or change again, is not
 	 * made. */
-	BIFANG_CHECK(bf_ice_load(arena, metadata_path, NULL, &after, &err), &err);
+	BIFANG_CHECK(bf_ice_load(arena, update->metadata_path, NULL, &after, &err), &err);
 	BIFANG_CHECK(bf_ice_can_commit(after, &err), &err);
-	t.row.uuid = t.uuid;
-	if (!bifang_move_pointer(&t.row, metadata_path))
-		return false;
-	t.ice = after;
-	if (what->done != NULL)
-		what->done(what->arg, &t);
-	CommandCounterIncrement();
-	return true;
+	a->t.ice = after;
+}
+
+static void
+amended(void *arg, const BifangUpdate *update)
+{
+	Amending *a = arg;
+
+	a->t.row = update->base;
+	if (a->what->done != NULL)
+		a->what->done(a->what->arg, &a->t);
 }
 
 bool
 bifang_amend(Oid relid, const BifangAmendment *what)
 {
-	for (int attempt = 0; attempt < TRIES; attempt++)
-	{
-		MemoryContext cxt =
-			AllocSetContextCreate(CurrentMemoryContext, "bifang amendment", ALLOCSET_DEFAULT_SIZES);
-		MemoryContext caller = MemoryContextSwitchTo(cxt);
-		bool changed;
-		bool done = change_once(relid, what, &changed);
+	Amending a = {.relid = relid, .what = what};
 
-		MemoryContextSwitchTo(caller);
-		MemoryContextDelete(cxt);
-		if (done)
-			return changed;
-		CHECK_FOR_INTERRUPTS();
-	}
-	ereport(ERROR, (errcode(ERRCODE_T_R_SERIALIZATION_FAILURE),
-					errmsg("another engine changed the table in each of %d tries", TRIES)));
+	return bifang_commit_run(
+		&(BifangCommitter){.prepare = prepare_amendment, .done = amended, .arg = &a});
 }
 
 void

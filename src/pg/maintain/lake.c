@@ -32,6 +32,7 @@
 #include "exec/read/ledger_reader.h"
 #include "iceberg/commit/commit.h"
 #include "pg/catalog/cache.h"
+#include "pg/commit/commit.h"
 #include "pg/maintain/damage.h"
 #include "pg/gc/garbage.h"
 #include "pg/maintain/lake.h"
@@ -43,17 +44,14 @@
 #include "pg/maintain/release.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
-#include "pg/server/files.h"
 #include "pg/server/host.h"
 #include "pg/server/progress.h"
 #include "pg/write/locks.h"
 #include "pg/write/partition.h"
-#include "pg/write/witness.h"
 
 PG_FUNCTION_INFO_V1(bifang_commit);
 PG_FUNCTION_INFO_V1(bifang_settle);
 
-#define COMMIT_TRIES 10
 #define SETTLED_MAX 100
 
 /* Entries of one ledger that belong to one partition. */
@@ -401,68 +399,77 @@ collect_files(Commit *c, const List *ledgers, bool whole)
 	}
 }
 
-/* False: the pointer moved meanwhile. */
-static bool
-commit_once(Oid relid, BifangCommitResult *result)
+/* What the attempts of a commit share. */
+typedef struct Committing
 {
-	Snapshot snap = RegisterSnapshot(bifang_work_snapshot());
-	Commit c = {.cxt = CurrentMemoryContext, .snap = snap};
-	BifangJob job = {.kind = "commit", .started_at = GetCurrentTimestamp()};
+	Oid relid;
+	BifangCommitResult *result;
+	Snapshot snap; /* of the last attempt; registered */
+	Commit c;
+	const BifangPublish *deletes;
+	TimestampTz started_at;
+	int64_t snapshot_id;
+} Committing;
+
+static void
+prepare_commit(void *arg, BifangUpdate *update)
+{
+	Committing *all = arg;
+	Commit *c = &all->c;
 	const char *metadata_path;
 	BfError err = {0};
 	List *ledgers;
-	ListCell *lc;
-	const BifangPublish *deletes;
-	bool moved = true;
 
-	bifang_table_open(relid, snap, c.cxt, &c.t);
-	Assert(bifang_table_is_locked(c.t.row.id, BIFANG_TABLE_MAINTAIN));
-	c.arena = bifang_arena(c.cxt, "commit", BIFANG_ARENA_MAX_METADATA);
-	ledgers = bifang_ledgers_at_work(c.t.row.id, c.t.ice, snap);
-	bifang_ledgers_check_released(bifang_catalog_some_ledgers(c.t.row.id, 0, 1, snap),
-								  bf_ice_released(c.t.ice->metadata));
-	deletes = bifang_publish_begin(c.arena, &c.t, snap);
+	UnregisterSnapshot(all->snap);
+	all->snap = RegisterSnapshot(bifang_work_snapshot());
+	all->started_at = GetCurrentTimestamp();
+	*c = (Commit){.cxt = CurrentMemoryContext, .snap = all->snap};
+	bifang_table_open(all->relid, c->snap, c->cxt, &c->t);
+	Assert(bifang_table_is_locked(c->t.row.id, BIFANG_TABLE_MAINTAIN));
+	c->arena = bifang_arena(c->cxt, "commit", BIFANG_ARENA_MAX_METADATA);
+	ledgers = bifang_ledgers_at_work(c->t.row.id, c->t.ice, c->snap);
+	bifang_ledgers_check_released(bifang_catalog_some_ledgers(c->t.row.id, 0, 1, c->snap),
+								  bf_ice_released(c->t.ice->metadata));
+	all->deletes = bifang_publish_begin(c->arena, &c->t, c->snap);
 	/* No snapshot has an updated row gone without its new version. */
-	collect_files(&c, ledgers, deletes != NULL);
-	memset(result, 0, sizeof *result);
-	result->snapshot_id = -1;
-	if (c.n_files > 0 || deletes != NULL)
-	{
-		bifang_progress_phase(BIFANG_PHASE_METADATA);
-		BIFANG_CHECK(bf_ice_commit_changes(c.arena, c.t.ice, c.files, c.n_files, &c.covered,
-										   deletes != NULL ? &deletes->deleting : NULL,
-										   &metadata_path, &result->snapshot_id, &err),
-					 &err);
-		bifang_remove_on_abort(metadata_path, 0);
-		c.t.row.uuid = c.t.uuid;
-		moved = bifang_move_pointer(&c.t.row, metadata_path);
-		if (moved && deletes != NULL)
-			bifang_publish_end(deletes, metadata_path);
-	}
-	if (moved && result->snapshot_id != -1)
-	{
-		bifang_publish_forget(&c.t);
-		result->files = c.n_files;
-		result->rows = c.rows;
-		bifang_table_set_job(&c.t, &job);
-		job.rows = c.rows;
-		job.files = c.n_files;
-		job.bytes = c.bytes;
-		job.snapshot_id = result->snapshot_id;
-		bifang_catalog_insert_job(&job);
-	}
-	if (moved && c.n_files > 0)
-		foreach (lc, c.read)
-		{
-			const BifangLedger *l = lfirst(lc);
+	collect_files(c, ledgers, all->deletes != NULL);
+	if (c->n_files == 0 && all->deletes == NULL)
+		return;
+	bifang_progress_phase(BIFANG_PHASE_METADATA);
+	BIFANG_CHECK(bf_ice_commit_changes(c->arena, c->t.ice, c->files, c->n_files, &c->covered,
+									   all->deletes != NULL ? &all->deletes->deleting : NULL,
+									   &metadata_path, &all->snapshot_id, &err),
+				 &err);
+	bifang_commit_propose(update, &c->t, metadata_path);
+}
 
-			Assert(l->end_entry >= l->files_entry);
-			if (l->files_entry > 0)
-				(void) bifang_catalog_prune_appends(l->id, l->files_entry, snap);
-		}
-	UnregisterSnapshot(snap);
-	CommandCounterIncrement();
-	return moved;
+static void
+committed(void *arg, const BifangUpdate *update)
+{
+	Committing *all = arg;
+	const Commit *c = &all->c;
+	BifangJob job = {.kind = "commit",
+					 .started_at = all->started_at,
+					 .rows = c->rows,
+					 .files = c->n_files,
+					 .bytes = c->bytes,
+					 .snapshot_id = all->snapshot_id};
+	ListCell *lc;
+
+	if (all->deletes != NULL)
+		bifang_publish_end(all->deletes, update->metadata_path);
+	bifang_publish_forget(&c->t);
+	*all->result = (BifangCommitResult){all->snapshot_id, c->n_files, c->rows};
+	bifang_table_set_job(&c->t, &job);
+	bifang_catalog_insert_job(&job);
+	foreach (lc, c->n_files > 0 ? c->read : NIL)
+	{
+		const BifangLedger *l = lfirst(lc);
+
+		Assert(l->end_entry >= l->files_entry);
+		if (l->files_entry > 0)
+			(void) bifang_catalog_prune_appends(l->id, l->files_entry, c->snap);
+	}
 }
 
 int64
@@ -520,25 +527,14 @@ settle_tails(Oid relid)
 void
 bifang_commit_table(Oid relid, BifangCommitResult *result)
 {
-	MemoryContext caller = CurrentMemoryContext;
-	bool done = false;
+	Committing all = {.relid = relid, .result = result};
 
 	bifang_progress_phase(BIFANG_PHASE_SETTLE);
 	(void) settle_tails(relid);
-	for (int attempt = 0; !done && attempt < COMMIT_TRIES; attempt++)
-	{
-		MemoryContext cxt = AllocSetContextCreate(caller, "bifang commit", ALLOCSET_DEFAULT_SIZES);
-
-		CHECK_FOR_INTERRUPTS();
-		MemoryContextSwitchTo(cxt);
-		done = commit_once(relid, result);
-		MemoryContextSwitchTo(caller);
-		MemoryContextDelete(cxt);
-	}
-	if (!done)
-		ereport(ERROR, (errcode(ERRCODE_T_R_SERIALIZATION_FAILURE),
-						errmsg("another engine changed the table in each of %d tries to commit",
-							   COMMIT_TRIES)));
+	*result = (BifangCommitResult){.snapshot_id = -1};
+	(void) bifang_commit_run(&(BifangCommitter){
+		.prepare = prepare_commit, .done = committed, .arg = &all, .purpose = " to commit"});
+	UnregisterSnapshot(all.snap);
 }
 
 /* Adds to a result of several tables: it has a snapshot when just one of them has a new one. */

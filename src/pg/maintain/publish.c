@@ -13,6 +13,7 @@
 #include "pg/catalog/cache.h"
 #include "pg/catalog/deleted.h"
 #include "pg/catalog/rows.h"
+#include "pg/commit/commit.h"
 #include "pg/scan/read/deletes.h"
 #include "pg/scan/source/location.h"
 #include "pg/scan/read/taken.h"
@@ -23,7 +24,6 @@
 #include "pg/server/remove.h"
 #include "pg/write/choices.h"
 #include "pg/write/modify.h"
-#include "pg/write/witness.h"
 
 typedef struct Writing
 {
@@ -220,38 +220,59 @@ bifang_publish_is_due(int64 table_id)
 	return due;
 }
 
-void
-bifang_publish_before_leaving(BifangLakeTable *row)
+typedef struct Leaving
 {
-	BifangTable t = {.row = *row};
+	BifangTable t;
 	Snapshot snap;
-	BfArena *a;
-	const BifangPublish *p;
+	const BifangPublish *deletes;
+} Leaving;
+
+/* There is no foreign table through which the table could be opened again. */
+static void
+prepare_last(void *arg, BifangUpdate *update)
+{
+	Leaving *l = arg;
+	BfArena *a = bifang_arena(CurrentMemoryContext, "commit", BIFANG_ARENA_MAX_METADATA);
 	const char *metadata_path;
 	int64_t snapshot_id;
 	BfError err = {0};
 
+	if (l->deletes != NULL)
+		bifang_rows_refuse();
+	l->deletes = bifang_publish_begin(a, &l->t, l->snap);
+	Assert(l->deletes != NULL);
+	BIFANG_CHECK(bf_ice_commit_changes(a, l->t.ice, NULL, 0, NULL, &l->deletes->deleting,
+									   &metadata_path, &snapshot_id, &err),
+				 &err);
+	bifang_commit_propose(update, &l->t, metadata_path);
+}
+
+static void
+published_last(void *arg, const BifangUpdate *update)
+{
+	Leaving *l = arg;
+
+	bifang_publish_end(l->deletes, update->metadata_path);
+	l->t.row.metadata_location = update->metadata_path;
+}
+
+void
+bifang_publish_before_leaving(BifangLakeTable *row)
+{
+	Leaving l = {.t = {.row = *row}};
+
 	if (!bifang_publish_is_due(row->id))
 		return;
 	bifang_catalog_check_adopted();
-	t.ice = bifang_lake_table(CurrentMemoryContext, row->metadata_location);
-	bifang_catalog_check_uuid(row, t.ice->metadata->uuid);
-	t.row.uuid = t.ice->metadata->uuid;
-	bifang_table_claim(t.ice, row);
-	snap = RegisterSnapshot(GetLatestSnapshot());
-	a = bifang_arena(CurrentMemoryContext, "commit", BIFANG_ARENA_MAX_METADATA);
-	p = bifang_publish_begin(a, &t, snap);
-	Assert(p != NULL);
-	BIFANG_CHECK(bf_ice_commit_changes(a, t.ice, NULL, 0, NULL, &p->deleting, &metadata_path,
-									   &snapshot_id, &err),
-				 &err);
-	bifang_remove_on_abort(metadata_path, 0);
-	if (!bifang_move_pointer(&t.row, metadata_path))
-		bifang_rows_refuse();
-	bifang_publish_end(p, metadata_path);
-	UnregisterSnapshot(snap);
-	CommandCounterIncrement();
-	row->metadata_location = metadata_path;
+	l.t.ice = bifang_lake_table(CurrentMemoryContext, row->metadata_location);
+	bifang_catalog_check_uuid(row, l.t.ice->metadata->uuid);
+	l.t.uuid = l.t.ice->metadata->uuid;
+	bifang_table_claim(l.t.ice, row);
+	l.snap = RegisterSnapshot(GetLatestSnapshot());
+	(void) bifang_commit_run(&(BifangCommitter){
+		.prepare = prepare_last, .done = published_last, .arg = &l, .keeps_memory = true});
+	UnregisterSnapshot(l.snap);
+	row->metadata_location = l.t.row.metadata_location;
 }
 
 void

@@ -4,10 +4,10 @@
 #include "pg/maintain/routine.h"
 
 #include "access/xact.h"
-#include "utils/snapmgr.h"
 
 #include "iceberg/commit/choices.h"
 #include "iceberg/commit/commit_thin.h"
+#include "pg/commit/commit.h"
 #include "pg/server/error.h"
 #include "pg/server/files.h"
 #include "pg/server/host.h"
@@ -15,21 +15,12 @@
 #include "pg/write/table.h"
 #include "pg/write/witness.h"
 
-static void
-open_table(Oid relid, BifangTable *t)
-{
-	Snapshot snap = RegisterSnapshot(bifang_work_snapshot());
-
-	bifang_table_open(relid, snap, CurrentMemoryContext, t);
-	UnregisterSnapshot(snap);
-}
-
 BifangRoutine
 bifang_routine_begin(Oid relid)
 {
 	BifangTable t;
 
-	open_table(relid, &t);
+	bifang_commit_open(relid, &t);
 	return (BifangRoutine){.relid = relid,
 						   .age_s = t.options.thin_age > 0 ? t.options.thin_age
 														   : bifang_worker_thin_age_s,
@@ -60,7 +51,7 @@ bifang_routine_end(const BifangRoutine *routine)
 
 	if (routine->age_s < 0 || job.seen_path == NULL)
 		return;
-	open_table(routine->relid, &t);
+	bifang_commit_open(routine->relid, &t);
 	if (!bf_ice_property_bool(t.ice->metadata, BF_ICE_GC_ENABLED, true))
 		return;
 	arena = bifang_arena(CurrentMemoryContext, "thinning", BIFANG_ARENA_MAX_METADATA);

@@ -27,6 +27,7 @@
 
 #include "pg/change/turn.h"
 #include "pg/change/yield.h"
+#include "pg/commit/commit.h"
 #include "pg/maintain/backlog.h"
 #include "pg/maintain/lake.h"
 #include "pg/maintain/optimize/internal.h"
@@ -38,11 +39,8 @@
 #include "pg/server/files.h"
 #include "pg/server/host.h"
 #include "pg/server/progress.h"
-#include "pg/write/witness.h"
 
 PG_FUNCTION_INFO_V1(bifang_optimize);
-
-#define COMMIT_TRIES 10
 
 typedef struct Optimize
 {
@@ -55,6 +53,7 @@ typedef struct Optimize
 	BifangPass files;		   /* without a lake: not made yet */
 	const char *metadata_path; /* the newest, of the catalog or of a pass */
 	int64_t snapshot_id;	   /* of main by a pass; -1 = none */
+	bool attempted;
 } Optimize;
 
 static BifangPass
@@ -139,7 +138,9 @@ commit_log(Optimize *o)
 	if (status == BF_ERR_CONFLICT)
 		refuse_conflict(o, &err);
 	BIFANG_CHECK(status, &err);
-	bifang_remove_on_abort(o->metadata_path, 0);
+	/* The second pass may put another file in its place. */
+	if (o->request->rewrite != BF_REWRITE_NONE)
+		bifang_remove_on_abort(o->metadata_path, 0);
 }
 
 /* False: an input is not what it was when it was read. */
@@ -160,7 +161,6 @@ commit_files(Optimize *o)
 	if (status == BF_ERR_CONFLICT)
 		return false;
 	BIFANG_CHECK(status, &err);
-	bifang_remove_on_abort(o->metadata_path, 0);
 	return true;
 }
 
@@ -181,33 +181,26 @@ compact(Optimize *o)
 		elog(ERROR, "metadata does not name the files that were planned from it");
 }
 
+/* The first attempt builds on the table whose rows were read. */
 static void
-commit_passes(Optimize *o)
+prepare_passes(void *arg, BifangUpdate *update)
 {
-	for (int attempt = 0; attempt < COMMIT_TRIES; attempt++)
-	{
-		Snapshot snap;
+	Optimize *o = arg;
 
-		CHECK_FOR_INTERRUPTS();
-		o->metadata_path = o->t.row.metadata_location;
-		o->snapshot_id = -1;
-		if (o->log.n_done > 0)
-			commit_log(o);
-		if (o->request->rewrite != BF_REWRITE_NONE)
-			compact(o);
-		o->t.row.uuid = o->t.uuid;
-		if (o->snapshot_id == -1)
-			return;
-		check_inputs_unchanged(o);
-		if (bifang_move_pointer(&o->t.row, o->metadata_path))
-			return;
-		snap = RegisterSnapshot(bifang_work_snapshot());
-		bifang_table_open(o->relid, snap, CurrentMemoryContext, &o->t);
-		UnregisterSnapshot(snap);
-	}
-	ereport(ERROR, (errcode(ERRCODE_T_R_SERIALIZATION_FAILURE),
-					errmsg("another engine changed the table in each of %d tries to commit",
-						   COMMIT_TRIES)));
+	if (o->attempted)
+		bifang_commit_open(o->relid, &o->t);
+	o->attempted = true;
+	o->metadata_path = o->t.row.metadata_location;
+	o->snapshot_id = -1;
+	if (o->log.n_done > 0)
+		commit_log(o);
+	if (o->request->rewrite != BF_REWRITE_NONE)
+		compact(o);
+	o->t.row.uuid = o->t.uuid;
+	if (o->snapshot_id == -1)
+		return;
+	bifang_commit_propose(update, &o->t, o->metadata_path);
+	check_inputs_unchanged(o);
 }
 
 static void
@@ -258,7 +251,8 @@ optimize_table(Optimize *o)
 	o->metadata_path = o->t.row.metadata_location;
 	write_log(o);
 	log_done_at = GetCurrentTimestamp();
-	commit_passes(o);
+	(void) bifang_commit_run(&(BifangCommitter){
+		.prepare = prepare_passes, .arg = o, .purpose = " to commit", .keeps_memory = true});
 	log_job(o, &o->log, "optimize", started_at);
 	log_job(o, &o->files, "compact", log_done_at);
 	UnregisterSnapshot(o->snap);

@@ -2,6 +2,7 @@
  * pg/scan/source/lake/import.c: lake tables of a catalog, of a warehouse's directories, or of a
  * location.
  */
+#include "pg/commit/catalogs.h"
 #include "pg/scan/source/lake/internal.h"
 
 #include "miscadmin.h"
@@ -9,7 +10,6 @@
 
 #include "pg/catalog/catalog.h"
 #include "pg/catalog/point.h"
-#include "pg/catalog/remote.h"
 #include "pg/catalog/walls.h"
 #include "pg/scan/source/location.h"
 #include "pg/server/encoding.h"
@@ -162,13 +162,11 @@ import_catalog(LakeImport *l)
 	ListCell *lc;
 
 	bifang_options_check_read(&im->options);
+	if (!im->options.remote_catalog)
+		l->catalog = bifang_catalog_enter(&im->options).name;
+	bifang_catalog_kind(&im->options)->list(&im->options, im->stmt->remote_schema, import_row, l);
 	if (im->options.remote_catalog)
-	{
-		bifang_remote_visit_tables(&im->options, im->stmt->remote_schema, import_row, l);
 		return;
-	}
-	l->catalog = bifang_catalog_enter(&im->options).name;
-	bifang_catalog_visit_tables(import_row, l);
 	dir = psprintf("%s/%s", im->options.warehouse, bifang_to_utf8(im->stmt->remote_schema));
 	bf_error_clear(&err);
 	BIFANG_CHECK(bifang_host()->stat(bifang_host(), dir, &info, &err), &err);
