@@ -7,14 +7,17 @@ use Exporter 'import';
 our @EXPORT = qw(layer_of folder_of is_layer is_placed why_not shares_internals);
 
 my @ground = qw(base kernels);
-my @second = (@ground, qw(vec codec io));
-my @third = (@second, qw(parquet avro log net));
+my @second = (@ground, qw(vec codec net store io));
+my @third = (@second, qw(parquet avro log));
 my @fourth = (@third, qw(iceberg exec));
 my %may = (
 	base => ['base'],
 	kernels => [@ground],
-	(map { $_ => [@ground, $_] } qw(vec codec io)),
-	(map { $_ => [@second, $_] } qw(parquet avro log net)),
+	(map { $_ => [@ground, $_] } qw(vec codec)),
+	net => [@ground, qw(vec codec net)],
+	store => [@ground, qw(codec net store)],
+	io => [@ground, qw(net store io)],
+	(map { $_ => [@second, $_] } qw(parquet avro log)),
 	(map { $_ => [@third, $_] } qw(iceberg exec)),
 	policy => [@ground, 'policy'],
 	scan => [@fourth, 'scan'],
