@@ -29,6 +29,21 @@ typedef struct BfNetHost
 	/* Makes room for up to n more file descriptors, and returns for how many. */
 	int32_t (*reserve_files)(int32_t n);
 	void (*release_files)(int32_t n);
+
+	/* Any thread may call the rest. */
+
+	/* Runs work(arg) on a new thread like an errand's, and does not wait. false: there is none. */
+	bool (*start)(void (*work)(void *arg), void *arg);
+	/* The one lock of the process. It is held briefly, and never around `cancelled`. */
+	void (*lock)(void);
+	void (*unlock)(void);
+	/* Under the lock: releases it until the next wake(), or for at most so long. */
+	void (*wait)(int32_t ms);
+	void (*wake)(void);
+	/* A socket that programs which the process starts do not inherit, or -1. */
+	int (*socket)(int family, int type, int protocol);
+	/* A variable of the environment; NULL: it is not set, or empty. */
+	const char *(*variable)(const char *name);
 } BfNetHost;
 
 typedef struct BfNetFunction

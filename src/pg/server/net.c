@@ -4,6 +4,7 @@
 #include "pg/server/net.h"
 
 #include <dlfcn.h>
+#include <sys/socket.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -33,6 +34,8 @@ typedef struct Errand
 static atomic_int n_running;
 static int exit_code;
 static int n_files;
+static pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER;
+static pthread_cond_t condition = PTHREAD_COND_INITIALIZER;
 
 /* The server's own waits end when the postmaster has died, and so do these. */
 static bool
@@ -73,15 +76,23 @@ errand_main(void *arg)
 	return NULL;
 }
 
-static bool
-has_ended(pthread_t id)
+static struct timespec
+time_after(int32_t ms)
 {
 	struct timespec until;
 
 	clock_gettime(CLOCK_REALTIME, &until);
-	until.tv_nsec += LOOK_MS * 1000000L;
+	until.tv_nsec += ms * 1000000L;
 	until.tv_sec += until.tv_nsec / 1000000000L;
 	until.tv_nsec %= 1000000000L;
+	return until;
+}
+
+static bool
+has_ended(pthread_t id)
+{
+	struct timespec until = time_after(LOOK_MS);
+
 	return pthread_timedjoin_np(id, NULL, &until) == 0;
 }
 
@@ -94,22 +105,47 @@ await(pthread_t id, BfErrandWait wait)
 	return true;
 }
 
+/* NULL: there is no thread to be had. */
+static Errand *
+start_errand(void (*work)(void *arg), void *arg, pthread_t *id)
+{
+	Errand *e = malloc(sizeof *e);
+
+	Assert(atomic_load(&n_running) >= 0);
+	if (e == NULL)
+		return NULL;
+	*e = (Errand){work, arg, false, 2};
+	atomic_fetch_add(&n_running, 1);
+	if (bifang_thread_create(id, errand_main, e))
+		return e;
+	atomic_fetch_sub(&n_running, 1);
+	free(e);
+	return NULL;
+}
+
+static bool
+start_detached(void (*work)(void *arg), void *arg)
+{
+	pthread_t id;
+	Errand *e = start_errand(work, arg, &id);
+
+	if (e == NULL)
+		return false;
+	pthread_detach(id);
+	release(e);
+	return true;
+}
+
 static bool
 run_errand(void (*work)(void *arg), void *arg, BfErrandWait wait)
 {
-	Errand *e = malloc(sizeof *e);
 	pthread_t id;
+	Errand *e = start_errand(work, arg, &id);
 	bool ended;
 
-	Assert(atomic_load(&n_running) >= 0);
-	if (e != NULL)
-		*e = (Errand){work, arg, false, 2};
-	atomic_fetch_add(&n_running, 1);
-	if (e == NULL || !bifang_thread_create(&id, errand_main, e))
+	if (e == NULL)
 	{
 		/* It has a timeout of its own. */
-		atomic_fetch_sub(&n_running, 1);
-		free(e);
 		work(arg);
 		return true;
 	}
@@ -153,6 +189,52 @@ release_files(int32_t n)
 }
 
 static void
+take_lock(void)
+{
+	pthread_mutex_lock(&mutex);
+}
+
+static void
+release_lock(void)
+{
+	pthread_mutex_unlock(&mutex);
+}
+
+/* A caller may have reported a more specific wait event. */
+static void
+wait_for_wake(int32_t ms)
+{
+	struct timespec until = time_after(ms);
+	bool reports = !bifang_host_is_on_thread() && *my_wait_event_info == 0;
+
+	if (reports)
+		pgstat_report_wait_start(PG_WAIT_EXTENSION);
+	pthread_cond_timedwait(&condition, &mutex, &until);
+	if (reports)
+		pgstat_report_wait_end();
+}
+
+static void
+wake_all(void)
+{
+	pthread_cond_broadcast(&condition);
+}
+
+static int
+open_socket(int family, int type, int protocol)
+{
+	return socket(family, type | SOCK_CLOEXEC, protocol);
+}
+
+static const char *
+environment_variable(const char *name)
+{
+	const char *value = getenv(name);
+
+	return value != NULL && value[0] != '\0' ? value : NULL;
+}
+
+static void
 exit_at_once(void)
 {
 	fflush(NULL);
@@ -179,8 +261,19 @@ bifang_net_host(void)
 		on_proc_exit(on_end, 0);
 		host = *bifang_host();
 		host.cancelled = wait_is_cancelled;
-		net =
-			(BfNetHost){&host, find_function, run_errand, pause_for, reserve_files, release_files};
+		net = (BfNetHost){.host = &host,
+						  .function = find_function,
+						  .errand = run_errand,
+						  .pause = pause_for,
+						  .reserve_files = reserve_files,
+						  .release_files = release_files,
+						  .start = start_detached,
+						  .lock = take_lock,
+						  .unlock = release_lock,
+						  .wait = wait_for_wake,
+						  .wake = wake_all,
+						  .socket = open_socket,
+						  .variable = environment_variable};
 	}
 	return &net;
 }

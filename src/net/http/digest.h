@@ -1,0 +1,24 @@
+/*
+ * net/http/digest.h: the hashes that signatures need, from OpenSSL, which is loaded at first use.
+ */
+#ifndef BF_NET_HTTP_DIGEST_H
+#define BF_NET_HTTP_DIGEST_H
+
+#include "base/bytes.h"
+#include "net/outside.h"
+
+#define BF_SHA256_BYTES 32
+#define BF_MD5_BYTES 16
+
+extern BfStatus bf_digest_sha256(const BfNetHost *net, BfView data, uint8_t out[BF_SHA256_BYTES],
+								 BfError *err) BF_MUST_CHECK;
+/* BF_ERR_UNSUPPORTED where OpenSSL runs in FIPS mode. */
+extern BfStatus bf_digest_md5(const BfNetHost *net, BfView data, uint8_t out[BF_MD5_BYTES],
+							  BfError *err) BF_MUST_CHECK;
+/* HMAC with SHA-256. `out` may be the key's memory. */
+extern BfStatus bf_digest_hmac(const BfNetHost *net, BfView key, BfView data,
+							   uint8_t out[BF_SHA256_BYTES], BfError *err) BF_MUST_CHECK;
+/* 2 * n lower-case digits and a NUL. */
+extern void bf_digest_hex(char *out, const uint8_t *digest, size_t n);
+
+#endif

@@ -1,0 +1,192 @@
+/*
+ * net/http/sigv4.c: see sigv4.h.
+ */
+#include "net/http/sigv4.h"
+
+#include "base/ascii.h"
+#include "base/civil.h"
+#include "base/sort.h"
+#include "base/text.h"
+#include "net/http/digest.h"
+
+#define TEXT_BYTES_MAX ((size_t) 1 << 20)
+#define HEX_BYTES (2 * BF_SHA256_BYTES + 1)
+
+static int
+compare_pairs(const void *a, const void *b)
+{
+	const BfHttpHeader *x = a;
+	const BfHttpHeader *y = b;
+	int c = strcmp(x->name, y->name);
+
+	return c != 0 ? c : strcmp(x->value, y->value);
+}
+
+/* NULL: there is no memory. */
+static const char *
+encoded_anew(BfArena *a, const char *p, size_t n)
+{
+	const char *plain = bf_http_decoded(a, (BfView){(const uint8_t *) p, (uint32_t) n}, false);
+
+	return plain == NULL ? NULL : bf_http_encoded(a, plain, "");
+}
+
+/* A NUL follows the query. */
+static BfStatus
+put_query(BfArena *a, BfBuffer *text, BfView query, BfError *err)
+{
+	BfHttpHeader *pairs;
+	size_t n = 0;
+
+	BF_NEW(a, pairs, query.len / 2 + 1, err);
+	for (const char *p = (const char *) query.ptr; *(p += strspn(p, "&")) != '\0'; n++)
+	{
+		size_t name_len = strcspn(p, "=&");
+		const char *value = p + name_len + (p[name_len] == '=');
+		size_t value_len = strcspn(value, "&");
+
+		BF_TRY_PTR(a, pairs[n].name, encoded_anew(a, p, name_len), err);
+		BF_TRY_PTR(a, pairs[n].value, encoded_anew(a, value, value_len), err);
+		p = value + value_len;
+	}
+	bf_sort(pairs, n, sizeof *pairs, compare_pairs);
+	for (size_t i = 0; i < n; i++)
+		BF_TRY(bf_buffer_printf(text, err, "%s%s=%s", i > 0 ? "&" : "", pairs[i].name,
+								pairs[i].value));
+	return BF_OK;
+}
+
+/* Without spaces at its ends, and with one for each run of them inside. */
+static BfStatus
+put_header_value(BfBuffer *text, const char *p, BfError *err)
+{
+	for (p += strspn(p, " \t"); *p != '\0';)
+	{
+		size_t n = strcspn(p, " \t");
+
+		BF_TRY(bf_buffer_append(text, p, n, err));
+		p += n + strspn(p + n, " \t");
+		if (*p != '\0')
+			BF_TRY(bf_text_put(text, " ", err));
+	}
+	return BF_OK;
+}
+
+static BfStatus
+put_headers(BfArena *a, BfBuffer *text, const BfHttpRequest *r, BfView host, const char **names,
+			BfError *err)
+{
+	BfHttpHeader sorted[BF_HTTP_HEADERS_MAX + 1] = {{"host", NULL}};
+	size_t n = 1;
+	BfBuffer *list;
+
+	BF_TRY_PTR(a, sorted[0].value, bf_arena_strndup(a, (const char *) host.ptr, host.len), err);
+	for (const BfHttpHeader *h = r->headers; h < r->headers + r->n_headers; h++)
+	{
+		char *name;
+
+		BF_TRY_PTR(a, name, bf_arena_strdup(a, h->name), err);
+		for (char *p = name; *p != '\0'; p++)
+			*p = (char) bf_ascii_lower(*p);
+		if (strcmp(name, "authorization") != 0)
+			sorted[strcmp(name, "host") == 0 ? 0 : n++] = (BfHttpHeader){name, h->value};
+	}
+	bf_sort(sorted, n, sizeof *sorted, compare_pairs);
+	BF_TRY(bf_buffer_new(a, TEXT_BYTES_MAX, &list, err));
+	for (size_t i = 0; i < n; i++)
+	{
+		BF_TRY(bf_buffer_printf(list, err, "%s%s", i > 0 ? ";" : "", sorted[i].name));
+		BF_TRY(bf_buffer_printf(text, err, "\n%s:", sorted[i].name));
+		BF_TRY(put_header_value(text, sorted[i].value, err));
+	}
+	return bf_text_end(list, names, err);
+}
+
+static BfStatus
+hash_text(const BfNetHost *net, BfArena *a, BfView data, const char **out, BfError *err)
+{
+	uint8_t digest[BF_SHA256_BYTES];
+	char *hex;
+
+	BF_NEW(a, hex, HEX_BYTES, err);
+	BF_TRY(bf_digest_sha256(net, data, digest, err));
+	bf_digest_hex(hex, digest, sizeof digest);
+	*out = hex;
+	return BF_OK;
+}
+
+static BfStatus
+hash_request(const BfNetHost *net, BfArena *a, BfHttpRequest *r, const char *service,
+			 const char **names, const char **hash, BfError *err)
+{
+	const char *body_hash;
+	BfBuffer *text;
+	BfHttpUrl url;
+
+	if (!bf_http_url_split(r->url, &url))
+		BF_FAIL(err, BF_ERR_VALUE, "the address of the request is no valid HTTP URL");
+	BF_TRY(hash_text(net, a, r->body, &body_hash, err));
+	BF_TRY(bf_http_set_header(r, "x-amz-content-sha256", body_hash, err));
+	BF_TRY(bf_buffer_new(a, TEXT_BYTES_MAX, &text, err));
+	BF_TRY(bf_buffer_printf(text, err, "%s\n%s", bf_http_method(r), url.path.len > 0 ? "" : "/"));
+	BF_TRY(strcmp(service, "s3") == 0 ? bf_buffer_append(text, url.path.ptr, url.path.len, err)
+									  : bf_http_encode(text, url.path, "/", err));
+	BF_TRY(bf_text_put(text, "\n", err));
+	BF_TRY(put_query(a, text, url.query, err));
+	BF_TRY(put_headers(a, text, r, url.host, names, err));
+	BF_TRY(bf_buffer_printf(text, err, "\n\n%s\n%s", *names, body_hash));
+	return hash_text(net, a, (BfView){text->data, (uint32_t) text->len}, hash, err);
+}
+
+/* Each text in turn is signed with the result of the one before. */
+static BfStatus
+sign_chain(const BfNetHost *net, const char *secret, const char *const texts[5],
+		   char signature[HEX_BYTES], BfError *err)
+{
+	uint8_t mac[BF_SHA256_BYTES];
+	BfView key = bf_http_text(secret);
+
+	for (int i = 0; i < 5; i++)
+	{
+		BF_TRY(bf_digest_hmac(net, key, bf_http_text(texts[i]), mac, err));
+		key = (BfView){mac, sizeof mac};
+	}
+	bf_digest_hex(signature, mac, sizeof mac);
+	return BF_OK;
+}
+
+BfStatus
+bf_sigv4_sign(const BfNetHost *net, BfArena *a, const BfAwsKeys *keys, const char *service,
+			  const char *region, int64_t now_us, BfHttpRequest *request, BfError *err)
+{
+	BfCivil c = bf_civil_from_days(bf_floor_div(now_us / 1000000, BF_SECONDS_PER_DAY));
+	int s = (int) bf_floor_mod(now_us / 1000000, BF_SECONDS_PER_DAY);
+	const char *texts[5] = {NULL, region, service, "aws4_request", NULL};
+	char signature[HEX_BYTES];
+	const char *time;
+	const char *scope;
+	const char *names;
+	const char *hash;
+	const char *secret;
+	const char *header;
+
+	BF_TRY_PTR(a, texts[0], bf_arena_printf(a, "%04d%02d%02d", (int) c.year, c.month, c.day), err);
+	BF_TRY_PTR(a, time,
+			   bf_arena_printf(a, "%sT%02d%02d%02dZ", texts[0], s / 3600, s / 60 % 60, s % 60),
+			   err);
+	BF_TRY_PTR(a, scope, bf_arena_printf(a, "%s/%s/%s/aws4_request", texts[0], region, service),
+			   err);
+	BF_TRY(bf_http_set_header(request, "x-amz-date", time, err));
+	BF_TRY(bf_http_set_header(request, "x-amz-security-token", keys->session_token, err));
+	BF_TRY(hash_request(net, a, request, service, &names, &hash, err));
+	BF_TRY_PTR(a, texts[4], bf_arena_printf(a, "AWS4-HMAC-SHA256\n%s\n%s\n%s", time, scope, hash),
+			   err);
+	BF_TRY_PTR(a, secret, bf_arena_printf(a, "AWS4%s", keys->secret_access_key), err);
+	BF_TRY(sign_chain(net, secret, texts, signature, err));
+	BF_TRY_PTR(a, header,
+			   bf_arena_printf(a,
+							   "AWS4-HMAC-SHA256 Credential=%s/%s, SignedHeaders=%s, Signature=%s",
+							   keys->access_key_id, scope, names, signature),
+			   err);
+	return bf_http_set_header(request, "Authorization", header, err);
+}

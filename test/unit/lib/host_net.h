@@ -1,0 +1,13 @@
+/*
+ * The network's host for tests: POSIX threads, libraries by dlopen, and memory that is not counted,
+ * because threads use it and the connection pool outlives a test.
+ */
+#ifndef TEST_UNIT_LIB_HOST_NET_H
+#define TEST_UNIT_LIB_HOST_NET_H
+
+#include "net/outside.h"
+
+/* It has no errands. */
+extern const BfNetHost *test_net_host(void);
+
+#endif
