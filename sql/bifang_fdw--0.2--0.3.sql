@@ -20,6 +20,51 @@ END $$;
 SELECT bifang.check_update();
 DROP FUNCTION bifang.check_update();
 
+-- Fed tables --------------------------------------------------------------------------------------
+
+CREATE TABLE bifang.bad_record (
+	table_id bigint NOT NULL,
+	topic text NOT NULL,
+	partition integer NOT NULL,
+	"offset" bigint NOT NULL,
+	key bytea,
+	value bytea,
+	reason text NOT NULL,
+	skipped boolean NOT NULL,
+	ingested_at timestamptz NOT NULL
+) USING heap;
+CREATE INDEX bad_record_table_idx ON bifang.bad_record (table_id);
+COMMENT ON TABLE bifang.bad_record IS 'Records that bifang.ingest() skipped, or stored with NULLs.';
+REVOKE ALL ON bifang.bad_record FROM PUBLIC;
+SELECT pg_catalog.pg_extension_config_dump('bifang.bad_record', '');
+
+-- The bytes can hold members that no column shows, so the right to read the table is not enough.
+CREATE VIEW bifang.bad_records WITH (security_barrier) AS
+SELECT t.foreign_table, b.topic, b.partition, b."offset", b.key, b.value, b.reason, b.skipped, b.ingested_at
+FROM bifang.bad_record b
+JOIN (
+	SELECT DISTINCT ON (f.table_id) f.table_id, f.foreign_table
+	FROM bifang.tables f
+	JOIN pg_catalog.pg_class c ON c.oid = f.foreign_table
+	JOIN pg_catalog.pg_inherits i ON i.inhparent = c.oid
+	WHERE pg_catalog.pg_has_role(c.relowner, 'USAGE')
+	ORDER BY f.table_id, f.foreign_table
+) t ON t.table_id = b.table_id;
+COMMENT ON VIEW bifang.bad_records IS
+	'Records that bifang.ingest() skipped or stored with NULLs, with their bytes and the reason. Only the owner of the fed table sees them.';
+GRANT SELECT ON bifang.bad_records TO PUBLIC;
+
+CREATE FUNCTION bifang.seek_feed(feed regclass, "offset" bigint DEFAULT NULL, at timestamptz DEFAULT NULL,
+	partition integer DEFAULT NULL) RETURNS void
+	LANGUAGE C VOLATILE AS 'MODULE_PATHNAME', 'bifang_seek_feed';
+COMMENT ON FUNCTION bifang.seek_feed(regclass, bigint, timestamptz, integer) IS
+	'Moves the ingest offsets of a topic that feeds a lake table to an offset or a time, in one partition or in all.';
+
+CREATE FUNCTION bifang.forget_bad_records("table" regclass, before timestamptz DEFAULT 'infinity') RETURNS bigint
+	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_forget_bad_records';
+COMMENT ON FUNCTION bifang.forget_bad_records(regclass, timestamptz) IS
+	'Deletes the kept bad records of a fed table that were ingested before that time. Returns their number.';
+
 -- Freshness ---------------------------------------------------------------------------------------
 
 CREATE FUNCTION bifang.flush("table" regclass, OUT snapshot_id bigint, OUT files integer,
@@ -59,7 +104,9 @@ SELECT t.namespace,
 	l.problem,
 	l.unpublished_rows,
 	pg_catalog.clock_timestamp() - l.unpublished_since AS unpublished_age,
-	l.worker
+	l.worker,
+	CASE WHEN t.readable IS NOT NULL THEN
+		(SELECT pg_catalog.count(*) FROM bifang.bad_record r WHERE r.table_id = t.table_id) END AS bad_records
 FROM (
 	SELECT DISTINCT ON (b.table_id) b.table_id, b.namespace, b.table_name, b.foreign_table,
 		CASE WHEN pg_catalog.has_table_privilege(b.foreign_table, 'SELECT') THEN b.foreign_table END AS readable

@@ -405,6 +405,24 @@ CREATE TRIGGER on_restore AFTER INSERT ON bifang.ledger
 CREATE TRIGGER on_restore AFTER INSERT ON bifang.job
 	FOR EACH STATEMENT EXECUTE FUNCTION bifang.on_restore();
 
+-- Bad records of fed tables -----------------------------------------------------------------------
+
+CREATE TABLE bifang.bad_record (
+	table_id bigint NOT NULL,
+	topic text NOT NULL,
+	partition integer NOT NULL,
+	"offset" bigint NOT NULL,
+	key bytea,
+	value bytea,
+	reason text NOT NULL,
+	skipped boolean NOT NULL,
+	ingested_at timestamptz NOT NULL
+) USING heap;
+CREATE INDEX bad_record_table_idx ON bifang.bad_record (table_id);
+COMMENT ON TABLE bifang.bad_record IS 'Records that bifang.ingest() skipped, or stored with NULLs.';
+REVOKE ALL ON bifang.bad_record FROM PUBLIC;
+SELECT pg_catalog.pg_extension_config_dump('bifang.bad_record', '');
+
 -- Views -------------------------------------------------------------------------------------------
 -- A role sees the tables that it could read: those with a foreign table that it may SELECT from, and
 -- all tables of a catalog whose server it has USAGE on. Jobs and ledgers of dropped tables go with
@@ -478,6 +496,22 @@ WHERE d.catalog_name IN (SELECT u.catalog_name FROM bifang.usable_catalog u)
 	OR (SELECT rolsuper FROM pg_catalog.pg_roles WHERE rolname = current_user);
 COMMENT ON VIEW bifang.dropped_tables IS 'managed tables that bifang.undrop_table() can bring back';
 GRANT SELECT ON bifang.dropped_tables TO PUBLIC;
+
+-- The bytes can hold members that no column shows, so the right to read the table is not enough.
+CREATE VIEW bifang.bad_records WITH (security_barrier) AS
+SELECT t.foreign_table, b.topic, b.partition, b."offset", b.key, b.value, b.reason, b.skipped, b.ingested_at
+FROM bifang.bad_record b
+JOIN (
+	SELECT DISTINCT ON (f.table_id) f.table_id, f.foreign_table
+	FROM bifang.tables f
+	JOIN pg_catalog.pg_class c ON c.oid = f.foreign_table
+	JOIN pg_catalog.pg_inherits i ON i.inhparent = c.oid
+	WHERE pg_catalog.pg_has_role(c.relowner, 'USAGE')
+	ORDER BY f.table_id, f.foreign_table
+) t ON t.table_id = b.table_id;
+COMMENT ON VIEW bifang.bad_records IS
+	'Records that bifang.ingest() skipped or stored with NULLs, with their bytes and the reason. Only the owner of the fed table sees them.';
+GRANT SELECT ON bifang.bad_records TO PUBLIC;
 
 CREATE VIEW bifang.jobs WITH (security_barrier) AS
 SELECT job_id, kind, table_namespace AS namespace, table_name, started_at, ended_at,
@@ -561,7 +595,9 @@ SELECT t.namespace,
 	l.problem,
 	l.unpublished_rows,
 	pg_catalog.clock_timestamp() - l.unpublished_since AS unpublished_age,
-	l.worker
+	l.worker,
+	CASE WHEN t.readable IS NOT NULL THEN
+		(SELECT pg_catalog.count(*) FROM bifang.bad_record r WHERE r.table_id = t.table_id) END AS bad_records
 FROM (
 	SELECT DISTINCT ON (b.table_id) b.table_id, b.namespace, b.table_name, b.foreign_table,
 		CASE WHEN pg_catalog.has_table_privilege(b.foreign_table, 'SELECT') THEN b.foreign_table END AS readable
@@ -734,6 +770,17 @@ CREATE FUNCTION bifang.ingest("table" regclass, at_most bigint DEFAULT NULL, acc
 	LANGUAGE C VOLATILE AS 'MODULE_PATHNAME', 'bifang_ingest';
 COMMENT ON FUNCTION bifang.ingest(regclass, bigint, boolean) IS
 	'Copies new records into the table from the topics that feed it, about at_most offsets from each (10 million by default). accept_loss continues after retention has removed records or a topic was re-created. Returns the number of rows.';
+
+CREATE FUNCTION bifang.seek_feed(feed regclass, "offset" bigint DEFAULT NULL, at timestamptz DEFAULT NULL,
+	partition integer DEFAULT NULL) RETURNS void
+	LANGUAGE C VOLATILE AS 'MODULE_PATHNAME', 'bifang_seek_feed';
+COMMENT ON FUNCTION bifang.seek_feed(regclass, bigint, timestamptz, integer) IS
+	'Moves the ingest offsets of a topic that feeds a lake table to an offset or a time, in one partition or in all.';
+
+CREATE FUNCTION bifang.forget_bad_records("table" regclass, before timestamptz DEFAULT 'infinity') RETURNS bigint
+	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_forget_bad_records';
+COMMENT ON FUNCTION bifang.forget_bad_records(regclass, timestamptz) IS
+	'Deletes the kept bad records of a fed table that were ingested before that time. Returns their number.';
 
 CREATE FUNCTION bifang.remove_garbage() RETURNS integer
 	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_remove_garbage';

@@ -33,6 +33,8 @@ INSERT INTO calls VALUES
 	('files(regclass)', $$'rights.t'$$, '42501'),
 	('history(regclass)', $$'rights.t'$$, '42501'),
 	('ingest(regclass,bigint,boolean)', $$'rights.t'$$, '42501'),
+	('seek_feed(regclass,bigint,timestamp with time zone,integer)', $$'rights.t', 0$$, '42501'),
+	('forget_bad_records(regclass,timestamp with time zone)', $$'rights.t'$$, '42501'),
 	('leftovers()', '', '42501'),
 	('log_segment(text)', $$'/etc'$$, '42501'),
 	('manifest(regclass)', $$'rights.t'$$, '42501'),

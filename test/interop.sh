@@ -2,7 +2,7 @@
 # Other programs read what we wrote and write what we read: PyIceberg, Spark, DuckDB and ClickHouse (the lake),
 # Kafka's dump tool (the log). Their packages go into build/venv, build/spark-jars and
 # build/kafka-dump; what can't be had is skipped, loudly and counted. Not part of `make test`.
-#   test/interop.sh [step ...]        unit parquet protobuf folders sql kafka random pyiceberg turns engines fresh spark;
+#   test/interop.sh [step ...]        unit parquet protobuf connect folders sql kafka random pyiceberg turns engines fresh spark;
 #                                     only when named: trino logic smith cluster dbt
 #   engines: every engine reads every table that the steps before it wrote; trino: the same with Trino
 #   fresh: with the worker on its defaults, another user's engines have the rows within 90 seconds
@@ -70,7 +70,7 @@ wanted() {
 	return 1
 }
 # Of the whole, what needs no server runs beside the rest.
-steps=${*:-protobuf folders sql kafka random pyiceberg turns engines fresh spark} beside=
+steps=${*:-protobuf connect folders sql kafka random pyiceberg turns engines fresh spark} beside=
 if [ $# = 0 ]; then
 	test/interop.sh unit parquet >"$logs/interop-beside.log" 2>&1 &
 	beside=$!
@@ -151,6 +151,9 @@ if wanted parquet; then
 		failed=$((failed + 1))
 		tail -20 "$logs/interop-parquet-build.log"
 	fi
+fi
+if wanted connect; then
+	step connect test/interop/kafka_connect.sh
 fi
 if wanted protobuf; then
 	google=$(venv protobuf 'protobuf==7.*' grpcio-tools googleapis-common-protos)

@@ -51,6 +51,14 @@ typedef enum BfAvroType
 } BfAvroType;
 
 typedef struct BfAvroSchema BfAvroSchema;
+typedef struct BfAvroValue BfAvroValue;
+
+/* What schema resolution needs of a record's field. */
+typedef struct BfAvroFieldRules
+{
+	const char *const *aliases;	 /* ends with NULL; NULL = none */
+	const BfAvroValue *fallback; /* its default; NULL = none that fits its type */
+} BfAvroFieldRules;
 
 /* One schema node. Named types may be referenced again; recursion through them is allowed in the
  * schema and bounded (BF_AVRO_DEPTH_MAX) when values are read. */
@@ -74,13 +82,19 @@ struct BfAvroSchema
 	int32_t n_symbols;
 	int32_t min_bytes; /* a value takes at least so many; 0 through a recursive reference */
 	bool opaque;	   /* LONG: an id, see bf_avro_mark_opaque */
+	/* Only in the schemas of avro/datum.h. */
+	const char *const *aliases;		 /* records; as those of fields */
+	BfAvroFieldRules *field_rules;	 /* records */
+	bool is_complete;				 /* records: all fields are parsed */
+	const BfAvroSchema *next_record; /* of the whole schema, in no order */
+	const char *connect_name;		 /* Kafka Connect's logical type; NULL = none */
+	const char *connect_scale;		 /* its parameter */
 };
 
 /* Offsets in errors are positions in the JSON text. */
 extern BfStatus bf_avro_schema_parse(BfArena *a, const char *json, size_t n, BfAvroSchema **out,
 									 BfError *err) BF_MUST_CHECK;
 
-typedef struct BfAvroValue BfAvroValue;
 struct BfAvroValue
 {
 	const BfAvroSchema *schema; /* unions are resolved: the branch's schema */

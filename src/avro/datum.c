@@ -28,6 +28,18 @@ means(const BfAvroSchema *s, const char *logical)
 	return s->logical_type != NULL && strcmp(s->logical_type, logical) == 0;
 }
 
+BfKind
+bf_avro_time_kind(const BfAvroSchema *s)
+{
+	for (size_t i = 0; i < sizeof times / sizeof *times; i++)
+		if (means(s, times[i].name) &&
+			(s->type == BF_AVRO_INT || (s->type == BF_AVRO_LONG && times[i].kind != BF_KIND_DATE)))
+			return times[i].kind == BF_KIND_TIMESTAMPTZ_NS ? BF_KIND_TIMESTAMPTZ
+				   : times[i].kind == BF_KIND_TIMESTAMP_NS ? BF_KIND_TIMESTAMP
+														   : times[i].kind;
+	return BF_KIND_NULL;
+}
+
 static BfStatus
 put_integer(BfBuffer *out, const BfAvroValue *v, BfError *err)
 {
@@ -66,12 +78,13 @@ put_bytes(BfBuffer *out, const BfAvroSchema *s, BfView bytes, BfError *err)
 	return bf_text_put(out, "\"", err);
 }
 
-static BfStatus
-put_value(BfBuffer *out, const BfAvroValue *v, BfError *err)
+BfStatus
+bf_avro_value_json(const BfAvroValue *v, BfBuffer *out, BfBuffer *types, BfError *err)
 {
 	const BfAvroSchema *s = v->schema;
 	bool array = s->type == BF_AVRO_ARRAY;
 
+	BF_TRY(bf_buffer_append(types, (const void *) &s, sizeof(const void *), err));
 	switch (s->type)
 	{
 		case BF_AVRO_NULL: return bf_text_put(out, "null", err);
@@ -100,21 +113,41 @@ put_value(BfBuffer *out, const BfAvroValue *v, BfError *err)
 										  : bf_text_name(out, s->field_names[i], err));
 			BF_TRY(bf_text_put(out, ":", err));
 		}
-		BF_TRY(put_value(out, &v->u.list.items[i], err));
+		BF_TRY(bf_avro_value_json(&v->u.list.items[i], out, types, err));
 	}
 	return bf_text_put(out, array ? "]" : "}", err);
 }
 
-BfStatus
-bf_avro_datum_type(BfArena *a, BfView json, BfAvroDatumType *out, BfError *err)
+static const char *
+unqualified(const char *name)
 {
-	return bfi_avro_schema_parse(a, (const char *) json.ptr, json.len, &out->schema, &out->n_nodes,
-								 err);
+	const char *dot = strrchr(name, '.');
+
+	return dot != NULL ? dot + 1 : name;
+}
+
+const BfAvroSchema *
+bf_avro_record_for(const BfAvroDatumType *reader, const BfAvroSchema *written)
+{
+	const char *name = unqualified(written->name);
+	const BfAvroSchema *alike = NULL;
+
+	for (const BfAvroSchema *r = reader->records; r != NULL; r = r->next_record)
+	{
+		if (strcmp(r->name, written->name) == 0)
+			return r;
+		if (strcmp(unqualified(r->name), name) == 0)
+			alike = r;
+		for (const char *const *alias = r->aliases; alias != NULL && *alias != NULL; alias++)
+			if (strcmp(unqualified(*alias), name) == 0)
+				alike = r;
+	}
+	return alike;
 }
 
 BfStatus
 bf_avro_datum_json(BfArena *scratch, const BfAvroDatumType *type, BfView bytes, BfBuffer *out,
-				   BfError *err)
+				   BfBuffer *types, BfError *err)
 {
 	BfAvroDecode d = {.cursor = bf_cursor(bytes.ptr, bytes.len, 0),
 					  .row = scratch,
@@ -126,5 +159,5 @@ bf_avro_datum_json(BfArena *scratch, const BfAvroDatumType *type, BfView bytes, 
 	bf_arena_reset(scratch);
 	BF_TRY(bfi_avro_read_value(&d, type->schema, 0, &v, err));
 	BF_DATA(err, bf_cursor_left(&d.cursor) == 0, -1, "there are bytes after the Avro value");
-	return put_value(out, &v, err);
+	return bf_avro_value_json(&v, out, types, err);
 }

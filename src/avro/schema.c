@@ -8,6 +8,7 @@
 
 #include <jansson.h>
 
+#include "avro/datum.h"
 #include "base/ascii.h"
 
 #define NAME_BUCKETS 512
@@ -25,6 +26,10 @@ typedef struct Parser
 	BfArena *a;
 	int32_t n_nodes;
 	Named *named[NAME_BUCKETS];
+	BfAvroDatumType *datum; /* NULL: aliases, defaults and Kafka Connect's types are left out */
+	int32_t n_references;
+	json_t **references; /* owned; each is NULL from when its parsing begins */
+	int n_open_references;
 } Parser;
 
 static const struct
@@ -153,10 +158,44 @@ full_name(Parser *p, const json_t *j, const char *space, const char **name, cons
 	return BF_OK;
 }
 
+static bool
+may_define(const json_t *schema, const char *name)
+{
+	const char *own = json_string_value(json_object_get(schema, "name"));
+	size_t n = own != NULL ? strlen(own) : 0;
+
+	return n > 0 && strlen(name) >= n && strcmp(name + strlen(name) - n, own) == 0;
+}
+
+/* Parses the referenced schema that seems to define the name, or else the last one that is left:
+ * the name may be that of an inner type. *found = false: none is left. */
+static BfStatus
+parse_referenced(Parser *p, const char *name, bool *found, BfError *err)
+{
+	int32_t best = -1;
+	BfAvroSchema *ignored;
+	BfStatus status;
+	json_t *schema;
+
+	for (int32_t i = 0; i < p->n_references; i++)
+		if (p->references[i] != NULL && (best < 0 || !may_define(p->references[best], name)))
+			best = i;
+	*found = best >= 0;
+	if (!*found)
+		return BF_OK;
+	schema = p->references[best];
+	p->references[best] = NULL;
+	status = parse_node(p, schema, "", ++p->n_open_references, &ignored, err);
+	p->n_open_references--;
+	json_decref(schema);
+	return status;
+}
+
 static BfStatus
 parse_reference(Parser *p, const char *name, const char *space, BfAvroSchema **out, BfError *err)
 {
 	char *full;
+	bool more;
 
 	if (strchr(name, '.') == NULL && space[0] != '\0')
 	{
@@ -169,10 +208,13 @@ parse_reference(Parser *p, const char *name, const char *space, BfAvroSchema **o
 			return BF_OK;
 	}
 	*out = find_named(p, name);
-	if (*out == NULL)
+	if (*out != NULL)
+		return BF_OK;
+	BF_TRY(parse_referenced(p, name, &more, err));
+	if (!more)
 		BF_FAIL(err, BF_ERR_CORRUPT, "Avro schema refers to \"%.100s\", which it does not define",
 				name);
-	return BF_OK;
+	return parse_reference(p, name, space, out, err);
 }
 
 /* A type given by its name: a primitive, or a named type seen before. */
@@ -183,6 +225,47 @@ parse_name(Parser *p, const char *name, const char *space, BfAvroSchema **out, B
 		if (strcmp(primitives[i].name, name) == 0 && primitives[i].type < BF_AVRO_FIXED)
 			return new_node(p, primitives[i].type, primitives[i].min_bytes, out, err);
 	return parse_reference(p, name, space, out, err);
+}
+
+static BfStatus
+parse_aliases(Parser *p, const json_t *j, const char *const **out, BfError *err)
+{
+	const json_t *aliases = json_object_get(j, "aliases");
+	const char **names;
+
+	if (json_array_size(aliases) == 0)
+		return BF_OK;
+	BF_NEW(p->a, names, json_array_size(aliases) + 1, err);
+	*out = names;
+	for (size_t i = 0; i < json_array_size(aliases); i++)
+		if (json_is_string(json_array_get(aliases, i)))
+		{
+			BF_TRY_PTR(p->a, *names,
+					   bf_arena_strdup(p->a, json_string_value(json_array_get(aliases, i))), err);
+			names++;
+		}
+	return BF_OK;
+}
+
+static BfStatus
+parse_rules(Parser *p, const json_t *j, BfAvroSchema *s, BfError *err)
+{
+	const json_t *fields = json_object_get(j, "fields");
+
+	BF_TRY(parse_aliases(p, j, &s->aliases, err));
+	BF_NEW(p->a, s->field_rules, s->n_children, err);
+	for (int32_t i = 0; i < s->n_children; i++)
+	{
+		const json_t *f = json_array_get(fields, (size_t) i);
+
+		BF_TRY(parse_aliases(p, f, &s->field_rules[i].aliases, err));
+		BF_TRY(bfi_avro_default(p->a, s->children[i], json_object_get(f, "default"),
+								&s->field_rules[i].fallback, err));
+	}
+	s->is_complete = true;
+	s->next_record = p->datum->records;
+	p->datum->records = s;
+	return BF_OK;
 }
 
 static BfStatus
@@ -218,7 +301,7 @@ parse_fields(Parser *p, const json_t *j, const char *space, int depth, BfAvroSch
 	}
 	s->n_children = (int32_t) n;
 	s->min_bytes = (int32_t) (min_bytes > MIN_BYTES_CAP ? MIN_BYTES_CAP : min_bytes);
-	return BF_OK;
+	return p->datum != NULL ? parse_rules(p, j, s, err) : BF_OK;
 }
 
 static BfStatus
@@ -281,6 +364,20 @@ parse_union(Parser *p, const json_t *j, const char *space, int depth, BfAvroSche
 	return BF_OK;
 }
 
+static BfStatus
+parse_connect(Parser *p, const json_t *j, BfAvroSchema *s, BfError *err)
+{
+	const char *name = json_string_value(json_object_get(j, "connect.name"));
+	const char *scale =
+		json_string_value(json_object_get(json_object_get(j, "connect.parameters"), "scale"));
+
+	if (name != NULL)
+		BF_TRY_PTR(p->a, s->connect_name, bf_arena_strdup(p->a, name), err);
+	if (scale != NULL)
+		BF_TRY_PTR(p->a, s->connect_scale, bf_arena_strdup(p->a, scale), err);
+	return BF_OK;
+}
+
 /* Annotations of the type. A decimal that makes no sense is its bare type, as the specification
  * wants it. */
 static BfStatus
@@ -293,6 +390,8 @@ parse_logical(Parser *p, const json_t *j, BfAvroSchema *s, BfError *err)
 	s->key_id = get_id(j, "key-id");
 	s->value_id = get_id(j, "value-id");
 	s->adjust_to_utc = json_is_true(json_object_get(j, "adjust-to-utc"));
+	if (p->datum != NULL)
+		BF_TRY(parse_connect(p, j, s, err));
 	if (logical == NULL)
 		return BF_OK;
 	if (strcmp(logical, "decimal") == 0)
@@ -345,7 +444,6 @@ parse_object(Parser *p, const json_t *j, const char *space, int depth, BfAvroSch
 {
 	const json_t *type = json_object_get(j, "type");
 	const char *name = json_string_value(type);
-	int32_t n_before = p->n_nodes;
 
 	if (name == NULL) /* a wrapped type: {"type": {"type": "long"}} */
 		return parse_node(p, type, space, depth + 1, out, err);
@@ -353,9 +451,8 @@ parse_object(Parser *p, const json_t *j, const char *space, int depth, BfAvroSch
 		if (primitives[i].type >= BF_AVRO_FIXED && strcmp(primitives[i].name, name) == 0)
 			return parse_definition(p, j, primitives[i].type, space, depth, out, err);
 	BF_TRY(parse_name(p, name, space, out, err));
-	BF_ASSERT(p->n_nodes - n_before <= 1);
 	/* A referenced type keeps the annotations of its own definition. */
-	if (p->n_nodes != n_before)
+	if ((*out)->name == NULL)
 		BF_TRY(parse_logical(p, j, *out, err));
 	return BF_OK;
 }
@@ -376,27 +473,68 @@ parse_node(Parser *p, const json_t *j, const char *space, int depth, BfAvroSchem
 	BF_FAIL(err, BF_ERR_CORRUPT, "Avro schema has a type that is neither name, object nor list");
 }
 
-BfStatus
-bfi_avro_schema_parse(BfArena *a, const char *json, size_t n, BfAvroSchema **out, int32_t *n_nodes,
-					  BfError *err)
+static BfStatus
+load(const Parser *p, const char *json, size_t n, json_t **out, BfError *err)
 {
 	json_error_t json_err;
-	json_t *root;
-	Parser *p;
-	BfStatus status;
 
 	if (n > BF_AVRO_SCHEMA_BYTES_MAX)
 		BF_FAIL(err, BF_ERR_LIMIT, "Avro schema is longer than %zu bytes",
 				BF_AVRO_SCHEMA_BYTES_MAX);
-	BF_NEW(a, p, 1, err);
-	p->a = a;
-	root = json_loadb(json, n, JSON_DECODE_ANY, &json_err);
-	if (root == NULL) /* without json_err.text, which quotes what stands there */
+	/* The default of bytes may have zero bytes. */
+	*out =
+		json_loadb(json, n, JSON_DECODE_ANY | (p->datum != NULL ? JSON_ALLOW_NUL : 0), &json_err);
+	if (*out == NULL) /* without json_err.text, which quotes what stands there */
 		BF_FAIL_AT(err, BF_ERR_CORRUPT, json_err.position, "Avro schema is not JSON");
+	return BF_OK;
+}
+
+static BfStatus
+parse_text(Parser *p, const char *json, size_t n, BfAvroSchema **out, BfError *err)
+{
+	json_t *root;
+	BfStatus status;
+
+	BF_TRY(load(p, json, n, &root, err));
 	status = parse_node(p, root, "", 0, out, err);
 	BF_ASSERT(status != BF_OK || (p->n_nodes > 0 && p->n_nodes <= BF_AVRO_NODES_MAX));
 	json_decref(root);
+	return status;
+}
+
+BfStatus
+bfi_avro_schema_parse(BfArena *a, const char *json, size_t n, BfAvroSchema **out, int32_t *n_nodes,
+					  BfError *err)
+{
+	Parser *p;
+
+	BF_NEW(a, p, 1, err);
+	p->a = a;
+	BF_TRY(parse_text(p, json, n, out, err));
 	*n_nodes = p->n_nodes;
+	return BF_OK;
+}
+
+BfStatus
+bf_avro_datum_type(BfArena *a, const BfView *json, int32_t n, BfAvroDatumType *out, BfError *err)
+{
+	BfStatus status = BF_OK;
+	Parser *p;
+
+	BF_ASSERT(n > 0);
+	*out = (BfAvroDatumType){0};
+	BF_NEW(a, p, 1, err);
+	BF_NEW(a, p->references, n, err);
+	p->a = a;
+	p->datum = out;
+	p->n_references = n;
+	for (int32_t i = 1; i < n && status == BF_OK; i++)
+		status = load(p, (const char *) json[i].ptr, json[i].len, &p->references[i], err);
+	if (status == BF_OK)
+		status = parse_text(p, (const char *) json->ptr, json->len, &out->schema, err);
+	for (int32_t i = 1; i < n; i++)
+		json_decref(p->references[i]);
+	out->n_nodes = p->n_nodes;
 	return status;
 }
 

@@ -6,6 +6,8 @@
 #include <curl/curl.h>
 #include <stdatomic.h>
 
+#include "base/ascii.h"
+
 #define LIBRARY "libcurl.so.4"
 #define REQUEST_BYTES_MAX ((size_t) 16 << 20)
 
@@ -93,6 +95,16 @@ bf_http_is_token(const char *token)
 	return p > token && *p == '\0';
 }
 
+BfStatus
+bf_http_escape(BfBuffer *out, BfView text, BfError *err)
+{
+	for (const uint8_t *p = text.ptr; p < text.ptr + text.len; p++)
+		BF_TRY(bf_ascii_letter(*p) || bf_ascii_digit(*p) || *p == '-' || *p == '.' || *p == '_'
+				   ? bf_buffer_u8(out, *p, err)
+				   : bf_buffer_printf(out, err, "%%%02X", *p));
+	return BF_OK;
+}
+
 static BfStatus
 load(const BfNetHost *net, BfError *err)
 {
@@ -173,6 +185,7 @@ set_texts(CURL *h, const BfHttpSettings *s)
 		{CURLOPT_USERNAME, s->token == NULL ? s->user : NULL},
 		{CURLOPT_PASSWORD, s->token == NULL && s->user != NULL ? s->password : NULL},
 		{CURLOPT_XOAUTH2_BEARER, s->token},
+		{CURLOPT_COPYPOSTFIELDS, s->form},
 		{CURLOPT_CAINFO, s->ca_file},
 		{CURLOPT_SSLCERT, s->cert_file},
 		{CURLOPT_SSLKEY, s->key_file},
@@ -247,8 +260,8 @@ take_answer(const Request *r, BfArena *a, BfHttpAnswer *out, BfError *err)
 }
 
 BfStatus
-bf_http_get(const BfNetHost *net, BfArena *a, const BfHttpSettings *settings, const char *url,
-			BfHttpAnswer *out, BfError *err)
+bf_http_request(const BfNetHost *net, BfArena *a, const BfHttpSettings *settings, const char *url,
+				BfHttpAnswer *out, BfError *err)
 {
 	BfArena *own;
 	Request *r;

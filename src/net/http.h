@@ -1,5 +1,5 @@
 /*
- * net/http.h: one GET, through libcurl.
+ * net/http.h: one GET or POST, through libcurl.
  *
  * It goes where the URL says, or to the given proxy, and nowhere else: no redirection is followed,
  * and no proxy or password is taken from the environment.
@@ -23,6 +23,7 @@ typedef struct BfHttpSettings
 	const char *proxy; /* a plain URL */
 	const char *proxy_user;
 	const char *proxy_password;
+	const char *form;  /* URL-encoded; it is sent with POST */
 	int32_t timeout_s; /* for all of it */
 	size_t bytes_max;  /* of the body; more is BF_ERR_LIMIT */
 } BfHttpSettings;
@@ -44,8 +45,10 @@ extern BfView bf_http_next_url(const char **list);
 extern bool bf_http_same_origin(const char *base, const char *url);
 /* Can it stand in a header as a bearer token? */
 extern bool bf_http_is_token(const char *token);
+/* Appends the text as a part of a path, query or form. */
+extern BfStatus bf_http_escape(BfBuffer *out, BfView text, BfError *err) BF_MUST_CHECK;
 /* Of a plain URL, perhaps with a query behind it. Any status is an answer, which is in `a`. */
-extern BfStatus bf_http_get(const BfNetHost *net, BfArena *a, const BfHttpSettings *settings,
-							const char *url, BfHttpAnswer *out, BfError *err) BF_MUST_CHECK;
+extern BfStatus bf_http_request(const BfNetHost *net, BfArena *a, const BfHttpSettings *settings,
+								const char *url, BfHttpAnswer *out, BfError *err) BF_MUST_CHECK;
 
 #endif

@@ -49,9 +49,9 @@ ask_current(const BfHttpService *s, BfArena *a, const char *path, BfHttpAnswer *
 	const char *url;
 
 	BF_TRY_PTR(a, url, bf_arena_printf(a, "%s%s", s->urls[s->current], path), err);
-	BF_TRY(bf_http_get(s->net, a, &s->settings, url, out, err));
+	BF_TRY(bf_http_request(s->net, a, &s->settings, url, out, err));
 	for (int i = 0; i < REDIRECTS_MAX && redirects_inside(s, out); i++)
-		BF_TRY(bf_http_get(s->net, a, &s->settings, out->location, out, err));
+		BF_TRY(bf_http_request(s->net, a, &s->settings, out->location, out, err));
 	return BF_OK;
 }
 

@@ -37,8 +37,12 @@ struct BfKafkaClient
 	rd_kafka_topic_t *topic; /* the one last used */
 	BfiKafkaQuestion question;
 	bool broken;
-	int32_t n_files;				 /* descriptors that were reserved for its brokers */
-	bool answered;					 /* a broker has, ever */
+	int32_t n_files;  /* descriptors that were reserved for its brokers */
+	bool answered;	  /* a broker has, ever */
+	int64_t renew_ms; /* when it needs a new token */
+	int64_t opened_ms;
+	bool all_down;					 /* the library has said so */
+	bool only_refused;				 /* all that was heard of is refused connections */
 	bool sleeps;					 /* see wake() in kafka_fetch.c */
 	rd_kafka_resp_err_t refusal;	 /* of the login or of the broker's certificate */
 	char trouble[BF_ERROR_TEXT_MAX]; /* the last that was heard of */
@@ -78,6 +82,9 @@ bfi_kafka_refused(BfKafkaClient *c, rd_kafka_resp_err_t code, BfError *err) BF_M
 extern void bfi_kafka_fetch_stop(BfKafkaClient *c);
 /* Lets the library stop fetching, and keeps the held records. */
 extern void bfi_kafka_fetch_halt(BfKafkaClient *c);
+
+/* kafka_token.c. Gives the library a token if it needs one, and its last is getting old. */
+extern BfStatus bfi_kafka_renew_token(BfKafkaClient *c, BfError *err) BF_MUST_CHECK;
 
 /* kafka_config.c. *answer = NULL: the brokers do not tell it soon. Else the caller destroys it. */
 extern BfStatus bfi_kafka_ask_config(BfKafkaClient *c, const char *topic, rd_kafka_event_t **answer,

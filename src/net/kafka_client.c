@@ -10,6 +10,8 @@
 
 #define CLIENT_BYTES_MAX ((size_t) 16 << 20)
 #define FIRST_ATTEMPT_MS 500
+/* A host may have further addresses, which are tried after the one that refused. */
+#define IMPATIENT_MS 1000
 #define ATTEMPT_MS_MAX 60000
 /* A pipe for each broker that the library knows of, and perhaps a connection. */
 #define BROKER_FILES 3
@@ -25,7 +27,6 @@ typedef struct Property
 } Property;
 
 static const Property of_all[] = {
-	{"client.id", "bifang_fdw"},
 	{"allow.auto.create.topics", "false"},
 	{"ssl.endpoint.identification.algorithm", "https"},
 	{"socket.nagle.disable", "true"},
@@ -61,7 +62,7 @@ static const Property of_producers[] = {
 	{"queue.buffering.max.kbytes", TEXT(BFI_KAFKA_QUEUE_KB)},
 };
 
-/* The settings that are texts, by what the library calls them. */
+/* The settings that are texts, by what the library calls them; NULL: it is not told. */
 static const struct
 {
 	const char *property;
@@ -76,6 +77,13 @@ static const struct
 	{"ssl.certificate.location", offsetof(BfKafkaSettings, cert_file)},
 	{"ssl.key.location", offsetof(BfKafkaSettings, key_file)},
 	{"ssl.key.password", offsetof(BfKafkaSettings, key_password)},
+	{"client.id", offsetof(BfKafkaSettings, client_id)},
+	{"client.rack", offsetof(BfKafkaSettings, rack)},
+	{"compression.codec", offsetof(BfKafkaSettings, compression)},
+	{NULL, offsetof(BfKafkaSettings, token_url)},
+	{NULL, offsetof(BfKafkaSettings, token_ca_file)},
+	{NULL, offsetof(BfKafkaSettings, scope)},
+	{NULL, offsetof(BfKafkaSettings, extensions)},
 };
 
 static const char *
@@ -112,7 +120,7 @@ bf_kafka_settings_equal(const BfKafkaSettings *x, const BfKafkaSettings *y)
 	}
 	return x->timeout_s == y->timeout_s && x->committed == y->committed &&
 		   x->produces == y->produces && x->batch_bytes == y->batch_bytes &&
-		   x->idempotent == y->idempotent;
+		   x->idempotent == y->idempotent && x->impatient == y->impatient && x->token == y->token;
 }
 
 /* ---- trouble ---- */
@@ -121,7 +129,8 @@ bf_kafka_settings_equal(const BfKafkaSettings *x, const BfKafkaSettings *y)
 static const char *
 without_secrets(const BfKafkaClient *c, const char *text)
 {
-	const char *const secrets[] = {c->settings.password, c->settings.key_password};
+	const char *const secrets[] = {c->settings.password, c->settings.key_password,
+								   c->renew_ms > 0 ? c->settings.token->text : NULL};
 
 	for (size_t i = 0; i < COUNT(secrets); i++)
 		if (secrets[i] != NULL && strstr(text, secrets[i]) != NULL)
@@ -153,8 +162,11 @@ on_error(rd_kafka_t *handle, int code, const char *reason, void *arg)
 	BfKafkaClient *c = arg;
 
 	(void) handle;
+	c->all_down |= code == RD_KAFKA_RESP_ERR__ALL_BROKERS_DOWN;
 	if (code == RD_KAFKA_RESP_ERR__ALL_BROKERS_DOWN || c->refusal != RD_KAFKA_RESP_ERR_NO_ERROR)
 		return;
+	c->only_refused =
+		(c->only_refused || c->trouble[0] == '\0') && strstr(reason, "Connection refused") != NULL;
 	snprintf(c->trouble, sizeof c->trouble, "%s", without_secrets(c, reason));
 	/* Later it is more likely a broker that went away in the middle of it. */
 	if (!c->answered && is_refusal(c, code, reason))
@@ -187,6 +199,12 @@ bfi_kafka_deadline(const BfKafkaClient *c)
 	return now_ms(c) + (int64_t) c->settings.timeout_s * 1000;
 }
 
+static bool
+is_turned_away(const BfKafkaClient *c)
+{
+	return c->settings.impatient && !c->answered && c->all_down && c->only_refused;
+}
+
 BfStatus
 bfi_kafka_go_on(BfKafkaClient *c, int wait_ms, int64_t deadline, rd_kafka_resp_err_t code,
 				BfError *err)
@@ -194,8 +212,13 @@ bfi_kafka_go_on(BfKafkaClient *c, int wait_ms, int64_t deadline, rd_kafka_resp_e
 	BF_ASSERT(wait_ms <= BFI_KAFKA_WAIT_MS);
 	c->rd->poll(c->handle, wait_ms);
 	BF_TRY(bf_check_cancel(c->net->host, err));
+	if (is_turned_away(c) && now_ms(c) >= c->opened_ms + IMPATIENT_MS)
+	{
+		c->broken = true;
+		return bf_net_unreachable(err, "the brokers refuse the connection: %s", c->trouble);
+	}
 	if (c->refusal == RD_KAFKA_RESP_ERR_NO_ERROR && now_ms(c) < deadline)
-		return BF_OK;
+		return bfi_kafka_renew_token(c, err);
 	c->broken = true;
 	if (c->refusal == RD_KAFKA_RESP_ERR__AUTHENTICATION)
 		BF_FAIL(err, BF_ERR_AUTH, "the brokers refuse the login: %s", c->trouble);
@@ -244,7 +267,7 @@ set_all(const BfKafkaClient *c, rd_kafka_conf_t *conf, const Property *p, size_t
 	char why[BF_ERROR_TEXT_MAX];
 
 	for (size_t i = 0; i < n; i++)
-		if (p[i].value != NULL &&
+		if (p[i].name != NULL && p[i].value != NULL &&
 			c->rd->conf_set(conf, p[i].name, p[i].value, why, sizeof why) != RD_KAFKA_CONF_OK)
 			BF_FAIL(err, BF_ERR_UNSUPPORTED, "librdkafka refuses %s: %s", p[i].name,
 					without_secrets(c, why));
@@ -317,6 +340,7 @@ make_client(const BfNetHost *net, BfArena *a, const BfKafkaSettings *settings, B
 	BF_NEW(a, c, 1, err);
 	*c = (BfKafkaClient){.net = net, .arena = a, .users = 1, .fetch.partition = -1};
 	BF_TRY(bf_kafka_settings_copy(a, settings, &c->settings, err));
+	c->opened_ms = now_ms(c);
 	BF_TRY(bfi_rdkafka(net, &c->rd, err));
 	conf = c->rd->conf_new();
 	if (configure(c, conf, err) == BF_OK)
@@ -435,6 +459,7 @@ bfi_kafka_use_topic(BfKafkaClient *c, const char *topic, BfError *err)
 	BF_ASSERT(c->fetch.partition < 0);
 	if (c->broken)
 		return bf_net_unreachable(err, "the connection to the brokers has failed before");
+	BF_TRY(bfi_kafka_renew_token(c, err));
 	if (c->topic != NULL && strcmp(c->rd->topic_name(c->topic), topic) == 0)
 		return BF_OK;
 	if (c->topic != NULL)
@@ -483,6 +508,8 @@ ask(BfKafkaClient *c, Attempts *t, BfError *err)
 
 	BF_ASSERT(!t->done && !c->broken);
 	q->timeout_ms = left < 1 ? 1 : left < t->timeout_ms ? (int) left : t->timeout_ms;
+	if (is_turned_away(c) && q->timeout_ms > FIRST_ATTEMPT_MS)
+		q->timeout_ms = FIRST_ATTEMPT_MS;
 	t->timeout_ms = t->timeout_ms < ATTEMPT_MS_MAX ? t->timeout_ms * 2 : t->timeout_ms;
 	atomic_fetch_add(&c->users, 1);
 	if (!c->net->errand(attempt, c, BF_ERRAND_UNTIL_CANCELLED))
@@ -523,6 +550,7 @@ ask_metadata(BfKafkaClient *c, bool all_topics, BfError *err)
 BfStatus
 bf_kafka_topics(BfKafkaClient *c, BfArena *a, const char ***names, int32_t *n, BfError *err)
 {
+	BF_TRY(bfi_kafka_renew_token(c, err));
 	BF_TRY(ask_metadata(c, true, err));
 	*n = c->question.metadata->topic_cnt;
 	BF_NEW(a, *names, *n, err);

@@ -12,7 +12,7 @@
 #define BF_NET_KAFKA_CLIENT_H
 
 #include "base/bytes.h"
-#include "net/outside.h"
+#include "net/oauth.h"
 
 /* Texts are NULL where there is none. */
 typedef struct BfKafkaSettings
@@ -26,11 +26,21 @@ typedef struct BfKafkaSettings
 	const char *cert_file;
 	const char *key_file;
 	const char *key_password;
+	const char *client_id;
+	const char *rack;
+	const char *compression; /* of a producer */
+	/* Of OAUTHBEARER, whose client has the user as its id and the password as its secret. */
+	const char *token_url;
+	const char *token_ca_file;
+	const char *scope;
+	const char *extensions; /* name=value,name=value */
+	BfOauthToken *token;	/* borrowed: outlives the client, and may be shared with others */
 	int32_t timeout_s;
 	int32_t batch_bytes; /* of a producer's batches, at most; 0: as the library has it */
 	bool idempotent;	 /* of a producer */
 	bool committed;		 /* records of aborted and open transactions are not there */
 	bool produces;
+	bool impatient; /* fails soon if every broker refuses the first connection */
 } BfKafkaSettings;
 
 extern BfStatus bf_kafka_settings_copy(BfArena *a, const BfKafkaSettings *from, BfKafkaSettings *to,

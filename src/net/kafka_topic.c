@@ -353,3 +353,39 @@ bf_kafka_cursor_next(BfKafkaCursor *k, BfKafkaEach each, void *arg, BfError *err
 		return bf_kafka_fetch_rest(c, last_wanted(&k->part), err);
 	return BF_OK;
 }
+
+typedef struct Search
+{
+	int64_t time_ms;
+	int64_t found; /* -1: nothing yet */
+} Search;
+
+static BfStatus
+note_if_late(void *arg, const BfKafkaRecord *r, BfError *err)
+{
+	Search *s = arg;
+
+	(void) err;
+	if (s->found < 0 && r->timestamp_ms >= s->time_ms)
+		s->found = r->offset;
+	return BF_OK;
+}
+
+BfStatus
+bf_kafka_offset_at(BfKafkaClient *c, const char *topic, int32_t partition, BfRange offsets,
+				   int64_t time_ms, int64_t *out, BfError *err)
+{
+	BfKafkaPart part = {.topic = topic,
+						.partition = partition,
+						.offsets = {.n = 1, .ranges = &offsets},
+						.time_first_ms = time_ms,
+						.witness.partition = -1};
+	Search s = {time_ms, -1};
+
+	if (offsets.first <= offsets.last)
+		for (BfKafkaCursor k = bf_kafka_cursor(c, &part); !k.done && s.found < 0;)
+			BF_TRY(bf_kafka_cursor_next(&k, note_if_late, &s, err));
+	bfi_kafka_fetch_stop(c);
+	*out = s.found >= 0 ? s.found : offsets.last + 1;
+	return BF_OK;
+}

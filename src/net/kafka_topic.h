@@ -48,6 +48,12 @@ extern BfStatus bf_kafka_origin(BfKafkaClient *c, const char *topic, int32_t par
 extern BfStatus bf_kafka_check_witness(BfKafkaClient *c, const char *topic, const BfKafkaWitness *w,
 									   BfError *err) BF_MUST_CHECK;
 
+/* The first of those offsets whose record is not older than the time; the one behind them if there
+ * is none. */
+extern BfStatus
+bf_kafka_offset_at(BfKafkaClient *c, const char *topic, int32_t partition, BfRange offsets,
+				   int64_t time_ms, int64_t *out, BfError *err) BF_MUST_CHECK;
+
 /* What is to be read of a moment. All is borrowed. */
 typedef struct BfKafkaPart
 {

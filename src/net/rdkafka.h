@@ -23,7 +23,7 @@
 	X(event_error) X(event_destroy) X(event_DescribeConfigs_result) \
 	X(DescribeConfigs_result_resources) X(ConfigResource_configs) \
 	X(ConfigEntry_name) X(ConfigEntry_value) \
-	X(produceva) X(flush) X(error_code) X(error_destroy)
+	X(oauthbearer_set_token) X(produceva) X(flush) X(error_code) X(error_destroy)
 /* clang-format on */
 
 #define BFI_RDKAFKA_MEMBER(name) __typeof__(rd_kafka_##name) *name;

@@ -89,6 +89,8 @@ end_scan(ForeignScanState *node)
 	if (n != NULL)
 	{
 		bifang_scan_stop(n->scan);
+		if (n->scan->work != NULL && n->scan->work->at_end != NULL)
+			n->scan->work->at_end(n->scan->work);
 		MemoryContextDelete(n->scan->cxt);
 		if (n->shared_plan != NULL)
 			dsm_detach(n->shared_plan);

@@ -25,8 +25,8 @@ check_json(BfArena *a, const BfValueSchema *s, BfView value, const BfBuffer *jso
 	one->len = 0;
 	FUZZ_CHECK(bf_buffer_append(one, value.ptr, value.len, &err) == BF_OK);
 	FUZZ_CHECK(bf_buffer_append(one, unknown, sizeof unknown, &err) == BF_OK);
-	FUZZ_CHECK(bf_value_schema_json(s, a, NULL, (BfView){one->data, (uint32_t) one->len}, other,
-									&err) == BF_OK);
+	FUZZ_CHECK(bf_value_schema_json(s, a, NULL, (BfView){one->data, (uint32_t) one->len},
+									(BfValueJson){other, NULL}, &err) == BF_OK);
 	FUZZ_CHECK(other->len == json->len && memcmp(other->data, json->data, json->len) == 0);
 }
 
@@ -43,9 +43,9 @@ bf_fuzz_protobuf(const uint8_t *data, size_t size)
 	BfError err;
 
 	FUZZ_CHECK(bf_buffer_new(a, BYTES_MAX, &json, &err) == BF_OK);
-	if (bf_value_schema_new(a, &encoding, (BfView){data, (uint32_t) set_bytes}, &s, &err) ==
+	if (bf_value_schema_new(a, &encoding, &(BfView){data, (uint32_t) set_bytes}, 1, &s, &err) ==
 			BF_OK &&
-		bf_value_schema_json(s, a, NULL, value, json, &err) == BF_OK)
+		bf_value_schema_json(s, a, NULL, value, (BfValueJson){json, NULL}, &err) == BF_OK)
 		check_json(a, s, value, json);
 	bf_arena_free(a);
 	return 0;

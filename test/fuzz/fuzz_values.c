@@ -33,14 +33,14 @@ read_as(BfField member, const char *path, const uint8_t *data, size_t size)
 	const uint8_t *zero = memchr(data, 0, size);
 	const uint8_t *value = zero != NULL ? zero + 1 : data;
 	BfField fields[] = {{.type = BF_TYPE(BINARY)}, {.type = BF_TYPE(STRING)}, member};
-	const char *paths[] = {NULL, NULL, path};
-	BfValueSpec spec = {
-		.encoding = {zero == NULL ? BF_VALUES_JSON : BF_VALUES_AVRO, BF_FRAMING_NONE, NULL},
-		.bad_records = BF_BAD_NULL,
-		.schemas = (const char *) data,
-		.schema = {0, 3, fields},
-		.reason_field = 1,
-		.paths = paths};
+	BfValueMember members[] = {{0}, {0}, {.path = path}};
+	BfValueSpec spec = {.value = {.encoding = {zero == NULL ? BF_VALUES_JSON : BF_VALUES_AVRO,
+											   BF_FRAMING_NONE, NULL},
+								  .schemas = (const char *) data},
+						.bad_records = BF_BAD_NULL,
+						.schema = {0, 3, fields},
+						.reason_field = 1,
+						.members = members};
 	BfProjection wanted = {&spec.schema, asked, 2, false}, below;
 	BfReader log = {next, name};
 	BfValueDecoder *d;
@@ -51,7 +51,8 @@ read_as(BfField member, const char *path, const uint8_t *data, size_t size)
 	record->n_rows = 1;
 	record->entry = &entry;
 	record->cols->data.view[0] = (BfView){value, (uint32_t) (data + size - value)};
-	if (bf_value_decoder_new(a, &spec, &wanted, &bad, &below, &d, &err) == BF_OK)
+	if (bf_value_decoder_new(a, &spec, &wanted, (BfValueReport){.n_bad = &bad}, &below, &d, &err) ==
+		BF_OK)
 	{
 		BfReader *r = bf_value_decoder_over(d, &log);
 		const BfBatch *b;

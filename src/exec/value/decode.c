@@ -1,29 +1,18 @@
-/* Values as columns; see decode.h. */
+/* Keys and values as columns; see decode.h. */
 #include "exec/value/decode.h"
 
-#include "base/ascii.h"
-#include "base/text.h"
 #include "exec/value/internal.h"
 #include "vec/fill.h"
 
-#define RECORD_BYTES_MAX ((size_t) 256 << 20)
 #define BATCH_BYTES_MAX ((size_t) 1 << 30)
-#define FRAME_BYTES 5
-#define ANY_ID (-1)
 
-typedef struct Writer
+/* Where a record makes several rows, the log's columns are copied row by row. */
+typedef struct Repeated
 {
-	int64_t id;
-	const BfValueSchema *schema;
-} Writer;
-
-typedef struct Member
-{
-	const BfField *field;
-	BfVector *vector;
-	int32_t n_steps;
-	char *steps; /* each ends with a zero byte */
-} Member;
+	int32_t records[BF_BATCH_ROWS]; /* by row */
+	int64_t entries[BF_BATCH_ROWS];
+	int64_t timestamps[BF_BATCH_ROWS];
+} Repeated;
 
 struct BfValueDecoder
 {
@@ -32,200 +21,67 @@ struct BfValueDecoder
 	const BfValueSpec *spec;
 	BfProjection wanted;
 	bool needed; /* else the log's batches are all that is wanted */
-	int64_t *n_bad;
+	BfValueReport report;
 	BfArena *arena;
-	BfArena *of_batch;
-	BfArena *of_record;
-	BfBuffer *json;
-	BfBuffer *nodes;
-	int32_t n_writers;
-	Writer *writers;
-	int32_t n_members;
-	Member *members;	 /* those that are looked at */
-	BfValueNames *names; /* their first steps; NULL: one is the whole value */
-	int32_t *below;		 /* by field of the log: its vector there */
-	BfVector *vectors;	 /* by field, from the reason on */
+	BfArena *of_batch; /* lives as long as `in` */
+	BfiSource *value;  /* NULL: it is not decoded */
+	BfiSource *key;
+	int32_t n_columns;
+	BfiColumn *columns; /* the members that are looked at */
+	int32_t *below;		/* by field of the log: its vector there */
+	BfVector *vectors;	/* by field: from the reason on, and all with `repeated` */
 	BfVector *cols;
+	Repeated *repeated; /* NULL: each record is one row */
+	const BfBatch *in;	/* NULL: all of its records are read */
+	int32_t record;		/* of `in`, the last that was begun */
+	bool reported;		/* that record, to the sink */
 	BfBatch batch;
 	uint64_t good[BF_VALIDITY_WORDS];
 };
 
-/* ---- a member ---- */
+/* ---- a row ---- */
 
-static BfStatus
-put_text(BfValueDecoder *d, BfView text, bool quoted, const BfField *f, BfVector *v, int32_t row,
-		 BfError *err)
+static BfView
+bytes_of(const BfValueDecoder *d, const BfValueSource *source)
 {
-	uint8_t *room = NULL;
-	char type[64];
+	const BfVector *v = &d->in->cols[d->below[source->field]];
+	BfView bytes;
 
-	BF_ASSERT(text.ptr != NULL);
-	if (f->type.kind == BF_KIND_STRING)
-	{
-		BF_DATA(err,
-				f->doc == NULL || strcmp(f->doc, BF_VALUE_NUMERIC) != 0 ||
-					(text.len > 0 && bfi_json_number(text) == text.len),
-				-1, "a number is expected");
-		v->data.view[row] = text;
-		return BF_OK;
-	}
-	if (v->storage == BF_STORE_VIEW)
-		BF_NEW_RAW(d->of_batch, room, text.len, err);
-	if (bfi_value_scalar(text, quoted, room, v, row))
-		return BF_OK;
-	bf_type_name(f->type, type, sizeof type);
-	BF_FAIL(err, BF_ERR_CORRUPT, "the value does not fit type %s", type);
+	BF_ASSERT(v->form == BF_VEC_FLAT && v->storage == BF_STORE_VIEW);
+	if (v->validity != NULL && !bf_valid(v->validity, d->record))
+		return (BfView){NULL, 0};
+	bytes = v->data.view[d->record];
+	return bytes.len > 0 ? bytes : (BfView){(const uint8_t *) "", 0};
 }
 
+/* The reason does not quote the value: the role may not have the right to all columns. */
 static BfStatus
-put_node(BfValueDecoder *d, const BfJsonNode *n, const BfField *f, BfVector *v, int32_t row,
-		 BfError *err)
-{
-	BfView text;
-	int32_t item;
-
-	BF_ASSERT(v->n_children == f->n_children);
-	bf_fill_begin(v, row, n != NULL && n->kind != BF_JSON_NULL);
-	if (n == NULL || n->kind == BF_JSON_NULL)
-		return BF_OK;
-	switch (f->type.kind)
-	{
-		case BF_KIND_STRUCT:
-			BF_DATA(err, n->kind == BF_JSON_OBJECT, -1, "an object is expected");
-			for (int32_t i = 0; i < f->n_children; i++)
-				BF_TRY(put_node(d, bfi_json_member(n, f->children[i].name), &f->children[i],
-								&v->children[i], row, err));
-			return BF_OK;
-		case BF_KIND_LIST:
-			BF_DATA(err, n->kind == BF_JSON_ARRAY, -1, "an array is expected");
-			for (const BfJsonNode *e = n + 1; e < n + n->n_nodes; e += e->n_nodes)
-			{
-				BF_TRY(bf_check_cancel(bf_arena_host(d->arena), err));
-				BF_TRY(bf_fill_items(d->arena, v, row, 1, &item, err));
-				BF_TRY(put_node(d, e, f->children, v->children, item, err));
-			}
-			return BF_OK;
-		case BF_KIND_JSON:
-			v->data.view[row] = n->text;
-			/* For what jsonb would refuse. */
-			return bfi_json_unescape(d->of_record, n->text, &text, err);
-		default: break;
-	}
-	text = n->text;
-	if (n->kind == BF_JSON_STRING)
-		BF_TRY(bfi_json_string(d->of_batch, n, &text, err));
-	return put_text(d, text, n->kind == BF_JSON_STRING, f, v, row, err);
-}
-
-static BfStatus
-put_member(BfValueDecoder *d, const BfJsonNode *n, const Member *m, int32_t row, BfError *err)
-{
-	const char *step = m->steps;
-
-	for (int32_t i = 0; i < m->n_steps && n != NULL && n->kind != BF_JSON_NULL; i++)
-	{
-		const BfJsonNode *end = n + n->n_nodes;
-		size_t len = strlen(step);
-		int64_t index;
-
-		if (n->kind == BF_JSON_OBJECT)
-			n = bfi_json_member(n, step);
-		else
-		{
-			BF_DATA(err,
-					n->kind == BF_JSON_ARRAY && len > 0 &&
-						bf_ascii_number(step, len, INT32_MAX, &index) == len,
-					-1, "an object is expected");
-			for (n++; n < end && index != 0; index--)
-				n += n->n_nodes;
-			BF_ASSERT(n <= end);
-			n = n < end ? n : NULL;
-		}
-		step += len + 1;
-	}
-	return put_node(d, n, m->field, m->vector, row, err);
-}
-
-/* ---- a record ---- */
-
-/* *out = NULL: there is none of that id. */
-static BfStatus
-writer_schema(BfValueDecoder *d, int64_t id, const BfValueSchema **out, BfError *err)
-{
-	if (d->spec->registry != NULL)
-		return bf_registry_schema(d->spec->registry, id, out, err);
-	BF_ASSERT(d->n_writers > 0);
-	*out = NULL;
-	for (const Writer *w = d->writers; *out == NULL && w < d->writers + d->n_writers; w++)
-		if (w->id == ANY_ID || w->id == id)
-			*out = w->schema;
-	return BF_OK;
-}
-
-/* A record that is too much by itself is a bad one, or it would end every scan that meets it. */
-static BfStatus
-of_one_record(BfStatus status, BfError *err)
-{
-	if (status == BF_ERR_LIMIT)
-		return err->code = BF_ERR_CORRUPT;
-	return status;
-}
-
-static BfStatus
-as_json(BfValueDecoder *d, int64_t id, BfView *value, BfError *err)
-{
-	const BfValueSchema *schema;
-
-	BF_TRY(writer_schema(d, id, &schema, err));
-	BF_DATA(err, schema != NULL, -1, "schema %lld is not known", (long long) id);
-	d->json->len = 0;
-	BF_TRY(of_one_record(bf_value_schema_json(schema, d->of_record, d->names, *value, d->json, err),
-						 err));
-	value->len = (uint32_t) d->json->len;
-	BF_TRY_PTR(d->of_batch, value->ptr, bf_arena_memdup(d->of_batch, d->json->data, value->len),
-			   err);
-	return BF_OK;
-}
-
-static BfStatus
-decode(BfValueDecoder *d, BfView value, int32_t row, BfError *err)
-{
-	const BfJsonNode *root = NULL;
-	int64_t id = ANY_ID;
-
-	bf_arena_reset(d->of_record);
-	if (d->spec->encoding.framing == BF_FRAMING_CONFLUENT)
-	{
-		BF_DATA(err, value.len >= FRAME_BYTES && value.ptr[0] == 0, -1,
-				"the value does not begin with a zero byte and the id of a schema");
-		id = bf_load32be(value.ptr + 1);
-		value = (BfView){value.ptr + FRAME_BYTES, value.len - FRAME_BYTES};
-	}
-	if (bf_values_have_schemas(d->spec->encoding.format))
-		BF_TRY(as_json(d, id, &value, err));
-	for (uint32_t i = 0, n; i < value.len; i += n)
-	{
-		n = value.ptr[i] < 0x80 ? value.ptr[i] != 0 : bf_utf8_length(value.ptr + i, value.len - i);
-		BF_DATA(err, n > 0, -1, "the value has bytes that are no text in UTF-8");
-	}
-	if (d->spec->encoding.format != BF_VALUES_TEXT)
-		BF_TRY(of_one_record(bfi_json_parse(d->of_record, value, d->nodes, &root, err), err));
-	for (const Member *m = d->members; m < d->members + d->n_members; m++)
-	{
-		bf_fill_begin(m->vector, row, true);
-		if ((root != NULL ? put_member(d, root, m, row, err)
-						  : put_text(d, value, true, m->field, m->vector, row, err)) != BF_OK)
-			return bf_error_column(err, m->field->name);
-	}
-	return BF_OK;
-}
-
-/* No reason quotes the value: the role may not have the right to all columns. */
-static BfStatus
-bad_record(BfValueDecoder *d, int32_t row, const BfError *why, BfError *err)
+note_reason(BfValueDecoder *d, int32_t row, const BfError *why, bool skipped, BfError *err)
 {
 	BfVector *reasons = &d->vectors[d->spec->reason_field];
-	const char *text;
+	BfBadRecord bad = {.entry = d->in->entry[d->record], .skipped = skipped};
+
+	if (bf_valid(reasons->validity, row))
+		return BF_OK;
+	BF_TRY_PTR(d->of_batch, bad.reason,
+			   bf_arena_printf(d->of_batch, "%s%s%s", why->column,
+							   why->column[0] != '\0' ? ": " : "", why->text),
+			   err);
+	++*d->report.n_bad;
+	bf_fill_begin(reasons, row, true);
+	reasons->data.view[row] = (BfView){(const uint8_t *) bad.reason, (uint32_t) strlen(bad.reason)};
+	if (d->report.sink.put == NULL || d->reported)
+		return BF_OK;
+	d->reported = true;
+	bad.key = bytes_of(d, &d->spec->key);
+	bad.value = bytes_of(d, &d->spec->value);
+	return d->report.sink.put(d->report.sink.arg, &bad, err);
+}
+
+static BfStatus
+bad_row(BfValueDecoder *d, int32_t row, const BfError *why, BfError *err)
+{
+	bool skip = d->spec->bad_records == BF_BAD_SKIP;
 
 	BF_ASSERT(why->code != BF_OK);
 	if (why->code != BF_ERR_CORRUPT)
@@ -233,67 +89,168 @@ bad_record(BfValueDecoder *d, int32_t row, const BfError *why, BfError *err)
 		*err = *why;
 		return bf_error_object(err, d->log->name(d->log));
 	}
-	BF_TRY_PTR(d->of_batch, text,
-			   bf_arena_printf(d->of_batch, "%s%s%s", why->column,
-							   why->column[0] != '\0' ? ": " : "", why->text),
-			   err);
 	if (d->spec->bad_records == BF_BAD_ERROR)
 	{
-		bf_error(err, BF_ERR_VALUE, "bad record at offset %lld: %s",
-				 (long long) d->batch.entry[row], text);
+		bf_error(err, BF_ERR_VALUE, "bad record at offset %lld: %s%s%s",
+				 (long long) d->in->entry[d->record], why->column,
+				 why->column[0] != '\0' ? ": " : "", why->text);
 		return bf_error_object(err, d->log->name(d->log));
 	}
-	++*d->n_bad;
-	bf_fill_begin(reasons, row, true);
-	reasons->data.view[row] = (BfView){(const uint8_t *) text, (uint32_t) strlen(text)};
-	if (d->spec->bad_records == BF_BAD_SKIP)
+	for (int32_t i = 0; i < d->n_columns; i++)
+		bf_fill_begin(d->columns[i].vector, row, false);
+	if (skip)
 	{
 		bf_validity_set(d->good, row, false);
 		d->batch.selected = d->good;
 		d->batch.n_selected--;
 	}
+	return note_reason(d, row, why, skip, err);
+}
+
+static BfStatus
+put_columns(BfValueDecoder *d, int32_t row, BfError *err)
+{
+	for (const BfiColumn *c = d->columns; c < d->columns + d->n_columns; c++)
+	{
+		BfError why;
+
+		if (bfi_column_put(c, row, err) == BF_OK)
+			continue;
+		if (bf_error_column(err, c->field->name) != BF_ERR_CORRUPT ||
+			d->spec->bad_members != BF_BAD_MEMBER_NULL)
+			return err->code;
+		why = *err;
+		bf_fill_begin(c->vector, row, false);
+		BF_TRY(note_reason(d, row, &why, false, err));
+	}
 	return BF_OK;
+}
+
+static bool
+record_has_more(const BfValueDecoder *d)
+{
+	return d->value != NULL && bfi_source_has_more(d->value);
+}
+
+static bool
+batch_has_more(const BfValueDecoder *d)
+{
+	return d->record + 1 < d->in->n_rows || record_has_more(d);
+}
+
+/* Moves to the next row of the record, or to the next record, which may have no row. */
+static BfStatus
+advance(BfValueDecoder *d, bool *has_row, BfError *err)
+{
+	*has_row = true;
+	if (record_has_more(d))
+		return bfi_source_next(d->value, err);
+	d->record++;
+	d->reported = false;
+	if (d->key != NULL &&
+		bfi_source_begin(d->key, bytes_of(d, &d->spec->key), has_row, err) != BF_OK)
+		return bf_error_column(err, "key");
+	return d->value != NULL ? bfi_source_begin(d->value, bytes_of(d, &d->spec->value), has_row, err)
+							: BF_OK;
+}
+
+static BfStatus
+decode_row(BfValueDecoder *d, BfError *err)
+{
+	int32_t row = d->batch.n_rows;
+	bool has_row;
+	BfError why;
+	BfStatus status = advance(d, &has_row, &why);
+
+	if (status == BF_OK && !has_row)
+		return BF_OK;
+	d->batch.n_rows++;
+	d->batch.n_selected++;
+	if (d->repeated != NULL)
+		d->repeated->records[row] = d->record;
+	bf_validity_set(d->good, row, true);
+	bf_fill_begin(&d->vectors[d->spec->reason_field], row, false);
+	if (status == BF_OK && put_columns(d, row, &why) == BF_OK)
+		return BF_OK;
+	return bad_row(d, row, &why, err);
 }
 
 /* ---- a batch ---- */
 
+/* The only nested columns of logs are flat lists. */
 static BfStatus
-decode_batch(BfValueDecoder *d, const BfBatch *in, BfError *err)
+copy_value(BfArena *a, const BfVector *from, int32_t at, BfVector *to, int32_t row, BfError *err)
 {
-	const BfVector *values = &in->cols[d->below[d->spec->value_field]];
+	bool valid = from->validity == NULL || bf_valid(from->validity, at);
+	size_t size = bf_storage_size(to->storage);
+	int32_t item;
+	BfValue v;
 
-	BF_ASSERT(in->selected == NULL && in->entry != NULL);
-	BF_ASSERT(values->form == BF_VEC_FLAT && values->storage == BF_STORE_VIEW);
-	bf_arena_reset(d->of_batch);
+	if (to->type.kind != BF_KIND_LIST)
+	{
+		BF_ASSERT(from->storage == to->storage && size > 0);
+		valid = bf_vector_get(from, at, &v);
+		bf_fill_begin(to, row, valid);
+		if (valid)
+			memcpy((char *) to->data.raw + (size_t) row * size, &v.v, size);
+		return BF_OK;
+	}
+	BF_ASSERT(from->form == BF_VEC_FLAT);
+	bf_fill_begin(to, row, valid);
+	for (int32_t i = from->offsets[at]; valid && i < from->offsets[at + 1]; i++)
+	{
+		BF_TRY(bf_fill_items(a, to, row, 1, &item, err));
+		BF_TRY(copy_value(a, from->children, i, to->children, item, err));
+	}
+	return BF_OK;
+}
+
+static void
+repeat_entries(BfValueDecoder *d)
+{
+	Repeated *r = d->repeated;
+
+	for (int32_t row = 0; row < d->batch.n_rows; row++)
+	{
+		r->entries[row] = d->in->entry[r->records[row]];
+		r->timestamps[row] = d->in->timestamp != NULL ? d->in->timestamp[r->records[row]] : -1;
+	}
+	d->batch.entry = r->entries;
+	d->batch.timestamp = d->in->timestamp != NULL ? r->timestamps : NULL;
+}
+
+static BfStatus
+decode_batch(BfValueDecoder *d, BfError *err)
+{
 	memset(d->good, 0, sizeof d->good);
-	d->batch = *in;
-	d->batch.n_selected = in->n_rows;
+	d->batch = *d->in;
+	d->batch.n_rows = d->batch.n_selected = 0;
 	d->batch.cols = d->cols;
 	d->batch.n_cols = d->wanted.n_fields;
-	for (int32_t row = 0; row < in->n_rows; row++)
+	while (d->batch.n_rows < BF_BATCH_ROWS && batch_has_more(d))
 	{
-		BfError why;
-
 		BF_TRY(bf_check_cancel(bf_arena_host(d->arena), err));
-		bf_validity_set(d->good, row, true);
-		bf_fill_begin(&d->vectors[d->spec->reason_field], row, false);
-		if (values->validity == NULL || bf_valid(values->validity, row))
-		{
-			if (decode(d, values->data.view[row], row, &why) == BF_OK)
-				continue;
-			BF_TRY(bad_record(d, row, &why, err));
-		}
-		for (int32_t i = 0; i < d->n_members; i++)
-			bf_fill_begin(d->members[i].vector, row, false);
+		BF_TRY(decode_row(d, err));
 	}
-	for (int32_t i = 0; i < d->wanted.n_fields; i++)
+	if (d->repeated != NULL)
+		repeat_entries(d);
+	for (int32_t i = 0; i < d->wanted.n_fields && d->batch.n_rows > 0; i++)
 	{
 		int32_t f = d->wanted.fields[i];
+		bool of_log = f < d->spec->reason_field;
 
-		if (f >= d->spec->reason_field)
-			bf_fill_end(&d->vectors[f], in->n_rows);
-		d->cols[i] = f < d->spec->reason_field ? in->cols[d->below[f]] : d->vectors[f];
+		if (of_log && d->repeated == NULL)
+		{
+			d->cols[i] = d->in->cols[d->below[f]];
+			continue;
+		}
+		for (int32_t row = 0; of_log && row < d->batch.n_rows; row++)
+			BF_TRY(copy_value(d->arena, &d->in->cols[d->below[f]], d->repeated->records[row],
+							  &d->vectors[f], row, err));
+		bf_fill_end(&d->vectors[f], d->batch.n_rows);
+		d->cols[i] = d->vectors[f];
 	}
+	d->in = batch_has_more(d) ? d->in : NULL;
 	return BF_OK;
 }
 
@@ -302,12 +259,19 @@ decoder_next(BfReader *reader, const BfBatch **out, BfError *err)
 {
 	BfValueDecoder *d = (BfValueDecoder *) (void *) reader;
 
+	*out = NULL;
 	do
 	{
-		BF_TRY(d->log->next(d->log, out, err));
-		if (*out == NULL)
-			return BF_OK;
-		BF_TRY(decode_batch(d, *out, err));
+		if (d->in == NULL)
+		{
+			BF_TRY(d->log->next(d->log, &d->in, err));
+			if (d->in == NULL)
+				return BF_OK;
+			BF_ASSERT(d->in->selected == NULL && d->in->entry != NULL);
+			bf_arena_reset(d->of_batch);
+			d->record = -1;
+		}
+		BF_TRY(decode_batch(d, err));
 	} while (d->batch.n_selected == 0);
 	*out = &d->batch;
 	return BF_OK;
@@ -324,148 +288,135 @@ decoder_name(const BfReader *reader)
 /* ---- making one ---- */
 
 static BfStatus
-add_writer(BfValueDecoder *d, int64_t id, BfView text, BfError *err)
+use_source(BfValueDecoder *d, const BfValueSource *spec, BfError *err)
 {
-	Writer *w = &d->writers[d->n_writers++];
+	BfiSource **s = spec->is_key ? &d->key : &d->value;
 
-	w->id = id;
-	if (d->spec->encoding.format == BF_VALUES_PROTOBUF)
-		BF_TRY(bfi_descriptors(d->arena, text, &text, err));
-	return bf_value_schema_new(d->arena, &d->spec->encoding, text, &w->schema, err);
-}
-
-static BfStatus
-make_writers(BfValueDecoder *d, const char *schemas, BfError *err)
-{
-	BfView text = {(const uint8_t *) schemas, (uint32_t) strlen(schemas)};
-	bool avro = d->spec->encoding.format == BF_VALUES_AVRO;
-	const BfJsonNode *root = NULL;
-
-	if (schemas[strspn(schemas, " \t\r\n")] == '{')
-		BF_TRY(bfi_json_parse(d->of_record, text, d->nodes, &root, err));
-	BF_NEW(d->arena, d->writers, root != NULL ? root->n_nodes : 1, err);
-	if (root == NULL || root->n_nodes == 1 || bfi_json_member(root, "type") != NULL)
-		return add_writer(d, ANY_ID, text, err);
-	BF_DATA(err, d->spec->encoding.framing != BF_FRAMING_NONE, -1, "schemas by id need a framing");
-	for (const BfJsonNode *n = root + 1; n < root + root->n_nodes; n += n->n_nodes)
-	{
-		int64_t id;
-
-		BF_DATA(err,
-				bf_ascii_number(n->name.ptr, n->name.len, UINT32_MAX, &id) == n->name.len &&
-					id >= 0,
-				-1, "the id of a schema is no number");
-		text = n->text;
-		if (!avro && n->kind == BF_JSON_STRING)
-			BF_TRY(bfi_json_string(d->arena, n, &text, err));
-		BF_TRY(add_writer(d, id, text, err));
-	}
+	if (*s != NULL || spec->encoding.format == BF_VALUES_BYTES)
+		return BF_OK;
+	BF_NEW(d->arena, *s, 1, err);
+	BF_TRY(bfi_source_init(d->arena, spec, *s, err));
+	(*s)->rows = spec->is_key ? BF_VALUE_ROWS_RECORD : d->spec->rows;
+	(*s)->seen = d->spec->seen;
+	(*s)->of_batch = d->of_batch;
 	return BF_OK;
 }
 
 static BfStatus
-check_message(const BfValueDecoder *d, BfError *err)
-{
-	for (int32_t i = 0; i < d->n_writers; i++)
-		if (bf_value_schema_fits(d->writers[i].schema))
-			return BF_OK;
-	BF_FAIL(err, BF_ERR_VALUE, "there is no message %s", d->spec->encoding.message);
-}
-
-static BfStatus
-add_member(BfValueDecoder *d, int32_t field, BfError *err)
-{
-	Member *m = &d->members[d->n_members++];
-	const char *p = d->spec->paths[field];
-	char *to;
-
-	BF_ASSERT(*p == '\0' || *p == '/');
-	BF_NEW(d->arena, to, strlen(p) + 1, err);
-	*m = (Member){&d->spec->schema.fields[field], &d->vectors[field], 0, to + 1};
-	for (; *p != '\0'; p++, to++)
-		if (*p == '/')
-			m->n_steps++;
-		else if (*p == '~' && (p[1] == '0' || p[1] == '1'))
-			*to = *++p == '0' ? '~' : '/';
-		else
-			*to = *p;
-	return bf_vector_init_field(d->arena, m->vector, m->field, BF_BATCH_ROWS, err);
-}
-
-static BfStatus
-make_columns(BfValueDecoder *d, BfProjection *below, BfError *err)
+add_column(BfValueDecoder *d, int32_t field, BfError *err)
 {
 	const BfValueSpec *spec = d->spec;
-	int32_t *fields;
-	bool *asked;
+	const BfValueMember *m = &spec->members[field];
+	BfiColumn *c = &d->columns[d->n_columns++];
 
-	BF_NEW(d->arena, asked, spec->schema.n_fields, err);
+	BF_TRY(use_source(d, m->of_key ? &spec->key : &spec->value, err));
+	*c = (BfiColumn){.field = &spec->schema.fields[field],
+					 .member = m,
+					 .source = m->of_key ? d->key : d->value,
+					 .vector = &d->vectors[field],
+					 .arena = d->arena,
+					 .quotes = m->may_quote && spec->bad_records == BF_BAD_ERROR &&
+							   spec->bad_members != BF_BAD_MEMBER_NULL};
+	BF_ASSERT(c->source != NULL);
+	BF_TRY(bfi_path_parse(d->arena, m->path, &c->path, err));
+	return bf_vector_init_field(d->arena, c->vector, c->field, BF_BATCH_ROWS, err);
+}
+
+static BfStatus
+make_columns(BfValueDecoder *d, const bool *asked, BfError *err)
+{
+	const BfValueSpec *spec = d->spec;
+	bool all = spec->bad_records != BF_BAD_ERROR ||
+			   (spec->bad_members == BF_BAD_MEMBER_NULL &&
+				(asked[spec->reason_field] || d->report.sink.put != NULL));
+
 	BF_NEW(d->arena, d->vectors, spec->schema.n_fields, err);
-	BF_NEW(d->arena, d->members, spec->schema.n_fields, err);
+	BF_NEW(d->arena, d->columns, spec->schema.n_fields, err);
 	BF_NEW(d->arena, d->cols, d->wanted.n_fields, err);
+	for (int32_t f = spec->reason_field + 1; f < spec->schema.n_fields; f++)
+		if (asked[f] || all)
+			BF_TRY(add_column(d, f, err));
+	if (asked[spec->reason_field] || all || spec->rows != BF_VALUE_ROWS_RECORD)
+		BF_TRY(use_source(d, &spec->value, err));
+	if (spec->rows != BF_VALUE_ROWS_RECORD)
+		BF_NEW(d->arena, d->repeated, 1, err);
+	for (int32_t f = 0; f <= spec->reason_field; f++)
+		if (f == spec->reason_field || (asked[f] && d->repeated != NULL))
+			BF_TRY(bf_vector_init_field(d->arena, &d->vectors[f], &spec->schema.fields[f],
+										BF_BATCH_ROWS, err));
+	return BF_OK;
+}
+
+static BfStatus
+project_log(BfValueDecoder *d, const bool *asked, BfProjection *below, BfError *err)
+{
+	const BfValueSpec *spec = d->spec;
+	bool reports = d->report.sink.put != NULL;
+	int32_t *fields;
+
 	BF_NEW(d->arena, d->below, spec->reason_field, err);
 	BF_NEW(d->arena, fields, spec->reason_field, err);
 	*below = (BfProjection){.schema = &spec->schema, .fields = fields, .want_entry = true};
-	asked[spec->value_field] = true;
-	for (int32_t i = 0; i < d->wanted.n_fields; i++)
-		asked[d->wanted.fields[i]] = true;
-	for (int32_t f = 0; f < spec->schema.n_fields; f++)
-		if (f < spec->reason_field && asked[f])
+	for (int32_t f = 0; f < spec->reason_field; f++)
+		if (asked[f] || (f == spec->value.field && (d->value != NULL || reports)) ||
+			(f == spec->key.field && (d->key != NULL || reports)))
 		{
 			d->below[f] = below->n_fields;
 			fields[below->n_fields++] = f;
 		}
-		else if (f > spec->reason_field && (asked[f] || spec->bad_records != BF_BAD_ERROR))
-			BF_TRY(add_member(d, f, err));
-	return bf_vector_init(d->arena, &d->vectors[spec->reason_field], BF_TYPE(STRING), err);
+	return BF_OK;
 }
 
 static BfStatus
-make_names(BfValueDecoder *d, BfError *err)
+make_names(const BfValueDecoder *d, BfiSource *s, BfError *err)
 {
-	for (int32_t i = 0; i < d->n_members; i++)
-		if (d->members[i].n_steps == 0)
+	BfValueNames *names;
+
+	if (s == NULL)
+		return BF_OK;
+	BF_NEW(d->arena, names, 1, err);
+	BF_NEW(d->arena, names->names, d->n_columns, err);
+	for (const BfiColumn *c = d->columns; c < d->columns + d->n_columns; c++)
+		if (c->source == s && c->path.n_steps == 0)
 			return BF_OK;
-	BF_NEW(d->arena, d->names, 1, err);
-	BF_NEW(d->arena, d->names->names, d->n_members, err);
-	for (; d->names->n < d->n_members; d->names->n++)
-		d->names->names[d->names->n] = d->members[d->names->n].steps;
-	return bf_buffer_new(d->arena, RECORD_BYTES_MAX, &d->names->flags, err);
+		else if (c->source == s)
+			names->names[names->n++] = c->path.steps;
+	s->names = names;
+	return bf_buffer_new(d->arena, BFI_RECORD_BYTES_MAX, &names->flags, err);
 }
 
 BfStatus
 bf_value_decoder_new(BfArena *a, const BfValueSpec *spec, const BfProjection *wanted,
-					 int64_t *n_bad, BfProjection *below, BfValueDecoder **out, BfError *err)
+					 BfValueReport report, BfProjection *below, BfValueDecoder **out, BfError *err)
 {
 	BfValueDecoder *d;
+	bool *asked;
 
-	BF_ASSERT(spec->value_field < spec->reason_field);
+	BF_ASSERT(spec->value.field < spec->reason_field);
 	BF_NEW(a, d, 1, err);
+	BF_NEW(a, asked, spec->schema.n_fields, err);
 	*d = (BfValueDecoder){.reader = {decoder_next, decoder_name},
 						  .spec = spec,
 						  .wanted = *wanted,
-						  .needed = spec->bad_records == BF_BAD_SKIP,
-						  .n_bad = n_bad,
+						  .needed = spec->bad_records == BF_BAD_SKIP ||
+									spec->rows != BF_VALUE_ROWS_RECORD,
+						  .report = report,
 						  .arena = a};
 	*out = d;
 	*below = *wanted;
 	for (int32_t i = 0; i < wanted->n_fields; i++)
+	{
+		asked[wanted->fields[i]] = true;
 		d->needed |= wanted->fields[i] >= spec->reason_field;
+	}
 	if (!d->needed)
 		return BF_OK;
-	BF_ASSERT(spec->encoding.format != BF_VALUES_BYTES);
+	BF_ASSERT(spec->reason_field < spec->schema.n_fields);
 	BF_TRY(bf_arena_child(a, "decoded values", BATCH_BYTES_MAX, &d->of_batch, err));
-	BF_TRY(bf_arena_child(a, "one value", RECORD_BYTES_MAX, &d->of_record, err));
-	BF_TRY(bf_buffer_new(a, RECORD_BYTES_MAX, &d->json, err));
-	BF_TRY(bf_buffer_new(a, RECORD_BYTES_MAX, &d->nodes, err));
-	if (bf_values_have_schemas(spec->encoding.format) && spec->registry == NULL &&
-		(make_writers(d, spec->schemas, err) != BF_OK || check_message(d, err) != BF_OK))
-	{
-		err->code = err->code == BF_ERR_CORRUPT ? BF_ERR_VALUE : err->code;
-		return bf_error_object(err, "value_schema");
-	}
-	BF_TRY(make_columns(d, below, err));
-	return make_names(d, err);
+	BF_TRY(make_columns(d, asked, err));
+	BF_TRY(project_log(d, asked, below, err));
+	BF_TRY(make_names(d, d->key, err));
+	return make_names(d, d->value, err);
 }
 
 BfReader *

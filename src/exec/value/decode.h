@@ -1,9 +1,10 @@
 /*
- * exec/value/decode.h: the values of a log's records as typed columns.
+ * exec/value/decode.h: the keys and values of a log's records as typed columns.
  *
  * A reader over any reader of records; it knows nothing of where they come from.
  *
  *   bytes -> framing off -> (by a schema: as JSON text) -> nodes -> a member by its path -> vector
+ *            source.c                                               member.c                put.c
  *
  * Avro and Protocol Buffers go by way of JSON, so that there is one set of rules for what can be
  * read as what, and schemas of any version meet the columns by name.
@@ -18,30 +19,98 @@
 #include "exec/value/format.h"
 #include "exec/value/registry.h"
 
-/* As the `doc` of a STRING field: its text must be a number. */
+/* As the `doc` of a STRING field: its text must be a number. With "(precision,scale)" behind it,
+ * the number is rounded. */
 #define BF_VALUE_NUMERIC "numeric"
+
+/* Remembers what the decoders of one scan meet. They call it on any thread. */
+typedef struct BfValueSeen
+{
+	/* Avro's schema without id is used for this one. Returns the first id that it was used for. */
+	int64_t (*first_id)(struct BfValueSeen *seen, bool of_key, int64_t id);
+	/* A member's number was read as milliseconds, but looks like seconds. */
+	void (*like_seconds)(struct BfValueSeen *seen, const char *name);
+} BfValueSeen;
+
+/* How the values, or the keys, are encoded. */
+typedef struct BfValueSource
+{
+	BfValueEncoding encoding;
+	const char *schemas;  /* one, or a JSON object of them by id; descriptors in base64 */
+	BfRegistry *registry; /* where there are none; then the decoder is for no thread */
+	int32_t field;		  /* of the log */
+	bool is_key;
+} BfValueSource;
+
+typedef struct BfValueMember
+{
+	/* A JSON pointer (RFC 6901). Any other text is a member's name and, where a record has no such
+	 * member, a path: a.b[0], $.a['b c'], a/b. */
+	const char *path;
+	bool of_key;
+	BfTimeUnit unit;
+	bool in_base64; /* strings are unscaled decimals of that scale */
+	int32_t scale;
+	bool may_quote; /* errors can show its values */
+} BfValueMember;
 
 /* The schema has the log's own fields, then why a record is bad, then the members. */
 typedef struct BfValueSpec
 {
-	BfValueEncoding encoding;
+	BfValueSource value;
+	BfValueSource key;
+	BfValueRows rows;
 	BfBadRecords bad_records;
-	const char *schemas;  /* one, or a JSON object of them by id; descriptors in base64 */
-	BfRegistry *registry; /* where there are none; then the decoder is for no thread */
+	BfBadMembers bad_members;
 	BfSchema schema;
-	int32_t value_field;
 	int32_t reason_field;
-	const char **paths; /* by field, of members: JSON pointers (RFC 6901) */
+	BfValueMember *members; /* by field */
+	BfValueSeen *seen;		/* may be NULL */
 } BfValueSpec;
+
+/* Valid during the call that is given it. A NULL key or value has no `ptr`. */
+typedef struct BfBadRecord
+{
+	int64_t entry;
+	BfView key;
+	BfView value;
+	const char *reason;
+	bool skipped; /* else it became a row with NULLs */
+} BfBadRecord;
+
+/* Is told of each record once that is bad or has a bad member, unless that ends the scan. */
+typedef struct BfBadRecordSink
+{
+	BfStatus (*put)(void *arg, const BfBadRecord *record, BfError *err);
+	void *arg;
+} BfBadRecordSink;
+
+/* Where a decoder reports to. */
+typedef struct BfValueReport
+{
+	int64_t *n_bad;		  /* is added to */
+	BfBadRecordSink sink; /* all NULL = none */
+} BfValueReport;
 
 typedef struct BfValueDecoder BfValueDecoder;
 
-/* Spec and fields are borrowed. *below: what the log's reader must give. *n_bad is added to. */
+/* Spec and fields are borrowed. *below: what the log's reader must give. */
 extern BfStatus
 bf_value_decoder_new(BfArena *a, const BfValueSpec *spec, const BfProjection *wanted,
-					 int64_t *n_bad, BfProjection *below, BfValueDecoder **out,
+					 BfValueReport report, BfProjection *below, BfValueDecoder **out,
 					 BfError *err) BF_MUST_CHECK;
-/* Batches of `log` have entries, flat values and no selection. */
+/* Batches of `log` have entries, flat keys and values, and no selection. */
 extern BfReader *bf_value_decoder_over(BfValueDecoder *d, BfReader *log);
+
+/* The name that a member's path begins with, in `a`; NULL if it has no step. Fails with
+ * BF_ERR_VALUE for a JSONPath that selects more than one member. */
+extern BfStatus
+bf_value_path_start(BfArena *a, const char *path, const char **out, BfError *err) BF_MUST_CHECK;
+
+/* The members that the source's schemas declare; of a registry, those of the subject's latest
+ * version. There are none where no schema is known, or where it describes no record. A field's
+ * `aliases` are its former names, and its name finds it as a path. */
+extern BfStatus bf_value_columns(BfArena *a, const BfValueSource *source, BfSchema *out,
+								 BfError *err) BF_MUST_CHECK;
 
 #endif

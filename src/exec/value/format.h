@@ -21,6 +21,12 @@ bf_values_have_schemas(BfValueFormat format)
 	return format == BF_VALUES_AVRO || format == BF_VALUES_PROTOBUF;
 }
 
+static inline bool
+bf_values_have_members(BfValueFormat format)
+{
+	return format == BF_VALUES_JSON || bf_values_have_schemas(format);
+}
+
 typedef enum BfValueFraming
 {
 	BF_FRAMING_NONE,
@@ -41,5 +47,31 @@ typedef enum BfBadRecords
 	BF_BAD_NULL,
 	BF_BAD_SKIP
 } BfBadRecords;
+
+/* What a member does that does not fit its column. */
+typedef enum BfBadMembers
+{
+	BF_BAD_MEMBER_RECORD, /* it makes its record bad */
+	BF_BAD_MEMBER_NULL
+} BfBadMembers;
+
+/* What a row is. */
+typedef enum BfValueRows
+{
+	BF_VALUE_ROWS_RECORD,
+	BF_VALUE_ROWS_ARRAY, /* each element of a value that is an array */
+	BF_VALUE_ROWS_LINES	 /* each line of text, or each of several JSON values */
+} BfValueRows;
+
+/* Of a time that is a number. */
+typedef enum BfTimeUnit
+{
+	BF_UNIT_NONE, /* days for a date, else milliseconds */
+	BF_UNIT_DAYS,
+	BF_UNIT_S,
+	BF_UNIT_MS,
+	BF_UNIT_US,
+	BF_UNIT_NS
+} BfTimeUnit;
 
 #endif

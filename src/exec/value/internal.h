@@ -4,13 +4,33 @@
 #ifndef BF_EXEC_VALUE_INTERNAL_H
 #define BF_EXEC_VALUE_INTERNAL_H
 
+#include "avro/datum.h"
 #include "base/json_pick.h"
+#include "exec/value/decode.h"
+#include "exec/value/protobuf.h"
 #include "vec/batch.h"
 
-/* json.c. Unlike bf_json_pick it takes any JSON and says what is wrong. A node's text is all of it,
- * quotes included; names are unescaped, in `a`. The buffer is cleared first. */
+#define BFI_RECORD_BYTES_MAX ((size_t) 256 << 20)
+/* Room for a number or a time as text, with its NUL. */
+#define BFI_SCALAR_BYTES 408
+
+struct BfValueSchema
+{
+	const BfValueEncoding *encoding;
+	BfAvroDatumType avro;
+	BfiProtoSchema protobuf;
+};
+
+/* ---- json.c ---- */
+
+/* Unlike bf_json_pick it takes any JSON and says what is wrong. A node's text is all of it, quotes
+ * included; names are unescaped, in `a`. The buffer is cleared first. NaN and the infinities count
+ * as numbers, since Python and Jackson write them without quotes. */
 extern BfStatus bfi_json_parse(BfArena *a, BfView text, BfBuffer *nodes, const BfJsonNode **root,
 							   BfError *err) BF_MUST_CHECK;
+/* The same of the first value of *text, which is moved behind it and the blanks that follow. */
+extern BfStatus bfi_json_parse_first(BfArena *a, BfView *text, BfBuffer *nodes,
+									 const BfJsonNode **root, BfError *err) BF_MUST_CHECK;
 /* Of parsed text. Escapes of what is no text (U+0000, half a pair) fail. */
 extern BfStatus bfi_json_unescape(BfArena *a, BfView text, BfView *out, BfError *err) BF_MUST_CHECK;
 /* What a node of kind string says. */
@@ -21,10 +41,150 @@ extern const BfJsonNode *bfi_json_member(const BfJsonNode *object, const char *n
 /* Bytes of the number that the text begins with; 0 = it does not. */
 extern size_t bfi_json_number(BfView text);
 
-/* scalar.c. Text as a row of a flat vector that is neither text nor nested; false: it does not
- * fit. UUID and BINARY take up to text.len bytes of `room`. */
-extern bool bfi_value_scalar(BfView text, bool quoted, uint8_t *room, BfVector *v, int32_t row);
+/* ---- scalar.c, time.c: false means that the text does not fit ---- */
+
+/* Text as a row of a flat vector that is neither text nor nested. UUID and BINARY take up to
+ * text.len bytes of `room`. */
+extern bool bfi_value_scalar(BfView text, bool quoted, BfTimeUnit unit, uint8_t *room, BfVector *v,
+							 int32_t row);
+/* Any spelling of a number that PostgreSQL takes, as a number of JSON, NaN or [-]Infinity. */
+extern bool bfi_number_text(BfView text, char out[BFI_SCALAR_BYTES]);
+/* Rounds such a text in place, as numeric(precision, scale) of any size does. */
+extern bool bfi_number_round(char text[BFI_SCALAR_BYTES], int64_t precision, int64_t scale);
+/* Kafka Connect's decimal, big-endian two's complement in base64, as a number of JSON. */
+extern bool bfi_decimal_text(BfView base64, int32_t scale, char out[BFI_SCALAR_BYTES]);
+/* Days or microseconds, as the kind has them. The text is in lower case, without outer blanks. */
+extern bool bfi_time_parse(const char *text, BfKind kind, int64_t *out);
 /* Those of Protocol Buffers, from base64 in any number of lines. */
 extern BfStatus bfi_descriptors(BfArena *a, BfView text, BfView *out, BfError *err) BF_MUST_CHECK;
+
+/* ---- source.c ---- */
+
+/* A parsed key or value. */
+typedef struct BfiDocument
+{
+	BfBuffer *nodes;
+	/* Empty, or a pointer for each node: its BfAvroSchema, or in JSON the node of its schema in
+	 * Kafka Connect's envelope (NULL = none). */
+	BfBuffer *types;
+	bool is_avro;
+} BfiDocument;
+
+/* A node and the document that it is in; without a node, a member that is absent. */
+typedef struct BfiPlace
+{
+	const BfiDocument *document;
+	const BfJsonNode *node;
+} BfiPlace;
+
+typedef struct BfiWriter
+{
+	int64_t id; /* negative: it has none */
+	const BfValueSchema *schema;
+} BfiWriter;
+
+/* Reads the keys or the values of records, one record at a time, as one or more rows. */
+typedef struct BfiSource
+{
+	const BfValueSource *spec;
+	const char *word; /* "value" or "key", with which the names of its options begin */
+	BfValueRows rows;
+	BfValueSeen *seen;
+	BfArena *of_batch; /* borrowed: texts that vectors point to */
+	BfArena *of_record;
+	int32_t n_writers;
+	BfiWriter *writers;	 /* the highest id first */
+	BfValueNames *names; /* the first steps of members; NULL: all are wanted */
+	BfBuffer *json;
+	BfiDocument document;
+	BfiDocument fallback; /* the Avro default that is being read */
+	int64_t id;			  /* of the record's schema */
+	/* What is left of the record: of its lines, or of the elements of its array. */
+	BfView rest;
+	const BfJsonNode *next;
+	const BfJsonNode *end;
+	/* The row. Text has no nodes, and a NULL has no text either. */
+	BfView text;
+	const BfJsonNode *top;
+	const BfJsonNode *payload; /* if `top` is Kafka Connect's envelope */
+} BfiSource;
+
+/* The caller sets `rows`, `seen` and `of_batch` before the first record. */
+extern BfStatus
+bfi_source_init(BfArena *a, const BfValueSource *spec, BfiSource *s, BfError *err) BF_MUST_CHECK;
+/* Begins a record, whose bytes have no `ptr` if they are NULL. *has_row: the first row is there.
+ * After a failure in either function, the rows that are left can still be read. */
+extern BfStatus
+bfi_source_begin(BfiSource *s, BfView bytes, bool *has_row, BfError *err) BF_MUST_CHECK;
+extern BfStatus bfi_source_next(BfiSource *s, BfError *err) BF_MUST_CHECK;
+
+static inline bool
+bfi_source_has_more(const BfiSource *s)
+{
+	return s->rest.len > 0 || s->next != s->end;
+}
+
+static inline const void *
+bfi_type_of(BfiPlace p)
+{
+	const BfBuffer *types = p.document->types;
+	const BfJsonNode *first = (const void *) p.document->nodes->data;
+
+	return types->len == 0 ? NULL
+						   : ((const void *const *) (const void *) types->data)[p.node - first];
+}
+
+/* ---- connect.c ---- */
+
+/* A logical type of Kafka Connect or Debezium. */
+typedef struct BfiLogical
+{
+	BfKind kind; /* DATE, TIME, TIMESTAMP, TIMESTAMPTZ, DECIMAL; NULL: it has none */
+	BfTimeUnit unit;
+	int32_t scale;
+} BfiLogical;
+
+/* If the node is an envelope, notes the types of its payload. Else *payload = NULL. */
+extern BfStatus bfi_connect_open(BfiDocument *d, const BfJsonNode *node, const BfJsonNode **payload,
+								 BfError *err) BF_MUST_CHECK;
+extern BfiLogical bfi_connect_logical(BfiPlace p);
+extern BfiLogical bfi_connect_logical_of_avro(const BfAvroSchema *s);
+/* Of Debezium's change event the row after it, or else the row before it; NULL: it is none. */
+extern const BfJsonNode *bfi_connect_changed_row(const BfJsonNode *event);
+
+/* ---- member.c ---- */
+
+typedef struct BfiPath
+{
+	const char *name; /* if the row has a member of this name, the steps do not count; or NULL */
+	int32_t n_steps;
+	char *steps; /* each ends with a zero byte */
+} BfiPath;
+
+extern BfStatus
+bfi_path_parse(BfArena *a, const char *text, BfiPath *out, BfError *err) BF_MUST_CHECK;
+/* In the source's row. The place is valid until the next search. */
+extern BfStatus
+bfi_path_find(BfiSource *s, const BfiPath *path, BfiPlace *out, BfError *err) BF_MUST_CHECK;
+/* One member of an object. `object` stays valid. */
+extern BfStatus bfi_member_find(BfiSource *s, BfiPlace object, const char *name, BfiPlace *out,
+								BfError *err) BF_MUST_CHECK;
+
+/* ---- put.c ---- */
+
+/* A member that is read into a vector. */
+typedef struct BfiColumn
+{
+	const BfField *field;
+	const BfValueMember *member;
+	BfiSource *source;
+	BfiPath path;
+	BfVector *vector;
+	BfArena *arena; /* of the vector */
+	bool quotes;	/* errors show the value */
+} BfiColumn;
+
+/* From the row of its source. */
+extern BfStatus bfi_column_put(const BfiColumn *c, int32_t row, BfError *err) BF_MUST_CHECK;
 
 #endif

@@ -184,7 +184,7 @@ take_token(BfCursor *c, BfJsonKind *kind)
 	}
 	n = bfi_json_number((BfView){c->pos, (uint32_t) bf_cursor_left(c)});
 	c->pos += n;
-	return n > 0;
+	return n > 0 || take(c, "NaN") || take(c, "Infinity") || take(c, "-Infinity");
 }
 
 static BfStatus
@@ -219,16 +219,27 @@ parse_value(BfArena *a, BfCursor *c, BfView name, int depth, BfBuffer *nodes, Bf
 }
 
 BfStatus
-bfi_json_parse(BfArena *a, BfView text, BfBuffer *nodes, const BfJsonNode **root, BfError *err)
+bfi_json_parse_first(BfArena *a, BfView *text, BfBuffer *nodes, const BfJsonNode **root,
+					 BfError *err)
 {
-	BfCursor c = bf_cursor(text.ptr, text.len, 0);
+	BfCursor c = bf_cursor(text->ptr, text->len, 0);
 
 	nodes->len = 0;
 	take(&c, "\xef\xbb\xbf");
 	BF_TRY(parse_value(a, &c, (BfView){NULL, 0}, 0, nodes, err));
-	EXPECT(&c, c.pos == c.end, err);
+	*text = (BfView){c.pos, (uint32_t) bf_cursor_left(&c)};
 	*root = (const BfJsonNode *) (const void *) nodes->data;
 	BF_ASSERT((size_t) (*root)->n_nodes * sizeof **root == nodes->len);
+	return BF_OK;
+}
+
+BfStatus
+bfi_json_parse(BfArena *a, BfView text, BfBuffer *nodes, const BfJsonNode **root, BfError *err)
+{
+	BfView rest = text;
+
+	BF_TRY(bfi_json_parse_first(a, &rest, nodes, root, err));
+	BF_DATA(err, rest.len == 0, -1, "invalid JSON at byte %u", text.len - rest.len);
 	return BF_OK;
 }
 

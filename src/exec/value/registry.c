@@ -24,6 +24,10 @@ struct BfRegistry
 	BfBuffer *text; /* a path or a set of descriptors, while it is put together */
 	BfMap numbers;	/* id -> place in `schemas` */
 	const BfValueSchema *schemas[BF_REGISTRY_IDS_MAX];
+	int32_t status; /* of the last answer */
+	bool asked_latest;
+	int64_t latest_id;
+	const BfValueSchema *latest;
 };
 
 /* A schema and what it refers to. */
@@ -51,16 +55,6 @@ bf_registry_new(const BfNetHost *net, BfArena *a, const BfRegistrySource *source
 	*out = r;
 	BF_TRY(bf_buffer_new(a, TEXT_BYTES_MAX, &r->text, err));
 	return bf_buffer_new(a, NODES_BYTES_MAX, &r->nodes, err);
-}
-
-static BfStatus
-append_escaped(BfBuffer *path, BfView name, BfError *err)
-{
-	for (const uint8_t *p = name.ptr; p < name.ptr + name.len; p++)
-		BF_TRY(bf_ascii_letter(*p) || bf_ascii_digit(*p) || strchr("-._", *p) != NULL
-				   ? bf_buffer_u8(path, *p, err)
-				   : bf_buffer_printf(path, err, "%%%02X", *p));
-	return BF_OK;
 }
 
 static bool
@@ -91,9 +85,10 @@ add_reference(BfRegistry *r, const BfJsonNode *reference, Files *files, BfError 
 			"a reference has no subject");
 	url->len = 0;
 	BF_TRY(bf_buffer_printf(url, err, "subjects/"));
-	BF_TRY(append_escaped(url, name, err));
-	BF_TRY(bf_buffer_printf(url, err, "/versions/%.*s?format=serialized&deleted=true",
-							(int) version->text.len, (const char *) version->text.ptr));
+	BF_TRY(bf_http_escape(url, name, err));
+	BF_TRY(bf_buffer_printf(url, err, "/versions/%.*s?%sdeleted=true", (int) version->text.len,
+							(const char *) version->text.ptr,
+							r->encoding->format == BF_VALUES_AVRO ? "" : "format=serialized&"));
 	BF_TRY(bf_text_end(url, &text, err));
 	for (int32_t i = 0; i < files->n; i++)
 		if (strcmp(files->paths[i], text) == 0)
@@ -120,8 +115,6 @@ read_answer(BfRegistry *r, const BfJsonNode *root, Files *files, BfView *source,
 			: !member_is(root, "schemaType", avro ? "\"AVRO\"" : "\"PROTOBUF\""))
 		BF_FAIL(err, BF_ERR_UNSUPPORTED, "the schema is none of %s",
 				avro ? "Avro" : "Protocol Buffers");
-	if (avro && references != NULL && references->n_nodes > 1)
-		BF_FAIL(err, BF_ERR_UNSUPPORTED, "Avro schemas that refer to others are not supported");
 	for (int32_t i = 1; references != NULL && i < references->n_nodes; i += references[i].n_nodes)
 		BF_TRY(add_reference(r, &references[i], files, err));
 	BF_TRY(bfi_json_string(r->arena, schema, source, err));
@@ -136,6 +129,7 @@ ask(BfRegistry *r, const char *path, bool by_id, const BfJsonNode **root, BfErro
 	BfHttpAnswer answer;
 
 	BF_TRY(bf_http_service_get(&r->service, r->arena, path, &answer, err));
+	r->status = answer.status;
 	if (answer.status == 401 || answer.status == 403 || answer.status == 407)
 		BF_FAIL(err, BF_ERR_AUTH, "the %s refuses with status %d",
 				answer.status == 407 ? "proxy" : "schema registry", answer.status);
@@ -205,7 +199,7 @@ path_of_id(BfRegistry *r, int64_t id, const char *subject, const char **out, BfE
 	if (subject != NULL)
 	{
 		BF_TRY(bf_buffer_printf(path, err, "%csubject=", avro ? '?' : '&'));
-		BF_TRY(append_escaped(path, (BfView){(const uint8_t *) subject, (uint32_t) strlen(subject)},
+		BF_TRY(bf_http_escape(path, (BfView){(const uint8_t *) subject, (uint32_t) strlen(subject)},
 							  err));
 	}
 	BF_TRY(bf_text_end(path, out, err));
@@ -213,31 +207,87 @@ path_of_id(BfRegistry *r, int64_t id, const char *subject, const char **out, BfE
 	return BF_OK;
 }
 
-/* *path: what is being asked for. */
+/* The schema of the answer, with all that it refers to. *path: what is being asked for. */
+static BfStatus
+assemble(BfRegistry *r, const BfJsonNode *root, const char **path, const BfValueSchema **out,
+		 BfError *err)
+{
+	Files files = {.n = 1, .paths = {*path}};
+
+	BF_TRY(read_answer(r, root, &files, &files.sources[0], err));
+	for (int32_t i = 1; i < files.n; i++)
+	{
+		*path = files.paths[i];
+		BF_TRY(look_up(r, files.paths[i], NULL, &root, err));
+		BF_TRY(read_answer(r, root, &files, &files.sources[i], err));
+	}
+	*path = files.paths[0];
+	if (r->encoding->format == BF_VALUES_PROTOBUF)
+		BF_TRY(join_files(r, &files, &files.sources[0], err));
+	return bf_value_schema_new(r->arena, r->encoding, files.sources, files.n, out, err);
+}
+
 static BfStatus
 fetch(BfRegistry *r, int64_t id, const char **path, const BfValueSchema **out, BfError *err)
 {
-	Files files = {.n = 1};
-	const char *plain;
-	BfView source;
+	const char *with_subject;
+	const BfJsonNode *root;
 
-	BF_TRY(path_of_id(r, id, r->subject, &files.paths[0], err));
-	BF_TRY(path_of_id(r, id, NULL, &plain, err));
-	for (int32_t i = 0; i < files.n; i++)
-	{
-		const BfJsonNode *root;
+	BF_TRY(path_of_id(r, id, r->subject, &with_subject, err));
+	BF_TRY(path_of_id(r, id, NULL, path, err));
+	BF_TRY(look_up(r, with_subject, *path, &root, err));
+	return root != NULL ? assemble(r, root, path, out, err) : BF_OK;
+}
 
-		*path = i == 0 ? plain : files.paths[i];
-		BF_TRY(look_up(r, files.paths[i], i == 0 ? plain : NULL, &root, err));
-		if (root == NULL)
-			return BF_OK;
-		BF_TRY(read_answer(r, root, &files, &files.sources[i], err));
-	}
-	*path = plain;
-	source = files.sources[0];
-	if (r->encoding->format == BF_VALUES_PROTOBUF)
-		BF_TRY(join_files(r, &files, &source, err));
-	return bf_value_schema_new(r->arena, r->encoding, source, out, err);
+/* A user who may read schemas by id need not have the right to read the subject, and some
+ * registries serve ids alone. */
+static BfStatus
+fetch_latest(BfRegistry *r, const char **path, BfError *err)
+{
+	const BfJsonNode *root, *id;
+
+	r->text->len = 0;
+	BF_TRY(bf_text_put(r->text, "subjects/", err));
+	BF_TRY(bf_http_escape(
+		r->text, (BfView){(const uint8_t *) r->subject, (uint32_t) strlen(r->subject)}, err));
+	BF_TRY_PTR(r->arena, *path,
+			   bf_arena_printf(r->arena, "%.*s/versions/latest%s", (int) r->text->len,
+							   (const char *) r->text->data,
+							   r->encoding->format == BF_VALUES_AVRO ? "" : "?format=serialized"),
+			   err);
+	r->status = 0;
+	if (look_up(r, *path, NULL, &root, err) != BF_OK)
+		return r->status == 403 || r->status == 404 || err->code == BF_ERR_CORRUPT ? BF_OK
+																				   : err->code;
+	id = bfi_json_member(root, "id");
+	BF_DATA(err,
+			id != NULL && bf_ascii_number(id->text.ptr, id->text.len, INT32_MAX, &r->latest_id) > 0,
+			-1, "the answer has no id");
+	return assemble(r, root, path, &r->latest, err);
+}
+
+static BfStatus
+blame(BfRegistry *r, const char *path, BfError *err)
+{
+	const char *url = bf_arena_printf(r->arena, "%s%s", r->service.urls[r->service.current], path);
+
+	err->code = err->code == BF_ERR_CORRUPT ? BF_ERR_VALUE : err->code;
+	return bf_error_object(err, url != NULL ? url : path);
+}
+
+BfStatus
+bf_registry_latest(BfRegistry *r, int64_t *id, const BfValueSchema **out, BfError *err)
+{
+	const char *path = "";
+
+	/* Dots alone would lead out of the path. */
+	if (!r->asked_latest && r->subject != NULL && r->subject[strspn(r->subject, ".")] != '\0' &&
+		fetch_latest(r, &path, err) != BF_OK)
+		return blame(r, path, err);
+	r->asked_latest = true;
+	*id = r->latest_id;
+	*out = r->latest;
+	return BF_OK;
 }
 
 BfStatus
@@ -257,13 +307,7 @@ bf_registry_schema(BfRegistry *r, int64_t id, const BfValueSchema **out, BfError
 	*out = NULL;
 	/* Ids are Java's int. */
 	if (id <= INT32_MAX && fetch(r, id, &path, out, err) != BF_OK)
-	{
-		const char *url =
-			bf_arena_printf(r->arena, "%s%s", r->service.urls[r->service.current], path);
-
-		err->code = err->code == BF_ERR_CORRUPT ? BF_ERR_VALUE : err->code;
-		return bf_error_object(err, url != NULL ? url : path);
-	}
+		return blame(r, path, err);
 	r->schemas[r->numbers.n] = *out;
 	return bf_map_put_number(&r->numbers, id, r->numbers.n, &number, err);
 }

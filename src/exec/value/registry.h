@@ -9,7 +9,8 @@
  * without it.
  *
  * Those of Protocol Buffers are asked for with ?format=serialized, and come as a file's descriptor
- * in base64. The files that it imports are its "references", and theirs in turn:
+ * in base64. The files that it imports, or the named types that an Avro schema uses, are its
+ * "references", and theirs in turn:
  *
  *   GET <url>/subjects/<subject>/versions/<version>
  *
@@ -54,6 +55,10 @@ bf_registry_new(const BfNetHost *net, BfArena *a, const BfRegistrySource *source
 				const BfValueEncoding *encoding, BfRegistry **out, BfError *err) BF_MUST_CHECK;
 /* *out = NULL: the registry has none of that id. Each id is asked for once. */
 extern BfStatus bf_registry_schema(BfRegistry *r, int64_t id, const BfValueSchema **out,
+								   BfError *err) BF_MUST_CHECK;
+/* The subject's latest version; *out = NULL if there is no subject, or the registry does not show
+ * it. It is asked for once. */
+extern BfStatus bf_registry_latest(BfRegistry *r, int64_t *id, const BfValueSchema **out,
 								   BfError *err) BF_MUST_CHECK;
 
 #endif

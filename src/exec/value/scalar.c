@@ -1,17 +1,44 @@
-/* Numbers, times and bytes from their text. Integers and decimals are never rounded. */
+/* Numbers, times and bytes from their text, in the spellings of PostgreSQL's own input. */
 #include "exec/value/internal.h"
 
 #include <math.h>
+#include <stdio.h>
 #include <stdlib.h>
 
 #include "base/ascii.h"
 #include "base/civil.h"
 
 #define TEXT_BYTES_MAX 400
+/* With a sign and an exponent, their digits fit BFI_SCALAR_BYTES. */
+#define DECIMAL_BYTES_MAX 160
 #define MICROS_PER_DAY (BF_SECONDS_PER_DAY * 1000000)
 /* Years 1 to 9999. */
 #define DAY_FIRST (-719162)
 #define DAY_LAST 2932896
+
+/* What becomes of digits beyond the scale. */
+typedef enum Rounding
+{
+	REFUSE,
+	HALF_AWAY_FROM_ZERO,
+	DOWNWARD
+} Rounding;
+
+/* Without outer blanks, in lower case. */
+static bool
+plain_text(BfView text, char out[BFI_SCALAR_BYTES])
+{
+	for (; text.len > 0 && bf_ascii_space(*text.ptr); text.len--)
+		text.ptr++;
+	while (text.len > 0 && bf_ascii_space(text.ptr[text.len - 1]))
+		text.len--;
+	if (text.len > TEXT_BYTES_MAX)
+		return false;
+	for (uint32_t i = 0; i < text.len; i++)
+		out[i] = (char) bf_ascii_lower(text.ptr[i]);
+	out[text.len] = '\0';
+	return true;
+}
 
 static bool
 is_number(const char *s)
@@ -21,23 +48,98 @@ is_number(const char *s)
 	return n > 0 && bfi_json_number((BfView){(const uint8_t *) s, (uint32_t) n}) == n;
 }
 
+/* 0x1f, 0o17 and 0b101, from behind the zero. */
+static bool
+other_base(const char *s, char *out)
+{
+	int bits = *s == 'x' ? 4 : *s == 'o' ? 3 : 1;
+	unsigned long long n = 0;
+
+	do
+	{
+		int digit;
+
+		s += s[1] == '_' ? 2 : 1;
+		digit = bf_ascii_hex(*s);
+		if (digit < 0 || digit >> bits != 0 || n >> (64 - bits) != 0)
+			return false;
+		n = n << bits | (unsigned) digit;
+	} while (s[1] != '\0');
+	snprintf(out, 21, "%llu", n);
+	return true;
+}
+
+/* Underscores may stand between digits. */
+static char *
+copy_digits(const char **s, char *to)
+{
+	while (bf_ascii_digit(**s))
+	{
+		*to++ = *(*s)++;
+		*s += **s == '_' && bf_ascii_digit((*s)[1]);
+	}
+	return to;
+}
+
+bool
+bfi_number_text(BfView text, char out[BFI_SCALAR_BYTES])
+{
+	char plain[BFI_SCALAR_BYTES];
+	const char *s = plain;
+	char *to = out;
+
+	if (text.len > 0 && text.len <= TEXT_BYTES_MAX && bfi_json_number(text) == text.len)
+	{
+		memcpy(out, text.ptr, text.len);
+		out[text.len] = '\0';
+		return true;
+	}
+	if (!plain_text(text, plain))
+		return false;
+	if (*s == '-')
+		*to++ = '-';
+	s += *s == '-' || *s == '+';
+	if (strcmp(plain, "nan") == 0 || strcmp(s, "inf") == 0 || strcmp(s, "infinity") == 0)
+		return snprintf(to, sizeof "Infinity", "%s", *s == 'n' ? "NaN" : "Infinity") > 0;
+	if (s[0] == '0' && (s[1] == 'x' || s[1] == 'o' || s[1] == 'b'))
+		return other_base(s + 1, to);
+	while (s[0] == '0' && bf_ascii_digit(s[1]))
+		s++;
+	if (s[0] == '.' && bf_ascii_digit(s[1]))
+		*to++ = '0';
+	to = copy_digits(&s, to);
+	if (*s == '.' && bf_ascii_digit(*++s))
+	{
+		*to++ = '.';
+		to = copy_digits(&s, to);
+	}
+	memcpy(to, s, strlen(s) + 1);
+	return (*s == '\0' || *s == 'e') && is_number(out);
+}
+
+/* From the letter e on; 0 at the end of the text. */
+static int64_t
+exponent_of(const char *e)
+{
+	int64_t exponent = 0;
+
+	e += *e == '\0' ? 0 : 1 + (e[1] == '+');
+	(void) bf_ascii_integer(e, strlen(e), &exponent);
+	return exponent;
+}
+
 /* The number times 10^scale, if that is an integer of so many digits. */
 static bool
-exact(const char *s, int32_t precision, int32_t scale, bf_i128 *out)
+scaled(const char *s, int32_t precision, int32_t scale, Rounding rounding, bf_i128 *out)
 {
 	const char *e = s + strcspn(s, "eE");
 	bool negative = *s == '-';
-	int64_t place = 0;
+	bool carry = false;
+	int64_t place = exponent_of(e);
 
 	BF_ASSERT(precision > 0 && precision <= 38);
-	if (!is_number(s))
+	if (!bf_ascii_digit(s[negative]))
 		return false;
-	if (*e != '\0')
-	{
-		const char *exponent = e + 1 + (e[1] == '+');
-
-		bf_ascii_integer(exponent, strlen(exponent), &place);
-	}
 	s += negative;
 	place += (int64_t) strcspn(s, ".eE") + scale;
 	for (*out = 0; s < e; s++)
@@ -45,22 +147,64 @@ exact(const char *s, int32_t precision, int32_t scale, bf_i128 *out)
 		place -= *s != '.';
 		if (*s == '.' || *s == '0')
 			continue;
-		if (place < 0 || place >= precision)
+		if (place >= precision || (place < 0 && rounding == REFUSE))
 			return false;
-		*out += (*s - '0') * bf_power_of_ten((int32_t) place);
+		if (place >= 0)
+			*out += (*s - '0') * bf_power_of_ten((int32_t) place);
+		else
+			carry |= rounding == DOWNWARD ? negative : place == -1 && *s >= '5';
 	}
-	BF_ASSERT(*out < bf_power_of_ten(precision));
+	*out += carry;
+	if (*out >= bf_power_of_ten(precision))
+		return false;
 	*out = negative ? -*out : *out;
 	return true;
+}
+
+bool
+bfi_number_round(char text[BFI_SCALAR_BYTES], int64_t precision, int64_t scale)
+{
+	bool negative = *text == '-';
+	const char *s = text + negative;
+	char digits[BFI_SCALAR_BYTES + 1] = "0"; /* the first is for a carry */
+	int64_t n = 1, first = 0, exponent = 0, kept;
+
+	if (!bf_ascii_digit(*s))
+		return *s == 'N';
+	for (bool fraction = false; bf_ascii_digit(*s) || *s == '.'; s++)
+		if (*s == '.')
+			fraction = true;
+		else
+		{
+			digits[n++] = *s;
+			exponent -= fraction;
+		}
+	exponent += exponent_of(s);
+	kept = n + exponent + scale;
+	if (kept < n)
+	{
+		bool carry = kept > 0 && digits[kept] >= '5';
+
+		n = kept > 0 ? kept : 1;
+		exponent = -scale;
+		for (int64_t i = n - 1; carry; i--)
+		{
+			carry = digits[i] == '9';
+			digits[i] = (char) (carry ? '0' : digits[i] + 1);
+		}
+	}
+	while (first < n - 1 && digits[first] == '0')
+		first++;
+	return snprintf(text, BFI_SCALAR_BYTES, "%s%.*se%d", negative ? "-" : "", (int) (n - first),
+					digits + first, (int) exponent) < BFI_SCALAR_BYTES &&
+		   (digits[first] == '0' || n - first + exponent <= precision - scale);
 }
 
 static bool
 floating(const char *s, BfVector *v, int32_t row)
 {
-	bool special = strcmp(s, "NaN") == 0 || strcmp(s + (*s == '-'), "Infinity") == 0;
+	bool special = !bf_ascii_digit(s[*s == '-']);
 
-	if (!special && !is_number(s))
-		return false;
 	if (v->storage == BF_STORE_F32)
 	{
 		v->data.f32[row] = strtof(s, NULL);
@@ -72,107 +216,86 @@ floating(const char *s, BfVector *v, int32_t row)
 }
 
 static bool
-skip(const char **s, char c)
+boolean(const char *s, uint8_t *out)
 {
-	BF_ASSERT(c != '\0');
-	if (**s != c)
+	static const char *const words[] = {"false", "true", "no", "yes", "off", "on", "0", "1"};
+	size_t n = strlen(s);
+
+	for (size_t i = 0; n > (*s == 'o') && i < sizeof words / sizeof *words; i++)
+		if (strncmp(s, words[i], n) == 0)
+		{
+			*out = (uint8_t) (i % 2);
+			return true;
+		}
+	return false;
+}
+
+/* Without a unit, numbers are days for a date, else milliseconds, as Kafka Connect writes them. */
+static bool
+time_of_number(const char *s, BfKind kind, BfTimeUnit unit, bf_i128 *out)
+{
+	static const int32_t digits[] = {
+		[BF_UNIT_NONE] = 3, [BF_UNIT_S] = 6, [BF_UNIT_MS] = 3, [BF_UNIT_US] = 0, [BF_UNIT_NS] = -3};
+	bool days = unit == BF_UNIT_DAYS || (unit == BF_UNIT_NONE && kind == BF_KIND_DATE);
+
+	if (!scaled(s, 18, days ? 0 : digits[unit], days ? REFUSE : DOWNWARD, out))
 		return false;
-	++*s;
+	*out *= days ? MICROS_PER_DAY : 1;
+	if (kind == BF_KIND_TIME)
+		return !days && *out >= 0 && *out < MICROS_PER_DAY;
+	if (*out < DAY_FIRST * MICROS_PER_DAY || *out >= (DAY_LAST + 1) * MICROS_PER_DAY)
+		return false;
+	if (kind == BF_KIND_DATE)
+		*out = *out / MICROS_PER_DAY - (*out % MICROS_PER_DAY < 0);
 	return true;
 }
 
+/* Without a unit, a string is a number only if it has the 13 digits of present-day milliseconds.
+ * With fewer it could as well be seconds, or a date like 20240229. */
 static bool
-digits(const char **s, size_t n, int64_t max, int64_t *out)
+temporal(BfView text, bool quoted, BfKind kind, BfTimeUnit unit, bf_i128 *out)
 {
-	if (bf_ascii_number(*s, n, max, out) != n || *out < 0)
-		return false;
-	*s += n;
-	return true;
-}
-
-static bool
-take_date(const char **s, int64_t *days)
-{
-	int64_t y, m, d;
-
-	if (!digits(s, 4, 9999, &y) || !skip(s, '-') || !digits(s, 2, 12, &m) || !skip(s, '-') ||
-		!digits(s, 2, 31, &d) || y == 0 || m == 0)
-		return false;
-	*days = bf_days_from_civil(y, (int) m, d);
-	return bf_civil_from_days(*days).day == d;
-}
-
-static bool
-take_time(const char **s, int64_t *micros)
-{
-	int64_t h, m, seconds = 0;
-
-	if (!digits(s, 2, 23, &h) || !skip(s, ':') || !digits(s, 2, 59, &m) ||
-		(skip(s, ':') && !digits(s, 2, 59, &seconds)))
-		return false;
-	*micros = (h * 3600 + m * 60 + seconds) * 1000000;
-	if (skip(s, '.'))
-		for (int64_t unit = 100000; bf_ascii_digit(**s); unit /= 10)
-			*micros += (*(*s)++ - '0') * unit;
-	BF_ASSERT(*micros < MICROS_PER_DAY);
-	return true;
-}
-
-static bool
-take_timestamp(const char **s, int64_t *micros)
-{
-	int64_t days, h = 0, m = 0;
-	bool west;
-
-	*micros = 0;
-	if (!take_date(s, &days) || ((skip(s, 'T') || skip(s, ' ')) && !take_time(s, micros)))
-		return false;
-	west = skip(s, '-');
-	if (!west && !skip(s, '+'))
-		skip(s, 'Z');
-	else if (!digits(s, 2, 23, &h) || ((skip(s, ':') || **s != '\0') && !digits(s, 2, 59, &m)))
-		return false;
-	*micros += days * MICROS_PER_DAY + (west ? 1 : -1) * (h * 60 + m) * 60000000;
-	return true;
-}
-
-/* Numbers are days for a date, else milliseconds, as Kafka Connect writes them. */
-static bool
-temporal(const char *s, bool quoted, BfKind kind, bf_i128 *out)
-{
+	char s[BFI_SCALAR_BYTES];
 	int64_t t = 0;
-	bool ok;
 
-	if (!quoted && kind == BF_KIND_DATE)
-		return exact(s, 18, 0, out) && *out >= DAY_FIRST && *out <= DAY_LAST;
-	if (!quoted && kind == BF_KIND_TIME)
-		return exact(s, 18, 3, out) && *out >= 0 && *out < MICROS_PER_DAY;
-	if (!quoted)
-		return exact(s, 18, 3, out) && *out >= DAY_FIRST * MICROS_PER_DAY &&
-			   *out < (DAY_LAST + 1) * MICROS_PER_DAY;
-	ok = kind == BF_KIND_DATE	? take_date(&s, &t)
-		 : kind == BF_KIND_TIME ? take_time(&s, &t)
-								: take_timestamp(&s, &t);
+	if (!quoted || unit != BF_UNIT_NONE)
+	{
+		if (bfi_number_text(text, s))
+			return time_of_number(s, kind, unit, out);
+		if (!quoted)
+			return false;
+	}
+	if (!plain_text(text, s))
+		return false;
+	if (strlen(s) == 13 && bf_ascii_number(s, 13, INT64_MAX, &t) == 13)
+		return time_of_number(s, kind, BF_UNIT_MS, out);
+	if (!bfi_time_parse(s, kind, &t))
+		return false;
 	*out = t;
-	return ok && *s == '\0';
+	return true;
 }
 
+/* Perhaps in braces, and with a hyphen behind any group of four digits. */
 static bool
 uuid(BfView text, uint8_t *room, BfView *out)
 {
-	const char *s = (const char *) text.ptr;
+	const uint8_t *s = text.ptr;
+	const uint8_t *end = s + text.len;
 
-	if (text.len != 36)
-		return false;
+	if (text.len > 2 && *s == '{' && end[-1] == '}')
+	{
+		s++;
+		end--;
+	}
 	for (int i = 0; i < 16; i++, s += 2)
 	{
-		if (((i == 4 || i == 6 || i == 8 || i == 10) && !skip(&s, '-')) || bf_ascii_hex(s[0]) < 0 ||
-			bf_ascii_hex(s[1]) < 0)
+		s += i > 0 && i % 2 == 0 && s < end && *s == '-';
+		if (end - s < 2 || bf_ascii_hex(s[0]) < 0 || bf_ascii_hex(s[1]) < 0)
 			return false;
 		room[i] = (uint8_t) (bf_ascii_hex(s[0]) * 16 + bf_ascii_hex(s[1]));
 	}
 	*out = (BfView){room, 16};
-	return true;
+	return s == end;
 }
 
 static bool
@@ -214,37 +337,81 @@ bfi_descriptors(BfArena *a, BfView text, BfView *out, BfError *err)
 	return BF_OK;
 }
 
-bool
-bfi_value_scalar(BfView text, bool quoted, uint8_t *room, BfVector *v, int32_t row)
+/* Divides a big-endian number by ten, and returns the rest. */
+static int
+last_digit(uint8_t *number, uint32_t n)
 {
-	char s[TEXT_BYTES_MAX + 1];
+	int rest = 0;
+
+	for (uint32_t i = 0; i < n; i++)
+	{
+		rest = rest * 256 + number[i];
+		number[i] = (uint8_t) (rest / 10);
+		rest %= 10;
+	}
+	return rest;
+}
+
+bool
+bfi_decimal_text(BfView text, int32_t scale, char out[BFI_SCALAR_BYTES])
+{
+	uint8_t number[DECIMAL_BYTES_MAX];
+	char digits[DECIMAL_BYTES_MAX * 241 / 100 + 2];
+	char *first = digits + sizeof digits - 1;
+	BfView bytes;
+	bool negative;
+	uint32_t start = 0;
+
+	if (text.len > DECIMAL_BYTES_MAX / 3 * 4 || !base64(text, number, &bytes) || bytes.len == 0)
+		return false;
+	negative = number[0] >= 0x80;
+	for (uint32_t i = bytes.len, carry = 1; negative && i-- > 0; carry >>= 8)
+	{
+		carry += (uint8_t) ~number[i];
+		number[i] = (uint8_t) carry;
+	}
+	*first = '\0';
+	do
+	{
+		*--first = (char) ('0' + last_digit(number + start, bytes.len - start));
+		while (start < bytes.len && number[start] == 0)
+			start++;
+	} while (start < bytes.len);
+	snprintf(out, BFI_SCALAR_BYTES, "%s%se%d", negative ? "-" : "", first, -scale);
+	return is_number(out);
+}
+
+bool
+bfi_value_scalar(BfView text, bool quoted, BfTimeUnit unit, uint8_t *room, BfVector *v, int32_t row)
+{
+	char s[BFI_SCALAR_BYTES];
 	bf_i128 n = 0;
 	bool ok;
 
 	BF_ASSERT(v->form == BF_VEC_FLAT && row < v->capacity);
-	if (v->type.kind == BF_KIND_BINARY)
-		return quoted && base64(text, room, &v->data.view[row]);
-	if (v->type.kind == BF_KIND_UUID)
-		return uuid(text, room, &v->data.view[row]);
-	if (text.len > TEXT_BYTES_MAX)
-		return false;
-	memcpy(s, text.ptr, text.len);
-	s[text.len] = '\0';
 	switch (v->type.kind)
 	{
-		case BF_KIND_BOOL:
-			v->data.u8[row] = strcmp(s, "true") == 0;
-			return v->data.u8[row] || strcmp(s, "false") == 0;
+		case BF_KIND_BINARY: return quoted && base64(text, room, &v->data.view[row]);
+		case BF_KIND_UUID: return uuid(text, room, &v->data.view[row]);
+		case BF_KIND_BOOL: return plain_text(text, s) && boolean(s, &v->data.u8[row]);
 		case BF_KIND_FLOAT32:
-		case BF_KIND_FLOAT64: return floating(s, v, row);
-		case BF_KIND_INT16: ok = exact(s, 19, 0, &n) && n == (int16_t) n; break;
-		case BF_KIND_INT32: ok = exact(s, 19, 0, &n) && n == (int32_t) n; break;
-		case BF_KIND_INT64: ok = exact(s, 19, 0, &n) && n == (int64_t) n; break;
-		case BF_KIND_DECIMAL: ok = exact(s, v->type.precision, v->type.scale, &n); break;
+		case BF_KIND_FLOAT64: return bfi_number_text(text, s) && floating(s, v, row);
+		case BF_KIND_INT16:
+		case BF_KIND_INT32:
+		case BF_KIND_INT64:
+			ok = bfi_number_text(text, s) && scaled(s, 19, 0, REFUSE, &n) &&
+				 n == (v->type.kind == BF_KIND_INT16   ? (int16_t) n
+					   : v->type.kind == BF_KIND_INT32 ? (int32_t) n
+													   : (int64_t) n);
+			break;
+		case BF_KIND_DECIMAL:
+			ok = bfi_number_text(text, s) &&
+				 scaled(s, v->type.precision, v->type.scale, HALF_AWAY_FROM_ZERO, &n);
+			break;
 		case BF_KIND_DATE:
 		case BF_KIND_TIME:
 		case BF_KIND_TIMESTAMP:
-		case BF_KIND_TIMESTAMPTZ: ok = temporal(s, quoted, v->type.kind, &n); break;
+		case BF_KIND_TIMESTAMPTZ: ok = temporal(text, quoted, v->type.kind, unit, &n); break;
 		default: ok = false;
 	}
 	if (!ok)

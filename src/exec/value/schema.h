@@ -19,13 +19,22 @@ typedef struct BfValueNames
 	const void *type; /* likewise: of what; at first NULL */
 } BfValueNames;
 
-/* `source` is the JSON of Avro, or a FileDescriptorSet. It and the encoding are borrowed. */
-extern BfStatus bf_value_schema_new(BfArena *a, const BfValueEncoding *e, BfView source,
-									const BfValueSchema **out, BfError *err) BF_MUST_CHECK;
+/* A value as JSON text. `types` is as bf_avro_datum_json fills it; protobuf leaves it alone. */
+typedef struct BfValueJson
+{
+	BfBuffer *text;
+	BfBuffer *types;
+} BfValueJson;
+
+/* The sources are the JSON of an Avro schema and of those that it refers to, or one
+ * FileDescriptorSet. They and the encoding are borrowed. */
+extern BfStatus
+bf_value_schema_new(BfArena *a, const BfValueEncoding *e, const BfView *sources, int32_t n_sources,
+					const BfValueSchema **out, BfError *err) BF_MUST_CHECK;
 /* false: the encoding names a message that it does not have. */
 extern bool bf_value_schema_fits(const BfValueSchema *s);
 /* Of what follows the schema's id; appends to `out`. `scratch` may be reset; names NULL: all. */
 extern BfStatus bf_value_schema_json(const BfValueSchema *s, BfArena *scratch, BfValueNames *names,
-									 BfView value, BfBuffer *out, BfError *err) BF_MUST_CHECK;
+									 BfView value, BfValueJson out, BfError *err) BF_MUST_CHECK;
 
 #endif

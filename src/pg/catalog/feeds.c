@@ -74,7 +74,8 @@ bifang_feeds_check_rename(Oid relid, const char *column)
 		if (attnum <= 0)
 			continue;
 		bifang_column_options_get(feed, attnum, &o);
-		if (o.column_name == NULL && o.member == NULL && o.meta == BF_FACT_NONE)
+		if (o.column_name == NULL && o.member == NULL && o.key_member == NULL &&
+			o.meta == BF_FACT_NONE)
 			ereport(ERROR,
 					(errcode(ERRCODE_DEPENDENT_OBJECTS_STILL_EXIST),
 					 errmsg("\"%s\" matches column \"%s\" to a record member by its name",
@@ -119,8 +120,8 @@ only_parent(Oid relid)
 	return parent;
 }
 
-static BifangOptions *
-parent_of(const BifangOptions *feed)
+BifangOptions *
+bifang_feed_parent(const BifangOptions *feed)
 {
 	Oid relid = only_parent(feed->relid);
 	BifangOptions *parent;
@@ -153,7 +154,7 @@ parent_of(const BifangOptions *feed)
 bool
 bifang_feed_mark(const BifangOptions *feed, Snapshot snap, BifangFeedMark *out)
 {
-	const BifangOptions *parent = parent_of(feed);
+	const BifangOptions *parent = bifang_feed_parent(feed);
 	BifangPoint point;
 
 	Assert(feed->feeds_parent && feed->topic != NULL);

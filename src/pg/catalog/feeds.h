@@ -39,6 +39,16 @@ typedef struct BifangFeedLag
 	const char *loss; /* what it has taken already, in words; NULL: nothing */
 } BifangFeedLag;
 
+/* Where a feed is to go on. */
+typedef struct BifangFeedSeek
+{
+	int32 partition; /* -1: all */
+	int64 offset;	 /* -1: the time says */
+	int64 time_ms;	 /* since 1970; the greatest int64 is the end */
+} BifangFeedSeek;
+
+/* The lake table of a feed, locked. Raises when the table can be no feed. */
+extern BifangOptions *bifang_feed_parent(const BifangOptions *feed);
 /* BifangOptions * of the table's feeds, which are locked; without `wait` those that can be. */
 extern List *bifang_feeds_of(Oid relid, bool wait);
 /* Of a feed, as the snapshot has its parent. false: the parent is read as it was, or for its

@@ -5,6 +5,8 @@
 
 #include "lib/stringinfo.h"
 
+#include "base/ascii.h"
+
 static const BifangFormat *const *known = NULL;
 
 void
@@ -25,7 +27,7 @@ const BifangFormat *
 bifang_format_find(const char *name)
 {
 	for (const BifangFormat *const *f = bifang_formats(); *f != NULL; f++)
-		if (strcmp((*f)->name, name) == 0)
+		if (bf_ascii_same((*f)->name, name))
 			return *f;
 	return NULL;
 }

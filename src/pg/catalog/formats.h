@@ -37,6 +37,7 @@ typedef struct BifangFormat
 	/* Makes one in the current context, which lives as long as the statement. NULL: tables are lake
 	 * tables, or read only. */
 	BifangSink *(*sink)(struct RelationData *rel, const struct BifangOptions *o);
+	const struct BifangLogColumns *log_columns; /* with `values`; see scan/source/values.h */
 } BifangFormat;
 
 /* The array ends with NULL, and is kept. */

@@ -35,6 +35,12 @@ typedef enum BifangDeliver
 	BIFANG_DELIVER_AT_STATEMENT
 } BifangDeliver;
 
+typedef enum BifangBrokersDown
+{
+	BIFANG_DOWN_ERROR,
+	BIFANG_DOWN_WARN
+} BifangBrokersDown;
+
 typedef enum BifangLagAction
 {
 	BIFANG_LAG_AS_SET, /* the setting says */
@@ -90,16 +96,17 @@ typedef enum BifangHiveMode
 #define BIFANG_TYPE_PORT const char * /* 1 to 65535, as text */
 #define BIFANG_TYPE_MODE int32		  /* permissions of a file; 0 = none are given */
 #define BIFANG_TYPE_BOOL bool
-#define BIFANG_TYPE_INT8 const char *	   /* a bigint, as text */
-#define BIFANG_TYPE_TIME const char *	   /* a timestamptz, as text */
-#define BIFANG_TYPE_MAP const char *	   /* prefixes and directories */
-#define BIFANG_TYPE_SSLMODE const char *   /* a word of libpq's */
-#define BIFANG_TYPE_PROTOCOL const char *  /* a word of Kafka's */
-#define BIFANG_TYPE_MECHANISM const char * /* likewise */
-#define BIFANG_TYPE_URL const char *	   /* of HTTP, with nothing secret in it */
-#define BIFANG_TYPE_URLS const char *	   /* such ones, with commas between them */
-#define BIFANG_TYPE_TOKEN const char *	   /* fit for a header of HTTP */
-#define BIFANG_TYPE_IDS const char *	   /* of ledgers, with commas between them */
+#define BIFANG_TYPE_INT8 const char *		 /* a bigint, as text */
+#define BIFANG_TYPE_TIME const char *		 /* a timestamptz, as text */
+#define BIFANG_TYPE_MAP const char *		 /* prefixes and directories */
+#define BIFANG_TYPE_SSLMODE const char *	 /* a word of libpq's */
+#define BIFANG_TYPE_PROTOCOL const char *	 /* a word of Kafka's */
+#define BIFANG_TYPE_MECHANISM const char *	 /* likewise */
+#define BIFANG_TYPE_COMPRESSION const char * /* likewise */
+#define BIFANG_TYPE_URL const char *		 /* of HTTP, with nothing secret in it */
+#define BIFANG_TYPE_URLS const char *		 /* such ones, with commas between them */
+#define BIFANG_TYPE_TOKEN const char *		 /* fit for a header of HTTP */
+#define BIFANG_TYPE_IDS const char *		 /* of ledgers, with commas between them */
 /* One of some words each. */
 #define BIFANG_TYPE_ALTER_COLUMNS BifangAlterColumns
 #define BIFANG_TYPE_DELIVER BifangDeliver
@@ -115,6 +122,10 @@ typedef enum BifangHiveMode
 #define BIFANG_TYPE_META BfFact
 #define BIFANG_TYPE_VALUE_FORMAT BfValueFormat
 #define BIFANG_TYPE_FRAMING BfValueFraming
+#define BIFANG_TYPE_VALUE_ROWS BfValueRows
+#define BIFANG_TYPE_TIME_UNIT BfTimeUnit
+#define BIFANG_TYPE_BROKERS_DOWN BifangBrokersDown
+#define BIFANG_TYPE_BAD_MEMBERS BfBadMembers
 #define BIFANG_TYPE_BAD_RECORDS BfBadRecords
 
 /* clang-format off */
@@ -168,6 +179,13 @@ typedef enum BifangHiveMode
 	  VALUE("false"), ANYONE, CLUSTERS, \
 	  "The topic feeds the lake table that this table inherits from. This table then shows "       \
 	  "only the records that are not ingested yet.")                                               \
+	X(feed_paused, "feed_paused", BOOL, ON_TABLE, \
+	  VALUE("false"), ANYONE, CLUSTERS, \
+	  "The topic is not ingested. Queries still show its records.") \
+	X(brokers_down, "brokers_down", BROKERS_DOWN, ON_SERVER | ON_TABLE, \
+	  VALUE("error"), ANYONE, CLUSTERS, \
+	  "With warn, a query of a fed table whose brokers cannot be reached returns the ingested " \
+	  "rows with a warning.") \
 	X(isolation, "isolation", ISOLATION, ON_TABLE | ON_IMPORT, \
 	  VALUE("read_committed"), ANYONE, TRANSACTIONS, \
 	  "With read_uncommitted, records of aborted and open transactions are shown.")
@@ -194,25 +212,47 @@ typedef enum BifangHiveMode
 
 /* What the values of records are. */
 #define BIFANG_RECORD_OPTIONS(X) \
-	X(value, "value", VALUE_FORMAT, ON_TABLE, \
+	X(value, "value", VALUE_FORMAT, ON_TABLE | ON_IMPORT, \
 	  VALUE("bytes"), ANYONE, RECORDS, \
 	  "Format of record values. With JSON, Avro and Protobuf, members of the value can be "        \
 	  "columns.")                                                                                  \
-	X(value_framing, "value_framing", FRAMING, ON_TABLE, \
+	X(value_framing, "value_framing", FRAMING, ON_TABLE | ON_IMPORT, \
 	  VALUE("none"), ANYONE, RECORDS, \
 	  "With confluent, each value begins with a zero byte and a schema id.")                       \
-	X(value_schema, "value_schema", TEXT, ON_TABLE, \
+	X(value_schema, "value_schema", TEXT, ON_TABLE | ON_IMPORT, \
 	  NO_DEFAULT, ANYONE, RECORDS, \
 	  "The writer's schema: an Avro schema or a Protobuf descriptor set in base64, or a JSON "     \
 	  "object with one of these for each schema id.")                                              \
-	X(value_subject, "value_subject", TEXT, ON_TABLE, \
+	X(value_subject, "value_subject", TEXT, ON_TABLE | ON_IMPORT, \
 	  TOLD("the topic, followed by -value"), ANYONE, RECORDS, \
 	  "the subject under which the registry looks for schemas first, which selects their context") \
-	X(value_message, "value_message", TEXT, ON_TABLE, \
+	X(value_message, "value_message", TEXT, ON_TABLE | ON_IMPORT, \
 	  NO_DEFAULT, ANYONE, RECORDS, \
 	  "Full name of the Protobuf message type. Without it, the framing's type is used, or "        \
 	  "else the first type of the last file.")                                                     \
-	X(bad_records, "bad_records", BAD_RECORDS, ON_TABLE, \
+	X(value_rows, "value_rows", VALUE_ROWS, ON_TABLE | ON_IMPORT, \
+	  VALUE("record"), ANYONE, RECORDS, \
+	  "What a row is: a record, each element of a value that is an array, or each line.") \
+	X(key, "key", VALUE_FORMAT, ON_TABLE, \
+	  VALUE("bytes"), ANYONE, RECORDS, \
+	  "Format of record keys. The column option key_member reads their members.") \
+	X(key_framing, "key_framing", FRAMING, ON_TABLE, \
+	  VALUE("none"), ANYONE, RECORDS, \
+	  "As value_framing, for keys.") \
+	X(key_schema, "key_schema", TEXT, ON_TABLE, \
+	  NO_DEFAULT, ANYONE, RECORDS, \
+	  "As value_schema, for keys.") \
+	X(key_subject, "key_subject", TEXT, ON_TABLE, \
+	  TOLD("the topic, followed by -key"), ANYONE, RECORDS, \
+	  "As value_subject, for keys.") \
+	X(key_message, "key_message", TEXT, ON_TABLE, \
+	  NO_DEFAULT, ANYONE, RECORDS, \
+	  "As value_message, for keys.") \
+	X(bad_members, "bad_members", BAD_MEMBERS, ON_TABLE | ON_IMPORT, \
+	  VALUE("record"), ANYONE, RECORDS, \
+	  "Handling of a member that does not fit its column: its record is bad, or only this " \
+	  "column is NULL.") \
+	X(bad_records, "bad_records", BAD_RECORDS, ON_TABLE | ON_IMPORT, \
 	  VALUE("error"), ANYONE, RECORDS, \
 	  "Handling of a value that cannot be decoded: raise an error, return NULLs with the "         \
 	  "reason in the column value_error, or skip the record.")
@@ -368,6 +408,28 @@ typedef enum BifangHiveMode
 	  VALUE("true"), ANYONE, CLUSTERS, \
 	  "whether INSERT uses an idempotent producer; without, a record that is sent again may "      \
 	  "arrive twice")                                                                              \
+	X(broker_compression, "broker_compression", COMPRESSION, ON_SERVER | ON_TABLE, \
+	  VALUE("none"), ANYONE, CLUSTERS, \
+	  "Compression of the batches that INSERT sends.") \
+	X(broker_client_id, "broker_client_id", TEXT, ON_SERVER, \
+	  VALUE("bifang_fdw"), ANYONE, CLUSTERS, \
+	  "Kafka's client.id, by which brokers log requests and apply quotas.") \
+	X(broker_client_rack, "broker_client_rack", TEXT, ON_SERVER, \
+	  NO_DEFAULT, ANYONE, CLUSTERS, \
+	  "Kafka's client.rack, which lets scans fetch from a nearby replica.") \
+	X(oauth_token_url, "oauth_token_url", URL, ON_SERVER, \
+	  NO_DEFAULT, READERS, CLUSTERS, \
+	  "Token endpoint for OAUTHBEARER. The client id and secret are broker_user and " \
+	  "broker_password.") \
+	X(oauth_scope, "oauth_scope", TEXT, ON_SERVER, \
+	  NO_DEFAULT, ANYONE, CLUSTERS, \
+	  "Scope to request from the token endpoint.") \
+	X(oauth_extensions, "oauth_extensions", TEXT, ON_SERVER, \
+	  NO_DEFAULT, ANYONE, CLUSTERS, \
+	  "SASL extensions for OAUTHBEARER, such as 'logicalCluster=lkc-1,identityPoolId=pool-1'.") \
+	X(oauth_sslrootcert, "oauth_sslrootcert", PATH, ON_SERVER, \
+	  TOLD("the system's"), SUPERUSERS, CLUSTERS, \
+	  "File with the CA certificates for the token endpoint.") \
 	X(deliver, "deliver", DELIVER, ON_SERVER | ON_TABLE, \
 	  VALUE("commit"), ANYONE, CLUSTERS, \
 	  "When inserted records are sent: at commit, or at the end of each statement even if the"     \
@@ -462,7 +524,16 @@ typedef enum BifangHiveMode
 	  "Selects among several columns of the same name in a file, counting from 1.")                \
 	X(member, "member", TEXT, ON_COLUMN, \
 	  TOLD("the column's name"), ANYONE, RECORDS, \
-	  "JSON pointer to the member of the record's value, such as '/customer/phones/0'.")           \
+	  "Member of the record's value, such as '/customer/phones/0' or 'customer.phones[0]'.") \
+	X(key_member, "key_member", TEXT, ON_COLUMN, \
+	  NO_DEFAULT, ANYONE, RECORDS, \
+	  "As member, for the record's key.") \
+	X(unit, "unit", TIME_UNIT, ON_COLUMN, \
+	  TOLD("the schema's, else ms; days for a date"), ANYONE, RECORDS, \
+	  "Unit of a date or time that records give as a number.") \
+	X(base64_scale, "base64_scale", INT8, ON_COLUMN, \
+	  NO_DEFAULT, ANYONE, RECORDS, \
+	  "Scale of a decimal that Kafka Connect wrote in base64 without a schema.") \
 	X(meta, "meta", META, ON_COLUMN, \
 	  NO_DEFAULT, ANYONE, ALL, \
 	  "Makes this a metadata column, which shows a fact about the row, such as its tier or "       \

@@ -253,7 +253,7 @@ word_of(const OptionDef *d, const char *value)
 	const Word *words = words_of(d->type);
 
 	for (const Word *w = words; w->text != NULL; w++)
-		if (strcmp(w->text, value) == 0)
+		if (bf_ascii_same(w->text, value))
 			return w;
 	ereport(ERROR, (errcode(ERRCODE_FDW_INVALID_ATTRIBUTE_VALUE),
 					errmsg("option \"%s\" cannot be \"%s\"", d->name, value),
@@ -330,8 +330,12 @@ static const Word words_PROTOCOL[] = {
 OPTION_TYPE(PROTOCOL, const char *, .words = words_PROTOCOL, .take = take_word_text);
 
 /* Not Kerberos: the server's tickets are nobody else's. */
-static const Word words_MECHANISM[] = {{"PLAIN"}, {"SCRAM-SHA-256"}, {"SCRAM-SHA-512"}, {NULL}};
+static const Word words_MECHANISM[] = {
+	{"PLAIN"}, {"SCRAM-SHA-256"}, {"SCRAM-SHA-512"}, {"OAUTHBEARER"}, {NULL}};
 OPTION_TYPE(MECHANISM, const char *, .words = words_MECHANISM, .take = take_word_text);
+
+static const Word words_COMPRESSION[] = {{"none"}, {"gzip"}, {"snappy"}, {"lz4"}, {"zstd"}, {NULL}};
+OPTION_TYPE(COMPRESSION, const char *, .words = words_COMPRESSION, .take = take_word_text);
 
 OPTION_TYPE(URL, const char *, .kind = "URL", .take = take_url);
 OPTION_TYPE(URLS, const char *, .kind = "list of URLs", .take = take_urls);
@@ -357,6 +361,12 @@ OPTION_WORDS(VALUE_FORMAT, {"bytes", BF_VALUES_BYTES}, {"text", BF_VALUES_TEXT},
 			 {"json", BF_VALUES_JSON}, {"avro", BF_VALUES_AVRO}, {"protobuf", BF_VALUES_PROTOBUF});
 OPTION_WORDS(FRAMING, {"none", BF_FRAMING_NONE}, {"confluent", BF_FRAMING_CONFLUENT});
 OPTION_WORDS(BAD_RECORDS, {"error", BF_BAD_ERROR}, {"null", BF_BAD_NULL}, {"skip", BF_BAD_SKIP});
+OPTION_WORDS(BAD_MEMBERS, {"record", BF_BAD_MEMBER_RECORD}, {"null", BF_BAD_MEMBER_NULL});
+OPTION_WORDS(VALUE_ROWS, {"record", BF_VALUE_ROWS_RECORD}, {"array", BF_VALUE_ROWS_ARRAY},
+			 {"lines", BF_VALUE_ROWS_LINES});
+OPTION_WORDS(TIME_UNIT, {"s", BF_UNIT_S}, {"ms", BF_UNIT_MS}, {"us", BF_UNIT_US},
+			 {"ns", BF_UNIT_NS});
+OPTION_WORDS(BROKERS_DOWN, {"error", BIFANG_DOWN_ERROR}, {"warn", BIFANG_DOWN_WARN});
 OPTION_WORDS(META, {"ledger", BF_FACT_LEDGER}, {"entry", BF_FACT_ENTRY},
 			 {"timestamp", BF_FACT_TIMESTAMP}, {"tier", BF_FACT_TIER}, {"file", BF_FACT_FILE},
 			 {"pos", BF_FACT_POS}, {"row_id", BF_FACT_ROW_ID},

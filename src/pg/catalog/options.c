@@ -53,6 +53,48 @@ bifang_server_options_get(Oid serverid, BifangOptions *out)
 	Assert(out->warehouse[0] == '/' && out->live_dir[0] == '/');
 }
 
+/* `word` is "value" or "key". */
+static void
+check_encoding(const BifangOptions *o, const char *word, BfValueEncoding e, const char *schema)
+{
+	bool from_registry = bf_values_have_schemas(e.format) && e.framing == BF_FRAMING_CONFLUENT &&
+						 o->schema_registry != NULL;
+
+	if (bf_values_have_schemas(e.format) != (schema != NULL || from_registry))
+		ereport(ERROR, (errcode(ERRCODE_FDW_OPTION_NAME_NOT_FOUND),
+						errmsg("option \"%s_schema\" is required for Avro and protobuf %ss, "
+							   "and not allowed for others",
+							   word, word),
+						errhint("With option \"%s_framing\", the schemas can come from the "
+								"server's \"schema_registry\" instead.",
+								word)));
+	if (e.message != NULL && e.format != BF_VALUES_PROTOBUF)
+		ereport(ERROR, (errcode(ERRCODE_FDW_OPTION_NAME_NOT_FOUND),
+						errmsg("option \"%s_message\" needs %ss in protobuf", word, word)));
+	if (e.format == BF_VALUES_BYTES && e.framing != BF_FRAMING_NONE)
+		ereport(ERROR, (errcode(ERRCODE_FDW_OPTION_NAME_NOT_FOUND),
+						errmsg("option \"%s_framing\" needs option \"%s\"", word, word)));
+}
+
+static void
+check_decoding(const BifangOptions *o)
+{
+	if (o->value == BF_VALUES_BYTES && o->key == BF_VALUES_BYTES &&
+		(o->bad_records != BF_BAD_ERROR || o->bad_members != BF_BAD_MEMBER_RECORD))
+		ereport(
+			ERROR,
+			(errcode(ERRCODE_FDW_OPTION_NAME_NOT_FOUND),
+			 errmsg(
+				 "options \"bad_records\" and \"bad_members\" need option \"value\" or \"key\"")));
+	if (o->value_rows == BF_VALUE_ROWS_ARRAY && !bf_values_have_members(o->value))
+		ereport(ERROR, (errcode(ERRCODE_FDW_OPTION_NAME_NOT_FOUND),
+						errmsg("value_rows 'array' needs values in JSON, Avro or protobuf")));
+	if (o->value_rows == BF_VALUE_ROWS_LINES && o->value != BF_VALUES_JSON &&
+		o->value != BF_VALUES_TEXT)
+		ereport(ERROR, (errcode(ERRCODE_FDW_OPTION_NAME_NOT_FOUND),
+						errmsg("value_rows 'lines' needs values in JSON or text")));
+}
+
 /* Raises when options of a foreign table contradict each other. */
 static void
 check_together(const BifangOptions *o)
@@ -70,26 +112,16 @@ check_together(const BifangOptions *o)
 					"of the catalog",
 					get_rel_name(o->relid)),
 			 errhint("Drop either \"location\" or \"namespace\" and \"table\".")));
-	if (bf_values_have_schemas(o->value) !=
-		(o->value_schema != NULL || bifang_options_ask_registry(o)))
-		ereport(ERROR, (errcode(ERRCODE_FDW_OPTION_NAME_NOT_FOUND),
-						errmsg("option \"value_schema\" is required for Avro and protobuf values, "
-							   "and not allowed for others"),
-						errhint("With option \"value_framing\", the schemas can come from the "
-								"server's \"schema_registry\" instead.")));
-	if (o->value_message != NULL && o->value != BF_VALUES_PROTOBUF)
-		ereport(ERROR, (errcode(ERRCODE_FDW_OPTION_NAME_NOT_FOUND),
-						errmsg("option \"value_message\" needs values in protobuf")));
+	check_encoding(o, "value", (BfValueEncoding){o->value, o->value_framing, o->value_message},
+				   o->value_schema);
+	check_encoding(o, "key", (BfValueEncoding){o->key, o->key_framing, o->key_message},
+				   o->key_schema);
+	check_decoding(o);
 	if (o->format->cluster && (o->topic == NULL || o->location != NULL))
 		ereport(ERROR, (errcode(ERRCODE_FDW_OPTION_NAME_NOT_FOUND),
 						errmsg("foreign table \"%s\" of format \"%s\" needs option \"topic\", and "
 							   "has no \"location\"",
 							   get_rel_name(o->relid), o->format->name)));
-	if (o->value == BF_VALUES_BYTES &&
-		(o->value_framing != BF_FRAMING_NONE || o->bad_records != BF_BAD_ERROR))
-		ereport(ERROR,
-				(errcode(ERRCODE_FDW_OPTION_NAME_NOT_FOUND),
-				 errmsg("options \"value_framing\" and \"bad_records\" need option \"value\"")));
 	if (o->format->needs_location && o->location == NULL)
 		ereport(ERROR, (errcode(ERRCODE_FDW_OPTION_NAME_NOT_FOUND),
 						errmsg("foreign table \"%s\" of format \"%s\" needs option \"location\"",

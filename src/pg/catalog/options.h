@@ -54,8 +54,11 @@ extern void bifang_options_check_named(const BifangOptions *o);
 static inline bool
 bifang_options_ask_registry(const BifangOptions *o)
 {
-	return bf_values_have_schemas(o->value) && o->value_framing == BF_FRAMING_CONFLUENT &&
-		   o->value_schema == NULL && o->schema_registry != NULL;
+	return o->schema_registry != NULL &&
+		   ((bf_values_have_schemas(o->value) && o->value_framing == BF_FRAMING_CONFLUENT &&
+			 o->value_schema == NULL) ||
+			(bf_values_have_schemas(o->key) && o->key_framing == BF_FRAMING_CONFLUENT &&
+			 o->key_schema == NULL));
 }
 
 /* The owner of the foreign table (of the server for server options) must still have the role that

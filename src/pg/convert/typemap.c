@@ -219,6 +219,12 @@ make_type(Oid typid, int32 typmod, int n_dims, int depth, BfField *f)
 					depth == 0 ? "The type" : psprintf("Type %s", format_type_be(typid)));
 }
 
+const char *
+bifang_type_try_stored(Oid typid, int32 typmod, int n_dims, BfField *field)
+{
+	return make_type(typid, typmod, n_dims, 0, field);
+}
+
 void
 bifang_type_stored(Oid typid, int32 typmod, int n_dims, BfField *field)
 {

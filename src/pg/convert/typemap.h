@@ -19,6 +19,8 @@ extern bool bifang_type_default(const BfField *field, Oid *typid, int32 *typmod)
  * as; domains count as their base type, arrays have as many dimensions as were declared. Raises,
  * naming field->name, when it cannot be stored. */
 extern void bifang_type_stored(Oid typid, int32 typmod, int n_dims, BfField *field);
+/* The same, but it returns why the type cannot be stored, or NULL. */
+extern const char *bifang_type_try_stored(Oid typid, int32 typmod, int n_dims, BfField *field);
 /* Zeroed and palloc'd, on the 16 bytes that their values want. */
 extern BfField *bifang_fields_new(int n);
 /* Can a table's column be written from a foreign table's column declared so? */

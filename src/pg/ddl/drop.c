@@ -13,6 +13,7 @@
 #include "utils/builtins.h"
 #include "utils/timestamp.h"
 
+#include "pg/catalog/bad_records.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/deleted.h"
 #include "pg/catalog/dropped.h"
@@ -85,6 +86,8 @@ bifang_remove_from_catalog(const BifangLakeTable *row)
 		ereport(ERROR, (errcode(ERRCODE_T_R_SERIALIZATION_FAILURE),
 						errmsg("lake table %s.%s changed meanwhile", row->ns, row->name)));
 	bifang_alias_delete(row->id);
+	(void) bifang_bad_records_delete(
+		&(BifangBadRecords){.table_id = row->id, .before = PG_INT64_MAX});
 	CommandCounterIncrement();
 }
 

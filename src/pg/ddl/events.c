@@ -12,6 +12,7 @@
 #include "pg/ddl/events.h"
 
 #include "catalog/dependency.h"
+#include "catalog/namespace.h"
 #include "catalog/objectaccess.h"
 #include "catalog/pg_class.h"
 #include "catalog/pg_foreign_server.h"
@@ -28,6 +29,8 @@
 #include "pg/ddl/names.h"
 #include "pg/ddl/rename.h"
 #include "pg/ddl/restore.h"
+#include "pg/scan/source/declare.h"
+#include "pg/server/settings.h"
 
 PG_FUNCTION_INFO_V1(bifang_on_table_command);
 
@@ -115,6 +118,15 @@ begin_command(Node *command)
 	bifang_check_using(command);
 }
 
+static void
+check_new_table(const RangeVar *name)
+{
+	Oid relid = RangeVarGetRelid(name, NoLock, true);
+
+	if (OidIsValid(relid) && bifang_table_is_ours(relid) && !bifang_session_restores_dump())
+		bifang_records_check_columns(relid);
+}
+
 /* A table that a failed command noted has its old name again. */
 static void
 end_command(const Node *command)
@@ -131,7 +143,10 @@ end_command(const Node *command)
 			bifang_follow_rename(a->relid, a->old);
 	}
 	if (IsA(command, CreateForeignTableStmt))
+	{
 		bifang_restore_note_tables();
+		check_new_table(((const CreateForeignTableStmt *) command)->base.relation);
+	}
 	bifang_validate_constraints(command);
 }
 

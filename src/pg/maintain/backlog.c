@@ -261,6 +261,8 @@ bifang_backlog_add_feeds(Oid relid, const BifangLakeTable *row, BfBacklog *b)
 	{
 		const BfIceTable *t = bifang_lake_table(CurrentMemoryContext, row->metadata_location);
 
+		if (((const BifangOptions *) lfirst(lc))->feed_paused)
+			continue;
 		b->feeds++;
 		b->feeds_behind += !bifang_feed_mark_in(t, lfirst(lc)).all;
 	}

@@ -1,6 +1,6 @@
 /*
  * pg/maintain/ingest.c: bifang.ingest(): records of the table's feeds (catalog/feeds.h) become its
- * rows.
+ * rows. bifang.seek_feed() moves a feed's mark without them.
  *
  * Of each feed, under the lock that commits take and with one snapshot: the offsets are fixed,
  * their records are copied, and the mark moves behind them. The lake's snapshots thus never name a
@@ -15,6 +15,7 @@
 #include "access/xact.h"
 #include "executor/executor.h"
 #include "fmgr.h"
+#include "miscadmin.h"
 #include "storage/lmgr.h"
 #include "tcop/tcopprot.h"
 #include "utils/builtins.h"
@@ -24,10 +25,13 @@
 #include "utils/timestamp.h"
 
 #include "iceberg/commit/commit.h"
+#include "pg/catalog/bad_records.h"
 #include "pg/catalog/feeds.h"
 #include "pg/maintain/amend.h"
 #include "pg/maintain/lake.h"
 #include "pg/scan/read/kind.h"
+#include "pg/scan/source/records.h"
+#include "pg/scan/source/values.h"
 #include "pg/server/error.h"
 #include "pg/server/pins.h"
 #include "pg/server/progress.h"
@@ -36,17 +40,21 @@
 #include "pg/write/modify.h"
 
 PG_FUNCTION_INFO_V1(bifang_ingest);
+PG_FUNCTION_INFO_V1(bifang_seek_feed);
+PG_FUNCTION_INFO_V1(bifang_forget_bad_records);
 
 #define OFFSETS_AT_ONCE 10000000
 
 typedef struct Ingest
 {
 	Oid relid;
+	int64 table_id;
 	int64 at_most;
 	bool accept_loss;
 	const BifangOptions *feed;
 	const char *mark_before; /* NULL: none */
 	const char *mark_after;
+	int64 n_bad;
 	BifangJob job;
 } Ingest;
 
@@ -57,6 +65,7 @@ typedef struct Copier
 	EState *estate;
 	ResultRelInfo *to;
 	TupleTableSlot *row;
+	bool *has_value; /* by column: it was not NULL in some row */
 } Copier;
 
 /* Has the feed's values where the table has its own columns. */
@@ -95,17 +104,80 @@ copy_row(TupleTableSlot *from, DestReceiver *self)
 	ExecClearTuple(c->row);
 	memcpy(c->row->tts_values, from->tts_values, (Size) n * sizeof(Datum));
 	memcpy(c->row->tts_isnull, from->tts_isnull, (Size) n * sizeof(bool));
+	for (int i = 0; i < n; i++)
+		c->has_value[i] |= !from->tts_isnull[i];
 	(void) bifangExecForeignInsert(c->estate, c->to, ExecStoreVirtualTuple(c->row), NULL);
 	bifang_progress_add(1, 0);
 	return true;
 }
 
+/* A background worker would say it at each run, so it says it once. */
+static bool
+is_news(Form_pg_attribute att)
+{
+	static List *told = NIL;
+	MemoryContext old;
+	List *column;
+	bool news;
+
+	if (MyBackendType != B_BG_WORKER)
+		return true;
+	old = MemoryContextSwitchTo(TopMemoryContext);
+	column = list_make2_oid(att->attrelid, (Oid) att->attnum);
+	news = !list_member(told, column);
+	if (news)
+		told = lappend(told, column);
+	else
+		list_free(column);
+	MemoryContextSwitchTo(old);
+	return news;
+}
+
+static void
+warn_of_empty_columns(Relation table, const BifangOptions *feed, const bool *has_value, int64 rows)
+{
+	Relation rel = relation_open(feed->relid, NoLock);
+
+	for (int i = 0; i < RelationGetNumberOfAttributes(table); i++)
+	{
+		Form_pg_attribute own = TupleDescAttr(RelationGetDescr(table), i);
+		BifangColumnOptions options;
+		Form_pg_attribute att;
+
+		if (own->attisdropped || has_value[i])
+			continue;
+		bifang_column_options_get(own->attrelid, own->attnum, &options);
+		att = TupleDescAttr(RelationGetDescr(rel),
+							get_attnum(feed->relid, NameStr(own->attname)) - 1);
+		if (options.meta == BF_FACT_NONE && bifang_values_reads_member(feed, att) && is_news(att))
+			ereport(
+				WARNING,
+				(errmsg("column \"%s\" is NULL in every record that was ingested from topic \"%s\"",
+						NameStr(att->attname), feed->topic),
+				 errdetail_plural("%lld row was ingested.", "%lld rows were ingested.",
+								  (unsigned long) rows, (long long) rows),
+				 errhint("If the member has another name, set the column option \"member\" in "
+						 "\"%s\". bifang.seek_feed() lets the records be ingested again.",
+						 RelationGetRelationName(rel))));
+	}
+	relation_close(rel, NoLock);
+}
+
+static void
+keep_bad_record(void *arg, int32 partition, const BfBadRecord *record)
+{
+	Ingest *in = arg;
+
+	bifang_bad_record_insert(in->table_id, in->feed->topic, partition, record);
+	in->n_bad++;
+}
+
 /* Under the active snapshot itself, which has the pins: SPI would make a copy. Returns the rows. */
 static int64
-copy_records(Oid relid, Oid feed)
+copy_records(Oid relid, const BifangOptions *feed)
 {
 	Relation rel = relation_open(relid, RowExclusiveLock);
-	const char *sql = select_statement(rel, feed);
+	const char *sql = select_statement(rel, feed->relid);
 	List *queries = pg_analyze_and_rewrite_fixedparams(linitial_node(RawStmt, pg_parse_query(sql)),
 													   sql, NULL, 0, NULL);
 	Copier c = {*None_Receiver, CreateExecutorState(), makeNode(ResultRelInfo)};
@@ -116,6 +188,7 @@ copy_records(Oid relid, Oid feed)
 
 	c.receiver.receiveSlot = copy_row;
 	c.row = MakeSingleTupleTableSlot(CreateTupleDescCopy(RelationGetDescr(rel)), &TTSOpsVirtual);
+	c.has_value = palloc0((Size) RelationGetNumberOfAttributes(rel) * sizeof *c.has_value);
 	ExecutorStart(query, 0);
 	InitResultRelInfo(c.to, rel, 0, NULL, 0);
 	c.to->ri_FdwState = bifang_modify_begin(c.estate, rel, NULL);
@@ -126,6 +199,8 @@ copy_records(Oid relid, Oid feed)
 	ExecutorEnd(query);
 	FreeQueryDesc(query);
 	FreeExecutorState(c.estate);
+	if (rows > 0)
+		warn_of_empty_columns(rel, feed, c.has_value, rows);
 	relation_close(rel, NoLock);
 	CommandCounterIncrement();
 	return rows;
@@ -162,6 +237,20 @@ note_job(void *arg, const BifangTable *t)
 	bifang_catalog_insert_job(&job);
 }
 
+static BifangFeedMark
+current_mark(const BifangOptions *feed, Snapshot snap)
+{
+	BifangFeedMark mark;
+
+	if (!bifang_feed_mark(feed, snap, &mark))
+		ereport(ERROR,
+				(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+				 errmsg("cannot ingest while a time travel or change feed setting is active"),
+				 errhint("RESET bifang.as_of_snapshot, bifang.as_of_timestamp, bifang.ref and "
+						 "bifang.changes_since.")));
+	return mark;
+}
+
 static int64
 ingest_feed(Ingest *in)
 {
@@ -176,25 +265,39 @@ ingest_feed(Ingest *in)
 	PushActiveSnapshot(snap);
 	Assert(GetActiveSnapshot() == snap);
 	bifang_pins_begin(snap, cxt);
-	if (!bifang_feed_mark(in->feed, snap, &mark))
-		ereport(ERROR,
-				(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
-				 errmsg("cannot ingest while a time travel or change feed setting is active"),
-				 errhint("RESET bifang.as_of_snapshot, bifang.as_of_timestamp, bifang.ref and "
-						 "bifang.changes_since.")));
+	mark = current_mark(in->feed, snap);
 	in->mark_before = bifang_feed_mark_text(&mark);
 	offsets =
 		bifang_kind_of(in->feed)->feed_take(in->feed, snap, in->at_most, in->accept_loss, &mark);
 	in->mark_after = bifang_feed_mark_text(&mark);
 	bifang_progress_phase(BIFANG_PHASE_TOPICS);
 	bifang_progress_total(offsets, 0);
-	in->job.rows = copy_records(in->relid, in->feed->relid);
+	in->n_bad = 0;
+	if (bifang_bad_records_are_kept())
+		bifang_records_watch(cxt,
+							 (BifangRecordsWatcher){in->feed->relid, snap, keep_bad_record, in});
+	in->job.rows = copy_records(in->relid, in->feed);
+	if (in->n_bad > 0)
+		ereport(
+			WARNING,
+			(errmsg_plural("topic \"%s\" had %lld bad record", "topic \"%s\" had %lld bad records",
+						   (unsigned long) in->n_bad, in->feed->topic, (long long) in->n_bad),
+			 errhint("The view bifang.bad_records has their bytes and the reasons.")));
 	PopActiveSnapshot();
 	(void) bifang_amend(in->relid, &(BifangAmendment){write_mark, note_job, in});
 	MemoryContextSwitchTo(old);
 	MemoryContextDelete(cxt);
 	UnregisterSnapshot(snap);
 	return in->job.rows;
+}
+
+static void
+check_isolation(const char *function)
+{
+	/* Such a transaction would go on with one end of the topic and see the mark of another. */
+	if (IsolationUsesXactSnapshot())
+		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
+						errmsg("%s runs in READ COMMITTED only", function)));
 }
 
 int64
@@ -209,15 +312,12 @@ bifang_ingest_table(Oid relid, int64 at_most, bool accept_loss)
 	if (in.at_most <= 0)
 		ereport(ERROR,
 				(errcode(ERRCODE_INVALID_PARAMETER_VALUE), errmsg("at_most must be positive")));
-	/* Such a transaction would go on with one end of the topic and see the mark of another. */
-	if (IsolationUsesXactSnapshot())
-		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
-						errmsg("bifang.ingest() runs in READ COMMITTED only")));
+	check_isolation("bifang.ingest()");
 	bifang_table_check_owner(in.relid);
 	/* In the order of those who alter a feed, and ingest then. */
 	LockRelationOid(in.relid, RowExclusiveLock);
 	feeds = bifang_feeds_of(in.relid, true);
-	(void) bifang_table_begin_work(in.relid, "bifang.ingest()");
+	in.table_id = bifang_table_begin_work(in.relid, "bifang.ingest()");
 	if (feeds == NIL)
 		ereport(ERROR, (errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
 						errmsg("no topic feeds \"%s\"", get_rel_name(in.relid)),
@@ -229,7 +329,12 @@ bifang_ingest_table(Oid relid, int64 at_most, bool accept_loss)
 	foreach (lc, bifang_feeds_of(in.relid, true))
 	{
 		in.feed = lfirst(lc);
-		rows += ingest_feed(&in);
+		if (!in.feed->feed_paused)
+			rows += ingest_feed(&in);
+		else
+			ereport(MyBackendType == B_BG_WORKER ? DEBUG1 : NOTICE,
+					(errmsg("\"%s\" is paused", get_rel_name(in.feed->relid)),
+					 errhint("Drop its option \"feed_paused\" to ingest its topic.")));
 	}
 	bifang_become_again(caller);
 	bifang_progress_end();
@@ -244,4 +349,102 @@ bifang_ingest(PG_FUNCTION_ARGS)
 	PG_RETURN_INT64(bifang_ingest_table(PG_GETARG_OID(0),
 										PG_ARGISNULL(1) ? OFFSETS_AT_ONCE : PG_GETARG_INT64(1),
 										!PG_ARGISNULL(2) && PG_GETARG_BOOL(2)));
+}
+
+static BifangFeedSeek
+seek_of(FunctionCallInfo fcinfo)
+{
+	const int64 epoch_ms = (int64) (POSTGRES_EPOCH_JDATE - UNIX_EPOCH_JDATE) * SECS_PER_DAY * 1000;
+	BifangFeedSeek to = {.partition = PG_ARGISNULL(3) ? -1 : PG_GETARG_INT32(3),
+						 .offset = PG_ARGISNULL(1) ? -1 : PG_GETARG_INT64(1)};
+	TimestampTz at = PG_ARGISNULL(2) ? 0 : PG_GETARG_TIMESTAMPTZ(2);
+
+	if (PG_ARGISNULL(1) == PG_ARGISNULL(2))
+		ereport(ERROR, (errcode(ERRCODE_INVALID_PARAMETER_VALUE),
+						errmsg("exactly one of \"offset\" and \"at\" must be given")));
+	if ((!PG_ARGISNULL(1) && to.offset < 0) || (!PG_ARGISNULL(3) && to.partition < 0))
+		ereport(ERROR, (errcode(ERRCODE_INVALID_PARAMETER_VALUE),
+						errmsg("offset and partition must not be negative")));
+	to.time_ms = TIMESTAMP_IS_NOEND(at) ? PG_INT64_MAX : at / 1000 + (at % 1000 > 0) + epoch_ms;
+	return to;
+}
+
+/* The bad records among those that come again are noted again. */
+static void
+follow_rewind(const Ingest *in, const BifangFeedMark *from, const BifangFeedMark *to)
+{
+	int64 again = 0;
+
+	for (int32 p = 0; p < Min(from->n, to->n); p++)
+		if (to->offsets[p] < from->offsets[p])
+		{
+			again += Min(from->offsets[p] - to->offsets[p], PG_INT64_MAX - again);
+			(void) bifang_bad_records_delete(
+				&(BifangBadRecords){in->table_id, in->feed->topic, p, to->offsets[p], DT_NOEND});
+		}
+	if (again > 0)
+		ereport(NOTICE,
+				(errmsg("%lld offsets of topic \"%s\" are read again", (long long) again,
+						in->feed->topic),
+				 errhint("If they were ingested before, delete their rows from ONLY \"%s\", or the "
+						 "table has them twice.",
+						 get_rel_name(in->relid))));
+}
+
+static BifangOptions *
+feed_argument(Oid relid)
+{
+	BifangOptions *feed = palloc0(sizeof *feed);
+
+	if (bifang_table_is_ours(relid))
+		bifang_options_get(relid, feed);
+	if (!feed->feeds_parent || !feed->format->cluster)
+		ereport(ERROR,
+				(errcode(ERRCODE_WRONG_OBJECT_TYPE),
+				 errmsg("\"%s\" is not a topic that feeds a lake table", get_rel_name(relid)),
+				 errhint("Name the foreign table that has option \"feeds_parent\".")));
+	return feed;
+}
+
+Datum
+bifang_seek_feed(PG_FUNCTION_ARGS)
+{
+	Ingest in = {.job = {.kind = "seek", .started_at = GetCurrentTimestamp(), .snapshot_id = -1}};
+	BifangFeedSeek to = seek_of(fcinfo);
+	BifangIdentitySwitch caller;
+	BifangFeedMark before, mark;
+	Snapshot snap;
+
+	if (PG_ARGISNULL(0))
+		PG_RETURN_NULL();
+	check_isolation("bifang.seek_feed()");
+	bifang_table_check_owner(PG_GETARG_OID(0));
+	in.relid = bifang_feed_parent(feed_argument(PG_GETARG_OID(0)))->relid;
+	bifang_table_check_owner(in.relid);
+	LockRelationOid(in.relid, RowExclusiveLock);
+	LockRelationOid(PG_GETARG_OID(0), AccessShareLock);
+	in.table_id = bifang_table_begin_work(in.relid, "bifang.seek_feed()");
+	caller = bifang_become_owner(in.relid);
+	in.feed = feed_argument(PG_GETARG_OID(0));
+	snap = RegisterSnapshot(GetLatestSnapshot());
+	mark = before = current_mark(in.feed, snap);
+	UnregisterSnapshot(snap);
+	bifang_kind_of(in.feed)->feed_seek(in.feed, &to, &mark);
+	in.mark_before = bifang_feed_mark_text(&before);
+	in.mark_after = bifang_feed_mark_text(&mark);
+	(void) bifang_amend(in.relid, &(BifangAmendment){write_mark, note_job, &in});
+	follow_rewind(&in, &before, &mark);
+	bifang_become_again(caller);
+	PG_RETURN_VOID();
+}
+
+Datum
+bifang_forget_bad_records(PG_FUNCTION_ARGS)
+{
+	Oid relid = PG_GETARG_OID(0);
+	BifangBadRecords which = {.before = PG_GETARG_TIMESTAMPTZ(1)};
+
+	bifang_table_check_owner(relid);
+	which.table_id = bifang_table_begin_work(relid, "bifang.forget_bad_records()");
+	PG_RETURN_INT64(bifang_bad_records_delete(&which));
 }

@@ -29,7 +29,7 @@ my %faults = (
 	empty => [ 200, '{}', qr/^22000: .*has no schema/ ],
 	nonsense => [ 200, '{"schema": "{"}', qr/^22000/ ],
 	protobuf => [ 200, schema($id, ', "schemaType": "PROTOBUF"'), qr/^0A000/ ],
-	refers => [ 200, schema($id, ', "references": [{"name": "x"}]'), qr/^0A000/ ],
+	refers => [ 200, schema($id, ', "references": [{"name": "x"}]'), qr/^22000: .*no subject/ ],
 	long => [ 200, ' ' x 5_000_000 . schema($id), qr/^54000: .*too long/ ]);
 
 # Protocol Buffers: message M { N n = 1; } imports a file with message N { int64 id = 1; }, which imports itself.
@@ -43,7 +43,12 @@ sub proto
 	return sprintf '{"schemaType": "PROTOBUF", "schema": "%s", "references": [{"subject": "%s", "version": 3}]}', encode_base64($file, ''), $subject;
 }
 my $imported = 'subjects/a%2Fn.proto/versions/3?format=serialized&deleted=true';
+my $uses = ', "references": [{"name": "t.M", "subject": "m", "version": 1}]';
 my %protos = (
+	# Avro: the latest version has a default, whose type another subject defines.
+	'evolved/schemas/ids/1' => schema($id),
+	'evolved/subjects/a-value/versions/latest' => schema(qq($id, {"name": "s", "type": "t.M", "default": "glad"}), qq($uses, "id": 5)),
+	'evolved/subjects/m/versions/1?deleted=true' => '{"schema": "' . '{"type": "enum", "name": "t.M", "symbols": ["sad", "glad"]}' =~ s/"/\\"/gr . '"}',
 	(map { ("$_/schemas/ids/1?format=serialized" => proto('M', 'n', field(6, 'N'), $_ eq 'dots' ? '..' : 'a/n.proto')) } qw(proto torn dots)),
 	"proto/$imported" => proto('N', 'id', "\x28\x03", 'a/n.proto'),
 	'text/schemas/ids/1?format=serialized' => '{"schemaType": "PROTOBUF", "schema": "message M {}"}');
@@ -59,7 +64,8 @@ if (fork == 0)
 	{
 		my $client = $listener->accept or next;
 		my $request = do { local $/ = "\r\n\r\n"; <$client> } // next;
-		my ($proxied, $path, $how, $number) = $request =~ m{^GET (http://[^/]*)?/((\w+)/\S*/(\d+)\S*) };
+		my ($proxied, $path, $how, $number) = $request =~ m{^GET (http://[^/]*)?/((\w+)/\S*/(?:(\d+)|latest)\S*) };
+		$number //= 0;
 		my $subject = $path =~ s/[?&]subject=(.*)// ? $1 : '';
 		my ($known, $to_proxy) = map { encode_base64($_, '') } 'me:secret', 'gate:keeper';
 		my ($status, $body) =
@@ -77,7 +83,7 @@ if (fork == 0)
 			: $how =~ /^(good|busy)$/ && $schemas{$number} ? (200, $schemas{$number})
 			: (404, '{"error_code": 40403}');
 
-		append_to_file($asked, "$number ");
+		append_to_file($asked, "$number ") if $number;
 		push @silent, $client and next if $how eq 'silent';
 		print $client "HTTP/1.0 $status\r\n\r\n$body";
 	}
@@ -109,6 +115,9 @@ is(requests($count), '9 9 ', 'a session keeps the schemas that it has found');
 sql('CREATE ROLE other; GRANT SELECT ON a TO other; SELECT count(id) FROM a');
 is(requests("SET ROLE other; $count; RESET ROLE"), '1 2 9 9 ', 'but not for another role');
 is(requests("BEGIN; ALTER SERVER k OPTIONS (ADD registry_cache 'off'); $count; $count; ROLLBACK"), '1 2 9 9 ' x 2, 'nor with registry_cache off');
+is(with("SET schema_registry '$url/evolved'", 'SELECT DISTINCT s FROM a WHERE id = 1'), 'glad', 'the latest version is the reader, with its references');
+is(with("SET schema_registry '$url/evolved'", q{CREATE SCHEMA i; IMPORT FOREIGN SCHEMA x LIMIT TO (a) FROM SERVER k INTO i OPTIONS (value 'avro');
+	SELECT id, s FROM i.a WHERE partition = 0 AND "offset" = 0}), '1|glad', 'and IMPORT declares its members');
 is(with("SET schema_registry '$_->[0]'", $count), 4, $_->[1])
 	for [ "$url/context", "a schema in another context is found by the topic's subject" ], [ "$url/unnamed", 'and one of another subject without it' ],
 	[ "$url/busy", '429 and 503 are retried' ], [ "$url/moved", '307 is followed' ],

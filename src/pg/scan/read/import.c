@@ -179,6 +179,12 @@ append_column_options(BifangImport *im, const BfSchema *schema, int32 i, const c
 		appendStringInfo(&im->command, " OPTIONS (field_id '%d')", f->id);
 		return;
 	}
+	if (im->columns != NULL && im->columns[i].member != NULL)
+	{
+		appendStringInfo(&im->command, " OPTIONS (member %s)",
+						 quote_literal_cstr(bifang_shown(im->columns[i].member)));
+		return;
+	}
 	for (int32 k = 0; k < i; k++)
 		occurrence += strcmp(schema->fields[k].name, f->name) == 0;
 	if (strcmp(name, bifang_from_utf8(f->name)) == 0 && occurrence == 1)
@@ -271,6 +277,8 @@ append_columns(BifangImport *im, const char *table, const BfSchema *schema)
 		}
 		if (im->valid_json && f->type.kind == BF_KIND_JSON)
 			typid = JSONBOID;
+		if (im->columns != NULL && OidIsValid(im->columns[i].typid))
+			typid = im->columns[i].typid;
 		appendStringInfo(s, "%s\n\t%s %s", i == 0 ? "" : ",", quote_identifier(name),
 						 declared != NULL ? declared : bifang_pg_type_text(typid, typmod));
 		append_column_options(im, schema, i, name);

@@ -37,6 +37,13 @@
 #include "pg/catalog/options.h"
 #include "vec/type.h"
 
+/* What a field does not say of a member of records. */
+typedef struct BifangImportColumn
+{
+	Oid typid;			/* InvalidOid: that of the field */
+	const char *member; /* in UTF-8; NULL: its name finds it */
+} BifangImportColumn;
+
 typedef struct BifangImport
 {
 	ImportForeignSchemaStmt *stmt;
@@ -49,7 +56,8 @@ typedef struct BifangImport
 	/* The name of an existing foreign table whose options these are: the command for its source is
 	 * wanted, and no other. NULL in IMPORT FOREIGN SCHEMA. */
 	const char *own_table;
-	const BfIceMetadata *lake; /* of the next table, for its declared types; may be NULL */
+	const BfIceMetadata *lake;		   /* of the next table, for its declared types; may be NULL */
+	const BifangImportColumn *columns; /* of the next table, by field; may be NULL */
 	/* The command that is being made. */
 	StringInfoData command;
 	const char *table;

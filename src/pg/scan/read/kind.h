@@ -104,6 +104,8 @@ typedef struct BifangKind
 	 * error, or with `accept_loss` a warning. */
 	int64 (*feed_take)(const BifangOptions *o, Snapshot snap, int64 at_most, bool accept_loss,
 					   BifangFeedMark *mark);
+	/* Moves the mark there. */
+	void (*feed_seek)(const BifangOptions *o, const BifangFeedSeek *to, BifangFeedMark *mark);
 
 	/* ---- people ---- */
 

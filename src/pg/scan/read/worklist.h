@@ -32,6 +32,8 @@ typedef struct BifangWorklist
 	const BfSchema *schema; /* columns; NULL: each unit has its own, found by name */
 	int32 key_id;			/* field id of the column that its ledgers have an index of; 0 = none */
 	void *own;				/* the kind's */
+	/* Warns of what the scan has met, when it ends; may be NULL. */
+	void (*at_end)(const struct BifangWorklist *w);
 	BfView given; /* the plan that another process made for the first planning; ptr NULL = none */
 	/* Lake tables: nothing is read but this ledger from that entry on, deleted or not; 0 = all is.
 	 */

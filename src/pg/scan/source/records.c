@@ -8,7 +8,31 @@
 
 #include "pg/scan/read/unit.h"
 #include "pg/scan/source/values.h"
+#include "pg/server/encoding.h"
 #include "pg/server/error.h"
+
+typedef struct Watch
+{
+	MemoryContextCallback at_end;
+	BifangRecordsWatcher watcher;
+} Watch;
+
+/* NULL = none. */
+static const Watch *watch;
+
+static void
+warn_of_seconds(const BifangWorklist *w)
+{
+	const char *column = bifang_values_like_seconds(((const BifangRecords *) w->own)->values);
+
+	if (column != NULL)
+		ereport(WARNING,
+				(errmsg("column \"%s\" has numbers that look like seconds, but were read as "
+						"milliseconds",
+						bifang_shown(column)),
+				 errdetail("They became times early in 1970."),
+				 errhint("Set the column option \"unit\" to 's', or to 'ms' if that is meant.")));
+}
 
 void
 bifang_records_describe(BifangWorklist *w, const BifangOptions *o, const BifangLogColumns *log)
@@ -22,7 +46,19 @@ bifang_records_describe(BifangWorklist *w, const BifangOptions *o, const BifangL
 	own->time_as_number.fields = memcpy(palloc(bytes), spec->schema.fields, bytes);
 	own->time_as_number.fields[log->time_field].type = BF_TYPE(INT64);
 	w->own = own;
+	w->at_end = warn_of_seconds;
 	w->schema = &spec->schema;
+}
+
+static char *
+column_names(const BfSchema *schema)
+{
+	StringInfoData names;
+
+	initStringInfo(&names);
+	for (int32 i = 0; i < schema->n_fields; i++)
+		appendStringInfo(&names, "%s%s", i == 0 ? "" : ", ", bifang_shown(schema->fields[i].name));
+	return names.data;
 }
 
 int32
@@ -34,6 +70,13 @@ bifang_records_column(const BifangWorklist *w, const char *relname, int32 field_
 
 	(void) relname;
 	(void) field_id;
+	if (member < 0 && !bf_values_have_members(own->values->value.encoding.format) &&
+		bf_schema_find_name(w->schema, bifang_to_utf8(name)) < 0)
+		ereport(ERROR, (errcode(ERRCODE_FDW_COLUMN_NAME_NOT_FOUND),
+						errmsg("%s has no column \"%s\"", own->log->what, name),
+						errdetail("Its columns are %s.", column_names(w->schema)),
+						errhint("To read a member of the records' values, set option \"value\" to "
+								"'json', 'avro' or 'protobuf'.")));
 	return member >= 0 ? member : bifang_scan_fixed_column(w->schema, own->log->what, name);
 }
 
@@ -65,6 +108,50 @@ seen_as(const BifangScan *s)
 	return s->work->schema;
 }
 
+static void
+end_watch(void *arg)
+{
+	if (watch == arg)
+		watch = NULL;
+}
+
+void
+bifang_records_watch(MemoryContext cxt, BifangRecordsWatcher watcher)
+{
+	Watch *w = MemoryContextAlloc(cxt, sizeof *w);
+
+	*w = (Watch){{end_watch, w}, watcher};
+	MemoryContextRegisterResetCallback(cxt, &w->at_end);
+	watch = w;
+}
+
+static BfStatus
+tell_watcher(void *arg, const BfBadRecord *record, BfError *err)
+{
+	const BifangScan *s = arg;
+	volatile BfStatus status = BF_OK;
+
+	if (watch != NULL)
+		BIFANG_GUARDED(
+			status, watch->watcher.put(watch->watcher.arg, s->open.unit->source->partition, record),
+			err);
+	return status;
+}
+
+static BfValueReport
+report_of(BifangScan *s)
+{
+	BfValueReport report = {.n_bad = &s->open.count->log.bad_records};
+
+	if (watch != NULL && watch->watcher.relid == s->options.relid &&
+		watch->watcher.snap == s->work->snap)
+	{
+		Assert(!s->open.for_thread);
+		report.sink = (BfBadRecordSink){tell_watcher, s};
+	}
+	return report;
+}
+
 void
 bifang_records_read(BifangScan *s, BfArena *a, BifangRecordsOpen open, const void *arg)
 {
@@ -78,12 +165,12 @@ bifang_records_read(BifangScan *s, BfArena *a, BifangRecordsOpen open, const voi
 
 	Assert(s->open.unit != NULL && s->open.reader == NULL);
 	s->open.schema = seen_as(s);
-	s->open.for_thread &= own->values->registry == NULL;
+	s->open.for_thread &= own->values->value.registry == NULL && own->values->key.registry == NULL;
 	if (bifang_scan_read_again(s, a, f))
 		return;
 	bf_error_clear(&err);
-	BIFANG_CHECK(bf_value_decoder_new(a, own->values, bf_filter_projection(f),
-									  &s->open.count->log.bad_records, &below, &values, &err),
+	BIFANG_CHECK(bf_value_decoder_new(a, own->values, bf_filter_projection(f), report_of(s), &below,
+									  &values, &err),
 				 &err);
 	bifang_scan_read_through(s, a, f, bf_value_decoder_over(values, open(s, a, &below, arg)));
 }

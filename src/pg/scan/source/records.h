@@ -14,14 +14,7 @@
 
 #include "exec/value/decode.h"
 #include "pg/scan/read/scan.h"
-
-typedef struct BifangLogColumns
-{
-	const char *what; /* for messages: "a Kafka log" */
-	const BfSchema *schema;
-	int32 value_field;
-	int32 time_field; /* may be declared as bigint: microseconds since 1970 */
-} BifangLogColumns;
+#include "pg/scan/source/values.h"
 
 /* A work list's `own`. */
 typedef struct BifangRecords
@@ -42,6 +35,18 @@ extern int32 bifang_records_column(const BifangWorklist *w, const char *relname,
  * greatest int64 where there is no bound. */
 extern void
 bifang_records_times(const BifangScan *s, const BfScanUnit *u, int64 *first_ms, int64 *last_ms);
+
+/* Is given the bad records that the scans of one table with one snapshot meet. It may raise. */
+typedef struct BifangRecordsWatcher
+{
+	Oid relid;
+	Snapshot snap;
+	void (*put)(void *arg, int32 partition, const BfBadRecord *record);
+	void *arg;
+} BifangRecordsWatcher;
+
+/* For as long as the memory context lives. The table's kind must use no threads. */
+extern void bifang_records_watch(MemoryContext cxt, BifangRecordsWatcher watcher);
 
 /* A reader of those fields of the log, as bf_value_decoder_over wants it. */
 typedef BfReader *(*BifangRecordsOpen)(BifangScan *s, BfArena *a, const BfProjection *fields,

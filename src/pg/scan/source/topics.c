@@ -4,16 +4,17 @@
 #include "pg/scan/source/topics.h"
 
 #include "exec/read/kafka_columns.h"
+#include "pg/scan/source/declare.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
+
+const BifangLogColumns bifang_topic_columns = {"a Kafka log", &bf_kafka_schema, BF_KAFKA_VALUE,
+											   BF_KAFKA_TIMESTAMP};
 
 void
 bifang_topic_describe(BifangWorklist *w, const BifangOptions *o)
 {
-	static const BifangLogColumns log = {"a Kafka log", &bf_kafka_schema, BF_KAFKA_VALUE,
-										 BF_KAFKA_TIMESTAMP};
-
-	bifang_records_describe(w, o, &log);
+	bifang_records_describe(w, o, &bifang_topic_columns);
 }
 
 void
@@ -41,8 +42,7 @@ bifang_topic_import(BifangImport *im, const char *topic)
 	const BfSchema usual = {.n_fields = BF_KAFKA_LEADER_EPOCH, .fields = bf_kafka_schema.fields};
 
 	Assert(im->options.format->log);
-	im->valid_json = true;
-	if (!bifang_import_begin(im, bifang_import_name(topic), &usual) ||
+	if (!bifang_records_import_begin(im, bifang_import_name(topic), topic, &usual) ||
 		(im->options.location != NULL && !bifang_import_location(im, im->options.location)))
 		return;
 	bifang_import_option(im, "topic", bifang_shown(topic));

@@ -15,6 +15,8 @@
 /* A guess. */
 #define BIFANG_TOPIC_RECORD_BYTES 100
 
+extern const BifangLogColumns bifang_topic_columns;
+
 /* A kind's `join`, `plan` and `searches`. */
 extern void bifang_topic_describe(BifangWorklist *w, const BifangOptions *o);
 extern void bifang_topic_plan(BifangWorklist *w, uint32 prune);

@@ -3,9 +3,13 @@
  */
 #include "pg/scan/source/values.h"
 
+#include <stdatomic.h>
+
 #include "access/table.h"
 #include "catalog/pg_type.h"
 #include "lib/stringinfo.h"
+#include "miscadmin.h"
+#include "utils/acl.h"
 #include "utils/lsyscache.h"
 #include "utils/typcache.h"
 
@@ -16,17 +20,17 @@
 #include "pg/server/host.h"
 #include "pg/server/net.h"
 
-#define REASON_COLUMN "value_error"
+#define SCALE_MAX 1000
 #define SCHEMAS_BYTES_MAX ((size_t) 256 << 20)
 
 /* Where the lake would store a wider type, the decoder has to know the declared one. */
 static void
-refine(BfField *f, Oid typid)
+refine(BfField *f, Oid typid, int32 typmod)
 {
-	typid = getBaseType(typid);
+	typid = getBaseTypeAndTypmod(typid, &typmod);
 	if (f->type.kind == BF_KIND_LIST)
 		refine(f->children,
-			   f->children->type.kind == BF_KIND_LIST ? typid : get_element_type(typid));
+			   f->children->type.kind == BF_KIND_LIST ? typid : get_element_type(typid), typmod);
 	else if (f->type.kind == BF_KIND_STRUCT)
 	{
 		TupleDesc desc = lookup_rowtype_tupdesc_copy(typid, -1);
@@ -34,14 +38,15 @@ refine(BfField *f, Oid typid)
 
 		for (int i = 0; i < desc->natts && n < f->n_children; i++)
 			if (!TupleDescAttr(desc, i)->attisdropped)
-				refine(&f->children[n++], TupleDescAttr(desc, i)->atttypid);
+				refine(&f->children[n++], TupleDescAttr(desc, i)->atttypid,
+					   TupleDescAttr(desc, i)->atttypmod);
 	}
 	else if (typid == JSONOID || typid == JSONBOID)
 		f->type = BF_TYPE(JSON);
 	else if (typid == INT2OID)
 		f->type = BF_TYPE(INT16);
 	else if (typid == NUMERICOID)
-		f->doc = BF_VALUE_NUMERIC;
+		f->doc = typmod < 0 ? BF_VALUE_NUMERIC : bifang_pg_type_text(typid, typmod);
 }
 
 static const char *
@@ -59,28 +64,90 @@ pointer_to(const char *name)
 	return s.data;
 }
 
-/* NULL: the column is no part of the value. */
-static const char *
-path_of(const BfValueSpec *spec, const char *name, const char *member, Oid typid)
+/* Its path is NULL if the column is no part of the key or value. */
+static BfValueMember
+member_of(const BifangOptions *o, Form_pg_attribute att, const BifangColumnOptions *co)
 {
-	int32 field = bf_schema_find_name(&spec->schema, name);
-	BfValueFormat format = spec->encoding.format;
-	bool has_members = format == BF_VALUES_JSON || bf_values_have_schemas(format);
+	const BifangLogColumns *log = o->format->log_columns;
+	const char *name = bifang_to_utf8(bifang_column_name(co, NameStr(att->attname)));
+	int32 field = bf_schema_find_name(log->schema, name);
+	BfValueMember m = {.of_key = co->key_member != NULL, .unit = co->unit};
+	const char *given = m.of_key ? co->key_member : co->member;
 
-	if (member != NULL && !has_members)
+	if (co->member != NULL && m.of_key)
 		ereport(ERROR, (errcode(ERRCODE_FDW_INVALID_OPTION_NAME),
-						errmsg("option \"member\" needs values in JSON, Avro or protobuf")));
-	if (member != NULL)
-		return bifang_to_utf8(member[0] == '/' ? member : pointer_to(member));
-	if (field == spec->value_field)
-		return format == BF_VALUES_BYTES || getBaseType(typid) == BYTEAOID ? NULL : "";
-	return field >= 0 || !has_members || strcmp(name, BIFANG_VALUE_BYTES_COLUMN) == 0
-			   ? NULL
-			   : pointer_to(name);
+						errmsg("column \"%s\" has both options \"member\" and \"key_member\"",
+							   NameStr(att->attname))));
+	if (given != NULL && !bf_values_have_members(m.of_key ? o->key : o->value))
+		ereport(ERROR, (errcode(ERRCODE_FDW_INVALID_OPTION_NAME),
+						errmsg("option \"%s\" needs %s in JSON, Avro or protobuf",
+							   m.of_key ? "key_member" : "member", m.of_key ? "keys" : "values"),
+						errhint("Set the table's option \"%s\" to 'json', 'avro' or 'protobuf'.",
+								m.of_key ? "key" : "value")));
+	if (given != NULL)
+		m.path = pstrdup(bifang_to_utf8(given));
+	else if (field == log->value_field || strcmp(name, "key") == 0)
+	{
+		m.of_key = field != log->value_field;
+		if ((m.of_key ? o->key : o->value) != BF_VALUES_BYTES &&
+			getBaseType(att->atttypid) != BYTEAOID)
+			m.path = "";
+	}
+	else if (field < 0 && bf_values_have_members(o->value) &&
+			 strcmp(name, BIFANG_REASON_COLUMN) != 0 &&
+			 strcmp(name, BIFANG_VALUE_BYTES_COLUMN) != 0 &&
+			 (o->key == BF_VALUES_BYTES || strcmp(name, BIFANG_KEY_BYTES_COLUMN) != 0))
+		m.path = pointer_to(name);
+	return m;
+}
+
+bool
+bifang_values_reads_member(const BifangOptions *o, Form_pg_attribute att)
+{
+	BifangColumnOptions co;
+	const char *path;
+
+	bifang_column_options_get(o->relid, att->attnum, &co);
+	path = co.meta == BF_FACT_NONE ? member_of(o, att, &co).path : NULL;
+	return path != NULL && path[0] != '\0';
+}
+
+static int32
+scale_of(const char *text)
+{
+	long scale = strtol(text, NULL, 10);
+
+	if (scale < -SCALE_MAX || scale > SCALE_MAX)
+		ereport(ERROR, (errcode(ERRCODE_FDW_INVALID_ATTRIBUTE_VALUE),
+						errmsg("option \"base64_scale\" must be between %d and %d", -SCALE_MAX,
+							   SCALE_MAX)));
+	return (int32) scale;
+}
+
+/* The type of a member is the one that the lake would store. */
+static void
+set_type(BfField *f, Form_pg_attribute att)
+{
+	if (bifang_type_try_stored(att->atttypid, att->atttypmod, att->attndims, f) != NULL)
+		ereport(ERROR,
+				(errcode(ERRCODE_FDW_INVALID_DATA_TYPE),
+				 errmsg("column \"%s\" of type %s cannot be a member of a record",
+						NameStr(att->attname), bifang_pg_type_text(att->atttypid, att->atttypmod)),
+				 errhint("Declare it as text or jsonb, and cast it in the query.")));
+	refine(f, att->atttypid, att->atttypmod);
+}
+
+/* A role that reads through a view or a parent may be kept from some rows. */
+static bool
+may_see_all(Form_pg_attribute att)
+{
+	return pg_class_aclcheck(att->attrelid, GetUserId(), ACL_SELECT) == ACLCHECK_OK ||
+		   pg_attribute_aclcheck(att->attrelid, att->attnum, GetUserId(), ACL_SELECT) ==
+			   ACLCHECK_OK;
 }
 
 static void
-add_members(BfValueSpec *spec, Relation rel)
+add_members(BfValueSpec *spec, const BifangOptions *o, Relation rel)
 {
 	List *names = NIL;
 
@@ -89,7 +156,7 @@ add_members(BfValueSpec *spec, Relation rel)
 		Form_pg_attribute att = TupleDescAttr(RelationGetDescr(rel), i);
 		BfField *f = &spec->schema.fields[spec->schema.n_fields];
 		BifangColumnOptions co;
-		const char *path;
+		BfValueMember m;
 		char *name;
 
 		if (att->attisdropped)
@@ -98,19 +165,29 @@ add_members(BfValueSpec *spec, Relation rel)
 		if (co.meta != BF_FACT_NONE)
 			continue;
 		name = pstrdup(bifang_to_utf8(bifang_column_name(&co, NameStr(att->attname))));
-		if (spec->encoding.format != BF_VALUES_BYTES && list_member(names, makeString(name)))
+		if (spec->schema.n_fields > spec->reason_field && list_member(names, makeString(name)))
 			ereport(ERROR, (errcode(ERRCODE_FDW_INVALID_COLUMN_NAME),
 							errmsg("two columns read \"%s\"", bifang_shown(name)),
 							errhint("Use option \"member\" instead of \"column_name\".")));
 		names = lappend(names, makeString(name));
-		path = path_of(spec, name, co.member, att->atttypid);
-		if (path == NULL)
+		m = member_of(o, att, &co);
+		if (m.path == NULL && (co.unit != BF_UNIT_NONE || co.base64_scale != NULL))
+			ereport(
+				ERROR,
+				(errcode(ERRCODE_FDW_INVALID_OPTION_NAME),
+				 errmsg("column \"%s\" is no member of the record's key or value",
+						NameStr(att->attname)),
+				 errdetail("Options \"unit\" and \"base64_scale\" are for members."),
+				 errhint("Set the table's option \"value\", or the column's option \"member\".")));
+		if (m.path == NULL)
 			continue;
 		Assert(spec->schema.n_fields > spec->reason_field);
 		f->name = name;
-		bifang_type_stored(att->atttypid, att->atttypmod, att->attndims, f);
-		refine(f, att->atttypid);
-		spec->paths[spec->schema.n_fields++] = path;
+		set_type(f, att);
+		m.in_base64 = co.base64_scale != NULL;
+		m.scale = m.in_base64 ? scale_of(co.base64_scale) : 0;
+		m.may_quote = may_see_all(att);
+		spec->members[spec->schema.n_fields++] = m;
 	}
 }
 
@@ -134,15 +211,17 @@ registry_settings(const BifangOptions *o)
 }
 
 static BfRegistry *
-new_registry(const BifangOptions *o, const BfValueEncoding *encoding)
+new_registry(const BifangOptions *o, const BfValueSource *of)
 {
-	BfRegistrySource source = {.urls = bifang_to_utf8(o->schema_registry),
-							   .subject = bifang_to_utf8_or_null(o->value_subject)};
+	BfValueEncoding *encoding = memcpy(palloc(sizeof *encoding), &of->encoding, sizeof *encoding);
+	BfRegistrySource source = {
+		.urls = bifang_to_utf8(o->schema_registry),
+		.subject = bifang_to_utf8_or_null(of->is_key ? o->key_subject : o->value_subject)};
 	BfRegistry *r;
 	BfError err;
 
 	if (source.subject == NULL && o->topic != NULL)
-		source.subject = psprintf("%s-value", bifang_to_utf8(o->topic));
+		source.subject = psprintf("%s-%s", bifang_to_utf8(o->topic), of->is_key ? "key" : "value");
 	if (o->registry_cache)
 		source.cache = bifang_schema_cache(o->serverid, o->userid);
 	source.settings = registry_settings(o);
@@ -154,6 +233,60 @@ new_registry(const BifangOptions *o, const BfValueEncoding *encoding)
 	return r;
 }
 
+BfValueSource
+bifang_values_source(const BifangOptions *o, bool of_key)
+{
+	const char *schemas = of_key ? o->key_schema : o->value_schema;
+	const char *message = of_key ? o->key_message : o->value_message;
+	BfValueSource s = {.encoding = {of_key ? o->key : o->value,
+									of_key ? o->key_framing : o->value_framing,
+									message != NULL ? pstrdup(bifang_to_utf8(message)) : NULL},
+					   .schemas = schemas != NULL ? pstrdup(bifang_to_utf8(schemas)) : NULL,
+					   .is_key = of_key};
+
+	if (bf_values_have_schemas(s.encoding.format) && schemas == NULL)
+		s.registry = new_registry(o, &s);
+	return s;
+}
+
+typedef struct Seen
+{
+	BfValueSeen calls;		/* first: what the decoders have */
+	_Atomic int64_t ids[2]; /* of values and of keys; -1 = none yet */
+	const char *_Atomic like_seconds;
+} Seen;
+
+static int64_t
+first_id(BfValueSeen *seen, bool of_key, int64_t id)
+{
+	_Atomic int64_t *kept = &((Seen *) seen)->ids[of_key];
+	int64_t first = atomic_load(kept);
+
+	return first < 0 && atomic_compare_exchange_strong(kept, &first, id) ? id : first;
+}
+
+static void
+note_like_seconds(BfValueSeen *seen, const char *name)
+{
+	if (atomic_load(&((Seen *) seen)->like_seconds) == NULL)
+		atomic_store(&((Seen *) seen)->like_seconds, name);
+}
+
+static BfValueSeen *
+new_seen(void)
+{
+	Seen *seen = palloc(sizeof *seen);
+
+	*seen = (Seen){{first_id, note_like_seconds}, {-1, -1}, NULL};
+	return &seen->calls;
+}
+
+const char *
+bifang_values_like_seconds(const BfValueSpec *spec)
+{
+	return atomic_load(&((Seen *) spec->seen)->like_seconds);
+}
+
 BfValueSpec *
 bifang_values_spec(const BifangOptions *o, const BfSchema *log, int32 value_field)
 {
@@ -162,23 +295,22 @@ bifang_values_spec(const BifangOptions *o, const BfSchema *log, int32 value_fiel
 	BfValueSpec *spec = palloc(sizeof *spec);
 
 	Assert(o->format->values && value_field < log->n_fields);
-	*spec = (BfValueSpec){.encoding = {o->value, o->value_framing, NULL},
+	*spec = (BfValueSpec){.value = bifang_values_source(o, false),
+						  .key = bifang_values_source(o, true),
+						  .rows = o->value_rows,
+						  .bad_members = o->bad_members,
 						  .bad_records = o->bad_records,
 						  .schema = {.n_fields = log->n_fields, .fields = bifang_fields_new(n)},
-						  .value_field = value_field,
 						  .reason_field = log->n_fields,
-						  .paths = palloc0((Size) n * sizeof *spec->paths)};
+						  .members = palloc0((Size) n * sizeof *spec->members),
+						  .seen = new_seen()};
 	memcpy(spec->schema.fields, log->fields, (Size) log->n_fields * sizeof *log->fields);
-	if (o->value_schema != NULL)
-		spec->schemas = pstrdup(bifang_to_utf8(o->value_schema));
-	if (o->value_message != NULL)
-		spec->encoding.message = pstrdup(bifang_to_utf8(o->value_message));
-	if (bifang_options_ask_registry(o))
-		spec->registry = new_registry(o, &spec->encoding);
-	if (o->value != BF_VALUES_BYTES)
+	spec->value.field = value_field;
+	spec->key.field = bf_schema_find_name(log, "key");
+	if (o->value != BF_VALUES_BYTES || o->key != BF_VALUES_BYTES)
 		spec->schema.fields[spec->schema.n_fields++] =
-			(BfField){.name = REASON_COLUMN, .type = BF_TYPE(STRING)};
-	add_members(spec, rel);
+			(BfField){.name = BIFANG_REASON_COLUMN, .type = BF_TYPE(STRING)};
+	add_members(spec, o, rel);
 	table_close(rel, NoLock);
 	return spec;
 }
@@ -190,5 +322,7 @@ bifang_values_column(const BfValueSpec *spec, const char *name)
 	for (int32 i = spec->reason_field + 1; i < spec->schema.n_fields; i++)
 		if (strcmp(spec->schema.fields[i].name, name) == 0)
 			return i;
-	return strcmp(name, BIFANG_VALUE_BYTES_COLUMN) == 0 ? spec->value_field : -1;
+	if (spec->key.encoding.format != BF_VALUES_BYTES && strcmp(name, BIFANG_KEY_BYTES_COLUMN) == 0)
+		return spec->key.field;
+	return strcmp(name, BIFANG_VALUE_BYTES_COLUMN) == 0 ? spec->value.field : -1;
 }

@@ -7,15 +7,36 @@
 
 #include "postgres.h"
 
+#include "catalog/pg_attribute.h"
+
 #include "exec/value/decode.h"
 #include "pg/catalog/options.h"
 
 /* The value as it is stored, whatever column value makes of it. */
 #define BIFANG_VALUE_BYTES_COLUMN "value_bytes"
 
+/* The same of the key, where option key is set. */
+#define BIFANG_KEY_BYTES_COLUMN "key_bytes"
+#define BIFANG_REASON_COLUMN "value_error"
+
+typedef struct BifangLogColumns
+{
+	const char *what; /* for messages: "a Kafka log" */
+	const BfSchema *schema;
+	int32 value_field;
+	int32 time_field; /* may be declared as bigint: microseconds since 1970 */
+} BifangLogColumns;
+
+/* How keys or values are encoded, without their field. It has a registry of its own. */
+extern BfValueSource bifang_values_source(const BifangOptions *o, bool of_key);
+/* Does the column of a log's table read a part of the key or value, and not all of it? */
+extern bool bifang_values_reads_member(const BifangOptions *o, Form_pg_attribute att);
 /* Palloc'd. Where values are bytes its schema is the log's. */
 extern BfValueSpec *
 bifang_values_spec(const BifangOptions *o, const BfSchema *log, int32 value_field);
+/* A column whose numbers the scan has read as milliseconds though they look like seconds, or NULL.
+ */
+extern const char *bifang_values_like_seconds(const BfValueSpec *spec);
 /* The field that a column of this name reads; -1: it is for the log to say. */
 extern int32 bifang_values_column(const BfValueSpec *spec, const char *name);
 

@@ -30,11 +30,58 @@ static struct
 	BfKafkaClient *clients[IDLE_MAX];
 } * idle;
 
+/* The session's token of one client of one endpoint. */
+typedef struct KeptToken
+{
+	char *owner;
+	BfOauthToken token;
+} KeptToken;
+
+/* Tokens outlast transactions, which connections do not. */
+static BfOauthToken *
+token_for(const BfKafkaSettings *s)
+{
+	static List *kept = NIL;
+	char *owner = psprintf("%s %zu %s %zu %s %s", s->token_url, strlen(s->user), s->user,
+						   strlen(s->password), s->password, s->scope != NULL ? s->scope : "");
+	MemoryContext old;
+	KeptToken *k;
+	ListCell *lc;
+
+	foreach (lc, kept)
+		if (strcmp(((KeptToken *) lfirst(lc))->owner, owner) == 0)
+			return &((KeptToken *) lfirst(lc))->token;
+	old = MemoryContextSwitchTo(TopMemoryContext);
+	k = palloc0(sizeof *k);
+	k->owner = pstrdup(owner);
+	kept = lappend(kept, k);
+	MemoryContextSwitchTo(old);
+	return &k->token;
+}
+
+static void
+set_oauth(BfKafkaSettings *s, const BifangOptions *o, const char *server)
+{
+	if (o->oauth_token_url == NULL)
+		ereport(ERROR,
+				(errcode(ERRCODE_FDW_OPTION_NAME_NOT_FOUND),
+				 errmsg("server \"%s\" needs option \"oauth_token_url\" for OAUTHBEARER", server)));
+	s->token_url = bifang_to_utf8(o->oauth_token_url);
+	s->token_ca_file = o->oauth_sslrootcert;
+	s->scope = bifang_to_utf8_or_null(o->oauth_scope);
+	s->extensions = bifang_to_utf8_or_null(o->oauth_extensions);
+	s->token = token_for(s);
+}
+
 BfKafkaSettings
 bifang_kafka_settings(const BifangOptions *o, bool produces)
 {
 	BfKafkaSettings s = {.brokers = bifang_to_utf8_or_null(o->brokers),
 						 .protocol = o->broker_protocol,
+						 .client_id = bifang_to_utf8(o->broker_client_id),
+						 .rack = bifang_to_utf8_or_null(o->broker_client_rack),
+						 .compression = produces ? o->broker_compression : NULL,
+						 .impatient = o->feeds_parent && !produces,
 						 .timeout_s = o->broker_timeout,
 						 .batch_bytes = produces ? o->broker_batch_size : 0,
 						 .idempotent = produces && o->broker_idempotence,
@@ -65,6 +112,8 @@ bifang_kafka_settings(const BifangOptions *o, bool produces)
 	s.mechanism = o->broker_mechanism;
 	s.user = bifang_to_utf8_or_null(login.broker_user);
 	s.password = bifang_to_utf8_or_null(login.broker_password);
+	if (strcmp(s.mechanism, "OAUTHBEARER") == 0)
+		set_oauth(&s, o, server);
 	return s;
 }
 

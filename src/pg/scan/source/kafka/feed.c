@@ -3,17 +3,26 @@
  */
 #include "pg/scan/source/kafka/feed.h"
 
+#include <errno.h>
 #include <inttypes.h>
 #include <math.h>
 
 #include "access/xact.h"
+#include "miscadmin.h"
+#include "utils/lsyscache.h"
 #include "utils/memutils.h"
 #include "utils/snapmgr.h"
+#include "utils/timestamp.h"
 
 #include "net/kafka_retention.h"
 #include "pg/scan/source/kafka/clients.h"
 #include "pg/server/encoding.h"
+#include "pg/server/error.h"
 #include "pg/server/host.h"
+
+#define WORKER_WAIT_S 5
+#define SILENT_S 20
+#define SILENT_MAX 17
 
 /* What a mark knows a partition by. */
 typedef struct Known
@@ -33,10 +42,10 @@ typedef struct Asking
 } Asking;
 
 static Asking
-begin_asking(const BifangOptions *o, Snapshot snap)
+begin_asking(const BifangOptions *o, BfKafkaMoment m)
 {
 	BfKafkaSettings settings = bifang_kafka_settings(o, false);
-	Asking a = {o, bifang_to_utf8(o->topic), .m = bifang_moment_of(o, snap)};
+	Asking a = {o, bifang_to_utf8(o->topic), .m = m};
 
 	a.cxt = bifang_asking_context();
 	a.client = bifang_kafka_client(a.cxt, &settings);
@@ -184,6 +193,61 @@ check_not_overtaken(const BifangOptions *o, const BifangFeedMark *mark)
 			 errhint("Run the transaction again.")));
 }
 
+/* The feeds that a statement goes without. Its planning and its scans wait and warn once. */
+static List **
+left_out(void)
+{
+	static TimestampTz statement = 0;
+	static List *feeds = NIL;
+
+	if (statement != GetCurrentStatementStartTimestamp())
+	{
+		list_free(feeds);
+		feeds = NIL;
+		statement = GetCurrentStatementStartTimestamp();
+	}
+	return &feeds;
+}
+
+static void
+go_without(const BifangOptions *o, const BfError *err)
+{
+	MemoryContext old;
+
+	if (o->brokers_down == BIFANG_DOWN_ERROR)
+		ereport(
+			ERROR,
+			(errcode(ERRCODE_CONNECTION_FAILURE),
+			 errmsg("\"%s\": %s", bifang_shown(err->object), bifang_shown(err->text)),
+			 errhint("Use FROM ONLY to read the ingested rows, or set option \"brokers_down\" of "
+					 "\"%s\" to 'warn'.",
+					 get_rel_name(o->relid))));
+	ereport(
+		WARNING,
+		(errcode(ERRCODE_CONNECTION_FAILURE),
+		 errmsg("the result lacks the records of topic \"%s\" that are not ingested yet", o->topic),
+		 errdetail("The brokers cannot be reached: %s.", bifang_shown(err->text))));
+	old = MemoryContextSwitchTo(TopMemoryContext);
+	*left_out() = lappend_oid(*left_out(), o->relid);
+	MemoryContextSwitchTo(old);
+}
+
+/* false: the brokers are down, and the table's option lets the query go on. */
+static bool
+reach_topic(const BifangOptions *o, Snapshot snap, BfKafkaMoment *m)
+{
+	BfError err = {0};
+
+	if (o->brokers_down == BIFANG_DOWN_WARN && list_member_oid(*left_out(), o->relid))
+		return false;
+	if (bifang_moment_try(o, snap, m, &err) == BF_OK)
+		return true;
+	if (bf_error_object(&err, bifang_to_utf8(o->topic)) != BF_ERR_IO || err.sys_errno != ENOTCONN)
+		bifang_report(&err);
+	go_without(o, &err);
+	return false;
+}
+
 BfKafkaMoment
 bifang_feed_moment(const BifangOptions *o, Snapshot snap, BfKafkaWitness **witnesses)
 {
@@ -195,7 +259,9 @@ bifang_feed_moment(const BifangOptions *o, Snapshot snap, BfKafkaWitness **witne
 	*witnesses = NULL;
 	if (bifang_moment_pinned(snap, taken_key(o), &m) || !bifang_feed_mark(o, snap, &mark))
 		return m;
-	a = begin_asking(o, snap);
+	if (!reach_topic(o, snap, &m))
+		return (BfKafkaMoment){.witness.partition = -1};
+	a = begin_asking(o, m);
 	loss = start_all_at_mark(&a, &mark, false);
 	MemoryContextDelete(a.cxt);
 	if (loss != NULL)
@@ -212,7 +278,7 @@ bifang_feed_moment(const BifangOptions *o, Snapshot snap, BfKafkaWitness **witne
 BifangFeedLag
 bifang_feed_lag(const BifangOptions *o, const BifangFeedMark *mark)
 {
-	Asking a = begin_asking(o, NULL);
+	Asking a = begin_asking(o, bifang_moment_of(o, NULL));
 	BfKafkaMoment kept = a.m;
 	Size bytes = (Size) kept.n_partitions * sizeof *kept.starts;
 	BifangFeedLag lag = {0};
@@ -247,11 +313,43 @@ next_witness(Asking *a, const BifangFeedMark *mark, int32 p, bool after_loss)
 	return known_text(&k);
 }
 
+/* A background worker has other tables to look after. It gives a cluster a short time for its first
+ * answers, and leaves one that did not answer alone for a while. */
+static BfKafkaMoment
+moment_to_take(const BifangOptions *o, Snapshot snap)
+{
+	static struct
+	{
+		Oid serverid;
+		TimestampTz since;
+	} silent[SILENT_MAX];
+	const TimestampTz began = GetCurrentTimestamp();
+	const int slot = (int) (o->serverid % SILENT_MAX);
+	BifangOptions hurried = *o;
+	BfKafkaMoment m = {0};
+	BfError err = {0};
+	BfStatus status;
+
+	if (MyBackendType != B_BG_WORKER)
+		return bifang_moment_of(o, snap);
+	hurried.broker_timeout = Min(o->broker_timeout, WORKER_WAIT_S);
+	if (silent[slot].serverid == o->serverid &&
+		!TimestampDifferenceExceeds(silent[slot].since, began, SILENT_S * 1000))
+		status = bf_net_unreachable(&err, "the brokers did not answer in the last %d s", SILENT_S);
+	else if ((status = bifang_moment_try(&hurried, snap, &m, &err)) == BF_ERR_IO)
+	{
+		silent[slot].serverid = o->serverid;
+		silent[slot].since = GetCurrentTimestamp();
+	}
+	bifang_kafka_check(status, bifang_to_utf8(o->topic), &err);
+	return m;
+}
+
 int64
 bifang_feed_take(const BifangOptions *o, Snapshot snap, int64 at_most, bool accept_loss,
 				 BifangFeedMark *mark)
 {
-	Asking a = begin_asking(o, snap);
+	Asking a = begin_asking(o, moment_to_take(o, snap));
 	const char *loss = start_all_at_mark(&a, mark, true);
 	int64 all = offsets_of(&a.m);
 	char **witnesses = palloc((Size) a.m.n_partitions * sizeof *witnesses);
@@ -278,4 +376,59 @@ bifang_feed_take(const BifangOptions *o, Snapshot snap, int64 at_most, bool acce
 							 .all = offsets_of(&a.m) == all,
 							 .witnesses = witnesses};
 	return offsets_of(&a.m);
+}
+
+static int64
+sought_offset(Asking *a, const BifangFeedSeek *to, int32 p)
+{
+	int64_t offset = to->offset;
+	BfError err = {0};
+
+	if (to->offset < 0 && to->time_ms == PG_INT64_MAX)
+		return a->m.ends[p];
+	if (to->offset < 0)
+		bifang_kafka_check(bf_kafka_offset_at(a->client, a->topic, p,
+											  (BfRange){a->m.starts[p], a->m.ends[p] - 1},
+											  to->time_ms, &offset, &err),
+						   a->topic, &err);
+	if (offset > a->m.ends[p])
+		ereport(ERROR,
+				(errcode(ERRCODE_INVALID_PARAMETER_VALUE),
+				 errmsg("partition %d of topic \"%s\" ends at offset " INT64_FORMAT, p, a->o->topic,
+						(int64) a->m.ends[p]),
+				 errhint("Name one partition, or use at => 'infinity' for the end of each.")));
+	if (offset < a->m.starts[p] && offset > 0)
+		ereport(WARNING, (errmsg("partition %d of topic \"%s\" starts at offset " INT64_FORMAT, p,
+								 a->o->topic, (int64) a->m.starts[p])));
+	return Max(offset, a->m.starts[p]);
+}
+
+void
+bifang_feed_seek(const BifangOptions *o, const BifangFeedSeek *to, BifangFeedMark *mark)
+{
+	Asking a = begin_asking(o, bifang_moment_of(o, NULL));
+	int32 n = to->partition < 0 ? a.m.n_partitions : Max(a.m.n_partitions, mark->n);
+	BifangFeedMark moved = {.n = n,
+							.offsets = palloc((Size) n * sizeof *moved.offsets),
+							.witnesses = palloc((Size) n * sizeof *moved.witnesses)};
+
+	if (to->partition >= a.m.n_partitions)
+		ereport(ERROR, (errcode(ERRCODE_INVALID_PARAMETER_VALUE),
+						errmsg("topic \"%s\" has no partition %d", o->topic, to->partition)));
+	for (int32 p = 0; p < n; p++)
+	{
+		bool sought = to->partition < 0 || to->partition == p;
+
+		if (!sought && p < mark->n)
+		{
+			moved.offsets[p] = mark->offsets[p];
+			moved.witnesses[p] = mark->witnesses[p];
+			continue;
+		}
+		/* As if all before that offset had just been ingested. */
+		a.m.ends[p] = moved.offsets[p] = sought ? sought_offset(&a, to, p) : a.m.starts[p];
+		moved.witnesses[p] = next_witness(&a, &(BifangFeedMark){0}, p, false);
+	}
+	MemoryContextDelete(a.cxt);
+	*mark = moved;
 }

@@ -18,5 +18,7 @@ bifang_feed_moment(const BifangOptions *o, Snapshot snap, BfKafkaWitness **witne
 extern BifangFeedLag bifang_feed_lag(const BifangOptions *o, const BifangFeedMark *mark);
 extern int64 bifang_feed_take(const BifangOptions *o, Snapshot snap, int64 at_most,
 							  bool accept_loss, BifangFeedMark *mark);
+extern void
+bifang_feed_seek(const BifangOptions *o, const BifangFeedSeek *to, BifangFeedMark *mark);
 
 #endif

@@ -189,13 +189,12 @@ end_insert(BifangSink *sink)
 
 /* Would what is read of the column be what was written? */
 static bool
-writes_value(const BifangOptions *o, Oid type)
+can_write(BfValueFormat format, BfValueFraming framing, Oid type)
 {
 	bool json = type == JSONOID || type == JSONBOID;
 
-	return type == BYTEAOID ||
-		   (o->value_framing == BF_FRAMING_NONE && !bf_values_have_schemas(o->value) &&
-			(o->value != BF_VALUES_JSON || json));
+	return type == BYTEAOID || (framing == BF_FRAMING_NONE && !bf_values_have_schemas(format) &&
+								(format != BF_VALUES_JSON || json));
 }
 
 static int
@@ -206,10 +205,12 @@ field_for(const BifangOptions *o, Form_pg_attribute att, Oid type)
 
 	bifang_column_options_get(o->relid, att->attnum, &co);
 	name = bifang_column_name(&co, NameStr(att->attname));
-	if (co.meta != BF_FACT_NONE || co.member != NULL)
+	if (co.meta != BF_FACT_NONE || co.member != NULL || co.key_member != NULL)
 		return -1;
 	if (strcmp(name, BIFANG_VALUE_BYTES_COLUMN) == 0)
 		return BIFANG_OUTBOX_VALUE;
+	if (o->key != BF_VALUES_BYTES && strcmp(name, BIFANG_KEY_BYTES_COLUMN) == 0)
+		return BIFANG_OUTBOX_KEY;
 	switch (bf_schema_find_name(&bf_kafka_schema, name))
 	{
 		case BF_KAFKA_PARTITION:
@@ -219,8 +220,9 @@ field_for(const BifangOptions *o, Form_pg_attribute att, Oid type)
 			return type == TIMESTAMPTZOID || type == TIMESTAMPOID || type == INT8OID
 					   ? BIFANG_OUTBOX_TIME
 					   : -1;
-		case BF_KAFKA_KEY: return BIFANG_OUTBOX_KEY;
-		case BF_KAFKA_VALUE: return writes_value(o, type) ? BIFANG_OUTBOX_VALUE : -1;
+		case BF_KAFKA_KEY: return can_write(o->key, o->key_framing, type) ? BIFANG_OUTBOX_KEY : -1;
+		case BF_KAFKA_VALUE:
+			return can_write(o->value, o->value_framing, type) ? BIFANG_OUTBOX_VALUE : -1;
 		case BF_KAFKA_HEADERS: return BIFANG_OUTBOX_HEADERS;
 		default: return -1;
 	}

@@ -164,6 +164,7 @@ const BifangKind bifang_kind_kafka = {
 			   .log = true,
 			   .transactions = true,
 			   .cluster = true,
+			   .log_columns = &bifang_topic_columns,
 			   .values = true,
 			   .sink = bifang_kafka_sink},
 	.tiers = bf_scan_kafka_tiers,
@@ -177,5 +178,6 @@ const BifangKind bifang_kind_kafka = {
 	.searches = bifang_topic_searches,
 	.feed_lag = bifang_feed_lag,
 	.feed_take = bifang_feed_take,
+	.feed_seek = bifang_feed_seek,
 	.import = import_topics,
 };

@@ -69,17 +69,15 @@ pin_key(const BifangOptions *o, bool committed)
 	return psprintf("topic %d %s %s", committed, o->topic, o->brokers);
 }
 
-static BfKafkaMoment
-ask(MemoryContext cxt, BfKafkaClient *c, const char *topic)
+static BfStatus
+ask(MemoryContext cxt, BfKafkaClient *c, const char *topic, BfKafkaMoment *out, BfError *err)
 {
-	BfKafkaMoment found;
 	Size bytes;
-	BfError err = {0};
 
-	bifang_kafka_check(bf_kafka_moment(c, bifang_arena(cxt, "ends", BIFANG_ARENA_MAX_METADATA),
-									   topic, &found, &err),
-					   topic, &err);
-	return unpack(pack(&found, &bytes));
+	BF_TRY(
+		bf_kafka_moment(c, bifang_arena(cxt, "ends", BIFANG_ARENA_MAX_METADATA), topic, out, err));
+	*out = unpack(pack(out, &bytes));
+	return BF_OK;
 }
 
 /* What counts as committed is no more than all that the snapshot has seen. */
@@ -93,26 +91,34 @@ keep_within(BfKafkaMoment *m, const BfKafkaMoment *all)
 	}
 }
 
-BfKafkaMoment
-bifang_moment_of(const BifangOptions *o, Snapshot snap)
+BfStatus
+bifang_moment_try(const BifangOptions *o, Snapshot snap, BfKafkaMoment *m, BfError *err)
 {
 	const char *topic = bifang_to_utf8(o->topic);
 	BfKafkaSettings settings = bifang_kafka_settings(o, false);
 	MemoryContext cxt = bifang_asking_context();
 	BfKafkaClient *c = bifang_kafka_client(cxt, &settings);
-	BfKafkaMoment m;
+	bool pinned = bifang_moment_pinned(snap, pin_key(o, settings.committed), m);
+	BfStatus status =
+		pinned ? bf_kafka_check_witness(c, topic, &m->witness, err) : ask(cxt, c, topic, m, err);
 	BfKafkaMoment all;
-	BfError err = {0};
 
-	if (bifang_moment_pinned(snap, pin_key(o, settings.committed), &m))
-		bifang_kafka_check(bf_kafka_check_witness(c, topic, &m.witness, &err), topic, &err);
-	else
+	if (status == BF_OK && !pinned)
 	{
-		m = ask(cxt, c, topic);
 		if (settings.committed && bifang_moment_pinned(snap, pin_key(o, false), &all))
-			keep_within(&m, &all);
-		bifang_moment_pin(snap, pin_key(o, settings.committed), &m);
+			keep_within(m, &all);
+		bifang_moment_pin(snap, pin_key(o, settings.committed), m);
 	}
 	MemoryContextDelete(cxt);
+	return status;
+}
+
+BfKafkaMoment
+bifang_moment_of(const BifangOptions *o, Snapshot snap)
+{
+	BfKafkaMoment m = {0};
+	BfError err = {0};
+
+	bifang_kafka_check(bifang_moment_try(o, snap, &m, &err), bifang_to_utf8(o->topic), &err);
 	return m;
 }

@@ -176,6 +176,7 @@ const BifangKind bifang_kind_kafka_dir = {
 			   .location = "partition directory or glob",
 			   .log = true,
 			   .transactions = true,
+			   .log_columns = &bifang_topic_columns,
 			   .values = true,
 			   .needs_location = true},
 	.tiers = bf_scan_kafka_tiers,

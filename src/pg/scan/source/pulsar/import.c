@@ -6,6 +6,7 @@
 
 #include "exec/read/pulsar_reader.h"
 #include "pg/scan/source/location.h"
+#include "pg/scan/source/declare.h"
 #include "pg/server/encoding.h"
 #include "pg/server/host.h"
 
@@ -54,8 +55,8 @@ import_table(BifangImport *im, const char *name, const char *topic, const char *
 								   "its topic is no text of this database");
 		return;
 	}
-	im->valid_json = true;
-	if (!bifang_import_begin(im, bifang_import_name(name), &bf_pulsar_schema) ||
+	if (!bifang_records_import_begin(im, bifang_import_name(name), bifang_to_utf8_or_null(topic),
+									 &bf_pulsar_schema) ||
 		!bifang_import_location(im, im->options.location))
 		return;
 	if (topic != NULL)

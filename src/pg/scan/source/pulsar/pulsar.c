@@ -33,14 +33,15 @@ pinned_store(BfArena *a, const BifangOptions *o, Snapshot snap)
 
 /* ---- the kind ---- */
 
+static const BifangLogColumns log_columns = {"a Pulsar ledger", &bf_pulsar_schema, BF_PULSAR_VALUE,
+											 BF_PULSAR_PUBLISH_TIME};
+
 static void
 describe(BifangWorklist *w, const BifangOptions *o)
 {
-	static const BifangLogColumns log = {"a Pulsar ledger", &bf_pulsar_schema, BF_PULSAR_VALUE,
-										 BF_PULSAR_PUBLISH_TIME};
 
 	Assert(w->pins->own.len == bf_scan_pulsar_store(w->pins)->bytes);
-	bifang_records_describe(w, o, &log);
+	bifang_records_describe(w, o, &log_columns);
 }
 
 static void
@@ -107,6 +108,7 @@ const BifangKind bifang_kind_pulsar = {
 			   .location = "directory, file or glob of offloaded ledgers and entry logs",
 			   .log = true,
 			   .transactions = true,
+			   .log_columns = &log_columns,
 			   .values = true,
 			   .ledgers = true,
 			   .needs_location = true},

@@ -6,6 +6,7 @@
 
 #include "base/map.h"
 #include "pg/scan/source/location.h"
+#include "pg/scan/source/declare.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
@@ -75,8 +76,7 @@ import_topic(BifangImport *im, const char *topic)
 							.fields = bf_rocket_schema.fields + BF_ROCKET_QUEUE_ID};
 	const char *text = bifang_from_utf8(topic);
 
-	im->valid_json = true;
-	if (!bifang_import_begin(im, bifang_import_name(topic), &usual) ||
+	if (!bifang_records_import_begin(im, bifang_import_name(topic), topic, &usual) ||
 		!bifang_import_location(im, im->options.location))
 		return;
 	if (text == NULL)

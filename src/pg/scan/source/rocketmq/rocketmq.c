@@ -16,14 +16,15 @@
 /* A guess. */
 #define MESSAGE_BYTES 400
 
+static const BifangLogColumns log_columns = {"a RocketMQ store", &bf_rocket_schema, BF_ROCKET_BODY,
+											 BF_ROCKET_STORE_TIME};
+
 static void
 describe(BifangWorklist *w, const BifangOptions *o)
 {
-	static const BifangLogColumns columns = {"a RocketMQ store", &bf_rocket_schema, BF_ROCKET_BODY,
-											 BF_ROCKET_STORE_TIME};
 	BifangRocket *own = palloc0(sizeof *own);
 
-	bifang_records_describe(w, o, &columns);
+	bifang_records_describe(w, o, &log_columns);
 	own->records = *(BifangRecords *) w->own;
 	own->topic = o->topic == NULL ? NULL : pstrdup(bifang_to_utf8(o->topic));
 	w->own = own;
@@ -164,6 +165,7 @@ const BifangKind bifang_kind_rocketmq = {
 			   .is = "store directories of RocketMQ brokers",
 			   .location = "store directory or glob",
 			   .log = true,
+			   .log_columns = &log_columns,
 			   .values = true,
 			   .needs_location = true},
 	.tiers = bf_scan_rocket_tiers,

@@ -1,0 +1,250 @@
+/*
+ * pg/scan/source/declare.c: see declare.h.
+ */
+#include "pg/scan/source/declare.h"
+
+#include "access/table.h"
+#include "catalog/pg_type.h"
+#include "commands/defrem.h"
+#include "foreign/foreign.h"
+#include "utils/lsyscache.h"
+
+#include "base/ascii.h"
+#include "pg/catalog/option_table.h"
+#include "pg/convert/typemap.h"
+#include "pg/scan/source/values.h"
+#include "pg/server/encoding.h"
+#include "pg/server/error.h"
+#include "pg/server/host.h"
+
+static BfStatus
+schema_members(const BifangOptions *o, BfSchema *out, BfError *err)
+{
+	BfValueSource *source = palloc(sizeof *source);
+
+	*source = bifang_values_source(o, false);
+	bf_error_clear(err);
+	return bf_value_columns(
+		bifang_arena(CurrentMemoryContext, "members", BIFANG_ARENA_MAX_METADATA), source, out, err);
+}
+
+/* ---- IMPORT ---- */
+
+static bool
+is_reserved(const BfSchema *log, const char *name)
+{
+	static const char *const others[] = {BIFANG_VALUE_BYTES_COLUMN, BIFANG_KEY_BYTES_COLUMN,
+										 BIFANG_REASON_COLUMN};
+
+	for (int i = 0; i < (int) lengthof(others); i++)
+		if (strcmp(name, others[i]) == 0)
+			return true;
+	return bf_schema_find_name(log, name) >= 0;
+}
+
+static void
+add_member(BfSchema *schema, BifangImportColumn *columns, const BfSchema *log, BfField f)
+{
+	BifangImportColumn *c = &columns[schema->n_fields];
+	bool list = f.type.kind == BF_KIND_LIST;
+
+	if ((list ? f.children : &f)->doc != NULL)
+		c->typid = list ? NUMERICARRAYOID : NUMERICOID;
+	if (strchr(f.name, '.') != NULL || is_reserved(log, f.name))
+	{
+		char *name = strchr(f.name, '.') != NULL ? pstrdup(f.name) : psprintf("value_%s", f.name);
+
+		c->member = f.name;
+		if (strchr(name, '.') != NULL)
+			*strchr(name, '.') = '_';
+		f.name = is_reserved(log, name) ? psprintf("%s_", name) : name;
+	}
+	schema->fields[schema->n_fields++] = f;
+}
+
+static BfType
+whole_type(BfValueFormat format, BfType stored)
+{
+	return format == BF_VALUES_BYTES  ? stored
+		   : format == BF_VALUES_TEXT ? BF_TYPE(STRING)
+									  : BF_TYPE(JSON);
+}
+
+static void
+pass_options(BifangImport *im, const BifangOptions *o)
+{
+	bool has_framing = false;
+	ListCell *lc;
+
+	foreach (lc, im->stmt->options)
+	{
+		DefElem *option = lfirst(lc);
+
+		has_framing |= strcmp(option->defname, "value_framing") == 0;
+		if (strncmp(option->defname, "value", strlen("value")) == 0 ||
+			strncmp(option->defname, "bad_", strlen("bad_")) == 0)
+			bifang_import_option(im, option->defname, defGetString(option));
+	}
+	if (!has_framing && o->value_framing == BF_FRAMING_CONFLUENT)
+		bifang_import_option(im, "value_framing", "confluent");
+}
+
+/* False: no schema declares any. */
+static bool
+find_members(const BifangOptions *o, const char *table, BfSchema *out)
+{
+	BfError err;
+
+	if (bf_values_have_schemas(o->value) && o->value_schema == NULL &&
+		!bifang_options_ask_registry(o))
+		ereport(ERROR, (errcode(ERRCODE_FDW_OPTION_NAME_NOT_FOUND),
+						errmsg("Avro and protobuf values need option \"value_schema\", or the "
+							   "server's option \"schema_registry\"")));
+	if (bifang_options_ask_registry(o))
+		bifang_options_check_read(o);
+	BIFANG_CHECK(schema_members(o, out, &err), &err);
+	if (out->n_fields == 0 && bifang_options_ask_registry(o))
+		ereport(WARNING,
+				(errmsg("the schema registry has no record schema for table \"%s\"", table),
+				 errdetail("The table is declared without members."),
+				 errhint("Option \"value_subject\" names another subject.")));
+	return out->n_fields > 0;
+}
+
+bool
+bifang_records_import_begin(BifangImport *im, const char *table, const char *topic,
+							const BfSchema *usual)
+{
+	const BifangLogColumns *log = im->options.format->log_columns;
+	const char *value = log->schema->fields[log->value_field].name;
+	BifangOptions o = im->options;
+	BfSchema schema = {0};
+	BfSchema members;
+	BifangImportColumn *columns;
+	bool has_members;
+	bool begun;
+
+	if (!bifang_import_wants(im, table))
+		return false;
+	im->valid_json = true;
+	o.topic = topic != NULL ? bifang_shown(topic) : NULL;
+	o.registry_cache = false;
+	if (bf_values_have_schemas(o.value) && o.value_schema == NULL)
+		o.value_framing = BF_FRAMING_CONFLUENT;
+	has_members = find_members(&o, table, &members);
+	schema.fields = bifang_fields_new(usual->n_fields + members.n_fields);
+	columns = palloc0((Size) (usual->n_fields + members.n_fields) * sizeof *columns);
+	for (int32 i = 0; i < usual->n_fields; i++)
+	{
+		BfField f = usual->fields[i];
+		bool is_value = strcmp(f.name, value) == 0;
+
+		if (is_value || strcmp(f.name, "key") == 0)
+			f.type = whole_type(is_value ? o.value : o.key, f.type);
+		if (!is_value || !has_members)
+			schema.fields[schema.n_fields++] = f;
+	}
+	for (int32 i = 0; i < members.n_fields; i++)
+		add_member(&schema, columns, log->schema, members.fields[i]);
+	im->columns = columns;
+	begun = bifang_import_begin(im, table, &schema);
+	im->columns = NULL;
+	if (begun)
+		pass_options(im, &o);
+	return begun;
+}
+
+/* ---- CREATE ---- */
+
+static bool
+declares(const BfSchema *members, const char *name)
+{
+	for (const BfField *f = members->fields; f < members->fields + members->n_fields; f++)
+		for (int32 i = -1; i < f->n_aliases; i++)
+			if (bf_ascii_same(i < 0 ? f->name : f->aliases[i], name))
+				return true;
+	return false;
+}
+
+/* Without a schema, these are the names that members often have. */
+static bool
+may_hide_member(const BifangLogColumns *log, const char *name, Oid typid)
+{
+	int32 field = bf_schema_find_name(log->schema, name);
+
+	typid = getBaseType(typid);
+	if (field == log->value_field)
+		return typid != JSONOID && typid != JSONBOID && typid != BYTEAOID &&
+			   !type_is_rowtype(typid);
+	return strcmp(name, "timestamp") == 0 || (strcmp(name, "key") == 0 && typid != BYTEAOID);
+}
+
+static void
+check_column(const BifangOptions *o, const BfSchema *members, Form_pg_attribute att)
+{
+	const BifangLogColumns *log = o->format->log_columns;
+	const char *column = NameStr(att->attname);
+	const char *name, *path, *start;
+	BifangColumnOptions co;
+	BfError err = {0};
+
+	bifang_column_options_get(o->relid, att->attnum, &co);
+	name = bifang_to_utf8(bifang_column_name(&co, column));
+	if (co.meta != BF_FACT_NONE)
+		return;
+	if (co.member == NULL && co.key_member == NULL && bf_schema_find_name(log->schema, name) >= 0)
+	{
+		if (co.column_name == NULL && (strcmp(name, "key") != 0 || o->key == BF_VALUES_BYTES) &&
+			(members->n_fields > 0 ? declares(members, name)
+								   : may_hide_member(log, name, att->atttypid)))
+			ereport(NOTICE,
+					(errmsg("column \"%s\" is the record's own %s, not a member of its value",
+							column, column),
+					 errhint("To read the member of that name, give the column the option member "
+							 "'/%s'.",
+							 column)));
+		return;
+	}
+	path = bifang_to_utf8_or_null(co.key_member != NULL ? co.key_member : co.member);
+	start = name;
+	if (path != NULL)
+		BIFANG_CHECK(bf_value_path_start(
+						 bifang_arena(CurrentMemoryContext, "path", BIFANG_ARENA_MAX_METADATA),
+						 path, &start, &err),
+					 &err);
+	if (members->n_fields > 0 && co.key_member == NULL && start != NULL &&
+		bifang_values_reads_member(o, att) && !declares(members, start))
+		ereport(
+			WARNING,
+			(errmsg("option \"value_schema\" has no member \"%s\"", bifang_shown(start)),
+			 errdetail("Column \"%s\" is NULL in every row.", column),
+			 errhint("Rename the column, or name its member with the column option \"member\".")));
+}
+
+/* Neither brokers nor the registry are asked, and faulty options are for the scan to report. */
+void
+bifang_records_check_columns(Oid relid)
+{
+	BfSchema members = {0};
+	BifangOptions o;
+	Relation rel;
+	BfError err;
+
+	bifang_server_options_get(GetForeignTable(relid)->serverid, &o);
+	bifang_option_take(GetForeignTable(relid)->options, BIFANG_ON_TABLE, &o);
+	o.relid = relid;
+	if (!o.format->values || !bf_values_have_members(o.value))
+		return;
+	/* The framing of protobuf can name any message. */
+	if (o.value_schema != NULL &&
+		(o.value == BF_VALUES_AVRO ||
+		 (o.value == BF_VALUES_PROTOBUF &&
+		  (o.value_framing == BF_FRAMING_NONE || o.value_message != NULL))) &&
+		schema_members(&o, &members, &err) != BF_OK)
+		members.n_fields = 0;
+	rel = table_open(relid, NoLock);
+	for (int i = 0; i < RelationGetNumberOfAttributes(rel); i++)
+		if (!TupleDescAttr(RelationGetDescr(rel), i)->attisdropped)
+			check_column(&o, &members, TupleDescAttr(RelationGetDescr(rel), i));
+	table_close(rel, NoLock);
+}

@@ -1,0 +1,149 @@
+# Members of keys and values as producers write them, and a fed table with bad records, seeks and brokers that are down.
+use strict;
+use warnings;
+use IO::Socket::INET;
+use PostgreSQL::Test::Utils;
+use Test::More;
+use Lake;
+use Peer;
+
+my $brokers = start_peer();
+my $node = new_lake('members', fsync => 'off', jit => 'off', timezone => 'UTC');
+my $session = open_session($node);
+sub sql { my ($text) = @_; return said($session, $text); }
+sub messages { my ($text) = @_; return ($node->psql('postgres', $text))[2]; }
+
+sql("CREATE SERVER k FOREIGN DATA WRAPPER bifang_fdw OPTIONS (format 'Kafka', brokers '$brokers', broker_timeout '170')");
+
+# Makes a topic of these values, and a table <name>_raw of it.
+sub topic
+{
+	my ($name, @values) = @_;
+	my $rows = join ', ', map { q{('\\x} . unpack('H*', $_) . q{')} } @values;
+
+	peer("create $name 1");
+	sql(qq{CREATE FOREIGN TABLE ${name}_raw (key text, "timestamp" timestamptz, value bytea) SERVER k OPTIONS (topic '$name')});
+	return @values ? sql("INSERT INTO ${name}_raw (value) VALUES $rows") : undef;
+}
+
+sub reading
+{
+	my ($topic, $columns, $options, $query) = @_;
+
+	return "BEGIN; CREATE FOREIGN TABLE m ($columns) SERVER k OPTIONS (topic '$topic', $options); " . ($query // 'TABLE m') . '; ROLLBACK';
+}
+sub rows { my @how = @_; return sql(reading(@how)) =~ tr/\n/;/r; }
+my $json = q{value 'JSON'};
+
+# ---- spellings, against the server's own input
+
+my %spellings = (
+	timestamptz => [ '2024-02-29 12:00:00 UTC', '2024-02-29 13:00:00 +01:00', '2024-02-29t12:00:00z', '20240229T120000Z', '2024/2/9 1:05 PM',
+		'Thu, 29 Feb 2024 12:00:00 GMT', 'February 29, 2024 12:00 EST', 'Thu Feb 29 12:00:00.5 CET 2024', '2024-02-29 24:00', ' 2024-02-29 12:00-0330 ',
+		'0044-03-15 BC', 'epoch' ],
+	date => [ '2024-02-29T00:00:00Z', '2024-02-29 23:00-05', '20240229', '29-Feb-2024', '2/29/2024' ],
+	time => [ '1:02', '12:00:00Z', '120000', '11:59:59.25 pm', '2024-02-29 12:00' ],
+	bool => [qw(True 1 0 yes OFF f)],
+	int => [ '007', '+7', ' -7 ' ],
+	'numeric(6,2)' => [qw(0.30000000000000004 1.005 -1.005 .5 5. +1e2 9999.994 -0.004)],
+	'numeric(50,2)' => [qw(1.005 +3 -99.999 1e-9 0.005 1.5E3 NaN)],
+	'numeric(5,-2)' => [qw(149 150)],
+	numeric => [qw(NaN +007.50 -inf)],
+	float8 => [qw(nan +Inf -.5)],
+	uuid => [qw(a0eebc999c0b4ef8bb6d6bb9bd380a11 {A0EEBC99-9C0B-4EF8-BB6D-6BB9BD380A11} a0ee-bc99-9c0b-4ef8-bb6d-6bb9-bd38-0a11)]);
+my $n = 0;
+for my $type (sort keys %spellings)
+{
+	topic('s' . ++$n, map { qq({"v": "$_", "unread": NaN}) } @{ $spellings{$type} });
+	is(rows("s$n", "v $type, t text OPTIONS (member 'v')", $json, "SELECT count(*) FROM m WHERE v::text = t::${type}::text"),
+		scalar @{ $spellings{$type} }, "$type as PostgreSQL reads it");
+}
+topic('unclear', map { qq({"v": "$_"}) } '01/02/2024', '1700000000', '2024-02-30', '2024-02-29 12:00 IST', '2024-02-29 12:00 UTC+1');
+is(rows('unclear', 'v timestamptz, value_error text', "$json, bad_records 'null'", 'SELECT count(value_error) FROM m'), 5, 'what is ambiguous is bad');
+like(rows('unclear', 'v date', $json), qr{the value "01/02/2024" does not fit type date; expected a date like}, 'the error has value and forms');
+unlike(rows('unclear', 'v date', $json, 'CREATE VIEW w AS TABLE m; CREATE ROLE r; GRANT SELECT ON w TO r; SET ROLE r; TABLE w'), qr{01/02|^$},
+	'but not the value for the reader of a view');
+
+# ---- units and logical types
+
+topic('units', '{"s": 1700000000, "ns": -1}');
+is(rows('units', q{s timestamptz OPTIONS (unit 'S'), d date OPTIONS (member 's', unit 's'), ns timestamp OPTIONS (unit 'ns')}, $json),
+	'2023-11-14 22:13:20+00|2023-11-14|1969-12-31 23:59:59.999999', 'units');
+like(messages(reading('units', 's timestamptz', $json)), qr/WARNING: .*look like seconds.*"unit"/s, 'seconds without a unit are not silent');
+
+topic('change', '{"schema": {"type": "struct", "fields": [{"field": "after", "type": "struct", "fields": ['
+	. '{"field": "at", "type": "int64", "name": "io.debezium.time.MicroTimestamp"}, '
+	. '{"field": "amount", "type": "bytes", "name": "org.apache.kafka.connect.data.Decimal", "parameters": {"scale": "2"}}]}]}, '
+	. '"payload": {"op": "c", "after": {"amount": "+y4=", "at": 170843400000000, "free": {"scale": 3, "value": "BNI="}, "bare": "BNI="}}}');
+is(rows('change', q{op text, at timestamp, amount numeric(10,2), free numeric, bare numeric OPTIONS (base64_scale '1'),
+	raw bigint OPTIONS (member '/payload/after/at')}, $json), 'c|1975-06-01 08:30:00|-12.34|1.234|123.4|170843400000000', 'a change event in an envelope');
+
+# ---- paths, rows, keys
+
+topic('paths', '{"a": {"b": [1, 2]}, "x.y": 3, "x": {"y": 4}}');
+my @paths = ('$.a.b[1]', 'a.b[0]', 'a/b/1', '$["x.y"]', 'x.y', '$.x.y');
+is(rows('paths', join(', ', map { "c$_ int OPTIONS (member '$paths[$_]')" } 0 .. $#paths), $json), '2|1|2|3|3|4', 'paths');
+like(rows('paths', q{c int OPTIONS (member '$.a.b[*]')}, $json), qr/is not the path of one member/, 'a wildcard is refused');
+like(messages(reading('paths', '"timestamp" timestamptz', $json)), qr{NOTICE: .*record's own.*'/timestamp'}s, 'a hidden member');
+
+topic('lines', qq({"id": 1}\n{"id": 2}\n), qq({"id":\r\n{"id": 3}));
+like(rows('lines', 'id int', $json), qr/second JSON value.*"value_rows"/, 'several values name the option');
+is(rows('lines', '"offset" bigint, id int', "$json, value_rows 'lines', bad_records 'skip'"), '0|1;0|2;1|3', 'lines');
+topic('arrays', '[]', '[' . join(', ', map { qq({"id": $_}) } 1 .. 5000) . ']', '{"id": 0}');
+is(rows('arrays', 'partition int, "offset" bigint, id int', "$json, value_rows 'array'",
+	'SELECT partition, "offset", count(*), sum(id) FROM m GROUP BY 1, 2 ORDER BY 2; SELECT count(*) FROM m'), '0|1|5000|12502500;0|2|1|0;5001', 'arrays');
+
+topic('keys');
+sql(q{INSERT INTO keys_raw (key) VALUES ('{"id": 7}')});
+is(rows('keys', q{id int OPTIONS (key_member 'id'), key jsonb, v int}, "$json, key 'json'"), '7|{"id": 7}|', 'the key of a tombstone');
+
+# ---- Avro
+
+sub record_of { my ($fields) = @_; return qq({"type": "record", "name": "r", "fields": [{"name": "id", "type": "long"}, $fields]}); }
+my $old = record_of('{"name": "name", "type": "string"}');
+my $new = record_of('{"name": "key", "type": "string", "aliases": ["name"]}, {"name": "day", "type": {"type": "int", "logicalType": "date"}, "default": 1}');
+my $avro = q{value 'avro', value_framing 'confluent', value_schema};
+topic('avro', "\0\0\0\0\1\2\2a", "\0\0\0\0\2\4\2b\4");
+is(rows('avro', q{id int, k text OPTIONS (member 'key'), name text, day date}, qq{$avro '{"1": $old, "2": $new}'}),
+	'1|a|a|1970-01-02;2|b|b|1970-01-03', 'aliases and defaults');
+like(rows('avro', 'id int', "$avro '$old', bad_records 'skip'"), qr/schema ids 1 and 2/, 'one schema is not used for two ids');
+is(rows('avro', 'id int', qq{$avro '{"*": $old}', bad_records 'skip'}), '1', 'unless it is meant for all');
+like(rows('avro', 'id int', "value 'avro', value_schema '$old'"), qr/"value_framing"/, 'a forgotten framing');
+like(messages(reading('avro', 'nmae text', "$avro '$old'", 'SELECT')), qr/WARNING: .*no member "nmae"/, 'a column that the schema lacks');
+is(sql(qq{BEGIN; IMPORT FOREIGN SCHEMA x LIMIT TO (avro) FROM SERVER k INTO public OPTIONS ($avro '{"1": $old, "2": $new}');
+	SELECT id, value_key, day, pg_typeof(day) FROM avro LIMIT 1; ROLLBACK}), '1|a|1970-01-02|date', 'IMPORT declares members');
+is(rows('avro', q{}, qq{$avro '{"1": $old, "2": $new}'}, 'SELECT sum(id) FROM m'), 3, 'and so does an empty column list');
+
+# ---- a fed table
+
+topic('f');
+sql(q{INSERT INTO f_raw ("timestamp", value) VALUES ('2024-01-01', '{"id": 1, "a": {"n": 1}}'), ('2024-01-02', 'junk'),
+	('2024-01-03', '{"id": 3, "a": {"n": "x"}}'), ('2024-01-04', '{"id": 4}');
+	CREATE FOREIGN TABLE f ("offset" bigint, id int, n int, typo int) SERVER lake;
+	CREATE FOREIGN TABLE f_topic (n int OPTIONS (member 'a.n')) INHERITS (f) SERVER k
+	OPTIONS (topic 'f', value 'json', feeds_parent 'true', feed_paused 'true', bad_records 'skip', bad_members 'null')});
+my $ids = q{SELECT string_agg(id::text, ',' ORDER BY id) FROM f};
+is(sql("SELECT bifang.ingest('f'); $ids"), "0\n1,3,4", 'a paused feed is read, but not ingested');
+is(sql("SELECT bifang.seek_feed('f_topic', $_->[0]); $ids") =~ s/^\n//r, $_->[1], "seek: $_->[0]")
+	for [ q{at => '2024-01-02 12:00'}, '3,4' ], [ q{at => 'infinity'}, q{} ], [ '3, partition => 0', '4' ], [ '0', '1,3,4' ];
+like(sql(q{SELECT bifang.seek_feed('f_topic', 9)}), qr/^22023: .*ends at offset 4/, 'not past the end');
+my $warned = messages(q{ALTER FOREIGN TABLE f_topic OPTIONS (DROP feed_paused); SELECT bifang.ingest('f')});
+is(join(q{ }, $warned =~ /column "(\w+)" is NULL in every/g), 'typo', 'a column without any value');
+my $bad = q{SELECT topic, partition, "offset", length(value), skipped, left(reason, 12) FROM bifang.bad_records ORDER BY 3;
+	SELECT bad_records FROM bifang.lag WHERE table_name = 'f'};
+my $kept = "f|0|1|4|t|invalid JSON\nf|0|2|26|f|n: the value\n2";
+is(sql($bad), $kept, 'bad records are kept and counted');
+is(sql(q{BEGIN; CREATE ROLE r; GRANT SELECT ON f TO r; SET LOCAL ROLE r; SELECT count(*) FROM bifang.bad_records; ROLLBACK}), 0, 'for the owner alone');
+sql(q{BEGIN; SELECT bifang.seek_feed('f_topic', 1); DELETE FROM ONLY f WHERE "offset" >= 1; END; SELECT bifang.ingest('f')});
+is(sql("$ids; $bad"), "1,3,4\n$kept", 'a rewind');
+is(sql(q{SELECT bifang.forget_bad_records('f', '-infinity'), bifang.forget_bad_records('f')}), '0|2', 'they can be deleted');
+
+# A socket that is bound but does not listen refuses connections.
+my $closed = IO::Socket::INET->new(LocalAddr => '127.0.0.1', Proto => 'tcp') or die $!;
+sql(q{ALTER SERVER k OPTIONS (SET brokers '127.0.0.1:} . $closed->sockport . q{')});
+like(messages($ids), qr/ERROR: .*refuse the connection.*HINT: .*ONLY/s, 'brokers that are down');
+sql(q{ALTER FOREIGN TABLE f_topic OPTIONS (brokers_down 'warn')});
+my (undef, $out, $err) = $node->psql('postgres', $ids);
+is("$out " . (() = $err =~ /WARNING: .*lacks the records/g), '1,3,4 1', 'or the lake answers, with one warning');
+
+done_testing();
