@@ -47,6 +47,7 @@ typedef struct BfError
 	int sys_errno;					  /* for BF_ERR_IO and BF_ERR_NOTFOUND, else 0 */
 	int64_t offset;					  /* byte position in `object`, -1 = unknown */
 	const char *unverified;			  /* what is read in spite of this when nothing is verified */
+	const char *hint;				  /* static: the next step, as a sentence; NULL = none */
 	char object[BF_ERROR_OBJECT_MAX]; /* file or table, "" = unknown */
 	char column[BF_ERROR_COLUMN_MAX]; /* column, "" = none */
 	char text[BF_ERROR_TEXT_MAX];	  /* what is wrong and what was expected; no newline */

@@ -94,6 +94,10 @@ bad_row(BfValueDecoder *d, int32_t row, const BfError *why, BfError *err)
 		bf_error(err, BF_ERR_VALUE, "bad record at offset %lld: %s%s%s",
 				 (long long) d->in->entry[d->record], why->column,
 				 why->column[0] != '\0' ? ": " : "", why->text);
+		err->hint =
+			why->hint != NULL
+				? why->hint
+				: "Set option \"bad_records\" to 'skip' or 'null' to read past bad records.";
 		return bf_error_object(err, d->log->name(d->log));
 	}
 	for (int32_t i = 0; i < d->n_columns; i++)

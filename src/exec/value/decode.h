@@ -26,8 +26,8 @@
 /* Remembers what the decoders of one scan meet. They call it on any thread. */
 typedef struct BfValueSeen
 {
-	/* Avro's schema without id is used for this one. Returns the first id that it was used for. */
-	int64_t (*first_id)(struct BfValueSeen *seen, bool of_key, int64_t id);
+	/* The only Avro schema of the options is used for this id, on trust. */
+	void (*assumed_id)(struct BfValueSeen *seen, bool of_key, int64_t id);
 	/* A member's number was read as milliseconds, but looks like seconds. */
 	void (*like_seconds)(struct BfValueSeen *seen, const char *name);
 } BfValueSeen;
@@ -36,9 +36,11 @@ typedef struct BfValueSeen
 typedef struct BfValueSource
 {
 	BfValueEncoding encoding;
-	const char *schemas;  /* one, or a JSON object of them by id; descriptors in base64 */
-	BfRegistry *registry; /* where there are none; then the decoder is for no thread */
-	int32_t field;		  /* of the log */
+	const char *schemas; /* one, or a JSON object of them by id; descriptors in base64 */
+	/* Where there are no schemas, or beside Avro's only one, which is then the reader's. With a
+	 * registry the decoder is for no thread. */
+	BfRegistry *registry;
+	int32_t field; /* of the log */
 	bool is_key;
 } BfValueSource;
 
@@ -101,6 +103,9 @@ bf_value_decoder_new(BfArena *a, const BfValueSpec *spec, const BfProjection *wa
 					 BfError *err) BF_MUST_CHECK;
 /* Batches of `log` have entries, flat keys and values, and no selection. */
 extern BfReader *bf_value_decoder_over(BfValueDecoder *d, BfReader *log);
+
+/* Are the source's schemas a single valid one, without an id? */
+extern bool bf_value_has_one_schema(BfArena *a, const BfValueSource *source);
 
 /* The name that a member's path begins with, in `a`; NULL if it has no step. Fails with
  * BF_ERR_VALUE for a JSONPath that selects more than one member. */

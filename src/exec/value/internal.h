@@ -11,6 +11,9 @@
 #include "vec/batch.h"
 
 #define BFI_RECORD_BYTES_MAX ((size_t) 256 << 20)
+/* In place of an id: the option's only schema, and the one that it gives for "*". */
+#define BFI_ONLY_SCHEMA (-1)
+#define BFI_ANY_ID (-2)
 /* Room for a number or a time as text, with its NUL. */
 #define BFI_SCALAR_BYTES 408
 
@@ -20,6 +23,14 @@ struct BfValueSchema
 	BfAvroDatumType avro;
 	BfiProtoSchema protobuf;
 };
+
+/* Gives the error a static hint, and returns its code. */
+static inline BfStatus
+bfi_hinted(BfError *err, const char *hint)
+{
+	err->hint = hint;
+	return bf_failed_(err->code);
+}
 
 /* ---- json.c ---- */
 
@@ -99,6 +110,7 @@ typedef struct BfiSource
 	BfiDocument document;
 	BfiDocument fallback; /* the Avro default that is being read */
 	int64_t id;			  /* of the record's schema */
+	bool is_assumed;	  /* nothing says that the schema in use is that of `id` */
 	/* What is left of the record: of its lines, or of the elements of its array. */
 	BfView rest;
 	const BfJsonNode *next;

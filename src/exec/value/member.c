@@ -134,7 +134,8 @@ resolve_with(BfiSource *s, const BfiWriter *reader, BfiPlace object, const char 
 {
 	const BfAvroSchema *record;
 
-	if (reader->schema == NULL || reader->id <= s->id)
+	if (reader->schema == NULL ||
+		(reader->id <= s->id && (reader->id != BFI_ONLY_SCHEMA || s->spec->registry == NULL)))
 		return BF_OK;
 	record = bf_avro_record_for(&reader->schema->avro, bfi_type_of(object));
 	for (int32_t i = 0; record != NULL && i < record->n_children; i++)
@@ -165,7 +166,7 @@ resolve(BfiSource *s, BfiPlace object, const char *name, BfiPlace *out, BfError 
 			out->node = bfi_json_member(object.node, written->field_names[i]);
 	for (int32_t i = 0; i < s->n_writers && out->node == NULL; i++)
 		BF_TRY(resolve_with(s, &s->writers[i], object, name, out, err));
-	if (out->node != NULL || s->spec->registry == NULL)
+	if (out->node != NULL || s->n_writers > 0)
 		return BF_OK;
 	BF_TRY(bf_registry_latest(s->spec->registry, &latest.id, &latest.schema, err));
 	return resolve_with(s, &latest, object, name, out, err);
@@ -219,6 +220,18 @@ find_element(const BfJsonNode **n, const char *step)
 	return true;
 }
 
+static BfStatus
+no_object(const BfiSource *s, bool at_top, BfError *err)
+{
+	bool may_be_rows = at_top && s->top->kind == BF_JSON_ARRAY && !s->spec->is_key &&
+					   s->rows != BF_VALUE_ROWS_ARRAY;
+
+	bf_error(err, BF_ERR_CORRUPT, "an object is expected");
+	return bfi_hinted(
+		err,
+		may_be_rows ? "Set option \"value_rows\" to 'array' to read each element as a row." : NULL);
+}
+
 BfStatus
 bfi_path_find(BfiSource *s, const BfiPath *path, BfiPlace *out, BfError *err)
 {
@@ -243,11 +256,7 @@ bfi_path_find(BfiSource *s, const BfiPath *path, BfiPlace *out, BfError *err)
 		else if (may_be_name && path->name[0] != '$')
 			out->node = NULL;
 		else
-			BF_FAIL(err, BF_ERR_CORRUPT, "an object is expected%s",
-					i == 0 && s->top->kind == BF_JSON_ARRAY && !s->spec->is_key &&
-							s->rows != BF_VALUE_ROWS_ARRAY
-						? "; set option \"value_rows\" to 'array' to read each element as a row"
-						: "");
+			return no_object(s, i == 0, err);
 	}
 	return BF_OK;
 }

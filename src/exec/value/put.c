@@ -46,18 +46,14 @@ accepted_forms(const BfField *f)
 		case BF_KIND_INT64: return "an integer in its range";
 		case BF_KIND_FLOAT32:
 		case BF_KIND_FLOAT64: return "a number in its range, NaN or Infinity";
-		case BF_KIND_DATE:
-			return "a date like 2024-02-29, or days since 1970 (see column option \"unit\")";
-		case BF_KIND_TIME:
-			return "a time like 12:00:00, or milliseconds since midnight (see column option "
-				   "\"unit\")";
+		case BF_KIND_DATE: return "a date like 2024-02-29, or days since 1970";
+		case BF_KIND_TIME: return "a time like 12:00:00, or milliseconds since midnight";
 		case BF_KIND_TIMESTAMP:
 		case BF_KIND_TIMESTAMPTZ:
-			return "a timestamp like 2024-02-29 12:00:00+01:00, or milliseconds since 1970 (see "
-				   "column option \"unit\")";
+			return "a timestamp like 2024-02-29 12:00:00+01:00, or milliseconds since 1970";
 		case BF_KIND_UUID: return "32 hexadecimal digits, with or without hyphens";
 		case BF_KIND_BINARY: return "a string in base64";
-		default: return "a number in its range (for base64, see column option \"base64_scale\")";
+		default: return "a number in its range";
 	}
 }
 
@@ -75,6 +71,22 @@ quote(BfView text, char out[QUOTE_BYTES_MAX + 8])
 	memcpy(out, n < text.len ? "..." : "\0\0\0", 4);
 }
 
+static const char *
+hint_for(const BfiColumn *c, const BfField *f, BfView shown)
+{
+	uint32_t quotes = shown.len >= 2 && shown.ptr[0] == '"';
+	BfView text = {shown.ptr + quotes, shown.len - 2 * quotes};
+	bool is_number = text.len > 0 && bfi_json_number(text) == text.len;
+
+	if (wants_time(f) && is_number)
+		return "Column option \"unit\" says whether a number counts 's', 'ms', 'us' or 'ns'.";
+	if (wants_number(f) && quotes && !is_number && text.len % 4 == 0 && !c->member->in_base64)
+		return "If the value is a decimal in base64, set column option \"base64_scale\" to its "
+			   "scale.";
+	return "Change the column's type, or set option \"bad_members\" to 'null' to read such values "
+		   "as NULL.";
+}
+
 static BfStatus
 refuse(const BfiColumn *c, const BfField *f, BfView shown, BfError *err)
 {
@@ -85,8 +97,9 @@ refuse(const BfiColumn *c, const BfField *f, BfView shown, BfError *err)
 		quote(shown, value);
 	if (!is_numeric_text(f))
 		bf_type_name(f->type, type, sizeof type);
-	BF_FAIL(err, BF_ERR_CORRUPT, "the value%s does not fit type %s; expected %s", value, type,
-			accepted_forms(f));
+	bf_error(err, BF_ERR_CORRUPT, "the value%s does not fit type %s; expected %s", value, type,
+			 accepted_forms(f));
+	return bfi_hinted(err, hint_for(c, f, shown));
 }
 
 /* ---- scalars ---- */

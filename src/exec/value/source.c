@@ -1,19 +1,14 @@
 /*
  * exec/value/source.c: from the bytes of a key or value to rows of JSON nodes; see internal.h.
  *
- * Errors name the option that is probably missing, where the bytes suggest one.
+ * The hints of errors name the option that is probably missing, where the bytes suggest one.
  */
 #include "exec/value/internal.h"
-
-#include <stdio.h>
 
 #include "base/ascii.h"
 #include "base/text.h"
 
 #define FRAME_BYTES 5
-/* In place of an id: the option's only schema, and the one that it gives for "*". */
-#define ONLY_SCHEMA (-1)
-#define ANY_ID (-2)
 
 /* ---- schemas ---- */
 
@@ -42,12 +37,12 @@ make_writers(BfArena *a, BfiSource *s, BfError *err)
 		BF_TRY(bfi_json_parse(s->of_record, text, s->document.nodes, &root, err));
 	BF_NEW(a, s->writers, root != NULL ? root->n_nodes : 1, err);
 	if (root == NULL || root->n_nodes == 1 || bfi_json_member(root, "type") != NULL)
-		return add_writer(a, s, ONLY_SCHEMA, text, err);
+		return add_writer(a, s, BFI_ONLY_SCHEMA, text, err);
 	BF_DATA(err, s->spec->encoding.framing != BF_FRAMING_NONE, -1,
 			"schemas by id need option \"%s_framing\"", s->word);
 	for (const BfJsonNode *n = root + 1; n < root + root->n_nodes; n += n->n_nodes)
 	{
-		int64_t id = ANY_ID;
+		int64_t id = BFI_ANY_ID;
 
 		BF_DATA(err,
 				(n->name.len == 1 && n->name.ptr[0] == '*') ||
@@ -87,38 +82,52 @@ bfi_source_init(BfArena *a, const BfValueSource *spec, BfiSource *s, BfError *er
 	BF_TRY(bf_buffer_new(a, BFI_RECORD_BYTES_MAX, &s->json, err));
 	BF_TRY(make_document(a, spec->encoding.format == BF_VALUES_AVRO, &s->document, err));
 	BF_TRY(make_document(a, true, &s->fallback, err));
-	if (!bf_values_have_schemas(spec->encoding.format) || spec->registry != NULL ||
+	if (!bf_values_have_schemas(spec->encoding.format) || spec->schemas == NULL ||
 		(make_writers(a, s, err) == BF_OK && check_message(s, err) == BF_OK))
 		return BF_OK;
 	err->code = err->code == BF_ERR_CORRUPT ? BF_ERR_VALUE : err->code;
 	return bf_error_object(err, spec->is_key ? "key_schema" : "value_schema");
 }
 
-/* Avro has no field tags, so the wrong schema gives wrong values. Nothing tells which of two ids
- * the schema belongs to, so this is an error of the table and makes no record bad. */
-static BfStatus
-check_only_id(const BfiSource *s, BfError *err)
+bool
+bf_value_has_one_schema(BfArena *a, const BfValueSource *source)
 {
-	int64_t first = s->seen != NULL ? s->seen->first_id(s->seen, s->spec->is_key, s->id) : s->id;
+	BfiSource s;
+	BfError err;
 
-	if (first == s->id)
+	return bfi_source_init(a, source, &s, &err) == BF_OK && s.n_writers == 1 &&
+		   s.writers->id == BFI_ONLY_SCHEMA;
+}
+
+/* Avro has no field tags, so the wrong schema can give wrong values. The registry's schema is the
+ * writer's if it describes the same record; else the ids are those of some other registry. Without
+ * one, the option's schema must account for every byte, and the caller learns of the id. */
+static BfStatus
+writer_for_only_schema(BfiSource *s, const BfValueSchema **out, BfError *err)
+{
+	const BfValueSchema *given = s->writers->schema;
+
+	*out = NULL;
+	if (s->spec->registry != NULL)
+		BF_TRY(bf_registry_try_schema(s->spec->registry, s->id, out, err));
+	if (*out != NULL && (*out)->avro.schema->type == BF_AVRO_RECORD &&
+		bf_avro_record_for(&given->avro, (*out)->avro.schema) != NULL)
 		return BF_OK;
-	BF_FAIL(
-		err, BF_ERR_VALUE,
-		"records have the schema ids %lld and %lld, but option \"%s_schema\" has one schema; "
-		"give one for each id as {\"%lld\": ..., \"%lld\": ...}, or one for all as {\"*\": ...}",
-		(long long) first, (long long) s->id, s->word, (long long) first, (long long) s->id);
+	*out = given;
+	s->is_assumed = true;
+	if (s->seen != NULL)
+		s->seen->assumed_id(s->seen, s->spec->is_key, s->id);
+	return BF_OK;
 }
 
 /* *out = NULL: there is none of the record's id. */
 static BfStatus
-writer_schema(const BfiSource *s, const BfValueSchema **out, BfError *err)
+writer_schema(BfiSource *s, const BfValueSchema **out, BfError *err)
 {
-	if (s->spec->registry != NULL)
+	if (s->n_writers == 0)
 		return bf_registry_schema(s->spec->registry, s->id, out, err);
-	BF_ASSERT(s->n_writers > 0);
-	if (s->document.is_avro && s->id >= 0 && s->writers->id == ONLY_SCHEMA)
-		BF_TRY(check_only_id(s, err));
+	if (s->document.is_avro && s->id >= 0 && s->writers->id == BFI_ONLY_SCHEMA)
+		return writer_for_only_schema(s, out, err);
 	*out = NULL;
 	for (const BfiWriter *w = s->writers; *out == NULL && w < s->writers + s->n_writers; w++)
 		if (w->id < 0 || w->id == s->id)
@@ -226,10 +235,11 @@ parse_whole(BfiSource *s, BfView text, bool *has_row, BfError *err)
 
 	BF_TRY(of_one_record(bfi_json_parse_first(s->of_record, &rest, s->document.nodes, &top, err),
 						 err));
-	BF_DATA(err, rest.len == 0 || s->spec->is_key || (*rest.ptr != '{' && *rest.ptr != '['), -1,
-			"a second JSON value begins at byte %u; set option \"value_rows\" to 'lines' to read "
-			"each as a row",
-			text.len - rest.len);
+	if (rest.len > 0 && !s->spec->is_key && (*rest.ptr == '{' || *rest.ptr == '['))
+	{
+		bf_error(err, BF_ERR_CORRUPT, "a second JSON value begins at byte %u", text.len - rest.len);
+		return bfi_hinted(err, "Set option \"value_rows\" to 'lines' to read each value as a row.");
+	}
 	BF_DATA(err, rest.len == 0, -1, "invalid JSON at byte %u", text.len - rest.len);
 	BF_TRY(set_top(s, top, err));
 	top = s->payload != NULL ? s->payload : top;
@@ -266,29 +276,33 @@ open_record(BfiSource *s, BfView value, bool *has_row, BfError *err)
 	return *has_row ? bfi_source_next(s, err) : BF_OK;
 }
 
-/* Appends to the error what the record's first bytes suggest. */
-static void
-suggest_option(const BfiSource *s, BfView value, BfError *err)
+/* One hint for values and for keys, whose options begin with that word. */
+#define HINT_FOR(s, before, after) \
+	((s)->spec->is_key ? before "\"key" after : before "\"value" after)
+
+/* The hint that the first bytes of a bad record suggest; NULL = none. */
+static const char *
+suggest_option(const BfiSource *s, BfView value)
 {
 	bool framed = value.len >= FRAME_BYTES && value.ptr[0] == 0 && value.ptr[1] == 0;
 	bool has_schemas = bf_values_have_schemas(s->spec->encoding.format);
 	bool expects_frame = s->spec->encoding.framing != BF_FRAMING_NONE;
-	size_t n = strlen(err->text);
-	char *end = err->text + n;
 
-	n = sizeof err->text - n;
 	if (framed && !expects_frame)
-		snprintf(end, n,
-				 "; it begins with a schema id, so set option \"%s_framing\" to 'confluent'",
-				 s->word);
-	else if (framed && !has_schemas &&
-			 (value.len == FRAME_BYTES || value.ptr[FRAME_BYTES] != '{') && s->text.ptr == NULL)
-		snprintf(end, n, "; perhaps option \"%s\" must be 'avro' or 'protobuf'", s->word);
-	else if (value.len > 1 && value.ptr[0] == '{' && value.ptr[value.len - 1] == '}' &&
-			 (has_schemas || expects_frame))
-		snprintf(end, n,
-				 "; it looks like JSON, which needs option \"%s\" 'json' without \"%s_framing\"",
-				 s->word, s->word);
+		return HINT_FOR(s, "The bytes begin with a schema id. Set option ",
+						"_framing\" to 'confluent'.");
+	if (framed && !has_schemas && (value.len == FRAME_BYTES || value.ptr[FRAME_BYTES] != '{') &&
+		s->text.ptr == NULL)
+		return HINT_FOR(s, "The bytes behind the schema id are binary. Set option ",
+						"\" to 'avro' or 'protobuf'.");
+	if (value.len > 1 && value.ptr[0] == '{' && value.ptr[value.len - 1] == '}' &&
+		(has_schemas || expects_frame))
+		return HINT_FOR(s, "The bytes look like JSON. Set option ",
+						"\" to 'json', without a framing.");
+	if (s->is_assumed && s->text.ptr == NULL)
+		return HINT_FOR(s, "The record may have another schema. Give option ",
+						"_schema\" one schema for each id, as {\"1\": ..., \"2\": ...}.");
+	return NULL;
 }
 
 BfStatus
@@ -296,13 +310,14 @@ bfi_source_begin(BfiSource *s, BfView bytes, bool *has_row, BfError *err)
 {
 	bf_arena_reset(s->of_record);
 	s->document.types->len = 0;
-	s->id = ONLY_SCHEMA;
+	s->id = BFI_ONLY_SCHEMA;
+	s->is_assumed = false;
 	s->text = s->rest = (BfView){NULL, 0};
 	s->top = s->payload = s->next = s->end = NULL;
 	*has_row = true;
 	if (bytes.ptr == NULL || open_record(s, bytes, has_row, err) == BF_OK)
 		return BF_OK;
-	if (err->code == BF_ERR_CORRUPT)
-		suggest_option(s, bytes, err);
+	if (err->code == BF_ERR_CORRUPT && err->hint == NULL)
+		err->hint = suggest_option(s, bytes);
 	return err->code;
 }

@@ -56,6 +56,8 @@ embedded_lake_is_missing(const BfError *err)
 static int
 hint(const BfError *err)
 {
+	if (err->hint != NULL)
+		return errhint("%s", err->hint);
 	if (err->unverified != NULL)
 		return errhint("Set option \"verify_checksums\" to off to read the %s anyway.",
 					   err->unverified);

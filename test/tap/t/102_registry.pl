@@ -118,6 +118,18 @@ is(requests("BEGIN; ALTER SERVER k OPTIONS (ADD registry_cache 'off'); $count; $
 is(with("SET schema_registry '$url/evolved'", 'SELECT DISTINCT s FROM a WHERE id = 1'), 'glad', 'the latest version is the reader, with its references');
 is(with("SET schema_registry '$url/evolved'", q{CREATE SCHEMA i; IMPORT FOREIGN SCHEMA x LIMIT TO (a) FROM SERVER k INTO i OPTIONS (value 'avro');
 	SELECT id, s FROM i.a WHERE partition = 0 AND "offset" = 0}), '1|glad', 'and IMPORT declares its members');
+
+# The table's only schema is the reader's. The registry does not know id 9, and has another record under the name "other".
+sub only_schema
+{
+	my ($how, $name) = @_;
+	return join '|', ($node->psql('postgres', qq{BEGIN; ALTER SERVER k OPTIONS (SET schema_registry '$url/$how');
+		ALTER FOREIGN TABLE a OPTIONS (ADD value_schema '{"type": "record", "name": "$name", "fields": [$id]}');
+		SELECT string_agg(id::text, ',') FROM a WHERE partition = 0; ROLLBACK}))[ 1, 2 ];
+}
+is(only_schema('good', 'r'), '1,2,1|', 'beside a single schema, the registry tells the writer of each id');
+like(only_schema('good', 'other'), qr/^1,1\|.*WARNING: .*schema ids 1 and 2/s, 'unless it has other records');
+like(only_schema('html', 'r'), qr/^1,1\|.*WARNING: .*could not check option "value_schema"/s, 'or fails');
 is(with("SET schema_registry '$_->[0]'", $count), 4, $_->[1])
 	for [ "$url/context", "a schema in another context is found by the topic's subject" ], [ "$url/unnamed", 'and one of another subject without it' ],
 	[ "$url/busy", '429 and 503 are retried' ], [ "$url/moved", '307 is followed' ],

@@ -87,7 +87,7 @@ like(rows('paths', q{c int OPTIONS (member '$.a.b[*]')}, $json), qr/is not the p
 like(messages(reading('paths', '"timestamp" timestamptz', $json)), qr{NOTICE: .*record's own.*'/timestamp'}s, 'a hidden member');
 
 topic('lines', qq({"id": 1}\n{"id": 2}\n), qq({"id":\r\n{"id": 3}));
-like(rows('lines', 'id int', $json), qr/second JSON value.*"value_rows"/, 'several values name the option');
+like(messages(reading('lines', 'id int', $json)), qr/second JSON value.*HINT: .*"value_rows"/s, 'several values name the option');
 is(rows('lines', '"offset" bigint, id int', "$json, value_rows 'lines', bad_records 'skip'"), '0|1;0|2;1|3', 'lines');
 topic('arrays', '[]', '[' . join(', ', map { qq({"id": $_}) } 1 .. 5000) . ']', '{"id": 0}');
 is(rows('arrays', 'partition int, "offset" bigint, id int', "$json, value_rows 'array'",
@@ -106,9 +106,12 @@ my $avro = q{value 'avro', value_framing 'confluent', value_schema};
 topic('avro', "\0\0\0\0\1\2\2a", "\0\0\0\0\2\4\2b\4");
 is(rows('avro', q{id int, k text OPTIONS (member 'key'), name text, day date}, qq{$avro '{"1": $old, "2": $new}'}),
 	'1|a|a|1970-01-02;2|b|b|1970-01-03', 'aliases and defaults');
-like(rows('avro', 'id int', "$avro '$old', bad_records 'skip'"), qr/schema ids 1 and 2/, 'one schema is not used for two ids');
-is(rows('avro', 'id int', qq{$avro '{"*": $old}', bad_records 'skip'}), '1', 'unless it is meant for all');
-like(rows('avro', 'id int', "value 'avro', value_schema '$old'"), qr/"value_framing"/, 'a forgotten framing');
+like(messages(reading('avro', 'id int', "$avro '$old'")), qr/ERROR: .*offset 1.*HINT: .*one schema for each id/s, 'a record that the only schema does not fit');
+topic('alike', "\0\0\0\0\1\2\2a", "\0\0\0\0\2\4\2b");
+is(rows('alike', 'id int', "$avro '$old'"), '1;2', 'records of two ids that it fits are read');
+like(messages(reading('alike', 'id int', "$avro '$old'")), qr/WARNING: .*schema ids 1 and 2.*"value_schema"/, 'with a warning');
+is(messages(reading('alike', 'id int', qq{$avro '{"*": $old}'})), q{}, 'unless it is meant for all');
+like(messages(reading('avro', 'id int', "value 'avro', value_schema '$old'")), qr/HINT: .*"value_framing"/, 'a forgotten framing');
 like(messages(reading('avro', 'nmae text', "$avro '$old'", 'SELECT')), qr/WARNING: .*no member "nmae"/, 'a column that the schema lacks');
 is(sql(qq{BEGIN; IMPORT FOREIGN SCHEMA x LIMIT TO (avro) FROM SERVER k INTO public OPTIONS ($avro '{"1": $old, "2": $new}');
 	SELECT id, value_key, day, pg_typeof(day) FROM avro LIMIT 1; ROLLBACK}), '1|a|1970-01-02|date', 'IMPORT declares members');

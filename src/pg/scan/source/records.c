@@ -21,17 +21,9 @@ typedef struct Watch
 static const Watch *watch;
 
 static void
-warn_of_seconds(const BifangWorklist *w)
+warn_at_end(const BifangWorklist *w)
 {
-	const char *column = bifang_values_like_seconds(((const BifangRecords *) w->own)->values);
-
-	if (column != NULL)
-		ereport(WARNING,
-				(errmsg("column \"%s\" has numbers that look like seconds, but were read as "
-						"milliseconds",
-						bifang_shown(column)),
-				 errdetail("They became times early in 1970."),
-				 errhint("Set the column option \"unit\" to 's', or to 'ms' if that is meant.")));
+	bifang_values_warn(((const BifangRecords *) w->own)->values);
 }
 
 void
@@ -46,7 +38,7 @@ bifang_records_describe(BifangWorklist *w, const BifangOptions *o, const BifangL
 	own->time_as_number.fields = memcpy(palloc(bytes), spec->schema.fields, bytes);
 	own->time_as_number.fields[log->time_field].type = BF_TYPE(INT64);
 	w->own = own;
-	w->at_end = warn_of_seconds;
+	w->at_end = warn_at_end;
 	w->schema = &spec->schema;
 }
 

@@ -6,7 +6,9 @@
 #include <stdatomic.h>
 
 #include "access/table.h"
+#include "catalog/pg_authid.h"
 #include "catalog/pg_type.h"
+#include "foreign/foreign.h"
 #include "lib/stringinfo.h"
 #include "miscadmin.h"
 #include "utils/acl.h"
@@ -249,20 +251,40 @@ bifang_values_source(const BifangOptions *o, bool of_key)
 	return s;
 }
 
+/* A registry also tells the writers of a table that has a single Avro schema. */
+static BfValueSource
+scan_source(const BifangOptions *o, bool of_key)
+{
+	BfValueSource s = bifang_values_source(o, of_key);
+
+	if (s.registry == NULL && o->schema_registry != NULL && s.encoding.format == BF_VALUES_AVRO &&
+		s.encoding.framing == BF_FRAMING_CONFLUENT &&
+		has_privs_of_role(GetForeignServer(o->serverid)->owner, ROLE_PG_READ_SERVER_FILES) &&
+		bf_value_has_one_schema(bifang_arena(CurrentMemoryContext, "schema", SCHEMAS_BYTES_MAX),
+								&s))
+		s.registry = new_registry(o, &s);
+	return s;
+}
+
 typedef struct Seen
 {
-	BfValueSeen calls;		/* first: what the decoders have */
-	_Atomic int64_t ids[2]; /* of values and of keys; -1 = none yet */
+	BfValueSeen calls; /* first: what the decoders have */
+	/* Of values and of keys, the first two ids that were assumed; -1 = none yet. */
+	_Atomic int64_t ids[2][2];
 	const char *_Atomic like_seconds;
 } Seen;
 
-static int64_t
-first_id(BfValueSeen *seen, bool of_key, int64_t id)
+static void
+note_assumed_id(BfValueSeen *seen, bool of_key, int64_t id)
 {
-	_Atomic int64_t *kept = &((Seen *) seen)->ids[of_key];
-	int64_t first = atomic_load(kept);
+	for (int i = 0; i < 2; i++)
+	{
+		_Atomic int64_t *kept = &((Seen *) seen)->ids[of_key][i];
+		int64_t other = atomic_load(kept);
 
-	return first < 0 && atomic_compare_exchange_strong(kept, &first, id) ? id : first;
+		if ((other < 0 && atomic_compare_exchange_strong(kept, &other, id)) || other == id)
+			return;
+	}
 }
 
 static void
@@ -277,14 +299,52 @@ new_seen(void)
 {
 	Seen *seen = palloc(sizeof *seen);
 
-	*seen = (Seen){{first_id, note_like_seconds}, {-1, -1}, NULL};
+	*seen = (Seen){{note_assumed_id, note_like_seconds}, {{-1, -1}, {-1, -1}}, NULL};
 	return &seen->calls;
 }
 
-const char *
-bifang_values_like_seconds(const BfValueSpec *spec)
+static void
+warn_of_schema(const BfValueSource *source, Seen *seen)
 {
-	return atomic_load(&((Seen *) spec->seen)->like_seconds);
+	const char *word = source->is_key ? "key" : "value";
+	const BfError *failure =
+		source->registry != NULL ? bf_registry_failure(source->registry) : NULL;
+	long long first = atomic_load(&seen->ids[source->is_key][0]);
+	long long second = atomic_load(&seen->ids[source->is_key][1]);
+
+	if (failure != NULL)
+		ereport(
+			WARNING,
+			(errmsg("could not check option \"%s_schema\" against the schema registry", word),
+			 errdetail("\"%s\": %s.", bifang_shown(failure->object), bifang_shown(failure->text)),
+			 errhint("Give the schema with its id, as {\"%lld\": ...}, to do without the registry.",
+					 first)));
+	if (second >= 0)
+		ereport(WARNING,
+				(errmsg("records have the schema ids %lld and %lld, but option \"%s_schema\" has "
+						"one schema",
+						Min(first, second), Max(first, second), word),
+				 errdetail("Records that were written with another schema may have wrong values."),
+				 errhint("Give one schema for each id, as {\"%lld\": ..., \"%lld\": ...}, or "
+						 "confirm one for all as {\"*\": ...}.",
+						 Min(first, second), Max(first, second))));
+}
+
+void
+bifang_values_warn(const BfValueSpec *spec)
+{
+	Seen *seen = (Seen *) spec->seen;
+	const char *column = atomic_load(&seen->like_seconds);
+
+	warn_of_schema(&spec->key, seen);
+	warn_of_schema(&spec->value, seen);
+	if (column != NULL)
+		ereport(WARNING,
+				(errmsg("column \"%s\" has numbers that look like seconds, but were read as "
+						"milliseconds",
+						bifang_shown(column)),
+				 errdetail("They became times early in 1970."),
+				 errhint("Set the column option \"unit\" to 's', or to 'ms' if that is meant.")));
 }
 
 BfValueSpec *
@@ -295,8 +355,8 @@ bifang_values_spec(const BifangOptions *o, const BfSchema *log, int32 value_fiel
 	BfValueSpec *spec = palloc(sizeof *spec);
 
 	Assert(o->format->values && value_field < log->n_fields);
-	*spec = (BfValueSpec){.value = bifang_values_source(o, false),
-						  .key = bifang_values_source(o, true),
+	*spec = (BfValueSpec){.value = scan_source(o, false),
+						  .key = scan_source(o, true),
 						  .rows = o->value_rows,
 						  .bad_members = o->bad_members,
 						  .bad_records = o->bad_records,
