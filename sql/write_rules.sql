@@ -48,14 +48,25 @@ ALTER TABLE dup ALTER id TYPE bigint USING id::int8;
 SELECT pg_typeof(min(id)), sum(id) FROM dup;
 
 -- ctid.
+CREATE TABLE kept AS SELECT '(0,1)'::tid AS place;
 SELECT failure('CREATE TEMP TABLE keep AS SELECT min(ctid) FROM dup GROUP BY id');
 SELECT left(failure(q), 5) AS state FROM unnest(ARRAY[
 	'SELECT ctid FROM whole',
 	$$DELETE FROM dup WHERE ctid = '(0,1)'$$,
 	'DELETE FROM dup RETURNING ctid',
+	'DELETE FROM dup RETURNING ctid::text',
+	'INSERT INTO dup (id) VALUES (1) RETURNING ctid',
+	$$DELETE FROM dup WHERE ctid::text = '(0,1)'$$,
+	$$DELETE FROM dup WHERE ctid = (id || '')::tid$$,
+	'DELETE FROM dup USING kept WHERE dup.ctid = kept.place',
+	'DELETE FROM dup WHERE ctid IN (SELECT place FROM kept)',
+	'UPDATE dup SET id = length(to_json(ctid)::text)',
 	'WITH d AS (DELETE FROM dup WHERE false) SELECT ctid FROM dup']) q;
 SELECT x FROM whole FOR UPDATE;
 DELETE FROM dup WHERE ctid NOT IN (SELECT min(ctid) FROM dup GROUP BY id);
+DELETE FROM dup a USING dup b WHERE a.id = b.id AND a.ctid > b.ctid;
+DELETE FROM dup WHERE ctid IN (SELECT ctid FROM (SELECT ctid, row_number() OVER (PARTITION BY id ORDER BY ctid) FROM dup) d WHERE row_number > 1);
+DELETE FROM dup WHERE ctid = ANY (ARRAY(SELECT ctid FROM dup WHERE id < 0 LIMIT 10));
 SELECT count(*) FROM dup;
 
 -- Functions show no column that the foreign table lacks, and no directories.
@@ -67,9 +78,12 @@ CREATE FOREIGN TABLE visit_ids (id int) SERVER rules OPTIONS (table 'visits');
 CREATE TYPE known AS ENUM ('SECRET-A');
 CREATE FOREIGN TABLE narrow (id int, diagnosis known, amount int) SERVER rules OPTIONS (table 'visits');
 CREATE VIEW barrier WITH (security_barrier) AS SELECT * FROM narrow WHERE id + 0 = 2;
+CREATE DOMAIN modest AS bigint CHECK (VALUE < 100);
+CREATE FOREIGN TABLE checked (id int, amount modest) SERVER rules OPTIONS (table 'visits');
+CREATE VIEW checked_barrier WITH (security_barrier) AS SELECT * FROM checked WHERE id + 0 = 2;
 CREATE ROLE regress_clerk;
 GRANT USAGE ON SCHEMA rules TO regress_clerk;
-GRANT SELECT ON visit_ids, barrier TO regress_clerk;
+GRANT SELECT ON visit_ids, barrier, checked_barrier TO regress_clerk;
 SELECT partition, rows FROM bifang.partitions('visit_ids');
 SET ROLE regress_clerk;
 SELECT partition, rows FROM bifang.partitions('visit_ids');
@@ -79,6 +93,7 @@ SELECT count(*) AS paths FROM (SELECT m::text FROM bifang.manifest('visit_ids') 
 -- Errors show no value of a row that a barrier hides.
 SELECT failure('SELECT amount FROM barrier');
 SELECT failure('SELECT diagnosis FROM barrier');
+SELECT failure('SELECT amount FROM checked_barrier');
 RESET ROLE;
 SELECT failure('SELECT amount FROM barrier') ~ '7770000003' AS shown_to_owner;
 

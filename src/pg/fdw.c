@@ -10,6 +10,7 @@
 #include "pg/change/change.h"
 #include "pg/scan/planner/analyze.h"
 #include "pg/scan/executor/explain.h"
+#include "pg/scan/planner/ctid_use.h"
 #include "pg/scan/read/import.h"
 #include "pg/scan/executor/joins.h"
 #include "pg/scan/executor/node.h"
@@ -98,6 +99,13 @@ end_scan(ForeignScanState *node)
 	node->fdw_state = NULL;
 }
 
+static List *
+plan_modify(PlannerInfo *root, ModifyTable *plan, Index result_relation, int subplan_index)
+{
+	bifang_check_ctid_returned(root, result_relation);
+	return bifangPlanForeignModify(root, plan, result_relation, subplan_index);
+}
+
 static void
 begin_modify(ModifyTableState *mtstate, ResultRelInfo *rri, List *fdw_private, int subplan_index,
 			 int eflags)
@@ -137,7 +145,7 @@ bifang_fdw_handler(PG_FUNCTION_ARGS)
 
 	r->IsForeignRelUpdatable = bifangIsForeignRelUpdatable;
 	r->AddForeignUpdateTargets = bifangAddForeignUpdateTargets;
-	r->PlanForeignModify = bifangPlanForeignModify;
+	r->PlanForeignModify = plan_modify;
 	r->BeginForeignModify = begin_modify;
 	r->ExecForeignInsert = bifangExecForeignInsert;
 	r->ExecForeignUpdate = bifangExecForeignUpdate;

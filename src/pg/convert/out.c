@@ -485,13 +485,14 @@ raise_without_value(const BifangOut *o, MemoryContext cxt)
 {
 	int code = geterrcode();
 
-	if (ERRCODE_TO_CATEGORY(code) != ERRCODE_DATA_EXCEPTION)
+	if (ERRCODE_TO_CATEGORY(code) != ERRCODE_DATA_EXCEPTION &&
+		ERRCODE_TO_CATEGORY(code) != ERRCODE_INTEGRITY_CONSTRAINT_VIOLATION)
 		return;
 	MemoryContextSwitchTo(cxt);
 	FlushErrorState();
 	ereport(ERROR, (errcode(code),
 					errmsg("a value of column \"%s\" cannot be read as type %s", o->column,
-						   bifang_pg_type_text(o->to.typid, o->to.typmod)),
+						   bifang_pg_type_text(o->to.declared, o->to.typmod)),
 					errhint("A role with SELECT on the foreign table is shown the value.")));
 }
 

@@ -31,19 +31,89 @@ is_mentioned(PlannerInfo *root, RelOptInfo *rel, List *clauses)
 }
 
 static bool
-has_tid_type(const Node *expression)
+has_tid_type(const Node *node)
 {
-	return exprType(expression) == TIDOID || exprType(expression) == TIDARRAYOID;
+	switch (nodeTag(node))
+	{
+		case T_Aggref:
+		case T_ArrayCoerceExpr:
+		case T_ArrayExpr:
+		case T_CaseExpr:
+		case T_CoalesceExpr:
+		case T_CoerceViaIO:
+		case T_Const:
+		case T_FieldSelect:
+		case T_FuncExpr:
+		case T_MinMaxExpr:
+		case T_Param:
+		case T_PlaceHolderVar:
+		case T_RelabelType:
+		case T_SubLink:
+		case T_SubPlan:
+		case T_SubscriptingRef:
+		case T_Var:
+		case T_WindowFunc: return exprType(node) == TIDOID || exprType(node) == TIDARRAYOID;
+		default: return false;
+	}
 }
 
+/* What an expression can make of a ctid without revealing it: a comparison, a count, or a ctid. */
+static bool
+keeps_tid_inside(const Node *node)
+{
+	switch (nodeTag(node))
+	{
+		case T_DistinctExpr:
+		case T_NullTest:
+		case T_RowCompareExpr:
+		case T_ScalarArrayOpExpr:
+		case T_SubLink:
+		case T_SubPlan: return true;
+		case T_OpExpr: return exprType(node) == BOOLOID;
+		case T_Aggref: return exprType(node) == INT8OID || has_tid_type(node);
+		default: return has_tid_type(node);
+	}
+}
+
+typedef struct Walk
+{
+	const Query *query;
+	const Node *parent; /* the nearest expression above; NULL: none */
+} Walk;
+
+/* Is a tid turned into another type, or does one come from a constant, a parameter, a column or
+ * another type? */
 static bool
 has_outside_tid(Node *node, void *context)
 {
+	const Walk *w = context;
+	Walk below = {w->query, node};
+
 	if (node == NULL)
 		return false;
-	if (IsA(node, Const) || (IsA(node, Param) && ((Param *) node)->paramkind == PARAM_EXTERN))
-		return has_tid_type(node);
-	return expression_tree_walker(node, has_outside_tid, context);
+	if (IsA(node, List) || IsA(node, TargetEntry) || IsA(node, CaseWhen))
+		return expression_tree_walker(node, has_outside_tid, context);
+	if (!has_tid_type(node))
+		return expression_tree_walker(node, has_outside_tid, &below);
+	if (IsA(node, Const) || IsA(node, CoerceViaIO) || IsA(node, FuncExpr) ||
+		(IsA(node, Param) && ((Param *) node)->paramkind == PARAM_EXTERN))
+		return true;
+	if (IsA(node, Var) && ((Var *) node)->varattno > 0 && ((Var *) node)->varlevelsup == 0 &&
+		!IS_SPECIAL_VARNO(((Var *) node)->varno) &&
+		rt_fetch(((Var *) node)->varno, w->query->rtable)->rtekind == RTE_RELATION)
+		return true;
+	return (w->parent != NULL && !keeps_tid_inside(w->parent)) ||
+		   expression_tree_walker(node, has_outside_tid, &below);
+}
+
+static bool
+query_has_outside_tid(const Query *query, List *clauses)
+{
+	Walk w = {query, NULL};
+
+	return has_outside_tid((Node *) list_make5(clauses, query->targetList, query->returningList,
+											   query->jointree, query->havingQual),
+						   &w);
 }
 
 static bool
@@ -58,27 +128,41 @@ puts_out_tid(const List *targets)
 	return false;
 }
 
-void
-bifang_check_ctid_use(PlannerInfo *root, RelOptInfo *rel, const BifangOptions *o, List *clauses)
+static void
+refuse(Oid relid)
 {
-	const PlannerInfo *top = root;
-	const Query *query;
-
-	if (!is_mentioned(root, rel, clauses))
-		return;
-	while (top->parent_root != NULL)
-		top = top->parent_root;
-	query = top->parse;
-	if (bifang_options_own(o) &&
-		(query->commandType == CMD_UPDATE || query->commandType == CMD_DELETE ||
-		 query->hasModifyingCTE) &&
-		!puts_out_tid(query->targetList) && !puts_out_tid(query->returningList) &&
-		!has_outside_tid((Node *) clauses, NULL))
-		return;
 	ereport(ERROR,
 			(errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
-			 errmsg("rows of foreign table \"%s\" have no lasting ctid", get_rel_name(o->relid)),
+			 errmsg("rows of foreign table \"%s\" have no lasting ctid", get_rel_name(relid)),
 			 errdetail("A ctid can only be compared with others inside one UPDATE or DELETE of a "
 					   "lake table."),
 			 errhint("Identify rows by a key column.")));
+}
+
+void
+bifang_check_ctid_use(PlannerInfo *root, RelOptInfo *rel, const BifangOptions *o, List *clauses)
+{
+	const Query *top;
+
+	if (!is_mentioned(root, rel, clauses))
+		return;
+	if (!bifang_options_own(o) || query_has_outside_tid(root->parse, clauses))
+		refuse(o->relid);
+	while (root->parent_root != NULL)
+		root = root->parent_root;
+	top = root->parse;
+	if ((top->commandType != CMD_UPDATE && top->commandType != CMD_DELETE &&
+		 !top->hasModifyingCTE) ||
+		puts_out_tid(top->targetList) || puts_out_tid(top->returningList))
+		refuse(o->relid);
+}
+
+void
+bifang_check_ctid_returned(PlannerInfo *root, Index result_relation)
+{
+	Bitmapset *used = NULL;
+
+	pull_varattnos((Node *) root->parse->returningList, root->parse->resultRelation, &used);
+	if (bms_is_member(CTID_MEMBER, used))
+		refuse(planner_rt_fetch(result_relation, root)->relid);
 }

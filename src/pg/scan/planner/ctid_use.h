@@ -17,5 +17,7 @@
 /* For a scan with these clauses. Raises 0A000. */
 extern void
 bifang_check_ctid_use(PlannerInfo *root, RelOptInfo *rel, const BifangOptions *o, List *clauses);
+/* For the RETURNING list of a statement that changes the foreign table. */
+extern void bifang_check_ctid_returned(PlannerInfo *root, Index result_relation);
 
 #endif
