@@ -90,25 +90,42 @@ worker_runs(void)
 	return bifang_has_worker(MyDatabaseId, BIFANG_ROLE_WORKER);
 }
 
-/* A launcher that is preloaded, or has just been started, finds the database by itself. */
+int
+bifang_free_worker_slots(void)
+{
+	int n_free = max_worker_processes;
+
+	for (int i = pgstat_fetch_stat_numbackends(); i > 0; i--)
+		n_free -= bifang_backend_status(i)->backendStatus.st_backendType == B_BG_WORKER;
+	return n_free;
+}
+
+/* NULL: one is about to start, since a launcher finds the database by itself. */
+static const char *
+how_to_get_a_worker(void)
+{
+	const char *preloaded = GetConfigOption("shared_preload_libraries", false, false);
+
+	if (!bifang_worker)
+		return "Set bifang.worker to on in the server's configuration.";
+	if (strstr(preloaded, "bifang_fdw") == NULL &&
+		!bifang_has_worker(MyDatabaseId, BIFANG_ROLE_LAUNCHER))
+		return "Add bifang_fdw to shared_preload_libraries, or call bifang.start_worker().";
+	return bifang_free_worker_slots() > 0 ? NULL : "Increase max_worker_processes.";
+}
+
 void
 bifang_lag_tell_of_no_worker(const BifangOptions *o)
 {
 	static bool told = false;
-	const char *preloaded = GetConfigOption("shared_preload_libraries", false, false);
-	bool launched = strstr(preloaded, "bifang_fdw") != NULL ||
-					bifang_has_worker(MyDatabaseId, BIFANG_ROLE_LAUNCHER);
+	const char *hint = told || !o->worker || worker_runs() ? NULL : how_to_get_a_worker();
 
-	if (told || !o->worker || worker_runs() || (launched && bifang_worker))
+	if (hint == NULL)
 		return;
 	told = true;
-	ereport(
-		NOTICE,
-		(errmsg("no background worker runs in this database"),
-		 errdetail("Other engines see new rows only after bifang.flush()."),
-		 bifang_worker
-			 ? errhint("Add bifang_fdw to shared_preload_libraries, or call bifang.start_worker().")
-			 : errhint("Set bifang.worker to on in the server's configuration.")));
+	ereport(NOTICE, (errmsg("no background worker runs in this database"),
+					 errdetail("Other engines see new rows only after bifang.flush()."),
+					 errhint("%s", hint)));
 }
 
 /* INSERT ----------------------------------------------------------------------------------------

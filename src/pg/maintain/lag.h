@@ -20,4 +20,7 @@ extern void bifang_lag_init(void);
  * after it. */
 extern void bifang_lag_tell_of_no_worker(const BifangOptions *o);
 
+/* How many more background workers max_worker_processes allows. */
+extern int bifang_free_worker_slots(void);
+
 #endif

@@ -10,6 +10,7 @@
  * the extension ends at once. A worker that a launcher knows nothing of, say of a launcher that was
  * terminated, keeps new ones away (BIFANG_ROLE_WORKER, pg/write/locks.h).
  */
+#include "pg/maintain/lag.h"
 #include "pg/worker/internal.h"
 
 #include <signal.h>
@@ -337,17 +338,32 @@ bifang_worker_init(void)
 	RegisterBackgroundWorker(&w);
 }
 
+static void
+warn_of_no_slot(void)
+{
+	ereport(WARNING, (errcode(ERRCODE_CONFIGURATION_LIMIT_EXCEEDED),
+					  errmsg("no background worker slot is free for this database"),
+					  errdetail("The launcher starts the worker as soon as there is one."),
+					  errhint("Increase max_worker_processes.")));
+}
+
 Datum
 bifang_start_worker(PG_FUNCTION_ARGS)
 {
 	BackgroundWorker w;
 	BackgroundWorkerHandle *handle;
+	const bool launched = preloaded || bifang_has_worker(MyDatabaseId, BIFANG_ROLE_LAUNCHER);
+	const bool lacks_slot = !bifang_has_worker(MyDatabaseId, BIFANG_ROLE_WORKER) &&
+							bifang_free_worker_slots() < (launched ? 1 : 2);
 	pid_t pid;
 
 	PreventCommandDuringRecovery("bifang.start_worker()");
-	if (preloaded || bifang_has_worker(MyDatabaseId, BIFANG_ROLE_LAUNCHER))
+	if (launched)
 	{
-		ereport(NOTICE, (errmsg("a background worker is already running for this database")));
+		if (lacks_slot)
+			warn_of_no_slot();
+		else
+			ereport(NOTICE, (errmsg("a background worker is already running for this database")));
 		PG_RETURN_NULL();
 	}
 	describe(&w, "bifang_launcher_main", "bifang launcher", MyDatabaseId);
@@ -361,5 +377,7 @@ bifang_start_worker(PG_FUNCTION_ARGS)
 		ereport(ERROR, (errcode(ERRCODE_INSUFFICIENT_RESOURCES),
 						errmsg("the background worker could not be started"),
 						errhint("The server's log may say why.")));
+	if (lacks_slot)
+		warn_of_no_slot();
 	PG_RETURN_INT32(pid);
 }

@@ -220,4 +220,14 @@ sql('DROP EXTENSION bifang_fdw CASCADE');
 becomes('SELECT true', 'the extension can be dropped');
 $node->stop('fast');
 unlike(slurp_file($node->logfile), qr/TRAP|PANIC/, 'nothing broke');
+# ---- no free slot ----
+
+my $full = new_lake('full', max_worker_processes => 1, max_logical_replication_workers => 0);
+like((outcome($full, 'SELECT bifang.start_worker()'))[2], qr/no background worker slot is free for this database/, 'a launcher without room for its worker says so');
+ok($full->poll_query_until('postgres', q{SELECT count(*) = 1 FROM pg_stat_activity WHERE backend_type = 'bifang launcher'}), 'the launcher has the slot');
+like((outcome($full, 'SELECT bifang.start_worker()'))[2], qr/no background worker slot is free/, 'a second call does not claim that a worker runs');
+like((outcome($full, 'SET client_min_messages = notice; CREATE FOREIGN TABLE more (i int) SERVER lake'))[2],
+	qr/no background worker runs.*Increase max_worker_processes/s, 'and CREATE FOREIGN TABLE says why none runs');
+$full->stop;
+
 done_testing();
