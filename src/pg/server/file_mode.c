@@ -4,6 +4,7 @@
 #include "pg/server/file_mode.h"
 
 #include <dirent.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "miscadmin.h"
@@ -68,6 +69,19 @@ spread_below(int fd, int mode, int depth_left, int *error)
 	closedir(dir);
 }
 
+/* The warehouse's own directory may hold other things, so it only gains the right to enter. */
+static bool
+let_others_enter(const char *dir, int mode)
+{
+	const mode_t search = (mode_t) (mode & (S_IRGRP | S_IROTH)) >> 2;
+	struct stat st;
+
+	if (stat(dir, &st) != 0)
+		return false;
+	return st.st_uid != geteuid() || (st.st_mode & search) == search ||
+		   chmod(dir, (st.st_mode & ALLPERMS) | search) == 0;
+}
+
 void
 bifang_file_mode_spread(const char *dir, const char *top)
 {
@@ -93,4 +107,6 @@ bifang_file_mode_spread(const char *dir, const char *top)
 		 get_parent_directory(above))
 		if (!bifang_host_mode_of_new_directory(above))
 			warn(above);
+	if (path_is_prefix_of_path(top, dir) && !let_others_enter(top, mode))
+		warn(top);
 }

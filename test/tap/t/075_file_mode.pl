@@ -52,6 +52,10 @@ work('o');
 is(modes("$root/other"), 'directory 2750, file 640', 'new files follow');
 is(modes("$root/lake"), 'directory 770, file 660', 'the first server keeps its mode');
 
+sql(qq{CREATE SERVER late FOREIGN DATA WRAPPER bifang_fdw OPTIONS (warehouse '$root/late'); CREATE FOREIGN TABLE l (i int) SERVER late;
+	ALTER SERVER late OPTIONS (ADD file_mode '640')});
+is((stat "$root/late")[2] & oct 777, oct 710, 'the group can enter a warehouse that the extension made');
+
 for my $mode (qw(0440 0750 rw 0620 06400 -640 0))
 {
 	like((outcome($node, "ALTER SERVER other OPTIONS (SET file_mode '$mode')"))[2], qr/invalid\ value.*HINT/sx, "mode $mode is refused");
