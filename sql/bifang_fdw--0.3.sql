@@ -682,6 +682,12 @@ CREATE FUNCTION bifang.undrop_table(server name, namespace text, table_name text
 COMMENT ON FUNCTION bifang.undrop_table(name, text, text) IS
 	'puts the managed table of that name that was dropped last back into the catalog';
 
+CREATE FUNCTION bifang.create_missing_tables(OUT foreign_table regclass, OUT created boolean)
+	RETURNS SETOF record
+	LANGUAGE C VOLATILE AS 'MODULE_PATHNAME', 'bifang_create_missing_tables';
+COMMENT ON FUNCTION bifang.create_missing_tables() IS
+	'Creates an empty lake table for each of your foreign tables that has none, as after a schema-only restore.';
+
 CREATE FUNCTION bifang.rename_table(server name, namespace text, table_name text,
 	new_namespace text, new_name text) RETURNS void
 	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_rename_table';

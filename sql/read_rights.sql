@@ -92,6 +92,7 @@ INSERT INTO calls VALUES
 	('on_import_foreign_schema()', '', '39P01'),
 	-- Nothing that is not in the documentation, and the catalog's name as pg_foreign_server tells it to everyone.
 	('catalog_of(oid)', $$(SELECT oid FROM pg_foreign_server WHERE srvname = 'rights')$$, 'no error'),
+	('create_missing_tables()', '', 'no error'),
 	('options()', '', 'no error'),
 	('progress_rows()', '', 'no error');
 

@@ -16,6 +16,13 @@ TRUNCATE orders;
 INSERT INTO orders VALUES (3);
 SELECT (SELECT sum(id) FROM orders_2023) AS old, (SELECT count(*) FROM orders) AS new;
 
+-- The name means two tables now, so drop_table refuses it while the renamed table exists.
+SELECT failure($$SELECT bifang.drop_table('names', 'names', 'orders', purge => true)$$);
+BEGIN;
+DROP FOREIGN TABLE orders_2023;
+SELECT bifang.drop_table('names', 'names', 'orders', purge => true);
+ROLLBACK;
+
 -- DROP and CREATE bind to the rows that the dropped table had.
 DROP FOREIGN TABLE orders;
 CREATE FOREIGN TABLE orders (id int) SERVER names;
@@ -115,6 +122,14 @@ SELECT failure($$SELECT bifang.undrop_table('names', 'names_a', 'm3')$$);
 IMPORT FOREIGN SCHEMA names_a LIMIT TO (m2) FROM SERVER names INTO names;
 SELECT sum(id) FROM m2;
 
+-- A foreign table that outlives a managed table is named when the table is replaced.
+BEGIN;
+CREATE FOREIGN TABLE replaced (id int) SERVER names;
+CREATE FOREIGN TABLE beside (id int) SERVER names OPTIONS (table 'replaced', managed 'false');
+DROP FOREIGN TABLE replaced;
+CREATE FOREIGN TABLE replaced (id int) SERVER names;
+ROLLBACK;
+
 -- Who only uses a server manages the tables that it makes, and no others.
 SET client_min_messages = warning;
 CREATE ROLE regress_names;
@@ -138,6 +153,7 @@ CALL sweep();
 SELECT pg_stat_file(:'dir', true) IS NULL AS removed, (SELECT count(*) FROM bifang.ledger WHERE table_id = :id) AS ledgers,
 	(SELECT count(*) FROM bifang.dropped_tables) AS recoverable;
 
+DO $$BEGIN EXECUTE (SELECT 'DROP FOREIGN TABLE ' || string_agg(foreign_table::text, ', ') FROM listed); END$$;
 SELECT count(bifang.drop_table('names', namespace, table_name, true)) > 0 AS dropped FROM (SELECT DISTINCT namespace, table_name FROM listed) t;
 CALL sweep();
 DROP SCHEMA names, names_b CASCADE;

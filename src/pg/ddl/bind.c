@@ -321,6 +321,21 @@ make_owner(const BifangOptions *o, const BifangLakeTable *row)
 	CommandCounterIncrement();
 }
 
+/* Foreign tables find their lake table by name, so they outlive a managed table that is replaced.
+ */
+static void
+warn_of_older_tables(Oid relid, const BifangLakeTable *row)
+{
+	List *bound = list_delete_oid(bifang_bound_tables(row), relid);
+	ListCell *lc;
+
+	foreach (lc, bound)
+		ereport(WARNING, (errmsg("foreign table \"%s\" now reads the new lake table %s.%s",
+								 get_rel_name(lfirst_oid(lc)), row->ns, row->name),
+						  errdetail("It was bound to an earlier lake table of that name."),
+						  errhint("Drop it, and create it again if you need it.")));
+}
+
 static void
 bind_table(Oid relid)
 {
@@ -364,6 +379,8 @@ bind_table(Oid relid)
 	}
 	else
 		create_lake_table(&o, named, &row);
+	if (owns)
+		warn_of_older_tables(relid, &row);
 	if (!o.remote_catalog) /* nobody here drops what is another server's */
 		bifang_table_lock(&o, BIFANG_TABLE_WRITE, &row);
 	Assert(row.metadata_location != NULL);
@@ -371,6 +388,29 @@ bind_table(Oid relid)
 	CommandCounterIncrement();
 	if (bifang_table_is_managed(&o))
 		bifang_lag_tell_of_no_worker(&o);
+}
+
+static void
+forget_field_ids(Oid relid)
+{
+	for (AttrNumber attnum = 1;
+		 SearchSysCacheExists2(ATTNUM, ObjectIdGetDatum(relid), Int16GetDatum(attnum)); attnum++)
+	{
+		BifangColumnOptions column;
+
+		bifang_column_options_get(relid, attnum, &column);
+		if (column.field_id > 0 && OidIsValid(get_atttype(relid, attnum)))
+			bifang_add_column_option(relid, attnum, "field_id", NULL);
+	}
+	CommandCounterIncrement();
+}
+
+void
+bifang_bind_by_names(Oid relid, const BifangLakeTable *row)
+{
+	forget_field_ids(relid);
+	bind_columns(relid, row);
+	CommandCounterIncrement();
 }
 
 void
@@ -384,16 +424,7 @@ bifang_bind_to_new_table(Oid relid)
 	bifang_options_get(relid, &o);
 	o.table = bifang_name_unused(bifang_catalog_enter(&o).name, (BifangName){o.ns, o.table});
 	bifang_bind_options(relid, o.ns, o.table);
-	for (AttrNumber attnum = 1;
-		 SearchSysCacheExists2(ATTNUM, ObjectIdGetDatum(relid), Int16GetDatum(attnum)); attnum++)
-	{
-		BifangColumnOptions column;
-
-		bifang_column_options_get(relid, attnum, &column);
-		if (column.field_id > 0 && OidIsValid(get_atttype(relid, attnum)))
-			bifang_add_column_option(relid, attnum, "field_id", NULL);
-	}
-	CommandCounterIncrement();
+	forget_field_ids(relid);
 	create_lake_table(&o, false, &row);
 	bind_columns(relid, &row);
 	CommandCounterIncrement();

@@ -11,6 +11,7 @@
 #include "fmgr.h"
 #include "miscadmin.h"
 #include "utils/builtins.h"
+#include "utils/lsyscache.h"
 #include "utils/timestamp.h"
 
 #include "pg/catalog/bad_records.h"
@@ -112,6 +113,30 @@ drop_with_files(const BifangOptions *o, const BifangLakeTable *row)
 	bifang_purge_table(row, t, GetCurrentTimestamp());
 }
 
+/* After RENAME and CREATE, one name stands for two tables: in the catalog for the renamed one, and
+ * in SQL for the new one. The caller more likely means the new one. */
+static void
+refuse_ambiguous_name(const BifangLakeTable *row)
+{
+	BifangLakeTable other;
+	List *bound;
+
+	if (!bifang_name_find(row->catalog, (BifangName){row->ns, row->name}, &other) ||
+		other.id == row->id)
+		return;
+	bound = bifang_bound_tables(row);
+	if (bound != NIL)
+		ereport(ERROR,
+				(errcode(ERRCODE_OBJECT_IN_USE),
+				 errmsg("lake table %s.%s has the rows of foreign table \"%s\"", row->ns, row->name,
+						get_rel_name(linitial_oid(bound))),
+				 errdetail("The table that is called \"%s\" in SQL has the lake table %s.%s.",
+						   row->name, other.ns, other.name),
+				 errhint("Drop lake table %s.%s if you mean that one. Otherwise drop foreign table "
+						 "\"%s\" first.",
+						 other.ns, other.name, get_rel_name(linitial_oid(bound)))));
+}
+
 Datum
 bifang_drop_table(PG_FUNCTION_ARGS)
 {
@@ -126,6 +151,7 @@ bifang_drop_table(PG_FUNCTION_ARGS)
 	/* Who was let use the tables may not take them from their owner. */
 	bifang_check_server_owner(bifang_catalog_named(&o, row.catalog).owner);
 	bifang_refuse_running_insert(&row);
+	refuse_ambiguous_name(&row);
 	if (PG_GETARG_BOOL(3))
 		drop_with_files(&o, &row);
 	else

@@ -139,8 +139,11 @@ static bool
 is_bound_to(Oid relid, const BifangLakeTable *row)
 {
 	const ForeignTable *table = GetForeignTable(relid);
-	BifangOptions o;
+	BifangOptions o = {0};
 
+	bifang_option_take(table->options, BIFANG_ON_TABLE, &o);
+	if (o.table == NULL || strcmp(o.table, row->name) != 0)
+		return false;
 	bifang_server_options_get(table->serverid, &o);
 	bifang_option_take(table->options, BIFANG_ON_TABLE, &o);
 	return bifang_options_own(&o) && o.ns != NULL &&

@@ -1,15 +1,21 @@
 /*
- * pg/ddl/restore.c: see restore.h.
+ * pg/ddl/restore.c: see restore.h; bifang.create_missing_tables().
  */
 #include "pg/ddl/restore.h"
 
+#include "access/relation.h"
 #include "access/xact.h"
+#include "catalog/pg_class.h"
 #include "miscadmin.h"
+#include "storage/lmgr.h"
+#include "tcop/utility.h"
+#include "utils/acl.h"
 #include "utils/builtins.h"
 #include "utils/lsyscache.h"
 #include "utils/memutils.h"
 #include "utils/rel.h"
 
+#include "pg/catalog/show.h"
 #include "pg/ddl/bind.h"
 #include "pg/ddl/create.h"
 #include "pg/ddl/names.h"
@@ -17,8 +23,11 @@
 #include "pg/gc/places.h"
 #include "pg/server/encoding.h"
 #include "pg/server/settings.h"
+#include "pg/server/version.h"
 #include "pg/write/modify.h"
 #include "pg/write/owner.h"
+
+PG_FUNCTION_INFO_V1(bifang_create_missing_tables);
 
 /* What this session's restore has done, as oids. */
 static List *created_servers;
@@ -157,6 +166,86 @@ choose_destination(Relation rel, bool whole_table)
 		bifang_bind_to_new_table(relid);
 	}
 	return NULL;
+}
+
+/* A dump without data ---------------------------------------------------------------------------
+ */
+
+static int
+width_of(Oid relid)
+{
+	Relation rel = relation_open(relid, NoLock);
+	int n = 0;
+
+	for (int i = 0; i < RelationGetNumberOfAttributes(rel); i++)
+		n += !TupleDescAttr(RelationGetDescr(rel), i)->attisdropped;
+	relation_close(rel, NoLock);
+	return n;
+}
+
+static int
+wider_first(const ListCell *a, const ListCell *b)
+{
+	const int order = width_of(lfirst_oid(b)) - width_of(lfirst_oid(a));
+
+	return order != 0 ? order : list_oid_cmp(a, b);
+}
+
+/* The foreign tables of the current user whose lake table the catalog lacks. */
+static List *
+tables_without_lake_table(void)
+{
+	List *all = bifang_foreign_tables(InvalidOid);
+	List *missing = NIL;
+	ListCell *lc;
+
+	foreach (lc, all)
+	{
+		BifangLakeTable row;
+		BifangOptions o;
+
+		CHECK_FOR_INTERRUPTS();
+		if (!bifang_table_is_ours(lfirst_oid(lc)) ||
+			!bifang_owns_relation(lfirst_oid(lc), GetUserId()))
+			continue;
+		bifang_options_get(lfirst_oid(lc), &o);
+		if (bifang_options_own(&o) && o.ns != NULL && o.table != NULL &&
+			!bifang_lookup_now(&o, &row))
+			missing = lappend_oid(missing, lfirst_oid(lc));
+	}
+	return missing;
+}
+
+/* Of several foreign tables that name one lake table, the widest gives it its columns. */
+Datum
+bifang_create_missing_tables(PG_FUNCTION_ARGS)
+{
+	BifangShow result = bifang_show_begin(fcinfo);
+	List *missing;
+	ListCell *lc;
+
+	PreventCommandIfReadOnly("bifang.create_missing_tables()");
+	missing = tables_without_lake_table();
+	foreach (lc, missing)
+		LockRelationOid(lfirst_oid(lc), AccessExclusiveLock);
+	list_sort(missing, wider_first);
+	foreach (lc, missing)
+	{
+		BifangLakeTable row;
+		BifangOptions o;
+		bool found;
+
+		bifang_options_get(lfirst_oid(lc), &o);
+		found = bifang_lookup_now(&o, &row);
+		if (found)
+			bifang_bind_by_names(o.relid, &row);
+		else
+			bifang_bind_to_new_table(o.relid);
+		bifang_show(&result, ObjectIdGetDatum(o.relid));
+		bifang_show(&result, BoolGetDatum(!found));
+		bifang_show_end_row(&result);
+	}
+	return (Datum) 0;
 }
 
 void

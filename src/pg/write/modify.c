@@ -23,6 +23,7 @@
 #include "utils/memutils.h"
 
 #include "pg/server/encoding.h"
+#include "pg/server/settings.h"
 #include "pg/server/version.h"
 #include "pg/write/buffer.h"
 
@@ -195,10 +196,20 @@ write_out(BifangModify *m)
 }
 
 static void
+clear_meta(const BifangModify *m, TupleTableSlot *slot)
+{
+	for (int i = 0; i < m->to->n_meta; i++)
+		slot->tts_isnull[m->to->meta[i] - 1] = true;
+}
+
+/* A dump has the values of metadata columns, which mean nothing at the new place. */
+static void
 refuse_meta(const BifangModify *m, TupleTableSlot *slot)
 {
 	for (int i = 0; i < m->to->n_meta; i++)
-		if (!slot->tts_isnull[m->to->meta[i] - 1])
+		if (!slot->tts_isnull[m->to->meta[i] - 1] && bifang_session_restores_dump())
+			clear_meta(m, slot);
+		else if (!slot->tts_isnull[m->to->meta[i] - 1])
 			ereport(
 				ERROR,
 				(errcode(ERRCODE_GENERATED_ALWAYS),
@@ -228,8 +239,7 @@ bifang_modify_add_version(BifangModify *m, TupleTableSlot *slot)
 {
 	Assert(m->changer != NULL && m->changer->operation == CMD_UPDATE);
 	slot_getallattrs(slot);
-	for (int i = 0; i < m->to->n_meta; i++)
-		slot->tts_isnull[m->to->meta[i] - 1] = true;
+	clear_meta(m, slot);
 	add_row(m, slot);
 }
 

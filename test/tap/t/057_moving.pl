@@ -27,9 +27,13 @@ $old->safe_psql('postgres', q{
 	INSERT INTO t SELECT 1, 2 FROM generate_series(1, 1000); SELECT bifang.commit('t'), bifang.roll('t'), bifang.offload('t');
 	INSERT INTO t SELECT 1, 7 FROM generate_series(1, 1000);
 	INSERT INTO p SELECT 1, generate_series(1, 10);
-	CREATE SCHEMA a; CREATE FOREIGN TABLE a.early (i int) SERVER lake; INSERT INTO a.early VALUES (1), (2), (3)});
+	CREATE SCHEMA a; CREATE FOREIGN TABLE a.early (i int) SERVER lake; INSERT INTO a.early VALUES (1), (2), (3);
+	CREATE FOREIGN TABLE tiers (gone int, i int, j int, tier text OPTIONS (meta 'tier')) SERVER lake; INSERT INTO tiers (i) VALUES (4);
+	ALTER TABLE tiers DROP COLUMN gone; CREATE FOREIGN TABLE narrow (j int) SERVER lake OPTIONS (table 'tiers')});
 my @dump = ('pg_dump', '-d', $old->connstr('postgres'));
 system_or_bail(@dump, '-f', "$tmp/plain.sql");
+system_or_bail(@dump, '--schema-only', '-f', "$tmp/schema.sql");
+system_or_bail(@dump, '--include-foreign-data=lake', '-t', 'tiers', '-f', "$tmp/tiers.sql");
 system_or_bail(@dump, '--include-foreign-data=lake', '-f', "$tmp/rows.sql");
 system_or_bail(@dump, '--include-foreign-data=lake', '--rows-per-insert=700', '-f', "$tmp/inserts.sql");
 system_or_bail(@dump, '--include-foreign-data=lake', '-t', 'p', '-f', "$tmp/table.sql");
@@ -44,6 +48,15 @@ $old->safe_psql('postgres', 'CREATE DATABASE one');
 $old->safe_psql('one', 'CREATE EXTENSION bifang_fdw; CREATE SERVER lake FOREIGN DATA WRAPPER bifang_fdw');
 $old->safe_psql('one', "\\i $tmp/table.sql");
 is($old->safe_psql('one', 'SELECT sum(i) FROM p'), '55', 'the dump of one table makes its lake table');
+$old->safe_psql('one', "\\i $tmp/tiers.sql");
+is($old->safe_psql('one', 'SELECT i, tier FROM tiers'), '4|live', 'values of metadata columns are left out');
+
+restore($old, 'empty', "$tmp/schema.sql");
+is($old->safe_psql('empty', 'SELECT count(*) FROM bifang.create_missing_tables()'), '5', 'after a schema-only restore each table gets a lake table');
+is($old->safe_psql('empty', 'INSERT INTO tiers (i, j) VALUES (5, 6); SELECT (SELECT sum(i) FROM tiers), (SELECT sum(j) FROM narrow), (SELECT count(*) FROM t)'),
+	'5|6|0', 'the tables are empty, and two of one lake table share the new one');
+is($old->safe_psql('empty', 'SELECT count(*) FROM bifang.create_missing_tables()'), '0', 'a second call finds nothing to do');
+is($old->safe_psql('postgres', $sums), $all, 'the original is untouched');
 
 # The standby's base backup lacks the table's newest metadata file.
 $old->backup('base');

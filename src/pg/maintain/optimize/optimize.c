@@ -280,7 +280,8 @@ tell_of_uncommitted(const Optimize *o)
 void
 bifang_optimize_table(Oid relid, const BifangOptimizeRequest *request, BifangOptimizeResult *sum)
 {
-	int64 table_id = bifang_table_begin_work(relid, "bifang.optimize()");
+	int64 table_id =
+		bifang_table_begin_work(relid, request->flush ? "bifang.flush()" : "bifang.optimize()");
 	MemoryContext cxt;
 	MemoryContext caller;
 	Optimize o = {.relid = relid, .request = request};
