@@ -31,7 +31,7 @@ my $kinds = 'src/pg/scan/source/kinds';
 # Folders that are divided into rooms, from below to above. A room may use the internal headers of
 # those below it.
 my %rooms = (
-	'src/iceberg' => [qw(spec table plan commit)],
+	'src/iceberg' => [qw(spec table plan commit mirror)],
 	'src/log' => [qw(kafka ledger offload)],
 	'src/pg/scan' => [qw(read planner executor source)]);
 

@@ -84,7 +84,7 @@ made(const char *const *snapshots, int64_t current, const char *refs, const char
 static BfIceTable *
 expired(const BfIceTable *t, int64_t age, int64_t keep, int64_t ref_age, BfIceExpired *gone)
 {
-	BfIceExpiry rule = {age, keep, ref_age};
+	BfIceExpiry rule = {age, keep, ref_age, false};
 	BfIceTable *after = NULL;
 	const char *path = NULL;
 

@@ -5,6 +5,7 @@
 
 #include "base/ascii.h"
 #include "iceberg/commit/internal.h"
+#include "iceberg/spec/shared.h"
 
 #define FORMAT "write.format.default"
 #define CODEC "write.parquet.compression-codec"
@@ -81,7 +82,8 @@ bf_ice_data_dir(BfArena *a, const BfIceTable *t, const char **dir, const char **
 	const char *usual;
 
 	*key = NULL;
-	BF_TRY_PTR(a, usual, bf_arena_printf(a, "%s/data", t->location.found), err);
+	BF_TRY(bf_ice_table_dir(t->metadata, &t->location, &usual, err));
+	BF_TRY_PTR(a, usual, bf_arena_printf(a, "%s/data", usual), err);
 	*dir = usual;
 	for (size_t i = 0; i < sizeof keys / sizeof keys[0]; i++)
 		if (bf_ice_property(t->metadata, keys[i]) != NULL)
@@ -99,7 +101,7 @@ check_metadata_dir(BfArena *a, const BfIceTable *t, BfError *err)
 {
 	const char *dir, *file;
 
-	if (bf_ice_property(t->metadata, BF_ICE_METADATA_PATH) == NULL)
+	if (bf_ice_property(t->metadata, BF_ICE_METADATA_PATH) == NULL || bf_ice_is_mirror(t->metadata))
 		return BF_OK;
 	BF_TRY(local_dir(a, t, BF_ICE_METADATA_PATH, &dir, err));
 	BF_TRY(bf_location_canonical(a, t->metadata_path, &file, err));
@@ -127,7 +129,9 @@ bf_ice_check_choices(BfArena *a, const BfIceTable *t, const char *only, BfError 
 		BF_TRY(bf_ice_parquet_codec(t->metadata, &codec, err));
 	if (is_asked(only, PROVIDER) && bf_ice_property(t->metadata, PROVIDER) != NULL)
 		return refuse(t->metadata, PROVIDER, "a Java class cannot be run here", err);
-	if (is_asked(only, BF_ICE_DATA_PATH))
+	/* A mirror takes rows before its table has a location. */
+	if (is_asked(only, BF_ICE_DATA_PATH) &&
+		(!bf_ice_is_mirror(t->metadata) || t->location.shared != NULL))
 		BF_TRY(bf_ice_data_dir(a, t, &dir, &key, err));
 	return is_asked(only, BF_ICE_METADATA_PATH) ? check_metadata_dir(a, t, err) : BF_OK;
 }

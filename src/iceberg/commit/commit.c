@@ -7,6 +7,7 @@
 #include "iceberg/commit/choices.h"
 #include "iceberg/commit/commit_internal.h"
 #include "iceberg/table/private.h"
+#include "iceberg/spec/shared.h"
 #include "vec/key.h"
 
 /* What Iceberg has without the property that says it. */
@@ -99,12 +100,29 @@ bfi_commit_summaries(const BfiCommit *c, const BfIceSpec *spec, const BfiNewEntr
 	return BF_OK;
 }
 
+BfStatus
+bfi_shared_metadata_dir(BfArena *a, const BfIceTable *t, const char **out, BfError *err)
+{
+	const char *apart = bf_ice_property(t->metadata, BF_ICE_METADATA_PATH), *dir;
+
+	BF_TRY(bf_ice_table_dir(t->metadata, &t->location, &dir, err));
+	if (apart != NULL)
+		return bf_location_resolve(a, &t->location, apart, out, err);
+	BF_TRY_PTR(a, *out, bf_arena_printf(a, "%s/metadata", dir), err);
+	return BF_OK;
+}
+
+/* A mirror keeps the files of its private branch apart from those that other engines read. */
 static BfStatus
 publish(BfiCommit *c, const char *name, BfView bytes, const char **recorded, BfError *err)
 {
+	bool shared = bf_ice_is_mirror(c->table->metadata) && name[0] != BF_ICE_PRIVATE_PREFIX[0];
 	const char *path;
 
-	BF_TRY_PTR(c->arena, path, bf_arena_printf(c->arena, "%s/%s", c->dir, name), err);
+	if (shared && c->branch.main_dir == NULL)
+		BF_TRY(bfi_shared_metadata_dir(c->arena, c->table, &c->branch.main_dir, err));
+	BF_TRY_PTR(c->arena, path,
+			   bf_arena_printf(c->arena, "%s/%s", shared ? c->branch.main_dir : c->dir, name), err);
 	BF_TRY(bf_publish_bytes(c->arena, path, bytes.ptr, bytes.len, err));
 	return bf_location_record(c->arena, &c->table->location, path, recorded, err);
 }
@@ -439,23 +457,18 @@ bfi_commit_log_main(BfiCommit *c, BfError *err)
 						   err);
 }
 
-/* The file that this metadata follows, with the oldest entries cut off. */
-static BfStatus
-log_metadata(BfiCommit *c, BfError *err)
+BfStatus
+bfi_metadata_log(const BfIceMetadata *m, const char *recorded, json_t *root, BfError *err)
 {
-	const BfIceMetadata *m = c->table->metadata;
 	const char *text = bf_ice_property(m, "write.metadata.previous-versions-max");
 	int64_t max = METADATA_LOG_MAX;
-	const char *recorded;
 	json_t *log;
 
 	if (text != NULL && bf_ascii_number(text, strlen(text), INT32_MAX, &max) != strlen(text))
 		max = METADATA_LOG_MAX;
 	if (max < 0)
 		max = INT32_MAX;
-	BF_TRY(
-		bf_location_record(c->arena, &c->table->location, c->table->metadata_path, &recorded, err));
-	BF_TRY(bfi_json_child(c->root, "metadata-log", true, &log, err));
+	BF_TRY(bfi_json_child(root, "metadata-log", true, &log, err));
 	BF_TRY(bfi_json_append(log,
 						   json_pack("{s:I, s:s}", "timestamp-ms", (json_int_t) m->last_updated_ms,
 									 "metadata-file", recorded),
@@ -497,11 +510,17 @@ bf_ice_can_commit(const BfIceTable *t, BfError *err)
 BfStatus
 bfi_commit_begin(BfiCommit *c, BfError *err)
 {
+	BF_TRY(bf_ice_can_commit(c->table, err));
+	return bfi_commit_open(c, err);
+}
+
+BfStatus
+bfi_commit_open(BfiCommit *c, BfError *err)
+{
 	const BfIceMetadata *m = c->table->metadata;
 	const BfHost *host = bf_arena_host(c->arena);
 	const char *slash = strrchr(c->table->metadata_path, '/');
 
-	BF_TRY(bf_ice_can_commit(c->table, err));
 	BF_NEVER(err, slash == NULL);
 	BF_TRY_PTR(c->arena, c->dir,
 			   bf_arena_strndup(c->arena, c->table->metadata_path,
@@ -529,11 +548,14 @@ bfi_commit_publish(BfiCommit *c, const char **metadata_path, BfError *err)
 	const char *name = strrchr(c->table->metadata_path, '/') + 1;
 	int64_t version = bfi_metadata_version(name);
 	int32_t format_version = 0;
+	const char *recorded;
 
 	BF_ASSERT(c->now_ms >= c->table->metadata->last_updated_ms);
 	BF_TRY(bfi_json_set(c->root, "last-updated-ms", json_integer(c->now_ms), err));
 	BF_TRY(bfi_commit_keep_boundary(c->arena, c->table->metadata, c->root, err));
-	BF_TRY(log_metadata(c, err));
+	BF_TRY(
+		bf_location_record(c->arena, &c->table->location, c->table->metadata_path, &recorded, err));
+	BF_TRY(bfi_metadata_log(c->table->metadata, recorded, c->root, err));
 	BF_TRY(bfi_json_get_i32(c->root, "", "format-version", true, &format_version, err));
 	if (format_version == 1)
 		BF_TRY(bfi_metadata_end_v1(c->root, err));
@@ -584,7 +606,7 @@ bf_ice_expire(BfArena *a, const BfIceTable *t, const BfIceExpiry *rule, BfIceExp
 	BfStatus status;
 
 	*metadata_path = NULL;
-	if (!bf_ice_property_bool(t->metadata, BF_ICE_GC_ENABLED, true))
+	if (!rule->branch_only && !bf_ice_property_bool(t->metadata, BF_ICE_GC_ENABLED, true))
 		BF_FAIL(err, BF_ERR_UNSUPPORTED,
 				"snapshots cannot expire while table property \"" BF_ICE_GC_ENABLED "\" is false");
 	BF_NEW(a, c, 1, err);

@@ -125,6 +125,7 @@ typedef struct BfIceExpiry
 	int64_t max_snapshot_age_ms;
 	int64_t min_snapshots; /* of a branch; at least 1 */
 	int64_t max_ref_age_ms;
+	bool branch_only; /* only snapshots of the branch bifang expire; the default for a mirror */
 } BfIceExpiry;
 
 typedef struct BfIceExpired

@@ -18,6 +18,7 @@
 #include "base/sort.h"
 #include "iceberg/commit/commit_internal.h"
 #include "iceberg/table/history.h"
+#include "iceberg/spec/shared.h"
 
 #define MAX_SNAPSHOT_AGE "history.expire.max-snapshot-age-ms"
 #define MIN_SNAPSHOTS "history.expire.min-snapshots-to-keep"
@@ -54,6 +55,7 @@ bf_ice_expiry(const BfIceMetadata *m, BfIceExpiry *out)
 	out->max_snapshot_age_ms = bf_ice_property_number(m, MAX_SNAPSHOT_AGE, 0, INT64_MAX, AGE_MS);
 	out->min_snapshots = bf_ice_property_number(m, MIN_SNAPSHOTS, 1, INT64_MAX, 1);
 	out->max_ref_age_ms = bf_ice_property_number(m, MAX_REF_AGE, 1, INT64_MAX, INT64_MAX);
+	out->branch_only = bf_ice_is_mirror(m);
 	return bf_ice_property_number(m, MAX_SNAPSHOT_AGE, 0, INT64_MAX, -1) >= 0;
 }
 
@@ -167,7 +169,7 @@ keep_ref(Expiry *e, const char *name, const json_t *ref, bool *stays, BfError *e
 	BF_TRY(bfi_json_get_i64(ref, "refs", "max-ref-age-ms", false, &max_ref_age, err));
 	head = find(e, id);
 	BF_NEVER(err, head == NULL); /* it was looked at when the table was loaded */
-	*stays = is_ours || !is_older(e, head->ms, max_ref_age);
+	*stays = is_ours || e->rule->branch_only || !is_older(e, head->ms, max_ref_age);
 	if (!*stays)
 		return BF_OK;
 	if (strcmp(type, "branch") == 0)
@@ -207,6 +209,9 @@ keep_refs(Expiry *e, json_t *refs, BfError *err)
 		Snapshot *s = &e->all[i];
 
 		if (!s->referenced && !is_older(e, s->ms, e->rule->max_snapshot_age_ms))
+			s->kept = true;
+		if (e->rule->branch_only &&
+			json_object_get(json_object_get(s->json, "summary"), BF_ICE_COVERED) == NULL)
 			s->kept = true;
 		e->gone->snapshots += !s->kept;
 	}

@@ -55,6 +55,14 @@ extern BfStatus
 bfi_commit_check_file(const BfiCommit *c, const BfIceNewFile *f, BfError *err) BF_MUST_CHECK;
 /* Heads, ids and the copy of the metadata. */
 extern BfStatus bfi_commit_begin(BfiCommit *c, BfError *err) BF_MUST_CHECK;
+/* The same for a table that may be read-only, of which only the metadata is written again. */
+extern BfStatus bfi_commit_open(BfiCommit *c, BfError *err) BF_MUST_CHECK;
+/* Where the metadata files of a mirror's table lie in its catalog. */
+extern BfStatus bfi_shared_metadata_dir(BfArena *a, const BfIceTable *t, const char **out,
+										BfError *err) BF_MUST_CHECK;
+/* Puts the file of `m` into the metadata log of its successor, and cuts off the oldest entries. */
+extern BfStatus bfi_metadata_log(const BfIceMetadata *m, const char *recorded, json_t *root,
+								 BfError *err) BF_MUST_CHECK;
 /* Fills path, length, spec and content of `m`, which has no row ids yet. */
 extern BfStatus
 bfi_commit_write_manifest(BfiCommit *c, const BfIceSpec *spec, const BfiNewEntry *entries,

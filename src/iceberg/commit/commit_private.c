@@ -4,6 +4,7 @@
 #include "iceberg/commit/commit_internal.h"
 #include "iceberg/table/history.h"
 #include "iceberg/table/private.h"
+#include "iceberg/spec/shared.h"
 
 /* A tag or a branch that leads to a snapshot which is to be hidden would lead nowhere. */
 static BfStatus
@@ -63,6 +64,9 @@ bf_ice_set_private(BfArena *a, const BfIceTable *t, bool private_branch, const c
 	*metadata_path = NULL;
 	if (bf_ice_is_private(t->metadata) == private_branch)
 		return BF_OK;
+	if (bf_ice_is_mirror(t->metadata))
+		BF_FAIL(err, BF_ERR_UNSUPPORTED,
+				"an outside catalog gets only branch main, so logical files stay private");
 	bfi_commit_init(&c, a, t, NULL, 0);
 	return switch_branch(&c, private_branch, metadata_path, err);
 }

@@ -180,6 +180,7 @@ bf_location_new(BfArena *a, const char *recorded, const char *metadata_path, BfL
 	Parts is;
 
 	out->map = NULL;
+	out->shared = NULL;
 	BF_TRY(split(a, recorded, &was, err));
 	BF_TRY(join(a, &was, &out->recorded, err));
 	while (n > 1 && recorded[n - 1] == '/' && recorded[n - 2] != '/' && recorded[n - 2] != ':')
@@ -345,6 +346,7 @@ bf_location_inside(const BfLocation *l, const char *local_path)
 {
 	bool inside = path_below(l->found, local_path) != NULL;
 
+	inside |= l->shared != NULL && path_below(l->shared, local_path) != NULL;
 	for (int32_t i = 0; l->map != NULL && i < l->map->n; i++)
 		inside |= path_below(l->map->pairs[i].local, local_path) != NULL;
 	return inside && strstr(local_path, "/../") == NULL;

@@ -58,6 +58,7 @@ typedef struct BfLocation
 	const char *found;	  /* local directory, absolute, no trailing slash */
 	const char *written;  /* `location` as written, no trailing slash: what a commit begins with */
 	const BfLocationMap *map; /* borrowed; NULL = none */
+	const char *shared;		  /* canonical; the second directory of a mirror (spec/shared.h) */
 } BfLocation;
 
 /* BF_ERR_VALUE telling what is wrong with the text. */

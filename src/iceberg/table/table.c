@@ -11,6 +11,7 @@
 
 #include "base/ascii.h"
 #include "iceberg/table/internal.h"
+#include "iceberg/spec/shared.h"
 
 #define HINT_BYTES_MAX 256
 #define NAME_MAX_BYTES 256
@@ -256,6 +257,7 @@ load_files(BfArena *a, BfArena *scratch, BfIceTable *t, BfIoCounters *io, BfErro
 	apart = bf_ice_property(t->metadata, "write.metadata.path");
 	if (apart != NULL)
 		BF_TRY(bf_location_metadata_apart(a, &t->location, t->metadata_path, apart, err));
+	BF_TRY(bf_ice_locate_shared(a, t->metadata, &t->location, err));
 	bf_arena_reset(scratch);
 	return bfi_private_load(a, scratch, t, io, err);
 }

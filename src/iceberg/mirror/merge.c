@@ -1,0 +1,237 @@
+/*
+ * iceberg/mirror/merge.c: the steps of a merge. It begins with the catalog's tree, and adds
+ *
+ *   1. what the mirror knows of its snapshots (adopt.c)
+ *   2. our definitions and properties (definitions.c)
+ *   3. the mirror's identity
+ *   4. our undelivered snapshots (rebase.c)
+ *   5. our expiry, unless another writer has been at the snapshots since
+ *   6. the private branch
+ */
+#include "iceberg/mirror/internal.h"
+
+#include "iceberg/table/history.h"
+
+#define ID_BYTES 24
+
+/* ---- trees ---- */
+
+json_t *
+bfi_mirror_snapshot_json(const BfIceMetadata *m, const BfIceSnapshot *s)
+{
+	BF_ASSERT(s >= m->snapshots.all && s < m->snapshots.all + m->snapshots.n);
+	return json_array_get(json_object_get(m->json, "snapshots"), (size_t) (s - m->snapshots.all));
+}
+
+BfStatus
+bfi_mirror_set_main(json_t *root, int64_t id, int64_t ms, BfError *err)
+{
+	json_t *refs, *ref, *log;
+
+	BF_TRY(bfi_json_set(root, "current-snapshot-id", json_integer(id), err));
+	BF_TRY(bfi_json_child(root, "refs", false, &refs, err));
+	BF_TRY(bfi_json_child(refs, BF_ICE_BRANCH_MAIN, false, &ref, err));
+	BF_TRY(bfi_json_set(ref, "snapshot-id", json_integer(id), err));
+	BF_TRY(bfi_json_set(ref, "type", json_string("branch"), err));
+	if (ms < 0)
+		return BF_OK;
+	BF_TRY(bfi_json_child(root, "snapshot-log", true, &log, err));
+	return bfi_json_append(
+		log,
+		json_pack("{s:I, s:I}", "timestamp-ms", (json_int_t) ms, "snapshot-id", (json_int_t) id),
+		err);
+}
+
+BfStatus
+bfi_mirror_note_id(json_t *ids, int64_t id, BfError *err)
+{
+	char key[ID_BYTES];
+
+	(void) snprintf(key, sizeof key, "%lld", (long long) id);
+	return bfi_json_set(ids, key, json_true(), err);
+}
+
+static bool
+names_one_of(const json_t *item, const json_t *ids)
+{
+	char key[ID_BYTES];
+
+	(void) snprintf(key, sizeof key, "%lld", (long long) bfi_mirror_number(item, "snapshot-id"));
+	return json_object_get(ids, key) != NULL;
+}
+
+/* The snapshot log loses all that is older too, so that no time leads to a wrong snapshot. */
+static BfStatus
+filter(BfArena *a, json_t *root, const char *key, const json_t *ids, BfError *err)
+{
+	const json_t *old = json_object_get(root, key);
+	json_t *left = json_array();
+
+	BF_TRY(bfi_json_own(a, left, err));
+	for (size_t i = 0; i < json_array_size(old); i++)
+		if (!names_one_of(json_array_get(old, i), ids))
+			BF_TRY(bfi_json_append(left, json_incref(json_array_get(old, i)), err));
+		else if (strcmp(key, "snapshot-log") == 0)
+			(void) json_array_clear(left);
+	return json_is_array(old) ? bfi_json_set(root, key, json_incref(left), err) : BF_OK;
+}
+
+BfStatus
+bfi_mirror_remove_snapshots(BfArena *a, json_t *root, const json_t *ids, BfError *err)
+{
+	static const char *const lists[] = {"snapshots", "snapshot-log", "statistics",
+										"partition-statistics"};
+	json_t *refs = json_object_get(root, "refs"), *ref;
+	const char *name;
+	void *next;
+
+	if (json_object_size(ids) == 0)
+		return BF_OK;
+	json_object_foreach_safe(refs, next, name, ref)
+	{
+		if (names_one_of(ref, ids))
+			json_object_del(refs, name);
+	}
+	for (size_t i = 0; i < sizeof lists / sizeof lists[0]; i++)
+		BF_TRY(filter(a, root, lists[i], ids, err));
+	return BF_OK;
+}
+
+BfStatus
+bfi_merge_parse(BfiMerge *m, BfError *err)
+{
+	m->table = *m->old;
+	BF_TRY(bfi_mirror_parse(m->arena, m->root, &m->table.metadata, err));
+	m->table.schema = bf_ice_current_schema(m->table.metadata);
+	return bf_ice_locate_shared(m->arena, m->table.metadata, &m->table.location, err);
+}
+
+/* ---- steps ---- */
+
+static int64_t
+greater(int64_t x, int64_t y)
+{
+	return x > y ? x : y;
+}
+
+static BfStatus
+put_identity(BfiMerge *m, const BfIceOutside *outside, BfError *err)
+{
+	const BfIceMetadata *old = m->old->metadata;
+	json_t *log = json_object_get(m->old_tree, "metadata-log"), *properties;
+	int64_t sequence = greater(old->last_sequence_number, m->outside->last_sequence_number);
+
+	BF_TRY(bfi_json_child(m->root, "properties", false, &properties, err));
+	BF_TRY(bfi_json_set(properties, BF_ICE_MIRROR_VERSION, json_string(outside->version), err));
+	BF_TRY(bfi_json_set(properties, BF_ICE_MIRROR_UUID, json_string(m->outside->uuid), err));
+	BF_TRY(
+		bfi_json_set(properties, BF_ICE_MIRROR_LOCATION, json_string(m->outside->location), err));
+	BF_TRY(bfi_commit_set_count(properties, BF_ICE_MIRROR_SEQUENCE,
+								m->outside->last_sequence_number, err));
+	BF_TRY(bfi_json_set(m->root, "table-uuid", json_string(old->uuid), err));
+	BF_TRY(bfi_json_set(m->root, "location", json_string(old->location), err));
+	BF_TRY(
+		bfi_json_set(m->root, "metadata-log", log != NULL ? json_incref(log) : json_array(), err));
+	if (bfi_mirror_number(m->root, "format-version") > 1)
+		BF_TRY(bfi_json_set(m->root, "last-sequence-number", json_integer(sequence), err));
+	return bfi_json_set(m->root, "last-updated-ms",
+						json_integer(greater(old->last_updated_ms, m->outside->last_updated_ms)),
+						err);
+}
+
+static bool
+others_moved_snapshots(const BfiMerge *m)
+{
+	const BfIceMetadata *outside = m->outside;
+
+	for (int32_t i = 0; i < outside->snapshots.n; i++)
+		if (bf_ice_snapshot(m->base, outside->snapshots.all[i].id) == NULL &&
+			bf_ice_snapshot(m->old->metadata, outside->snapshots.all[i].id) == NULL)
+			return true;
+	for (int32_t i = 0; i < outside->refs.n; i++)
+	{
+		const BfIceRef *ref = &outside->refs.all[i];
+
+		if (ref->snapshot_id != bf_ice_head_id(m->base, ref->name) &&
+			(strcmp(ref->name, BF_ICE_BRANCH_MAIN) != 0 ||
+			 bf_ice_snapshot(m->base, ref->snapshot_id) != NULL))
+			return true;
+	}
+	return false;
+}
+
+static BfStatus
+keep_expiry(BfiMerge *m, BfError *err)
+{
+	const BfIceMetadata *old = m->old->metadata;
+	json_t *ids = json_pack("{}");
+
+	BF_TRY(bfi_json_own(m->arena, ids, err));
+	if (others_moved_snapshots(m))
+		return BF_OK;
+	for (int32_t i = 0; i < m->base->refs.n; i++)
+		if (bf_ice_ref(old, m->base->refs.all[i].name) == NULL)
+			json_object_del(json_object_get(m->root, "refs"), m->base->refs.all[i].name);
+	for (int32_t i = 0; i < m->base->snapshots.n; i++)
+		if (bf_ice_snapshot(old, m->base->snapshots.all[i].id) == NULL)
+			BF_TRY(bfi_mirror_note_id(ids, m->base->snapshots.all[i].id, err));
+	return bfi_mirror_remove_snapshots(m->arena, m->root, ids, err);
+}
+
+/* Without it, the rows that it names are live until the next commit. */
+static BfStatus
+keep_private_branch(BfiMerge *m, BfError *err)
+{
+	const BfIceMetadata *old = m->old->metadata;
+	json_t *ref = json_object_get(json_object_get(m->old_tree, "refs"), BF_ICE_BRANCH_BIFANG);
+	json_t *list, *refs;
+
+	if (ref == NULL || m->lost_definitions)
+		return BF_OK;
+	BF_TRY(bfi_json_child(m->root, "snapshots", true, &list, err));
+	for (int32_t i = 0; i < old->snapshots.n; i++)
+		if (bf_ice_is_of_bifang(&old->snapshots.all[i]))
+			BF_TRY(bfi_json_append(
+				list, json_incref(bfi_mirror_snapshot_json(old, &old->snapshots.all[i])), err));
+	BF_TRY(bfi_json_child(m->root, "refs", false, &refs, err));
+	return bfi_json_set(refs, BF_ICE_BRANCH_BIFANG, json_incref(ref), err);
+}
+
+BfStatus
+bf_ice_mirror_merge(BfArena *a, BfIceMirror *mirror, const BfIceOutside *outside, BfIceMerge *how,
+					BfError *err)
+{
+	BfiMerge m = {.arena = a,
+				  .how = how,
+				  .old = &mirror->table,
+				  .base = mirror->base.metadata,
+				  .outside = outside->metadata,
+				  .is_new = mirror->base.location == NULL};
+	json_t *old_tree, *base_tree;
+
+	if (m.outside->last_sequence_number < m.base->last_sequence_number &&
+		how->mode != BF_ICE_MERGE_FORCE)
+		BF_FAIL(err, BF_ERR_CONFLICT,
+				"the catalog has gone back from sequence number %lld to %lld, with snapshot %lld",
+				(long long) m.base->last_sequence_number,
+				(long long) m.outside->last_sequence_number,
+				(long long) m.outside->snapshots.current_id);
+	BF_TRY(bfi_mirror_tree(a, mirror->table.metadata, &old_tree, err));
+	BF_TRY(bfi_mirror_tree(a, m.base, &base_tree, err));
+	BF_TRY(bfi_mirror_tree(a, m.outside, &m.root, err));
+	m.old_tree = old_tree;
+	m.base_tree = base_tree;
+	BF_TRY(bfi_merge_adopt(&m, err));
+	if (how->unchanged)
+		return BF_OK;
+	BF_TRY(bfi_merge_definitions(&m, err));
+	BF_TRY(put_identity(&m, outside, err));
+	BF_TRY(bfi_merge_rebase(&m, err));
+	if (how->mode == BF_ICE_MERGE_SYNC)
+		BF_TRY(keep_expiry(&m, err));
+	BF_TRY(keep_private_branch(&m, err));
+	BF_TRY(bfi_merge_parse(&m, err));
+	mirror->table = m.table;
+	mirror->base = *outside;
+	return BF_OK;
+}

@@ -1,0 +1,111 @@
+/*
+ * iceberg/mirror/mirror.h: our copy of a table that an outside catalog owns.
+ *
+ * A commit to an outside catalog cannot roll back with a transaction. So transactions commit to a
+ * mirror, which is an ordinary table with a private branch, and their changes are delivered later.
+ * Three states meet, as in a three-way merge:
+ *
+ *   base      what the catalog had when the mirror last saw it
+ *   mirror    the base, the private branch, and our commits since
+ *   outside   what the catalog has at present
+ *
+ * bf_ice_mirror_merge makes a mirror whose base is `outside`, and bf_ice_mirror_request says what
+ * to send next. Neither keeps any other state, so both can be repeated after any failure.
+ *
+ *   1. A snapshot keeps its id however often it is rebased and sent, and each request asserts the
+ *      head of main. So the catalog takes it at most once.
+ *   2. A snapshot is delivered if the catalog has its id, or if the property that each request sets
+ *      names it or a later one. The property outlasts expiry.
+ *   3. A mirror has a uuid of its own, by which it knows its snapshots. The mirrors of other
+ *      databases are other engines to it.
+ *   4. No key that begins with "bifang." is taken from outside, except declared types and the key
+ *      column. Every snapshot of a mirror has its coverage, so no expiry outside can change that.
+ *   5. A merge that would lose or double rows is BF_ERR_CONFLICT.
+ */
+#ifndef BF_ICEBERG_MIRROR_H
+#define BF_ICEBERG_MIRROR_H
+
+#include "iceberg/spec/shared.h"
+#include "iceberg/table/table.h"
+
+/* A table as its catalog has it. */
+typedef struct BfIceOutside
+{
+	const BfIceMetadata *metadata;
+	const char *location; /* of its metadata file; "" = not told; NULL = it is yet to be created */
+	const char *version;  /* differs between any two states; NULL in a base that was read */
+} BfIceOutside;
+
+typedef struct BfIceMirror
+{
+	BfIceTable table;
+	BfIceOutside base;
+} BfIceMirror;
+
+typedef enum BfIceMergeMode
+{
+	BF_ICE_MERGE_SYNC, /* the mirror is the newest one */
+	BF_ICE_MERGE_READ, /* the mirror may be old: its later snapshots are left out */
+	BF_ICE_MERGE_FORCE /* our changes that conflict are given up */
+} BfIceMergeMode;
+
+typedef struct BfIceMerge
+{
+	BfIceMergeMode mode;
+	bool discard;			  /* FORCE: so are all that are not delivered yet */
+	const char *manifest_dir; /* for rebased snapshots; NULL = the table's */
+
+	/* Results. */
+	int64_t later_id; /* READ: a snapshot with the mirror's uuid that it does not know; 0 = none */
+	bool unchanged;	  /* READ: it cannot be left out, so the mirror stays as it is */
+	int32_t n_given_up; /* FORCE: snapshots and changes of definitions */
+} BfIceMerge;
+
+/* Is it the table of this mirror, and not another one of the same name? `uuid` is the table's in
+ * the catalog, or NULL if the mirror has not seen it yet. */
+extern bool
+bf_ice_outside_is_of(const BfIceOutside *outside, const char *mirror_uuid, const char *uuid);
+
+/* Writes the first mirror of an existing table into `dir`, with one property of its own. */
+extern BfStatus
+bf_ice_mirror_attach(BfArena *a, const BfIceTable *in, const BfIceOutside *outside, const char *key,
+					 const char *value, const char **metadata_path, BfError *err) BF_MUST_CHECK;
+/* Makes a new table the mirror of one that is yet to be created. `location` may be NULL. */
+extern BfStatus bf_ice_mirror_begin(BfArena *a, const BfIceTable *t, const char *location,
+									const char **metadata_path, BfError *err) BF_MUST_CHECK;
+/* Reads the base of `t`, which is borrowed. */
+extern BfStatus
+bf_ice_mirror_open(BfArena *a, const BfIceTable *t, BfIceMirror *out, BfError *err) BF_MUST_CHECK;
+/* Changes *mirror in memory. The only files that it writes are manifests and manifest lists. */
+extern BfStatus bf_ice_mirror_merge(BfArena *a, BfIceMirror *mirror, const BfIceOutside *outside,
+									BfIceMerge *how, BfError *err) BF_MUST_CHECK;
+/* Writes it as the table's next metadata file. */
+extern BfStatus bf_ice_mirror_save(BfArena *a, const BfIceMirror *mirror,
+								   const char **metadata_path, BfError *err) BF_MUST_CHECK;
+/* The text of a metadata file that can lie anywhere, and is only for reading. */
+extern BfStatus bf_ice_mirror_view(BfArena *a, const BfIceMirror *mirror, const char **out,
+								   BfError *err) BF_MUST_CHECK;
+
+/* Does the step from one state of a mirror to the next change what other engines see? */
+extern bool bf_ice_mirror_has_news(const BfIceMetadata *old, const BfIceMetadata *next);
+/* The newest snapshot of main beyond that sequence number in which another writer did more than
+ * append; NULL = there is none. */
+extern const BfIceSnapshot *bf_ice_mirror_culprit(const BfIceMetadata *m, int64_t sequence_number);
+
+/* The next request as the REST protocol has it, {"requirements": [...], "updates": [...]}, with at
+ * most one snapshot. *out = NULL: the base has everything. */
+extern BfStatus bf_ice_mirror_request(BfArena *a, const BfIceMirror *mirror, const char **out,
+									  BfError *err) BF_MUST_CHECK;
+/* The body of the REST request that creates the table. */
+extern BfStatus bf_ice_mirror_creation(BfArena *a, const BfIceMirror *mirror, const char *name,
+									   const char **out, BfError *err) BF_MUST_CHECK;
+
+/* For catalogs that only keep a pointer, these two do what a REST server does, and write the
+ * metadata file. *location is that file, as the catalog has to record it. */
+extern BfStatus
+bf_ice_mirror_write_update(BfArena *a, const BfIceMirror *mirror, const char *request,
+						   const char **location, BfError *err) BF_MUST_CHECK;
+extern BfStatus bf_ice_mirror_write_creation(BfArena *a, const BfIceMirror *mirror,
+											 const char **location, BfError *err) BF_MUST_CHECK;
+
+#endif

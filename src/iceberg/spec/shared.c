@@ -1,0 +1,36 @@
+/*
+ * iceberg/spec/shared.c: see shared.h.
+ */
+#include "iceberg/spec/shared.h"
+
+#include <string.h>
+
+BfStatus
+bf_ice_table_dir(const BfIceMetadata *m, const BfLocation *l, const char **out, BfError *err)
+{
+	*out = bf_ice_is_mirror(m) ? l->shared : l->found;
+	if (*out == NULL)
+		BF_FAIL(err, BF_ERR_UNSUPPORTED,
+				"the table has no location before its catalog has created it, which happens after "
+				"the creating transaction has committed");
+	return BF_OK;
+}
+
+BfStatus
+bf_ice_locate_shared(BfArena *a, const BfIceMetadata *m, BfLocation *l, BfError *err)
+{
+	const char *shared = bf_ice_property(m, BF_ICE_MIRROR_LOCATION);
+	const char *home = bf_ice_property(m, BF_ICE_MIRROR_HOME);
+
+	if (!bf_ice_is_mirror(m))
+		return BF_OK;
+	if (home != NULL)
+		BF_TRY(bf_location_canonical(a, home, &l->found, err));
+	l->shared = NULL;
+	if (shared == NULL)
+		return BF_OK;
+	BF_TRY(bf_location_canonical(a, shared, &l->shared, err));
+	BF_DATA(err, l->shared[0] == '/' || strstr(l->shared, "://") != NULL, -1,
+			"the table's location \"%.200s\" is not absolute", shared);
+	return BF_OK;
+}
