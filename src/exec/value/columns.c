@@ -10,9 +10,11 @@
 
 static const BfField numeric = {.type = {.kind = BF_KIND_STRING}, .doc = BF_VALUE_NUMERIC};
 
-static BfField
-of_kind(BfKind kind)
+BfField
+bfi_columns_leaf(BfKind kind)
 {
+	if (kind == BF_KIND_DECIMAL)
+		return numeric;
 	return (BfField){.type = {.kind = kind, .length = kind == BF_KIND_UUID ? 16 : 0}};
 }
 
@@ -26,20 +28,23 @@ has_name(const BfSchema *s, const char *name)
 	return false;
 }
 
-static BfStatus
-add(BfSchema *s, BfField f, const char *name, BfError *err)
+BfStatus
+bfi_columns_add(BfValueColumns *c, BfField f, const char *name, BfValueMember options, BfError *err)
 {
+	BfSchema *s = &c->schema;
+
 	if (has_name(s, name))
 		return BF_OK;
 	if (s->n_fields == COLUMNS_MAX)
 		BF_FAIL(err, BF_ERR_LIMIT, "the schemas have more than %d members", COLUMNS_MAX);
 	f.name = name;
+	c->options[s->n_fields] = options;
 	s->fields[s->n_fields++] = f;
 	return BF_OK;
 }
 
-static BfStatus
-make_list(BfArena *a, BfField *f, BfError *err)
+BfStatus
+bfi_columns_list(BfArena *a, BfField *f, BfError *err)
 {
 	BfField *element;
 
@@ -84,10 +89,10 @@ avro_leaf(const BfAvroSchema *s)
 		return numeric;
 	if (strcmp(logical, "uuid") == 0 ||
 		(s->connect_name != NULL && strcmp(s->connect_name, "io.debezium.data.Uuid") == 0))
-		return of_kind(BF_KIND_UUID);
+		return bfi_columns_leaf(BF_KIND_UUID);
 	if (time != BF_KIND_NULL || connect != BF_KIND_NULL)
-		return of_kind(time != BF_KIND_NULL ? time : connect);
-	return of_kind(kinds[s->type] != BF_KIND_NULL ? kinds[s->type] : BF_KIND_JSON);
+		return bfi_columns_leaf(time != BF_KIND_NULL ? time : connect);
+	return bfi_columns_leaf(kinds[s->type] != BF_KIND_NULL ? kinds[s->type] : BF_KIND_JSON);
 }
 
 static const BfAvroSchema *
@@ -101,8 +106,8 @@ avro_field(const BfAvroSchema *record, const char *name)
 
 /* Of the row of a change event, a field that the event hides is named by its path. */
 static BfStatus
-add_avro_fields(BfArena *a, const BfAvroSchema *record, const BfAvroSchema *event, BfSchema *out,
-				BfError *err)
+add_avro_fields(BfArena *a, const BfAvroSchema *record, const BfAvroSchema *event,
+				BfValueColumns *out, BfError *err)
 {
 	for (int32_t i = 0; i < record->n_children; i++)
 	{
@@ -111,19 +116,19 @@ add_avro_fields(BfArena *a, const BfAvroSchema *record, const BfAvroSchema *even
 		BfField f = avro_leaf(s->type == BF_AVRO_ARRAY ? without_null(s->children[0]) : s);
 
 		if (s->type == BF_AVRO_ARRAY)
-			BF_TRY(make_list(a, &f, err));
+			BF_TRY(bfi_columns_list(a, &f, err));
 		f.aliases = record->field_rules[i].aliases;
 		while (f.aliases != NULL && f.aliases[f.n_aliases] != NULL)
 			f.n_aliases++;
 		if (event != NULL && avro_field(event, name) != NULL)
 			BF_TRY_PTR(a, name, bf_arena_printf(a, "after.%s", name), err);
-		BF_TRY(add(out, f, name, err));
+		BF_TRY(bfi_columns_add(out, f, name, (BfValueMember){0}, err));
 	}
 	return BF_OK;
 }
 
 static BfStatus
-add_avro(BfArena *a, const BfAvroSchema *s, BfSchema *out, BfError *err)
+add_avro(BfArena *a, const BfAvroSchema *s, BfValueColumns *out, BfError *err)
 {
 	const BfAvroSchema *row;
 
@@ -156,10 +161,10 @@ proto_leaf(const BfiProtoMember *m)
 		return numeric;
 	switch (type != NULL ? type->form : BFI_FORM_OBJECT)
 	{
-		case BFI_FORM_TIMESTAMP: return of_kind(BF_KIND_TIMESTAMPTZ);
-		case BFI_FORM_DURATION: return of_kind(BF_KIND_STRING);
-		case BFI_FORM_DATE: return of_kind(BF_KIND_DATE);
-		case BFI_FORM_TIME: return of_kind(BF_KIND_TIME);
+		case BFI_FORM_TIMESTAMP: return bfi_columns_leaf(BF_KIND_TIMESTAMPTZ);
+		case BFI_FORM_DURATION: return bfi_columns_leaf(BF_KIND_STRING);
+		case BFI_FORM_DATE: return bfi_columns_leaf(BF_KIND_DATE);
+		case BFI_FORM_TIME: return bfi_columns_leaf(BF_KIND_TIME);
 		case BFI_FORM_DECIMAL: return numeric;
 		case BFI_FORM_BARE:
 			if (type->n_members == 1 && !type->members->repeated)
@@ -167,11 +172,11 @@ proto_leaf(const BfiProtoMember *m)
 			break;
 		default: break;
 	}
-	return of_kind(kinds[m->kind] != BF_KIND_NULL ? kinds[m->kind] : BF_KIND_JSON);
+	return bfi_columns_leaf(kinds[m->kind] != BF_KIND_NULL ? kinds[m->kind] : BF_KIND_JSON);
 }
 
 static BfStatus
-add_protobuf(BfArena *a, const BfiProtoType *message, BfSchema *out, BfError *err)
+add_protobuf(BfArena *a, const BfiProtoType *message, BfValueColumns *out, BfError *err)
 {
 	if (message == NULL || message->form != BFI_FORM_OBJECT)
 		return BF_OK;
@@ -180,31 +185,34 @@ add_protobuf(BfArena *a, const BfiProtoType *message, BfSchema *out, BfError *er
 		BfField f = proto_leaf(m);
 
 		if (m->repeated)
-			BF_TRY(make_list(a, &f, err));
-		BF_TRY(add(out, f, m->name, err));
+			BF_TRY(bfi_columns_list(a, &f, err));
+		BF_TRY(bfi_columns_add(out, f, m->name, (BfValueMember){0}, err));
 	}
 	return BF_OK;
 }
 
 static BfStatus
-add_schema(BfArena *a, const BfValueSchema *s, BfSchema *out, BfError *err)
+add_schema(BfArena *a, const BfValueSchema *s, BfValueColumns *out, BfError *err)
 {
 	if (s == NULL)
 		return BF_OK;
+	if (s->encoding->format == BF_VALUES_JSON)
+		return bfi_json_schema_columns(a, s->json, out, err);
 	return s->encoding->format == BF_VALUES_AVRO ? add_avro(a, s->avro.schema, out, err)
 												 : add_protobuf(a, s->protobuf.message, out, err);
 }
 
 BfStatus
-bf_value_columns(BfArena *a, const BfValueSource *source, BfSchema *out, BfError *err)
+bf_value_columns(BfArena *a, const BfValueSource *source, BfValueColumns *out, BfError *err)
 {
 	BfiWriter latest = {0};
 	BfiSource s;
 
-	*out = (BfSchema){0};
-	if (!bf_values_have_schemas(source->encoding.format))
+	*out = (BfValueColumns){0};
+	if (source->schemas == NULL && source->registry == NULL)
 		return BF_OK;
-	BF_NEW(a, out->fields, COLUMNS_MAX, err);
+	BF_NEW(a, out->schema.fields, COLUMNS_MAX, err);
+	BF_NEW(a, out->options, COLUMNS_MAX, err);
 	BF_TRY(bfi_source_init(a, source, &s, err));
 	for (int32_t i = 0; i < s.n_writers; i++)
 		BF_TRY(add_schema(a, s.writers[i].schema, out, err));

@@ -97,6 +97,13 @@ bfi_connect_logical_of_avro(const BfAvroSchema *s)
 }
 
 BfiLogical
+bfi_connect_logical_of_json_schema(const BfJsonNode *s)
+{
+	return logical_of(unquoted(member(s, "title")),
+					  unquoted(member(member(s, "connect.parameters"), "scale")));
+}
+
+BfiLogical
 bfi_connect_logical(BfiPlace p)
 {
 	const void *type = bfi_type_of(p);

@@ -35,6 +35,7 @@ struct BfValueDecoder
 	const BfBatch *in;	/* NULL: all of its records are read */
 	int32_t record;		/* of `in`, the last that was begun */
 	bool reported;		/* that record, to the sink */
+	BfiZones zones;
 	BfBatch batch;
 	uint64_t good[BF_VALIDITY_WORDS];
 };
@@ -319,6 +320,7 @@ add_column(BfValueDecoder *d, int32_t field, BfError *err)
 					 .source = m->of_key ? d->key : d->value,
 					 .vector = &d->vectors[field],
 					 .arena = d->arena,
+					 .zones = &d->zones,
 					 .quotes = m->may_quote && spec->bad_records == BF_BAD_ERROR &&
 							   spec->bad_members != BF_BAD_MEMBER_NULL};
 	BF_ASSERT(c->source != NULL);
@@ -417,6 +419,8 @@ bf_value_decoder_new(BfArena *a, const BfValueSpec *spec, const BfProjection *wa
 		return BF_OK;
 	BF_ASSERT(spec->reason_field < spec->schema.n_fields);
 	BF_TRY(bf_arena_child(a, "decoded values", BATCH_BYTES_MAX, &d->of_batch, err));
+	d->zones.arena = a;
+	d->zones.dir = spec->zone_dir;
 	BF_TRY(make_columns(d, asked, err));
 	BF_TRY(project_log(d, asked, below, err));
 	BF_TRY(make_names(d, d->key, err));

@@ -68,6 +68,7 @@ typedef struct BfValueSpec
 	int32_t reason_field;
 	BfValueMember *members; /* by field */
 	BfValueSeen *seen;		/* may be NULL */
+	const char *zone_dir;	/* has the IANA time zones; NULL = none */
 } BfValueSpec;
 
 /* Valid during the call that is given it. A NULL key or value has no `ptr`. */
@@ -112,10 +113,16 @@ extern bool bf_value_has_one_schema(BfArena *a, const BfValueSource *source);
 extern BfStatus
 bf_value_path_start(BfArena *a, const char *path, const char **out, BfError *err) BF_MUST_CHECK;
 
+typedef struct BfValueColumns
+{
+	BfSchema schema;
+	BfValueMember *options; /* by field: the unit and the scale that its column needs */
+} BfValueColumns;
+
 /* The members that the source's schemas declare; of a registry, those of the subject's latest
  * version. There are none where no schema is known, or where it describes no record. A field's
  * `aliases` are its former names, and its name finds it as a path. */
-extern BfStatus bf_value_columns(BfArena *a, const BfValueSource *source, BfSchema *out,
+extern BfStatus bf_value_columns(BfArena *a, const BfValueSource *source, BfValueColumns *out,
 								 BfError *err) BF_MUST_CHECK;
 
 #endif

@@ -22,6 +22,7 @@ struct BfValueSchema
 	const BfValueEncoding *encoding;
 	BfAvroDatumType avro;
 	BfiProtoSchema protobuf;
+	BfView json; /* a JSON Schema, which only declares columns */
 };
 
 /* Gives the error a static hint, and returns its code. */
@@ -52,12 +53,39 @@ extern const BfJsonNode *bfi_json_member(const BfJsonNode *object, const char *n
 /* Bytes of the number that the text begins with; 0 = it does not. */
 extern size_t bfi_json_number(BfView text);
 
+/* ---- zone.c ---- */
+
+#define BFI_ZONE_NAME_BYTES 64
+
+typedef struct BfiZone BfiZone;
+
+/* The time zones that one decoder has met. */
+typedef struct BfiZones
+{
+	BfArena *arena;
+	const char *dir; /* NULL: no zone is known by name */
+	const BfiZone *first;
+	int32_t n_unknown;
+	BfError failure; /* of reading the directory; it is no record's fault */
+} BfiZones;
+
+/* The name is in lower case. NULL: there is no such zone, or `failure` is set. */
+extern const BfiZone *bfi_zone_find(BfiZones *zones, const char *name);
+/* Seconds east of Greenwich, when its clocks show that many seconds since 1970. */
+extern int64_t bfi_zone_offset(const BfiZone *z, int64_t local_s);
+
 /* ---- scalar.c, time.c: false means that the text does not fit ---- */
+
+typedef struct BfiTimeRules
+{
+	BfTimeUnit unit;
+	BfiZones *zones;
+} BfiTimeRules;
 
 /* Text as a row of a flat vector that is neither text nor nested. UUID and BINARY take up to
  * text.len bytes of `room`. */
-extern bool bfi_value_scalar(BfView text, bool quoted, BfTimeUnit unit, uint8_t *room, BfVector *v,
-							 int32_t row);
+extern bool bfi_value_scalar(BfView text, bool quoted, BfiTimeRules times, uint8_t *room,
+							 BfVector *v, int32_t row);
 /* Any spelling of a number that PostgreSQL takes, as a number of JSON, NaN or [-]Infinity. */
 extern bool bfi_number_text(BfView text, char out[BFI_SCALAR_BYTES]);
 /* Rounds such a text in place, as numeric(precision, scale) of any size does. */
@@ -65,7 +93,7 @@ extern bool bfi_number_round(char text[BFI_SCALAR_BYTES], int64_t precision, int
 /* Kafka Connect's decimal, big-endian two's complement in base64, as a number of JSON. */
 extern bool bfi_decimal_text(BfView base64, int32_t scale, char out[BFI_SCALAR_BYTES]);
 /* Days or microseconds, as the kind has them. The text is in lower case, without outer blanks. */
-extern bool bfi_time_parse(const char *text, BfKind kind, int64_t *out);
+extern bool bfi_time_parse(const char *text, BfKind kind, BfiZones *named, int64_t *out);
 /* Those of Protocol Buffers, from base64 in any number of lines. */
 extern BfStatus bfi_descriptors(BfArena *a, BfView text, BfView *out, BfError *err) BF_MUST_CHECK;
 
@@ -161,8 +189,21 @@ extern BfStatus bfi_connect_open(BfiDocument *d, const BfJsonNode *node, const B
 								 BfError *err) BF_MUST_CHECK;
 extern BfiLogical bfi_connect_logical(BfiPlace p);
 extern BfiLogical bfi_connect_logical_of_avro(const BfAvroSchema *s);
+extern BfiLogical bfi_connect_logical_of_json_schema(const BfJsonNode *s);
 /* Of Debezium's change event the row after it, or else the row before it; NULL: it is none. */
 extern const BfJsonNode *bfi_connect_changed_row(const BfJsonNode *event);
+
+/* ---- columns.c, json_schema.c ---- */
+
+/* DECIMAL stands for a number of any size. */
+extern BfField bfi_columns_leaf(BfKind kind);
+/* Makes the field a list of what it was, unless that is JSON. */
+extern BfStatus bfi_columns_list(BfArena *a, BfField *f, BfError *err) BF_MUST_CHECK;
+/* Does nothing if the name is taken. */
+extern BfStatus bfi_columns_add(BfValueColumns *c, BfField f, const char *name,
+								BfValueMember options, BfError *err) BF_MUST_CHECK;
+extern BfStatus
+bfi_json_schema_columns(BfArena *a, BfView text, BfValueColumns *out, BfError *err) BF_MUST_CHECK;
 
 /* ---- member.c ---- */
 
@@ -193,7 +234,8 @@ typedef struct BfiColumn
 	BfiPath path;
 	BfVector *vector;
 	BfArena *arena; /* of the vector */
-	bool quotes;	/* errors show the value */
+	BfiZones *zones;
+	bool quotes; /* errors show the value */
 } BfiColumn;
 
 /* From the row of its source. */

@@ -171,8 +171,13 @@ put_scalar(const BfiColumn *c, const Scalar *s, const BfField *f, BfVector *v, i
 	}
 	if (v->storage == BF_STORE_VIEW)
 		BF_NEW_RAW(c->source->of_batch, room, s->text.len, err);
-	if (!bfi_value_scalar(s->text, s->quoted, s->unit, room, v, row))
-		return refuse(c, f, s->shown, err);
+	if (!bfi_value_scalar(s->text, s->quoted, (BfiTimeRules){s->unit, c->zones}, room, v, row))
+	{
+		if (c->zones->failure.code == BF_OK)
+			return refuse(c, f, s->shown, err);
+		*err = c->zones->failure;
+		return err->code;
+	}
 	if (!s->quoted && s->unit == BF_UNIT_NONE &&
 		(f->type.kind == BF_KIND_TIMESTAMP || f->type.kind == BF_KIND_TIMESTAMPTZ))
 		note_if_like_seconds(c, s->text);

@@ -107,19 +107,26 @@ read_answer(BfRegistry *r, const BfJsonNode *root, Files *files, BfView *source,
 {
 	const BfJsonNode *schema = bfi_json_member(root, "schema");
 	const BfJsonNode *references = bfi_json_member(root, "references");
-	bool avro = r->encoding->format == BF_VALUES_AVRO;
+	BfValueFormat format = r->encoding->format;
+	bool avro = format == BF_VALUES_AVRO;
+	bool json = format == BF_VALUES_JSON;
 
 	BF_ASSERT(root->kind == BF_JSON_OBJECT);
 	BF_DATA(err, schema != NULL && schema->kind == BF_JSON_STRING, -1, "the answer has no schema");
-	if (bfi_json_member(root, "schemaType") == NULL
-			? !avro
-			: !member_is(root, "schemaType", avro ? "\"AVRO\"" : "\"PROTOBUF\""))
+	if (bfi_json_member(root, "schemaType") == NULL ? !avro
+													: !member_is(root, "schemaType",
+																 avro	? "\"AVRO\""
+																 : json ? "\"JSON\""
+																		: "\"PROTOBUF\""))
 		BF_FAIL(err, BF_ERR_UNSUPPORTED, "the schema is none of %s",
-				avro ? "Avro" : "Protocol Buffers");
-	for (int32_t i = 1; references != NULL && i < references->n_nodes; i += references[i].n_nodes)
+				avro   ? "Avro"
+				: json ? "JSON"
+					   : "Protocol Buffers");
+	for (int32_t i = 1; !json && references != NULL && i < references->n_nodes;
+		 i += references[i].n_nodes)
 		BF_TRY(add_reference(r, &references[i], files, err));
 	BF_TRY(bfi_json_string(r->arena, schema, source, err));
-	return avro ? BF_OK : bfi_descriptors(r->arena, *source, source, err);
+	return avro || json ? BF_OK : bfi_descriptors(r->arena, *source, source, err);
 }
 
 /* *root = NULL: it knows no such id. What the registry says of a failure is not repeated: it may be
@@ -251,11 +258,12 @@ fetch_latest(BfRegistry *r, const char **path, BfError *err)
 	BF_TRY(bf_text_put(r->text, "subjects/", err));
 	BF_TRY(bf_http_escape(
 		r->text, (BfView){(const uint8_t *) r->subject, (uint32_t) strlen(r->subject)}, err));
-	BF_TRY_PTR(r->arena, *path,
-			   bf_arena_printf(r->arena, "%.*s/versions/latest%s", (int) r->text->len,
-							   (const char *) r->text->data,
-							   r->encoding->format == BF_VALUES_AVRO ? "" : "?format=serialized"),
-			   err);
+	BF_TRY_PTR(
+		r->arena, *path,
+		bf_arena_printf(r->arena, "%.*s/versions/latest%s", (int) r->text->len,
+						(const char *) r->text->data,
+						r->encoding->format == BF_VALUES_PROTOBUF ? "?format=serialized" : ""),
+		err);
 	r->status = 0;
 	if (look_up(r, *path, NULL, &root, err) != BF_OK)
 		return r->status == 403 || r->status == 404 || err->code == BF_ERR_CORRUPT ? BF_OK

@@ -253,15 +253,15 @@ time_of_number(const char *s, BfKind kind, BfTimeUnit unit, bf_i128 *out)
 /* Without a unit, a string is a number only if it has the 13 digits of present-day milliseconds.
  * With fewer it could as well be seconds, or a date like 20240229. */
 static bool
-temporal(BfView text, bool quoted, BfKind kind, BfTimeUnit unit, bf_i128 *out)
+temporal(BfView text, bool quoted, BfKind kind, BfiTimeRules times, bf_i128 *out)
 {
 	char s[BFI_SCALAR_BYTES];
 	int64_t t = 0;
 
-	if (!quoted || unit != BF_UNIT_NONE)
+	if (!quoted || times.unit != BF_UNIT_NONE)
 	{
 		if (bfi_number_text(text, s))
-			return time_of_number(s, kind, unit, out);
+			return time_of_number(s, kind, times.unit, out);
 		if (!quoted)
 			return false;
 	}
@@ -269,7 +269,7 @@ temporal(BfView text, bool quoted, BfKind kind, BfTimeUnit unit, bf_i128 *out)
 		return false;
 	if (strlen(s) == 13 && bf_ascii_number(s, 13, INT64_MAX, &t) == 13)
 		return time_of_number(s, kind, BF_UNIT_MS, out);
-	if (!bfi_time_parse(s, kind, &t))
+	if (!bfi_time_parse(s, kind, times.zones, &t))
 		return false;
 	*out = t;
 	return true;
@@ -382,7 +382,8 @@ bfi_decimal_text(BfView text, int32_t scale, char out[BFI_SCALAR_BYTES])
 }
 
 bool
-bfi_value_scalar(BfView text, bool quoted, BfTimeUnit unit, uint8_t *room, BfVector *v, int32_t row)
+bfi_value_scalar(BfView text, bool quoted, BfiTimeRules times, uint8_t *room, BfVector *v,
+				 int32_t row)
 {
 	char s[BFI_SCALAR_BYTES];
 	bf_i128 n = 0;
@@ -411,7 +412,7 @@ bfi_value_scalar(BfView text, bool quoted, BfTimeUnit unit, uint8_t *room, BfVec
 		case BF_KIND_DATE:
 		case BF_KIND_TIME:
 		case BF_KIND_TIMESTAMP:
-		case BF_KIND_TIMESTAMPTZ: ok = temporal(text, quoted, v->type.kind, unit, &n); break;
+		case BF_KIND_TIMESTAMPTZ: ok = temporal(text, quoted, v->type.kind, times, &n); break;
 		default: ok = false;
 	}
 	if (!ok)

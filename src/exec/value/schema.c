@@ -14,10 +14,13 @@ bf_value_schema_new(BfArena *a, const BfValueEncoding *e, const BfView *sources,
 {
 	BfValueSchema *s;
 
-	BF_ASSERT(bf_values_have_schemas(e->format));
+	BF_ASSERT(bf_values_have_members(e->format));
 	BF_NEW(a, s, 1, err);
 	s->encoding = e;
 	*out = s;
+	s->json = sources[0];
+	if (e->format == BF_VALUES_JSON)
+		return BF_OK;
 	if (e->format == BF_VALUES_AVRO)
 		return bf_avro_datum_type(a, sources, n_sources, &s->avro, err);
 	BF_TRY(bfi_proto_schema(a, sources[0], e->message, &s->protobuf, err));

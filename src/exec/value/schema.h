@@ -26,8 +26,9 @@ typedef struct BfValueJson
 	BfBuffer *types;
 } BfValueJson;
 
-/* The sources are the JSON of an Avro schema and of those that it refers to, or one
- * FileDescriptorSet. They and the encoding are borrowed. */
+/* The sources are the JSON of an Avro schema and of those that it refers to, one
+ * FileDescriptorSet, or a JSON Schema, which decodes nothing. They and the encoding are borrowed.
+ */
 extern BfStatus
 bf_value_schema_new(BfArena *a, const BfValueEncoding *e, const BfView *sources, int32_t n_sources,
 					const BfValueSchema **out, BfError *err) BF_MUST_CHECK;

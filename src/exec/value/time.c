@@ -5,7 +5,7 @@
  *   timestamp  [weekday] date [T] [time] [zone] [BC]  |  [weekday] month day time [zone] year
  *   date       2024-02-29  2024/2/29  20240229  29 Feb 2024  February 29, 2024  29.02.2024
  *   time       12:00  12:00:00.5  120000  12:00 PM
- *   zone       Z  UTC  CET  +01  +0100  +01:00  +01:00[Europe/Paris]
+ *   zone       Z  UTC  CET  +01  +0100  +01:00  +01:00[Europe/Paris]  Europe/Paris
  *
  * A date of three numbers with the year last counts only if day and month cannot be swapped. The
  * server's own parser is not used, because decoders run on threads. Digits beyond microseconds are
@@ -25,8 +25,10 @@ typedef struct Moment
 {
 	int64_t year, month, day; /* year 0: it is still to come */
 	bool has_time;
-	int64_t micros; /* since midnight */
-	int64_t zone_s; /* east of Greenwich */
+	int64_t micros;		 /* since midnight */
+	int64_t zone_s;		 /* east of Greenwich */
+	const BfiZone *zone; /* if it is named; then the offset depends on the time */
+	BfiZones *zones;
 } Moment;
 
 static const char *const months[] = {"january",	  "february", "march",	  "april",
@@ -213,7 +215,14 @@ take_time(const char **s, Moment *m)
 static bool
 take_abbreviation(const char **s, int64_t *zone_s)
 {
-	for (int i = 0; i < COUNT(zones) && bf_ascii_letter(**s); i++)
+	const char *end = *s;
+
+	while (bf_ascii_letter(*end))
+		end++;
+	/* A zone's name like EST5EDT begins with one. */
+	if (end == *s || bf_ascii_digit(*end))
+		return false;
+	for (int i = 0; i < COUNT(zones); i++)
 		if (take_word(s, zones[i].name))
 		{
 			*zone_s = zones[i].hours * 3600;
@@ -237,6 +246,24 @@ take_offset(const char **s, int64_t *zone_s)
 	return true;
 }
 
+static bool
+take_zone_name(const char **s, Moment *m)
+{
+	bool bracket = **s == '[';
+	const char *start = *s + bracket;
+	size_t n = bf_ascii_letter(*start) ? strspn(start, LETTERS "0123456789/_+-") : 0;
+	char name[BFI_ZONE_NAME_BYTES];
+
+	if (n == 0 || n >= sizeof name || (bracket && start[n] != ']'))
+		return false;
+	memcpy(name, start, n);
+	name[n] = '\0';
+	m->zone = bfi_zone_find(m->zones, name);
+	if (m->zone != NULL)
+		*s = start + n + bracket;
+	return m->zone != NULL;
+}
+
 /* It may be absent. Java and Go write the zone's name behind the offset, which decides. */
 static bool
 take_zone(const char **s, Moment *m)
@@ -251,7 +278,7 @@ take_zone(const char **s, Moment *m)
 		skip_blanks(s);
 		take_abbreviation(s, &ignored);
 	}
-	else if (!take_abbreviation(s, &m->zone_s))
+	else if (!take_abbreviation(s, &m->zone_s) && !take_zone_name(s, m))
 		return true;
 	if (**s == '[' && strchr(*s, ']') != NULL)
 		*s = strchr(*s, ']') + 1;
@@ -281,9 +308,9 @@ take_timestamp(const char *s, Moment *m, int64_t *days)
 
 /* As in PostgreSQL, a date ignores the time and zone behind it, and a time its date and zone. */
 bool
-bfi_time_parse(const char *text, BfKind kind, int64_t *out)
+bfi_time_parse(const char *text, BfKind kind, BfiZones *named, int64_t *out)
 {
-	Moment m = {0};
+	Moment m = {.zones = named};
 	int64_t days = 0;
 
 	if (kind == BF_KIND_TIME)
@@ -292,7 +319,7 @@ bfi_time_parse(const char *text, BfKind kind, int64_t *out)
 
 		if (!take_time(&s, &m) || !take_zone(&s, &m) || *s != '\0')
 		{
-			m = (Moment){0};
+			m = (Moment){.zones = named};
 			if (!take_timestamp(text, &m, &days))
 				return false;
 		}
@@ -301,6 +328,8 @@ bfi_time_parse(const char *text, BfKind kind, int64_t *out)
 	}
 	if (strcmp(text, "epoch") != 0 && !take_timestamp(text, &m, &days))
 		return false;
+	if (m.zone != NULL)
+		m.zone_s = bfi_zone_offset(m.zone, days * BF_SECONDS_PER_DAY + m.micros / MICROS);
 	*out = kind == BF_KIND_DATE ? days : days * MICROS_PER_DAY + m.micros - m.zone_s * MICROS;
 	return true;
 }

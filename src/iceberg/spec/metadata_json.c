@@ -149,8 +149,11 @@ load_text(BfArena *a, const void *text, size_t n, const char *what, json_t **out
 		if (json_error_code(&failure) == json_error_out_of_memory)
 			BF_FAIL(err, BF_ERR_NOMEM, "%s: out of memory while parsing JSON", what);
 		if (n >= 4 && memcmp(text, "PAR1", 4) == 0)
-			BF_FAIL(err, BF_ERR_CORRUPT,
-					"%s: this is a Parquet file; set option \"format\" to 'parquet'", what);
+		{
+			bf_error(err, BF_ERR_CORRUPT, "%s: this is a Parquet file", what);
+			err->hint = "To read plain Parquet files, add the option format 'parquet'.";
+			return BF_ERR_CORRUPT;
+		}
 		BF_FAIL_AT(err, BF_ERR_CORRUPT, failure.position, "%s: invalid JSON: %s", what,
 				   json_problem(&failure));
 	}

@@ -44,7 +44,13 @@ sub proto
 }
 my $imported = 'subjects/a%2Fn.proto/versions/3?format=serialized&deleted=true';
 my $uses = ', "references": [{"name": "t.M", "subject": "m", "version": 1}]';
+my $json_schema = '{"type": "object", "allOf": [{"$ref": "#/definitions/base"}], "definitions": {"base": {"properties": {"id": {"type": "integer"}}},
+	"loop": {"$ref": "#/definitions/loop"}}, "properties": {"price": {"type": ["number", "null"]}, "any": {"$ref": "#/definitions/loop"},
+	"tags": {"type": "array", "items": {"type": "string"}}, "timestamp": {"oneOf": [{"type": "null"}, {"type": "string", "format": "date-time"}]},
+	"at": {"type": "integer", "title": "io.debezium.time.MicroTimestamp"}}}' =~ s/\s+/ /gr =~ s/"/\\"/gr;
 my %protos = (
+	'json/subjects/j-value/versions/latest' => qq({"id": 6, "schemaType": "JSON", "schema": "$json_schema"}),
+	'json/subjects/a-value/versions/latest' => schema($id, ', "id": 1'),
 	# Avro: the latest version has a default, whose type another subject defines.
 	'evolved/schemas/ids/1' => schema($id),
 	'evolved/subjects/a-value/versions/latest' => schema(qq($id, {"name": "s", "type": "t.M", "default": "glad"}), qq($uses, "id": 5)),
@@ -118,6 +124,16 @@ is(requests("BEGIN; ALTER SERVER k OPTIONS (ADD registry_cache 'off'); $count; $
 is(with("SET schema_registry '$url/evolved'", 'SELECT DISTINCT s FROM a WHERE id = 1'), 'glad', 'the latest version is the reader, with its references');
 is(with("SET schema_registry '$url/evolved'", q{CREATE SCHEMA i; IMPORT FOREIGN SCHEMA x LIMIT TO (a) FROM SERVER k INTO i OPTIONS (value 'avro');
 	SELECT id, s FROM i.a WHERE partition = 0 AND "offset" = 0}), '1|glad', 'and IMPORT declares its members');
+peer('create j 1', 'create plain 1');
+is(with("SET schema_registry '$url/json'", q{CREATE SCHEMA i; IMPORT FOREIGN SCHEMA x FROM SERVER k INTO i OPTIONS (value 'json');
+	SELECT string_agg(attname || ' ' || atttypid::regtype, ', ' ORDER BY attnum) FROM pg_attribute WHERE attrelid = 'i.j'::regclass AND attnum > 5;
+	SELECT count(value) FROM i.plain; SELECT count(offsets) FROM (SELECT "offset" FROM i.a) offsets}) =~ s/^.*?(?=price)//r,
+	"price numeric, any jsonb, tags text[], value_timestamp timestamp with time zone, at timestamp without time zone, id bigint\n0\n6",
+	'IMPORT declares the properties of a JSON Schema, and takes topics with none or with another kind');
+sql(q{CREATE FOREIGN TABLE j_raw (value bytea) SERVER k OPTIONS (topic 'j');
+	INSERT INTO j_raw VALUES ('\x0000000006'::bytea || '{"id": 1, "at": 1000001, "timestamp": "2024-02-29T12:00:00Z"}')});
+is(with("SET schema_registry '$url/json'", q{IMPORT FOREIGN SCHEMA x LIMIT TO (j) FROM SERVER k INTO public OPTIONS (value 'json');
+	SELECT id, at, value_timestamp = '2024-02-29 12:00Z' FROM j}), '1|1970-01-01 00:00:01.000001|t', 'with the framing and the units that they need');
 
 # The table's only schema is the reader's. The registry does not know id 9, and has another record under the name "other".
 sub only_schema

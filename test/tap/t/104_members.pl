@@ -2,6 +2,7 @@
 use strict;
 use warnings;
 use IO::Socket::INET;
+use MIME::Base64;
 use PostgreSQL::Test::Utils;
 use Test::More;
 use Lake;
@@ -40,7 +41,7 @@ my $json = q{value 'JSON'};
 my %spellings = (
 	timestamptz => [ '2024-02-29 12:00:00 UTC', '2024-02-29 13:00:00 +01:00', '2024-02-29t12:00:00z', '20240229T120000Z', '2024/2/9 1:05 PM',
 		'Thu, 29 Feb 2024 12:00:00 GMT', 'February 29, 2024 12:00 EST', 'Thu Feb 29 12:00:00.5 CET 2024', '2024-02-29 24:00', ' 2024-02-29 12:00-0330 ',
-		'0044-03-15 BC', 'epoch' ],
+		'0044-03-15 BC', 'epoch', '2024-07-01 12:00 Europe/Paris', 'Mon Jul 1 12:00 america/port-au-prince 2024', '2024-07-01 Japan' ],
 	date => [ '2024-02-29T00:00:00Z', '2024-02-29 23:00-05', '20240229', '29-Feb-2024', '2/29/2024' ],
 	time => [ '1:02', '12:00:00Z', '120000', '11:59:59.25 pm', '2024-02-29 12:00' ],
 	bool => [qw(True 1 0 yes OFF f)],
@@ -58,11 +59,37 @@ for my $type (sort keys %spellings)
 	is(rows("s$n", "v $type, t text OPTIONS (member 'v')", $json, "SELECT count(*) FROM m WHERE v::text = t::${type}::text"),
 		scalar @{ $spellings{$type} }, "$type as PostgreSQL reads it");
 }
-topic('unclear', map { qq({"v": "$_"}) } '01/02/2024', '1700000000', '2024-02-30', '2024-02-29 12:00 IST', '2024-02-29 12:00 UTC+1');
-is(rows('unclear', 'v timestamptz, value_error text', "$json, bad_records 'null'", 'SELECT count(value_error) FROM m'), 5, 'what is ambiguous is bad');
+topic('unclear', map { qq({"v": "$_"}) } '01/02/2024', '1700000000', '2024-02-30', '2024-02-29 12:00 IST', '2024-02-29 12:00 UTC+1',
+	map { "2024-02-29 12:00 $_" } qw(Europe Europe/Atlantis Europe/Paris/ ../zoneinfo/UTC localtime leapseconds));
+is(rows('unclear', 'v timestamptz, value_error text', "$json, bad_records 'null'", 'SELECT count(value_error) FROM m'), 11, 'what is ambiguous is bad');
 like(rows('unclear', 'v date', $json), qr{the value "01/02/2024" does not fit type date; expected a date like}, 'the error has value and forms');
 unlike(rows('unclear', 'v date', $json, 'CREATE VIEW w AS TABLE m; CREATE ROLE r; GRANT SELECT ON w TO r; SET ROLE r; TABLE w'), qr{01/02|^$},
 	'but not the value for the reader of a view');
+
+# Every zone at some times; and the half hours of the nights when clocks change, before and after the last transition in the files.
+topic('zones');
+sql(q{INSERT INTO zones_raw (value) SELECT convert_to(json_agg(json_build_object('v', t || ' ' || name))::text, 'UTF8') FROM (
+	SELECT name, t FROM pg_timezone_names, unnest('{1850-01-01, 1975-06-01, 2024-01-15, 2100-01-15, 2100-07-15}'::timestamp[]) t WHERE name ~ '^[A-Z].*/'
+	UNION ALL SELECT name, d + h * interval '30 min'
+	FROM unnest('{Europe/Dublin, America/Nuuk, America/Santiago, Australia/Lord_Howe, EST5EDT}'::text[]) name, unnest('{2024, 2040}'::int[]) y,
+		generate_series(make_date(y, 1, 1)::timestamp, make_date(y, 12, 31), '1 day') d, generate_series(0, 48) h
+	WHERE timezone(name, d + interval '25 h') - timezone(name, d - interval '1 h') <> interval '26 h') times});
+is(rows('zones', q{v timestamptz, t text OPTIONS (member 'v')}, "$json, value_rows 'array'",
+	'SELECT count(*) > 2000, min(t) FILTER (WHERE v IS DISTINCT FROM t::timestamptz) FROM m'), 't|', 'zone names as PostgreSQL reads them');
+
+# ---- forgotten options
+
+like(messages(reading('unclear', 'v interval', $json)), qr/"v" of type interval cannot be a member.*HINT: .*text/s, 'a type that members cannot have');
+like(messages(reading('unclear', 'v text', q{value 'bytes'})), qr/no column "v".*HINT: .*option "value"/s, 'a member without option value');
+topic('hints', '{"us": 1700000000000000000, "amount": "BNI="}');
+like(messages(reading('hints', 'us timestamp', $json)), qr/HINT: .*"unit"/, 'a time in another unit');
+like(messages(reading('hints', 'amount numeric', $json)), qr/HINT: .*"base64_scale"/, 'a decimal in base64');
+topic('framed', "\0\0\0\0\1{\"id\": 1}", "\0\0\0\0\1\2\xff");
+like(messages(reading('framed', 'id int', $json)), qr/HINT: .*"value_framing"/, 'JSON behind a schema id');
+like(messages(reading('framed', 'id int', "$json, value_framing 'confluent'")), qr/offset 1.*HINT: .*"value" to 'avro'/s, 'and Avro read as JSON');
+my $file = $node->basedir . '/one.parquet';
+like(messages(qq{SELECT bifang.export_parquet('SELECT 1 AS id', '$file'); CREATE FOREIGN TABLE one (id int) SERVER lake OPTIONS (location '$file'); TABLE one}),
+	qr/HINT: .*format 'parquet'/, 'a Parquet file without its format');
 
 # ---- units and logical types
 
@@ -116,6 +143,26 @@ like(messages(reading('avro', 'nmae text', "$avro '$old'", 'SELECT')), qr/WARNIN
 is(sql(qq{BEGIN; IMPORT FOREIGN SCHEMA x LIMIT TO (avro) FROM SERVER k INTO public OPTIONS ($avro '{"1": $old, "2": $new}');
 	SELECT id, value_key, day, pg_typeof(day) FROM avro LIMIT 1; ROLLBACK}), '1|a|1970-01-02|date', 'IMPORT declares members');
 is(rows('avro', q{}, qq{$avro '{"1": $old, "2": $new}'}, 'SELECT sum(id) FROM m'), 3, 'and so does an empty column list');
+
+# ---- protobuf, and keys with a schema
+
+# The descriptors of: message M { int64 id = 1; repeated string tags = 2; uint64 timestamp = 3; }
+sub part { my ($number, $bytes) = @_; return pack('C C/a', $number << 3 | 2, $bytes); }
+my @fields = map { part(2, part(1, $_->[0]) . pack('C*', 0x18, $_->[1], 0x20, $_->[2], 0x28, $_->[3])) } [ 'id', 1, 1, 3 ], [ 'tags', 2, 3, 9 ], [ 'timestamp', 3, 1, 4 ];
+my $descriptors = encode_base64(part(1, part(1, 'm.proto') . part(4, join q{}, part(1, 'M'), @fields)), q{});
+topic('proto', "\x08\x07\x12\x01a\x12\x01b\x18\x09");
+is(sql(qq{BEGIN; IMPORT FOREIGN SCHEMA x LIMIT TO (proto) FROM SERVER k INTO public OPTIONS (value 'protobuf', value_schema '$descriptors');
+	SELECT id, tags[2], value_timestamp, pg_typeof(value_timestamp) FROM proto; ROLLBACK}), '7|b|9|numeric', 'IMPORT declares the fields of protobuf');
+
+for my $key ([ 'avro', '00000000010e0261', qq{key_framing 'confluent', key_schema '{"1": $old}'} ], [ 'protobuf', '0807', "key_schema '$descriptors', key_message 'M'" ])
+{
+	my ($format, $hex, $options) = @$key;
+
+	topic("k$format");
+	sql(qq{ALTER FOREIGN TABLE k${format}_raw ALTER key TYPE bytea; INSERT INTO k${format}_raw (key, value) VALUES ('\\x$hex', '{"id": 1}')});
+	is(rows("k$format", q{k int OPTIONS (key_member 'id'), id int, key jsonb, key_bytes bytea}, "$json, key '$format', $options",
+		q{SELECT k, id, key -> 'id', key_bytes FROM m}), "7|1|7|\\x$hex", "keys in $format");
+}
 
 # ---- a fed table
 

@@ -1,4 +1,4 @@
-# SASL OAUTHBEARER and client.id, against a script that plays the token endpoint and a broker's login; and compression.
+# SASL OAUTHBEARER and client.id, against a script that plays the token endpoint and the login in front of a mock cluster; and compression.
 use strict;
 use warnings;
 use IO::Select;
@@ -11,52 +11,86 @@ use Lake;
 use Peer;
 
 my ($SASL_HANDSHAKE, $API_VERSIONS, $SASL_AUTHENTICATE, $METADATA) = (17, 18, 36, 3);
+my ($UNSUPPORTED_VERSION, $AUTHENTICATION_FAILED) = (35, 58);
 my $brokers = start_peer();
 my $heard = PostgreSQL::Test::Utils::tempdir() . '/heard';
-my ($endpoint, $broker) = map { IO::Socket::INET->new(LocalAddr => '127.0.0.1', Listen => 20) or die $! } 1, 2;
+my @mock_ports = $brokers =~ /:(\d+)/g;
+my ($endpoint, @gates) = map { IO::Socket::INET->new(LocalAddr => '127.0.0.1', Listen => 20) or die $! } 0 .. @mock_ports;
+my %mock_port = map { $gates[$_]->sockport => $mock_ports[$_] } 0 .. $#gates;
+my %gate_port = reverse %mock_port;
 
+# The client "app" gets a token that the brokers refuse. The first token of "brief" lasts two seconds.
 sub serve_token
 {
 	my ($client) = @_;
 	my $head = do { local $/ = "\r\n\r\n"; <$client> } // return;
-	my $known = encode_base64('app:s3cret', q{});
+	my $login = decode_base64(($head =~ /^POST .*^Authorization: Basic (\S+)/ms)[0] // q{});
+	my %tokens = ('app:s3cret' => [ 't0k\\/en', 3600 ], 'reader:s3cret' => [ 'good', 3600 ],
+		'brief:s3cret' => slurp_file($heard) =~ /^form brief/m ? [ 'good-second', 3600 ] : [ 'good-first', 2 ]);
 
 	read $client, my $form, ($head =~ /^Content-Length: (\d+)/mi)[0] // 0;
-	append_to_file($heard, "form $form\n");
-	print {$client} $head =~ /^POST .*^Authorization: Basic \Q$known\E\r$/ms
-		? qq(HTTP/1.0 200 OK\r\n\r\n{"access_token": "t0k\\/en", "expires_in": 3600})
+	append_to_file($heard, 'form ' . $login =~ s/:.*//r . " $form\n");
+	print {$client} $tokens{$login}
+		? qq(HTTP/1.0 200 OK\r\n\r\n{"access_token": "$tokens{$login}[0]", "expires_in": $tokens{$login}[1]})
 		: "HTTP/1.0 401 No\r\n\r\n$head";
 	return;
 }
 
-# It notes the login and refuses it, with error code 58.
-sub serve_login
+sub receive
+{
+	my ($socket) = @_;
+	read($socket, my $size, 4) or return;
+	read $socket, my $message, unpack 'N', $size;
+	return $message;
+}
+
+# The mock knows no SASL. A gate answers the login, and then passes requests on, with the gates' ports in the metadata.
+sub serve_gate
 {
 	my ($client) = @_;
+	my $mock = IO::Socket::INET->new("127.0.0.1:$mock_port{ $client->sockport }") or return;
+	my $logged_in;
 
-	while (read($client, my $size, 4))
+	while (defined(my $request = receive($client)))
 	{
-		read $client, my $request, unpack 'N', $size;
 		my ($key, $version, $id, $name, $rest) = unpack 'n n N n/a a*', $request;
-		my @versions = ([ $METADATA, 0, 4 ], [ $SASL_HANDSHAKE, 0, 1 ], [ $API_VERSIONS, 0, 3 ], [ $SASL_AUTHENTICATE, 0, 0 ]);
-		my $answer = $key == $API_VERSIONS ? pack('n C', 0, 1 + @versions) . join(q{}, map { pack 'n3 x', @$_ } @versions) . pack('N x', 0)
-			: $key == $SASL_HANDSHAKE ? pack('n N n/a', 0, 1, 'OAUTHBEARER')
-			: pack('n n/a N', 58, 'not today', 0);
+		my $answer;
 
-		append_to_file($heard, "login $name " . unpack('N/a', $rest) =~ tr/\1/ /r . "\n") if $key == $SASL_AUTHENTICATE;
+		if ($key == $SASL_HANDSHAKE) { $answer = pack 'n N n/a', 0, 1, 'OAUTHBEARER'; }
+		elsif ($key == $API_VERSIONS && $version > 0) { $answer = pack 'n N n3', $UNSUPPORTED_VERSION, 1, $API_VERSIONS, 0, 0; }
+		elsif ($key == $SASL_AUTHENTICATE)
+		{
+			append_to_file($heard, "login $name " . unpack('N/a', $rest) =~ tr/\1/ /r . "\n");
+			$logged_in = $rest =~ /auth=Bearer good/;
+			$answer = $logged_in ? pack('n n N', 0, 0, 0) : pack('n n/a N', $AUTHENTICATION_FAILED, 'not today', 0);
+		}
+		else
+		{
+			last unless $logged_in || $key == $API_VERSIONS;
+			print {$mock} pack 'N/a', $request;
+			$answer = substr receive($mock) // last, 4;
+			$answer =~ s/127\.0\.0\.1\K(....)/pack 'N', $gate_port{ unpack 'N', $1 }/gse if $key == $METADATA;
+			substr $answer, 2, 4, pack('N n6', 2 + unpack('x2 N', $answer), $SASL_HANDSHAKE, 0, 1, $SASL_AUTHENTICATE, 0, 0) if $key == $API_VERSIONS;
+		}
 		print {$client} pack 'N/a', pack('N', $id) . $answer;
-		last if $key == $SASL_AUTHENTICATE;
 	}
 	return;
 }
 
+append_to_file($heard, q{});
 my $parent = $$;
 if (fork == 0)
 {
-	local $SIG{PIPE} = 'IGNORE';
+	local @SIG{qw(PIPE CHLD)} = ('IGNORE') x 2;
 	while (getppid == $parent)
 	{
-		($_ == $endpoint ? \&serve_token : \&serve_login)->(scalar $_->accept) for IO::Select->new($endpoint, $broker)->can_read(1);
+		for my $listener (IO::Select->new($endpoint, @gates)->can_read(1))
+		{
+			my $client = $listener->accept or next;
+
+			if ($listener == $endpoint) { serve_token($client); }
+			elsif (fork == 0) { serve_gate($client); POSIX::_exit(0); }
+		}
 	}
 	POSIX::_exit(0);
 }
@@ -69,12 +103,25 @@ sql(sprintf q{CREATE SERVER o FOREIGN DATA WRAPPER bifang_fdw OPTIONS (format 'k
 	broker_protocol 'SASL_PLAINTEXT', broker_mechanism 'OAUTHBEARER', broker_client_id 'reports', broker_client_rack 'a',
 	oauth_token_url 'http://127.0.0.1:%d/token', oauth_scope 'read&write all', oauth_extensions 'logicalCluster=lkc-1');
 	CREATE USER MAPPING FOR CURRENT_USER SERVER o OPTIONS (broker_user 'app', broker_password 's3cret');
-	CREATE FOREIGN TABLE o (value text) SERVER o OPTIONS (topic 'o')}, $broker->sockport, $endpoint->sockport);
+	CREATE FOREIGN TABLE o (value text) SERVER o OPTIONS (topic 'o')}, $gates[0]->sockport, $endpoint->sockport);
 like(sql('TABLE o'), qr/^42501: .*refuse the login.*not today/, 'the login is answered') for 1, 2;
 like(slurp_file($heard), qr{^login reports n,, auth=Bearer t0k/en logicalCluster=lkc-1 }m, 'it has client id, token and extensions');
-is(join(q{;}, slurp_file($heard) =~ /^form (.*)/mg), 'grant_type=client_credentials&scope=read%26write%20all', 'a session asks for one token');
+is(join(q{;}, slurp_file($heard) =~ /^form app (.*)/mg), 'grant_type=client_credentials&scope=read%26write%20all', 'a session asks for one token');
 sql(q{ALTER USER MAPPING FOR CURRENT_USER SERVER o OPTIONS (SET broker_password 'other')});
 like(sql('TABLE o'), qr/^42501: .*refuses the client with status 401$/, 'which is not for another secret');
+
+peer('create o 3');
+sql(q{ALTER USER MAPPING FOR CURRENT_USER SERVER o OPTIONS (SET broker_user 'reader', SET broker_password 's3cret')});
+is(sql('INSERT INTO o SELECT generate_series(1, 30); SELECT sum(value::int) FROM o'), 465, 'a token that the brokers accept writes and reads');
+
+# A slow machine can fail while the first token lasts, so only the state after the renewal counts.
+sql(q{ALTER USER MAPPING FOR CURRENT_USER SERVER o OPTIONS (SET broker_user 'brief')});
+for (1 .. 1000)
+{
+	last if slurp_file($heard) =~ /^login .*good-second/m;
+	sql('SELECT count(*) FROM o; SELECT pg_sleep(0.2)');
+}
+is(sql('SELECT count(*) FROM o') . ' ' . (() = slurp_file($heard) =~ /^form brief/mg), '30 2', 'a session renews a token that runs out, once');
 
 # The mock keeps 5 MB of a partition, so it has all of these only if they are compressed.
 sql("CREATE SERVER k FOREIGN DATA WRAPPER bifang_fdw OPTIONS (format 'kafka', brokers '$brokers', broker_timeout '170')");

@@ -179,10 +179,13 @@ append_column_options(BifangImport *im, const BfSchema *schema, int32 i, const c
 		appendStringInfo(&im->command, " OPTIONS (field_id '%d')", f->id);
 		return;
 	}
-	if (im->columns != NULL && im->columns[i].member != NULL)
+	if (im->columns != NULL && (im->columns[i].member != NULL || im->columns[i].option != NULL))
 	{
-		appendStringInfo(&im->command, " OPTIONS (member %s)",
-						 quote_literal_cstr(bifang_shown(im->columns[i].member)));
+		const BifangImportColumn *c = &im->columns[i];
+
+		appendStringInfo(&im->command, " OPTIONS (member %s%s%s)",
+						 quote_literal_cstr(bifang_shown(c->member != NULL ? c->member : f->name)),
+						 c->option != NULL ? ", " : "", c->option != NULL ? c->option : "");
 		return;
 	}
 	for (int32 k = 0; k < i; k++)

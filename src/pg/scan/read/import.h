@@ -42,6 +42,7 @@ typedef struct BifangImportColumn
 {
 	Oid typid;			/* InvalidOid: that of the field */
 	const char *member; /* in UTF-8; NULL: its name finds it */
+	const char *option; /* a further one, as SQL; may be NULL */
 } BifangImportColumn;
 
 typedef struct BifangImport

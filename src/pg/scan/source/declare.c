@@ -4,6 +4,7 @@
 #include "pg/scan/source/declare.h"
 
 #include "access/table.h"
+#include "catalog/pg_authid.h"
 #include "catalog/pg_type.h"
 #include "commands/defrem.h"
 #include "foreign/foreign.h"
@@ -16,13 +17,16 @@
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
+#include "pg/server/roles.h"
 
 static BfStatus
-schema_members(const BifangOptions *o, BfSchema *out, BfError *err)
+schema_members(const BifangOptions *o, BfValueColumns *out, BfError *err)
 {
 	BfValueSource *source = palloc(sizeof *source);
 
 	*source = bifang_values_source(o, false);
+	if (o->value == BF_VALUES_JSON && o->schema_registry != NULL)
+		source->registry = bifang_values_registry(o, source);
 	bf_error_clear(err);
 	return bf_value_columns(
 		bifang_arena(CurrentMemoryContext, "members", BIFANG_ARENA_MAX_METADATA), source, out, err);
@@ -43,13 +47,20 @@ is_reserved(const BfSchema *log, const char *name)
 }
 
 static void
-add_member(BfSchema *schema, BifangImportColumn *columns, const BfSchema *log, BfField f)
+add_member(BfSchema *schema, BifangImportColumn *columns, const BfSchema *log, BfField f,
+		   const BfValueMember *options)
 {
+	static const char *const units[] = {
+		[BF_UNIT_S] = "s", [BF_UNIT_MS] = "ms", [BF_UNIT_US] = "us", [BF_UNIT_NS] = "ns"};
 	BifangImportColumn *c = &columns[schema->n_fields];
 	bool list = f.type.kind == BF_KIND_LIST;
 
 	if ((list ? f.children : &f)->doc != NULL)
 		c->typid = list ? NUMERICARRAYOID : NUMERICOID;
+	if (options->in_base64)
+		c->option = psprintf("base64_scale '%d'", options->scale);
+	else if (units[options->unit] != NULL)
+		c->option = psprintf("unit '%s'", units[options->unit]);
 	if (strchr(f.name, '.') != NULL || is_reserved(log, f.name))
 	{
 		char *name = strchr(f.name, '.') != NULL ? pstrdup(f.name) : psprintf("value_%s", f.name);
@@ -91,24 +102,37 @@ pass_options(BifangImport *im, const BifangOptions *o)
 
 /* False: no schema declares any. */
 static bool
-find_members(const BifangOptions *o, const char *table, BfSchema *out)
+find_members(const BifangOptions *o, const char *table, BfValueColumns *out)
 {
+	bool needs_registry = bifang_options_ask_registry(o);
+	BfStatus status;
 	BfError err;
 
-	if (bf_values_have_schemas(o->value) && o->value_schema == NULL &&
-		!bifang_options_ask_registry(o))
+	if (bf_values_have_schemas(o->value) && o->value_schema == NULL && !needs_registry)
 		ereport(ERROR, (errcode(ERRCODE_FDW_OPTION_NAME_NOT_FOUND),
 						errmsg("Avro and protobuf values need option \"value_schema\", or the "
 							   "server's option \"schema_registry\"")));
-	if (bifang_options_ask_registry(o))
-		bifang_options_check_read(o);
-	BIFANG_CHECK(schema_members(o, out, &err), &err);
-	if (out->n_fields == 0 && bifang_options_ask_registry(o))
+	if (needs_registry || (o->value == BF_VALUES_JSON && o->schema_registry != NULL))
+		bifang_check_option_role(GetForeignServer(o->serverid)->owner, ROLE_PG_READ_SERVER_FILES,
+								 "schema_registry");
+	status = schema_members(o, out, &err);
+	/* The topics of one cluster can have different formats. */
+	if (status == BF_ERR_UNSUPPORTED && o->value_schema == NULL)
+	{
+		out->schema.n_fields = 0;
+		ereport(WARNING,
+				(errmsg("table \"%s\" is declared without members", table),
+				 errdetail("\"%s\": %s.", bifang_shown(err.object), bifang_shown(err.text)),
+				 errhint("Import it with another value of option \"value\".")));
+		return false;
+	}
+	BIFANG_CHECK(status, &err);
+	if (out->schema.n_fields == 0 && needs_registry)
 		ereport(WARNING,
 				(errmsg("the schema registry has no record schema for table \"%s\"", table),
 				 errdetail("The table is declared without members."),
 				 errhint("Option \"value_subject\" names another subject.")));
-	return out->n_fields > 0;
+	return out->schema.n_fields > 0;
 }
 
 bool
@@ -119,7 +143,7 @@ bifang_records_import_begin(BifangImport *im, const char *table, const char *top
 	const char *value = log->schema->fields[log->value_field].name;
 	BifangOptions o = im->options;
 	BfSchema schema = {0};
-	BfSchema members;
+	BfValueColumns members;
 	BifangImportColumn *columns;
 	bool has_members;
 	bool begun;
@@ -132,8 +156,11 @@ bifang_records_import_begin(BifangImport *im, const char *table, const char *top
 	if (bf_values_have_schemas(o.value) && o.value_schema == NULL)
 		o.value_framing = BF_FRAMING_CONFLUENT;
 	has_members = find_members(&o, table, &members);
-	schema.fields = bifang_fields_new(usual->n_fields + members.n_fields);
-	columns = palloc0((Size) (usual->n_fields + members.n_fields) * sizeof *columns);
+	/* A producer that registers a JSON Schema writes its id too. */
+	if (has_members && o.value == BF_VALUES_JSON)
+		o.value_framing = BF_FRAMING_CONFLUENT;
+	schema.fields = bifang_fields_new(usual->n_fields + members.schema.n_fields);
+	columns = palloc0((Size) (usual->n_fields + members.schema.n_fields) * sizeof *columns);
 	for (int32 i = 0; i < usual->n_fields; i++)
 	{
 		BfField f = usual->fields[i];
@@ -144,8 +171,8 @@ bifang_records_import_begin(BifangImport *im, const char *table, const char *top
 		if (!is_value || !has_members)
 			schema.fields[schema.n_fields++] = f;
 	}
-	for (int32 i = 0; i < members.n_fields; i++)
-		add_member(&schema, columns, log->schema, members.fields[i]);
+	for (int32 i = 0; i < members.schema.n_fields; i++)
+		add_member(&schema, columns, log->schema, members.schema.fields[i], &members.options[i]);
 	im->columns = columns;
 	begun = bifang_import_begin(im, table, &schema);
 	im->columns = NULL;
@@ -225,7 +252,7 @@ check_column(const BifangOptions *o, const BfSchema *members, Form_pg_attribute 
 void
 bifang_records_check_columns(Oid relid)
 {
-	BfSchema members = {0};
+	BfValueColumns members = {0};
 	BifangOptions o;
 	Relation rel;
 	BfError err;
@@ -241,10 +268,10 @@ bifang_records_check_columns(Oid relid)
 		 (o.value == BF_VALUES_PROTOBUF &&
 		  (o.value_framing == BF_FRAMING_NONE || o.value_message != NULL))) &&
 		schema_members(&o, &members, &err) != BF_OK)
-		members.n_fields = 0;
+		members.schema.n_fields = 0;
 	rel = table_open(relid, NoLock);
 	for (int i = 0; i < RelationGetNumberOfAttributes(rel); i++)
 		if (!TupleDescAttr(RelationGetDescr(rel), i)->attisdropped)
-			check_column(&o, &members, TupleDescAttr(RelationGetDescr(rel), i));
+			check_column(&o, &members.schema, TupleDescAttr(RelationGetDescr(rel), i));
 	table_close(rel, NoLock);
 }

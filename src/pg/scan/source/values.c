@@ -4,6 +4,7 @@
 #include "pg/scan/source/values.h"
 
 #include <stdatomic.h>
+#include <sys/stat.h>
 
 #include "access/table.h"
 #include "catalog/pg_authid.h"
@@ -212,8 +213,8 @@ registry_settings(const BifangOptions *o)
 							.timeout_s = o->registry_timeout};
 }
 
-static BfRegistry *
-new_registry(const BifangOptions *o, const BfValueSource *of)
+BfRegistry *
+bifang_values_registry(const BifangOptions *o, const BfValueSource *of)
 {
 	BfValueEncoding *encoding = memcpy(palloc(sizeof *encoding), &of->encoding, sizeof *encoding);
 	BfRegistrySource source = {
@@ -247,7 +248,7 @@ bifang_values_source(const BifangOptions *o, bool of_key)
 					   .is_key = of_key};
 
 	if (bf_values_have_schemas(s.encoding.format) && schemas == NULL)
-		s.registry = new_registry(o, &s);
+		s.registry = bifang_values_registry(o, &s);
 	return s;
 }
 
@@ -262,7 +263,7 @@ scan_source(const BifangOptions *o, bool of_key)
 		has_privs_of_role(GetForeignServer(o->serverid)->owner, ROLE_PG_READ_SERVER_FILES) &&
 		bf_value_has_one_schema(bifang_arena(CurrentMemoryContext, "schema", SCHEMAS_BYTES_MAX),
 								&s))
-		s.registry = new_registry(o, &s);
+		s.registry = bifang_values_registry(o, &s);
 	return s;
 }
 
@@ -347,6 +348,33 @@ bifang_values_warn(const BfValueSpec *spec)
 				 errhint("Set the column option \"unit\" to 's', or to 'ms' if that is meant.")));
 }
 
+/* Where the server reads time zones; it has no function that tells. */
+static const char *
+zone_dir(void)
+{
+	static const char flag[] = "--with-system-tzdata=";
+	static char dir[MAXPGPATH];
+	const char *configured = strstr(CONFIGURE_ARGS, flag);
+	struct stat st;
+
+	if (dir[0] != '\0')
+		return dir;
+	if (configured != NULL)
+	{
+		configured += strlen(flag);
+		snprintf(dir, sizeof dir, "%.*s", (int) strcspn(configured, "'"), configured);
+	}
+	else
+	{
+		get_share_path(my_exec_path, dir);
+		strlcat(dir, "/timezone", sizeof dir);
+	}
+	/* A build with Meson does not record its options. */
+	if (stat(dir, &st) != 0)
+		strlcpy(dir, "/usr/share/zoneinfo", sizeof dir);
+	return dir;
+}
+
 BfValueSpec *
 bifang_values_spec(const BifangOptions *o, const BfSchema *log, int32 value_field)
 {
@@ -363,7 +391,8 @@ bifang_values_spec(const BifangOptions *o, const BfSchema *log, int32 value_fiel
 						  .schema = {.n_fields = log->n_fields, .fields = bifang_fields_new(n)},
 						  .reason_field = log->n_fields,
 						  .members = palloc0((Size) n * sizeof *spec->members),
-						  .seen = new_seen()};
+						  .seen = new_seen(),
+						  .zone_dir = zone_dir()};
 	memcpy(spec->schema.fields, log->fields, (Size) log->n_fields * sizeof *log->fields);
 	spec->value.field = value_field;
 	spec->key.field = bf_schema_find_name(log, "key");

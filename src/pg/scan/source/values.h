@@ -29,6 +29,8 @@ typedef struct BifangLogColumns
 
 /* How keys or values are encoded, without their field. It has a registry of its own. */
 extern BfValueSource bifang_values_source(const BifangOptions *o, bool of_key);
+/* The server's registry, for that source. */
+extern BfRegistry *bifang_values_registry(const BifangOptions *o, const BfValueSource *of);
 /* Does the column of a log's table read a part of the key or value, and not all of it? */
 extern bool bifang_values_reads_member(const BifangOptions *o, Form_pg_attribute att);
 /* Palloc'd. Where values are bytes its schema is the log's. */
