@@ -253,7 +253,8 @@ bfi_json_member(const BfJsonNode *object, const char *name)
 	for (const BfJsonNode *m = object + 1; m < object + object->n_nodes; m += m->n_nodes)
 		if (m->name.len == n && memcmp(m->name.ptr, name, n) == 0)
 			exact = m;
-		else if (m->name.len == n && bf_ascii_same_bytes((const char *) m->name.ptr, name, n))
+		else if (m->name.len == n && exact == NULL &&
+				 bf_ascii_same_bytes((const char *) m->name.ptr, name, n))
 			alike = m;
 	return exact != NULL ? exact : alike;
 }

@@ -11,6 +11,7 @@
 #define TEXT_BYTES_MAX 400
 /* With a sign and an exponent, their digits fit BFI_SCALAR_BYTES. */
 #define DECIMAL_BYTES_MAX 160
+#define SHORT_NUMBER_BYTES 18
 #define MICROS_PER_DAY (BF_SECONDS_PER_DAY * 1000000)
 /* Years 1 to 9999. */
 #define DAY_FIRST (-719162)
@@ -155,6 +156,33 @@ scaled(const char *s, int32_t precision, int32_t scale, Rounding rounding, bf_i1
 			carry |= rounding == DOWNWARD ? negative : place == -1 && *s >= '5';
 	}
 	*out += carry;
+	if (*out >= bf_power_of_ten(precision))
+		return false;
+	*out = negative ? -*out : *out;
+	return true;
+}
+
+/* The same from any spelling. Most numbers are a few digits that need no rounding, and are read in
+ * one pass. */
+static bool
+scaled_text(BfView text, int32_t precision, int32_t scale, Rounding rounding, bf_i128 *out)
+{
+	bool negative = text.len > 0 && *text.ptr == '-';
+	char s[BFI_SCALAR_BYTES];
+	int64_t n = 0;
+	int32_t decimals = 0;
+	uint32_t i = negative;
+
+	for (; i < text.len && text.len <= SHORT_NUMBER_BYTES; i++)
+		if (bf_ascii_digit(text.ptr[i]))
+			n = n * 10 + (text.ptr[i] - '0');
+		else if (text.ptr[i] == '.' && decimals == 0 && i > negative && i + 1 < text.len)
+			decimals = (int32_t) (text.len - i - 1);
+		else
+			break;
+	if (i < text.len || i == negative || decimals > scale || scale - decimals > SHORT_NUMBER_BYTES)
+		return bfi_number_text(text, s) && scaled(s, precision, scale, rounding, out);
+	*out = n * bf_power_of_ten(scale - decimals);
 	if (*out >= bf_power_of_ten(precision))
 		return false;
 	*out = negative ? -*out : *out;
@@ -400,14 +428,13 @@ bfi_value_scalar(BfView text, bool quoted, BfiTimeRules times, uint8_t *room, Bf
 		case BF_KIND_INT16:
 		case BF_KIND_INT32:
 		case BF_KIND_INT64:
-			ok = bfi_number_text(text, s) && scaled(s, 19, 0, REFUSE, &n) &&
+			ok = scaled_text(text, 19, 0, REFUSE, &n) &&
 				 n == (v->type.kind == BF_KIND_INT16   ? (int16_t) n
 					   : v->type.kind == BF_KIND_INT32 ? (int32_t) n
 													   : (int64_t) n);
 			break;
 		case BF_KIND_DECIMAL:
-			ok = bfi_number_text(text, s) &&
-				 scaled(s, v->type.precision, v->type.scale, HALF_AWAY_FROM_ZERO, &n);
+			ok = scaled_text(text, v->type.precision, v->type.scale, HALF_AWAY_FROM_ZERO, &n);
 			break;
 		case BF_KIND_DATE:
 		case BF_KIND_TIME:

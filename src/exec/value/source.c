@@ -163,13 +163,26 @@ as_json(BfiSource *s, BfView *value, BfError *err)
 	return BF_OK;
 }
 
+/* Are all eight bytes from 1 to 127? */
+static bool
+is_ascii_word(const uint8_t *p)
+{
+	uint64_t word;
+
+	memcpy(&word, p, sizeof word);
+	return ((word | (word - UINT64_C(0x0101010101010101))) & UINT64_C(0x8080808080808080)) == 0;
+}
+
 static bool
 is_utf8(BfView text)
 {
 	uint32_t n = 1;
 
 	for (uint32_t i = 0; i < text.len && n > 0; i += n)
-		n = text.ptr[i] < 0x80 ? text.ptr[i] != 0 : bf_utf8_length(text.ptr + i, text.len - i);
+		if (text.len - i >= 8 && is_ascii_word(text.ptr + i))
+			n = 8;
+		else
+			n = text.ptr[i] < 0x80 ? text.ptr[i] != 0 : bf_utf8_length(text.ptr + i, text.len - i);
 	return n > 0;
 }
 

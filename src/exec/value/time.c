@@ -62,7 +62,8 @@ skip(const char **s, const char *any)
 static void
 skip_blanks(const char **s)
 {
-	*s += strspn(*s, " \t,");
+	while (**s == ' ' || **s == '\t' || **s == ',')
+		++*s;
 }
 
 static size_t
@@ -79,8 +80,18 @@ count_digits(const char *s)
 static bool
 take_digits(const char **s, size_t n, int64_t max, int64_t *out)
 {
-	if (count_digits(*s) < n || bf_ascii_number(*s, n, max, out) != n || *out < 0)
+	int64_t number = 0;
+
+	BF_ASSERT(n <= 4);
+	for (size_t i = 0; i < n; i++)
+	{
+		if (!bf_ascii_digit((*s)[i]))
+			return false;
+		number = number * 10 + ((*s)[i] - '0');
+	}
+	if (number > max)
 		return false;
+	*out = number;
 	*s += n;
 	return true;
 }
