@@ -178,6 +178,24 @@ CREATE FUNCTION bifang.create_missing_tables(OUT foreign_table regclass, OUT cre
 COMMENT ON FUNCTION bifang.create_missing_tables() IS
 	'Creates an empty lake table for each of your foreign tables that has none, as after a schema-only restore.';
 
+CREATE FUNCTION bifang.read_point("table" regclass, OUT snapshot_id bigint, OUT token text,
+	OUT log_rows bigint, OUT changed_files integer, OUT valid_until timestamptz) RETURNS record
+	LANGUAGE C STABLE STRICT AS 'MODULE_PATHNAME', 'bifang_read_point';
+COMMENT ON FUNCTION bifang.read_point(regclass) IS
+	'Returns the snapshot of main that other engines can read, and a token for all that this snapshot lacks.';
+
+CREATE FUNCTION bifang.read_point_rows("table" anyelement, token text, piece integer DEFAULT 0,
+	pieces integer DEFAULT 1, changed_files boolean DEFAULT false) RETURNS SETOF anyelement
+	LANGUAGE C STABLE AS 'MODULE_PATHNAME', 'bifang_read_point_rows';
+COMMENT ON FUNCTION bifang.read_point_rows(anyelement, text, integer, integer, boolean) IS
+	'Returns one piece of the rows that the snapshot of a read point lacks. With changed_files, also the remaining rows of the files that have deletes.';
+
+CREATE FUNCTION bifang.read_point_deletes("table" regclass, token text, OUT file text, OUT pos bigint)
+	RETURNS SETOF record
+	LANGUAGE C STABLE STRICT AS 'MODULE_PATHNAME', 'bifang_read_point_deletes';
+COMMENT ON FUNCTION bifang.read_point_deletes(regclass, text) IS
+	'Returns the rows of a read point''s snapshot that were already deleted. A NULL position means the whole file.';
+
 CREATE FUNCTION bifang.rename_table(server name, namespace text, table_name text,
 	new_namespace text, new_name text) RETURNS void
 	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_rename_table';

@@ -3,9 +3,10 @@
 # Kafka's dump tool (the log). Their packages go into build/venv, build/spark-jars and
 # build/kafka-dump; what can't be had is skipped, loudly and counted. Not part of `make test`.
 #   test/interop.sh [step ...]        unit parquet protobuf connect folders sql kafka random pyiceberg turns engines fresh spark;
-#                                     only when named: trino logic smith cluster dbt
+#                                     only when named: trino points points-bench logic smith cluster dbt
 #   engines: every engine reads every table that the steps before it wrote; trino: the same with Trino
 #   fresh: with the worker on its defaults, another user's engines have the rows within 90 seconds
+#   points: Spark with two executors, and Trino, follow the manual's recipes for read points; points-bench times them
 #   ENGINES                           a pattern: only the engines whose names match, such as "duckdb|1.9"
 #   TRINO_HOME                        where Trino is installed; else it comes from conda-forge
 #   QUERY_SECONDS                     how long logic and smith run, each (60)
@@ -124,7 +125,7 @@ fi
 peers=${INTEROP_PYTHON:-$(venv peers 'pyiceberg[sql-postgres,sql-sqlite,pyarrow,pyiceberg-core]==0.12.*' fastavro)}
 if [ -z "$peers" ]; then
 	why="PyIceberg cannot be installed: $(tail -1 build/venv/peers.log)"
-	for part in unit sql random pyiceberg turns engines trino fresh spark logic smith; do
+	for part in unit sql random pyiceberg turns engines trino points points-bench fresh spark logic smith; do
 		wanted $part && skip "$part: $why"
 	done
 fi
@@ -260,7 +261,34 @@ fresh() (
 	test/server.sh start fresh fresh shared_preload_libraries=bifang_fdw "unix_socket_directories=$PGHOST,$shared" || return
 	PGBIN=$PGBIN "$peers" -B test/interop/fresh.py "$shared" "$other" "${readers[@]}"
 )
+# A server of its own, with the worker, which JDBC can reach. The arguments are those of read_points.py.
+read_points() (
+	trap 'test/server.sh drop points' EXIT
+	eval "$(test/server.sh env points)"
+	test/server.sh start points fresh shared_preload_libraries=bifang_fdw listen_addresses=127.0.0.1 bifang.worker_naptime=1s \
+		bifang.worker_launch_interval=1s || return
+	SERVER_LOG=$(test/server.sh log points) PYTHONPATH=$("$peers" -c 'import sysconfig; print(sysconfig.get_path("purelib"))') "$@"
+)
+points_step() {
+	local name=$1 python=$2 engine=$3 argument=$4
+	shift 4
+	[[ $engine =~ ${ENGINES:-.} ]] || return 0
+	if [ -z "$python" ] || [ -z "$argument" ]; then
+		skip "$name: $engine cannot be installed; see build/venv/*.log and build/spark-jars.log"
+		return
+	fi
+	step "$name-$engine" read_points "$python" -B test/interop/read_points.py "$engine" "$argument" "$@"
+	grep '^plain scan' "$logs/interop-$name-$engine.log"
+}
 if [ -n "$peers" ]; then
+	if wanted points; then
+		points_step points "$(spark_python)" spark "$(spark_jars 1.10.0)"
+		points_step points "$peers" trino "$(trino_home)"
+	fi
+	if wanted points-bench; then
+		points_step bench "$(spark_python)" spark "$(spark_jars 1.10.0)" bench
+		TRINO_JIT=-XX:+TieredCompilation points_step bench "$peers" trino "$(trino_home)" bench
+	fi
 	if wanted random || wanted pyiceberg || wanted turns || wanted engines || wanted trino || wanted spark; then
 		serve
 		INTEROP_DIR=$(test/server.sh path interop)

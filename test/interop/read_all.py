@@ -107,16 +107,22 @@ def canonical(value: Any, kind: Any, texts_are_bytes: bool = False) -> Any:
         return primitive(value, kind, texts_are_bytes)
     if kind["type"] == "list":
         return [canonical(item, kind["element"], texts_are_bytes) for item in value]
+    if kind["type"] == "map":
+        # Keys are compared as text, since a JSON object has no others.
+        pairs = value.items() if isinstance(value, dict) else value
+        return sorted([str(canonical(k, kind["key"], texts_are_bytes)), canonical(v, kind["value"], texts_are_bytes)] for k, v in pairs)
     members = value.values() if isinstance(value, dict) else value
     return [canonical(v, f["type"], texts_are_bytes) for v, f in zip(members, kind["fields"], strict=True)]
 
 
 def without_nested_nulls(value: Any, kind: Any) -> Any:
-    """For engines to which a NULL list is an empty one, and a NULL struct one of NULLs."""
+    """For engines to which a NULL list or map is an empty one, and a NULL struct one of NULLs."""
     if isinstance(kind, str):
         return value
     if kind["type"] == "list":
         return [without_nested_nulls(item, kind["element"]) for item in value or []]
+    if kind["type"] == "map":
+        return [[k, without_nested_nulls(v, kind["value"])] for k, v in value or []]
     members = value or [None] * len(kind["fields"])
     return [without_nested_nulls(v, f["type"]) for v, f in zip(members, kind["fields"], strict=True)]
 
@@ -128,10 +134,6 @@ def reads_of(database: str, table: str, location: str, comment: str | None) -> l
     path = location.removeprefix("file://")
     metadata = json.loads(Path(path).read_text())
     (fields,) = [s["fields"] for s in metadata["schemas"] if s["schema-id"] == metadata["current-schema-id"]]
-    if '"type": "map"' in json.dumps(fields):
-        counts["skipped"] += 1
-        print(f"SKIPPED {database}.{table}: canonical() has no common form for maps", flush=True)
-        return []
     names = ['"' + f["name"].replace('"', '""') + '"' for f in fields]
     # JSON has no exact numbers, and columns of other SQL types are stored as their text.
     exact = [f"{n}::text" if re.match("string|decimal|float|double", str(f["type"])) else n for n, f in zip(names, fields, strict=True)]

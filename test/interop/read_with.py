@@ -110,43 +110,72 @@ def clickhouse(_work: str) -> Iterator[Read]:
     yield read
 
 
-def start_trino(work: Path, home: str, port: int) -> subprocess.Popen[bytes]:
+def start_trino(work: Path, home: str, port: int, catalogs: dict[str, str]) -> subprocess.Popen[bytes]:
     (work / "plugin").mkdir()
-    (work / "plugin/iceberg").symlink_to(f"{home}/plugin/iceberg")
     (work / "etc/catalog").mkdir(parents=True)
     (work / "etc/config.properties").write_text(
         f"coordinator=true\nhttp-server.http.port={port}\ndiscovery.uri=http://127.0.0.1:{port}\n"
         "node.environment=test\nnode.bind-ip=127.0.0.1\nnode.internal-address=127.0.0.1\n"
         f"plugin.dir={work}/plugin\nweb-ui.enabled=false\nhttp-server.log.enabled=false\n"
     )
-    (work / "etc/catalog/lake.properties").write_text(
-        "connector.name=iceberg\niceberg.catalog.type=TESTING_FILE_METASTORE\n"
-        f"hive.metastore.catalog.dir=file://{work}/metastore\niceberg.register-table-procedure.enabled=true\n"
-    )
-    options = ["-Xmx2G", "-XX:TieredStopAtLevel=1", "-Djdk.attach.allowAttachSelf=true"]
+    for name, properties in catalogs.items():
+        connector = properties.splitlines()[0].removeprefix("connector.name=")
+        (work / "plugin" / connector).symlink_to(f"{home}/plugin/{connector}")
+        (work / f"etc/catalog/{name}.properties").write_text(properties)
+    options = ["-Xmx2G", os.environ.get("TRINO_JIT", "-XX:TieredStopAtLevel=1"), "-Djdk.attach.allowAttachSelf=true"]
     command = ["java", *options, "-Dconfig=etc/config.properties", "-cp", f"{home}/lib/*"]
     return subprocess.Popen([*command, "io.trino.server.TrinoServer"], cwd=work, stdout=sys.stderr)
 
 
 @contextmanager
-def trino(work: str, home: str) -> Iterator[Read]:
+def running_trino(work: Path, home: str, catalogs: dict[str, str]) -> Iterator[Callable[[str], list[Any]]]:
+    """Yields a function that runs a query."""
     with socket.socket() as probe:
         probe.bind(("127.0.0.1", 0))
         port = probe.getsockname()[1]
     direct = urllib.request.build_opener(urllib.request.ProxyHandler({}))
     headers = {"X-Trino-User": "test", "X-Trino-Time-Zone": "UTC", "X-Trino-Client-Capabilities": "PARAMETRIC_DATETIME"}
-    names: dict[str, str] = {}
+    deadline = time.monotonic() + TRINO_START_SECONDS
 
     def query(text: str) -> list[Any]:
         rows, url, body = [], f"http://127.0.0.1:{port}/v1/statement", text.encode()
         while url:
             with direct.open(urllib.request.Request(url, body, headers)) as response:
                 answer = json.load(response)
+            # The server answers before it has announced its catalogs to itself.
+            if answer.get("error", {}).get("errorName") == "NO_NODES_AVAILABLE" and time.monotonic() < deadline:
+                time.sleep(1)
+                return query(text)
             if "error" in answer:
                 raise RuntimeError(answer["error"]["message"])
             rows += answer.get("data", [])
             url, body = answer.get("nextUri"), None
         return rows
+
+    server = start_trino(work, home, port, catalogs)
+    try:
+        while True:
+            try:
+                query("SHOW SCHEMAS FROM lake")
+                query("SELECT * FROM system.runtime.nodes")
+                break
+            except (OSError, RuntimeError):
+                if server.poll() is not None or time.monotonic() > deadline:
+                    raise
+                time.sleep(1)
+        yield query
+    finally:
+        server.kill()
+        server.wait()
+
+
+@contextmanager
+def trino(work: str, home: str) -> Iterator[Read]:
+    lake = (
+        "connector.name=iceberg\niceberg.catalog.type=TESTING_FILE_METASTORE\n"
+        f"hive.metastore.catalog.dir=file://{work}/metastore\niceberg.register-table-procedure.enabled=true\n"
+    )
+    names: dict[str, str] = {}
 
     def read(metadata: str, condition: str | None) -> list[Any]:
         if metadata not in names:
@@ -155,22 +184,9 @@ def trino(work: str, home: str) -> Iterator[Read]:
         typed = re.sub(r"'[-0-9a-f]{36}'", r"UUID \g<0>", where(condition))
         return query(f"SELECT * FROM lake.s.{names[metadata]}{typed}")
 
-    server = start_trino(Path(work), home, port)
-    try:
-        deadline = time.monotonic() + TRINO_START_SECONDS
-        while True:
-            try:
-                query("CREATE SCHEMA IF NOT EXISTS lake.s")
-                query("SELECT * FROM system.runtime.nodes")
-                break
-            except (OSError, RuntimeError):
-                if server.poll() is not None or time.monotonic() > deadline:
-                    raise
-                time.sleep(1)
+    with running_trino(Path(work), home, {"lake": lake}) as query:
+        query("CREATE SCHEMA lake.s")
         yield read
-    finally:
-        server.kill()
-        server.wait()
 
 
 def as_json(value: Any) -> str:

@@ -107,9 +107,9 @@ typedef struct BfIceDeleting
 /* Can manifests be written that tell of its partition? Whoever deletes rows of it asks first. */
 extern BfStatus
 bf_ice_can_delete(const BfIceMetadata *m, const BfIceDataFile *f, BfError *err) BF_MUST_CHECK;
-/* Fills in `recorded` of each. */
-extern BfStatus
-bf_ice_find_recorded(BfArena *a, const BfIceTable *t, BfIceDeleting *d, BfError *err) BF_MUST_CHECK;
+/* Fills in `recorded` of each, from the snapshot of main that has the files. */
+extern BfStatus bf_ice_find_recorded(BfArena *a, const BfIceTable *t, const BfIceSnapshot *main,
+									 BfIceDeleting *d, BfError *err) BF_MUST_CHECK;
 /* bf_ice_commit_logical with deletes (NULL = none), so that no snapshot of the branch has half of
  * an update. Where data files are among them, main gets a `delete` snapshot first. */
 extern BfStatus
@@ -125,7 +125,8 @@ typedef struct BfIceExpiry
 	int64_t max_snapshot_age_ms;
 	int64_t min_snapshots; /* of a branch; at least 1 */
 	int64_t max_ref_age_ms;
-	bool branch_only; /* only snapshots of the branch bifang expire; the default for a mirror */
+	bool branch_only;	 /* only snapshots of the branch bifang expire; the default for a mirror */
+	bool from_successor; /* the age of a snapshot of main counts from the next one */
 } BfIceExpiry;
 
 typedef struct BfIceExpired

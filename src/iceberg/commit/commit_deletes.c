@@ -111,15 +111,14 @@ note_recorded(void *arg, const BfIceFile *file, BfError *err)
 }
 
 static BfStatus
-find_recorded(Deleting *d, BfError *err)
+find_recorded(Deleting *d, const BfIceSnapshot *main, BfError *err)
 {
 	const BfIceTable *t = d->table;
 	BfIceManifest *manifests;
 	int32_t n;
 
 	BF_TRY(begin(d, err));
-	BF_TRY(bfi_snapshot_manifests(d->arena, t, bf_ice_ref(t->metadata, BF_ICE_BRANCH_MAIN), NULL,
-								  &manifests, &n, err));
+	BF_TRY(bfi_snapshot_manifests(d->arena, t, main, NULL, &manifests, &n, err));
 	for (int32_t i = 0; i < n; i++)
 	{
 		const char *path;
@@ -136,7 +135,8 @@ find_recorded(Deleting *d, BfError *err)
 }
 
 BfStatus
-bf_ice_find_recorded(BfArena *a, const BfIceTable *t, BfIceDeleting *what, BfError *err)
+bf_ice_find_recorded(BfArena *a, const BfIceTable *t, const BfIceSnapshot *main,
+					 BfIceDeleting *what, BfError *err)
 {
 	Deleting d = {.arena = a, .table = t, .what = what};
 	BfStatus status;
@@ -145,7 +145,7 @@ bf_ice_find_recorded(BfArena *a, const BfIceTable *t, BfIceDeleting *what, BfErr
 		return BF_OK;
 	BF_TRY_PTR(a, d.scratch,
 			   bf_arena_new(bf_arena_host(a), "manifest entry", BF_ICE_RECORD_BYTES_MAX), err);
-	status = find_recorded(&d, err);
+	status = find_recorded(&d, main, err);
 	bf_arena_free(d.scratch);
 	return status;
 }

@@ -54,6 +54,7 @@ bf_ice_expiry(const BfIceMetadata *m, BfIceExpiry *out)
 {
 	out->max_snapshot_age_ms = bf_ice_property_number(m, MAX_SNAPSHOT_AGE, 0, INT64_MAX, AGE_MS);
 	out->min_snapshots = bf_ice_property_number(m, MIN_SNAPSHOTS, 1, INT64_MAX, 1);
+	out->from_successor = false;
 	out->max_ref_age_ms = bf_ice_property_number(m, MAX_REF_AGE, 1, INT64_MAX, INT64_MAX);
 	out->branch_only = bf_ice_is_mirror(m);
 	return bf_ice_property_number(m, MAX_SNAPSHOT_AGE, 0, INT64_MAX, -1) >= 0;
@@ -136,6 +137,7 @@ keep_branch(Expiry *e, Snapshot *head, bool is_main, int64_t min_snapshots, int6
 			BfError *err)
 {
 	const Snapshot *child = head;
+	const bool from_successor = is_main && (e->thinned || e->rule->from_successor);
 	bool enough = false;
 	int64_t n = 0;
 
@@ -145,8 +147,8 @@ keep_branch(Expiry *e, Snapshot *head, bool is_main, int64_t min_snapshots, int6
 		BF_DATA(err, n++ <= e->n, -1, "snapshots: the parents of %lld go round in a circle",
 				(long long) head->id);
 		s->referenced = true;
-		enough = enough || (n > min_snapshots &&
-							is_older(e, is_main && e->thinned ? child->ms : s->ms, max_age));
+		enough = enough ||
+				 (n > min_snapshots && is_older(e, from_successor ? child->ms : s->ms, max_age));
 		s->kept = s->kept || !enough;
 	}
 	return BF_OK;

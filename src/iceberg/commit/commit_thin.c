@@ -203,7 +203,9 @@ is_scheduled(const Thinning *t, const Line *line, int32_t at)
 	if (line == &t->bifang &&
 		(is_step(node) || (bf_ice_adds_nothing(node->snapshot) && node->gap.changes == 0)))
 		return false;
-	if (age_ms < t->job->age_ms)
+	if (age_ms < t->job->age_ms ||
+		(line == &t->main &&
+		 t->commit.now_ms - line->nodes[next]->snapshot->timestamp_ms < t->job->age_ms))
 		return true;
 	if (line == &t->bifang && node->gap.changes + bf_ice_changes(node->snapshot) == 0 &&
 		main_moves_in_period(&t->main, made_ms, period_ms(age_ms)))

@@ -7,7 +7,8 @@
  *
  *   1. Something else relies on it: a ref, a statistics file, history.expire.min-snapshots-to-keep,
  *      or a child that is not marked. Changes of other engines are computed against their parent.
- *   2. It is younger than the rule's age. Other engines validate their commits against these.
+ *   2. It is younger than the rule's age. Other engines validate their commits against these. On
+ *      main the age counts from the next snapshot, since read points name it until then.
  *   3. It is the last state of its period: of 15 minutes up to an age of 6 hours, of an hour up to
  *      a day, and of 4 hours after that. Periods nest, so a decision never has to be taken back.
  *   4. It names a data file whose deleted rows a change feed may have to show, and the next

@@ -4,6 +4,7 @@
 #include "pg/catalog/position.h"
 
 #include "access/xlog.h"
+#include "access/xlog_internal.h"
 #include "common/hashfn.h"
 #include "utils/builtins.h"
 #include "utils/lsyscache.h"
@@ -81,6 +82,27 @@ bifang_position_now(const BifangOptions *o, const BifangPoint *p, Snapshot snap)
 	return now;
 }
 
+bool
+bifang_position_is_of(const BfPosition *position, const BifangPoint *p)
+{
+	return position->uuid == uuid_of(p);
+}
+
+void
+bifang_position_make_durable(void)
+{
+	XLogRecPtr end;
+
+	if (RecoveryInProgress())
+		return;
+	end = GetXLogInsertRecPtr();
+	/* That is where the next record will be, perhaps behind a header that is not there yet. */
+	if (end % XLOG_BLCKSZ == SizeOfXLogShortPHD ||
+		XLogSegmentOffset(end, wal_segment_size) == SizeOfXLogLongPHD)
+		end -= end % XLOG_BLCKSZ;
+	XLogFlush(end);
+}
+
 const char *
 bifang_position_text(const BfPosition *tables, int32 n)
 {
@@ -124,7 +146,7 @@ bifang_position_wanted(MemoryContext cxt, const BifangOptions *o, const BifangPo
 	for (int32 i = 0; i < n; i++)
 	{
 		meant |= tables[i].name == name_of(o);
-		if (tables[i].uuid != uuid_of(p))
+		if (!bifang_position_is_of(&tables[i], p))
 			continue;
 		if (!p->newest)
 			ereport(ERROR, (errcode(ERRCODE_INVALID_PARAMETER_VALUE),

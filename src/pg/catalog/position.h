@@ -11,6 +11,9 @@
 
 /* Palloc'd; the point is the newest, under that snapshot. */
 extern BfPosition bifang_position_now(const BifangOptions *o, const BifangPoint *p, Snapshot snap);
+extern bool bifang_position_is_of(const BfPosition *position, const BifangPoint *p);
+/* With synchronous_commit off, a crash could take back rows that a position counts. */
+extern void bifang_position_make_durable(void);
 extern const char *bifang_position_text(const BfPosition *tables, int32 n);
 /* What the option changes_since says of the table, else the setting; NULL = nothing. In cxt. */
 extern const BfPosition *

@@ -6,7 +6,6 @@
 #include "access/relation.h"
 #include "access/xact.h"
 #include "access/xlog.h"
-#include "access/xlog_internal.h"
 #include "catalog/pg_class.h"
 #include "catalog/pg_inherits.h"
 #include "fmgr.h"
@@ -68,19 +67,6 @@ is_feed(Oid relid)
 	return o.feeds_parent;
 }
 
-/* With synchronous_commit off, a crash could take back rows that the position counts. */
-static void
-flush_what_is_seen(void)
-{
-	XLogRecPtr end = GetXLogInsertRecPtr();
-
-	/* That is where the next record will be, perhaps behind a header that is not there yet. */
-	if (end % XLOG_BLCKSZ == SizeOfXLogShortPHD ||
-		XLogSegmentOffset(end, wal_segment_size) == SizeOfXLogLongPHD)
-		end -= end % XLOG_BLCKSZ;
-	XLogFlush(end);
-}
-
 Datum
 bifang_position(PG_FUNCTION_ARGS)
 {
@@ -100,7 +86,6 @@ bifang_position(PG_FUNCTION_ARGS)
 		if (get_rel_relkind(lfirst_oid(lc)) != RELKIND_PARTITIONED_TABLE &&
 			(lfirst_oid(lc) == relid || !is_feed(lfirst_oid(lc))))
 			tables[n++] = position_of(lfirst_oid(lc), GetActiveSnapshot());
-	if (!RecoveryInProgress())
-		flush_what_is_seen();
+	bifang_position_make_durable();
 	PG_RETURN_TEXT_P(cstring_to_text(bifang_position_text(tables, n)));
 }

@@ -385,13 +385,17 @@ show_numbers(BifangShow *r, const Seen *s)
 }
 
 static void
-show_unpublished(BifangShow *r, const BfBacklogPart *unpublished)
+show_unpublished(BifangShow *r, const BfBacklog *b)
 {
-	bifang_show(r, Int64GetDatum(unpublished->rows));
-	if (unpublished->rows == 0)
+	BfBacklogPart all = b->unpublished;
+
+	if (b->deleted.rows > 0)
+		bf_backlog_add(&all, b->deleted.rows, 0, b->deleted.since);
+	bifang_show(r, Int64GetDatum(all.rows));
+	if (all.rows == 0)
 		bifang_show_null(r);
 	else
-		bifang_show(r, TimestampTzGetDatum(unpublished->since));
+		bifang_show(r, TimestampTzGetDatum(all.since));
 }
 
 static void
@@ -415,7 +419,7 @@ show_table_lag(BifangShow *r, const BifangOptions *o)
 	else
 		bifang_show(r, CStringGetTextDatum(s.problem));
 	if (seen)
-		show_unpublished(r, &s.backlog.unpublished);
+		show_unpublished(r, &s.backlog);
 	while (r->n < WORKER_COLUMN)
 		bifang_show_null(r);
 	bifang_show(r, CStringGetTextDatum(!o->worker	   ? "off"

@@ -121,7 +121,9 @@ write_of_files(const Writing *w)
 	}
 	Assert(d->n_files <= list_length(w->touched));
 	warn_of_missing(w);
-	BIFANG_CHECK(bf_ice_find_recorded(w->arena, w->t->ice, d, &err), &err);
+	BIFANG_CHECK(bf_ice_find_recorded(w->arena, w->t->ice,
+									  bf_ice_ref(w->t->ice->metadata, BF_ICE_BRANCH_MAIN), d, &err),
+				 &err);
 	for (int32 i = 0; i < d->n_files; i++)
 		if (touched_file(w, d->files[i].data)->truncated == NULL)
 			write_positions(w, before, &d->files[i]);

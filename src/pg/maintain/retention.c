@@ -5,6 +5,7 @@
 #include "postgres.h"
 
 #include "fmgr.h"
+#include "miscadmin.h"
 #include "utils/timestamp.h"
 
 #include "iceberg/commit/commit.h"
@@ -64,6 +65,8 @@ write_expiry(void *arg, BfArena *a, const BifangTable *t)
 	BfError err = {0};
 
 	(void) bf_ice_expiry(t->ice->metadata, &rule);
+	/* The worker spares the read points that were taken while a snapshot was the head. */
+	rule.from_successor = MyBackendType == B_BG_WORKER;
 	if (e->max_age_ms >= 0)
 		rule.max_snapshot_age_ms = e->max_age_ms;
 	if (e->keep > 0)

@@ -41,6 +41,9 @@ sql('UPDATE by_hand SET i = 10 WHERE i = 1; DELETE FROM by_hand WHERE i = 2');
 is(sql(q{SET bifang.job_size_max = '1kB'; SELECT rows FROM bifang.flush('by_hand'); RESET bifang.job_size_max}), 5, 'flush writes all rows');
 is(sql(q{BEGIN; SET LOCAL bifang.ref = 'main'; SELECT array_agg(i ORDER BY i) FROM by_hand; COMMIT}), '{3,4,5,6,10}', 'and main has them');
 is(lag('by_hand', 'unpublished_rows, unpublished_age IS NULL'), '0|t', 'nothing is unpublished');
+sql('DELETE FROM by_hand WHERE i > 5');
+is(lag('by_hand', 'unpublished_rows, unpublished_age > $$0$$'), '2|t', 'deleted rows are unpublished, too');
+sql(q{SELECT bifang.flush('by_hand')});
 is(sql(q{SELECT snapshot_id IS NULL, rows FROM bifang.flush('by_hand')}), 't|0', 'a second flush does nothing');
 is(notices(q{SELECT bifang.optimize('by_hand')}), q{}, 'and optimize has nothing to tell');
 

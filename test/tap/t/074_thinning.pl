@@ -147,5 +147,19 @@ for my $round (1 .. 2)
 }
 cmp_ok($refused, '>', 0, 'old positions expire');
 is("$early early, $wrong wrong", '0 early, 0 wrong', 'not before five days, and never silently');
+
+# The snapshot of a read point is older than the point, and stays until valid_until all the same.
+sub append_and_wait
+{
+	my ($seconds) = @_;
+
+	sql('INSERT INTO appends VALUES (0, 0)');
+	$clock->pass_time($seconds);
+	return;
+}
+append_and_wait(300);
+my ($token, $valid_until) = split /[|]/x, sql(q{INSERT INTO appends VALUES (0, 0); SELECT token, valid_until FROM bifang.read_point('appends')});
+append_and_wait($_) for 70, 3300, 70;
+is(sql("SELECT count(*), now() < '$valid_until' FROM bifang.read_point_rows(NULL::appends, '$token')"), '1|t', 'a read point lasts as long as it says');
 $clock->finish;
 done_testing();

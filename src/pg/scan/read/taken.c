@@ -160,6 +160,18 @@ bifang_touched_rows(BfArena *a, const BifangTouched *of, Snapshot snap)
 	return rows;
 }
 
+BfRows *
+bifang_truncated_entries(BfArena *a, const BifangChange *c, Snapshot snap)
+{
+	BfView bytes = bifang_changes_detail(c, snap);
+	BfCursor cursor = bf_cursor(bytes.ptr, bytes.len, 0);
+	BfRows *rows = palloc(sizeof *rows);
+	BfError err = {0};
+
+	BIFANG_CHECK(bf_rows_read(rows, a, &cursor, 64, &err), &err);
+	return rows;
+}
+
 static BfRows *
 pending_rows(const BifangTaken *t, const BifangTouched *of)
 {

@@ -37,6 +37,8 @@ extern BifangTouched *bifang_touched_find(const List *touched, BifangSource sour
 /* The rows that pending changes take of it. A change of another database brings them along, as its
  * detail. */
 extern BfRows *bifang_touched_rows(BfArena *a, const BifangTouched *of, Snapshot snap);
+/* The entries that were rows until a TRUNCATE of their ledger. */
+extern BfRows *bifang_truncated_entries(BfArena *a, const BifangChange *c, Snapshot snap);
 
 /* Raises nothing. */
 extern BfStatus

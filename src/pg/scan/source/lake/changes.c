@@ -387,15 +387,7 @@ add_truncated(Search *s, const BifangTouched *t, const BifangChange *c)
 					  .file = f});
 	}
 	else
-	{
-		BfView bytes = bifang_changes_detail(c, s->w->snap);
-		BfCursor cursor = bf_cursor(bytes.ptr, bytes.len, 0);
-		BfRows *rows = palloc(sizeof *rows);
-		BfError err = {0};
-
-		BIFANG_CHECK(bf_rows_read(rows, s->arena, &cursor, 64, &err), &err);
-		add_old_rows(s, t, rows, BF_CHANGE_DELETE);
-	}
+		add_old_rows(s, t, bifang_truncated_entries(s->arena, c, s->w->snap), BF_CHANGE_DELETE);
 }
 
 static void

@@ -10,6 +10,7 @@
 #include "pg/scan/read/kind.h"
 #include "pg/scan/read/deletes.h"
 #include "pg/scan/read/taken.h"
+#include "pg/scan/source/lake/rest.h"
 
 typedef struct BifangServed BifangServed;
 
@@ -25,6 +26,7 @@ typedef struct BifangLakeWork
 	List *touched; /* pending changes by their sources */
 	BifangTaken *taken;
 	const BfPosition *since; /* NULL: rows are read, not changes */
+	const BifangRest *rest;	 /* NULL: the table is read, not the rest of a read point */
 	List *parts;			 /* what has changed since; see changes.c */
 } BifangLakeWork;
 

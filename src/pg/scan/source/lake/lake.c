@@ -140,6 +140,8 @@ open_lake(BifangWorklist *w, const BifangOptions *o)
 	if (lake->point.table_id != 0)
 		pin_ledgers(w, lake->point.table_id);
 	open_changes(w, o);
+	if (bifang_rest_request != NULL && bifang_rest_request->relid == o->relid)
+		lake->rest = bifang_rest_find(w, o, &bifang_rest_request->token);
 }
 
 static void
@@ -281,6 +283,8 @@ plan_lake(BifangWorklist *w, uint32 prune)
 	lake->plan = &no_files;
 	if (w->only_ledger != 0)
 		plan_one_ledger(w);
+	else if (lake->rest != NULL)
+		bifang_rest_plan(w, lake->rest, bifang_rest_request);
 	else if (lake->since != NULL)
 		bifang_lake_plan_changes(w);
 	else

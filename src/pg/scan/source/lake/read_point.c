@@ -1,0 +1,313 @@
+/*
+ * pg/scan/source/lake/read_point.c: bifang.read_point(), and the functions that read its rest
+ * (rest.h) for a cluster engine.
+ *
+ * A token is a position, the number of entries and the number of pending changes, with dots between
+ * them.
+ */
+#include "postgres.h"
+
+#include "access/htup_details.h"
+#include "catalog/namespace.h"
+#include "executor/spi.h"
+#include "funcapi.h"
+#include "miscadmin.h"
+#include "storage/lmgr.h"
+#include "utils/acl.h"
+#include "utils/builtins.h"
+#include "utils/lsyscache.h"
+#include "utils/snapmgr.h"
+#include "utils/timestamp.h"
+
+#include "base/ascii.h"
+#include "iceberg/commit/commit.h"
+#include "pg/catalog/show.h"
+#include "pg/scan/source/lake/internal.h"
+#include "pg/scan/source/lake/rest.h"
+#include "pg/server/encoding.h"
+#include "pg/server/error.h"
+#include "pg/server/host.h"
+#include "pg/server/settings.h"
+#include "pg/write/modify.h"
+
+PG_FUNCTION_INFO_V1(bifang_read_point);
+PG_FUNCTION_INFO_V1(bifang_read_point_rows);
+PG_FUNCTION_INFO_V1(bifang_read_point_deletes);
+
+#define PIECES_MAX 100000
+#define FETCH_ROWS 1000
+#define VALID_MS_MAX ((int64) 365 * 24 * 3600 * 1000)
+
+/* A token shows rows that were deleted after it was made, so it counts as time travel. */
+static const BifangOptions *
+table_of(Oid relid)
+{
+	const BifangOptions *o;
+
+	if (get_rel_relkind(relid) == RELKIND_PARTITIONED_TABLE)
+		ereport(ERROR, (errcode(ERRCODE_WRONG_OBJECT_TYPE),
+						errmsg("partitioned table \"%s\" has no read point", get_rel_name(relid)),
+						errhint("Take the read points of its partitions in one statement.")));
+	o = linitial(bifang_show_lake_tables(relid));
+	if (!bifang_options_own(o) || !o->time_travel)
+		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
+						errmsg("foreign table \"%s\" has no read points", get_rel_name(relid)),
+						errdetail("They need a table that this database writes, with option "
+								  "\"time_travel\" on.")));
+	return o;
+}
+
+static BifangWorklist *
+open_table(const BifangOptions *o)
+{
+	BifangWorklist *w = bifang_worklist_open(CurrentMemoryContext, o, GetActiveSnapshot());
+	const BifangLakeWork *lake = bifang_lake_work(w);
+
+	if (!lake->point.current || lake->since != NULL)
+		ereport(ERROR,
+				(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+				 errmsg("read points cannot be combined with time travel or changes_since"),
+				 errhint("Use a foreign table without such options, and RESET the settings.")));
+	bifang_modify_check_settled(lake->point.table_id, "bifang.read_point()");
+	return w;
+}
+
+/* Tokens -------------------------------------------------------------------------------------- */
+
+static bool
+take_last_number(char *text, int64 *out)
+{
+	char *dot = strrchr(text, '.');
+	int64_t number;
+
+	if (dot == NULL || dot[1] == '\0' ||
+		bf_ascii_number(dot + 1, strlen(dot + 1), PG_INT64_MAX / 4, &number) != strlen(dot + 1))
+		return false;
+	*dot = '\0';
+	*out = number;
+	return true;
+}
+
+static BifangRestToken
+parse_token(const text *argument)
+{
+	BfArena *a = bifang_arena(CurrentMemoryContext, "token", BIFANG_ARENA_MAX_METADATA);
+	char *position = text_to_cstring(argument);
+	BifangRestToken token;
+	BfPosition *tables;
+	int32 n = 0;
+	BfError err = {0};
+
+	if (!take_last_number(position, &token.n_pending) ||
+		!take_last_number(position, &token.n_entries) ||
+		bf_position_parse(a, position, &tables, &n, &err) != BF_OK || n != 1)
+		ereport(ERROR,
+				(errcode(ERRCODE_INVALID_PARAMETER_VALUE), errmsg("invalid token of a read point"),
+				 errhint("Use the column \"token\" of bifang.read_point().")));
+	token.position = tables[0];
+	return token;
+}
+
+/* bifang.read_point() ------------------------------------------------------------------------- */
+
+/* The worker thins and expires main's snapshot only that long after the next one was made. */
+static TimestampTz
+valid_until(const BifangOptions *o, const BfIceMetadata *m)
+{
+	const int64 thin_s = o->thin_age > 0 ? o->thin_age : bifang_worker_thin_age_s;
+	BfIceExpiry rule;
+	int64 ms;
+
+	(void) bf_ice_expiry(m, &rule);
+	ms = Min(rule.max_snapshot_age_ms, thin_s < 0 ? VALID_MS_MAX : thin_s * 1000);
+	return GetCurrentTransactionStartTimestamp() + Min(ms, VALID_MS_MAX) * 1000;
+}
+
+static void
+warn_of_older_schema(const BifangOptions *o, const BifangPoint *p)
+{
+	const BfIceSnapshot *main = p->at.main;
+
+	if (main != NULL && main->schema_id >= 0 &&
+		bf_ice_schema(p->table->metadata, main->schema_id) != p->table->schema)
+		ereport(WARNING,
+				(errmsg("columns of \"%s\" have changed since its snapshot " INT64_FORMAT,
+						get_rel_name(o->relid), main->id),
+				 errdetail("Other engines read a snapshot with the columns of its time."),
+				 errhint("Insert a row, call bifang.flush(), and take a new read point.")));
+}
+
+Datum
+bifang_read_point(PG_FUNCTION_ARGS)
+{
+	const BifangOptions *o = table_of(PG_GETARG_OID(0));
+	BifangWorklist *w = open_table(o);
+	const BifangPoint *p = &bifang_lake_work(w)->point;
+	const BifangRestToken token = bifang_rest_token_now(w, o);
+	Datum values[5];
+	bool nulls[5] = {p->at.main == NULL};
+	TupleDesc desc;
+
+	if (get_call_result_type(fcinfo, NULL, &desc) != TYPEFUNC_COMPOSITE)
+		elog(ERROR, "return type must be a row type");
+	warn_of_older_schema(o, p);
+	bifang_position_make_durable();
+	values[0] = Int64GetDatum(token.position.main_id);
+	values[1] = CStringGetTextDatum(psprintf("%s." INT64_FORMAT "." INT64_FORMAT,
+											 bifang_position_text(&token.position, 1),
+											 token.n_entries, token.n_pending));
+	values[2] = Int64GetDatum(token.n_entries);
+	values[3] = Int32GetDatum(list_length(bifang_rest_find(w, o, &token)->files));
+	values[4] = TimestampTzGetDatum(valid_until(o, p->table->metadata));
+	PG_RETURN_DATUM(HeapTupleGetDatum(heap_form_tuple(BlessTupleDesc(desc), values, nulls)));
+}
+
+/* bifang.read_point_rows() -------------------------------------------------------------------- */
+
+/* A cursor has no parallel workers, which would not see the request. */
+static void
+copy_rows(Oid relid, Tuplestorestate *to)
+{
+	const char *name = quote_qualified_identifier(get_namespace_name(get_rel_namespace(relid)),
+												  get_rel_name(relid));
+	Portal cursor;
+
+	SPI_connect();
+	cursor = SPI_cursor_open_with_args(NULL, psprintf("SELECT t.*::%s FROM ONLY %s t", name, name),
+									   0, NULL, NULL, NULL, true, CURSOR_OPT_NO_SCROLL);
+	for (SPI_cursor_fetch(cursor, true, FETCH_ROWS); SPI_processed > 0;
+		 SPI_cursor_fetch(cursor, true, FETCH_ROWS))
+	{
+		for (uint64 i = 0; i < SPI_processed; i++)
+		{
+			bool is_null;
+			const Datum value =
+				SPI_getbinval(SPI_tuptable->vals[i], SPI_tuptable->tupdesc, 1, &is_null);
+			HeapTupleData row = {.t_data = DatumGetHeapTupleHeader(value)};
+
+			row.t_len = HeapTupleHeaderGetDatumLength(row.t_data);
+			tuplestore_puttuple(to, &row);
+			if (PointerGetDatum(row.t_data) != value)
+				pfree(row.t_data);
+		}
+		SPI_freetuptable(SPI_tuptable);
+	}
+	SPI_cursor_close(cursor);
+	SPI_finish();
+}
+
+static BifangRestRequest
+request_of(FunctionCallInfo fcinfo)
+{
+	BifangRestRequest r = {.relid = get_typ_typrelid(get_fn_expr_argtype(fcinfo->flinfo, 0))};
+
+	if (!OidIsValid(r.relid))
+		ereport(ERROR, (errcode(ERRCODE_WRONG_OBJECT_TYPE),
+						errmsg("the first argument must have the row type of a lake table"),
+						errhint("Write NULL::events for the table events.")));
+	(void) open_table(table_of(r.relid));
+	if (PG_ARGISNULL(1) || PG_ARGISNULL(2) || PG_ARGISNULL(3) || PG_ARGISNULL(4))
+		ereport(ERROR, (errcode(ERRCODE_NULL_VALUE_NOT_ALLOWED),
+						errmsg("only the first argument of bifang.read_point_rows() can be NULL")));
+	r.token = parse_token(PG_GETARG_TEXT_PP(1));
+	r.piece = PG_GETARG_INT32(2);
+	r.pieces = PG_GETARG_INT32(3);
+	r.changed_files = PG_GETARG_BOOL(4);
+	if (r.piece < 0 || r.piece >= r.pieces || r.pieces > PIECES_MAX)
+		ereport(ERROR,
+				(errcode(ERRCODE_INVALID_PARAMETER_VALUE),
+				 errmsg("there is no piece %d of %d", r.piece, r.pieces),
+				 errhint("Pieces are counted from 0, and there are at most %d.", PIECES_MAX)));
+	return r;
+}
+
+Datum
+bifang_read_point_rows(PG_FUNCTION_ARGS)
+{
+	const BifangRestRequest *const outer = bifang_rest_request;
+	const BifangRestRequest request = request_of(fcinfo);
+
+	InitMaterializedSRF(fcinfo, 0);
+	bifang_rest_request = &request;
+	PG_TRY();
+	{
+		copy_rows(request.relid, ((ReturnSetInfo *) fcinfo->resultinfo)->setResult);
+	}
+	PG_FINALLY();
+	{
+		bifang_rest_request = outer;
+	}
+	PG_END_TRY();
+	return (Datum) 0;
+}
+
+/* bifang.read_point_deletes() ----------------------------------------------------------------- */
+
+typedef struct Listing
+{
+	BifangShow result;
+	Datum file;
+} Listing;
+
+static BfStatus
+list_position(void *arg, uint64_t position, BfError *err)
+{
+	Listing *l = arg;
+
+	(void) err;
+	CHECK_FOR_INTERRUPTS();
+	bifang_show(&l->result, l->file);
+	bifang_show(&l->result, Int64GetDatum((int64) position));
+	bifang_show_end_row(&l->result);
+	return BF_OK;
+}
+
+/* Engines know a file by the path in its manifest, wherever this server finds it. */
+static const BfIceThinned *
+recorded_paths(const BfIceTable *t, const BifangRest *rest)
+{
+	BfIceDeleting d = {.n_files = list_length(rest->files)};
+	BfError err = {0};
+
+	d.files = palloc0(sizeof *d.files * (Size) d.n_files);
+	for (int32 i = 0; i < d.n_files; i++)
+		d.files[i].data = ((const BifangChangedFile *) list_nth(rest->files, i))->file;
+	BIFANG_CHECK(bf_ice_find_recorded(rest->arena, t, rest->main, &d, &err), &err);
+	return d.files;
+}
+
+/* The result has whole paths, so it needs the privilege by which engines find the table's files. */
+Datum
+bifang_read_point_deletes(PG_FUNCTION_ARGS)
+{
+	const BifangOptions *o = table_of(PG_GETARG_OID(0));
+	const BifangRestToken token = parse_token(PG_GETARG_TEXT_PP(1));
+	const Oid catalog = get_relname_relid("iceberg_tables", get_namespace_oid("bifang", false));
+	const BfIceThinned *paths;
+	const BifangRest *rest;
+	BifangWorklist *w;
+	Listing l;
+	BfError err = {0};
+
+	if (pg_class_aclcheck(catalog, GetUserId(), ACL_SELECT) != ACLCHECK_OK)
+		aclcheck_error(ACLCHECK_NO_PRIV, OBJECT_TABLE, "iceberg_tables");
+	w = open_table(o);
+	rest = bifang_rest_find(w, o, &token);
+	paths = recorded_paths(bifang_lake_work(w)->point.table, rest);
+	l.result = bifang_show_begin(fcinfo);
+	for (int i = 0; i < list_length(rest->files); i++)
+	{
+		const BifangChangedFile *f = list_nth(rest->files, i);
+
+		l.file = CStringGetTextDatum(bifang_shown(paths[i].recorded));
+		if (f->deleted != NULL)
+			BIFANG_CHECK(bf_rows_visit(f->deleted, list_position, &l, &err), &err);
+		else
+		{
+			bifang_show(&l.result, l.file);
+			bifang_show_null(&l.result);
+			bifang_show_end_row(&l.result);
+		}
+	}
+	return (Datum) 0;
+}

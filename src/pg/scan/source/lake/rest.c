@@ -1,0 +1,298 @@
+/*
+ * pg/scan/source/lake/rest.c: see rest.h.
+ */
+#include "pg/scan/source/lake/rest.h"
+
+#include "miscadmin.h"
+#include "utils/lsyscache.h"
+
+#include "iceberg/table/boundary.h"
+#include "iceberg/table/history.h"
+#include "pg/catalog/cache.h"
+#include "pg/catalog/deleted.h"
+#include "pg/scan/source/lake/internal.h"
+#include "pg/server/error.h"
+#include "pg/server/host.h"
+
+typedef struct Entries
+{
+	const BfScanLedger *ledger;
+	BfRangeSet ranges;
+} Entries;
+
+const BifangRestRequest *bifang_rest_request = NULL;
+
+BIFANG_NORETURN static void
+refuse(const BifangOptions *o, const char *why)
+{
+	ereport(ERROR, (errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+					errmsg("the read point of \"%s\" is not valid here", get_rel_name(o->relid)),
+					errdetail_internal("%s", why),
+					errhint("Take a new one with bifang.read_point(). If this is a standby, it may "
+							"not have replayed the read point yet.")));
+}
+
+static BfCoverage
+covered_by(const BifangWorklist *w, BfArena *a, const BfIceSnapshot *main)
+{
+	BfCoverage covered;
+	BfError err = {0};
+
+	BIFANG_CHECK(bf_ice_covered_parquet(a, bifang_lake_work(w)->point.table, main, &covered, &err),
+				 &err);
+	return covered;
+}
+
+static BfRangeSet
+uncovered(BfArena *a, const BfScanLedger *l, int64 end, const BfCoverage *covered)
+{
+	BfRange *all = palloc(sizeof *all);
+	BfRangeSet left = {1, all};
+	BfError err = {0};
+
+	*all = (BfRange){0, end - 1};
+	BIFANG_CHECK(bf_rangeset_subtract(a, &left, bf_coverage_of(covered, l->id), &left, &err), &err);
+	BIFANG_CHECK(bf_rangeset_subtract(a, &left, &l->lost, &left, &err), &err);
+	return left;
+}
+
+/* Ledgers that main has whole are left out, which keeps the token short. */
+BifangRestToken
+bifang_rest_token_now(BifangWorklist *w, const BifangOptions *o)
+{
+	const BifangLakeWork *lake = bifang_lake_work(w);
+	BfArena *a = bifang_arena(CurrentMemoryContext, "read point", BIFANG_ARENA_MAX_METADATA);
+	const BfCoverage covered = covered_by(w, a, lake->point.at.main);
+	BifangRestToken token = {.position = bifang_position_now(o, &lake->point, w->snap)};
+	BfPositionEnds *ledgers = &token.position.ledgers;
+	int32 n_kept = 0;
+
+	for (int32 i = 0; i < ledgers->n; i++)
+	{
+		const BfPositionEnd end = ledgers->items[i];
+		const BfRangeSet left =
+			uncovered(a, bf_scan_pins_ledger(w->pins, end.id), end.end, &covered);
+
+		token.n_entries += bf_rangeset_count(&left);
+		if (left.n > 0)
+			ledgers->items[n_kept++] = end;
+	}
+	ledgers->n = n_kept;
+	token.n_pending = list_length(bifang_changes_pending(lake->point.table_id, w->snap, false));
+	return token;
+}
+
+/* Finding it again ---------------------------------------------------------------------------- */
+
+static void
+find_entries(const BifangWorklist *w, const BifangOptions *o, const BifangRestToken *token,
+			 BifangRest *rest)
+{
+	const BfCoverage covered = covered_by(w, rest->arena, rest->main);
+	int64 n_entries = 0;
+
+	for (int32 i = 0; i < token->position.ledgers.n; i++)
+	{
+		const BfPositionEnd *end = &token->position.ledgers.items[i];
+		Entries *e = palloc(sizeof *e);
+
+		e->ledger = bf_scan_pins_ledger(w->pins, end->id);
+		if (e->ledger == NULL || e->ledger->place == BF_SCAN_GONE || end->end < 1 ||
+			end->end > e->ledger->end)
+			refuse(o, psprintf("Ledger " INT64_FORMAT " was released.", end->id));
+		e->ranges = uncovered(rest->arena, e->ledger, end->end, &covered);
+		n_entries += bf_rangeset_count(&e->ranges);
+		rest->ledgers = lappend(rest->ledgers, e);
+	}
+	if (n_entries != token->n_entries)
+		refuse(o, "Some of its rows are lost.");
+}
+
+/* The changes that the lake did not have at the read point, earlier and later ones. */
+static List *
+unpublished_changes(const BifangWorklist *w, const BifangOptions *o, const BfPosition *at)
+{
+	const BifangPoint *p = &bifang_lake_work(w)->point;
+	List *changes = bifang_changes_pending(p->table_id, w->snap, true);
+
+	if (at->branch_id == bf_ice_head_id(p->table->metadata, BF_ICE_BRANCH_BIFANG))
+		return changes;
+	/* Changes are forgotten with the snapshots that published them. */
+	if (!bf_ice_since_thinned(p->table->metadata, BF_ICE_BRANCH_BIFANG,
+							  at->branch_id != -1 ? at->branch_id : at->main_id,
+							  at->branch_sequence)
+			 .whole)
+		refuse(o, "The history of the table since then has expired.");
+	return list_concat(
+		bifang_changes_published(p->table_id, Max(at->branch_sequence + 1, 1), w->snap), changes);
+}
+
+static void
+find_files(const BifangWorklist *w, const List *touched, BifangRest *rest)
+{
+	const BfIceTable *t = bifang_lake_work(w)->point.table;
+	const BfIceScan scan = {.point = {.main = rest->main, .schema = t->schema},
+							.cache = bifang_manifest_cache()};
+	BfIcePlan *plan;
+	BfError err = {0};
+
+	/* Files come first in the list. */
+	if (touched == NIL || ((const BifangTouched *) linitial(touched))->source.file == NULL)
+		return;
+	BIFANG_CHECK(bf_ice_plan_scan(rest->arena, t, &scan, &plan, &err), &err);
+	for (int32 i = 0; i < plan->n_files; i++)
+	{
+		const BifangTouched *of =
+			bifang_touched_find(touched, bifang_source_of_file(t, plan->files[i].path));
+		BifangChangedFile *f;
+
+		CHECK_FOR_INTERRUPTS();
+		if (of == NULL)
+			continue;
+		f = palloc(sizeof *f);
+		f->file = &plan->files[i];
+		f->deleted = of->truncated != NULL ? NULL : bifang_touched_rows(rest->arena, of, w->snap);
+		rest->files = lappend(rest->files, f);
+	}
+}
+
+static void
+find_changes(const BifangWorklist *w, const BifangOptions *o, const BifangRestToken *token,
+			 BifangRest *rest)
+{
+	List *changes = unpublished_changes(w, o, &token->position);
+	List *earlier = NIL;
+	List *later = NIL;
+	ListCell *lc;
+
+	foreach (lc, changes)
+	{
+		BifangChange *c = lfirst(lc);
+
+		if (c->id > bf_position_end(&token->position.lanes, c->lane))
+			later = lappend(later, c);
+		else
+			earlier = lappend(earlier, c);
+	}
+	if (list_length(earlier) != token->n_pending)
+		refuse(o, "Some of its deletes are not visible.");
+	rest->later = bifang_touched(later);
+	find_files(w, bifang_touched(earlier), rest);
+}
+
+const BifangRest *
+bifang_rest_find(BifangWorklist *w, const BifangOptions *o, const BifangRestToken *token)
+{
+	const BifangPoint *p = &bifang_lake_work(w)->point;
+	const BfPosition *at = &token->position;
+	MemoryContext old = MemoryContextSwitchTo(w->cxt);
+	BifangRest *rest = palloc0(sizeof *rest);
+
+	if (!bifang_position_is_of(at, p))
+		refuse(o, "It belongs to another lake table.");
+	rest->arena = bifang_arena(w->cxt, "read point", BIFANG_ARENA_MAX_METADATA);
+	rest->main = bf_ice_snapshot(p->table->metadata, at->main_id);
+	if (rest->main == NULL && at->main_id != -1)
+		refuse(o, psprintf("Snapshot " INT64_FORMAT " has expired.", at->main_id));
+	if (bifang_position_is_undone(at, p, w->snap))
+		refuse(o, "It counts rows or deletes that were rolled back, lost in a failover, or are not "
+				  "visible yet.");
+	find_entries(w, o, token, rest);
+	find_changes(w, o, token, rest);
+	MemoryContextSwitchTo(old);
+	return rest;
+}
+
+/* Planning ------------------------------------------------------------------------------------ */
+
+/* The entries that come `first` to `end - 1` in the order of the set. */
+static BfRangeSet
+slice_of(const BfRangeSet *set, int64 first, int64 end)
+{
+	BfRangeSet slice = {0, palloc(sizeof(BfRange) * (Size) set->n)};
+	int64 before = 0;
+
+	for (int32 i = 0; i < set->n && before < end; i++)
+	{
+		const BfRange r = set->ranges[i];
+		const int64 n = r.last - r.first + 1;
+
+		if (Max(first, before) < Min(end, before + n))
+			slice.ranges[slice.n++] =
+				(BfRange){r.first + Max(first - before, 0), r.first + Min(end - before, n) - 1};
+		before += n;
+	}
+	return slice;
+}
+
+static BfRows *
+deleted_later(const BifangWorklist *w, const BifangRest *rest, int64 ledger_id)
+{
+	const BifangTouched *of = bifang_touched_find(rest->later, (BifangSource){ledger_id, NULL});
+	BfRows *rows = palloc(sizeof *rows);
+	ListCell *lc;
+	BfError err = {0};
+
+	bf_rows_init(rows, w->list.arena);
+	if (of == NULL)
+		return rows;
+	bifang_deleted_rows(of->changes, 0, w->snap, rows);
+	foreach (lc, of->changes)
+		if (((BifangChange *) lfirst(lc))->kind == BIFANG_CHANGE_TRUNCATE)
+			BIFANG_CHECK(
+				bf_rows_add_all(rows, bifang_truncated_entries(w->list.arena, lfirst(lc), w->snap),
+								&err),
+				&err);
+	return rows;
+}
+
+/* Two units: the entries that are rows today, and those that were deleted after the read point. */
+static void
+plan_entries(BifangWorklist *w, const BifangRest *rest, const BfScanLedger *l, BfRangeSet ranges)
+{
+	BfScanPart *revived = palloc0(sizeof *revived);
+	BfError err = {0};
+
+	BIFANG_CHECK(bf_scan_add_ledger(&w->list, l, &ranges, NULL, &err), &err);
+	revived->change = BF_CHANGE_INSERT;
+	revived->only = deleted_later(w, rest, l->id);
+	if (revived->only->n > 0)
+		BIFANG_CHECK(bf_scan_add_ledger(&w->list, l, &ranges, revived, &err), &err);
+}
+
+static void
+plan_file(BifangWorklist *w, const BifangChangedFile *f)
+{
+	BfScanPart *remaining = palloc(sizeof *remaining);
+	BfError err = {0};
+
+	*remaining = (BfScanPart){.change = BF_CHANGE_INSERT, .before = f->file, .except = f->deleted};
+	BIFANG_CHECK(bf_scan_add_file(&w->list, f->file, remaining, &err), &err);
+}
+
+/* Pieces depend on the token alone, so each connection cuts the same ones. */
+void
+bifang_rest_plan(BifangWorklist *w, const BifangRest *rest, const BifangRestRequest *request)
+{
+	const int64 per_piece = request->token.n_entries / request->pieces + 1;
+	int64 first = per_piece * request->piece;
+	ListCell *lc;
+
+	foreach (lc, rest->files)
+	{
+		const BifangChangedFile *f = lfirst(lc);
+
+		if (request->changed_files && f->deleted != NULL &&
+			foreach_current_index(lc) % request->pieces == request->piece)
+			plan_file(w, f);
+	}
+	foreach (lc, rest->ledgers)
+	{
+		const Entries *e = lfirst(lc);
+		const BfRangeSet slice = slice_of(&e->ranges, first, first + per_piece);
+
+		if (slice.n > 0)
+			plan_entries(w, rest, e->ledger, slice);
+		first -= bf_rangeset_count(&e->ranges);
+	}
+}

@@ -1,0 +1,66 @@
+/*
+ * pg/scan/source/lake/rest.h: the rest of a read point, which is all that its snapshot of main
+ * lacks.
+ *
+ * A read point stores nothing, so a standby can make and read one. Its token has the ends of the
+ * ledgers and writer slots (scan/position.h), from which any later snapshot finds the rest again:
+ *
+ *   rows      entries below those ends that main's snapshot does not have as Parquet. Those that
+ *             were deleted since are added back.
+ *   deletes   changes below those ends that were still pending, as far as they concern data files.
+ *
+ * Main's snapshot keeps the ledgers from being released. The token's two counts detect a server
+ * that has fewer rows or changes, such as a standby that lags.
+ */
+#ifndef BIFANG_PG_SCAN_LAKE_REST_H
+#define BIFANG_PG_SCAN_LAKE_REST_H
+
+#include "postgres.h"
+
+#include "pg/scan/read/worklist.h"
+#include "scan/position.h"
+
+typedef struct BifangRestToken
+{
+	BfPosition position;
+	int64 n_entries; /* of the rest, with the deleted ones */
+	int64 n_pending; /* changes */
+} BifangRestToken;
+
+typedef struct BifangRestRequest
+{
+	Oid relid;
+	BifangRestToken token;
+	int32 piece; /* from 0 */
+	int32 pieces;
+	bool changed_files; /* also the remaining rows of the data files that have deletes */
+} BifangRestRequest;
+
+/* While this is set, scans of its foreign table read the rest instead of the table. */
+extern const BifangRestRequest *bifang_rest_request;
+
+/* A data file of main's snapshot with deletes that were pending. */
+typedef struct BifangChangedFile
+{
+	const BfIceDataFile *file;
+	BfRows *deleted; /* NULL: all its rows */
+} BifangChangedFile;
+
+typedef struct BifangRest
+{
+	const BfIceSnapshot *main; /* NULL: there was none */
+	List *files;			   /* BifangChangedFile * */
+	List *ledgers;			   /* the entries of each; private to rest.c */
+	List *later;			   /* BifangTouched *: the changes after the read point */
+	BfArena *arena;
+} BifangRest;
+
+/* For a work list of the table as it is. */
+extern BifangRestToken bifang_rest_token_now(BifangWorklist *w, const BifangOptions *o);
+/* Lives in w->cxt. Raises 55000 unless all of the rest is known. */
+extern const BifangRest *
+bifang_rest_find(BifangWorklist *w, const BifangOptions *o, const BifangRestToken *token);
+extern void
+bifang_rest_plan(BifangWorklist *w, const BifangRest *rest, const BifangRestRequest *request);
+
+#endif
