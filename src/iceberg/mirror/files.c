@@ -59,7 +59,7 @@ bf_ice_outside_is_of(const BfIceOutside *outside, const char *mirror_uuid, const
 /* ---- reading ---- */
 
 static BfStatus
-read_base(BfArena *a, const BfIceTable *t, const char *path, BfIceOutside *out, BfError *err)
+read_base(BfArena *a, const char *path, BfIceOutside *out, BfError *err)
 {
 	BfIceMetadata *metadata;
 	json_t *file, *tree;
@@ -84,7 +84,7 @@ bf_ice_mirror_open(BfArena *a, const BfIceTable *t, BfIceMirror *out, BfError *e
 			"table property " BF_ICE_MIRROR_BASE " is not the name of a file");
 	BF_TRY_PTR(a, path, bf_arena_printf(a, "%s/metadata/%s", t->location.found, name), err);
 	out->table = *t;
-	return read_base(a, t, path, &out->base, err) == BF_OK ? BF_OK : bf_error_object(err, path);
+	return read_base(a, path, &out->base, err) == BF_OK ? BF_OK : bf_error_object(err, path);
 }
 
 /* ---- writing ---- */
