@@ -156,7 +156,7 @@ SELECT null_frac, n_distinct FROM pg_stats WHERE schemaname = 'rf' AND tablename
 -- The files of other partitions are not opened: nobody can open this one.
 CALL shell('chmod 0 read_folders/sales/year=__*/*/000000_0');
 SELECT count(*) FROM t WHERE year = 2024;
-SELECT left(failure('TABLE t'), 25);
+SELECT left(failure('TABLE t'), 35);
 CALL shell('chmod 644 read_folders/sales/year=__*/*/000000_0');
 
 -- A file has a column with the key's name. Below a directory the key counts; for a pattern, the column.

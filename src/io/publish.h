@@ -1,23 +1,21 @@
 /*
- * io/publish.h: writing files that appear whole or not at all.
+ * io/publish.h: writing files that appear whole or not at all, to any store.
  *
- * Bytes go to `<path>.tmp.<random>`; publish syncs, renames into place without replacing and syncs
- * the directory. Freeing the arena before that removes the temporary file.
+ * Freeing the arena before the file is finished discards it. `store` may be NULL for a local path.
  */
 #ifndef BF_IO_PUBLISH_H
 #define BF_IO_PUBLISH_H
 
-#include "base/bytes.h"
-
-/* In front of the temporary name of a file whose own is long. Base backups leave such files out;
- * they would fail at a path of more than 99 bytes. */
-#define BF_PUBLISH_HIDDEN "pgsql_tmp."
+#include "store/store.h"
 
 typedef struct BfPublish BfPublish;
 
-/* Makes missing parent directories. */
-extern BfStatus
-bf_publish_begin(BfArena *a, const char *path, BfPublish **out, BfError *err) BF_MUST_CHECK;
+/* Makes missing parent directories of a local path. */
+extern BfStatus bf_publish_begin(BfArena *a, BfStore *store, const char *path, BfPublish **out,
+								 BfError *err) BF_MUST_CHECK;
+/* The same for a file that may replace another one. */
+extern BfStatus bf_publish_open(BfArena *a, BfStore *store, const char *path, BfStoreCreate how,
+								BfPublish **out, BfError *err) BF_MUST_CHECK;
 /* Appends through a 256 KiB buffer. */
 extern BfStatus
 bf_publish_write(BfPublish *p, const void *bytes, size_t n, BfError *err) BF_MUST_CHECK;
@@ -28,10 +26,10 @@ extern int64_t bf_publish_position(const BfPublish *p);
 /* BF_ERR_CONFLICT when `path` exists already. */
 extern BfStatus bf_publish_finish(BfPublish *p, BfError *err) BF_MUST_CHECK;
 /* The common case in one call. */
-extern BfStatus bf_publish_bytes(BfArena *a, const char *path, const void *bytes, size_t n,
-								 BfError *err) BF_MUST_CHECK;
+extern BfStatus bf_publish_bytes(BfArena *a, BfStore *store, const char *path, const void *bytes,
+								 size_t n, BfError *err) BF_MUST_CHECK;
 /* In the place of a file that may be there: whatever fails, the one or the other is. */
-extern BfStatus bf_publish_replace(BfArena *a, const char *path, const void *bytes, size_t n,
-								   BfError *err) BF_MUST_CHECK;
+extern BfStatus bf_publish_replace(BfArena *a, BfStore *store, const char *path, const void *bytes,
+								   size_t n, BfError *err) BF_MUST_CHECK;
 
 #endif

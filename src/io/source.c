@@ -24,7 +24,9 @@ struct BfSource
 	BfIoCounters *counters; /* borrowed: the caller's, or own_counters */
 	BfIoCounters own_counters;
 	const uint8_t *memory; /* borrowed; NULL = a file */
-	int file;			   /* -1 = closed or memory */
+	BfStoreFile *file;	   /* NULL = closed or memory */
+	bool remote;
+	bool announced; /* remote, and nothing is read ahead */
 	int64_t size;
 	uint8_t *window; /* owned; from the host, since it may grow */
 	size_t window_cap;
@@ -39,9 +41,9 @@ struct BfSource
 void
 bf_source_close(BfSource *s)
 {
-	if (s->file >= 0)
-		s->host->close(s->host, s->file);
-	s->file = -1;
+	if (s->file != NULL)
+		bf_store_close(s->file);
+	s->file = NULL;
 	if (s->window != NULL)
 		s->host->mem_free(s->host, s->window, s->window_cap);
 	s->window = NULL;
@@ -61,7 +63,6 @@ new_source(BfArena *a, const char *name, BfIoCounters *counters, BfSource **out,
 
 	BF_NEW(a, s, 1, err);
 	s->host = bf_arena_host(a);
-	s->file = -1;
 	s->counters = counters != NULL ? counters : &s->own_counters;
 	BF_TRY_PTR(a, s->name, bf_arena_strdup(a, name), err);
 	if (!bf_arena_on_cleanup(a, close_hook, s))
@@ -71,27 +72,24 @@ new_source(BfArena *a, const char *name, BfIoCounters *counters, BfSource **out,
 }
 
 BfStatus
-bf_source_open(BfArena *a, const char *path, BfIoCounters *counters, BfSource **out, BfError *err)
+bf_source_open_file(BfArena *a, BfFileRef file, BfIoCounters *counters, BfSource **out,
+					BfError *err)
 {
 	BfSource *s;
-	BfStatus status;
 
-	BF_TRY(new_source(a, path, counters, &s, err));
-	status = s->host->open(s->host, path, BF_OPEN_READ, &s->file, err);
-	if (status != BF_OK)
-		s->file = -1;
-	else
-	{
-		s->counters->files_opened++;
-		status = s->host->file_size(s->host, s->file, &s->size, err);
-	}
-	if (status != BF_OK)
-	{
-		bf_source_close(s);
-		return bf_error_object(err, path);
-	}
+	BF_TRY(new_source(a, file.uri, counters, &s, err));
+	BF_TRY(bf_store_open(a, file, &s->file, err));
+	s->counters->files_opened++;
+	s->size = bf_store_size(s->file);
+	s->remote = bf_is_uri(file.uri);
 	*out = s;
 	return BF_OK;
+}
+
+BfStatus
+bf_source_open(BfArena *a, const char *path, BfIoCounters *counters, BfSource **out, BfError *err)
+{
+	return bf_source_open_file(a, bf_file_ref(NULL, path), counters, out, err);
 }
 
 BfStatus
@@ -115,6 +113,19 @@ bf_source_name(const BfSource *s)
 	return s->name;
 }
 
+bool
+bf_source_is_remote(const BfSource *s)
+{
+	return s->remote;
+}
+
+void
+bf_source_announce(BfSource *s, const BfStoreRange *ranges, int32_t n)
+{
+	if (s->remote && s->file != NULL)
+		s->announced |= bf_store_prefetch(s->file, ranges, n);
+}
+
 int64_t
 bf_source_size(const BfSource *s)
 {
@@ -126,9 +137,9 @@ bf_source_refresh_size(BfSource *s, BfError *err)
 {
 	if (s->memory != NULL)
 		return BF_OK;
-	BF_NEVER(err, s->file < 0);
-	if (s->host->file_size(s->host, s->file, &s->size, err) != BF_OK)
-		return bf_error_object(err, s->name);
+	BF_NEVER(err, s->file == NULL);
+	BF_TRY(bf_store_refresh_size(s->file, err));
+	s->size = bf_store_size(s->file);
 	s->window_len = 0;
 	return BF_OK;
 }
@@ -147,18 +158,17 @@ check_range(const BfSource *s, int64_t pos, size_t len, BfError *err)
 	return BF_OK;
 }
 
-/* From the host, in pieces, so that a cancel request is seen soon. */
+/* A local file is read in pieces, so that a cancel request is seen soon. */
 static BfStatus
 read_host(BfSource *s, int64_t pos, uint8_t *buf, size_t len, BfError *err)
 {
-	BF_NEVER(err, s->file < 0);
+	BF_NEVER(err, s->file == NULL);
 	while (len > 0)
 	{
-		size_t n = len < PIECE_BYTES ? len : PIECE_BYTES;
+		size_t n = len < PIECE_BYTES || s->remote ? len : PIECE_BYTES;
 
 		BF_TRY(bf_check_cancel(s->host, err));
-		if (s->host->read_at(s->host, s->file, pos, buf, n, err) != BF_OK)
-			return bf_error_object(err, s->name);
+		BF_TRY(bf_store_read(s->file, pos, buf, n, err));
 		s->counters->reads++;
 		s->counters->bytes_read += (int64_t) n;
 		pos += (int64_t) n;
@@ -267,6 +277,16 @@ fill_sparsely(BfSource *s, int64_t pos, size_t len, BfError *err)
 	return read_ahead(s, pos, n, pos, len, err);
 }
 
+/* A request costs more than a window's bytes, unless the range is on its way already. */
+static BfStatus
+fill_remote(BfSource *s, int64_t pos, size_t len, BfError *err)
+{
+	if (!s->announced)
+		return fill_window(s, pos, len, err);
+	BF_TRY(grow_window(s, len, err));
+	return read_window(s, pos, len, err);
+}
+
 typedef BfStatus (*Fill)(BfSource *s, int64_t pos, size_t len, BfError *err);
 
 static BfStatus
@@ -284,7 +304,7 @@ look_at(BfSource *s, int64_t pos, size_t len, Fill fill, const uint8_t **p, BfEr
 		return BF_OK;
 	}
 	if (!in_window(s, pos, len))
-		BF_TRY(fill(s, pos, len, err));
+		BF_TRY((s->remote ? fill_remote : fill)(s, pos, len, err));
 	BF_ASSERT(in_window(s, pos, len) && s->window_len <= s->window_cap);
 	*p = s->window + (pos - s->window_pos);
 	s->window_used += len;
@@ -325,20 +345,20 @@ bf_source_read(BfSource *s, int64_t pos, void *buf, size_t len, BfError *err)
 }
 
 BfStatus
-bf_source_read_all(BfArena *a, const char *path, size_t bytes_max, BfIoCounters *counters,
-				   BfView *out, BfError *err)
+bf_source_read_file(BfArena *a, BfFileRef file, size_t bytes_max, BfIoCounters *counters,
+					BfView *out, BfError *err)
 {
 	BfSource *s;
 	uint8_t *bytes;
 	BfStatus status;
 
-	BF_TRY(bf_source_open(a, path, counters, &s, err));
+	BF_TRY(bf_source_open_file(a, file, counters, &s, err));
 	if ((uint64_t) s->size > bytes_max || s->size > UINT32_MAX)
 	{
 		bf_error(err, BF_ERR_LIMIT, "the file has %lld bytes, more than the limit of %zu",
 				 (long long) s->size, bytes_max);
 		bf_source_close(s);
-		return bf_error_object(err, path);
+		return bf_error_object(err, file.uri);
 	}
 	bytes = bf_arena_alloc(a, (size_t) s->size);
 	status = bytes != NULL ? read_host(s, 0, bytes, (size_t) s->size, err)
@@ -347,4 +367,11 @@ bf_source_read_all(BfArena *a, const char *path, size_t bytes_max, BfIoCounters 
 	BF_TRY(status);
 	*out = (BfView){bytes, (uint32_t) s->size};
 	return BF_OK;
+}
+
+BfStatus
+bf_source_read_all(BfArena *a, const char *path, size_t bytes_max, BfIoCounters *counters,
+				   BfView *out, BfError *err)
+{
+	return bf_source_read_file(a, bf_file_ref(NULL, path), bytes_max, counters, out, err);
 }

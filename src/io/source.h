@@ -1,14 +1,14 @@
 /*
  * io/source.h: a byte source that is read by position.
  *
- * One interface over local files now and object stores later. Small reads are served from a
+ * One interface over the files of any store and over memory. Small reads are served from a
  * read-ahead window of 256 KiB or more, as long as enough of it is used; large ones go straight
  * to the caller's memory. Counters tell EXPLAIN what was really read.
  */
 #ifndef BF_IO_SOURCE_H
 #define BF_IO_SOURCE_H
 
-#include "base/bytes.h"
+#include "store/store.h"
 
 typedef struct BfSource BfSource;
 
@@ -21,7 +21,10 @@ typedef struct BfIoCounters
 	int64_t footers_cached; /* of files that were opened: known from an earlier scan */
 } BfIoCounters;
 
-/* Opens a local file; closed with the arena. `counters` may be NULL; it is added to. */
+/* Closed with the arena. `counters` may be NULL; it is added to. */
+extern BfStatus bf_source_open_file(BfArena *a, BfFileRef file, BfIoCounters *counters,
+									BfSource **out, BfError *err) BF_MUST_CHECK;
+/* The same for what is never in a store: live ledgers and brokers' directories. */
 extern BfStatus bf_source_open(BfArena *a, const char *path, BfIoCounters *counters, BfSource **out,
 							   BfError *err) BF_MUST_CHECK;
 /* A source over bytes in memory (tests, fuzzing); borrowed. */
@@ -29,6 +32,11 @@ extern BfStatus bf_source_memory(BfArena *a, const void *bytes, size_t n, const 
 								 BfSource **out, BfError *err) BF_MUST_CHECK;
 
 extern const char *bf_source_name(const BfSource *s);
+/* Does each read wait for a network? */
+extern bool bf_source_is_remote(const BfSource *s);
+/* Announces ranges that will be read, in that order. From then on a remote source reads exactly
+ * what it is asked for. Other sources ignore it. */
+extern void bf_source_announce(BfSource *s, const BfStoreRange *ranges, int32_t n);
 /* The size at open; later growth is not seen unless refreshed. Refreshing also forgets what was
  * read ahead: the bytes past a ledger's committed end may have been cut and written anew. */
 extern int64_t bf_source_size(const BfSource *s);
@@ -46,6 +54,10 @@ extern BfStatus bf_source_window(BfSource *s, int64_t pos, size_t len, const uin
 extern BfStatus
 bf_source_peek(BfSource *s, int64_t pos, size_t len, const uint8_t **p, BfError *err) BF_MUST_CHECK;
 /* The whole file into the arena, at most bytes_max. */
+extern BfStatus
+bf_source_read_file(BfArena *a, BfFileRef file, size_t bytes_max, BfIoCounters *counters,
+					BfView *out, BfError *err) BF_MUST_CHECK;
+/* The same for what is never in a store. */
 extern BfStatus bf_source_read_all(BfArena *a, const char *path, size_t bytes_max,
 								   BfIoCounters *counters, BfView *out, BfError *err) BF_MUST_CHECK;
 

@@ -44,6 +44,7 @@ read_footer(BfParquetFile *f, BfError *err)
 
 	BF_DATA(err, size >= FILE_BYTES_MIN, 0, "not a Parquet file: only %lld bytes",
 			(long long) size);
+	bf_source_announce(f->source, &(BfStoreRange){size - tail, tail}, 1);
 	BF_TRY(bf_source_window(f->source, size - tail, (size_t) tail, &p, err));
 	if (memcmp(p + tail - 4, "PARE", 4) == 0)
 		BF_FAIL_AT(err, BF_ERR_UNSUPPORTED, size - 4, "the file's footer is encrypted");

@@ -5,6 +5,7 @@
 
 #include "base/sort.h"
 #include "log/rangeset.h"
+#include "store/uri.h"
 
 #define BYTES_MAX ((size_t) 1 << 30)
 
@@ -73,7 +74,8 @@ put_source(BfBuffer *b, const BfScanSource *s, BfError *err)
 	BF_TRY(bf_buffer_varint(b, s->counted, err));
 	BF_TRY(bf_buffer_varint(b, s->partition, err));
 	BF_TRY(bf_buffer_varint(b, s->offset_start, err));
-	return bf_buffer_varint(b, s->offset_end, err);
+	BF_TRY(bf_buffer_varint(b, s->offset_end, err));
+	return bf_is_uri(s->path) ? put_text(b, s->version, err) : BF_OK;
 }
 
 BfStatus
@@ -211,7 +213,9 @@ get_source(BfArena *a, BfCursor *c, BfScanSource *s, BfError *err)
 	BF_TRY(get_number(c, INT32_MIN, INT32_MAX, "number of a partition", &partition, err));
 	s->partition = (int32_t) partition;
 	BF_TRY(get_number(c, -1, INT64_MAX, "start of a partition", &s->offset_start, err));
-	return get_number(c, -1, INT64_MAX, "end of a partition", &s->offset_end, err);
+	BF_TRY(get_number(c, -1, INT64_MAX, "end of a partition", &s->offset_end, err));
+	s->version = NULL;
+	return bf_is_uri(s->path) ? get_text(a, c, "version of a source", &s->version, err) : BF_OK;
 }
 
 static BfStatus

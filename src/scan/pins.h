@@ -12,7 +12,8 @@
  *   pins     "BFP2", flags, metadata path, snapshot
  *            number of ledgers, of each: id less that of the one before, place, path, end, tail,
  *              bytes, number of lost ranges, of each: first, last
- *            number of sources, of each: path, bytes, rows, counted, partition, start, end
+ *            number of sources, of each: path, bytes, rows, counted, partition, start, end,
+ *              and version if the path is a URI
  *            if a flag says so: number of the kind's own bytes, the bytes
  *
  * Bytes come from this library, and are checked all the same: a reader of other bytes fails with
@@ -53,6 +54,7 @@ typedef struct BfScanSource
 	int32_t partition;	  /* of a log */
 	int64_t offset_start; /* of a log: the first that may be there; -1 = nothing is */
 	int64_t offset_end;	  /* of a log: exclusive end of what is read; -1 = not fixed yet */
+	const char *version;  /* of a file in a store, as it was listed; else NULL */
 } BfScanSource;
 
 typedef struct BfScanPins

@@ -125,6 +125,15 @@ bf_store_check(BfArena *a, const BfStore *store, const char *uri, BfError *err)
 	return resolve(a, store, uri, &parsed, &driver, err);
 }
 
+bool
+bf_store_lists_location(BfArena *a, const BfStore *store, const char *uri)
+{
+	BfError ignored;
+
+	return store != NULL && store->config.settings.allowed_locations != NULL && bf_is_uri(uri) &&
+		   bf_store_check(a, store, uri, &ignored) == BF_OK;
+}
+
 static BfStatus
 read_only(const BfUri *uri, BfError *err)
 {
@@ -188,7 +197,7 @@ bf_store_refresh_size(BfStoreFile *f, BfError *err)
 	return BF_OK;
 }
 
-void
+bool
 bf_store_prefetch(BfStoreFile *f, const BfStoreRange *ranges, int32_t n)
 {
 	BfStoreRange clipped[RANGES_AT_ONCE];
@@ -196,7 +205,7 @@ bf_store_prefetch(BfStoreFile *f, const BfStoreRange *ranges, int32_t n)
 
 	if (f->file == NULL || f->driver->prefetch == NULL ||
 		f->ref.store->host->prefetch_bytes_max == 0)
-		return;
+		return false;
 	for (int32_t i = 0; i < n; i++)
 	{
 		BfStoreRange r = ranges[i];
@@ -210,6 +219,7 @@ bf_store_prefetch(BfStoreFile *f, const BfStoreRange *ranges, int32_t n)
 			used = 0;
 		}
 	}
+	return true;
 }
 
 BfStatus

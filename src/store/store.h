@@ -40,7 +40,8 @@ typedef struct BfStoreHost
 	int64_t prefetch_bytes_max; /* announced bytes that may be held in memory; 0 = no prefetching */
 	const char *test_dir;		/* of the test driver; NULL = it refuses all calls */
 	const char *test_faults;	/* see store/test/test.h */
-	void *shared;				/* the network drivers' own: connections, regions, tokens */
+	_Atomic int64_t test_requests;
+	void *shared; /* the network drivers' own: connections, regions, tokens */
 } BfStoreHost;
 
 /* Requests to stores other than the local one. Drivers add to them from any thread. */
@@ -118,9 +119,25 @@ bf_file_ref_immutable(BfStore *store, const char *uri, int64_t size)
 					   .immutable = true};
 }
 
+/* A file as stat or list found it. The reference borrows the version. */
+static inline BfFileRef
+bf_file_ref_listed(BfStore *store, const char *uri, const BfStoreInfo *info)
+{
+	if (info->file.kind != BF_PATH_FILE)
+		return bf_file_ref(store, uri);
+	return (BfFileRef){.store = store,
+					   .uri = uri,
+					   .size = info->file.size,
+					   .version = info->version[0] != '\0' ? info->version : NULL};
+}
+
 /* Is the scheme known, and the URI among the allowed locations? Every call below checks this. */
 extern BfStatus
 bf_store_check(BfArena *a, const BfStore *store, const char *uri, BfError *err) BF_MUST_CHECK;
+
+/* The same check, for a name that a table's metadata has outside the table's own places: there, a
+ * server without allowed_locations allows nothing. */
+extern bool bf_store_lists_location(BfArena *a, const BfStore *store, const char *uri);
 
 /* The file is closed with the arena. No request is made if the size is known. */
 extern BfStatus
@@ -129,8 +146,8 @@ extern int64_t bf_store_size(const BfStoreFile *f);
 /* For a local file that grows or shrinks. An object keeps its size. */
 extern BfStatus bf_store_refresh_size(BfStoreFile *f, BfError *err) BF_MUST_CHECK;
 /* Announces ranges that will be read, through this file or another one of the same store and URI.
- * Ranges are clipped to the file. */
-extern void bf_store_prefetch(BfStoreFile *f, const BfStoreRange *ranges, int32_t n);
+ * Ranges are clipped to the file. Returns false if nothing is fetched ahead for this file. */
+extern bool bf_store_prefetch(BfStoreFile *f, const BfStoreRange *ranges, int32_t n);
 /* Exactly len bytes, which the caller has checked against the size. */
 extern BfStatus
 bf_store_read(BfStoreFile *f, int64_t pos, void *buf, size_t len, BfError *err) BF_MUST_CHECK;

@@ -29,10 +29,8 @@ bf_uri_parse(BfArena *a, const char *name, BfUri *out, BfError *err)
 	char *scheme;
 
 	*out = (BfUri){.text = name, .scheme = "", .authority = "", .key = name};
-	if (name[0] == '/')
-		return BF_OK;
 	if (n == 0)
-		BF_FAIL(err, BF_ERR_VALUE, "\"%.200s\" is neither an absolute path nor a URI", name);
+		return BF_OK;
 	authority = name + n + 3;
 	length = strcspn(authority, "/");
 	if (length == 0)

@@ -22,7 +22,7 @@ typedef struct BfUri
 
 /* Does the name begin with a scheme and "://"? */
 extern bool bf_is_uri(const char *name);
-/* BF_ERR_VALUE for a relative path and for a URI without authority. */
+/* BF_ERR_VALUE for a URI without authority. */
 extern BfStatus bf_uri_parse(BfArena *a, const char *name, BfUri *out, BfError *err) BF_MUST_CHECK;
 
 #endif

@@ -214,7 +214,7 @@ write_parquet(const char *path, const MadeColumn *columns, int64_t n_columns, in
 
 	bf_buffer_init(&b, test_host(), (size_t) 1 << 30);
 	if (made_parquet(&b, &file, &test_err) != BF_OK ||
-		bf_publish_bytes(large.arena, path, b.data, b.len, &test_err) != BF_OK)
+		bf_publish_bytes(large.arena, NULL, path, b.data, b.len, &test_err) != BF_OK)
 		test_fail(__FILE__, __LINE__, "%s: %s", test_err.object, test_err.text);
 	n = (int64_t) b.len;
 	bf_buffer_free(&b);
@@ -407,7 +407,7 @@ deletion_vector(int64_t file)
 	f.length = sizeof bytes - 4;
 	f.size = sizeof bytes;
 	if (is_real(file) &&
-		bf_publish_bytes(large.arena, f.path, bytes, sizeof bytes, &test_err) != BF_OK)
+		bf_publish_bytes(large.arena, NULL, f.path, bytes, sizeof bytes, &test_err) != BF_OK)
 		test_fail(__FILE__, __LINE__, "%s: %s", test_err.object, test_err.text);
 	return f;
 }

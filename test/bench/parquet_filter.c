@@ -105,7 +105,7 @@ bench(const BfHost *host, char **args, int n_names, BfError *err)
 	int32_t columns[64];
 	BfProjection p = {.schema = &schema, .fields = columns};
 
-	BF_TRY(bf_exec_parquet_open(a, args[-1], NULL, &f, err));
+	BF_TRY(bf_exec_parquet_open(a, bf_file_ref(NULL, args[-1]), NULL, &f, err));
 	schema = *bf_parquet_schema(f);
 	pred.field = bf_schema_find_name(&schema, args[0]);
 	for (int i = 0; i < n_names && i < 64; i++)

@@ -222,7 +222,7 @@ run(const BfHost *host, const char *from, const char *to, Settings *s, BfError *
 		   (long long) file.bytes, file.n_row_groups, best, (double) rows.n / best / 1e6);
 	if (to != NULL)
 	{
-		BF_TRY(bf_publish_begin(a, to, &p, err));
+		BF_TRY(bf_publish_begin(a, NULL, to, &p, err));
 		BF_TRY(bf_publish_write(p, out.data, out.len, err));
 		BF_TRY(bf_publish_finish(p, err));
 	}

@@ -132,7 +132,8 @@ check_all_deleted(BfArena *a, const File *f, BfDeletes *d)
 	schema.fields = (BfField *) (uintptr_t) bf_deletes_fields(d, &schema.n_fields);
 	p.n_fields = schema.n_fields;
 	if (f->avro)
-		FUZZ_CHECK(bf_exec_avro_reader(a, f->path, &p, NULL, NULL, &reader, &err) == BF_OK);
+		FUZZ_CHECK(bf_exec_avro_reader(a, bf_file_ref(NULL, f->path), &p, NULL, NULL, &reader,
+									   &err) == BF_OK);
 	else
 		FUZZ_CHECK(bf_exec_parquet_reader_over(a, f->parquet, &p, NULL, 0, -1, NULL, &reader,
 											   &err) == BF_OK);
@@ -193,7 +194,7 @@ open_file(BfArena *a, File *f)
 
 	if (!f->avro)
 	{
-		if (bf_exec_parquet_open(a, f->path, NULL, &f->parquet, &err) != BF_OK ||
+		if (bf_exec_parquet_open(a, bf_file_ref(NULL, f->path), NULL, &f->parquet, &err) != BF_OK ||
 			bf_parquet_n_rows(f->parquet) > ROWS_MAX)
 			return false;
 		f->schema = bf_parquet_schema(f->parquet);

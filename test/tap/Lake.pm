@@ -12,7 +12,7 @@ use PostgreSQL::Test::Cluster;
 use PostgreSQL::Test::Utils;
 use Test::More;
 
-our @EXPORT = qw(rows_in_files new_lake build_forget start_forgetful crash outcome start_script finish_script differences troubles);
+our @EXPORT = qw(rows_in_files lakes_in_store new_lake build_forget start_forgetful crash outcome start_script finish_script differences troubles);
 
 my $in_files = 0;
 
@@ -21,6 +21,14 @@ sub rows_in_files
 {
 	$in_files = 1;
 	return;
+}
+
+my $store;
+
+# Servers that are made from now on share one test store, and new_lake() puts its warehouse there. Returns the directory of its buckets.
+sub lakes_in_store
+{
+	return $store //= PostgreSQL::Test::Utils::tempdir();
 }
 
 # One initdb serves all tests: the first cluster of each is a copy. Further ones need system identifiers of their own.
@@ -53,6 +61,7 @@ sub copy_or_run
 		$params{extra} = [ @{ $params{extra} // [] }, '-U', 'postgres' ];
 		$init->($self, %params);
 		$self->append_conf('postgresql.conf', "bifang.log_storage = files\nbifang.tail_limit = 0") if $in_files;
+		$self->append_conf('postgresql.conf', "bifang.test_store = '$store'") if $store;
 		return;
 	};
 	$ENV{PGUSER} = 'postgres';
@@ -64,6 +73,8 @@ sub new_lake
 {
 	my ($name, %settings) = @_;
 	my $node = PostgreSQL::Test::Cluster->new($name);
+
+	$settings{options} //= "warehouse 'bifang-test://lake/$name'" if $store;
 	my $options = $settings{options} ? 'OPTIONS (' . delete($settings{options}) . ')' : '';
 
 	$node->init(@{ delete $settings{init} // [] });

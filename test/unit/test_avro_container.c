@@ -449,7 +449,7 @@ TEST(avro_container_faults)
 	BfView file;
 
 	REQUIRE_OK(write_file(keep, BF_CODEC_DEFLATE, 5000, &file));
-	REQUIRE_OK(bf_publish_bytes(keep, path, file.ptr, file.len, &test_err));
+	REQUIRE_OK(bf_publish_bytes(keep, NULL, path, file.ptr, file.len, &test_err));
 	for (size_t f = 0; f < sizeof faults / sizeof *faults; f++)
 	{
 		bool fired = true;

@@ -97,7 +97,7 @@ end_file(BfAvroWriter *w, const char *name)
 	BfView bytes = {NULL, 0};
 
 	ok(bf_avro_writer_finish(w, &bytes, &test_err));
-	ok(bf_publish_bytes(test_arena(), test_path(name), bytes.ptr, bytes.len, &test_err));
+	ok(bf_publish_bytes(test_arena(), NULL, test_path(name), bytes.ptr, bytes.len, &test_err));
 	return bytes;
 }
 
@@ -211,7 +211,7 @@ read_with(BfArena *a, const char *path, const BfField *fields, int32_t n,
 
 	text[0] = '\0';
 	bf_error_clear(&test_err);
-	BF_TRY(bf_exec_avro_reader(a, path, &p, constants, NULL, &r, &test_err));
+	BF_TRY(bf_exec_avro_reader(a, bf_file_ref(NULL, path), &p, constants, NULL, &r, &test_err));
 	EXPECT_STR(r->name(r), path);
 	return add_rows(a, r, fields, n, text, size);
 }
@@ -485,8 +485,8 @@ TEST(exec_avro_counts)
 	const BfBatch *b;
 
 	make_nested("a.avro", BF_CODEC_NONE);
-	REQUIRE_OK(
-		bf_exec_avro_reader(test_arena(), test_path("a.avro"), &p, NULL, NULL, &r, &test_err));
+	REQUIRE_OK(bf_exec_avro_reader(test_arena(), bf_file_ref(NULL, test_path("a.avro")), &p, NULL,
+								   NULL, &r, &test_err));
 	REQUIRE_OK(r->next(r, &b, &test_err));
 	REQUIRE(b != NULL);
 	EXPECT_EQ(b->n_rows, 3);
@@ -701,8 +701,8 @@ TEST(exec_avro_batches)
 		end_row(w);
 	}
 	end_file(w, "a.avro");
-	REQUIRE_OK(
-		bf_exec_avro_reader(test_arena(), test_path("a.avro"), &p, NULL, NULL, &r, &test_err));
+	REQUIRE_OK(bf_exec_avro_reader(test_arena(), bf_file_ref(NULL, test_path("a.avro")), &p, NULL,
+								   NULL, &r, &test_err));
 	for (;;)
 	{
 		REQUIRE_OK(r->next(r, &b, &test_err));

@@ -35,7 +35,7 @@ there_and_back(BfDeleteKind kind, const BfRows *rows)
 	BfRows again;
 
 	REQUIRE_OK((kind == BF_DELETE_VECTOR ? bf_delete_write_vector : bf_delete_write_positions)(
-		a, source.path, data, rows, &is, &test_err));
+		a, NULL, source.path, data, rows, &is, &test_err));
 	source.length = is.vector_length;
 	source.record_count = is.rows;
 	REQUIRE_OK(bf_delete_cache_new(a, &options, &cache, &test_err));

@@ -120,7 +120,8 @@ read_rows(BfArena *a, const char *path, const int32_t *ids, int32_t n, Rows *r, 
 	r->n = 0;
 	r->n_cols = n;
 	BF_NEW(a, r->values, ROWS * n, err);
-	BF_TRY(bf_exec_parquet_reader(a, path, &projection, NULL, 0, -1, NULL, NULL, &reader, err));
+	BF_TRY(bf_exec_parquet_reader(a, bf_file_ref(NULL, path), &projection, NULL, 0, -1, NULL, NULL,
+								  &reader, err));
 	for (;;)
 	{
 		const BfBatch *b;
@@ -192,8 +193,8 @@ apply(BfArena *a, BfDeletes *d, int32_t rg_first, uint64_t *rows, BfError *err)
 		indexes[i] = i;
 	}
 	projection.fields = indexes;
-	BF_TRY(bf_exec_parquet_reader(a, DATA "data.parquet", &projection, NULL, rg_first, -1, NULL,
-								  NULL, &reader, err));
+	BF_TRY(bf_exec_parquet_reader(a, bf_file_ref(NULL, DATA "data.parquet"), &projection, NULL,
+								  rg_first, -1, NULL, NULL, &reader, err));
 	for (;;)
 	{
 		const BfBatch *b;
@@ -472,7 +473,8 @@ expect_positions(BfArena *a, const char *path, const char *data, uint64_t *rows)
 	int32_t n = 0;
 
 	memset(rows, 0xff, BF_VALIDITY_WORDS * sizeof *rows);
-	if (bf_exec_parquet_reader(a, path, &p, NULL, 0, -1, NULL, NULL, &reader, &test_err) != BF_OK)
+	if (bf_exec_parquet_reader(a, bf_file_ref(NULL, path), &p, NULL, 0, -1, NULL, NULL, &reader,
+							   &test_err) != BF_OK)
 		test_fail(__FILE__, __LINE__, "%s: %s", path, test_err.text);
 	for (;;)
 	{
@@ -726,8 +728,8 @@ TEST(deletes_counted)
 		{
 			BfParquetFile *f;
 
-			REQUIRE_OK(
-				bf_exec_parquet_open(test_arena(), sources[i % 3].path, NULL, &f, &test_err));
+			REQUIRE_OK(bf_exec_parquet_open(test_arena(), bf_file_ref(NULL, sources[i % 3].path),
+											NULL, &f, &test_err));
 			n = bf_parquet_n_rows(f);
 		}
 		for (int64_t says = -1; says <= n + 1; says++)

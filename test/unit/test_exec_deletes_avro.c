@@ -124,7 +124,7 @@ copy(BfArena *a, const char *parquet, const char *path, BfError *err)
 	BfBuffer *schema;
 	BfView bytes;
 
-	BF_TRY(bf_exec_parquet_open(a, parquet, NULL, &file, err));
+	BF_TRY(bf_exec_parquet_open(a, bf_file_ref(NULL, parquet), NULL, &file, err));
 	p.schema = bf_parquet_schema(file);
 	for (int32_t i = 0; i < p.schema->n_fields && i < 16; i++)
 		if (p.schema->fields[i].n_children == 0)
@@ -135,7 +135,7 @@ copy(BfArena *a, const char *parquet, const char *path, BfError *err)
 	BF_TRY(bf_avro_writer_new(a, (const char *) schema->data, &w, err));
 	BF_TRY(put_rows(w, r, err));
 	BF_TRY(bf_avro_writer_finish(w, &bytes, err));
-	return bf_publish_bytes(a, path, bytes.ptr, bytes.len, err);
+	return bf_publish_bytes(a, NULL, path, bytes.ptr, bytes.len, err);
 }
 
 const char *

@@ -205,8 +205,8 @@ read_file(Table *t, BfDeleteCache *c, const BfIceDataFile *f, Result *r, BfError
 	for (int32_t i = 0; i < schema.n_fields; i++)
 		indexes[i] = i;
 	projection.fields = indexes;
-	BF_TRY(bf_exec_parquet_reader(a, f->path, &projection, &constants, 0, -1, NULL, NULL, &reader,
-								  err));
+	BF_TRY(bf_exec_parquet_reader(a, bf_file_ref(NULL, f->path), &projection, &constants, 0, -1,
+								  NULL, NULL, &reader, err));
 	return read_batches(t, reader, d, r, err);
 }
 
@@ -223,7 +223,7 @@ read_table(BfArena *a, const char *metadata, bool scopes, Result *r, BfDeleteCou
 	BfIceScan scan = {0};
 
 	memset(r, 0, sizeof *r);
-	BF_TRY(bf_ice_load(a, metadata, NULL, &t.ice, err));
+	BF_TRY(bf_ice_load(a, NULL, metadata, NULL, &t.ice, err));
 	BF_TRY(bf_ice_at_resolve(t.ice, &at, &t.point, err));
 	scan.point = t.point;
 	BF_TRY(bf_ice_plan_scan(a, t.ice, &scan, &plan, err));
@@ -339,7 +339,7 @@ TEST(deletes_corpus)
 		tables++;
 	}
 	snprintf(path, sizeof path, "%s/spark/t/mor2", corpus);
-	REQUIRE_OK(bf_ice_find_metadata(test_arena(), path, &metadata, &test_err));
+	REQUIRE_OK(bf_ice_find_metadata(test_arena(), NULL, path, &metadata, &test_err));
 	check_table("t.mor2", metadata, json_object_get(spark, "t.mor2"), &sum);
 	printf("  %d tables with deletes: %lld files, %lld positions, %lld keys\n", tables + 1,
 		   (long long) sum.files_read, (long long) sum.positions, (long long) sum.keys);

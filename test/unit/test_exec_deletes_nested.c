@@ -87,7 +87,7 @@ key_file(const char *name, bool st, int64_t x, const char *z)
 	if (s == BF_OK)
 		s = bf_avro_writer_finish(w, &bytes, &test_err);
 	if (s == BF_OK)
-		s = bf_publish_bytes(a, path, bytes.ptr, bytes.len, &test_err);
+		s = bf_publish_bytes(a, NULL, path, bytes.ptr, bytes.len, &test_err);
 	if (s != BF_OK)
 		test_fail(__FILE__, __LINE__, "%s", test_err.text);
 	return path;
@@ -119,7 +119,7 @@ rows_left(const char *path, const BfDeleteSource *source, char *out)
 	options.arg = metadata;
 	BF_TRY(bf_delete_cache_new(a, &options, &c, &test_err));
 	BF_TRY(bf_deletes_load(a, c, path, 1, source, 1, &filter.deletes, &test_err));
-	BF_TRY(bf_exec_parquet_open(a, path, NULL, &f, &test_err));
+	BF_TRY(bf_exec_parquet_open(a, bf_file_ref(NULL, path), NULL, &f, &test_err));
 	BF_TRY(bf_exec_parquet_reader_filtered(a, f, &p, NULL, 0, -1, &filter, NULL, &r, &test_err));
 	for (;;)
 	{

@@ -32,7 +32,7 @@ rows_of(BfFooterCache *c, const char *path, bool *found)
 	BfParquetFile *file;
 	int64_t n = -1;
 
-	if (bf_footer_open(c, a, path, &io, &file, &test_err) == BF_OK)
+	if (bf_footer_open(c, a, bf_file_ref(NULL, path), &io, &file, &test_err) == BF_OK)
 		n = bf_parquet_n_rows(file) * 1000 + bf_parquet_schema(file)->n_fields;
 	*found = io.footers_cached > 0;
 	bf_arena_free(a);
@@ -94,7 +94,8 @@ TEST(exec_footer_cache_bounded)
 	REQUIRE_OK(bf_footer_cache_new(test_host(), bytes_max, &c, &test_err));
 	host->clock_us = test_host()->now_us(test_host()) + INT64_C(86400) * 1000000;
 	for (int i = 0; i < 2; i++)
-		REQUIRE_OK(bf_footer_open(c, test_arena(), sources[i], NULL, &open[i], &test_err));
+		REQUIRE_OK(bf_footer_open(c, test_arena(), bf_file_ref(NULL, sources[i]), NULL, &open[i],
+								  &test_err));
 	/* Twice as many files as fit. A footer's size depends on how the build allocates arenas. */
 	REQUIRE(bf_footer_cache_bytes(c) > 0);
 	n_files = 4 * (int) (bytes_max / bf_footer_cache_bytes(c) + 1);
@@ -135,8 +136,8 @@ TEST(exec_footer_cache_faults)
 					BfArena *a = bf_arena_new(test_host(), "scan", (size_t) 1 << 26);
 					BfParquetFile *file;
 
-					if (a != NULL &&
-						bf_footer_open(c, a, sources[i % 2], NULL, &file, &test_err) == BF_OK)
+					if (a != NULL && bf_footer_open(c, a, bf_file_ref(NULL, sources[i % 2]), NULL,
+													&file, &test_err) == BF_OK)
 						EXPECT(bf_parquet_n_rows(file) > 0);
 					bf_arena_free(a);
 				}
@@ -163,13 +164,13 @@ TEST(exec_footer_peek)
 	place(0, path, false);
 	REQUIRE_OK(test_host()->stat(test_host(), path, &info, &test_err));
 	host->clock_us = test_host()->now_us(test_host()) + INT64_C(86400) * 1000000;
-	EXPECT(bf_footer_peek(NULL, path, info.size) == NULL);
-	EXPECT(bf_footer_peek(c, path, info.size) == NULL);
+	EXPECT(bf_footer_peek(NULL, NULL, path, info.size) == NULL);
+	EXPECT(bf_footer_peek(c, NULL, path, info.size) == NULL);
 	rows = rows_of(c, path, &found);
-	file = bf_footer_peek(c, path, info.size);
+	file = bf_footer_peek(c, NULL, path, info.size);
 	REQUIRE(file != NULL);
 	EXPECT_EQ(bf_parquet_n_rows(file), rows / 1000);
-	EXPECT(bf_footer_peek(c, path, info.size + 1) == NULL);
-	EXPECT(bf_footer_peek(c, sources[0], info.size) == NULL);
+	EXPECT(bf_footer_peek(c, NULL, path, info.size + 1) == NULL);
+	EXPECT(bf_footer_peek(c, NULL, sources[0], info.size) == NULL);
 	bf_footer_cache_free(c);
 }

@@ -106,7 +106,7 @@ open_case(BfArena *a, const char *name, Case *c)
 
 	memset(c, 0, sizeof *c);
 	snprintf(path, sizeof path, DIR "%s.parquet", name);
-	BF_TRY(bf_exec_parquet_open(a, path, NULL, &c->file, &test_err));
+	BF_TRY(bf_exec_parquet_open(a, bf_file_ref(NULL, path), NULL, &c->file, &test_err));
 	c->projection.schema = bf_parquet_schema(c->file);
 	c->projection.fields = c->fields;
 	c->projection.n_fields = c->projection.schema->n_fields;

@@ -98,8 +98,8 @@ offload(void)
 
 	check(bf_exec_ledger_schema_text(test_arena(), &ledger_schema, &json, &test_err));
 	check(bf_exec_offload_rows(test_arena(), json, KEY_ID, &rows, &test_err));
-	check(bf_offload_write_shown(test_arena(), ledger.dir, NULL, ledger.n, json, &rows, path, NULL,
-								 &test_err));
+	check(bf_offload_write_shown(test_arena(), ledger.dir, NULL, ledger.n, json, &rows, NULL, path,
+								 NULL, &test_err));
 	return path;
 }
 
@@ -123,9 +123,9 @@ look_with(const BfHost *host, const char *path, int32_t key)
 	if (a == NULL)
 		return BF_ERR_NOMEM;
 	counted = (BfLogCounters){0};
-	status =
-		bf_exec_ledger_reader_where(a, path == ledger.dir ? BF_LEDGER_LIVE : BF_LEDGER_OFFLOAD,
-									path, NULL, &all, &projection, &where, &counted, &r, &test_err);
+	status = bf_exec_ledger_reader_where(a, path == ledger.dir ? BF_LEDGER_LIVE : BF_LEDGER_OFFLOAD,
+										 bf_file_ref(NULL, path), NULL, &all, &projection, &where,
+										 &counted, &r, &test_err);
 	while (status == BF_OK && (status = r->next(r, &b, &test_err)) == BF_OK && b != NULL)
 		for (int32_t i = 0; i < b->n_rows; i++)
 			missing -= ledger.keys[b->entry[i]] == key;

@@ -185,7 +185,8 @@ check_read(BfLedgerPlace place, const char *path, const BfRangeSet *ranges, cons
 	int64_t n = 0;
 	BfReader *r = NULL;
 	const BfBatch *b = NULL;
-	BfStatus s = bf_exec_ledger_reader(a, place, path, NULL, ranges, &p, NULL, &r, &test_err);
+	BfStatus s = bf_exec_ledger_reader(a, place, bf_file_ref(NULL, path), NULL, ranges, &p, NULL,
+									   &r, &test_err);
 	bool ok = true;
 
 	while (s == BF_OK && ok)
@@ -301,7 +302,8 @@ TEST(exec_ledger_offloaded)
 									  &bytes, &test_err));
 		json = bf_arena_strndup(a, (const char *) bytes.ptr, bytes.len);
 		REQUIRE_OK(bf_offload_write(a, dir, NULL, n, json, path, &size, &test_err));
-		REQUIRE_OK(bf_exec_ledger_schema(a, BF_LEDGER_OFFLOAD, path, NULL, &schema, &test_err));
+		REQUIRE_OK(bf_exec_ledger_schema(a, BF_LEDGER_OFFLOAD, bf_file_ref(NULL, path), NULL,
+										 &schema, &test_err));
 		EXPECT_EQ(schema->schema_id, 3);
 		REQUIRE(check_place(a, BF_LEDGER_OFFLOAD, path, n, long_text));
 	}
@@ -326,7 +328,8 @@ drain(BfArena *a, const char *dir, const BfRangeSet *ranges, const BfProjection 
 
 	*n = 0;
 	bf_error_clear(&test_err);
-	BF_TRY(bf_exec_ledger_reader(a, BF_LEDGER_LIVE, dir, NULL, ranges, p, NULL, &r, &test_err));
+	BF_TRY(bf_exec_ledger_reader(a, BF_LEDGER_LIVE, bf_file_ref(NULL, dir), NULL, ranges, p, NULL,
+								 &r, &test_err));
 	for (;;)
 	{
 		BF_TRY(r->next(r, &b, &test_err));
@@ -369,8 +372,8 @@ ledger_with_entries(BfArena *a, const BfRange *batches, int32_t n)
 	if (s == BF_OK)
 		s = bf_exec_ledger_create(a, dir, &schema, &test_err);
 	if (s == BF_OK)
-		s = bf_publish_bytes(a, bf_arena_printf(a, "%s/00000000000000000000.log", dir), out->data,
-							 out->len, &test_err);
+		s = bf_publish_bytes(a, NULL, bf_arena_printf(a, "%s/00000000000000000000.log", dir),
+							 out->data, out->len, &test_err);
 	if (s != BF_OK)
 		test_fail(__FILE__, __LINE__, "%s", test_err.text);
 	return dir;
@@ -470,8 +473,8 @@ TEST(exec_ledger_batch_sizes)
 	const BfBatch *b;
 	int n = 0;
 
-	REQUIRE_OK(
-		bf_exec_ledger_reader(a, BF_LEDGER_LIVE, dir, NULL, &ranges, &p, NULL, &r, &test_err));
+	REQUIRE_OK(bf_exec_ledger_reader(a, BF_LEDGER_LIVE, bf_file_ref(NULL, dir), NULL, &ranges, &p,
+									 NULL, &r, &test_err));
 	for (;;)
 	{
 		REQUIRE_OK(r->next(r, &b, &test_err));
@@ -511,8 +514,8 @@ TEST(exec_ledger_evolution)
 	BfReader *r;
 	const BfBatch *b;
 
-	REQUIRE_OK(
-		bf_exec_ledger_reader(a, BF_LEDGER_LIVE, dir, NULL, &ranges, &p, NULL, &r, &test_err));
+	REQUIRE_OK(bf_exec_ledger_reader(a, BF_LEDGER_LIVE, bf_file_ref(NULL, dir), NULL, &ranges, &p,
+									 NULL, &r, &test_err));
 	EXPECT_STR(r->name(r), dir);
 	for (;;)
 	{
@@ -623,8 +626,8 @@ TEST(exec_ledger_append_chosen_rows)
 	EXPECT_EQ(bf_arena_bytes(scratch), before);
 	REQUIRE_OK(bf_ledger_writer_sync(w, &test_err));
 
-	REQUIRE_OK(
-		bf_exec_ledger_reader(a, BF_LEDGER_LIVE, dir, NULL, &ranges, &p, NULL, &r, &test_err));
+	REQUIRE_OK(bf_exec_ledger_reader(a, BF_LEDGER_LIVE, bf_file_ref(NULL, dir), NULL, &ranges, &p,
+									 NULL, &r, &test_err));
 	REQUIRE_OK(r->next(r, &got, &test_err));
 	REQUIRE(got != NULL && got->n_rows == 3);
 	for (int32_t i = 0; i < 3; i++)
@@ -706,8 +709,8 @@ TEST(exec_ledger_bounds)
 
 	for (int32_t i = 0; i < 24; i++)
 		bf_bounds_init(&bounds[i], fields[i % 4].type, 64);
-	REQUIRE_OK(bf_exec_ledger_bounds(a, BF_LEDGER_LIVE, dir, NULL, &columns, shares, n_shares,
-									 bounds, &test_err));
+	REQUIRE_OK(bf_exec_ledger_bounds(a, BF_LEDGER_LIVE, bf_file_ref(NULL, dir), NULL, &columns,
+									 shares, n_shares, bounds, &test_err));
 	for (int32_t owner = 0; owner < 6; owner++)
 	{
 		check_owner(shares, n_shares, owner, &bounds[owner * 4]);
@@ -715,7 +718,7 @@ TEST(exec_ledger_bounds)
 	}
 	/* An entry that is not there is an error and no shorter answer. */
 	shares[0] = (BfLedgerShare){{19999, 20000}, 0};
-	EXPECT_FAIL(
-		bf_exec_ledger_bounds(a, BF_LEDGER_LIVE, dir, NULL, &columns, shares, 1, bounds, &test_err),
-		BF_ERR_CORRUPT, -1);
+	EXPECT_FAIL(bf_exec_ledger_bounds(a, BF_LEDGER_LIVE, bf_file_ref(NULL, dir), NULL, &columns,
+									  shares, 1, bounds, &test_err),
+				BF_ERR_CORRUPT, -1);
 }

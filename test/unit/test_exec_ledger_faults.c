@@ -52,7 +52,8 @@ read_back(BfArena *a, const char *dir, int64_t *n, int64_t *sum, BfError *err)
 	BfReader *r;
 	const BfBatch *b;
 
-	BF_TRY(bf_exec_ledger_reader(a, BF_LEDGER_LIVE, dir, NULL, &ranges, &p, NULL, &r, err));
+	BF_TRY(bf_exec_ledger_reader(a, BF_LEDGER_LIVE, bf_file_ref(NULL, dir), NULL, &ranges, &p, NULL,
+								 &r, err));
 	for (;;)
 	{
 		BF_TRY(r->next(r, &b, err));

@@ -107,8 +107,8 @@ count_read(const char *path, const BfLedgerWhere *where, const BfRangeSet *range
 	BfReader *r = NULL;
 	const BfBatch *b = NULL;
 	int64_t n = 0;
-	BfStatus s = bf_exec_ledger_reader_where(a, BF_LEDGER_OFFLOAD, path, NULL, ranges, &p, where,
-											 NULL, &r, &test_err);
+	BfStatus s = bf_exec_ledger_reader_where(a, BF_LEDGER_OFFLOAD, bf_file_ref(NULL, path), NULL,
+											 ranges, &p, where, NULL, &r, &test_err);
 
 	*n_matching = 0;
 	while (s == BF_OK)
@@ -282,8 +282,9 @@ TEST(exec_offload_bounds)
 	BfOffloadFile *f;
 
 	REQUIRE_OK(bf_exec_offload_rows(a, json, 0, &rows, &test_err));
-	REQUIRE_OK(bf_offload_write_shown(a, dir, NULL, ROWS, json, &rows, path, NULL, &test_err));
-	REQUIRE_OK(bf_offload_open(a, path, NULL, &f, &test_err));
+	REQUIRE_OK(
+		bf_offload_write_shown(a, dir, NULL, ROWS, json, &rows, NULL, path, NULL, &test_err));
+	REQUIRE_OK(bf_offload_open(a, bf_file_ref(NULL, path), NULL, &f, &test_err));
 	EXPECT_EQ(bf_offload_info(f)->n_index_blocks, 5);
 	check_cases(path, &whole, true);
 	check_cases(path, &ranges, true);
@@ -297,7 +298,8 @@ TEST(exec_offload_bounds)
 	{
 		rows = (BfOffloadRows){(void *) (uintptr_t) &junk[i], see_nothing, put_junk, NULL};
 		path = test_path(bf_arena_printf(a, "junk%zu.bfo", i));
-		REQUIRE_OK(bf_offload_write_shown(a, dir, NULL, ROWS, json, &rows, path, NULL, &test_err));
+		REQUIRE_OK(
+			bf_offload_write_shown(a, dir, NULL, ROWS, json, &rows, NULL, path, NULL, &test_err));
 		check_cases(path, &ranges, false);
 		EXPECT_EQ(remove(path), 0);
 	}

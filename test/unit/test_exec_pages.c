@@ -110,7 +110,8 @@ scan(const Caches *c, const Asked *q, BfParquetCounters *n)
 	memset(n, 0, sizeof *n);
 	for (int i = 0; i < 2 && status == BF_OK; i++)
 	{
-		status = bf_footer_open(i == 0 ? c->footers : NULL, a, q->path, NULL, &f[i], &test_err);
+		status = bf_footer_open(i == 0 ? c->footers : NULL, a, bf_file_ref(NULL, q->path), NULL,
+								&f[i], &test_err);
 		if (status != BF_OK)
 			break;
 		bf_parquet_verify_checksums(f[i], !q->unverified);

@@ -69,8 +69,8 @@ read_file(Totals *t, const char *path)
 {
 	BfArena *a = bf_arena_new(test_host(), "test", (size_t) 256 << 20);
 	BfReader *r;
-	BfStatus status =
-		bf_exec_parquet_reader(a, path, t->projection, NULL, 0, -1, NULL, NULL, &r, &test_err);
+	BfStatus status = bf_exec_parquet_reader(a, bf_file_ref(NULL, path), t->projection, NULL, 0, -1,
+											 NULL, NULL, &r, &test_err);
 
 	if (status == BF_OK)
 		status = read_all(r, t);
@@ -171,8 +171,8 @@ first_row(const char *path, const BfField *fields, int32_t n, const BfConstants 
 
 	memcpy(copy, fields, (size_t) n * sizeof *fields);
 	*rows = 0;
-	BF_TRY(bf_exec_parquet_reader(test_arena(), path, &p, constants, 0, -1, NULL, NULL, &r,
-								  &test_err));
+	BF_TRY(bf_exec_parquet_reader(test_arena(), bf_file_ref(NULL, path), &p, constants, 0, -1, NULL,
+								  NULL, &r, &test_err));
 	EXPECT_STR(r->name(r), path);
 	for (;;)
 	{
@@ -291,7 +291,8 @@ TEST(exec_parquet_by_position)
 	BfReader *r;
 	BfValue v;
 
-	REQUIRE_OK(bf_exec_parquet_open(test_arena(), WITHOUT_IDS, NULL, &f, &test_err));
+	REQUIRE_OK(
+		bf_exec_parquet_open(test_arena(), bf_file_ref(NULL, WITHOUT_IDS), NULL, &f, &test_err));
 	file = bf_parquet_schema(f);
 	field.id = bf_schema_find_name(file, "i32_plain") + 1;
 	REQUIRE_OK(first_row(WITHOUT_IDS, &field, 1, NULL, &v, &rows));
@@ -352,7 +353,7 @@ TEST(exec_parquet_work_units)
 	int64_t sum = 0;
 	int64_t rows = 0;
 
-	REQUIRE_OK(bf_exec_parquet_open(test_arena(), WITH_IDS, &io, &f, &test_err));
+	REQUIRE_OK(bf_exec_parquet_open(test_arena(), bf_file_ref(NULL, WITH_IDS), &io, &f, &test_err));
 	REQUIRE_OK(
 		bf_exec_parquet_reader_over(test_arena(), f, &p, NULL, 0, 0, &counters, &r, &test_err));
 	/* Any order, one at a time. */
@@ -418,8 +419,8 @@ TEST(exec_parquet_int96_range)
 		return;
 	}
 	snprintf(path, sizeof path, "%s/parquet-testing/data/int96_from_spark.parquet", test_corpus());
-	REQUIRE_OK(
-		bf_exec_parquet_reader(test_arena(), path, &p, NULL, 0, -1, NULL, NULL, &r, &test_err));
+	REQUIRE_OK(bf_exec_parquet_reader(test_arena(), bf_file_ref(NULL, path), &p, NULL, 0, -1, NULL,
+									  NULL, &r, &test_err));
 	REQUIRE_OK(r->next(r, &b, &test_err));
 	EXPECT_EQ(b->n_rows, 6);
 	for (int32_t i = 0; i < 6; i++)
@@ -429,8 +430,8 @@ TEST(exec_parquet_int96_range)
 	}
 	/* As nanoseconds the last one is out of range. */
 	field.type = BF_TYPE(TIMESTAMP_NS);
-	REQUIRE_OK(
-		bf_exec_parquet_reader(test_arena(), path, &p, NULL, 0, -1, NULL, NULL, &r, &test_err));
+	REQUIRE_OK(bf_exec_parquet_reader(test_arena(), bf_file_ref(NULL, path), &p, NULL, 0, -1, NULL,
+									  NULL, &r, &test_err));
 	EXPECT_FAIL(r->next(r, &b, &test_err), BF_ERR_VALUE, -1);
 	EXPECT_STR(test_err.column, "a");
 }

@@ -60,7 +60,8 @@ rows_of(const char *path, const BfField *fields, int32_t n)
 	const BfBatch *b;
 
 	text[0] = '\0';
-	if (bf_exec_parquet_reader(a, path, &p, NULL, 0, -1, NULL, NULL, &r, &test_err) != BF_OK)
+	if (bf_exec_parquet_reader(a, bf_file_ref(NULL, path), &p, NULL, 0, -1, NULL, NULL, &r,
+							   &test_err) != BF_OK)
 		return test_err.text;
 	for (;;)
 	{
@@ -177,7 +178,7 @@ read_deep(const char *name)
 	static const int32_t zero = 0;
 
 	snprintf(path, sizeof path, "test/data/parquet_nested/%s.parquet", name);
-	if (bf_exec_parquet_open(a, path, NULL, &f, &test_err) != BF_OK ||
+	if (bf_exec_parquet_open(a, bf_file_ref(NULL, path), NULL, &f, &test_err) != BF_OK ||
 		bf_parquet_scan_new(a, f, &zero, 1, NULL, &s, &test_err) != BF_OK ||
 		bf_parquet_scan_row_group(s, 0, &test_err) != BF_OK ||
 		bf_parquet_scan_next(s, &b, &test_err) != BF_OK)

@@ -58,7 +58,7 @@ copy_value(BfArena *a, const BfVector *v, int32_t row, BfValue *out)
 static BfStatus
 open_file(BfArena *a, const char *path, BfParquetFile **f)
 {
-	return bf_exec_parquet_open(a, path, NULL, f, &test_err);
+	return bf_exec_parquet_open(a, bf_file_ref(NULL, path), NULL, f, &test_err);
 }
 
 static BfStatus

@@ -102,8 +102,8 @@ check_file(const BfIceTable *t, const BfIceDataFile *f, bool spark, Checked *che
 			check_name(a, pf, &f->partition[i], f->path, checked);
 		if (column < 0 || pf->transform.kind == BF_TRANSFORM_VOID)
 			continue;
-		REQUIRE_OK(
-			bf_exec_parquet_reader(a, f->path, &p, &constants, 0, -1, NULL, NULL, &r, &test_err));
+		REQUIRE_OK(bf_exec_parquet_reader(a, bf_file_ref(NULL, f->path), &p, &constants, 0, -1,
+										  NULL, NULL, &r, &test_err));
 		for (;;)
 		{
 			REQUIRE_OK(r->next(r, &b, &test_err));
@@ -124,8 +124,8 @@ check_table(const char *dir, bool spark, Checked *checked)
 	BfIceTable *t;
 	BfIcePlan *plan;
 
-	REQUIRE_OK(bf_ice_find_metadata(a, path, &metadata, &test_err));
-	REQUIRE_OK(bf_ice_load(a, metadata, NULL, &t, &test_err));
+	REQUIRE_OK(bf_ice_find_metadata(a, NULL, path, &metadata, &test_err));
+	REQUIRE_OK(bf_ice_load(a, NULL, metadata, NULL, &t, &test_err));
 	REQUIRE_OK(bf_ice_plan(a, t, NULL, &plan, &test_err));
 	EXPECT(plan->n_files > 0);
 	for (int32_t i = 0; i < plan->n_files; i++)

@@ -69,8 +69,8 @@ table(void)
 	const char *path = test_path("metadata/v1.metadata.json");
 	BfIceTable *t = NULL;
 
-	if (bf_publish_bytes(test_arena(), path, text, strlen(text), &test_err) != BF_OK ||
-		bf_ice_load(test_arena(), path, NULL, &t, &test_err) != BF_OK)
+	if (bf_publish_bytes(test_arena(), NULL, path, text, strlen(text), &test_err) != BF_OK ||
+		bf_ice_load(test_arena(), NULL, path, NULL, &t, &test_err) != BF_OK)
 		test_fail(__FILE__, __LINE__, "%s", test_err.text);
 	return t;
 }

@@ -32,7 +32,7 @@ load(BfArena *a, const char *path)
 {
 	BfIceTable *t = NULL;
 
-	if (bf_ice_load(a, path, NULL, &t, &test_err) != BF_OK)
+	if (bf_ice_load(a, NULL, path, NULL, &t, &test_err) != BF_OK)
 		test_fail(__FILE__, __LINE__, "%s: %s", path, test_err.text);
 	return t;
 }
@@ -53,7 +53,8 @@ create(BfArena *a, const char *dir, const BfIceSpec *spec)
 	static const char *const keys[] = {"owner"}, *const values[] = {"me"};
 	const char *path;
 
-	if (bf_ice_create(a, dir, NULL, &schema, spec, keys, values, 1, &path, &test_err) != BF_OK)
+	if (bf_ice_create(a, NULL, dir, NULL, &schema, spec, keys, values, 1, &path, &test_err) !=
+		BF_OK)
 	{
 		test_fail(__FILE__, __LINE__, "create: %s", test_err.text);
 		return NULL;
@@ -88,7 +89,7 @@ TEST(iceberg_create_table)
 	EXPECT_STR(spec->fields[1].name, "id_bucket");
 	EXPECT_STR(spec->fields[1].transform_text, "bucket[4]");
 	EXPECT_EQ(spec->fields[1].field_id, 1001);
-	REQUIRE_OK(bf_ice_find_metadata(a, test_dir(), &found, &test_err));
+	REQUIRE_OK(bf_ice_find_metadata(a, NULL, test_dir(), &found, &test_err));
 	EXPECT_STR(found, t->metadata_path);
 	EXPECT_EQ(plan(a, t)->n_files, 0);
 }
@@ -106,17 +107,18 @@ TEST(iceberg_create_refuses)
 	BfIceSpec spec = {.n_fields = 1, .fields = &missing};
 	const char *path;
 
-	EXPECT_FAIL(bf_ice_create(a, test_dir(), NULL, &s, NULL, NULL, NULL, 0, &path, &test_err),
+	EXPECT_FAIL(bf_ice_create(a, NULL, test_dir(), NULL, &s, NULL, NULL, NULL, 0, &path, &test_err),
 				BF_ERR_UNSUPPORTED, -1);
 	EXPECT_STR(test_err.column, "x");
 	s = (BfSchema){.n_fields = 2, .fields = two};
-	EXPECT_FAIL(bf_ice_create(a, test_dir(), NULL, &s, NULL, NULL, NULL, 0, &path, &test_err),
+	EXPECT_FAIL(bf_ice_create(a, NULL, test_dir(), NULL, &s, NULL, NULL, NULL, 0, &path, &test_err),
 				BF_ERR_VALUE, -1);
 	s.fields = given;
-	EXPECT_FAIL(bf_ice_create(a, test_dir(), NULL, &s, NULL, NULL, NULL, 0, &path, &test_err),
+	EXPECT_FAIL(bf_ice_create(a, NULL, test_dir(), NULL, &s, NULL, NULL, NULL, 0, &path, &test_err),
 				BF_ERR_VALUE, -1);
-	EXPECT_FAIL(bf_ice_create(a, test_dir(), NULL, &schema, &spec, NULL, NULL, 0, &path, &test_err),
-				BF_ERR_VALUE, -1);
+	EXPECT_FAIL(
+		bf_ice_create(a, NULL, test_dir(), NULL, &schema, &spec, NULL, NULL, 0, &path, &test_err),
+		BF_ERR_VALUE, -1);
 }
 
 /* Several commits on a table without partitions; every state is a table of its own. */
@@ -169,7 +171,7 @@ TEST(iceberg_commit_unpartitioned)
 	EXPECT_EQ(json_array_size(json_object_get(t2->metadata->json, "metadata-log")), 2);
 	/* The older state is still what it was. */
 	EXPECT_EQ(plan(a, load(a, t1->metadata_path))->total_rows, 11);
-	REQUIRE_OK(bf_ice_find_metadata(a, test_dir(), &path, &test_err));
+	REQUIRE_OK(bf_ice_find_metadata(a, NULL, test_dir(), &path, &test_err));
 	EXPECT_STR(path, t2->metadata_path);
 }
 
@@ -233,7 +235,8 @@ TEST(iceberg_commit_partitioned)
 	/* The list has the bounds of both. */
 	REQUIRE_OK(bf_location_resolve(a, &t->location, bf_ice_snapshot(t->metadata, id)->manifest_list,
 								   &path, &test_err));
-	REQUIRE_OK(bf_ice_read_manifest_list(a, path, NULL, &manifests, &n, &test_err));
+	REQUIRE_OK(
+		bf_ice_read_manifest_list(a, bf_file_ref(NULL, path), NULL, &manifests, &n, &test_err));
 	REQUIRE(n == 1);
 	EXPECT_EQ(manifests[0].added_files, 2);
 	EXPECT_EQ(manifests[0].added_rows, 11);
@@ -280,7 +283,7 @@ TEST(iceberg_commit_refuses)
 	files[1] = logical("bifang://db/t/9_3-6.log", 4);
 	EXPECT_FAIL(bf_ice_commit_logical(a, t, files, 2, NULL, &path, &id, &test_err), BF_ERR_VALUE,
 				-1);
-	REQUIRE_OK(bf_ice_find_metadata(a, test_dir(), &newest, &test_err));
+	REQUIRE_OK(bf_ice_find_metadata(a, NULL, test_dir(), &newest, &test_err));
 	EXPECT_STR(newest, t->metadata_path);
 }
 
@@ -299,7 +302,7 @@ commit_once(const BfHost *host, const char *metadata, const char **new_path)
 	if (a == NULL)
 		return status;
 	file = logical("bifang://db/t/9_0-9.log", 10);
-	status = bf_ice_load(a, metadata, NULL, &t, &test_err);
+	status = bf_ice_load(a, NULL, metadata, NULL, &t, &test_err);
 	if (status == BF_OK)
 		status = bf_ice_plan(a, t, NULL, &p, &test_err);
 	if (status == BF_OK)
@@ -340,7 +343,7 @@ TEST(iceberg_commit_fault_at_every_call)
 			EXPECT_EQ(h.live_allocs, 0);
 			EXPECT_EQ(h.open_files, 0);
 			EXPECT_EQ(h.bad_frees, 0);
-			REQUIRE_OK(bf_ice_find_metadata(a, test_dir(), &newest, &test_err));
+			REQUIRE_OK(bf_ice_find_metadata(a, NULL, test_dir(), &newest, &test_err));
 			EXPECT_STR(newest, path != NULL ? path : base);
 			if (path != NULL)
 				REQUIRE_OK(test_host()->unlink(test_host(), path, &test_err));
@@ -373,15 +376,15 @@ TEST(iceberg_commit_asks_often)
 	REQUIRE(create(a, test_dir(), NULL) != NULL && files != NULL);
 	for (int i = 0; i < N; i++)
 		files[i] = logical(bf_arena_printf(a, "bifang://db/t/7_%d-%d.log", i, i), 1);
-	REQUIRE_OK(bf_ice_find_metadata(a, test_dir(), &path, &test_err));
+	REQUIRE_OK(bf_ice_find_metadata(a, NULL, test_dir(), &path, &test_err));
 	test_host_init(&h);
 	counted = bf_arena_new(&h.host, "commit", (size_t) 64 << 20);
 	REQUIRE(counted != NULL);
-	REQUIRE_OK(bf_ice_load(counted, path, NULL, &t, &test_err));
+	REQUIRE_OK(bf_ice_load(counted, NULL, path, NULL, &t, &test_err));
 	h.calls[TEST_FAULT_CANCEL] = 0;
 	REQUIRE_OK(bf_ice_commit_logical(counted, t, files, N, NULL, &path, &id, &test_err));
 	EXPECT(h.calls[TEST_FAULT_CANCEL] >= 3 * N);
-	REQUIRE_OK(bf_ice_load(counted, path, NULL, &t, &test_err));
+	REQUIRE_OK(bf_ice_load(counted, NULL, path, NULL, &t, &test_err));
 	REQUIRE_OK(bf_ice_at_resolve(t, &now, &scan.point, &test_err));
 	h.calls[TEST_FAULT_CANCEL] = 0;
 	REQUIRE_OK(bf_ice_plan_scan(counted, t, &scan, &p, &test_err));
@@ -418,7 +421,7 @@ TEST(iceberg_commit_power_failure)
 			status = commit_once(&h.host, base, &path);
 			fired = test_fault_fired(&h);
 			test_crash(&crash, (TestCrashMode) mode);
-			REQUIRE_OK(bf_ice_find_metadata(a, test_dir(), &newest, &test_err));
+			REQUIRE_OK(bf_ice_find_metadata(a, NULL, test_dir(), &newest, &test_err));
 			if (status == BF_OK)
 				EXPECT_STR(newest, path);
 			EXPECT_EQ(plan(a, load(a, newest))->total_rows, strcmp(newest, base) == 0 ? 10 : 20);
@@ -511,7 +514,8 @@ TEST(iceberg_commit_round_trip)
 		if (test_random_below(2) == 0)
 			partition[spec.n_fields++].source_id = i + 1;
 	}
-	REQUIRE_OK(bf_ice_create(a, test_dir(), NULL, &s, &spec, NULL, NULL, 0, &path, &test_err));
+	REQUIRE_OK(
+		bf_ice_create(a, NULL, test_dir(), NULL, &s, &spec, NULL, NULL, 0, &path, &test_err));
 	t = load(a, path);
 	for (int i = 0; i < N_FILES; i++)
 	{

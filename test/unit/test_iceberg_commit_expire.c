@@ -74,8 +74,8 @@ made(const char *const *snapshots, int64_t current, const char *refs, const char
 	json_decref(root);
 	path = bf_arena_printf(a, "%s/metadata/00000-x.metadata.json", test_dir());
 	(void) remove(path);
-	if (bf_publish_bytes(a, path, text, strlen(text), &test_err) != BF_OK ||
-		bf_ice_load(a, path, NULL, &t, &test_err) != BF_OK)
+	if (bf_publish_bytes(a, NULL, path, text, strlen(text), &test_err) != BF_OK ||
+		bf_ice_load(a, NULL, path, NULL, &t, &test_err) != BF_OK)
 		test_fail(__FILE__, __LINE__, "%s", test_err.text);
 	return t;
 }
@@ -84,12 +84,12 @@ made(const char *const *snapshots, int64_t current, const char *refs, const char
 static BfIceTable *
 expired(const BfIceTable *t, int64_t age, int64_t keep, int64_t ref_age, BfIceExpired *gone)
 {
-	BfIceExpiry rule = {age, keep, ref_age, false};
+	BfIceExpiry rule = {age, keep, ref_age, false, false};
 	BfIceTable *after = NULL;
 	const char *path = NULL;
 
 	if (t == NULL || bf_ice_expire(test_arena(), t, &rule, gone, &path, &test_err) != BF_OK ||
-		(path != NULL && bf_ice_load(test_arena(), path, NULL, &after, &test_err) != BF_OK))
+		(path != NULL && bf_ice_load(test_arena(), NULL, path, NULL, &after, &test_err) != BF_OK))
 		test_fail(__FILE__, __LINE__, "%s", test_err.text);
 	return after;
 }
@@ -305,17 +305,21 @@ TEST(iceberg_expire_properties)
 		BfIceExpiry rule;
 		bool given;
 	} cases[] = {
-		{"{}", {432000000, 1, INT64_MAX}, false},
-		{"{\"history.expire.min-snapshots-to-keep\":\"7\"}", {432000000, 7, INT64_MAX}, false},
-		{"{\"history.expire.max-snapshot-age-ms\":\"0\"}", {0, 1, INT64_MAX}, true},
+		{"{}", {432000000, 1, INT64_MAX, false, false}, false},
+		{"{\"history.expire.min-snapshots-to-keep\":\"7\"}",
+		 {432000000, 7, INT64_MAX, false, false},
+		 false},
+		{"{\"history.expire.max-snapshot-age-ms\":\"0\"}", {0, 1, INT64_MAX, false, false}, true},
 		{"{\"history.expire.max-snapshot-age-ms\":\"60000\",\"history.expire.max-ref-age-ms\":"
 		 "\"5\",\"history.expire.min-snapshots-to-keep\":\"0\"}",
-		 {60000, 1, 5},
+		 {60000, 1, 5, false, false},
 		 true},
 		{"{\"history.expire.max-snapshot-age-ms\":\"1h\",\"history.expire.max-ref-age-ms\":\"-1\"}",
-		 {432000000, 1, INT64_MAX},
+		 {432000000, 1, INT64_MAX, false, false},
 		 false},
-		{"{\"history.expire.max-snapshot-age-ms\":\"\"}", {432000000, 1, INT64_MAX}, false},
+		{"{\"history.expire.max-snapshot-age-ms\":\"\"}",
+		 {432000000, 1, INT64_MAX, false, false},
+		 false},
 	};
 
 	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++)
@@ -342,7 +346,8 @@ TEST(iceberg_expire_with_commits)
 	const char *path;
 	int64_t id;
 
-	REQUIRE_OK(bf_ice_create(a, test_dir(), NULL, &schema, NULL, &key, &age, 1, &path, &test_err));
+	REQUIRE_OK(
+		bf_ice_create(a, NULL, test_dir(), NULL, &schema, NULL, &key, &age, 1, &path, &test_err));
 	for (int i = 0; i < 8; i++)
 	{
 		BfIceNewFile f = {.path =
@@ -351,13 +356,13 @@ TEST(iceberg_expire_with_commits)
 						  .file_size = 100};
 		json_t *list;
 
-		REQUIRE_OK(bf_ice_load(a, path, NULL, &t, &test_err));
+		REQUIRE_OK(bf_ice_load(a, NULL, path, NULL, &t, &test_err));
 		list = json_object_get(t->metadata->json, "snapshots");
 		for (size_t k = 0; i < 6 && k < json_array_size(list); k++)
 			json_object_set_new(json_array_get(list, k), "timestamp-ms", json_integer(1));
 		REQUIRE_OK(bf_ice_commit_logical(a, t, &f, 1, NULL, &path, &id, &test_err));
 	}
-	REQUIRE_OK(bf_ice_load(a, path, NULL, &t, &test_err));
+	REQUIRE_OK(bf_ice_load(a, NULL, path, NULL, &t, &test_err));
 	/* Main's empty one, and those of the last three commits. */
 	EXPECT_EQ(t->metadata->snapshots.n, 4);
 	EXPECT(bf_ice_snapshot(t->metadata, id) != NULL);

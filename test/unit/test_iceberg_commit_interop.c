@@ -62,8 +62,8 @@ TEST(iceberg_interop_create)
 		return;
 	}
 	skip_random();
-	REQUIRE_OK(
-		bf_ice_create(test_arena(), dir, NULL, &schema, &spec, NULL, NULL, 0, &path, &test_err));
+	REQUIRE_OK(bf_ice_create(test_arena(), NULL, dir, NULL, &schema, &spec, NULL, NULL, 0, &path,
+							 &test_err));
 	printf("metadata %s\n", path);
 }
 
@@ -80,7 +80,7 @@ TEST(iceberg_interop_plan)
 		test_skip("BIFANG_INTEROP is not set");
 		return;
 	}
-	REQUIRE_OK(bf_ice_load(a, metadata, NULL, &t, &test_err));
+	REQUIRE_OK(bf_ice_load(a, NULL, metadata, NULL, &t, &test_err));
 	REQUIRE_OK(bf_ice_plan(a, t, NULL, &plan, &test_err));
 	for (int32_t i = 0; i < plan->n_files; i++)
 		logical += plan->files[i].logical;
@@ -136,7 +136,7 @@ TEST(iceberg_interop_commit)
 		return;
 	}
 	skip_random();
-	REQUIRE_OK(bf_ice_load(a, metadata, NULL, &t, &test_err));
+	REQUIRE_OK(bf_ice_load(a, NULL, metadata, NULL, &t, &test_err));
 	REQUIRE_OK(
 		bf_ice_commit_logical(a, t, files, listed_files(t, files), NULL, &path, &id, &test_err));
 	printf("metadata %s\n", path);
@@ -159,7 +159,7 @@ TEST(iceberg_interop_moved)
 		return;
 	}
 	skip_random();
-	REQUIRE_OK(bf_ice_load(a, metadata, NULL, &t, &test_err));
+	REQUIRE_OK(bf_ice_load(a, NULL, metadata, NULL, &t, &test_err));
 	n_files = listed_files(t, files);
 	text = bf_arena_strdup(a, list);
 	for (char *name = strtok(text, " "); name != NULL && n < FILES_MAX; name = strtok(NULL, " "))

@@ -23,7 +23,7 @@ load(const char *path)
 {
 	BfIceTable *t = NULL;
 
-	if (bf_ice_load(test_arena(), path, NULL, &t, &test_err) != BF_OK)
+	if (bf_ice_load(test_arena(), NULL, path, NULL, &t, &test_err) != BF_OK)
 		test_fail(__FILE__, __LINE__, "%s: %s", path, test_err.text);
 	return t;
 }
@@ -35,7 +35,7 @@ create(const BfIceSpec *spec, const char *min)
 	static const char *const keys[] = {"commit.manifest.min-count-to-merge"};
 	const char *path = NULL;
 
-	if (bf_ice_create(test_arena(), test_dir(), NULL, &schema, spec, keys, &min, 1, &path,
+	if (bf_ice_create(test_arena(), NULL, test_dir(), NULL, &schema, spec, keys, &min, 1, &path,
 					  &test_err) != BF_OK)
 		test_fail(__FILE__, __LINE__, "create: %s", test_err.text);
 	return load(path);
@@ -120,7 +120,8 @@ seen(const BfIceTable *t, const BfIceSnapshot *snapshot)
 
 	if (snapshot == NULL ||
 		bf_location_resolve(a, &t->location, snapshot->manifest_list, &path, &test_err) != BF_OK ||
-		bf_ice_read_manifest_list(a, path, NULL, &m, &s.n_manifests, &test_err) != BF_OK)
+		bf_ice_read_manifest_list(a, bf_file_ref(NULL, path), NULL, &m, &s.n_manifests,
+								  &test_err) != BF_OK)
 		test_fail(__FILE__, __LINE__, "%s", test_err.text);
 	s.manifests = m;
 	for (int32_t i = 0; i < s.n_manifests; i++)
@@ -128,7 +129,8 @@ seen(const BfIceTable *t, const BfIceSnapshot *snapshot)
 		Seen before = s;
 
 		if (bf_location_resolve(a, &t->location, m[i].path, &path, &test_err) != BF_OK ||
-			bf_ice_read_manifest(a, path, &m[i], t->metadata, NULL, see, &s, &test_err) != BF_OK)
+			bf_ice_read_manifest(a, bf_file_ref(NULL, path), &m[i], t->metadata, NULL, see, &s,
+								 &test_err) != BF_OK)
 			test_fail(__FILE__, __LINE__, "%s", test_err.text);
 		EXPECT_EQ(m[i].existing_files, s.n[0] - before.n[0]);
 		EXPECT_EQ(m[i].added_files, s.n[1] - before.n[1]);
@@ -385,7 +387,7 @@ merge_once(const BfHost *host, const char *metadata, const char **new_path)
 	*new_path = NULL;
 	if (a == NULL)
 		return BF_ERR_NOMEM;
-	status = bf_ice_load(a, metadata, NULL, &t, &test_err);
+	status = bf_ice_load(a, NULL, metadata, NULL, &t, &test_err);
 	if (status == BF_OK)
 		status = bf_ice_commit_logical(a, t, &file, 1, NULL, new_path, &id, &test_err);
 	if (status == BF_OK)
@@ -427,7 +429,7 @@ TEST(iceberg_merge_fault_at_every_call)
 			EXPECT_EQ(h.live_allocs, 0);
 			EXPECT_EQ(h.open_files, 0);
 			EXPECT_EQ(h.bad_frees, 0);
-			REQUIRE_OK(bf_ice_find_metadata(test_arena(), test_dir(), &newest, &test_err));
+			REQUIRE_OK(bf_ice_find_metadata(test_arena(), NULL, test_dir(), &newest, &test_err));
 			EXPECT_STR(newest, path != NULL ? path : t->metadata_path);
 			if (path != NULL)
 			{

@@ -19,7 +19,7 @@ load(BfArena *a, const char *path)
 {
 	BfIceTable *t = NULL;
 
-	if (bf_ice_load(a, path, NULL, &t, &test_err) != BF_OK)
+	if (bf_ice_load(a, NULL, path, NULL, &t, &test_err) != BF_OK)
 		test_fail(__FILE__, __LINE__, "%s: %s", path, test_err.text);
 	return t;
 }
@@ -85,7 +85,8 @@ filled(BfArena *a)
 	BfIceNewFile files[2];
 	const char *path = NULL;
 
-	if (bf_ice_create(a, test_dir(), NULL, &schema, NULL, NULL, NULL, 0, &path, &test_err) != BF_OK)
+	if (bf_ice_create(a, NULL, test_dir(), NULL, &schema, NULL, NULL, NULL, 0, &path, &test_err) !=
+		BF_OK)
 		test_fail(__FILE__, __LINE__, "create: %s", test_err.text);
 	files[0] = file_of("bifang://db/t/7_0-9.log", 10);
 	files[1] = file_of("bifang://db/t/7_10-11.log", 2);
@@ -130,14 +131,15 @@ see_all(BfArena *a, const BfIceTable *t, const BfIceSnapshot *snapshot, Seen *s,
 	*s = (Seen){.lower = 0};
 	REQUIRE(snapshot != NULL);
 	REQUIRE_OK(bf_location_resolve(a, &t->location, snapshot->manifest_list, &path, &test_err));
-	REQUIRE_OK(bf_ice_read_manifest_list(a, path, NULL, &manifests, n, &test_err));
+	REQUIRE_OK(
+		bf_ice_read_manifest_list(a, bf_file_ref(NULL, path), NULL, &manifests, n, &test_err));
 	for (int32_t i = 0; i < *n; i++)
 	{
 		Seen before = *s;
 
 		REQUIRE_OK(bf_location_resolve(a, &t->location, manifests[i].path, &path, &test_err));
-		REQUIRE_OK(
-			bf_ice_read_manifest(a, path, &manifests[i], t->metadata, NULL, see, s, &test_err));
+		REQUIRE_OK(bf_ice_read_manifest(a, bf_file_ref(NULL, path), &manifests[i], t->metadata,
+										NULL, see, s, &test_err));
 		EXPECT_EQ(manifests[i].existing_files, s->n[0] - before.n[0]);
 		EXPECT_EQ(manifests[i].added_files, s->n[1] - before.n[1]);
 		EXPECT_EQ(manifests[i].deleted_files, s->n[2] - before.n[2]);
@@ -271,7 +273,7 @@ TEST(iceberg_moved_refuses)
 	file = file_of("bifang://db/t/9_0-4.log", 5);
 	EXPECT_FAIL(bf_ice_commit_moved(a, t, &file, 1, twice, 1, NULL, &path, &id, &test_err),
 				BF_ERR_VALUE, -1);
-	REQUIRE_OK(bf_ice_find_metadata(a, test_dir(), &newest, &test_err));
+	REQUIRE_OK(bf_ice_find_metadata(a, NULL, test_dir(), &newest, &test_err));
 	EXPECT_STR(newest, t->metadata_path);
 	/* Once is enough, and entries that main has are not committed again. */
 	file = parquet("a.parquet", 5);
@@ -296,7 +298,7 @@ move_once(const BfHost *host, const char *metadata, const char **new_path)
 	*new_path = NULL;
 	if (a == NULL)
 		return BF_ERR_NOMEM;
-	status = bf_ice_load(a, metadata, NULL, &t, &test_err);
+	status = bf_ice_load(a, NULL, metadata, NULL, &t, &test_err);
 	if (status == BF_OK)
 		status = bf_ice_commit_moved(a, t, &file, 1, moved, 2, NULL, new_path, &id, &test_err);
 	if (status == BF_OK)
@@ -331,7 +333,7 @@ TEST(iceberg_moved_fault_at_every_call)
 			EXPECT_EQ(h.live_allocs, 0);
 			EXPECT_EQ(h.open_files, 0);
 			EXPECT_EQ(h.bad_frees, 0);
-			REQUIRE_OK(bf_ice_find_metadata(a, test_dir(), &newest, &test_err));
+			REQUIRE_OK(bf_ice_find_metadata(a, NULL, test_dir(), &newest, &test_err));
 			EXPECT_STR(newest, path != NULL ? path : t->metadata_path);
 			if (path != NULL)
 				REQUIRE_OK(test_host()->unlink(test_host(), path, &test_err));

@@ -32,7 +32,7 @@ load(const char *path)
 {
 	BfIceTable *t = NULL;
 
-	if (bf_ice_load(test_arena(), path, NULL, &t, &test_err) != BF_OK)
+	if (bf_ice_load(test_arena(), NULL, path, NULL, &t, &test_err) != BF_OK)
 		test_fail(__FILE__, __LINE__, "%s", test_err.text);
 	return t;
 }
@@ -42,7 +42,7 @@ make(void)
 {
 	const char *path = test_path("metadata/00007-x.metadata.json");
 
-	if (bf_publish_bytes(test_arena(), path, table, strlen(table), &test_err) != BF_OK)
+	if (bf_publish_bytes(test_arena(), NULL, path, table, strlen(table), &test_err) != BF_OK)
 		test_fail(__FILE__, __LINE__, "%s", test_err.text);
 	return load(path);
 }
@@ -193,7 +193,8 @@ TEST(iceberg_columns_last)
 	BfIceTable *t, *now = NULL;
 	const char *path;
 
-	REQUIRE_OK(bf_ice_create(a, test_dir(), NULL, &schema, NULL, NULL, NULL, 0, &path, &test_err));
+	REQUIRE_OK(
+		bf_ice_create(a, NULL, test_dir(), NULL, &schema, NULL, NULL, NULL, 0, &path, &test_err));
 	t = load(path);
 	REQUIRE(t != NULL);
 	EXPECT_FAIL(change(t, &drop, 1, &now), BF_ERR_UNSUPPORTED, -1);

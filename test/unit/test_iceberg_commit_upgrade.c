@@ -19,8 +19,8 @@ table_at(const char *path, const char *text)
 	BfArena *a = test_arena();
 	BfIceTable *t = NULL;
 
-	if (bf_publish_bytes(a, path, text, strlen(text), &test_err) != BF_OK ||
-		bf_ice_load(a, path, NULL, &t, &test_err) != BF_OK)
+	if (bf_publish_bytes(a, NULL, path, text, strlen(text), &test_err) != BF_OK ||
+		bf_ice_load(a, NULL, path, NULL, &t, &test_err) != BF_OK)
 		test_fail(__FILE__, __LINE__, "%s", test_err.text);
 	return t;
 }
@@ -59,7 +59,7 @@ TEST(iceberg_commit_upgrades)
 	EXPECT_STR(t->metadata->uuid, "");
 	REQUIRE_OK(commit(t, &path));
 	EXPECT(strstr(path, "/00008-") != NULL);
-	REQUIRE_OK(bf_ice_load(a, path, NULL, &t2, &test_err));
+	REQUIRE_OK(bf_ice_load(a, NULL, path, NULL, &t2, &test_err));
 	EXPECT_EQ(t2->metadata->format_version, 1);
 	EXPECT_EQ(strlen(t2->metadata->uuid), 36);
 	EXPECT_STR(t2->schema->fields[0].doc, "kept");
@@ -110,7 +110,7 @@ TEST(iceberg_commit_upgrades_both_forms)
 
 	REQUIRE(t != NULL);
 	REQUIRE_OK(bf_ice_commit_logical(a, t, &file, 1, NULL, &path, &id, &test_err));
-	REQUIRE_OK(bf_ice_load(a, path, NULL, &t2, &test_err));
+	REQUIRE_OK(bf_ice_load(a, NULL, path, NULL, &t2, &test_err));
 	EXPECT_STR(t2->metadata->uuid, "9c12d441-03fe-4693-9a96-a0705ddf69c1");
 	EXPECT_EQ(t2->schema->schema_id, 1);
 	EXPECT_EQ(t2->metadata->specs.default_id, 3);
@@ -119,7 +119,7 @@ TEST(iceberg_commit_upgrades_both_forms)
 	EXPECT_EQ(json_integer_value(json_object_get(t2->metadata->json, "default-sort-order-id")), 5);
 	EXPECT_EQ(json_array_size(json_object_get(t2->metadata->json, "partition-spec")), 1);
 	REQUIRE_OK(bf_ice_set_property(a, t2, "format-version", "2", &path, &test_err));
-	REQUIRE_OK(bf_ice_load(a, path, NULL, &t2, &test_err));
+	REQUIRE_OK(bf_ice_load(a, NULL, path, NULL, &t2, &test_err));
 	/* Nothing of version 1 is left to contradict. */
 	EXPECT(json_object_get(t2->metadata->json, "schema") == NULL);
 	EXPECT(json_object_get(t2->metadata->json, "partition-spec") == NULL);
@@ -229,17 +229,17 @@ TEST(iceberg_commit_total_size)
 		json_t *main;
 		int64_t id;
 
-		REQUIRE_OK(bf_ice_load(a, path, NULL, &t, &test_err));
+		REQUIRE_OK(bf_ice_load(a, NULL, path, NULL, &t, &test_err));
 		main = json_array_get(json_object_get(t->metadata->json, "snapshots"), 0);
 		json_object_set_new(json_object_get(main, "summary"), "total-files-size",
 							json_string(cases[i].main));
-		REQUIRE_OK(bfi_metadata_publish(a, test_path("metadata"), 100 + (int64_t) i,
+		REQUIRE_OK(bfi_metadata_publish(a, NULL, test_path("metadata"), 100 + (int64_t) i,
 										t->metadata->json, &changed, &test_err));
-		REQUIRE_OK(bf_ice_load(a, changed, NULL, &t, &test_err));
+		REQUIRE_OK(bf_ice_load(a, NULL, changed, NULL, &t, &test_err));
 		EXPECT_STR(bf_ice_summary(bf_ice_ref(t->metadata, "main"), "total-files-size"),
 				   cases[i].main);
 		REQUIRE_OK(bf_ice_commit_logical(a, t, &file, 1, NULL, &changed, &id, &test_err));
-		REQUIRE_OK(bf_ice_load(a, changed, NULL, &t, &test_err));
+		REQUIRE_OK(bf_ice_load(a, NULL, changed, NULL, &t, &test_err));
 		total = bf_ice_summary(bf_ice_snapshot(t->metadata, id), "total-files-size");
 		if (cases[i].total == NULL)
 			EXPECT(total == NULL);

@@ -93,7 +93,7 @@ check_entry(const char *corpus, const json_t *entry, Tally *tally)
 	BfStatus status;
 
 	snprintf(path, sizeof path, "%s/%s/metadata/%s", corpus, table, metadata);
-	status = bf_ice_load(a, path, NULL, &t, &test_err);
+	status = bf_ice_load(a, NULL, path, NULL, &t, &test_err);
 	if (status == BF_OK)
 		status = plan_at(t, (BfIceAt){.kind = BF_ICE_AT_CURRENT}, &plan);
 	if (json_object_get(entry, "data_files") == NULL)
@@ -186,8 +186,8 @@ TEST(iceberg_corpus_spark)
 
 		REQUIRE(dot != NULL);
 		snprintf(path, sizeof path, "%s/spark/%.*s/%s", corpus, (int) (dot - name), name, dot + 1);
-		REQUIRE_OK(bf_ice_find_metadata(a, path, &metadata, &test_err));
-		REQUIRE_OK(bf_ice_load(a, metadata, NULL, &t, &test_err));
+		REQUIRE_OK(bf_ice_find_metadata(a, NULL, path, &metadata, &test_err));
+		REQUIRE_OK(bf_ice_load(a, NULL, metadata, NULL, &t, &test_err));
 		REQUIRE_OK(plan_at(t, (BfIceAt){.kind = BF_ICE_AT_CURRENT}, &plan));
 		if (plan->has_deletes)
 			EXPECT(plan->total_rows > number_of(entry, "rows"));
@@ -226,8 +226,8 @@ TEST(iceberg_corpus_snapshots)
 
 		snprintf(path, sizeof path, "%s/spark/%.*s/%s", corpus, (int) (strchr(name, '.') - name),
 				 name, strchr(name, '.') + 1);
-		REQUIRE_OK(bf_ice_find_metadata(a, path, &metadata, &test_err));
-		REQUIRE_OK(bf_ice_load(a, metadata, NULL, &t, &test_err));
+		REQUIRE_OK(bf_ice_find_metadata(a, NULL, path, &metadata, &test_err));
+		REQUIRE_OK(bf_ice_load(a, NULL, metadata, NULL, &t, &test_err));
 		for (int32_t i = 0; i < t->metadata->snapshots.n; i++)
 		{
 			const BfIceSnapshot *s = &t->metadata->snapshots.all[i];

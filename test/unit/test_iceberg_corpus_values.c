@@ -236,7 +236,7 @@ read_file(BfDeleteCache *cache, const BfIceDataFile *f, const BfProjection *proj
 	BfValue v;
 
 	BF_TRY(deletes_of(a, cache, f, &filter.deletes));
-	BF_TRY(bf_exec_parquet_open(a, f->path, NULL, &file, &test_err));
+	BF_TRY(bf_exec_parquet_open(a, bf_file_ref(NULL, f->path), NULL, &file, &test_err));
 	BF_TRY(bf_exec_parquet_reader_filtered(a, file, projection, &constants, 0, -1, &filter, NULL,
 										   &reader, &test_err));
 	for (;;)
@@ -353,9 +353,9 @@ check_path(const char *name, const char *path, const json_t *entry, int32_t *ski
 	BfIceTable *t;
 	BfIcePlan *plan;
 
-	if (bf_ice_find_metadata(a, path, &metadata, &test_err) != BF_OK ||
-		bf_ice_load(a, metadata, NULL, &t, &test_err) != BF_OK || plan_now(t, &plan) != BF_OK ||
-		plan->n_files == 0 || has_avro(plan))
+	if (bf_ice_find_metadata(a, NULL, path, &metadata, &test_err) != BF_OK ||
+		bf_ice_load(a, NULL, metadata, NULL, &t, &test_err) != BF_OK ||
+		plan_now(t, &plan) != BF_OK || plan->n_files == 0 || has_avro(plan))
 	{
 		/* Refused tables are test_iceberg_corpus.c's business. */
 		(*skipped)++;

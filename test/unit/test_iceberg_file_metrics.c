@@ -22,9 +22,9 @@ create(const char *name, int32_t n, const char *const *keys, const char *const *
 	const char *path;
 	BfIceTable *t = NULL;
 
-	if (bf_ice_create(a, test_path(name), NULL, &schema, NULL, keys, values, n, &path, &test_err) !=
-			BF_OK ||
-		bf_ice_load(a, path, NULL, &t, &test_err) != BF_OK)
+	if (bf_ice_create(a, NULL, test_path(name), NULL, &schema, NULL, keys, values, n, &path,
+					  &test_err) != BF_OK ||
+		bf_ice_load(a, NULL, path, NULL, &t, &test_err) != BF_OK)
 		test_fail(__FILE__, __LINE__, "%s", test_err.text);
 	return t;
 }
@@ -154,15 +154,16 @@ write_and_read(const BfIceTable *t, const BfIceMetricsColumn *c, const BfBounds 
 	*found = (Found){.n = 0};
 	REQUIRE_OK(bf_ice_metrics_write(a, c, bounds, n, &file.metrics, &test_err));
 	REQUIRE_OK(bf_ice_commit_logical(a, t, &file, 1, NULL, &path, &id, &test_err));
-	REQUIRE_OK(bf_ice_load(a, path, NULL, &after, &test_err));
+	REQUIRE_OK(bf_ice_load(a, NULL, path, NULL, &after, &test_err));
 	head = bf_ice_ref(after->metadata, BF_ICE_BRANCH_BIFANG);
 	REQUIRE(head != NULL);
 	REQUIRE_OK(bf_location_resolve(a, &after->location, head->manifest_list, &local, &test_err));
-	REQUIRE_OK(bf_ice_read_manifest_list(a, local, NULL, &manifests, &n_manifests, &test_err));
+	REQUIRE_OK(bf_ice_read_manifest_list(a, bf_file_ref(NULL, local), NULL, &manifests,
+										 &n_manifests, &test_err));
 	REQUIRE(n_manifests == 1);
 	REQUIRE_OK(bf_location_resolve(a, &after->location, manifests[0].path, &local, &test_err));
-	REQUIRE_OK(bf_ice_read_manifest(a, local, &manifests[0], after->metadata, NULL, visit, found,
-									&test_err));
+	REQUIRE_OK(bf_ice_read_manifest(a, bf_file_ref(NULL, local), &manifests[0], after->metadata,
+									NULL, visit, found, &test_err));
 	EXPECT_EQ(found->n, 1);
 }
 

@@ -243,7 +243,7 @@ TEST(iceberg_location_map_damaged)
 		{"=/m", "is empty"},
 		{"s3://b=", "path"},
 		{"s3://b=m", "no absolute directory"},
-		{"s3://b=s3://c", "no absolute directory"},
+		{"s3://b=s3:x", "no absolute directory"},
 		{"s3://b/..=/m", "leaves its root"},
 		{"s3://b=/m,s3a://b/=/n", "given twice"},
 	};

@@ -312,7 +312,7 @@ write_manifest(const MakeTable *t, const BfIceMetadata *m, MakeManifest *manifes
 	TRY(make_manifest(m, manifest, &bytes, &test_err));
 	manifest->path = bf_arena_printf(arena, "%s/metadata/%d-%s", t->dir, serial, manifest->name);
 	manifest->length = bytes.len;
-	return bf_publish_bytes(arena, manifest->path, bytes.ptr, bytes.len, &test_err);
+	return bf_publish_bytes(arena, NULL, manifest->path, bytes.ptr, bytes.len, &test_err);
 }
 
 /* --- Lists ---------------------------------------------------------------------------------- */
@@ -415,7 +415,8 @@ write_list(const MakeTable *t, const BfIceMetadata *m, const MakeSnapshot *s)
 	}
 	TRY(bf_avro_writer_finish(w, &bytes, &test_err));
 	return bf_publish_bytes(
-		a, bf_arena_printf(a, "%s/metadata/snap-%d-%lld.avro", t->dir, serial, (long long) s->id),
+		a, NULL,
+		bf_arena_printf(a, "%s/metadata/snap-%d-%lld.avro", t->dir, serial, (long long) s->id),
 		bytes.ptr, bytes.len, &test_err);
 }
 
@@ -476,8 +477,8 @@ write_table(const MakeTable *t, BfIceTable **out)
 	for (int32_t i = 0; i < t->n_snapshots; i++)
 		TRY(write_list(t, m, &t->snapshots[i]));
 	path = bf_arena_printf(a, "%s/metadata/v%d.metadata.json", t->dir, serial);
-	TRY(bf_publish_bytes(a, path, b->data, b->len, &test_err));
-	return bf_ice_load(a, path, NULL, out, &test_err);
+	TRY(bf_publish_bytes(a, NULL, path, b->data, b->len, &test_err));
+	return bf_ice_load(a, NULL, path, NULL, out, &test_err);
 }
 
 BfIceTable *

@@ -633,10 +633,10 @@ TEST(iceberg_cache_changes)
 	json_object_set_new(
 		json_array_get(json_object_get(json_array_get(schemas_json, 0), "fields"), 0), "type",
 		json_string("long"));
-	REQUIRE_OK(bfi_metadata_publish(test_arena(),
+	REQUIRE_OK(bfi_metadata_publish(test_arena(), NULL,
 									bf_arena_printf(test_arena(), "%s/metadata", test_dir()), 500,
 									t->metadata->json, &path, &test_err));
-	REQUIRE_OK(bf_ice_load(test_arena(), path, NULL, &promoted, &test_err));
+	REQUIRE_OK(bf_ice_load(test_arena(), NULL, path, NULL, &promoted, &test_err));
 	scan.pred = leaf(BF_PRED_GE, 0, make_i64(18));
 	EXPECT_STR(planned(promoted, scan, &p), "f18,f19");
 	EXPECT_EQ(p->counters.manifests_read, 2);

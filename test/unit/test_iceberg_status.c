@@ -168,7 +168,7 @@ TEST(iceberg_status_counts_are_completed)
 
 	REQUIRE(t != NULL);
 	REQUIRE_OK(bf_ice_commit_logical(a, t, &file, 1, NULL, &path, &id, &test_err));
-	REQUIRE_OK(bf_ice_load(a, path, NULL, &t, &test_err));
+	REQUIRE_OK(bf_ice_load(a, NULL, path, NULL, &t, &test_err));
 	REQUIRE_OK(bfi_snapshot_manifests(a, t, bf_ice_ref(t->metadata, BF_ICE_BRANCH_BIFANG), NULL,
 									  &manifests, &n, &test_err));
 	for (int32_t i = 0; i < n; i++)
@@ -213,7 +213,7 @@ TEST(iceberg_status_branch_keeps_existing)
 
 	REQUIRE(t != NULL);
 	REQUIRE_OK(bf_ice_commit_logical(a, t, &file, 1, NULL, &path, &id, &test_err));
-	REQUIRE_OK(bf_ice_load(a, path, NULL, &t, &test_err));
+	REQUIRE_OK(bf_ice_load(a, NULL, path, NULL, &t, &test_err));
 	REQUIRE_OK(bf_ice_plan(a, t, NULL, &p, &test_err));
 	EXPECT_EQ(p->n_files, 2);
 	EXPECT_EQ(p->total_rows, 20);

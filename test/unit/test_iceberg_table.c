@@ -11,7 +11,7 @@ put_file(const char *name, const void *bytes, size_t n)
 	BfArena *a = test_arena();
 	const char *path = bf_arena_printf(a, "%s/%s", test_dir(), name);
 
-	if (bf_publish_bytes(a, path, bytes, n, &test_err) != BF_OK)
+	if (bf_publish_bytes(a, NULL, path, bytes, n, &test_err) != BF_OK)
 		test_fail(__FILE__, __LINE__, "%s", test_err.text);
 }
 
@@ -35,7 +35,7 @@ static const char *
 found(void)
 {
 	const char *path;
-	BfStatus status = bf_ice_find_metadata(test_arena(), test_dir(), &path, &test_err);
+	BfStatus status = bf_ice_find_metadata(test_arena(), NULL, test_dir(), &path, &test_err);
 
 	return status == BF_OK ? strrchr(path, '/') + 1 : bf_status_name(status);
 }
@@ -90,9 +90,10 @@ TEST(iceberg_find_by_hint)
 	EXPECT_STR(found(), "v7.metadata.json");
 	/* A path to a file is taken as it is; slashes at the end of a directory are nothing. */
 	file = bf_arena_printf(a, "%s/metadata/v2.metadata.json", test_dir());
-	REQUIRE_OK(bf_ice_find_metadata(a, file, &path, &test_err));
+	REQUIRE_OK(bf_ice_find_metadata(a, NULL, file, &path, &test_err));
 	EXPECT_STR(path, file);
-	REQUIRE_OK(bf_ice_find_metadata(a, bf_arena_printf(a, "%s//", test_dir()), &path, &test_err));
+	REQUIRE_OK(
+		bf_ice_find_metadata(a, NULL, bf_arena_printf(a, "%s//", test_dir()), &path, &test_err));
 	EXPECT_STR(strrchr(path, '/') + 1, "v7.metadata.json");
 }
 
@@ -106,7 +107,7 @@ load(const char *path)
 {
 	BfIceTable *t = NULL;
 
-	if (bf_ice_load(test_arena(), path, NULL, &t, &test_err) != BF_OK)
+	if (bf_ice_load(test_arena(), NULL, path, NULL, &t, &test_err) != BF_OK)
 		test_fail(__FILE__, __LINE__, "%s", test_err.text);
 	return t;
 }
@@ -120,7 +121,7 @@ two_commits(void)
 	const char *path;
 	int64_t id;
 
-	if (bf_ice_create(a, test_dir(), NULL, &schema, NULL, NULL, NULL, 0, &path, &test_err) !=
+	if (bf_ice_create(a, NULL, test_dir(), NULL, &schema, NULL, NULL, NULL, 0, &path, &test_err) !=
 			BF_OK ||
 		bf_ice_commit_logical(a, load(path), &f, 1, NULL, &path, &id, &test_err) != BF_OK)
 		test_fail(__FILE__, __LINE__, "%s", test_err.text);
@@ -137,8 +138,9 @@ rewrite(const BfIceTable *t)
 	static int64_t version = 100;
 	const char *path;
 
-	if (bfi_metadata_publish(test_arena(), bf_arena_printf(test_arena(), "%s/metadata", test_dir()),
-							 version++, t->metadata->json, &path, &test_err) != BF_OK)
+	if (bfi_metadata_publish(test_arena(), NULL,
+							 bf_arena_printf(test_arena(), "%s/metadata", test_dir()), version++,
+							 t->metadata->json, &path, &test_err) != BF_OK)
 		test_fail(__FILE__, __LINE__, "%s", test_err.text);
 	return load(path);
 }
@@ -279,7 +281,8 @@ TEST(iceberg_overlapping_logical_files)
 	BfIcePlan *p;
 	BfView bytes;
 
-	REQUIRE_OK(bf_ice_create(a, test_dir(), NULL, &schema, NULL, NULL, NULL, 0, &base, &test_err));
+	REQUIRE_OK(
+		bf_ice_create(a, NULL, test_dir(), NULL, &schema, NULL, NULL, NULL, 0, &base, &test_err));
 	REQUIRE_OK(bf_ice_commit_logical(a, load(base), &one, 1, NULL, &path[0], &id[0], &test_err));
 	REQUIRE_OK(bf_ice_commit_logical(a, load(base), &two, 1, NULL, &path[1], &id[1], &test_err));
 	for (int i = 0; i < 2; i++)
@@ -289,7 +292,7 @@ TEST(iceberg_overlapping_logical_files)
 		t = load(path[i]);
 		s = bf_ice_snapshot(t->metadata, id[i]);
 		REQUIRE_OK(bf_location_resolve(a, &t->location, s->manifest_list, &list, &test_err));
-		REQUIRE_OK(bf_ice_read_manifest_list(a, list, NULL, &m, &n, &test_err));
+		REQUIRE_OK(bf_ice_read_manifest_list(a, bf_file_ref(NULL, list), NULL, &m, &n, &test_err));
 		REQUIRE(n == 1);
 		entries[i] = (BfiListEntry){.manifest = m[0]};
 	}

@@ -266,7 +266,7 @@ TEST(io_publish_appears_whole)
 	BfView v;
 	int file;
 
-	REQUIRE_OK(bf_publish_begin(a, path, &p, &test_err));
+	REQUIRE_OK(bf_publish_begin(a, NULL, path, &p, &test_err));
 	for (size_t i = 0; i < 300000; i += 1000)
 		REQUIRE_OK(bf_publish_write(p, bytes + i, 1000, &test_err));
 	EXPECT_EQ(bf_publish_position(p), 300000);
@@ -282,11 +282,11 @@ TEST(io_publish_appears_whole)
 	REQUIRE_OK(bf_source_read_all(a, path, BIG, NULL, &v, &test_err));
 	EXPECT(v.len == BIG && memcmp(v.ptr, bytes, BIG) == 0);
 
-	EXPECT_FAIL(bf_publish_bytes(a, path, "other", 5, &test_err), BF_ERR_CONFLICT, -1);
+	EXPECT_FAIL(bf_publish_bytes(a, NULL, path, "other", 5, &test_err), BF_ERR_CONFLICT, -1);
 	EXPECT_STR(test_err.object, path);
 	EXPECT_EQ(files_in(dir), 1);
-	REQUIRE_OK(bf_publish_bytes(a, test_path("x/y/g"), "other", 5, &test_err));
-	REQUIRE_OK(bf_publish_bytes(a, test_path("x/y/empty"), NULL, 0, &test_err));
+	REQUIRE_OK(bf_publish_bytes(a, NULL, test_path("x/y/g"), "other", 5, &test_err));
+	REQUIRE_OK(bf_publish_bytes(a, NULL, test_path("x/y/empty"), NULL, 0, &test_err));
 	EXPECT_EQ(files_in(dir), 3);
 }
 
@@ -296,7 +296,7 @@ TEST(io_publish_given_up_leaves_nothing)
 	BfPublish *p;
 
 	REQUIRE(a != NULL);
-	EXPECT_EQ(bf_publish_begin(a, test_path("f"), &p, &test_err), BF_OK);
+	EXPECT_EQ(bf_publish_begin(a, NULL, test_path("f"), &p, &test_err), BF_OK);
 	EXPECT_EQ(bf_publish_write(p, "abc", 3, &test_err), BF_OK);
 	EXPECT_EQ(files_in(test_dir()), 1);
 	bf_arena_free(a);
@@ -317,7 +317,7 @@ publish_and_read(TestHost *h, const char *path, const uint8_t *bytes, size_t n, 
 
 	if (a == NULL)
 		return bf_error(err, BF_ERR_NOMEM, "no arena");
-	st = bf_publish_begin(a, path, &p, err);
+	st = bf_publish_begin(a, NULL, path, &p, err);
 	if (st == BF_OK)
 		st = bf_publish_write(p, bytes, 1000, err);
 	if (st == BF_OK)
@@ -404,7 +404,7 @@ TEST(io_publish_survives_power_failure)
 			c.random_state = (uint64_t) call;
 			test_fault_arm(&h, TEST_FAULT_WRITE, call, true);
 			a = bf_arena_new(&h.host, "publish", 1 << 20);
-			s = bf_publish_bytes(a, path, bytes, n, &test_err);
+			s = bf_publish_bytes(a, NULL, path, bytes, n, &test_err);
 			bf_arena_free(a);
 			fired = test_fault_fired(&h);
 			EXPECT_EQ(s, fired ? BF_ERR_IO : BF_OK);
@@ -432,12 +432,12 @@ TEST(io_publish_replaces_in_one_step)
 			BfArena *a;
 			BfView v;
 
-			REQUIRE_OK(bf_publish_replace(test_arena(), path, "old", 3, &test_err));
+			REQUIRE_OK(bf_publish_replace(test_arena(), NULL, path, "old", 3, &test_err));
 			test_host_init(&h);
 			test_crash_init(&c, &h);
 			test_fault_arm(&h, TEST_FAULT_WRITE, call, false);
 			a = bf_arena_new(&h.host, "publish", 1 << 20);
-			fired = bf_publish_replace(a, path, "newer", 5, &test_err) != BF_OK;
+			fired = bf_publish_replace(a, NULL, path, "newer", 5, &test_err) != BF_OK;
 			bf_arena_free(a);
 			test_crash(&c, (TestCrashMode) mode);
 			REQUIRE_OK(bf_source_read_all(test_arena(), path, 100, NULL, &v, &test_err));
@@ -507,11 +507,11 @@ TEST(io_publish_takes_its_name_back)
 	test_host_init(&h);
 	a = bf_arena_new(&h.host, "publish", 1 << 20);
 	h.host.sync_dir = broken_sync_dir;
-	EXPECT_EQ(bf_publish_bytes(a, path, "one", 3, &test_err), BF_ERR_IO);
+	EXPECT_EQ(bf_publish_bytes(a, NULL, path, "one", 3, &test_err), BF_ERR_IO);
 	h.host.sync_dir = test_host()->sync_dir;
 	REQUIRE_OK(h.host.stat(&h.host, path, &info, &test_err));
 	EXPECT_EQ(info.kind, BF_PATH_MISSING);
-	EXPECT_EQ(bf_publish_bytes(a, path, "two", 3, &test_err), BF_OK);
-	EXPECT_EQ(bf_publish_bytes(a, path, "three", 5, &test_err), BF_ERR_CONFLICT);
+	EXPECT_EQ(bf_publish_bytes(a, NULL, path, "two", 3, &test_err), BF_OK);
+	EXPECT_EQ(bf_publish_bytes(a, NULL, path, "three", 5, &test_err), BF_ERR_CONFLICT);
 	bf_arena_free(a);
 }

@@ -192,7 +192,7 @@ TEST(log_crash_offload_is_whole_or_absent)
 			fired = test_fault_fired(&h);
 			test_crash(&c, (TestCrashMode) mode);
 			a = bf_arena_new(test_host(), "look", (size_t) 1 << 30);
-			opened = bf_offload_open(a, path, NULL, &f, &test_err);
+			opened = bf_offload_open(a, bf_file_ref(NULL, path), NULL, &f, &test_err);
 			EXPECT(opened == BF_OK || (written != BF_OK && opened == BF_ERR_NOTFOUND));
 			if (opened == BF_OK)
 				EXPECT_EQ(bf_offload_info(f)->n_entries, model_end(&m).entry);

@@ -45,7 +45,7 @@ readable(const Model *m, bool offload, int64_t first, int64_t last)
 
 	if (offload)
 	{
-		status = bf_offload_open(a, OFFLOAD_PATH, NULL, &f, &test_err);
+		status = bf_offload_open(a, bf_file_ref(NULL, OFFLOAD_PATH), NULL, &f, &test_err);
 		if (status == BF_OK)
 			status = bf_offload_walk_new(a, f, &set, &ow, &test_err);
 	}
@@ -175,7 +175,8 @@ TEST(log_gone_of_all)
 	REQUIRE(gone.n == 1);
 	EXPECT_EQ(gone.items[0].entries.first, 0);
 	EXPECT_EQ(gone.items[0].entries.last, 999);
-	REQUIRE_OK(bf_offload_gone(test_arena(), test_path("nowhere"), 1000, &gone, &test_err));
+	REQUIRE_OK(bf_offload_gone(test_arena(), bf_file_ref(NULL, test_path("nowhere")), 1000, &gone,
+							   &test_err));
 	REQUIRE(gone.n == 1);
 	EXPECT_EQ(gone.items[0].entries.last, 999);
 }
@@ -190,7 +191,8 @@ TEST(log_gone_at_the_end_of_an_offload_file)
 	n = m.ends[m.n_ends / 2].entry;
 	REQUIRE_OK(bf_offload_write(test_arena(), m.dir, NULL, n, "\"string\"", OFFLOAD_PATH, NULL,
 								&test_err));
-	REQUIRE_OK(bf_offload_gone(test_arena(), OFFLOAD_PATH, n + 50, &gone, &test_err));
+	REQUIRE_OK(
+		bf_offload_gone(test_arena(), bf_file_ref(NULL, OFFLOAD_PATH), n + 50, &gone, &test_err));
 	REQUIRE(gone.n == 1);
 	EXPECT_EQ(gone.items[0].entries.first, n);
 	EXPECT_EQ(gone.items[0].entries.last, n + 49);
@@ -302,8 +304,8 @@ TEST(log_gone_of_an_offload_file)
 									OFFLOAD_PATH, NULL, &test_err));
 		for (uint64_t n = test_random_below(3); n > 0 && access(OFFLOAD_PATH, F_OK) == 0; n--)
 			damage(OFFLOAD_PATH);
-		REQUIRE_OK(
-			bf_offload_gone(test_arena(), OFFLOAD_PATH, model_end(&m).entry, &gone, &test_err));
+		REQUIRE_OK(bf_offload_gone(test_arena(), bf_file_ref(NULL, OFFLOAD_PATH),
+								   model_end(&m).entry, &gone, &test_err));
 		check_list(&m, true, &gone);
 	}
 }

@@ -58,7 +58,7 @@ read_offload(BfArena *a, const char *path, const BfRangeSet *set, BfLogCounters 
 	BfRange whole = {0, 0};
 	BfRangeSet all = {1, &whole};
 
-	BF_TRY(bf_offload_open(a, path, c, &f, &test_err));
+	BF_TRY(bf_offload_open(a, bf_file_ref(NULL, path), c, &f, &test_err));
 	whole.last = bf_offload_info(f)->n_entries - 1;
 	if (set == NULL && whole.last < 0)
 		all.n = 0;
@@ -107,7 +107,7 @@ TEST(offload_ranges_give_the_ledgers_batches)
 	n = model_end(&m).entry;
 	REQUIRE_OK(bf_offload_write(test_arena(), m.dir, NULL, n, SCHEMA, path, &bytes, &test_err));
 	memset(&c, 0, sizeof c);
-	REQUIRE_OK(bf_offload_open(test_arena(), path, &c, &f, &test_err));
+	REQUIRE_OK(bf_offload_open(test_arena(), bf_file_ref(NULL, path), &c, &f, &test_err));
 	EXPECT_EQ(c.io.reads, 1);
 	EXPECT_STR(bf_offload_info(f)->schema_json, SCHEMA);
 	EXPECT_EQ(bf_offload_info(f)->n_entries, n);
@@ -184,7 +184,7 @@ TEST(offload_of_an_empty_ledger)
 	REQUIRE_OK(bf_ledger_writer_open(a, dir, (BfLedgerEnd){0, 0, 0}, NULL, &w, &test_err));
 	REQUIRE_OK(bf_ledger_writer_close(w, &test_err));
 	REQUIRE_OK(bf_offload_write(a, dir, NULL, 0, SCHEMA, path, NULL, &test_err));
-	REQUIRE_OK(bf_offload_open(a, path, NULL, &f, &test_err));
+	REQUIRE_OK(bf_offload_open(a, bf_file_ref(NULL, path), NULL, &f, &test_err));
 	EXPECT_EQ(bf_offload_info(f)->n_entries, 0);
 	EXPECT_EQ(bf_offload_info(f)->min_timestamp, -1);
 	REQUIRE_OK(read_offload(a, path, NULL, NULL, &have, &n));

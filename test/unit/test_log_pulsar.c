@@ -41,7 +41,7 @@ wanted(const char *path, const char *topic, const char *ledgers)
 
 	if (set != NULL && bf_pulsar_ledger_list(test_arena(), ledgers, set, &test_err) != BF_OK)
 		abort();
-	return (BfPulsarWanted){paths, 1, topic, set, NULL};
+	return (BfPulsarWanted){paths, 1, topic, set, NULL, NULL};
 }
 
 static BfStatus

@@ -103,10 +103,10 @@ TEST(segment_names)
 	for (size_t i = 0; i < sizeof others / sizeof *others; i++)
 	{
 		path = bf_arena_printf(a, "%s/log/%s", test_dir(), others[i]);
-		REQUIRE_OK(bf_publish_bytes(a, path, "", 0, &test_err));
+		REQUIRE_OK(bf_publish_bytes(a, NULL, path, "", 0, &test_err));
 	}
 	path = bf_arena_printf(a, "%s/log/00000000000000000005.log", test_dir());
-	REQUIRE_OK(bf_publish_bytes(a, path, "", 0, &test_err));
+	REQUIRE_OK(bf_publish_bytes(a, NULL, path, "", 0, &test_err));
 	REQUIRE_OK(bf_log_dir_open(a, bf_arena_printf(a, "%s/log", test_dir()), NULL, &d, &test_err));
 	EXPECT_EQ(bf_log_dir_n_segments(d), 1);
 	EXPECT_EQ(bf_log_dir_segment(d, 0)->base_offset, 5);

@@ -577,7 +577,7 @@ write_on(const BfHost *host, const BfSchema *s, BfBatch *const *batches, const c
 	o.page_rows = 300;
 	if (a == NULL)
 		return bf_error(err, BF_ERR_NOMEM, "no arena");
-	status = bf_publish_begin(a, path, &p, err);
+	status = bf_publish_begin(a, NULL, path, &p, err);
 	if (status == BF_OK)
 		status = bf_parquet_writer_new(a, bf_output_publish(p), s, &o, &w, err);
 	for (int i = 0; i < 2 && status == BF_OK; i++)

@@ -32,9 +32,10 @@ same(const BfScanPins *a, const BfScanPins *b)
 	{
 		const BfScanSource *x = &a->sources[i], *y = &b->sources[i];
 
-		is = same_text(x->path, y->path) && x->bytes == y->bytes && x->rows == y->rows &&
-			 x->counted == y->counted && x->partition == y->partition &&
-			 x->offset_start == y->offset_start && x->offset_end == y->offset_end;
+		is = same_text(x->path, y->path) && same_text(x->version, y->version) &&
+			 x->bytes == y->bytes && x->rows == y->rows && x->counted == y->counted &&
+			 x->partition == y->partition && x->offset_start == y->offset_start &&
+			 x->offset_end == y->offset_end;
 	}
 	return is;
 }
@@ -46,10 +47,10 @@ static BfScanLedger ledgers[] = {
 	{INT64_MAX - 1, BF_SCAN_GONE, NULL, INT64_MAX - 1, INT64_MAX - 1, INT64_MAX, {3, lost}},
 };
 static BfScanSource sources[] = {
-	{"/data/a.parquet", 123, 5, true, 0, 0, 0},
-	{"/data/\xc3\xa4-7", INT64_MAX, INT64_MAX, false, INT32_MAX, -1, -1},
-	{"/t-0", 0, 0, false, INT32_MIN, INT64_MAX, INT64_MAX},
-	{"", 0, 0, true, -1, 0, 0},
+	{"s3://data/a.parquet", 123, 5, true, 0, 0, 0, "etag"},
+	{"/data/\xc3\xa4-7", INT64_MAX, INT64_MAX, false, INT32_MAX, -1, -1, NULL},
+	{"/t-0", 0, 0, false, INT32_MIN, INT64_MAX, INT64_MAX, NULL},
+	{"", 0, 0, true, -1, 0, 0, NULL},
 };
 static const BfScanPins examples[] = {
 	{.snapshot_id = -1},

@@ -48,7 +48,9 @@ typedef enum BfDeleteKind
 typedef struct BfDeleteSource
 {
 	BfDeleteKind kind;
-	const char *path;	  /* local; of a vector the Puffin file */
+	const char *path;	  /* resolved; of a vector the Puffin file */
+	BfStore *store;		  /* borrowed; may be NULL for a local path */
+	int64_t file_size;	  /* 0 = unknown */
 	bool avro;			  /* POSITION, EQUALITY: an Avro file and not a Parquet file */
 	int64_t sequence;	  /* EQUALITY: data sequence number */
 	int32_t scope;		  /* EQUALITY: equal numbers where the planner's rules differ by sequence

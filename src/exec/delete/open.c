@@ -32,7 +32,8 @@ bfi_delete_open(BfDeleteCache *c, const BfDeleteSource *s, const BfField *fields
 	projection->schema = schema;
 	projection->fields = indexes;
 	projection->n_fields = n;
-	BF_TRY(bf_source_open(a, s->path, c->options.io, &source, err));
+	BF_TRY(bf_source_open_file(a, bf_file_ref_immutable(s->store, s->path, s->file_size),
+							   c->options.io, &source, err));
 	if (n_rows != NULL)
 		*n_rows = 0;
 	if (s->avro)

@@ -56,8 +56,8 @@ add_position(void *arg, uint64_t row, BfError *err)
 }
 
 BfStatus
-bf_delete_write_positions(BfArena *a, const char *path, const char *data_file, const BfRows *rows,
-						  BfDeleteWritten *out, BfError *err)
+bf_delete_write_positions(BfArena *a, BfStore *store, const char *path, const char *data_file,
+						  const BfRows *rows, BfDeleteWritten *out, BfError *err)
 {
 	BfField fields[] = {
 		{.id = BF_DELETE_PATH_ID, .name = "file_path", .type = BF_TYPE(STRING), .required = true},
@@ -69,6 +69,7 @@ bf_delete_write_positions(BfArena *a, const char *path, const char *data_file, c
 	BfDataFilesWhat what = {.schema = &schema,
 							.parquet = &parquet,
 							.target_bytes = INT64_MAX / 2,
+							.store = store,
 							.name = only_name,
 							.arg = &p};
 	const BfDataFile *file;
@@ -126,8 +127,8 @@ put_footer(BfBuffer *b, const char *data_file, const BfDeleteWritten *is, BfErro
 }
 
 BfStatus
-bf_delete_write_vector(BfArena *a, const char *path, const char *data_file, const BfRows *rows,
-					   BfDeleteWritten *out, BfError *err)
+bf_delete_write_vector(BfArena *a, BfStore *store, const char *path, const char *data_file,
+					   const BfRows *rows, BfDeleteWritten *out, BfError *err)
 {
 	BfBuffer *b;
 
@@ -139,5 +140,5 @@ bf_delete_write_vector(BfArena *a, const char *path, const char *data_file, cons
 	out->vector_length = (int64_t) b->len - BF_DELETE_VECTOR_OFFSET;
 	BF_TRY(put_footer(b, data_file, out, err));
 	out->bytes = (int64_t) b->len;
-	return bf_publish_bytes(a, path, b->data, b->len, err);
+	return bf_publish_bytes(a, store, path, b->data, b->len, err);
 }

@@ -11,6 +11,7 @@
 #define BF_EXEC_DELETE_WRITE_H
 
 #include "exec/filter/rows.h"
+#include "store/store.h"
 
 #define BF_DELETE_PATH_ID 2147483546
 #define BF_DELETE_POS_ID 2147483545
@@ -27,10 +28,10 @@ typedef struct BfDeleteWritten
 /* `data_file`: to the letter as its manifest has it, since other engines compare texts. `rows` was
  * made by adding, and is not empty. */
 extern BfStatus
-bf_delete_write_positions(BfArena *a, const char *path, const char *data_file, const BfRows *rows,
-						  BfDeleteWritten *out, BfError *err) BF_MUST_CHECK;
+bf_delete_write_positions(BfArena *a, BfStore *store, const char *path, const char *data_file,
+						  const BfRows *rows, BfDeleteWritten *out, BfError *err) BF_MUST_CHECK;
 extern BfStatus
-bf_delete_write_vector(BfArena *a, const char *path, const char *data_file, const BfRows *rows,
-					   BfDeleteWritten *out, BfError *err) BF_MUST_CHECK;
+bf_delete_write_vector(BfArena *a, BfStore *store, const char *path, const char *data_file,
+					   const BfRows *rows, BfDeleteWritten *out, BfError *err) BF_MUST_CHECK;
 
 #endif

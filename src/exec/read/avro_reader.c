@@ -137,12 +137,12 @@ free_rows(void *arg)
 }
 
 BfStatus
-bf_exec_avro_reader(BfArena *a, const char *path, const BfProjection *projection,
+bf_exec_avro_reader(BfArena *a, BfFileRef ref, const BfProjection *projection,
 					const BfConstants *constants, BfIoCounters *io, BfReader **out, BfError *err)
 {
 	BfSource *source;
 
-	BF_TRY(bf_source_open(a, path, io, &source, err));
+	BF_TRY(bf_source_open_file(a, ref, io, &source, err));
 	return bf_exec_avro_reader_over(a, source, projection, constants, out, err);
 }
 

@@ -17,7 +17,7 @@
 #include "io/source.h"
 
 /* Everything lives in `a`; projection and constants are borrowed while the reader is used. */
-extern BfStatus bf_exec_avro_reader(BfArena *a, const char *path, const BfProjection *projection,
+extern BfStatus bf_exec_avro_reader(BfArena *a, BfFileRef ref, const BfProjection *projection,
 									const BfConstants *constants, BfIoCounters *io, BfReader **out,
 									BfError *err) BF_MUST_CHECK;
 /* The same over a source, which is the reader's alone from now on. */

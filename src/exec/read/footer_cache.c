@@ -112,17 +112,17 @@ decode(const BfLru *l, const char *path, BfSource *source, Footer **out, BfError
 }
 
 static BfStatus
-open_new(BfFooterCache *c, BfArena *a, const char *path, const BfPathInfo *info, BfSource *source,
-		 BfParquetFile **out, BfError *err)
+open_new(BfFooterCache *c, BfArena *a, const BfFileKey *key, BfSource *source, BfParquetFile **out,
+		 BfError *err)
 {
 	BfLru *l = &c->lru;
 	BfStatus status;
 	Footer *f;
 
-	BF_ASSERT(info->size == bf_source_size(source));
-	BF_TRY(decode(l, path, source, &f, err));
-	f->info = *info;
-	if (bf_file_is_settled(l->host, path, info))
+	BF_ASSERT(key->info.size == bf_source_size(source));
+	BF_TRY(decode(l, key->name, source, &f, err));
+	f->info = key->info;
+	if (bf_file_is_settled(l->host, key))
 		insert(l, f);
 	status = hand_out(c, f, a, source, out, err);
 	if (!f->item.kept && f->item.holds == 0)
@@ -131,27 +131,28 @@ open_new(BfFooterCache *c, BfArena *a, const char *path, const BfPathInfo *info,
 }
 
 BfStatus
-bf_footer_open(BfFooterCache *c, BfArena *a, const char *path, BfIoCounters *io,
-			   BfParquetFile **out, BfError *err)
+bf_footer_open(BfFooterCache *c, BfArena *a, BfFileRef ref, BfIoCounters *io, BfParquetFile **out,
+			   BfError *err)
 {
-	BfPathInfo before, after;
+	BfFileKey before, after;
 	BfSource *source;
 	BfLru *l;
 	BfLruItem *item;
 
 	if (c == NULL)
 	{
-		BF_TRY(bf_source_open(a, path, io, &source, err));
+		BF_TRY(bf_source_open_file(a, ref, io, &source, err));
 		return bf_parquet_open(a, source, NULL, out, err);
 	}
 	l = &c->lru;
-	BF_TRY(l->host->stat(l->host, path, &before, err));
-	BF_TRY(bf_source_open(a, path, io, &source, err));
-	BF_TRY(l->host->stat(l->host, path, &after, err));
-	if (!bf_same_file(&before, &after) || before.size != bf_source_size(source))
+	BF_TRY(bf_file_key(l->host, ref, &before, err));
+	BF_TRY(bf_source_open_file(a, ref, io, &source, err));
+	BF_TRY(bf_file_key(l->host, ref, &after, err));
+	if (before.info.kind != BF_PATH_FILE || !bf_same_file(&before.info, &after.info) ||
+		before.info.size != bf_source_size(source))
 		return bf_parquet_open(a, source, NULL, out, err);
-	item = bf_lru_find(l, path, NULL);
-	if (item != NULL && bf_same_file(&((Footer *) item)->info, &before))
+	item = bf_lru_find(l, before.name, NULL);
+	if (item != NULL && bf_same_file(&((Footer *) item)->info, &before.info))
 	{
 		bf_lru_touch(l, item);
 		if (io != NULL)
@@ -160,13 +161,15 @@ bf_footer_open(BfFooterCache *c, BfArena *a, const char *path, BfIoCounters *io,
 	}
 	if (item != NULL)
 		bf_lru_evict(l, item);
-	return open_new(c, a, path, &before, source, out, err);
+	return open_new(c, a, &before, source, out, err);
 }
 
 const BfParquetFile *
-bf_footer_peek(const BfFooterCache *c, const char *path, int64_t size)
+bf_footer_peek(const BfFooterCache *c, const BfStore *store, const char *path, int64_t size)
 {
-	const BfLruItem *item = c == NULL ? NULL : bf_lru_find(&c->lru, path, NULL);
+	BfFileKey key;
+	const BfLruItem *item =
+		c == NULL ? NULL : bf_lru_find(&c->lru, bf_file_key_name(store, path, &key), NULL);
 	const Footer *f = (const Footer *) item;
 
 	BF_ASSERT(f == NULL || f->file != NULL);

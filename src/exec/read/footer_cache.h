@@ -4,7 +4,8 @@
  * A footer is found by path and counts for the file that had this size, inode and time of change
  * when it was read. The path is looked at before and after the file is opened: only if both times
  * it is that file, what was opened is it, too. Files that changed within the last seconds are not
- * kept: another change could leave the time as it is.
+ * kept: another change could leave the time as it is. A remote file is known by its key
+ * (io/identity.h).
  *
  * The cache never holds more than bytes_max, what scans hold of evicted footers aside; those that
  * were not used for the longest time go first. Not for several threads at once.
@@ -27,12 +28,13 @@ extern void bf_footer_cache_keep_pages(BfFooterCache *c, BfPageCache *pages);
 
 /* Opens a file as bf_exec_parquet_open does, with its footer from the cache or into it; c NULL:
  * without one. io->footers_cached counts what was found. */
-extern BfStatus bf_footer_open(BfFooterCache *c, BfArena *a, const char *path, BfIoCounters *io,
+extern BfStatus bf_footer_open(BfFooterCache *c, BfArena *a, BfFileRef ref, BfIoCounters *io,
 							   BfParquetFile **out, BfError *err) BF_MUST_CHECK;
 
 /* The footer of a file with that path and size, if it is there, without a look at the file: for
  * what need not be true. Only its metadata can be asked for, and until the next call. NULL = none;
  * c may be NULL. */
-extern const BfParquetFile *bf_footer_peek(const BfFooterCache *c, const char *path, int64_t size);
+extern const BfParquetFile *
+bf_footer_peek(const BfFooterCache *c, const BfStore *store, const char *path, int64_t size);
 
 #endif

@@ -19,14 +19,13 @@ typedef struct Gather
 } Gather;
 
 static BfStatus
-choose_columns(Gather *g, BfLedgerPlace place, const char *path, const BfLogTail *tail,
-			   BfError *err)
+choose_columns(Gather *g, BfLedgerPlace place, BfFileRef ref, const BfLogTail *tail, BfError *err)
 {
 	const BfLedgerColumns *c = g->columns;
 	int32_t *fields;
 	BfSchema *ledger;
 
-	BF_TRY(bf_exec_ledger_schema(g->arena, place, path, tail, &ledger, err));
+	BF_TRY(bf_exec_ledger_schema(g->arena, place, ref, tail, &ledger, err));
 	BF_NEW(g->arena, fields, c->n_fields, err);
 	BF_NEW(g->arena, g->numbers, c->n_fields, err);
 	g->projection = (BfProjection){.schema = c->schema, .fields = fields, .want_entry = true};
@@ -93,7 +92,7 @@ add_batch(Gather *g, const BfBatch *batch, BfError *err)
 }
 
 BfStatus
-bf_exec_ledger_bounds(BfArena *a, BfLedgerPlace place, const char *path, const BfLogTail *tail,
+bf_exec_ledger_bounds(BfArena *a, BfLedgerPlace place, BfFileRef ref, const BfLogTail *tail,
 					  const BfLedgerColumns *columns, const BfLedgerShare *shares, int32_t n_shares,
 					  BfBounds *bounds, BfError *err)
 {
@@ -103,11 +102,11 @@ bf_exec_ledger_bounds(BfArena *a, BfLedgerPlace place, const char *path, const B
 	BfReader *reader;
 	const BfBatch *batch;
 
-	BF_TRY(choose_columns(&g, place, path, tail, err));
+	BF_TRY(choose_columns(&g, place, ref, tail, err));
 	if (n_shares == 0)
 		return BF_OK;
 	BF_TRY(share_ranges(&g, &ranges, err));
-	BF_TRY(bf_exec_ledger_reader(a, place, path, tail, &ranges, &g.projection, NULL, &reader, err));
+	BF_TRY(bf_exec_ledger_reader(a, place, ref, tail, &ranges, &g.projection, NULL, &reader, err));
 	for (;;)
 	{
 		BF_TRY(bf_check_cancel(bf_arena_host(a), err));

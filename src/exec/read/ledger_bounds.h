@@ -29,7 +29,7 @@ typedef struct BfLedgerColumns
 /* `shares` ascend and are disjoint. bounds[owner * n_fields + i] were initialised and are added to;
  * bytes that they keep are in `a`. After a failure they mean nothing. */
 extern BfStatus
-bf_exec_ledger_bounds(BfArena *a, BfLedgerPlace place, const char *path, const BfLogTail *tail,
+bf_exec_ledger_bounds(BfArena *a, BfLedgerPlace place, BfFileRef ref, const BfLogTail *tail,
 					  const BfLedgerColumns *columns, const BfLedgerShare *shares, int32_t n_shares,
 					  BfBounds *bounds, BfError *err) BF_MUST_CHECK;
 

@@ -514,14 +514,14 @@ column_of(const void *arg, int32_t field)
 
 /* The same by the predicate cache. `before` was taken of the file before it was opened. */
 static BfStatus
-narrow_by_cache(BfArena *a, LedgerReader *r, const BfPathInfo *before, BfFilter *filter,
+narrow_by_cache(BfArena *a, LedgerReader *r, const BfFileKey *before, BfFilter *filter,
 				BfError *err)
 {
 	BfMissesFile file = {.verified = true, .column_of = column_of, .arg = r};
 	BfRangeSet *left;
 
-	if (bf_file_is_settled(r->host, r->path, before))
-		BF_TRY(bf_file_identity(a, r->path, before, &file.identity, err));
+	if (bf_file_is_settled(r->host, before))
+		BF_TRY(bf_file_identity(a, before->name, &before->info, &file.identity, err));
 	BF_TRY(bf_filter_misses(a, filter, &file, &r->misses, err));
 	if (r->misses == NULL)
 		return BF_OK;
@@ -534,16 +534,16 @@ narrow_by_cache(BfArena *a, LedgerReader *r, const BfPathInfo *before, BfFilter 
 }
 
 static BfStatus
-open_offloaded(BfArena *a, LedgerReader *r, const BfLedgerWhere *where, BfError *err)
+open_offloaded(BfArena *a, LedgerReader *r, BfFileRef ref, const BfLedgerWhere *where, BfError *err)
 {
 	BfFilter *filter = where != NULL ? where->filter : NULL;
-	BfPathInfo before;
+	BfFileKey before;
 	BfOffloadFile *file;
 	BfSchema *ledger;
 
 	if (filter != NULL)
-		BF_TRY(r->host->stat(r->host, r->path, &before, err));
-	BF_TRY(bf_offload_open(a, r->path, r->counters, &file, err));
+		BF_TRY(bf_file_key(r->host, ref, &before, err));
+	BF_TRY(bf_offload_open(a, ref, r->counters, &file, err));
 	BF_TRY(bfi_ledger_offload_schema(a, file, &ledger, err));
 	BF_TRY(narrow(a, r, file, ledger, r->projection->schema, where, err));
 	BF_TRY(map_columns(a, r, ledger, r->projection, err));
@@ -566,10 +566,10 @@ open_live(BfArena *a, LedgerReader *r, const BfLedgerWhere *where, BfError *err)
 }
 
 BfStatus
-bf_exec_ledger_reader_where(BfArena *a, BfLedgerPlace place, const char *path,
-							const BfLogTail *tail, const BfRangeSet *ranges,
-							const BfProjection *projection, const BfLedgerWhere *where,
-							BfLogCounters *counters, BfReader **out, BfError *err)
+bf_exec_ledger_reader_where(BfArena *a, BfLedgerPlace place, BfFileRef ref, const BfLogTail *tail,
+							const BfRangeSet *ranges, const BfProjection *projection,
+							const BfLedgerWhere *where, BfLogCounters *counters, BfReader **out,
+							BfError *err)
 {
 	LedgerReader *r;
 
@@ -582,24 +582,25 @@ bf_exec_ledger_reader_where(BfArena *a, BfLedgerPlace place, const char *path,
 	r->host = bf_arena_host(a);
 	r->place = place;
 	r->tail = tail;
-	BF_TRY_PTR(a, r->path, bf_arena_strdup(a, path), err);
+	BF_TRY_PTR(a, r->path, bf_arena_strdup(a, ref.uri), err);
 	r->counters = counters != NULL ? counters : &r->own_counters;
 	r->want.ranges = ranges;
 	r->projection = projection;
-	if ((place == BF_LEDGER_LIVE ? open_live : open_offloaded)(a, r, where, err) != BF_OK)
-		return bf_error_object(err, path);
+	if ((place == BF_LEDGER_LIVE ? open_live(a, r, where, err)
+								 : open_offloaded(a, r, ref, where, err)) != BF_OK)
+		return bf_error_object(err, ref.uri);
 	r->want.expected = r->want.ranges->n > 0 ? r->want.ranges->ranges[0].first : -1;
 	*out = &r->base;
 	return BF_OK;
 }
 
 BfStatus
-bf_exec_ledger_reader(BfArena *a, BfLedgerPlace place, const char *path, const BfLogTail *tail,
+bf_exec_ledger_reader(BfArena *a, BfLedgerPlace place, BfFileRef ref, const BfLogTail *tail,
 					  const BfRangeSet *ranges, const BfProjection *projection,
 					  BfLogCounters *counters, BfReader **out, BfError *err)
 {
-	return bf_exec_ledger_reader_where(a, place, path, tail, ranges, projection, NULL, counters,
-									   out, err);
+	return bf_exec_ledger_reader_where(a, place, ref, tail, ranges, projection, NULL, counters, out,
+									   err);
 }
 
 void

@@ -24,7 +24,7 @@
  * projection are borrowed while the reader is used. Without fields and entries
  * (a count) whole log batches are counted by their headers. `counters` may be NULL. */
 extern BfStatus
-bf_exec_ledger_reader(BfArena *a, BfLedgerPlace place, const char *path, const BfLogTail *tail,
+bf_exec_ledger_reader(BfArena *a, BfLedgerPlace place, BfFileRef ref, const BfLogTail *tail,
 					  const BfRangeSet *ranges, const BfProjection *projection,
 					  BfLogCounters *counters, BfReader **out, BfError *err) BF_MUST_CHECK;
 
@@ -32,10 +32,10 @@ bf_exec_ledger_reader(BfArena *a, BfLedgerPlace place, const char *path, const B
  * came too early, or whose key is another one; the predicate is over the projection's schema.
  * Others may fail it as well. */
 extern BfStatus
-bf_exec_ledger_reader_where(BfArena *a, BfLedgerPlace place, const char *path,
-							const BfLogTail *tail, const BfRangeSet *ranges,
-							const BfProjection *projection, const BfLedgerWhere *where,
-							BfLogCounters *counters, BfReader **out, BfError *err) BF_MUST_CHECK;
+bf_exec_ledger_reader_where(BfArena *a, BfLedgerPlace place, BfFileRef ref, const BfLogTail *tail,
+							const BfRangeSet *ranges, const BfProjection *projection,
+							const BfLedgerWhere *where, BfLogCounters *counters, BfReader **out,
+							BfError *err) BF_MUST_CHECK;
 
 /* A reader made above looks for decompressed batches in the stash (NULL: none), counts those in
  * *found, and puts the others there. */

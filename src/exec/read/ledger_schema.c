@@ -55,15 +55,15 @@ bfi_ledger_offload_schema(BfArena *a, const BfOffloadFile *f, BfSchema **out, Bf
 }
 
 BfStatus
-bf_exec_ledger_schema(BfArena *a, BfLedgerPlace place, const char *path, const BfLogTail *tail,
+bf_exec_ledger_schema(BfArena *a, BfLedgerPlace place, BfFileRef ref, const BfLogTail *tail,
 					  BfSchema **out, BfError *err)
 {
 	BfOffloadFile *f;
 
 	if (place == BF_LEDGER_LIVE)
-		return bfi_ledger_live_schema(a, path, tail, out, err);
-	BF_TRY(bf_offload_open(a, path, NULL, &f, err));
+		return bfi_ledger_live_schema(a, ref.uri, tail, out, err);
+	BF_TRY(bf_offload_open(a, ref, NULL, &f, err));
 	if (bfi_ledger_offload_schema(a, f, out, err) != BF_OK)
-		return bf_error_object(err, path);
+		return bf_error_object(err, ref.uri);
 	return BF_OK;
 }

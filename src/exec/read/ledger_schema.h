@@ -13,12 +13,12 @@
 
 typedef enum BfLedgerPlace
 {
-	BF_LEDGER_LIVE,	  /* path is the ledger's directory */
-	BF_LEDGER_OFFLOAD /* path is the .bfo file */
+	BF_LEDGER_LIVE,	  /* the reference names the ledger's directory */
+	BF_LEDGER_OFFLOAD /* it names the .bfo file */
 } BfLedgerPlace;
 
 extern BfStatus
-bf_exec_ledger_schema(BfArena *a, BfLedgerPlace place, const char *path, const BfLogTail *tail,
+bf_exec_ledger_schema(BfArena *a, BfLedgerPlace place, BfFileRef ref, const BfLogTail *tail,
 					  BfSchema **out, BfError *err) BF_MUST_CHECK;
 /* That of a live ledger as it is stored. */
 extern BfStatus bf_exec_ledger_live_json(BfArena *a, const char *dir, const BfLogTail *tail,

@@ -213,23 +213,22 @@ bf_exec_parquet_reader_over(BfArena *a, BfParquetFile *file, const BfProjection 
 }
 
 BfStatus
-bf_exec_parquet_open(BfArena *a, const char *path, BfIoCounters *io, BfParquetFile **out,
-					 BfError *err)
+bf_exec_parquet_open(BfArena *a, BfFileRef ref, BfIoCounters *io, BfParquetFile **out, BfError *err)
 {
 	BfSource *source;
 
-	BF_TRY(bf_source_open(a, path, io, &source, err));
+	BF_TRY(bf_source_open_file(a, ref, io, &source, err));
 	return bf_parquet_open(a, source, NULL, out, err);
 }
 
 BfStatus
-bf_exec_parquet_reader(BfArena *a, const char *path, const BfProjection *projection,
+bf_exec_parquet_reader(BfArena *a, BfFileRef ref, const BfProjection *projection,
 					   const BfConstants *constants, int32_t rg_first, int32_t rg_end,
 					   BfIoCounters *io, BfParquetCounters *counters, BfReader **out, BfError *err)
 {
 	BfParquetFile *file;
 
-	BF_TRY(bf_exec_parquet_open(a, path, io, &file, err));
+	BF_TRY(bf_exec_parquet_open(a, ref, io, &file, err));
 	return bf_exec_parquet_reader_over(a, file, projection, constants, rg_first, rg_end, counters,
 									   out, err);
 }

@@ -28,13 +28,13 @@
 
 /* Row groups [rg_first, rg_end); rg_end = -1: all. Opens the file; everything lives in `a`. */
 extern BfStatus
-bf_exec_parquet_reader(BfArena *a, const char *path, const BfProjection *projection,
+bf_exec_parquet_reader(BfArena *a, BfFileRef ref, const BfProjection *projection,
 					   const BfConstants *constants, int32_t rg_first, int32_t rg_end,
 					   BfIoCounters *io, BfParquetCounters *counters, BfReader **out,
 					   BfError *err) BF_MUST_CHECK;
 
 /* The same in two steps, so that one open file and its footer serve several readers. */
-extern BfStatus bf_exec_parquet_open(BfArena *a, const char *path, BfIoCounters *io,
+extern BfStatus bf_exec_parquet_open(BfArena *a, BfFileRef ref, BfIoCounters *io,
 									 BfParquetFile **out, BfError *err) BF_MUST_CHECK;
 /* `file` is borrowed and must outlive the reader. */
 extern BfStatus

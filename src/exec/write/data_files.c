@@ -56,7 +56,7 @@ begin_file(BfDataFiles *d, BfError *err)
 	if (d->file_arena == NULL)
 		return bf_arena_fail(d->arena, 0, err);
 	BF_TRY(d->what.name(d->what.arg, &d->path, err));
-	BF_TRY(bf_publish_begin(d->file_arena, d->path, &d->file, err));
+	BF_TRY(bf_publish_begin(d->file_arena, d->what.store, d->path, &d->file, err));
 	return bf_parquet_writer_new(d->file_arena, bf_output_publish(d->file), d->what.schema,
 								 d->what.parquet, &d->writer, err);
 }

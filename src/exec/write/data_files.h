@@ -16,6 +16,7 @@
 #define BF_EXEC_WRITE_DATA_FILES_H
 
 #include "parquet/write/writer.h"
+#include "store/store.h"
 
 typedef struct BfDataFiles BfDataFiles;
 
@@ -24,7 +25,8 @@ typedef struct BfDataFilesWhat
 	const BfSchema *schema;				  /* of the batches, with the field ids of the table */
 	const BfParquetWriteOptions *parquet; /* NULL = its defaults */
 	int64_t target_bytes;				  /* a file ends when it has about as many */
-	/* The next file's path; what it points to stays. */
+	BfStore *store;						  /* may be NULL for local paths */
+										  /* The next file's path; what it points to stays. */
 	BfStatus (*name)(void *arg, const char **path, BfError *err);
 	void *arg;
 } BfDataFilesWhat;

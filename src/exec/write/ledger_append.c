@@ -30,7 +30,7 @@ bf_exec_ledger_create(BfArena *a, const char *dir, const BfSchema *schema, BfErr
 
 	BF_TRY(bf_exec_ledger_schema_text(a, schema, &json, err));
 	BF_TRY_PTR(a, path, bf_arena_printf(a, "%s/%s", dir, BF_LEDGER_SCHEMA_FILE), err);
-	return bf_publish_bytes(a, path, json, strlen(json), err);
+	return bf_publish_bytes(a, NULL, path, json, strlen(json), err);
 }
 
 BfStatus

@@ -65,7 +65,9 @@ local_dir(BfArena *a, const BfIceTable *t, const char *key, const char **out, Bf
 
 	if (status == BF_ERR_UNSUPPORTED || status == BF_ERR_CORRUPT)
 		return refuse(t->metadata, key,
-					  "only a local directory with an absolute path can be written", err);
+					  "only a local directory with an absolute path, or one of the server's "
+					  "allowed_locations, can be written",
+					  err);
 	return status;
 }
 
@@ -104,6 +106,7 @@ check_metadata_dir(BfArena *a, const BfIceTable *t, BfError *err)
 	if (bf_ice_property(t->metadata, BF_ICE_METADATA_PATH) == NULL || bf_ice_is_mirror(t->metadata))
 		return BF_OK;
 	BF_TRY(local_dir(a, t, BF_ICE_METADATA_PATH, &dir, err));
+	BF_TRY(bf_location_canonical(a, dir, &dir, err));
 	BF_TRY(bf_location_canonical(a, t->metadata_path, &file, err));
 	if (strncmp(file, dir, strlen(dir)) != 0 || file + strlen(dir) != strrchr(file, '/'))
 		return refuse(t->metadata, BF_ICE_METADATA_PATH,

@@ -123,7 +123,7 @@ publish(BfiCommit *c, const char *name, BfView bytes, const char **recorded, BfE
 		BF_TRY(bfi_shared_metadata_dir(c->arena, c->table, &c->branch.main_dir, err));
 	BF_TRY_PTR(c->arena, path,
 			   bf_arena_printf(c->arena, "%s/%s", shared ? c->branch.main_dir : c->dir, name), err);
-	BF_TRY(bf_publish_bytes(c->arena, path, bytes.ptr, bytes.len, err));
+	BF_TRY(bf_publish_bytes(c->arena, c->table->location.store, path, bytes.ptr, bytes.len, err));
 	return bf_location_record(c->arena, &c->table->location, path, recorded, err);
 }
 
@@ -561,7 +561,8 @@ bfi_commit_publish(BfiCommit *c, const char **metadata_path, BfError *err)
 		BF_TRY(bfi_metadata_end_v1(c->root, err));
 	if (c->private_branch)
 		BF_TRY(bfi_commit_hide_branch(c, err));
-	return bfi_metadata_publish(c->arena, c->dir, version + 1, c->root, metadata_path, err);
+	return bfi_metadata_publish(c->arena, c->table->location.store, c->dir, version + 1, c->root,
+								metadata_path, err);
 }
 
 BfStatus

@@ -22,8 +22,8 @@
  * unpartitioned. Writes <dir>/metadata/00000-<uuid>.metadata.json; `location` is recorded (file://
  * URI of dir when NULL). */
 extern BfStatus
-bf_ice_create(BfArena *a, const char *dir, const char *location, const BfSchema *schema,
-			  const BfIceSpec *spec, const char *const *property_keys,
+bf_ice_create(BfArena *a, BfStore *store, const char *dir, const char *location,
+			  const BfSchema *schema, const BfIceSpec *spec, const char *const *property_keys,
 			  const char *const *property_values, int32_t n_properties, const char **metadata_path,
 			  BfError *err) BF_MUST_CHECK;
 

@@ -79,8 +79,8 @@ survey_manifest(BfiBranch *b, const BfIceManifest *m, bool collect, Survey *s, B
 	s->scratch = bf_arena_new(bf_arena_host(b->arena), "manifest entry", BF_ICE_RECORD_BYTES_MAX);
 	if (s->scratch == NULL)
 		BF_FAIL(err, BF_ERR_NOMEM, "out of memory");
-	status =
-		bf_ice_read_manifest(s->scratch, path, m, b->table->metadata, NULL, visit_survey, s, err);
+	status = bf_ice_read_manifest(s->scratch, bf_ice_file(b->table, path, m->length), m,
+								  b->table->metadata, NULL, visit_survey, s, err);
 	bf_arena_free(s->scratch);
 	return status;
 }

@@ -170,8 +170,8 @@ put_lists(const Create *c, json_t *root, const char *const *keys, const char *co
 }
 
 BfStatus
-bf_ice_create(BfArena *a, const char *dir, const char *location, const BfSchema *schema,
-			  const BfIceSpec *spec, const char *const *property_keys,
+bf_ice_create(BfArena *a, BfStore *store, const char *dir, const char *location,
+			  const BfSchema *schema, const BfIceSpec *spec, const char *const *property_keys,
 			  const char *const *property_values, int32_t n_properties, const char **metadata_path,
 			  BfError *err)
 {
@@ -184,7 +184,8 @@ bf_ice_create(BfArena *a, const char *dir, const char *location, const BfSchema 
 	BF_TRY(assign_schema(&c, schema, err));
 	BF_TRY(assign_spec(&c, spec, err));
 	if (location == NULL)
-		BF_TRY_PTR(a, location, bf_arena_printf(a, "file://%s", dir), err);
+		BF_TRY_PTR(a, location, bf_arena_printf(a, "%s%s", bf_is_uri(dir) ? "" : "file://", dir),
+				   err);
 	BF_TRY(bfi_uuid(host, uuid, err));
 	root = json_pack("{s:i, s:s, s:s, s:i, s:I, s:i, s:i, s:i, s:i, s:i, s:i}", "format-version", 2,
 					 "table-uuid", uuid, "location", location, "last-sequence-number", 0,
@@ -197,5 +198,5 @@ bf_ice_create(BfArena *a, const char *dir, const char *location, const BfSchema 
 	BF_TRY(bfi_json_own(a, root, err));
 	BF_TRY(put_lists(&c, root, property_keys, property_values, n_properties, err));
 	BF_TRY_PTR(a, metadata_dir, bf_arena_printf(a, "%s/metadata", dir), err);
-	return bfi_metadata_publish(a, metadata_dir, 0, root, metadata_path, err);
+	return bfi_metadata_publish(a, store, metadata_dir, 0, root, metadata_path, err);
 }

@@ -126,8 +126,8 @@ find_recorded(Deleting *d, const BfIceSnapshot *main, BfError *err)
 		if (manifests[i].deletes)
 			continue;
 		BF_TRY(bf_location_resolve(d->arena, &t->location, manifests[i].path, &path, err));
-		BF_TRY(bf_ice_read_manifest(d->scratch, path, &manifests[i], t->metadata, NULL,
-									note_recorded, d, err));
+		BF_TRY(bf_ice_read_manifest(d->scratch, bf_ice_file(t, path, manifests[i].length),
+									&manifests[i], t->metadata, NULL, note_recorded, d, err));
 	}
 	for (int32_t i = 0; i < d->what->n_files; i++)
 		BF_NEVER(err, d->what->files[i].recorded == NULL);

@@ -82,8 +82,8 @@ visit_head(Census *s, const char *ref, BfError *err)
 		if (!is_partitioned(s->c, &all[i]) || (s->of_live ? s->n_bare : all[i].deleted_files) == 0)
 			continue;
 		BF_TRY(bf_location_resolve(s->c->arena, &t->location, all[i].path, &path, err));
-		BF_TRY(
-			bf_ice_read_manifest(s->scratch, path, &all[i], t->metadata, NULL, visit_line, s, err));
+		BF_TRY(bf_ice_read_manifest(s->scratch, bf_ice_file(t, path, all[i].length), &all[i],
+									t->metadata, NULL, visit_line, s, err));
 	}
 	return BF_OK;
 }

@@ -130,8 +130,8 @@ remove_from(Leaving *l, BfiListEntry *e, BfError *err)
 	l->any = false;
 	l->at = l->answers->len = 0;
 	BF_TRY(bf_location_resolve(l->c->arena, &t->location, e->manifest.path, &path, err));
-	BF_TRY(bf_ice_read_manifest(l->scratch, path, &e->manifest, t->metadata, NULL, ask_of_line, l,
-								err));
+	BF_TRY(bf_ice_read_manifest(l->scratch, bf_ice_file(t, path, e->manifest.length), &e->manifest,
+								t->metadata, NULL, ask_of_line, l, err));
 	return l->any ? write_again(l->c, &e, 1, l->c->main_id, as_answered, l, err) : BF_OK;
 }
 

@@ -149,8 +149,8 @@ read_parts(Merge *m, int32_t spec_id, BfError *err)
 		if (!is_candidate(m, manifest, spec_id))
 			continue;
 		BF_TRY(bf_location_resolve(m->arena, &m->c->table->location, manifest->path, &path, err));
-		BF_TRY(bf_ice_read_manifest(m->arena, path, manifest, m->c->table->metadata, NULL,
-									visit_part, m, err));
+		BF_TRY(bf_ice_read_manifest(m->arena, bf_ice_file(m->c->table, path, manifest->length),
+									manifest, m->c->table->metadata, NULL, visit_part, m, err));
 	}
 	return BF_OK;
 }

@@ -16,8 +16,8 @@ bfi_uuid(const BfHost *host, char out[BF_UUID_TEXT_BYTES], BfError *err)
 }
 
 BfStatus
-bfi_metadata_publish(BfArena *a, const char *dir, int64_t version, const json_t *root,
-					 const char **path, BfError *err)
+bfi_metadata_publish(BfArena *a, BfStore *store, const char *dir, int64_t version,
+					 const json_t *root, const char **path, BfError *err)
 {
 	char uuid[BF_UUID_TEXT_BYTES];
 	const char *text, *name;
@@ -31,7 +31,7 @@ bfi_metadata_publish(BfArena *a, const char *dir, int64_t version, const json_t 
 	BF_TRY_PTR(a, name,
 			   bf_arena_printf(a, "%s/%05lld-%s.metadata.json", dir, (long long) version, uuid),
 			   err);
-	BF_TRY(bf_publish_bytes(a, name, text, strlen(text), err));
+	BF_TRY(bf_publish_bytes(a, store, name, text, strlen(text), err));
 	*path = name;
 	return BF_OK;
 }

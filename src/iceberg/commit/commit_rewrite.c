@@ -154,8 +154,8 @@ bfi_rewrite_read(BfiRewrite *r, const BfIceManifest *old, BfError *err)
 	m.min_sequence_number = r->manifest.min_sequence_number;
 	r->manifest = m;
 	BF_TRY(bf_location_resolve(r->arena, &r->c->table->location, old->path, &path, err));
-	return bf_ice_read_manifest(r->arena, path, old, r->c->table->metadata, NULL, visit_line, r,
-								err);
+	return bf_ice_read_manifest(r->arena, bf_ice_file(r->c->table, path, old->length), old,
+								r->c->table->metadata, NULL, visit_line, r, err);
 }
 
 BfStatus

@@ -120,8 +120,8 @@ extern BfStatus
 bfi_uuid(const BfHost *host, char out[BF_UUID_TEXT_BYTES], BfError *err) BF_MUST_CHECK;
 /* Writes the tree as <dir>/<version, 5 digits>-<uuid>.metadata.json; *path = the file. */
 extern BfStatus
-bfi_metadata_publish(BfArena *a, const char *dir, int64_t version, const json_t *root,
-					 const char **path, BfError *err) BF_MUST_CHECK;
+bfi_metadata_publish(BfArena *a, BfStore *store, const char *dir, int64_t version,
+					 const json_t *root, const char **path, BfError *err) BF_MUST_CHECK;
 /* Gives a version 1 tree the lists of schemas, specs and sort orders, which it need not have, in
  * place of its keys for the current schema and spec. */
 extern BfStatus bfi_metadata_begin_v1(const BfIceMetadata *m, const BfHost *host, json_t *root,

@@ -144,7 +144,7 @@ write_tree(BfArena *a, const BfIceTable *t, json_t *root, int64_t version, const
 	if (bfi_mirror_number(root, "format-version") == 1)
 		BF_TRY(bfi_metadata_end_v1(root, err));
 	BF_TRY(bfi_shared_metadata_dir(a, t, &dir, err));
-	BF_TRY(bfi_metadata_publish(a, dir, version, root, &path, err));
+	BF_TRY(bfi_metadata_publish(a, t->location.store, dir, version, root, &path, err));
 	return bf_location_record(a, &t->location, path, location, err);
 }
 

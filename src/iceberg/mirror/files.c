@@ -59,13 +59,14 @@ bf_ice_outside_is_of(const BfIceOutside *outside, const char *mirror_uuid, const
 /* ---- reading ---- */
 
 static BfStatus
-read_base(BfArena *a, const char *path, BfIceOutside *out, BfError *err)
+read_base(BfArena *a, const BfIceTable *t, const char *path, BfIceOutside *out, BfError *err)
 {
 	BfIceMetadata *metadata;
 	json_t *file, *tree;
 	BfView bytes;
 
-	BF_TRY(bf_source_read_all(a, path, BF_ICE_JSON_BYTES_MAX, NULL, &bytes, err));
+	BF_TRY(
+		bf_source_read_file(a, bf_ice_file(t, path, 0), BF_ICE_JSON_BYTES_MAX, NULL, &bytes, err));
 	BF_TRY(bfi_json_load(a, bytes.ptr, bytes.len, "base of a mirror", &file, err));
 	*out = (BfIceOutside){.location = NULL};
 	BF_TRY(bfi_json_get_text(file, "", "metadata-location", false, &out->location, err));
@@ -84,7 +85,7 @@ bf_ice_mirror_open(BfArena *a, const BfIceTable *t, BfIceMirror *out, BfError *e
 			"table property " BF_ICE_MIRROR_BASE " is not the name of a file");
 	BF_TRY_PTR(a, path, bf_arena_printf(a, "%s/metadata/%s", t->location.found, name), err);
 	out->table = *t;
-	return read_base(a, path, &out->base, err) == BF_OK ? BF_OK : bf_error_object(err, path);
+	return read_base(a, t, path, &out->base, err) == BF_OK ? BF_OK : bf_error_object(err, path);
 }
 
 /* ---- writing ---- */
@@ -106,7 +107,7 @@ write_base(BfiCommit *c, const BfIceOutside *base, BfError *err)
 							   "%s/" BF_ICE_PRIVATE_PREFIX "%lld" BF_ICE_MIRROR_BASE_SUFFIX, c->dir,
 							   (long long) number),
 			   err);
-	BF_TRY(bf_publish_bytes(c->arena, path, text, strlen(text), err));
+	BF_TRY(bf_publish_bytes(c->arena, c->table->location.store, path, text, strlen(text), err));
 	BF_TRY(bfi_json_child(c->root, "properties", false, &properties, err));
 	return bfi_json_set(properties, BF_ICE_MIRROR_BASE, json_string(strrchr(path, '/') + 1), err);
 }
@@ -222,6 +223,7 @@ bf_ice_mirror_attach(BfArena *a, const BfIceTable *in, const BfIceOutside *outsi
 	BF_TRY(empty_mirror(a, dir, outside->metadata, key, value, &t->metadata, err));
 	BF_TRY_PTR(a, t->metadata_path, bf_arena_printf(a, "%s/metadata/none", dir), err);
 	BF_TRY(bf_location_new(a, t->metadata->location, t->metadata_path, &t->location, err));
+	t->location.store = in->location.store;
 	mirror.base = (BfIceOutside){.metadata = t->metadata, .location = ""};
 	BF_TRY(bf_ice_mirror_merge(a, &mirror, outside, &how, err));
 	return bf_ice_mirror_save(a, &mirror, metadata_path, err);

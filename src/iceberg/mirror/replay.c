@@ -108,7 +108,8 @@ read_changes(Replay *r, BfError *err)
 		if (list[i].added_snapshot_id != r->s->id)
 			continue;
 		BF_TRY(bf_location_resolve(a, &old->location, list[i].path, &path, err));
-		BF_TRY(bf_ice_read_manifest(a, path, &list[i], old->metadata, NULL, note_entry, r, err));
+		BF_TRY(bf_ice_read_manifest(a, bf_ice_file(old, path, list[i].length), &list[i],
+									old->metadata, NULL, note_entry, r, err));
 	}
 	return BF_OK;
 }

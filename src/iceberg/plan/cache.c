@@ -7,6 +7,7 @@
 #include "base/lru.h"
 #include "iceberg/plan/cache_internal.h"
 #include "iceberg/plan/internal.h"
+#include "io/identity.h"
 
 typedef enum ItemKind
 {
@@ -150,11 +151,21 @@ touch(BfIceCache *c, BfiCacheItem *item)
 	bf_lru_touch(&c->lru, &item->item);
 }
 
+/* It decides which paths outside the table can be resolved. */
+static const char *
+allowed_text(const BfLocation *l)
+{
+	const char *text = l->store != NULL ? l->store->config.settings.allowed_locations : NULL;
+
+	return text != NULL ? text : "";
+}
+
 static bool
 same_location(const BfIceTable *t, const char *text)
 {
 	const BfLocation *l = &t->location;
-	const char *parts[] = {l->recorded, l->found, l->map != NULL ? l->map->text : ""};
+	const char *parts[] = {l->recorded, l->found, l->map != NULL ? l->map->text : "",
+						   allowed_text(l)};
 
 	for (size_t i = 0; i < sizeof parts / sizeof parts[0]; i++)
 	{
@@ -196,12 +207,14 @@ same_reading(const BfiCacheItem *item, const BfIceTable *t, const BfIceManifest 
 }
 
 static BfiCacheItem *
-find(BfIceCache *c, const char *path, ItemKind kind)
+find(BfIceCache *c, const BfIceTable *t, const char *path, ItemKind kind)
 {
-	BfLruItem *item = bf_lru_find(&c->lru, path, NULL);
+	BfFileKey key;
+	const char *name = bf_file_key_name(t->location.store, path, &key);
+	BfLruItem *item = bf_lru_find(&c->lru, name, NULL);
 
 	while (item != NULL && ((BfiCacheItem *) item)->kind != kind)
-		item = bf_lru_find(&c->lru, path, item);
+		item = bf_lru_find(&c->lru, name, item);
 	return (BfiCacheItem *) item;
 }
 
@@ -209,7 +222,7 @@ BfiManifestData *
 bfi_cache_find_manifest(BfIceCache *c, const BfIceTable *t, const BfIceManifest *m,
 						const char *path)
 {
-	BfiCacheItem *item = find(c, path, ITEM_MANIFEST);
+	BfiCacheItem *item = find(c, t, path, ITEM_MANIFEST);
 
 	if (item != NULL && !same_reading(item, t, m))
 	{
@@ -229,9 +242,10 @@ bfi_cache_find_manifest(BfIceCache *c, const BfIceTable *t, const BfIceManifest 
 }
 
 bool
-bfi_cache_find_list(BfIceCache *c, const char *path, const BfIceManifest **out, int32_t *n)
+bfi_cache_find_list(BfIceCache *c, const BfIceTable *t, const char *path, const BfIceManifest **out,
+					int32_t *n)
 {
-	BfiCacheItem *item = find(c, path, ITEM_LIST);
+	BfiCacheItem *item = find(c, t, path, ITEM_LIST);
 
 	if (item == NULL)
 	{
@@ -246,9 +260,9 @@ bfi_cache_find_list(BfIceCache *c, const char *path, const BfIceManifest **out, 
 }
 
 bool
-bfi_cache_find_mark(BfIceCache *c, const char *path)
+bfi_cache_find_mark(BfIceCache *c, const BfIceTable *t, const char *path)
 {
-	BfiCacheItem *item = find(c, path, ITEM_MARK);
+	BfiCacheItem *item = find(c, t, path, ITEM_MARK);
 
 	if (item != NULL)
 		touch(c, item);
@@ -256,16 +270,19 @@ bfi_cache_find_mark(BfIceCache *c, const char *path)
 }
 
 BfStatus
-bfi_cache_begin(BfIceCache *c, const char *path, BfiCacheItem **out, BfError *err)
+bfi_cache_begin(BfIceCache *c, const BfIceTable *t, const char *path, BfiCacheItem **out,
+				BfError *err)
 {
 	BfLru *l = &c->lru;
+	BfFileKey key;
+	const char *name = bf_file_key_name(t->location.store, path, &key);
 	BfLruItem *item;
 	BfStatus status;
 
 	*out = NULL;
-	if (c->bytes_of_plan >= l->bytes_max)
+	if (c->bytes_of_plan >= l->bytes_max || name[0] == '\0')
 		return BF_OK;
-	status = bf_lru_item_new(l, "cached manifest", path, sizeof(BfiCacheItem),
+	status = bf_lru_item_new(l, "cached manifest", name, sizeof(BfiCacheItem),
 							 l->bytes_max - c->bytes_of_plan, &item, err);
 	if (status == BF_OK)
 		*out = (BfiCacheItem *) item;
@@ -346,8 +363,8 @@ fill_key(BfiCacheItem *item, const BfIceTable *t, const BfIceManifest *m, BfErro
 	item->manifest.partitions = NULL;
 	item->manifest.key_metadata = (BfView){NULL, 0};
 	BF_TRY_PTR(item->item.arena, item->location,
-			   bf_arena_printf(item->item.arena, "%s\n%s\n%s\n", l->recorded, l->found,
-							   l->map != NULL ? l->map->text : ""),
+			   bf_arena_printf(item->item.arena, "%s\n%s\n%s\n%s\n", l->recorded, l->found,
+							   l->map != NULL ? l->map->text : "", allowed_text(l)),
 			   err);
 	if (item->data.n == 0)
 		return BF_OK;

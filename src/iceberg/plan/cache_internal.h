@@ -47,16 +47,16 @@ extern void bfi_cache_plan(BfIceCache *c);
 extern BfiManifestData *bfi_cache_find_manifest(BfIceCache *c, const BfIceTable *t,
 												const BfIceManifest *m, const char *path);
 /* The manifests of a snapshot; false = not there. */
-extern bool
-bfi_cache_find_list(BfIceCache *c, const char *path, const BfIceManifest **out, int32_t *n);
+extern bool bfi_cache_find_list(BfIceCache *c, const BfIceTable *t, const char *path,
+								const BfIceManifest **out, int32_t *n);
 
 /* A manifest whose header was looked at. */
-extern bool bfi_cache_find_mark(BfIceCache *c, const char *path);
+extern bool bfi_cache_find_mark(BfIceCache *c, const BfIceTable *t, const char *path);
 
 /* A new item, to be filled and then kept or dropped; NULL when the cache is full of what the plan
  * uses. Its arena is bounded by the room that can be made. */
-extern BfStatus
-bfi_cache_begin(BfIceCache *c, const char *path, BfiCacheItem **out, BfError *err) BF_MUST_CHECK;
+extern BfStatus bfi_cache_begin(BfIceCache *c, const BfIceTable *t, const char *path,
+								BfiCacheItem **out, BfError *err) BF_MUST_CHECK;
 extern BfArena *bfi_cache_arena(BfiCacheItem *item);
 extern BfiManifestData *bfi_cache_data(BfiCacheItem *item);
 extern BfStatus

@@ -233,8 +233,8 @@ stream_entries(const BfiEntries *r, const BfIceManifest *m, const char *path, Bf
 	s.scratch = bf_arena_new(r->host, "manifest entry", BF_ICE_RECORD_BYTES_MAX);
 	if (s.scratch == NULL)
 		BF_FAIL(err, BF_ERR_NOMEM, "out of memory");
-	status =
-		bf_ice_read_manifest(s.scratch, path, m, r->table->metadata, r->io, visit_stream, &s, err);
+	status = bf_ice_read_manifest(s.scratch, bf_ice_file(r->table, path, m->length), m,
+								  r->table->metadata, r->io, visit_stream, &s, err);
 	bf_arena_free(s.scratch);
 	return status;
 }
@@ -308,8 +308,8 @@ collect_entries(const BfiEntries *r, const BfIceManifest *m, const char *path, B
 	c.scratch = bf_arena_new(r->host, "manifest entry", BF_ICE_RECORD_BYTES_MAX);
 	if (c.scratch == NULL)
 		BF_FAIL(err, BF_ERR_NOMEM, "out of memory");
-	status =
-		bf_ice_read_manifest(c.scratch, path, m, r->table->metadata, r->io, visit_collect, &c, err);
+	status = bf_ice_read_manifest(c.scratch, bf_ice_file(r->table, path, m->length), m,
+								  r->table->metadata, r->io, visit_collect, &c, err);
 	bf_arena_free(c.scratch);
 	return status;
 }
@@ -375,7 +375,7 @@ load_entries(const BfiEntries *r, const BfIceManifest *m, const char *path, BfiM
 
 	BF_ASSERT(r->cache != NULL && !r->listing);
 	*data = NULL;
-	BF_TRY(bfi_cache_begin(r->cache, path, &item, err));
+	BF_TRY(bfi_cache_begin(r->cache, r->table, path, &item, err));
 	if (item == NULL)
 		return BF_OK;
 	status = collect_entries(r, m, path, bfi_cache_arena(item), bfi_cache_data(item), err);
@@ -441,10 +441,11 @@ check_and_mark(BfiEntries *r, const BfIceManifest *m, const char *path, bool *to
 {
 	BfiCacheItem *mark;
 
-	BF_TRY(bfi_manifest_check(r->host, path, m, r->io, told, err));
+	BF_TRY(
+		bfi_manifest_check(r->host, bf_ice_file(r->table, path, m->length), m, r->io, told, err));
 	if (r->cache == NULL || !*told)
 		return BF_OK;
-	BF_TRY(bfi_cache_begin(r->cache, path, &mark, err));
+	BF_TRY(bfi_cache_begin(r->cache, r->table, path, &mark, err));
 	if (mark != NULL)
 		bfi_cache_keep_mark(r->cache, mark);
 	return BF_OK;
@@ -462,7 +463,7 @@ bfi_entries_check(BfiEntries *r, const BfIceManifest *m, BfError *err)
 	if (names == NULL)
 		BF_FAIL(err, BF_ERR_NOMEM, "out of memory");
 	status = bf_location_resolve(names, &r->table->location, m->path, &path, err);
-	if (status == BF_OK && (r->cache == NULL || !bfi_cache_find_mark(r->cache, path)))
+	if (status == BF_OK && (r->cache == NULL || !bfi_cache_find_mark(r->cache, r->table, path)))
 		status = check_and_mark(r, m, path, &told, err);
 	bf_arena_free(names);
 	/* Then its entries have to tell. */
@@ -494,10 +495,11 @@ load_list(BfiEntries *r, const BfIceSnapshot *s, const char *path, const BfIceMa
 	BfStatus status;
 
 	*out = NULL;
-	BF_TRY(bfi_cache_begin(r->cache, path, &item, err));
+	BF_TRY(bfi_cache_begin(r->cache, r->table, path, &item, err));
 	if (item == NULL)
 		return BF_OK;
-	status = bf_ice_read_list_of(bfi_cache_arena(item), s, path, r->io, &manifests, n, err);
+	status = bf_ice_read_list_of(bfi_cache_arena(item), s, bf_ice_file(r->table, path, 0), r->io,
+								 &manifests, n, err);
 	if (status != BF_OK)
 	{
 		bfi_cache_drop(item);
@@ -519,7 +521,7 @@ bfi_entries_manifests(BfiEntries *r, BfArena *a, const BfIceSnapshot *s, const B
 	if (r->cache != NULL && s->manifest_list != NULL && !s->encrypted)
 	{
 		BF_TRY(bf_location_resolve(a, &r->table->location, s->manifest_list, &path, err));
-		if (bfi_cache_find_list(r->cache, path, out, n))
+		if (bfi_cache_find_list(r->cache, r->table, path, out, n))
 			return BF_OK;
 		BF_TRY(load_list(r, s, path, out, n, err));
 		if (*out != NULL)

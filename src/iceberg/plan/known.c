@@ -121,7 +121,7 @@ known_files(Known *k, const BfIceSnapshot *snapshot, const BfSchema *schema, int
 	int32_t n;
 
 	BF_TRY(bf_location_resolve(k->arena, &k->table->location, snapshot->manifest_list, &path, err));
-	if (!bfi_cache_find_list(k->cache, path, &manifests, &n))
+	if (!bfi_cache_find_list(k->cache, k->table, path, &manifests, &n))
 		return BF_OK;
 	BF_TRY(bf_ice_pruner_new(k->arena, k->table->metadata, schema, &all,
 							 BF_PRUNE_PARTITION | BF_PRUNE_MANIFEST, &pruner, err));

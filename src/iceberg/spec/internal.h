@@ -113,9 +113,8 @@ extern BfStatus bfi_manifest_read(BfArena *keep, BfSource *source, const BfIceMa
 								  BfError *err) BF_MUST_CHECK;
 
 /* Reads no more than the header, for what it says of the manifest that the list denies. */
-extern BfStatus
-bfi_manifest_check(const BfHost *host, const char *path, const BfIceManifest *manifest,
-				   BfIoCounters *io, bool *told, BfError *err) BF_MUST_CHECK;
+extern BfStatus bfi_manifest_check(const BfHost *host, BfFileRef ref, const BfIceManifest *manifest,
+								   BfIoCounters *io, bool *told, BfError *err) BF_MUST_CHECK;
 
 /* Metrics, splits and sort order of an entry that is being visited, for another manifest. */
 extern BfStatus

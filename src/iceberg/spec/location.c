@@ -163,7 +163,9 @@ parent(BfArena *a, const char *path, const char **out, BfError *err)
 {
 	const char *slash = strrchr(path, '/');
 
-	BF_ASSERT(path[0] == '/');
+	BF_ASSERT(path[0] == '/' || bf_is_uri(path));
+	if (slash > path && slash[-1] == '/' && slash[-2] == ':')
+		slash += strlen(slash); /* a bucket */
 	BF_TRY_PTR(a, *out, bf_arena_strndup(a, path, slash == path ? 1 : (size_t) (slash - path)),
 			   err);
 	return BF_OK;
@@ -179,8 +181,7 @@ bf_location_new(BfArena *a, const char *recorded, const char *metadata_path, BfL
 	Parts was;
 	Parts is;
 
-	out->map = NULL;
-	out->shared = NULL;
+	*out = (BfLocation){0};
 	BF_TRY(split(a, recorded, &was, err));
 	BF_TRY(join(a, &was, &out->recorded, err));
 	while (n > 1 && recorded[n - 1] == '/' && recorded[n - 2] != '/' && recorded[n - 2] != ':')
@@ -188,11 +189,19 @@ bf_location_new(BfArena *a, const char *recorded, const char *metadata_path, BfL
 	BF_TRY_PTR(a, out->written, bf_arena_strndup(a, recorded, n), err);
 
 	BF_TRY(split(a, metadata_path, &is, err));
-	if (is.scheme[0] != '\0' || is.path[0] != '/')
+	if (is.path[0] != '/' || (is.scheme[0] != '\0' && !bf_is_uri(metadata_path)))
 		BF_FAIL(err, BF_ERR_UNSUPPORTED, "metadata file \"%.200s\" is not an absolute local path",
 				metadata_path);
-	BF_TRY(parent(a, is.path, &dir, err));
+	BF_TRY(parent(a, is.scheme[0] != '\0' ? metadata_path : is.path, &dir, err));
 	name = strrchr(dir, '/') + 1;
+	if (is.scheme[0] != '\0')
+	{
+		out->found = out->written;
+		if (strcmp(name, METADATA_DIR) != 0 && strcmp(is.scheme, was.scheme) == 0 &&
+			strcmp(is.authority, was.authority) == 0)
+			return BF_OK;
+		return parent(a, dir, &out->found, err);
+	}
 	if (strcmp(name, METADATA_DIR) != 0 && was.scheme[0] == '\0' && was.path[0] == '/')
 	{
 		out->found = was.path;
@@ -217,8 +226,15 @@ bf_location_metadata_apart(BfArena *a, BfLocation *l, const char *metadata_path,
 	BF_TRY(status);
 	BF_TRY(bf_location_canonical(a, metadata_path, &file, err));
 	BF_TRY(parent(a, file, &actual, err));
-	if (l->recorded[0] == '/' && strcmp(wanted, actual) == 0)
+	if (strcmp(wanted, actual) != 0)
+		return BF_OK;
+	if (l->recorded[0] == '/' && file[0] == '/')
 		l->found = l->recorded;
+	/* Only within one bucket, since the metadata could name any other. */
+	else if (bf_is_uri(file) &&
+			 strncmp(l->recorded, file,
+					 (size_t) (strchr(strstr(file, "://") + 3, '/') - file) + 1) == 0)
+		l->found = l->written;
 	return BF_OK;
 }
 
@@ -230,8 +246,9 @@ plain_below(const BfLocation *l, const char *path)
 	size_t n = strlen(l->written);
 
 	BF_ASSERT(n > 0);
-	if (strncmp(l->written, path, n) != 0 || path[n] != '/' || strstr(path + n, "//") != NULL ||
-		strstr(path + n, "/.") != NULL || path[n + strlen(path + n) - 1] == '/')
+	if (strncmp(l->written, path, n) != 0 || path[n] != '/' ||
+		(l->found[0] == '/' && strstr(path + n, "//") != NULL) || strstr(path + n, "/.") != NULL ||
+		path[n + strlen(path + n) - 1] == '/')
 		return NULL;
 	return path + n;
 }
@@ -246,7 +263,7 @@ relative_below(const BfLocation *l, const char *path)
 	const char *below = NULL;
 	size_t n = strlen(base);
 
-	BF_ASSERT(l->found[0] == '/' && path[0] != '/');
+	BF_ASSERT(path[0] != '/');
 	for (const char *p = path; n > 0;)
 	{
 		size_t len = strcspn(p, "/");
@@ -320,24 +337,36 @@ bf_location_resolve(BfArena *a, const BfLocation *l, const char *recorded_path, 
 	Parts path = {"", "", ""};
 
 	BF_TRY(look_up(a, l, recorded_path, &path, &dir, &below, err));
-	BF_ASSERT(dir == NULL || (dir[0] == '/' && below != NULL));
+	BF_ASSERT(dir == NULL || below != NULL);
 	if (dir != NULL)
 	{
 		BF_TRY_PTR(a, *out, bf_arena_printf(a, "%s%s", strcmp(dir, "/") == 0 ? "" : dir, below),
 				   err);
 		return BF_OK;
 	}
-	if (path.scheme[0] != '\0')
-		BF_FAIL(err, BF_ERR_UNSUPPORTED,
-				"path \"%.200s\" is outside the table, and scheme %.20s is not supported",
-				recorded_path, path.scheme);
+	BF_TRY(join(a, &path, out, err));
+	if (l->shared != NULL && path_below(l->shared, *out) != NULL)
+		return BF_OK;
+	if (bf_store_lists_location(a, l->store, recorded_path))
+	{
+		BF_TRY_PTR(a, *out, bf_arena_strdup(a, recorded_path), err);
+		return BF_OK;
+	}
+	if (path.scheme[0] != '\0' || (path.path[0] == '/' && l->found[0] != '/'))
+	{
+		bf_error(err, BF_ERR_UNSUPPORTED,
+				 "path \"%.200s\" is outside the table and the server's allowed locations",
+				 recorded_path);
+		err->hint = "Add its prefix to the server's option \"allowed_locations\", or map it with "
+					"option \"location_map\".";
+		return err->code;
+	}
 	if (path.path[0] != '/')
 		BF_FAIL(err, BF_ERR_UNSUPPORTED, "path \"%.200s\" is relative and outside the table",
 				recorded_path);
 	/* The text began under the table: it has been led out of it on purpose. */
 	if (strstr(recorded_path, "/../") != NULL)
 		BF_FAIL(err, BF_ERR_CORRUPT, "path \"%.200s\" leaves the table by \"..\"", recorded_path);
-	*out = path.path;
 	return BF_OK;
 }
 
@@ -360,10 +389,14 @@ bf_location_record(BfArena *a, const BfLocation *l, const char *local_path, cons
 	Parts path;
 
 	BF_TRY(split(a, local_path, &path, err));
-	BF_NEVER(err, path.scheme[0] != '\0' || path.path[0] != '/');
+	BF_NEVER(err, path.path[0] != '/');
+	if (path.scheme[0] != '\0')
+		path.path = local_path;
 	below = path_below(l->found, path.path);
 	if (below == NULL)
-		BF_TRY_PTR(a, *out, bf_arena_printf(a, "file://%s", path.path), err);
+		BF_TRY_PTR(a, *out,
+				   bf_arena_printf(a, "%s%s", path.scheme[0] != '\0' ? "" : "file://", path.path),
+				   err);
 	else if (l->written[strlen(l->written) - 1] == '/' && below[0] == '/')
 		BF_TRY_PTR(a, *out, bf_arena_printf(a, "%s%s", l->written, below + 1), err);
 	else

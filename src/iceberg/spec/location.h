@@ -1,5 +1,5 @@
 /*
- * iceberg/spec/location.h: from recorded locations to local paths.
+ * iceberg/spec/location.h: from recorded locations to the places where files are.
  *
  * Metadata records where a table was when it was written (file:///srv/lake/db/t,
  * hdfs://nn:8020/...). Found by its directory, the table may have been moved: a path under the
@@ -30,11 +30,15 @@
  * Recorded prefixes of whole components and the local directories that stand for them. `\` before a
  * comma, an equals sign or itself makes it part of a path. The longest prefix that a path has
  * counts, and the table's own location is one of them; of two equal ones the map's.
+ *
+ * Wherever this file speaks of a local path or directory, a URI of a store can stand. Outside its
+ * own directory and the map's, a table may name only URIs among the server's allowed_locations. A
+ * table in a store may name no local file at all. A store's keys are not normalized.
  */
 #ifndef BF_ICEBERG_LOCATION_H
 #define BF_ICEBERG_LOCATION_H
 
-#include "base/arena.h"
+#include "store/store.h"
 
 typedef struct BfLocationPair
 {
@@ -59,6 +63,7 @@ typedef struct BfLocation
 	const char *written;  /* `location` as written, no trailing slash: what a commit begins with */
 	const BfLocationMap *map; /* borrowed; NULL = none */
 	const char *shared;		  /* canonical; the second directory of a mirror (spec/shared.h) */
+	BfStore *store; /* borrowed: through which its files are reached; NULL = local files only */
 } BfLocation;
 
 /* BF_ERR_VALUE telling what is wrong with the text. */

@@ -546,7 +546,7 @@ bfi_manifest_read(BfArena *keep, BfSource *source, const BfIceManifest *manifest
 }
 
 BfStatus
-bf_ice_read_manifest(BfArena *keep, const char *path, const BfIceManifest *manifest,
+bf_ice_read_manifest(BfArena *keep, BfFileRef ref, const BfIceManifest *manifest,
 					 const BfIceMetadata *metadata, BfIoCounters *io, BfIceFileVisit visit,
 					 void *arg, BfError *err)
 {
@@ -556,7 +556,7 @@ bf_ice_read_manifest(BfArena *keep, const char *path, const BfIceManifest *manif
 
 	if (own == NULL)
 		BF_FAIL(err, BF_ERR_NOMEM, "out of memory");
-	status = bf_source_open(own, path, io, &source, err);
+	status = bf_source_open_file(own, ref, io, &source, err);
 	if (status == BF_OK)
 		status = bfi_manifest_read(keep, source, manifest, metadata, visit, arg, err);
 	bf_arena_free(own);
@@ -565,7 +565,7 @@ bf_ice_read_manifest(BfArena *keep, const char *path, const BfIceManifest *manif
 
 /* The header alone; *told: it says whether its files are data or deletes. */
 BfStatus
-bfi_manifest_check(const BfHost *host, const char *path, const BfIceManifest *manifest,
+bfi_manifest_check(const BfHost *host, BfFileRef ref, const BfIceManifest *manifest,
 				   BfIoCounters *io, bool *told, BfError *err)
 {
 	BfArena *own = bf_arena_new(host, "manifest header", BF_ICE_READER_BYTES_MAX);
@@ -576,7 +576,7 @@ bfi_manifest_check(const BfHost *host, const char *path, const BfIceManifest *ma
 
 	if (own == NULL)
 		BF_FAIL(err, BF_ERR_NOMEM, "out of memory");
-	status = bf_source_open(own, path, io, &source, err);
+	status = bf_source_open_file(own, ref, io, &source, err);
 	if (status == BF_OK)
 		status = bf_avro_open(own, source, &reader, err);
 	if (status == BF_OK)

@@ -117,15 +117,15 @@ typedef BfStatus (*BfIceFileVisit)(void *arg, const BfIceFile *file, BfError *er
 
 /* All manifests of a snapshot, in the arena. `path` is local. */
 extern BfStatus
-bf_ice_read_manifest_list(BfArena *a, const char *path, BfIoCounters *io, BfIceManifest **out,
+bf_ice_read_manifest_list(BfArena *a, BfFileRef ref, BfIoCounters *io, BfIceManifest **out,
 						  int32_t *n, BfError *err) BF_MUST_CHECK;
 /* The same, where its snapshot is known: a list that this contradicts is an error. */
 extern BfStatus
-bf_ice_read_list_of(BfArena *a, const BfIceSnapshot *s, const char *path, BfIoCounters *io,
+bf_ice_read_list_of(BfArena *a, const BfIceSnapshot *s, BfFileRef ref, BfIoCounters *io,
 					BfIceManifest **out, int32_t *n, BfError *err) BF_MUST_CHECK;
 /* Calls visit for every entry, DELETED ones too; the file is allocated in `keep`. visit may reset
  * or rewind `keep`: nothing of an earlier entry is used again. `path` is local. */
-extern BfStatus bf_ice_read_manifest(BfArena *keep, const char *path, const BfIceManifest *manifest,
+extern BfStatus bf_ice_read_manifest(BfArena *keep, BfFileRef ref, const BfIceManifest *manifest,
 									 const BfIceMetadata *metadata, BfIoCounters *io,
 									 BfIceFileVisit visit, void *arg, BfError *err) BF_MUST_CHECK;
 

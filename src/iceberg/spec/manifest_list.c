@@ -162,13 +162,13 @@ bfi_manifest_list_read(BfArena *a, BfSource *source, BfIceManifest **out, int32_
 }
 
 BfStatus
-bf_ice_read_manifest_list(BfArena *a, const char *path, BfIoCounters *io, BfIceManifest **out,
+bf_ice_read_manifest_list(BfArena *a, BfFileRef ref, BfIoCounters *io, BfIceManifest **out,
 						  int32_t *n, BfError *err)
 {
 	BfSource *source;
 	BfStatus status;
 
-	BF_TRY(bf_source_open(a, path, io, &source, err));
+	BF_TRY(bf_source_open_file(a, ref, io, &source, err));
 	status = bfi_manifest_list_read(a, source, out, n, err);
 	bf_source_close(source);
 	return status;
@@ -177,15 +177,15 @@ bf_ice_read_manifest_list(BfArena *a, const char *path, BfIoCounters *io, BfIceM
 /* Cut behind its header it is a well-formed list of nothing. Totals of a summary are inherited from
  * whoever wrote before, and prove nothing; what the snapshot itself has added does. */
 BfStatus
-bf_ice_read_list_of(BfArena *a, const BfIceSnapshot *s, const char *path, BfIoCounters *io,
+bf_ice_read_list_of(BfArena *a, const BfIceSnapshot *s, BfFileRef ref, BfIoCounters *io,
 					BfIceManifest **out, int32_t *n, BfError *err)
 {
 	const char *added = bf_ice_summary(s, "added-data-files");
 
-	BF_TRY(bf_ice_read_manifest_list(a, path, io, out, n, err));
+	BF_TRY(bf_ice_read_manifest_list(a, ref, io, out, n, err));
 	if (*n > 0 || added == NULL || added[0] < '1' || added[0] > '9' ||
 		bf_ice_summary(s, BFI_MAIN_SNAPSHOT) != NULL)
 		return BF_OK;
 	bf_error(err, BF_ERR_CORRUPT, "the manifest list is empty, but its snapshot has added files");
-	return bf_error_object(err, path);
+	return bf_error_object(err, ref.uri);
 }

@@ -76,7 +76,8 @@ bfi_private_load(BfArena *a, BfArena *scratch, BfIceTable *t, BfIoCounters *io, 
 	if (number == 0)
 		return BF_OK;
 	BF_TRY(bf_ice_private_path(a, t, number, &path, err));
-	status = bf_source_read_all(scratch, path, BF_ICE_JSON_BYTES_MAX, io, &bytes, err);
+	status = bf_source_read_file(scratch, bf_ice_file(t, path, 0), BF_ICE_JSON_BYTES_MAX, io,
+								 &bytes, err);
 	if (status == BF_ERR_NOTFOUND)
 	{
 		bf_error_clear(err);

@@ -63,22 +63,36 @@ bf_ice_key_id(const BfIceMetadata *m)
 
 typedef struct BfIceTable
 {
-	const char *metadata_path; /* local */
+	const char *metadata_path; /* a local path or a URI */
+	int64_t metadata_bytes;
 	BfLocation location;
 	BfIceMetadata *metadata;
 	const BfSchema *schema; /* current, with aliases */
 } BfIceTable;
 
+/* A file that the table's metadata names, by its resolved path. A size of 0 or less is unknown. */
+static inline BfFileRef
+bf_ice_file(const BfIceTable *t, const char *path, int64_t size)
+{
+	return bf_file_ref_immutable(t->location.store, path, size);
+}
+
 /* Finds the newest metadata file of a table directory: version-hint.text and what follows it, else
  * the numerically greatest. BF_ERR_NOTFOUND when the directory has no metadata/; when two files
  * have the greatest number only a catalog knows which counts: BF_ERR_UNSUPPORTED naming both. Given
  * a path to a metadata file, returns it. */
-extern BfStatus bf_ice_find_metadata(BfArena *a, const char *dir_or_file, const char **out,
+extern BfStatus bf_ice_find_metadata(BfArena *a, BfStore *store, const char *dir_or_file,
+									 const char **out, BfError *err) BF_MUST_CHECK;
+/* A remote metadata file with a UUID in its name never changes. One like v3.metadata.json comes
+ * again when its table is made anew, so the store is asked for its version. */
+extern BfStatus bf_ice_metadata_file(BfArena *a, BfStore *store, const char *path, BfFileRef *out,
 									 BfError *err) BF_MUST_CHECK;
-extern BfStatus bf_ice_load(BfArena *a, const char *metadata_path, BfIoCounters *io,
+/* The table borrows the store, which may be NULL if all of its files are local. */
+extern BfStatus bf_ice_load(BfArena *a, BfStore *store, const char *metadata_path, BfIoCounters *io,
 							BfIceTable **out, BfError *err) BF_MUST_CHECK;
-/* The same with a map for locations; `map` is borrowed, NULL = none. */
-extern BfStatus bf_ice_load_mapped(BfArena *a, const char *metadata_path, const BfLocationMap *map,
+/* The same by a result of bf_ice_metadata_file, with a map for locations; `map` is borrowed, NULL =
+ * none. */
+extern BfStatus bf_ice_load_mapped(BfArena *a, BfFileRef metadata, const BfLocationMap *map,
 								   BfIoCounters *io, BfIceTable **out, BfError *err) BF_MUST_CHECK;
 
 /* --- Points in a table's history -------------------------------------------------------------- */

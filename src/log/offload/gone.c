@@ -15,6 +15,7 @@ struct Search
 	BfArena *arena;
 	BfArena *work; /* owned; of one try */
 	const char *path;
+	BfFileRef file; /* of an offload file */
 	/* Reads entries from..last; *next is the first one that was not read. */
 	BfStatus (*read)(Search *s, int64_t from, int64_t last, int64_t *next, BfError *err);
 	/* The first entry after `after` that reading can begin with; -1 = none. */
@@ -343,7 +344,7 @@ read_offload(Search *s, int64_t from, int64_t last, int64_t *next, BfError *err)
 	BfOffloadFile *f;
 	int64_t n;
 
-	BF_TRY(bf_offload_open(s->work, s->path, NULL, &f, err));
+	BF_TRY(bf_offload_open(s->work, s->file, NULL, &f, err));
 	n = bf_offload_info(f)->n_entries;
 	if (from < n)
 		BF_TRY(walk_offload(s, f, (BfRange){from, last < n ? last : n - 1}, next, err));
@@ -356,15 +357,19 @@ resume_offload(Search *s, int64_t after, int64_t *entry, BfError *err)
 {
 	BfOffloadFile *f;
 
-	BF_TRY(bf_offload_open(s->work, s->path, NULL, &f, err));
+	BF_TRY(bf_offload_open(s->work, s->file, NULL, &f, err));
 	return bfi_offload_next_batch(s->work, f, after, entry, err);
 }
 
 BfStatus
-bf_offload_gone(BfArena *a, const char *path, int64_t end, BfGoneList *out, BfError *err)
+bf_offload_gone(BfArena *a, BfFileRef ref, int64_t end, BfGoneList *out, BfError *err)
 {
-	Search s = {
-		.arena = a, .path = path, .read = read_offload, .resume = resume_offload, .out = out};
+	Search s = {.arena = a,
+				.path = ref.uri,
+				.file = ref,
+				.read = read_offload,
+				.resume = resume_offload,
+				.out = out};
 
 	BF_ASSERT(end > 0);
 	return run(&s, end, err);

@@ -39,7 +39,7 @@ typedef struct BfGoneList
 extern BfStatus bf_log_gone(BfArena *a, const char *dir, const BfLedgerEnd *ends, int32_t n_ends,
 							BfGoneList *out, BfError *err) BF_MUST_CHECK;
 /* Of an offload file that should have the entries before `end`. */
-extern BfStatus bf_offload_gone(BfArena *a, const char *path, int64_t end, BfGoneList *out,
+extern BfStatus bf_offload_gone(BfArena *a, BfFileRef ref, int64_t end, BfGoneList *out,
 								BfError *err) BF_MUST_CHECK;
 
 #endif

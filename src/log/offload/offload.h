@@ -13,7 +13,7 @@
  *                        properties
  *   data     per batch, without holes, from 24 + S on:
  *            0      4    length L
- *            4      L    the batch's bytes unchanged (Kafka record batch v2, log/kafka/batch.h)
+ *            4      L    the batch (Kafka record batch v2, log/kafka/batch.h)
  *   index    blocks, each N <= 1024 records of 48 bytes, then M bytes of bounds and 4 bytes CRC-32C
  *            over both. A record:
  *            0      8    first entry
@@ -75,11 +75,12 @@ typedef struct BfOffloadRows
 extern BfStatus bf_offload_write(BfArena *a, const char *ledger_dir, const BfLogTail *tail,
 								 int64_t n_entries, const char *schema_json, const char *path,
 								 int64_t *bytes, BfError *err) BF_MUST_CHECK;
-/* The same with bounds; `rows` NULL = without. */
+/* The same with bounds (`rows` NULL = without), to any store. For a URI, the records of each batch
+ * are compressed with zstd, since bytes in a store are paid for and cross a network. */
 extern BfStatus
 bf_offload_write_shown(BfArena *a, const char *ledger_dir, const BfLogTail *tail, int64_t n_entries,
-					   const char *schema_json, const BfOffloadRows *rows, const char *path,
-					   int64_t *bytes, BfError *err) BF_MUST_CHECK;
+					   const char *schema_json, const BfOffloadRows *rows, BfStore *store,
+					   const char *path, int64_t *bytes, BfError *err) BF_MUST_CHECK;
 
 typedef struct BfOffloadFile BfOffloadFile;
 
@@ -95,7 +96,7 @@ typedef struct BfOffloadInfo
 } BfOffloadInfo;
 
 /* `counters` may be NULL; it is added to. */
-extern BfStatus bf_offload_open(BfArena *a, const char *path, BfLogCounters *counters,
+extern BfStatus bf_offload_open(BfArena *a, BfFileRef ref, BfLogCounters *counters,
 								BfOffloadFile **out, BfError *err) BF_MUST_CHECK;
 extern const BfOffloadInfo *bf_offload_info(const BfOffloadFile *f);
 

@@ -207,18 +207,18 @@ bfi_offload_open(BfArena *a, BfSource *source, BfLogCounters *counters, BfOffloa
 }
 
 BfStatus
-bf_offload_open(BfArena *a, const char *path, BfLogCounters *counters, BfOffloadFile **out,
+bf_offload_open(BfArena *a, BfFileRef ref, BfLogCounters *counters, BfOffloadFile **out,
 				BfError *err)
 {
 	BfSource *source;
 	BfStatus status;
 
-	BF_TRY(bf_source_open(a, path, counters != NULL ? &counters->io : NULL, &source, err));
+	BF_TRY(bf_source_open_file(a, ref, counters != NULL ? &counters->io : NULL, &source, err));
 	status = bfi_offload_open(a, source, counters, out, err);
 	if (status == BF_OK)
 		return BF_OK;
 	bf_source_close(source);
-	return bf_error_object(err, path);
+	return bf_error_object(err, ref.uri);
 }
 
 const BfOffloadInfo *

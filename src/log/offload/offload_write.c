@@ -1,5 +1,5 @@
 /*
- * Writing an offload file: batches are copied as they are, each decoded once to see that it can be.
+ * Writing an offload file: batches are copied, each decoded once to see that it can be.
  */
 #include "log/offload/offload_format.h"
 
@@ -9,6 +9,12 @@
 
 /* From here on a batch is copied inside the kernel; below, its bytes are at hand anyway. */
 #define COPY_BYTES_MIN (64 << 10)
+/* Of a batch's header (log/kafka/batch.h). */
+#define AT_LENGTH 8
+#define AT_CRC 17
+#define AT_ATTRIBUTES 21
+#define CODEC_MASK 7
+#define CODEC_ZSTD 4
 #define INDEX_BYTES_MAX ((size_t) 2 << 30)
 /* Rows that somebody sees together. */
 #define ROWS_AT_ONCE BF_KEY_ROWS_AT_ONCE
@@ -19,7 +25,9 @@ typedef struct Writer
 {
 	BfArena *arena; /* released when the file is done */
 	const BfHost *host;
+	BfStore *store;
 	BfPublish *out;
+	BfBuffer *compressed; /* the batch at hand with zstd; NULL = batches stay as they are */
 	BfLiveWalk *walk;
 	BfCodecContext *codec;
 	BfBuffer *scratch;
@@ -112,6 +120,33 @@ note_time(BfOffloadRecord *out, int64_t timestamp)
 		out->max_timestamp = timestamp;
 }
 
+/* Leaves w->compressed empty where zstd would not make the batch smaller. */
+static BfStatus
+compress_batch(Writer *w, const BfBatchHeader *h, const uint8_t *batch, const BfCursor *records,
+			   BfError *err)
+{
+	BfBuffer *b = w->compressed;
+
+	b->len = 0;
+	if (h->codec == BF_CODEC_ZSTD)
+		return BF_OK;
+	BF_TRY(bf_buffer_append(b, batch, BF_BATCH_HEADER_BYTES, err));
+	BF_TRY(bf_compress_append(w->codec, BF_CODEC_ZSTD, 0, records->pos, bf_cursor_left(records), b,
+							  err));
+	bf_store32be(b->data + AT_LENGTH, (uint32_t) (b->len - AT_LENGTH - 4));
+	bf_store16be(b->data + AT_ATTRIBUTES, (uint16_t) ((h->attributes & ~CODEC_MASK) | CODEC_ZSTD));
+	bf_store32be(b->data + AT_CRC, bf_crc32c(b->data + AT_ATTRIBUTES, b->len - AT_ATTRIBUTES));
+	if (b->len >= (size_t) h->total_bytes)
+		b->len = 0;
+	return BF_OK;
+}
+
+static bool
+is_compressed(const Writer *w)
+{
+	return w->compressed != NULL && w->compressed->len > 0;
+}
+
 /* Decodes the batch: that it can be is the reason why its original may be deleted later. */
 static BfStatus
 examine(Writer *w, const BfBatchHeader *h, const uint8_t *batch, int64_t position,
@@ -130,6 +165,10 @@ examine(Writer *w, const BfBatchHeader *h, const uint8_t *batch, int64_t positio
 	/* Entries of a key index are counted. */
 	w->keys_ended |= h->last_offset - h->base_offset != (int64_t) h->n_records - 1;
 	BF_TRY(bf_records_begin(w->codec, h, batch, position, w->scratch, &it, err));
+	if (w->compressed != NULL)
+		BF_TRY(compress_batch(w, h, batch, &it.cursor, err));
+	if (is_compressed(w))
+		out->length = (int32_t) w->compressed->len;
 	for (;;)
 	{
 		BF_ASSERT(out->min_timestamp <= out->max_timestamp);
@@ -152,6 +191,8 @@ static BfStatus
 copy_batch(Writer *w, const BfBatchHeader *h, const uint8_t *batch, int64_t position,
 		   const char *path, BfError *err)
 {
+	if (is_compressed(w))
+		return bf_publish_write(w->out, w->compressed->data, w->compressed->len, err);
 	if (h->total_bytes < COPY_BYTES_MIN || bf_live_walk_in_tail(w->walk))
 		return bf_publish_write(w->out, batch, (size_t) h->total_bytes, err);
 	/* Paths of segments are kept by the directory, one pointer each. */
@@ -230,7 +271,7 @@ write_data(Writer *w, int64_t n_entries, BfError *err)
 				(long long) h.base_offset, (long long) h.last_offset, (long long) n_entries);
 		next = h.last_offset + 1;
 		r.position = bf_publish_position(w->out) + 4;
-		bf_store32be(length, (uint32_t) h.total_bytes);
+		bf_store32be(length, (uint32_t) r.length);
 		BF_TRY(bf_publish_write(w->out, length, sizeof length, err));
 		BF_TRY(copy_batch(w, &h, batch, position, path, err));
 		BF_ASSERT(bf_publish_position(w->out) == r.position + r.length);
@@ -377,7 +418,9 @@ write_file(Writer *w, const char *ledger_dir, const BfLogTail *tail, int64_t n_e
 		BF_TRY(bfi_key_maker_init(w->arena, w->rows->key, 0, &w->key_maker, err));
 	}
 	BF_TRY(bf_live_walk_new(w->arena, ledger_dir, tail, &all, NULL, &w->walk, err));
-	BF_TRY(bf_publish_begin(w->arena, path, &w->out, err));
+	if (bf_is_uri(path))
+		BF_TRY(bf_buffer_new(w->arena, BF_BATCH_BUILD_BYTES_MAX, &w->compressed, err));
+	BF_TRY(bf_publish_begin(w->arena, w->store, path, &w->out, err));
 	BF_TRY(write_header(w, schema, schema_len, err));
 	BF_TRY(write_data(w, n_entries, err));
 	BF_TRY(write_index(w, n_entries, schema, schema_len, err));
@@ -389,10 +432,11 @@ write_file(Writer *w, const char *ledger_dir, const BfLogTail *tail, int64_t n_e
 
 BfStatus
 bf_offload_write_shown(BfArena *a, const char *ledger_dir, const BfLogTail *tail, int64_t n_entries,
-					   const char *schema_json, const BfOffloadRows *rows, const char *path,
-					   int64_t *bytes, BfError *err)
+					   const char *schema_json, const BfOffloadRows *rows, BfStore *store,
+					   const char *path, int64_t *bytes, BfError *err)
 {
 	Writer w = {.host = bf_arena_host(a),
+				.store = store,
 				.rows = rows,
 				.source = -1,
 				.min_timestamp = -1,
@@ -412,6 +456,6 @@ BfStatus
 bf_offload_write(BfArena *a, const char *ledger_dir, const BfLogTail *tail, int64_t n_entries,
 				 const char *schema_json, const char *path, int64_t *bytes, BfError *err)
 {
-	return bf_offload_write_shown(a, ledger_dir, tail, n_entries, schema_json, NULL, path, bytes,
-								  err);
+	return bf_offload_write_shown(a, ledger_dir, tail, n_entries, schema_json, NULL, NULL, path,
+								  bytes, err);
 }

@@ -366,11 +366,13 @@ entry_logs_entry(BfiPulsarFile *f, int64_t id, BfView *out, BfError *err)
 }
 
 BfStatus
-bfi_pulsar_entry_logs_open(BfArena *a, const BfPulsarStore *s, const BfPulsarLedger *l,
-						   BfLogCounters *counters, BfiPulsarFile **out, BfError *err)
+bfi_pulsar_entry_logs_open(BfArena *a, BfStore *files, const BfPulsarStore *s,
+						   const BfPulsarLedger *l, BfLogCounters *counters, BfiPulsarFile **out,
+						   BfError *err)
 {
 	EntryLogs *e;
 
+	(void) files; /* a bookie's logs are local */
 	BF_ASSERT(l->form == BF_PULSAR_ENTRY_LOGS && l->n_runs > 0);
 	BF_NEW(a, e, 1, err);
 	e->file = (BfiPulsarFile){entry_logs_entry, NULL, l, counters, bf_pulsar_text(s, l->path), 0};

@@ -23,8 +23,9 @@ typedef struct Listing
 } Listing;
 
 static BfStatus
-add_name(void *arg, const char *name, BfPathKind kind, BfError *err)
+add_name(void *arg, const char *name, const BfStoreInfo *info, BfError *err)
 {
+	BfPathKind kind = info->file.kind;
 	Listing *l = arg;
 	int64_t ledger;
 	Name *n;
@@ -53,10 +54,12 @@ add_copy(BfArena *a, BfiPulsarFound *found, int64_t ledger, BfPulsarForm form, c
 	return bf_buffer_append(found->copies, &copy, sizeof copy, err);
 }
 
-static BfStatus find(BfArena *a, const Name *n, int depth, BfiPulsarFound *found, BfError *err);
+static BfStatus
+find(BfArena *a, BfStore *files, const Name *n, int depth, BfiPulsarFound *found, BfError *err);
 
 static BfStatus
-find_below(BfArena *a, const char *dir, int depth, BfiPulsarFound *found, BfError *err)
+find_below(BfArena *a, BfStore *files, const char *dir, int depth, BfiPulsarFound *found,
+		   BfError *err)
 {
 	const BfHost *host = bf_arena_host(a);
 	Listing l = {a, dir, NULL, NULL, false};
@@ -68,15 +71,15 @@ find_below(BfArena *a, const char *dir, int depth, BfiPulsarFound *found, BfErro
 		bf_error(err, BF_ERR_LIMIT, "directories are nested more than %d deep", DEPTH_MAX);
 		return bf_error_object(err, dir);
 	}
-	BF_TRY(host->list(host, dir, add_name, &l, err));
+	BF_TRY(bf_store_list(a, files, dir, false, add_name, &l, err));
 	for (const Name *n = l.first; n != NULL && !l.rocksdb; n = n->next)
-		BF_TRY(find(a, n, depth + 1, found, err));
+		BF_TRY(find(a, files, n, depth + 1, found, err));
 	return BF_OK;
 }
 
 /* Either object stands for the ledger, so that the loss of the other one is seen. */
 static BfStatus
-find(BfArena *a, const Name *n, int depth, BfiPulsarFound *found, BfError *err)
+find(BfArena *a, BfStore *files, const Name *n, int depth, BfiPulsarFound *found, BfError *err)
 {
 	const char *slash = strrchr(n->path, '/');
 	int64_t ledger;
@@ -86,7 +89,7 @@ find(BfArena *a, const Name *n, int depth, BfiPulsarFound *found, BfError *err)
 		return add_copy(a, found, ledger, BF_PULSAR_MAP_FILE,
 						bf_arena_printf(a, "%s/data", n->path), err);
 	if (n->kind == BF_PATH_DIR)
-		return find_below(a, n->path, depth, found, err);
+		return find_below(a, files, n->path, depth, found, err);
 	switch (name)
 	{
 		case BFI_PULSAR_DATA_OBJECT:
@@ -104,17 +107,16 @@ find(BfArena *a, const Name *n, int depth, BfiPulsarFound *found, BfError *err)
 }
 
 BfStatus
-bfi_pulsar_find(BfArena *a, const char *path, BfiPulsarFound *found, BfError *err)
+bfi_pulsar_find(BfArena *a, BfStore *files, const char *path, BfiPulsarFound *found, BfError *err)
 {
-	const BfHost *host = bf_arena_host(a);
 	size_t len = strlen(path);
-	BfPathInfo info;
+	BfStoreInfo info;
 	Name n = {0};
 
 	while (len > 1 && path[len - 1] == '/')
 		len--;
 	BF_TRY_PTR(a, n.path, bf_arena_strndup(a, path, len), err);
-	BF_TRY(host->stat(host, n.path, &info, err));
-	n.kind = info.kind;
-	return find(a, &n, 0, found, err);
+	BF_TRY(bf_store_stat(a, files, n.path, &info, err));
+	n.kind = info.file.kind == BF_PATH_MISSING && bf_is_uri(path) ? BF_PATH_DIR : info.file.kind;
+	return find(a, files, &n, 0, found, err);
 }

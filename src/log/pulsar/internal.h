@@ -50,10 +50,10 @@ typedef struct BfiPulsarAbout
 extern BfStatus
 bfi_pulsar_metadata(BfArena *a, BfView bytes, BfiPulsarAbout *out, BfError *err) BF_MUST_CHECK;
 /* `path` is that of the data. */
-extern BfStatus bfi_pulsar_objects_about(BfArena *a, const char *path, BfiPulsarAbout *out,
-										 BfError *err) BF_MUST_CHECK;
-extern BfStatus bfi_pulsar_map_file_about(BfArena *a, const char *path, BfiPulsarAbout *out,
-										  BfError *err) BF_MUST_CHECK;
+extern BfStatus bfi_pulsar_objects_about(BfArena *a, BfStore *files, const char *path,
+										 BfiPulsarAbout *out, BfError *err) BF_MUST_CHECK;
+extern BfStatus bfi_pulsar_map_file_about(BfArena *a, BfStore *files, const char *path,
+										  BfiPulsarAbout *out, BfError *err) BF_MUST_CHECK;
 
 /* Entries of a ledger that follow each other in an entry log. */
 typedef struct BfiPulsarRun
@@ -88,8 +88,8 @@ typedef struct BfiPulsarFound
 } BfiPulsarFound;
 
 /* Adds what the path is, or has below it. Opens no file. */
-extern BfStatus
-bfi_pulsar_find(BfArena *a, const char *path, BfiPulsarFound *found, BfError *err) BF_MUST_CHECK;
+extern BfStatus bfi_pulsar_find(BfArena *a, BfStore *files, const char *path, BfiPulsarFound *found,
+								BfError *err) BF_MUST_CHECK;
 
 /* ---- reading ---- */
 
@@ -108,16 +108,17 @@ struct BfiPulsarFile
 	int64_t position;			  /* and where its record begins */
 };
 
-typedef BfStatus BfiPulsarOpen(BfArena *a, const BfPulsarStore *s, const BfPulsarLedger *l,
-							   BfLogCounters *counters, BfiPulsarFile **out, BfError *err);
+typedef BfStatus
+BfiPulsarOpen(BfArena *a, BfStore *files, const BfPulsarStore *s, const BfPulsarLedger *l,
+			  BfLogCounters *counters, BfiPulsarFile **out, BfError *err);
 
 extern BfStatus
-bfi_pulsar_objects_open(BfArena *a, const BfPulsarStore *s, const BfPulsarLedger *l,
+bfi_pulsar_objects_open(BfArena *a, BfStore *files, const BfPulsarStore *s, const BfPulsarLedger *l,
 						BfLogCounters *counters, BfiPulsarFile **out, BfError *err) BF_MUST_CHECK;
-extern BfStatus
-bfi_pulsar_map_file_open(BfArena *a, const BfPulsarStore *s, const BfPulsarLedger *l,
-						 BfLogCounters *counters, BfiPulsarFile **out, BfError *err) BF_MUST_CHECK;
-extern BfStatus bfi_pulsar_entry_logs_open(BfArena *a, const BfPulsarStore *s,
+extern BfStatus bfi_pulsar_map_file_open(BfArena *a, BfStore *files, const BfPulsarStore *s,
+										 const BfPulsarLedger *l, BfLogCounters *counters,
+										 BfiPulsarFile **out, BfError *err) BF_MUST_CHECK;
+extern BfStatus bfi_pulsar_entry_logs_open(BfArena *a, BfStore *files, const BfPulsarStore *s,
 										   const BfPulsarLedger *l, BfLogCounters *counters,
 										   BfiPulsarFile **out, BfError *err) BF_MUST_CHECK;
 

@@ -21,6 +21,7 @@ typedef struct MapFile
 {
 	BfiPulsarFile file;
 	BfArena *arena;
+	BfStore *files;
 	BfiSequence *data;
 	BfBuffer *pointers; /* NULL: the index was not needed yet */
 	int64_t next;		/* the key that must come */
@@ -50,7 +51,8 @@ take_bytes(BfiSequence *data, int64_t position, BfView *out, BfError *err)
 /* ---- the index ---- */
 
 static BfStatus
-read_pointers(BfArena *a, const char *data_path, BfIoCounters *io, BfBuffer *out, BfError *err)
+read_pointers(BfArena *a, BfStore *files, const char *data_path, BfIoCounters *io, BfBuffer *out,
+			  BfError *err)
 {
 	int dir = (int) (strlen(data_path) - strlen("data"));
 	const char *path;
@@ -58,7 +60,7 @@ read_pointers(BfArena *a, const char *data_path, BfIoCounters *io, BfBuffer *out
 
 	BF_ASSERT(strcmp(data_path + dir, "data") == 0);
 	BF_TRY_PTR(a, path, bf_arena_printf(a, "%.*sindex", dir, data_path), err);
-	BF_TRY(bfi_sequence_open(a, path, "LongWritable", io, &index, err));
+	BF_TRY(bfi_sequence_open(a, files, path, "LongWritable", io, &index, err));
 	while (true)
 	{
 		BfiSequenceRecord r;
@@ -77,14 +79,15 @@ read_pointers(BfArena *a, const char *data_path, BfIoCounters *io, BfBuffer *out
 
 /* As much of it as can be read. */
 static BfStatus
-read_index(BfArena *a, const char *data_path, BfIoCounters *io, BfBuffer **out, BfError *err)
+read_index(BfArena *a, BfStore *files, const char *data_path, BfIoCounters *io, BfBuffer **out,
+		   BfError *err)
 {
 	BfArenaMark mark;
 	BfStatus status;
 
 	BF_TRY(bf_buffer_new(a, BF_PULSAR_BYTES_MAX, out, err));
 	mark = bf_arena_mark(a);
-	status = read_pointers(a, data_path, io, *out, err);
+	status = read_pointers(a, files, data_path, io, *out, err);
 	bf_arena_rewind(a, mark);
 	if (!bfi_pulsar_unusable(status))
 		return status;
@@ -93,14 +96,15 @@ read_index(BfArena *a, const char *data_path, BfIoCounters *io, BfBuffer **out, 
 }
 
 BfStatus
-bfi_pulsar_map_file_about(BfArena *a, const char *path, BfiPulsarAbout *out, BfError *err)
+bfi_pulsar_map_file_about(BfArena *a, BfStore *files, const char *path, BfiPulsarAbout *out,
+						  BfError *err)
 {
 	BfiSequence *data;
 	BfiSequenceRecord r;
 	BfBuffer *pointers;
 	BfView bytes;
 
-	BF_TRY(bfi_sequence_open(a, path, "BytesWritable", NULL, &data, err));
+	BF_TRY(bfi_sequence_open(a, files, path, "BytesWritable", NULL, &data, err));
 	if (expect_key(data, METADATA_KEY, &r, err) != BF_OK ||
 		take_bytes(data, r.position, &bytes, err) != BF_OK)
 		return bf_error_object(err, path);
@@ -109,7 +113,7 @@ bfi_pulsar_map_file_about(BfArena *a, const char *path, BfiPulsarAbout *out, BfE
 		err->offset = r.position;
 		return bf_error_object(err, path);
 	}
-	BF_TRY(read_index(a, path, NULL, &pointers, err));
+	BF_TRY(read_index(a, files, path, NULL, &pointers, err));
 	out->bytes = bfi_sequence_bytes(data);
 	out->finished = pointers->len > 0;
 	return BF_OK;
@@ -158,7 +162,8 @@ seek(MapFile *m, int64_t id, BfError *err)
 
 	if (m->pointers == NULL)
 	{
-		BF_TRY(read_index(m->arena, m->file.path, &m->file.counters->io, &m->pointers, err));
+		BF_TRY(
+			read_index(m->arena, m->files, m->file.path, &m->file.counters->io, &m->pointers, err));
 		m->file.counters->index.pages++;
 	}
 	BF_SEARCH(size_t, above, m->pointers->len / sizeof p, i, pointer(m, i).key <= id);
@@ -205,8 +210,9 @@ map_file_check_end(BfiPulsarFile *f, BfError *err)
 }
 
 BfStatus
-bfi_pulsar_map_file_open(BfArena *a, const BfPulsarStore *s, const BfPulsarLedger *l,
-						 BfLogCounters *counters, BfiPulsarFile **out, BfError *err)
+bfi_pulsar_map_file_open(BfArena *a, BfStore *files, const BfPulsarStore *s,
+						 const BfPulsarLedger *l, BfLogCounters *counters, BfiPulsarFile **out,
+						 BfError *err)
 {
 	MapFile *m;
 
@@ -215,8 +221,10 @@ bfi_pulsar_map_file_open(BfArena *a, const BfPulsarStore *s, const BfPulsarLedge
 	m->file = (BfiPulsarFile){map_file_entry, map_file_check_end,		  l,
 							  counters,		  bf_pulsar_text(s, l->path), 0};
 	m->arena = a;
+	m->files = files;
 	m->next = METADATA_KEY;
-	BF_TRY(bfi_sequence_open(a, m->file.path, "BytesWritable", &counters->io, &m->data, err));
+	BF_TRY(
+		bfi_sequence_open(a, files, m->file.path, "BytesWritable", &counters->io, &m->data, err));
 	counters->segments_read++;
 	*out = &m->file;
 	return BF_OK;

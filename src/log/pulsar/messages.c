@@ -102,7 +102,7 @@ open_ledger(BfPulsarMessages *m, Walker *w, const BfPulsarLedger *l, BfError *er
 		BF_TRY(bf_arena_child(m->arena, "ledger", LEDGER_BYTES_MAX, &w->arena, err));
 	bf_arena_reset(w->arena);
 	w->file = NULL;
-	return openers[l->form](w->arena, m->part.store, l, m->counters, &w->file, err);
+	return openers[l->form](w->arena, m->part.files, m->part.store, l, m->counters, &w->file, err);
 }
 
 static BfStatus

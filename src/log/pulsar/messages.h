@@ -17,11 +17,13 @@
 
 typedef struct BfPulsarPart
 {
+
 	const BfPulsarStore *store;	  /* borrowed */
 	const BfPulsarLedger *ledger; /* one of the store's */
 	/* Borrowed. Any at or past the ledger's end make sure that it ends there. */
 	BfRangeSet entries;
 	bool read_committed;
+	BfStore *files; /* borrowed; may be NULL for local files */
 } BfPulsarPart;
 
 typedef struct BfPulsarMessages BfPulsarMessages;

@@ -43,6 +43,7 @@ typedef struct Objects
 {
 	BfiPulsarFile file;
 	BfArena *arena;
+	BfStore *files;
 	BfSource *data;
 	bool index_tried;
 	Index index;
@@ -75,32 +76,33 @@ parse_index(BfView v, Index *out, BfError *err)
 }
 
 static BfStatus
-read_index(BfArena *a, const char *data_path, BfIoCounters *io, const char **path, Index *out,
-		   BfError *err)
+read_index(BfArena *a, BfStore *files, const char *data_path, BfIoCounters *io, const char **path,
+		   Index *out, BfError *err)
 {
 	BfView bytes;
 
 	BF_TRY_PTR(a, *path, bf_arena_printf(a, "%s-index", data_path), err);
-	BF_TRY(bf_source_read_all(a, *path, INDEX_BYTES_MAX, io, &bytes, err));
+	BF_TRY(bf_source_read_file(a, bf_file_ref_immutable(files, *path, 0), INDEX_BYTES_MAX, io,
+							   &bytes, err));
 	return parse_index(bytes, out, err) == BF_OK ? BF_OK : bf_error_object(err, *path);
 }
 
 BfStatus
-bfi_pulsar_objects_about(BfArena *a, const char *path, BfiPulsarAbout *out, BfError *err)
+bfi_pulsar_objects_about(BfArena *a, BfStore *files, const char *path, BfiPulsarAbout *out,
+						 BfError *err)
 {
-	const BfHost *host = bf_arena_host(a);
 	const char *index_path;
-	BfPathInfo info;
+	BfStoreInfo info;
 	Index index;
 
-	BF_TRY(read_index(a, path, NULL, &index_path, &index, err));
+	BF_TRY(read_index(a, files, path, NULL, &index_path, &index, err));
 	if (bfi_pulsar_metadata(a, index.metadata, out, err) != BF_OK)
 	{
 		err->offset = INDEX_HEADER_BYTES;
 		return bf_error_object(err, index_path);
 	}
-	BF_TRY(host->stat(host, path, &info, err));
-	out->bytes = info.kind == BF_PATH_FILE ? info.size : 0;
+	BF_TRY(bf_store_stat(a, files, path, &info, err));
+	out->bytes = info.file.kind == BF_PATH_FILE ? info.file.size : 0;
 	out->finished = out->bytes > 0 && out->bytes == index.data_bytes;
 	return BF_OK;
 }
@@ -123,8 +125,8 @@ look_up(Objects *o, int64_t id, int64_t *first, int64_t *pos, BfError *err)
 	if (!o->index_tried)
 	{
 		const char *path;
-		BfStatus status =
-			read_index(o->arena, o->file.path, &o->file.counters->io, &path, &o->index, err);
+		BfStatus status = read_index(o->arena, o->files, o->file.path, &o->file.counters->io, &path,
+									 &o->index, err);
 
 		if (status != BF_OK && !bfi_pulsar_unusable(status))
 			return status;
@@ -270,7 +272,7 @@ objects_check_end(BfiPulsarFile *f, BfError *err)
 }
 
 BfStatus
-bfi_pulsar_objects_open(BfArena *a, const BfPulsarStore *s, const BfPulsarLedger *l,
+bfi_pulsar_objects_open(BfArena *a, BfStore *files, const BfPulsarStore *s, const BfPulsarLedger *l,
 						BfLogCounters *counters, BfiPulsarFile **out, BfError *err)
 {
 	Objects *o;
@@ -280,8 +282,11 @@ bfi_pulsar_objects_open(BfArena *a, const BfPulsarStore *s, const BfPulsarLedger
 	o->file = (BfiPulsarFile){objects_entry, objects_check_end,			 l,
 							  counters,		 bf_pulsar_text(s, l->path), 0};
 	o->arena = a;
+	o->files = files;
 	BF_TRY(bf_buffer_new(a, BF_PULSAR_BYTES_MAX, &o->marks, err));
-	BF_TRY(bf_source_open(a, o->file.path, &counters->io, &o->data, err));
+	/* Each offload has a UUID of its own in its name. */
+	BF_TRY(bf_source_open_file(a, bf_file_ref_immutable(files, o->file.path, l->bytes),
+							   &counters->io, &o->data, err));
 	counters->segments_read++;
 	*out = &o->file;
 	return BF_OK;

@@ -142,8 +142,8 @@ read_header(BfiSequence *s, const char *value_class, BfError *err)
 }
 
 BfStatus
-bfi_sequence_open(BfArena *a, const char *path, const char *value_class, BfIoCounters *io,
-				  BfiSequence **out, BfError *err)
+bfi_sequence_open(BfArena *a, BfStore *files, const char *path, const char *value_class,
+				  BfIoCounters *io, BfiSequence **out, BfError *err)
 {
 	BfiSequence *s;
 
@@ -151,7 +151,7 @@ bfi_sequence_open(BfArena *a, const char *path, const char *value_class, BfIoCou
 	BF_TRY(bf_codec_context_new(a, &s->context, err));
 	for (int i = 0; i < PARTS; i++)
 		BF_TRY(bf_buffer_new(a, BF_PULSAR_BYTES_MAX, &s->parts[i], err));
-	BF_TRY(bf_source_open(a, path, io, &s->source, err));
+	BF_TRY(bf_source_open_file(a, bf_file_ref(files, path), io, &s->source, err));
 	if (read_header(s, value_class, err) != BF_OK)
 		return bf_error_object(err, path);
 	*out = s;

@@ -28,8 +28,9 @@ typedef struct BfiSequenceRecord
 } BfiSequenceRecord;
 
 /* Of org.apache.hadoop.io.<value_class>. Errors of the others don't name the file. */
-extern BfStatus bfi_sequence_open(BfArena *a, const char *path, const char *value_class,
-								  BfIoCounters *io, BfiSequence **out, BfError *err) BF_MUST_CHECK;
+extern BfStatus
+bfi_sequence_open(BfArena *a, BfStore *files, const char *path, const char *value_class,
+				  BfIoCounters *io, BfiSequence **out, BfError *err) BF_MUST_CHECK;
 extern int64_t bfi_sequence_bytes(const BfiSequence *s);
 /* To where a record or a block begins; a position in the header means the first one. It can go on
  * from there after a failure, too. */

@@ -57,17 +57,16 @@ add_text(Builder *b, const char *text, uint32_t *out, BfError *err)
 /* ---- entry logs ---- */
 
 static BfStatus
-remember(BfLru *lru, const char *path, const BfPathInfo *info, const void *runs, size_t bytes,
-		 BfError *err)
+remember(BfLru *lru, const BfFileKey *key, const void *runs, size_t bytes, BfError *err)
 {
 	BfLruItem *item;
 	Scanned *s;
 
-	if (bytes > lru->bytes_max / 2 || !bf_file_is_settled(lru->host, path, info))
+	if (bytes > lru->bytes_max / 2 || !bf_file_is_settled(lru->host, key))
 		return BF_OK;
-	BF_TRY(bf_lru_item_new(lru, "entry log", path, sizeof *s, lru->bytes_max, &item, err));
+	BF_TRY(bf_lru_item_new(lru, "entry log", key->name, sizeof *s, lru->bytes_max, &item, err));
 	s = (Scanned *) item;
-	s->info = *info;
+	s->info = key->info;
 	s->bytes = bytes;
 	s->runs = bf_arena_memdup(item->arena, runs, bytes);
 	if (s->runs == NULL)
@@ -89,10 +88,10 @@ add_runs_of_log(Builder *b, const char *path, BfError *err)
 	BfLru *lru = b->wanted->scanned;
 	Scanned *s = lru != NULL ? (Scanned *) bf_lru_find(lru, path, NULL) : NULL;
 	size_t start = b->all_runs->len;
-	BfPathInfo info;
+	BfFileKey key;
 
-	BF_TRY(host->stat(host, path, &info, err));
-	if (s != NULL && bf_same_file(&s->info, &info))
+	BF_TRY(bf_file_key(host, bf_file_ref(NULL, path), &key, err));
+	if (s != NULL && bf_same_file(&s->info, &key.info))
 	{
 		bf_lru_touch(lru, &s->item);
 		return bf_buffer_append(b->all_runs, s->runs, s->bytes, err);
@@ -103,7 +102,7 @@ add_runs_of_log(Builder *b, const char *path, BfError *err)
 	BF_TRY(bfi_pulsar_entry_log_scan(b->scratch, path, b->all_runs, err));
 	if (lru == NULL || b->all_runs->len == start)
 		return BF_OK;
-	return remember(lru, path, &info, b->all_runs->data + start, b->all_runs->len - start, err);
+	return remember(lru, &key, b->all_runs->data + start, b->all_runs->len - start, err);
 }
 
 static BfStatus
@@ -164,10 +163,10 @@ take_runs(Builder *b, const Copies *c, BfPulsarLedger *l, BfError *err)
 /* ---- offloaded copies ---- */
 
 static BfStatus
-read_about(BfArena *a, const BfiPulsarCopy *c, BfiPulsarAbout *out, BfError *err)
+read_about(BfArena *a, BfStore *files, const BfiPulsarCopy *c, BfiPulsarAbout *out, BfError *err)
 {
-	return c->form == BF_PULSAR_OBJECTS ? bfi_pulsar_objects_about(a, c->path, out, err)
-										: bfi_pulsar_map_file_about(a, c->path, out, err);
+	return c->form == BF_PULSAR_OBJECTS ? bfi_pulsar_objects_about(a, files, c->path, out, err)
+										: bfi_pulsar_map_file_about(a, files, c->path, out, err);
 }
 
 /* *best = NULL: none can be read. */
@@ -184,7 +183,7 @@ best_offloaded(Builder *b, const Copies *c, const BfiPulsarCopy **best, BfiPulsa
 
 		if (i > 0 && strcmp(c->offloaded[i].path, c->offloaded[i - 1].path) == 0)
 			continue;
-		status = read_about(b->scratch, &c->offloaded[i], &other, err);
+		status = read_about(b->scratch, b->wanted->files, &c->offloaded[i], &other, err);
 		if (bfi_pulsar_unusable(status))
 			bf_error_clear(err);
 		else if (status != BF_OK)
@@ -239,7 +238,7 @@ add_ledger(Builder *b, const Copies *c, BfError *err)
 	BF_TRY(best_offloaded(b, c, &best, &about, err));
 	/* Once more, for its error: entry logs might have but a part of the ledger. */
 	if (best == NULL && c->n_offloaded > 0)
-		BF_TRY(read_about(b->scratch, best = c->offloaded, &about, err));
+		BF_TRY(read_about(b->scratch, b->wanted->files, best = c->offloaded, &about, err));
 	if (best == NULL && !holds_messages(c, b->wanted->ledgers != NULL))
 		return BF_OK;
 	BF_TRY(match_topic(b, c->id, &about.topic, &matches, err));
@@ -355,7 +354,7 @@ gather(Builder *b, BfError *err)
 								(BfView){(const uint8_t *) w->topic, (uint32_t) strlen(w->topic)},
 								&b->topic, err));
 	for (int32_t i = 0; i < w->n_paths; i++)
-		BF_TRY(bfi_pulsar_find(b->arena, w->paths[i], &found, err));
+		BF_TRY(bfi_pulsar_find(b->arena, w->files, w->paths[i], &found, err));
 	logs = (void *) found.logs->data;
 	b->single_log = w->n_paths == 1 && found.logs->len > 0 && strcmp(logs[0], w->paths[0]) == 0;
 	for (size_t i = 0; i < found.logs->len / sizeof *logs; i++)

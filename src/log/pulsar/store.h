@@ -17,6 +17,7 @@
 #include "base/bytes.h"
 #include "base/lru.h"
 #include "base/rangeset.h"
+#include "store/store.h"
 
 #define BF_PULSAR_UNPARTITIONED (-1)
 #define BF_PULSAR_PARTITION_UNKNOWN (-2)
@@ -54,6 +55,7 @@ typedef struct BfPulsarStore
 
 typedef struct BfPulsarWanted
 {
+
 	const char *const *paths; /* files, and directories that are searched through */
 	int32_t n_paths;
 	/* NULL = all. A name alone is of public/default; with -partition-<n> it means that one. Where a
@@ -63,6 +65,7 @@ typedef struct BfPulsarWanted
 	 * not there is BF_ERR_NOTFOUND. */
 	const BfRangeSet *ledgers;
 	BfLru *scanned; /* keeps what was found in entry logs; may be NULL */
+	BfStore *files; /* reaches the paths; may be NULL for local ones */
 } BfPulsarWanted;
 
 /* Reads what offloaded ledgers say of themselves, and entry logs as a whole. */

@@ -6,6 +6,7 @@
 #include "utils/memutils.h"
 
 #include "base/lru.h"
+#include "io/identity.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/settings.h"
@@ -79,7 +80,7 @@ find(const char *path, const char *map, const BfPathInfo *identity)
 }
 
 static BfStatus
-fill(Entry *e, const char *map, BfError *err)
+fill(Entry *e, BfFileRef file, const char *map, BfError *err)
 {
 	BfArena *a = e->item.arena;
 	BfLocationMap *pairs = NULL;
@@ -88,31 +89,32 @@ fill(Entry *e, const char *map, BfError *err)
 	BF_TRY_PTR(a, e->map, bf_arena_strdup(a, map), err);
 	if (map[0] != '\0')
 		BF_TRY(bf_location_map_parse(a, e->map, &pairs, err));
-	BF_TRY(bf_ice_load_mapped(a, e->item.path, pairs, NULL, &table, err));
+	BF_TRY(bf_ice_load_mapped(a, file, pairs, NULL, &table, err));
+	table->location.store = NULL; /* each user of the entry brings a store */
 	e->lake.table = table;
 	return BF_OK;
 }
 
 static Entry *
-load(const char *path, const char *map, const BfPathInfo *identity)
+load(BfFileRef file, const char *map, const BfFileKey *key)
 {
 	BfLruItem *item;
 	BfStatus status;
 	BfError err;
 
 	bf_error_clear(&err);
-	BIFANG_CHECK(bf_lru_item_new(lakes(), "lake table", path, sizeof(Entry),
+	BIFANG_CHECK(bf_lru_item_new(lakes(), "lake table", key->name, sizeof(Entry),
 								 BIFANG_ARENA_MAX_METADATA, &item, &err),
 				 &err);
-	entry_of(item)->identity = *identity;
-	status = fill(entry_of(item), map, &err);
+	entry_of(item)->identity = key->info;
+	status = fill(entry_of(item), file, map, &err);
 	if (status != BF_OK)
 	{
 		bf_lru_item_drop(item);
 		bifang_report(&err);
 	}
 	bf_lru_insert(lakes(), item);
-	bf_lru_grow(lakes(), item, (size_t) identity->size * TREE_FACTOR);
+	bf_lru_grow(lakes(), item, (size_t) entry_of(item)->lake.table->metadata_bytes * TREE_FACTOR);
 	drop_older(item);
 	return entry_of(item);
 }
@@ -137,38 +139,59 @@ pin(MemoryContext cxt, BfLruItem *item)
 }
 
 static Entry *
-open_entry(MemoryContext cxt, const char *metadata_path, const char *map)
+open_entry(MemoryContext cxt, BfStore *store, const char *metadata_path, const char *map)
 {
-	BfPathInfo identity;
+	BfArena *a = bf_is_uri(metadata_path)
+					 ? bifang_arena(cxt, "metadata file", BIFANG_ARENA_MAX_METADATA)
+					 : NULL;
+	BfFileRef file = bf_file_ref(store, metadata_path);
+	BfFileKey key;
 	BfError err;
-	Entry *e;
+	Entry *e = NULL;
 
 	bf_error_clear(&err);
-	BIFANG_CHECK(bifang_host()->stat(bifang_host(), metadata_path, &identity, &err), &err);
-	if (identity.kind != BF_PATH_FILE)
+	if (a != NULL)
+		BIFANG_CHECK(bf_ice_metadata_file(a, store, metadata_path, &file, &err), &err);
+	BIFANG_CHECK(bf_file_key(bifang_host(), file, &key, &err), &err);
+	if (key.info.kind == BF_PATH_FILE)
+		e = find(key.name, map, &key.info);
+	else if (a == NULL)
 	{
 		(void) bf_error(&err, BF_ERR_NOTFOUND, "the table's metadata file is missing");
 		(void) bf_error_object(&err, metadata_path);
 		bifang_report(&err);
 	}
-	e = find(metadata_path, map, &identity);
 	if (e == NULL)
-		e = load(metadata_path, map, &identity);
+		e = load(file, map, &key);
+	if (a != NULL)
+		bifang_arena_free(a);
 	Assert(e->lake.table != NULL && e->item.kept);
 	pin(cxt, &e->item);
 	return e;
 }
 
-const BfIceTable *
-bifang_lake_table(MemoryContext cxt, const char *metadata_path)
+static const BfIceTable *
+table_with_store(MemoryContext cxt, const Entry *e, BfStore *store)
 {
-	return open_entry(cxt, metadata_path, "")->lake.table;
+	BfIceTable *t = MemoryContextAlloc(cxt, sizeof *t);
+
+	*t = *e->lake.table;
+	t->location.store = store;
+	return t;
 }
 
 const BfIceTable *
-bifang_lake_table_mapped(MemoryContext cxt, const char *metadata_path, const char *map)
+bifang_lake_table(MemoryContext cxt, BfStore *store, const char *metadata_path)
 {
-	return open_entry(cxt, metadata_path, map == NULL ? "" : map)->lake.table;
+	return bifang_lake_table_mapped(cxt, store, metadata_path, NULL);
+}
+
+const BfIceTable *
+bifang_lake_table_mapped(MemoryContext cxt, BfStore *store, const char *metadata_path,
+						 const char *map)
+{
+	return table_with_store(cxt, open_entry(cxt, store, metadata_path, map == NULL ? "" : map),
+							store);
 }
 
 BfIceCache *
@@ -240,21 +263,23 @@ bifang_footer_cache(void)
 }
 
 static BfStatus
-plan_all(Entry *e, BfIcePlan **plan, BfError *err)
+plan_all(Entry *e, const BfIceTable *t, BfIcePlan **plan, BfError *err)
 {
 	const BfIceAt now = {.kind = BF_ICE_AT_CURRENT};
 	BfIceScan scan = {.cache = bifang_manifest_cache(), .coverage = true};
 
-	BF_TRY(bf_ice_at_resolve(e->lake.table, &now, &scan.point, err));
-	return bf_ice_plan_scan(e->item.arena, e->lake.table, &scan, plan, err);
+	BF_TRY(bf_ice_at_resolve(t, &now, &scan.point, err));
+	return bf_ice_plan_scan(e->item.arena, t, &scan, plan, err);
 }
 
 const BifangLake *
-bifang_lake_open(MemoryContext cxt, const char *metadata_path)
+bifang_lake_open(MemoryContext cxt, BfStore *store, const char *metadata_path)
 {
-	Entry *e = open_entry(cxt, metadata_path, "");
+	Entry *e = open_entry(cxt, store, metadata_path, "");
+	BifangLake *lake = MemoryContextAlloc(cxt, sizeof *lake);
 
 	Assert(e->item.holds > 0);
+	lake->table = table_with_store(cxt, e, store);
 	if (e->lake.plan == NULL)
 	{
 		BfArenaMark mark = bf_arena_mark(e->item.arena);
@@ -264,7 +289,7 @@ bifang_lake_open(MemoryContext cxt, const char *metadata_path)
 		BfStatus status;
 
 		bf_error_clear(&err);
-		status = plan_all(e, &plan, &err);
+		status = plan_all(e, lake->table, &plan, &err);
 		if (status != BF_OK)
 		{
 			bf_arena_rewind(e->item.arena, mark);
@@ -274,5 +299,6 @@ bifang_lake_open(MemoryContext cxt, const char *metadata_path)
 		bf_lru_grow(lakes(), &e->item, bf_arena_bytes(e->item.arena) - before);
 		bf_lru_trim(lakes(), ENTRIES_MAX);
 	}
-	return &e->lake;
+	lake->plan = e->lake.plan;
+	return lake;
 }

@@ -22,6 +22,7 @@
 #include "pg/catalog/formats.h"
 #include "pg/convert/policy.h"
 #include "scan/facts.h"
+#include "store/store.h"
 
 typedef enum BifangIsolation
 {
@@ -89,12 +90,16 @@ typedef enum BifangHiveMode
 #define BIFANG_EMBEDDED_WAREHOUSE "bifang/lake"
 
 /* Types of options, as C types. Pointers are NULL where there is neither option nor default. */
-#define BIFANG_TYPE_TEXT const char * /* not empty */
-#define BIFANG_TYPE_ANY const char *  /* any text, also an empty one */
-#define BIFANG_TYPE_PATH const char * /* absolute and local; file:// is allowed and gone here */
-#define BIFANG_TYPE_INT int32		  /* positive */
-#define BIFANG_TYPE_PORT const char * /* 1 to 65535, as text */
-#define BIFANG_TYPE_MODE int32		  /* permissions of a file; 0 = none are given */
+#define BIFANG_TYPE_TEXT const char *	  /* not empty */
+#define BIFANG_TYPE_ANY const char *	  /* any text, also an empty one */
+#define BIFANG_TYPE_PATH const char *	  /* absolute and local; file:// is allowed and gone here */
+#define BIFANG_TYPE_LOCATION const char * /* a path, or the URI of a place in a store */
+#define BIFANG_TYPE_PREFIXES const char * /* such URIs, with commas between them */
+#define BIFANG_TYPE_URL_STYLE const char * /* a word of S3's */
+#define BIFANG_TYPE_SSE const char *	   /* likewise */
+#define BIFANG_TYPE_INT int32			   /* positive */
+#define BIFANG_TYPE_PORT const char *	   /* 1 to 65535, as text */
+#define BIFANG_TYPE_MODE int32			   /* permissions of a file; 0 = none are given */
 #define BIFANG_TYPE_BOOL bool
 #define BIFANG_TYPE_INT8 const char *		 /* a bigint, as text */
 #define BIFANG_TYPE_TIME const char *		 /* a timestamptz, as text */
@@ -135,7 +140,7 @@ typedef enum BifangHiveMode
 	X(format, "format", FORMAT, ON_SERVER | ON_TABLE | ON_IMPORT, \
 	  VALUE("iceberg"), ANYONE, ALL, \
 	  "Source type: {formats}. On a server it is the default for its tables.")                     \
-	X(location, "location", PATH, ON_TABLE | ON_IMPORT, \
+	X(location, "location", LOCATION, ON_TABLE | ON_IMPORT, \
 	  NO_DEFAULT, READERS, ALL, \
 	  "{locations}")                                                                               \
 	X(ns, "namespace", TEXT, ON_TABLE, \
@@ -324,7 +329,7 @@ typedef enum BifangHiveMode
 #define BIFANG_VALUE_OPTIONS(X) \
 	X(location_map, "location_map", MAP, ON_SERVER | ON_TABLE | ON_IMPORT, \
 	  NO_DEFAULT, READERS, LAKES, \
-	  "Maps path prefixes in the metadata to local directories, such as "                          \
+	  "Maps path prefixes in the metadata to directories or URIs, such as " \
 	  "'hdfs://nn:8020/wh=/data/wh,s3://b/x=/mnt/x'.")                                             \
 	X(invalid_text, "invalid_text", TEXT_POLICY, ON_SERVER | ON_TABLE, \
 	  VALUE("error"), ANYONE, ALL, \
@@ -341,9 +346,12 @@ typedef enum BifangHiveMode
 
 /* Where the server keeps its tables. */
 #define BIFANG_SERVER_OPTIONS(X) \
-	X(warehouse, "warehouse", PATH, ON_SERVER, \
+	X(warehouse, "warehouse", LOCATION, ON_SERVER, \
 	  TOLD(BIFANG_EMBEDDED_WAREHOUSE " in the data directory"), READERS, ALL, \
-	  "Directory that holds the server's lake tables.")                                            \
+	  "Directory or URI that holds the server's lake tables.") \
+	X(offload_location, "offload_location", LOCATION, ON_SERVER, \
+	  TOLD("each table's own directory"), READERS, ALL, \
+	  "Directory or URI for the offload files of the tables that are created from now on.") \
 	X(file_mode, "file_mode", MODE, ON_SERVER, \
 	  TOLD("the mode of PostgreSQL's own files"), READERS, ALL, \
 	  "permissions of the tables' files, such as '0640' or '0660'; directories follow")            \
@@ -511,6 +519,101 @@ typedef enum BifangHiveMode
 	  NO_DEFAULT, ANYONE, RECORDS, \
 	  "the password of registry_proxy_user")
 
+/* How stores are reached. Each row has a member of its name in BfStoreSettings. */
+#define BIFANG_STORE_OPTIONS(X) \
+	X(allowed_locations, "allowed_locations", PREFIXES, ON_SERVER, \
+	  NO_DEFAULT, READERS, ALL, \
+	  "URI prefixes that the server may reach besides its warehouse and offload_location. " \
+	  "Without it, a table's metadata may name only files below the table's own location.") \
+	X(store_sslrootcert, "store_sslrootcert", PATH, ON_SERVER, \
+	  TOLD("the system's"), SUPERUSERS, ALL, \
+	  "File with the CA certificates for verifying stores.") \
+	X(store_proxy, "store_proxy", URL, ON_SERVER, \
+	  NO_DEFAULT, READERS, ALL, \
+	  "HTTP proxy through which stores are reached.") \
+	X(store_timeout, "store_timeout", INT, ON_SERVER, \
+	  VALUE("30"), ANYONE, ALL, \
+	  "Seconds without progress after which a request to a store fails.") \
+	X(s3_endpoint, "s3_endpoint", URL, ON_SERVER, \
+	  TOLD("Amazon S3"), READERS, ALL, \
+	  "Address of an S3-compatible store.") \
+	X(s3_region, "s3_region", TOKEN, ON_SERVER, \
+	  TOLD("us-east-1, or what the store answers"), ANYONE, ALL, \
+	  "Region for which S3 requests are signed.") \
+	X(s3_url_style, "s3_url_style", URL_STYLE, ON_SERVER, \
+	  TOLD("path with s3_endpoint, else virtual"), ANYONE, ALL, \
+	  "Whether the bucket is part of the path or of the host name.") \
+	X(s3_sse, "s3_sse", SSE, ON_SERVER, \
+	  NO_DEFAULT, ANYONE, ALL, \
+	  "Server-side encryption of new S3 objects.") \
+	X(s3_sse_kms_key_id, "s3_sse_kms_key_id", TOKEN, ON_SERVER, \
+	  NO_DEFAULT, ANYONE, ALL, \
+	  "Key for s3_sse 'aws:kms'.") \
+	X(s3_requester_pays, "s3_requester_pays", BOOL, ON_SERVER, \
+	  VALUE("false"), ANYONE, ALL, \
+	  "Accepts the charges of a Requester Pays bucket.") \
+	X(gcs_endpoint, "gcs_endpoint", URL, ON_SERVER, \
+	  TOLD("Google Cloud Storage"), READERS, ALL, \
+	  "Address of the XML API for gs:// locations.") \
+	X(azure_endpoint, "azure_endpoint", URL, ON_SERVER, \
+	  TOLD("the account's Blob endpoint"), READERS, ALL, \
+	  "Address of the Blob service for abfss:// and wasbs:// locations.") \
+	X(hdfs_namenodes, "hdfs_namenodes", URLS, ON_SERVER, \
+	  NO_DEFAULT, READERS, ALL, \
+	  "WebHDFS addresses of the namenodes for hdfs:// locations.")
+
+/* Who asks stores. Each row has a member of its name in BfStoreCredentials. */
+#define BIFANG_STORE_LOGIN_OPTIONS(X) \
+	X(anonymous, "anonymous", BOOL, ON_MAPPING, \
+	  VALUE("false"), ANYONE, ALL, \
+	  "Sends requests to stores without credentials.") \
+	X(use_server_identity, "use_server_identity", BOOL, ON_MAPPING, \
+	  VALUE("false"), SUPERUSERS, ALL, \
+	  "Uses the credentials of the PostgreSQL server's own process, such as its instance " \
+	  "role.") \
+	X(s3_access_key_id, "s3_access_key_id", TOKEN, ON_MAPPING, \
+	  NO_DEFAULT, ANYONE, ALL, \
+	  "Access key for S3.") \
+	X(s3_secret_access_key, "s3_secret_access_key", TEXT, ON_MAPPING, \
+	  NO_DEFAULT, ANYONE, ALL, \
+	  "Secret of s3_access_key_id.") \
+	X(s3_session_token, "s3_session_token", TOKEN, ON_MAPPING, \
+	  NO_DEFAULT, ANYONE, ALL, \
+	  "Session token of temporary S3 credentials.") \
+	X(s3_role_arn, "s3_role_arn", TOKEN, ON_MAPPING, \
+	  NO_DEFAULT, ANYONE, ALL, \
+	  "Role that is assumed with the other S3 credentials.") \
+	X(s3_external_id, "s3_external_id", TOKEN, ON_MAPPING, \
+	  NO_DEFAULT, ANYONE, ALL, \
+	  "External id for assuming s3_role_arn.") \
+	X(s3_sse_customer_key, "s3_sse_customer_key", TOKEN, ON_MAPPING, \
+	  NO_DEFAULT, ANYONE, ALL, \
+	  "Key in base64 for server-side encryption with a customer's key.") \
+	X(gcs_access_key_id, "gcs_access_key_id", TOKEN, ON_MAPPING, \
+	  NO_DEFAULT, ANYONE, ALL, \
+	  "HMAC key for Google Cloud Storage.") \
+	X(gcs_secret_access_key, "gcs_secret_access_key", TEXT, ON_MAPPING, \
+	  NO_DEFAULT, ANYONE, ALL, \
+	  "Secret of gcs_access_key_id.") \
+	X(gcs_token, "gcs_token", TOKEN, ON_MAPPING, \
+	  NO_DEFAULT, ANYONE, ALL, \
+	  "OAuth access token for Google Cloud Storage.") \
+	X(azure_account_key, "azure_account_key", TOKEN, ON_MAPPING, \
+	  NO_DEFAULT, ANYONE, ALL, \
+	  "Shared Key of the Azure storage account, in base64.") \
+	X(azure_sas_token, "azure_sas_token", TOKEN, ON_MAPPING, \
+	  NO_DEFAULT, ANYONE, ALL, \
+	  "Shared access signature for Azure.") \
+	X(azure_token, "azure_token", TOKEN, ON_MAPPING, \
+	  NO_DEFAULT, ANYONE, ALL, \
+	  "OAuth access token for Azure.") \
+	X(hdfs_user, "hdfs_user", TEXT, ON_MAPPING, \
+	  NO_DEFAULT, ANYONE, ALL, \
+	  "User name for HDFS with simple authentication.") \
+	X(hdfs_delegation_token, "hdfs_delegation_token", TOKEN, ON_MAPPING, \
+	  NO_DEFAULT, ANYONE, ALL, \
+	  "Delegation token for HDFS.")
+
 /* What a column is. */
 #define BIFANG_COLUMN_OPTIONS(X) \
 	X(field_id, "field_id", INT, ON_COLUMN, \
@@ -551,6 +654,7 @@ typedef enum BifangHiveMode
 	PART(BIFANG_HISTORY_OPTIONS) \
 	PART(BIFANG_VALUE_OPTIONS) \
 	PART(BIFANG_SERVER_OPTIONS) \
+	PART(BIFANG_STORE_OPTIONS) \
 	PART(BIFANG_REMOTE_OPTIONS) \
 	PART(BIFANG_BROKER_OPTIONS) \
 	PART(BIFANG_REGISTRY_OPTIONS)
@@ -571,6 +675,7 @@ typedef struct BifangOptions
 	Oid relid; /* InvalidOid when only a server's options were asked for */
 	Oid serverid;
 	Oid userid;			 /* whose user mapping counts; the current user */
+	BfStore *store;		 /* a scan's own, which counts its requests; else NULL (store/access.h) */
 	bool names_catalog;	 /* the server has option catalog_name */
 	bool own_dirs;		 /* the server names directories itself */
 	bool own_map;		 /* the table has a location map itself, not its server */
@@ -582,6 +687,7 @@ typedef struct BifangOptions
 typedef struct BifangLoginOptions
 {
 	BIFANG_LOGIN_OPTIONS(BIFANG_OPTION_MEMBER)
+	BIFANG_STORE_LOGIN_OPTIONS(BIFANG_OPTION_MEMBER)
 } BifangLoginOptions;
 
 /* Options of a column; field_id 0 = match by name. */

@@ -87,6 +87,30 @@ take_path(const OptionDef *d, const char *value, void *at)
 		bifang_to_utf8(bifang_local_path(value, psprintf("option \"%s\"", d->name)));
 }
 
+static void
+take_location(const OptionDef *d, const char *value, void *at)
+{
+	*(const char **) at =
+		bifang_to_utf8(bifang_location(value, psprintf("option \"%s\"", d->name)));
+}
+
+static void
+take_prefixes(const OptionDef *d, const char *value, void *at)
+{
+	for (const char *rest = value; rest != NULL;)
+	{
+		BfView item = bf_http_next_url(&rest);
+		const char *prefix = pnstrdup((const char *) item.ptr, item.len);
+
+		if (!bf_is_uri(prefix) ||
+			!bf_is_uri(bifang_location(prefix, psprintf("option \"%s\"", d->name))))
+			ereport(ERROR, (errcode(ERRCODE_FDW_INVALID_ATTRIBUTE_VALUE),
+							errmsg("option \"%s\" must be a list of URIs", d->name),
+							errhint("Write it as 's3://bucket/prefix, s3://other'.")));
+	}
+	*(const char **) at = bifang_to_utf8(value);
+}
+
 /* 0: it is no number from 1 to max. */
 static int64
 number_of(const char *value, int64 max)
@@ -311,6 +335,8 @@ take_format(const OptionDef *d, const char *value, void *at)
 OPTION_TYPE(TEXT, const char *, .kind = "text", .take = take_name);
 OPTION_TYPE(ANY, const char *, .kind = "text", .take = take_text);
 OPTION_TYPE(PATH, const char *, .kind = "path", .take = take_path);
+OPTION_TYPE(LOCATION, const char *, .kind = "path or URI", .take = take_location);
+OPTION_TYPE(PREFIXES, const char *, .kind = "list of URIs", .take = take_prefixes);
 OPTION_TYPE(INT, int32, .kind = "positive integer", .take = take_int);
 OPTION_TYPE(PORT, const char *, .kind = "port number", .take = take_port);
 OPTION_TYPE(MODE, int32, .kind = "octal mode", .take = take_mode);
@@ -336,6 +362,12 @@ OPTION_TYPE(MECHANISM, const char *, .words = words_MECHANISM, .take = take_word
 
 static const Word words_COMPRESSION[] = {{"none"}, {"gzip"}, {"snappy"}, {"lz4"}, {"zstd"}, {NULL}};
 OPTION_TYPE(COMPRESSION, const char *, .words = words_COMPRESSION, .take = take_word_text);
+
+static const Word words_URL_STYLE[] = {{"path"}, {"virtual"}, {NULL}};
+OPTION_TYPE(URL_STYLE, const char *, .words = words_URL_STYLE, .take = take_word_text);
+
+static const Word words_SSE[] = {{"AES256"}, {"aws:kms"}, {NULL}};
+OPTION_TYPE(SSE, const char *, .words = words_SSE, .take = take_word_text);
 
 OPTION_TYPE(URL, const char *, .kind = "URL", .take = take_url);
 OPTION_TYPE(URLS, const char *, .kind = "list of URLs", .take = take_urls);
@@ -464,6 +496,7 @@ of_ledgers(const BifangFormat *f)
 static const OptionDef option_defs[] = {
 	BIFANG_TABLE_OPTION_PARTS(PART_ROWS)
 	BIFANG_LOGIN_OPTIONS(LOGIN_ROW)
+	BIFANG_STORE_LOGIN_OPTIONS(LOGIN_ROW)
 	BIFANG_COLUMN_OPTIONS(COLUMN_ROW)
 };
 /* clang-format on */
@@ -480,6 +513,7 @@ static const OptionDef option_defs[] = {
 
 BIFANG_TABLE_OPTION_PARTS(PART_PLACES)
 BIFANG_LOGIN_OPTIONS(LOGIN_PLACES)
+BIFANG_STORE_LOGIN_OPTIONS(LOGIN_PLACES)
 BIFANG_COLUMN_OPTIONS(COLUMN_PLACES)
 
 static const OptionDef *
@@ -697,6 +731,9 @@ check_file_mode(List *options)
 
 	if (given_value(options, "file_mode") == NULL)
 		return;
+	if (warehouse != NULL && bf_is_uri(bifang_location(warehouse, "warehouse")))
+		ereport(ERROR, (errcode(ERRCODE_FDW_INVALID_ATTRIBUTE_VALUE),
+						errmsg("option \"file_mode\" needs a local warehouse")));
 	if (warehouse == NULL ||
 		path_is_prefix_of_path(DataDir, bifang_local_path(warehouse, "warehouse")))
 		ereport(
@@ -704,6 +741,23 @@ check_file_mode(List *options)
 			(errcode(ERRCODE_FDW_INVALID_ATTRIBUTE_VALUE),
 			 errmsg("option \"file_mode\" needs a warehouse outside of the data directory"),
 			 errhint("Set option \"warehouse\" to a directory that the other users can reach.")));
+}
+
+/* Incomplete credentials would fail only at the first request. */
+static void
+check_credentials(List *options)
+{
+	static const char *const needs[][2] = {{"s3_access_key_id", "s3_secret_access_key"},
+										   {"s3_secret_access_key", "s3_access_key_id"},
+										   {"s3_session_token", "s3_access_key_id"},
+										   {"s3_external_id", "s3_role_arn"},
+										   {"gcs_access_key_id", "gcs_secret_access_key"},
+										   {"gcs_secret_access_key", "gcs_access_key_id"}};
+
+	for (int i = 0; i < (int) lengthof(needs); i++)
+		if (given_value(options, needs[i][0]) != NULL && given_value(options, needs[i][1]) == NULL)
+			ereport(ERROR, (errcode(ERRCODE_FDW_OPTION_NAME_NOT_FOUND),
+							errmsg("option \"%s\" needs option \"%s\"", needs[i][0], needs[i][1])));
 }
 
 void
@@ -740,6 +794,8 @@ bifang_option_check(List *options, int place)
 		bifang_option_check_format(options, BIFANG_ON_TABLE, given_format(options));
 	if (place == ON_TABLE)
 		check_place(options);
+	if (place == ON_MAPPING)
+		check_credentials(options);
 }
 
 PG_FUNCTION_INFO_V1(bifang_fdw_validator);

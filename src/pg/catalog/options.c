@@ -6,6 +6,7 @@
 #include "access/genam.h"
 #include "access/htup_details.h"
 #include "access/table.h"
+#include "catalog/pg_foreign_server.h"
 #include "catalog/pg_foreign_table.h"
 #include "foreign/fdwapi.h"
 #include "foreign/foreign.h"
@@ -38,7 +39,8 @@ bifang_server_options_get(Oid serverid, BifangOptions *out)
 	out->userid = GetUserId();
 	bifang_option_take(server->options, BIFANG_ON_SERVER, out);
 	out->remote_catalog = out->catalog_host != NULL;
-	out->own_dirs = out->warehouse != NULL || out->live_dir != NULL || out->location_map != NULL;
+	out->own_dirs = out->warehouse != NULL || out->offload_location != NULL ||
+					out->live_dir != NULL || out->location_map != NULL;
 	out->names_catalog = out->catalog_name != NULL;
 	if (!out->names_catalog)
 		out->catalog_name = server->servername;
@@ -50,7 +52,7 @@ bifang_server_options_get(Oid serverid, BifangOptions *out)
 							   : BIFANG_LOG_FILES;
 	if (out->live_dir == NULL)
 		out->live_dir = psprintf("%s/bifang/live/%u", DataDir, MyDatabaseId);
-	Assert(out->warehouse[0] == '/' && out->live_dir[0] == '/');
+	Assert(out->live_dir[0] == '/');
 }
 
 /* `word` is "value" or "key". */
@@ -200,6 +202,9 @@ check_use(const BifangOptions *o, Oid role)
 	if (o->remote_catalog && o->location == NULL)
 		bifang_check_option_role(server_owner(o->serverid), ROLE_PG_READ_SERVER_FILES,
 								 "catalog_host");
+	if (o->allowed_locations != NULL)
+		bifang_check_option_role(server_owner(o->serverid), ROLE_PG_READ_SERVER_FILES,
+								 "allowed_locations");
 	if (o->format->cluster)
 		bifang_check_option_role(server_owner(o->serverid), ROLE_PG_READ_SERVER_FILES, "brokers");
 	if (bifang_options_ask_registry(o))
@@ -246,4 +251,22 @@ bifang_foreign_tables(Oid serverid)
 	table_close(rel, AccessShareLock);
 	list_sort(relids, list_oid_cmp);
 	return relids;
+}
+
+List *
+bifang_servers(void)
+{
+	Oid wrapper = get_foreign_data_wrapper_oid("bifang_fdw", true);
+	Relation rel = table_open(ForeignServerRelationId, AccessShareLock);
+	SysScanDesc scan = systable_beginscan(rel, InvalidOid, false, NULL, 0, NULL);
+	List *servers = NIL;
+	HeapTuple tuple;
+
+	while (HeapTupleIsValid(tuple = systable_getnext(scan)))
+		if (((Form_pg_foreign_server) GETSTRUCT(tuple))->srvfdw == wrapper)
+			servers = lappend_oid(servers, ((Form_pg_foreign_server) GETSTRUCT(tuple))->oid);
+	systable_endscan(scan);
+	table_close(rel, AccessShareLock);
+	list_sort(servers, list_oid_cmp);
+	return servers;
 }

@@ -16,6 +16,8 @@
 /* Oids of the server's foreign tables, or of all for InvalidOid. Ascending: the order of locks and
  * messages must not depend on where VACUUM has left room. */
 extern List *bifang_foreign_tables(Oid serverid);
+/* Oids of the servers of this wrapper, ascending. */
+extern List *bifang_servers(void);
 
 /* Palloc'd in the current context. Raises when options contradict each other. */
 extern void bifang_options_get(Oid foreigntableid, BifangOptions *out);

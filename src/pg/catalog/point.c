@@ -3,21 +3,21 @@
  */
 #include "pg/catalog/point.h"
 
-#include <sys/stat.h>
-
 #include "access/xact.h"
 #include "datatype/timestamp.h"
 #include "utils/fmgrprotos.h"
 #include "utils/snapmgr.h"
 #include "utils/timestamp.h"
 
+#include "io/identity.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/catalog.h"
+#include "pg/catalog/store/access.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
-#include "pg/server/files.h"
 #include "pg/server/host.h"
 #include "pg/server/pins.h"
+#include "pg/server/remove.h"
 #include "pg/server/settings.h"
 
 #define PARQUET_HINT "To read plain Parquet files, add the option format 'parquet'."
@@ -25,9 +25,9 @@
 static bool
 may_name_files(const char *location)
 {
-	struct stat st;
+	BifangFileId id;
 
-	return strpbrk(location, "*?[") != NULL || stat(location, &st) == 0;
+	return strpbrk(location, "*?[") != NULL || bifang_file_id(location, &id);
 }
 
 static const char *
@@ -41,14 +41,14 @@ find_metadata(const BifangOptions *o, Snapshot snap)
 
 	if (o->location == NULL)
 		return bifang_catalog_lookup(o, snap, &lake) ? lake.metadata_location : NULL;
-	if (bifang_has_parquet_magic(o->location, DEBUG1))
+	if (!bf_is_uri(o->location) && bifang_has_parquet_magic(bf_file_ref(NULL, o->location), DEBUG1))
 		ereport(ERROR, (errcode(ERRCODE_FDW_TABLE_NOT_FOUND),
 						errmsg("\"%s\" is a Parquet file, not an Iceberg table",
 							   bifang_shown(o->location)),
 						errhint(PARQUET_HINT)));
 	a = bifang_arena(CurrentMemoryContext, "metadata path", BIFANG_ARENA_MAX_METADATA);
 	bf_error_clear(&err);
-	status = bf_ice_find_metadata(a, o->location, &found, &err);
+	status = bf_ice_find_metadata(a, bifang_store_of(o), o->location, &found, &err);
 	if (status == BF_ERR_NOTFOUND)
 		found = NULL;
 	else
@@ -69,7 +69,8 @@ bifang_metadata_path(const BifangOptions *o, Snapshot snap)
 	if (o->location == NULL && !o->remote_catalog)
 		return find_metadata(o, snap);
 	key = o->location != NULL
-			  ? psprintf("lake %s", o->location)
+			  ? psprintf("lake %s",
+						 bf_file_key_name(bifang_store_of(o), o->location, &(BfFileKey){0}))
 			  : psprintf("lake %u %u %s.%s", o->serverid, o->userid, o->ns == NULL ? "" : o->ns,
 						 o->table == NULL ? "" : o->table);
 	found = bifang_pin_get(snap, key, &n);
@@ -149,7 +150,7 @@ bifang_point_of(MemoryContext cxt, const BifangOptions *o, const char *metadata_
 	out->table_id = 0;
 	out->newest = at.kind == BF_ICE_AT_CURRENT;
 	out->current = current && at.kind == BF_ICE_AT_CURRENT;
-	out->table = bifang_lake_table_mapped(cxt, metadata_path, o->location_map);
+	out->table = bifang_lake_table_mapped(cxt, bifang_store_of(o), metadata_path, o->location_map);
 	bf_error_clear(&err);
 	if (bf_ice_at_resolve(out->table, &at, &out->at, &err) != BF_OK)
 	{
@@ -176,7 +177,8 @@ find_table(const BifangOptions *o, Snapshot snap, bool *known, BifangLakeTable *
 }
 
 /* Other engines remove old metadata without asking who reads it. The newer one does not go with
- * this snapshot, so the second try is that of the transaction. */
+ * this snapshot, so the second try is that of the transaction. A store is not asked, because that
+ * would cost every query a request. */
 static void
 check_not_overtaken(const BifangOptions *o, const char *path)
 {
@@ -185,7 +187,7 @@ check_not_overtaken(const BifangOptions *o, const char *path)
 	Snapshot snap;
 	const char *now;
 
-	if (bifang_host()->stat(bifang_host(), path, &info, &err) != BF_OK ||
+	if (bf_is_uri(path) || bifang_host()->stat(bifang_host(), path, &info, &err) != BF_OK ||
 		info.kind != BF_PATH_MISSING || IsInParallelMode())
 		return;
 	snap = RegisterSnapshot(GetLatestSnapshot());

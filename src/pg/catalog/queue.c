@@ -37,7 +37,6 @@ bifang_catalog_insert_garbage_since(const char *path, bool is_dir, const char *r
 	Datum values[GARBAGE_NATTS] = {0};
 	bool nulls[GARBAGE_NATTS] = {false};
 
-	Assert(path[0] == '/');
 	values[BIFANG_SLOT(GARBAGE_PATH)] = bifang_rows_path_datum(bifang_rows_stored_path(path));
 	values[BIFANG_SLOT(GARBAGE_IS_DIR)] = BoolGetDatum(is_dir);
 	values[BIFANG_SLOT(GARBAGE_XID)] = FullTransactionIdGetDatum(GetTopFullTransactionId());
@@ -70,6 +69,7 @@ bifang_catalog_take_garbage(FullTransactionId horizon, Snapshot snap)
 		g = palloc(sizeof *g);
 		g->path = bifang_rows_full_path(bifang_rows_text(values, nulls, GARBAGE_PATH));
 		g->is_dir = DatumGetBool(values[BIFANG_SLOT(GARBAGE_IS_DIR)]);
+		g->reason = bifang_rows_text(values, nulls, GARBAGE_REASON);
 		g->row = tuple->t_self;
 		g->queued_at = DatumGetTimestampTz(values[BIFANG_SLOT(GARBAGE_QUEUED)]);
 		taken = lappend(taken, g);

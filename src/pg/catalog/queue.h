@@ -24,6 +24,7 @@ typedef struct BifangGarbage
 	bool is_dir;
 	ItemPointerData row; /* of the queue */
 	TimestampTz queued_at;
+	const char *reason;
 } BifangGarbage;
 /* Locks the queue's rows of transactions before `horizon`; a list of BifangGarbage *, palloc'd.
  * The paths may go once the locks are durable up to here, and with them what queued the paths; then

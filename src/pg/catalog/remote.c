@@ -24,6 +24,7 @@
 #include "pg/server/error.h"
 #include "pg/server/files.h"
 #include "pg/server/host.h"
+#include "pg/storage/storage.h"
 
 #define CATALOGS_NAMED 5 /* in a hint */
 
@@ -121,16 +122,11 @@ other_catalogs(const BifangOptions *o, const BifangRemoteParams *p)
 static bool
 is_file(const char *path)
 {
-	BfPathInfo info;
-	BfError err;
-
-	bf_error_clear(&err);
-	BIFANG_CHECK(bifang_host()->stat(bifang_host(), path, &info, &err), &err);
-	return info.kind == BF_PATH_FILE;
+	return bifang_store_stat(NULL, path).file.kind == BF_PATH_FILE;
 }
 
 /* A recorded location as a local path: as it stands when that is a file here, else by the server's
- * location_map. NULL: elsewhere. */
+ * location_map. A URI that the map does not have stays as it is. NULL: no store is known for it. */
 static char *
 local_location(const BifangOptions *o, const char *location)
 {
@@ -138,7 +134,7 @@ local_location(const BifangOptions *o, const char *location)
 	bool local = location[0] == '/' || strncmp(location, "file:", 5) == 0;
 	char *result =
 		local ? bifang_to_utf8(bifang_local_path(location, "metadata location of a lake table"))
-			  : NULL;
+			  : bifang_find_location(bifang_to_utf8(location));
 	BfLocationMap *map;
 	const char *path;
 	BfArena *a;
@@ -150,8 +146,7 @@ local_location(const BifangOptions *o, const char *location)
 	bf_error_clear(&err);
 	BIFANG_CHECK(bf_location_map_parse(a, o->location_map, &map, &err), &err);
 	nowhere.map = map;
-	if (bf_location_resolve(a, &nowhere, bifang_to_utf8(location), &path, &err) == BF_OK &&
-		path[0] == '/')
+	if (bf_location_resolve(a, &nowhere, bifang_to_utf8(location), &path, &err) == BF_OK)
 		result = pstrdup(path);
 	bifang_arena_free(a);
 	return result;
@@ -170,7 +165,7 @@ bifang_remote_metadata(const BifangOptions *o, const char *location)
 					location),
 			 errhint(
 				 "Use option \"location_map\" to map the recorded path to a local directory.")));
-	if (o->remote != NULL && !is_file(local))
+	if (o->remote != NULL && !bf_is_uri(local) && !is_file(local))
 		ereport(ERROR,
 				(errcode(ERRCODE_UNDEFINED_FILE),
 				 errmsg("metadata of lake table \"%s.%s\" is not here: \"%s\"", o->ns, o->table,

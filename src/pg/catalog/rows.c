@@ -30,6 +30,7 @@
 #include "pg/server/encoding.h"
 #include "pg/server/roles.h"
 #include "pg/server/version.h"
+#include "store/uri.h"
 
 /* Ids of what the extension's tables are called, as long as nothing is said of changes. */
 #define RELIDS_MAX 48
@@ -476,7 +477,7 @@ bifang_rows_stored_path(const char *path)
 {
 	size_t n = strlen(DataDir);
 
-	Assert(path[0] == '/');
+	Assert(path[0] == '/' || bf_is_uri(path));
 	return strncmp(path, DataDir, n) == 0 && path[n] == '/' ? path + n + 1 : path;
 }
 
@@ -486,7 +487,7 @@ bifang_rows_full_path(char *stored)
 	if (stored == NULL)
 		return NULL;
 	stored = bifang_to_utf8(stored);
-	return stored[0] == '/' ? stored : psprintf("%s/%s", DataDir, stored);
+	return stored[0] == '/' || bf_is_uri(stored) ? stored : psprintf("%s/%s", DataDir, stored);
 }
 
 Datum

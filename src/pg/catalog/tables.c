@@ -44,11 +44,11 @@ begin_table_scan(Relation rel, const char *catalog, const char *ns, const char *
 
 /* Of a location, which other programs read too and which is kept whole, the part in the embedded
  * warehouse counts when it is not below the data directory, but this cluster has that file. NULL:
- * it is no local file. */
+ * it is neither a local file nor one in a store. */
 char *
 bifang_catalog_find_path(const char *location)
 {
-	char *path = bifang_find_local_path(location);
+	char *path = bifang_find_location(location);
 	const char *in_lake;
 	BfPathInfo info;
 	BfError err = {0};
@@ -57,9 +57,8 @@ bifang_catalog_find_path(const char *location)
 	if (path == NULL)
 		return NULL;
 	path = bifang_to_utf8(path);
-	Assert(path[0] == '/');
 	in_lake = strstr(path, "/" BIFANG_EMBEDDED_WAREHOUSE "/");
-	if (in_lake == NULL || bifang_rows_stored_path(path) != path)
+	if (in_lake == NULL || bf_is_uri(path) || bifang_rows_stored_path(path) != path)
 		return path;
 	own = psprintf("%s%s", DataDir, in_lake);
 	if (bifang_host()->stat(bifang_host(), own, &info, &err) != BF_OK || info.kind != BF_PATH_FILE)
@@ -67,13 +66,13 @@ bifang_catalog_find_path(const char *location)
 	return own;
 }
 
-/* Of the table that was asked for: raises when it is no local file. */
+/* Of the table that was asked for: raises when it cannot be reached. */
 static char *
 lake_path(const char *location)
 {
 	char *path = bifang_catalog_find_path(location);
 
-	return path != NULL ? path : bifang_local_path(location, "metadata location of a lake table");
+	return path != NULL ? path : bifang_location(location, "metadata location of a lake table");
 }
 
 /* Fills in the rest of t, if this is the row of a table and not of a view. */
@@ -238,9 +237,8 @@ bifang_catalog_check_uuid(const BifangLakeTable *t, const char *uuid)
 static Datum
 location_datum(const char *path)
 {
-	char *location = psprintf("file://%s", path);
+	const char *location = bf_is_uri(path) ? path : psprintf("file://%s", path);
 
-	Assert(path[0] == '/');
 	if (strlen(location) > BIFANG_LOCATION_MAX)
 		ereport(ERROR, (errcode(ERRCODE_NAME_TOO_LONG),
 						errmsg("metadata location of %d bytes is longer than the catalog's %d",

@@ -22,7 +22,7 @@ typedef struct BifangLakeTable
 	const char *catalog;
 	const char *ns;
 	const char *name;
-	const char *metadata_location; /* local path of the current metadata file */
+	const char *metadata_location; /* local path or URI of the current metadata file */
 } BifangLakeTable;
 
 /* The table that namespace and table of the options name, both given; false = there is none (*out
@@ -34,7 +34,7 @@ extern bool bifang_catalog_find_table(const char *catalog, const BifangOptions *
 typedef bool (*BifangTableVisit)(void *arg, const BifangLakeTable *row);
 extern void bifang_catalog_visit_tables(BifangTableVisit visit, void *arg);
 
-/* The local file that a recorded location means; NULL: it is none. */
+/* The local path or URI that a recorded location means; NULL: it is neither. */
 extern char *bifang_catalog_find_path(const char *location);
 /* Has the catalog any table or view? */
 extern bool bifang_catalog_has_tables(const char *catalog, Snapshot snap);

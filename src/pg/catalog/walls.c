@@ -523,3 +523,21 @@ bifang_catalog_server_dropped(Oid serverid, const char *name)
 	CommandCounterIncrement();
 	return left;
 }
+
+Oid
+bifang_catalog_server(const char *name)
+{
+	Visit v;
+	Oid server = InvalidOid;
+	Row row;
+
+	/* An update from release 0.1 reads tables before it has made this one. */
+	if (!OidIsValid(bifang_rows_find("catalog")))
+		return InvalidOid;
+	v = visit_begin("catalog", AccessShareLock);
+	while (HeapTupleIsValid(visit_next(&v, &row)))
+		if (strcmp(row.catalog, name) == 0)
+			server = row.server;
+	visit_end(&v);
+	return server;
+}

@@ -46,6 +46,8 @@ typedef struct BifangCatalog
 extern BifangCatalog bifang_catalog_of(const BifangOptions *o);
 /* How it stands to the catalog of that name. */
 extern BifangCatalog bifang_catalog_named(const BifangOptions *o, const char *name);
+/* The server that owns the catalog; InvalidOid when there is none. */
+extern Oid bifang_catalog_server(const char *name);
 /* The first again, but raises 42501 when the server may not use it. */
 extern BifangCatalog bifang_catalog_enter(const BifangOptions *o);
 /* Its name before a table is put into it: makes it the server's when it is nobody's. */

@@ -23,6 +23,7 @@
 #include "pg/catalog/cache.h"
 #include "pg/catalog/deleted.h"
 #include "pg/catalog/rows.h"
+#include "pg/catalog/store/access.h"
 #include "pg/catalog/tables.h"
 #include "pg/scan/read/taken.h"
 #include "pg/server/encoding.h"
@@ -40,6 +41,15 @@ column_of(const TriggerData *data, HeapTuple tuple, const char *name)
 	TupleDesc desc = RelationGetDescr(data->tg_relation);
 
 	return SPI_getvalue(tuple, desc, SPI_fnumber(desc, name));
+}
+
+static BfStore *
+store_of(const TriggerData *data)
+{
+	return bifang_store_of_row(
+		&(BifangLakeTable){.catalog = column_of(data, data->tg_trigtuple, "catalog_name"),
+						   .ns = column_of(data, data->tg_trigtuple, "table_namespace"),
+						   .name = column_of(data, data->tg_trigtuple, "table_name")});
 }
 
 /* NULL = it is no file here. */
@@ -83,12 +93,12 @@ n_unharmed(const BifangLake *lake, const List *touched, int64 sequence)
 }
 
 static bool
-harms(int64 table_id, const char *old_path, const char *new_path)
+harms(BfStore *store, int64 table_id, const char *old_path, const char *new_path)
 {
 	MemoryContext cxt = CurrentMemoryContext;
-	const BfIceMetadata *old = bifang_lake_table(cxt, old_path)->metadata;
-	BfIceSince since = bf_ice_since(bifang_lake_table(cxt, new_path)->metadata, BF_ICE_BRANCH_MAIN,
-									bf_ice_head_id(old, BF_ICE_BRANCH_MAIN));
+	const BfIceMetadata *old = bifang_lake_table(cxt, store, old_path)->metadata;
+	BfIceSince since = bf_ice_since(bifang_lake_table(cxt, store, new_path)->metadata,
+									BF_ICE_BRANCH_MAIN, bf_ice_head_id(old, BF_ICE_BRANCH_MAIN));
 	List *touched;
 
 	if (since.whole && (since.effects & ~(uint32) BF_ICE_APPENDS) == 0)
@@ -98,8 +108,8 @@ harms(int64 table_id, const char *old_path, const char *new_path)
 	/* With another history of main, entries of the log may be Parquet that were not. */
 	return touched != NIL &&
 		   (!since.whole ||
-			n_unharmed(bifang_lake_open(cxt, new_path), touched, old->last_sequence_number) <
-				n_unharmed(bifang_lake_open(cxt, old_path), touched, PG_INT64_MAX));
+			n_unharmed(bifang_lake_open(cxt, store, new_path), touched, old->last_sequence_number) <
+				n_unharmed(bifang_lake_open(cxt, store, old_path), touched, PG_INT64_MAX));
 }
 
 Datum
@@ -121,7 +131,8 @@ bifang_guard_deletes(PG_FUNCTION_ARGS)
 		return PointerGetDatum(NULL);
 	old_path = metadata_of(data, data->tg_trigtuple);
 	new_path = metadata_of(data, data->tg_newtuple);
-	if (old_path != NULL && (new_path == NULL || harms(table_id, old_path, new_path)))
+	if (old_path != NULL &&
+		(new_path == NULL || harms(store_of(data), table_id, old_path, new_path)))
 		ereport(
 			ERROR,
 			(errcode(ERRCODE_T_R_SERIALIZATION_FAILURE),
@@ -135,20 +146,23 @@ bifang_guard_deletes(PG_FUNCTION_ARGS)
 	return PointerGetDatum(NULL);
 }
 
-/* What the server can't read, it can't read wrongly; and a table that is damaged may be mended. */
+/* What the server can't read, it can't read wrongly; and a table that is damaged may be mended. An
+ * outage of the store is neither. */
 static void
 check_successor(const TriggerData *data, const char *old_path, const char *new_path)
 {
 	BfArena *arena = bifang_arena(CurrentMemoryContext, "their commit", BIFANG_ARENA_MAX_METADATA);
+	BfStore *store = store_of(data);
 	BfIceTable *old, *next;
 	BfError err = {0};
-	BfStatus status = bf_ice_load(arena, old_path, NULL, &old, &err);
+	BfStatus status = bf_ice_load(arena, store, old_path, NULL, &old, &err);
 
 	if (status == BF_OK)
-		status = bf_ice_load(arena, new_path, NULL, &next, &err);
+		status = bf_ice_load(arena, store, new_path, NULL, &next, &err);
 	if (status == BF_OK)
 		status = bf_ice_check_successor(arena, old->metadata, next->metadata, &err);
-	if (status == BF_ERR_CANCEL || status == BF_ERR_NOMEM || status == BF_ERR_HOST)
+	if (status == BF_ERR_CANCEL || status == BF_ERR_NOMEM || status == BF_ERR_HOST ||
+		(status == BF_ERR_IO && bf_is_uri(old_path)))
 		bifang_report(&err);
 	if (status == BF_ERR_CONFLICT)
 		ereport(ERROR,

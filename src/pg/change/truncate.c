@@ -149,7 +149,9 @@ truncate_table(Oid relid)
 	snap = RegisterSnapshot(bifang_work_snapshot());
 	bifang_table_open(relid, snap, CurrentMemoryContext, &x.t);
 	Assert(bifang_table_is_locked(x.t.row.id, BIFANG_TABLE_DROP));
-	x.plan = bifang_lake_open(CurrentMemoryContext, x.t.row.metadata_location)->plan;
+	x.plan =
+		bifang_lake_open(CurrentMemoryContext, x.t.ice->location.store, x.t.row.metadata_location)
+			->plan;
 	x.touched = bifang_touched(bifang_changes_pending(x.t.row.id, snap, false));
 	x.taken = bifang_taken_new(CurrentMemoryContext, x.t.ice, NULL, x.touched, snap);
 	x.change.table_id = x.t.row.id;

@@ -14,6 +14,7 @@
 #include "pg/catalog/cache.h"
 #include "pg/catalog/changes.h"
 #include "pg/catalog/rows.h"
+#include "pg/catalog/store/access.h"
 #include "pg/change/yield.h"
 #include "pg/write/modify.h"
 
@@ -32,11 +33,14 @@ rows_have_moved(const BifangOptions *o, Snapshot then, Snapshot now)
 		return true;
 	if (strcmp(old.metadata_location, new.metadata_location) == 0)
 		return false;
-	main_id =
-		bf_ice_head_id(bifang_lake_table(CurrentMemoryContext, old.metadata_location)->metadata,
-					   BF_ICE_BRANCH_MAIN);
-	since = bf_ice_since(bifang_lake_table(CurrentMemoryContext, new.metadata_location)->metadata,
-						 BF_ICE_BRANCH_MAIN, main_id);
+	main_id = bf_ice_head_id(
+		bifang_lake_table(CurrentMemoryContext, bifang_store_of_owner(o), old.metadata_location)
+			->metadata,
+		BF_ICE_BRANCH_MAIN);
+	since = bf_ice_since(
+		bifang_lake_table(CurrentMemoryContext, bifang_store_of_owner(o), new.metadata_location)
+			->metadata,
+		BF_ICE_BRANCH_MAIN, main_id);
 	return !since.whole || (since.effects & (BF_ICE_MOVES | BF_ICE_OVERWRITES)) != 0;
 }
 

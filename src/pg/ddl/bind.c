@@ -44,6 +44,7 @@
 
 #include "pg/catalog/cache.h"
 #include "pg/catalog/option_table.h"
+#include "pg/catalog/store/access.h"
 #include "pg/catalog/walls.h"
 #include "pg/convert/out.h"
 #include "pg/convert/typemap.h"
@@ -105,7 +106,8 @@ static void
 bind_columns(Oid relid, const BifangLakeTable *row)
 {
 	const BfSchema *schema =
-		bifang_lake_table(CurrentMemoryContext, row->metadata_location)->schema;
+		bifang_lake_table(CurrentMemoryContext, bifang_store_of_row(row), row->metadata_location)
+			->schema;
 	Relation rel = relation_open(relid, NoLock);
 	TupleDesc desc = CreateTupleDescCopy(RelationGetDescr(rel));
 
@@ -174,7 +176,8 @@ same_spec(const BfIceSpec *a, const BfIceSpec *b)
 static void
 check_partition(const BifangOptions *o, const BifangLakeTable *row)
 {
-	const BfIceTable *t = bifang_lake_table(CurrentMemoryContext, row->metadata_location);
+	const BfIceTable *t =
+		bifang_lake_table(CurrentMemoryContext, bifang_store_of_owner(o), row->metadata_location);
 
 	if (o->partition_by == NULL ||
 		same_spec(bifang_partition_spec(t->schema, bifang_partition_split(o->partition_by)),
@@ -189,7 +192,8 @@ check_partition(const BifangOptions *o, const BifangLakeTable *row)
 static void
 check_key(const BifangOptions *o, const BifangLakeTable *row)
 {
-	const BfIceTable *t = bifang_lake_table(CurrentMemoryContext, row->metadata_location);
+	const BfIceTable *t =
+		bifang_lake_table(CurrentMemoryContext, bifang_store_of_owner(o), row->metadata_location);
 
 	if (o->key_column != NULL &&
 		bifang_key_named(t->schema, o->key_column) != bf_ice_key_id(t->metadata))

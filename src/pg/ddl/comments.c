@@ -23,6 +23,7 @@
 
 #include "pg/catalog/options.h"
 #include "pg/catalog/point.h"
+#include "pg/catalog/store/access.h"
 #include "pg/ddl/alter.h"
 #include "pg/ddl/bind.h"
 #include "pg/server/encoding.h"
@@ -92,7 +93,7 @@ comment_table(Oid relid)
 	if (metadata == NULL)
 		return;
 	arena = bifang_arena(CurrentMemoryContext, "comments", BIFANG_ARENA_MAX_METADATA);
-	if (bf_ice_load(arena, metadata, NULL, &t, &err) == BF_OK)
+	if (bf_ice_load(arena, bifang_store_of(&o), metadata, NULL, &t, &err) == BF_OK)
 	{
 		put_comment(relid, 0, bf_ice_property(t->metadata, "comment"));
 		comment_columns(relid, t->schema);

@@ -32,6 +32,7 @@
 #include "base/ascii.h"
 #include "iceberg/commit/commit.h"
 #include "pg/catalog/cache.h"
+#include "pg/catalog/store/access.h"
 #include "pg/catalog/walls.h"
 #include "pg/convert/declared.h"
 #include "pg/convert/typemap.h"
@@ -43,6 +44,7 @@
 #include "pg/server/file_mode.h"
 #include "pg/server/files.h"
 #include "pg/server/host.h"
+#include "pg/storage/listing.h"
 #include "pg/write/partition.h"
 #include "pg/write/owner.h"
 #include "pg/write/table.h"
@@ -198,30 +200,30 @@ path_part(const char *name, bool *changed)
 }
 
 static char *
-new_directory(const BifangOptions *o)
+new_directory(const BifangOptions *o, const char *root)
 {
+	BifangListing *listing = bifang_listing(bifang_store_of_owner(o));
 	const BfHost *host = bifang_host();
 	bool changed = false;
 	char *ns = path_part(o->ns, &changed);
-	char *dir = psprintf("%s/%s/%s", o->warehouse, ns, path_part(o->table, &changed));
+	char *dir = psprintf("%s/%s/%s", root, ns, path_part(o->table, &changed));
 	size_t n = strlen(DataDir);
-	bool embedded = strncmp(o->warehouse, DataDir, n) == 0 && o->warehouse[n] == '/';
+	bool embedded = strncmp(root, DataDir, n) == 0 && root[n] == '/';
 
 	for (int attempt = 0; attempt < 100; attempt++)
 	{
-		BfPathInfo info;
 		uint32 random;
 		BfError err = {0};
 		char *candidate = dir;
 
-		if (attempt > 0 || changed || embedded)
+		if (attempt > 0 || changed || embedded || root != o->warehouse)
 		{
 			BIFANG_CHECK(host->random(host, &random, sizeof random, &err), &err);
-			candidate = embedded ? psprintf("%s/%08x", o->warehouse, random)
-								 : psprintf("%s-%08x", dir, random);
+			candidate =
+				embedded ? psprintf("%s/%08x", root, random) : psprintf("%s-%08x", dir, random);
 		}
-		BIFANG_CHECK(host->stat(host, candidate, &info, &err), &err);
-		if (info.kind != BF_PATH_MISSING)
+		if (bf_is_uri(candidate) ? bifang_names_in(listing, candidate) != NIL
+								 : bifang_listing_stat(NULL, candidate).kind != BF_PATH_MISSING)
 			continue;
 		bifang_file_mode_set(candidate, o->file_mode);
 		return candidate;
@@ -255,12 +257,14 @@ static Properties
 initial_properties(const BifangOptions *o, const BifangNewColumns *columns)
 {
 	const BfSchema *schema = &columns->schema;
-	Size bytes = (Size) (schema->n_fields + 3) * sizeof(char *);
+	Size bytes = (Size) (schema->n_fields + 4) * sizeof(char *);
 	Properties p = {palloc(bytes), palloc(bytes), 0};
 
 	add_property(&p, BIFANG_ORIGIN_PROPERTY, bifang_catalog_origin());
 	/* Each commit writes a metadata file, so tables that are ours from the start don't keep all. */
 	add_property(&p, BF_ICE_DELETE_OLD_METADATA, "true");
+	if (o->offload_location != NULL)
+		add_property(&p, BIFANG_OFFLOAD_PROPERTY, new_directory(o, o->offload_location));
 	if (o->key_column != NULL)
 		add_property(&p, BF_ICE_KEY_FIELD_ID,
 					 psprintf("%d", bifang_key_named(schema, o->key_column)));
@@ -292,19 +296,21 @@ bifang_make_table(const BifangOptions *o, BifangNewColumns *columns, List *parti
 	spec = bifang_partition_spec(schema, partition_by);
 	properties = initial_properties(o, columns);
 	row.catalog = bifang_catalog_claim(o);
-	BIFANG_CHECK(bf_ice_create(arena, new_directory(o), NULL, schema, spec, properties.keys,
-							   properties.values, properties.n, &metadata_path, &err),
+	BIFANG_CHECK(bf_ice_create(arena, bifang_store_of_owner(o), new_directory(o, o->warehouse),
+							   NULL, schema, spec, properties.keys, properties.values, properties.n,
+							   &metadata_path, &err),
 				 &err);
 	bifang_remove_on_abort(metadata_path, 2);
-	Assert(metadata_path[0] == '/');
-	t = bifang_lake_table(CurrentMemoryContext, metadata_path);
+
+	t = bifang_lake_table(CurrentMemoryContext, bifang_store_of_owner(o), metadata_path);
 	row.metadata_location = metadata_path;
 	row.uuid = t->metadata->uuid;
 	bifang_add_to_catalog(&row);
 	ours = bifang_mark_ours(t->metadata->uuid, row.ns, row.name);
-	bifang_owner_claim(t->location.found, &ours);
+	bifang_owner_claim(t->location.store, t->location.found, &ours);
 	/* Removed before the directory that it is in. */
 	bifang_remove_on_abort(psprintf("%s/" BIFANG_OWNER_FILE, t->location.found), 0);
+	bifang_table_mark_offload_root(t, &ours);
 	bifang_witness(row.uuid, metadata_path);
 	return t->metadata->uuid;
 }

@@ -18,6 +18,7 @@
 #include "pg/catalog/cache.h"
 #include "pg/catalog/deleted.h"
 #include "pg/catalog/dropped.h"
+#include "pg/catalog/store/access.h"
 #include "pg/catalog/walls.h"
 #include "pg/ddl/create.h"
 #include "pg/ddl/managed.h"
@@ -41,7 +42,8 @@ check_purge(const BifangOptions *o, const BifangLakeTable *row, const BfIceTable
 	const char *origin = bf_ice_property(t->metadata, BIFANG_ORIGIN_PROPERTY);
 
 	bifang_options_check_write(o);
-	if (bifang_owner_of(t->location.found, t->metadata->uuid) == BIFANG_OWNER_COPY)
+	if (bifang_owner_of(t->location.store, t->location.found, t->metadata->uuid) ==
+		BIFANG_OWNER_COPY)
 		bifang_owner_refuse_copy(t->location.found);
 	if (origin != NULL && !bifang_table_is_own(t))
 		ereport(ERROR,
@@ -65,8 +67,10 @@ keep_deletes(const BifangOptions *o, BifangLakeTable *row)
 	if (!bifang_publish_is_due(row->id))
 		return;
 	bifang_options_check_write(o);
-	bifang_table_check_write(o, bifang_lake_table(CurrentMemoryContext, row->metadata_location),
-							 GetUserId(), "write to");
+	bifang_table_check_write(
+		o,
+		bifang_lake_table(CurrentMemoryContext, bifang_store_of_row(row), row->metadata_location),
+		GetUserId(), "write to");
 	bifang_publish_before_leaving(row);
 }
 
@@ -104,7 +108,8 @@ drop_keeping_files(const BifangOptions *o, BifangLakeTable *row)
 static void
 drop_with_files(const BifangOptions *o, const BifangLakeTable *row)
 {
-	const BfIceTable *t = bifang_lake_table(CurrentMemoryContext, row->metadata_location);
+	const BfIceTable *t =
+		bifang_lake_table(CurrentMemoryContext, bifang_store_of_row(row), row->metadata_location);
 
 	bifang_catalog_check_uuid(row, t->metadata->uuid);
 	check_purge(o, row, t);

@@ -20,6 +20,7 @@
 #include "pg/catalog/dropped.h"
 #include "pg/catalog/option_table.h"
 #include "pg/catalog/rows.h"
+#include "pg/catalog/store/access.h"
 #include "pg/catalog/walls.h"
 #include "pg/ddl/create.h"
 #include "pg/gc/guests.h"
@@ -52,7 +53,8 @@ has_uuid(const BifangLakeTable *row, const char *uuid)
 	if (row->uuid != NULL)
 		return strcmp(row->uuid, uuid) == 0;
 	arena = bifang_arena(CurrentMemoryContext, "table metadata", BIFANG_ARENA_MAX_METADATA);
-	same = bf_ice_load(arena, row->metadata_location, NULL, &t, &err) == BF_OK &&
+	same = bf_ice_load(arena, bifang_store_of_row(row), row->metadata_location, NULL, &t, &err) ==
+			   BF_OK &&
 		   strcmp(t->metadata->uuid, uuid) == 0;
 	bifang_arena_free(arena);
 	return same;
@@ -164,9 +166,9 @@ check_foreign_coverage(const BifangLake *lake, List *known)
 
 /* Its directory alone tells neither of its ledgers nor, for certain, of its last commit. */
 static void
-refuse_left(const char *dir, const char *uuid)
+refuse_left(BfStore *store, const char *dir, const char *uuid)
 {
-	if (bifang_guest_waits(uuid) || bifang_owner_of(dir, uuid) == BIFANG_OWNER_FORMER)
+	if (bifang_guest_waits(uuid) || bifang_owner_of(store, dir, uuid) == BIFANG_OWNER_FORMER)
 		ereport(ERROR, (errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
 						errmsg("table \"%s\" belongs to a dropped catalog of this database",
 							   bifang_shown(dir)),
@@ -255,7 +257,7 @@ Datum
 bifang_register_table(PG_FUNCTION_ARGS)
 {
 	char *location = bifang_to_utf8(
-		bifang_local_path(text_to_cstring(PG_GETARG_TEXT_PP(3)), "location of a lake table"));
+		bifang_location(text_to_cstring(PG_GETARG_TEXT_PP(3)), "location of a lake table"));
 	BfArena *arena =
 		bifang_arena(CurrentMemoryContext, "table metadata", BIFANG_ARENA_MAX_METADATA);
 	const char *metadata_path;
@@ -271,8 +273,9 @@ bifang_register_table(PG_FUNCTION_ARGS)
 						  text_to_cstring(PG_GETARG_TEXT_PP(1)),
 						  text_to_cstring(PG_GETARG_TEXT_PP(2)), &o);
 	bifang_refuse_existing(&o, &row);
-	BIFANG_CHECK(bf_ice_find_metadata(arena, location, &metadata_path, &err), &err);
-	lake = bifang_lake_open(CurrentMemoryContext, metadata_path);
+	BIFANG_CHECK(bf_ice_find_metadata(arena, bifang_store_of(&o), location, &metadata_path, &err),
+				 &err);
+	lake = bifang_lake_open(CurrentMemoryContext, bifang_store_of(&o), metadata_path);
 	uuid = lake->table->metadata->uuid;
 	if (uuid[0] == '\0')
 		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
@@ -281,7 +284,7 @@ bifang_register_table(PG_FUNCTION_ARGS)
 	bifang_lock_uuid(uuid);
 	bifang_catalog_visit_tables(same_uuid, (void *) uuid);
 	if (!bifang_same_file(location, metadata_path))
-		refuse_left(table_directory(metadata_path), uuid);
+		refuse_left(bifang_store_of(&o), table_directory(metadata_path), uuid);
 	row.catalog = bifang_catalog_claim(&o);
 	row.metadata_location = metadata_path;
 	row.uuid = uuid;

@@ -16,6 +16,7 @@
 #include "utils/rel.h"
 
 #include "pg/catalog/show.h"
+#include "pg/catalog/store/access.h"
 #include "pg/ddl/bind.h"
 #include "pg/ddl/create.h"
 #include "pg/ddl/names.h"
@@ -130,10 +131,17 @@ static bool
 came_with_dump(const BifangOptions *o, const BifangLakeTable *row)
 {
 	const char *dir = bifang_parent_of(bifang_parent_of(row->metadata_location));
-	BifangOwner owner = bifang_owner_of(dir, row->uuid);
+	BifangOwner owner = bifang_owner_of(bifang_store_of(o), dir, row->uuid);
 
 	return owner == BIFANG_OWNER_NONE ? list_member_oid(created_servers, o->serverid)
 									  : owner != BIFANG_OWNER_OURS;
+}
+
+static bool
+is_missing(const BifangOptions *o, const BifangLakeTable *row)
+{
+	return bifang_store_stat(bifang_store_of(o), row->metadata_location).file.kind ==
+		   BF_PATH_MISSING;
 }
 
 static BifangSink *
@@ -141,7 +149,6 @@ choose_destination(Relation rel, bool whole_table)
 {
 	const Oid relid = RelationGetRelid(rel);
 	BifangLakeTable row;
-	BifangFileId file;
 	BifangOptions o;
 
 	if (!bifang_session_restores_dump())
@@ -154,9 +161,9 @@ choose_destination(Relation rel, bool whole_table)
 		if (list_member_oid(created_tables, relid) && bifang_table_is_managed(&o))
 			bifang_bind_to_new_table(relid);
 	}
-	else if (bifang_file_id(row.metadata_location, &file))
+	else if (!is_missing(&o, &row))
 		return came_with_dump(&o, &row) ? new_skipper(relid, true, whole_table) : NULL;
-	else if (errno == ENOENT && bifang_table_is_managed(&o))
+	else if (bifang_table_is_managed(&o))
 	{
 		ereport(WARNING,
 				(errmsg("files of lake table %s.%s are missing", row.ns, row.name),

@@ -25,8 +25,8 @@ share_table(void *arg, const BifangLakeTable *row)
 	const char *dir = bifang_parent_of(bifang_parent_of(row->metadata_location));
 
 	CHECK_FOR_INTERRUPTS();
-	if (strcmp(row->catalog, s->catalog) == 0 && row->uuid != NULL &&
-		bifang_owner_of(dir, row->uuid) == BIFANG_OWNER_OURS)
+	if (strcmp(row->catalog, s->catalog) == 0 && row->uuid != NULL && !bf_is_uri(dir) &&
+		bifang_owner_of(NULL, dir, row->uuid) == BIFANG_OWNER_OURS)
 	{
 		bifang_file_mode_set(dir, s->options.file_mode);
 		bifang_file_mode_spread(dir, s->options.warehouse);

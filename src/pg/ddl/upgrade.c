@@ -68,10 +68,10 @@ bifang_uuid_of_metadata(PG_FUNCTION_ARGS)
 	BfError err = {0};
 	char *uuid = NULL;
 
-	if (path == NULL)
+	if (path == NULL || path[0] != '/')
 		PG_RETURN_NULL();
 	arena = bifang_arena(CurrentMemoryContext, "table metadata", BIFANG_ARENA_MAX_METADATA);
-	if (bf_ice_load(arena, path, NULL, &t, &err) != BF_OK)
+	if (bf_ice_load(arena, NULL, path, NULL, &t, &err) != BF_OK)
 	{
 		bifang_warn(WARNING, &err);
 		if (has_ledgers(PG_GETARG_DATUM(0)))

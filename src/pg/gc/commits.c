@@ -118,13 +118,17 @@ bifang_is_manifest(const char *path)
 }
 
 bool
-bifang_is_past_grace(const char *path)
+bifang_is_past_grace(BifangListing *listing, const char *path)
 {
 	const BfHost *host = bifang_host();
 	BfPathInfo info;
 	BfError err = {0};
 
-	return host->stat(host, path, &info, &err) == BF_OK && info.kind == BF_PATH_FILE &&
+	if (bf_is_uri(path))
+		info = bifang_listing_stat(listing, path);
+	else if (host->stat(host, path, &info, &err) != BF_OK)
+		return false;
+	return info.kind == BF_PATH_FILE &&
 		   host->now_us(host) - info.mtime_us >= (int64) bifang_garbage_grace_s * 1000000;
 }
 
@@ -250,7 +254,7 @@ name_by_list(HTAB *candidates, const BfIceTable *t, const BfIceSnapshot *s)
 	{
 		status = bf_location_resolve(a, &t->location, s->manifest_list, &path, &err);
 		if (status == BF_OK)
-			status = bf_ice_read_list_of(a, s, path, NULL, &list, &n, &err);
+			status = bf_ice_read_list_of(a, s, bf_ice_file(t, path, 0), NULL, &list, &n, &err);
 	}
 	if (status == BF_ERR_CANCEL || status == BF_ERR_NOMEM)
 		bifang_report(&err);
@@ -311,7 +315,8 @@ find_named(HTAB *candidates, const char *metadata_path, const BfIceTable *t)
 	BfArena *a = bifang_arena(CurrentMemoryContext, "metadata", BIFANG_ARENA_MAX_METADATA);
 	BfError err = {0};
 	BfView bytes;
-	BfStatus status = bf_source_read_all(a, metadata_path, METADATA_BYTES_MAX, NULL, &bytes, &err);
+	BfStatus status = bf_source_read_file(a, bf_file_ref(t->location.store, metadata_path),
+										  METADATA_BYTES_MAX, NULL, &bytes, &err);
 	bool all = status == BF_OK && name_vectors(candidates, t);
 
 	/* The file itself, its log, lists of snapshots, statistics. */
@@ -349,6 +354,7 @@ bifang_files_of_failed_commits(const BifangLakeTable *row, const BfIceTable *t)
 	HASHCTL ctl = {
 		.keysize = NAME_BYTES, .entrysize = sizeof(Candidate), .hcxt = CurrentMemoryContext};
 	char *dir = bifang_parent_of(row->metadata_location);
+	BifangListing *listing = bifang_listing(t->location.store);
 	HTAB *candidates;
 	List *result = NIL;
 	HASH_SEQ_STATUS seq;
@@ -362,7 +368,7 @@ bifang_files_of_failed_commits(const BifangLakeTable *row, const BfIceTable *t)
 		return NIL;
 	candidates =
 		hash_create("files of commits", 256, &ctl, HASH_ELEM | HASH_STRINGS | HASH_CONTEXT);
-	names = bifang_names_if_readable(dir);
+	names = bifang_names_if_readable(listing, dir);
 	foreach (lc, names)
 	{
 		const char *name = lfirst(lc);
@@ -382,7 +388,7 @@ bifang_files_of_failed_commits(const BifangLakeTable *row, const BfIceTable *t)
 			char *path = psprintf("%s/%s", dir, c->name);
 
 			Assert(c->kind != OTHER);
-			if (!c->named && (is_superseded(c, row) || bifang_is_past_grace(path)))
+			if (!c->named && (is_superseded(c, row) || bifang_is_past_grace(listing, path)))
 				result = lappend(result, path);
 		}
 	}

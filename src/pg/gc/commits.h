@@ -10,6 +10,7 @@
 
 #include "iceberg/table/table.h"
 #include "pg/catalog/tables.h"
+#include "pg/storage/listing.h"
 
 /* Metadata files, manifest lists and manifests in a table's directory that is ours, superseded or
  * older than bifang.garbage_grace, which nothing in its metadata names; char *, palloc'd. It may be
@@ -17,7 +18,7 @@
 extern List *bifang_files_of_failed_commits(const BifangLakeTable *row, const BfIceTable *t);
 
 /* Is it a file, and has nobody changed it for bifang.garbage_grace? */
-extern bool bifang_is_past_grace(const char *path);
+extern bool bifang_is_past_grace(BifangListing *listing, const char *path);
 /* By its name. */
 extern bool bifang_is_manifest(const char *path);
 

@@ -40,11 +40,14 @@
 #include "pg/catalog/cache.h"
 #include "pg/catalog/catalog.h"
 #include "pg/catalog/rows.h"
+#include "pg/catalog/store/access.h"
 #include "pg/catalog/walls.h"
 #include "pg/gc/named.h"
+#include "pg/gc/objects.h"
 #include "pg/gc/places.h"
 #include "pg/gc/purge.h"
 #include "pg/gc/unnamed.h"
+#include "pg/server/attempt.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
@@ -75,9 +78,9 @@ notice(const char *path, const char *fmt, ...)
 
 /* Does the directory say that it is ours? One in the data directory that says nothing is, too. */
 static bool
-is_our_directory(const char *dir)
+is_our_directory(BfStore *store, const char *dir)
 {
-	BifangOwner owner = bifang_owner_of(dir, NULL);
+	BifangOwner owner = bifang_owner_of(store, dir, NULL);
 
 	return owner == BIFANG_OWNER_OURS ||
 		   (owner == BIFANG_OWNER_NONE && bifang_in_data_directory(dir));
@@ -110,6 +113,35 @@ remove_table_directory(const char *dir)
 		host->sync_dir(host, bifang_parent_of(dir), &err) == BF_OK)
 		return;
 	bf_error_clear(&err); /* something else is in it */
+}
+
+/* An object, or a part of a table in a store. Raises the store's errors. */
+static bool
+remove_remote(BfStore *store, const BifangGarbage *g, HTAB *named)
+{
+	const char *dir = bifang_parent_of(g->path);
+	BifangRemoved removed = {0};
+	BifangFileId id;
+
+	(void) bifang_file_id(g->is_dir ? dir : g->path, &id);
+	if (bifang_is_named(named, id))
+	{
+		notice(g->path, "The catalog still references it or its table or ledger.");
+		return false;
+	}
+	if (!g->is_dir)
+		bifang_store_remove(store, list_make1(g->path));
+	else if (is_our_directory(store, dir))
+		bifang_remove_table_part(store, g->path, named, &removed);
+	else if (bifang_names_in(bifang_listing(store), g->path) != NIL)
+	{
+		notice(g->path, "It is not marked as a directory of this database.");
+		return false;
+	}
+	if (removed.kept > 0)
+		notice(removed.first, INT64_FORMAT " such entries are none that this database makes.",
+			   removed.kept);
+	return true;
 }
 
 /* True: nothing of ours is there any more. */
@@ -146,7 +178,7 @@ remove_path(const BifangGarbage *g, HTAB *named)
 		notice(g->path, "The catalog still references it or its table or ledger.");
 		return false;
 	}
-	if (g->is_dir && !is_our_directory(marked))
+	if (g->is_dir && !is_our_directory(NULL, marked))
 	{
 		notice(g->path, "It is not marked as a directory of this database.");
 		return false;
@@ -164,6 +196,19 @@ remove_path(const BifangGarbage *g, HTAB *named)
 	else if (part)
 		remove_table_directory(parent);
 	return true;
+}
+
+/* A store that does not answer must not keep other tables' garbage. Returns whether it did. */
+static bool
+try_in_store(void (*work)(void *arg), void *arg, const char *path)
+{
+	const ErrorData *error = bifang_attempt(work, arg);
+
+	if (error != NULL)
+		ereport(WARNING, (errcode(error->sqlerrcode),
+						  errmsg("garbage of \"%s\" stays for a later run", bifang_shown(path)),
+						  errdetail("%s", error->message)));
+	return error == NULL;
 }
 
 /* The queue ----------------------------------------------------------------------------------- */
@@ -192,6 +237,58 @@ has_waited(const BifangGarbage *g)
 		   (TimestampTz) bifang_garbage_grace_s * USECS_PER_SEC;
 }
 
+typedef struct Queued
+{
+	const BifangGarbage *garbage;
+	HTAB *named;
+	bool done;
+} Queued;
+
+static void
+do_queued(void *arg)
+{
+	Queued *q = arg;
+	BfStore *store = bifang_store_of_place(q->garbage->path);
+
+	if (store == NULL)
+		ereport(ERROR,
+				(errcode(ERRCODE_UNDEFINED_OBJECT),
+				 errmsg("no server has this location as its warehouse or offload_location")));
+	if (bifang_witness_is_queued(q->garbage))
+		bifang_witness_write_queued(store, q->garbage);
+	q->done = bifang_witness_is_queued(q->garbage) || remove_remote(store, q->garbage, q->named);
+}
+
+static bool
+remove_queued_path(const BifangGarbage *g, HTAB *named)
+{
+	Queued q = {g, named, false};
+
+	if (!bf_is_uri(g->path))
+		return remove_path(g, named);
+	return try_in_store(do_queued, &q, g->path) && q.done;
+}
+
+/* Before anything is removed, or a marker would come back into an empty directory. Nothing is ours
+ * to mark outside a server's warehouse. Returns the other rows. */
+static List *
+write_markers(List *queued)
+{
+	ListCell *lc;
+
+	foreach (lc, queued)
+	{
+		const BifangGarbage *g = lfirst(lc);
+
+		if (!bifang_witness_is_queued(g))
+			continue;
+		if (bifang_store_of_place(g->path) == NULL || remove_queued_path(g, NULL))
+			bifang_catalog_delete_garbage(g);
+		queued = foreach_delete_current(queued, lc);
+	}
+	return queued;
+}
+
 /*
  * A transaction that queued a path may have been committed with synchronous_commit off: were its
  * files gone and its commit lost, committed rows would be missing. Its record stands before those
@@ -212,6 +309,7 @@ remove_queued(HTAB *named, List **files)
 	Assert(queued == NIL || TransactionIdIsValid(GetTopTransactionIdIfAny()));
 	if (queued != NIL)
 		XLogFlush(XactLastRecEnd);
+	queued = write_markers(queued);
 	foreach (lc, queued)
 	{
 		BifangGarbage *g = lfirst(lc);
@@ -221,7 +319,7 @@ remove_queued(HTAB *named, List **files)
 			*files = lappend(*files, g);
 		else if (bifang_is_table_part(strrchr(g->path, '/') + 1) && !has_waited(g))
 			continue;
-		if (!g->is_dir || !remove_path(g, named))
+		if (!g->is_dir || !remove_queued_path(g, named))
 			continue;
 		bifang_catalog_delete_garbage(g);
 		removed++;
@@ -296,7 +394,7 @@ is_our_ledger(const char *dir, const char *table_uuid)
 {
 	const BfHost *host = bifang_host();
 	BifangMark mark;
-	BifangMarkState state = bifang_mark_read(dir, &mark);
+	BifangMarkState state = bifang_mark_read(NULL, dir, &mark);
 	bool none = true;
 	BfError err = {0};
 
@@ -319,6 +417,7 @@ typedef struct Search
 	BifangOrphanVisit unknown; /* garbage.h */
 	void *arg;
 	int64 first; /* ledgers below it were released */
+	BfStore *store;
 } Search;
 
 static int
@@ -330,7 +429,7 @@ compare_names(const ListCell *a, const ListCell *b)
 static void
 search(const Search *s, const char *dir)
 {
-	List *names = bifang_names_if_readable(dir);
+	List *names = bifang_names_if_readable(bifang_listing(s->store), dir);
 	ListCell *lc;
 
 	/* A file goes before the one that casts doubt on it. */
@@ -348,13 +447,14 @@ search(const Search *s, const char *dir)
 			continue;
 		g.path = psprintf("%s/%s", dir, name);
 		ours = !s->is_dir || is_our_ledger(g.path, s->table_uuid);
-		if (!ours && (s->table_uuid != NULL || bifang_owner_of(g.path, NULL) != BIFANG_OWNER_NONE))
+		if (!ours &&
+			(s->table_uuid != NULL || bifang_owner_of(NULL, g.path, NULL) != BIFANG_OWNER_NONE))
 			continue;
 		if (!is_orphan(id, g.path, s->is_dir, &known))
 			continue;
 		Assert(bifang_ledger_is_locked(id));
 		if (!s->is_dir && !known && name[bifang_final_length(name)] == '\0' &&
-			!bifang_witness_doubts(g.path))
+			!bifang_witness_doubts(s->store, g.path))
 			s->unknown(s->arg, &g);
 		else if (ours)
 			s->visit(s->arg, &g);
@@ -377,7 +477,8 @@ void
 bifang_orphan_offloads(const BifangLakeTable *row, const BfIceTable *t, BifangOrphanVisit visit,
 					   BifangOrphanVisit unknown, void *arg)
 {
-	Search s = {".bfo", false, NULL, visit, unknown, arg, bf_ice_released(t->metadata)};
+	Search s = {".bfo",			  false, NULL, visit, unknown, arg, bf_ice_released(t->metadata),
+				t->location.store};
 
 	if (bifang_table_is_own(t) && bifang_table_may_remove(t, row->metadata_location))
 	{
@@ -385,7 +486,7 @@ bifang_orphan_offloads(const BifangLakeTable *row, const BfIceTable *t, BifangOr
 							  psprintf("%s/" BIFANG_OLD_OFFLOAD_DIR, t->location.found)};
 
 		for (int i = 0; i < (int) lengthof(dirs); i++)
-			if (bifang_is_reached_directly(t->location.found, dirs[i]))
+			if (bifang_is_reached_directly(bifang_parent_of(dirs[i]), dirs[i]))
 				search(&s, dirs[i]);
 	}
 }
@@ -406,6 +507,8 @@ typedef struct Sweep
 	int n_queued;
 	int64 removed;
 	bool orphans_only;
+	const BifangLakeTable *row; /* the table at hand */
+	BfStore *store;				/* its store */
 } Sweep;
 
 static void
@@ -413,7 +516,8 @@ sweep_orphan(void *arg, const BifangGarbage *g)
 {
 	Sweep *s = arg;
 
-	s->removed += remove_path(g, s->named);
+	s->removed +=
+		bf_is_uri(g->path) ? remove_remote(s->store, g, s->named) : remove_path(g, s->named);
 }
 
 static void
@@ -480,11 +584,26 @@ is_at_rest(const BifangLakeTable *row)
 	return found && strcmp(now.metadata_location, row->metadata_location) == 0;
 }
 
+/* Objects are removed together afterwards, which takes few requests. */
+static bool
+remove_or_collect(const Sweep *s, const BifangGarbage *g, List **objects)
+{
+	BifangFileId id;
+
+	if (!bf_is_uri(g->path))
+		return remove_path(g, s->named);
+	if (bifang_file_id(g->path, &id) && bifang_is_named(s->named, id))
+		return false;
+	*objects = lappend(*objects, g->path);
+	return true;
+}
+
 static void
 sweep_commits(Sweep *s, const BifangLakeTable *row, const BfIceTable *t)
 {
 	List *left = bifang_unnamed_files(row, t);
 	bool at_rest = left != NIL && is_at_rest(row);
+	List *objects = NIL;
 	ListCell *lc;
 
 	foreach (lc, left)
@@ -505,11 +624,12 @@ sweep_commits(Sweep *s, const BifangLakeTable *row, const BfIceTable *t)
 		}
 		Assert(!waiting->garbage->is_dir);
 		waiting->is_left = true;
-		if (!has_waited(waiting->garbage) || !remove_path(waiting->garbage, s->named))
+		if (!has_waited(waiting->garbage) || !remove_or_collect(s, waiting->garbage, &objects))
 			continue;
 		bifang_catalog_delete_garbage(waiting->garbage);
 		s->removed++;
 	}
+	bifang_store_remove(s->store, objects);
 }
 
 void
@@ -519,9 +639,33 @@ bifang_update_marked_name(const BifangLakeTable *row, const BfIceTable *t)
 	BifangMark m;
 
 	if (bifang_table_may_remove(t, row->metadata_location) &&
-		bifang_mark_read(t->location.found, &m) == BIFANG_MARK_READ && !bifang_mark_has_left(&m) &&
-		m.name[0] != '\0' && (strcmp(m.ns, ours.ns) != 0 || strcmp(m.name, ours.name) != 0))
-		bifang_mark_write(t->location.found, &ours);
+		bifang_mark_read(t->location.store, t->location.found, &m) == BIFANG_MARK_READ &&
+		!bifang_mark_has_left(&m) && m.name[0] != '\0' &&
+		(strcmp(m.ns, ours.ns) != 0 || strcmp(m.name, ours.name) != 0))
+		bifang_mark_write(t->location.store, t->location.found, &ours);
+}
+
+static void
+sweep_row(void *arg)
+{
+	Sweep *s = arg;
+	const BifangLakeTable *row = s->row;
+	BfArena *arena =
+		bifang_arena(CurrentMemoryContext, "table metadata", BIFANG_ARENA_MAX_METADATA);
+	BfIceTable *t;
+	BfError err = {0};
+
+	/* What can't be read is check()'s to report. */
+	if (bf_ice_load(arena, s->store, row->metadata_location, NULL, &t, &err) == BF_OK)
+	{
+		bifang_orphan_offloads(row, t, sweep_orphan, keep_unknown, s);
+		if (!s->orphans_only)
+			sweep_commits(s, row, t);
+		bifang_witness_catch_up(s->store, row);
+		bifang_update_marked_name(row, t);
+	}
+	else if (err.code == BF_ERR_CANCEL)
+		bifang_report(&err);
 }
 
 /* There may be very many tables: nothing stays of one. */
@@ -531,19 +675,16 @@ sweep_table(void *arg, const BifangLakeTable *row)
 	MemoryContext cxt =
 		AllocSetContextCreate(CurrentMemoryContext, "bifang swept table", ALLOCSET_DEFAULT_SIZES);
 	MemoryContext old = MemoryContextSwitchTo(cxt);
-	BfArena *arena = bifang_arena(cxt, "table metadata", BIFANG_ARENA_MAX_METADATA);
-	BfIceTable *t;
-	BfError err = {0};
+	Sweep *s = arg;
+	int64 removed = s->removed;
 
-	/* What can't be read is check()'s to report. */
-	if (bf_ice_load(arena, row->metadata_location, NULL, &t, &err) == BF_OK)
-	{
-		bifang_orphan_offloads(row, t, sweep_orphan, keep_unknown, arg);
-		if (!((Sweep *) arg)->orphans_only)
-			sweep_commits(arg, row, t);
-		bifang_witness_catch_up(row);
-		bifang_update_marked_name(row, t);
-	}
+	s->row = row;
+	s->store = bifang_store_of_row(row);
+	if (!bf_is_uri(row->metadata_location))
+		sweep_row(s);
+	else if (!try_in_store(sweep_row, s,
+						   bifang_parent_of(bifang_parent_of(row->metadata_location))))
+		s->removed = removed;
 	MemoryContextSwitchTo(old);
 	MemoryContextDelete(cxt);
 	return true;

@@ -9,6 +9,7 @@
 #include "iceberg/table/table.h"
 #include "io/publish.h"
 #include "pg/catalog/identity.h"
+#include "pg/catalog/store/access.h"
 #include "pg/gc/places.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
@@ -40,7 +41,8 @@ path_of(const char *uuid)
 static bool
 read_waiting(const char *place, BifangMark *m)
 {
-	return bifang_mark_read(place, m) == BIFANG_MARK_READ && m->metadata[0] == '/' &&
+	return bifang_mark_read(NULL, place, m) == BIFANG_MARK_READ &&
+		   (m->metadata[0] == '/' || bf_is_uri(m->metadata)) &&
 		   strcmp(m->catalog_id, bifang_catalog_id()) != 0;
 }
 
@@ -52,7 +54,8 @@ bifang_guest_note(const BifangLakeTable *row)
 	BfIceTable *t;
 	BfError err = {0};
 
-	if (uuid == NULL && bf_ice_load(arena, row->metadata_location, NULL, &t, &err) == BF_OK)
+	if (uuid == NULL && bf_ice_load(arena, bifang_store_of_row(row), row->metadata_location, NULL,
+									&t, &err) == BF_OK)
 		uuid = t->metadata->uuid;
 	if (uuid == NULL)
 		bifang_warn(WARNING, &err);
@@ -64,7 +67,8 @@ bifang_guest_note(const BifangLakeTable *row)
 		m.metadata = row->metadata_location;
 		m.guest_of = bifang_to_utf8(row->catalog);
 		text = bifang_mark_text(&m);
-		BIFANG_CHECK(bf_publish_replace(arena, path_of(uuid), text, strlen(text), &err), &err);
+		BIFANG_CHECK(bf_publish_replace(arena, NULL, path_of(uuid), text, strlen(text), &err),
+					 &err);
 		bifang_remove_on_abort(path_of(uuid), 0);
 	}
 	bifang_arena_free(arena);
@@ -73,7 +77,7 @@ bifang_guest_note(const BifangLakeTable *row)
 List *
 bifang_guests(void)
 {
-	List *names = bifang_names_in(root());
+	List *names = bifang_names_in(NULL, root());
 	List *marks = NIL;
 	ListCell *lc;
 

@@ -15,11 +15,13 @@
 #include "fmgr.h"
 #include "funcapi.h"
 #include "miscadmin.h"
+#include "nodes/value.h"
 #include "utils/builtins.h"
 #include "utils/snapmgr.h"
 #include "utils/tuplestore.h"
 
 #include "pg/catalog/catalog.h"
+#include "pg/catalog/store/access.h"
 #include "pg/gc/named.h"
 #include "pg/gc/places.h"
 #include "pg/server/encoding.h"
@@ -34,6 +36,7 @@ typedef struct Look
 	BifangLeftVisit visit;
 	void *arg;
 	bool unmarked_only;
+	BifangListing *listing; /* of the warehouse that is looked at; NULL for local directories */
 } Look;
 
 /* Looking ------------------------------------------------------------------------------------- */
@@ -114,7 +117,7 @@ static bool
 look_at(Look *l, const char *dir, bool table)
 {
 	BifangMark m;
-	BifangMarkState state = bifang_mark_read(dir, &m);
+	BifangMarkState state = bifang_mark_read(bifang_listing_store(l->listing), dir, &m);
 	BifangFileId id;
 	const char *what = NULL;
 
@@ -137,7 +140,7 @@ is_being_made(int64 id, const char *dir)
 {
 	BifangMark m;
 
-	if (bifang_mark_read(dir, &m) != BIFANG_MARK_NONE)
+	if (bifang_mark_read(NULL, dir, &m) != BIFANG_MARK_NONE)
 		return false;
 	if (!bifang_lock_ledger(id, false))
 		return true;
@@ -148,7 +151,7 @@ is_being_made(int64 id, const char *dir)
 static void
 look_at_ledgers(Look *l, const char *root)
 {
-	List *names = bifang_names_if_readable(root);
+	List *names = bifang_names_if_readable(NULL, root);
 	ListCell *lc;
 
 	Assert(root[0] == '/');
@@ -166,10 +169,10 @@ look_at_ledgers(Look *l, const char *root)
 static void
 look_at_tables(Look *l, const char *root, int depth)
 {
-	List *names = bifang_names_if_readable(root);
+	List *names = bifang_names_if_readable(l->listing, root);
 	ListCell *lc;
 
-	Assert(root[0] == '/' && depth >= 0);
+	Assert(depth >= 0);
 	foreach (lc, names)
 	{
 		char *dir = psprintf("%s/%s", root, (char *) lfirst(lc));
@@ -185,7 +188,7 @@ static void
 look_at_dropped(Look *l)
 {
 	char *root = psprintf("%s/bifang/live", DataDir);
-	List *names = bifang_names_if_readable(root);
+	List *names = bifang_names_if_readable(NULL, root);
 	ListCell *lc;
 
 	foreach (lc, names)
@@ -195,6 +198,27 @@ look_at_dropped(Look *l)
 		if (bifang_database_of_name(name) != InvalidOid &&
 			!bifang_database_exists(bifang_database_of_name(name)))
 			look_at_ledgers(l, psprintf("%s/%s", root, name));
+	}
+}
+
+/* The embedded one, and each of the servers' once. */
+static void
+look_at_warehouses(Look *l)
+{
+	List *seen = list_make1(makeString(psprintf("%s/" BIFANG_EMBEDDED_WAREHOUSE, DataDir)));
+	ListCell *lc;
+
+	look_at_tables(l, strVal(linitial(seen)), 1);
+	foreach (lc, bifang_servers())
+	{
+		BifangOptions o;
+
+		bifang_server_options_get(lfirst_oid(lc), &o);
+		if (list_member(seen, makeString(pstrdup(o.warehouse))))
+			continue;
+		seen = lappend(seen, makeString(pstrdup(o.warehouse)));
+		l->listing = bifang_listing(bifang_store_of_place(o.warehouse));
+		look_at_tables(l, o.warehouse, 1);
 	}
 }
 
@@ -235,8 +259,6 @@ bifang_leftovers(PG_FUNCTION_ARGS)
 	foreach (lc, dirs)
 		look_at_ledgers(&l, lfirst(lc));
 	look_at_dropped(&l);
-	dirs = bifang_warehouses();
-	foreach (lc, dirs)
-		look_at_tables(&l, lfirst(lc), 1);
+	look_at_warehouses(&l);
 	return (Datum) 0;
 }

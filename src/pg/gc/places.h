@@ -10,6 +10,7 @@
 
 #include "base/arena.h"
 #include "pg/server/remove.h"
+#include "pg/storage/listing.h"
 
 /* What a table's directory is made of. Removing the last of them removes the directory, too, unless
  * something else is in it. */
@@ -19,13 +20,6 @@ static const char *const bifang_table_subdirs[] = {"data", BIFANG_OFFLOAD_DIR,
 /* The directories that ledgers of this database are in, or may be: the default one, those of
  * servers, and wherever `ledgers` are. */
 extern List *bifang_live_directories(List *ledgers);
-/* The embedded one and those of servers. */
-extern List *bifang_warehouses(void);
-/* Of what is in a directory, char *, palloc'd; none when it isn't there. */
-extern List *bifang_names_in(const char *dir);
-/* The same for work on many directories: one that can't be read is told of, WARNING, and has none.
- */
-extern List *bifang_names_if_readable(const char *dir);
 /* "12", "12-1" with the given end, perhaps not finished: 12; anything else: -1. */
 extern int64 bifang_ledger_of_name(const char *name, const char *suffix);
 extern char *bifang_parent_of(const char *path);

@@ -9,6 +9,7 @@
 #include "utils/timestamp.h"
 
 #include "pg/catalog/dropped.h"
+#include "pg/catalog/store/access.h"
 #include "pg/catalog/tail.h"
 #include "pg/gc/places.h"
 #include "pg/server/error.h"
@@ -21,6 +22,7 @@
 void
 bifang_purge_table(const BifangLakeTable *row, const BfIceTable *t, TimestampTz dropped_at)
 {
+	const char *root = bifang_table_offload_root(t);
 	Snapshot snap;
 	List *ledgers;
 	ListCell *lc;
@@ -42,6 +44,10 @@ bifang_purge_table(const BifangLakeTable *row, const BfIceTable *t, TimestampTz 
 	}
 	UnregisterSnapshot(snap);
 	bifang_witness_purge(t->metadata->uuid, t->location.found);
+	if (root != NULL &&
+		bifang_owner_of(t->location.store, root, t->metadata->uuid) == BIFANG_OWNER_OURS)
+		bifang_catalog_insert_garbage_since(psprintf("%s/" BIFANG_OFFLOAD_DIR, root), true,
+											"table dropped", dropped_at);
 	/* Not the directory as a whole: what else somebody keeps there is not ours. */
 	for (int i = 0; i < (int) lengthof(bifang_table_subdirs); i++)
 	{
@@ -49,7 +55,7 @@ bifang_purge_table(const BifangLakeTable *row, const BfIceTable *t, TimestampTz 
 		BifangFileId id;
 
 		if (strcmp(bifang_table_subdirs[i], BIFANG_OLD_OFFLOAD_DIR) != 0 ||
-			bifang_file_id(part, &id))
+			(!bf_is_uri(part) && bifang_file_id(part, &id)))
 			bifang_catalog_insert_garbage_since(part, true, "table dropped", dropped_at);
 	}
 }
@@ -64,7 +70,8 @@ purge_dropped(const BifangDropped *d)
 	BfIceTable *t;
 	BfError err = {0};
 
-	if (bf_ice_load(arena, row->metadata_location, NULL, &t, &err) == BF_OK &&
+	if (bf_ice_load(arena, bifang_store_of_row(row), row->metadata_location, NULL, &t, &err) ==
+			BF_OK &&
 		bifang_try_lock_table(row->id, BIFANG_TABLE_DROP) && bifang_dropped_take(d) &&
 		strcmp(t->metadata->uuid, row->uuid) == 0 &&
 		bifang_table_may_remove(t, row->metadata_location))

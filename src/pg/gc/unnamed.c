@@ -37,6 +37,7 @@ typedef struct Candidate
 typedef struct Search
 {
 	const BfIceTable *t;
+	BifangListing *listing;
 	HTAB *left;		  /* by name: candidates that nothing was found to name */
 	HTAB *manifests;  /* by path as recorded: those that were read */
 	const char *dir;  /* data/ */
@@ -51,7 +52,7 @@ add_candidate(Search *s, const char *path)
 	Candidate *c;
 	bool known;
 
-	if (strlen(name) >= NAME_BYTES || !bifang_is_past_grace(path))
+	if (strlen(name) >= NAME_BYTES || !bifang_is_past_grace(s->listing, path))
 		return;
 	c = hash_search(s->left, name, HASH_ENTER, &known);
 	c->paths = list_append_unique(known ? c->paths : NIL, makeString(pstrdup(path)));
@@ -61,7 +62,7 @@ add_candidate(Search *s, const char *path)
 static bool
 find_ours(Search *s)
 {
-	List *names = bifang_names_if_readable(s->dir);
+	List *names = bifang_names_if_readable(s->listing, s->dir);
 	bool others = false;
 	ListCell *lc;
 
@@ -115,8 +116,8 @@ find_theirs(Search *s, const char *manifest_path)
 								 .deleted_rows = -1,
 								 .first_row_id = -1};
 
-		status = bf_ice_read_manifest(s->scratch, manifest_path, &m, s->t->metadata, NULL,
-									  note_path, s, &err);
+		status = bf_ice_read_manifest(s->scratch, bf_ice_file(s->t, manifest_path, 0), &m,
+									  s->t->metadata, NULL, note_path, s, &err);
 	}
 	if (status == BF_ERR_CANCEL || status == BF_ERR_NOMEM)
 		bifang_report(&err);
@@ -151,7 +152,7 @@ read_manifests(Search *s, BfArena *a, const BfIceSnapshot *snapshot, BfError *er
 	if (snapshot->manifest_list == NULL)
 		BF_FAIL(err, BF_ERR_UNSUPPORTED, "a snapshot has no manifest list");
 	BF_TRY(bf_location_resolve(a, &s->t->location, snapshot->manifest_list, &path, err));
-	BF_TRY(bf_ice_read_list_of(a, snapshot, path, NULL, &list, &n, err));
+	BF_TRY(bf_ice_read_list_of(a, snapshot, bf_ice_file(s->t, path, 0), NULL, &list, &n, err));
 	for (int32_t i = 0; i < n && hash_get_num_entries(s->left) > 0; i++)
 	{
 		bool known = false;
@@ -161,8 +162,8 @@ read_manifests(Search *s, BfArena *a, const BfIceSnapshot *snapshot, BfError *er
 		if (known)
 			continue;
 		BF_TRY(bf_location_resolve(a, &s->t->location, list[i].path, &path, err));
-		BF_TRY(bf_ice_read_manifest(s->scratch, path, &list[i], s->t->metadata, NULL, visit_file, s,
-									err));
+		BF_TRY(bf_ice_read_manifest(s->scratch, bf_ice_file(s->t, path, list[i].length), &list[i],
+									s->t->metadata, NULL, visit_file, s, err));
 	}
 	return BF_OK;
 }
@@ -194,14 +195,15 @@ data_files(const BfIceTable *t, const List *of_commits)
 	HASHCTL names = {
 		.keysize = NAME_BYTES, .entrysize = sizeof(Candidate), .hcxt = CurrentMemoryContext};
 	HASHCTL paths = {.keysize = MAXPGPATH, .entrysize = MAXPGPATH, .hcxt = CurrentMemoryContext};
-	Search s = {.t = t, .dir = psprintf("%s/data", t->location.found)};
+	Search s = {.t = t,
+				.listing = bifang_listing(t->location.store),
+				.dir = psprintf("%s/data", t->location.found)};
 	List *result = NIL;
 	HASH_SEQ_STATUS seq;
 	const Candidate *c;
 	BfError err = {0};
 	ListCell *lc;
 
-	Assert(s.dir[0] == '/');
 	s.left = hash_create("data files", 256, &names, HASH_ELEM | HASH_STRINGS | HASH_CONTEXT);
 	s.manifests = hash_create("manifests", 64, &paths, HASH_ELEM | HASH_STRINGS | HASH_CONTEXT);
 	s.scratch = bifang_arena(CurrentMemoryContext, "manifest entry", BIFANG_ARENA_MAX_METADATA);
@@ -227,8 +229,8 @@ static List *
 offload_files(const BfIceTable *t, const char *dir)
 {
 	int64 released = bf_ice_released(t->metadata);
-	List *names = released > 0 && bifang_is_reached_directly(t->location.found, dir)
-					  ? bifang_names_if_readable(dir)
+	List *names = released > 0 && bifang_is_reached_directly(bifang_parent_of(dir), dir)
+					  ? bifang_names_if_readable(bifang_listing(t->location.store), dir)
 					  : NIL;
 	List *result = NIL;
 	ListCell *lc;

@@ -75,27 +75,28 @@ read_ledgers(BifangCheck *c, Snapshot snap)
 
 /* What is younger may still go by itself. */
 static bool
-is_old(const char *path)
+is_old(const BifangCheck *c, const char *path)
 {
 	const BfHost *host = bifang_host();
-	BfPathInfo info;
+	BfStoreInfo info;
 	BfError err = {0};
 
-	return host->stat(host, path, &info, &err) == BF_OK && info.kind != BF_PATH_MISSING &&
-		   host->now_us(host) - info.mtime_us >= (int64) bifang_garbage_grace_s * 1000000;
+	return bf_store_stat(c->scratch, c->t.ice->location.store, path, &info, &err) == BF_OK &&
+		   info.file.kind != BF_PATH_MISSING &&
+		   host->now_us(host) - info.file.mtime_us >= (int64) bifang_garbage_grace_s * 1000000;
 }
 
 static void
 found_orphan(void *arg, const BifangGarbage *g)
 {
-	if (is_old(g->path))
+	if (is_old(arg, g->path))
 		bifang_check_found(arg, "notice", g->path, "orphan: nothing names it");
 }
 
 static void
 found_unknown(void *arg, const BifangGarbage *g)
 {
-	if (is_old(g->path))
+	if (is_old(arg, g->path))
 		bifang_check_found(arg, "notice", g->path, "unknown: the catalog does not have its ledger");
 }
 

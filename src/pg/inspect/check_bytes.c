@@ -10,6 +10,7 @@
 #include "utils/memutils.h"
 
 #include "exec/read/ledger_reader.h"
+#include "pg/catalog/store/access.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 
@@ -40,14 +41,14 @@ step(Walk *w, const BfBatchHeader *h)
 }
 
 static BfStatus
-open_walk(BfArena *arena, const BifangLedger *l, const BfLogTail *tail, const BfRangeSet *all,
-		  Walk *w, BfError *err)
+open_walk(BfArena *arena, BfStore *store, const BifangLedger *l, const BfLogTail *tail,
+		  const BfRangeSet *all, Walk *w, BfError *err)
 {
 	BfOffloadFile *file;
 
 	if (l->state == BIFANG_LEDGER_OFFLOADED)
 	{
-		BF_TRY(bf_offload_open(arena, l->offload_path, NULL, &file, err));
+		BF_TRY(bf_offload_open(arena, bifang_ledger_file_uncached(store, l), NULL, &file, err));
 		return bf_offload_walk_new(arena, file, all, &w->offloaded, err);
 	}
 	return bf_live_walk_new(arena, l->live_dir, tail, all, NULL, &w->live, err);
@@ -76,10 +77,10 @@ walk_batches(Walk *w, BfError *err)
 }
 
 static BfStatus
-walk(BfArena *arena, const BifangLedger *l, const BfLogTail *tail, const BfRangeSet *all, Walk *w,
-	 BfError *err)
+walk(BfArena *arena, BfStore *store, const BifangLedger *l, const BfLogTail *tail,
+	 const BfRangeSet *all, Walk *w, BfError *err)
 {
-	BF_TRY(open_walk(arena, l, tail, all, w, err));
+	BF_TRY(open_walk(arena, store, l, tail, all, w, err));
 	Assert((w->live != NULL) != (w->offloaded != NULL));
 	BF_TRY(walk_batches(w, err));
 	if (w->live != NULL && w->trouble == NULL && all->ranges[0].first < l->files_entry &&
@@ -92,13 +93,16 @@ walk(BfArena *arena, const BifangLedger *l, const BfLogTail *tail, const BfRange
 
 /* Rows can be read only under the schema that the ledger has with it. */
 static BfStatus
-check_schema(BfArena *arena, const BifangLedger *l, const BfLogTail *tail, BfError *err)
+check_schema(BfArena *arena, BfStore *store, const BifangLedger *l, const BfLogTail *tail,
+			 BfError *err)
 {
 	BfSchema *schema;
 
 	if (l->state == BIFANG_LEDGER_OFFLOADED)
-		return bf_exec_ledger_schema(arena, BF_LEDGER_OFFLOAD, l->offload_path, NULL, &schema, err);
-	return bf_exec_ledger_schema(arena, BF_LEDGER_LIVE, l->live_dir, tail, &schema, err);
+		return bf_exec_ledger_schema(arena, BF_LEDGER_OFFLOAD,
+									 bifang_ledger_file_uncached(store, l), NULL, &schema, err);
+	return bf_exec_ledger_schema(arena, BF_LEDGER_LIVE, bifang_ledger_file(NULL, l), tail, &schema,
+								 err);
 }
 
 /* Nothing is left of it but what Parquet has. */
@@ -129,13 +133,13 @@ check_kept(BifangCheck *c, BfArena *arena, const BifangLedger *l, const BfRangeS
 		const BfRangeSet part = {1, &have->ranges[i]};
 
 		w.next = have->ranges[i].first;
-		status = walk(arena, l, tail, &part, &w, &err);
+		status = walk(arena, c->t.ice->location.store, l, tail, &part, &w, &err);
 		if (status == BF_OK && w.trouble == NULL && w.next <= have->ranges[i].last)
 			w.trouble = psprintf("ends at entry " INT64_FORMAT ", acknowledged were " INT64_FORMAT,
 								 w.next, have->ranges[i].last + 1);
 	}
 	if (status == BF_OK && w.trouble == NULL && have->n > 0)
-		status = check_schema(arena, l, tail, &err);
+		status = check_schema(arena, c->t.ice->location.store, l, tail, &err);
 	if (status == BF_ERR_CANCEL || status == BF_ERR_NOMEM || status == BF_ERR_HOST)
 		bifang_report(&err);
 	if (status != BF_OK)

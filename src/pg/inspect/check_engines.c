@@ -37,11 +37,11 @@ refused_encoding(const BfParquetChunkInfo *chunk)
 }
 
 static BfStatus
-find_encoding(BfArena *a, const char *path, const char **out, BfError *err)
+find_encoding(BfArena *a, BfFileRef ref, const char **out, BfError *err)
 {
 	BfParquetFile *file;
 
-	BF_TRY(bf_exec_parquet_open(a, path, NULL, &file, err));
+	BF_TRY(bf_exec_parquet_open(a, ref, NULL, &file, err));
 	for (int32_t group = 0; *out == NULL && group < bf_parquet_n_row_groups(file); group++)
 		for (int32_t leaf = 0; *out == NULL && leaf < bf_parquet_n_leaves(file); leaf++)
 		{
@@ -68,7 +68,8 @@ look_at(void *arg, const BfIceAuditFile *f, BfError *err)
 		!bifang_is_data_file(strrchr(f->path, '/') + 1))
 		return BF_OK;
 	bf_arena_reset(r->check->scratch);
-	status = find_encoding(r->check->scratch, f->path, &encoding, err);
+	status = find_encoding(r->check->scratch, bf_ice_file(r->check->t.ice, f->path, f->file_size),
+						   &encoding, err);
 	bf_arena_reset(r->check->scratch);
 	if (status == BF_ERR_CANCEL || status == BF_ERR_NOMEM || status == BF_ERR_HOST)
 		return status;

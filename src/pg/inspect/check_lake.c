@@ -57,16 +57,15 @@ look_at_logical(Look *l, const BfIceAuditFile *f, BfError *err)
 static BfStatus
 look_at(void *arg, const BfIceAuditFile *f, BfError *err)
 {
-	const BfHost *host = bifang_host();
 	Look *l = arg;
 	Trouble t = {.ledger_id = -1, .deletes = f->content != BF_ICE_DATA, .said = f->file_size};
-	BfPathInfo info;
+	BfStoreInfo info;
 
 	if (f->log != NULL)
 		return look_at_logical(l, f, err);
-	BF_TRY(host->stat(host, f->path, &info, err));
-	t.size = info.kind == BF_PATH_FILE ? info.size : -1;
-	if (t.size >= 0 && (f->file_size <= 0 || info.size == f->file_size))
+	BF_TRY(bf_store_stat(l->check->scratch, l->check->t.ice->location.store, f->path, &info, err));
+	t.size = info.file.kind == BF_PATH_FILE ? info.file.size : -1;
+	if (t.size >= 0 && (f->file_size <= 0 || t.size == f->file_size))
 		return BF_OK;
 	return write_down(l, t, f->path, err);
 }

@@ -12,6 +12,7 @@
 #include "exec/read/ledger_reader.h"
 #include "iceberg/table/boundary.h"
 #include "iceberg/table/history.h"
+#include "pg/catalog/store/access.h"
 #include "pg/catalog/tail.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
@@ -38,7 +39,7 @@ count_missed(BifangCheck *c, BfArena *arena, const BifangLedger *l, const BfCove
 	if (ranges.n == 0)
 		return BF_OK;
 	BF_TRY(bf_exec_ledger_reader(arena, offloaded ? BF_LEDGER_OFFLOAD : BF_LEDGER_LIVE,
-								 offloaded ? l->offload_path : l->live_dir,
+								 bifang_ledger_file(c->t.ice->location.store, l),
 								 bifang_ledger_tail(l, c->snap), &ranges, &projection, NULL,
 								 &reader, err));
 	do

@@ -17,6 +17,7 @@
 #include "log/offload/offload.h"
 #include "log/kafka/segment.h"
 #include "pg/catalog/cache.h"
+#include "pg/catalog/store/access.h"
 #include "pg/convert/out.h"
 #include "pg/convert/typemap.h"
 #include "pg/scan/source/location.h"
@@ -24,6 +25,7 @@
 #include "pg/server/error.h"
 #include "pg/server/files.h"
 #include "pg/server/host.h"
+#include "pg/storage/listing.h"
 
 /* Paths below the data directory may be given as bifang.ledger has them, without it. */
 static const char *
@@ -34,7 +36,7 @@ path_argument(FunctionCallInfo fcinfo, const char *function)
 	bifang_check_path_role(function);
 	if (strncmp(path, "bifang/", 7) == 0)
 		path = psprintf("%s/%s", DataDir, path);
-	return bifang_to_utf8(bifang_local_path(path, "path"));
+	return bifang_to_utf8(bifang_location(path, "path"));
 }
 
 /* ---- Parquet ---- */
@@ -117,10 +119,12 @@ Datum
 bifang_parquet_metadata(PG_FUNCTION_ARGS)
 {
 	const char *location = path_argument(fcinfo, "bifang.parquet_metadata");
+	BifangListing *listing = bifang_listing(bifang_store_of_argument(location));
 	BifangShow r = bifang_show_begin(fcinfo);
 	ListCell *lc;
 
-	foreach (lc, bifang_require_parquet_files(location, bifang_expand_tree(location, ERROR)))
+	foreach (lc, bifang_require_parquet_files(listing, location,
+											  bifang_expand_tree(listing, location, ERROR)))
 	{
 		BfArena *a =
 			bifang_arena(CurrentMemoryContext, "parquet_metadata", BIFANG_ARENA_MAX_METADATA);
@@ -131,7 +135,9 @@ bifang_parquet_metadata(PG_FUNCTION_ARGS)
 
 		CHECK_FOR_INTERRUPTS();
 		bf_error_clear(&err);
-		BIFANG_CHECK(bf_source_open(a, lfirst(lc), NULL, &source, &err), &err);
+		BIFANG_CHECK(
+			bf_source_open_file(a, bifang_listing_file(listing, lfirst(lc)), NULL, &source, &err),
+			&err);
 		status = bf_parquet_open(a, source, &bf_parquet_default_limits, &f, &err);
 		if (status != BF_OK)
 		{
@@ -233,7 +239,9 @@ bifang_offload_file(PG_FUNCTION_ARGS)
 	BfError err;
 
 	bf_error_clear(&err);
-	BIFANG_CHECK(bf_offload_open(a, path, NULL, &f, &err), &err);
+	BIFANG_CHECK(
+		bf_offload_open(a, bf_file_ref(bifang_store_of_argument(path), path), NULL, &f, &err),
+		&err);
 	info = bf_offload_info(f);
 	bifang_show_count(&r, info->n_entries);
 	bifang_show_count(&r, info->n_batches);

@@ -16,6 +16,7 @@
 
 #include "pg/catalog/cache.h"
 #include "pg/catalog/point.h"
+#include "pg/catalog/store/access.h"
 #include "pg/inspect/visible.h"
 
 static const BfIceMetadata *
@@ -26,7 +27,8 @@ lake_metadata(const BifangOptions *o)
 	if (path == NULL)
 		ereport(ERROR,
 				(errcode(ERRCODE_FDW_TABLE_NOT_FOUND), errmsg("the lake table does not exist")));
-	return bifang_lake_table_mapped(CurrentMemoryContext, path, o->location_map)->metadata;
+	return bifang_lake_table_mapped(CurrentMemoryContext, bifang_store_of(o), path, o->location_map)
+		->metadata;
 }
 
 /* Names of the refs that point at the snapshot, comma-separated. */

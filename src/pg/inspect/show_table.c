@@ -396,7 +396,7 @@ put_manifests(BifangShow *r, const BfIceTable *t, const BfIceSnapshot *s)
 	a = bifang_arena(CurrentMemoryContext, "manifests", BIFANG_ARENA_MAX_METADATA);
 	bf_error_clear(&err);
 	BIFANG_CHECK(bf_location_resolve(a, &t->location, s->manifest_list, &path, &err), &err);
-	BIFANG_CHECK(bf_ice_read_list_of(a, s, path, NULL, &list, &n, &err), &err);
+	BIFANG_CHECK(bf_ice_read_list_of(a, s, bf_ice_file(t, path, 0), NULL, &list, &n, &err), &err);
 	for (int32 i = 0; i < n; i++)
 		put_manifest(r, &list[i]);
 	bifang_arena_free(a);

@@ -32,7 +32,9 @@ prepare_amendment(void *arg, BifangUpdate *update)
 		return;
 	/* Some properties say how a table is read: one that nobody could read, or change again, is not
 	 * made. */
-	BIFANG_CHECK(bf_ice_load(arena, update->metadata_path, NULL, &after, &err), &err);
+	BIFANG_CHECK(
+		bf_ice_load(arena, a->t.ice->location.store, update->metadata_path, NULL, &after, &err),
+		&err);
 	BIFANG_CHECK(bf_ice_can_commit(after, &err), &err);
 	a->t.ice = after;
 }

@@ -12,6 +12,7 @@
 #include "iceberg/commit/choices.h"
 #include "iceberg/commit/commit.h"
 #include "pg/catalog/deleted.h"
+#include "pg/catalog/store/access.h"
 #include "pg/maintain/backlog.h"
 
 #include "miscadmin.h"
@@ -198,8 +199,9 @@ bifang_backlog_of(const BifangLakeTable *row, Snapshot snap, BfBacklog *out)
 	bf_backlog_clear(out);
 	add_deleted(out, row->id, snap);
 	if (ledgers != NIL)
-		ledgers =
-			bifang_ledgers_at_work(row->id, bifang_lake_table(cxt, row->metadata_location), snap);
+		ledgers = bifang_ledgers_at_work(
+			row->id, bifang_lake_table(cxt, bifang_store_of_row(row), row->metadata_location),
+			snap);
 	foreach (lc, ledgers)
 	{
 		const BifangLedger *l = lfirst(lc);
@@ -208,7 +210,7 @@ bifang_backlog_of(const BifangLakeTable *row, Snapshot snap, BfBacklog *out)
 		if (l->end_entry == 0 || l->state == BIFANG_LEDGER_TRIMMED)
 			continue;
 		if (lake == NULL)
-			lake = bifang_lake_open(cxt, row->metadata_location);
+			lake = bifang_lake_open(cxt, bifang_store_of_row(row), row->metadata_location);
 		add_ledger(out, arena, l, &lake->plan->covered, snap);
 	}
 	if (lake != NULL)
@@ -240,7 +242,8 @@ bifang_backlog_add_upkeep(const BifangLakeTable *row, BfBacklog *b)
 	if (bifang_catalog_some_ledgers(row->id, 0, 1, GetActiveSnapshot()) != NIL)
 	{
 		BfArena *arena = bifang_arena(cxt, "upkeep", BIFANG_ARENA_MAX_METADATA);
-		const BifangLake *lake = bifang_lake_open(cxt, row->metadata_location);
+		const BifangLake *lake =
+			bifang_lake_open(cxt, bifang_store_of_row(row), row->metadata_location);
 
 		if (bf_ice_can_commit(lake->table, &err) == BF_OK)
 		{
@@ -259,7 +262,8 @@ bifang_backlog_add_feeds(Oid relid, const BifangLakeTable *row, BfBacklog *b)
 
 	foreach (lc, bifang_feeds_of(relid, false))
 	{
-		const BfIceTable *t = bifang_lake_table(CurrentMemoryContext, row->metadata_location);
+		const BfIceTable *t = bifang_lake_table(CurrentMemoryContext, bifang_store_of_row(row),
+												row->metadata_location);
 
 		if (((const BifangOptions *) lfirst(lc))->feed_paused)
 			continue;

@@ -4,6 +4,7 @@
 #include "pg/maintain/damage.h"
 
 #include "pg/server/encoding.h"
+#include "store/uri.h"
 
 /* A disk that fails does so where the ledger lies, or elsewhere: then the work itself fails. */
 static bool
@@ -12,13 +13,16 @@ is_of(const BifangLedger *l, const char *path)
 	const char *place = l->state == BIFANG_LEDGER_OFFLOADED ? l->offload_path : l->live_dir;
 	size_t n = strlen(place);
 
-	Assert(place[0] == '/');
 	return strncmp(path, place, n) == 0 && (path[n] == '\0' || path[n] == '/');
 }
 
 bool
 bifang_ledger_is_damaged(const BifangLedger *l, const BfError *err)
 {
+	/* A store that fails or refuses says nothing about the ledger. */
+	if (bf_is_uri(err->object))
+		return (err->code == BF_ERR_CORRUPT || err->code == BF_ERR_NOTFOUND) &&
+			   is_of(l, err->object);
 	switch (err->code)
 	{
 		case BF_ERR_CORRUPT:

@@ -32,6 +32,7 @@
 #include "exec/read/ledger_reader.h"
 #include "iceberg/commit/commit.h"
 #include "pg/catalog/cache.h"
+#include "pg/catalog/store/access.h"
 #include "pg/commit/commit.h"
 #include "pg/maintain/damage.h"
 #include "pg/gc/garbage.h"
@@ -175,7 +176,7 @@ read_rows(Commit *c, BfArena *arena, const BifangLedger *l, const BfRangeSet *ra
 		sources.fields[sources.n_fields++] = schema->fields[f];
 	}
 	BF_TRY(bf_exec_ledger_reader(arena, offloaded ? BF_LEDGER_OFFLOAD : BF_LEDGER_LIVE,
-								 offloaded ? l->offload_path : l->live_dir,
+								 bifang_ledger_file(c->t.ice->location.store, l),
 								 bifang_ledger_tail(l, c->snap), ranges, &projection, NULL, &reader,
 								 err));
 	for (;;)
@@ -350,7 +351,8 @@ add_ledger(Commit *c, const BifangLedger *l, const BfRangeSet *uncovered)
 static void
 collect_files(Commit *c, const List *ledgers, bool whole)
 {
-	const BifangLake *lake = bifang_lake_open(c->cxt, c->t.row.metadata_location);
+	const BifangLake *lake =
+		bifang_lake_open(c->cxt, c->t.ice->location.store, c->t.row.metadata_location);
 	const BfIceMetadata *md = c->t.ice->metadata;
 	ListCell *lc;
 	BfError err = {0};

@@ -10,6 +10,7 @@
 #include "miscadmin.h"
 
 #include "exec/read/ledger_bounds.h"
+#include "pg/catalog/store/access.h"
 #include "pg/maintain/metrics.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
@@ -27,6 +28,7 @@ bifang_metrics_begin(BifangMetrics *m, BfArena *arena, Snapshot snap, const BfIc
 
 	*m = (BifangMetrics){.arena = arena,
 						 .snap = snap,
+						 .store = ice->location.store,
 						 .schema = bf_ice_current_schema(ice->metadata),
 						 .bytes_left = METRICS_BYTES};
 	BIFANG_CHECK(bf_ice_metrics_columns(arena, ice->metadata, &m->columns, &m->n_columns, &err),
@@ -83,9 +85,8 @@ read_group(BifangMetrics *m, BfArena *a, const BifangLedger *l, BfIceNewFile *fi
 	columns.fields = fields;
 	BF_TRY(make_shares(a, ranges, n, &shares, &n_shares, err));
 	BF_TRY(bf_exec_ledger_bounds(a, offloaded ? BF_LEDGER_OFFLOAD : BF_LEDGER_LIVE,
-								 offloaded ? l->offload_path : l->live_dir,
-								 bifang_ledger_tail(l, m->snap), &columns, shares, n_shares, bounds,
-								 err));
+								 bifang_ledger_file(m->store, l), bifang_ledger_tail(l, m->snap),
+								 &columns, shares, n_shares, bounds, err));
 	for (int i = 0; i < n && m->bytes_left > 0; i++)
 	{
 		BF_TRY(bf_check_cancel(bf_arena_host(a), err));

@@ -14,6 +14,7 @@ typedef struct BifangMetrics
 {
 	BfArena *arena; /* of the commit */
 	Snapshot snap;	/* likewise */
+	BfStore *store;
 	const BfSchema *schema;
 	BfIceMetricsColumn *columns; /* that the table's properties ask for */
 	int32_t n_columns;

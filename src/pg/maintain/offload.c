@@ -38,6 +38,7 @@
 #include "pg/server/files.h"
 #include "pg/server/host.h"
 #include "pg/server/progress.h"
+#include "pg/storage/storage.h"
 #include "pg/write/owner.h"
 #include "pg/write/witness.h"
 
@@ -206,22 +207,25 @@ bifang_roll(PG_FUNCTION_ARGS)
 
 /* Offload ------------------------------------------------------------------------------------- */
 
-/* <offload directory>/<ledger>.bfo; a copy that a lost transaction left there keeps its name. */
+/* <offload directory>/<ledger>.bfo; a copy that a lost transaction left there keeps its name. In a
+ * store the time is the number of the attempt: a name must never come again, since caches know an
+ * object by it. */
 static char *
 offload_path(const BifangTable *t, int64 ledger_id)
 {
 	const BfHost *host = bifang_host();
 	const char *dir = bifang_table_offload_dir(t->ice);
 
+	if (bf_is_uri(dir))
+		return psprintf("%s/" INT64_FORMAT "-" INT64_FORMAT ".bfo", dir, ledger_id,
+						(int64) host->now_us(host));
 	for (int attempt = 0;; attempt++)
 	{
 		char *path = attempt == 0 ? psprintf("%s/" INT64_FORMAT ".bfo", dir, ledger_id)
 								  : psprintf("%s/" INT64_FORMAT "-%d.bfo", dir, ledger_id, attempt);
-		BfPathInfo info;
-		BfError err = {0};
 
-		BIFANG_CHECK(host->stat(host, path, &info, &err), &err);
-		if (info.kind == BF_PATH_MISSING && !bifang_witness_doubts(path))
+		if (bifang_store_stat(NULL, path).file.kind == BF_PATH_MISSING &&
+			!bifang_witness_doubts(NULL, path))
 			return path;
 		CHECK_FOR_INTERRUPTS();
 	}
@@ -258,9 +262,10 @@ rows_of(BfArena *arena, const char *schema_json, int32 key_id)
 }
 
 static BfStatus
-write_file(BfArena *arena, const BifangLedger *l, const BfLogTail *tail, BifangTarget table,
+write_file(BfArena *arena, const BifangLedger *l, const BfLogTail *tail, const BifangTable *t,
 		   int64 n_entries, const char *path, int64_t *bytes, BfError *err)
 {
+	const BifangTarget table = bifang_table_target(t);
 	const char *json = tail != NULL ? tail->schema_json : NULL;
 
 	if (json == NULL)
@@ -274,7 +279,8 @@ write_file(BfArena *arena, const BifangLedger *l, const BfLogTail *tail, BifangT
 	if (tail != NULL && !table.partitioned)
 		BF_TRY(bf_tail_merged(arena, tail, n_entries, &tail, err));
 	return bf_offload_write_shown(arena, l->live_dir, tail, n_entries, json,
-								  rows_of(arena, json, table.key_id), path, bytes, err);
+								  rows_of(arena, json, table.key_id), t->ice->location.store, path,
+								  bytes, err);
 }
 
 /* -1: the ledger is damaged, which keeps no others from being offloaded. */
@@ -287,8 +293,8 @@ copy_ledger(const BifangTable *t, const BifangLedger *l, int64 n_entries, const 
 	BfArena *arena = bifang_arena(cxt, "offload", BIFANG_ARENA_MAX_SCAN);
 	int64_t bytes = 0;
 	BfError err = {0};
-	BfStatus status = write_file(arena, l, bifang_ledger_tail(l, snap), bifang_table_target(t),
-								 n_entries, path, &bytes, &err);
+	BfStatus status =
+		write_file(arena, l, bifang_ledger_tail(l, snap), t, n_entries, path, &bytes, &err);
 
 	if (status != BF_OK && bifang_ledger_is_damaged(l, &err))
 	{
@@ -349,7 +355,7 @@ offload_ledger(const BifangTable *t, BifangLedger *l, int64 n_entries)
 	{
 		l->offload_path = offload_path(t, l->id);
 		if (bifang_writer_has_added(l->id))
-			bifang_witness_doubt(l->offload_path);
+			bifang_witness_doubt(t->ice->location.store, l->offload_path);
 		bytes = copy_ledger(t, l, n_entries, l->offload_path);
 		if (bytes < 0)
 			return bytes;

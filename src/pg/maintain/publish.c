@@ -13,6 +13,7 @@
 #include "pg/catalog/cache.h"
 #include "pg/catalog/deleted.h"
 #include "pg/catalog/rows.h"
+#include "pg/catalog/store/access.h"
 #include "pg/commit/commit.h"
 #include "pg/scan/read/deletes.h"
 #include "pg/scan/source/location.h"
@@ -87,8 +88,9 @@ write_positions(const Writing *w, BifangDeleteSet *before, BfIceThinned *thinned
 									  &thinned->path, &err),
 				 &err);
 	bifang_remove_on_abort(thinned->path, 0);
-	BIFANG_CHECK((vector ? bf_delete_write_vector : bf_delete_write_positions)(
-					 a, thinned->path, thinned->recorded, &rows, &is, &err),
+	BIFANG_CHECK((vector ? bf_delete_write_vector
+						 : bf_delete_write_positions)(a, w->t->ice->location.store, thinned->path,
+													  thinned->recorded, &rows, &is, &err),
 				 &err);
 	thinned->rows = is.rows;
 	thinned->bytes = is.bytes;
@@ -100,8 +102,9 @@ write_positions(const Writing *w, BifangDeleteSet *before, BfIceThinned *thinned
 static void
 write_of_files(const Writing *w)
 {
-	const BfIcePlan *plan =
-		bifang_lake_open(CurrentMemoryContext, w->t->row.metadata_location)->plan;
+	const BfIcePlan *plan = bifang_lake_open(CurrentMemoryContext, w->t->ice->location.store,
+											 w->t->row.metadata_location)
+								->plan;
 	BfDeleteCounters counters = {0};
 	BifangDeleteSet *before =
 		bifang_delete_set_new(CurrentMemoryContext, w->t->ice, true, NULL, &counters);
@@ -149,8 +152,9 @@ write_vector(const Writing *w, int64 ledger_id)
 	number &= PG_INT64_MAX;
 	BIFANG_CHECK(bf_ice_ledger_vector_path(a, w->t->ice, number, &path, &err), &err);
 	bifang_remove_on_abort(path, 0);
-	BIFANG_CHECK(bf_delete_write_vector(a, path, psprintf("ledger " INT64_FORMAT, ledger_id), &rows,
-										&is, &err),
+	BIFANG_CHECK(bf_delete_write_vector(a, w->t->ice->location.store, path,
+										psprintf("ledger " INT64_FORMAT, ledger_id), &rows, &is,
+										&err),
 				 &err);
 	bifang_arena_free(a);
 	return (BfIceLedgerVector){ledger_id, number, is.vector_length, is.rows};
@@ -190,6 +194,7 @@ bifang_publish_begin(BfArena *a, const BifangTable *t, Snapshot snap)
 
 	bifang_modify_check_settled(t->row.id, "bifang.commit()");
 	p->snap = snap;
+	p->store = t->ice->location.store;
 	p->changes = bifang_changes_pending(t->row.id, snap, false);
 	if (p->changes == NIL)
 		return NULL;
@@ -204,7 +209,8 @@ bifang_publish_begin(BfArena *a, const BifangTable *t, Snapshot snap)
 void
 bifang_publish_end(const BifangPublish *p, const char *metadata_path)
 {
-	const BfIceMetadata *m = bifang_lake_table(CurrentMemoryContext, metadata_path)->metadata;
+	const BfIceMetadata *m =
+		bifang_lake_table(CurrentMemoryContext, p->store, metadata_path)->metadata;
 	const BfIceSnapshot *head = bf_ice_ref(m, BF_ICE_BRANCH_BIFANG);
 
 	Assert(head != NULL && bf_ice_effect(head) == BF_ICE_PUBLISHES);
@@ -266,7 +272,8 @@ bifang_publish_before_leaving(BifangLakeTable *row)
 	if (!bifang_publish_is_due(row->id))
 		return;
 	bifang_catalog_check_adopted();
-	l.t.ice = bifang_lake_table(CurrentMemoryContext, row->metadata_location);
+	l.t.ice =
+		bifang_lake_table(CurrentMemoryContext, bifang_store_of_row(row), row->metadata_location);
 	bifang_catalog_check_uuid(row, l.t.ice->metadata->uuid);
 	l.t.uuid = l.t.ice->metadata->uuid;
 	bifang_table_claim(l.t.ice, row);

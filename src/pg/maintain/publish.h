@@ -20,6 +20,7 @@ typedef struct BifangPublish
 {
 	List *changes;
 	Snapshot snap;
+	BfStore *store;
 	BfIceDeleting deleting;
 } BifangPublish;
 

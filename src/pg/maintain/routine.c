@@ -12,6 +12,7 @@
 #include "pg/server/files.h"
 #include "pg/server/host.h"
 #include "pg/server/settings.h"
+#include "pg/storage/storage.h"
 #include "pg/write/table.h"
 #include "pg/write/witness.h"
 
@@ -40,7 +41,7 @@ move_pointer(BifangTable *t, const char *path)
 void
 bifang_routine_end(const BifangRoutine *routine)
 {
-	const BfHost *host = bifang_host();
+
 	const BfIceRoutine job = {.heads_sequence = routine->heads_sequence,
 							  .seen_path = bifang_pointer_first_left(),
 							  .age_ms = routine->age_s * 1000};
@@ -64,5 +65,6 @@ bifang_routine_end(const BifangRoutine *routine)
 		move_pointer(&t, job.seen_path);
 	move_pointer(&t, thinned.metadata_path);
 	for (int32 i = 0; i < thinned.n_unseen; i++)
-		BIFANG_CHECK(host->unlink(host, thinned.unseen_paths[i], &err), &err);
+		bifang_store_remove(t.ice->location.store,
+							list_make1(unconstify(char *, thinned.unseen_paths[i])));
 }

@@ -29,6 +29,7 @@
 
 #include "iceberg/table/table.h"
 #include "pg/catalog/catalog.h"
+#include "pg/catalog/store/access.h"
 #include "pg/gc/guests.h"
 #include "pg/gc/places.h"
 #include "pg/recovery/old_marks.h"
@@ -61,38 +62,38 @@ leave(const char *dir, const BifangMark *m)
 }
 
 static void
-take(Adoption *a, const char *dir, const BifangMark *ours)
+take(Adoption *a, BfStore *store, const char *dir, const BifangMark *ours)
 {
-	Assert(dir[0] == '/' && strcmp(ours->origin, bifang_catalog_origin()) == 0);
-	bifang_mark_write(dir, ours);
+	Assert(strcmp(ours->origin, bifang_catalog_origin()) == 0);
+	bifang_mark_write(store, dir, ours);
 	a->taken++;
 }
 
 /* origin: of who had it, by the catalog; NULL = it does not say. False: it stays whose it is. */
 static bool
-take_named(Adoption *a, const char *dir, const BifangMark *ours, const char *origin)
+take_named(Adoption *a, BfStore *store, const char *dir, const BifangMark *ours, const char *origin)
 {
 	BifangMark m;
 
-	if (bifang_mark_read(dir, &m) == BIFANG_MARK_UNREADABLE)
+	if (bifang_mark_read(store, dir, &m) == BIFANG_MARK_UNREADABLE)
 		return false;
 	if (m.identity == NULL)
 	{
-		take(a, dir, ours);
+		take(a, store, dir, ours);
 		return true;
 	}
 	switch (bifang_owner_by(&m, dir, ours->uuid))
 	{
 		case BIFANG_OWNER_OURS: return true;
 		case BIFANG_OWNER_COPY:
-		case BIFANG_OWNER_FORMER: take(a, dir, ours); return true;
+		case BIFANG_OWNER_FORMER: take(a, store, dir, ours); return true;
 		case BIFANG_OWNER_NONE:
 		case BIFANG_OWNER_OTHER: break;
 	}
 	if (strcmp(m.uuid, ours->uuid) == 0 && !bifang_owner_lives(&m) &&
 		(origin == NULL || strcmp(origin, m.origin) == 0))
 	{
-		take(a, dir, ours);
+		take(a, store, dir, ours);
 		return true;
 	}
 	leave(dir, &m);
@@ -101,12 +102,12 @@ take_named(Adoption *a, const char *dir, const BifangMark *ours, const char *ori
 
 /* What this very catalog had, in whatever cluster. */
 static void
-take_left(Adoption *a, const char *dir)
+take_left(Adoption *a, BfStore *store, const char *dir)
 {
 	BifangMark m;
 	BifangMark ours;
 
-	if (bifang_mark_read(dir, &m) != BIFANG_MARK_READ ||
+	if (bifang_mark_read(store, dir, &m) != BIFANG_MARK_READ ||
 		bifang_owner_by(&m, dir, NULL) == BIFANG_OWNER_OURS)
 		return;
 	if (strcmp(m.catalog_id, bifang_catalog_id()) != 0 ||
@@ -115,19 +116,15 @@ take_left(Adoption *a, const char *dir)
 	ours = m;
 	ours.origin = bifang_catalog_origin();
 	ours.identity = bifang_mark_identity();
-	take(a, dir, &ours);
+	take(a, store, dir, &ours);
 }
 
-/* Is there what the catalog names? */
+/* Is there what the catalog names? A store that no server reaches cannot be asked. */
 static bool
-is_there(Adoption *a, const char *path)
+is_there(Adoption *a, BfStore *store, const char *path)
 {
-	const BfHost *host = bifang_host();
-	BfPathInfo info;
-	BfError err = {0};
-
-	BIFANG_CHECK(host->stat(host, path, &info, &err), &err);
-	if (info.kind != BF_PATH_MISSING)
+	if ((store == NULL && bf_is_uri(path)) ||
+		bifang_store_stat(store, path).file.kind != BF_PATH_MISSING)
 		return true;
 	if (a->n_missing++ == 0)
 		a->missing = pstrdup(path);
@@ -158,9 +155,12 @@ look_for_ledgers(Adoption *a, List *ledgers)
 		if (is_settled(l))
 			continue;
 		if (l->state == BIFANG_LEDGER_OFFLOADED)
-			(void) is_there(a, l->offload_path);
+			(void) is_there(a,
+							bifang_store_of_row(&(BifangLakeTable){
+								.catalog = l->catalog, .ns = l->ns, .name = l->table}),
+							l->offload_path);
 		else if (l->state != BIFANG_LEDGER_TRIMMED && !l->in_wal)
-			(void) is_there(a, l->live_dir);
+			(void) is_there(a, NULL, l->live_dir);
 	}
 }
 
@@ -178,9 +178,10 @@ adopt_ledger(Adoption *a, const BifangLedger *l)
 	if (!mine && is_settled(l))
 		return;
 	BIFANG_CHECK(bifang_host()->stat(bifang_host(), l->live_dir, &info, &err), &err);
-	if (mine && (info.kind != BF_PATH_DIR || bifang_mark_read(l->live_dir, &m) != BIFANG_MARK_READ))
+	if (mine &&
+		(info.kind != BF_PATH_DIR || bifang_mark_read(NULL, l->live_dir, &m) != BIFANG_MARK_READ))
 		return;
-	if (info.kind == BF_PATH_DIR && !take_named(a, l->live_dir, &ours, l->origin))
+	if (info.kind == BF_PATH_DIR && !take_named(a, NULL, l->live_dir, &ours, l->origin))
 		return;
 	if (!mine || a->taken > before)
 		bifang_catalog_adopt_ledger(l);
@@ -197,9 +198,11 @@ adopt_table(Adoption *a, const BifangLakeTable *row)
 	BifangMark ours;
 	BfIceTable *t;
 	BfError err = {0};
+	BfStore *store = bifang_store_of_row(row);
+	const char *offload_root;
 	const char *origin;
 
-	if (bf_ice_load(arena, row->metadata_location, NULL, &t, &err) != BF_OK)
+	if (bf_ice_load(arena, store, row->metadata_location, NULL, &t, &err) != BF_OK)
 	{
 		bifang_warn(WARNING, &err);
 		bifang_arena_free(arena);
@@ -208,14 +211,17 @@ adopt_table(Adoption *a, const BifangLakeTable *row)
 	ours = bifang_mark_ours(pstrdup(t->metadata->uuid), row->ns, row->name);
 	origin = bf_ice_property(t->metadata, BIFANG_ORIGIN_PROPERTY);
 	m.origin = origin != NULL ? pstrdup(origin) : NULL;
+	offload_root = bifang_table_offload_root(t);
 	bifang_arena_free(arena);
 	if (ours.uuid[0] == '\0')
 		return;
 	bifang_guest_forget(ours.uuid);
-	if (bifang_owner_of(dir, NULL) == BIFANG_OWNER_NONE &&
+	if (bifang_owner_of(store, dir, NULL) == BIFANG_OWNER_NONE &&
 		(m.origin == NULL || strcmp(m.origin, a->former) != 0))
 		return; /* registered, and nobody's of ours */
-	(void) take_named(a, dir, &ours, NULL);
+	if (take_named(a, store, dir, &ours, NULL) && offload_root != NULL &&
+		bifang_owner_of(store, offload_root, NULL) != BIFANG_OWNER_NONE)
+		(void) take_named(a, store, offload_root, &ours, NULL);
 }
 
 /* An embedded table is still found in the data directory that the catalog comes from, but that is
@@ -226,7 +232,7 @@ place_here(const char *metadata_path)
 	const char *embedded = strstr(metadata_path, "/" BIFANG_EMBEDDED_WAREHOUSE "/");
 	BifangFileId id;
 
-	if (embedded == NULL ||
+	if (embedded == NULL || bf_is_uri(metadata_path) ||
 		!bifang_file_id(
 			psprintf("%.*s/PG_VERSION", (int) (embedded - metadata_path), metadata_path), &id))
 		return metadata_path;
@@ -246,11 +252,12 @@ visit_table(void *arg, const BifangLakeTable *row)
 
 	CHECK_FOR_INTERRUPTS();
 	if (t->look)
-		(void) is_there(t->a, place_here(row->metadata_location));
+		(void) is_there(t->a, bifang_store_of_row(row), place_here(row->metadata_location));
 	else
 	{
 		adopt_table(t->a, row);
-		bifang_witness_catch_up(row);
+		if (bifang_store_of_row(row) != NULL || !bf_is_uri(row->metadata_location))
+			bifang_witness_catch_up(bifang_store_of_row(row), row);
 	}
 	return true;
 }
@@ -265,21 +272,23 @@ adopt_left(Adoption *a, List *ledgers, Snapshot snap)
 
 	foreach (lc, dirs)
 	{
-		List *names = bifang_names_in(lfirst(lc));
+		List *names = bifang_names_in(NULL, lfirst(lc));
 
 		foreach (name, names)
 		{
 			CHECK_FOR_INTERRUPTS();
-			take_left(a, psprintf("%s/%s", (char *) lfirst(lc), (char *) lfirst(name)));
+			take_left(a, NULL, psprintf("%s/%s", (char *) lfirst(lc), (char *) lfirst(name)));
 		}
 	}
 	foreach (lc, garbage)
 	{
 		const BifangGarbage *g = lfirst(lc);
+		BfStore *store = bifang_store_of_place(g->path);
 
-		if (g->is_dir)
-			take_left(a, bifang_is_table_part(strrchr(g->path, '/') + 1) ? bifang_parent_of(g->path)
-																		 : g->path);
+		if (g->is_dir && (store != NULL || !bf_is_uri(g->path)))
+			take_left(a, store,
+					  bifang_is_table_part(strrchr(g->path, '/') + 1) ? bifang_parent_of(g->path)
+																	  : g->path);
 	}
 }
 

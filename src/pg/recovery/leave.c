@@ -30,6 +30,7 @@
 #include "io/publish.h"
 #include "pg/catalog/catalog.h"
 #include "pg/catalog/rows.h"
+#include "pg/catalog/store/access.h"
 #include "pg/ddl/alter.h"
 #include "pg/gc/garbage.h"
 #include "pg/gc/guests.h"
@@ -84,7 +85,7 @@ put_file(const char *dir, const char *name, const char *text)
 	BfArena *arena = bifang_arena(CurrentMemoryContext, "new ledger", BIFANG_ARENA_MAX_METADATA);
 	BfError err = {0};
 	BfStatus status =
-		bf_publish_bytes(arena, psprintf("%s/%s", dir, name), text, strlen(text), &err);
+		bf_publish_bytes(arena, NULL, psprintf("%s/%s", dir, name), text, strlen(text), &err);
 
 	if (status != BF_OK && status != BF_ERR_CONFLICT)
 		bifang_report(&err);
@@ -132,7 +133,7 @@ tell_ledger(const BifangLedger *l, Snapshot snap)
 	if (l->in_wal && l->files_entry < l->end_entry &&
 		strcmp(l->origin, bifang_catalog_origin()) == 0)
 		make_directory(l, snap);
-	if (bifang_mark_read(l->live_dir, &m) != BIFANG_MARK_READ ||
+	if (bifang_mark_read(NULL, l->live_dir, &m) != BIFANG_MARK_READ ||
 		bifang_owner_by(&m, l->live_dir, l->table_uuid) != BIFANG_OWNER_OURS)
 	{
 		refuse_loss(l);
@@ -141,7 +142,7 @@ tell_ledger(const BifangLedger *l, Snapshot snap)
 	m = bifang_mark_ours(l->table_uuid, l->ns, l->table);
 	m.end = settled_end(l, snap);
 	m.lost = l->lost != NULL ? l->lost : "";
-	bifang_mark_write(l->live_dir, &m);
+	bifang_mark_write(NULL, l->live_dir, &m);
 }
 
 static void
@@ -181,19 +182,22 @@ tell_table(void *arg, const BifangLakeTable *row)
 {
 	Staying *s = arg;
 	char *dir = bifang_parent_of(bifang_parent_of(row->metadata_location));
+	BfStore *store = bifang_store_of_row(row);
 	BifangMark m;
 
 	CHECK_FOR_INTERRUPTS();
 	if (s->n++ == 0)
 		s->dir = dir;
-	if (bifang_owner_of(dir, NULL) == BIFANG_OWNER_NONE)
+	if (store == NULL && bf_is_uri(dir))
+		return true; /* its server is gone, and the credentials with it */
+	if (bifang_owner_of(store, dir, NULL) == BIFANG_OWNER_NONE)
 		bifang_guest_note(row);
-	if (bifang_mark_read(dir, &m) != BIFANG_MARK_READ ||
+	if (bifang_mark_read(store, dir, &m) != BIFANG_MARK_READ ||
 		bifang_owner_by(&m, dir, row->uuid) != BIFANG_OWNER_OURS)
 		return true;
 	m = bifang_mark_ours(m.uuid, row->ns, row->name);
 	m.metadata = strrchr(row->metadata_location, '/') + 1;
-	bifang_mark_write(dir, &m);
+	bifang_mark_write(store, dir, &m);
 	bifang_witness(m.uuid, row->metadata_location);
 	return true;
 }

@@ -23,7 +23,7 @@ mark_ledger(const char *dir, const char *uuid, const char *ns, const char *name)
 	if (old == NULL || (uuid != NULL && strcmp(old, uuid) != 0))
 		return false;
 	ours = bifang_mark_ours(old, ns, name);
-	bifang_mark_write(dir, &ours);
+	bifang_mark_write(NULL, dir, &ours);
 	return true;
 }
 
@@ -36,16 +36,17 @@ mark_table(const char *dir, const char *metadata, const char *ns, const char *na
 	BfError err = {0};
 	bool ours;
 
-	if (bifang_owner_of(dir, NULL) != BIFANG_OWNER_NONE)
+	if (bf_is_uri(dir) || bifang_owner_of(NULL, dir, NULL) != BIFANG_OWNER_NONE)
 		return false;
 	arena = bifang_arena(CurrentMemoryContext, "table metadata", BIFANG_ARENA_MAX_METADATA);
-	ours = bf_ice_load(arena, metadata, NULL, &t, &err) == BF_OK && t->metadata->uuid[0] != '\0' &&
-		   bifang_same_file(t->location.found, dir) && bifang_table_is_own(t);
+	ours = bf_ice_load(arena, NULL, metadata, NULL, &t, &err) == BF_OK &&
+		   t->metadata->uuid[0] != '\0' && bifang_same_file(t->location.found, dir) &&
+		   bifang_table_is_own(t);
 	if (ours)
 	{
 		const BifangMark mark = bifang_mark_ours(t->metadata->uuid, ns, name);
 
-		bifang_mark_write(dir, &mark);
+		bifang_mark_write(NULL, dir, &mark);
 	}
 	bifang_arena_free(arena);
 	return ours;

@@ -87,7 +87,7 @@ read_identity(const char *location)
 	BfIceTable *t;
 	BfError err = {0};
 
-	if (path != NULL && bf_ice_load(arena, path, NULL, &t, &err) == BF_OK)
+	if (path != NULL && bf_ice_load(arena, NULL, path, NULL, &t, &err) == BF_OK)
 		identity = (Identity){pstrdup(t->metadata->uuid), bf_ice_first_ledger(t->metadata)};
 	else if (err.code == BF_ERR_CANCEL)
 		bifang_report(&err);

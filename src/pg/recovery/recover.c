@@ -36,6 +36,7 @@
 
 #include "exec/read/ledger_schema.h"
 #include "log/kafka/segment.h"
+#include "pg/catalog/store/access.h"
 #include "pg/catalog/walls.h"
 #include "pg/catalog/cache.h"
 #include "pg/ddl/create.h"
@@ -48,6 +49,7 @@
 #include "pg/server/remove.h"
 #include "pg/write/locks.h"
 #include "pg/write/owner.h"
+#include "pg/write/table.h"
 #include "pg/write/witness.h"
 
 PG_FUNCTION_INFO_V1(bifang_recover);
@@ -64,6 +66,8 @@ typedef struct Recovery
 	ReturnSetInfo *rsinfo;
 	BfArena *arena;
 	BifangOptions o;
+	BfStore *store;
+	BifangListing *listing;
 	const char *catalog;
 	bool force;
 	const char *chosen; /* name of a metadata file, of any table; "" = none */
@@ -77,8 +81,9 @@ typedef struct Finding
 	BifangMark mark;
 	BifangLakeTable row;
 	const BfIcePlan *plan;
-	List *ledgers;	/* BifangLedger * */
-	int64 released; /* ledgers below it */
+	List *ledgers;			  /* BifangLedger * */
+	const char *offload_root; /* NULL = the table has none of its own */
+	int64 released;			  /* ledgers below it */
 	int64 entries;
 	int64 gone; /* entries that were given up */
 	char *problem;
@@ -159,7 +164,8 @@ set_schema(Recovery *r, Finding *f, BfLedgerPlace place, const char *path, Bifan
 	BfSchema *schema;
 	BfError err = {0};
 
-	if (bf_exec_ledger_schema(r->arena, place, path, NULL, &schema, &err) == BF_OK)
+	if (bf_exec_ledger_schema(r->arena, place, bf_file_ref(r->store, path), NULL, &schema, &err) ==
+		BF_OK)
 		l->schema_id = schema->schema_id;
 	else
 		set_problem(f, l->id, &err);
@@ -236,9 +242,9 @@ is_earlier(const char *path, const char *taken)
  * a later file may have other rows by these numbers, so it proves nothing that the lake names them.
  */
 static bool
-is_in_doubt(Finding *f, const char *path)
+is_in_doubt(const Recovery *r, Finding *f, const char *path)
 {
-	if (!bifang_witness_doubts(path))
+	if (!bifang_witness_doubts(r->store, path))
 		return false;
 	if (f->problem == NULL)
 		f->problem =
@@ -268,7 +274,8 @@ add_offload(Recovery *r, Finding *f, int64 id, const char *path, const char *of)
 						   of)));
 		return;
 	}
-	if (bf_offload_open(r->arena, path, NULL, &file, &err) != BF_OK)
+	if (bf_offload_open(r->arena, bifang_listing_file(r->listing, path), NULL, &file, &err) !=
+		BF_OK)
 	{
 		if (l == NULL)
 			set_problem(f, id, &err);
@@ -279,7 +286,7 @@ add_offload(Recovery *r, Finding *f, int64 id, const char *path, const char *of)
 		(l->state == BIFANG_LEDGER_OFFLOADED ? of != NULL || is_earlier(path, l->offload_path)
 											 : l->end_entry > n))
 		return;
-	if (is_in_doubt(f, path))
+	if (is_in_doubt(r, f, path))
 		return;
 	if (l == NULL)
 		l = add_without_bytes(r, f, id);
@@ -310,7 +317,7 @@ database_of_directory(const char *name)
 static void
 add_offloads(Recovery *r, Finding *f, const char *dir, const char *of)
 {
-	List *names = bifang_names_in(dir);
+	List *names = bifang_names_in(r->listing, dir);
 	ListCell *lc;
 
 	foreach (lc, names)
@@ -330,12 +337,17 @@ add_all_offloads(Recovery *r, Finding *f)
 {
 	const char *dirs[] = {psprintf("%s/" BIFANG_OLD_OFFLOAD_DIR, f->dir),
 						  psprintf("%s/" BIFANG_OFFLOAD_DIR, f->dir)};
+	BifangMark m;
 	ListCell *lc;
 
 	for (int i = 0; i < (int) lengthof(dirs); i++)
 		add_offloads(r, f, dirs[i], NULL);
+	if (f->offload_root != NULL &&
+		bifang_mark_read(r->store, f->offload_root, &m) == BIFANG_MARK_READ &&
+		strcmp(m.uuid, f->mark.uuid) == 0)
+		add_offloads(r, f, psprintf("%s/" BIFANG_OFFLOAD_DIR, f->offload_root), NULL);
 	for (int i = 0; i < (int) lengthof(dirs); i++)
-		foreach (lc, bifang_names_in(dirs[i]))
+		foreach (lc, bifang_names_in(r->listing, dirs[i]))
 		{
 			const char *other = database_of_directory(lfirst(lc));
 
@@ -388,9 +400,11 @@ ask_for_choice(const List *names, int64 highest, const char *known)
 static const char *
 choose_metadata(const Recovery *r, Finding *f)
 {
-	List *names = bifang_names_in(psprintf("%s/metadata", f->dir));
+	List *names = bifang_names_in(r->listing, psprintf("%s/metadata", f->dir));
 	const char *witnessed =
-		f->mark.guest_of != NULL ? f->mark.metadata : bifang_witness_read(f->dir);
+		f->mark.guest_of != NULL || (bf_is_uri(f->dir) && f->mark.metadata[0] != '\0')
+			? f->mark.metadata
+			: bifang_witness_read(r->store, f->dir);
 	const char *known = NULL;
 	const char *newest = NULL;
 	int n = 0;
@@ -442,7 +456,7 @@ find_metadata(Recovery *r, Finding *f)
 	if (name == NULL)
 		return false;
 	path = psprintf("%s/metadata/%s", f->dir, name);
-	if (bf_ice_load(r->arena, path, NULL, &t, &err) != BF_OK)
+	if (bf_ice_load(r->arena, r->store, path, NULL, &t, &err) != BF_OK)
 	{
 		f->problem = psprintf("\"%s\": %s", bifang_shown(err.object), bifang_shown(err.text));
 		return false;
@@ -458,8 +472,9 @@ find_metadata(Recovery *r, Finding *f)
 								   "their old values again.")));
 	f->row.metadata_location = path;
 	f->row.uuid = f->mark.uuid;
+	f->offload_root = bifang_table_offload_root(t);
 	f->released = bf_ice_released(t->metadata);
-	f->plan = bifang_lake_open(CurrentMemoryContext, path)->plan;
+	f->plan = bifang_lake_open(CurrentMemoryContext, r->store, path)->plan;
 	return true;
 }
 
@@ -546,7 +561,7 @@ become_heir(const Recovery *r, Finding *f)
 		return;
 	}
 	m.heir = bifang_catalog_origin();
-	bifang_mark_write(f->dir, &m);
+	bifang_mark_write(r->store, f->dir, &m);
 }
 
 static void
@@ -622,7 +637,7 @@ recover_table(Recovery *r, const char *dir, const BifangMark *mark)
 	BifangLakeTable existing;
 
 	CHECK_FOR_INTERRUPTS();
-	Assert(dir[0] == '/' && is_left(mark, dir));
+	Assert(is_left(mark, dir));
 	bifang_catalog_visit_tables(has_uuid, &f);
 	if (f.row.id != 0)
 		return;
@@ -659,7 +674,7 @@ recover_table(Recovery *r, const char *dir, const BifangMark *mark)
 static bool
 is_left_ledger(const Recovery *r, const char *root, Live *live)
 {
-	if (bifang_mark_read(live->dir, &live->mark) == BIFANG_MARK_READ)
+	if (bifang_mark_read(r->store, live->dir, &live->mark) == BIFANG_MARK_READ)
 		return is_left(&live->mark, live->dir);
 	live->mark.uuid = bifang_mark_old_uuid(live->dir);
 	live->mark.origin = NULL;
@@ -669,7 +684,7 @@ is_left_ledger(const Recovery *r, const char *root, Live *live)
 static void
 collect_live(Recovery *r, const char *root)
 {
-	List *names = bifang_names_in(root);
+	List *names = bifang_names_in(r->listing, root);
 	ListCell *lc;
 
 	foreach (lc, names)
@@ -696,7 +711,7 @@ collect_all_live(Recovery *r)
 		collect_live(r, r->o.live_dir);
 		return;
 	}
-	names = bifang_names_in(root);
+	names = bifang_names_in(r->listing, root);
 	foreach (lc, names)
 		collect_live(r, psprintf("%s/%s", root, (char *) lfirst(lc)));
 }
@@ -728,9 +743,9 @@ typedef enum Turn
 } Turn;
 
 static Turn
-turn_of(const BifangMark *m, const char *dir)
+turn_of(const Recovery *r, const BifangMark *m, const char *dir)
 {
-	if (bifang_witness_says_dropped(dir))
+	if (bifang_witness_says_dropped(r->store, dir))
 		return DROPPED_TABLES;
 	return bifang_owner_was_here(m, dir) ? OWN_TABLES : TABLES_OF_OTHERS;
 }
@@ -738,7 +753,7 @@ turn_of(const BifangMark *m, const char *dir)
 static void
 recover_in(Recovery *r, const char *dir, int depth, Turn turn)
 {
-	List *names = bifang_names_in(dir);
+	List *names = bifang_names_in(r->listing, dir);
 	ListCell *lc;
 
 	foreach (lc, names)
@@ -747,13 +762,13 @@ recover_in(Recovery *r, const char *dir, int depth, Turn turn)
 		BifangMark mark;
 
 		CHECK_FOR_INTERRUPTS();
-		if (bifang_mark_read(path, &mark) != BIFANG_MARK_READ)
+		if (bifang_mark_read(r->store, path, &mark) != BIFANG_MARK_READ)
 		{
 			if (depth > 0)
 				recover_in(r, path, depth - 1, turn);
 		}
-		else if (is_left(&mark, path) && turn_of(&mark, path) == turn &&
-				 bifang_names_in(psprintf("%s/metadata", path)) != NIL)
+		else if (is_left(&mark, path) && turn_of(r, &mark, path) == turn &&
+				 bifang_names_in(r->listing, psprintf("%s/metadata", path)) != NIL)
 			recover_table(r, path, &mark);
 	}
 }
@@ -769,6 +784,8 @@ bifang_recover(PG_FUNCTION_ARGS)
 	bifang_server_argument("bifang.recover()", NameStr(*PG_GETARG_NAME(0)), &r.o);
 	bifang_options_check_write(&r.o);
 	r.arena = bifang_arena(CurrentMemoryContext, "recover", BIFANG_ARENA_MAX_METADATA);
+	r.store = bifang_store_of(&r.o);
+	r.listing = bifang_listing(r.store);
 	r.catalog = bifang_catalog_claim(&r.o);
 	bifang_recovery_begin();
 	collect_all_live(&r);

@@ -30,6 +30,7 @@
 #include "log/offload/gone.h"
 #include "log/ledger/live.h"
 #include "pg/catalog/cache.h"
+#include "pg/catalog/store/access.h"
 #include "pg/catalog/tail.h"
 #include "pg/gc/garbage.h"
 #include "pg/maintain/lake.h"
@@ -58,9 +59,10 @@ schema_is_gone(Repair *r, const BifangLedger *l, Snapshot snap, BfGoneList *gone
 	bool offloaded = l->state == BIFANG_LEDGER_OFFLOADED;
 	BfSchema *schema;
 	BfError err = {0};
-	BfStatus status = bf_exec_ledger_schema(
-		r->arena, offloaded ? BF_LEDGER_OFFLOAD : BF_LEDGER_LIVE,
-		offloaded ? l->offload_path : l->live_dir, bifang_ledger_tail(l, snap), &schema, &err);
+	BfStatus status =
+		bf_exec_ledger_schema(r->arena, offloaded ? BF_LEDGER_OFFLOAD : BF_LEDGER_LIVE,
+							  bifang_ledger_file_uncached(r->t.ice->location.store, l),
+							  bifang_ledger_tail(l, snap), &schema, &err);
 
 	if (status == BF_OK)
 		return false;
@@ -142,7 +144,10 @@ find_gone(Repair *r, const BifangLedger *l, Snapshot snap, BfGoneList *gone)
 	if (schema_is_gone(r, l, snap, gone))
 		return;
 	if (l->state == BIFANG_LEDGER_OFFLOADED)
-		BIFANG_CHECK(bf_offload_gone(r->arena, l->offload_path, l->end_entry, gone, &err), &err);
+		BIFANG_CHECK(bf_offload_gone(r->arena,
+									 bifang_ledger_file_uncached(r->t.ice->location.store, l),
+									 l->end_entry, gone, &err),
+					 &err);
 	else
 	{
 		if (l->files_entry > 0)
@@ -278,7 +283,9 @@ bifang_repair(PG_FUNCTION_ARGS)
 	(void) bifang_table_begin_work(relid, "bifang.repair()");
 	snap = RegisterSnapshot(bifang_work_snapshot());
 	bifang_table_open(relid, snap, CurrentMemoryContext, &r.t);
-	r.plan = bifang_lake_open(CurrentMemoryContext, r.t.row.metadata_location)->plan;
+	r.plan =
+		bifang_lake_open(CurrentMemoryContext, r.t.ice->location.store, r.t.row.metadata_location)
+			->plan;
 	ledgers = bifang_catalog_ledgers(r.t.row.id, snap);
 	UnregisterSnapshot(snap);
 	foreach (lc, ledgers)

@@ -34,7 +34,7 @@ backup_runs(void)
 bool
 bifang_backup_copies(const char *path)
 {
-	Assert(path[0] == '/');
+
 	return backup_runs() && bifang_in_data_directory(path);
 }
 

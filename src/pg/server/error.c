@@ -66,7 +66,7 @@ hint(const BfError *err)
 			"Directory \"bifang\" of the data directory, with all embedded tables, is "
 			"missing. After pg_upgrade copy, link or move it from the old data directory "
 			"before that one is deleted; then call bifang.adopt() in each database.");
-	if (err->code == BF_ERR_NOTFOUND && RecoveryInProgress())
+	if (err->code == BF_ERR_NOTFOUND && err->object[0] == '/' && RecoveryInProgress())
 		return errhint("Files are not in WAL. A standby reads a lake table where it shares the "
 					   "server's warehouse with the primary, and log_storage is wal.");
 	return 0;

@@ -13,6 +13,7 @@
 #include "pg/server/encoding.h"
 #include "pg/server/host_modes.h"
 #include "pg/server/remove.h"
+#include "store/uri.h"
 
 /* The directory itself may not exist yet. */
 static bool
@@ -28,7 +29,7 @@ will_be_in_data_directory(const char *dir)
 void
 bifang_file_mode_set(const char *dir, int mode)
 {
-	if (bifang_host_mode_of(dir, false) != mode)
+	if (!bf_is_uri(dir) && bifang_host_mode_of(dir, false) != mode)
 		bifang_host_mode_set(dir, mode == 0 || will_be_in_data_directory(dir) ? 0 : mode);
 }
 

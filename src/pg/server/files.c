@@ -3,16 +3,12 @@
  */
 #include "pg/server/files.h"
 
-#include <sys/stat.h>
-#include <unistd.h>
-
 #include "access/xact.h"
-#include "storage/fd.h"
 #include "utils/memutils.h"
 
-#include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
+#include "store/driver.h"
 
 /* Names --------------------------------------------------------------------------------------- */
 
@@ -66,6 +62,62 @@ bifang_local_path(const char *path, const char *what)
 					errhint("Write it as /dir/name or file:///dir/name.")));
 }
 
+/* Why it is no location in a store, as a DETAIL; NULL if it is one. */
+static const char *
+uri_problem(const char *uri)
+{
+	const char *authority = strstr(uri, "://") + 3;
+	size_t n = strcspn(authority, "/");
+	const char *at = memchr(authority, '@', n);
+
+	if (bf_store_scheme(bf_store_schemes, uri, strcspn(uri, ":")) == NULL)
+		return psprintf("Scheme \"%.*s\" is not supported.", (int) strcspn(uri, ":"), uri);
+	if (n == 0)
+		return "It names no bucket or host.";
+	if ((at != NULL && memchr(authority, ':', (size_t) (at - authority)) != NULL) ||
+		(pg_strncasecmp(uri, "http", 4) == 0 && (at != NULL || strchr(uri, '?') != NULL)))
+		return "A password, token or query cannot be part of it. Credentials belong in a user "
+			   "mapping.";
+	return strlen(uri) >= PATH_BYTES_MAX ? "It is too long." : NULL;
+}
+
+static bool
+is_remote(const char *path)
+{
+	return bf_is_uri(path) && strncmp(path, "file:", 5) != 0;
+}
+
+char *
+bifang_find_location(const char *path)
+{
+	char *copy;
+
+	if (!is_remote(path))
+		return bifang_find_local_path(path);
+	if (uri_problem(path) != NULL)
+		return NULL;
+	copy = pstrdup(path);
+	for (char *p = copy; *p != ':'; p++)
+		*p = (char) bf_ascii_lower(*p);
+	for (size_t n = strlen(copy); copy[n - 1] == '/'; n--)
+		copy[n - 1] = '\0';
+	return copy;
+}
+
+/* A refused URI is not repeated, because it may hold a secret. */
+char *
+bifang_location(const char *path, const char *what)
+{
+	if (!is_remote(path))
+		return bifang_local_path(path, what);
+	if (uri_problem(path) != NULL)
+		ereport(ERROR, (errcode(ERRCODE_FDW_INVALID_ATTRIBUTE_VALUE),
+						errmsg("%s is not a valid URI of a store", what),
+						errdetail("%s", uri_problem(path)),
+						errhint("Write it as s3://bucket/prefix, for example, or as /dir/name.")));
+	return bifang_find_location(path);
+}
+
 /* On abort ------------------------------------------------------------------------------------ */
 
 typedef struct OnAbort
@@ -82,8 +134,11 @@ static OnAbort *on_abort = NULL;
 void
 bifang_remove_on_abort(const char *path, int parents)
 {
-	OnAbort *o =
-		MemoryContextAlloc(TopTransactionContext, offsetof(OnAbort, path) + strlen(path) + 1);
+	OnAbort *o;
+
+	if (bf_is_uri(path))
+		return;
+	o = MemoryContextAlloc(TopTransactionContext, offsetof(OnAbort, path) + strlen(path) + 1);
 
 	o->subid = GetCurrentSubTransactionId();
 	/* So what a subtransaction has are always the first ones. */
@@ -134,35 +189,4 @@ bifang_on_abort_end_sub(SubTransactionId subid, SubTransactionId parent, bool ab
 	for (; abort && on_abort != NULL && on_abort->subid == subid; on_abort = on_abort->next)
 		remove_aborted(on_abort);
 	Assert(on_abort == NULL || on_abort->subid <= parent);
-}
-
-static bool
-has_magic_at(int fd, off_t position)
-{
-	char magic[4];
-
-	return pread(fd, magic, sizeof magic, position) == sizeof magic &&
-		   (memcmp(magic, "PAR1", 4) == 0 || memcmp(magic, "PARE", 4) == 0);
-}
-
-/* Either end is enough, so that a damaged Parquet file is reported by its reader. */
-bool
-bifang_has_parquet_magic(const char *path, int elevel)
-{
-	struct stat st;
-	bool found;
-	int fd;
-
-	if (stat(path, &st) != 0 || !S_ISREG(st.st_mode) || st.st_size < 4)
-		return false;
-	fd = OpenTransientFile(path, O_RDONLY | O_NONBLOCK | PG_BINARY);
-	if (fd < 0)
-	{
-		ereport(elevel, (errcode_for_file_access(),
-						 errmsg("could not open file \"%s\": %m", bifang_shown(path))));
-		return false;
-	}
-	found = has_magic_at(fd, 0) || has_magic_at(fd, st.st_size - 4);
-	(void) CloseTransientFile(fd);
-	return found;
 }

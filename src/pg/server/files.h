@@ -12,13 +12,15 @@ extern char *bifang_local_path(const char *path, const char *what);
 /* The same; NULL where that raises: other programs' rows name files too. */
 extern char *bifang_find_local_path(const char *path);
 
-/* Is it a regular file that begins or ends as Parquet files do? A file that cannot be read is
- * reported at `elevel`. */
-extern bool bifang_has_parquet_magic(const char *path, int elevel);
+/* As bifang_local_path, but a URI of a known store is allowed, too. It is returned with its scheme
+ * in lower case and without trailing slashes. */
+extern char *bifang_location(const char *path, const char *what);
+extern char *bifang_find_location(const char *path);
 
 /* A file that only the current (sub)transaction's rows name: removed when that aborts, and with it
  * its directory and the next `parents` ones above if nothing else is in them. Best effort: after a
- * crash it stays, as a file that nothing names. */
+ * crash it stays, as a file that nothing names. So does a file in a store, because an abort must
+ * not wait for the network. */
 extern void bifang_remove_on_abort(const char *path, int parents);
 /* For the transaction callbacks (write/ledger.c); raise nothing. */
 extern void bifang_on_abort_end(bool abort);

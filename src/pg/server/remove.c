@@ -11,9 +11,12 @@
 #include "miscadmin.h"
 #include "storage/fd.h"
 
+#include "base/map.h"
 #include "io/publish.h"
 #include "log/kafka/segment.h"
 #include "pg/server/host.h"
+#include "store/driver.h"
+#include "store/local/local.h"
 
 #define DEPTH_MAX 32
 #define UUID_CHARACTERS 36
@@ -27,14 +30,30 @@ id_of(const struct stat *st)
 	return (BifangFileId){(uint64) st->st_dev, (uint64) st->st_ino};
 }
 
+/* Two hashes of the name, whichever way its scheme is spelled. */
+static BifangFileId
+id_of_uri(const char *uri)
+{
+	size_t n = strcspn(uri, ":");
+	const BfStoreScheme *scheme = bf_store_scheme(bf_store_schemes, uri, n);
+	uint64 seed = scheme != NULL ? bf_hash(0, scheme->canonical, strlen(scheme->canonical))
+								 : bf_hash(0, uri, n);
+
+	return (BifangFileId){bf_hash(seed, uri + n, strlen(uri + n)),
+						  bf_hash(~seed, uri + n, strlen(uri + n))};
+}
+
 bool
 bifang_file_id(const char *path, BifangFileId *id)
 {
 	struct stat st;
 
-	if (stat(path, &st) != 0)
+	if (bf_is_uri(path))
+		*id = id_of_uri(path);
+	else if (stat(path, &st) == 0)
+		*id = id_of(&st);
+	else
 		return false;
-	*id = id_of(&st);
 	return true;
 }
 
@@ -67,7 +86,7 @@ same_mount(const char *a, const char *b)
 bool
 bifang_in_data_directory(const char *path)
 {
-	char *real = realpath(path, NULL);
+	char *real = bf_is_uri(path) ? NULL : realpath(path, NULL);
 	char *data = realpath(DataDir, NULL);
 	size_t n = data != NULL ? strlen(data) : 0;
 	bool inside = real != NULL && data != NULL && strncmp(real, data, n) == 0 && real[n] == '/' &&
@@ -157,6 +176,12 @@ is_table_name(const char *name, size_t len)
 			return true;
 	return strcmp(name, "version-hint.text") == 0 || strcmp(name, "_SUCCESS") == 0 ||
 		   strcmp(name, BIFANG_WITNESS_FILE) == 0 || strcmp(name, BIFANG_NEXT_WITNESS_FILE) == 0;
+}
+
+bool
+bifang_is_table_file(const char *name)
+{
+	return is_table_name(name, bifang_final_length(name));
 }
 
 static bool

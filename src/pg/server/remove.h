@@ -19,7 +19,8 @@ typedef struct BifangFileId
 	uint64 inode;
 } BifangFileId;
 
-/* Of what the path leads to, links followed; false: nothing is there. */
+/* Of what the path leads to, links followed; false: nothing is there. An object is identified by
+ * its URI, whether it exists or not. */
 extern bool bifang_file_id(const char *path, BifangFileId *id);
 /* One file by two names? By text when one of them isn't there. */
 extern bool bifang_same_file(const char *a, const char *b);
@@ -37,6 +38,8 @@ extern size_t bifang_final_length(const char *name);
 #define BIFANG_DATA_FILE_SUFFIX ".parquet"
 #define BIFANG_VECTOR_FILE_SUFFIX ".puffin"
 extern bool bifang_is_data_file(const char *name);
+/* Is it a name that we or other Iceberg writers give to a file of a table? */
+extern bool bifang_is_table_file(const char *name);
 
 /* What is ours and in no manifest has a name that Iceberg's search for orphan files passes over.
  * The old ones are those of version 0.1. */

@@ -13,6 +13,7 @@
 #include "kernels/kernels.h"
 #include "pg/server/host.h"
 #include "scan/position.h"
+#include "store/test/test.h"
 #include "vec/pred.h"
 #include "pg/server/version.h"
 
@@ -37,6 +38,9 @@ int bifang_footer_cache_kb;
 int bifang_page_cache_kb;
 int bifang_predicate_cache_kb;
 int bifang_shared_page_cache_kb;
+int bifang_store_prefetch_kb;
+char *bifang_test_store;
+char *bifang_test_store_faults;
 int bifang_remote_fetch_kb;
 int bifang_rescan_kb;
 int bifang_garbage_grace_s;
@@ -119,6 +123,15 @@ typedef struct Setting
 #define ROWS(variable) \
 	.kb = &(variable), .least = 0, .most = INT_MAX, .plain = true, .administered = true
 #define PRUNES(variable, bit) .flag = &(variable), .on = true, .prune = (bit)
+
+static bool
+check_test_faults(char **value, void **extra, GucSource source)
+{
+	BfStoreFaults faults;
+
+	GUC_check_errdetail("The items are latency=MS, down, fail=N, lose=N and stall=N.");
+	return bf_store_test_faults(*value, &faults);
+}
 
 static void
 assign_simd(bool value, void *extra)
@@ -262,6 +275,14 @@ static const Setting settings[] = {
 	 "Sets the memory of each backend for decompressed pages of scans that stopped early.",
 	 "Only files whose footers are cached are covered. 0 disables the cache.",
 	 KB(bifang_page_cache_kb, 16384, 0, MAX_KILOBYTES)},
+	{"bifang.store_prefetch",
+	 "Sets the memory of each backend for bytes that are fetched from a store ahead of their use.",
+	 "0 disables prefetching.", KB(bifang_store_prefetch_kb, 131072, 0, MAX_KILOBYTES)},
+	{"bifang.test_store", "Sets the directory that holds the buckets of bifang-test:// locations.",
+	 "This store is for tests only.", TEXT(bifang_test_store, NULL), .administered = true},
+	{"bifang.test_store_faults", "Sets the delays and failures of bifang-test:// locations.",
+	 "This store is for tests only.", TEXT(bifang_test_store_faults, check_test_faults),
+	 .administered = true},
 	{"bifang.predicate_cache",
 	 "Sets the shared memory that remembers which row ranges did not match a condition.",
 	 "0 disables the cache. The size at its first use stays until the server restarts.",

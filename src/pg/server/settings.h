@@ -47,6 +47,10 @@ extern int bifang_footer_cache_kb;	 /* bifang.footer_cache: footers of Parquet f
 extern int bifang_page_cache_kb;	 /* bifang.page_cache: their pages */
 extern int bifang_rescan_kb;		 /* bifang.rescan_memory: rows of scans that run again */
 
+extern int bifang_store_prefetch_kb; /* bifang.store_prefetch: bytes fetched ahead of a reader */
+extern char *bifang_test_store;		 /* bifang.test_store: see store/test/test.h */
+extern char *bifang_test_store_faults;
+
 /* bifang.remote_fetch_size */
 extern int bifang_remote_fetch_kb;
 

@@ -232,4 +232,13 @@ bifang_wait_event(uint32 *known, const char *name)
 #define bifang_owns_relation(relid, roleid) pg_class_ownercheck(relid, roleid)
 #endif
 
+/* Privilege checks were renamed in 16. */
+#if PG_VERSION_NUM >= 160000
+#define bifang_may_use_server(server, role) \
+	(object_aclcheck(ForeignServerRelationId, (server), (role), ACL_USAGE) == ACLCHECK_OK)
+#else
+#define bifang_may_use_server(server, role) \
+	(pg_foreign_server_aclcheck((server), (role), ACL_USAGE) == ACLCHECK_OK)
+#endif
+
 #endif

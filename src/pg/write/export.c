@@ -18,6 +18,7 @@
 #include "utils/memutils.h"
 
 #include "parquet/write/writer.h"
+#include "pg/catalog/store/access.h"
 #include "pg/convert/in.h"
 #include "pg/convert/typemap.h"
 #include "pg/server/encoding.h"
@@ -77,11 +78,14 @@ refuse_existing(const char *path)
 }
 
 static void
-check_target(const char *path, bool overwrite)
+check_target(BfStore *store, const char *path, bool overwrite)
 {
 	struct stat st;
 
-	if (lstat(path, &st) != 0)
+	if (bf_is_uri(path) && !overwrite &&
+		bifang_store_stat(store, path).file.kind != BF_PATH_MISSING)
+		refuse_existing(path);
+	if (bf_is_uri(path) || lstat(path, &st) != 0)
 		return;
 	if (!S_ISREG(st.st_mode))
 		ereport(ERROR, (errcode(ERRCODE_WRONG_OBJECT_TYPE),
@@ -117,10 +121,10 @@ describe(Export *e, TupleDesc desc)
 }
 
 static BfStatus
-begin_file(Export *e, const char *path, BfError *err)
+begin_file(Export *e, BfStore *store, const char *path, BfStoreCreate how, BfError *err)
 {
 	BF_TRY(bf_batch_new(e->arena, e->schema.fields, e->schema.n_fields, &e->batch, err));
-	BF_TRY(bf_publish_begin(e->arena, path, &e->file, err));
+	BF_TRY(bf_publish_open(e->arena, store, path, how, &e->file, err));
 	return bf_parquet_writer_new(e->arena, bf_output_publish(e->file), &e->schema, &e->options,
 								 &e->writer, err);
 }
@@ -204,13 +208,14 @@ Datum
 bifang_export_parquet(PG_FUNCTION_ARGS)
 {
 	const char *path =
-		bifang_to_utf8(bifang_local_path(text_to_cstring(PG_GETARG_TEXT_PP(1)), "path"));
+		bifang_to_utf8(bifang_location(text_to_cstring(PG_GETARG_TEXT_PP(1)), "path"));
 	const char *dir = pnstrdup(path, (Size) (strrchr(path, '/') - path) + 1);
 	const char *hidden =
 		psprintf("%s.export-%08x", dir, (unsigned) pg_prng_uint32(&pg_global_prng_state));
 	bool overwrite = PG_GETARG_BOOL(2);
 	Export e = {.options = bf_parquet_write_defaults};
 	BfError err = {0};
+	BfStore *store;
 	Portal portal;
 	int64 rows;
 
@@ -220,7 +225,8 @@ bifang_export_parquet(PG_FUNCTION_ARGS)
 						errdetail("Only roles with privileges of the \"pg_write_server_files\" "
 								  "role may write to a file.")));
 	e.options.codec = codec_named(text_to_cstring(PG_GETARG_TEXT_PP(3)));
-	check_target(path, overwrite);
+	store = bifang_store_of_argument(path);
+	check_target(store, path, overwrite);
 	SPI_connect();
 	e.arena = bifang_arena(CurrentMemoryContext, "export", ARENA_BYTES_MAX);
 	e.bytes = bifang_arena(CurrentMemoryContext, "export strings", ARENA_BYTES_MAX);
@@ -229,11 +235,15 @@ bifang_export_parquet(PG_FUNCTION_ARGS)
 							 NULL, NULL, false);
 	PinPortal(portal);
 	describe(&e, portal->tupDesc);
-	BIFANG_CHECK(begin_file(&e, hidden, &err), &err);
+	BIFANG_CHECK(begin_file(&e, store, store != NULL ? path : hidden,
+							store != NULL && overwrite ? BF_STORE_REPLACE : BF_STORE_IF_ABSENT,
+							&err),
+				 &err);
 	rows = write_rows(&e, portal);
 	UnpinPortal(portal);
 	SPI_cursor_close(portal);
-	move_into_place(hidden, dir, path, overwrite);
+	if (store == NULL)
+		move_into_place(hidden, dir, path, overwrite);
 	SPI_finish();
 	PG_RETURN_INT64(rows);
 }

@@ -157,7 +157,7 @@ claim_ledger(const BifangTarget *target, int64 ledger_id)
 	{
 		BifangMark ours = bifang_mark_ours(target->table_uuid, target->ns, target->table);
 
-		bifang_owner_claim(l->live_dir, &ours);
+		bifang_owner_claim(NULL, l->live_dir, &ours);
 	}
 	if (good && !bifang_recent_is_unchanged(l))
 		bifang_catalog_sign_ledger(ledger_id);
@@ -176,8 +176,8 @@ make_directory(const BifangTarget *target, const char *dir)
 	const BifangMark mark = bifang_mark_ours(target->table_uuid, target->ns, target->table);
 	const char *owner = bifang_mark_text(&mark);
 	BfError err = {0};
-	BfStatus status =
-		bf_publish_bytes(arena, psprintf("%s/" BIFANG_OWNER_FILE, dir), owner, strlen(owner), &err);
+	BfStatus status = bf_publish_bytes(arena, NULL, psprintf("%s/" BIFANG_OWNER_FILE, dir), owner,
+									   strlen(owner), &err);
 
 	/* Whose it is comes first: a directory that doesn't say so holds no rows. */
 	if (status == BF_OK)
@@ -543,7 +543,7 @@ bifang_writer_settle(const BifangTarget *target, const BifangLedger *seen)
 	if (w == NULL)
 	{
 		/* What was copied from another database stays as that has it. */
-		if (bifang_owner_of(seen->live_dir, seen->table_uuid) != BIFANG_OWNER_OURS)
+		if (bifang_owner_of(NULL, seen->live_dir, seen->table_uuid) != BIFANG_OWNER_OURS)
 			return false;
 		l = claim_ledger(target, seen->id);
 		if (l == NULL)

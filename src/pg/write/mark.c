@@ -12,13 +12,13 @@
 #include "utils/memutils.h"
 
 #include "base/ascii.h"
-#include "io/publish.h"
 #include "io/source.h"
 #include "pg/catalog/identity.h"
 #include "pg/catalog/ledgers.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
+#include "pg/storage/storage.h"
 
 #define MARK_BYTES_MAX 8192
 
@@ -113,22 +113,16 @@ bifang_mark_rename(const char *dir)
 }
 
 void
-bifang_mark_write(const char *dir, const BifangMark *m)
+bifang_mark_write(BfStore *store, const char *dir, const BifangMark *m)
 {
-	const BfHost *host = bifang_host();
-	BfArena *arena = bifang_arena(CurrentMemoryContext, "mark", BIFANG_ARENA_MAX_METADATA);
-	char *path = psprintf("%s/" BIFANG_OWNER_FILE, dir);
-	char *text = bifang_mark_text(m);
-	BfPathInfo info;
-	BfError err = {0};
-
-	BIFANG_CHECK(host->stat(host, dir, &info, &err), &err);
-	if (info.kind == BF_PATH_DIR)
+	if (!bf_is_uri(dir))
 	{
+		if (bifang_store_stat(NULL, dir).file.kind != BF_PATH_DIR)
+			return;
 		bifang_mark_rename(dir);
-		BIFANG_CHECK(bf_publish_replace(arena, path, text, strlen(text), &err), &err);
 	}
-	bifang_arena_free(arena);
+	(void) bifang_store_put(store, psprintf("%s/" BIFANG_OWNER_FILE, dir), bifang_mark_text(m),
+							BF_STORE_REPLACE);
 }
 
 /* Numbers ------------------------------------------------------------------------------------- */
@@ -160,12 +154,8 @@ bifang_mark_last_ledger(void)
 void
 bifang_mark_set_last_ledger(int64 id)
 {
-	BfArena *arena = bifang_arena(CurrentMemoryContext, "last", BIFANG_ARENA_MAX_METADATA);
-	char *text = psprintf(INT64_FORMAT "\n", id);
-	BfError err = {0};
-
-	BIFANG_CHECK(bf_publish_replace(arena, last_ledger_path(), text, strlen(text), &err), &err);
-	bifang_arena_free(arena);
+	(void) bifang_store_put(NULL, last_ledger_path(), psprintf(INT64_FORMAT "\n", id),
+							BF_STORE_REPLACE);
 }
 
 /* Reading ------------------------------------------------------------------------------------- */
@@ -243,37 +233,38 @@ take_line(BifangMark *m, const char *line)
 
 /* It may be renamed between the first two tries. */
 static BfStatus
-read_bytes(BfArena *a, const char *dir, BfView *bytes, BfError *err)
+read_bytes(BfArena *a, BfStore *store, const char *dir, BfView *bytes, BfError *err)
 {
 	static const char *const names[] = {BIFANG_OWNER_FILE, BIFANG_OLD_OWNER_FILE,
 										BIFANG_OWNER_FILE};
 	BfStatus status = BF_ERR_NOTFOUND;
+	int n = bf_is_uri(dir) ? 1 : (int) lengthof(names);
 
-	for (int i = 0; status == BF_ERR_NOTFOUND && i < (int) lengthof(names); i++)
+	for (int i = 0; status == BF_ERR_NOTFOUND && i < n; i++)
 	{
 		bf_error_clear(err);
-		status = bf_source_read_all(a, psprintf("%s/%s", dir, names[i]), MARK_BYTES_MAX, NULL,
-									bytes, err);
+		status = bf_source_read_file(a, bf_file_ref(store, psprintf("%s/%s", dir, names[i])),
+									 MARK_BYTES_MAX, NULL, bytes, err);
 	}
 	return status;
 }
 
 BifangMarkState
-bifang_mark_read(const char *dir, BifangMark *out)
+bifang_mark_read(BfStore *store, const char *dir, BifangMark *out)
 {
 	BfArena *arena = bifang_arena(CurrentMemoryContext, "mark", BIFANG_ARENA_MAX_METADATA);
 	char *text = NULL;
 	char *line;
 	BfError err = {0};
 	BfView bytes;
-	BfStatus status = read_bytes(arena, dir, &bytes, &err);
+	BfStatus status = read_bytes(arena, store, dir, &bytes, &err);
 
 	*out = (BifangMark){
 		.catalog_id = "", .ns = "", .name = "", .end = {.entry = -1}, .lost = "", .metadata = ""};
 	if (status == BF_OK)
 		text = pnstrdup((const char *) bytes.ptr, bytes.len);
 	bifang_arena_free(arena);
-	if (status == BF_ERR_CANCEL)
+	if (status == BF_ERR_CANCEL || (bf_is_uri(dir) && status != BF_OK && status != BF_ERR_NOTFOUND))
 		bifang_report(&err);
 	if (status != BF_OK)
 		return status == BF_ERR_NOTFOUND ? BIFANG_MARK_NONE : BIFANG_MARK_UNREADABLE;
@@ -294,7 +285,7 @@ bifang_mark_old_uuid(const char *dir)
 	const char *uuid = NULL;
 	BfError err = {0};
 	BfView bytes;
-	BfStatus status = read_bytes(arena, dir, &bytes, &err);
+	BfStatus status = read_bytes(arena, NULL, dir, &bytes, &err);
 
 	if (status == BF_OK && bytes.len > 0 && memchr(bytes.ptr, '\n', bytes.len) == NULL)
 		uuid = pnstrdup((const char *) bytes.ptr, bytes.len);

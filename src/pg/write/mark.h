@@ -22,7 +22,7 @@
  *   heir <system identifier>/<oid of the database>
  *
  * Lines of the second kind may be missing, in files of older versions, and others may come: readers
- * pass over what they don't know. Written as a whole by rename, durable. Version 0.1 called it
+ * pass over what they don't know. Written as a whole, durable. Version 0.1 called it
  * `table`, which is read too, and renamed by the first who claims the directory.
  */
 #ifndef BIFANG_PG_WRITE_MARK_H
@@ -32,6 +32,7 @@
 
 #include "log/ledger/writer.h"
 #include "pg/server/remove.h"
+#include "store/store.h"
 
 typedef struct BifangMark
 {
@@ -63,14 +64,15 @@ typedef enum BifangMarkState
 	BIFANG_MARK_UNREADABLE /* there may be one */
 } BifangMarkState;
 
-/* Strings are palloc'd. */
-extern BifangMarkState bifang_mark_read(const char *dir, BifangMark *out);
+/* Strings are palloc'd. `store` may be NULL for a local directory. If a store does not answer, this
+ * raises: taking that for another owner would let a copy of the cluster write as a guest. */
+extern BifangMarkState bifang_mark_read(BfStore *store, const char *dir, BifangMark *out);
 /* A mark of this database; strings are borrowed. */
 extern BifangMark bifang_mark_ours(const char *uuid, const char *ns, const char *name);
 /* The file's text; palloc'd. */
 extern char *bifang_mark_text(const BifangMark *m);
 /* In place of what is there. A directory that isn't there is left so. */
-extern void bifang_mark_write(const char *dir, const BifangMark *m);
+extern void bifang_mark_write(BfStore *store, const char *dir, const BifangMark *m);
 /* In a ledger's directory of version 0.1 the mark is just the table's uuid. NULL: there is no such.
  */
 extern const char *bifang_mark_old_uuid(const char *dir);

@@ -12,6 +12,7 @@
 #include "pg/catalog/ledgers.h"
 #include "pg/server/host.h"
 #include "pg/server/remove.h"
+#include "pg/storage/storage.h"
 
 bool
 bifang_owner_was_here(const BifangMark *m, const char *dir)
@@ -32,11 +33,11 @@ bifang_owner_by(const BifangMark *m, const char *dir, const char *table_uuid)
 }
 
 BifangOwner
-bifang_owner_of(const char *dir, const char *table_uuid)
+bifang_owner_of(BfStore *store, const char *dir, const char *table_uuid)
 {
 	BifangMark m;
 
-	switch (bifang_mark_read(dir, &m))
+	switch (bifang_mark_read(store, dir, &m))
 	{
 		case BIFANG_MARK_NONE: return BIFANG_OWNER_NONE;
 		case BIFANG_MARK_UNREADABLE: return BIFANG_OWNER_OTHER;
@@ -83,7 +84,7 @@ bool
 bifang_owner_has_directory(const BifangLedger *l)
 {
 	return strcmp(l->origin, bifang_catalog_origin()) == 0 &&
-		   (!l->in_wal || bifang_owner_of(l->live_dir, l->table_uuid) == BIFANG_OWNER_OURS);
+		   (!l->in_wal || bifang_owner_of(NULL, l->live_dir, l->table_uuid) == BIFANG_OWNER_OURS);
 }
 
 static void
@@ -117,7 +118,8 @@ mark_info(const char *dir, BfPathInfo *info)
 	char path[MAXPGPATH];
 	BfError err = {0};
 
-	return snprintf(path, sizeof path, "%s/" BIFANG_OWNER_FILE, dir) < (int) sizeof path &&
+	return !bf_is_uri(dir) &&
+		   snprintf(path, sizeof path, "%s/" BIFANG_OWNER_FILE, dir) < (int) sizeof path &&
 		   host->stat(host, path, info, &err) == BF_OK && info->kind == BF_PATH_FILE;
 }
 
@@ -130,21 +132,28 @@ is_known(const char *dir)
 }
 
 void
-bifang_owner_claim(const char *dir, const BifangMark *ours)
+bifang_owner_claim(BfStore *store, const char *dir, const BifangMark *ours)
 {
 	BfPathInfo before;
 	bool stated;
 	BifangMark m;
 	BifangMarkState state;
 
-	Assert(dir[0] == '/');
 	if (is_known(dir))
 		return;
 	stated = mark_info(dir, &before);
-	state = bifang_mark_read(dir, &m);
-	if (state == BIFANG_MARK_NONE)
+	state = bifang_mark_read(store, dir, &m);
+	if (state == BIFANG_MARK_NONE && bf_is_uri(dir))
 	{
-		bifang_mark_write(dir, ours);
+		/* Of two that claim it at once, one wins. */
+		if (bifang_store_put(store, psprintf("%s/" BIFANG_OWNER_FILE, dir), bifang_mark_text(ours),
+							 BF_STORE_IF_ABSENT))
+			return;
+		state = bifang_mark_read(store, dir, &m);
+	}
+	else if (state == BIFANG_MARK_NONE)
+	{
+		bifang_mark_write(store, dir, ours);
 		return;
 	}
 	switch (state == BIFANG_MARK_READ ? bifang_owner_by(&m, dir, NULL) : BIFANG_OWNER_OTHER)
@@ -152,10 +161,10 @@ bifang_owner_claim(const char *dir, const BifangMark *ours)
 		case BIFANG_OWNER_OURS:
 			/* Its catalog was to be dropped and was not: what it said then is not so any more. */
 			if (bifang_mark_has_left(&m))
-				bifang_mark_write(dir, ours);
-			else if (!stated)
+				bifang_mark_write(store, dir, ours);
+			else if (!stated && !bf_is_uri(dir))
 				bifang_mark_rename(dir);
-			else if (strlen(dir) < sizeof known.dir)
+			else if (stated && strlen(dir) < sizeof known.dir)
 			{
 				strlcpy(known.dir, dir, sizeof known.dir);
 				known.mark = before;

@@ -27,7 +27,7 @@ typedef enum BifangOwner
 } BifangOwner;
 
 /* table_uuid NULL: whatever the table. */
-extern BifangOwner bifang_owner_of(const char *dir, const char *table_uuid);
+extern BifangOwner bifang_owner_of(BfStore *store, const char *dir, const char *table_uuid);
 /* By a mark that was read. */
 extern BifangOwner bifang_owner_by(const BifangMark *m, const char *dir, const char *table_uuid);
 /* Is it of this database in this copy of the cluster, whichever catalog that had then? */
@@ -45,6 +45,6 @@ extern bool bifang_owner_has_directory(const BifangLedger *l);
 extern void bifang_owner_refuse_copy(const char *dir);
 /* Before bytes in a known directory are changed: raises when it belongs to somebody else, with a
  * hint how to take it over. One that nobody has marked is marked as ours. */
-extern void bifang_owner_claim(const char *dir, const BifangMark *ours);
+extern void bifang_owner_claim(BfStore *store, const char *dir, const BifangMark *ours);
 
 #endif

@@ -15,8 +15,10 @@
 
 #include "pg/catalog/cache.h"
 #include "pg/catalog/rows.h"
+#include "pg/catalog/store/access.h"
 #include "pg/server/encoding.h"
 #include "pg/server/file_mode.h"
+#include "pg/server/files.h"
 #include "pg/server/remove.h"
 #include "pg/server/version.h"
 #include "pg/write/owner.h"
@@ -79,7 +81,8 @@ find_row(const BifangOptions *o, Snapshot snap, BifangLakeTable *row)
 static void
 open_row(MemoryContext cxt, BifangTable *out)
 {
-	out->ice = bifang_lake_table(cxt, out->row.metadata_location);
+	out->ice =
+		bifang_lake_table(cxt, bifang_store_of_owner(&out->options), out->row.metadata_location);
 	out->uuid = out->ice->metadata->uuid;
 	if (out->uuid[0] == '\0')
 		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
@@ -141,8 +144,8 @@ refuse_old_schema(const BifangTable *t)
 	find_row(&t->options, snap, &now);
 	UnregisterSnapshot(snap);
 	if (strcmp(now.metadata_location, t->row.metadata_location) != 0 &&
-		bifang_lake_table(CurrentMemoryContext, now.metadata_location)->schema->schema_id !=
-			t->ice->schema->schema_id)
+		bifang_lake_table(CurrentMemoryContext, t->ice->location.store, now.metadata_location)
+				->schema->schema_id != t->ice->schema->schema_id)
 		bifang_rows_refuse();
 }
 
@@ -197,7 +200,7 @@ bifang_table_open_locked(BifangTable *out, BifangTableLock mode, MemoryContext c
 bool
 bifang_table_is_own(const BfIceTable *t)
 {
-	BifangOwner owner = bifang_owner_of(t->location.found, t->metadata->uuid);
+	BifangOwner owner = bifang_owner_of(t->location.store, t->location.found, t->metadata->uuid);
 	const char *origin;
 
 	if (owner != BIFANG_OWNER_NONE)
@@ -206,11 +209,42 @@ bifang_table_is_own(const BfIceTable *t)
 	return origin != NULL && strcmp(origin, bifang_catalog_origin()) == 0;
 }
 
+const char *
+bifang_table_offload_root(const BfIceTable *t)
+{
+	const char *property = bf_ice_property(t->metadata, BIFANG_OFFLOAD_PROPERTY);
+
+	return property != NULL ? bifang_find_location(property) : NULL;
+}
+
+void
+bifang_table_mark_offload_root(const BfIceTable *t, const BifangMark *ours)
+{
+	const char *root = bifang_table_offload_root(t);
+	const char *path = root != NULL ? psprintf("%s/" BIFANG_OWNER_FILE, root) : NULL;
+
+	if (path != NULL &&
+		bifang_store_put(t->location.store, path, bifang_mark_text(ours), BF_STORE_IF_ABSENT))
+		bifang_remove_on_abort(path, 1);
+}
+
+/* Whoever writes the table can write the property, so only the marker there proves anything. */
+static const char *
+own_offload_root(const BfIceTable *t)
+{
+	const char *root = bifang_table_offload_root(t);
+
+	return root != NULL &&
+				   bifang_owner_of(t->location.store, root, t->metadata->uuid) == BIFANG_OWNER_OURS
+			   ? root
+			   : t->location.found;
+}
+
 char *
 bifang_table_offload_dir(const BfIceTable *t)
 {
 	BifangMark m;
-	BifangMarkState state = bifang_mark_read(t->location.found, &m);
+	BifangMarkState state = bifang_mark_read(t->location.store, t->location.found, &m);
 	char *sub;
 
 	/* Where guests put theirs the owner would never look for it again. */
@@ -222,7 +256,7 @@ bifang_table_offload_dir(const BfIceTable *t)
 	if (state == BIFANG_MARK_READ
 			? bifang_owner_by(&m, t->location.found, t->metadata->uuid) == BIFANG_OWNER_OURS
 			: bifang_table_is_own(t))
-		return psprintf("%s/" BIFANG_OFFLOAD_DIR, t->location.found);
+		return psprintf("%s/" BIFANG_OFFLOAD_DIR, own_offload_root(t));
 	sub = pstrdup(bifang_catalog_origin());
 	*strchr(sub, '/') = '-';
 	return psprintf("%s/" BIFANG_OFFLOAD_DIR "/%s", t->location.found, sub);
@@ -231,20 +265,20 @@ bifang_table_offload_dir(const BfIceTable *t)
 bool
 bifang_table_may_remove(const BfIceTable *t, const char *metadata_path)
 {
-	return lies_around(t, metadata_path) &&
-		   bifang_owner_of(t->location.found, t->metadata->uuid) == BIFANG_OWNER_OURS;
+	return lies_around(t, metadata_path) && bifang_owner_of(t->location.store, t->location.found,
+															t->metadata->uuid) == BIFANG_OWNER_OURS;
 }
 
 void
 bifang_table_claim(const BfIceTable *t, const BifangLakeTable *row)
 {
-	BifangOwner owner = bifang_owner_of(t->location.found, t->metadata->uuid);
+	BifangOwner owner = bifang_owner_of(t->location.store, t->location.found, t->metadata->uuid);
 	BifangMark ours = bifang_mark_ours(t->metadata->uuid, row->ns, row->name);
 
 	if (!lies_around(t, row->metadata_location) || owner == BIFANG_OWNER_OTHER ||
 		(owner == BIFANG_OWNER_NONE && !bifang_table_is_own(t)))
 		return;
-	bifang_owner_claim(t->location.found, &ours);
+	bifang_owner_claim(t->location.store, t->location.found, &ours);
 }
 
 void
@@ -253,7 +287,6 @@ bifang_table_check_write(const BifangOptions *o, const BfIceTable *t, Oid role, 
 	const char *dir = t->location.found;
 	size_t n = strlen(o->warehouse);
 
-	Assert(dir[0] == '/' && o->warehouse[0] == '/');
 	if ((strncmp(dir, o->warehouse, n) == 0 && dir[n] == '/') ||
 		has_privs_of_role(role, ROLE_PG_WRITE_SERVER_FILES))
 		return;

@@ -10,6 +10,7 @@
 #include "pg/catalog/catalog.h"
 #include "pg/write/ledger.h"
 #include "pg/write/locks.h"
+#include "pg/write/mark.h"
 
 typedef struct BifangTable
 {
@@ -37,6 +38,12 @@ extern void bifang_table_check_managed(const BifangOptions *o, const char *verb)
 #define BIFANG_ORIGIN_PROPERTY "bifang.origin"
 extern bool bifang_table_is_own(const BfIceTable *t);
 extern char *bifang_table_offload_dir(const BfIceTable *t);
+
+/* A table that was made under the option offload_location has a second directory, with a marker and
+ * its offload files. NULL: the property names none. */
+#define BIFANG_OFFLOAD_PROPERTY "bifang.offload-location"
+extern const char *bifang_table_offload_root(const BfIceTable *t);
+extern void bifang_table_mark_offload_root(const BfIceTable *t, const BifangMark *ours);
 
 /* May files in the table's directory go? It lies around its metadata, not merely where that says,
  * and was marked as ours. */

@@ -4,6 +4,9 @@
 #include "pg/write/witness.h"
 
 #include "access/xact.h"
+#include "access/xlog.h"
+#include "access/xloginsert.h"
+#include "catalog/pg_control.h"
 #include "common/string.h"
 #include "utils/memutils.h"
 
@@ -15,6 +18,8 @@
 #include "pg/write/owner.h"
 
 #define DROPPED "\ndropped"
+/* The reason of a queued row; the table's uuid, a space and the text follow. */
+#define QUEUED "commit marker "
 
 typedef struct Due
 {
@@ -27,6 +32,7 @@ typedef struct Due
 
 /* In TopTransactionContext, oldest first. */
 static List *due = NIL;
+static bool moved_in_store = false;	  /* a pointer to a store is not committed yet */
 static const char *first_left = NULL; /* in TopTransactionContext */
 
 static char *
@@ -34,23 +40,29 @@ table_dir_of(const char *metadata_path)
 {
 	char *dir = pstrdup(metadata_path);
 
-	Assert(dir[0] == '/');
-	get_parent_directory(dir);
-	get_parent_directory(dir);
+	for (int i = 0; i < 2 && strrchr(dir, '/') > dir; i++)
+		*strrchr(dir, '/') = '\0';
 	return dir;
 }
 
+static char *
+path_in(const char *table_dir)
+{
+	return psprintf("%s/metadata/" BIFANG_WITNESS_FILE, table_dir);
+}
+
 static const char *
-read_text(const char *table_dir)
+read_text(BfStore *store, const char *table_dir)
 {
 	BfArena *arena = bifang_arena(CurrentMemoryContext, "witness", BIFANG_ARENA_MAX_METADATA);
-	const char *path = psprintf("%s/metadata/" BIFANG_WITNESS_FILE, table_dir);
+	const char *path = path_in(table_dir);
 	const char *text = "";
 	BfError err = {0};
 	BfView bytes;
-	BfStatus status = bf_source_read_all(arena, path, MAXPGPATH, NULL, &bytes, &err);
+	BfStatus status =
+		bf_source_read_file(arena, bf_file_ref(store, path), MAXPGPATH, NULL, &bytes, &err);
 
-	if (status == BF_ERR_CANCEL)
+	if (status == BF_ERR_CANCEL || (status == BF_ERR_IO && bf_is_uri(path)))
 		bifang_report(&err);
 	if (status == BF_OK && bytes.len > 0)
 		text = pnstrdup((const char *) bytes.ptr, bytes.len);
@@ -64,7 +76,13 @@ say_at_commit(const char *table_uuid, const char *table_dir, const char *text)
 	MemoryContext old;
 	Due *d;
 
-	if (table_uuid == NULL || bifang_owner_of(table_dir, table_uuid) != BIFANG_OWNER_OURS)
+	if (table_uuid != NULL && bf_is_uri(table_dir))
+	{
+		bifang_catalog_insert_garbage(path_in(table_dir), false,
+									  psprintf(QUEUED "%s %s", table_uuid, text));
+		return;
+	}
+	if (table_uuid == NULL || bifang_owner_of(NULL, table_dir, table_uuid) != BIFANG_OWNER_OURS)
 		return;
 	old = MemoryContextSwitchTo(TopTransactionContext);
 	d = palloc(sizeof *d);
@@ -80,7 +98,10 @@ say_at_commit(const char *table_uuid, const char *table_dir, const char *text)
 void
 bifang_witness(const char *table_uuid, const char *metadata_path)
 {
-	say_at_commit(table_uuid, table_dir_of(metadata_path), strrchr(metadata_path, '/') + 1);
+	if (bf_is_uri(metadata_path))
+		moved_in_store = true;
+	else
+		say_at_commit(table_uuid, table_dir_of(metadata_path), strrchr(metadata_path, '/') + 1);
 }
 
 bool
@@ -100,13 +121,56 @@ bifang_pointer_first_left(void)
 	return first_left;
 }
 
+/* A record of its own, because the insert position can lie behind a page header that is not
+ * written yet. */
+static void
+flush_wal(void)
+{
+	char nothing = 0;
+
+	XLogBeginInsert();
+	XLogRegisterData(&nothing, 1);
+	XLogFlush(XLogInsert(RM_XLOG_ID, XLOG_NOOP));
+}
+
+/* What the text says was committed, but perhaps with synchronous_commit off. */
+static void
+say_now(BfStore *store, const char *table_uuid, const char *table_dir, const char *text)
+{
+	if (table_uuid == NULL || bifang_owner_of(store, table_dir, table_uuid) != BIFANG_OWNER_OURS)
+		return;
+	flush_wal();
+	(void) bifang_store_put(store, path_in(table_dir), text, BF_STORE_REPLACE);
+}
+
 void
-bifang_witness_catch_up(const BifangLakeTable *row)
+bifang_witness_catch_up(BfStore *store, const BifangLakeTable *row)
 {
 	const char *path = row->metadata_location;
+	const char *name = strrchr(path, '/') + 1;
 
-	if (strcmp(read_text(table_dir_of(path)), strrchr(path, '/') + 1) != 0)
+	if (strcmp(read_text(store, table_dir_of(path)), name) == 0)
+		return;
+	if (!bf_is_uri(path))
 		bifang_witness(row->uuid, path);
+	else if (!moved_in_store)
+		say_now(store, row->uuid, table_dir_of(path), name);
+}
+
+bool
+bifang_witness_is_queued(const BifangGarbage *g)
+{
+	return strncmp(g->reason, QUEUED, strlen(QUEUED)) == 0 &&
+		   strchr(g->reason + strlen(QUEUED), ' ') != NULL;
+}
+
+void
+bifang_witness_write_queued(BfStore *store, const BifangGarbage *g)
+{
+	const char *uuid = g->reason + strlen(QUEUED);
+	size_t n = strcspn(uuid, " ");
+
+	say_now(store, pnstrdup(uuid, n), table_dir_of(g->path), uuid + n + 1);
 }
 
 void
@@ -123,27 +187,36 @@ bifang_witness_purge(const char *table_uuid, const char *table_dir)
 }
 
 const char *
-bifang_witness_read(const char *table_dir)
+bifang_witness_read(BfStore *store, const char *table_dir)
 {
-	const char *text = read_text(table_dir);
+	const char *text = read_text(store, table_dir);
 
 	return pnstrdup(text, strcspn(text, "\n"));
 }
 
 bool
-bifang_witness_says_dropped(const char *table_dir)
+bifang_witness_says_dropped(BfStore *store, const char *table_dir)
 {
-	return strstr(read_text(table_dir), DROPPED) != NULL;
+	return strstr(read_text(store, table_dir), DROPPED) != NULL;
 }
 
 void
-bifang_witness_doubt(const char *offload_path)
+bifang_witness_doubt(BfStore *store, const char *offload_path)
 {
 	const BfHost *host = bifang_host();
-	MemoryContext old = MemoryContextSwitchTo(TopTransactionContext);
-	Due *d = palloc0(sizeof *d);
+	MemoryContext old;
+	Due *d;
 	BfError err = {0};
 	int file;
+
+	if (bf_is_uri(offload_path))
+	{
+		(void) bifang_store_put(store, psprintf("%s" BIFANG_DOUBT_SUFFIX, offload_path), "",
+								BF_STORE_IF_ABSENT);
+		return;
+	}
+	old = MemoryContextSwitchTo(TopTransactionContext);
+	d = palloc0(sizeof *d);
 
 	d->subid = GetCurrentSubTransactionId();
 	d->dir = pnstrdup(offload_path, (Size) (strrchr(offload_path, '/') - offload_path));
@@ -158,29 +231,26 @@ bifang_witness_doubt(const char *offload_path)
 }
 
 bool
-bifang_witness_doubts(const char *offload_path)
+bifang_witness_doubts(BfStore *store, const char *offload_path)
 {
-	BifangFileId id;
-
-	return bifang_file_id(psprintf("%s" BIFANG_DOUBT_SUFFIX, offload_path), &id);
-}
-
-static BfStatus
-find_doubt(void *arg, const char *name, BfPathKind kind, BfError *err)
-{
-	*(bool *) arg |= pg_str_endswith(name, BIFANG_DOUBT_SUFFIX);
-	return BF_OK;
+	return bifang_store_stat(store, psprintf("%s" BIFANG_DOUBT_SUFFIX, offload_path)).file.kind !=
+		   BF_PATH_MISSING;
 }
 
 bool
-bifang_witness_doubts_any(const char *table_dir)
+bifang_witness_doubts_any(BfStore *store, const char *table_dir)
 {
-	const BfHost *host = bifang_host();
-	const char *dir = psprintf("%s/" BIFANG_OFFLOAD_DIR, table_dir);
 	BfError err = {0};
-	bool found = false;
+	List *names;
+	ListCell *lc;
 
-	return host->list(host, dir, find_doubt, &found, &err) == BF_OK && found;
+	if (bifang_listing_read(bifang_listing(store), psprintf("%s/" BIFANG_OFFLOAD_DIR, table_dir),
+							false, &names, &err) != BF_OK)
+		return false;
+	foreach (lc, names)
+		if (pg_str_endswith(lfirst(lc), BIFANG_DOUBT_SUFFIX))
+			return true;
+	return false;
 }
 
 static BfStatus
@@ -231,6 +301,7 @@ bifang_witness_end(bool committed)
 
 	due = NIL;
 	first_left = NULL;
+	moved_in_store = false;
 	foreach (lc, all)
 	{
 		const Due *d = lfirst(lc);

@@ -83,7 +83,7 @@ local_create(BfArena *a, BfStore *store, const BfUri *uri, BfStoreCreate how, vo
 	Writer *w;
 
 	(void) store;
-	BF_NEVER(err, slash[1] == '\0');
+	BF_NEVER(err, path[0] != '/' || slash[1] == '\0');
 	BF_NEW(a, w, 1, err);
 	w->host = bf_arena_host(a);
 	w->path = path;

@@ -35,7 +35,7 @@ $remote->safe_psql('postgres', qq{
 	INSERT INTO public.iceberg_tables VALUES ('spark', 'shop', 'orders', 'file://$orders/v2.metadata.json', NULL, 'TABLE'),
 		('spark', 'shop', 'older', '$orders/v2.metadata.json', NULL, NULL),
 		('spark', 'shop', 'a_view', '$orders/v2.metadata.json', NULL, 'VIEW'),
-		('spark', 'shop', 'far', 's3://bucket/far/metadata/v1.metadata.json', NULL, 'TABLE'),
+		('spark', 'shop', 'far', 'oss://bucket/far/metadata/v1.metadata.json', NULL, 'TABLE'),
 		('spark', 'shop', 'gone', '$orders/v99.metadata.json', NULL, 'TABLE'),
 		('spark', 'shop', 'hollow', NULL, NULL, 'TABLE'),
 		('spark', 'ärger', 'Größe"n', '$orders/v3.metadata.json', NULL, 'TABLE'),
@@ -81,7 +81,7 @@ sub left_open { return $remote->safe_psql('postgres', "SELECT count(*) FROM pg_s
 
 my $err = failure('CREATE SCHEMA one; IMPORT FOREIGN SCHEMA shop FROM SERVER v1 INTO one');
 is(in("SELECT string_agg(relname, ' ' ORDER BY relname) FROM pg_class WHERE relnamespace = 'one'::regnamespace"), 'older orders', 'V1: tables, but no view, are imported');
-like($err, qr/WARNING.*table "far" is left out: its metadata is not a local file: "s3:/, 'what is elsewhere is named');
+like($err, qr/WARNING.*table "far" is left out: its metadata is not a local file: "oss:/, 'what is elsewhere is named');
 like($err, qr/WARNING.*table "gone" is left out/, 'what is missing, too');
 like($err, qr/WARNING.*table "hollow" is left out/, 'and what has no metadata');
 in('CREATE SCHEMA zero; IMPORT FOREIGN SCHEMA "shop.eu" FROM SERVER v0 INTO zero');
@@ -103,7 +103,7 @@ in(q{CREATE FOREIGN TABLE hand (order_id bigint) SERVER v1 OPTIONS (namespace 's
 like(in(q{SELECT attfdwoptions FROM pg_attribute WHERE attrelid = 'hand'::regclass AND attnum = 1}), qr/field_id=1/, 'columns are bound at creation');
 like(failure(q{CREATE FOREIGN TABLE new (id int) SERVER v1 OPTIONS (namespace 'shop')}), qr/^ERROR:  HV00R: lake table "shop.new" does not exist/m, 'a table is never made there');
 like(failure(q{CREATE FOREIGN TABLE v (id int) SERVER v1 OPTIONS (namespace 'shop', "table" 'a_view')}), qr/^ERROR:  42809: "shop.a_view" in catalog "spark" of server "v1" is not a table/m, 'a view is none');
-like(failure(q{CREATE FOREIGN TABLE f (id int) SERVER v1 OPTIONS (namespace 'shop', "table" 'far')}), qr/^ERROR:  0A000: metadata of lake table "shop.far" is not a local file: "s3:/m, 'elsewhere');
+like(failure(q{CREATE FOREIGN TABLE f (id int) SERVER v1 OPTIONS (namespace 'shop', "table" 'far')}), qr/^ERROR:  0A000: metadata of lake table "shop.far" is not a local file: "oss:/m, 'elsewhere');
 like(failure(q{INSERT INTO hand VALUES (1)}), qr/^ERROR:  \w+: cannot insert into foreign table "hand"|does not allow inserts/m, 'read only: INSERT');
 like(failure(q{SELECT bifang.commit('hand')}), qr/^ERROR:  0A000: .*\nDETAIL:  Its catalog is in another database and is read-only\.$/m, 'read only: commit');
 like(failure(q{SELECT bifang.create_table('v1', 'shop', 'x', 'id int')}), qr/^ERROR:  0A000: catalog of server "v1" is in another database/m, 'read only: create_table');
@@ -112,14 +112,14 @@ is(in("SELECT count(*) FROM bifang.snapshots('hand')"), '1', 'functions that loo
 
 # Elsewhere, by a map ---------------------------------------------------------------------------------------------
 
-$remote->safe_psql('postgres', "UPDATE iceberg_tables SET metadata_location = 's3://bucket/orders/metadata/v3.metadata.json' WHERE table_name = 'far'");
+$remote->safe_psql('postgres', "UPDATE iceberg_tables SET metadata_location = 'oss://bucket/orders/metadata/v3.metadata.json' WHERE table_name = 'far'");
 (my $dir = $orders) =~ s/\/orders\/metadata$//;
-in("ALTER SERVER v1 OPTIONS (ADD location_map 's3://bucket=$dir')");
+in("ALTER SERVER v1 OPTIONS (ADD location_map 'oss://bucket=$dir')");
 like(failure('CREATE SCHEMA mapped; IMPORT FOREIGN SCHEMA shop FROM SERVER v1 INTO mapped'), qr/"gone" is left out/, 'IMPORT with a map');
 is(in('SELECT count(*) FROM mapped.far'), '80000', 'what the map says is read');
 is(in('SELECT count(*) FROM mapped.orders'), '40000', 'and what it does not speak of');
 in('ALTER SERVER v1 OPTIONS (DROP location_map)');
-like(failure('SELECT count(*) FROM mapped.far'), qr/^ERROR:  0A000: metadata of lake table "shop.far" is not a local file: "s3:.*\nHINT:  Use option "location_map"/m, 'without it no more');
+like(failure('SELECT count(*) FROM mapped.far'), qr/^ERROR:  0A000: metadata of lake table "shop.far" is not a local file: "oss:.*\nHINT:  Use option "location_map"/m, 'without it no more');
 
 # One pointer per statement, or per transaction ------------------------------------------------------------------
 

@@ -59,7 +59,8 @@ typedef struct Optimize
 static BifangPass
 begin_pass(const Optimize *o)
 {
-	const BifangLake *lake = bifang_lake_open(CurrentMemoryContext, o->metadata_path);
+	const BifangLake *lake =
+		bifang_lake_open(CurrentMemoryContext, o->t.ice->location.store, o->metadata_path);
 
 	return (BifangPass){
 		.arena = o->arena,
@@ -155,7 +156,7 @@ commit_files(Optimize *o)
 	if (p->n_done == 0)
 		return true;
 	bifang_progress_phase(BIFANG_PHASE_METADATA);
-	lake = bifang_lake_open(CurrentMemoryContext, o->metadata_path);
+	lake = bifang_lake_open(CurrentMemoryContext, o->t.ice->location.store, o->metadata_path);
 	status = bf_ice_commit_compacted(o->arena, lake->table, lake->plan, p->files, p->n_files,
 									 p->done, p->n_done, &o->metadata_path, &o->snapshot_id, &err);
 	if (status == BF_ERR_CONFLICT)

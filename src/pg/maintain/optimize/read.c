@@ -11,6 +11,7 @@
 #include "exec/read/ledger_reader.h"
 #include "exec/read/lineage.h"
 #include "exec/read/parquet_reader.h"
+#include "pg/catalog/store/access.h"
 #include "pg/catalog/tail.h"
 #include "pg/scan/source/location.h"
 
@@ -23,14 +24,14 @@ open_ledger(const BifangPass *p, const BifangInput *input, BfArena *a, const BfP
 
 	Assert(input->ranges.n > 0 && !p->layout.lineage);
 	return bf_exec_ledger_reader(a, offloaded ? BF_LEDGER_OFFLOAD : BF_LEDGER_LIVE,
-								 offloaded ? l->offload_path : l->live_dir,
+								 bifang_ledger_file(p->lake->table->location.store, l),
 								 bifang_ledger_tail(l, p->snap), &input->ranges, columns, NULL, out,
 								 err);
 }
 
 static BfStatus
-open_data_file(const BfIceDataFile *f, BfArena *a, const BfProjection *columns, BfReader **out,
-			   BfError *err)
+open_data_file(const BfIceTable *t, const BfIceDataFile *f, BfArena *a, const BfProjection *columns,
+			   BfReader **out, BfError *err)
 {
 	const BfRowClaim says = {.n = f->record_count};
 	BfConstants *constants;
@@ -40,11 +41,12 @@ open_data_file(const BfIceDataFile *f, BfArena *a, const BfProjection *columns, 
 	*constants = (BfConstants){f->n_constants, f->constant_ids, f->constants};
 	if (f->format == BF_ICE_FORMAT_AVRO)
 	{
-		BF_TRY(bf_exec_avro_reader(a, f->path, columns, constants, NULL, out, err));
+		BF_TRY(bf_exec_avro_reader(a, bf_ice_file(t, f->path, f->file_size), columns, constants,
+								   NULL, out, err));
 		return bf_counted_reader(a, *out, says, out, err);
 	}
 	Assert(f->format == BF_ICE_FORMAT_PARQUET);
-	BF_TRY(bf_exec_parquet_open(a, f->path, NULL, &file, err));
+	BF_TRY(bf_exec_parquet_open(a, bf_ice_file(t, f->path, f->file_size), NULL, &file, err));
 	BF_TRY(bf_counted_check("file", f->path, bf_parquet_n_rows(file), says, err));
 	bf_parquet_verify_checksums(file, true);
 	return bf_exec_parquet_reader_over(a, file, columns, constants, 0, -1, NULL, out, err);
@@ -67,7 +69,7 @@ bifang_pass_read(const BifangPass *p, const BifangInput *input, BfArena *a, BfRe
 	if (f->logical)
 		BF_TRY(open_ledger(p, input, a, bf_filter_projection(filter), out, err));
 	else
-		BF_TRY(open_data_file(f, a, bf_filter_projection(filter), out, err));
+		BF_TRY(open_data_file(p->lake->table, f, a, bf_filter_projection(filter), out, err));
 	BF_TRY(bf_filter_reader(a, filter, *out, out, err));
 	if (!p->layout.lineage || f->first_row_id < 0)
 		return BF_OK;

@@ -17,6 +17,7 @@
 #include "pg/server/host.h"
 #include "pg/server/progress.h"
 #include "pg/server/remove.h"
+#include "pg/storage/storage.h"
 
 /* Where the rows of a partition go. */
 typedef struct Output
@@ -124,16 +125,14 @@ add_file(BifangPass *p, const BifangInput *input, const BfDataFile *file)
 void
 bifang_pass_take_back(BifangPass *p, int n)
 {
-	const BfHost *host = bifang_host();
-	BfError err = {0};
-
 	while (p->n_files > n)
 	{
 		const BfIceNewFile *f = &p->files[--p->n_files];
 
 		p->rows -= f->record_count;
 		p->bytes -= f->file_size;
-		BIFANG_CHECK(host->unlink(host, f->path, &err), &err);
+		bifang_store_remove(p->lake->table->location.store,
+							list_make1(unconstify(char *, f->path)));
 	}
 	Assert(p->rows >= 0 && p->bytes >= 0);
 }
@@ -221,6 +220,7 @@ write_partition(BifangPass *p, const BifangInput *inputs, int n)
 	const BfDataFilesWhat what = {.schema = p->layout.columns.schema,
 								  .parquet = &p->layout.parquet,
 								  .target_bytes = p->target_bytes,
+								  .store = p->lake->table->location.store,
 								  .name = next_name,
 								  .arg = &o};
 	const int first_done = p->n_done;

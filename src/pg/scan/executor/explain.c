@@ -207,6 +207,19 @@ explain_read(const BifangScan *s, ExplainState *es)
 }
 
 static void
+explain_store(const BifangCounters *n, ExplainState *es)
+{
+	const BifangExplainCounter store[] = {
+		{"requests", n->store.requests},	 {"bytes", n->store.bytes},
+		{"retries", n->store.retries},		 {"waits", n->store.waits},
+		{"cache hits", n->store.cache_hits}, {"cache bytes", n->store.cache_bytes},
+	};
+
+	if (n->store.requests > 0 || n->store.cache_hits > 0)
+		bifang_explain_counters("Store", store, lengthof(store), es);
+}
+
+static void
 explain_caches(const BifangCounters *n, ExplainState *es)
 {
 	const BifangExplainCounter found[] = {
@@ -258,6 +271,7 @@ bifangExplainForeignScan(ForeignScanState *node, ExplainState *es)
 	{
 		explain_pieces(node, n->scan, es);
 		explain_read(n->scan, es);
+		explain_store(&n->scan->count, es);
 		explain_caches(&n->scan->count, es);
 		explain_sieve(n, es);
 	}

@@ -146,7 +146,7 @@ bifangInitializeWorkerForeignScan(ForeignScanState *node, shm_toc *toc, void *co
 
 	(void) toc;
 	Assert(n->scan->work == NULL && shared->n_pins > 0);
-	bifang_options_check_read(&n->scan->options);
+	bifang_scan_take_store(n->scan);
 	n->scan->work =
 		bifang_worklist_join(n->scan->cxt, &n->scan->options, node->ss.ps.state->es_snapshot,
 							 (BfView){shared->pins, shared->n_pins});
@@ -164,6 +164,7 @@ bifangShutdownForeignScan(ForeignScanState *node)
 
 	if (shared == NULL)
 		return;
+	bifang_scan_count_store(n->scan);
 	if (IsParallelWorker())
 	{
 		SpinLockAcquire(&shared->mutex);

@@ -152,7 +152,8 @@ file_of(const BfScanUnit *u)
 	return info;
 }
 
-/* Each piece opens its file anew, and somebody may replace a plain one meanwhile. */
+/* Each piece opens its file anew, and somebody may replace a plain one meanwhile. A store checks
+ * the version itself. */
 static void
 check_same_file(const BifangCrew *c, const BfScanUnit *u)
 {
@@ -170,7 +171,7 @@ open_next(BifangCrew *c)
 	BifangScan *s = c->scan;
 	bool backwards = s->pred.bound.last_first;
 	BfScanUnit *u = &c->list.units[backwards ? c->list.n_units - 1 - c->n_opened : c->n_opened];
-	bool may_change = u->pieces > 1 && u->file == NULL;
+	bool may_change = u->pieces > 1 && u->file == NULL && !bf_is_uri(u->path);
 	Slot *slot = slot_at(c, c->n_opened);
 
 	if (may_change && u->piece == (backwards ? u->pieces - 1 : 0))

@@ -112,6 +112,8 @@ static BfDeleteSource
 source_of(BifangDeleteSet *s, const BfIceDeleteFile *f)
 {
 	BfDeleteSource source = {.path = f->path,
+							 .store = s->table->location.store,
+							 .file_size = f->file_size,
 							 .avro = f->avro,
 							 .sequence = f->sequence_number,
 							 .scope = BF_DELETE_SCOPE_OWN,

@@ -31,7 +31,7 @@ bifang_known_field(BifangKnown *k, BifangKnownColumn *c, const BfField *field)
 }
 
 const BfParquetFile *
-bifang_known_footer(const char *path, int64 size)
+bifang_known_footer(const BfStore *store, const char *path, int64 size)
 {
-	return bf_footer_peek(bifang_footer_cache(), path, size);
+	return bf_footer_peek(bifang_footer_cache(), store, path, size);
 }

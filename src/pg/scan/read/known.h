@@ -40,6 +40,6 @@ typedef struct BifangKnown
 /* Begins the column's summary, of a field that stays; the first one counts. */
 extern void bifang_known_field(BifangKnown *k, BifangKnownColumn *c, const BfField *field);
 /* The footer of a file that is in the cache; valid until the cache changes. NULL = it is not. */
-extern const BfParquetFile *bifang_known_footer(const char *path, int64 size);
+extern const BfParquetFile *bifang_known_footer(const BfStore *store, const char *path, int64 size);
 
 #endif

@@ -8,6 +8,7 @@
 #include "miscadmin.h"
 #include "utils/memutils.h"
 
+#include "pg/catalog/store/access.h"
 #include "pg/scan/read/kind.h"
 #include "pg/scan/read/unit.h"
 #include "pg/server/host.h"
@@ -39,6 +40,7 @@ bifang_scan_new(MemoryContext cxt, Relation rel, List *attrs, BifangPushdown *pu
 		s->options = *options;
 	else
 		bifang_options_get(s->relid, &s->options);
+	s->options.store = NULL;
 	s->cols.n = list_length(attrs);
 	s->cols.list = palloc0((Size) s->cols.n * sizeof *s->cols.list);
 	foreach (lc, attrs)
@@ -74,6 +76,28 @@ take_analyzed(const BifangScan *s, BfScanPins *pins)
 				rows * (double) pins->sources[i].bytes / (double) bytes, (double) INT64_MAX / 2));
 }
 
+void
+bifang_scan_take_store(BifangScan *s)
+{
+	bifang_options_check_read(&s->options);
+	s->options.store = bifang_store_copy(s->cxt, bifang_store_of(&s->options));
+}
+
+void
+bifang_scan_count_store(BifangScan *s)
+{
+	BfStoreCounters *c = s->options.store != NULL ? &s->options.store->counters : NULL;
+
+	if (c == NULL)
+		return;
+	s->count.store.requests += atomic_exchange(&c->requests, 0);
+	s->count.store.retries += atomic_exchange(&c->retries, 0);
+	s->count.store.bytes += atomic_exchange(&c->bytes_fetched, 0);
+	s->count.store.cache_hits += atomic_exchange(&c->cache_hits, 0);
+	s->count.store.cache_bytes += atomic_exchange(&c->cache_bytes, 0);
+	s->count.store.waits += atomic_exchange(&c->waits, 0);
+}
+
 BifangWorklist *
 bifang_scan_pin(BifangScan *s, Snapshot snapshot)
 {
@@ -81,7 +105,7 @@ bifang_scan_pin(BifangScan *s, Snapshot snapshot)
 	{
 		MemoryContext old = MemoryContextSwitchTo(s->cxt);
 
-		bifang_options_check_read(&s->options);
+		bifang_scan_take_store(s);
 		s->work = bifang_worklist_open(s->cxt, &s->options, snapshot);
 		if (s->estimate && s->work->kind->look != NULL)
 			s->work->kind->look(s->work, s->relid);
@@ -172,6 +196,7 @@ bifang_scan_stop(BifangScan *s)
 		bifang_crew_end(s->crew);
 	s->crew = NULL;
 	close_unit(s);
+	bifang_scan_count_store(s);
 }
 
 void

@@ -78,6 +78,15 @@ typedef struct BifangCounters
 	BfKeepCounters keep;
 	struct
 	{
+		int64 requests;
+		int64 retries;
+		int64 bytes;
+		int64 cache_hits;
+		int64 cache_bytes;
+		int64 waits;
+	} store;
+	struct
+	{
 		int64 by_filter;
 		int64 by_join;
 		int64 by_limit;
@@ -238,6 +247,10 @@ extern bool bifang_scan_next_slice(BifangScan *s);
 extern void bifang_scan_narrow_batch(BifangScan *s, const BfFeed *f);
 /* The worklist, made and planned if it is not. */
 extern BifangWorklist *bifang_scan_work(BifangScan *s, Snapshot snapshot);
+/* Before a worklist is made: checks the rights, and gives the scan a store that counts for it. */
+extern void bifang_scan_take_store(BifangScan *s);
+/* Moves what that store has counted into s->count. */
+extern void bifang_scan_count_store(BifangScan *s);
 /* The worklist, pinned but perhaps not planned. */
 extern BifangWorklist *bifang_scan_pin(BifangScan *s, Snapshot snapshot);
 

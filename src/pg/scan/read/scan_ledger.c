@@ -73,8 +73,8 @@ bifang_scan_read_ledger(BifangScan *s, BfArena *a, const BfScanUnit *u, BfFilter
 	s->open.for_thread &= tail == NULL;
 	bf_error_clear(&err);
 	BIFANG_CHECK(bf_exec_ledger_reader_where(
-					 a, u->tier == BF_SCAN_OFFLOAD ? BF_LEDGER_OFFLOAD : BF_LEDGER_LIVE, u->path,
-					 tail, &u->ranges, bf_filter_projection(f),
+					 a, u->tier == BF_SCAN_OFFLOAD ? BF_LEDGER_OFFLOAD : BF_LEDGER_LIVE,
+					 bifang_unit_file(s->work, u), tail, &u->ranges, bf_filter_projection(f),
 					 where_of(s, a, u, f, &where) ? &where : NULL, &s->open.count->log, &ledger,
 					 &err),
 				 &err);

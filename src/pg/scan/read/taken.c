@@ -183,6 +183,7 @@ bifang_read_ledger_vector(BfArena *a, const BfIceTable *t, const BfIceLedgerVect
 						  BfError *err)
 {
 	BfDeleteSource source = {.kind = BF_DELETE_VECTOR,
+							 .store = t->location.store,
 							 .offset = BF_DELETE_VECTOR_OFFSET,
 							 .length = v->length,
 							 .record_count = v->rows};

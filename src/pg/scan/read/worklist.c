@@ -5,6 +5,7 @@
 
 #include "utils/memutils.h"
 
+#include "pg/catalog/store/access.h"
 #include "pg/scan/read/kind.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
@@ -16,6 +17,7 @@ new_worklist(MemoryContext cxt, const BifangOptions *o)
 
 	w->kind = bifang_kind_of(o);
 	w->cxt = cxt;
+	w->store = bifang_store_of(o);
 	w->schema = w->kind->schema;
 	return w;
 }
@@ -97,4 +99,14 @@ bifang_worklist_plan(BifangWorklist *w, const BfPred *pred, uint32 prune, BfScan
 	w->kind->plan(w, prune);
 	Assert(adds_up(&w->list));
 	MemoryContextSwitchTo(old);
+}
+
+BfFileRef
+bifang_unit_file(const BifangWorklist *w, const BfScanUnit *u)
+{
+	if (u->source != NULL)
+		return bifang_source_file(w, u->source);
+	if (!w->kind->format.lake)
+		return bf_file_ref(w->store, u->path);
+	return bf_file_ref_immutable(w->store, u->path, u->file != NULL ? u->file->file_size : 0);
 }

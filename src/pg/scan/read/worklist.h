@@ -26,7 +26,8 @@ typedef struct BifangWorklist
 {
 	const struct BifangKind *kind;
 	MemoryContext cxt;
-	Snapshot snap; /* under which it was pinned, while its query runs */
+	BfStore *store; /* of the user who reads */
+	Snapshot snap;	/* under which it was pinned, while its query runs */
 	/* Pinned. */
 	BfScanPins *pins;
 	const BfSchema *schema; /* columns; NULL: each unit has its own, found by name */
@@ -65,6 +66,19 @@ bifang_worklist_fields(const BifangWorklist *w)
 {
 	return w->schema == NULL ? 0 : w->schema->n_fields;
 }
+
+/* A file without metadata, as it was pinned. */
+static inline BfFileRef
+bifang_source_file(const BifangWorklist *w, const BfScanSource *source)
+{
+	return (BfFileRef){.store = w->store,
+					   .uri = source->path,
+					   .size = bf_is_uri(source->path) ? source->bytes : BF_STORE_SIZE_UNKNOWN,
+					   .version = source->version};
+}
+
+/* The file of a unit; of a live ledger, its directory. */
+extern BfFileRef bifang_unit_file(const BifangWorklist *w, const BfScanUnit *u);
 
 static inline const char *
 bifang_unit_tier(const BifangWorklist *w, const BfScanUnit *u)

@@ -1,41 +1,38 @@
 /*
- * pg/scan/source/location.c: which local files a location names; see location.h.
+ * pg/scan/source/location.c: which files a location names; see location.h.
  */
 #include "pg/scan/source/location.h"
 
 #include "catalog/pg_authid.h"
+#include "common/string.h"
 #include "lib/stringinfo.h"
 #include "miscadmin.h"
 #include "utils/acl.h"
 
 #include "base/ascii.h"
+#include "io/identity.h"
 #include "pg/catalog/options.h"
 #include "pg/scan/source/walk.h"
 #include "pg/server/encoding.h"
-#include "pg/server/error.h"
-#include "pg/server/files.h"
-#include "pg/server/host.h"
 #include "pg/server/pins.h"
 
-typedef struct DirFiles
+static List *
+files_ending_in(BifangListing *listing, const char *dir, const char *suffix)
 {
-	const char *dir;
-	const char *suffix;
-	List *paths;
-} DirFiles;
+	List *paths = NIL;
+	ListCell *lc;
 
-static BfStatus
-add_file(void *arg, const char *name, BfPathKind kind, BfError *err)
-{
-	DirFiles *d = arg;
-	size_t n = strlen(name);
-	size_t k = strlen(d->suffix);
+	foreach (lc, bifang_names_in(listing, dir))
+	{
+		const char *name = lfirst(lc);
+		char *path = psprintf("%s/%s", dir, name);
 
-	(void) err;
-	if (kind == BF_PATH_FILE && n > k && name[0] != '.' && name[0] != '_' &&
-		strcmp(name + n - k, d->suffix) == 0)
-		d->paths = lappend(d->paths, psprintf("%s/%s", d->dir, name));
-	return BF_OK;
+		if (name[0] != '.' && name[0] != '_' && strlen(name) > strlen(suffix) &&
+			pg_str_endswith(name, suffix) &&
+			bifang_listing_stat(listing, path).kind == BF_PATH_FILE)
+			paths = lappend(paths, path);
+	}
+	return paths;
 }
 
 const char *
@@ -46,37 +43,31 @@ bifang_base_name(const char *path)
 	return slash == NULL ? path : slash + 1;
 }
 
+/* A store is not asked whether a key has a star in it, which would cost every pattern two requests.
+ */
 BfPathKind
-bifang_path_kind(const char *path)
+bifang_path_kind(BifangListing *listing, const char *path)
 {
-	BfPathInfo info;
-	BfError err;
-
-	bf_error_clear(&err);
-	BIFANG_CHECK(bifang_host()->stat(bifang_host(), path, &info, &err), &err);
-	return info.kind;
+	if (bf_is_uri(path) && strchr(path, '*') != NULL &&
+		bifang_listing_file(listing, path).size == BF_STORE_SIZE_UNKNOWN &&
+		!bifang_listing_knows_directory(listing, path))
+		return BF_PATH_MISSING;
+	return bifang_listing_stat(listing, path).kind;
 }
 
 /* A name that exists as it stands is no pattern, whatever characters it has. */
 List *
-bifang_expand_location(const char *location, const char *suffix, int elevel)
+bifang_expand_location(BifangListing *listing, const char *location, const char *suffix, int elevel)
 {
-	BfPathKind kind = bifang_path_kind(location);
+	BfPathKind kind = bifang_path_kind(listing, location);
 	List *paths;
 
 	if (kind == BF_PATH_DIR && suffix != NULL)
-	{
-		DirFiles d = {location, suffix, NIL};
-		BfError err;
-
-		bf_error_clear(&err);
-		BIFANG_CHECK(bifang_host()->list(bifang_host(), location, add_file, &d, &err), &err);
-		paths = d.paths;
-	}
+		paths = files_ending_in(listing, location, suffix);
 	else if (kind != BF_PATH_MISSING)
 		paths = list_make1(pstrdup(location));
 	else
-		paths = bifang_walk_pattern(location, false, elevel);
+		paths = bifang_walk_pattern(listing, location, false, elevel);
 	if (paths == NIL && kind == BF_PATH_DIR)
 		ereport(ERROR, (errcode(ERRCODE_UNDEFINED_FILE), errmsg("directory \"%s\" has no *%s files",
 																bifang_shown(location), suffix)));
@@ -87,11 +78,11 @@ bifang_expand_location(const char *location, const char *suffix, int elevel)
 }
 
 List *
-bifang_location_entries(const char *location, int elevel)
+bifang_location_entries(BifangListing *listing, const char *location, int elevel)
 {
-	BfPathKind kind = bifang_path_kind(location);
-	List *paths = kind == BF_PATH_DIR		? bifang_walk_directory(location, elevel)
-				  : kind == BF_PATH_MISSING ? bifang_walk_pattern(location, true, elevel)
+	BfPathKind kind = bifang_path_kind(listing, location);
+	List *paths = kind == BF_PATH_DIR		? bifang_walk_directory(listing, location, elevel)
+				  : kind == BF_PATH_MISSING ? bifang_walk_pattern(listing, location, true, elevel)
 											: list_make1(pstrdup(location));
 
 	if (paths == NIL && kind == BF_PATH_DIR)
@@ -103,11 +94,12 @@ bifang_location_entries(const char *location, int elevel)
 }
 
 List *
-bifang_expand_tree(const char *location, int elevel)
+bifang_expand_tree(BifangListing *listing, const char *location, int elevel)
 {
-	List *paths = bifang_walk_trees(bifang_path_kind(location) == BF_PATH_DIR
+	List *paths = bifang_walk_trees(listing,
+									bifang_path_kind(listing, location) == BF_PATH_DIR
 										? list_make1(pstrdup(location))
-										: bifang_location_entries(location, elevel),
+										: bifang_location_entries(listing, location, elevel),
 									elevel);
 
 	if (paths == NIL)
@@ -116,14 +108,14 @@ bifang_expand_tree(const char *location, int elevel)
 }
 
 bool
-bifang_counts_as_parquet(const char *location, const char *path)
+bifang_counts_as_parquet(const char *location, BfFileRef file)
 {
-	const char *extension = strrchr(path, '.');
+	const char *extension = strrchr(file.uri, '.');
 
 	CHECK_FOR_INTERRUPTS();
-	return strcmp(location, path) == 0 ||
+	return strcmp(location, file.uri) == 0 ||
 		   (extension != NULL && bf_ascii_same(extension, ".parquet")) ||
-		   bifang_has_parquet_magic(path, ERROR);
+		   bifang_has_parquet_magic(file, ERROR);
 }
 
 void
@@ -146,14 +138,14 @@ bifang_report_not_parquet(const char *location, List *skipped, bool nothing_else
 }
 
 List *
-bifang_parquet_files_among(const char *location, List *paths)
+bifang_parquet_files_among(BifangListing *listing, const char *location, List *paths)
 {
 	List *files = NIL;
 	List *skipped = NIL;
 	ListCell *lc;
 
 	foreach (lc, paths)
-		if (bifang_counts_as_parquet(location, lfirst(lc)))
+		if (bifang_counts_as_parquet(location, bifang_listing_file(listing, lfirst(lc))))
 			files = lappend(files, lfirst(lc));
 		else
 			skipped = lappend(skipped, lfirst(lc));
@@ -162,58 +154,83 @@ bifang_parquet_files_among(const char *location, List *paths)
 }
 
 List *
-bifang_require_parquet_files(const char *location, List *paths)
+bifang_require_parquet_files(BifangListing *listing, const char *location, List *paths)
 {
-	List *files = bifang_parquet_files_among(location, paths);
+	List *files = bifang_parquet_files_among(listing, location, paths);
 
 	bifang_report_not_parquet(location, NIL, files == NIL);
 	return files;
 }
 
-/* Returns NIL if nothing is pinned under the key. */
-static List *
-pinned_paths(Snapshot snap, const char *key)
-{
-	List *paths = NIL;
-	Size n;
-	const char *pin = bifang_pin_get(snap, key, &n);
+/* ---- pins: of each file its path, size and version, as three texts ---- */
 
-	for (const char *p = pin; pin != NULL && p < pin + n; p += strlen(p) + 1)
-		paths = lappend(paths, pstrdup(p));
-	return paths;
+static char *
+pin_key(const BfStore *store, const char *location, const char *what)
+{
+	BfFileKey key;
+
+	return psprintf("%s %s", what, bf_file_key_name(store, location, &key));
 }
 
-static List *
-pin_paths(Snapshot snap, const char *key, List *paths)
+List *
+bifang_pinned_files(BfStore *store, const char *location, const char *what, Snapshot snap)
 {
+	List *files = NIL;
+	Size n;
+	const char *pin = bifang_pin_get(snap, pin_key(store, location, what), &n);
+
+	for (const char *p = pin; pin != NULL && p < pin + n; p += strlen(p) + 1)
+	{
+		BfFileRef *file = palloc(sizeof *file);
+
+		*file = bf_file_ref(store, pstrdup(p));
+		p += strlen(p) + 1;
+		file->size = strtoi64(p, NULL, 10);
+		p += strlen(p) + 1;
+		file->version = p[0] != '\0' ? pstrdup(p) : NULL;
+		files = lappend(files, file);
+	}
+	return files;
+}
+
+List *
+bifang_pin_files(BifangListing *listing, const char *location, const char *what, Snapshot snap,
+				 List *paths)
+{
+	List *files = NIL;
 	StringInfoData s;
 	ListCell *lc;
 
 	initStringInfo(&s);
 	foreach (lc, paths)
-		appendBinaryStringInfo(&s, lfirst(lc), (int) strlen(lfirst(lc)) + 1);
-	bifang_pin_put(snap, key, s.data, (Size) s.len);
+	{
+		BfFileRef *file = palloc(sizeof *file);
+
+		*file = bifang_listing_file(listing, lfirst(lc));
+		appendStringInfo(&s, "%s%c" INT64_FORMAT "%c%s%c", file->uri, 0, (int64) file->size, 0,
+						 file->version != NULL ? file->version : "", 0);
+		files = lappend(files, file);
+	}
+	bifang_pin_put(snap, pin_key(bifang_listing_store(listing), location, what), s.data,
+				   (Size) s.len);
 	pfree(s.data);
+	return files;
+}
+
+List *
+bifang_pinned_location(BifangListing *listing, const char *location, const char *suffix,
+					   const char *what, Snapshot snap)
+{
+	List *files = bifang_pinned_files(bifang_listing_store(listing), location, what, snap);
+	List *paths = NIL;
+	ListCell *lc;
+
+	if (files == NIL)
+		files = bifang_pin_files(listing, location, what, snap,
+								 bifang_expand_location(listing, location, suffix, ERROR));
+	foreach (lc, files)
+		paths = lappend(paths, unconstify(char *, ((BfFileRef *) lfirst(lc))->uri));
 	return paths;
-}
-
-List *
-bifang_pinned_location(const char *location, const char *suffix, const char *what, Snapshot snap)
-{
-	char *key = psprintf("%s %s", what, location);
-	List *paths = pinned_paths(snap, key);
-
-	return paths != NIL ? paths
-						: pin_paths(snap, key, bifang_expand_location(location, suffix, ERROR));
-}
-
-List *
-bifang_pinned_tree(const char *location, Snapshot snap)
-{
-	char *key = psprintf("tree %s", location);
-	List *paths = pinned_paths(snap, key);
-
-	return paths != NIL ? paths : pin_paths(snap, key, bifang_expand_tree(location, ERROR));
 }
 
 /* Metadata comes from outside and may name any file of the machine. Who may read them all can make
@@ -223,7 +240,8 @@ check_inside(Oid relid, const BfLocation *location, const char *path)
 {
 	Oid owner;
 
-	if (bf_location_inside(location, path))
+	/* A URI outside the table was resolved only because the server allows it. */
+	if (bf_is_uri(path) || bf_location_inside(location, path))
 		return;
 	owner = bifang_relation_owner(relid);
 	if (has_privs_of_role(owner, ROLE_PG_READ_SERVER_FILES))

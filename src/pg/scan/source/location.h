@@ -1,5 +1,8 @@
 /*
- * pg/scan/source/location.h: which local files a location names.
+ * pg/scan/source/location.h: which files a location names.
+ *
+ * The listing remembers what a store has answered. It may be NULL for sources that are always
+ * local.
  */
 #ifndef BIFANG_PG_SCAN_LOCATION_H
 #define BIFANG_PG_SCAN_LOCATION_H
@@ -10,34 +13,43 @@
 #include "utils/snapshot.h"
 
 #include "iceberg/table/table.h"
+#include "pg/storage/listing.h"
 
 /* Paths that a location names: itself, what matches a glob, or, with `suffix`, the files of a
  * directory whose names end so; sorted bytewise. Palloc'd strings. Raises when there is none; that
  * a directory below a glob can't be read is said at `elevel`. */
-extern List *bifang_expand_location(const char *location, const char *suffix, int elevel);
+extern List *bifang_expand_location(BifangListing *listing, const char *location,
+									const char *suffix, int elevel);
 /* The same once per snapshot (server/pins.h); `what` tells it from other expansions. */
-extern List *
-bifang_pinned_location(const char *location, const char *suffix, const char *what, Snapshot snap);
+extern List *bifang_pinned_location(BifangListing *listing, const char *location,
+									const char *suffix, const char *what, Snapshot snap);
 
 /* Locations of Parquet files, in which hidden names are skipped (walk.h). Lists are sorted. */
 
 /* The entries of a directory, the matches of a glob, or the file itself. Raises if there is none.
  */
-extern List *bifang_location_entries(const char *location, int elevel);
+extern List *bifang_location_entries(BifangListing *listing, const char *location, int elevel);
 /* The files among those entries and below them, of any content. Raises if there is none. */
-extern List *bifang_expand_tree(const char *location, int elevel);
-extern List *bifang_pinned_tree(const char *location, Snapshot snap);
+extern List *bifang_expand_tree(BifangListing *listing, const char *location, int elevel);
+/* The files that were pinned for the location under the snapshot, as BfFileRef *; NIL if none were.
+ * Those of a store come with the size and version that they had. */
+extern List *
+bifang_pinned_files(BfStore *store, const char *location, const char *what, Snapshot snap);
+/* Pins the paths, and returns them as that function does. */
+extern List *bifang_pin_files(BifangListing *listing, const char *location, const char *what,
+							  Snapshot snap, List *paths);
 /* A file counts if the location names it, if its extension says so, or if its content does. */
-extern bool bifang_counts_as_parquet(const char *location, const char *path);
+extern bool bifang_counts_as_parquet(const char *location, BfFileRef file);
 /* Warns of the skipped files, if there are any; raises if the location has nothing else. */
 extern void bifang_report_not_parquet(const char *location, List *skipped, bool nothing_else);
 /* The paths that count as Parquet files, with a warning about the others. */
-extern List *bifang_parquet_files_among(const char *location, List *paths);
+extern List *bifang_parquet_files_among(BifangListing *listing, const char *location, List *paths);
 /* The same, but raises if there is none. */
-extern List *bifang_require_parquet_files(const char *location, List *paths);
+extern List *
+bifang_require_parquet_files(BifangListing *listing, const char *location, List *paths);
 
 /* Raises when nobody can say. */
-extern BfPathKind bifang_path_kind(const char *path);
+extern BfPathKind bifang_path_kind(BifangListing *listing, const char *path);
 /* What follows the last slash. */
 extern const char *bifang_base_name(const char *path);
 /* Raises unless the foreign table's owner may read the data file and its deletes. */

@@ -12,11 +12,13 @@
 #include "storage/fd.h"
 
 #include "pg/server/encoding.h"
+#include "pg/server/error.h"
 
 #define WILDCARDS "*?[\\"
 
 typedef struct Walk
 {
+	BifangListing *listing;
 	bool hide;
 	int elevel;
 	List *paths;
@@ -55,9 +57,35 @@ leads_up(const char *dir, const char *link)
 		   (strcmp(target, "/") == 0 || path_is_prefix_of_path(target, here));
 }
 
+static List *
+read_remote_entries(const Walk *w, const char *dir, bool deep)
+{
+	List *entries = NIL;
+	BfError err = {0};
+	List *names;
+	ListCell *lc;
+
+	if (bifang_listing_read(w->listing, dir, deep, &names, &err) != BF_OK)
+	{
+		if (w->elevel >= ERROR || err.code == BF_ERR_CANCEL)
+			bifang_report(&err);
+		bifang_warn(w->elevel, &err);
+	}
+	foreach (lc, names)
+	{
+		Entry *e = palloc0(sizeof *e);
+
+		e->path = psprintf("%s/%s", dir, (char *) lfirst(lc));
+		e->name = e->path + strlen(dir) + 1;
+		e->is_directory = bifang_listing_knows_directory(w->listing, e->path);
+		entries = lappend(entries, e);
+	}
+	return entries;
+}
+
 /* The root directory is the empty string here. */
 static List *
-read_entries(const Walk *w, const char *dir)
+read_local_entries(const Walk *w, const char *dir)
 {
 	const char *shown = bifang_shown(dir);
 	DIR *d = AllocateDir(dir[0] == '\0' ? "/" : dir);
@@ -89,6 +117,13 @@ read_entries(const Walk *w, const char *dir)
 	return entries;
 }
 
+/* With `deep`, the walk will go on below the entries. */
+static List *
+read_entries(const Walk *w, const char *dir, bool deep)
+{
+	return bf_is_uri(dir) ? read_remote_entries(w, dir, deep) : read_local_entries(w, dir);
+}
+
 static bool
 is_hidden(const Walk *w, const Entry *e)
 {
@@ -105,7 +140,7 @@ enter(const char *dir, const Ancestor *up, Ancestor *self)
 {
 	check_stack_depth();
 	*self = (Ancestor){.up = up};
-	if (stat(dir, &self->st) != 0)
+	if (bf_is_uri(dir) || stat(dir, &self->st) != 0)
 		return true; /* reading it reports the error */
 	for (; up != NULL; up = up->up)
 		if (up->st.st_ino == self->st.st_ino && up->st.st_dev == self->st.st_dev)
@@ -120,12 +155,14 @@ static void
 match_any_depth(Walk *w, const char *dir, const char *pattern, const char *rest, const Ancestor *up)
 {
 	Ancestor self;
+	List *entries;
 	ListCell *lc;
 
 	if (!enter(dir, up, &self))
 		return;
+	entries = read_entries(w, dir, true);
 	match(w, dir, rest, up);
-	foreach (lc, read_entries(w, dir))
+	foreach (lc, entries)
 	{
 		const Entry *e = lfirst(lc);
 
@@ -146,7 +183,8 @@ match(Walk *w, const char *dir, const char *pattern, const Ancestor *up)
 	check_stack_depth();
 	if (pattern[0] == '\0')
 	{
-		if (lstat(dir, &st) == 0)
+		if (bf_is_uri(dir) ? bifang_listing_stat(w->listing, dir).kind != BF_PATH_MISSING
+						   : lstat(dir, &st) == 0)
 			w->paths = lappend(w->paths, pstrdup(dir));
 		return;
 	}
@@ -157,7 +195,7 @@ match(Walk *w, const char *dir, const char *pattern, const Ancestor *up)
 	else if (strpbrk(component, WILDCARDS) == NULL)
 		match(w, psprintf("%s/%s", dir, component), rest, up);
 	else
-		foreach (lc, read_entries(w, dir))
+		foreach (lc, read_entries(w, dir, rest[0] != '\0'))
 		{
 			const Entry *e = lfirst(lc);
 
@@ -179,7 +217,7 @@ add_tree(Walk *w, const char *dir, const Ancestor *up)
 
 	if (!enter(dir, up, &self))
 		return;
-	foreach (lc, read_entries(w, dir))
+	foreach (lc, read_entries(w, dir, true))
 	{
 		const Entry *e = lfirst(lc);
 
@@ -212,35 +250,44 @@ sorted_paths(Walk *w)
 	return unique;
 }
 
-List *
-bifang_walk_pattern(const char *pattern, bool hide, int elevel)
+/* Of a URI, its scheme and bucket, which have no wildcards. */
+static size_t
+root_length(const char *pattern)
 {
-	Walk w = {hide, elevel, NIL};
+	size_t n = bf_is_uri(pattern) ? strcspn(pattern, ":") + strlen("://") : 0;
 
-	Assert(pattern[0] == '/');
-	match(&w, "", pattern, NULL);
+	return n > 0 ? n + strcspn(pattern + n, "/") : 0;
+}
+
+List *
+bifang_walk_pattern(BifangListing *listing, const char *pattern, bool hide, int elevel)
+{
+	Walk w = {listing, hide, elevel, NIL};
+	size_t root = root_length(pattern);
+
+	match(&w, pnstrdup(pattern, root), pattern + root, NULL);
 	return sorted_paths(&w);
 }
 
 List *
-bifang_walk_directory(const char *dir, int elevel)
+bifang_walk_directory(BifangListing *listing, const char *dir, int elevel)
 {
-	Walk w = {true, elevel, NIL};
+	Walk w = {listing, true, elevel, NIL};
 
 	match(&w, dir, "/*", NULL);
 	return sorted_paths(&w);
 }
 
 List *
-bifang_walk_trees(List *paths, int elevel)
+bifang_walk_trees(BifangListing *listing, List *paths, int elevel)
 {
-	Walk w = {true, elevel, NIL};
+	Walk w = {listing, true, elevel, NIL};
 	ListCell *lc;
 
 	foreach (lc, paths)
 	{
 		CHECK_FOR_INTERRUPTS();
-		if (is_directory(lfirst(lc)))
+		if (bifang_listing_knows_directory(listing, lfirst(lc)))
 			add_tree(&w, lfirst(lc), NULL);
 		else
 			w.paths = lappend(w.paths, lfirst(lc));

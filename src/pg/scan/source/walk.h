@@ -10,6 +10,8 @@
  * directories. They skip links to parent directories as well. A pattern finds such a name by
  * spelling out its first character.
  *
+ * A store is walked through the listing (pg/storage/listing.h), which may be NULL for local paths.
+ *
  * All functions return palloc'd paths, sorted bytewise and without duplicates. A directory that
  * cannot be read is reported at `elevel`.
  */
@@ -20,12 +22,15 @@
 
 #include "nodes/pg_list.h"
 
+#include "pg/storage/listing.h"
+
 /* The files and directories that match an absolute pattern. */
-extern List *bifang_walk_pattern(const char *pattern, bool hide, int elevel);
+extern List *
+bifang_walk_pattern(BifangListing *listing, const char *pattern, bool hide, int elevel);
 /* The files and directories in a directory, without hidden ones. */
-extern List *bifang_walk_directory(const char *dir, int elevel);
+extern List *bifang_walk_directory(BifangListing *listing, const char *dir, int elevel);
 /* The files among the paths, and all files that are not hidden below the directories among them. */
-extern List *bifang_walk_trees(List *paths, int elevel);
+extern List *bifang_walk_trees(BifangListing *listing, List *paths, int elevel);
 /* The length of the directories at the start of a pattern that have no wildcard. */
 extern size_t bifang_pattern_base(const char *pattern);
 

@@ -21,35 +21,48 @@ join_files(BifangWorklist *w, const BifangOptions *o)
 	Size n = (Size) w->pins->n_sources;
 
 	*work = (BifangFilesWork){.location = pstrdup(o->location),
-							  .layout = bifang_hive_layout(o),
+							  .layout = bifang_hive_layout(o, w->pins->sources[0].path),
 							  .pruned = palloc0(n * sizeof(bool)),
 							  .checked = palloc0(n * sizeof(bool)),
 							  .foreign = palloc0(n * sizeof(bool))};
 	w->own = work;
 }
 
+static List *
+pinned_tree(const BifangWorklist *w, const BifangOptions *o)
+{
+	List *files = bifang_pinned_files(w->store, o->location, "tree", w->snap);
+	BifangListing *listing = bifang_listing(w->store);
+	List *paths;
+
+	if (files != NIL)
+		return files;
+	paths = bifang_expand_tree(listing, o->location, ERROR);
+	(void) bifang_files_check_plain(listing, o, paths, ERROR);
+	return bifang_pin_files(listing, o->location, "tree", w->snap, paths);
+}
+
 static void
 open_files(BifangWorklist *w, const BifangOptions *o)
 {
-	List *paths = bifang_pinned_tree(o->location, w->snap);
+	List *files = pinned_tree(w, o);
 	BfScanPins *pins = w->pins;
-	const BfHost *host = bifang_host();
 	BfError err = {0};
 	ListCell *lc;
 
-	(void) bifang_files_check_plain(o, paths, ERROR);
 	pins->sources =
-		palloc_extended((Size) list_length(paths) * sizeof *pins->sources, MCXT_ALLOC_HUGE);
-	foreach (lc, paths)
+		palloc_extended((Size) list_length(files) * sizeof *pins->sources, MCXT_ALLOC_HUGE);
+	foreach (lc, files)
 	{
 		BfScanSource *f = &pins->sources[pins->n_sources++];
-		BfPathInfo info;
+		const BfFileRef *file = lfirst(lc);
+		BfFileKey key;
 
 		CHECK_FOR_INTERRUPTS();
-		*f = (BfScanSource){.path = lfirst(lc)};
-		BIFANG_CHECK(host->stat(host, f->path, &info, &err), &err);
-		f->bytes = info.size;
-		f->counted = bifang_files_remembered(f->path, &info, &f->rows);
+		*f = (BfScanSource){.path = file->uri, .version = file->version};
+		BIFANG_CHECK(bf_file_key(bifang_host(), *file, &key, &err), &err);
+		f->bytes = bf_is_uri(file->uri) ? file->size : key.info.size;
+		f->counted = bifang_files_remembered(&key, &f->rows);
 		if (!f->counted)
 			f->rows = f->bytes / PARQUET_ROW_BYTES + 1;
 	}
@@ -71,7 +84,8 @@ check_contents(const BifangWorklist *w)
 		if (!work->pruned[i] && !work->checked[i])
 		{
 			work->checked[i] = true;
-			work->foreign[i] = !bifang_counts_as_parquet(work->location, path);
+			work->foreign[i] = !bifang_counts_as_parquet(
+				work->location, bifang_source_file(w, &w->pins->sources[i]));
 			if (work->foreign[i])
 				skipped = lappend(skipped, unconstify(char *, path));
 		}

@@ -17,6 +17,7 @@
 #include "exec/read/parquet_reader.h"
 #include "pg/catalog/option_table.h"
 #include "pg/catalog/show.h"
+#include "pg/catalog/store/access.h"
 #include "pg/convert/typemap.h"
 #include "pg/scan/source/location.h"
 #include "pg/server/encoding.h"
@@ -37,6 +38,7 @@ typedef struct Reading
 	bool as_json;
 	int64 rows_left;
 
+	BifangListing *listing;
 	/* Of the current file. */
 	TupleDesc desc;
 	BifangFileColumn *columns;
@@ -50,16 +52,20 @@ begin_reading(FunctionCallInfo fcinfo, const char *function, Reading *r)
 	*r = (Reading){.result = (ReturnSetInfo *) fcinfo->resultinfo, .rows_left = PG_INT64_MAX};
 	bifang_option_defaults(BIFANG_ON_TABLE, &r->options);
 	r->options.location =
-		bifang_to_utf8(bifang_local_path(text_to_cstring(PG_GETARG_TEXT_PP(0)), "path"));
-	r->layout = bifang_hive_layout(&r->options);
+		bifang_to_utf8(bifang_location(text_to_cstring(PG_GETARG_TEXT_PP(0)), "path"));
+	r->listing = bifang_listing(bifang_store_of_argument(r->options.location));
 }
 
+/* Sets the layout, too. */
 static List *
-parquet_files(const Reading *r)
+parquet_files(Reading *r)
 {
 	const char *location = r->options.location;
+	List *paths = bifang_require_parquet_files(r->listing, location,
+											   bifang_expand_tree(r->listing, location, ERROR));
 
-	return bifang_require_parquet_files(location, bifang_expand_tree(location, ERROR));
+	r->layout = bifang_hive_layout(&r->options, linitial(paths));
+	return paths;
 }
 
 static const BfSchema *
@@ -67,7 +73,7 @@ schema_of(const Reading *r, List *paths)
 {
 	BfError err = {0};
 	bool uneven;
-	const BfSchema *schema = bifang_files_schema(&r->layout, paths, &uneven, &err);
+	const BfSchema *schema = bifang_files_schema(r->listing, &r->layout, paths, &uneven, &err);
 
 	if (schema == NULL)
 		bifang_report(&err);
@@ -182,7 +188,8 @@ read_file(Reading *r, const char *path)
 	BfReader *reader;
 	BfError err = {0};
 
-	BIFANG_CHECK(bf_exec_parquet_open(a, path, NULL, &file, &err), &err);
+	BIFANG_CHECK(bf_exec_parquet_open(a, bifang_listing_file(r->listing, path), NULL, &file, &err),
+				 &err);
 	bf_parquet_verify_checksums(file, r->options.verify_checksums);
 	*projection = (BfProjection){
 		.schema = bifang_files_columns(a, &r->options, &r->layout, path, file, r->columns, n),
@@ -261,8 +268,9 @@ bifang_read_parquet(PG_FUNCTION_ARGS)
 		r.columns[i] = (BifangFileColumn){bifang_to_utf8(NameStr(att->attname)), 1, att->atttypid,
 										  att->atttypmod};
 	}
-	paths = bifang_expand_tree(r.options.location, ERROR);
-	(void) bifang_files_check_plain(&r.options, paths, ERROR);
-	read_files(&r, bifang_require_parquet_files(r.options.location, paths));
+	paths = bifang_expand_tree(r.listing, r.options.location, ERROR);
+	(void) bifang_files_check_plain(r.listing, &r.options, paths, ERROR);
+	r.layout = bifang_hive_layout(&r.options, linitial(paths));
+	read_files(&r, bifang_require_parquet_files(r.listing, r.options.location, paths));
 	return (Datum) 0;
 }

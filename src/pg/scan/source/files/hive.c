@@ -17,10 +17,23 @@
 
 #define HIVE_NULL "__HIVE_DEFAULT_PARTITION__"
 
-BifangHiveLayout
-bifang_hive_layout(const BifangOptions *o)
+/* A store is not asked, because one of the location's files tells the same. */
+static BfPathKind
+kind_of_location(const char *location, const char *path)
 {
-	BfPathKind kind = bifang_path_kind(o->location);
+	size_t n = strlen(location);
+
+	if (!bf_is_uri(location))
+		return bifang_path_kind(NULL, location);
+	if (strncmp(location, path, n) != 0 || (path[n] != '\0' && path[n] != '/'))
+		return BF_PATH_MISSING;
+	return path[n] == '/' ? BF_PATH_DIR : BF_PATH_FILE;
+}
+
+BifangHiveLayout
+bifang_hive_layout(const BifangOptions *o, const char *path)
+{
+	BfPathKind kind = kind_of_location(o->location, path);
 
 	return (BifangHiveLayout){.mode = o->hive_partitioning,
 							  .base = kind == BF_PATH_MISSING ? bifang_pattern_base(o->location)

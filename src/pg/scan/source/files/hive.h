@@ -36,7 +36,8 @@ typedef struct BifangHiveKey
 	bool wins;		  /* it takes precedence over a column of the file */
 } BifangHiveKey;
 
-extern BifangHiveLayout bifang_hive_layout(const BifangOptions *o);
+/* `path` is one of the files or directories that the location names. */
+extern BifangHiveLayout bifang_hive_layout(const BifangOptions *o, const char *path);
 /* Is this the name of a key=value directory? */
 extern bool bifang_hive_is_key(const char *name);
 /* The keys in the path of a file, outermost first; palloc'd. */

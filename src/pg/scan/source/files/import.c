@@ -9,6 +9,7 @@
 
 #include "miscadmin.h"
 
+#include "pg/catalog/store/access.h"
 #include "pg/scan/source/location.h"
 #include "pg/scan/source/walk.h"
 #include "pg/server/encoding.h"
@@ -35,7 +36,8 @@ table_name(const char *path)
 
 /* `paths` are the Parquet files of `location`. */
 static void
-import_table(BifangImport *im, const char *name, const char *location, List *paths)
+import_table(BifangImport *im, BifangListing *listing, const char *name, const char *location,
+			 List *paths)
 {
 	BifangOptions o = im->options;
 	BifangHiveLayout layout;
@@ -44,8 +46,8 @@ import_table(BifangImport *im, const char *name, const char *location, List *pat
 	bool uneven;
 
 	o.location = location;
-	layout = bifang_hive_layout(&o);
-	schema = bifang_files_schema(&layout, paths, &uneven, &err);
+	layout = bifang_hive_layout(&o, linitial(paths));
+	schema = bifang_files_schema(listing, &layout, paths, &uneven, &err);
 	if (schema == NULL)
 	{
 		bifang_import_unread(name, location, "its file cannot be read", &err);
@@ -64,45 +66,46 @@ import_table(BifangImport *im, const char *name, const char *location, List *pat
 }
 
 static void
-import_whole(BifangImport *im, const char *name)
+import_whole(BifangImport *im, BifangListing *listing, const char *name)
 {
 	const char *location = im->options.location;
 	List *paths;
 
 	if (!bifang_import_wants(im, name))
 		return;
-	paths = bifang_expand_tree(location, ERROR);
-	(void) bifang_files_check_plain(&im->options, paths, ERROR);
-	import_table(im, name, location, bifang_require_parquet_files(location, paths));
+	paths = bifang_expand_tree(listing, location, ERROR);
+	(void) bifang_files_check_plain(listing, &im->options, paths, ERROR);
+	import_table(im, listing, name, location,
+				 bifang_require_parquet_files(listing, location, paths));
 }
 
 static void
-import_directory(BifangImport *im, char *dir)
+import_directory(BifangImport *im, BifangListing *listing, char *dir)
 {
 	const char *name = table_name(dir);
 	List *paths;
 
 	if (!bifang_import_wants(im, name))
 		return;
-	paths = bifang_walk_trees(list_make1(dir), WARNING);
-	if (!bifang_files_check_plain(&im->options, paths, WARNING))
+	paths = bifang_walk_trees(listing, list_make1(dir), WARNING);
+	if (!bifang_files_check_plain(listing, &im->options, paths, WARNING))
 		return;
-	paths = bifang_parquet_files_among(dir, paths);
+	paths = bifang_parquet_files_among(listing, dir, paths);
 	if (paths == NIL)
 		bifang_import_left_out(name, "its directory has no Parquet files");
 	else
-		import_table(im, name, dir, paths);
+		import_table(im, listing, name, dir, paths);
 }
 
 /* Returns whether the files look like the parts of one table. */
 static bool
-import_files(BifangImport *im, List *files)
+import_files(BifangImport *im, BifangListing *listing, List *files)
 {
 	bool parts = false;
 	ListCell *lc;
 
-	(void) bifang_files_check_plain(&im->options, files, ERROR);
-	foreach (lc, bifang_parquet_files_among(im->options.location, files))
+	(void) bifang_files_check_plain(listing, &im->options, files, ERROR);
+	foreach (lc, bifang_parquet_files_among(listing, im->options.location, files))
 	{
 		const char *name = table_name(lfirst(lc));
 
@@ -110,27 +113,28 @@ import_files(BifangImport *im, List *files)
 			continue;
 		parts |= im->names != NIL &&
 				 (strncmp(name, "part-", 5) == 0 || bifang_import_has_name(im->names, name));
-		import_table(im, name, lfirst(lc), list_make1(lfirst(lc)));
+		import_table(im, listing, name, lfirst(lc), list_make1(lfirst(lc)));
 	}
 	return parts;
 }
 
 static void
-import_entries(BifangImport *im)
+import_entries(BifangImport *im, BifangListing *listing)
 {
-	const BifangHiveLayout layout = bifang_hive_layout(&im->options);
+	List *entries = bifang_location_entries(listing, im->options.location, WARNING);
+	const BifangHiveLayout layout = bifang_hive_layout(&im->options, linitial(entries));
 	List *files = NIL;
 	List *directories = NIL;
 	bool partitions = false;
 	bool named_files = false;
 	ListCell *lc;
 
-	foreach (lc, bifang_location_entries(im->options.location, WARNING))
+	foreach (lc, entries)
 	{
 		const char *name = bifang_base_name(lfirst(lc));
 
 		CHECK_FOR_INTERRUPTS();
-		if (bifang_path_kind(lfirst(lc)) != BF_PATH_DIR)
+		if (bifang_path_kind(listing, lfirst(lc)) != BF_PATH_DIR)
 		{
 			files = lappend(files, lfirst(lc));
 			named_files |= has_suffix(name);
@@ -142,14 +146,15 @@ import_entries(BifangImport *im)
 		/* The subdirectories of an Iceberg table must not become tables. */
 		if (strcmp(name, "metadata") == 0)
 			(void) bifang_files_check_plain(
-				&im->options, bifang_walk_trees(list_make1(lfirst(lc)), WARNING), ERROR);
+				listing, &im->options, bifang_walk_trees(listing, list_make1(lfirst(lc)), WARNING),
+				ERROR);
 	}
 	if (partitions && !named_files)
 	{
-		import_whole(im, table_name(pnstrdup(im->options.location, layout.base)));
+		import_whole(im, listing, table_name(pnstrdup(im->options.location, layout.base)));
 		return;
 	}
-	if (import_files(im, files) && !partitions)
+	if (import_files(im, listing, files) && !partitions)
 		ereport(NOTICE, (errmsg("each Parquet file is imported as a table of its own"),
 						 errhint(AS_TABLE_HINT)));
 	if (partitions)
@@ -157,16 +162,18 @@ import_entries(BifangImport *im)
 								 bifang_shown(im->options.location)),
 						  errhint(AS_TABLE_HINT)));
 	foreach (lc, directories)
-		import_directory(im, lfirst(lc));
+		import_directory(im, listing, lfirst(lc));
 }
 
 void
 bifang_files_import(BifangImport *im)
 {
+	BifangListing *listing = bifang_listing(bifang_store_of(&im->options));
+
 	if (im->own_table != NULL)
-		import_whole(im, im->own_table);
+		import_whole(im, listing, im->own_table);
 	else if (im->options.as_table != NULL)
-		import_whole(im, bifang_import_name(bifang_to_utf8(im->options.as_table)));
+		import_whole(im, listing, bifang_import_name(bifang_to_utf8(im->options.as_table)));
 	else
-		import_entries(im);
+		import_entries(im, listing);
 }

@@ -4,8 +4,10 @@
 #ifndef BIFANG_PG_SCAN_FILES_INTERNAL_H
 #define BIFANG_PG_SCAN_FILES_INTERNAL_H
 
+#include "io/identity.h"
 #include "pg/scan/read/kind.h"
 #include "pg/scan/source/files/hive.h"
+#include "pg/storage/listing.h"
 
 #define BIFANG_FILES_SUFFIX ".parquet"
 
@@ -36,7 +38,8 @@ typedef struct BifangFileColumn
 /* tree.c */
 /* Reports at `elevel` and returns false if one of the sorted files belongs to a Delta Lake, Hudi or
  * Iceberg table, unless the option raw_files is set. */
-extern bool bifang_files_check_plain(const BifangOptions *o, List *paths, int elevel);
+extern bool
+bifang_files_check_plain(BifangListing *listing, const BifangOptions *o, List *paths, int elevel);
 
 /* columns.c */
 /* Returns the field to ask the file's reader for, for each column. */
@@ -48,17 +51,17 @@ bifang_files_columns(BfArena *a, const BifangOptions *o, const BifangHiveLayout 
 /* schema.c */
 /* Returns the columns of all files followed by the keys of their directories, in the current
  * context. Sets *uneven if a file lacks one of them. Returns NULL if a file cannot be read. */
-extern const BfSchema *
-bifang_files_schema(const BifangHiveLayout *layout, List *paths, bool *uneven, BfError *err);
+extern const BfSchema *bifang_files_schema(BifangListing *listing, const BifangHiveLayout *layout,
+										   List *paths, bool *uneven, BfError *err);
 
 /* prune.c; of BifangKind */
 extern void bifang_files_prune(BifangScan *s);
 
 /* seen.c */
 /* Rows that a file was seen to have, for later estimates. */
-extern void bifang_files_remember(const char *path, int64 size, int64 rows);
+extern void bifang_files_remember(const BifangWorklist *w, const BfScanSource *source, int64 rows);
 /* false: nobody has. */
-extern bool bifang_files_remembered(const char *path, const BfPathInfo *info, int64 *rows);
+extern bool bifang_files_remembered(const BfFileKey *key, int64 *rows);
 
 /* known.c; of BifangKind */
 extern void bifang_files_look(BifangWorklist *w, Oid relid);

@@ -17,17 +17,18 @@
 
 /* Its footer then is in the cache. */
 static void
-look_at(BfArena *a, BfScanSource *s, Oid relid)
+look_at(const BifangWorklist *w, BfArena *a, BfScanSource *s, Oid relid)
 {
 	BfParquetFile *file;
 	BfError ignored;
 
 	bf_error_clear(&ignored);
-	if (bf_footer_open(bifang_footer_cache(), a, s->path, NULL, &file, &ignored) != BF_OK)
+	if (bf_footer_open(bifang_footer_cache(), a, bifang_source_file(w, s), NULL, &file, &ignored) !=
+		BF_OK)
 		return;
 	s->rows = bf_parquet_n_rows(file);
 	s->counted = true;
-	bifang_files_remember(s->path, s->bytes, s->rows);
+	bifang_files_remember(w, s, s->rows);
 	bifang_learned_file(relid, file);
 }
 
@@ -51,7 +52,7 @@ bifang_files_look(BifangWorklist *w, Oid relid)
 	a = bifang_arena(CurrentMemoryContext, "footers of a plan", BIFANG_ARENA_MAX_METADATA);
 	for (int64 i = 0; i < pins->n_sources; i++)
 		if (!pins->sources[i].counted && !is_in_partition(w, pins->sources[i].path))
-			look_at(a, &pins->sources[i], relid);
+			look_at(w, a, &pins->sources[i], relid);
 	bifang_arena_free(a);
 }
 
@@ -72,7 +73,7 @@ bifang_files_news(const BifangWorklist *w)
 	for (int64 i = 0; i < pins->n_sources; i += files_step(pins))
 	{
 		const BfScanSource *s = &pins->sources[i];
-		const BfParquetFile *file = bifang_known_footer(s->path, s->bytes);
+		const BfParquetFile *file = bifang_known_footer(w->store, s->path, s->bytes);
 		int64 known[2] = {s->bytes, file == NULL ? -1 : bf_parquet_n_dictionaries_known(file)};
 
 		h = bf_hash(bf_hash(h, known, sizeof known), s->path, strlen(s->path));
@@ -107,7 +108,7 @@ bifang_files_known(const BifangWorklist *w, BifangKnown *k)
 	for (int64 i = 0; i < pins->n_sources; i += files_step(pins))
 	{
 		const BfParquetFile *file =
-			bifang_known_footer(pins->sources[i].path, pins->sources[i].bytes);
+			bifang_known_footer(w->store, pins->sources[i].path, pins->sources[i].bytes);
 
 		groups += file == NULL ? 0 : bf_parquet_n_row_groups(file);
 	}
@@ -116,7 +117,7 @@ bifang_files_known(const BifangWorklist *w, BifangKnown *k)
 	for (int64 i = 0; i < pins->n_sources; i += files_step(pins))
 	{
 		const BfParquetFile *file =
-			bifang_known_footer(pins->sources[i].path, pins->sources[i].bytes);
+			bifang_known_footer(w->store, pins->sources[i].path, pins->sources[i].bytes);
 
 		for (int c = 0; file != NULL && c < k->n; c++)
 			add_column(k, &k->columns[c], file, step);

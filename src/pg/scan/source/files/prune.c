@@ -140,7 +140,8 @@ sample_schema(Pruner *p, bool pruned)
 		CHECK_FOR_INTERRUPTS();
 		if (p->work->pruned[i] != pruned)
 			continue;
-		if (bf_footer_open(bifang_footer_cache(), p->arena, pins->sources[i].path, NULL, &file,
+		if (bf_footer_open(bifang_footer_cache(), p->arena,
+						   bifang_source_file(p->scan->work, &pins->sources[i]), NULL, &file,
 						   &ignored) == BF_OK)
 			return bf_parquet_schema(file);
 		bf_arena_reset(p->arena);

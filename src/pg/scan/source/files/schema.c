@@ -113,18 +113,18 @@ add_keys(Union *u, List *keys, int32 file)
 }
 
 static BfStatus
-add_file(Union *u, const BifangHiveLayout *layout, const char *path, int32 number, BfError *err)
+add_file(Union *u, const BifangHiveLayout *layout, BfFileRef ref, int32 number, BfError *err)
 {
 	BfArena *a = bifang_arena(CurrentMemoryContext, "footer", BIFANG_ARENA_MAX_METADATA);
 	const BfSchema *schema;
 	BfParquetFile *file;
 
-	if (bf_exec_parquet_open(a, path, NULL, &file, err) != BF_OK)
-		return bf_error_object(err, path);
+	if (bf_exec_parquet_open(a, ref, NULL, &file, err) != BF_OK)
+		return bf_error_object(err, ref.uri);
 	schema = bf_parquet_schema(file);
 	for (int32 i = 0; i < schema->n_fields; i++)
 		(void) add_field(u, &u->columns, &schema->fields[i], number);
-	add_keys(u, bifang_hive_keys(layout, path), number);
+	add_keys(u, bifang_hive_keys(layout, ref.uri), number);
 	return BF_OK;
 }
 
@@ -149,7 +149,8 @@ all_columns(const Union *u)
 }
 
 const BfSchema *
-bifang_files_schema(const BifangHiveLayout *layout, List *paths, bool *uneven, BfError *err)
+bifang_files_schema(BifangListing *listing, const BifangHiveLayout *layout, List *paths,
+					bool *uneven, BfError *err)
 {
 	Union u = {.cxt = CurrentMemoryContext};
 	MemoryContext cxt = AllocSetContextCreate(u.cxt, "bifang footer", ALLOCSET_DEFAULT_SIZES);
@@ -162,7 +163,7 @@ bifang_files_schema(const BifangHiveLayout *layout, List *paths, bool *uneven, B
 	for (int32 i = 0; status == BF_OK && i < list_length(paths); i++)
 	{
 		CHECK_FOR_INTERRUPTS();
-		status = add_file(&u, layout, list_nth(paths, i), i, err);
+		status = add_file(&u, layout, bifang_listing_file(listing, list_nth(paths, i)), i, err);
 		MemoryContextReset(cxt);
 	}
 	MemoryContextSwitchTo(u.cxt);

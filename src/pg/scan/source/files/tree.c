@@ -3,8 +3,6 @@
  */
 #include "pg/scan/source/files/internal.h"
 
-#include <sys/stat.h>
-
 #include "miscadmin.h"
 
 #include "pg/scan/source/location.h"
@@ -20,13 +18,12 @@ static const struct
 } logs[] = {{"_delta_log", "Delta Lake"}, {".hoodie", "Hudi"}};
 
 static bool
-check_directory(const char *dir, int elevel)
+check_directory(const BifangListing *listing, const char *dir, int elevel)
 {
 	for (int i = 0; i < (int) lengthof(logs); i++)
 	{
 		char *marker = psprintf("%s/%s", dir, logs[i].marker);
-		struct stat st;
-		bool found = stat(marker, &st) == 0 && S_ISDIR(st.st_mode);
+		bool found = bifang_listing_knows_directory(listing, marker);
 
 		pfree(marker);
 		if (!found)
@@ -61,7 +58,7 @@ check_iceberg(const char *path, int elevel)
 }
 
 bool
-bifang_files_check_plain(const BifangOptions *o, List *paths, int elevel)
+bifang_files_check_plain(BifangListing *listing, const BifangOptions *o, List *paths, int elevel)
 {
 	const char *previous = "";
 	ListCell *lc;
@@ -78,7 +75,7 @@ bifang_files_check_plain(const BifangOptions *o, List *paths, int elevel)
 		while (path[same] != '\0' && path[same] == previous[same])
 			same++;
 		for (const char *at = strchr(path + same, '/'); at != NULL; at = strchr(at + 1, '/'))
-			if (!check_directory(pnstrdup(path, (Size) (at - path)), elevel))
+			if (!check_directory(listing, pnstrdup(path, (Size) (at - path)), elevel))
 				return false;
 		if (!check_iceberg(path, elevel))
 			return false;

@@ -118,11 +118,12 @@ bifang_files_open_unit(BifangScan *s, BfArena *a, BfScanUnit *u)
 		}
 	}
 	bf_error_clear(&err);
-	BIFANG_CHECK(bf_footer_open(bifang_footer_cache(), a, u->path, &s->open.count->io, &file, &err),
+	BIFANG_CHECK(bf_footer_open(bifang_footer_cache(), a, bifang_unit_file(s->work, u),
+								&s->open.count->io, &file, &err),
 				 &err);
 	schema = choose_columns(s, a, u->path, file);
 	bf_parquet_verify_checksums(file, s->options.verify_checksums);
-	bifang_files_remember(u->path, u->bytes, bf_parquet_n_rows(file));
+	bifang_files_remember(s->work, u->source, bf_parquet_n_rows(file));
 	bifang_learned_file(s->relid, file);
 	*schema = *bifang_scan_narrow_schema(s, schema);
 	note_schema(s, schema);

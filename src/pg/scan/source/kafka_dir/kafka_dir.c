@@ -61,7 +61,7 @@ bifang_kafka_dir_partition(const char *path, char **topic, int32 *partition)
 	const char *name = bifang_base_name(path);
 	const char *end;
 
-	if (bifang_path_kind(path) != BF_PATH_DIR || !bf_kafka_dir_name(name, &end, partition))
+	if (bifang_path_kind(NULL, path) != BF_PATH_DIR || !bf_kafka_dir_name(name, &end, partition))
 		return false;
 	*topic = pnstrdup(name, (Size) (end - name));
 	return true;
@@ -70,7 +70,7 @@ bifang_kafka_dir_partition(const char *path, char **topic, int32 *partition)
 static void
 open_kafka_dir(BifangWorklist *w, const BifangOptions *o)
 {
-	List *paths = bifang_pinned_location(o->location, NULL, o->format->name, w->snap);
+	List *paths = bifang_pinned_location(NULL, o->location, NULL, o->format->name, w->snap);
 	BfScanPins *pins = w->pins;
 	const char *topic = o->topic;
 	ListCell *lc;

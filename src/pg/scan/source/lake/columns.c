@@ -124,9 +124,10 @@ was_added_since(const BfIceTable *t, int32 field_id)
 	snap = RegisterSnapshot(GetLatestSnapshot());
 	found = bifang_catalog_table_at(t->metadata_path, snap, &now);
 	UnregisterSnapshot(snap);
-	return found &&
-		   bf_schema_find_id(bifang_lake_table(CurrentMemoryContext, now.metadata_location)->schema,
-							 field_id) >= 0;
+	return found && bf_schema_find_id(bifang_lake_table(CurrentMemoryContext, t->location.store,
+														now.metadata_location)
+										  ->schema,
+									  field_id) >= 0;
 }
 
 int32

@@ -2,6 +2,7 @@
  * pg/scan/source/lake/import.c: lake tables of a catalog, of a warehouse's directories, or of a
  * location.
  */
+#include "pg/catalog/store/access.h"
 #include "pg/commit/catalogs.h"
 #include "pg/scan/source/lake/internal.h"
 
@@ -62,11 +63,11 @@ lake_schema(BifangImport *im, const char *place, const char *table)
 	BfStatus status;
 
 	bf_error_clear(&err);
-	status = bf_ice_find_metadata(a, place, &metadata, &err);
+	status = bf_ice_find_metadata(a, bifang_store_of(&im->options), place, &metadata, &err);
 	if (status == BF_ERR_NOTFOUND && !is_metadata_file(place))
 		return NULL;
 	if (status == BF_OK)
-		status = bf_ice_load(a, metadata, NULL, &t, &err);
+		status = bf_ice_load(a, bifang_store_of(&im->options), metadata, NULL, &t, &err);
 	if (status == BF_OK)
 	{
 		im->lake = t->metadata;
@@ -99,35 +100,22 @@ import_row(void *arg, const BifangLakeTable *row)
 	return true;
 }
 
-typedef struct Names
-{
-	List *names;
-} Names;
-
-static BfStatus
-add_directory(void *arg, const char *name, BfPathKind kind, BfError *err)
-{
-	Names *n = arg;
-
-	(void) err;
-	if (kind == BF_PATH_DIR && name[0] != '.')
-		n->names = lappend(n->names, pstrdup(name));
-	return BF_OK;
-}
-
-/* A location is read at its newest metadata, which must not get round what recover() refuses. */
+/* A location is read at its newest metadata, which must not get round what recover() refuses. In a
+ * store the commit marker is behind as a rule, so that only a purge counts. */
 static bool
-is_in_doubt(const char *dir)
+is_in_doubt(BfStore *store, const char *dir)
 {
 	BfArena *a = bifang_arena(CurrentMemoryContext, "import", BIFANG_ARENA_MAX_METADATA);
-	const char *witnessed = bifang_witness_read(dir);
+	const char *witnessed = bifang_witness_read(store, dir);
 	const char *newest;
 	BfError err = {0};
-	bool doubt = witnessed[0] != '\0' && bf_ice_find_metadata(a, dir, &newest, &err) == BF_OK &&
+	bool tells =
+		bf_is_uri(dir) ? strcmp(witnessed, BIFANG_WITNESS_PURGED) == 0 : witnessed[0] != '\0';
+	bool doubt = tells && bf_ice_find_metadata(a, store, dir, &newest, &err) == BF_OK &&
 				 strcmp(bifang_base_name(newest), witnessed) != 0;
 
 	bifang_arena_free(a);
-	return doubt || bifang_witness_doubts_any(dir);
+	return doubt || bifang_witness_doubts_any(store, dir);
 }
 
 /* A table that only the directory tells of is read by its location. */
@@ -139,7 +127,7 @@ import_directory(LakeImport *l, const char *dir, const char *name)
 
 	if (bifang_import_has_name(l->directories, dir) || !bifang_import_wants(l->im, table))
 		return;
-	if (is_in_doubt(dir))
+	if (is_in_doubt(bifang_store_of(&l->im->options), dir))
 	{
 		bifang_import_left_out(
 			table, "it was purged, or what was written last is not known to be committed");
@@ -156,9 +144,7 @@ import_catalog(LakeImport *l)
 {
 	const BifangImport *im = l->im;
 	const char *dir;
-	Names n = {NIL};
-	BfPathInfo info;
-	BfError err;
+	BifangListing *listing = bifang_listing(bifang_store_of(&im->options));
 	ListCell *lc;
 
 	bifang_options_check_read(&im->options);
@@ -168,10 +154,8 @@ import_catalog(LakeImport *l)
 	if (im->options.remote_catalog)
 		return;
 	dir = psprintf("%s/%s", im->options.warehouse, bifang_to_utf8(im->stmt->remote_schema));
-	bf_error_clear(&err);
-	BIFANG_CHECK(bifang_host()->stat(bifang_host(), dir, &info, &err), &err);
-	if (info.kind != BF_PATH_DIR || strchr(im->stmt->remote_schema, '/') != NULL ||
-		im->stmt->remote_schema[0] == '.')
+	if (strchr(im->stmt->remote_schema, '/') != NULL || im->stmt->remote_schema[0] == '.' ||
+		(bifang_names_in(listing, dir) == NIL && !bifang_listing_knows_directory(listing, dir)))
 	{
 		if (!l->found)
 			ereport(
@@ -184,11 +168,14 @@ import_catalog(LakeImport *l)
 	}
 	if (!im->options.own_dirs) /* the embedded warehouse has nothing that the catalog has not */
 		return;
-	BIFANG_CHECK(bifang_host()->list(bifang_host(), dir, add_directory, &n, &err), &err);
-	foreach (lc, n.names)
+	foreach (lc, bifang_names_in(listing, dir))
 	{
+		const char *name = lfirst(lc);
+		const char *path = psprintf("%s/%s", dir, name);
+
 		CHECK_FOR_INTERRUPTS();
-		import_directory(l, psprintf("%s/%s", dir, (char *) lfirst(lc)), lfirst(lc));
+		if (name[0] != '.' && bifang_listing_knows_directory(listing, path))
+			import_directory(l, path, name);
 	}
 }
 
@@ -198,13 +185,14 @@ import_directories(LakeImport *l)
 {
 	ListCell *lc;
 
-	foreach (lc, bifang_expand_location(l->im->options.location, NULL, WARNING))
+	foreach (lc, bifang_expand_location(bifang_listing(bifang_store_of(&l->im->options)),
+										l->im->options.location, NULL, WARNING))
 	{
 		const char *place = lfirst(lc);
 		const char *dir = is_metadata_file(place) ? table_directory(place) : place;
 
 		CHECK_FOR_INTERRUPTS();
-		if (!bifang_has_parquet_magic(place, DEBUG1))
+		if (bf_is_uri(place) || !bifang_has_parquet_magic(bf_file_ref(NULL, place), DEBUG1))
 			import_directory(l, place, bifang_base_name(dir));
 	}
 	if (l->im->lake == NULL && l->im->stmt->list_type == FDW_IMPORT_SCHEMA_ALL)

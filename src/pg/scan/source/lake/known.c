@@ -17,6 +17,7 @@
 
 typedef struct Adding
 {
+	const BfStore *store;
 	BifangKnown *known;
 	BifangKnownColumn **columns; /* those that the table has */
 	int n;
@@ -45,7 +46,7 @@ static BfStatus
 look(void *arg, const BfIceKnownFile *f, BfError *err)
 {
 	Adding *a = arg;
-	const BfParquetFile *file = bifang_known_footer(f->path, f->size);
+	const BfParquetFile *file = bifang_known_footer(a->store, f->path, f->size);
 	int64 known = file == NULL ? -1 : bf_parquet_n_dictionaries_known(file);
 
 	(void) err;
@@ -57,7 +58,7 @@ look(void *arg, const BfIceKnownFile *f, BfError *err)
 uint64
 bifang_lake_news(const BifangWorklist *w)
 {
-	Adding a = {.news = (uint64) w->pins->snapshot_id};
+	Adding a = {.store = w->store, .news = (uint64) w->pins->snapshot_id};
 
 	a.news = bf_hash(a.news, w->pins->metadata_path, strlen(w->pins->metadata_path));
 	each_file(w, NULL, 0, look, &a);
@@ -68,7 +69,7 @@ static BfStatus
 add_file(void *arg, const BfIceKnownFile *f, BfError *err)
 {
 	Adding *a = arg;
-	const BfParquetFile *file = bifang_known_footer(f->path, f->size);
+	const BfParquetFile *file = bifang_known_footer(a->store, f->path, f->size);
 	const BfSchema *schema = file == NULL ? NULL : bf_parquet_schema(file);
 
 	for (int i = 0; i < a->n; i++)
@@ -90,7 +91,8 @@ bifang_lake_known(const BifangWorklist *w, BifangKnown *k)
 {
 	const BifangPoint *p = &bifang_lake_work(w)->point;
 	int32 *fields = palloc((Size) (k->n + 1) * sizeof *fields);
-	Adding a = {.known = k, .columns = palloc((Size) (k->n + 1) * sizeof *a.columns)};
+	Adding a = {
+		.store = w->store, .known = k, .columns = palloc((Size) (k->n + 1) * sizeof *a.columns)};
 
 	for (int i = 0; i < k->n; i++)
 	{

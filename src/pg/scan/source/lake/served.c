@@ -125,7 +125,7 @@ ledger_in(Row row, const BfIceTable *t, int64 id_before)
 	{
 		l.place = BF_SCAN_IN_FILE;
 		l.path = file_in(row);
-		if (l.path[0] != '/')
+		if (l.path[0] != '/' && !bf_is_uri(l.path))
 			l.path = psprintf("%s/%s", t->location.found, l.path);
 	}
 	else if (is_kind(row, "released"))

@@ -132,14 +132,16 @@ open_file(BifangScan *s, BfArena *a, const BfScanUnit *u)
 		BfFilter *rows = bifang_scan_filter(s, a, projection, n_fields, deletes);
 		BfReader *avro;
 
-		BIFANG_CHECK(bf_exec_avro_reader(a, u->path, bf_filter_projection(rows), constants,
-										 &s->open.count->io, &avro, &err),
+		BIFANG_CHECK(bf_exec_avro_reader(a, bifang_unit_file(s->work, u),
+										 bf_filter_projection(rows), constants, &s->open.count->io,
+										 &avro, &err),
 					 &err);
 		BIFANG_CHECK(bf_counted_reader(a, avro, says, &avro, &err), &err);
 		bifang_scan_read_through(s, a, rows, avro);
 		return;
 	}
-	BIFANG_CHECK(bf_footer_open(bifang_footer_cache(), a, u->path, &s->open.count->io, &file, &err),
+	BIFANG_CHECK(bf_footer_open(bifang_footer_cache(), a, bifang_unit_file(s->work, u),
+								&s->open.count->io, &file, &err),
 				 &err);
 	BIFANG_CHECK(bf_counted_check("file", u->path, bf_parquet_n_rows(file), says, &err), &err);
 	bf_parquet_verify_checksums(file, s->options.verify_checksums);

@@ -55,12 +55,12 @@ check_neighbours(const char *a, const char *b)
 }
 
 static BfStatus
-measure(BfArena *a, const char *path, BfScanLedger *out, BfError *err)
+measure(BfArena *a, BfStore *store, const char *path, BfScanLedger *out, BfError *err)
 {
 	const BfOffloadInfo *info;
 	BfOffloadFile *file;
 
-	BF_TRY(bf_offload_open(a, path, NULL, &file, err));
+	BF_TRY(bf_offload_open(a, bf_file_ref(store, path), NULL, &file, err));
 	info = bf_offload_info(file);
 	*out = (BfScanLedger){.id = ledger_of(path),
 						  .place = BF_SCAN_IN_FILE,
@@ -80,17 +80,19 @@ join_files(BifangWorklist *w, const BifangOptions *o)
 	BfError err = {0};
 
 	Assert(w->pins->n_ledgers > 0);
-	BIFANG_CHECK(bf_exec_ledger_schema(a, BF_LEDGER_OFFLOAD,
-									   w->pins->ledgers[w->pins->n_ledgers - 1].path, NULL, &schema,
-									   &err),
-				 &err);
+	BIFANG_CHECK(
+		bf_exec_ledger_schema(a, BF_LEDGER_OFFLOAD,
+							  bf_file_ref(w->store, w->pins->ledgers[w->pins->n_ledgers - 1].path),
+							  NULL, &schema, &err),
+		&err);
 	w->schema = schema;
 }
 
 static void
 open_files(BifangWorklist *w, const BifangOptions *o)
 {
-	List *paths = bifang_pinned_location(o->location, SUFFIX, o->format->name, w->snap);
+	List *paths = bifang_pinned_location(bifang_listing(w->store), o->location, SUFFIX,
+										 o->format->name, w->snap);
 	BfArena *a = bifang_arena(w->cxt, "offload file", BIFANG_ARENA_MAX_METADATA);
 	BfScanPins *pins = w->pins;
 	BfError err = {0};
@@ -103,7 +105,8 @@ open_files(BifangWorklist *w, const BifangOptions *o)
 		CHECK_FOR_INTERRUPTS();
 		if (pins->n_ledgers > 0)
 			check_neighbours(pins->ledgers[pins->n_ledgers - 1].path, lfirst(lc));
-		BIFANG_CHECK(measure(a, lfirst(lc), &pins->ledgers[pins->n_ledgers++], &err), &err);
+		BIFANG_CHECK(measure(a, w->store, lfirst(lc), &pins->ledgers[pins->n_ledgers++], &err),
+					 &err);
 		bf_arena_reset(a);
 	}
 	bifang_arena_free(a);

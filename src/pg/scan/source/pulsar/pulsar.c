@@ -86,7 +86,7 @@ open_unit(BifangScan *s, BfArena *a, BfScanUnit *u)
 	const BfScanPins *pins = s->work->pins;
 	const BfPulsarStore *store = bf_scan_pulsar_store(pins);
 	BfPulsarPart part = {store, &store->ledgers[u->source - pins->sources], u->ranges,
-						 s->options.isolation == BIFANG_READ_COMMITTED};
+						 s->options.isolation == BIFANG_READ_COMMITTED, s->work->store};
 
 	Assert(part.ledger->id == u->ledger_id);
 	/* Ledgers share entry logs. */

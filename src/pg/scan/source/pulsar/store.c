@@ -3,6 +3,7 @@
  */
 #include "pg/scan/source/pulsar/internal.h"
 
+#include "pg/catalog/store/access.h"
 #include "pg/scan/source/location.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
@@ -24,9 +25,11 @@ scanned_logs(void)
 const BfPulsarStore *
 bifang_pulsar_store(BfArena *a, const BifangOptions *o, int elevel)
 {
-	List *found = bifang_expand_location(o->location, NULL, elevel);
+	List *found =
+		bifang_expand_location(bifang_listing(bifang_store_of(o)), o->location, NULL, elevel);
 	const char **paths = palloc((Size) list_length(found) * sizeof *paths);
-	BfPulsarWanted wanted = {.paths = paths, .scanned = scanned_logs()};
+	BfPulsarWanted wanted = {
+		.paths = paths, .scanned = scanned_logs(), .files = bifang_store_of(o)};
 	const BfPulsarStore *store;
 	BfRangeSet ledgers;
 	ListCell *lc;

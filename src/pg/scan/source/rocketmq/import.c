@@ -100,7 +100,7 @@ bifang_rocket_import(BifangImport *im)
 	bf_error_clear(&err);
 	bf_map_init(&t.names, t.arena, 0);
 	BIFANG_CHECK(bf_buffer_new(t.arena, MaxAllocSize, &t.list, &err), &err);
-	foreach (lc, bifang_expand_location(im->options.location, NULL, WARNING))
+	foreach (lc, bifang_expand_location(NULL, im->options.location, NULL, WARNING))
 	{
 		BfRocketStore *store = bifang_rocket_open(a, lfirst(lc), NULL, NULL);
 

@@ -57,7 +57,7 @@ pinned_start(const BifangWorklist *w, const char *path, const BfRocketStore *sto
 static void
 open_stores(BifangWorklist *w, const BifangOptions *o)
 {
-	List *paths = bifang_pinned_location(o->location, NULL, o->format->name, w->snap);
+	List *paths = bifang_pinned_location(NULL, o->location, NULL, o->format->name, w->snap);
 	BfArena *a = bifang_arena(w->cxt, "store", BIFANG_ARENA_MAX_METADATA);
 	BfScanPins *pins = w->pins;
 	ListCell *lc;

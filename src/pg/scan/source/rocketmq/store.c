@@ -13,7 +13,7 @@ bifang_rocket_open(BfArena *a, const char *path, const char *topic, BfLogCounter
 	BfRocketStore *store;
 	BfError err;
 
-	if (bifang_path_kind(path) != BF_PATH_DIR)
+	if (bifang_path_kind(NULL, path) != BF_PATH_DIR)
 		return NULL;
 	bf_error_clear(&err);
 	BIFANG_CHECK(bf_rocket_open(a, path, topic, counters, &store, &err), &err);

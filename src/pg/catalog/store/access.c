@@ -1,0 +1,364 @@
+/*
+ * pg/catalog/store/access.c: see access.h.
+ */
+#include "pg/catalog/store/access.h"
+
+#include "catalog/pg_foreign_server.h"
+#include "commands/defrem.h"
+#include "foreign/foreign.h"
+#include "lib/stringinfo.h"
+#include "miscadmin.h"
+#include "utils/acl.h"
+#include "utils/inval.h"
+#include "utils/memutils.h"
+#include "utils/syscache.h"
+
+#include "pg/catalog/walls.h"
+#include "pg/server/encoding.h"
+#include "pg/server/host.h"
+#include "pg/server/version.h"
+
+/* The store that a user had on a server when `changes` had that value. */
+typedef struct Access
+{
+	Oid serverid;
+	Oid userid;
+	uint64 changes;
+	BfStore *store;
+} Access;
+
+/* A foreign table that names a lake table. */
+typedef struct Bound
+{
+	Oid serverid;
+	Oid relid;
+	const char *ns;
+	const char *table;
+} Bound;
+
+/* In TopMemoryContext. A store is never freed, since caches and threads may still point to it. */
+static List *accesses = NIL;
+static List *stores = NIL;
+static uint64 changes = 0; /* of servers, mappings and foreign tables; 0 = nobody tells yet */
+
+static void
+count_change(Datum arg, int cache, uint32 hash)
+{
+	changes++;
+}
+
+static uint64
+changes_now(void)
+{
+	if (changes == 0)
+	{
+		CacheRegisterSyscacheCallback(FOREIGNSERVEROID, count_change, (Datum) 0);
+		CacheRegisterSyscacheCallback(USERMAPPINGOID, count_change, (Datum) 0);
+		CacheRegisterSyscacheCallback(FOREIGNTABLEREL, count_change, (Datum) 0);
+		changes++;
+	}
+	return changes;
+}
+
+/* ---- from options to a configuration ---- */
+
+static void
+describe_text(StringInfo s, const char *name, const char *value)
+{
+	if (value != NULL)
+		appendStringInfo(s, "%s=%zu:%s\n", name, strlen(value), value);
+}
+
+static void
+describe_number(StringInfo s, const char *name, int32 value)
+{
+	if (value != 0)
+		appendStringInfo(s, "%s=%d\n", name, value);
+}
+
+static const char *
+kept_text(const char *value)
+{
+	return value != NULL ? MemoryContextStrdup(TopMemoryContext, value) : NULL;
+}
+
+static int32
+kept_number(int32 value)
+{
+	return value;
+}
+
+#define BY_TYPE(value, what) _Generic((value), const char * : what##_text, default : what##_number)
+#define DESCRIBE_SETTING(member, name, ...) BY_TYPE(o->member, describe)(&s, name, o->member);
+#define DESCRIBE_LOGIN(member, name, ...) BY_TYPE(login->member, describe)(&s, name, login->member);
+#define KEEP_SETTING(member, ...) c->settings.member = BY_TYPE(o->member, kept)(o->member);
+#define KEEP_LOGIN(member, ...) c->credentials.member = BY_TYPE(login->member, kept)(login->member);
+
+static char *
+principal_of(const BifangOptions *o, const BifangLoginOptions *login)
+{
+	StringInfoData s;
+
+	initStringInfo(&s);
+	BIFANG_STORE_OPTIONS(DESCRIBE_SETTING)
+	BIFANG_STORE_LOGIN_OPTIONS(DESCRIBE_LOGIN)
+	return bifang_store_principal(s.data, (size_t) s.len);
+}
+
+static void
+keep_config(BfStoreConfig *c, const BifangOptions *o, const BifangLoginOptions *login)
+{
+	BIFANG_STORE_OPTIONS(KEEP_SETTING)
+	BIFANG_STORE_LOGIN_OPTIONS(KEEP_LOGIN)
+}
+
+static List *
+append_for_good(List *list, void *item)
+{
+	MemoryContext old = MemoryContextSwitchTo(TopMemoryContext);
+
+	list = lappend(list, item);
+	MemoryContextSwitchTo(old);
+	return list;
+}
+
+static const char *
+with_location(const char *list, const char *location)
+{
+	return location != NULL && bf_is_uri(location) ? psprintf("%s,%s", list, location) : list;
+}
+
+static BfStore *
+configured_store(Oid serverid, Oid userid)
+{
+	BifangLoginOptions login;
+	BifangOptions o;
+	const char *principal;
+	BfStore *store;
+	ListCell *lc;
+
+	bifang_server_options_get(serverid, &o);
+	bifang_login_options_find(userid, serverid, &login);
+	if (o.allowed_locations != NULL)
+		o.allowed_locations =
+			with_location(with_location(o.allowed_locations, o.warehouse), o.offload_location);
+	principal = principal_of(&o, &login);
+	foreach (lc, stores)
+		if (strcmp(((BfStore *) lfirst(lc))->config.principal, principal) == 0)
+			return lfirst(lc);
+	store = MemoryContextAllocZero(TopMemoryContext, sizeof *store);
+	store->config.principal = kept_text(principal);
+	keep_config(&store->config, &o, &login);
+	stores = append_for_good(stores, store);
+	return store;
+}
+
+static BfStore *
+store_of(Oid serverid, Oid userid)
+{
+	uint64 before = changes_now();
+	Access *a = NULL;
+	ListCell *lc;
+
+	foreach (lc, accesses)
+		if (((Access *) lfirst(lc))->serverid == serverid &&
+			((Access *) lfirst(lc))->userid == userid)
+			a = lfirst(lc);
+	if (a == NULL)
+	{
+		a = MemoryContextAlloc(TopMemoryContext, sizeof *a);
+		*a = (Access){.serverid = serverid, .userid = userid};
+		accesses = append_for_good(accesses, a);
+	}
+	if (a->changes != before)
+	{
+		a->store = configured_store(serverid, userid);
+		a->changes = before;
+	}
+	a->store->host = bifang_store_host();
+	return a->store;
+}
+
+/* ---- whose mapping ---- */
+
+BfStore *
+bifang_store_of(const BifangOptions *o)
+{
+	return o->store != NULL ? o->store : store_of(o->serverid, o->userid);
+}
+
+BfStore *
+bifang_store_of_owner(const BifangOptions *o)
+{
+	return store_of(o->serverid,
+					OidIsValid(o->relid) ? bifang_relation_owner(o->relid) : o->userid);
+}
+
+static bool
+has_mapping(Oid serverid, Oid userid)
+{
+	return SearchSysCacheExists2(USERMAPPINGUSERSERVER, ObjectIdGetDatum(userid),
+								 ObjectIdGetDatum(serverid));
+}
+
+static Bound *
+bound_of(Oid relid, MemoryContext cxt)
+{
+	const ForeignTable *table = GetForeignTable(relid);
+	Bound *b = MemoryContextAlloc(cxt, sizeof *b);
+	ListCell *lc;
+
+	*b = (Bound){table->serverid, relid, "", ""};
+	foreach (lc, table->options)
+		if (strcmp(((DefElem *) lfirst(lc))->defname, "namespace") == 0)
+			b->ns = MemoryContextStrdup(cxt, defGetString(lfirst(lc)));
+		else if (strcmp(((DefElem *) lfirst(lc))->defname, "table") == 0)
+			b->table = MemoryContextStrdup(cxt, defGetString(lfirst(lc)));
+	return b;
+}
+
+/* Kept between calls, because garbage removal asks for every row of the catalog. */
+static List *
+bound_tables(void)
+{
+	static MemoryContext cxt = NULL;
+	static List *bound = NIL;
+	static uint64 made_at = 0;
+	uint64 before = changes_now();
+	ListCell *lc;
+
+	if (made_at == before)
+		return bound;
+	if (cxt == NULL)
+		cxt = AllocSetContextCreate(TopMemoryContext, "bifang bound tables", ALLOCSET_SMALL_SIZES);
+	MemoryContextReset(cxt);
+	bound = NIL;
+	foreach (lc, bifang_foreign_tables(InvalidOid))
+	{
+		Bound *b;
+		MemoryContext old;
+
+		if (!SearchSysCacheExists1(FOREIGNTABLEREL, ObjectIdGetDatum(lfirst_oid(lc))))
+			continue; /* dropped just now */
+		b = bound_of(lfirst_oid(lc), cxt);
+		old = MemoryContextSwitchTo(cxt);
+		bound = lappend(bound, b);
+		MemoryContextSwitchTo(old);
+	}
+	made_at = before;
+	return bound;
+}
+
+static BfStore *
+store_of_server(Oid serverid)
+{
+	Oid owner = GetForeignServer(serverid)->owner;
+
+	return store_of(serverid, has_mapping(serverid, owner) || !has_mapping(serverid, GetUserId())
+								  ? owner
+								  : GetUserId());
+}
+
+BfStore *
+bifang_store_of_row(const BifangLakeTable *row)
+{
+	Oid serverid = bifang_catalog_server(row->catalog);
+	ListCell *lc;
+
+	if (!OidIsValid(serverid))
+		return NULL;
+	foreach (lc, bound_tables())
+	{
+		const Bound *b = lfirst(lc);
+		Oid owner;
+
+		if (b->serverid != serverid || strcmp(b->table, row->name) != 0 ||
+			strcmp(b->ns, row->ns) != 0 ||
+			!SearchSysCacheExists1(RELOID, ObjectIdGetDatum(b->relid)))
+			continue;
+		owner = bifang_relation_owner(b->relid);
+		if (has_mapping(serverid, owner) || has_mapping(serverid, InvalidOid))
+			return store_of(serverid, owner);
+	}
+	return store_of_server(serverid);
+}
+
+/* ---- which server ---- */
+
+static bool
+is_below(const char *dir, const char *path)
+{
+	return dir != NULL && strncmp(dir, path, strlen(dir)) == 0 &&
+		   (path[strlen(dir)] == '/' || path[strlen(dir)] == '\0');
+}
+
+BfStore *
+bifang_store_of_place(const char *path)
+{
+	ListCell *lc;
+
+	foreach (lc, bf_is_uri(path) ? bifang_servers() : NIL)
+	{
+		BifangOptions o;
+
+		bifang_server_options_get(lfirst_oid(lc), &o);
+		if (is_below(o.warehouse, path) || is_below(o.offload_location, path))
+			return store_of_server(o.serverid);
+	}
+	return NULL;
+}
+
+static bool
+covers(Oid serverid, const char *path)
+{
+	BfArena *a = bifang_arena(CurrentMemoryContext, "location", BIFANG_ARENA_MAX_METADATA);
+	BifangOptions o;
+	bool found;
+
+	bifang_server_options_get(serverid, &o);
+	found = is_below(o.warehouse, path) || is_below(o.offload_location, path) ||
+			bf_store_lists_location(a, bifang_store_of(&o), path);
+	bifang_arena_free(a);
+	return found;
+}
+
+static bool
+has_credentials(Oid serverid)
+{
+	BifangLoginOptions found;
+	const BifangLoginOptions *login = &found;
+	StringInfoData s;
+
+	bifang_login_options_find(GetUserId(), serverid, &found);
+	initStringInfo(&s);
+	BIFANG_STORE_LOGIN_OPTIONS(DESCRIBE_LOGIN)
+	return s.len > 0;
+}
+
+BfStore *
+bifang_store_of_argument(const char *path)
+{
+	List *with_credentials = NIL;
+	Oid covering = InvalidOid;
+	ListCell *lc;
+
+	if (!bf_is_uri(path))
+		return NULL;
+	foreach (lc, bifang_servers())
+	{
+		Oid serverid = lfirst_oid(lc);
+
+		if (!bifang_may_use_server(serverid, GetUserId()))
+			continue;
+		if (covers(serverid, path) && (!OidIsValid(covering) || !has_credentials(covering)))
+			covering = serverid;
+		if (has_credentials(serverid))
+			with_credentials = lappend_oid(with_credentials, serverid);
+	}
+	if (!OidIsValid(covering) && list_length(with_credentials) != 1)
+		ereport(ERROR, (errcode(ERRCODE_UNDEFINED_OBJECT),
+						errmsg("no server is known to reach \"%s\"", bifang_shown(path)),
+						errhint("Add its prefix to the option \"allowed_locations\" of a server on "
+								"which you have USAGE.")));
+	return store_of(OidIsValid(covering) ? covering : linitial_oid(with_credentials), GetUserId());
+}

@@ -1,0 +1,50 @@
+/*
+ * pg/catalog/store/access.h: whose user mapping opens a store.
+ *
+ *   a query                                  the querying user's, or the view owner's
+ *   INSERT and maintenance of a foreign table   its owner's
+ *   work on a catalog row                    the owner's of a foreign table that is bound to the
+ * row, else the server owner's, else the current user's
+ *
+ * A user without a mapping gets a store without credentials. The stores live as long as the
+ * backend, and none is NULL unless said so.
+ */
+#ifndef BIFANG_PG_CATALOG_STORE_ACCESS_H
+#define BIFANG_PG_CATALOG_STORE_ACCESS_H
+
+#include "postgres.h"
+
+#include "pg/catalog/ledgers.h"
+#include "pg/catalog/tables.h"
+#include "pg/storage/storage.h"
+
+/* For o->userid. If o->store is set, that is returned. */
+extern BfStore *bifang_store_of(const BifangOptions *o);
+/* For the owner of o->relid, or for o->userid if the options are those of a server. */
+extern BfStore *bifang_store_of_owner(const BifangOptions *o);
+/* NULL if the row's catalog has no server. */
+extern BfStore *bifang_store_of_row(const BifangLakeTable *row);
+/* For a path below some server's warehouse or offload_location whose table may be gone. NULL for a
+ * local path, and if no server has it. */
+extern BfStore *bifang_store_of_place(const char *path);
+/* For a path that the current user passes to a function: by the server whose warehouse or
+ * allowed_locations cover it, else by the only server on which the user has a store's credentials.
+ * NULL for a local path. Raises if there is no such server. */
+extern BfStore *bifang_store_of_argument(const char *path);
+
+/* The offload file of a ledger, or else its directory. */
+static inline BfFileRef
+bifang_ledger_file(BfStore *store, const BifangLedger *l)
+{
+	return l->state == BIFANG_LEDGER_OFFLOADED ? bf_file_ref_immutable(store, l->offload_path, 0)
+											   : bf_file_ref(NULL, l->live_dir);
+}
+
+/* The same past every cache, for whoever checks that the bytes are still there. */
+static inline BfFileRef
+bifang_ledger_file_uncached(BfStore *store, const BifangLedger *l)
+{
+	return bf_file_ref(store, bifang_ledger_file(store, l).uri);
+}
+
+#endif

@@ -1,0 +1,108 @@
+/*
+ * pg/storage/calls.c: single calls of a store that raise their errors; see storage.h.
+ */
+#include "pg/storage/storage.h"
+
+#include "io/publish.h"
+#include "pg/server/error.h"
+#include "pg/server/host.h"
+
+#define MAGIC_BYTES 4
+
+static BfArena *
+call_arena(void)
+{
+	return bifang_arena(CurrentMemoryContext, "store call", BIFANG_ARENA_MAX_METADATA);
+}
+
+BfStoreInfo
+bifang_store_stat(BfStore *store, const char *path)
+{
+	BfStoreInfo info = {0};
+	BfError err;
+	BfArena *a;
+
+	bf_error_clear(&err);
+	if (path[0] == '/')
+	{
+		BIFANG_CHECK(bifang_host()->stat(bifang_host(), path, &info.file, &err), &err);
+		return info;
+	}
+	a = call_arena();
+	BIFANG_CHECK(bf_store_stat(a, store, path, &info, &err), &err);
+	bifang_arena_free(a);
+	return info;
+}
+
+void
+bifang_store_remove(BfStore *store, const List *paths)
+{
+	const char **names = palloc((Size) (list_length(paths) + 1) * sizeof *names);
+	BfArena *a = call_arena();
+	BfError err = {0};
+
+	for (int i = 0; i < list_length(paths); i++)
+		names[i] = list_nth(paths, i);
+	BIFANG_CHECK(bf_store_remove(a, store, names, list_length(paths), &err), &err);
+	bifang_arena_free(a);
+	pfree(names);
+}
+
+bool
+bifang_store_put(BfStore *store, const char *path, const char *text, BfStoreCreate how)
+{
+	BfArena *a = call_arena();
+	BfError err = {0};
+	BfStatus status = (how == BF_STORE_REPLACE ? bf_publish_replace : bf_publish_bytes)(
+		a, store, path, text, strlen(text), &err);
+
+	if (status != BF_OK && (status != BF_ERR_CONFLICT || how == BF_STORE_REPLACE))
+		bifang_report(&err);
+	bifang_arena_free(a);
+	return status == BF_OK;
+}
+
+/* Either end is enough, so that a damaged Parquet file is reported by its reader. */
+static BfStatus
+find_magic(BfArena *a, BfFileRef ref, bool *found, BfError *err)
+{
+	BfStoreFile *file;
+	BfStoreInfo info;
+
+	if (ref.size == BF_STORE_SIZE_UNKNOWN)
+	{
+		if (bf_store_stat(a, ref.store, ref.uri, &info, err) != BF_OK)
+			return bf_is_uri(ref.uri) ? err->code : BF_OK;
+		if (info.file.kind != BF_PATH_FILE)
+			return BF_OK;
+		ref = bf_file_ref_listed(ref.store, ref.uri, &info);
+	}
+	if (ref.size < MAGIC_BYTES)
+		return BF_OK;
+	BF_TRY(bf_store_open(a, ref, &file, err));
+	for (int end = 1; end >= 0 && !*found && bf_store_size(file) >= MAGIC_BYTES; end--)
+	{
+		char magic[MAGIC_BYTES];
+
+		BF_TRY(bf_store_read(file, end * (bf_store_size(file) - MAGIC_BYTES), magic, sizeof magic,
+							 err));
+		*found = memcmp(magic, "PAR1", MAGIC_BYTES) == 0 || memcmp(magic, "PARE", MAGIC_BYTES) == 0;
+	}
+	return BF_OK;
+}
+
+bool
+bifang_has_parquet_magic(BfFileRef file, int elevel)
+{
+	BfArena *a = call_arena();
+	BfError err = {0};
+	bool found = false;
+	BfStatus status = find_magic(a, file, &found, &err);
+
+	if (status != BF_OK && (elevel >= ERROR || status == BF_ERR_CANCEL))
+		bifang_report(&err);
+	if (status != BF_OK)
+		bifang_warn(elevel, &err);
+	bifang_arena_free(a);
+	return found;
+}

@@ -1,0 +1,37 @@
+/*
+ * pg/storage/listing.h: directories, wherever they are.
+ *
+ * A store has keys and no directories, and each question costs a request. A listing remembers the
+ * answers, so that a walk over a tree lists it once and takes sizes, times and versions from that.
+ * It never forgets: it is for one walk. Local paths are passed to the file system each time.
+ *
+ * The listing NULL reaches local paths only. Names are palloc'd.
+ */
+#ifndef BIFANG_PG_STORAGE_LISTING_H
+#define BIFANG_PG_STORAGE_LISTING_H
+
+#include "pg/storage/storage.h"
+
+typedef struct BifangListing BifangListing;
+
+/* In the current memory context. Makes no request. */
+extern BifangListing *bifang_listing(BfStore *store);
+extern BfStore *bifang_listing_store(const BifangListing *l);
+
+/* The names in a directory, sorted bytewise; none if it does not exist. With `deep`, the caller
+ * will ask for what is below, too. */
+extern BfStatus bifang_listing_read(BifangListing *l, const char *dir, bool deep, List **names,
+									BfError *err) BF_MUST_CHECK;
+/* The same, but raises its errors. */
+extern List *bifang_names_in(BifangListing *l, const char *dir);
+/* For work on many directories: one that cannot be read gives a WARNING, and has no names. */
+extern List *bifang_names_if_readable(BifangListing *l, const char *dir);
+
+/* A prefix of keys is a BF_PATH_DIR. Raises if the answer cannot be had. */
+extern BfPathInfo bifang_listing_stat(BifangListing *l, const char *path);
+/* A file with what is known of it. It borrows `path` and from the listing. Makes no request. */
+extern BfFileRef bifang_listing_file(const BifangListing *l, const char *path);
+/* Is it a directory? Of a store, only if the listing has met it already. */
+extern bool bifang_listing_knows_directory(const BifangListing *l, const char *path);
+
+#endif
