@@ -232,3 +232,27 @@ bf_text_decimal(BfBuffer *b, bf_i128 v, int32_t scale, BfError *err)
 
 	return bf_buffer_append(b, text, bf_decimal_text(text, v, scale), err);
 }
+
+bool
+bf_base64_decode(BfView text, uint8_t *room, BfView *out)
+{
+	static const char letters[] =
+		"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
+	uint32_t bits = 0;
+
+	*out = (BfView){room, 0};
+	for (int i = 0; i < 2 && text.len > 0 && text.ptr[text.len - 1] == '='; i++)
+		text.len--;
+	for (uint32_t i = 0; i < text.len; i++)
+	{
+		const char *letter = memchr(letters, text.ptr[i], 64);
+
+		if (letter == NULL)
+			return false;
+		bits = bits << 6 | (uint32_t) (letter - letters);
+		if (i % 4 != 0)
+			room[out->len++] = (uint8_t) (bits >> (6 - 2 * (i % 4)));
+	}
+	BF_ASSERT(out->len <= text.len);
+	return text.len % 4 != 1;
+}

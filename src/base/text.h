@@ -30,6 +30,8 @@
 extern BfStatus bf_text_put(BfBuffer *b, const char *s, BfError *err) BF_MUST_CHECK;
 extern BfStatus bf_text_number(BfBuffer *b, int64_t v, BfError *err) BF_MUST_CHECK;
 extern BfStatus bf_text_base64(BfBuffer *b, BfView bytes, BfError *err) BF_MUST_CHECK;
+/* The reverse, with or without padding, into text.len bytes of `room`. false: it is no base64. */
+extern bool bf_base64_decode(BfView text, uint8_t *room, BfView *out);
 
 typedef enum BfJsonText
 {

@@ -26,7 +26,7 @@ typedef struct BfNetHost
 	bool (*errand)(void (*work)(void *arg), void *arg, BfErrandWait wait);
 	/* Sleeps for so long, or until it is cancelled. */
 	void (*pause)(int32_t ms);
-	/* Makes room for up to n more file descriptors, and returns for how many. */
+	/* Makes room for up to n more file descriptors, and returns for how many: on a thread, 0. */
 	int32_t (*reserve_files)(int32_t n);
 	void (*release_files)(int32_t n);
 
@@ -44,6 +44,8 @@ typedef struct BfNetHost
 	int (*socket)(int family, int type, int protocol);
 	/* A variable of the environment; NULL: it is not set, or empty. */
 	const char *(*variable)(const char *name);
+	/* All of a small regular file; BF_ERR_LIMIT if it fills the room. */
+	BfStatus (*read_file)(const char *path, char *buf, size_t room, size_t *len, BfError *err);
 } BfNetHost;
 
 typedef struct BfNetFunction

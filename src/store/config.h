@@ -8,7 +8,7 @@
 #ifndef BF_STORE_CONFIG_H
 #define BF_STORE_CONFIG_H
 
-#include "base/arena.h"
+#include "net/http/message.h"
 
 /* The options of a server. They hold no secret. */
 typedef struct BfStoreSettings
@@ -20,8 +20,9 @@ typedef struct BfStoreSettings
 
 	const char *s3_endpoint;
 	const char *s3_region;
-	const char *s3_url_style; /* "path" or "virtual"; NULL = by endpoint and bucket */
-	const char *s3_sse;		  /* "AES256" or "aws:kms" */
+	const char *s3_sts_endpoint; /* for s3_role_arn; NULL = s3_endpoint, or else the region's */
+	const char *s3_url_style;	 /* "path" or "virtual"; NULL = by endpoint and bucket */
+	const char *s3_sse;			 /* "AES256" or "aws:kms" */
 	const char *s3_sse_kms_key_id;
 	bool s3_requester_pays;
 
@@ -63,6 +64,10 @@ typedef struct BfStoreVendor
 {
 	BfStatus (*get)(void *arg, BfArena *a, const char *uri, bool refused, BfStoreCredentials *out,
 					BfError *err);
+	/* Has a catalog sign an attempt of a request to S3, by changing its URL and headers. It is used
+	 * where `get` gives no keys, and may run on any thread too. May be NULL. */
+	BfStatus (*sign)(void *arg, BfArena *a, const char *uri, const char *region, bool refused,
+					 BfHttpRequest *attempt, BfError *err);
 	void *arg;
 	/* Stands for the credentials in the principal. It must differ wherever rights can. */
 	const char *identity;

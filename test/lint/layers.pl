@@ -26,9 +26,9 @@ my %library = (
 		stdio.h stdlib.h string.h)),
 	'assert.h' => qr/^base$/,
 	(map { $_ => qr/^kernels$/ } qw(immintrin.h arm_neon.h arm_acle.h sys/auxv.h)),
-	'jansson.h' => qr/^(avro|iceberg)$/,
+	'jansson.h' => qr/^(avro|net|store|iceberg)$/,
 	'stdatomic.h' => qr/^(base|net|store|scan)$/,
-	(map { $_ => qr/^net$/ } qw(librdkafka/rdkafka.h curl/curl.h)),
+	(map { $_ => qr/^net$/ } qw(librdkafka/rdkafka.h curl/curl.h expat.h)),
 	'xxhash.h' => qr/^(base|exec|log|parquet)$/,
 	(map { $_ => qr/^codec$/ } qw(zlib.h zstd.h zstd_errors.h lz4.h lz4frame.h snappy-c.h brotli/decode.h)));
 

@@ -1,4 +1,5 @@
 /* Numbers, times and bytes from their text, in the spellings of PostgreSQL's own input. */
+#include "base/text.h"
 #include "exec/value/internal.h"
 
 #include <math.h>
@@ -326,30 +327,6 @@ uuid(BfView text, uint8_t *room, BfView *out)
 	return s == end;
 }
 
-static bool
-base64(BfView text, uint8_t *room, BfView *out)
-{
-	static const char letters[] =
-		"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-	uint32_t bits = 0;
-
-	*out = (BfView){room, 0};
-	for (int i = 0; i < 2 && text.len > 0 && text.ptr[text.len - 1] == '='; i++)
-		text.len--;
-	for (uint32_t i = 0; i < text.len; i++)
-	{
-		const char *letter = memchr(letters, text.ptr[i], 64);
-
-		if (letter == NULL)
-			return false;
-		bits = bits << 6 | (uint32_t) (letter - letters);
-		if (i % 4 != 0)
-			room[out->len++] = (uint8_t) (bits >> (6 - 2 * (i % 4)));
-	}
-	BF_ASSERT(out->len <= text.len);
-	return text.len % 4 != 1;
-}
-
 BfStatus
 bfi_descriptors(BfArena *a, BfView text, BfView *out, BfError *err)
 {
@@ -360,7 +337,7 @@ bfi_descriptors(BfArena *a, BfView text, BfView *out, BfError *err)
 	for (uint32_t i = 0; i < text.len; i++)
 		if (text.ptr[i] > ' ')
 			room[n++] = text.ptr[i];
-	BF_DATA(err, base64((BfView){room, n}, room, out), -1,
+	BF_DATA(err, bf_base64_decode((BfView){room, n}, room, out), -1,
 			"descriptors in base64 are expected, not the text of a .proto file");
 	return BF_OK;
 }
@@ -390,7 +367,8 @@ bfi_decimal_text(BfView text, int32_t scale, char out[BFI_SCALAR_BYTES])
 	bool negative;
 	uint32_t start = 0;
 
-	if (text.len > DECIMAL_BYTES_MAX / 3 * 4 || !base64(text, number, &bytes) || bytes.len == 0)
+	if (text.len > DECIMAL_BYTES_MAX / 3 * 4 || !bf_base64_decode(text, number, &bytes) ||
+		bytes.len == 0)
 		return false;
 	negative = number[0] >= 0x80;
 	for (uint32_t i = bytes.len, carry = 1; negative && i-- > 0; carry >>= 8)
@@ -420,7 +398,7 @@ bfi_value_scalar(BfView text, bool quoted, BfiTimeRules times, uint8_t *room, Bf
 	BF_ASSERT(v->form == BF_VEC_FLAT && row < v->capacity);
 	switch (v->type.kind)
 	{
-		case BF_KIND_BINARY: return quoted && base64(text, room, &v->data.view[row]);
+		case BF_KIND_BINARY: return quoted && bf_base64_decode(text, room, &v->data.view[row]);
 		case BF_KIND_UUID: return uuid(text, room, &v->data.view[row]);
 		case BF_KIND_BOOL: return plain_text(text, s) && boolean(s, &v->data.u8[row]);
 		case BF_KIND_FLOAT32:

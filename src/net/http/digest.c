@@ -3,6 +3,8 @@
  */
 #include "net/http/digest.h"
 
+#include "base/text.h"
+
 static struct
 {
 	const void *(*sha256)(void);
@@ -73,4 +75,14 @@ bf_digest_hex(char *out, const uint8_t *digest, size_t n)
 		*out++ = "0123456789abcdef"[digest[i] & 15];
 	}
 	*out = '\0';
+}
+
+BfStatus
+bf_digest_base64(BfArena *a, BfView digest, const char **out, BfError *err)
+{
+	BfBuffer *text;
+
+	BF_TRY(bf_buffer_new(a, (size_t) digest.len * 2 + 8, &text, err));
+	BF_TRY(bf_text_base64(text, digest, err));
+	return bf_text_end(text, out, err);
 }

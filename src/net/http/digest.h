@@ -21,4 +21,7 @@ extern BfStatus bf_digest_hmac(const BfNetHost *net, BfView key, BfView data,
 /* 2 * n lower-case digits and a NUL. */
 extern void bf_digest_hex(char *out, const uint8_t *digest, size_t n);
 
+extern BfStatus
+bf_digest_base64(BfArena *a, BfView digest, const char **out, BfError *err) BF_MUST_CHECK;
+
 #endif

@@ -108,6 +108,7 @@ on_bytes(char *bytes, size_t size, size_t n, void *arg)
 		size_t skipped = (uint64_t) t->range_first < left ? (size_t) t->range_first : left;
 
 		t->range_first -= (int64_t) skipped;
+		t->response.bytes_skipped += (int64_t) skipped;
 		bytes += skipped;
 		left -= skipped;
 	}

@@ -42,6 +42,7 @@ typedef struct BfHttpResponse
 	int32_t n_headers;
 	const BfHttpHeader *headers;
 	BfView body;		   /* a NUL follows it; of a status from 300 on, only its beginning */
+	int64_t bytes_skipped; /* before the body, because the server ignored the range */
 	const char *location;  /* the absolute URL that it redirects to; NULL = none */
 	int64_t retry_after_s; /* 0 = it does not say */
 } BfHttpResponse;

@@ -12,6 +12,18 @@
 #define TEXT_BYTES_MAX ((size_t) 1 << 20)
 #define HEX_BYTES (2 * BF_SHA256_BYTES + 1)
 
+/* Google's variant differs only in these words. */
+typedef struct Dialect
+{
+	const char *name;
+	const char *scope_end;
+	const char *date_header;
+	const char *hash_header;
+} Dialect;
+
+static const Dialect amazon = {"AWS4", "aws4_request", "x-amz-date", "x-amz-content-sha256"};
+static const Dialect google = {"GOOG4", "goog4_request", "x-goog-date", "x-goog-content-sha256"};
+
 static int
 compare_pairs(const void *a, const void *b)
 {
@@ -116,8 +128,8 @@ hash_text(const BfNetHost *net, BfArena *a, BfView data, const char **out, BfErr
 }
 
 static BfStatus
-hash_request(const BfNetHost *net, BfArena *a, BfHttpRequest *r, const char *service,
-			 const char **names, const char **hash, BfError *err)
+hash_request(const BfNetHost *net, BfArena *a, BfHttpRequest *r, const Dialect *dialect,
+			 const char *service, const char **names, const char **hash, BfError *err)
 {
 	const char *body_hash;
 	BfBuffer *text;
@@ -126,11 +138,12 @@ hash_request(const BfNetHost *net, BfArena *a, BfHttpRequest *r, const char *ser
 	if (!bf_http_url_split(r->url, &url))
 		BF_FAIL(err, BF_ERR_VALUE, "the address of the request is no valid HTTP URL");
 	BF_TRY(hash_text(net, a, r->body, &body_hash, err));
-	BF_TRY(bf_http_set_header(r, "x-amz-content-sha256", body_hash, err));
+	BF_TRY(bf_http_set_header(r, dialect->hash_header, body_hash, err));
 	BF_TRY(bf_buffer_new(a, TEXT_BYTES_MAX, &text, err));
 	BF_TRY(bf_buffer_printf(text, err, "%s\n%s", bf_http_method(r), url.path.len > 0 ? "" : "/"));
-	BF_TRY(strcmp(service, "s3") == 0 ? bf_buffer_append(text, url.path.ptr, url.path.len, err)
-									  : bf_http_encode(text, url.path, "/", err));
+	BF_TRY(strcmp(service, "s3") == 0 || dialect == &google
+			   ? bf_buffer_append(text, url.path.ptr, url.path.len, err)
+			   : bf_http_encode(text, url.path, "/", err));
 	BF_TRY(bf_text_put(text, "\n", err));
 	BF_TRY(put_query(a, text, url.query, err));
 	BF_TRY(put_headers(a, text, r, url.host, names, err));
@@ -155,13 +168,13 @@ sign_chain(const BfNetHost *net, const char *secret, const char *const texts[5],
 	return BF_OK;
 }
 
-BfStatus
-bf_sigv4_sign(const BfNetHost *net, BfArena *a, const BfAwsKeys *keys, const char *service,
-			  const char *region, int64_t now_us, BfHttpRequest *request, BfError *err)
+static BfStatus
+sign(const BfNetHost *net, BfArena *a, const Dialect *dialect, const BfAwsKeys *keys,
+	 const char *service, const char *region, int64_t now_us, BfHttpRequest *request, BfError *err)
 {
 	BfCivil c = bf_civil_from_days(bf_floor_div(now_us / 1000000, BF_SECONDS_PER_DAY));
 	int s = (int) bf_floor_mod(now_us / 1000000, BF_SECONDS_PER_DAY);
-	const char *texts[5] = {NULL, region, service, "aws4_request", NULL};
+	const char *texts[5] = {NULL, region, service, dialect->scope_end, NULL};
 	char signature[HEX_BYTES];
 	const char *time;
 	const char *scope;
@@ -174,19 +187,33 @@ bf_sigv4_sign(const BfNetHost *net, BfArena *a, const BfAwsKeys *keys, const cha
 	BF_TRY_PTR(a, time,
 			   bf_arena_printf(a, "%sT%02d%02d%02dZ", texts[0], s / 3600, s / 60 % 60, s % 60),
 			   err);
-	BF_TRY_PTR(a, scope, bf_arena_printf(a, "%s/%s/%s/aws4_request", texts[0], region, service),
+	BF_TRY_PTR(a, scope, bf_arena_printf(a, "%s/%s/%s/%s", texts[0], region, service, texts[3]),
 			   err);
-	BF_TRY(bf_http_set_header(request, "x-amz-date", time, err));
+	BF_TRY(bf_http_set_header(request, dialect->date_header, time, err));
 	BF_TRY(bf_http_set_header(request, "x-amz-security-token", keys->session_token, err));
-	BF_TRY(hash_request(net, a, request, service, &names, &hash, err));
-	BF_TRY_PTR(a, texts[4], bf_arena_printf(a, "AWS4-HMAC-SHA256\n%s\n%s\n%s", time, scope, hash),
+	BF_TRY(hash_request(net, a, request, dialect, service, &names, &hash, err));
+	BF_TRY_PTR(a, texts[4],
+			   bf_arena_printf(a, "%s-HMAC-SHA256\n%s\n%s\n%s", dialect->name, time, scope, hash),
 			   err);
-	BF_TRY_PTR(a, secret, bf_arena_printf(a, "AWS4%s", keys->secret_access_key), err);
+	BF_TRY_PTR(a, secret, bf_arena_printf(a, "%s%s", dialect->name, keys->secret_access_key), err);
 	BF_TRY(sign_chain(net, secret, texts, signature, err));
 	BF_TRY_PTR(a, header,
-			   bf_arena_printf(a,
-							   "AWS4-HMAC-SHA256 Credential=%s/%s, SignedHeaders=%s, Signature=%s",
-							   keys->access_key_id, scope, names, signature),
+			   bf_arena_printf(a, "%s-HMAC-SHA256 Credential=%s/%s, SignedHeaders=%s, Signature=%s",
+							   dialect->name, keys->access_key_id, scope, names, signature),
 			   err);
 	return bf_http_set_header(request, "Authorization", header, err);
+}
+
+BfStatus
+bf_sigv4_sign(const BfNetHost *net, BfArena *a, const BfAwsKeys *keys, const char *service,
+			  const char *region, int64_t now_us, BfHttpRequest *request, BfError *err)
+{
+	return sign(net, a, &amazon, keys, service, region, now_us, request, err);
+}
+
+BfStatus
+bf_sigv4_sign_google(const BfNetHost *net, BfArena *a, const BfAwsKeys *keys, int64_t now_us,
+					 BfHttpRequest *request, BfError *err)
+{
+	return sign(net, a, &google, keys, "storage", "auto", now_us, request, err);
 }

@@ -29,4 +29,9 @@ extern BfStatus bf_sigv4_sign(const BfNetHost *net, BfArena *a, const BfAwsKeys 
 							  const char *service, const char *region, int64_t now_us,
 							  BfHttpRequest *request, BfError *err) BF_MUST_CHECK;
 
+/* The same as GOOG4-HMAC-SHA256 for Google Cloud Storage, with x-goog- headers. */
+extern BfStatus
+bf_sigv4_sign_google(const BfNetHost *net, BfArena *a, const BfAwsKeys *keys, int64_t now_us,
+					 BfHttpRequest *request, BfError *err) BF_MUST_CHECK;
+
 #endif

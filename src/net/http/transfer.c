@@ -71,6 +71,15 @@ leave(BfHttpTransfer *t)
 		bf_arena_free(t->arena);
 }
 
+void
+bf_http_wake_waiters(const BfNetHost *net)
+{
+	net->lock();
+	atomic_fetch_add(&pool.n_ended, 1);
+	net->unlock();
+	net->wake();
+}
+
 /* It is neither in a list nor in the multi handle. */
 static void
 end(BfHttpTransfer *t, CURLcode code)
@@ -81,10 +90,7 @@ end(BfHttpTransfer *t, CURLcode code)
 	bfi_http_easy_free(t);
 	atomic_store(&t->done, true);
 	leave(t);
-	net->lock();
-	atomic_fetch_add(&pool.n_ended, 1);
-	net->unlock();
-	net->wake();
+	bf_http_wake_waiters(net);
 }
 
 /* Ends the running transfer that has this handle, and those that were dropped. */
@@ -292,6 +298,12 @@ bf_http_transfer_drop(BfHttpTransfer *t)
 		atomic_store(&t->dropped, true);
 		(void) curl.wakeup(pool.multi);
 	}
+	leave(t);
+}
+
+void
+bf_http_transfer_detach(BfHttpTransfer *t)
+{
 	leave(t);
 }
 

@@ -24,8 +24,8 @@ typedef struct BfHttpFailure
 	bool was_sent; /* the server may have acted on it */
 } BfHttpFailure;
 
-/* Raises the number of connections towards n, as far as the host has file descriptors. Only the
- * host's main thread may call it. Transfers beyond that number wait in a queue. */
+/* Raises the number of connections towards n, as far as the host has file descriptors. Transfers
+ * beyond that number wait in a queue. */
 extern void bf_http_reserve_connections(const BfNetHost *net, int32_t n);
 
 /* Copies the request. */
@@ -41,9 +41,13 @@ extern BfStatus bf_http_transfer_result(const BfHttpTransfer *t, BfHttpResponse 
 										BfHttpFailure *failure, BfError *err) BF_MUST_CHECK;
 /* Stops it if it still runs. NULL is allowed. */
 extern void bf_http_transfer_drop(BfHttpTransfer *t);
+/* Lets it run to its end, if the process lives that long, and ignores the result. */
+extern void bf_http_transfer_detach(BfHttpTransfer *t);
 
 /* Counts the transfers of the process that have ended. Read it before looking at any. */
 extern uint64_t bf_http_transfers_ended(void);
+/* Raises that count, for a thread that has taken results which others wait for. */
+extern void bf_http_wake_waiters(const BfNetHost *net);
 /* Waits until that count is beyond `seen`, but no more than some milliseconds. */
 extern BfStatus bf_http_wait(const BfNetHost *net, uint64_t seen, BfError *err) BF_MUST_CHECK;
 

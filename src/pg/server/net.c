@@ -4,6 +4,7 @@
 #include "pg/server/net.h"
 
 #include <dlfcn.h>
+#include <fcntl.h>
 #include <sys/socket.h>
 #include <time.h>
 #include <unistd.h>
@@ -176,6 +177,8 @@ reserve_files(int32_t n)
 {
 	int32_t got = 0;
 
+	if (bifang_host_is_on_thread())
+		return 0;
 	for (; got < n && n_files < max_safe_fds / FILES_PART && AcquireExternalFD(); got++)
 		n_files++;
 	return got;
@@ -234,6 +237,26 @@ environment_variable(const char *name)
 	return value != NULL && value[0] != '\0' ? value : NULL;
 }
 
+static BfStatus
+read_small_file(const char *path, char *buf, size_t room, size_t *len, BfError *err)
+{
+	int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+	BfStatus status;
+	ssize_t n;
+
+	if (fd < 0)
+		return bf_error_errno(err, errno, path, "open file");
+	status = bifang_host_check_regular(fd, path, err);
+	n = status == BF_OK ? read(fd, buf, room) : 0;
+	if (n < 0)
+		status = bf_error_errno(err, errno, path, "read file");
+	else if ((size_t) n == room)
+		status = bf_error(err, BF_ERR_LIMIT, "the file has %zu bytes or more", room);
+	close(fd);
+	*len = (size_t) n;
+	return status == BF_OK ? BF_OK : bf_error_object(err, path);
+}
+
 static void
 exit_at_once(void)
 {
@@ -273,7 +296,8 @@ bifang_net_host(void)
 						  .wait = wait_for_wake,
 						  .wake = wake_all,
 						  .socket = open_socket,
-						  .variable = environment_variable};
+						  .variable = environment_variable,
+						  .read_file = read_small_file};
 	}
 	return &net;
 }

@@ -4,8 +4,11 @@
 #include "unit/lib/host_net.h"
 
 #include <dlfcn.h>
+#include <errno.h>
 #include <pthread.h>
+#include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/socket.h>
 #include <time.h>
 
@@ -19,6 +22,7 @@ typedef struct Work
 
 static pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER;
 static pthread_cond_t condition = PTHREAD_COND_INITIALIZER;
+static const char *const *environment;
 
 static void *
 allocate(const BfHost *h, size_t size)
@@ -106,11 +110,41 @@ wake_all(void)
 	pthread_cond_broadcast(&condition);
 }
 
-static const char *
-no_variable(const char *name)
+void
+test_net_environment(const char *const *pairs)
 {
-	(void) name;
+	environment = pairs;
+}
+
+static const char *
+given_variable(const char *name)
+{
+	for (const char *const *p = environment; p != NULL && *p != NULL; p += 2)
+		if (strcmp(p[0], name) == 0)
+			return p[1];
 	return NULL;
+}
+
+/* The real address of instance metadata is never asked. */
+static const char *
+variable(const char *name)
+{
+	if (strcmp(name, "AWS_EC2_METADATA_DISABLED") == 0 &&
+		given_variable("AWS_EC2_METADATA_SERVICE_ENDPOINT") == NULL)
+		return "true";
+	return given_variable(name);
+}
+
+static BfStatus
+read_file(const char *path, char *buf, size_t room, size_t *len, BfError *err)
+{
+	FILE *file = fopen(path, "r");
+
+	if (file == NULL)
+		return bf_error_errno(err, errno, path, "open file");
+	*len = fread(buf, 1, room, file);
+	(void) fclose(file);
+	return BF_OK;
 }
 
 const BfNetHost *
@@ -125,7 +159,8 @@ test_net_host(void)
 							.wait = wait_for_wake,
 							.wake = wake_all,
 							.socket = socket,
-							.variable = no_variable};
+							.variable = variable,
+							.read_file = read_file};
 
 	if (net.host == NULL)
 	{

@@ -10,4 +10,7 @@
 /* It has no errands. */
 extern const BfNetHost *test_net_host(void);
 
+/* All that it has for an environment: names and values in turn, and a NULL. They are borrowed. */
+extern void test_net_environment(const char *const *pairs);
+
 #endif

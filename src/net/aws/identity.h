@@ -1,0 +1,38 @@
+/*
+ * net/aws/identity.h: the keys with which requests to AWS are signed, and their renewal.
+ *
+ * The server's own identity is looked for where the AWS SDKs look, in this order:
+ *
+ *   environment   AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_SESSION_TOKEN
+ *   web identity  AWS_WEB_IDENTITY_TOKEN_FILE, AWS_ROLE_ARN; AWS_ENDPOINT_URL_STS
+ *   profile       AWS_PROFILE, AWS_SHARED_CREDENTIALS_FILE, AWS_CONFIG_FILE
+ *   container     AWS_CONTAINER_CREDENTIALS_RELATIVE_URI or _FULL_URI, with its token
+ *   instance      IMDSv2; AWS_EC2_METADATA_DISABLED, AWS_EC2_METADATA_SERVICE_ENDPOINT
+ *
+ * Only the process's environment says where those requests go, never an option. A profile's
+ * credential_process is never run. Temporary keys are remembered by the process and are renewed
+ * five minutes before they expire. If that fails, they are used for as long as they are valid.
+ */
+#ifndef BF_NET_AWS_IDENTITY_H
+#define BF_NET_AWS_IDENTITY_H
+
+#include "net/aws/region.h"
+#include "net/http/sigv4.h"
+
+typedef struct BfAwsIdentity
+{
+	BfAwsKeys keys;		  /* given keys; access_key_id may be NULL */
+	bool of_server;		  /* without given keys, the server's own identity may be used */
+	const char *role_arn; /* AssumeRole with those keys; NULL = none */
+	const char *external_id;
+	const char *sts_endpoint; /* for that AssumeRole; NULL = the region's */
+	const char *region;
+	BfHttpSettings http; /* for that AssumeRole: its certificates and proxy */
+} BfAwsIdentity;
+
+/* Any thread may call it. `refused` is NULL, or the keys that a service has just rejected, which
+ * are then renewed unless that has happened meanwhile. Having no keys is BF_ERR_AUTH. */
+extern BfStatus bf_aws_keys(const BfNetHost *net, BfArena *a, const BfAwsIdentity *identity,
+							const BfAwsKeys *refused, BfAwsKeys *out, BfError *err) BF_MUST_CHECK;
+
+#endif

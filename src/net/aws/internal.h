@@ -1,0 +1,38 @@
+/*
+ * net/aws/internal.h: the sources of keys. A source that is not set up leaves access_key_id NULL.
+ */
+#ifndef BF_NET_AWS_INTERNAL_H
+#define BF_NET_AWS_INTERNAL_H
+
+#include "net/aws/identity.h"
+
+#define BFI_AWS_TEXT_BYTES_MAX ((size_t) 256 << 10)
+
+typedef struct BfiAwsLease
+{
+	BfAwsKeys keys;
+	int64_t expires_us; /* 0 = never */
+} BfiAwsLease;
+
+/* sts.c. The role, its external id and the endpoint are those of `role`; it signs with `keys`. */
+extern BfStatus bfi_aws_assume_role(const BfNetHost *net, BfArena *a, const BfAwsIdentity *role,
+									BfiAwsLease *out, BfError *err) BF_MUST_CHECK;
+extern BfStatus
+bfi_aws_web_identity(const BfNetHost *net, BfArena *a, const char *role_arn, const char *token_file,
+					 BfiAwsLease *out, BfError *err) BF_MUST_CHECK;
+
+/* machine.c */
+extern void bfi_aws_environment(const BfNetHost *net, BfiAwsLease *out);
+extern BfStatus
+bfi_aws_container(const BfNetHost *net, BfArena *a, BfiAwsLease *out, BfError *err) BF_MUST_CHECK;
+extern BfStatus
+bfi_aws_instance(const BfNetHost *net, BfArena *a, BfiAwsLease *out, BfError *err) BF_MUST_CHECK;
+/* Without spaces at its end. */
+extern BfStatus bfi_aws_read_text(const BfNetHost *net, BfArena *a, const char *path, char **out,
+								  BfError *err) BF_MUST_CHECK;
+
+/* profile.c */
+extern BfStatus
+bfi_aws_profile(const BfNetHost *net, BfArena *a, BfiAwsLease *out, BfError *err) BF_MUST_CHECK;
+
+#endif

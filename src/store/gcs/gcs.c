@@ -1,0 +1,136 @@
+/*
+ * store/gcs/gcs.c: see gcs.h.
+ *
+ * The requests are S3's, but all headers are spelled x-goog-, because the service refuses a mixture
+ * of both spellings and has its condition only in its own. An upload in parts takes no condition.
+ */
+#include "store/gcs/gcs.h"
+
+#include "store/remote/fetch.h"
+#include "store/remote/object.h"
+#include "store/s3/bucket.h"
+
+#define ENDPOINT "https://storage.googleapis.com"
+
+static BfStatus
+address(BfRemote *r, BfError *err)
+{
+	const char *endpoint = r->to.store->config.settings.gcs_endpoint;
+
+	return bf_remote_set_url(r, endpoint != NULL ? endpoint : ENDPOINT, r->to.uri->authority, err);
+}
+
+static BfStatus
+authorize(BfRemote *r, BfArena *a, const BfStoreCredentials *c, BfHttpRequest *attempt,
+		  BfError *err)
+{
+	BfAwsKeys keys = {c->gcs_access_key_id, c->gcs_secret_access_key, NULL};
+
+	if (c->anonymous)
+		return BF_OK;
+	attempt->settings.token = c->gcs_token;
+	if (c->gcs_token != NULL)
+		return BF_OK;
+	if (keys.access_key_id == NULL || keys.secret_access_key == NULL)
+		return bf_remote_no_credentials(
+			r,
+			"Set gcs_access_key_id and gcs_secret_access_key, gcs_token "
+			"or anonymous in the user mapping.",
+			err);
+	return bf_sigv4_sign_google(r->call.net, a, &keys, bf_bucket_now_us(r, a), attempt, err);
+}
+
+static BfStatus
+judge(BfRemote *r, BfHttpVerdict *verdict, BfError *err)
+{
+	(void) err;
+	bf_bucket_judge(r, verdict);
+	return BF_OK;
+}
+
+static BfStatus
+put(BfUpload *u, BfArena *a, BfView bytes, BfError *err)
+{
+	BfRemote *r;
+
+	BF_TRY(bf_bucket_ask_put(u, a, bytes, &r, err));
+	BF_TRY(bf_http_set_header(&r->call.request, "x-goog-if-generation-match",
+							  u->how == BF_STORE_IF_ABSENT ? "0" : NULL, err));
+	BF_TRY(bf_remote_finish(r, err));
+	return bf_upload_outcome(u, r, err);
+}
+
+static BfStatus
+begin(BfUpload *u, BfArena *a, BfError *err)
+{
+	BfRemote *r;
+
+	BF_TRY(bf_bucket_ask_begin(u, a, &r, err));
+	return bf_bucket_run_begin(u, r, err);
+}
+
+static BfStatus
+complete(BfUpload *u, BfArena *a, BfError *err)
+{
+	BfRemote *r;
+
+	BF_TRY(bf_upload_check_absent(u, a, err));
+	BF_TRY(bf_bucket_ask_complete(u, a, &r, err));
+	BF_TRY(bf_remote_finish(r, err));
+	return bf_upload_outcome(u, r, err);
+}
+
+static const BfUploadSteps upload = {.put = put,
+									 .begin = begin,
+									 .part = bf_bucket_part,
+									 .part_done = bf_bucket_part_done,
+									 .complete = complete,
+									 .undo = bf_bucket_undo,
+									 .mark_header = "x-goog-meta-bifang-upload",
+									 .parts_at_once = 3};
+
+static const BfProtocol protocol = {.name = "Google Cloud Storage",
+									.address = address,
+									.authorize = authorize,
+									.judge = judge,
+									.upload = &upload};
+
+static BfStatus
+open_file(BfArena *a, const BfUri *uri, const BfFileRef *ref, void **file, int64_t *size,
+		  BfError *err)
+{
+	return bf_fetch_open(a, (BfTarget){&protocol, ref->store, uri, false}, ref, file, size, err);
+}
+
+static BfStatus
+create_file(BfArena *a, BfStore *store, const BfUri *uri, BfStoreCreate how, void **writer,
+			BfError *err)
+{
+	return bf_upload_create(a, (BfTarget){&protocol, store, uri, false}, how, writer, err);
+}
+
+static BfStatus
+stat_file(BfArena *a, BfStore *store, const BfUri *uri, BfStoreInfo *info, BfError *err)
+{
+	BfHttpResponse answer;
+
+	return bf_object_stat(a, (BfTarget){&protocol, store, uri, false}, info, &answer, err);
+}
+
+static BfStatus
+list_files(BfArena *a, BfStore *store, const BfUri *uri, bool recursive, BfStoreEntry each,
+		   void *arg, BfError *err)
+{
+	return bf_bucket_list(a, (BfTarget){&protocol, store, uri, true}, recursive, each, arg, err);
+}
+
+static BfStatus
+remove_files(BfArena *a, BfStore *store, const BfUri *uris, int32_t n, BfError *err)
+{
+	(void) a;
+	return bf_object_remove_each((BfTarget){&protocol, store, uris, false}, NULL, uris, n, err);
+}
+
+const BfStoreDriver bf_store_gcs = {BF_FETCH_MEMBERS,	   BF_UPLOAD_MEMBERS, .open = open_file,
+									.create = create_file, .stat = stat_file, .list = list_files,
+									.remove = remove_files};

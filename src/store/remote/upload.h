@@ -1,0 +1,63 @@
+/*
+ * store/remote/upload.h: writing an object with one request, or in parts if it is large.
+ *
+ * Parts have equal sizes, as R2 demands, and several are sent while the next is filled.
+ *
+ * A resent request can conflict with its own first attempt, whose answer was lost. So each upload
+ * has a random mark, which is stored with the object, and after a conflict the mark tells whose
+ * object it is.
+ */
+#ifndef BF_STORE_REMOTE_UPLOAD_H
+#define BF_STORE_REMOTE_UPLOAD_H
+
+#include "store/remote/request.h"
+
+#define BF_UPLOAD_MARK_BYTES 16
+
+typedef struct BfUpload
+{
+	BfTarget to;
+	BfStoreCreate how;
+	char mark[2 * BF_UPLOAD_MARK_BYTES + 1];
+	int64_t size;	 /* of the parts so far */
+	int32_t n_parts; /* numbered from 1 */
+	BfBuffer *id;	 /* what `begin` got from the store */
+	BfBuffer *parts; /* the list that `complete` sends */
+} BfUpload;
+
+/* Each step gets an arena of its own for its requests. */
+struct BfUploadSteps
+{
+	BfStatus (*put)(BfUpload *u, BfArena *a, BfView bytes, BfError *err);
+	BfStatus (*begin)(BfUpload *u, BfArena *a, BfError *err); /* may be NULL */
+	/* Makes the request, and does not send it. */
+	BfStatus (*part)(BfUpload *u, BfArena *a, int32_t number, BfView bytes, BfRemote **out,
+					 BfError *err);
+	/* Called in the order of the parts. May be NULL. */
+	BfStatus (*part_done)(BfUpload *u, int32_t number, const BfRemote *r, BfError *err);
+	BfStatus (*complete)(BfUpload *u, BfArena *a, BfError *err);
+	/* Makes the request that discards the parts. May be NULL. */
+	BfStatus (*undo)(BfUpload *u, BfArena *a, BfRemote **out, BfError *err);
+	bool put_needs_undo; /* a failed `put` leaves something behind */
+	const char *mark_header;
+	int32_t parts_at_once;
+};
+
+/* The members of BfStoreDriver. */
+extern BfStatus bf_upload_create(BfArena *a, BfTarget to, BfStoreCreate how, void **writer,
+								 BfError *err) BF_MUST_CHECK;
+extern BfStatus
+bf_upload_write(void *writer, const void *bytes, size_t n, BfError *err) BF_MUST_CHECK;
+extern BfStatus bf_upload_finish(void *writer, BfError *err) BF_MUST_CHECK;
+extern void bf_upload_abort(void *writer, bool may_wait);
+
+#define BF_UPLOAD_MEMBERS \
+	.write = bf_upload_write, .finish = bf_upload_finish, .abort = bf_upload_abort
+
+/* The outcome of the finished request that makes the object appear. */
+extern BfStatus bf_upload_outcome(const BfUpload *u, const BfRemote *r, BfError *err) BF_MUST_CHECK;
+/* For a store that takes no condition: BF_ERR_CONFLICT if the object must be new, and exists. */
+extern BfStatus bf_upload_check_absent(const BfUpload *u, BfArena *a, BfError *err) BF_MUST_CHECK;
+extern BfStatus bf_upload_conflict(BfError *err);
+
+#endif

@@ -1,0 +1,20 @@
+/*
+ * store/s3/internal.h: what the files of the S3 driver share.
+ */
+#ifndef BF_STORE_S3_INTERNAL_H
+#define BF_STORE_S3_INTERNAL_H
+
+#include "store/s3/bucket.h"
+
+/* protocol.c: members of BfProtocol. */
+extern BfStatus bfi_s3_address(BfRemote *r, BfError *err) BF_MUST_CHECK;
+extern BfStatus bfi_s3_authorize(BfRemote *r, BfArena *a, const BfStoreCredentials *credentials,
+								 BfHttpRequest *attempt, BfError *err) BF_MUST_CHECK;
+extern BfStatus bfi_s3_judge(BfRemote *r, BfHttpVerdict *verdict, BfError *err) BF_MUST_CHECK;
+
+/* write.c */
+extern const BfUploadSteps bfi_s3_upload;
+extern BfStatus
+bfi_s3_remove(BfTarget to, const BfUri *uris, int32_t n, BfError *err) BF_MUST_CHECK;
+
+#endif

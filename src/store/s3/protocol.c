@@ -1,0 +1,190 @@
+/*
+ * store/s3/protocol.c: where a request to S3 goes, how it is signed, and what its errors ask for.
+ *
+ * Amazon's endpoint gets the bucket in the host name, unless the name has a dot, which its
+ * certificate would not cover. Other endpoints get it in the path. A bucket's region is learned
+ * from the first refusal and is remembered by the process.
+ */
+#include "base/text.h"
+#include "net/aws/identity.h"
+#include "net/http/digest.h"
+#include "net/memo.h"
+#include "store/s3/internal.h"
+
+#define CUSTOMER_HEADER "x-amz-server-side-encryption-customer-"
+#define CUSTOMER_KEY_BYTES 32
+
+static bool
+consists_of(const char *text, const char *others)
+{
+	for (const char *p = text; *p != '\0'; p++)
+		if (!bf_ascii_digit(*p) && !(*p >= 'a' && *p <= 'z') && strchr(others, *p) == NULL)
+			return false;
+	return true;
+}
+
+static BfStatus
+set_url(BfRemote *r, BfError *err)
+{
+	const BfStoreSettings *s = &r->to.store->config.settings;
+	const char *bucket = r->to.uri->authority;
+	const char *base = s->s3_endpoint;
+	bool in_host = s->s3_url_style != NULL ? strcmp(s->s3_url_style, "virtual") == 0
+										   : base == NULL && consists_of(bucket, "-");
+	BfHttpUrl url;
+
+	if (base == NULL)
+		BF_TRY_PTR(
+			r->arena, base,
+			bf_arena_printf(r->arena, "https://s3.%s.%s", r->region, bf_aws_domain(r->region)),
+			err);
+	if (!bf_http_url_split(base, &url))
+		BF_FAIL(err, BF_ERR_VALUE, "s3_endpoint is no valid HTTP URL");
+	if (!in_host)
+		return bf_remote_set_url(r, base, bucket, err);
+	if (!consists_of(bucket, "-."))
+		BF_FAIL(err, BF_ERR_VALUE, "the bucket's name cannot be part of a host name");
+	BF_TRY_PTR(r->arena, base,
+			   bf_arena_printf(r->arena, "%s://%s.%s", url.tls ? "https" : "http", bucket,
+							   (const char *) url.host.ptr),
+			   err);
+	return bf_remote_set_url(r, base, NULL, err);
+}
+
+BfStatus
+bfi_s3_address(BfRemote *r, BfError *err)
+{
+	const BfStoreSettings *s = &r->to.store->config.settings;
+
+	r->region = bf_memo_get(r->call.net, r->arena, bf_remote_fact(r->to, r->arena, "region"));
+	if (r->region == NULL)
+		r->region = s->s3_region != NULL ? s->s3_region : BF_AWS_DEFAULT_REGION;
+	if (!bf_aws_is_region(r->region))
+		BF_FAIL(err, BF_ERR_VALUE, "s3_region is no valid name of a region");
+	BF_TRY(bf_http_set_header(&r->call.request, "x-amz-request-payer",
+							  s->s3_requester_pays ? "requester" : NULL, err));
+	return set_url(r, err);
+}
+
+/* The key goes with every request that reads or writes an object's bytes. */
+static BfStatus
+add_customer_key(const BfRemote *r, BfArena *a, const char *key, BfHttpRequest *attempt,
+				 BfError *err)
+{
+	uint8_t digest[BF_MD5_BYTES];
+	const char *text;
+	uint8_t *room;
+	BfView bytes;
+
+	if (key == NULL || r->to.whole_bucket || strcmp(bf_http_method(attempt), "DELETE") == 0)
+		return BF_OK;
+	BF_NEW(a, room, strlen(key), err);
+	if (!bf_base64_decode(bf_http_text(key), room, &bytes) || bytes.len != CUSTOMER_KEY_BYTES)
+		BF_FAIL(err, BF_ERR_VALUE, "s3_sse_customer_key is not %d bytes in base64",
+				CUSTOMER_KEY_BYTES);
+	BF_TRY(bf_digest_md5(r->call.net, bytes, digest, err));
+	BF_TRY(bf_digest_base64(a, (BfView){digest, sizeof digest}, &text, err));
+	BF_TRY(bf_http_set_header(attempt, CUSTOMER_HEADER "algorithm", "AES256", err));
+	BF_TRY(bf_http_set_header(attempt, CUSTOMER_HEADER "key", key, err));
+	return bf_http_set_header(attempt, CUSTOMER_HEADER "key-md5", text, err);
+}
+
+/* The request keeps which keys it was signed with, so that they are renewed only once. */
+static BfStatus
+find_keys(BfRemote *r, BfArena *a, const BfStoreCredentials *c, BfAwsKeys *keys, BfError *err)
+{
+	const BfStoreSettings *s = &r->to.store->config.settings;
+	BfAwsIdentity identity = {
+		.keys = {c->s3_access_key_id, c->s3_secret_access_key, c->s3_session_token},
+		.of_server = c->use_server_identity,
+		.role_arn = c->s3_role_arn,
+		.external_id = c->s3_external_id,
+		.sts_endpoint = s->s3_sts_endpoint != NULL ? s->s3_sts_endpoint : s->s3_endpoint,
+		.region = r->region,
+		.http = r->call.request.settings};
+	bool refused = r->refused && r->signed_with.access_key_id != NULL;
+
+	if (c->s3_access_key_id == NULL && !c->use_server_identity)
+		return bf_remote_no_credentials(r,
+										"Set s3_access_key_id and s3_secret_access_key, anonymous "
+										"or use_server_identity in the "
+										"user mapping.",
+										err);
+	BF_TRY(bf_aws_keys(r->call.net, a, &identity, refused ? &r->signed_with : NULL, keys, err));
+	if (c->s3_access_key_id != NULL && c->s3_role_arn == NULL)
+		return BF_OK;
+	r->can_renew = true;
+	r->signed_with.access_key_id = bf_arena_strdup(r->arena, keys->access_key_id);
+	r->signed_with.session_token =
+		keys->session_token == NULL ? NULL : bf_arena_strdup(r->arena, keys->session_token);
+	return BF_OK;
+}
+
+BfStatus
+bfi_s3_authorize(BfRemote *r, BfArena *a, const BfStoreCredentials *credentials,
+				 BfHttpRequest *attempt, BfError *err)
+{
+	const BfStoreVendor *vendor = &r->to.store->config.vendor;
+	BfAwsKeys keys;
+
+	BF_TRY(add_customer_key(r, a, credentials->s3_sse_customer_key, attempt, err));
+	if (vendor->sign != NULL && credentials->s3_access_key_id == NULL && !credentials->anonymous &&
+		!credentials->use_server_identity)
+	{
+		r->can_renew = true;
+		return vendor->sign(vendor->arg, a, r->to.uri->text, r->region, r->refused, attempt, err);
+	}
+	if (credentials->anonymous)
+		return BF_OK;
+	BF_TRY(find_keys(r, a, credentials, &keys, err));
+	return bf_sigv4_sign(r->call.net, a, &keys, "s3", r->region, bf_bucket_now_us(r, a), attempt,
+						 err);
+}
+
+static const char *
+region_of_answer(const BfRemote *r)
+{
+	const BfHttpResponse *answer = &r->call.response;
+	const char *region = bf_http_header(answer, "x-amz-bucket-region");
+
+	if (answer->status != 301 && answer->status != 307 && answer->status != 400 &&
+		answer->status != 403)
+		return NULL;
+	if (region == NULL)
+		region = bf_xml_text(r->error, "Region");
+	return bf_aws_is_region(region) ? region : NULL;
+}
+
+static const char *
+hint_for(const BfRemote *r)
+{
+	if (r->call.response.status / 100 == 3 || bf_remote_code_is(r, "AuthorizationHeaderMalformed"))
+		return "Check the server's options s3_region and s3_endpoint.";
+	if (bf_remote_code_is(r, "NoSuchBucket"))
+		return "Check the bucket's name, and the server's options s3_endpoint and s3_url_style.";
+	if (bf_remote_code_is(r, "InvalidAccessKeyId") || bf_remote_code_is(r, "SignatureDoesNotMatch"))
+		return "Check s3_access_key_id and s3_secret_access_key in the user mapping.";
+	if (bf_remote_code_is(r, "AccessDenied") && !r->to.whole_bucket &&
+		strcmp(bf_http_method(&r->call.request), "GET") == 0)
+		return "Without the right to list the bucket, S3 gives this answer for a missing file too.";
+	return NULL;
+}
+
+BfStatus
+bfi_s3_judge(BfRemote *r, BfHttpVerdict *verdict, BfError *err)
+{
+	const char *region = region_of_answer(r);
+
+	r->hint = hint_for(r);
+	if (region == NULL || strcmp(region, r->region) == 0 ||
+		r->n_corrections == BF_REMOTE_CORRECTIONS_MAX)
+	{
+		bf_bucket_judge(r, verdict);
+		return BF_OK;
+	}
+	r->n_corrections++;
+	bf_memo_put(r->call.net, bf_remote_fact(r->to, r->arena, "region"), region);
+	BF_TRY_PTR(r->arena, r->region, bf_arena_strdup(r->arena, region), err);
+	*verdict = BF_HTTP_RESEND;
+	return set_url(r, err);
+}
