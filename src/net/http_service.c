@@ -3,6 +3,8 @@
  */
 #include "net/http_service.h"
 
+#include "net/http/call.h"
+
 #define ROUNDS 4
 #define REDIRECTS_MAX 5
 #define FIRST_PAUSE_MS 100
@@ -33,30 +35,51 @@ bf_http_service_init(BfHttpService *s, const BfNetHost *net, BfArena *a, const c
 }
 
 static bool
-redirects_inside(const BfHttpService *s, const BfHttpAnswer *answer)
+redirects_inside(const BfHttpService *s, const BfHttpResponse *answer)
 {
 	if ((answer->status != 307 && answer->status != 308) || answer->location == NULL)
 		return false;
 	for (int32_t i = 0; i < s->n_urls; i++)
-		if (bf_http_same_origin(s->urls[i], answer->location))
+		if (bf_http_url_same_origin(s->urls[i], answer->location))
 			return true;
 	return false;
 }
 
+/* Redirects between the service's addresses keep the credentials, so they are followed here. */
 static BfStatus
-ask_current(const BfHttpService *s, BfArena *a, const char *path, BfHttpAnswer *out, BfError *err)
+take_any_answer(BfHttpCall *call, BfHttpVerdict *verdict, BfError *err)
+{
+	(void) call, (void) err;
+	*verdict = BF_HTTP_FINAL;
+	return BF_OK;
+}
+
+static BfStatus
+ask(const BfHttpService *s, BfArena *a, const char *url, BfHttpResponse *out, BfError *err)
+{
+	BfHttpCall call = {.net = s->net,
+					   .request = {.url = url, .settings = s->settings, .own_connection = true},
+					   .judge = take_any_answer};
+
+	BF_TRY(bf_http_call(&call, a, err));
+	*out = call.response;
+	return BF_OK;
+}
+
+static BfStatus
+ask_current(const BfHttpService *s, BfArena *a, const char *path, BfHttpResponse *out, BfError *err)
 {
 	const char *url;
 
 	BF_TRY_PTR(a, url, bf_arena_printf(a, "%s%s", s->urls[s->current], path), err);
-	BF_TRY(bf_http_request(s->net, a, &s->settings, url, out, err));
+	BF_TRY(ask(s, a, url, out, err));
 	for (int i = 0; i < REDIRECTS_MAX && redirects_inside(s, out); i++)
-		BF_TRY(bf_http_request(s->net, a, &s->settings, out->location, out, err));
+		BF_TRY(ask(s, a, out->location, out, err));
 	return BF_OK;
 }
 
 static bool
-may_pass(BfStatus status, const BfHttpAnswer *answer)
+may_pass(BfStatus status, const BfHttpResponse *answer)
 {
 	if (status != BF_OK)
 		return status == BF_ERR_IO;
@@ -82,7 +105,7 @@ pause_ms(const BfHttpService *s, int32_t round)
 }
 
 BfStatus
-bf_http_service_get(BfHttpService *s, BfArena *a, const char *path, BfHttpAnswer *out, BfError *err)
+bf_http_service_get(BfHttpService *s, BfArena *a, const char *path, BfHttpResponse *out, BfError *err)
 {
 	int64_t deadline = now_ms(s) + (int64_t) s->settings.timeout_s * 1000;
 

@@ -11,7 +11,7 @@
 #ifndef BF_NET_HTTP_SERVICE_H
 #define BF_NET_HTTP_SERVICE_H
 
-#include "net/http.h"
+#include "net/http/message.h"
 
 typedef struct BfHttpService
 {
@@ -28,6 +28,6 @@ bf_http_service_init(BfHttpService *s, const BfNetHost *net, BfArena *a, const c
 					 const BfHttpSettings *settings, BfError *err) BF_MUST_CHECK;
 /* `path` follows the address. Gives the last answer or error, whatever its status. */
 extern BfStatus bf_http_service_get(BfHttpService *s, BfArena *a, const char *path,
-									BfHttpAnswer *out, BfError *err) BF_MUST_CHECK;
+									BfHttpResponse *out, BfError *err) BF_MUST_CHECK;
 
 #endif

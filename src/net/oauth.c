@@ -6,6 +6,7 @@
 #include "base/ascii.h"
 #include "base/json_pick.h"
 #include "base/text.h"
+#include "net/http/call.h"
 
 #define ANSWER_BYTES_MAX ((size_t) 1 << 18)
 #define REQUEST_BYTES_MAX ((size_t) 4 << 20)
@@ -27,7 +28,7 @@ make_form(BfArena *a, const char *scope, const char **out, BfError *err)
 	{
 		BF_TRY(bf_text_put(form, "&scope=", err));
 		BF_TRY(
-			bf_http_escape(form, (BfView){(const uint8_t *) scope, (uint32_t) strlen(scope)}, err));
+			bf_http_encode(form, (BfView){(const uint8_t *) scope, (uint32_t) strlen(scope)}, "", err));
 	}
 	return bf_text_end(form, out, err);
 }
@@ -67,16 +68,24 @@ static BfStatus
 request(const BfNetHost *net, BfArena *a, const BfOauthClient *client, BfOauthToken *out,
 		BfError *err)
 {
-	BfHttpSettings settings = {.user = client->id,
-							   .password = client->secret,
-							   .ca_file = client->ca_file,
-							   .timeout_s = client->timeout_s,
-							   .bytes_max = ANSWER_BYTES_MAX};
+	BfHttpCall call = {.net = net,
+					   .request = {.method = "POST",
+								   .url = client->url,
+								   .settings = {.user = client->id,
+												.password = client->secret,
+												.ca_file = client->ca_file,
+												.timeout_s = client->timeout_s,
+												.bytes_max = ANSWER_BYTES_MAX},
+								   .own_connection = true}};
 	int64_t now_ms = net->host->now_us(net->host) / 1000;
-	BfHttpAnswer answer;
+	BfHttpResponse answer;
+	const char *form;
 
-	BF_TRY(make_form(a, client->scope, &settings.form, err));
-	BF_TRY(bf_http_request(net, a, &settings, client->url, &answer, err));
+	BF_TRY(make_form(a, client->scope, &form, err));
+	call.request.body = bf_http_text(form);
+	BF_TRY(bf_http_set_header(&call.request, "Content-Type", "application/x-www-form-urlencoded", err));
+	BF_TRY(bf_http_call(&call, a, err));
+	answer = call.response;
 	if (answer.status >= 400 && answer.status <= 403)
 		BF_FAIL(err, BF_ERR_AUTH, "the token endpoint refuses the client with status %d",
 				answer.status);

@@ -86,7 +86,7 @@ add_reference(BfRegistry *r, const BfJsonNode *reference, Files *files, BfError 
 			"a reference has no subject");
 	url->len = 0;
 	BF_TRY(bf_buffer_printf(url, err, "subjects/"));
-	BF_TRY(bf_http_escape(url, name, err));
+	BF_TRY(bf_http_encode(url, name, "", err));
 	BF_TRY(bf_buffer_printf(url, err, "/versions/%.*s?%sdeleted=true", (int) version->text.len,
 							(const char *) version->text.ptr,
 							r->encoding->format == BF_VALUES_AVRO ? "" : "format=serialized&"));
@@ -134,7 +134,7 @@ read_answer(BfRegistry *r, const BfJsonNode *root, Files *files, BfView *source,
 static BfStatus
 ask(BfRegistry *r, const char *path, bool by_id, const BfJsonNode **root, BfError *err)
 {
-	BfHttpAnswer answer;
+	BfHttpResponse answer;
 
 	BF_TRY(bf_http_service_get(&r->service, r->arena, path, &answer, err));
 	r->status = answer.status;
@@ -207,8 +207,7 @@ path_of_id(BfRegistry *r, int64_t id, const char *subject, const char **out, BfE
 	if (subject != NULL)
 	{
 		BF_TRY(bf_buffer_printf(path, err, "%csubject=", avro ? '?' : '&'));
-		BF_TRY(bf_http_escape(path, (BfView){(const uint8_t *) subject, (uint32_t) strlen(subject)},
-							  err));
+		BF_TRY(bf_http_encode(path, (BfView){(const uint8_t *) subject, (uint32_t) strlen(subject)}, "", err));
 	}
 	BF_TRY(bf_text_end(path, out, err));
 	BF_TRY_PTR(r->arena, *out, bf_arena_strdup(r->arena, *out), err);
@@ -256,8 +255,8 @@ fetch_latest(BfRegistry *r, const char **path, BfError *err)
 
 	r->text->len = 0;
 	BF_TRY(bf_text_put(r->text, "subjects/", err));
-	BF_TRY(bf_http_escape(
-		r->text, (BfView){(const uint8_t *) r->subject, (uint32_t) strlen(r->subject)}, err));
+	BF_TRY(bf_http_encode(
+		r->text, (BfView){(const uint8_t *) r->subject, (uint32_t) strlen(r->subject)}, "", err));
 	BF_TRY_PTR(
 		r->arena, *path,
 		bf_arena_printf(r->arena, "%.*s/versions/latest%s", (int) r->text->len,
