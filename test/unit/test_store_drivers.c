@@ -248,6 +248,8 @@ TEST(store_real_server_keeps_the_contract)
 	store->config.credentials.s3_access_key_id = getenv("BIFANG_STORE_KEY");
 	store->config.credentials.s3_secret_access_key = getenv("BIFANG_STORE_SECRET");
 	store->config.credentials.s3_role_arn = getenv("BIFANG_STORE_ROLE");
+	if (store->config.credentials.s3_role_arn != NULL)
+		store->config.settings.s3_region = getenv("BIFANG_STORE_REGION");
 	check_versions(store, prefix);
 	check_names(store, prefix);
 	check_large(store, prefix, 41 * MIB);

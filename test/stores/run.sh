@@ -1,0 +1,29 @@
+#!/bin/bash
+# Real stores on loopback: `make test-stores`. Not part of `make test`.
+#   test/stores/run.sh [part ...]    minio seaweedfs azurite hdfs gcs spark; default: all. Spark reads from MinIO.
+#   PEERS                            where the servers and engines are installed (build/stores)
+# It needs Python, and for its parts micromamba, npm, Go, Java and Maven. What cannot be had is skipped, loudly and counted.
+# shellcheck source=test/lib.sh
+. "$(dirname "$0")/../lib.sh"
+cd "$ROOT" || exit 2
+# shellcheck source=test/stores/install.sh
+. test/stores/install.sh
+
+if ! install_engines; then
+	echo "SKIPPED: Python's packages cannot be installed"
+	echo "0 passed, 0 failed, 1 skipped"
+	exit 0
+fi
+[ $# -gt 0 ] || set -- minio seaweedfs azurite hdfs gcs spark
+parts=()
+for part in "$@"; do
+	if "install_$part"; then parts+=("$part"); else parts+=("missing:$part"); fi
+done
+
+test/server.sh start stores fresh bifang.worker=off bifang.garbage_grace=0 >/dev/null || exit 1
+trap 'test/server.sh drop stores >/dev/null' EXIT
+eval "$(test/server.sh env stores)"
+export WORK=$ROOT/build/test/stores
+rm -rf "$WORK"
+mkdir -p "$WORK"
+"$PEERS/store-py/bin/python" -B test/stores/check.py "${parts[@]}"
