@@ -1,0 +1,23 @@
+#!/bin/bash
+# make bench-store: Iceberg tables on an S3 endpoint that adds 30 ms to each request, beside DuckDB, Polars and ClickHouse.
+#   test/bench/store.sh [counts] [times] [memory]      default: all
+#   RUNS=5   SCALE=1   SCAN_GB=10   PEERS (where the engines are installed: build/stores)
+# It fails if a target of docs/benchmarks.md is missed. Counts do not depend on the machine's load; times need a quiet one.
+# shellcheck source=test/lib.sh
+. "$(dirname "$0")/../lib.sh"
+cd "$ROOT" || exit 2
+# shellcheck source=test/stores/install.sh
+. test/stores/install.sh
+
+if ! install_engines; then
+	echo "SKIPPED: the other engines cannot be installed from PyPI"
+	exit 0
+fi
+export DATA=$RUN/bench-store/scale-${SCALE:-1} PYTHONPATH=$ROOT/test/stores:$ROOT/test/bench PYTHONDONTWRITEBYTECODE=1
+"$PEERS/store-py/bin/python" test/bench/store_data.py "${SCALE:-1}" || exit 1
+chmod -R a+rX "$RUN/bench-store"
+test/server.sh start store fresh bifang.worker=off work_mem=64MB jit=off >/dev/null || exit 1
+trap 'test/server.sh drop store >/dev/null' EXIT
+eval "$(test/server.sh env store)"
+[ $# -gt 0 ] || set -- counts times memory
+"$PEERS/store-py/bin/python" test/bench/store_run.py "$@"

@@ -1,0 +1,104 @@
+"""A read-only S3 endpoint on loopback over a directory. It delays every answer, checks no signature, and records each request."""
+import datetime
+import email.utils
+import http.server
+import re
+import threading
+import time
+import urllib.parse
+from typing import NamedTuple
+
+
+class Request(NamedTuple):
+    start: float
+    end: float
+    size: int
+    line: str
+
+
+class Store(http.server.ThreadingHTTPServer):
+    request_queue_size = 256
+
+    def __init__(self, root, delay_seconds):
+        super().__init__(("127.0.0.1", 0), Handler)
+        self.root, self.delay_seconds, self.requests = root, delay_seconds, []
+        self.url = f"http://127.0.0.1:{self.server_address[1]}"
+        threading.Thread(target=self.serve_forever, daemon=True).start()
+
+    def take_requests(self):
+        taken, self.requests = self.requests, []
+        return taken
+
+    def handle_error(self, request, client_address):
+        """Clients close connections whose answers they do not need."""
+
+
+def round_trips(requests):
+    """The length of the longest chain of requests in which each was sent after the answer to the one before."""
+    n, end = 0, 0.0
+    for request in sorted(requests, key=lambda r: r.end):
+        if request.start >= end:
+            n, end = n + 1, request.end
+    return n
+
+
+class Handler(http.server.BaseHTTPRequestHandler):
+    protocol_version = "HTTP/1.1"
+    disable_nagle_algorithm = True
+
+    def log_message(self, *args):
+        pass
+
+    def answer(self, status, size, headers):
+        self.server.requests.append(Request(self.start, time.monotonic(), size if self.command == "GET" else 0,
+                                            f"{self.command} {self.path} {self.headers.get('Range', '')}"))
+        self.send_response(status)
+        for name, value in ({"Content-Length": size} | headers).items():
+            self.send_header(name, value)
+        self.end_headers()
+        return self.command == "GET" and size > 0
+
+    def send_listing(self, bucket, query):
+        prefix, entries = query.get("prefix", ""), {}
+        for file in sorted(bucket.glob("**/*")):
+            key = str(file.relative_to(bucket))
+            if not file.is_file() or not key.startswith(prefix):
+                continue
+            below, slash, _ = key.removeprefix(prefix).partition("/")
+            if slash and query.get("delimiter"):
+                entries[below] = f"<CommonPrefixes><Prefix>{prefix}{below}/</Prefix></CommonPrefixes>"
+            else:
+                stat = file.stat()
+                entries[key] = (f"<Contents><Key>{key}</Key><Size>{stat.st_size}</Size><ETag>&quot;{stat.st_ino}&quot;</ETag><LastModified>"
+                                f"{datetime.datetime.fromtimestamp(stat.st_mtime, datetime.UTC):%FT%T.000Z}</LastModified></Contents>")
+        body = f"<ListBucketResult><IsTruncated>false</IsTruncated>{''.join(entries.values())}</ListBucketResult>".encode()
+        if self.answer(200, len(body), {"Content-Type": "application/xml"}):
+            self.wfile.write(body)
+
+    def send_file(self, file):
+        stat = file.stat()
+        headers = {"ETag": f'"{stat.st_ino}"', "Last-Modified": email.utils.formatdate(stat.st_mtime, usegmt=True), "Accept-Ranges": "bytes"}
+        first, end = 0, stat.st_size
+        if asked := re.fullmatch(r"bytes=(\d*)-(\d*)", self.headers.get("Range", "")):
+            first = int(asked[1]) if asked[1] else max(0, end - int(asked[2]))
+            end = min(end, int(asked[2]) + 1) if asked[1] and asked[2] else end
+            headers["Content-Range"] = f"bytes {first}-{end - 1}/{stat.st_size}"
+        if first >= end:
+            self.answer(416, 0, {})
+        elif self.answer(206 if asked else 200, end - first, headers):
+            with open(file, "rb") as content:
+                self.connection.sendfile(content, first, end - first)
+
+    def do_GET(self):
+        self.start = time.monotonic()
+        time.sleep(self.server.delay_seconds)
+        url = urllib.parse.urlsplit(self.path)
+        path = self.server.root / urllib.parse.unquote(url.path).strip("/")
+        if path.parent == self.server.root and path.is_dir():
+            self.send_listing(path, dict(urllib.parse.parse_qsl(url.query)))
+        elif ".." not in path.parts and path.is_file():
+            self.send_file(path)
+        else:
+            self.answer(404, 0, {})
+
+    do_HEAD = do_GET
