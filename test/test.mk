@@ -244,6 +244,13 @@ corpus: stage ## The files that BIFANG_CORPUS names, read through SQL
 test-interop: $(BUILD)/unit/run stage ## Other programs against ours, in both directions
 	@test/interop.sh
 
+.PHONY: test-stores bench-store
+test-stores: $(BUILD)/core/unit stage ## MinIO, SeaweedFS, Azurite, HDFS and fake-gcs-server (PARTS="minio ...")
+	@test/stores/run.sh $(PARTS)
+
+bench-store: stage ## Round trips, bytes, times and memory on a store with latency (PARTS="counts times memory")
+	@test/bench/store.sh $(PARTS)
+
 .PHONY: random-run
 random-run: stage ## 20,000 random steps of three sessions and PyIceberg; SEED=<n> replays a run
 	@BIFANG_SEED=$(or $(SEED),$$(date +%s)) BIFANG_STEPS=20000 test/interop.sh random && cat build/test/interop-random.log

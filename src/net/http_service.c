@@ -105,7 +105,8 @@ pause_ms(const BfHttpService *s, int32_t round)
 }
 
 BfStatus
-bf_http_service_get(BfHttpService *s, BfArena *a, const char *path, BfHttpResponse *out, BfError *err)
+bf_http_service_get(BfHttpService *s, BfArena *a, const char *path, BfHttpResponse *out,
+					BfError *err)
 {
 	int64_t deadline = now_ms(s) + (int64_t) s->settings.timeout_s * 1000;
 

@@ -27,8 +27,8 @@ make_form(BfArena *a, const char *scope, const char **out, BfError *err)
 	if (scope != NULL)
 	{
 		BF_TRY(bf_text_put(form, "&scope=", err));
-		BF_TRY(
-			bf_http_encode(form, (BfView){(const uint8_t *) scope, (uint32_t) strlen(scope)}, "", err));
+		BF_TRY(bf_http_encode(form, (BfView){(const uint8_t *) scope, (uint32_t) strlen(scope)}, "",
+							  err));
 	}
 	return bf_text_end(form, out, err);
 }
@@ -83,7 +83,8 @@ request(const BfNetHost *net, BfArena *a, const BfOauthClient *client, BfOauthTo
 
 	BF_TRY(make_form(a, client->scope, &form, err));
 	call.request.body = bf_http_text(form);
-	BF_TRY(bf_http_set_header(&call.request, "Content-Type", "application/x-www-form-urlencoded", err));
+	BF_TRY(bf_http_set_header(&call.request, "Content-Type", "application/x-www-form-urlencoded",
+							  err));
 	BF_TRY(bf_http_call(&call, a, err));
 	answer = call.response;
 	if (answer.status >= 400 && answer.status <= 403)

@@ -28,6 +28,17 @@ typedef struct BfStoreScheme BfStoreScheme;
 typedef struct BfStoreFile BfStoreFile;
 typedef struct BfStoreWriter BfStoreWriter;
 
+/* The file of the cache on disk (store/remote/cache.h). Any thread may call these; false means that
+ * nothing, or only a part, was done. */
+typedef struct BfCacheFile
+{
+	bool (*read)(int64_t pos, void *buf, size_t n);
+	bool (*write)(int64_t pos, const void *buf, size_t n);
+	bool (*clear)(int64_t size); /* leaves that many zeros */
+	bool (*lock)(void);			 /* against threads and processes; it gives up soon */
+	void (*unlock)(void);
+} BfCacheFile;
+
 /* What the stores of a process share. Its settings may change between two statements. */
 typedef struct BfStoreHost
 {
@@ -35,13 +46,13 @@ typedef struct BfStoreHost
 	const BfStoreScheme *schemes; /* bf_store_schemes, or a test's own */
 	/* Called around every wait for a store, on the waiting thread. May be NULL. */
 	void (*waiting)(bool begins);
-	const char *cache_dir; /* NULL = no cache on disk */
+	const BfCacheFile *cache; /* NULL = no cache on disk */
 	int64_t cache_bytes_max;
 	int64_t prefetch_bytes_max; /* announced bytes that may be held in memory; 0 = no prefetching */
+	int32_t repeat_ms;			/* a read is sent again after so long without a byte; 0 = never */
 	const char *test_dir;		/* of the test driver; NULL = it refuses all calls */
 	const char *test_faults;	/* see store/test/test.h */
 	_Atomic int64_t test_requests;
-	void *shared; /* the network drivers' own: connections, regions, tokens */
 } BfStoreHost;
 
 /* Requests to stores other than the local one. Drivers add to them from any thread. */

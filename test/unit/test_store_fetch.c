@@ -351,3 +351,17 @@ TEST(store_full_or_damaged_cache_costs_only_requests)
 	EXPECT_EQ(requests_for(ref, bytes), 1);
 	EXPECT_EQ(requests_for(ref, bytes), 0);
 }
+
+TEST(store_written_metadata_is_cached)
+{
+	BfStore *store = peer_start();
+	BfView bytes = some_bytes(1000, 1);
+
+	store->host->cache = empty_disk();
+	store->host->cache_bytes_max = DISK_BYTES;
+	REQUIRE_OK(put_file(store, "s3://lake/1.metadata.json", BF_STORE_IF_ABSENT, bytes));
+	EXPECT_FAIL(
+		put_file(store, "s3://lake/1.metadata.json", BF_STORE_IF_ABSENT, some_bytes(1000, 2)),
+		BF_ERR_CONFLICT, -1);
+	EXPECT_EQ(requests_for(bf_file_ref_immutable(store, "s3://lake/1.metadata.json", 0), bytes), 0);
+}

@@ -34,7 +34,7 @@ stop_peer(void *arg)
 static void
 spawn_peer(void)
 {
-	char *argv[] = {"perl", "test/stores/peer.pl", NULL};
+	char *argv[] = {"perl", "test/tap/store_peer.pl", NULL};
 	posix_spawn_file_actions_t actions;
 	int in[2];
 	int out[2];

@@ -1,5 +1,5 @@
 /*
- * Stores for tests that speak HTTP: the scripted peer (test/stores/peer.pl), and files on them.
+ * Stores for tests that speak HTTP: the scripted peer (test/tap/store_peer.pl), and files on them.
  */
 #ifndef TEST_UNIT_TEST_STORE_PEER_H
 #define TEST_UNIT_TEST_STORE_PEER_H

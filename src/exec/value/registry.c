@@ -207,7 +207,8 @@ path_of_id(BfRegistry *r, int64_t id, const char *subject, const char **out, BfE
 	if (subject != NULL)
 	{
 		BF_TRY(bf_buffer_printf(path, err, "%csubject=", avro ? '?' : '&'));
-		BF_TRY(bf_http_encode(path, (BfView){(const uint8_t *) subject, (uint32_t) strlen(subject)}, "", err));
+		BF_TRY(bf_http_encode(path, (BfView){(const uint8_t *) subject, (uint32_t) strlen(subject)},
+							  "", err));
 	}
 	BF_TRY(bf_text_end(path, out, err));
 	BF_TRY_PTR(r->arena, *out, bf_arena_strdup(r->arena, *out), err);

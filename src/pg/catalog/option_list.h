@@ -540,6 +540,9 @@ typedef enum BifangHiveMode
 	X(s3_region, "s3_region", TOKEN, ON_SERVER, \
 	  TOLD("us-east-1, or what the store answers"), ANYONE, ALL, \
 	  "Region for which S3 requests are signed.") \
+	X(s3_sts_endpoint, "s3_sts_endpoint", URL, ON_SERVER, \
+	  TOLD("s3_endpoint, else the region's"), READERS, ALL, \
+	  "Address of the Security Token Service for s3_role_arn.") \
 	X(s3_url_style, "s3_url_style", URL_STYLE, ON_SERVER, \
 	  TOLD("path with s3_endpoint, else virtual"), ANYONE, ALL, \
 	  "Whether the bucket is part of the path or of the host name.") \

@@ -39,6 +39,10 @@ int bifang_page_cache_kb;
 int bifang_predicate_cache_kb;
 int bifang_shared_page_cache_kb;
 int bifang_store_prefetch_kb;
+int bifang_store_repeat_ms;
+int bifang_store_cache_kb;
+char *bifang_store_cache_directory;
+bool bifang_enable_store_cache;
 char *bifang_test_store;
 char *bifang_test_store_faults;
 int bifang_remote_fetch_kb;
@@ -99,6 +103,7 @@ typedef struct Setting
 	GucBoolAssignHook assign; /* of the flag, or NULL */
 	int *kb;				  /* a size in units of 1024 bytes, or of seconds */
 	bool seconds;
+	bool milliseconds;
 	bool plain;		   /* a number without a unit */
 	bool administered; /* by superusers alone */
 	bool configured;   /* in the configuration alone, for processes that no session starts */
@@ -277,7 +282,19 @@ static const Setting settings[] = {
 	 KB(bifang_page_cache_kb, 16384, 0, MAX_KILOBYTES)},
 	{"bifang.store_prefetch",
 	 "Sets the memory of each backend for bytes that are fetched from a store ahead of their use.",
-	 "0 disables prefetching.", KB(bifang_store_prefetch_kb, 131072, 0, MAX_KILOBYTES)},
+	 "0 disables prefetching.", KB(bifang_store_prefetch_kb, 65536, 0, MAX_KILOBYTES)},
+	{"bifang.store_repeat_delay",
+	 "Sets the time without an answer after which a read from a store is sent a second time.",
+	 "The first answer is used. 0 disables this.", KB(bifang_store_repeat_ms, 500, 0, INT_MAX),
+	 .milliseconds = true},
+	{"bifang.store_cache", "Sets the disk space that all sessions share for bytes from stores.",
+	 "0 disables the cache. Another size empties it.",
+	 KB(bifang_store_cache_kb, 2097152, 0, MAX_KILOBYTES), .configured = true},
+	{"bifang.store_cache_directory", "Sets the directory of the cache for bytes from stores.",
+	 "An empty value means the data directory.", TEXT(bifang_store_cache_directory, NULL),
+	 .configured = true},
+	{"bifang.enable_store_cache", "Enables the cache on disk for bytes from stores.", NULL,
+	 FLAG(bifang_enable_store_cache, true)},
 	{"bifang.test_store", "Sets the directory that holds the buckets of bifang-test:// locations.",
 	 "This store is for tests only.", TEXT(bifang_test_store, NULL), .administered = true},
 	{"bifang.test_store_faults", "Sets the delays and failures of bifang-test:// locations.",
@@ -506,9 +523,10 @@ define(const Setting *s)
 								 s->prune != 0 ? GUC_EXPLAIN : 0, NULL, s->assign, NULL);
 	else if (s->kb != NULL)
 		DefineCustomIntVariable(s->name, s->about, s->more, s->kb, s->size, s->least, s->most, who,
-								s->plain	 ? 0
-								: s->seconds ? GUC_UNIT_S
-											 : GUC_UNIT_KB,
+								s->plain		  ? 0
+								: s->milliseconds ? GUC_UNIT_MS
+								: s->seconds	  ? GUC_UNIT_S
+												  : GUC_UNIT_KB,
 								NULL, NULL, NULL);
 	else
 		DefineCustomStringVariable(s->name, s->about, s->more, s->text,

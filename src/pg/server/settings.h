@@ -48,7 +48,11 @@ extern int bifang_page_cache_kb;	 /* bifang.page_cache: their pages */
 extern int bifang_rescan_kb;		 /* bifang.rescan_memory: rows of scans that run again */
 
 extern int bifang_store_prefetch_kb; /* bifang.store_prefetch: bytes fetched ahead of a reader */
-extern char *bifang_test_store;		 /* bifang.test_store: see store/test/test.h */
+extern int bifang_store_repeat_ms;
+extern int bifang_store_cache_kb;
+extern char *bifang_store_cache_directory;
+extern bool bifang_enable_store_cache;
+extern char *bifang_test_store; /* bifang.test_store: see store/test/test.h */
 extern char *bifang_test_store_faults;
 
 /* bifang.remote_fetch_size */

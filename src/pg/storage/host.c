@@ -1,6 +1,7 @@
 /*
  * pg/storage/host.c: what the stores of a backend share; see storage.h.
  */
+#include "pg/storage/cache_file.h"
 #include "pg/storage/storage.h"
 
 #include <pthread.h>
@@ -56,6 +57,9 @@ bifang_store_host(void)
 		host.net = bifang_net_host();
 	}
 	host.prefetch_bytes_max = (int64) bifang_store_prefetch_kb * 1024;
+	host.repeat_ms = bifang_store_repeat_ms;
+	host.cache = bifang_cache_file(bifang_store_cache_directory);
+	host.cache_bytes_max = bifang_enable_store_cache ? (int64) bifang_store_cache_kb * 1024 : 0;
 	(void) follow(&host.test_dir, bifang_test_store);
 	if (follow(&host.test_faults, bifang_test_store_faults))
 		atomic_store(&host.test_requests, 0);

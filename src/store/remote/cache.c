@@ -4,6 +4,7 @@
 #include "store/remote/cache.h"
 
 #include "base/map.h"
+#include "net/http/digest.h"
 
 #define PAGE_BYTES 4096
 #define SLOTS (PAGE_BYTES / sizeof(Slot))
@@ -31,6 +32,29 @@ typedef struct Slot
 } Slot;
 
 _Static_assert(sizeof(Header) == 24 && sizeof(Slot) == 32, "the layout of the file");
+
+BfStatus
+bf_cache_of(BfArena *a, const BfFileRef *ref, BfCached *out, BfError *err)
+{
+	const BfStore *store = ref->store;
+	bool has_version = ref->version != NULL && ref->version[0] != '\0';
+	uint8_t digest[BF_SHA256_BYTES];
+	const char *name;
+
+	*out = (BfCached){0};
+	if (store->host->cache == NULL || store->host->cache_bytes_max == 0 ||
+		store->config.principal == NULL || !(ref->immutable || has_version))
+		return BF_OK;
+	BF_TRY_PTR(a, name,
+			   bf_arena_printf(a, "%s %zu %s %s", store->config.principal, strlen(ref->uri),
+							   ref->uri, ref->immutable ? "" : ref->version),
+			   err);
+	BF_TRY(bf_digest_sha256(store->host->net, bf_http_text(name), digest, err));
+	*out = (BfCached){
+		.file = store->host->cache, .bytes_max = store->host->cache_bytes_max, .size = ref->size};
+	memcpy(out->key, digest, sizeof out->key);
+	return BF_OK;
+}
 
 static int64_t
 n_buckets(const BfCached *c)

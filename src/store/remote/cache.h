@@ -34,6 +34,9 @@ typedef struct BfCached
 	int64_t size;
 } BfCached;
 
+/* A file that can change is cached only under a version that the caller has got from the store. */
+extern BfStatus
+bf_cache_of(BfArena *a, const BfFileRef *ref, BfCached *out, BfError *err) BF_MUST_CHECK;
 /* Is there a slot for every byte of the range? The bytes themselves are not verified. */
 extern bool bf_cache_has(const BfCached *c, BfStoreRange range);
 /* Returns how many bytes from `pos` on it has filled in. The rest of `buf` may be changed. */

@@ -6,7 +6,6 @@
 #include <errno.h>
 #include <stdio.h>
 
-#include "net/http/digest.h"
 #include "store/remote/internal.h"
 
 /* Files of unknown size are mostly metadata, which is read whole. */
@@ -22,28 +21,6 @@ typedef struct File
 	int64_t run_end;   /* where the last read ended */
 	int64_t run_start; /* of the first read before it that nobody had announced; -1 = none */
 } File;
-
-/* A file that can change is cached only under a version that the caller has got from the store. */
-static BfStatus
-find_in_cache(BfArena *a, const BfFileRef *ref, BfCached *out, BfError *err)
-{
-	const BfStore *store = ref->store;
-	bool has_version = ref->version != NULL && ref->version[0] != '\0';
-	uint8_t digest[BF_SHA256_BYTES];
-	const char *name;
-
-	if (store->host->cache == NULL || store->host->cache_bytes_max == 0 ||
-		store->config.principal == NULL || !(ref->immutable || has_version))
-		return BF_OK;
-	BF_TRY_PTR(a, name,
-			   bf_arena_printf(a, "%s %zu %s %s", store->config.principal, strlen(ref->uri),
-							   ref->uri, ref->immutable ? "" : ref->version),
-			   err);
-	BF_TRY(bf_digest_sha256(store->host->net, bf_http_text(name), digest, err));
-	*out = (BfCached){.file = store->host->cache, .bytes_max = store->host->cache_bytes_max};
-	memcpy(out->key, digest, sizeof out->key);
-	return BF_OK;
-}
 
 static BfStatus
 find_size(BfArena *a, BfiObject *o, File *f, BfError *err)
@@ -80,7 +57,7 @@ bf_fetch_open(BfArena *a, BfTarget to, const BfFileRef *ref, void **file, int64_
 	f->run_start = -1;
 	if (ref->version != NULL)
 		(void) snprintf(like.version, sizeof like.version, "%s", ref->version);
-	BF_TRY(find_in_cache(a, ref, &like.cached, err));
+	BF_TRY(bf_cache_of(a, ref, &like.cached, err));
 	if (like.size == BF_STORE_SIZE_UNKNOWN)
 		BF_TRY(find_size(a, &like, f, err));
 	like.cached.size = like.size;

@@ -4,6 +4,7 @@
 #include "store/remote/upload.h"
 
 #include "net/http/digest.h"
+#include "store/remote/cache.h"
 #include "store/remote/object.h"
 
 #define PART_BYTES ((size_t) 8 << 20)
@@ -223,13 +224,27 @@ free_parts(Writer *w)
 	bf_buffer_free(&w->bytes);
 }
 
+static bool
+ends_with(const char *text, const char *end)
+{
+	return strlen(text) >= strlen(end) && strcmp(text + strlen(text) - strlen(end), end) == 0;
+}
+
+/* A table's new metadata is read next, and INSERT needs it even while the store is down. */
 static BfStatus
 put_whole(BfUpload *u, BfArena *a, BfError *err)
 {
 	const Writer *w = (const Writer *) u;
+	BfView bytes = {w->bytes.data, (uint32_t) w->bytes.len};
+	BfFileRef ref = bf_file_ref_immutable(u->to.store, u->to.uri->text, bytes.len);
+	BfCached cached = {0};
 
-	u->size = (int64_t) w->bytes.len;
-	return w->steps->put(u, a, (BfView){w->bytes.data, (uint32_t) w->bytes.len}, err);
+	u->size = bytes.len;
+	if (ends_with(ref.uri, ".metadata.json") || ends_with(ref.uri, ".avro"))
+		BF_TRY(bf_cache_of(a, &ref, &cached, err));
+	BF_TRY(w->steps->put(u, a, bytes, err));
+	bf_cache_put(&cached, 0, bytes);
+	return BF_OK;
 }
 
 BfStatus

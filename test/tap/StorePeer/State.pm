@@ -1,5 +1,5 @@
 # The objects and settings of the scripted store, and what its protocols share.
-package Peer::State;
+package StorePeer::State;
 use strict;
 use warnings;
 use Digest::MD5 qw(md5_hex);

@@ -1,11 +1,11 @@
 # S3, and Google's XML API. Every bucket exists but "missing".
-package Peer::S3;
+package StorePeer::S3;
 use strict;
 use warnings;
 use Digest::MD5 qw(md5 md5_hex);
 use MIME::Base64;
-use Peer::Identity;
-use Peer::State qw(%set %objects decode encode escape iso_date error_xml put get page_of);
+use StorePeer::Identity;
+use StorePeer::State qw(%set %objects decode encode escape iso_date error_xml put get page_of);
 
 my %uploads;
 my $n_uploads = 0;
@@ -86,7 +86,7 @@ sub refusal
 	return error_xml(400, 'ExcessHeaderValues') if grep({ /^x-amz-/ } keys %$h) && grep { /^x-goog-/ } keys %$h;
 	return error_xml(400, 'BadDigest') if $h->{'content-md5'} && $h->{'content-md5'} ne encode_base64(md5($r->{body}), '');
 	return if $h->{authorization} ? $h->{authorization} eq 'Bearer gcs-token' : $set{public};
-	return Peer::Identity::refusal($r, 's3');
+	return StorePeer::Identity::refusal($r, 's3');
 }
 
 sub serve

@@ -4,7 +4,7 @@
 # under /webhdfs, and plain HTTP under /web. It checks every signature.
 #
 # GET /_log gives the requests since the last call. POST /_script takes one command on each line:
-#   set NAME VALUE            see %Peer::State::set
+#   set NAME VALUE            see %StorePeer::State::set
 #   expire                    all temporary keys become invalid
 #   on TIMES PATTERN ACTION   the next TIMES requests whose "METHOD target" matches get another answer:
 #     status N [CODE]           an error, and the request is not carried out
@@ -23,11 +23,11 @@ use lib $FindBin::Bin;
 use IO::Select;
 use IO::Socket::INET;
 use Socket qw(IPPROTO_TCP TCP_NODELAY);
-use Peer::Azure;
-use Peer::Hdfs;
-use Peer::Identity;
-use Peer::S3;
-use Peer::State qw(%set decode http_date error_xml);
+use StorePeer::Azure;
+use StorePeer::Hdfs;
+use StorePeer::Identity;
+use StorePeer::S3;
+use StorePeer::State qw(%set decode http_date error_xml);
 
 my (@rules, @log, %pending);
 
@@ -38,7 +38,7 @@ sub script
 	{
 		my ($verb, @words) = split ' ', $line;
 		if ($verb eq 'set') { $set{ $words[0] } = $words[1] }
-		elsif ($verb eq 'expire') { Peer::Identity::expire() }
+		elsif ($verb eq 'expire') { StorePeer::Identity::expire() }
 		elsif ($verb eq 'clear') { @rules = () }
 		elsif ($verb eq 'on') { push @rules, { times => shift @words, pattern => shift @words, action => [@words] } }
 		else { return (400, {}, "unknown command $verb") }
@@ -49,11 +49,11 @@ sub script
 sub serve
 {
 	my ($r) = @_;
-	return Peer::Identity::serve($r) if Peer::Identity::is_for($r);
-	return Peer::Hdfs::serve($r) if $r->{path} =~ m{^/(?:\w+/)?webhdfs/v1/};
-	return Peer::Azure::serve($r) if $r->{path} =~ m{^/account/};
-	return Peer::State::get($r, 'web/' . decode($1)) if $r->{method} ne 'PUT' && $r->{path} =~ m{^/web/(.*)};
-	return Peer::S3::serve($r);
+	return StorePeer::Identity::serve($r) if StorePeer::Identity::is_for($r);
+	return StorePeer::Hdfs::serve($r) if $r->{path} =~ m{^/(?:\w+/)?webhdfs/v1/};
+	return StorePeer::Azure::serve($r) if $r->{path} =~ m{^/account/};
+	return StorePeer::State::get($r, 'web/' . decode($1)) if $r->{method} ne 'PUT' && $r->{path} =~ m{^/web/(.*)};
+	return StorePeer::S3::serve($r);
 }
 
 sub as_text

@@ -1,8 +1,8 @@
 # WebHDFS: the active namenode, a standby under /standby, and a datanode, which is the same server as "localhost".
-package Peer::Hdfs;
+package StorePeer::Hdfs;
 use strict;
 use warnings;
-use Peer::State qw(%set %objects decode put page_of);
+use StorePeer::State qw(%set %objects decode put page_of);
 
 sub quoted { my ($text) = @_; return '"' . $text =~ s/(["\\])/\\$1/gr . '"' }
 

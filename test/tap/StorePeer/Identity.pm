@@ -1,9 +1,9 @@
 # Signature V4, and the services that hand out temporary keys: STS, a container's endpoint and an instance's.
-package Peer::Identity;
+package StorePeer::Identity;
 use strict;
 use warnings;
 use Digest::SHA qw(hmac_sha256 hmac_sha256_hex sha256_hex);
-use Peer::State qw(%set decode encode iso_date error_xml);
+use StorePeer::State qw(%set decode encode iso_date error_xml);
 use Time::Local qw(timegm);
 
 my %keys = (key => { secret => 'secret' }, other => { secret => 'othersecret' });

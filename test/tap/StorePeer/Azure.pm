@@ -1,10 +1,10 @@
 # Azure's Blob API for the account "account", whose key is "secret". As Azure does, it lists ETags without quotes.
-package Peer::Azure;
+package StorePeer::Azure;
 use strict;
 use warnings;
 use Digest::SHA qw(hmac_sha256);
 use MIME::Base64;
-use Peer::State qw(%objects decode escape http_date error_xml put get page_of);
+use StorePeer::State qw(%objects decode escape http_date error_xml put get page_of);
 
 my %blocks;
 
