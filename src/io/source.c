@@ -119,6 +119,12 @@ bf_source_is_remote(const BfSource *s)
 	return s->remote;
 }
 
+bool
+bf_source_prefetches(const BfSource *s)
+{
+	return s->announced;
+}
+
 void
 bf_source_announce(BfSource *s, const BfStoreRange *ranges, int32_t n)
 {

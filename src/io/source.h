@@ -34,6 +34,8 @@ extern BfStatus bf_source_memory(BfArena *a, const void *bytes, size_t n, const 
 extern const char *bf_source_name(const BfSource *s);
 /* Does each read wait for a network? */
 extern bool bf_source_is_remote(const BfSource *s);
+/* Were announcements taken? Not if prefetching is off. */
+extern bool bf_source_prefetches(const BfSource *s);
 /* Announces ranges that will be read, in that order. From then on a remote source reads exactly
  * what it is asked for. Other sources ignore it. */
 extern void bf_source_announce(BfSource *s, const BfStoreRange *ranges, int32_t n);

@@ -36,7 +36,7 @@ init(BfArena *a, BfiColumn *c, BfiShared *shared, int32_t leaf, BfError *err)
 	c->shared = shared;
 	BF_NEW_RAW(a, c->batch.codes, BF_BATCH_ROWS * 2, err);
 	c->chunk.window.source = f->source;
-	c->chunk.window.bytes = f->limits.window_bytes;
+
 	BF_TRY(bf_buffer_new(a, page_max + f->limits.window_bytes + WINDOW_EXTRA,
 						 &c->chunk.window.buffer, err));
 	BF_TRY(bf_buffer_new(a, page_max + BFI_SLACK, &c->page_buffer, err));
@@ -106,10 +106,12 @@ open_chunk(BfiColumn *c, int32_t rg, BfError *err)
 	c->chunk.next_page = c->chunk.start = start;
 	c->chunk.text_bytes = bfi_wide_chunk_bytes(c->leaf, m);
 	c->chunk.ahead = (BfiPagesAhead){.next_at = start};
+	c->chunk.window.bytes = c->shared->by_pages ? 0 : f->limits.window_bytes;
 	c->chunk.window.pos = start;
 	c->chunk.window.len = 0;
 	c->chunk.window.end = end;
-	c->chunk.window.end_max = end + 100 < f->footer.pos ? end + 100 : f->footer.pos;
+	c->chunk.window.end_max =
+		end + BFI_CHUNK_END_SLACK < f->footer.pos ? end + BFI_CHUNK_END_SLACK : f->footer.pos;
 	return BF_OK;
 }
 

@@ -8,7 +8,7 @@
 #include "parquet/internal.h"
 
 #define TAIL_BYTES 8
-#define TAIL_READ ((int64_t) 65536)
+#define TAIL_READ BF_PARQUET_TAIL_BYTES
 #define FILE_BYTES_MIN 12
 /* Least bytes of the required fields of a RowGroup and a ColumnChunk. */
 #define ROW_GROUP_BYTES_MIN 7

@@ -260,6 +260,26 @@ bfi_offset_index(const BfParquetFile *f, BfArena *a, int32_t rg, const BfiColumn
 /* The page that has the row. */
 extern int32_t bfi_offset_index_find(const BfiOffsetIndex *index, int64_t row);
 
+/* ---- announcing (announce.c) ---- */
+
+/* PARQUET-816: parquet-mr up to 1.2.8 left the dictionary page's header out of the chunk's size. */
+#define BFI_CHUNK_END_SLACK 100
+
+/* The leaves that a scan reads. */
+typedef struct BfiLeaves
+{
+	const BfParquetFile *file;
+	int32_t *leaves;
+	int32_t n;
+} BfiLeaves;
+
+extern int64_t bfi_chunks_bytes(const BfiLeaves *l, int32_t rg);
+extern void bfi_announce_chunks(const BfiLeaves *l, int32_t rg);
+extern void bfi_announce_offset_indexes(const BfiLeaves *l, int32_t rg);
+/* The dictionaries, and the pages that have those rows. It reads the offset indexes. */
+extern BfStatus bfi_announce_pages(const BfiLeaves *l, BfArena *scratch, int32_t rg,
+								   const BfRangeSet *rows, BfError *err) BF_MUST_CHECK;
+
 /* ---- pages ---- */
 
 /* A chunk's bytes through a window that moves forward: filled by reads of at least `bytes` where
@@ -321,10 +341,11 @@ typedef struct BfiShared
 	BfParquetCounters *counters; /* never NULL */
 	uint64_t epoch;				 /* of dictionaries: the last that was given out */
 	bool use_index;				 /* offset indexes may be used to pass over pages */
-	BfArena *index_arena;		 /* of the current row group */
-	BfBuffer *header;			 /* of a page that wide.c looks at */
-	uint8_t *native; /* BF_BATCH_ROWS physical values before conversion, 16 bytes each */
-	uint8_t *dense;	 /* storage values before NULLs are put between, one more */
+	bool by_pages; /* only some pages of the row group were announced: nothing is read ahead */
+	BfArena *index_arena; /* of the current row group */
+	BfBuffer *header;	  /* of a page that wide.c looks at */
+	uint8_t *native;	  /* BF_BATCH_ROWS physical values before conversion, 16 bytes each */
+	uint8_t *dense;		  /* storage values before NULLs are put between, one more */
 } BfiShared;
 
 /* Levels of a leaf below a nested column, a byte each: of the batch, and some ahead, which are all
@@ -499,6 +520,8 @@ extern int64_t bfi_nested_text_bytes(const BfiNested *t);
 extern const BfVector *bfi_nested_vector(const BfiNested *t);
 /* The leaf whose reading failed last, -1: none. */
 extern int32_t bfi_nested_failed_leaf(const BfiNested *t);
+/* Appends the leaves that are read. */
+extern void bfi_nested_leaves(const BfiNested *t, BfiLeaves *out);
 
 /* Can a VARIANT field with these columns be read? */
 extern BfStatus bfi_variant_check(const BfField *f, BfError *err) BF_MUST_CHECK;

@@ -456,3 +456,10 @@ bfi_nested_failed_leaf(const BfiNested *t)
 {
 	return t->failed >= 0 ? t->streams[t->failed].leaf_index : -1;
 }
+
+void
+bfi_nested_leaves(const BfiNested *t, BfiLeaves *out)
+{
+	for (int32_t i = 0; i < t->n_streams; i++)
+		out->leaves[out->n++] = t->streams[i].leaf_index;
+}

@@ -11,8 +11,6 @@
  */
 #include "parquet/internal.h"
 
-/* PARQUET-816: parquet-mr up to 1.2.8 left the dictionary page's header out of the chunk's size. */
-#define CHUNK_END_SLACK 100
 #define HEADER_BYTES_MAX ((size_t) 16 << 20)
 
 static size_t

@@ -15,6 +15,7 @@
 #ifndef BF_PARQUET_PARQUET_H
 #define BF_PARQUET_PARQUET_H
 
+#include "base/rangeset.h"
 #include "base/stash.h"
 #include "codec/codec.h"
 #include "io/source.h"
@@ -22,6 +23,9 @@
 
 typedef struct BfParquetFile BfParquetFile;
 typedef struct BfParquetScan BfParquetScan;
+
+/* Opening reads so much of a file's end, and then the rest of a longer footer. */
+#define BF_PARQUET_TAIL_BYTES ((int64_t) 65536)
 
 typedef struct BfParquetLimits
 {
@@ -180,5 +184,25 @@ bf_parquet_scan_rest(BfParquetScan *s, const uint64_t *rows, BfError *err) BF_MU
  * in it; *out = NULL: there is none, or not only. Valid while the row group is being read. */
 extern BfStatus bf_parquet_scan_dictionary(BfParquetScan *s, int32_t column, const BfVector **out,
 										   BfError *err) BF_MUST_CHECK;
+
+/*
+ * For remote files: what will be read is announced to the source (io/source.h), which fetches it
+ * ahead. Results never depend on it.
+ */
+extern bool bf_parquet_is_remote(const BfParquetFile *f);
+/* The size of the scan's column chunks in a row group. */
+extern int64_t bf_parquet_scan_bytes(const BfParquetScan *s, int32_t rg);
+extern void bf_parquet_scan_announce(const BfParquetScan *s, int32_t rg);
+/* The offset indexes of the scan's columns, by which it passes over rows. */
+extern void bf_parquet_scan_announce_offsets(const BfParquetScan *s, int32_t rg);
+/* Only the pages with those rows, right before bf_parquet_scan_row_group for that row group. */
+extern BfStatus bf_parquet_scan_announce_rows(BfParquetScan *s, int32_t rg, const BfRangeSet *rows,
+											  BfError *err) BF_MUST_CHECK;
+/* The page index and the bloom filter of a field. Returns their size. */
+extern int64_t bf_parquet_announce_indexes(const BfParquetFile *f, int32_t rg, int32_t field,
+										   bool pages, bool bloom);
+/* Does the chunk have an index, and too many values for a dictionary? Then the search for one value
+ * is likely to need few of the row group's pages. */
+extern bool bf_parquet_has_many_values(const BfParquetFile *f, int32_t rg, int32_t field);
 
 #endif

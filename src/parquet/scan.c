@@ -27,6 +27,8 @@ struct BfParquetScan
 	int64_t text_share; /* bytes of a batch for each text column; 0: the row group is not wide */
 	bool begun;			/* a batch has been read */
 	bool late_begun;	/* with its late columns */
+	BfiLeaves remote;	/* none for a local file */
+	int32_t by_pages;	/* 1 + the row group of which only some pages were announced */
 	BfiColumn **flats;	/* room for all */
 	BfBatch batch;
 };
@@ -90,6 +92,23 @@ leave_pages(void *arg)
 			bfi_kept_leave(&s->columns[i].flat);
 }
 
+static BfStatus
+find_leaves(BfArena *a, BfParquetScan *s, BfError *err)
+{
+	const BfParquetFile *f = s->file;
+	int64_t n = 0;
+
+	for (int32_t i = 0; i < s->n_columns; i++)
+		n += s->columns[i].nested != NULL ? f->tree.n_leaves : 1;
+	BF_NEW_RAW(a, s->remote.leaves, n, err);
+	for (int32_t i = 0; i < s->n_columns; i++)
+		if (s->columns[i].nested != NULL)
+			bfi_nested_leaves(s->columns[i].nested, &s->remote);
+		else
+			s->remote.leaves[s->remote.n++] = s->columns[i].leaf;
+	return BF_OK;
+}
+
 BfStatus
 bf_parquet_scan_new_mapped(BfArena *a, BfParquetFile *f, const int32_t *columns,
 						   const BfMapping *const *mappings, int32_t n_columns,
@@ -119,6 +138,9 @@ bf_parquet_scan_new_mapped(BfArena *a, BfParquetFile *f, const int32_t *columns,
 		if (init_column(a, s, &s->columns[i], columns[i], mappings != NULL ? mappings[i] : NULL,
 						err) != BF_OK)
 			return in_column(f, &s->columns[i], columns[i], err);
+	s->remote.file = f;
+	if (bf_parquet_is_remote(f))
+		BF_TRY(find_leaves(a, s, err));
 	/* The last hook is the first to run: the columns' memory is there still. */
 	if (f->pages != NULL && !bf_arena_on_cleanup(a, leave_pages, s))
 		return bf_arena_fail(a, 0, err);
@@ -206,6 +228,8 @@ bf_parquet_scan_row_group(BfParquetScan *s, int32_t rg, BfError *err)
 {
 	BF_ASSERT(rg >= 0 && rg < s->file->n_row_groups);
 	s->row = s->n_rows = 0;
+	s->shared.by_pages = s->by_pages == rg + 1;
+	s->by_pages = 0;
 	if (s->shared.index_arena != NULL)
 		bf_arena_reset(s->shared.index_arena);
 	if (s->n_columns == 0)
@@ -225,6 +249,38 @@ bf_parquet_scan_row_group(BfParquetScan *s, int32_t rg, BfError *err)
 	s->batch.n_rows = 0;
 	s->shared.counters->row_groups_read++;
 	return BF_OK;
+}
+
+/* ---- announcing ---- */
+
+int64_t
+bf_parquet_scan_bytes(const BfParquetScan *s, int32_t rg)
+{
+	return bfi_chunks_bytes(&s->remote, rg);
+}
+
+void
+bf_parquet_scan_announce(const BfParquetScan *s, int32_t rg)
+{
+	bfi_announce_chunks(&s->remote, rg);
+}
+
+void
+bf_parquet_scan_announce_offsets(const BfParquetScan *s, int32_t rg)
+{
+	if (s->shared.use_index)
+		bfi_announce_offset_indexes(&s->remote, rg);
+}
+
+BfStatus
+bf_parquet_scan_announce_rows(BfParquetScan *s, int32_t rg, const BfRangeSet *rows, BfError *err)
+{
+	BfArenaMark mark = bf_arena_mark(s->shared.index_arena);
+	BfStatus status = bfi_announce_pages(&s->remote, s->shared.index_arena, rg, rows, err);
+
+	bf_arena_rewind(s->shared.index_arena, mark);
+	s->by_pages = bf_source_prefetches(s->file->source) ? rg + 1 : 0;
+	return status;
 }
 
 /* ---- batches ---- */

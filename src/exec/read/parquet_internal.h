@@ -51,6 +51,16 @@ typedef struct BfiRankedGroup
 	const BfColumnStats *stats;
 } BfiRankedGroup;
 
+/* What a reader of a remote file has announced; see parquet_reader.c. */
+typedef struct BfiParquetAhead
+{
+	int32_t next;	/* as rg_next: the first that was not looked at */
+	int64_t bytes;	/* announced for the row groups from rg_next on */
+	int64_t *sizes; /* of that, by row group; NULL: the file is local */
+	bool *whole;	/* by row group: its chunks were announced */
+	bool skips;		/* rows are passed over, by the offset index */
+} BfiParquetAhead;
+
 typedef struct BfiParquetReader
 {
 	BfReader base;
@@ -67,6 +77,7 @@ typedef struct BfiParquetReader
 	BfBatch *extremes;	   /* NULL: rows are wanted */
 	int64_t *unseen_nulls; /* its own; NULL: not wanted */
 	BfiParquetGroup group;
+	BfiParquetAhead ahead;
 	BfFilter *filter;
 	BfiParquetPred pred;
 	BfMisses *misses;  /* NULL: no predicate cache */
@@ -96,6 +107,8 @@ extern BfStatus
 bfi_parquet_prune_join(BfArena *a, bool both, const BfRangeSet *x, const BfRangeSet *y,
 					   int64_t n_rows, BfRangeSet *out, BfError *err) BF_MUST_CHECK;
 extern BfStatus bfi_parquet_prune(BfiParquetReader *r, bool *may, BfError *err) BF_MUST_CHECK;
+/* The same for any row group, by its statistics alone. Nothing is read or counted. */
+extern bool bfi_parquet_statistics_allow(BfiParquetReader *r, int32_t number);
 /* The same by dictionaries, once the row group has been opened. */
 extern BfStatus
 bfi_parquet_prune_by_dictionary(BfiParquetReader *r, bool *may, BfError *err) BF_MUST_CHECK;

@@ -276,6 +276,22 @@ prune(BfiParquetReader *r, bool *may, BfError *err)
 	return prune_by_index(&p, may, err);
 }
 
+bool
+bfi_parquet_statistics_allow(BfiParquetReader *r, int32_t number)
+{
+	int32_t current = r->group.number;
+	Prune p = {.r = r};
+	bool may;
+
+	BF_ASSERT(r->order == NULL);
+	if (r->pred.tree == NULL || (r->pred.prune & BF_PRUNE_ROW_GROUP) == 0)
+		return true;
+	r->group.number = number;
+	may = bf_pred_may_match(r->pred.tree, row_group_stats, &p);
+	r->group.number = current;
+	return may;
+}
+
 static BfStatus
 prune_by_cache(BfiParquetReader *r, bool *may, BfError *err)
 {

@@ -1,10 +1,17 @@
 /*
  * exec/read/parquet_reader.c: see parquet_reader.h.
+ *
+ * Of a remote file, the row groups that statistics leave are announced a window ahead, with their
+ * indexes. A look-up of single values announces only the indexes, and the pages once those have
+ * been asked: that costs a round trip, and saves nearly all bytes.
  */
 #include "exec/read/parquet_internal.h"
 
 /* Page indexes of a row group's columns. */
 #define RG_BYTES_MAX ((size_t) 256 << 20)
+#define AHEAD_BYTES ((int64_t) 16 << 20)
+/* Fewer bytes than this are not worth a round trip of their own. */
+#define LOOKUP_BYTES_MIN ((int64_t) 512 << 10)
 
 static BfStatus
 fill_column(BfiParquetReader *r, int32_t i, const BfBatch *from, BfError *err)
@@ -29,6 +36,101 @@ fill_columns(BfiParquetReader *r, bool early, const BfBatch *from, BfError *err)
 	return BF_OK;
 }
 
+/* ---- announcing ---- */
+
+/* Adds the size of the indexes to *bytes. Returns whether the predicate looks up single values. */
+static bool
+announce_indexes(const BfiParquetReader *r, const BfPred *pred, int depth, int32_t rg,
+				 int64_t *bytes)
+{
+	bool equals = pred->kind == BF_PRED_EQ || pred->kind == BF_PRED_IN;
+	const BfiInput *in;
+	int32_t n_lookups = 0;
+
+	if (depth > BF_PRED_DEPTH_MAX || pred->kind <= BF_PRED_UNKNOWN)
+		return false;
+	if (pred->kind == BF_PRED_AND || pred->kind == BF_PRED_OR)
+	{
+		for (int32_t i = 0; i < pred->n_children; i++)
+			n_lookups += announce_indexes(r, pred->children[i], depth + 1, rg, bytes);
+		return n_lookups > 0 && (pred->kind == BF_PRED_AND || n_lookups == pred->n_children);
+	}
+	if (pred->field < 0 || pred->field >= r->pred.n_fields || r->pred.inputs[pred->field] < 0)
+		return false;
+	in = &r->inputs[r->pred.inputs[pred->field]];
+	if (in->is.mapping == NULL)
+		return false;
+	*bytes += bf_parquet_announce_indexes(r->file, rg, in->is.column,
+										  (r->pred.prune & BF_PRUNE_PAGE) != 0,
+										  equals && (r->pred.prune & BF_PRUNE_BLOOM) != 0);
+	return equals && bf_parquet_has_many_values(r->file, rg, in->is.column);
+}
+
+static void
+announce_group(BfiParquetReader *r, int32_t rg)
+{
+	int64_t chunks = bf_parquet_scan_bytes(r->scan, rg);
+	int64_t bytes = 0;
+	bool lookup = r->pred.tree != NULL && announce_indexes(r, r->pred.tree, 0, rg, &bytes) &&
+				  chunks >= LOOKUP_BYTES_MIN;
+
+	if (r->ahead.skips)
+		bf_parquet_scan_announce_offsets(r->scan, rg);
+	if (!lookup)
+		bf_parquet_scan_announce(r->scan, rg);
+	r->ahead.whole[rg] = !lookup;
+	r->ahead.sizes[rg] = bytes + (lookup ? 0 : chunks);
+	r->ahead.bytes += r->ahead.sizes[rg];
+}
+
+/* Not where the footer may answer, or a bound that is yet to come decides what is read. */
+static void
+announce_ahead(BfiParquetReader *r)
+{
+	if (r->ahead.sizes == NULL || r->order != NULL || r->extremes != NULL)
+		return;
+	for (;
+		 r->ahead.next < r->rg_end && (r->ahead.bytes < AHEAD_BYTES || r->ahead.next <= r->rg_next);
+		 r->ahead.next += r->rg_step)
+		if (bfi_parquet_statistics_allow(r, r->ahead.next))
+			announce_group(r, r->ahead.next);
+}
+
+/* Before the current row group is pruned. */
+static void
+pass_announced(BfiParquetReader *r)
+{
+	if (r->ahead.sizes == NULL)
+		return;
+	r->ahead.bytes -= r->ahead.sizes[r->group.number];
+	r->ahead.sizes[r->group.number] = 0;
+	announce_ahead(r);
+}
+
+/* What pruning has left of the current row group, unless all of it is on its way. */
+static BfStatus
+announce_current(BfiParquetReader *r, BfError *err)
+{
+	if (r->ahead.sizes == NULL || r->ahead.whole[r->group.number])
+		return BF_OK;
+	if (!r->group.all_rows && (r->pred.prune & BF_PRUNE_PAGE) != 0)
+		return bf_parquet_scan_announce_rows(r->scan, r->group.number, &r->group.rows, err);
+	bf_parquet_scan_announce(r->scan, r->group.number);
+	return BF_OK;
+}
+
+static BfStatus
+begin_announcing(BfArena *a, BfiParquetReader *r, const BfRowFilter *filter, BfError *err)
+{
+	BF_NEW(a, r->ahead.sizes, bf_parquet_n_row_groups(r->file), err);
+	BF_NEW(a, r->ahead.whole, bf_parquet_n_row_groups(r->file), err);
+	r->ahead.skips = filter != NULL && (filter->pred != NULL || filter->deletes != NULL);
+	announce_ahead(r);
+	return BF_OK;
+}
+
+/* ---- reading ---- */
+
 /* Opens the next row group, unless it can't have a row that is wanted, or *out stands for it. */
 static BfStatus
 next_row_group(BfiParquetReader *r, const BfBatch **out, BfError *err)
@@ -36,8 +138,10 @@ next_row_group(BfiParquetReader *r, const BfBatch **out, BfError *err)
 	bool may = true;
 
 	BF_ASSERT(!r->group.open && r->rg_next < r->rg_end);
+	announce_ahead(r);
 	r->group.number = r->order != NULL ? r->order[r->rg_next].number : r->rg_next;
 	r->rg_next += r->rg_step;
+	pass_announced(r);
 	r->group.all_rows = true;
 	r->group.range = 0;
 	if (r->pred.tree != NULL)
@@ -51,6 +155,7 @@ next_row_group(BfiParquetReader *r, const BfBatch **out, BfError *err)
 		r->counters->row_groups_by_footer++;
 		return BF_OK;
 	}
+	BF_TRY(announce_current(r, err));
 	BF_TRY(bf_parquet_scan_row_group(r->scan, r->group.number, err));
 	if (r->pred.tree != NULL && (r->pred.prune & BF_PRUNE_DICTIONARY) != 0)
 		BF_TRY(bfi_parquet_prune_by_dictionary(r, &may, err));
@@ -163,7 +268,12 @@ bf_exec_parquet_reader_reset(BfReader *base, int32_t rg_first, int32_t rg_end)
 	int32_t n = bf_parquet_n_row_groups(r->file);
 
 	BF_ASSERT(rg_first >= 0 && r->order == NULL);
-	r->rg_next = rg_first;
+	r->rg_next = r->ahead.next = rg_first;
+	for (int32_t i = 0; r->ahead.bytes > 0 && i < n; i++)
+	{
+		r->ahead.bytes -= r->ahead.sizes[i];
+		r->ahead.sizes[i] = 0;
+	}
 	r->rg_step = 1;
 	r->rg_end = rg_end < 0 || rg_end > n ? n : rg_end;
 	BF_ASSERT(r->group.arena != NULL && r->filter != NULL);
@@ -199,6 +309,8 @@ bf_exec_parquet_reader_filtered(BfArena *a, BfParquetFile *file, const BfProject
 		BF_TRY(bfi_parquet_order(a, r, filter, err));
 	if (filter != NULL && filter->extremes && filter->deletes == NULL)
 		BF_TRY(bfi_parquet_extremes_new(a, r, filter->null_counts, err));
+	if (bf_parquet_is_remote(file))
+		BF_TRY(begin_announcing(a, r, filter, err));
 	*out = &r->base;
 	return BF_OK;
 }
@@ -231,4 +343,24 @@ bf_exec_parquet_reader(BfArena *a, BfFileRef ref, const BfProjection *projection
 	BF_TRY(bf_exec_parquet_open(a, ref, io, &file, err));
 	return bf_exec_parquet_reader_over(a, file, projection, constants, rg_first, rg_end, counters,
 									   out, err);
+}
+
+BfStatus
+bf_exec_parquet_announce(BfArena *a, BfParquetFile *file, const BfProjection *projection,
+						 const BfConstants *constants, const BfPred *pred, uint32_t prune,
+						 int64_t *bytes, BfError *err)
+{
+	const BfRowFilter filter = {.pred = pred, .prune = prune};
+	BfArena *scratch = bf_arena_new(bf_arena_host(a), "announcing reader", RG_BYTES_MAX);
+	BfReader *reader;
+	BfStatus status;
+
+	if (scratch == NULL)
+		return bf_arena_fail(a, 0, err);
+	status = bf_exec_parquet_reader_filtered(scratch, file, projection, constants, 0, -1, &filter,
+											 NULL, &reader, err);
+	if (status == BF_OK)
+		*bytes = ((const BfiParquetReader *) reader)->ahead.bytes;
+	bf_arena_free(scratch);
+	return status;
 }

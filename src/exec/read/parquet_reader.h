@@ -53,4 +53,11 @@ bf_exec_parquet_reader_filtered(BfArena *a, BfParquetFile *file, const BfProject
  * parallel scan. */
 extern void bf_exec_parquet_reader_reset(BfReader *r, int32_t rg_first, int32_t rg_end);
 
+/* Announces what a reader of a remote file would announce first, and sets *bytes to its size. The
+ * announcement lasts as long as the file's source. `pred` may be NULL. */
+extern BfStatus
+bf_exec_parquet_announce(BfArena *a, BfParquetFile *file, const BfProjection *projection,
+						 const BfConstants *constants, const BfPred *pred, uint32_t prune,
+						 int64_t *bytes, BfError *err) BF_MUST_CHECK;
+
 #endif

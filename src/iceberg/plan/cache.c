@@ -260,6 +260,12 @@ bfi_cache_find_list(BfIceCache *c, const BfIceTable *t, const char *path, const 
 }
 
 bool
+bfi_cache_has(BfIceCache *c, const BfIceTable *t, const char *path)
+{
+	return find(c, t, path, ITEM_MANIFEST) != NULL || find(c, t, path, ITEM_MARK) != NULL;
+}
+
+bool
 bfi_cache_find_mark(BfIceCache *c, const BfIceTable *t, const char *path)
 {
 	BfiCacheItem *item = find(c, t, path, ITEM_MARK);

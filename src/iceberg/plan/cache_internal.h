@@ -50,6 +50,8 @@ extern BfiManifestData *bfi_cache_find_manifest(BfIceCache *c, const BfIceTable 
 extern bool bfi_cache_find_list(BfIceCache *c, const BfIceTable *t, const char *path,
 								const BfIceManifest **out, int32_t *n);
 
+/* Is anything of the manifest there? Counts nothing. */
+extern bool bfi_cache_has(BfIceCache *c, const BfIceTable *t, const char *path);
 /* A manifest whose header was looked at. */
 extern bool bfi_cache_find_mark(BfIceCache *c, const BfIceTable *t, const char *path);
 

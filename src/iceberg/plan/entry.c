@@ -470,6 +470,23 @@ bfi_entries_check(BfiEntries *r, const BfIceManifest *m, BfError *err)
 	return status == BF_OK && !told ? bfi_entries_read(r, m, visit_nothing, NULL, err) : status;
 }
 
+void
+bfi_entries_announce(BfiEntries *r, BfArena *a, const BfIceManifest *m)
+{
+	BfStoreFile *file;
+	const char *path;
+	BfError ignored;
+
+	if (m->length <= 0 ||
+		bf_location_resolve(a, &r->table->location, m->path, &path, &ignored) != BF_OK ||
+		!bf_is_uri(path))
+		return;
+	if (r->cache != NULL && bfi_cache_has(r->cache, r->table, path))
+		return;
+	if (bf_store_open(a, bf_ice_file(r->table, path, m->length), &file, &ignored) == BF_OK)
+		(void) bf_store_prefetch(file, &(BfStoreRange){0, m->length}, 1);
+}
+
 bool
 bfi_entries_known_plain(BfiEntries *r, const BfIceManifest *m)
 {

@@ -71,6 +71,9 @@ typedef struct BfiEntries
 /* Calls visit for every live entry. It is valid during the call, if `lasting` longer. */
 extern BfStatus bfi_entries_read(BfiEntries *r, const BfIceManifest *m, BfiEntryVisit visit,
 								 void *arg, BfError *err) BF_MUST_CHECK;
+/* Of a remote table, starts to fetch a manifest that is not cached, until `a` is
+ * freed or reset. A failure is left for the read. */
+extern void bfi_entries_announce(BfiEntries *r, BfArena *a, const BfIceManifest *m);
 /* Of a manifest of deletes that nobody wants to read: is it one? */
 extern BfStatus
 bfi_entries_check(BfiEntries *r, const BfIceManifest *m, BfError *err) BF_MUST_CHECK;

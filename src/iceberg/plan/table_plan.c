@@ -389,12 +389,23 @@ expect(PlanBuild *b, const BfIceManifest *manifests, int32_t n)
 			b->found.expected += (int64_t) manifests[i].added_files + manifests[i].existing_files;
 }
 
+/* A guess that costs nothing, since local tables are planned for each query. */
+static bool
+is_remote(const PlanBuild *b, const BfIceManifest *m)
+{
+	return bf_is_uri(b->table->location.found) ||
+		   (bf_is_uri(m->path) && strncmp(m->path, "file:", 5) != 0);
+}
+
 static BfStatus
 read_first(PlanBuild *b, const BfIceManifest *manifests, int32_t n, BfError *err)
 {
 	BF_ASSERT(!b->second_ref && b->found.n == 0);
 	expect(b, manifests, n);
 	BF_NEW(b->work, b->delete_manifests.all, n, err);
+	for (int32_t i = 0; i < n && is_remote(b, &manifests[i]); i++)
+		if (!skip_by_summary(b, &manifests[i]))
+			bfi_entries_announce(&b->entries, b->work, &manifests[i]);
 	for (int32_t i = 0; i < n; i++)
 	{
 		const BfIceManifest *m = &manifests[i];
@@ -428,6 +439,8 @@ read_second(PlanBuild *b, const BfIceManifest *known, int32_t n_known, BfError *
 	BF_ASSERT(!b->second_ref && n_new <= n_others);
 	b->second_ref = true;
 	b->entries.pruner = NULL; /* Parquet that it would leave out, and count, is none of ours */
+	for (int32_t i = 0; i < n_new && is_remote(b, &others[new_ones[i]]); i++)
+		bfi_entries_announce(&b->entries, b->work, &others[new_ones[i]]);
 	for (int32_t i = 0; i < n_new; i++)
 	{
 		const BfIceManifest *m = &others[new_ones[i]];

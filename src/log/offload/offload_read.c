@@ -202,6 +202,9 @@ bfi_offload_open(BfArena *a, BfSource *source, BfLogCounters *counters, BfOffloa
 	BF_TRY(find_root(source, &root_at, &root_len, err));
 	BF_TRY(parse_root(a, f, root_at, root_len, err));
 	BF_TRY(check_header(f, err));
+	/* The index, where the look at the end has not brought it. */
+	if (f->info.file_bytes - f->data_end > FIRST_READ_BYTES)
+		bf_source_announce(source, &(BfStoreRange){f->data_end, f->keys_start - f->data_end}, 1);
 	*out = f;
 	return BF_OK;
 }
@@ -390,6 +393,26 @@ wanted(const BfOffloadWalk *w, const BfOffloadRecord *r)
 	return i < w->ranges.n && w->ranges.ranges[i].first <= r->last;
 }
 
+static void
+announce_block(const BfOffloadWalk *w)
+{
+	BfStoreRange run = {0, 0};
+
+	for (const BfOffloadRecord *r = w->records; r < w->records + w->file->blocks[w->block].n; r++)
+	{
+		if (!wanted(w, r))
+			continue;
+		if (run.len > 0 && r->position - 4 - (run.pos + run.len) > HOLE_BYTES_MAX)
+		{
+			bf_source_announce(w->file->source, &run, 1);
+			run.len = 0;
+		}
+		run.pos = run.len > 0 ? run.pos : r->position - 4;
+		run.len = r->position + r->length - run.pos;
+	}
+	bf_source_announce(w->file->source, &run, 1);
+}
+
 /* Loads the next block that the ranges touch; false in *more when there is none. */
 static BfStatus
 next_block(BfOffloadWalk *w, bool *more, BfError *err)
@@ -416,7 +439,10 @@ next_block(BfOffloadWalk *w, bool *more, BfError *err)
 			hi = mid;
 	}
 	BF_NEVER(err, lo == f->n_blocks);
-	return load_block(w, lo, err);
+	BF_TRY(load_block(w, lo, err));
+	if (bf_source_is_remote(f->source))
+		announce_block(w);
+	return BF_OK;
 }
 
 BfStatus

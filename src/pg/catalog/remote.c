@@ -357,13 +357,13 @@ bifang_remote_lookup(const BifangOptions *o, Snapshot snap, BifangLakeTable *out
 	out->metadata_location = pstrdup(c->location);
 }
 
-/* The local metadata file of a row; NULL, with a WARNING, when there is none. */
+/* The metadata file of a row; NULL, with a WARNING, when it is out of reach. */
 static char *
 importable(const BifangOptions *o, const BifangLakeTable *row)
 {
 	char *path = row->metadata_location == NULL ? NULL : local_location(o, row->metadata_location);
 
-	if (path != NULL && is_file(path))
+	if (path != NULL && (bf_is_uri(path) || is_file(path)))
 		return path;
 	ereport(WARNING,
 			(errmsg("table \"%s\" is left out: its metadata is not a local file: \"%s\"", row->name,

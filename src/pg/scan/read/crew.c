@@ -179,8 +179,10 @@ open_next(BifangCrew *c)
 	*slot = (Slot){.open = {.cxt = slot->open.cxt, .count = &slot->count}};
 	s->open = slot->open;
 	s->open.for_thread = c->n_slots > 1 || bifang_threads_for((double) u->rows) > 0;
+	bifang_prefetch_footers(s, &c->list, c->n_closed, c->n_opened);
 	bifang_scan_open_unit(s, u);
 	slot->open = s->open;
+	bifang_prefetch_row_groups(s, &c->list, c->n_opened);
 	c->n_opened++;
 	if (may_change)
 		check_same_file(c, u);

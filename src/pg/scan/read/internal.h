@@ -35,4 +35,13 @@ extern void bifang_scan_fill_column(BifangScan *s, BifangColumn *c, const Bifang
 /* The next rows of the batch that count, as many as fit. */
 extern void bifang_scan_fill_slice(BifangScan *s);
 
+/* prefetch.c */
+/* Before unit `next` of the list is opened. Units before `first_open` are closed. */
+extern void
+bifang_prefetch_footers(BifangScan *s, const BfScanList *list, int32 first_open, int32 next);
+/* After that unit was opened. */
+extern void bifang_prefetch_row_groups(BifangScan *s, const BfScanList *list, int32 opened);
+/* Drops what is still on its way. */
+extern void bifang_prefetch_end(BifangScan *s);
+
 #endif

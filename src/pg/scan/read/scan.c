@@ -156,16 +156,20 @@ close_unit(BifangScan *s)
 	MemoryContextReset(s->open.cxt);
 }
 
-/* The next unit for this process. */
-static BfScanUnit *
-next_unit(BifangScan *s)
+/* Returns false if no unit is left for this process. */
+static bool
+open_next_unit(BifangScan *s)
 {
-	int32 n = s->turn.next->take(s->turn.next, s->work->list.n_units);
+	const BfScanList *list = &s->work->list;
+	int32 n = s->turn.next->take(s->turn.next, list->n_units);
 
-	Assert(n < s->work->list.n_units);
-	if (n >= 0 && s->pred.bound.last_first)
-		n = s->work->list.n_units - 1 - n;
-	return n < 0 ? NULL : &s->work->list.units[n];
+	Assert(n < list->n_units);
+	if (n < 0)
+		return false;
+	bifang_prefetch_footers(s, list, n, n);
+	bifang_scan_open_unit(s, &list->units[s->pred.bound.last_first ? list->n_units - 1 - n : n]);
+	bifang_prefetch_row_groups(s, list, n);
+	return true;
 }
 
 void
@@ -196,6 +200,7 @@ bifang_scan_stop(BifangScan *s)
 		bifang_crew_end(s->crew);
 	s->crew = NULL;
 	close_unit(s);
+	bifang_prefetch_end(s);
 	bifang_scan_count_store(s);
 }
 
@@ -220,11 +225,8 @@ next_batch_alone(BifangScan *s)
 		CHECK_FOR_INTERRUPTS();
 		if (s->open.reader == NULL)
 		{
-			BfScanUnit *u = next_unit(s);
-
-			if (u == NULL)
+			if (!open_next_unit(s))
 				return false;
-			bifang_scan_open_unit(s, u);
 			bifang_scan_enter_unit(s);
 		}
 		bifang_scan_read_unit(s);

@@ -179,6 +179,7 @@ typedef struct BifangScanUse
 } BifangScanUse;
 
 typedef struct BifangCrew BifangCrew;
+typedef struct BifangPrefetch BifangPrefetch;
 
 /* Rows of the batch that are Datums. */
 typedef struct BifangScanSlice
@@ -213,8 +214,9 @@ typedef struct BifangScan
 	BifangScanOpen open;
 	BifangScanSlice slice;
 	BifangScanUse use;
-	BifangCrew *crew; /* NULL: the backend reads alone */
-	BfKeep *keep;	  /* NULL: nothing is kept */
+	BifangCrew *crew;		  /* NULL: the backend reads alone */
+	BifangPrefetch *prefetch; /* NULL: no file of a store has come up */
+	BfKeep *keep;			  /* NULL: nothing is kept */
 	BifangCounters count;
 } BifangScan;
 

@@ -21,6 +21,7 @@
 #include "scan/work.h"
 
 struct BifangKind;
+struct BifangScan;
 
 typedef struct BifangWorklist
 {
@@ -35,6 +36,10 @@ typedef struct BifangWorklist
 	void *own;				/* the kind's */
 	/* Warns of what the scan has met, when it ends; may be NULL. */
 	void (*at_end)(const struct BifangWorklist *w);
+	/* Announces the first row groups of a remote file that is opened later (prefetch.c), for as
+	 * long as `a` lives, and sets *bytes to their size. Raises nothing. May be NULL. */
+	BfStatus (*announce_unit)(struct BifangScan *s, BfArena *a, const BfScanUnit *u, int64 *bytes,
+							  BfError *err);
 	BfView given; /* the plan that another process made for the first planning; ptr NULL = none */
 	/* Lake tables: nothing is read but this ledger from that entry on, deleted or not; 0 = all is.
 	 */

@@ -26,6 +26,7 @@ join_files(BifangWorklist *w, const BifangOptions *o)
 							  .checked = palloc0(n * sizeof(bool)),
 							  .foreign = palloc0(n * sizeof(bool))};
 	w->own = work;
+	w->announce_unit = bifang_files_announce_unit;
 }
 
 static List *

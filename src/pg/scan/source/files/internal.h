@@ -70,6 +70,8 @@ extern void bifang_files_known(const BifangWorklist *w, BifangKnown *k);
 
 /* unit.c */
 extern void bifang_files_open_unit(BifangScan *s, BfArena *a, BfScanUnit *u);
+extern BfStatus bifang_files_announce_unit(BifangScan *s, BfArena *a, const BfScanUnit *u,
+										   int64 *bytes, BfError *err);
 
 /* import.c */
 extern void bifang_files_import(BifangImport *im);

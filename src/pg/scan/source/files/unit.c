@@ -131,3 +131,28 @@ bifang_files_open_unit(BifangScan *s, BfArena *a, BfScanUnit *u)
 	bifang_scan_open_row_groups(s, a, u, file, projection, NULL, &filter);
 	s->open.schema = schema;
 }
+
+/* A predicate is made for each file's own types when the file is opened. Without it, row groups
+ * would be fetched that it rules out, so such a scan leaves them to the reader. */
+BfStatus
+bifang_files_announce_unit(BifangScan *s, BfArena *a, const BfScanUnit *u, int64 *bytes,
+						   BfError *err)
+{
+	int32 *fields = palloc((Size) s->cols.n_vectors * sizeof *fields);
+	BfProjection projection = {.fields = fields};
+	BfParquetFile *file;
+
+	if (s->pred.push != NULL)
+		return BF_OK;
+	BF_TRY(
+		bf_footer_open(bifang_footer_cache(), a, bifang_unit_file(s->work, u), NULL, &file, err));
+	projection.schema = bf_parquet_schema(file);
+	for (int32 i = 0; i < s->cols.n_vectors; i++)
+	{
+		int32 field = bf_schema_find_name(projection.schema, s->cols.names[i]);
+
+		if (field >= 0 && projection.schema->fields[field].n_children == 0)
+			fields[projection.n_fields++] = field;
+	}
+	return bf_exec_parquet_announce(a, file, &projection, NULL, NULL, 0, bytes, err);
+}

@@ -64,6 +64,8 @@ extern int64 bifang_served_requests(const BifangServed *s);
 
 /* unit.c */
 extern void bifang_lake_open_unit(BifangScan *s, BfArena *a, BfScanUnit *u);
+extern BfStatus bifang_lake_announce_unit(BifangScan *s, BfArena *a, const BfScanUnit *u,
+										  int64 *bytes, BfError *err);
 
 /* import.c */
 extern void bifang_lake_import(BifangImport *im);

@@ -127,6 +127,7 @@ open_lake(BifangWorklist *w, const BifangOptions *o)
 	BifangLakeWork *lake = palloc0(sizeof *lake);
 
 	w->own = lake;
+	w->announce_unit = bifang_lake_announce_unit;
 	bifang_feeds_check_parent(o->relid);
 	if (is_served(o))
 		bifang_served_open(w, o);
@@ -163,6 +164,7 @@ join_lake(BifangWorklist *w, const BifangOptions *o)
 		return;
 	}
 	w->own = lake = palloc0(sizeof *lake);
+	w->announce_unit = bifang_lake_announce_unit;
 	Assert(w->pins->metadata_path != NULL && w->pins->n_sources == 0);
 	bifang_point_of(w->cxt, o, w->pins->metadata_path, w->pins->current, &lake->point);
 	w->schema = bifang_lake_columns(w);

@@ -14,6 +14,7 @@
 #include "pg/scan/source/location.h"
 #include "pg/scan/read/unit.h"
 #include "pg/server/error.h"
+#include "scan/pred.h"
 
 /* The table's fields, then those that row lineage needs. */
 static BfProjection *
@@ -202,4 +203,24 @@ bifang_lake_open_unit(BifangScan *s, BfArena *a, BfScanUnit *u)
 	else
 		open_ledger(s, a, u);
 	s->open.schema = s->cols.schema;
+}
+
+BfStatus
+bifang_lake_announce_unit(BifangScan *s, BfArena *a, const BfScanUnit *u, int64 *bytes,
+						  BfError *err)
+{
+	const BfIceDataFile *f = u->file;
+	const BfConstants constants = {f->n_constants, f->constant_ids, f->constants};
+	const BfProjection projection = {
+		.schema = s->cols.schema, .fields = s->cols.numbers, .n_fields = s->cols.n_vectors};
+	BfParquetFile *file;
+	const BfPred *pred;
+
+	if (f->format != BF_ICE_FORMAT_PARQUET)
+		return BF_OK;
+	BF_TRY(bf_scan_pred_below(a, s->pred.tree, s->work->schema->n_fields, &pred, err));
+	BF_TRY(
+		bf_footer_open(bifang_footer_cache(), a, bifang_unit_file(s->work, u), NULL, &file, err));
+	return bf_exec_parquet_announce(a, file, &projection, &constants, pred, s->pred.prune, bytes,
+									err);
 }

@@ -1,0 +1,200 @@
+/*
+ * pg/scan/read/prefetch.c: what the next units of a scan will read from a store.
+ *
+ * A reader announces the ranges of its own file. That alone would cost two round trips for each
+ * file, one after the other. So the scan announces the footers and delete files of the next units,
+ * and then their first row groups. It looks further ahead the more units it has finished, which
+ * keeps the cost of a LIMIT small. Nothing that fails here is an error: the unit's reader tells.
+ *
+ * Units are numbered in the order in which they are opened.
+ */
+#include "pg/scan/read/internal.h"
+
+#include "utils/memutils.h"
+
+#include "pg/catalog/cache.h"
+#include "pg/server/error.h"
+#include "pg/server/host.h"
+#include "pg/server/settings.h"
+
+#define FILES_FIRST 16
+#define FILES_MAX 64
+/* Of row groups that belong to units which are not open yet. */
+#define ROW_GROUP_BYTES_MAX ((int64) 32 << 20)
+
+/* A file of the list. Its arena holds the handles that keep its announcements alive. */
+typedef struct Announced
+{
+	int32 first; /* unit */
+	int32 last;
+	MemoryContext cxt;
+	BfArena *arena;
+	int64 bytes; /* of its row groups; -1 = they are not announced */
+} Announced;
+
+struct BifangPrefetch
+{
+	MemoryContext cxt;
+	List *files;	/* Announced *, in the order of their units */
+	int32 n_passed; /* units that were looked at */
+	int32 n_done;	/* files that were read */
+};
+
+static const BfScanUnit *
+unit_at(const BifangScan *s, const BfScanList *list, int32 number)
+{
+	return &list->units[s->pred.bound.last_first ? list->n_units - 1 - number : number];
+}
+
+/* The processes of a parallel scan do not know which units will be theirs, a sample skips most, and
+ * a rescan finds its rows in memory. */
+static bool
+is_useful(const BifangScan *s)
+{
+	return bifang_store_prefetch_kb > 0 && s->turn.shared == NULL && s->turn.alone.step == 1 &&
+		   s->keep == NULL;
+}
+
+static void
+ignore_failure(BfStatus status, const BfError *err)
+{
+	if (status == BF_ERR_CANCEL)
+		bifang_report(err);
+}
+
+/* The last `bytes` of a file. One of unknown size is left alone, since opening it would wait. */
+static void
+announce_end(BfArena *a, BfFileRef ref, int64 bytes)
+{
+	BfStoreFile *file;
+	BfError err = {0};
+	BfStatus status;
+
+	if (!bf_is_uri(ref.uri) || ref.size <= 0)
+		return;
+	status = bf_store_open(a, ref, &file, &err);
+	if (status == BF_OK)
+		(void) bf_store_prefetch(file, &(BfStoreRange){Max(ref.size - bytes, 0), bytes}, 1);
+	ignore_failure(status, &err);
+}
+
+static void
+announce_file(const BifangScan *s, BfArena *a, const BfScanUnit *u)
+{
+	BfFileRef ref = bifang_unit_file(s->work, u);
+
+	if (u->file != NULL && u->file->format == BF_ICE_FORMAT_AVRO)
+		announce_end(a, ref, ref.size);
+	else if (bf_footer_peek(bifang_footer_cache(), ref.store, ref.uri, ref.size) == NULL)
+		announce_end(a, ref, BF_PARQUET_TAIL_BYTES);
+	/* Delete files of a whole partition are read once, for the first file that needs them. */
+	for (int32 i = 0; u->file != NULL &&
+					  i < (s->prefetch->n_passed == 0 ? bf_ice_n_deletes(u->file) : u->file->own.n);
+		 i++)
+	{
+		const BfIceDeleteFile *d = bf_ice_delete(u->file, i);
+
+		announce_end(a, bf_file_ref_immutable(ref.store, d->path, d->file_size), d->file_size);
+	}
+}
+
+static void
+add_file(BifangScan *s, const BfScanUnit *u)
+{
+	BifangPrefetch *p = s->prefetch;
+	MemoryContext cxt =
+		AllocSetContextCreate(p->cxt, "bifang prefetched file", ALLOCSET_SMALL_SIZES);
+	Announced *f = MemoryContextAlloc(cxt, sizeof *f);
+	MemoryContext old = MemoryContextSwitchTo(p->cxt);
+
+	*f = (Announced){p->n_passed, p->n_passed + u->pieces - 1, cxt,
+					 bifang_arena(cxt, "prefetched file", BIFANG_ARENA_MAX_METADATA), -1};
+	p->files = lappend(p->files, f);
+	MemoryContextSwitchTo(old);
+	announce_file(s, f->arena, u);
+}
+
+static bool
+is_remote_file(const BfScanList *list, const BfScanUnit *u)
+{
+	return !list->tiers[u->tier].log && bf_is_uri(u->path);
+}
+
+void
+bifang_prefetch_footers(BifangScan *s, const BfScanList *list, int32 first_open, int32 next)
+{
+	BifangPrefetch *p = s->prefetch;
+
+	if (p == NULL && (!is_remote_file(list, unit_at(s, list, next)) || !is_useful(s)))
+		return;
+	if (p == NULL)
+	{
+		MemoryContext cxt = AllocSetContextCreate(s->cxt, "bifang prefetch", ALLOCSET_SMALL_SIZES);
+
+		p = s->prefetch = MemoryContextAlloc(cxt, sizeof *p);
+		*p = (BifangPrefetch){.cxt = cxt, .n_passed = next};
+	}
+	for (; p->files != NIL && ((Announced *) linitial(p->files))->last < first_open; p->n_done++)
+	{
+		MemoryContextDelete(((Announced *) linitial(p->files))->cxt);
+		p->files = list_delete_first(p->files);
+	}
+	while (p->n_passed < list->n_units &&
+		   list_length(p->files) < Min(FILES_FIRST + p->n_done, FILES_MAX))
+	{
+		const BfScanUnit *u = unit_at(s, list, p->n_passed);
+
+		if (is_remote_file(list, u))
+			add_file(s, u);
+		p->n_passed += is_remote_file(list, u) ? u->pieces : 1;
+	}
+}
+
+/* Where footers may answer, or only the best rows are wanted, most row groups are never read. */
+static bool
+reads_row_groups(const BifangScan *s)
+{
+	return s->work->announce_unit != NULL && s->cols.n_vectors > 0 && !s->use.extremes &&
+		   s->pred.bound.attnum == 0;
+}
+
+void
+bifang_prefetch_row_groups(BifangScan *s, const BfScanList *list, int32 opened)
+{
+	const BifangPrefetch *p = s->prefetch;
+	int64 bytes = 0;
+	ListCell *lc;
+
+	if (p == NULL || !reads_row_groups(s))
+		return;
+	foreach (lc, p->files)
+	{
+		Announced *f = lfirst(lc);
+		BfError err = {0};
+
+		if (f->first <= opened)
+			continue;
+		if (bytes >= ROW_GROUP_BYTES_MAX ||
+			foreach_current_index(lc) >= (FILES_FIRST + p->n_done) / 2)
+			return;
+		if (f->bytes < 0)
+		{
+			MemoryContext old = MemoryContextSwitchTo(f->cxt);
+
+			f->bytes = 0;
+			ignore_failure(
+				s->work->announce_unit(s, f->arena, unit_at(s, list, f->first), &f->bytes, &err),
+				&err);
+			MemoryContextSwitchTo(old);
+		}
+		bytes += f->bytes;
+	}
+}
+
+void
+bifang_prefetch_end(BifangScan *s)
+{
+	if (s->prefetch != NULL)
+		MemoryContextDelete(s->prefetch->cxt);
+	s->prefetch = NULL;
+}
