@@ -40,11 +40,11 @@ typedef struct Totals
 	bool guessed;
 } Totals;
 
-typedef struct DeleteManifests
+typedef struct ManifestList
 {
 	int32_t n;
 	const BfIceManifest **all;
-} DeleteManifests;
+} ManifestList;
 
 /* While a plan is made. */
 typedef struct PlanBuild
@@ -64,7 +64,7 @@ typedef struct PlanBuild
 	const BfIceSpec *spec; /* of the file before: its constants are the partition values */
 	int32_t *constant_ids;
 	BfiDeletePlan *deletes;
-	DeleteManifests delete_manifests;
+	ManifestList delete_manifests;
 } PlanBuild;
 
 /* What the list tells is room enough, if it tells the truth; what is not used costs nothing. */
@@ -403,9 +403,6 @@ read_first(PlanBuild *b, const BfIceManifest *manifests, int32_t n, BfError *err
 	BF_ASSERT(!b->second_ref && b->found.n == 0);
 	expect(b, manifests, n);
 	BF_NEW(b->work, b->delete_manifests.all, n, err);
-	for (int32_t i = 0; i < n && is_remote(b, &manifests[i]); i++)
-		if (!skip_by_summary(b, &manifests[i]))
-			bfi_entries_announce(&b->entries, b->work, &manifests[i]);
 	for (int32_t i = 0; i < n; i++)
 	{
 		const BfIceManifest *m = &manifests[i];
@@ -425,8 +422,11 @@ read_first(PlanBuild *b, const BfIceManifest *manifests, int32_t n, BfError *err
 	return BF_OK;
 }
 
+/* The manifests that only the bifang branch has. A store is not asked for the empty ones, which
+ * every move to Parquet leaves. */
 static BfStatus
-read_second(PlanBuild *b, const BfIceManifest *known, int32_t n_known, BfError *err)
+list_second(PlanBuild *b, const BfIceManifest *known, int32_t n_known, ManifestList *out,
+			BfError *err)
 {
 	const BfIceManifest *others;
 	int32_t n_others, n_new;
@@ -436,14 +436,30 @@ read_second(PlanBuild *b, const BfIceManifest *known, int32_t n_known, BfError *
 								 err));
 	BF_TRY(
 		bfi_manifests_missing(b->work, others, n_others, known, n_known, &new_ones, &n_new, err));
-	BF_ASSERT(!b->second_ref && n_new <= n_others);
-	b->second_ref = true;
-	b->entries.pruner = NULL; /* Parquet that it would leave out, and count, is none of ours */
-	for (int32_t i = 0; i < n_new && is_remote(b, &others[new_ones[i]]); i++)
-		bfi_entries_announce(&b->entries, b->work, &others[new_ones[i]]);
+	BF_NEW(b->work, out->all, n_new, err);
 	for (int32_t i = 0; i < n_new; i++)
 	{
 		const BfIceManifest *m = &others[new_ones[i]];
+		bool remote = is_remote(b, m);
+
+		if (remote && bfi_manifest_is_empty(m))
+			continue;
+		if (remote)
+			bfi_entries_announce(&b->entries, b->work, m);
+		out->all[out->n++] = m;
+	}
+	return BF_OK;
+}
+
+static BfStatus
+read_second(PlanBuild *b, const ManifestList *manifests, BfError *err)
+{
+	BF_ASSERT(!b->second_ref);
+	b->second_ref = true;
+	b->entries.pruner = NULL; /* Parquet that it would leave out, and count, is none of ours */
+	for (int32_t i = 0; i < manifests->n; i++)
+	{
+		const BfIceManifest *m = manifests->all[i];
 
 		if (m->deletes)
 		{
@@ -499,12 +515,20 @@ read_refs(PlanBuild *b, BfError *err)
 	const BfIcePoint *point = &b->scan->point;
 	const BfIceManifest *manifests = NULL;
 	int32_t n = 0;
+	bool has_second = point->bifang != NULL && point->bifang != point->main;
+	ManifestList second = {0};
 
 	if (point->main != NULL)
 		BF_TRY(bfi_entries_manifests(&b->entries, b->work, point->main, &manifests, &n, err));
+	for (int32_t i = 0; i < n && is_remote(b, &manifests[i]); i++)
+		if (!skip_by_summary(b, &manifests[i]))
+			bfi_entries_announce(&b->entries, b->work, &manifests[i]);
+	/* The second list is fetched while those manifests arrive. */
+	if (has_second)
+		BF_TRY(list_second(b, manifests, n, &second, err));
 	BF_TRY(read_first(b, manifests, n, err));
-	if (point->bifang != NULL && point->bifang != point->main)
-		BF_TRY(read_second(b, manifests, n, err));
+	if (has_second)
+		BF_TRY(read_second(b, &second, err));
 	return read_deletes(b, err);
 }
 
