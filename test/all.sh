@@ -99,7 +99,7 @@ installcheck() {
 }
 
 make="make --no-print-directory -j${JOBS:-2}"
-lints="layers objects outside names kinds style headers words cases manual format"
+lints="layers objects outside names kinds files style headers words cases manual format"
 
 # The core is compiled twice, strictly and into the extension, and the extension once, with assertions.
 quick() {

@@ -1,0 +1,51 @@
+#!/usr/bin/perl
+# A warehouse can be in a store, so its files are reached through store/store.h. Only the code listed here may hand a
+# path to the host, to the C library or to PostgreSQL's file functions.
+use strict;
+use warnings;
+use FindBin;
+use lib $FindBin::Bin;
+use Source;
+chdir "$FindBin::Bin/../.." or die "cannot find the sources: $!\n";
+
+except('src/pg/scan/source/records.c: open reaches only local files; use store/store.h'); # a parameter
+
+# Code whose files are always local.
+my @local = (
+	qw(store/local/ store/test/ io/source.), # the way to the host
+	qw(pg/server/host_ pg/server/file_mode.c pg/server/remove.c), # the host
+	qw(log/kafka/ log/ledger/ exec/read/ledger_schema.c pg/write/log_cache.c pg/gc/guests.c), # live ledgers
+	qw(log/rocketmq/ log/pulsar/entry_log.c exec/read/kafka_start.c pg/scan/source/kafka_dir/ pg/scan/source/rocketmq/), # brokers
+	qw(exec/value/zone.c pg/scan/source/values.c pg/storage/cache_file.c), # time zones, schemas and the cache
+	qw(pg/server/net.c pg/server/threads.c)); # certificates and the like
+
+# Code that also meets URIs and tells them apart, with its number of calls for local paths. A new call needs a look.
+my %mixed = (
+	'io/identity.c' => 2, 'log/offload/offload_write.c' => 1, 'pg/catalog/point.c' => 1, 'pg/catalog/tables.c' => 1,
+	'pg/ddl/update_guard.c' => 2, 'pg/gc/commits.c' => 1, 'pg/gc/garbage.c' => 6, 'pg/gc/places.c' => 1, 'pg/maintain/offload.c' => 1,
+	'pg/recovery/adopt.c' => 1, 'pg/scan/read/crew.c' => 1, 'pg/scan/source/walk.c' => 6,
+	'pg/server/error.c' => 1, 'pg/server/files.c' => 2, 'pg/storage/calls.c' => 1,
+	'pg/storage/listing.c' => 3, 'pg/write/export.c' => 3, 'pg/write/mark.c' => 3, 'pg/write/owner.c' => 1, 'pg/write/witness.c' => 9,
+);
+
+my $of_host = qr/\b(?:h|\w*host(?:\([^()]*\))?)(?:->|\.)(?:open|stat|list|mkdirs|rename|rename_new|unlink|rmdir|sync_dir)/;
+my $of_library = qr/(?:l?stat|fstatat|f?open|opendir|mkdir|rename|unlink|rmdir|(?:sym|read)?link|chmod|access|realpath|truncate|glob)(?:at2?)?/;
+my $of_server = qr/Allocate(?:File|Dir)|\w*Open(?:Transient)?File\w*|durable_(?:rename|unlink)|fsync_fname\w*|MakePGDirectory|pg_mkdir_p|rmtree/;
+my $call = qr/($of_host|(?<![\w>.])(?:$of_library|$of_server|bf_source_(?:open|read_all)))\s*\(/;
+
+for my $file (files(qr/\.[ch]$/, 'src'))
+{
+	next if grep { index($file, "src/$_") == 0 } @local;
+	my ($text, $known) = (code($file), $mixed{ $file =~ s{^src/}{}r });
+	my $n = 0;
+
+	while ($text =~ /$call/g)
+	{
+		my ($name, $line) = ($1, 1 + (substr($text, 0, $-[0]) =~ tr/\n//));
+
+		$n++;
+		complain($file, $line, "$name reaches only local files; use store/store.h") if !$known;
+	}
+	complain($file, 0, "has $n calls that reach only local files, and files.pl knows of $known") if $known && $n != $known;
+}
+finish();
