@@ -9,12 +9,17 @@ use PostgreSQL::Test::Utils;
 use Test::More;
 use Lake;
 use Peer;
+use StorePeer qw(start_store);
 
 my $fixtures = $ENV{BIFANG_TEST_DATA};
 my $brokers = start_peer();
+my $store = start_store();
 my $registry = IO::Socket::INET->new(LocalAddr => '127.0.0.1', Listen => 1) or die "cannot listen: $!\n";
 my $node = PostgreSQL::Test::Cluster->new('manual');
 
+# The server's own identity, so that it looks for none elsewhere.
+local @ENV{qw(AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY AWS_EC2_METADATA_DISABLED)} = qw(key secret true);
+delete local $ENV{AWS_SESSION_TOKEN};
 $node->init;
 $node->start;
 peer(map { "create $_ 1" } qw(clicks orders payments shipments));
@@ -39,6 +44,16 @@ sub new_data_dir
 	return $dir;
 }
 
+# The options of a server. One that names a bucket must not reach a cloud service.
+sub with_endpoints
+{
+	my ($options) = @_;
+	my %endpoint = (s3_endpoint => $store, gcs_endpoint => $store, azure_endpoint => "$store/account");
+
+	return $options if $options !~ m{\b(?:s3[an]?|gc?s|abfss?|wasbs?)://};
+	return join ', ', $options, map { "$_ '$endpoint{$_}'" } grep { $options !~ /\b$_\b/ } sort keys %endpoint;
+}
+
 # An example with the test's own paths and hosts.
 sub localized
 {
@@ -52,6 +67,9 @@ sub localized
 	$sql =~ s{kafka\.example:\d+}{$brokers}g;
 	$sql =~ s{'db\.example'}{'$host', catalog_port '$port'}g;
 	$sql =~ s{(?:registry|proxy)\.example(?::\d+)?}{127.0.0.1:$registry_port}g;
+	$sql =~ s{http://(?:minio|namenode\d)\.example:\d+}{$store}g;
+	$sql =~ s{https://files\.example}{$store/web}g;
+	$sql =~ s{CREATE SERVER [^;(]*\(\K([^;]*)(?=\);)}{with_endpoints($1)}ge;
 	# Grafana's macros.
 	$sql =~ s{\$__timeFilter\((\w+)\)}{$1 <= now()}g;
 	$sql =~ s{\$__timeGroup\((\w+), '1m'\)}{date_trunc('minute', $1)}g;
