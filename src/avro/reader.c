@@ -211,7 +211,7 @@ bf_avro_open(BfArena *a, BfSource *source, BfAvroReader **out, BfError *err)
 	r->source = source;
 	r->a = a;
 	r->decode.host = bf_arena_host(a);
-	bf_source_announce(source, &(BfStoreRange){0, bf_source_size(source)}, 1);
+	BF_TRY(bf_source_confirm_size(source, (BfStoreRange){0, bf_source_size(source)}, err));
 	if (open_reader(r, err) != BF_OK)
 		return bf_error_object(err, bf_source_name(source));
 	*out = r;

@@ -319,6 +319,26 @@ look_at(BfSource *s, int64_t pos, size_t len, Fill fill, const uint8_t **p, BfEr
 }
 
 BfStatus
+bf_source_confirm_size(BfSource *s, BfStoreRange first, BfError *err)
+{
+	int64_t size = s->size;
+	const uint8_t *p;
+	BfError why;
+
+	bf_source_announce(s, &first, 1);
+	if (!s->remote || first.pos < 0 || first.pos >= size || first.len <= 0)
+		return BF_OK;
+	if (look_at(s, first.pos, 1, fill_window, &p, &why) == BF_OK)
+		return BF_OK;
+	if (why.code == BF_ERR_CORRUPT)
+		BF_TRY(bf_source_refresh_size(s, err));
+	if (s->size != size)
+		return BF_OK;
+	*err = why;
+	return bf_failed_(why.code);
+}
+
+BfStatus
 bf_source_window(BfSource *s, int64_t pos, size_t len, const uint8_t **p, BfError *err)
 {
 	return look_at(s, pos, len, fill_window, p, err);
@@ -359,6 +379,8 @@ bf_source_read_file(BfArena *a, BfFileRef file, size_t bytes_max, BfIoCounters *
 	BfStatus status;
 
 	BF_TRY(bf_source_open_file(a, file, counters, &s, err));
+	if ((uint64_t) s->size <= bytes_max)
+		BF_TRY(bf_source_confirm_size(s, (BfStoreRange){0, s->size}, err));
 	if ((uint64_t) s->size > bytes_max || s->size > UINT32_MAX)
 	{
 		bf_error(err, BF_ERR_LIMIT, "the file has %lld bytes, more than the limit of %zu",

@@ -39,6 +39,9 @@ extern bool bf_source_prefetches(const BfSource *s);
 /* Announces ranges that will be read, in that order. From then on a remote source reads exactly
  * what it is asked for. Other sources ignore it. */
 extern void bf_source_announce(BfSource *s, const BfStoreRange *ranges, int32_t n);
+/* Manifests can give a wrong size for a file. This announces the range that will be read first, and
+ * waits for its answer, which tells the true size. It does nothing for a local file. */
+extern BfStatus bf_source_confirm_size(BfSource *s, BfStoreRange first, BfError *err) BF_MUST_CHECK;
 /* The size at open; later growth is not seen unless refreshed. Refreshing also forgets what was
  * read ahead: the bytes past a ledger's committed end may have been cut and written anew. */
 extern int64_t bf_source_size(const BfSource *s);

@@ -33,18 +33,29 @@ typedef struct Pending
 	bool has_rows;
 } Pending;
 
+static BfStoreRange
+tail_of(const BfSource *source)
+{
+	int64_t size = bf_source_size(source);
+	int64_t len = size < TAIL_READ ? size : TAIL_READ;
+
+	return (BfStoreRange){size - len, len};
+}
+
 static BfStatus
 read_footer(BfParquetFile *f, BfError *err)
 {
-	int64_t size = bf_source_size(f->source);
-	int64_t tail = size < TAIL_READ ? size : TAIL_READ;
+	int64_t size;
+	int64_t tail;
 	const uint8_t *p;
 	uint8_t *copy;
 	uint32_t len;
 
+	BF_TRY(bf_source_confirm_size(f->source, tail_of(f->source), err));
+	size = bf_source_size(f->source);
+	tail = tail_of(f->source).len;
 	BF_DATA(err, size >= FILE_BYTES_MIN, 0, "not a Parquet file: only %lld bytes",
 			(long long) size);
-	bf_source_announce(f->source, &(BfStoreRange){size - tail, tail}, 1);
 	BF_TRY(bf_source_window(f->source, size - tail, (size_t) tail, &p, err));
 	if (memcmp(p + tail - 4, "PARE", 4) == 0)
 		BF_FAIL_AT(err, BF_ERR_UNSUPPORTED, size - 4, "the file's footer is encrypted");

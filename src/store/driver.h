@@ -26,7 +26,7 @@ typedef struct BfStoreDriver
 	void (*prefetch)(void *file, const BfStoreRange *ranges, int32_t n);
 	/* Exactly len bytes. A file that ends before is BF_ERR_CORRUPT. */
 	BfStatus (*read)(void *file, int64_t pos, void *buf, size_t len, BfError *err);
-	/* The size that the file has by now. NULL where files neither grow nor shrink. */
+	/* The size that the file has by now. See bf_store_refresh_size. May be NULL. */
 	BfStatus (*size)(void *file, int64_t *size, BfError *err);
 	/* Called once, perhaps while a transaction aborts: it drops requests and never waits. */
 	void (*close)(void *file);

@@ -154,7 +154,8 @@ extern bool bf_store_lists_location(BfArena *a, const BfStore *store, const char
 extern BfStatus
 bf_store_open(BfArena *a, BfFileRef ref, BfStoreFile **out, BfError *err) BF_MUST_CHECK;
 extern int64_t bf_store_size(const BfStoreFile *f);
-/* For a local file that grows or shrinks. An object keeps its size. */
+/* For a local file that grows or shrinks. An object keeps its size, unless a read has failed
+ * because that was given wrongly. */
 extern BfStatus bf_store_refresh_size(BfStoreFile *f, BfError *err) BF_MUST_CHECK;
 /* Announces ranges that will be read, through this file or another one of the same store and URI.
  * Ranges are clipped to the file. Returns false if nothing is fetched ahead for this file. */

@@ -56,7 +56,7 @@ def check_contract(name, store, **more):
     environment = {"BIFANG_STORE_PREFIX": f"{store.prefix}/{name.replace(' ', '-')}", "BIFANG_STORE_ENDPOINT": store.endpoint,
                    "BIFANG_STORE_KEY": servers.KEY, "BIFANG_STORE_SECRET": servers.SECRET, "BIFANG_STORE_REGION": servers.REGION}
     run = subprocess.run(["build/core/unit", "store_real_server"], env=os.environ | environment | more, capture_output=True, text=True)
-    report(f"{name}: the drivers' contract", run.stdout.strip(), "1 passed, 0 failed, 0 skipped")
+    report(f"{name}: the drivers' contract", (run.stderr + run.stdout).strip(), "1 passed, 0 failed, 0 skipped")
 
 
 def check_life(name, store, login):
@@ -71,9 +71,9 @@ def check_life(name, store, login):
     table = f"{name}.t"
     to_lake = [f"{function}('{table}')" for function in ("roll", "offload", "commit")]
     create_server(name, store.server_options | {"warehouse": f"{store.prefix}/{name}/ware house"}, login)
-    sql(f"CREATE SCHEMA {name}", f"CREATE TABLE {name}.twin (id int, k text, s text)",
-        f"CREATE FOREIGN TABLE {table} (id int, k text, s text) SERVER {name} OPTIONS (partition_by 'k')")
-    both("INSERT INTO {} SELECT g, (ARRAY['a+b c', 'x=1/y', '10:00'])[g % 3 + 1], md5(g::text) FROM generate_series(1, 600000) g")
+    sql(f"CREATE SCHEMA {name}", f"CREATE TABLE {name}.twin (id bigint, k text, s text)",
+        f"CREATE FOREIGN TABLE {table} (id bigint, k text, s text) SERVER {name} OPTIONS (partition_by 'k')")
+    both("INSERT INTO {} SELECT g, (ARRAY['a+b c', 'x=1/y', '10:00'])[g % 3 + 1], md5(g::text) FROM generate_series(1, 300000) g")
     step("offload files", *to_lake)
     step("Parquet files", f"optimize('{table}')")
     both("DELETE FROM {} WHERE id % 1000 = 7")

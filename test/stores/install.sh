@@ -14,7 +14,7 @@ install_python() {
 }
 
 install_engines() {
-	install_python store-py duckdb==1.5.5 duckdb-extension-{iceberg,avro,httpfs,tpch}==1.5.5 polars chdb \
+	install_python store-py duckdb==1.5.5 duckdb-extension-{iceberg,avro,httpfs,tpch}==1.5.5 polars polars-iceberg chdb \
 		'pyiceberg[pyarrow,pyiceberg-core,sql-sqlite]==0.12.*' pytz psycopg2-binary
 }
 

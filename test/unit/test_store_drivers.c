@@ -4,6 +4,7 @@
  */
 #include <stdlib.h>
 
+#include "io/source.h"
 #include "store/driver.h"
 #include "unit/test_store_peer.h"
 
@@ -84,6 +85,28 @@ check_names(BfStore *store, const char *prefix)
 	EXPECT_STR(listing_of(store, dir, true), "");
 }
 
+/* Real manifests have wrong sizes, which a reader of local files never notices. */
+static void
+check_wrong_sizes(BfStore *store, const char *prefix)
+{
+	const char *uri = below(prefix, "sized/file");
+	BfView bytes = some_bytes(200 * KIB, 5);
+	BfSource *source;
+	BfView got;
+
+	REQUIRE_OK(put_file(store, uri, BF_STORE_IF_ABSENT, bytes));
+	for (int64_t size = 100 * KIB; size <= 300 * KIB; size += 50 * KIB)
+	{
+		BfFileRef ref = bf_file_ref_immutable(store, uri, size);
+
+		REQUIRE_OK(bf_source_read_file(test_arena(), ref, MIB, NULL, &got, &test_err));
+		EXPECT(bf_view_equal(got, bytes));
+		REQUIRE_OK(bf_source_open_file(test_arena(), ref, NULL, &source, &test_err));
+		REQUIRE_OK(bf_source_confirm_size(source, (BfStoreRange){size - 10, 10}, &test_err));
+		EXPECT_EQ(bf_source_size(source), bytes.len);
+	}
+}
+
 static void
 check_large(BfStore *store, const char *prefix, int64_t n)
 {
@@ -105,6 +128,7 @@ check_on_peer(const char *prefix)
 	peer_script("set page 2");
 	check_versions(store, prefix);
 	check_names(store, prefix);
+	check_wrong_sizes(store, prefix);
 	check_large(store, prefix, LARGE_BYTES);
 }
 
@@ -252,5 +276,6 @@ TEST(store_real_server_keeps_the_contract)
 		store->config.settings.s3_region = getenv("BIFANG_STORE_REGION");
 	check_versions(store, prefix);
 	check_names(store, prefix);
+	check_wrong_sizes(store, prefix);
 	check_large(store, prefix, 41 * MIB);
 }

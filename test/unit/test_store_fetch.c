@@ -138,19 +138,20 @@ TEST(store_prefetch_merges_small_gaps_only)
 {
 	static const BfStoreRange ranges[] = {{0, 100},
 										  {1000, 100},
-										  {MIB + 450 * KIB, 400 * KIB},
-										  {MIB, 400 * KIB},
+										  {MIB + 750 * KIB, 100 * KIB},
+										  {MIB, 100 * KIB},
+										  {MIB + 100 * KIB, 600 * KIB},
 										  {2 * MIB + 500 * KIB, 100 * KIB}};
 	BfView bytes = some_bytes(3 * MIB, 1);
 	BfStoreFile *f;
 	BfStoreFile *other;
 	BfStore *store = store_with_file(bytes, &f);
 
-	(void) bf_store_prefetch(f, ranges, 5);
+	(void) bf_store_prefetch(f, ranges, 6);
 	EXPECT_EQ(store->counters.requests, 3);
 	REQUIRE_OK(bf_store_open(test_arena(), bf_file_ref_immutable(store, FILE_URI, bytes.len),
 							 &other, &test_err));
-	for (int i = 0; i < 5; i++)
+	for (int i = 0; i < 6; i++)
 		EXPECT(reads_right(other, bytes, ranges[i], 64 * KIB));
 	EXPECT_EQ(store->counters.requests, 3);
 	EXPECT_EQ(store->counters.bytes_fetched, 1100 + 950 * KIB);

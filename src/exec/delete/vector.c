@@ -59,6 +59,7 @@ read_blob(BfArena *a, BfDeleteCache *c, const BfDeleteSource *s, BfArena *scratc
 
 	BF_TRY(bf_source_open_file(scratch, bf_file_ref_immutable(s->store, s->path, s->file_size),
 							   c->options.io, &source, err));
+	BF_TRY(bf_source_confirm_size(source, (BfStoreRange){s->offset, s->length}, err));
 	BF_DATA(err,
 			s->offset >= 0 && s->length >= 0 && s->length <= bf_source_size(source) - s->offset,
 			s->offset, "deletion vector at %lld of %lld bytes in a file of %lld",

@@ -16,6 +16,7 @@
 
 typedef struct File
 {
+	BfArena *arena; /* borrowed */
 	BfiObject *object;
 	BfView first;
 	int64_t run_end;   /* where the last read ended */
@@ -28,9 +29,6 @@ find_size(BfArena *a, BfiObject *o, File *f, BfError *err)
 	BfObjectPart part = {0};
 	BfRemote *r;
 
-	o->size = bf_cache_size(&o->cached);
-	if (o->size != BF_STORE_SIZE_UNKNOWN)
-		return BF_OK;
 	if (o->to.protocol->stat != NULL)
 		BF_TRY(o->to.protocol->stat(a, o->to, &part.info, err));
 	else if (o->to.uri->key[0] != '\0')
@@ -51,19 +49,41 @@ bf_fetch_open(BfArena *a, BfTarget to, const BfFileRef *ref, void **file, int64_
 			  BfError *err)
 {
 	BfiObject like = {.to = to, .size = ref->size, .immutable = ref->immutable};
+	int64_t cached_size;
 	File *f;
 
 	BF_NEW(a, f, 1, err);
+	f->arena = a;
 	f->run_start = -1;
 	if (ref->version != NULL)
 		(void) snprintf(like.version, sizeof like.version, "%s", ref->version);
 	BF_TRY(bf_cache_of(a, ref, &like.cached, err));
+	cached_size = bf_cache_size(&like.cached);
+	if (cached_size != BF_STORE_SIZE_UNKNOWN)
+		like.size = cached_size;
 	if (like.size == BF_STORE_SIZE_UNKNOWN)
 		BF_TRY(find_size(a, &like, f, err));
 	like.cached.size = like.size;
 	BF_TRY(bfi_fetch_attach(&like, &f->object, err));
 	*file = f;
 	*size = like.size;
+	return BF_OK;
+}
+
+BfStatus
+bf_fetch_size(void *file, int64_t *size, BfError *err)
+{
+	File *f = file;
+	BfiObject *old = f->object;
+	BfiObject like = {.to = old->to, .immutable = true, .cached = old->cached};
+
+	if (old->immutable && atomic_load(&old->wrong_size))
+	{
+		BF_TRY(find_size(f->arena, &like, f, err));
+		BF_TRY(bfi_fetch_attach(&like, &f->object, err));
+		bfi_fetch_detach(old);
+	}
+	*size = f->object->size;
 	return BF_OK;
 }
 

@@ -42,6 +42,7 @@ typedef struct BfiObject
 	BfUri uri;
 	int64_t size;
 	bool immutable;
+	atomic_bool wrong_size;				/* an answer has shown that */
 	char version[BF_STORE_VERSION_MAX]; /* "" until it is known */
 	BfCached cached;
 	BfBuffer *chunks; /* pointers, by position; the ranges do not overlap */

@@ -22,6 +22,8 @@ bfi_job_new(BfiObject *o, BfStoreRange range)
 		return NULL;
 	}
 	*job = (BfiJob){.arena = a, .range = range};
+	/* Where answers tell no size, one byte more shows whether the file ends here. */
+	range.len += o->to.protocol->range_query != NULL && range.pos + range.len == o->size;
 	if (bf_object_ask_range(a, o->to, range, &job->request, &job->error) != BF_OK)
 		job->request = NULL;
 	return job;
@@ -59,6 +61,10 @@ take_bytes(BfiJob *job, BfiObject *o, BfError *err)
 		err->hint = "Run the statement again.";
 		return BF_ERR_CONFLICT;
 	}
+	if (other_size || part.bytes.len != job->range.len)
+		atomic_store(&o->wrong_size, true);
+	BF_DATA(err, part.bytes.len <= job->range.len, -1,
+			"the file has more than the expected %lld bytes", (long long) o->size);
 	BF_DATA(err, !other_size, -1, "the file has %lld bytes, but %lld were expected",
 			(long long) size, (long long) o->size);
 	BF_DATA(err, part.bytes.len == job->range.len, job->range.pos + part.bytes.len,

@@ -93,9 +93,13 @@ check_content_range(const BfHttpResponse *answer, BfStoreRange range, int64_t *s
 	int64_t last;
 	bool valid = p != NULL && strncmp(p, "bytes ", 6) == 0;
 
-	p += valid ? 6 : 0;
-	if (!valid || !read_number(&p, &first) || *p++ != '-' || !read_number(&p, &last) ||
-		*p++ != '/' || first != range.pos || last - first != (int64_t) answer->body.len - 1)
+	/* Some servers answer for an empty object with 206 and a range that makes no sense. */
+	*size = 0;
+	if (valid && answer->body.len == 0 && strcmp(p + strlen(p) - 2, "/0") == 0)
+		return BF_OK;
+	p = valid ? p + 6 : "";
+	if (!read_number(&p, &first) || *p++ != '-' || !read_number(&p, &last) || *p++ != '/' ||
+		first != range.pos || last - first != (int64_t) answer->body.len - 1)
 		BF_FAIL_AT(err, BF_ERR_IO, range.pos, "the store sends another range than was asked for");
 	if (!read_number(&p, size))
 		*size = BF_STORE_SIZE_UNKNOWN;

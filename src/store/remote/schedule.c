@@ -23,7 +23,7 @@
 #define OBJECT_BYTES_MAX ((size_t) 64 << 20)
 #define CHUNK_BYTES_MIN (INT64_C(256) << 10)
 #define CHUNK_BYTES_MAX (INT64_C(8) << 20)
-#define CHUNKS_IN_BUDGET 16
+#define CHUNKS_IN_BUDGET 8
 #define PIECES_AHEAD 4
 /* Gaps may add this part to the bytes of a chunk. */
 #define WASTE_PART 8
@@ -279,7 +279,7 @@ merge(BfiChunk *c, const BfiChunk *piece)
 	int64_t pos = r.pos < c->range.pos ? r.pos : c->range.pos;
 	int64_t len = (r.pos < c->range.pos ? c->range.pos + c->range.len : r.pos + r.len) - pos;
 	int64_t gap = len - c->range.len - r.len;
-	int64_t wanted = c->wanted + r.len;
+	int64_t wanted = c->wanted + piece->wanted;
 	bool crowded = f->n_chunks[BFI_CHUNK_QUEUED] + f->n_chunks[BFI_CHUNK_RUNNING] >= BACKLOG;
 
 	if (c->state != BFI_CHUNK_QUEUED || len > bfi_fetch_chunk_bytes(c->object) ||
@@ -291,6 +291,32 @@ merge(BfiChunk *c, const BfiChunk *piece)
 	return true;
 }
 
+/* A chunk that has grown may now be worth merging with its neighbours. */
+static void
+absorb_neighbours(BfiObject *o, size_t at)
+{
+	for (;;)
+	{
+		size_t n;
+		BfiChunk **chunks = chunks_of(o, &n);
+		size_t other = at + 1;
+
+		if (other == n || chunks[other]->state != BFI_CHUNK_QUEUED ||
+			!merge(chunks[at], chunks[other]))
+		{
+			other = at - 1;
+			if (at == 0 || chunks[other]->state != BFI_CHUNK_QUEUED ||
+				!merge(chunks[at], chunks[other]))
+				return;
+			at--;
+		}
+		set_state(chunks[other], BFI_CHUNK_IDLE, false);
+		memmove((void *) &chunks[other], (const void *) &chunks[other + 1],
+				(n - 1 - other) * sizeof(BfiChunk *));
+		o->chunks->len -= sizeof(BfiChunk *);
+	}
+}
+
 /* The piece overlaps no chunk, and belongs at that index. */
 static bool
 insert(BfiObject *o, size_t at, const BfiChunk *piece, bool queued)
@@ -300,9 +326,12 @@ insert(BfiObject *o, size_t at, const BfiChunk *piece, bool queued)
 	BfError ignored;
 	BfiChunk *c;
 
-	if (queued &&
-		((at > 0 && merge(chunks[at - 1], piece)) || (at < n && merge(chunks[at], piece))))
-		return true;
+	for (size_t i = at > 0 ? at - 1 : 0; queued && i <= at && i < n; i++)
+		if (merge(chunks[i], piece))
+		{
+			absorb_neighbours(o, i);
+			return true;
+		}
 	c = bf_arena_memdup(o->arena, piece, sizeof *piece);
 	if (c == NULL ||
 		bf_buffer_append(o->chunks, (const void *) &c, sizeof(BfiChunk *), &ignored) != BF_OK)
@@ -311,7 +340,6 @@ insert(BfiObject *o, size_t at, const BfiChunk *piece, bool queued)
 	memmove((void *) &chunks[at + 1], (const void *) &chunks[at],
 			(n - 1 - at) * sizeof(BfiChunk *));
 	chunks[at] = c;
-	c->wanted = c->range.len;
 	if (queued)
 		set_state(c, BFI_CHUNK_QUEUED, false);
 	return true;
@@ -335,6 +363,7 @@ cover(BfiObject *o, BfiChunk piece, bool queued)
 		{
 			piece.range.pos = pos;
 			piece.range.len = (c != NULL && c->range.pos < end ? c->range.pos : end) - pos;
+			piece.wanted = piece.range.len;
 			if (!insert(o, at, &piece, queued))
 				return;
 			pos += piece.range.len;

@@ -116,6 +116,9 @@ bfi_hdfs_explain(BfRemote *r)
 	r->code = copy_member(r->arena, exception, "exception");
 	r->message = copy_member(r->arena, exception, "message");
 	json_decref(root);
+	if (bf_remote_code_is(r, "EOFException") ||
+		(r->message != NULL && strstr(r->message, " out of the range [") != NULL))
+		r->call.response.status = 416;
 }
 
 /* With a token, a standby wraps its exception in a SecurityException. */

@@ -45,6 +45,7 @@ sub datanode
 {
 	my ($r, $name) = @_;
 	my $q = $r->{query};
+	return exception(403, 'EOFException') if $q->{op} eq 'OPEN' && $q->{offset} > length $objects{$name}{bytes};
 	return (200, {}, substr $objects{$name}{bytes}, $q->{offset}, $q->{length}) if $q->{op} eq 'OPEN';
 	put($name, ($q->{op} eq 'APPEND' ? $objects{$name}{bytes} : '') . $r->{body});
 	return (201, {}, '');
