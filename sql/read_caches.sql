@@ -140,6 +140,7 @@ BEGIN
 END $$;
 CREATE FOREIGN TABLE small (order_id int, note text) SERVER tiers;
 INSERT INTO small SELECT g * 100, 'note' FROM generate_series(1, 20) g;
+SET bifang.vector_joins = off;
 SELECT hashed('SELECT count(*) FROM orders o JOIN small s USING (order_id)'),
 	hashed('SELECT count(*) FROM small s JOIN orders o USING (order_id)');
 ANALYZE small;

@@ -259,7 +259,7 @@ BENCH_KAFKA = test/interop/kafka_cluster.sh test/bench/kafka_cluster.pl
 
 .PHONY: bench
 bench: stage parquet-write ## Scans of Parquet, of all logs, TPC-H, against peers and heap tables; writing
-	@mkdir -p build/bench; rc=0; for b in scans tiers copy_in kafka_dir remote parquet_write optimize tpc; do \
+	@mkdir -p build/bench; rc=0; for b in scans tiers copy_in kafka_dir remote parquet_write optimize tpc bi; do \
 		bash -o pipefail -c "test/bench/$$b.sh | tee build/bench/$$b.txt" || rc=1; done; \
 		$(BENCH_KAFKA) && exit $$rc
 
@@ -276,6 +276,10 @@ bench-kernels: $(BUILD)/core/kernels ## GB/s of each kernel at each level of thi
 .PHONY: bench-docs
 bench-docs: ## What make bench measured last, into docs/benchmarks.md
 	@test/bench/report.py build/bench docs/benchmarks.md
+
+.PHONY: bench-bi
+bench-bi: stage ## Web analytics, star joins and TPC-H beside DuckDB and ClickHouse, tuned and stock
+	@test/bench/bi.sh
 
 .PHONY: bench-updates
 bench-updates: stage ## Cost of 3,000 single-row updates against 300; fails above 15 times

@@ -12,7 +12,7 @@
 
 #include <math.h>
 
-#include "exec/compute/internal.h"
+#include "exec/compute/aggregate_internal.h"
 #include "kernels/kernels.h"
 
 /* Of smaller floats not even the squares of 2^63 add up to infinity; of singles, the values. */
@@ -29,36 +29,6 @@
 #define SMALL_TERM_MAX (INT64_MAX >> 2 * COUNT_BITS)
 
 _Static_assert(BF_BATCH_ROWS < 1 << COUNT_BITS, "the rows of a batch can be counted");
-
-typedef union Word
-{
-	int64_t i;
-	double f;
-} Word;
-
-typedef struct Fold
-{
-	BfFoldKind kind;
-	bool floats;
-	BfBuffer *results;				  /* Word by group; empty for COUNT */
-	BfBuffer *wraps;				  /* int64_t by group, of a SUM of INT: times 2^64 */
-	BfBuffer *missed;				  /* int64_t by group, as far as any was */
-	const BfLane *values;			  /* of the batch; NULL: none */
-	uint64_t rows[BF_VALIDITY_WORDS]; /* that it takes of the batch */
-} Fold;
-
-struct BfAggregate
-{
-	BfAggregation what;
-	BfArena *arena;	  /* owned by the maker's; of groups and buffers */
-	BfGroups *groups; /* NULL: no row has come */
-	BfBuffer *counts; /* int64_t by group */
-	Fold *folds;
-	uint32_t ids[BF_BATCH_ROWS]; /* the groups of the batch's rows */
-};
-
-#define COUNTS(buffer) ((int64_t *) (void *) (buffer)->data)
-#define RESULTS(fold) ((Word *) (void *) (fold)->results->data)
 
 BfStatus
 bf_aggregate_new(BfArena *a, const BfAggregation *what, BfAggregate **out, BfError *err)
@@ -83,12 +53,14 @@ bf_aggregate_new(BfArena *a, const BfAggregation *what, BfAggregate **out, BfErr
 	return BF_OK;
 }
 
-static BfStatus
-begin(BfAggregate *g, BfError *err)
+BfStatus
+bfi_aggregate_begin(BfAggregate *g, BfError *err)
 {
 	size_t shortcut = g->what.bytes_max / 4;
 
+	g->rooms = NULL;
 	BF_TRY(bf_buffer_new(g->arena, SIZE_MAX, &g->counts, err));
+	BF_TRY(bf_buffer_new(g->arena, SIZE_MAX, &g->members, err));
 	for (int32_t i = 0; i < g->what.n_folds; i++)
 	{
 		BF_TRY(bf_buffer_new(g->arena, SIZE_MAX, &g->folds[i].results, err));
@@ -102,7 +74,7 @@ begin(BfAggregate *g, BfError *err)
 
 /* All that can end in BF_ERR_VALUE. */
 static BfStatus
-compute_fold(BfProgram *p, const BfFold *what, Fold *f, const uint64_t *rows, int32_t n,
+compute_fold(BfProgram *p, const BfFold *what, BfiFold *f, const uint64_t *rows, int32_t n,
 			 BfError *err)
 {
 	double most = what->kind == BF_FOLD_SUM ? DOUBLE_TERM_MAX : SINGLE_TERM_MAX;
@@ -128,51 +100,51 @@ compute_fold(BfProgram *p, const BfFold *what, Fold *f, const uint64_t *rows, in
 /* ---- groups ---- */
 
 static bool
-sums_ints(const Fold *f)
+sums_ints(const BfiFold *f)
 {
 	return f->kind == BF_FOLD_SUM && !f->floats;
 }
 
 /* What the first value folds into as itself. */
-static Word
-neutral(const Fold *f)
+static BfiWord
+neutral(const BfiFold *f)
 {
 	if (f->floats)
-		return (Word){.f = f->kind == BF_FOLD_MIN	? NAN
-						   : f->kind == BF_FOLD_MAX ? -INFINITY
-													: -0.0};
+		return (BfiWord){.f = f->kind == BF_FOLD_MIN   ? NAN
+							  : f->kind == BF_FOLD_MAX ? -INFINITY
+													   : -0.0};
 	switch (f->kind)
 	{
-		case BF_FOLD_MIN: return (Word){INT64_MAX};
-		case BF_FOLD_MAX: return (Word){INT64_MIN};
-		case BF_FOLD_BIT_AND: return (Word){-1};
-		default: return (Word){0};
+		case BF_FOLD_MIN: return (BfiWord){INT64_MAX};
+		case BF_FOLD_MAX: return (BfiWord){INT64_MIN};
+		case BF_FOLD_BIT_AND: return (BfiWord){-1};
+		default: return (BfiWord){0};
 	}
 }
 
 /* Into g->ids; new groups get their first state. */
-static BfStatus
-find_groups(BfAggregate *g, const BfLane *const *keys, const uint64_t *rows, int32_t n,
-			BfError *err)
+BfStatus
+bfi_aggregate_find_groups(BfAggregate *g, const BfLane *const *keys, const uint64_t *rows,
+						  int32_t n, BfError *err)
 {
 	uint32_t known = bf_aggregate_groups(g);
 	bool in_order = g->what.n_folds > 0 || g->what.keeps_order;
 	size_t now;
 
 	if (g->groups == NULL)
-		BF_TRY(begin(g, err));
+		BF_TRY(bfi_aggregate_begin(g, err));
 	if (g->what.n_keys > 0)
 		BF_TRY((in_order ? bf_groups_find : bf_groups_add)(g->groups, keys, rows, n, g->ids, err));
 	now = bf_aggregate_groups(g);
-	for (Fold *f = g->folds; now > known && f < g->folds + g->what.n_folds; f++)
+	for (BfiFold *f = g->folds; now > known && f < g->folds + g->what.n_folds; f++)
 	{
 		BF_TRY(bfi_compute_grow(g->counts, now * sizeof(int64_t), err));
 		if (f->kind == BF_FOLD_COUNT)
 			continue;
-		BF_TRY(bfi_compute_grow(f->results, now * sizeof(Word), err));
+		BF_TRY(bfi_compute_grow(f->results, now * sizeof(BfiWord), err));
 		BF_TRY(bfi_compute_grow(f->wraps, sums_ints(f) ? now * sizeof(int64_t) : 0, err));
 		for (size_t group = known; group < now; group++)
-			RESULTS(f)[group] = neutral(f);
+			BFI_RESULTS(f)[group] = neutral(f);
 	}
 	return BF_OK;
 }
@@ -180,27 +152,27 @@ find_groups(BfAggregate *g, const BfLane *const *keys, const uint64_t *rows, int
 /* ---- folding ---- */
 
 static inline void
-add_to_sum(const Fold *f, Word *sums, uint32_t group, int64_t x)
+add_to_sum(const BfiFold *f, BfiWord *sums, uint32_t group, int64_t x)
 {
 	int64_t sum;
 
 	if (BF_UNLIKELY(__builtin_add_overflow(sums[group].i, x, &sum)))
-		COUNTS(f->wraps)[group] += sum < 0 ? 1 : -1;
+		BFI_COUNTS(f->wraps)[group] += sum < 0 ? 1 : -1;
 	sums[group].i = sum;
 }
 
 /* `step` folds x[i] into *r. */
-#define FOLD(step)                  \
-	BF_EACH_ROW(f->rows, n, {       \
-		Word *r = &results[ids[i]]; \
-                                    \
-		step;                       \
+#define FOLD(step)                     \
+	BF_EACH_ROW(f->rows, n, {          \
+		BfiWord *r = &results[ids[i]]; \
+                                       \
+		step;                          \
 	})
 
-static void
-fold_ints(const Fold *f, const int64_t *x, const uint32_t *ids, int32_t n)
+void
+bfi_aggregate_fold_ints(const BfiFold *f, const int64_t *x, const uint32_t *ids, int32_t n)
 {
-	Word *results = RESULTS(f);
+	BfiWord *results = BFI_RESULTS(f);
 
 	BF_ASSERT(!f->floats && f->kind != BF_FOLD_SUM_SINGLE);
 	switch (f->kind)
@@ -215,10 +187,10 @@ fold_ints(const Fold *f, const int64_t *x, const uint32_t *ids, int32_t n)
 }
 
 static void
-fold_floats(const Fold *f, const uint32_t *ids, int32_t n)
+fold_floats(const BfiFold *f, const uint32_t *ids, int32_t n)
 {
 	const double *x = f->values->data.floats;
-	Word *results = RESULTS(f);
+	BfiWord *results = BFI_RESULTS(f);
 
 	BF_ASSERT(f->kind <= BF_FOLD_MAX);
 	switch (f->kind)
@@ -232,11 +204,11 @@ fold_floats(const Fold *f, const uint32_t *ids, int32_t n)
 
 /* Integers into the only group, without going through memory. false: it can't be done so. */
 static bool
-fold_in_registers(const Fold *f, int32_t n)
+fold_in_registers(const BfiFold *f, int32_t n)
 {
 	const BfLane *l = f->values;
 	bool all = bf_validity_count(f->rows, n) == n;
-	Word *r = RESULTS(f);
+	BfiWord *r = BFI_RESULTS(f);
 	int64_t low;
 	int64_t high;
 
@@ -251,7 +223,7 @@ fold_in_registers(const Fold *f, int32_t n)
 		else
 			sum += bf_kernels()->sum_exact(l->data.ints, n);
 		r->i = (int64_t) sum;
-		COUNTS(f->wraps)[0] += (int64_t) ((sum - r->i) >> 64);
+		BFI_COUNTS(f->wraps)[0] += (int64_t) ((sum - r->i) >> 64);
 		return true;
 	}
 	if (!all || (f->kind != BF_FOLD_MIN && f->kind != BF_FOLD_MAX))
@@ -263,7 +235,7 @@ fold_in_registers(const Fold *f, int32_t n)
 
 /* Can neither the sums of a batch overflow, nor the first with a count in its low bits? */
 static bool
-are_small(Fold *const *folds, int n_sums)
+are_small(BfiFold *const *folds, int n_sums)
 {
 	for (int k = 0; k < n_sums; k++)
 	{
@@ -280,7 +252,7 @@ are_small(Fold *const *folds, int n_sums)
  * Rows that don't count go to a group behind the last. */
 static inline __attribute__((always_inline)) void
 add_to_few(uint32_t *ids, const uint64_t *rows, int32_t n, uint32_t n_groups, int64_t *counts,
-		   Fold *const *folds, const int n_sums)
+		   BfiFold *const *folds, const int n_sums)
 {
 	int64_t sums[SUMS_AT_ONCE][2][FEW_GROUPS + 1];
 	const int64_t *x[SUMS_AT_ONCE];
@@ -311,17 +283,17 @@ add_to_few(uint32_t *ids, const uint64_t *rows, int32_t n, uint32_t n_groups, in
 			int64_t sum = sums[k][0][group] + sums[k][1][group];
 
 			counts[group] += k == 0 ? sum & ((1 << COUNT_BITS) - 1) : 0;
-			add_to_sum(folds[k], RESULTS(folds[k]), group, k == 0 ? sum >> COUNT_BITS : sum);
+			add_to_sum(folds[k], BFI_RESULTS(folds[k]), group, k == 0 ? sum >> COUNT_BITS : sum);
 		}
 }
 
 /* One copy for each number of sums. */
 static inline __attribute__((always_inline)) void
-count_and_add(BfAggregate *g, const uint64_t *rows, int32_t n, int64_t *counts, Fold *const *folds,
-			  const int n_sums)
+count_and_add(BfAggregate *g, const uint64_t *rows, int32_t n, int64_t *counts,
+			  BfiFold *const *folds, const int n_sums)
 {
 	const int64_t *x[SUMS_AT_ONCE];
-	Word *sums[SUMS_AT_ONCE];
+	BfiWord *sums[SUMS_AT_ONCE];
 	const uint32_t *ids = g->ids;
 
 	if (are_small(folds, n_sums) && bf_aggregate_groups(g) <= FEW_GROUPS &&
@@ -334,7 +306,7 @@ count_and_add(BfAggregate *g, const uint64_t *rows, int32_t n, int64_t *counts, 
 	for (int k = 0; k < n_sums; k++)
 	{
 		x[k] = folds[k]->values->data.ints;
-		sums[k] = RESULTS(folds[k]);
+		sums[k] = BFI_RESULTS(folds[k]);
 	}
 	BF_EACH_ROW(rows, n, {
 		uint32_t group = ids[i];
@@ -346,7 +318,7 @@ count_and_add(BfAggregate *g, const uint64_t *rows, int32_t n, int64_t *counts, 
 }
 
 static void
-count_rows(BfAggregate *g, const uint64_t *rows, int32_t n, int64_t *counts, Fold *const *sums,
+count_rows(BfAggregate *g, const uint64_t *rows, int32_t n, int64_t *counts, BfiFold *const *sums,
 		   int n_sums)
 {
 	BF_ASSERT(n_sums <= (g->what.n_keys == 0 ? 0 : SUMS_AT_ONCE));
@@ -366,10 +338,10 @@ static BfStatus
 fold_all(BfAggregate *g, const uint64_t *rows, int32_t n, BfError *err)
 {
 	bool grouped = g->what.n_keys > 0;
-	Fold *sums[SUMS_AT_ONCE];
+	BfiFold *sums[SUMS_AT_ONCE];
 	int n_sums = 0;
 
-	for (Fold *f = g->folds; f < g->folds + g->what.n_folds; f++)
+	for (BfiFold *f = g->folds; f < g->folds + g->what.n_folds; f++)
 	{
 		bool all = memcmp(rows, f->rows, (size_t) bf_lane_words(n) * sizeof *rows) == 0;
 		uint64_t missed[BF_VALIDITY_WORDS];
@@ -379,23 +351,24 @@ fold_all(BfAggregate *g, const uint64_t *rows, int32_t n, BfError *err)
 			for (int32_t w = 0; w < bf_lane_words(n); w++)
 				missed[w] = rows[w] & ~f->rows[w];
 			BF_TRY(bfi_compute_grow(f->missed, g->counts->len, err));
-			count_rows(g, missed, n, COUNTS(f->missed), NULL, 0);
+			count_rows(g, missed, n, BFI_COUNTS(f->missed), NULL, 0);
 		}
 		if (f->floats)
 			fold_floats(f, g->ids, n);
 		else if (grouped && all && sums_ints(f) && n_sums < SUMS_AT_ONCE)
 			sums[n_sums++] = f;
 		else if (f->kind != BF_FOLD_COUNT && (grouped || !fold_in_registers(f, n)))
-			fold_ints(f, f->values->data.ints, g->ids, n);
+			bfi_aggregate_fold_ints(f, f->values->data.ints, g->ids, n);
 	}
 	if (g->what.n_folds > 0)
-		count_rows(g, rows, n, COUNTS(g->counts), sums, n_sums);
+		count_rows(g, rows, n, BFI_COUNTS(g->counts), sums, n_sums);
 	return BF_OK;
 }
 
 BfStatus
-bf_aggregate_add(BfAggregate *g, const uint64_t *rows, int32_t n, BfError *err)
+bf_aggregate_visit(void *aggregate, const uint64_t *rows, int32_t n, bool trial, BfError *err)
 {
+	BfAggregate *g = aggregate;
 	const BfAggregation *what = &g->what;
 	const BfLane *keys[BF_GROUPS_KEYS_MAX];
 
@@ -405,98 +378,33 @@ bf_aggregate_add(BfAggregate *g, const uint64_t *rows, int32_t n, BfError *err)
 		BF_TRY(bf_program_compute(what->program, what->keys[k], rows, &keys[k], err));
 	for (int32_t i = 0; i < what->n_folds; i++)
 		BF_TRY(compute_fold(what->program, &what->folds[i], &g->folds[i], rows, n, err));
-	BF_TRY(find_groups(g, keys, rows, n, err));
+	if (trial)
+		return BF_OK;
+	BF_TRY(bfi_aggregate_find_groups(g, keys, rows, n, err));
 	return fold_all(g, rows, n, err);
+}
+
+BfStatus
+bf_aggregate_add(BfAggregate *g, const uint64_t *rows, int32_t n, BfError *err)
+{
+	return bf_aggregate_visit(g, rows, n, false, err);
 }
 
 BfStatus
 bf_aggregate_count_more(BfAggregate *g, int64_t rows, const int64_t *values, BfError *err)
 {
 	BF_ASSERT(g->what.n_keys == 0 && g->what.n_folds > 0 && rows >= 0);
-	BF_TRY(find_groups(g, NULL, NULL, 0, err));
-	if (rows > INT64_MAX / 2 - COUNTS(g->counts)[0])
+	BF_TRY(bfi_aggregate_find_groups(g, NULL, NULL, 0, err));
+	if (rows > INT64_MAX / 2 - BFI_COUNTS(g->counts)[0])
 		BF_FAIL(err, BF_ERR_LIMIT, "there are more rows than can be counted");
-	COUNTS(g->counts)[0] += rows;
+	BFI_COUNTS(g->counts)[0] += rows;
 	for (int32_t i = 0; i < g->what.n_folds; i++)
 		if (g->what.folds[i].value != BF_EXPR_NONE)
 		{
 			BF_ASSERT(values[i] >= 0 && values[i] <= rows);
 			BF_TRY(bfi_compute_grow(g->folds[i].missed, sizeof rows, err));
-			COUNTS(g->folds[i].missed)[0] += rows - values[i];
+			BFI_COUNTS(g->folds[i].missed)[0] += rows - values[i];
 		}
-	return BF_OK;
-}
-
-/* ---- merging ---- */
-
-/* Of n groups from `first` on, which are g->ids here; `from` may end before. */
-static BfStatus
-merge_counts(BfAggregate *g, BfBuffer *to, const BfBuffer *from, uint32_t first, int32_t n,
-			 BfError *err)
-{
-	BF_TRY(bfi_compute_grow(to, from->len > 0 ? g->counts->len : 0, err));
-	for (size_t i = 0; i < (size_t) n && first + i < from->len / sizeof(int64_t); i++)
-		COUNTS(to)[g->ids[i]] += COUNTS(from)[first + i];
-	return BF_OK;
-}
-
-static BfStatus
-merge_some(BfAggregate *g, const BfAggregate *from, uint32_t first, int32_t n, BfLaneRoom *rooms,
-		   BfError *err)
-{
-	BfLane lanes[BF_GROUPS_KEYS_MAX];
-	const BfLane *keys[BF_GROUPS_KEYS_MAX];
-	uint64_t rows[BF_VALIDITY_WORDS];
-
-	for (int32_t k = 0; k < g->what.n_keys; k++)
-	{
-		BfLaneKind kind = bf_program_expr(g->what.program, g->what.keys[k])->kind;
-
-		if (rooms[k].data == NULL)
-			BF_TRY(bf_lane_room(from->arena, kind, &rooms[k], err));
-		for (int32_t i = 0; i < n; i++)
-			bf_lane_put(&rooms[k], kind, i, bf_groups_key(from->groups, first + (uint32_t) i, k));
-		lanes[k] = bf_lane_close(&rooms[k], kind, n);
-		keys[k] = &lanes[k];
-	}
-	bf_bits_first(rows, n, BF_VALIDITY_WORDS);
-	BF_TRY(find_groups(g, keys, rows, n, err));
-	for (int32_t i = 0; i < g->what.n_folds; i++)
-	{
-		Fold *f = &g->folds[i];
-
-		memcpy(f->rows, rows, sizeof rows);
-		if (f->kind != BF_FOLD_COUNT)
-			fold_ints(f, COUNTS(from->folds[i].results) + first, g->ids, n);
-		BF_TRY(merge_counts(g, f->wraps, from->folds[i].wraps, first, n, err));
-		BF_TRY(merge_counts(g, f->missed, from->folds[i].missed, first, n, err));
-	}
-	return merge_counts(g, g->counts, from->counts, first, n, err);
-}
-
-BfStatus
-bf_aggregate_merge(BfAggregate *g, BfAggregate *from, BfError *err)
-{
-	BfLaneRoom *rooms;
-	uint32_t n;
-
-	BF_ASSERT(g->what.n_keys == from->what.n_keys && g->what.n_folds == from->what.n_folds);
-	if (from->groups == NULL)
-		return BF_OK;
-	if (g->groups == NULL && g->what.n_keys > 0)
-		BF_TRY(begin(g, err));
-	BF_TRY(bf_groups_take_unsettled(g->groups, from->groups, g->ids, err));
-	BF_TRY(bf_groups_settle(from->groups, err));
-	n = bf_aggregate_groups(from);
-	BF_NEW(from->arena, rooms, g->what.n_keys, err);
-	for (uint32_t first = 0; first < n; first += BF_BATCH_ROWS)
-	{
-		BF_TRY(bf_check_cancel(bf_arena_host(g->arena), err));
-		BF_TRY(merge_some(g, from, first,
-						  (int32_t) (n - first < BF_BATCH_ROWS ? n - first : BF_BATCH_ROWS), rooms,
-						  err));
-	}
-	bf_aggregate_clear(from);
 	return BF_OK;
 }
 
@@ -550,14 +458,14 @@ bf_aggregate_key(const BfAggregate *g, uint32_t group, int32_t key)
 int64_t
 bf_aggregate_result(const BfAggregate *g, uint32_t group, int32_t fold, BfFolded *out)
 {
-	const Fold *f = &g->folds[fold];
-	int64_t missed = group < f->missed->len / sizeof missed ? COUNTS(f->missed)[group] : 0;
+	const BfiFold *f = &g->folds[fold];
+	int64_t missed = group < f->missed->len / sizeof missed ? BFI_COUNTS(f->missed)[group] : 0;
 
 	BF_ASSERT(group < bf_aggregate_groups(g) && fold < g->what.n_folds);
-	BF_ASSERT(missed <= COUNTS(g->counts)[group]);
+	BF_ASSERT(missed <= BFI_COUNTS(g->counts)[group]);
 	if (sums_ints(f))
-		out->sum = COUNTS(f->wraps)[group] * ((bf_i128) 1 << 64) + RESULTS(f)[group].i;
+		out->sum = BFI_COUNTS(f->wraps)[group] * ((bf_i128) 1 << 64) + BFI_RESULTS(f)[group].i;
 	else if (f->kind != BF_FOLD_COUNT)
-		out->i = RESULTS(f)[group].i;
-	return COUNTS(g->counts)[group] - missed;
+		out->i = BFI_RESULTS(f)[group].i;
+	return BFI_COUNTS(g->counts)[group] - missed;
 }

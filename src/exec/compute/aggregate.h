@@ -58,12 +58,37 @@ extern BfStatus bf_aggregate_new(BfArena *a, const BfAggregation *what, BfAggreg
  * large that their sums could overflow) leaves the aggregate as it was. */
 extern BfStatus
 bf_aggregate_add(BfAggregate *g, const uint64_t *rows, int32_t n, BfError *err) BF_MUST_CHECK;
+/* The same as a BfJoinedVisit (probe.h). */
+extern BfStatus bf_aggregate_visit(void *aggregate, const uint64_t *rows, int32_t n, bool trial,
+								   BfError *err) BF_MUST_CHECK;
 /* Rows of which nothing is known but, by fold, how many values are to be counted. There are no
  * keys. */
 extern BfStatus bf_aggregate_count_more(BfAggregate *g, int64_t rows, const int64_t *values,
 										BfError *err) BF_MUST_CHECK;
 /* Takes all of an aggregate of the same keys and folds, none of them of floats, and clears it. */
 extern BfStatus bf_aggregate_merge(BfAggregate *g, BfAggregate *from, BfError *err) BF_MUST_CHECK;
+/* Likewise of an aggregate that has one more key; g must keep its order. It counts, for each of its
+ * groups, the members whose last key is not NULL. */
+extern BfStatus bf_aggregate_roll_up(BfAggregate *g, BfAggregate *from, BfError *err) BF_MUST_CHECK;
+extern int64_t bf_aggregate_members(const BfAggregate *g, uint32_t group);
+
+#define BF_AGGREGATE_PARTS 32
+
+/* Takes chunks of groups. Under one seed, a key always goes to the same part. */
+typedef struct BfAggregateSink
+{
+	uint64_t seed;
+	BfStatus (*write)(void *arg, int32_t part, const uint8_t *chunk, size_t n, BfError *err);
+	void *arg;
+} BfAggregateSink;
+
+/* Hands all groups to the sink and clears the aggregate, which has keys and no folds of floats. */
+extern BfStatus
+bf_aggregate_pack(BfAggregate *g, const BfAggregateSink *sink, BfError *err) BF_MUST_CHECK;
+/* Merges a chunk that an aggregate of the same keys and folds has packed. */
+extern BfStatus
+bf_aggregate_unpack(BfAggregate *g, const uint8_t *chunk, BfError *err) BF_MUST_CHECK;
+
 /* Has it reached bytes_max? A batch is always taken whole. */
 extern bool bf_aggregate_full(const BfAggregate *g);
 extern void bf_aggregate_clear(BfAggregate *g);

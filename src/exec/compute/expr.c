@@ -11,7 +11,8 @@ struct BfProgram
 	int32_t n_nodes;
 	BfiNode *nodes[BF_PROGRAM_EXPRS_MAX];
 	uint64_t batch;
-	const BfLane *inputs; /* borrowed */
+	const BfLane *inputs;		  /* borrowed */
+	const BfJoinedColumn *joined; /* borrowed */
 	int32_t n;
 };
 
@@ -115,6 +116,18 @@ bf_program_begin(BfProgram *p, const BfLane *inputs, int32_t n)
 	p->batch++;
 	p->inputs = inputs;
 	p->n = n;
+}
+
+void
+bf_program_join(BfProgram *p, const BfJoinedColumn *columns)
+{
+	p->joined = columns;
+}
+
+void
+bf_program_again(BfProgram *p)
+{
+	bf_program_begin(p, p->inputs, p->n);
 }
 
 /* ---- computing ---- */
@@ -250,6 +263,7 @@ compute(BfProgram *p, BfiNode *node, BfError *err)
 	switch (e->op)
 	{
 		case BF_OP_CONST: compute_const(node, p->n); return BF_OK;
+		case BF_OP_JOINED: return bfi_compute_joined(node, &p->joined[e->value.v.i], p->n, err);
 		case BF_OP_AND: return compute_and(p, node, err);
 		case BF_OP_IF: return compute_if(p, node, err);
 		default: break;

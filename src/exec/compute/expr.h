@@ -20,8 +20,9 @@
 
 typedef enum BfOp
 {
-	BF_OP_INPUT, /* the program's input number value.v.i */
-	BF_OP_CONST, /* value; not of TRUTH */
+	BF_OP_INPUT,  /* the program's input number value.v.i */
+	BF_OP_CONST,  /* value; not of TRUTH */
+	BF_OP_JOINED, /* the joined column number value.v.i (probe.h) */
 	/* Of two INTs, with a result from low to high, or of two FLOATs. */
 	BF_OP_ADD,
 	BF_OP_SUBTRACT,
@@ -62,6 +63,14 @@ typedef struct BfExpr
 	BfFunction *function; /* borrowed */
 } BfExpr;
 
+/* A column of a join's table, and the row of it that each row of the batch has. */
+typedef struct BfJoinedColumn
+{
+	const struct BfJoinColumn *column;
+	const uint32_t *matches;
+	bool may_lack; /* rows without a match count too */
+} BfJoinedColumn;
+
 typedef struct BfProgram BfProgram;
 
 /* `memo_bytes`: about how much all calls together may remember. */
@@ -79,6 +88,10 @@ extern void bf_program_forget(BfProgram *p);
 
 /* The next batch, of n >= 1 rows; inputs are borrowed until the one after it. */
 extern void bf_program_begin(BfProgram *p, const BfLane *inputs, int32_t n);
+/* The columns are borrowed. */
+extern void bf_program_join(BfProgram *p, const BfJoinedColumn *columns);
+/* The batch stays, but its rows have other matches. */
+extern void bf_program_again(BfProgram *p);
 /* *out is right for the rows whose bits are set, until the next batch. */
 extern BfStatus bf_program_compute(BfProgram *p, int32_t number, const uint64_t *rows,
 								   const BfLane **out, BfError *err) BF_MUST_CHECK;

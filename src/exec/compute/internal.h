@@ -35,9 +35,20 @@ extern BfStatus
 bfi_compute_like(BfArena *a, BfiNode *node, const BfLane *x, int32_t n, BfError *err) BF_MUST_CHECK;
 extern BfStatus bfi_compute_call(BfArena *a, BfiNode *node, const BfLane *const *args, int32_t n,
 								 BfError *err) BF_MUST_CHECK;
+extern BfStatus bfi_compute_joined(BfiNode *node, const BfJoinedColumn *from, int32_t n,
+								   BfError *err) BF_MUST_CHECK;
 
 /* Starts over when the memo is larger than that. Not while its results are in use. */
 extern void bfi_memo_trim(BfiMemo *m, size_t bytes_max);
+
+/* Takes one more word into a hash. */
+static inline uint64_t
+bfi_compute_mix(uint64_t hash, uint64_t word)
+{
+	const bf_u128 product = (bf_u128) (hash ^ word) * UINT64_C(0x9e3779b97f4a7c15);
+
+	return (uint64_t) product ^ (uint64_t) (product >> 64);
+}
 
 /* Makes `b` at least so long; what is new is zero. */
 static inline BfStatus

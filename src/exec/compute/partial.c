@@ -12,7 +12,9 @@ take(BfTaker *taker, const BfBatch *b, int64_t reader, BfError *err)
 	if (b->n_unseen > 0 || bf_aggregate_full(p->aggregate) || !bf_feed_batch(f, b, reader))
 		return BF_ERR_VALUE;
 	BF_TRY(bf_program_narrow(f->program, p->condition, f->rows, err));
-	BF_TRY(bf_aggregate_add(p->aggregate, f->rows, f->n, err));
+	BF_TRY(p->probe == NULL
+			   ? bf_aggregate_add(p->aggregate, f->rows, f->n, err)
+			   : bf_probe_run(p->probe, f->rows, f->n, bf_aggregate_visit, p->aggregate, err));
 	p->rows_taken += bf_batch_n(b);
 	p->rows_passed += bf_validity_count(f->rows, f->n);
 	BF_ASSERT(p->rows_passed <= p->rows_taken);
@@ -37,4 +39,10 @@ bf_partial_new(BfArena *a, BfAggregation what, int32_t condition, const BfFeedRu
 	BF_TRY(bf_feed_new(a, what.program, inputs, n_inputs, &p->feed, err));
 	*out = p;
 	return bf_aggregate_new(a, &what, &p->aggregate, err);
+}
+
+BfStatus
+bf_partial_join(BfPartial *p, const BfJoin *joins, int32_t n_joins, BfError *err)
+{
+	return bf_probe_new(p->arena, p->feed->program, joins, n_joins, &p->probe, err);
 }

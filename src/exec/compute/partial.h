@@ -1,14 +1,15 @@
 /*
  * exec/compute/partial.h: one thread's part of an aggregate.
  *
- * It shares nothing with the aggregation that it is made from. It declines the batches that it
- * can't take as they are or can't compute exactly, and all of them once it is full.
+ * It shares only the tables of joins with the aggregation that it is made from. It declines the
+ * batches that it can't take as they are or can't compute exactly, and all of them once it is full.
  */
 #ifndef BF_EXEC_COMPUTE_PARTIAL_H
 #define BF_EXEC_COMPUTE_PARTIAL_H
 
 #include "exec/compute/aggregate.h"
 #include "exec/compute/feed.h"
+#include "exec/compute/probe.h"
 #include "exec/reader.h"
 
 typedef struct BfPartial
@@ -17,6 +18,7 @@ typedef struct BfPartial
 	BfArena *arena; /* borrowed; has all of it */
 	BfFeed *feed;
 	int32_t condition;
+	BfProbe *probe;
 	BfAggregate *aggregate;
 	int64_t rows_taken;
 	int64_t rows_passed; /* the condition */
@@ -26,5 +28,9 @@ typedef struct BfPartial
 extern BfStatus
 bf_partial_new(BfArena *a, BfAggregation what, int32_t condition, const BfFeedRule *inputs,
 			   int32_t n_inputs, BfPartial **out, BfError *err) BF_MUST_CHECK;
+
+/* Its rows go through these joins. Before the first batch. */
+extern BfStatus
+bf_partial_join(BfPartial *p, const BfJoin *joins, int32_t n_joins, BfError *err) BF_MUST_CHECK;
 
 #endif

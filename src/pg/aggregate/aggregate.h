@@ -12,6 +12,10 @@
  * can't be computed exactly, each row goes through the server's own expressions, with their errors,
  * and becomes a state of its own.
  *
+ * Where it can, the node completes its groups, in temporary files if need be. It then drops those
+ * that HAVING or LIMIT would drop, and the server's node needs no hash table. Its input can also be
+ * a pipeline of joins (join/choose.h).
+ *
  * For DISTINCT there are only keys: most duplicates are gone before the server's node sees them.
  *
  * The server combines no states for grouping sets, or beside an aggregate with DISTINCT. There our

@@ -9,14 +9,18 @@
  * Where the order does not matter, the threads of the scan each fold what they can into an
  * aggregate of their own. Those are merged into the node's when the scan has ended.
  *
- * The plan's private list says whether the node is the only one that has rows of the table.
+ * Groups are complete if the node is alone and has given nothing before its input ended. Only then
+ * does it prune or count them, and only then are the states of a group adjacent without a sort.
  */
 #include "pg/aggregate/internal.h"
 
+#include "executor/executor.h"
 #include "miscadmin.h"
 #include "optimizer/tlist.h"
+#include "utils/tuplestore.h"
 
 #include "exec/compute/partial.h"
+#include "pg/join/pipeline.h"
 #include "pg/scan/executor/explain.h"
 #include "pg/scan/read/lanes.h"
 #include "pg/scan/executor/node.h"
@@ -25,6 +29,16 @@
 #include "pg/server/version.h"
 
 #define NODE_NAME "Vector Aggregate"
+
+/* The groups that are being given. */
+typedef struct Ready
+{
+	const BfAggregate *of;
+	uint32 n;
+	uint32 next;
+	uint64 kept[BF_VALIDITY_WORDS]; /* of the batch of groups that has the next one */
+	bool only_count;				/* see twice.c */
+} Ready;
 
 typedef struct State
 {
@@ -37,13 +51,30 @@ typedef struct State
 	ExprState **values;		/* by output, for single rows */
 	ExprState **conditions;
 	List *partials; /* BfPartial *, that are not merged yet */
-	uint32 groups;	/* that are ready */
-	uint32 next_group;
+	/* Joins. */
+	BifangPipeline *pipeline; /* NULL: there are none */
+	bool in_pass;
+	Tuplestorestate *singles; /* states of rows that were joined one by one; NULL: none */
+	/* Complete groups. Each of the three may be NULL. */
+	BifangSpill *spill;
+	BifangPrune *prune;
+	BfAggregate *rolled_up; /* without the key that is counted */
+	bool complete;
+	int64 n_pruned;
+	Tuplesortstate *sort; /* NULL unless states had to be made adjacent */
+	TupleTableSlot *stored;
+	Ready ready;
 	bool in_batch; /* whose rows are given one by one */
 	bool has_given;
-	bool only_count; /* of the groups, which are all that there are (twice.c) */
+	bool scanned;
 	bool ended;
 } State;
+
+static List *
+private_of(const State *s, BifangAggregatePrivate member)
+{
+	return list_nth(((const CustomScan *) s->css.ss.ps.plan)->custom_private, member);
+}
 
 static BfTaker *
 new_partial(void *arg, int n)
@@ -59,27 +90,75 @@ new_partial(void *arg, int n)
 								what, s->outputs->condition, bifang_lanes_rules(s->lanes),
 								list_length(s->outputs->compiler->inputs), &p, &err),
 				 &err);
+	if (s->pipeline != NULL)
+		BIFANG_CHECK(bf_partial_join(p, s->pipeline->joins, s->pipeline->n_joins, &err), &err);
 	s->partials = lappend(s->partials, p);
 	MemoryContextSwitchTo(old);
 	return &p->taker;
+}
+
+/* Few of the node's expressions ever run in the executor, so compiling them would be wasted. The
+ * same goes for the nodes above, where this one is most of the work and leaves them little. */
+static int
+jit_flags_above(const Plan *plan, const EState *estate)
+{
+	const Plan *top = estate->es_plannedstmt->planTree;
+
+	return plan->startup_cost > top->total_cost / 4 ? 0 : estate->es_jit_flags;
+}
+
+static void
+begin_children(State *s, EState *estate, int eflags)
+{
+	const CustomScan *plan = (const CustomScan *) s->css.ss.ps.plan;
+	const List *spec = private_of(s, BIFANG_AGGREGATE_PIPELINE);
+	ListCell *lc;
+
+	foreach (lc, plan->custom_plans)
+		s->css.custom_ps = lappend(s->css.custom_ps, ExecInitNode(lfirst(lc), estate, eflags));
+	if (bifang_node_of(linitial(s->css.custom_ps)) == NULL)
+		elog(ERROR, "a vector aggregate has no scan below it");
+	s->child = linitial(s->css.custom_ps);
+	s->scan = bifang_node_of(&s->child->ss.ps)->scan;
+	s->pipeline = spec == NIL ? NULL : bifang_pipeline_begin(spec, s->css.custom_ps);
+	s->outputs = bifang_outputs_new(spec == NIL ? get_tlist_exprs(plan->custom_scan_tlist, true)
+												: bifang_spec_list(spec, BIFANG_SPEC_RESULTS),
+									s->child->ss.ps.plan->qual,
+									spec == NIL ? bifang_compiler_new(&s->child->ss, true)
+												: s->pipeline->compiler);
+}
+
+static void
+begin_completing(State *s)
+{
+	const BifangOutputs *all = s->outputs;
+	BfAggregation coarse = all->aggregation;
+	BfError err = {0};
+
+	s->spill = bifang_spill_new();
+	if (private_of(s, BIFANG_AGGREGATE_PRUNE) != NIL)
+		s->prune = bifang_prune_new(private_of(s, BIFANG_AGGREGATE_PRUNE), all);
+	coarse.n_keys--;
+	coarse.keeps_order = true;
+	if (all->counts_keys && all->n > 2)
+		BIFANG_CHECK(bf_aggregate_new(all->compiler->arena, &coarse, &s->rolled_up, &err), &err);
 }
 
 static void
 begin(CustomScanState *node, EState *estate, int eflags)
 {
 	State *s = (State *) node;
-	CustomScan *plan = (CustomScan *) node->ss.ps.plan;
-	PlanState *child = ExecInitNode(linitial(plan->custom_plans), estate, eflags);
+	const int jit_flags = jit_flags_above(node->ss.ps.plan, estate);
+	PlanState *child;
 	BifangOutputs *all;
 	BfError err;
 
-	node->custom_ps = list_make1(child);
-	if (bifang_node_of(child) == NULL)
-		elog(ERROR, "a vector aggregate has no scan below it");
-	s->child = (ForeignScanState *) child;
-	s->scan = bifang_node_of(child)->scan;
-	all = s->outputs = bifang_outputs_new(get_tlist_exprs(plan->custom_scan_tlist, true),
-										  child->plan->qual, &s->child->ss);
+	estate->es_jit_flags = 0;
+	begin_children(s, estate, eflags);
+	child = &s->child->ss.ps;
+	all = s->outputs;
+	s->stored = ExecInitExtraTupleSlot(estate, node->ss.ss_ScanTupleSlot->tts_tupleDescriptor,
+									   &TTSOpsMinimalTuple);
 	s->values = palloc(all->n * sizeof *s->values);
 	s->conditions = palloc(all->n * sizeof *s->conditions);
 	for (int32 i = 0; i < all->n; i++)
@@ -89,10 +168,13 @@ begin(CustomScanState *node, EState *estate, int eflags)
 							   ? NULL
 							   : ExecInitQual(list_make1(all->list[i].condition), child);
 	}
+	estate->es_jit_flags = jit_flags;
 	/* Another time zone than the planner's may have made the program too long. */
-	if (all->why_not != NULL)
+	if (all->why_not != NULL || (s->pipeline != NULL && !s->pipeline->compiled))
 		return;
-	s->scan->use.extremes = all->extremes;
+	if (all->completes && boolVal(private_of(s, BIFANG_AGGREGATE_ALONE)))
+		begin_completing(s);
+	s->scan->use.extremes = all->extremes && s->pipeline == NULL;
 	s->scan->use.null_counts = all->counts_values;
 	s->scan->use.new_taker = all->in_any_order ? new_partial : NULL;
 	s->scan->use.arg = s;
@@ -102,30 +184,13 @@ begin(CustomScanState *node, EState *estate, int eflags)
 				 &err);
 }
 
-/* The executor counts rows that it is given; the scan gives it none. */
-static void
-count_for_scan(State *s, int64 seen, int64 passed)
-{
-	if (s->child->ss.ps.instrument != NULL)
-		InstrUpdateTupleCount(s->child->ss.ps.instrument, passed);
-	InstrCountFiltered1(s->child, seen - passed);
-}
-
 /* ---- batches ---- */
 
 static bool
 next_batch(State *s)
 {
-	PlanState *child = &s->child->ss.ps;
-	bool found;
-
 	ResetExprContext(s->css.ss.ps.ps_ExprContext);
-	if (child->instrument != NULL)
-		InstrStartNode(child->instrument);
-	found = bifang_node_next_batch(s->child);
-	if (child->instrument != NULL)
-		InstrStopNode(child->instrument, 0);
-	return found;
+	return (s->pipeline == NULL || s->in_pass) && bifang_node_take_batch(s->child);
 }
 
 static bool
@@ -136,20 +201,22 @@ add_batch(State *s)
 	BfStatus status;
 	BfError err;
 
-	if (s->aggregate != NULL && !(s->outputs->adds_floats && s->has_given))
+	if (s->aggregate != NULL && !(s->outputs->adds_floats && s->has_given && s->pipeline == NULL))
 		f = bifang_lanes_load(s->lanes);
 	if (f == NULL)
 		return false;
 	bf_error_clear(&err);
 	status = bf_program_narrow(f->program, s->outputs->condition, f->rows, &err);
 	if (status == BF_OK)
-		status = bf_aggregate_add(s->aggregate, f->rows, f->n, &err);
+		status = s->pipeline == NULL ? bf_aggregate_add(s->aggregate, f->rows, f->n, &err)
+									 : bf_probe_run(s->pipeline->probe, f->rows, f->n,
+													bf_aggregate_visit, s->aggregate, &err);
 	if (status == BF_ERR_VALUE)
 		return false;
 	BIFANG_CHECK(status, &err);
 	s->scan->count.aggregated.on_vectors += n;
 	if (s->child->ss.ps.instrument != NULL)
-		count_for_scan(s, n, bf_validity_count(f->rows, f->n));
+		bifang_node_count(s->child, n, bf_validity_count(f->rows, f->n));
 	return true;
 }
 
@@ -172,7 +239,7 @@ add_unseen(State *s, const BfBatch *b)
 	BIFANG_CHECK(bf_aggregate_count_more(s->aggregate, n, values, &err), &err);
 	pfree(values);
 	s->scan->count.aggregated.on_vectors += n;
-	count_for_scan(s, n, n);
+	bifang_node_count(s->child, n, n);
 }
 
 static void
@@ -186,27 +253,30 @@ add_partial(State *s)
 	BIFANG_CHECK(bf_aggregate_merge(s->aggregate, p->aggregate, &err), &err);
 	s->scan->count.aggregated.on_vectors += p->rows_taken;
 	s->scan->count.aggregated.on_threads += p->rows_taken;
-	count_for_scan(s, p->rows_taken, p->rows_passed);
+	bifang_node_count(s->child, p->rows_taken, p->rows_passed);
 	bifang_arena_free(p->arena);
 }
 
 static bool
-number_will_do(const State *s)
+next_pass(State *s)
 {
-	const BifangOutputs *all = s->outputs;
+	s->in_pass = s->pipeline != NULL && bifang_pipeline_next_pass(s->pipeline);
+	return s->in_pass;
+}
 
-	return all->n == 2 && all->list[1].counts_keys && !all->splits_groups && s->ended &&
-		   !s->has_given && linitial_int(((CustomScan *) s->css.ss.ps.plan)->custom_private);
+static bool
+is_full(State *s)
+{
+	if (s->aggregate == NULL || !bf_aggregate_full(s->aggregate))
+		return false;
+	if (s->spill != NULL)
+		bifang_spill_write(s->spill, s->aggregate);
+	return s->spill == NULL;
 }
 
 static void
-read_on(State *s)
+scan_on(State *s)
 {
-	BfError err;
-
-	Assert(s->next_group == s->groups && !s->in_batch);
-	if (s->aggregate != NULL)
-		bf_aggregate_clear(s->aggregate);
 	do
 	{
 		if (next_batch(s))
@@ -218,14 +288,36 @@ read_on(State *s)
 		else if (s->partials != NIL)
 			add_partial(s);
 		else
-			s->ended = true;
-	} while (!s->ended && !s->in_batch && !bf_aggregate_full(s->aggregate));
-	if (s->aggregate != NULL)
-		BIFANG_CHECK(bf_aggregate_settle(s->aggregate, &err), &err);
-	s->groups = s->aggregate == NULL ? 0 : bf_aggregate_groups(s->aggregate);
-	s->next_group = 0;
-	s->only_count = number_will_do(s);
+			s->scanned = !next_pass(s);
+	} while (!s->scanned && !s->in_batch && !is_full(s));
+	s->complete = s->scanned && !s->has_given && !s->outputs->splits_groups &&
+				  boolVal(private_of(s, BIFANG_AGGREGATE_ALONE));
 	s->has_given = true;
+}
+
+static void
+read_on(State *s)
+{
+	BfError err = {0};
+
+	Assert(s->ready.next == s->ready.n && !s->in_batch);
+	if (s->aggregate != NULL)
+		bf_aggregate_clear(s->aggregate);
+	if (!s->scanned)
+		scan_on(s);
+	s->ended = s->scanned && (s->spill == NULL || !bifang_spill_read(s->spill, s->aggregate));
+	s->ready.of = s->aggregate;
+	if (s->complete && s->rolled_up != NULL)
+	{
+		bf_aggregate_clear(s->rolled_up);
+		BIFANG_CHECK(bf_aggregate_roll_up(s->rolled_up, s->aggregate, &err), &err);
+		s->ready.of = s->rolled_up;
+	}
+	else if (s->aggregate != NULL)
+		BIFANG_CHECK(bf_aggregate_settle(s->aggregate, &err), &err);
+	s->ready.n = s->ready.of == NULL ? 0 : bf_aggregate_groups(s->ready.of);
+	s->ready.next = 0;
+	s->ready.only_count = s->complete && s->outputs->counts_keys && s->outputs->n == 2;
 }
 
 /* ---- rows ---- */
@@ -235,6 +327,19 @@ put(TupleTableSlot *slot, int32 i, NullableDatum d)
 {
 	slot->tts_values[i] = d.value;
 	slot->tts_isnull[i] = d.isnull;
+}
+
+static void
+put_states(const State *s, ExprContext *econtext, TupleTableSlot *slot)
+{
+	for (int32 i = 0; i < s->outputs->n; i++)
+	{
+		NullableDatum d = {.isnull = !ExecQual(s->conditions[i], econtext)};
+
+		if (!d.isnull && s->values[i] != NULL)
+			d.value = ExecEvalExprSwitchContext(s->values[i], econtext, &d.isnull);
+		put(slot, i, bifang_output_of_row(&s->outputs->list[i], d));
+	}
 }
 
 /* false: the slice's next row fails the conditions. */
@@ -251,16 +356,51 @@ give_row(State *s, TupleTableSlot *slot)
 	econtext->ecxt_scantuple = ExecStoreVirtualTuple(row);
 	passes = ExecQualAndReset(s->child->ss.ps.qual, econtext);
 	s->scan->count.aggregated.one_by_one++;
-	count_for_scan(s, 1, passes);
-	for (int32 i = 0; passes && i < s->outputs->n; i++)
-	{
-		NullableDatum d = {.isnull = !ExecQual(s->conditions[i], econtext)};
-
-		if (!d.isnull && s->values[i] != NULL)
-			d.value = ExecEvalExprSwitchContext(s->values[i], econtext, &d.isnull);
-		put(slot, i, bifang_output_of_row(&s->outputs->list[i], d));
-	}
+	bifang_node_count(s->child, 1, passes);
+	if (passes)
+		put_states(s, econtext, slot);
 	return passes;
+}
+
+static void
+keep_joined_row(void *arg, ExprContext *econtext)
+{
+	State *s = arg;
+	TupleTableSlot *slot = s->css.ss.ss_ScanTupleSlot;
+
+	put_states(s, econtext, slot);
+	tuplestore_putvalues(s->singles, slot->tts_tupleDescriptor, slot->tts_values, slot->tts_isnull);
+}
+
+static void
+join_row(State *s)
+{
+	if (s->singles == NULL)
+	{
+		MemoryContext old = MemoryContextSwitchTo(s->css.ss.ps.state->es_query_cxt);
+
+		s->singles = tuplestore_begin_heap(false, false, work_mem);
+		MemoryContextSwitchTo(old);
+	}
+	s->scan->count.aggregated.one_by_one++;
+	bifang_node_count(s->child, 1, bifang_pipeline_join_row(s->pipeline, keep_joined_row, s));
+}
+
+/* The next of the sorted states, or else of the single ones. The stored row outlives the call. */
+static bool
+give_stored(State *s, bool sorted, TupleTableSlot *slot)
+{
+	MemoryContext old = MemoryContextSwitchTo(s->css.ss.ps.state->es_query_cxt);
+	const bool found = sorted ? tuplesort_gettupleslot(s->sort, true, false, s->stored, NULL)
+							  : tuplestore_gettupleslot(s->singles, true, false, s->stored);
+
+	MemoryContextSwitchTo(old);
+	if (!found)
+		return false;
+	slot_getallattrs(s->stored);
+	memcpy(slot->tts_values, s->stored->tts_values, s->outputs->n * sizeof(Datum));
+	memcpy(slot->tts_isnull, s->stored->tts_isnull, s->outputs->n * sizeof(bool));
+	return true;
 }
 
 static void
@@ -268,36 +408,109 @@ give_count(State *s, TupleTableSlot *slot)
 {
 	put(slot, 0, (NullableDatum){.isnull = true});
 	put(slot, 1, (NullableDatum){Int64GetDatum(bf_aggregate_count_keys(s->aggregate))});
-	s->next_group = s->groups;
+	s->ready.next = s->ready.n;
+}
+
+static void
+give_group(State *s, TupleTableSlot *slot)
+{
+	const bool rolled_up = s->ready.of == s->rolled_up;
+
+	for (int32 i = 0; i < s->outputs->n; i++)
+	{
+		const BifangOutput *o = &s->outputs->list[i];
+
+		if (rolled_up && o->counts_keys)
+			put(slot, i,
+				(NullableDatum){Int64GetDatum(bf_aggregate_members(s->ready.of, s->ready.next))});
+		else if (rolled_up && o->key == s->outputs->aggregation.n_keys - 1)
+			put(slot, i, (NullableDatum){.isnull = true});
+		else
+			put(slot, i, bifang_output_of_group(o, s->ready.of, s->ready.next));
+	}
+	s->ready.next++;
+}
+
+/* Passes over the groups that are pruned. Returns whether one is left. */
+static bool
+has_group(State *s)
+{
+	while (s->complete && s->prune != NULL && s->ready.next < s->ready.n)
+	{
+		const uint32 first = s->ready.next - s->ready.next % BF_BATCH_ROWS;
+		const int32 n = (int32) Min(s->ready.n - first, BF_BATCH_ROWS);
+		int32 next;
+
+		if (s->ready.next == first)
+		{
+			bifang_prune_groups(s->prune, s->ready.of, first, n, s->ready.kept);
+			s->n_pruned += n - bf_validity_count(s->ready.kept, n);
+		}
+		next = bf_bits_next(s->ready.kept, n, (int32) (s->ready.next - first));
+		s->ready.next = first + (uint32) (next < 0 ? n : next);
+		if (next >= 0)
+			break;
+	}
+	return s->ready.next < s->ready.n;
 }
 
 static bool
 give(State *s, TupleTableSlot *slot)
 {
-	while (s->next_group == s->groups)
+	while (!has_group(s))
 	{
 		CHECK_FOR_INTERRUPTS();
 		/* The next partition needs the memory. */
 		if (s->ended && s->aggregate != NULL)
 			bf_aggregate_clear(s->aggregate);
 		if (s->ended)
-			return false;
+			return s->singles != NULL && give_stored(s, false, slot);
 		if (!s->in_batch)
 			read_on(s);
 		else if (s->scan->slice.row == s->scan->slice.n)
 			s->in_batch = bifang_scan_next_slice(s->scan);
+		else if (s->pipeline != NULL)
+			join_row(s);
 		else if (give_row(s, slot))
 			return true;
 	}
-	if (s->only_count)
-	{
+	if (s->ready.only_count)
 		give_count(s, slot);
-		return true;
-	}
-	for (int32 i = 0; i < s->outputs->n; i++)
-		put(slot, i, bifang_output_of_group(&s->outputs->list[i], s->aggregate, s->next_group));
-	s->next_group++;
+	else
+		give_group(s, slot);
 	return true;
+}
+
+/* The first state is in the slot. */
+static void
+sort_all(State *s, TupleTableSlot *slot)
+{
+	MemoryContext old = MemoryContextSwitchTo(s->css.ss.ps.state->es_query_cxt);
+
+	s->sort =
+		bifang_adjacent_sort(private_of(s, BIFANG_AGGREGATE_ADJACENT), slot->tts_tupleDescriptor);
+	MemoryContextSwitchTo(old);
+	do
+	{
+		tuplesort_puttupleslot(s->sort, ExecStoreVirtualTuple(slot));
+		ExecClearTuple(slot);
+		ResetExprContext(s->css.ss.ps.ps_ExprContext);
+	} while (give(s, slot));
+	tuplesort_performsort(s->sort);
+}
+
+static bool
+give_in_order(State *s, TupleTableSlot *slot)
+{
+	if (s->sort == NULL)
+	{
+		if (!give(s, slot))
+			return false;
+		if (s->complete || private_of(s, BIFANG_AGGREGATE_ADJACENT) == NIL)
+			return true;
+		sort_all(s, slot);
+	}
+	return give_stored(s, true, slot);
 }
 
 /* ---- callbacks ---- */
@@ -310,7 +523,7 @@ exec(CustomScanState *node)
 	MemoryContext old = MemoryContextSwitchTo(node->ss.ps.ps_ExprContext->ecxt_per_tuple_memory);
 
 	ResetExprContext(node->ss.ps.ps_ExprContext);
-	if (give((State *) node, slot))
+	if (give_in_order((State *) node, slot))
 		ExecStoreVirtualTuple(slot);
 	MemoryContextSwitchTo(old);
 	node->ss.ps.ps_ExprContext->ecxt_scantuple = slot;
@@ -320,38 +533,71 @@ exec(CustomScanState *node)
 }
 
 static void
+release(State *s)
+{
+	ExecClearTuple(s->stored);
+	if (s->pipeline != NULL)
+		bifang_pipeline_rescan(s->pipeline);
+	if (s->spill != NULL)
+		bifang_spill_reset(s->spill);
+	if (s->singles != NULL)
+		tuplestore_end(s->singles);
+	if (s->sort != NULL)
+		tuplesort_end(s->sort);
+	s->singles = NULL;
+	s->sort = NULL;
+}
+
+static void
 rescan(CustomScanState *node)
 {
 	State *s = (State *) node;
-	PlanState *child = &s->child->ss.ps;
+	ListCell *lc;
 
-	if (node->ss.ps.chgParam != NULL)
-		UpdateChangedParamSet(child, node->ss.ps.chgParam);
-	ExecReScan(child);
+	release(s);
+	foreach (lc, node->custom_ps)
+	{
+		if (node->ss.ps.chgParam != NULL)
+			UpdateChangedParamSet(lfirst(lc), node->ss.ps.chgParam);
+		ExecReScan(lfirst(lc));
+	}
 	bf_program_forget(s->outputs->compiler->program);
+	if (s->prune != NULL)
+		bifang_prune_reset(s->prune);
 	s->partials = NIL;
-	s->groups = s->next_group = 0;
-	s->in_batch = s->has_given = s->ended = false;
+	s->ready.n = s->ready.next = 0;
+	s->in_pass = s->in_batch = s->has_given = s->scanned = s->complete = s->ended = false;
 }
 
 static void
 end(CustomScanState *node)
 {
-	ExecEndNode(linitial(node->custom_ps));
+	ListCell *lc;
+
+	release((State *) node);
+	foreach (lc, node->custom_ps)
+		ExecEndNode(lfirst(lc));
 }
 
 static void
 explain(CustomScanState *node, List *ancestors, ExplainState *es)
 {
-	const BifangCounters *n = &((State *) node)->scan->count;
+	const State *s = (const State *) node;
+	const BifangCounters *n = &s->scan->count;
 	const BifangExplainCounter rows[] = {
 		{"on vectors", n->aggregated.on_vectors},
 		{"on threads", n->aggregated.on_threads},
 		{"one by one", n->aggregated.one_by_one},
 	};
 
+	if (s->pipeline != NULL)
+		bifang_pipeline_explain(s->pipeline, es);
 	if (es->analyze)
 		bifang_explain_counters("Rows Taken", rows, lengthof(rows), es);
+	if (s->n_pruned > 0)
+		ExplainPropertyInteger("Groups Pruned", NULL, s->n_pruned, es);
+	if (s->spill != NULL && bifang_spill_bytes(s->spill) > 0)
+		ExplainPropertyInteger("Groups Spilled", "kB", bifang_spill_bytes(s->spill) / 1024 + 1, es);
 }
 
 static Node *

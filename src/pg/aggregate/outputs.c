@@ -182,23 +182,26 @@ find_freedoms(BifangOutputs *all)
 	all->aggregation.keeps_order = all->splits_groups;
 	all->in_any_order = all->compiler->calls == NIL && !all->splits_groups;
 	all->extremes = all->condition == BF_EXPR_NONE && all->aggregation.n_keys == 0 && all->n > 0;
+	all->completes = bifang_vector_groups && !all->splits_groups && !all->adds_floats &&
+					 !all->picks_floats && all->aggregation.n_keys > 0;
 	for (const BifangOutput *o = all->list; o < all->list + all->n; o++)
 	{
 		BfFoldKind fold = o->function == NULL ? BF_FOLD_COUNT : o->function->fold;
 
 		all->in_any_order &= fold == BF_FOLD_COUNT || o->form.kind != BF_LANE_FLOAT;
 		all->extremes &= footers_may_tell(o, fold);
+		all->counts_keys |= o->counts_keys;
 		all->counts_values |= fold == BF_FOLD_COUNT && o->value != NULL;
 	}
 }
 
 BifangOutputs *
-bifang_outputs_new(List *exprs, List *clauses, ScanState *node)
+bifang_outputs_new(List *exprs, List *clauses, BifangCompiler *compiler)
 {
 	BifangOutputs *all = palloc0(sizeof *all);
 	ListCell *lc;
 
-	all->compiler = bifang_compiler_new(node, true);
+	all->compiler = compiler;
 	all->list = palloc(list_length(exprs) * sizeof *all->list);
 	all->aggregation = (BfAggregation){
 		.program = all->compiler->program,

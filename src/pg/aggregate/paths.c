@@ -16,6 +16,7 @@
 #include "optimizer/tlist.h"
 #include "utils/selfuncs.h"
 
+#include "pg/join/spec.h"
 #include "pg/scan/planner/plan.h"
 #include "pg/server/host.h"
 #include "pg/server/settings.h"
@@ -27,6 +28,7 @@
 #define VALUE_COST_FACTOR 0.1
 #define STATE_COST_FACTOR 2.0
 #define STATE_BYTES 24
+#define SPILL_COST_FACTOR 1.0 /* of a key or fold, in terms of cpu_operator_cost */
 #define COMPUTED_KEY_VALUES 1000.0
 
 static create_upper_paths_hook_type next_hook;
@@ -40,6 +42,9 @@ typedef struct Leaf
 	Cost run;
 	int threads;	  /* that take parts of it, where it has no workers */
 	Path *by_footers; /* its scan, where they will say all; else NULL */
+	bool completes;	  /* it is alone, and its groups can be complete */
+	List *adjacent;	  /* see BifangAggregatePrivate */
+	List *prune;
 } Leaf;
 
 /* The server's node on top. */
@@ -125,19 +130,31 @@ groups_of(PlannerInfo *root, List *keys, double rows)
 			   computed * estimate_num_groups(root, columns, rows, NULL, NULL));
 }
 
-/* Where groups don't all fit, a row finds its own with the chance that it is one of those. */
+/* Where groups don't all fit, they are spilled, or else a row finds its own with the chance that it
+ * is one of those. */
 static void
-estimate(PlannerInfo *root, Leaf *leaf, const BifangOutputs *all)
+estimate_groups(PlannerInfo *root, Leaf *leaf, const BifangOutputs *all, List *keys)
 {
 	double rows = leaf->rel->rows;
-	double groups = groups_of(root, all->keys, rows);
+	double groups = groups_of(root, keys, rows);
 	double fit = (double) all->aggregation.bytes_max / ((all->n + 1) * STATE_BYTES);
 
 	Assert(groups >= 1);
-	leaf->threads = all->in_any_order && groups <= fit ? bifang_plan_threads(leaf->rel) : 0;
-	leaf->rows = clamp_row_est(groups <= fit ? groups : Max(groups, rows * (1 - fit / groups / 2)));
-	leaf->run = rows * all->n * cpu_operator_cost * VALUE_COST_FACTOR +
-				bifang_calls_cost(root, all->compiler, rows);
+	leaf->threads = all->in_any_order && groups <= fit;
+	leaf->rows = clamp_row_est(
+		groups <= fit || leaf->completes ? groups : Max(groups, rows * (1 - fit / groups / 2)));
+	leaf->run = rows * all->n * cpu_operator_cost *
+				(groups <= fit || !leaf->completes ? VALUE_COST_FACTOR : SPILL_COST_FACTOR);
+	if (leaf->completes && all->counts_keys)
+		leaf->rows = groups_of(root, list_delete_last(list_copy(keys)), rows);
+}
+
+static void
+estimate(PlannerInfo *root, Leaf *leaf, const BifangOutputs *all)
+{
+	estimate_groups(root, leaf, all, all->keys);
+	leaf->threads *= bifang_plan_threads(leaf->rel);
+	leaf->run += bifang_calls_cost(root, all->compiler, leaf->rel->rows);
 	leaf->by_footers = all->extremes ? bifang_plan_scan_extremes(root, leaf->rel) : NULL;
 	if (leaf->by_footers != NULL)
 		leaf->run = leaf->threads = 0;
@@ -149,7 +166,8 @@ examine(PlannerInfo *root, Leaf *leaf, bool alone)
 {
 	List *clauses = leaf->rel->baserestrictinfo;
 	BifangOutputs *all =
-		bifang_outputs_new(leaf->target->exprs, extract_actual_clauses(clauses, false), NULL);
+		bifang_outputs_new(leaf->target->exprs, extract_actual_clauses(clauses, false),
+						   bifang_compiler_new(NULL, true));
 
 	if (extract_actual_clauses(clauses, true) != NIL)
 		all->why_not = "a condition is tested once, above the scan";
@@ -157,6 +175,7 @@ examine(PlannerInfo *root, Leaf *leaf, bool alone)
 		all->why_not = "floats would be added in another order";
 	if (all->picks_floats && all->splits_groups)
 		all->why_not = "floats would be compared in another order";
+	leaf->completes = all->completes && leaf->rel->reloptkind == RELOPT_BASEREL;
 	if (all->why_not == NULL)
 		estimate(root, leaf, all);
 	bifang_arena_free(all->compiler->arena);
@@ -171,41 +190,53 @@ make_plan(PlannerInfo *root, RelOptInfo *rel, CustomPath *path, List *tlist, Lis
 {
 	CustomScan *plan = makeNode(CustomScan);
 
-	Assert(list_length(children) == 1 && IsA(linitial(children), ForeignScan));
+	Assert(IsA(linitial(children), ForeignScan));
 	plan->scan.plan.targetlist = tlist;
 	plan->custom_scan_tlist = copyObject(tlist);
 	plan->custom_plans = children;
-	plan->custom_private = path->custom_private;
+	plan->custom_private = linitial(path->custom_private);
+	plan->custom_exprs = lsecond(path->custom_private);
 	plan->methods = bifang_aggregate_node();
 	return &plan->scan.plan;
 }
 
-static Path *
-leaf_path(PlannerInfo *root, const Leaf *leaf, int workers)
+/* `input`: what it costs until the first row, if there are no threads. */
+static CustomPath *
+node_path(const Leaf *leaf, Cost input, double rows, int workers, const BifangPipelinePlan *plan)
 {
 	static const CustomPathMethods methods = {"bifang", make_plan};
-	Path *scan = leaf->by_footers != NULL && workers == 0
-					 ? leaf->by_footers
-					 : bifang_plan_scan(root, leaf->rel, true, workers);
+	const bool alone = workers == 0 && !IS_OTHER_REL(leaf->rel);
 	CustomPath *custom = makeNode(CustomPath);
 	Path *p = &custom->path;
 
 	p->pathtype = T_CustomScan;
 	p->parent = leaf->rel;
 	p->pathtarget = leaf->target;
-	p->parallel_safe = scan->parallel_safe;
 	p->parallel_workers = workers;
-	p->rows = clamp_row_est(Min(leaf->rows, scan->rows));
-	p->startup_cost = START_COST + scan->total_cost + leaf->run * scan->rows / leaf->rel->rows;
-	if (workers == 0 && leaf->threads > 0)
-		p->startup_cost = START_COST + (p->startup_cost - START_COST) / leaf->threads;
+	p->rows = clamp_row_est(Min(leaf->rows, rows));
+	p->startup_cost = START_COST + input / (workers == 0 ? Max(leaf->threads, 1) : 1);
 	p->total_cost = p->startup_cost +
 					p->rows * list_length(leaf->target->exprs) * cpu_tuple_cost * STATE_COST_FACTOR;
-	custom->custom_paths = list_make1(scan);
-	custom->custom_private =
-		list_make1_int(workers == 0 && leaf->rel->reloptkind == RELOPT_BASEREL);
+	custom->custom_paths = plan->children;
+	custom->custom_private = list_make2(list_make4(makeBoolean(alone), alone ? leaf->adjacent : NIL,
+												   alone ? leaf->prune : NIL, plan->spec),
+										plan->dependencies);
 	custom->methods = &methods;
-	return p;
+	return custom;
+}
+
+static Path *
+leaf_path(PlannerInfo *root, const Leaf *leaf, int workers)
+{
+	Path *scan = leaf->by_footers != NULL && workers == 0
+					 ? leaf->by_footers
+					 : bifang_plan_scan(root, leaf->rel, true, workers);
+	CustomPath *p =
+		node_path(leaf, scan->total_cost + leaf->run * scan->rows / leaf->rel->rows, scan->rows,
+				  workers, &(BifangPipelinePlan){.children = list_make1(scan)});
+
+	p->path.parallel_safe = scan->parallel_safe;
+	return &p->path;
 }
 
 /* Rows of all leaves, in one process. */
@@ -270,12 +301,79 @@ add_top(PlannerInfo *root, const Top *top, Path *below)
 	add_path(top->rel, top->twice ? bifang_regrouped_path(p) : p);
 }
 
+/* A node that completes its groups gives the states of each together, so the server needs no hash
+ * table for them. */
+static Top
+top_over(PlannerInfo *root, Top top, Leaf *leaf)
+{
+	if (!leaf->completes || top.strategy != AGG_HASHED || !grouping_is_sortable(top.keys))
+		return top;
+	leaf->adjacent = bifang_adjacent_plan(leaf->target, top.keys);
+	if (top.split == AGGSPLIT_FINAL_DESERIAL)
+		leaf->prune = bifang_prune_plan(root, leaf->target->exprs, top.having);
+	top.strategy = AGG_SORTED;
+	return top;
+}
+
+static List *
+keys_of(const BifangOutputs *all, const PathTarget *target)
+{
+	List *keys = NIL;
+
+	for (int32 i = 0; i < all->n; i++)
+		if (all->list[i].function == NULL && all->list[i].key >= 0)
+			keys = lappend(keys, list_nth(target->exprs, i));
+	return keys;
+}
+
+static const char *
+examine_join(PlannerInfo *root, Leaf *leaf, const RelOptInfo *scanned, const List *spec)
+{
+	BifangCompiler *c = bifang_compiler_new(NULL, true);
+	const bool compiled = bifang_spec_compile(
+		spec, c, palloc(sizeof(BfJoin) * list_length(bifang_spec_list(spec, BIFANG_SPEC_JOINS))));
+	BifangOutputs *all =
+		bifang_outputs_new(bifang_spec_list(spec, BIFANG_SPEC_RESULTS),
+						   extract_actual_clauses(scanned->baserestrictinfo, false), c);
+
+	leaf->completes = all->completes;
+	if (compiled && all->why_not == NULL)
+		estimate_groups(root, leaf, all, keys_of(all, leaf->target));
+	leaf->threads *= bifang_plan_threads(scanned);
+	bifang_arena_free(c->arena);
+	return compiled ? all->why_not : "a join has a condition that cannot be computed";
+}
+
 static void
-add_paths(PlannerInfo *root, RelOptInfo *input, PathTarget *target, const Top *top)
+add_join_path(PlannerInfo *root, RelOptInfo *input, PathTarget *target, const Top *top)
+{
+	const BifangPipelinePath *pipeline = bifang_join_pipeline(root, input);
+	RelOptInfo *scanned = pipeline->scan->parent;
+	Leaf leaf = {input, target};
+	BifangPipelinePlan plan;
+	const char *why_not = bifang_pipeline_plan(root, pipeline, target->exprs, &plan)
+							  ? examine_join(root, &leaf, scanned, plan.spec)
+							  : "a join needs a subquery, whole rows or a volatile function";
+	Top over;
+	Path *p;
+
+	bifang_plan_note_aggregates(scanned, why_not != NULL ? why_not : "it would cost more");
+	if (why_not != NULL)
+		return;
+	over = top_over(root, *top, &leaf);
+	p = &node_path(&leaf, pipeline->stream + leaf.run, input->rows, 0, &plan)->path;
+	p->startup_cost += pipeline->build;
+	p->total_cost += pipeline->build;
+	add_top(root, &over, p);
+}
+
+static void
+add_scan_paths(PlannerInfo *root, RelOptInfo *input, PathTarget *target, const Top *top)
 {
 	List *leaves = find_leaves(root, input, target, NIL);
 	bool parallel = top->rel->consider_parallel && input->consider_parallel;
 	int workers = 0;
+	Top over;
 	ListCell *lc;
 
 	foreach (lc, leaves)
@@ -291,9 +389,19 @@ add_paths(PlannerInfo *root, RelOptInfo *input, PathTarget *target, const Top *t
 	}
 	if (leaves == NIL)
 		return;
-	add_top(root, top, gathered(root, input, target, leaves, 0));
+	over = top_over(root, *top, linitial(leaves));
+	add_top(root, &over, gathered(root, input, target, leaves, 0));
 	if (parallel && workers > 0)
 		add_top(root, top, gathered(root, input, target, leaves, workers));
+}
+
+static void
+add_paths(PlannerInfo *root, RelOptInfo *input, PathTarget *target, const Top *top)
+{
+	if (IS_JOIN_REL(input))
+		add_join_path(root, input, target, top);
+	else
+		add_scan_paths(root, input, target, top);
 }
 
 /* ---- queries ---- */
@@ -424,7 +532,11 @@ upper_paths(PlannerInfo *root, UpperRelationKind stage, RelOptInfo *input, RelOp
 	if (next_hook != NULL)
 		next_hook(root, stage, input, output, extra);
 	if (!bifang_vector_aggregates || (stage != UPPERREL_GROUP_AGG && stage != UPPERREL_DISTINCT) ||
-		q->hasTargetSRFs || input->reloptkind != RELOPT_BASEREL || !all_ours(root, input))
+		q->hasTargetSRFs)
+		return;
+	if (input->reloptkind == RELOPT_BASEREL
+			? !all_ours(root, input)
+			: IS_DUMMY_REL(input) || bifang_join_pipeline(root, input) == NULL)
 		return;
 	if (stage == UPPERREL_DISTINCT)
 		plan_distinct(root, input, output);
@@ -437,6 +549,7 @@ bifang_aggregate_init(void)
 {
 	RegisterCustomScanMethods(bifang_aggregate_node());
 	RegisterCustomScanMethods(bifang_regrouped_node());
+	bifang_join_init();
 	next_hook = create_upper_paths_hook;
 	create_upper_paths_hook = upper_paths;
 }

@@ -6,8 +6,8 @@
  *   avg(x)     sum(sum(x)) / sum(count(x)), which is how the server ends an average
  *   min(x)     min(min(x)), and so all others whose state is a value
  *
- * Where count(DISTINCT x) is all that a query wants, the node below may hold every x once, and then
- * gives their number instead of them:
+ * Where all DISTINCT aggregates are count(DISTINCT x) of one column, the node below may hold every
+ * x of a group once, and then gives their number instead of them:
  *
  *   count(DISTINCT x)   count(DISTINCT x) + coalesce(sum(count(DISTINCT x))::bigint, 0)
  *
@@ -36,7 +36,7 @@ typedef struct Rewrite
 {
 	PathTarget *below;
 	List *outer;	 /* Aggref *, by the numbers that they get */
-	bool one_column; /* there are no keys, and one aggregate */
+	bool one_column; /* all DISTINCT aggregates count one column, which is no key */
 	bool failed;
 } Rewrite;
 
@@ -193,15 +193,33 @@ is_restricted(Node *node, void *context)
 							expression_tree_walker(node, is_restricted, NULL));
 }
 
+static bool
+count_one_column(Node *exprs, const PathTarget *below)
+{
+	const Expr *column = NULL;
+	ListCell *lc;
+
+	foreach (lc, pull_var_clause(exprs, PVC_INCLUDE_AGGREGATES | PVC_RECURSE_WINDOWFUNCS |
+											PVC_INCLUDE_PLACEHOLDERS))
+	{
+		const Aggref *a = lfirst(lc);
+
+		if (!IsA(a, Aggref) || a->aggdistinct == NIL)
+			continue;
+		if (!bifang_counts_column(a) ||
+			(column != NULL && !equal(column, linitial_node(TargetEntry, a->args)->expr)))
+			return false;
+		column = linitial_node(TargetEntry, a->args)->expr;
+	}
+	return !list_member(below->exprs, column);
+}
+
 bool
 bifang_aggregate_twice(List **exprs, List **having, bool sets, PathTarget *below)
 {
 	Rewrite r = {below, .failed = is_restricted((Node *) list_make2(*exprs, *having), NULL)};
 
-	r.one_column = below->exprs == NIL && !sets &&
-				   list_length(pull_var_clause((Node *) list_make2(*exprs, *having),
-											   PVC_INCLUDE_AGGREGATES | PVC_RECURSE_WINDOWFUNCS |
-												   PVC_INCLUDE_PLACEHOLDERS)) == 1;
+	r.one_column = !sets && count_one_column((Node *) list_make2(*exprs, *having), below);
 	*exprs = (List *) rewrite((Node *) *exprs, &r);
 	*having = (List *) rewrite((Node *) *having, &r);
 	return !r.failed && !is_restricted((Node *) list_make2(*exprs, *having), NULL);

@@ -120,15 +120,15 @@ expected_scale(const Node *node)
 }
 
 static void
-prepare(Call *call, ScanState *node)
+prepare(Call *call, ScanState *node, TupleDesc row)
 {
 	TupleTableSlot *like = node->ss_ScanTupleSlot;
 
 	call->function.call = call_server;
 	call->state = ExecInitExpr(call->expr, &node->ps);
 	call->econtext = CreateExprContext(node->ps.state);
-	call->econtext->ecxt_scantuple = ExecStoreAllNullTuple(
-		ExecInitExtraTupleSlot(node->ps.state, like->tts_tupleDescriptor, like->tts_ops));
+	call->econtext->ecxt_scantuple = ExecStoreAllNullTuple(ExecInitExtraTupleSlot(
+		node->ps.state, row != NULL ? row : like->tts_tupleDescriptor, like->tts_ops));
 }
 
 BifangTerm
@@ -161,7 +161,7 @@ bifang_term_call(BifangCompiler *c, Expr *e)
 	op.kind = call->term.form.kind;
 	call->term.expr = bifang_emit(c, op);
 	if (c->node != NULL && call->term.expr != BF_EXPR_NONE)
-		prepare(call, c->node);
+		prepare(call, c->node, c->row);
 	c->calls = lappend(c->calls, call);
 	return call->term;
 }

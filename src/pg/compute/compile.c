@@ -25,6 +25,7 @@ bifang_compiler_new(ScanState *node, bool may_call)
 
 	c->arena = bifang_arena(CurrentMemoryContext, "expressions", BIFANG_ARENA_MAX_SCAN);
 	c->node = node;
+	c->n_scanned = PG_INT16_MAX;
 	c->may_call = may_call;
 	bf_error_clear(&err);
 	BIFANG_CHECK(

@@ -35,6 +35,8 @@ typedef struct BifangCompiler
 	BfArena *arena;
 	BfProgram *program;
 	ScanState *node; /* whose rows it is about; NULL in the planner */
+	TupleDesc row;	 /* of joined rows (join/spec.h); NULL: the node's own */
+	int n_scanned;	 /* columns behind so many are joined ones */
 	bool may_call;
 	List *inputs; /* attribute numbers, by the program's numbers of inputs */
 	List *calls;

@@ -61,6 +61,10 @@ bifang_term_column(BifangCompiler *c, const Var *var)
 
 	if (var->varattno <= 0 || var->varlevelsup != 0)
 		return BIFANG_NO_TERM;
+	if (var->varattno > c->n_scanned)
+		return (BifangTerm){bifang_emit(c, (BfExpr){BF_OP_JOINED, form.kind,
+													.value.v.i = var->varattno - c->n_scanned - 1}),
+							form};
 	c->inputs = list_append_unique_int(c->inputs, var->varattno);
 	while (list_nth_int(c->inputs, input) != var->varattno)
 		input++;

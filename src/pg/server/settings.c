@@ -70,6 +70,8 @@ int bifang_lag_rows_max;
 int bifang_lag_age_max_s;
 char *bifang_lag_action;
 bool bifang_vector_aggregates;
+bool bifang_vector_joins;
+bool bifang_vector_groups;
 bool bifang_vector_filters;
 bool bifang_join_filters;
 bool bifang_top_n;
@@ -452,6 +454,12 @@ static const Setting settings[] = {
 	{"bifang.vector_aggregates",
 	 "Computes GROUP BY, aggregates and DISTINCT of one table on vectors.", NULL,
 	 FLAG(bifang_vector_aggregates, true)},
+	{"bifang.vector_joins", "Computes hash joins below an aggregate on vectors.", NULL,
+	 FLAG(bifang_vector_joins, true)},
+	{"bifang.vector_groups",
+	 "Completes groups on vectors, in temporary files if need be, and applies HAVING and LIMIT "
+	 "there.",
+	 NULL, FLAG(bifang_vector_groups, true)},
 	{"bifang.vector_filters",
 	 "Tests conditions with arithmetic, several columns or patterns on vectors.", NULL,
 	 FLAG(bifang_vector_filters, true)},

@@ -27,6 +27,8 @@ extern bool bifang_enable_rocketmq_indexes;
 
 /* What is done on vectors instead of the executor's rows; the settings have the same names. */
 extern bool bifang_vector_aggregates;
+extern bool bifang_vector_joins;
+extern bool bifang_vector_groups;
 extern bool bifang_vector_filters;
 extern bool bifang_join_filters;
 extern bool bifang_top_n;

@@ -37,6 +37,27 @@ bifang_node_next_batch(ForeignScanState *node)
 	return found;
 }
 
+bool
+bifang_node_take_batch(ForeignScanState *node)
+{
+	bool found;
+
+	if (node->ss.ps.instrument != NULL)
+		InstrStartNode(node->ss.ps.instrument);
+	found = bifang_node_next_batch(node);
+	if (node->ss.ps.instrument != NULL)
+		InstrStopNode(node->ss.ps.instrument, 0);
+	return found;
+}
+
+void
+bifang_node_count(ForeignScanState *node, int64 seen, int64 passed)
+{
+	if (node->ss.ps.instrument != NULL)
+		InstrUpdateTupleCount(node->ss.ps.instrument, passed);
+	InstrCountFiltered1(node, seen - passed);
+}
+
 /* The batch that it finds stays there for its own first row. */
 static bool
 is_empty(ForeignScanState *witness)

@@ -45,5 +45,8 @@ extern BifangScanNode *bifang_node_of(PlanState *ps);
 extern bool bifang_node_fill(ForeignScanState *node);
 /* Its next batch, as it is. */
 extern bool bifang_node_next_batch(ForeignScanState *node);
+/* The same for a node above, which also counts the rows that the executor would have counted. */
+extern bool bifang_node_take_batch(ForeignScanState *node);
+extern void bifang_node_count(ForeignScanState *node, int64 seen, int64 passed);
 
 #endif

@@ -57,11 +57,12 @@ typedef struct RelInfo
 {
 	BifangOptions options;
 	BifangScanSize size;
-	double part;	 /* of the table's rows that are in what planning leaves */
-	bool exact;		 /* the number of rows, so none are deleted */
-	int64 pieces;	 /* that processes could share */
-	List *pushed;	 /* RestrictInfo * of baserestrictinfo that the scan can use */
-	String *why_not; /* BIFANG_PLAN_WHY_NOT */
+	double part;	  /* of the table's rows that are in what planning leaves */
+	bool exact;		  /* the number of rows, so none are deleted */
+	int64 pieces;	  /* that processes could share */
+	List *pushed;	  /* RestrictInfo * of baserestrictinfo that the scan can use */
+	String *why_not;  /* BIFANG_PLAN_WHY_NOT */
+	Path *batch_scan; /* NULL until a join asks for it */
 } RelInfo;
 
 static bool
@@ -404,6 +405,22 @@ bifang_plan_scan(PlannerInfo *root, RelOptInfo *rel, bool batches, int workers)
 	Assert(bifang_plan_is_ours(rel) && ask.outer == NULL);
 	ask.batches = batches;
 	return scan_path(root, rel, &ask, workers);
+}
+
+/* The genetic optimizer plans joins in memory that does not last. */
+Path *
+bifang_plan_batch_scan(PlannerInfo *root, RelOptInfo *rel)
+{
+	RelInfo *info = rel->fdw_private;
+
+	if (info->batch_scan == NULL)
+	{
+		MemoryContext old = MemoryContextSwitchTo(GetMemoryChunkContext(info));
+
+		info->batch_scan = bifang_plan_scan(root, rel, true, 0);
+		MemoryContextSwitchTo(old);
+	}
+	return info->batch_scan;
 }
 
 Path *

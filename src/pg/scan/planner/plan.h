@@ -36,6 +36,8 @@ extern int bifang_plan_workers(RelOptInfo *rel);
 extern int bifang_plan_threads(const RelOptInfo *rel);
 /* A scan whose batches, or rows, a node of ours takes. */
 extern Path *bifang_plan_scan(PlannerInfo *root, RelOptInfo *rel, bool batches, int workers);
+/* The same with batches and without workers, made once. */
+extern Path *bifang_plan_batch_scan(PlannerInfo *root, RelOptInfo *rel);
 /* The same where only extremes of integers are wanted (BfRowFilter). NULL: it will hardly be over
  * with a look at a footer or two. */
 extern Path *bifang_plan_scan_extremes(PlannerInfo *root, RelOptInfo *rel);

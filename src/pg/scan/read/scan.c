@@ -208,7 +208,7 @@ void
 bifang_scan_restart(BifangScan *s)
 {
 	bifang_scan_stop(s);
-	s->again |= s->count.units_read > 0;
+	s->again |= s->count.units_read > 0 && !s->use.passes;
 	if (s->pred.push != NULL && s->planned && bifang_pushdown_eval(s->pred.push, s->explain))
 		s->planned = false;
 	bf_scan_next_alone(&s->turn.alone, s->turn.alone.step);

@@ -1,0 +1,406 @@
+/*
+ * exec/compute/join_table.c: see join_table.h.
+ */
+#include "exec/compute/join_table.h"
+
+#include "base/map.h"
+#include "exec/compute/internal.h"
+
+#define ROWS_MAX ((uint32_t) 1 << 30)
+/* A link to the next row, and up to three slots. */
+#define INDEX_BYTES_PER_ROW 16
+/* A single integer key is its own slot number if that takes at most so many slots. */
+#define DIRECT_SLOTS_PER_ROW 4
+#define DIRECT_SLOTS_MIN 65536
+#define PRESENT_BITS_PER_ROW 128
+#define WORD_ROWS 64
+
+BfStatus
+bf_join_table_new(BfArena *a, const BfLaneKind *kinds, int32_t n_columns, int32_t n_keys,
+				  BfJoinTable **out, BfError *err)
+{
+	const BfHost *host = bf_arena_host(a);
+	BfJoinTable *t;
+
+	BF_ASSERT(n_keys > 0 && n_keys <= BF_JOIN_KEYS_MAX && n_keys <= n_columns);
+	BF_NEW(a, t, 1, err);
+	BF_NEW(a, t->columns, n_columns, err);
+	t->passes = 1;
+	t->n_keys = n_keys;
+	t->n_columns = n_columns;
+	for (int32_t i = 0; i < n_columns; i++)
+		t->columns[i].kind = kinds[i];
+	BF_TRY(host->random(host, &t->seed, sizeof t->seed, err));
+	BF_TRY(bf_arena_child(a, "join table", SIZE_MAX, &t->arena, err));
+	bf_arena_dense(t->arena);
+	*out = t;
+	return BF_OK;
+}
+
+static size_t
+width_of(const BfJoinColumn *c)
+{
+	return c->kind == BF_LANE_BYTES ? sizeof(BfView) : sizeof(int64_t);
+}
+
+static int64_t *
+words_of(const BfJoinColumn *c)
+{
+	return (int64_t *) (void *) c->values->data;
+}
+
+static BfView *
+views_of(const BfJoinColumn *c)
+{
+	return (BfView *) (void *) c->values->data;
+}
+
+BfStatus
+bf_join_table_clear(BfJoinTable *t, BfError *err)
+{
+	bf_arena_reset(t->arena);
+	t->n = 1;
+	t->next = t->slots = NULL;
+	t->present = NULL;
+	for (BfJoinColumn *c = t->columns; c < t->columns + t->n_columns; c++)
+	{
+		c->epoch++;
+		BF_TRY(bf_buffer_new(t->arena, SIZE_MAX, &c->values, err));
+		BF_TRY(bf_buffer_new(t->arena, SIZE_MAX, &c->states, err));
+		BF_TRY(bfi_compute_grow(c->values, width_of(c), err));
+	}
+	return BF_OK;
+}
+
+/* Keys ---------------------------------------------------------------------------------------- */
+
+static inline uint64_t
+hash_of(const BfJoinTable *t, const BfLane *const *keys, int64_t row)
+{
+	uint64_t hash = t->seed;
+
+	for (int32_t k = 0; k < t->n_keys; k++)
+		if (keys[k]->kind == BF_LANE_BYTES)
+			hash = bf_hash(hash, bf_lane_view(keys[k], row).ptr, bf_lane_view(keys[k], row).len);
+		else
+			hash = bfi_compute_mix(hash, (uint64_t) keys[k]->data.ints[row]);
+	return bfi_compute_mix(hash, t->seed);
+}
+
+static inline bool
+has_key(const BfJoinTable *t, uint32_t stored, const BfLane *const *keys, int64_t row)
+{
+	for (int32_t k = 0; k < t->n_keys; k++)
+		if (keys[k]->kind == BF_LANE_BYTES
+				? !bf_view_equal(views_of(&t->columns[k])[stored], bf_lane_view(keys[k], row))
+				: words_of(&t->columns[k])[stored] != keys[k]->data.ints[row])
+			return false;
+	return true;
+}
+
+/* `keyed` gets the rows of this pass without a NULL key. Rows with one belong to the first pass. */
+static void
+keep_pass(const BfJoinTable *t, const BfLane *const *keys, uint64_t *rows, int32_t n,
+		  uint64_t *keyed)
+{
+	for (int32_t w = 0; w < bf_lane_words(n); w++)
+	{
+		keyed[w] = rows[w];
+		for (int32_t k = 0; k < t->n_keys; k++)
+			keyed[w] &= bf_lane_valid(keys[k], w);
+		rows[w] = t->pass == 0 ? rows[w] & ~keyed[w] : 0;
+		for (uint64_t left = t->passes > 1 ? keyed[w] : 0; left != 0; left &= left - 1)
+		{
+			const uint64_t hash = hash_of(t, keys, (int64_t) w * WORD_ROWS + __builtin_ctzll(left));
+
+			keyed[w] ^= (hash >> 32) * t->passes >> 32 == t->pass ? 0 : left & -left;
+		}
+		rows[w] |= keyed[w];
+	}
+}
+
+/* Filling ------------------------------------------------------------------------------------- */
+
+static BfStatus
+add_states(BfJoinColumn *c, uint32_t first, const BfLane *l, const uint16_t *list, int32_t n,
+		   bool odd, BfError *err)
+{
+	for (int32_t i = 0; (l->valid != NULL || odd) && i < n; i++)
+	{
+		const bool valid = bf_valid(l->valid, list[i]);
+
+		if (valid && !odd)
+			continue;
+		BF_TRY(bfi_compute_grow(c->states, (size_t) first + (size_t) i + 1, err));
+		c->states->data[first + (uint32_t) i] = valid ? BF_JOIN_ODD : BF_JOIN_NULL;
+	}
+	return BF_OK;
+}
+
+static BfStatus
+add_values(BfArena *a, BfJoinColumn *c, uint32_t first, const BfLane *l, const uint16_t *list,
+		   int32_t n, BfError *err)
+{
+	BF_ASSERT(l->kind == c->kind);
+	BF_TRY(bf_buffer_reserve(c->values, (size_t) n * width_of(c), err));
+	c->values->len += (size_t) n * width_of(c);
+	for (int32_t i = 0; c->kind != BF_LANE_BYTES && i < n; i++)
+		memcpy(words_of(c) + first + i, l->data.ints + list[i], sizeof(int64_t));
+	for (int32_t i = 0; c->kind == BF_LANE_BYTES && i < n; i++)
+	{
+		BfView *v = views_of(c) + first + i;
+
+		*v = bf_valid(l->valid, list[i]) ? bf_lane_view(l, list[i]) : (BfView){NULL, 0};
+		BF_TRY_PTR(a, v->ptr, bf_arena_memdup(a, v->ptr, v->len), err);
+	}
+	return BF_OK;
+}
+
+/* Leaves out a row that has the key of the row before it, which is cheap and common. */
+static int32_t
+without_repeats(const BfLane *key, uint16_t *list, int32_t n)
+{
+	int32_t kept = n > 0;
+
+	for (int32_t i = 1; i < n; i++)
+	{
+		list[kept] = list[i];
+		kept += key->data.ints[list[kept]] != key->data.ints[list[kept - 1]];
+	}
+	return kept;
+}
+
+BfStatus
+bf_join_table_add(BfJoinTable *t, const BfLane *const *lanes, const uint64_t *rows, int32_t n,
+				  const bool *odd, BfError *err)
+{
+	uint64_t mine[BF_VALIDITY_WORDS];
+	uint64_t keyed[BF_VALIDITY_WORDS];
+	uint16_t list[BF_BATCH_ROWS];
+	int32_t n_new = 0;
+
+	memcpy(mine, rows, (size_t) bf_lane_words(n) * sizeof *rows);
+	keep_pass(t, lanes, mine, n, keyed);
+	BF_EACH_ROW(keyed, n, list[n_new++] = (uint16_t) i);
+	if (t->keys_suffice && t->n_keys == 1 && lanes[0]->kind == BF_LANE_INT)
+		n_new = without_repeats(lanes[0], list, n_new);
+	if (t->n > ROWS_MAX)
+		BF_FAIL(err, BF_ERR_LIMIT, "a join has more than %u rows of one key", ROWS_MAX);
+	for (int32_t i = 0; i < t->n_columns; i++)
+	{
+		BF_TRY(add_values(t->arena, &t->columns[i], t->n, lanes[i], list, n_new, err));
+		BF_TRY(add_states(&t->columns[i], t->n, lanes[i], list, n_new, odd != NULL && odd[i], err));
+	}
+	t->n += (uint32_t) n_new;
+	return BF_OK;
+}
+
+size_t
+bf_join_table_bytes(const BfJoinTable *t)
+{
+	size_t bytes = t->slots != NULL ? 0 : (size_t) t->n * INDEX_BYTES_PER_ROW;
+
+	for (const BfJoinColumn *c = t->columns; c < t->columns + t->n_columns; c++)
+		bytes += c->values->len + c->states->len;
+	return t->n >= ROWS_MAX ? SIZE_MAX / 4 : bytes + bf_arena_bytes(t->arena);
+}
+
+/* The index ----------------------------------------------------------------------------------- */
+
+static BfStatus
+finish_column(BfJoinColumn *c, uint32_t n, BfError *err)
+{
+	int64_t *words = words_of(c);
+
+	BF_TRY(bfi_compute_grow(c->states, c->states->len > 0 ? n : 0, err));
+	if (c->kind != BF_LANE_INT)
+		return BF_OK;
+	c->low = c->high = words[0] = words[n - 1];
+	for (uint32_t row = 1; row < n; row++)
+	{
+		c->low = words[row] < c->low ? words[row] : c->low;
+		c->high = words[row] > c->high ? words[row] : c->high;
+	}
+	return BF_OK;
+}
+
+static inline uint32_t *
+slot_of(const BfJoinTable *t, uint64_t hash, const BfLane *const *keys, int64_t row)
+{
+	for (;; hash++)
+	{
+		uint32_t *slot = &t->slots[hash & (t->n_slots - 1)];
+
+		if (*slot == 0 || has_key(t, *slot, keys, row))
+			return slot;
+	}
+}
+
+static inline uint64_t
+distance_of(const BfJoinTable *t, int64_t key)
+{
+	return (uint64_t) key - (uint64_t) t->columns->low;
+}
+
+static BfStatus
+choose_index(BfJoinTable *t, BfError *err)
+{
+	const bool one_int = t->n_keys == 1 && t->columns->kind == BF_LANE_INT;
+	const uint64_t range = one_int ? distance_of(t, t->columns->high) : UINT64_MAX;
+
+	t->direct = range < (uint64_t) t->n * DIRECT_SLOTS_PER_ROW + DIRECT_SLOTS_MIN;
+	t->n_slots = t->direct ? range + 1 : 2;
+	while (!t->direct && t->n_slots < (uint64_t) t->n * 3 / 2)
+		t->n_slots *= 2;
+	BF_NEW(t->arena, t->slots, (int64_t) t->n_slots, err);
+	if (!t->direct && range < (uint64_t) t->n * PRESENT_BITS_PER_ROW + DIRECT_SLOTS_MIN * 32)
+		BF_NEW(t->arena, t->present, (int64_t) (range / WORD_ROWS + 1), err);
+	return BF_OK;
+}
+
+static BfStatus
+index_row(BfJoinTable *t, const BfLane *const *keys, uint32_t row, uint64_t hash, BfError *err)
+{
+	const uint64_t distance =
+		t->direct || t->present != NULL ? distance_of(t, words_of(t->columns)[row]) : 0;
+	uint32_t *slot = t->direct ? &t->slots[distance] : slot_of(t, hash, keys, row);
+
+	if (t->present != NULL)
+		t->present[distance / WORD_ROWS] |= UINT64_C(1) << distance % WORD_ROWS;
+	if (*slot != 0 && !t->keys_suffice)
+	{
+		if (t->next == NULL)
+			BF_NEW(t->arena, t->next, t->n, err);
+		t->next[row] = *slot;
+	}
+	*slot = row;
+	return BF_OK;
+}
+
+BfStatus
+bf_join_table_finish(BfJoinTable *t, BfError *err)
+{
+	BfLane lanes[BF_JOIN_KEYS_MAX];
+	const BfLane *keys[BF_JOIN_KEYS_MAX];
+
+	for (int32_t i = 0; i < t->n_columns; i++)
+		BF_TRY(finish_column(&t->columns[i], t->n, err));
+	for (int32_t k = 0; k < t->n_keys; k++)
+	{
+		lanes[k] = (BfLane){t->columns[k].kind, .data.raw = t->columns[k].values->data};
+		keys[k] = &lanes[k];
+	}
+	BF_TRY(choose_index(t, err));
+	for (uint32_t first = 1; first < t->n; first += WORD_ROWS)
+	{
+		const uint32_t n = t->n - first < WORD_ROWS ? t->n - first : WORD_ROWS;
+		uint64_t hashes[WORD_ROWS] = {0};
+
+		if (first % BF_BATCH_ROWS == 1)
+			BF_TRY(bf_check_cancel(bf_arena_host(t->arena), err));
+		for (uint32_t i = 0; !t->direct && i < n; i++)
+		{
+			hashes[i] = hash_of(t, keys, first + i);
+			__builtin_prefetch(&t->slots[hashes[i] & (t->n_slots - 1)]);
+		}
+		for (uint32_t i = 0; i < n; i++)
+			BF_TRY(index_row(t, keys, first + i, hashes[i], err));
+	}
+	return BF_OK;
+}
+
+/* Finding ------------------------------------------------------------------------------------- */
+
+static void
+find_directly(const BfJoinTable *t, const int64_t *keys, uint64_t *found, int32_t n,
+			  uint32_t *matches)
+{
+	const uint32_t *slots = t->slots;
+	const uint64_t n_slots = t->n_slots;
+	const uint64_t low = (uint64_t) t->columns->low;
+
+	for (int32_t w = 0; w < bf_lane_words(n); w++)
+	{
+		uint64_t hits = 0;
+
+		for (uint64_t left = found[w]; left != 0; left &= left - 1)
+		{
+			const int bit = __builtin_ctzll(left);
+			const uint64_t distance = (uint64_t) keys[w * WORD_ROWS + bit] - low;
+			const uint32_t match = distance < n_slots ? slots[distance] : 0;
+
+			matches[w * WORD_ROWS + bit] = match;
+			hits |= (uint64_t) (match != 0) << bit;
+		}
+		found[w] = hits;
+	}
+}
+
+static uint64_t
+present_of(const BfJoinTable *t, const int64_t *keys, uint64_t rows)
+{
+	const uint64_t range = distance_of(t, t->columns->high);
+	uint64_t present = 0;
+
+	for (; rows != 0; rows &= rows - 1)
+	{
+		const int bit = __builtin_ctzll(rows);
+		const uint64_t at = distance_of(t, keys[bit]);
+
+		if (at <= range)
+			present |= (t->present[at / WORD_ROWS] >> at % WORD_ROWS & 1) << bit;
+	}
+	return present;
+}
+
+/* A word of rows at a time, so that their slots are on the way from memory together. */
+static uint64_t
+find_by_hash(const BfJoinTable *t, const BfLane *const *keys, int64_t first, uint64_t rows,
+			 uint32_t *matches)
+{
+	uint64_t hashes[WORD_ROWS];
+	uint64_t hits = 0;
+
+	if (t->present != NULL)
+		rows = present_of(t, keys[0]->data.ints + first, rows);
+	for (uint64_t left = rows; left != 0; left &= left - 1)
+	{
+		const int bit = __builtin_ctzll(left);
+
+		hashes[bit] = hash_of(t, keys, first + bit);
+		__builtin_prefetch(&t->slots[hashes[bit] & (t->n_slots - 1)]);
+	}
+	for (uint64_t left = rows; left != 0; left &= left - 1)
+	{
+		const int bit = __builtin_ctzll(left);
+
+		matches[first + bit] = *slot_of(t, hashes[bit], keys, first + bit);
+		hits |= (uint64_t) (matches[first + bit] != 0) << bit;
+	}
+	return hits;
+}
+
+void
+bf_join_table_find(const BfJoinTable *t, const BfLane *const *keys, uint64_t *rows, int32_t n,
+				   uint32_t *matches, uint64_t *found)
+{
+	BF_ASSERT(t->slots != NULL);
+	memset(matches, 0, (size_t) n * sizeof *matches);
+	keep_pass(t, keys, rows, n, found);
+	if (t->direct)
+		find_directly(t, keys[0]->data.ints, found, n, matches);
+	for (int32_t w = 0; !t->direct && w < bf_lane_words(n); w++)
+		found[w] = find_by_hash(t, keys, (int64_t) w * WORD_ROWS, found[w], matches);
+}
+
+BfJoinCell
+bf_join_cell(const BfJoinColumn *c, uint32_t row, BfCell *out)
+{
+	const BfJoinCell state = row == 0				? BF_JOIN_NULL
+							 : row < c->states->len ? (BfJoinCell) c->states->data[row]
+													: BF_JOIN_VALUE;
+
+	*out = (BfCell){.is_null = state == BF_JOIN_NULL};
+	memcpy(&out->v, c->values->data + row * width_of(c), width_of(c));
+	return state;
+}

@@ -1,0 +1,221 @@
+/*
+ * exec/compute/probe.c: see probe.h.
+ */
+#include "exec/compute/probe.h"
+
+#include "exec/compute/internal.h"
+
+typedef struct Step
+{
+	BfJoin join;
+	uint32_t matches[BF_BATCH_ROWS];
+} Step;
+
+struct BfProbe
+{
+	const BfHost *host;
+	BfProgram *program; /* borrowed */
+	int32_t n_steps;
+	Step *steps;
+	/* Of the batch. */
+	int32_t n;
+	BfJoinedVisit visit;
+	void *arg;
+	bool trial;
+};
+
+typedef struct Rows
+{
+	uint64_t bits[BF_VALIDITY_WORDS];
+} Rows;
+
+static BfStatus join_from(BfProbe *p, int32_t at, Rows rows, BfError *err);
+
+BfStatus
+bf_probe_new(BfArena *a, BfProgram *p, const BfJoin *joins, int32_t n_joins, BfProbe **out,
+			 BfError *err)
+{
+	BfJoinedColumn *columns;
+	BfProbe *probe;
+	int32_t n_columns = 0;
+
+	BF_NEW(a, probe, 1, err);
+	*probe = (BfProbe){.host = bf_arena_host(a), .program = p, .n_steps = n_joins};
+	BF_NEW(a, probe->steps, n_joins, err);
+	for (int32_t j = 0; j < n_joins; j++)
+		n_columns += joins[j].table->n_columns;
+	BF_NEW(a, columns, n_columns, err);
+	bf_program_join(p, columns);
+	for (int32_t j = 0; j < n_joins; j++)
+	{
+		const BfJoinTable *t = joins[j].table;
+
+		probe->steps[j].join = joins[j];
+		for (int32_t i = t->n_keys; i < t->n_columns; i++)
+			*columns++ = (BfJoinedColumn){&t->columns[i], probe->steps[j].matches,
+										  joins[j].kind != BF_JOIN_INNER};
+	}
+	*out = probe;
+	return BF_OK;
+}
+
+/* Joined columns ------------------------------------------------------------------------------ */
+
+BfStatus
+bfi_compute_joined(BfiNode *node, const BfJoinedColumn *from, int32_t n, BfError *err)
+{
+	const BfJoinColumn *c = from->column;
+	const uint32_t *matches = from->matches;
+	const uint8_t *states = c->states->len > 0 ? c->states->data : NULL;
+	bool odd = false;
+
+	if (c->kind == BF_LANE_BYTES)
+	{
+		node->lane.data.raw = c->values->data;
+		node->lane.codes = matches;
+		node->lane.n_entries = (int32_t) (c->values->len / sizeof(BfView));
+		node->lane.epoch = c->epoch;
+	}
+	for (int32_t i = 0; c->kind != BF_LANE_BYTES && i < n; i++)
+		memcpy((int64_t *) node->room.data + i, c->values->data + (size_t) matches[i] * 8, 8);
+	node->lane.low = c->low;
+	node->lane.high = c->high;
+	if (states == NULL && !from->may_lack)
+		return BF_OK;
+	memset(node->room.valid, 0, sizeof node->room.valid);
+	BF_EACH_ROW(node->rows, n, {
+		const uint8_t state = states == NULL ? BF_JOIN_VALUE : states[matches[i]];
+
+		odd |= state == BF_JOIN_ODD;
+		node->room.valid[i / 64] |= (uint64_t) (matches[i] != 0 && state != BF_JOIN_NULL) << i % 64;
+	});
+	node->lane.valid = node->room.valid;
+	if (odd)
+		BF_FAIL(err, BF_ERR_VALUE, "a joined value does not fit its lane");
+	return BF_OK;
+}
+
+/* One join ------------------------------------------------------------------------------------ */
+
+static bool
+is_empty(const BfProbe *p, const Rows *rows)
+{
+	return bf_bits_next(rows->bits, p->n, 0) < 0;
+}
+
+static void
+subtract(const BfProbe *p, Rows *from, const Rows *less)
+{
+	for (int32_t w = 0; w < bf_lane_words(p->n); w++)
+		from->bits[w] &= ~less->bits[w];
+}
+
+static BfStatus
+go_on(BfProbe *p, int32_t at, Rows rows, BfError *err)
+{
+	BF_TRY(bf_program_narrow(p->program, p->steps[at].join.after, rows.bits, err));
+	return join_from(p, at + 1, rows, err);
+}
+
+/* Moves the open rows to their next match, and closes those that have none. */
+static BfStatus
+next_round(BfProbe *p, Step *s, Rows *open, BfError *err)
+{
+	const uint32_t *next = s->join.table->next;
+	Rows ended = {{0}};
+
+	BF_EACH_ROW(open->bits, p->n, {
+		s->matches[i] = next[s->matches[i]];
+		ended.bits[i / 64] |= (uint64_t) (s->matches[i] == 0) << i % 64;
+	});
+	subtract(p, open, &ended);
+	bf_program_again(p->program);
+	return bf_check_cancel(p->host, err);
+}
+
+static bool
+multiplies(const BfJoin *j)
+{
+	return j->table->next != NULL && (j->kind == BF_JOIN_INNER || j->kind == BF_JOIN_LEFT);
+}
+
+/* Takes the rows that have a match out of `unmatched`. A join that multiplies passes them on. */
+static BfStatus
+try_matches(BfProbe *p, int32_t at, Rows open, Rows *unmatched, BfError *err)
+{
+	Step *s = &p->steps[at];
+
+	while (!is_empty(p, &open))
+	{
+		Rows matched = open;
+
+		BF_TRY(bf_program_narrow(p->program, s->join.on, matched.bits, err));
+		subtract(p, unmatched, &matched);
+		if (s->join.table->next == NULL)
+			break;
+		if (multiplies(&s->join))
+			BF_TRY(go_on(p, at, matched, err));
+		else
+			subtract(p, &open, &matched);
+		BF_TRY(next_round(p, s, &open, err));
+	}
+	return BF_OK;
+}
+
+static BfStatus
+join_from(BfProbe *p, int32_t at, Rows rows, BfError *err)
+{
+	const BfLane *keys[BF_JOIN_KEYS_MAX];
+	Rows found, unmatched;
+	Step *s;
+
+	if (is_empty(p, &rows))
+		return BF_OK;
+	if (at == p->n_steps)
+		return p->visit(p->arg, rows.bits, p->n, p->trial, err);
+	s = &p->steps[at];
+	for (int32_t k = 0; k < s->join.table->n_keys; k++)
+		BF_TRY(bf_program_compute(p->program, s->join.keys[k], rows.bits, &keys[k], err));
+	found = rows;
+	bf_join_table_find(s->join.table, keys, rows.bits, p->n, s->matches, found.bits);
+	unmatched = rows;
+	BF_TRY(try_matches(p, at, found, &unmatched, err));
+	if (s->join.kind == BF_JOIN_INNER || s->join.kind == BF_JOIN_SEMI)
+	{
+		subtract(p, &rows, &unmatched);
+		return multiplies(&s->join) ? BF_OK : go_on(p, at, rows, err);
+	}
+	if (s->join.on != BF_EXPR_NONE)
+	{
+		BF_EACH_ROW(unmatched.bits, p->n, s->matches[i] = 0);
+		bf_program_again(p->program);
+	}
+	return go_on(p, at, s->join.kind == BF_JOIN_ANTI || multiplies(&s->join) ? unmatched : rows,
+				 err);
+}
+
+/* Rounds cannot be taken back, so a batch that has several is tried first. */
+BfStatus
+bf_probe_run(BfProbe *p, const uint64_t *rows, int32_t n, BfJoinedVisit visit, void *arg,
+			 BfError *err)
+{
+	Rows all = {{0}};
+	BfStatus status;
+
+	memcpy(all.bits, rows, (size_t) bf_lane_words(n) * sizeof *rows);
+	p->n = n;
+	p->visit = visit;
+	p->arg = arg;
+	p->trial = false;
+	for (int32_t j = 0; j < p->n_steps; j++)
+		p->trial |= multiplies(&p->steps[j].join);
+	status = join_from(p, 0, all, err);
+	if (status != BF_OK || !p->trial)
+		return status;
+	p->trial = false;
+	bf_program_again(p->program);
+	status = join_from(p, 0, all, err);
+	if (status == BF_ERR_VALUE)
+		BF_FAIL(err, BF_ERR_LIMIT, "the results of a function over joined rows are too large");
+	return status;
+}

@@ -1,0 +1,48 @@
+/*
+ * exec/compute/probe.h: takes the rows of a batch through a series of hash joins.
+ *
+ * Rows stay where they are. A join only narrows their set and notes each row's match, and the
+ * program fetches a joined column when an expression asks for it (BF_OP_JOINED). Where a row has
+ * several matches the batch goes on once for each, in rounds.
+ */
+#ifndef BF_EXEC_COMPUTE_PROBE_H
+#define BF_EXEC_COMPUTE_PROBE_H
+
+#include "exec/compute/expr.h"
+#include "exec/compute/join_table.h"
+
+typedef enum BfJoinKind
+{
+	BF_JOIN_INNER,
+	BF_JOIN_LEFT,
+	BF_JOIN_SEMI,
+	BF_JOIN_ANTI
+} BfJoinKind;
+
+/* Numbers are those of expressions. The program's joined columns are the columns behind the keys,
+ * of one table after another. */
+typedef struct BfJoin
+{
+	BfJoinKind kind;
+	const BfJoinTable *table; /* borrowed */
+	int32_t keys[BF_JOIN_KEYS_MAX];
+	int32_t on;	   /* what a match must fulfil besides; may be BF_EXPR_NONE */
+	int32_t after; /* a condition on the join's result; likewise */
+} BfJoin;
+
+/* Takes joined rows. With `trial` it only finds out whether it could. BF_ERR_VALUE: it cannot, and
+ * has taken none. */
+typedef BfStatus (*BfJoinedVisit)(void *arg, const uint64_t *rows, int32_t n, bool trial,
+								  BfError *err);
+
+typedef struct BfProbe BfProbe;
+
+/* One for each thread. There may be no joins. */
+extern BfStatus bf_probe_new(BfArena *a, BfProgram *p, const BfJoin *joins, int32_t n_joins,
+							 BfProbe **out, BfError *err) BF_MUST_CHECK;
+/* For those of the n rows of the program's batch whose bits are set. BF_ERR_VALUE (expr.h): `visit`
+ * has taken nothing. */
+extern BfStatus bf_probe_run(BfProbe *p, const uint64_t *rows, int32_t n, BfJoinedVisit visit,
+							 void *arg, BfError *err) BF_MUST_CHECK;
+
+#endif

@@ -1,0 +1,258 @@
+/*
+ * pg/join/choose.c: see choose.h.
+ *
+ * A join relation keeps its pipeline in fdw_private. No other wrapper uses that of a relation which
+ * has one of our tables.
+ */
+#include "pg/join/choose.h"
+
+#include <math.h>
+
+#include "access/transam.h"
+#include "catalog/pg_type.h"
+#include "miscadmin.h"
+#include "nodes/nodeFuncs.h"
+#include "optimizer/clauses.h"
+#include "optimizer/cost.h"
+#include "optimizer/optimizer.h"
+#include "optimizer/paths.h"
+#include "optimizer/restrictinfo.h"
+
+#include "pg/compute/form.h"
+#include "pg/scan/planner/plan.h"
+#include "pg/server/settings.h"
+#include "pg/server/version.h"
+
+/* Of a probe, in terms of cpu_operator_cost, where the table fits the CPU's cache and where not. */
+#define NEAR_PROBE_FACTOR 0.3
+#define FAR_PROBE_FACTOR 0.8
+#define NEAR_ROWS_MAX 100000.0
+/* Of a row of the build side, in terms of cpu_tuple_cost. */
+#define BUILD_FACTOR 1.0
+#define BUILD_FROM_ROWS_FACTOR 3.0
+#define START_COST 20.0
+#define COLUMN_BYTES 8
+#define INDEX_BYTES 16
+
+static set_join_pathlist_hook_type next_hook;
+
+/* Clauses ------------------------------------------------------------------------------------- */
+
+static bool
+needs_executor(Node *node, void *context)
+{
+	if (node == NULL)
+		return false;
+	if (IsA(node, SubPlan) || IsA(node, AlternativeSubPlan) || IsA(node, PlaceHolderVar) ||
+		(IsA(node, Var) && ((Var *) node)->varattno <= 0))
+		return true;
+	return expression_tree_walker(node, needs_executor, context);
+}
+
+static bool
+are_plain(const List *restrictions)
+{
+	ListCell *lc;
+
+	foreach (lc, restrictions)
+		if (lfirst_node(RestrictInfo, lc)->pseudoconstant ||
+			needs_executor((Node *) lfirst_node(RestrictInfo, lc)->clause, NULL))
+			return false;
+	return true;
+}
+
+static Oid
+key_type(const Expr *e, Oid collation)
+{
+	const BifangForm form = bifang_form(exprType((const Node *) e), -1);
+
+	if (form.kind == BF_LANE_FLOAT || !bifang_form_equates(&form, collation))
+		return InvalidOid;
+	return form.type == INT2OID || form.type == INT4OID ? INT8OID : form.type;
+}
+
+/* Takes a clause as a key if its sides are equal exactly when their lanes are. */
+static bool
+take_key(BifangJoinStep *step, const RestrictInfo *r, Relids outer)
+{
+	const OpExpr *e = (const OpExpr *) r->clause;
+	const bool outer_is_left = bms_is_subset(r->left_relids, outer);
+	Oid type;
+
+	if (!r->can_join || !OidIsValid(r->hashjoinoperator) || e->opno >= FirstGenbkiObjectId ||
+		list_length(step->outer_keys) == BF_JOIN_KEYS_MAX ||
+		!bms_is_subset(outer_is_left ? r->left_relids : r->right_relids, outer) ||
+		!bms_is_subset(outer_is_left ? r->right_relids : r->left_relids, step->inner->relids))
+		return false;
+	type = key_type(linitial(e->args), e->inputcollid);
+	if (!OidIsValid(type) || type != key_type(lsecond(e->args), e->inputcollid))
+		return false;
+	step->outer_keys = lappend(step->outer_keys, list_nth(e->args, !outer_is_left));
+	step->inner_keys = lappend(step->inner_keys, list_nth(e->args, outer_is_left));
+	return true;
+}
+
+static bool
+take_clauses(BifangJoinStep *step, const List *restrictions, const RelOptInfo *join, Relids outer)
+{
+	const bool is_outer = step->kind == BF_JOIN_LEFT || step->kind == BF_JOIN_ANTI;
+	ListCell *lc;
+
+	foreach (lc, restrictions)
+	{
+		const RestrictInfo *r = lfirst(lc);
+
+		if (is_outer && RINFO_IS_PUSHED_DOWN(r, join->relids))
+			step->after = lappend(step->after, r->clause);
+		else if (!take_key(step, r, outer))
+			step->on = lappend(step->on, r->clause);
+	}
+	return step->outer_keys != NIL;
+}
+
+/* Pipelines ----------------------------------------------------------------------------------- */
+
+static bool
+has_one_of_ours(PlannerInfo *root, Relids relids)
+{
+	for (int i = bms_next_member(relids, -1); i >= 0; i = bms_next_member(relids, i))
+		if (i < root->simple_rel_array_size && root->simple_rel_array[i] != NULL &&
+			bifang_plan_is_ours(root->simple_rel_array[i]))
+			return true;
+	return false;
+}
+
+const BifangPipelinePath *
+bifang_join_pipeline(PlannerInfo *root, const RelOptInfo *rel)
+{
+	return rel->reloptkind == RELOPT_JOINREL && has_one_of_ours(root, rel->relids)
+			   ? rel->fdw_private
+			   : NULL;
+}
+
+static const BifangPipelinePath *
+pipeline_of(PlannerInfo *root, RelOptInfo *rel)
+{
+	BifangPipelinePath *p;
+
+	if (rel->reloptkind != RELOPT_BASEREL)
+		return bifang_join_pipeline(root, rel);
+	if (root->simple_rte_array[rel->relid]->inh || !bifang_plan_is_ours(rel) || IS_DUMMY_REL(rel) ||
+		!are_plain(rel->baserestrictinfo) || needs_executor((Node *) rel->reltarget->exprs, NULL))
+		return NULL;
+	p = palloc0(sizeof *p);
+	p->scan = bifang_plan_batch_scan(root, rel);
+	p->rows = rel->rows;
+	p->stream = p->scan->total_cost;
+	return p;
+}
+
+/* A Gather would put the query into parallel mode, in which scans start no threads. */
+static Path *
+serial_path(const RelOptInfo *rel)
+{
+	ListCell *lc;
+
+	foreach (lc, rel->pathlist)
+	{
+		Path *p = lfirst(lc);
+
+		if (p->param_info == NULL && !IsA(p, GatherPath) && !IsA(p, GatherMergePath))
+			return p;
+	}
+	return rel->cheapest_total_path;
+}
+
+/* Chooses the source of the build side, and returns what one filling of the table costs. */
+static Cost
+choose_source(PlannerInfo *root, BifangJoinStep *step)
+{
+	const BifangPipelinePath *pipeline = pipeline_of(root, step->inner);
+	const Cost per_factor = step->inner->rows * cpu_tuple_cost;
+	Cost of_rows;
+
+	step->path = serial_path(step->inner);
+	of_rows = step->path->total_cost + per_factor * BUILD_FROM_ROWS_FACTOR;
+	if (pipeline == NULL ||
+		pipeline->build + pipeline->stream + per_factor * BUILD_FACTOR > of_rows)
+		return of_rows;
+	step->pipeline = pipeline;
+	return pipeline->build + pipeline->stream + per_factor * BUILD_FACTOR;
+}
+
+static double
+passes_of(const RelOptInfo *inner)
+{
+	const double row_bytes = inner->reltarget->width + INDEX_BYTES +
+							 list_length(inner->reltarget->exprs) * COLUMN_BYTES / 2.0;
+
+	return ceil(inner->rows * row_bytes / (double) get_hash_memory_limit());
+}
+
+static BifangPipelinePath
+extended(PlannerInfo *root, const BifangPipelinePath *outer, BifangJoinStep *step, double rows)
+{
+	const double passes = passes_of(step->inner);
+	const double factor = step->inner->rows > NEAR_ROWS_MAX ? FAR_PROBE_FACTOR : NEAR_PROBE_FACTOR;
+	const int terms = list_length(step->on) + list_length(step->after);
+	const Cost fill = choose_source(root, step);
+	BifangPipelinePath p = *outer;
+
+	p.rows = rows;
+	p.build = outer->build * passes + START_COST + fill * (passes > 1 ? passes + 1 : 1);
+	p.stream =
+		(outer->stream + outer->rows * list_length(step->outer_keys) * factor * cpu_operator_cost) *
+			passes +
+		rows * (terms + (rows > outer->rows)) * NEAR_PROBE_FACTOR * cpu_operator_cost;
+	return p;
+}
+
+static bool
+is_wanted(PlannerInfo *root, const RelOptInfo *join, const RelOptInfo *outer,
+		  const RelOptInfo *inner)
+{
+	const Query *q = root->parse;
+
+	return bifang_vector_joins && bifang_vector_aggregates && enable_hashjoin &&
+		   (q->hasAggs || q->groupClause != NIL || q->distinctClause != NIL) &&
+		   join->reloptkind == RELOPT_JOINREL && outer->lateral_relids == NULL &&
+		   inner->lateral_relids == NULL;
+}
+
+static void
+consider_join(PlannerInfo *root, RelOptInfo *join, RelOptInfo *outer, RelOptInfo *inner,
+			  JoinType type, JoinPathExtraData *extra)
+{
+	BifangJoinStep step = {.inner = inner};
+	const BifangPipelinePath *before;
+	const BifangPipelinePath *best;
+	BifangPipelinePath p;
+
+	if (next_hook != NULL)
+		next_hook(root, join, outer, inner, type, extra);
+	switch (type)
+	{
+		case JOIN_INNER: step.kind = BF_JOIN_INNER; break;
+		case JOIN_LEFT: step.kind = BF_JOIN_LEFT; break;
+		case JOIN_SEMI: step.kind = BF_JOIN_SEMI; break;
+		case JOIN_ANTI: step.kind = BF_JOIN_ANTI; break;
+		default: return;
+	}
+	before = is_wanted(root, join, outer, inner) ? pipeline_of(root, outer) : NULL;
+	if (before == NULL || !are_plain(extra->restrictlist) ||
+		!take_clauses(&step, extra->restrictlist, join, outer->relids))
+		return;
+	p = extended(root, before, &step, join->rows);
+	best = join->fdw_private;
+	if (best != NULL && best->build + best->stream <= p.build + p.stream)
+		return;
+	p.joins = lappend(list_copy(before->joins), memcpy(palloc(sizeof step), &step, sizeof step));
+	join->fdw_private = memcpy(palloc(sizeof p), &p, sizeof p);
+}
+
+void
+bifang_join_init(void)
+{
+	next_hook = set_join_pathlist_hook;
+	set_join_pathlist_hook = consider_join;
+}

@@ -1,0 +1,44 @@
+/*
+ * pg/join/choose.h: finds the cheapest pipeline for each join relation.
+ *
+ * A pipeline is the scan of one of our tables, whose batches go through a series of hash joins. The
+ * build side of each is another pipeline, or any plan. The planner enumerates the legal join orders
+ * and their clauses; a hook notes the best pipeline beside its paths. Only a vector aggregate runs
+ * pipelines, so they are no paths themselves.
+ */
+#ifndef BIFANG_PG_JOIN_CHOOSE_H
+#define BIFANG_PG_JOIN_CHOOSE_H
+
+#include "postgres.h"
+
+#include "nodes/pathnodes.h"
+
+#include "exec/compute/probe.h"
+
+typedef struct BifangPipelinePath
+{
+	Path *scan;
+	List *joins; /* BifangJoinStep * */
+	double rows;
+	Cost build;	 /* of the tables */
+	Cost stream; /* of the batches, which threads can share */
+} BifangPipelinePath;
+
+typedef struct BifangJoinStep
+{
+	BfJoinKind kind;
+	RelOptInfo *inner;
+	const BifangPipelinePath *pipeline; /* of the inner side; NULL: `path` is */
+	Path *path;
+	List *outer_keys; /* Expr *, as all that follow */
+	List *inner_keys;
+	List *on;
+	List *after;
+} BifangJoinStep;
+
+/* Once, when the library is loaded. */
+extern void bifang_join_init(void);
+/* NULL: it is no join relation, or has none. */
+extern const BifangPipelinePath *bifang_join_pipeline(PlannerInfo *root, const RelOptInfo *rel);
+
+#endif

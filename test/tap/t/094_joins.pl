@@ -1,0 +1,132 @@
+# Random aggregates over joins, and over many groups, give what heap twins give: with NULL and repeated keys, values that fit no
+# lane, rows in every tier, threads, and too little memory. SEED and QUERIES make other runs.
+use strict;
+use warnings;
+use PostgreSQL::Test::Utils;
+use Test::More;
+use Lake;
+
+my $seed = $ENV{SEED} // 1;
+my $n_queries = $ENV{QUERIES} // 60;
+my $node = new_lake('joins', fsync => 'off', log_statement => 'none', jit => 'off',
+	'bifang.thread_rows_min' => 2000);
+
+sub sql { my ($sql) = @_; return $node->safe_psql('postgres', $sql); }
+sub pick { my @choices = @_; return $choices[ rand @choices ]; }
+
+sql(<<'SQL');
+SET client_min_messages = warning;
+CREATE SCHEMA h; CREATE SCHEMA l;
+CREATE TABLE h.fact AS SELECT g AS id, nullif(g * 7 % 53, 0) AS k, nullif(g * 31 % 20011, 5)::bigint * 1000003 AS wide,
+	'n' || nullif(g % 211, 3) AS name, (g % 1000 / 4.0)::numeric(12,2) AS price, date '2026-01-01' + g % 40 AS day,
+	CASE WHEN g = 17000 THEN 9e18::bigint ELSE g % 97 END AS big FROM generate_series(1, 30000) g;
+CREATE TABLE h.small AS SELECT nullif(g, 7)::smallint AS k, 'n' || g * 2 AS name, nullif('label ' || g % 6, 'label 0') AS label,
+	nullif(g % 9, 0)::numeric(6,1) AS weight FROM generate_series(1, 45) g;
+CREATE TABLE h.twice AS SELECT g % 40 AS k, 'n' || g % 70 AS name, 'label ' || g % 4 AS label, (g % 5)::numeric(6,1) AS weight
+	FROM generate_series(1, 100) g;
+CREATE TABLE h.large AS SELECT g % 15000 * 1000003::bigint AS wide, g % 53 AS k, 'n' || g % 300 AS name, 'label ' || g % 11 AS label,
+	(g % 13)::numeric(6,1) AS weight FROM generate_series(1, 18000) g;
+SELECT FROM unnest('{fact,small,twice,large}'::text[]) t, bifang.copy_table('lake', 'l.' || t, ('h.' || t)::regclass);
+SELECT FROM bifang.flush('l.fact'), bifang.flush('l.large') f;
+INSERT INTO l.fact SELECT * FROM h.fact WHERE id % 10 = 1; INSERT INTO h.fact SELECT * FROM h.fact WHERE id % 10 = 1;
+DELETE FROM l.fact WHERE id % 17 = 1; DELETE FROM h.fact WHERE id % 17 = 1;
+CREATE TABLE odd AS SELECT k, name, label, (CASE k WHEN 9 THEN 'NaN' ELSE weight END)::numeric(6,1) AS weight FROM h.small;
+CREATE TABLE guarded AS TABLE h.twice;
+ALTER TABLE guarded ENABLE ROW LEVEL SECURITY; CREATE POLICY odd_ones ON guarded USING (k % 2 = 1);
+CREATE ROLE analyst; GRANT USAGE ON SCHEMA h, l TO analyst; GRANT SELECT ON ALL TABLES IN SCHEMA h, l, public TO analyst;
+ANALYZE;
+CREATE FUNCTION answer(schema text, query text) RETURNS text LANGUAGE plpgsql SET search_path = public AS $$
+DECLARE
+	result text;
+BEGIN
+	PERFORM set_config('search_path', schema || ', public', true);
+	EXECUTE format('WITH q AS MATERIALIZED (%s) SELECT md5(string_agg(q::text, '','' ORDER BY q::text)) FROM q', query) INTO result;
+	RETURN result;
+EXCEPTION WHEN data_exception THEN
+	RETURN SQLERRM;
+END $$;
+CREATE FUNCTION plan(query text) RETURNS SETOF text LANGUAGE plpgsql SET search_path = l, public AS $$
+BEGIN
+	RETURN QUERY EXECUTE 'EXPLAIN (ANALYZE, VERBOSE, TIMING off) ' || query;
+EXCEPTION WHEN data_exception THEN
+END $$;
+SQL
+
+sub join_condition
+{
+	my ($table, $alias, $outer) = @_;
+	my $keys = $table eq 'large' ? pick("$alias.wide = f.wide", "$alias.wide = f.wide AND $alias.k = f.k")
+	  : pick("$alias.k = $outer.k", "$alias.name = $outer.name", "$alias.k = $outer.k + 1", "$alias.k = f.k AND $alias.name = f.name");
+
+	# The planner expects few rows of this, so the table proves too large only when it is filled.
+	$keys .= " AND $alias.k + 0 = $alias.k" if $table eq 'large';
+	return $keys . pick(q{}, q{}, " AND $alias.weight < f.price", " AND $alias.label <> 'label 2'", " AND f.id % 3 <> $alias.k % 2");
+}
+
+# Returns FROM with WHERE, and the aliases whose columns can be used.
+sub random_from
+{
+	my ($from, @where, @aliases) = ('fact f');
+
+	for my $alias (('a', 'b', 'c')[ 0 .. rand 3 ])
+	{
+		my $table = pick(qw(small small twice large large odd guarded));
+		my $kind = pick('JOIN', 'JOIN', 'LEFT JOIN', 'EXISTS', 'NOT EXISTS');
+		my $on = join_condition($table, $alias, pick('f', @aliases));
+
+		if ($kind =~ /EXISTS/x) { push @where, "$kind (SELECT FROM $table $alias WHERE $on)"; next; }
+		$from .= " $kind $table $alias ON $on";
+		push @aliases, $alias;
+		push @where, pick("$alias.label IS NULL", "coalesce($alias.weight, 1) > 1") if rand() < 0.2;
+	}
+	push @where, pick('f.price > 20', q{f.name LIKE 'n1%'}, 'f.big * 1.5 > 3', 'f.id > (SELECT max(k) FROM small)') if rand() < 0.5;
+	return ($from . (@where ? ' WHERE ' . join ' AND ', @where : q{}), @aliases);
+}
+
+sub random_query
+{
+	my ($from, @aliases) = rand() < 0.25 ? ('fact f') : random_from();
+	my @keys = grep { rand() < 0.25 } 'f.day', 'f.wide', 'f.id % 9000', map { ("$_.label", "upper($_.name)") } @aliases;
+	my @folds = map { pick('count(*)', 'sum(f.price)', 'avg(f.k)', 'max(f.day)', 'sum(f.big)', 'count(DISTINCT f.wide)', 'count(f.name)',
+		'sum(f.big * 2.0)', 'min(f.k) FILTER (WHERE f.price > 100)', map { ("sum($_.weight * f.price)", "count($_.label)") } @aliases) } 0 .. rand 3;
+	my $query = 'SELECT ' . join(', ', @folds, @keys) . " FROM $from";
+
+	return $query if !@keys;
+	$query .= ' GROUP BY ' . join(', ', @keys) . pick(q{}, q{}, ' HAVING count(*) > 1', ' HAVING sum(f.price) > 200.5 AND avg(f.k) < 30');
+	return pick($query, "$query ORDER BY " . join(', ', map { $_ . pick(q{}, ' DESC', ' NULLS FIRST') } 1 .. @folds + @keys) . ' LIMIT 7 OFFSET 2',
+		"$query ORDER BY 1 DESC FETCH FIRST 3 ROWS WITH TIES");
+}
+
+srand $seed;
+my @queries = (
+	(map { random_query() } 1 .. $n_queries),
+	'SELECT g, (SELECT sum(price) FROM fact JOIN twice a USING (k) WHERE a.weight = g) FROM generate_series(1, 3) g',
+	'SELECT g, (SELECT count(DISTINCT wide) FROM fact WHERE k + 0 > g) FROM generate_series(1, 2) g',
+	'SELECT count(*) FROM (SELECT wide, count(*) FROM fact GROUP BY 1 ORDER BY 2 LIMIT 50) q',
+	'SELECT sum(big * a.k) FROM fact JOIN small a USING (k)',
+	'SELECT sum(price / (a.k - 3)) FROM fact JOIN small a USING (k) WHERE a.k <> 3',
+	'SELECT count(*) FROM fact JOIN small a USING (k) WHERE a.k > 1000',
+	'SELECT a.label, sum(price) FROM fact JOIN small a USING (k) GROUP BY ROLLUP (1)',
+	'SELECT DISTINCT a.label, day FROM fact JOIN (SELECT k, max(label) label FROM twice GROUP BY k) a USING (k)');
+my $script = "SET ROLE analyst;\n";
+for my $i (0 .. $#queries)
+{
+	$script .= sprintf "SET work_mem = '%s'; SET enable_nestloop = off;\n", $i % 2 ? '64kB' : '16MB';
+	$script .= "SELECT 'plan ' || plan(\$q\$$queries[$i]\$q\$);\n";
+	$script .= "SELECT 'differs: ' || \$q\$$queries[$i]\$q\$ WHERE answer('l', \$q\$$queries[$i]\$q\$) IS DISTINCT FROM answer('h', \$q\$$queries[$i]\$q\$);\n";
+}
+my $output = sql($script);
+is(join("\n", $output =~ /^differs:.*/gmx), q{}, "seed $seed: all queries give the twins' answers");
+for my $seen ('Vector Joins: \w+ inner', 'Vector Joins: .* left', 'Vector Joins: .* semi', 'Vector Joins: .* anti', 'Vector Joins: .* subplan',
+	'in each of \d+ passes', 'Vector Joins.*\n.*on threads', 'Vector Joins.*\n.*one by one', 'Groups Pruned', 'Groups Spilled')
+{
+	ok(scalar($output =~ qr/$seen/), "some plan shows $seen");    ## no critic (RequireExtendedFormatting)
+}
+
+my $star = 'SELECT a.label, sum(price) FROM fact JOIN small a USING (k) GROUP BY 1';
+unlike(sql("SET bifang.vector_joins = off; SELECT plan('$star')"), qr/Vector\ Joins/x, 'the joins can be switched off');
+like(sql("SELECT plan('$star HAVING string_agg(a.name, a.label) > a.label')"), qr/Not\ Aggregated\ on\ Vectors:\ string_agg/x, 'EXPLAIN says why not');
+like((outcome($node, q{SET statement_timeout = '300ms'; SELECT count(*) FROM l.fact f JOIN l.fact a USING (day) JOIN l.fact b USING (day)}))[2],
+	qr/statement\ timeout/x, 'a join of very many matches is cancelled');
+$node->stop;
+done_testing();
