@@ -78,6 +78,20 @@ SELECT p, split_part(failure(format('SELECT ids(%L)', p)), ' DETAIL', 1)
 FROM unnest('{delta, delta/orders, delta/orders/d=1, delta/*/*/*.parquet, delta/orders/d=1/part-0.parquet, hudi, ice, ice/data}'::text[]) p;
 SELECT failure($$SELECT ids('delta')$$), ids('delta', $$, raw_files 'true'$$);
 SELECT left(failure($$SELECT imported('delta/orders')$$), 40), left(failure($$SELECT imported('ice')$$), 31);
+CALL shell('cd read_folders && ln -s delta/orders/d=1 dlink && mkdir flink && ln -s ../delta/orders/d=1/part-0.parquet flink/');
+SELECT left(failure($$SELECT ids('dlink')$$), 36), left(failure($$SELECT ids('flink')$$), 36);
+
+-- Hive's staging directories are hidden, and codes keep their leading zeros.
+CALL put('codes/zip=01234/month=01/a.parquet', 'SELECT 1 AS id');
+CALL put('codes/_tmp.zip=1/month=01/a.parquet', 'SELECT 91 AS id');
+SELECT ids('codes'), * FROM imported('codes');
+
+-- Columns get a type that holds the values of all files.
+CALL put('wide/1.parquet', $$SELECT 1.5::numeric(2,1) a, 1::int8 b, 100 c, 1.5::numeric(2,1) d, date '2024-02-29' e, 0.5::float4 f, 1 g$$);
+CALL put('wide/2.parquet', $$SELECT 1.125::numeric(4,3) a, 0.5::float8 b, 0.5::numeric(1,1) c, 0.25::float8 d, timestamp '2024-02-29 12:00' e, 16777217 f, 2::int8 g$$);
+CALL def('', 'wide');
+SELECT columns('t');
+TABLE t;
 
 -- A file that lacks a column.
 CALL put('days/1.parquet', 'SELECT 1 AS id');

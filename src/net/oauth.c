@@ -88,7 +88,9 @@ request(const BfNetHost *net, BfArena *a, const BfOauthClient *client, BfOauthTo
 	BF_TRY(bf_http_call(&call, a, err));
 	answer = call.response;
 	if (answer.status >= 400 && answer.status <= 403)
-		BF_FAIL(err, BF_ERR_AUTH, "the token endpoint refuses the client with status %d",
+		BF_FAIL(err, BF_ERR_AUTH,
+				"the token endpoint refuses the client with status %d; check the options "
+				"\"broker_user\", \"broker_password\" and \"oauth_scope\"",
 				answer.status);
 	if (answer.status != 200)
 		return bf_net_unreachable(err, "the token endpoint answers with status %d", answer.status);

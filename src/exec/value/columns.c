@@ -5,57 +5,8 @@
  */
 #include "exec/value/internal.h"
 
-#define COLUMNS_MAX 2000
 #define PRECISION_MAX 38
-
-static const BfField numeric = {.type = {.kind = BF_KIND_STRING}, .doc = BF_VALUE_NUMERIC};
-
-BfField
-bfi_columns_leaf(BfKind kind)
-{
-	if (kind == BF_KIND_DECIMAL)
-		return numeric;
-	return (BfField){.type = {.kind = kind, .length = kind == BF_KIND_UUID ? 16 : 0}};
-}
-
-static bool
-has_name(const BfSchema *s, const char *name)
-{
-	for (const BfField *f = s->fields; f < s->fields + s->n_fields; f++)
-		for (int32_t i = -1; i < f->n_aliases; i++)
-			if (strcmp(i < 0 ? f->name : f->aliases[i], name) == 0)
-				return true;
-	return false;
-}
-
-BfStatus
-bfi_columns_add(BfValueColumns *c, BfField f, const char *name, BfValueMember options, BfError *err)
-{
-	BfSchema *s = &c->schema;
-
-	if (has_name(s, name))
-		return BF_OK;
-	if (s->n_fields == COLUMNS_MAX)
-		BF_FAIL(err, BF_ERR_LIMIT, "the schemas have more than %d members", COLUMNS_MAX);
-	f.name = name;
-	c->options[s->n_fields] = options;
-	s->fields[s->n_fields++] = f;
-	return BF_OK;
-}
-
-BfStatus
-bfi_columns_list(BfArena *a, BfField *f, BfError *err)
-{
-	BfField *element;
-
-	if (f->type.kind == BF_KIND_JSON)
-		return BF_OK;
-	BF_NEW(a, element, 1, err);
-	*element = *f;
-	element->name = "element";
-	*f = (BfField){.type = BF_TYPE(LIST), .children = element, .n_children = 1};
-	return BF_OK;
-}
+#define VARIABLE_DECIMAL "io.debezium.data.VariableScaleDecimal"
 
 /* ---- Avro ---- */
 
@@ -85,8 +36,9 @@ avro_leaf(const BfAvroSchema *s)
 	if (strcmp(logical, "decimal") == 0 && s->precision <= PRECISION_MAX)
 		return (BfField){.type = {BF_KIND_DECIMAL, s->precision, s->scale, 0}};
 	if (strcmp(logical, "decimal") == 0 || connect == BF_KIND_DECIMAL ||
-		(s->name != NULL && strcmp(s->name, "io.debezium.data.VariableScaleDecimal") == 0))
-		return numeric;
+		(s->name != NULL && strcmp(s->name, VARIABLE_DECIMAL) == 0) ||
+		(s->connect_name != NULL && strcmp(s->connect_name, VARIABLE_DECIMAL) == 0))
+		return bfi_columns_leaf(BF_KIND_DECIMAL);
 	if (strcmp(logical, "uuid") == 0 ||
 		(s->connect_name != NULL && strcmp(s->connect_name, "io.debezium.data.Uuid") == 0))
 		return bfi_columns_leaf(BF_KIND_UUID);
@@ -158,14 +110,14 @@ proto_leaf(const BfiProtoMember *m)
 	const BfiProtoType *type = m->kind == BFI_PROTO_MESSAGE ? m->type : NULL;
 
 	if (m->kind == BFI_PROTO_UINT64 || m->kind == BFI_PROTO_FIXED64)
-		return numeric;
+		return bfi_columns_leaf(BF_KIND_DECIMAL);
 	switch (type != NULL ? type->form : BFI_FORM_OBJECT)
 	{
 		case BFI_FORM_TIMESTAMP: return bfi_columns_leaf(BF_KIND_TIMESTAMPTZ);
 		case BFI_FORM_DURATION: return bfi_columns_leaf(BF_KIND_STRING);
 		case BFI_FORM_DATE: return bfi_columns_leaf(BF_KIND_DATE);
 		case BFI_FORM_TIME: return bfi_columns_leaf(BF_KIND_TIME);
-		case BFI_FORM_DECIMAL: return numeric;
+		case BFI_FORM_DECIMAL: return bfi_columns_leaf(BF_KIND_DECIMAL);
 		case BFI_FORM_BARE:
 			if (type->n_members == 1 && !type->members->repeated)
 				return proto_leaf(type->members);
@@ -211,8 +163,8 @@ bf_value_columns(BfArena *a, const BfValueSource *source, BfValueColumns *out, B
 	*out = (BfValueColumns){0};
 	if (source->schemas == NULL && source->registry == NULL)
 		return BF_OK;
-	BF_NEW(a, out->schema.fields, COLUMNS_MAX, err);
-	BF_NEW(a, out->options, COLUMNS_MAX, err);
+	BF_NEW(a, out->schema.fields, BFI_COLUMNS_MAX, err);
+	BF_NEW(a, out->options, BFI_COLUMNS_MAX, err);
 	BF_TRY(bfi_source_init(a, source, &s, err));
 	for (int32_t i = 0; i < s.n_writers; i++)
 		BF_TRY(add_schema(a, s.writers[i].schema, out, err));

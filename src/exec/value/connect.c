@@ -37,6 +37,10 @@ static const struct
 	{DEBEZIUM "IsoDate", BF_KIND_DATE, BF_UNIT_NONE},
 	{DEBEZIUM "IsoTime", BF_KIND_TIME, BF_UNIT_NONE},
 	{DEBEZIUM "IsoTimestamp", BF_KIND_TIMESTAMP, BF_UNIT_NONE},
+	{DEBEZIUM "MicroDuration", BF_KIND_INTERVAL, BF_UNIT_US},
+	{DEBEZIUM "NanoDuration", BF_KIND_INTERVAL, BF_UNIT_NS},
+	{DEBEZIUM "Year", BF_KIND_INT32, BF_UNIT_NONE},
+	{"io.debezium.data.Json", BF_KIND_JSON, BF_UNIT_NONE},
 };
 
 static bool
@@ -200,6 +204,13 @@ bfi_connect_open(BfiDocument *d, const BfJsonNode *node, const BfJsonNode **payl
 	return BF_OK;
 }
 
+bool
+bfi_connect_is_row_text(const BfJsonNode *n)
+{
+	return n->kind == BF_JSON_STRING && n->text.len > 3 && n->text.ptr[1] == '{' &&
+		   n->text.ptr[n->text.len - 2] == '}';
+}
+
 const BfJsonNode *
 bfi_connect_changed_row(const BfJsonNode *event)
 {
@@ -211,5 +222,6 @@ bfi_connect_changed_row(const BfJsonNode *event)
 	row = member(event, "after");
 	if (row == NULL || row->kind == BF_JSON_NULL)
 		row = member(event, "before");
-	return row != NULL && row->kind == BF_JSON_OBJECT ? row : NULL;
+	return row != NULL && (row->kind == BF_JSON_OBJECT || bfi_connect_is_row_text(row)) ? row
+																						: NULL;
 }

@@ -57,26 +57,83 @@ bytes_of(const BfValueDecoder *d, const BfValueSource *source)
 
 /* The reason does not quote the value: the role may not have the right to all columns. */
 static BfStatus
-note_reason(BfValueDecoder *d, int32_t row, const BfError *why, bool skipped, BfError *err)
+note_reason(BfValueDecoder *d, int32_t row, const BfError *why, BfError *err)
 {
 	BfVector *reasons = &d->vectors[d->spec->reason_field];
-	BfBadRecord bad = {.entry = d->in->entry[d->record], .skipped = skipped};
+	const char *reason;
 
 	if (bf_valid(reasons->validity, row))
 		return BF_OK;
-	BF_TRY_PTR(d->of_batch, bad.reason,
+	BF_TRY_PTR(d->of_batch, reason,
 			   bf_arena_printf(d->of_batch, "%s%s%s", why->column,
 							   why->column[0] != '\0' ? ": " : "", why->text),
 			   err);
 	++*d->report.n_bad;
 	bf_fill_begin(reasons, row, true);
-	reasons->data.view[row] = (BfView){(const uint8_t *) bad.reason, (uint32_t) strlen(bad.reason)};
-	if (d->report.sink.put == NULL || d->reported)
+	reasons->data.view[row] = (BfView){(const uint8_t *) reason, (uint32_t) strlen(reason)};
+	return BF_OK;
+}
+
+/* When it is settled whether the row is skipped. */
+static BfStatus
+report_if_bad(BfValueDecoder *d, int32_t row, BfError *err)
+{
+	const BfVector *reasons = &d->vectors[d->spec->reason_field];
+
+	if (d->report.sink.put == NULL || d->reported || !bf_valid(reasons->validity, row))
 		return BF_OK;
 	d->reported = true;
-	bad.key = bytes_of(d, &d->spec->key);
-	bad.value = bytes_of(d, &d->spec->value);
-	return d->report.sink.put(d->report.sink.arg, &bad, err);
+	return d->report.sink.put(d->report.sink.arg,
+							  &(BfBadRecord){.entry = d->in->entry[d->record],
+											 .key = bytes_of(d, &d->spec->key),
+											 .value = bytes_of(d, &d->spec->value),
+											 .reason = (const char *) reasons->data.view[row].ptr,
+											 .skipped = !bf_valid(d->good, row)},
+							  err);
+}
+
+static BfStatus
+judge_member(const BfValueDecoder *d, const BfiColumn *c, int32_t row, BfError *err)
+{
+	BfValueJudge *judge = d->report.judge;
+	int32_t field = (int32_t) (c->vector - d->vectors);
+
+	if (judge == NULL || !judge->wants[field])
+		return BF_OK;
+	bf_fill_end(c->vector, row + 1);
+	return judge->value(judge, field, c->vector, row, err);
+}
+
+static bool
+judges_rows(const BfValueDecoder *d)
+{
+	return d->report.judge != NULL && d->report.judge->row != NULL;
+}
+
+/* The judge has seen the row's members. */
+static BfStatus
+judge_row(const BfValueDecoder *d, int32_t row, BfError *err)
+{
+	BfValueJudge *judge = d->report.judge;
+	int32_t reason = d->spec->reason_field;
+
+	if (!judges_rows(d))
+		return BF_OK;
+	bf_fill_end(&d->vectors[reason], row + 1);
+	for (int32_t f = 0; f <= reason; f++)
+		if (judge->wants[f] && (f == reason ? judge->value(judge, f, &d->vectors[f], row, err)
+											: judge->value(judge, f, &d->in->cols[d->below[f]],
+														   d->record, err)) != BF_OK)
+			return bf_error_column(err, d->spec->schema.fields[f].name);
+	return judge->row(judge, err);
+}
+
+static BfStatus
+judge_nulls(const BfValueDecoder *d, int32_t row, BfError *err)
+{
+	for (int32_t i = 0; judges_rows(d) && i < d->n_columns; i++)
+		BF_TRY(judge_member(d, &d->columns[i], row, err));
+	return judge_row(d, row, err);
 }
 
 static BfStatus
@@ -103,13 +160,20 @@ bad_row(BfValueDecoder *d, int32_t row, const BfError *why, BfError *err)
 	}
 	for (int32_t i = 0; i < d->n_columns; i++)
 		bf_fill_begin(d->columns[i].vector, row, false);
+	BF_TRY(note_reason(d, row, why, err));
+	if (!skip && judge_nulls(d, row, err) != BF_OK)
+	{
+		if (err->code != BF_ERR_CORRUPT)
+			return err->code;
+		skip = true;
+	}
 	if (skip)
 	{
 		bf_validity_set(d->good, row, false);
 		d->batch.selected = d->good;
 		d->batch.n_selected--;
 	}
-	return note_reason(d, row, why, skip, err);
+	return BF_OK;
 }
 
 static BfStatus
@@ -119,16 +183,18 @@ put_columns(BfValueDecoder *d, int32_t row, BfError *err)
 	{
 		BfError why;
 
-		if (bfi_column_put(c, row, err) == BF_OK)
+		if (bfi_column_put(c, row, err) == BF_OK && judge_member(d, c, row, err) == BF_OK)
 			continue;
 		if (bf_error_column(err, c->field->name) != BF_ERR_CORRUPT ||
 			d->spec->bad_members != BF_BAD_MEMBER_NULL)
 			return err->code;
 		why = *err;
 		bf_fill_begin(c->vector, row, false);
-		BF_TRY(note_reason(d, row, &why, false, err));
+		BF_TRY(note_reason(d, row, &why, err));
+		if (judge_member(d, c, row, err) != BF_OK)
+			return bf_error_column(err, c->field->name);
 	}
-	return BF_OK;
+	return judge_row(d, row, err);
 }
 
 static bool
@@ -175,9 +241,11 @@ decode_row(BfValueDecoder *d, BfError *err)
 		d->repeated->records[row] = d->record;
 	bf_validity_set(d->good, row, true);
 	bf_fill_begin(&d->vectors[d->spec->reason_field], row, false);
-	if (status == BF_OK && put_columns(d, row, &why) == BF_OK)
-		return BF_OK;
-	return bad_row(d, row, &why, err);
+	if (d->report.judge != NULL)
+		d->report.judge->entry = d->in->entry[d->record];
+	if (status != BF_OK || put_columns(d, row, &why) != BF_OK)
+		BF_TRY(bad_row(d, row, &why, err));
+	return report_if_bad(d, row, err);
 }
 
 /* ---- a batch ---- */
@@ -332,7 +400,7 @@ static BfStatus
 make_columns(BfValueDecoder *d, const bool *asked, BfError *err)
 {
 	const BfValueSpec *spec = d->spec;
-	bool all = spec->bad_records != BF_BAD_ERROR ||
+	bool all = spec->bad_records != BF_BAD_ERROR || judges_rows(d) ||
 			   (spec->bad_members == BF_BAD_MEMBER_NULL &&
 				(asked[spec->reason_field] || d->report.sink.put != NULL));
 
@@ -364,7 +432,8 @@ project_log(BfValueDecoder *d, const bool *asked, BfProjection *below, BfError *
 	BF_NEW(d->arena, fields, spec->reason_field, err);
 	*below = (BfProjection){.schema = &spec->schema, .fields = fields, .want_entry = true};
 	for (int32_t f = 0; f < spec->reason_field; f++)
-		if (asked[f] || (f == spec->value.field && (d->value != NULL || reports)) ||
+		if (asked[f] || (judges_rows(d) && d->report.judge->wants[f]) ||
+			(f == spec->value.field && (d->value != NULL || reports)) ||
 			(f == spec->key.field && (d->key != NULL || reports)))
 		{
 			d->below[f] = below->n_fields;
@@ -408,6 +477,7 @@ bf_value_decoder_new(BfArena *a, const BfValueSpec *spec, const BfProjection *wa
 									spec->rows != BF_VALUE_ROWS_RECORD,
 						  .report = report,
 						  .arena = a};
+	d->needed |= judges_rows(d);
 	*out = d;
 	*below = *wanted;
 	for (int32_t i = 0; i < wanted->n_fields; i++)

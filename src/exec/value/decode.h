@@ -22,14 +22,26 @@
 /* As the `doc` of a STRING field: its text must be a number. With "(precision,scale)" behind it,
  * the number is rounded. */
 #define BF_VALUE_NUMERIC "numeric"
+/* As the `doc` of a STRING field: it is an interval, so a number needs a unit. */
+#define BF_VALUE_INTERVAL "interval"
+/* The `doc` of a time or timestamp is one digit, if it is rounded to so many decimals. */
+
+/* Why a column's values may not be the ones that its user means. */
+typedef enum BfValueDoubt
+{
+	BF_DOUBT_SECONDS,  /* a number was read as milliseconds, but looks like seconds */
+	BF_DOUBT_FAR_TIME, /* a number without a unit became a time that is centuries away */
+	BF_DOUBT_HIDDEN,   /* an envelope has the name, and so has the row in it */
+	BF_DOUBT_ENCODED,  /* a logical type of Kafka Connect was read as text, without decoding it */
+	BF_DOUBTS
+} BfValueDoubt;
 
 /* Remembers what the decoders of one scan meet. They call it on any thread. */
 typedef struct BfValueSeen
 {
 	/* The only Avro schema of the options is used for this id, on trust. */
 	void (*assumed_id)(struct BfValueSeen *seen, bool of_key, int64_t id);
-	/* A member's number was read as milliseconds, but looks like seconds. */
-	void (*like_seconds)(struct BfValueSeen *seen, const char *name);
+	void (*doubt)(struct BfValueSeen *seen, BfValueDoubt doubt, const char *column);
 } BfValueSeen;
 
 /* How the values, or the keys, are encoded. */
@@ -54,6 +66,8 @@ typedef struct BfValueMember
 	bool in_base64; /* strings are unscaled decimals of that scale */
 	int32_t scale;
 	bool may_quote; /* errors can show its values */
+	bool is_named;	/* the path is the column's name, and no option's */
+	bool for_lake;	/* its values will be stored in a lake table, where no time is 24:00 */
 } BfValueMember;
 
 /* The schema has the log's own fields, then why a record is bad, then the members. */
@@ -88,11 +102,26 @@ typedef struct BfBadRecordSink
 	void *arg;
 } BfBadRecordSink;
 
+/*
+ * Checks what only the server knows: lengths, enum labels, domains and constraints. It is shown a
+ * row's values one by one, and then asked about the row. BF_ERR_CORRUPT means that they are bad.
+ */
+typedef struct BfValueJudge
+{
+	const bool *wants; /* by field */
+	int64_t entry;	   /* of the row's record; the decoder sets it */
+	BfStatus (*value)(struct BfValueJudge *judge, int32_t field, const BfVector *v, int32_t row,
+					  BfError *err);
+	/* NULL: only members are checked. Else a row that stays bad with NULL members is skipped. */
+	BfStatus (*row)(struct BfValueJudge *judge, BfError *err);
+} BfValueJudge;
+
 /* Where a decoder reports to. */
 typedef struct BfValueReport
 {
 	int64_t *n_bad;		  /* is added to */
 	BfBadRecordSink sink; /* all NULL = none */
+	BfValueJudge *judge;  /* NULL = none */
 } BfValueReport;
 
 typedef struct BfValueDecoder BfValueDecoder;

@@ -80,6 +80,8 @@ typedef struct BfiTimeRules
 {
 	BfTimeUnit unit;
 	BfiZones *zones;
+	int32_t decimals; /* of seconds, 0 to 6 */
+	bool for_lake;
 } BfiTimeRules;
 
 /* Text as a row of a flat vector that is neither text nor nested. UUID and BINARY take up to
@@ -92,6 +94,8 @@ extern bool bfi_number_text(BfView text, char out[BFI_SCALAR_BYTES]);
 extern bool bfi_number_round(char text[BFI_SCALAR_BYTES], int64_t precision, int64_t scale);
 /* Kafka Connect's decimal, big-endian two's complement in base64, as a number of JSON. */
 extern bool bfi_decimal_text(BfView base64, int32_t scale, char out[BFI_SCALAR_BYTES]);
+/* A number of that unit as an interval of PostgreSQL. */
+extern bool bfi_interval_text(BfView number, BfTimeUnit unit, char out[BFI_SCALAR_BYTES]);
 /* Days or microseconds, as the kind has them. The text is in lower case, without outer blanks. */
 extern bool bfi_time_parse(const char *text, BfKind kind, BfiZones *named, int64_t *out);
 /* Those of Protocol Buffers, from base64 in any number of lines. */
@@ -136,9 +140,11 @@ typedef struct BfiSource
 	BfValueNames *names; /* the first steps of members; NULL: all are wanted */
 	BfBuffer *json;
 	BfiDocument document;
-	BfiDocument fallback; /* the Avro default that is being read */
-	int64_t id;			  /* of the record's schema */
-	bool is_assumed;	  /* nothing says that the schema in use is that of `id` */
+	BfiDocument fallback;		/* the Avro default that is being read */
+	BfiDocument inner;			/* a row that a change event has as a string */
+	const BfJsonNode *inner_of; /* that string; NULL = none */
+	int64_t id;					/* of the record's schema */
+	bool is_assumed;			/* nothing says that the schema in use is that of `id` */
 	/* What is left of the record: of its lines, or of the elements of its array. */
 	BfView rest;
 	const BfJsonNode *next;
@@ -147,6 +153,12 @@ typedef struct BfiSource
 	BfView text;
 	const BfJsonNode *top;
 	const BfJsonNode *payload; /* if `top` is Kafka Connect's envelope */
+	const BfJsonNode *changed; /* if that, or `top`, is Debezium's change event: its row */
+	struct
+	{
+		bool went_inside; /* it has looked into the payload or the changed row unasked */
+		bool met_hidden;  /* a name that it found is also there */
+	} search;			  /* the last one for a path */
 } BfiSource;
 
 /* The caller sets `rows`, `seen` and `of_batch` before the first record. */
@@ -179,7 +191,8 @@ bfi_type_of(BfiPlace p)
 /* A logical type of Kafka Connect or Debezium. */
 typedef struct BfiLogical
 {
-	BfKind kind; /* DATE, TIME, TIMESTAMP, TIMESTAMPTZ, DECIMAL; NULL: it has none */
+	/* DATE, TIME, TIMESTAMP, TIMESTAMPTZ, DECIMAL, JSON, INTERVAL, INT32 (a year); NULL: none */
+	BfKind kind;
 	BfTimeUnit unit;
 	int32_t scale;
 } BfiLogical;
@@ -190,10 +203,15 @@ extern BfStatus bfi_connect_open(BfiDocument *d, const BfJsonNode *node, const B
 extern BfiLogical bfi_connect_logical(BfiPlace p);
 extern BfiLogical bfi_connect_logical_of_avro(const BfAvroSchema *s);
 extern BfiLogical bfi_connect_logical_of_json_schema(const BfJsonNode *s);
-/* Of Debezium's change event the row after it, or else the row before it; NULL: it is none. */
+/* Of Debezium's change event the row after it, or else the row before it; NULL: it is none.
+ * It is an object, or a string with one, as the connector for MongoDB writes it. */
 extern const BfJsonNode *bfi_connect_changed_row(const BfJsonNode *event);
+/* Is it a string whose text begins like a JSON object? */
+extern bool bfi_connect_is_row_text(const BfJsonNode *n);
 
-/* ---- columns.c, json_schema.c ---- */
+/* ---- column_list.c, json_schema.c ---- */
+
+#define BFI_COLUMNS_MAX 2000
 
 /* DECIMAL stands for a number of any size. */
 extern BfField bfi_columns_leaf(BfKind kind);
@@ -222,6 +240,17 @@ bfi_path_find(BfiSource *s, const BfiPath *path, BfiPlace *out, BfError *err) BF
 /* One member of an object. `object` stays valid. */
 extern BfStatus bfi_member_find(BfiSource *s, BfiPlace object, const char *name, BfiPlace *out,
 								BfError *err) BF_MUST_CHECK;
+
+/* ---- logical.c ---- */
+
+/* The string that has the node's decimal in base64, by its logical type or as Debezium's
+ * VariableScaleDecimal; NULL: the node is no such decimal. */
+extern const BfJsonNode *bfi_logical_decimal(BfiPlace p, int32_t *scale);
+/* The number or the ISO time that a node encodes; "" if it encodes neither. */
+extern BfStatus
+bfi_logical_text(BfiSource *s, BfiPlace p, char out[BFI_SCALAR_BYTES], BfError *err) BF_MUST_CHECK;
+/* The node as JSON text that lives as long as the batch, with all its logical types decoded. */
+extern BfStatus bfi_logical_json(BfiSource *s, BfiPlace p, BfView *out, BfError *err) BF_MUST_CHECK;
 
 /* ---- put.c ---- */
 

@@ -134,8 +134,10 @@ add_property(Walk *w, const BfJsonNode *s, const char *name, BfError *err)
 	bool is_list = has_type(s, "array");
 	const BfJsonNode *leaf = is_list ? plain(w, member(s, "items")) : s;
 	BfiLogical logical = bfi_connect_logical_of_json_schema(leaf);
-	BfField f = bfi_columns_leaf(logical.kind != BF_KIND_NULL ? logical.kind : kind_of(leaf));
-	BfValueMember options = {.unit = logical.unit == BF_UNIT_DAYS ? BF_UNIT_NONE : logical.unit,
+	bool has_option = logical.kind >= BF_KIND_DECIMAL && logical.kind <= BF_KIND_TIMESTAMPTZ;
+	BfField f = bfi_columns_leaf(has_option ? logical.kind : kind_of(leaf));
+	BfValueMember options = {.unit = has_option && logical.unit != BF_UNIT_DAYS ? logical.unit
+																				: BF_UNIT_NONE,
 							 .in_base64 = logical.kind == BF_KIND_DECIMAL,
 							 .scale = logical.scale};
 

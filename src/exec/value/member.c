@@ -6,7 +6,8 @@
  *   1. In Avro, among the aliases of the record's fields, and then by the specification's schema
  *      resolution with each newer schema as the reader's: by the field's aliases, else its default.
  *   2. At the top of Kafka Connect's envelope, in the payload.
- *   3. At the top of Debezium's change event, in the changed row.
+ *   3. At the top of Debezium's change event, in the changed row. The connector for MongoDB writes
+ *      rows as strings of JSON, which are parsed when a path leads into them.
  *
  * https://avro.apache.org/docs/1.12.0/specification/#schema-resolution
  */
@@ -32,7 +33,16 @@ parse_pointer(const char *p, BfiPath *out)
 			*to = *p;
 }
 
-/* One of name, ."name", .name, [0] and ['name']. Returns what follows, or NULL. */
+/* Bytes of 0, -1 or last. */
+static size_t
+index_length(const char *p)
+{
+	size_t digits = strspn(p + (*p == '-'), "0123456789");
+
+	return strncmp(p, "last", 4) == 0 ? 4 : digits > 0 ? digits + (*p == '-') : 0;
+}
+
+/* One of name, ."name", .name, [0], [-1], [last] and ['name']. Returns what follows, or NULL. */
 static const char *
 take_step(const char *p, BfView *step)
 {
@@ -42,12 +52,12 @@ take_step(const char *p, BfView *step)
 
 	p += bracket || *p == '.';
 	quoted = *p == '\'' || *p == '"';
-	n = quoted	  ? strcspn(p + 1, (char[]){*p, '\0'})
-		: bracket ? strspn(p, "0123456789")
-				  : strcspn(p, ".[*");
+	n = quoted ? strcspn(p + 1, (char[]){*p, '\0'}) : bracket ? index_length(p) : strcspn(p, ".[*");
 	if (quoted ? p[1 + n] != *p : n == 0)
 		return NULL;
 	*step = (BfView){(const uint8_t *) p + quoted, (uint32_t) n};
+	if (bracket && !quoted && *p == 'l')
+		*step = (BfView){(const uint8_t *) "-1", 2};
 	p += n + (quoted ? 2 : 0);
 	if (bracket && *p++ != ']')
 		return NULL;
@@ -83,7 +93,7 @@ bfi_path_parse(BfArena *a, const char *text, BfiPath *out, BfError *err)
 		parse_pointer(text, out);
 	else if (!parse_dotted(text + rooted, out))
 	{
-		if (rooted || strstr(text, "[*]") != NULL)
+		if (rooted || strstr(text, "[*]") != NULL || strstr(text, "[?(") != NULL)
 			BF_FAIL(err, BF_ERR_VALUE,
 					"\"%s\" is not the path of one member; write it as $.a.b[0] or /a/b/0", text);
 		memcpy(out->steps, text, strlen(text) + 1);
@@ -186,23 +196,56 @@ find_in(BfiSource *s, BfiPlace object, const char *name, BfiPlace *out, BfError 
 	return resolve(s, object, name, out, err);
 }
 
+/* Makes a row that is a string the object that it spells. */
+static BfStatus
+open_row(BfiSource *s, BfiPlace *row, BfError *err)
+{
+	const BfJsonNode *root;
+	BfView text;
+
+	if (row->node == NULL || row->node->kind != BF_JSON_STRING)
+		return BF_OK;
+	if (s->inner_of != row->node)
+	{
+		s->inner_of = NULL;
+		BF_TRY(bfi_json_string(s->of_batch, row->node, &text, err));
+		BF_TRY(bfi_json_parse(s->of_record, text, s->inner.nodes, &root, err));
+		s->inner_of = row->node;
+	}
+	*row = (BfiPlace){&s->inner, (const void *) s->inner.nodes->data};
+	return BF_OK;
+}
+
+static bool
+has_member(const BfJsonNode *n, const char *name)
+{
+	return n != NULL && n->kind == BF_JSON_OBJECT && bfi_json_member(n, name) != NULL;
+}
+
 BfStatus
 bfi_member_find(BfiSource *s, BfiPlace object, const char *name, BfiPlace *out, BfError *err)
 {
 	BF_TRY(find_in(s, object, name, out, err));
-	if (out->node != NULL || object.node != s->top)
+	if (object.node != s->top || (s->payload == NULL && s->changed == NULL))
 		return BF_OK;
-	if (s->payload != NULL)
+	if (out->node != NULL)
+		s->search.met_hidden |= has_member(s->payload, name);
+	else
 	{
-		object.node = s->payload;
-		BF_TRY(find_in(s, object, name, out, err));
-		if (out->node != NULL)
-			return BF_OK;
+		s->search.went_inside = true;
+		BF_TRY(find_in(s, (BfiPlace){object.document, s->payload}, name, out, err));
 	}
-	object.node = bfi_connect_changed_row(object.node);
+	object.node = s->changed;
+	if (out->node != NULL)
+	{
+		s->search.met_hidden |= has_member(s->changed, name);
+		return BF_OK;
+	}
+	BF_TRY(open_row(s, &object, err));
 	return find_in(s, object, name, out, err);
 }
 
+/* A negative index counts from the end. */
 static bool
 find_element(const BfJsonNode **n, const char *step)
 {
@@ -210,14 +253,22 @@ find_element(const BfJsonNode **n, const char *step)
 	size_t len = strlen(step);
 	int64_t index;
 
-	if ((*n)->kind != BF_JSON_ARRAY || len == 0 ||
-		bf_ascii_number(step, len, INT32_MAX, &index) != len)
+	if ((*n)->kind != BF_JSON_ARRAY || len == 0 || bf_ascii_integer(step, len, &index) != len)
 		return false;
+	for (const BfJsonNode *e = *n + 1; *step == '-' && e < end; e += e->n_nodes)
+		index++;
 	for (++*n; *n < end && index != 0; index--)
 		*n += (*n)->n_nodes;
 	BF_ASSERT(*n <= end);
 	*n = *n < end ? *n : NULL;
 	return true;
+}
+
+static bool
+is_row_text(const BfiSource *s, BfiPlace p, const char *name)
+{
+	return s->changed != NULL && p.document == &s->document && bfi_connect_is_row_text(p.node) &&
+		   (strcmp(name, "after") == 0 || strcmp(name, "before") == 0);
 }
 
 static BfStatus
@@ -238,17 +289,22 @@ bfi_path_find(BfiSource *s, const BfiPath *path, BfiPlace *out, BfError *err)
 	const BfiPlace top = {&s->document, s->top};
 	bool may_be_name = path->name != NULL && s->top->kind == BF_JSON_OBJECT;
 	const char *step = path->steps;
+	const char *previous = "";
 
+	s->search.went_inside = s->search.met_hidden = false;
 	if (may_be_name)
 	{
 		BF_TRY(bfi_member_find(s, top, path->name, out, err));
 		if (out->node != NULL)
 			return BF_OK;
+		s->search.went_inside = false;
 	}
 	*out = top;
 	for (int32_t i = 0; i < path->n_steps && out->node != NULL && out->node->kind != BF_JSON_NULL;
-		 i++, step += strlen(step) + 1)
+		 i++, previous = step, step += strlen(step) + 1)
 	{
+		if (is_row_text(s, *out, previous))
+			BF_TRY(open_row(s, out, err));
 		if (out->node->kind == BF_JSON_OBJECT)
 			BF_TRY(bfi_member_find(s, *out, step, out, err));
 		else if (find_element(&out->node, step))

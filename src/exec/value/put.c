@@ -1,9 +1,11 @@
 /*
  * exec/value/put.c: a member as a row of its column's vector; see internal.h.
  *
- * A logical type counts only where the column asks for a time or a number. A bigint column of a
- * MicroTimestamp has the microseconds, and a text column of a Decimal has its base64.
+ * A bigint column of a MicroTimestamp has the microseconds. Text and JSON columns have logical
+ * types decoded in a member that was found inside an envelope. A member that the path spells out
+ * keeps its encoding as text, which is what release 0.2 gave.
  */
+#include "base/civil.h"
 #include "exec/value/internal.h"
 
 #include "base/ascii.h"
@@ -13,12 +15,23 @@
 /* As seconds, these are the years 1973 to 2286. */
 #define LIKE_SECONDS_DIGITS_MIN 9
 #define LIKE_SECONDS_DIGITS_MAX 10
+/* The years 1653 and 2286, and the years 1 and 9999, which stand for "always" and "never". */
+#define NEAR_DAYS 115740
+#define YEAR_2_DAY (-718797)
+#define YEAR_9999_DAY 2932532
 
 static bool
 is_numeric_text(const BfField *f)
 {
 	return f->type.kind == BF_KIND_STRING && f->doc != NULL &&
 		   strncmp(f->doc, BF_VALUE_NUMERIC, strlen(BF_VALUE_NUMERIC)) == 0;
+}
+
+static bool
+wants_interval(const BfField *f)
+{
+	return f->type.kind == BF_KIND_STRING && f->doc != NULL &&
+		   strcmp(f->doc, BF_VALUE_INTERVAL) == 0;
 }
 
 static bool
@@ -38,6 +51,8 @@ wants_time(const BfField *f)
 static const char *
 accepted_forms(const BfField *f)
 {
+	if (wants_interval(f))
+		return "an interval like 1 day or PT1H, or a number with a unit";
 	switch (f->type.kind)
 	{
 		case BF_KIND_BOOL: return "true or false, yes or no, on or off, 1 or 0";
@@ -71,6 +86,22 @@ quote(BfView text, char out[QUOTE_BYTES_MAX + 8])
 	memcpy(out, n < text.len ? "..." : "\0\0\0", 4);
 }
 
+/* By name, or by the numbers that Debezium takes over from PostgreSQL's JDBC driver. */
+static bool
+is_infinite(BfView text)
+{
+	static const char *const spellings[] = {
+		"infinity",	   "+infinity",			  "-infinity",
+		"nan",		   "9223372036825200000", "-9223372036832400000",
+		"-2147472692", "-2147472691"};
+
+	for (size_t i = 0; i < sizeof spellings / sizeof *spellings; i++)
+		if (text.len == strlen(spellings[i]) &&
+			bf_ascii_same_bytes((const char *) text.ptr, spellings[i], text.len))
+			return true;
+	return false;
+}
+
 static const char *
 hint_for(const BfiColumn *c, const BfField *f, BfView shown)
 {
@@ -78,9 +109,13 @@ hint_for(const BfiColumn *c, const BfField *f, BfView shown)
 	BfView text = {shown.ptr + quotes, shown.len - 2 * quotes};
 	bool is_number = text.len > 0 && bfi_json_number(text) == text.len;
 
-	if (wants_time(f) && is_number)
+	if (is_infinite(text) && (wants_time(f) || (f->type.kind == BF_KIND_DECIMAL && !is_number)))
+		return "Dates, timestamps and numeric(p,s) of records are finite. Declare the column as "
+			   "text or as numeric without a precision, or set option \"bad_members\" to 'null'.";
+	if ((wants_time(f) || wants_interval(f)) && is_number)
 		return "Column option \"unit\" says whether a number counts 's', 'ms', 'us' or 'ns'.";
-	if (wants_number(f) && quotes && !is_number && text.len % 4 == 0 && !c->member->in_base64)
+	if (wants_number(f) && quotes && !is_number && text.len > 0 && text.len % 4 == 0 &&
+		!c->member->in_base64)
 		return "If the value is a decimal in base64, set column option \"base64_scale\" to its "
 			   "scale.";
 	return "Change the column's type, or set option \"bad_members\" to 'null' to read such values "
@@ -96,7 +131,7 @@ refuse(const BfiColumn *c, const BfField *f, BfView shown, BfError *err)
 	if (c->quotes)
 		quote(shown, value);
 	if (!is_numeric_text(f))
-		bf_type_name(f->type, type, sizeof type);
+		bf_type_name(wants_interval(f) ? BF_TYPE(INTERVAL) : f->type, type, sizeof type);
 	bf_error(err, BF_ERR_CORRUPT, "the value%s does not fit type %s; expected %s", value, type,
 			 accepted_forms(f));
 	return bfi_hinted(err, hint_for(c, f, shown));
@@ -123,14 +158,25 @@ keep_text(const BfiColumn *c, const char *text, BfView *out, BfError *err)
 }
 
 static void
-note_if_like_seconds(const BfiColumn *c, BfView number)
+doubt(const BfiColumn *c, BfValueDoubt why)
 {
+	if (c->source->seen != NULL)
+		c->source->seen->doubt(c->source->seen, why, c->field->name);
+}
+
+/* The number had no unit, and has become that row. */
+static void
+doubt_unit(const BfiColumn *c, BfView number, const BfVector *v, int32_t row)
+{
+	bool is_date = v->type.kind == BF_KIND_DATE;
+	int64_t day = is_date ? v->data.i32[row] : v->data.i64[row] / (BF_SECONDS_PER_DAY * 1000000);
 	int64_t ignored;
 	size_t digits = bf_ascii_number(number.ptr, number.len, INT64_MAX, &ignored);
-	BfValueSeen *seen = c->source->seen;
 
-	if (digits >= LIKE_SECONDS_DIGITS_MIN && digits <= LIKE_SECONDS_DIGITS_MAX && seen != NULL)
-		seen->like_seconds(seen, c->field->name);
+	if (!is_date && digits >= LIKE_SECONDS_DIGITS_MIN && digits <= LIKE_SECONDS_DIGITS_MAX)
+		doubt(c, BF_DOUBT_SECONDS);
+	else if ((day > NEAR_DAYS && day < YEAR_9999_DAY) || (day < -NEAR_DAYS && day >= YEAR_2_DAY))
+		doubt(c, BF_DOUBT_FAR_TIME);
 }
 
 static int64_t
@@ -157,60 +203,102 @@ put_numeric_text(const BfiColumn *c, const Scalar *s, const BfField *f, BfView *
 	return keep_text(c, number, out, err);
 }
 
+/* The server reads a number without a unit as seconds, which producers rarely mean. */
+static BfStatus
+put_interval(const BfiColumn *c, const Scalar *s, const BfField *f, BfView *out, BfError *err)
+{
+	char text[BFI_SCALAR_BYTES];
+
+	if (s->quoted && (s->text.len == 0 || bfi_json_number(s->text) != s->text.len))
+		return BF_OK;
+	return bfi_interval_text(s->text, s->unit, text) ? keep_text(c, text, out, err)
+													 : refuse(c, f, s->shown, err);
+}
+
 static BfStatus
 put_scalar(const BfiColumn *c, const Scalar *s, const BfField *f, BfVector *v, int32_t row,
 		   BfError *err)
 {
+	BfiTimeRules times = {s->unit, c->zones, wants_time(f) && f->doc != NULL ? *f->doc - '0' : 6,
+						  c->member->for_lake};
 	uint8_t *room = NULL;
 
 	BF_ASSERT(s->text.ptr != NULL);
 	if (f->type.kind == BF_KIND_STRING)
 	{
 		v->data.view[row] = s->text;
+		if (wants_interval(f))
+			return put_interval(c, s, f, &v->data.view[row], err);
 		return is_numeric_text(f) ? put_numeric_text(c, s, f, &v->data.view[row], err) : BF_OK;
 	}
 	if (v->storage == BF_STORE_VIEW)
 		BF_NEW_RAW(c->source->of_batch, room, s->text.len, err);
-	if (!bfi_value_scalar(s->text, s->quoted, (BfiTimeRules){s->unit, c->zones}, room, v, row))
+	if (!bfi_value_scalar(s->text, s->quoted, times, room, v, row))
 	{
 		if (c->zones->failure.code == BF_OK)
 			return refuse(c, f, s->shown, err);
 		*err = c->zones->failure;
 		return err->code;
 	}
-	if (!s->quoted && s->unit == BF_UNIT_NONE &&
-		(f->type.kind == BF_KIND_TIMESTAMP || f->type.kind == BF_KIND_TIMESTAMPTZ))
-		note_if_like_seconds(c, s->text);
+	if (!s->quoted && s->unit == BF_UNIT_NONE && wants_time(f) && f->type.kind != BF_KIND_TIME)
+		doubt_unit(c, s->text, v, row);
 	return BF_OK;
-}
-
-/* Debezium's VariableScaleDecimal is known by its two members, also without a schema. */
-static const BfJsonNode *
-variable_decimal(const BfJsonNode *n, int32_t *scale)
-{
-	const BfJsonNode *digits = n->n_nodes == 3 ? bfi_json_member(n, "scale") : NULL;
-	const BfJsonNode *value = digits != NULL ? bfi_json_member(n, "value") : NULL;
-	int64_t number;
-
-	if (value == NULL || value->kind != BF_JSON_STRING ||
-		bf_ascii_integer(digits->text.ptr, digits->text.len, &number) != digits->text.len ||
-		number != (int16_t) number)
-		return NULL;
-	*scale = (int32_t) number;
-	return value;
 }
 
 /* The string that has the node's decimal in base64; NULL: the node is no such decimal. */
 static const BfJsonNode *
 base64_decimal(const BfiColumn *c, BfiPlace p, int32_t *scale)
 {
-	BfiLogical logical;
+	const BfJsonNode *decimal = bfi_logical_decimal(p, scale);
 
-	if (p.node->kind != BF_JSON_STRING)
-		return p.node->kind == BF_JSON_OBJECT ? variable_decimal(p.node, scale) : NULL;
-	logical = bfi_connect_logical(p);
-	*scale = logical.kind == BF_KIND_DECIMAL ? logical.scale : c->member->scale;
-	return logical.kind == BF_KIND_DECIMAL || c->member->in_base64 ? p.node : NULL;
+	if (decimal != NULL || p.node->kind != BF_JSON_STRING || !c->member->in_base64)
+		return decimal;
+	*scale = c->member->scale;
+	return p.node;
+}
+
+/* For a text column. Leaves *out as it is, unless the node has a logical type to decode. */
+static BfStatus
+decode_text(const BfiColumn *c, BfiPlace p, BfView *out, BfError *err)
+{
+	char text[BFI_SCALAR_BYTES];
+
+	if (bfi_type_of(p) == NULL || !(c->source->search.went_inside || c->member->is_named))
+		return BF_OK;
+	BF_TRY(bfi_logical_text(c->source, p, text, err));
+	if (text[0] != '\0' && !c->source->search.went_inside)
+		doubt(c, BF_DOUBT_ENCODED);
+	else if (text[0] != '\0')
+		return keep_text(c, text, out, err);
+	return BF_OK;
+}
+
+/* MongoDB's extended JSON wraps scalars, as in {"$numberLong": "1"}. */
+static BfiPlace
+unwrapped(const BfiSource *s, BfiPlace p)
+{
+	while (p.document == &s->inner && p.node->kind == BF_JSON_OBJECT && p.node->n_nodes > 1 &&
+		   p.node->n_nodes == 1 + p.node[1].n_nodes && p.node[1].name.len > 1 &&
+		   p.node[1].name.ptr[0] == '$')
+		p.node++;
+	return p;
+}
+
+/* Gives a number the unit of its logical type. */
+static BfStatus
+take_unit(BfiPlace p, const BfField *f, Scalar *s, BfError *err)
+{
+	BfiLogical logical = bfi_connect_logical(p);
+
+	s->unit = logical.unit;
+	if (logical.kind != BF_KIND_INT32 &&
+		(logical.kind != BF_KIND_INTERVAL || wants_interval(f) || f->type.kind == BF_KIND_TIME))
+		return BF_OK;
+	bf_error(err, BF_ERR_CORRUPT, "the value is a %s by its schema",
+			 logical.kind == BF_KIND_INT32 ? "year" : "duration");
+	return bfi_hinted(err, logical.kind == BF_KIND_INT32
+							   ? "Declare the column as integer."
+							   : "Declare the column as interval or bigint.");
 }
 
 static BfStatus
@@ -230,8 +318,10 @@ put_leaf(const BfiColumn *c, BfiPlace p, const BfField *f, BfVector *v, int32_t 
 			return refuse(c, f, s.shown, err);
 		BF_TRY(keep_text(c, number, &s.text, err));
 	}
-	if (s.unit == BF_UNIT_NONE && wants_time(f))
-		s.unit = bfi_connect_logical(p).unit;
+	if (s.unit == BF_UNIT_NONE && (wants_time(f) || wants_interval(f)))
+		BF_TRY(take_unit(p, f, &s, err));
+	else if (f->type.kind == BF_KIND_STRING && f->doc == NULL)
+		BF_TRY(decode_text(c, p, &s.text, err));
 	return put_scalar(c, &s, f, v, row, err);
 }
 
@@ -239,15 +329,21 @@ put_leaf(const BfiColumn *c, BfiPlace p, const BfField *f, BfVector *v, int32_t 
 
 /* Fails for what jsonb would refuse. */
 static BfStatus
-put_json(const BfiColumn *c, const BfJsonNode *n, BfVector *v, int32_t row, BfError *err)
+put_json(const BfiColumn *c, BfiPlace p, BfVector *v, int32_t row, BfError *err)
 {
+	const BfJsonNode *n = p.node;
 	BfView ignored;
 
 	for (const BfJsonNode *e = n; e < n + n->n_nodes; e++)
 		BF_DATA(err, e->kind != BF_JSON_NUMBER || bf_ascii_digit(e->text.ptr[e->text.len - 1]), -1,
 				"JSON cannot hold NaN or Infinity; declare the column as text");
 	v->data.view[row] = n->text;
-	return bfi_json_unescape(c->source->of_record, n->text, &ignored, err);
+	if (bfi_type_of(p) != NULL &&
+		(c->source->search.went_inside || bfi_connect_logical(p).kind == BF_KIND_JSON))
+		BF_TRY(bfi_logical_json(c->source, p, &v->data.view[row], err));
+	else
+		BF_TRY(decode_text(c, p, &ignored, err));
+	return bfi_json_unescape(c->source->of_record, v->data.view[row], &ignored, err);
 }
 
 static BfStatus
@@ -280,8 +376,8 @@ put_node(const BfiColumn *c, BfiPlace p, const BfField *f, BfVector *v, int32_t 
 				BF_TRY(put_node(c, part, f->children, v->children, item, err));
 			}
 			return BF_OK;
-		case BF_KIND_JSON: return put_json(c, n, v, row, err);
-		default: return put_leaf(c, p, f, v, row, err);
+		case BF_KIND_JSON: return put_json(c, p, v, row, err);
+		default: return put_leaf(c, unwrapped(c->source, p), f, v, row, err);
 	}
 }
 
@@ -291,7 +387,7 @@ wants_payload(const BfiColumn *c)
 {
 	BfKind kind = c->field->type.kind;
 
-	return c->member->of_key || is_numeric_text(c->field) ||
+	return c->member->of_key || is_numeric_text(c->field) || wants_interval(c->field) ||
 		   (kind != BF_KIND_STRING && kind != BF_KIND_JSON && kind != BF_KIND_STRUCT);
 }
 
@@ -310,6 +406,8 @@ bfi_column_put(const BfiColumn *c, int32_t row, BfError *err)
 						  c->vector, row, err);
 	}
 	BF_TRY(bfi_path_find(s, &c->path, &p, err));
+	if (s->search.met_hidden && c->member->is_named)
+		doubt(c, BF_DOUBT_HIDDEN);
 	if (p.node == s->top && s->payload != NULL && wants_payload(c))
 		p.node = s->payload;
 	return put_node(c, p, c->field, c->vector, row, err);

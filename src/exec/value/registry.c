@@ -139,8 +139,15 @@ ask(BfRegistry *r, const char *path, bool by_id, const BfJsonNode **root, BfErro
 	BF_TRY(bf_http_service_get(&r->service, r->arena, path, &answer, err));
 	r->status = answer.status;
 	if (answer.status == 401 || answer.status == 403 || answer.status == 407)
-		BF_FAIL(err, BF_ERR_AUTH, "the %s refuses with status %d",
-				answer.status == 407 ? "proxy" : "schema registry", answer.status);
+	{
+		bf_error(err, BF_ERR_AUTH, "the %s refuses with status %d",
+				 answer.status == 407 ? "proxy" : "schema registry", answer.status);
+		return bfi_hinted(err, answer.status == 407
+								   ? "Check the user mapping's options \"registry_proxy_user\" and "
+									 "\"registry_proxy_password\"."
+								   : "Check the user mapping's options \"registry_user\" and "
+									 "\"registry_password\", or \"registry_token\".");
+	}
 	if (answer.status != 200 && (answer.status != 404 || !by_id))
 		BF_FAIL(err, BF_ERR_IO, "the schema registry answers with status %d%s", answer.status,
 				answer.status == 307 || answer.status == 308

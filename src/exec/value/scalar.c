@@ -17,6 +17,7 @@
 /* Years 1 to 9999. */
 #define DAY_FIRST (-719162)
 #define DAY_LAST 2932896
+#define DAY_OF_2000 10957
 
 /* What becomes of digits beyond the scale. */
 typedef enum Rounding
@@ -259,19 +260,33 @@ boolean(const char *s, uint8_t *out)
 	return false;
 }
 
+/* The decimals of each unit that microseconds have. */
+static const int32_t unit_decimals[] = {
+	[BF_UNIT_NONE] = 3, [BF_UNIT_S] = 6, [BF_UNIT_MS] = 3, [BF_UNIT_US] = 0, [BF_UNIT_NS] = -3};
+
+bool
+bfi_interval_text(BfView number, BfTimeUnit unit, char out[BFI_SCALAR_BYTES])
+{
+	bool days = unit == BF_UNIT_DAYS;
+	bf_i128 n;
+
+	return unit != BF_UNIT_NONE && bfi_number_text(number, out) &&
+		   scaled(out, 18, unit_decimals[unit], days ? REFUSE : HALF_AWAY_FROM_ZERO, &n) &&
+		   snprintf(out, BFI_SCALAR_BYTES, "%lld %s", (long long) n,
+					days ? "days" : "microseconds") > 0;
+}
+
 /* Without a unit, numbers are days for a date, else milliseconds, as Kafka Connect writes them. */
 static bool
 time_of_number(const char *s, BfKind kind, BfTimeUnit unit, bf_i128 *out)
 {
-	static const int32_t digits[] = {
-		[BF_UNIT_NONE] = 3, [BF_UNIT_S] = 6, [BF_UNIT_MS] = 3, [BF_UNIT_US] = 0, [BF_UNIT_NS] = -3};
 	bool days = unit == BF_UNIT_DAYS || (unit == BF_UNIT_NONE && kind == BF_KIND_DATE);
 
-	if (!scaled(s, 18, days ? 0 : digits[unit], days ? REFUSE : DOWNWARD, out))
+	if (!scaled(s, 18, days ? 0 : unit_decimals[unit], days ? REFUSE : DOWNWARD, out))
 		return false;
 	*out *= days ? MICROS_PER_DAY : 1;
 	if (kind == BF_KIND_TIME)
-		return !days && *out >= 0 && *out < MICROS_PER_DAY;
+		return !days && *out >= 0 && *out <= MICROS_PER_DAY;
 	if (*out < DAY_FIRST * MICROS_PER_DAY || *out >= (DAY_LAST + 1) * MICROS_PER_DAY)
 		return false;
 	if (kind == BF_KIND_DATE)
@@ -302,6 +317,20 @@ temporal(BfView text, bool quoted, BfKind kind, BfiTimeRules times, bf_i128 *out
 		return false;
 	*out = t;
 	return true;
+}
+
+/* As PostgreSQL rounds: half away from midnight, or from the beginning of 2000. */
+static bool
+round_time(BfKind kind, BfiTimeRules times, bf_i128 *micros)
+{
+	if (times.decimals < 6 && kind != BF_KIND_DATE)
+	{
+		bf_i128 zero = kind == BF_KIND_TIME ? 0 : DAY_OF_2000 * MICROS_PER_DAY;
+		bf_i128 step = bf_power_of_ten(6 - times.decimals);
+
+		*micros = (*micros - zero + (*micros < zero ? -step : step) / 2) / step * step + zero;
+	}
+	return kind != BF_KIND_TIME || !times.for_lake || *micros < MICROS_PER_DAY;
 }
 
 /* Perhaps in braces, and with a hyphen behind any group of four digits. */
@@ -417,7 +446,10 @@ bfi_value_scalar(BfView text, bool quoted, BfiTimeRules times, uint8_t *room, Bf
 		case BF_KIND_DATE:
 		case BF_KIND_TIME:
 		case BF_KIND_TIMESTAMP:
-		case BF_KIND_TIMESTAMPTZ: ok = temporal(text, quoted, v->type.kind, times, &n); break;
+		case BF_KIND_TIMESTAMPTZ:
+			ok = temporal(text, quoted, v->type.kind, times, &n) &&
+				 round_time(v->type.kind, times, &n);
+			break;
 		default: ok = false;
 	}
 	if (!ok)

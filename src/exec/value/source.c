@@ -82,6 +82,7 @@ bfi_source_init(BfArena *a, const BfValueSource *spec, BfiSource *s, BfError *er
 	BF_TRY(bf_buffer_new(a, BFI_RECORD_BYTES_MAX, &s->json, err));
 	BF_TRY(make_document(a, spec->encoding.format == BF_VALUES_AVRO, &s->document, err));
 	BF_TRY(make_document(a, true, &s->fallback, err));
+	BF_TRY(make_document(a, false, &s->inner, err));
 	if (!bf_values_have_schemas(spec->encoding.format) || spec->schemas == NULL ||
 		(make_writers(a, s, err) == BF_OK && check_message(s, err) == BF_OK))
 		return BF_OK;
@@ -190,10 +191,11 @@ static BfStatus
 set_top(BfiSource *s, const BfJsonNode *top, BfError *err)
 {
 	s->top = top;
-	s->payload = NULL;
-	if (s->spec->encoding.format != BF_VALUES_JSON)
-		return BF_OK;
-	return of_one_record(bfi_connect_open(&s->document, top, &s->payload, err), err);
+	s->payload = s->inner_of = NULL;
+	if (s->spec->encoding.format == BF_VALUES_JSON)
+		BF_TRY(of_one_record(bfi_connect_open(&s->document, top, &s->payload, err), err));
+	s->changed = bfi_connect_changed_row(s->payload != NULL ? s->payload : top);
+	return BF_OK;
 }
 
 static void

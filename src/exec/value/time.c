@@ -335,7 +335,7 @@ bfi_time_parse(const char *text, BfKind kind, BfiZones *named, int64_t *out)
 				return false;
 		}
 		*out = m.micros;
-		return m.has_time && m.micros < MICROS_PER_DAY;
+		return m.has_time;
 	}
 	if (strcmp(text, "epoch") != 0 && !take_timestamp(text, &m, &days))
 		return false;

@@ -166,9 +166,6 @@ extern bool bifang_out_run(BifangOut *o, const BfVector *v, int32 first, int32 n
 						   bool *isnull, const bool *parent);
 extern void bifang_out_reset(BifangOut *o);
 
-/* Error context callback: names the column where a function of the server raises the error. */
-extern void bifang_out_context(void *arg);
-
 /* Is every value of decimal(precision, scale) one of the declared type, with the same scale? */
 extern bool bifang_numeric_fits_always(const BifangOut *o, int precision, int scale);
 /* To a declared precision and scale that may not hold the value. */

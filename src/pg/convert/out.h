@@ -17,7 +17,7 @@
  *   timestamptz(_ns)                  timestamptz, timestamp (in UTC), text; _ns also bigint (raw)
  *   int96                             timestamp, timestamptz, bytea
  *   string, enum, json                text varchar char name json jsonb bytea, enum types
- *   string                            also numeric (checked)
+ *   string                            also numeric (checked), interval timetz inet cidr macaddr
  *   binary, fixed, bson               bytea, and as text where it is valid; fixed[16] also uuid
  *   uuid                              uuid, bytea, text
  *   interval                          interval
@@ -88,5 +88,7 @@ bifang_out_fit(const BifangOut *o, const BfVector *v, const BifangRows *rows, in
 /* The rows into values[0..n) and isnull[0..n). Says whether one of them is NULL. */
 extern bool bifang_out_convert(BifangOut *o, const BfVector *v, const BifangRows *rows,
 							   Datum *values, bool *isnull);
+/* The error context callback that is set while an input function or a domain's check runs. */
+extern void bifang_out_context(void *arg);
 
 #endif

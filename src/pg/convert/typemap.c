@@ -162,10 +162,11 @@ bifang_fields_new(int n)
 	return (BfField *) TYPEALIGN(_Alignof(BfField), palloc0(sizeof(BfField) * (Size) (n + 1)));
 }
 
-static const char *make_type(Oid typid, int32 typmod, int n_dims, int depth, BfField *f);
+static const char *
+make_type(Oid typid, int32 typmod, int n_dims, int depth, bool literals, BfField *f);
 
 static const char *
-make_list(Oid element, int32 typmod, int n_dims, int depth, BfField *f)
+make_list(Oid element, int32 typmod, int n_dims, int depth, bool literals, BfField *f)
 {
 	if (n_dims > MAXDIM || OidIsValid(get_base_element_type(element)))
 		return "Its lists could not be read as an array again.";
@@ -173,12 +174,12 @@ make_list(Oid element, int32 typmod, int n_dims, int depth, BfField *f)
 	f->n_children = 1;
 	f->children = bifang_fields_new(1);
 	f->children->name = "element";
-	return n_dims > 1 ? make_list(element, typmod, n_dims - 1, depth + 1, f->children)
-					  : make_type(element, typmod, 0, depth + 1, f->children);
+	return n_dims > 1 ? make_list(element, typmod, n_dims - 1, depth + 1, literals, f->children)
+					  : make_type(element, typmod, 0, depth + 1, literals, f->children);
 }
 
 static const char *
-make_struct(Oid typid, int depth, BfField *f)
+make_struct(Oid typid, int depth, bool literals, BfField *f)
 {
 	TupleDesc desc = lookup_rowtype_tupdesc_copy(typid, -1);
 	const char *why = NULL;
@@ -194,14 +195,21 @@ make_struct(Oid typid, int depth, BfField *f)
 			continue;
 		f->n_children++;
 		member->name = bifang_to_utf8(NameStr(att->attname));
-		why = make_type(att->atttypid, att->atttypmod, att->attndims, depth + 1, member);
+		why = make_type(att->atttypid, att->atttypmod, att->attndims, depth + 1, literals, member);
 	}
 	return f->n_children == 0 ? "A composite type needs an attribute." : why;
 }
 
+bool
+bifang_type_is_literal(Oid typid)
+{
+	return typid == INTERVALOID || typid == TIMETZOID || typid == INETOID || typid == CIDROID ||
+		   typid == MACADDROID || typid == MACADDR8OID;
+}
+
 /* Returns why it cannot be stored; NULL: it can. */
 static const char *
-make_type(Oid typid, int32 typmod, int n_dims, int depth, BfField *f)
+make_type(Oid typid, int32 typmod, int n_dims, int depth, bool literals, BfField *f)
 {
 	Oid base = getBaseTypeAndTypmod(typid, &typmod);
 	Oid element = get_element_type(base);
@@ -210,11 +218,16 @@ make_type(Oid typid, int32 typmod, int n_dims, int depth, BfField *f)
 	if (depth > BF_AVRO_ROW_DEPTH_MAX)
 		return psprintf("It has more than %d levels.", BF_AVRO_ROW_DEPTH_MAX);
 	if (OidIsValid(element) && get_array_type(element) == base)
-		return make_list(element, typmod, n_dims, depth, f);
+		return make_list(element, typmod, n_dims, depth, literals, f);
 	if (get_typtype(base) == TYPTYPE_COMPOSITE)
-		return make_struct(base, depth, f);
+		return make_struct(base, depth, literals, f);
 	if (leaf_type(base, typmod, &f->type))
 		return NULL;
+	if (literals && bifang_type_is_literal(base))
+	{
+		f->type = BF_TYPE(STRING);
+		return NULL;
+	}
 	return psprintf("%s has no counterpart in the lake.",
 					depth == 0 ? "The type" : psprintf("Type %s", format_type_be(typid)));
 }
@@ -222,13 +235,19 @@ make_type(Oid typid, int32 typmod, int n_dims, int depth, BfField *f)
 const char *
 bifang_type_try_stored(Oid typid, int32 typmod, int n_dims, BfField *field)
 {
-	return make_type(typid, typmod, n_dims, 0, field);
+	return make_type(typid, typmod, n_dims, 0, false, field);
+}
+
+const char *
+bifang_type_try_member(Oid typid, int32 typmod, int n_dims, BfField *field)
+{
+	return make_type(typid, typmod, n_dims, 0, true, field);
 }
 
 void
 bifang_type_stored(Oid typid, int32 typmod, int n_dims, BfField *field)
 {
-	const char *why = make_type(typid, typmod, n_dims, 0, field);
+	const char *why = make_type(typid, typmod, n_dims, 0, false, field);
 
 	if (why != NULL)
 		ereport(ERROR, (errcode(ERRCODE_FDW_INVALID_DATA_TYPE),

@@ -404,7 +404,8 @@ bifang_input_text(BifangOut *o, char *text)
 
 	error_context_stack = &callback;
 	/* With a precision numeric would round. */
-	result = InputFunctionCall(&o->input.fn, text, o->input.param, -1);
+	result = InputFunctionCall(&o->input.fn, text, o->input.param,
+							   bifang_type_is_literal(o->to.typid) ? o->to.typmod : -1);
 	error_context_stack = callback.previous;
 	MemoryContextSwitchTo(old);
 	return result;
@@ -670,6 +671,8 @@ bifang_choose_view(BfType from, Oid typid, bool typmod)
 		case BF_KIND_STRING:
 			if (typid == NUMERICOID)
 				return (BifangChoice){views_flat, typmod ? view_numeric_text : view_input};
+			if (bifang_type_is_literal(typid))
+				return (BifangChoice){views_flat, view_input};
 			return choose_text(typid, typmod);
 		default: return choose_text(typid, typmod);
 	}

@@ -18,6 +18,7 @@
 
 #include "pg/catalog/catalog.h"
 #include "pg/convert/declared.h"
+#include "pg/convert/typemap.h"
 #include "pg/ddl/names.h"
 #include "pg/write/query.h"
 #include "pg/write/table.h"
@@ -34,6 +35,20 @@ run(const char *sql, int expected)
 		elog(ERROR, "could not run \"%s\": %s", sql, SPI_result_code_string(status));
 }
 
+static void
+check_type(Form_pg_attribute att)
+{
+	const char *why =
+		bifang_type_try_stored(att->atttypid, att->atttypmod, att->attndims, bifang_fields_new(1));
+
+	if (why != NULL)
+		ereport(ERROR,
+				(errcode(ERRCODE_FDW_INVALID_DATA_TYPE),
+				 errmsg("column \"%s\" of type %s cannot be stored in a lake table",
+						NameStr(att->attname), bifang_pg_type_text(att->atttypid, att->atttypmod)),
+				 errdetail("%s", why), errhint("Copy a query that casts the column to text.")));
+}
+
 /* `source` is the relation that has the columns, or NULL for those of a query. */
 static char *
 column_definitions(TupleDesc desc, Relation source)
@@ -47,6 +62,7 @@ column_definitions(TupleDesc desc, Relation source)
 
 		if (att->attisdropped)
 			continue;
+		check_type(att);
 		appendStringInfo(&s, "%s%s %s", s.len == 0 ? "" : ", ",
 						 quote_identifier(NameStr(att->attname)),
 						 bifang_type_sql(att->atttypid, att->atttypmod, att->attndims));

@@ -104,13 +104,19 @@ describe(Export *e, TupleDesc desc)
 		Form_pg_attribute att = TupleDescAttr(desc, i);
 		const char *name = NameStr(att->attname);
 		BfField *f = &e->schema.fields[i];
+		const char *why;
 
 		f->name = bifang_to_utf8(name);
 		if (bf_schema_find_name(&e->schema, f->name) >= 0)
 			ereport(ERROR, (errcode(ERRCODE_DUPLICATE_COLUMN),
 							errmsg("column \"%s\" specified more than once", name)));
 		e->schema.n_fields++;
-		bifang_type_stored(att->atttypid, att->atttypmod, att->attndims, f);
+		why = bifang_type_try_stored(att->atttypid, att->atttypmod, att->attndims, f);
+		if (why != NULL)
+			ereport(ERROR, (errcode(ERRCODE_FDW_INVALID_DATA_TYPE),
+							errmsg("column \"%s\" of type %s cannot be exported to Parquet", name,
+								   bifang_pg_type_text(att->atttypid, att->atttypmod)),
+							errdetail("%s", why), errhint("Cast it to text in the query.")));
 		if (f->type.kind == BF_KIND_STRING && getBaseType(att->atttypid) == NUMERICOID)
 			ereport(
 				NOTICE,

@@ -43,7 +43,12 @@ my %spellings = (
 		'Thu, 29 Feb 2024 12:00:00 GMT', 'February 29, 2024 12:00 EST', 'Thu Feb 29 12:00:00.5 CET 2024', '2024-02-29 24:00', ' 2024-02-29 12:00-0330 ',
 		'0044-03-15 BC', 'epoch', '2024-07-01 12:00 Europe/Paris', 'Mon Jul 1 12:00 america/port-au-prince 2024', '2024-07-01 Japan' ],
 	date => [ '2024-02-29T00:00:00Z', '2024-02-29 23:00-05', '20240229', '29-Feb-2024', '2/29/2024' ],
-	time => [ '1:02', '12:00:00Z', '120000', '11:59:59.25 pm', '2024-02-29 12:00' ],
+	'timestamp(0)' => [ '2024-02-29 13:00:00.9', '1999-12-31 23:59:58.5', '2000-01-01 00:00:00.5' ],
+	'time(2)' => [ '23:59:59.999', '1:02:03.004' ],
+	'interval(0)' => [ 'PT1H', '1 day 0.6 s' ],
+	inet => ['10.0.0.1/8'],
+	timetz => ['13:00+02'],
+	time => [ '24:00', '1:02', '12:00:00Z', '120000', '11:59:59.25 pm', '2024-02-29 12:00' ],
 	bool => [qw(True 1 0 yes OFF f)],
 	int => [ '007', '+7', ' -7 ' ],
 	'numeric(6,2)' => [qw(0.30000000000000004 1.005 -1.005 .5 5. +1e2 9999.994 -0.004)],
@@ -79,7 +84,7 @@ is(rows('zones', q{v timestamptz, t text OPTIONS (member 'v')}, "$json, value_ro
 
 # ---- forgotten options
 
-like(messages(reading('unclear', 'v interval', $json)), qr/"v" of type interval cannot be a member.*HINT: .*text/s, 'a type that members cannot have');
+like(messages(reading('unclear', 'v point', $json)), qr/"v" of type point cannot be a member.*HINT: .*text/s, 'a type that members cannot have');
 like(messages(reading('unclear', 'v text', q{value 'bytes'})), qr/no column "v".*HINT: .*option "value"/s, 'a member without option value');
 topic('hints', '{"us": 1700000000000000000, "amount": "BNI="}');
 like(messages(reading('hints', 'us timestamp', $json)), qr/HINT: .*"unit"/, 'a time in another unit');
@@ -90,6 +95,11 @@ like(messages(reading('framed', 'id int', "$json, value_framing 'confluent'")), 
 my $file = $node->basedir . '/one.parquet';
 like(messages(qq{SELECT bifang.export_parquet('SELECT 1 AS id', '$file'); CREATE FOREIGN TABLE one (id int) SERVER lake OPTIONS (location '$file'); TABLE one}),
 	qr/HINT: .*format 'parquet'/, 'a Parquet file without its format');
+
+my $stream = $node->basedir . '/stream';
+sql(qq{SELECT bifang.export_parquet('SELECT 1 AS id', '$stream/$_')}) for qw(part-0.parquet _spark_metadata/0);
+like(messages(qq{CREATE FOREIGN TABLE stream (id int) SERVER lake OPTIONS (format 'parquet', location '$stream'); TABLE stream}),
+	qr/WARNING: .*Spark stream.*"raw_files"/s, 'files that Spark may not have committed');
 
 # ---- units and logical types
 
@@ -105,11 +115,36 @@ topic('change', '{"schema": {"type": "struct", "fields": [{"field": "after", "ty
 is(rows('change', q{op text, at timestamp, amount numeric(10,2), free numeric, bare numeric OPTIONS (base64_scale '1'),
 	raw bigint OPTIONS (member '/payload/after/at')}, $json), 'c|1975-06-01 08:30:00|-12.34|1.234|123.4|170843400000000', 'a change event in an envelope');
 
+topic('far', '{"us": 157766400000000, "never": 253402300799000, "end": "infinity", "empty": ""}');
+like(messages(reading('far', 'us timestamp', $json)), qr/WARNING: .*after 2286.*"unit"/s, 'microseconds without a unit are not silent');
+is(messages(reading('far', q{us timestamp OPTIONS (unit 'us'), never timestamp}, $json)), q{}, 'but the year 9999 is');
+like(messages(reading('far', '"end" date', $json)), qr/HINT: .*are finite/, 'infinity');
+unlike(messages(reading('far', 'empty int', $json)), qr/base64|^$/, 'an empty string is no decimal');
+like(messages(reading('far', 'us interval', $json)), qr/type interval.*HINT: .*"unit"/s, 'a number for an interval needs a unit');
+
+my %logical = (m => 'org.apache.kafka.connect.data.Decimal', j => 'io.debezium.data.Json', d => 'io.debezium.time.Date',
+	y => 'io.debezium.time.Year', i => 'io.debezium.time.MicroDuration', small => 'org.apache.kafka.connect.data.Decimal');
+my $fields = join ', ', map { qq({"field": "$_", "name": "$logical{$_}", "parameters": {"scale": "2"}}) } sort keys %logical;
+topic('logical', qq({"schema": {"type": "struct", "fields": [{"field": "after", "fields": [$fields]}]}, "payload": {"op": "c", "source": {"db": "x"}, )
+	. '"after": {"m": "z8c=", "small": "/w==", "j": "{\"a\": 1}", "d": 1826, "y": 2024, "i": 3600000000, "source": "web"}}}');
+is(rows('logical', q{m text, small text, j jsonb, d text, i interval, raw text OPTIONS (member '/payload/after/m')}, $json),
+	'-123.45|-0.01|{"a": 1}|1975-01-01|01:00:00|z8c=', 'logical types as text, JSON and interval');
+is(rows('logical', 'after jsonb', $json, q{SELECT after -> 'm', after -> 'd', after #> '{j,a}' FROM m}), '-123.45|"1975-01-01"|1', 'and inside an object');
+like(messages(reading('logical', 'y date', $json)), qr/is a year.*HINT: .*integer/s, 'a year is no date');
+like(messages(reading('logical', 'source text', $json)), qr/WARNING: .*reads the envelope.*'after.source'/s, 'a member that the event hides');
+is(messages(reading('logical', q{op text, source text OPTIONS (member '/source')}, $json)), q{}, 'unless the event is meant');
+topic('encoded', "\xc4\x1c");
+like(messages(reading('encoded', 'd text', q(value 'avro', value_schema '{"type": "record", "name": "r", "fields": [{"name": "d", "type": )
+	. q({"type": "int", "connect.name": "io.debezium.time.Date"}}]}'))), qr/WARNING: .*as Kafka Connect encodes them/, 'a date that stays a number');
+
+topic('mongo', '{"op": "u", "before": "{\"v\": 1}", "after": "{\"v\": 2, \"n\": {\"$numberLong\": \"7\"}, \"at\": {\"$date\": 1700000000000}}"}');
+is(rows('mongo', q{v int, old int OPTIONS (member 'before.v'), n int, at timestamp}, $json), '2|1|7|2023-11-14 22:13:20', 'rows from MongoDB');
+
 # ---- paths, rows, keys
 
 topic('paths', '{"a": {"b": [1, 2]}, "x.y": 3, "x": {"y": 4}}');
-my @paths = ('$.a.b[1]', 'a.b[0]', 'a/b/1', '$["x.y"]', 'x.y', '$.x.y');
-is(rows('paths', join(', ', map { "c$_ int OPTIONS (member '$paths[$_]')" } 0 .. $#paths), $json), '2|1|2|3|3|4', 'paths');
+my @paths = ('$.a.b[1]', 'a.b[0]', 'a/b/1', '$["x.y"]', 'x.y', '$.x.y', 'a.b[-2]', '$.a.b[last]', 'a.b[-3]');
+is(rows('paths', join(', ', map { "c$_ int OPTIONS (member '$paths[$_]')" } 0 .. $#paths), $json), '2|1|2|3|3|4|1|2|', 'paths');
 like(rows('paths', q{c int OPTIONS (member '$.a.b[*]')}, $json), qr/is not the path of one member/, 'a wildcard is refused');
 like(messages(reading('paths', '"timestamp" timestamptz', $json)), qr{NOTICE: .*record's own.*'/timestamp'}s, 'a hidden member');
 
@@ -187,6 +222,38 @@ is(sql(q{BEGIN; CREATE ROLE r; GRANT SELECT ON f TO r; SET LOCAL ROLE r; SELECT 
 sql(q{BEGIN; SELECT bifang.seek_feed('f_topic', 1); DELETE FROM ONLY f WHERE "offset" >= 1; END; SELECT bifang.ingest('f')});
 is(sql("$ids; $bad"), "1,3,4\n$kept", 'a rewind');
 is(sql(q{SELECT bifang.forget_bad_records('f', '-infinity'), bifang.forget_bad_records('f')}), '0|2', 'they can be deleted');
+
+# Values and rows that only the server refuses.
+sql(q{CREATE TYPE mood AS ENUM ('ok'); CREATE DOMAIN positive AS int CHECK (VALUE > 0)});
+topic('g', '{"id": 0, "s": "abc", "e": "ok", "p": [1]}', '{"id": 1, "s": "abcd"}', '{"id": 2, "e": "no"}', '{"id": 3, "p": [1, 0]}', '{"id": 4, "s": "x"}',
+	'{"id": "five"}', '{"id": 6, "t": "24:00"}', '{"id": 7, "s": "0"}');
+sql(q{INSERT INTO g_raw (key) VALUES ('tombstone')});
+my $strict = 'id int, s varchar(3), e mood, p positive[]';
+is(rows('g', "$strict, value_error text", "$json, bad_members 'null'", 'SELECT id, value_error FROM m WHERE id < 4'),
+	'0|;1|s: the value does not fit type character varying(3);2|e: the value does not fit type mood;3|p: the value does not fit type positive[]',
+	'lengths, labels and domains make members bad');
+is(rows('g', $strict, "$json, bad_records 'skip'", 'SELECT count(*) FROM m'), 5, 'and records');
+
+sub feeding
+{
+	my ($options, $query) = @_;
+
+	return qq{BEGIN; CREATE FOREIGN TABLE g ("offset" bigint, $strict, t time, CHECK (s <> 'x' OR "offset" <> 4),
+		CHECK (id < 7 OR 1 / s::int > 0)) SERVER lake; ALTER FOREIGN TABLE g ALTER id SET NOT NULL;
+		CREATE FOREIGN TABLE g_topic () INHERITS (g) SERVER k OPTIONS (topic 'g', $json, feeds_parent 'true' $options); $query; ROLLBACK};
+}
+for my $case ([ q{bad_records 'skip'}, '0', '1t 2t 3t 4t 5t 6t 7t 8t' ], [ q{bad_records 'null', bad_members 'null'}, '0,1,2,3,6', '1f 2f 3f 4t 5t 6f 7t 8t' ])
+{
+	my ($options, $good, $refused) = @$case;
+	my $count = $good =~ tr/,// + 1;
+	my $all = q{SELECT string_agg(id::text, ',' ORDER BY id) FROM g};
+
+	is(sql(feeding(", $options", qq{SELECT count(*) FROM g; $all; SELECT bifang.ingest('g'); $all;
+		SELECT string_agg(concat("offset", skipped), ' ' ORDER BY "offset") FROM bifang.bad_records WHERE topic = 'g'})),
+		"$count\n$good\n$count\n$good\n$refused", "constraints do not stop a feed with $options");
+}
+like(messages(feeding(q{}, q{SELECT bifang.seek_feed('g_topic', 8); SELECT bifang.ingest('g')})),
+	qr/not-null constraint.*offset 8 in "g-0".*HINT: .*"bad_records"/s, 'else the error has the offset');
 
 # A socket that is bound but does not listen refuses connections.
 my $closed = IO::Socket::INET->new(LocalAddr => '127.0.0.1', Proto => 'tcp') or die $!;

@@ -85,6 +85,7 @@ static void
 pass_options(BifangImport *im, const BifangOptions *o)
 {
 	bool has_framing = false;
+	bool has_key_framing = false;
 	ListCell *lc;
 
 	foreach (lc, im->stmt->options)
@@ -92,12 +93,16 @@ pass_options(BifangImport *im, const BifangOptions *o)
 		DefElem *option = lfirst(lc);
 
 		has_framing |= strcmp(option->defname, "value_framing") == 0;
+		has_key_framing |= strcmp(option->defname, "key_framing") == 0;
 		if (strncmp(option->defname, "value", strlen("value")) == 0 ||
+			strncmp(option->defname, "key", strlen("key")) == 0 ||
 			strncmp(option->defname, "bad_", strlen("bad_")) == 0)
 			bifang_import_option(im, option->defname, defGetString(option));
 	}
 	if (!has_framing && o->value_framing == BF_FRAMING_CONFLUENT)
 		bifang_import_option(im, "value_framing", "confluent");
+	if (!has_key_framing && bf_values_have_schemas(o->key) && o->key_schema == NULL)
+		bifang_import_option(im, "key_framing", "confluent");
 }
 
 /* False: no schema declares any. */
@@ -232,6 +237,11 @@ check_column(const BifangOptions *o, const BfSchema *members, Form_pg_attribute 
 							 column)));
 		return;
 	}
+	if (co.member == NULL && co.key_member == NULL && declares(members, psprintf("after.%s", name)))
+		ereport(NOTICE,
+				(errmsg("column \"%s\" is a member of the change event, not of its row", column),
+				 errhint("To read the row's member, give the column the option member 'after.%s'.",
+						 column)));
 	path = bifang_to_utf8_or_null(co.key_member != NULL ? co.key_member : co.member);
 	start = name;
 	if (path != NULL)

@@ -7,6 +7,7 @@
 #include "utils/lsyscache.h"
 
 #include "pg/scan/read/unit.h"
+#include "pg/scan/source/judge.h"
 #include "pg/scan/source/values.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
@@ -134,13 +135,16 @@ static BfValueReport
 report_of(BifangScan *s)
 {
 	BfValueReport report = {.n_bad = &s->open.count->log.bad_records};
+	bool watched = watch != NULL && watch->watcher.relid == s->options.relid &&
+				   watch->watcher.snap == s->work->snap;
 
-	if (watch != NULL && watch->watcher.relid == s->options.relid &&
-		watch->watcher.snap == s->work->snap)
+	if (watched)
 	{
 		Assert(!s->open.for_thread);
 		report.sink = (BfBadRecordSink){tell_watcher, s};
 	}
+	report.judge = bifang_judge_new(s, ((const BifangRecords *) s->work->own)->values, watched);
+	s->open.for_thread &= report.judge == NULL;
 	return report;
 }
 

@@ -50,6 +50,10 @@ refine(BfField *f, Oid typid, int32 typmod)
 		f->type = BF_TYPE(INT16);
 	else if (typid == NUMERICOID)
 		f->doc = typmod < 0 ? BF_VALUE_NUMERIC : bifang_pg_type_text(typid, typmod);
+	else if (typid == INTERVALOID)
+		f->doc = BF_VALUE_INTERVAL;
+	else if ((typid == TIMEOID || typid == TIMESTAMPOID || typid == TIMESTAMPTZOID) && typmod >= 0)
+		f->doc = psprintf("%d", typmod);
 }
 
 static const char *
@@ -100,7 +104,10 @@ member_of(const BifangOptions *o, Form_pg_attribute att, const BifangColumnOptio
 			 strcmp(name, BIFANG_REASON_COLUMN) != 0 &&
 			 strcmp(name, BIFANG_VALUE_BYTES_COLUMN) != 0 &&
 			 (o->key == BF_VALUES_BYTES || strcmp(name, BIFANG_KEY_BYTES_COLUMN) != 0))
+	{
 		m.path = pointer_to(name);
+		m.is_named = true;
+	}
 	return m;
 }
 
@@ -127,11 +134,10 @@ scale_of(const char *text)
 	return (int32) scale;
 }
 
-/* The type of a member is the one that the lake would store. */
 static void
 set_type(BfField *f, Form_pg_attribute att)
 {
-	if (bifang_type_try_stored(att->atttypid, att->atttypmod, att->attndims, f) != NULL)
+	if (bifang_type_try_member(att->atttypid, att->atttypmod, att->attndims, f) != NULL)
 		ereport(ERROR,
 				(errcode(ERRCODE_FDW_INVALID_DATA_TYPE),
 				 errmsg("column \"%s\" of type %s cannot be a member of a record",
@@ -189,6 +195,7 @@ add_members(BfValueSpec *spec, const BifangOptions *o, Relation rel)
 		set_type(f, att);
 		m.in_base64 = co.base64_scale != NULL;
 		m.scale = m.in_base64 ? scale_of(co.base64_scale) : 0;
+		m.for_lake = o->feeds_parent;
 		m.may_quote = may_see_all(att);
 		spec->members[spec->schema.n_fields++] = m;
 	}
@@ -272,7 +279,7 @@ typedef struct Seen
 	BfValueSeen calls; /* first: what the decoders have */
 	/* Of values and of keys, the first two ids that were assumed; -1 = none yet. */
 	_Atomic int64_t ids[2][2];
-	const char *_Atomic like_seconds;
+	const char *_Atomic doubted[BF_DOUBTS]; /* the first such column */
 } Seen;
 
 static void
@@ -289,10 +296,10 @@ note_assumed_id(BfValueSeen *seen, bool of_key, int64_t id)
 }
 
 static void
-note_like_seconds(BfValueSeen *seen, const char *name)
+note_doubt(BfValueSeen *seen, BfValueDoubt doubt, const char *column)
 {
-	if (atomic_load(&((Seen *) seen)->like_seconds) == NULL)
-		atomic_store(&((Seen *) seen)->like_seconds, name);
+	if (atomic_load(&((Seen *) seen)->doubted[doubt]) == NULL)
+		atomic_store(&((Seen *) seen)->doubted[doubt], column);
 }
 
 static BfValueSeen *
@@ -300,7 +307,7 @@ new_seen(void)
 {
 	Seen *seen = palloc(sizeof *seen);
 
-	*seen = (Seen){{note_assumed_id, note_like_seconds}, {{-1, -1}, {-1, -1}}, NULL};
+	*seen = (Seen){{note_assumed_id, note_doubt}, {{-1, -1}, {-1, -1}}, {NULL}};
 	return &seen->calls;
 }
 
@@ -331,21 +338,64 @@ warn_of_schema(const BfValueSource *source, Seen *seen)
 						 Min(first, second), Max(first, second))));
 }
 
+static void
+warn_of_doubt(BfValueDoubt doubt, const char *column)
+{
+	switch (doubt)
+	{
+		case BF_DOUBT_SECONDS:
+			ereport(
+				WARNING,
+				(errmsg("column \"%s\" has numbers that look like seconds, but were read as "
+						"milliseconds",
+						column),
+				 errdetail("They became times early in 1970."),
+				 errhint("Set the column option \"unit\" to 's', or to 'ms' if that is meant.")));
+			break;
+		case BF_DOUBT_FAR_TIME:
+			ereport(
+				WARNING,
+				(errmsg("column \"%s\" has numbers that became times before 1653 or after 2286",
+						column),
+				 errdetail("Without a unit, they were read as milliseconds since 1970, or as days "
+						   "for a date."),
+				 errhint(
+					 "Set the column option \"unit\" to 's', 'ms', 'us' or 'ns'. Read digits like "
+					 "20240229130000 as bigint.")));
+			break;
+		case BF_DOUBT_HIDDEN:
+			ereport(WARNING, (errmsg("column \"%s\" reads the envelope, but the row in it has a "
+									 "member of that name too",
+									 column),
+							  errhint("Set the column option \"member\" to 'after.%s' for the row "
+									  "of a change event, to "
+									  "'payload.%s' for another row, or to '/%s' for the envelope.",
+									  column, column, column)));
+			break;
+		case BF_DOUBT_ENCODED:
+			ereport(
+				WARNING,
+				(errmsg("column \"%s\" has dates, times or decimals as Kafka Connect encodes them",
+						column),
+				 errhint("Declare it as date, time, timestamp or numeric to decode them, or set "
+						 "its option "
+						 "\"member\" to '/%s' to keep them encoded.",
+						 column)));
+			break;
+		case BF_DOUBTS: break;
+	}
+}
+
 void
 bifang_values_warn(const BfValueSpec *spec)
 {
 	Seen *seen = (Seen *) spec->seen;
-	const char *column = atomic_load(&seen->like_seconds);
 
 	warn_of_schema(&spec->key, seen);
 	warn_of_schema(&spec->value, seen);
-	if (column != NULL)
-		ereport(WARNING,
-				(errmsg("column \"%s\" has numbers that look like seconds, but were read as "
-						"milliseconds",
-						bifang_shown(column)),
-				 errdetail("They became times early in 1970."),
-				 errhint("Set the column option \"unit\" to 's', or to 'ms' if that is meant.")));
+	for (int i = 0; i < BF_DOUBTS; i++)
+		if (atomic_load(&seen->doubted[i]) != NULL)
+			warn_of_doubt((BfValueDoubt) i, bifang_shown(atomic_load(&seen->doubted[i])));
 }
 
 /* Where the server reads time zones; it has no function that tells. */

@@ -36,7 +36,7 @@ extern bool bifang_values_reads_member(const BifangOptions *o, Form_pg_attribute
 /* Palloc'd. Where values are bytes its schema is the log's. */
 extern BfValueSpec *
 bifang_values_spec(const BifangOptions *o, const BfSchema *log, int32 value_field);
-/* Warns of what the scan has had to assume: a unit, or the schema of an id. */
+/* Warns of what the scan has had to assume: a unit, a member, or the schema of an id. */
 extern void bifang_values_warn(const BfValueSpec *spec);
 /* The field that a column of this name reads; -1: it is for the log to say. */
 extern int32 bifang_values_column(const BfValueSpec *spec, const char *name);

@@ -130,7 +130,7 @@ is_hidden(const Walk *w, const Entry *e)
 	if (e->name[0] == '.' || (w->hide && e->leads_up))
 		return true;
 	if (e->name[0] == '_')
-		return w->hide && !(e->is_directory && strchr(e->name, '=') != NULL);
+		return w->hide && !(e->is_directory && e->name[strcspn(e->name, ".=")] == '=');
 	return w->hide && e->is_directory && strcmp(e->name, "lost+found") == 0;
 }
 
@@ -293,6 +293,17 @@ bifang_walk_trees(BifangListing *listing, List *paths, int elevel)
 			w.paths = lappend(w.paths, lfirst(lc));
 	}
 	return sorted_paths(&w);
+}
+
+char *
+bifang_link_target(const char *path)
+{
+	char target[PATH_MAX];
+	struct stat st;
+
+	if (bf_is_uri(path) || lstat(path, &st) != 0 || !S_ISLNK(st.st_mode))
+		return NULL;
+	return realpath(path, target) != NULL ? pstrdup(target) : NULL;
 }
 
 size_t

@@ -7,8 +7,8 @@
  *
  * Wildcards never match a leading dot. With `hide`, wildcards and trees also skip the names that
  * Hadoop's tools treat as bookkeeping: those that begin with an underscore, except for key=value
- * directories. They skip links to parent directories as well. A pattern finds such a name by
- * spelling out its first character.
+ * directories whose key has no dot. They skip links to parent directories as well. A pattern finds
+ * such a name by spelling out its first character.
  *
  * A store is walked through the listing (pg/storage/listing.h), which may be NULL for local paths.
  *
@@ -31,6 +31,8 @@ bifang_walk_pattern(BifangListing *listing, const char *pattern, bool hide, int 
 extern List *bifang_walk_directory(BifangListing *listing, const char *dir, int elevel);
 /* The files among the paths, and all files that are not hidden below the directories among them. */
 extern List *bifang_walk_trees(BifangListing *listing, List *paths, int elevel);
+/* Where a local symbolic link leads, without further links; NULL: the path is no such link. */
+extern char *bifang_link_target(const char *path);
 /* The length of the directories at the start of a pattern that have no wildcard. */
 extern size_t bifang_pattern_base(const char *pattern);
 

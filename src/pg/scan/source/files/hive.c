@@ -228,6 +228,13 @@ is_iso_date(BfView v)
 		   day <= day_tab[isleap(year)][month - 1];
 }
 
+/* Months, days and hours are padded to two digits. Longer ones, like zip=01234, are codes. */
+static bool
+is_padded_code(BfView v)
+{
+	return v.len > 2 && v.ptr[0] == '0';
+}
+
 BfKind
 bifang_hive_infer(BfKind kind, const BifangHiveKey *key)
 {
@@ -236,7 +243,8 @@ bifang_hive_infer(BfKind kind, const BifangHiveKey *key)
 
 	if (spells_null(key))
 		return kind;
-	if (bf_ascii_integer(key->value.ptr, key->value.len, &number) == key->value.len)
+	if (bf_ascii_integer(key->value.ptr, key->value.len, &number) == key->value.len &&
+		!is_padded_code(key->value))
 		own = number == (int32) number ? BF_KIND_INT32 : BF_KIND_INT64;
 	else if (is_iso_date(key->value))
 		own = BF_KIND_DATE;

@@ -4,6 +4,7 @@
  * Every footer is read, because later files often have more columns. A column has the widest of its
  * types. If the types cannot be reconciled, the first one stays and the scan names the other file.
  */
+#include "pg/convert/out.h"
 #include "pg/scan/source/files/internal.h"
 
 #include "miscadmin.h"
@@ -57,6 +58,74 @@ find_column(List *columns, const char *name, int32 file)
 	return similar;
 }
 
+/* Decimal digits before the point; -1: the type is no integer or decimal. */
+static int32
+whole_digits(BfType t)
+{
+	static const int32 digits[] = {
+		[BF_KIND_INT8] = 3,	 [BF_KIND_INT16] = 5,  [BF_KIND_INT32] = 10,  [BF_KIND_INT64] = 19,
+		[BF_KIND_UINT8] = 3, [BF_KIND_UINT16] = 5, [BF_KIND_UINT32] = 10, [BF_KIND_UINT64] = 20};
+
+	if (t.kind == BF_KIND_DECIMAL)
+		return Max(t.precision - t.scale, 0);
+	return t.kind >= BF_KIND_INT8 && t.kind <= BF_KIND_UINT64 ? digits[t.kind] : -1;
+}
+
+static bool
+can_read_as(BfType from, BfType as)
+{
+	Oid typid;
+	int32 typmod;
+
+	return bifang_type_default(&(BfField){.type = as}, &typid, &typmod) &&
+		   bifang_out_can_read(&(BfField){.type = from}, typid, typmod);
+}
+
+/* A decimal without a precision stands for numeric of any size. */
+static BfType
+wider_exact(BfType a, BfType b)
+{
+	const BfType any = BF_TYPE(DECIMAL);
+	int32 scale = Max(Max(a.scale, b.scale), 0);
+	int32 digits = Max(whole_digits(a), whole_digits(b));
+
+	if (bf_type_equal(a, any) || bf_type_equal(b, any))
+		return any;
+	if (a.kind == BF_KIND_DECIMAL || b.kind == BF_KIND_DECIMAL || digits > 19)
+		return (BfType){.kind = BF_KIND_DECIMAL, .precision = digits + scale, .scale = scale};
+	if (digits < 10)
+		return a.kind == BF_KIND_UINT16 || b.kind == BF_KIND_UINT16 ? BF_TYPE(INT32)
+																	: BF_TYPE(INT16);
+	return digits > 10 || a.kind == BF_KIND_UINT32 || b.kind == BF_KIND_UINT32 ? BF_TYPE(INT64)
+																			   : BF_TYPE(INT32);
+}
+
+/* A type whose column reads both; else the first. */
+static BfType
+wider_type(BfType a, BfType b)
+{
+	bool a_float = a.kind >= BF_KIND_FLOAT16 && a.kind <= BF_KIND_FLOAT64;
+	bool b_float = b.kind >= BF_KIND_FLOAT16 && b.kind <= BF_KIND_FLOAT64;
+
+	if (bf_type_equal(a, b))
+		return a;
+	if (whole_digits(a) >= 0 && whole_digits(b) >= 0)
+		return wider_exact(a, b);
+	if (a_float && b_float)
+		return a.kind > b.kind ? a : b;
+	if (a_float || b_float)
+	{
+		BfType both =
+			can_read_as(a_float ? b : a, BF_TYPE(FLOAT64)) ? BF_TYPE(FLOAT64) : BF_TYPE(DECIMAL);
+
+		return can_read_as(a, both) && can_read_as(b, both) ? both : a;
+	}
+	/* A timestamp with a zone can be read without one, but then it is another type's value. */
+	if (a.kind == BF_KIND_TIMESTAMPTZ || a.kind == BF_KIND_TIMESTAMPTZ_NS)
+		return b.kind == BF_KIND_STRING ? b : a;
+	return !can_read_as(b, a) && can_read_as(a, b) ? b : a;
+}
+
 static void
 widen(BfField *f, const BfField *other)
 {
@@ -69,9 +138,8 @@ widen(BfField *f, const BfField *other)
 	}
 	else if (f->type.kind == BF_KIND_LIST && other->type.kind == BF_KIND_LIST)
 		widen(f->children, other->children);
-	else if (f->n_children == 0 && other->n_children == 0 &&
-			 bf_type_storage(f->type) != BF_STORE_VIEW && bf_type_promotable(f->type, other->type))
-		f->type = other->type;
+	else if (f->n_children == 0 && other->n_children == 0)
+		f->type = wider_type(f->type, other->type);
 }
 
 static Column *

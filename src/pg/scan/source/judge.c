@@ -1,0 +1,369 @@
+/*
+ * pg/scan/source/judge.c: see judge.h.
+ *
+ * Errors are caught without a subtransaction, which a parallel scan cannot start. That is safe for
+ * the data exceptions of the server's own functions, which hold no resources. An error from inside
+ * a function in SQL or a procedural language is known by its context callback, and is not caught.
+ */
+#include "pg/scan/source/judge.h"
+
+#include "access/sysattr.h"
+#include "access/table.h"
+#include "catalog/pg_type.h"
+#include "executor/executor.h"
+#include "nodes/makefuncs.h"
+#include "optimizer/optimizer.h"
+#include "utils/lsyscache.h"
+#include "utils/typcache.h"
+
+#include "pg/convert/out.h"
+#include "pg/convert/typemap.h"
+#include "pg/scan/source/values.h"
+#include "pg/server/encoding.h"
+#include "pg/server/error.h"
+
+typedef struct Column
+{
+	BifangOutWhat what;
+	BifangOut *out; /* NULL: it is still to be made */
+	int32 field;
+	int index; /* in the slot */
+	bool not_null;
+} Column;
+
+typedef struct Check
+{
+	const char *name;
+	ExprState *state;
+} Check;
+
+typedef struct Judge
+{
+	BfValueJudge calls; /* first: what the decoder has */
+	const BfValueSpec *spec;
+	MemoryContext cxt;
+	const char *table;
+	const char *unit;
+	bool ingesting;
+	List *columns;		   /* Column * */
+	List *checks;		   /* Check * */
+	ExprContext *econtext; /* its scan tuple is the row */
+	/* What is being checked. */
+	Column *column;
+	const BfVector *vector;
+	int32 row;
+	const Check *check;
+	bool can_catch; /* all errors of the attempt, including one that another has replaced */
+} Judge;
+
+/* ---- verdicts ---- */
+
+static void
+note_origin(void *arg)
+{
+	const ErrorContextCallback *inmost = error_context_stack;
+
+	((Judge *) arg)->can_catch &=
+		inmost->callback == note_origin ||
+		(inmost->callback == bifang_out_context && inmost->previous->callback == note_origin);
+}
+
+/* Returns the error of bad data that ended the work, in the row's memory, or NULL. */
+static ErrorData *
+attempt(Judge *j, void (*work)(Judge *j))
+{
+	ErrorContextCallback origin = {error_context_stack, note_origin, j};
+	MemoryContext old = MemoryContextSwitchTo(j->econtext->ecxt_per_tuple_memory);
+	ErrorData *volatile error = NULL;
+
+	j->can_catch = true;
+	PG_TRY();
+	{
+		error_context_stack = &origin;
+		work(j);
+	}
+	PG_CATCH();
+	{
+		int category = ERRCODE_TO_CATEGORY(geterrcode());
+
+		if (!j->can_catch || (category != ERRCODE_DATA_EXCEPTION &&
+							  category != ERRCODE_INTEGRITY_CONSTRAINT_VIOLATION))
+			PG_RE_THROW();
+		MemoryContextSwitchTo(j->econtext->ecxt_per_tuple_memory);
+		error = CopyErrorData();
+		FlushErrorState();
+	}
+	PG_END_TRY();
+	MemoryContextSwitchTo(old);
+	return error;
+}
+
+/* Where the bad record ends the statement, the server's error keeps its SQLSTATE. */
+static void
+raise_for_record(const Judge *j, const ErrorData *error)
+{
+	ereport(ERROR,
+			(errcode(error->sqlerrcode), errmsg_internal("%s", error->message),
+			 errdetail("The record has offset %lld in \"%s\".", (long long) j->calls.entry,
+					   bifang_shown(j->unit)),
+			 errhint("Set option \"bad_records\" of \"%s\" to 'skip' to read past bad records.",
+					 j->table)));
+}
+
+static void
+convert_value(Judge *j)
+{
+	Column *c = j->column;
+	TupleTableSlot *slot = j->econtext->ecxt_scantuple;
+
+	if (c->out == NULL)
+	{
+		c->out = bifang_out_new(j->cxt, &c->what);
+		bifang_out_begin(c->out, j->unit);
+	}
+	(void) bifang_out_convert(c->out, j->vector, &(BifangRows){.first = j->row, .n = 1},
+							  &slot->tts_values[c->index], &slot->tts_isnull[c->index]);
+	if (c->not_null && slot->tts_isnull[c->index])
+		ereport(
+			ERROR,
+			(errcode(ERRCODE_NOT_NULL_VIOLATION),
+			 errmsg("null value in column \"%s\" of relation \"%s\" violates not-null constraint",
+					c->what.column, j->table)));
+}
+
+/* A reason quotes no value, since the role may not have the right to all columns. */
+static void
+judge_column(Judge *j, BfError *err)
+{
+	Column *c = j->column;
+	const ErrorData *error = attempt(j, convert_value);
+	bool is_null = error != NULL && error->sqlerrcode == ERRCODE_NOT_NULL_VIOLATION;
+
+	if (error == NULL)
+		return;
+	/* The conversion may have been left halfway. */
+	bifang_out_free(c->out);
+	c->out = NULL;
+	if (j->spec->bad_records == BF_BAD_ERROR && (j->spec->bad_members != BF_BAD_MEMBER_NULL ||
+												 is_null || c->field <= j->spec->reason_field))
+		raise_for_record(j, error);
+	if (is_null)
+		bf_error(err, BF_ERR_CORRUPT, "the value violates a not-null constraint");
+	else
+		bf_error(err, BF_ERR_CORRUPT, "the value does not fit type %s",
+				 bifang_to_utf8(bifang_pg_type_text(c->what.typid, c->what.typmod)));
+}
+
+static void
+run_check(Judge *j)
+{
+	if (!ExecCheck(j->check->state, j->econtext))
+		ereport(ERROR, (errcode(ERRCODE_CHECK_VIOLATION),
+						errmsg("new row for relation \"%s\" violates check constraint \"%s\"",
+							   j->table, j->check->name)));
+}
+
+static void
+judge_checks(Judge *j, BfError *err)
+{
+	for (int i = 0; i < list_length(j->checks) && err->code == BF_OK; i++)
+	{
+		const ErrorData *error;
+
+		j->check = list_nth(j->checks, i);
+		error = attempt(j, run_check);
+		if (error != NULL && j->spec->bad_records == BF_BAD_ERROR)
+			raise_for_record(j, error);
+		if (error != NULL)
+			bf_error(err, BF_ERR_CORRUPT, "the row violates check constraint \"%s\"",
+					 bifang_to_utf8(j->check->name));
+	}
+}
+
+static BfStatus
+guarded(Judge *j, void (*verdict)(Judge *j, BfError *err), BfError *err)
+{
+	volatile BfStatus status = BF_OK;
+	MemoryContext old;
+
+	ResetExprContext(j->econtext);
+	old = MemoryContextSwitchTo(j->econtext->ecxt_per_tuple_memory);
+	err->code = BF_OK;
+	BIFANG_GUARDED(status, verdict(j, err), err);
+	MemoryContextSwitchTo(old);
+	return status != BF_OK ? status : err->code;
+}
+
+static BfStatus
+judge_value(BfValueJudge *judge, int32_t field, const BfVector *v, int32_t row, BfError *err)
+{
+	Judge *j = (Judge *) judge;
+	ListCell *lc;
+
+	j->vector = v;
+	j->row = row;
+	foreach (lc, j->columns)
+	{
+		j->column = lfirst(lc);
+		if (j->column->field == field)
+			BF_TRY(guarded(j, judge_column, err));
+	}
+	return BF_OK;
+}
+
+static BfStatus
+judge_row(BfValueJudge *judge, BfError *err)
+{
+	Judge *j = (Judge *) judge;
+
+	return j->checks != NIL ? guarded(j, judge_checks, err) : BF_OK;
+}
+
+/* ---- making one ---- */
+
+/* Can a value that the decoder has accepted fail to become a value of the type? */
+static bool
+may_refuse(Oid typid, int32 typmod, bool is_member)
+{
+	Oid base = getBaseTypeAndTypmod(typid, &typmod);
+	TupleDesc desc;
+
+	if ((base != typid && DomainHasConstraints(typid)) || type_is_enum(base) || base == NAMEOID ||
+		bifang_type_is_literal(base))
+		return true;
+	if (base == TEXTOID || base == VARCHAROID || base == BPCHAROID || base == JSONOID ||
+		base == JSONBOID)
+		return typmod >= 0 || !is_member || !bifang_same_encoding();
+	if (OidIsValid(get_element_type(base)))
+		return may_refuse(get_element_type(base), typmod, is_member);
+	if (!type_is_rowtype(base))
+		return false;
+	desc = lookup_rowtype_tupdesc_copy(base, -1);
+	for (int i = 0; i < desc->natts; i++)
+		if (!TupleDescAttr(desc, i)->attisdropped &&
+			may_refuse(TupleDescAttr(desc, i)->atttypid, TupleDescAttr(desc, i)->atttypmod,
+					   is_member))
+			return true;
+	return false;
+}
+
+/* Lists of lists must be rectangular. */
+static bool
+may_be_ragged(const BfField *f)
+{
+	for (int32 i = 0; i < f->n_children; i++)
+		if ((f->type.kind == BF_KIND_LIST && f->children[i].type.kind == BF_KIND_LIST) ||
+			may_be_ragged(&f->children[i]))
+			return true;
+	return false;
+}
+
+/* Returns the attributes that they read, as pull_varattnos numbers them. */
+static Bitmapset *
+add_checks(Judge *j, const TupleConstr *constr)
+{
+	Bitmapset *read = NULL;
+
+	for (int i = 0; constr != NULL && i < constr->num_check; i++)
+	{
+		Expr *expr = expression_planner(stringToNode(constr->check[i].ccbin));
+		Check *check = palloc(sizeof *check);
+
+		*check = (Check){pstrdup(constr->check[i].ccname),
+						 ExecInitCheck(make_ands_implicit(expr), NULL)};
+		j->checks = lappend(j->checks, check);
+		pull_varattnos((Node *) expr, 1, &read);
+	}
+	return read;
+}
+
+/* -1: the column is no field of the records. */
+static int32
+field_of(const BfValueSpec *spec, Form_pg_attribute att)
+{
+	BifangColumnOptions co;
+	const char *name;
+	int32 field;
+
+	if (att->attisdropped)
+		return -1;
+	bifang_column_options_get(att->attrelid, att->attnum, &co);
+	if (co.meta != BF_FACT_NONE)
+		return -1;
+	name = bifang_column_name(&co, NameStr(att->attname));
+	field = bifang_values_column(spec, name);
+	return field >= 0 ? field : bf_schema_find_name(&spec->schema, bifang_to_utf8(name));
+}
+
+static void
+add_columns(Judge *j, const BifangScan *s, TupleDesc desc, bool whole_rows)
+{
+	Bitmapset *read = whole_rows ? add_checks(j, desc->constr) : NULL;
+	bool *wants = palloc0((Size) j->spec->schema.n_fields * sizeof *wants);
+
+	for (int i = 0; i < desc->natts; i++)
+	{
+		Form_pg_attribute att = TupleDescAttr(desc, i);
+		int32 field = field_of(j->spec, att);
+		bool is_member = field > j->spec->reason_field;
+		bool not_null = whole_rows && att->attnotnull;
+		const BfField *f;
+		Column *c;
+
+		if (field < 0 || !(is_member || whole_rows))
+			continue;
+		f = &s->open.schema->fields[field];
+		if (!(not_null ||
+			  may_refuse(att->atttypid, att->atttypmod, field >= j->spec->reason_field) ||
+			  may_be_ragged(f) || bms_is_member(-FirstLowInvalidHeapAttributeNumber, read) ||
+			  bms_is_member(att->attnum - FirstLowInvalidHeapAttributeNumber, read)) ||
+			!bifang_out_can_read(f, att->atttypid, att->atttypmod))
+			continue;
+		c = palloc(sizeof *c);
+		*c = (Column){.what = {.field = f,
+							   .typid = att->atttypid,
+							   .typmod = att->atttypmod,
+							   .column = NameStr(att->attname),
+							   .invalid_text = s->options.invalid_text,
+							   .out_of_range = s->options.out_of_range,
+							   .hide_values = !j->ingesting},
+					  .field = field,
+					  .index = i,
+					  .not_null = not_null};
+		j->columns = lappend(j->columns, c);
+		wants[field] = true;
+	}
+	j->calls.wants = wants;
+}
+
+BfValueJudge *
+bifang_judge_new(const BifangScan *s, const BfValueSpec *spec, bool ingesting)
+{
+	bool whole_rows = ingesting || (s->options.feeds_parent && spec->bad_records != BF_BAD_ERROR);
+	MemoryContext old;
+	Relation rel;
+	TupleDesc desc;
+	Judge *j;
+
+	if (spec->schema.n_fields == spec->reason_field ||
+		!(whole_rows || spec->bad_records != BF_BAD_ERROR ||
+		  spec->bad_members == BF_BAD_MEMBER_NULL))
+		return NULL;
+	old = MemoryContextSwitchTo(s->open.cxt);
+	rel = table_open(s->options.relid, AccessShareLock);
+	desc = CreateTupleDescCopyConstr(RelationGetDescr(rel));
+	j = palloc(sizeof *j);
+	*j = (Judge){.calls = {.value = judge_value, .row = whole_rows ? judge_row : NULL},
+				 .spec = spec,
+				 .cxt = s->open.cxt,
+				 .table = pstrdup(RelationGetRelationName(rel)),
+				 .unit = s->open.unit->path,
+				 .ingesting = ingesting,
+				 .econtext = CreateStandaloneExprContext()};
+	table_close(rel, NoLock);
+	j->econtext->ecxt_scantuple =
+		ExecStoreAllNullTuple(MakeSingleTupleTableSlot(desc, &TTSOpsVirtual));
+	add_columns(j, s, desc, whole_rows);
+	MemoryContextSwitchTo(old);
+	return j->columns != NIL || j->checks != NIL ? &j->calls : NULL;
+}
