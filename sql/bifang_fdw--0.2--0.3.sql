@@ -465,6 +465,55 @@ COMMENT ON FUNCTION bifang.serve_manifest(name, text, text) IS
 COMMENT ON FUNCTION bifang.serve_ranges(name, text, text, bigint, text, integer) IS
 	'Used by remote servers. Returns the stored record batches of a live ledger for ranges such as ''1-5_20-24'': at least one batch, and up to the given bytes (at most 64 MiB).';
 
+-- Outside catalogs --------------------------------------------------------------------------------
+
+CREATE SEQUENCE bifang.catalog_intent_id_seq;
+COMMENT ON SEQUENCE bifang.catalog_intent_id_seq IS 'Numbers of intents.';
+
+CREATE TABLE bifang.catalog_intent (
+	intent_id bigint PRIMARY KEY,
+	table_id bigint NOT NULL,
+	made_at timestamptz NOT NULL,
+	role regrole NOT NULL,
+	kind text NOT NULL,
+	catalog_name text NOT NULL,
+	namespace text NOT NULL,
+	table_name text NOT NULL,
+	table_uuid text NOT NULL,
+	outside_uuid text,
+	new_namespace text,
+	new_table_name text,
+	error text
+) USING heap;
+COMMENT ON TABLE bifang.catalog_intent IS
+	'One row for each committed change that an outside catalog is not known to have yet: a commit, rename, drop or purge.';
+
+REVOKE ALL ON bifang.catalog_intent FROM PUBLIC;
+REVOKE ALL ON SEQUENCE bifang.catalog_intent_id_seq FROM PUBLIC;
+SELECT pg_catalog.pg_extension_config_dump('bifang.catalog_intent', '');
+SELECT pg_catalog.pg_extension_config_dump('bifang.catalog_intent_id_seq', '');
+
+-- An error can name files and snapshots, so only the role whose change it is sees it.
+CREATE VIEW bifang.undelivered WITH (security_barrier) AS
+SELECT i.catalog_name, i.namespace, i.table_name, i.kind, i.made_at,
+	CASE WHEN pg_catalog.pg_has_role(i.role::oid, 'USAGE') THEN i.error END AS error
+FROM bifang.catalog_intent i
+WHERE i.catalog_name IN (SELECT u.catalog_name FROM bifang.usable_catalog u)
+	OR (SELECT rolsuper FROM pg_catalog.pg_roles WHERE rolname = current_user);
+COMMENT ON VIEW bifang.undelivered IS
+	'Committed changes that an outside catalog is not known to have yet, with the error of the last attempt.';
+GRANT SELECT ON bifang.undelivered TO PUBLIC;
+
+CREATE FUNCTION bifang.sync("table" regclass, discard text DEFAULT 'nothing') RETURNS integer
+	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_sync';
+COMMENT ON FUNCTION bifang.sync(regclass, text) IS
+	'Delivers a table''s committed changes to its outside catalog, takes in those of other engines, and returns how many were waiting. With discard ''conflicts'' or ''all'', it accepts the catalog''s state and gives up those changes.';
+
+CREATE FUNCTION bifang.sync_server(server name) RETURNS integer
+	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_sync_server';
+COMMENT ON FUNCTION bifang.sync_server(name) IS
+	'Delivers the committed changes of all tables of a server to its outside catalog, including drops, and returns how many were waiting.';
+
 -- Dumps of version 0.1 ----------------------------------------------------------------------------
 -- Their ledgers and jobs come without table_id and catalog_name, and get the defaults at first.
 

@@ -66,6 +66,8 @@ INSERT INTO calls VALUES
 	('share_catalog(name,name)', $$'rights', 'rights_too'$$, '42501'),
 	('snapshots(regclass)', $$'rights.t'$$, '42501'),
 	('start_worker()', '', '42501'),
+	('sync(regclass,text)', $$'rights.t'$$, '42501'),
+	('sync_server(name)', $$'rights'$$, '42501'),
 	('table_lag(regclass)', $$'rights.t'$$, '42501'),
 	('lag_of(regclass)', $$'rights.t'$$, '42501'),
 	('flush(regclass)', $$'rights.t'$$, '42501'),

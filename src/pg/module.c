@@ -9,6 +9,7 @@
 #include "pg/change/snapshot.h"
 #include "pg/ddl/events.h"
 #include "pg/maintain/lag.h"
+#include "pg/mirror/mirror.h"
 #include "pg/scan/executor/joins.h"
 #include "pg/scan/read/kind.h"
 #include "pg/scan/executor/sorted.h"
@@ -43,5 +44,7 @@ _PG_init(void)
 	bifang_aggregate_init();
 	bifang_events_init();
 	bifang_lag_init();
+	bifang_mirror_init();
+	bifang_courier_init();
 	bifang_worker_init();
 }

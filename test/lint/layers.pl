@@ -26,7 +26,7 @@ my %library = (
 		stdio.h stdlib.h string.h)),
 	'assert.h' => qr/^base$/,
 	(map { $_ => qr/^kernels$/ } qw(immintrin.h arm_neon.h arm_acle.h sys/auxv.h)),
-	'jansson.h' => qr/^(avro|net|store|iceberg)$/,
+	'jansson.h' => qr/^(avro|net|store|iceberg|catalogs)$/,
 	'stdatomic.h' => qr/^(base|net|store|scan)$/,
 	(map { $_ => qr/^net$/ } qw(librdkafka/rdkafka.h curl/curl.h expat.h)),
 	'xxhash.h' => qr/^(base|exec|log|parquet)$/,

@@ -22,7 +22,7 @@ my %pure = map { $_ => 1 } qw(memcpy memmove memset memcmp memchr strlen strcmp 
 	isnan isinf isfinite signbit fabs floor ceil trunc round rint nearbyint ldexp frexp fmod pow exp log log2 log10 sqrt);
 my @library = (
 	[qr/^codec$/, qr/^(ZSTD_|LZ4F?_|snappy_|BrotliDecoder|(inflate|deflate)[A-Z0-9]|(inflate|deflate)$|crc32_z$)/],
-	[qr/^(avro|net|store|iceberg)$/, qr/^json_/],
+	[qr/^(avro|net|store|iceberg|catalogs)$/, qr/^json_/],
 	[qr/^base$/, qr/^XXH3_64bits/],
 	[qr/^kernels$/, qr/^(_mm|__crc32c|v\w+_[su]\d+$)/],
 	[qr/^base$/, qr/^(assert|strerror)$/],

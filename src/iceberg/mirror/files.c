@@ -135,6 +135,9 @@ bf_ice_mirror_view(BfArena *a, const BfIceMirror *mirror, const char **out, BfEr
 	BF_TRY(bfi_commit_set_count(properties, BF_ICE_PRIVATE_BRANCH, 0, err));
 	BF_TRY(bfi_json_set(properties, BF_ICE_MIRROR_HOME, json_string(mirror->table.location.found),
 						err));
+	if (mirror->table.location.view != NULL)
+		BF_TRY(bfi_json_set(properties, BF_ICE_MIRROR_VIEW,
+							json_string(mirror->table.location.view), err));
 	return bfi_json_text(a, root, out, err);
 }
 
@@ -185,8 +188,8 @@ bf_ice_mirror_begin(BfArena *a, const BfIceTable *t, const char *location,
 
 /* A mirror with the definitions of `outside` and without snapshots. */
 static BfStatus
-empty_mirror(BfArena *a, const char *dir, const BfIceMetadata *outside, const char *key,
-			 const char *value, BfIceMetadata **out, BfError *err)
+empty_mirror(BfArena *a, const char *dir, const BfIceMetadata *outside, const BfIceProperties *own,
+			 BfIceMetadata **out, BfError *err)
 {
 	static const char *const of_snapshots[] = {
 		"snapshots",	"refs",		  "current-snapshot-id", "snapshot-log",
@@ -203,15 +206,17 @@ empty_mirror(BfArena *a, const char *dir, const BfIceMetadata *outside, const ch
 		BF_TRY_PTR(a, location, bf_arena_printf(a, "file://%s", dir), err);
 	BF_TRY(bfi_json_set(root, "table-uuid", json_string(uuid), err));
 	BF_TRY(bfi_json_set(root, "location", json_string(location), err));
-	BF_TRY(bfi_json_set(root, "properties",
-						json_pack("{s:s, s:s}", BF_ICE_MIRROR_BASE, "", key, value), err));
+	BF_TRY(bfi_json_set(root, "properties", json_pack("{s:s}", BF_ICE_MIRROR_BASE, ""), err));
+	for (int32_t i = 0; i < own->n; i++)
+		BF_TRY(bfi_json_set(json_object_get(root, "properties"), own->keys[i],
+							json_string(own->values[i]), err));
 	return bfi_mirror_parse(a, root, out, err);
 }
 
 /* An empty mirror that is its own base is merged with the table. */
 BfStatus
-bf_ice_mirror_attach(BfArena *a, const BfIceTable *in, const BfIceOutside *outside, const char *key,
-					 const char *value, const char **metadata_path, BfError *err)
+bf_ice_mirror_attach(BfArena *a, const BfIceTable *in, const BfIceOutside *outside,
+					 const BfIceProperties *own, const char **metadata_path, BfError *err)
 {
 	const char *dir = in->location.found;
 	BfIceMerge how = {.mode = BF_ICE_MERGE_SYNC};
@@ -220,7 +225,7 @@ bf_ice_mirror_attach(BfArena *a, const BfIceTable *in, const BfIceOutside *outsi
 
 	if (outside->metadata->uuid[0] == '\0')
 		BF_FAIL(err, BF_ERR_UNSUPPORTED, "the table has no uuid");
-	BF_TRY(empty_mirror(a, dir, outside->metadata, key, value, &t->metadata, err));
+	BF_TRY(empty_mirror(a, dir, outside->metadata, own, &t->metadata, err));
 	BF_TRY_PTR(a, t->metadata_path, bf_arena_printf(a, "%s/metadata/none", dir), err);
 	BF_TRY(bf_location_new(a, t->metadata->location, t->metadata_path, &t->location, err));
 	t->location.store = in->location.store;

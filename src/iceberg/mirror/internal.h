@@ -91,7 +91,7 @@ extern BfStatus bfi_merge_rebase(BfiMerge *m, BfError *err) BF_MUST_CHECK;
 extern BfStatus bfi_merge_replay(BfiMerge *m, const BfIceSnapshot *s, int64_t sequence_number,
 								 bool *harmed, BfError *err) BF_MUST_CHECK;
 
-/* merge.c */
+/* tree.c */
 
 /* Parses m->root into m->table. */
 extern BfStatus bfi_merge_parse(BfiMerge *m, BfError *err) BF_MUST_CHECK;

@@ -53,7 +53,7 @@ typedef struct BfIceMerge
 {
 	BfIceMergeMode mode;
 	bool discard;			  /* FORCE: so are all that are not delivered yet */
-	const char *manifest_dir; /* for rebased snapshots; NULL = the table's */
+	const char *manifest_dir; /* READ: for rebased snapshots; NULL = the table's */
 
 	/* Results. */
 	int64_t later_id; /* READ: a snapshot with the mirror's uuid that it does not know; 0 = none */
@@ -66,10 +66,10 @@ typedef struct BfIceMerge
 extern bool
 bf_ice_outside_is_of(const BfIceOutside *outside, const char *mirror_uuid, const char *uuid);
 
-/* Writes the first mirror of an existing table into `dir`, with one property of its own. */
-extern BfStatus
-bf_ice_mirror_attach(BfArena *a, const BfIceTable *in, const BfIceOutside *outside, const char *key,
-					 const char *value, const char **metadata_path, BfError *err) BF_MUST_CHECK;
+/* Writes the first mirror of an existing table into `dir`, with private properties of its own. */
+extern BfStatus bf_ice_mirror_attach(BfArena *a, const BfIceTable *in, const BfIceOutside *outside,
+									 const BfIceProperties *own, const char **metadata_path,
+									 BfError *err) BF_MUST_CHECK;
 /* Makes a new table the mirror of one that is yet to be created. `location` may be NULL. */
 extern BfStatus bf_ice_mirror_begin(BfArena *a, const BfIceTable *t, const char *location,
 									const char **metadata_path, BfError *err) BF_MUST_CHECK;

@@ -345,7 +345,8 @@ bf_location_resolve(BfArena *a, const BfLocation *l, const char *recorded_path, 
 		return BF_OK;
 	}
 	BF_TRY(join(a, &path, out, err));
-	if (l->shared != NULL && path_below(l->shared, *out) != NULL)
+	if ((l->shared != NULL && path_below(l->shared, *out) != NULL) ||
+		(l->view != NULL && path_below(l->view, *out) != NULL))
 		return BF_OK;
 	if (bf_store_lists_location(a, l->store, recorded_path))
 	{

@@ -63,7 +63,8 @@ typedef struct BfLocation
 	const char *written;  /* `location` as written, no trailing slash: what a commit begins with */
 	const BfLocationMap *map; /* borrowed; NULL = none */
 	const char *shared;		  /* canonical; the second directory of a mirror (spec/shared.h) */
-	BfStore *store; /* borrowed: through which its files are reached; NULL = local files only */
+	const char *view; /* of a mirror that a query has merged: where its rebased manifests are */
+	BfStore *store;	  /* borrowed: through which its files are reached; NULL = local files only */
 } BfLocation;
 
 /* BF_ERR_VALUE telling what is wrong with the text. */

@@ -24,8 +24,11 @@ bf_ice_locate_shared(BfArena *a, const BfIceMetadata *m, BfLocation *l, BfError 
 
 	if (!bf_ice_is_mirror(m))
 		return BF_OK;
-	if (home != NULL)
-		BF_TRY(bf_location_canonical(a, home, &l->found, err));
+	if (home != NULL && (home[0] == '/' || bf_is_uri(home)))
+	{
+		l->found = home;
+		l->view = bf_ice_property(m, BF_ICE_MIRROR_VIEW);
+	}
 	l->shared = NULL;
 	if (shared == NULL)
 		return BF_OK;

@@ -19,6 +19,7 @@
 #define BF_ICE_MIRROR_LOCATION "bifang.mirror.location" /* missing until it is known */
 #define BF_ICE_MIRROR_CREATED "bifang.mirror.created"	/* the table was created from here */
 #define BF_ICE_MIRROR_HOME "bifang.mirror.home"			/* of a view: the mirror's own directory */
+#define BF_ICE_MIRROR_VIEW "bifang.mirror.view" /* of a view: the directory that it lies in */
 
 #define BF_ICE_MIRROR_BASE_SUFFIX ".catalog.json"
 
@@ -29,6 +30,12 @@ static inline bool
 bf_ice_is_mirror(const BfIceMetadata *m)
 {
 	return bf_ice_property(m, BF_ICE_MIRROR_BASE) != NULL;
+}
+
+static inline int64_t
+bf_ice_mirror_sequence(const BfIceMetadata *m)
+{
+	return bf_ice_property_number(m, BF_ICE_MIRROR_SEQUENCE, 0, INT64_MAX, 0);
 }
 
 static inline bool

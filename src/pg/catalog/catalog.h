@@ -11,6 +11,7 @@
 
 #include "postgres.h"
 
+#include "iceberg/spec/shared.h"
 #include "pg/catalog/identity.h"
 #include "pg/catalog/jobs.h"
 #include "pg/catalog/ledgers.h"
@@ -23,5 +24,9 @@
  * then filled but for metadata_location, which is NULL). Results are palloc'd. A catalog of another
  * database raises instead of false; one of this database that is another server's always. */
 extern bool bifang_catalog_lookup(const BifangOptions *o, Snapshot snap, BifangLakeTable *out);
+
+/* Raises if the table is a mirror and the server has no outside catalog, or the other way round. */
+extern void bifang_catalog_check_kind(const BifangOptions *o, const BifangLakeTable *row,
+									  const BfIceMetadata *m);
 
 #endif

@@ -131,7 +131,7 @@ bifang_changes_insert(BifangChange *c, CommandId cid)
 		Int64GetDatum(c->end_entry),
 		Int64GetDatum(c->first_ordinal),
 		Int64GetDatum(0),
-		Int64GetDatum(-1),
+		Int64GetDatum(c->snapshot_id),
 		TimestampTzGetDatum(GetCurrentTimestamp()),
 		CharGetDatum(c->kind),
 		file == NULL ? (Datum) 0 : bytes_datum(file, strlen(file)),

@@ -15,6 +15,7 @@
 #include "nodes/pg_list.h"
 #include "utils/snapshot.h"
 
+#include "iceberg/spec/shared.h"
 #include "iceberg/table/table.h"
 
 #define BIFANG_CHANGE_DELETE 'd'   /* rows: deleted.h */
@@ -47,9 +48,17 @@ typedef struct BifangChange
 	 * ledger: the entries that were rows until then, as exec/filter/rows.h writes them. */
 	BfView detail;
 	int64 sequence_number; /* of the branch's snapshot that published it; 0 = pending */
-	int64 snapshot_id;	   /* of main then */
+	int64 snapshot_id;	   /* of main then; while pending, see bifang_change_seen */
 	int64 made_at;		   /* TimestampTz */
 } BifangChange;
+
+/* What a pending change has in place of a snapshot_id: the sequence number of the outside catalog
+ * that its statement saw (pg/mirror/harm.c), or -1 for any other table. */
+static inline int64
+bifang_change_seen(const BfIceMetadata *m)
+{
+	return bf_ice_is_mirror(m) ? bf_ice_mirror_sequence(m) : -1;
+}
 
 /* Gives it its id, and a statement_id where that is 0. Commands after `cid` see it. */
 extern void bifang_changes_insert(BifangChange *c, CommandId cid);

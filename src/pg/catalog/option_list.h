@@ -71,6 +71,27 @@ typedef enum BifangLogicalFiles
 	BIFANG_LOGICAL_PRIVATE
 } BifangLogicalFiles;
 
+typedef enum BifangCatalogType
+{
+	BIFANG_CATALOG_LOCAL,
+	BIFANG_CATALOG_REST,
+	BIFANG_CATALOG_HIVE,
+	BIFANG_CATALOG_SQL
+} BifangCatalogType;
+
+typedef enum BifangCatalogAuth
+{
+	BIFANG_AUTH_OAUTH,
+	BIFANG_AUTH_SIGV4
+} BifangCatalogAuth;
+
+typedef enum BifangMaintenance
+{
+	BIFANG_MAINTENANCE_AUTO, /* for tables that were created from here */
+	BIFANG_MAINTENANCE_ON,
+	BIFANG_MAINTENANCE_OFF
+} BifangMaintenance;
+
 typedef enum BifangMissingColumns
 {
 	BIFANG_MISSING_ERROR,
@@ -114,6 +135,9 @@ typedef enum BifangHiveMode
 #define BIFANG_TYPE_IDS const char *		 /* of ledgers, with commas between them */
 /* One of some words each. */
 #define BIFANG_TYPE_ALTER_COLUMNS BifangAlterColumns
+#define BIFANG_TYPE_CATALOG BifangCatalogType
+#define BIFANG_TYPE_CATALOG_AUTH BifangCatalogAuth
+#define BIFANG_TYPE_MAINTENANCE BifangMaintenance
 #define BIFANG_TYPE_DELIVER BifangDeliver
 #define BIFANG_TYPE_FORMAT const BifangFormat *
 #define BIFANG_TYPE_HIVE_MODE BifangHiveMode
@@ -367,7 +391,7 @@ typedef enum BifangHiveMode
 	X(catalog_host, "catalog_host", TEXT, ON_SERVER, \
 	  NO_DEFAULT, READERS, ALL, \
 	  "Host, address or socket directory of another PostgreSQL server that holds the catalog."     \
-	  " Its tables are read-only here.")                                                           \
+	  " Its tables are read-only here, unless option catalog is sql.")                             \
 	X(remote, "remote", TEXT, ON_SERVER, \
 	  NO_DEFAULT, ANYONE, ALL, \
 	  "Name of a bifang_fdw server in the remote database. Its tables are read with their "        \
@@ -386,10 +410,57 @@ typedef enum BifangHiveMode
 	  "libpq's sslmode for the connection to catalog_host.")                                       \
 	X(catalog_sslrootcert, "catalog_sslrootcert", PATH, ON_SERVER, \
 	  NO_DEFAULT, READERS, ALL, \
-	  "File with the CA certificates for verifying catalog_host.")                                 \
+	  "File with the CA certificates for verifying catalog_host or catalog_uri.")                  \
 	X(catalog_timeout, "catalog_timeout", INT, ON_SERVER, \
 	  VALUE("10"), ANYONE, ALL, \
-	  "Seconds to wait for the connection to catalog_host, and for each response.")
+	  "Seconds to wait for the connection to a catalog, and for each response.")
+
+/* Which outside catalog has the server's tables (outside/options.h). */
+#define BIFANG_OUTSIDE_OPTIONS(X) \
+	X(catalog, "catalog", CATALOG, ON_SERVER, \
+	  VALUE("local"), ANYONE, ALL, \
+	  "Where the server's tables are registered: in this database, an Iceberg REST catalog, a " \
+	  "Hive Metastore, or a writable SQL catalog on catalog_host.") \
+	X(catalog_uri, "catalog_uri", TEXT, ON_SERVER, \
+	  NO_DEFAULT, READERS, ALL, \
+	  "URL of the REST catalog, or the metastore's addresses, such as 'thrift://host:9083'.") \
+	X(catalog_warehouse, "catalog_warehouse", TEXT, ON_SERVER, \
+	  NO_DEFAULT, READERS, ALL, \
+	  "Warehouse that a REST catalog is asked for. With other catalogs, the directory or URI " \
+	  "below which new tables are placed.") \
+	X(catalog_auth, "catalog_auth", CATALOG_AUTH, ON_SERVER, \
+	  VALUE("oauth2"), ANYONE, ALL, \
+	  "How requests to a REST catalog are authenticated: with the user mapping's token or " \
+	  "client secret, if it has one, or signed with its credentials for S3.") \
+	X(catalog_oauth_uri, "catalog_oauth_uri", URL, ON_SERVER, \
+	  TOLD("the catalog's /v1/oauth/tokens"), READERS, ALL, \
+	  "URL of the OAuth server's token endpoint.") \
+	X(catalog_scope, "catalog_scope", TEXT, ON_SERVER, \
+	  VALUE("catalog"), ANYONE, ALL, \
+	  "OAuth scope that is asked for.") \
+	X(catalog_signing_name, "catalog_signing_name", TOKEN, ON_SERVER, \
+	  VALUE("glue"), ANYONE, ALL, \
+	  "AWS service for which requests are signed, such as glue or s3tables.") \
+	X(catalog_region, "catalog_region", TOKEN, ON_SERVER, \
+	  NO_DEFAULT, ANYONE, ALL, \
+	  "AWS region for which requests are signed.") \
+	X(catalog_delegation, "catalog_delegation", BOOL, ON_SERVER, \
+	  VALUE("true"), ANYONE, ALL, \
+	  "Asks a REST catalog for vended credentials or remote signing.") \
+	X(catalog_locks, "catalog_locks", BOOL, ON_SERVER, \
+	  VALUE("true"), ANYONE, ALL, \
+	  "A commit takes the metastore's lock, unless the table property engine.hive.lock-enabled " \
+	  "says otherwise.") \
+	X(catalog_staleness, "catalog_staleness", INT, ON_SERVER | ON_TABLE, \
+	  TOLD("each query asks"), ANYONE, LAKES, \
+	  "Seconds for which a session's queries use an outside catalog's last answer.") \
+	X(lake_maintenance, "lake_maintenance", MAINTENANCE, ON_SERVER | ON_TABLE, \
+	  VALUE("auto"), ANYONE, LAKES, \
+	  "Compacts a table of an outside catalog, expires its snapshots and removes their files. " \
+	  "With auto, only tables that were created from this database are maintained.") \
+	X(table_location, "table_location", TEXT, ON_TABLE, \
+	  TOLD("the catalog's choice"), READERS, LAKES, \
+	  "Directory or URI of a new table in an outside catalog. Used only at creation.")
 
 /* Where the brokers of a cluster are. */
 #define BIFANG_BROKER_OPTIONS(X) \
@@ -479,6 +550,15 @@ typedef enum BifangHiveMode
 	X(sslkey, "sslkey", PATH, ON_MAPPING, \
 	  NO_DEFAULT, SUPERUSERS, ALL, \
 	  "File with the private key of sslcert.")                                                     \
+	X(catalog_token, "catalog_token", TOKEN, ON_MAPPING, \
+	  NO_DEFAULT, ANYONE, ALL, \
+	  "Bearer token for a REST catalog.") \
+	X(catalog_client_id, "catalog_client_id", TEXT, ON_MAPPING, \
+	  NO_DEFAULT, ANYONE, ALL, \
+	  "OAuth client id for a REST catalog.") \
+	X(catalog_client_secret, "catalog_client_secret", TEXT, ON_MAPPING, \
+	  NO_DEFAULT, ANYONE, ALL, \
+	  "OAuth client secret for a REST catalog. It is used instead of catalog_token.") \
 	X(broker_user, "broker_user", TEXT, ON_MAPPING, \
 	  NO_DEFAULT, ANYONE, CLUSTERS, \
 	  "SASL user name.")                                                                           \
@@ -659,6 +739,7 @@ typedef enum BifangHiveMode
 	PART(BIFANG_SERVER_OPTIONS) \
 	PART(BIFANG_STORE_OPTIONS) \
 	PART(BIFANG_REMOTE_OPTIONS) \
+	PART(BIFANG_OUTSIDE_OPTIONS) \
 	PART(BIFANG_BROKER_OPTIONS) \
 	PART(BIFANG_REGISTRY_OPTIONS)
 
@@ -682,6 +763,7 @@ typedef struct BifangOptions
 	bool names_catalog;	 /* the server has option catalog_name */
 	bool own_dirs;		 /* the server names directories itself */
 	bool own_map;		 /* the table has a location map itself, not its server */
+	bool mirror_only;	 /* an outside catalog is not asked for the commits of other engines */
 	bool remote_catalog; /* another database has the catalog: see remote.h */
 	BIFANG_TABLE_OPTION_PARTS(BIFANG_OPTION_PART)
 } BifangOptions;

@@ -23,6 +23,7 @@
 #include "log/pulsar/store.h"
 #include "net/http.h"
 #include "pg/catalog/option_list.h"
+#include "pg/catalog/outside/options.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/files.h"
@@ -387,6 +388,11 @@ OPTION_WORDS(HIVE_MODE, {"auto", BIFANG_HIVE_AUTO}, {"true", BIFANG_HIVE_ON},
 OPTION_WORDS(LAG_ACTION, {"warn", BIFANG_LAG_WARN}, {"wait", BIFANG_LAG_WAIT},
 			 {"error", BIFANG_LAG_ERROR});
 OPTION_WORDS(ALTER_COLUMNS, {"lake", BIFANG_ALTER_LAKE}, {"local", BIFANG_ALTER_LOCAL});
+OPTION_WORDS(CATALOG, {"local", BIFANG_CATALOG_LOCAL}, {"rest", BIFANG_CATALOG_REST},
+			 {"hive", BIFANG_CATALOG_HIVE}, {"sql", BIFANG_CATALOG_SQL});
+OPTION_WORDS(CATALOG_AUTH, {"oauth2", BIFANG_AUTH_OAUTH}, {"sigv4", BIFANG_AUTH_SIGV4});
+OPTION_WORDS(MAINTENANCE, {"auto", BIFANG_MAINTENANCE_AUTO}, {"true", BIFANG_MAINTENANCE_ON},
+			 {"false", BIFANG_MAINTENANCE_OFF});
 OPTION_WORDS(LOG_STORAGE, {"wal", BIFANG_LOG_WAL}, {"files", BIFANG_LOG_FILES});
 OPTION_WORDS(LOGICAL_FILES, {"branch", BIFANG_LOGICAL_BRANCH}, {"private", BIFANG_LOGICAL_PRIVATE});
 OPTION_WORDS(VALUE_FORMAT, {"bytes", BF_VALUES_BYTES}, {"text", BF_VALUES_TEXT},
@@ -622,30 +628,6 @@ hint_for(const char *name, int place)
 	return psprintf("There are no options of a %s.", place_text(place));
 }
 
-/* Where and how to find a catalog means nothing without the host. */
-static void
-check_catalog_options(List *options)
-{
-#define NAME(member, name, ...) name,
-	static const char *const names[] = {BIFANG_REMOTE_OPTIONS(NAME)};
-	const char *needs_host = NULL;
-	ListCell *lc;
-
-	foreach (lc, options)
-	{
-		const char *given = ((DefElem *) lfirst(lc))->defname;
-
-		if (strcmp(given, "catalog_host") == 0)
-			return;
-		for (int i = 0; i < (int) lengthof(names); i++)
-			if (strcmp(given, names[i]) == 0)
-				needs_host = names[i];
-	}
-	if (needs_host != NULL)
-		ereport(ERROR, (errcode(ERRCODE_FDW_OPTION_NAME_NOT_FOUND),
-						errmsg("option \"%s\" needs option \"catalog_host\"", needs_host)));
-}
-
 /* The words of the formats whose tables make use of an option. */
 static char *
 formats_of(const OptionDef *d, const char *between)
@@ -770,6 +752,8 @@ bifang_option_check(List *options, int place)
 	} ignored;
 	ListCell *lc;
 
+	if (place == ON_SERVER)
+		bifang_outside_refuse_kerberos(options);
 	foreach (lc, options)
 	{
 		DefElem *def = lfirst(lc);
@@ -787,7 +771,7 @@ bifang_option_check(List *options, int place)
 	}
 	if (place == ON_SERVER)
 	{
-		check_catalog_options(options);
+		bifang_outside_check_options(options);
 		check_file_mode(options);
 	}
 	if (place == ON_TABLE && given_format(options) != NULL)

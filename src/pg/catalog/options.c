@@ -38,7 +38,7 @@ bifang_server_options_get(Oid serverid, BifangOptions *out)
 	out->serverid = serverid;
 	out->userid = GetUserId();
 	bifang_option_take(server->options, BIFANG_ON_SERVER, out);
-	out->remote_catalog = out->catalog_host != NULL;
+	out->remote_catalog = out->catalog_host != NULL && out->catalog == BIFANG_CATALOG_LOCAL;
 	out->own_dirs = out->warehouse != NULL || out->offload_location != NULL ||
 					out->live_dir != NULL || out->location_map != NULL;
 	out->names_catalog = out->catalog_name != NULL;
@@ -202,6 +202,9 @@ check_use(const BifangOptions *o, Oid role)
 	if (o->remote_catalog && o->location == NULL)
 		bifang_check_option_role(server_owner(o->serverid), ROLE_PG_READ_SERVER_FILES,
 								 "catalog_host");
+	/* Whoever may write the catalog says where files are read and written. */
+	if (bifang_options_outside(o))
+		bifang_check_option_role(server_owner(o->serverid), role, "catalog");
 	if (o->allowed_locations != NULL)
 		bifang_check_option_role(server_owner(o->serverid), ROLE_PG_READ_SERVER_FILES,
 								 "allowed_locations");

@@ -46,6 +46,14 @@ bifang_options_own(const BifangOptions *o)
 	return o->format->lake && o->location == NULL && !o->remote_catalog;
 }
 
+/* Is it moreover the mirror of a table in an outside catalog (pg/mirror/README.md)? */
+static inline bool
+bifang_options_outside(const BifangOptions *o)
+{
+	return o->catalog != BIFANG_CATALOG_LOCAL && o->location == NULL &&
+		   (o->format->lake || !OidIsValid(o->relid));
+}
+
 /* Is the relation a foreign table of this wrapper? */
 extern bool bifang_table_is_ours(Oid relid);
 

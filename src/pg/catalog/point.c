@@ -22,6 +22,16 @@
 
 #define PARQUET_HINT "To read plain Parquet files, add the option format 'parquet'."
 
+BifangPointView bifang_point_view = NULL;
+
+/* With the commits of other engines, where an outside catalog has them. */
+static const char *
+view_of(const BifangOptions *o, const BifangLakeTable *row, Snapshot snap, bool newest)
+{
+	return bifang_options_outside(o) && !o->mirror_only ? bifang_point_view(o, row, snap, newest)
+														: row->metadata_location;
+}
+
 static bool
 may_name_files(const char *location)
 {
@@ -61,13 +71,14 @@ find_metadata(const BifangOptions *o, Snapshot snap)
 const char *
 bifang_metadata_path(const BifangOptions *o, Snapshot snap)
 {
+	BifangLakeTable row;
 	const char *found;
 	char *key;
 	Size n;
 
 	/* The catalog of this database is read under the snapshot itself. */
 	if (o->location == NULL && !o->remote_catalog)
-		return find_metadata(o, snap);
+		return bifang_catalog_lookup(o, snap, &row) ? view_of(o, &row, snap, false) : NULL;
 	key = o->location != NULL
 			  ? psprintf("lake %s",
 						 bf_file_key_name(bifang_store_of(o), o->location, &(BfFileKey){0}))
@@ -220,7 +231,11 @@ bifang_point_open(MemoryContext cxt, const BifangOptions *o, Snapshot snap, Bifa
 							   bifang_options_own(o) ? row.catalog : o->catalog_name)));
 	check_not_overtaken(o, path);
 	current = known ? strcmp(path, row.metadata_location) == 0 : o->location == NULL;
+	if (bifang_options_own(o))
+		path = view_of(o, &row, snap, wanted_point(o).kind == BF_ICE_AT_CURRENT);
 	bifang_point_of(cxt, o, path, current, out);
+	if (bifang_options_own(o))
+		bifang_catalog_check_kind(o, &row, out->table->metadata);
 	if (known)
 	{
 		bifang_catalog_check_uuid(&row, out->table->metadata->uuid);

@@ -14,7 +14,7 @@
 #include "utils/snapshot.h"
 
 #include "iceberg/table/table.h"
-#include "pg/catalog/options.h"
+#include "pg/catalog/tables.h"
 
 typedef struct BifangPoint
 {
@@ -25,6 +25,11 @@ typedef struct BifangPoint
 	bool current; /* rows that the lake does not have yet belong to it */
 	bool newest;  /* it is no point of the past */
 } BifangPoint;
+
+/* Set by pg/mirror/, which says what it does. */
+typedef const char *(*BifangPointView)(const BifangOptions *o, const BifangLakeTable *row,
+									   Snapshot snap, bool newest);
+extern BifangPointView bifang_point_view;
 
 /* The current metadata file; NULL when the table exists nowhere. Palloc'd. */
 extern const char *bifang_metadata_path(const BifangOptions *o, Snapshot snap);

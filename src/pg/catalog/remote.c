@@ -62,9 +62,8 @@ append_quoted(StringInfo s, const char *name)
 	appendStringInfoChar(s, '"');
 }
 
-/* The table's name in the other database. */
-static const char *
-tables_name(const BifangRemoteParams *p)
+const char *
+bifang_remote_tables_name(const BifangRemoteParams *p)
 {
 	StringInfoData s;
 
@@ -98,7 +97,7 @@ other_catalogs(const BifangOptions *o, const BifangRemoteParams *p)
 {
 	const char *sql =
 		psprintf("SELECT DISTINCT " SHORT("t.catalog_name") " FROM %s t ORDER BY 1 LIMIT %d",
-				 tables_name(p), CATALOGS_NAMED + 1);
+				 bifang_remote_tables_name(p), CATALOGS_NAMED + 1);
 	BifangRemote *r = bifang_remote_ask(p, sql, 0, NULL);
 	int n = PQntuples(r->result);
 	StringInfoData s;
@@ -183,7 +182,7 @@ rows_of_namespace(const BifangOptions *o, const BifangRemoteParams *p)
 	return o->remote != NULL ? "bifang.serve_tables($1::pg_catalog.name, $2) t WHERE true"
 							 : psprintf("%s t WHERE " IS("catalog_name",
 														 "$1") " AND " IS("table_namespace", "$2"),
-										tables_name(p));
+										bifang_remote_tables_name(p));
 }
 
 static const char *

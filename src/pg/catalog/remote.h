@@ -19,7 +19,8 @@
  *    statement, so that all scans of a statement see the same.
  * 2. Waiting can be cancelled at any time and ends after catalog_timeout. (Looking up a host's name
  *    is the C library's and can't be; an address or a socket's directory avoids it.)
- * 3. A connection ends with the transaction, a failed one at once. Nothing is ever written there.
+ * 3. A connection ends with the transaction, a failed one at once. Only pg/commit/sql.c writes
+ * there.
  * 4. A password leaves a user mapping for libpq only: no message has it. Who is not a superuser
  *    connects with a password or not at all, as in postgres_fdw: else the server's own identity
  *    (socket, files, tickets) would be lent out.
@@ -35,6 +36,7 @@
 #include "utils/snapshot.h"
 
 #include "pg/catalog/options.h"
+#include "pg/catalog/remote_connection.h"
 #include "pg/catalog/tables.h"
 
 /* As bifang_catalog_lookup, for a server with catalog_host; o->ns and o->table are given. Raises
@@ -48,5 +50,8 @@ extern char *bifang_remote_metadata(const BifangOptions *o, const char *location
  * among the local files are left out with a WARNING. Raises when the namespace has none. */
 extern void bifang_remote_visit_tables(const BifangOptions *o, const char *ns,
 									   BifangTableVisit visit, void *arg);
+
+/* The name of the table iceberg_tables in the other database, as SQL. */
+extern const char *bifang_remote_tables_name(const BifangRemoteParams *p);
 
 #endif

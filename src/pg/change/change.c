@@ -163,6 +163,17 @@ check_targets(ResultRelInfo *rri, EState *estate)
 	}
 }
 
+static int64
+seen_by_scan(const BifangTable *t, const EState *estate)
+{
+	BifangPoint point;
+
+	if (!bifang_options_outside(&t->options))
+		return -1;
+	bifang_point_open(CurrentMemoryContext, &t->options, estate->es_snapshot, &point);
+	return bifang_change_seen(point.table->metadata);
+}
+
 void
 bifang_change_begin(ModifyTableState *mtstate, ResultRelInfo *rri)
 {
@@ -189,6 +200,7 @@ bifang_change_begin(ModifyTableState *mtstate, ResultRelInfo *rri)
 	bifang_choices_check_change(t, mtstate->operation == CMD_UPDATE);
 	bifang_turn_begin_statement(t, estate->es_snapshot);
 	s->like.table_id = t->row.id;
+	s->like.snapshot_id = seen_by_scan(t, estate);
 	s->like.kind = mtstate->operation == CMD_UPDATE ? BIFANG_CHANGE_BEFORE : BIFANG_CHANGE_DELETE;
 }
 

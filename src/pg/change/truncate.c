@@ -138,6 +138,17 @@ lock_alone(Oid relid, BifangTable *t)
 		bifang_rows_refuse();
 }
 
+/* The table becomes the one with the commits of an outside catalog's other writers. */
+static const BifangLake *
+open_lake(BifangTable *t, Snapshot snap)
+{
+	const BifangLake *lake = bifang_lake_open(CurrentMemoryContext, t->ice->location.store,
+											  bifang_metadata_path(&t->options, snap));
+
+	t->ice = lake->table;
+	return lake;
+}
+
 static void
 truncate_table(Oid relid)
 {
@@ -149,9 +160,7 @@ truncate_table(Oid relid)
 	snap = RegisterSnapshot(bifang_work_snapshot());
 	bifang_table_open(relid, snap, CurrentMemoryContext, &x.t);
 	Assert(bifang_table_is_locked(x.t.row.id, BIFANG_TABLE_DROP));
-	x.plan =
-		bifang_lake_open(CurrentMemoryContext, x.t.ice->location.store, x.t.row.metadata_location)
-			->plan;
+	x.plan = open_lake(&x.t, snap)->plan;
 	x.touched = bifang_touched(bifang_changes_pending(x.t.row.id, snap, false));
 	x.taken = bifang_taken_new(CurrentMemoryContext, x.t.ice, NULL, x.touched, snap);
 	x.change.table_id = x.t.row.id;

@@ -3,7 +3,13 @@
  */
 #include "pg/commit/catalogs.h"
 
+#include "foreign/foreign.h"
+
+#include "io/source.h"
+#include "pg/catalog/cache.h"
 #include "pg/catalog/remote.h"
+#include "pg/catalog/store/access.h"
+#include "pg/commit/intents.h"
 #include "pg/write/witness.h"
 
 static void
@@ -12,11 +18,36 @@ list_local(const BifangOptions *o, const char *ns, BifangTableVisit visit, void 
 	bifang_catalog_visit_tables(visit, arg);
 }
 
-static BifangOutcome
+/* The mirror's new metadata and the intent row commit together. */
+static void
+note_for_delivery(const BifangUpdate *update)
+{
+	const BfIceMetadata *old =
+		bifang_lake_table(CurrentMemoryContext, update->store, update->base.metadata_location)
+			->metadata;
+	const BfIceMetadata *next =
+		bifang_lake_table(CurrentMemoryContext, update->store, update->metadata_path)->metadata;
+
+	if (!bf_ice_mirror_has_news(old, next))
+		return;
+	if (old->format_version != next->format_version && bifang_intents_exist(update->base.id))
+		ereport(ERROR, (errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+						errmsg("cannot change the format version of lake table %s.%s before its "
+							   "earlier changes are delivered",
+							   update->base.ns, update->base.name),
+						errhint("Change it in a transaction of its own.")));
+	bifang_intent_insert(&(BifangIntent){.kind = BIFANG_INTENT_COMMIT, .table = update->base},
+						 update->options);
+}
+
+static BfCatalogAnswer
 commit_local(const BifangUpdate *update)
 {
-	return bifang_move_pointer(&update->base, update->metadata_path) ? BIFANG_COMMITTED
-																	 : BIFANG_CONFLICT;
+	if (!bifang_move_pointer(&update->base, update->metadata_path))
+		return (BfCatalogAnswer){.outcome = BF_CATALOG_CONFLICT};
+	if (update->needs_delivery)
+		note_for_delivery(update);
+	return (BfCatalogAnswer){.outcome = BF_CATALOG_COMMITTED};
 }
 
 const BifangCatalogKind bifang_local_catalog = {.list = list_local, .commit = commit_local};
@@ -26,5 +57,75 @@ static const BifangCatalogKind remote_catalog = {.list = bifang_remote_visit_tab
 const BifangCatalogKind *
 bifang_catalog_kind(const BifangOptions *o)
 {
-	return o->remote_catalog ? &remote_catalog : &bifang_local_catalog;
+	static const BifangCatalogKind *const kinds[] = {[BIFANG_CATALOG_LOCAL] = &bifang_local_catalog,
+													 [BIFANG_CATALOG_REST] = &bifang_rest_catalog,
+													 [BIFANG_CATALOG_HIVE] = &bifang_hive_catalog,
+													 [BIFANG_CATALOG_SQL] = &bifang_sql_catalog};
+
+	return o->remote_catalog ? &remote_catalog : kinds[o->catalog];
+}
+
+/* ---- for the rows of outside catalogs ---- */
+
+static void
+name_server(void *arg)
+{
+	errcontext("catalog of server \"%s\"", (const char *) arg);
+}
+
+void
+bifang_catalog_report(const BifangOptions *o, const BfError *err)
+{
+	static ErrorContextCallback context;
+
+	context = (ErrorContextCallback){error_context_stack, name_server,
+									 GetForeignServer(o->serverid)->servername};
+	error_context_stack = &context;
+	bifang_report(err);
+}
+
+static BfStatus
+read_metadata(const BifangOptions *o, BfArena *a, const char *location, BfIceMetadata **out,
+			  BfError *err)
+{
+	const char *path = bifang_catalog_find_path(location);
+	BfFileRef file;
+	BfView bytes;
+
+	if (path == NULL)
+		BF_FAIL(err, BF_ERR_UNSUPPORTED,
+				"the metadata location is neither a local file nor in a known store");
+	BF_TRY(bf_ice_metadata_file(a, bifang_store_of(o), path, &file, err));
+	BF_TRY(bf_source_read_file(a, file, BF_ICE_JSON_BYTES_MAX, NULL, &bytes, err));
+	return bf_ice_metadata_parse(a, bytes.ptr, bytes.len, out, err);
+}
+
+void
+bifang_catalog_load_file(const BifangOptions *o, BfArena *a, const char *location, BifangLoaded *io)
+{
+	BfIceMetadata *metadata = NULL;
+	BfError err = {0};
+
+	if ((io->known == NULL || strcmp(io->known, location) != 0) &&
+		read_metadata(o, a, location, &metadata, &err) != BF_OK)
+	{
+		(void) bf_error_object(&err, location);
+		bifang_catalog_report(o, &err);
+	}
+	io->etag = NULL;
+	io->outside = (BfIceOutside){metadata, location, location};
+}
+
+const char *
+bifang_catalog_write_file(const BifangUpdate *update, BfArena *a)
+{
+	const char *location;
+	BfError err = {0};
+
+	BIFANG_CHECK(
+		update->request != NULL
+			? bf_ice_mirror_write_update(a, update->mirror, update->request, &location, &err)
+			: bf_ice_mirror_write_creation(a, update->mirror, &location, &err),
+		&err);
+	return location;
 }

@@ -27,27 +27,33 @@ bifang_commit_propose(BifangUpdate *update, const BifangTable *t, const char *me
 	if (metadata_path == NULL)
 		return;
 	bifang_remove_on_abort(metadata_path, 0);
-	*update = (BifangUpdate){
-		.catalog = &bifang_local_catalog, .base = t->row, .metadata_path = metadata_path};
+	*update = (BifangUpdate){.catalog = &bifang_local_catalog,
+							 .options = &t->options,
+							 .needs_delivery = bf_ice_is_mirror(t->ice->metadata),
+							 .store = t->ice->location.store,
+							 .base = t->row,
+							 .metadata_path = metadata_path};
 	update->base.uuid = t->uuid;
 }
 
 /* *proposed: there was something to commit. */
-static BifangOutcome
+static BfCatalogOutcome
 attempt(const BifangCommitter *c, bool *proposed)
 {
 	BifangUpdate update = {0};
-	BifangOutcome outcome;
+	BfCatalogAnswer answer;
 
 	c->prepare(c->arg, &update);
 	*proposed = update.catalog != NULL;
 	if (!*proposed)
-		return BIFANG_COMMITTED;
-	outcome = update.catalog->commit(&update);
-	if (outcome == BIFANG_COMMITTED && c->done != NULL)
+		return BF_CATALOG_COMMITTED;
+	answer = update.catalog->commit(&update);
+	if (answer.outcome == BF_CATALOG_COMMITTED && c->done != NULL)
 		c->done(c->arg, &update);
+	if (answer.outcome != BF_CATALOG_COMMITTED && c->failed != NULL)
+		c->failed(c->arg, answer);
 	CommandCounterIncrement();
-	return outcome;
+	return answer.outcome;
 }
 
 bool
@@ -58,7 +64,7 @@ bifang_commit_run(const BifangCommitter *c)
 	for (int i = 0; i < TRIES; i++)
 	{
 		MemoryContext cxt = AllocSetContextCreate(caller, "bifang commit", ALLOCSET_DEFAULT_SIZES);
-		BifangOutcome outcome;
+		BfCatalogOutcome outcome;
 		bool proposed;
 
 		CHECK_FOR_INTERRUPTS();
@@ -66,7 +72,7 @@ bifang_commit_run(const BifangCommitter *c)
 		outcome = attempt(c, &proposed);
 		MemoryContextSwitchTo(caller);
 		MemoryContextDelete(cxt);
-		if (outcome == BIFANG_COMMITTED)
+		if (outcome == BF_CATALOG_COMMITTED)
 			return proposed;
 	}
 	ereport(ERROR, (errcode(ERRCODE_T_R_SERIALIZATION_FAILURE),

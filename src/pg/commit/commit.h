@@ -27,6 +27,8 @@ typedef struct BifangCommitter
 	const char *purpose; /* ends the message when all attempts fail: " to commit"; may be NULL */
 	/* Attempts share what they allocate. Otherwise each has a memory context of its own. */
 	bool keeps_memory;
+	/* Gets the catalog's answer to each attempt that failed; may be NULL. */
+	void (*failed)(void *arg, BfCatalogAnswer answer);
 } BifangCommitter;
 
 /* False: there was nothing to commit. Raises 40001 when the catalog takes none of ten attempts. */

@@ -58,6 +58,7 @@
 #include "pg/ddl/servers.h"
 #include "pg/ddl/table_options.h"
 #include "pg/maintain/lag.h"
+#include "pg/mirror/mirror.h"
 #include "pg/server/attempt.h"
 #include "pg/server/encoding.h"
 #include "pg/server/settings.h"
@@ -226,7 +227,7 @@ check_binding(Oid relid)
 	bifang_options_get(relid, &o);
 	if (!bifang_options_own(&o) || o.ns == NULL || o.table == NULL || !bifang_create_on_ddl)
 		return;
-	if (bifang_lookup_now(&o, &row))
+	if (bifang_lookup_or_attach(&o, &row))
 		tell_bound(&o, &row);
 	else
 		ereport(WARNING, (errcode(ERRCODE_FDW_TABLE_NOT_FOUND),
@@ -340,6 +341,27 @@ warn_of_older_tables(Oid relid, const BifangLakeTable *row)
 						  errhint("Drop it, and create it again if you need it.")));
 }
 
+/* A mirror may lack columns, and its catalog has to know the user. */
+static bool
+find_current(const BifangOptions *o, BifangLakeTable *row)
+{
+	if (bifang_options_outside(o) && bifang_lookup_now(o, row))
+		(void) bifang_mirror_follow(o);
+	return bifang_lookup_or_attach(o, row);
+}
+
+void
+bifang_bind_imported(Oid relid)
+{
+	BifangOptions o;
+	BifangLakeTable row;
+
+	bifang_options_get(relid, &o);
+	if (bifang_options_outside(&o))
+		(void) find_current(&o, &row);
+	CommandCounterIncrement();
+}
+
 static void
 bind_table(Oid relid)
 {
@@ -373,7 +395,7 @@ bind_table(Oid relid)
 	bifang_bind_options(relid, o.ns, o.table);
 	if (!creates)
 		return;
-	found = bifang_lookup_now(&o, &row);
+	found = find_current(&o, &row);
 	if (owns)
 		make_owner(&o, &row);
 	if (found)
@@ -426,6 +448,14 @@ bifang_bind_to_new_table(Oid relid)
 	bifang_table_check_owner(relid);
 	bifang_check_server_usage(GetForeignServerIdByRelId(relid));
 	bifang_options_get(relid, &o);
+	if (bifang_options_outside(&o) && bifang_session_restores_dump())
+		ereport(
+			ERROR,
+			(errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
+			 errmsg("a restore cannot give foreign table \"%s\" a new table in an outside catalog",
+					get_rel_name(relid)),
+			 errhint("Leave its data out of the dump, and bind it with "
+					 "bifang.create_missing_tables().")));
 	o.table = bifang_name_unused(bifang_catalog_enter(&o).name, (BifangName){o.ns, o.table});
 	bifang_bind_options(relid, o.ns, o.table);
 	forget_field_ids(relid);

@@ -116,6 +116,7 @@ bifang_on_import_foreign_schema(PG_FUNCTION_ARGS)
 	foreach (lc, tables)
 	{
 		CHECK_FOR_INTERRUPTS();
+		bifang_bind_imported(lfirst_oid(lc));
 		comment_table(lfirst_oid(lc));
 	}
 	PG_RETURN_NULL();

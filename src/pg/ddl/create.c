@@ -39,6 +39,7 @@
 #include "pg/ddl/key.h"
 #include "pg/ddl/names.h"
 #include "pg/ddl/servers.h"
+#include "pg/mirror/attach.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/file_mode.h"
@@ -216,7 +217,7 @@ new_directory(const BifangOptions *o, const char *root)
 		BfError err = {0};
 		char *candidate = dir;
 
-		if (attempt > 0 || changed || embedded || root != o->warehouse)
+		if (attempt > 0 || changed || embedded || root != o->warehouse || bifang_options_outside(o))
 		{
 			BIFANG_CHECK(host->random(host, &random, sizeof random, &err), &err);
 			candidate =
@@ -253,18 +254,28 @@ add_property(Properties *p, const char *key, const char *value)
 	p->values[p->n++] = value;
 }
 
+/* With room for `more`. */
+static Properties
+private_properties(const BifangOptions *o, int more)
+{
+	Size bytes = (Size) (more + 2) * sizeof(char *);
+	Properties p = {palloc(bytes), palloc(bytes), 0};
+
+	add_property(&p, BIFANG_ORIGIN_PROPERTY, bifang_catalog_origin());
+	if (o->offload_location != NULL)
+		add_property(&p, BIFANG_OFFLOAD_PROPERTY, new_directory(o, o->offload_location));
+	return p;
+}
+
 static Properties
 initial_properties(const BifangOptions *o, const BifangNewColumns *columns)
 {
 	const BfSchema *schema = &columns->schema;
-	Size bytes = (Size) (schema->n_fields + 4) * sizeof(char *);
-	Properties p = {palloc(bytes), palloc(bytes), 0};
+	Properties p = private_properties(o, schema->n_fields + 2);
 
-	add_property(&p, BIFANG_ORIGIN_PROPERTY, bifang_catalog_origin());
 	/* Each commit writes a metadata file, so tables that are ours from the start don't keep all. */
-	add_property(&p, BF_ICE_DELETE_OLD_METADATA, "true");
-	if (o->offload_location != NULL)
-		add_property(&p, BIFANG_OFFLOAD_PROPERTY, new_directory(o, o->offload_location));
+	if (!bifang_options_outside(o))
+		add_property(&p, BF_ICE_DELETE_OLD_METADATA, "true");
 	if (o->key_column != NULL)
 		add_property(&p, BF_ICE_KEY_FIELD_ID,
 					 psprintf("%d", bifang_key_named(schema, o->key_column)));
@@ -272,6 +283,65 @@ initial_properties(const BifangOptions *o, const BifangNewColumns *columns)
 		if (columns->declared[i] != NULL)
 			add_property(&p, bifang_declared_key(schema->fields[i].id), columns->declared[i]);
 	return p;
+}
+
+/* Gives a new directory its catalog row and its ownership marker. */
+static void
+enter_table(const BifangOptions *o, BifangLakeTable *row, const char *metadata_path)
+{
+	const BfIceTable *t =
+		bifang_lake_table(CurrentMemoryContext, bifang_store_of_owner(o), metadata_path);
+	BifangMark ours;
+
+	row->metadata_location = metadata_path;
+	row->uuid = t->metadata->uuid;
+	bifang_add_to_catalog(row);
+	ours = bifang_mark_ours(t->metadata->uuid, row->ns, row->name);
+	bifang_owner_claim(t->location.store, t->location.found, &ours);
+	/* Removed before the directory that it is in. */
+	bifang_remove_on_abort(psprintf("%s/" BIFANG_OWNER_FILE, t->location.found), 0);
+	bifang_table_mark_offload_root(t, &ours);
+	bifang_witness(row->uuid, metadata_path);
+}
+
+/* Below an outside catalog's warehouse. A renamed table keeps its directory, so the name is not
+ * enough. */
+static char *
+unused_location(const BifangOptions *o)
+{
+	bool changed;
+	uint32 random;
+	BfError err = {0};
+
+	BIFANG_CHECK(bifang_host()->random(bifang_host(), &random, sizeof random, &err), &err);
+	return psprintf("%s/%s-%08x", path_part(o->ns, &changed), path_part(o->table, &changed),
+					random);
+}
+
+bool
+bifang_lookup_or_attach(const BifangOptions *o, BifangLakeTable *row)
+{
+	bool found = bifang_lookup_now(o, row);
+	BfIceOutside outside;
+	Properties p;
+	BfArena *a;
+
+	if (found || !bifang_options_outside(o))
+		return found;
+	a = bifang_arena(CurrentMemoryContext, "outside table", BIFANG_ARENA_MAX_METADATA);
+	found = bifang_outside_find(o, a, &outside);
+	if (found)
+	{
+		bifang_options_check_write(o);
+		bifang_catalog_check_adopted();
+		row->catalog = bifang_catalog_claim(o);
+		p = private_properties(o, 0);
+		enter_table(o, row,
+					bifang_mirror_attach(o, new_directory(o, o->warehouse), &outside,
+										 &(BfIceProperties){p.n, p.keys, p.values}));
+	}
+	bifang_arena_free(a);
+	return found;
 }
 
 const char *
@@ -282,9 +352,7 @@ bifang_make_table(const BifangOptions *o, BifangNewColumns *columns, List *parti
 	BfArena *arena = bifang_arena(CurrentMemoryContext, "new table", BIFANG_ARENA_MAX_METADATA);
 	Properties properties;
 	const char *metadata_path;
-	const BfIceTable *t;
 	int32 last_id = 0;
-	BifangMark ours;
 	BfIceSpec *spec;
 	BfError err = {0};
 
@@ -292,6 +360,10 @@ bifang_make_table(const BifangOptions *o, BifangNewColumns *columns, List *parti
 	bifang_catalog_check_adopted();
 	bifang_catalog_check_names(&row);
 	check_duplicates(schema);
+	if (o->table_location != NULL && !bifang_options_outside(o))
+		ereport(ERROR,
+				(errcode(ERRCODE_FDW_INVALID_OPTION_NAME),
+				 errmsg("option \"table_location\" needs a server with an outside catalog")));
 	bf_fields_number(schema->fields, schema->n_fields, &last_id);
 	spec = bifang_partition_spec(schema, partition_by);
 	properties = initial_properties(o, columns);
@@ -302,23 +374,17 @@ bifang_make_table(const BifangOptions *o, BifangNewColumns *columns, List *parti
 				 &err);
 	bifang_remove_on_abort(metadata_path, 2);
 
-	t = bifang_lake_table(CurrentMemoryContext, bifang_store_of_owner(o), metadata_path);
-	row.metadata_location = metadata_path;
-	row.uuid = t->metadata->uuid;
-	bifang_add_to_catalog(&row);
-	ours = bifang_mark_ours(t->metadata->uuid, row.ns, row.name);
-	bifang_owner_claim(t->location.store, t->location.found, &ours);
-	/* Removed before the directory that it is in. */
-	bifang_remove_on_abort(psprintf("%s/" BIFANG_OWNER_FILE, t->location.found), 0);
-	bifang_table_mark_offload_root(t, &ours);
-	bifang_witness(row.uuid, metadata_path);
-	return t->metadata->uuid;
+	if (bifang_options_outside(o))
+		metadata_path = bifang_mirror_begin(o, metadata_path, unused_location(o));
+	enter_table(o, &row, metadata_path);
+	bifang_mirror_intend(o, &row, BIFANG_INTENT_COMMIT, (BifangName){0});
+	return row.uuid;
 }
 
 void
 bifang_refuse_existing(const BifangOptions *o, BifangLakeTable *row)
 {
-	if (bifang_lookup_now(o, row))
+	if (bifang_lookup_or_attach(o, row))
 		ereport(ERROR, (errcode(ERRCODE_DUPLICATE_TABLE),
 						errmsg("lake table %s.%s already exists in catalog \"%s\"", row->ns,
 							   row->name, row->catalog)));

@@ -26,6 +26,7 @@
 #include "pg/ddl/servers.h"
 #include "pg/gc/purge.h"
 #include "pg/maintain/publish.h"
+#include "pg/mirror/attach.h"
 #include "pg/write/modify.h"
 #include "pg/write/owner.h"
 #include "pg/write/witness.h"
@@ -99,7 +100,10 @@ bifang_remove_from_catalog(const BifangLakeTable *row)
 static void
 drop_keeping_files(const BifangOptions *o, BifangLakeTable *row)
 {
-	keep_deletes(o, row);
+	/* An outside catalog keeps nothing of a dropped table that its deletes could be added to. */
+	if (!bifang_options_outside(o))
+		keep_deletes(o, row);
+	bifang_mirror_intend(o, row, BIFANG_INTENT_DROP, (BifangName){0});
 	bifang_deleted_drop(row->id);
 	bifang_remove_from_catalog(row);
 	bifang_witness_drop(row->uuid, row->metadata_location);
@@ -113,6 +117,7 @@ drop_with_files(const BifangOptions *o, const BifangLakeTable *row)
 
 	bifang_catalog_check_uuid(row, t->metadata->uuid);
 	check_purge(o, row, t);
+	bifang_mirror_intend(o, row, BIFANG_INTENT_PURGE, (BifangName){0});
 	bifang_deleted_drop(row->id);
 	bifang_remove_from_catalog(row);
 	bifang_purge_table(row, t, GetCurrentTimestamp());
@@ -152,6 +157,7 @@ bifang_drop_table(PG_FUNCTION_ARGS)
 						  text_to_cstring(PG_GETARG_TEXT_PP(1)),
 						  text_to_cstring(PG_GETARG_TEXT_PP(2)), &o);
 	bifang_check_server_owner(o.serverid);
+	(void) bifang_lookup_or_attach(&o, &row); /* a missing table is reported when it is locked */
 	bifang_table_lock(&o, BIFANG_TABLE_DROP, &row);
 	/* Who was let use the tables may not take them from their owner. */
 	bifang_check_server_owner(bifang_catalog_named(&o, row.catalog).owner);
@@ -182,9 +188,12 @@ drop_managed(const BifangOptions *o)
 	drop_keeping_files(o, &t.row);
 	bifang_dropped_insert(&t.row);
 	CommandCounterIncrement();
-	ereport(NOTICE, (errmsg("lake table %s.%s is dropped", t.row.ns, t.row.name),
-					 errhint("bifang.undrop_table() brings it back until bifang.garbage_grace has "
-							 "passed.")));
+	ereport(NOTICE,
+			(errmsg("lake table %s.%s is dropped", t.row.ns, t.row.name),
+			 bifang_options_outside(o)
+				 ? 0
+				 : errhint("bifang.undrop_table() brings it back until bifang.garbage_grace has "
+						   "passed.")));
 }
 
 static void
@@ -249,6 +258,7 @@ bifang_undrop_table(PG_FUNCTION_ARGS)
 						  text_to_cstring(PG_GETARG_TEXT_PP(2)), &o);
 	bifang_check_server_owner(o.serverid);
 	bifang_check_catalog_owner(&o);
+	bifang_refuse_outside(&o, "bifang.undrop_table()");
 	/* After DROP SERVER the catalog's name may be taken by a stranger. */
 	if (bifang_catalog_of(&o).standing == BIFANG_CATALOG_FREE)
 		bifang_check_server_owner(InvalidOid);

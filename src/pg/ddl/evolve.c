@@ -52,6 +52,7 @@
 #include "pg/maintain/lake.h"
 #include "pg/ddl/table_options.h"
 #include "pg/ddl/types_used.h"
+#include "pg/mirror/mirror.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
@@ -830,6 +831,7 @@ change_table(const Node *command, const Columns *before)
 			 errmsg(
 				 "a running statement of this session is inserting into the lake table of \"%s\"",
 				 get_rel_name(before->relid))));
+	bifang_mirror_follow_table(before->relid);
 	(void) bifang_commit_run(&(BifangCommitter){.prepare = prepare_columns,
 												.arg = &a,
 												.purpose = " to change its columns",

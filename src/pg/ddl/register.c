@@ -272,6 +272,7 @@ bifang_register_table(PG_FUNCTION_ARGS)
 	bifang_name_arguments("bifang.register_table()", NameStr(*PG_GETARG_NAME(0)),
 						  text_to_cstring(PG_GETARG_TEXT_PP(1)),
 						  text_to_cstring(PG_GETARG_TEXT_PP(2)), &o);
+	bifang_refuse_outside(&o, "bifang.register_table()");
 	bifang_refuse_existing(&o, &row);
 	BIFANG_CHECK(bf_ice_find_metadata(arena, bifang_store_of(&o), location, &metadata_path, &err),
 				 &err);

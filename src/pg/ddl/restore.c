@@ -19,6 +19,7 @@
 #include "pg/catalog/store/access.h"
 #include "pg/ddl/bind.h"
 #include "pg/ddl/create.h"
+#include "pg/ddl/create.h"
 #include "pg/ddl/names.h"
 #include "pg/ddl/probe.h"
 #include "pg/gc/places.h"
@@ -243,7 +244,7 @@ bifang_create_missing_tables(PG_FUNCTION_ARGS)
 		bool found;
 
 		bifang_options_get(lfirst_oid(lc), &o);
-		found = bifang_lookup_now(&o, &row);
+		found = bifang_lookup_or_attach(&o, &row);
 		if (found)
 			bifang_bind_by_names(o.relid, &row);
 		else

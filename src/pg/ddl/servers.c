@@ -84,6 +84,17 @@ bifang_name_arguments(const char *function, const char *server, const char *ns, 
 }
 
 void
+bifang_refuse_outside(const BifangOptions *o, const char *function)
+{
+	if (bifang_options_outside(o))
+		ereport(ERROR,
+				(errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
+				 errmsg("%s is not supported for a server with an outside catalog", function),
+				 errhint("Register the table in that catalog with another engine, and create a "
+						 "foreign table for it.")));
+}
+
+void
 bifang_check_server_owner(Oid serverid)
 {
 	if (superuser())

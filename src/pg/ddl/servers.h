@@ -20,4 +20,7 @@ extern void bifang_name_arguments(const char *function, const char *server, cons
 /* Raises 42501 unless the current user has the rights of its owner. InvalidOid: superusers only. */
 extern void bifang_check_server_owner(Oid serverid);
 
+/* Raises if the server has an outside catalog. */
+extern void bifang_refuse_outside(const BifangOptions *o, const char *function);
+
 #endif

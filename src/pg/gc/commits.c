@@ -13,6 +13,7 @@
  *   _deleted-<number>.puffin     when neither the table nor a snapshot has it as a ledger's vector
  *   _<number>.branch.json        when the table has another one as its private branch, whose lists
  *                                and manifests have an underscore before their names, too
+ *   _<number>.catalog.json       when a mirror has another one as its base
  *   any of these, unfinished     with the ".tmp.<digits>" of io/publish.h
  *
  * The same goes for lists and manifests of snapshots that have expired.
@@ -29,6 +30,8 @@
 #include "base/ascii.h"
 #include "iceberg/commit/commit.h"
 #include "iceberg/spec/manifest.h"
+#include "iceberg/spec/shared.h"
+#include "iceberg/table/history.h"
 #include "iceberg/table/private.h"
 #include "io/source.h"
 #include "pg/gc/places.h"
@@ -88,7 +91,7 @@ kind_of(const char *name)
 	if (ends_in(name, len, BF_ICE_LEDGER_VECTOR_SUFFIX) &&
 		strncmp(name, BF_ICE_LEDGER_VECTOR_PREFIX, strlen(BF_ICE_LEDGER_VECTOR_PREFIX)) == 0)
 		return LEDGER_VECTOR;
-	if (ends_in(name, len, BF_ICE_PRIVATE_SUFFIX))
+	if (ends_in(name, len, BF_ICE_PRIVATE_SUFFIX) || ends_in(name, len, BF_ICE_MIRROR_BASE_SUFFIX))
 		return PRIVATE_BRANCH;
 	if (!ends_in(name, len, ".avro"))
 		return OTHER;
@@ -326,7 +329,8 @@ find_named(HTAB *candidates, const char *metadata_path, const BfIceTable *t)
 	bifang_arena_free(a);
 	name_by_text(candidates, metadata_path, strlen(metadata_path));
 	/* Version 0.1 did not give its tables the property. */
-	if (!bf_ice_property_bool(t->metadata, BF_ICE_DELETE_OLD_METADATA,
+	if (!bf_ice_is_mirror(t->metadata) &&
+		!bf_ice_property_bool(t->metadata, BF_ICE_DELETE_OLD_METADATA,
 							  bf_ice_property(t->metadata, BIFANG_ORIGIN_PROPERTY) != NULL))
 		keep_old_metadata(candidates, base_name(metadata_path));
 	for (int32_t i = 0; i < snapshots->n; i++)
@@ -335,7 +339,8 @@ find_named(HTAB *candidates, const char *metadata_path, const BfIceTable *t)
 	for (int32_t i = 0; all && i < snapshots->n && any_manifest(candidates); i++)
 	{
 		CHECK_FOR_INTERRUPTS();
-		all = name_by_list(candidates, t, &snapshots->all[i]);
+		if (!bf_ice_is_mirror(t->metadata) || bf_ice_is_of_bifang(&snapshots->all[i]))
+			all = name_by_list(candidates, t, &snapshots->all[i]);
 	}
 	return all;
 }

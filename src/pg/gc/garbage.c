@@ -46,6 +46,7 @@
 #include "pg/gc/objects.h"
 #include "pg/gc/places.h"
 #include "pg/gc/purge.h"
+#include "pg/gc/shared.h"
 #include "pg/gc/unnamed.h"
 #include "pg/server/attempt.h"
 #include "pg/server/encoding.h"
@@ -632,6 +633,49 @@ sweep_commits(Sweep *s, const BifangLakeTable *row, const BfIceTable *t)
 	bifang_store_remove(s->store, objects);
 }
 
+/* They stay in the queue: those that have not waited yet, or all. */
+static void
+keep_shared(Sweep *s, const BfIceTable *t, bool all)
+{
+	for (int i = 0; i < s->n_waiting; i++)
+		if (bifang_is_shared(t, s->waiting[i].garbage->path) &&
+			(all || !has_waited(s->waiting[i].garbage)))
+			s->waiting[i].is_left = true;
+}
+
+/* What the catalog still names leaves the queue, and the next expiry puts it there again. */
+static void
+sweep_shared(Sweep *s, const BifangLakeTable *row, const BfIceTable *t)
+{
+	List *due = NIL;
+	List *objects = NIL;
+
+	for (int i = 0; i < s->n_waiting; i++)
+		if (!s->waiting[i].is_left && bifang_is_shared(t, s->waiting[i].garbage->path) &&
+			has_waited(s->waiting[i].garbage))
+			due = lappend(due, s->waiting[i].garbage->path);
+	if (due != NIL && !bifang_shared_keep_unnamed(row, &due))
+	{
+		keep_shared(s, t, true);
+		return;
+	}
+	keep_shared(s, t, false);
+	for (int i = 0, at = 0; i < s->n_waiting && at < list_length(due); i++)
+	{
+		Waiting *w = &s->waiting[i];
+
+		if (w->garbage->path != list_nth(due, at))
+			continue;
+		at++;
+		w->is_left = true;
+		if (!remove_or_collect(s, w->garbage, &objects))
+			continue;
+		bifang_catalog_delete_garbage(w->garbage);
+		s->removed++;
+	}
+	bifang_store_remove(s->store, objects);
+}
+
 void
 bifang_update_marked_name(const BifangLakeTable *row, const BfIceTable *t)
 {
@@ -661,6 +705,8 @@ sweep_row(void *arg)
 		bifang_orphan_offloads(row, t, sweep_orphan, keep_unknown, s);
 		if (!s->orphans_only)
 			sweep_commits(s, row, t);
+		if (!s->orphans_only && bf_ice_is_mirror(t->metadata))
+			sweep_shared(s, row, t);
 		bifang_witness_catch_up(s->store, row);
 		bifang_update_marked_name(row, t);
 	}

@@ -37,10 +37,12 @@
 #include "utils/tuplestore.h"
 
 #include "base/sort.h"
+#include "pg/catalog/cache.h"
 #include "pg/gc/garbage.h"
 #include "pg/gc/leftovers.h"
 #include "pg/maintain/partitions.h"
 #include "pg/maintain/backlog.h"
+#include "pg/mirror/mirror.h"
 #include "pg/server/attempt.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
@@ -152,6 +154,18 @@ check_publications(BifangCheck *c)
 			bifang_to_utf8(get_publication_name(lfirst_oid(lc), false)));
 }
 
+/* The mirror alone may name files that other engines have removed since. */
+static void
+check_outside(BifangCheck *c)
+{
+	const char *path = bifang_mirror_view(&c->t.options, &c->t.row, c->snap, true);
+
+	c->t.ice = bifang_lake_table(c->cxt, c->t.ice->location.store, path);
+	if (bifang_intents_exist(c->t.row.id))
+		bifang_check_found(c, "warning", "catalog",
+						   "undelivered: it lacks changes that were committed here");
+}
+
 static void
 check_all_of(void *arg)
 {
@@ -161,6 +175,8 @@ check_all_of(void *arg)
 	bifang_progress_begin(BIFANG_COMMAND_CHECK, c->relid);
 	c->snap = snap = RegisterSnapshot(bifang_work_snapshot());
 	bifang_table_open(c->relid, snap, c->cxt, &c->t);
+	if (bifang_options_outside(&c->t.options))
+		check_outside(c);
 	if (!bifang_catalog_is_adopted())
 		bifang_check_found(c, "error", "catalog", "not adopted: %s %s",
 						   bifang_catalog_not_adopted_text(), bifang_catalog_adoption_hint());

@@ -11,6 +11,7 @@
  */
 #include "iceberg/commit/choices.h"
 #include "iceberg/commit/commit.h"
+#include "iceberg/table/history.h"
 #include "pg/catalog/deleted.h"
 #include "pg/catalog/store/access.h"
 #include "pg/maintain/backlog.h"
@@ -27,6 +28,7 @@
 #include "pg/maintain/optimize/inputs.h"
 #include "pg/maintain/release.h"
 #include "pg/maintain/times.h"
+#include "pg/mirror/mirror.h"
 #include "pg/scan/read/kind.h"
 #include "pg/server/attempt.h"
 #include "pg/server/error.h"
@@ -158,7 +160,7 @@ is_head(const BfIceMetadata *m, int64 snapshot_id)
 /* Ledgers that can be released, and snapshots that might expire. Which of them do, what refs say of
  * themselves, is known when they are to: where it is none the job is not tried again soon. */
 static void
-add_history(BfBacklog *b, BfArena *a, int64 table_id, const BfIceTable *t)
+add_history(BfBacklog *b, BfArena *a, int64 table_id, const BfIceTable *t, bool maintained)
 {
 	const BfIceMetadata *m = t->metadata;
 	int64 now = GetCurrentTimestamp();
@@ -168,7 +170,7 @@ add_history(BfBacklog *b, BfArena *a, int64 table_id, const BfIceTable *t)
 	/* History that another engine made goes only where its table says so. */
 	if (!bf_ice_expiry(m, &rule) && bf_ice_property(m, BIFANG_ORIGIN_PROPERTY) == NULL)
 		return;
-	if (!bf_ice_property_bool(m, BF_ICE_GC_ENABLED, true))
+	if (!bf_ice_is_mirror(m) && !bf_ice_property_bool(m, BF_ICE_GC_ENABLED, true))
 		return;
 	releasable = bifang_ledgers_first_releasable(a, table_id, t);
 	if (releasable != NULL)
@@ -179,7 +181,8 @@ add_history(BfBacklog *b, BfArena *a, int64 table_id, const BfIceTable *t)
 	{
 		int64 made = bifang_snapshot_time(&m->snapshots.all[i]);
 
-		if (!is_head(m, m->snapshots.all[i].id) && made < now &&
+		if ((maintained || bf_ice_is_of_bifang(&m->snapshots.all[i])) &&
+			!is_head(m, m->snapshots.all[i].id) && made < now &&
 			(now - made) / 1000 > rule.max_snapshot_age_ms)
 			bf_backlog_add(&b->history, 1, 0, made + rule.max_snapshot_age_ms * 1000);
 	}
@@ -231,7 +234,7 @@ add_files(BfBacklog *b, BfArena *a, const BifangLake *lake)
 }
 
 void
-bifang_backlog_add_upkeep(const BifangLakeTable *row, BfBacklog *b)
+bifang_backlog_add_upkeep(const BifangOptions *o, const BifangLakeTable *row, BfBacklog *b)
 {
 	MemoryContext cxt =
 		AllocSetContextCreate(CurrentMemoryContext, "bifang upkeep", ALLOCSET_DEFAULT_SIZES);
@@ -247,8 +250,11 @@ bifang_backlog_add_upkeep(const BifangLakeTable *row, BfBacklog *b)
 
 		if (bf_ice_can_commit(lake->table, &err) == BF_OK)
 		{
-			add_files(b, arena, lake);
-			add_history(b, arena, row->id, lake->table);
+			bool maintained = bifang_mirror_is_maintained(o, lake->table->metadata);
+
+			if (maintained)
+				add_files(b, arena, lake);
+			add_history(b, arena, row->id, lake->table, maintained);
 		}
 	}
 	MemoryContextSwitchTo(old);

@@ -18,7 +18,8 @@
 extern void bifang_backlog_of(const BifangLakeTable *row, Snapshot snap, BfBacklog *out);
 /* Adds what no row waits for, and what takes longer to find: files to write again, history to end.
  * Nothing of a table that was never inserted into here. */
-extern void bifang_backlog_add_upkeep(const BifangLakeTable *row, BfBacklog *b);
+extern void
+bifang_backlog_add_upkeep(const BifangOptions *o, const BifangLakeTable *row, BfBacklog *b);
 
 /* Counts the feeds of a foreign table of it, without asking brokers or waiting for locks. */
 extern void bifang_backlog_add_feeds(Oid relid, const BifangLakeTable *row, BfBacklog *b);

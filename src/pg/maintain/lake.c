@@ -43,6 +43,7 @@
 #include "pg/maintain/portion.h"
 #include "pg/maintain/publish.h"
 #include "pg/maintain/release.h"
+#include "pg/mirror/mirror.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
@@ -423,7 +424,7 @@ prepare_commit(void *arg, BifangUpdate *update)
 	List *ledgers;
 
 	UnregisterSnapshot(all->snap);
-	all->snap = RegisterSnapshot(bifang_work_snapshot());
+	all->snap = bifang_mirror_snapshot_to_publish(all->relid);
 	all->started_at = GetCurrentTimestamp();
 	*c = (Commit){.cxt = CurrentMemoryContext, .snap = all->snap};
 	bifang_table_open(all->relid, c->snap, c->cxt, &c->t);
@@ -547,6 +548,7 @@ commit_one(Oid relid, BifangCommitResult *sum, int *n_changed)
 	BifangCommitResult one;
 
 	bifang_progress_begin(BIFANG_COMMAND_COMMIT, relid);
+	bifang_mirror_try_to_follow(relid);
 	bifang_commit_table(relid, &one);
 	bifang_progress_end();
 	if (one.snapshot_id == -1)

@@ -8,12 +8,15 @@
 #include "miscadmin.h"
 #include "utils/timestamp.h"
 
+#include "iceberg/commit/choices.h"
 #include "iceberg/commit/commit.h"
+#include "pg/gc/shared.h"
 #include "pg/maintain/amend.h"
 #include "pg/maintain/lake.h"
 #include "pg/maintain/partitions.h"
 #include "pg/maintain/publish.h"
 #include "pg/maintain/release.h"
+#include "pg/mirror/mirror.h"
 #include "pg/server/error.h"
 #include "pg/server/progress.h"
 
@@ -27,9 +30,10 @@ typedef struct Expiry
 	int64 max_age_ms; /* -1 = as the table says */
 	int32 keep;		  /* 0 = as the table says */
 	TimestampTz started_at;
-	BfIceExpired gone; /* by this try */
-	List *ledgers;	   /* likewise */
-	BfIceExpired sum;  /* of all tables */
+	BfIceExpired gone;		  /* by this try */
+	List *ledgers;			  /* likewise */
+	const BfIceTable *before; /* of a mirror whose main expires in this try */
+	BfIceExpired sum;		  /* of all tables */
 } Expiry;
 
 static void
@@ -41,13 +45,24 @@ log_job(const Expiry *e, const BifangTable *t, const char *kind, int64 n)
 	bifang_catalog_insert_job(&job);
 }
 
+/* In an outside catalog, main is left alone until all that was committed is delivered. */
+static bool
+may_change_main(const BifangTable *t)
+{
+	const BfIceMetadata *m = t->ice->metadata;
+
+	return !bf_ice_is_mirror(m) ||
+		   (bifang_mirror_is_maintained(&t->options, m) &&
+			bf_ice_property_bool(m, BF_ICE_GC_ENABLED, true) && !bifang_intents_exist(t->row.id));
+}
+
 /* Manifests that can't be written again keep no snapshot from expiring. */
 static const char *
 write_forgetting(void *arg, BfArena *a, const BifangTable *t)
 {
-	const char *path;
+	const char *path = NULL;
 	BfError err = {0};
-	BfStatus status = bf_ice_forget_partitions(a, t->ice, &path, &err);
+	BfStatus status = may_change_main(t) ? bf_ice_forget_partitions(a, t->ice, &path, &err) : BF_OK;
 
 	if (status == BF_ERR_UNSUPPORTED || status == BF_ERR_LIMIT)
 		bifang_warn(WARNING, &err);
@@ -67,6 +82,8 @@ write_expiry(void *arg, BfArena *a, const BifangTable *t)
 	(void) bf_ice_expiry(t->ice->metadata, &rule);
 	/* The worker spares the read points that were taken while a snapshot was the head. */
 	rule.from_successor = MyBackendType == B_BG_WORKER;
+	rule.branch_only = !may_change_main(t);
+	e->before = bf_ice_is_mirror(t->ice->metadata) && !rule.branch_only ? t->ice : NULL;
 	if (e->max_age_ms >= 0)
 		rule.max_snapshot_age_ms = e->max_age_ms;
 	if (e->keep > 0)
@@ -83,6 +100,8 @@ expired(void *arg, const BifangTable *t)
 	Assert(e->gone.snapshots > 0 || e->gone.refs > 0);
 	e->sum.snapshots += e->gone.snapshots;
 	e->sum.refs += e->gone.refs;
+	if (e->before != NULL)
+		bifang_shared_queue(e->before, t->ice);
 	bifang_publish_forget(t);
 	log_job(e, t, "expire", e->gone.snapshots);
 }
@@ -94,6 +113,9 @@ write_release(void *arg, BfArena *a, const BifangTable *t)
 	const char *path;
 	BfError err = {0};
 
+	/* Until the catalog has expired a snapshot, main can be set back to it. */
+	if (bf_ice_is_mirror(t->ice->metadata) && bifang_intents_exist(t->row.id))
+		return NULL;
 	e->ledgers = bifang_ledgers_hold(bifang_ledgers_releasable(a, t->row.id, t->ice));
 	if (e->ledgers == NIL)
 		return NULL;
@@ -121,6 +143,7 @@ expire_table(Oid relid, Expiry *e)
 	e->started_at = GetCurrentTimestamp();
 	bifang_progress_begin(BIFANG_COMMAND_EXPIRE, relid);
 	bifang_progress_phase(BIFANG_PHASE_METADATA);
+	bifang_mirror_follow_table(relid);
 	changed = bifang_amend(relid, &(BifangAmendment){write_forgetting, NULL, NULL});
 	changed |= bifang_amend(relid, &(BifangAmendment){write_expiry, expired, e});
 	bifang_progress_phase(BIFANG_PHASE_LEDGERS);

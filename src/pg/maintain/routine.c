@@ -53,7 +53,8 @@ bifang_routine_end(const BifangRoutine *routine)
 	if (routine->age_s < 0 || job.seen_path == NULL)
 		return;
 	bifang_commit_open(routine->relid, &t);
-	if (!bf_ice_property_bool(t.ice->metadata, BF_ICE_GC_ENABLED, true))
+	if (bf_ice_is_mirror(t.ice->metadata) ||
+		!bf_ice_property_bool(t.ice->metadata, BF_ICE_GC_ENABLED, true))
 		return;
 	arena = bifang_arena(CurrentMemoryContext, "thinning", BIFANG_ARENA_MAX_METADATA);
 	BIFANG_CHECK(bf_ice_thin(arena, t.ice, &job, &thinned, &err), &err);

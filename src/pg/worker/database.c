@@ -166,13 +166,15 @@ work(BifangSurvey *s, int64 look_again)
 		cxt = AllocSetContextCreate(CurrentMemoryContext, "bifang job", ALLOCSET_DEFAULT_SIZES);
 		old = MemoryContextSwitchTo(cxt);
 		bifang_run_job(s, i, c.job);
+		if (s->subjects[i].outside)
+			bifang_deliver_pending(look_up);
 		MemoryContextSwitchTo(old);
 		MemoryContextDelete(cxt);
 	}
 }
 
-static void
-connect_to(Oid database)
+void
+bifang_worker_connect(Oid database)
 {
 	pqsignal(SIGHUP, SignalHandlerForConfigReload);
 	pqsignal(SIGTERM, die);
@@ -191,7 +193,7 @@ bifang_worker_main(Datum arg)
 	bool first = true;
 	int which = 0;
 
-	connect_to(DatumGetObjectId(arg));
+	bifang_worker_connect(DatumGetObjectId(arg));
 	if (!claim())
 		proc_exit(0);
 	for (int i = 0; i < 2; i++)
@@ -210,6 +212,7 @@ bifang_worker_main(Datum arg)
 		first = false;
 		look_again = GetCurrentTimestamp() + (int64) bifang_worker_naptime_s * USECS_PER_SEC;
 		MemoryContextSwitchTo(cxt[which]);
+		bifang_deliver_pending(look_up);
 		work(&survey[which], look_again);
 		which = 1 - which;
 	}

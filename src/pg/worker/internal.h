@@ -6,6 +6,8 @@
 
 #include "postgres.h"
 
+#include "postmaster/bgworker.h"
+
 #include "policy/policy.h"
 
 #define BIFANG_LIBRARY "bifang_fdw"
@@ -23,6 +25,8 @@ typedef struct BifangSubject
 	const char *ns;
 	const char *table;
 	bool lags;			 /* the lake is further behind than it may be */
+	bool outside;		 /* it is the mirror of a table in an outside catalog */
+	int64 followed_at;	 /* when that catalog was asked last */
 	int32 look_failures; /* looks that failed, in a row */
 	int64 next_look;	 /* not before, after such ones */
 } BifangSubject;
@@ -50,6 +54,19 @@ extern void bifang_survey_again(BifangSurvey *s, int32 i);
 
 /* Is it being dropped, renamed, moved or copied, which waits until nobody is connected to it? */
 extern bool bifang_database_is_wanted(Oid database);
+
+/* Signals, the connection and the settings of a worker's process. */
+extern void bifang_worker_connect(Oid database);
+
+/* launcher.c */
+
+extern void
+bifang_worker_describe(BackgroundWorker *w, const char *function, const char *type, Oid database);
+
+/* courier.c */
+
+/* Delivers all intents that are not pausing after a failure. */
+extern void bifang_deliver_pending(void (*between)(void));
 
 /* step.c */
 

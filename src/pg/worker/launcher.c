@@ -67,8 +67,8 @@ typedef struct Minded
 
 static List *minded = NIL; /* Minded *, in TopMemoryContext */
 
-static void
-describe(BackgroundWorker *w, const char *function, const char *type, Oid database)
+void
+bifang_worker_describe(BackgroundWorker *w, const char *function, const char *type, Oid database)
 {
 	memset(w, 0, sizeof *w);
 	w->bgw_flags = BGWORKER_SHMEM_ACCESS | BGWORKER_BACKEND_DATABASE_CONNECTION;
@@ -190,7 +190,7 @@ start_one(Minded *m, int64 now)
 	bool started;
 
 	Assert(!is_running(m));
-	describe(&w, "bifang_worker_main", "bifang worker", m->database);
+	bifang_worker_describe(&w, "bifang_worker_main", "bifang worker", m->database);
 	w.bgw_notify_pid = MyProcPid;
 	if (m->handle != NULL)
 		pfree(m->handle);
@@ -333,7 +333,7 @@ bifang_worker_init(void)
 	preloaded = true;
 	if (IsBinaryUpgrade)
 		return;
-	describe(&w, "bifang_launcher_main", "bifang launcher", InvalidOid);
+	bifang_worker_describe(&w, "bifang_launcher_main", "bifang launcher", InvalidOid);
 	w.bgw_restart_time = RESTART_S;
 	RegisterBackgroundWorker(&w);
 }
@@ -366,7 +366,7 @@ bifang_start_worker(PG_FUNCTION_ARGS)
 			ereport(NOTICE, (errmsg("a background worker is already running for this database")));
 		PG_RETURN_NULL();
 	}
-	describe(&w, "bifang_launcher_main", "bifang launcher", MyDatabaseId);
+	bifang_worker_describe(&w, "bifang_launcher_main", "bifang launcher", MyDatabaseId);
 	w.bgw_restart_time = RESTART_S;
 	w.bgw_notify_pid = MyProcPid;
 	if (!RegisterDynamicBackgroundWorker(&w, &handle))

@@ -5,6 +5,7 @@
  * that show it change nothing. Each is looked at in a transaction of its own and as its owner: what
  * is wrong with one is told and in nobody's way.
  */
+#include "pg/mirror/mirror.h"
 #include "pg/worker/internal.h"
 
 #include "access/xact.h"
@@ -24,6 +25,8 @@
 #include "pg/server/settings.h"
 #include "pg/write/table.h"
 
+/* An outside catalog is asked once in so many pauses. */
+#define FOLLOW_PAUSES 6
 #define SETTLE_BYTES ((int64) 16 << 20)
 /* What one Parquet file is to have. */
 #define OPTIMIZE_BYTES ((int64) 128 << 20)
@@ -133,6 +136,7 @@ look(void *arg)
 		Assert(row.id > 0);
 		old = MemoryContextSwitchTo(l->survey->cxt);
 		b->table_id = row.id;
+		b->outside = bifang_options_outside(&o);
 		b->uuid = row.uuid == NULL ? "" : pstrdup(row.uuid);
 		b->catalog = pstrdup(row.catalog);
 		b->ns = pstrdup(row.ns);
@@ -141,11 +145,39 @@ look(void *arg)
 		set_limits(&o, &t->limits);
 		l->served = true;
 		bifang_backlog_of(&row, snap, &t->backlog);
-		bifang_backlog_add_upkeep(&row, &t->backlog);
+		bifang_backlog_add_upkeep(&o, &row, &t->backlog);
 		bifang_backlog_add_feeds(b->relid, &row, &t->backlog);
 		warn_of_lag(b, t);
 	}
 	bifang_become_again(before);
+}
+
+static void
+follow(void *arg)
+{
+	const BifangSubject *b = arg;
+	BifangIdentitySwitch before;
+
+	if (!ConditionalLockRelationOid(b->relid, BIFANG_WORK_LOCK) || get_rel_name(b->relid) == NULL ||
+		!bifang_try_lock_table(b->table_id, BIFANG_TABLE_MAINTAIN))
+		return;
+	before = bifang_become_owner(b->relid);
+	bifang_mirror_follow_table(b->relid);
+	bifang_become_again(before);
+}
+
+/* Other engines may have removed the files that the mirror knows, so this follows a look that has
+ * failed too. */
+static void
+follow_if_due(BifangSubject *b)
+{
+	int64 now = GetCurrentTimestamp();
+	int64 pause = seconds(0, bifang_worker_naptime_s) * FOLLOW_PAUSES;
+
+	if (!b->outside || (b->followed_at <= now && now - b->followed_at < pause))
+		return;
+	b->followed_at = now;
+	(void) bifang_in_transaction(follow, b, "bifang: ask a catalog");
 }
 
 static bool
@@ -276,6 +308,7 @@ take_table(BifangSurvey *s, const BifangSurvey *old, Oid relid)
 	if (before != NULL)
 	{
 		s->subjects[i].lags = before->lags;
+		s->subjects[i].followed_at = before->followed_at;
 		s->subjects[i].look_failures = before->look_failures;
 		s->subjects[i].next_look = before->next_look;
 	}
@@ -288,6 +321,8 @@ take_table(BifangSurvey *s, const BifangSurvey *old, Oid relid)
 	/* Shown by an older one already. */
 	if (!good || (s->subjects[i].table_id != 0 && find_subject(s, s->subjects[i].table_id) < i))
 		s->n--;
+	else
+		follow_if_due(&s->subjects[i]);
 }
 
 bool

@@ -7,6 +7,7 @@
  *   database.c   a worker: looks, asks policy/ what is next, has it done, sleeps
  *   survey.c     which tables there are, and what they have
  *   run.c        one job
+ *   courier.c    delivery to outside catalogs
  *   step.c       a transaction, with whose rights, and what is remembered of failures
  *
  * What workers know is in the database: a new one goes on where the last one ended, however it did.
@@ -22,5 +23,9 @@ extern void bifang_worker_init(void);
 /* What the processes run; the argument is the oid of a database, none for the launcher of all. */
 extern PGDLLEXPORT void bifang_launcher_main(Datum arg);
 extern PGDLLEXPORT void bifang_worker_main(Datum arg);
+
+/* The process that delivers to an outside catalog after a commit; the argument is shared memory. */
+extern void bifang_courier_init(void);
+extern PGDLLEXPORT void bifang_courier_main(Datum arg);
 
 #endif

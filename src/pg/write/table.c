@@ -89,7 +89,10 @@ open_row(MemoryContext cxt, BifangTable *out)
 						errmsg("lake table %s.%s has no uuid", out->row.ns, out->row.name),
 						errhint("Let another engine upgrade it to format version 2.")));
 	bifang_catalog_check_uuid(&out->row, out->uuid);
+	bifang_catalog_check_kind(&out->options, &out->row, out->ice->metadata);
 	bifang_file_mode_set(out->ice->location.found, out->options.file_mode);
+	if (out->ice->location.shared != NULL)
+		bifang_file_mode_set(out->ice->location.shared, out->options.file_mode);
 }
 
 void
@@ -102,6 +105,13 @@ bifang_table_open(Oid relid, Snapshot snap, MemoryContext cxt, BifangTable *out)
 	find_row(&out->options, snap, &out->row);
 	open_row(cxt, out);
 	MemoryContextSwitchTo(old);
+}
+
+void
+bifang_table_open_named(BifangTable *out, Snapshot snap)
+{
+	find_row(&out->options, snap, &out->row);
+	open_row(CurrentMemoryContext, out);
 }
 
 /* Who comes too late for a table finds none of that name any more, or another one. */

@@ -23,6 +23,8 @@ typedef struct BifangTable
 /* Raises with a hint when the foreign table is not bound to a table of the catalog (other format,
  * found by location) or the catalog has none of that name. */
 extern void bifang_table_open(Oid relid, Snapshot snap, MemoryContext cxt, BifangTable *out);
+/* The table that out->options name, in the current context, also if they make it read-only. */
+extern void bifang_table_open_named(BifangTable *out, Snapshot snap);
 /* The table that the options name, locked, as it is now. Raises when it is not there any more once
  * others let the lock go, and 40001 when the transaction's snapshot shows another one. */
 extern void bifang_table_lock(const BifangOptions *o, BifangTableLock mode, BifangLakeTable *row);

@@ -9,6 +9,7 @@ use PostgreSQL::Test::Utils;
 use Test::More;
 use Lake;
 use Peer;
+use RestCatalog;
 use StorePeer qw(start_store);
 
 my $fixtures = $ENV{BIFANG_TEST_DATA};
@@ -23,6 +24,8 @@ delete local $ENV{AWS_SESSION_TOKEN};
 $node->init;
 $node->start;
 peer(map { "create $_ 1" } qw(clicks orders payments shipments));
+
+my $catalog = RestCatalog->new(PostgreSQL::Test::Utils::tempdir());
 
 sub copy
 {
@@ -66,8 +69,9 @@ sub localized
 	$sql =~ s{/mnt/offload}{$fixtures/pulsar/real/files}g;
 	$sql =~ s{kafka\.example:\d+}{$brokers}g;
 	$sql =~ s{'db\.example'}{'$host', catalog_port '$port'}g;
-	$sql =~ s{(?:registry|proxy)\.example(?::\d+)?}{127.0.0.1:$registry_port}g;
+	$sql =~ s{(?:registry|proxy|hms\d)\.example(?::\d+)?}{127.0.0.1:$registry_port}g;
 	$sql =~ s{http://(?:minio|namenode\d)\.example:\d+}{$store}g;
+	$sql =~ s{http://catalog\.example}{$catalog->url}ge;
 	$sql =~ s{https://files\.example}{$store/web}g;
 	$sql =~ s{CREATE SERVER [^;(]*\(\K([^;]*)(?=\);)}{with_endpoints($1)}ge;
 	# Grafana's macros.

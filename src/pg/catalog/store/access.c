@@ -181,17 +181,28 @@ store_of(Oid serverid, Oid userid)
 
 /* ---- whose mapping ---- */
 
+BifangStoreVended bifang_store_vended = NULL;
+
+static BfStore *
+store_of_table(const BifangOptions *o, Oid userid)
+{
+	BfStore *own = store_of(o->serverid, userid);
+	bool vends = o->catalog == BIFANG_CATALOG_REST && o->catalog_delegation &&
+				 o->location == NULL && o->ns != NULL && o->table != NULL;
+
+	return vends ? bifang_store_vended(o, userid, own) : own;
+}
+
 BfStore *
 bifang_store_of(const BifangOptions *o)
 {
-	return o->store != NULL ? o->store : store_of(o->serverid, o->userid);
+	return o->store != NULL ? o->store : store_of_table(o, o->userid);
 }
 
 BfStore *
 bifang_store_of_owner(const BifangOptions *o)
 {
-	return store_of(o->serverid,
-					OidIsValid(o->relid) ? bifang_relation_owner(o->relid) : o->userid);
+	return store_of_table(o, OidIsValid(o->relid) ? bifang_relation_owner(o->relid) : o->userid);
 }
 
 static bool
@@ -249,24 +260,20 @@ bound_tables(void)
 	return bound;
 }
 
-static BfStore *
-store_of_server(Oid serverid)
+static Oid
+user_of_server(Oid serverid)
 {
 	Oid owner = GetForeignServer(serverid)->owner;
 
-	return store_of(serverid, has_mapping(serverid, owner) || !has_mapping(serverid, GetUserId())
-								  ? owner
-								  : GetUserId());
+	return has_mapping(serverid, owner) || !has_mapping(serverid, GetUserId()) ? owner
+																			   : GetUserId();
 }
 
-BfStore *
-bifang_store_of_row(const BifangLakeTable *row)
+Oid
+bifang_user_of_row(const BifangLakeTable *row, Oid serverid)
 {
-	Oid serverid = bifang_catalog_server(row->catalog);
 	ListCell *lc;
 
-	if (!OidIsValid(serverid))
-		return NULL;
 	foreach (lc, bound_tables())
 	{
 		const Bound *b = lfirst(lc);
@@ -278,9 +285,23 @@ bifang_store_of_row(const BifangLakeTable *row)
 			continue;
 		owner = bifang_relation_owner(b->relid);
 		if (has_mapping(serverid, owner) || has_mapping(serverid, InvalidOid))
-			return store_of(serverid, owner);
+			return owner;
 	}
-	return store_of_server(serverid);
+	return user_of_server(serverid);
+}
+
+BfStore *
+bifang_store_of_row(const BifangLakeTable *row)
+{
+	Oid serverid = bifang_catalog_server(row->catalog);
+	BifangOptions o;
+
+	if (!OidIsValid(serverid))
+		return NULL;
+	bifang_server_options_get(serverid, &o);
+	o.ns = row->ns;
+	o.table = row->name;
+	return store_of_table(&o, bifang_user_of_row(row, serverid));
 }
 
 /* ---- which server ---- */
@@ -303,7 +324,7 @@ bifang_store_of_place(const char *path)
 
 		bifang_server_options_get(lfirst_oid(lc), &o);
 		if (is_below(o.warehouse, path) || is_below(o.offload_location, path))
-			return store_of_server(o.serverid);
+			return store_of(o.serverid, user_of_server(o.serverid));
 	}
 	return NULL;
 }

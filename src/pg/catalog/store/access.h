@@ -18,6 +18,13 @@
 #include "pg/catalog/tables.h"
 #include "pg/storage/storage.h"
 
+/* Set by pg/mirror/: the store of a table for which a REST catalog may vend credentials. */
+typedef BfStore *(*BifangStoreVended)(const BifangOptions *o, Oid userid, BfStore *own);
+extern BifangStoreVended bifang_store_vended;
+
+/* The user for work on a catalog row of that server. */
+extern Oid bifang_user_of_row(const BifangLakeTable *row, Oid serverid);
+
 /* For o->userid. If o->store is set, that is returned. */
 extern BfStore *bifang_store_of(const BifangOptions *o);
 /* For the owner of o->relid, or for o->userid if the options are those of a server. */

@@ -34,6 +34,7 @@
 #include "pg/maintain/partitions.h"
 #include "pg/maintain/publish.h"
 #include "pg/maintain/release.h"
+#include "pg/mirror/mirror.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/files.h"
@@ -195,7 +196,8 @@ prepare_passes(void *arg, BifangUpdate *update)
 	o->snapshot_id = -1;
 	if (o->log.n_done > 0)
 		commit_log(o);
-	if (o->request->rewrite != BF_REWRITE_NONE)
+	if (o->request->rewrite != BF_REWRITE_NONE &&
+		bifang_mirror_is_maintained(&o->t.options, o->t.ice->metadata))
 		compact(o);
 	o->t.row.uuid = o->t.uuid;
 	if (o->snapshot_id == -1)
@@ -307,6 +309,7 @@ bifang_optimize_table(Oid relid, const BifangOptimizeRequest *request, BifangOpt
 	cxt = AllocSetContextCreate(CurrentMemoryContext, "bifang optimize", ALLOCSET_DEFAULT_SIZES);
 	caller = MemoryContextSwitchTo(cxt);
 	bifang_progress_begin(BIFANG_COMMAND_OPTIMIZE, relid);
+	bifang_mirror_follow_table(relid);
 	if (request->flush || bifang_publish_is_due(table_id))
 		bifang_commit_table(relid, &deletes);
 	optimize_table(&o);

@@ -79,7 +79,12 @@ static BfIceSince
 history_of(const Search *s, const char *branch, int64 from, int64 sequence_number)
 {
 	BfIceSince since = bf_ice_since_thinned(s->table->metadata, branch, from, sequence_number);
+	const BfIceSnapshot *then = bf_ice_snapshot(s->table->metadata, from);
 
+	/* Commits of other engines may stand before it that the position did not have. */
+	if (bf_ice_is_mirror(s->table->metadata) && strcmp(branch, BF_ICE_BRANCH_MAIN) == 0 &&
+		then != NULL && sequence_number > 0 && then->sequence_number != sequence_number)
+		refuse(s, psprintf("Snapshot " INT64_FORMAT " was rebased when it was delivered.", from));
 	if (since.expired != -1)
 		refuse_expired(s, since.expired);
 	if (!since.whole)

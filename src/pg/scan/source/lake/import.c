@@ -13,6 +13,7 @@
 #include "pg/catalog/point.h"
 #include "pg/catalog/walls.h"
 #include "pg/scan/source/location.h"
+#include "pg/server/attempt.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/files.h"
@@ -139,6 +140,70 @@ import_directory(LakeImport *l, const char *dir, const char *name)
 		bifang_import_end(l->im);
 }
 
+typedef struct OutsideTable
+{
+	BifangImport *im;
+	BfCatalogName name;
+	const char *table;
+} OutsideTable;
+
+/* A table that is no Iceberg table, or has just been dropped, is passed over. */
+static void
+import_outside_table(void *arg)
+{
+	const OutsideTable *t = arg;
+	BifangImport *im = t->im;
+	BfArena *a = bifang_arena(CurrentMemoryContext, "import", BIFANG_ARENA_MAX_METADATA);
+	BifangLoaded loaded = {0};
+
+	im->options.table = t->table;
+	if (bifang_catalog_kind(&im->options)->load(&im->options, a, t->name, &loaded))
+	{
+		im->lake = loaded.outside.metadata;
+		if (bifang_import_begin(im, t->table, bf_ice_current_schema(im->lake)))
+		{
+			bifang_import_option(im, "namespace", im->stmt->remote_schema);
+			bifang_import_option(im, "table", t->table);
+			bifang_import_end(im);
+		}
+	}
+	im->lake = NULL;
+	bifang_arena_free(a);
+}
+
+static void
+import_outside(BifangImport *im)
+{
+	BfArena *a = bifang_arena(CurrentMemoryContext, "names", BIFANG_ARENA_MAX_METADATA);
+	OutsideTable t = {.im = im, .name.ns = bifang_to_utf8(im->stmt->remote_schema)};
+	BfCatalogNames names;
+
+	bifang_options_check_read(&im->options);
+	im->options.ns = im->stmt->remote_schema;
+	if (!bifang_catalog_kind(&im->options)->names(&im->options, a, t.name.ns, &names))
+		ereport(ERROR, (errcode(ERRCODE_FDW_SCHEMA_NOT_FOUND),
+						errmsg("namespace \"%s\" does not exist in the catalog of server \"%s\"",
+							   im->stmt->remote_schema, im->stmt->server_name)));
+	for (int32 i = 0; i < names.n; i++)
+	{
+		ErrorData *error;
+
+		CHECK_FOR_INTERRUPTS();
+		t.name.table = names.all[i];
+		t.table = bifang_from_utf8(names.all[i]);
+		if (t.table == NULL)
+			bifang_import_left_out(bifang_import_name(names.all[i]),
+								   "the database's encoding lacks its name");
+		error = t.table != NULL && bifang_import_wants(im, t.table)
+					? bifang_attempt(import_outside_table, &t)
+					: NULL;
+		if (error != NULL && error->sqlerrcode == ERRCODE_CONNECTION_FAILURE)
+			ReThrowError(error);
+		if (error != NULL)
+			bifang_import_left_out(t.table, "%s", error->message);
+	}
+}
+
 static void
 import_catalog(LakeImport *l)
 {
@@ -228,6 +293,8 @@ bifang_lake_import(BifangImport *im)
 		import_own_table(im);
 	else if (im->options.location != NULL)
 		import_directories(&l);
+	else if (bifang_options_outside(&im->options))
+		import_outside(im);
 	else
 		import_catalog(&l);
 }

@@ -137,6 +137,19 @@ warn_of_older_schema(const BifangOptions *o, const BifangPoint *p)
 				 errhint("Insert a row, call bifang.flush(), and take a new read point.")));
 }
 
+/* An engine could not find the snapshot in an outside catalog. */
+static void
+refuse_undelivered(const BifangOptions *o, const BifangPoint *p)
+{
+	if (bifang_options_outside(o) && p->at.main != NULL &&
+		p->at.main->sequence_number > bf_ice_mirror_sequence(p->table->metadata))
+		ereport(ERROR,
+				(errcode(ERRCODE_T_R_SERIALIZATION_FAILURE),
+				 errmsg("snapshot " INT64_FORMAT " of \"%s\" is not delivered to its catalog yet",
+						p->at.main->id, get_rel_name(o->relid)),
+				 errhint("Try again, or call bifang.sync() first.")));
+}
+
 Datum
 bifang_read_point(PG_FUNCTION_ARGS)
 {
@@ -150,6 +163,7 @@ bifang_read_point(PG_FUNCTION_ARGS)
 
 	if (get_call_result_type(fcinfo, NULL, &desc) != TYPEFUNC_COMPOSITE)
 		elog(ERROR, "return type must be a row type");
+	refuse_undelivered(o, p);
 	warn_of_older_schema(o, p);
 	bifang_position_make_durable();
 	values[0] = Int64GetDatum(token.position.main_id);

@@ -1,0 +1,44 @@
+/*
+ * catalogs/catalog.h: what the clients of all catalogs have in common.
+ */
+#ifndef BF_CATALOGS_CATALOG_H
+#define BF_CATALOGS_CATALOG_H
+
+#include "base/arena.h"
+
+/* Both in UTF-8. Dots separate the levels of a namespace. */
+typedef struct BfCatalogName
+{
+	const char *ns;
+	const char *table;
+} BfCatalogName;
+
+typedef struct BfCatalogNames
+{
+	int32_t n;
+	int32_t capacity;
+	const char **all;
+} BfCatalogNames;
+
+typedef enum BfCatalogOutcome
+{
+	BF_CATALOG_COMMITTED,
+	BF_CATALOG_CONFLICT, /* the catalog has not taken it, and never will */
+	BF_CATALOG_UNKNOWN	 /* the catalog may have taken it, or may still do so */
+} BfCatalogOutcome;
+
+/* What became of a request that changes something. */
+typedef struct BfCatalogAnswer
+{
+	BfCatalogOutcome outcome;
+	const char *reason; /* unless it is committed */
+} BfCatalogAnswer;
+
+/* Copies the name. More than a million are BF_ERR_LIMIT. */
+extern BfStatus bf_catalog_names_add(BfArena *a, BfCatalogNames *names, const char *name,
+									 size_t len, BfError *err) BF_MUST_CHECK;
+/* Turns the failure of a request that was sent into an unknown outcome. A cancel stays a failure.
+ */
+extern BfStatus bf_catalog_unknown(BfArena *a, BfCatalogAnswer *out, BfError *err) BF_MUST_CHECK;
+
+#endif

@@ -1,0 +1,62 @@
+/*
+ * catalogs/rest/internal.h: a session, and one exchange with the catalog.
+ */
+#ifndef BF_CATALOGS_REST_INTERNAL_H
+#define BF_CATALOGS_REST_INTERNAL_H
+
+#include "catalogs/rest/rest.h"
+#include "net/http/call.h"
+
+#define BFI_REST_TOKEN_BYTES 16384
+
+/* Scan threads renew credentials, so the token and the arena are under the host's lock. All else is
+ * fixed once the session is configured. */
+struct BfRest
+{
+	BfArena *arena;
+	const BfNetHost *net;
+	BfRestSettings settings;
+	const char *root;	   /* the URI without a slash at its end */
+	const char *base;	   /* root, /v1 and the prefix; NULL = not configured yet */
+	const char *separator; /* between the levels of a namespace, encoded */
+	json_t *endpoints;	   /* an array; NULL = not told */
+	json_t *defaults;	   /* of the configuration; may be NULL */
+	json_t *overrides;
+	char token[BFI_REST_TOKEN_BYTES];
+	int64_t renew_us; /* 0 = there is no token */
+};
+
+typedef struct BfiRestCall
+{
+	BfRest *rest;
+	const char *method; /* NULL = GET */
+	const char *url;
+	const char *body; /* JSON; may be NULL */
+	const char *etag;
+	bool changes; /* it is sent once */
+
+	/* Results. */
+	BfHttpResponse response;
+	bool may_have_acted;
+
+	/* Private. */
+	const char *token; /* that was sent last */
+} BfiRestCall;
+
+/* session.c. Any status is an answer. These may run on any thread. */
+extern BfStatus bfi_rest_call(BfiRestCall *call, BfArena *a, BfError *err) BF_MUST_CHECK;
+/* Makes an error of an answer that is no success; `what` is "load the table". */
+extern BfStatus
+bfi_rest_refusal(const BfiRestCall *call, BfArena *a, const char *what, BfError *err);
+/* The JSON object of a successful answer, or the refusal. */
+extern BfStatus bfi_rest_ask(BfiRestCall *call, BfArena *a, const char *what, json_t **out,
+							 BfError *err) BF_MUST_CHECK;
+extern BfStatus bfi_rest_configure(BfRest *r, BfArena *a, BfError *err) BF_MUST_CHECK;
+/* Does the configuration list it? `otherwise`: it has no list. */
+extern bool bfi_rest_has_endpoint(const BfRest *r, const char *endpoint, bool otherwise);
+
+/* tables.c */
+extern BfStatus bfi_rest_table_url(BfRest *r, BfArena *a, BfCatalogName name, const char **out,
+								   BfError *err) BF_MUST_CHECK;
+
+#endif

@@ -1,0 +1,75 @@
+/*
+ * catalogs/rest/rest.h: a client of the Iceberg REST catalog protocol
+ * (https://github.com/apache/iceberg/blob/main/open-api/rest-catalog-open-api.yaml).
+ *
+ * A BfRest is one user's session: the catalog's configuration, which the first call fetches, and an
+ * OAuth token, which is renewed before it expires and once after 401 or 419. Requests that only
+ * read are retried. Those that change something are sent once, and say what became of them.
+ *
+ * No error has a token or a secret in it. Any thread may use a session, with an arena of its own.
+ */
+#ifndef BF_CATALOGS_REST_H
+#define BF_CATALOGS_REST_H
+
+#include "catalogs/catalog.h"
+#include "iceberg/spec/json.h"
+#include "net/http/sigv4.h"
+
+/* Texts are NULL where there is none. */
+typedef struct BfRestSettings
+{
+	const char *uri;
+	const char *warehouse;
+	const char *ca_file;
+	int32_t timeout_s; /* for each request */
+
+	const char *token; /* a fixed one */
+	const char *client_id;
+	const char *client_secret;
+	const char *oauth_uri; /* NULL = the catalog's own endpoint */
+	const char *scope;
+
+	const char *aws_service; /* requests are signed for it, instead of carrying a token */
+	const char *aws_region;
+	BfAwsKeys aws_keys;
+	bool aws_of_server; /* without keys, the identity of the process is used */
+
+	bool delegation; /* asks for vended credentials and remote signing */
+} BfRestSettings;
+
+typedef struct BfRest BfRest;
+
+/* The answer to a load, a creation or a commit. */
+typedef struct BfRestTable
+{
+	bool unchanged;		  /* the table has the given ETag, and nothing else is set */
+	const char *etag;	  /* NULL = none */
+	const char *location; /* of the metadata file; "" = not told */
+	json_t *body;		  /* all of it; NULL = the catalog has sent none */
+	json_t *metadata;
+} BfRestTable;
+
+/* The session lives in the arena, and borrows the settings' texts. No request is made yet. */
+extern BfStatus bf_rest_new(BfArena *a, const BfNetHost *net, const BfRestSettings *settings,
+							BfRest **out, BfError *err) BF_MUST_CHECK;
+
+/* Results are in the arena that is given. BF_ERR_NOTFOUND: there is no such namespace or table. */
+
+extern BfStatus bf_rest_list(BfRest *r, BfArena *a, const char *ns, BfCatalogNames *out,
+							 BfError *err) BF_MUST_CHECK;
+/* `etag` may be NULL. */
+extern BfStatus bf_rest_load(BfRest *r, BfArena *a, BfCatalogName name, const char *etag,
+							 BfRestTable *out, BfError *err) BF_MUST_CHECK;
+/* `request` has requirements and updates. *out is set if it is committed. */
+extern BfStatus
+bf_rest_commit(BfRest *r, BfArena *a, BfCatalogName name, const char *request,
+			   BfCatalogAnswer *answer, BfRestTable *out, BfError *err) BF_MUST_CHECK;
+/* Creates missing namespaces too. */
+extern BfStatus bf_rest_create(BfRest *r, BfArena *a, const char *ns, const char *request,
+							   BfCatalogAnswer *answer, BfError *err) BF_MUST_CHECK;
+extern BfStatus bf_rest_rename(BfRest *r, BfArena *a, BfCatalogName from, BfCatalogName to,
+							   BfCatalogAnswer *answer, BfError *err) BF_MUST_CHECK;
+extern BfStatus bf_rest_drop(BfRest *r, BfArena *a, BfCatalogName name, bool purge,
+							 BfCatalogAnswer *answer, BfError *err) BF_MUST_CHECK;
+
+#endif

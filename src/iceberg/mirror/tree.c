@@ -1,0 +1,97 @@
+/*
+ * iceberg/mirror/tree.c: changes to the tree of a merge that several of its steps make.
+ */
+#include "iceberg/mirror/internal.h"
+
+#define ID_BYTES 24
+
+json_t *
+bfi_mirror_snapshot_json(const BfIceMetadata *m, const BfIceSnapshot *s)
+{
+	BF_ASSERT(s >= m->snapshots.all && s < m->snapshots.all + m->snapshots.n);
+	return json_array_get(json_object_get(m->json, "snapshots"), (size_t) (s - m->snapshots.all));
+}
+
+BfStatus
+bfi_mirror_set_main(json_t *root, int64_t id, int64_t ms, BfError *err)
+{
+	json_t *refs, *ref, *log;
+
+	BF_TRY(bfi_json_set(root, "current-snapshot-id", json_integer(id), err));
+	BF_TRY(bfi_json_child(root, "refs", false, &refs, err));
+	BF_TRY(bfi_json_child(refs, BF_ICE_BRANCH_MAIN, false, &ref, err));
+	BF_TRY(bfi_json_set(ref, "snapshot-id", json_integer(id), err));
+	BF_TRY(bfi_json_set(ref, "type", json_string("branch"), err));
+	if (ms < 0)
+		return BF_OK;
+	BF_TRY(bfi_json_child(root, "snapshot-log", true, &log, err));
+	return bfi_json_append(
+		log,
+		json_pack("{s:I, s:I}", "timestamp-ms", (json_int_t) ms, "snapshot-id", (json_int_t) id),
+		err);
+}
+
+BfStatus
+bfi_mirror_note_id(json_t *ids, int64_t id, BfError *err)
+{
+	char key[ID_BYTES];
+
+	(void) snprintf(key, sizeof key, "%lld", (long long) id);
+	return bfi_json_set(ids, key, json_true(), err);
+}
+
+static bool
+names_one_of(const json_t *item, const json_t *ids)
+{
+	char key[ID_BYTES];
+
+	(void) snprintf(key, sizeof key, "%lld", (long long) bfi_mirror_number(item, "snapshot-id"));
+	return json_object_get(ids, key) != NULL;
+}
+
+/* The snapshot log loses all that is older too, so that no time leads to a wrong snapshot. */
+static BfStatus
+filter(BfArena *a, json_t *root, const char *key, const json_t *ids, BfError *err)
+{
+	const json_t *old = json_object_get(root, key);
+	json_t *left = json_array();
+
+	BF_TRY(bfi_json_own(a, left, err));
+	for (size_t i = 0; i < json_array_size(old); i++)
+		if (!names_one_of(json_array_get(old, i), ids))
+			BF_TRY(bfi_json_append(left, json_incref(json_array_get(old, i)), err));
+		else if (strcmp(key, "snapshot-log") == 0)
+			(void) json_array_clear(left);
+	return json_is_array(old) ? bfi_json_set(root, key, json_incref(left), err) : BF_OK;
+}
+
+BfStatus
+bfi_mirror_remove_snapshots(BfArena *a, json_t *root, const json_t *ids, BfError *err)
+{
+	static const char *const lists[] = {"snapshots", "snapshot-log", "statistics",
+										"partition-statistics"};
+	json_t *refs = json_object_get(root, "refs"), *ref;
+	const char *name;
+	void *next;
+
+	if (json_object_size(ids) == 0)
+		return BF_OK;
+	json_object_foreach_safe(refs, next, name, ref)
+	{
+		if (names_one_of(ref, ids))
+			json_object_del(refs, name);
+	}
+	for (size_t i = 0; i < sizeof lists / sizeof lists[0]; i++)
+		BF_TRY(filter(a, root, lists[i], ids, err));
+	return BF_OK;
+}
+
+BfStatus
+bfi_merge_parse(BfiMerge *m, BfError *err)
+{
+	m->table = *m->old;
+	m->table.location.view = m->how->manifest_dir;
+	BF_TRY(bfi_mirror_parse(m->arena, m->root, &m->table.metadata, err));
+	m->table.schema = bf_ice_current_schema(m->table.metadata);
+	return bf_ice_locate_shared(m->arena, m->table.metadata, &m->table.location, err);
+}

@@ -1,0 +1,264 @@
+/*
+ * pg/mirror/deliver.c: committed intents reach their catalog.
+ *
+ * Delivery stores nothing before a request, and can be repeated from any point: a commit is looked
+ * for in the catalog's state (iceberg/mirror/mirror.h), and a rename or drop is done when the old
+ * name does not lead to our table any more. So it does not matter whether its own transaction
+ * commits.
+ */
+#include "pg/mirror/internal.h"
+
+#include "miscadmin.h"
+#include "utils/memutils.h"
+#include "utils/syscache.h"
+
+#include "pg/commit/commit.h"
+#include "pg/server/encoding.h"
+#include "pg/server/host.h"
+
+/* So often a request is sent whose outcome stays unknown while the table does not change. */
+#define SENDS_MAX 3
+
+/* ---- commits ---- */
+
+/* The delivery of one request. */
+typedef struct Step
+{
+	BifangTable t;
+	BfArena *arena;
+	BfIceMirror mirror;
+	const char *version; /* of the mirror's base; NULL = the catalog has not created it */
+	bool merged;		 /* the mirror in memory is newer than the stored one */
+	BfCatalogName name;	 /* ns NULL: the table has to be looked for */
+	const char *request;
+	const char *taken; /* the request of the step before */
+	BfIceOutside result;
+	BfCatalogAnswer failure; /* of the last attempt; without a reason if there was none */
+	int n_unknown;
+} Step;
+
+BIFANG_NORETURN static void
+refuse_answer(const BifangLakeTable *row, const char *what, BfCatalogAnswer answer)
+{
+	if (answer.outcome == BF_CATALOG_UNKNOWN)
+		ereport(ERROR, (errcode(ERRCODE_TRANSACTION_RESOLUTION_UNKNOWN),
+						errmsg("the catalog has not confirmed the %s of lake table %s.%s: %s", what,
+							   row->ns, row->name, bifang_shown(answer.reason))));
+	ereport(ERROR, (errcode(ERRCODE_FDW_ERROR),
+					errmsg("the catalog refuses the %s of lake table %s.%s: %s", what, row->ns,
+						   row->name, bifang_shown(answer.reason))));
+}
+
+static void
+merge(Step *s, const BfIceOutside *outside)
+{
+	bifang_mirror_merge(&s->t.row, s->arena, &s->mirror, outside,
+						&(BfIceMerge){.mode = BF_ICE_MERGE_SYNC});
+	s->version = outside->version;
+	s->merged = true;
+	s->failure.reason = NULL;
+}
+
+/* A failure after which the table is unchanged was no conflict, whatever its status said. */
+static void
+look_at_catalog(Step *s)
+{
+	BifangSearch search = bifang_search_for(&s->t.options, &s->t.row, s->mirror.table.metadata);
+	bool found = bifang_search(&search, s->arena);
+
+	s->name = search.name;
+	/* A table that does not exist yet is created under its newest name. */
+	if (!found && search.uuid == NULL)
+	{
+		s->name = bifang_outside_name(s->t.row.ns, s->t.row.name);
+		search.taken = bifang_outside_find(&s->t.options, s->arena, &search.loaded.outside);
+	}
+	if (!found && (search.uuid != NULL || search.taken))
+		bifang_search_refuse(&search);
+	if (found && search.loaded.outside.metadata != NULL)
+		merge(s, &search.loaded.outside);
+	if (s->failure.reason != NULL &&
+		(s->failure.outcome == BF_CATALOG_CONFLICT || s->n_unknown >= SENDS_MAX))
+		refuse_answer(&s->t.row, found ? "commit" : "creation", s->failure);
+}
+
+static void
+prepare_step(void *arg, BifangUpdate *update)
+{
+	Step *s = arg;
+	BfError err = {0};
+
+	if (s->name.ns == NULL)
+		look_at_catalog(s);
+	s->request = NULL;
+	if (s->version != NULL)
+		BIFANG_CHECK(bf_ice_mirror_request(s->arena, &s->mirror, &s->request, &err), &err);
+	if (s->version != NULL && s->request == NULL)
+		return;
+	if (s->taken != NULL && strcmp(s->taken, s->request != NULL ? s->request : "") == 0)
+		refuse_answer(
+			&s->t.row, "commit",
+			(BfCatalogAnswer){BF_CATALOG_CONFLICT, "it has taken the request without applying it"});
+	*update = (BifangUpdate){.catalog = bifang_catalog_kind(&s->t.options),
+							 .options = &s->t.options,
+							 .name = s->name,
+							 .mirror = &s->mirror,
+							 .request = s->request,
+							 .result = &s->result};
+}
+
+static void
+step_failed(void *arg, BfCatalogAnswer answer)
+{
+	Step *s = arg;
+
+	s->failure = answer;
+	s->n_unknown += answer.outcome == BF_CATALOG_UNKNOWN;
+	s->name.ns = NULL;
+}
+
+static void
+step_done(void *arg, const BifangUpdate *update)
+{
+	Step *s = arg;
+
+	if (s->result.metadata != NULL)
+		merge(s, &s->result);
+	else
+		s->name.ns = NULL;
+}
+
+/* False: the catalog has everything. *name and *taken go from one step to the next. */
+static bool
+take_step(const BifangOptions *o, BfCatalogName *name, const char **taken)
+{
+	MemoryContext cxt =
+		AllocSetContextCreate(CurrentMemoryContext, "bifang delivery", ALLOCSET_DEFAULT_SIZES);
+	MemoryContext caller = MemoryContextSwitchTo(cxt);
+	Step s = {.t.options = *o,
+			  .arena = bifang_arena(cxt, "delivery", BIFANG_ARENA_MAX_METADATA),
+			  .name = *name,
+			  .taken = *taken};
+	BfError err = {0};
+	bool sent;
+
+	bifang_table_open_locked(&s.t, BIFANG_TABLE_MAINTAIN, cxt);
+	bifang_table_claim(s.t.ice, &s.t.row);
+	BIFANG_CHECK(bf_ice_mirror_open(s.arena, s.t.ice, &s.mirror, &err), &err);
+	s.version = bf_ice_property(s.t.ice->metadata, BF_ICE_MIRROR_VERSION);
+	sent = bifang_commit_run(&(BifangCommitter){.prepare = prepare_step,
+												.done = step_done,
+												.failed = step_failed,
+												.arg = &s,
+												.purpose = " to deliver a commit",
+												.keeps_memory = true});
+	if (s.merged)
+		bifang_mirror_store(&s.t, s.arena, &s.mirror);
+	MemoryContextSwitchTo(caller);
+	*taken = pstrdup(s.request != NULL ? s.request : "");
+	*name = s.name.ns != NULL ? (BfCatalogName){pstrdup(s.name.ns), pstrdup(s.name.table)}
+							  : (BfCatalogName){0};
+	MemoryContextDelete(cxt);
+	return sent;
+}
+
+static bool
+seek_table(void *arg, const BifangLakeTable *row)
+{
+	BifangLakeTable *wanted = arg;
+
+	if (row->id == wanted->id)
+		*wanted = *row;
+	return row->id != wanted->id;
+}
+
+/* The commits of a table that was dropped since are void. */
+static void
+deliver_commits(BifangOptions *o, const BifangIntent *intent)
+{
+	BifangLakeTable row = {.id = intent->table.id};
+	BfCatalogName name = {0};
+	const char *taken = NULL;
+
+	bifang_catalog_visit_tables(seek_table, &row);
+	if (row.metadata_location == NULL)
+		return;
+	o->ns = row.ns;
+	o->table = row.name;
+	while (take_step(o, &name, &taken))
+		CHECK_FOR_INTERRUPTS();
+}
+
+/* ---- renames and drops ---- */
+
+static bool
+same_name(BfCatalogName x, BfCatalogName y)
+{
+	return strcmp(x.ns, y.ns) == 0 && strcmp(x.table, y.table) == 0;
+}
+
+static void
+deliver_name(const BifangOptions *o, const BifangIntent *intent)
+{
+	const BifangCatalogKind *catalog = bifang_catalog_kind(o);
+	BfArena *a = bifang_arena(CurrentMemoryContext, "delivery", BIFANG_ARENA_MAX_METADATA);
+	bool renames = intent->kind == BIFANG_INTENT_RENAME;
+	BfCatalogName to =
+		renames ? bifang_outside_name(intent->to.ns, intent->to.name) : (BfCatalogName){0};
+	BfCatalogAnswer answer = {.outcome = BF_CATALOG_UNKNOWN};
+
+	for (int n_sent = 0;; n_sent++)
+	{
+		BifangSearch s = {.options = o, .row = &intent->table, .uuid = intent->outside_uuid};
+
+		if (!bifang_search(&s, a) || (renames && same_name(s.name, to)))
+			return;
+		if (answer.outcome == BF_CATALOG_CONFLICT || n_sent == SENDS_MAX)
+			refuse_answer(&intent->table, renames ? "rename" : "drop", answer);
+		answer = renames ? catalog->rename(o, a, s.name, to)
+						 : catalog->drop(o, a, s.name, intent->kind == BIFANG_INTENT_PURGE);
+		if (answer.outcome == BF_CATALOG_COMMITTED)
+			return;
+	}
+}
+
+/* ---- intents ---- */
+
+/* The mirror has all commits, a rename replaces the earlier ones, and a drop everything. */
+static bool
+settles(const BifangIntent *done, const BifangIntent *other)
+{
+	if (done->kind == BIFANG_INTENT_COMMIT)
+		return other->kind == BIFANG_INTENT_COMMIT;
+	return done->kind != BIFANG_INTENT_RENAME ||
+		   (other->kind == BIFANG_INTENT_RENAME && other->id <= done->id);
+}
+
+void
+bifang_mirror_deliver(const BifangIntent *intent)
+{
+	List *intents;
+	bool pending = false;
+	BifangOptions o;
+	ListCell *lc;
+
+	Assert(bifang_intents_made() == NIL);
+	bifang_catalog_check_adopted();
+	(void) bifang_lock_table(intent->table.id, BIFANG_TABLE_MAINTAIN);
+	intents = bifang_intents(intent->table.id);
+	foreach (lc, intents)
+		pending |= ((const BifangIntent *) lfirst(lc))->id == intent->id;
+	if (!pending)
+		return;
+	o = bifang_mirror_options(&intent->table);
+	if (SearchSysCacheExists1(AUTHOID, ObjectIdGetDatum(intent->role)))
+		o.userid = intent->role;
+	bifang_options_check_write(&o);
+	if (intent->kind == BIFANG_INTENT_COMMIT)
+		deliver_commits(&o, intent);
+	else
+		deliver_name(&o, intent);
+	foreach (lc, intents)
+		if (settles(intent, lfirst(lc)))
+			bifang_intent_delete(lfirst(lc));
+}

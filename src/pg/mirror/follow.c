@@ -1,0 +1,192 @@
+/*
+ * pg/mirror/follow.c: the commits of other engines come into the mirror.
+ *
+ * This changes nothing outside, so it belongs to the caller's transaction like any other commit.
+ * Maintenance follows before it reads main, which leaves little to rebase at delivery.
+ */
+#include "pg/mirror/internal.h"
+
+#include "access/xact.h"
+#include "utils/memutils.h"
+#include "utils/snapmgr.h"
+
+#include "pg/catalog/cache.h"
+#include "pg/catalog/changes.h"
+#include "pg/catalog/rows.h"
+#include "pg/server/attempt.h"
+#include "pg/server/host.h"
+
+#define PUBLISH_TRIES 10
+
+/* The table whose pending changes this transaction publishes whatever has become of their files. */
+static struct
+{
+	int64 table_id;
+	TimestampTz statement;
+} accepted;
+
+static void
+open_mirror(const BifangOptions *o, BifangTable *t)
+{
+	Snapshot snap = RegisterSnapshot(bifang_work_snapshot());
+
+	t->options = *o;
+	if (OidIsValid(o->relid))
+		t->options.userid = bifang_relation_owner(o->relid);
+	bifang_table_open_named(t, snap);
+	UnregisterSnapshot(snap);
+}
+
+/* False: the catalog has the mirror's base, or not the table yet. */
+static bool
+has_news(const BifangTable *t, BfArena *a, bool in_any_case, BfIceOutside *out)
+{
+	BifangSearch s = bifang_search_for(&t->options, &t->row, t->ice->metadata);
+
+	if (in_any_case)
+		s.loaded.known = NULL;
+	if (!bifang_search(&s, a) && s.uuid != NULL)
+		bifang_search_refuse(&s);
+	*out = s.loaded.outside;
+	return out->metadata != NULL;
+}
+
+/* Who has waited for the lock asks again: the answer may be older than the mirror's new base. */
+static bool
+follow(const BifangOptions *o, BfIceMerge *how)
+{
+	BfArena *a = bifang_arena(CurrentMemoryContext, "mirror", BIFANG_ARENA_MAX_METADATA);
+	BfIceOutside outside;
+	BfIceMirror mirror;
+	const char *seen;
+	BifangTable t;
+
+	open_mirror(o, &t);
+	if (!has_news(&t, a, how->mode == BF_ICE_MERGE_FORCE, &outside))
+		return false;
+	seen = t.row.metadata_location;
+	bifang_catalog_check_adopted();
+	bifang_options_check_write(o);
+	/* A caller that finds nothing else to do gives its own lock back. */
+	bifang_table_open_locked(&t, BIFANG_TABLE_MAINTAIN, CurrentMemoryContext);
+	if (strcmp(seen, t.row.metadata_location) != 0 &&
+		!has_news(&t, a, how->mode == BF_ICE_MERGE_FORCE, &outside))
+		return false;
+	bifang_table_claim(t.ice, &t.row);
+	mirror = bifang_mirror_merged(&t.row, a, t.ice, &outside, how);
+	bifang_mirror_store(&t, a, &mirror);
+	return true;
+}
+
+static bool
+follow_in_own_memory(const BifangOptions *o, BfIceMerge *how)
+{
+	MemoryContext cxt =
+		AllocSetContextCreate(CurrentMemoryContext, "bifang follow", ALLOCSET_DEFAULT_SIZES);
+	MemoryContext old = MemoryContextSwitchTo(cxt);
+	bool changed = follow(o, how);
+
+	MemoryContextSwitchTo(old);
+	MemoryContextDelete(cxt);
+	return changed;
+}
+
+bool
+bifang_mirror_follow(const BifangOptions *o)
+{
+	return bifang_options_outside(o) &&
+		   follow_in_own_memory(o, &(BfIceMerge){.mode = BF_ICE_MERGE_SYNC});
+}
+
+void
+bifang_mirror_follow_table(Oid relid)
+{
+	BifangOptions o;
+
+	bifang_options_get(relid, &o);
+	(void) bifang_mirror_follow(&o);
+}
+
+static void
+follow_options(void *arg)
+{
+	(void) bifang_mirror_follow(arg);
+}
+
+void
+bifang_mirror_try_to_follow(Oid relid)
+{
+	const ErrorData *error;
+	BifangOptions o;
+
+	bifang_options_get(relid, &o);
+	error = bifang_options_outside(&o) ? bifang_attempt(follow_options, &o) : NULL;
+	if (error != NULL)
+		ereport(LOG, (errmsg("lake table %s.%s does not follow its catalog: %s", o.ns, o.table,
+							 error->message)));
+}
+
+int32
+bifang_mirror_give_up(const BifangOptions *o, BifangDiscard discard)
+{
+	BfIceMerge how = {.mode = BF_ICE_MERGE_FORCE, .discard = discard == BIFANG_DISCARD_ALL};
+	BifangTable t;
+
+	Assert(discard != BIFANG_DISCARD_NOTHING);
+	(void) follow_in_own_memory(o, &how);
+	open_mirror(o, &t);
+	accepted.table_id = t.row.id;
+	accepted.statement = GetCurrentStatementStartTimestamp();
+	return how.n_given_up;
+}
+
+/* The greatest sequence number of the catalog that a change of a data file has seen; -1 = none. */
+static int64
+newest_seen(const List *changes)
+{
+	int64 seen = -1;
+	ListCell *lc;
+
+	foreach (lc, changes)
+		if (((const BifangChange *) lfirst(lc))->source.file != NULL)
+			seen = Max(seen, ((const BifangChange *) lfirst(lc))->snapshot_id);
+	return seen;
+}
+
+/* A statement may have seen a commit of another engine that the mirror has not. Changes of ledgers
+ * alone need no catalog. */
+Snapshot
+bifang_mirror_snapshot_to_publish(Oid relid)
+{
+	BifangOptions o;
+
+	bifang_options_get(relid, &o);
+	for (int i = 0; i < PUBLISH_TRIES; i++)
+	{
+		Snapshot snap = RegisterSnapshot(bifang_work_snapshot());
+		BifangTable t = {.options = o};
+		List *changes;
+		int64 seen;
+
+		if (!bifang_options_outside(&o))
+			return snap;
+		bifang_table_open_named(&t, snap);
+		changes = bifang_changes_pending(t.row.id, snap, false);
+		seen = newest_seen(changes);
+		if (accepted.table_id == t.row.id &&
+			accepted.statement == GetCurrentStatementStartTimestamp())
+			seen = -1;
+		accepted.table_id = 0;
+		if (seen < 0)
+			return snap;
+		if (i > 0 && seen <= bf_ice_mirror_sequence(t.ice->metadata))
+		{
+			bifang_mirror_check_changes(&t.row, t.ice->location.store, t.row.metadata_location,
+										changes, snap);
+			return snap;
+		}
+		UnregisterSnapshot(snap);
+		(void) bifang_mirror_follow(&o);
+	}
+	bifang_rows_refuse();
+}

@@ -1,0 +1,48 @@
+/*
+ * pg/mirror/internal.h: what the files of this folder share.
+ */
+#ifndef BIFANG_PG_MIRROR_INTERNAL_H
+#define BIFANG_PG_MIRROR_INTERNAL_H
+
+#include "postgres.h"
+
+#include "pg/mirror/mirror.h"
+
+/* The search for a mirror's table in its catalog. */
+typedef struct BifangSearch
+{
+	const BifangOptions *options;
+	const BifangLakeTable *row;
+	const char *uuid; /* of the table in the catalog; NULL = not seen yet */
+
+	BifangLoaded loaded;
+	BfCatalogName name; /* where it was found; else the first name that it was to have */
+	bool taken;			/* it was not found, and another table has that name */
+} BifangSearch;
+
+/* load.c */
+
+extern BfCatalogName bifang_outside_name(const char *ns, const char *table);
+/* A search that needs no metadata if the catalog has the mirror's base. */
+extern BifangSearch
+bifang_search_for(const BifangOptions *o, const BifangLakeTable *row, const BfIceMetadata *mirror);
+/* Looks under the table's name, and under those that undelivered renames take it from. */
+extern bool bifang_search(BifangSearch *s, BfArena *a);
+/* Raises that the search has failed. */
+extern void bifang_search_refuse(const BifangSearch *s) BIFANG_NORETURN;
+/* Opens the mirror of `t` and merges. */
+extern BfIceMirror bifang_mirror_merged(const BifangLakeTable *row, BfArena *a, const BfIceTable *t,
+										const BfIceOutside *outside, BfIceMerge *how);
+extern void bifang_mirror_merge(const BifangLakeTable *row, BfArena *a, BfIceMirror *mirror,
+								const BfIceOutside *outside, BfIceMerge *how);
+/* Makes it the table's metadata, which needs no delivery. */
+extern void bifang_mirror_store(const BifangTable *t, BfArena *a, const BfIceMirror *mirror);
+/* Raises the error that stops a table. */
+extern void bifang_mirror_conflict(const BifangLakeTable *row, const char *why) BIFANG_NORETURN;
+
+/* harm.c: raises if another engine's commit has made one of the pending changes wrong. */
+extern void
+bifang_mirror_check_changes(const BifangLakeTable *row, BfStore *store, const char *metadata_path,
+							const List *changes, Snapshot snap);
+
+#endif

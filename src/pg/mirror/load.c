@@ -1,0 +1,209 @@
+/*
+ * pg/mirror/load.c: finding a mirror's table in its catalog, and merging the two.
+ */
+#include "pg/catalog/store/access.h"
+#include "pg/catalog/walls.h"
+#include "pg/mirror/internal.h"
+
+#include "foreign/foreign.h"
+
+#include "pg/commit/commit.h"
+#include "pg/server/encoding.h"
+
+BfCatalogName
+bifang_outside_name(const char *ns, const char *table)
+{
+	return (BfCatalogName){bifang_to_utf8(ns), bifang_to_utf8(table)};
+}
+
+bool
+bifang_mirror_is_maintained(const BifangOptions *o, const BfIceMetadata *m)
+{
+	if (!bf_ice_is_mirror(m) || o->lake_maintenance == BIFANG_MAINTENANCE_ON)
+		return true;
+	return o->lake_maintenance == BIFANG_MAINTENANCE_AUTO &&
+		   bf_ice_property(m, BF_ICE_MIRROR_CREATED) != NULL;
+}
+
+BifangOptions
+bifang_mirror_options(const BifangLakeTable *row)
+{
+	Oid serverid = bifang_catalog_server(row->catalog);
+	BifangOptions o;
+
+	if (OidIsValid(serverid))
+		bifang_server_options_get(serverid, &o);
+	if (!OidIsValid(serverid) || !bifang_options_outside(&o))
+		ereport(ERROR,
+				(errcode(ERRCODE_UNDEFINED_OBJECT),
+				 errmsg("no server with an outside catalog has lake table %s.%s of catalog \"%s\"",
+						row->ns, row->name, row->catalog)));
+	o.ns = row->ns;
+	o.table = row->name;
+	o.userid = bifang_user_of_row(row, serverid);
+	o.catalog_staleness = 0;
+	return o;
+}
+
+/* ---- searching ---- */
+
+static bool
+takes_it_away(const BifangIntent *intent, const BifangOptions *o, const BfIceOutside *outside)
+{
+	if (intent->kind == BIFANG_INTENT_COMMIT || strcmp(intent->table.ns, o->ns) != 0 ||
+		strcmp(intent->table.name, o->table) != 0)
+		return false;
+	return bf_ice_outside_is_of(outside, intent->table.uuid, intent->outside_uuid);
+}
+
+bool
+bifang_outside_find(const BifangOptions *o, BfArena *a, BfIceOutside *out)
+{
+	/* They are read first: one that is delivered meanwhile is gone afterwards. */
+	List *intents = bifang_intents(0);
+	BifangLoaded loaded = {0};
+	ListCell *lc;
+
+	bifang_options_check_read(o);
+	if (!bifang_catalog_kind(o)->load(o, a, bifang_outside_name(o->ns, o->table), &loaded))
+		return false;
+	*out = loaded.outside;
+	foreach (lc, intents)
+		if (takes_it_away(lfirst(lc), o, out))
+			return false;
+	return true;
+}
+
+BifangSearch
+bifang_search_for(const BifangOptions *o, const BifangLakeTable *row, const BfIceMetadata *mirror)
+{
+	return (BifangSearch){.options = o,
+						  .row = row,
+						  .uuid = bf_ice_property(mirror, BF_ICE_MIRROR_UUID),
+						  .loaded.known = bf_ice_property(mirror, BF_ICE_MIRROR_VERSION)};
+}
+
+static bool
+is_under(BifangSearch *s, BfArena *a, const BifangLakeTable *named)
+{
+	BifangLoaded loaded = {.known = s->loaded.known, .etag = s->loaded.etag};
+
+	s->name = bifang_outside_name(named->ns, named->name);
+	s->taken = bifang_catalog_kind(s->options)->load(s->options, a, s->name, &loaded);
+	if (!s->taken || (loaded.outside.metadata != NULL &&
+					  !bf_ice_outside_is_of(&loaded.outside, s->row->uuid, s->uuid)))
+		return false;
+	s->taken = false;
+	s->loaded = loaded;
+	return true;
+}
+
+/* The newest name comes first, since renames are mostly delivered at once. */
+bool
+bifang_search(BifangSearch *s, BfArena *a)
+{
+	List *intents;
+
+	bifang_options_check_read(s->options);
+	if (is_under(s, a, s->row))
+		return true;
+	intents = bifang_intents(s->row->id);
+	for (int i = list_length(intents); i-- > 0;)
+	{
+		const BifangIntent *intent = list_nth(intents, i);
+
+		if (intent->kind == BIFANG_INTENT_RENAME && is_under(s, a, &intent->table))
+			return true;
+	}
+	return false;
+}
+
+void
+bifang_search_refuse(const BifangSearch *s)
+{
+	const char *server = GetForeignServer(s->options->serverid)->servername;
+
+	if (s->uuid == NULL)
+		ereport(ERROR, (errcode(ERRCODE_DUPLICATE_TABLE),
+						errmsg("lake table %s.%s cannot be created in the catalog of server "
+							   "\"%s\", because another table has taken its name",
+							   s->row->ns, s->row->name, server),
+						errhint("Give it another name with bifang.rename_table().")));
+	ereport(
+		ERROR,
+		(errcode(ERRCODE_FDW_TABLE_NOT_FOUND),
+		 s->taken
+			 ? errmsg(
+				   "lake table %s.%s was replaced by another table in the catalog of server \"%s\"",
+				   s->row->ns, s->row->name, server)
+			 : errmsg("lake table %s.%s is not in the catalog of server \"%s\" any more",
+					  s->row->ns, s->row->name, server),
+		 errdetail("Its UUID was %s.", bifang_shown(s->uuid)),
+		 errhint("If another engine has renamed it, rename it back. Otherwise call "
+				 "bifang.drop_table(), "
+				 "which leaves any other table of that name alone.")));
+}
+
+/* ---- merging ---- */
+
+void
+bifang_mirror_conflict(const BifangLakeTable *row, const char *why)
+{
+	ereport(ERROR,
+			(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+			 errmsg("lake table %s.%s conflicts with its catalog: %s", row->ns, row->name, why),
+			 errdetail("Rows could be lost or doubled."),
+			 errhint("Undo that commit with the engine that made it, or accept it with "
+					 "bifang.sync(table, discard => 'conflicts').")));
+}
+
+void
+bifang_mirror_merge(const BifangLakeTable *row, BfArena *a, BfIceMirror *mirror,
+					const BfIceOutside *outside, BfIceMerge *how)
+{
+	BfError err = {0};
+	BfStatus status = bf_ice_mirror_merge(a, mirror, outside, how, &err);
+
+	if (status == BF_ERR_CONFLICT)
+		bifang_mirror_conflict(row, bifang_shown(err.text));
+	BIFANG_CHECK(status, &err);
+}
+
+BfIceMirror
+bifang_mirror_merged(const BifangLakeTable *row, BfArena *a, const BfIceTable *t,
+					 const BfIceOutside *outside, BfIceMerge *how)
+{
+	BfIceMirror mirror;
+	BfError err = {0};
+
+	BIFANG_CHECK(bf_ice_mirror_open(a, t, &mirror, &err), &err);
+	bifang_mirror_merge(row, a, &mirror, outside, how);
+	return mirror;
+}
+
+typedef struct Storing
+{
+	const BifangTable *t;
+	const char *path;
+} Storing;
+
+/* Nobody else moves a mirror's pointer while the table is locked. */
+static void
+prepare_storing(void *arg, BifangUpdate *update)
+{
+	const Storing *s = arg;
+
+	bifang_commit_propose(update, s->t, s->path);
+	update->needs_delivery = false;
+}
+
+void
+bifang_mirror_store(const BifangTable *t, BfArena *a, const BfIceMirror *mirror)
+{
+	Storing s = {.t = t};
+	BfError err = {0};
+
+	Assert(bifang_table_is_locked(t->row.id, BIFANG_TABLE_MAINTAIN));
+	BIFANG_CHECK(bf_ice_mirror_save(a, mirror, &s.path, &err), &err);
+	(void) bifang_commit_run(&(BifangCommitter){.prepare = prepare_storing, .arg = &s});
+}

@@ -1,0 +1,302 @@
+/*
+ * pg/worker/courier.c: intents are delivered as soon as their transaction has committed.
+ *
+ * A backend cannot do that itself, because it is outside of any transaction by then. It starts a
+ * background worker, the courier, once it has released its locks, and waits for it as it would for
+ * a synchronous standby. So other engines see the change when COMMIT returns. A failure or a cancel
+ * is a WARNING: the intents stay, for the database's worker or bifang.sync().
+ *
+ * The database's worker needs no courier. It delivers between its jobs, and pauses longer after
+ * each failure.
+ */
+#include "pg/worker/internal.h"
+
+#include "access/xact.h"
+#include "mb/pg_wchar.h"
+#include "miscadmin.h"
+#include "postmaster/bgworker.h"
+#include "storage/dsm.h"
+#include "storage/ipc.h"
+#include "storage/latch.h"
+#include "utils/memutils.h"
+#include "utils/resowner.h"
+#include "utils/timestamp.h"
+#include "utils/wait_event.h"
+
+#include "pg/catalog/rows.h"
+#include "pg/mirror/mirror.h"
+#include "pg/server/settings.h"
+#include "pg/server/version.h"
+#include "pg/worker/worker.h"
+
+#define ERROR_BYTES 1024
+#define LOOK_MS 100
+/* Other backends' couriers give their slots back within moments. */
+#define SLOT_WAIT_MS 2000
+
+/* In dynamic shared memory. The backend reads the results when the courier has ended. */
+typedef struct Errand
+{
+	Oid database;
+	bool done;
+	char error[ERROR_BYTES]; /* the first one */
+	int n_tables;
+	int64 tables[FLEXIBLE_ARRAY_MEMBER];
+} Errand;
+
+/* A table whose intents the database's worker leaves alone for a while. */
+typedef struct Pause
+{
+	int64 table_id;
+	int32 failures;
+	TimestampTz until;
+} Pause;
+
+static dsm_segment *errand_segment = NULL; /* from before the commit until the wait has ended */
+static List *pauses = NIL;				   /* in TopMemoryContext */
+static bool delivers_itself = false;
+
+/* ---- delivering ---- */
+
+static void
+list_intents(void *arg)
+{
+	MemoryContext old = MemoryContextSwitchTo(GetMemoryChunkContext(arg));
+
+	if (OidIsValid(bifang_rows_find("catalog_intent")))
+		*(List **) arg = bifang_intents(0);
+	MemoryContextSwitchTo(old);
+}
+
+static List *
+pending_intents(void)
+{
+	List **intents = palloc0(sizeof *intents);
+
+	(void) bifang_in_transaction(list_intents, intents, "bifang: look for intents");
+	return *intents;
+}
+
+typedef struct Attempt
+{
+	const BifangIntent *intent;
+	bool waits; /* for whoever maintains the table */
+	const char *error;
+} Attempt;
+
+static void
+deliver(void *arg)
+{
+	const Attempt *a = arg;
+
+	if (a->waits || bifang_try_lock_table(a->intent->table.id, BIFANG_TABLE_MAINTAIN))
+		bifang_mirror_deliver(a->intent);
+}
+
+static void
+note_error(void *arg)
+{
+	const Attempt *a = arg;
+
+	if (bifang_try_lock_table(a->intent->table.id, BIFANG_TABLE_MAINTAIN))
+		bifang_intent_set_error(a->intent, a->error);
+}
+
+/* Returns the error, or NULL. A table's commits are tried once; *failed has those that were. */
+static const char *
+attempt(const BifangIntent *intent, bool waits, List **failed)
+{
+	Attempt a = {intent, waits, NULL};
+	ListCell *lc;
+
+	foreach (lc, intent->kind == BIFANG_INTENT_COMMIT ? *failed : NIL)
+		if (((const BifangIntent *) lfirst(lc))->table.id == intent->table.id)
+			return NULL;
+	a.error = bifang_in_transaction(
+		deliver, &a, psprintf("bifang: deliver %s.%s", intent->table.ns, intent->table.name));
+	if (a.error == NULL)
+		return NULL;
+	if (intent->kind == BIFANG_INTENT_COMMIT)
+		*failed = lappend(*failed, unconstify(BifangIntent *, intent));
+	(void) bifang_in_transaction(note_error, &a, "bifang: note an error");
+	return a.error;
+}
+
+static Pause *
+pause_of(int64 table_id)
+{
+	MemoryContext old;
+	Pause *p;
+	ListCell *lc;
+
+	foreach (lc, pauses)
+		if (((Pause *) lfirst(lc))->table_id == table_id)
+			return lfirst(lc);
+	old = MemoryContextSwitchTo(TopMemoryContext);
+	p = palloc0(sizeof *p);
+	p->table_id = table_id;
+	pauses = lappend(pauses, p);
+	MemoryContextSwitchTo(old);
+	return p;
+}
+
+void
+bifang_deliver_pending(void (*between)(void))
+{
+	TimestampTz began = GetCurrentTimestamp();
+	List *intents = pending_intents();
+	List *failed = NIL;
+	List *due = NIL;
+	ListCell *lc;
+
+	delivers_itself = true;
+	if (intents == NIL)
+	{
+		list_free_deep(pauses);
+		pauses = NIL;
+	}
+	foreach (lc, intents)
+		if (pause_of(((const BifangIntent *) lfirst(lc))->table.id)->until <= began)
+			due = lappend(due, lfirst(lc));
+	foreach (lc, due)
+	{
+		Pause *p = pause_of(((const BifangIntent *) lfirst(lc))->table.id);
+
+		between();
+		if (attempt(lfirst(lc), false, &failed) != NULL)
+			p->until =
+				GetCurrentTimestamp() +
+				bf_policy_wait((int64) bifang_worker_naptime_s * USECS_PER_SEC, ++p->failures);
+	}
+}
+
+/* ---- the courier ---- */
+
+static bool
+is_wanted(const Errand *e, const BifangIntent *intent)
+{
+	for (int i = 0; i < e->n_tables; i++)
+		if (e->tables[i] == intent->table.id)
+			return true;
+	return false;
+}
+
+/* If the backend has stopped waiting, the segment is gone, and the database's worker is left to it.
+ */
+void
+bifang_courier_main(Datum arg)
+{
+	dsm_segment *segment = dsm_attach(DatumGetUInt32(arg));
+	List *failed = NIL;
+	ListCell *lc;
+	Errand *e;
+
+	if (segment == NULL)
+		proc_exit(0);
+	e = dsm_segment_address(segment);
+	delivers_itself = true;
+	bifang_worker_connect(e->database);
+	foreach (lc, pending_intents())
+	{
+		const char *error = is_wanted(e, lfirst(lc)) ? attempt(lfirst(lc), true, &failed) : NULL;
+
+		if (error != NULL && e->error[0] == '\0')
+			strlcpy(e->error, error,
+					(Size) pg_mbcliplen(error, (int) strlen(error), ERROR_BYTES - 1) + 1);
+	}
+	e->done = true;
+	proc_exit(0);
+}
+
+/* ---- the backend ---- */
+
+static void
+prepare_errand(XactEvent event, void *arg)
+{
+	List *tables = bifang_intents_made();
+	ListCell *lc;
+	Errand *e;
+
+	if (event != XACT_EVENT_PRE_COMMIT || tables == NIL || delivers_itself || !IsUnderPostmaster)
+		return;
+	errand_segment =
+		dsm_create(offsetof(Errand, tables) + sizeof(int64) * (Size) list_length(tables), 0);
+	dsm_pin_mapping(errand_segment);
+	e = dsm_segment_address(errand_segment);
+	memset(e, 0, offsetof(Errand, tables));
+	e->database = MyDatabaseId;
+	foreach (lc, tables)
+		e->tables[e->n_tables++] = *(int64 *) lfirst(lc);
+}
+
+/* False: the wait is to end. Interrupts are held, and the transaction has committed whatever comes.
+ */
+static bool
+doze(void)
+{
+	static uint32 event = 0;
+
+	if (ProcDiePending || QueryCancelPending)
+	{
+		QueryCancelPending = false;
+		return false;
+	}
+	(void) WaitLatch(MyLatch, WL_LATCH_SET | WL_TIMEOUT | WL_EXIT_ON_PM_DEATH, LOOK_MS,
+					 bifang_wait_event(&event, "BifangCatalogDelivery"));
+	ResetLatch(MyLatch);
+	return true;
+}
+
+/* Returns why not all was delivered, or NULL. */
+static const char *
+send_courier(dsm_segment *segment)
+{
+	const Errand *e = dsm_segment_address(segment);
+	TimestampTz began = GetCurrentTimestamp();
+	BackgroundWorkerHandle *handle;
+	BackgroundWorker w;
+	pid_t pid;
+
+	bifang_worker_describe(&w, "bifang_courier_main", "bifang courier", MyDatabaseId);
+	w.bgw_main_arg = UInt32GetDatum(dsm_segment_handle(segment));
+	w.bgw_notify_pid = MyProcPid;
+	while (!RegisterDynamicBackgroundWorker(&w, &handle))
+		if (TimestampDifferenceExceeds(began, GetCurrentTimestamp(), SLOT_WAIT_MS) || !doze())
+			return "no background worker slot is free";
+	while (GetBackgroundWorkerPid(handle, &pid) != BGWH_STOPPED)
+		if (!doze())
+			return "the wait for the catalog was canceled";
+	if (e->error[0] != '\0')
+		return e->error;
+	return e->done ? NULL : "the background worker has ended early";
+}
+
+/* By this phase the transaction has released its locks. */
+static void
+after_locks(ResourceReleasePhase phase, bool committed, bool top_level, void *arg)
+{
+	dsm_segment *segment = errand_segment;
+	const char *why;
+
+	if (segment == NULL || phase != RESOURCE_RELEASE_AFTER_LOCKS || !top_level ||
+		CurrentResourceOwner != TopTransactionResourceOwner)
+		return;
+	errand_segment = NULL;
+	why = committed ? send_courier(segment) : NULL;
+	if (why != NULL)
+		ereport(WARNING,
+				(errcode(ERRCODE_WARNING),
+				 errmsg("the transaction has committed, but its outside catalog may not have the "
+						"change yet: %s",
+						why),
+				 errhint("The background worker and bifang.sync() deliver it later. The view "
+						 "bifang.undelivered shows what is waiting.")));
+	dsm_detach(segment);
+}
+
+void
+bifang_courier_init(void)
+{
+	RegisterXactCallback(prepare_errand, NULL);
+	RegisterResourceReleaseCallback(after_locks, NULL);
+}
