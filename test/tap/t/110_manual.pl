@@ -178,10 +178,24 @@ $node->safe_psql('catalog', <<~"SQL");
 
 my ($first_example) = grep { $_->{sql} } steps_of(slurp_file("$ENV{TESTDIR}/docs/getting-started.md"));
 
+my $warehouses = 0;
+
+# With LAKE_ON_S3, the server that a page starts with has its warehouse in the scripted store.
+sub first_step
+{
+	my $sql = $first_example->{sql};
+	my $mapping = "CREATE USER MAPPING FOR PUBLIC SERVER lake OPTIONS (s3_access_key_id 'key', s3_secret_access_key 'secret');";
+
+	return { sql => $sql } if !$ENV{LAKE_ON_S3};
+	$warehouses++;
+	$sql =~ s{CREATE SERVER lake .*\K\);}{, warehouse 's3://manual/$warehouses');\n$mapping} or die "the first example has no server lake\n";
+	return { sql => $sql };
+}
+
 for my $path ("$ENV{TESTDIR}/README.md", glob "$ENV{TESTDIR}/docs/*.md")
 {
 	my $page = basename($path);
-	my @sessions = ([ { sql => $first_example->{sql} } ]);
+	my @sessions = ([ first_step() ]);
 
 	next if $ENV{PAGES} && !grep { $_ eq $page } split ' ', $ENV{PAGES};
 	for my $step (steps_of(slurp_file($path)))

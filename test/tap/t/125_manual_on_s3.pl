@@ -1,0 +1,10 @@
+# What the manual does with a local warehouse works on S3 too, and prints the same.
+use strict;
+use warnings;
+use PostgreSQL::Test::Cluster;
+use PostgreSQL::Test::Utils;
+
+local $ENV{LAKE_ON_S3} = 1;
+local $ENV{PAGES} = join ' ', map { "$_.md" }
+	qw(backup-and-recovery concepts kafka maintenance monitoring other-engines parquet-files performance scaling-out security tables time-travel types writing);
+do "$ENV{TESTDIR}/t/110_manual.pl" // die "110_manual.pl: $@ $!\n";
