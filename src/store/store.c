@@ -110,6 +110,7 @@ resolve(BfArena *a, const BfStore *store, const char *name, BfUri *uri,
 {
 	const char *copy;
 
+	*driver = &bf_store_local;
 	BF_TRY_PTR(a, copy, bf_arena_strdup(a, name), err);
 	if (bf_uri_parse(a, copy, uri, err) != BF_OK || driver_of(store, uri, driver, err) != BF_OK)
 		return bf_error_object(err, name);

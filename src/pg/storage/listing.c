@@ -181,6 +181,7 @@ list_remote(BifangListing *l, const char *dir, bool deep, Place **out, BfError *
 	if (is_absent(l, dir))
 		return BF_OK;
 	BF_TRY(add_place(l, dir, strlen(dir), out, err));
+	BF_NEVER(err, *out == NULL);
 	if ((*out)->listed || (*out)->info.kind == BF_PATH_FILE)
 		return BF_OK;
 	scratch = bifang_arena(CurrentMemoryContext, "listed keys", BIFANG_ARENA_MAX_SCAN);
@@ -271,6 +272,7 @@ stat_remote(BifangListing *l, const char *path)
 	BfError err = {0};
 	BfStatus status = BF_OK;
 	Place *p;
+	Place *listed;
 	bool object_first;
 
 	BIFANG_CHECK(begin_asking(l, path, &err), &err);
@@ -283,7 +285,7 @@ stat_remote(BifangListing *l, const char *path)
 	if (object_first)
 		stat_object(l, p, path);
 	if (p->info.kind == BF_PATH_MISSING)
-		status = list_remote(l, path, true, &p, &err);
+		status = list_remote(l, path, true, &listed, &err);
 	if (status != BF_OK && status != BF_ERR_UNSUPPORTED && status != BF_ERR_AUTH)
 		bifang_report(&err);
 	if (p->info.kind == BF_PATH_MISSING && !object_first && p->name != strstr(path, "://") + 3)

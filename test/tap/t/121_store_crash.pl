@@ -6,4 +6,4 @@ use Lake;
 
 lakes_in_store();
 local $ENV{BIFANG_CRASH_ROUNDS} = $ENV{BIFANG_CRASH_ROUNDS} || 3;
-do "$FindBin::Bin/001_crash.pl" or die $@ || $!;
+do "$FindBin::Bin/001_crash.pl" // die "001_crash.pl: $@ $!\n";

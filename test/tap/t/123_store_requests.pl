@@ -40,4 +40,15 @@ cmp_ok(($plan =~ /Store: requests=\d+ bytes=(\d+)/)[0], '<=', $bytes * 1.01, 'a 
 ($plan) = cold('SELECT * FROM s WHERE i = 77777');
 cmp_ok(($plan =~ /Store: requests=\d+ bytes=(\d+)/)[0], '<', $bytes / 4 * 0.6, 'a look-up fetches only its pages of one file');
 
+sql(q{CREATE FOREIGN TABLE many (i int, s text) SERVER s3 OPTIONS (partition_by 'bucket(60, i)');
+	INSERT INTO many SELECT g, 'x' FROM generate_series(1, 6000) g; SELECT bifang.flush('many');
+	INSERT INTO many VALUES (6001, 'x'); DELETE FROM many WHERE i = 1});
+my $parallel = 'SET max_parallel_workers_per_gather = 2; SET parallel_setup_cost = 0; SET parallel_tuple_cost = 0; SET min_parallel_table_scan_size = 0;';
+my $query = 'SELECT count(*), sum(length(s || i) * i) FROM many';
+like(sql("$parallel EXPLAIN $query"), qr/Parallel Foreign Scan/, 'many files are scanned in parallel');
+my $expected = sql($query);
+store_requests();
+is(sql("$parallel $query"), $expected, 'processes that take their files early read each row once');
+is(scalar(grep { /\.parquet/ } store_requests()), 60, 'and fetch each file once');
+
 done_testing();

@@ -36,6 +36,8 @@ extern void bifang_scan_fill_column(BifangScan *s, BifangColumn *c, const Bifang
 extern void bifang_scan_fill_slice(BifangScan *s);
 
 /* prefetch.c */
+/* The next unit of this process, or -1. The one before it is closed. */
+extern int32 bifang_prefetch_take(BifangScan *s, const BfScanList *list);
 /* Before unit `next` of the list is opened. Units before `first_open` are closed. */
 extern void
 bifang_prefetch_footers(BifangScan *s, const BfScanList *list, int32 first_open, int32 next);

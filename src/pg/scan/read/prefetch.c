@@ -6,6 +6,8 @@
  * and then their first row groups. It looks further ahead the more units it has finished, which
  * keeps the cost of a LIMIT small. Nothing that fails here is an error: the unit's reader tells.
  *
+ * A process of a parallel scan cannot know which units will be its own, so it takes a few early.
+ *
  * Units are numbered in the order in which they are opened.
  */
 #include "pg/scan/read/internal.h"
@@ -19,6 +21,9 @@
 
 #define FILES_FIRST 16
 #define FILES_MAX 64
+/* A process takes at most so many units early, and at most this part of those that are left. */
+#define EARLY_UNITS_MAX 8
+#define EARLY_PART 8
 /* Of row groups that belong to units which are not open yet. */
 #define ROW_GROUP_BYTES_MAX ((int64) 32 << 20)
 
@@ -46,13 +51,11 @@ unit_at(const BifangScan *s, const BfScanList *list, int32 number)
 	return &list->units[s->pred.bound.last_first ? list->n_units - 1 - number : number];
 }
 
-/* The processes of a parallel scan do not know which units will be theirs, a sample skips most, and
- * a rescan finds its rows in memory. */
+/* A sample skips most units, and a rescan finds its rows in memory. */
 static bool
 is_useful(const BifangScan *s)
 {
-	return bifang_store_prefetch_kb > 0 && s->turn.shared == NULL && s->turn.alone.step == 1 &&
-		   s->keep == NULL;
+	return bifang_store_prefetch_kb > 0 && s->turn.alone.step == 1 && s->keep == NULL;
 }
 
 static void
@@ -82,36 +85,20 @@ static void
 announce_file(const BifangScan *s, BfArena *a, const BfScanUnit *u)
 {
 	BfFileRef ref = bifang_unit_file(s->work, u);
+	bool is_first = s->prefetch->n_done == 0 && list_length(s->prefetch->files) == 1;
 
 	if (u->file != NULL && u->file->format == BF_ICE_FORMAT_AVRO)
 		announce_end(a, ref, ref.size);
 	else if (bf_footer_peek(bifang_footer_cache(), ref.store, ref.uri, ref.size) == NULL)
 		announce_end(a, ref, BF_PARQUET_TAIL_BYTES);
 	/* Delete files of a whole partition are read once, for the first file that needs them. */
-	for (int32 i = 0; u->file != NULL &&
-					  i < (s->prefetch->n_passed == 0 ? bf_ice_n_deletes(u->file) : u->file->own.n);
-		 i++)
+	for (int32 i = 0;
+		 u->file != NULL && i < (is_first ? bf_ice_n_deletes(u->file) : u->file->own.n); i++)
 	{
 		const BfIceDeleteFile *d = bf_ice_delete(u->file, i);
 
 		announce_end(a, bf_file_ref_immutable(ref.store, d->path, d->file_size), d->file_size);
 	}
-}
-
-static void
-add_file(BifangScan *s, const BfScanUnit *u)
-{
-	BifangPrefetch *p = s->prefetch;
-	MemoryContext cxt =
-		AllocSetContextCreate(p->cxt, "bifang prefetched file", ALLOCSET_SMALL_SIZES);
-	Announced *f = MemoryContextAlloc(cxt, sizeof *f);
-	MemoryContext old = MemoryContextSwitchTo(p->cxt);
-
-	*f = (Announced){p->n_passed, p->n_passed + u->pieces - 1, cxt,
-					 bifang_arena(cxt, "prefetched file", BIFANG_ARENA_MAX_METADATA), -1};
-	p->files = lappend(p->files, f);
-	MemoryContextSwitchTo(old);
-	announce_file(s, f->arena, u);
 }
 
 static bool
@@ -120,34 +107,98 @@ is_remote_file(const BfScanList *list, const BfScanUnit *u)
 	return !list->tiers[u->tier].log && bf_is_uri(u->path);
 }
 
+static void
+add_file(BifangScan *s, const BfScanList *list, int32 first, int32 last)
+{
+	const BfScanUnit *u = unit_at(s, list, first);
+	BifangPrefetch *p = s->prefetch;
+	MemoryContext cxt =
+		AllocSetContextCreate(p->cxt, "bifang prefetched file", ALLOCSET_SMALL_SIZES);
+	Announced *f = MemoryContextAlloc(cxt, sizeof *f);
+	MemoryContext old = MemoryContextSwitchTo(p->cxt);
+
+	*f = (Announced){first, last, cxt,
+					 bifang_arena(cxt, "prefetched file", BIFANG_ARENA_MAX_METADATA), -1};
+	p->files = lappend(p->files, f);
+	MemoryContextSwitchTo(old);
+	if (is_remote_file(list, u))
+		announce_file(s, f->arena, u);
+}
+
+/* Returns false if there is nothing to announce from unit `next` on. */
+static bool
+begin(BifangScan *s, const BfScanList *list, int32 next)
+{
+	MemoryContext cxt;
+
+	if (!is_remote_file(list, unit_at(s, list, next)) || !is_useful(s))
+		return false;
+	cxt = AllocSetContextCreate(s->cxt, "bifang prefetch", ALLOCSET_SMALL_SIZES);
+	s->prefetch = MemoryContextAlloc(cxt, sizeof *s->prefetch);
+	*s->prefetch = (BifangPrefetch){.cxt = cxt, .n_passed = next};
+	return true;
+}
+
+static void
+drop_first_file(BifangPrefetch *p)
+{
+	MemoryContextDelete(((Announced *) linitial(p->files))->cxt);
+	p->files = list_delete_first(p->files);
+	p->n_done++;
+}
+
 void
 bifang_prefetch_footers(BifangScan *s, const BfScanList *list, int32 first_open, int32 next)
 {
-	BifangPrefetch *p = s->prefetch;
+	BifangPrefetch *p;
 
-	if (p == NULL && (!is_remote_file(list, unit_at(s, list, next)) || !is_useful(s)))
+	if (s->turn.shared != NULL || (s->prefetch == NULL && !begin(s, list, next)))
 		return;
-	if (p == NULL)
-	{
-		MemoryContext cxt = AllocSetContextCreate(s->cxt, "bifang prefetch", ALLOCSET_SMALL_SIZES);
-
-		p = s->prefetch = MemoryContextAlloc(cxt, sizeof *p);
-		*p = (BifangPrefetch){.cxt = cxt, .n_passed = next};
-	}
-	for (; p->files != NIL && ((Announced *) linitial(p->files))->last < first_open; p->n_done++)
-	{
-		MemoryContextDelete(((Announced *) linitial(p->files))->cxt);
-		p->files = list_delete_first(p->files);
-	}
+	p = s->prefetch;
+	while (p->files != NIL && ((Announced *) linitial(p->files))->last < first_open)
+		drop_first_file(p);
 	while (p->n_passed < list->n_units &&
 		   list_length(p->files) < Min(FILES_FIRST + p->n_done, FILES_MAX))
 	{
 		const BfScanUnit *u = unit_at(s, list, p->n_passed);
 
 		if (is_remote_file(list, u))
-			add_file(s, u);
+			add_file(s, list, p->n_passed, p->n_passed + u->pieces - 1);
 		p->n_passed += is_remote_file(list, u) ? u->pieces : 1;
 	}
+}
+
+static void
+add_taken(BifangScan *s, const BfScanList *list, int32 number)
+{
+	add_file(s, list, number, number);
+	s->prefetch->n_passed = number + 1;
+}
+
+int32
+bifang_prefetch_take(BifangScan *s, const BfScanList *list)
+{
+	BifangPrefetch *p = s->prefetch;
+	int32 n;
+
+	if (s->turn.shared == NULL)
+		return s->turn.next->take(s->turn.next, list->n_units);
+	if (p != NULL && p->files != NIL)
+		drop_first_file(p);
+	if (p == NULL || p->files == NIL)
+	{
+		n = s->turn.next->take(s->turn.next, list->n_units);
+		if (n < 0 || (p == NULL && !begin(s, list, n)))
+			return n;
+		add_taken(s, list, n);
+	}
+	p = s->prefetch;
+	while (list_length(p->files) <=
+			   Min(EARLY_UNITS_MAX, (list->n_units - p->n_passed) / EARLY_PART) &&
+		   is_remote_file(list, unit_at(s, list, p->n_passed)) &&
+		   (n = s->turn.next->take(s->turn.next, list->n_units)) >= 0)
+		add_taken(s, list, n);
+	return ((Announced *) linitial(p->files))->first;
 }
 
 /* Where footers may answer, or only the best rows are wanted, most row groups are never read. */
@@ -172,7 +223,7 @@ bifang_prefetch_row_groups(BifangScan *s, const BfScanList *list, int32 opened)
 		Announced *f = lfirst(lc);
 		BfError err = {0};
 
-		if (f->first <= opened)
+		if (f->first <= opened || !is_remote_file(list, unit_at(s, list, f->first)))
 			continue;
 		if (bytes >= ROW_GROUP_BYTES_MAX ||
 			foreach_current_index(lc) >= (FILES_FIRST + p->n_done) / 2)

@@ -161,7 +161,7 @@ static bool
 open_next_unit(BifangScan *s)
 {
 	const BfScanList *list = &s->work->list;
-	int32 n = s->turn.next->take(s->turn.next, list->n_units);
+	int32 n = bifang_prefetch_take(s, list);
 
 	Assert(n < list->n_units);
 	if (n < 0)
