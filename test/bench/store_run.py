@@ -164,12 +164,12 @@ def times():
 
 
 def memory():
-    wide, directory = DATA / "wide.parquet", DATA / "bench/wide"
-    shutil.rmtree(directory, ignore_errors=True)
-    directory.mkdir()
+    wide, directory = DATA / "wide.parquet", DATA / "bench/wide/t"
+    shutil.rmtree(directory.parent, ignore_errors=True)
+    directory.mkdir(parents=True)
     for i in range(math.ceil(float(os.environ.get("SCAN_GB", "10")) * 1e9 / wide.stat().st_size)):
         (directory / f"{i}.parquet").hardlink_to(wide)
-    name = declare("format 'parquet'", "location 's3://bench/wide/*.parquet'")
+    name = declare("format 'parquet'", "location 's3://bench/wide'")
     with session() as cursor:
         cursor.execute("SELECT pg_backend_pid()")
         status = Path(f"/proc/{cursor.fetchone()[0]}/status")
