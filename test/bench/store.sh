@@ -2,7 +2,7 @@
 # make bench-store: Iceberg tables on an S3 endpoint that adds 30 ms to each request, beside DuckDB, Polars and ClickHouse.
 #   test/bench/store.sh [counts] [times] [memory]      default: all
 #   RUNS=5   SCALE=1   SCAN_GB=10   PEERS (where the engines are installed: build/stores)
-# It fails if a target of docs/benchmarks.md is missed. Counts do not depend on the machine's load; times need a quiet one.
+# It fails if a limit of docs/benchmarks.md is missed. Counts do not depend on the machine's load; times need a quiet one.
 # shellcheck source=test/lib.sh
 . "$(dirname "$0")/../lib.sh"
 cd "$ROOT" || exit 2

@@ -3,6 +3,7 @@
  */
 #include <pthread.h>
 
+#include "io/source.h"
 #include "store/remote/cache.h"
 #include "unit/test_store_peer.h"
 
@@ -365,4 +366,21 @@ TEST(store_written_metadata_is_cached)
 		put_file(store, "s3://lake/1.metadata.json", BF_STORE_IF_ABSENT, some_bytes(1000, 2)),
 		BF_ERR_CONFLICT, -1);
 	EXPECT_EQ(requests_for(bf_file_ref_immutable(store, "s3://lake/1.metadata.json", 0), bytes), 0);
+}
+
+TEST(store_cache_tells_sizes_apart)
+{
+	BfView first = some_bytes(1000, 1);
+	BfView second = some_bytes(2000, 2);
+	BfStore *store = store_with_file(first, NULL);
+	BfFileRef wrong = bf_file_ref_immutable(store, FILE_URI, 1500);
+	BfView got;
+
+	store->host->cache = empty_disk();
+	store->host->cache_bytes_max = DISK_BYTES;
+	EXPECT_EQ(requests_for(bf_file_ref_immutable(store, FILE_URI, first.len), first), 1);
+	REQUIRE_OK(bf_source_read_file(test_arena(), wrong, MIB, NULL, &got, &test_err));
+	EXPECT_EQ(requests_for(wrong, first), 0);
+	REQUIRE_OK(put_file(store, FILE_URI, BF_STORE_REPLACE, second));
+	EXPECT_EQ(requests_for(bf_file_ref_immutable(store, FILE_URI, second.len), second), 1);
 }

@@ -62,7 +62,7 @@ ask(const BfNetHost *net, BfArena *a, const char *method, const char *url, BfHtt
 		.attempts_max = ATTEMPTS};
 
 	if (url == NULL)
-		return bf_arena_fail(a, 0, err);
+		return bf_failed_(bf_arena_fail(a, 0, err));
 	BF_TRY(bf_http_set_header(&call.request, header.name, header.value, err));
 	BF_TRY(bf_http_call(&call, a, err));
 	if (call.response.status != 200)

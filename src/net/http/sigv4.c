@@ -131,7 +131,7 @@ static BfStatus
 hash_request(const BfNetHost *net, BfArena *a, BfHttpRequest *r, const Dialect *dialect,
 			 const char *service, const char **names, const char **hash, BfError *err)
 {
-	const char *body_hash;
+	const char *body_hash = "";
 	BfBuffer *text;
 	BfHttpUrl url;
 
@@ -178,8 +178,8 @@ sign(const BfNetHost *net, BfArena *a, const Dialect *dialect, const BfAwsKeys *
 	char signature[HEX_BYTES];
 	const char *time;
 	const char *scope;
-	const char *names;
-	const char *hash;
+	const char *names = "";
+	const char *hash = "";
 	const char *secret;
 	const char *header;
 

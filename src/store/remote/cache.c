@@ -31,7 +31,8 @@ typedef struct Slot
 	uint32_t len; /* 0: the slot is free */
 } Slot;
 
-_Static_assert(sizeof(Header) == 24 && sizeof(Slot) == 32, "the layout of the file");
+_Static_assert(sizeof(Header) == 24, "the layout of the file");
+_Static_assert(sizeof(Slot) == 32, "the layout of the file");
 
 BfStatus
 bf_cache_of(BfArena *a, const BfFileRef *ref, BfCached *out, BfError *err)
@@ -136,12 +137,14 @@ find(const BfCached *c, int64_t pos, Slot *out)
 	uint64_t tag = tag_of(c, pos);
 	uint32_t at = (uint32_t) (pos % REGION_BYTES);
 	Slot slots[SLOTS];
-	int64_t head;
+	bool has_head = false;
+	int64_t head = 0;
 
 	*out = (Slot){.place = -1};
 	/* A read that meets a write of the header can see half of it. */
-	if (!is_on(c) || (!read_head(c, &head) && !read_head(c, &head)) ||
-		!c->file->read(bucket_at(c, tag), slots, sizeof slots))
+	for (int i = 0; i < 2 && is_on(c) && !has_head; i++)
+		has_head = read_head(c, &head);
+	if (!has_head || !c->file->read(bucket_at(c, tag), slots, sizeof slots))
 		return false;
 	for (const Slot *s = slots; s < slots + SLOTS; s++)
 		if (s->tag == tag && (s->size == c->size || c->size == BF_STORE_SIZE_UNKNOWN) &&

@@ -6,6 +6,7 @@
 #include <errno.h>
 #include <stdio.h>
 
+#include "base/map.h"
 #include "store/remote/internal.h"
 
 /* Files of unknown size are mostly metadata, which is read whole. */
@@ -22,6 +23,16 @@ typedef struct File
 	int64_t run_end;   /* where the last read ended */
 	int64_t run_start; /* of the first read before it that nobody had announced; -1 = none */
 } File;
+
+/* A file whose manifest gives a wrong size is cached under that size too. Another manifest with
+ * another size may mean other content under the same name. */
+static BfCached
+by_wrong_size(BfCached cached, int64_t size)
+{
+	for (int i = 0; i < 2; i++)
+		cached.key[i] = bf_hash(cached.key[i], &size, sizeof size);
+	return cached;
+}
 
 static BfStatus
 find_size(BfArena *a, BfiObject *o, File *f, BfError *err)
@@ -49,7 +60,7 @@ bf_fetch_open(BfArena *a, BfTarget to, const BfFileRef *ref, void **file, int64_
 			  BfError *err)
 {
 	BfiObject like = {.to = to, .size = ref->size, .immutable = ref->immutable};
-	int64_t cached_size;
+	BfCached sized;
 	File *f;
 
 	BF_NEW(a, f, 1, err);
@@ -58,9 +69,14 @@ bf_fetch_open(BfArena *a, BfTarget to, const BfFileRef *ref, void **file, int64_
 	if (ref->version != NULL)
 		(void) snprintf(like.version, sizeof like.version, "%s", ref->version);
 	BF_TRY(bf_cache_of(a, ref, &like.cached, err));
-	cached_size = bf_cache_size(&like.cached);
-	if (cached_size != BF_STORE_SIZE_UNKNOWN)
-		like.size = cached_size;
+	sized =
+		like.size == BF_STORE_SIZE_UNKNOWN ? like.cached : by_wrong_size(like.cached, like.size);
+	sized.size = bf_cache_size(&sized);
+	if (sized.size != BF_STORE_SIZE_UNKNOWN)
+	{
+		like.cached = sized;
+		like.size = sized.size;
+	}
 	if (like.size == BF_STORE_SIZE_UNKNOWN)
 		BF_TRY(find_size(a, &like, f, err));
 	like.cached.size = like.size;
@@ -75,7 +91,8 @@ bf_fetch_size(void *file, int64_t *size, BfError *err)
 {
 	File *f = file;
 	BfiObject *old = f->object;
-	BfiObject like = {.to = old->to, .immutable = true, .cached = old->cached};
+	BfiObject like = {
+		.to = old->to, .immutable = true, .cached = by_wrong_size(old->cached, old->size)};
 
 	if (old->immutable && atomic_load(&old->wrong_size))
 	{

@@ -138,7 +138,9 @@ static BfStatus
 get_range(BfArena *a, BfTarget to, BfStoreRange range, BfRemote **r, BfObjectPart *out,
 		  BfError *err)
 {
+	*r = NULL;
 	BF_TRY(bf_object_ask_range(a, to, range, r, err));
+	BF_ASSERT(*r != NULL);
 	BF_TRY(bf_remote_finish(*r, err));
 	return bf_object_take_range(*r, range, out, err);
 }

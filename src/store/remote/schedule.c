@@ -196,7 +196,7 @@ bfi_fetch_attach(const BfiObject *like, BfiObject **out, BfError *err)
 	BfiObject *o = NULL;
 	BfiFetcher *f = NULL;
 
-	if (a != NULL && copy_object(a, like, &fresh, err) == BF_OK)
+	if (a != NULL && copy_object(a, like, &fresh, err) == BF_OK && fresh != NULL)
 	{
 		net->lock();
 		f = fetcher_of(like->to.store);

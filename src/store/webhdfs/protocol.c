@@ -205,7 +205,7 @@ bfi_hdfs_describe(const json_t *status, BfStoreInfo *info, BfError *err)
 BfStatus
 bfi_hdfs_status(BfArena *a, BfTarget to, BfStoreInfo *info, BfError *err)
 {
-	const json_t *status;
+	const json_t *status = NULL;
 	BfRemote *r;
 
 	*info = (BfStoreInfo){.file.kind = BF_PATH_MISSING};

@@ -7,6 +7,7 @@
  */
 #include "store/webhdfs/internal.h"
 
+/* Gives a copy of the upload's target the hidden name. */
 static BfStatus
 hidden_target(const BfUpload *u, BfArena *a, BfTarget *out, BfError *err)
 {
@@ -20,7 +21,6 @@ hidden_target(const BfUpload *u, BfArena *a, BfTarget *out, BfError *err)
 			   bf_arena_printf(a, "%.*s.%s.tmp", slash != NULL ? (int) (slash + 1 - key) : 0, key,
 							   u->mark),
 			   err);
-	*out = u->to;
 	out->uri = uri;
 	return BF_OK;
 }
@@ -29,7 +29,7 @@ static BfStatus
 ask_hidden(const BfUpload *u, BfArena *a, const char *method, const char *query, BfRemote **out,
 		   BfError *err)
 {
-	BfTarget hidden;
+	BfTarget hidden = u->to;
 
 	BF_TRY(hidden_target(u, a, &hidden, err));
 	BF_TRY(bf_remote_new(a, hidden, method, query, out, err));
@@ -91,7 +91,7 @@ static BfStatus
 publish(BfUpload *u, BfArena *a, BfError *err)
 {
 	BfStoreInfo info;
-	bool renamed;
+	bool renamed = false;
 
 	BF_TRY(rename_hidden(u, a, &renamed, err));
 	if (renamed)
@@ -129,7 +129,7 @@ static BfStatus
 complete(BfUpload *u, BfArena *a, BfError *err)
 {
 	BfStoreInfo info;
-	BfTarget hidden;
+	BfTarget hidden = u->to;
 
 	BF_TRY(hidden_target(u, a, &hidden, err));
 	BF_TRY(bfi_hdfs_status(a, hidden, &info, err));
