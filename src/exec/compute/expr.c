@@ -238,6 +238,7 @@ apply(BfProgram *p, BfiNode *node, const BfLane *x, const BfLane *y, BfError *er
 		case BF_OP_FLOOR: bfi_compute_floor(node, x, p->n); break;
 		case BF_OP_CONVERT: bfi_compute_convert(node, x, p->n); break;
 		case BF_OP_LENGTH: bfi_compute_length(node, x, p->n); break;
+		case BF_OP_CALENDAR: return bfi_compute_calendar(p->arena, node, x, p->n, err);
 		case BF_OP_EQUAL:
 		case BF_OP_LESS: bfi_compute_compare(node, x, y, p->n); break;
 		case BF_OP_LIKE: return bfi_compute_like(p->arena, node, x, p->n, err);
@@ -249,6 +250,20 @@ apply(BfProgram *p, BfiNode *node, const BfLane *x, const BfLane *y, BfError *er
 				BF_FAIL(err, BF_ERR_VALUE, "a number is out of range");
 	}
 	return BF_OK;
+}
+
+static BfStatus
+apply_text(BfProgram *p, BfiNode *node, const BfLane *const *args, BfError *err)
+{
+	BfiTextCall call = {args, true, p->batch, p->n};
+
+	for (int32_t i = 1; i < node->expr.n_args; i++)
+	{
+		const BfExpr *arg = &p->nodes[node->expr.args[i]]->expr;
+
+		call.constants &= arg->op == BF_OP_CONST && !arg->value.is_null;
+	}
+	return bfi_compute_text(p->arena, node, &call, err);
 }
 
 static BfStatus
@@ -272,6 +287,8 @@ compute(BfProgram *p, BfiNode *node, BfError *err)
 		BF_TRY(bf_program_compute(p, e->args[i], node->rows, &args[i], err));
 	if (e->op == BF_OP_CALL)
 		return bfi_compute_call(p->arena, node, args, p->n, err);
+	if (e->op == BF_OP_TEXT)
+		return apply_text(p, node, args, err);
 	BF_NEVER(err, e->n_args != 1 && e->n_args != 2);
 	return apply(p, node, args[0], args[e->n_args - 1], err);
 }

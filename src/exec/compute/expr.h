@@ -32,6 +32,8 @@ typedef enum BfOp
 	BF_OP_FLOOR,   /* an INT from low to high, down to a multiple of value.v.i; others stay */
 	BF_OP_CONVERT, /* INT to FLOAT, TRUTH to INT */
 	BF_OP_LENGTH,  /* BYTES to INT: how many */
+	BF_OP_TEXT, /* the function `low` of text.h */
+	BF_OP_CALENDAR, /* the field `low` (calendar.h) of microseconds, or of days if `single` */
 	/* Of two of one kind, but TRUTH. */
 	BF_OP_EQUAL,
 	BF_OP_LESS,

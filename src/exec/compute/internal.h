@@ -6,7 +6,10 @@
 
 #include "exec/compute/expr.h"
 
+#define BFI_DAYS_KEPT 4096
+
 typedef struct BfiMemo BfiMemo;
+typedef struct BfiTexts BfiTexts;
 
 /* An expression of a running program. */
 typedef struct BfiNode
@@ -18,6 +21,8 @@ typedef struct BfiNode
 	uint64_t rows[BF_VALIDITY_WORDS]; /* ... and for which of its rows it is right */
 	int32_t filled;					  /* CONST: rows that have the value */
 	BfiMemo *memo;					  /* CALL */
+	BfiTexts *texts; /* TEXT */
+	int32_t *days; /* CALENDAR: pairs of a day's tag and its field */
 	BfBuffer *matches;				  /* LIKE: a bit for each of so many entries ... */
 	int32_t n_matched;
 	uint64_t epoch; /* ... of this dictionary */
@@ -37,6 +42,19 @@ extern BfStatus bfi_compute_call(BfArena *a, BfiNode *node, const BfLane *const 
 								 BfError *err) BF_MUST_CHECK;
 extern BfStatus bfi_compute_joined(BfiNode *node, const BfJoinedColumn *from, int32_t n,
 								   BfError *err) BF_MUST_CHECK;
+extern BfStatus bfi_compute_calendar(BfArena *a, BfiNode *node, const BfLane *x, int32_t n,
+									 BfError *err) BF_MUST_CHECK;
+
+typedef struct BfiTextCall
+{
+	const BfLane *const *args;
+	bool constants; /* all but the first are constants, and not NULL */
+	uint64_t batch;
+	int32_t n;
+} BfiTextCall;
+
+extern BfStatus
+bfi_compute_text(BfArena *a, BfiNode *node, const BfiTextCall *call, BfError *err) BF_MUST_CHECK;
 
 /* Starts over when the memo is larger than that. Not while its results are in use. */
 extern void bfi_memo_trim(BfiMemo *m, size_t bytes_max);

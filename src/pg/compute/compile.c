@@ -6,9 +6,11 @@
 #include "access/transam.h"
 #include "catalog/pg_type.h"
 #include "miscadmin.h"
+#include "nodes/makefuncs.h"
 #include "nodes/nodeFuncs.h"
 #include "utils/array.h"
 #include "utils/fmgroids.h"
+#include "utils/lsyscache.h"
 
 #include "pg/server/error.h"
 #include "pg/server/host.h"
@@ -114,8 +116,13 @@ in_list(BifangCompiler *c, const ScalarArrayOpExpr *e)
 	for (bool first = true; array_iterate(elements, &d.value, &d.isnull); first = false)
 	{
 		BifangTerm y = constant(c, ARR_ELEMTYPE(array), d);
-		int32 one = bifang_term_truth(c, bifang_term_operator(c, e->opno, e->inputcollid, x, y));
+		BifangTerm test = bifang_term_operator(c, e->opno, e->inputcollid, x, y);
+		int32 one;
 
+		if (test.expr == BF_EXPR_NONE && ARR_ELEMTYPE(array) == TEXTOID && x.expr != BF_EXPR_NONE)
+			test = bifang_term_text_function(c, get_opcode(e->opno),
+				list_make2(linitial(e->args), makeConst(TEXTOID, -1, e->inputcollid, -1, d.value, d.isnull, false)), e->inputcollid);
+		one = bifang_term_truth(c, test);
 		truth = first ? one : join(c, e->useOr, truth, one);
 	}
 	return truth;
@@ -205,6 +212,9 @@ binary(BifangCompiler *c, const OpExpr *e)
 
 	if (list_length(e->args) != 2)
 		return BIFANG_NO_TERM;
+	t = IsA(e, OpExpr) ? bifang_term_text_function(c, get_opcode(e->opno), e->args, e->inputcollid) : BIFANG_NO_TERM;
+	if (t.expr != BF_EXPR_NONE)
+		return t;
 	x = bifang_compile(c, linitial(e->args));
 	t = bifang_term_operator(c, e->opno, e->inputcollid, x, bifang_compile(c, lsecond(e->args)));
 	if (IsA(e, OpExpr))
@@ -226,7 +236,12 @@ static BifangTerm
 function(BifangCompiler *c, const FuncExpr *e)
 {
 	BfExpr length = {BF_OP_LENGTH, BF_LANE_INT, 1};
+	BifangTerm t = bifang_term_text_function(c, e->funcid, e->args, e->inputcollid);
 
+	if (t.expr == BF_EXPR_NONE)
+		t = bifang_term_time_function(c, e);
+	if (t.expr != BF_EXPR_NONE)
+		return t;
 	if (e->funcid != F_LENGTH_BYTEA && e->funcid != F_OCTET_LENGTH_BYTEA &&
 		e->funcid != F_OCTET_LENGTH_TEXT)
 		return cast(c, e);

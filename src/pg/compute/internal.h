@@ -1,7 +1,7 @@
 /*
  * pg/compute/internal.h: what the files of compile.h share.
  *
- *   compile.c (the tree) --> operators.c, call.c --> terms.c (single operations)
+ *   compile.c (the tree) --> operators.c, texts.c, times.c, call.c --> terms.c (single operations)
  *
  * What cannot be computed is BF_EXPR_NONE, and so is whatever is made of it.
  */
@@ -32,6 +32,15 @@ extern int32 bifang_term_scaled(BifangCompiler *c, BifangTerm t, int scale);
 extern BifangTerm
 bifang_term_operator(BifangCompiler *c, Oid opno, Oid collation, BifangTerm x, BifangTerm y);
 extern BifangTerm bifang_term_cast(BifangCompiler *c, Oid to, BifangTerm x);
+
+/* texts.c, times.c: likewise the server's functions, and the operators that are made of them. */
+extern BifangTerm
+bifang_term_text_function(BifangCompiler *c, Oid funcid, List *args, Oid collation);
+extern BifangTerm bifang_term_time_function(BifangCompiler *c, const FuncExpr *e);
+
+/* case_table.c: the table (exec/compute/text.h) of lower() or upper(); false: none would be exact.
+ * Unless it is `to_run`, it may be empty. */
+extern bool bifang_case_table(Oid collation, bool upper, bool to_run, BfView *out);
 
 /* call.c */
 extern BifangTerm bifang_term_call(BifangCompiler *c, Expr *e);

@@ -6,7 +6,6 @@
 #include "access/transam.h"
 #include "catalog/pg_type.h"
 #include "datatype/timestamp.h"
-#include "mb/pg_wchar.h"
 #include "utils/lsyscache.h"
 
 #include "pg/server/version.h"
@@ -34,8 +33,6 @@ static const Operator operators[] = {
 	{">", BF_OP_LESS, .swap = true},
 	{"<=", BF_OP_LESS, .swap = true, .negate = true},
 	{">=", BF_OP_LESS, .negate = true},
-	{"~~", BF_OP_LIKE},
-	{"!~~", BF_OP_LIKE, .negate = true},
 };
 
 /* 0: it is no integer type. */
@@ -122,32 +119,6 @@ comparison(BifangCompiler *c, BfOp op, Oid collation, BifangTerm x, BifangTerm y
 								bifang_term_scaled(c, y, scale));
 }
 
-/* Constant patterns without `_`, in encodings in which no character is a part of others. */
-static int32
-like(BifangCompiler *c, Oid collation, BifangTerm x, BifangTerm y)
-{
-	const BfExpr *pattern = bf_program_expr(c->program, y.expr);
-	BfView from = pattern->value.v.view;
-	uint32 n = 0;
-	uint8 *to;
-
-	if (x.form.type != TEXTOID || !bifang_form_equates(&x.form, collation) ||
-		pattern->op != BF_OP_CONST || pattern->value.is_null ||
-		(GetDatabaseEncoding() != PG_UTF8 && pg_database_encoding_max_length() > 1))
-		return BF_EXPR_NONE;
-	to = palloc(from.len + 1);
-	for (uint32 i = 0; i < from.len; i++)
-	{
-		uint8 byte = from.ptr[i];
-
-		if (byte == '_' || (byte == '\\' && ++i == from.len))
-			return BF_EXPR_NONE;
-		to[n++] = byte == '%' ? 0 : from.ptr[i];
-	}
-	return bifang_emit(c,
-					   (BfExpr){BF_OP_LIKE, BF_LANE_TRUTH, 1, {x.expr}, .value.v.view = {to, n}});
-}
-
 BifangTerm
 bifang_term_operator(BifangCompiler *c, Oid opno, Oid collation, BifangTerm x, BifangTerm y)
 {
@@ -164,8 +135,7 @@ bifang_term_operator(BifangCompiler *c, Oid opno, Oid collation, BifangTerm x, B
 	if (o->op <= BF_OP_MODULO)
 		return arithmetic(c, o->op, get_op_rettype(opno), x, y);
 	Assert(get_op_rettype(opno) == BOOLOID);
-	truth = o->op == BF_OP_LIKE ? like(c, collation, x, y)
-								: comparison(c, o->op, collation, o->swap ? y : x, o->swap ? x : y);
+	truth = comparison(c, o->op, collation, o->swap ? y : x, o->swap ? x : y);
 	return bifang_term_of_truth(c, o->negate ? bifang_emit_test(c, BF_OP_NOT, truth) : truth);
 }
 

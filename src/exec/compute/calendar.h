@@ -1,0 +1,29 @@
+/*
+ * exec/compute/calendar.h: the fields of BF_OP_CALENDAR.
+ *
+ * Its argument counts days or microseconds since 2000, in the proleptic Gregorian calendar. Outside
+ * the years 1 to 9999 there is BF_ERR_VALUE.
+ */
+#ifndef BF_EXEC_COMPUTE_CALENDAR_H
+#define BF_EXEC_COMPUTE_CALENDAR_H
+
+typedef enum BfCalendarField
+{
+	BF_CALENDAR_YEAR,
+	BF_CALENDAR_QUARTER,
+	BF_CALENDAR_MONTH,
+	BF_CALENDAR_DAY,
+	BF_CALENDAR_DOW,	/* Sunday is 0 */
+	BF_CALENDAR_ISODOW, /* Sunday is 7 */
+	/* The first day of a period, in days since 2000. */
+	BF_CALENDAR_YEAR_START,
+	BF_CALENDAR_QUARTER_START,
+	BF_CALENDAR_MONTH_START,
+	BF_CALENDAR_WEEK_START,
+	BF_CALENDAR_DAY_START,
+	/* Of microseconds only. */
+	BF_CALENDAR_HOUR,
+	BF_CALENDAR_MINUTE
+} BfCalendarField;
+
+#endif

@@ -1,0 +1,511 @@
+/*
+ * exec/compute/text.c: functions of texts; see text.h.
+ *
+ * A result that is a part of its text points into it. Other results are written one behind the
+ * other, so that a pattern can search them as one. If the text comes from a dictionary and the
+ * other arguments are constants, each entry is computed once, and the result has the same codes.
+ */
+#include "exec/compute/text.h"
+
+#include "exec/compute/internal.h"
+#include "kernels/kernels.h"
+
+#define ARGS_MAX 3
+#define BLOCK_BYTES_MIN ((size_t) 16 << 10)
+/* Beyond so many bytes of results a batch is better done row by row, which keeps none. */
+#define RESULT_BYTES_MAX ((size_t) 64 << 20)
+/* Comparisons of bytes that one match may take without a check for a cancel. */
+#define MATCH_STEPS_MAX 100000000
+#define HIGH_BITS UINT64_C(0x8080808080808080)
+#define EACH_BYTE UINT64_C(0x0101010101010101)
+
+struct BfiTexts
+{
+	BfArena *arena; /* owned by the program's; has the bytes of results */
+	uint8_t *at;	/* the rest of its last block */
+	size_t left;
+	uint64_t batch; /* that flat results are of; 0: they are of entries */
+	BfBuffer *entries;
+	uint64_t input_epoch;
+	uint64_t epoch;
+};
+
+/* ---- characters ---- */
+
+static inline bool
+is_continuation(uint8_t byte)
+{
+	return (byte & 0xc0) == 0x80;
+}
+
+static inline uint32_t
+characters_in_word(const uint8_t *p)
+{
+	uint64_t w = bf_load64le(p);
+
+	return 8 - (uint32_t) (((w & ~(w << 1) & HIGH_BITS) >> 7) * EACH_BYTE >> 56);
+}
+
+static inline int64_t
+count_characters(const uint8_t *p, uint32_t len, bool single)
+{
+	int64_t n = 0;
+	uint32_t i = 0;
+
+	if (single)
+		return len;
+	for (; i + 8 <= len; i += 8)
+		n += characters_in_word(p + i);
+	for (; i < len; i++)
+		n += !is_continuation(p[i]);
+	return n;
+}
+
+/* The bytes of the first n characters, or of all if there are fewer. */
+static uint32_t
+bytes_of_first(BfView text, int64_t n, bool single)
+{
+	uint32_t i = 0;
+
+	if (n <= 0 || n >= text.len || single)
+		return n <= 0 ? 0 : n >= text.len ? text.len : (uint32_t) n;
+	for (; n >= 8 && i + 8 <= text.len; i += 8)
+		n -= characters_in_word(text.ptr + i);
+	for (; i < text.len && (is_continuation(text.ptr[i]) || n-- > 0);)
+		i++;
+	return i;
+}
+
+static uint32_t
+bytes_of_last(BfView text, int64_t n, bool single)
+{
+	uint32_t i = text.len;
+
+	while (n > 0 && i > 0)
+	{
+		i--;
+		n -= single || !is_continuation(text.ptr[i]);
+	}
+	return text.len - i;
+}
+
+static inline BfView
+head(BfView text, uint32_t n)
+{
+	BF_ASSERT(n <= text.len);
+	return (BfView){text.ptr, n};
+}
+
+static inline BfView
+behind(BfView text, uint32_t n)
+{
+	BF_ASSERT(n <= text.len);
+	return n == 0 ? text : (BfView){text.ptr + n, text.len - n};
+}
+
+/* -1: nowhere. */
+static inline int64_t
+find(BfView text, BfView part)
+{
+	const uint8_t *at;
+
+	BF_ASSERT(part.len > 0);
+	if (part.len > text.len)
+		return -1;
+	if (part.len > 1)
+		return bf_kernels()->find(text.ptr, text.len, part);
+	at = memchr(text.ptr, *part.ptr, text.len);
+	return at == NULL ? -1 : at - text.ptr;
+}
+
+/* ---- parts of a text ---- */
+
+static BfView
+substring(BfView text, int64_t start, int64_t end, bool single)
+{
+	text = behind(text, bytes_of_first(text, start - 1, single));
+	return head(text, bytes_of_first(text, end - (start > 1 ? start : 1), single));
+}
+
+static BfView
+split_part(BfView text, BfView separator, int64_t field)
+{
+	int64_t at;
+
+	if (separator.len == 0)
+		return field == 1 || field == -1 ? text : head(text, 0);
+	if (field < 0)
+	{
+		field += 2;
+		for (BfView rest = text; (at = find(rest, separator)) >= 0; field++)
+			rest = behind(rest, (uint32_t) at + separator.len);
+	}
+	for (; (at = find(text, separator)) >= 0 && field > 1; field--)
+		text = behind(text, (uint32_t) at + separator.len);
+	return field != 1 ? head(text, 0) : at < 0 ? text : head(text, (uint32_t) at);
+}
+
+static BfView
+trim(BfView text, BfView set, bool left)
+{
+	while (text.len > 0 && set.len > 0 &&
+		   memchr(set.ptr, text.ptr[left ? 0 : text.len - 1], set.len) != NULL)
+		text = left ? behind(text, 1) : head(text, text.len - 1);
+	return text;
+}
+
+static inline uint32_t
+next_character(BfView text, uint32_t i)
+{
+	do
+		i++;
+	while (i < text.len && is_continuation(text.ptr[i]));
+	return i;
+}
+
+/* After a mismatch only the last wildcard takes one more character: earlier ones gain nothing. */
+static bool
+match(BfView text, BfView pattern)
+{
+	uint32_t t = 0, p = 0, again_t = 0, again_p = 0;
+
+	while (t < text.len)
+		if (p < pattern.len && pattern.ptr[p] == 0)
+		{
+			again_p = ++p;
+			again_t = t;
+			if (p == pattern.len)
+				return true;
+		}
+		else if (p < pattern.len && pattern.ptr[p] == BF_TEXT_ANY_CHARACTER)
+		{
+			t = next_character(text, t);
+			p++;
+		}
+		else if (p < pattern.len && pattern.ptr[p] == text.ptr[t])
+		{
+			t++;
+			p++;
+		}
+		else if (again_p == 0)
+			return false;
+		else
+		{
+			t = again_t = next_character(text, again_t);
+			p = again_p;
+		}
+	while (p < pattern.len && pattern.ptr[p] == 0)
+		p++;
+	return p == pattern.len;
+}
+
+/* ---- new texts ---- */
+
+/* Room for a result of at most n bytes at t->at. */
+static inline BfStatus
+reserve(BfiTexts *t, size_t n, BfError *err)
+{
+	size_t block;
+
+	if (BF_LIKELY(n <= t->left && t->at != NULL))
+		return BF_OK;
+	if (bf_arena_used(t->arena) + n > RESULT_BYTES_MAX)
+		BF_FAIL(err, BF_ERR_VALUE, "results are too large to be kept");
+	block = n + BLOCK_BYTES_MIN + bf_arena_used(t->arena);
+	BF_NEW_RAW(t->arena, t->at, block, err);
+	t->left = block;
+	return BF_OK;
+}
+
+/* The result ends there. */
+static inline BfView
+finish(BfiTexts *t, uint8_t *end)
+{
+	BfView result = {t->at, (uint32_t) (end - t->at)};
+
+	BF_ASSERT(result.len <= t->left);
+	t->at = end;
+	t->left -= result.len;
+	return result;
+}
+
+static inline uint8_t *
+put(uint8_t *to, BfView bytes)
+{
+	if (bytes.len > 0)
+		memcpy(to, bytes.ptr, bytes.len);
+	return to + bytes.len;
+}
+
+/* Flips the case of the 26 letters from `first` on. False: the text is not ASCII. */
+static inline bool
+flip_ascii(BfView text, uint8_t first, uint8_t *to)
+{
+	typedef int8_t Bytes16 __attribute__((vector_size(16)));
+	Bytes16 seen = {0};
+	uint64_t words[2] = {0};
+
+	for (uint32_t i = 0; text.len >= 16 && i < text.len; i += 16)
+	{
+		uint32_t at = i + 16 <= text.len ? i : text.len - 16;
+		Bytes16 b;
+
+		memcpy(&b, text.ptr + at, sizeof b);
+		seen |= b;
+		b ^= (b >= (int8_t) first) & (b <= (int8_t) (first + 25)) & 0x20;
+		memcpy(to + at, &b, sizeof b);
+	}
+	memcpy(words, &seen, sizeof words);
+	for (uint32_t i = 0; text.len < 16 && i < text.len; i++)
+	{
+		words[0] |= text.ptr[i];
+		to[i] = (uint8_t) (text.ptr[i] ^ ((uint8_t) (text.ptr[i] - first) < 26) << 5);
+	}
+	return ((words[0] | words[1]) & HIGH_BITS) == 0;
+}
+
+static BfStatus
+map_characters(BfiTexts *t, BfView text, const uint8_t *table, BfView *out, BfError *err)
+{
+	uint8_t *to;
+
+	BF_TRY(reserve(t, (size_t) text.len * (BF_CASE_ENTRY_BYTES - 1), err));
+	to = t->at;
+	for (uint32_t i = 0, end; i < text.len; i = end)
+	{
+		uint32_t code = text.ptr[i];
+		const uint8_t *entry = NULL;
+
+		end = next_character(text, i);
+		code &= end - i == 1 ? 0x7fU : 0x7fU >> (end - i);
+		for (uint32_t k = i + 1; k < end; k++)
+			code = code << 6 | (text.ptr[k] & 0x3fU);
+		if (code < BF_CASE_CODE_END && table[1 + code / 256] != 0)
+			entry = table + BF_CASE_HEAD_BYTES +
+					((size_t) (table[1 + code / 256] - 1) * 256 + code % 256) * BF_CASE_ENTRY_BYTES;
+		if (entry == NULL || *entry == 0)
+			for (; i < end; i++)
+				*to++ = text.ptr[i];
+		else if (*entry == BF_CASE_UNKNOWN)
+			BF_FAIL(err, BF_ERR_VALUE, "the case of a letter depends on its neighbours");
+		else
+		{
+			memcpy(to, entry + 1, BF_CASE_ENTRY_BYTES - 1);
+			to += *entry;
+		}
+	}
+	*out = finish(t, to);
+	return BF_OK;
+}
+
+static inline BfStatus
+change_case(BfiTexts *t, BfView text, BfView table, BfView *out, BfError *err)
+{
+	BF_ASSERT(table.len >= BF_CASE_HEAD_BYTES);
+	BF_TRY(reserve(t, text.len, err));
+	if (*table.ptr == 0 || !flip_ascii(text, *table.ptr == BF_CASE_ASCII_LOWER ? 'A' : 'a', t->at))
+		return map_characters(t, text, table.ptr, out, err);
+	*out = finish(t, t->at + text.len);
+	return BF_OK;
+}
+
+static BfStatus
+replace(BfiTexts *t, BfView text, BfView from, BfView by, BfView *out, BfError *err)
+{
+	size_t bytes = text.len;
+	int64_t at;
+	uint8_t *to;
+
+	*out = text;
+	if (from.len == 0 || find(text, from) < 0)
+		return BF_OK;
+	for (BfView rest = text; by.len > from.len && (at = find(rest, from)) >= 0; bytes += by.len)
+		rest = behind(rest, (uint32_t) at + from.len);
+	BF_TRY(reserve(t, bytes, err));
+	for (to = t->at; (at = find(text, from)) >= 0; text = behind(text, (uint32_t) at + from.len))
+		to = put(put(to, head(text, (uint32_t) at)), by);
+	*out = finish(t, put(to, text));
+	return BF_OK;
+}
+
+/* ---- one value ---- */
+
+static inline BfStatus
+compute_number(const BfExpr *e, const BfCell *args, int64_t *out, BfError *err)
+{
+	BfView text = args[0].v.view;
+	int64_t at;
+
+	switch (e->low)
+	{
+		case BF_TEXT_LENGTH: *out = count_characters(text.ptr, text.len, e->single); break;
+		case BF_TEXT_POSITION:
+			at = args[1].v.view.len == 0 ? 0 : find(text, args[1].v.view);
+			*out = at < 0 ? 0 : 1 + count_characters(text.ptr, (uint32_t) at, e->single);
+			break;
+		default:
+			BF_ASSERT(e->low == BF_TEXT_MATCH && !e->single);
+			if ((uint64_t) text.len * args[1].v.view.len > MATCH_STEPS_MAX)
+				BF_FAIL(err, BF_ERR_VALUE, "a text is too long for its pattern");
+			*out = match(text, args[1].v.view);
+	}
+	return BF_OK;
+}
+
+static inline BfStatus
+compute_bytes(const BfExpr *e, BfiTexts *t, const BfCell *args, BfView *out, BfError *err)
+{
+	BfView text = args[0].v.view;
+	int64_t n = args[1].v.i;
+
+	switch (e->low)
+	{
+		case BF_TEXT_SUBSTRING:
+			if (e->n_args == 3 && args[2].v.i < 0)
+				break;
+			*out = substring(text, n, e->n_args == 3 ? n + args[2].v.i : INT64_MAX, e->single);
+			return BF_OK;
+		case BF_TEXT_LEFT:
+			*out = head(text, n >= 0 ? bytes_of_first(text, n, e->single)
+									 : text.len - bytes_of_last(text, -n, e->single));
+			return BF_OK;
+		case BF_TEXT_RIGHT:
+			if (n == INT32_MIN) /* the server's negation overflows */
+				break;
+			*out = behind(text, n >= 0 ? text.len - bytes_of_last(text, n, e->single)
+									   : bytes_of_first(text, -n, e->single));
+			return BF_OK;
+		case BF_TEXT_SPLIT_PART:
+			if (args[2].v.i == 0)
+				break;
+			*out = split_part(text, args[1].v.view, args[2].v.i);
+			return BF_OK;
+		case BF_TEXT_TRIM_LEFT:
+		case BF_TEXT_TRIM_RIGHT:
+			*out = trim(text, args[1].v.view, e->low == BF_TEXT_TRIM_LEFT);
+			return BF_OK;
+		case BF_TEXT_CASE: return change_case(t, text, args[1].v.view, out, err);
+		case BF_TEXT_CONCAT:
+			BF_TRY(reserve(t, (size_t) text.len + args[1].v.view.len, err));
+			*out = finish(t, put(put(t->at, text), args[1].v.view));
+			return BF_OK;
+		default: return replace(t, text, args[1].v.view, args[2].v.view, out, err);
+	}
+	BF_FAIL(err, BF_ERR_VALUE, "an argument is out of range");
+}
+
+/* Into element i of INTs or views. */
+static inline BfStatus
+compute_one(const BfExpr *e, BfiTexts *t, const BfCell *args, void *values, int64_t i, BfError *err)
+{
+	if (args[0].v.view.len > 1024)
+		BF_TRY(bf_check_cancel(bf_arena_host(t->arena), err));
+	return e->kind == BF_LANE_INT ? compute_number(e, args, (int64_t *) values + i, err)
+								  : compute_bytes(e, t, args, (BfView *) values + i, err);
+}
+
+/* ---- lanes ---- */
+
+static size_t
+value_size(const BfExpr *e)
+{
+	return e->kind == BF_LANE_INT ? sizeof(int64_t) : sizeof(BfView);
+}
+
+static void
+start_over(BfiTexts *t, uint64_t batch)
+{
+	bf_arena_reset(t->arena);
+	t->at = NULL;
+	t->left = 0;
+	t->entries->len = 0;
+	t->batch = batch;
+	t->epoch++;
+}
+
+static BfStatus
+compute_entries(BfiNode *node, const BfLane *x, BfCell *cells, int32_t n, BfError *err)
+{
+	BfiTexts *t = node->texts;
+	size_t size = value_size(&node->expr);
+	int32_t done;
+
+	if (t->batch != 0 || t->input_epoch != x->epoch)
+		start_over(t, 0);
+	t->input_epoch = x->epoch;
+	done = (int32_t) (t->entries->len / size);
+	if (done < x->n_entries)
+		BF_TRY(bf_buffer_reserve(t->entries, (size_t) (x->n_entries - done) * size, err));
+	for (; done < x->n_entries; done++, t->entries->len += size)
+	{
+		if (done % BF_BATCH_ROWS == 0)
+			BF_TRY(bf_check_cancel(bf_arena_host(t->arena), err));
+		cells[0].v.view = x->data.views[done];
+		BF_TRY(compute_one(&node->expr, t, cells, t->entries->data, done, err));
+	}
+	if (node->expr.kind == BF_LANE_INT)
+	{
+		bf_kernels()->gather64(t->entries->data, x->codes, n, node->room.data);
+		return BF_OK;
+	}
+	node->lane.data.raw = t->entries->data;
+	node->lane.codes = x->codes;
+	node->lane.n_entries = done;
+	node->lane.epoch = t->epoch;
+	return BF_OK;
+}
+
+/* Results of the same batch stay, since other lanes may point to them. */
+static BfStatus
+compute_rows(BfiNode *node, const BfiTextCall *call, BfCell *cells, BfError *err)
+{
+	const BfExpr *e = &node->expr;
+
+	if (node->texts->batch != call->batch)
+		start_over(node->texts, call->batch);
+	memset(node->room.data, 0, (size_t) call->n * value_size(e));
+	for (int32_t w = 0; w < bf_lane_words(call->n); w++)
+		for (uint64_t left = node->rows[w] & bf_lane_valid(&node->lane, w); left != 0; left &= left - 1)
+		{
+			int32_t row = w * 64 + __builtin_ctzll(left);
+
+			cells[0].v.view = bf_lane_view(call->args[0], row);
+			for (int32_t i = 1; !call->constants && i < e->n_args; i++)
+				cells[i] = bf_lane_cell(call->args[i], row);
+			BF_TRY(compute_one(e, node->texts, cells, node->room.data, row, err));
+		}
+	return BF_OK;
+}
+
+BfStatus
+bfi_compute_text(BfArena *a, BfiNode *node, const BfiTextCall *call, BfError *err)
+{
+	const BfLane *x = call->args[0];
+	BfCell cells[ARGS_MAX] = {{0}};
+	bool by_entries = call->constants && x->codes != NULL && x->n_entries > 0;
+
+	BF_ASSERT(node->expr.n_args <= ARGS_MAX && x->kind == BF_LANE_BYTES);
+	if (node->texts == NULL)
+	{
+		BfiTexts *t;
+
+		BF_NEW(a, t, 1, err);
+		BF_TRY(bf_arena_child(a, "results of text functions", SIZE_MAX, &t->arena, err));
+		BF_TRY(bf_buffer_new(a, SIZE_MAX, &t->entries, err));
+		node->texts = t;
+	}
+	memset(node->room.valid, 0xff, sizeof node->room.valid);
+	for (int32_t i = 0; i < node->expr.n_args; i++)
+	{
+		for (int32_t w = 0; call->args[i]->valid != NULL && w < bf_lane_words(call->n); w++)
+			node->room.valid[w] &= call->args[i]->valid[w];
+		node->lane.valid = call->args[i]->valid != NULL ? node->room.valid : node->lane.valid;
+		if (i > 0 && call->constants)
+			cells[i] = bf_lane_cell(call->args[i], 0);
+	}
+	BF_TRY(by_entries ? compute_entries(node, x, cells, call->n, err)
+					  : compute_rows(node, call, cells, err));
+	if (node->expr.kind == BF_LANE_INT)
+		bf_kernels()->bounds(node->room.data, call->n, &node->lane.low, &node->lane.high);
+	return BF_OK;
+}

@@ -1,0 +1,222 @@
+/*
+ * pg/compute/texts.c: built-in functions and patterns of texts as operations; see internal.h.
+ */
+#include "pg/compute/internal.h"
+
+#include "catalog/pg_type.h"
+#include "common/string.h"
+#include "mb/pg_wchar.h"
+#include "utils/fmgroids.h"
+#include "utils/formatting.h"
+#include "utils/lsyscache.h"
+
+#include "exec/compute/text.h"
+
+/* Those whose arguments are passed as they are. */
+static const struct
+{
+	Oid funcid;
+	BfTextFunction function;
+	bool searches; /* so its collation matters */
+} plain_functions[] = {
+	{F_LENGTH_TEXT, BF_TEXT_LENGTH},
+	{F_CHAR_LENGTH_TEXT, BF_TEXT_LENGTH},
+	{F_CHARACTER_LENGTH_TEXT, BF_TEXT_LENGTH},
+	{F_STRPOS, BF_TEXT_POSITION, true},
+	{F_POSITION_TEXT_TEXT, BF_TEXT_POSITION, true},
+	{F_SUBSTR_TEXT_INT4, BF_TEXT_SUBSTRING},
+	{F_SUBSTR_TEXT_INT4_INT4, BF_TEXT_SUBSTRING},
+	{F_SUBSTRING_TEXT_INT4, BF_TEXT_SUBSTRING},
+	{F_SUBSTRING_TEXT_INT4_INT4, BF_TEXT_SUBSTRING},
+	{F_LEFT, BF_TEXT_LEFT},
+	{F_RIGHT, BF_TEXT_RIGHT},
+	{F_SPLIT_PART, BF_TEXT_SPLIT_PART, true},
+	{F_TEXTCAT, BF_TEXT_CONCAT},
+	{F_REPLACE, BF_TEXT_REPLACE, true},
+};
+
+static bool
+is_deterministic(Oid collation)
+{
+	return OidIsValid(collation) && get_collation_isdeterministic(collation);
+}
+
+static int32
+emit_bytes(BifangCompiler *c, BfView bytes)
+{
+	return bifang_emit(c, (BfExpr){BF_OP_CONST, BF_LANE_BYTES, .value.v.view = bytes});
+}
+
+static BfExpr
+operation(BfTextFunction f, int32 n_args)
+{
+	return (BfExpr){BF_OP_TEXT, f <= BF_TEXT_MATCH ? BF_LANE_INT : BF_LANE_BYTES, n_args, .low = f,
+					.single = GetDatabaseEncoding() != PG_UTF8};
+}
+
+static int32
+emit_with_bytes(BifangCompiler *c, BfTextFunction f, int32 text, BfView bytes)
+{
+	BfExpr e = operation(f, 2);
+
+	e.args[0] = text;
+	e.args[1] = emit_bytes(c, bytes);
+	return bifang_emit(c, e);
+}
+
+static int32
+argument(BifangCompiler *c, List *args, int i)
+{
+	return bifang_compile(c, list_nth(args, i)).expr;
+}
+
+/* NULL: it is no constant, or NULL. */
+static const char *
+constant_text(BifangCompiler *c, List *args, int i)
+{
+	int32 expr = argument(c, args, i);
+	const BfExpr *e = expr == BF_EXPR_NONE ? NULL : bf_program_expr(c->program, expr);
+
+	if (e == NULL || e->op != BF_OP_CONST || e->value.is_null)
+		return NULL;
+	return pnstrdup((const char *) e->value.v.view.ptr, e->value.v.view.len);
+}
+
+static BfView
+view_of(const char *text)
+{
+	return (BfView){(const uint8 *) text, (uint32) strlen(text)};
+}
+
+static int32
+change_case(BifangCompiler *c, int32 text, Oid collation, bool upper)
+{
+	BfView table;
+
+	if (text == BF_EXPR_NONE || !bifang_case_table(collation, upper, c->node != NULL, &table))
+		return BF_EXPR_NONE;
+	return emit_with_bytes(c, BF_TEXT_CASE, text, table);
+}
+
+static int32
+trim(BifangCompiler *c, List *args, bool left, bool right)
+{
+	const char *set = list_length(args) == 1 ? " " : constant_text(c, args, 1);
+	int32 text = set != NULL && pg_is_ascii(set) ? argument(c, args, 0) : BF_EXPR_NONE;
+
+	if (left && text != BF_EXPR_NONE)
+		text = emit_with_bytes(c, BF_TEXT_TRIM_LEFT, text, view_of(set));
+	if (right && text != BF_EXPR_NONE)
+		text = emit_with_bytes(c, BF_TEXT_TRIM_RIGHT, text, view_of(set));
+	return text;
+}
+
+/* ---- patterns ---- */
+
+static int32
+emit_like(BifangCompiler *c, int32 text, BfView pattern)
+{
+	return bifang_emit(c, (BfExpr){BF_OP_LIKE, BF_LANE_TRUTH, 1, {text}, .value.v.view = pattern});
+}
+
+/* With `_`, the texts are first searched as if it were `%`, which is faster and leaves few. */
+static int32
+like(BifangCompiler *c, int32 text, const char *pattern)
+{
+	uint8 *loose = palloc(strlen(pattern) + 1);
+	uint8 *exact = palloc(strlen(pattern) + 1);
+	bool has_underscore = false;
+	uint32 n = 0;
+	int32 truth;
+
+	for (const char *p = pattern; *p != '\0'; p++, n++)
+	{
+		char byte = *p;
+
+		if (byte == '\\' && *++p == '\0')
+			return BF_EXPR_NONE;
+		has_underscore |= byte == '_';
+		loose[n] = byte == '%' || byte == '_' ? 0 : (uint8) *p;
+		exact[n] = byte == '_' ? BF_TEXT_ANY_CHARACTER : loose[n];
+	}
+	if (has_underscore && GetDatabaseEncoding() != PG_UTF8)
+		return BF_EXPR_NONE;
+	truth = emit_like(c, text, (BfView){loose, n});
+	if (!has_underscore)
+		return truth;
+	return bifang_emit_relation(c, BF_OP_AND, truth,
+		bifang_emit_relation(c, BF_OP_LESS, bifang_emit_int(c, 0),
+							 emit_with_bytes(c, BF_TEXT_MATCH, text, (BfView){exact, n})));
+}
+
+/* In UTF-8, the server's ILIKE is LIKE between the lower cases of both sides. */
+static BifangTerm
+pattern_test(BifangCompiler *c, Oid funcid, List *args, Oid collation)
+{
+	const char *pattern = is_deterministic(collation) ? constant_text(c, args, 1) : NULL;
+	int32 text = pattern != NULL ? argument(c, args, 0) : BF_EXPR_NONE;
+	int32 truth;
+
+	if (funcid == F_TEXTICLIKE || funcid == F_TEXTICNLIKE)
+	{
+		text = change_case(c, text, collation, false);
+		pattern = text == BF_EXPR_NONE ? NULL : str_tolower(pattern, strlen(pattern), collation);
+	}
+	if (text == BF_EXPR_NONE)
+		return BIFANG_NO_TERM;
+	/* The zero byte that ends a prefix is the wildcard. */
+	truth = funcid == F_STARTS_WITH
+				? emit_like(c, text, (BfView){(const uint8 *) pattern, (uint32) strlen(pattern) + 1})
+				: like(c, text, pattern);
+	if (funcid == F_TEXTNLIKE || funcid == F_TEXTICNLIKE)
+		truth = bifang_emit_test(c, BF_OP_NOT, truth);
+	return bifang_term_of_truth(c, truth);
+}
+
+/* ---- functions ---- */
+
+static BifangTerm
+plain_function(BifangCompiler *c, Oid funcid, List *args, Oid collation)
+{
+	for (size_t i = 0; i < lengthof(plain_functions); i++)
+	{
+		BfExpr e = operation(plain_functions[i].function, list_length(args));
+
+		if (plain_functions[i].funcid != funcid || (plain_functions[i].searches && !is_deterministic(collation)))
+			continue;
+		for (int32 k = 0; k < e.n_args; k++)
+			e.args[k] = argument(c, args, k);
+		return (BifangTerm){bifang_emit(c, e), bifang_form(e.kind == BF_LANE_INT ? INT4OID : TEXTOID, -1)};
+	}
+	return BIFANG_NO_TERM;
+}
+
+BifangTerm
+bifang_term_text_function(BifangCompiler *c, Oid funcid, List *args, Oid collation)
+{
+	int32 text;
+
+	/* In other encodings, a character can be a part of others. */
+	if (GetDatabaseEncoding() != PG_UTF8 && pg_database_encoding_max_length() > 1)
+		return BIFANG_NO_TERM;
+	switch (funcid)
+	{
+		case F_TEXTLIKE:
+		case F_TEXTNLIKE:
+		case F_TEXTICLIKE:
+		case F_TEXTICNLIKE:
+		case F_STARTS_WITH: return pattern_test(c, funcid, args, collation);
+		case F_LOWER_TEXT:
+		case F_UPPER_TEXT:
+			text = change_case(c, argument(c, args, 0), collation, funcid == F_UPPER_TEXT);
+			break;
+		case F_BTRIM_TEXT:
+		case F_BTRIM_TEXT_TEXT: text = trim(c, args, true, true); break;
+		case F_LTRIM_TEXT:
+		case F_LTRIM_TEXT_TEXT: text = trim(c, args, true, false); break;
+		case F_RTRIM_TEXT:
+		case F_RTRIM_TEXT_TEXT: text = trim(c, args, false, true); break;
+		default: return plain_function(c, funcid, args, collation);
+	}
+	return (BifangTerm){text, bifang_form(TEXTOID, -1)};
+}
