@@ -132,7 +132,7 @@ bf_scan_add_ledger(BfScanList *l, const BfScanLedger *ledger, const BfRangeSet *
 /* Files without metadata, a unit each. `row_groups`: they can be cut by row groups. */
 extern BfStatus bf_scan_plan_files(BfScanList *l, const BfScanPins *pins, bool row_groups,
 								   BfError *err) BF_MUST_CHECK;
-/* Partitions of a log in Kafka's columns (exec/read/kafka_columns.h). */
+/* Partitions of a log in Kafka's columns (exec/read/broker/kafka_columns.h). */
 extern BfStatus
 bf_scan_plan_partitions(BfScanList *l, const BfScanPins *pins, BfError *err) BF_MUST_CHECK;
 /* Of a unit of bf_scan_plan_partitions. */

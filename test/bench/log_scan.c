@@ -21,7 +21,7 @@
 #include <stdlib.h>
 #include <time.h>
 
-#include "exec/read/kafka_reader.h"
+#include "exec/read/broker/kafka_reader.h"
 #include "log/ledger/writer.h"
 #include "unit/lib/host_posix.h"
 

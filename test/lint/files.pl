@@ -15,7 +15,7 @@ my @local = (
 	qw(store/local/ store/test/ io/source.), # the way to the host
 	qw(pg/server/host_ pg/server/file_mode.c pg/server/remove.c), # the host
 	qw(log/kafka/ log/ledger/ exec/read/ledger_schema.c pg/write/log_cache.c pg/gc/guests.c), # live ledgers
-	qw(log/rocketmq/ log/pulsar/entry_log.c exec/read/kafka_start.c pg/scan/source/kafka_dir/ pg/scan/source/rocketmq/), # brokers
+	qw(log/rocketmq/ log/pulsar/entry_log.c exec/read/broker/kafka_start.c pg/scan/source/kafka_dir/ pg/scan/source/rocketmq/), # brokers
 	qw(exec/value/zone.c pg/scan/source/values.c pg/storage/cache_file.c), # time zones, schemas and the cache
 	qw(pg/server/net.c pg/server/threads.c)); # certificates and the like
 

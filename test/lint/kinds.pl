@@ -9,7 +9,7 @@ use lib $FindBin::Bin;
 use Source;
 chdir "$FindBin::Bin/../.." or die;
 
-except('src/pg/catalog/option_list.h: "iceberg" is the word of a format', # the default of option format
+except('src/pg/catalog/option/option_list.h: "iceberg" is the word of a format', # the default of option format
 	'src/pg/inspect/show_table.c: "parquet" is the word of a format', # a format of files, not of tables
 	map({ "src/pg/$_: \"offload\" is the word of a format" } qw(maintain/offload.c server/progress.c server/remove.h worker/run.c)), # a job, and its directory
 	'src/pg/server/settings.c: a kind of tables is told by comparing "off"', # of a setting
@@ -67,7 +67,7 @@ for my $file (files(qr/\.[ch]$/, 'src'))
 		my ($call, $line) = ($&, line_of($text, $-[0]));
 		complain($file, $line, "a kind of tables is told by comparing \"$_\"") for grep { means_a_kind($_) } $call =~ /"([^"]*)"/g;
 		complain($file, $line, 'the word of a format is compared')
-			if $call =~ /\bformats?(?:->|\.)(?:name|is)\b/ && $file ne 'src/pg/catalog/formats.c';
+			if $call =~ /\bformats?(?:->|\.)(?:name|is)\b/ && $file ne 'src/pg/catalog/option/formats.c';
 	}
 	complain($file, line_of($text, $-[0]), 'the word of a format is compared')
 		while $text =~ /\bformat(?:->|\.)(?:name|is)\s*(?:\[|[!=]=(?!\s*NULL\b))|[=(!&|]\s*\*\s*[\w.>-]*\bformat(?:->|\.)name\b/g;

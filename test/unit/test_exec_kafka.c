@@ -4,8 +4,8 @@
 #include <jansson.h>
 #include <stdlib.h>
 
-#include "exec/read/kafka_dir.h"
-#include "exec/read/kafka_reader.h"
+#include "exec/read/broker/kafka_dir.h"
+#include "exec/read/broker/kafka_reader.h"
 #include "log/ledger/writer.h"
 #include "unit/lib/md5.h"
 

@@ -4,7 +4,7 @@
 #include <fcntl.h>
 #include <unistd.h>
 
-#include "exec/read/kafka_reader.h"
+#include "exec/read/broker/kafka_reader.h"
 
 #define FIRST "00000000000000000000.log"
 

@@ -3,7 +3,7 @@
  */
 #include "pg/catalog/catalog.h"
 
-#include "pg/catalog/remote.h"
+#include "pg/catalog/remote/remote.h"
 #include "pg/catalog/walls.h"
 
 bool

@@ -21,7 +21,7 @@
 #include "utils/snapshot.h"
 
 #include "iceberg/table/table.h"
-#include "pg/catalog/options.h"
+#include "pg/catalog/option/options.h"
 
 typedef struct BifangFeedMark
 {

@@ -12,7 +12,7 @@
 
 #include "iceberg/table/history.h"
 #include "pg/catalog/changes.h"
-#include "pg/catalog/ledgers.h"
+#include "pg/catalog/log/ledgers.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/settings.h"

@@ -17,7 +17,7 @@
 #include "nodes/execnodes.h"
 
 #include "log/rangeset.h"
-#include "pg/catalog/options.h"
+#include "pg/catalog/option/options.h"
 
 #define BIFANG_SHOW_COLUMNS_MAX 16
 

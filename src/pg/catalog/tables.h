@@ -13,7 +13,7 @@
 
 #include "utils/snapshot.h"
 
-#include "pg/catalog/options.h"
+#include "pg/catalog/option/options.h"
 
 typedef struct BifangLakeTable
 {

@@ -14,7 +14,7 @@
 #include "utils/snapmgr.h"
 #include "utils/syscache.h"
 
-#include "pg/catalog/ledgers.h"
+#include "pg/catalog/log/ledgers.h"
 #include "pg/catalog/rows.h"
 #include "pg/catalog/tables.h"
 

@@ -24,7 +24,7 @@
 
 #include "postgres.h"
 
-#include "pg/catalog/options.h"
+#include "pg/catalog/option/options.h"
 
 typedef enum BifangStanding
 {

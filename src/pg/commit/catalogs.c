@@ -7,7 +7,7 @@
 
 #include "io/source.h"
 #include "pg/catalog/cache.h"
-#include "pg/catalog/remote.h"
+#include "pg/catalog/remote/remote.h"
 #include "pg/catalog/store/access.h"
 #include "pg/commit/intents.h"
 #include "pg/write/witness.h"

@@ -6,7 +6,7 @@
 
 #include "postgres.h"
 
-#include "pg/catalog/options.h"
+#include "pg/catalog/option/options.h"
 #include "store/store.h"
 
 /* A BifangStoreVended (pg/catalog/store/access.h). The store lives as long as the backend. */

@@ -1,6 +1,6 @@
 /*
  * pg/commit/sql.c: the row of SQL catalogs in other databases, as Spark's JdbcCatalog and
- * PyIceberg's SqlCatalog keep them (pg/catalog/remote.h).
+ * PyIceberg's SqlCatalog keep them (pg/catalog/remote/remote.h).
  *
  * Each change is one statement that commits by itself. The connection may send it twice, so a
  * statement that changes no row can have lost to itself. Like any conflict, that is resolved by the
@@ -8,8 +8,8 @@
  */
 #include "pg/commit/catalogs.h"
 
-#include "pg/catalog/remote.h"
-#include "pg/catalog/remote_connection.h"
+#include "pg/catalog/remote/remote.h"
+#include "pg/catalog/remote/remote_connection.h"
 #include "pg/server/encoding.h"
 #include "pg/server/host.h"
 

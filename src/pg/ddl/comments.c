@@ -21,10 +21,10 @@
 #include "utils/rel.h"
 #include "utils/snapmgr.h"
 
-#include "pg/catalog/options.h"
+#include "pg/catalog/option/options.h"
 #include "pg/catalog/point.h"
 #include "pg/catalog/store/access.h"
-#include "pg/ddl/alter.h"
+#include "pg/ddl/columns/alter.h"
 #include "pg/ddl/bind.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"

@@ -23,8 +23,8 @@
 #include "utils/lsyscache.h"
 #include "utils/memutils.h"
 
-#include "pg/ddl/alter.h"
-#include "pg/ddl/constraints.h"
+#include "pg/ddl/columns/alter.h"
+#include "pg/ddl/columns/constraints.h"
 #include "pg/ddl/drop.h"
 #include "pg/ddl/names.h"
 #include "pg/ddl/rename.h"

@@ -6,7 +6,7 @@
 
 #include "postgres.h"
 
-#include "pg/catalog/options.h"
+#include "pg/catalog/option/options.h"
 
 /* Gives a new foreign table that has neither columns nor a parent the columns that IMPORT FOREIGN
  * SCHEMA would declare. If its source cannot be read, it stays without columns, with a WARNING. */

@@ -6,7 +6,7 @@
 #include "foreign/foreign.h"
 #include "utils/lsyscache.h"
 
-#include "pg/catalog/option_table.h"
+#include "pg/catalog/option/option_table.h"
 #include "pg/catalog/walls.h"
 #include "pg/ddl/names.h"
 #include "pg/ddl/servers.h"

@@ -9,7 +9,7 @@
 #include "utils/snapmgr.h"
 
 #include "pg/catalog/catalog.h"
-#include "pg/catalog/option_table.h"
+#include "pg/catalog/option/option_table.h"
 #include "pg/catalog/walls.h"
 #include "pg/server/attempt.h"
 

@@ -18,7 +18,7 @@
 
 #include "pg/catalog/cache.h"
 #include "pg/catalog/dropped.h"
-#include "pg/catalog/option_table.h"
+#include "pg/catalog/option/option_table.h"
 #include "pg/catalog/rows.h"
 #include "pg/catalog/store/access.h"
 #include "pg/catalog/walls.h"

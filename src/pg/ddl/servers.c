@@ -30,8 +30,8 @@
 #include "pg/catalog/identity.h"
 #include "pg/catalog/rows.h"
 #include "pg/catalog/walls.h"
-#include "pg/ddl/alter.h"
-#include "pg/ddl/alter_branch.h"
+#include "pg/ddl/columns/alter.h"
+#include "pg/ddl/columns/alter_branch.h"
 #include "pg/ddl/share_files.h"
 
 PG_FUNCTION_INFO_V1(bifang_share_catalog);

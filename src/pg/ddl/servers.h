@@ -6,7 +6,7 @@
 
 #include "postgres.h"
 
-#include "pg/catalog/options.h"
+#include "pg/catalog/option/options.h"
 
 /* Raises 42501 unless the current user has USAGE on it. */
 extern void bifang_check_server_usage(Oid serverid);

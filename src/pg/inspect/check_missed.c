@@ -13,7 +13,7 @@
 #include "iceberg/table/boundary.h"
 #include "iceberg/table/history.h"
 #include "pg/catalog/store/access.h"
-#include "pg/catalog/tail.h"
+#include "pg/catalog/log/tail.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 

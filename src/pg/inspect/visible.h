@@ -12,7 +12,7 @@
 
 #include "nodes/pg_list.h"
 
-#include "pg/catalog/options.h"
+#include "pg/catalog/option/options.h"
 #include "vec/type.h"
 
 /* The path for a member of pg_read_server_files, as in the view bifang.tables. Other roles get the

@@ -23,8 +23,8 @@
 #include "utils/timestamp.h"
 
 #include "pg/catalog/cache.h"
-#include "pg/catalog/ledgers.h"
-#include "pg/catalog/tail.h"
+#include "pg/catalog/log/ledgers.h"
+#include "pg/catalog/log/tail.h"
 #include "pg/maintain/optimize/inputs.h"
 #include "pg/maintain/release.h"
 #include "pg/maintain/times.h"

@@ -10,7 +10,7 @@
 #include "postgres.h"
 
 #include "base/status.h"
-#include "pg/catalog/ledgers.h"
+#include "pg/catalog/log/ledgers.h"
 
 /* Does the error say that of the ledger's own bytes? */
 extern bool bifang_ledger_is_damaged(const BifangLedger *l, const BfError *err);

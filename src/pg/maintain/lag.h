@@ -6,7 +6,7 @@
 
 #include "postgres.h"
 
-#include "pg/catalog/options.h"
+#include "pg/catalog/option/options.h"
 #include "policy/policy.h"
 
 /* What the table's options say, where they don't the settings. NULL: the settings alone. */

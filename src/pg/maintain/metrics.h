@@ -8,7 +8,7 @@
 
 #include "iceberg/commit/commit.h"
 #include "iceberg/spec/file_metrics.h"
-#include "pg/catalog/ledgers.h"
+#include "pg/catalog/log/ledgers.h"
 
 typedef struct BifangMetrics
 {

@@ -27,7 +27,7 @@
 
 #include "exec/write/offload_rows.h"
 #include "pg/catalog/rows.h"
-#include "pg/catalog/tail.h"
+#include "pg/catalog/log/tail.h"
 #include "pg/maintain/damage.h"
 #include "pg/gc/garbage.h"
 #include "pg/maintain/lake.h"

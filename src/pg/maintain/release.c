@@ -12,7 +12,7 @@
 
 #include "iceberg/commit/commit.h"
 #include "iceberg/table/boundary.h"
-#include "pg/catalog/tail.h"
+#include "pg/catalog/log/tail.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/write/owner.h"

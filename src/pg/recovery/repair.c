@@ -31,7 +31,7 @@
 #include "log/ledger/live.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/store/access.h"
-#include "pg/catalog/tail.h"
+#include "pg/catalog/log/tail.h"
 #include "pg/gc/garbage.h"
 #include "pg/maintain/lake.h"
 #include "pg/server/encoding.h"

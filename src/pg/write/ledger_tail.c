@@ -30,7 +30,7 @@
 #include "utils/memutils.h"
 #include "utils/snapmgr.h"
 
-#include "pg/catalog/tail.h"
+#include "pg/catalog/log/tail.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/settings.h"

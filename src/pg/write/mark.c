@@ -14,7 +14,7 @@
 #include "base/ascii.h"
 #include "io/source.h"
 #include "pg/catalog/identity.h"
-#include "pg/catalog/ledgers.h"
+#include "pg/catalog/log/ledgers.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"

@@ -9,7 +9,7 @@
 
 #include "base/ascii.h"
 #include "pg/catalog/identity.h"
-#include "pg/catalog/ledgers.h"
+#include "pg/catalog/log/ledgers.h"
 #include "pg/server/host.h"
 #include "pg/server/remove.h"
 #include "pg/storage/storage.h"

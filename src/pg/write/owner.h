@@ -14,7 +14,7 @@
 
 #include "postgres.h"
 
-#include "pg/catalog/ledgers.h"
+#include "pg/catalog/log/ledgers.h"
 #include "pg/write/mark.h"
 
 typedef enum BifangOwner

@@ -8,7 +8,7 @@
 
 #include "postgres.h"
 
-#include "pg/catalog/ledgers.h"
+#include "pg/catalog/log/ledgers.h"
 
 /* 0 = none. */
 extern int64 bifang_recent_ledger_id(int64 table_id);

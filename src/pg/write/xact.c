@@ -5,7 +5,7 @@
 
 #include "access/xact.h"
 
-#include "pg/catalog/ledgers.h"
+#include "pg/catalog/log/ledgers.h"
 #include "pg/server/files.h"
 #include "pg/write/ledger.h"
 #include "pg/write/modify.h"

@@ -7,7 +7,7 @@
 
 #include "base/ascii.h"
 #include "net/http.h"
-#include "pg/catalog/option_list.h"
+#include "pg/catalog/option/option_list.h"
 
 #define THRIFT "thrift://"
 #define THRIFT_PORT "9083"

@@ -7,7 +7,7 @@
 #include "postgres.h"
 
 #include "pg/catalog/cache.h"
-#include "pg/catalog/ledgers.h"
+#include "pg/catalog/log/ledgers.h"
 #include "policy/compact.h"
 
 #define BIFANG_TARGET_BYTES_MAX ((int64) 1 << 40)

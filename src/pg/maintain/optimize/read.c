@@ -12,7 +12,7 @@
 #include "exec/read/lineage.h"
 #include "exec/read/parquet_reader.h"
 #include "pg/catalog/store/access.h"
-#include "pg/catalog/tail.h"
+#include "pg/catalog/log/tail.h"
 #include "pg/scan/source/location.h"
 
 static BfStatus

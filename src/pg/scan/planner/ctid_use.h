@@ -12,7 +12,7 @@
 
 #include "nodes/pathnodes.h"
 
-#include "pg/catalog/options.h"
+#include "pg/catalog/option/options.h"
 
 /* For a scan with these clauses. Raises 0A000. */
 extern void

@@ -27,7 +27,7 @@
 #include "utils/rel.h"
 #include "utils/snapmgr.h"
 
-#include "pg/catalog/options.h"
+#include "pg/catalog/option/options.h"
 #include "pg/compute/form.h"
 #include "pg/push/pushdown.h"
 #include "pg/scan/planner/cost.h"

@@ -22,7 +22,7 @@
 #include "utils/typcache.h"
 
 #include "base/map.h"
-#include "pg/catalog/options.h"
+#include "pg/catalog/option/options.h"
 #include "pg/convert/out.h"
 #include "pg/scan/read/kind.h"
 #include "pg/scan/planner/parents.h"

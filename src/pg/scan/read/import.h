@@ -34,7 +34,7 @@
 #include "nodes/parsenodes.h"
 
 #include "iceberg/table/table.h"
-#include "pg/catalog/options.h"
+#include "pg/catalog/option/options.h"
 #include "vec/type.h"
 
 /* What a field does not say of a member of records. */

@@ -27,7 +27,7 @@
 #include "exec/reader.h"
 #include "log/kafka/segment.h"
 #include "parquet/parquet.h"
-#include "pg/catalog/options.h"
+#include "pg/catalog/option/options.h"
 #include "pg/convert/out.h"
 #include "pg/push/pushdown.h"
 #include "pg/scan/read/ctid.h"

@@ -17,7 +17,7 @@
 
 #include "utils/snapshot.h"
 
-#include "pg/catalog/options.h"
+#include "pg/catalog/option/options.h"
 #include "scan/work.h"
 
 struct BifangKind;

@@ -11,7 +11,7 @@
 #include "utils/lsyscache.h"
 
 #include "base/ascii.h"
-#include "pg/catalog/option_table.h"
+#include "pg/catalog/option/option_table.h"
 #include "pg/convert/typemap.h"
 #include "pg/scan/source/values.h"
 #include "pg/server/encoding.h"

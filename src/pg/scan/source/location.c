@@ -11,7 +11,7 @@
 
 #include "base/ascii.h"
 #include "io/identity.h"
-#include "pg/catalog/options.h"
+#include "pg/catalog/option/options.h"
 #include "pg/scan/source/walk.h"
 #include "pg/server/encoding.h"
 #include "pg/server/pins.h"

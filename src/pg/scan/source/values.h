@@ -10,7 +10,7 @@
 #include "catalog/pg_attribute.h"
 
 #include "exec/value/decode.h"
-#include "pg/catalog/options.h"
+#include "pg/catalog/option/options.h"
 
 /* The value as it is stored, whatever column value makes of it. */
 #define BIFANG_VALUE_BYTES_COLUMN "value_bytes"

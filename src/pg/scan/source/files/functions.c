@@ -15,7 +15,7 @@
 #include "utils/memutils.h"
 
 #include "exec/read/parquet_reader.h"
-#include "pg/catalog/option_table.h"
+#include "pg/catalog/option/option_table.h"
 #include "pg/catalog/show.h"
 #include "pg/catalog/store/access.h"
 #include "pg/convert/typemap.h"

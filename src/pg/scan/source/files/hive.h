@@ -16,7 +16,7 @@
 
 #include "postgres.h"
 
-#include "pg/catalog/options.h"
+#include "pg/catalog/option/options.h"
 #include "vec/batch.h"
 
 typedef struct BifangHiveLayout

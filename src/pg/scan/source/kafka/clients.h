@@ -11,7 +11,7 @@
 #include "postgres.h"
 
 #include "net/kafka_client.h"
-#include "pg/catalog/options.h"
+#include "pg/catalog/option/options.h"
 
 /* Of the server and of o->userid's mapping, palloc'd; raises when they may not be used. */
 extern BfKafkaSettings bifang_kafka_settings(const BifangOptions *o, bool produces);

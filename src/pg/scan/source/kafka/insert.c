@@ -13,7 +13,7 @@
 #include "utils/memutils.h"
 #include "utils/timestamp.h"
 
-#include "exec/read/kafka_columns.h"
+#include "exec/read/broker/kafka_columns.h"
 #include "pg/scan/source/kafka/clients.h"
 #include "pg/scan/source/kafka/outbox.h"
 #include "pg/scan/source/values.h"

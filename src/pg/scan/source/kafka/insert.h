@@ -10,7 +10,7 @@
 
 #include "postgres.h"
 
-#include "pg/catalog/options.h"
+#include "pg/catalog/option/options.h"
 
 /* See BifangFormat. */
 extern BifangSink *bifang_kafka_sink(Relation rel, const BifangOptions *o);

@@ -5,8 +5,8 @@
 
 #include "utils/memutils.h"
 
-#include "exec/read/kafka_columns.h"
-#include "exec/read/kafka_fetched.h"
+#include "exec/read/broker/kafka_columns.h"
+#include "exec/read/broker/kafka_fetched.h"
 #include "pg/scan/source/kafka/clients.h"
 #include "pg/scan/source/kafka/feed.h"
 #include "pg/scan/source/kafka/insert.h"

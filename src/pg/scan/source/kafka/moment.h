@@ -9,7 +9,7 @@
 #include "utils/snapshot.h"
 
 #include "net/kafka_topic.h"
-#include "pg/catalog/options.h"
+#include "pg/catalog/option/options.h"
 
 /* For a client that is needed for some questions only. */
 extern MemoryContext bifang_asking_context(void);

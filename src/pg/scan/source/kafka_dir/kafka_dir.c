@@ -6,8 +6,8 @@
 
 #include <sys/stat.h>
 
-#include "exec/read/kafka_dir.h"
-#include "exec/read/kafka_reader.h"
+#include "exec/read/broker/kafka_dir.h"
+#include "exec/read/broker/kafka_reader.h"
 #include "log/kafka/segment.h"
 #include "pg/scan/source/kafka_dir/internal.h"
 #include "pg/scan/source/location.h"

@@ -16,8 +16,8 @@
 #include "utils/memutils.h"
 
 #include "log/rangeset.h"
-#include "pg/catalog/remote.h"
-#include "pg/catalog/remote_connection.h"
+#include "pg/catalog/remote/remote.h"
+#include "pg/catalog/remote/remote_connection.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"

@@ -9,7 +9,7 @@
 #include "exec/read/parquet_reader.h"
 #include "iceberg/commit/commit.h"
 #include "pg/catalog/cache.h"
-#include "pg/catalog/ledgers.h"
+#include "pg/catalog/log/ledgers.h"
 #include "pg/scan/read/learned.h"
 #include "pg/scan/source/location.h"
 #include "pg/scan/read/unit.h"

@@ -2,7 +2,7 @@
  * pg/scan/source/rocketmq/rocketmq.h: store directories of RocketMQ brokers, one or those of a
  * glob.
  *
- * Their columns are in exec/read/rocketmq_reader.h and values.h. Where a commit log ends is decided
+ * Their columns are in exec/read/broker/rocketmq_reader.h and values.h. Where a commit log ends is decided
  * by the first pass over it, or before other processes help, and kept for the whole snapshot and
  * all topics.
  */

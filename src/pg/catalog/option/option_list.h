@@ -1,0 +1,784 @@
+/*
+ * pg/catalog/option/option_list.h: the options, one row each, and the structs that the rows make.
+ *
+ *   X(member, name, type, where it may stand, default, who may set it, which tables, help)
+ *
+ * A row makes a member of a struct and an entry of the table in option_table.c, so there is no
+ * member without a row, no row that goes nowhere and none of another C type than its value. Adding
+ * an option is adding a row; adding a type is a BIFANG_TYPE_... here and a type_... in
+ * option_table.c.
+ *
+ *   default   VALUE("true") is what the member has when the option is not given; TOLD("...") only
+ *             says what is done then
+ *   tables    LAKES, LOGS, FILES, PARQUET: those whose format (formats.h) says that they are such
+ * make use of it, and on no others it may be set; ALL
+ */
+#ifndef BIFANG_PG_CATALOG_OPTION_LIST_H
+#define BIFANG_PG_CATALOG_OPTION_LIST_H
+
+#include "postgres.h"
+
+#include "exec/value/format.h"
+#include "pg/catalog/option/formats.h"
+#include "pg/convert/policy.h"
+#include "scan/facts.h"
+#include "store/store.h"
+
+typedef enum BifangIsolation
+{
+	BIFANG_READ_COMMITTED, /* default */
+	BIFANG_READ_UNCOMMITTED
+} BifangIsolation;
+
+typedef enum BifangDeliver
+{
+	BIFANG_DELIVER_AT_COMMIT,
+	BIFANG_DELIVER_AT_STATEMENT
+} BifangDeliver;
+
+typedef enum BifangBrokersDown
+{
+	BIFANG_DOWN_ERROR,
+	BIFANG_DOWN_WARN
+} BifangBrokersDown;
+
+typedef enum BifangLagAction
+{
+	BIFANG_LAG_AS_SET, /* the setting says */
+	BIFANG_LAG_WARN,
+	BIFANG_LAG_WAIT,
+	BIFANG_LAG_ERROR
+} BifangLagAction;
+
+typedef enum BifangAlterColumns
+{
+	BIFANG_ALTER_AS_MADE, /* by the version that made the lake table */
+	BIFANG_ALTER_LAKE,
+	BIFANG_ALTER_LOCAL
+} BifangAlterColumns;
+
+typedef enum BifangLogStorage
+{
+	BIFANG_LOG_AS_SET, /* by live_dir and the setting; none is left so (options.c) */
+	BIFANG_LOG_FILES,
+	BIFANG_LOG_WAL
+} BifangLogStorage;
+
+typedef enum BifangLogicalFiles
+{
+	BIFANG_LOGICAL_AS_IS, /* as the lake table has it */
+	BIFANG_LOGICAL_BRANCH,
+	BIFANG_LOGICAL_PRIVATE
+} BifangLogicalFiles;
+
+typedef enum BifangCatalogType
+{
+	BIFANG_CATALOG_LOCAL,
+	BIFANG_CATALOG_REST,
+	BIFANG_CATALOG_HIVE,
+	BIFANG_CATALOG_SQL
+} BifangCatalogType;
+
+typedef enum BifangCatalogAuth
+{
+	BIFANG_AUTH_OAUTH,
+	BIFANG_AUTH_SIGV4
+} BifangCatalogAuth;
+
+typedef enum BifangMaintenance
+{
+	BIFANG_MAINTENANCE_AUTO, /* for tables that were created from here */
+	BIFANG_MAINTENANCE_ON,
+	BIFANG_MAINTENANCE_OFF
+} BifangMaintenance;
+
+typedef enum BifangMissingColumns
+{
+	BIFANG_MISSING_ERROR,
+	BIFANG_MISSING_NULL
+} BifangMissingColumns;
+
+typedef enum BifangHiveMode
+{
+	BIFANG_HIVE_AUTO,
+	BIFANG_HIVE_ON,
+	BIFANG_HIVE_OFF
+} BifangHiveMode;
+
+/* Where lake tables are when the server has no option warehouse, below the data directory. Short:
+ * PostgreSQL takes a base backup of no file whose path there is longer than 99 bytes, and a table's
+ * files have names of up to 68 (create.c). */
+#define BIFANG_EMBEDDED_WAREHOUSE "bifang/lake"
+
+/* Types of options, as C types. Pointers are NULL where there is neither option nor default. */
+#define BIFANG_TYPE_TEXT const char *	  /* not empty */
+#define BIFANG_TYPE_ANY const char *	  /* any text, also an empty one */
+#define BIFANG_TYPE_PATH const char *	  /* absolute and local; file:// is allowed and gone here */
+#define BIFANG_TYPE_LOCATION const char * /* a path, or the URI of a place in a store */
+#define BIFANG_TYPE_PREFIXES const char * /* such URIs, with commas between them */
+#define BIFANG_TYPE_URL_STYLE const char * /* a word of S3's */
+#define BIFANG_TYPE_SSE const char *	   /* likewise */
+#define BIFANG_TYPE_INT int32			   /* positive */
+#define BIFANG_TYPE_PORT const char *	   /* 1 to 65535, as text */
+#define BIFANG_TYPE_MODE int32			   /* permissions of a file; 0 = none are given */
+#define BIFANG_TYPE_BOOL bool
+#define BIFANG_TYPE_INT8 const char *		 /* a bigint, as text */
+#define BIFANG_TYPE_TIME const char *		 /* a timestamptz, as text */
+#define BIFANG_TYPE_MAP const char *		 /* prefixes and directories */
+#define BIFANG_TYPE_SSLMODE const char *	 /* a word of libpq's */
+#define BIFANG_TYPE_PROTOCOL const char *	 /* a word of Kafka's */
+#define BIFANG_TYPE_MECHANISM const char *	 /* likewise */
+#define BIFANG_TYPE_COMPRESSION const char * /* likewise */
+#define BIFANG_TYPE_URL const char *		 /* of HTTP, with nothing secret in it */
+#define BIFANG_TYPE_URLS const char *		 /* such ones, with commas between them */
+#define BIFANG_TYPE_TOKEN const char *		 /* fit for a header of HTTP */
+#define BIFANG_TYPE_IDS const char *		 /* of ledgers, with commas between them */
+/* One of some words each. */
+#define BIFANG_TYPE_ALTER_COLUMNS BifangAlterColumns
+#define BIFANG_TYPE_CATALOG BifangCatalogType
+#define BIFANG_TYPE_CATALOG_AUTH BifangCatalogAuth
+#define BIFANG_TYPE_MAINTENANCE BifangMaintenance
+#define BIFANG_TYPE_DELIVER BifangDeliver
+#define BIFANG_TYPE_FORMAT const BifangFormat *
+#define BIFANG_TYPE_HIVE_MODE BifangHiveMode
+#define BIFANG_TYPE_MISSING_COLUMNS BifangMissingColumns
+#define BIFANG_TYPE_ISOLATION BifangIsolation
+#define BIFANG_TYPE_LAG_ACTION BifangLagAction
+#define BIFANG_TYPE_LOG_STORAGE BifangLogStorage
+#define BIFANG_TYPE_LOGICAL_FILES BifangLogicalFiles
+#define BIFANG_TYPE_TEXT_POLICY BifangTextPolicy
+#define BIFANG_TYPE_RANGE_POLICY BifangRangePolicy
+#define BIFANG_TYPE_META BfFact
+#define BIFANG_TYPE_VALUE_FORMAT BfValueFormat
+#define BIFANG_TYPE_FRAMING BfValueFraming
+#define BIFANG_TYPE_VALUE_ROWS BfValueRows
+#define BIFANG_TYPE_TIME_UNIT BfTimeUnit
+#define BIFANG_TYPE_BROKERS_DOWN BifangBrokersDown
+#define BIFANG_TYPE_BAD_MEMBERS BfBadMembers
+#define BIFANG_TYPE_BAD_RECORDS BfBadRecords
+
+/* clang-format off */
+
+/* What the table is and where. */
+#define BIFANG_PLACE_OPTIONS(X) \
+	X(format, "format", FORMAT, ON_SERVER | ON_TABLE | ON_IMPORT, \
+	  VALUE("iceberg"), ANYONE, ALL, \
+	  "Source type: {formats}. On a server it is the default for its tables.")                     \
+	X(location, "location", LOCATION, ON_TABLE | ON_IMPORT, \
+	  NO_DEFAULT, READERS, ALL, \
+	  "{locations}")                                                                               \
+	X(ns, "namespace", TEXT, ON_TABLE, \
+	  TOLD("the schema's name at creation"), ANYONE, LAKES, \
+	  "Namespace of the lake table in the server's catalog.")                                      \
+	X(table, "table", TEXT, ON_TABLE, \
+	  TOLD("the relation's name at creation"), ANYONE, LAKES, \
+	  "Name of the lake table in the server's catalog.")                                           \
+	X(managed, "managed", BOOL, ON_SERVER | ON_TABLE, \
+	  VALUE("false"), ANYONE, LAKES, \
+	  "whether the foreign table owns its lake table: DROP drops it, RENAME renames it, and "      \
+	  "CREATE never binds to an existing one; on a server the default for new tables")
+
+/* How a folder of Parquet files is read. */
+#define BIFANG_FOLDER_OPTIONS(X) \
+	X(missing_columns, "missing_columns", MISSING_COLUMNS, ON_TABLE | ON_IMPORT, \
+	  VALUE("error"), ANYONE, FILES, \
+	  "Handling of a file that lacks a column: raise an error or return NULL.") \
+	X(hive_partitioning, "hive_partitioning", HIVE_MODE, ON_TABLE | ON_IMPORT, \
+	  VALUE("auto"), ANYONE, FILES, \
+	  "Reads key=value directories as columns. With true, a directory always takes precedence " \
+	  "over a file's column of the same name.") \
+	X(raw_files, "raw_files", BOOL, ON_TABLE | ON_IMPORT, \
+	  VALUE("false"), ANYONE, FILES, \
+	  "Reads the data files of a Delta Lake, Hudi or Iceberg table as plain files, including " \
+	  "deleted rows.") \
+	X(as_table, "as_table", TEXT, ON_IMPORT, \
+	  NO_DEFAULT, ANYONE, FILES, \
+	  "Imports all files of the location as one table with this name.")
+
+/* What of a log counts. */
+#define BIFANG_LOG_OPTIONS(X) \
+	X(topic, "topic", TEXT, ON_TABLE, \
+	  NO_DEFAULT, ANYONE, LOGS, \
+	  "The topic to read. With a location, it is needed only if the location has several "         \
+	  "topics.")                                                                                   \
+	X(ledgers, "ledgers", IDS, ON_TABLE, \
+	  TOLD("all that hold messages"), ANYONE, LEDGERS, \
+	  "Ids of the ledgers to read. A missing ledger is an error.")                                 \
+	X(feeds_parent, "feeds_parent", BOOL, ON_TABLE, \
+	  VALUE("false"), ANYONE, CLUSTERS, \
+	  "The topic feeds the lake table that this table inherits from. This table then shows "       \
+	  "only the records that are not ingested yet.")                                               \
+	X(feed_paused, "feed_paused", BOOL, ON_TABLE, \
+	  VALUE("false"), ANYONE, CLUSTERS, \
+	  "The topic is not ingested. Queries still show its records.") \
+	X(brokers_down, "brokers_down", BROKERS_DOWN, ON_SERVER | ON_TABLE, \
+	  VALUE("error"), ANYONE, CLUSTERS, \
+	  "With warn, a query of a fed table whose brokers cannot be reached returns the ingested " \
+	  "rows with a warning.") \
+	X(isolation, "isolation", ISOLATION, ON_TABLE | ON_IMPORT, \
+	  VALUE("read_committed"), ANYONE, TRANSACTIONS, \
+	  "With read_uncommitted, records of aborted and open transactions are shown.")
+
+/* How a lake table is written. */
+#define BIFANG_WRITE_OPTIONS(X) \
+	X(log_storage, "log_storage", LOG_STORAGE, ON_SERVER | ON_TABLE, \
+	  TOLD("files with live_dir, else setting bifang.log_storage"), ANYONE, LAKES, \
+	  "Where new rows stay until they are offloaded: in bifang.tail (wal), which standbys and"     \
+	  " backups contain, or in segment files.")                                                    \
+	X(logical_files, "logical_files", LOGICAL_FILES, ON_SERVER | ON_TABLE, \
+	  TOLD("branch, unless the lake table is private already"), ANYONE, LAKES, \
+	  "whether other engines see the branch bifang and its logical files in the metadata")         \
+	X(alter_columns, "alter_columns", ALTER_COLUMNS, ON_SERVER | ON_TABLE, \
+	  TOLD("local for tables from release 0.1, else lake"), ANYONE, LAKES, \
+	  "whether DROP COLUMN and RENAME COLUMN also change the lake table")                          \
+	X(partition_by, "partition_by", TEXT, ON_TABLE, \
+	  NO_DEFAULT, ANYONE, LAKES, \
+	  "Partitioning of a new lake table, such as 'day(ts), bucket(16, user_id)'. Used only at"     \
+	  " creation.")                                                                                \
+	X(key_column, "key_column", TEXT, ON_TABLE, \
+	  NO_DEFAULT, ANYONE, LAKES, \
+	  "Column of a new lake table that gets an index for look-ups. Used only at creation.")
+
+/* What the values of records are. */
+#define BIFANG_RECORD_OPTIONS(X) \
+	X(value, "value", VALUE_FORMAT, ON_TABLE | ON_IMPORT, \
+	  VALUE("bytes"), ANYONE, RECORDS, \
+	  "Format of record values. With JSON, Avro and Protobuf, members of the value can be "        \
+	  "columns.")                                                                                  \
+	X(value_framing, "value_framing", FRAMING, ON_TABLE | ON_IMPORT, \
+	  VALUE("none"), ANYONE, RECORDS, \
+	  "With confluent, each value begins with a zero byte and a schema id.")                       \
+	X(value_schema, "value_schema", TEXT, ON_TABLE | ON_IMPORT, \
+	  NO_DEFAULT, ANYONE, RECORDS, \
+	  "The writer's schema: an Avro schema or a Protobuf descriptor set in base64, or a JSON "     \
+	  "object with one of these for each schema id.")                                              \
+	X(value_subject, "value_subject", TEXT, ON_TABLE | ON_IMPORT, \
+	  TOLD("the topic, followed by -value"), ANYONE, RECORDS, \
+	  "the subject under which the registry looks for schemas first, which selects their context") \
+	X(value_message, "value_message", TEXT, ON_TABLE | ON_IMPORT, \
+	  NO_DEFAULT, ANYONE, RECORDS, \
+	  "Full name of the Protobuf message type. Without it, the framing's type is used, or "        \
+	  "else the first type of the last file.")                                                     \
+	X(value_rows, "value_rows", VALUE_ROWS, ON_TABLE | ON_IMPORT, \
+	  VALUE("record"), ANYONE, RECORDS, \
+	  "What a row is: a record, each element of a value that is an array, or each line.") \
+	X(key, "key", VALUE_FORMAT, ON_TABLE, \
+	  VALUE("bytes"), ANYONE, RECORDS, \
+	  "Format of record keys. The column option key_member reads their members.") \
+	X(key_framing, "key_framing", FRAMING, ON_TABLE, \
+	  VALUE("none"), ANYONE, RECORDS, \
+	  "As value_framing, for keys.") \
+	X(key_schema, "key_schema", TEXT, ON_TABLE, \
+	  NO_DEFAULT, ANYONE, RECORDS, \
+	  "As value_schema, for keys.") \
+	X(key_subject, "key_subject", TEXT, ON_TABLE, \
+	  TOLD("the topic, followed by -key"), ANYONE, RECORDS, \
+	  "As value_subject, for keys.") \
+	X(key_message, "key_message", TEXT, ON_TABLE, \
+	  NO_DEFAULT, ANYONE, RECORDS, \
+	  "As value_message, for keys.") \
+	X(bad_members, "bad_members", BAD_MEMBERS, ON_TABLE | ON_IMPORT, \
+	  VALUE("record"), ANYONE, RECORDS, \
+	  "Handling of a member that does not fit its column: its record is bad, or only this " \
+	  "column is NULL.") \
+	X(bad_records, "bad_records", BAD_RECORDS, ON_TABLE | ON_IMPORT, \
+	  VALUE("error"), ANYONE, RECORDS, \
+	  "Handling of a value that cannot be decoded: raise an error, return NULLs with the "         \
+	  "reason in the column value_error, or skip the record.")
+
+/* What background workers do for a lake table. */
+#define BIFANG_WORKER_OPTIONS(X) \
+	X(worker, "worker", BOOL, ON_SERVER | ON_TABLE, \
+	  VALUE("true"), ANYONE, LAKES, \
+	  "Background workers maintain the table.")                                                    \
+	X(freshness, "freshness", INT, ON_SERVER | ON_TABLE, \
+	  TOLD("setting bifang.worker_freshness"), ANYONE, LAKES, \
+	  "seconds after which rows are written as Parquet, where other engines see them")             \
+	X(thin_age, "thin_age", INT, ON_SERVER | ON_TABLE, \
+	  TOLD("setting bifang.worker_thin_age"), ANYONE, LAKES, \
+	  "seconds after which the snapshots that background workers made are thinned")                \
+	X(ingest_age, "ingest_age", INT, ON_SERVER | ON_TABLE, \
+	  TOLD("setting bifang.worker_ingest_age"), ANYONE, LAKES, \
+	  "Seconds between two ingestions of the topics that feed the table.")                         \
+	X(settle_age, "settle_age", INT, ON_SERVER | ON_TABLE, \
+	  TOLD("setting bifang.worker_settle_age"), ANYONE, LAKES, \
+	  "Seconds after which the rows of small transactions move from bifang.tail to files.")        \
+	X(roll_age, "roll_age", INT, ON_SERVER | ON_TABLE, \
+	  TOLD("setting bifang.worker_roll_age"), ANYONE, LAKES, \
+	  "Seconds after which an open ledger is closed and offloaded.")                               \
+	X(commit_age, "commit_age", INT, ON_SERVER | ON_TABLE, \
+	  TOLD("setting bifang.worker_commit_age"), ANYONE, LAKES, \
+	  "Seconds after which new rows are committed to the lake.")                                   \
+	X(optimize_age, "optimize_age", INT, ON_SERVER | ON_TABLE, \
+	  TOLD("setting bifang.worker_optimize_age"), ANYONE, LAKES, \
+	  "Seconds after which committed rows are written as Parquet.")
+
+/* How far the lake may be behind, and what INSERT does then. */
+#define BIFANG_LAG_OPTIONS(X) \
+	X(lag_rows_max, "lag_rows_max", INT, ON_SERVER | ON_TABLE, \
+	  TOLD("setting bifang.lag_rows_max"), ANYONE, LAKES, \
+	  "Maximum number of rows that are not yet committed to the lake.")                            \
+	X(lag_size_max, "lag_size_max", INT, ON_SERVER | ON_TABLE, \
+	  TOLD("setting bifang.lag_size_max"), ANYONE, LAKES, \
+	  "Maximum megabytes of rows that are not yet committed to the lake.")                         \
+	X(lag_age_max, "lag_age_max", INT, ON_SERVER | ON_TABLE, \
+	  TOLD("setting bifang.lag_age_max"), ANYONE, LAKES, \
+	  "Maximum age in seconds of a row that is not yet committed to the lake.")                    \
+	X(lag_action, "lag_action", LAG_ACTION, ON_SERVER | ON_TABLE, \
+	  TOLD("setting bifang.lag_action"), ANYONE, LAKES, \
+	  "What INSERT and COPY do when a lag limit is exceeded: warn, wait for the lake, or "         \
+	  "fail.")
+
+/* Where in the table's history: at most one of the first four; without them, settings say if they
+ * may. */
+#define BIFANG_HISTORY_OPTIONS(X) \
+	X(as_of_snapshot, "as_of_snapshot", INT8, ON_TABLE, \
+	  NO_DEFAULT, ANYONE, LAKES, \
+	  "Id of the snapshot to read. Makes the table read-only.")                                    \
+	X(as_of_timestamp, "as_of_timestamp", TIME, ON_TABLE, \
+	  NO_DEFAULT, ANYONE, LAKES, \
+	  "Time as of which the table is read. Makes the table read-only.")                            \
+	X(ref, "ref", TEXT, ON_TABLE, \
+	  NO_DEFAULT, ANYONE, LAKES, \
+	  "Branch or tag to read. Makes the table read-only.")                                         \
+	X(changes_since, "changes_since", TEXT, ON_TABLE, \
+	  NO_DEFAULT, ANYONE, LAKES, \
+	  "A result of bifang.position(). Only later changes are read. Makes the table read-only.")    \
+	X(time_travel, "time_travel", BOOL, ON_SERVER | ON_TABLE, \
+	  VALUE("true"), ANYONE, LAKES, \
+	  "Readers may select an earlier state with the settings bifang.as_of_snapshot, "              \
+	  "bifang.as_of_timestamp, bifang.ref and bifang.changes_since.")
+
+/* What becomes of what was recorded: paths, values, bytes. */
+#define BIFANG_VALUE_OPTIONS(X) \
+	X(location_map, "location_map", MAP, ON_SERVER | ON_TABLE | ON_IMPORT, \
+	  NO_DEFAULT, READERS, LAKES, \
+	  "Maps path prefixes in the metadata to directories or URIs, such as " \
+	  "'hdfs://nn:8020/wh=/data/wh,s3://b/x=/mnt/x'.")                                             \
+	X(invalid_text, "invalid_text", TEXT_POLICY, ON_SERVER | ON_TABLE, \
+	  VALUE("error"), ANYONE, ALL, \
+	  "Handling of text that the database cannot hold: raise an error, replace the bad "           \
+	  "characters with U+FFFD, or return NULL.")                                                   \
+	X(out_of_range, "out_of_range", RANGE_POLICY, ON_SERVER | ON_TABLE, \
+	  VALUE("error"), ANYONE, ALL, \
+	  "Handling of numbers, dates and times that the declared type cannot hold: raise an "         \
+	  "error or return NULL.")                                                                     \
+	X(verify_checksums, "verify_checksums", BOOL, ON_SERVER | ON_TABLE, \
+	  VALUE("true"), ANYONE, PARQUET, \
+	  "Verifies the checksums of Parquet pages that have one, and each file's row count "          \
+	  "against its manifest entry.")
+
+/* Where the server keeps its tables. */
+#define BIFANG_SERVER_OPTIONS(X) \
+	X(warehouse, "warehouse", LOCATION, ON_SERVER, \
+	  TOLD(BIFANG_EMBEDDED_WAREHOUSE " in the data directory"), READERS, ALL, \
+	  "Directory or URI that holds the server's lake tables.") \
+	X(offload_location, "offload_location", LOCATION, ON_SERVER, \
+	  TOLD("each table's own directory"), READERS, ALL, \
+	  "Directory or URI for the offload files of the tables that are created from now on.") \
+	X(file_mode, "file_mode", MODE, ON_SERVER, \
+	  TOLD("the mode of PostgreSQL's own files"), READERS, ALL, \
+	  "permissions of the tables' files, such as '0640' or '0660'; directories follow")            \
+	X(live_dir, "live_dir", PATH, ON_SERVER, \
+	  TOLD("bifang/live/<database oid> in the data directory"), READERS, ALL, \
+	  "Directory that holds the files of live ledgers.")                                           \
+	X(catalog_name, "catalog_name", TEXT, ON_SERVER, \
+	  TOLD("the server's name"), ANYONE, ALL, \
+	  "Name of the server's Iceberg catalog.")
+
+/* Where another database has the server's catalog. All of it needs the host. */
+#define BIFANG_REMOTE_OPTIONS(X) \
+	X(catalog_host, "catalog_host", TEXT, ON_SERVER, \
+	  NO_DEFAULT, READERS, ALL, \
+	  "Host, address or socket directory of another PostgreSQL server that holds the catalog."     \
+	  " Its tables are read-only here, unless option catalog is sql.")                             \
+	X(remote, "remote", TEXT, ON_SERVER, \
+	  NO_DEFAULT, ANYONE, ALL, \
+	  "Name of a bifang_fdw server in the remote database. Its tables are read with their "        \
+	  "live rows, which come over the connection.")                                                \
+	X(catalog_port, "catalog_port", PORT, ON_SERVER, \
+	  TOLD("5432"), ANYONE, ALL, \
+	  "Port of catalog_host.")                                                                     \
+	X(catalog_dbname, "catalog_dbname", TEXT, ON_SERVER, \
+	  TOLD("the remote user's name"), ANYONE, ALL, \
+	  "Database on catalog_host that has the table iceberg_tables.")                               \
+	X(catalog_schema, "catalog_schema", TEXT, ON_SERVER, \
+	  TOLD("the search_path there"), ANYONE, ALL, \
+	  "Schema of the remote table iceberg_tables.")                                                \
+	X(catalog_sslmode, "catalog_sslmode", SSLMODE, ON_SERVER, \
+	  TOLD("prefer"), ANYONE, ALL, \
+	  "libpq's sslmode for the connection to catalog_host.")                                       \
+	X(catalog_sslrootcert, "catalog_sslrootcert", PATH, ON_SERVER, \
+	  NO_DEFAULT, READERS, ALL, \
+	  "File with the CA certificates for verifying catalog_host or catalog_uri.")                  \
+	X(catalog_timeout, "catalog_timeout", INT, ON_SERVER, \
+	  VALUE("10"), ANYONE, ALL, \
+	  "Seconds to wait for the connection to a catalog, and for each response.")
+
+/* Which outside catalog has the server's tables (outside/options.h). */
+#define BIFANG_OUTSIDE_OPTIONS(X) \
+	X(catalog, "catalog", CATALOG, ON_SERVER, \
+	  VALUE("local"), ANYONE, ALL, \
+	  "Where the server's tables are registered: in this database, an Iceberg REST catalog, a " \
+	  "Hive Metastore, or a writable SQL catalog on catalog_host.") \
+	X(catalog_uri, "catalog_uri", TEXT, ON_SERVER, \
+	  NO_DEFAULT, READERS, ALL, \
+	  "URL of the REST catalog, or the metastore's addresses, such as 'thrift://host:9083'.") \
+	X(catalog_warehouse, "catalog_warehouse", TEXT, ON_SERVER, \
+	  NO_DEFAULT, READERS, ALL, \
+	  "Warehouse that a REST catalog is asked for. With other catalogs, the directory or URI " \
+	  "below which new tables are placed.") \
+	X(catalog_auth, "catalog_auth", CATALOG_AUTH, ON_SERVER, \
+	  VALUE("oauth2"), ANYONE, ALL, \
+	  "How requests to a REST catalog are authenticated: with the user mapping's token or " \
+	  "client secret, if it has one, or signed with its credentials for S3.") \
+	X(catalog_oauth_uri, "catalog_oauth_uri", URL, ON_SERVER, \
+	  TOLD("the catalog's /v1/oauth/tokens"), READERS, ALL, \
+	  "URL of the OAuth server's token endpoint.") \
+	X(catalog_scope, "catalog_scope", TEXT, ON_SERVER, \
+	  VALUE("catalog"), ANYONE, ALL, \
+	  "OAuth scope that is asked for.") \
+	X(catalog_signing_name, "catalog_signing_name", TOKEN, ON_SERVER, \
+	  VALUE("glue"), ANYONE, ALL, \
+	  "AWS service for which requests are signed, such as glue or s3tables.") \
+	X(catalog_region, "catalog_region", TOKEN, ON_SERVER, \
+	  NO_DEFAULT, ANYONE, ALL, \
+	  "AWS region for which requests are signed.") \
+	X(catalog_delegation, "catalog_delegation", BOOL, ON_SERVER, \
+	  VALUE("true"), ANYONE, ALL, \
+	  "Asks a REST catalog for vended credentials or remote signing.") \
+	X(catalog_locks, "catalog_locks", BOOL, ON_SERVER, \
+	  VALUE("true"), ANYONE, ALL, \
+	  "A commit takes the metastore's lock, unless the table property engine.hive.lock-enabled " \
+	  "says otherwise.") \
+	X(catalog_staleness, "catalog_staleness", INT, ON_SERVER | ON_TABLE, \
+	  TOLD("each query asks"), ANYONE, LAKES, \
+	  "Seconds for which a session's queries use an outside catalog's last answer.") \
+	X(lake_maintenance, "lake_maintenance", MAINTENANCE, ON_SERVER | ON_TABLE, \
+	  VALUE("auto"), ANYONE, LAKES, \
+	  "Compacts a table of an outside catalog, expires its snapshots and removes their files. " \
+	  "With auto, only tables that were created from this database are maintained.") \
+	X(table_location, "table_location", TEXT, ON_TABLE, \
+	  TOLD("the catalog's choice"), READERS, LAKES, \
+	  "Directory or URI of a new table in an outside catalog. Used only at creation.")
+
+/* Where the brokers of a cluster are. */
+#define BIFANG_BROKER_OPTIONS(X) \
+	X(brokers, "brokers", TEXT, ON_SERVER, \
+	  NO_DEFAULT, READERS, CLUSTERS, \
+	  "Bootstrap brokers of the cluster, such as 'host:9092,other:9092'.")                         \
+	X(broker_protocol, "broker_protocol", PROTOCOL, ON_SERVER, \
+	  VALUE("plaintext"), ANYONE, CLUSTERS, \
+	  "Kafka's security.protocol.")                                                                \
+	X(broker_mechanism, "broker_mechanism", MECHANISM, ON_SERVER, \
+	  VALUE("PLAIN"), ANYONE, CLUSTERS, \
+	  "Kafka's sasl.mechanism.")                                                                   \
+	X(broker_sslrootcert, "broker_sslrootcert", PATH, ON_SERVER, \
+	  TOLD("the system's"), SUPERUSERS, CLUSTERS, \
+	  "File with the CA certificates for verifying the brokers.")                                  \
+	X(broker_timeout, "broker_timeout", INT, ON_SERVER, \
+	  VALUE("30"), ANYONE, CLUSTERS, \
+	  "Seconds to wait for brokers that do not answer, or for a new leader.")                      \
+	X(broker_batch_size, "broker_batch_size", INT, ON_SERVER | ON_TABLE, \
+	  TOLD("the topic's max.message.bytes, at most 1000000"), ANYONE, CLUSTERS, \
+	  "bytes in a batch of INSERT's records; needed only where the topic's configuration cannot "  \
+	  "be read")                                                                                   \
+	X(broker_idempotence, "broker_idempotence", BOOL, ON_SERVER, \
+	  VALUE("true"), ANYONE, CLUSTERS, \
+	  "whether INSERT uses an idempotent producer; without, a record that is sent again may "      \
+	  "arrive twice")                                                                              \
+	X(broker_compression, "broker_compression", COMPRESSION, ON_SERVER | ON_TABLE, \
+	  VALUE("none"), ANYONE, CLUSTERS, \
+	  "Compression of the batches that INSERT sends.") \
+	X(broker_client_id, "broker_client_id", TEXT, ON_SERVER, \
+	  VALUE("bifang_fdw"), ANYONE, CLUSTERS, \
+	  "Kafka's client.id, by which brokers log requests and apply quotas.") \
+	X(broker_client_rack, "broker_client_rack", TEXT, ON_SERVER, \
+	  NO_DEFAULT, ANYONE, CLUSTERS, \
+	  "Kafka's client.rack, which lets scans fetch from a nearby replica.") \
+	X(oauth_token_url, "oauth_token_url", URL, ON_SERVER, \
+	  NO_DEFAULT, READERS, CLUSTERS, \
+	  "Token endpoint for OAUTHBEARER. The client id and secret are broker_user and " \
+	  "broker_password.") \
+	X(oauth_scope, "oauth_scope", TEXT, ON_SERVER, \
+	  NO_DEFAULT, ANYONE, CLUSTERS, \
+	  "Scope to request from the token endpoint.") \
+	X(oauth_extensions, "oauth_extensions", TEXT, ON_SERVER, \
+	  NO_DEFAULT, ANYONE, CLUSTERS, \
+	  "SASL extensions for OAUTHBEARER, such as 'logicalCluster=lkc-1,identityPoolId=pool-1'.") \
+	X(oauth_sslrootcert, "oauth_sslrootcert", PATH, ON_SERVER, \
+	  TOLD("the system's"), SUPERUSERS, CLUSTERS, \
+	  "File with the CA certificates for the token endpoint.") \
+	X(deliver, "deliver", DELIVER, ON_SERVER | ON_TABLE, \
+	  VALUE("commit"), ANYONE, CLUSTERS, \
+	  "When inserted records are sent: at commit, or at the end of each statement even if the"     \
+	  " transaction rolls back later.")
+
+/* Where schemas of values are. */
+#define BIFANG_REGISTRY_OPTIONS(X) \
+	X(schema_registry, "schema_registry", URLS, ON_SERVER, \
+	  NO_DEFAULT, READERS, RECORDS, \
+	  "registry that has the schemas of framed values, for tables without value_schema; "          \
+	  "several addresses of it are separated by commas")                                           \
+	X(registry_proxy, "registry_proxy", URL, ON_SERVER, \
+	  NO_DEFAULT, READERS, RECORDS, \
+	  "HTTP proxy through which the registry is reached")                                          \
+	X(registry_cache, "registry_cache", BOOL, ON_SERVER, \
+	  VALUE("true"), ANYONE, RECORDS, \
+	  "whether a session keeps the registry's schemas for five minutes")                           \
+	X(registry_sslrootcert, "registry_sslrootcert", PATH, ON_SERVER, \
+	  TOLD("the system's"), SUPERUSERS, RECORDS, \
+	  "File with the CA certificates for verifying the registry.")                                 \
+	X(registry_timeout, "registry_timeout", INT, ON_SERVER, \
+	  VALUE("10"), ANYONE, RECORDS, \
+	  "seconds to wait for each answer of the registry, and to go on retrying")
+
+/* Who asks catalog, brokers and registry. */
+#define BIFANG_LOGIN_OPTIONS(X) \
+	X(user, "user", TEXT, ON_MAPPING, \
+	  NO_DEFAULT, ANYONE, ALL, \
+	  "User name for the connection to catalog_host.")                                             \
+	X(password, "password", TEXT, ON_MAPPING, \
+	  NO_DEFAULT, ANYONE, ALL, \
+	  "Password for the connection to catalog_host.")                                              \
+	X(password_required, "password_required", BOOL, ON_MAPPING, \
+	  VALUE("true"), SUPERUSERS, ALL, \
+	  "Non-superusers must connect to catalog_host with a password.")                              \
+	X(sslcert, "sslcert", PATH, ON_MAPPING, \
+	  NO_DEFAULT, SUPERUSERS, ALL, \
+	  "File with the client certificate for catalog_host.")                                        \
+	X(sslkey, "sslkey", PATH, ON_MAPPING, \
+	  NO_DEFAULT, SUPERUSERS, ALL, \
+	  "File with the private key of sslcert.")                                                     \
+	X(catalog_token, "catalog_token", TOKEN, ON_MAPPING, \
+	  NO_DEFAULT, ANYONE, ALL, \
+	  "Bearer token for a REST catalog.") \
+	X(catalog_client_id, "catalog_client_id", TEXT, ON_MAPPING, \
+	  NO_DEFAULT, ANYONE, ALL, \
+	  "OAuth client id for a REST catalog.") \
+	X(catalog_client_secret, "catalog_client_secret", TEXT, ON_MAPPING, \
+	  NO_DEFAULT, ANYONE, ALL, \
+	  "OAuth client secret for a REST catalog. It is used instead of catalog_token.") \
+	X(broker_user, "broker_user", TEXT, ON_MAPPING, \
+	  NO_DEFAULT, ANYONE, CLUSTERS, \
+	  "SASL user name.")                                                                           \
+	X(broker_password, "broker_password", TEXT, ON_MAPPING, \
+	  NO_DEFAULT, ANYONE, CLUSTERS, \
+	  "SASL password.")                                                                            \
+	X(broker_sslcert, "broker_sslcert", PATH, ON_MAPPING, \
+	  NO_DEFAULT, SUPERUSERS, CLUSTERS, \
+	  "File with the client certificate for the brokers.")                                         \
+	X(broker_sslkey, "broker_sslkey", PATH, ON_MAPPING, \
+	  NO_DEFAULT, SUPERUSERS, CLUSTERS, \
+	  "File with the private key of broker_sslcert.")                                              \
+	X(broker_sslpassword, "broker_sslpassword", TEXT, ON_MAPPING, \
+	  NO_DEFAULT, ANYONE, CLUSTERS, \
+	  "Password of broker_sslkey.")                                                                \
+	X(registry_user, "registry_user", TEXT, ON_MAPPING, \
+	  NO_DEFAULT, ANYONE, RECORDS, \
+	  "User name for basic authentication at the schema registry.")                                \
+	X(registry_password, "registry_password", TEXT, ON_MAPPING, \
+	  NO_DEFAULT, ANYONE, RECORDS, \
+	  "Password of registry_user.")                                                                \
+	X(registry_token, "registry_token", TOKEN, ON_MAPPING, \
+	  NO_DEFAULT, ANYONE, RECORDS, \
+	  "bearer token for the schema registry; it is used instead of registry_user")                 \
+	X(registry_sslcert, "registry_sslcert", PATH, ON_MAPPING, \
+	  NO_DEFAULT, SUPERUSERS, RECORDS, \
+	  "file with a client certificate for the schema registry")                                    \
+	X(registry_sslkey, "registry_sslkey", PATH, ON_MAPPING, \
+	  NO_DEFAULT, SUPERUSERS, RECORDS, \
+	  "file with the key of registry_sslcert")                                                     \
+	X(registry_sslpassword, "registry_sslpassword", TEXT, ON_MAPPING, \
+	  NO_DEFAULT, ANYONE, RECORDS, \
+	  "the password of registry_sslkey")                                                           \
+	X(registry_proxy_user, "registry_proxy_user", TEXT, ON_MAPPING, \
+	  NO_DEFAULT, ANYONE, RECORDS, \
+	  "user for basic authentication at registry_proxy")                                           \
+	X(registry_proxy_password, "registry_proxy_password", TEXT, ON_MAPPING, \
+	  NO_DEFAULT, ANYONE, RECORDS, \
+	  "the password of registry_proxy_user")
+
+/* How stores are reached. Each row has a member of its name in BfStoreSettings. */
+#define BIFANG_STORE_OPTIONS(X) \
+	X(allowed_locations, "allowed_locations", PREFIXES, ON_SERVER, \
+	  NO_DEFAULT, READERS, ALL, \
+	  "URI prefixes that the server may reach besides its warehouse and offload_location. " \
+	  "Without it, a table's metadata may name only files below the table's own location.") \
+	X(store_sslrootcert, "store_sslrootcert", PATH, ON_SERVER, \
+	  TOLD("the system's"), SUPERUSERS, ALL, \
+	  "File with the CA certificates for verifying stores.") \
+	X(store_proxy, "store_proxy", URL, ON_SERVER, \
+	  NO_DEFAULT, READERS, ALL, \
+	  "HTTP proxy through which stores are reached.") \
+	X(store_timeout, "store_timeout", INT, ON_SERVER, \
+	  VALUE("30"), ANYONE, ALL, \
+	  "Seconds without progress after which a request to a store fails.") \
+	X(s3_endpoint, "s3_endpoint", URL, ON_SERVER, \
+	  TOLD("Amazon S3"), READERS, ALL, \
+	  "Address of an S3-compatible store.") \
+	X(s3_region, "s3_region", TOKEN, ON_SERVER, \
+	  TOLD("us-east-1, or what the store answers"), ANYONE, ALL, \
+	  "Region for which S3 requests are signed.") \
+	X(s3_sts_endpoint, "s3_sts_endpoint", URL, ON_SERVER, \
+	  TOLD("s3_endpoint, else the region's"), READERS, ALL, \
+	  "Address of the Security Token Service for s3_role_arn.") \
+	X(s3_url_style, "s3_url_style", URL_STYLE, ON_SERVER, \
+	  TOLD("path with s3_endpoint, else virtual"), ANYONE, ALL, \
+	  "Whether the bucket is part of the path or of the host name.") \
+	X(s3_sse, "s3_sse", SSE, ON_SERVER, \
+	  NO_DEFAULT, ANYONE, ALL, \
+	  "Server-side encryption of new S3 objects.") \
+	X(s3_sse_kms_key_id, "s3_sse_kms_key_id", TOKEN, ON_SERVER, \
+	  NO_DEFAULT, ANYONE, ALL, \
+	  "Key for s3_sse 'aws:kms'.") \
+	X(s3_requester_pays, "s3_requester_pays", BOOL, ON_SERVER, \
+	  VALUE("false"), ANYONE, ALL, \
+	  "Accepts the charges of a Requester Pays bucket.") \
+	X(gcs_endpoint, "gcs_endpoint", URL, ON_SERVER, \
+	  TOLD("Google Cloud Storage"), READERS, ALL, \
+	  "Address of the XML API for gs:// locations.") \
+	X(azure_endpoint, "azure_endpoint", URL, ON_SERVER, \
+	  TOLD("the account's Blob endpoint"), READERS, ALL, \
+	  "Address of the Blob service for abfss:// and wasbs:// locations.") \
+	X(hdfs_namenodes, "hdfs_namenodes", URLS, ON_SERVER, \
+	  NO_DEFAULT, READERS, ALL, \
+	  "WebHDFS addresses of the namenodes for hdfs:// locations.")
+
+/* Who asks stores. Each row has a member of its name in BfStoreCredentials. */
+#define BIFANG_STORE_LOGIN_OPTIONS(X) \
+	X(anonymous, "anonymous", BOOL, ON_MAPPING, \
+	  VALUE("false"), ANYONE, ALL, \
+	  "Sends requests to stores without credentials.") \
+	X(use_server_identity, "use_server_identity", BOOL, ON_MAPPING, \
+	  VALUE("false"), SUPERUSERS, ALL, \
+	  "Uses the credentials of the PostgreSQL server's own process, such as its instance " \
+	  "role.") \
+	X(s3_access_key_id, "s3_access_key_id", TOKEN, ON_MAPPING, \
+	  NO_DEFAULT, ANYONE, ALL, \
+	  "Access key for S3.") \
+	X(s3_secret_access_key, "s3_secret_access_key", TEXT, ON_MAPPING, \
+	  NO_DEFAULT, ANYONE, ALL, \
+	  "Secret of s3_access_key_id.") \
+	X(s3_session_token, "s3_session_token", TOKEN, ON_MAPPING, \
+	  NO_DEFAULT, ANYONE, ALL, \
+	  "Session token of temporary S3 credentials.") \
+	X(s3_role_arn, "s3_role_arn", TOKEN, ON_MAPPING, \
+	  NO_DEFAULT, ANYONE, ALL, \
+	  "Role that is assumed with the other S3 credentials.") \
+	X(s3_external_id, "s3_external_id", TOKEN, ON_MAPPING, \
+	  NO_DEFAULT, ANYONE, ALL, \
+	  "External id for assuming s3_role_arn.") \
+	X(s3_sse_customer_key, "s3_sse_customer_key", TOKEN, ON_MAPPING, \
+	  NO_DEFAULT, ANYONE, ALL, \
+	  "Key in base64 for server-side encryption with a customer's key.") \
+	X(gcs_access_key_id, "gcs_access_key_id", TOKEN, ON_MAPPING, \
+	  NO_DEFAULT, ANYONE, ALL, \
+	  "HMAC key for Google Cloud Storage.") \
+	X(gcs_secret_access_key, "gcs_secret_access_key", TEXT, ON_MAPPING, \
+	  NO_DEFAULT, ANYONE, ALL, \
+	  "Secret of gcs_access_key_id.") \
+	X(gcs_token, "gcs_token", TOKEN, ON_MAPPING, \
+	  NO_DEFAULT, ANYONE, ALL, \
+	  "OAuth access token for Google Cloud Storage.") \
+	X(azure_account_key, "azure_account_key", TOKEN, ON_MAPPING, \
+	  NO_DEFAULT, ANYONE, ALL, \
+	  "Shared Key of the Azure storage account, in base64.") \
+	X(azure_sas_token, "azure_sas_token", TOKEN, ON_MAPPING, \
+	  NO_DEFAULT, ANYONE, ALL, \
+	  "Shared access signature for Azure.") \
+	X(azure_token, "azure_token", TOKEN, ON_MAPPING, \
+	  NO_DEFAULT, ANYONE, ALL, \
+	  "OAuth access token for Azure.") \
+	X(hdfs_user, "hdfs_user", TEXT, ON_MAPPING, \
+	  NO_DEFAULT, ANYONE, ALL, \
+	  "User name for HDFS with simple authentication.") \
+	X(hdfs_delegation_token, "hdfs_delegation_token", TOKEN, ON_MAPPING, \
+	  NO_DEFAULT, ANYONE, ALL, \
+	  "Delegation token for HDFS.")
+
+/* What a column is. */
+#define BIFANG_COLUMN_OPTIONS(X) \
+	X(field_id, "field_id", INT, ON_COLUMN, \
+	  NO_DEFAULT, ANYONE, LAKES, \
+	  "Iceberg field id of the column. Without it, the column is matched by name.")                \
+	X(column_name, "column_name", ANY, ON_COLUMN, \
+	  TOLD("the column's name in SQL"), ANYONE, ALL, \
+	  "Name of the column in the source, if it differs from the SQL name.")                        \
+	X(occurrence, "occurrence", INT, ON_COLUMN, \
+	  VALUE("1"), ANYONE, FILES, \
+	  "Selects among several columns of the same name in a file, counting from 1.")                \
+	X(member, "member", TEXT, ON_COLUMN, \
+	  TOLD("the column's name"), ANYONE, RECORDS, \
+	  "Member of the record's value, such as '/customer/phones/0' or 'customer.phones[0]'.") \
+	X(key_member, "key_member", TEXT, ON_COLUMN, \
+	  NO_DEFAULT, ANYONE, RECORDS, \
+	  "As member, for the record's key.") \
+	X(unit, "unit", TIME_UNIT, ON_COLUMN, \
+	  TOLD("the schema's, else ms; days for a date"), ANYONE, RECORDS, \
+	  "Unit of a date or time that records give as a number.") \
+	X(base64_scale, "base64_scale", INT8, ON_COLUMN, \
+	  NO_DEFAULT, ANYONE, RECORDS, \
+	  "Scale of a decimal that Kafka Connect wrote in base64 without a schema.") \
+	X(meta, "meta", META, ON_COLUMN, \
+	  NO_DEFAULT, ANYONE, ALL, \
+	  "Makes this a metadata column, which shows a fact about the row, such as its tier or "       \
+	  "file.")
+
+/* Options of tables, by subject. */
+#define BIFANG_TABLE_OPTION_PARTS(PART) \
+	PART(BIFANG_PLACE_OPTIONS) \
+	PART(BIFANG_FOLDER_OPTIONS) \
+	PART(BIFANG_LOG_OPTIONS) \
+	PART(BIFANG_WRITE_OPTIONS) \
+	PART(BIFANG_RECORD_OPTIONS) \
+	PART(BIFANG_WORKER_OPTIONS) \
+	PART(BIFANG_LAG_OPTIONS) \
+	PART(BIFANG_HISTORY_OPTIONS) \
+	PART(BIFANG_VALUE_OPTIONS) \
+	PART(BIFANG_SERVER_OPTIONS) \
+	PART(BIFANG_STORE_OPTIONS) \
+	PART(BIFANG_REMOTE_OPTIONS) \
+	PART(BIFANG_OUTSIDE_OPTIONS) \
+	PART(BIFANG_BROKER_OPTIONS) \
+	PART(BIFANG_REGISTRY_OPTIONS)
+
+/* clang-format on */
+
+#define BIFANG_OPTION_MEMBER(member, name, type, ...) BIFANG_TYPE_##type member;
+#define BIFANG_OPTION_PART(list)   \
+	struct                         \
+	{                              \
+		list(BIFANG_OPTION_MEMBER) \
+	};
+
+/* Options of a foreign table and of its server, or of a server alone. */
+typedef struct BifangOptions
+{
+	/* What no row says. */
+	Oid relid; /* InvalidOid when only a server's options were asked for */
+	Oid serverid;
+	Oid userid;			 /* whose user mapping counts; the current user */
+	BfStore *store;		 /* a scan's own, which counts its requests; else NULL (store/access.h) */
+	bool names_catalog;	 /* the server has option catalog_name */
+	bool own_dirs;		 /* the server names directories itself */
+	bool own_map;		 /* the table has a location map itself, not its server */
+	bool mirror_only;	 /* an outside catalog is not asked for the commits of other engines */
+	bool remote_catalog; /* another database has the catalog: see remote.h */
+	BIFANG_TABLE_OPTION_PARTS(BIFANG_OPTION_PART)
+} BifangOptions;
+
+/* Options of a user mapping. */
+typedef struct BifangLoginOptions
+{
+	BIFANG_LOGIN_OPTIONS(BIFANG_OPTION_MEMBER)
+	BIFANG_STORE_LOGIN_OPTIONS(BIFANG_OPTION_MEMBER)
+} BifangLoginOptions;
+
+/* Options of a column; field_id 0 = match by name. */
+typedef struct BifangColumnOptions
+{
+	BIFANG_COLUMN_OPTIONS(BIFANG_OPTION_MEMBER)
+} BifangColumnOptions;
+
+#endif

@@ -1,0 +1,275 @@
+/*
+ * pg/catalog/option/options.c: see options.h.
+ */
+#include "pg/catalog/option/options.h"
+
+#include "access/genam.h"
+#include "access/htup_details.h"
+#include "access/table.h"
+#include "catalog/pg_foreign_server.h"
+#include "catalog/pg_foreign_table.h"
+#include "foreign/fdwapi.h"
+#include "foreign/foreign.h"
+#include "miscadmin.h"
+#include "utils/lsyscache.h"
+#include "utils/syscache.h"
+
+#include "pg/catalog/option/option_table.h"
+#include "pg/server/roles.h"
+#include "pg/server/settings.h"
+
+void
+bifang_import_options_get(List *options, BifangOptions *io)
+{
+	bifang_option_check(options, BIFANG_ON_IMPORT);
+	bifang_option_take(options, BIFANG_ON_IMPORT, io);
+	bifang_option_check_format(options, BIFANG_ON_IMPORT, io->format);
+}
+
+void
+bifang_server_options_get(Oid serverid, BifangOptions *out)
+{
+	static BifangOptions defaults;
+	ForeignServer *server = GetForeignServer(serverid);
+
+	if (defaults.format == NULL)
+		bifang_option_defaults(BIFANG_ON_SERVER | BIFANG_ON_TABLE, &defaults);
+	*out = defaults;
+	out->serverid = serverid;
+	out->userid = GetUserId();
+	bifang_option_take(server->options, BIFANG_ON_SERVER, out);
+	out->remote_catalog = out->catalog_host != NULL && out->catalog == BIFANG_CATALOG_LOCAL;
+	out->own_dirs = out->warehouse != NULL || out->offload_location != NULL ||
+					out->live_dir != NULL || out->location_map != NULL;
+	out->names_catalog = out->catalog_name != NULL;
+	if (!out->names_catalog)
+		out->catalog_name = server->servername;
+	if (out->warehouse == NULL)
+		out->warehouse = psprintf("%s/" BIFANG_EMBEDDED_WAREHOUSE, DataDir);
+	if (out->log_storage == BIFANG_LOG_AS_SET)
+		out->log_storage = out->live_dir == NULL && strcmp(bifang_log_storage, "wal") == 0
+							   ? BIFANG_LOG_WAL
+							   : BIFANG_LOG_FILES;
+	if (out->live_dir == NULL)
+		out->live_dir = psprintf("%s/bifang/live/%u", DataDir, MyDatabaseId);
+	Assert(out->live_dir[0] == '/');
+}
+
+/* `word` is "value" or "key". */
+static void
+check_encoding(const BifangOptions *o, const char *word, BfValueEncoding e, const char *schema)
+{
+	bool from_registry = bf_values_have_schemas(e.format) && e.framing == BF_FRAMING_CONFLUENT &&
+						 o->schema_registry != NULL;
+
+	if (bf_values_have_schemas(e.format) != (schema != NULL || from_registry))
+		ereport(ERROR, (errcode(ERRCODE_FDW_OPTION_NAME_NOT_FOUND),
+						errmsg("option \"%s_schema\" is required for Avro and protobuf %ss, "
+							   "and not allowed for others",
+							   word, word),
+						errhint("With option \"%s_framing\", the schemas can come from the "
+								"server's \"schema_registry\" instead.",
+								word)));
+	if (e.message != NULL && e.format != BF_VALUES_PROTOBUF)
+		ereport(ERROR, (errcode(ERRCODE_FDW_OPTION_NAME_NOT_FOUND),
+						errmsg("option \"%s_message\" needs %ss in protobuf", word, word)));
+	if (e.format == BF_VALUES_BYTES && e.framing != BF_FRAMING_NONE)
+		ereport(ERROR, (errcode(ERRCODE_FDW_OPTION_NAME_NOT_FOUND),
+						errmsg("option \"%s_framing\" needs option \"%s\"", word, word)));
+}
+
+static void
+check_decoding(const BifangOptions *o)
+{
+	if (o->value == BF_VALUES_BYTES && o->key == BF_VALUES_BYTES &&
+		(o->bad_records != BF_BAD_ERROR || o->bad_members != BF_BAD_MEMBER_RECORD))
+		ereport(
+			ERROR,
+			(errcode(ERRCODE_FDW_OPTION_NAME_NOT_FOUND),
+			 errmsg(
+				 "options \"bad_records\" and \"bad_members\" need option \"value\" or \"key\"")));
+	if (o->value_rows == BF_VALUE_ROWS_ARRAY && !bf_values_have_members(o->value))
+		ereport(ERROR, (errcode(ERRCODE_FDW_OPTION_NAME_NOT_FOUND),
+						errmsg("value_rows 'array' needs values in JSON, Avro or protobuf")));
+	if (o->value_rows == BF_VALUE_ROWS_LINES && o->value != BF_VALUES_JSON &&
+		o->value != BF_VALUES_TEXT)
+		ereport(ERROR, (errcode(ERRCODE_FDW_OPTION_NAME_NOT_FOUND),
+						errmsg("value_rows 'lines' needs values in JSON or text")));
+}
+
+/* Raises when options of a foreign table contradict each other. */
+static void
+check_together(const BifangOptions *o)
+{
+	if ((o->as_of_snapshot != NULL) + (o->as_of_timestamp != NULL) + (o->ref != NULL) > 1)
+		ereport(ERROR, (errcode(ERRCODE_FDW_INVALID_OPTION_NAME),
+						errmsg("foreign table \"%s\" has more than one of the options "
+							   "\"as_of_snapshot\", \"as_of_timestamp\" and \"ref\"",
+							   get_rel_name(o->relid))));
+	if (o->location != NULL && (o->ns != NULL || o->table != NULL))
+		ereport(
+			ERROR,
+			(errcode(ERRCODE_FDW_INVALID_OPTION_NAME),
+			 errmsg("foreign table \"%s\" has option \"location\" and options that name a table "
+					"of the catalog",
+					get_rel_name(o->relid)),
+			 errhint("Drop either \"location\" or \"namespace\" and \"table\".")));
+	check_encoding(o, "value", (BfValueEncoding){o->value, o->value_framing, o->value_message},
+				   o->value_schema);
+	check_encoding(o, "key", (BfValueEncoding){o->key, o->key_framing, o->key_message},
+				   o->key_schema);
+	check_decoding(o);
+	if (o->format->cluster && (o->topic == NULL || o->location != NULL))
+		ereport(ERROR, (errcode(ERRCODE_FDW_OPTION_NAME_NOT_FOUND),
+						errmsg("foreign table \"%s\" of format \"%s\" needs option \"topic\", and "
+							   "has no \"location\"",
+							   get_rel_name(o->relid), o->format->name)));
+	if (o->format->needs_location && o->location == NULL)
+		ereport(ERROR, (errcode(ERRCODE_FDW_OPTION_NAME_NOT_FOUND),
+						errmsg("foreign table \"%s\" of format \"%s\" needs option \"location\"",
+							   get_rel_name(o->relid), o->format->name)));
+}
+
+void
+bifang_options_get(Oid foreigntableid, BifangOptions *out)
+{
+	ForeignTable *table = GetForeignTable(foreigntableid);
+	const char *server_map;
+
+	bifang_server_options_get(table->serverid, out);
+	out->relid = foreigntableid;
+	server_map = out->location_map;
+	bifang_option_take(table->options, BIFANG_ON_TABLE, out);
+	out->own_map = out->location_map != server_map;
+	Assert(out->format != NULL && OidIsValid(out->serverid) && OidIsValid(out->userid));
+	check_together(out);
+}
+
+void
+bifang_column_options_get(Oid foreigntableid, AttrNumber attnum, BifangColumnOptions *out)
+{
+	memset(out, 0, sizeof *out);
+	bifang_option_defaults(BIFANG_ON_COLUMN, out);
+	bifang_option_take(GetForeignColumnOptions(foreigntableid, attnum), BIFANG_ON_COLUMN, out);
+}
+
+void
+bifang_login_options_get(Oid userid, Oid serverid, BifangLoginOptions *out)
+{
+	memset(out, 0, sizeof *out);
+	bifang_option_defaults(BIFANG_ON_MAPPING, out);
+	bifang_option_take(GetUserMapping(userid, serverid)->options, BIFANG_ON_MAPPING, out);
+}
+
+void
+bifang_login_options_find(Oid userid, Oid serverid, BifangLoginOptions *out)
+{
+	if (SearchSysCacheExists2(USERMAPPINGUSERSERVER, ObjectIdGetDatum(userid),
+							  ObjectIdGetDatum(serverid)) ||
+		SearchSysCacheExists2(USERMAPPINGUSERSERVER, ObjectIdGetDatum(InvalidOid),
+							  ObjectIdGetDatum(serverid)))
+		bifang_login_options_get(userid, serverid, out);
+	else
+	{
+		memset(out, 0, sizeof *out);
+		bifang_option_defaults(BIFANG_ON_MAPPING, out);
+	}
+}
+
+void
+bifang_options_check_named(const BifangOptions *o)
+{
+	if (o->ns == NULL || o->table == NULL)
+		ereport(ERROR, (errcode(ERRCODE_FDW_OPTION_NAME_NOT_FOUND),
+						errmsg("foreign table has no options \"namespace\" and \"table\""),
+						errhint("Name the lake table with ALTER FOREIGN TABLE ... OPTIONS (ADD "
+								"namespace '...', ADD \"table\" '...').")));
+}
+
+static Oid
+server_owner(Oid serverid)
+{
+	return GetForeignServer(serverid)->owner;
+}
+
+static void
+check_use(const BifangOptions *o, Oid role)
+{
+	if ((o->location != NULL || o->own_map) && OidIsValid(o->relid))
+		bifang_check_option_role(bifang_relation_owner(o->relid), role, "location");
+	if (o->own_dirs)
+		bifang_check_option_role(server_owner(o->serverid), role, "warehouse");
+	if (o->remote_catalog && o->location == NULL)
+		bifang_check_option_role(server_owner(o->serverid), ROLE_PG_READ_SERVER_FILES,
+								 "catalog_host");
+	/* Whoever may write the catalog says where files are read and written. */
+	if (bifang_options_outside(o))
+		bifang_check_option_role(server_owner(o->serverid), role, "catalog");
+	if (o->allowed_locations != NULL)
+		bifang_check_option_role(server_owner(o->serverid), ROLE_PG_READ_SERVER_FILES,
+								 "allowed_locations");
+	if (o->format->cluster)
+		bifang_check_option_role(server_owner(o->serverid), ROLE_PG_READ_SERVER_FILES, "brokers");
+	if (bifang_options_ask_registry(o))
+		bifang_check_option_role(server_owner(o->serverid), ROLE_PG_READ_SERVER_FILES,
+								 "schema_registry");
+}
+
+void
+bifang_options_check_read(const BifangOptions *o)
+{
+	check_use(o, ROLE_PG_READ_SERVER_FILES);
+}
+
+void
+bifang_options_check_write(const BifangOptions *o)
+{
+	check_use(o, ROLE_PG_WRITE_SERVER_FILES);
+}
+
+bool
+bifang_table_is_ours(Oid relid)
+{
+	return get_rel_relkind(relid) == RELKIND_FOREIGN_TABLE &&
+		   GetForeignServer(GetForeignServerIdByRelId(relid))->fdwid ==
+			   get_foreign_data_wrapper_oid("bifang_fdw", true);
+}
+
+List *
+bifang_foreign_tables(Oid serverid)
+{
+	Relation rel = table_open(ForeignTableRelationId, AccessShareLock);
+	SysScanDesc scan = systable_beginscan(rel, InvalidOid, false, NULL, 0, NULL);
+	List *relids = NIL;
+	HeapTuple tuple;
+
+	while (HeapTupleIsValid(tuple = systable_getnext(scan)))
+	{
+		Form_pg_foreign_table f = (Form_pg_foreign_table) GETSTRUCT(tuple);
+
+		if (!OidIsValid(serverid) || f->ftserver == serverid)
+			relids = lappend_oid(relids, f->ftrelid);
+	}
+	systable_endscan(scan);
+	table_close(rel, AccessShareLock);
+	list_sort(relids, list_oid_cmp);
+	return relids;
+}
+
+List *
+bifang_servers(void)
+{
+	Oid wrapper = get_foreign_data_wrapper_oid("bifang_fdw", true);
+	Relation rel = table_open(ForeignServerRelationId, AccessShareLock);
+	SysScanDesc scan = systable_beginscan(rel, InvalidOid, false, NULL, 0, NULL);
+	List *servers = NIL;
+	HeapTuple tuple;
+
+	while (HeapTupleIsValid(tuple = systable_getnext(scan)))
+		if (((Form_pg_foreign_server) GETSTRUCT(tuple))->srvfdw == wrapper)
+			servers = lappend_oid(servers, ((Form_pg_foreign_server) GETSTRUCT(tuple))->oid);
+	systable_endscan(scan);
+	table_close(rel, AccessShareLock);
+	list_sort(servers, list_oid_cmp);
+	return servers;
+}

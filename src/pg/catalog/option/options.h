@@ -1,0 +1,80 @@
+/*
+ * pg/catalog/option/options.h: the options of one object, as option_list.h describes them: read, completed
+ * from the server's, and whether they may be used.
+ */
+#ifndef BIFANG_PG_CATALOG_OPTIONS_H
+#define BIFANG_PG_CATALOG_OPTIONS_H
+
+#include "postgres.h"
+
+#include "access/attnum.h"
+#include "utils/rel.h"
+
+#include "pg/catalog/option/option_list.h"
+#include "pg/server/roles.h"
+
+/* Oids of the server's foreign tables, or of all for InvalidOid. Ascending: the order of locks and
+ * messages must not depend on where VACUUM has left room. */
+extern List *bifang_foreign_tables(Oid serverid);
+/* Oids of the servers of this wrapper, ascending. */
+extern List *bifang_servers(void);
+
+/* Palloc'd in the current context. Raises when options contradict each other. */
+extern void bifang_options_get(Oid foreigntableid, BifangOptions *out);
+extern void bifang_server_options_get(Oid serverid, BifangOptions *out);
+extern void
+bifang_column_options_get(Oid foreigntableid, AttrNumber attnum, BifangColumnOptions *out);
+/* The name by which the column is looked for, in the database's encoding. */
+static inline const char *
+bifang_column_name(const BifangColumnOptions *o, const char *sql_name)
+{
+	return o->column_name != NULL ? o->column_name : sql_name;
+}
+
+/* Of the user mapping that counts for this user on the server; raises when there is none. */
+extern void bifang_login_options_get(Oid userid, Oid serverid, BifangLoginOptions *out);
+/* The same; where there is none, the defaults. */
+extern void bifang_login_options_find(Oid userid, Oid serverid, BifangLoginOptions *out);
+/* Options of IMPORT FOREIGN SCHEMA, checked, over those of the server in *io. */
+extern void bifang_import_options_get(List *options, BifangOptions *io);
+
+/* Is it a lake table of this database's catalog? Only such are written, and all of what they are is
+ * decided by a snapshot. */
+static inline bool
+bifang_options_own(const BifangOptions *o)
+{
+	return o->format->lake && o->location == NULL && !o->remote_catalog;
+}
+
+/* Is it moreover the mirror of a table in an outside catalog (pg/mirror/README.md)? */
+static inline bool
+bifang_options_outside(const BifangOptions *o)
+{
+	return o->catalog != BIFANG_CATALOG_LOCAL && o->location == NULL &&
+		   (o->format->lake || !OidIsValid(o->relid));
+}
+
+/* Is the relation a foreign table of this wrapper? */
+extern bool bifang_table_is_ours(Oid relid);
+
+/* Raises unless they name a table of a catalog. */
+extern void bifang_options_check_named(const BifangOptions *o);
+
+/* Do the schemas of values come from the server's registry? */
+static inline bool
+bifang_options_ask_registry(const BifangOptions *o)
+{
+	return o->schema_registry != NULL &&
+		   ((bf_values_have_schemas(o->value) && o->value_framing == BF_FRAMING_CONFLUENT &&
+			 o->value_schema == NULL) ||
+			(bf_values_have_schemas(o->key) && o->key_framing == BF_FRAMING_CONFLUENT &&
+			 o->key_schema == NULL));
+}
+
+/* The owner of the foreign table (of the server for server options) must still have the role that
+ * reading (writing) the files of its explicit location, warehouse or live_dir needs; a table under
+ * the default warehouse needs none. Raises 42501. */
+extern void bifang_options_check_read(const BifangOptions *o);
+extern void bifang_options_check_write(const BifangOptions *o);
+
+#endif

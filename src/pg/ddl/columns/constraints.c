@@ -1,0 +1,181 @@
+/*
+ * pg/ddl/columns/constraints.c: see constraints.h.
+ */
+#include "pg/ddl/columns/constraints.h"
+
+#include "access/relation.h"
+#include "catalog/namespace.h"
+#include "catalog/partition.h"
+#include "catalog/pg_inherits.h"
+#include "nodes/parsenodes.h"
+#include "utils/builtins.h"
+#include "utils/lsyscache.h"
+#include "utils/rel.h"
+#include "utils/ruleutils.h"
+
+#include "pg/ddl/bind.h"
+#include "pg/ddl/names.h"
+#include "pg/ddl/probe.h"
+#include "pg/server/settings.h"
+#include "pg/write/table.h"
+
+static bool
+is_violated(Oid relid, const char *condition)
+{
+	BifangName table = bifang_name_of_relation(relid);
+
+	return bifang_has_row(psprintf("SELECT FROM ONLY %s WHERE NOT (%s)",
+								   quote_qualified_identifier(table.ns, table.name), condition));
+}
+
+static void
+validate_checks(Oid relid)
+{
+	Relation rel = relation_open(relid, NoLock);
+	const TupleConstr *constr = CreateTupleDescCopyConstr(RelationGetDescr(rel))->constr;
+	List *context = deparse_context_for(get_rel_name(relid), relid);
+
+	relation_close(rel, NoLock);
+	for (int i = 0; constr != NULL && i < constr->num_check; i++)
+	{
+		const ConstrCheck *check = &constr->check[i];
+
+		if (check->ccvalid && is_violated(relid, deparse_expression(stringToNode(check->ccbin),
+																	context, false, false)))
+			ereport(ERROR,
+					(errcode(ERRCODE_CHECK_VIOLATION),
+					 errmsg("check constraint \"%s\" of relation \"%s\" is violated by some row",
+							check->ccname, get_rel_name(relid))));
+	}
+}
+
+static void
+validate_partition(Oid relid)
+{
+	const char *condition = pg_get_partconstrdef_string(relid, get_rel_name(relid));
+
+	if (condition[0] != '\0' && is_violated(relid, condition))
+		ereport(ERROR, (errcode(ERRCODE_CHECK_VIOLATION),
+						errmsg("partition constraint of relation \"%s\" is violated by some row",
+							   get_rel_name(relid))));
+}
+
+/* The executor hands over NULL for such a column, which other engines would then read. */
+static void
+refuse_virtual_columns(Oid relid)
+{
+	Relation rel = relation_open(relid, NoLock);
+	TupleDesc desc = RelationGetDescr(rel);
+
+	for (int i = 0; i < desc->natts; i++)
+	{
+		Form_pg_attribute att = TupleDescAttr(desc, i);
+
+		if (att->attgenerated != '\0' && att->attgenerated != ATTRIBUTE_GENERATED_STORED)
+			ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
+							errmsg("lake tables cannot have virtual generated columns"),
+							errdetail("Column \"%s\" of foreign table \"%s\" is one.",
+									  NameStr(att->attname), get_rel_name(relid)),
+							errhint("Declare the column STORED, or compute it in a view.")));
+	}
+	relation_close(rel, NoLock);
+}
+
+/* Applies `check` to the writable lake tables among a table and its descendants. The command has
+ * locked them already. */
+static void
+check_family(Oid parent, void (*check)(Oid relid))
+{
+	List *family = OidIsValid(parent) ? find_all_inheritors(parent, AccessShareLock, NULL) : NIL;
+	ListCell *lc;
+
+	foreach (lc, family)
+	{
+		BifangLakeTable row;
+		BifangOptions o;
+
+		if (bifang_table_is_ours(lfirst_oid(lc)) && bifang_find_bound(lfirst_oid(lc), &o, &row) &&
+			bifang_table_is_managed(&o))
+			check(lfirst_oid(lc));
+	}
+}
+
+/* A new partition also narrows the constraint of the default partition. */
+static void
+validate_new_partition(Oid relid)
+{
+	Oid others;
+
+	if (!OidIsValid(relid) || !get_rel_relispartition(relid))
+		return;
+	check_family(relid, validate_partition);
+	others = get_default_partition_oid(get_partition_parent(relid, true));
+	if (others != relid)
+		check_family(others, validate_partition);
+}
+
+static bool
+is_valid_check(const Constraint *c)
+{
+	return c->contype == CONSTR_CHECK && !c->skip_validation;
+}
+
+/* Does the command give a column a constraint of this type? */
+static bool
+adds_column_with(const AlterTableCmd *cmd, ConstrType type)
+{
+	ListCell *lc;
+
+	foreach (lc, cmd->subtype == AT_AddColumn ? ((ColumnDef *) cmd->def)->constraints : NIL)
+		if (lfirst_node(Constraint, lc)->contype == type)
+			return true;
+	return false;
+}
+
+static void
+validate_altered(const AlterTableStmt *stmt)
+{
+	Oid relid = RangeVarGetRelid(stmt->relation, NoLock, true);
+	bool checks = false;
+	ListCell *lc;
+
+	foreach (lc, OidIsValid(relid) ? stmt->cmds : NIL)
+	{
+		const AlterTableCmd *cmd = lfirst(lc);
+
+		checks |= cmd->subtype == AT_ValidateConstraint || adds_column_with(cmd, CONSTR_CHECK) ||
+				  (cmd->subtype == AT_AddConstraint && is_valid_check((Constraint *) cmd->def));
+		if (adds_column_with(cmd, CONSTR_GENERATED))
+			check_family(relid, refuse_virtual_columns);
+		if (cmd->subtype == AT_AttachPartition)
+			validate_new_partition(
+				RangeVarGetRelid(((PartitionCmd *) cmd->def)->name, NoLock, true));
+	}
+	if (checks)
+		check_family(relid, validate_checks);
+}
+
+void
+bifang_validate_constraints(const Node *command)
+{
+	if (bifang_session_restores_dump())
+		return;
+	if (IsA(command, AlterTableStmt))
+		validate_altered((const AlterTableStmt *) command);
+	else if (IsA(command, CreateStmt) && ((const CreateStmt *) command)->partbound != NULL)
+		validate_new_partition(
+			RangeVarGetRelid(((const CreateStmt *) command)->relation, NoLock, true));
+	else if (IsA(command, CreateForeignTableStmt))
+	{
+		/* The new table may be bound to a lake table that has rows. */
+		List *created = bifang_tables_of_event(CMDTAG_CREATE_FOREIGN_TABLE);
+		ListCell *lc;
+
+		foreach (lc, created)
+		{
+			check_family(lfirst_oid(lc), refuse_virtual_columns);
+			check_family(lfirst_oid(lc), validate_checks);
+			validate_new_partition(lfirst_oid(lc));
+		}
+	}
+}

@@ -1,0 +1,26 @@
+/*
+ * pg/ddl/columns/defaults.h: what older rows have in a column that is added with a DEFAULT.
+ *
+ * In an ordinary table they have the default. A lake table can say so without writing them again
+ * from format version 3 on, of one value without parts.
+ */
+#ifndef BIFANG_PG_LAKE_DEFAULTS_H
+#define BIFANG_PG_LAKE_DEFAULTS_H
+
+#include "postgres.h"
+
+#include "nodes/parsenodes.h"
+
+#include "iceberg/spec/metadata.h"
+
+/* Gives the new column's field its initial default, if the column has one; bytes are in the arena.
+ * Returns why older rows can't have it, NULL when they can. */
+extern const char *
+bifang_default_of_column(BfArena *arena, const AlterTableStmt *command, Oid relid,
+						 AttrNumber attnum, const BfIceMetadata *m, BfField *field);
+/* What other writers are to store where they are given no value: the column's default if that is
+ * the same at all times, else NULL. The field has the lake's type. */
+extern const BfValue *
+bifang_write_default(BfArena *arena, Oid relid, AttrNumber attnum, const BfField *field);
+
+#endif

@@ -1,0 +1,899 @@
+/*
+ * pg/ddl/columns/evolve.c: ALTER of a foreign table's columns changes the lake table's.
+ *
+ * What a column was bound to is gone from the catalog once it is dropped, and an ALTER of a parent
+ * reaches tables that its text does not name. So the columns of all tables that a command may
+ * change are noted when it starts, under the lock that it takes itself, and compared when it ends:
+ * a column that is new, gone, or has another name, type, NOT NULL or DEFAULT changes the lake
+ * table, in the same transaction. What Iceberg can't do fails there. Options of columns bind them
+ * anew and change nothing.
+ *
+ * Tables that are only read (a location, another server's catalog, a point in time) are left alone,
+ * as are all with bifang.create_on_ddl off and while a dump is restored.
+ */
+#include "postgres.h"
+
+#include "access/relation.h"
+#include "access/table.h"
+#include "access/xact.h"
+#include "catalog/namespace.h"
+#include "catalog/pg_class.h"
+#include "catalog/pg_inherits.h"
+#include "catalog/pg_type.h"
+#include "commands/event_trigger.h"
+#include "commands/tablecmds.h"
+#include "datatype/timestamp.h"
+#include "fmgr.h"
+#include "miscadmin.h"
+#include "nodes/parsenodes.h"
+#include "rewrite/rewriteHandler.h"
+#include "storage/lmgr.h"
+#include "utils/builtins.h"
+#include "utils/lsyscache.h"
+#include "utils/memutils.h"
+#include "utils/rel.h"
+#include "utils/snapmgr.h"
+
+#include "iceberg/commit/commit.h"
+#include "pg/catalog/cache.h"
+#include "pg/catalog/feeds.h"
+#include "pg/catalog/log/ledgers.h"
+#include "pg/commit/commit.h"
+#include "pg/convert/declared.h"
+#include "pg/convert/out.h"
+#include "pg/convert/typemap.h"
+#include "pg/ddl/columns/alter.h"
+#include "pg/ddl/columns/alter_branch.h"
+#include "pg/ddl/bind.h"
+#include "pg/ddl/columns/defaults.h"
+#include "pg/ddl/columns/local_columns.h"
+#include "pg/ddl/probe.h"
+#include "pg/maintain/amend.h"
+#include "pg/maintain/lake.h"
+#include "pg/ddl/table_options.h"
+#include "pg/ddl/columns/types_used.h"
+#include "pg/mirror/mirror.h"
+#include "pg/server/encoding.h"
+#include "pg/server/error.h"
+#include "pg/server/host.h"
+#include "pg/server/files.h"
+#include "pg/server/settings.h"
+#include "pg/write/modify.h"
+
+PG_FUNCTION_INFO_V1(bifang_on_alter_columns);
+
+/* Another name, another type, another NOT NULL and another DEFAULT. */
+#define CHANGES_PER_COLUMN 4
+
+/* A column of a foreign table, by its number; one that is dropped or a fact about rows has no name.
+ */
+typedef struct Column
+{
+	const char *name; /* by which it is looked for in the lake, in UTF-8 */
+	bool named;		  /* by an option */
+	int32 field_id;	  /* its option, 0 = none */
+	Oid typid;
+	int32 typmod;
+	int n_dims;
+	bool not_null;
+	const Node *default_expr; /* NULL = none */
+} Column;
+
+typedef struct Columns
+{
+	Oid relid;
+	int n;
+	Column *all;
+} Columns;
+
+/* The columns that tables had before a command that is still running. */
+typedef struct Before
+{
+	const Node *command;
+	List *tables; /* Columns * */
+	struct Before *outer;
+} Before;
+
+static MemoryContext before_cxt; /* of the transaction; NULL = nothing runs */
+static Before *running;
+
+/* Before the command --------------------------------------------------------------------------- */
+
+static void
+forget_all(void *arg)
+{
+	before_cxt = NULL;
+	running = NULL;
+}
+
+static MemoryContext
+transaction_context(void)
+{
+	static MemoryContextCallback callback;
+
+	if (before_cxt == NULL)
+	{
+		before_cxt =
+			AllocSetContextCreate(TopTransactionContext, "bifang columns", ALLOCSET_SMALL_SIZES);
+		callback = (MemoryContextCallback){.func = forget_all};
+		MemoryContextRegisterResetCallback(before_cxt, &callback);
+	}
+	return before_cxt;
+}
+
+static Columns *
+columns_of(Oid relid)
+{
+	Relation rel = relation_open(relid, NoLock);
+	TupleDesc desc = RelationGetDescr(rel);
+	Columns *c = palloc0(sizeof *c);
+
+	Assert(rel->rd_rel->relkind == RELKIND_FOREIGN_TABLE);
+	c->relid = relid;
+	c->n = desc->natts;
+	c->all = palloc0(sizeof *c->all * (Size) Max(c->n, 1));
+	for (int i = 0; i < c->n; i++)
+	{
+		Form_pg_attribute att = TupleDescAttr(desc, i);
+		Column *column = &c->all[i];
+		BifangColumnOptions options = {0};
+
+		if (att->attisdropped)
+			continue;
+		bifang_column_options_get(relid, att->attnum, &options);
+		if (options.meta != BF_FACT_NONE)
+			continue;
+		column->name = pstrdup(bifang_to_utf8(bifang_column_name(&options, NameStr(att->attname))));
+		column->named = options.column_name != NULL;
+		column->field_id = options.field_id;
+		column->typid = att->atttypid;
+		column->typmod = att->atttypmod;
+		column->n_dims = att->attndims;
+		column->not_null = att->attnotnull;
+		if (att->atthasdef)
+			column->default_expr = build_column_default(rel, att->attnum);
+	}
+	relation_close(rel, NoLock);
+	return c;
+}
+
+/* Is it the foreign table of a lake table that statements here can change? */
+static bool
+is_managed(Oid relid)
+{
+	BifangOptions o;
+
+	if (get_rel_relkind(relid) != RELKIND_FOREIGN_TABLE || !bifang_table_is_ours(relid))
+		return false;
+	bifang_options_get(relid, &o);
+	return bifang_table_is_managed(&o) && o.ns != NULL && o.table != NULL;
+}
+
+static bool
+changes_columns(const AlterTableStmt *stmt)
+{
+	ListCell *lc;
+
+	foreach (lc, stmt->cmds)
+		switch (lfirst_node(AlterTableCmd, lc)->subtype)
+		{
+			case AT_AddColumn:
+			case AT_DropColumn:
+			case AT_AlterColumnType:
+			case AT_ColumnDefault:
+			case AT_SetNotNull:
+			case AT_DropNotNull:
+			case AT_AddConstraint: /* NOT NULL may be one */
+			case AT_DropConstraint:
+			case AT_AlterConstraint: return true;
+			default: break;
+		}
+	return false;
+}
+
+/* The relation whose columns the command changes and the lock that it takes; NULL: it is another
+ * command. */
+static const RangeVar *
+changed_relation(const Node *command, LOCKMODE *lock)
+{
+	*lock = AccessExclusiveLock;
+	if (IsA(command, RenameStmt) && ((const RenameStmt *) command)->renameType == OBJECT_COLUMN)
+		return ((const RenameStmt *) command)->relation;
+	if (!IsA(command, AlterTableStmt) || !changes_columns((const AlterTableStmt *) command))
+		return NULL;
+	*lock = AlterTableGetLockLevel(((const AlterTableStmt *) command)->cmds);
+	return ((const AlterTableStmt *) command)->relation;
+}
+
+/* Of a command that failed, whose memory this one has by chance. */
+static void
+forget(const Node *command)
+{
+	for (Before **at = &running; *at != NULL;)
+		if ((*at)->command == command)
+			*at = (*at)->outer;
+		else
+			at = &(*at)->outer;
+}
+
+/* Ordinary tables that nothing inherits from are not even locked. */
+static void
+note_columns(const Node *command)
+{
+	LOCKMODE lock;
+	const RangeVar *relation = changed_relation(command, &lock);
+	Oid relid = relation == NULL ? InvalidOid : RangeVarGetRelid(relation, NoLock, true);
+	MemoryContext old;
+	List *relids;
+	Before *b;
+	ListCell *lc;
+
+	forget(command);
+	if (!OidIsValid(relid) ||
+		(get_rel_relkind(relid) != RELKIND_FOREIGN_TABLE && !has_subclass(relid)))
+		return;
+	relid = RangeVarGetRelidExtended(relation, lock, RVR_MISSING_OK, RangeVarCallbackOwnsRelation,
+									 NULL);
+	if (!OidIsValid(relid))
+		return;
+	relids = relation->inh ? find_all_inheritors(relid, lock, NULL) : list_make1_oid(relid);
+	foreach (lc, IsA(command, RenameStmt) ? relids : NIL)
+		bifang_feeds_check_rename(lfirst_oid(lc), ((const RenameStmt *) command)->subname);
+	old = MemoryContextSwitchTo(transaction_context());
+	b = palloc0(sizeof *b);
+	b->command = command;
+	b->outer = running;
+	foreach (lc, relids)
+		if (is_managed(lfirst_oid(lc)))
+			b->tables = lappend(b->tables, columns_of(lfirst_oid(lc)));
+	MemoryContextSwitchTo(old);
+	Assert(running == b->outer);
+	if (b->tables != NIL)
+		running = b;
+}
+
+/* Changes -------------------------------------------------------------------------------------- */
+
+/* A column that leaves the foreign table and stays in the lake table. */
+typedef struct KeptColumn
+{
+	const BfField *field;
+	Oid user; /* the other foreign table that has it; InvalidOid: by the option alter_columns */
+} KeptColumn;
+
+/* What a command did to one table. */
+typedef struct Alteration
+{
+	const Node *command;
+	const Columns *before;
+	const Columns *now;
+	BifangTable t;
+	BfIceColumnChange *changes;
+	int n;
+	/* By column: the change that adds it, and the field that a new one is bound to; NULL = none. */
+	BfIceColumnChange **adds;
+	const BfField **binds;
+	List *renamed_here; /* indexes of the columns whose new names the lake table does not get */
+	List *kept;			/* KeptColumn * */
+} Alteration;
+
+static bool
+same_column(const Column *a, const Column *b)
+{
+	if (a->name == NULL || b->name == NULL)
+		return a->name == b->name;
+	return strcmp(a->name, b->name) == 0 && a->typid == b->typid && a->typmod == b->typmod &&
+		   a->not_null == b->not_null && equal(a->default_expr, b->default_expr);
+}
+
+static bool
+same_columns(const Columns *a, const Columns *b)
+{
+	if (a->n != b->n)
+		return false;
+	for (int i = 0; i < a->n; i++)
+		if (!same_column(&a->all[i], &b->all[i]))
+			return false;
+	return true;
+}
+
+/* The lake's column; NULL = it has none. */
+static const BfField *
+find_field(const Alteration *a, const Column *c)
+{
+	const BfSchema *schema = a->t.ice->schema;
+	int32_t at = c->field_id > 0 ? bf_schema_find_id(schema, c->field_id)
+								 : bf_schema_find_name(schema, c->name);
+
+	return at < 0 ? NULL : &schema->fields[at];
+}
+
+/* Is another column of the foreign table bound to it, that was there before? */
+static bool
+is_shared(const Alteration *a, const BfField *field, int except)
+{
+	for (int i = 0; i < a->before->n; i++)
+		if (i != except && a->now->all[i].name != NULL && find_field(a, &a->now->all[i]) == field)
+			return true;
+	return false;
+}
+
+static BfIceColumnChange *
+add_change(Alteration *a, BfIceColumnChangeKind kind, int32 id)
+{
+	BfIceColumnChange *change = &a->changes[a->n++];
+
+	Assert(a->n <= CHANGES_PER_COLUMN * a->now->n && id >= 0);
+	*change = (BfIceColumnChange){.kind = kind, .id = id};
+	return change;
+}
+
+static void
+change_type(Alteration *a, const BfField *field, const Column *now)
+{
+	BfField stored = {.name = now->name};
+	const BfField *from = field;
+	const BfField *to = &stored;
+
+	bifang_type_stored(now->typid, now->typmod, now->n_dims, &stored);
+	while (from->type.kind == BF_KIND_LIST && to->type.kind == BF_KIND_LIST)
+	{
+		from = from->children;
+		to = to->children;
+	}
+	/* Structs and maps stay what they are, however they are declared; check_rows reads them so. */
+	if (bf_type_equal(from->type, to->type) ||
+		(from->n_children > 0 && bifang_out_can_read(field, now->typid, now->typmod)))
+		return;
+	if (!bf_ice_type_promotable(from->type, to->type))
+		ereport(ERROR,
+				(errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
+				 errmsg("column \"%s\" of lake table %s.%s is of type %s, which cannot become %s",
+						bifang_shown(field->name), a->t.row.ns, a->t.row.name,
+						bifang_type_text(from->type), bifang_type_text(to->type)),
+				 errhint("Iceberg tables change int to long, float to double and decimals to more "
+						 "digits before the point. For anything else add a column and drop the "
+						 "old one.")));
+	add_change(a, BF_ICE_COLUMN_PROMOTE, field->id)->field.type = to->type;
+}
+
+/* No engine reads a file that lacks a required column, even if all of its rows are deleted. `id` 0:
+ * of a new column. */
+static bool
+is_in_all_files(const Alteration *a, int32 id)
+{
+	const BfIceMetadata *m = a->t.ice->metadata;
+	bool always = id > 0;
+
+	for (int32 i = 0; always && i < m->schemas.n; i++)
+		always = bf_schema_find_id(&m->schemas.all[i], id) >= 0;
+	if (always || m->snapshots.n > 0)
+		return always;
+	PushActiveSnapshot(GetLatestSnapshot());
+	always = bifang_catalog_ledgers(a->t.row.id, GetActiveSnapshot()) == NIL;
+	PopActiveSnapshot();
+	return always;
+}
+
+static void
+change_not_null(Alteration *a, const BfField *field, bool not_null)
+{
+	if (field->required != not_null &&
+		(!not_null || field->has_default || is_in_all_files(a, field->id)))
+		(void) add_change(a, not_null ? BF_ICE_COLUMN_REQUIRE : BF_ICE_COLUMN_RELAX, field->id);
+}
+
+/* Other engines store a field's write-default where they are given no value. */
+static void
+change_default(Alteration *a, BfArena *arena, int i, const BfField *field)
+{
+	BfField wanted = *field;
+
+	if (a->t.ice->metadata->format_version < 3)
+		return;
+	for (int k = 0; k < a->n; k++)
+		if (a->changes[k].kind == BF_ICE_COLUMN_PROMOTE && a->changes[k].id == field->id &&
+			field->n_children == 0)
+			wanted.type = a->changes[k].field.type;
+	wanted.write_default =
+		bifang_write_default(arena, a->now->relid, (AttrNumber) (i + 1), &wanted);
+	if (wanted.write_default != NULL || field->write_default != NULL)
+		add_change(a, BF_ICE_COLUMN_DEFAULT, field->id)->field = wanted;
+}
+
+static void
+drop_column(Alteration *a, const BfField *field)
+{
+	bool local = bifang_columns_are_local(&a->t);
+	KeptColumn kept = {field, local ? InvalidOid : bifang_column_other_user(&a->t, field)};
+
+	if (local || OidIsValid(kept.user))
+		a->kept = lappend(a->kept, memcpy(palloc(sizeof kept), &kept, sizeof kept));
+	else
+		(void) add_change(a, BF_ICE_COLUMN_DROP, field->id);
+}
+
+static void
+compare_column(Alteration *a, BfArena *arena, int i)
+{
+	const Column *before = &a->before->all[i];
+	const Column *now = &a->now->all[i];
+	const BfField *field = before->name == NULL ? NULL : find_field(a, before);
+
+	if (field == NULL || same_column(before, now))
+		return;
+	if (now->name == NULL)
+	{
+		if (!is_shared(a, field, i))
+			drop_column(a, field);
+		return;
+	}
+	if (!now->named && !before->named && strcmp(before->name, now->name) != 0 &&
+		strcmp(field->name, now->name) != 0)
+	{
+		if (bifang_columns_are_local(&a->t))
+			a->renamed_here = lappend_int(a->renamed_here, i);
+		else
+			add_change(a, BF_ICE_COLUMN_RENAME, field->id)->field.name = now->name;
+	}
+	if (before->typid != now->typid || before->typmod != now->typmod)
+		change_type(a, field, now);
+	if (before->not_null != now->not_null)
+		change_not_null(a, field, now->not_null);
+	if (!equal(before->default_expr, now->default_expr))
+		change_default(a, arena, i, field);
+}
+
+/* A new column that the lake has already is bound to that. */
+static void
+bind_column(Alteration *a, int i, const BfField *field)
+{
+	const Column *now = &a->now->all[i];
+
+	if (!bifang_out_can_read(field, now->typid, now->typmod))
+		ereport(
+			ERROR,
+			(errcode(ERRCODE_FDW_INVALID_DATA_TYPE),
+			 errmsg("column \"%s\" of lake table %s.%s is of type %s, which cannot be read as "
+					"%s",
+					bifang_shown(field->name), a->t.row.ns, a->t.row.name,
+					bifang_type_text(field->type), bifang_pg_type_text(now->typid, now->typmod))));
+	Assert(i >= a->before->n && a->adds[i] == NULL);
+	if (now->not_null)
+		change_not_null(a, field, true);
+	a->binds[i] = field;
+}
+
+/* Does it leave its name to another one? */
+static bool
+goes_away(const Alteration *a, const BfField *field)
+{
+	for (int i = 0; i < a->n; i++)
+		if (a->changes[i].id == field->id && (a->changes[i].kind == BF_ICE_COLUMN_DROP ||
+											  a->changes[i].kind == BF_ICE_COLUMN_RENAME))
+			return true;
+	return false;
+}
+
+static void
+add_column(Alteration *a, int i)
+{
+	const Column *now = &a->now->all[i];
+	const BfField *field = now->name == NULL ? NULL : find_field(a, now);
+	BfIceColumnChange *change;
+
+	if (now->name == NULL)
+		return;
+	if (field != NULL && !goes_away(a, field))
+	{
+		bind_column(a, i, field);
+		return;
+	}
+	if (now->field_id > 0)
+		ereport(ERROR, (errcode(ERRCODE_FDW_COLUMN_NAME_NOT_FOUND),
+						errmsg("lake table %s.%s has no column with field id %d", a->t.row.ns,
+							   a->t.row.name, now->field_id)));
+	change = add_change(a, BF_ICE_COLUMN_ADD, 0);
+	change->field.name = now->name;
+	bifang_type_stored(now->typid, now->typmod, now->n_dims, &change->field);
+	change->field.required = now->not_null;
+	a->adds[i] = change;
+}
+
+/* Rows ----------------------------------------------------------------------------------------- */
+
+static void
+refuse_nulls(const Alteration *a, const char *column)
+{
+	ereport(ERROR, (errcode(ERRCODE_NOT_NULL_VIOLATION),
+					errmsg("column \"%s\" of lake table %s.%s contains null values", column,
+						   a->t.row.ns, a->t.row.name)));
+}
+
+static bool
+is_domain(Oid typid)
+{
+	return get_typtype(typid) == TYPTYPE_DOMAIN;
+}
+
+/* Older rows have the default, or NULL. */
+static void
+check_added(const Alteration *a, BfArena *arena, int i, const char *table, const char *column)
+{
+	const Column *now = &a->now->all[i];
+	BfField *field = &a->adds[i]->field;
+	const char *why =
+		bifang_default_of_column(arena, (const AlterTableStmt *) a->command, a->now->relid,
+								 (AttrNumber) (i + 1), a->t.ice->metadata, field);
+
+	field->required = field->required && (field->has_default || is_in_all_files(a, 0));
+	if (field->has_default || (why == NULL && !now->not_null && !is_domain(now->typid)) ||
+		!bifang_has_row(psprintf("SELECT FROM ONLY %s", table)))
+		return;
+	if (why != NULL)
+		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
+						errmsg("rows of lake table %s.%s cannot get the default of column \"%s\"",
+							   a->t.row.ns, a->t.row.name, column),
+						errdetail("%s", why),
+						errhint("Add the column without a default and SET DEFAULT afterwards: "
+								"older rows have NULL then.")));
+	if (now->not_null)
+		refuse_nulls(a, column);
+	domain_check((Datum) 0, true, now->typid, NULL, NULL);
+}
+
+/* Has it another type, which may not hold what the rows have? A wider one of the lake does, unless
+ * a domain has its say. */
+static bool
+is_redeclared(const Alteration *a, int i)
+{
+	const Column *before = &a->before->all[i];
+	const Column *now = &a->now->all[i];
+	const BfField *field = find_field(a, now);
+
+	for (int k = 0; field != NULL && k < a->n; k++)
+		if (a->changes[k].kind == BF_ICE_COLUMN_PROMOTE && a->changes[k].id == field->id)
+			return is_domain(now->typid) || is_domain(get_element_type(now->typid));
+	return field != NULL && (before->typid != now->typid || before->typmod != now->typmod);
+}
+
+/* Of the values themselves, or of an array's elements. */
+static Oid
+value_type(const Column *c, int32 *typmod)
+{
+	Oid typid;
+
+	*typmod = c->typmod;
+	typid = getBaseTypeAndTypmod(c->typid, typmod);
+	return type_is_array(typid) ? getBaseTypeAndTypmod(get_element_type(typid), typmod) : typid;
+}
+
+/* Reading rows as the new type must give what a cast would have made of them, or an error. */
+static void
+check_cast(const Alteration *a, int i, const char *table, const char *column)
+{
+	int32 from_typmod, to_typmod;
+	Oid from = value_type(&a->before->all[i], &from_typmod);
+	Oid to = value_type(&a->now->all[i], &to_typmod);
+	const char *why = NULL;
+
+	if (from == BPCHAROID && to != BPCHAROID)
+		why = "Its values would keep the blanks at their ends.";
+	else if ((to == TIMEOID || to == TIMESTAMPOID || to == TIMESTAMPTZOID) && to_typmod >= 0 &&
+			 to_typmod < (from_typmod < 0 ? MAX_TIMESTAMP_PRECISION : from_typmod))
+		why = "Its values would not be rounded.";
+	else if (to != TEXTOID && (a->t.options.out_of_range != BIFANG_RANGE_ERROR ||
+							   a->t.options.invalid_text != BIFANG_TEXT_ERROR))
+		why = "With option out_of_range or invalid_text, values that don't fit would go unnoticed.";
+	if (why != NULL && bifang_has_row(psprintf("SELECT FROM ONLY %s", table)))
+		ereport(ERROR,
+				(errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
+				 errmsg("cannot change the type of column \"%s\" without writing its rows again",
+						column),
+				 errdetail("%s", why),
+				 errhint("Add a column, fill it by UPDATE, and drop the old one.")));
+}
+
+static void
+check_rows(const Alteration *a, BfArena *arena)
+{
+	Oid relid = a->now->relid;
+	const char *table = quote_qualified_identifier(get_namespace_name(get_rel_namespace(relid)),
+												   get_rel_name(relid));
+
+	for (int i = 0; i < a->now->n; i++)
+	{
+		const char *column = get_attname(relid, (AttrNumber) (i + 1), true);
+		bool old = i < a->before->n;
+		bool redeclared = a->now->all[i].name != NULL && old && is_redeclared(a, i);
+		bool no_nulls = a->now->all[i].not_null && !(old && a->before->all[i].not_null);
+
+		if (a->now->all[i].name == NULL)
+			continue;
+		if (redeclared)
+			check_cast(a, i, table, column);
+		if (a->adds[i] != NULL)
+			check_added(a, arena, i, table, column);
+		/* The planner takes the table's word for NOT NULL by now, so IS NULL would find nothing. A
+		 * value that the new type can't hold is the scan's error. */
+		else if ((no_nulls || (redeclared && a->now->all[i].typid != TEXTOID)) &&
+				 bifang_has_row(psprintf("SELECT FROM ONLY %s WHERE pg_catalog.num_nulls(%s) "
+										 "OPERATOR(pg_catalog.>) %d",
+										 table, quote_identifier(column), no_nulls ? 0 : 1)))
+			refuse_nulls(a, column);
+	}
+}
+
+/* The lake table ------------------------------------------------------------------------------- */
+
+static bool
+requires_more(const Columns *before, const Columns *now)
+{
+	for (int i = 0; i < now->n; i++)
+		if (now->all[i].not_null && (i >= before->n || !before->all[i].not_null))
+			return true;
+	return false;
+}
+
+/* A partition option is how a dump makes the table again. */
+static void
+check_partition_option(const Alteration *a)
+{
+	if (a->t.options.partition_by == NULL)
+		return;
+	for (int i = 0; i < a->n; i++)
+		if (a->changes[i].kind == BF_ICE_COLUMN_RENAME)
+		{
+			const BfIceMetadata *m = a->t.ice->metadata;
+			const BfIceSpec *spec = bf_ice_spec(m, m->specs.default_id);
+
+			for (int32 f = 0; spec != NULL && f < spec->n_fields; f++)
+				if (spec->fields[f].source_id == a->changes[i].id)
+					ereport(ERROR, (errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+									errmsg("option \"partition_by\" of foreign table \"%s\" names "
+										   "the column that is renamed",
+										   get_rel_name(a->now->relid)),
+									errhint("Drop the option first: it was used when the lake "
+											"table was created.")));
+		}
+}
+
+/* A column that was renamed here alone keeps its place in the lake by an option. */
+static void
+finish_local(const Alteration *a)
+{
+	ListCell *lc;
+
+	foreach (lc, a->renamed_here)
+		bifang_add_column_option(
+			a->now->relid, (AttrNumber) (lfirst_int(lc) + 1), "column_name",
+			bifang_shown(find_field(a, &a->before->all[lfirst_int(lc)])->name));
+	foreach (lc, a->kept)
+	{
+		const KeptColumn *kept = lfirst(lc);
+
+		ereport(
+			NOTICE,
+			(errmsg("column \"%s\" stays in lake table %s.%s", bifang_shown(kept->field->name),
+					a->t.row.ns, a->t.row.name),
+			 OidIsValid(kept->user)
+				 ? errdetail("Foreign table \"%s\" uses it.", get_rel_name(kept->user))
+				 : errhint(
+					   "With the option alter_columns 'lake', DROP COLUMN drops it there too.")));
+	}
+}
+
+/* What the command did is told, and new columns keep the ids that they are bound to. */
+static void
+finish(const Alteration *a)
+{
+	finish_local(a);
+	for (int i = a->before->n; i < a->now->n; i++)
+	{
+		int32 id = a->adds[i] != NULL ? a->adds[i]->id : a->binds[i] != NULL ? a->binds[i]->id : 0;
+
+		if (id > 0 && a->now->all[i].field_id == 0)
+			bifang_add_column_option(a->now->relid, (AttrNumber) (i + 1), "field_id",
+									 psprintf("%d", id));
+		if (a->binds[i] != NULL)
+			ereport(NOTICE, (errmsg("column \"%s\" already exists in lake table %s.%s and is used",
+									bifang_shown(a->binds[i]->name), a->t.row.ns, a->t.row.name)));
+	}
+	if (a->n > 0)
+		ereport(NOTICE,
+				(errmsg("columns of lake table %s.%s are changed", a->t.row.ns, a->t.row.name)));
+	CommandCounterIncrement();
+}
+
+/* What a table can't be asked for says the table's name, not its file's. */
+static void
+report_change(const Alteration *a, BfError *err)
+{
+	if (err->code == BF_ERR_UNSUPPORTED || err->code == BF_ERR_VALUE)
+	{
+		err->object[0] = '\0';
+		(void) bf_error_object(err, bifang_to_utf8(psprintf("%s.%s", a->t.row.ns, a->t.row.name)));
+	}
+	bifang_report(err);
+}
+
+/* The foreign table's columns are the newest in any transaction, so the lake table's must be. */
+static void
+check_newest(const BifangTable *t, Oid relid)
+{
+	BifangTable newest;
+
+	PushActiveSnapshot(GetLatestSnapshot());
+	bifang_table_open(relid, GetActiveSnapshot(), CurrentMemoryContext, &newest);
+	PopActiveSnapshot();
+	if (newest.ice->schema->schema_id != t->ice->schema->schema_id)
+		ereport(ERROR,
+				(errcode(ERRCODE_T_R_SERIALIZATION_FAILURE),
+				 errmsg("columns of lake table %s.%s have changed since this transaction began",
+						t->row.ns, t->row.name),
+				 errhint("Run the transaction again.")));
+}
+
+static void
+prepare_columns(void *arg, BifangUpdate *update)
+{
+	Alteration *a = arg;
+	const Columns *before = a->before;
+	const Columns *now = a->now;
+	BfArena *arena = bifang_arena(CurrentMemoryContext, "columns", BIFANG_ARENA_MAX_METADATA);
+	Size n = (Size) Max(now->n, 1);
+	const char *metadata_path;
+	BfError err = {0};
+
+	*a = (Alteration){.command = a->command, .before = before, .now = now};
+	bifang_commit_open(now->relid, &a->t);
+	if (IsolationUsesXactSnapshot())
+		check_newest(&a->t, now->relid);
+	a->changes = bf_arena_alloc_array(arena, CHANGES_PER_COLUMN * n, sizeof *a->changes);
+	if (a->changes == NULL)
+	{
+		(void) bf_arena_fail(arena, 0, &err);
+		bifang_report(&err);
+	}
+	a->adds = palloc0(sizeof(void *) * n);
+	a->binds = palloc0(sizeof(void *) * n);
+	Assert(before->n <= now->n);
+	for (int i = 0; i < before->n; i++)
+		compare_column(a, arena, i);
+	for (int i = before->n; i < now->n; i++)
+		add_column(a, i);
+	check_partition_option(a);
+	check_rows(a, arena);
+	if (a->n == 0)
+		return;
+	if (bf_ice_change_columns(arena, a->t.ice, a->changes, a->n, &metadata_path, &err) != BF_OK)
+		report_change(a, &err);
+	bifang_commit_propose(update, &a->t, metadata_path);
+}
+
+/* Records the type of a column that is new or has another type; see convert/declared.h. */
+static const char *
+write_declared_type(void *arg, BfArena *arena, const BifangTable *t)
+{
+	const Column *column = arg;
+	const BfSchema *schema = t->ice->schema;
+	int32 f = column->field_id > 0 ? bf_schema_find_id(schema, column->field_id)
+								   : bf_schema_find_name(schema, column->name);
+	const char *metadata_path = NULL;
+	BfError err = {0};
+
+	if (f >= 0)
+		BIFANG_CHECK(bf_ice_set_property(
+						 arena, t->ice, bifang_declared_key(schema->fields[f].id),
+						 bifang_declared_value(&schema->fields[f], column->typid, column->typmod),
+						 &metadata_path, &err),
+					 &err);
+	return metadata_path;
+}
+
+static void
+record_declared_types(const Columns *before, const Columns *now)
+{
+	for (int i = 0; i < now->n; i++)
+	{
+		Column *c = &now->all[i];
+
+		if (c->name != NULL && (i >= before->n || before->all[i].typid != c->typid ||
+								before->all[i].typmod != c->typmod))
+			(void) bifang_amend(now->relid,
+								&(BifangAmendment){.write = write_declared_type, .arg = c});
+	}
+}
+
+static void
+change_table(const Node *command, const Columns *before)
+{
+	const Columns *now = columns_of(before->relid);
+	Alteration a = {.command = command, .before = before, .now = now};
+	int64 table_id;
+
+	if (same_columns(before, now) || !is_managed(before->relid))
+		return;
+	/* Nobody may be writing NULLs to what is to have none. */
+	if (requires_more(before, now))
+	{
+		BifangLakeTable row;
+		BifangOptions o;
+
+		bifang_options_get(before->relid, &o);
+		bifang_table_lock(&o, BIFANG_TABLE_DROP, &row);
+	}
+	table_id = bifang_table_begin_work(before->relid, "ALTER FOREIGN TABLE");
+	if (bifang_modify_is_running(table_id))
+		ereport(
+			ERROR,
+			(errcode(ERRCODE_OBJECT_IN_USE),
+			 errmsg(
+				 "a running statement of this session is inserting into the lake table of \"%s\"",
+				 get_rel_name(before->relid))));
+	bifang_mirror_follow_table(before->relid);
+	(void) bifang_commit_run(&(BifangCommitter){.prepare = prepare_columns,
+												.arg = &a,
+												.purpose = " to change its columns",
+												.keeps_memory = true});
+	finish(&a);
+	record_declared_types(before, now);
+}
+
+/* What the command did to columns of foreign tables is done to their lake tables. */
+static void
+change_tables(const Node *command)
+{
+	Before **at = &running;
+	Before *b;
+	ListCell *lc;
+
+	while (*at != NULL && (*at)->command != command)
+		at = &(*at)->outer;
+	b = *at;
+	if (b == NULL)
+		return;
+	*at = b->outer;
+	foreach (lc, b->tables)
+		change_table(command, lfirst(lc));
+}
+
+/* Of the table's options, logical_files changes the lake table, too. */
+static void
+follow_options(const EventTriggerData *trigger)
+{
+	const Node *command = trigger->parsetree;
+	ListCell *lc;
+	ListCell *table;
+
+	foreach (lc, IsA(command, AlterTableStmt) ? ((const AlterTableStmt *) command)->cmds : NIL)
+	{
+		const AlterTableCmd *cmd = lfirst(lc);
+
+		if (cmd->subtype == AT_GenericOptions && bifang_logical_files_is_among((List *) cmd->def))
+			foreach (table, bifang_tables_of_event(trigger->tag))
+				bifang_logical_files_altered(lfirst_oid(table));
+	}
+}
+
+Datum
+bifang_on_alter_columns(PG_FUNCTION_ARGS)
+{
+	const EventTriggerData *trigger;
+
+	bifang_check_event(fcinfo, "bifang.on_alter_columns()");
+	trigger = (const EventTriggerData *) fcinfo->context;
+	if (IsBinaryUpgrade || !bifang_create_on_ddl || bifang_session_restores_dump())
+		PG_RETURN_NULL();
+	if (strcmp(trigger->event, "ddl_command_start") == 0)
+	{
+		bifang_check_types_used(trigger->parsetree, is_managed);
+		note_columns(trigger->parsetree);
+	}
+	else
+	{
+		change_tables(trigger->parsetree);
+		follow_options(trigger);
+	}
+	PG_RETURN_NULL();
+}

@@ -1,0 +1,87 @@
+/*
+ * pg/ddl/columns/local_columns.c: see local_columns.h.
+ */
+#include "pg/ddl/columns/local_columns.h"
+
+#include "access/relation.h"
+#include "miscadmin.h"
+#include "storage/lmgr.h"
+#include "utils/builtins.h"
+#include "utils/lsyscache.h"
+#include "utils/rel.h"
+
+#include "iceberg/commit/commit.h"
+#include "iceberg/spec/shared.h"
+#include "pg/catalog/walls.h"
+#include "pg/server/encoding.h"
+
+bool
+bifang_columns_are_local(const BifangTable *t)
+{
+	const BfIceMetadata *m = t->ice->metadata;
+
+	if (t->options.alter_columns != BIFANG_ALTER_AS_MADE)
+		return t->options.alter_columns == BIFANG_ALTER_LOCAL;
+	/* Every later version gives a new table both properties. */
+	return !bf_ice_is_mirror(m) && bf_ice_property(m, BIFANG_ORIGIN_PROPERTY) != NULL &&
+		   bf_ice_property(m, BF_ICE_DELETE_OLD_METADATA) == NULL;
+}
+
+/* A table that is read as of a snapshot or time has the columns of then. */
+static bool
+shows_table(Oid relid, const BifangLakeTable *row)
+{
+	BifangOptions o;
+
+	if (get_rel_name(relid) == NULL)
+		return false;
+	bifang_options_get(relid, &o);
+	return o.format->lake && o.location == NULL && !o.remote_catalog && o.as_of_snapshot == NULL &&
+		   o.as_of_timestamp == NULL && o.ns != NULL && o.table != NULL &&
+		   strcmp(o.ns, row->ns) == 0 && strcmp(o.table, row->name) == 0 &&
+		   strcmp(bifang_catalog_of(&o).name, row->catalog) == 0;
+}
+
+static bool
+has_column(Oid relid, const BfField *field)
+{
+	Relation rel = try_relation_open(relid, AccessShareLock);
+	bool found = false;
+
+	if (rel == NULL)
+		return false;
+	for (int i = 0; !found && i < RelationGetDescr(rel)->natts; i++)
+	{
+		Form_pg_attribute att = TupleDescAttr(RelationGetDescr(rel), i);
+		BifangColumnOptions column = {0};
+
+		if (att->attisdropped)
+			continue;
+		bifang_column_options_get(relid, att->attnum, &column);
+		if (column.meta != BF_FACT_NONE)
+			continue;
+		found = column.field_id > 0
+					? column.field_id == field->id
+					: strcmp(bifang_to_utf8(bifang_column_name(&column, NameStr(att->attname))),
+							 field->name) == 0;
+	}
+	relation_close(rel, AccessShareLock);
+	return found;
+}
+
+Oid
+bifang_column_other_user(const BifangTable *t, const BfField *field)
+{
+	List *tables = bifang_foreign_tables(InvalidOid);
+	ListCell *lc;
+
+	foreach (lc, tables)
+	{
+		Oid relid = lfirst_oid(lc);
+
+		CHECK_FOR_INTERRUPTS();
+		if (relid != t->options.relid && shows_table(relid, &t->row) && has_column(relid, field))
+			return relid;
+	}
+	return InvalidOid;
+}
