@@ -2,8 +2,8 @@
  * store/config.h: how stores are reached, and with which credentials.
  *
  * A configuration is made from one server and one user mapping, and never changes afterwards. Its
- * members have the names of their SQL options (pg/catalog/option/option_list.h, which describes them).
- * Text that is not given is NULL. All pointers are borrowed.
+ * members have the names of their SQL options (pg/catalog/option/option_list.h, which describes
+ * them). Text that is not given is NULL. All pointers are borrowed.
  */
 #ifndef BF_STORE_CONFIG_H
 #define BF_STORE_CONFIG_H

@@ -28,11 +28,11 @@ typedef enum BfOp
 	BF_OP_SUBTRACT,
 	BF_OP_MULTIPLY,
 	BF_OP_DIVIDE,
-	BF_OP_MODULO,  /* INT only */
-	BF_OP_FLOOR,   /* an INT from low to high, down to a multiple of value.v.i; others stay */
-	BF_OP_CONVERT, /* INT to FLOAT, TRUTH to INT */
-	BF_OP_LENGTH,  /* BYTES to INT: how many */
-	BF_OP_TEXT, /* the function `low` of text.h */
+	BF_OP_MODULO,	/* INT only */
+	BF_OP_FLOOR,	/* an INT from low to high, down to a multiple of value.v.i; others stay */
+	BF_OP_CONVERT,	/* INT to FLOAT, TRUTH to INT */
+	BF_OP_LENGTH,	/* BYTES to INT: how many */
+	BF_OP_TEXT,		/* the function `low` of text.h */
 	BF_OP_CALENDAR, /* the field `low` (calendar.h) of microseconds, or of days if `single` */
 	/* Of two of one kind, but TRUTH. */
 	BF_OP_EQUAL,

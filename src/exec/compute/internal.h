@@ -21,8 +21,8 @@ typedef struct BfiNode
 	uint64_t rows[BF_VALIDITY_WORDS]; /* ... and for which of its rows it is right */
 	int32_t filled;					  /* CONST: rows that have the value */
 	BfiMemo *memo;					  /* CALL */
-	BfiTexts *texts; /* TEXT */
-	int32_t *days; /* CALENDAR: pairs of a day's tag and its field */
+	BfiTexts *texts;				  /* TEXT */
+	int32_t *days;					  /* CALENDAR: pairs of a day's tag and its field */
 	BfBuffer *matches;				  /* LIKE: a bit for each of so many entries ... */
 	int32_t n_matched;
 	uint64_t epoch; /* ... of this dictionary */

@@ -465,7 +465,8 @@ compute_rows(BfiNode *node, const BfiTextCall *call, BfCell *cells, BfError *err
 		start_over(node->texts, call->batch);
 	memset(node->room.data, 0, (size_t) call->n * value_size(e));
 	for (int32_t w = 0; w < bf_lane_words(call->n); w++)
-		for (uint64_t left = node->rows[w] & bf_lane_valid(&node->lane, w); left != 0; left &= left - 1)
+		for (uint64_t left = node->rows[w] & bf_lane_valid(&node->lane, w); left != 0;
+			 left &= left - 1)
 		{
 			int32_t row = w * 64 + __builtin_ctzll(left);
 

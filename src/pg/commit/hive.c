@@ -8,7 +8,7 @@
 #include "miscadmin.h"
 
 #include "catalogs/hive/hive.h"
-#include "pg/catalog/outside/options.h"
+#include "pg/catalog/option/outside.h"
 #include "pg/commit/socket.h"
 #include "pg/server/encoding.h"
 #include "pg/server/host.h"

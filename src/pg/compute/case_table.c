@@ -63,7 +63,8 @@ entry_of(StringInfo table, pg_wchar code)
 		table->len += BF_CASE_PAGE_BYTES;
 	}
 	return table->data + BF_CASE_HEAD_BYTES +
-		   (Size) (((uint8) table->data[1 + code / 256] - 1) * 256 + code % 256) * BF_CASE_ENTRY_BYTES;
+		   (Size) (((uint8) table->data[1 + code / 256] - 1) * 256 + code % 256) *
+			   BF_CASE_ENTRY_BYTES;
 }
 
 /* Not blanks and controls, ideographs, Hangul, surrogates or private use. */
@@ -99,7 +100,8 @@ add_characters(const Table *t, StringInfo table)
 		if (to[len] != ' ' || len == 0)
 			elog(ERROR, "the collation does not convert characters one by one");
 		if (code < 0x80)
-			as_in_c &= len == 1 && *to == (t->upper ? (char) pg_ascii_toupper(code) : (char) pg_ascii_tolower(code));
+			as_in_c &= len == 1 && *to == (t->upper ? (char) pg_ascii_toupper(code)
+													: (char) pg_ascii_tolower(code));
 		if (len >= BF_CASE_ENTRY_BYTES)
 			*entry_of(table, code) = (char) BF_CASE_UNKNOWN;
 		else if (len != n || memcmp(from, to, n) != 0)

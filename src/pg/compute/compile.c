@@ -120,8 +120,11 @@ in_list(BifangCompiler *c, const ScalarArrayOpExpr *e)
 		int32 one;
 
 		if (test.expr == BF_EXPR_NONE && ARR_ELEMTYPE(array) == TEXTOID && x.expr != BF_EXPR_NONE)
-			test = bifang_term_text_function(c, get_opcode(e->opno),
-				list_make2(linitial(e->args), makeConst(TEXTOID, -1, e->inputcollid, -1, d.value, d.isnull, false)), e->inputcollid);
+			test = bifang_term_text_function(
+				c, get_opcode(e->opno),
+				list_make2(linitial(e->args),
+						   makeConst(TEXTOID, -1, e->inputcollid, -1, d.value, d.isnull, false)),
+				e->inputcollid);
 		one = bifang_term_truth(c, test);
 		truth = first ? one : join(c, e->useOr, truth, one);
 	}
@@ -212,7 +215,8 @@ binary(BifangCompiler *c, const OpExpr *e)
 
 	if (list_length(e->args) != 2)
 		return BIFANG_NO_TERM;
-	t = IsA(e, OpExpr) ? bifang_term_text_function(c, get_opcode(e->opno), e->args, e->inputcollid) : BIFANG_NO_TERM;
+	t = IsA(e, OpExpr) ? bifang_term_text_function(c, get_opcode(e->opno), e->args, e->inputcollid)
+					   : BIFANG_NO_TERM;
 	if (t.expr != BF_EXPR_NONE)
 		return t;
 	x = bifang_compile(c, linitial(e->args));

@@ -1,10 +1,11 @@
 /*
  * pg/compute/compile.h: from SQL expressions over one table to a program of the core.
  *
- * Arithmetic and comparisons of numbers, dates, times and texts, constant LIKE and ILIKE patterns, the common functions of texts and dates, logic, CASE,
- * COALESCE, NULLIF and short IN lists become operations on lanes. Any other expression that is not
- * volatile becomes a call: the server evaluates it, once for each distinct combination of its
- * columns' values. Operations never raise an error; calls raise what the server would.
+ * Arithmetic and comparisons of numbers, dates, times and texts, constant LIKE and ILIKE patterns,
+ * the common functions of texts and dates, logic, CASE, COALESCE, NULLIF and short IN lists become
+ * operations on lanes. Any other expression that is not volatile becomes a call: the server
+ * evaluates it, once for each distinct combination of its columns' values. Operations never raise
+ * an error; calls raise what the server would.
  *
  * The planner compiles to learn whether it can be done and what it costs, the executor again.
  */

@@ -144,7 +144,8 @@ like(BifangCompiler *c, int32 text, const char *pattern)
 	truth = emit_like(c, text, (BfView){loose, n});
 	if (!has_underscore)
 		return truth;
-	return bifang_emit_relation(c, BF_OP_AND, truth,
+	return bifang_emit_relation(
+		c, BF_OP_AND, truth,
 		bifang_emit_relation(c, BF_OP_LESS, bifang_emit_int(c, 0),
 							 emit_with_bytes(c, BF_TEXT_MATCH, text, (BfView){exact, n})));
 }
@@ -165,9 +166,10 @@ pattern_test(BifangCompiler *c, Oid funcid, List *args, Oid collation)
 	if (text == BF_EXPR_NONE)
 		return BIFANG_NO_TERM;
 	/* The zero byte that ends a prefix is the wildcard. */
-	truth = funcid == F_STARTS_WITH
-				? emit_like(c, text, (BfView){(const uint8 *) pattern, (uint32) strlen(pattern) + 1})
-				: like(c, text, pattern);
+	truth =
+		funcid == F_STARTS_WITH
+			? emit_like(c, text, (BfView){(const uint8 *) pattern, (uint32) strlen(pattern) + 1})
+			: like(c, text, pattern);
 	if (funcid == F_TEXTNLIKE || funcid == F_TEXTICNLIKE)
 		truth = bifang_emit_test(c, BF_OP_NOT, truth);
 	return bifang_term_of_truth(c, truth);
@@ -182,11 +184,13 @@ plain_function(BifangCompiler *c, Oid funcid, List *args, Oid collation)
 	{
 		BfExpr e = operation(plain_functions[i].function, list_length(args));
 
-		if (plain_functions[i].funcid != funcid || (plain_functions[i].searches && !is_deterministic(collation)))
+		if (plain_functions[i].funcid != funcid ||
+			(plain_functions[i].searches && !is_deterministic(collation)))
 			continue;
 		for (int32 k = 0; k < e.n_args; k++)
 			e.args[k] = argument(c, args, k);
-		return (BifangTerm){bifang_emit(c, e), bifang_form(e.kind == BF_LANE_INT ? INT4OID : TEXTOID, -1)};
+		return (BifangTerm){bifang_emit(c, e),
+							bifang_form(e.kind == BF_LANE_INT ? INT4OID : TEXTOID, -1)};
 	}
 	return BIFANG_NO_TERM;
 }

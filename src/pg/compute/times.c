@@ -26,9 +26,9 @@
 typedef struct Unit
 {
 	const char *name;
-	int field;		 /* of extract */
-	int start;		 /* of date_trunc ... */
-	int64 seconds;	 /* ... or else its step */
+	int field;	   /* of extract */
+	int start;	   /* of date_trunc ... */
+	int64 seconds; /* ... or else its step */
 } Unit;
 
 static const Unit units[] = {
@@ -90,13 +90,17 @@ shifted(BifangCompiler *c, int32 time, int64 by, int64 low)
 {
 	if (by == 0 && low == MIN_TIMESTAMP)
 		return time;
-	return bifang_emit(c, (BfExpr){BF_OP_ADD, BF_LANE_INT, 2, {time, bifang_emit_int(c, by)},
-								   .low = low, .high = END_TIMESTAMP - 1});
+	return bifang_emit(c, (BfExpr){BF_OP_ADD,
+								   BF_LANE_INT,
+								   2,
+								   {time, bifang_emit_int(c, by)},
+								   .low = low,
+								   .high = END_TIMESTAMP - 1});
 }
 
 /*
- * The argument as local time, which is *offset microseconds ahead. If `seconds` is not 0, the result
- * need only be right modulo so many.
+ * The argument as local time, which is *offset microseconds ahead. If `seconds` is not 0, the
+ * result need only be right modulo so many.
  */
 static int32
 local_time(BifangCompiler *c, Expr *e, bool zoned, int64 seconds, int64 *offset)
@@ -110,7 +114,8 @@ local_time(BifangCompiler *c, Expr *e, bool zoned, int64 seconds, int64 *offset)
 		fixed = 0;
 	}
 	*offset = fixed * USECS_PER_SEC;
-	return since > TIME_OF_1960 ? BF_EXPR_NONE : shifted(c, bifang_compile(c, e).expr, *offset, since);
+	return since > TIME_OF_1960 ? BF_EXPR_NONE
+								: shifted(c, bifang_compile(c, e).expr, *offset, since);
 }
 
 /* ---- functions ---- */
@@ -118,14 +123,19 @@ local_time(BifangCompiler *c, Expr *e, bool zoned, int64 seconds, int64 *offset)
 static int32
 calendar(BifangCompiler *c, int32 x, int field, bool of_days)
 {
-	return bifang_emit(c, (BfExpr){BF_OP_CALENDAR, BF_LANE_INT, 1, {x}, .low = field, .single = of_days});
+	return bifang_emit(
+		c, (BfExpr){BF_OP_CALENDAR, BF_LANE_INT, 1, {x}, .low = field, .single = of_days});
 }
 
 static int32
 midnight_of(BifangCompiler *c, int32 days)
 {
-	return bifang_emit(c, (BfExpr){BF_OP_MULTIPLY, BF_LANE_INT, 2, {days, bifang_emit_int(c, USECS_PER_DAY)},
-								   .low = MIN_TIMESTAMP, .high = END_TIMESTAMP - 1});
+	return bifang_emit(c, (BfExpr){BF_OP_MULTIPLY,
+								   BF_LANE_INT,
+								   2,
+								   {days, bifang_emit_int(c, USECS_PER_DAY)},
+								   .low = MIN_TIMESTAMP,
+								   .high = END_TIMESTAMP - 1});
 }
 
 static int32
@@ -141,8 +151,13 @@ truncated(BifangCompiler *c, List *args, bool zoned)
 	if (u->start != NONE)
 		time = midnight_of(c, calendar(c, time, u->start, false));
 	else
-		time = bifang_emit(c, (BfExpr){BF_OP_FLOOR, BF_LANE_INT, 1, {time}, .value.v.i = u->seconds * USECS_PER_SEC,
-									   .low = MIN_TIMESTAMP, .high = END_TIMESTAMP - 1});
+		time = bifang_emit(c, (BfExpr){BF_OP_FLOOR,
+									   BF_LANE_INT,
+									   1,
+									   {time},
+									   .value.v.i = u->seconds * USECS_PER_SEC,
+									   .low = MIN_TIMESTAMP,
+									   .high = END_TIMESTAMP - 1});
 	return shifted(c, time, -offset, MIN_TIMESTAMP);
 }
 
@@ -155,7 +170,8 @@ extracted(BifangCompiler *c, List *args)
 
 	if (u == NULL || u->field == NONE || (type == DATEOID && u->field >= BF_CALENDAR_HOUR))
 		return BF_EXPR_NONE;
-	return calendar(c, local_time(c, lsecond(args), type == TIMESTAMPTZOID,
+	return calendar(c,
+					local_time(c, lsecond(args), type == TIMESTAMPTZOID,
 							   u->field == BF_CALENDAR_MINUTE ? SECS_PER_HOUR : 0, &offset),
 					u->field, type == DATEOID);
 }
@@ -167,7 +183,8 @@ timestamp_of_date(BifangCompiler *c, Expr *date, bool zoned)
 
 	if (zoned && !pg_get_timezone_offset(session_timezone, &fixed))
 		return BF_EXPR_NONE;
-	return shifted(c, midnight_of(c, bifang_compile(c, date).expr), -fixed * USECS_PER_SEC, MIN_TIMESTAMP);
+	return shifted(c, midnight_of(c, bifang_compile(c, date).expr), -fixed * USECS_PER_SEC,
+				   MIN_TIMESTAMP);
 }
 
 BifangTerm
@@ -192,8 +209,9 @@ bifang_term_time_function(BifangCompiler *c, const FuncExpr *e)
 			break;
 		case F_DATE_TIMESTAMP:
 		case F_DATE_TIMESTAMPTZ:
-			x = calendar(c, local_time(c, linitial(e->args), e->funcid == F_DATE_TIMESTAMPTZ, 0, &offset),
-						 BF_CALENDAR_DAY_START, false);
+			x = calendar(
+				c, local_time(c, linitial(e->args), e->funcid == F_DATE_TIMESTAMPTZ, 0, &offset),
+				BF_CALENDAR_DAY_START, false);
 			break;
 		case F_TIMESTAMP_DATE:
 		case F_TIMESTAMPTZ_DATE:

@@ -1,5 +1,6 @@
 /*
- * exec/read/broker/kafka_start.h: where a partition begins when its records were deleted up to an offset.
+ * exec/read/broker/kafka_start.h: where a partition begins when its records were deleted up to an
+ * offset.
  *
  * A broker keeps this in a file of the directory that all partitions are in:
  *

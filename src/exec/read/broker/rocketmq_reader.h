@@ -1,5 +1,6 @@
 /*
- * exec/read/broker/rocketmq_reader.h: messages of a RocketMQ store as rows, and the list of their columns.
+ * exec/read/broker/rocketmq_reader.h: messages of a RocketMQ store as rows, and the list of their
+ * columns.
  *
  * A row is a message, or one of those in a batch that the broker keeps whole: that has its own
  * offset, flag, properties and body, and all else of the batch. Bodies come out as they were sent,

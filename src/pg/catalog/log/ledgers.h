@@ -1,6 +1,6 @@
 /*
- * pg/catalog/log/ledgers.h: rows of bifang.ledger, one per ledger, and of bifang.append, insert-only: a
- * ledger's visible end is the maximum under the snapshot.
+ * pg/catalog/log/ledgers.h: rows of bifang.ledger, one per ledger, and of bifang.append,
+ * insert-only: a ledger's visible end is the maximum under the snapshot.
  */
 #ifndef BIFANG_PG_CATALOG_LEDGERS_H
 #define BIFANG_PG_CATALOG_LEDGERS_H

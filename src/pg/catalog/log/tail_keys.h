@@ -1,6 +1,6 @@
 /*
- * pg/catalog/log/tail_keys.h: rows of bifang.tail_keys, the key index (log/ledger/keys.h) of a ledger's
- * tail.
+ * pg/catalog/log/tail_keys.h: rows of bifang.tail_keys, the key index (log/ledger/keys.h) of a
+ * ledger's tail.
  *
  * A row is a run, and says where it stands in the index. It is written by the ledger's writer in
  * the transaction of its last entries and deleted with the tail, so a snapshot shows no run of

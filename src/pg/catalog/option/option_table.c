@@ -23,7 +23,7 @@
 #include "log/pulsar/store.h"
 #include "net/http.h"
 #include "pg/catalog/option/option_list.h"
-#include "pg/catalog/outside/options.h"
+#include "pg/catalog/option/outside.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/files.h"

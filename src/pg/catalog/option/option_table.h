@@ -1,5 +1,6 @@
 /*
- * pg/catalog/option/option_table.h: the rows of option_list.h as one table: finding, checking, storing.
+ * pg/catalog/option/option_table.h: the rows of option_list.h as one table: finding, checking,
+ * storing.
  *
  * The validator, hints for misspelt names, bifang.options() and the structs of options.h all come
  * from it.

@@ -1,6 +1,6 @@
 /*
- * pg/catalog/option/options.h: the options of one object, as option_list.h describes them: read, completed
- * from the server's, and whether they may be used.
+ * pg/catalog/option/options.h: the options of one object, as option_list.h describes them: read,
+ * completed from the server's, and whether they may be used.
  */
 #ifndef BIFANG_PG_CATALOG_OPTIONS_H
 #define BIFANG_PG_CATALOG_OPTIONS_H

@@ -1,6 +1,7 @@
 /*
- * pg/ddl/columns/alter.c: see alter.h. What ALTER FOREIGN TABLE and ALTER SERVER do beyond PostgreSQL's
- * own part: options that mean nothing for what a table is then are refused, as at its creation.
+ * pg/ddl/columns/alter.c: see alter.h. What ALTER FOREIGN TABLE and ALTER SERVER do beyond
+ * PostgreSQL's own part: options that mean nothing for what a table is then are refused, as at its
+ * creation.
  *
  * A validator sees the options of one object; what a table is may stand on its server, and what a
  * column's option means on its table. So event triggers look at the end of the command, of ALTER

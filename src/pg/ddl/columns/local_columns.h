@@ -1,5 +1,6 @@
 /*
- * pg/ddl/columns/local_columns.h: when DROP COLUMN and RENAME COLUMN change the foreign table alone.
+ * pg/ddl/columns/local_columns.h: when DROP COLUMN and RENAME COLUMN change the foreign table
+ * alone.
  */
 #ifndef BIFANG_PG_DDL_LOCAL_COLUMNS_H
 #define BIFANG_PG_DDL_LOCAL_COLUMNS_H

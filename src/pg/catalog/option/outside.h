@@ -1,5 +1,5 @@
 /*
- * pg/catalog/outside/options.h: the options by which a server names an outside catalog.
+ * pg/catalog/option/outside.h: the options by which a server names an outside catalog.
  */
 #ifndef BIFANG_PG_CATALOG_OUTSIDE_OPTIONS_H
 #define BIFANG_PG_CATALOG_OUTSIDE_OPTIONS_H

@@ -1,7 +1,7 @@
 /*
- * pg/catalog/outside/options.c: see options.h.
+ * pg/catalog/option/outside.c: see outside.h.
  */
-#include "pg/catalog/outside/options.h"
+#include "pg/catalog/option/outside.h"
 
 #include "commands/defrem.h"
 
