@@ -6,7 +6,7 @@
 #   or by a higher room of a divided folder.
 # - The arrows between layers and folders (Layers.pm), where the need was not declared in a header.
 # - Files don't need each other in a circle, but for tables whose rows use what stands beside the
-#   table: @circles.
+#   table, and for recursion over a tree: @circles.
 #
 #   test/lint/objects.pl [DIR ...]    build/core and build/pg, as far as these are built
 use strict;
@@ -22,6 +22,9 @@ my @circles = (
 	'codec/brotli codec/codec codec/lz4 codec/snappy codec/zlib codec/zstd',
 	'log/ledger/cut log/ledger/writer',
 	'parquet/encoding/alp parquet/encoding/byte_stream_split parquet/encoding/delta_byte_array parquet/encoding/table',
+	'pg/commit/catalogs pg/commit/hive pg/commit/rest pg/commit/sql',
+	'pg/compute/compile pg/compute/texts pg/compute/times',
+	'pg/join/build pg/join/pipeline',
 	'pg/convert/fixed pg/convert/json pg/convert/nested pg/convert/out pg/convert/views',
 	'pg/scan/source/kafka_dir/import pg/scan/source/kafka_dir/kafka_dir pg/scan/source/kafka_dir/unit');
 

@@ -3,8 +3,6 @@
  */
 #include "exec/compute/probe.h"
 
-#include "exec/compute/internal.h"
-
 typedef struct Step
 {
 	BfJoin join;
@@ -56,42 +54,6 @@ bf_probe_new(BfArena *a, BfProgram *p, const BfJoin *joins, int32_t n_joins, BfP
 										  joins[j].kind != BF_JOIN_INNER};
 	}
 	*out = probe;
-	return BF_OK;
-}
-
-/* Joined columns ------------------------------------------------------------------------------ */
-
-BfStatus
-bfi_compute_joined(BfiNode *node, const BfJoinedColumn *from, int32_t n, BfError *err)
-{
-	const BfJoinColumn *c = from->column;
-	const uint32_t *matches = from->matches;
-	const uint8_t *states = c->states->len > 0 ? c->states->data : NULL;
-	bool odd = false;
-
-	if (c->kind == BF_LANE_BYTES)
-	{
-		node->lane.data.raw = c->values->data;
-		node->lane.codes = matches;
-		node->lane.n_entries = (int32_t) (c->values->len / sizeof(BfView));
-		node->lane.epoch = c->epoch;
-	}
-	for (int32_t i = 0; c->kind != BF_LANE_BYTES && i < n; i++)
-		memcpy((int64_t *) node->room.data + i, c->values->data + (size_t) matches[i] * 8, 8);
-	node->lane.low = c->low;
-	node->lane.high = c->high;
-	if (states == NULL && !from->may_lack)
-		return BF_OK;
-	memset(node->room.valid, 0, sizeof node->room.valid);
-	BF_EACH_ROW(node->rows, n, {
-		const uint8_t state = states == NULL ? BF_JOIN_VALUE : states[matches[i]];
-
-		odd |= state == BF_JOIN_ODD;
-		node->room.valid[i / 64] |= (uint64_t) (matches[i] != 0 && state != BF_JOIN_NULL) << i % 64;
-	});
-	node->lane.valid = node->room.valid;
-	if (odd)
-		BF_FAIL(err, BF_ERR_VALUE, "a joined value does not fit its lane");
 	return BF_OK;
 }
 

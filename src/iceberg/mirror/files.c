@@ -12,43 +12,6 @@
 
 #include "iceberg/table/private.h"
 
-BfStatus
-bfi_mirror_tree(BfArena *a, const BfIceMetadata *m, json_t **out, BfError *err)
-{
-	*out = json_deep_copy(m->json);
-	BF_TRY(bfi_json_own(a, *out, err));
-	return m->format_version == 1 ? bfi_metadata_begin_v1(m, bf_arena_host(a), *out, err) : BF_OK;
-}
-
-BfStatus
-bfi_mirror_parse(BfArena *a, json_t *root, BfIceMetadata **out, BfError *err)
-{
-	json_t *copy = json_deep_copy(root);
-
-	BF_TRY(bfi_json_own(a, copy, err));
-	if (bfi_mirror_number(copy, "format-version") == 1)
-		BF_TRY(bfi_metadata_end_v1(copy, err));
-	return bfi_metadata_of_tree(a, copy, out, err);
-}
-
-int64_t
-bfi_mirror_number(const json_t *object, const char *key)
-{
-	BfError ignored = {0};
-	int64_t n = 0;
-
-	return bfi_json_get_i64(object, "", key, false, &n, &ignored) == BF_OK ? n : 0;
-}
-
-int64_t
-bfi_mirror_last(const BfIceMetadata *outside, const char *mirror_uuid)
-{
-	char key[BFI_KEY_BYTES];
-
-	(void) snprintf(key, sizeof key, BFI_OUTSIDE_LAST "%.40s", mirror_uuid);
-	return bf_ice_property_number(outside, key, 0, INT64_MAX, -1);
-}
-
 bool
 bf_ice_outside_is_of(const BfIceOutside *outside, const char *mirror_uuid, const char *uuid)
 {

@@ -50,19 +50,6 @@ typedef struct BfiMerge
 	bool lost_definitions; /* FORCE: what was written under ours cannot stay */
 } BfiMerge;
 
-/* files.c */
-
-/* A copy of the tree that has the keys of version 2, whatever its version. */
-extern BfStatus
-bfi_mirror_tree(BfArena *a, const BfIceMetadata *m, json_t **out, BfError *err) BF_MUST_CHECK;
-/* The reverse, and parsed. */
-extern BfStatus
-bfi_mirror_parse(BfArena *a, json_t *root, BfIceMetadata **out, BfError *err) BF_MUST_CHECK;
-/* 0 where the key is missing. */
-extern int64_t bfi_mirror_number(const json_t *object, const char *key);
-/* The id in the property BFI_OUTSIDE_LAST; -1 = there is none. */
-extern int64_t bfi_mirror_last(const BfIceMetadata *outside, const char *mirror_uuid);
-
 /* definitions.c */
 
 extern bool bfi_key_is_ours(const char *key);
@@ -93,6 +80,16 @@ extern BfStatus bfi_merge_replay(BfiMerge *m, const BfIceSnapshot *s, int64_t se
 
 /* tree.c */
 
+/* A copy of the tree that has the keys of version 2, whatever its version. */
+extern BfStatus
+bfi_mirror_tree(BfArena *a, const BfIceMetadata *m, json_t **out, BfError *err) BF_MUST_CHECK;
+/* The reverse, and parsed. */
+extern BfStatus
+bfi_mirror_parse(BfArena *a, json_t *root, BfIceMetadata **out, BfError *err) BF_MUST_CHECK;
+/* 0 where the key is missing. */
+extern int64_t bfi_mirror_number(const json_t *object, const char *key);
+/* The id in the property BFI_OUTSIDE_LAST; -1 = there is none. */
+extern int64_t bfi_mirror_last(const BfIceMetadata *outside, const char *mirror_uuid);
 /* Parses m->root into m->table. */
 extern BfStatus bfi_merge_parse(BfiMerge *m, BfError *err) BF_MUST_CHECK;
 /* Makes the snapshot the head of main; -1 = none. With `ms` >= 0 the snapshot log says so. */

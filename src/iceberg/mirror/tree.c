@@ -1,5 +1,5 @@
 /*
- * iceberg/mirror/tree.c: changes to the tree of a merge that several of its steps make.
+ * iceberg/mirror/tree.c: reads and changes the JSON tree of a mirror's metadata.
  */
 #include "iceberg/mirror/internal.h"
 
@@ -94,4 +94,41 @@ bfi_merge_parse(BfiMerge *m, BfError *err)
 	BF_TRY(bfi_mirror_parse(m->arena, m->root, &m->table.metadata, err));
 	m->table.schema = bf_ice_current_schema(m->table.metadata);
 	return bf_ice_locate_shared(m->arena, m->table.metadata, &m->table.location, err);
+}
+
+BfStatus
+bfi_mirror_tree(BfArena *a, const BfIceMetadata *m, json_t **out, BfError *err)
+{
+	*out = json_deep_copy(m->json);
+	BF_TRY(bfi_json_own(a, *out, err));
+	return m->format_version == 1 ? bfi_metadata_begin_v1(m, bf_arena_host(a), *out, err) : BF_OK;
+}
+
+BfStatus
+bfi_mirror_parse(BfArena *a, json_t *root, BfIceMetadata **out, BfError *err)
+{
+	json_t *copy = json_deep_copy(root);
+
+	BF_TRY(bfi_json_own(a, copy, err));
+	if (bfi_mirror_number(copy, "format-version") == 1)
+		BF_TRY(bfi_metadata_end_v1(copy, err));
+	return bfi_metadata_of_tree(a, copy, out, err);
+}
+
+int64_t
+bfi_mirror_number(const json_t *object, const char *key)
+{
+	BfError ignored = {0};
+	int64_t n = 0;
+
+	return bfi_json_get_i64(object, "", key, false, &n, &ignored) == BF_OK ? n : 0;
+}
+
+int64_t
+bfi_mirror_last(const BfIceMetadata *outside, const char *mirror_uuid)
+{
+	char key[BFI_KEY_BYTES];
+
+	(void) snprintf(key, sizeof key, BFI_OUTSIDE_LAST "%.40s", mirror_uuid);
+	return bf_ice_property_number(outside, key, 0, INT64_MAX, -1);
 }

@@ -338,7 +338,7 @@ BfStatus
 bf_http_transfer_result(const BfHttpTransfer *t, BfHttpResponse *out, BfHttpFailure *failure,
 						BfError *err)
 {
-	BF_ASSERT(bf_http_transfer_is_done(t));
+	BF_ASSERT(atomic_load(&t->done));
 	*out = (BfHttpResponse){.body = bf_http_text("")};
 	*failure = (BfHttpFailure){.was_sent = t->was_sent};
 	if (t->error.code != BF_OK)

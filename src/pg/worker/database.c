@@ -94,30 +94,6 @@ sleep_until(int64 wake)
 	}
 }
 
-/* Settings of roles and of the database that are meant for sessions. */
-static void
-set_session(void)
-{
-	static const char *const fixed[][2] = {{"role", "none"},
-										   {"search_path", "pg_catalog, pg_temp"},
-										   {"default_transaction_isolation", "read committed"},
-										   {"default_transaction_read_only", "off"},
-										   {"default_transaction_deferrable", "off"},
-										   {"lock_timeout", "1min"},
-										   {"statement_timeout", "0"},
-										   {"transaction_timeout", "0"},
-										   {"idle_in_transaction_session_timeout", "0"},
-										   {"bifang.as_of_snapshot", ""},
-										   {"bifang.as_of_timestamp", ""},
-										   {"bifang.changes_since", ""},
-										   {"bifang.ref", ""}};
-
-	/* Not every version has all of them. */
-	for (int i = 0; i < (int) lengthof(fixed); i++)
-		if (GetConfigOption(fixed[i][0], true, false) != NULL)
-			SetConfigOption(fixed[i][0], fixed[i][1], PGC_SUSET, PGC_S_OVERRIDE);
-}
-
 /* The launcher looks at databases without a worker for a moment, as one that holds it. */
 static bool
 claim(void)
@@ -171,18 +147,6 @@ work(BifangSurvey *s, int64 look_again)
 		MemoryContextSwitchTo(old);
 		MemoryContextDelete(cxt);
 	}
-}
-
-void
-bifang_worker_connect(Oid database)
-{
-	pqsignal(SIGHUP, SignalHandlerForConfigReload);
-	pqsignal(SIGTERM, die);
-	pqsignal(SIGINT, StatementCancelHandler);
-	BackgroundWorkerUnblockSignals();
-	BackgroundWorkerInitializeConnectionByOid(database, InvalidOid, 0);
-	Assert(MyDatabaseId == database);
-	set_session();
 }
 
 void

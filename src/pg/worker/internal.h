@@ -55,11 +55,10 @@ extern void bifang_survey_again(BifangSurvey *s, int32 i);
 /* Is it being dropped, renamed, moved or copied, which waits until nobody is connected to it? */
 extern bool bifang_database_is_wanted(Oid database);
 
+/* process.c */
+
 /* Signals, the connection and the settings of a worker's process. */
 extern void bifang_worker_connect(Oid database);
-
-/* launcher.c */
-
 extern void
 bifang_worker_describe(BackgroundWorker *w, const char *function, const char *type, Oid database);
 

@@ -67,22 +67,6 @@ typedef struct Minded
 
 static List *minded = NIL; /* Minded *, in TopMemoryContext */
 
-void
-bifang_worker_describe(BackgroundWorker *w, const char *function, const char *type, Oid database)
-{
-	memset(w, 0, sizeof *w);
-	w->bgw_flags = BGWORKER_SHMEM_ACCESS | BGWORKER_BACKEND_DATABASE_CONNECTION;
-	w->bgw_start_time = BgWorkerStart_RecoveryFinished;
-	w->bgw_restart_time = BGW_NEVER_RESTART;
-	w->bgw_main_arg = ObjectIdGetDatum(database);
-	strlcpy(w->bgw_library_name, BIFANG_LIBRARY, sizeof w->bgw_library_name);
-	strlcpy(w->bgw_function_name, function, sizeof w->bgw_function_name);
-	strlcpy(w->bgw_type, type, sizeof w->bgw_type);
-	strlcpy(w->bgw_name, type, sizeof w->bgw_name);
-	if (OidIsValid(database))
-		snprintf(w->bgw_name, sizeof w->bgw_name, "%s of database %u", type, database);
-}
-
 /* Databases -------------------------------------------------------------------------------------
  */
 

@@ -5,6 +5,7 @@
  *
  *   launcher.c   keeps a worker running in each database (preloaded), or in one (start_worker())
  *   database.c   a worker: looks, asks policy/ what is next, has it done, sleeps
+ *   process.c    registering a process, and its connection
  *   survey.c     which tables there are, and what they have
  *   run.c        one job
  *   courier.c    delivery to outside catalogs

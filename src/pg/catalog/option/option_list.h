@@ -415,7 +415,7 @@ typedef enum BifangHiveMode
 	  VALUE("10"), ANYONE, ALL, \
 	  "Seconds to wait for the connection to a catalog, and for each response.")
 
-/* Which outside catalog has the server's tables (outside/options.h). */
+/* Which outside catalog has the server's tables (outside.h). */
 #define BIFANG_OUTSIDE_OPTIONS(X) \
 	X(catalog, "catalog", CATALOG, ON_SERVER, \
 	  VALUE("local"), ANYONE, ALL, \
