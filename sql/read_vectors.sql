@@ -119,7 +119,7 @@ DO $$
 DECLARE
 	plan jsonb;
 BEGIN
-	EXPLAIN (ANALYZE, VERBOSE, FORMAT json) SELECT id FROM t WHERE k < id AND upper(name) = 'N1' INTO plan;
+	EXPLAIN (ANALYZE, VERBOSE, FORMAT json) SELECT id FROM t WHERE k < id AND initcap(name) = 'N1' INTO plan;
 	ASSERT plan->0->'Plan'->>'Not Filtered on Vectors' ~ '^from condition 2 on', plan;
 END$$;
 SELECT how($$SELECT id FROM t WHERE nextval('calls') > 0 AND k * 2 + 1 > price$$);

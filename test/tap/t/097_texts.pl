@@ -23,7 +23,7 @@ SELECT g AS id, words[g % 20 + 1] || words[g / 20 % 5 * 3 + 1] AS few,
 	nullif(timestamptz '1961-01-01 00:00Z' + g * 7919 % 6007 * interval '5 days 03:17:11.25', '1961-01-01 00:00Z') AS tz,
 	timestamp '2023-12-20' + g * interval '71 min 0.5 s' AS ts, CASE WHEN g < 6000 THEN date '1895-01-01' + g * 11 ELSE '0044-03-15 BC' END AS day
 FROM w, generate_series(1, 6000) g;
-SELECT bifang.copy_table('SELECT * FROM heap WHERE id <= 5000', 'lake', 'lake');
+SELECT bifang.copy_query('lake', 'lake', 'SELECT * FROM heap WHERE id <= 5000');
 SELECT bifang.flush('lake');
 INSERT INTO lake SELECT * FROM heap WHERE id > 5000;
 ANALYZE heap, lake;
