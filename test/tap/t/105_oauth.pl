@@ -108,7 +108,7 @@ like(sql('TABLE o'), qr/^42501: .*refuse the login.*not today/, 'the login is an
 like(slurp_file($heard), qr{^login reports n,, auth=Bearer t0k/en logicalCluster=lkc-1 }m, 'it has client id, token and extensions');
 is(join(q{;}, slurp_file($heard) =~ /^form app (.*)/mg), 'grant_type=client_credentials&scope=read%26write%20all', 'a session asks for one token');
 sql(q{ALTER USER MAPPING FOR CURRENT_USER SERVER o OPTIONS (SET broker_password 'other')});
-like(sql('TABLE o'), qr/^42501: .*refuses the client with status 401$/, 'which is not for another secret');
+like(sql('TABLE o'), qr/^42501: .*refuses the client with status 401; check the options/, 'which is not for another secret');
 
 peer('create o 3');
 sql(q{ALTER USER MAPPING FOR CURRENT_USER SERVER o OPTIONS (SET broker_user 'reader', SET broker_password 's3cret')});
