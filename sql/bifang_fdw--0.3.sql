@@ -368,7 +368,7 @@ CREATE TABLE bifang.table_alias (
 ) USING heap;
 CREATE UNIQUE INDEX table_alias_name_idx ON bifang.table_alias (catalog_name, namespace, name);
 COMMENT ON TABLE bifang.table_alias IS
-	'the name by which CREATE FOREIGN TABLE finds a lake table, where that is not its name in the catalog';
+	'The name by which CREATE FOREIGN TABLE finds a lake table, where that is not its name in the catalog.';
 COMMENT ON COLUMN bifang.table_alias.name IS 'NULL: only option "table" finds the lake table';
 
 CREATE TABLE bifang.dropped_table (
@@ -381,7 +381,7 @@ CREATE TABLE bifang.dropped_table (
 	dropped_at timestamptz NOT NULL
 ) USING heap;
 COMMENT ON TABLE bifang.dropped_table IS
-	'lake tables that were dropped with their managed foreign tables, until bifang.garbage_grace has passed';
+	'Lake tables that were dropped with their managed foreign tables, until bifang.garbage_grace has passed.';
 
 REVOKE ALL ON bifang.table_alias, bifang.dropped_table FROM PUBLIC;
 SELECT pg_catalog.pg_extension_config_dump('bifang.table_alias', '');
@@ -396,7 +396,7 @@ ALTER TABLE bifang.job ALTER table_id SET DEFAULT 0, ALTER catalog_name SET DEFA
 CREATE FUNCTION bifang.on_restore() RETURNS trigger
 	LANGUAGE C VOLATILE AS 'MODULE_PATHNAME', 'bifang_on_restore';
 COMMENT ON FUNCTION bifang.on_restore() IS
-	'gives the rows of a dump of version 0.1 to their tables';
+	'Assigns the rows in a dump of version 0.1 to their tables.';
 REVOKE ALL ON FUNCTION bifang.on_restore() FROM PUBLIC;
 CREATE TRIGGER on_restore AFTER INSERT ON bifang.iceberg_tables
 	FOR EACH STATEMENT EXECUTE FUNCTION bifang.on_restore();
@@ -494,7 +494,7 @@ SELECT d.catalog_name, d.namespace, d.table_name, d.dropped_at, d.table_id
 FROM bifang.dropped_table d
 WHERE d.catalog_name IN (SELECT u.catalog_name FROM bifang.usable_catalog u)
 	OR (SELECT rolsuper FROM pg_catalog.pg_roles WHERE rolname = current_user);
-COMMENT ON VIEW bifang.dropped_tables IS 'managed tables that bifang.undrop_table() can bring back';
+COMMENT ON VIEW bifang.dropped_tables IS 'Managed tables that bifang.undrop_table() can restore.';
 GRANT SELECT ON bifang.dropped_tables TO PUBLIC;
 
 -- The bytes can hold members that no column shows, so the right to read the table is not enough.
@@ -571,7 +571,7 @@ CREATE FUNCTION bifang.lag_of("table" regclass, OUT live_rows bigint, OUT live_b
 	OUT unpublished_rows bigint, OUT unpublished_since timestamptz, OUT worker text) RETURNS SETOF record
 	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_table_lag';
 COMMENT ON FUNCTION bifang.lag_of(regclass) IS
-	'the columns of table_lag, and how far branch main is behind; for the view bifang.lag';
+	'Returns the columns of table_lag and how far branch main is behind. The view bifang.lag uses it.';
 
 CREATE VIEW bifang.lag WITH (security_barrier) AS
 SELECT t.namespace,
@@ -680,7 +680,7 @@ COMMENT ON FUNCTION bifang.drop_table(name, text, text, boolean) IS
 CREATE FUNCTION bifang.undrop_table(server name, namespace text, table_name text) RETURNS void
 	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_undrop_table';
 COMMENT ON FUNCTION bifang.undrop_table(name, text, text) IS
-	'puts the managed table of that name that was dropped last back into the catalog';
+	'Restores the most recently dropped managed table of that name.';
 
 CREATE FUNCTION bifang.create_missing_tables(OUT foreign_table regclass, OUT created boolean)
 	RETURNS SETOF record
@@ -692,7 +692,7 @@ CREATE FUNCTION bifang.rename_table(server name, namespace text, table_name text
 	new_namespace text, new_name text) RETURNS void
 	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_rename_table';
 COMMENT ON FUNCTION bifang.rename_table(name, text, text, text, text) IS
-	'renames a lake table in the catalog; the foreign tables that are bound to it follow';
+	'Renames a lake table in the catalog. Its foreign tables stay bound to it.';
 
 CREATE FUNCTION bifang.set_property("table" regclass, key text, value text) RETURNS void
 	LANGUAGE C VOLATILE AS 'MODULE_PATHNAME', 'bifang_set_property';
@@ -735,7 +735,7 @@ CREATE FUNCTION bifang.flush("table" regclass, OUT snapshot_id bigint, OUT files
 	OUT rows bigint, OUT bytes bigint)
 	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_flush';
 COMMENT ON FUNCTION bifang.flush(regclass) IS
-	'makes all rows and deletes of a table, or of all its partitions, visible to other engines; returns the new snapshot of main and the Parquet files, rows and bytes that were written';
+	'Makes all rows and deletes of a table, or of all its partitions, visible to other engines. Returns the new snapshot of main and the Parquet files, rows and bytes that were written.';
 
 CREATE FUNCTION bifang.commit("table" regclass, OUT snapshot_id bigint, OUT files integer,
 	OUT rows bigint)

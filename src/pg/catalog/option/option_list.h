@@ -175,22 +175,22 @@ typedef enum BifangHiveMode
 	  "Name of the lake table in the server's catalog.")                                           \
 	X(managed, "managed", BOOL, ON_SERVER | ON_TABLE, \
 	  VALUE("false"), ANYONE, LAKES, \
-	  "whether the foreign table owns its lake table: DROP drops it, RENAME renames it, and "      \
-	  "CREATE never binds to an existing one; on a server the default for new tables")
+	  "Whether the foreign table owns its lake table: DROP drops it, RENAME renames it, and "      \
+	  "CREATE never binds to an existing one. On a server it is the default for new tables.")
 
 /* How a folder of Parquet files is read. */
 #define BIFANG_FOLDER_OPTIONS(X) \
 	X(missing_columns, "missing_columns", MISSING_COLUMNS, ON_TABLE | ON_IMPORT, \
 	  VALUE("error"), ANYONE, FILES, \
-	  "Handling of a file that lacks a column: raise an error or return NULL.") \
+	  "Handling of a file that lacks a column: raise an error or return NULL.")                    \
 	X(hive_partitioning, "hive_partitioning", HIVE_MODE, ON_TABLE | ON_IMPORT, \
 	  VALUE("auto"), ANYONE, FILES, \
-	  "Reads key=value directories as columns. With true, a directory always takes precedence " \
-	  "over a file's column of the same name.") \
+	  "Reads key=value directories as columns. With true, a directory always takes precedence "    \
+	  "over a file's column of the same name.")                                                    \
 	X(raw_files, "raw_files", BOOL, ON_TABLE | ON_IMPORT, \
 	  VALUE("false"), ANYONE, FILES, \
-	  "Reads the data files of a Delta Lake, Hudi or Iceberg table as plain files, including " \
-	  "deleted rows.") \
+	  "Reads the data files of a Delta Lake, Hudi or Iceberg table as plain files, including "     \
+	  "deleted rows.")                                                                             \
 	X(as_table, "as_table", TEXT, ON_IMPORT, \
 	  NO_DEFAULT, ANYONE, FILES, \
 	  "Imports all files of the location as one table with this name.")
@@ -210,11 +210,11 @@ typedef enum BifangHiveMode
 	  "only the records that are not ingested yet.")                                               \
 	X(feed_paused, "feed_paused", BOOL, ON_TABLE, \
 	  VALUE("false"), ANYONE, CLUSTERS, \
-	  "The topic is not ingested. Queries still show its records.") \
+	  "The topic is not ingested. Queries still show its records.")                                \
 	X(brokers_down, "brokers_down", BROKERS_DOWN, ON_SERVER | ON_TABLE, \
 	  VALUE("error"), ANYONE, CLUSTERS, \
-	  "With warn, a query of a fed table whose brokers cannot be reached returns the ingested " \
-	  "rows with a warning.") \
+	  "With warn, a query of a fed table whose brokers cannot be reached returns the ingested "    \
+	  "rows with a warning.")                                                                      \
 	X(isolation, "isolation", ISOLATION, ON_TABLE | ON_IMPORT, \
 	  VALUE("read_committed"), ANYONE, TRANSACTIONS, \
 	  "With read_uncommitted, records of aborted and open transactions are shown.")
@@ -227,10 +227,10 @@ typedef enum BifangHiveMode
 	  " backups contain, or in segment files.")                                                    \
 	X(logical_files, "logical_files", LOGICAL_FILES, ON_SERVER | ON_TABLE, \
 	  TOLD("branch, unless the lake table is private already"), ANYONE, LAKES, \
-	  "whether other engines see the branch bifang and its logical files in the metadata")         \
+	  "Whether other engines see the branch bifang and its logical files in the metadata.")        \
 	X(alter_columns, "alter_columns", ALTER_COLUMNS, ON_SERVER | ON_TABLE, \
 	  TOLD("local for tables from release 0.1, else lake"), ANYONE, LAKES, \
-	  "whether DROP COLUMN and RENAME COLUMN also change the lake table")                          \
+	  "Whether DROP COLUMN and RENAME COLUMN also change the lake table.")                         \
 	X(partition_by, "partition_by", TEXT, ON_TABLE, \
 	  NO_DEFAULT, ANYONE, LAKES, \
 	  "Partitioning of a new lake table, such as 'day(ts), bucket(16, user_id)'. Used only at"     \
@@ -254,33 +254,33 @@ typedef enum BifangHiveMode
 	  "object with one of these for each schema id.")                                              \
 	X(value_subject, "value_subject", TEXT, ON_TABLE | ON_IMPORT, \
 	  TOLD("the topic, followed by -value"), ANYONE, RECORDS, \
-	  "the subject under which the registry looks for schemas first, which selects their context") \
+	  "Subject under which the registry looks for schemas first, which selects their context.")    \
 	X(value_message, "value_message", TEXT, ON_TABLE | ON_IMPORT, \
 	  NO_DEFAULT, ANYONE, RECORDS, \
 	  "Full name of the Protobuf message type. Without it, the framing's type is used, or "        \
 	  "else the first type of the last file.")                                                     \
 	X(value_rows, "value_rows", VALUE_ROWS, ON_TABLE | ON_IMPORT, \
 	  VALUE("record"), ANYONE, RECORDS, \
-	  "What a row is: a record, each element of a value that is an array, or each line.") \
+	  "What a row is: a record, each element of a value that is an array, or each line.")          \
 	X(key, "key", VALUE_FORMAT, ON_TABLE, \
 	  VALUE("bytes"), ANYONE, RECORDS, \
-	  "Format of record keys. The column option key_member reads their members.") \
+	  "Format of record keys. The column option key_member reads their members.")                  \
 	X(key_framing, "key_framing", FRAMING, ON_TABLE, \
 	  VALUE("none"), ANYONE, RECORDS, \
-	  "As value_framing, for keys.") \
+	  "As value_framing, for keys.")                                                               \
 	X(key_schema, "key_schema", TEXT, ON_TABLE, \
 	  NO_DEFAULT, ANYONE, RECORDS, \
-	  "As value_schema, for keys.") \
+	  "As value_schema, for keys.")                                                                \
 	X(key_subject, "key_subject", TEXT, ON_TABLE, \
 	  TOLD("the topic, followed by -key"), ANYONE, RECORDS, \
-	  "As value_subject, for keys.") \
+	  "As value_subject, for keys.")                                                               \
 	X(key_message, "key_message", TEXT, ON_TABLE, \
 	  NO_DEFAULT, ANYONE, RECORDS, \
-	  "As value_message, for keys.") \
+	  "As value_message, for keys.")                                                               \
 	X(bad_members, "bad_members", BAD_MEMBERS, ON_TABLE | ON_IMPORT, \
 	  VALUE("record"), ANYONE, RECORDS, \
-	  "Handling of a member that does not fit its column: its record is bad, or only this " \
-	  "column is NULL.") \
+	  "Handling of a member that does not fit its column: its record is bad, or only this "        \
+	  "column is NULL.")                                                                           \
 	X(bad_records, "bad_records", BAD_RECORDS, ON_TABLE | ON_IMPORT, \
 	  VALUE("error"), ANYONE, RECORDS, \
 	  "Handling of a value that cannot be decoded: raise an error, return NULLs with the "         \
@@ -293,10 +293,10 @@ typedef enum BifangHiveMode
 	  "Background workers maintain the table.")                                                    \
 	X(freshness, "freshness", INT, ON_SERVER | ON_TABLE, \
 	  TOLD("setting bifang.worker_freshness"), ANYONE, LAKES, \
-	  "seconds after which rows are written as Parquet, where other engines see them")             \
+	  "Seconds after which rows are written as Parquet, where other engines see them.")            \
 	X(thin_age, "thin_age", INT, ON_SERVER | ON_TABLE, \
 	  TOLD("setting bifang.worker_thin_age"), ANYONE, LAKES, \
-	  "seconds after which the snapshots that background workers made are thinned")                \
+	  "Seconds after which the snapshots that background workers made are thinned.")               \
 	X(ingest_age, "ingest_age", INT, ON_SERVER | ON_TABLE, \
 	  TOLD("setting bifang.worker_ingest_age"), ANYONE, LAKES, \
 	  "Seconds between two ingestions of the topics that feed the table.")                         \
@@ -353,7 +353,7 @@ typedef enum BifangHiveMode
 #define BIFANG_VALUE_OPTIONS(X) \
 	X(location_map, "location_map", MAP, ON_SERVER | ON_TABLE | ON_IMPORT, \
 	  NO_DEFAULT, READERS, LAKES, \
-	  "Maps path prefixes in the metadata to directories or URIs, such as " \
+	  "Maps path prefixes in the metadata to directories or URIs, such as "                        \
 	  "'hdfs://nn:8020/wh=/data/wh,s3://b/x=/mnt/x'.")                                             \
 	X(invalid_text, "invalid_text", TEXT_POLICY, ON_SERVER | ON_TABLE, \
 	  VALUE("error"), ANYONE, ALL, \
@@ -372,13 +372,14 @@ typedef enum BifangHiveMode
 #define BIFANG_SERVER_OPTIONS(X) \
 	X(warehouse, "warehouse", LOCATION, ON_SERVER, \
 	  TOLD(BIFANG_EMBEDDED_WAREHOUSE " in the data directory"), READERS, ALL, \
-	  "Directory or URI that holds the server's lake tables.") \
+	  "Directory or URI that holds the server's lake tables.")                                     \
 	X(offload_location, "offload_location", LOCATION, ON_SERVER, \
 	  TOLD("each table's own directory"), READERS, ALL, \
-	  "Directory or URI for the offload files of the tables that are created from now on.") \
+	  "Directory or URI for the offload files of the tables that are created from now on.")        \
 	X(file_mode, "file_mode", MODE, ON_SERVER, \
 	  TOLD("the mode of PostgreSQL's own files"), READERS, ALL, \
-	  "permissions of the tables' files, such as '0640' or '0660'; directories follow")            \
+	  "Permissions of the tables' files, such as '0640' or '0660'. Directories get matching "      \
+	  "ones.")                                                                                     \
 	X(live_dir, "live_dir", PATH, ON_SERVER, \
 	  TOLD("bifang/live/<database oid> in the data directory"), READERS, ALL, \
 	  "Directory that holds the files of live ledgers.")                                           \
@@ -419,45 +420,45 @@ typedef enum BifangHiveMode
 #define BIFANG_OUTSIDE_OPTIONS(X) \
 	X(catalog, "catalog", CATALOG, ON_SERVER, \
 	  VALUE("local"), ANYONE, ALL, \
-	  "Where the server's tables are registered: in this database, an Iceberg REST catalog, a " \
-	  "Hive Metastore, or a writable SQL catalog on catalog_host.") \
+	  "Where the server's tables are registered: in this database, an Iceberg REST catalog, a "    \
+	  "Hive Metastore, or a writable SQL catalog on catalog_host.")                                \
 	X(catalog_uri, "catalog_uri", TEXT, ON_SERVER, \
 	  NO_DEFAULT, READERS, ALL, \
-	  "URL of the REST catalog, or the metastore's addresses, such as 'thrift://host:9083'.") \
+	  "URL of the REST catalog, or the metastore's addresses, such as 'thrift://host:9083'.")      \
 	X(catalog_warehouse, "catalog_warehouse", TEXT, ON_SERVER, \
 	  NO_DEFAULT, READERS, ALL, \
-	  "Warehouse that a REST catalog is asked for. With other catalogs, the directory or URI " \
-	  "below which new tables are placed.") \
+	  "Warehouse that a REST catalog is asked for. With other catalogs, the directory or URI "     \
+	  "below which new tables are placed.")                                                        \
 	X(catalog_auth, "catalog_auth", CATALOG_AUTH, ON_SERVER, \
 	  VALUE("oauth2"), ANYONE, ALL, \
-	  "How requests to a REST catalog are authenticated: with the user mapping's token or " \
-	  "client secret, if it has one, or signed with its credentials for S3.") \
+	  "How requests to a REST catalog are authenticated: with the user mapping's token or "        \
+	  "client secret, if it has one, or signed with its credentials for S3.")                      \
 	X(catalog_oauth_uri, "catalog_oauth_uri", URL, ON_SERVER, \
 	  TOLD("the catalog's /v1/oauth/tokens"), READERS, ALL, \
-	  "URL of the OAuth server's token endpoint.") \
+	  "URL of the OAuth server's token endpoint.")                                                 \
 	X(catalog_scope, "catalog_scope", TEXT, ON_SERVER, \
 	  VALUE("catalog"), ANYONE, ALL, \
-	  "OAuth scope that is asked for.") \
+	  "OAuth scope that is asked for.")                                                            \
 	X(catalog_signing_name, "catalog_signing_name", TOKEN, ON_SERVER, \
 	  VALUE("glue"), ANYONE, ALL, \
-	  "AWS service for which requests are signed, such as glue or s3tables.") \
+	  "AWS service for which requests are signed, such as glue or s3tables.")                      \
 	X(catalog_region, "catalog_region", TOKEN, ON_SERVER, \
 	  NO_DEFAULT, ANYONE, ALL, \
-	  "AWS region for which requests are signed.") \
+	  "AWS region for which requests are signed.")                                                 \
 	X(catalog_delegation, "catalog_delegation", BOOL, ON_SERVER, \
 	  VALUE("true"), ANYONE, ALL, \
-	  "Asks a REST catalog for vended credentials or remote signing.") \
+	  "Asks a REST catalog for vended credentials or remote signing.")                             \
 	X(catalog_locks, "catalog_locks", BOOL, ON_SERVER, \
 	  VALUE("true"), ANYONE, ALL, \
-	  "A commit takes the metastore's lock, unless the table property engine.hive.lock-enabled " \
-	  "says otherwise.") \
+	  "A commit takes the metastore's lock, unless the table property engine.hive.lock-enabled "   \
+	  "says otherwise.")                                                                           \
 	X(catalog_staleness, "catalog_staleness", INT, ON_SERVER | ON_TABLE, \
 	  TOLD("each query asks"), ANYONE, LAKES, \
-	  "Seconds for which a session's queries use an outside catalog's last answer.") \
+	  "Seconds for which a session's queries use an outside catalog's last answer.")               \
 	X(lake_maintenance, "lake_maintenance", MAINTENANCE, ON_SERVER | ON_TABLE, \
 	  VALUE("auto"), ANYONE, LAKES, \
-	  "Compacts a table of an outside catalog, expires its snapshots and removes their files. " \
-	  "With auto, only tables that were created from this database are maintained.") \
+	  "Compacts a table of an outside catalog, expires its snapshots and removes their files. "    \
+	  "With auto, only tables that were created from this database are maintained.")               \
 	X(table_location, "table_location", TEXT, ON_TABLE, \
 	  TOLD("the catalog's choice"), READERS, LAKES, \
 	  "Directory or URI of a new table in an outside catalog. Used only at creation.")
@@ -481,34 +482,34 @@ typedef enum BifangHiveMode
 	  "Seconds to wait for brokers that do not answer, or for a new leader.")                      \
 	X(broker_batch_size, "broker_batch_size", INT, ON_SERVER | ON_TABLE, \
 	  TOLD("the topic's max.message.bytes, at most 1000000"), ANYONE, CLUSTERS, \
-	  "bytes in a batch of INSERT's records; needed only where the topic's configuration cannot "  \
-	  "be read")                                                                                   \
+	  "Bytes in a batch of INSERT's records. Needed only where the topic's configuration cannot "  \
+	  "be read.")                                                                                  \
 	X(broker_idempotence, "broker_idempotence", BOOL, ON_SERVER, \
 	  VALUE("true"), ANYONE, CLUSTERS, \
-	  "whether INSERT uses an idempotent producer; without, a record that is sent again may "      \
-	  "arrive twice")                                                                              \
+	  "Whether INSERT uses an idempotent producer. Without one, a record that is sent again may "  \
+	  "arrive twice.")                                                                             \
 	X(broker_compression, "broker_compression", COMPRESSION, ON_SERVER | ON_TABLE, \
 	  VALUE("none"), ANYONE, CLUSTERS, \
-	  "Compression of the batches that INSERT sends.") \
+	  "Compression of the batches that INSERT sends.")                                             \
 	X(broker_client_id, "broker_client_id", TEXT, ON_SERVER, \
 	  VALUE("bifang_fdw"), ANYONE, CLUSTERS, \
-	  "Kafka's client.id, by which brokers log requests and apply quotas.") \
+	  "Kafka's client.id, by which brokers log requests and apply quotas.")                        \
 	X(broker_client_rack, "broker_client_rack", TEXT, ON_SERVER, \
 	  NO_DEFAULT, ANYONE, CLUSTERS, \
-	  "Kafka's client.rack, which lets scans fetch from a nearby replica.") \
+	  "Kafka's client.rack, which lets scans fetch from a nearby replica.")                        \
 	X(oauth_token_url, "oauth_token_url", URL, ON_SERVER, \
 	  NO_DEFAULT, READERS, CLUSTERS, \
-	  "Token endpoint for OAUTHBEARER. The client id and secret are broker_user and " \
-	  "broker_password.") \
+	  "Token endpoint for OAUTHBEARER. The client id and secret are broker_user and "              \
+	  "broker_password.")                                                                          \
 	X(oauth_scope, "oauth_scope", TEXT, ON_SERVER, \
 	  NO_DEFAULT, ANYONE, CLUSTERS, \
-	  "Scope to request from the token endpoint.") \
+	  "Scope to request from the token endpoint.")                                                 \
 	X(oauth_extensions, "oauth_extensions", TEXT, ON_SERVER, \
 	  NO_DEFAULT, ANYONE, CLUSTERS, \
-	  "SASL extensions for OAUTHBEARER, such as 'logicalCluster=lkc-1,identityPoolId=pool-1'.") \
+	  "SASL extensions for OAUTHBEARER, such as 'logicalCluster=lkc-1,identityPoolId=pool-1'.")    \
 	X(oauth_sslrootcert, "oauth_sslrootcert", PATH, ON_SERVER, \
 	  TOLD("the system's"), SUPERUSERS, CLUSTERS, \
-	  "File with the CA certificates for the token endpoint.") \
+	  "File with the CA certificates for the token endpoint.")                                     \
 	X(deliver, "deliver", DELIVER, ON_SERVER | ON_TABLE, \
 	  VALUE("commit"), ANYONE, CLUSTERS, \
 	  "When inserted records are sent: at commit, or at the end of each statement even if the"     \
@@ -518,20 +519,20 @@ typedef enum BifangHiveMode
 #define BIFANG_REGISTRY_OPTIONS(X) \
 	X(schema_registry, "schema_registry", URLS, ON_SERVER, \
 	  NO_DEFAULT, READERS, RECORDS, \
-	  "registry that has the schemas of framed values, for tables without value_schema; "          \
-	  "several addresses of it are separated by commas")                                           \
+	  "Registry that has the schemas of framed values, for tables without value_schema. "          \
+	  "Separate several addresses with commas.")                                                   \
 	X(registry_proxy, "registry_proxy", URL, ON_SERVER, \
 	  NO_DEFAULT, READERS, RECORDS, \
-	  "HTTP proxy through which the registry is reached")                                          \
+	  "HTTP proxy through which the registry is reached.")                                         \
 	X(registry_cache, "registry_cache", BOOL, ON_SERVER, \
 	  VALUE("true"), ANYONE, RECORDS, \
-	  "whether a session keeps the registry's schemas for five minutes")                           \
+	  "Whether a session keeps the registry's schemas for five minutes.")                          \
 	X(registry_sslrootcert, "registry_sslrootcert", PATH, ON_SERVER, \
 	  TOLD("the system's"), SUPERUSERS, RECORDS, \
 	  "File with the CA certificates for verifying the registry.")                                 \
 	X(registry_timeout, "registry_timeout", INT, ON_SERVER, \
 	  VALUE("10"), ANYONE, RECORDS, \
-	  "seconds to wait for each answer of the registry, and to go on retrying")
+	  "Seconds to wait for each answer of the registry, and to go on retrying.")
 
 /* Who asks catalog, brokers and registry. */
 #define BIFANG_LOGIN_OPTIONS(X) \
@@ -552,13 +553,13 @@ typedef enum BifangHiveMode
 	  "File with the private key of sslcert.")                                                     \
 	X(catalog_token, "catalog_token", TOKEN, ON_MAPPING, \
 	  NO_DEFAULT, ANYONE, ALL, \
-	  "Bearer token for a REST catalog.") \
+	  "Bearer token for a REST catalog.")                                                          \
 	X(catalog_client_id, "catalog_client_id", TEXT, ON_MAPPING, \
 	  NO_DEFAULT, ANYONE, ALL, \
-	  "OAuth client id for a REST catalog.") \
+	  "OAuth client id for a REST catalog.")                                                       \
 	X(catalog_client_secret, "catalog_client_secret", TEXT, ON_MAPPING, \
 	  NO_DEFAULT, ANYONE, ALL, \
-	  "OAuth client secret for a REST catalog. It is used instead of catalog_token.") \
+	  "OAuth client secret for a REST catalog. It is used instead of catalog_token.")              \
 	X(broker_user, "broker_user", TEXT, ON_MAPPING, \
 	  NO_DEFAULT, ANYONE, CLUSTERS, \
 	  "SASL user name.")                                                                           \
@@ -582,65 +583,65 @@ typedef enum BifangHiveMode
 	  "Password of registry_user.")                                                                \
 	X(registry_token, "registry_token", TOKEN, ON_MAPPING, \
 	  NO_DEFAULT, ANYONE, RECORDS, \
-	  "bearer token for the schema registry; it is used instead of registry_user")                 \
+	  "Bearer token for the schema registry, used instead of registry_user.")                      \
 	X(registry_sslcert, "registry_sslcert", PATH, ON_MAPPING, \
 	  NO_DEFAULT, SUPERUSERS, RECORDS, \
-	  "file with a client certificate for the schema registry")                                    \
+	  "File with a client certificate for the schema registry.")                                   \
 	X(registry_sslkey, "registry_sslkey", PATH, ON_MAPPING, \
 	  NO_DEFAULT, SUPERUSERS, RECORDS, \
-	  "file with the key of registry_sslcert")                                                     \
+	  "File with the key of registry_sslcert.")                                                    \
 	X(registry_sslpassword, "registry_sslpassword", TEXT, ON_MAPPING, \
 	  NO_DEFAULT, ANYONE, RECORDS, \
-	  "the password of registry_sslkey")                                                           \
+	  "Password of registry_sslkey.")                                                              \
 	X(registry_proxy_user, "registry_proxy_user", TEXT, ON_MAPPING, \
 	  NO_DEFAULT, ANYONE, RECORDS, \
-	  "user for basic authentication at registry_proxy")                                           \
+	  "User for basic authentication at registry_proxy.")                                          \
 	X(registry_proxy_password, "registry_proxy_password", TEXT, ON_MAPPING, \
 	  NO_DEFAULT, ANYONE, RECORDS, \
-	  "the password of registry_proxy_user")
+	  "Password of registry_proxy_user.")
 
 /* How stores are reached. Each row has a member of its name in BfStoreSettings. */
 #define BIFANG_STORE_OPTIONS(X) \
 	X(allowed_locations, "allowed_locations", PREFIXES, ON_SERVER, \
 	  NO_DEFAULT, READERS, ALL, \
-	  "URI prefixes that the server may reach besides its warehouse and offload_location. " \
-	  "Without it, a table's metadata may name only files below the table's own location.") \
+	  "URI prefixes that the server may reach besides its warehouse and offload_location. "        \
+	  "Without it, a table's metadata may name only files below the table's own location.")        \
 	X(store_sslrootcert, "store_sslrootcert", PATH, ON_SERVER, \
 	  TOLD("the system's"), SUPERUSERS, ALL, \
-	  "File with the CA certificates for verifying stores.") \
+	  "File with the CA certificates for verifying stores.")                                       \
 	X(store_proxy, "store_proxy", URL, ON_SERVER, \
 	  NO_DEFAULT, READERS, ALL, \
-	  "HTTP proxy through which stores are reached.") \
+	  "HTTP proxy through which stores are reached.")                                              \
 	X(store_timeout, "store_timeout", INT, ON_SERVER, \
 	  VALUE("30"), ANYONE, ALL, \
-	  "Seconds without progress after which a request to a store fails.") \
+	  "Seconds without progress after which a request to a store fails.")                          \
 	X(s3_endpoint, "s3_endpoint", URL, ON_SERVER, \
 	  TOLD("Amazon S3"), READERS, ALL, \
-	  "Address of an S3-compatible store.") \
+	  "Address of an S3-compatible store.")                                                        \
 	X(s3_region, "s3_region", TOKEN, ON_SERVER, \
 	  TOLD("us-east-1, or what the store answers"), ANYONE, ALL, \
-	  "Region for which S3 requests are signed.") \
+	  "Region for which S3 requests are signed.")                                                  \
 	X(s3_sts_endpoint, "s3_sts_endpoint", URL, ON_SERVER, \
 	  TOLD("s3_endpoint, else the region's"), READERS, ALL, \
-	  "Address of the Security Token Service for s3_role_arn.") \
+	  "Address of the Security Token Service for s3_role_arn.")                                    \
 	X(s3_url_style, "s3_url_style", URL_STYLE, ON_SERVER, \
 	  TOLD("path with s3_endpoint, else virtual"), ANYONE, ALL, \
-	  "Whether the bucket is part of the path or of the host name.") \
+	  "Whether the bucket is part of the path or of the host name.")                               \
 	X(s3_sse, "s3_sse", SSE, ON_SERVER, \
 	  NO_DEFAULT, ANYONE, ALL, \
-	  "Server-side encryption of new S3 objects.") \
+	  "Server-side encryption of new S3 objects.")                                                 \
 	X(s3_sse_kms_key_id, "s3_sse_kms_key_id", TOKEN, ON_SERVER, \
 	  NO_DEFAULT, ANYONE, ALL, \
-	  "Key for s3_sse 'aws:kms'.") \
+	  "Key for s3_sse 'aws:kms'.")                                                                 \
 	X(s3_requester_pays, "s3_requester_pays", BOOL, ON_SERVER, \
 	  VALUE("false"), ANYONE, ALL, \
-	  "Accepts the charges of a Requester Pays bucket.") \
+	  "Accepts the charges of a Requester Pays bucket.")                                           \
 	X(gcs_endpoint, "gcs_endpoint", URL, ON_SERVER, \
 	  TOLD("Google Cloud Storage"), READERS, ALL, \
-	  "Address of the XML API for gs:// locations.") \
+	  "Address of the XML API for gs:// locations.")                                               \
 	X(azure_endpoint, "azure_endpoint", URL, ON_SERVER, \
 	  TOLD("the account's Blob endpoint"), READERS, ALL, \
-	  "Address of the Blob service for abfss:// and wasbs:// locations.") \
+	  "Address of the Blob service for abfss:// and wasbs:// locations.")                          \
 	X(hdfs_namenodes, "hdfs_namenodes", URLS, ON_SERVER, \
 	  NO_DEFAULT, READERS, ALL, \
 	  "WebHDFS addresses of the namenodes for hdfs:// locations.")
@@ -649,50 +650,50 @@ typedef enum BifangHiveMode
 #define BIFANG_STORE_LOGIN_OPTIONS(X) \
 	X(anonymous, "anonymous", BOOL, ON_MAPPING, \
 	  VALUE("false"), ANYONE, ALL, \
-	  "Sends requests to stores without credentials.") \
+	  "Sends requests to stores without credentials.")                                             \
 	X(use_server_identity, "use_server_identity", BOOL, ON_MAPPING, \
 	  VALUE("false"), SUPERUSERS, ALL, \
-	  "Uses the credentials of the PostgreSQL server's own process, such as its instance " \
-	  "role.") \
+	  "Uses the credentials of the PostgreSQL server's own process, such as its instance "         \
+	  "role.")                                                                                     \
 	X(s3_access_key_id, "s3_access_key_id", TOKEN, ON_MAPPING, \
 	  NO_DEFAULT, ANYONE, ALL, \
-	  "Access key for S3.") \
+	  "Access key for S3.")                                                                        \
 	X(s3_secret_access_key, "s3_secret_access_key", TEXT, ON_MAPPING, \
 	  NO_DEFAULT, ANYONE, ALL, \
-	  "Secret of s3_access_key_id.") \
+	  "Secret of s3_access_key_id.")                                                               \
 	X(s3_session_token, "s3_session_token", TOKEN, ON_MAPPING, \
 	  NO_DEFAULT, ANYONE, ALL, \
-	  "Session token of temporary S3 credentials.") \
+	  "Session token of temporary S3 credentials.")                                                \
 	X(s3_role_arn, "s3_role_arn", TOKEN, ON_MAPPING, \
 	  NO_DEFAULT, ANYONE, ALL, \
-	  "Role that is assumed with the other S3 credentials.") \
+	  "Role that is assumed with the other S3 credentials.")                                       \
 	X(s3_external_id, "s3_external_id", TOKEN, ON_MAPPING, \
 	  NO_DEFAULT, ANYONE, ALL, \
-	  "External id for assuming s3_role_arn.") \
+	  "External id for assuming s3_role_arn.")                                                     \
 	X(s3_sse_customer_key, "s3_sse_customer_key", TOKEN, ON_MAPPING, \
 	  NO_DEFAULT, ANYONE, ALL, \
-	  "Key in base64 for server-side encryption with a customer's key.") \
+	  "Key in base64 for server-side encryption with a customer's key.")                           \
 	X(gcs_access_key_id, "gcs_access_key_id", TOKEN, ON_MAPPING, \
 	  NO_DEFAULT, ANYONE, ALL, \
-	  "HMAC key for Google Cloud Storage.") \
+	  "HMAC key for Google Cloud Storage.")                                                        \
 	X(gcs_secret_access_key, "gcs_secret_access_key", TEXT, ON_MAPPING, \
 	  NO_DEFAULT, ANYONE, ALL, \
-	  "Secret of gcs_access_key_id.") \
+	  "Secret of gcs_access_key_id.")                                                              \
 	X(gcs_token, "gcs_token", TOKEN, ON_MAPPING, \
 	  NO_DEFAULT, ANYONE, ALL, \
-	  "OAuth access token for Google Cloud Storage.") \
+	  "OAuth access token for Google Cloud Storage.")                                              \
 	X(azure_account_key, "azure_account_key", TOKEN, ON_MAPPING, \
 	  NO_DEFAULT, ANYONE, ALL, \
-	  "Shared Key of the Azure storage account, in base64.") \
+	  "Shared Key of the Azure storage account, in base64.")                                       \
 	X(azure_sas_token, "azure_sas_token", TOKEN, ON_MAPPING, \
 	  NO_DEFAULT, ANYONE, ALL, \
-	  "Shared access signature for Azure.") \
+	  "Shared access signature for Azure.")                                                        \
 	X(azure_token, "azure_token", TOKEN, ON_MAPPING, \
 	  NO_DEFAULT, ANYONE, ALL, \
-	  "OAuth access token for Azure.") \
+	  "OAuth access token for Azure.")                                                             \
 	X(hdfs_user, "hdfs_user", TEXT, ON_MAPPING, \
 	  NO_DEFAULT, ANYONE, ALL, \
-	  "User name for HDFS with simple authentication.") \
+	  "User name for HDFS with simple authentication.")                                            \
 	X(hdfs_delegation_token, "hdfs_delegation_token", TOKEN, ON_MAPPING, \
 	  NO_DEFAULT, ANYONE, ALL, \
 	  "Delegation token for HDFS.")
@@ -710,16 +711,16 @@ typedef enum BifangHiveMode
 	  "Selects among several columns of the same name in a file, counting from 1.")                \
 	X(member, "member", TEXT, ON_COLUMN, \
 	  TOLD("the column's name"), ANYONE, RECORDS, \
-	  "Member of the record's value, such as '/customer/phones/0' or 'customer.phones[0]'.") \
+	  "Member of the record's value, such as '/customer/phones/0' or 'customer.phones[0]'.")       \
 	X(key_member, "key_member", TEXT, ON_COLUMN, \
 	  NO_DEFAULT, ANYONE, RECORDS, \
-	  "As member, for the record's key.") \
+	  "As member, for the record's key.")                                                          \
 	X(unit, "unit", TIME_UNIT, ON_COLUMN, \
 	  TOLD("the schema's, else ms; days for a date"), ANYONE, RECORDS, \
-	  "Unit of a date or time that records give as a number.") \
+	  "Unit of a date or time that records give as a number.")                                     \
 	X(base64_scale, "base64_scale", INT8, ON_COLUMN, \
 	  NO_DEFAULT, ANYONE, RECORDS, \
-	  "Scale of a decimal that Kafka Connect wrote in base64 without a schema.") \
+	  "Scale of a decimal that Kafka Connect wrote in base64 without a schema.")                   \
 	X(meta, "meta", META, ON_COLUMN, \
 	  NO_DEFAULT, ANYONE, ALL, \
 	  "Makes this a metadata column, which shows a fact about the row, such as its tier or "       \
