@@ -64,6 +64,9 @@ extern char *bf_arena_printf(BfArena *a, const char *fmt, ...) BF_PRINTF(2, 3);
 
 /* Sets err to NOMEM or LIMIT, whichever made the last allocation fail. */
 extern BfStatus bf_arena_fail(const BfArena *a, size_t wanted, BfError *err);
+#ifdef __clang_analyzer__
+#define bf_arena_fail(...) bf_failed_((bf_arena_fail) (__VA_ARGS__))
+#endif
 
 /* ptr = count zeroed elements, or return the failure. */
 #define BF_NEW(a, ptr, count, err)                                   \

@@ -77,6 +77,10 @@ bf_failed_(BfStatus code)
 {
 	return code == BF_OK ? BF_ERR_HOST : code;
 }
+#ifdef __clang_analyzer__
+/* It stops following calls at some depth. */
+#define bf_failed_(code) ((void) (code), BF_ERR_HOST)
+#endif
 #define bf_error(err, ...) bf_failed_((bf_error) ((err), __VA_ARGS__))
 #define bf_error_at(err, ...) bf_failed_((bf_error_at) ((err), __VA_ARGS__))
 #define bf_error_errno(err, ...) bf_failed_((bf_error_errno) ((err), __VA_ARGS__))

@@ -21,8 +21,9 @@ tidy() {
 			flags+=(-DUSE_ASSERT_CHECKING -include postgres.h)
 			;;
 	esac
-	# With assertions the analyzer knows what the code may rely on.
-	clang-tidy --quiet "$1" -- "${flags[@]}" -DBF_DEBUG
+	# With assertions the analyzer knows what the code may rely on. Its default budget of 225,000 states
+	# for a function would take a third of a CI run.
+	clang-tidy --quiet "$1" -- "${flags[@]}" -DBF_DEBUG -Xclang -analyzer-config -Xclang max-nodes=40000
 }
 
 lint() {

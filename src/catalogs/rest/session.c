@@ -315,7 +315,7 @@ bfi_rest_configure(BfRest *r, BfArena *a, BfError *err)
 {
 	BfiRestCall call = {.rest = r};
 	const char *warehouse = "";
-	json_t *config;
+	json_t *config = NULL;
 	BfStatus status;
 	bool done;
 

@@ -83,7 +83,7 @@ bfi_compute_calendar(BfArena *a, BfiNode *node, const BfLane *x, int32_t n, BfEr
 		{
 			int64_t day = of_days ? v : (int64_t) (since / MICROS_PER_DAY) + FIRST_DAY;
 
-			out[i] = field == BF_CALENDAR_DAY_START ? day : remembered(node, day);
+			out[i] = field >= BF_CALENDAR_DAY_START ? day : remembered(node, day);
 		}
 	}
 	bf_kernels()->bounds(out, n, &node->lane.low, &node->lane.high);

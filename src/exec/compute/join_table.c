@@ -176,7 +176,7 @@ bf_join_table_add(BfJoinTable *t, const BfLane *const *lanes, const uint64_t *ro
 {
 	uint64_t mine[BF_VALIDITY_WORDS];
 	uint64_t keyed[BF_VALIDITY_WORDS];
-	uint16_t list[BF_BATCH_ROWS];
+	uint16_t list[BF_BATCH_ROWS] = {0};
 	int32_t n_new = 0;
 
 	memcpy(mine, rows, (size_t) bf_lane_words(n) * sizeof *rows);
@@ -280,16 +280,15 @@ index_row(BfJoinTable *t, const BfLane *const *keys, uint32_t row, uint64_t hash
 BfStatus
 bf_join_table_finish(BfJoinTable *t, BfError *err)
 {
-	BfLane lanes[BF_JOIN_KEYS_MAX];
+	BfLane lanes[BF_JOIN_KEYS_MAX] = {0};
 	const BfLane *keys[BF_JOIN_KEYS_MAX];
 
+	for (int32_t k = 0; k < BF_JOIN_KEYS_MAX; k++)
+		keys[k] = &lanes[k];
 	for (int32_t i = 0; i < t->n_columns; i++)
 		BF_TRY(finish_column(&t->columns[i], t->n, err));
 	for (int32_t k = 0; k < t->n_keys; k++)
-	{
 		lanes[k] = (BfLane){t->columns[k].kind, .data.raw = t->columns[k].values->data};
-		keys[k] = &lanes[k];
-	}
 	BF_TRY(choose_index(t, err));
 	for (uint32_t first = 1; first < t->n; first += WORD_ROWS)
 	{

@@ -297,7 +297,7 @@ rank_row(const BifangPrune *p, const BfLane **keys, int32 row, Rank *out)
 static inline bool
 offer(BifangPrune *p, const BfLane **keys, int32 row)
 {
-	Rank rank;
+	Rank rank = {0};
 	int order;
 
 	rank_row(p, keys, row, &rank);

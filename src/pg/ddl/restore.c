@@ -19,7 +19,6 @@
 #include "pg/catalog/store/access.h"
 #include "pg/ddl/bind.h"
 #include "pg/ddl/create.h"
-#include "pg/ddl/create.h"
 #include "pg/ddl/names.h"
 #include "pg/ddl/probe.h"
 #include "pg/gc/places.h"

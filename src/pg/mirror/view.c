@@ -259,7 +259,7 @@ ask(const BifangOptions *o, const BifangLakeTable *row, const BfIceTable *t, Ans
 	else if (s.uuid != NULL && is_newest(o, row))
 		bifang_search_refuse(&s);
 	if (s.loaded.outside.metadata != NULL &&
-		(base_version == NULL || strcmp(now.version, base_version) != 0))
+		(base_version == NULL || now.version == NULL || strcmp(now.version, base_version) != 0))
 		now.view_path = write_view(&s, a, t);
 	else if (now.version != NULL && s.loaded.outside.metadata == NULL && last != NULL)
 	{
