@@ -280,6 +280,9 @@ get(void *arg, BfArena *a, const char *uri, bool refused, BfStoreCredentials *ou
 	{
 		BfStatus status = renew(x->vendor, a, grant, err);
 
+		/* A table that is yet to be created is written with the user's own credentials. */
+		if (status == BF_ERR_NOTFOUND && grant == NULL)
+			status = BF_OK;
 		if (status != BF_OK && (grant == NULL || refused || status == BF_ERR_CANCEL ||
 								now_us(x->vendor) >= out->expires_us))
 			return status == BF_ERR_NOTFOUND ? (err->code = BF_ERR_AUTH) : status;

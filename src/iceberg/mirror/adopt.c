@@ -179,6 +179,31 @@ judge_last(const Adoption *x, BfError *err)
 	return BF_OK;
 }
 
+/* A rollback takes back our deletes, while the new versions of updated rows return from the log.
+ * Snapshots that have expired prove nothing. */
+static BfStatus
+judge_rollback(const Adoption *x, BfError *err)
+{
+	const BfIceMetadata *outside = x->m->outside;
+	const BfIceSnapshot *kept = bf_ice_ref(outside, BF_ICE_BRANCH_MAIN);
+	const BfIceSnapshot *had = bf_ice_snapshot(x->old, x->m->base->snapshots.current_id);
+
+	if (x->m->how->mode == BF_ICE_MERGE_FORCE)
+		return BF_OK;
+	for (int32_t steps = outside->snapshots.n + x->old->snapshots.n;
+		 steps > 0 && kept != NULL && had != NULL && kept->id != had->id; steps--)
+		if (kept->sequence_number >= had->sequence_number)
+			kept = bf_ice_snapshot(outside, kept->parent_id);
+		else if (bf_ice_is_foreign(had) || (bf_ice_effect(had) & BF_ICE_PUBLISHES) == 0)
+			had = bf_ice_snapshot(x->old, had->parent_id);
+		else
+			BF_FAIL(err, BF_ERR_CONFLICT,
+					"main was set to snapshot %lld, which lacks the deletes and updates of "
+					"snapshot %lld",
+					(long long) outside->snapshots.current_id, (long long) had->id);
+	return BF_OK;
+}
+
 /* ---- summaries ---- */
 
 static BfStatus
@@ -236,6 +261,7 @@ bfi_merge_adopt(BfiMerge *m, BfError *err)
 	BF_NEW(m->arena, x.accepted, m->outside->snapshots.n, err);
 	BF_TRY(judge_main(&x, &head, err));
 	BF_TRY(judge_last(&x, err));
+	BF_TRY(judge_rollback(&x, err));
 	if (m->how->unchanged)
 		return BF_OK;
 	BF_TRY(adopt_all(&x, err));

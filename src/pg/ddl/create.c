@@ -335,6 +335,7 @@ bifang_lookup_or_attach(const BifangOptions *o, BifangLakeTable *row)
 		bifang_options_check_write(o);
 		bifang_catalog_check_adopted();
 		row->catalog = bifang_catalog_claim(o);
+		bifang_mirror_refuse_second(o, row->catalog, &outside);
 		p = private_properties(o, 0);
 		enter_table(o, row,
 					bifang_mirror_attach(o, new_directory(o, o->warehouse), &outside,
@@ -377,7 +378,7 @@ bifang_make_table(const BifangOptions *o, BifangNewColumns *columns, List *parti
 	if (bifang_options_outside(o))
 		metadata_path = bifang_mirror_begin(o, metadata_path, unused_location(o));
 	enter_table(o, &row, metadata_path);
-	bifang_mirror_intend(o, &row, BIFANG_INTENT_COMMIT, (BifangName){0});
+	(void) bifang_mirror_intend(o, &row, BIFANG_INTENT_COMMIT, (BifangName){0});
 	return row.uuid;
 }
 

@@ -97,16 +97,21 @@ bifang_remove_from_catalog(const BifangLakeTable *row)
 	CommandCounterIncrement();
 }
 
-static void
+/* False: it has left this database, but stays in its outside catalog. */
+static bool
 drop_keeping_files(const BifangOptions *o, BifangLakeTable *row)
 {
+	bool dropped = true;
+
 	/* An outside catalog keeps nothing of a dropped table that its deletes could be added to. */
 	if (!bifang_options_outside(o))
 		keep_deletes(o, row);
-	bifang_mirror_intend(o, row, BIFANG_INTENT_DROP, (BifangName){0});
+	else
+		dropped = bifang_mirror_intend(o, row, BIFANG_INTENT_DROP, (BifangName){0});
 	bifang_deleted_drop(row->id);
 	bifang_remove_from_catalog(row);
 	bifang_witness_drop(row->uuid, row->metadata_location);
+	return dropped;
 }
 
 static void
@@ -117,7 +122,7 @@ drop_with_files(const BifangOptions *o, const BifangLakeTable *row)
 
 	bifang_catalog_check_uuid(row, t->metadata->uuid);
 	check_purge(o, row, t);
-	bifang_mirror_intend(o, row, BIFANG_INTENT_PURGE, (BifangName){0});
+	(void) bifang_mirror_intend(o, row, BIFANG_INTENT_PURGE, (BifangName){0});
 	bifang_deleted_drop(row->id);
 	bifang_remove_from_catalog(row);
 	bifang_purge_table(row, t, GetCurrentTimestamp());
@@ -166,7 +171,7 @@ bifang_drop_table(PG_FUNCTION_ARGS)
 	if (PG_GETARG_BOOL(3))
 		drop_with_files(&o, &row);
 	else
-		drop_keeping_files(&o, &row);
+		(void) drop_keeping_files(&o, &row);
 	CommandCounterIncrement();
 	PG_RETURN_VOID();
 }
@@ -185,7 +190,8 @@ drop_managed(const BifangOptions *o)
 	bifang_table_check_write(o, t.ice, GetUserId(), "remove");
 	bifang_refuse_running_insert(&t.row);
 	t.row.uuid = t.uuid;
-	drop_keeping_files(o, &t.row);
+	if (!drop_keeping_files(o, &t.row))
+		return;
 	bifang_dropped_insert(&t.row);
 	CommandCounterIncrement();
 	ereport(NOTICE,

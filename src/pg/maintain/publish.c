@@ -49,12 +49,15 @@ warn_of_missing(const Writing *w)
 	foreach (lc, w->touched)
 		n += ((BifangTouched *) lfirst(lc))->source.file != NULL;
 	if (n > 0)
-		ereport(WARNING,
-				(errcode(ERRCODE_DATA_CORRUPTED),
-				 errmsg("%d data files with deleted rows are not in lake table %s.%s any more", n,
-						w->t->row.ns, w->t->row.name),
-				 errdetail("If another engine has rewritten them, those rows are back."),
-				 errhint("Trigger guard_deletes of bifang.iceberg_tables has to be enabled.")));
+		ereport(
+			WARNING,
+			(errcode(ERRCODE_DATA_CORRUPTED),
+			 errmsg("%d data files with deleted rows are not in lake table %s.%s any more", n,
+					w->t->row.ns, w->t->row.name),
+			 errdetail("If another engine has rewritten them, those rows are back."),
+			 bifang_options_outside(&w->t->options)
+				 ? 0
+				 : errhint("Trigger guard_deletes of bifang.iceberg_tables has to be enabled.")));
 }
 
 static const BifangTouched *

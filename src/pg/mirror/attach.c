@@ -4,8 +4,12 @@
 #include "pg/mirror/attach.h"
 
 #include "foreign/foreign.h"
+#include "utils/builtins.h"
+#include "utils/snapmgr.h"
 
 #include "pg/catalog/cache.h"
+#include "pg/catalog/changes.h"
+#include "pg/catalog/log/ledgers.h"
 #include "pg/catalog/store/access.h"
 #include "pg/server/encoding.h"
 #include "pg/server/files.h"
@@ -87,19 +91,28 @@ bifang_mirror_begin(const BifangOptions *o, const char *metadata_path, const cha
 	return path;
 }
 
-void
+bool
 bifang_mirror_intend(const BifangOptions *o, const BifangLakeTable *row, BifangIntentKind kind,
 					 BifangName to)
 {
 	BifangIntent intent = {.kind = kind, .table = *row, .to = to};
+	const BfIceTable *t;
 	const BfIceMetadata *m;
 
 	if (!bifang_options_outside(o))
-		return;
-	m = bifang_lake_table(CurrentMemoryContext, bifang_store_of_owner(o), row->metadata_location)
-			->metadata;
+		return false;
+	t = bifang_lake_table(CurrentMemoryContext, bifang_store_of_owner(o), row->metadata_location);
+	m = t->metadata;
 	if (!bf_ice_is_mirror(m))
-		return;
+		return false;
+	if (kind == BIFANG_INTENT_DROP && bifang_table_is_copied_mirror(t))
+	{
+		ereport(NOTICE, (errmsg("lake table %s.%s stays in the catalog of server \"%s\"", row->ns,
+								row->name, GetForeignServer(o->serverid)->servername),
+						 errdetail("This database is a copy of the one that writes to it.")));
+		return false;
+	}
+	bifang_table_refuse_copied_mirror(t, row);
 	if (kind == BIFANG_INTENT_PURGE && !bifang_catalog_kind(o)->purges)
 		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
 						errmsg("the catalog of server \"%s\" cannot purge tables",
@@ -108,4 +121,73 @@ bifang_mirror_intend(const BifangOptions *o, const BifangLakeTable *row, BifangI
 	intent.table.uuid = m->uuid;
 	intent.outside_uuid = bf_ice_property(m, BF_ICE_MIRROR_UUID);
 	bifang_intent_insert(&intent, o);
+	return true;
+}
+
+/* ---- renames by other engines ---- */
+
+typedef struct Twin
+{
+	const BifangOptions *options;
+	const char *catalog;
+	const BfIceOutside *outside;
+} Twin;
+
+static bool
+has_own_state(const BifangLakeTable *row)
+{
+	Snapshot snap = RegisterSnapshot(GetLatestSnapshot());
+	bool has = bifang_catalog_ledgers(row->id, snap) != NIL ||
+			   bifang_changes_pending(row->id, snap, false) != NIL;
+
+	UnregisterSnapshot(snap);
+	return has;
+}
+
+static bool
+is_mirror_of(const BifangOptions *o, const BifangLakeTable *row, const BfIceOutside *outside)
+{
+	const BfIceMetadata *m =
+		bifang_lake_table(CurrentMemoryContext, bifang_store_of_owner(o), row->metadata_location)
+			->metadata;
+
+	return bf_ice_is_mirror(m) &&
+		   bf_ice_outside_is_of(outside, m->uuid, bf_ice_property(m, BF_ICE_MIRROR_UUID));
+}
+
+static bool
+refuse_twin(void *arg, const BifangLakeTable *row)
+{
+	const Twin *twin = arg;
+	const BifangOptions *o = twin->options;
+
+	if (strcmp(row->catalog, twin->catalog) == 0 && has_own_state(row) &&
+		is_mirror_of(o, row, twin->outside))
+		ereport(ERROR, (errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+						errmsg("lake table %s.%s is known in this database as %s.%s", o->ns,
+							   o->table, row->ns, row->name),
+						errdetail("Another engine has renamed it. Its rows in the log still belong "
+								  "to the old name."),
+						errhint("Call bifang.rename_table(%s, %s, %s, %s, %s).",
+								quote_literal_cstr(GetForeignServer(o->serverid)->servername),
+								quote_literal_cstr(row->ns), quote_literal_cstr(row->name),
+								quote_literal_cstr(o->ns), quote_literal_cstr(o->table))));
+	return true;
+}
+
+void
+bifang_mirror_refuse_second(const BifangOptions *o, const char *catalog,
+							const BfIceOutside *outside)
+{
+	bifang_catalog_visit_tables(refuse_twin, &(Twin){o, catalog, outside});
+}
+
+bool
+bifang_mirror_was_renamed(const BifangLakeTable *row, const BifangOptions *to)
+{
+	BfArena *a = bifang_arena(CurrentMemoryContext, "outside table", BIFANG_ARENA_MAX_METADATA);
+	BfIceOutside outside;
+
+	return bifang_options_outside(to) && bifang_outside_find(to, a, &outside) &&
+		   is_mirror_of(to, row, &outside);
 }

@@ -17,8 +17,14 @@ extern const char *bifang_mirror_attach(const BifangOptions *o, const char *dir,
 extern const char *
 bifang_mirror_begin(const BifangOptions *o, const char *metadata_path, const char *name);
 /* For a table of an outside catalog, notes that the catalog has to do the same. `to` is of a
- * rename. Raises if the catalog cannot. */
-extern void bifang_mirror_intend(const BifangOptions *o, const BifangLakeTable *row,
+ * rename. Raises if the catalog cannot. False: the catalog is not told, as of a drop in a copy. */
+extern bool bifang_mirror_intend(const BifangOptions *o, const BifangLakeTable *row,
 								 BifangIntentKind kind, BifangName to);
+
+/* Raises if the table has a mirror under an earlier name, whose rows a new mirror would lack. */
+extern void bifang_mirror_refuse_second(const BifangOptions *o, const char *catalog,
+										const BfIceOutside *outside);
+/* Has another engine given the mirror's table the name that `to` has? */
+extern bool bifang_mirror_was_renamed(const BifangLakeTable *row, const BifangOptions *to);
 
 #endif

@@ -139,9 +139,9 @@ bifang_search_refuse(const BifangSearch *s)
 			 : errmsg("lake table %s.%s is not in the catalog of server \"%s\" any more",
 					  s->row->ns, s->row->name, server),
 		 errdetail("Its UUID was %s.", bifang_shown(s->uuid)),
-		 errhint("If another engine has renamed it, rename it back. Otherwise call "
-				 "bifang.drop_table(), "
-				 "which leaves any other table of that name alone.")));
+		 errhint("If another engine has renamed it, give the new name to bifang.rename_table(). "
+				 "Otherwise call bifang.drop_table(), which gives up the rows in its log and "
+				 "leaves any other table of that name alone.")));
 }
 
 /* ---- merging ---- */

@@ -78,7 +78,7 @@ give_up(const BifangOptions *o, BifangDiscard discard)
 					 "Inserted rows stay. Rows that these changes deleted or updated are back.")));
 	bifang_commit_table(o->relid, &ignored);
 	(void) bifang_lookup_now(o, &row);
-	bifang_mirror_intend(o, &row, BIFANG_INTENT_COMMIT, (BifangName){0});
+	(void) bifang_mirror_intend(o, &row, BIFANG_INTENT_COMMIT, (BifangName){0});
 }
 
 Datum

@@ -167,9 +167,9 @@ is_ledger_name(const char *name, size_t len)
 static bool
 is_table_name(const char *name, size_t len)
 {
-	static const char *const made[] = {".parquet", ".avro",		  ".orc",			".puffin",
-									   ".bfo",	   ".stats",	  ".metadata.json", ".json.gz",
-									   ".crc",	   ".branch.json"};
+	static const char *const made[] = {".parquet", ".avro",		   ".orc",			 ".puffin",
+									   ".bfo",	   ".stats",	   ".metadata.json", ".json.gz",
+									   ".crc",	   ".branch.json", ".catalog.json"};
 
 	for (int i = 0; i < (int) lengthof(made); i++)
 		if (ends_in(name, len, made[i]))

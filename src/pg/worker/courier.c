@@ -262,7 +262,7 @@ send_courier(dsm_segment *segment)
 	w.bgw_notify_pid = MyProcPid;
 	while (!RegisterDynamicBackgroundWorker(&w, &handle))
 		if (TimestampDifferenceExceeds(began, GetCurrentTimestamp(), SLOT_WAIT_MS) || !doze())
-			return "no background worker slot is free";
+			return "all slots of max_worker_processes are in use";
 	while (GetBackgroundWorkerPid(handle, &pid) != BGWH_STOPPED)
 		if (!doze())
 			return "the wait for the catalog was canceled";

@@ -9,6 +9,7 @@
 
 #include "base/text.h"
 #include "iceberg/commit/choices.h"
+#include "iceberg/spec/shared.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
@@ -45,6 +46,12 @@ check_privileges(const BifangTable *t, const char *key, const char *dir)
 								  key, t->row.ns, t->row.name, GetUserNameFromId(role, false))));
 }
 
+static bool
+has_location(const BifangTable *t)
+{
+	return !bf_ice_is_mirror(t->ice->metadata) || t->ice->location.shared != NULL;
+}
+
 BifangDataPlace
 bifang_data_place(BfArena *a, const BifangTable *t)
 {
@@ -53,6 +60,13 @@ bifang_data_place(BfArena *a, const BifangTable *t)
 	const char *key;
 	BfError err = {0};
 
+	if (!has_location(t))
+		ereport(ERROR, (errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+						errmsg("lake table %s.%s has no location before its catalog has created it",
+							   t->row.ns, t->row.name),
+						errdetail("That happens after the creating transaction has committed."),
+						errhint("Flush the table later, or create it with option "
+								"\"table_location\".")));
 	if (bf_ice_data_dir(a, t->ice, &place.dir, &key, &err) != BF_OK)
 		refuse(t, "write to", &err);
 	if (key != NULL)
@@ -68,7 +82,7 @@ bifang_choices_check(const BifangTable *t, const char *only)
 
 	if (bf_ice_check_choices(a, t->ice, only, &err) != BF_OK)
 		refuse(t, "write to", &err);
-	if (only == NULL || strcmp(only, BF_ICE_DATA_PATH) == 0)
+	if (has_location(t) && (only == NULL || strcmp(only, BF_ICE_DATA_PATH) == 0))
 		(void) bifang_data_place(a, t);
 	bifang_arena_free(a);
 }

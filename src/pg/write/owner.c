@@ -46,6 +46,19 @@ bifang_owner_of(BfStore *store, const char *dir, const char *table_uuid)
 	return bifang_owner_by(&m, dir, table_uuid);
 }
 
+BifangOwner
+bifang_owner_of_shared(BfStore *store, const char *dir, const char *table_uuid)
+{
+	BifangOwner owner = bifang_owner_of(store, dir, table_uuid);
+	BifangMark m;
+
+	if (owner == BIFANG_OWNER_OURS && !bf_is_uri(dir) &&
+		bifang_mark_read(store, dir, &m) == BIFANG_MARK_READ &&
+		strcmp(m.identity, bifang_mark_identity()) != 0)
+		return BIFANG_OWNER_COPY;
+	return owner;
+}
+
 Oid
 bifang_database_of_name(const char *name)
 {

@@ -28,6 +28,8 @@ typedef enum BifangOwner
 
 /* table_uuid NULL: whatever the table. */
 extern BifangOwner bifang_owner_of(BfStore *store, const char *dir, const char *table_uuid);
+/* For a directory that stands for something which no copy of the cluster takes along. */
+extern BifangOwner bifang_owner_of_shared(BfStore *store, const char *dir, const char *table_uuid);
 /* By a mark that was read. */
 extern BifangOwner bifang_owner_by(const BifangMark *m, const char *dir, const char *table_uuid);
 /* Is it of this database in this copy of the cluster, whichever catalog that had then? */

@@ -13,6 +13,7 @@
 #include "utils/lsyscache.h"
 #include "utils/snapmgr.h"
 
+#include "iceberg/spec/shared.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/rows.h"
 #include "pg/catalog/store/access.h"
@@ -279,13 +280,39 @@ bifang_table_may_remove(const BfIceTable *t, const char *metadata_path)
 															t->metadata->uuid) == BIFANG_OWNER_OURS;
 }
 
+bool
+bifang_table_is_copied_mirror(const BfIceTable *t)
+{
+	BifangOwner owner;
+
+	if (!bf_ice_is_mirror(t->metadata))
+		return false;
+	owner = bifang_owner_of_shared(t->location.store, t->location.found, t->metadata->uuid);
+	return owner != BIFANG_OWNER_OURS && owner != BIFANG_OWNER_NONE;
+}
+
+void
+bifang_table_refuse_copied_mirror(const BfIceTable *t, const BifangLakeTable *row)
+{
+	if (bifang_table_is_copied_mirror(t))
+		ereport(ERROR, (errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+						errmsg("cannot change lake table %s.%s in its catalog from a copy of the "
+							   "database that writes to it",
+							   row->ns, row->name),
+						errhint("If the original is gone for good, or this cluster was moved, call "
+								"bifang.adopt().")));
+}
+
+/* A restored dump may commit to a local directory of its original, because release 0.2 let it. */
 void
 bifang_table_claim(const BfIceTable *t, const BifangLakeTable *row)
 {
 	BifangOwner owner = bifang_owner_of(t->location.store, t->location.found, t->metadata->uuid);
 	BifangMark ours = bifang_mark_ours(t->metadata->uuid, row->ns, row->name);
 
-	if (!lies_around(t, row->metadata_location) || owner == BIFANG_OWNER_OTHER ||
+	bifang_table_refuse_copied_mirror(t, row);
+	if (!lies_around(t, row->metadata_location) ||
+		(owner == BIFANG_OWNER_OTHER && !bf_is_uri(t->location.found)) ||
 		(owner == BIFANG_OWNER_NONE && !bifang_table_is_own(t)))
 		return;
 	bifang_owner_claim(t->location.store, t->location.found, &ours);

@@ -48,6 +48,7 @@ $node->command_ok([ 'pg_dump', '--file', $dump, 'postgres' ], 'the database is d
 sql('CREATE DATABASE restored');
 $node->safe_psql('restored', slurp_file($dump));
 is(rows_on($node, 'restored'), expected(), 'a restored dump reads the same files');
+like(($node->psql('restored', q{BEGIN; INSERT INTO s SELECT * FROM s LIMIT 1; SELECT bifang.flush('s')}))[2], qr/belongs to another database/, '... and cannot commit to them');
 sql('DROP DATABASE restored');
 
 # The server dies while the store holds back its answer to each kind of upload.

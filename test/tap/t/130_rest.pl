@@ -100,6 +100,13 @@ ours(q{CREATE FOREIGN TABLE a (a int) SERVER cat OPTIONS (managed 'true'); CREAT
 	BEGIN; ALTER FOREIGN TABLE a RENAME TO c; ALTER FOREIGN TABLE b RENAME TO a; ALTER FOREIGN TABLE c RENAME TO b;
 	DROP FOREIGN TABLE a; CREATE FOREIGN TABLE a (z int) SERVER cat; COMMIT});
 is(join(' ', map { $peer->metadata($_)->{schemas}[0]{fields}[0]{name} } qw(a b)), 'z a', 'names are swapped and used again in one transaction');
+is(ours(q{BEGIN; CREATE FOREIGN TABLE e (i int) SERVER cat; INSERT INTO e VALUES (1), (2); DELETE FROM e WHERE i = 1; COMMIT; TABLE e}), 2,
+	'the creating transaction inserts and deletes');
+$peer->call(POST => 'tables/rename', { source => { namespace => ['public'], name => 'e' }, destination => { namespace => ['public'], name => 'e2' } });
+like(said(q{CREATE FOREIGN TABLE e2 (i int) SERVER cat}), qr/known in this database as public.e\b.*rename_table/s,
+	'a table that another engine has renamed is not bound without its rows in the log');
+is(ours(q{SELECT FROM bifang.rename_table('cat', 'public', 'e', 'public', 'e2'); SELECT (bifang.flush('e')).rows > 0; TABLE e}), "t\n2",
+	'... which bifang.rename_table() takes along');
 like(said(q{BEGIN; CREATE FOREIGN TABLE d (i int) SERVER cat; INSERT INTO d VALUES (1); SELECT bifang.flush('d')}), qr/no location before its catalog has created it/,
 	'a new table cannot be flushed before it has a location');
 is(ours(qq{BEGIN; CREATE FOREIGN TABLE d (i int) SERVER cat OPTIONS (table_location '$warehouse/d'); INSERT INTO d VALUES (1); SELECT (bifang.flush('d')).rows; COMMIT}), 1,
@@ -115,6 +122,30 @@ for ([ 'arn:aws:s3tables:r:1:bucket/b', 'arn%3Aaws%3As3tables%3Ar%3A1%3Abucket%2
 	ours("BEGIN; ALTER SERVER cat OPTIONS (catalog_warehouse '$_->[0]'); TABLE d; ROLLBACK");
 	is(($peer->requests)[-1], "GET /v1/$_->[1]/namespaces/public/tables/d", "the prefix of warehouse $_->[0] is used as it is");
 }
+
+# ---- copies of the database ----
+
+sub changes_in_copy
+{
+	my ($copy, $db, $what) = @_;
+
+	$peer->requests;
+	like(($copy->psql($db, q{INSERT INTO m VALUES (2); SELECT bifang.flush('m')}))[2], qr/from a copy of the database.*adopt/s, "$what cannot flush");
+	like(($copy->psql($db, q{ALTER FOREIGN TABLE m RENAME TO n}))[2], qr/from a copy of the database/, '... or rename');
+	$copy->safe_psql($db, 'DROP FOREIGN TABLE gone');
+	return is_deeply([ changes() ], [], '... and its DROP leaves the catalog alone');
+}
+
+ours(join q{}, map { "CREATE FOREIGN TABLE $_ (i int) SERVER cat OPTIONS (managed 'true');" } qw(m gone));
+$node->safe_psql('template1', 'CREATE DATABASE copied TEMPLATE postgres');
+changes_in_copy($node, 'copied', 'a copied database');
+$node->backup('copy');
+my $restored = PostgreSQL::Test::Cluster->new('restored');
+$restored->init_from_backup($node, 'copy');
+$restored->start;
+changes_in_copy($restored, 'postgres', 'a restored base backup');
+is($restored->safe_psql('postgres', q{SELECT FROM bifang.adopt(); SELECT (bifang.flush('m')).rows}), 1, '... until bifang.adopt()');
+$restored->stop;
 
 # ---- authentication ----
 

@@ -141,6 +141,14 @@ like(said('SELECT FROM t'), qr/snapshot \d+ \(delete\) changed data files/, 'two
 ours(qq{$accept DELETE FROM t WHERE s = 'theirs'; UPDATE twin SET s = 'ours' WHERE i = 21; $flush});
 agrees('... until bifang.sync() accepts both', 1);
 
+$before = head();
+ours(both(q{UPDATE %s SET s = 'again' WHERE i = 21}) . $flush);
+my $updated = head();
+set_main($before);
+like(said('SELECT FROM t'), qr/main was set to snapshot $before, which lacks the deletes and updates/, 'a rollback past an UPDATE stops queries');
+set_main($updated);
+agrees('... until it is undone', 1);
+
 undeliverable("DELETE FROM t WHERE i = 22; $flush");
 theirs($compact);
 like(said($_), qr/snapshot \d+ \(replace\) changed data files/, "a rewrite before our delete is delivered stops \"$_\"") for 'SELECT FROM t', $sync;

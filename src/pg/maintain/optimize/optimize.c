@@ -199,6 +199,11 @@ prepare_passes(void *arg, BifangUpdate *update)
 	if (o->request->rewrite != BF_REWRITE_NONE &&
 		bifang_mirror_is_maintained(&o->t.options, o->t.ice->metadata))
 		compact(o);
+	else if (o->request->rewrite > BF_REWRITE_DUE)
+		ereport(NOTICE,
+				(errmsg("the files of \"%s\" are not compacted", get_rel_name(o->relid)),
+				 errdetail("Its outside catalog or another engine is taken to maintain it."),
+				 errhint("Set option \"lake_maintenance\" to 'true' to maintain it from here.")));
 	o->t.row.uuid = o->t.uuid;
 	if (o->snapshot_id == -1)
 		return;
