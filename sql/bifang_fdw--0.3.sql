@@ -358,6 +358,73 @@ SELECT pg_catalog.pg_extension_config_dump('bifang.change', '');
 SELECT pg_catalog.pg_extension_config_dump('bifang.change_id_seq', '');
 SELECT pg_catalog.pg_extension_config_dump('bifang.deleted', '');
 
+-- Primary keys ------------------------------------------------------------------------------------
+-- A dump has the keys, but not their indexes: the first writer builds those again.
+
+CREATE TABLE bifang.primary_key (
+	table_id bigint PRIMARY KEY,
+	field_ids integer[] NOT NULL
+) USING heap;
+COMMENT ON TABLE bifang.primary_key IS 'The lake tables whose primary keys this database enforces.';
+
+CREATE TABLE bifang.key_index (
+	table_id bigint PRIMARY KEY,
+	generation bigint NOT NULL,
+	format bigint NOT NULL,
+	moved text NOT NULL
+) USING heap;
+COMMENT ON TABLE bifang.key_index IS
+	'The tables for which bifang.key_entry has every row of the log, except those that have moved to Parquet.';
+
+CREATE TABLE bifang.key_entry (
+	table_id bigint NOT NULL,
+	ledger_id bigint NOT NULL,
+	entry bigint NOT NULL,
+	key bytea NOT NULL
+) USING heap;
+CREATE INDEX key_entry_idx ON bifang.key_entry (table_id, key);
+ALTER TABLE bifang.key_entry ALTER COLUMN key SET STATISTICS 0;
+COMMENT ON TABLE bifang.key_entry IS 'The primary key of each row that is in a ledger.';
+
+CREATE TABLE bifang.key_run (
+	table_id bigint NOT NULL,
+	run_id bigint NOT NULL,
+	format bigint NOT NULL,
+	items bigint NOT NULL,
+	files bytea NOT NULL,
+	PRIMARY KEY (table_id, run_id)
+) USING heap;
+COMMENT ON TABLE bifang.key_run IS 'Sorted runs of the primary keys of data files, with hashes of the files'' paths.';
+
+CREATE TABLE bifang.key_block (
+	run_id bigint NOT NULL,
+	block_number integer NOT NULL,
+	last_key bytea NOT NULL,
+	items bytea NOT NULL
+) USING heap;
+CREATE INDEX key_block_idx ON bifang.key_block (run_id, last_key, block_number);
+ALTER TABLE bifang.key_block ALTER COLUMN last_key SET STATISTICS 0, ALTER COLUMN items SET STATISTICS 0;
+COMMENT ON TABLE bifang.key_block IS 'The keys of each run, with the file and position of their rows.';
+
+-- Sessions cache runs by their numbers, which must differ from those of an earlier catalog.
+CREATE SEQUENCE bifang.key_run_id_seq;
+SELECT setval('bifang.key_run_id_seq', (extract(epoch FROM clock_timestamp()) * 1000000)::bigint);
+COMMENT ON SEQUENCE bifang.key_run_id_seq IS 'The numbers of runs, and of versions of an index.';
+
+REVOKE ALL ON bifang.primary_key, bifang.key_index, bifang.key_entry, bifang.key_run, bifang.key_block FROM PUBLIC;
+REVOKE ALL ON SEQUENCE bifang.key_run_id_seq FROM PUBLIC;
+SELECT pg_catalog.pg_extension_config_dump('bifang.primary_key', '');
+
+CREATE FUNCTION bifang.set_primary_key("table" regclass, columns text) RETURNS void
+	LANGUAGE C VOLATILE AS 'MODULE_PATHNAME', 'bifang_set_primary_key';
+COMMENT ON FUNCTION bifang.set_primary_key(regclass, text) IS
+	'Checks the existing rows and sets the primary key, such as ''tenant, id''. NULL removes it.';
+
+CREATE FUNCTION bifang.reindex("table" regclass) RETURNS void
+	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_reindex';
+COMMENT ON FUNCTION bifang.reindex(regclass) IS
+	'Builds the index of the primary key again from the rows.';
+
 -- Renamed and dropped tables ----------------------------------------------------------------------
 
 CREATE TABLE bifang.table_alias (

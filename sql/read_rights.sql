@@ -59,6 +59,8 @@ INSERT INTO calls VALUES
 	('serve_ranges(name,text,text,bigint,text,integer)', $$'rights', 'rights', 't', 1, '0-0', 1$$, '42501'),
 	('serve_tables(name,text)', $$'rights', 'rights'$$, '42501'),
 	('set_key(regclass,text)', $$'rights.t', NULL$$, '42501'),
+	('set_primary_key(regclass,text)', $$'rights.t', NULL$$, '42501'),
+	('reindex(regclass)', $$'rights.t'$$, '42501'),
 	('set_partitioning(regclass,text)', $$'rights.t', ''$$, '42501'),
 	('set_sort_order(regclass,text)', $$'rights.t', ''$$, '42501'),
 	('set_property(regclass,text,text)', $$'rights.t', 'a', 'b'$$, '42501'),

@@ -8,6 +8,7 @@
 #include "pg/aggregate/aggregate.h"
 #include "pg/change/snapshot.h"
 #include "pg/ddl/events.h"
+#include "pg/keys/unique.h"
 #include "pg/maintain/lag.h"
 #include "pg/mirror/mirror.h"
 #include "pg/scan/executor/joins.h"
@@ -36,6 +37,7 @@ _PG_init(void)
 	/* Callbacks of transactions run last to first, and what a kind sends cannot be taken back. */
 	bifang_kinds_init();
 	bifang_write_init();
+	bifang_keys_init();
 	bifang_statistics_init();
 	bifang_joins_init();
 	bifang_snapshot_hooks_init();

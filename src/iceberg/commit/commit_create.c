@@ -1,6 +1,7 @@
 /*
  * New tables.
  */
+#include "iceberg/commit/identify.h"
 #include "iceberg/commit/internal.h"
 
 #define PARTITION_ID_FIRST 1000
@@ -9,6 +10,7 @@ typedef struct Create
 {
 	BfArena *arena;
 	BfSchema schema;
+	const BfIceIdentifier *identifier;
 	BfIceSpec spec;
 	int32_t last_column_id;
 	int32_t last_partition_id;
@@ -154,6 +156,7 @@ put_lists(const Create *c, json_t *root, const char *const *keys, const char *co
 
 	BF_TRY(bfi_schema_json(&c->schema, &schema, err));
 	BF_TRY(bfi_json_set(root, "schemas", json_pack("[o]", schema), err));
+	BF_TRY(bf_ice_identify_schema(schema, c->identifier, err));
 	BF_TRY(bfi_json_set(
 		root, "partition-specs",
 		json_pack("[{s:i, s:o}]", "spec-id", 0, "fields", bfi_spec_fields_json(&c->spec)), err));
@@ -170,13 +173,13 @@ put_lists(const Create *c, json_t *root, const char *const *keys, const char *co
 }
 
 BfStatus
-bf_ice_create(BfArena *a, BfStore *store, const char *dir, const char *location,
-			  const BfSchema *schema, const BfIceSpec *spec, const char *const *property_keys,
-			  const char *const *property_values, int32_t n_properties, const char **metadata_path,
-			  BfError *err)
+bf_ice_create_identified(BfArena *a, BfStore *store, const char *dir, const char *location,
+						 const BfSchema *schema, const BfIceIdentifier *identifier,
+						 const BfIceSpec *spec, const BfIceProperties *properties,
+						 const char **metadata_path, BfError *err)
 {
 	const BfHost *host = bf_arena_host(a);
-	Create c = {.arena = a};
+	Create c = {.arena = a, .identifier = identifier};
 	char uuid[37];
 	json_t *root;
 	const char *metadata_dir;
@@ -196,7 +199,20 @@ bf_ice_create(BfArena *a, BfStore *store, const char *dir, const char *location,
 	if (root == NULL)
 		BF_FAIL(err, BF_ERR_VALUE, "the table's location is not UTF-8");
 	BF_TRY(bfi_json_own(a, root, err));
-	BF_TRY(put_lists(&c, root, property_keys, property_values, n_properties, err));
+	BF_TRY(put_lists(&c, root, properties->keys, properties->values, properties->n, err));
 	BF_TRY_PTR(a, metadata_dir, bf_arena_printf(a, "%s/metadata", dir), err);
 	return bfi_metadata_publish(a, store, metadata_dir, 0, root, metadata_path, err);
+}
+
+BfStatus
+bf_ice_create(BfArena *a, BfStore *store, const char *dir, const char *location,
+			  const BfSchema *schema, const BfIceSpec *spec, const char *const *property_keys,
+			  const char *const *property_values, int32_t n_properties, const char **metadata_path,
+			  BfError *err)
+{
+	const BfIceProperties properties = {n_properties, (const char **) (uintptr_t) property_keys,
+										(const char **) (uintptr_t) property_values};
+
+	return bf_ice_create_identified(a, store, dir, location, schema, &(BfIceIdentifier){0}, spec,
+									&properties, metadata_path, err);
 }

@@ -11,6 +11,7 @@
 #include "iceberg/commit/commit.h"
 
 #include "iceberg/commit/commit_internal.h"
+#include "iceberg/commit/identify.h"
 
 #define NAME_MAPPING "schema.name-mapping.default"
 
@@ -20,6 +21,7 @@ typedef struct Evolution
 	json_t *fields;	 /* of the new schema */
 	json_t *mapping; /* of names; NULL = the table has none */
 	int32_t last_id;
+	const BfIceIdentifier *identifier; /* NULL = it stays */
 } Evolution;
 
 static json_t *
@@ -509,6 +511,8 @@ evolve(Evolution *e, BfIceColumnChange *changes, int32_t n, const char **metadat
 	e->last_id = m->last_column_id;
 	for (int32_t i = 0; i < n; i++)
 		BF_TRY(change_column(e, schema, &changes[i], err));
+	if (e->identifier != NULL)
+		BF_TRY(bf_ice_identify_schema(schema, e->identifier, err));
 	BF_TRY(check_names(e, schema, err));
 	BF_TRY(store_mapping(e, err));
 	BF_TRY(use_schema(e, schemas, json_incref(schema), err));
@@ -525,6 +529,38 @@ bf_ice_change_columns(BfArena *a, const BfIceTable *t, BfIceColumnChange *change
 	BF_NEW(a, e, 1, err);
 	bfi_commit_init(&e->c, a, t, NULL, 0);
 	if (evolve(e, changes, n, metadata_path, err) != BF_OK)
+		return bf_error_object(err, t->metadata_path);
+	return BF_OK;
+}
+
+BfStatus
+bf_ice_identify_schema(void *schema, const BfIceIdentifier *identifier, BfError *err)
+{
+	json_t *ids;
+
+	json_object_del(schema, "identifier-field-ids");
+	if (identifier->n == 0)
+		return BF_OK;
+	BF_TRY(bfi_json_child(schema, "identifier-field-ids", true, &ids, err));
+	for (int32_t i = 0; i < identifier->n; i++)
+		BF_TRY(bfi_json_append(ids, json_integer(identifier->ids[i]), err));
+	return BF_OK;
+}
+
+BfStatus
+bf_ice_set_identifier(BfArena *a, const BfIceTable *t, const BfIceIdentifier *identifier,
+					  const char **metadata_path, BfError *err)
+{
+	BfIceColumnChange *changes;
+	Evolution *e;
+
+	BF_NEW(a, e, 1, err);
+	BF_NEW(a, changes, identifier->n, err);
+	for (int32_t i = 0; i < identifier->n; i++)
+		changes[i] = (BfIceColumnChange){.kind = BF_ICE_COLUMN_REQUIRE, .id = identifier->ids[i]};
+	bfi_commit_init(&e->c, a, t, NULL, 0);
+	e->identifier = identifier;
+	if (evolve(e, changes, identifier->n, metadata_path, err) != BF_OK)
 		return bf_error_object(err, t->metadata_path);
 	return BF_OK;
 }

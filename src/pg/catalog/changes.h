@@ -23,6 +23,9 @@
 #define BIFANG_CHANGE_AFTER 'a'	   /* entries that an UPDATE added */
 #define BIFANG_CHANGE_TRUNCATE 't' /* a whole file, or a ledger up to end_entry */
 
+/* In the detail of an AFTER change: an upsert has inserted this entry, and replaced no row. */
+#define BIFANG_CHANGE_NO_SUCCESSOR (-1)
+
 /* Where rows are kept. */
 typedef struct BifangSource
 {

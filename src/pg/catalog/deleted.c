@@ -26,7 +26,7 @@ struct BifangDeleted
 {
 	Relation rel;
 	Relation by_row;
-	BifangInserter *inserter;
+	BifangInserter *inserter; /* NULL: it only reads */
 };
 
 static int64
@@ -39,23 +39,47 @@ number_of(Relation rel, HeapTuple tuple, int att)
 	return DatumGetInt64(value);
 }
 
-BifangDeleted *
-bifang_deleted_open(void)
+static BifangDeleted *
+open_with(LOCKMODE mode)
 {
 	BifangDeleted *d = palloc(sizeof *d);
 
-	d->rel = bifang_rows_open("deleted", RowExclusiveLock);
+	d->rel = bifang_rows_open("deleted", mode);
 	d->by_row = index_open(bifang_rows_relid("deleted_row_idx"), AccessShareLock);
-	d->inserter = bifang_inserter_begin(d->rel);
+	d->inserter = mode == RowExclusiveLock ? bifang_inserter_begin(d->rel) : NULL;
 	return d;
+}
+
+BifangDeleted *
+bifang_deleted_open(void)
+{
+	return open_with(RowExclusiveLock);
+}
+
+BifangDeleted *
+bifang_deleted_open_to_read(void)
+{
+	return open_with(AccessShareLock);
 }
 
 void
 bifang_deleted_close(BifangDeleted *d)
 {
-	bifang_inserter_end(d->inserter);
+	if (d->inserter != NULL)
+		bifang_inserter_end(d->inserter);
 	index_close(d->by_row, AccessShareLock);
-	table_close(d->rel, NoLock);
+	table_close(d->rel, d->inserter != NULL ? NoLock : AccessShareLock);
+}
+
+static BifangRows
+takers_of(BifangDeleted *d, int64 table_id, int64 source, int64 row, Snapshot snap)
+{
+	ScanKeyData keys[3];
+
+	bifang_rows_key_int8(&keys[0], DELETED_TABLE, table_id);
+	bifang_rows_key_int8(&keys[1], DELETED_SOURCE, source);
+	bifang_rows_key_int8(&keys[2], DELETED_ROW, row);
+	return bifang_rows_begin_on(d->rel, d->by_row, snap, 3, keys);
 }
 
 bool
@@ -63,16 +87,12 @@ bifang_deleted_find(BifangDeleted *d, int64 table_id, int64 source, int64 row, S
 					BifangTaker *out)
 {
 	SnapshotData dirty;
-	ScanKeyData keys[3];
 	BifangRows rows;
 	HeapTuple tuple;
 	bool found = false;
 
 	InitDirtySnapshot(dirty);
-	bifang_rows_key_int8(&keys[0], DELETED_TABLE, table_id);
-	bifang_rows_key_int8(&keys[1], DELETED_SOURCE, source);
-	bifang_rows_key_int8(&keys[2], DELETED_ROW, row);
-	rows = bifang_rows_begin_on(d->rel, d->by_row, &dirty, 3, keys);
+	rows = takers_of(d, table_id, source, row, &dirty);
 	while (!found && (tuple = bifang_rows_next(&rows)) != NULL)
 	{
 		TransactionId xmin = HeapTupleHeaderGetXmin(tuple->t_data);
@@ -90,6 +110,39 @@ bifang_deleted_find(BifangDeleted *d, int64 table_id, int64 source, int64 row, S
 	}
 	bifang_rows_end(&rows);
 	return found;
+}
+
+/* If the snapshot shows the change as published, another engine has rolled it back. */
+static bool
+is_unpublished(const BifangDeleted *d, int64 table_id, HeapTuple tuple, Snapshot snap)
+{
+	int64 id = number_of(d->rel, tuple, DELETED_CHANGE);
+	List *found =
+		bifang_changes_of_lane(table_id, number_of(d->rel, tuple, DELETED_LANE), id - 1, id, snap);
+
+	return found == NIL || ((const BifangChange *) linitial(found))->sequence_number == 0;
+}
+
+BifangRowFate
+bifang_deleted_fate(BifangDeleted *d, int64 table_id, int64 source, int64 row, Snapshot snap,
+					TransactionId *running)
+{
+	BifangRowFate fate = BIFANG_ROW_THERE;
+	SnapshotData dirty;
+	BifangRows rows;
+	HeapTuple tuple;
+
+	InitDirtySnapshot(dirty);
+	rows = takers_of(d, table_id, source, row, running != NULL ? &dirty : snap);
+	while (fate == BIFANG_ROW_THERE && (tuple = bifang_rows_next(&rows)) != NULL)
+		if (running != NULL && TransactionIdIsValid(dirty.xmin))
+			*running = dirty.xmin;
+		else if (is_unpublished(d, table_id, tuple, snap))
+			fate = TransactionIdIsCurrentTransactionId(HeapTupleHeaderGetXmin(tuple->t_data))
+					   ? BIFANG_ROW_OWN
+					   : BIFANG_ROW_GONE;
+	bifang_rows_end(&rows);
+	return fate;
 }
 
 void

@@ -25,13 +25,25 @@ typedef struct BifangTaker
 	int64 ordinal;		   /* -1 = nothing took its place */
 } BifangTaker;
 
+typedef enum BifangRowFate
+{
+	BIFANG_ROW_THERE,
+	BIFANG_ROW_GONE,
+	BIFANG_ROW_OWN /* gone, and this transaction has taken it */
+} BifangRowFate;
+
 extern BifangDeleted *bifang_deleted_open(void);
+extern BifangDeleted *bifang_deleted_open_to_read(void);
 extern void bifang_deleted_close(BifangDeleted *d);
 /* Has anybody taken a row that `seen` shows? What the snapshot knows to have taken it does not
  * count: another engine has rolled that back. Nobody else may take it between this call and the
  * next. */
 extern bool bifang_deleted_find(BifangDeleted *d, int64 table_id, int64 source, int64 row,
 								Snapshot seen, BifangTaker *out);
+/* Of a row that the lake has under the snapshot: does a change that is pending there take it? With
+ * `running`, so does any later one, and *running may become a transaction to wait for. */
+extern BifangRowFate bifang_deleted_fate(BifangDeleted *d, int64 table_id, int64 source, int64 row,
+										 Snapshot snap, TransactionId *running);
 extern void bifang_deleted_insert(BifangDeleted *d, const BifangChange *c, int64 row, int64 ordinal,
 								  CommandId cid);
 

@@ -33,7 +33,7 @@
 #include "store/uri.h"
 
 /* Ids of what the extension's tables are called, as long as nothing is said of changes. */
-#define RELIDS_MAX 48
+#define RELIDS_MAX 80
 
 typedef struct NamedRelid
 {
@@ -70,23 +70,9 @@ bifang_rows_find(const char *name)
 	return bifang_is_member(RelationRelationId, member) ? relid : InvalidOid;
 }
 
+/* InvalidOid is remembered too. */
 static Oid
-look_up_relid(const char *name)
-{
-	Oid relid = bifang_rows_find(name);
-
-	if (!OidIsValid(relid))
-		ereport(ERROR,
-				(errcode(ERRCODE_UNDEFINED_OBJECT), errmsg("\"bifang.%s\" does not exist", name),
-				 errhint(OidIsValid(get_extension_oid("bifang_fdw", true))
-							 ? "The extension is older than the library. Run ALTER EXTENSION "
-							   "bifang_fdw UPDATE."
-							 : "Run CREATE EXTENSION bifang_fdw in this database.")));
-	return relid;
-}
-
-Oid
-bifang_rows_relid(const char *name)
+known_relid(const char *name)
 {
 	static bool told = false;
 	uint64 before;
@@ -102,11 +88,35 @@ bifang_rows_relid(const char *name)
 		told = true;
 	}
 	before = n_forgotten;
-	relid = look_up_relid(name);
-	Assert(OidIsValid(relid));
+	relid = bifang_rows_find(name);
 	/* Looking up opens catalogs, which may tell of changes to what was found by then. */
 	if (n_relids < RELIDS_MAX && before == n_forgotten)
 		relids[n_relids++] = (NamedRelid){name, relid};
+	return relid;
+}
+
+bool
+bifang_rows_exist(const char *name)
+{
+	return OidIsValid(known_relid(name));
+}
+
+/* A relation can join the extension without a change of its own, so its absence is checked again.
+ */
+Oid
+bifang_rows_relid(const char *name)
+{
+	Oid relid = known_relid(name);
+
+	if (!OidIsValid(relid))
+		relid = bifang_rows_find(name);
+	if (!OidIsValid(relid))
+		ereport(ERROR,
+				(errcode(ERRCODE_UNDEFINED_OBJECT), errmsg("\"bifang.%s\" does not exist", name),
+				 errhint(OidIsValid(get_extension_oid("bifang_fdw", true))
+							 ? "The extension is older than the library. Run ALTER EXTENSION "
+							   "bifang_fdw UPDATE."
+							 : "Run CREATE EXTENSION bifang_fdw in this database.")));
 	return relid;
 }
 
@@ -338,13 +348,17 @@ index_tuple(BifangInserter *in, HeapTuple tuple, BifangIndexesDue due)
 	}
 }
 
-static void
+static ItemPointerData
 put_one(BifangInserter *in, HeapTuple tuple, CommandId cid)
 {
+	ItemPointerData tid;
+
 	Assert(cid <= GetCurrentCommandId(false));
 	heap_insert(in->rel, tuple, cid, 0, NULL);
 	index_tuple(in, tuple, BIFANG_INDEXES_ALL);
+	tid = tuple->t_self;
 	heap_freetuple(tuple);
+	return tid;
 }
 
 void
@@ -361,10 +375,10 @@ bifang_inserter_replace(BifangInserter *in, ItemPointer old, HeapTuple tuple)
 	index_tuple(in, tuple, due);
 }
 
-void
+ItemPointerData
 bifang_inserter_put(BifangInserter *in, Datum *values, bool *nulls, CommandId cid)
 {
-	put_one(in, heap_form_tuple(RelationGetDescr(in->rel), values, nulls), cid);
+	return put_one(in, heap_form_tuple(RelationGetDescr(in->rel), values, nulls), cid);
 }
 
 void
@@ -434,6 +448,22 @@ void
 bifang_rows_delete(Relation rel, ItemPointer row)
 {
 	simple_table_tuple_delete(rel, row, InvalidSnapshot);
+}
+
+void
+bifang_rows_delete_of(const char *table, const char *index, int64 id)
+{
+	Relation rel = bifang_rows_open(table, RowExclusiveLock);
+	ScanKeyData key;
+	BifangRows rows;
+	HeapTuple tuple;
+
+	bifang_rows_key_int8(&key, 1, id);
+	rows = bifang_rows_begin(rel, index, SnapshotSelf, 1, &key);
+	while ((tuple = bifang_rows_next(&rows)) != NULL)
+		bifang_rows_delete(rel, &tuple->t_self);
+	bifang_rows_end(&rows);
+	table_close(rel, NoLock);
 }
 
 static bool

@@ -28,6 +28,8 @@
 extern Oid bifang_rows_find(const char *name);
 /* The same, known once found; raises when the extension is not there. `name` is a literal. */
 extern Oid bifang_rows_relid(const char *name);
+/* For a table that an older version of the extension lacks; as quick as the function above. */
+extern bool bifang_rows_exist(const char *name);
 extern Relation bifang_rows_open(const char *name, LOCKMODE mode);
 
 extern void bifang_rows_key_text(ScanKey key, AttrNumber att, const char *value);
@@ -68,7 +70,8 @@ extern void bifang_rows_insert_at(Relation rel, Datum *values, bool *nulls, Comm
 /* The same for many, with the indexes opened once. */
 typedef struct BifangInserter BifangInserter;
 extern BifangInserter *bifang_inserter_begin(Relation rel);
-extern void bifang_inserter_put(BifangInserter *in, Datum *values, bool *nulls, CommandId cid);
+extern ItemPointerData
+bifang_inserter_put(BifangInserter *in, Datum *values, bool *nulls, CommandId cid);
 /* Frees the tuples. From PostgreSQL 16 on the table grows by all their pages in one step. */
 extern void bifang_inserter_put_tuples(BifangInserter *in, HeapTuple *tuples, int n, CommandId cid);
 /* As bifang_rows_update. */
@@ -79,6 +82,8 @@ extern void bifang_inserter_end(BifangInserter *in);
  * routines for system catalogs, which cannot maintain partial or expression indexes. */
 extern void bifang_rows_update(Relation rel, ItemPointer old, HeapTuple tuple);
 extern void bifang_rows_delete(Relation rel, ItemPointer row);
+/* The committed rows, and those of earlier commands, whose first column has the number. */
+extern void bifang_rows_delete_of(const char *table, const char *index, int64 id);
 
 /* Locks the row version so that it can be changed or deleted without surprise. False: somebody
  * changed it since the snapshot under which it was found. */

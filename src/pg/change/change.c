@@ -20,27 +20,17 @@
 #include "nodes/makefuncs.h"
 #include "optimizer/appendinfo.h"
 #include "storage/lmgr.h"
-#include "utils/hsearch.h"
 #include "utils/lsyscache.h"
 #include "utils/memutils.h"
 #include "utils/snapmgr.h"
 
-#include "pg/catalog/deleted.h"
 #include "pg/catalog/position.h"
 #include "pg/change/fetch.h"
+#include "pg/change/taking.h"
 #include "pg/change/turn.h"
-#include "pg/scan/read/pending.h"
 #include "pg/server/error.h"
 #include "pg/write/choices.h"
-#include "pg/write/ledger.h"
 #include "pg/write/modify.h"
-
-/* The statement's change of one file or ledger. */
-typedef struct OfSource
-{
-	int64 key;
-	BifangChange change;
-} OfSource;
 
 /* What a statement does to one table; in the executor's memory. */
 typedef struct Statement
@@ -51,16 +41,11 @@ typedef struct Statement
 	ResultRelInfo *rri;
 	AttrNumber ctid; /* junk columns */
 	AttrNumber whole_row;
-	BifangChange like; /* what its changes have in common */
+	BifangTaking taking;
 	/* From the first row on. */
 	MemoryContext row_cxt;
-	BifangDeleted *deleted;
-	HTAB *of_sources;
 	BifangFetch fetch;
 	int64 n_added;
-	int64 n_written;
-	int64 last_ledger; /* that it wrote; 0 = none */
-	List *written;	   /* BifangChange * of new rows, not in the catalog yet */
 } Statement;
 
 void
@@ -77,58 +62,23 @@ bifangAddForeignUpdateTargets(PlannerInfo *root, Index rtindex, RangeTblEntry *t
 			"wholerow");
 }
 
-/* ---- new rows ---- */
+/* ---- beginning and end ---- */
 
-/* Only noted: a row of the catalog would go with a subtransaction that is not the statement's. */
 static void
 note_written(BifangChanger *changer, int64 ledger_id, int64 first, const int32 *order, int32 n)
 {
-	Statement *s = (Statement *) changer;
-	MemoryContext old = MemoryContextSwitchTo(s->estate->es_query_cxt);
-	uint32 bytes = order == NULL ? 0 : (uint32) n * sizeof *order;
-	BifangChange *c = palloc(sizeof *c + bytes);
-
-	Assert(s->like.statement_id != 0 && s->n_written + n <= s->n_added);
-	*c = s->like;
-	c->kind = BIFANG_CHANGE_AFTER;
-	c->source.key = ledger_id;
-	c->first_entry = first;
-	c->end_entry = first + n;
-	c->first_ordinal = s->n_written;
-	if (order != NULL)
-		c->detail = (BfView){memcpy(c + 1, order, bytes), bytes};
-	s->written = lappend(s->written, c);
-	s->n_written += n;
-	s->last_ledger = ledger_id;
-	MemoryContextSwitchTo(old);
+	bifang_taking_note(&((Statement *) changer)->taking, ledger_id, first, order, n, NULL);
 }
-
-static void
-record_written(Statement *s)
-{
-	ListCell *lc;
-
-	foreach (lc, s->written)
-		bifang_changes_insert(lfirst(lc), s->estate->es_output_cid);
-	list_free_deep(s->written);
-	s->written = NIL;
-}
-
-/* ---- beginning and end ---- */
 
 static void
 end_statement(BifangChanger *changer)
 {
 	Statement *s = (Statement *) changer;
 
-	Assert(s->n_written == s->n_added);
-	record_written(s);
+	Assert(s->taking.n_written == s->n_added);
 	bifang_fetch_end(&s->fetch);
-	if (s->deleted != NULL)
-		bifang_deleted_close(s->deleted);
-	if (s->last_ledger != 0)
-		bifang_writer_updated(s->last_ledger);
-	bifang_turn_end_statement(s->like.table_id);
+	bifang_taking_end(&s->taking);
+	bifang_turn_end_statement(s->taking.like.table_id);
 }
 
 BIFANG_NORETURN static void
@@ -193,69 +143,37 @@ bifang_change_begin(ModifyTableState *mtstate, ResultRelInfo *rri)
 	if (mtstate->operation == CMD_UPDATE)
 		check_targets(rri, estate);
 	rri->ri_FdwState = bifang_modify_begin(estate, rri->ri_RelationDesc, &s->changer);
-	t = bifang_modify_table(rri->ri_FdwState);
+	t = &bifang_modify_binding(rri->ri_FdwState)->table;
 	bifang_point_of(CurrentMemoryContext, &t->options, t->row.metadata_location, true, &point);
 	if (!point.newest || bifang_position_wanted(CurrentMemoryContext, &t->options, &point) != NULL)
 		refuse_past(rri->ri_RelationDesc);
 	bifang_choices_check_change(t, mtstate->operation == CMD_UPDATE);
 	bifang_turn_begin_statement(t, estate->es_snapshot);
-	s->like.table_id = t->row.id;
-	s->like.snapshot_id = seen_by_scan(t, estate);
-	s->like.kind = mtstate->operation == CMD_UPDATE ? BIFANG_CHANGE_BEFORE : BIFANG_CHANGE_DELETE;
+	s->taking =
+		(BifangTaking){.like = {.table_id = t->row.id, .snapshot_id = seen_by_scan(t, estate)},
+					   .cid = estate->es_output_cid,
+					   .cxt = estate->es_query_cxt};
+	if (mtstate->operation == CMD_UPDATE)
+		(void) bifang_modify_guard(rri->ri_FdwState, estate, rri, BIFANG_KEY_UPDATE);
 }
 
 static void
 before_first_row(Statement *s)
 {
-	MemoryContext cxt = s->estate->es_query_cxt;
-	MemoryContext old = MemoryContextSwitchTo(cxt);
-	HASHCTL ctl = {.keysize = sizeof(int64), .entrysize = sizeof(OfSource), .hcxt = cxt};
-
-	s->row_cxt = AllocSetContextCreate(cxt, "bifang changed row", ALLOCSET_DEFAULT_SIZES);
-	s->of_sources = hash_create("bifang changes", 16, &ctl, HASH_ELEM | HASH_BLOBS | HASH_CONTEXT);
-	s->like.lane = bifang_turn_lane(s->like.table_id);
-	s->deleted = bifang_deleted_open();
-	MemoryContextSwitchTo(old);
+	s->row_cxt = AllocSetContextCreate(s->estate->es_query_cxt, "bifang changed row",
+									   ALLOCSET_DEFAULT_SIZES);
+	bifang_taking_open(&s->taking);
 }
 
 /* ---- taking a row ---- */
-
-static const BifangChange *
-change_of(Statement *s, BifangSource source)
-{
-	bool found;
-	OfSource *of = hash_search(s->of_sources, &source.key, HASH_ENTER, &found);
-
-	if (!found)
-	{
-		of->change = s->like;
-		of->change.source = source;
-		bifang_changes_insert(&of->change, s->estate->es_output_cid);
-		s->like.statement_id = of->change.statement_id;
-	}
-	return &of->change;
-}
 
 /* False: *taker has it. */
 static bool
 try_take(Statement *s, BifangSource source, int64 row, BifangTaker *taker)
 {
-	bool taken;
-
-	bifang_latch_row(source.key, row);
-	taken = bifang_deleted_find(s->deleted, s->like.table_id, source.key, row,
-								s->estate->es_snapshot, taker);
-	if (!taken)
-	{
-		const BifangChange *c = change_of(s, source);
-
-		bifang_pending_grows(c);
-		bifang_deleted_insert(s->deleted, c, row,
-							  s->changer.operation == CMD_UPDATE ? s->n_added : -1,
-							  s->estate->es_output_cid);
-	}
-	bifang_unlatch_row(source.key, row);
-	return !taken;
+	return bifang_taking_try(&s->taking, source, row,
+							 s->changer.operation == CMD_UPDATE ? s->n_added : -1,
+							 s->estate->es_snapshot, taker);
 }
 
 /* The server shows triggers of foreign tables the version that was scanned, and fires those BEFORE
@@ -342,7 +260,7 @@ take_newest(Statement *s, Version *v, TupleTableSlot *old)
 
 		CHECK_FOR_INTERRUPTS();
 		if (v->planned == NULL &&
-			!bifang_deleted_find(s->deleted, s->like.table_id, v->source.key, v->row,
+			!bifang_deleted_find(s->taking.deleted, s->taking.like.table_id, v->source.key, v->row,
 								 s->estate->es_snapshot, &taker) &&
 			!recheck(s, v, old))
 			return false;
@@ -370,10 +288,10 @@ take(Statement *s, TupleTableSlot *plan_slot, TupleTableSlot *old)
 
 	if (isnull || !bifang_ctid_row((ItemPointer) DatumGetPointer(ctid), &v.source, &v.row))
 		refuse_past(s->rri->ri_RelationDesc);
-	if (s->deleted == NULL)
+	if (s->taking.deleted == NULL)
 		before_first_row(s);
 	caller = MemoryContextSwitchTo(s->row_cxt);
-	record_written(s);
+	bifang_taking_record(&s->taking);
 	taken = take_newest(s, &v, old);
 	MemoryContextSwitchTo(caller);
 	MemoryContextReset(s->row_cxt);

@@ -22,6 +22,7 @@
 #include "iceberg/table/history.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/deleted.h"
+#include "pg/catalog/key/declared.h"
 #include "pg/catalog/rows.h"
 #include "pg/catalog/store/access.h"
 #include "pg/catalog/tables.h"
@@ -192,6 +193,7 @@ check_drop(const TriggerData *data)
 							   column_of(data, data->tg_trigtuple, "table_name")),
 						errhint("Call bifang.commit() first, or use bifang.drop_table().")));
 	bifang_deleted_drop(table_id);
+	bifang_key_forget(table_id);
 	if (path != NULL)
 		bifang_witness_drop(column_of(data, data->tg_trigtuple, "table_uuid"), path);
 }

@@ -1,6 +1,8 @@
 /*
  * pg/change/truncate.c: TRUNCATE: one change for each file and ledger, and no row is read.
  */
+#include "pg/catalog/key/declared.h"
+#include "pg/catalog/key/runs.h"
 #include "pg/change/change.h"
 
 #include "access/xact.h"
@@ -150,6 +152,19 @@ open_lake(BifangTable *t, Snapshot snap)
 }
 
 static void
+empty_key_index(const Truncate *x)
+{
+	BifangKey key;
+
+	if (!bifang_key_find(x->t.row.id, SnapshotSelf, &key))
+		return;
+	bifang_key_entries_drop(key.table_id);
+	bifang_key_runs_drop(key.table_id);
+	if (bifang_key_resolve(&key, x->t.ice->schema))
+		bifang_key_state_set(&key, &x->plan->covered_parquet);
+}
+
+static void
 truncate_table(Oid relid)
 {
 	Truncate x = {.change.kind = BIFANG_CHANGE_TRUNCATE};
@@ -171,6 +186,7 @@ truncate_table(Oid relid)
 			truncate_ledger(&x, lfirst(lc));
 	UnregisterSnapshot(snap);
 	CommandCounterIncrement();
+	empty_key_index(&x);
 }
 
 void

@@ -64,14 +64,28 @@ wait_for_movers(int64 table_id, BifangRowsLock mode)
 	(void) bifang_lock_rows(table_id, mode, true);
 }
 
+void
+bifang_turn_to_look(int64 table_id)
+{
+	wait_for_movers(table_id, BIFANG_ROWS_CHANGE);
+	wait_for_movers(table_id, BIFANG_ROWS_STATEMENT);
+}
+
+void
+bifang_turn_end_look(int64 table_id, bool changed)
+{
+	bifang_unlock_rows(table_id, BIFANG_ROWS_STATEMENT);
+	if (!changed)
+		bifang_unlock_rows(table_id, BIFANG_ROWS_CHANGE);
+}
+
 bool
 bifang_turn_to_change(const BifangOptions *o, int64 table_id, Snapshot snap)
 {
 	Snapshot now;
 	bool usable;
 
-	wait_for_movers(table_id, BIFANG_ROWS_CHANGE);
-	wait_for_movers(table_id, BIFANG_ROWS_STATEMENT);
+	bifang_turn_to_look(table_id);
 	now = RegisterSnapshot(GetLatestSnapshot());
 	usable = !rows_have_moved(o, snap, now) && !was_truncated(table_id, snap, now);
 	UnregisterSnapshot(now);

@@ -16,6 +16,10 @@ extern bool bifang_turn_to_change(const BifangOptions *o, int64 table_id, Snapsh
 extern void bifang_turn_begin_statement(const BifangTable *t, Snapshot snap);
 /* Once for each call of the two above. Changed rows stay in place until the transaction ends. */
 extern void bifang_turn_end_statement(int64 table_id);
+/* The turn of a statement that looks at the newest state, whatever its snapshot shows. Unless it
+ * has `changed` rows, the turn ends with the statement. */
+extern void bifang_turn_to_look(int64 table_id);
+extern void bifang_turn_end_look(int64 table_id, bool changed);
 /* A lane (catalog/changes.h) for the rest of the transaction. */
 extern int64 bifang_turn_lane(int64 table_id);
 /* Waits until nobody changes rows of the table, and keeps it so. The caller has

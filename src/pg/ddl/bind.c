@@ -55,6 +55,7 @@
 #include "pg/ddl/key.h"
 #include "pg/ddl/managed.h"
 #include "pg/ddl/names.h"
+#include "pg/ddl/primary_key.h"
 #include "pg/ddl/servers.h"
 #include "pg/ddl/table_options.h"
 #include "pg/maintain/lag.h"
@@ -209,6 +210,7 @@ tell_bound(const BifangOptions *o, const BifangLakeTable *row)
 {
 	check_partition(o, row);
 	check_key(o, row);
+	bifang_primary_key_bind(o, row);
 	ereport(NOTICE, (errmsg("foreign table \"%s\" is bound to lake table %s.%s of catalog \"%s\", "
 							"which exists already",
 							get_rel_name(o->relid), row->ns, row->name, row->catalog)));
@@ -360,6 +362,8 @@ bifang_bind_imported(Oid relid)
 	if (bifang_options_outside(&o))
 		(void) find_current(&o, &row);
 	CommandCounterIncrement();
+	if (o.primary_key != NULL && bifang_table_is_managed(&o) && bifang_lookup_now(&o, &row))
+		bifang_primary_key_bind(&o, &row);
 }
 
 static void

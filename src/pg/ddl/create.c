@@ -30,7 +30,7 @@
 #include "utils/snapmgr.h"
 
 #include "base/ascii.h"
-#include "iceberg/commit/commit.h"
+#include "iceberg/commit/identify.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/store/access.h"
 #include "pg/catalog/walls.h"
@@ -38,6 +38,7 @@
 #include "pg/convert/typemap.h"
 #include "pg/ddl/key.h"
 #include "pg/ddl/names.h"
+#include "pg/ddl/primary_key.h"
 #include "pg/ddl/servers.h"
 #include "pg/mirror/attach.h"
 #include "pg/server/encoding.h"
@@ -354,6 +355,7 @@ bifang_make_table(const BifangOptions *o, BifangNewColumns *columns, List *parti
 	Properties properties;
 	const char *metadata_path;
 	int32 last_id = 0;
+	BfIceIdentifier key;
 	BfIceSpec *spec;
 	BfError err = {0};
 
@@ -366,18 +368,23 @@ bifang_make_table(const BifangOptions *o, BifangNewColumns *columns, List *parti
 				(errcode(ERRCODE_FDW_INVALID_OPTION_NAME),
 				 errmsg("option \"table_location\" needs a server with an outside catalog")));
 	bf_fields_number(schema->fields, schema->n_fields, &last_id);
+	key = bifang_primary_key_of_new(o, schema);
 	spec = bifang_partition_spec(schema, partition_by);
 	properties = initial_properties(o, columns);
 	row.catalog = bifang_catalog_claim(o);
-	BIFANG_CHECK(bf_ice_create(arena, bifang_store_of_owner(o), new_directory(o, o->warehouse),
-							   NULL, schema, spec, properties.keys, properties.values, properties.n,
-							   &metadata_path, &err),
+	BIFANG_CHECK(bf_ice_create_identified(
+					 arena, bifang_store_of_owner(o), new_directory(o, o->warehouse), NULL, schema,
+					 &key, spec,
+					 &(BfIceProperties){properties.n, properties.keys, properties.values},
+					 &metadata_path, &err),
 				 &err);
 	bifang_remove_on_abort(metadata_path, 2);
 
 	if (bifang_options_outside(o))
 		metadata_path = bifang_mirror_begin(o, metadata_path, unused_location(o));
 	enter_table(o, &row, metadata_path);
+	if (key.n > 0)
+		bifang_primary_key_begin(row.id, &key, schema);
 	(void) bifang_mirror_intend(o, &row, BIFANG_INTENT_COMMIT, (BifangName){0});
 	return row.uuid;
 }

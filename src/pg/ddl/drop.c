@@ -18,6 +18,7 @@
 #include "pg/catalog/cache.h"
 #include "pg/catalog/deleted.h"
 #include "pg/catalog/dropped.h"
+#include "pg/catalog/key/declared.h"
 #include "pg/catalog/store/access.h"
 #include "pg/catalog/walls.h"
 #include "pg/ddl/create.h"
@@ -92,6 +93,7 @@ bifang_remove_from_catalog(const BifangLakeTable *row)
 		ereport(ERROR, (errcode(ERRCODE_T_R_SERIALIZATION_FAILURE),
 						errmsg("lake table %s.%s changed meanwhile", row->ns, row->name)));
 	bifang_alias_delete(row->id);
+	bifang_key_forget(row->id);
 	(void) bifang_bad_records_delete(
 		&(BifangBadRecords){.table_id = row->id, .before = PG_INT64_MAX});
 	CommandCounterIncrement();

@@ -6,8 +6,16 @@
 
 #include "postgres.h"
 
+#include "pg/write/table.h"
+
 /* Does the query return a row? It reads the newest rows, whatever point in time the session reads
  * at, and the planner does not rely on constraints. */
 extern bool bifang_has_row(const char *query);
+/* The same, but returns the first value of that row as text, or NULL if there is no row. */
+extern char *bifang_first_text(const char *query);
+
+/* No engine reads a file that lacks a required column, even if all of its rows are deleted. `id` 0:
+ * of a new column. */
+extern bool bifang_field_is_in_all_files(const BifangTable *t, int32 id);
 
 #endif

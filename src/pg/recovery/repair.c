@@ -30,6 +30,8 @@
 #include "log/offload/gone.h"
 #include "log/ledger/live.h"
 #include "pg/catalog/cache.h"
+#include "pg/catalog/key/declared.h"
+#include "pg/catalog/key/entries.h"
 #include "pg/catalog/store/access.h"
 #include "pg/catalog/log/tail.h"
 #include "pg/gc/garbage.h"
@@ -202,6 +204,7 @@ look_at(Repair *r, const BifangLedger *l, Snapshot snap, bool tell)
 	BfBuffer *text;
 	BfGoneList gone = {0};
 	BfError err = {0};
+	BifangKey key;
 
 	Assert(!tell || bifang_ledger_is_locked(l->id));
 	find_gone(r, l, snap, &gone);
@@ -219,6 +222,9 @@ look_at(Repair *r, const BifangLedger *l, Snapshot snap, bool tell)
 	BIFANG_CHECK(bf_buffer_new(r->arena, MaxAllocSize / 4, &text, &err), &err);
 	BIFANG_CHECK(bf_rangeset_format(&all, text, &err), &err);
 	bifang_catalog_set_lost(l, pnstrdup((const char *) text->data, text->len));
+	if (bifang_key_find(l->table_id, SnapshotSelf, &key))
+		bifang_key_entries_prune(
+			l->table_id, &(BfCoverage){1, &(struct BfCoverageItem){l->id, all}}, SnapshotSelf);
 	r->job.files++;
 	return true;
 }

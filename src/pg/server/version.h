@@ -80,6 +80,15 @@ typedef bool BifangIndexesDue;
 	ExecInsertIndexTuples(rri, slot, estate, false, false, NULL, NIL)
 #endif
 
+/* The next Datum of a sort, as a copy. */
+#if PG_VERSION_NUM >= 160000
+#define bifang_tuplesort_copy_datum(state, value, isnull) \
+	tuplesort_getdatum(state, true, true, value, isnull, NULL)
+#else
+#define bifang_tuplesort_copy_datum(state, value, isnull) \
+	tuplesort_getdatum(state, true, value, isnull, NULL)
+#endif
+
 /* Is order by this collation that of bytes? */
 #if PG_VERSION_NUM >= 180000
 #define bifang_collation_is_c(collation) (pg_newlocale_from_collation(collation)->collate_is_c)

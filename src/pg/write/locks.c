@@ -23,6 +23,8 @@
 #define LOCK_LANE 0xBF11
 #define LOCK_ROW 0xBF12
 #define LOCK_STATEMENT 0xBF13
+#define LOCK_KEY 0xBF14
+#define LOCK_KEY_INDEX 0xBF15
 
 static const LOCKMODE table_modes[] = {[BIFANG_TABLE_WRITE] = RowExclusiveLock,
 									   [BIFANG_TABLE_MAINTAIN] = ShareUpdateExclusiveLock,
@@ -268,6 +270,38 @@ void
 bifang_unlatch_row(int64 source, int64 row)
 {
 	LOCKTAG tag = pair_tag(source, row, LOCK_ROW);
+
+	LockRelease(&tag, ExclusiveLock, false);
+}
+
+void
+bifang_latch_key(int64 table_id, uint32 hash)
+{
+	LOCKTAG tag = pair_tag(hash, table_id, LOCK_KEY);
+
+	(void) LockAcquire(&tag, ExclusiveLock, false, false);
+}
+
+void
+bifang_unlatch_key(int64 table_id, uint32 hash)
+{
+	LOCKTAG tag = pair_tag(hash, table_id, LOCK_KEY);
+
+	LockRelease(&tag, ExclusiveLock, false);
+}
+
+bool
+bifang_lock_key_index(int64 table_id, bool wait)
+{
+	LOCKTAG tag = pair_tag(0, table_id, LOCK_KEY_INDEX);
+
+	return LockAcquire(&tag, ExclusiveLock, false, !wait) != LOCKACQUIRE_NOT_AVAIL;
+}
+
+void
+bifang_unlock_key_index(int64 table_id)
+{
+	LOCKTAG tag = pair_tag(0, table_id, LOCK_KEY_INDEX);
 
 	LockRelease(&tag, ExclusiveLock, false);
 }

@@ -66,6 +66,12 @@ extern void bifang_release_lane(int64 table_id, int64 lane);
 /* From seeing that a row is free until it is taken (0xBF12). */
 extern void bifang_latch_row(int64 source, int64 row);
 extern void bifang_unlatch_row(int64 source, int64 row);
+/* From searching a primary key until its entry is made (0xBF14). */
+extern void bifang_latch_key(int64 table_id, uint32 hash);
+extern void bifang_unlatch_key(int64 table_id, uint32 hash);
+/* For a transaction that builds the index of a primary key, or merges its runs (0xBF15). */
+extern bool bifang_lock_key_index(int64 table_id, bool wait);
+extern void bifang_unlock_key_index(int64 table_id);
 
 /* Against two that register one table at once. */
 extern void bifang_lock_uuid(const char *uuid);

@@ -37,6 +37,7 @@ struct BifangModify
 	bool linked; /* in `running` */
 	MemoryContextCallback unlink_on_reset;
 	BifangChanger *changer; /* NULL: it only inserts */
+	BifangKeyGuard *guard;	/* NULL: the table has no primary key, or it only deletes */
 	BifangModify *routed;	/* of an UPDATE: rows that come from other partitions */
 
 	/* Where the rows go. */
@@ -55,6 +56,9 @@ struct BifangModify
 
 void (*bifang_modify_before_rows)(Oid relid, const BifangTable *t) = NULL;
 BifangSink *(*bifang_modify_divert)(Relation rel, bool is_copy) = NULL;
+
+BifangKeyGuard *(*bifang_modify_new_guard)(BifangModify *m, EState *estate, ResultRelInfo *rri,
+										   BifangKeyUse use) = NULL;
 
 /* Statements that are running in this backend, outermost first. */
 static dlist_head running = DLIST_STATIC_INIT(running);
@@ -138,10 +142,26 @@ bifang_modify_changer(const BifangModify *m)
 	return m->changer;
 }
 
-const BifangTable *
-bifang_modify_table(const BifangModify *m)
+const BifangBinding *
+bifang_modify_binding(const BifangModify *m)
 {
-	return &m->to->table;
+	return m->to;
+}
+
+CommandId
+bifang_modify_cid(const BifangModify *m)
+{
+	return m->cid;
+}
+
+BifangKeyGuard *
+bifang_modify_guard(BifangModify *m, EState *estate, ResultRelInfo *rri, BifangKeyUse use)
+{
+	MemoryContext old = MemoryContextSwitchTo(estate->es_query_cxt);
+
+	m->guard = bifang_modify_new_guard(m, estate, rri, use);
+	MemoryContextSwitchTo(old);
+	return m->guard;
 }
 
 /* Writing ------------------------------------------------------------------------------------- */
@@ -182,7 +202,7 @@ write_out(BifangModify *m)
 	Assert(b->batch->n_rows <= BF_BATCH_ROWS);
 	for (int i = 0; i < m->to->n_cols; i++)
 		b->batch->cols[i].n = b->batch->n_rows;
-	if (m->changer != NULL)
+	if (m->changer != NULL || m->guard != NULL)
 		a.order = MemoryContextAlloc(b->row_cxt, (size_t) b->batch->n_rows * sizeof *a.order);
 	if (b->groups != NULL)
 		bifang_groups_split(b->groups, b->batch, append_rows, &a);
@@ -192,6 +212,9 @@ write_out(BifangModify *m)
 	if (m->changer != NULL)
 		m->changer->written(m->changer, bifang_writer_ledger_id(m->writer),
 							bifang_writer_end(m->writer) - a.n, a.order, a.n);
+	if (m->guard != NULL)
+		m->guard->written(m->guard, bifang_writer_ledger_id(m->writer),
+						  bifang_writer_end(m->writer) - a.n, a.order, a.n);
 	bifang_buffer_clear(b);
 }
 
@@ -219,8 +242,8 @@ refuse_meta(const BifangModify *m, TupleTableSlot *slot)
 				 errdetail("It is a metadata column.")));
 }
 
-static void
-add_row(BifangModify *m, TupleTableSlot *slot)
+static inline void
+find_writer(BifangModify *m)
 {
 	if (m->writer == NULL && bifang_modify_before_rows != NULL &&
 		!bifang_writer_exists(m->to->target.table_id))
@@ -229,9 +252,55 @@ add_row(BifangModify *m, TupleTableSlot *slot)
 	 * buffer out, and the ledger must not go when that aborts. */
 	if (m->writer == NULL || bifang_writer_retired(m->writer))
 		m->writer = bifang_writer_get(&m->to->target, m->cid);
+}
+
+/* Only one statement at a time has buffered rows of such a table, so they follow the ledger's end.
+ */
+bool
+bifang_modify_next_place(BifangModify *m, int64 *ledger_id, int64 *entry)
+{
+	dlist_iter it;
+
+	dlist_foreach(it, &running)
+	{
+		BifangModify *other = dlist_container(BifangModify, node, it.cur);
+
+		if (other != m && other->to->target.table_id == m->to->target.table_id)
+			write_out(other);
+	}
+	find_writer(m);
+	*ledger_id = bifang_writer_ledger_id(m->writer);
+	*entry = bifang_writer_end(m->writer) + m->buffer->batch->n_rows;
+	return m->buffer->groups == NULL;
+}
+
+void
+bifang_modify_place_keys(int64 table_id)
+{
+	dlist_iter it;
+
+	dlist_foreach(it, &running)
+	{
+		BifangModify *m = dlist_container(BifangModify, node, it.cur);
+
+		if (m->guard == NULL || m->to->target.table_id != table_id)
+			continue;
+		write_out(m);
+		m->guard->place_again(m->guard);
+	}
+}
+
+/* False: its key exists, and the row is skipped. */
+static bool
+add_row(BifangModify *m, TupleTableSlot *slot)
+{
+	find_writer(m);
+	if (m->guard != NULL && !m->guard->admit(m->guard, slot))
+		return false;
 	m->n_rows++;
 	if (bifang_buffer_add(m->buffer, m->to, slot))
 		write_out(m);
+	return true;
 }
 
 void
@@ -240,7 +309,7 @@ bifang_modify_add_version(BifangModify *m, TupleTableSlot *slot)
 	Assert(m->changer != NULL && m->changer->operation == CMD_UPDATE);
 	slot_getallattrs(slot);
 	clear_meta(m, slot);
-	add_row(m, slot);
+	(void) add_row(m, slot);
 }
 
 /* A statement's end, also of one that inserted nothing. */
@@ -255,6 +324,8 @@ modify_end(BifangModify *m)
 	write_out(m);
 	if (m->writer != NULL)
 		bifang_writer_record(m->writer);
+	if (m->guard != NULL)
+		m->guard->ended(m->guard);
 	if (m->changer != NULL)
 		m->changer->ended(m->changer);
 	if (m->routed != NULL)
@@ -274,6 +345,11 @@ bifang_modify_check_settled(int64 table_id, const char *what)
 	{
 		const BifangModify *m = dlist_container(BifangModify, node, it.cur);
 
+		if (m->changer == NULL && m->guard != NULL && m->to->target.table_id == table_id)
+			ereport(ERROR, (errcode(ERRCODE_OBJECT_IN_USE),
+							errmsg("%s cannot be used within an INSERT into lake table %s.%s, "
+								   "which has a primary key",
+								   what, m->to->table.row.ns, m->to->table.row.name)));
 		if (m->changer != NULL && m->to->target.table_id == table_id)
 			ereport(ERROR,
 					(errcode(ERRCODE_OBJECT_IN_USE),
@@ -381,11 +457,6 @@ bifangPlanForeignModify(PlannerInfo *root, ModifyTable *plan, Index result_relat
 	bifang_options_get(rte->relid, &o);
 	if (o.format->sink == NULL || plan->operation != CMD_INSERT)
 		bifang_table_check_managed(&o, verb_of(plan->operation));
-	if (plan->onConflictAction != ONCONFLICT_NONE)
-		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
-						errmsg("ON CONFLICT is not supported on foreign table \"%s\"",
-							   get_rel_name(rte->relid)),
-						errdetail("Lake tables have no unique constraints.")));
 	return NIL;
 }
 
@@ -418,21 +489,30 @@ begin_insert(EState *estate, ResultRelInfo *rri)
 	return m;
 }
 
+static BifangKeyUse
+key_use_of(const ModifyTable *plan)
+{
+	if (plan != NULL && plan->operation != CMD_INSERT)
+		return BIFANG_KEY_UPDATE;
+	return plan != NULL && plan->onConflictAction != ONCONFLICT_NONE ? BIFANG_KEY_DO_NOTHING
+																	 : BIFANG_KEY_INSERT;
+}
+
 void
 bifangBeginForeignInsert(ModifyTableState *mtstate, ResultRelInfo *rri)
 {
-	/* Also what INSERT or UPDATE of a partitioned parent routes to, and COPY. ON CONFLICT reaches a
-	 * partition only this way. */
-	ModifyTable *plan = (ModifyTable *) mtstate->ps.plan;
+	/* Also what INSERT or UPDATE of a partitioned parent routes to, and COPY. */
+	BifangKeyUse use = key_use_of((const ModifyTable *) mtstate->ps.plan);
 	BifangModify *updating = rri->ri_FdwState;
-	BifangModify *m;
+	BifangModify *m = begin_insert(mtstate->ps.state, rri);
 
-	if (plan != NULL && plan->onConflictAction != ONCONFLICT_NONE)
+	if (m->sink == NULL)
+		(void) bifang_modify_guard(m, mtstate->ps.state, rri, use);
+	if (use == BIFANG_KEY_DO_NOTHING && m->guard == NULL)
 		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
 						errmsg("ON CONFLICT is not supported on foreign table \"%s\"",
 							   RelationGetRelationName(rri->ri_RelationDesc)),
-						errdetail("Lake tables have no unique constraints.")));
-	m = begin_insert(mtstate->ps.state, rri);
+						errdetail("It has no primary key.")));
 	if (updating != NULL)
 		updating->routed = m;
 	else
@@ -487,7 +567,8 @@ bifangExecForeignInsert(EState *estate, ResultRelInfo *rri, TupleTableSlot *slot
 	}
 	if (m->to->n_meta > 0)
 		refuse_meta(m, slot);
-	add_row(m, slot);
+	if (!add_row(m, slot))
+		return NULL;
 	if (BIFANG_KNOWS_EXECUTOR && m->n_rows == FEW_ROWS)
 		ask_for_values(estate, rri, slot);
 	return slot;

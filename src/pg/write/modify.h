@@ -11,7 +11,7 @@
 #include "utils/rel.h"
 
 #include "pg/server/version.h"
-#include "pg/write/table.h"
+#include "pg/write/binding.h"
 
 extern int bifangIsForeignRelUpdatable(Relation rel);
 extern List *bifangPlanForeignModify(PlannerInfo *root, ModifyTable *plan, Index result_relation,
@@ -43,11 +43,45 @@ struct BifangChanger
  * INSERT. */
 extern BifangModify *bifang_modify_begin(EState *estate, Relation rel, BifangChanger *changer);
 extern BifangChanger *bifang_modify_changer(const BifangModify *m);
-extern const BifangTable *bifang_modify_table(const BifangModify *m);
+extern const BifangBinding *bifang_modify_binding(const BifangModify *m);
+extern CommandId bifang_modify_cid(const BifangModify *m);
 /* The new version of a row. What told where the old one was becomes NULL. */
 extern void bifang_modify_add_version(BifangModify *m, TupleTableSlot *slot);
 /* Raises while a statement of this backend has done a part of an UPDATE or DELETE of the table. */
 extern void bifang_modify_check_settled(int64 table_id, const char *what);
+
+/* What keeps a primary key unique while a statement adds rows (pg/keys/unique.h). */
+typedef struct BifangKeyGuard BifangKeyGuard;
+struct BifangKeyGuard
+{
+	/* May wait or raise. False: the row is skipped. Otherwise it is the statement's next one. */
+	bool (*admit)(BifangKeyGuard *g, TupleTableSlot *slot);
+	/* As those of a BifangChanger. */
+	void (*written)(BifangKeyGuard *g, int64 ledger_id, int64 first, const int32 *order, int32 n);
+	/* Repeats what `written` did in a subtransaction that may have been rolled back. */
+	void (*place_again)(BifangKeyGuard *g);
+	void (*ended)(BifangKeyGuard *g);
+};
+
+typedef enum BifangKeyUse
+{
+	BIFANG_KEY_INSERT, /* as the option on_conflict says */
+	BIFANG_KEY_DO_NOTHING,
+	BIFANG_KEY_UPDATE, /* a key that exists is an error */
+	BIFANG_KEY_APPLY   /* its row is replaced */
+} BifangKeyUse;
+
+/* Set by pg/keys/. Returns NULL if the table has no primary key. */
+extern BifangKeyGuard *(*bifang_modify_new_guard)(BifangModify *m, EState *estate,
+												  ResultRelInfo *rri, BifangKeyUse use);
+/* Gives the statement its guard, which may be NULL, before its first row. */
+extern BifangKeyGuard *
+bifang_modify_guard(BifangModify *m, EState *estate, ResultRelInfo *rri, BifangKeyUse use);
+/* The place that the next row will get. False: it is not known, because the table has partitions.
+ */
+extern bool bifang_modify_next_place(BifangModify *m, int64 *ledger_id, int64 *entry);
+/* Writes out the buffered rows of the table, so that all their keys have entries with places. */
+extern void bifang_modify_place_keys(int64 table_id);
 
 /* Called before the first row that a transaction writes into a table; may wait or raise. Set by who
  * looks after how far the lake is behind. */

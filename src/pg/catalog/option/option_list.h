@@ -71,6 +71,13 @@ typedef enum BifangLogicalFiles
 	BIFANG_LOGICAL_PRIVATE
 } BifangLogicalFiles;
 
+typedef enum BifangOnConflict
+{
+	BIFANG_CONFLICT_ERROR,
+	BIFANG_CONFLICT_UPDATE,
+	BIFANG_CONFLICT_IGNORE
+} BifangOnConflict;
+
 typedef enum BifangCatalogType
 {
 	BIFANG_CATALOG_LOCAL,
@@ -146,6 +153,7 @@ typedef enum BifangHiveMode
 #define BIFANG_TYPE_LAG_ACTION BifangLagAction
 #define BIFANG_TYPE_LOG_STORAGE BifangLogStorage
 #define BIFANG_TYPE_LOGICAL_FILES BifangLogicalFiles
+#define BIFANG_TYPE_ON_CONFLICT BifangOnConflict
 #define BIFANG_TYPE_TEXT_POLICY BifangTextPolicy
 #define BIFANG_TYPE_RANGE_POLICY BifangRangePolicy
 #define BIFANG_TYPE_META BfFact
@@ -235,6 +243,12 @@ typedef enum BifangHiveMode
 	  NO_DEFAULT, ANYONE, LAKES, \
 	  "Partitioning of a new lake table, such as 'day(ts), bucket(16, user_id)'. Used only at"     \
 	  " creation.")                                                                                \
+	X(primary_key, "primary_key", TEXT, ON_TABLE, \
+	  NO_DEFAULT, ANYONE, LAKES, \
+	  "Columns that identify a row, such as 'tenant, id'. bifang.set_primary_key() changes them.") \
+	X(on_conflict, "on_conflict", ON_CONFLICT, ON_TABLE, \
+	  VALUE("error"), ANYONE, LAKES, \
+	  "what INSERT and COPY do with a row whose primary key exists")                               \
 	X(key_column, "key_column", TEXT, ON_TABLE, \
 	  NO_DEFAULT, ANYONE, LAKES, \
 	  "Column of a new lake table that gets an index for look-ups. Used only at creation.")

@@ -105,7 +105,7 @@ bifang_binds_anew(const Node *command)
 	ListCell *lc;
 	ListCell *option;
 
-	names = lappend(names, makeString("managed"));
+	names = lappend(lappend(names, makeString("managed")), makeString("primary_key"));
 	if (IsBinaryUpgrade || !IsA(command, AlterTableStmt))
 		return false;
 	foreach (lc, ((const AlterTableStmt *) command)->cmds)

@@ -47,6 +47,7 @@
 #include "pg/ddl/bind.h"
 #include "pg/ddl/columns/defaults.h"
 #include "pg/ddl/columns/local_columns.h"
+#include "pg/ddl/primary_key.h"
 #include "pg/ddl/probe.h"
 #include "pg/maintain/amend.h"
 #include "pg/maintain/lake.h"
@@ -357,29 +358,11 @@ change_type(Alteration *a, const BfField *field, const Column *now)
 	add_change(a, BF_ICE_COLUMN_PROMOTE, field->id)->field.type = to->type;
 }
 
-/* No engine reads a file that lacks a required column, even if all of its rows are deleted. `id` 0:
- * of a new column. */
-static bool
-is_in_all_files(const Alteration *a, int32 id)
-{
-	const BfIceMetadata *m = a->t.ice->metadata;
-	bool always = id > 0;
-
-	for (int32 i = 0; always && i < m->schemas.n; i++)
-		always = bf_schema_find_id(&m->schemas.all[i], id) >= 0;
-	if (always || m->snapshots.n > 0)
-		return always;
-	PushActiveSnapshot(GetLatestSnapshot());
-	always = bifang_catalog_ledgers(a->t.row.id, GetActiveSnapshot()) == NIL;
-	PopActiveSnapshot();
-	return always;
-}
-
 static void
 change_not_null(Alteration *a, const BfField *field, bool not_null)
 {
 	if (field->required != not_null &&
-		(!not_null || field->has_default || is_in_all_files(a, field->id)))
+		(!not_null || field->has_default || bifang_field_is_in_all_files(&a->t, field->id)))
 		(void) add_change(a, not_null ? BF_ICE_COLUMN_REQUIRE : BF_ICE_COLUMN_RELAX, field->id);
 }
 
@@ -526,7 +509,8 @@ check_added(const Alteration *a, BfArena *arena, int i, const char *table, const
 		bifang_default_of_column(arena, (const AlterTableStmt *) a->command, a->now->relid,
 								 (AttrNumber) (i + 1), a->t.ice->metadata, field);
 
-	field->required = field->required && (field->has_default || is_in_all_files(a, 0));
+	field->required =
+		field->required && (field->has_default || bifang_field_is_in_all_files(&a->t, 0));
 	if (field->has_default || (why == NULL && !now->not_null && !is_domain(now->typid)) ||
 		!bifang_has_row(psprintf("SELECT FROM ONLY %s", table)))
 		return;
@@ -838,6 +822,7 @@ change_table(const Node *command, const Columns *before)
 												.keeps_memory = true});
 	finish(&a);
 	record_declared_types(before, now);
+	bifang_primary_key_renew_option(before->relid);
 }
 
 /* What the command did to columns of foreign tables is done to their lake tables. */

@@ -28,6 +28,7 @@
 #include "pg/change/turn.h"
 #include "pg/change/yield.h"
 #include "pg/commit/commit.h"
+#include "pg/keys/build.h"
 #include "pg/maintain/backlog.h"
 #include "pg/maintain/lake.h"
 #include "pg/maintain/optimize/internal.h"
@@ -318,6 +319,8 @@ bifang_optimize_table(Oid relid, const BifangOptimizeRequest *request, BifangOpt
 	if (request->flush || bifang_publish_is_due(table_id))
 		bifang_commit_table(relid, &deletes);
 	optimize_table(&o);
+	if (o.snapshot_id != -1)
+		bifang_keys_maintain(&o.t.options, table_id);
 	if (!request->flush && !bifang_yield_is_on(table_id))
 		tell_of_uncommitted(&o);
 	bifang_progress_end();

@@ -6,14 +6,12 @@
  */
 #include "pg/maintain/optimize/internal.h"
 
-#include "exec/read/avro_reader.h"
-#include "exec/read/counted.h"
 #include "exec/read/ledger_reader.h"
 #include "exec/read/lineage.h"
-#include "exec/read/parquet_reader.h"
 #include "pg/catalog/store/access.h"
 #include "pg/catalog/log/tail.h"
 #include "pg/scan/source/location.h"
+#include "scan/data_file.h"
 
 static BfStatus
 open_ledger(const BifangPass *p, const BifangInput *input, BfArena *a, const BfProjection *columns,
@@ -27,29 +25,6 @@ open_ledger(const BifangPass *p, const BifangInput *input, BfArena *a, const BfP
 								 bifang_ledger_file(p->lake->table->location.store, l),
 								 bifang_ledger_tail(l, p->snap), &input->ranges, columns, NULL, out,
 								 err);
-}
-
-static BfStatus
-open_data_file(const BfIceTable *t, const BfIceDataFile *f, BfArena *a, const BfProjection *columns,
-			   BfReader **out, BfError *err)
-{
-	const BfRowClaim says = {.n = f->record_count};
-	BfConstants *constants;
-	BfParquetFile *file;
-
-	BF_NEW(a, constants, 1, err);
-	*constants = (BfConstants){f->n_constants, f->constant_ids, f->constants};
-	if (f->format == BF_ICE_FORMAT_AVRO)
-	{
-		BF_TRY(bf_exec_avro_reader(a, bf_ice_file(t, f->path, f->file_size), columns, constants,
-								   NULL, out, err));
-		return bf_counted_reader(a, *out, says, out, err);
-	}
-	Assert(f->format == BF_ICE_FORMAT_PARQUET);
-	BF_TRY(bf_exec_parquet_open(a, bf_ice_file(t, f->path, f->file_size), NULL, &file, err));
-	BF_TRY(bf_counted_check("file", f->path, bf_parquet_n_rows(file), says, err));
-	bf_parquet_verify_checksums(file, true);
-	return bf_exec_parquet_reader_over(a, file, columns, constants, 0, -1, NULL, out, err);
 }
 
 BfStatus
@@ -69,7 +44,7 @@ bifang_pass_read(const BifangPass *p, const BifangInput *input, BfArena *a, BfRe
 	if (f->logical)
 		BF_TRY(open_ledger(p, input, a, bf_filter_projection(filter), out, err));
 	else
-		BF_TRY(open_data_file(p->lake->table, f, a, bf_filter_projection(filter), out, err));
+		BF_TRY(bf_scan_data_file(a, p->lake->table, f, bf_filter_projection(filter), out, err));
 	BF_TRY(bf_filter_reader(a, filter, *out, out, err));
 	if (!p->layout.lineage || f->first_row_id < 0)
 		return BF_OK;

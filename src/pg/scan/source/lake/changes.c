@@ -283,14 +283,34 @@ unseen(const Search *s, const List *changes)
 	return result;
 }
 
-/* `updated` has room for a range per change. */
+/* Appends the ranges of the change's entries that have replaced a row. */
 static void
-add_new_entries(Search *s, const BfScanLedger *l, const List *changes, BfRange *updated)
+add_successors(const Search *s, const BifangChange *c, StringInfo ranges)
+{
+	BfView order = bifang_changes_detail(c, s->w->snap);
+	BfRange range = {c->first_entry, c->end_entry - 1};
+
+	for (uint32 i = 0; i < order.len / sizeof(int32); i++)
+	{
+		BfRange before = {range.first, c->first_entry + i - 1};
+
+		if ((int32) bf_load32le(order.ptr + i * sizeof(int32)) != BIFANG_CHANGE_NO_SUCCESSOR)
+			continue;
+		if (before.first <= before.last)
+			appendBinaryStringInfo(ranges, (const char *) &before, sizeof before);
+		range.first = c->first_entry + i + 1;
+	}
+	if (range.first <= range.last)
+		appendBinaryStringInfo(ranges, (const char *) &range, sizeof range);
+}
+
+static void
+add_new_entries(Search *s, const BfScanLedger *l, const List *changes)
 {
 	BfRange fresh = {bf_position_end(&s->lake->since->ledgers, l->id), l->end - 1};
 	Part inserts = {.rows.change = BF_CHANGE_INSERT, .ledger = l};
 	Part updates = {.rows.change = BF_CHANGE_AFTER, .ledger = l};
-	int32 n = 0;
+	StringInfoData updated;
 	ListCell *lc;
 	BfError err = {0};
 
@@ -299,14 +319,19 @@ add_new_entries(Search *s, const BfScanLedger *l, const List *changes, BfRange *
 		refuse(s, psprintf("It is beyond the end of ledger " INT64_FORMAT ".", l->id));
 	if (fresh.first == l->end)
 		return;
+	initStringInfo(&updated);
 	foreach (lc, changes)
 	{
 		const BifangChange *c = lfirst(lc);
 
 		if (c->kind == BIFANG_CHANGE_AFTER && c->source.key == l->id)
-			updated[n++] = (BfRange){c->first_entry, c->end_entry - 1};
+			add_successors(s, c, &updated);
 	}
-	BIFANG_CHECK(bf_rangeset_make(s->arena, updated, n, &updates.ranges, &err), &err);
+	BIFANG_CHECK(bf_rangeset_make(s->arena, (const BfRange *) updated.data,
+								  (int32) ((size_t) updated.len / sizeof(BfRange)), &updates.ranges,
+								  &err),
+				 &err);
+	pfree(updated.data);
 	BIFANG_CHECK(bf_rangeset_subtract(s->arena, &(BfRangeSet){1, &fresh}, &updates.ranges,
 									  &inserts.ranges, &err),
 				 &err);
@@ -449,7 +474,6 @@ bifang_lake_find_changes(BifangWorklist *w, Oid relid)
 	BfIceSince branch = {.n = 0};
 	List *changes;
 	List *fresh;
-	BfRange *room;
 	ListCell *lc;
 
 	Assert(lake->parts == NIL && lake->point.newest);
@@ -468,10 +492,9 @@ bifang_lake_find_changes(BifangWorklist *w, Oid relid)
 				   "not visible yet.");
 	changes = recent_changes(&s, branch);
 	fresh = unseen(&s, changes);
-	room = palloc(sizeof *room * (Size) list_length(fresh));
 	for (int32 i = 0; i < w->pins->n_ledgers; i++)
 		if (w->pins->ledgers[i].place != BF_SCAN_GONE)
-			add_new_entries(&s, &w->pins->ledgers[i], fresh, room);
+			add_new_entries(&s, &w->pins->ledgers[i], fresh);
 	if (s.tells_kinds)
 		foreach (lc, bifang_touched(changes))
 			add_taken(&s, lfirst(lc));

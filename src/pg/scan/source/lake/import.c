@@ -2,6 +2,7 @@
  * pg/scan/source/lake/import.c: lake tables of a catalog, of a warehouse's directories, or of a
  * location.
  */
+#include "pg/catalog/key/key.h"
 #include "pg/catalog/store/access.h"
 #include "pg/commit/catalogs.h"
 #include "pg/scan/source/lake/internal.h"
@@ -78,6 +79,16 @@ lake_schema(BifangImport *im, const char *place, const char *table)
 	return NULL;
 }
 
+static void
+import_primary_key(BifangImport *im, const BfSchema *schema)
+{
+	const BfIceIdentifier is = bf_ice_identifier(im->lake);
+	const char *columns = bifang_key_text(&is, schema);
+
+	if (columns != NULL)
+		bifang_import_option(im, "primary_key", columns);
+}
+
 static bool
 import_row(void *arg, const BifangLakeTable *row)
 {
@@ -97,6 +108,7 @@ import_row(void *arg, const BifangLakeTable *row)
 		return true;
 	bifang_import_option(im, "namespace", row->ns);
 	bifang_import_option(im, "table", row->name);
+	import_primary_key(im, schema);
 	bifang_import_end(im);
 	return true;
 }
@@ -164,6 +176,7 @@ import_outside_table(void *arg)
 		{
 			bifang_import_option(im, "namespace", im->stmt->remote_schema);
 			bifang_import_option(im, "table", t->table);
+			import_primary_key(im, bf_ice_current_schema(im->lake));
 			bifang_import_end(im);
 		}
 	}

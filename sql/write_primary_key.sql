@@ -1,0 +1,185 @@
+-- Primary keys: what a heap with one does, wherever the rows are.
+SET client_min_messages = warning;
+CREATE SCHEMA pk;
+SET search_path = pk, public;
+\getenv root PG_ABS_SRCDIR
+\set helpers :root '/test/regress/helpers.sql'
+\i :helpers
+\pset format unaligned
+\pset tuples_only
+CREATE SERVER pk FOREIGN DATA WRAPPER bifang_fdw;
+CREATE TABLE heap (id bigint PRIMARY KEY, p int, v text);
+CREATE FOREIGN TABLE flat (id bigint, p int, v text) SERVER pk OPTIONS (primary_key 'id', on_conflict 'update');
+CREATE FOREIGN TABLE parts (id bigint, p int, v text) SERVER pk OPTIONS (primary_key 'id', on_conflict 'update', partition_by 'p');
+-- A second foreign table of the same lake table has the key without naming it.
+CREATE FOREIGN TABLE strict (id bigint, p int, v text) SERVER pk OPTIONS (table 'flat');
+CREATE VIEW wrong AS SELECT count(*) AS n FROM ((TABLE heap EXCEPT ALL TABLE flat) UNION ALL (TABLE flat EXCEPT ALL TABLE heap)
+	UNION ALL (TABLE heap EXCEPT ALL TABLE parts) UNION ALL (TABLE parts EXCEPT ALL TABLE heap)) x;
+CREATE FUNCTION upsert(query text) RETURNS bigint LANGUAGE plpgsql AS $$
+DECLARE
+	r heap;
+BEGIN
+	FOR r IN EXECUTE query LOOP
+		INSERT INTO heap VALUES (r.*) ON CONFLICT (id) DO UPDATE SET p = excluded.p, v = excluded.v;
+	END LOOP;
+	EXECUTE 'INSERT INTO flat ' || query;
+	EXECUTE 'INSERT INTO parts ' || query;
+	RETURN n FROM wrong;
+END$$;
+CREATE FUNCTION thrice(statement text) RETURNS bigint LANGUAGE plpgsql AS $$ BEGIN
+	EXECUTE replace(statement, '@', 'heap');
+	EXECUTE replace(statement, '@', 'flat');
+	EXECUTE replace(statement, '@', 'parts');
+	RETURN n FROM wrong;
+END$$;
+CREATE FUNCTION maintain(call text) RETURNS void LANGUAGE plpgsql AS $$ BEGIN
+	EXECUTE format('SELECT bifang.%s', replace(call, '@', '''flat'''));
+	EXECUTE format('SELECT bifang.%s', replace(call, '@', '''parts'''));
+END$$;
+
+-- Upserts find their rows in each tier, and the last row of a key in a statement wins.
+SELECT upsert($$SELECT g::bigint, g % 3, 'first' FROM generate_series(-20, 5000) g$$);
+SELECT upsert($$SELECT (g % 40)::bigint, g % 7, 'live ' || g FROM generate_series(1, 100) g$$);
+SELECT maintain('roll(@)'), maintain('commit(@)'), maintain('offload(@)');
+SELECT upsert($$SELECT g::bigint * 50, g % 5, 'offloaded' FROM generate_series(1, 120) g$$);
+SELECT maintain('flush(@)');
+SELECT upsert($$SELECT g::bigint * 30, g % 4, 'parquet' FROM generate_series(-1, 250) g$$);
+SELECT thrice('DELETE FROM @ WHERE id % 11 = 0'), thrice($$UPDATE @ SET v = 'updated', p = p + 1 WHERE id % 13 = 0$$);
+SELECT upsert($$SELECT g::bigint * 22, 0, 'pending' FROM generate_series(1, 50) g$$);
+SELECT maintain('commit(@)');
+SELECT upsert($$SELECT g::bigint * 11, 1, 'published' FROM generate_series(1, 200) g$$);
+SELECT maintain($$optimize(@, rewrite => 'all')$$);
+SELECT upsert($$SELECT g::bigint * 7, 2, 'compacted' FROM generate_series(1, 200) g$$);
+SELECT thrice('UPDATE @ SET id = id + 100000 WHERE id % 17 = 0');
+SELECT upsert($$SELECT g::bigint * 17 + 100000 * (g % 2), 2, 'moved' FROM generate_series(1, 60) g$$);
+SELECT maintain('flush(@)');
+SELECT (SELECT count(*) FROM bifang.key_entry), n FROM wrong;
+
+-- The three actions.
+SELECT failure($$INSERT INTO strict VALUES (1, 0, 'x')$$);
+SELECT failure($$INSERT INTO strict VALUES (-100, 0, 'x'), (-100, 0, 'y')$$);
+SELECT failure($$INSERT INTO strict VALUES (NULL, 0, 'x')$$);
+SELECT failure($$UPDATE flat SET id = 2 WHERE id = 1$$);
+SELECT failure($$UPDATE parts SET id = NULL WHERE id = 1$$);
+BEGIN;
+INSERT INTO flat VALUES (1, 0, 'x'), (-100, 0, 'y'), (-100, 0, 'z') ON CONFLICT DO NOTHING RETURNING *;
+ALTER FOREIGN TABLE parts OPTIONS (SET on_conflict 'ignore');
+INSERT INTO parts VALUES (1, 0, 'x'), (-100, 1, 'y'), (-100, 2, 'z') RETURNING *;
+COPY flat FROM STDIN;
+1	9	copied
+-101	9	copied
+\.
+SELECT * FROM flat WHERE p = 9 ORDER BY id;
+ROLLBACK;
+
+-- Savepoints, and functions that write the table while the statement does.
+CREATE FUNCTION nested(t text, k bigint) RETURNS text LANGUAGE plpgsql AS $$ BEGIN
+	BEGIN
+		EXECUTE format('INSERT INTO %I VALUES (%s, 1, ''undone'') %s', t, k - 1,
+			CASE t WHEN 'heap' THEN 'ON CONFLICT (id) DO UPDATE SET v = excluded.v' END);
+		RAISE division_by_zero;
+	EXCEPTION WHEN division_by_zero THEN
+	END;
+	EXECUTE format('INSERT INTO %I VALUES (%s, 2, ''inner'') ON CONFLICT DO NOTHING', t, k - 1);
+	RETURN 'outer';
+END$$;
+SELECT thrice($$INSERT INTO @ SELECT g, g % 3, nested('@', g) FROM generate_series(200001, 200009) g$$);
+BEGIN;
+SAVEPOINT s;
+SELECT upsert($$VALUES (1::bigint, 1, 'undone'), (300000, 1, 'undone')$$);
+ROLLBACK TO s;
+SELECT thrice($$INSERT INTO @ VALUES (300000, 2, 'kept')$$), upsert($$SELECT g::bigint, 1, 'again' FROM generate_series(200000, 200010) g$$);
+SAVEPOINT t;
+TRUNCATE heap, flat, parts;
+SELECT thrice($$INSERT INTO @ VALUES (1, 1, 'a'), (200001, 2, 'b') ON CONFLICT DO NOTHING$$);
+ROLLBACK TO t;
+SELECT thrice($$INSERT INTO @ VALUES (1, 1, 'a'), (200001, 2, 'b') ON CONFLICT DO NOTHING$$);
+COMMIT;
+
+-- A change feed tells an upsert's inserts from its updates.
+CREATE FOREIGN TABLE feed (id bigint, v text, change text OPTIONS (meta 'change')) SERVER pk OPTIONS (table 'parts');
+SELECT bifang.position('feed') AS position \gset
+SELECT upsert($$VALUES (400000::bigint, 1, 'new'), (1, 2, 'one'), (400001, 2, 'new'), (2, 1, 'two')$$);
+SET bifang.changes_since = :'position';
+SELECT id, change FROM feed ORDER BY 1, 2;
+RESET bifang.changes_since;
+
+-- A restore brings the key without its index.
+DELETE FROM bifang.key_index;
+DELETE FROM bifang.key_entry;
+DELETE FROM bifang.key_run;
+DELETE FROM bifang.key_block;
+SELECT upsert($$VALUES (400000::bigint, 1, 'restored'), (1, 2, 'restored'), (3, 2, 'restored')$$);
+SELECT maintain('reindex(@)'), upsert($$VALUES (400001::bigint, 1, 'reindexed'), (4, 2, 'reindexed')$$);
+TRUNCATE heap, flat, parts;
+SELECT maintain('reindex(@)'), thrice($$INSERT INTO @ VALUES (4, 1, 'a'), (5, 2, 'b'), (400001, 2, 'b') ON CONFLICT DO NOTHING$$);
+
+-- Types. Long keys are stored as digests.
+CREATE TYPE mood AS ENUM ('low', 'high');
+CREATE FOREIGN TABLE wide (b boolean, s smallint, n numeric(30,2), d date, ts timestamptz, "T" text, y bytea, u uuid, m mood, c char(3), v int)
+	SERVER pk OPTIONS (primary_key 'b, s, n, d, ts, "T", y, u, m, c', on_conflict 'update');
+CREATE VIEW wide_rows (b, s, n, d, ts, t, y, u, m, c) AS SELECT true, -1::smallint, 1.5, date '1960-01-01', timestamptz '2020-01-01 00:00+00', repeat('x', 9000) || g, ''::bytea,
+	md5('')::uuid, 'low'::mood, 'a' FROM generate_series(1, 2) g;
+INSERT INTO wide SELECT *, 1 FROM wide_rows;
+SELECT rows FROM bifang.flush('wide');
+INSERT INTO wide SELECT *, 2 FROM wide_rows;
+SELECT right("T", 1), v FROM wide ORDER BY 1;
+CREATE FOREIGN TABLE pair (a text, b text) SERVER pk OPTIONS (primary_key 'a, b');
+INSERT INTO pair VALUES ('ab', ''), ('a', 'b'), ('', 'ab');
+SELECT failure(format('CREATE FOREIGN TABLE bad (a %s, b int) SERVER pk OPTIONS (primary_key %L)', t, k))
+FROM (VALUES ('float8', 'a'), ('numeric', 'a'), ('jsonb', 'a'), ('int[]', 'a'), ('int', 'a, a'), ('int', 'c'), ('int', ''), ('int', 'a b')) x (t, k);
+
+-- A key that comes later checks the rows.
+CREATE FOREIGN TABLE late (a int, b text, v int) SERVER pk OPTIONS (on_conflict 'update');
+SELECT failure($$INSERT INTO late VALUES (1, 'a', 1)$$);
+ALTER FOREIGN TABLE late OPTIONS (DROP on_conflict);
+INSERT INTO late VALUES (1, 'a', 1), (1, 'b', NULL), (2, 'a', 3);
+SELECT rows FROM bifang.flush('late');
+INSERT INTO late VALUES (3, 'c', 4);
+SELECT failure($$SELECT bifang.set_primary_key('late', 'a')$$);
+SELECT failure($$SELECT bifang.set_primary_key('late', 'v')$$);
+SELECT failure($$ALTER FOREIGN TABLE late OPTIONS (ADD primary_key 'a')$$);
+SELECT failure($$SELECT bifang.reindex('late')$$);
+SELECT bifang.set_primary_key('late', 'a, b');
+SELECT failure($$INSERT INTO late VALUES (1, 'b', 5)$$), failure($$INSERT INTO late VALUES (3, 'c', 5)$$);
+SELECT failure($$ALTER FOREIGN TABLE late DROP COLUMN b$$);
+ALTER FOREIGN TABLE late RENAME COLUMN b TO "B";
+ALTER FOREIGN TABLE late ALTER COLUMN a TYPE bigint, ADD COLUMN w int;
+SELECT failure($$INSERT INTO late VALUES (1, 'b', 5)$$);
+SELECT ftoptions FROM pg_foreign_table WHERE ftrelid = 'late'::regclass;
+SELECT s->'identifier-field-ids', s->'fields'->0->'required'
+FROM bifang.tables, CAST(pg_read_file(replace(metadata_location, 'file://', '')) AS jsonb) m, jsonb_array_elements(m->'schemas') s
+WHERE foreign_table = 'late'::regclass AND s->'schema-id' = m->'current-schema-id';
+CREATE SCHEMA pk_imported;
+IMPORT FOREIGN SCHEMA pk LIMIT TO (late) FROM SERVER pk INTO pk_imported;
+SELECT ftoptions FROM pg_foreign_table WHERE ftrelid = 'pk_imported.late'::regclass;
+SELECT bifang.set_primary_key('late', NULL);
+INSERT INTO pk_imported.late VALUES (1, 'b', 5);
+SELECT ftoptions FROM pg_foreign_table WHERE ftrelid = 'late'::regclass;
+
+-- Replacing rows needs the UPDATE privilege, and a key is shown only to those who may read it.
+CREATE ROLE pk_other;
+GRANT USAGE ON SCHEMA pk TO pk_other;
+CREATE TABLE parent (id bigint, p int, v text) PARTITION BY RANGE (id);
+ALTER TABLE parent ATTACH PARTITION flat DEFAULT;
+ALTER TABLE parent ENABLE ROW LEVEL SECURITY;
+CREATE POLICY even ON parent USING (p = 0);
+GRANT ALL ON parent TO pk_other;
+GRANT INSERT ON flat, strict TO pk_other;
+SET ROLE pk_other;
+SELECT failure($$INSERT INTO flat VALUES (4, 0, 'x')$$);
+SELECT failure($$INSERT INTO strict VALUES (4, 0, 'x')$$);
+SELECT failure($$INSERT INTO parent VALUES (4, 0, 'x')$$);
+INSERT INTO parent VALUES (4, 0, 'x'), (6, 0, 'x') ON CONFLICT DO NOTHING RETURNING id;
+SELECT failure($$UPDATE parent SET id = 4$$);
+SELECT failure($$SELECT FROM bifang.key_entry$$), failure($$SELECT FROM bifang.key_block$$);
+SELECT failure($$SELECT bifang.set_primary_key('flat', NULL)$$);
+RESET ROLE;
+
+DROP OWNED BY pk_other;
+DROP ROLE pk_other;
+DROP SCHEMA pk, pk_imported CASCADE;
+SELECT count(bifang.drop_table('pk', namespace, table_name, true)) FROM bifang.tables WHERE namespace = 'pk';
+SELECT (SELECT count(*) FROM bifang.primary_key), (SELECT count(*) FROM bifang.key_index), (SELECT count(*) FROM bifang.key_entry),
+	(SELECT count(*) FROM bifang.key_run), (SELECT count(*) FROM bifang.key_block);
+DROP SERVER pk CASCADE;

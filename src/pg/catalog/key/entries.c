@@ -1,0 +1,238 @@
+/*
+ * pg/catalog/key/entries.c: see entries.h.
+ */
+#include "pg/catalog/key/entries.h"
+
+#include "access/table.h"
+#include "access/tableam.h"
+#include "access/xact.h"
+#include "commands/sequence.h"
+#include "utils/builtins.h"
+#include "utils/fmgroids.h"
+#include "utils/memutils.h"
+#include "utils/snapmgr.h"
+
+#include "pg/catalog/rows.h"
+#include "pg/server/host.h"
+#include "pg/server/version.h"
+
+enum
+{
+	ENTRY_TABLE = 1,
+	ENTRY_LEDGER,
+	ENTRY_ENTRY,
+	ENTRY_KEY,
+	ENTRY_NATTS = ENTRY_KEY
+};
+
+enum
+{
+	STATE_TABLE = 1,
+	STATE_GENERATION,
+	STATE_FORMAT,
+	STATE_MOVED,
+	STATE_NATTS = STATE_MOVED
+};
+
+struct BifangKeyEntries
+{
+	int64 table_id;
+	Relation rel;
+	Relation by_key;
+	BifangInserter *inserter; /* NULL: it only reads */
+};
+
+Datum
+bifang_key_datum(const BfPkKey *key, BifangKeyDatum *room)
+{
+	SET_VARSIZE(room, VARHDRSZ + key->len);
+	memcpy(room->bytes + VARHDRSZ, key->bytes, key->len);
+	return PointerGetDatum(room);
+}
+
+BifangKeyEntries *
+bifang_key_entries_open(int64 table_id, bool writes)
+{
+	BifangKeyEntries *e = palloc(sizeof *e);
+
+	e->table_id = table_id;
+	e->rel = bifang_rows_open("key_entry", writes ? RowExclusiveLock : AccessShareLock);
+	e->by_key = index_open(bifang_rows_relid("key_entry_idx"), AccessShareLock);
+	e->inserter = writes ? bifang_inserter_begin(e->rel) : NULL;
+	return e;
+}
+
+void
+bifang_key_entries_close(BifangKeyEntries *e)
+{
+	if (e->inserter != NULL)
+		bifang_inserter_end(e->inserter);
+	index_close(e->by_key, AccessShareLock);
+	table_close(e->rel, e->inserter != NULL ? NoLock : AccessShareLock);
+	pfree(e);
+}
+
+static BifangKeyEntry
+entry_of(const BifangKeyEntries *e, HeapTuple tuple)
+{
+	Datum values[ENTRY_NATTS];
+	bool nulls[ENTRY_NATTS];
+
+	bifang_rows_read(e->rel, tuple, ENTRY_NATTS, values, nulls);
+	return (BifangKeyEntry){.ledger_id = DatumGetInt64(values[BIFANG_SLOT(ENTRY_LEDGER)]),
+							.entry = DatumGetInt64(values[BIFANG_SLOT(ENTRY_ENTRY)]),
+							.tid = tuple->t_self,
+							.xmin = HeapTupleHeaderGetXmin(tuple->t_data)};
+}
+
+List *
+bifang_key_entries_find(BifangKeyEntries *e, const BfPkKey *key, Snapshot snap)
+{
+	SnapshotData dirty;
+	BifangKeyDatum room;
+	ScanKeyData keys[2];
+	BifangRows rows;
+	HeapTuple tuple;
+	List *found = NIL;
+
+	InitDirtySnapshot(dirty);
+	bifang_rows_key_int8(&keys[0], ENTRY_TABLE, e->table_id);
+	ScanKeyInit(&keys[1], ENTRY_KEY, BTEqualStrategyNumber, F_BYTEAEQ,
+				bifang_key_datum(key, &room));
+	rows = bifang_rows_begin_on(e->rel, e->by_key, snap != NULL ? snap : &dirty, 2, keys);
+	while ((tuple = bifang_rows_next(&rows)) != NULL)
+	{
+		BifangKeyEntry *entry = palloc(sizeof *entry);
+
+		*entry = entry_of(e, tuple);
+		entry->running = snap != NULL ? InvalidTransactionId : dirty.xmin;
+		found = lappend(found, entry);
+	}
+	bifang_rows_end(&rows);
+	return found;
+}
+
+ItemPointerData
+bifang_key_entries_put(BifangKeyEntries *e, const BfPkKey *key, int64 ledger_id, int64 entry,
+					   CommandId cid)
+{
+	BifangKeyDatum room;
+	Datum values[ENTRY_NATTS] = {Int64GetDatum(e->table_id), Int64GetDatum(ledger_id),
+								 Int64GetDatum(entry), bifang_key_datum(key, &room)};
+	bool nulls[ENTRY_NATTS] = {false};
+
+	return bifang_inserter_put(e->inserter, values, nulls, cid);
+}
+
+/* In the name of the next command, because a command cannot delete what it has inserted. That one
+ * therefore still sees the entry, which is harmless. */
+void
+bifang_key_entries_remove(BifangKeyEntries *e, ItemPointer tid)
+{
+	TM_FailureData failure;
+
+	Assert(e->inserter != NULL);
+	(void) table_tuple_delete(e->rel, tid, GetCurrentCommandId(true) + 1, InvalidSnapshot,
+							  InvalidSnapshot, false, &failure, false);
+}
+
+/* NULL: all of them. */
+static void
+remove_covered(int64 table_id, const BfCoverage *covered, Snapshot snap)
+{
+	BifangKeyEntries *e = bifang_key_entries_open(table_id, true);
+	ScanKeyData key;
+	BifangRows rows;
+	HeapTuple tuple;
+
+	bifang_rows_key_int8(&key, ENTRY_TABLE, table_id);
+	rows = bifang_rows_begin_on(e->rel, e->by_key, snap, 1, &key);
+	while ((tuple = bifang_rows_next(&rows)) != NULL)
+	{
+		BifangKeyEntry entry = entry_of(e, tuple);
+
+		if (covered == NULL ||
+			bf_rangeset_contains(bf_coverage_of(covered, entry.ledger_id), entry.entry))
+			bifang_key_entries_remove(e, &entry.tid);
+	}
+	bifang_rows_end(&rows);
+	bifang_key_entries_close(e);
+}
+
+void
+bifang_key_entries_prune(int64 table_id, const BfCoverage *covered, Snapshot snap)
+{
+	remove_covered(table_id, covered, snap);
+}
+
+/* The entries must be gone for the next command, since nothing else says that their rows are. */
+void
+bifang_key_entries_drop(int64 table_id)
+{
+	remove_covered(table_id, NULL, SnapshotSelf);
+	CommandCounterIncrement();
+	(void) GetCurrentCommandId(true);
+	bifang_rows_delete_of("key_index", "key_index_pkey", table_id);
+	CommandCounterIncrement();
+}
+
+/* ---- the state ---- */
+
+bool
+bifang_key_state_find(int64 table_id, Snapshot snap, BifangKeyState *out)
+{
+	Relation rel = bifang_rows_open("key_index", AccessShareLock);
+	Datum values[STATE_NATTS];
+	bool nulls[STATE_NATTS];
+	ScanKeyData key;
+	BifangRows rows;
+	HeapTuple tuple;
+
+	*out = (BifangKeyState){0};
+	bifang_rows_key_int8(&key, STATE_TABLE, table_id);
+	rows = bifang_rows_begin(rel, "key_index_pkey", snap, 1, &key);
+	tuple = bifang_rows_next(&rows);
+	if (tuple != NULL)
+	{
+		bifang_rows_read(rel, tuple, STATE_NATTS, values, nulls);
+		*out = (BifangKeyState){DatumGetInt64(values[BIFANG_SLOT(STATE_GENERATION)]),
+								DatumGetInt64(values[BIFANG_SLOT(STATE_FORMAT)]),
+								bifang_rows_text(values, nulls, STATE_MOVED)};
+	}
+	bifang_rows_end(&rows);
+	table_close(rel, AccessShareLock);
+	return tuple != NULL;
+}
+
+static Datum
+coverage_datum(const BfCoverage *c)
+{
+	BfArena *a = bifang_arena(CurrentMemoryContext, "coverage", BIFANG_ARENA_MAX_METADATA);
+	BfBuffer *text;
+	BfError err = {0};
+	Datum datum;
+
+	BIFANG_CHECK(bf_buffer_new(a, MaxAllocSize, &text, &err), &err);
+	BIFANG_CHECK(bf_coverage_format(c, text, &err), &err);
+	datum = PointerGetDatum(
+		cstring_to_text_with_len(text->len > 0 ? (const char *) text->data : "", (int) text->len));
+	bifang_arena_free(a);
+	return datum;
+}
+
+void
+bifang_key_state_set(const BifangKey *key, const BfCoverage *moved)
+{
+	Relation rel = bifang_rows_open("key_index", RowExclusiveLock);
+	Datum values[STATE_NATTS] = {
+		Int64GetDatum(key->table_id),
+		Int64GetDatum(nextval_internal(bifang_rows_relid("key_run_id_seq"), false)),
+		Int64GetDatum(key->format), coverage_datum(moved)};
+	bool nulls[STATE_NATTS] = {false};
+
+	CommandCounterIncrement();
+	bifang_rows_delete_of("key_index", "key_index_pkey", key->table_id);
+	bifang_rows_insert(rel, values, nulls);
+	table_close(rel, NoLock);
+	CommandCounterIncrement();
+}

@@ -1,0 +1,33 @@
+/*
+ * pg/catalog/key/key.h: the columns of a primary key, and their values as the index stores them.
+ */
+#ifndef BIFANG_PG_CATALOG_KEY_KEY_H
+#define BIFANG_PG_CATALOG_KEY_KEY_H
+
+#include "postgres.h"
+
+#include "exec/primary/key.h"
+#include "iceberg/spec/identifier.h"
+#include "pg/server/error.h"
+
+typedef struct BifangKey
+{
+	int64 table_id;
+	BfIceIdentifier is;
+	/* Set by bifang_key_resolve. */
+	int32 fields[BF_ICE_IDENTIFIER_MAX]; /* indexes into the schema */
+	int64 format;						 /* index rows with another number have other bytes */
+} BifangKey;
+
+/* False: the schema lacks a field, or has it with a type that no key takes. */
+extern bool bifang_key_resolve(BifangKey *key, const BfSchema *schema);
+extern void bifang_key_refuse_lost(const char *ns, const char *table) BIFANG_NORETURN;
+/* The lake's names of the fields as an SQL list, such as a, "B". NULL: they cannot be a key. */
+extern char *bifang_key_text(const BfIceIdentifier *is, const BfSchema *schema);
+
+/* From one value for each column. False: one of them is NULL. */
+extern bool bifang_key_encode(const BifangKey *key, const BfValue *values, BfPkKey *out);
+/* The same of a row of the vectors of the key's columns. */
+extern bool bifang_key_of_row(const BifangKey *key, const BfVector *cols, int32 row, BfPkKey *out);
+
+#endif

@@ -1,0 +1,46 @@
+/*
+ * pg/change/taking.h: the rows that one statement deletes or replaces, as changes in the catalog.
+ *
+ * DELETE and UPDATE take the rows that their scan finds, and an upsert those that the index of the
+ * primary key finds. A statement numbers its new rows from 0. A row that is replaced notes the
+ * number of its successor, so that a concurrent UPDATE can follow it.
+ */
+#ifndef BIFANG_PG_CHANGE_TAKING_H
+#define BIFANG_PG_CHANGE_TAKING_H
+
+#include "postgres.h"
+
+#include "utils/hsearch.h"
+
+#include "pg/catalog/deleted.h"
+
+typedef struct BifangTaking
+{
+	/* Set by the statement; all else is zeroed. */
+	BifangChange like; /* table_id and snapshot_id */
+	CommandId cid;
+	MemoryContext cxt; /* the statement's */
+
+	BifangDeleted *deleted; /* NULL before bifang_taking_open */
+	HTAB *of_sources;
+	int64 n_written;
+	int64 last_ledger; /* that has got a successor; 0 = none */
+	List *written;	   /* BifangChange * of new rows, not in the catalog yet */
+} BifangTaking;
+
+/* Before the first row is taken. */
+extern void bifang_taking_open(BifangTaking *t);
+/* `ordinal` is the number of the successor, or -1. False: *taker has the row, and `seen` does not
+ * know that. */
+extern bool bifang_taking_try(BifangTaking *t, BifangSource source, int64 row, int64 ordinal,
+							  Snapshot seen, BifangTaker *taker);
+/* As BifangChanger.written (write/modify.h). `replaces` says which of the n rows are successors;
+ * NULL: all are. They are only noted, because a row of the catalog would go with a subtransaction
+ * that is not the statement's. */
+extern void bifang_taking_note(BifangTaking *t, int64 ledger_id, int64 first, const int32 *order,
+							   int32 n, const bool *replaces);
+/* Stores what was noted, in the statement's own subtransaction. */
+extern void bifang_taking_record(BifangTaking *t);
+extern void bifang_taking_end(BifangTaking *t);
+
+#endif

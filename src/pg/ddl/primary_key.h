@@ -1,0 +1,27 @@
+/*
+ * pg/ddl/primary_key.h: the option primary_key, bifang.set_primary_key() and bifang.reindex().
+ *
+ * A key stands in three places. The lake table's identifier fields tell other engines and IMPORT.
+ * The row of bifang.primary_key makes this database enforce it. The option of the foreign table
+ * lets a dump create the table again.
+ */
+#ifndef BIFANG_PG_DDL_PRIMARY_KEY_H
+#define BIFANG_PG_DDL_PRIMARY_KEY_H
+
+#include "postgres.h"
+
+#include "iceberg/spec/identifier.h"
+#include "pg/catalog/tables.h"
+
+/* The fields that the option names, which become required. The schema has its field ids. */
+extern BfIceIdentifier bifang_primary_key_of_new(const BifangOptions *o, BfSchema *schema);
+/* Gives the new lake table that key, and an empty index. */
+extern void
+bifang_primary_key_begin(int64 table_id, const BfIceIdentifier *is, const BfSchema *schema);
+/* For a foreign table that is bound to an existing lake table. Raises if the option names other
+ * columns than that table's key. Otherwise the key is enforced from now on. */
+extern void bifang_primary_key_bind(const BifangOptions *o, const BifangLakeTable *row);
+/* After columns were renamed: makes the option name the key's columns again. */
+extern void bifang_primary_key_renew_option(Oid relid);
+
+#endif

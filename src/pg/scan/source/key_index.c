@@ -1,0 +1,389 @@
+/*
+ * pg/scan/source/key_index.c: see key_index.h.
+ */
+#include "pg/scan/source/key_index.h"
+
+#include "miscadmin.h"
+#include "utils/memutils.h"
+
+#include "base/map.h"
+#include "exec/filter/filter.h"
+#include "pg/scan/read/deletes.h"
+#include "pg/scan/read/taken.h"
+#include "pg/scan/source/location.h"
+#include "pg/server/host.h"
+#include "scan/data_file.h"
+
+#define TABLES_MAX 8
+
+/* With a memory context of its own. */
+typedef struct BifangKeyCache
+{
+	BifangKeyCover cover;
+	int64 table_id;
+	int64 format;
+	int64 generation;
+	const char *metadata_path;
+	BfArena *arena;
+	BfIceLedgerDeletes vectors;
+	BfMap deleted; /* a source's key -> BfRows * */
+	int holds;
+} Cache;
+
+static Cache *caches[TABLES_MAX];
+
+/* ---- what the index covers ---- */
+
+static const BfIceDataFile *
+file_at(const BifangKeyIndex *x, int32 i)
+{
+	return &x->lake->plan->files[i];
+}
+
+static BifangSource
+source_at(const BifangKeyIndex *x, int32 i)
+{
+	return bifang_source_of_file(x->lake->table, file_at(x, i)->path);
+}
+
+/* False after another engine has set main back: rows are in the log again without entries. */
+static bool
+is_still_moved(BfArena *a, const char *text, const BfCoverage *in_parquet)
+{
+	BfCoverage moved;
+	BfRangeSet rest = {0};
+	BfError err = {0};
+
+	BIFANG_CHECK(bf_coverage_parse(a, text, strlen(text), &moved, &err), &err);
+	for (int32 i = 0; i < moved.n && rest.n == 0; i++)
+		BIFANG_CHECK(bf_rangeset_subtract(a, &moved.items[i].ranges,
+										  bf_coverage_of(in_parquet, moved.items[i].ledger_id),
+										  &rest, &err),
+					 &err);
+	return rest.n == 0 && moved.whole_below <= in_parquet->whole_below;
+}
+
+/* Takes its files out of `open`, which maps the key of a source to its index in the plan. */
+static void
+match_run(const BifangKeyIndex *x, const BifangKeyRun *run, BfMap *open, BifangIndexedRun *out)
+{
+	Size n = (Size) run->n_files;
+
+	*out = (BifangIndexedRun){.run = *run, .in_plan = palloc(n * sizeof *out->in_plan)};
+	out->run.files = memcpy(palloc(n * sizeof *run->files), run->files, n * sizeof *run->files);
+	for (int32 i = 0; i < run->n_files; i++)
+	{
+		int64_t *at = run->format == x->key.format ? bf_map_find_number(open, run->files[i]) : NULL;
+
+		out->in_plan[i] = at != NULL ? (int32) *at : -1;
+		if (out->in_plan[i] < 0)
+			continue;
+		out->n_live_files++;
+		out->n_live_rows +=
+			bf_ice_rows(file_at(x, (int32) *at)->record_count, file_at(x, (int32) *at)->file_size);
+		*at = -1;
+	}
+}
+
+/* TRUNCATE removes all runs, and its files stay in the plan until it is published. */
+static void
+list_unindexed(const BifangKeyIndex *x, const BfMap *open, Cache *c)
+{
+	BifangKeyCover *cover = &c->cover;
+	List *touched = NIL;
+	bool asked = false;
+
+	cover->unindexed = MemoryContextAllocHuge(
+		GetMemoryChunkContext(c), sizeof *cover->unindexed * (Size) x->lake->plan->n_files);
+	for (int32 i = 0; i < x->lake->plan->n_files; i++)
+	{
+		const BifangTouched *changed;
+
+		if (file_at(x, i)->logical || *bf_map_find_number(open, source_at(x, i).key) < 0)
+			continue;
+		if (!asked)
+			touched = bifang_touched(bifang_changes_pending(x->key.table_id, x->snap, false));
+		asked = true;
+		changed = bifang_touched_find(touched, source_at(x, i));
+		if (changed != NULL && changed->truncated != NULL)
+			continue;
+		cover->unindexed[cover->n_unindexed++] = i;
+		cover->unindexed_rows += bf_ice_rows(file_at(x, i)->record_count, file_at(x, i)->file_size);
+	}
+}
+
+static void
+find_cover(const BifangKeyIndex *x, const BifangKeyState *state, Cache *c)
+{
+	MemoryContext scratch =
+		AllocSetContextCreate(CurrentMemoryContext, "bifang key cover", ALLOCSET_DEFAULT_SIZES);
+	MemoryContext caller = MemoryContextSwitchTo(scratch);
+	BfArena *a = bifang_arena(scratch, "files", BIFANG_ARENA_MAX_METADATA);
+	List *runs = bifang_key_runs(x->key.table_id, x->snap, true);
+	BfMap open;
+	BfError err = {0};
+	int64_t *at;
+	ListCell *lc;
+
+	bf_map_init(&open, a, 0);
+	for (int32 i = 0; i < x->lake->plan->n_files; i++)
+		if (!file_at(x, i)->logical)
+			BIFANG_CHECK(bf_map_put_number(&open, source_at(x, i).key, i, &at, &err), &err);
+	c->cover.has_log = state->moved != NULL && state->format == x->key.format &&
+					   is_still_moved(a, state->moved, &x->lake->plan->covered_parquet);
+	MemoryContextSwitchTo(GetMemoryChunkContext(c));
+	c->cover.runs = palloc(sizeof *c->cover.runs * (Size) list_length(runs));
+	foreach (lc, runs)
+		match_run(x, lfirst(lc), &open, &c->cover.runs[c->cover.n_runs++]);
+	MemoryContextSwitchTo(scratch);
+	list_unindexed(x, &open, c);
+	MemoryContextSwitchTo(caller);
+	MemoryContextDelete(scratch);
+}
+
+/* ---- keeping it ---- */
+
+static void
+let_go(void *arg)
+{
+	Cache *c = arg;
+
+	if (--c->holds == 0)
+		MemoryContextDelete(GetMemoryChunkContext(c));
+}
+
+static Cache **
+place_of(int64 table_id)
+{
+	static unsigned int turn = 0;
+
+	for (int i = 0; i < TABLES_MAX; i++)
+		if (caches[i] == NULL || caches[i]->table_id == table_id)
+			return &caches[i];
+	return &caches[turn++ % TABLES_MAX];
+}
+
+/* Without a state nothing tells of a TRUNCATE. */
+static bool
+is_current(const Cache *c, const BifangKeyIndex *x, const BifangKeyState *state)
+{
+	List *runs;
+
+	if (c == NULL || c->table_id != x->key.table_id || c->format != x->key.format ||
+		state->moved == NULL || c->generation != state->generation ||
+		strcmp(c->metadata_path, x->lake->table->metadata_path) != 0)
+		return false;
+	runs = bifang_key_runs(c->table_id, x->snap, false);
+	for (int i = 0; i < Min(list_length(runs), c->cover.n_runs); i++)
+		if (((const BifangKeyRun *) list_nth(runs, i))->id != c->cover.runs[i].run.id)
+			return false;
+	return list_length(runs) == c->cover.n_runs;
+}
+
+static Cache *
+new_cache(const BifangKeyIndex *x, const BifangKeyState *state)
+{
+	MemoryContext cxt =
+		AllocSetContextCreate(CurrentMemoryContext, "bifang key index", ALLOCSET_SMALL_SIZES);
+	Cache *c = MemoryContextAlloc(cxt, sizeof *c);
+	BfError err = {0};
+
+	*c = (Cache){.table_id = x->key.table_id,
+				 .format = x->key.format,
+				 .generation = state->generation,
+				 .metadata_path = MemoryContextStrdup(cxt, x->lake->table->metadata_path),
+				 .arena = bifang_arena(cxt, "deleted rows", BIFANG_ARENA_MAX_METADATA),
+				 .holds = 1};
+	bf_map_init(&c->deleted, c->arena, 0);
+	BIFANG_CHECK(bf_ice_ledger_deletes(c->arena, x->lake->table->metadata, NULL, &c->vectors, &err),
+				 &err);
+	find_cover(x, state, c);
+	MemoryContextSetParent(cxt, TopMemoryContext);
+	return c;
+}
+
+BifangKeyIndex *
+bifang_key_index(const BifangKey *key, Oid relid, const BifangLake *lake, Snapshot snap)
+{
+	BifangKeyIndex *x = palloc(sizeof *x);
+	MemoryContextCallback *release = palloc(sizeof *release);
+	Cache **place = place_of(key->table_id);
+	BifangKeyState state;
+
+	*x = (BifangKeyIndex){.key = *key, .relid = relid, .lake = lake, .snap = snap};
+	(void) bifang_key_state_find(key->table_id, snap, &state);
+	if (!is_current(*place, x, &state))
+	{
+		Cache *fresh = new_cache(x, &state);
+
+		if (*place != NULL)
+			let_go(*place);
+		*place = fresh;
+	}
+	x->cache = *place;
+	x->cover = &x->cache->cover;
+	*release = (MemoryContextCallback){.func = let_go, .arg = x->cache};
+	MemoryContextRegisterResetCallback(CurrentMemoryContext, release);
+	x->cache->holds++;
+	return x;
+}
+
+/* ---- published deletes ---- */
+
+/* Only a file's values tell which of its rows equality deletes take. */
+static BfStatus
+read_deleted(BfArena *a, const BfIceTable *t, const BfIceDataFile *f, BfDeletes *deletes,
+			 BfRows *out, BfError *err)
+{
+	const BfProjection nothing = {.schema = t->schema};
+	const BfRowFilter what = {.deletes = deletes};
+	uint64 left[BF_VALIDITY_WORDS];
+	const BfBatch *batch;
+	BfFilter *filter;
+	BfReader *reader;
+	int32 n;
+
+	BF_TRY(bf_filter_new(a, &nothing, &what, &filter, err));
+	BF_TRY(bf_scan_data_file(a, t, f, bf_filter_projection(filter), &reader, err));
+	for (;;)
+	{
+		BF_TRY(reader->next(reader, &batch, err));
+		if (batch == NULL)
+			return BF_OK;
+		BF_TRY(bf_filter_narrow(filter, batch, left, &n, err));
+		for (int32 row = 0; row < batch->n_rows; row++)
+			if (!bf_valid(left, row))
+				BF_TRY(bf_rows_add(out, (uint64) (batch->first_row + row), err));
+	}
+}
+
+static void
+load_of_file(const BifangKeyIndex *x, const BfIceDataFile *f, BfRows *out)
+{
+	MemoryContext cxt =
+		AllocSetContextCreate(CurrentMemoryContext, "bifang deletes", ALLOCSET_DEFAULT_SIZES);
+	MemoryContext caller = MemoryContextSwitchTo(cxt);
+	BfArena *a = bifang_arena(cxt, "deletes", BIFANG_ARENA_MAX_SCAN);
+	const BfIceTable *t = x->lake->table;
+	BfDeleteCounters counters = {0};
+	BfDeletes *deletes;
+	BfError err = {0};
+
+	bifang_check_inside(x->relid, t, f);
+	deletes =
+		bifang_delete_set_of(bifang_delete_set_new(cxt, t, true, NULL, &counters), a, f, false);
+	if (deletes != NULL)
+		BIFANG_CHECK(f->equality.n > 0 ? read_deleted(a, t, f, deletes, out, &err)
+									   : bf_deletes_rows(deletes, out, &err),
+					 &err);
+	MemoryContextSwitchTo(caller);
+	MemoryContextDelete(cxt);
+}
+
+static bool
+is_deleted_in_lake(const BifangKeyIndex *x, const BifangKeyPlace *p)
+{
+	Cache *c = x->cache;
+	const BfIceLedgerVector *vector =
+		p->file < 0 ? bf_ice_ledger_vector(&c->vectors, p->source.key) : NULL;
+	int64_t *known;
+
+	if (p->file < 0 ? vector == NULL : bf_ice_n_deletes(file_at(x, p->file)) == 0)
+		return false;
+	known = bf_map_find_number(&c->deleted, p->source.key);
+	if (known == NULL)
+	{
+		BfRows *rows = MemoryContextAlloc(GetMemoryChunkContext(c), sizeof *rows);
+		BfError err = {0};
+
+		bf_rows_init(rows, c->arena);
+		if (vector != NULL)
+			BIFANG_CHECK(bifang_read_ledger_vector(c->arena, x->lake->table, vector, rows, &err),
+						 &err);
+		else
+			load_of_file(x, file_at(x, p->file), rows);
+		BIFANG_CHECK(bf_map_put_number(&c->deleted, p->source.key, (intptr_t) rows, &known, &err),
+					 &err);
+	}
+	return bf_rows_has((const BfRows *) (intptr_t) *known, (uint64) p->row);
+}
+
+/* ---- searching ---- */
+
+void
+bifang_key_index_begin(BifangKeyIndex *x, bool writes)
+{
+	x->writes = writes;
+	x->entries = bifang_key_entries_open(x->key.table_id, writes);
+	x->blocks = bifang_key_blocks_open();
+	x->deleted = bifang_deleted_open_to_read();
+}
+
+void
+bifang_key_index_end(BifangKeyIndex *x)
+{
+	bifang_deleted_close(x->deleted);
+	bifang_key_blocks_close(&x->blocks);
+	bifang_key_entries_close(x->entries);
+	x->entries = NULL;
+}
+
+static List *
+add_place(const BifangKeyIndex *x, List *places, BifangKeyPlace p)
+{
+	const BfCoverage *moved = &x->lake->plan->covered_parquet;
+
+	if (p.source.key == BIFANG_KEY_UNPLACED || TransactionIdIsValid(p.running))
+		p.fate = BIFANG_ROW_THERE;
+	else if ((p.file < 0 && bf_rangeset_contains(bf_coverage_of(moved, p.source.key), p.row)) ||
+			 is_deleted_in_lake(x, &p))
+		p.fate = BIFANG_ROW_GONE;
+	else
+		p.fate = bifang_deleted_fate(x->deleted, x->key.table_id, p.source.key, p.row, x->snap,
+									 x->writes ? &p.running : NULL);
+	return lappend(places, memcpy(palloc(sizeof p), &p, sizeof p));
+}
+
+static List *
+add_of_run(const BifangKeyIndex *x, List *places, const BifangIndexedRun *run, const BfPkKey *key)
+{
+	BifangRunReader r;
+	int order = -1;
+
+	bifang_run_begin(&r, &x->blocks, &run->run, key, x->snap);
+	while (order <= 0 && bifang_run_next(&r))
+	{
+		int32 file = run->in_plan[r.item.file];
+
+		order = bf_pk_compare(&r.item.key, key);
+		if (order == 0 && file >= 0)
+			places = add_place(
+				x, places,
+				(BifangKeyPlace){.source = source_at(x, file), .row = r.item.row, .file = file});
+	}
+	bifang_run_end(&r);
+	return places;
+}
+
+List *
+bifang_key_index_find(BifangKeyIndex *x, const BfPkKey *key)
+{
+	List *places = NIL;
+	ListCell *lc;
+
+	foreach (lc, bifang_key_entries_find(x->entries, key, x->writes ? NULL : x->snap))
+	{
+		BifangKeyEntry *e = lfirst(lc);
+
+		places = add_place(x, places,
+						   (BifangKeyPlace){.source.key = e->ledger_id,
+											.row = e->entry,
+											.file = -1,
+											.entry = e,
+											.running = e->running});
+	}
+	for (int32 i = 0; i < x->cover->n_runs; i++)
+		if (x->cover->runs[i].n_live_files > 0)
+			places = add_of_run(x, places, &x->cover->runs[i], key);
+	return places;
+}

@@ -1,0 +1,80 @@
+/*
+ * pg/scan/source/key_index.h: finds the rows of a primary key in a lake table.
+ *
+ *   key --> entries (catalog/key/entries.h) --> ledger, entry --\
+ *       \-> each run (catalog/key/runs.h)   --> file, position --+--> is the row still there?
+ *
+ * The index says where a key has been stored, and knows nothing of deletes. A place counts only if
+ * the table's current state has its file, and no delete file, bitmap or pending change takes its
+ * row. So DELETE and other engines' deletes and rewrites cannot make the index wrong. They can only
+ * leave data files that no run has, and those are listed.
+ *
+ * A session keeps, for a few tables, which file each run means and the deleted rows that it has
+ * loaded. That holds as long as the metadata file, the state and the runs are the same.
+ */
+#ifndef BIFANG_PG_SCAN_KEY_INDEX_H
+#define BIFANG_PG_SCAN_KEY_INDEX_H
+
+#include "postgres.h"
+
+#include "pg/catalog/cache.h"
+#include "pg/catalog/deleted.h"
+#include "pg/catalog/key/runs.h"
+
+typedef struct BifangIndexedRun
+{
+	BifangKeyRun run;
+	int32 *in_plan; /* for each of its files; -1: it is gone, or an older run has it too */
+	int32 n_live_files;
+	int64 n_live_rows;
+} BifangIndexedRun;
+
+/* How far the index covers one state of the table. */
+typedef struct BifangKeyCover
+{
+	bool has_log; /* every row of the log has its entry */
+	int32 n_runs;
+	BifangIndexedRun *runs;
+	int32 n_unindexed;
+	int32 *unindexed; /* indexes into the plan: the data files that no run has */
+	int64 unindexed_rows;
+} BifangKeyCover;
+
+typedef struct BifangKeyIndex
+{
+	BifangKey key;
+	Oid relid;
+	const BifangLake *lake;
+	Snapshot snap; /* borrowed */
+	const BifangKeyCover *cover;
+	struct BifangKeyCache *cache;
+	/* Between bifang_key_index_begin and bifang_key_index_end. */
+	BifangKeyEntries *entries;
+	BifangKeyBlocks blocks;
+	BifangDeleted *deleted;
+	bool writes;
+} BifangKeyIndex;
+
+/* A place at which the key was stored. */
+typedef struct BifangKeyPlace
+{
+	BifangSource source;
+	int64 row;
+	int32 file;			   /* index into the plan; -1: it is a ledger */
+	BifangKeyEntry *entry; /* NULL: it is a file */
+	BifangRowFate fate;
+	TransactionId running; /* a transaction that is inserting or deleting the row; else invalid */
+} BifangKeyPlace;
+
+/* `lake` is the table's newest state under the snapshot, and `key` is resolved for its schema.
+ * Lives in the current context, and holds no relation open. */
+extern BifangKeyIndex *
+bifang_key_index(const BifangKey *key, Oid relid, const BifangLake *lake, Snapshot snap);
+/* With `writes`, searches see what other transactions have done since the snapshot, or are doing.
+ */
+extern void bifang_key_index_begin(BifangKeyIndex *x, bool writes);
+extern void bifang_key_index_end(BifangKeyIndex *x);
+/* BifangKeyPlace *, palloc'd. A place may come twice, and its ledger may be BIFANG_KEY_UNPLACED. */
+extern List *bifang_key_index_find(BifangKeyIndex *x, const BfPkKey *key);
+
+#endif

@@ -1,0 +1,15 @@
+/*
+ * scan/data_file.h: all rows of one data file of a lake table, for maintenance.
+ */
+#ifndef BF_SCAN_DATA_FILE_H
+#define BF_SCAN_DATA_FILE_H
+
+#include "exec/reader.h"
+#include "iceberg/table/table.h"
+
+/* Applies no deletes. Verifies checksums and the manifest's row count. `columns` is borrowed. */
+extern BfStatus
+bf_scan_data_file(BfArena *a, const BfIceTable *t, const BfIceDataFile *f,
+				  const BfProjection *columns, BfReader **out, BfError *err) BF_MUST_CHECK;
+
+#endif
