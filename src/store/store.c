@@ -98,7 +98,13 @@ driver_of(const BfStore *store, const BfUri *uri, const BfStoreDriver **out, BfE
 	if (has_dot_component(uri->key))
 		BF_FAIL(err, BF_ERR_VALUE, "a URI cannot have the components \".\" and \"..\"");
 	if (!is_allowed(store, scheme, uri))
-		BF_FAIL(err, BF_ERR_AUTH, "the location is not among the server's allowed_locations");
+	{
+		(void) bf_error(err, BF_ERR_AUTH,
+						"the location is not among the server's allowed_locations");
+		err->hint = "Add its prefix to that option. It has to cover the locations of all tables "
+					"outside of the server's warehouse.";
+		return BF_ERR_AUTH;
+	}
 	*out = scheme->driver;
 	return BF_OK;
 }

@@ -178,11 +178,11 @@ def limit_of(engine: str, read: Read, error: str) -> str | None:
     uuids = {f["id"] for f in read.fields if f["type"] == "uuid"}
     partitions = [f for spec in read.metadata["partition-specs"] for f in spec["fields"]]
     by_uuid = any(f["transform"] == "identity" and f["source-id"] in uuids for f in partitions)
-    map_keys = re.findall(r'"key-id": (\d+)', json.dumps(read.fields))
+    defaulted = [f["id"] for f in read.fields if f["required"] and "initial-default" in f]
     limits: list[tuple[str, bool, str]] = [
         ("pyiceberg", by_uuid and read.filter is not None, "PyIceberg's filters match no partition of a UUID"),
         ("clickhouse", by_uuid and error != "", "ClickHouse takes a partition of a UUID for text"),
-        ("clickhouse", any(f"id {key} with required" in error for key in map_keys), "ClickHouse takes no map that was added later"),
+        ("clickhouse", any(f"id {i} with required" in error for i in defaulted), "ClickHouse refuses an added required column despite its default"),
         ("trino", read.metadata["format-version"] == 3, "Trino 434 has no format version 3"),
         ("trino", read.name.endswith(".lz4"), "Trino 434 has no LZ4_RAW"),
         ("trino", read.name.endswith(".zeros"), "Trino reads a partition of -0 as 0"),

@@ -28,10 +28,11 @@ from read_with import running_trino
 DATABASE = "postgres"
 URL = f"jdbc:postgresql://127.0.0.1:{os.environ['PGPORT']}/{DATABASE}"
 MANUAL = (Path(__file__).parents[2] / "docs").joinpath
-SUMS = "SELECT count(*), sum(id * 31 + length(note)), sum(amount) FROM"
+SUMS = "SELECT count(*), sum(id * 31 + length(note) + extract(hour FROM wall)), sum(amount) FROM"
 BENCH_SUMS = "SELECT count(*), sum(amount), count(DISTINCT note), max(ts) FROM"
 BENCH_ROWS = 20_000_000
-ROWS = "SELECT nextval('ids'), now(), g %% 4, g * 0.01, repeat('x', g %% 9) FROM generate_series(1, %s) g"
+# Berlin's clocks skip the time of the last column.
+ROWS = "SELECT nextval('ids'), now(), g %% 4, g * 0.01, repeat('x', g %% 9), timestamp '2024-03-31 02:30' FROM generate_series(1, %s) g"
 
 # Given an aggregate and whether the read point's rest is wanted, an engine returns the result.
 Engine = Callable[[str, bool], list[Any]]
@@ -57,6 +58,7 @@ def spark(work: str, jars: str) -> Iterator[Engine]:
     settings = {
         "spark.driver.extraClassPath": jars.replace(",", ":"),
         "spark.executor.extraClassPath": jars.replace(",", ":"),
+        "spark.executor.extraJavaOptions": "-Duser.timezone=Europe/Berlin",
         "spark.driver.host": "127.0.0.1",
         "spark.driver.bindAddress": "127.0.0.1",
         "spark.ui.enabled": "false",
@@ -107,7 +109,7 @@ def create_table(options: str) -> None:
     sql(
         DATABASE,
         f"""CREATE EXTENSION bifang_fdw; CREATE SERVER lake FOREIGN DATA WRAPPER bifang_fdw; CREATE SEQUENCE ids;
-        CREATE FOREIGN TABLE events (id bigint, ts timestamptz, part int, amount numeric(12,2), note text)
+        CREATE FOREIGN TABLE events (id bigint, ts timestamptz, part int, amount numeric(12,2), note text, wall timestamp)
             SERVER lake OPTIONS ({options});
         CREATE ROLE engine LOGIN;
         GRANT SELECT ON events, bifang.iceberg_tables, bifang.iceberg_namespace_properties TO engine""",

@@ -3,6 +3,8 @@
  */
 #include "catalogs/rest/internal.h"
 
+#include <errno.h>
+
 #include "base/text.h"
 #include "net/aws/identity.h"
 
@@ -45,6 +47,22 @@ new_call(const BfRest *r, const char *method, const char *url, size_t bytes_max)
 									.settings = {.ca_file = r->settings.ca_file,
 												 .timeout_s = r->settings.timeout_s,
 												 .bytes_max = bytes_max}}};
+}
+
+/* libcurl's messages do not say who was asked. */
+static BfStatus
+run_call(BfHttpCall *call, BfArena *a, BfError *err)
+{
+	BfStatus status = bf_http_call(call, a, err);
+	BfHttpUrl parts;
+	BfError why;
+
+	if (status != BF_ERR_IO || err->sys_errno != ENOTCONN ||
+		!bf_http_url_split(call->request.url, &parts))
+		return status;
+	why = *err;
+	return bf_net_unreachable(err, "no answer from the REST catalog at %.*s: %s",
+							  (int) parts.host.len, (const char *) parts.host.ptr, why.text);
 }
 
 /* NULL: the body is no JSON. */
@@ -106,7 +124,7 @@ fetch_token(BfRest *r, BfArena *a, const char **out, BfError *err)
 	BF_TRY(token_form(&r->settings, a, &call.request.body, err));
 	BF_TRY(bf_http_set_header(&call.request, "Content-Type", "application/x-www-form-urlencoded",
 							  err));
-	BF_TRY(bf_http_call(&call, a, err));
+	BF_TRY(run_call(&call, a, err));
 	if (call.response.status != 200)
 		return refuse_login(a, &call.response, err);
 	answer = json_if_any(a, &call.response);
@@ -191,7 +209,7 @@ send_once(BfiRestCall *c, BfArena *a, BfError *err)
 	BF_TRY(bf_http_set_header(request, "X-Iceberg-Access-Delegation",
 							  r->settings.delegation ? "vended-credentials,remote-signing" : NULL,
 							  err));
-	status = bf_http_call(&call, a, err);
+	status = run_call(&call, a, err);
 	c->response = call.response;
 	c->may_have_acted |= call.n_unknown > 0;
 	return status;

@@ -358,8 +358,9 @@ bf_location_resolve(BfArena *a, const BfLocation *l, const char *recorded_path, 
 		bf_error(err, BF_ERR_UNSUPPORTED,
 				 "path \"%.200s\" is outside the table and the server's allowed locations",
 				 recorded_path);
-		err->hint = "Add its prefix to the server's option \"allowed_locations\", or map it with "
-					"option \"location_map\".";
+		err->hint =
+			"Add its prefix to the server's option \"allowed_locations\", beside those "
+			"of its tables outside of the warehouse, or map it with option \"location_map\".";
 		return err->code;
 	}
 	if (path.path[0] != '/')

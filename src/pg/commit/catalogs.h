@@ -68,6 +68,7 @@ struct BifangCatalogKind
 	BfCatalogAnswer (*drop)(const BifangOptions *o, BfArena *a, BfCatalogName name, bool purge);
 	bool chooses_location; /* of a new table */
 	bool purges;
+	bool folds_names; /* to lower case */
 };
 
 /* The table bifang.iceberg_tables. A commit belongs to the caller's transaction. */

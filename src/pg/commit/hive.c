@@ -129,4 +129,5 @@ const BifangCatalogKind bifang_hive_catalog = {.commit = hive_commit,
 											   .names = hive_names,
 											   .load = hive_load,
 											   .rename = hive_rename,
-											   .drop = hive_drop};
+											   .drop = hive_drop,
+											   .folds_names = true};

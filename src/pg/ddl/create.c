@@ -169,7 +169,9 @@ check_duplicates(const BfSchema *schema)
 {
 	if (schema->n_fields == 0)
 		ereport(ERROR, (errcode(ERRCODE_INVALID_TABLE_DEFINITION),
-						errmsg("a lake table needs at least one column")));
+						errmsg("a lake table needs at least one column"),
+						errhint("Columns can be left out only for a lake table that exists. Check "
+								"the options \"namespace\" and \"table\".")));
 	for (int i = 0; i < schema->n_fields; i++)
 		if (bf_schema_find_name(schema, schema->fields[i].name) != i)
 			ereport(ERROR, (errcode(ERRCODE_DUPLICATE_COLUMN),

@@ -30,9 +30,11 @@
 #include "pg/catalog/identity.h"
 #include "pg/catalog/rows.h"
 #include "pg/catalog/walls.h"
+#include "pg/commit/intents.h"
 #include "pg/ddl/columns/alter.h"
 #include "pg/ddl/columns/alter_branch.h"
 #include "pg/ddl/share_files.h"
+#include "pg/write/table.h"
 
 PG_FUNCTION_INFO_V1(bifang_share_catalog);
 PG_FUNCTION_INFO_V1(bifang_unshare_catalog);
@@ -280,6 +282,30 @@ tell_left(const char *server, List *catalogs)
 				 errhint("Use bifang.adopt_catalog() to assign them to another server.")));
 }
 
+/* The options and user mappings that would reach the catalog are gone. */
+static void
+give_up_drops(void)
+{
+	List *intents = bifang_intents(0);
+	ListCell *lc;
+
+	foreach (lc, intents)
+	{
+		const BifangIntent *intent = lfirst(lc);
+
+		if ((intent->kind != BIFANG_INTENT_DROP && intent->kind != BIFANG_INTENT_PURGE) ||
+			OidIsValid(bifang_catalog_server(intent->table.catalog)))
+			continue;
+		(void) bifang_lock_table(intent->table.id, BIFANG_TABLE_MAINTAIN);
+		ereport(WARNING, (errmsg("lake table %s.%s stays in its outside catalog", intent->table.ns,
+								 intent->table.name),
+						  errdetail("A drop is sent after the commit, when the server is gone."),
+						  errhint("Drop the table with another engine. Drop managed tables in a "
+								  "transaction before the one that drops their server.")));
+		bifang_intent_delete(intent);
+	}
+}
+
 /* The query has no operator, as that of on_create_foreign_table has none. */
 Datum
 bifang_on_drop_server(PG_FUNCTION_ARGS)
@@ -302,9 +328,12 @@ bifang_on_drop_server(PG_FUNCTION_ARGS)
 		if (DatumGetObjectId(SPI_getbinval(tuple, desc, 1, &is_null)) != ForeignServerRelationId)
 			continue;
 		name = SPI_getvalue(tuple, desc, 3);
-		if (name != NULL)
-			tell_left(name, bifang_catalog_server_dropped(
-								DatumGetObjectId(SPI_getbinval(tuple, desc, 2, &is_null)), name));
+		if (name == NULL)
+			continue;
+		tell_left(name, bifang_catalog_server_dropped(
+							DatumGetObjectId(SPI_getbinval(tuple, desc, 2, &is_null)), name));
+		CommandCounterIncrement();
+		give_up_drops();
 	}
 	SPI_finish();
 	PG_RETURN_NULL();

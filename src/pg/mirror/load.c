@@ -56,6 +56,19 @@ takes_it_away(const BifangIntent *intent, const BifangOptions *o, const BfIceOut
 	return bf_ice_outside_is_of(outside, intent->table.uuid, intent->outside_uuid);
 }
 
+/* Two spellings of one name would get two mirrors, each without the other's rows in the log. */
+static void
+refuse_upper_case(const BifangOptions *o)
+{
+	const char *name = psprintf("%s.%s", o->ns, o->table);
+
+	if (bifang_catalog_kind(o)->folds_names && strpbrk(name, "ABCDEFGHIJKLMNOPQRSTUVWXYZ") != NULL)
+		ereport(ERROR, (errcode(ERRCODE_INVALID_NAME),
+						errmsg("the catalog of server \"%s\" cannot keep the capital letters of %s",
+							   GetForeignServer(o->serverid)->servername, name),
+						errhint("Give the options \"namespace\" and \"table\" in lower case.")));
+}
+
 bool
 bifang_outside_find(const BifangOptions *o, BfArena *a, BfIceOutside *out)
 {
@@ -65,6 +78,7 @@ bifang_outside_find(const BifangOptions *o, BfArena *a, BfIceOutside *out)
 	ListCell *lc;
 
 	bifang_options_check_read(o);
+	refuse_upper_case(o);
 	if (!bifang_catalog_kind(o)->load(o, a, bifang_outside_name(o->ns, o->table), &loaded))
 		return false;
 	*out = loaded.outside;

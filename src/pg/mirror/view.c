@@ -20,8 +20,10 @@
 #include "miscadmin.h"
 #include "storage/fd.h"
 #include "storage/ipc.h"
+#include "storage/lmgr.h"
 #include "utils/inval.h"
 #include "utils/memutils.h"
+#include "utils/relcache.h"
 #include "utils/snapmgr.h"
 #include "utils/syscache.h"
 #include "utils/timestamp.h"
@@ -183,13 +185,25 @@ last_answer(const BifangOptions *o, const BifangLakeTable *row, const char *base
 	return NULL;
 }
 
+/* A change of rows that another engine has moved meanwhile could never be delivered. */
+static bool
+is_being_written(Oid relid)
+{
+	Relation rel = OidIsValid(relid) ? RelationIdGetRelation(relid) : NULL;
+	bool locked = rel != NULL && CheckRelationLockedByMe(rel, RowExclusiveLock, true);
+
+	if (rel != NULL)
+		RelationClose(rel);
+	return locked;
+}
+
 static bool
 is_fresh(const Answer *answer, const BifangOptions *o)
 {
 	int64 age_ms = (GetCurrentTimestamp() - answer->asked_at) / 1000;
 
 	return answer->asked_at != 0 && age_ms >= 0 &&
-		   (age_ms < (int64) o->catalog_staleness * 1000 ||
+		   ((age_ms < (int64) o->catalog_staleness * 1000 && !is_being_written(o->relid)) ||
 			(answer->statement == GetCurrentStatementStartTimestamp() && age_ms < STATEMENT_MS));
 }
 

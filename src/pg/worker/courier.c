@@ -112,8 +112,9 @@ attempt(const BifangIntent *intent, bool waits, List **failed)
 	foreach (lc, intent->kind == BIFANG_INTENT_COMMIT ? *failed : NIL)
 		if (((const BifangIntent *) lfirst(lc))->table.id == intent->table.id)
 			return NULL;
-	a.error = bifang_in_transaction(
-		deliver, &a, psprintf("bifang: deliver %s.%s", intent->table.ns, intent->table.name));
+	a.error = bifang_in_transaction_on(
+		intent->table.catalog, deliver, &a,
+		psprintf("bifang: deliver %s.%s", intent->table.ns, intent->table.name));
 	if (a.error == NULL)
 		return NULL;
 	if (intent->kind == BIFANG_INTENT_COMMIT)

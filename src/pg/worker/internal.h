@@ -75,9 +75,18 @@ typedef void (*BifangWorkFn)(void *arg);
 extern char *bifang_in_transaction(BifangWorkFn work, void *arg, const char *activity);
 /* Returned instead, and nothing is logged, when the work gave way (pg/change/yield.h). */
 extern char bifang_gave_way[];
+/* The SQLSTATE of the last work that has raised an error. */
+extern int bifang_last_failure;
 /* Writes into bifang.job that something failed, which is tried again at that time. */
 extern void bifang_tell_failure(const BifangSubject *b, const char *kind, const char *error,
 								int32 failures, int64 started, int64 retry_at);
+
+/* outage.c */
+
+/* bifang_in_transaction() for work that needs the store or the outside catalog of a catalog's
+ * tables. For a while after one of them has not answered, it returns that error without trying. */
+extern char *
+bifang_in_transaction_on(const char *catalog, BifangWorkFn work, void *arg, const char *activity);
 
 /* run.c */
 

@@ -295,7 +295,8 @@ bifang_run_job(BifangSurvey *s, int32 i, BfJobKind job)
 		past->failures++;
 		return;
 	}
-	error = bifang_in_transaction(do_job, &r, activity);
+	/* Brokers that are down say nothing about the table's store. */
+	error = bifang_in_transaction_on(job == BF_JOB_INGEST ? "" : b->catalog, do_job, &r, activity);
 	if (error == bifang_gave_way)
 	{
 		ereport(LOG, (errmsg("%s of table %s gave way to UPDATE or DELETE and is tried again",

@@ -18,6 +18,7 @@
 #include "pg/change/yield.h"
 
 char bifang_gave_way[] = "gave way";
+int bifang_last_failure = 0;
 
 char *
 bifang_in_transaction(BifangWorkFn work, void *arg, const char *activity)
@@ -44,6 +45,7 @@ bifang_in_transaction(BifangWorkFn work, void *arg, const char *activity)
 		HOLD_INTERRUPTS();
 		MemoryContextSwitchTo(cxt);
 		e = CopyErrorData();
+		bifang_last_failure = e->sqlerrcode;
 		gave_way = bifang_yield_gave_way() && e->sqlerrcode == ERRCODE_QUERY_CANCELED;
 		bifang_yield_end();
 		if (!gave_way)

@@ -177,7 +177,7 @@ follow_if_due(BifangSubject *b)
 	if (!b->outside || (b->followed_at <= now && now - b->followed_at < pause))
 		return;
 	b->followed_at = now;
-	(void) bifang_in_transaction(follow, b, "bifang: ask a catalog");
+	(void) bifang_in_transaction_on(b->catalog, follow, b, "bifang: ask a catalog");
 }
 
 static bool
@@ -187,7 +187,7 @@ look_at(BifangSurvey *s, int32 i)
 	BfPolicyTable *t = &s->tables[i];
 	Look l = {s, i, false};
 	int64 now = GetCurrentTimestamp();
-	char *error = bifang_in_transaction(look, &l, "bifang: look at tables");
+	char *error = bifang_in_transaction_on(b->catalog, look, &l, "bifang: look at tables");
 
 	if (error == NULL)
 	{
@@ -307,6 +307,7 @@ take_table(BifangSurvey *s, const BifangSurvey *old, Oid relid)
 
 	if (before != NULL)
 	{
+		s->subjects[i].catalog = MemoryContextStrdup(s->cxt, before->catalog);
 		s->subjects[i].lags = before->lags;
 		s->subjects[i].followed_at = before->followed_at;
 		s->subjects[i].look_failures = before->look_failures;

@@ -73,6 +73,8 @@ ours(q{ALTER FOREIGN TABLE t OPTIONS (catalog_staleness '3600')});
 $peer->requests;
 ours($count x 3);
 is(loads(), 1, '... and none within catalog_staleness');
+ours("$count DELETE FROM t WHERE i = -1");
+is(loads(), 2, '... which DELETE does not rely on');
 ours(q{ALTER FOREIGN TABLE t OPTIONS (DROP catalog_staleness)});
 is(ours($count . $meanwhile->('other') . $count x 2), "13\n14\n14", 'an ETag keeps the merged state');
 
@@ -122,6 +124,11 @@ for ([ 'arn:aws:s3tables:r:1:bucket/b', 'arn%3Aaws%3As3tables%3Ar%3A1%3Abucket%2
 	ours("BEGIN; ALTER SERVER cat OPTIONS (catalog_warehouse '$_->[0]'); TABLE d; ROLLBACK");
 	is(($peer->requests)[-1], "GET /v1/$_->[1]/namespaces/public/tables/d", "the prefix of warehouse $_->[0] is used as it is");
 }
+
+ours(qq{CREATE SERVER brief FOREIGN DATA WRAPPER bifang_fdw OPTIONS (catalog 'rest', catalog_uri '${\ $peer->url }', managed 'true');
+	CREATE FOREIGN TABLE kept (i int) SERVER brief});
+like(said('DROP SERVER brief CASCADE'), qr/WARNING: +lake table public.kept stays in its outside catalog/, 'DROP SERVER says what it cannot drop');
+is(undelivered(), 0, '... and leaves nothing to deliver');
 
 # ---- copies of the database ----
 

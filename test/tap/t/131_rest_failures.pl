@@ -232,4 +232,18 @@ $node->restart;
 ok($node->poll_query_until('other', 'SELECT count(*) = ' . ours('SELECT count(*) FROM twin') . ' FROM t'), 'the worker delivers old and new commits');
 ok($node->poll_query_until('postgres', 'SELECT count(*) = 0 FROM bifang.undelivered'), '... and the drop');
 
+ours(q{CREATE SERVER own FOREIGN DATA WRAPPER bifang_fdw; CREATE FOREIGN TABLE local (i int) SERVER own;}
+	. join q{}, map { "CREATE FOREIGN TABLE t$_ (i int) SERVER cat;" } 1 .. 5);
+$node->safe_psql('other', 'DROP EXTENSION bifang_fdw CASCADE');
+ours(q{ALTER SERVER cat OPTIONS (SET catalog_timeout '1')});
+my $log_size = -s $node->logfile;
+$peer->faults(('tables/t => hang') x 100);
+ours(join q{}, map { "INSERT INTO t$_ VALUES (1);" } 1 .. 5);
+$node->wait_for_log(qr/maintenance of the tables of catalog "cat" pauses/, $log_size);
+ours('INSERT INTO local VALUES (1)');
+ok($node->poll_query_until('postgres', q{SELECT count(*) > 0 FROM bifang.job WHERE table_name = 'local' AND kind = 'optimize'}), 'other tables go on while a catalog hangs');
+my $waits = () = slurp_file($node->logfile, $log_size) =~ /ERROR: +no answer from the REST catalog at 127/g;
+my $pauses = () = slurp_file($node->logfile, $log_size) =~ /catalog "cat" pauses/g;
+ok($waits > 0 && $waits <= $pauses + 1, '... and one timeout stands for all of its tables');
+
 done_testing();

@@ -64,6 +64,7 @@ ours(qq{ALTER SERVER cat OPTIONS (DROP catalog_timeout); $flush SELECT bifang.sy
 agrees('... and the commit is delivered later', 1);
 
 $peer->faults('get_table => garbage');
+like(said('CREATE FOREIGN TABLE "Mixed" (i int) SERVER cat'), qr/capital letters/, 'a name that the metastore would fold is refused');
 like(said('TABLE t'), qr/Thrift has no type 99/, 'a damaged reply is an error');
 $peer->modes('sasl');
 like(said('TABLE t'), qr/Kerberos authentication is not supported/, 'Kerberos is refused by name');

@@ -232,7 +232,9 @@ take_token(const OptionDef *d, const char *value, void *at)
 		ereport(ERROR, (errcode(ERRCODE_FDW_INVALID_ATTRIBUTE_VALUE),
 						errmsg("option \"%s\" must be ASCII without spaces or control characters",
 							   d->name),
-						errhint("Leave out the word \"Bearer\".")));
+						pg_strncasecmp(value, "Bearer ", strlen("Bearer ")) == 0
+							? errhint("Leave out the word \"Bearer\".")
+							: 0));
 	*(const char **) at = value;
 }
 
