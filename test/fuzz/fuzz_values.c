@@ -14,6 +14,7 @@ next(BfReader *r, const BfBatch **out, BfError *err)
 	(void) r;
 	(void) err;
 	*out = record;
+	record = NULL;
 	return BF_OK;
 }
 
@@ -66,6 +67,61 @@ read_as(BfField member, const char *path, const uint8_t *data, size_t size)
 	bf_arena_free(a);
 }
 
+/* The bytes are both the key and the value. A change has its key, and a bad record is skipped. */
+static void
+read_as_change(BfField member, BfEnvelope envelope, const uint8_t *data, size_t size)
+{
+	static const int32_t asked[] = {2, 4};
+	static const int64_t entry = 0;
+	BfArena *a = fuzz_arena((size_t) 64 << 20);
+	BfField fields[] = {{.type = BF_TYPE(BINARY)},
+						{.type = BF_TYPE(STRING)},
+						{.name = "i", .type = BF_TYPE(STRING)},
+						member,
+						{.type = BF_TYPE(BINARY)}};
+	BfValueMember members[] = {{0},
+							   {0},
+							   {.path = "/i", .in_row = true, .in_primary_key = true},
+							   {.path = "/s", .in_row = true},
+							   {0}};
+	BfValueChanges changes = {
+		envelope, 1, {.encoding.format = BF_VALUES_JSON, .is_key = true}, true};
+	BfValueSpec spec = {.value.encoding.format = BF_VALUES_JSON,
+						.bad_records = BF_BAD_NULL,
+						.schema = {0, 5, fields},
+						.reason_field = 1,
+						.members = members,
+						.changes = &changes};
+	BfProjection wanted = {&spec.schema, asked, 2, false}, below;
+	BfReader log = {next, name};
+	BfValueDecoder *d;
+	BfReader *r;
+	const BfBatch *b;
+	BfEvent change;
+	BfValue v;
+	int64_t bad = 0;
+	BfError err;
+
+	FUZZ_CHECK(bf_batch_new(a, fields, 1, &record, &err) == BF_OK);
+	record->n_rows = 1;
+	record->entry = &entry;
+	record->cols->data.view[0] = (BfView){data, (uint32_t) size};
+	FUZZ_CHECK(bf_value_decoder_new(a, &spec, &wanted, (BfValueReport){.n_bad = &bad}, &below, &d,
+									&err) == BF_OK);
+	r = bf_value_decoder_over(d, &log);
+	if (r->next(r, &b, &err) == BF_OK)
+	{
+		FUZZ_CHECK((b == NULL) == (bad == 1));
+		if (b != NULL)
+		{
+			FUZZ_CHECK(b->cols[1].data.view[0].len == sizeof change + 5);
+			memcpy(&change, b->cols[1].data.view[0].ptr, sizeof change);
+			FUZZ_CHECK(change.kind != BF_EVENT_DELETE || bf_vector_get(&b->cols[0], 0, &v));
+		}
+	}
+	bf_arena_free(a);
+}
+
 int
 bf_fuzz_values(const uint8_t *data, size_t size)
 {
@@ -85,5 +141,7 @@ bf_fuzz_values(const uint8_t *data, size_t size)
 	read_as((BfField){.name = "all", .type = BF_TYPE(LIST), .children = &item, .n_children = 1}, "",
 			data, size);
 	read_as((BfField){.name = "one", .type = BF_TYPE(JSON)}, "/1/s", data, size);
+	read_as_change(item, BF_ENVELOPE_NONE, data, size);
+	read_as_change(item, BF_ENVELOPE_DEBEZIUM, data, size);
 	return 0;
 }

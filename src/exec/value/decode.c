@@ -26,6 +26,7 @@ struct BfValueDecoder
 	BfArena *of_batch; /* lives as long as `in` */
 	BfiSource *value;  /* NULL: it is not decoded */
 	BfiSource *key;
+	BfiSource *deleted_key; /* of changes */
 	int32_t n_columns;
 	BfiColumn *columns; /* the members that are looked at */
 	int32_t *below;		/* by field of the log: its vector there */
@@ -53,6 +54,12 @@ bytes_of(const BfValueDecoder *d, const BfValueSource *source)
 		return (BfView){NULL, 0};
 	bytes = v->data.view[d->record];
 	return bytes.len > 0 ? bytes : (BfView){(const uint8_t *) "", 0};
+}
+
+static BfVector *
+change_vector(const BfValueDecoder *d)
+{
+	return &d->vectors[d->spec->schema.n_fields - 1];
 }
 
 /* The reason does not quote the value: the role may not have the right to all columns. */
@@ -110,9 +117,9 @@ judges_rows(const BfValueDecoder *d)
 	return d->report.judge != NULL && d->report.judge->row != NULL;
 }
 
-/* The judge has seen the row's members. */
+/* The judge has seen the row's members. Of a delete it sees only the primary key. */
 static BfStatus
-judge_row(const BfValueDecoder *d, int32_t row, BfError *err)
+judge_row(const BfValueDecoder *d, int32_t row, bool only_key, BfError *err)
 {
 	BfValueJudge *judge = d->report.judge;
 	int32_t reason = d->spec->reason_field;
@@ -121,9 +128,10 @@ judge_row(const BfValueDecoder *d, int32_t row, BfError *err)
 		return BF_OK;
 	bf_fill_end(&d->vectors[reason], row + 1);
 	for (int32_t f = 0; f <= reason; f++)
-		if (judge->wants[f] && (f == reason ? judge->value(judge, f, &d->vectors[f], row, err)
-											: judge->value(judge, f, &d->in->cols[d->below[f]],
-														   d->record, err)) != BF_OK)
+		if (judge->wants[f] && (!only_key || d->spec->members[f].in_primary_key) &&
+			(f == reason
+				 ? judge->value(judge, f, &d->vectors[f], row, err)
+				 : judge->value(judge, f, &d->in->cols[d->below[f]], d->record, err)) != BF_OK)
 			return bf_error_column(err, d->spec->schema.fields[f].name);
 	return judge->row(judge, err);
 }
@@ -133,13 +141,13 @@ judge_nulls(const BfValueDecoder *d, int32_t row, BfError *err)
 {
 	for (int32_t i = 0; judges_rows(d) && i < d->n_columns; i++)
 		BF_TRY(judge_member(d, &d->columns[i], row, err));
-	return judge_row(d, row, err);
+	return judge_row(d, row, false, err);
 }
 
 static BfStatus
 bad_row(BfValueDecoder *d, int32_t row, const BfError *why, BfError *err)
 {
-	bool skip = d->spec->bad_records == BF_BAD_SKIP;
+	bool skip = d->spec->bad_records == BF_BAD_SKIP || d->spec->changes != NULL;
 
 	BF_ASSERT(why->code != BF_OK);
 	if (why->code != BF_ERR_CORRUPT)
@@ -160,6 +168,8 @@ bad_row(BfValueDecoder *d, int32_t row, const BfError *why, BfError *err)
 	}
 	for (int32_t i = 0; i < d->n_columns; i++)
 		bf_fill_begin(d->columns[i].vector, row, false);
+	if (d->spec->changes != NULL)
+		bf_fill_begin(change_vector(d), row, false);
 	BF_TRY(note_reason(d, row, why, err));
 	if (!skip && judge_nulls(d, row, err) != BF_OK)
 	{
@@ -177,25 +187,130 @@ bad_row(BfValueDecoder *d, int32_t row, const BfError *why, BfError *err)
 }
 
 static BfStatus
+put_column(BfValueDecoder *d, const BfiColumn *c, int32_t row, BfError *err)
+{
+	BfError why;
+
+	if (bfi_column_put(c, row, err) == BF_OK && judge_member(d, c, row, err) == BF_OK)
+		return BF_OK;
+	if (bf_error_column(err, c->field->name) != BF_ERR_CORRUPT ||
+		d->spec->bad_members != BF_BAD_MEMBER_NULL)
+		return err->code;
+	why = *err;
+	bf_fill_begin(c->vector, row, false);
+	BF_TRY(note_reason(d, row, &why, err));
+	return judge_member(d, c, row, err) == BF_OK ? BF_OK : bf_error_column(err, c->field->name);
+}
+
+static BfStatus
 put_columns(BfValueDecoder *d, int32_t row, BfError *err)
 {
 	for (const BfiColumn *c = d->columns; c < d->columns + d->n_columns; c++)
-	{
-		BfError why;
+		BF_TRY(put_column(d, c, row, err));
+	return judge_row(d, row, false, err);
+}
 
-		if (bfi_column_put(c, row, err) == BF_OK && judge_member(d, c, row, err) == BF_OK)
-			continue;
-		if (bf_error_column(err, c->field->name) != BF_ERR_CORRUPT ||
-			d->spec->bad_members != BF_BAD_MEMBER_NULL)
+/* ---- a change ---- */
+
+static BfStatus
+put_changed_row(BfValueDecoder *d, int32_t row, uint8_t *lacking, BfError *err)
+{
+	bool is_partial = false;
+
+	for (const BfiColumn *c = d->columns; c < d->columns + d->n_columns; c++)
+	{
+		bool lacks = false;
+
+		if (d->spec->changes->envelope == BF_ENVELOPE_DEBEZIUM &&
+			d->spec->changes->n_key_columns > 0 && bfi_event_lacks(c, &lacks, err) != BF_OK &&
+			err->code != BF_ERR_CORRUPT)
 			return err->code;
-		why = *err;
-		bf_fill_begin(c->vector, row, false);
-		BF_TRY(note_reason(d, row, &why, err));
-		if (judge_member(d, c, row, err) != BF_OK)
+		lacking[c->vector - d->vectors] = lacks;
+		is_partial |= lacks;
+		if (lacks)
+			bf_fill_begin(c->vector, row, false);
+		else
+			BF_TRY(put_column(d, c, row, err));
+	}
+	if (d->report.judge != NULL)
+		d->report.judge->is_partial = is_partial;
+	return judge_row(d, row, false, err);
+}
+
+static BfStatus
+put_deleted_key(BfValueDecoder *d, const BfiColumn *c, int32_t row, BfError *err)
+{
+	const BfiSource *s = c->source;
+
+	bf_fill_begin(c->vector, row, false);
+	if (c->member->of_key || (s->top != NULL && s->changed != NULL))
+		BF_TRY(bfi_column_put(c, row, err));
+	if (!c->member->of_key && !bf_valid(c->vector->validity, row))
+		BF_TRY(bfi_event_put_key(d->spec->changes, c, d->deleted_key, bytes_of(d, &d->spec->key),
+								 row, err));
+	BF_DATA(err, bf_valid(c->vector->validity, row), -1, "the record deletes a row without it");
+	return BF_OK;
+}
+
+/* Debezium sends a tombstone after a delete event, so it can be left out if its key is not known.
+ */
+static BfStatus
+put_delete(BfValueDecoder *d, int32_t row, BfEvent *change, BfError *err)
+{
+	const BfValueChanges *changes = d->spec->changes;
+	bool optional =
+		changes->envelope == BF_ENVELOPE_DEBEZIUM && changes->guesses_key && d->value->top == NULL;
+
+	for (const BfiColumn *c = d->columns; c < d->columns + d->n_columns; c++)
+	{
+		if (!c->member->in_primary_key)
+			bf_fill_begin(c->vector, row, false);
+		else if (put_deleted_key(d, c, row, err) != BF_OK)
+		{
+			if (!optional || err->code != BF_ERR_CORRUPT)
+				return bf_error_column(err, c->field->name);
+			change->kind = BF_EVENT_NONE;
+			return BF_OK;
+		}
+		else if (optional && d->deleted_key->top == NULL)
+		{
+			change->kind = BF_EVENT_NONE;
+			return BF_OK;
+		}
+		else if (judge_member(d, c, row, err) != BF_OK)
 			return bf_error_column(err, c->field->name);
 	}
-	return judge_row(d, row, err);
+	if (d->report.judge != NULL)
+		d->report.judge->is_partial = true;
+	return judge_row(d, row, true, err);
 }
+
+static BfStatus
+put_change(BfValueDecoder *d, int32_t row, BfError *err)
+{
+	size_t size = sizeof(BfEvent) + (size_t) d->spec->schema.n_fields;
+	BfEvent change = {.entry = d->in->entry[d->record], .order = {-1, -1, -1}};
+	uint8_t *bytes;
+
+	if (d->in->timestamp != NULL)
+		change.order.timestamp_ms = d->in->timestamp[d->record];
+	BF_NEW(d->of_batch, bytes, size, err);
+	BF_TRY(bfi_event_read(d->spec->changes, d->value, bytes_of(d, &d->spec->value).ptr == NULL,
+						  &change, err));
+	if (change.kind == BF_EVENT_ROW)
+		BF_TRY(put_changed_row(d, row, bytes + sizeof change, err));
+	else if (change.kind == BF_EVENT_DELETE)
+		BF_TRY(put_delete(d, row, &change, err));
+	if (change.kind == BF_EVENT_TRUNCATE || change.kind == BF_EVENT_NONE)
+		for (int32_t i = 0; i < d->n_columns; i++)
+			bf_fill_begin(d->columns[i].vector, row, false);
+	memcpy(bytes, &change, sizeof change);
+	bf_fill_begin(change_vector(d), row, true);
+	change_vector(d)->data.view[row] = (BfView){bytes, (uint32_t) size};
+	return BF_OK;
+}
+
+/* ---- records ---- */
 
 static bool
 record_has_more(const BfValueDecoder *d)
@@ -243,7 +358,9 @@ decode_row(BfValueDecoder *d, BfError *err)
 	bf_fill_begin(&d->vectors[d->spec->reason_field], row, false);
 	if (d->report.judge != NULL)
 		d->report.judge->entry = d->in->entry[d->record];
-	if (status != BF_OK || put_columns(d, row, &why) != BF_OK)
+	if (status == BF_OK)
+		status = d->spec->changes != NULL ? put_change(d, row, &why) : put_columns(d, row, &why);
+	if (status != BF_OK)
 		BF_TRY(bad_row(d, row, &why, err));
 	return report_if_bad(d, row, err);
 }
@@ -393,23 +510,41 @@ add_column(BfValueDecoder *d, int32_t field, BfError *err)
 							   spec->bad_members != BF_BAD_MEMBER_NULL};
 	BF_ASSERT(c->source != NULL);
 	BF_TRY(bfi_path_parse(d->arena, m->path, &c->path, err));
+	if (m->in_primary_key)
+		BF_TRY_PTR(d->arena, c->key_name, bf_arena_printf(d->arena, "%s", c->field->name), err);
 	return bf_vector_init_field(d->arena, c->vector, c->field, BF_BATCH_ROWS, err);
+}
+
+static BfStatus
+make_changes(BfValueDecoder *d, BfError *err)
+{
+	const BfSchema *schema = &d->spec->schema;
+
+	BF_NEW(d->arena, d->deleted_key, 1, err);
+	BF_TRY(bfi_source_init(d->arena, &d->spec->changes->key, d->deleted_key, err));
+	d->deleted_key->seen = d->spec->seen;
+	d->deleted_key->of_batch = d->of_batch;
+	return bf_vector_init_field(d->arena, change_vector(d), &schema->fields[schema->n_fields - 1],
+								BF_BATCH_ROWS, err);
 }
 
 static BfStatus
 make_columns(BfValueDecoder *d, const bool *asked, BfError *err)
 {
 	const BfValueSpec *spec = d->spec;
-	bool all = spec->bad_records != BF_BAD_ERROR || judges_rows(d) ||
+	bool all = spec->changes != NULL || spec->bad_records != BF_BAD_ERROR || judges_rows(d) ||
 			   (spec->bad_members == BF_BAD_MEMBER_NULL &&
 				(asked[spec->reason_field] || d->report.sink.put != NULL));
 
 	BF_NEW(d->arena, d->vectors, spec->schema.n_fields, err);
 	BF_NEW(d->arena, d->columns, spec->schema.n_fields, err);
 	BF_NEW(d->arena, d->cols, d->wanted.n_fields, err);
-	for (int32_t f = spec->reason_field + 1; f < spec->schema.n_fields; f++)
+	for (int32_t f = spec->reason_field + 1; f < spec->schema.n_fields - (spec->changes != NULL);
+		 f++)
 		if (asked[f] || all)
 			BF_TRY(add_column(d, f, err));
+	if (spec->changes != NULL)
+		BF_TRY(make_changes(d, err));
 	if (asked[spec->reason_field] || all || spec->rows != BF_VALUE_ROWS_RECORD)
 		BF_TRY(use_source(d, &spec->value, err));
 	if (spec->rows != BF_VALUE_ROWS_RECORD)
@@ -425,7 +560,7 @@ static BfStatus
 project_log(BfValueDecoder *d, const bool *asked, BfProjection *below, BfError *err)
 {
 	const BfValueSpec *spec = d->spec;
-	bool reports = d->report.sink.put != NULL;
+	bool needs_bytes = d->report.sink.put != NULL || spec->changes != NULL;
 	int32_t *fields;
 
 	BF_NEW(d->arena, d->below, spec->reason_field, err);
@@ -433,8 +568,8 @@ project_log(BfValueDecoder *d, const bool *asked, BfProjection *below, BfError *
 	*below = (BfProjection){.schema = &spec->schema, .fields = fields, .want_entry = true};
 	for (int32_t f = 0; f < spec->reason_field; f++)
 		if (asked[f] || (judges_rows(d) && d->report.judge->wants[f]) ||
-			(f == spec->value.field && (d->value != NULL || reports)) ||
-			(f == spec->key.field && (d->key != NULL || reports)))
+			(f == spec->value.field && (d->value != NULL || needs_bytes)) ||
+			(f == spec->key.field && (d->key != NULL || needs_bytes)))
 		{
 			d->below[f] = below->n_fields;
 			fields[below->n_fields++] = f;
@@ -447,7 +582,7 @@ make_names(const BfValueDecoder *d, BfiSource *s, BfError *err)
 {
 	BfValueNames *names;
 
-	if (s == NULL)
+	if (s == NULL || (d->spec->changes != NULL && d->spec->changes->envelope != BF_ENVELOPE_NONE))
 		return BF_OK;
 	BF_NEW(d->arena, names, 1, err);
 	BF_NEW(d->arena, names->names, d->n_columns, err);

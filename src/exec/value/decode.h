@@ -16,6 +16,7 @@
 #define BF_EXEC_VALUE_DECODE_H
 
 #include "exec/reader.h"
+#include "exec/value/event.h"
 #include "exec/value/format.h"
 #include "exec/value/registry.h"
 
@@ -65,10 +66,21 @@ typedef struct BfValueMember
 	BfTimeUnit unit;
 	bool in_base64; /* strings are unscaled decimals of that scale */
 	int32_t scale;
-	bool may_quote; /* errors can show its values */
-	bool is_named;	/* the path is the column's name, and no option's */
-	bool for_lake;	/* its values will be stored in a lake table, where no time is 24:00 */
+	bool may_quote;		 /* errors can show its values */
+	bool is_named;		 /* the path is the column's name, and no option's */
+	bool for_lake;		 /* its values will be stored in a lake table, where no time is 24:00 */
+	bool in_row;		 /* the row of a change event comes before the event's own members */
+	bool in_primary_key; /* also set for a field of the log */
 } BfValueMember;
+
+/* Records as changes (event.h). All members are decoded then, and a bad record is never a row. */
+typedef struct BfValueChanges
+{
+	BfEnvelope envelope;
+	int32_t n_key_columns;
+	BfValueSource key; /* from which deletes take the primary key */
+	bool guesses_key;  /* that is JSON only for lack of an option */
+} BfValueChanges;
 
 /* The schema has the log's own fields, then why a record is bad, then the members. */
 typedef struct BfValueSpec
@@ -83,6 +95,8 @@ typedef struct BfValueSpec
 	BfValueMember *members; /* by field */
 	BfValueSeen *seen;		/* may be NULL */
 	const char *zone_dir;	/* has the IANA time zones; NULL = none */
+	/* NULL: records are rows. Else the schema's last field is binary, and has a BfEvent. */
+	const BfValueChanges *changes;
 } BfValueSpec;
 
 /* Valid during the call that is given it. A NULL key or value has no `ptr`. */
@@ -110,6 +124,7 @@ typedef struct BfValueJudge
 {
 	const bool *wants; /* by field */
 	int64_t entry;	   /* of the row's record; the decoder sets it */
+	bool is_partial;   /* the decoder sets it: some members of the row were not shown */
 	BfStatus (*value)(struct BfValueJudge *judge, int32_t field, const BfVector *v, int32_t row,
 					  BfError *err);
 	/* NULL: only members are checked. Else a row that stays bad with NULL members is skipped. */

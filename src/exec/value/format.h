@@ -63,6 +63,13 @@ typedef enum BfValueRows
 	BF_VALUE_ROWS_LINES	 /* each line of text, or each of several JSON values */
 } BfValueRows;
 
+/* What a value has around its row. */
+typedef enum BfEnvelope
+{
+	BF_ENVELOPE_NONE,
+	BF_ENVELOPE_DEBEZIUM
+} BfEnvelope;
+
 /* Of a time that is a number. */
 typedef enum BfTimeUnit
 {

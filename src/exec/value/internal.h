@@ -156,6 +156,7 @@ typedef struct BfiSource
 	const BfJsonNode *changed; /* if that, or `top`, is Debezium's change event: its row */
 	struct
 	{
+		bool row_first;	  /* given: a name is looked for in the changed row before the event */
 		bool went_inside; /* it has looked into the payload or the changed row unasked */
 		bool met_hidden;  /* a name that it found is also there */
 	} search;			  /* the last one for a path */
@@ -264,10 +265,22 @@ typedef struct BfiColumn
 	BfVector *vector;
 	BfArena *arena; /* of the vector */
 	BfiZones *zones;
-	bool quotes; /* errors show the value */
+	bool quotes;	/* errors show the value */
+	char *key_name; /* of a primary key's column: its member in a record's key */
 } BfiColumn;
 
 /* From the row of its source. */
 extern BfStatus bfi_column_put(const BfiColumn *c, int32_t row, BfError *err) BF_MUST_CHECK;
+
+/* ---- event.c ---- */
+
+/* Sets the kind, and what the event tells of the order. `value` is NULL if values are bytes. */
+extern BfStatus bfi_event_read(const BfValueChanges *spec, const BfiSource *value, bool is_null,
+							   BfEvent *change, BfError *err) BF_MUST_CHECK;
+/* Does the event have Debezium's placeholder instead of the column's value? */
+extern BfStatus bfi_event_lacks(const BfiColumn *c, bool *lacks, BfError *err) BF_MUST_CHECK;
+/* Reads a column of the primary key from the record's key, whose bytes are given. */
+extern BfStatus bfi_event_put_key(const BfValueChanges *spec, const BfiColumn *c, BfiSource *key,
+								  BfView bytes, int32_t row, BfError *err) BF_MUST_CHECK;
 
 #endif

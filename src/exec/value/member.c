@@ -9,6 +9,8 @@
  *   3. At the top of Debezium's change event, in the changed row. The connector for MongoDB writes
  *      rows as strings of JSON, which are parsed when a path leads into them.
  *
+ * With the option "envelope", a column's own name is looked for in the changed row first.
+ *
  * https://avro.apache.org/docs/1.12.0/specification/#schema-resolution
  */
 #include "exec/value/internal.h"
@@ -225,6 +227,16 @@ has_member(const BfJsonNode *n, const char *name)
 BfStatus
 bfi_member_find(BfiSource *s, BfiPlace object, const char *name, BfiPlace *out, BfError *err)
 {
+	if (s->search.row_first && object.node == s->top && s->changed != NULL)
+	{
+		BfiPlace row = {object.document, s->changed};
+
+		BF_TRY(open_row(s, &row, err));
+		BF_TRY(find_in(s, row, name, out, err));
+		s->search.went_inside |= out->node != NULL;
+		if (out->node != NULL)
+			return BF_OK;
+	}
 	BF_TRY(find_in(s, object, name, out, err));
 	if (object.node != s->top || (s->payload == NULL && s->changed == NULL))
 		return BF_OK;

@@ -405,6 +405,7 @@ bfi_column_put(const BfiColumn *c, int32_t row, BfError *err)
 		return put_scalar(c, &(Scalar){s->text, true, c->member->unit, s->text}, c->field,
 						  c->vector, row, err);
 	}
+	s->search.row_first = c->member->in_row;
 	BF_TRY(bfi_path_find(s, &c->path, &p, err));
 	if (s->search.met_hidden && c->member->is_named)
 		doubt(c, BF_DOUBT_HIDDEN);
