@@ -65,6 +65,70 @@ CREATE FUNCTION bifang.forget_bad_records("table" regclass, before timestamptz D
 COMMENT ON FUNCTION bifang.forget_bad_records(regclass, timestamptz) IS
 	'Deletes the kept bad records of a fed table that were ingested before that time. Returns their number.';
 
+-- Mirrors of heap tables --------------------------------------------------------------------------
+-- A restored row names a slot that its database lacks, so the mirror stops with an error.
+
+CREATE TABLE bifang.mirror (
+	target regclass PRIMARY KEY,
+	source regclass NOT NULL,
+	slot_name text NOT NULL,
+	applied_lsn pg_lsn NOT NULL,
+	applied_at timestamptz NOT NULL,
+	caught_up boolean NOT NULL,
+	column_names text[] NOT NULL,
+	columns bigint[] NOT NULL,
+	leaves bigint[] NOT NULL
+) USING heap;
+COMMENT ON TABLE bifang.mirror IS
+	'The lake tables that mirror heap tables, and how far each has applied the WAL.';
+COMMENT ON COLUMN bifang.mirror.columns IS
+	'Four numbers for each column of the source: its number, type and type modifier, and the number of its column in the target.';
+COMMENT ON COLUMN bifang.mirror.leaves IS
+	'The OID and the file node of the source, or of each of its partitions.';
+REVOKE ALL ON bifang.mirror FROM PUBLIC;
+SELECT pg_catalog.pg_extension_config_dump('bifang.mirror', '');
+
+CREATE VIEW bifang.mirrors WITH (security_barrier) AS
+SELECT m.target AS foreign_table, m.source, m.slot_name, m.applied_lsn, m.applied_at,
+	CASE WHEN s.slot_name IS NULL THEN 'missing' ELSE coalesce(s.wal_status, 'lost') END AS slot_status,
+	CASE WHEN s.restart_lsn IS NOT NULL THEN greatest(w.lsn - m.applied_lsn, 0)::bigint END AS lag_bytes,
+	CASE WHEN s.wal_status <> 'lost' THEN greatest(w.lsn - s.restart_lsn, 0)::bigint END AS wal_bytes
+FROM bifang.mirror m
+CROSS JOIN (
+	SELECT CASE WHEN pg_catalog.pg_is_in_recovery() THEN pg_catalog.pg_last_wal_replay_lsn()
+		ELSE pg_catalog.pg_current_wal_lsn() END AS lsn
+) w
+LEFT JOIN pg_catalog.pg_replication_slots s ON s.slot_name = m.slot_name AND s.database = pg_catalog.current_database()
+WHERE pg_catalog.has_table_privilege(m.target, 'SELECT');
+COMMENT ON VIEW bifang.mirrors IS
+	'The lake tables that mirror heap tables, with their replication slots and their lag.';
+GRANT SELECT ON bifang.mirrors TO PUBLIC;
+
+CREATE FUNCTION bifang.create_mirror(source regclass, target text, server name DEFAULT NULL,
+	replace boolean DEFAULT false) RETURNS bigint
+	LANGUAGE C VOLATILE AS 'MODULE_PATHNAME', 'bifang_create_mirror';
+COMMENT ON FUNCTION bifang.create_mirror(regclass, text, name, boolean) IS
+	'Makes a lake table follow a heap table by logical decoding. With a server it creates the lake table. replace allows a lake table that has rows. Returns the number of rows that it copied.';
+REVOKE ALL ON FUNCTION bifang.create_mirror(regclass, text, name, boolean) FROM PUBLIC;
+
+CREATE FUNCTION bifang.reload_mirror("table" regclass) RETURNS bigint
+	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_reload_mirror';
+COMMENT ON FUNCTION bifang.reload_mirror(regclass) IS
+	'Gives a mirror a new replication slot, and replaces its rows with a new copy of its source. Returns the number of rows.';
+REVOKE ALL ON FUNCTION bifang.reload_mirror(regclass) FROM PUBLIC;
+
+CREATE FUNCTION bifang.drop_mirror("table" regclass) RETURNS void
+	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_drop_mirror';
+COMMENT ON FUNCTION bifang.drop_mirror(regclass) IS
+	'Stops a mirror and drops its replication slot. The lake table keeps its rows.';
+
+-- Feeds of changes --------------------------------------------------------------------------------
+
+CREATE FUNCTION bifang.is_current(VARIADIC "any") RETURNS boolean
+	LANGUAGE C VOLATILE AS 'MODULE_PATHNAME', 'bifang_is_current';
+COMMENT ON FUNCTION bifang.is_current("any") IS
+	'The filter in query plans that hides the rows which newer records of a topic replace or delete. It cannot be called directly.';
+
 -- Freshness ---------------------------------------------------------------------------------------
 
 CREATE FUNCTION bifang.flush("table" regclass, OUT snapshot_id bigint, OUT files integer,
@@ -106,7 +170,10 @@ SELECT t.namespace,
 	pg_catalog.clock_timestamp() - l.unpublished_since AS unpublished_age,
 	l.worker,
 	CASE WHEN t.readable IS NOT NULL THEN
-		(SELECT pg_catalog.count(*) FROM bifang.bad_record r WHERE r.table_id = t.table_id) END AS bad_records
+		(SELECT pg_catalog.count(*) FROM bifang.bad_record r WHERE r.table_id = t.table_id) END AS bad_records,
+	pg_catalog.clock_timestamp() - m.applied_at AS mirror_age,
+	m.lag_bytes AS mirror_lag_bytes,
+	m.wal_bytes AS mirror_wal_bytes
 FROM (
 	SELECT DISTINCT ON (b.table_id) b.table_id, b.namespace, b.table_name, b.foreign_table,
 		CASE WHEN pg_catalog.has_table_privilege(b.foreign_table, 'SELECT') THEN b.foreign_table END AS readable
@@ -117,7 +184,8 @@ LEFT JOIN LATERAL bifang.lag_of(t.readable) l ON true
 LEFT JOIN LATERAL (
 	SELECT pg_catalog.string_agg(f.kind || ': ' || f.error, '; ' ORDER BY f.kind) AS failing, pg_catalog.min(f.retry_at) AS retry_at
 	FROM bifang.work f WHERE f.table_id = t.table_id AND f.failures > 0 AND f.ended_at IS NOT NULL
-) w ON true;
+) w ON true
+LEFT JOIN bifang.mirrors m ON m.foreign_table = t.readable;
 
 -- Primary keys ------------------------------------------------------------------------------------
 -- A dump has the keys, but not their indexes: the first writer builds those again.
@@ -484,7 +552,7 @@ COMMENT ON FUNCTION bifang.optimize(regclass, bigint, text) IS
 COMMENT ON FUNCTION bifang.expire(regclass, interval, integer) IS
 	'Expires old snapshots and releases the ledgers that no snapshot needs. older_than defaults to the property history.expire.max-snapshot-age-ms, or 5 days. keep is the minimum number of snapshots on each branch, and defaults to history.expire.min-snapshots-to-keep, or 1. Returns the numbers of expired snapshots and refs. Also accepts a partitioned table.';
 COMMENT ON FUNCTION bifang.ingest(regclass, bigint, boolean) IS
-	'Copies new records into the table from the topics that feed it, about at_most offsets from each (10 million by default). accept_loss continues after retention has removed records or a topic was re-created. Returns the number of rows.';
+	'Applies the changes of a mirror''s source, or copies new records into the table from the topics that feed it, about at_most offsets from each (10 million by default). accept_loss continues after retention has removed records or a topic was re-created. Returns the number of rows or changes.';
 COMMENT ON FUNCTION bifang.remove_garbage() IS
 	'Deletes unreferenced files that no snapshot can see. Returns the number of deleted paths.';
 COMMENT ON FUNCTION bifang.start_worker() IS

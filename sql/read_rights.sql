@@ -35,6 +35,9 @@ INSERT INTO calls VALUES
 	('ingest(regclass,bigint,boolean)', $$'rights.t'$$, '42501'),
 	('seek_feed(regclass,bigint,timestamp with time zone,integer)', $$'rights.t', 0$$, '42501'),
 	('forget_bad_records(regclass,timestamp with time zone)', $$'rights.t'$$, '42501'),
+	('create_mirror(regclass,text,name,boolean)', $$'rights.calls', 'm', 'rights'$$, '42501'),
+	('reload_mirror(regclass)', $$'rights.t'$$, '42501'),
+	('drop_mirror(regclass)', $$'rights.t'$$, '42501'),
 	('leftovers()', '', '42501'),
 	('log_segment(text)', $$'/etc'$$, '42501'),
 	('manifest(regclass)', $$'rights.t'$$, '42501'),
@@ -89,6 +92,7 @@ INSERT INTO calls VALUES
 	-- For PostgreSQL to call: not as an event trigger is 39P01, and an option that names a file needs a right.
 	('fdw_handler()', '', 'no error'),
 	('fdw_validator(text[],oid)', $$'{location=/etc/passwd}', 'pg_foreign_table'::regclass$$, '42501'),
+	('is_current("any")', $$'rights.t'::regclass, 0::oid$$, '0A000'),
 	('on_alter_columns()', '', '39P01'),
 	('on_alter_foreign_table()', '', '39P01'),
 	('on_alter_server()', '', '39P01'),

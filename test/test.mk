@@ -251,6 +251,13 @@ test-catalogs: stage ## Iceberg's REST server, SeaweedFS and Hive Metastore (PAR
 test-stores: $(BUILD)/core/unit stage ## MinIO, SeaweedFS, Azurite, HDFS and fake-gcs-server (PARTS="minio ...")
 	@test/stores/run.sh $(PARTS)
 
+.PHONY: test-debezium bench-mirror
+test-debezium: stage ## Debezium's embedded engine and mirrors follow one pgbench run
+	@test/changes/run.sh
+
+bench-mirror: stage ## The age of mirrors while pgbench runs (SCALE=10 CLIENTS=2 DURATION=120)
+	@test/bench/mirror.sh
+
 bench-store: stage ## Round trips, bytes, times and memory on a store with latency (PARTS="counts times memory")
 	@test/bench/store.sh $(PARTS)
 

@@ -7,6 +7,7 @@
 #include "foreign/fdwapi.h"
 #include "nodes/makefuncs.h"
 
+#include "pg/apply/overlay.h"
 #include "pg/change/change.h"
 #include "pg/scan/planner/analyze.h"
 #include "pg/scan/executor/explain.h"
@@ -126,7 +127,7 @@ bifang_fdw_handler(PG_FUNCTION_ARGS)
 	FdwRoutine *r = makeNode(FdwRoutine);
 
 	(void) fcinfo;
-	r->GetForeignRelSize = bifangGetForeignRelSize;
+	r->GetForeignRelSize = bifang_overlay_rel_size;
 	r->GetForeignPaths = bifangGetForeignPaths;
 	r->GetForeignPlan = bifangGetForeignPlan;
 	r->BeginForeignScan = begin_scan;

@@ -6,6 +6,7 @@
 #include "fmgr.h"
 
 #include "pg/aggregate/aggregate.h"
+#include "pg/apply/overlay.h"
 #include "pg/change/snapshot.h"
 #include "pg/ddl/events.h"
 #include "pg/keys/unique.h"
@@ -44,6 +45,7 @@ _PG_init(void)
 	bifang_sorted_init();
 	bifang_threads_init();
 	bifang_aggregate_init();
+	bifang_overlay_init();
 	bifang_events_init();
 	bifang_lag_init();
 	bifang_mirror_init();

@@ -12,7 +12,7 @@ chdir "$FindBin::Bin/../.." or die;
 
 my %prefix = (
 	core => { function => qr/^bfi?_[a-z]/, type => qr/^(Bfi?[A-Z]|bf_[iu]128$)/, macro => qr/^(BFI?_|bf_[a-z])/ },
-	pg => { function => qr/^(bifang(_[a-z]|[A-Z])|_PG_init$)/, type => qr/^Bifang[A-Z]/,
+	pg => { function => qr/^(bifang(_[a-z]|[A-Z])|_PG_(output_plugin_)?init$)/, type => qr/^Bifang[A-Z]/,
 		macro => qr/^(BIFANG_|bifang_[a-z])/ });
 
 except('src/parquet/encoding/encoding.h: a macro that declares what is elsewhere');

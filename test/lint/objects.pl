@@ -28,7 +28,7 @@ my @circles = (
 	'pg/convert/fixed pg/convert/json pg/convert/nested pg/convert/out pg/convert/views',
 	'pg/scan/source/kafka_dir/import pg/scan/source/kafka_dir/kafka_dir pg/scan/source/kafka_dir/unit');
 
-my %global = (core => qr/^bfi?_[a-z]/, pg => qr/^(bifang(_[a-z]|[A-Z])|_PG_init$|Pg_magic_func$|pg_finfo_bifang_)/);
+my %global = (core => qr/^bfi?_[a-z]/, pg => qr/^(bifang(_[a-z]|[A-Z])|_PG_(output_plugin_)?init$|Pg_magic_func$|pg_finfo_bifang_)/);
 
 # The objects of a directory by their sources; none when one is not built, or older than its source.
 sub objects

@@ -11,7 +11,7 @@ so=${1:-build/pg/bifang_fdw.so}
 }
 fail=0
 shown=$(nm -D --defined-only "$so" | awk '{print $3}' | sed 's/@.*//')
-if echo "$shown" | grep -vxE 'Pg_magic_func|_PG_init|pg_finfo_bifang_[a-z0-9_]+|bifang_[a-z0-9_]+'; then
+if echo "$shown" | grep -vxE 'Pg_magic_func|_PG_init|_PG_output_plugin_init|pg_finfo_bifang_[a-z0-9_]+|bifang_[a-z0-9_]+'; then
 	echo "these symbols must not be exported"
 	fail=1
 fi

@@ -17,6 +17,8 @@
 #include "pg/catalog/position.h"
 #include "pg/server/encoding.h"
 
+#define TRUNCATED "truncated@"
+
 /* ---- tables ---- */
 
 /* NULL: it is no table of ours, or gone. */
@@ -30,6 +32,14 @@ options_of(Oid relid)
 	o = palloc(sizeof *o);
 	bifang_options_get(relid, o);
 	return o;
+}
+
+bool
+bifang_is_feed(Oid relid)
+{
+	const BifangOptions *o = has_superclass(relid) ? options_of(relid) : NULL;
+
+	return o != NULL && o->feeds_parent && o->format->cluster;
 }
 
 List *
@@ -182,9 +192,24 @@ bifang_feed_mark_text(const BifangFeedMark *mark)
 		return NULL;
 	initStringInfo(&text);
 	appendStringInfoString(&text, mark->all ? "all" : "some");
+	if (mark->truncate.happened)
+		appendStringInfo(&text, " " TRUNCATED "%d:%lld:%lld:%lld", mark->truncate.partition,
+						 (long long) mark->truncate.order.timestamp_ms,
+						 (long long) mark->truncate.order.lsn,
+						 (long long) mark->truncate.order.event_ns);
 	for (int32 i = 0; i < mark->n; i++)
 		appendStringInfo(&text, " " INT64_FORMAT "/%s", mark->offsets[i], mark->witnesses[i]);
 	return text.data;
+}
+
+static BifangFeedTruncate
+truncate_in(char *numbers)
+{
+	int64 parts[4];
+
+	for (int i = 0; i < (int) lengthof(parts); i++)
+		parts[i] = strtoi64(numbers + (*numbers == ':'), &numbers, 10);
+	return (BifangFeedTruncate){true, (int32) parts[0], {parts[1], parts[2], parts[3]}};
 }
 
 /* Other engines can change properties: it is a mark if it is written as we would. */
@@ -202,8 +227,14 @@ bifang_feed_mark_in(const BfIceTable *t, const BifangOptions *feed)
 	mark.witnesses = palloc(sizeof *mark.witnesses * (strlen(text) / 2 + 1));
 	word = strtok_r(pstrdup(text), " ", &rest);
 	mark.all = word != NULL && strcmp(word, "all") == 0;
-	while ((word = strtok_r(NULL, " ", &rest)) != NULL && word[0] != '-' &&
-		   strchr(word, '/') != NULL)
+	word = word != NULL ? strtok_r(NULL, " ", &rest) : NULL;
+	if (word != NULL && strncmp(word, TRUNCATED, strlen(TRUNCATED)) == 0)
+	{
+		mark.truncate = truncate_in(word + strlen(TRUNCATED));
+		word = strtok_r(NULL, " ", &rest);
+	}
+	for (; word != NULL && word[0] != '-' && strchr(word, '/') != NULL;
+		 word = strtok_r(NULL, " ", &rest))
 	{
 		mark.offsets[mark.n] = strtoi64(word, NULL, 10);
 		mark.witnesses[mark.n++] = strchr(word, '/') + 1;

@@ -12,6 +12,9 @@
  *
  *   bifang.topic.<name> = all|some <first offset that is not ingested>/<witness> ... of each
  * partition
+ *
+ * After all|some, truncated@<partition>:<timestamp>:<lsn>:<event time> places the last truncate
+ * event of a topic with several partitions (apply/events.h).
  */
 #ifndef BIFANG_PG_CATALOG_FEEDS_H
 #define BIFANG_PG_CATALOG_FEEDS_H
@@ -20,8 +23,16 @@
 
 #include "utils/snapshot.h"
 
+#include "exec/value/event.h"
 #include "iceberg/table/table.h"
 #include "pg/catalog/option/options.h"
+
+typedef struct BifangFeedTruncate
+{
+	bool happened;
+	int32 partition;
+	BfEventOrder order;
+} BifangFeedTruncate;
 
 typedef struct BifangFeedMark
 {
@@ -29,6 +40,7 @@ typedef struct BifangFeedMark
 	int64 *offsets;
 	bool all;		  /* that there was then */
 	char **witnesses; /* words of the kind's, by which it knows each partition again */
+	BifangFeedTruncate truncate;
 } BifangFeedMark;
 
 /* What a feed has beyond its mark. */
@@ -47,6 +59,8 @@ typedef struct BifangFeedSeek
 	int64 time_ms;	 /* since 1970; the greatest int64 is the end */
 } BifangFeedSeek;
 
+/* Of a table of this wrapper. */
+extern bool bifang_is_feed(Oid relid);
 /* The lake table of a feed, locked. Raises when the table can be no feed. */
 extern BifangOptions *bifang_feed_parent(const BifangOptions *feed);
 /* BifangOptions * of the table's feeds, which are locked; without `wait` those that can be. */

@@ -23,6 +23,7 @@
 #include "utils/lsyscache.h"
 #include "utils/memutils.h"
 
+#include "pg/capture/registry.h"
 #include "pg/ddl/columns/alter.h"
 #include "pg/ddl/columns/constraints.h"
 #include "pg/ddl/drop.h"
@@ -87,6 +88,9 @@ on_object_access(ObjectAccessType access, Oid class, Oid object, int column, voi
 		next_hook(access, class, object, column, arg);
 	if (access == OAT_POST_CREATE && class == ForeignServerRelationId)
 		bifang_restore_note_server(object);
+	if (access == OAT_DROP && class == RelationRelationId && column == 0 &&
+		transaction.at_end.func != NULL)
+		bifang_capture_follow_drop(object);
 	if (!transaction.watching || column != 0)
 		return;
 	if (access == OAT_POST_ALTER && class == RelationRelationId)

@@ -22,7 +22,8 @@ struct BifangApply
 List *
 bifang_key_attnums(Relation rel)
 {
-	Snapshot snap = RegisterSnapshot(bifang_work_snapshot());
+	Snapshot snap =
+		RegisterSnapshot(IsInParallelMode() ? GetActiveSnapshot() : bifang_work_snapshot());
 	List *attnums = NIL;
 	BifangTable t;
 	BifangKey key;

@@ -286,7 +286,7 @@ ask_feed(void *arg)
 
 	bifang_options_check_read(f->feed);
 	(void) bifang_feed_mark(f->feed, GetActiveSnapshot(), &mark);
-	f->lag = bifang_kind_of(f->feed)->feed_lag(f->feed, &mark);
+	f->lag = bifang_kind_of(f->feed)->feed->lag(f->feed, &mark);
 }
 
 BifangFeedBacklog

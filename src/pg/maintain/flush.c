@@ -9,6 +9,7 @@
 #include "fmgr.h"
 #include "utils/guc.h"
 
+#include "pg/capture/registry.h"
 #include "pg/catalog/feeds.h"
 #include "pg/maintain/ingest.h"
 #include "pg/maintain/lake.h"
@@ -33,7 +34,8 @@ bifang_flush(PG_FUNCTION_ARGS)
 	foreach (lc, tables)
 	{
 		bifang_table_check_owner(lfirst_oid(lc));
-		if (bifang_feeds_of(lfirst_oid(lc), true) != NIL)
+		if (bifang_feeds_of(lfirst_oid(lc), true) != NIL ||
+			bifang_capture_of(lfirst_oid(lc)) != NULL)
 			(void) bifang_ingest_table(lfirst_oid(lc), PG_INT64_MAX, false);
 		bifang_optimize_table(lfirst_oid(lc), &request, &result);
 	}

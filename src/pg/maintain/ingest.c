@@ -1,6 +1,7 @@
 /*
  * pg/maintain/ingest.c: bifang.ingest(): records of the table's feeds (catalog/feeds.h) become its
- * rows. bifang.seek_feed() moves a feed's mark without them.
+ * rows, or change them (apply/events.h). A mirror gets the changes of its source (capture/run.h).
+ * bifang.seek_feed() moves a feed's mark without them.
  *
  * Of each feed, under the lock that commits take and with one snapshot: the offsets are fixed,
  * their records are copied, and the mark moves behind them. The lake's snapshots thus never name a
@@ -18,6 +19,7 @@
 #include "miscadmin.h"
 #include "storage/lmgr.h"
 #include "tcop/tcopprot.h"
+#include "utils/acl.h"
 #include "utils/builtins.h"
 #include "utils/lsyscache.h"
 #include "utils/memutils.h"
@@ -25,8 +27,11 @@
 #include "utils/timestamp.h"
 
 #include "iceberg/commit/commit.h"
+#include "pg/apply/events.h"
+#include "pg/capture/run.h"
 #include "pg/catalog/bad_records.h"
 #include "pg/catalog/feeds.h"
+#include "pg/keys/apply.h"
 #include "pg/maintain/amend.h"
 #include "pg/maintain/lake.h"
 #include "pg/scan/read/kind.h"
@@ -55,6 +60,7 @@ typedef struct Ingest
 	const char *mark_before; /* NULL: none */
 	const char *mark_after;
 	int64 n_bad;
+	BifangEvents events;
 	BifangJob job;
 } Ingest;
 
@@ -168,15 +174,16 @@ keep_bad_record(void *arg, int32 partition, const BfBadRecord *record)
 {
 	Ingest *in = arg;
 
+	if (in->events.rereading)
+		return;
 	bifang_bad_record_insert(in->table_id, in->feed->topic, partition, record);
 	in->n_bad++;
 }
 
 /* Under the active snapshot itself, which has the pins: SPI would make a copy. Returns the rows. */
 static int64
-copy_records(Oid relid, const BifangOptions *feed)
+copy_records(Relation rel, const BifangOptions *feed)
 {
-	Relation rel = relation_open(relid, RowExclusiveLock);
 	const char *sql = select_statement(rel, feed->relid);
 	List *queries = pg_analyze_and_rewrite_fixedparams(linitial_node(RawStmt, pg_parse_query(sql)),
 													   sql, NULL, 0, NULL);
@@ -201,8 +208,70 @@ copy_records(Oid relid, const BifangOptions *feed)
 	FreeExecutorState(c.estate);
 	if (rows > 0)
 		warn_of_empty_columns(rel, feed, c.has_value, rows);
-	relation_close(rel, NoLock);
 	CommandCounterIncrement();
+	return rows;
+}
+
+static void
+lack_row(void *arg, int32 origin, const char *key)
+{
+	bifang_events_lack_row(((const Ingest *) arg)->feed, key);
+}
+
+/* Metadata columns are not stored. */
+static const AttrNumber *
+stored_columns(Relation rel, Oid feed_relid)
+{
+	Relation feed = relation_open(feed_relid, NoLock);
+	AttrNumber *attnums = bifang_events_columns(feed, rel);
+
+	for (int i = 1; i <= RelationGetNumberOfAttributes(feed); i++)
+	{
+		BifangColumnOptions options = {0};
+
+		if (attnums[i] != 0)
+			bifang_column_options_get(RelationGetRelid(rel), attnums[i], &options);
+		if (options.meta != BF_FACT_NONE)
+			attnums[i] = 0;
+	}
+	relation_close(feed, NoLock);
+	return attnums;
+}
+
+/* Returns the number of changes. */
+static int64
+apply_records(Ingest *in, Relation rel, BifangFeedTruncate *truncate)
+{
+	TupleDesc desc = RelationGetDescr(rel);
+	BifangEvents *e = &in->events;
+
+	if (pg_class_aclcheck(in->feed->relid, GetUserId(), ACL_SELECT) != ACLCHECK_OK)
+		aclcheck_error(ACLCHECK_NO_PRIV, OBJECT_FOREIGN_TABLE, get_rel_name(in->feed->relid));
+	*e = (BifangEvents){.feed = in->feed,
+						.table = rel,
+						.snap = GetActiveSnapshot(),
+						.desc = desc,
+						.attnums = stored_columns(rel, in->feed->relid),
+						.truncate = *truncate,
+						.has_value = palloc0((Size) desc->natts * sizeof *e->has_value)};
+	e->delta = bifang_delta_new(&(BifangDeltaSpec){
+		.table = rel, .desc = desc, .userid = GetUserId(), .row_is_missing = lack_row, .arg = in});
+	bifang_events_read(e);
+	bifang_delta_write(e->delta);
+	if (e->n_rows > 0)
+		warn_of_empty_columns(rel, in->feed, e->has_value, e->n_rows);
+	*truncate = e->truncate;
+	return e->n_changes;
+}
+
+static int64
+take_records(Ingest *in, BifangFeedTruncate *truncate)
+{
+	Relation rel = relation_open(in->relid, RowExclusiveLock);
+	int64 rows = bifang_feed_has_changes(in->feed, rel) ? apply_records(in, rel, truncate)
+														: copy_records(rel, in->feed);
+
+	relation_close(rel, NoLock);
 	return rows;
 }
 
@@ -259,6 +328,7 @@ ingest_feed(Ingest *in)
 	MemoryContext old = MemoryContextSwitchTo(cxt);
 	Snapshot snap = RegisterSnapshot(GetLatestSnapshot());
 	BifangFeedMark mark;
+	BifangFeedTruncate truncate;
 	int64 offsets;
 
 	in->job = (BifangJob){.kind = "ingest", .started_at = GetCurrentTimestamp(), .snapshot_id = -1};
@@ -267,16 +337,18 @@ ingest_feed(Ingest *in)
 	bifang_pins_begin(snap, cxt);
 	mark = current_mark(in->feed, snap);
 	in->mark_before = bifang_feed_mark_text(&mark);
+	truncate = mark.truncate;
 	offsets =
-		bifang_kind_of(in->feed)->feed_take(in->feed, snap, in->at_most, in->accept_loss, &mark);
-	in->mark_after = bifang_feed_mark_text(&mark);
+		bifang_kind_of(in->feed)->feed->take(in->feed, snap, in->at_most, in->accept_loss, &mark);
 	bifang_progress_phase(BIFANG_PHASE_TOPICS);
 	bifang_progress_total(offsets, 0);
 	in->n_bad = 0;
 	if (bifang_bad_records_are_kept())
 		bifang_records_watch(cxt,
 							 (BifangRecordsWatcher){in->feed->relid, snap, keep_bad_record, in});
-	in->job.rows = copy_records(in->relid, in->feed);
+	in->job.rows = take_records(in, &truncate);
+	mark.truncate = truncate;
+	in->mark_after = bifang_feed_mark_text(&mark);
 	if (in->n_bad > 0)
 		ereport(
 			WARNING,
@@ -291,13 +363,32 @@ ingest_feed(Ingest *in)
 	return in->job.rows;
 }
 
-static void
-check_isolation(const char *function)
+void
+bifang_ingest_check_isolation(const char *function)
 {
 	/* Such a transaction would go on with one end of the topic and see the mark of another. */
 	if (IsolationUsesXactSnapshot())
 		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
 						errmsg("%s runs in READ COMMITTED only", function)));
+}
+
+/* A run that finds nothing is no job. */
+static int64
+ingest_source(Ingest *in)
+{
+	BifangTable t;
+
+	in->job = (BifangJob){.kind = "ingest", .started_at = GetCurrentTimestamp(), .snapshot_id = -1};
+	in->job.rows = bifang_capture_run(in->relid, in->at_most);
+	if (in->job.rows > 0)
+	{
+		Snapshot snap = RegisterSnapshot(GetLatestSnapshot());
+
+		bifang_table_open(in->relid, snap, CurrentMemoryContext, &t);
+		UnregisterSnapshot(snap);
+		note_job(in, &t);
+	}
+	return in->job.rows;
 }
 
 int64
@@ -307,24 +398,28 @@ bifang_ingest_table(Oid relid, int64 at_most, bool accept_loss)
 	int64 rows = 0;
 	BifangIdentitySwitch caller;
 	List *feeds;
+	bool is_mirror;
 	ListCell *lc;
 
 	if (in.at_most <= 0)
 		ereport(ERROR,
 				(errcode(ERRCODE_INVALID_PARAMETER_VALUE), errmsg("at_most must be positive")));
-	check_isolation("bifang.ingest()");
+	bifang_ingest_check_isolation("bifang.ingest()");
 	bifang_table_check_owner(in.relid);
 	/* In the order of those who alter a feed, and ingest then. */
 	LockRelationOid(in.relid, RowExclusiveLock);
 	feeds = bifang_feeds_of(in.relid, true);
 	in.table_id = bifang_table_begin_work(in.relid, "bifang.ingest()");
-	if (feeds == NIL)
+	is_mirror = bifang_capture_of(in.relid) != NULL;
+	if (feeds == NIL && !is_mirror)
 		ereport(ERROR, (errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
 						errmsg("no topic feeds \"%s\"", get_rel_name(in.relid)),
 						errhint("Make a table of format kafka that INHERITS from it, with options "
 								"topic and feeds_parent.")));
 	bifang_progress_begin(BIFANG_COMMAND_INGEST, in.relid);
 	caller = bifang_become_owner(in.relid);
+	if (is_mirror)
+		rows += ingest_source(&in);
 	/* With the owner's user mappings. */
 	foreach (lc, bifang_feeds_of(in.relid, true))
 	{
@@ -369,6 +464,16 @@ seek_of(FunctionCallInfo fcinfo)
 	return to;
 }
 
+static bool
+has_key(Oid relid)
+{
+	Relation rel = relation_open(relid, NoLock);
+	bool found = bifang_key_attnums(rel) != NIL;
+
+	relation_close(rel, NoLock);
+	return found;
+}
+
 /* The bad records among those that come again are noted again. */
 static void
 follow_rewind(const Ingest *in, const BifangFeedMark *from, const BifangFeedMark *to)
@@ -383,12 +488,16 @@ follow_rewind(const Ingest *in, const BifangFeedMark *from, const BifangFeedMark
 				&(BifangBadRecords){in->table_id, in->feed->topic, p, to->offsets[p], DT_NOEND});
 		}
 	if (again > 0)
-		ereport(NOTICE,
-				(errmsg("%lld offsets of topic \"%s\" are read again", (long long) again,
-						in->feed->topic),
-				 errhint("If they were ingested before, delete their rows from ONLY \"%s\", or the "
-						 "table has them twice.",
-						 get_rel_name(in->relid))));
+		ereport(
+			NOTICE,
+			(errmsg("%lld offsets of topic \"%s\" are read again", (long long) again,
+					in->feed->topic),
+			 has_key(in->relid)
+				 ? 0
+				 : errhint(
+					   "If they were ingested before, delete their rows from ONLY \"%s\", or the "
+					   "table has them twice.",
+					   get_rel_name(in->relid))));
 }
 
 static BifangOptions *
@@ -417,7 +526,7 @@ bifang_seek_feed(PG_FUNCTION_ARGS)
 
 	if (PG_ARGISNULL(0))
 		PG_RETURN_NULL();
-	check_isolation("bifang.seek_feed()");
+	bifang_ingest_check_isolation("bifang.seek_feed()");
 	bifang_table_check_owner(PG_GETARG_OID(0));
 	in.relid = bifang_feed_parent(feed_argument(PG_GETARG_OID(0)))->relid;
 	bifang_table_check_owner(in.relid);
@@ -429,7 +538,7 @@ bifang_seek_feed(PG_FUNCTION_ARGS)
 	snap = RegisterSnapshot(GetLatestSnapshot());
 	mark = before = current_mark(in.feed, snap);
 	UnregisterSnapshot(snap);
-	bifang_kind_of(in.feed)->feed_seek(in.feed, &to, &mark);
+	bifang_kind_of(in.feed)->feed->seek(in.feed, &to, &mark);
 	in.mark_before = bifang_feed_mark_text(&before);
 	in.mark_after = bifang_feed_mark_text(&mark);
 	(void) bifang_amend(in.relid, &(BifangAmendment){write_mark, note_job, &in});

@@ -1,5 +1,6 @@
 /*
- * pg/maintain/ingest.h: records of the topics that feed a table become its rows.
+ * pg/maintain/ingest.h: records of the topics that feed a table, or the changes of the table that
+ * it mirrors, become its rows.
  */
 #ifndef BIFANG_PG_MAINTAIN_INGEST_H
 #define BIFANG_PG_MAINTAIN_INGEST_H
@@ -8,5 +9,7 @@
 
 /* bifang.ingest(), with its checks and locks; returns how many rows it made. */
 extern int64 bifang_ingest_table(Oid relid, int64 at_most, bool accept_loss);
+/* Raises unless the transaction is READ COMMITTED. */
+extern void bifang_ingest_check_isolation(const char *function);
 
 #endif

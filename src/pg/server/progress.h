@@ -33,6 +33,9 @@ typedef enum BifangPhase
 	BIFANG_PHASE_METADATA, /* writing manifests and metadata */
 	BIFANG_PHASE_LEFTOVERS,
 	BIFANG_PHASE_TOPICS, /* total are offsets, done are rows */
+	BIFANG_PHASE_WAL,
+	BIFANG_PHASE_SOURCE,  /* done are rows */
+	BIFANG_PHASE_CHANGES, /* done and total are changes */
 	BIFANG_PHASE_COUNT
 } BifangPhase;
 

@@ -250,4 +250,30 @@ bifang_wait_event(uint32 *known, const char *name)
 	(pg_foreign_server_aclcheck((server), (role), ACL_USAGE) == ACLCHECK_OK)
 #endif
 
+/* Logical decoding. The files that use these include the server's headers of replication. */
+#define BIFANG_LOCAL_WAL                                                            \
+	XL_ROUTINE(.page_read = read_local_xlog_page, .segment_open = wal_segment_open, \
+			   .segment_close = wal_segment_close)
+
+#if PG_VERSION_NUM >= 170000
+#define bifang_slot_create_temporary(name) \
+	ReplicationSlotCreate(name, true, RS_TEMPORARY, false, false, false)
+#define bifang_decoded_tuple(logged) (logged)
+#else
+#define bifang_slot_create_temporary(name) ReplicationSlotCreate(name, true, RS_TEMPORARY, false)
+#define bifang_decoded_tuple(logged) ((logged) != NULL ? &(logged)->tuple : NULL)
+#endif
+
+#if PG_VERSION_NUM >= 180000
+#define bifang_slot_acquire(name) ReplicationSlotAcquire(name, true, true)
+#else
+#define bifang_slot_acquire(name) ReplicationSlotAcquire(name, true)
+#endif
+
+#if PG_VERSION_NUM >= 160000
+#define bifang_slot_is_invalidated(slot) ((slot)->data.invalidated != RS_INVAL_NONE)
+#else
+#define bifang_slot_is_invalidated(slot) XLogRecPtrIsInvalid((slot)->data.restart_lsn)
+#endif
+
 #endif

@@ -5,6 +5,7 @@
  * that show it change nothing. Each is looked at in a transaction of its own and as its owner: what
  * is wrong with one is told and in nobody's way.
  */
+#include "pg/capture/registry.h"
 #include "pg/mirror/mirror.h"
 #include "pg/worker/internal.h"
 
@@ -107,6 +108,20 @@ warn_of_lag(BifangSubject *b, const BfPolicyTable *t)
 	b->lags = over != BF_LAG_WITHIN;
 }
 
+/* A mirror ingests after every pause, unless its table has an interval of its own. */
+static void
+add_source(const BifangOptions *o, BfPolicyTable *t)
+{
+	const BifangCapture *c = bifang_capture_of(o->relid);
+
+	if (c == NULL)
+		return;
+	t->backlog.feeds++;
+	t->backlog.feeds_behind += !c->caught_up;
+	if (o->ingest_age == 0)
+		t->limits.ingest_age = Min(t->limits.ingest_age, t->limits.pause);
+}
+
 /* Somebody who has the relation for himself may be dropping it: it is seen next time. */
 static void
 look(void *arg)
@@ -147,6 +162,7 @@ look(void *arg)
 		bifang_backlog_of(&row, snap, &t->backlog);
 		bifang_backlog_add_upkeep(&o, &row, &t->backlog);
 		bifang_backlog_add_feeds(b->relid, &row, &t->backlog);
+		add_source(&o, t);
 		warn_of_lag(b, t);
 	}
 	bifang_become_again(before);
@@ -231,6 +247,7 @@ list_tables(void *arg)
 	st->there = OidIsValid(bifang_rows_find("work"));
 	if (!st->there)
 		return;
+	bifang_capture_sweep();
 	old = MemoryContextSwitchTo(st->cxt);
 	st->relids = bifang_foreign_tables(InvalidOid);
 	if (st->first)

@@ -8,6 +8,7 @@ use PostgreSQL::Test::Cluster;
 use PostgreSQL::Test::Utils;
 use Test::More;
 use Lake;
+use Mirrors qw(allow_mirrors);
 use Peer;
 use RestCatalog;
 use StorePeer qw(start_store);
@@ -22,6 +23,7 @@ my $node = PostgreSQL::Test::Cluster->new('manual');
 local @ENV{qw(AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY AWS_EC2_METADATA_DISABLED)} = qw(key secret true);
 delete local $ENV{AWS_SESSION_TOKEN};
 $node->init;
+allow_mirrors($node);
 $node->start;
 peer(map { "create $_ 1" } qw(clicks orders payments shipments));
 

@@ -160,6 +160,7 @@ typedef enum BifangHiveMode
 #define BIFANG_TYPE_VALUE_FORMAT BfValueFormat
 #define BIFANG_TYPE_FRAMING BfValueFraming
 #define BIFANG_TYPE_VALUE_ROWS BfValueRows
+#define BIFANG_TYPE_ENVELOPE BfEnvelope
 #define BIFANG_TYPE_TIME_UNIT BfTimeUnit
 #define BIFANG_TYPE_BROKERS_DOWN BifangBrokersDown
 #define BIFANG_TYPE_BAD_MEMBERS BfBadMembers
@@ -219,6 +220,10 @@ typedef enum BifangHiveMode
 	X(feed_paused, "feed_paused", BOOL, ON_TABLE, \
 	  VALUE("false"), ANYONE, CLUSTERS, \
 	  "The topic is not ingested. Queries still show its records.")                                \
+	X(envelope, "envelope", ENVELOPE, ON_TABLE, \
+	  VALUE("none"), ANYONE, CLUSTERS, \
+	  "With debezium, the values of a topic that feeds a lake table are Debezium's change " \
+	  "events.") \
 	X(brokers_down, "brokers_down", BROKERS_DOWN, ON_SERVER | ON_TABLE, \
 	  VALUE("error"), ANYONE, CLUSTERS, \
 	  "With warn, a query of a fed table whose brokers cannot be reached returns the ingested "    \

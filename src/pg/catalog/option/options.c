@@ -88,6 +88,10 @@ check_decoding(const BifangOptions *o)
 			(errcode(ERRCODE_FDW_OPTION_NAME_NOT_FOUND),
 			 errmsg(
 				 "options \"bad_records\" and \"bad_members\" need option \"value\" or \"key\"")));
+	if (o->envelope != BF_ENVELOPE_NONE && (!o->feeds_parent || !bf_values_have_members(o->value)))
+		ereport(ERROR, (errcode(ERRCODE_FDW_OPTION_NAME_NOT_FOUND),
+						errmsg("option \"envelope\" needs option \"feeds_parent\", and values in "
+							   "JSON, Avro or protobuf")));
 	if (o->value_rows == BF_VALUE_ROWS_ARRAY && !bf_values_have_members(o->value))
 		ereport(ERROR, (errcode(ERRCODE_FDW_OPTION_NAME_NOT_FOUND),
 						errmsg("value_rows 'array' needs values in JSON, Avro or protobuf")));

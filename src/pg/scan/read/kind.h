@@ -37,6 +37,21 @@ typedef enum BifangExplainPart
 	BIFANG_EXPLAIN_REST	   /* behind them */
 } BifangExplainPart;
 
+/* What a kind does for a table that feeds a lake table (catalog/feeds.h). */
+typedef struct BifangFeedCalls
+{
+	BifangFeedLag (*lag)(const BifangOptions *o, const BifangFeedMark *mark);
+	/* Fixes what scans with that snapshot, which has pins of its own, will read: about `at_most`
+	 * offsets behind the mark, which is moved behind them. Returns how many. What is lost is an
+	 * error, or with `accept_loss` a warning. */
+	int64 (*take)(const BifangOptions *o, Snapshot snap, int64 at_most, bool accept_loss,
+				  BifangFeedMark *mark);
+	/* Moves the mark there. */
+	void (*seek)(const BifangOptions *o, const BifangFeedSeek *to, BifangFeedMark *mark);
+	/* Makes a pinned work list also read the ingested records from that time on. */
+	void (*reach_back)(BifangWorklist *w, const BifangOptions *o, int64 time_ms);
+} BifangFeedCalls;
+
 typedef struct BifangKind
 {
 	BifangFormat format; /* what options know; first, so that it can be taken for the whole */
@@ -98,14 +113,7 @@ typedef struct BifangKind
 
 	/* ---- feeds; NULL unless format.cluster ---- */
 
-	BifangFeedLag (*feed_lag)(const BifangOptions *o, const BifangFeedMark *mark);
-	/* Fixes what scans with that snapshot, which has pins of its own, will read: about `at_most`
-	 * offsets behind the mark, which is moved behind them. Returns how many. What is lost is an
-	 * error, or with `accept_loss` a warning. */
-	int64 (*feed_take)(const BifangOptions *o, Snapshot snap, int64 at_most, bool accept_loss,
-					   BifangFeedMark *mark);
-	/* Moves the mark there. */
-	void (*feed_seek)(const BifangOptions *o, const BifangFeedSeek *to, BifangFeedMark *mark);
+	const BifangFeedCalls *feed;
 
 	/* ---- people ---- */
 

@@ -224,7 +224,8 @@ check_column(const BifangOptions *o, const BfSchema *members, Form_pg_attribute 
 	name = bifang_to_utf8(bifang_column_name(&co, column));
 	if (co.meta != BF_FACT_NONE)
 		return;
-	if (co.member == NULL && co.key_member == NULL && bf_schema_find_name(log->schema, name) >= 0)
+	if (co.member == NULL && co.key_member == NULL && bf_schema_find_name(log->schema, name) >= 0 &&
+		!bifang_values_row_hides(o, &co, name))
 	{
 		if (co.column_name == NULL && (strcmp(name, "key") != 0 || o->key == BF_VALUES_BYTES) &&
 			(members->n_fields > 0 ? declares(members, name)
@@ -237,7 +238,8 @@ check_column(const BifangOptions *o, const BfSchema *members, Form_pg_attribute 
 							 column)));
 		return;
 	}
-	if (co.member == NULL && co.key_member == NULL && declares(members, psprintf("after.%s", name)))
+	if (co.member == NULL && co.key_member == NULL && o->envelope == BF_ENVELOPE_NONE &&
+		declares(members, psprintf("after.%s", name)))
 		ereport(NOTICE,
 				(errmsg("column \"%s\" is a member of the change event, not of its row", column),
 				 errhint("To read the row's member, give the column the option member 'after.%s'.",

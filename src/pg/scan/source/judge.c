@@ -216,7 +216,7 @@ judge_row(BfValueJudge *judge, BfError *err)
 {
 	Judge *j = (Judge *) judge;
 
-	return j->checks != NIL ? guarded(j, judge_checks, err) : BF_OK;
+	return j->checks != NIL && !judge->is_partial ? guarded(j, judge_checks, err) : BF_OK;
 }
 
 /* ---- making one ---- */
@@ -277,24 +277,6 @@ add_checks(Judge *j, const TupleConstr *constr)
 	return read;
 }
 
-/* -1: the column is no field of the records. */
-static int32
-field_of(const BfValueSpec *spec, Form_pg_attribute att)
-{
-	BifangColumnOptions co;
-	const char *name;
-	int32 field;
-
-	if (att->attisdropped)
-		return -1;
-	bifang_column_options_get(att->attrelid, att->attnum, &co);
-	if (co.meta != BF_FACT_NONE)
-		return -1;
-	name = bifang_column_name(&co, NameStr(att->attname));
-	field = bifang_values_column(spec, name);
-	return field >= 0 ? field : bf_schema_find_name(&spec->schema, bifang_to_utf8(name));
-}
-
 static void
 add_columns(Judge *j, const BifangScan *s, TupleDesc desc, bool whole_rows)
 {
@@ -304,9 +286,11 @@ add_columns(Judge *j, const BifangScan *s, TupleDesc desc, bool whole_rows)
 	for (int i = 0; i < desc->natts; i++)
 	{
 		Form_pg_attribute att = TupleDescAttr(desc, i);
-		int32 field = field_of(j->spec, att);
+		int32 field =
+			att->attisdropped ? -1 : bifang_values_field(j->spec, att->attrelid, att->attnum);
 		bool is_member = field > j->spec->reason_field;
-		bool not_null = whole_rows && att->attnotnull;
+		bool not_null = whole_rows &&
+						(att->attnotnull || (field >= 0 && j->spec->members[field].in_primary_key));
 		const BfField *f;
 		Column *c;
 
@@ -339,7 +323,8 @@ add_columns(Judge *j, const BifangScan *s, TupleDesc desc, bool whole_rows)
 BfValueJudge *
 bifang_judge_new(const BifangScan *s, const BfValueSpec *spec, bool ingesting)
 {
-	bool whole_rows = ingesting || (s->options.feeds_parent && spec->bad_records != BF_BAD_ERROR);
+	bool whole_rows = ingesting || spec->changes != NULL ||
+					  (s->options.feeds_parent && spec->bad_records != BF_BAD_ERROR);
 	MemoryContext old;
 	Relation rel;
 	TupleDesc desc;

@@ -27,10 +27,9 @@ warn_at_end(const BifangWorklist *w)
 	bifang_values_warn(((const BifangRecords *) w->own)->values);
 }
 
-void
-bifang_records_describe(BifangWorklist *w, const BifangOptions *o, const BifangLogColumns *log)
+static void
+set_values(BifangWorklist *w, const BifangLogColumns *log, BfValueSpec *spec)
 {
-	BfValueSpec *spec = bifang_values_spec(o, log->schema, log->value_field);
 	BifangRecords *own = palloc(sizeof *own);
 	Size bytes = (Size) spec->schema.n_fields * sizeof(BfField);
 
@@ -41,6 +40,32 @@ bifang_records_describe(BifangWorklist *w, const BifangOptions *o, const BifangL
 	w->own = own;
 	w->at_end = warn_at_end;
 	w->schema = &spec->schema;
+}
+
+void
+bifang_records_describe(BifangWorklist *w, const BifangOptions *o, const BifangLogColumns *log)
+{
+	set_values(w, log, bifang_values_spec(o, log->schema, log->value_field));
+}
+
+void
+bifang_records_as_changes(BifangScan *s, const List *key)
+{
+	MemoryContext old = MemoryContextSwitchTo(s->cxt);
+	BifangRecords *own = s->work->own;
+
+	Assert(!s->cols.bound);
+	bifang_values_as_changes(own->values, &s->options, key);
+	set_values(s->work, own->log, own->values);
+	s->cols.list = repalloc(s->cols.list, (Size) (s->cols.n + 1) * sizeof *s->cols.list);
+	s->cols.list[s->cols.n++] = (BifangColumn){.typid = BYTEAOID,
+											   .typmod = -1,
+											   .name = BIFANG_CHANGE_COLUMN,
+											   .source = BIFANG_CHANGE_COLUMN,
+											   .kind = BIFANG_FROM_FIELD,
+											   .number = -1,
+											   .vector = -1};
+	MemoryContextSwitchTo(old);
 }
 
 static char *

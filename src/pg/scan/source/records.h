@@ -20,13 +20,16 @@
 typedef struct BifangRecords
 {
 	const BifangLogColumns *log;
-	const BfValueSpec *values;
+	BfValueSpec *values;
 	BfSchema time_as_number;
 } BifangRecords;
 
 /* Says w->own and w->schema; `log` is kept. */
 extern void
 bifang_records_describe(BifangWorklist *w, const BifangOptions *o, const BifangLogColumns *log);
+/* Makes a pinned scan read changes: it gets a last column of type bytea with a BfEvent. `key` has
+ * the attribute numbers of the primary key. */
+extern void bifang_records_as_changes(BifangScan *s, const List *key);
 /* A kind's `column`. */
 extern int32 bifang_records_column(const BifangWorklist *w, const char *relname, int32 field_id,
 								   const char *name);

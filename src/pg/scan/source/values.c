@@ -71,13 +71,21 @@ pointer_to(const char *name)
 	return s.data;
 }
 
+bool
+bifang_values_row_hides(const BifangOptions *o, const BifangColumnOptions *co, const char *name)
+{
+	return o->envelope != BF_ENVELOPE_NONE && co->column_name == NULL &&
+		   strcmp(name, "partition") != 0 && strcmp(name, "offset") != 0;
+}
+
 /* Its path is NULL if the column is no part of the key or value. */
 static BfValueMember
 member_of(const BifangOptions *o, Form_pg_attribute att, const BifangColumnOptions *co)
 {
 	const BifangLogColumns *log = o->format->log_columns;
 	const char *name = bifang_to_utf8(bifang_column_name(co, NameStr(att->attname)));
-	int32 field = bf_schema_find_name(log->schema, name);
+	bool is_own = !bifang_values_row_hides(o, co, name);
+	int32 field = is_own ? bf_schema_find_name(log->schema, name) : -1;
 	BfValueMember m = {.of_key = co->key_member != NULL, .unit = co->unit};
 	const char *given = m.of_key ? co->key_member : co->member;
 
@@ -93,7 +101,7 @@ member_of(const BifangOptions *o, Form_pg_attribute att, const BifangColumnOptio
 								m.of_key ? "key" : "value")));
 	if (given != NULL)
 		m.path = pstrdup(bifang_to_utf8(given));
-	else if (field == log->value_field || strcmp(name, "key") == 0)
+	else if (field == log->value_field || (is_own && strcmp(name, "key") == 0))
 	{
 		m.of_key = field != log->value_field;
 		if ((m.of_key ? o->key : o->value) != BF_VALUES_BYTES &&
@@ -107,6 +115,7 @@ member_of(const BifangOptions *o, Form_pg_attribute att, const BifangColumnOptio
 	{
 		m.path = pointer_to(name);
 		m.is_named = true;
+		m.in_row = o->envelope != BF_ENVELOPE_NONE;
 	}
 	return m;
 }
@@ -429,7 +438,7 @@ BfValueSpec *
 bifang_values_spec(const BifangOptions *o, const BfSchema *log, int32 value_field)
 {
 	Relation rel = table_open(o->relid, AccessShareLock);
-	int n = log->n_fields + 1 + RelationGetNumberOfAttributes(rel);
+	int n = log->n_fields + 2 + RelationGetNumberOfAttributes(rel);
 	BfValueSpec *spec = palloc(sizeof *spec);
 
 	Assert(o->format->values && value_field < log->n_fields);
@@ -452,6 +461,47 @@ bifang_values_spec(const BifangOptions *o, const BfSchema *log, int32 value_fiel
 	add_members(spec, o, rel);
 	table_close(rel, NoLock);
 	return spec;
+}
+
+void
+bifang_values_as_changes(BfValueSpec *spec, const BifangOptions *o, const List *key)
+{
+	BfValueChanges *changes = palloc(sizeof *changes);
+	BfSchema *schema = &spec->schema;
+	ListCell *lc;
+
+	*changes =
+		(BfValueChanges){o->envelope, list_length(key), spec->key, o->key == BF_VALUES_BYTES};
+	if (changes->guesses_key)
+		changes->key.encoding.format = BF_VALUES_JSON;
+	foreach (lc, key)
+	{
+		int32 field = bifang_values_field(spec, o->relid, (AttrNumber) lfirst_int(lc));
+
+		if (field >= 0)
+			spec->members[field].in_primary_key = true;
+	}
+	if (schema->n_fields == spec->reason_field)
+		schema->fields[schema->n_fields++] =
+			(BfField){.name = BIFANG_REASON_COLUMN, .type = BF_TYPE(STRING)};
+	schema->fields[schema->n_fields++] =
+		(BfField){.name = BIFANG_CHANGE_COLUMN, .type = BF_TYPE(BINARY)};
+	spec->changes = changes;
+}
+
+int32
+bifang_values_field(const BfValueSpec *spec, Oid relid, AttrNumber attnum)
+{
+	BifangColumnOptions co;
+	const char *name;
+	int32 field;
+
+	bifang_column_options_get(relid, attnum, &co);
+	if (co.meta != BF_FACT_NONE)
+		return -1;
+	name = bifang_column_name(&co, get_attname(relid, attnum, false));
+	field = bifang_values_column(spec, name);
+	return field >= 0 ? field : bf_schema_find_name(&spec->schema, bifang_to_utf8(name));
 }
 
 int32

@@ -432,3 +432,27 @@ bifang_feed_seek(const BifangOptions *o, const BifangFeedSeek *to, BifangFeedMar
 	MemoryContextDelete(a.cxt);
 	*mark = moved;
 }
+
+void
+bifang_feed_reach_back(BifangWorklist *w, const BifangOptions *o, int64 time_ms)
+{
+	Asking a = begin_asking(o, bifang_moment_of(o, w->snap));
+
+	for (int32 p = 0; p < Min(w->pins->n_sources, a.m.n_partitions); p++)
+	{
+		BfScanSource *source = &w->pins->sources[p];
+		int64_t offset = source->offset_start;
+		BfError err = {0};
+
+		if (a.m.starts[p] < offset)
+			bifang_kafka_check(bf_kafka_offset_at(a.client, a.topic, p,
+												  (BfRange){a.m.starts[p], offset - 1}, time_ms,
+												  &offset, &err),
+							   a.topic, &err);
+		source->rows += source->offset_start - offset;
+		source->offset_start = offset;
+	}
+	MemoryContextDelete(a.cxt);
+	/* The witnesses of single partitions are for reading on from the mark. */
+	w->pins->own.len = sizeof(BfKafkaWitness);
+}

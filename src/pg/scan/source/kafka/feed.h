@@ -14,11 +14,12 @@
 /* What a scan reads. *witnesses: NULL, or one of each partition, for whoever reads that. */
 extern BfKafkaMoment
 bifang_feed_moment(const BifangOptions *o, Snapshot snap, BfKafkaWitness **witnesses);
-/* See BifangKind. */
+/* See BifangFeedCalls. */
 extern BifangFeedLag bifang_feed_lag(const BifangOptions *o, const BifangFeedMark *mark);
 extern int64 bifang_feed_take(const BifangOptions *o, Snapshot snap, int64 at_most,
 							  bool accept_loss, BifangFeedMark *mark);
 extern void
 bifang_feed_seek(const BifangOptions *o, const BifangFeedSeek *to, BifangFeedMark *mark);
+extern void bifang_feed_reach_back(BifangWorklist *w, const BifangOptions *o, int64 time_ms);
 
 #endif

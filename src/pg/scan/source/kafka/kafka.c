@@ -158,6 +158,11 @@ import_topics(BifangImport *im)
 	MemoryContextDelete(cxt);
 }
 
+static const BifangFeedCalls feed_calls = {.lag = bifang_feed_lag,
+										   .take = bifang_feed_take,
+										   .seek = bifang_feed_seek,
+										   .reach_back = bifang_feed_reach_back};
+
 const BifangKind bifang_kind_kafka = {
 	.format = {.name = "kafka",
 			   .is = "a topic of a Kafka cluster",
@@ -176,8 +181,6 @@ const BifangKind bifang_kind_kafka = {
 	.column = bifang_records_column,
 	.open_unit = open_unit,
 	.searches = bifang_topic_searches,
-	.feed_lag = bifang_feed_lag,
-	.feed_take = bifang_feed_take,
-	.feed_seek = bifang_feed_seek,
+	.feed = &feed_calls,
 	.import = import_topics,
 };

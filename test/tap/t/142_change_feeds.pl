@@ -1,0 +1,154 @@
+# Topics whose records change a lake table with a key: upserts, tombstones and Debezium's events, before and after they are ingested.
+use strict;
+use warnings;
+use PostgreSQL::Test::Utils;
+use Test::More;
+use Lake;
+use Mirrors qw(difference_query);
+use Peer;
+
+my $brokers = start_peer();
+my $node = new_lake('change_feeds', fsync => 'off', jit => 'off', autovacuum => 'off', log_statement => 'none');
+my $session = open_session($node);
+my $unavailable = '__debezium_unavailable_value';
+
+sub sql { my ($sql) = @_; return said($session, $sql); }
+
+sub fed
+{
+	my ($name, $partitions, $columns, $key, $options) = @_;
+
+	peer("create $name $partitions");
+	return sql(qq{CREATE FOREIGN TABLE $name ($columns) SERVER lake } . ($key ? "OPTIONS (primary_key '$key')" : q{}) . qq{;
+		CREATE FOREIGN TABLE ${name}_raw (partition int, "timestamp" timestamptz, key bytea, value bytea) SERVER k OPTIONS (topic '$name');
+		CREATE FOREIGN TABLE ${name}_topic () INHERITS ($name) SERVER k OPTIONS (topic '$name', feeds_parent 'true'$options)});
+}
+
+sub bytes { my ($bytes) = @_; return defined $bytes ? q{'\x} . unpack('H*', $bytes) . q{'} : 'NULL'; }
+
+# Each record is [key, value, partition].
+sub send_to
+{
+	my ($name, @records) = @_;
+
+	return sql("INSERT INTO ${name}_raw (partition, key, value) VALUES "
+		. join ', ', map { '(' . join(', ', $_->[2] // 0, bytes($_->[0]), bytes($_->[1])) . ')' } @records);
+}
+
+sub rows { my ($from) = @_; return sql("SELECT string_agg(x::text, '' ORDER BY x::text) FROM $from x"); }
+
+# The rows are the same before the ingest and after it.
+sub becomes
+{
+	my ($name, $records, $expected, $what) = @_;
+	my $sent = send_to($name, @{$records});
+	my $before = rows($name);
+
+	return is($sent . $before . ' ' . sql("SELECT FROM bifang.ingest('$name')") . rows("ONLY $name"), "$expected $expected", $what);
+}
+
+sub event
+{
+	my ($op, $row, $lsn) = @_;
+	my ($before, $after) = $op eq 'd' ? ($row, 'null') : ('null', $row // 'null');
+
+	return qq({"before": $before, "after": $after, "source": {"lsn": @{[ $lsn // 'null' ]}}, "op": "$op"});
+}
+
+sql("SET client_min_messages = error; CREATE SERVER k FOREIGN DATA WRAPPER bifang_fdw OPTIONS (format 'kafka', brokers '$brokers', broker_timeout '170')");
+
+# ---- upserts and tombstones
+
+fed('a', 2, 'id int, v int NOT NULL CHECK (v >= 0)', 'id', q{, value 'json'});
+becomes('a', [ map { [ $_->[0], qq({"id": $_->[0], "v": $_->[1]}) ] } [ 1, 1 ], [ 2, 2 ], [ 1, 3 ], [ 3, 0 ], [ 4, 4 ] ], '(1,3)(2,2)(3,0)(4,4)', 'the last record of a key counts')
+	or BAIL_OUT('nothing else can work');
+sql(q{SELECT bifang.flush('a')});
+send_to('a', [ 1, undef ], [ '{"id": 3}', undef ], [ 2, '{"id": 2, "v": 20}' ], [ 9, undef ], [ 5, '{"id": 5, "v": 5}' ], [ 5, undef ]);
+is(rows('ONLY a') . ' ' . rows('a_topic'), '(1,3)(2,2)(3,0)(4,4) (2,20)', 'ONLY has the ingested rows, and the topic the new versions');
+is(sql($_->[0]), $_->[1], "a query sees the changes: $_->[0]") for
+	[ 'SELECT count(*), min(id), min(v), sum(v) FROM a', '2|2|4|24' ],
+	[ 'SELECT count(*) FROM a WHERE v = 2 OR id = 1', 0 ],
+	[ 'SELECT id FROM a ORDER BY v LIMIT 1', 4 ],
+	[ 'SELECT count(*) FROM a WHERE 20 / v > 0', 2 ],
+	[ 'SELECT sum(x.v * y.v) FROM a x, a y', 576 ],
+	[ 'SELECT sum((SELECT v FROM a WHERE id = g)) FROM generate_series(1, 5) g', 24 ],
+	[ 'SELECT count(*) FROM (TABLE ONLY a UNION ALL TABLE a) u', 6 ],
+	[ 'SELECT tableoid::regclass FROM a WHERE id = 2 FOR SHARE', 'a_topic' ],
+	[ 'ANALYZE a; SELECT count(*) FROM a', 2 ];
+is(sql(q{INSERT INTO twin (i) SELECT generate_series(1, 1000); BEGIN; SET LOCAL parallel_setup_cost = 0; SET LOCAL parallel_tuple_cost = 0;
+	SET LOCAL min_parallel_table_scan_size = 0; SELECT (SELECT count(*) FROM twin), (SELECT sum(v) FROM a); END}), '1000|24', 'also in a parallel plan');
+is(sql(q{BEGIN; DECLARE c CURSOR FOR SELECT sum(v) FROM a; SELECT bifang.ingest('a'); FETCH c; ROLLBACK}), "6\n24", 'and under a cursor');
+like(sql(q{SELECT bifang.is_current('a'::regclass, 0::oid, 1)}), qr/^0A000/, 'the filter is not for users');
+becomes('a', [ [ 1, '{"id": 1, "v": 7}' ] ], '(1,7)(2,20)(4,4)', 'tombstones');
+becomes('a', [ [ 4, '{"id": 4, "v": 8}', 1 ] ], '(1,7)(2,20)(4,8)', 'a key in another partition');
+sql(q{INSERT INTO a_raw VALUES (0, '2030-01-02', '4', '{"id": 4, "v": 10}'), (1, '2030-01-01', '4', '{"id": 4, "v": 9}')});
+is(sql('SELECT v FROM a WHERE id = 4'), 10, 'is ordered by time');
+is(sql(q{SELECT FROM bifang.seek_feed('a_topic', 0); SELECT FROM bifang.ingest('a')}) . rows('ONLY a'), '(1,7)(2,20)(4,10)', 'records can be read again');
+
+send_to('a', [ 1, '{"v": 1}' ], [ undef, undef ], [ 'x', undef ], [ 2, '{"id": 2, "v": -1}' ], [ 1, event('d', '{"id": 1}') ]);
+like(sql('TABLE a') . sql(q{SELECT bifang.ingest('a')}), qr/^(23502: null value in column "id".*){2}/, 'a record without a key is an error');
+sql(q{ALTER FOREIGN TABLE a_topic OPTIONS (bad_records 'null')});
+becomes('a', [ [ 4, undef ] ], '(1,7)(2,20)', 'or is left out, like other bad records');
+is(sql(q{SELECT count(*), bool_and(skipped) FROM bifang.bad_records}), '5|t', 'which are kept');
+
+fed('b', 1, 'key text, value text', 'key', q{});
+becomes('b', [ [ 'x', 1 ], [ 'y', 2 ], [ 'x', undef ], [ 'y', 3 ] ], '(y,3)', "the record's own key and value");
+fed('c', 1, 'name text, v int', 'name', q{, value 'json'});
+becomes('c', [ [ 'Ada L', '{"name": "Ada L"}' ], [ 'Bo', '{"name": "Bo"}' ], [ 'Ada L', undef ] ], '(Bo,)', 'a key that is plain text');
+
+# ---- Debezium
+
+fed('d', 1, 'id int, part text, value int NOT NULL, source text, doc text, numbers int[], raw bytea', 'id, part', q{, value 'json', envelope 'debezium'});
+my $key = '{"id": 1, "part": "p"}';
+sub row_of { my ($id, $value, $rest) = @_; return qq({"id": $id, "part": "p", "value": $value, "source": "s", $rest}); }
+my $whole = '"doc": "D", "numbers": [1], "raw": "AQ=="';
+my $lacking = qq("doc": "$unavailable", "numbers": [@{[ join ',', unpack 'C*', $unavailable ]}], "raw": "X19kZWJleml1bV91bmF2YWlsYWJsZV92YWx1ZQ==");
+my $rest = 's,D,{1},"\\\\x01"';
+becomes('d', [ map { [ $key, $_ ] } event('r', row_of(1, 1, $whole)), event('c', row_of(2, 1, $whole)), event('u', row_of(2, 2, $lacking)), event('m') ],
+	"(1,p,1,$rest)(2,p,2,$rest)", 'snapshot reads, creates and updates; names mean the members of the row');
+sql(q{SELECT bifang.flush('d')});
+becomes('d', [ map { [ $key, event('u', row_of(1, $_, $lacking)) ] } 3, 4 ], "(1,p,4,$rest)(2,p,2,$rest)", 'unavailable values come from the table');
+becomes('d', [ [ 'unknown', event('d', '{"id": 2, "part": "p", "value": null}') ], [ "\xff", undef ] ], "(1,p,4,$rest)", 'a delete, and its tombstone');
+becomes('d', [ [ qq({"schema": {"type": "struct"}, "payload": $key}), undef ] ], q{}, 'a tombstone whose delete was compacted');
+becomes('d', [ map { [ undef, qq({"schema": {"type": "struct"}, "payload": $_}) ] } event('c', row_of(3, 1, $whole)), event('t'), event('c', row_of(4, 1, $whole)) ],
+	"(4,p,1,$rest)", "a truncate, in Connect's envelope");
+send_to('d', [ $key, event('u', row_of(5, 1, $lacking)) ]);
+like(sql(q{SELECT bifang.ingest('d')}), qr/lacks a large value/, 'an unavailable value without a row is an error');
+sql(q{ALTER FOREIGN TABLE d_topic OPTIONS (bad_members 'null')});
+becomes('d', [ [ $key, event('d', '{"id": 4, "part": "p"}') ] ], '(5,p,1,s,,,)', 'or NULL');
+for my $bad ([ row_of(1, 1, $whole), 'no member "op"' ], [ event('x', $key), 'is not c, r, u' ], [ event('u'), 'no row in "after"' ])
+{
+	send_to('d', [ $key, $bad->[0] ]);
+	like(sql(q{TABLE d; SELECT bifang.seek_feed('d_topic', at => 'infinity')}), qr/bad record at offset \d+: .*\Q$bad->[1]\E/, "a bad event: $bad->[1]");
+}
+
+my $row_type = '{"type": "record", "name": "Value", "fields": [{"name": "id", "type": "int"}, {"name": "doc", "type": "string"}]}';
+fed('e', 1, 'id int, doc text', 'id', qq{, envelope 'debezium', key 'avro', key_schema '{"type": "record", "name": "Key", "fields": [{"name": "id", "type": "int"}]}',
+	value 'avro', value_schema '{"type": "record", "name": "Envelope", "fields": [{"name": "before", "type": ["null", $row_type]},
+	{"name": "after", "type": ["null", "Value"]}, {"name": "op", "type": "string"}]}'});
+becomes('e', [ (map { [ chr, "\0\2" . chr() . "\2D\2c" ] } 2, 4, 6), [ "\2", "\0\2\2\x38$unavailable\2u" ], [ "\4", "\2\4\0\0\2d" ], [ "\6", undef ] ], '(1,D)', 'Avro');
+
+# ---- truncates among partitions, in a table without a key
+
+fed('f', 3, 'i int', undef, q{, value 'json', envelope 'debezium'});
+sub created { my ($lsn, $partition) = @_; return [ undef, event('c', qq({"i": $lsn}), $lsn), $partition ]; }
+becomes('f', [ created(1, 0), created(2, 2), created(12, 0) ], '(1)(12)(2)', 'creates are appended');
+becomes('f', [ created(3, 2), created(13, 2), [ undef, event('t', undef, 10), 1 ], created(14, 1) ], '(12)(13)(14)', 'a truncate keeps later rows that were ingested before it');
+becomes('f', [ created(4, 0), created(15, 0) ], '(12)(13)(14)(15)', 'and removes earlier ones that arrive after it');
+send_to('f', [ undef, event('d', '{"i": 12}') ]);
+like(sql('TABLE f'), qr/needs a table with a primary key/, 'a delete needs a key');
+
+# ---- random changes with little memory, beside a heap table
+
+fed('g', 3, 'id int, doc text', 'id', q{, value 'json'});
+sql(q{CREATE TABLE g_log (n serial, id int, doc text); SET work_mem = 64; SET maintenance_work_mem = 1024; SELECT setseed(0.5);
+	CREATE VIEW g_twin AS SELECT * FROM (SELECT DISTINCT ON (id) id, doc FROM g_log ORDER BY id, n DESC) l WHERE doc IS NOT NULL});
+for my $step (q{bifang.ingest('g')}, q{bifang.ingest('g', 700)}, q{bifang.flush('g')})
+{
+	sql(q{WITH new AS (INSERT INTO g_log (id, doc) SELECT random() * 1500, CASE WHEN random() < 0.8 THEN repeat(md5(random()::text), 40) END FROM generate_series(1, 1500) RETURNING *)
+		INSERT INTO g_raw (key, value) SELECT id::text::bytea, ('{"id": ' || id || ', "doc": "' || doc || '"}')::bytea FROM new ORDER BY n});
+	like(sql(join ';', difference_query('g_twin', 'g'), "SELECT FROM $step", difference_query('g_twin', 'g')), qr/^(\d{3,}\|0\|0)\n\1$/, "before and after $step");
+}
+
+$session->quit;
+done_testing();
