@@ -13,8 +13,14 @@ CREATE FOREIGN TABLE flat (id bigint, p int, v text) SERVER pk OPTIONS (primary_
 CREATE FOREIGN TABLE parts (id bigint, p int, v text) SERVER pk OPTIONS (primary_key 'id', on_conflict 'update', partition_by 'p');
 -- A second foreign table of the same lake table has the key without naming it.
 CREATE FOREIGN TABLE strict (id bigint, p int, v text) SERVER pk OPTIONS (table 'flat');
-CREATE VIEW wrong AS SELECT count(*) AS n FROM ((TABLE heap EXCEPT ALL TABLE flat) UNION ALL (TABLE flat EXCEPT ALL TABLE heap)
-	UNION ALL (TABLE heap EXCEPT ALL TABLE parts) UNION ALL (TABLE parts EXCEPT ALL TABLE heap)) x;
+-- Each table is scanned, and its rows are looked up.
+CREATE VIEW probes AS SELECT g::bigint AS id FROM generate_series(-5, 100) g UNION SELECT id FROM heap WHERE id % 37 = 0 OR id >= 200000;
+CREATE VIEW seen AS SELECT 'scan' AS how, * FROM flat UNION ALL SELECT 'scan', * FROM parts
+	UNION ALL SELECT 'key', x.* FROM probes, LATERAL (SELECT * FROM flat WHERE id = probes.id OFFSET 0) x
+	UNION ALL SELECT 'key', x.* FROM probes, LATERAL (SELECT * FROM parts WHERE id = probes.id OFFSET 0) x;
+CREATE VIEW wanted AS SELECT how, heap.* FROM heap, generate_series(1, 2), (VALUES ('scan'), ('key')) x (how) WHERE how = 'scan' OR id IN (TABLE probes);
+CREATE VIEW wrong AS WITH s AS (TABLE seen), w AS (TABLE wanted)
+	SELECT count(*) AS n FROM ((TABLE s EXCEPT ALL TABLE w) UNION ALL (TABLE w EXCEPT ALL TABLE s)) x;
 CREATE FUNCTION upsert(query text) RETURNS bigint LANGUAGE plpgsql AS $$
 DECLARE
 	r heap;
@@ -54,6 +60,21 @@ SELECT thrice('UPDATE @ SET id = id + 100000 WHERE id % 17 = 0');
 SELECT upsert($$SELECT g::bigint * 17 + 100000 * (g % 2), 2, 'moved' FROM generate_series(1, 60) g$$);
 SELECT maintain('flush(@)');
 SELECT (SELECT count(*) FROM bifang.key_entry), n FROM wrong;
+
+-- A look-up reads only its rows, and a join looks them up.
+SELECT upsert($$VALUES (3::bigint, 0, 'live')$$);
+SELECT plan_lines('SELECT * FROM flat WHERE id IN (1, 3, -99)', true, 'Key|Parquet Files|Live Ledgers|Foreign Scan');
+SELECT plan_lines('SELECT * FROM (VALUES (1), (3)) x (k) JOIN parts ON id = k', true, 'Key|Loop|Join|Foreign Scan');
+SET bifang.enable_key_indexes = off;
+SELECT count(*) FROM plan_lines('SELECT * FROM flat WHERE id = 1', true, 'Key');
+RESET bifang.enable_key_indexes;
+SELECT thrice($$UPDATE @ SET v = 'by key' WHERE id IN (1, 3)$$), thrice('DELETE FROM @ WHERE id = 8');
+
+-- Branch main gets a delete only together with the row that replaces it.
+CREATE FOREIGN TABLE tiers (tier text OPTIONS (meta 'tier')) SERVER pk OPTIONS (table 'parts');
+SELECT rows FROM bifang.commit('parts');
+SELECT * FROM bifang.check('parts') UNION ALL SELECT * FROM bifang.check('flat');
+SELECT DISTINCT tier FROM tiers;
 
 -- The three actions.
 SELECT failure($$INSERT INTO strict VALUES (1, 0, 'x')$$);
@@ -104,11 +125,21 @@ SET bifang.changes_since = :'position';
 SELECT id, change FROM feed ORDER BY 1, 2;
 RESET bifang.changes_since;
 
+-- bifang.check() compares the index with the rows.
+BEGIN;
+DELETE FROM bifang.key_entry WHERE key = '\x8101';
+DELETE FROM bifang.key_block WHERE block_number = 1;
+SELECT DISTINCT severity, what FROM bifang.check('parts') ORDER BY 2;
+UPDATE bifang.key_block SET items = '\xff';
+SELECT severity, what FROM bifang.check('flat') ORDER BY 2;
+ROLLBACK;
+
 -- A restore brings the key without its index.
 DELETE FROM bifang.key_index;
 DELETE FROM bifang.key_entry;
 DELETE FROM bifang.key_run;
 DELETE FROM bifang.key_block;
+SELECT n, severity, what FROM wrong, bifang.check('flat');
 SELECT upsert($$VALUES (400000::bigint, 1, 'restored'), (1, 2, 'restored'), (3, 2, 'restored')$$);
 SELECT maintain('reindex(@)'), upsert($$VALUES (400001::bigint, 1, 'reindexed'), (4, 2, 'reindexed')$$);
 TRUNCATE heap, flat, parts;

@@ -6,7 +6,7 @@
 # answer; "delay" closes the connection, and applies the request when the next commit arrives.
 #
 # Modes: down, oauth, brief (tokens of a second), revoke (the next token in use is refused), etag, 400 (for conflicts),
-# 200 (for 204), sigv4, server-planning, and the rules of nessie, unity and s3tables.
+# 200 (for 204), snapshots (a commit may add several), sigv4, server-planning, and the rules of nessie, unity and s3tables.
 package RestCatalog;
 use strict;
 use warnings;
@@ -141,7 +141,8 @@ sub commit
 	my $m = copy($tables{$key}{metadata});
 
 	holds($m, $_) or refuse($self->has('400') ? 400 : 409, "Requirement failed: $_->{type}") for @{ $body->{requirements} };
-	refuse(400, 'Adding multiple snapshots is not supported') if 1 < grep { $_->{action} eq 'add-snapshot' } @{ $body->{updates} };
+	refuse(400, 'Adding multiple snapshots is not supported')
+		if !$self->has('snapshots') && 1 < grep { $_->{action} eq 'add-snapshot' } @{ $body->{updates} };
 	($actions{ $_->{action} } // refuse(400, "unknown action $_->{action}"))->($self, $m, $_) for @{ $body->{updates} };
 	return $self->store($key, $m);
 }

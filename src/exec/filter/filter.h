@@ -17,6 +17,7 @@
 #ifndef BF_EXEC_FILTER_FILTER_H
 #define BF_EXEC_FILTER_FILTER_H
 
+#include "base/rangeset.h"
 #include "exec/filter/deletes.h"
 #include "exec/filter/misses.h"
 #include "exec/reader.h"
@@ -50,7 +51,10 @@ typedef struct BfRowFilter
 	uint32_t prune; /* of BF_PRUNE_: ROW_GROUP, PAGE, BLOOM, DICTIONARY are for readers that can;
 					 * without LATE rows are not asked, others are not for readers */
 	BfStash *cache; /* borrowed; of misses.h, for a predicate that stays as it is; or NULL */
-	BfDeletes *deletes;			/* borrowed; of this file; NULL: none */
+	BfDeletes *deletes; /* borrowed; of this file; NULL: none */
+	/* Borrowed; NULL: all. A reader of Parquet reads only these positions, and prunes no further.
+	 */
+	const BfRangeSet *rows;
 	BfFilterCounters *counters; /* borrowed; NULL: nobody wants to know */
 	BfRowBound *bound;			/* borrowed; NULL: none. The best row groups are read first. */
 	/* With a bound, of so many readers of the same row groups this is number `share`: they take

@@ -24,11 +24,12 @@ typedef struct BfiInput
 /* What the file is asked before its rows are. */
 typedef struct BfiParquetPred
 {
-	const BfPred *tree; /* NULL: nothing is pruned */
-	uint32_t prune;		/* of BF_PRUNE_ */
-	int32_t n_fields;	/* of the table's schema */
-	int32_t *inputs;	/* per field of the table's schema, -1: not in the predicate */
-	int32_t ranked;		/* the field by which row groups are in order */
+	const BfPred *tree;		/* NULL: nothing is pruned */
+	uint32_t prune;			/* of BF_PRUNE_ */
+	int32_t n_fields;		/* of the table's schema */
+	int32_t *inputs;		/* per field of the table's schema, -1: not in the predicate */
+	int32_t ranked;			/* the field by which row groups are in order */
+	const BfRangeSet *only; /* the positions that are read; NULL: the tree decides */
 } BfiParquetPred;
 
 /* The current row group. */

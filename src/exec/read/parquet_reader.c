@@ -87,7 +87,7 @@ announce_group(BfiParquetReader *r, int32_t rg)
 static void
 announce_ahead(BfiParquetReader *r)
 {
-	if (r->ahead.sizes == NULL || r->order != NULL || r->extremes != NULL)
+	if (r->ahead.sizes == NULL || r->order != NULL || r->extremes != NULL || r->pred.only != NULL)
 		return;
 	for (;
 		 r->ahead.next < r->rg_end && (r->ahead.bytes < AHEAD_BYTES || r->ahead.next <= r->rg_next);
@@ -131,6 +131,37 @@ begin_announcing(BfArena *a, BfiParquetReader *r, const BfRowFilter *filter, BfE
 
 /* ---- reading ---- */
 
+/* Gives the current row group those of r->pred.only that lie in it. */
+static BfStatus
+choose_rows(BfiParquetReader *r, bool *any, BfError *err)
+{
+	int64_t first = bf_parquet_row_group_first_row(r->file, r->group.number);
+	int64_t end = first + bf_parquet_row_group_rows(r->file, r->group.number);
+	int32_t from = bf_rangeset_seek(r->pred.only, first);
+	int32_t n = 0;
+	BfRange *ranges;
+
+	while (first < end && from + n < r->pred.only->n && r->pred.only->ranges[from + n].first < end)
+		n++;
+	*any = n > 0;
+	if (n == 0)
+		return BF_OK;
+	bf_arena_reset(r->group.arena);
+	BF_NEW(r->group.arena, ranges, n, err);
+	for (int32_t i = 0; i < n; i++)
+	{
+		BfRange range = r->pred.only->ranges[from + i];
+
+		ranges[i] = (BfRange){range.first > first ? range.first - first : 0,
+							  (range.last < end ? range.last : end - 1) - first};
+	}
+	r->group.rows = (BfRangeSet){n, ranges};
+	r->group.all_rows = false;
+	if (r->ahead.sizes != NULL)
+		bf_parquet_scan_announce_offsets(r->scan, r->group.number);
+	return BF_OK;
+}
+
 /* Opens the next row group, unless it can't have a row that is wanted, or *out stands for it. */
 static BfStatus
 next_row_group(BfiParquetReader *r, const BfBatch **out, BfError *err)
@@ -144,7 +175,9 @@ next_row_group(BfiParquetReader *r, const BfBatch **out, BfError *err)
 	pass_announced(r);
 	r->group.all_rows = true;
 	r->group.range = 0;
-	if (r->pred.tree != NULL)
+	if (r->pred.only != NULL)
+		BF_TRY(choose_rows(r, &may, err));
+	else if (r->pred.tree != NULL)
 		BF_TRY(bfi_parquet_prune(r, &may, err));
 	if (!may)
 		return BF_OK;
@@ -157,7 +190,7 @@ next_row_group(BfiParquetReader *r, const BfBatch **out, BfError *err)
 	}
 	BF_TRY(announce_current(r, err));
 	BF_TRY(bf_parquet_scan_row_group(r->scan, r->group.number, err));
-	if (r->pred.tree != NULL && (r->pred.prune & BF_PRUNE_DICTIONARY) != 0)
+	if (r->pred.only == NULL && r->pred.tree != NULL && (r->pred.prune & BF_PRUNE_DICTIONARY) != 0)
 		BF_TRY(bfi_parquet_prune_by_dictionary(r, &may, err));
 	if (!may)
 		r->counters->row_groups_read--;
@@ -298,6 +331,7 @@ bf_exec_parquet_reader_filtered(BfArena *a, BfParquetFile *file, const BfProject
 	{
 		r->pred.tree = filter->pred;
 		r->pred.prune = filter->prune;
+		r->pred.only = filter->rows;
 	}
 	BF_TRY(bf_filter_new(a, projection, filter, &r->filter, err));
 	r->n_outputs = projection->n_fields;

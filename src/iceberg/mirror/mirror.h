@@ -40,6 +40,7 @@ typedef struct BfIceMirror
 {
 	BfIceTable table;
 	BfIceOutside base;
+	bool one_snapshot; /* no request may have more */
 } BfIceMirror;
 
 typedef enum BfIceMergeMode
@@ -92,8 +93,8 @@ extern bool bf_ice_mirror_has_news(const BfIceMetadata *old, const BfIceMetadata
  * append; NULL = there is none. */
 extern const BfIceSnapshot *bf_ice_mirror_culprit(const BfIceMetadata *m, int64_t sequence_number);
 
-/* The next request as the REST protocol has it, {"requirements": [...], "updates": [...]}, with at
- * most one snapshot. *out = NULL: the base has everything. */
+/* The next request as the REST protocol has it, {"requirements": [...], "updates": [...]}, with one
+ * snapshot, or with a delete and the rows that replace it. *out = NULL: the base has everything. */
 extern BfStatus bf_ice_mirror_request(BfArena *a, const BfIceMirror *mirror, const char **out,
 									  BfError *err) BF_MUST_CHECK;
 /* The body of the REST request that creates the table. */

@@ -3,10 +3,13 @@
  * (https://github.com/apache/iceberg/blob/main/open-api/rest-catalog-open-api.yaml).
  *
  * Definitions and properties come first, then each snapshot in a request of its own, because some
- * catalogs take no more, and then the expiry. Every request asserts the head of main.
+ * catalogs take no more, and then the expiry. Every request asserts the head of main. In a table
+ * with identifier fields, deletes travel with the next snapshot, which has the rows that replace
+ * them.
  */
 #include "iceberg/mirror/internal.h"
 
+#include "iceberg/spec/identifier.h"
 #include "iceberg/table/history.h"
 
 typedef struct Request
@@ -156,6 +159,20 @@ put_snapshot(const Request *r, const BfIceSnapshot *s, BfError *err)
 	return covered[0] != '\0' ? bfi_json_set(properties, key, json_string(covered), err) : BF_OK;
 }
 
+static BfStatus
+put_next_commit(const Request *r, const BfIceSnapshot *const *undelivered, int32_t n, BfError *err)
+{
+	bool with_next = true;
+
+	for (int32_t i = 0; i < n && with_next; i++)
+	{
+		BF_TRY(put_snapshot(r, undelivered[i], err));
+		with_next =
+			bf_ice_effect(undelivered[i]) == BF_ICE_PUBLISHES && bf_ice_identifier(r->ours).n > 0;
+	}
+	return BF_OK;
+}
+
 /* Java's servers before 1.9 take one id in each update. */
 static BfStatus
 put_expiry(const Request *r, BfError *err)
@@ -208,7 +225,8 @@ bf_ice_mirror_request(BfArena *a, const BfIceMirror *mirror, const char **out, B
 	BF_TRY(require_ref(&r, BF_ICE_BRANCH_MAIN, err));
 	BF_TRY(put_amendments(&r, err));
 	if (json_array_size(r.updates) == 0)
-		BF_TRY(n > 0 ? put_snapshot(&r, undelivered[0], err) : put_expiry(&r, err));
+		BF_TRY(n > 0 ? put_next_commit(&r, undelivered, mirror->one_snapshot ? 1 : n, err)
+					 : put_expiry(&r, err));
 	return json_array_size(r.updates) > 0 ? bfi_json_text(a, body, out, err) : BF_OK;
 }
 

@@ -26,6 +26,7 @@ static struct
 {
 	int64 table_id; /* 0: no job is running */
 	bool has_turn;
+	bool starved;
 	/* The timer's. */
 	pg_atomic_uint32 *waits; /* NULL: unknown, so somebody is assumed to wait */
 	volatile uint32 waits_before;
@@ -126,9 +127,16 @@ bifang_yield_begin(int64 table_id, bool optimistic)
 	Assert(job.table_id == 0 && table_id > 0);
 	job.table_id = table_id;
 	job.has_turn = false;
+	job.starved = false;
 	job.gave_way = false;
 	job.waits = waits_of(table_id);
 	return optimistic || take_turn();
+}
+
+void
+bifang_yield_starved(void)
+{
+	job.starved = true;
 }
 
 void
@@ -175,6 +183,15 @@ bifang_yield_before_commit(int64 table_id)
 {
 	if (bifang_yield_is_on(table_id) && !job.has_turn && !take_turn())
 		bifang_yield_give_way();
+}
+
+void
+bifang_yield_insist(int64 table_id, bool needed)
+{
+	if (!bifang_yield_is_on(table_id) || !(needed || job.starved))
+		return;
+	bifang_yield_before_commit(table_id);
+	disable_timeout(timer, false);
 }
 
 void

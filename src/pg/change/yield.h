@@ -11,6 +11,10 @@
  *
  * Long jobs. A job that was cancelled can run `optimistic`: it writes its files without the turn,
  * takes the turn only to commit, and gives way if one of its inputs was changed meanwhile.
+ *
+ * Primary keys. Steady upserts change every ledger and file, so a job that gives way would never
+ * end. Such a table's flush keeps the turn once it has it, and so does a job that has given way too
+ * often.
  */
 #ifndef BIFANG_PG_CHANGE_YIELD_H
 #define BIFANG_PG_CHANGE_YIELD_H
@@ -26,6 +30,8 @@ extern void bifang_yield_ask(int64 table_id);
 
 /* Begins such a job in the current transaction. False: statements are in the way, try later. */
 extern bool bifang_yield_begin(int64 table_id, bool optimistic);
+/* After that, for a job that has given way several times. */
+extern void bifang_yield_starved(void);
 /* Before COMMIT, and after an error. Does nothing where no job has begun. */
 extern void bifang_yield_end(void);
 /* Was the error of the last job only that it gave way? */
@@ -34,6 +40,9 @@ extern bool bifang_yield_gave_way(void);
 /* The rest is for optimize. */
 
 extern bool bifang_yield_is_on(int64 table_id);
+/* For a table with a primary key: if `needed`, or if the job is starved, takes the turn and stops
+ * giving way to statements. Does nothing outside of such a job. */
+extern void bifang_yield_insist(int64 table_id, bool needed);
 /* The files and ledgers that must stay in place: BifangTouched * (pg/scan/read/taken.h), also of
  * transactions that are still open. NIL outside of such a job. */
 extern List *bifang_yield_pinned(int64 table_id);

@@ -78,7 +78,7 @@ field_of(const BfSchema *schema, const BfIceIdentifier *is, int32 i)
 static char *
 check_columns(Oid relid, const BfSchema *schema, const BfIceIdentifier *is)
 {
-	Relation rel = relation_open(relid, NoLock);
+	Relation rel = relation_open(relid, AccessShareLock);
 	StringInfoData names;
 
 	initStringInfo(&names);
@@ -212,12 +212,30 @@ check_in_all_files(const BifangTable *t, const BfField *field)
 			 errhint("Copy the rows into a new table that has the key.")));
 }
 
+static const char *
+name_of(Oid relid)
+{
+	return quote_qualified_identifier(get_namespace_name(get_rel_namespace(relid)),
+									  get_rel_name(relid));
+}
+
+char *
+bifang_primary_key_doubled(const BifangTable *t, const BfIceIdentifier *is)
+{
+	const char *columns = check_columns(t->options.relid, t->ice->schema, is);
+	char *values = bifang_first_text(psprintf(
+		"SELECT pg_catalog.format('%%s) is duplicated (duplicated keys in all: %%s)', "
+		"pg_catalog.concat_ws(', ', %s), pg_catalog.count(*) OVER ()) FROM ONLY %s GROUP BY %s "
+		"HAVING pg_catalog.count(*) OPERATOR(pg_catalog.>) 1",
+		columns, name_of(t->options.relid), columns));
+
+	return values == NULL ? NULL : psprintf("(%s)=(%s", columns, values);
+}
+
 static void
 check_rows(const BifangTable *t, const BfIceIdentifier *is)
 {
 	Oid relid = t->options.relid;
-	const char *table = quote_qualified_identifier(get_namespace_name(get_rel_namespace(relid)),
-												   get_rel_name(relid));
 	const char *columns = check_columns(relid, t->ice->schema, is);
 	const char *doubled;
 
@@ -225,18 +243,15 @@ check_rows(const BifangTable *t, const BfIceIdentifier *is)
 		check_in_all_files(t, field_of(t->ice->schema, is, i));
 	if (bifang_has_row(
 			psprintf("SELECT FROM ONLY %s WHERE pg_catalog.num_nulls(%s) OPERATOR(pg_catalog.>) 0",
-					 table, columns)))
+					 name_of(relid), columns)))
 		ereport(ERROR, (errcode(ERRCODE_NOT_NULL_VIOLATION),
 						errmsg("could not create the primary key of \"%s\"", get_rel_name(relid)),
 						errdetail("Key (%s) contains null values.", columns)));
-	doubled =
-		bifang_first_text(psprintf("SELECT pg_catalog.concat_ws(', ', %s) FROM ONLY %s GROUP "
-								   "BY %s HAVING pg_catalog.count(*) OPERATOR(pg_catalog.>) 1",
-								   columns, table, columns));
+	doubled = bifang_primary_key_doubled(t, is);
 	if (doubled != NULL)
 		ereport(ERROR, (errcode(ERRCODE_UNIQUE_VIOLATION),
 						errmsg("could not create the primary key of \"%s\"", get_rel_name(relid)),
-						errdetail("Key (%s)=(%s) is duplicated.", columns, doubled)));
+						errdetail("Key %s.", doubled)));
 }
 
 static const char *

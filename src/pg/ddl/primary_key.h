@@ -11,7 +11,7 @@
 #include "postgres.h"
 
 #include "iceberg/spec/identifier.h"
-#include "pg/catalog/tables.h"
+#include "pg/write/table.h"
 
 /* The fields that the option names, which become required. The schema has its field ids. */
 extern BfIceIdentifier bifang_primary_key_of_new(const BifangOptions *o, BfSchema *schema);
@@ -21,6 +21,8 @@ bifang_primary_key_begin(int64 table_id, const BfIceIdentifier *is, const BfSche
 /* For a foreign table that is bound to an existing lake table. Raises if the option names other
  * columns than that table's key. Otherwise the key is enforced from now on. */
 extern void bifang_primary_key_bind(const BifangOptions *o, const BifangLakeTable *row);
+/* Describes a key that several rows have, as "(id)=(7) is duplicated ...". NULL: there is none. */
+extern char *bifang_primary_key_doubled(const BifangTable *t, const BfIceIdentifier *is);
 /* After columns were renamed: makes the option name the key's columns again. */
 extern void bifang_primary_key_renew_option(Oid relid);
 

@@ -187,6 +187,7 @@ check_all_of(void *arg)
 	bifang_check_lake(c);
 	bifang_check_missed(c);
 	bifang_check_deletes(c);
+	bifang_check_keys(c);
 	check_feeds(c);
 	check_publications(c);
 	bifang_progress_phase(BIFANG_PHASE_LEDGERS);

@@ -43,6 +43,8 @@ extern void bifang_check_engines(BifangCheck *c);
 extern void bifang_check_missed(BifangCheck *c);
 /* check_bytes.c: what was acknowledged of a ledger that has entries. */
 extern void bifang_check_bytes(BifangCheck *c, const BifangLedger *l);
+/* check_keys.c: the primary key and its index. */
+extern void bifang_check_keys(BifangCheck *c);
 /* check_deletes.c: what says which rows are deleted, apart from the files of manifests. */
 extern void bifang_check_deletes(BifangCheck *c);
 

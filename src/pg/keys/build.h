@@ -9,13 +9,12 @@
 #include "pg/catalog/option/options.h"
 #include "pg/scan/source/key_index.h"
 
-/* The index of the table's newest state, as far as it goes. The caller has locked the table, and
- * unregisters the result's snapshot. Raises if the key does not fit the table's columns. */
-extern BifangKeyIndex *bifang_keys_open(const BifangOptions *o, const BifangKey *key);
-/* The same, after indexing whatever it lacks. No row may move meanwhile. */
+/* The index of the table's newest state, after indexing whatever it lacks. The caller keeps rows
+ * from moving, and unregisters the result's snapshot. Raises if the table has lost a column of the
+ * key. */
 extern BifangKeyIndex *bifang_keys_complete(const BifangOptions *o, const BifangKey *key);
-/* After rows have moved: indexes the new files, removes the entries of their rows, and merges runs.
+/* For optimize: indexes new files and merges runs. If rows have `moved`, it removes their entries.
  * Does nothing if the table has no key, or if another transaction is building its index. */
-extern void bifang_keys_maintain(const BifangOptions *o, int64 table_id);
+extern void bifang_keys_maintain(const BifangOptions *o, int64 table_id, bool moved);
 
 #endif

@@ -44,23 +44,10 @@ bifang_keys_of_table(const BifangTable *t, BifangKey *out)
 AttrNumber
 bifang_keys_need_column(Relation rel, const BfField *field)
 {
-	TupleDesc desc = RelationGetDescr(rel);
+	AttrNumber attnum = bifang_key_column(rel, field);
 
-	for (int i = 0; i < desc->natts; i++)
-	{
-		Form_pg_attribute att = TupleDescAttr(desc, i);
-		BifangColumnOptions options;
-
-		if (att->attisdropped)
-			continue;
-		bifang_column_options_get(RelationGetRelid(rel), att->attnum, &options);
-		if (options.meta == BF_FACT_NONE &&
-			(options.field_id > 0
-				 ? options.field_id == field->id
-				 : strcmp(bifang_to_utf8(bifang_column_name(&options, NameStr(att->attname))),
-						  field->name) == 0))
-			return att->attnum;
-	}
+	if (attnum != InvalidAttrNumber)
+		return attnum;
 	ereport(ERROR, (errcode(ERRCODE_UNDEFINED_COLUMN),
 					errmsg("foreign table \"%s\" lacks column \"%s\" of the primary key",
 						   RelationGetRelationName(rel), bifang_shown(field->name))));

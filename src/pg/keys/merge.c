@@ -7,6 +7,8 @@
 #include "lib/binaryheap.h"
 #include "miscadmin.h"
 
+#include "pg/catalog/key/blocks.h"
+
 #define GROWTH 8
 
 typedef struct Input

@@ -13,6 +13,7 @@
 #include "iceberg/commit/commit.h"
 #include "iceberg/table/history.h"
 #include "pg/catalog/deleted.h"
+#include "pg/catalog/key/declared.h"
 #include "pg/catalog/store/access.h"
 #include "pg/maintain/backlog.h"
 
@@ -30,6 +31,7 @@
 #include "pg/maintain/times.h"
 #include "pg/mirror/mirror.h"
 #include "pg/scan/read/kind.h"
+#include "pg/scan/source/key_index.h"
 #include "pg/server/attempt.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
@@ -76,20 +78,27 @@ add_uncommitted(BfBacklog *b, BfArena *a, const BifangLedger *l, const BfCoverag
 	b->closed_uncommitted += l->state == BIFANG_LEDGER_CLOSED;
 }
 
+/* The commit of a table with a primary key writes data files, so it waits for more deletes. */
+#define KEYED_DELETES_AS_ONE 10
+
 static void
 add_deleted(BfBacklog *b, int64 table_id, Snapshot snap)
 {
 	List *changes = bifang_changes_pending(table_id, snap, false);
 	int64 since = BF_TIME_NEVER;
+	int64 weight;
+	int64 rows;
+	BifangKey key;
 	ListCell *lc;
 
 	foreach (lc, changes)
 		since = Min(since, ((BifangChange *) lfirst(lc))->made_at);
-	if (changes != NIL)
-		bf_backlog_add(
-			&b->deleted,
-			Max(list_length(changes), bifang_deleted_count(changes, BF_DELETED_ROWS_MAX, snap)), 0,
-			since);
+	if (changes == NIL)
+		return;
+	weight = bifang_key_find(table_id, snap, &key) ? KEYED_DELETES_AS_ONE : 1;
+	rows = Max(list_length(changes),
+			   bifang_deleted_count(changes, BF_DELETED_ROWS_MAX * weight, snap));
+	bf_backlog_add(&b->deleted, (rows + weight - 1) / weight, 0, since);
 }
 
 static void
@@ -233,6 +242,24 @@ add_files(BfBacklog *b, BfArena *a, const BifangLake *lake)
 					   bifang_snapshot_time(bf_ice_ref(m, BF_ICE_BRANCH_MAIN)));
 }
 
+/* A compaction indexes the files of other engines, even if it finds nothing to rewrite. */
+static void
+add_unindexed(BfBacklog *b, const BifangOptions *o, const BifangLakeTable *row)
+{
+	const BifangLake *lake;
+	BifangKeyState state;
+	BifangKey key;
+
+	if (!bifang_key_find(row->id, GetActiveSnapshot(), &key) ||
+		!bifang_key_state_find(row->id, GetActiveSnapshot(), &state))
+		return;
+	lake = bifang_lake_open(CurrentMemoryContext, bifang_store_of_row(row), row->metadata_location);
+	if (bifang_key_resolve(&key, lake->table->schema) &&
+		bifang_key_index(&key, o->relid, lake, GetActiveSnapshot())->cover->n_unindexed > 0)
+		bf_backlog_add(&b->files, 1, 0,
+					   bifang_snapshot_time(bf_ice_ref(lake->table->metadata, BF_ICE_BRANCH_MAIN)));
+}
+
 void
 bifang_backlog_add_upkeep(const BifangOptions *o, const BifangLakeTable *row, BfBacklog *b)
 {
@@ -257,6 +284,7 @@ bifang_backlog_add_upkeep(const BifangOptions *o, const BifangLakeTable *row, Bf
 			add_history(b, arena, row->id, lake->table, maintained);
 		}
 	}
+	add_unindexed(b, o, row);
 	MemoryContextSwitchTo(old);
 	MemoryContextDelete(cxt);
 }

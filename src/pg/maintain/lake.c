@@ -32,6 +32,8 @@
 #include "exec/read/ledger_reader.h"
 #include "iceberg/commit/commit.h"
 #include "pg/catalog/cache.h"
+#include "pg/catalog/changes.h"
+#include "pg/catalog/key/declared.h"
 #include "pg/catalog/store/access.h"
 #include "pg/commit/commit.h"
 #include "pg/maintain/damage.h"
@@ -51,7 +53,6 @@
 #include "pg/write/locks.h"
 #include "pg/write/partition.h"
 
-PG_FUNCTION_INFO_V1(bifang_commit);
 PG_FUNCTION_INFO_V1(bifang_settle);
 
 #define SETTLED_MAX 100
@@ -406,6 +407,7 @@ collect_files(Commit *c, const List *ledgers, bool whole)
 typedef struct Committing
 {
 	Oid relid;
+	bool will_move;
 	BifangCommitResult *result;
 	Snapshot snap; /* of the last attempt; registered */
 	Commit c;
@@ -413,6 +415,20 @@ typedef struct Committing
 	TimestampTz started_at;
 	int64_t snapshot_id;
 } Committing;
+
+static bool
+deletes_keyed_rows_of_main(const Commit *c)
+{
+	BifangKey key;
+	ListCell *lc;
+
+	if (!bifang_key_find(c->t.row.id, c->snap, &key))
+		return false;
+	foreach (lc, bifang_changes_pending(c->t.row.id, c->snap, false))
+		if (((const BifangChange *) lfirst(lc))->source.file != NULL)
+			return true;
+	return false;
+}
 
 static void
 prepare_commit(void *arg, BifangUpdate *update)
@@ -429,6 +445,9 @@ prepare_commit(void *arg, BifangUpdate *update)
 	*c = (Commit){.cxt = CurrentMemoryContext, .snap = all->snap};
 	bifang_table_open(all->relid, c->snap, c->cxt, &c->t);
 	Assert(bifang_table_is_locked(c->t.row.id, BIFANG_TABLE_MAINTAIN));
+	all->result->needs_move = deletes_keyed_rows_of_main(c);
+	if (all->result->needs_move && !all->will_move)
+		return;
 	c->arena = bifang_arena(c->cxt, "commit", BIFANG_ARENA_MAX_METADATA);
 	ledgers = bifang_ledgers_at_work(c->t.row.id, c->t.ice, c->snap);
 	bifang_ledgers_check_released(bifang_catalog_some_ledgers(c->t.row.id, 0, 1, c->snap),
@@ -462,7 +481,8 @@ committed(void *arg, const BifangUpdate *update)
 	if (all->deletes != NULL)
 		bifang_publish_end(all->deletes, update->metadata_path);
 	bifang_publish_forget(&c->t);
-	*all->result = (BifangCommitResult){all->snapshot_id, c->n_files, c->rows};
+	*all->result =
+		(BifangCommitResult){all->snapshot_id, c->n_files, c->rows, all->result->needs_move};
 	bifang_table_set_job(&c->t, &job);
 	bifang_catalog_insert_job(&job);
 	foreach (lc, c->n_files > 0 ? c->read : NIL)
@@ -528,9 +548,9 @@ settle_tails(Oid relid)
 }
 
 void
-bifang_commit_table(Oid relid, BifangCommitResult *result)
+bifang_commit_table(Oid relid, bool will_move, BifangCommitResult *result)
 {
-	Committing all = {.relid = relid, .result = result};
+	Committing all = {.relid = relid, .will_move = will_move, .result = result};
 
 	bifang_progress_phase(BIFANG_PHASE_SETTLE);
 	(void) settle_tails(relid);
@@ -538,28 +558,6 @@ bifang_commit_table(Oid relid, BifangCommitResult *result)
 	(void) bifang_commit_run(&(BifangCommitter){
 		.prepare = prepare_commit, .done = committed, .arg = &all, .purpose = " to commit"});
 	UnregisterSnapshot(all.snap);
-}
-
-/* Adds to a result of several tables: it has a snapshot when just one of them has a new one. */
-static void
-commit_one(Oid relid, BifangCommitResult *sum, int *n_changed)
-{
-	int64 table_id = bifang_table_begin_work(relid, "bifang.commit()");
-	BifangCommitResult one;
-
-	bifang_progress_begin(BIFANG_COMMAND_COMMIT, relid);
-	bifang_mirror_try_to_follow(relid);
-	bifang_commit_table(relid, &one);
-	bifang_progress_end();
-	if (one.snapshot_id == -1)
-	{
-		bifang_unlock_table(table_id, BIFANG_TABLE_MAINTAIN);
-		return;
-	}
-	Assert(one.snapshot_id > 0 && one.rows >= one.files);
-	sum->snapshot_id = ++*n_changed == 1 ? one.snapshot_id : -1;
-	sum->files += one.files;
-	sum->rows += one.rows;
 }
 
 Datum
@@ -570,26 +568,6 @@ bifang_lake_row(FunctionCallInfo fcinfo, Datum *values, bool *nulls)
 	if (get_call_result_type(fcinfo, NULL, &desc) != TYPEFUNC_COMPOSITE)
 		elog(ERROR, "return type must be a row type");
 	return HeapTupleGetDatum(heap_form_tuple(BlessTupleDesc(desc), values, nulls));
-}
-
-Datum
-bifang_commit(PG_FUNCTION_ARGS)
-{
-	BifangCommitResult result = {.snapshot_id = -1};
-	int n_changed = 0;
-	List *tables;
-	ListCell *lc;
-	Datum values[3];
-	bool nulls[3] = {false};
-
-	tables = bifang_tables_of(PG_GETARG_OID(0));
-	foreach (lc, tables)
-		commit_one(lfirst_oid(lc), &result, &n_changed);
-	values[0] = Int64GetDatum(result.snapshot_id);
-	nulls[0] = result.snapshot_id < 0;
-	values[1] = Int32GetDatum(result.files);
-	values[2] = Int64GetDatum(result.rows);
-	return bifang_lake_row(fcinfo, values, nulls);
 }
 
 Datum

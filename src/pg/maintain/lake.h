@@ -15,14 +15,18 @@ typedef struct BifangCommitResult
 	int64 snapshot_id; /* -1 = nothing to commit */
 	int32 files;
 	int64 rows;
+	/* The table has a primary key, and rows of its data files are deleted. Such deletes may reach
+	 * branch main only in a transaction that moves all committed rows there. */
+	bool needs_move;
 } BifangCommitResult;
 
 /* Checks that the caller may maintain the foreign table's lake table and that the transaction may
  * write, and takes the locks for it, held to the end of the transaction unless bifang_unlock_table
  * is called with the table's id, which is returned. `function` is for messages. */
 extern int64 bifang_table_begin_work(Oid relid, const char *function);
-/* Names every acknowledged row in the lake; the table's lock is held. */
-extern void bifang_commit_table(Oid relid, BifangCommitResult *result);
+/* Names every acknowledged row in the lake; the table's lock is held. Commits nothing if that
+ * needs a move, unless the caller `will_move` the rows. */
+extern void bifang_commit_table(Oid relid, bool will_move, BifangCommitResult *result);
 
 /* The one row of a function whose type is a row type. */
 extern Datum bifang_lake_row(FunctionCallInfo fcinfo, Datum *values, bool *nulls);

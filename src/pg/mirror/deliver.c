@@ -6,6 +6,7 @@
  * name does not lead to our table any more. So it does not matter whether its own transaction
  * commits.
  */
+#include "iceberg/spec/identifier.h"
 #include "pg/mirror/internal.h"
 
 #include "miscadmin.h"
@@ -35,6 +36,7 @@ typedef struct Step
 	BfIceOutside result;
 	BfCatalogAnswer failure; /* of the last attempt; without a reason if there was none */
 	int n_unknown;
+	bool one_snapshot; /* the catalog may have refused a request for having two */
 } Step;
 
 BIFANG_NORETURN static void
@@ -77,8 +79,11 @@ look_at_catalog(Step *s)
 		bifang_search_refuse(&search);
 	if (found && search.loaded.outside.metadata != NULL)
 		merge(s, &search.loaded.outside);
-	if (s->failure.reason != NULL &&
-		(s->failure.outcome == BF_CATALOG_CONFLICT || s->n_unknown >= SENDS_MAX))
+	if (s->failure.reason != NULL && s->failure.outcome == BF_CATALOG_CONFLICT &&
+		!s->one_snapshot && bf_ice_identifier(s->mirror.table.metadata).n > 0)
+		s->one_snapshot = true;
+	else if (s->failure.reason != NULL &&
+			 (s->failure.outcome == BF_CATALOG_CONFLICT || s->n_unknown >= SENDS_MAX))
 		refuse_answer(&s->t.row, found ? "commit" : "creation", s->failure);
 }
 
@@ -91,6 +96,7 @@ prepare_step(void *arg, BifangUpdate *update)
 	if (s->name.ns == NULL)
 		look_at_catalog(s);
 	s->request = NULL;
+	s->mirror.one_snapshot = s->one_snapshot;
 	if (s->version != NULL)
 		BIFANG_CHECK(bf_ice_mirror_request(s->arena, &s->mirror, &s->request, &err), &err);
 	if (s->version != NULL && s->request == NULL)

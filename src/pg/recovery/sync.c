@@ -76,7 +76,7 @@ give_up(const BifangOptions *o, BifangDiscard discard)
 							   (unsigned long) n, n, o->ns, o->table),
 				 errdetail(
 					 "Inserted rows stay. Rows that these changes deleted or updated are back.")));
-	bifang_commit_table(o->relid, &ignored);
+	bifang_commit_table(o->relid, true, &ignored);
 	(void) bifang_lookup_now(o, &row);
 	(void) bifang_mirror_intend(o, &row, BIFANG_INTENT_COMMIT, (BifangName){0});
 }

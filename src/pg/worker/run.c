@@ -194,12 +194,19 @@ begin_moving(const Run *r)
 {
 	int kb = ways[r->way].portion_kb;
 
+	/* It needs the turn only if it becomes a flush (pg/maintain/commit_call.c). */
+	if (r->job == BF_JOB_COMMIT)
+		return bifang_yield_begin(r->subject->table_id, true);
 	if (r->job != BF_JOB_FLUSH && r->job != BF_JOB_OPTIMIZE && r->job != BF_JOB_COMPACT)
 		return true;
 	if (kb > 0 && (bifang_job_kb_max <= 0 || kb < bifang_job_kb_max))
 		(void) set_config_option("bifang.job_size_max", psprintf("%d", kb), PGC_SUSET,
 								 PGC_S_SESSION, GUC_ACTION_LOCAL, true, 0, false);
-	return bifang_yield_begin(r->subject->table_id, ways[r->way].optimistic);
+	if (!bifang_yield_begin(r->subject->table_id, ways[r->way].optimistic))
+		return false;
+	if (r->way >= (int) lengthof(ways) - 2)
+		bifang_yield_starved();
+	return true;
 }
 
 /* False: somebody else has it, or it is gone. */

@@ -9,6 +9,7 @@
 #include "utils/builtins.h"
 #include "utils/memutils.h"
 
+#include "pg/catalog/option/options.h"
 #include "pg/server/encoding.h"
 #include "pg/server/host.h"
 
@@ -59,6 +60,29 @@ bifang_key_text(const BfIceIdentifier *is, const BfSchema *schema)
 		appendStringInfo(&text, "%s%s", i > 0 ? ", " : "", quote_identifier(name));
 	}
 	return text.data;
+}
+
+AttrNumber
+bifang_key_column(Relation rel, const BfField *field)
+{
+	TupleDesc desc = RelationGetDescr(rel);
+
+	for (int i = 0; i < desc->natts; i++)
+	{
+		Form_pg_attribute att = TupleDescAttr(desc, i);
+		BifangColumnOptions options;
+
+		if (att->attisdropped)
+			continue;
+		bifang_column_options_get(RelationGetRelid(rel), att->attnum, &options);
+		if (options.meta == BF_FACT_NONE &&
+			(options.field_id > 0
+				 ? options.field_id == field->id
+				 : strcmp(bifang_to_utf8(bifang_column_name(&options, NameStr(att->attname))),
+						  field->name) == 0))
+			return att->attnum;
+	}
+	return InvalidAttrNumber;
 }
 
 /* ---- values ---- */

@@ -6,6 +6,8 @@
 
 #include "postgres.h"
 
+#include "utils/rel.h"
+
 #include "exec/primary/key.h"
 #include "iceberg/spec/identifier.h"
 #include "pg/server/error.h"
@@ -22,6 +24,8 @@ typedef struct BifangKey
 /* False: the schema lacks a field, or has it with a type that no key takes. */
 extern bool bifang_key_resolve(BifangKey *key, const BfSchema *schema);
 extern void bifang_key_refuse_lost(const char *ns, const char *table) BIFANG_NORETURN;
+/* The column of a foreign table that is bound to the field, or InvalidAttrNumber. */
+extern AttrNumber bifang_key_column(Relation rel, const BfField *field);
 /* The lake's names of the fields as an SQL list, such as a, "B". NULL: they cannot be a key. */
 extern char *bifang_key_text(const BfIceIdentifier *is, const BfSchema *schema);
 

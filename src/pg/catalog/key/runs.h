@@ -12,10 +12,9 @@
 #include "postgres.h"
 
 #include "nodes/pg_list.h"
+#include "utils/rel.h"
 
-#include "exec/primary/block.h"
 #include "pg/catalog/key/entries.h"
-#include "pg/catalog/rows.h"
 
 typedef struct BifangKeyRun
 {
@@ -28,11 +27,11 @@ typedef struct BifangKeyRun
 
 /* BifangKeyRun *, oldest first, palloc'd. */
 extern List *bifang_key_runs(int64 table_id, Snapshot snap, bool with_files);
+/* The next command sees it. */
+extern void bifang_key_run_insert(int64 table_id, const BifangKeyRun *run);
 /* The caller has the lock of the index, or the table's exclusive lock. */
 extern void bifang_key_run_delete(int64 table_id, int64 run_id);
 extern void bifang_key_runs_drop(int64 table_id);
-
-/* ---- reading ---- */
 
 /* bifang.key_block and its index. */
 typedef struct BifangKeyBlocks
@@ -43,34 +42,5 @@ typedef struct BifangKeyBlocks
 
 extern BifangKeyBlocks bifang_key_blocks_open(void);
 extern void bifang_key_blocks_close(BifangKeyBlocks *b);
-
-/* The items of a run, in order. */
-typedef struct BifangRunReader
-{
-	BfPkItem item; /* the current one */
-	int32 n_files;
-	Relation rel;
-	BifangRows rows;
-	BfCursor block;
-	BifangKeyDatum from;
-	void *copy; /* of a block that was toasted; else NULL */
-} BifangRunReader;
-
-/* Starts at the first block that can have `from`, or with NULL at the first of all. */
-extern void bifang_run_begin(BifangRunReader *r, const BifangKeyBlocks *b, const BifangKeyRun *run,
-							 const BfPkKey *from, Snapshot snap);
-/* False: there are no more. */
-extern bool bifang_run_next(BifangRunReader *r);
-extern void bifang_run_end(BifangRunReader *r);
-
-/* ---- writing ---- */
-
-typedef struct BifangRunWriter BifangRunWriter;
-
-extern BifangRunWriter *bifang_run_create(const BifangKey *key);
-/* In the order of keys. */
-extern void bifang_run_add(BifangRunWriter *w, const BfPkItem *item);
-/* The next command sees the run. */
-extern void bifang_run_finish(BifangRunWriter *w, const int64 *files, int32 n_files);
 
 #endif

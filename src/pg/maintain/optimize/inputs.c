@@ -155,7 +155,8 @@ keep_portion(BifangInputs *inputs)
 }
 
 BifangInputs
-bifang_inputs_of_log(BfArena *a, const BifangLake *lake, const List *ledgers, int64 first_ledger)
+bifang_inputs_of_log(BfArena *a, const BifangLake *lake, const List *ledgers, int64 first_ledger,
+					 bool whole)
 {
 	const BfIcePlan *plan = lake->plan;
 	BifangInputs inputs = room_for(plan);
@@ -183,7 +184,8 @@ bifang_inputs_of_log(BfArena *a, const BifangLake *lake, const List *ledgers, in
 		input->lost = bf_rangeset_count(&left) - bf_rangeset_count(&input->ranges);
 		inputs.n++;
 	}
-	keep_portion(&inputs);
+	if (!whole)
+		keep_portion(&inputs);
 	for (int i = 0; i < inputs.n; i++)
 		inputs.lost += inputs.all[i].lost;
 	sort_inputs(a, &inputs);

@@ -31,9 +31,9 @@ typedef struct BifangInputs
 	int64 next_ledger; /* the first that is left for another job; 0 = none is */
 } BifangInputs;
 
-/* One portion (pg/maintain/portion.h). `ledgers` are the table's, by id. */
-extern BifangInputs
-bifang_inputs_of_log(BfArena *a, const BifangLake *lake, const List *ledgers, int64 first_ledger);
+/* One portion (pg/maintain/portion.h), or the `whole` log. `ledgers` are the table's, by id. */
+extern BifangInputs bifang_inputs_of_log(BfArena *a, const BifangLake *lake, const List *ledgers,
+										 int64 first_ledger, bool whole);
 /* A partition of which only files of the snapshot `fresh` would be read (-1 = none is) is left out:
  * they were just written. */
 extern BifangInputs bifang_inputs_of_files(BfArena *a, const BifangLake *lake, BfRewrite rewrite,

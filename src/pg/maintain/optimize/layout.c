@@ -5,6 +5,7 @@
  * Of bifang.optimize_memory half is for sorting and an eighth for a row group, whose buffers may be
  * twice as large as what they hold; the rest is left to readers and compression.
  */
+#include "iceberg/spec/identifier.h"
 #include "pg/maintain/optimize/internal.h"
 
 #include "exec/read/lineage.h"
@@ -18,6 +19,10 @@
 #define ROW_GROUP_BYTES_MIN ((int64) 1 << 16)
 #define ROW_GROUP_BYTES_MAX ((size_t) 256 << 20)
 #define BLOOM_FALSE_MIN 1e-6
+/* A look-up by primary key decompresses a page and a dictionary of each column. */
+#define KEYED_PAGE_ROWS 1024
+#define KEYED_PAGE_BYTES ((size_t) 32 << 10)
+#define KEYED_ROW_GROUP_ROWS (1 << 17)
 
 static bool
 property_is(const BfIceMetadata *m, const char *key, const char *word)
@@ -43,6 +48,12 @@ choose_sizes(const BfIceMetadata *m, BfParquetWriteOptions *o)
 {
 	size_t most = Min((size_t) bifang_optimize_kb * 1024 / 8, ROW_GROUP_BYTES_MAX);
 
+	if (bf_ice_identifier(m).n > 0)
+	{
+		o->page_rows = KEYED_PAGE_ROWS;
+		o->page_bytes = o->dictionary_bytes = KEYED_PAGE_BYTES;
+		o->row_group_rows = KEYED_ROW_GROUP_ROWS;
+	}
 	o->row_group_bytes =
 		(size_t) bf_ice_property_number(m, PARQUET "row-group-size-bytes", ROW_GROUP_BYTES_MIN,
 										PG_INT64_MAX, (int64) o->row_group_bytes);

@@ -25,6 +25,7 @@
 #include "utils/snapmgr.h"
 #include "utils/timestamp.h"
 
+#include "pg/catalog/key/declared.h"
 #include "pg/change/turn.h"
 #include "pg/change/yield.h"
 #include "pg/commit/commit.h"
@@ -56,6 +57,7 @@ typedef struct Optimize
 	const char *metadata_path; /* the newest, of the catalog or of a pass */
 	int64_t snapshot_id;	   /* of main by a pass; -1 = none */
 	bool attempted;
+	bool whole; /* all committed rows have to move (BifangCommitResult.needs_move) */
 } Optimize;
 
 static BifangPass
@@ -234,12 +236,16 @@ write_log(Optimize *o)
 {
 	List *ledgers = bifang_ledgers_at_work(o->t.row.id, o->t.ice, o->snap);
 	int64 first = 0;
+	int n;
 
 	do
 	{
 		o->log = begin_pass(o);
-		o->log.inputs = bifang_inputs_of_log(o->arena, o->log.lake, ledgers, first);
+		o->log.inputs = bifang_inputs_of_log(o->arena, o->log.lake, ledgers, first, o->whole);
+		n = o->log.inputs.n;
 		leave_out_pinned(o, &o->log.inputs);
+		if (o->whole && o->log.inputs.n < n)
+			bifang_yield_give_way();
 		bifang_pass_write(&o->log);
 		first = o->log.inputs.next_ledger;
 	} while (o->log.n_done == 0 && first != 0);
@@ -295,6 +301,8 @@ bifang_optimize_table(Oid relid, const BifangOptimizeRequest *request, BifangOpt
 	MemoryContext caller;
 	Optimize o = {.relid = relid, .request = request};
 	BifangCommitResult deletes = {.snapshot_id = -1};
+	BifangKey key;
+	bool changed;
 
 	/* Deletes name places, so they are all in the lake before any row leaves its own. */
 	if (!bifang_turn_to_move(table_id))
@@ -316,11 +324,16 @@ bifang_optimize_table(Oid relid, const BifangOptimizeRequest *request, BifangOpt
 	caller = MemoryContextSwitchTo(cxt);
 	bifang_progress_begin(BIFANG_COMMAND_OPTIMIZE, relid);
 	bifang_mirror_follow_table(relid);
-	if (request->flush || bifang_publish_is_due(table_id))
-		bifang_commit_table(relid, &deletes);
+	changed = bifang_publish_is_due(table_id);
+	if (bifang_key_find(table_id, SnapshotSelf, &key))
+		bifang_yield_insist(table_id, changed && request->rewrite == BF_REWRITE_NONE);
+	if (request->flush || changed)
+		bifang_commit_table(relid, true, &deletes);
+	if (request->committed != NULL)
+		*request->committed = deletes;
+	o.whole = deletes.needs_move;
 	optimize_table(&o);
-	if (o.snapshot_id != -1)
-		bifang_keys_maintain(&o.t.options, table_id);
+	bifang_keys_maintain(&o.t.options, table_id, o.log.n_done > 0);
 	if (!request->flush && !bifang_yield_is_on(table_id))
 		tell_of_uncommitted(&o);
 	bifang_progress_end();

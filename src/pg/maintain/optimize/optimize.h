@@ -13,6 +13,7 @@ typedef struct BifangOptimizeRequest
 	int64 target_bytes; /* 0 = as the table says */
 	BfRewrite rewrite;
 	bool flush; /* all rows are committed first, and the table is never skipped */
+	struct BifangCommitResult *committed; /* gets the result of that commit; may be NULL */
 } BifangOptimizeRequest;
 
 typedef struct BifangOptimizeResult

@@ -28,6 +28,8 @@
  * for a file whose footer says no. */
 #define FILE_COST 8.0
 #define LOG_COST 30.0
+/* A look-up of one primary key, with the pages or the log batch of its row. */
+#define KEY_COST 8.0
 #define BROKER_COST 1000.0
 #define PRUNED_COST 4.0
 /* Decompressing, in terms of sequential pages. */
@@ -224,6 +226,31 @@ part_by_key(PlannerInfo *root, RelOptInfo *rel, const BifangScanAsk *ask)
 	return part;
 }
 
+double
+bifang_scan_keys(RelOptInfo *rel, const BifangScanAsk *ask)
+{
+	double keys = ask->size->primary != NIL;
+	ListCell *column;
+	ListCell *lc;
+
+	foreach (column, ask->size->primary)
+	{
+		double least = 0;
+
+		foreach (lc, ask->pushed)
+		{
+			Node *clause = (Node *) lfirst_node(RestrictInfo, lc)->clause;
+			List *attrs = bifang_attrs_of(clause, rel, ask->relid);
+			double values = values_wanted(clause);
+
+			if (values > 0 && list_length(attrs) == 1 && linitial_int(attrs) == lfirst_int(column))
+				least = least == 0 ? values : Min(least, values);
+		}
+		keys *= least;
+	}
+	return keys;
+}
+
 static bool
 has_exec_param(Node *node, void *arg)
 {
@@ -370,6 +397,7 @@ bifang_scan_cost(PlannerInfo *root, RelOptInfo *rel, const BifangScanAsk *ask, C
 	Columns c = columns_of(rel, ask);
 	double read = Max(size->files.rows * part, 1);
 	double n = runs(root, ask);
+	double keys = bifang_scan_keys(rel, ask);
 	Cost kept;
 	QualCost qual;
 
@@ -386,6 +414,12 @@ bifang_scan_cost(PlannerInfo *root, RelOptInfo *rel, const BifangScanAsk *ask, C
 		kept_cost(size, &c, part_read(root, rel, ask, Min(BF_BATCH_ROWS / rows, 1)), &kept) &&
 		kept < *startup + *run)
 		*run = kept + (*startup + *run - kept) * 2 / n - *startup;
+	if (keys > 0 && keys * KEY_COST + size->unindexed * *run < *startup + *run)
+	{
+		*run = keys * KEY_COST + size->unindexed * *run;
+		*startup = 0;
+		matches = Min(matches, keys);
+	}
 	/* Each search is some questions to brokers. */
 	if (ask->outer != NULL && ask->kind->format.cluster)
 		*run += size->logs.units * BROKER_COST;

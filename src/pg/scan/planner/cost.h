@@ -38,6 +38,8 @@ typedef struct BifangScanSize
 	BifangScanPart files;
 	BifangScanPart logs;
 	int32 key_id;	  /* field id of the column that logs are looked up by; 0 = none */
+	List *primary;	  /* attribute numbers of a primary key that has an index; NIL = none */
+	double unindexed; /* the part of the rows of files that the index lacks */
 	double unit_rows; /* of files: in what is read or left out as a whole */
 	double width;	  /* of a row's values, by their types */
 	int32 *widths;	  /* of each, by attribute number */
@@ -66,6 +68,8 @@ extern void bifang_scan_size(const BfScanList *l, Oid relid, double rows, Bifang
 extern void bifang_scan_widths(TupleDesc desc, BifangScanSize *size);
 /* Which part of the rows of files is likely to be decoded, 0 .. 1. */
 extern double bifang_scan_part_read(PlannerInfo *root, RelOptInfo *rel, const BifangScanAsk *ask);
+/* How many primary keys the pushed clauses name; 0 = they allow any. */
+extern double bifang_scan_keys(RelOptInfo *rel, const BifangScanAsk *ask);
 extern void bifang_scan_cost(PlannerInfo *root, RelOptInfo *rel, const BifangScanAsk *ask,
 							 Cost *startup, Cost *run);
 

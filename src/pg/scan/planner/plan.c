@@ -27,6 +27,7 @@
 #include "utils/rel.h"
 #include "utils/snapmgr.h"
 
+#include "pg/catalog/key/key.h"
 #include "pg/catalog/option/options.h"
 #include "pg/compute/form.h"
 #include "pg/push/pushdown.h"
@@ -119,6 +120,18 @@ planning_snapshot(const BifangOptions *o)
 														: GetActiveSnapshot();
 }
 
+/* NIL: the foreign table lacks a column of the key. */
+static List *
+primary_attrs(Relation relation, const BifangWorklist *w)
+{
+	List *attrs = NIL;
+
+	for (int32 i = 0; i < w->primary->is.n; i++)
+		attrs = lappend_int(attrs,
+							bifang_key_column(relation, &w->schema->fields[w->primary->fields[i]]));
+	return list_member_int(attrs, InvalidAttrNumber) ? NIL : attrs;
+}
+
 static void
 plan_size(PlannerInfo *root, RelOptInfo *rel, RelInfo *info, Oid relid)
 {
@@ -160,9 +173,23 @@ plan_size(PlannerInfo *root, RelOptInfo *rel, RelInfo *info, Oid relid)
 		rel->attr_widths[lfirst_int(lc) - rel->min_attr] = 0;
 	MemoryContextSwitchTo(old);
 	bifang_scan_widths(RelationGetDescr(relation), &info->size);
+	if (w->unindexed_rows >= 0)
+	{
+		info->size.primary = primary_attrs(relation, w);
+		info->size.unindexed = Min((double) w->unindexed_rows / Max(total, 1), 1);
+	}
 	table_close(relation, NoLock);
 	MemoryContextDelete(cxt);
 	PopActiveSnapshot();
+}
+
+/* A primary key has one row. */
+static double
+at_most_keys(RelOptInfo *rel, const BifangScanAsk *ask)
+{
+	double keys = bifang_scan_keys(rel, ask);
+
+	return keys > 0 ? Min(ask->rows, keys) : ask->rows;
 }
 
 void
@@ -181,6 +208,10 @@ bifangGetForeignRelSize(PlannerInfo *root, RelOptInfo *rel, Oid foreigntableid)
 	plan_size(root, rel, info, foreigntableid);
 	set_baserel_size_estimates(root, rel);
 	rel->rows = clamp_row_est(Min(rel->rows, rel->tuples * info->part));
+	rel->rows = at_most_keys(rel, &(BifangScanAsk){.relid = foreigntableid,
+												   .size = &info->size,
+												   .pushed = info->pushed,
+												   .rows = rel->rows});
 }
 
 /* ---- paths ---- */
@@ -309,6 +340,7 @@ add_param_paths(PlannerInfo *root, RelOptInfo *rel)
 		foreach (other, param->ppi_clauses)
 			if (is_pushed(rel, lfirst(other)))
 				ask.pushed = lappend(ask.pushed, lfirst(other));
+		ask.rows = param->ppi_rows = at_most_keys(rel, &ask);
 		add_path(rel, scan_path(root, rel, &ask, 0));
 	}
 }
@@ -386,7 +418,7 @@ bifangGetForeignPaths(PlannerInfo *root, RelOptInfo *rel, Oid foreigntableid)
 	add_param_paths(root, rel);
 	add_top_path(root, rel);
 	/* Threads find the best rows with one bound for all, and start much sooner than processes. */
-	if (workers > 0 && !threads_find_top(root, rel))
+	if (workers > 0 && !threads_find_top(root, rel) && bifang_scan_keys(rel, &ask) == 0)
 		add_partial_path(rel, scan_path(root, rel, &ask, workers));
 }
 

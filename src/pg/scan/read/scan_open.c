@@ -197,7 +197,7 @@ footer_tells(const BifangScan *s, const BfProjection *p, const BifangColumn *c)
 static void
 ask_footer(const BifangScan *s, const BfProjection *p, BfRowFilter *filter)
 {
-	if (s->slice.ctids != NULL)
+	if (s->slice.ctids != NULL || filter->rows != NULL)
 		return;
 	filter->extremes = s->use.extremes;
 	filter->null_counts = s->use.null_counts;

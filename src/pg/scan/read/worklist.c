@@ -17,6 +17,7 @@ new_worklist(MemoryContext cxt, const BifangOptions *o)
 
 	w->kind = bifang_kind_of(o);
 	w->cxt = cxt;
+	w->unindexed_rows = -1;
 	w->store = bifang_store_of(o);
 	w->schema = w->kind->schema;
 	return w;

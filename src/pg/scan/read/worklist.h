@@ -20,6 +20,7 @@
 #include "pg/catalog/option/options.h"
 #include "scan/work.h"
 
+struct BifangKey;
 struct BifangKind;
 struct BifangScan;
 
@@ -33,7 +34,9 @@ typedef struct BifangWorklist
 	BfScanPins *pins;
 	const BfSchema *schema; /* columns; NULL: each unit has its own, found by name */
 	int32 key_id;			/* field id of the column that its ledgers have an index of; 0 = none */
-	void *own;				/* the kind's */
+	const struct BifangKey *primary; /* by which rows can be looked up; NULL = none */
+	int64 unindexed_rows; /* of an estimate with that: those that are scanned anyway; -1 = all */
+	void *own;			  /* the kind's */
 	/* Warns of what the scan has met, when it ends; may be NULL. */
 	void (*at_end)(const struct BifangWorklist *w);
 	/* Announces the first row groups of a remote file that is opened later (prefetch.c), for as

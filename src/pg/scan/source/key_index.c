@@ -8,6 +8,7 @@
 
 #include "base/map.h"
 #include "exec/filter/filter.h"
+#include "pg/catalog/key/blocks.h"
 #include "pg/scan/read/deletes.h"
 #include "pg/scan/read/taken.h"
 #include "pg/scan/source/location.h"
@@ -26,7 +27,8 @@ typedef struct BifangKeyCache
 	const char *metadata_path;
 	BfArena *arena;
 	BfIceLedgerDeletes vectors;
-	BfMap deleted; /* a source's key -> BfRows * */
+	BfMap deleted;	 /* a source's key -> BfRows * */
+	BfMap unindexed; /* has the keys of those files as sources */
 	int holds;
 } Cache;
 
@@ -92,6 +94,8 @@ list_unindexed(const BifangKeyIndex *x, const BfMap *open, Cache *c)
 	BifangKeyCover *cover = &c->cover;
 	List *touched = NIL;
 	bool asked = false;
+	int64_t *ignored;
+	BfError err = {0};
 
 	cover->unindexed = MemoryContextAllocHuge(
 		GetMemoryChunkContext(c), sizeof *cover->unindexed * (Size) x->lake->plan->n_files);
@@ -108,6 +112,8 @@ list_unindexed(const BifangKeyIndex *x, const BfMap *open, Cache *c)
 		if (changed != NULL && changed->truncated != NULL)
 			continue;
 		cover->unindexed[cover->n_unindexed++] = i;
+		BIFANG_CHECK(bf_map_put_number(&c->unindexed, source_at(x, i).key, i, &ignored, &err),
+					 &err);
 		cover->unindexed_rows += bf_ice_rows(file_at(x, i)->record_count, file_at(x, i)->file_size);
 	}
 }
@@ -195,6 +201,7 @@ new_cache(const BifangKeyIndex *x, const BifangKeyState *state)
 				 .arena = bifang_arena(cxt, "deleted rows", BIFANG_ARENA_MAX_METADATA),
 				 .holds = 1};
 	bf_map_init(&c->deleted, c->arena, 0);
+	bf_map_init(&c->unindexed, c->arena, 0);
 	BIFANG_CHECK(bf_ice_ledger_deletes(c->arena, x->lake->table->metadata, NULL, &c->vectors, &err),
 				 &err);
 	find_cover(x, state, c);
@@ -226,6 +233,13 @@ bifang_key_index(const BifangKey *key, Oid relid, const BifangLake *lake, Snapsh
 	MemoryContextRegisterResetCallback(CurrentMemoryContext, release);
 	x->cache->holds++;
 	return x;
+}
+
+bool
+bifang_key_index_covers(const BifangKeyIndex *x, const BfIceDataFile *f)
+{
+	return bf_map_find_number(&x->cache->unindexed,
+							  bifang_source_of_file(x->lake->table, f->path).key) == NULL;
 }
 
 /* ---- published deletes ---- */
@@ -328,19 +342,31 @@ bifang_key_index_end(BifangKeyIndex *x)
 	x->entries = NULL;
 }
 
-static List *
-add_place(const BifangKeyIndex *x, List *places, BifangKeyPlace p)
+static BifangRowFate
+fate_of(const BifangKeyIndex *x, BifangKeyPlace *p)
 {
 	const BfCoverage *moved = &x->lake->plan->covered_parquet;
 
-	if (p.source.key == BIFANG_KEY_UNPLACED || TransactionIdIsValid(p.running))
-		p.fate = BIFANG_ROW_THERE;
-	else if ((p.file < 0 && bf_rangeset_contains(bf_coverage_of(moved, p.source.key), p.row)) ||
-			 is_deleted_in_lake(x, &p))
-		p.fate = BIFANG_ROW_GONE;
-	else
-		p.fate = bifang_deleted_fate(x->deleted, x->key.table_id, p.source.key, p.row, x->snap,
-									 x->writes ? &p.running : NULL);
+	if (p->source.key == BIFANG_KEY_UNPLACED || TransactionIdIsValid(p->running))
+		return BIFANG_ROW_THERE;
+	if ((p->file < 0 && bf_rangeset_contains(bf_coverage_of(moved, p->source.key), p->row)) ||
+		is_deleted_in_lake(x, p))
+		return BIFANG_ROW_GONE;
+	return bifang_deleted_fate(x->deleted, x->key.table_id, p->source.key, p->row, x->snap,
+							   x->writes ? &p->running : NULL);
+}
+
+bool
+bifang_key_index_has_entry(const BifangKeyIndex *x, int64 ledger_id, int64 entry)
+{
+	return fate_of(x, &(BifangKeyPlace){.source.key = ledger_id, .row = entry, .file = -1}) ==
+		   BIFANG_ROW_THERE;
+}
+
+static List *
+add_place(const BifangKeyIndex *x, List *places, BifangKeyPlace p)
+{
+	p.fate = fate_of(x, &p);
 	return lappend(places, memcpy(palloc(sizeof p), &p, sizeof p));
 }
 

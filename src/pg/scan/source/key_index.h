@@ -76,5 +76,9 @@ extern void bifang_key_index_begin(BifangKeyIndex *x, bool writes);
 extern void bifang_key_index_end(BifangKeyIndex *x);
 /* BifangKeyPlace *, palloc'd. A place may come twice, and its ledger may be BIFANG_KEY_UNPLACED. */
 extern List *bifang_key_index_find(BifangKeyIndex *x, const BfPkKey *key);
+/* Is that entry of a ledger a row of the table? */
+extern bool bifang_key_index_has_entry(const BifangKeyIndex *x, int64 ledger_id, int64 entry);
+/* False: it is one of the unindexed files. */
+extern bool bifang_key_index_covers(const BifangKeyIndex *x, const BfIceDataFile *f);
 
 #endif

@@ -5,6 +5,7 @@
 #define BIFANG_PG_SCAN_LAKE_INTERNAL_H
 
 #include "log/ledger/live.h"
+#include "pg/catalog/key/declared.h"
 #include "pg/catalog/point.h"
 #include "pg/catalog/position.h"
 #include "pg/scan/read/kind.h"
@@ -28,6 +29,12 @@ typedef struct BifangLakeWork
 	const BfPosition *since; /* NULL: rows are read, not changes */
 	const BifangRest *rest;	 /* NULL: the table is read, not the rest of a read point */
 	List *parts;			 /* what has changed since; see changes.c */
+	/* For look-ups by primary key. */
+	Oid relid;
+	BifangKey key;
+	struct BifangKeyIndex *index; /* NULL before it is needed */
+	bool by_key;				  /* the ranges of the plan's units have only rows that count */
+	int64 n_keys;				  /* that were looked up in all plans */
 } BifangLakeWork;
 
 static inline BifangLakeWork *
@@ -52,6 +59,14 @@ bifang_lake_column(const BifangWorklist *w, const char *relname, int32 field_id,
 /* known.c; of BifangKind */
 extern uint64 bifang_lake_news(const BifangWorklist *w);
 extern void bifang_lake_known(const BifangWorklist *w, BifangKnown *k);
+
+/* lookup.c */
+/* Sets w->primary if the index of a primary key can serve the scan. */
+extern void bifang_lake_find_key(BifangWorklist *w, const BifangOptions *o);
+/* The files that may have rows for the list's predicate. */
+typedef BfIcePlan *(*BifangLakeFiles)(BifangWorklist *w, uint32 prune);
+/* False: the predicate names no keys, or too many, and nothing is planned. */
+extern bool bifang_lake_plan_by_key(BifangWorklist *w, uint32 prune, BifangLakeFiles files);
 
 /* served.c */
 /* Makes the point, the pins' ledgers and the pending changes. */

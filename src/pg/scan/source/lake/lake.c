@@ -143,6 +143,7 @@ open_lake(BifangWorklist *w, const BifangOptions *o)
 	open_changes(w, o);
 	if (bifang_rest_request != NULL && bifang_rest_request->relid == o->relid)
 		lake->rest = bifang_rest_find(w, o, &bifang_rest_request->token);
+	bifang_lake_find_key(w, o);
 }
 
 static void
@@ -250,6 +251,9 @@ plan_rows(BifangWorklist *w, uint32 prune)
 
 	if (lake->deletes != NULL)
 		bifang_delete_set_replan(lake->deletes);
+	lake->by_key = bifang_lake_plan_by_key(w, prune, lake_plan);
+	if (lake->by_key)
+		return;
 	lake->plan = plan = lake_plan(w, prune);
 	bf_error_clear(&err);
 	BIFANG_CHECK(bf_scan_plan_lake(&w->list, w->pins, plan, &unknown, &err), &err);
@@ -367,6 +371,9 @@ explain_lake(const BifangWorklist *w, BifangExplainPart part, ExplainState *es)
 			if (bifang_lake_work(w)->served != NULL && es->analyze)
 				ExplainPropertyInteger("Remote Requests", NULL,
 									   bifang_served_requests(bifang_lake_work(w)->served), es);
+			if (bifang_lake_work(w)->n_keys > 0)
+				ExplainPropertyInteger("Primary Key Look-ups", NULL, bifang_lake_work(w)->n_keys,
+									   es);
 			if (bifang_lake_work(w)->n_pending > 0)
 				ExplainPropertyInteger("Pending Changes", NULL, bifang_lake_work(w)->n_pending, es);
 			if (c->delete_files > 0)

@@ -83,6 +83,13 @@ deletes_of_part(BifangScan *s, BfArena *a, const BfScanUnit *u)
 	return bf_deletes_any(d) ? d : NULL;
 }
 
+/* Has the index of the primary key said which of its rows are read? */
+static bool
+is_looked_up(const BifangScan *s, const BfScanUnit *u)
+{
+	return bifang_lake_work(s->work)->by_key && u->ranges.n > 0;
+}
+
 /* The unit's rows that don't count; NULL = all do. */
 static BfDeletes *
 deletes_of(BifangScan *s, BfArena *a, const BfScanUnit *u)
@@ -93,6 +100,8 @@ deletes_of(BifangScan *s, BfArena *a, const BfScanUnit *u)
 
 	if (u->part != NULL)
 		return deletes_of_part(s, a, u);
+	if (is_looked_up(s, u))
+		return NULL;
 	if (f == NULL)
 		return bifang_taken_of_ledger(lake->taken, u->ledger_id);
 	if (bf_ice_n_deletes(f) > 0)
@@ -125,6 +134,11 @@ open_file(BifangScan *s, BfArena *a, const BfScanUnit *u)
 	*constants = (BfConstants){f->n_constants, f->constant_ids, f->constants};
 	projection = unit_projection(s, a, u);
 	filter = bifang_scan_row_filter(s, a, s->pred.tree, n_fields, deletes);
+	if (is_looked_up(s, u))
+	{
+		filter.rows = &u->ranges;
+		filter.cache = NULL;
+	}
 	if (bifang_scan_read_row_groups_again(s, a, projection, &filter))
 		return;
 	bf_error_clear(&err);
@@ -196,7 +210,7 @@ void
 bifang_lake_open_unit(BifangScan *s, BfArena *a, BfScanUnit *u)
 {
 	s->open.source = source_of(s, u);
-	if (u->tier == BF_SCAN_PARQUET || !bifang_scan_stays_by_key(s))
+	if (!is_looked_up(s, u) && (u->tier == BF_SCAN_PARQUET || !bifang_scan_stays_by_key(s)))
 		bifang_scan_keep(s, u, &u->part, sizeof u->part);
 	if (u->tier == BF_SCAN_PARQUET)
 		open_file(s, a, u);
@@ -216,7 +230,7 @@ bifang_lake_announce_unit(BifangScan *s, BfArena *a, const BfScanUnit *u, int64 
 	BfParquetFile *file;
 	const BfPred *pred;
 
-	if (f->format != BF_ICE_FORMAT_PARQUET)
+	if (f->format != BF_ICE_FORMAT_PARQUET || is_looked_up(s, u))
 		return BF_OK;
 	BF_TRY(bf_scan_pred_below(a, s->pred.tree, s->work->schema->n_fields, &pred, err));
 	BF_TRY(

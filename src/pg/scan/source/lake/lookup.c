@@ -1,0 +1,292 @@
+/*
+ * pg/scan/source/lake/lookup.c: a scan whose conditions name primary keys reads only their rows.
+ *
+ * Its units are the files and ledgers that have those rows, with the positions or entries as their
+ * ranges. The index has applied all deletes to them. Data files that it lacks are read as usual.
+ */
+#include "pg/scan/source/lake/internal.h"
+
+#include "miscadmin.h"
+#include "utils/memutils.h"
+
+#include "pg/scan/source/key_index.h"
+
+/* A look-up costs as much as scanning so many rows. A few keys are looked up in any table. */
+#define ROWS_PER_KEY 500
+#define FEW_KEYS 16
+#define KEYS_MAX 100000
+#define ANY_VALUE (KEYS_MAX + 1)
+
+/* ---- the keys of a predicate ---- */
+
+typedef struct Column
+{
+	int32 field;
+	BfType type;
+	List *values; /* const BfValue * */
+} Column;
+
+static int64
+count_of_leaf(const BfPred *p, const Column *c)
+{
+	if (p->field != c->field || p->n_values < 1 || p->values[0].is_null ||
+		!bf_pk_takes(p->values[0].type) || bf_pk_class(p->values[0].type) != bf_pk_class(c->type))
+		return ANY_VALUE;
+	return p->kind == BF_PRED_EQ ? 1 : Min(p->n_values, ANY_VALUE);
+}
+
+/* How many values of the column the rows that pass may have. With `collect` they are added to it.
+ */
+static int64
+values_of(const BfPred *p, Column *c, int depth, bool collect)
+{
+	const BfPred *best = NULL;
+	int64 n = p->kind == BF_PRED_OR || p->kind == BF_PRED_FALSE ? 0 : ANY_VALUE;
+
+	if (depth > BF_PRED_DEPTH_MAX)
+		return ANY_VALUE;
+	if (p->kind == BF_PRED_EQ || p->kind == BF_PRED_IN)
+	{
+		n = count_of_leaf(p, c);
+		for (int64 i = 0; collect && i < n; i++)
+			c->values = lappend(c->values, &p->values[i]);
+	}
+	for (int32 i = 0; i < p->n_children; i++)
+	{
+		int64 of_child = values_of(p->children[i], c, depth + 1, collect && p->kind == BF_PRED_OR);
+
+		if (p->kind == BF_PRED_OR)
+			n = Min(n + of_child, ANY_VALUE);
+		else if (of_child < n)
+		{
+			n = of_child;
+			best = p->children[i];
+		}
+	}
+	if (collect && best != NULL)
+		(void) values_of(best, c, depth + 1, true);
+	return n;
+}
+
+/* The number of combinations of the columns' values, or ANY_VALUE. */
+static int64
+count_keys(const BifangWorklist *w, Column *columns)
+{
+	int64 n = 1;
+
+	for (int32 i = 0; i < w->primary->is.n && n < ANY_VALUE; i++)
+	{
+		int32 field = w->primary->fields[i];
+		int64 values;
+
+		columns[i] = (Column){field, w->schema->fields[field].type, NIL};
+		values = values_of(w->list.pred, &columns[i], 0, false);
+		n = values == ANY_VALUE ? ANY_VALUE : Min(n * values, ANY_VALUE);
+	}
+	return n;
+}
+
+static BfPkKey
+nth_key(const BifangKey *key, const Column *columns, int64 n)
+{
+	BfValue values[BF_ICE_IDENTIFIER_MAX];
+	BfPkKey out = {0};
+
+	for (int32 i = 0; i < key->is.n; i++)
+	{
+		values[i] = *(const BfValue *) list_nth(columns[i].values,
+												(int) (n % list_length(columns[i].values)));
+		n /= list_length(columns[i].values);
+	}
+	(void) bifang_key_encode(key, values, &out);
+	return out;
+}
+
+/* ---- their rows ---- */
+
+/* Files come first, as in any plan. */
+static int
+compare_places(const ListCell *a, const ListCell *b)
+{
+	const BifangKeyPlace *x = lfirst(a);
+	const BifangKeyPlace *y = lfirst(b);
+
+	if (x->source.key != y->source.key)
+		return x->source.key < y->source.key ? -1 : 1;
+	return (x->row > y->row) - (x->row < y->row);
+}
+
+/* False: a running statement of this backend has a key whose place is not known. */
+static bool
+find_places(BifangKeyIndex *x, const Column *columns, int64 n_keys, List **out)
+{
+	bool placed = true;
+	ListCell *lc;
+
+	bifang_key_index_begin(x, false);
+	for (int64 i = 0; i < n_keys; i++)
+	{
+		BfPkKey key = nth_key(&x->key, columns, i);
+
+		CHECK_FOR_INTERRUPTS();
+		foreach (lc, bifang_key_index_find(x, &key))
+		{
+			BifangKeyPlace *p = lfirst(lc);
+
+			placed &= p->source.key != BIFANG_KEY_UNPLACED;
+			if (p->fate == BIFANG_ROW_THERE)
+				*out = lappend(*out, p);
+		}
+	}
+	bifang_key_index_end(x);
+	list_sort(*out, compare_places);
+	return placed;
+}
+
+static BfStatus
+add_file_rows(BfScanList *l, const BfIceDataFile *f, BfRangeSet rows, BfError *err)
+{
+	BfScanUnit *u;
+
+	if (f->format != BF_ICE_FORMAT_PARQUET)
+		return bf_scan_add_file(l, f, NULL, err);
+	BF_TRY(bf_scan_unit_add(l, BF_SCAN_PARQUET, f->path, &u, err));
+	u->file = f;
+	u->ranges = rows;
+	u->rows = bf_rangeset_count(&rows);
+	u->bytes = f->file_size / Max(f->record_count, 1) * u->rows;
+	(void) bf_scan_unit_keep(l);
+	return BF_OK;
+}
+
+/* An entry beyond the pinned end belongs to a row that a running statement has just added. */
+static BfStatus
+add_ledger_rows(BifangWorklist *w, int64 ledger_id, BfRangeSet rows, BfError *err)
+{
+	const BfScanLedger *l = bf_scan_pins_ledger(w->pins, ledger_id);
+	BfRange all;
+
+	if (l == NULL || l->end == 0 || l->place == BF_SCAN_GONE)
+		return BF_OK;
+	all = (BfRange){0, l->end - 1};
+	BF_TRY(bf_rangeset_intersect(w->list.arena, &rows, &(BfRangeSet){1, &all}, &rows, err));
+	BF_TRY(bf_rangeset_subtract(w->list.arena, &rows, &l->lost, &rows, err));
+	return bf_scan_add_ledger(&w->list, l, &rows, NULL, err);
+}
+
+static void
+add_places(BifangWorklist *w, const BifangKeyIndex *x, const List *places)
+{
+	BfRange *ranges = palloc(sizeof *ranges * (Size) list_length(places));
+	BfError err = {0};
+
+	for (int start = 0, n; start < list_length(places); start += n)
+	{
+		const BifangKeyPlace *first = list_nth(places, start);
+		BfRangeSet rows;
+
+		for (n = 0; start + n < list_length(places); n++)
+		{
+			const BifangKeyPlace *p = list_nth(places, start + n);
+
+			if (p->source.key != first->source.key)
+				break;
+			ranges[n] = (BfRange){p->row, p->row};
+		}
+		BIFANG_CHECK(bf_rangeset_make(w->list.arena, ranges, n, &rows, &err), &err);
+		BIFANG_CHECK(first->file >= 0
+						 ? add_file_rows(&w->list, &x->lake->plan->files[first->file], rows, &err)
+						 : add_ledger_rows(w, first->source.key, rows, &err),
+					 &err);
+	}
+}
+
+static void
+add_unindexed(BifangWorklist *w, const BifangKeyIndex *x, const BfIcePlan *plan)
+{
+	BfError err = {0};
+
+	bifang_lake_work(w)->plan = plan;
+	for (int32 i = 0; i < plan->n_files; i++)
+		if (!plan->files[i].logical && !bifang_key_index_covers(x, &plan->files[i]))
+			BIFANG_CHECK(bf_scan_add_file(&w->list, &plan->files[i], NULL, &err), &err);
+}
+
+/* ---- the scan ---- */
+
+void
+bifang_lake_find_key(BifangWorklist *w, const BifangOptions *o)
+{
+	BifangLakeWork *lake = bifang_lake_work(w);
+	const BifangPoint *p = &lake->point;
+
+	if (bifang_options_own(o) && p->current && p->newest && p->table_id != 0 &&
+		lake->since == NULL && lake->rest == NULL &&
+		bifang_key_find(p->table_id, w->snap, &lake->key) &&
+		bifang_key_resolve(&lake->key, w->schema))
+		w->primary = &lake->key;
+	lake->relid = o->relid;
+}
+
+/* NULL: it is of no use. */
+static BifangKeyIndex *
+index_of(BifangWorklist *w)
+{
+	BifangLakeWork *lake = bifang_lake_work(w);
+
+	if (lake->index == NULL)
+	{
+		MemoryContext caller = MemoryContextSwitchTo(w->cxt);
+
+		lake->index = bifang_key_index(
+			w->primary, lake->relid,
+			bifang_lake_open(w->cxt, lake->point.table->location.store, lake->point.metadata_path),
+			w->snap);
+		MemoryContextSwitchTo(caller);
+	}
+	return lake->index->cover->has_log ? lake->index : NULL;
+}
+
+/* Roughly: deleted rows count, and rows of ledgers may count twice. */
+static int64
+rows_of(const BifangWorklist *w, const BfIcePlan *plan)
+{
+	int64 rows = plan->total_rows;
+
+	for (int32 i = 0; i < w->pins->n_ledgers; i++)
+		rows += w->pins->ledgers[i].place == BF_SCAN_IN_DIRECTORY ? w->pins->ledgers[i].end : 0;
+	return rows;
+}
+
+bool
+bifang_lake_plan_by_key(BifangWorklist *w, uint32 prune, BifangLakeFiles files)
+{
+	BifangLakeWork *lake = bifang_lake_work(w);
+	Column columns[BF_ICE_IDENTIFIER_MAX];
+	List *places = NIL;
+	BifangKeyIndex *x;
+	int64 n_keys;
+
+	if (w->primary == NULL || (prune & BF_PRUNE_KEY) == 0)
+		return false;
+	if (w->list.how == BF_SCAN_ESTIMATE)
+	{
+		x = index_of(w);
+		w->unindexed_rows = x != NULL ? x->cover->unindexed_rows : -1;
+	}
+	if (w->list.how != BF_SCAN_UNITS || w->list.pred == NULL)
+		return false;
+	n_keys = count_keys(w, columns);
+	x = n_keys < ANY_VALUE ? index_of(w) : NULL;
+	if (x == NULL || n_keys > FEW_KEYS + rows_of(w, x->lake->plan) / ROWS_PER_KEY)
+		return false;
+	for (int32 i = 0; i < w->primary->is.n; i++)
+		(void) values_of(w->list.pred, &columns[i], 0, true);
+	if (!find_places(x, columns, n_keys, &places))
+		return false;
+	if (x->cover->n_unindexed > 0)
+		add_unindexed(w, x, files(w, prune));
+	add_places(w, x, places);
+	lake->n_keys += n_keys;
+	return true;
+}

@@ -1,0 +1,70 @@
+# Two writers of a table with a primary key. Row 1 is Parquet, row 2 is in the log, and key 3 is free.
+
+setup
+{
+	CREATE SERVER iso FOREIGN DATA WRAPPER bifang_fdw;
+	CREATE FOREIGN TABLE t (id int, v int) SERVER iso OPTIONS (primary_key 'id', on_conflict 'update');
+	CREATE FOREIGN TABLE strict (id int, v int) SERVER iso OPTIONS (table 't');
+	INSERT INTO t VALUES (1, 0);
+	SELECT rows FROM bifang.flush('t');
+}
+setup { INSERT INTO t VALUES (2, 0); }
+
+teardown
+{
+	DROP FOREIGN TABLE t, strict;
+	SELECT bifang.drop_table('iso', 'public', 't', true);
+	DROP SERVER iso;
+}
+
+session s1
+step b1		{ BEGIN; }
+step sp1	{ SAVEPOINT s; }
+step new1	{ INSERT INTO t VALUES (3, 1); }
+step all1	{ INSERT INTO t VALUES (4, 1), (1, 1), (2, 1); }
+step d1		{ DELETE FROM t WHERE id = 1; }
+step u1		{ UPDATE t SET id = 3 WHERE id = 2; }
+step o1		{ SELECT rows FROM bifang.flush('t'); }
+step rb1	{ ROLLBACK TO s; }
+step c1		{ COMMIT; }
+step r1		{ SELECT string_agg(t::text, ' ' ORDER BY id) FROM t; }
+
+session s2
+step rr2	{ BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT count(*) FROM t; }
+step up2	{ INSERT INTO t VALUES (3, 2); }
+step old2	{ INSERT INTO t VALUES (1, 2), (2, 2); }
+step err2	{ INSERT INTO strict VALUES (3, 2); }
+step one2	{ INSERT INTO strict VALUES (1, 2); }
+step skip2	{ INSERT INTO t VALUES (3, 2), (5, 2) ON CONFLICT DO NOTHING RETURNING id; }
+step u2		{ UPDATE t SET v = v + 10; }
+step key2	{ SELECT * FROM t WHERE id IN (1, 2, 3) ORDER BY id; }
+step set2	{ SELECT bifang.set_primary_key('t', 'v'); }
+step c2		{ COMMIT; }
+
+# The second writer of a key waits, and then replaces, fails or skips. Other keys do not wait.
+permutation b1 new1 old2 up2 c1 r1
+permutation b1 new1 err2 c1 r1
+permutation b1 new1 skip2 c1 r1
+permutation b1 sp1 new1 err2 rb1 c1 r1
+permutation b1 all1 up2 old2 c1 r1
+
+# DELETE frees a key, and UPDATE takes one.
+permutation b1 d1 one2 c1 r1
+permutation b1 sp1 d1 one2 rb1 c1 r1
+permutation b1 u1 err2 c1 r1
+
+# An UPDATE follows an upsert to the new row.
+permutation b1 all1 u2 c1 r1
+
+# A writer finds a row that has moved while it waited.
+permutation b1 o1 old2 c1 r1
+
+# One snapshot: a key that it does not show is taken all the same, and look-ups show its own rows.
+permutation rr2 new1 err2 c2
+permutation rr2 new1 up2 c2
+permutation rr2 new1 skip2 c2
+permutation rr2 all1 o1 key2 up2 key2 c2 r1
+permutation rr2 o1 old2 c2 r1
+
+# A new key waits for writers, and checks their rows.
+permutation b1 all1 set2 c1

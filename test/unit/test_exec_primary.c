@@ -1,0 +1,108 @@
+/*
+ * The stored bytes of primary keys, and the blocks of their index.
+ */
+#include <string.h>
+
+#include "exec/primary/block.h"
+
+#include "unit/lib/runner.h"
+
+static BfPkKey
+key_of(const BfValue *values, int n)
+{
+	BfBuffer *bytes = NULL;
+	BfPkKey key = {0};
+
+	EXPECT(bf_buffer_new(test_arena(), BF_PK_BYTES_MAX, &bytes, &test_err) == BF_OK);
+	for (int i = 0; i < n; i++)
+		EXPECT(bf_pk_append(bytes, &values[i], &test_err) == BF_OK);
+	key.len = (uint8_t) bytes->len;
+	memcpy(key.bytes, bytes->data, bytes->len);
+	return key;
+}
+
+static BfPkKey
+number(int64_t n)
+{
+	return key_of(&(BfValue){.type = BF_TYPE(INT64), .v.i64 = n}, 1);
+}
+
+static bool
+has_bytes(BfPkKey key, const char *bytes, size_t n)
+{
+	return key.len == n && memcmp(key.bytes, bytes, n) == 0;
+}
+
+/* Indexes that a release has stored depend on these bytes. */
+TEST(primary_key_bytes)
+{
+	const BfValue pair[] = {{.type = BF_TYPE(STRING), .v.view = {(const uint8_t *) "ab", 2}},
+							{.type = BF_TYPE(INT32), .v.i32 = -2}};
+
+	EXPECT(has_bytes(number(0), "\x80", 1));
+	EXPECT(has_bytes(number(-1), "\x7f", 1));
+	EXPECT(has_bytes(number(300), "\x82\x01\x2c", 3));
+	EXPECT(has_bytes(number(INT64_MIN), "\x77\x80\0\0\0\0\0\0\0", 9));
+	EXPECT(has_bytes(key_of(pair, 2), "\x02\x61\x62\x7e\xfe", 5));
+}
+
+TEST(primary_key_order)
+{
+	static const int64_t ascending[] = {INT64_MIN, -65537, -65536, -257, -256,	-2,		  -1,
+										0,		   1,	   255,	   256,	 65536, INT64_MAX};
+
+	for (size_t i = 1; i < sizeof ascending / sizeof *ascending; i++)
+	{
+		BfPkKey before = number(ascending[i - 1]), key = number(ascending[i]);
+
+		EXPECT(bf_pk_compare(&before, &key) < 0 && bf_pk_compare(&key, &before) > 0);
+	}
+}
+
+static BfPkItem
+nth_item(int32_t i)
+{
+	return (BfPkItem){number(i / 2 * 37 - 500), i % 3 == 0 ? INT32_MAX : i,
+					  (int64_t) i << (i % 50)};
+}
+
+TEST(primary_block_round_trip)
+{
+	BfPkBlock block = {0};
+	BfPkItem item = nth_item(0), read = {0};
+	int32_t n = 0;
+	BfCursor c;
+
+	while (bf_pk_block_add(&block, &item))
+		item = nth_item(++n);
+	REQUIRE(n > 50);
+	c = bf_cursor(block.bytes, block.len, 0);
+	for (int32_t i = 0; i < n; i++)
+	{
+		item = nth_item(i);
+		REQUIRE_OK(bf_pk_block_next(&c, &read, &test_err));
+		EXPECT(bf_pk_compare(&read.key, &item.key) == 0 && read.file == item.file &&
+			   read.row == item.row);
+	}
+	EXPECT_EQ(bf_cursor_left(&c), 0);
+}
+
+TEST(primary_block_damaged)
+{
+	static const struct
+	{
+		const char *bytes;
+		size_t n;
+		int64_t offset;
+	} cases[] = {{"\0", 1, 0},			 {"\x01\0\0\0", 4, 0},
+				 {"\0\x21", 2, 0},		 {"\0\x02\x80", 3, 0},
+				 {"\0\x01\x80\0", 4, 4}, {"\0\x01\x80\xff\xff\xff\xff\x0f\0", 9, 8}};
+
+	for (size_t i = 0; i < sizeof cases / sizeof *cases; i++)
+	{
+		BfCursor c = bf_cursor(cases[i].bytes, cases[i].n, 0);
+		BfPkItem item = {0};
+
+		EXPECT_FAIL(bf_pk_block_next(&c, &item, &test_err), BF_ERR_CORRUPT, cases[i].offset);
+	}
+}
