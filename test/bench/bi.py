@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Times the queries of BI tools beside DuckDB and ClickHouse, with tuned and with stock settings.
 
-    bi.py DIRECTORY [--runs N] [--only WORKLOAD[:N,N] ...] [--settings tuned,stock] [--cpu]
+    bi.py DIRECTORY [--runs N] [--only WORKLOAD[:N,N] ...] [--settings tuned,stock] [--cpu] [--peer-times FILE]
 
 Run by bi.sh, whose server has the databases `tuned` and `stock` over the Parquet files in DIRECTORY. Every engine has two
 cores. A first run is not timed; a peer whose numbers then differ from ours is marked and does not count.
@@ -26,6 +26,7 @@ from chdb import session
 import scans
 
 CORES = 2
+REPEAT_MS_MAX = 600
 Run = Callable[[str], list[Any]]
 
 
@@ -76,21 +77,37 @@ def agrees(a: list[float], b: list[float]) -> bool:
 
 
 def cpu_seconds(pid: int) -> float:
-    """Of a process with all its threads, also those that have ended."""
-    return time.clock_gettime((~pid << 3) | 2)
+    """Of a backend with all its threads, and of the postmaster's children that have ended, as parallel workers do."""
+
+    def stat(process: int | str) -> list[str]:
+        return Path(f"/proc/{process}/stat").read_text().rpartition(")")[2].split()
+
+    return time.clock_gettime((~pid << 3) | 2) + sum(map(int, stat(stat(pid)[1])[13:15])) / os.sysconf("SC_CLK_TCK")
 
 
 def median_ms(run: Run, query: str, runs: int, clock: Callable[[], float]) -> float:
-    times = []
-    for _ in range(runs):
+    """A slow query is repeated less often."""
+    times: list[float] = []
+    while len(times) < runs and sum(times) < REPEAT_MS_MAX:
         began = clock()
         run(query)
         times.append((clock() - began) * 1000)
     return statistics.median(times)
 
 
-def measure(query: str, ours: dict[str, psycopg.Connection[Any]], others: dict[str, Run], o: argparse.Namespace) -> dict[str, float]:
-    """Milliseconds by engine. A query of ours that runs into its timeout counts with that time."""
+def measure_peer(name: str, run: Run, query: str, o: argparse.Namespace) -> list[Any]:
+    """Returns the answer's numbers and the milliseconds, or nothing if the peer fails."""
+    try:
+        return [numbers(run(query)), median_ms(run, query, o.runs, time.process_time if o.cpu else time.perf_counter)]
+    except RuntimeError as error:
+        print(f"{name}: {str(error)[:100]}", file=sys.stderr)
+        return []
+
+
+def measure(
+    query: str, ours: dict[str, psycopg.Connection[Any]], others: dict[str, Run], known: dict[str, list[Any]], o: argparse.Namespace
+) -> dict[str, float]:
+    """Milliseconds by engine. A query of ours that runs into its timeout counts with that time. A peer runs a query once only."""
     ms, answer = {}, None
     for name, db in ours.items():
         clock = (lambda db=db: cpu_seconds(db.info.backend_pid)) if o.cpu else time.perf_counter
@@ -100,11 +117,13 @@ def measure(query: str, ours: dict[str, psycopg.Connection[Any]], others: dict[s
         except psycopg.errors.QueryCanceled:
             ms[name] = o.timeout * 1000
     for name, run in others.items():
-        try:
-            if answer is None or agrees(numbers(run(query)), answer):
-                ms[name] = median_ms(run, query, o.runs, time.process_time if o.cpu else time.perf_counter)
-        except RuntimeError as error:
-            print(f"{name}: {str(error)[:100]}", file=sys.stderr)
+        key = f"{name} {'cpu' if o.cpu else 'wall'} {query}"
+        if key not in known:
+            known[key] = measure_peer(name, run, query, o)
+        if known[key] and (answer is None or agrees(known[key][0], answer)):
+            ms[name] = known[key][1]
+    if o.peer_times:
+        o.peer_times.write_text(json.dumps(known))
     return ms
 
 
@@ -116,7 +135,8 @@ def arguments() -> argparse.Namespace:
     parser.add_argument("--only", nargs="*", default=[])
     parser.add_argument("--settings", default="tuned,stock")
     parser.add_argument("--peers", default="DuckDB,chdb")
-    parser.add_argument("--cpu", action="store_true", help="CPU time, for a busy machine; it lacks parallel workers")
+    parser.add_argument("--cpu", action="store_true", help="CPU time, for a busy machine")
+    parser.add_argument("--peer-times", type=Path, help="keeps the times of the peers for later runs")
     return parser.parse_args()
 
 
@@ -126,6 +146,7 @@ def main() -> None:
     only = dict(name.partition(":")[::2] for name in o.only)
     ours = {name: psycopg.connect(dbname=name, autocommit=True, prepare_threshold=None) for name in o.settings.split(",")}
     others = {name: run for name, run in peers(o.directory).items() if name in o.peers.split(",")}
+    known = json.loads(o.peer_times.read_text()) if o.peer_times and o.peer_times.exists() else {}
     summary = ["| workload | " + " | ".join(f"{name}: mean, worst" for name in ours) + " |", "|---|" + "--:|" * len(ours)]
     for workload, (search_path, queries) in workloads(o.directory).items():
         if only and workload not in only:
@@ -137,7 +158,7 @@ def main() -> None:
         for number, query in enumerate(queries, 1):
             if only.get(workload) and str(number) not in only[workload].split(","):
                 continue
-            ms = measure(query, ours, others, o)
+            ms = measure(query, ours, others, known, o)
             best = min((ms[name] for name in others if name in ms), default=None)
             if best is None:
                 sys.exit(f"no peer agrees with us on {workload} {number}")

@@ -6,7 +6,7 @@
 
 #include "exec/compute/aggregate.h"
 #include "exec/compute/key_set.h"
-#include "exec/compute/partial.h"
+#include "exec/group/partial.h"
 #include "exec/compute/top.h"
 #include "unit/lib/faults.h"
 #include "unit/lib/runner.h"
@@ -184,6 +184,7 @@ sum_squares(BfArena *a, BfError *err)
 	int32_t key;
 	BfAggregation what = {NULL, 1, &key, 1, &fold, 0, false};
 	BfAggregate *g;
+	BfStates s;
 	BfFolded r;
 
 	calls = 0;
@@ -206,8 +207,9 @@ sum_squares(BfArena *a, BfError *err)
 	}
 	EXPECT_EQ(calls, 4);
 	EXPECT_EQ(bf_aggregate_groups(g), 2);
-	EXPECT(memcmp(bf_aggregate_key(g, 0, 0).v.view.ptr, " odd", 4) == 0);
-	EXPECT(bf_aggregate_result(g, 0, 0, &r) == 6 && r.sum == 22);
+	BF_TRY(bf_aggregate_states(g, 0, &s, err));
+	EXPECT(memcmp(bf_lane_view(s.lanes, 0).ptr, " odd", 4) == 0);
+	EXPECT(bf_states_result(&s, 0, 0, &r) == 6 && r.sum == 22);
 	return BF_OK;
 }
 
@@ -254,6 +256,7 @@ sum_in_parts(BfArena *a, BfError *err)
 	int32_t key;
 	BfAggregation what = {NULL, 1, &key, 2, folds, 0, false};
 	BfAggregate *g;
+	BfStates s;
 	BfFolded r;
 
 	BF_TRY(bf_program_new(a, 0, &what.program, err));
@@ -263,16 +266,17 @@ sum_in_parts(BfArena *a, BfError *err)
 	{
 		BfPartial *p;
 
-		BF_TRY(bf_partial_new(a, what, BF_EXPR_NONE, &rule, 1, &p, err));
+		BF_TRY(bf_partial_new(a, (BfCollecting){what}, BF_EXPR_NONE, &rule, 1, &p, err));
 		BF_TRY(p->taker.take(&p->taker, &(BfBatch){7, 1, .cols = &v}, 0, err));
-		BF_TRY(bf_aggregate_merge(g, p->aggregate, err));
+		BF_TRY(bf_aggregate_merge(g, p->collector->table, err));
 	}
-	for (uint32_t group = 0; group < 2; group++)
+	BF_TRY(bf_aggregate_states(g, 0, &s, err));
+	for (int32_t group = 0; group < 2; group++)
 	{
-		EXPECT(bf_aggregate_result(g, group, 0, &r) == 6 && r.sum == (bf_i128) values[group] * 6);
-		EXPECT(bf_aggregate_result(g, group, 1, &r) == 6 && r.i == values[group]);
+		EXPECT(bf_states_result(&s, group, 0, &r) == 6 && r.sum == (bf_i128) values[group] * 6);
+		EXPECT(bf_states_result(&s, group, 1, &r) == 6 && r.i == values[group]);
 	}
-	EXPECT(bf_aggregate_groups(g) == 3 && bf_aggregate_result(g, 2, 0, &r) == 0);
+	EXPECT(bf_aggregate_groups(g) == 3 && bf_states_result(&s, 2, 0, &r) == 0);
 	return BF_OK;
 }
 

@@ -22,6 +22,7 @@
 #define BYTES_MIN ((size_t) 512 << 10)
 #define GROUPS_MAX ((uint32_t) 1 << 30)
 #define SHORTCUT_BYTES_MAX ((size_t) 16 << 20)
+#define PARTITION_SHORTCUT_BYTES_MAX ((size_t) 128 << 10)
 
 #define SUMS_AT_ONCE 5
 #define FEW_GROUPS 64
@@ -39,13 +40,15 @@ bf_aggregate_new(BfArena *a, const BfAggregation *what, BfAggregate **out, BfErr
 	BF_NEW(a, g, 1, err);
 	g->what = *what;
 	g->what.bytes_max = what->bytes_max < BYTES_MIN ? BYTES_MIN : what->bytes_max;
+	g->home = a;
 	BF_NEW(a, g->folds, what->n_folds, err);
+	BF_NEW(a, g->rooms, what->n_keys, err);
+	BF_NEW(a, g->lanes, bf_states_lanes(what->n_keys, what->n_folds), err);
 	for (int32_t i = 0; i < what->n_folds; i++)
 	{
 		g->folds[i].kind = what->folds[i].kind;
 		g->folds[i].floats =
-			what->folds[i].kind != BF_FOLD_COUNT &&
-			bf_program_expr(what->program, what->folds[i].value)->kind == BF_LANE_FLOAT;
+			bf_aggregation_kind(what, bf_states_lanes(what->n_keys, i)) == BF_LANE_FLOAT;
 	}
 	BF_TRY(bf_arena_child(a, "groups", SIZE_MAX, &g->arena, err));
 	bf_arena_dense(g->arena);
@@ -56,15 +59,13 @@ bf_aggregate_new(BfArena *a, const BfAggregation *what, BfAggregate **out, BfErr
 BfStatus
 bfi_aggregate_begin(BfAggregate *g, BfError *err)
 {
-	size_t shortcut = g->what.bytes_max / 4;
+	size_t shortcut = g->what.of_partition ? PARTITION_SHORTCUT_BYTES_MAX : g->what.bytes_max / 4;
 
-	g->rooms = NULL;
 	BF_TRY(bf_buffer_new(g->arena, SIZE_MAX, &g->counts, err));
-	BF_TRY(bf_buffer_new(g->arena, SIZE_MAX, &g->members, err));
 	for (int32_t i = 0; i < g->what.n_folds; i++)
 	{
 		BF_TRY(bf_buffer_new(g->arena, SIZE_MAX, &g->folds[i].results, err));
-		BF_TRY(bf_buffer_new(g->arena, SIZE_MAX, &g->folds[i].wraps, err));
+		BF_TRY(bf_buffer_new(g->arena, SIZE_MAX, &g->folds[i].extras, err));
 		BF_TRY(bf_buffer_new(g->arena, SIZE_MAX, &g->folds[i].missed, err));
 	}
 	return bf_groups_new(g->arena, g->what.n_keys,
@@ -77,7 +78,7 @@ static BfStatus
 compute_fold(BfProgram *p, const BfFold *what, BfiFold *f, const uint64_t *rows, int32_t n,
 			 BfError *err)
 {
-	double most = what->kind == BF_FOLD_SUM ? DOUBLE_TERM_MAX : SINGLE_TERM_MAX;
+	double most = what->kind == BF_FOLD_SUM_SINGLE ? SINGLE_TERM_MAX : DOUBLE_TERM_MAX;
 	bool too_large = false;
 	const double *x;
 
@@ -88,7 +89,8 @@ compute_fold(BfProgram *p, const BfFold *what, BfiFold *f, const uint64_t *rows,
 	BF_TRY(bf_program_compute(p, what->value, f->rows, &f->values, err));
 	for (int32_t w = 0; w < bf_lane_words(n); w++)
 		f->rows[w] &= bf_lane_valid(f->values, w);
-	if (!f->floats || (f->kind != BF_FOLD_SUM && f->kind != BF_FOLD_SUM_SINGLE))
+	if (!f->floats || f->kind == BF_FOLD_MIN || f->kind == BF_FOLD_MAX ||
+		f->kind == BF_FOLD_PERCENTILE)
 		return BF_OK;
 	x = f->values->data.floats;
 	BF_EACH_ROW(f->rows, n, too_large |= fabs(x[i]) > most && !isinf(x[i]));
@@ -109,7 +111,7 @@ sums_ints(const BfiFold *f)
 static BfiWord
 neutral(const BfiFold *f)
 {
-	if (f->floats)
+	if (f->floats && f->kind != BF_FOLD_SPREAD)
 		return (BfiWord){.f = f->kind == BF_FOLD_MIN   ? NAN
 							  : f->kind == BF_FOLD_MAX ? -INFINITY
 													   : -0.0};
@@ -138,13 +140,16 @@ bfi_aggregate_find_groups(BfAggregate *g, const BfLane *const *keys, const uint6
 	now = bf_aggregate_groups(g);
 	for (BfiFold *f = g->folds; now > known && f < g->folds + g->what.n_folds; f++)
 	{
+		const bool has_extras = sums_ints(f) || f->kind == BF_FOLD_SPREAD;
+		const BfiWord first = neutral(f);
+
 		BF_TRY(bfi_compute_grow(g->counts, now * sizeof(int64_t), err));
 		if (f->kind == BF_FOLD_COUNT)
 			continue;
 		BF_TRY(bfi_compute_grow(f->results, now * sizeof(BfiWord), err));
-		BF_TRY(bfi_compute_grow(f->wraps, sums_ints(f) ? now * sizeof(int64_t) : 0, err));
-		for (size_t group = known; group < now; group++)
-			BFI_RESULTS(f)[group] = neutral(f);
+		BF_TRY(bfi_compute_grow(f->extras, has_extras ? now * sizeof(int64_t) : 0, err));
+		for (size_t group = known; first.i != 0 && group < now; group++)
+			BFI_RESULTS(f)[group] = first;
 	}
 	return BF_OK;
 }
@@ -157,7 +162,7 @@ add_to_sum(const BfiFold *f, BfiWord *sums, uint32_t group, int64_t x)
 	int64_t sum;
 
 	if (BF_UNLIKELY(__builtin_add_overflow(sums[group].i, x, &sum)))
-		BFI_COUNTS(f->wraps)[group] += sum < 0 ? 1 : -1;
+		BFI_COUNTS(f->extras)[group] += sum < 0 ? 1 : -1;
 	sums[group].i = sum;
 }
 
@@ -169,9 +174,10 @@ add_to_sum(const BfiFold *f, BfiWord *sums, uint32_t group, int64_t x)
 		step;                          \
 	})
 
-void
-bfi_aggregate_fold_ints(const BfiFold *f, const int64_t *x, const uint32_t *ids, int32_t n)
+static void
+fold_ints(const BfiFold *f, const uint32_t *ids, int32_t n)
 {
+	const int64_t *x = f->values->data.ints;
 	BfiWord *results = BFI_RESULTS(f);
 
 	BF_ASSERT(!f->floats && f->kind != BF_FOLD_SUM_SINGLE);
@@ -202,6 +208,59 @@ fold_floats(const BfiFold *f, const uint32_t *ids, int32_t n)
 	}
 }
 
+void
+bfi_aggregate_fold(const BfiFold *f, const uint32_t *ids, int32_t n)
+{
+	(f->floats ? fold_floats : fold_ints)(f, ids, n);
+}
+
+/* Takes `n` values into a group that has `before`. For one value this is the server's own
+ * arithmetic. */
+static inline void
+add_to_spread(double *sum, double *deviations, double before, double n, double x, double of_x)
+{
+	const double gap = n == 1 ? x * (before + 1) - (*sum + x) : x * before - *sum * n;
+
+	*sum += x;
+	if (before > 0)
+		*deviations += of_x + gap * gap / ((before + n) * before * n);
+	else
+		*deviations = of_x;
+	if (!isfinite(*sum))
+		*deviations = NAN;
+}
+
+/* A group's values are its rows less the missed ones, so for the moment each value makes those
+ * fewer. */
+BfStatus
+bfi_aggregate_fold_spread(BfAggregate *g, BfiFold *f, const BfStates *states, int32_t n,
+						  BfError *err)
+{
+	const double *x = f->values->data.floats;
+	const int64_t *counts = BFI_COUNTS(g->counts);
+	BfiWord *deviations = (BfiWord *) (void *) f->extras->data;
+	int64_t taken[BF_BATCH_ROWS];
+	int64_t *missed;
+
+	BF_TRY(bfi_compute_grow(f->missed, g->counts->len, err));
+	missed = BFI_COUNTS(f->missed);
+	BF_EACH_ROW(f->rows, n, {
+		const uint32_t id = g->ids[i];
+		BfFolded r = {.deviations = 0};
+
+		taken[i] = states == NULL
+					   ? 1
+					   : bf_states_result(states, (int32_t) i, (int32_t) (f - g->folds), &r);
+		if (taken[i] > 0)
+			add_to_spread(&BFI_RESULTS(f)[id].f, &deviations[id].f,
+						  (double) (counts[id] - missed[id]), (double) taken[i], x[i],
+						  r.deviations);
+		missed[id] -= taken[i];
+	});
+	BF_EACH_ROW(f->rows, n, missed[g->ids[i]] += taken[i]);
+	return BF_OK;
+}
+
 /* Integers into the only group, without going through memory. false: it can't be done so. */
 static bool
 fold_in_registers(const BfiFold *f, int32_t n)
@@ -223,7 +282,7 @@ fold_in_registers(const BfiFold *f, int32_t n)
 		else
 			sum += bf_kernels()->sum_exact(l->data.ints, n);
 		r->i = (int64_t) sum;
-		BFI_COUNTS(f->wraps)[0] += (int64_t) ((sum - r->i) >> 64);
+		BFI_COUNTS(f->extras)[0] += (int64_t) ((sum - r->i) >> 64);
 		return true;
 	}
 	if (!all || (f->kind != BF_FOLD_MIN && f->kind != BF_FOLD_MAX))
@@ -346,6 +405,8 @@ fold_all(BfAggregate *g, const uint64_t *rows, int32_t n, BfError *err)
 		bool all = memcmp(rows, f->rows, (size_t) bf_lane_words(n) * sizeof *rows) == 0;
 		uint64_t missed[BF_VALIDITY_WORDS];
 
+		if (f->kind == BF_FOLD_SPREAD)
+			BF_TRY(bfi_aggregate_fold_spread(g, f, NULL, n, err));
 		if (!all)
 		{
 			for (int32_t w = 0; w < bf_lane_words(n); w++)
@@ -353,12 +414,14 @@ fold_all(BfAggregate *g, const uint64_t *rows, int32_t n, BfError *err)
 			BF_TRY(bfi_compute_grow(f->missed, g->counts->len, err));
 			count_rows(g, missed, n, BFI_COUNTS(f->missed), NULL, 0);
 		}
+		if (f->kind == BF_FOLD_SPREAD)
+			continue;
 		if (f->floats)
 			fold_floats(f, g->ids, n);
 		else if (grouped && all && sums_ints(f) && n_sums < SUMS_AT_ONCE)
 			sums[n_sums++] = f;
 		else if (f->kind != BF_FOLD_COUNT && (grouped || !fold_in_registers(f, n)))
-			bfi_aggregate_fold_ints(f, f->values->data.ints, g->ids, n);
+			fold_ints(f, g->ids, n);
 	}
 	if (g->what.n_folds > 0)
 		count_rows(g, rows, n, BFI_COUNTS(g->counts), sums, n_sums);
@@ -366,18 +429,27 @@ fold_all(BfAggregate *g, const uint64_t *rows, int32_t n, BfError *err)
 }
 
 BfStatus
-bf_aggregate_visit(void *aggregate, const uint64_t *rows, int32_t n, bool trial, BfError *err)
+bfi_aggregate_compute(BfAggregate *g, const uint64_t *rows, int32_t n, const BfLane **keys,
+					  BfError *err)
 {
-	BfAggregate *g = aggregate;
 	const BfAggregation *what = &g->what;
-	const BfLane *keys[BF_GROUPS_KEYS_MAX];
 
-	if (bf_bits_next(rows, n, 0) < 0)
-		return BF_OK;
 	for (int32_t k = 0; k < what->n_keys; k++)
 		BF_TRY(bf_program_compute(what->program, what->keys[k], rows, &keys[k], err));
 	for (int32_t i = 0; i < what->n_folds; i++)
 		BF_TRY(compute_fold(what->program, &what->folds[i], &g->folds[i], rows, n, err));
+	return BF_OK;
+}
+
+BfStatus
+bf_aggregate_visit(void *aggregate, const uint64_t *rows, int32_t n, bool trial, BfError *err)
+{
+	BfAggregate *g = aggregate;
+	const BfLane *keys[BF_GROUPS_KEYS_MAX];
+
+	if (bf_bits_next(rows, n, 0) < 0)
+		return BF_OK;
+	BF_TRY(bfi_aggregate_compute(g, rows, n, keys, err));
 	if (trial)
 		return BF_OK;
 	BF_TRY(bfi_aggregate_find_groups(g, keys, rows, n, err));
@@ -410,17 +482,40 @@ bf_aggregate_count_more(BfAggregate *g, int64_t rows, const int64_t *values, BfE
 
 /* ---- results ---- */
 
+static size_t
+bytes_of(const BfAggregate *g)
+{
+	size_t bytes = bf_arena_bytes(g->arena) + bf_groups_bytes(g->groups) + g->counts->len;
+
+	for (int32_t i = 0; i < g->what.n_folds; i++)
+		bytes += g->folds[i].results->len + g->folds[i].extras->len + g->folds[i].missed->len;
+	return bytes;
+}
+
 bool
 bf_aggregate_full(const BfAggregate *g)
 {
-	size_t bytes = bf_arena_bytes(g->arena);
+	return g->groups != NULL && g->what.n_keys > 0 &&
+		   (bytes_of(g) >= g->what.bytes_max || bf_aggregate_groups(g) >= GROUPS_MAX);
+}
 
-	if (g->groups == NULL || g->what.n_keys == 0)
-		return false;
-	bytes += bf_groups_bytes(g->groups) + g->counts->len;
-	for (int32_t i = 0; i < g->what.n_folds; i++)
-		bytes += g->folds[i].results->len + g->folds[i].wraps->len + g->folds[i].missed->len;
-	return bytes >= g->what.bytes_max || bf_aggregate_groups(g) >= GROUPS_MAX;
+size_t
+bf_aggregate_hashed_bytes(const BfAggregate *g)
+{
+	return g->groups != NULL && bf_groups_hashes(g->groups) ? bytes_of(g) : 0;
+}
+
+void
+bf_aggregate_empty(BfAggregate *g)
+{
+	if (g->what.n_keys == 0)
+		bf_aggregate_clear(g);
+	if (g->groups == NULL)
+		return;
+	bf_groups_empty(g->groups);
+	g->counts->len = 0;
+	for (BfiFold *f = g->folds; f < g->folds + g->what.n_folds; f++)
+		f->results->len = f->extras->len = f->missed->len = 0;
 }
 
 void
@@ -434,38 +529,4 @@ uint32_t
 bf_aggregate_groups(const BfAggregate *g)
 {
 	return g->groups == NULL ? 0 : g->what.n_keys == 0 ? 1 : bf_groups_count(g->groups);
-}
-
-BfStatus
-bf_aggregate_settle(BfAggregate *g, BfError *err)
-{
-	return g->groups == NULL ? BF_OK : bf_groups_settle(g->groups, err);
-}
-
-uint32_t
-bf_aggregate_count_keys(const BfAggregate *g)
-{
-	return bf_groups_count_keys(g->groups);
-}
-
-BfCell
-bf_aggregate_key(const BfAggregate *g, uint32_t group, int32_t key)
-{
-	BF_ASSERT(group < bf_aggregate_groups(g));
-	return bf_groups_key(g->groups, group, key);
-}
-
-int64_t
-bf_aggregate_result(const BfAggregate *g, uint32_t group, int32_t fold, BfFolded *out)
-{
-	const BfiFold *f = &g->folds[fold];
-	int64_t missed = group < f->missed->len / sizeof missed ? BFI_COUNTS(f->missed)[group] : 0;
-
-	BF_ASSERT(group < bf_aggregate_groups(g) && fold < g->what.n_folds);
-	BF_ASSERT(missed <= BFI_COUNTS(g->counts)[group]);
-	if (sums_ints(f))
-		out->sum = BFI_COUNTS(f->wraps)[group] * ((bf_i128) 1 << 64) + BFI_RESULTS(f)[group].i;
-	else if (f->kind != BF_FOLD_COUNT)
-		out->i = BFI_RESULTS(f)[group].i;
-	return BFI_COUNTS(g->counts)[group] - missed;
 }

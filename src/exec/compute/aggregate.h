@@ -10,6 +10,7 @@
 
 #include "exec/compute/expr.h"
 #include "exec/compute/groups.h"
+#include "exec/compute/states.h"
 
 typedef enum BfFoldKind
 {
@@ -18,10 +19,15 @@ typedef enum BfFoldKind
 	BF_FOLD_SUM_SINGLE, /* of FLOAT, rounded to 32 bits at each step */
 	BF_FOLD_MIN,		/* of equal floats, 0 and -0, the last */
 	BF_FOLD_MAX,
+	BF_FOLD_SPREAD,		/* of FLOAT: the sum and the squared deviations, by Youngs and Cramer */
+	BF_FOLD_PERCENTILE, /* only counts; exec/group/percentile.h finds the result */
 	BF_FOLD_BIT_AND,
 	BF_FOLD_BIT_OR,
 	BF_FOLD_BIT_XOR
 } BfFoldKind;
+
+#define BF_PERCENTILE_CONTINUOUS 1
+#define BF_PERCENTILE_DESCENDING 2
 
 /* What is done with the values that are not NULL. Numbers are those of expressions. */
 typedef struct BfFold
@@ -29,14 +35,9 @@ typedef struct BfFold
 	BfFoldKind kind;
 	int32_t value;	   /* INT or FLOAT; for COUNT anything, or BF_EXPR_NONE for rows */
 	int32_t condition; /* BF_EXPR_NONE: all rows */
+	int32_t flags;	   /* of a percentile, as is the next */
+	double fraction;
 } BfFold;
-
-typedef union BfFolded
-{
-	bf_i128 sum; /* of INT */
-	int64_t i;
-	double f;
-} BfFolded;
 
 /* All of it is borrowed. */
 typedef struct BfAggregation
@@ -47,7 +48,8 @@ typedef struct BfAggregation
 	int32_t n_folds;
 	BfFold *folds;
 	size_t bytes_max;
-	bool keeps_order; /* groups are numbered as they first come, also without folds */
+	bool keeps_order;  /* groups are numbered as they first come, also without folds */
+	bool of_partition; /* keys are far apart, so no large array is made for their range */
 } BfAggregation;
 
 typedef struct BfAggregate BfAggregate;
@@ -65,43 +67,34 @@ extern BfStatus bf_aggregate_visit(void *aggregate, const uint64_t *rows, int32_
  * keys. */
 extern BfStatus bf_aggregate_count_more(BfAggregate *g, int64_t rows, const int64_t *values,
 										BfError *err) BF_MUST_CHECK;
-/* Takes all of an aggregate of the same keys and folds, none of them of floats, and clears it. */
+/* Takes groups of the same keys and folds. */
+extern BfStatus
+bf_aggregate_add_states(BfAggregate *g, const BfStates *s, BfError *err) BF_MUST_CHECK;
+/* Sets *ids to the groups, by row, of states that have been added. */
+extern BfStatus bf_aggregate_find(BfAggregate *g, const BfStates *s, const uint32_t **ids,
+								  BfError *err) BF_MUST_CHECK;
+extern void bf_aggregate_set_result(BfAggregate *g, uint32_t group, int32_t fold, int64_t bits);
+/* Takes all of such an aggregate, and clears it. */
 extern BfStatus bf_aggregate_merge(BfAggregate *g, BfAggregate *from, BfError *err) BF_MUST_CHECK;
-/* Likewise of an aggregate that has one more key; g must keep its order. It counts, for each of its
- * groups, the members whose last key is not NULL. */
-extern BfStatus bf_aggregate_roll_up(BfAggregate *g, BfAggregate *from, BfError *err) BF_MUST_CHECK;
-extern int64_t bf_aggregate_members(const BfAggregate *g, uint32_t group);
-
-#define BF_AGGREGATE_PARTS 32
-
-/* Takes chunks of groups. Under one seed, a key always goes to the same part. */
-typedef struct BfAggregateSink
-{
-	uint64_t seed;
-	BfStatus (*write)(void *arg, int32_t part, const uint8_t *chunk, size_t n, BfError *err);
-	void *arg;
-} BfAggregateSink;
-
-/* Hands all groups to the sink and clears the aggregate, which has keys and no folds of floats. */
-extern BfStatus
-bf_aggregate_pack(BfAggregate *g, const BfAggregateSink *sink, BfError *err) BF_MUST_CHECK;
-/* Merges a chunk that an aggregate of the same keys and folds has packed. */
-extern BfStatus
-bf_aggregate_unpack(BfAggregate *g, const uint8_t *chunk, BfError *err) BF_MUST_CHECK;
 
 /* Has it reached bytes_max? A batch is always taken whole. */
 extern bool bf_aggregate_full(const BfAggregate *g);
+/* Its size, or 0 if it finds groups without hashing. */
+extern size_t bf_aggregate_hashed_bytes(const BfAggregate *g);
 extern void bf_aggregate_clear(BfAggregate *g);
+/* The same, but it keeps its memory for about as many groups. */
+extern void bf_aggregate_empty(BfAggregate *g);
 
-/* After adding or merging, before groups are asked for. Keys without folds may come out in order,
- * which spares a sort of them most of its work. */
-extern BfStatus bf_aggregate_settle(BfAggregate *g, BfError *err) BF_MUST_CHECK;
+/* Groups of keys without folds may be missing until states are asked for. */
 extern uint32_t bf_aggregate_groups(const BfAggregate *g);
-/* The groups, of which there are some, whose first key is not NULL. */
-extern uint32_t bf_aggregate_count_keys(const BfAggregate *g);
-extern BfCell bf_aggregate_key(const BfAggregate *g, uint32_t group, int32_t key);
-/* How many values were folded; of none *out means nothing. */
-extern int64_t
-bf_aggregate_result(const BfAggregate *g, uint32_t group, int32_t fold, BfFolded *out);
+/* A batch of groups from `first` on, which stays until the aggregate is used again. Keys without
+ * folds may come out in order, which spares a sort of them most of its work. */
+extern BfStatus
+bf_aggregate_states(BfAggregate *g, uint32_t first, BfStates *out, BfError *err) BF_MUST_CHECK;
+/* Like bf_aggregate_add, but each row becomes a group of its own, which is not added. */
+extern BfStatus bf_aggregate_row_states(BfAggregate *g, const uint64_t *rows, int32_t n,
+										BfStates *out, BfError *err) BF_MUST_CHECK;
+/* Of a lane of such states. */
+extern BfLaneKind bf_aggregation_kind(const BfAggregation *what, int32_t lane);
 
 #endif

@@ -18,21 +18,23 @@ typedef struct BfiFold
 	BfFoldKind kind;
 	bool floats;
 	BfBuffer *results;				  /* BfiWord by group; empty for COUNT */
-	BfBuffer *wraps;				  /* int64_t by group, of a SUM of INT: times 2^64 */
+	BfBuffer *extras;				  /* BF_STATE_EXTRA by group; empty for folds that have none */
 	BfBuffer *missed;				  /* int64_t by group, as far as any was */
 	const BfLane *values;			  /* of the batch; NULL: none */
 	uint64_t rows[BF_VALIDITY_WORDS]; /* that it takes of the batch */
+	int64_t *missed_rows;			  /* for states of rows; NULL before the first */
 } BfiFold;
 
 struct BfAggregate
 {
 	BfAggregation what;
-	BfArena *arena;	   /* owned by the maker's; of groups and buffers */
-	BfGroups *groups;  /* NULL: no row has come */
-	BfBuffer *counts;  /* int64_t by group */
-	BfBuffer *members; /* int64_t by group, after bf_aggregate_roll_up */
+	BfArena *home;	  /* borrowed: the maker's */
+	BfArena *arena;	  /* owned by the maker's; of groups and buffers */
+	BfGroups *groups; /* NULL: no row has come */
+	BfBuffer *counts; /* int64_t by group */
 	BfiFold *folds;
-	BfLaneRoom *rooms;			 /* by key, for groups that are merged; NULL before the first */
+	BfLane *lanes;				 /* of states */
+	BfLaneRoom *rooms;			 /* by key, likewise; without data until they are needed */
 	uint32_t ids[BF_BATCH_ROWS]; /* the groups of the batch's rows */
 };
 
@@ -43,7 +45,13 @@ extern BfStatus bfi_aggregate_begin(BfAggregate *g, BfError *err) BF_MUST_CHECK;
 extern BfStatus
 bfi_aggregate_find_groups(BfAggregate *g, const BfLane *const *keys, const uint64_t *rows,
 						  int32_t n, BfError *err) BF_MUST_CHECK;
-extern void
-bfi_aggregate_fold_ints(const BfiFold *f, const int64_t *x, const uint32_t *ids, int32_t n);
+/* Computes the keys, and the values and rows of the folds. */
+extern BfStatus bfi_aggregate_compute(BfAggregate *g, const uint64_t *rows, int32_t n,
+									  const BfLane **keys, BfError *err) BF_MUST_CHECK;
+/* Folds f->values, of f->rows, into the groups `ids`. Not for a count or a spread. */
+extern void bfi_aggregate_fold(const BfiFold *f, const uint32_t *ids, int32_t n);
+/* Before the batch is counted. `states`: whose results f->values are; NULL for rows. */
+extern BfStatus bfi_aggregate_fold_spread(BfAggregate *g, BfiFold *f, const BfStates *states,
+										  int32_t n, BfError *err) BF_MUST_CHECK;
 
 #endif

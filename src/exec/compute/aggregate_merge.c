@@ -1,394 +1,209 @@
 /*
- * exec/compute/aggregate_merge.c: groups go from one aggregate into another; see aggregate.h.
- *
- * A chunk of packed groups is in the machine's byte order, since only this process reads it:
- *
- *   chunk   Header, group ...
- *   group   a bit for each NULL key (32), key ..., [count, fold ...] if there are folds
- *   key     nothing if it is NULL, else 64 bits, or a length (32) and bytes
- *   fold    its result unless it is a count; with Header.rare also its wraps and missed rows
+ * exec/compute/aggregate_merge.c: groups leave an aggregate as states, and enter another; see
+ * aggregate.h.
  */
 #include "exec/compute/aggregate_internal.h"
 
-#include "base/map.h"
+#include "kernels/kernels.h"
 
-#define CHUNK_BYTES ((size_t) 16 << 10)
-#define FOLD_WORDS 3
+static const int64_t ones[BF_BATCH_ROWS] = {
+#define ONES_8 1, 1, 1, 1, 1, 1, 1, 1
+#define ONES_64 ONES_8, ONES_8, ONES_8, ONES_8, ONES_8, ONES_8, ONES_8, ONES_8
+#define ONES_512 ONES_64, ONES_64, ONES_64, ONES_64, ONES_64, ONES_64, ONES_64, ONES_64
+	ONES_512, ONES_512, ONES_512, ONES_512, ONES_512, ONES_512, ONES_512, ONES_512};
 
-typedef struct Header
+_Static_assert(BF_BATCH_ROWS == 8 * 512, "each row has a one");
+
+BfLaneKind
+bf_aggregation_kind(const BfAggregation *what, int32_t lane)
 {
-	int32_t n;
-	int32_t rare;
-} Header;
+	const int32_t behind = lane - what->n_keys - 1;
+	const BfFold *fold = behind < 0 ? NULL : &what->folds[behind / BF_STATE_PARTS];
 
-static BfLaneKind
-kind_of_key(const BfAggregate *g, int32_t key)
-{
-	return bf_program_expr(g->what.program, g->what.keys[key])->kind;
+	if (lane < what->n_keys)
+		return bf_program_expr(what->program, what->keys[lane])->kind;
+	if (fold == NULL || behind % BF_STATE_PARTS != BF_STATE_RESULT || fold->kind == BF_FOLD_COUNT ||
+		fold->value == BF_EXPR_NONE)
+		return BF_LANE_INT;
+	return bf_program_expr(what->program, fold->value)->kind;
 }
 
-static BfStatus
-make_rooms(BfAggregate *g, BfError *err)
+static BfLane *
+parts_of(const BfAggregate *g, const BfiFold *f)
 {
-	if (g->groups == NULL)
-		BF_TRY(bfi_aggregate_begin(g, err));
-	if (g->rooms != NULL)
+	return g->lanes + bf_states_lanes(g->what.n_keys, (int32_t) (f - g->folds));
+}
+
+/* States of rows ------------------------------------------------------------------------------ */
+
+static BfStatus
+fold_of_rows(BfAggregate *g, BfiFold *f, const uint64_t *rows, int32_t n, BfError *err)
+{
+	BfLane *parts = parts_of(g, f);
+	const bool all = memcmp(rows, f->rows, (size_t) bf_lane_words(n) * sizeof *rows) == 0;
+
+	parts[BF_STATE_RESULT] = f->kind == BF_FOLD_COUNT ? *bf_lane_zeros() : *f->values;
+	parts[BF_STATE_RESULT].valid = all || f->kind == BF_FOLD_COUNT ? NULL : f->rows;
+	parts[BF_STATE_EXTRA] = parts[BF_STATE_MISSED] = *bf_lane_zeros();
+	if (all)
 		return BF_OK;
-	BF_NEW(g->arena, g->rooms, g->what.n_keys, err);
-	for (int32_t k = 0; k < g->what.n_keys; k++)
-		BF_TRY(bf_lane_room(g->arena, kind_of_key(g, k), &g->rooms[k], err));
+	if (f->missed_rows == NULL)
+		BF_NEW_RAW(g->home, f->missed_rows, BF_BATCH_ROWS, err);
+	for (int32_t i = 0; i < n; i++)
+		f->missed_rows[i] = !bf_valid(f->rows, i);
+	parts[BF_STATE_MISSED] = (BfLane){BF_LANE_INT, .data.ints = f->missed_rows, .high = 1};
 	return BF_OK;
 }
 
-/* Sets g->ids to the groups of the n keys in the rooms. Each fold is to take all of them. */
-static BfStatus
-find_in_rooms(BfAggregate *g, int32_t n, BfError *err)
+BfStatus
+bf_aggregate_row_states(BfAggregate *g, const uint64_t *rows, int32_t n, BfStates *out,
+						BfError *err)
 {
-	BfLane lanes[BF_GROUPS_KEYS_MAX];
 	const BfLane *keys[BF_GROUPS_KEYS_MAX];
-	uint64_t rows[BF_VALIDITY_WORDS];
 
+	BF_TRY(bfi_aggregate_compute(g, rows, n, keys, err));
+	for (int32_t k = 0; k < g->what.n_keys; k++)
+		g->lanes[k] = *keys[k];
+	g->lanes[g->what.n_keys] = g->what.n_folds == 0
+								   ? *bf_lane_zeros()
+								   : (BfLane){BF_LANE_INT, .data.ints = ones, .low = 1, .high = 1};
+	for (BfiFold *f = g->folds; f < g->folds + g->what.n_folds; f++)
+		BF_TRY(fold_of_rows(g, f, rows, n, err));
+	*out = (BfStates){.n_keys = g->what.n_keys, .n = n, .lanes = g->lanes};
+	memcpy(out->rows, rows, (size_t) bf_lane_words(n) * sizeof *rows);
+	return BF_OK;
+}
+
+/* States of groups ---------------------------------------------------------------------------- */
+
+static BfLane
+lane_of_words(const BfBuffer *b, BfLaneKind kind, uint32_t first, int32_t n)
+{
+	BfLane l = {.kind = kind};
+
+	if (b->len == 0)
+		return *bf_lane_zeros();
+	l.data.ints = BFI_COUNTS(b) + first;
+	if (kind == BF_LANE_INT)
+		bf_kernels()->bounds(l.data.ints, n, &l.low, &l.high);
+	return l;
+}
+
+BfStatus
+bf_aggregate_states(BfAggregate *g, uint32_t first, BfStates *out, BfError *err)
+{
+	uint32_t left;
+
+	if (g->groups != NULL)
+		BF_TRY(bf_groups_settle(g->groups, err));
+	BF_ASSERT(first <= bf_aggregate_groups(g));
+	left = bf_aggregate_groups(g) - first;
+	*out = (BfStates){.n_keys = g->what.n_keys, .lanes = g->lanes};
+	out->n = (int32_t) (left < BF_BATCH_ROWS ? left : BF_BATCH_ROWS);
+	if (out->n == 0)
+		return BF_OK;
+	bf_bits_first(out->rows, out->n, BF_VALIDITY_WORDS);
 	for (int32_t k = 0; k < g->what.n_keys; k++)
 	{
-		lanes[k] = bf_lane_close(&g->rooms[k], kind_of_key(g, k), n);
-		keys[k] = &lanes[k];
+		if (g->rooms[k].data == NULL)
+			BF_TRY(bf_lane_room(g->home, bf_aggregation_kind(&g->what, k), &g->rooms[k], err));
+		g->lanes[k] = bf_groups_lane(g->groups, k, first, out->n, &g->rooms[k]);
 	}
-	bf_bits_first(rows, n, BF_VALIDITY_WORDS);
-	for (int32_t i = 0; i < g->what.n_folds; i++)
-		memcpy(g->folds[i].rows, rows, sizeof rows);
-	return bfi_aggregate_find_groups(g, keys, rows, n, err);
+	g->lanes[g->what.n_keys] = lane_of_words(g->counts, BF_LANE_INT, first, out->n);
+	for (BfiFold *f = g->folds; f < g->folds + g->what.n_folds; f++)
+	{
+		BfLane *parts = parts_of(g, f);
+
+		BF_TRY(bfi_compute_grow(f->missed, f->missed->len > 0 ? g->counts->len : 0, err));
+		parts[BF_STATE_RESULT] =
+			lane_of_words(f->results, f->floats ? BF_LANE_FLOAT : BF_LANE_INT, first, out->n);
+		parts[BF_STATE_EXTRA] = lane_of_words(f->extras, BF_LANE_INT, first, out->n);
+		parts[BF_STATE_MISSED] = lane_of_words(f->missed, BF_LANE_INT, first, out->n);
+	}
+	return bf_check_cancel(bf_arena_host(g->arena), err);
 }
 
 /* Merging ------------------------------------------------------------------------------------- */
 
-/* Of n groups from `first` on, which are g->ids here; `from` may end before. */
 static BfStatus
-merge_counts(BfAggregate *g, BfBuffer *to, const BfBuffer *from, uint32_t first, int32_t n,
-			 BfError *err)
+add_lane(BfAggregate *g, BfBuffer *to, const BfLane *from, const BfStates *s, BfError *err)
 {
-	BF_TRY(bfi_compute_grow(to, from->len > 0 ? g->counts->len : 0, err));
-	for (size_t i = 0; i < (size_t) n && first + i < from->len / sizeof(int64_t); i++)
-		BFI_COUNTS(to)[g->ids[i]] += BFI_COUNTS(from)[first + i];
+	const int64_t *x = from->data.ints;
+	const uint32_t *ids = g->ids;
+	int64_t *sums;
+
+	if (from->low == 0 && from->high == 0)
+		return BF_OK;
+	BF_TRY(bfi_compute_grow(to, g->counts->len, err));
+	sums = BFI_COUNTS(to);
+	BF_EACH_ROW(s->rows, s->n, sums[ids[i]] += x[i]);
 	return BF_OK;
 }
 
 static BfStatus
-count_members(BfAggregate *g, const BfAggregate *from, uint32_t first, int32_t n, BfError *err)
+merge_fold(BfAggregate *g, int32_t fold, const BfStates *s, BfError *err)
 {
-	BF_TRY(bfi_compute_grow(g->members, bf_aggregate_groups(g) * sizeof(int64_t), err));
-	for (uint32_t i = 0; i < (uint32_t) n; i++)
-		BFI_COUNTS(g->members)
-	[g->ids[i]] += !bf_groups_key(from->groups, first + i, g->what.n_keys).is_null;
-	return BF_OK;
-}
+	BfiFold *f = &g->folds[fold];
 
-static BfStatus
-merge_some(BfAggregate *g, const BfAggregate *from, uint32_t first, int32_t n, BfError *err)
-{
-	for (int32_t k = 0; k < g->what.n_keys; k++)
+	f->values = bf_states_part(s, fold, BF_STATE_RESULT);
+	for (int32_t w = 0; w < bf_lane_words(s->n); w++)
+		f->rows[w] = s->rows[w] & bf_lane_valid(f->values, w);
+	if (f->kind == BF_FOLD_SPREAD)
+		BF_TRY(bfi_aggregate_fold_spread(g, f, s, s->n, err));
+	else if (f->kind != BF_FOLD_COUNT && f->kind != BF_FOLD_PERCENTILE)
 	{
-		const BfLaneKind kind = kind_of_key(g, k);
-
-		for (int32_t i = 0; i < n; i++)
-			bf_lane_put(&g->rooms[k], kind, i,
-						bf_groups_key(from->groups, first + (uint32_t) i, k));
+		bfi_aggregate_fold(f, g->ids, s->n);
+		BF_TRY(add_lane(g, f->extras, bf_states_part(s, fold, BF_STATE_EXTRA), s, err));
 	}
-	BF_TRY(find_in_rooms(g, n, err));
+	return add_lane(g, f->missed, bf_states_part(s, fold, BF_STATE_MISSED), s, err);
+}
+
+void
+bf_aggregate_set_result(BfAggregate *g, uint32_t group, int32_t fold, int64_t bits)
+{
+	BFI_RESULTS(&g->folds[fold])[group].i = bits;
+}
+
+BfStatus
+bf_aggregate_find(BfAggregate *g, const BfStates *s, const uint32_t **ids, BfError *err)
+{
+	const BfLane *keys[BF_GROUPS_KEYS_MAX];
+
+	BF_ASSERT(s->n_keys == g->what.n_keys && s->n > 0);
+	for (int32_t k = 0; k < s->n_keys; k++)
+		keys[k] = &s->lanes[k];
+	*ids = g->ids;
+	return bfi_aggregate_find_groups(g, keys, s->rows, s->n, err);
+}
+
+BfStatus
+bf_aggregate_add_states(BfAggregate *g, const BfStates *s, BfError *err)
+{
+	const uint32_t *ids;
+
+	BF_TRY(bf_aggregate_find(g, s, &ids, err));
 	for (int32_t i = 0; i < g->what.n_folds; i++)
-	{
-		BfiFold *f = &g->folds[i];
-
-		if (f->kind != BF_FOLD_COUNT)
-			bfi_aggregate_fold_ints(f, BFI_COUNTS(from->folds[i].results) + first, g->ids, n);
-		BF_TRY(merge_counts(g, f->wraps, from->folds[i].wraps, first, n, err));
-		BF_TRY(merge_counts(g, f->missed, from->folds[i].missed, first, n, err));
-	}
-	if (g->what.n_keys < from->what.n_keys)
-		BF_TRY(count_members(g, from, first, n, err));
-	return merge_counts(g, g->counts, from->counts, first, n, err);
-}
-
-static BfStatus
-merge_all(BfAggregate *g, BfAggregate *from, BfError *err)
-{
-	uint32_t n;
-
-	BF_ASSERT(g->what.n_folds == from->what.n_folds);
-	BF_TRY(bf_groups_settle(from->groups, err));
-	n = bf_aggregate_groups(from);
-	for (uint32_t first = 0; first < n; first += BF_BATCH_ROWS)
-	{
-		BF_TRY(bf_check_cancel(bf_arena_host(g->arena), err));
-		BF_TRY(merge_some(g, from, first,
-						  (int32_t) (n - first < BF_BATCH_ROWS ? n - first : BF_BATCH_ROWS), err));
-	}
-	bf_aggregate_clear(from);
-	return BF_OK;
+		BF_TRY(merge_fold(g, i, s, err));
+	return add_lane(g, g->counts, &s->lanes[s->n_keys], s, err);
 }
 
 BfStatus
 bf_aggregate_merge(BfAggregate *g, BfAggregate *from, BfError *err)
 {
-	BF_ASSERT(g->what.n_keys == from->what.n_keys);
+	BfStates s;
+
 	if (from->groups == NULL)
 		return BF_OK;
-	if (g->what.n_keys > 0)
-		BF_TRY(make_rooms(g, err));
+	if (g->what.n_keys > 0 && g->groups == NULL)
+		BF_TRY(bfi_aggregate_begin(g, err));
 	BF_TRY(bf_groups_take_unsettled(g->groups, from->groups, g->ids, err));
-	return merge_all(g, from, err);
-}
-
-BfStatus
-bf_aggregate_roll_up(BfAggregate *g, BfAggregate *from, BfError *err)
-{
-	BF_ASSERT(g->what.n_keys + 1 == from->what.n_keys && g->what.keeps_order);
-	if (from->groups == NULL)
-		return BF_OK;
-	if (g->what.n_keys > 0)
-		BF_TRY(make_rooms(g, err));
-	return merge_all(g, from, err);
-}
-
-int64_t
-bf_aggregate_members(const BfAggregate *g, uint32_t group)
-{
-	BF_ASSERT(group < g->members->len / sizeof(int64_t));
-	return BFI_COUNTS(g->members)[group];
-}
-
-/* Packing ------------------------------------------------------------------------------------- */
-
-static int64_t
-word_at(const BfBuffer *b, uint32_t group)
-{
-	return group < b->len / sizeof(int64_t) ? BFI_COUNTS(b)[group] : 0;
-}
-
-static bool
-has_rare_words(const BfAggregate *g)
-{
-	int64_t any = 0;
-
-	for (const BfiFold *f = g->folds; f < g->folds + g->what.n_folds; f++)
+	for (uint32_t first = 0;; first += (uint32_t) s.n)
 	{
-		any |= f->missed->len > 0;
-		for (uint32_t group = 0; group < f->wraps->len / sizeof(int64_t); group++)
-			any |= BFI_COUNTS(f->wraps)[group];
+		BF_TRY(bf_aggregate_states(from, first, &s, err));
+		if (s.n == 0)
+			break;
+		BF_TRY(bf_aggregate_add_states(g, &s, err));
 	}
-	return any != 0;
-}
-
-static inline uint8_t *
-put(uint8_t *at, const void *bytes, size_t n)
-{
-	memcpy(at, bytes, n);
-	return at + n;
-}
-
-static inline uint8_t *
-put_word(uint8_t *at, int64_t word)
-{
-	return put(at, &word, sizeof word);
-}
-
-typedef struct Packing
-{
-	const BfAggregate *from;
-	const BfAggregateSink *sink;
-	BfLaneKind kinds[BF_GROUPS_KEYS_MAX];
-	bool rare;
-	BfBuffer *chunks[BF_AGGREGATE_PARTS]; /* each begins with room for its header */
-	int32_t n[BF_AGGREGATE_PARTS];
-} Packing;
-
-static BfStatus
-end_chunk(Packing *p, int32_t part, BfError *err)
-{
-	BfBuffer *chunk = p->chunks[part];
-
-	if (p->n[part] == 0)
-		return BF_OK;
-	put(chunk->data, &(Header){p->n[part], p->rare}, sizeof(Header));
-	BF_TRY(p->sink->write(p->sink->arg, part, chunk->data, chunk->len, err));
-	chunk->len = sizeof(Header);
-	p->n[part] = 0;
-	return bf_check_cancel(bf_arena_host(p->from->arena), err);
-}
-
-static uint8_t *
-put_folds(const Packing *p, uint8_t *at, uint32_t group)
-{
-	const BfAggregate *g = p->from;
-
-	if (g->what.n_folds > 0)
-		at = put_word(at, BFI_COUNTS(g->counts)[group]);
-	for (const BfiFold *f = g->folds; f < g->folds + g->what.n_folds; f++)
-	{
-		if (f->kind != BF_FOLD_COUNT)
-			at = put_word(at, BFI_RESULTS(f)[group].i);
-		if (p->rare)
-			at = put_word(put_word(at, word_at(f->wraps, group)), word_at(f->missed, group));
-	}
-	return at;
-}
-
-static BfStatus
-pack_group(Packing *p, uint32_t group, BfError *err)
-{
-	const BfAggregate *g = p->from;
-	BfCell keys[BF_GROUPS_KEYS_MAX];
-	size_t bytes = (size_t) (2 + g->what.n_keys + FOLD_WORDS * g->what.n_folds) * sizeof(int64_t);
-	uint64_t hash = p->sink->seed;
-	uint32_t nulls = 0;
-	int32_t part;
-	uint8_t *at;
-
-	for (int32_t k = 0; k < g->what.n_keys; k++)
-	{
-		keys[k] = bf_groups_key(g->groups, group, k);
-		nulls |= (uint32_t) keys[k].is_null << k;
-		if (!keys[k].is_null && p->kinds[k] == BF_LANE_BYTES)
-		{
-			bytes += keys[k].v.view.len;
-			hash = bf_hash(hash, keys[k].v.view.ptr, keys[k].v.view.len);
-		}
-		else
-			hash = bfi_compute_mix(hash, keys[k].is_null ? 0 : (uint64_t) keys[k].v.i);
-	}
-	part = (int32_t) (bfi_compute_mix(hash, p->sink->seed) % BF_AGGREGATE_PARTS);
-	BF_TRY(bf_buffer_reserve(p->chunks[part], bytes, err));
-	at = put(p->chunks[part]->data + p->chunks[part]->len, &nulls, sizeof nulls);
-	for (int32_t k = 0; k < g->what.n_keys; k++)
-		if (!keys[k].is_null && p->kinds[k] != BF_LANE_BYTES)
-			at = put_word(at, keys[k].v.i);
-		else if (!keys[k].is_null)
-			at = put(put(at, &keys[k].v.view.len, sizeof(uint32_t)), keys[k].v.view.ptr,
-					 keys[k].v.view.len);
-	p->chunks[part]->len = (size_t) (put_folds(p, at, group) - p->chunks[part]->data);
-	if (++p->n[part] == BF_BATCH_ROWS || p->chunks[part]->len >= CHUNK_BYTES)
-		BF_TRY(end_chunk(p, part, err));
+	bf_aggregate_clear(from);
 	return BF_OK;
-}
-
-BfStatus
-bf_aggregate_pack(BfAggregate *g, const BfAggregateSink *sink, BfError *err)
-{
-	Packing p = {.from = g, .sink = sink};
-
-	if (g->groups == NULL)
-		return BF_OK;
-	BF_TRY(bf_groups_settle(g->groups, err));
-	p.rare = has_rare_words(g);
-	for (int32_t k = 0; k < g->what.n_keys; k++)
-		p.kinds[k] = kind_of_key(g, k);
-	for (int32_t part = 0; part < BF_AGGREGATE_PARTS; part++)
-	{
-		BF_TRY(bf_buffer_new(g->arena, SIZE_MAX, &p.chunks[part], err));
-		BF_TRY(bfi_compute_grow(p.chunks[part], sizeof(Header), err));
-	}
-	for (uint32_t group = 0, n = bf_aggregate_groups(g); group < n; group++)
-		BF_TRY(pack_group(&p, group, err));
-	for (int32_t part = 0; part < BF_AGGREGATE_PARTS; part++)
-		BF_TRY(end_chunk(&p, part, err));
-	bf_aggregate_clear(g);
-	return BF_OK;
-}
-
-/* Unpacking ----------------------------------------------------------------------------------- */
-
-static inline const uint8_t *
-take(const uint8_t *at, void *out, size_t n)
-{
-	memcpy(out, at, n);
-	return at + n;
-}
-
-static const uint8_t *
-take_keys(BfAggregate *g, const BfLaneKind *kinds, const uint8_t *at, int32_t row)
-{
-	uint32_t nulls;
-
-	at = take(at, &nulls, sizeof nulls);
-	for (int32_t k = 0; k < g->what.n_keys; k++)
-	{
-		BfCell key = {.is_null = (nulls >> k & 1) != 0};
-
-		if (!key.is_null && kinds[k] != BF_LANE_BYTES)
-			at = take(at, &key.v.i, sizeof key.v.i);
-		else if (!key.is_null)
-		{
-			key.v.view.ptr = take(at, &key.v.view.len, sizeof(uint32_t));
-			at = key.v.view.ptr + key.v.view.len;
-		}
-		bf_lane_put(&g->rooms[k], kinds[k], row, key);
-	}
-	return at;
-}
-
-/* Reads the next word of each group's folds. */
-static void
-take_words(const uint8_t **folds, int32_t n, int64_t *words)
-{
-	for (int32_t i = 0; i < n; i++)
-		folds[i] = take(folds[i], &words[i], sizeof *words);
-}
-
-static BfStatus
-add_words(BfAggregate *g, BfBuffer *to, const uint8_t **folds, int32_t n, BfError *err)
-{
-	BF_TRY(bfi_compute_grow(to, g->counts->len, err));
-	for (int32_t i = 0; i < n; i++)
-	{
-		int64_t word;
-
-		folds[i] = take(folds[i], &word, sizeof word);
-		BFI_COUNTS(to)[g->ids[i]] += word;
-	}
-	return BF_OK;
-}
-
-static BfStatus
-take_folds(BfAggregate *g, const Header *h, const uint8_t **folds, BfError *err)
-{
-	int64_t results[BF_BATCH_ROWS];
-
-	BF_TRY(add_words(g, g->counts, folds, h->n, err));
-	for (BfiFold *f = g->folds; f < g->folds + g->what.n_folds; f++)
-	{
-		if (f->kind != BF_FOLD_COUNT)
-		{
-			take_words(folds, h->n, results);
-			bfi_aggregate_fold_ints(f, results, g->ids, h->n);
-		}
-		if (h->rare)
-		{
-			BF_TRY(add_words(g, f->wraps, folds, h->n, err));
-			BF_TRY(add_words(g, f->missed, folds, h->n, err));
-		}
-	}
-	return BF_OK;
-}
-
-BfStatus
-bf_aggregate_unpack(BfAggregate *g, const uint8_t *chunk, BfError *err)
-{
-	const uint8_t *folds[BF_BATCH_ROWS];
-	BfLaneKind kinds[BF_GROUPS_KEYS_MAX];
-	size_t words = g->what.n_folds > 0;
-	Header h;
-	const uint8_t *at = take(chunk, &h, sizeof h);
-
-	BF_NEVER(err, h.n < 1 || h.n > BF_BATCH_ROWS);
-	BF_TRY(make_rooms(g, err));
-	for (int32_t k = 0; k < g->what.n_keys; k++)
-		kinds[k] = kind_of_key(g, k);
-	for (int32_t i = 0; i < g->what.n_folds; i++)
-		words += (size_t) (g->folds[i].kind != BF_FOLD_COUNT) + (h.rare ? 2 : 0);
-	for (int32_t i = 0; i < h.n; i++)
-	{
-		folds[i] = take_keys(g, kinds, at, i);
-		at = folds[i] + words * sizeof(int64_t);
-	}
-	BF_TRY(find_in_rooms(g, h.n, err));
-	return g->what.n_folds > 0 ? take_folds(g, &h, folds, err) : BF_OK;
 }

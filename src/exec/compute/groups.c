@@ -48,8 +48,11 @@ struct BfGroups
 	BfBuffer *shortcut; /* likewise, by place; empty: there is none */
 	BfBuffer *seen;		/* a bit by place for keys that may have no group yet; or empty */
 	uint32_t n_seen;
+	bool in_table; /* the slots have all groups */
 	size_t places_max;
-	int64_t *hashes; /* of a batch of rows or groups, and behind them the words of one key */
+	size_t places_allowed; /* at the beginning */
+	BfArena *texts;		   /* owned by the other */
+	int64_t *hashes;	   /* of a batch of rows or groups, and behind them as many words */
 };
 
 #define U32(buffer) ((uint32_t *) (void *) (buffer)->data)
@@ -65,6 +68,9 @@ bf_groups_new(BfArena *a, int32_t n_keys, size_t shortcut_bytes, BfGroups **out,
 	g->arena = a;
 	g->n_keys = n_keys;
 	g->places_max = (shortcut_bytes < UINT32_MAX ? shortcut_bytes : UINT32_MAX) / sizeof(uint32_t);
+	g->places_allowed = g->places_max;
+	BF_TRY(bf_arena_child(a, "keys", SIZE_MAX, &g->texts, err));
+	bf_arena_dense(g->texts);
 	if (n_keys > 0)
 		BF_TRY(host->random(host, &g->seed, sizeof g->seed, err));
 	BF_NEW(a, g->keys, n_keys, err);
@@ -82,12 +88,25 @@ bf_groups_new(BfArena *a, int32_t n_keys, size_t shortcut_bytes, BfGroups **out,
 	return BF_OK;
 }
 
+void
+bf_groups_empty(BfGroups *g)
+{
+	g->in_table = false;
+	g->words->len = g->shortcut->len = g->seen->len = g->n = g->n_seen = 0;
+	g->places_max = g->places_allowed;
+	bf_arena_reset(g->texts);
+	for (Key *k = g->keys; k < g->keys + g->n_keys; k++)
+	{
+		bf_map_clear(&k->numbers);
+		k->texts->len = k->entries->len = k->size = 0;
+	}
+}
+
 /* ---- keys as words ---- */
 
 static BfStatus
-number_of_text(BfArena *a, Key *k, BfView text, int64_t *number, BfError *err)
+number_of_hashed(BfArena *a, Key *k, BfView text, uint64_t hash, int64_t *number, BfError *err)
 {
-	uint64_t hash = bf_map_hash(&k->numbers, text.ptr, text.len);
 	int64_t *found = bf_map_find(&k->numbers, text.ptr, text.len, hash);
 
 	if (found == NULL)
@@ -103,6 +122,34 @@ number_of_text(BfArena *a, Key *k, BfView text, int64_t *number, BfError *err)
 }
 
 static BfStatus
+number_of_text(BfArena *a, Key *k, BfView text, int64_t *number, BfError *err)
+{
+	return number_of_hashed(a, k, text, bf_map_hash(&k->numbers, text.ptr, text.len), number, err);
+}
+
+/* A word of rows at a time, so that their slots are on the way from memory together. */
+static BfStatus
+number_word(BfArena *a, Key *k, const BfView *texts, uint64_t rows, int64_t *out, BfError *err)
+{
+	uint64_t hashes[64];
+
+	for (uint64_t left = rows; left != 0; left &= left - 1)
+	{
+		const int i = __builtin_ctzll(left);
+
+		hashes[i] = bf_map_hash(&k->numbers, texts[i].ptr, texts[i].len);
+		bf_map_prefetch(&k->numbers, hashes[i]);
+	}
+	for (; rows != 0; rows &= rows - 1)
+	{
+		const int i = __builtin_ctzll(rows);
+
+		BF_TRY(number_of_hashed(a, k, texts[i], hashes[i], &out[i], err));
+	}
+	return BF_OK;
+}
+
+static BfStatus
 number_texts(BfArena *a, Key *k, const BfLane *l, const uint64_t *rows, int32_t n, BfError *err)
 {
 	uint64_t wanted[BF_VALIDITY_WORDS];
@@ -114,7 +161,8 @@ number_texts(BfArena *a, Key *k, const BfLane *l, const uint64_t *rows, int32_t 
 		wanted[w] = rows[w] & bf_lane_valid(l, w);
 	if (codes == NULL)
 	{
-		BF_EACH_ROW(wanted, n, BF_TRY(number_of_text(a, k, l->data.views[i], &out[i], err)));
+		for (int32_t w = 0; w < bf_lane_words(n); w++)
+			BF_TRY(number_word(a, k, l->data.views + w * 64, wanted[w], out + w * 64, err));
 		return BF_OK;
 	}
 	if (k->epoch != l->epoch)
@@ -145,16 +193,17 @@ number_texts(BfArena *a, Key *k, const BfLane *l, const uint64_t *rows, int32_t 
 }
 
 static BfStatus
-make_words(BfArena *a, Key *k, const BfLane *l, const uint64_t *rows, int32_t n, BfError *err)
+make_words(const BfGroups *g, Key *k, const BfLane *l, const uint64_t *rows, int32_t n,
+		   BfError *err)
 {
 	BF_ASSERT(l->kind != BF_LANE_TRUTH);
 	k->kind = l->kind;
 	k->words = *l;
 	k->codes = NULL;
+	if (k->room == NULL && (l->kind != BF_LANE_INT || l->valid != NULL))
+		BF_NEW(g->arena, k->room, BF_BATCH_ROWS, err);
 	if (l->kind == BF_LANE_INT)
 		return BF_OK;
-	if (k->room == NULL)
-		BF_NEW(a, k->room, BF_BATCH_ROWS, err);
 	k->words =
 		(BfLane){.valid = l->valid, .data.ints = k->room, .low = INT64_MIN, .high = INT64_MAX};
 	if (l->kind == BF_LANE_FLOAT)
@@ -162,7 +211,7 @@ make_words(BfArena *a, Key *k, const BfLane *l, const uint64_t *rows, int32_t n,
 		memcpy(k->room, l->data.floats, (size_t) n * sizeof *k->room);
 		return BF_OK;
 	}
-	BF_TRY(number_texts(a, k, l, rows, n, err));
+	BF_TRY(number_texts(g->texts, k, l, rows, n, err));
 	k->words.low = 0;
 	k->words.high = k->numbers.n > 0 ? k->numbers.n - 1 : 0;
 	return BF_OK;
@@ -208,47 +257,87 @@ mix(const BfGroups *g, int32_t key, const int64_t *words, int32_t n)
 	bf_kernels()->hash(words, g->hashes, n, g->hashes);
 }
 
+/* Sets the words of the rows by key, and behind those their bits for NULLs. */
 static void
-hash_rows(const BfGroups *g, const uint64_t *rows, int32_t n)
+hash_rows(const BfGroups *g, const uint64_t *rows, int32_t n, const int64_t **words)
 {
-	int64_t *words = g->hashes + BF_BATCH_ROWS;
+	int64_t *nulls = g->hashes + BF_BATCH_ROWS;
 
+	memset(nulls, 0, (size_t) n * sizeof *nulls);
 	for (int32_t key = 0; key < g->n_keys; key++)
 	{
 		const Key *k = &g->keys[key];
 		bool plain = k->codes == NULL && k->words.valid == NULL;
 
 		if (!plain)
-			BF_EACH_ROW(rows, n,
-						words[i] = bf_valid(k->words.valid, (int32_t) i) ? word_of_row(k, i)
-																		 : (int64_t) g->seed);
-		mix(g, key, plain ? k->words.data.ints : words, n);
+			BF_EACH_ROW(rows, n, {
+				const bool valid = bf_valid(k->words.valid, (int32_t) i);
+
+				k->room[i] = valid ? word_of_row(k, i) : (int64_t) g->seed;
+				nulls[i] |= (int64_t) !valid << key;
+			});
+		words[key] = plain ? k->words.data.ints : k->room;
+		mix(g, key, words[key], n);
 	}
+	words[g->n_keys] = nulls;
 }
 
-/* The slot of the group with these words and the i-th hash, or the free one where it belongs. */
-static inline uint32_t *
-slot_of(const BfGroups *g, const int64_t *words, int64_t i)
+/* One copy for each small number of keys. There is room for all rows to be new groups. */
+static inline __attribute__((always_inline)) void
+find_hashed(BfGroups *g, const int64_t *const *words, const uint16_t *list, int32_t n,
+			uint32_t *restrict ids, const size_t n_words)
 {
-	size_t mask = g->slots->len / sizeof(uint32_t) - 1;
-	uint64_t hash = (uint64_t) g->hashes[i];
-	uint32_t soon = U32(g->slots)[(uint64_t) g->hashes[i + ROWS_AHEAD / 2] & mask];
+	const size_t mask = g->slots->len / sizeof(uint32_t) - 1;
+	const int64_t *hashes = g->hashes;
+	uint32_t *restrict slots = U32(g->slots);
+	int64_t *restrict stored = (int64_t *) (void *) g->words->data;
+	uint32_t n_groups = g->n;
 
-	__builtin_prefetch(&U32(g->slots)[(uint64_t) g->hashes[i + ROWS_AHEAD] & mask]);
-	if (g->n > 0)
-		__builtin_prefetch(words_of(g, soon - (soon > 0)));
-	for (;; hash++)
+	for (int32_t at = 0; at < n; at++)
 	{
-		uint32_t *slot = &U32(g->slots)[hash & mask];
-		int32_t k = 0;
+		const size_t row = list[at];
+		size_t slot = (size_t) hashes[row] & mask;
 
-		if (*slot == 0)
-			return slot;
-		while (k <= g->n_keys && words_of(g, *slot - 1)[k] == words[k])
-			k++;
-		if (k > g->n_keys)
-			return slot;
+		if (at + ROWS_AHEAD < n)
+		{
+			const uint32_t soon = slots[(size_t) hashes[list[at + ROWS_AHEAD / 2]] & mask];
+
+			__builtin_prefetch(&slots[(size_t) hashes[list[at + ROWS_AHEAD]] & mask]);
+			__builtin_prefetch(stored + (soon - (soon > 0)) * n_words);
+		}
+		for (; slots[slot] != 0; slot = (slot + 1) & mask)
+		{
+			int64_t differ = 0;
+
+#pragma GCC unroll 4
+			for (size_t k = 0; k < n_words; k++)
+				differ |= stored[(slots[slot] - 1) * n_words + k] ^ words[k][row];
+			if (differ == 0)
+				break;
+		}
+		if (slots[slot] == 0)
+		{
+#pragma GCC unroll 4
+			for (size_t k = 0; k < n_words; k++)
+				stored[n_groups * n_words + k] = words[k][row];
+			slots[slot] = ++n_groups;
+		}
+		ids[row] = slots[slot] - 1;
 	}
+	g->n = n_groups;
+	g->words->len = n_groups * n_words * sizeof *stored;
+}
+
+static void
+place_group(const BfGroups *g, uint32_t group, uint32_t i)
+{
+	const size_t mask = g->slots->len / sizeof(uint32_t) - 1;
+	size_t slot = (size_t) g->hashes[i] & mask;
+
+	__builtin_prefetch(&U32(g->slots)[(size_t) g->hashes[i + ROWS_AHEAD] & mask]);
+	while (U32(g->slots)[slot] != 0)
+		slot = (slot + 1) & mask;
+	U32(g->slots)[slot] = group + 1;
 }
 
 /* Afterwards it is at most half full, and has room for a batch of new groups. */
@@ -260,10 +349,12 @@ fit_table(BfGroups *g, int32_t n_more, BfError *err)
 	BF_NEVER(err, g->n > INT32_MAX);
 	while (bytes <= ((size_t) g->n + (size_t) n_more) * 2 * sizeof(uint32_t))
 		bytes *= 2;
-	if (bytes <= g->slots->len)
+	if (bytes <= g->slots->len && g->in_table)
 		return BF_OK;
 	if (g->hashes == NULL)
 		BF_NEW(g->arena, g->hashes, 2 * BF_BATCH_ROWS, err);
+	bytes = bytes < g->slots->len ? g->slots->len : bytes;
+	g->in_table = true;
 	g->slots->len = 0;
 	BF_TRY(bfi_compute_grow(g->slots, bytes, err));
 	for (uint32_t first = 0; first < g->n; first += BF_BATCH_ROWS)
@@ -279,7 +370,7 @@ fit_table(BfGroups *g, int32_t n_more, BfError *err)
 			mix(g, key, words, (int32_t) n);
 		}
 		for (uint32_t i = 0; i < n; i++)
-			*slot_of(g, words_of(g, first + i), i) = first + i + 1;
+			place_group(g, first + i, i);
 	}
 	return BF_OK;
 }
@@ -362,6 +453,9 @@ fit_shortcut(BfGroups *g, BfError *err)
 {
 	size_t places = 1;
 
+	/* The numbers of a single text are as dense as its groups. */
+	if (g->n_keys == 1 && g->keys->kind == BF_LANE_BYTES && g->places_max > 0)
+		g->places_max = UINT32_MAX / 2;
 	for (Key *k = g->keys; k < g->keys + g->n_keys; k++)
 	{
 		if (!has_places(k))
@@ -495,7 +589,7 @@ find_row(BfGroups *g, int64_t row, uint32_t *id, BfError *err)
 	uint32_t *slot;
 
 	words_of_row(g, row, words);
-	slot = g->shortcut->len > 0 ? place_of(g, words) : slot_of(g, words, row);
+	slot = place_of(g, words);
 	if (*slot == 0)
 	{
 		BF_TRY(bf_buffer_append(g->words, words, ((size_t) g->n_keys + 1) * sizeof *words, err));
@@ -532,20 +626,36 @@ static BfStatus
 take_keys(BfGroups *g, const BfLane *const *keys, const uint64_t *rows, int32_t n, BfError *err)
 {
 	for (int32_t k = 0; k < g->n_keys; k++)
-		BF_TRY(make_words(g->arena, &g->keys[k], keys[k], rows, n, err));
+		BF_TRY(make_words(g, &g->keys[k], keys[k], rows, n, err));
 	return fit_shortcut(g, err);
+}
+
+static BfStatus
+find_in_table(BfGroups *g, const uint64_t *rows, int32_t n, uint32_t *ids, BfError *err)
+{
+	const size_t n_words = (size_t) g->n_keys + 1;
+	const int64_t *words[BF_GROUPS_KEYS_MAX + 1];
+	uint16_t list[BF_BATCH_ROWS];
+	const int32_t n_listed = bf_bits_list(rows, n, list);
+
+	BF_TRY(fit_table(g, n_listed, err));
+	BF_TRY(bf_buffer_reserve(g->words, ((size_t) n_listed + 1) * n_words * sizeof(int64_t), err));
+	hash_rows(g, rows, n, words);
+	if (n_words == 2)
+		find_hashed(g, words, list, n_listed, ids, 2);
+	else if (n_words == 3)
+		find_hashed(g, words, list, n_listed, ids, 3);
+	else
+		find_hashed(g, words, list, n_listed, ids, n_words);
+	return BF_OK;
 }
 
 static BfStatus
 find_rows(BfGroups *g, const uint64_t *rows, int32_t n, uint32_t *ids, BfError *err)
 {
 	if (g->shortcut->len == 0)
-	{
-		BF_TRY(fit_table(g, n, err));
-		hash_rows(g, rows, n);
-		BF_EACH_ROW(rows, n, BF_TRY(find_row(g, i, &ids[i], err)));
-	}
-	else if (!look_up(g, rows, n, ids))
+		return find_in_table(g, rows, n, ids, err);
+	if (!look_up(g, rows, n, ids))
 		BF_EACH_ROW(rows, n, if (ids[i] == UINT32_MAX) BF_TRY(find_row(g, i, &ids[i], err)))
 	return BF_OK;
 }
@@ -613,15 +723,14 @@ bf_groups_count(const BfGroups *g)
 	return g->n;
 }
 
-uint32_t
-bf_groups_count_keys(const BfGroups *g)
+bool
+bf_groups_hashes(const BfGroups *g)
 {
-	uint32_t n = g->n;
+	bool hashes = g->in_table;
 
-	BF_ASSERT(g->n_keys > 0 && g->n_seen == 0);
-	for (uint32_t group = 0; group < g->n; group++)
-		n -= (uint32_t) (words_of(g, group)[g->n_keys] & 1);
-	return n;
+	for (int32_t k = 0; k < g->n_keys; k++)
+		hashes |= g->keys[k].kind == BF_LANE_BYTES && g->keys[k].entries->len == 0;
+	return hashes;
 }
 
 size_t
@@ -629,7 +738,7 @@ bf_groups_bytes(const BfGroups *g)
 {
 	size_t bytes = g->words->len + g->slots->len + g->shortcut->len + g->seen->len;
 
-	bytes += (size_t) g->n_seen * 2 * sizeof(int64_t);
+	bytes += bf_arena_bytes(g->texts) + (size_t) g->n_seen * 2 * sizeof(int64_t);
 	for (int32_t k = 0; k < g->n_keys; k++)
 		bytes += g->keys[k].texts->len + g->keys[k].entries->len;
 	return bytes;
@@ -646,4 +755,24 @@ bf_groups_key(const BfGroups *g, uint32_t group, int32_t key)
 		return (BfCell){.is_null = is_null, .v.i = words[key]};
 	return (BfCell){.v.view =
 						((const BfView *) (const void *) g->keys[key].texts->data)[words[key]]};
+}
+
+BfLane
+bf_groups_lane(const BfGroups *g, int32_t key, uint32_t first, int32_t n, BfLaneRoom *room)
+{
+	const Key *k = &g->keys[key];
+	const BfView *texts = (const BfView *) (const void *) k->texts->data;
+	const size_t n_keys = (size_t) g->n_keys;
+	const int64_t *words = words_of(g, first);
+
+	BF_ASSERT(first + (uint32_t) n <= g->n && g->n_seen == 0);
+	memset(room->valid, 0xff, sizeof room->valid);
+	for (int32_t i = 0; i < n; i++, words += n_keys + 1)
+		if (BF_UNLIKELY((words[n_keys] >> key & 1) != 0))
+			bf_lane_put(room, k->kind, i, (BfCell){.is_null = true});
+		else if (k->kind == BF_LANE_BYTES)
+			((BfView *) room->data)[i] = texts[words[key]];
+		else
+			memcpy((int64_t *) room->data + i, words + key, sizeof *words);
+	return bf_lane_close(room, k->kind, n);
 }

@@ -30,10 +30,15 @@ extern BfStatus bf_groups_settle(BfGroups *g, BfError *err) BF_MUST_CHECK;
 extern BfStatus bf_groups_take_unsettled(BfGroups *g, BfGroups *from, uint32_t *scratch,
 										 BfError *err) BF_MUST_CHECK;
 extern uint32_t bf_groups_count(const BfGroups *g);
-/* Those whose first key is not NULL. */
-extern uint32_t bf_groups_count_keys(const BfGroups *g);
+/* Forgets the groups, but keeps the memory. */
+extern void bf_groups_empty(BfGroups *g);
+/* Has the last batch needed a hash table? */
+extern bool bf_groups_hashes(const BfGroups *g);
 /* Memory that goes with the arena, but that it does not count, or that settling will take. */
 extern size_t bf_groups_bytes(const BfGroups *g);
 extern BfCell bf_groups_key(const BfGroups *g, uint32_t group, int32_t key);
+/* The same of n groups. */
+extern BfLane
+bf_groups_lane(const BfGroups *g, int32_t key, uint32_t first, int32_t n, BfLaneRoom *room);
 
 #endif

@@ -15,6 +15,15 @@ bf_lane_room(BfArena *a, BfLaneKind kind, BfLaneRoom *out, BfError *err)
 	return BF_OK;
 }
 
+const BfLane *
+bf_lane_zeros(void)
+{
+	static const int64_t zeros[BF_BATCH_ROWS];
+	static const BfLane lane = {BF_LANE_INT, .data.ints = zeros};
+
+	return &lane;
+}
+
 BfCell
 bf_lane_cell(const BfLane *l, int32_t row)
 {

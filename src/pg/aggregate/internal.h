@@ -2,7 +2,7 @@
  * pg/aggregate/internal.h: what the files of aggregate.h share.
  *
  *   paths.c (planner) --> node.c (executor) --> outputs.c (what is computed) --> states.c
- *                    --> twice.c         --> spill.c, prune.c, adjacent.c
+ *                    --> twice.c         --> prune.c, adjacent.c
  */
 #ifndef BIFANG_PG_AGGREGATE_INTERNAL_H
 #define BIFANG_PG_AGGREGATE_INTERNAL_H
@@ -10,9 +10,8 @@
 #include "postgres.h"
 
 #include "nodes/extensible.h"
-#include "utils/tuplesort.h"
 
-#include "exec/compute/aggregate.h"
+#include "exec/group/grouping.h"
 #include "pg/compute/compile.h"
 
 /* What the server's combine function takes. */
@@ -60,16 +59,17 @@ typedef struct BifangOutputs
 	BfAggregation aggregation;
 	int32 n;
 	BifangOutput *list;
-	List *keys;			 /* Expr * */
-	bool adds_floats;	 /* results depend on the order of rows */
-	bool picks_floats;	 /* min or max: of 0 and -0 the last one */
-	bool splits_groups;	 /* keys tell rows apart that the query takes for one group */
-	bool in_any_order;	 /* and without the server: threads can take parts of the rows */
-	bool extremes;		 /* footers may tell all: count(*); count, min, max of integers */
-	bool counts_values;	 /* count of something */
-	bool counts_keys;	 /* one of the outputs does */
-	bool completes;		 /* groups can be merged until each has all its rows */
-	const char *why_not; /* NULL: all of it can be computed */
+	List *keys;			  /* Expr * */
+	bool adds_floats;	  /* results depend on the order of rows */
+	bool has_percentiles; /* which only a node that completes its groups can compute */
+	bool picks_floats;	  /* min or max: of 0 and -0 the last one */
+	bool splits_groups;	  /* keys tell rows apart that the query takes for one group */
+	bool in_any_order;	  /* and without the server: threads can take parts of the rows */
+	bool extremes;		  /* footers may tell all: count(*); count, min, max of integers */
+	bool counts_values;	  /* count of something */
+	bool counts_keys;	  /* one of the outputs does */
+	bool completes;		  /* groups can be merged until each has all its rows */
+	const char *why_not;  /* NULL: all of it can be computed */
 } BifangOutputs;
 
 /* outputs.c: `exprs` are Aggrefs, partial or not, and keys. */
@@ -79,38 +79,31 @@ extern bool bifang_counts_column(const Aggref *a);
 
 /* states.c; results are in the current context. */
 extern const BifangAggregateFunction *bifang_aggregate_function(const Aggref *a);
+/* Without its expressions. */
+extern BfFold bifang_percentile_fold(const Aggref *a);
 extern NullableDatum
-bifang_output_of_group(const BifangOutput *o, const BfAggregate *g, uint32 group);
+bifang_output_of_group(const BifangOutput *o, const BfStates *groups, int32 row);
 /* NULL stands for a row that FILTER leaves out, too. */
 extern NullableDatum bifang_output_of_row(const BifangOutput *o, NullableDatum value);
 
-/* spill.c: for an aggregate whose outputs complete their groups. */
-typedef struct BifangSpill BifangSpill;
-
-extern BifangSpill *bifang_spill_new(void);
-/* Moves all groups to the files. */
-extern void bifang_spill_write(BifangSpill *s, BfAggregate *g);
-/* After the last row: makes g hold the next complete groups. At first it holds those that were not
- * written, and later it must be empty. Returns whether more will come. */
-extern bool bifang_spill_read(BifangSpill *s, BfAggregate *g);
-extern int64 bifang_spill_bytes(const BifangSpill *s);
-extern void bifang_spill_reset(BifangSpill *s);
-
 /* prune.c */
-typedef struct BifangPrune BifangPrune;
-
-/* `outputs` are the node's, with partial aggregates. */
+/* `outputs` are the node's, with partial or finished aggregates. */
 extern List *bifang_prune_plan(PlannerInfo *root, List *outputs, List *having);
 /* NULL: no group can be dropped. */
-extern BifangPrune *bifang_prune_new(const List *plan, const BifangOutputs *all);
-/* Of a batch of complete groups, sets the bits of those that may be part of the result. */
-extern void
-bifang_prune_groups(BifangPrune *p, const BfAggregate *g, uint32 first, int32 n, uint64 *rows);
-extern void bifang_prune_reset(BifangPrune *p);
+extern const BfPruning *bifang_prune_new(const List *plan, const BifangOutputs *all);
 
-/* adjacent.c: `keys` are SortGroupClauses of the target. */
+/* adjacent.c */
+typedef struct BifangAdjacent BifangAdjacent;
+
+/* `keys` are SortGroupClauses of the target. */
 extern List *bifang_adjacent_plan(const PathTarget *target, List *keys);
-extern Tuplesortstate *bifang_adjacent_sort(const List *plan, TupleDesc desc);
+extern BifangAdjacent *
+bifang_adjacent_begin(MemoryContext parent, const List *plan, TupleDesc desc);
+/* Takes the values of a slot that need not be stored. */
+extern void bifang_adjacent_put(BifangAdjacent *a, const TupleTableSlot *row);
+/* After the last row was put. Its first columns are the node's. NULL: there are no more. */
+extern TupleTableSlot *bifang_adjacent_next(BifangAdjacent *a);
+extern void bifang_adjacent_end(BifangAdjacent *a);
 
 /* node.c: the members of CustomScan.custom_private. */
 typedef enum BifangAggregatePrivate
@@ -127,6 +120,8 @@ extern const CustomScanMethods *bifang_aggregate_node(void);
 /* `sets`: of a query with grouping sets. Rewrites both, and adds what they then need to `below`.
  * false: it can't be done. */
 extern bool bifang_aggregate_twice(List **exprs, List **having, bool sets, PathTarget *below);
+/* An aggregate of the query as the node below computes it. */
+extern Aggref *bifang_aggregate_finished(const Aggref *a);
 /* The rows of a path with such expressions, as those that its relation has. */
 extern Path *bifang_regrouped_path(Path *top);
 extern const CustomScanMethods *bifang_regrouped_node(void);

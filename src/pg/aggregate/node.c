@@ -7,7 +7,7 @@
  * those, once states have been given, all further rows are given one by one.
  *
  * Where the order does not matter, the threads of the scan each fold what they can into an
- * aggregate of their own. Those are merged into the node's when the scan has ended.
+ * aggregate of their own. The node's grouping takes those when the scan has ended.
  *
  * Groups are complete if the node is alone and has given nothing before its input ended. Only then
  * does it prune or count them, and only then are the states of a group adjacent without a sort.
@@ -19,25 +19,27 @@
 #include "optimizer/tlist.h"
 #include "utils/tuplestore.h"
 
-#include "exec/compute/partial.h"
+#include "exec/group/partial.h"
 #include "pg/join/pipeline.h"
 #include "pg/scan/executor/explain.h"
 #include "pg/scan/read/lanes.h"
 #include "pg/scan/executor/node.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
+#include "pg/server/spool.h"
 #include "pg/server/version.h"
 
 #define NODE_NAME "Vector Aggregate"
 
+/* Finishing groups may take so many times the memory of their partitions. */
+#define SPOOL_FINISH_FACTOR 3
+
 /* The groups that are being given. */
 typedef struct Ready
 {
-	const BfAggregate *of;
-	uint32 n;
-	uint32 next;
-	uint64 kept[BF_VALIDITY_WORDS]; /* of the batch of groups that has the next one */
-	bool only_count;				/* see twice.c */
+	bool any;
+	BfStates batch;
+	int32 next; /* of the batch */
 } Ready;
 
 typedef struct State
@@ -47,27 +49,27 @@ typedef struct State
 	BifangScan *scan; /* the child's */
 	BifangOutputs *outputs;
 	BifangLanes *lanes;
-	BfAggregate *aggregate; /* NULL: nothing can be computed */
+	BfGrouping *grouping;	/* NULL: nothing can be computed */
+	BfCollector *collector; /* the backend's */
 	ExprState **values;		/* by output, for single rows */
 	ExprState **conditions;
 	List *partials; /* BfPartial *, that are not merged yet */
+	List *merged;	/* and those whose partitions are still needed */
 	/* Joins. */
 	BifangPipeline *pipeline; /* NULL: there are none */
 	bool in_pass;
 	Tuplestorestate *singles; /* states of rows that were joined one by one; NULL: none */
-	/* Complete groups. Each of the three may be NULL. */
-	BifangSpill *spill;
-	BifangPrune *prune;
-	BfAggregate *rolled_up; /* without the key that is counted */
+	/* Complete groups. */
+	BfSpool *spool; /* NULL: the node gives its groups whenever memory is full */
 	bool complete;
-	int64 n_pruned;
-	Tuplesortstate *sort; /* NULL unless states had to be made adjacent */
+	BfGroupingCounters count;
+	int64 spilled_bytes;
+	BifangAdjacent *sort; /* NULL unless states had to be made adjacent */
 	TupleTableSlot *stored;
 	Ready ready;
 	bool in_batch; /* whose rows are given one by one */
 	bool has_given;
 	bool scanned;
-	bool ended;
 } State;
 
 static List *
@@ -81,13 +83,12 @@ new_partial(void *arg, int n)
 {
 	State *s = arg;
 	MemoryContext old = MemoryContextSwitchTo(s->scan->cxt);
-	BfAggregation what = s->outputs->aggregation;
 	BfPartial *p;
 	BfError err = {0};
 
-	what.bytes_max /= n;
 	BIFANG_CHECK(bf_partial_new(bifang_arena(s->scan->cxt, "expressions", BIFANG_ARENA_MAX_SCAN),
-								what, s->outputs->condition, bifang_lanes_rules(s->lanes),
+								bf_grouping_share(s->grouping, n), s->outputs->condition,
+								bifang_lanes_rules(s->lanes),
 								list_length(s->outputs->compiler->inputs), &p, &err),
 				 &err);
 	if (s->pipeline != NULL)
@@ -128,20 +129,32 @@ begin_children(State *s, EState *estate, int eflags)
 												: s->pipeline->compiler);
 }
 
+static bool
+keeps_order(const BifangOutputs *all)
+{
+	return all->adds_floats || all->picks_floats;
+}
+
+/* The scan's threads use the spool and the grouping, and only its memory is sure to outlive them.
+ */
 static void
-begin_completing(State *s)
+begin_grouping(State *s)
 {
 	const BifangOutputs *all = s->outputs;
-	BfAggregation coarse = all->aggregation;
+	BfGroupingPlan plan = {all->aggregation, .in_order = keeps_order(all)};
 	BfError err = {0};
 
-	s->spill = bifang_spill_new();
-	if (private_of(s, BIFANG_AGGREGATE_PRUNE) != NIL)
-		s->prune = bifang_prune_new(private_of(s, BIFANG_AGGREGATE_PRUNE), all);
-	coarse.n_keys--;
-	coarse.keeps_order = true;
-	if (all->counts_keys && all->n > 2)
-		BIFANG_CHECK(bf_aggregate_new(all->compiler->arena, &coarse, &s->rolled_up, &err), &err);
+	if (all->completes && boolVal(private_of(s, BIFANG_AGGREGATE_ALONE)))
+	{
+		plan.spool = s->spool = bifang_spool_new(s->scan->cxt);
+		plan.rolls_up = all->counts_keys;
+		if (private_of(s, BIFANG_AGGREGATE_PRUNE) != NIL)
+			plan.pruning = bifang_prune_new(private_of(s, BIFANG_AGGREGATE_PRUNE), all);
+	}
+	BIFANG_CHECK(bf_grouping_new(bifang_arena(s->scan->cxt, "groups", BIFANG_ARENA_MAX_SCAN), &plan,
+								 &s->count, &s->grouping, &err),
+				 &err);
+	s->collector = bf_grouping_collector(s->grouping);
 }
 
 static void
@@ -151,7 +164,6 @@ begin(CustomScanState *node, EState *estate, int eflags)
 	const int jit_flags = jit_flags_above(node->ss.ps.plan, estate);
 	PlanState *child;
 	BifangOutputs *all;
-	BfError err;
 
 	estate->es_jit_flags = 0;
 	begin_children(s, estate, eflags);
@@ -172,16 +184,14 @@ begin(CustomScanState *node, EState *estate, int eflags)
 	/* Another time zone than the planner's may have made the program too long. */
 	if (all->why_not != NULL || (s->pipeline != NULL && !s->pipeline->compiled))
 		return;
-	if (all->completes && boolVal(private_of(s, BIFANG_AGGREGATE_ALONE)))
-		begin_completing(s);
+	if (all->has_percentiles && !all->completes)
+		return;
+	begin_grouping(s);
 	s->scan->use.extremes = all->extremes && s->pipeline == NULL;
 	s->scan->use.null_counts = all->counts_values;
 	s->scan->use.new_taker = all->in_any_order ? new_partial : NULL;
 	s->scan->use.arg = s;
 	s->lanes = bifang_lanes_new(s->scan, all->compiler, true);
-	bf_error_clear(&err);
-	BIFANG_CHECK(bf_aggregate_new(all->compiler->arena, &all->aggregation, &s->aggregate, &err),
-				 &err);
 }
 
 /* ---- batches ---- */
@@ -201,16 +211,16 @@ add_batch(State *s)
 	BfStatus status;
 	BfError err;
 
-	if (s->aggregate != NULL && !(s->outputs->adds_floats && s->has_given && s->pipeline == NULL))
+	if (s->grouping != NULL && !(s->outputs->adds_floats && s->has_given && s->pipeline == NULL))
 		f = bifang_lanes_load(s->lanes);
 	if (f == NULL)
 		return false;
 	bf_error_clear(&err);
 	status = bf_program_narrow(f->program, s->outputs->condition, f->rows, &err);
 	if (status == BF_OK)
-		status = s->pipeline == NULL ? bf_aggregate_add(s->aggregate, f->rows, f->n, &err)
+		status = s->pipeline == NULL ? bf_collector_visit(s->collector, f->rows, f->n, false, &err)
 									 : bf_probe_run(s->pipeline->probe, f->rows, f->n,
-													bf_aggregate_visit, s->aggregate, &err);
+													bf_collector_visit, s->collector, &err);
 	if (status == BF_ERR_VALUE)
 		return false;
 	BIFANG_CHECK(status, &err);
@@ -236,7 +246,7 @@ add_unseen(State *s, const BfBatch *b)
 
 			values[o->fold] = n - b->unseen_nulls[c->vector];
 		}
-	BIFANG_CHECK(bf_aggregate_count_more(s->aggregate, n, values, &err), &err);
+	BIFANG_CHECK(bf_aggregate_count_more(s->collector->table, n, values, &err), &err);
 	pfree(values);
 	s->scan->count.aggregated.on_vectors += n;
 	bifang_node_count(s->child, n, n);
@@ -250,11 +260,19 @@ add_partial(State *s)
 
 	Assert(s->scan->open.unit == NULL && s->outputs->in_any_order);
 	s->partials = list_delete_first(s->partials);
-	BIFANG_CHECK(bf_aggregate_merge(s->aggregate, p->aggregate, &err), &err);
+	BIFANG_CHECK(bf_grouping_absorb(s->grouping, p->collector, &err), &err);
 	s->scan->count.aggregated.on_vectors += p->rows_taken;
 	s->scan->count.aggregated.on_threads += p->rows_taken;
 	bifang_node_count(s->child, p->rows_taken, p->rows_passed);
-	bifang_arena_free(p->arena);
+	if (p->collector->parts == NULL)
+		bifang_arena_free(p->arena);
+	else
+	{
+		MemoryContext old = MemoryContextSwitchTo(s->scan->cxt);
+
+		s->merged = lappend(s->merged, p);
+		MemoryContextSwitchTo(old);
+	}
 }
 
 static bool
@@ -267,16 +285,16 @@ next_pass(State *s)
 static bool
 is_full(State *s)
 {
-	if (s->aggregate == NULL || !bf_aggregate_full(s->aggregate))
-		return false;
-	if (s->spill != NULL)
-		bifang_spill_write(s->spill, s->aggregate);
-	return s->spill == NULL;
+	if (s->spool != NULL)
+		bifang_spool_tend(s->spool, 1);
+	return s->spool == NULL && s->grouping != NULL && bf_collector_full(s->collector);
 }
 
 static void
 scan_on(State *s)
 {
+	bool full;
+
 	do
 	{
 		if (next_batch(s))
@@ -289,35 +307,56 @@ scan_on(State *s)
 			add_partial(s);
 		else
 			s->scanned = !next_pass(s);
-	} while (!s->scanned && !s->in_batch && !is_full(s));
+		full = is_full(s);
+	} while (!s->scanned && !s->in_batch && !full);
 	s->complete = s->scanned && !s->has_given && !s->outputs->splits_groups &&
 				  boolVal(private_of(s, BIFANG_AGGREGATE_ALONE));
 	s->has_given = true;
 }
 
+/* Groups that can spill wait for the end of the input, unless their order matters. */
 static void
 read_on(State *s)
 {
 	BfError err = {0};
 
-	Assert(s->ready.next == s->ready.n && !s->in_batch);
-	if (s->aggregate != NULL)
-		bf_aggregate_clear(s->aggregate);
-	if (!s->scanned)
-		scan_on(s);
-	s->ended = s->scanned && (s->spill == NULL || !bifang_spill_read(s->spill, s->aggregate));
-	s->ready.of = s->aggregate;
-	if (s->complete && s->rolled_up != NULL)
-	{
-		bf_aggregate_clear(s->rolled_up);
-		BIFANG_CHECK(bf_aggregate_roll_up(s->rolled_up, s->aggregate, &err), &err);
-		s->ready.of = s->rolled_up;
-	}
-	else if (s->aggregate != NULL)
-		BIFANG_CHECK(bf_aggregate_settle(s->aggregate, &err), &err);
-	s->ready.n = s->ready.of == NULL ? 0 : bf_aggregate_groups(s->ready.of);
-	s->ready.next = 0;
-	s->ready.only_count = s->complete && s->outputs->counts_keys && s->outputs->n == 2;
+	Assert(!s->ready.any && !s->in_batch);
+	scan_on(s);
+	s->ready.any =
+		s->grouping != NULL && (s->scanned || s->spool == NULL || keeps_order(s->outputs));
+	if (!s->ready.any)
+		return;
+	if (s->spool != NULL)
+		bifang_spool_tend(s->spool, SPOOL_FINISH_FACTOR);
+	BIFANG_CHECK(bf_grouping_finish(s->grouping, s->complete, &err), &err);
+	if (s->spool != NULL)
+		bifang_spool_tend(s->spool, 1);
+	s->ready.batch.n = s->ready.next = 0;
+}
+
+static void
+free_partials(List **partials)
+{
+	ListCell *lc;
+
+	foreach (lc, *partials)
+		bifang_arena_free(((BfPartial *) lfirst(lc))->arena);
+	list_free(*partials);
+	*partials = NIL;
+}
+
+/* The next groups, or the next partition of the table, need the memory. */
+static void
+forget_groups(State *s)
+{
+	s->ready.any = false;
+	free_partials(&s->merged);
+	if (s->grouping != NULL)
+		bf_grouping_reset(s->grouping);
+	if (s->spool == NULL)
+		return;
+	s->spilled_bytes += s->spool->file_bytes;
+	bifang_spool_reset(s->spool);
 }
 
 /* ---- rows ---- */
@@ -391,30 +430,24 @@ static bool
 give_stored(State *s, bool sorted, TupleTableSlot *slot)
 {
 	MemoryContext old = MemoryContextSwitchTo(s->css.ss.ps.state->es_query_cxt);
-	const bool found = sorted ? tuplesort_gettupleslot(s->sort, true, false, s->stored, NULL)
-							  : tuplestore_gettupleslot(s->singles, true, false, s->stored);
+	TupleTableSlot *row = sorted ? bifang_adjacent_next(s->sort)
+						  : tuplestore_gettupleslot(s->singles, true, false, s->stored) ? s->stored
+																						: NULL;
 
 	MemoryContextSwitchTo(old);
-	if (!found)
+	if (row == NULL)
 		return false;
-	slot_getallattrs(s->stored);
-	memcpy(slot->tts_values, s->stored->tts_values, s->outputs->n * sizeof(Datum));
-	memcpy(slot->tts_isnull, s->stored->tts_isnull, s->outputs->n * sizeof(bool));
+	slot_getallattrs(row);
+	memcpy(slot->tts_values, row->tts_values, s->outputs->n * sizeof(Datum));
+	memcpy(slot->tts_isnull, row->tts_isnull, s->outputs->n * sizeof(bool));
 	return true;
-}
-
-static void
-give_count(State *s, TupleTableSlot *slot)
-{
-	put(slot, 0, (NullableDatum){.isnull = true});
-	put(slot, 1, (NullableDatum){Int64GetDatum(bf_aggregate_count_keys(s->aggregate))});
-	s->ready.next = s->ready.n;
 }
 
 static void
 give_group(State *s, TupleTableSlot *slot)
 {
-	const bool rolled_up = s->ready.of == s->rolled_up;
+	const BfAggregation *what = &s->outputs->aggregation;
+	const bool rolled_up = s->ready.batch.n_keys < what->n_keys;
 
 	for (int32 i = 0; i < s->outputs->n; i++)
 	{
@@ -422,11 +455,13 @@ give_group(State *s, TupleTableSlot *slot)
 
 		if (rolled_up && o->counts_keys)
 			put(slot, i,
-				(NullableDatum){Int64GetDatum(bf_aggregate_members(s->ready.of, s->ready.next))});
-		else if (rolled_up && o->key == s->outputs->aggregation.n_keys - 1)
+				(NullableDatum){
+					Int64GetDatum(bf_states_part(&s->ready.batch, what->n_folds, BF_STATE_RESULT)
+									  ->data.ints[s->ready.next])});
+		else if (rolled_up && o->key == what->n_keys - 1)
 			put(slot, i, (NullableDatum){.isnull = true});
 		else
-			put(slot, i, bifang_output_of_group(o, s->ready.of, s->ready.next));
+			put(slot, i, bifang_output_of_group(o, &s->ready.batch, s->ready.next));
 	}
 	s->ready.next++;
 }
@@ -435,23 +470,22 @@ give_group(State *s, TupleTableSlot *slot)
 static bool
 has_group(State *s)
 {
-	while (s->complete && s->prune != NULL && s->ready.next < s->ready.n)
+	while (s->ready.any)
 	{
-		const uint32 first = s->ready.next - s->ready.next % BF_BATCH_ROWS;
-		const int32 n = (int32) Min(s->ready.n - first, BF_BATCH_ROWS);
-		int32 next;
+		BfError err;
 
-		if (s->ready.next == first)
-		{
-			bifang_prune_groups(s->prune, s->ready.of, first, n, s->ready.kept);
-			s->n_pruned += n - bf_validity_count(s->ready.kept, n);
-		}
-		next = bf_bits_next(s->ready.kept, n, (int32) (s->ready.next - first));
-		s->ready.next = first + (uint32) (next < 0 ? n : next);
-		if (next >= 0)
-			break;
+		s->ready.next = s->ready.next < s->ready.batch.n
+							? bf_bits_next(s->ready.batch.rows, s->ready.batch.n, s->ready.next)
+							: -1;
+		if (s->ready.next >= 0)
+			return true;
+		bf_error_clear(&err);
+		BIFANG_CHECK(bf_grouping_next(s->grouping, &s->ready.batch, &err), &err);
+		s->ready.next = 0;
+		if (s->ready.batch.n == 0)
+			forget_groups(s);
 	}
-	return s->ready.next < s->ready.n;
+	return false;
 }
 
 static bool
@@ -460,10 +494,7 @@ give(State *s, TupleTableSlot *slot)
 	while (!has_group(s))
 	{
 		CHECK_FOR_INTERRUPTS();
-		/* The next partition needs the memory. */
-		if (s->ended && s->aggregate != NULL)
-			bf_aggregate_clear(s->aggregate);
-		if (s->ended)
+		if (s->scanned)
 			return s->singles != NULL && give_stored(s, false, slot);
 		if (!s->in_batch)
 			read_on(s);
@@ -474,10 +505,7 @@ give(State *s, TupleTableSlot *slot)
 		else if (give_row(s, slot))
 			return true;
 	}
-	if (s->ready.only_count)
-		give_count(s, slot);
-	else
-		give_group(s, slot);
+	give_group(s, slot);
 	return true;
 }
 
@@ -485,18 +513,14 @@ give(State *s, TupleTableSlot *slot)
 static void
 sort_all(State *s, TupleTableSlot *slot)
 {
-	MemoryContext old = MemoryContextSwitchTo(s->css.ss.ps.state->es_query_cxt);
-
 	s->sort =
-		bifang_adjacent_sort(private_of(s, BIFANG_AGGREGATE_ADJACENT), slot->tts_tupleDescriptor);
-	MemoryContextSwitchTo(old);
+		bifang_adjacent_begin(s->css.ss.ps.state->es_query_cxt,
+							  private_of(s, BIFANG_AGGREGATE_ADJACENT), slot->tts_tupleDescriptor);
 	do
 	{
-		tuplesort_puttupleslot(s->sort, ExecStoreVirtualTuple(slot));
-		ExecClearTuple(slot);
+		bifang_adjacent_put(s->sort, slot);
 		ResetExprContext(s->css.ss.ps.ps_ExprContext);
 	} while (give(s, slot));
-	tuplesort_performsort(s->sort);
 }
 
 static bool
@@ -538,12 +562,14 @@ release(State *s)
 	ExecClearTuple(s->stored);
 	if (s->pipeline != NULL)
 		bifang_pipeline_rescan(s->pipeline);
-	if (s->spill != NULL)
-		bifang_spill_reset(s->spill);
+	/* Threads may still be collecting. */
+	bifang_scan_stop(s->scan);
+	free_partials(&s->partials);
+	forget_groups(s);
 	if (s->singles != NULL)
 		tuplestore_end(s->singles);
 	if (s->sort != NULL)
-		tuplesort_end(s->sort);
+		bifang_adjacent_end(s->sort);
 	s->singles = NULL;
 	s->sort = NULL;
 }
@@ -562,11 +588,7 @@ rescan(CustomScanState *node)
 		ExecReScan(lfirst(lc));
 	}
 	bf_program_forget(s->outputs->compiler->program);
-	if (s->prune != NULL)
-		bifang_prune_reset(s->prune);
-	s->partials = NIL;
-	s->ready.n = s->ready.next = 0;
-	s->in_pass = s->in_batch = s->has_given = s->scanned = s->complete = s->ended = false;
+	s->in_pass = s->in_batch = s->has_given = s->scanned = s->complete = false;
 }
 
 static void
@@ -584,6 +606,7 @@ explain(CustomScanState *node, List *ancestors, ExplainState *es)
 {
 	const State *s = (const State *) node;
 	const BifangCounters *n = &s->scan->count;
+	const int64 spilled = s->spilled_bytes + (s->spool == NULL ? 0 : s->spool->file_bytes);
 	const BifangExplainCounter rows[] = {
 		{"on vectors", n->aggregated.on_vectors},
 		{"on threads", n->aggregated.on_threads},
@@ -594,10 +617,12 @@ explain(CustomScanState *node, List *ancestors, ExplainState *es)
 		bifang_pipeline_explain(s->pipeline, es);
 	if (es->analyze)
 		bifang_explain_counters("Rows Taken", rows, lengthof(rows), es);
-	if (s->n_pruned > 0)
-		ExplainPropertyInteger("Groups Pruned", NULL, s->n_pruned, es);
-	if (s->spill != NULL && bifang_spill_bytes(s->spill) > 0)
-		ExplainPropertyInteger("Groups Spilled", "kB", bifang_spill_bytes(s->spill) / 1024 + 1, es);
+	if (s->count.partitioned > 0)
+		ExplainPropertyInteger("Rows Partitioned", NULL, s->count.partitioned, es);
+	if (s->count.pruned > 0)
+		ExplainPropertyInteger("Groups Pruned", NULL, s->count.pruned, es);
+	if (spilled > 0)
+		ExplainPropertyInteger("Groups Spilled", "kB", spilled / 1024 + 1, es);
 }
 
 static Node *

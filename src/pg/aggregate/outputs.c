@@ -89,7 +89,7 @@ add_argument_as_key(BifangOutputs *all, BifangOutput *o)
 }
 
 static void
-add_folds(BifangOutputs *all, BifangOutput *o)
+add_folds(BifangOutputs *all, BifangOutput *o, BfFold fold)
 {
 	const BifangAggregateFunction *f = o->function;
 	BifangCompiler *c = all->compiler;
@@ -105,7 +105,7 @@ add_folds(BifangOutputs *all, BifangOutput *o)
 	if (!can_fold(f, t))
 	{
 		/* Of 1.0 and 1.00, min() gives the one that came last. */
-		if (t.form.type == NUMERICOID &&
+		if (t.form.type == NUMERICOID && f->fold != BF_FOLD_PERCENTILE &&
 			(f->fold == BF_FOLD_SUM || exprTypmod((Node *) o->value) >= 0))
 			add_argument_as_key(all, o);
 		else
@@ -115,7 +115,11 @@ add_folds(BifangOutputs *all, BifangOutput *o)
 		return;
 	}
 	o->form = t.form;
-	o->fold = add_fold(&all->aggregation, (BfFold){f->fold, t.expr, condition});
+	fold.value = t.expr;
+	fold.condition = condition;
+	o->fold = add_fold(&all->aggregation, fold);
+	all->has_percentiles |= f->fold == BF_FOLD_PERCENTILE;
+	all->adds_floats |= f->fold == BF_FOLD_SPREAD;
 	all->picks_floats |=
 		t.form.kind == BF_LANE_FLOAT && (f->fold == BF_FOLD_MIN || f->fold == BF_FOLD_MAX);
 	if (f->fold != BF_FOLD_SUM && f->fold != BF_FOLD_SUM_SINGLE)
@@ -138,8 +142,28 @@ bifang_counts_column(const Aggref *a)
 		   a->aggorder == NIL && IsA(linitial_node(TargetEntry, a->args)->expr, Var);
 }
 
+/* The server keeps one state for avg(x) and stddev(x) of a float, and may take either's. */
+static BfFoldKind
+fold_of(const BifangAggregateFunction *f, const Aggref *a, const List *exprs)
+{
+	ListCell *lc;
+
+	foreach (lc, exprs)
+	{
+		const Aggref *other = lfirst(lc);
+		const BifangAggregateFunction *g = f->state == BIFANG_STATE_FLOAT_ARRAY &&
+												   IsA(other, Aggref) && equal(other->args, a->args)
+											   ? bifang_aggregate_function(other)
+											   : NULL;
+
+		if (g != NULL && g->fold == BF_FOLD_SPREAD)
+			return g->fold;
+	}
+	return f->fold;
+}
+
 static void
-add_aggregate(BifangOutputs *all, BifangOutput *o, const Aggref *a)
+add_aggregate(BifangOutputs *all, BifangOutput *o, const Aggref *a, const List *exprs)
 {
 	o->function = bifang_aggregate_function(a);
 	if (o->function == NULL)
@@ -157,12 +181,14 @@ add_aggregate(BifangOutputs *all, BifangOutput *o, const Aggref *a)
 	o->finished = a->aggsplit == AGGSPLIT_SIMPLE;
 	if (o->value != NULL)
 		o->form = bifang_form(exprType((Node *) o->value), -1);
+	if (o->function->fold == BF_FOLD_PERCENTILE)
+		add_folds(all, o, bifang_percentile_fold(a));
 	/* Only the server knows the order of texts: it gets each one once, as a state. */
-	if (o->function->state == BIFANG_STATE_VALUE && o->form.type == TEXTOID &&
-		bifang_form_equates(&o->form, a->inputcollid))
+	else if (o->function->state == BIFANG_STATE_VALUE && o->form.type == TEXTOID &&
+			 bifang_form_equates(&o->form, a->inputcollid))
 		add_argument_as_key(all, o);
 	else
-		add_folds(all, o);
+		add_folds(all, o, (BfFold){fold_of(o->function, a, exprs)});
 }
 
 static bool
@@ -182,13 +208,13 @@ find_freedoms(BifangOutputs *all)
 	all->aggregation.keeps_order = all->splits_groups;
 	all->in_any_order = all->compiler->calls == NIL && !all->splits_groups;
 	all->extremes = all->condition == BF_EXPR_NONE && all->aggregation.n_keys == 0 && all->n > 0;
-	all->completes = bifang_vector_groups && !all->splits_groups && !all->adds_floats &&
-					 !all->picks_floats && all->aggregation.n_keys > 0;
+	all->completes = bifang_vector_groups && !all->splits_groups &&
+					 (all->aggregation.n_keys > 0 || all->has_percentiles);
+	all->in_any_order &= !all->adds_floats && !all->picks_floats;
 	for (const BifangOutput *o = all->list; o < all->list + all->n; o++)
 	{
 		BfFoldKind fold = o->function == NULL ? BF_FOLD_COUNT : o->function->fold;
 
-		all->in_any_order &= fold == BF_FOLD_COUNT || o->form.kind != BF_LANE_FLOAT;
 		all->extremes &= footers_may_tell(o, fold);
 		all->counts_keys |= o->counts_keys;
 		all->counts_values |= fold == BF_FOLD_COUNT && o->value != NULL;
@@ -223,7 +249,7 @@ bifang_outputs_new(List *exprs, List *clauses, BifangCompiler *compiler)
 			((Aggref *) o->value)->aggsplit == AGGSPLIT_SIMPLE)
 			*o = (BifangOutput){.counts_keys = true, .key = -1, .fold = -1};
 		else if (IsA(o->value, Aggref))
-			add_aggregate(all, o, lfirst(lc));
+			add_aggregate(all, o, lfirst(lc), exprs);
 		else
 			add_key(all, o);
 	}

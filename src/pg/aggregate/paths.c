@@ -27,9 +27,12 @@
 /* A key or fold of a row, in terms of cpu_operator_cost; one of a group, of cpu_tuple_cost. */
 #define VALUE_COST_FACTOR 0.1
 #define STATE_COST_FACTOR 2.0
+#define COMPLETE_COST_FACTOR 0.25
 #define STATE_BYTES 24
-#define SPILL_COST_FACTOR 1.0 /* of a key or fold, in terms of cpu_operator_cost */
+#define SPILL_COST_FACTOR 0.4 /* of a key or fold, in terms of cpu_operator_cost */
 #define COMPUTED_KEY_VALUES 1000.0
+/* Groups that are among the best when they come, for each that LIMIT returns. */
+#define KEPT_PER_LIMIT 20.0
 
 static create_upper_paths_hook_type next_hook;
 
@@ -43,8 +46,11 @@ typedef struct Leaf
 	int threads;	  /* that take parts of it, where it has no workers */
 	Path *by_footers; /* its scan, where they will say all; else NULL */
 	bool completes;	  /* it is alone, and its groups can be complete */
+	bool finishes;	  /* and then it gives one row for each of the query's, also beside DISTINCT */
+	bool serial;	  /* parallel workers would change its results */
 	List *adjacent;	  /* see BifangAggregatePrivate */
 	List *prune;
+	const BifangOutputs *outputs; /* without their program */
 } Leaf;
 
 /* The server's node on top. */
@@ -58,6 +64,7 @@ typedef struct Top
 	List *having;
 	List *order;			/* PathKey *: how it needs its rows */
 	bool twice;				/* target and having are rewritten */
+	List *query_having;		/* before that */
 	GroupingSetsPath *sets; /* the server's own, with its costs for one row of input; NULL: none */
 } Top;
 
@@ -140,7 +147,7 @@ estimate_groups(PlannerInfo *root, Leaf *leaf, const BifangOutputs *all, List *k
 	double fit = (double) all->aggregation.bytes_max / ((all->n + 1) * STATE_BYTES);
 
 	Assert(groups >= 1);
-	leaf->threads = all->in_any_order && groups <= fit;
+	leaf->threads = all->in_any_order && (groups <= fit || leaf->completes);
 	leaf->rows = clamp_row_est(
 		groups <= fit || leaf->completes ? groups : Max(groups, rows * (1 - fit / groups / 2)));
 	leaf->run = rows * all->n * cpu_operator_cost *
@@ -160,6 +167,17 @@ estimate(PlannerInfo *root, Leaf *leaf, const BifangOutputs *all)
 		leaf->run = leaf->threads = 0;
 }
 
+static void
+take_outputs(Leaf *leaf, BifangOutputs *all, bool alone)
+{
+	leaf->outputs = all;
+	leaf->completes = all->completes && alone;
+	leaf->finishes = leaf->completes && (all->counts_keys || all->has_percentiles);
+	leaf->serial = all->adds_floats || all->has_percentiles;
+	if (all->has_percentiles && !leaf->completes)
+		all->why_not = "a percentile needs all rows of a group in one place";
+}
+
 /* NULL: it can be done, and the leaf has its estimates. */
 static const char *
 examine(PlannerInfo *root, Leaf *leaf, bool alone)
@@ -175,7 +193,7 @@ examine(PlannerInfo *root, Leaf *leaf, bool alone)
 		all->why_not = "floats would be added in another order";
 	if (all->picks_floats && all->splits_groups)
 		all->why_not = "floats would be compared in another order";
-	leaf->completes = all->completes && leaf->rel->reloptkind == RELOPT_BASEREL;
+	take_outputs(leaf, all, leaf->rel->reloptkind == RELOPT_BASEREL);
 	if (all->why_not == NULL)
 		estimate(root, leaf, all);
 	bifang_arena_free(all->compiler->arena);
@@ -216,7 +234,8 @@ node_path(const Leaf *leaf, Cost input, double rows, int workers, const BifangPi
 	p->rows = clamp_row_est(Min(leaf->rows, rows));
 	p->startup_cost = START_COST + input / (workers == 0 ? Max(leaf->threads, 1) : 1);
 	p->total_cost = p->startup_cost +
-					p->rows * list_length(leaf->target->exprs) * cpu_tuple_cost * STATE_COST_FACTOR;
+					p->rows * list_length(leaf->target->exprs) * cpu_tuple_cost *
+						(alone && leaf->adjacent != NIL ? COMPLETE_COST_FACTOR : STATE_COST_FACTOR);
 	custom->custom_paths = plan->children;
 	custom->custom_private = list_make2(list_make4(makeBoolean(alone), alone ? leaf->adjacent : NIL,
 												   alone ? leaf->prune : NIL, plan->spec),
@@ -271,7 +290,7 @@ groups_path(PlannerInfo *root, const Top *top, Path *below, double rows)
 
 	get_agg_clause_costs(root, top->split, &costs);
 	return (Path *) create_agg_path(root, top->rel, below, top->target, top->strategy, top->split,
-									top->keys, top->having, &costs, groups);
+									top->keys, top->having, &costs, Min(groups, below->rows));
 }
 
 static Path *
@@ -306,11 +325,19 @@ add_top(PlannerInfo *root, const Top *top, Path *below)
 static Top
 top_over(PlannerInfo *root, Top top, Leaf *leaf)
 {
-	if (!leaf->completes || top.strategy != AGG_HASHED || !grouping_is_sortable(top.keys))
+	const bool finishes = leaf->finishes && top.twice && top.sets == NULL;
+	const BfPruning *pruning;
+
+	if (!(finishes || (leaf->completes && top.strategy == AGG_HASHED)) || top.keys == NIL ||
+		!grouping_is_sortable(top.keys))
 		return top;
 	leaf->adjacent = bifang_adjacent_plan(leaf->target, top.keys);
-	if (top.split == AGGSPLIT_FINAL_DESERIAL)
-		leaf->prune = bifang_prune_plan(root, leaf->target->exprs, top.having);
+	if (finishes || top.split == AGGSPLIT_FINAL_DESERIAL)
+		leaf->prune = bifang_prune_plan(root, leaf->target->exprs, top.query_having);
+	pruning = leaf->prune == NIL ? NULL : bifang_prune_new(leaf->prune, leaf->outputs);
+	if (pruning != NULL && pruning->limit > 0)
+		leaf->rows = Min(leaf->rows, pruning->limit * KEPT_PER_LIMIT);
+	top.order = NIL;
 	top.strategy = AGG_SORTED;
 	return top;
 }
@@ -336,7 +363,7 @@ examine_join(PlannerInfo *root, Leaf *leaf, const RelOptInfo *scanned, const Lis
 		bifang_outputs_new(bifang_spec_list(spec, BIFANG_SPEC_RESULTS),
 						   extract_actual_clauses(scanned->baserestrictinfo, false), c);
 
-	leaf->completes = all->completes;
+	take_outputs(leaf, all, true);
 	if (compiled && all->why_not == NULL)
 		estimate_groups(root, leaf, all, keys_of(all, leaf->target));
 	leaf->threads *= bifang_plan_threads(scanned);
@@ -384,15 +411,15 @@ add_scan_paths(PlannerInfo *root, RelOptInfo *input, PathTarget *target, const T
 		bifang_plan_note_aggregates(leaf->rel, why_not != NULL ? why_not : "it would cost more");
 		if (why_not != NULL)
 			return;
-		parallel &= leaf->rel->consider_parallel;
+		parallel &= leaf->rel->consider_parallel && !leaf->serial;
 		workers = Max(workers, leaf->by_footers != NULL ? 0 : bifang_plan_workers(leaf->rel));
 	}
 	if (leaves == NIL)
 		return;
-	over = top_over(root, *top, linitial(leaves));
-	add_top(root, &over, gathered(root, input, target, leaves, 0));
 	if (parallel && workers > 0)
 		add_top(root, top, gathered(root, input, target, leaves, workers));
+	over = top_over(root, *top, linitial(leaves));
+	add_top(root, &over, gathered(root, input, target, leaves, 0));
 }
 
 static void
@@ -499,7 +526,8 @@ plan_groups(PlannerInfo *root, RelOptInfo *input, RelOptInfo *output,
 			   grouped ? AGG_SORTED : AGG_PLAIN,
 			   AGGSPLIT_FINAL_DESERIAL,
 			   bifang_group_clause(root),
-			   (List *) extra->havingQual};
+			   (List *) extra->havingQual,
+			   .query_having = (List *) extra->havingQual};
 
 	if (root->parse->groupingSets != NIL)
 	{

@@ -15,8 +15,10 @@
 #include "catalog/pg_type.h"
 #include "libpq/pqformat.h"
 #include "utils/array.h"
+#include "utils/fmgroids.h"
 #include "utils/fmgrprotos.h"
 #include "utils/lsyscache.h"
+#include "utils/typcache.h"
 
 #include "pg/server/version.h"
 
@@ -24,9 +26,13 @@
 	{                                                               \
 		name, type##OID, BF_FOLD_SUM, BIFANG_STATE_##state, squares \
 	}
-#define SPREAD(name)                                                  \
-	SUM(name, INT2, INT_SUMS, true), SUM(name, INT4, INT_SUMS, true), \
-		SUM(name, INT8, NUMERIC_SUMS, true), SUM(name, NUMERIC, NUMERIC_SUMS, true)
+#define SPREAD(name)                                                                 \
+	SUM(name, INT2, INT_SUMS, true), SUM(name, INT4, INT_SUMS, true),                \
+		SUM(name, INT8, NUMERIC_SUMS, true), SUM(name, NUMERIC, NUMERIC_SUMS, true), \
+		{name, FLOAT4OID, BF_FOLD_SPREAD, BIFANG_STATE_FLOAT_ARRAY},                 \
+	{                                                                                \
+		name, FLOAT8OID, BF_FOLD_SPREAD, BIFANG_STATE_FLOAT_ARRAY                    \
+	}
 
 static const BifangAggregateFunction functions[] = {
 	{"count", InvalidOid, BF_FOLD_COUNT, BIFANG_STATE_COUNT},
@@ -58,12 +64,48 @@ static const BifangAggregateFunction functions[] = {
 	SPREAD("stddev_pop"),
 };
 
+static const BifangAggregateFunction percentile = {"percentile", InvalidOid, BF_FOLD_PERCENTILE};
+
+/* Only of one constant fraction, in the default order of a type or its reverse. */
+static bool
+is_plain_percentile(const Aggref *a)
+{
+	const TypeCacheEntry *type;
+	const SortGroupClause *order;
+	const Const *fraction;
+
+	if (a->aggfnoid != F_PERCENTILE_CONT_FLOAT8_FLOAT8 &&
+		a->aggfnoid != F_PERCENTILE_DISC_FLOAT8_ANYELEMENT)
+		return false;
+	fraction = linitial(a->aggdirectargs);
+	order = linitial(a->aggorder);
+	type = lookup_type_cache(a->aggtype, TYPECACHE_LT_OPR | TYPECACHE_GT_OPR);
+	return IsA(fraction, Const) && !fraction->constisnull &&
+		   DatumGetFloat8(fraction->constvalue) >= 0 && DatumGetFloat8(fraction->constvalue) <= 1 &&
+		   (order->sortop == type->lt_opr || order->sortop == type->gt_opr);
+}
+
+BfFold
+bifang_percentile_fold(const Aggref *a)
+{
+	const bool descending = linitial_node(SortGroupClause, a->aggorder)->sortop ==
+							lookup_type_cache(a->aggtype, TYPECACHE_GT_OPR)->gt_opr;
+
+	return (BfFold){
+		BF_FOLD_PERCENTILE,
+		.flags = (a->aggfnoid == F_PERCENTILE_CONT_FLOAT8_FLOAT8 ? BF_PERCENTILE_CONTINUOUS : 0) |
+				 (descending ? BF_PERCENTILE_DESCENDING : 0),
+		.fraction = DatumGetFloat8(linitial_node(Const, a->aggdirectargs)->constvalue)};
+}
+
 const BifangAggregateFunction *
 bifang_aggregate_function(const Aggref *a)
 {
 	const char *name = get_func_name(a->aggfnoid);
 	Oid argument = a->aggargtypes == NIL ? InvalidOid : getBaseType(linitial_oid(a->aggargtypes));
 
+	if (a->aggsplit == AGGSPLIT_SIMPLE && is_plain_percentile(a))
+		return &percentile;
 	if (a->aggfnoid >= FirstGenbkiObjectId || a->aggorder != NIL || a->aggdistinct != NIL)
 		return NULL;
 	for (const BifangAggregateFunction *f = functions; f < functions + lengthof(functions); f++)
@@ -134,7 +176,7 @@ plain_state(BifangStateKind state, int64 n, BfFolded r)
 	Assert(state == BIFANG_STATE_FLOAT_ARRAY);
 	return array_of(FLOAT8OID,
 					(Datum[]){Float8GetDatum((double) n), Float8GetDatum(0.0 + r.f),
-							  Float8GetDatum(isfinite(r.f) ? 0 : NAN)},
+							  Float8GetDatum(isfinite(r.f) ? r.deviations : NAN)},
 					3);
 }
 
@@ -163,7 +205,7 @@ repeated(const BifangOutput *o, NullableDatum x, int64 n)
 }
 
 NullableDatum
-bifang_output_of_group(const BifangOutput *o, const BfAggregate *g, uint32 group)
+bifang_output_of_group(const BifangOutput *o, const BfStates *g, int32 group)
 {
 	BfFolded digits = {.i = o->form.scale};
 	BfFolded squares = {0};
@@ -172,10 +214,10 @@ bifang_output_of_group(const BifangOutput *o, const BfAggregate *g, uint32 group
 
 	if (o->counts_keys)
 		return (NullableDatum){.isnull = true};
-	n = o->fold < 0 ? 0 : bf_aggregate_result(g, group, o->fold, &r);
+	n = o->fold < 0 ? 0 : bf_states_result(g, group, o->fold, &r);
 	if (o->key >= 0)
 	{
-		NullableDatum key = bifang_form_datum(&o->form, bf_aggregate_key(g, group, o->key));
+		NullableDatum key = bifang_form_datum(&o->form, bf_lane_cell(&g->lanes[o->key], group));
 
 		return o->fold < 0 ? key : repeated(o, key, n);
 	}
@@ -186,9 +228,9 @@ bifang_output_of_group(const BifangOutput *o, const BfAggregate *g, uint32 group
 	if (o->function->state < BIFANG_STATE_INT_SUMS)
 		return (NullableDatum){plain_state(o->function->state, n, r)};
 	if (o->digits >= 0)
-		bf_aggregate_result(g, group, o->digits, &digits);
+		bf_states_result(g, group, o->digits, &digits);
 	if (o->squares >= 0)
-		bf_aggregate_result(g, group, o->squares, &squares);
+		bf_states_result(g, group, o->squares, &squares);
 	return (NullableDatum){
 		serialize(o, n, shortened(r.sum, o->form.scale, (int) digits.i),
 				  shortened(squares.sum, 2 * o->form.scale, 2 * (int) digits.i))};

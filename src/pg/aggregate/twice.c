@@ -11,12 +11,16 @@
  *
  *   count(DISTINCT x)   count(DISTINCT x) + coalesce(sum(count(DISTINCT x))::bigint, 0)
  *
+ * A percentile is the percentile of percentiles. The node below gives either one row for a group,
+ * or each of its values.
+ *
  * Nodes further up look for the query's own expressions. A node that does nothing presents the
  * columns as those.
  */
 #include "pg/aggregate/internal.h"
 
 #include "pg/server/custom.h"
+#include "pg/server/version.h"
 
 #include "access/htup_details.h"
 #include "catalog/pg_proc.h"
@@ -37,17 +41,20 @@ typedef struct Rewrite
 	PathTarget *below;
 	List *outer;	 /* Aggref *, by the numbers that they get */
 	bool one_column; /* all DISTINCT aggregates count one column, which is no key */
+	bool has_distinct;
+	bool has_percentile;
 	bool failed;
 } Rewrite;
 
 /* ---- expressions ---- */
 
-static Aggref *
-unnumbered(const Aggref *a)
+Aggref *
+bifang_aggregate_finished(const Aggref *a)
 {
 	Aggref *copy = copyObjectImpl(a);
 
 	copy->aggno = copy->aggtransno = -1;
+	bifang_aggref_unsorted(copy);
 	return copy;
 }
 
@@ -67,14 +74,20 @@ numbered(Rewrite *r, Aggref *a)
 static Node *
 twice(Rewrite *r, const Aggref *a, Oid function, Oid type, bool summed)
 {
-	Aggref *inner = unnumbered(a);
-	Aggref *outer = unnumbered(a);
+	Aggref *inner = bifang_aggregate_finished(a);
+	Aggref *outer = bifang_aggregate_finished(a);
 
 	inner->aggfnoid = function;
 	inner->aggtype = type;
 	add_new_column_to_pathtarget(r->below, (Expr *) inner);
 	outer->args = list_make1(makeTargetEntry((Expr *) inner, 1, NULL, false));
 	outer->aggargtypes = list_make1_oid(type);
+	if (a->aggdirectargs != NIL)
+	{
+		outer->aggargtypes = a->aggargtypes;
+		linitial_node(TargetEntry, outer->args)->ressortgroupref =
+			linitial_node(SortGroupClause, a->aggorder)->tleSortGroupRef;
+	}
 	outer->aggfilter = NULL;
 	outer->aggstar = false;
 	outer->aggdistinct = NIL;
@@ -124,7 +137,8 @@ once(Rewrite *r, Aggref *a)
 	r->failed |= contain_volatile_functions((Node *) a) || contain_subplans((Node *) a);
 	add_new_columns_to_pathtarget(
 		r->below, pull_var_clause((Node *) a, PVC_RECURSE_AGGREGATES | PVC_INCLUDE_PLACEHOLDERS));
-	return numbered(r, unnumbered(a));
+	r->has_distinct = true;
+	return numbered(r, r->one_column ? bifang_aggregate_finished(a) : copyObject(a));
 }
 
 static Node *
@@ -148,6 +162,11 @@ rewrite(Node *node, Rewrite *r)
 	if (a->aggdistinct != NIL)
 		return distinct(r, a);
 	f = bifang_aggregate_function(a);
+	if (f != NULL && f->fold == BF_FOLD_PERCENTILE)
+	{
+		r->has_percentile = true;
+		return twice(r, a, a->aggfnoid, a->aggtype, false);
+	}
 	switch (f == NULL ? InvalidOid : a->aggfnoid)
 	{
 		case F_COUNT_:
@@ -222,6 +241,7 @@ bifang_aggregate_twice(List **exprs, List **having, bool sets, PathTarget *below
 	r.one_column = !sets && count_one_column((Node *) list_make2(*exprs, *having), below);
 	*exprs = (List *) rewrite((Node *) *exprs, &r);
 	*having = (List *) rewrite((Node *) *having, &r);
+	r.failed |= r.has_percentile && (sets || r.has_distinct);
 	return !r.failed && !is_restricted((Node *) list_make2(*exprs, *having), NULL);
 }
 

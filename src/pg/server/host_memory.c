@@ -16,6 +16,7 @@
 
 #define KEEP_BYTES_MIN ((size_t) 4 * 1024)
 #define MAP_BYTES_MIN ((size_t) 128 * 1024)
+#define HUGE_BYTES_MIN ((size_t) 4 * 1024 * 1024)
 #define SIZES 64
 
 /* A block that is kept. */
@@ -80,7 +81,14 @@ bifang_host_alloc(const BfHost *h, size_t size)
 	if (size < MAP_BYTES_MIN)
 		return malloc(size);
 	ptr = mmap(NULL, size, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
-	return ptr == MAP_FAILED ? NULL : ptr;
+	if (ptr == MAP_FAILED)
+		return NULL;
+#ifdef MADV_HUGEPAGE
+	/* One page fault instead of 512. It is only advice, so a refusal does no harm. */
+	if (size >= HUGE_BYTES_MIN)
+		(void) madvise(ptr, size, MADV_HUGEPAGE);
+#endif
+	return ptr;
 }
 
 static void

@@ -26,6 +26,8 @@
 #define READER_FILES 3
 /* Of the backend's descriptors readers get one in so many. */
 #define FILES_PART 8
+#define NS_PER_SECOND 1000000000L
+#define HELPER_POLL_NS (NS_PER_SECOND / 50)
 
 static int n_threads;
 static int n_readers;
@@ -162,6 +164,23 @@ help(BifangThread *t)
 	h->work(h->arg, h->number);
 }
 
+/* A cancel of the query reaches a helper that is still at work. */
+static void
+wait_for_helper(BifangThread *t)
+{
+	struct timespec until;
+
+	do
+	{
+		if (bifang_host()->cancelled(bifang_host()))
+			atomic_store(&t->cancelled, true);
+		clock_gettime(CLOCK_REALTIME, &until);
+		until.tv_sec += (until.tv_nsec + HELPER_POLL_NS) / NS_PER_SECOND;
+		until.tv_nsec = (until.tv_nsec + HELPER_POLL_NS) % NS_PER_SECOND;
+	} while (pthread_timedjoin_np(t->id, NULL, &until) == ETIMEDOUT);
+	give_back_place();
+}
+
 static void
 run(int n, void (*work)(void *arg, int thread), void *arg)
 {
@@ -179,7 +198,7 @@ run(int n, void (*work)(void *arg, int thread), void *arg)
 	}
 	work(arg, 0);
 	while (--started > 0)
-		wait_for(&helpers[started].thread);
+		wait_for_helper(&helpers[started].thread);
 	bifang_host_defer_interrupts(false);
 }
 

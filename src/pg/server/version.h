@@ -276,4 +276,11 @@ bifang_wait_event(uint32 *known, const char *name)
 #define bifang_slot_is_invalidated(slot) XLogRecPtrIsInvalid((slot)->data.restart_lsn)
 #endif
 
+/* From PostgreSQL 16 on, the planner may promise an aggregate that its input is sorted. */
+#if PG_VERSION_NUM >= 160000
+#define bifang_aggref_unsorted(a) ((a)->aggpresorted = false)
+#else
+#define bifang_aggref_unsorted(a) ((void) (a))
+#endif
+
 #endif

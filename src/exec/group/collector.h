@@ -1,0 +1,53 @@
+/*
+ * exec/group/collector.h: one thread's groups, in a hash table as long as that pays.
+ *
+ * A table that is full, or that rarely finds a row's group, is moved to partitions (parts.h). Where
+ * it has hardly reduced the rows, the next ones go to the partitions directly. Each partition is
+ * later aggregated by itself, in the CPU's cache.
+ *
+ * With `in_order`, a table is moved only once and all further rows go directly. Each group then
+ * folds its rows one by one and in their order, as sums of floats require.
+ */
+#ifndef BF_EXEC_GROUP_COLLECTOR_H
+#define BF_EXEC_GROUP_COLLECTOR_H
+
+#include "exec/compute/aggregate.h"
+#include "exec/group/parts.h"
+
+typedef struct BfCollecting
+{
+	BfAggregation what;
+	BfPartsShape shape; /* without a spool, the table only grows, and the caller empties it */
+	bool in_order;
+	bool keeps_rows; /* for percentiles: all rows go to the partitions directly */
+} BfCollecting;
+
+typedef struct BfCollector
+{
+	BfCollecting how;
+	BfArena *arena; /* owned by the maker's, as is the next */
+	BfArena *parts_arena;
+	BfAggregate *table;
+	BfParts *parts; /* NULL: nothing has been moved */
+	int64_t rows_in_table;
+	int64_t rows_to_pass; /* that will go to the partitions directly */
+} BfCollector;
+
+extern BfStatus bf_collector_new(BfArena *a, const BfCollecting *how, BfCollector **out,
+								 BfError *err) BF_MUST_CHECK;
+/* A BfJoinedVisit (probe.h) for rows of the program's batch. */
+extern BfStatus bf_collector_visit(void *collector, const uint64_t *rows, int32_t n, bool trial,
+								   BfError *err) BF_MUST_CHECK;
+extern BfStatus bf_collector_add(BfCollector *c, const BfStates *s, BfError *err) BF_MUST_CHECK;
+/* Takes the table of a collector without partitions. */
+extern BfStatus bf_collector_merge(BfCollector *c, BfCollector *from, BfError *err) BF_MUST_CHECK;
+/* Is the table too large, and can partitions help? */
+extern bool bf_collector_overflows(const BfCollector *c);
+/* Afterwards all groups are in the partitions, which can be read. */
+extern BfStatus bf_collector_flush(BfCollector *c, BfError *err) BF_MUST_CHECK;
+/* Is there no room for another batch, until the owner has emptied it or made a file? */
+extern bool bf_collector_full(const BfCollector *c);
+/* Forgets the groups and frees the partitions. */
+extern void bf_collector_reset(BfCollector *c);
+
+#endif

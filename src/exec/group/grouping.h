@@ -1,0 +1,56 @@
+/*
+ * exec/group/grouping.h: an aggregate from its first row to its last group.
+ *
+ *   rows -> a collector for each thread -> partitions -> aggregated on threads -> pruned -> states
+ *
+ * Few groups skip the partitions: the threads' tables are merged into the owner's. Without a spool
+ * there are no partitions, and the owner takes the groups whenever its table is full.
+ *
+ * count(DISTINCT x) has x as the last key. Its complete groups are rolled up into a second grouping
+ * without that key, whose last fold is the number of values of x.
+ *
+ * All functions are for the owner. They start and join the threads that they need.
+ */
+#ifndef BF_EXEC_GROUP_GROUPING_H
+#define BF_EXEC_GROUP_GROUPING_H
+
+#include "exec/group/collector.h"
+#include "exec/group/prune.h"
+
+/* All of it is borrowed. */
+typedef struct BfGroupingPlan
+{
+	BfAggregation what;
+	BfSpool *spool; /* may be NULL */
+	bool in_order;	/* see collector.h */
+	/* For complete groups. */
+	bool rolls_up;
+	const BfPruning *pruning; /* may be NULL */
+} BfGroupingPlan;
+
+typedef struct BfGroupingCounters
+{
+	int64_t partitioned; /* rows and groups that were written to partitions */
+	int64_t pruned;
+} BfGroupingCounters;
+
+typedef struct BfGrouping BfGrouping;
+
+extern BfStatus bf_grouping_new(BfArena *a, const BfGroupingPlan *plan, BfGroupingCounters *count,
+								BfGrouping **out, BfError *err) BF_MUST_CHECK;
+/* For the owner's rows. */
+extern BfCollector *bf_grouping_collector(const BfGrouping *g);
+/* How one of n threads collects. */
+extern BfCollecting bf_grouping_share(const BfGrouping *g, int32_t n);
+/* Takes the groups of a thread that has ended. A collector that has partitions afterwards must stay
+ * until the reset. */
+extern BfStatus bf_grouping_absorb(BfGrouping *g, BfCollector *c, BfError *err) BF_MUST_CHECK;
+/* `complete`: no group has any other rows, so they can be rolled up and pruned. */
+extern BfStatus bf_grouping_finish(BfGrouping *g, bool complete, BfError *err) BF_MUST_CHECK;
+/* The next batch of groups, which stays until the next call. Each group comes once; but
+ * if groups with percentiles are not complete, each of their rows comes as a group. */
+extern BfStatus bf_grouping_next(BfGrouping *g, BfStates *out, BfError *err) BF_MUST_CHECK;
+/* Forgets all groups. */
+extern void bf_grouping_reset(BfGrouping *g);
+
+#endif

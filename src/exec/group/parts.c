@@ -1,0 +1,591 @@
+/*
+ * exec/group/parts.c: see parts.h.
+ *
+ * A partition is a list of chunks, and a chunk is a series of rows of one layout:
+ *
+ *   row     field ..., the bytes of each BYTES lane ...
+ *   field   a little-endian signed number of 1 to 8 bytes: a value, a length, or 1 for "not NULL"
+ *
+ * A lane of zeros has no field. The writer widens the layout when a batch needs that, which ends
+ * the open chunks. Fields are stored and loaded as 8 bytes, so each buffer has some to spare.
+ */
+#include "exec/group/parts.h"
+
+#include "base/map.h"
+#include "kernels/kernels.h"
+
+#define SPARE_BYTES 8
+/* Then a chunk has no more rows than a batch. */
+#define ROW_BYTES_MIN (BF_PARTS_CHUNK_BYTES / BF_BATCH_ROWS)
+#define SLAB_BYTES_MIN ((size_t) 64 << 10)
+/* With the arena's header, this fills two huge pages. */
+#define SLAB_BYTES_MAX (((size_t) 4 << 20) - 256)
+#define READ_BYTES ((size_t) 128 << 10)
+
+typedef struct Column
+{
+	int32_t width; /* of the value or length */
+	bool nullable;
+} Column;
+
+typedef struct Layout
+{
+	size_t row_bytes; /* of the fields */
+	bool has_bytes;
+	Column *columns;
+} Layout;
+
+typedef struct Chunk
+{
+	struct Chunk *next;
+	const Layout *layout;
+	const uint8_t *memory; /* NULL: it is in the file */
+	int64_t position;
+	size_t bytes;
+	int32_t n;
+} Chunk;
+
+typedef struct Part
+{
+	Chunk *first;
+	Chunk *last;
+	uint32_t open_bytes;
+	int32_t open_rows;
+} Part;
+
+typedef struct Field
+{
+	const int64_t *values;
+	size_t width;
+} Field;
+
+/* What a writer needs until it is flushed. */
+typedef struct Writing
+{
+	uint8_t *open;	 /* a chunk for each partition */
+	BfBuffer *large; /* for a row that fits no chunk */
+	int64_t *hashes; /* of the batch */
+	int64_t *words;	 /* likewise, of one key */
+	int64_t **rooms; /* two by lane, for lengths and validity; NULL until needed */
+	Field *fields;
+	int32_t n_fields;
+	int32_t *texts; /* the BYTES lanes */
+	int32_t n_texts;
+} Writing;
+
+struct BfParts
+{
+	BfPartsShape shape;
+	BfArena *arena;	  /* borrowed */
+	BfArena *scratch; /* has `writing` */
+	BfArena *slabs;
+	int64_t n_rows;
+	Writing *writing; /* NULL: it is flushed */
+	const Layout *layout;
+	Part *parts;
+	uint8_t *slab;
+	size_t slab_left;
+	size_t memory; /* taken from the spool */
+};
+
+struct BfPartsReader
+{
+	BfPartsShape shape;
+	BfArena *arena; /* borrowed */
+	BfParts *const *list;
+	int32_t n_listed;
+	int32_t n_begun;
+	int32_t part;
+	const Chunk *next;
+	BfBuffer *buffer;
+	BfLaneRoom *rooms;
+	BfLane *lanes;
+	const uint8_t *rows[BF_BATCH_ROWS];
+};
+
+static void
+return_memory(void *arg)
+{
+	BfParts *p = arg;
+
+	p->shape.spool->bytes -= p->memory;
+}
+
+BfStatus
+bf_parts_new(BfArena *a, const BfPartsShape *shape, BfParts **out, BfError *err)
+{
+	BfParts *p;
+
+	BF_ASSERT(shape->n_parts > 0 && shape->n_parts <= BF_PARTS_MAX);
+	BF_NEW(a, p, 1, err);
+	p->shape = *shape;
+	p->arena = a;
+	BF_NEW(a, p->parts, shape->n_parts, err);
+	BF_TRY(bf_arena_child(a, "partition buffers", SIZE_MAX, &p->scratch, err));
+	BF_TRY(bf_arena_child(a, "partitions", SIZE_MAX, &p->slabs, err));
+	bf_arena_dense(p->slabs);
+	if (!bf_arena_on_cleanup(a, return_memory, p))
+		return bf_arena_fail(a, 0, err);
+	*out = p;
+	return BF_OK;
+}
+
+/* Chunks -------------------------------------------------------------------------------------- */
+
+/* *out = NULL: the spool has no memory left. */
+static BfStatus
+take_memory(BfParts *p, size_t bytes, uint8_t **out, BfError *err)
+{
+	*out = NULL;
+	if (bytes > p->slab_left)
+	{
+		const size_t share = p->shape.spool->bytes_max / 16;
+		size_t slab = p->memory < SLAB_BYTES_MAX / 4 ? p->memory : SLAB_BYTES_MAX;
+
+		slab = slab > share ? share : slab;
+		slab = slab < SLAB_BYTES_MIN ? SLAB_BYTES_MIN : slab;
+		slab = slab < bytes ? bytes : slab;
+		if (!bf_spool_take_memory(p->shape.spool, slab))
+			return BF_OK;
+		p->memory += slab;
+		BF_NEW_RAW(p->slabs, p->slab, slab, err);
+		p->slab_left = slab;
+	}
+	*out = p->slab;
+	p->slab += bytes;
+	p->slab_left -= bytes;
+	return BF_OK;
+}
+
+static BfStatus
+add_chunk(BfParts *p, Part *part, const uint8_t *bytes, size_t n_bytes, int32_t n, BfError *err)
+{
+	uint8_t *memory;
+	Chunk *c;
+
+	BF_NEW_RAW(p->arena, c, 1, err);
+	BF_TRY(take_memory(p, n_bytes + SPARE_BYTES, &memory, err));
+	*c = (Chunk){.layout = p->layout, .memory = memory, .bytes = n_bytes, .n = n};
+	if (memory != NULL)
+		memcpy(memory, bytes, n_bytes);
+	else
+	{
+		BfSpoolFile *file = p->shape.spool->file;
+
+		c->position = bf_spool_take_range(p->shape.spool, n_bytes);
+		BF_TRY(file->write(file, c->position, bytes, n_bytes, err));
+	}
+	*(part->last == NULL ? &part->first : &part->last->next) = c;
+	part->last = c;
+	return BF_OK;
+}
+
+/* The odd distance also keeps the open chunks from sharing the sets of the CPU's cache. */
+static inline uint8_t *
+open_chunk(const Writing *w, size_t part)
+{
+	return w->open + part * (BF_PARTS_CHUNK_BYTES + SPARE_BYTES * 8);
+}
+
+static BfStatus
+close_chunk(BfParts *p, size_t number, BfError *err)
+{
+	Part *part = &p->parts[number];
+
+	if (part->open_rows > 0)
+		BF_TRY(add_chunk(p, part, open_chunk(p->writing, number), part->open_bytes, part->open_rows,
+						 err));
+	part->open_bytes = 0;
+	part->open_rows = 0;
+	return BF_OK;
+}
+
+static BfStatus
+close_chunks(BfParts *p, BfError *err)
+{
+	for (size_t i = 0; i < (size_t) p->shape.n_parts; i++)
+		BF_TRY(close_chunk(p, i, err));
+	return BF_OK;
+}
+
+BfStatus
+bf_parts_flush(BfParts *p, BfError *err)
+{
+	BF_TRY(close_chunks(p, err));
+	bf_arena_rewind(p->scratch, (BfArenaMark){0});
+	p->writing = NULL;
+	p->layout = NULL;
+	return BF_OK;
+}
+
+/* Layouts ------------------------------------------------------------------------------------- */
+
+static BfStatus
+begin_writing(BfParts *p, BfError *err)
+{
+	BfArena *a = p->scratch;
+	Writing *w;
+
+	BF_NEW(a, w, 1, err);
+	BF_NEW_RAW(a, w->open, p->shape.n_parts * (BF_PARTS_CHUNK_BYTES + SPARE_BYTES * 8), err);
+	BF_TRY(bf_buffer_new(a, SIZE_MAX, &w->large, err));
+	BF_NEW(a, w->hashes, BF_BATCH_ROWS, err);
+	BF_NEW(a, w->words, BF_BATCH_ROWS, err);
+	BF_NEW(a, w->rooms, 2 * p->shape.n_lanes, err);
+	BF_NEW(a, w->fields, 2 * p->shape.n_lanes, err);
+	BF_NEW(a, w->texts, p->shape.n_lanes, err);
+	for (int32_t i = 0; i < p->shape.n_lanes; i++)
+		if (p->shape.kinds[i] == BF_LANE_BYTES)
+			w->texts[w->n_texts++] = i;
+	p->writing = w;
+	return BF_OK;
+}
+
+static int32_t
+width_of(const BfLane *l)
+{
+	int32_t width = 1;
+
+	if (l->kind != BF_LANE_INT)
+		return l->kind == BF_LANE_FLOAT ? 8 : 4;
+	if (l->low == 0 && l->high == 0)
+		return 0;
+	while (width < 8 &&
+		   (l->low < -(INT64_C(1) << (8 * width - 1)) || l->high >= INT64_C(1) << (8 * width - 1)))
+		width++;
+	return width;
+}
+
+static BfStatus
+fit_layout(BfParts *p, const BfLane *lanes, BfError *err)
+{
+	const Layout *old = p->layout;
+	bool fits = old != NULL;
+	Layout *layout;
+
+	for (int32_t i = 0; fits && i < p->shape.n_lanes; i++)
+		fits = width_of(&lanes[i]) <= old->columns[i].width &&
+			   (lanes[i].valid == NULL || old->columns[i].nullable);
+	if (fits)
+		return BF_OK;
+	BF_TRY(close_chunks(p, err));
+	BF_NEW(p->arena, layout, 1, err);
+	BF_NEW(p->arena, layout->columns, p->shape.n_lanes, err);
+	for (int32_t i = 0; i < p->shape.n_lanes; i++)
+	{
+		Column *c = &layout->columns[i];
+
+		BF_ASSERT(lanes[i].kind == p->shape.kinds[i]);
+		if (old != NULL)
+			*c = old->columns[i];
+		c->width = width_of(&lanes[i]) > c->width ? width_of(&lanes[i]) : c->width;
+		c->nullable |= lanes[i].valid != NULL;
+		layout->row_bytes += (size_t) c->width + c->nullable;
+	}
+	layout->row_bytes = layout->row_bytes < ROW_BYTES_MIN ? ROW_BYTES_MIN : layout->row_bytes;
+	layout->has_bytes = p->writing->n_texts > 0;
+	p->layout = layout;
+	return BF_OK;
+}
+
+/* Writing ------------------------------------------------------------------------------------- */
+
+static BfStatus
+computed_field(BfParts *p, int32_t room, int32_t width, int64_t **values, BfError *err)
+{
+	Writing *w = p->writing;
+
+	if (w->rooms[room] == NULL)
+		BF_NEW_RAW(p->scratch, w->rooms[room], BF_BATCH_ROWS, err);
+	*values = w->rooms[room];
+	w->fields[w->n_fields++] = (Field){*values, (size_t) width};
+	return BF_OK;
+}
+
+static BfStatus
+find_fields(BfParts *p, const BfLane *lanes, const uint64_t *rows, int32_t n, BfError *err)
+{
+	Writing *w = p->writing;
+
+	w->n_fields = 0;
+	for (int32_t k = 0; k < p->shape.n_lanes; k++)
+	{
+		const Column *c = &p->layout->columns[k];
+		const BfLane *l = &lanes[k];
+		int64_t *values = NULL;
+
+		if (l->kind == BF_LANE_BYTES)
+		{
+			BF_TRY(computed_field(p, 2 * k, c->width, &values, err));
+			BF_EACH_ROW(rows, n,
+						values[i] = bf_valid(l->valid, (int32_t) i) ? bf_lane_view(l, i).len : 0);
+		}
+		else if (c->width > 0)
+			w->fields[w->n_fields++] = (Field){l->data.ints, (size_t) c->width};
+		if (!c->nullable)
+			continue;
+		BF_TRY(computed_field(p, 2 * k + 1, 1, &values, err));
+		BF_EACH_ROW(rows, n, values[i] = bf_valid(l->valid, (int32_t) i));
+	}
+	return BF_OK;
+}
+
+static inline int64_t
+word_of_key(const BfLane *l, int64_t row, uint64_t seed)
+{
+	int64_t word = 0;
+
+	if (!bf_valid(l->valid, (int32_t) row))
+		return word;
+	if (l->kind == BF_LANE_BYTES)
+		return (int64_t) bf_hash(seed, bf_lane_view(l, row).ptr, bf_lane_view(l, row).len);
+	memcpy(&word, l->data.ints + row, sizeof word);
+	return word;
+}
+
+static void
+hash_keys(const BfParts *p, const BfLane *lanes, const uint64_t *rows, int32_t n)
+{
+	const Writing *w = p->writing;
+
+	for (int32_t i = 0; i < n; i++)
+		w->hashes[i] = (int64_t) p->shape.seed;
+	for (const BfLane *l = lanes; l < lanes + p->shape.n_keys; l++)
+	{
+		const bool plain = l->kind == BF_LANE_INT && l->valid == NULL;
+
+		if (!plain)
+			BF_EACH_ROW(rows, n, w->words[i] = word_of_key(l, i, p->shape.seed));
+		bf_kernels()->hash(plain ? l->data.ints : w->words, w->hashes, n, w->hashes);
+	}
+}
+
+static inline void
+put_row(const Writing *w, const BfLane *lanes, int64_t row, size_t row_bytes, uint8_t *restrict to)
+{
+	uint8_t *at = to;
+
+	for (const Field *f = w->fields, *end = f + w->n_fields; f < end; at += f->width, f++)
+	{
+		uint64_t word;
+
+		memcpy(&word, f->values + row, sizeof word);
+		bf_store64le(at, word);
+	}
+	at = to + row_bytes;
+	for (int32_t t = 0; t < w->n_texts; t++)
+	{
+		const size_t len = (size_t) w->rooms[2 * w->texts[t]][row];
+
+		if (len > 0)
+			memcpy(at, bf_lane_view(&lanes[w->texts[t]], row).ptr, len);
+		at += len;
+	}
+}
+
+static BfStatus
+write_large(BfParts *p, Part *part, const BfLane *lanes, int64_t row, size_t bytes, BfError *err)
+{
+	BfBuffer *large = p->writing->large;
+
+	BF_TRY(bf_buffer_reserve(large, bytes + SPARE_BYTES, err));
+	put_row(p->writing, lanes, row, p->layout->row_bytes, large->data);
+	return add_chunk(p, part, large->data, bytes, 1, err);
+}
+
+BfStatus
+bf_parts_write(BfParts *p, const BfLane *lanes, const uint64_t *rows, int32_t n, BfError *err)
+{
+	const uint64_t n_parts = (uint64_t) p->shape.n_parts;
+	uint16_t list[BF_BATCH_ROWS];
+	const int32_t n_listed = bf_bits_list(rows, n, list);
+	size_t row_bytes;
+	Writing w;
+
+	if (n_listed == 0)
+		return BF_OK;
+	if (p->writing == NULL)
+		BF_TRY(begin_writing(p, err));
+	BF_TRY(fit_layout(p, lanes, err));
+	BF_TRY(find_fields(p, lanes, rows, n, err));
+	if (n_parts > 1)
+		hash_keys(p, lanes, rows, n);
+	p->n_rows += n_listed;
+	w = *p->writing; /* which no store can change */
+	row_bytes = p->layout->row_bytes;
+	for (int32_t i = 0; i < n_listed; i++)
+	{
+		const size_t number = ((uint64_t) w.hashes[list[i]] >> 32) * n_parts >> 32;
+		Part *part = &p->parts[number];
+		size_t bytes = row_bytes;
+		uint8_t *to;
+
+		for (int32_t t = 0; t < w.n_texts; t++)
+			bytes += (size_t) w.rooms[2 * w.texts[t]][list[i]];
+		if (BF_UNLIKELY(part->open_bytes + bytes > BF_PARTS_CHUNK_BYTES))
+			BF_TRY(close_chunk(p, number, err));
+		if (BF_UNLIKELY(bytes > BF_PARTS_CHUNK_BYTES))
+		{
+			BF_TRY(write_large(p, part, lanes, list[i], bytes, err));
+			continue;
+		}
+		to = open_chunk(&w, number) + part->open_bytes;
+		part->open_bytes += (uint32_t) bytes;
+		part->open_rows++;
+		put_row(&w, lanes, list[i], row_bytes, to);
+	}
+	return BF_OK;
+}
+
+int64_t
+bf_parts_rows(const BfParts *p)
+{
+	return p->n_rows;
+}
+
+/* Reading ------------------------------------------------------------------------------------- */
+
+BfStatus
+bf_parts_reader_new(BfArena *a, const BfPartsShape *shape, BfPartsReader **out, BfError *err)
+{
+	BfPartsReader *r;
+
+	BF_NEW(a, r, 1, err);
+	r->shape = *shape;
+	r->arena = a;
+	BF_TRY(bf_buffer_new(a, SIZE_MAX, &r->buffer, err));
+	BF_NEW(a, r->rooms, shape->n_lanes, err);
+	BF_NEW(a, r->lanes, shape->n_lanes, err);
+	*out = r;
+	return BF_OK;
+}
+
+void
+bf_parts_seek(BfPartsReader *r, BfParts *const *list, int32_t n, int32_t part)
+{
+	r->list = list;
+	r->n_listed = n;
+	r->part = part;
+	bf_parts_rewind(r);
+}
+
+void
+bf_parts_rewind(BfPartsReader *r)
+{
+	r->n_begun = 0;
+	r->next = NULL;
+}
+
+static inline int64_t
+load_field(const uint8_t *at, int32_t width)
+{
+	const int shift = 64 - 8 * width;
+
+	return (int64_t) (bf_load64le(at) << shift) >> shift;
+}
+
+static BfStatus
+make_room(BfPartsReader *r, int32_t lane, BfError *err)
+{
+	return r->rooms[lane].data != NULL
+			   ? BF_OK
+			   : bf_lane_room(r->arena, r->shape.kinds[lane], &r->rooms[lane], err);
+}
+
+/* Finds the rows of a chunk, and with them the values of the BYTES lanes. */
+static void
+find_rows(BfPartsReader *r, const Chunk *c, const uint8_t *at, int32_t first)
+{
+	const Layout *layout = c->layout;
+
+	for (int32_t i = first; i < first + c->n; i++)
+	{
+		const uint8_t *field = r->rows[i] = at;
+
+		at += layout->row_bytes;
+		for (int32_t k = 0, left = layout->has_bytes ? r->shape.n_lanes : 0; k < left; k++)
+		{
+			if (r->shape.kinds[k] == BF_LANE_BYTES)
+			{
+				const uint32_t len = bf_load32le(field);
+
+				((BfView *) r->rooms[k].data)[i] = (BfView){at, len};
+				at += len;
+			}
+			field += layout->columns[k].width + layout->columns[k].nullable;
+		}
+	}
+}
+
+static BfStatus
+take_chunks(BfPartsReader *r, int32_t *n, BfError *err)
+{
+	const Chunk *c = r->next;
+	size_t used = 0;
+
+	BF_TRY(bf_buffer_reserve(r->buffer,
+							 (c->bytes > READ_BYTES ? c->bytes : READ_BYTES) + SPARE_BYTES, err));
+	for (int32_t k = 0; k < r->shape.n_lanes; k++)
+		if (c->layout->columns[k].width > 0)
+			BF_TRY(make_room(r, k, err));
+	for (; c != NULL && c->layout == r->next->layout && *n + c->n <= BF_BATCH_ROWS &&
+		   used + c->bytes + SPARE_BYTES <= r->buffer->cap;
+		 c = c->next)
+	{
+		BfSpoolFile *file = r->shape.spool->file;
+
+		if (c->memory == NULL)
+			BF_TRY(file->read(file, c->position, r->buffer->data + used, c->bytes, err));
+		find_rows(r, c, c->memory != NULL ? c->memory : r->buffer->data + used, *n);
+		used += c->bytes;
+		*n += c->n;
+	}
+	r->next = c;
+	return BF_OK;
+}
+
+static void
+load_lane(BfPartsReader *r, int32_t k, Column column, size_t offset, int32_t n)
+{
+	BfLaneRoom *room = &r->rooms[k];
+	BfLane *l = &r->lanes[k];
+	int64_t *restrict words = room->data;
+
+	*l = column.width == 0 ? *bf_lane_zeros() : (BfLane){r->shape.kinds[k], .data.raw = room->data};
+	if (column.width > 0 && l->kind != BF_LANE_BYTES)
+		for (int32_t i = 0; i < n; i++)
+			memcpy(words + i, &(int64_t){load_field(r->rows[i] + offset, column.width)}, 8);
+	if (column.width > 0 && l->kind == BF_LANE_INT)
+		bf_kernels()->bounds(words, n, &l->low, &l->high);
+	if (!column.nullable)
+		return;
+	memset(room->valid, 0, sizeof room->valid);
+	for (int32_t i = 0; i < n; i++)
+		room->valid[i / 64] |= (uint64_t) r->rows[i][offset + (size_t) column.width] << i % 64;
+	l->valid = bf_validity_count(room->valid, n) < n ? room->valid : NULL;
+}
+
+BfStatus
+bf_parts_read(BfPartsReader *r, const BfLane **lanes, int32_t *n, BfError *err)
+{
+	const Layout *layout;
+	size_t offset = 0;
+
+	*n = 0;
+	*lanes = r->lanes;
+	for (; r->next == NULL && r->n_begun < r->n_listed; r->n_begun++)
+	{
+		BF_ASSERT(r->list[r->n_begun]->writing == NULL);
+		r->next = r->list[r->n_begun]->parts[r->part].first;
+	}
+	if (r->next == NULL)
+		return BF_OK;
+	layout = r->next->layout;
+	BF_TRY(take_chunks(r, n, err));
+	for (int32_t k = 0; k < r->shape.n_lanes; k++)
+	{
+		load_lane(r, k, layout->columns[k], offset, *n);
+		offset += (size_t) layout->columns[k].width + layout->columns[k].nullable;
+	}
+	return bf_check_cancel(bf_arena_host(r->arena), err);
+}

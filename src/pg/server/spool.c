@@ -1,0 +1,133 @@
+/*
+ * pg/server/spool.c: see spool.h.
+ *
+ * The server may close a virtual file at any time, and only the backend may use one. So threads use
+ * a descriptor of their own. The server learns the file's size from a byte that the backend writes
+ * at its end.
+ */
+#include "pg/server/spool.h"
+
+#include <fcntl.h>
+#include <unistd.h>
+
+#include "commands/tablespace.h"
+#include "miscadmin.h"
+#include "storage/fd.h"
+#include "utils/guc.h"
+#include "utils/wait_event.h"
+
+#include "pg/server/host_internal.h"
+
+#define FILE_NAME "temporary file"
+
+typedef struct Spool
+{
+	BfSpool spool; /* first: it stands for the whole */
+	BfSpoolFile methods;
+	MemoryContextCallback callback;
+	File file;
+	int descriptor; /* -1: there is no file */
+	int64 bytes_max;
+	int64 bytes_told;
+} Spool;
+
+static Spool *
+spool_of(BfSpoolFile *f)
+{
+	return (Spool *) (void *) ((char *) f - offsetof(Spool, methods));
+}
+
+static BfStatus
+write_at(BfSpoolFile *f, int64_t at, const void *bytes, size_t n, BfError *err)
+{
+	const Spool *s = spool_of(f);
+
+	if (at + (int64) n > s->bytes_max)
+		BF_FAIL(err, BF_ERR_LIMIT, "temporary file size exceeds temp_file_limit (%lldkB)",
+				(long long) (s->bytes_max / 1024));
+	for (size_t done = 0; done < n;)
+	{
+		const ssize_t written =
+			pwrite(s->descriptor, (const char *) bytes + done, n - done, at + (off_t) done);
+
+		if (written == 0 || (written < 0 && errno != EINTR))
+			return bf_error_errno(err, written == 0 ? ENOSPC : errno, FILE_NAME, "write to");
+		done += (size_t) Max(written, 0);
+	}
+	return BF_OK;
+}
+
+static BfStatus
+read_at(BfSpoolFile *f, int64_t at, void *bytes, size_t n, BfError *err)
+{
+	return bifang_host_read_with(pread, spool_of(f)->descriptor, at, bytes, n, err);
+}
+
+/* After an error, the resource owner deletes the file. */
+static void
+close_descriptor(void *arg)
+{
+	Spool *s = arg;
+
+	if (s->descriptor < 0)
+		return;
+	close(s->descriptor);
+	ReleaseExternalFD();
+	s->descriptor = -1;
+}
+
+BfSpool *
+bifang_spool_new(MemoryContext cxt)
+{
+	Spool *s = MemoryContextAllocZero(cxt, sizeof *s);
+
+	s->spool.bytes_max = get_hash_memory_limit();
+	s->methods = (BfSpoolFile){write_at, read_at};
+	s->descriptor = -1;
+	s->callback = (MemoryContextCallback){close_descriptor, s};
+	MemoryContextRegisterResetCallback(cxt, &s->callback);
+	return &s->spool;
+}
+
+static void
+create_file(Spool *s)
+{
+	PrepareTempTablespaces();
+	s->file = OpenTemporaryFile(false);
+	s->descriptor = fcntl(FileGetRawDesc(s->file), F_DUPFD_CLOEXEC, 0);
+	if (s->descriptor < 0)
+		ereport(ERROR, (errcode_for_file_access(),
+						errmsg("could not open temporary file \"%s\": %m", FilePathName(s->file))));
+	ReserveExternalFD();
+	s->bytes_max = temp_file_limit < 0 ? PG_INT64_MAX : (int64) temp_file_limit * 1024;
+	s->spool.file = &s->methods;
+}
+
+void
+bifang_spool_tend(BfSpool *spool, int factor)
+{
+	Spool *s = (Spool *) spool;
+	char zero = 0;
+
+	if (s->descriptor < 0 && spool->bytes > spool->bytes_max / (size_t) factor)
+		create_file(s);
+	if (spool->file_bytes < s->bytes_told + (int64) spool->bytes_max)
+		return;
+	s->bytes_told = bf_spool_take_range(spool, 1);
+	if (FileWrite(s->file, &zero, 1, s->bytes_told, WAIT_EVENT_BUFFILE_WRITE) != 1)
+		ereport(ERROR, (errcode_for_file_access(),
+						errmsg("could not write to file \"%s\": %m", FilePathName(s->file))));
+}
+
+void
+bifang_spool_reset(BfSpool *spool)
+{
+	Spool *s = (Spool *) spool;
+
+	if (s->descriptor < 0)
+		return;
+	close_descriptor(s);
+	spool->file = NULL;
+	spool->file_bytes = s->bytes_told = 0;
+	FileClose(s->file);
+}
