@@ -180,9 +180,9 @@ sum_squares(BfArena *a, BfError *err)
 {
 	static const int64_t values[2][4] = {{1, 2, 3, 1}, {1, 2, 3, 11}};
 	BfFunction function = {parity};
-	BfFold fold = {BF_FOLD_SUM, 0, BF_EXPR_NONE};
+	BfFold fold = {BF_FOLD_SUM, .condition = BF_EXPR_NONE};
 	int32_t key;
-	BfAggregation what = {NULL, 1, &key, 1, &fold, 0, false};
+	BfAggregation what = {.n_keys = 1, .keys = &key, .n_folds = 1, .folds = &fold};
 	BfAggregate *g;
 	BfStates s;
 	BfFolded r;
@@ -252,9 +252,10 @@ sum_in_parts(BfArena *a, BfError *err)
 	uint64_t valid[BF_VALIDITY_WORDS] = {0x3f};
 	BfVector v = {BF_TYPE(INT64), BF_STORE_I64, .n = 7, .validity = valid, .data.i64 = values};
 	BfFeedRule rule = {UINT64_MAX, INT64_MIN, .high = INT64_MAX};
-	BfFold folds[] = {{BF_FOLD_SUM, 0, BF_EXPR_NONE}, {BF_FOLD_MAX, 0, BF_EXPR_NONE}};
+	BfFold folds[] = {{BF_FOLD_SUM, .condition = BF_EXPR_NONE},
+					  {BF_FOLD_MAX, .condition = BF_EXPR_NONE}};
 	int32_t key;
-	BfAggregation what = {NULL, 1, &key, 2, folds, 0, false};
+	BfAggregation what = {.n_keys = 1, .keys = &key, .n_folds = 2, .folds = folds};
 	BfAggregate *g;
 	BfStates s;
 	BfFolded r;
@@ -266,7 +267,7 @@ sum_in_parts(BfArena *a, BfError *err)
 	{
 		BfPartial *p;
 
-		BF_TRY(bf_partial_new(a, (BfCollecting){what}, BF_EXPR_NONE, &rule, 1, &p, err));
+		BF_TRY(bf_partial_new(a, (BfCollecting){.what = what}, BF_EXPR_NONE, &rule, 1, &p, err));
 		BF_TRY(p->taker.take(&p->taker, &(BfBatch){7, 1, .cols = &v}, 0, err));
 		BF_TRY(bf_aggregate_merge(g, p->collector->table, err));
 	}
