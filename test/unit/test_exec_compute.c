@@ -267,7 +267,11 @@ sum_in_parts(BfArena *a, BfError *err)
 	{
 		BfPartial *p;
 
-		BF_TRY(bf_partial_new(a, (BfCollecting){.what = what}, BF_EXPR_NONE, &rule, 1, &p, err));
+		BF_TRY(bf_partial_collecting(
+			a,
+			&(BfPartialInput){
+				.program = what.program, .rules = &rule, .n_rules = 1, .condition = BF_EXPR_NONE},
+			(BfCollecting){what}, &p, err));
 		BF_TRY(p->taker.take(&p->taker, &(BfBatch){7, 1, .cols = &v}, 0, err));
 		BF_TRY(bf_aggregate_merge(g, p->collector->table, err));
 	}

@@ -4,6 +4,7 @@
 #include "exec/compute/join_table.h"
 
 #include "base/map.h"
+#include "exec/compute/hash.h"
 #include "exec/compute/internal.h"
 
 #define ROWS_MAX ((uint32_t) 1 << 30)
@@ -55,9 +56,22 @@ views_of(const BfJoinColumn *c)
 	return (BfView *) (void *) c->values->data;
 }
 
-BfStatus
-bf_join_table_clear(BfJoinTable *t, BfError *err)
+uint32_t
+bf_join_table_passes(const BfJoinTable *t, int64_t rows, size_t text_bytes, size_t bytes_max)
 {
+	const size_t by_rows = (size_t) rows / (ROWS_MAX / 2);
+	size_t bytes = text_bytes + (size_t) rows * INDEX_BYTES_PER_ROW;
+
+	for (const BfJoinColumn *c = t->columns; c < t->columns + t->n_columns; c++)
+		bytes += (size_t) rows * width_of(c);
+	return (uint32_t) (bytes / bytes_max > by_rows ? bytes / bytes_max : by_rows) + 1;
+}
+
+BfStatus
+bf_join_table_clear(BfJoinTable *t, int64_t rows, BfError *err)
+{
+	const size_t room = (size_t) (rows + rows / 16 * (t->passes > 1)) + 1;
+
 	bf_arena_reset(t->arena);
 	t->n = 1;
 	t->next = t->slots = NULL;
@@ -67,9 +81,16 @@ bf_join_table_clear(BfJoinTable *t, BfError *err)
 		c->epoch++;
 		BF_TRY(bf_buffer_new(t->arena, SIZE_MAX, &c->values, err));
 		BF_TRY(bf_buffer_new(t->arena, SIZE_MAX, &c->states, err));
+		BF_TRY(bf_buffer_reserve(c->values, room * width_of(c), err));
 		BF_TRY(bfi_compute_grow(c->values, width_of(c), err));
 	}
 	return BF_OK;
+}
+
+void
+bf_join_table_free(BfJoinTable *t)
+{
+	bf_arena_rewind(t->arena, (BfArenaMark){0});
 }
 
 /* Keys ---------------------------------------------------------------------------------------- */
@@ -98,24 +119,36 @@ has_key(const BfJoinTable *t, uint32_t stored, const BfLane *const *keys, int64_
 	return true;
 }
 
-/* `keyed` gets the rows of this pass without a NULL key. Rows with one belong to the first pass. */
+/* Clears the rows of other passes. `keyed` gets those of the rest that have no NULL key. */
 static void
 keep_pass(const BfJoinTable *t, const BfLane *const *keys, uint64_t *rows, int32_t n,
 		  uint64_t *keyed)
 {
+	int64_t hashes[BF_BATCH_ROWS];
+
+	if (t->passes > 1)
+	{
+		bf_hash_rows(keys, t->n_keys, BF_HASH_SEED, rows, n, hashes);
+		for (int32_t w = 0; w < bf_lane_words(n); w++)
+		{
+			uint64_t mine = 0;
+
+			for (uint64_t left = rows[w]; left != 0; left &= left - 1)
+			{
+				const int bit = __builtin_ctzll(left);
+
+				mine |=
+					(uint64_t) (bf_hash_range(hashes[w * WORD_ROWS + bit], t->passes) == t->pass)
+					<< bit;
+			}
+			rows[w] = mine;
+		}
+	}
 	for (int32_t w = 0; w < bf_lane_words(n); w++)
 	{
 		keyed[w] = rows[w];
 		for (int32_t k = 0; k < t->n_keys; k++)
 			keyed[w] &= bf_lane_valid(keys[k], w);
-		rows[w] = t->pass == 0 ? rows[w] & ~keyed[w] : 0;
-		for (uint64_t left = t->passes > 1 ? keyed[w] : 0; left != 0; left &= left - 1)
-		{
-			const uint64_t hash = hash_of(t, keys, (int64_t) w * WORD_ROWS + __builtin_ctzll(left));
-
-			keyed[w] ^= (hash >> 32) * t->passes >> 32 == t->pass ? 0 : left & -left;
-		}
-		rows[w] |= keyed[w];
 	}
 }
 
@@ -123,13 +156,13 @@ keep_pass(const BfJoinTable *t, const BfLane *const *keys, uint64_t *rows, int32
 
 static BfStatus
 add_states(BfJoinColumn *c, uint32_t first, const BfLane *l, const uint16_t *list, int32_t n,
-		   bool odd, BfError *err)
+		   const BfLane *odd, BfError *err)
 {
-	for (int32_t i = 0; (l->valid != NULL || odd) && i < n; i++)
+	for (int32_t i = 0; (l->valid != NULL || odd->high > 0) && i < n; i++)
 	{
 		const bool valid = bf_valid(l->valid, list[i]);
 
-		if (valid && !odd)
+		if (valid && odd->data.ints[list[i]] == 0)
 			continue;
 		BF_TRY(bfi_compute_grow(c->states, (size_t) first + (size_t) i + 1, err));
 		c->states->data[first + (uint32_t) i] = valid ? BF_JOIN_ODD : BF_JOIN_NULL;
@@ -141,18 +174,25 @@ static BfStatus
 add_values(BfArena *a, BfJoinColumn *c, uint32_t first, const BfLane *l, const uint16_t *list,
 		   int32_t n, BfError *err)
 {
+	size_t bytes = 0;
+	uint8_t *copy;
+
 	BF_ASSERT(l->kind == c->kind);
 	BF_TRY(bf_buffer_reserve(c->values, (size_t) n * width_of(c), err));
 	c->values->len += (size_t) n * width_of(c);
 	for (int32_t i = 0; c->kind != BF_LANE_BYTES && i < n; i++)
 		memcpy(words_of(c) + first + i, l->data.ints + list[i], sizeof(int64_t));
-	for (int32_t i = 0; c->kind == BF_LANE_BYTES && i < n; i++)
+	if (c->kind != BF_LANE_BYTES)
+		return BF_OK;
+	for (int32_t i = 0; i < n; i++)
 	{
-		BfView *v = views_of(c) + first + i;
-
-		*v = bf_valid(l->valid, list[i]) ? bf_lane_view(l, list[i]) : (BfView){NULL, 0};
-		BF_TRY_PTR(a, v->ptr, bf_arena_memdup(a, v->ptr, v->len), err);
+		views_of(c)[first + (uint32_t) i] =
+			bf_valid(l->valid, list[i]) ? bf_lane_view(l, list[i]) : (BfView){NULL, 0};
+		bytes += views_of(c)[first + (uint32_t) i].len;
 	}
+	BF_NEW_RAW(a, copy, bytes, err);
+	for (BfView *v = views_of(c) + first; v < views_of(c) + first + n; copy += v++->len)
+		v->ptr = v->len > 0 ? memcpy(copy, v->ptr, v->len) : copy;
 	return BF_OK;
 }
 
@@ -171,38 +211,30 @@ without_repeats(const BfLane *key, uint16_t *list, int32_t n)
 }
 
 BfStatus
-bf_join_table_add(BfJoinTable *t, const BfLane *const *lanes, const uint64_t *rows, int32_t n,
-				  const bool *odd, BfError *err)
+bf_join_table_add(BfJoinTable *t, const BfLane *lanes, const BfLane *odd, int32_t n, BfError *err)
 {
-	uint64_t mine[BF_VALIDITY_WORDS];
+	const BfLane *keys[BF_JOIN_KEYS_MAX];
+	uint64_t rows[BF_VALIDITY_WORDS];
 	uint64_t keyed[BF_VALIDITY_WORDS];
 	uint16_t list[BF_BATCH_ROWS] = {0};
-	int32_t n_new = 0;
+	int32_t n_new;
 
-	memcpy(mine, rows, (size_t) bf_lane_words(n) * sizeof *rows);
-	keep_pass(t, lanes, mine, n, keyed);
-	BF_EACH_ROW(keyed, n, list[n_new++] = (uint16_t) i);
-	if (t->keys_suffice && t->n_keys == 1 && lanes[0]->kind == BF_LANE_INT)
-		n_new = without_repeats(lanes[0], list, n_new);
+	for (int32_t k = 0; k < t->n_keys; k++)
+		keys[k] = &lanes[k];
+	bf_bits_first(rows, n, BF_VALIDITY_WORDS);
+	keep_pass(t, keys, rows, n, keyed);
+	n_new = bf_bits_list(keyed, n, list);
+	if (t->keys_suffice && t->n_keys == 1 && lanes->kind == BF_LANE_INT)
+		n_new = without_repeats(lanes, list, n_new);
 	if (t->n > ROWS_MAX)
 		BF_FAIL(err, BF_ERR_LIMIT, "a join has more than %u rows of one key", ROWS_MAX);
 	for (int32_t i = 0; i < t->n_columns; i++)
 	{
-		BF_TRY(add_values(t->arena, &t->columns[i], t->n, lanes[i], list, n_new, err));
-		BF_TRY(add_states(&t->columns[i], t->n, lanes[i], list, n_new, odd != NULL && odd[i], err));
+		BF_TRY(add_values(t->arena, &t->columns[i], t->n, &lanes[i], list, n_new, err));
+		BF_TRY(add_states(&t->columns[i], t->n, &lanes[i], list, n_new, &odd[i], err));
 	}
 	t->n += (uint32_t) n_new;
 	return BF_OK;
-}
-
-size_t
-bf_join_table_bytes(const BfJoinTable *t)
-{
-	size_t bytes = t->slots != NULL ? 0 : (size_t) t->n * INDEX_BYTES_PER_ROW;
-
-	for (const BfJoinColumn *c = t->columns; c < t->columns + t->n_columns; c++)
-		bytes += c->values->len + c->states->len;
-	return t->n >= ROWS_MAX ? SIZE_MAX / 4 : bytes + bf_arena_bytes(t->arena);
 }
 
 /* The index ----------------------------------------------------------------------------------- */

@@ -6,7 +6,8 @@
  * out.
  *
  * A table that would not fit in memory is used in several passes. In each, both sides keep only the
- * rows whose key hashes to the pass. Once it is finished, threads may share a table.
+ * rows whose key is in the pass's range of hashes (hash.h). Once it is finished, threads may share
+ * a table.
  */
 #ifndef BF_EXEC_COMPUTE_JOIN_TABLE_H
 #define BF_EXEC_COMPUTE_JOIN_TABLE_H
@@ -56,14 +57,17 @@ typedef struct BfJoinTable
 
 extern BfStatus bf_join_table_new(BfArena *a, const BfLaneKind *kinds, int32_t n_columns,
 								  int32_t n_keys, BfJoinTable **out, BfError *err) BF_MUST_CHECK;
-/* Must be called before the first row is added. */
-extern BfStatus bf_join_table_clear(BfJoinTable *t, BfError *err) BF_MUST_CHECK;
-/* Adds those of n rows whose bits are set. `odd`: NULL, or by column whether the cells are odd. */
-extern BfStatus bf_join_table_add(BfJoinTable *t, const BfLane *const *lanes, const uint64_t *rows,
-								  int32_t n, const bool *odd, BfError *err) BF_MUST_CHECK;
-/* What it will take when it is finished. */
-extern size_t bf_join_table_bytes(const BfJoinTable *t);
+/* Into how many passes must so many rows be divided, whose texts have so many bytes? */
+extern uint32_t
+bf_join_table_passes(const BfJoinTable *t, int64_t rows, size_t text_bytes, size_t bytes_max);
+/* Must be called before the first row is added, with about the number that will be. */
+extern BfStatus bf_join_table_clear(BfJoinTable *t, int64_t rows, BfError *err) BF_MUST_CHECK;
+/* Adds those of n rows that belong to the pass. `odd`: by column, 1 where a cell is odd, else 0. */
+extern BfStatus bf_join_table_add(BfJoinTable *t, const BfLane *lanes, const BfLane *odd, int32_t n,
+								  BfError *err) BF_MUST_CHECK;
 extern BfStatus bf_join_table_finish(BfJoinTable *t, BfError *err) BF_MUST_CHECK;
+/* Gives its memory back until it is cleared. */
+extern void bf_join_table_free(BfJoinTable *t);
 
 /* Clears the rows of other passes. Sets matches[i] to the first match of each other row, and to 0
  * for all the rest of the n rows. `found` gets the rows that have a match. */

@@ -16,6 +16,7 @@ struct BfProbe
 	int32_t n_steps;
 	Step *steps;
 	/* Of the batch. */
+	int32_t n_used; /* steps */
 	int32_t n;
 	BfJoinedVisit visit;
 	void *arg;
@@ -95,12 +96,6 @@ next_round(BfProbe *p, Step *s, Rows *open, BfError *err)
 	return bf_check_cancel(p->host, err);
 }
 
-static bool
-multiplies(const BfJoin *j)
-{
-	return j->table->next != NULL && (j->kind == BF_JOIN_INNER || j->kind == BF_JOIN_LEFT);
-}
-
 /* Takes the rows that have a match out of `unmatched`. A join that multiplies passes them on. */
 static BfStatus
 try_matches(BfProbe *p, int32_t at, Rows open, Rows *unmatched, BfError *err)
@@ -115,7 +110,7 @@ try_matches(BfProbe *p, int32_t at, Rows open, Rows *unmatched, BfError *err)
 		subtract(p, unmatched, &matched);
 		if (s->join.table->next == NULL)
 			break;
-		if (multiplies(&s->join))
+		if (bf_join_multiplies(&s->join))
 			BF_TRY(go_on(p, at, matched, err));
 		else
 			subtract(p, &open, &matched);
@@ -133,7 +128,7 @@ join_from(BfProbe *p, int32_t at, Rows rows, BfError *err)
 
 	if (is_empty(p, &rows))
 		return BF_OK;
-	if (at == p->n_steps)
+	if (at == p->n_used)
 		return p->visit(p->arg, rows.bits, p->n, p->trial, err);
 	s = &p->steps[at];
 	for (int32_t k = 0; k < s->join.table->n_keys; k++)
@@ -145,32 +140,34 @@ join_from(BfProbe *p, int32_t at, Rows rows, BfError *err)
 	if (s->join.kind == BF_JOIN_INNER || s->join.kind == BF_JOIN_SEMI)
 	{
 		subtract(p, &rows, &unmatched);
-		return multiplies(&s->join) ? BF_OK : go_on(p, at, rows, err);
+		return bf_join_multiplies(&s->join) ? BF_OK : go_on(p, at, rows, err);
 	}
 	if (s->join.on != BF_EXPR_NONE)
 	{
 		BF_EACH_ROW(unmatched.bits, p->n, s->matches[i] = 0);
 		bf_program_again(p->program);
 	}
-	return go_on(p, at, s->join.kind == BF_JOIN_ANTI || multiplies(&s->join) ? unmatched : rows,
+	return go_on(p, at,
+				 s->join.kind == BF_JOIN_ANTI || bf_join_multiplies(&s->join) ? unmatched : rows,
 				 err);
 }
 
 /* Rounds cannot be taken back, so a batch that has several is tried first. */
 BfStatus
-bf_probe_run(BfProbe *p, const uint64_t *rows, int32_t n, BfJoinedVisit visit, void *arg,
-			 BfError *err)
+bf_probe_first(BfProbe *p, int32_t n_joins, const uint64_t *rows, int32_t n, BfJoinedVisit visit,
+			   void *arg, BfError *err)
 {
 	Rows all = {{0}};
 	BfStatus status;
 
 	memcpy(all.bits, rows, (size_t) bf_lane_words(n) * sizeof *rows);
+	p->n_used = n_joins;
 	p->n = n;
 	p->visit = visit;
 	p->arg = arg;
 	p->trial = false;
-	for (int32_t j = 0; j < p->n_steps; j++)
-		p->trial |= multiplies(&p->steps[j].join);
+	for (int32_t j = 0; j < n_joins; j++)
+		p->trial |= bf_join_multiplies(&p->steps[j].join);
 	status = join_from(p, 0, all, err);
 	if (status != BF_OK || !p->trial)
 		return status;
@@ -180,4 +177,11 @@ bf_probe_run(BfProbe *p, const uint64_t *rows, int32_t n, BfJoinedVisit visit, v
 	if (status == BF_ERR_VALUE)
 		BF_FAIL(err, BF_ERR_LIMIT, "the results of a function over joined rows are too large");
 	return status;
+}
+
+BfStatus
+bf_probe_run(BfProbe *p, const uint64_t *rows, int32_t n, BfJoinedVisit visit, void *arg,
+			 BfError *err)
+{
+	return bf_probe_first(p, p->n_steps, rows, n, visit, arg, err);
 }

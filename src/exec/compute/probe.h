@@ -35,6 +35,13 @@ typedef struct BfJoin
 typedef BfStatus (*BfJoinedVisit)(void *arg, const uint64_t *rows, int32_t n, bool trial,
 								  BfError *err);
 
+/* Can it give a row more than once? Its table is finished. */
+static inline bool
+bf_join_multiplies(const BfJoin *j)
+{
+	return j->table->next != NULL && (j->kind == BF_JOIN_INNER || j->kind == BF_JOIN_LEFT);
+}
+
 typedef struct BfProbe BfProbe;
 
 /* One for each thread. There may be no joins. */
@@ -44,5 +51,9 @@ extern BfStatus bf_probe_new(BfArena *a, BfProgram *p, const BfJoin *joins, int3
  * has taken nothing. */
 extern BfStatus bf_probe_run(BfProbe *p, const uint64_t *rows, int32_t n, BfJoinedVisit visit,
 							 void *arg, BfError *err) BF_MUST_CHECK;
+
+/* The same through only the first of its joins. */
+extern BfStatus bf_probe_first(BfProbe *p, int32_t n_joins, const uint64_t *rows, int32_t n,
+							   BfJoinedVisit visit, void *arg, BfError *err) BF_MUST_CHECK;
 
 #endif

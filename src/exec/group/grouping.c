@@ -3,6 +3,7 @@
  */
 #include "exec/group/grouping.h"
 
+#include "exec/compute/hash.h"
 #include "exec/group/merge.h"
 
 /* A thread's table of more groups is not merged by the owner alone. */
@@ -54,7 +55,7 @@ make_shape(BfArena *a, BfGrouping *g, BfError *err)
 							.n_lanes = bf_states_lanes(what->n_keys, what->n_folds),
 							.n_keys = what->n_keys,
 							.n_parts = what->n_keys > 0 ? PARTS_MIN : 1,
-							.seed = UINT64_C(0x9e3779b97f4a7c15)};
+							.seed = BF_HASH_SEED};
 	while (what->n_keys > 0 && shape->n_parts < BF_PARTS_MAX &&
 		   (size_t) shape->n_parts * BF_PARTS_CHUNK_BYTES * 8 <= what->bytes_max)
 		shape->n_parts *= 2;

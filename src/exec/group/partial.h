@@ -1,9 +1,8 @@
 /*
- * exec/group/partial.h: one thread's part of an aggregate.
+ * exec/group/partial.h: one thread's part of a scan that ends in an aggregate or a spooler.
  *
- * It shares only the tables of joins with the aggregation that it is made from. It declines the
- * batches that it can't take as they are or can't compute exactly, and all of them while it is
- * full.
+ * It shares only the tables of joins with the backend. It declines the batches that it can't take
+ * as they are or can't compute exactly, and all of them while it has no room.
  */
 #ifndef BF_EXEC_GROUP_PARTIAL_H
 #define BF_EXEC_GROUP_PARTIAL_H
@@ -11,7 +10,19 @@
 #include "exec/compute/feed.h"
 #include "exec/compute/probe.h"
 #include "exec/group/collector.h"
+#include "exec/group/spooler.h"
 #include "exec/reader.h"
+
+/* What happens to the rows on their way. No expression that is used may be a call. */
+typedef struct BfPartialInput
+{
+	const BfProgram *program;
+	const BfFeedRule *rules;
+	int32_t n_rules;
+	int32_t condition;
+	const BfJoin *joins;
+	int32_t n_joins;
+} BfPartialInput;
 
 typedef struct BfPartial
 {
@@ -20,18 +31,15 @@ typedef struct BfPartial
 	BfFeed *feed;
 	int32_t condition;
 	BfProbe *probe;
-	BfCollector *collector;
+	BfCollector *collector; /* one of the two is NULL */
+	BfSpooler *spooler;
 	int64_t rows_taken;
 	int64_t rows_passed; /* the condition */
 } BfPartial;
 
-/* No expression that is used may be a call. */
-extern BfStatus
-bf_partial_new(BfArena *a, BfCollecting how, int32_t condition, const BfFeedRule *inputs,
-			   int32_t n_inputs, BfPartial **out, BfError *err) BF_MUST_CHECK;
-
-/* Its rows go through these joins. Before the first batch. */
-extern BfStatus
-bf_partial_join(BfPartial *p, const BfJoin *joins, int32_t n_joins, BfError *err) BF_MUST_CHECK;
+extern BfStatus bf_partial_collecting(BfArena *a, const BfPartialInput *in, BfCollecting how,
+									  BfPartial **out, BfError *err) BF_MUST_CHECK;
+extern BfStatus bf_partial_spooling(BfArena *a, const BfPartialInput *in, const BfSpooling *how,
+									BfPartial **out, BfError *err) BF_MUST_CHECK;
 
 #endif

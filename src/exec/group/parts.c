@@ -11,7 +11,7 @@
  */
 #include "exec/group/parts.h"
 
-#include "base/map.h"
+#include "exec/compute/hash.h"
 #include "kernels/kernels.h"
 
 #define SPARE_BYTES 8
@@ -64,8 +64,6 @@ typedef struct Writing
 {
 	uint8_t *open;	 /* a chunk for each partition */
 	BfBuffer *large; /* for a row that fits no chunk */
-	int64_t *hashes; /* of the batch */
-	int64_t *words;	 /* likewise, of one key */
 	int64_t **rooms; /* two by lane, for lengths and validity; NULL until needed */
 	Field *fields;
 	int32_t n_fields;
@@ -229,8 +227,6 @@ begin_writing(BfParts *p, BfError *err)
 	BF_NEW(a, w, 1, err);
 	BF_NEW_RAW(a, w->open, p->shape.n_parts * (BF_PARTS_CHUNK_BYTES + SPARE_BYTES * 8), err);
 	BF_TRY(bf_buffer_new(a, SIZE_MAX, &w->large, err));
-	BF_NEW(a, w->hashes, BF_BATCH_ROWS, err);
-	BF_NEW(a, w->words, BF_BATCH_ROWS, err);
 	BF_NEW(a, w->rooms, 2 * p->shape.n_lanes, err);
 	BF_NEW(a, w->fields, 2 * p->shape.n_lanes, err);
 	BF_NEW(a, w->texts, p->shape.n_lanes, err);
@@ -330,36 +326,6 @@ find_fields(BfParts *p, const BfLane *lanes, const uint64_t *rows, int32_t n, Bf
 	return BF_OK;
 }
 
-static inline int64_t
-word_of_key(const BfLane *l, int64_t row, uint64_t seed)
-{
-	int64_t word = 0;
-
-	if (!bf_valid(l->valid, (int32_t) row))
-		return word;
-	if (l->kind == BF_LANE_BYTES)
-		return (int64_t) bf_hash(seed, bf_lane_view(l, row).ptr, bf_lane_view(l, row).len);
-	memcpy(&word, l->data.ints + row, sizeof word);
-	return word;
-}
-
-static void
-hash_keys(const BfParts *p, const BfLane *lanes, const uint64_t *rows, int32_t n)
-{
-	const Writing *w = p->writing;
-
-	for (int32_t i = 0; i < n; i++)
-		w->hashes[i] = (int64_t) p->shape.seed;
-	for (const BfLane *l = lanes; l < lanes + p->shape.n_keys; l++)
-	{
-		const bool plain = l->kind == BF_LANE_INT && l->valid == NULL;
-
-		if (!plain)
-			BF_EACH_ROW(rows, n, w->words[i] = word_of_key(l, i, p->shape.seed));
-		bf_kernels()->hash(plain ? l->data.ints : w->words, w->hashes, n, w->hashes);
-	}
-}
-
 static inline void
 put_row(const Writing *w, const BfLane *lanes, int64_t row, size_t row_bytes, uint8_t *restrict to)
 {
@@ -394,9 +360,10 @@ write_large(BfParts *p, Part *part, const BfLane *lanes, int64_t row, size_t byt
 }
 
 BfStatus
-bf_parts_write(BfParts *p, const BfLane *lanes, const uint64_t *rows, int32_t n, BfError *err)
+bf_parts_write_hashed(BfParts *p, const BfLane *lanes, const int64_t *hashes, const uint64_t *rows,
+					  int32_t n, BfError *err)
 {
-	const uint64_t n_parts = (uint64_t) p->shape.n_parts;
+	const uint32_t n_parts = (uint32_t) p->shape.n_parts;
 	uint16_t list[BF_BATCH_ROWS];
 	const int32_t n_listed = bf_bits_list(rows, n, list);
 	size_t row_bytes;
@@ -408,14 +375,12 @@ bf_parts_write(BfParts *p, const BfLane *lanes, const uint64_t *rows, int32_t n,
 		BF_TRY(begin_writing(p, err));
 	BF_TRY(fit_layout(p, lanes, err));
 	BF_TRY(find_fields(p, lanes, rows, n, err));
-	if (n_parts > 1)
-		hash_keys(p, lanes, rows, n);
 	p->n_rows += n_listed;
 	w = *p->writing; /* which no store can change */
 	row_bytes = p->layout->row_bytes;
 	for (int32_t i = 0; i < n_listed; i++)
 	{
-		const size_t number = ((uint64_t) w.hashes[list[i]] >> 32) * n_parts >> 32;
+		const size_t number = n_parts == 1 ? 0 : bf_hash_range(hashes[list[i]], n_parts);
 		Part *part = &p->parts[number];
 		size_t bytes = row_bytes;
 		uint8_t *to;
@@ -435,6 +400,20 @@ bf_parts_write(BfParts *p, const BfLane *lanes, const uint64_t *rows, int32_t n,
 		put_row(&w, lanes, list[i], row_bytes, to);
 	}
 	return BF_OK;
+}
+
+BfStatus
+bf_parts_write(BfParts *p, const BfLane *lanes, const uint64_t *rows, int32_t n, BfError *err)
+{
+	const BfLane *keys[BF_PARTS_KEYS_MAX];
+	int64_t hashes[BF_BATCH_ROWS];
+
+	BF_ASSERT(p->shape.n_keys <= BF_PARTS_KEYS_MAX);
+	for (int32_t k = 0; k < p->shape.n_keys; k++)
+		keys[k] = &lanes[k];
+	if (p->shape.n_parts > 1)
+		bf_hash_rows(keys, p->shape.n_keys, p->shape.seed, rows, n, hashes);
+	return bf_parts_write_hashed(p, lanes, hashes, rows, n, err);
 }
 
 int64_t

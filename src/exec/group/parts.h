@@ -12,6 +12,7 @@
 #include "exec/group/spool.h"
 
 #define BF_PARTS_MAX 256
+#define BF_PARTS_KEYS_MAX 32
 /* A writer has a buffer of this size for each partition. */
 #define BF_PARTS_CHUNK_BYTES 8192
 
@@ -33,6 +34,9 @@ bf_parts_new(BfArena *a, const BfPartsShape *shape, BfParts **out, BfError *err)
 /* Adds those of n rows whose bits are set. */
 extern BfStatus bf_parts_write(BfParts *p, const BfLane *lanes, const uint64_t *rows, int32_t n,
 							   BfError *err) BF_MUST_CHECK;
+/* The same, but the partitions are ranges of these hashes (exec/compute/hash.h). */
+extern BfStatus bf_parts_write_hashed(BfParts *p, const BfLane *lanes, const int64_t *hashes,
+									  const uint64_t *rows, int32_t n, BfError *err) BF_MUST_CHECK;
 /* Empties and frees the writer's buffers. More rows may follow. */
 extern BfStatus bf_parts_flush(BfParts *p, BfError *err) BF_MUST_CHECK;
 extern int64_t bf_parts_rows(const BfParts *p);

@@ -83,16 +83,20 @@ new_partial(void *arg, int n)
 {
 	State *s = arg;
 	MemoryContext old = MemoryContextSwitchTo(s->scan->cxt);
+	const BifangCompiler *c = s->outputs->compiler;
+	const BfPartialInput in = {c->program,
+							   bifang_lanes_rules(s->lanes),
+							   list_length(c->inputs),
+							   s->outputs->condition,
+							   s->pipeline == NULL ? NULL : s->pipeline->joins,
+							   s->pipeline == NULL ? 0 : s->pipeline->n_joins};
 	BfPartial *p;
 	BfError err = {0};
 
-	BIFANG_CHECK(bf_partial_new(bifang_arena(s->scan->cxt, "expressions", BIFANG_ARENA_MAX_SCAN),
-								bf_grouping_share(s->grouping, n), s->outputs->condition,
-								bifang_lanes_rules(s->lanes),
-								list_length(s->outputs->compiler->inputs), &p, &err),
-				 &err);
-	if (s->pipeline != NULL)
-		BIFANG_CHECK(bf_partial_join(p, s->pipeline->joins, s->pipeline->n_joins, &err), &err);
+	BIFANG_CHECK(
+		bf_partial_collecting(bifang_arena(s->scan->cxt, "expressions", BIFANG_ARENA_MAX_SCAN), &in,
+							  bf_grouping_share(s->grouping, n), &p, &err),
+		&err);
 	s->partials = lappend(s->partials, p);
 	MemoryContextSwitchTo(old);
 	return &p->taker;
@@ -192,6 +196,50 @@ begin(CustomScanState *node, EState *estate, int eflags)
 	s->scan->use.new_taker = all->in_any_order ? new_partial : NULL;
 	s->scan->use.arg = s;
 	s->lanes = bifang_lanes_new(s->scan, all->compiler, true);
+	if (s->pipeline == NULL)
+		return;
+	s->pipeline->lanes = s->lanes;
+	s->pipeline->condition = all->condition;
+	s->pipeline->in_order = keeps_order(all);
+}
+
+/* ---- states of single rows ---- */
+
+static void
+put(TupleTableSlot *slot, int32 i, NullableDatum d)
+{
+	slot->tts_values[i] = d.value;
+	slot->tts_isnull[i] = d.isnull;
+}
+
+static void
+put_states(const State *s, ExprContext *econtext, TupleTableSlot *slot)
+{
+	for (int32 i = 0; i < s->outputs->n; i++)
+	{
+		NullableDatum d = {.isnull = !ExecQual(s->conditions[i], econtext)};
+
+		if (!d.isnull && s->values[i] != NULL)
+			d.value = ExecEvalExprSwitchContext(s->values[i], econtext, &d.isnull);
+		put(slot, i, bifang_output_of_row(&s->outputs->list[i], d));
+	}
+}
+
+static void
+keep_joined_row(void *arg, ExprContext *econtext)
+{
+	State *s = arg;
+	TupleTableSlot *slot = s->css.ss.ss_ScanTupleSlot;
+
+	if (s->singles == NULL)
+	{
+		MemoryContext old = MemoryContextSwitchTo(s->css.ss.ps.state->es_query_cxt);
+
+		s->singles = tuplestore_begin_heap(false, false, work_mem);
+		MemoryContextSwitchTo(old);
+	}
+	put_states(s, econtext, slot);
+	tuplestore_putvalues(s->singles, slot->tts_tupleDescriptor, slot->tts_values, slot->tts_isnull);
 }
 
 /* ---- batches ---- */
@@ -200,7 +248,8 @@ static bool
 next_batch(State *s)
 {
 	ResetExprContext(s->css.ss.ps.ps_ExprContext);
-	return (s->pipeline == NULL || s->in_pass) && bifang_node_take_batch(s->child);
+	return (s->pipeline == NULL || (s->in_pass && s->pipeline->replay == NULL)) &&
+		   bifang_node_take_batch(s->child);
 }
 
 static bool
@@ -276,6 +325,14 @@ add_partial(State *s)
 }
 
 static bool
+replay_batch(State *s)
+{
+	const BifangJoinedSink sink = {bf_collector_visit, s->collector, keep_joined_row, s};
+
+	return s->in_pass && s->pipeline->replay != NULL && bifang_pipeline_replay(s->pipeline, &sink);
+}
+
+static bool
 next_pass(State *s)
 {
 	s->in_pass = s->pipeline != NULL && bifang_pipeline_next_pass(s->pipeline);
@@ -305,11 +362,11 @@ scan_on(State *s)
 		}
 		else if (s->partials != NIL)
 			add_partial(s);
-		else
+		else if (!replay_batch(s))
 			s->scanned = !next_pass(s);
 		full = is_full(s);
 	} while (!s->scanned && !s->in_batch && !full);
-	s->complete = s->scanned && !s->has_given && !s->outputs->splits_groups &&
+	s->complete = s->scanned && !s->has_given && s->singles == NULL && !s->outputs->splits_groups &&
 				  boolVal(private_of(s, BIFANG_AGGREGATE_ALONE));
 	s->has_given = true;
 }
@@ -361,26 +418,6 @@ forget_groups(State *s)
 
 /* ---- rows ---- */
 
-static void
-put(TupleTableSlot *slot, int32 i, NullableDatum d)
-{
-	slot->tts_values[i] = d.value;
-	slot->tts_isnull[i] = d.isnull;
-}
-
-static void
-put_states(const State *s, ExprContext *econtext, TupleTableSlot *slot)
-{
-	for (int32 i = 0; i < s->outputs->n; i++)
-	{
-		NullableDatum d = {.isnull = !ExecQual(s->conditions[i], econtext)};
-
-		if (!d.isnull && s->values[i] != NULL)
-			d.value = ExecEvalExprSwitchContext(s->values[i], econtext, &d.isnull);
-		put(slot, i, bifang_output_of_row(&s->outputs->list[i], d));
-	}
-}
-
 /* false: the slice's next row fails the conditions. */
 static bool
 give_row(State *s, TupleTableSlot *slot)
@@ -402,25 +439,8 @@ give_row(State *s, TupleTableSlot *slot)
 }
 
 static void
-keep_joined_row(void *arg, ExprContext *econtext)
-{
-	State *s = arg;
-	TupleTableSlot *slot = s->css.ss.ss_ScanTupleSlot;
-
-	put_states(s, econtext, slot);
-	tuplestore_putvalues(s->singles, slot->tts_tupleDescriptor, slot->tts_values, slot->tts_isnull);
-}
-
-static void
 join_row(State *s)
 {
-	if (s->singles == NULL)
-	{
-		MemoryContext old = MemoryContextSwitchTo(s->css.ss.ps.state->es_query_cxt);
-
-		s->singles = tuplestore_begin_heap(false, false, work_mem);
-		MemoryContextSwitchTo(old);
-	}
 	s->scan->count.aggregated.one_by_one++;
 	bifang_node_count(s->child, 1, bifang_pipeline_join_row(s->pipeline, keep_joined_row, s));
 }

@@ -1,5 +1,7 @@
 /*
  * pg/join/build.c: fills the table of a join from a pipeline or a plan; see pipeline.h.
+ *
+ * The side has a lane for each column of the table, and then one for each that says "odd".
  */
 #include "pg/join/internal.h"
 
@@ -9,12 +11,22 @@
 #include "utils/datum.h"
 #include "utils/memutils.h"
 
-#include "pg/scan/executor/node.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
+#include "pg/server/spool.h"
 
 /* So small a table takes no more than the buffers of a batch do, whatever the limit says. */
 #define BYTES_MIN ((size_t) 256 << 10)
+
+/* Single rows, on their way to becoming a batch. */
+typedef struct Singles
+{
+	BifangBuild *build;
+	MemoryContext cxt; /* of their bytes */
+	BfLaneRoom *rooms; /* by lane of the side; NULL before the first row */
+	int32 n;
+	size_t bytes;
+} Singles;
 
 static void
 compile_source(BifangBuild *b, const List *results)
@@ -22,24 +34,25 @@ compile_source(BifangBuild *b, const List *results)
 	BifangPipeline *p = b->source;
 	ListCell *lc;
 
-	b->condition = BF_EXPR_NONE;
+	p->condition = BF_EXPR_NONE;
 	foreach (lc, p->child->ss.ps.plan->qual)
 	{
-		b->condition = bifang_compile_clause(p->compiler, b->condition, lfirst(lc));
-		p->compiled &= b->condition != BF_EXPR_NONE;
+		p->condition = bifang_compile_clause(p->compiler, p->condition, lfirst(lc));
+		p->compiled &= p->condition != BF_EXPR_NONE;
 	}
-	b->results = palloc(sizeof *b->results * (Size) list_length(results));
+	b->results = MemoryContextAlloc(p->scan->cxt, sizeof(int32) * 2 * (Size) list_length(results));
 	b->result_states = palloc(sizeof(ExprState *) * (Size) list_length(results));
 	for (int i = 0; i < list_length(results); i++)
 	{
 		const BifangTerm t = bifang_compile_even(p->compiler, list_nth(results, i));
 
 		b->results[i] = t.expr;
+		b->results[list_length(results) + i] = BF_EXPR_NONE;
 		p->compiled &= t.expr != BF_EXPR_NONE && t.form.kind == b->forms[i].kind &&
 					   t.form.scale == b->forms[i].scale;
 		b->result_states[i] = ExecInitExpr(list_nth(results, i), &p->child->ss.ps);
 	}
-	b->lanes = bifang_lanes_new(p->scan, p->compiler, true);
+	p->lanes = p->compiled ? bifang_lanes_new(p->scan, p->compiler, true) : NULL;
 }
 
 void
@@ -64,217 +77,198 @@ bifang_build_begin(BifangBuild *b, const List *join, const List *children, Memor
 				 &err);
 	b->table->keys_suffice = (kind == BF_JOIN_SEMI || kind == BF_JOIN_ANTI) &&
 							 bifang_spec_list(join, BIFANG_JOIN_ON) == NIL;
+	b->rows_expected = bifang_spec_int(join, BIFANG_JOIN_ROWS);
+	b->hints = bifang_spec_int(join, BIFANG_JOIN_HINTS);
 	b->odd_cxt = AllocSetContextCreate(CurrentMemoryContext, "bifang join", ALLOCSET_SMALL_SIZES);
-	if (bifang_spec_int(source, BIFANG_SPEC_SCANNED) >= 0)
+	if (bifang_spec_int(source, BIFANG_SPEC_SCANNED) < 0)
 	{
-		b->source = bifang_pipeline_begin(source, children);
-		compile_source(b, results);
+		b->plan = list_nth(children, bifang_spec_int(source, BIFANG_SPEC_CHILD));
 		return;
 	}
-	b->plan = list_nth(children, bifang_spec_int(source, BIFANG_SPEC_CHILD));
-	b->spooled =
-		ExecInitExtraTupleSlot(b->plan->state, ExecGetResultType(b->plan), &TTSOpsMinimalTuple);
+	b->source = bifang_pipeline_begin(source, children);
+	compile_source(b, results);
 }
 
-/* Adding rows --------------------------------------------------------------------------------- */
-
-static size_t
-bytes_max(void)
+void
+bifang_build_open(BifangBuild *b)
 {
-	return Max(get_hash_memory_limit(), BYTES_MIN);
+	const BfJoinTable *t = b->table;
+	BfLaneKind *kinds = palloc(sizeof *kinds * 2 * (Size) t->n_columns);
+
+	for (int32 i = 0; i < 2 * t->n_columns; i++)
+		kinds[i] = i < t->n_columns ? b->forms[i].kind : BF_LANE_INT;
+	b->side = bifang_side_new(
+		b->source != NULL ? b->source->scan->cxt : MemoryContextGetParent(b->odd_cxt),
+		b->source != NULL ? b->source->compiler->program : NULL, kinds, 2 * t->n_columns,
+		(b->hints & BIFANG_HINT_LARGE) != 0 ? BIFANG_SIDE_PARTS : 1);
+	b->side->how.values = b->results;
+	b->side->how.n_keys = t->n_keys;
+	if (b->source != NULL)
+		memcpy(b->side->how.keys, b->results, sizeof(int32) * (Size) t->n_keys);
+	pfree(kinds);
 }
+
+/* Single rows --------------------------------------------------------------------------------- */
 
 static void
-clear(BifangBuild *b)
+write_singles(Singles *s)
 {
+	BifangSide *side = s->build->side;
+	const BfLane *keys[BF_JOIN_KEYS_MAX];
+	uint64 rows[BF_VALIDITY_WORDS];
 	BfError err = {0};
 
-	BIFANG_CHECK(bf_join_table_clear(b->table, &err), &err);
-	MemoryContextReset(b->odd_cxt);
-	b->odd_values = NIL;
-}
-
-/* A table that is too large is only measured from then on. */
-static void
-check_size(BifangBuild *b, bool may_divide)
-{
-	if (!may_divide || bf_join_table_bytes(b->table) <= bytes_max())
+	if (s->n == 0)
 		return;
-	b->bytes_dropped += bf_join_table_bytes(b->table);
-	clear(b);
+	for (int32 i = 0; i < side->how.shape.n_lanes; i++)
+		side->own->lanes[i] = bf_lane_close(&s->rooms[i], side->how.shape.kinds[i], s->n);
+	for (int32 k = 0; k < side->how.n_keys; k++)
+		keys[k] = &side->own->lanes[k];
+	bf_bits_first(rows, s->n, BF_VALIDITY_WORDS);
+	BIFANG_CHECK(bf_spooler_add(side->own, keys, rows, s->n, &err), &err);
+	bifang_spool_tend(side->how.shape.spool, 1);
+	MemoryContextReset(s->cxt);
+	s->n = 0;
+	s->bytes = 0;
 }
 
 static void
-add_values(BifangBuild *b, const Datum *values, const bool *nulls)
+make_rooms(Singles *s)
 {
-	const int n = b->table->n_columns;
-	BfCell *cells = palloc(sizeof *cells * (Size) n);
-	BfLane *lanes = palloc(sizeof *lanes * (Size) n);
-	const BfLane **pointers = palloc(sizeof(BfLane *) * (Size) n);
-	bool *odd = palloc(sizeof *odd * (Size) n);
-	const uint64 one = 1;
-	BfError err;
+	const BifangSide *side = s->build->side;
+	BfError err = {0};
 
-	for (int i = 0; i < n; i++)
+	s->rooms = MemoryContextAlloc(side->cxt, sizeof *s->rooms * (Size) side->how.shape.n_lanes);
+	for (int32 i = 0; i < side->how.shape.n_lanes; i++)
+		BIFANG_CHECK(bf_lane_room(side->arena, side->how.shape.kinds[i], &s->rooms[i], &err), &err);
+}
+
+static void
+add_values(Singles *s, const Datum *values, const bool *nulls)
+{
+	BifangBuild *b = s->build;
+	const int32 n = b->table->n_columns;
+	MemoryContext old = MemoryContextSwitchTo(s->cxt);
+
+	if (s->rooms == NULL)
+		make_rooms(s);
+	for (int32 i = 0; i < n; i++)
 	{
-		odd[i] = !bifang_form_cell(&b->forms[i], (NullableDatum){values[i], nulls[i]}, &cells[i]);
-		if (odd[i])
+		BfCell cell;
+		const bool odd =
+			!bifang_form_cell(&b->forms[i], (NullableDatum){values[i], nulls[i]}, &cell);
+
+		if (odd)
 		{
-			MemoryContext old = MemoryContextSwitchTo(b->odd_cxt);
-
-			cells[i].v.i = list_length(b->odd_values);
+			MemoryContextSwitchTo(b->odd_cxt);
+			cell.v.i = list_length(b->odd_values);
 			b->odd_values = lappend(b->odd_values, PG_DETOAST_DATUM_COPY(values[i]));
-			MemoryContextSwitchTo(old);
+			MemoryContextSwitchTo(s->cxt);
 		}
-		lanes[i] = bifang_lane_of_cell(b->forms[i].kind, &cells[i]);
-		pointers[i] = &lanes[i];
+		else if (b->forms[i].kind == BF_LANE_BYTES && !cell.is_null)
+		{
+			cell.v.view.ptr = memcpy(palloc(cell.v.view.len), cell.v.view.ptr, cell.v.view.len);
+			s->bytes += cell.v.view.len;
+		}
+		bf_lane_put(&s->rooms[i], b->forms[i].kind, s->n, cell);
+		bf_lane_put(&s->rooms[n + i], BF_LANE_INT, s->n, (BfCell){.v.i = odd});
 	}
-	bf_error_clear(&err);
-	BIFANG_CHECK(bf_join_table_add(b->table, pointers, &one, 1, odd, &err), &err);
-}
-
-/* From a plan --------------------------------------------------------------------------------- */
-
-static TupleTableSlot *
-next_row(BifangBuild *b, bool spooled)
-{
-	TupleTableSlot *row;
-
-	if (spooled)
-		return tuplestore_gettupleslot(b->spool, true, false, b->spooled) ? b->spooled : NULL;
-	row = ExecProcNode(b->plan);
-	if (TupIsNull(row))
-		return NULL;
-	tuplestore_puttupleslot(b->spool, row);
-	return row;
-}
-
-static void
-fill_from_plan(BifangBuild *b, bool may_divide, MemoryContext row_cxt)
-{
-	const bool spooled = b->spool != NULL;
-	TupleTableSlot *row;
-
-	if (spooled)
-		tuplestore_rescan(b->spool);
-	else
-		b->spool = tuplestore_begin_heap(false, false, work_mem);
-	while ((row = next_row(b, spooled)) != NULL)
-	{
-		MemoryContext old = MemoryContextSwitchTo(row_cxt);
-
-		CHECK_FOR_INTERRUPTS();
-		slot_getallattrs(row);
-		add_values(b, row->tts_values, row->tts_isnull);
-		MemoryContextSwitchTo(old);
-		MemoryContextReset(row_cxt);
-		check_size(b, may_divide);
-	}
-}
-
-/* From a pipeline ----------------------------------------------------------------------------- */
-
-static BfStatus
-add_lanes(void *arg, const uint64_t *rows, int32_t n, bool trial, BfError *err)
-{
-	const BifangBuild *b = arg;
-	const BfLane *lanes[MaxTupleAttributeNumber + BF_JOIN_KEYS_MAX];
-
-	for (int32 i = 0; i < b->table->n_columns; i++)
-		BF_TRY(
-			bf_program_compute(b->source->compiler->program, b->results[i], rows, &lanes[i], err));
-	return trial ? BF_OK : bf_join_table_add(b->table, lanes, rows, n, NULL, err);
+	MemoryContextSwitchTo(old);
+	if (++s->n == BF_BATCH_ROWS || s->bytes > BYTES_MIN)
+		write_singles(s);
 }
 
 static void
 add_joined_row(void *arg, ExprContext *econtext)
 {
-	BifangBuild *b = arg;
+	const BifangBuild *b = ((Singles *) arg)->build;
 	Datum *values = palloc(sizeof *values * (Size) b->table->n_columns);
 	bool *nulls = palloc(sizeof *nulls * (Size) b->table->n_columns);
 
 	for (int32 i = 0; i < b->table->n_columns; i++)
 		values[i] = ExecEvalExpr(b->result_states[i], econtext, &nulls[i]);
-	add_values(b, values, nulls);
+	add_values(arg, values, nulls);
 }
 
-static bool
-add_batch(BifangBuild *b)
-{
-	BifangPipeline *p = b->source;
-	BfFeed *f = p->compiled ? bifang_lanes_load(b->lanes) : NULL;
-	BfStatus status;
-	BfError err;
+/* Reading the source -------------------------------------------------------------------------- */
 
-	if (f == NULL)
-		return false;
-	bf_error_clear(&err);
-	status = bf_program_narrow(f->program, b->condition, f->rows, &err);
-	if (status == BF_OK)
-		status = bf_probe_run(p->probe, f->rows, f->n, add_lanes, b, &err);
-	if (status == BF_ERR_VALUE)
-		return false;
-	BIFANG_CHECK(status, &err);
-	bifang_node_count(p->child, bf_batch_n(p->scan->open.batch), bf_validity_count(f->rows, f->n));
-	return true;
+static void
+read_plan(Singles *s)
+{
+	for (;;)
+	{
+		TupleTableSlot *row = ExecProcNode(s->build->plan);
+
+		if (TupIsNull(row))
+			return;
+		slot_getallattrs(row);
+		add_values(s, row->tts_values, row->tts_isnull);
+	}
 }
 
 static void
-fill_from_pipeline(BifangBuild *b, bool may_divide)
+read_pipeline(Singles *s)
 {
-	BifangPipeline *p = b->source;
+	BifangPipeline *p = s->build->source;
+	BifangSide *side = s->build->side;
+	const BifangJoinedSink sink = {bf_spooler_visit, side->own, add_joined_row, s};
 
-	if (b->source_has_run)
-	{
-		ExecReScan(&p->child->ss.ps);
-		p->built = false;
-	}
-	b->source_has_run = true;
 	while (bifang_pipeline_next_pass(p))
-		while (bifang_node_take_batch(p->child))
-		{
-			for (bool done = add_batch(b); !done && bifang_scan_next_slice(p->scan);)
-				while (p->scan->slice.row < p->scan->slice.n)
-					bifang_node_count(p->child, 1, bifang_pipeline_join_row(p, add_joined_row, b));
-			check_size(b, may_divide);
-		}
+		if (p->replay == NULL)
+			bifang_side_scan(side, p, p->n_joins, add_joined_row, s);
+		else
+			while (bifang_pipeline_replay(p, &sink))
+				bifang_spool_tend(side->how.shape.spool, 1);
 }
 
 void
-bifang_build_fill(BifangBuild *b, bool may_divide)
+bifang_build_read(BifangBuild *b, bool in_order)
 {
 	MemoryContext old = MemoryContextSwitchTo(MemoryContextGetParent(b->odd_cxt));
-	MemoryContext row_cxt = AllocSetContextCreate(old, "bifang row", ALLOCSET_SMALL_SIZES);
-	BfError err = {0};
+	Singles singles = {b,
+					   AllocSetContextCreate(b->side->cxt, "bifang rows", ALLOCSET_DEFAULT_SIZES)};
 
-	b->bytes_dropped = 0;
-	clear(b);
 	if (b->source != NULL)
-		fill_from_pipeline(b, may_divide);
-	else
-		fill_from_plan(b, may_divide, row_cxt);
-	MemoryContextDelete(row_cxt);
-	MemoryContextSwitchTo(old);
-	if (b->bytes_dropped > 0)
 	{
-		b->table->passes =
-			(uint32) ((b->bytes_dropped + bf_join_table_bytes(b->table)) / bytes_max() + 1);
-		bifang_build_fill(b, false);
-		return;
+		b->source->in_order = in_order;
+		read_pipeline(&singles);
 	}
-	b->rows_max = Max(b->rows_max, b->table->n - 1);
-	BIFANG_CHECK(bf_join_table_finish(b->table, &err), &err);
+	else
+		read_plan(&singles);
+	write_singles(&singles);
+	bifang_side_close(b->side);
+	b->table->passes = bf_join_table_passes(b->table, b->side->rows, b->side->text_bytes,
+											Max(get_hash_memory_limit(), BYTES_MIN));
+	MemoryContextSwitchTo(old);
+}
+
+/* The table ----------------------------------------------------------------------------------- */
+
+void
+bifang_build_fill(BifangBuild *b, uint32 pass)
+{
+	BfJoinTable *t = b->table;
+	const BfLane *lanes;
+	BfError err = {0};
+	int32 n;
+
+	t->pass = pass;
+	BIFANG_CHECK(bf_join_table_clear(t, b->side->rows / t->passes, &err), &err);
+	bifang_side_seek(b->side, pass, t->passes);
+	while ((n = bifang_side_read(b->side, &lanes)) > 0)
+		BIFANG_CHECK(bf_join_table_add(t, lanes, lanes + t->n_columns, n, &err), &err);
+	if (t->passes == 1)
+		bifang_side_free(&b->side);
+	b->rows_max = Max(b->rows_max, t->n - 1);
+	BIFANG_CHECK(bf_join_table_finish(t, &err), &err);
 }
 
 void
 bifang_build_rescan(BifangBuild *b)
 {
-	if (b->spool != NULL)
-		tuplestore_end(b->spool);
-	b->spool = NULL;
-	b->source_has_run = false;
-	b->table->passes = 1;
-	b->table->n = 0;
 	if (b->source != NULL)
 		bifang_pipeline_rescan(b->source);
+	bifang_side_free(&b->side);
+	MemoryContextReset(b->odd_cxt);
+	b->odd_values = NIL;
 }

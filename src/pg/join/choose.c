@@ -29,10 +29,20 @@
 #define NEAR_ROWS_MAX 100000.0
 /* Of a row of the build side, in terms of cpu_tuple_cost. */
 #define BUILD_FACTOR 1.0
-#define BUILD_FROM_ROWS_FACTOR 3.0
+#define ROWS_TO_BATCHES_FACTOR 2.0
 #define START_COST 20.0
 #define COLUMN_BYTES 8
 #define INDEX_BYTES 16
+/* Of a row that is written to a replay, or joined from one, in terms of cpu_tuple_cost. */
+#define REPLAY_FACTOR 0.3
+/* A build side is filtered if it has so many rows, and so many for each row of the probe side. */
+#define FILTERED_ROWS_MIN 100000.0
+#define FILTERED_FACTOR 4.0
+/* Estimates of joins are often far too low. A build side is partitioned if it would not fit with so
+ * many times its rows. One that has a larger table than the probe side is costed with at least this
+ * part of that table's rows. */
+#define DOUBT_FACTOR 8.0
+#define DOUBT_PART 0.1
 
 static set_join_pathlist_hook_type next_hook;
 
@@ -143,6 +153,7 @@ pipeline_of(PlannerInfo *root, RelOptInfo *rel)
 	p = palloc0(sizeof *p);
 	p->scan = bifang_plan_batch_scan(root, rel);
 	p->rows = rel->rows;
+	p->passes = 1;
 	p->stream = p->scan->total_cost;
 	return p;
 }
@@ -163,47 +174,79 @@ serial_path(const RelOptInfo *rel)
 	return rel->cheapest_total_path;
 }
 
-/* Chooses the source of the build side, and returns what one filling of the table costs. */
+/* Chooses the source of the build side, and returns what reading it costs. */
 static Cost
 choose_source(PlannerInfo *root, BifangJoinStep *step)
 {
 	const BifangPipelinePath *pipeline = pipeline_of(root, step->inner);
-	const Cost per_factor = step->inner->rows * cpu_tuple_cost;
 	Cost of_rows;
+	Cost of_batches;
 
 	step->path = serial_path(step->inner);
-	of_rows = step->path->total_cost + per_factor * BUILD_FROM_ROWS_FACTOR;
-	if (pipeline == NULL ||
-		pipeline->build + pipeline->stream + per_factor * BUILD_FACTOR > of_rows)
+	of_rows = step->path->total_cost + step->inner->rows * cpu_tuple_cost * ROWS_TO_BATCHES_FACTOR;
+	if (pipeline == NULL)
 		return of_rows;
-	step->pipeline = pipeline;
-	return pipeline->build + pipeline->stream + per_factor * BUILD_FACTOR;
+	of_batches = pipeline->build + pipeline->stream;
+	step->pipeline = of_batches > of_rows ? NULL : pipeline;
+	return Min(of_batches, of_rows);
 }
 
 static double
-passes_of(const RelOptInfo *inner)
+passes_of(const RelOptInfo *inner, double rows)
 {
 	const double row_bytes = inner->reltarget->width + INDEX_BYTES +
 							 list_length(inner->reltarget->exprs) * COLUMN_BYTES / 2.0;
 
-	return ceil(inner->rows * row_bytes / (double) get_hash_memory_limit());
+	return ceil(Max(rows, 1) * row_bytes / (double) get_hash_memory_limit());
+}
+
+static double
+cautious_rows(const PlannerInfo *root, const RelOptInfo *inner, const RelOptInfo *scanned)
+{
+	double rows = inner->rows;
+
+	for (int i = bms_next_member(inner->relids, -1); i >= 0; i = bms_next_member(inner->relids, i))
+	{
+		const RelOptInfo *table =
+			i < root->simple_rel_array_size ? root->simple_rel_array[i] : NULL;
+
+		if (table != NULL && table->tuples > scanned->tuples)
+			rows = Max(rows, table->rows * DOUBT_PART);
+	}
+	return rows;
 }
 
 static BifangPipelinePath
 extended(PlannerInfo *root, const BifangPipelinePath *outer, BifangJoinStep *step, double rows)
 {
-	const double passes = passes_of(step->inner);
-	const double factor = step->inner->rows > NEAR_ROWS_MAX ? FAR_PROBE_FACTOR : NEAR_PROBE_FACTOR;
 	const int terms = list_length(step->on) + list_length(step->after);
-	const Cost fill = choose_source(root, step);
+	const Cost replay = outer->rows * REPLAY_FACTOR * cpu_tuple_cost;
+	double built = cautious_rows(root, step->inner, outer->scan->parent);
 	BifangPipelinePath p = *outer;
+	double passes;
 
 	p.rows = rows;
-	p.build = outer->build * passes + START_COST + fill * (passes > 1 ? passes + 1 : 1);
-	p.stream =
-		(outer->stream + outer->rows * list_length(step->outer_keys) * factor * cpu_operator_cost) *
-			passes +
-		rows * (terms + (rows > outer->rows)) * NEAR_PROBE_FACTOR * cpu_operator_cost;
+	p.build += START_COST + choose_source(root, step);
+	step->hints = passes_of(step->inner, built * DOUBT_FACTOR) > 1 ? BIFANG_HINT_LARGE : 0;
+	if (bifang_join_filters &&
+		step->inner->rows >= Max(FILTERED_ROWS_MIN, outer->rows * FILTERED_FACTOR))
+	{
+		step->hints |= BIFANG_HINT_FILTER;
+		p.build += built * NEAR_PROBE_FACTOR * cpu_operator_cost + replay;
+		built = Min(built, Max(rows, outer->rows) * FILTERED_FACTOR);
+	}
+	passes = passes_of(step->inner, built);
+	p.passes *= passes;
+	p.replays |= (step->hints & BIFANG_HINT_FILTER) != 0 || p.passes > 2;
+	p.build += built * BUILD_FACTOR * cpu_tuple_cost * (passes > 1 ? outer->passes : 1);
+	if (p.replays)
+		p.build += 2 * replay * (passes > 1 && outer->passes > 1 ? p.passes : 1);
+	else
+		p.stream *= passes;
+	p.stream += (outer->rows * list_length(step->outer_keys) *
+					 (built > NEAR_ROWS_MAX ? FAR_PROBE_FACTOR : NEAR_PROBE_FACTOR) +
+				 rows * (terms + (rows > outer->rows)) * NEAR_PROBE_FACTOR) *
+				cpu_operator_cost;
 	return p;
 }
 

@@ -15,13 +15,20 @@
 
 #include "exec/compute/probe.h"
 
+/* The build side may need passes. */
+#define BIFANG_HINT_LARGE 1
+/* It is much larger than the probe side, whose keys should filter it (pipeline.h). */
+#define BIFANG_HINT_FILTER 2
+
 typedef struct BifangPipelinePath
 {
 	Path *scan;
 	List *joins; /* BifangJoinStep * */
 	double rows;
-	Cost build;	 /* of the tables */
-	Cost stream; /* of the batches, which threads can share */
+	Cost build;	   /* of the tables */
+	Cost stream;   /* of the batches, which threads can share */
+	double passes; /* the product of those of its tables */
+	bool replays;
 } BifangPipelinePath;
 
 typedef struct BifangJoinStep
@@ -34,6 +41,7 @@ typedef struct BifangJoinStep
 	List *inner_keys;
 	List *on;
 	List *after;
+	int hints;
 } BifangJoinStep;
 
 /* Once, when the library is loaded. */

@@ -1,14 +1,36 @@
 /*
  * pg/join/internal.h: what the files of pipeline.h share.
+ *
+ *   pipeline.c (passes) --> build.c, replay.c --> side.c (partitions), rows.c (single rows)
  */
 #ifndef BIFANG_PG_JOIN_INTERNAL_H
 #define BIFANG_PG_JOIN_INTERNAL_H
 
 #include "postgres.h"
 
-#include "utils/tuplestore.h"
-
+#include "exec/group/partial.h"
 #include "pg/join/pipeline.h"
+
+/* Of a side whose table may need passes. */
+#define BIFANG_SIDE_PARTS 64
+
+/* The rows of one side of a join, in partitions. */
+typedef struct BifangSide
+{
+	MemoryContext cxt; /* has all of it; inside that of the scan whose threads write it */
+	BfArena *arena;
+	BfSpooling how;
+	BfSpooler *own;
+	List *partials; /* BfPartial * */
+	/* Once it is closed. */
+	BfParts **parts;
+	int32 n_parts;
+	int64 rows;
+	size_t text_bytes;
+	BfPartsReader *reader;
+	int32 next_part;
+	int32 end_part;
+} BifangSide;
 
 struct BifangBuild
 {
@@ -16,19 +38,16 @@ struct BifangBuild
 	BifangForm *forms; /* by column of the table */
 	List *odd_values;  /* the Datums of its odd cells */
 	MemoryContext odd_cxt;
-	size_t bytes_dropped; /* of a table that proved too large, to find its number of passes */
-	int64 rows_max;		  /* for EXPLAIN */
-	/* The source is a pipeline ... */
+	BifangSide *side; /* NULL: it has not been read, or the table has all of it */
+	double rows_expected;
+	int hints;		/* BIFANG_JOIN_HINTS */
+	int64 rows_max; /* for EXPLAIN, as is the next */
+	bool filtered;
+	/* The source is a pipeline or a plan. */
 	BifangPipeline *source;
-	BifangLanes *lanes;
-	int32 condition;
 	int32 *results;
 	ExprState **result_states;
-	bool source_has_run;
-	/* ... or a plan, whose rows are kept for further passes. */
 	PlanState *plan;
-	Tuplestorestate *spool;
-	TupleTableSlot *spooled;
 	/* For rows that are joined one by one. */
 	List *keys; /* ExprState * */
 	BifangForm key_forms[BF_JOIN_KEYS_MAX];
@@ -37,15 +56,44 @@ struct BifangBuild
 	int first_column; /* of the wide row, from 0 */
 };
 
+/* side.c */
+/* The caller fills in how.values and how.keys. */
+extern BifangSide *bifang_side_new(MemoryContext parent, BfProgram *program,
+								   const BfLaneKind *kinds, int32 n_lanes, int32 n_parts);
+/* Takes one run of the scan through its first joins. Rows that cannot be computed go to `take`;
+ * without one, the scan is stopped there and the result is false. */
+extern bool
+bifang_side_scan(BifangSide *s, BifangPipeline *p, int32 n_joins, BifangJoinedRow take, void *arg);
+extern void bifang_side_close(BifangSide *s);
+/* To the partitions that have the rows of a pass, perhaps with some others. */
+extern void bifang_side_seek(BifangSide *s, uint32 pass, uint32 passes);
+/* Returns the number of rows in the lanes, and 0 at the end. */
+extern int32 bifang_side_read(BifangSide *s, const BfLane **lanes);
+/* Sets *s to NULL, which it may be. */
+extern void bifang_side_free(BifangSide **s);
+
 /* build.c */
 extern void
 bifang_build_begin(BifangBuild *b, const List *join, const List *children, MemoryContext table_cxt);
-/* For the table's pass. In the first, the table gets more passes if it proves too large. */
-extern void bifang_build_fill(BifangBuild *b, bool may_divide);
+/* Makes the side, for which the caller may then set a filter. */
+extern void bifang_build_open(BifangBuild *b);
+/* Reads the source, and finds the number of passes. */
+extern void bifang_build_read(BifangBuild *b, bool in_order);
+extern void bifang_build_fill(BifangBuild *b, uint32 pass);
 extern void bifang_build_rescan(BifangBuild *b);
 
+/* replay.c */
+/* Runs the scan into p->replay, if it can. The tables of the joins before `join` are filled. */
+extern void bifang_replay_record(BifangPipeline *p, int32 join);
+extern bool bifang_replay_is_empty(const BifangPipeline *p);
+/* Gives the side of this join a filter of the replay's keys, if that pays. */
+extern void bifang_replay_filter(BifangPipeline *p, int32 join);
+/* To the first row of the tables' present pass. */
+extern void bifang_replay_rewind(BifangPipeline *p);
+extern void bifang_replay_free(BifangPipeline *p);
+
 /* rows.c */
-/* A lane of one row, which borrows the cell. */
-extern BfLane bifang_lane_of_cell(BfLaneKind kind, const BfCell *cell);
+/* Joins the wide row, of which the scan's columns are set, in the context's per-tuple memory. */
+extern void bifang_join_wide_row(const BifangPipeline *p, BifangJoinedRow take, void *arg);
 
 #endif

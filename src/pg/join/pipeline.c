@@ -11,6 +11,9 @@
 #include "pg/scan/executor/node.h"
 #include "pg/server/error.h"
 
+/* More runs of the scan than these cost more than a replay. */
+#define SCANS_MAX 2
+
 static List *
 added_by(const List *join)
 {
@@ -71,8 +74,7 @@ bifang_pipeline_begin(const List *spec, const List *children)
 	if (bifang_node_of(child) == NULL)
 		elog(ERROR, "a vector join has no scan below it");
 	*p = (BifangPipeline){spec, (ForeignScanState *) child, bifang_node_of(child)->scan,
-						  .n_joins = list_length(joins)};
-	p->scan->use.passes = true;
+						  .n_joins = list_length(joins), .rows_replayed = -1};
 	p->joins = palloc0(sizeof *p->joins * (Size) p->n_joins);
 	p->builds = palloc0(sizeof *p->builds * (Size) p->n_joins);
 	p->compiler = bifang_compiler_new(&p->child->ss, true);
@@ -91,60 +93,102 @@ bifang_pipeline_begin(const List *spec, const List *children)
 
 /* Passes -------------------------------------------------------------------------------------- */
 
-/* With an empty table, an inner or semi join gives no row in this pass. */
+/* With an empty table, an inner or semi join gives no row. */
 static bool
-is_futile(const BifangPipeline *p, int32 n_joins)
+is_futile(const BfJoin *j)
 {
-	for (int32 i = 0; i < n_joins; i++)
-		if (p->joins[i].table->n == 1 && p->joins[i].table->passes == 1 &&
-			(p->joins[i].kind == BF_JOIN_INNER || p->joins[i].kind == BF_JOIN_SEMI))
-			return true;
-	return false;
+	return j->table->n == 1 && j->table->passes == 1 &&
+		   (j->kind == BF_JOIN_INNER || j->kind == BF_JOIN_SEMI);
 }
 
-static void
-go_to_pass(BifangBuild *b, uint32 pass)
+/* A replay that has failed once would fail again. */
+static bool
+build_tables(BifangPipeline *p)
 {
-	const bool first = b->table->n == 0;
+	bool may_replay = p->lanes != NULL;
+	double passes = 1;
 
-	if (!first && b->table->pass == pass)
-		return;
-	b->table->pass = pass;
-	bifang_build_fill(b, first);
+	for (int32 i = 0; i < p->n_joins; i++)
+	{
+		BifangBuild *b = &p->builds[i];
+
+		if (may_replay && (b->hints & BIFANG_HINT_FILTER) != 0)
+		{
+			bifang_replay_record(p, i);
+			may_replay = false;
+		}
+		if (p->replay != NULL && bifang_replay_is_empty(p))
+			return false;
+		bifang_build_open(b);
+		if (p->replay != NULL)
+			bifang_replay_filter(p, i);
+		bifang_build_read(b, p->in_order);
+		passes *= b->table->passes;
+		if (may_replay && passes > SCANS_MAX)
+		{
+			bifang_replay_record(p, i);
+			may_replay = false;
+		}
+		bifang_build_fill(b, 0);
+		if (is_futile(&p->joins[i]))
+			return false;
+	}
+	return true;
 }
 
 /* The passes of several tables count like the digits of a number. */
-bool
-bifang_pipeline_next_pass(BifangPipeline *p)
+static bool
+turn_tables(BifangPipeline *p)
 {
 	int32 next = 0;
 
-	if (!p->built)
-	{
-		for (; next < p->n_joins && !is_futile(p, next); next++)
-			go_to_pass(&p->builds[next], 0);
-		p->built = true;
-		return !is_futile(p, next);
-	}
 	while (next < p->n_joins && p->joins[next].table->pass + 1 >= p->joins[next].table->passes)
 		next++;
 	if (next == p->n_joins)
 		return false;
 	for (int32 i = 0; i <= next; i++)
-		go_to_pass(&p->builds[i], i < next ? 0 : p->joins[i].table->pass + 1);
+		if (p->joins[i].table->passes > 1)
+			bifang_build_fill(&p->builds[i], i < next ? 0 : p->joins[i].table->pass + 1);
+	if (p->replay != NULL)
+		return true;
+	p->scan->use.passes = true;
 	ExecReScan(&p->child->ss.ps);
 	return true;
+}
+
+/* Gives back the memory and the files of the sides. */
+static void
+release(BifangPipeline *p)
+{
+	/* Threads may still be using the tables. */
+	bifang_scan_stop(p->scan);
+	bifang_replay_free(p);
+	for (int32 i = 0; i < p->n_joins; i++)
+	{
+		bifang_build_rescan(&p->builds[i]);
+		bf_join_table_free(p->builds[i].table);
+	}
+}
+
+bool
+bifang_pipeline_next_pass(BifangPipeline *p)
+{
+	const bool more = p->built ? turn_tables(p) : build_tables(p);
+
+	p->built = true;
+	if (!more)
+		release(p);
+	else if (p->replay != NULL)
+		bifang_replay_rewind(p);
+	return more;
 }
 
 void
 bifang_pipeline_rescan(BifangPipeline *p)
 {
-	/* Threads may still be using the tables. */
-	bifang_scan_stop(p->scan);
+	release(p);
 	bf_program_forget(p->compiler->program);
-	p->built = false;
-	for (int32 i = 0; i < p->n_joins; i++)
-		bifang_build_rescan(&p->builds[i]);
+	p->built = p->scan->use.passes = false;
 }
 
 /* EXPLAIN ------------------------------------------------------------------------------------- */
@@ -155,6 +199,8 @@ describe(const BifangPipeline *p, bool analyze, StringInfo to)
 	static const char *const kinds[] = {"inner", "left", "semi", "anti"};
 
 	appendStringInfoString(to, quote_identifier(p->scan->relname));
+	if (p->rows_replayed >= 0)
+		appendStringInfo(to, " [" INT64_FORMAT " rows kept]", p->rows_replayed);
 	for (int32 i = 0; i < p->n_joins; i++)
 	{
 		const BifangBuild *b = &p->builds[i];
@@ -164,11 +210,13 @@ describe(const BifangPipeline *p, bool analyze, StringInfo to)
 		if (b->source != NULL)
 			describe(b->source, analyze, to);
 		appendStringInfoString(to, b->source == NULL ? "subplan" : nested ? ")" : "");
-		if (analyze && b->table->passes > 1)
-			appendStringInfo(to, " [" INT64_FORMAT " rows in each of %u passes]", b->rows_max,
-							 b->table->passes);
-		else if (analyze)
-			appendStringInfo(to, " [" INT64_FORMAT " rows]", b->rows_max);
+		if (!analyze)
+			continue;
+		appendStringInfo(to, " [" INT64_FORMAT " %srows", b->rows_max,
+						 b->filtered ? "filtered " : "");
+		if (b->table->passes > 1)
+			appendStringInfo(to, " in each of %u passes", b->table->passes);
+		appendStringInfoChar(to, ']');
 	}
 }
 

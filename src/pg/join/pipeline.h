@@ -4,8 +4,12 @@
  * The consumer reads the scan, and hands each batch to the probe. A batch that cannot be computed
  * exactly goes through the same tables row by row, with the server's own expressions and errors.
  *
- * A build side beyond work_mem * hash_mem_multiplier is divided by the hash of its keys, and the
- * scan runs once for each part.
+ * A build side is read once, into partitions. Beyond work_mem * hash_mem_multiplier its table holds
+ * a range of them at a time, in passes.
+ *
+ * For two passes the scan runs twice. For more, its rows that pass the first joins are partitioned
+ * too, and are replayed from there. The same is done where few such rows meet a large build side,
+ * which then keeps only the rows that may have one of their keys.
  */
 #ifndef BIFANG_PG_JOIN_PIPELINE_H
 #define BIFANG_PG_JOIN_PIPELINE_H
@@ -17,6 +21,7 @@
 #include "pg/server/version.h"
 
 typedef struct BifangBuild BifangBuild;
+typedef struct BifangReplay BifangReplay;
 
 typedef struct BifangPipeline
 {
@@ -31,17 +36,34 @@ typedef struct BifangPipeline
 	BfProbe *probe;
 	ExprContext *econtext; /* with the wide row */
 	bool built;
+	BifangReplay *replay; /* NULL: the rows come from the scan */
+	int64 rows_replayed;  /* for EXPLAIN; -1: there has been no replay */
+	/* Set by the consumer, once it has compiled its expressions. */
+	BifangLanes *lanes; /* NULL: it cannot compute them */
+	int32 condition;	/* the scan's */
+	bool in_order;		/* rows must come in the same order in each run */
 } BifangPipeline;
 
 /* Takes a wide row, which is the context's scan tuple. */
 typedef void (*BifangJoinedRow)(void *arg, ExprContext *econtext);
 
+/* Takes joined rows in batches, or else one by one. */
+typedef struct BifangJoinedSink
+{
+	BfJoinedVisit visit;
+	void *visit_arg;
+	BifangJoinedRow take;
+	void *take_arg;
+} BifangJoinedSink;
+
 /* `children`: PlanState *. The consumer adds its expressions to the compiler afterwards. */
 extern BifangPipeline *bifang_pipeline_begin(const List *spec, const List *children);
-/* Fills the tables for the first or next run of the scan. Returns false after the last. */
+/* Fills the tables for the first or next pass. Returns false after the last. */
 extern bool bifang_pipeline_next_pass(BifangPipeline *p);
 /* Joins the next row of the scan's slice. Returns whether it has passed the scan's conditions. */
 extern bool bifang_pipeline_join_row(BifangPipeline *p, BifangJoinedRow take, void *arg);
+/* With a replay, in place of the scan: joins the next batch. Returns false at the pass's end. */
+extern bool bifang_pipeline_replay(BifangPipeline *p, const BifangJoinedSink *sink);
 /* Also before the end. The caller rescans the children. */
 extern void bifang_pipeline_rescan(BifangPipeline *p);
 extern void bifang_pipeline_explain(const BifangPipeline *p, ExplainState *es);

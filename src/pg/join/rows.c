@@ -17,8 +17,9 @@ typedef struct Joining
 
 static void join_from(const Joining *j, int32 at);
 
-BfLane
-bifang_lane_of_cell(BfLaneKind kind, const BfCell *cell)
+/* A lane of one row, which borrows the cell. */
+static BfLane
+lane_of_cell(BfLaneKind kind, const BfCell *cell)
 {
 	static const uint64 none = 0;
 
@@ -42,7 +43,7 @@ find_match(const BifangBuild *b, ExprContext *econtext, uint32 *match)
 		d.value = ExecEvalExpr(list_nth(b->keys, k), econtext, &d.isnull);
 		if (!bifang_form_cell(&b->key_forms[k], d, &cells[k]))
 			elog(ERROR, "a join key does not fit its lane");
-		lanes[k] = bifang_lane_of_cell(b->key_forms[k].kind, &cells[k]);
+		lanes[k] = lane_of_cell(b->key_forms[k].kind, &cells[k]);
 		keys[k] = &lanes[k];
 	}
 	bf_join_table_find(b->table, keys, &rows, 1, match, &found);
@@ -123,10 +124,15 @@ join_from(const Joining *j, int32 at)
 	go_on(j, at);
 }
 
+void
+bifang_join_wide_row(const BifangPipeline *p, BifangJoinedRow take, void *arg)
+{
+	join_from(&(Joining){p, take, arg}, 0);
+}
+
 bool
 bifang_pipeline_join_row(BifangPipeline *p, BifangJoinedRow take, void *arg)
 {
-	const Joining j = {p, take, arg};
 	const int32 at = p->scan->slice.row++;
 	TupleTableSlot *row = p->econtext->ecxt_scantuple;
 	MemoryContext old;
@@ -141,7 +147,7 @@ bifang_pipeline_join_row(BifangPipeline *p, BifangJoinedRow take, void *arg)
 	old = MemoryContextSwitchTo(p->econtext->ecxt_per_tuple_memory);
 	passes = ExecQual(p->child->ss.ps.qual, p->econtext);
 	if (passes)
-		join_from(&j, 0);
+		bifang_join_wide_row(p, take, arg);
 	MemoryContextSwitchTo(old);
 	return passes;
 }

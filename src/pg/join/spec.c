@@ -171,6 +171,9 @@ spec_of(Planning *p, const BifangPipelinePath *path, List *results, bool outermo
 										  widened_and_noted(&row, step->outer_keys),
 										  widened_and_noted(&row, step->on),
 										  widened_and_noted(&row, step->after)));
+		llast(joins) = list_concat(
+			llast(joins), list_make2(makeInteger((int) Min(step->inner->rows, PG_INT32_MAX)),
+									 makeInteger(step->hints)));
 	}
 	foreach (lc, used)
 		p->failed |= lfirst_node(Var, lc)->varno != (int) row.scanned->relid &&

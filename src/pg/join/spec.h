@@ -26,7 +26,9 @@ typedef enum BifangJoinMember
 	BIFANG_JOIN_SOURCE, /* a spec, whose results are the keys and then the added columns */
 	BIFANG_JOIN_KEYS,	/* List of Expr *, as are the next two */
 	BIFANG_JOIN_ON,
-	BIFANG_JOIN_AFTER
+	BIFANG_JOIN_AFTER,
+	BIFANG_JOIN_ROWS, /* Integer: the estimate for the source */
+	BIFANG_JOIN_HINTS /* Integer: the bits of choose.h */
 } BifangJoinMember;
 
 typedef struct BifangPipelinePlan

@@ -215,6 +215,7 @@ bifang_scan_restart(BifangScan *s)
 	s->slice.row = 0;
 	s->slice.n = 0;
 	s->slice.rows_max = 0;
+	s->slice.restarted = true;
 }
 
 static bool
@@ -246,6 +247,9 @@ bifang_scan_next_batch(BifangScan *s, Snapshot snapshot)
 		bifang_scan_make_room(s);
 		s->crew = bifang_crew_new(s);
 	}
+	else if (s->use.passes && s->slice.restarted)
+		s->crew = bifang_crew_new(s);
+	s->slice.restarted = false;
 	s->slice.row = s->slice.n = s->slice.at = 0;
 	return s->crew != NULL ? bifang_crew_next_batch(s->crew) : next_batch_alone(s);
 }

@@ -192,6 +192,7 @@ typedef struct BifangScanSlice
 	int32 row;						  /* next row of the slice to hand out */
 	int32 rows_max;					  /* of the last one, while they grow; 0: none yet */
 	int32 n;
+	bool restarted;			/* no batch has been asked for since */
 	ItemPointerData *ctids; /* NULL: nobody wants them */
 } BifangScanSlice;
 
