@@ -40,7 +40,7 @@ sub missing
 	my %count;
 
 	$count{$_}++ for @{$new};
-	return grep { $count{$_}-- <= 0 } @{$old};
+	return grep { --$count{$_} < 0 } @{$old};
 }
 
 sub check_regression_tests
