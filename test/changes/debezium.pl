@@ -95,10 +95,11 @@ sub send_events
 	return keys %kinds;
 }
 
-# ---- the run
+# ---- the run, with a tenth of the accounts, because an event with its schema has 3 kB
 
 system_or_bail(qw(pgbench -i -q), $node->connstr('postgres'));
 sql(qq{CREATE SERVER k FOREIGN DATA WRAPPER bifang_fdw OPTIONS (format 'kafka', brokers '$brokers', broker_timeout '170');
+	DELETE FROM pgbench_accounts WHERE aid % 10 <> 0;
 	CREATE TABLE marks (mark text PRIMARY KEY);
 	CREATE TABLE docs (id int PRIMARY KEY, price numeric(10,2), body text, raw bytea, words text[], numbers int[], longs bigint[], ids uuid[]);
 	CREATE FUNCTION add_docs(first int, last int) RETURNS void LANGUAGE sql AS \$\$
@@ -113,8 +114,8 @@ sql("SELECT bifang.create_mirror('$_', '${_}_mirror', 'lake')") for sort keys %k
 await_engine($_, $engines{$_}, "began_$_") for keys %engines;
 
 system_or_bail(qw(pgbench -c 4 -t 1000), $node->connstr('postgres'));
-sql(q{DELETE FROM pgbench_accounts WHERE aid % 100 = 0; UPDATE pgbench_accounts SET aid = -aid WHERE aid % 1000 = 1;
-	TRUNCATE docs; SELECT add_docs(6, 80); UPDATE docs SET price = -price; DELETE FROM docs WHERE id % 7 = 0; UPDATE docs SET body = 'short' WHERE id % 2 = 0});
+sql(q{DELETE FROM pgbench_accounts WHERE aid % 100 = 0; UPDATE pgbench_accounts SET aid = -aid WHERE aid % 1000 = 10;
+	TRUNCATE docs; SELECT add_docs(6, 30); UPDATE docs SET price = -price; DELETE FROM docs WHERE id % 7 = 0; UPDATE docs SET body = 'short' WHERE id % 2 = 0});
 await_engine($_, $engines{$_}, "ended_$_") for keys %engines;
 $_->finish for values %engines;
 

@@ -170,6 +170,38 @@ column_of(const BifangShape *shape, AttrNumber attnum)
 	return NULL;
 }
 
+static const BifangSourceColumn *
+column_named(const BifangShape *shape, const char *name)
+{
+	ListCell *lc;
+
+	foreach (lc, shape->columns)
+		if (strcmp(((const BifangSourceColumn *) lfirst(lc))->name, name) == 0)
+			return lfirst(lc);
+	return NULL;
+}
+
+/* A column whose name is gone was renamed if its number has a new name, and else dropped. */
+void
+bifang_columns_renumber(BifangShape *old, const BifangShape *now, Oid target)
+{
+	ListCell *lc;
+
+	foreach (lc, old->columns)
+	{
+		BifangSourceColumn *c = lfirst(lc);
+		const BifangSourceColumn *same_name = column_named(now, c->name);
+		const BifangSourceColumn *same_number = column_of(now, c->attnum);
+
+		if (same_name != NULL)
+			c->attnum = same_name->attnum;
+		else if (same_number != NULL && column_named(old, same_number->name) != NULL)
+			c->attnum = InvalidAttrNumber;
+		if (c->target != 0)
+			c->target = (AttrNumber) Max(get_attnum(target, c->name), 0);
+	}
+}
+
 /* NULL: the column is not mirrored, or the mirror has dropped its column. */
 static char *
 target_name(const Following *f, const BifangSourceColumn *c)

@@ -20,6 +20,10 @@ extern void bifang_columns_match(BifangShape *shape, Oid target);
 extern bool
 bifang_columns_follow(const BifangShape *old, BifangShape *now, Relation source, Oid target);
 
+/* Renumbers the columns of a stored shape by their names, because a restore changes their numbers.
+ */
+extern void bifang_columns_renumber(BifangShape *old, const BifangShape *now, Oid target);
+
 /* Runs a statement and returns the number of rows that it processed. */
 extern uint64 bifang_capture_execute(const char *sql);
 extern char *bifang_qualified_name(Oid relid);

@@ -129,7 +129,11 @@ bifang_row_cast_fix_settings(void)
 										   {"IntervalStyle", "postgres"},
 										   {"TimeZone", "UTC"},
 										   {"extra_float_digits", "1"},
-										   {"bytea_output", "hex"}};
+										   {"bytea_output", "hex"},
+										   {"bifang.as_of_snapshot", ""},
+										   {"bifang.as_of_timestamp", ""},
+										   {"bifang.changes_since", ""},
+										   {"bifang.ref", ""}};
 
 	for (int i = 0; i < (int) lengthof(fixed); i++)
 		(void) set_config_option(fixed[i][0], fixed[i][1], PGC_USERSET, PGC_S_SESSION,

@@ -22,7 +22,8 @@ bifang_row_cast_new(const BifangShape *shape, const Bitmapset *key, Relation tar
 extern TupleTableSlot *
 bifang_row_cast(BifangRowCast *cast, TupleTableSlot *from, const AttrNumber *attnums);
 
-/* Fixes the settings that text output depends on, until the current GUC nest level ends. */
+/* Fixes the settings that text output and look-ups depend on, until the current GUC nest level
+ * ends. */
 extern void bifang_row_cast_fix_settings(void);
 
 #endif

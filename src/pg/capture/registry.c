@@ -225,8 +225,13 @@ bifang_capture_drop(const BifangCapture *c)
 void
 bifang_capture_follow_drop(Oid relid)
 {
+	char kind = get_rel_relkind(relid);
 	ListCell *lc;
 
+	/* The TOAST table of bifang.mirror is dropped before it, so the rows cannot always be read. */
+	if (kind != RELKIND_RELATION && kind != RELKIND_PARTITIONED_TABLE &&
+		kind != RELKIND_FOREIGN_TABLE)
+		return;
 	if (relid == bifang_rows_find(TABLE_NAME))
 	{
 		foreach (lc, bifang_slot_names())

@@ -306,7 +306,14 @@ catch_up(Run *r, const BifangShape *old, int64 at_most)
 	bifang_capture_store(r->capture);
 }
 
-/* `load`: the stored shape means nothing. */
+/* It reads no catalog, because the error may come from decoding. */
+static void
+name_mirror(void *arg)
+{
+	errcontext("mirroring table \"%s\"", RelationGetRelationName(((const Run *) arg)->source));
+}
+
+/* `load`: the slot is new, and the stored shape may be that of another database. */
 static int64
 run(BifangCapture *c, bool load, int64 at_most)
 {
@@ -316,16 +323,21 @@ run(BifangCapture *c, bool load, int64 at_most)
 	BifangCapture next = *c;
 	Run r = {
 		.capture = &next, .source = relation_open(c->source, AccessShareLock), .copies_all = load};
+	ErrorContextCallback context = {error_context_stack, name_mirror, &r};
 	int level = NewGUCNestLevel();
 
 	bifang_row_cast_fix_settings();
 	bifang_source_check_rights(c->source, GetUserId());
 	next.shape = bifang_shape_of(r.source);
 	if (load)
-		bifang_columns_match(&next.shape, c->target);
+		bifang_columns_renumber(&c->shape, &next.shape, c->target);
+	if (ItemPointerIsValid(&c->row))
+		r.copies_all |= bifang_columns_follow(&c->shape, &next.shape, r.source, c->target);
 	else
-		r.copies_all = bifang_columns_follow(&c->shape, &next.shape, r.source, c->target);
+		bifang_columns_match(&next.shape, c->target);
+	error_context_stack = &context;
 	catch_up(&r, &c->shape, at_most);
+	error_context_stack = context.previous;
 	AtEOXact_GUC(true, level);
 	relation_close(r.source, NoLock);
 	MemoryContextSwitchTo(caller);

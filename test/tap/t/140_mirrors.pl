@@ -75,6 +75,9 @@ is(after('a', q{ALTER FOREIGN TABLE a_m DROP serial_number; ALTER FOREIGN TABLE 
 is(after('a', q{BEGIN; DELETE FROM a WHERE id = 1; TRUNCATE a; INSERT INTO a (id) VALUES (1), (2); COMMIT}), '2 2|0|0', 'TRUNCATE');
 like(sql(q{BEGIN; TRUNCATE a; SELECT bifang.ingest('a_m'); ROLLBACK}), qr/^55006: cannot copy table "a"/, 'no copy of uncommitted changes');
 is(after('a', q{ALTER TABLE a SET UNLOGGED; DELETE FROM a; ALTER TABLE a SET LOGGED; INSERT INTO a (id) VALUES (3)}), '1 1|0|0', 'changes while the table was unlogged');
+like(after('a', q{UPDATE a SET n = 'NaN'}), qr/^22\d+: .*"n"/, 'a value that the lake cannot store');
+is(after('a', q{UPDATE a SET n = 0; SET bifang.as_of_timestamp = '2000-01-01'; SELECT bifang.ingest('a_m'); RESET bifang.as_of_timestamp}), '2 0 1|0|0',
+	'until the source has another; time travel is ignored');
 is(sql(q{SELECT count(*) FROM bifang.check('a_m') WHERE severity = 'error'}), 0, 'the mirror is sound');
 
 # ---- partitions
@@ -129,7 +132,9 @@ cmp_ok(sql($wal), '<', 100_000, 'the slot gets past the WAL of other tables');
 like(after('c', q{INSERT INTO c VALUES (2); SELECT FROM bifang.mirrors, pg_replication_slot_advance(slot_name, pg_current_wal_lsn()) WHERE foreign_table = 'c_m'::regclass}),
 	qr/^55000: mirror "c_m" cannot continue/, 'a slot that was advanced');
 like(after('b', q{SELECT FROM bifang.mirrors, pg_drop_replication_slot(slot_name) WHERE foreign_table = 'b_m'::regclass}), qr/^55000: mirror "b_m" cannot continue/, 'or dropped');
+sql('ALTER TABLE b RENAME s TO t; ALTER TABLE b ADD u int DEFAULT 1');
 is(sql(q{SELECT slot_status FROM bifang.mirrors WHERE foreign_table = 'b_m'::regclass; SELECT bifang.reload_mirror('b_m')}), "missing\n4", 'is replaced by a reload');
+is(differs('b') . sql('SELECT count(t) FROM b_m'), '4|0|04', 'which follows the DDL that it has missed');
 is(sql(q{SELECT FROM bifang.drop_mirror('c_m'); SELECT count(*) FROM c_m}) . ' ' . slots(), '2 2', 'drop_mirror drops the slot and keeps the rows');
 is(sql(q{DROP TABLE b; SELECT count(*) FROM b_m}) . ' ' . slots(), '4 1', 'and so does dropping the source');
 
@@ -149,6 +154,7 @@ for my $case ([ 'ALTER TABLE d ENABLE ROW LEVEL SECURITY', 'row-level security' 
 }
 like(sql(q{SELECT bifang.drop_mirror('a_m')}), qr/^42501/, 'only the owner drops a mirror');
 is(sql('DROP FOREIGN TABLE d_m; RESET ROLE') . slots(), 1, 'dropping the foreign table drops the slot');
+sql(q{UPDATE bifang.mirror SET column_names = column_names || big(1)});
 is(sql('DROP EXTENSION bifang_fdw CASCADE') . slots(), 0, 'and so does dropping the extension');
 
 $_->quit for $session, $other;
