@@ -251,9 +251,9 @@ test-catalogs: stage ## Iceberg's REST server, SeaweedFS and Hive Metastore (PAR
 test-stores: $(BUILD)/core/unit stage ## MinIO, SeaweedFS, Azurite, HDFS and fake-gcs-server (PARTS="minio ...")
 	@test/stores/run.sh $(PARTS)
 
-.PHONY: test-debezium bench-mirror
-test-debezium: stage ## Debezium's embedded engine and mirrors follow one pgbench run
-	@test/changes/run.sh
+.PHONY: test-changes bench-mirror
+test-changes: stage ## Mirrors under kill -9, and Debezium's embedded engine on a pgbench run (PARTS="crashes debezium")
+	@test/changes/run.sh $(PARTS)
 
 bench-mirror: stage ## The age of mirrors while pgbench runs (SCALE=10 CLIENTS=2 DURATION=120)
 	@test/bench/mirror.sh

@@ -173,17 +173,32 @@ take_change(Pass *p)
 	bms_free(unchanged);
 }
 
+/* What a fill allocates besides the scan's own memory is needed only for its slice. */
+static bool
+next_slice(const Pass *p, MemoryContext scratch)
+{
+	MemoryContext old = MemoryContextSwitchTo(scratch);
+	bool found;
+
+	MemoryContextReset(scratch);
+	found = bifang_scan_fill(p->scan, p->e->snap);
+	MemoryContextSwitchTo(old);
+	return found;
+}
+
 static void
 read_pass(Pass *p)
 {
 	BifangEvents *e = p->e;
 	BifangScan *scan = p->scan = open_scan(e);
+	MemoryContext scratch =
+		AllocSetContextCreate(scan->cxt, "bifang events", ALLOCSET_DEFAULT_SIZES);
 
 	if (e->rereading)
 		scan->work->kind->feed->reach_back(
 			scan->work, &scan->options,
 			Max(e->truncate.order.timestamp_ms - BF_EVENT_DISORDER_MS, 0));
-	while (bifang_scan_fill(scan, e->snap))
+	while (next_slice(p, scratch))
 	{
 		for (; scan->slice.row < scan->slice.n; scan->slice.row++)
 			take_change(p);

@@ -64,6 +64,7 @@ is_storable(Relation source, const BifangSourceColumn *c, bool is_key)
 		return false;
 	return !is_key ||
 		   !(field->n_children > 0 || base == FLOAT4OID || base == FLOAT8OID || base == JSONBOID ||
+			 base == JSONOID || base == NAMEOID || (base == BPCHAROID && typmod < 0) ||
 			 (base == NUMERICOID && field->type.kind != BF_KIND_DECIMAL));
 }
 

@@ -143,7 +143,7 @@ like(sql('TABLE f'), qr/needs a table with a primary key/, 'a delete needs a key
 fed('g', 3, 'id int, doc text', 'id', q{, value 'json'});
 sql(q{CREATE TABLE g_log (n serial, id int, doc text); SET work_mem = 64; SET maintenance_work_mem = 1024; SELECT setseed(0.5);
 	CREATE VIEW g_twin AS SELECT * FROM (SELECT DISTINCT ON (id) id, doc FROM g_log ORDER BY id, n DESC) l WHERE doc IS NOT NULL});
-for my $step (q{bifang.ingest('g')}, q{bifang.ingest('g', 700)}, q{bifang.flush('g')})
+for my $step (q{bifang.ingest('g', 1400)}, q{bifang.flush('g')})
 {
 	sql(q{WITH new AS (INSERT INTO g_log (id, doc) SELECT random() * 1500, CASE WHEN random() < 0.8 THEN repeat(md5(random()::text), 40) END FROM generate_series(1, 1500) RETURNING *)
 		INSERT INTO g_raw (key, value) SELECT id::text::bytea, ('{"id": ' || id || ', "doc": "' || doc || '"}')::bytea FROM new ORDER BY n});
