@@ -51,8 +51,7 @@ begin_scan(ForeignScanState *node, int eflags)
 	n->scan->explain = (eflags & EXEC_FLAG_EXPLAIN_ONLY) != 0;
 	n->scan->use.threads = true;
 	n->scan->use.pruned = intVal(list_nth(plan->fdw_private, BIFANG_PLAN_PRUNED)) / 1000.0;
-	/* Every parallel scan depends on a parameter of its Gather, whether or not that runs again. */
-	n->scan->again = bms_num_members(plan->scan.plan.extParam) > plan->scan.plan.parallel_aware;
+	n->scan->again = bifang_node_expects_rescans(node);
 	if (plan->fsSystemCol && changes_rows(node->ss.ps.state->es_plannedstmt))
 		bifang_scan_want_ctids(n->scan);
 	bifang_pins_begin(node->ss.ps.state->es_snapshot, node->ss.ps.state->es_query_cxt);

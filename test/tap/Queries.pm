@@ -89,7 +89,8 @@ sub some
 
 my @aggregates = ('count(*)', 'count(<any>)', 'max(t)', 'min(day)', 'max(<time>)', 'bool_and(<bool>)', 'bool_or(<bool>)',
 	map({ ("$_(<int>)", "$_(<numeric>)", "$_(<float>)") } qw(sum sum avg min max)), map({ "bit_$_(<int>)" } qw(and or xor)),
-	'stddev(<int>)', 'var_pop(<numeric>)');
+	'stddev(<int>)', 'percentile_cont(0.25) WITHIN GROUP (ORDER BY i)', 'percentile_disc(0.5) WITHIN GROUP (ORDER BY n DESC)',
+	'var_pop(<numeric>)');
 
 sub grouped
 {

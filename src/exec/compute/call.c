@@ -30,6 +30,18 @@ bfi_memo_trim(BfiMemo *m, size_t bytes_max)
 	m->groups = NULL;
 }
 
+bool
+bfi_memo_first(const BfiNode *node, BfCell *out)
+{
+	const BfiMemo *m = node->memo;
+
+	if (m == NULL || m->groups == NULL || m->valid->len == 0)
+		return false;
+	*out = (BfCell){.is_null = m->valid->data[0] == 0};
+	memcpy(&out->v, m->values->data, m->values->len / m->valid->len);
+	return true;
+}
+
 static BfStatus
 begin(BfArena *a, BfiNode *node, BfError *err)
 {
@@ -109,13 +121,15 @@ bfi_compute_call(BfArena *a, BfiNode *node, const BfLane *const *args, int32_t n
 {
 	BfiMemo *m;
 
-	BF_ASSERT(node->expr.kind != BF_LANE_TRUTH && node->expr.function != NULL);
+	BF_ASSERT(node->expr.kind != BF_LANE_TRUTH);
 	if (bf_bits_next(node->rows, n, 0) < 0)
 	{
 		memset(node->room.data, 0,
 			   (size_t) n * (node->expr.kind == BF_LANE_BYTES ? sizeof(BfView) : 8));
 		return BF_OK;
 	}
+	if (node->expr.function == NULL)
+		BF_FAIL(err, BF_ERR_VALUE, "a thread cannot call the server");
 	BF_TRY(begin(a, node, err));
 	m = node->memo;
 	memset(m->ids, 0, (size_t) n * sizeof *m->ids);

@@ -77,12 +77,14 @@ bf_program_copy(BfArena *a, const BfProgram *p, BfProgram **out, BfError *err)
 	{
 		BfExpr e = p->nodes[i]->expr;
 		BfView *bytes = &e.value.v.view;
-		int32_t number;
 
+		e.function = NULL;
+		if (e.op == BF_OP_CALL && e.n_args == 0 && bfi_memo_first(p->nodes[i], &e.value))
+			e.op = BF_OP_CONST;
 		if (has_bytes(&e))
 			BF_TRY_PTR(a, bytes->ptr, bf_arena_memdup(a, bytes->ptr, bytes->len), err);
-		BF_TRY(bf_program_add(*out, &e, &number, err));
-		BF_ASSERT(number == i);
+		BF_NEW(a, (*out)->nodes[i], 1, err);
+		(*out)->nodes[(*out)->n_nodes++]->expr = e;
 	}
 	return BF_OK;
 }

@@ -81,7 +81,8 @@ bf_program_new(BfArena *a, size_t memo_bytes, BfProgram **out, BfError *err) BF_
 /* *number = BF_EXPR_NONE when the program is full, or an argument is BF_EXPR_NONE. */
 extern BfStatus
 bf_program_add(BfProgram *p, const BfExpr *e, int32_t *number, BfError *err) BF_MUST_CHECK;
-/* The same expressions under the same numbers; it borrows nothing but functions. */
+/* The same expressions under the same numbers, for a thread; it borrows nothing. A call without
+ * arguments that has been made becomes a constant. Any other gives BF_ERR_VALUE. */
 extern BfStatus
 bf_program_copy(BfArena *a, const BfProgram *p, BfProgram **out, BfError *err) BF_MUST_CHECK;
 extern const BfExpr *bf_program_expr(const BfProgram *p, int32_t number);

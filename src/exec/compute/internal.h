@@ -56,6 +56,8 @@ typedef struct BfiTextCall
 extern BfStatus
 bfi_compute_text(BfArena *a, BfiNode *node, const BfiTextCall *call, BfError *err) BF_MUST_CHECK;
 
+/* The first result that a call has had. Returns false if there is none. */
+extern bool bfi_memo_first(const BfiNode *node, BfCell *out);
 /* Starts over when the memo is larger than that. Not while its results are in use. */
 extern void bfi_memo_trim(BfiMemo *m, size_t bytes_max);
 

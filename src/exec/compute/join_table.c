@@ -3,7 +3,6 @@
  */
 #include "exec/compute/join_table.h"
 
-#include "base/map.h"
 #include "exec/compute/hash.h"
 #include "exec/compute/internal.h"
 
@@ -15,6 +14,8 @@
 #define DIRECT_SLOTS_MIN 65536
 #define PRESENT_BITS_PER_ROW 128
 #define WORD_ROWS 64
+/* Labels repeat, and are stored once. A column of more values is taken to have none that do. */
+#define KNOWN_TEXTS_MAX 4096
 
 BfStatus
 bf_join_table_new(BfArena *a, const BfLaneKind *kinds, int32_t n_columns, int32_t n_keys,
@@ -56,6 +57,12 @@ views_of(const BfJoinColumn *c)
 	return (BfView *) (void *) c->values->data;
 }
 
+static const uint32_t *
+codes_of(const BfJoinColumn *c)
+{
+	return (const uint32_t *) (const void *) c->codes->data;
+}
+
 uint32_t
 bf_join_table_passes(const BfJoinTable *t, int64_t rows, size_t text_bytes, size_t bytes_max)
 {
@@ -81,7 +88,15 @@ bf_join_table_clear(BfJoinTable *t, int64_t rows, BfError *err)
 		c->epoch++;
 		BF_TRY(bf_buffer_new(t->arena, SIZE_MAX, &c->values, err));
 		BF_TRY(bf_buffer_new(t->arena, SIZE_MAX, &c->states, err));
-		BF_TRY(bf_buffer_reserve(c->values, room * width_of(c), err));
+		c->codes = NULL;
+		if (c->kind == BF_LANE_BYTES && c >= t->columns + t->n_keys)
+		{
+			bf_map_init(&c->known, t->arena, t->seed);
+			BF_TRY(bf_buffer_new(t->arena, SIZE_MAX, &c->codes, err));
+			BF_TRY(bfi_compute_grow(c->codes, sizeof(uint32_t), err));
+		}
+		else
+			BF_TRY(bf_buffer_reserve(c->values, room * width_of(c), err));
 		BF_TRY(bfi_compute_grow(c->values, width_of(c), err));
 	}
 	return BF_OK;
@@ -171,28 +186,72 @@ add_states(BfJoinColumn *c, uint32_t first, const BfLane *l, const uint16_t *lis
 }
 
 static BfStatus
+add_texts(BfArena *a, BfJoinColumn *c, const BfLane *l, const uint16_t *list, int32_t n,
+		  BfError *err)
+{
+	size_t bytes = 0;
+	BfView *views;
+	uint8_t *copy;
+
+	BF_TRY(bf_buffer_reserve(c->values, (size_t) n * sizeof *views, err));
+	views = views_of(c) + c->values->len / sizeof *views;
+	c->values->len += (size_t) n * sizeof *views;
+	for (int32_t i = 0; i < n; i++)
+	{
+		views[i] = bf_valid(l->valid, list[i]) ? bf_lane_view(l, list[i]) : (BfView){NULL, 0};
+		bytes += views[i].len;
+	}
+	BF_NEW_RAW(a, copy, bytes, err);
+	for (BfView *v = views; v < views + n; copy += v++->len)
+		v->ptr = v->len > 0 ? memcpy(copy, v->ptr, v->len) : copy;
+	return BF_OK;
+}
+
+static BfStatus
+find_code(BfArena *a, BfJoinColumn *c, const BfLane *l, uint16_t row, uint32_t *code, BfError *err)
+{
+	const BfView text = bf_valid(l->valid, row) ? bf_lane_view(l, row) : (BfView){NULL, 0};
+	const uint64_t hash = bf_map_hash(&c->known, text.ptr, text.len);
+	int64_t *found = bf_map_find(&c->known, text.ptr, text.len, hash);
+
+	if (found == NULL)
+	{
+		const size_t next = c->values->len / sizeof text;
+
+		BF_TRY(add_texts(a, c, l, &row, 1, err));
+		BF_TRY(bf_map_put_borrowed(&c->known, views_of(c)[next].ptr, text.len, hash, (int64_t) next,
+								   &found, err));
+	}
+	*code = (uint32_t) *found;
+	return BF_OK;
+}
+
+static BfStatus
+add_codes(BfArena *a, BfJoinColumn *c, const BfLane *l, const uint16_t *list, int32_t n,
+		  BfError *err)
+{
+	uint32_t codes[BF_BATCH_ROWS];
+	int32_t known = 0;
+
+	for (; known < n && c->known.n < KNOWN_TEXTS_MAX; known++)
+		BF_TRY(find_code(a, c, l, list[known], &codes[known], err));
+	for (int32_t i = known; i < n; i++)
+		codes[i] = (uint32_t) (c->values->len / sizeof(BfView)) + (uint32_t) (i - known);
+	BF_TRY(add_texts(a, c, l, list + known, n - known, err));
+	return bf_buffer_append(c->codes, codes, (size_t) n * sizeof *codes, err);
+}
+
+static BfStatus
 add_values(BfArena *a, BfJoinColumn *c, uint32_t first, const BfLane *l, const uint16_t *list,
 		   int32_t n, BfError *err)
 {
-	size_t bytes = 0;
-	uint8_t *copy;
-
 	BF_ASSERT(l->kind == c->kind);
+	if (c->kind == BF_LANE_BYTES)
+		return (c->codes != NULL ? add_codes : add_texts)(a, c, l, list, n, err);
 	BF_TRY(bf_buffer_reserve(c->values, (size_t) n * width_of(c), err));
 	c->values->len += (size_t) n * width_of(c);
-	for (int32_t i = 0; c->kind != BF_LANE_BYTES && i < n; i++)
-		memcpy(words_of(c) + first + i, l->data.ints + list[i], sizeof(int64_t));
-	if (c->kind != BF_LANE_BYTES)
-		return BF_OK;
 	for (int32_t i = 0; i < n; i++)
-	{
-		views_of(c)[first + (uint32_t) i] =
-			bf_valid(l->valid, list[i]) ? bf_lane_view(l, list[i]) : (BfView){NULL, 0};
-		bytes += views_of(c)[first + (uint32_t) i].len;
-	}
-	BF_NEW_RAW(a, copy, bytes, err);
-	for (BfView *v = views_of(c) + first; v < views_of(c) + first + n; copy += v++->len)
-		v->ptr = v->len > 0 ? memcpy(copy, v->ptr, v->len) : copy;
+		memcpy(words_of(c) + first + i, l->data.ints + list[i], sizeof(int64_t));
 	return BF_OK;
 }
 
@@ -432,7 +491,8 @@ bf_join_cell(const BfJoinColumn *c, uint32_t row, BfCell *out)
 													: BF_JOIN_VALUE;
 
 	*out = (BfCell){.is_null = state == BF_JOIN_NULL};
-	memcpy(&out->v, c->values->data + row * width_of(c), width_of(c));
+	memcpy(&out->v, c->values->data + (c->codes != NULL ? codes_of(c)[row] : row) * width_of(c),
+		   width_of(c));
 	return state;
 }
 
@@ -449,7 +509,9 @@ bfi_compute_joined(BfiNode *node, const BfJoinedColumn *from, int32_t n, BfError
 	if (c->kind == BF_LANE_BYTES)
 	{
 		node->lane.data.raw = c->values->data;
-		node->lane.codes = matches;
+		for (int32_t i = 0; i < n; i++)
+			((uint32_t *) node->room.data)[i] = codes_of(c)[matches[i]];
+		node->lane.codes = node->room.data;
 		node->lane.n_entries = (int32_t) (c->values->len / sizeof(BfView));
 		node->lane.epoch = c->epoch;
 	}

@@ -12,7 +12,7 @@
 #ifndef BF_EXEC_COMPUTE_JOIN_TABLE_H
 #define BF_EXEC_COMPUTE_JOIN_TABLE_H
 
-#include "base/bytes.h"
+#include "base/map.h"
 #include "exec/compute/lane.h"
 
 #define BF_JOIN_KEYS_MAX 8
@@ -27,7 +27,9 @@ typedef enum BfJoinCell
 typedef struct BfJoinColumn
 {
 	BfLaneKind kind;
-	BfBuffer *values; /* by row, as a lane has them */
+	BfBuffer *values; /* as a lane has them: by row, or by code */
+	BfBuffer *codes;  /* uint32_t by row, of BYTES that are no key; else NULL */
+	BfMap known;	  /* the codes of its first values */
 	BfBuffer *states; /* a BfJoinCell by row, as far as any is no value */
 	int64_t low;	  /* INT, once the table is finished */
 	int64_t high;

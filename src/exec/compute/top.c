@@ -31,6 +31,13 @@ rank_of(const BfTop *t, const BfLane *key, int32_t row)
 	return t->descending ? ~rank : rank;
 }
 
+void
+bf_top_ranks(const BfTop *t, const BfLane *key, int32_t n, int64_t *ranks)
+{
+	for (int32_t i = 0; i < n; i++)
+		ranks[i] = rank_of(t, key, i);
+}
+
 static void
 insert(BfTop *t, int64_t rank)
 {
@@ -42,8 +49,8 @@ insert(BfTop *t, int64_t rank)
 	t->heap[at] = rank;
 }
 
-static void
-replace_worst(BfTop *t, int64_t rank)
+void
+bf_top_replace_worst(BfTop *t, int64_t rank)
 {
 	int32_t at = 0;
 
@@ -95,7 +102,7 @@ bf_top_narrow(BfTop *t, const BfLane *key, int32_t n, uint64_t *rows)
 			if (t->n < t->limit)
 				insert(t, rank);
 			else if (rank < t->heap[0])
-				replace_worst(t, rank);
+				bf_top_replace_worst(t, rank);
 		}
 	}
 	for (int32_t w = 0; w < bf_lane_words(n); w++)

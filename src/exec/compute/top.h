@@ -24,4 +24,9 @@ extern void bf_top_narrow(BfTop *t, const BfLane *key, int32_t n, uint64_t *rows
 /* The worst INT that can still be in; false: any can. */
 extern bool bf_top_bound(const BfTop *t, int64_t *bound);
 
+/* The steps of that: the ranks of all n rows, of which less is better; and a better one in place of
+ * the worst of a full heap. */
+extern void bf_top_ranks(const BfTop *t, const BfLane *key, int32_t n, int64_t *ranks);
+extern void bf_top_replace_worst(BfTop *t, int64_t rank);
+
 #endif

@@ -13,7 +13,7 @@
 #include "exec/group/spooler.h"
 #include "exec/reader.h"
 
-/* What happens to the rows on their way. No expression that is used may be a call. */
+/* What happens to the rows on their way. See bf_program_copy for calls. */
 typedef struct BfPartialInput
 {
 	const BfProgram *program;

@@ -117,6 +117,7 @@ begin_children(State *s, EState *estate, int eflags)
 {
 	const CustomScan *plan = (const CustomScan *) s->css.ss.ps.plan;
 	const List *spec = private_of(s, BIFANG_AGGREGATE_PIPELINE);
+	BifangCompiler *c;
 	ListCell *lc;
 
 	foreach (lc, plan->custom_plans)
@@ -126,11 +127,11 @@ begin_children(State *s, EState *estate, int eflags)
 	s->child = linitial(s->css.custom_ps);
 	s->scan = bifang_node_of(&s->child->ss.ps)->scan;
 	s->pipeline = spec == NIL ? NULL : bifang_pipeline_begin(spec, s->css.custom_ps);
+	c = spec == NIL ? bifang_compiler_new(&s->child->ss, true) : s->pipeline->compiler;
+	c->calls_subplans = true;
 	s->outputs = bifang_outputs_new(spec == NIL ? get_tlist_exprs(plan->custom_scan_tlist, true)
 												: bifang_spec_list(spec, BIFANG_SPEC_RESULTS),
-									s->child->ss.ps.plan->qual,
-									spec == NIL ? bifang_compiler_new(&s->child->ss, true)
-												: s->pipeline->compiler);
+									s->child->ss.ps.plan->qual, c);
 }
 
 static bool
@@ -195,6 +196,7 @@ begin(CustomScanState *node, EState *estate, int eflags)
 	s->scan->use.null_counts = all->counts_values;
 	s->scan->use.new_taker = all->in_any_order ? new_partial : NULL;
 	s->scan->use.arg = s;
+	s->scan->use.first_batch_alone = all->compiler->calls != NIL;
 	s->lanes = bifang_lanes_new(s->scan, all->compiler, true);
 	if (s->pipeline == NULL)
 		return;

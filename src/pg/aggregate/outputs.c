@@ -206,7 +206,7 @@ static void
 find_freedoms(BifangOutputs *all)
 {
 	all->aggregation.keeps_order = all->splits_groups;
-	all->in_any_order = all->compiler->calls == NIL && !all->splits_groups;
+	all->in_any_order = bifang_calls_allow_threads(all->compiler) && !all->splits_groups;
 	all->extremes = all->condition == BF_EXPR_NONE && all->aggregation.n_keys == 0 && all->n > 0;
 	all->completes = bifang_vector_groups && !all->splits_groups &&
 					 (all->aggregation.n_keys > 0 || all->has_percentiles);
@@ -239,6 +239,7 @@ bifang_outputs_new(List *exprs, List *clauses, BifangCompiler *compiler)
 	foreach (lc, clauses)
 		all->condition =
 			required(all, bifang_compile_clause(all->compiler, all->condition, lfirst(lc)));
+	compiler->calls_subplans = false;
 	foreach (lc, exprs)
 	{
 		BifangOutput *o = &all->list[all->n++];

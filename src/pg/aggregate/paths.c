@@ -167,6 +167,15 @@ estimate(PlannerInfo *root, Leaf *leaf, const BifangOutputs *all)
 		leaf->run = leaf->threads = 0;
 }
 
+static BifangCompiler *
+new_compiler(const PlannerInfo *root)
+{
+	BifangCompiler *c = bifang_compiler_new(NULL, true);
+
+	c->calls_subplans = bifang_may_call_subplans(root);
+	return c;
+}
+
 static void
 take_outputs(Leaf *leaf, BifangOutputs *all, bool alone)
 {
@@ -183,9 +192,8 @@ static const char *
 examine(PlannerInfo *root, Leaf *leaf, bool alone)
 {
 	List *clauses = leaf->rel->baserestrictinfo;
-	BifangOutputs *all =
-		bifang_outputs_new(leaf->target->exprs, extract_actual_clauses(clauses, false),
-						   bifang_compiler_new(NULL, true));
+	BifangOutputs *all = bifang_outputs_new(
+		leaf->target->exprs, extract_actual_clauses(clauses, false), new_compiler(root));
 
 	if (extract_actual_clauses(clauses, true) != NIL)
 		all->why_not = "a condition is tested once, above the scan";
@@ -356,7 +364,7 @@ keys_of(const BifangOutputs *all, const PathTarget *target)
 static const char *
 examine_join(PlannerInfo *root, Leaf *leaf, const RelOptInfo *scanned, const List *spec)
 {
-	BifangCompiler *c = bifang_compiler_new(NULL, true);
+	BifangCompiler *c = new_compiler(root);
 	const bool compiled = bifang_spec_compile(
 		spec, c, palloc(sizeof(BfJoin) * list_length(bifang_spec_list(spec, BIFANG_SPEC_JOINS))));
 	BifangOutputs *all =

@@ -68,18 +68,25 @@ call_server(BfFunction *f, const BfCell *args, BfCell *out, BfError *err)
 	return status;
 }
 
+typedef struct Finding
+{
+	List **columns;
+	bool subplans;
+} Finding;
+
 /* true: the expression depends on more than columns and parameters. */
 static bool
-find_columns(Node *node, List **columns)
+find_columns(Node *node, Finding *f)
 {
 	if (node == NULL)
 		return false;
-	if (IsA(node, SubPlan) || IsA(node, AlternativeSubPlan) || IsA(node, PlaceHolderVar) ||
-		IsA(node, GroupingFunc) || IsA(node, CurrentOfExpr))
+	if ((IsA(node, SubPlan) && !(f->subplans && ((SubPlan *) node)->useHashTable)) ||
+		IsA(node, AlternativeSubPlan) || IsA(node, PlaceHolderVar) || IsA(node, GroupingFunc) ||
+		IsA(node, CurrentOfExpr))
 		return true;
 	if (IsA(node, Var))
-		*columns = list_append_unique(*columns, node);
-	return expression_tree_walker(node, find_columns, columns);
+		*f->columns = list_append_unique(*f->columns, node);
+	return expression_tree_walker(node, find_columns, f);
 }
 
 static const Const *
@@ -141,8 +148,9 @@ bifang_term_call(BifangCompiler *c, Expr *e)
 	foreach (lc, c->calls)
 		if (equal(((Call *) lfirst(lc))->expr, e))
 			return ((Call *) lfirst(lc))->term;
-	if (find_columns((Node *) e, &call->columns) || list_length(call->columns) > BF_EXPR_ARGS_MAX ||
-		contain_volatile_functions((Node *) e) || expression_returns_set((Node *) e))
+	if (find_columns((Node *) e, &(Finding){&call->columns, c->calls_subplans}) ||
+		list_length(call->columns) > BF_EXPR_ARGS_MAX || contain_volatile_functions((Node *) e) ||
+		expression_returns_set((Node *) e))
 		return BIFANG_NO_TERM;
 	foreach (lc, call->columns)
 	{
@@ -164,6 +172,32 @@ bifang_term_call(BifangCompiler *c, Expr *e)
 		prepare(call, c->node, c->row);
 	c->calls = lappend(c->calls, call);
 	return call->term;
+}
+
+bool
+bifang_may_call_subplans(const PlannerInfo *root)
+{
+	ListCell *lc;
+
+	foreach (lc, root->glob->subroots)
+	{
+		const Query *q = lfirst(lc) == NULL ? NULL : ((const PlannerInfo *) lfirst(lc))->parse;
+
+		if (q != NULL && (q->limitCount != NULL || contain_volatile_functions((Node *) q)))
+			return false;
+	}
+	return root->query_level == 1;
+}
+
+bool
+bifang_calls_allow_threads(const BifangCompiler *c)
+{
+	ListCell *lc;
+
+	foreach (lc, c->calls)
+		if (((const Call *) lfirst(lc))->columns != NIL)
+			return false;
+	return true;
 }
 
 Cost

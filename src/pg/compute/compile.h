@@ -39,7 +39,8 @@ typedef struct BifangCompiler
 	TupleDesc row;	 /* of joined rows (join/spec.h); NULL: the node's own */
 	int n_scanned;	 /* columns behind so many are joined ones */
 	bool may_call;
-	List *inputs; /* attribute numbers, by the program's numbers of inputs */
+	bool calls_subplans; /* those that are hashed; see bifang_may_call_subplans */
+	List *inputs;		 /* attribute numbers, by the program's numbers of inputs */
 	List *calls;
 } BifangCompiler;
 
@@ -57,6 +58,11 @@ extern int32 bifang_compile_square(BifangCompiler *c, BifangTerm t);
 /* Of a ragged one; 0 where it is NULL. */
 extern int32 bifang_compile_digits(BifangCompiler *c, BifangTerm t);
 
+/* A hashed subplan that is called and also run by the executor fills two tables. Are those sure to
+ * be equal? */
+extern bool bifang_may_call_subplans(const PlannerInfo *root);
+/* Can threads run the program? Calls without columns become constants for them. */
+extern bool bifang_calls_allow_threads(const BifangCompiler *c);
 /* What the calls cost the planner for so many rows. */
 extern Cost bifang_calls_cost(PlannerInfo *root, const BifangCompiler *c, double rows);
 

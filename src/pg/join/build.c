@@ -35,6 +35,7 @@ compile_source(BifangBuild *b, const List *results)
 	ListCell *lc;
 
 	p->condition = BF_EXPR_NONE;
+	p->compiler->calls_subplans = true;
 	foreach (lc, p->child->ss.ps.plan->qual)
 	{
 		p->condition = bifang_compile_clause(p->compiler, p->condition, lfirst(lc));

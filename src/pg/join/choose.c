@@ -18,7 +18,8 @@
 #include "optimizer/paths.h"
 #include "optimizer/restrictinfo.h"
 
-#include "pg/compute/form.h"
+#include "pg/compute/compile.h"
+#include "pg/join/subqueries.h"
 #include "pg/scan/planner/plan.h"
 #include "pg/server/settings.h"
 #include "pg/server/version.h"
@@ -48,25 +49,28 @@ static set_join_pathlist_hook_type next_hook;
 
 /* Clauses ------------------------------------------------------------------------------------- */
 
+/* With a context, hashed subplans can be called. */
 static bool
 needs_executor(Node *node, void *context)
 {
 	if (node == NULL)
 		return false;
-	if (IsA(node, SubPlan) || IsA(node, AlternativeSubPlan) || IsA(node, PlaceHolderVar) ||
+	if ((IsA(node, SubPlan) && (context == NULL || !((SubPlan *) node)->useHashTable)) ||
+		IsA(node, AlternativeSubPlan) || IsA(node, PlaceHolderVar) ||
 		(IsA(node, Var) && ((Var *) node)->varattno <= 0))
 		return true;
 	return expression_tree_walker(node, needs_executor, context);
 }
 
 static bool
-are_plain(const List *restrictions)
+are_plain(const List *restrictions, bool subplans)
 {
 	ListCell *lc;
 
 	foreach (lc, restrictions)
 		if (lfirst_node(RestrictInfo, lc)->pseudoconstant ||
-			needs_executor((Node *) lfirst_node(RestrictInfo, lc)->clause, NULL))
+			needs_executor((Node *) lfirst_node(RestrictInfo, lc)->clause,
+						   subplans ? &subplans : NULL))
 			return false;
 	return true;
 }
@@ -148,7 +152,8 @@ pipeline_of(PlannerInfo *root, RelOptInfo *rel)
 	if (rel->reloptkind != RELOPT_BASEREL)
 		return bifang_join_pipeline(root, rel);
 	if (root->simple_rte_array[rel->relid]->inh || !bifang_plan_is_ours(rel) || IS_DUMMY_REL(rel) ||
-		!are_plain(rel->baserestrictinfo) || needs_executor((Node *) rel->reltarget->exprs, NULL))
+		!are_plain(rel->baserestrictinfo, bifang_may_call_subplans(root)) ||
+		needs_executor((Node *) rel->reltarget->exprs, NULL))
 		return NULL;
 	p = palloc0(sizeof *p);
 	p->scan = bifang_plan_batch_scan(root, rel);
@@ -282,7 +287,7 @@ consider_join(PlannerInfo *root, RelOptInfo *join, RelOptInfo *outer, RelOptInfo
 		default: return;
 	}
 	before = is_wanted(root, join, outer, inner) ? pipeline_of(root, outer) : NULL;
-	if (before == NULL || !are_plain(extra->restrictlist) ||
+	if (before == NULL || !are_plain(extra->restrictlist, false) ||
 		!take_clauses(&step, extra->restrictlist, join, outer->relids))
 		return;
 	p = extended(root, before, &step, join->rows);
@@ -298,4 +303,5 @@ bifang_join_init(void)
 {
 	next_hook = set_join_pathlist_hook;
 	set_join_pathlist_hook = consider_join;
+	bifang_subqueries_init();
 }

@@ -112,8 +112,10 @@ bifang_side_scan(BifangSide *s, BifangPipeline *p, int32 n_joins, BifangJoinedRo
 	bool whole = true;
 
 	p->scan->use.new_taker =
-		p->lanes != NULL && p->compiler->calls == NIL && !p->in_order ? new_partial : NULL;
+		p->lanes != NULL && bifang_calls_allow_threads(p->compiler) && !p->in_order ? new_partial
+																					: NULL;
 	p->scan->use.arg = &run;
+	p->scan->use.first_batch_alone = p->compiler->calls != NIL;
 	while (whole && bifang_node_take_batch(p->child))
 	{
 		const bool done = add_batch(s, p, n_joins);

@@ -72,6 +72,7 @@ char *bifang_lag_action;
 bool bifang_vector_aggregates;
 bool bifang_vector_joins;
 bool bifang_vector_groups;
+bool bifang_subquery_joins;
 bool bifang_vector_filters;
 bool bifang_join_filters;
 bool bifang_top_n;
@@ -456,6 +457,8 @@ static const Setting settings[] = {
 	 FLAG(bifang_vector_aggregates, true)},
 	{"bifang.vector_joins", "Computes hash joins below an aggregate on vectors.", NULL,
 	 FLAG(bifang_vector_joins, true)},
+	{"bifang.subquery_joins", "Plans a correlated subquery with an aggregate also as a join.", NULL,
+	 FLAG(bifang_subquery_joins, true)},
 	{"bifang.vector_groups",
 	 "Completes groups on vectors, in temporary files if need be, and applies HAVING and LIMIT "
 	 "there.",
@@ -467,8 +470,9 @@ static const Setting settings[] = {
 	 "Enables runtime filters, which drop rows in the scan that a hash join would not match.", NULL,
 	 FLAG(bifang_join_filters, true)},
 	{"bifang.top_n",
-	 "Drops rows in the scan that cannot be among the results of ORDER BY with LIMIT.", NULL,
-	 FLAG(bifang_top_n, true)},
+	 "Drops rows in the scan that cannot be among the results of ORDER BY with LIMIT, "
+	 "or among the first rows of their group.",
+	 NULL, FLAG(bifang_top_n, true)},
 	{"bifang.footer_answers",
 	 "Takes count, min, max and the first top-N threshold from Parquet footers.",
 	 "This applies only to files with exact bounds and no deleted rows.",

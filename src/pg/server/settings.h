@@ -29,6 +29,7 @@ extern bool bifang_enable_rocketmq_indexes;
 extern bool bifang_vector_aggregates;
 extern bool bifang_vector_joins;
 extern bool bifang_vector_groups;
+extern bool bifang_subquery_joins;
 extern bool bifang_vector_filters;
 extern bool bifang_join_filters;
 extern bool bifang_top_n;

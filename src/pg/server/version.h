@@ -283,4 +283,39 @@ bifang_wait_event(uint32 *known, const char *name)
 #define bifang_aggref_unsorted(a) ((void) (a))
 #endif
 
+/* Makes a table of one query the only one of another, with the privileges that it needs. */
+static inline void
+bifang_copy_table_entry(Query *to, const Query *from, const RangeTblEntry *rte)
+{
+	RangeTblEntry *copy = copyObjectImpl(rte);
+
+#if PG_VERSION_NUM >= 160000
+	if (rte->perminfoindex != 0)
+	{
+		to->rteperminfos =
+			list_make1(copyObjectImpl(list_nth(from->rteperminfos, (int) rte->perminfoindex - 1)));
+		copy->perminfoindex = 1;
+	}
+#endif
+	to->rtable = list_make1(copy);
+}
+
+/* The values with which the outer query compares a window function that only grows. Rows beyond any
+ * of them are dropped. */
+static inline List *
+bifang_window_bounds(const WindowClause *window, const WindowFunc *function)
+{
+	List *bounds = NIL;
+	ListCell *lc;
+
+#if PG_VERSION_NUM >= 170000
+	foreach (lc, function->runCondition)
+		bounds = lappend(bounds, lfirst_node(WindowFuncRunCondition, lc)->arg);
+#else
+	foreach (lc, window->runCondition)
+		bounds = list_concat(bounds, lfirst_node(OpExpr, lc)->args);
+#endif
+	return bounds;
+}
+
 #endif

@@ -88,7 +88,7 @@ sub random_query
 	my ($from, @aliases) = rand() < 0.25 ? ('fact f') : random_from();
 	my @keys = grep { rand() < 0.25 } 'f.day', 'f.wide', 'f.id % 9000', map { ("$_.label", "upper($_.name)") } @aliases;
 	my @folds = map { pick('count(*)', 'sum(f.price)', 'avg(f.k)', 'max(f.day)', 'sum(f.big)', 'count(DISTINCT f.wide)', 'count(f.name)',
-		'sum(f.big * 2.0)', 'min(f.k) FILTER (WHERE f.price > 100)', map { ("sum($_.weight * f.price)", "count($_.label)") } @aliases) } 0 .. rand 3;
+		'percentile_cont(0.5) WITHIN GROUP (ORDER BY f.big)', 'sum(f.big * 2.0)', 'min(f.k) FILTER (WHERE f.price > 100)', map { ("sum($_.weight * f.price)", "count($_.label)") } @aliases) } 0 .. rand 3;
 	my $query = 'SELECT ' . join(', ', @folds, @keys) . " FROM $from";
 
 	return $query if !@keys;

@@ -17,6 +17,22 @@ bifang_node_of(PlanState *ps)
 			   : NULL;
 }
 
+/* The subqueries of the topmost node run once. Every parallel scan depends on a parameter of its
+ * Gather, whether or not that runs again. */
+bool
+bifang_node_expects_rescans(const ForeignScanState *node)
+{
+	const Plan *plan = node->ss.ps.plan;
+	Bitmapset *changing = bms_copy(plan->extParam);
+	ListCell *subquery;
+	ListCell *param;
+
+	foreach (subquery, node->ss.ps.state->es_plannedstmt->planTree->initPlan)
+		foreach (param, lfirst_node(SubPlan, subquery)->setParam)
+			changing = bms_del_member(changing, lfirst_int(param));
+	return bms_num_members(changing) > plan->parallel_aware;
+}
+
 bool
 bifang_node_next_batch(ForeignScanState *node)
 {

@@ -41,6 +41,8 @@ typedef struct BifangScanNode
 
 /* NULL: it is no scan of ours. */
 extern BifangScanNode *bifang_node_of(PlanState *ps);
+/* Does it depend on a parameter that can change? */
+extern bool bifang_node_expects_rescans(const ForeignScanState *node);
 /* The scan's next slice, of rows that have passed the sieve; false at the end. */
 extern bool bifang_node_fill(ForeignScanState *node);
 /* Its next batch, as it is. */

@@ -8,8 +8,10 @@
 #include "miscadmin.h"
 #include "utils/fmgroids.h"
 
+#include "exec/compute/firsts.h"
 #include "exec/compute/key_set.h"
 #include "exec/compute/top.h"
+#include "pg/scan/executor/collated.h"
 #include "pg/scan/read/lanes.h"
 #include "pg/scan/planner/plan.h"
 #include "pg/scan/planner/top.h"
@@ -51,6 +53,11 @@ struct BifangSieve
 	BifangTerm top_key;
 	bool top_ties;
 	BfTop top;
+	Oid top_collation;
+	BifangCollated *collated; /* NULL unless there is one */
+	List *groups;			  /* Expr * */
+	int32 *group_keys;
+	BfFirsts *firsts; /* NULL unless there are groups */
 };
 
 BifangSieve *
@@ -68,6 +75,8 @@ bifang_sieve_new(ForeignScanState *node, BifangScan *s)
 		v->top.nulls_first = intVal(list_nth(top, BIFANG_TOP_NULLS_FIRST));
 		v->top.limit = intVal(list_nth(top, BIFANG_TOP_LIMIT));
 		v->top_ties = intVal(list_nth(top, BIFANG_TOP_TIES));
+		v->top_collation = (Oid) intVal(list_nth(top, BIFANG_TOP_COLLATION));
+		v->groups = list_nth(top, BIFANG_TOP_GROUPS);
 	}
 	if (top != NIL && IsA(v->top_expr, Var))
 	{
@@ -97,6 +106,10 @@ void
 bifang_sieve_restart(BifangSieve *v)
 {
 	v->top.n = 0;
+	if (v->collated != NULL)
+		bifang_collated_forget(v->collated);
+	if (v->firsts != NULL)
+		bf_firsts_forget(v->firsts);
 	if (v->compiler != NULL)
 		bf_program_forget(v->compiler->program);
 }
@@ -109,6 +122,36 @@ predicate_suffices(const ForeignScan *plan, const Node *clause)
 {
 	return list_member(plan->fdw_exprs, clause) && !IsA(clause, BoolExpr) &&
 		   !(IsA(clause, OpExpr) && ((const OpExpr *) clause)->opfuncid == F_TEXTLIKE);
+}
+
+static bool
+compile_top(BifangSieve *v)
+{
+	ListCell *lc;
+
+	v->group_keys = palloc(sizeof(int32) * (Size) list_length(v->groups));
+	foreach (lc, v->groups)
+	{
+		v->group_keys[foreach_current_index(lc)] = bifang_compile(v->compiler, lfirst(lc)).expr;
+		if (v->group_keys[foreach_current_index(lc)] == BF_EXPR_NONE)
+			return false;
+	}
+	v->top_key = bifang_compile(v->compiler, v->top_expr);
+	return v->top_key.expr != BF_EXPR_NONE;
+}
+
+static void
+begin_top(BifangSieve *v)
+{
+	BfError err = {0};
+
+	v->top.heap = palloc(v->top.limit * sizeof *v->top.heap);
+	if (OidIsValid(v->top_collation))
+		v->collated = bifang_collated_new(&v->top, v->top_collation);
+	if (v->groups != NIL)
+		BIFANG_CHECK(bf_firsts_new(v->compiler->arena, &v->top, list_length(v->groups),
+								   get_hash_memory_limit(), &v->firsts, &err),
+					 &err);
 }
 
 /* Only rows that pass all conditions may push others out of the best N. A sort reads to the end
@@ -148,9 +191,7 @@ compile(BifangSieve *v, bool top)
 		if (j->expr == BF_EXPR_NONE)
 			v->joins = foreach_delete_current(v->joins, lc);
 	}
-	if (top)
-		v->top_key = bifang_compile(c, v->top_expr);
-	return !top || v->top_key.expr != BF_EXPR_NONE;
+	return !top || compile_top(v);
 }
 
 static void
@@ -160,7 +201,7 @@ prepare(BifangSieve *v)
 	bool top = v->top_expr != NULL && compile(v, true);
 
 	if (top)
-		v->top.heap = palloc(v->top.limit * sizeof *v->top.heap);
+		begin_top(v);
 	else
 		compile(v, false);
 	if (top || v->condition != BF_EXPR_NONE || v->joins != NIL)
@@ -248,16 +289,24 @@ narrow_to_top(BifangSieve *v, int32 n, uint64 *rows)
 {
 	BfRowBound *b = &v->scan->pred.bound.rows;
 	int32 before = bf_validity_count(rows, n);
+	const BfLane *groups[BF_GROUPS_KEYS_MAX];
 	const BfLane *key;
 	BfValue value;
 	int64 worst;
 	BfError err = {0};
 	BfStatus status = bf_program_compute(v->compiler->program, v->top_key.expr, rows, &key, &err);
 
+	for (int i = 0; status == BF_OK && i < list_length(v->groups); i++)
+		status = bf_program_compute(v->compiler->program, v->group_keys[i], rows, &groups[i], &err);
 	if (status == BF_ERR_VALUE) /* the executor has the value, or the error */
 		return;
 	BIFANG_CHECK(status, &err);
-	bf_top_narrow(&v->top, key, n, rows);
+	if (v->firsts != NULL)
+		BIFANG_CHECK(bf_firsts_narrow(v->firsts, groups, key, n, rows, &err), &err);
+	else if (v->collated != NULL)
+		bifang_collated_narrow(v->collated, key, n, rows);
+	else
+		bf_top_narrow(&v->top, key, n, rows);
 	v->scan->count.sieve.by_limit += before - bf_validity_count(rows, n);
 	if (!IsA(v->top_expr, Var) || v->top_key.form.kind != BF_LANE_INT ||
 		!bf_top_bound(&v->top, &worst) ||

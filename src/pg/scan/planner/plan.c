@@ -238,7 +238,8 @@ plain_ask(PlannerInfo *root, RelOptInfo *rel)
 						   .pushed = info->pushed,
 						   .quals = rel->baserestrictinfo,
 						   .outer = rel->lateral_relids,
-						   .rows = rel->rows};
+						   .rows = rel->rows,
+						   .given = 1};
 }
 
 static Path *
@@ -360,7 +361,8 @@ bifang_plan_workers(RelOptInfo *rel)
 static bool
 has_bound(const List *top)
 {
-	return top != NIL && bifang_order_integers(list_nth(top, BIFANG_TOP_KEY)) != NULL;
+	return top != NIL && list_nth(top, BIFANG_TOP_GROUPS) == NIL &&
+		   bifang_order_integers(list_nth(top, BIFANG_TOP_KEY)) != NULL;
 }
 
 /* The best few rows, in order. With such a path the planner takes min() and max() as it would from
@@ -414,11 +416,14 @@ bifangGetForeignPaths(PlannerInfo *root, RelOptInfo *rel, Oid foreigntableid)
 	int workers =
 		rel->consider_parallel && rel->lateral_relids == NULL ? bifang_plan_workers(rel) : 0;
 
+	ask.given = bifang_top_rows(root, rel, bifang_top_plan(root, rel)) / rel->rows;
+	ask.rows = clamp_row_est(ask.rows * ask.given);
 	add_path(rel, scan_path(root, rel, &ask, 0));
 	add_param_paths(root, rel);
 	add_top_path(root, rel);
 	/* Threads find the best rows with one bound for all, and start much sooner than processes. */
-	if (workers > 0 && !threads_find_top(root, rel) && bifang_scan_keys(rel, &ask) == 0)
+	if (workers > 0 && ask.given > TOP_PART && !threads_find_top(root, rel) &&
+		bifang_scan_keys(rel, &ask) == 0)
 		add_partial_path(rel, scan_path(root, rel, &ask, workers));
 }
 

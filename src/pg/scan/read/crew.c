@@ -293,7 +293,7 @@ bifang_crew_new(BifangScan *s)
 			&err);
 		c->n_wanted = Min(n, c->list.n_units);
 		c->n_slots = 2 * n;
-		c->rows_alone = !takers;
+		c->rows_alone = !takers || s->use.first_batch_alone;
 	}
 	c->members = MemoryContextAlloc(s->cxt, c->n_wanted * sizeof *c->members);
 	c->slots = MemoryContextAlloc(s->cxt, c->n_slots * sizeof *c->slots);

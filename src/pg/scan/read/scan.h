@@ -177,6 +177,7 @@ typedef struct BifangScanUse
 	/* One of n takers for threads, all of it in the scan's context. NULL: batches are wanted. */
 	BfTaker *(*new_taker)(void *arg, int n);
 	void *arg;
+	bool first_batch_alone; /* takers are made only after the backend has had a batch */
 } BifangScanUse;
 
 typedef struct BifangCrew BifangCrew;

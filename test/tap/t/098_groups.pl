@@ -1,0 +1,158 @@
+# Partitioned groups, percentiles, floats, the first rows of each group, filtered build sides and correlated aggregates give what
+# heap twins give: with much and with little memory, on threads, with NULLs, and with batches that go one by one.
+use strict;
+use warnings;
+use PostgreSQL::Test::Utils;
+use Test::More;
+use Lake;
+
+my $node = new_lake('groups', fsync => 'off', log_statement => 'none', jit => 'off', parallel_setup_cost => '1e12',
+	'bifang.thread_rows_min' => 2000);
+
+$node->safe_psql('postgres', "CREATE DATABASE utf8 TEMPLATE template0 ENCODING 'UTF8' LOCALE 'C.UTF-8'");
+sub sql { my ($sql) = @_; return $node->safe_psql('utf8', "SET client_min_messages = warning; SET client_encoding = UTF8; $sql"); }
+
+# The last rows of t are live, and they keep the order of the twin's.
+sql(<<'SQL');
+CREATE EXTENSION bifang_fdw;
+CREATE SERVER lake FOREIGN DATA WRAPPER bifang_fdw;
+CREATE SCHEMA h; CREATE SCHEMA l;
+CREATE TABLE h.t AS SELECT g AS id, nullif(r % 23, 0) AS k, nullif(r % 21001, 7)::bigint * 1000003000007 % 9000000000000000000 AS wide,
+	(ARRAY['a', 'B', 'ä', 'Z', NULL])[r % 5 + 1] || r % 9001 || repeat('x', (g = 99)::int * 20000) AS name,
+	(ARRAY['b', 'A', 'é', 'a', NULL])[r / 7 % 5 + 1] AS few, CASE WHEN r % 19 > 0 THEN (r % 100003 - 30000) / 7.0::float8 END AS f,
+	CASE g WHEN 5 THEN real 'NaN' WHEN 6 THEN '-Infinity' WHEN 7 THEN 'Infinity' ELSE r % 3 END::real AS odd,
+	(r % 5000 / 4.0)::numeric(12,2) AS price, CASE WHEN g = 17000 THEN 9e18::bigint ELSE g % 97 END AS big
+FROM generate_series(1, 36000) g, abs(hashint4(g)) r;
+CREATE TABLE h.large AS SELECT nullif(g % 50000, 3) AS id, g % 23 AS k, g % 7 AS n FROM generate_series(1, 110000) g;
+CREATE TABLE h.small AS SELECT nullif(g, 4) AS k, 'label ' || g % 3 AS label FROM generate_series(1, 30) g;
+CREATE TABLE h.column AS SELECT hashint4(g) / 3.0::float8 AS f, g % 3 AS n FROM generate_series(1, 90000) g;
+SELECT bifang.copy_query('lake', 'l.t', 'SELECT * FROM h.t WHERE id <= 34000');
+SELECT FROM unnest('{large,small,column}'::text[]) t, bifang.copy_table('lake', 'l.' || t, ('h.' || t)::regclass);
+SELECT bifang.flush('l.t'), bifang.flush('l.large'), bifang.flush('l.column');
+INSERT INTO l.t SELECT * FROM h.t WHERE id > 34000;
+CREATE TABLE guarded AS TABLE h.small;
+ALTER TABLE guarded ENABLE ROW LEVEL SECURITY; CREATE POLICY odd_ones ON guarded USING (k % 2 = 1);
+CREATE ROLE analyst; GRANT USAGE ON SCHEMA h, l TO analyst; GRANT SELECT ON ALL TABLES IN SCHEMA h, l, public TO analyst;
+CREATE INDEX ON h.t (k); CREATE INDEX ON h.large (id);
+ANALYZE;
+CREATE FUNCTION answer(schema text, query text) RETURNS text LANGUAGE plpgsql SET search_path = public AS $$
+DECLARE
+	result text;
+BEGIN
+	PERFORM set_config('search_path', schema || ', public', true);
+	EXECUTE format('WITH q AS MATERIALIZED (%s) SELECT count(*) || '' '' || sum(hashtext(q::text)) FROM q', query) INTO result;
+	RETURN result;
+EXCEPTION WHEN data_exception THEN
+	RETURN SQLERRM;
+END $$;
+CREATE FUNCTION plan(query text) RETURNS text LANGUAGE plpgsql SET search_path = l, public AS $$
+DECLARE
+	result text;
+BEGIN
+	EXECUTE 'EXPLAIN (ANALYZE, VERBOSE, TIMING off, FORMAT yaml) ' || query INTO result;
+	RETURN result;
+EXCEPTION WHEN data_exception THEN
+	RETURN SQLERRM;
+END $$;
+SQL
+
+my $little = q{SET work_mem = '64kB'; SET cpu_operator_cost = 0.02;};
+my $much = q{SET work_mem = '64MB';};
+
+# The queries give the twins' answers, and their plans match the pattern.
+sub agree
+{
+	my ($name, $settings, $pattern, @queries) = @_;
+	my $all = join ', ', map { "\$q\$$_\$q\$" } @queries;
+
+	is(sql(<<"SQL"), q{}, $name);
+SET ROLE analyst; SET work_mem = '64MB'; SET bifang.subquery_joins = on;
+CREATE TEMP TABLE twin AS SELECT query, answer('h', query) FROM unnest(ARRAY[$all]) query;
+$settings
+SELECT 'differs: ' || query FROM twin WHERE answer('l', query) IS DISTINCT FROM answer;
+SELECT query || plan FROM twin, plan(query) WHERE plan !~ '$pattern';
+SQL
+	return;
+}
+
+my @many = (
+	'SELECT wide, count(*), sum(wide), min(price), count(f), sum(price) FILTER (WHERE k > 3) FROM t GROUP BY 1',
+	'SELECT name, k, avg(price) FROM t GROUP BY 1, 2',
+	'SELECT name, count(DISTINCT wide), max(k) FROM t GROUP BY 1',
+	'SELECT count(DISTINCT name) FROM t',
+	'SELECT wide, sum(f), avg(f), stddev(f), var_pop(odd), sum(odd), max(f) FROM t GROUP BY 1');
+agree('many groups in files', $little, 'Groups Spilled', @many);
+my $wide = 'SELECT id, n, k, sum(n), sum(k), max(id), sum(id), min(n) FROM large GROUP BY 1, 2, 3 HAVING sum(n) = 6 AND sum(k) < 3';
+agree('partitions in memory', $much, '^(?!.*Spilled).*Rows Partitioned', $wide);
+agree('partitions of partitions', $little, 'Groups Spilled', $wide);
+agree('pruned groups', $_, 'Groups Pruned',
+	'SELECT name, count(DISTINCT k) n FROM t GROUP BY 1 ORDER BY n DESC FETCH FIRST 5 ROWS WITH TIES',
+	'SELECT wide, sum(f) s FROM t GROUP BY 1 HAVING count(f) > 1 ORDER BY s NULLS FIRST, wide LIMIT 9',
+	'SELECT wide FROM t GROUP BY 1 HAVING percentile_disc(0.5) WITHIN GROUP (ORDER BY price) > 1200') for $little, $much;
+agree('floats in their order', $much, 'on vectors: 36000', 'SELECT avg(f), variance(f), stddev(f) FILTER (WHERE k = 1) FROM t',
+	'SELECT k, stddev_pop(f), avg(odd), var_samp(odd) FROM t GROUP BY 1');
+
+my $percentiles = join ', ', (map { "percentile_cont($_) WITHIN GROUP (ORDER BY f)" } 0, 0.37, 1),
+  'percentile_cont(0.9) WITHIN GROUP (ORDER BY odd DESC) FILTER (WHERE id < 40)', 'percentile_disc(0.5) WITHIN GROUP (ORDER BY wide DESC)',
+  'percentile_disc(0) WITHIN GROUP (ORDER BY price)', 'count(*)', 'avg(price)';
+agree('percentiles', $little, 'Rows Partitioned', "SELECT $percentiles FROM t", "SELECT k, $percentiles FROM t GROUP BY 1",
+	'SELECT name, percentile_cont(0.5) WITHIN GROUP (ORDER BY f) FROM t GROUP BY 1',
+	'SELECT label, percentile_cont(0.5) WITHIN GROUP (ORDER BY price) FROM t JOIN small USING (k) GROUP BY 1');
+agree('percentiles of more values than fit', $little, 'Groups Spilled',
+	map { "SELECT percentile_cont($_) WITHIN GROUP (ORDER BY f), percentile_cont($_) WITHIN GROUP (ORDER BY n) FROM \"column\"" } 0.333337, 0.9);
+agree('batches that go one by one', $little, 'one by one: [1-9]',
+	'SELECT k, percentile_cont(0.3) WITHIN GROUP (ORDER BY f), sum(big * 2.0), count(*) FROM t GROUP BY 1',
+	'SELECT wide % 5000, sum(f), sum(big * 2.0) FROM t GROUP BY 1',
+	'SELECT name, count(DISTINCT k), sum(big * 2.0) FROM t GROUP BY 1 HAVING count(DISTINCT k) > 2');
+agree('percentiles that stay with the executor', $much, 'Not Aggregated|^(?!.*Vector Agg)',
+	'SELECT percentile_cont(1.5) WITHIN GROUP (ORDER BY f) FROM t', 'SELECT percentile_disc(0.5) WITHIN GROUP (ORDER BY few) FROM t',
+	'SELECT percentile_cont(0.5) WITHIN GROUP (ORDER BY f), count(DISTINCT k) FROM t',
+	'SELECT percentile_cont(0.5) WITHIN GROUP (ORDER BY f) FROM t GROUP BY ROLLUP (few)');
+
+my @firsts = (
+	'SELECT DISTINCT ON (k) k, id FROM t ORDER BY k, price DESC, id',
+	'SELECT DISTINCT ON (few, k % 3) id FROM t WHERE big < 90 ORDER BY k % 3, few, f NULLS FIRST, id',
+	'SELECT id, n FROM (SELECT id, row_number() OVER (PARTITION BY k ORDER BY f DESC NULLS LAST, id) n FROM t) q WHERE n <= 3',
+	'SELECT id, n FROM (SELECT id, rank() OVER (PARTITION BY few ORDER BY k) n FROM t) q WHERE n = 1',
+	'SELECT id FROM (SELECT id, row_number() OVER (ORDER BY wide, id) n FROM t) q WHERE 5 > n');
+agree('the first rows of each group', $much, 'by limit: [1-9]', @firsts);
+agree('and without that', "$much SET bifang.top_n = off;", '^(?!.*by limit: [1-9])', $firsts[0]);
+agree('windows that need all rows', $much, '^(?!.*by limit: [1-9])',
+	'SELECT * FROM (SELECT id, row_number() OVER w n, count(*) OVER (PARTITION BY k) FROM t WINDOW w AS (PARTITION BY k ORDER BY id)) q WHERE n = 1',
+	'SELECT * FROM (SELECT id, row_number() OVER w n, lead(id) OVER w FROM t WINDOW w AS (PARTITION BY k ORDER BY id)) q WHERE n = 1',
+	'SELECT * FROM (SELECT id, dense_rank() OVER (PARTITION BY few ORDER BY k) n FROM t) q WHERE n <= 2');
+my $collation = sql(q{SELECT collname FROM pg_collation WHERE collname IN ('en-x-icu', 'default') ORDER BY 1 DESC LIMIT 1});
+agree("the first texts under $collation", $much, 'by limit: [1-9]',
+	map { "SELECT id FROM t ORDER BY $_, id LIMIT 20" } map { ("$_ COLLATE \"$collation\"", "$_ COLLATE \"$collation\" DESC") } 'name', 'few');
+
+agree('a large build side is filtered', $_, 'rows kept.*filtered rows',
+	'SELECT count(*), sum(price) FROM t WHERE k = 5 AND EXISTS (SELECT FROM large x WHERE x.id = t.id AND x.n <> t.k % 7)',
+	'SELECT few, count(*), sum(n) FROM t LEFT JOIN large x ON x.id = nullif(t.id, 9) AND x.k = t.k WHERE t.price < 99 GROUP BY 1',
+	'SELECT sum(big * 2.0) FROM t WHERE id BETWEEN 16000 AND 18000 AND NOT EXISTS (SELECT FROM large x WHERE x.id = t.id AND x.n = 1 - t.k)')
+  for $little, $much;
+agree('a replay in passes', "$little SET enable_mergejoin = off; SET enable_nestloop = off; SET seq_page_cost = 100;", 'rows kept.*passes',
+	'SELECT few, count(*), sum(x.n), count(y.n) FROM t LEFT JOIN large x USING (id) LEFT JOIN large y ON y.id = t.id + x.n GROUP BY 1');
+agree('a hashed subplan is called', $much, 'Vector Agg.*on vectors: [1-9]',
+	'SELECT few, count(*) FROM t WHERE k NOT IN (SELECT k FROM guarded WHERE k < 9) GROUP BY 1',
+	'SELECT label, sum(price) FROM t JOIN small USING (k) WHERE big NOT IN (SELECT k FROM small WHERE k > 9) GROUP BY 1');
+agree('values without columns reach the threads', $much, 'on threads: [1-9]',
+	'SELECT k, count(*) FROM large WHERE id + n > (SELECT max(k) FROM small) GROUP BY 1',
+	q{SELECT count(*) FROM t WHERE price > length(current_user) OR few = current_user::text COLLATE "default"});
+
+my @correlated = (
+	q{SELECT id FROM t JOIN small s USING (k) WHERE label = 'label 1' AND price < (SELECT 0.1 * avg(price) FROM t u WHERE u.k = s.k) AND id < 300},
+	q{SELECT k FROM guarded g WHERE label <> 'label 0' AND k * 99.0 < (SELECT max(price) + min(id) FROM t WHERE t.k = g.k AND id > 9)},
+	q{SELECT id FROM t WHERE id < 500 AND k IN (SELECT k FROM small WHERE k < 9) AND (SELECT sum(n) FROM large x WHERE t.id = x.id AND x.k = t.k) > 2});
+agree('a correlated aggregate is joined', $much, '^(?!.*SubPlan)', @correlated);
+agree('and without that', "$much SET bifang.subquery_joins = off;", 'SubPlan', $correlated[1]);
+agree('unless an empty subquery counts, or an expression can fail', $much, 'SubPlan',
+	map { "SELECT k FROM small s WHERE $_" } '(SELECT count(*) FROM t WHERE t.k = s.k) = 0', '(SELECT max(id) FROM t WHERE t.k = s.k) > 5 OR k > 25',
+	'k = 1 AND (SELECT sum(100 / (t.k - 2)) FROM t WHERE t.k = s.k) < 0', '(SELECT max(id) FROM t WHERE t.k = s.k AND id > s.k) > 5');
+
+sub error_of { my ($sql) = @_; return ($node->psql('utf8', $sql))[2]; }
+like(error_of("$little SET temp_file_limit = '200kB'; SET search_path = l; $many[0]"), qr/exceeds\ temp_file_limit/x, 'temp_file_limit holds');
+like(error_of("$little SET statement_timeout = '300ms'; SELECT a.id, b.id FROM l.t a JOIN l.t b USING (k) GROUP BY 1, 2 HAVING count(*) > 1"),
+	qr/statement\ timeout/x, 'spilling threads are cancelled');
+is(sql('SELECT count(*) FROM pg_ls_tmpdir()'), '0', 'and leave no file');
+$node->stop;
+done_testing();
