@@ -51,6 +51,8 @@ begin_scan(ForeignScanState *node, int eflags)
 	n->scan->explain = (eflags & EXEC_FLAG_EXPLAIN_ONLY) != 0;
 	n->scan->use.threads = true;
 	n->scan->use.pruned = intVal(list_nth(plan->fdw_private, BIFANG_PLAN_PRUNED)) / 1000.0;
+	if (boolVal(list_nth(plan->fdw_private, BIFANG_PLAN_SPARSE)))
+		n->scan->use.extent = BIFANG_EXTENT_SPARSE;
 	n->scan->again = bifang_node_expects_rescans(node);
 	if (plan->fsSystemCol && changes_rows(node->ss.ps.state->es_plannedstmt))
 		bifang_scan_want_ctids(n->scan);

@@ -196,6 +196,8 @@ begin(CustomScanState *node, EState *estate, int eflags)
 	s->scan->use.null_counts = all->counts_values;
 	s->scan->use.new_taker = all->in_any_order ? new_partial : NULL;
 	s->scan->use.arg = s;
+	if (s->spool != NULL || all->aggregation.n_keys == 0)
+		s->scan->use.extent = BIFANG_EXTENT_DENSE;
 	s->scan->use.first_batch_alone = all->compiler->calls != NIL;
 	s->lanes = bifang_lanes_new(s->scan, all->compiler, true);
 	if (s->pipeline == NULL)

@@ -115,6 +115,7 @@ bifang_side_scan(BifangSide *s, BifangPipeline *p, int32 n_joins, BifangJoinedRo
 		p->lanes != NULL && bifang_calls_allow_threads(p->compiler) && !p->in_order ? new_partial
 																					: NULL;
 	p->scan->use.arg = &run;
+	p->scan->use.extent = BIFANG_EXTENT_DENSE;
 	p->scan->use.first_batch_alone = p->compiler->calls != NIL;
 	while (whole && bifang_node_take_batch(p->child))
 	{

@@ -130,8 +130,8 @@ agree('a large build side is filtered', $_, 'rows kept.*filtered rows',
 	'SELECT few, count(*), sum(n) FROM t LEFT JOIN large x ON x.id = nullif(t.id, 9) AND x.k = t.k WHERE t.price < 99 GROUP BY 1',
 	'SELECT sum(big * 2.0) FROM t WHERE id BETWEEN 16000 AND 18000 AND NOT EXISTS (SELECT FROM large x WHERE x.id = t.id AND x.n = 1 - t.k)')
   for $little, $much;
-agree('a replay in passes', "$little SET enable_mergejoin = off; SET enable_nestloop = off; SET seq_page_cost = 100;", 'rows kept.*passes',
-	'SELECT few, count(*), sum(x.n), count(y.n) FROM t LEFT JOIN large x USING (id) LEFT JOIN large y ON y.id = t.id + x.n GROUP BY 1');
+agree('a replay in passes', $little, 'rows kept.*passes',
+	'SELECT few, count(*), sum(x.n), count(label) FROM t LEFT JOIN large x USING (id) LEFT JOIN small s ON s.k = t.k + x.n GROUP BY 1');
 agree('a hashed subplan is called', $much, 'Vector Agg.*on vectors: [1-9]',
 	'SELECT few, count(*) FROM t WHERE k NOT IN (SELECT k FROM guarded WHERE k < 9) GROUP BY 1',
 	'SELECT label, sum(price) FROM t JOIN small USING (k) WHERE big NOT IN (SELECT k FROM small WHERE k > 9) GROUP BY 1');

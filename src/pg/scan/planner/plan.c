@@ -53,6 +53,8 @@
 #define FOOTERS_MAX 2
 /* Threads are counted on where logs have no more than this part of the rows that files have. */
 #define THREADS_LOG_PART 0.1
+/* The rows that threads search for are no more than their queues hold. */
+#define SPARSE_ROWS_MAX 10000
 
 typedef struct RelInfo
 {
@@ -409,6 +411,17 @@ threads_find_top(PlannerInfo *root, RelOptInfo *rel)
 		   list_length(info->pushed) == list_length(rel->baserestrictinfo);
 }
 
+static bool
+threads_search(const PlannerInfo *root, const RelOptInfo *rel)
+{
+	const RelInfo *info = rel->fdw_private;
+
+	return info->pushed != NIL && list_length(info->pushed) == list_length(rel->baserestrictinfo) &&
+		   rel->rows <= Min(SPARSE_ROWS_MAX, rel->tuples / 1000) && root->tuple_fraction == 0 &&
+		   root->query_level == 1 && rel->reloptkind == RELOPT_BASEREL &&
+		   bms_membership(root->all_baserels) == BMS_SINGLETON && bifang_plan_threads(rel) > 0;
+}
+
 void
 bifangGetForeignPaths(PlannerInfo *root, RelOptInfo *rel, Oid foreigntableid)
 {
@@ -422,7 +435,7 @@ bifangGetForeignPaths(PlannerInfo *root, RelOptInfo *rel, Oid foreigntableid)
 	add_param_paths(root, rel);
 	add_top_path(root, rel);
 	/* Threads find the best rows with one bound for all, and start much sooner than processes. */
-	if (workers > 0 && ask.given > TOP_PART && !threads_find_top(root, rel) &&
+	if (workers > 0 && ask.given > TOP_PART && !threads_find_top(root, rel) && !threads_search(root, rel) &&
 		bifang_scan_keys(rel, &ask) == 0)
 		add_partial_path(rel, scan_path(root, rel, &ask, workers));
 }
@@ -505,8 +518,8 @@ bifangGetForeignPlan(PlannerInfo *root, RelOptInfo *rel, Oid foreigntableid, For
 	attrs =
 		bifang_attrs_of((Node *) list_make2(rel->reltarget->exprs, clauses), rel, foreigntableid);
 	return make_foreignscan(tlist, clauses, rel->relid, pushed,
-							list_make5(attrs, bifang_top_plan(root, rel), why_not,
+							lappend(list_make5(attrs, bifang_top_plan(root, rel), why_not,
 									   bifang_members_plan(root, rel, attrs, clauses),
-									   makeInteger(pruned)),
+									   makeInteger(pruned)), makeBoolean(threads_search(root, rel))),
 							NIL, NIL, outer_plan);
 }

@@ -7,6 +7,7 @@
  *   rows          One thread, within the open unit, once some batches have shown that more than a
  *                 few rows are wanted. Nothing is opened, and can fail, before it is needed.
  *   the best N    All threads, a piece of the table each, once the first batch has given a bound.
+ *   all of it     All threads: a piece each if rows are few, else small pieces that fit the queues.
  *   with takers   All threads, on many pieces, at once.
  *
  * Threads go on while the backend is elsewhere, and an error there deletes memory contexts in no
@@ -31,6 +32,8 @@
 /* Of bifang.thread_rows_min, the part that is given before a thread starts to read ahead. */
 #define ROWS_ALONE_PART 8
 #define PIECES_PER_TAKER 4
+#define DENSE_PIECE_ROWS 100000
+#define DENSE_PIECES_MAX 4096
 #define QUEUE_BYTES_MAX ((size_t) 8 << 20)
 #define WAIT_US 20000
 
@@ -267,6 +270,16 @@ rows_to_decode(const BifangScan *s)
 	return rows;
 }
 
+static int32
+pieces_for(const BifangScan *s, int n_threads)
+{
+	if (s->use.new_taker != NULL)
+		return n_threads * PIECES_PER_TAKER;
+	if (s->use.extent != BIFANG_EXTENT_DENSE)
+		return n_threads;
+	return (int32) Min(rows_to_decode(s) / DENSE_PIECE_ROWS + 1, DENSE_PIECES_MAX);
+}
+
 BifangCrew *
 bifang_crew_new(BifangScan *s)
 {
@@ -286,14 +299,14 @@ bifang_crew_new(BifangScan *s)
 					  .n_slots = 1,
 					  .n_wanted = 1,
 					  .rows_alone = bifang_thread_rows_min / ROWS_ALONE_PART};
-	if (takers || s->pred.bound.attnum != 0)
+	if (takers || s->pred.bound.attnum != 0 || s->use.extent != BIFANG_EXTENT_UNKNOWN)
 	{
 		BIFANG_CHECK(
-			bf_scan_list_cut(&s->work->list, a, takers ? n * PIECES_PER_TAKER : n, &c->list, &err),
+			bf_scan_list_cut(&s->work->list, a, pieces_for(s, n), &c->list, &err),
 			&err);
 		c->n_wanted = Min(n, c->list.n_units);
 		c->n_slots = 2 * n;
-		c->rows_alone = !takers || s->use.first_batch_alone;
+		c->rows_alone = takers ? s->use.first_batch_alone : s->pred.bound.attnum != 0;
 	}
 	c->members = MemoryContextAlloc(s->cxt, c->n_wanted * sizeof *c->members);
 	c->slots = MemoryContextAlloc(s->cxt, c->n_slots * sizeof *c->slots);

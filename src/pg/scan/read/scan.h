@@ -166,6 +166,14 @@ typedef struct BifangScanOpen
 	const BfBatch *batch;
 } BifangScanOpen;
 
+/* How much of a scan without takers will be read. */
+typedef enum BifangScanExtent
+{
+	BIFANG_EXTENT_UNKNOWN,
+	BIFANG_EXTENT_SPARSE, /* all of it, and few rows are expected */
+	BIFANG_EXTENT_DENSE	  /* all of it, in batches */
+} BifangScanExtent;
+
 /* What whoever reads the scan allows it; set before the first batch. */
 typedef struct BifangScanUse
 {
@@ -173,6 +181,7 @@ typedef struct BifangScanUse
 	bool null_counts;
 	bool threads;  /* it promises to call bifang_scan_stop before the scan's context is deleted */
 	bool passes;   /* its rescans are few and whole, so they keep their threads */
+	BifangScanExtent extent;
 	double pruned; /* the part of the rows of files that the planner expects not to be read */
 	/* One of n takers for threads, all of it in the scan's context. NULL: batches are wanted. */
 	BfTaker *(*new_taker)(void *arg, int n);
