@@ -55,8 +55,8 @@ hadoop=(org.apache.hadoop:hadoop-client-{api,runtime}:3.4.1)
 jars rest org.apache.iceberg:iceberg-{core,api,aws,aws-bundle}:1.10.0 org.apache.iceberg:iceberg-core:1.10.0:tests \
 	org.eclipse.jetty:jetty-servlet:11.0.25 org.xerial:sqlite-jdbc:3.50.3.0 org.slf4j:slf4j-simple:2.0.17 \
 	org.assertj:assertj-core:3.27.3 "${hadoop[@]}"
-# Spark 3.5 calls get_table, which 4.0.1 lacks.
-jars metastore org.apache.hive:hive-standalone-metastore-server:4.0.0 "${hadoop[@]}"
+# Spark 3.5 calls get_table, which 4.0.1 lacks. The metastore needs a class of HDFS that only the minicluster has.
+jars metastore org.apache.hive:hive-standalone-metastore-server:4.0.0 "${hadoop[@]}" org.apache.hadoop:hadoop-client-minicluster:3.4.1
 jars spark org.apache.iceberg:iceberg-{spark-runtime-3.5_2.12,aws-bundle}:1.10.0
 
 test/server.sh start catalogs fresh >/dev/null || exit 1
