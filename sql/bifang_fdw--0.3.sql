@@ -509,7 +509,7 @@ COMMENT ON TABLE bifang.mirror IS
 COMMENT ON COLUMN bifang.mirror.columns IS
 	'Four numbers for each column of the source: its number, type and type modifier, and the number of its column in the target.';
 COMMENT ON COLUMN bifang.mirror.leaves IS
-	'The OID and the file node of the source, or of each of its partitions.';
+	'Three numbers for the source, or for each of its partitions: its OID, its file node and that of its TOAST table.';
 REVOKE ALL ON bifang.mirror FROM PUBLIC;
 SELECT pg_catalog.pg_extension_config_dump('bifang.mirror', '');
 

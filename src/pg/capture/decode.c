@@ -4,6 +4,7 @@
 #include "pg/capture/decode.h"
 
 #include "access/detoast.h"
+#include "access/heapam_xlog.h"
 #include "access/htup_details.h"
 #include "access/sysattr.h"
 #include "access/xlogutils.h"
@@ -13,6 +14,7 @@
 #include "replication/logical.h"
 #include "replication/output_plugin.h"
 #include "replication/slot.h"
+#include "replication/snapbuild.h"
 #include "utils/builtins.h"
 #include "utils/hsearch.h"
 #include "utils/inval.h"
@@ -20,6 +22,7 @@
 #include "utils/memutils.h"
 #include "utils/snapmgr.h"
 
+#include "pg/server/settings.h"
 #include "pg/server/version.h"
 
 typedef struct Leaf
@@ -40,6 +43,7 @@ typedef struct Decoder
 {
 	BifangDecoding *d;
 	HTAB *leaves;
+	HTAB *filenodes; /* of the leaves and their TOAST tables */
 	MemoryContext change_cxt;
 	Datum *values; /* of a stored change */
 	bool *nulls;
@@ -254,18 +258,65 @@ new_decoder(BifangDecoding *d)
 
 	x->d = d;
 	x->leaves = hash_create("bifang leaves", 16, &ctl, HASH_ELEM | HASH_BLOBS | HASH_CONTEXT);
+	ctl.entrysize = sizeof(Oid);
+	x->filenodes =
+		hash_create("bifang file nodes", 16, &ctl, HASH_ELEM | HASH_BLOBS | HASH_CONTEXT);
 	x->change_cxt = AllocSetContextCreate(CurrentMemoryContext, "bifang decoded change",
 										  ALLOCSET_DEFAULT_SIZES);
 	x->values = palloc0((Size) d->desc->natts * sizeof *x->values);
 	x->nulls = palloc0((Size) d->desc->natts * sizeof *x->nulls);
 	foreach (lc, d->capture->shape.leaves)
 	{
-		Leaf *leaf = hash_search(x->leaves, &((BifangLeaf *) lfirst(lc))->relid, HASH_ENTER, NULL);
+		const BifangLeaf *of_shape = lfirst(lc);
+		Leaf *leaf = hash_search(x->leaves, &of_shape->relid, HASH_ENTER, NULL);
 
+		(void) hash_search(x->filenodes, &of_shape->filenode, HASH_ENTER, NULL);
+		(void) hash_search(x->filenodes, &of_shape->toast_filenode, HASH_ENTER, NULL);
 		leaf->attnums = bifang_shape_attnums(&d->capture->shape, leaf->relid);
 		leaf->copied = list_member_oid(d->copied, leaf->relid);
 	}
 	return x;
+}
+
+static bool
+changes_rows(XLogReaderState *record)
+{
+	int op = XLogRecGetInfo(record) & XLOG_HEAP_OPMASK;
+
+	if (XLogRecGetRmid(record) == RM_HEAP2_ID)
+		return op == XLOG_HEAP2_MULTI_INSERT;
+	return XLogRecGetRmid(record) == RM_HEAP_ID &&
+		   (op == XLOG_HEAP_INSERT || op == XLOG_HEAP_UPDATE || op == XLOG_HEAP_HOT_UPDATE ||
+			op == XLOG_HEAP_DELETE || op == XLOG_HEAP_CONFIRM);
+}
+
+/* A leaf had another file node only before a rewrite, and is copied then. */
+static bool
+is_of_other_table(const Decoder *x, XLogReaderState *record)
+{
+	Oid filenode;
+
+	if (!bifang_enable_wal_filter || !changes_rows(record) || !XLogRecHasBlockRef(record, 0))
+		return false;
+	filenode = bifang_wal_filenode(record);
+	return hash_search(x->filenodes, &filenode, HASH_FIND, NULL) == NULL;
+}
+
+/* The server would buffer the row, perhaps on disk, until its transaction commits. Most rows are
+ * those that mirrors write themselves. This does what the server does for a row of another
+ * database: it only takes note of the transaction. */
+static void
+pass_over(LogicalDecodingContext *ctx)
+{
+	TransactionId top = XLogRecGetTopXid(ctx->reader);
+	TransactionId xid = XLogRecGetXid(ctx->reader);
+	XLogRecPtr lsn = ctx->reader->ReadRecPtr;
+
+	if (TransactionIdIsValid(top))
+		ReorderBufferAssignChild(ctx->reorder, top, xid, lsn);
+	ReorderBufferProcessXid(ctx->reorder, xid, lsn);
+	if (SnapBuildCurrentState(ctx->snapshot_builder) >= SNAPBUILD_FULL_SNAPSHOT)
+		(void) SnapBuildProcessChange(ctx->snapshot_builder, xid, lsn);
 }
 
 static bool
@@ -296,7 +347,9 @@ read_wal(Decoder *x)
 			ereport(ERROR, (errcode(ERRCODE_DATA_CORRUPTED),
 							errmsg("could not read the WAL of replication slot \"%s\": %s", c->slot,
 								   message)));
-		if (record != NULL)
+		if (record != NULL && is_of_other_table(x, ctx->reader))
+			pass_over(ctx);
+		else if (record != NULL)
 			LogicalDecodingProcessRecord(ctx, ctx->reader);
 		CHECK_FOR_INTERRUPTS();
 	}

@@ -34,7 +34,7 @@ enum
 };
 
 #define NUMBERS_PER_COLUMN 4
-#define NUMBERS_PER_LEAF 2
+#define NUMBERS_PER_LEAF 3
 
 /* ---- shapes as arrays ---- */
 
@@ -75,7 +75,8 @@ read_shape(const Datum *values)
 	{
 		BifangLeaf *leaf = palloc(sizeof *leaf);
 
-		*leaf = (BifangLeaf){(Oid) DatumGetInt64(v[0]), (Oid) DatumGetInt64(v[1])};
+		*leaf = (BifangLeaf){(Oid) DatumGetInt64(v[0]), (Oid) DatumGetInt64(v[1]),
+							 (Oid) DatumGetInt64(v[2])};
 		shape.leaves = lappend(shape.leaves, leaf);
 	}
 	return shape;
@@ -110,7 +111,8 @@ write_shape(const BifangShape *shape, Datum *values)
 	{
 		const BifangLeaf *leaf = lfirst(lc);
 
-		add_numbers(leaves, (const int64[]){leaf->relid, leaf->filenode}, NUMBERS_PER_LEAF);
+		add_numbers(leaves, (const int64[]){leaf->relid, leaf->filenode, leaf->toast_filenode},
+					NUMBERS_PER_LEAF);
 	}
 	values[BIFANG_SLOT(MIRROR_COLUMN_NAMES)] = makeArrayResult(names, cxt);
 	values[BIFANG_SLOT(MIRROR_COLUMNS)] = makeArrayResult(columns, cxt);

@@ -119,7 +119,9 @@ choose_copies(Run *r, const BifangShape *old)
 		const BifangLeaf *before = lfirst(lc);
 		const BifangLeaf *leaf = bifang_shape_leaf(now, before->relid);
 
-		r->copies_all |= leaf == NULL || leaf->filenode != before->filenode;
+		r->copies_all |=
+			leaf == NULL || leaf->filenode != before->filenode ||
+			(OidIsValid(before->toast_filenode) && leaf->toast_filenode != before->toast_filenode);
 	}
 	r->copied = NIL;
 	foreach (lc, now->leaves)

@@ -40,6 +40,21 @@ check_leaf(Relation rel)
 						errdetail_internal("%s", why)));
 }
 
+/* The lock keeps VACUUM FULL of the TOAST table alone away. */
+static Oid
+toast_filenode(Relation rel)
+{
+	Relation toast;
+	Oid filenode;
+
+	if (!OidIsValid(rel->rd_rel->reltoastrelid))
+		return InvalidOid;
+	toast = table_open(rel->rd_rel->reltoastrelid, AccessShareLock);
+	filenode = toast->rd_rel->relfilenode;
+	table_close(toast, NoLock);
+	return filenode;
+}
+
 static List *
 leaves_of(Relation source)
 {
@@ -58,7 +73,8 @@ leaves_of(Relation source)
 			BifangLeaf *leaf = palloc(sizeof *leaf);
 
 			check_leaf(rel);
-			*leaf = (BifangLeaf){RelationGetRelid(rel), rel->rd_rel->relfilenode};
+			*leaf =
+				(BifangLeaf){RelationGetRelid(rel), rel->rd_rel->relfilenode, toast_filenode(rel)};
 			leaves = lappend(leaves, leaf);
 		}
 		RelationClose(rel);

@@ -25,7 +25,8 @@ typedef struct BifangSourceColumn
 typedef struct BifangLeaf
 {
 	Oid relid;
-	Oid filenode; /* TRUNCATE and every rewrite change it */
+	Oid filenode;		/* TRUNCATE and every rewrite change it */
+	Oid toast_filenode; /* InvalidOid: it has no TOAST table */
 } BifangLeaf;
 
 typedef struct BifangShape

@@ -21,6 +21,7 @@
 bool bifang_create_on_ddl;
 bool bifang_optimize_spool;
 bool bifang_enable_header_walk;
+bool bifang_enable_wal_filter;
 bool bifang_enable_rocketmq_indexes;
 bool bifang_planner_statistics;
 char *bifang_as_of_snapshot;
@@ -449,6 +450,9 @@ static const Setting settings[] = {
 	 "Finds the end of a Kafka log and its open transactions from batch headers alone.",
 	 "When it is off, whole batches are read and their checksums are verified.",
 	 FLAG(bifang_enable_header_walk, true)},
+	{"bifang.enable_wal_filter",
+	 "Lets a mirror skip the WAL records of other tables before they are decoded.", NULL,
+	 FLAG(bifang_enable_wal_filter, true)},
 	{"bifang.enable_rocketmq_indexes",
 	 "Enables the ConsumeQueues and IndexFiles of RocketMQ stores.", NULL,
 	 FLAG(bifang_enable_rocketmq_indexes, true)},

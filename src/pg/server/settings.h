@@ -22,6 +22,7 @@ extern char *bifang_changes_since;
 extern bool bifang_optimize_spool;
 /* bifang.enable_header_walk: open transactions of a Kafka log are found by headers of batches */
 extern bool bifang_enable_header_walk;
+extern bool bifang_enable_wal_filter;
 /* bifang.enable_rocketmq_indexes: what they rule out of a commit log is not read */
 extern bool bifang_enable_rocketmq_indexes;
 

@@ -271,8 +271,10 @@ bifang_wait_event(uint32 *known, const char *name)
 #endif
 
 #if PG_VERSION_NUM >= 160000
+#define bifang_wal_filenode(record) (XLogRecGetBlock(record, 0)->rlocator.relNumber)
 #define bifang_slot_is_invalidated(slot) ((slot)->data.invalidated != RS_INVAL_NONE)
 #else
+#define bifang_wal_filenode(record) (XLogRecGetBlock(record, 0)->rnode.relNode)
 #define bifang_slot_is_invalidated(slot) XLogRecPtrIsInvalid((slot)->data.restart_lsn)
 #endif
 

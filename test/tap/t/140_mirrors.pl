@@ -55,6 +55,17 @@ is(sql(q{SELECT bifang.ingest('a_m', 1); SELECT bifang.ingest('a_m', 1)}), "3\n1
 is(after('a', q{SET work_mem = 64; SET maintenance_work_mem = 1024; SET logical_decoding_work_mem = 64;
 	BEGIN; INSERT INTO a SELECT g, g, repeat('x', 500) FROM generate_series(1001, 4000) g; UPDATE a SET n = n + 1; DELETE FROM a WHERE id > 1010; COMMIT}),
 	'9008 28|0|0', 'a transaction larger than memory');
+for my $case ([ 'on', 'f' ], [ 'off', 't' ])
+{
+	my ($filter, $spills) = @{$case};
+	my $spilled = q{SELECT pg_stat_force_next_flush(); SELECT spill_bytes > 0 FROM pg_stat_replication_slots};
+
+	sql(q{SELECT bifang.ingest('a_m')}) for 1 .. 2;
+	is(after('a', qq{SET bifang.enable_wal_filter = $filter; SELECT FROM pg_stat_reset_replication_slot(NULL); BEGIN; SAVEPOINT s;
+		INSERT INTO twin (i) SELECT generate_series(1, 2000); UPDATE a SET doc = big(length('$filter')) WHERE id = 1; COMMIT}) . sql($spilled), "1 28|0|0\n$spills",
+		"with enable_wal_filter $filter, do the rows of other tables spill");
+}
+sql('RESET bifang.enable_wal_filter');
 is(after('a', q{ALTER TABLE a REPLICA IDENTITY FULL; UPDATE a SET n = 3, id = -id WHERE id IN (11, 12); ALTER TABLE a REPLICA IDENTITY DEFAULT}), '2 28|0|0', 'REPLICA IDENTITY FULL');
 is(after('a', q{ALTER TABLE a REPLICA IDENTITY NOTHING; UPDATE a SET id = -id WHERE id < 0; ALTER TABLE a REPLICA IDENTITY DEFAULT}), '28 28|0|0',
 	'a change without its key leads to a copy');
@@ -70,6 +81,8 @@ is(after('a', q{UPDATE a SET n = 5 WHERE id = 1; ALTER TABLE a DROP tags; ALTER 
 	. sql(q{SELECT five, extra FROM a_m WHERE id = 2}), '1 18|0|0e|6', 'dropped and renamed columns');
 is(after('a', q{UPDATE a SET n = 6 WHERE id = 1; ALTER TABLE a ALTER extra TYPE bigint, ALTER id TYPE bigint; UPDATE a SET extra = 1e12 WHERE id = 1}), '18 18|0|0', 'wider types');
 is(after('a', q{ALTER TABLE a ALTER n TYPE numeric(10,2) USING n + 1}), '18 18|0|0', 'a rewrite that changes values');
+is(after('a', q{UPDATE a SET doc = big(0) WHERE id = 1; SELECT 'VACUUM FULL ' || reltoastrelid::regclass FROM pg_class WHERE relname = 'a' \gexec}), '18 18|0|0',
+	'and one of the TOAST table alone');
 like(after('a', q{ALTER TABLE a ALTER serial_number DROP DEFAULT, ALTER serial_number DROP NOT NULL, ALTER serial_number TYPE text}), qr/cannot follow the new type of column "serial_number"/, 'a type that the lake cannot take');
 is(after('a', q{ALTER FOREIGN TABLE a_m DROP serial_number; ALTER FOREIGN TABLE a_m ADD serial_number text}), '18 18|0|0', 'until the hint is followed');
 is(after('a', q{BEGIN; DELETE FROM a WHERE id = 1; TRUNCATE a; INSERT INTO a (id) VALUES (1), (2); COMMIT}), '2 2|0|0', 'TRUNCATE');
