@@ -392,9 +392,11 @@ CREATE TABLE bifang.key_run (
 	format bigint NOT NULL,
 	items bigint NOT NULL,
 	files bytea NOT NULL,
+	fences bytea NOT NULL,
 	PRIMARY KEY (table_id, run_id)
 ) USING heap;
 COMMENT ON TABLE bifang.key_run IS 'Sorted runs of the primary keys of data files, with hashes of the files'' paths.';
+ALTER TABLE bifang.key_run ALTER COLUMN fences SET STATISTICS 0;
 
 CREATE TABLE bifang.key_block (
 	run_id bigint NOT NULL,

@@ -26,6 +26,7 @@ struct BfSource
 	const uint8_t *memory; /* borrowed; NULL = a file */
 	BfStoreFile *file;	   /* NULL = closed or memory */
 	bool remote;
+	bool sparse;
 	bool announced; /* remote, and nothing is read ahead */
 	int64_t size;
 	uint8_t *window; /* owned; from the host, since it may grow */
@@ -123,6 +124,12 @@ bool
 bf_source_prefetches(const BfSource *s)
 {
 	return s->announced;
+}
+
+void
+bf_source_set_sparse(BfSource *s)
+{
+	s->sparse = true;
 }
 
 void
@@ -364,7 +371,8 @@ bf_source_read(BfSource *s, int64_t pos, void *buf, size_t len, BfError *err)
 	BF_TRY(check_range(s, pos, len, err));
 	if (s->memory == NULL && len >= DIRECT_BYTES && !in_window(s, pos, len))
 		return read_host(s, pos, buf, len, err);
-	BF_TRY(look_at(s, pos, len, windows_pay(s) ? fill_window : fill_sparsely, &p, err));
+	BF_TRY(
+		look_at(s, pos, len, windows_pay(s) && !s->sparse ? fill_window : fill_sparsely, &p, err));
 	if (len > 0)
 		memcpy(buf, p, len);
 	return BF_OK;

@@ -51,6 +51,8 @@ extern BfStatus bf_source_refresh_size(BfSource *s, BfError *err) BF_MUST_CHECK;
  * it ends. Any pos and len may be asked for: both are checked here. */
 extern BfStatus
 bf_source_read(BfSource *s, int64_t pos, void *buf, size_t len, BfError *err) BF_MUST_CHECK;
+/* From now on small reads are scattered, so they fill no window. */
+extern void bf_source_set_sparse(BfSource *s);
 /* Bytes in the source's own memory: valid until the next call on this source. */
 extern BfStatus bf_source_window(BfSource *s, int64_t pos, size_t len, const uint8_t **p,
 								 BfError *err) BF_MUST_CHECK;

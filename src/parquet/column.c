@@ -18,6 +18,8 @@
 
 /* What a window may need beyond a page and the usual read: a page's header, and slack. */
 #define WINDOW_EXTRA ((size_t) 17 << 20)
+/* Most small pages take one read. */
+#define SPARSE_WINDOW_BYTES ((size_t) 5 << 10)
 
 /* What flat columns and leaves of nested ones have in common. */
 static BfStatus
@@ -107,6 +109,8 @@ open_chunk(BfiColumn *c, int32_t rg, BfError *err)
 	c->chunk.text_bytes = bfi_wide_chunk_bytes(c->leaf, m);
 	c->chunk.ahead = (BfiPagesAhead){.next_at = start};
 	c->chunk.window.bytes = c->shared->by_pages ? 0 : f->limits.window_bytes;
+	if (c->shared->sparse && c->chunk.window.bytes > SPARSE_WINDOW_BYTES)
+		c->chunk.window.bytes = SPARSE_WINDOW_BYTES;
 	c->chunk.window.pos = start;
 	c->chunk.window.len = 0;
 	c->chunk.window.end = end;

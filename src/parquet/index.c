@@ -14,6 +14,7 @@
 
 /* Least bytes of a PageLocation: three fields, each a header and a byte, and the end. */
 #define LOCATION_BYTES_MIN 7
+#define USUAL_FIELD_BYTES_MAX 8
 
 /* Reads a structure near the footer; *out empty when it is not where it can be. */
 static BfStatus
@@ -28,13 +29,51 @@ read_bytes(const BfParquetFile *f, int64_t at, int32_t len, const uint8_t **out,
 
 /* ---- offset index ---- */
 
+/* A field whose id is one more than the last, with a number that is not negative. At least
+ * USUAL_FIELD_BYTES_MAX bytes are left. */
+static inline bool
+usual_field(const uint8_t **at, int type, int64_t *out)
+{
+	const uint8_t *p = *at;
+	uint64_t zigzag = 0;
+
+	if (*p++ != (0x10 | type))
+		return false;
+	for (int shift = 0; shift < 7 * (USUAL_FIELD_BYTES_MAX - 1); shift += 7)
+	{
+		zigzag |= (uint64_t) (*p & 0x7f) << shift;
+		if (*p++ >= 0x80)
+			continue;
+		*at = p;
+		*out = (int64_t) (zigzag >> 1);
+		return (zigzag & 1) == 0;
+	}
+	return false;
+}
+
+/* As all writers spell it. A look-up of one row decodes hundreds of these. */
+static inline bool
+usual_location(BfCursor *c, int64_t *offset, int64_t *bytes, int64_t *first_row)
+{
+	const uint8_t *p = c->pos;
+
+	if (bf_cursor_left(c) <= (size_t) 3 * USUAL_FIELD_BYTES_MAX ||
+		!usual_field(&p, BFI_T_I64, offset) || !usual_field(&p, BFI_T_I32, bytes) ||
+		!usual_field(&p, BFI_T_I64, first_row) || *p != BFI_T_STOP)
+		return false;
+	c->pos = p + 1;
+	return true;
+}
+
 static BfStatus
 decode_location(BfCursor *c, BfiPageLocation *out, int64_t *first_row, BfError *err)
 {
 	int64_t bytes = -1;
+	bool usual = usual_location(c, &out->offset, &bytes, first_row);
 
-	out->offset = *first_row = -1;
-	for (int16_t id = 0;;)
+	if (!usual)
+		out->offset = *first_row = bytes = -1;
+	for (int16_t id = 0; !usual;)
 	{
 		int type;
 

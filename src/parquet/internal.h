@@ -341,6 +341,7 @@ typedef struct BfiShared
 	BfParquetCounters *counters; /* never NULL */
 	uint64_t epoch;				 /* of dictionaries: the last that was given out */
 	bool use_index;				 /* offset indexes may be used to pass over pages */
+	bool sparse;				 /* single rows are read, so little is read ahead */
 	bool by_pages; /* only some pages of the row group were announced: nothing is read ahead */
 	BfArena *index_arena; /* of the current row group */
 	BfBuffer *header;	  /* of a page that wide.c looks at */

@@ -171,6 +171,8 @@ bf_parquet_scan_next(BfParquetScan *s, const BfBatch **out, BfError *err) BF_MUS
  */
 /* use_index: pages may be found by the offset index, which is then believed. */
 extern void bf_parquet_scan_set_early(BfParquetScan *s, int32_t n_early, bool use_index);
+/* Only a few scattered rows will be read, so nothing is read or decompressed in advance. */
+extern void bf_parquet_scan_set_sparse(BfParquetScan *s);
 /* To a row of the row group, not before the next one. */
 extern void bf_parquet_scan_seek(BfParquetScan *s, int64_t row);
 /* *out = NULL at `end` or at the end of the row group. */

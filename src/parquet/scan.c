@@ -310,7 +310,8 @@ expect_columns(BfParquetScan *s, int32_t first, int32_t end)
 			s->flats[n++] = &s->columns[i].flat;
 			n_needed += i < end;
 		}
-	bfi_first_pages(&s->shared, s->flats, n_needed, n);
+	if (!s->shared.sparse)
+		bfi_first_pages(&s->shared, s->flats, n_needed, n);
 }
 
 /* How many rows the next batch should have, at most *n. Early columns are brought to its first row.
@@ -474,6 +475,13 @@ bf_parquet_scan_rest(BfParquetScan *s, const uint64_t *rows, BfError *err)
 		}
 	}
 	return BF_OK;
+}
+
+void
+bf_parquet_scan_set_sparse(BfParquetScan *s)
+{
+	s->shared.sparse = true;
+	bf_source_set_sparse(s->file->source);
 }
 
 void

@@ -87,6 +87,31 @@ TEST(primary_block_round_trip)
 	EXPECT_EQ(bf_cursor_left(&c), 0);
 }
 
+TEST(primary_block_seek)
+{
+	BfPkBlock block = {0};
+	BfPkItem item = nth_item(0);
+	int32_t n = 0;
+
+	while (bf_pk_block_add(&block, &item))
+		item = nth_item(++n);
+	for (int64_t wanted = -600; wanted < (int64_t) n * 20; wanted++)
+	{
+		BfCursor c = bf_cursor(block.bytes, block.len, 0);
+		BfPkKey key = number(wanted);
+		BfPkItem read = {0};
+		bool found;
+		int32_t i = 0;
+
+		while (i < n && i / 2 * 37 - 500 < wanted)
+			i++;
+		item = nth_item(i);
+		REQUIRE_OK(bf_pk_block_seek(&c, &key, &read, &found, &test_err));
+		REQUIRE(found == (i < n));
+		REQUIRE(!found || (bf_pk_compare(&read.key, &item.key) == 0 && read.row == item.row));
+	}
+}
+
 TEST(primary_block_damaged)
 {
 	static const struct

@@ -34,8 +34,7 @@ bf_pk_block_add(BfPkBlock *b, const BfPkItem *item)
 	return true;
 }
 
-/* A look-up reads half a block, so this loop is kept inline. False: the number is cut or too long.
- */
+/* False: the number is cut or too long. */
 static inline bool
 read_number(BfCursor *c, uint64_t *out)
 {
@@ -72,4 +71,34 @@ bf_pk_block_next(BfCursor *c, BfPkItem *item, BfError *err)
 	item->file = (int32_t) file;
 	item->row = (int64_t) row;
 	return BF_OK;
+}
+
+/* Keys are not put together on the way. An item that shares more with its predecessor than that one
+ * shares with `key` is below `key` as well. */
+BfStatus
+bf_pk_block_seek(BfCursor *c, const BfPkKey *key, BfPkItem *item, bool *found, BfError *err)
+{
+	const uint8_t *p = c->pos;
+	size_t matched = 0;
+
+	while (c->end - p >= 2 && p[1] <= c->end - p - 2 && p[0] >= matched)
+	{
+		size_t shared = p[0], n = p[1], same = 0;
+
+		while (shared == matched && same < n && shared + same < key->len &&
+			   p[2 + same] == key->bytes[shared + same])
+			same++;
+		if (shared == matched &&
+			(shared + same == key->len || (same < n && p[2 + same] > key->bytes[shared + same])))
+			break;
+		matched += same;
+		p += 2 + n;
+		for (int numbers = 0; numbers < 2 && p < c->end; p++)
+			numbers += *p < 0x80;
+	}
+	c->pos = p;
+	*found = p < c->end;
+	item->key = *key;
+	item->key.len = (uint8_t) matched;
+	return *found ? bf_pk_block_next(c, item, err) : BF_OK;
 }

@@ -42,5 +42,9 @@ extern bool bf_pk_block_add(BfPkBlock *b, const BfPkItem *item);
 
 /* Reads the item at the cursor. *item is the one before it, or zeroed at the start of a block. */
 extern BfStatus bf_pk_block_next(BfCursor *c, BfPkItem *item, BfError *err) BF_MUST_CHECK;
+/* From the start of a block, reads up to the first item whose key is not below `key`. If there is
+ * none, *found is false and the cursor is at the end. */
+extern BfStatus bf_pk_block_seek(BfCursor *c, const BfPkKey *key, BfPkItem *item, bool *found,
+								 BfError *err) BF_MUST_CHECK;
 
 #endif

@@ -98,6 +98,8 @@ make_scan(BfArena *a, BfiParquetReader *r, BfError *err)
 		bf_parquet_scan_new_mapped(a, r->file, columns, mappings, n, r->counters, &r->scan, err));
 	if (n_early < n || use_index)
 		bf_parquet_scan_set_early(r->scan, n_early, use_index);
+	if (r->pred.only != NULL)
+		bf_parquet_scan_set_sparse(r->scan);
 	return BF_OK;
 }
 

@@ -9,12 +9,14 @@
 #include "miscadmin.h"
 #include "storage/lmgr.h"
 #include "utils/builtins.h"
+#include "utils/inval.h"
 #include "utils/lsyscache.h"
 #include "utils/snapmgr.h"
 #include "utils/varlena.h"
 
 #include "iceberg/commit/identify.h"
 #include "pg/catalog/store/access.h"
+#include "pg/ddl/names.h"
 #include "pg/ddl/probe.h"
 #include "pg/ddl/table_options.h"
 #include "pg/keys/build.h"
@@ -280,6 +282,7 @@ set_key(Oid relid, const char *columns)
 {
 	BfIceIdentifier is = {0};
 	BifangTable t;
+	ListCell *lc;
 
 	lock_alone(relid, "bifang.set_primary_key()", &t);
 	if (columns != NULL)
@@ -294,6 +297,9 @@ set_key(Oid relid, const char *columns)
 	else
 		bifang_key_forget(t.row.id);
 	set_option(relid, bifang_key_text(&is, t.ice->schema));
+	/* Plans of a fed table depend on its key. */
+	foreach (lc, bifang_bound_tables(&t.row))
+		CacheInvalidateRelcacheByRelid(lfirst_oid(lc));
 }
 
 Datum

@@ -276,7 +276,7 @@ write_file(BfArena *arena, const BifangLedger *l, const BfLogTail *tail, const B
 								  NULL, &schema, err));
 		json = pnstrdup((const char *) schema.ptr, schema.len);
 	}
-	if (tail != NULL && !table.partitioned)
+	if (tail != NULL && !table.keeps_batches)
 		BF_TRY(bf_tail_merged(arena, tail, n_entries, &tail, err));
 	return bf_offload_write_shown(arena, l->live_dir, tail, n_entries, json,
 								  rows_of(arena, json, table.key_id), t->ice->location.store, path,

@@ -77,7 +77,7 @@ writer_new(const BifangTarget *target)
 	w->table_id = target->table_id;
 	w->key_id = target->key_id;
 	w->subid = GetCurrentSubTransactionId();
-	w->merges = !target->partitioned;
+	w->merges = !target->keeps_batches;
 	return w;
 }
 

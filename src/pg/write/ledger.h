@@ -31,8 +31,8 @@ typedef struct BifangTarget
 	const char *ns;
 	const char *table;
 	const char *live_dir;
-	bool in_wal;			/* its ledgers are all in bifang.tail */
-	bool partitioned;		/* rows of a batch are of one partition */
+	bool in_wal;		/* its ledgers are all in bifang.tail */
+	bool keeps_batches; /* they are not merged: each is of one partition, or small for look-ups */
 	const BfSchema *schema; /* borrowed: the caller's statement */
 	int64 first_ledger;		/* the least id of a new one */
 	int32 key_id;			/* field id of its key; 0 = it has none */

@@ -53,7 +53,7 @@ struct BifangWriter
 	CommandId cid;	 /* of the youngest statement whose rows are in here */
 	BifangWriterMark *marks;
 	bool created; /* by this transaction: its directory goes with it */
-	bool merges;  /* rows of its batches may be in one: the table has no partitions */
+	bool merges;  /* rows of its batches may be in one */
 	bool retired;
 	bool broken; /* an error left it in an unknown state: no more rows */
 };

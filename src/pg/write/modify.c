@@ -29,6 +29,8 @@
 
 /* Rows after which a slot of our own is worth making. */
 #define FEW_ROWS 16
+/* A look-up by primary key reads the whole log batch of its row. */
+#define KEYED_BATCH_ROWS 128
 
 /* A statement that writes a table. */
 struct BifangModify
@@ -175,14 +177,38 @@ typedef struct Appending
 } Appending;
 
 static void
+append_batch(BifangModify *m, const int32 *rows, int32 n)
+{
+	bifang_writer_append(m->writer, m->to->target.schema, m->buffer->batch, rows, n, m->cid,
+						 m->subid);
+	m->n_batches++;
+}
+
+static void
+append_in_pieces(BifangModify *m, const int32 *rows, int32 n)
+{
+	int32 piece[KEYED_BATCH_ROWS];
+
+	for (int32 first = 0; first < n; first += KEYED_BATCH_ROWS)
+	{
+		int32 count = Min(n - first, KEYED_BATCH_ROWS);
+
+		for (int32 i = 0; i < count; i++)
+			piece[i] = rows != NULL ? rows[first + i] : first + i;
+		append_batch(m, piece, count);
+	}
+}
+
+static void
 append_rows(void *arg, const int32 *rows, int32 n)
 {
 	Appending *a = arg;
 	BifangModify *m = a->m;
 
-	bifang_writer_append(m->writer, m->to->target.schema, m->buffer->batch, rows, n, m->cid,
-						 m->subid);
-	m->n_batches++;
+	if (m->guard != NULL && n > KEYED_BATCH_ROWS)
+		append_in_pieces(m, rows, n);
+	else
+		append_batch(m, rows, n);
 	if (rows == NULL)
 		a->order = NULL;
 	else if (a->order != NULL)

@@ -13,6 +13,7 @@
 #include "utils/lsyscache.h"
 #include "utils/snapmgr.h"
 
+#include "iceberg/spec/identifier.h"
 #include "iceberg/spec/shared.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/rows.h"
@@ -423,6 +424,7 @@ bifang_table_target(const BifangTable *t)
 						  .table = t->row.name,
 						  .live_dir = t->options.live_dir,
 						  .in_wal = t->options.log_storage == BIFANG_LOG_WAL,
-						  .partitioned = spec != NULL && spec->n_fields > 0,
+						  .keeps_batches = (spec != NULL && spec->n_fields > 0) ||
+										   bf_ice_identifier(t->ice->metadata).n > 0,
 						  .schema = t->ice->schema};
 }

@@ -9,7 +9,11 @@
 #include "utils/builtins.h"
 #include "utils/fmgroids.h"
 
+#include "base/sort.h"
 #include "pg/server/version.h"
+
+#define FENCES_MAX 8192
+#define FIRST_STRIDE 8
 
 enum
 {
@@ -26,14 +30,22 @@ void
 bifang_run_begin(BifangRunReader *r, const BifangKeyBlocks *b, const BifangKeyRun *run,
 				 const BfPkKey *from, Snapshot snap)
 {
-	ScanKeyData keys[2];
+	ScanKeyData keys[3];
+	int n_keys = 1;
+	int32 at = run->n_fences;
 
-	*r = (BifangRunReader){.n_files = run->n_files, .rel = b->rel};
+	*r = (BifangRunReader){.n_files = run->n_files, .rel = b->rel, .wanted = from};
 	bifang_rows_key_int8(&keys[0], BLOCK_RUN, run->id);
 	if (from != NULL)
-		ScanKeyInit(&keys[1], BLOCK_LAST_KEY, BTGreaterEqualStrategyNumber, F_BYTEAGE,
+	{
+		ScanKeyInit(&keys[n_keys++], BLOCK_LAST_KEY, BTGreaterEqualStrategyNumber, F_BYTEAGE,
 					bifang_key_datum(from, &r->from));
-	r->rows = bifang_rows_begin_on(b->rel, b->index, snap, from != NULL ? 2 : 1, keys);
+		BF_SEARCH(int32, at, run->n_fences, i, bf_pk_compare(&run->fences[i], from) <= 0);
+	}
+	if (at < run->n_fences)
+		ScanKeyInit(&keys[n_keys++], BLOCK_LAST_KEY, BTLessEqualStrategyNumber, F_BYTEALE,
+					bifang_key_datum(&run->fences[at], &r->fence));
+	r->rows = bifang_rows_begin_on(b->rel, b->index, snap, n_keys, keys);
 }
 
 static void
@@ -68,10 +80,15 @@ bool
 bifang_run_next(BifangRunReader *r)
 {
 	static BfError err;
+	const BfPkKey *wanted = r->wanted;
+	bool found = true;
 
 	if (r->block.pos == r->block.end && !next_block(r))
 		return false;
-	if (bf_pk_block_next(&r->block, &r->item, &err) == BF_OK && r->item.file < r->n_files)
+	r->wanted = NULL;
+	if ((wanted != NULL ? bf_pk_block_seek(&r->block, wanted, &r->item, &found, &err)
+						: bf_pk_block_next(&r->block, &r->item, &err)) == BF_OK &&
+		found && r->item.file < r->n_files)
 		return true;
 	bf_error_clear(&err);
 	ereport(ERROR,
@@ -97,6 +114,9 @@ struct BifangRunWriter
 	Relation rel;
 	BifangInserter *inserter;
 	BfPkBlock block;
+	int32 stride; /* blocks from one fence to the next */
+	int32 n_fences;
+	BfPkKey *fences;
 };
 
 BifangRunWriter *
@@ -105,10 +125,24 @@ bifang_run_create(const BifangKey *key)
 	BifangRunWriter *w = palloc0(sizeof *w);
 
 	w->key = key;
+	w->stride = FIRST_STRIDE;
+	w->fences = palloc(FENCES_MAX * sizeof *w->fences);
 	w->id = nextval_internal(bifang_rows_relid("key_run_id_seq"), false);
 	w->rel = bifang_rows_open("key_block", RowExclusiveLock);
 	w->inserter = bifang_inserter_begin(w->rel);
 	return w;
+}
+
+static void
+add_fence(BifangRunWriter *w)
+{
+	w->fences[w->n_fences++] = w->block.last;
+	if (w->n_fences < FENCES_MAX)
+		return;
+	w->n_fences /= 2;
+	w->stride *= 2;
+	for (int32 i = 0; i < w->n_fences; i++)
+		w->fences[i] = w->fences[2 * i + 1];
 }
 
 static void
@@ -122,6 +156,8 @@ write_block(BifangRunWriter *w)
 
 	(void) bifang_inserter_put(w->inserter, values, nulls, GetCurrentCommandId(true));
 	pfree(items);
+	if (w->n_blocks % w->stride == 0)
+		add_fence(w);
 	w->block.len = 0;
 }
 
@@ -140,7 +176,9 @@ bifang_run_finish(BifangRunWriter *w, int64 *files, int32 n_files)
 		write_block(w);
 	bifang_inserter_end(w->inserter);
 	table_close(w->rel, NoLock);
-	bifang_key_run_insert(w->key->table_id,
-						  &(BifangKeyRun){w->id, w->key->format, w->n_items, n_files, files});
+	bifang_key_run_insert(
+		w->key->table_id,
+		&(BifangKeyRun){w->id, w->key->format, w->n_items, n_files, files, w->n_fences, w->fences});
+	pfree(w->fences);
 	pfree(w);
 }

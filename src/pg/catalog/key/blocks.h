@@ -21,11 +21,14 @@ typedef struct BifangRunReader
 	Relation rel;
 	BifangRows rows;
 	BfCursor block;
+	const BfPkKey *wanted; /* the first item is not below it; NULL once that is read */
 	BifangKeyDatum from;
+	BifangKeyDatum fence;
 	void *copy; /* of a block that was toasted; else NULL */
 } BifangRunReader;
 
-/* Starts at the first block that can have `from`, or with NULL at the first of all. */
+/* Starts at the first key that is not below `from`, which is borrowed, and may end at any greater
+ * one, or with NULL at the first of all. */
 extern void bifang_run_begin(BifangRunReader *r, const BifangKeyBlocks *b, const BifangKeyRun *run,
 							 const BfPkKey *from, Snapshot snap);
 /* False: there are no more. */

@@ -18,7 +18,8 @@ enum
 	RUN_FORMAT,
 	RUN_ITEMS,
 	RUN_FILES,
-	RUN_NATTS = RUN_FILES
+	RUN_FENCES,
+	RUN_NATTS = RUN_FENCES
 };
 
 static void
@@ -33,8 +34,28 @@ read_files(Datum files, BifangKeyRun *run)
 			(int64) bf_load64le((const uint8 *) VARDATA_ANY(bytes) + (Size) i * sizeof(int64));
 }
 
+/* Each is stored as its length in one byte, and its bytes. */
+static void
+read_fences(Datum fences, BifangKeyRun *run)
+{
+	const bytea *bytes = DatumGetByteaPP(fences);
+	const uint8 *start = (const uint8 *) VARDATA_ANY(bytes);
+	const uint8 *end = start + VARSIZE_ANY_EXHDR(bytes);
+	const uint8 *p;
+
+	for (p = start; p < end && *p <= BF_PK_BYTES_MAX && *p < end - p; p += 1 + *p)
+		run->n_fences++;
+	run->fences = palloc(sizeof *run->fences * (Size) run->n_fences);
+	p = start;
+	for (int32 i = 0; i < run->n_fences; i++, p += 1 + *p)
+	{
+		run->fences[i].len = *p;
+		memcpy(run->fences[i].bytes, p + 1, *p);
+	}
+}
+
 List *
-bifang_key_runs(int64 table_id, Snapshot snap, bool with_files)
+bifang_key_runs(int64 table_id, Snapshot snap, bool whole)
 {
 	Relation rel = bifang_rows_open("key_run", AccessShareLock);
 	ScanKeyData key;
@@ -54,8 +75,11 @@ bifang_key_runs(int64 table_id, Snapshot snap, bool with_files)
 		*run = (BifangKeyRun){.id = DatumGetInt64(values[BIFANG_SLOT(RUN_ID)]),
 							  .format = DatumGetInt64(values[BIFANG_SLOT(RUN_FORMAT)]),
 							  .n_items = DatumGetInt64(values[BIFANG_SLOT(RUN_ITEMS)])};
-		if (with_files)
+		if (whole)
+		{
 			read_files(values[BIFANG_SLOT(RUN_FILES)], run);
+			read_fences(values[BIFANG_SLOT(RUN_FENCES)], run);
+		}
 		runs = lappend(runs, run);
 	}
 	bifang_rows_end(&rows);
@@ -75,13 +99,30 @@ files_datum(const int64 *files, int32 n)
 	return PointerGetDatum(bytes);
 }
 
+static Datum
+fences_datum(const BifangKeyRun *run)
+{
+	StringInfoData bytes;
+
+	initStringInfo(&bytes);
+	for (int32 i = 0; i < run->n_fences; i++)
+	{
+		appendStringInfoChar(&bytes, (char) run->fences[i].len);
+		appendBinaryStringInfo(&bytes, (const char *) run->fences[i].bytes, run->fences[i].len);
+	}
+	return PointerGetDatum(cstring_to_text_with_len(bytes.data, bytes.len));
+}
+
 void
 bifang_key_run_insert(int64 table_id, const BifangKeyRun *run)
 {
 	Relation rel = bifang_rows_open("key_run", RowExclusiveLock);
-	Datum values[RUN_NATTS] = {Int64GetDatum(table_id), Int64GetDatum(run->id),
-							   Int64GetDatum(run->format), Int64GetDatum(run->n_items),
-							   files_datum(run->files, run->n_files)};
+	Datum values[RUN_NATTS] = {Int64GetDatum(table_id),
+							   Int64GetDatum(run->id),
+							   Int64GetDatum(run->format),
+							   Int64GetDatum(run->n_items),
+							   files_datum(run->files, run->n_files),
+							   fences_datum(run)};
 	bool nulls[RUN_NATTS] = {false};
 
 	bifang_rows_insert(rel, values, nulls);

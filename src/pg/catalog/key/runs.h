@@ -22,11 +22,15 @@ typedef struct BifangKeyRun
 	int64 format;
 	int64 n_items;
 	int32 n_files;
-	int64 *files; /* as BifangSource.key, by their numbers in items; NULL: not asked for */
+	int64 *files; /* as BifangSource.key, by their numbers in items */
+	/* The last keys of some blocks, ascending. A search ends at the next one, because a B-tree scan
+	 * without an end tests every following item of its page. */
+	int32 n_fences;
+	BfPkKey *fences;
 } BifangKeyRun;
 
-/* BifangKeyRun *, oldest first, palloc'd. */
-extern List *bifang_key_runs(int64 table_id, Snapshot snap, bool with_files);
+/* BifangKeyRun *, oldest first, palloc'd. Only `whole` ones have files and fences. */
+extern List *bifang_key_runs(int64 table_id, Snapshot snap, bool whole);
 /* The next command sees it. */
 extern void bifang_key_run_insert(int64 table_id, const BifangKeyRun *run);
 /* The caller has the lock of the index, or the table's exclusive lock. */

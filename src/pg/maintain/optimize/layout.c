@@ -21,8 +21,8 @@
 #define BLOOM_FALSE_MIN 1e-6
 /* A look-up by primary key decompresses a page and a dictionary of each column. */
 #define KEYED_PAGE_ROWS 1024
-#define KEYED_PAGE_BYTES ((size_t) 32 << 10)
-#define KEYED_ROW_GROUP_ROWS (1 << 17)
+#define KEYED_PAGE_BYTES ((size_t) 8 << 10)
+#define KEYED_ROW_GROUP_ROWS (1 << 16)
 
 static bool
 property_is(const BfIceMetadata *m, const char *key, const char *word)

@@ -73,6 +73,8 @@ match_run(const BifangKeyIndex *x, const BifangKeyRun *run, BfMap *open, BifangI
 
 	*out = (BifangIndexedRun){.run = *run, .in_plan = palloc(n * sizeof *out->in_plan)};
 	out->run.files = memcpy(palloc(n * sizeof *run->files), run->files, n * sizeof *run->files);
+	out->run.fences = memcpy(palloc((Size) run->n_fences * sizeof *run->fences), run->fences,
+							 (Size) run->n_fences * sizeof *run->fences);
 	for (int32 i = 0; i < run->n_files; i++)
 	{
 		int64_t *at = run->format == x->key.format ? bf_map_find_number(open, run->files[i]) : NULL;

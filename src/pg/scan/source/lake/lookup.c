@@ -15,6 +15,7 @@
 #define ROWS_PER_KEY 500
 #define FEW_KEYS 16
 #define KEYS_MAX 100000
+#define HEAP_KEPT_BYTES ((Size) 2 << 20)
 #define ANY_VALUE (KEYS_MAX + 1)
 
 /* ---- the keys of a predicate ---- */
@@ -228,6 +229,19 @@ bifang_lake_find_key(BifangWorklist *w, const BifangOptions *o)
 	lake->relid = o->relid;
 }
 
+/* glibc returns the top of its heap to the system after each short scan, and the next one faults it
+ * in again, which costs a fifth of a look-up. Freeing one large block raises that threshold, as it
+ * does in any session that has sorted a megabyte. */
+static void
+keep_heap(void)
+{
+	static bool done = false;
+
+	if (!done)
+		pfree(palloc(HEAP_KEPT_BYTES / 2));
+	done = true;
+}
+
 /* NULL: it is of no use. */
 static BifangKeyIndex *
 index_of(BifangWorklist *w)
@@ -288,5 +302,6 @@ bifang_lake_plan_by_key(BifangWorklist *w, uint32 prune, BifangLakeFiles files)
 		add_unindexed(w, x, files(w, prune));
 	add_places(w, x, places);
 	lake->n_keys += n_keys;
+	keep_heap();
 	return true;
 }
