@@ -2,7 +2,7 @@
 # Other programs read what we wrote and write what we read: PyIceberg, Spark, DuckDB and ClickHouse (the lake),
 # Kafka's dump tool (the log). Their packages go into build/venv, build/spark-jars and
 # build/kafka-dump; what can't be had is skipped, loudly and counted. Not part of `make test`.
-#   test/interop.sh [step ...]        unit parquet protobuf connect folders sql kafka random pyiceberg turns engines fresh spark;
+#   test/interop.sh [step ...]        unit parquet protobuf connect folders sql kafka random keys pyiceberg turns engines fresh spark;
 #                                     only when named: trino points points-bench logic smith cluster dbt
 #   engines: every engine reads every table that the steps before it wrote; trino: the same with Trino
 #   fresh: with the worker on its defaults, another user's engines have the rows within 90 seconds
@@ -71,7 +71,7 @@ wanted() {
 	return 1
 }
 # Of the whole, what needs no server runs beside the rest.
-steps=${*:-protobuf connect folders sql kafka random pyiceberg turns engines fresh spark} beside=
+steps=${*:-protobuf connect folders sql kafka random keys pyiceberg turns engines fresh spark} beside=
 if [ $# = 0 ]; then
 	test/interop.sh unit parquet >"$logs/interop-beside.log" 2>&1 &
 	beside=$!
@@ -125,7 +125,7 @@ fi
 peers=${INTEROP_PYTHON:-$(venv peers 'pyiceberg[sql-postgres,sql-sqlite,pyarrow,pyiceberg-core]==0.12.*' fastavro)}
 if [ -z "$peers" ]; then
 	why="PyIceberg cannot be installed: $(tail -1 build/venv/peers.log)"
-	for part in unit sql random pyiceberg turns engines trino points points-bench fresh spark logic smith; do
+	for part in unit sql random keys pyiceberg turns engines trino points points-bench fresh spark logic smith; do
 		wanted $part && skip "$part: $why"
 	done
 fi
@@ -289,12 +289,13 @@ if [ -n "$peers" ]; then
 		points_step bench "$(spark_python)" spark "$(spark_jars 1.10.0)" bench
 		TRINO_JIT=-XX:+TieredCompilation points_step bench "$peers" trino "$(trino_home)" bench
 	fi
-	if wanted random || wanted pyiceberg || wanted turns || wanted engines || wanted trino || wanted spark; then
+	if wanted random || wanted keys || wanted pyiceberg || wanted turns || wanted engines || wanted trino || wanted spark; then
 		serve
 		INTEROP_DIR=$(test/server.sh path interop)
 		export INTEROP_DIR
 	fi
 	wanted random && step random "$peers" test/interop/random_run.py
+	wanted keys && PGBIN=$PGBIN step keys "$peers" -B test/interop/primary_keys.py
 	wanted pyiceberg && theirs pyiceberg "$peers" test/interop/pyiceberg_tables.py "$INTEROP_DIR/pyiceberg"
 	if wanted turns; then
 		if spark=$(spark_python) && [ -n "$spark" ] && jars=$(spark_jars 1.12.0); then

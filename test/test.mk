@@ -291,6 +291,10 @@ bench-docs: ## What make bench measured last, into docs/benchmarks.md
 bench-bi: stage ## Web analytics, star joins and TPC-H beside DuckDB and ClickHouse, tuned and stock
 	@test/bench/bi.sh
 
+.PHONY: bench-keys
+bench-keys: stage ## Upserts, look-ups and index size beside a heap and PyIceberg (KEYS=10000000)
+	@test/bench/keys.sh
+
 .PHONY: bench-updates
 bench-updates: stage ## Cost of 3,000 single-row updates against 300; fails above 15 times
 	@test/bench/update_growth.sh
