@@ -127,6 +127,11 @@ def measure(
     return ms
 
 
+def mean_and_worst(ratios: dict[int, float]) -> str:
+    worst = max(ratios, key=ratios.__getitem__)
+    return f"{statistics.geometric_mean(ratios.values()):.2f}, {ratios[worst]:.1f} ({worst})"
+
+
 def arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser()
     parser.add_argument("directory", type=Path)
@@ -147,11 +152,11 @@ def main() -> None:
     ours = {name: psycopg.connect(dbname=name, autocommit=True, prepare_threshold=None) for name in o.settings.split(",")}
     others = {name: run for name, run in peers(o.directory).items() if name in o.peers.split(",")}
     known = json.loads(o.peer_times.read_text()) if o.peer_times and o.peer_times.exists() else {}
-    summary = ["| workload | " + " | ".join(f"{name}: mean, worst" for name in ours) + " |", "|---|" + "--:|" * len(ours)]
+    summary = ["| workload | " + " | ".join(f"{name}: mean, worst (query)" for name in ours) + " |", "|---|" + "--:|" * len(ours)]
     for workload, (search_path, queries) in workloads(o.directory).items():
         if only and workload not in only:
             continue
-        ratios: dict[str, list[float]] = {name: [] for name in ours}
+        ratios: dict[str, dict[int, float]] = {name: {} for name in ours}
         for db in ours.values():
             os.sched_setaffinity(db.info.backend_pid, os.sched_getaffinity(0))
             db.execute(f"SET search_path = {search_path}; SET statement_timeout = '{o.timeout}s'")
@@ -163,11 +168,12 @@ def main() -> None:
             if best is None:
                 sys.exit(f"no peer agrees with us on {workload} {number}")
             for name in ours:
-                ratios[name].append(ms[name] / best)
+                ratios[name][number] = ms[name] / best
             cells = [f"{name} {ms[name]:7.0f}" if name in ms else f"{name} differs" for name in [*ours, *others]]
-            print(f"{workload} {number:2}", *cells, *(f"{r[-1]:6.2f}" for r in ratios.values()), sep="  ", flush=True)
-        summary.append(f"| {workload} | " + " | ".join(f"{statistics.geometric_mean(r):.2f}, {max(r):.1f}" for r in ratios.values()) + " |")
-    print("", *summary, sep="\n")
+            print(f"{workload} {number:2}", *cells, *(f"{r[number]:6.2f}" for r in ratios.values()), sep="  ", flush=True)
+        summary.append(f"| {workload} | " + " | ".join(map(mean_and_worst, ratios.values())) + " |")
+    caption = f"{'CPU' if o.cpu else 'Wall-clock'} time over that of the fastest of: {', '.join(others)}"
+    print("", caption, "", *summary, sep="\n")
 
 
 if __name__ == "__main__":

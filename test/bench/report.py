@@ -31,10 +31,12 @@ def fill(readme, directory, scans):
     """Between <!-- measured NAME --> and <!-- /measured --> comes what NAME.sh has printed."""
     def block(m):
         printed = directory / f"{m[2]}.txt"
-        if m[2] != "scans" and not printed.exists():
+        if not (scans if m[2] == "scans" else printed.exists()):
             print(f"{m[2]} has not been measured by make bench and stays as it is")
             return m[0]
         body = scans if m[2] == "scans" else f"```text\n{printed.read_text().strip()}\n```\n"
+        if m[2] == "bi":  # its last two paragraphs are a caption and a table
+            body = "\n" + "\n\n".join(printed.read_text().strip().split("\n\n")[-2:]) + "\n\n"
         return m[1] + re.sub(r"(?m) +$|^\(\d+ rows\)\n", "", body) + m[3]
 
     readme.write_text(re.sub(r"(?s)(<!-- measured (\w+) -->\n).*?(<!-- /measured -->)", block, readme.read_text()))
@@ -43,10 +45,11 @@ def fill(readme, directory, scans):
 def main():
     directory = pathlib.Path(sys.argv[1])
     runs = [json.loads(path.read_text()) for path in sorted(directory.glob("scans-*.json"))]
-    if not runs:
+    if not runs and not any(directory.glob("*.txt")):
         sys.exit("nothing has been measured: make bench")
-    (directory / "scans.svg").write_text(plot(runs))
-    print(f"The plot is {directory / 'scans.svg'}")
+    if runs:
+        (directory / "scans.svg").write_text(plot(runs))
+        print(f"The plot is {directory / 'scans.svg'}")
     for readme in map(pathlib.Path, sys.argv[2:]):
         fill(readme, directory, "".join(run["table"] for run in runs))
 

@@ -18,6 +18,12 @@ typedef struct Outlet
 	BfCollector *coarse;
 	BfLane *lanes;
 	int64_t *members;
+	/* ... or fed into this table, if there is one ... */
+	BfAggregate *fed;
+	BfProgram *program;
+	BfResults *results;
+	int32_t condition;
+	int64_t n_fed;
 	/* ... or pruned and kept. */
 	BfPruner *pruner; /* may be NULL */
 	int64_t pruned;
@@ -30,6 +36,7 @@ struct BfGrouping
 	BfGroupingCounters *count; /* borrowed */
 	BfCollecting how;
 	BfCollector *own;
+	BfFeeding *feeding; /* borrowed; may be NULL */
 	BfGrouping *coarse; /* NULL unless the plan rolls up */
 	BfBuffer *inputs;	/* BfParts *, borrowed */
 	/* From the finish to the reset. */
@@ -101,6 +108,12 @@ bf_grouping_new(BfArena *a, const BfGroupingPlan *plan, BfGroupingCounters *coun
 	return plan->rolls_up ? make_coarse(a, g, err) : BF_OK;
 }
 
+void
+bf_grouping_feed(BfGrouping *g, BfFeeding *feeding)
+{
+	(g->coarse != NULL ? g->coarse : g)->feeding = feeding;
+}
+
 BfCollector *
 bf_grouping_collector(const BfGrouping *g)
 {
@@ -169,6 +182,42 @@ prune_and_keep(BfStatesSink *sink, BfStates *s, BfError *err)
 }
 
 static BfStatus
+feed(BfStatesSink *sink, BfStates *s, BfError *err)
+{
+	Outlet *o = (Outlet *) (void *) sink;
+	const BfLane *inputs = bf_aggregate_full(o->fed) ? NULL : bf_results_load(o->results, s);
+	uint64_t rows[BF_VALIDITY_WORDS];
+	BfStatus status;
+
+	if (inputs == NULL)
+		return prune_and_keep(sink, s, err);
+	memcpy(rows, s->rows, sizeof rows);
+	bf_program_begin(o->program, inputs, s->n);
+	status = bf_program_narrow(o->program, o->condition, rows, err);
+	if (status == BF_OK)
+		status = bf_aggregate_add(o->fed, rows, s->n, err);
+	o->n_fed += status == BF_OK ? s->n : 0;
+	if (status != BF_ERR_VALUE)
+		return status;
+	bf_error_clear(err);
+	return prune_and_keep(sink, s, err);
+}
+
+static BfStatus
+begin_feeding(BfArena *a, const BfGrouping *g, Outlet *o, BfError *err)
+{
+	BfAggregation what = g->feeding->what;
+
+	o->sink.take = feed;
+	o->condition = g->feeding->condition;
+	BF_TRY(bf_program_copy(a, what.program, &o->program, err));
+	BF_TRY(bf_results_new(a, g->feeding->inputs, g->feeding->n_inputs, &o->results, err));
+	what.program = o->program;
+	what.bytes_max /= (size_t) g->n_outlets;
+	return bf_aggregate_new(a, &what, &o->fed, err);
+}
+
+static BfStatus
 make_outlet(BfGrouping *g, Outlet *o, bool complete, BfError *err)
 {
 	BfPartsShape shape = g->how.shape;
@@ -186,8 +235,10 @@ make_outlet(BfGrouping *g, Outlet *o, bool complete, BfError *err)
 	}
 	if (complete && g->plan.pruning != NULL)
 		BF_TRY(bf_pruner_new(a, g->plan.pruning, &o->pruner, err));
+	if (complete && g->feeding != NULL && shape.spool != NULL)
+		BF_TRY(begin_feeding(a, g, o, err));
 	shape.n_parts = 1;
-	return g->inputs->len > 0 ? bf_parts_new(a, &shape, &o->kept, err) : BF_OK;
+	return g->inputs->len > 0 || o->fed != NULL ? bf_parts_new(a, &shape, &o->kept, err) : BF_OK;
 }
 
 /* Finishing ----------------------------------------------------------------------------------- */
@@ -216,22 +267,32 @@ static BfStatus
 merge_inputs(BfGrouping *g, BfMerge *m, BfError *err)
 {
 	BfStatesSink **sinks;
-	BfParts **kept;
 
-	BF_NEW(g->run, kept, g->n_outlets, err);
 	BF_NEW(g->run, sinks, g->n_outlets, err);
 	for (int32_t i = 0; i < g->n_outlets; i++)
 		sinks[i] = &g->outlets[i].sink;
 	m->sinks = sinks;
 	m->n_sinks = g->n_outlets;
-	BF_TRY(bf_merge_run(g->run, m, err));
-	if (g->rolled_up)
-		return BF_OK;
+	return bf_merge_run(g->run, m, err);
+}
+
+static BfStatus
+close_outlets(BfGrouping *g, BfError *err)
+{
+	BfParts **kept;
+
+	BF_NEW(g->run, kept, g->n_outlets, err);
 	for (int32_t i = 0; i < g->n_outlets; i++)
 	{
-		kept[i] = g->outlets[i].kept;
-		BF_TRY(bf_parts_flush(kept[i], err));
-		g->count->pruned += g->outlets[i].pruned;
+		const Outlet *o = &g->outlets[i];
+
+		kept[i] = o->kept;
+		BF_TRY(bf_parts_flush(o->kept, err));
+		g->count->pruned += o->pruned;
+		if (o->fed == NULL)
+			continue;
+		BF_TRY(bf_aggregate_merge(g->feeding->table, o->fed, err));
+		g->feeding->fed += o->n_fed;
 	}
 	return begin_reading(g, kept, g->n_outlets, 1, err);
 }
@@ -255,10 +316,10 @@ bf_grouping_finish(BfGrouping *g, bool complete, BfError *err)
 		BF_TRY(make_outlet(g, &g->outlets[i], complete, err));
 	if (m.n_inputs > 0)
 		BF_TRY(merge_inputs(g, &m, err));
-	else if (g->rolled_up)
+	else if (g->rolled_up || g->outlets->kept != NULL)
 		BF_TRY(bf_merge_table(g->own->table, &g->outlets->sink, err));
 	if (!g->rolled_up)
-		return BF_OK;
+		return g->outlets->kept != NULL ? close_outlets(g, err) : BF_OK;
 	bf_aggregate_clear(g->own->table);
 	for (int32_t i = 0; i < g->n_outlets; i++)
 		BF_TRY(bf_grouping_absorb(g->coarse, g->outlets[i].coarse, err));

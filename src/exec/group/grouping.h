@@ -34,10 +34,23 @@ typedef struct BfGroupingCounters
 	int64_t pruned;
 } BfGroupingCounters;
 
+/* Another aggregate, whose program has no calls and takes results of complete groups. */
+typedef struct BfFeeding
+{
+	BfAggregation what;
+	const BfResult *inputs;
+	int32_t n_inputs;
+	int32_t condition;
+	BfAggregate *table;
+	int64_t fed;
+} BfFeeding;
+
 typedef struct BfGrouping BfGrouping;
 
 extern BfStatus bf_grouping_new(BfArena *a, const BfGroupingPlan *plan, BfGroupingCounters *count,
 								BfGrouping **out, BfError *err) BF_MUST_CHECK;
+/* Complete groups go there instead of coming out, unless it is full or cannot compute them. */
+extern void bf_grouping_feed(BfGrouping *g, BfFeeding *feeding);
 /* For the owner's rows. */
 extern BfCollector *bf_grouping_collector(const BfGrouping *g);
 /* How one of n threads collects. */

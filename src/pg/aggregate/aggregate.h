@@ -16,6 +16,8 @@
  * that HAVING or LIMIT would drop, and the server's node needs no hash table. Its input can also be
  * a pipeline of joins (join/choose.h).
  *
+ * An aggregate over a subquery that has such a node takes that node's complete groups directly.
+ *
  * For DISTINCT there are only keys: most duplicates are gone before the server's node sees them.
  *
  * The server combines no states for grouping sets, or beside an aggregate with DISTINCT. There our

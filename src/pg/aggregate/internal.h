@@ -3,6 +3,7 @@
  *
  *   paths.c (planner) --> node.c (executor) --> outputs.c (what is computed) --> states.c
  *                    --> twice.c         --> prune.c, adjacent.c
+ *                    --> nested.c        --> results.c
  */
 #ifndef BIFANG_PG_AGGREGATE_INTERNAL_H
 #define BIFANG_PG_AGGREGATE_INTERNAL_H
@@ -86,6 +87,18 @@ bifang_output_of_group(const BifangOutput *o, const BfStates *groups, int32 row)
 /* NULL stands for a row that FILTER leaves out, too. */
 extern NullableDatum bifang_output_of_row(const BifangOutput *o, NullableDatum value);
 
+/* results.c */
+/* Puts columns, by the numbers of the node's `outputs`, in place of those in an expression. */
+extern Node *bifang_over_outputs(Node *node, List *outputs);
+/* Makes such an expression ready to be compiled. */
+extern Node *bifang_results_scaled(Node *node, const BifangOutputs *all);
+extern const BfResult *bifang_results_inputs(const BifangCompiler *c, const BifangOutputs *all);
+/* Of an aggregate over groups. `plan` has two lists of such expressions: outputs and conditions. */
+extern BifangOutputs *bifang_outputs_over(const List *plan, const BifangOutputs *inner);
+
+/* nested.c: CustomScan.custom_private is such a plan. */
+extern const CustomScanMethods *bifang_nested_node(void);
+
 /* prune.c */
 /* `outputs` are the node's, with partial or finished aggregates. */
 extern List *bifang_prune_plan(PlannerInfo *root, List *outputs, List *having);
@@ -115,6 +128,8 @@ typedef enum BifangAggregatePrivate
 } BifangAggregatePrivate;
 
 extern const CustomScanMethods *bifang_aggregate_node(void);
+/* Of such a node that has begun. *grouping = NULL: it computes nothing. */
+extern const BifangOutputs *bifang_aggregate_outputs(PlanState *node, BfGrouping **grouping);
 
 /* twice.c */
 /* `sets`: of a query with grouping sets. Rewrites both, and adds what they then need to `below`.
@@ -124,6 +139,7 @@ extern bool bifang_aggregate_twice(List **exprs, List **having, bool sets, PathT
 extern Aggref *bifang_aggregate_finished(const Aggref *a);
 /* The rows of a path with such expressions, as those that its relation has. */
 extern Path *bifang_regrouped_path(Path *top);
+extern bool bifang_path_regroups(const Path *p);
 extern const CustomScanMethods *bifang_regrouped_node(void);
 
 #endif

@@ -649,6 +649,13 @@ explain(CustomScanState *node, List *ancestors, ExplainState *es)
 		ExplainPropertyInteger("Groups Spilled", "kB", spilled / 1024 + 1, es);
 }
 
+const BifangOutputs *
+bifang_aggregate_outputs(PlanState *node, BfGrouping **grouping)
+{
+	*grouping = ((State *) node)->grouping;
+	return ((State *) node)->outputs;
+}
+
 static Node *
 create(CustomScan *plan)
 {

@@ -53,6 +53,12 @@ typedef struct Leaf
 	const BifangOutputs *outputs; /* without their program */
 } Leaf;
 
+typedef struct NodePath
+{
+	CustomPath custom;
+	const BifangOutputs *complete; /* NULL: its groups will not be */
+} NodePath;
+
 /* The server's node on top. */
 typedef struct Top
 {
@@ -226,13 +232,15 @@ make_plan(PlannerInfo *root, RelOptInfo *rel, CustomPath *path, List *tlist, Lis
 	return &plan->scan.plan;
 }
 
+static const CustomPathMethods node_methods = {"bifang", make_plan};
+
 /* `input`: what it costs until the first row, if there are no threads. */
 static CustomPath *
 node_path(const Leaf *leaf, Cost input, double rows, int workers, const BifangPipelinePlan *plan)
 {
-	static const CustomPathMethods methods = {"bifang", make_plan};
 	const bool alone = workers == 0 && !IS_OTHER_REL(leaf->rel);
-	CustomPath *custom = makeNode(CustomPath);
+	NodePath *node = (NodePath *) newNode(sizeof *node, T_CustomPath);
+	CustomPath *custom = &node->custom;
 	Path *p = &custom->path;
 
 	p->pathtype = T_CustomScan;
@@ -248,7 +256,8 @@ node_path(const Leaf *leaf, Cost input, double rows, int workers, const BifangPi
 	custom->custom_private = list_make2(list_make4(makeBoolean(alone), alone ? leaf->adjacent : NIL,
 												   alone ? leaf->prune : NIL, plan->spec),
 										plan->dependencies);
-	custom->methods = &methods;
+	custom->methods = &node_methods;
+	node->complete = alone && leaf->adjacent != NIL ? leaf->outputs : NULL;
 	return custom;
 }
 
@@ -430,11 +439,132 @@ add_scan_paths(PlannerInfo *root, RelOptInfo *input, PathTarget *target, const T
 	add_top(root, &over, gathered(root, input, target, leaves, 0));
 }
 
+/* ---- subqueries ---- */
+
+/* Our node, if a relation is a subquery that does no more than finish that node's groups. */
+static const NodePath *
+grouping_node(const RelOptInfo *rel)
+{
+	const Path *p = rel->cheapest_total_path;
+	int aggregates = 0;
+
+	if (rel->rtekind != RTE_SUBQUERY || !IS_SIMPLE_REL(rel) || rel->subroot == NULL || p == NULL ||
+		rel->lateral_relids != NULL || rel->subroot->parse->distinctClause != NIL ||
+		contain_volatile_functions((Node *) rel->subroot->parse))
+		return NULL;
+	while (!IsA(p, CustomPath) || ((const CustomPath *) p)->methods != &node_methods)
+	{
+		aggregates += IsA(p, AggPath);
+		if (IsA(p, SubqueryScanPath) && p->parent == rel)
+			p = ((const SubqueryScanPath *) p)->subpath;
+		else if (IsA(p, ProjectionPath))
+			p = ((const ProjectionPath *) p)->subpath;
+		else if (IsA(p, AggPath))
+			p = ((const AggPath *) p)->subpath;
+		else if (bifang_path_regroups(p))
+			p = linitial(((const CustomPath *) p)->custom_paths);
+		else
+			return NULL;
+	}
+	return aggregates == 1 && ((const NodePath *) p)->complete != NULL ? (const NodePath *) p
+																	   : NULL;
+}
+
+static List *
+over_node(List *exprs, const RelOptInfo *rel)
+{
+	return (List *) bifang_over_outputs((Node *) bifang_below_grouping(rel->subroot, exprs),
+										grouping_node(rel)->custom.path.pathtarget->exprs);
+}
+
+/* What is no column of the subquery stays, with a number that does not compile. */
+static Node *
+through_subquery(Node *node, RelOptInfo *rel)
+{
+	const Var *v = (const Var *) node;
+
+	if (node == NULL || !IsA(node, Var) || v->varattno <= 0)
+		return node == NULL ? NULL : expression_tree_mutator(node, through_subquery, rel);
+	return linitial(over_node(
+		list_make1(get_tle_by_resno(rel->subroot->processed_tlist, v->varattno)->expr), rel));
+}
+
+/* By column of the node, the value that a row adds. NULL: an aggregate needs more than that. */
+static PathTarget *
+values_of_rows(PlannerInfo *root, const PathTarget *target)
+{
+	PathTarget *values = create_empty_pathtarget();
+	ListCell *lc;
+
+	foreach (lc, target->exprs)
+	{
+		const Aggref *a = lfirst(lc);
+
+		if (IsA(a, Aggref) && a->aggfilter != NULL)
+			return NULL;
+		add_column_to_pathtarget(values,
+								 !IsA(a, Aggref) ? lfirst(lc)
+								 : a->aggstar	 ? (Expr *) makeBoolConst(true, false)
+												 : linitial_node(TargetEntry, a->args)->expr,
+								 0);
+	}
+	return set_pathtarget_cost_width(root, values);
+}
+
+static Plan *
+make_nested_plan(PlannerInfo *root, RelOptInfo *rel, CustomPath *path, List *tlist, List *clauses,
+				 List *children)
+{
+	CustomScan *plan = makeNode(CustomScan);
+
+	plan->scan.plan.targetlist = tlist;
+	plan->custom_scan_tlist = copyObject(tlist);
+	plan->custom_plans = children;
+	plan->custom_private = path->custom_private;
+	plan->methods = bifang_nested_node();
+	return &plan->scan.plan;
+}
+
+static void
+add_nested_path(PlannerInfo *root, RelOptInfo *input, PathTarget *target, const Top *top)
+{
+	static const CustomPathMethods methods = {"bifang", make_nested_plan};
+	const NodePath *inner = grouping_node(input);
+	List *own = extract_actual_clauses(input->baserestrictinfo, false);
+	List *plan =
+		list_make2(through_subquery((Node *) target->exprs, input),
+				   list_concat(over_node((List *) input->subroot->parse->havingQual, input),
+							   (List *) through_subquery((Node *) own, input)));
+	BifangOutputs *all = bifang_outputs_over(plan, inner->complete);
+	PathTarget *values = values_of_rows(root, target);
+	CustomPath *custom = makeNode(CustomPath);
+	Path *p = &custom->path;
+
+	bifang_arena_free(all->compiler->arena);
+	if (all->why_not != NULL || values == NULL ||
+		list_length(own) < list_length(input->baserestrictinfo))
+		return;
+	p->pathtype = T_CustomScan;
+	p->parent = input;
+	p->pathtarget = target;
+	p->rows = groups_of(root, keys_of(all, target), input->rows);
+	p->startup_cost = START_COST + inner->custom.path.startup_cost +
+					  inner->custom.path.rows * all->n * cpu_operator_cost * VALUE_COST_FACTOR;
+	p->total_cost = p->startup_cost + p->rows * all->n * cpu_tuple_cost * STATE_COST_FACTOR;
+	custom->custom_paths =
+		list_make1(create_projection_path(root, input, input->cheapest_total_path, values));
+	custom->custom_private = plan;
+	custom->methods = &methods;
+	add_top(root, top, p);
+}
+
 static void
 add_paths(PlannerInfo *root, RelOptInfo *input, PathTarget *target, const Top *top)
 {
 	if (IS_JOIN_REL(input))
 		add_join_path(root, input, target, top);
+	else if (grouping_node(input) != NULL)
+		add_nested_path(root, input, target, top);
 	else
 		add_scan_paths(root, input, target, top);
 }
@@ -571,7 +701,7 @@ upper_paths(PlannerInfo *root, UpperRelationKind stage, RelOptInfo *input, RelOp
 		q->hasTargetSRFs)
 		return;
 	if (input->reloptkind == RELOPT_BASEREL
-			? !all_ours(root, input)
+			? !all_ours(root, input) && grouping_node(input) == NULL
 			: IS_DUMMY_REL(input) || bifang_join_pipeline(root, input) == NULL)
 		return;
 	if (stage == UPPERREL_DISTINCT)
@@ -584,6 +714,7 @@ void
 bifang_aggregate_init(void)
 {
 	RegisterCustomScanMethods(bifang_aggregate_node());
+	RegisterCustomScanMethods(bifang_nested_node());
 	RegisterCustomScanMethods(bifang_regrouped_node());
 	bifang_join_init();
 	next_hook = create_upper_paths_hook;

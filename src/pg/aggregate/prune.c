@@ -2,23 +2,17 @@
  * pg/aggregate/prune.c: tells the core which whole groups HAVING or LIMIT would drop; see
  * internal.h.
  *
- * The server still tests and sorts what is left, so any group may be kept. Conditions and sort keys
- * are compiled over a row of the node's outputs, in which an aggregate is its result.
+ * The server still tests and sorts what is left, so any group may be kept.
  */
 #include "pg/aggregate/internal.h"
 
-#include "catalog/pg_type.h"
-#include "nodes/makefuncs.h"
 #include "nodes/nodeFuncs.h"
 #include "optimizer/optimizer.h"
-#include "optimizer/planner.h"
-#include "utils/lsyscache.h"
 #include "utils/typcache.h"
 
 #include "pg/server/version.h"
 
 #define LIMIT_MAX 100000
-#define NUMERIC_DIGITS 38
 
 enum
 {
@@ -40,31 +34,6 @@ typedef struct Prune
 } Prune;
 
 /* Planning ------------------------------------------------------------------------------------ */
-
-/* What is no output gets the number 0, which does not compile. */
-static Node *
-over_outputs(Node *node, List *outputs)
-{
-	Node *sought = node;
-	Node *finished = node;
-	int number = 0;
-
-	if (node == NULL)
-		return NULL;
-	if (IsA(node, Aggref))
-	{
-		sought = copyObject(node);
-		mark_partial_aggref((Aggref *) sought, AGGSPLIT_INITIAL_SERIAL);
-		finished = (Node *) bifang_aggregate_finished((Aggref *) node);
-	}
-	for (int i = 0; i < list_length(outputs); i++)
-		if (equal(list_nth(outputs, i), sought) || equal(list_nth(outputs, i), finished))
-			number = i + 1;
-	if (number > 0 || IsA(node, Aggref) || IsA(node, Var) || IsA(node, SubPlan) ||
-		IsA(node, AlternativeSubPlan) || IsA(node, PlaceHolderVar))
-		return (Node *) makeVar(1, (AttrNumber) number, exprType(node), -1, exprCollation(node), 0);
-	return expression_tree_mutator(node, over_outputs, outputs);
-}
 
 static int64
 constant_count(const Node *e)
@@ -107,37 +76,14 @@ bifang_prune_plan(PlannerInfo *root, List *outputs, List *having)
 		orders = lappend_int(orders, (clause->sortop == type->gt_opr ? DESCENDING : 0) |
 										 (clause->nulls_first ? NULLS_FIRST : 0));
 	}
-	return list_make5(over_outputs((Node *) bifang_below_grouping(root, having), outputs),
-					  over_outputs((Node *) bifang_below_grouping(root, keys), outputs), orders,
-					  makeInteger(limit_of(q)),
+	return list_make5(bifang_over_outputs((Node *) bifang_below_grouping(root, having), outputs),
+					  bifang_over_outputs((Node *) bifang_below_grouping(root, keys), outputs),
+					  orders, makeInteger(limit_of(q)),
 					  makeBoolean(list_length(keys) == list_length(q->sortClause) &&
 								  q->limitOption != LIMIT_OPTION_WITH_TIES));
 }
 
 /* Compiling ----------------------------------------------------------------------------------- */
-
-/* Averages and variances have no result before the server has divided. */
-static bool
-has_result(const BifangOutput *o)
-{
-	return o->function == NULL || o->function->state <= BIFANG_STATE_SUM ||
-		   strcmp(o->function->name, "sum") == 0;
-}
-
-static Node *
-with_scales(Node *node, const BifangOutputs *all)
-{
-	Var *v;
-
-	if (node == NULL || !IsA(node, Var))
-		return node == NULL ? NULL : expression_tree_mutator(node, with_scales, (void *) all);
-	v = copyObject((Var *) node);
-	if (v->varattno > 0 && !has_result(&all->list[v->varattno - 1]))
-		v->varattno = 0;
-	if (v->varattno > 0 && getBaseType(v->vartype) == NUMERICOID)
-		v->vartypmod = (NUMERIC_DIGITS << 16 | all->list[v->varattno - 1].form.scale) + VARHDRSZ;
-	return (Node *) v;
-}
 
 /* Returns whether all clauses are compiled. */
 static bool
@@ -149,8 +95,9 @@ compile_having(Prune *p, const List *having)
 	p->made->condition = BF_EXPR_NONE;
 	foreach (lc, having)
 	{
-		const int32 both = bifang_compile_clause(p->compiler, p->made->condition,
-												 (Expr *) with_scales(lfirst(lc), p->outputs));
+		const int32 both =
+			bifang_compile_clause(p->compiler, p->made->condition,
+								  (Expr *) bifang_results_scaled(lfirst(lc), p->outputs));
 
 		all &= both != BF_EXPR_NONE;
 		p->made->condition = both != BF_EXPR_NONE ? both : p->made->condition;
@@ -168,7 +115,7 @@ compile_order(Prune *p, const List *plan)
 	{
 		const int order = list_nth_int(list_nth(plan, PLAN_ORDERS), made->n_keys);
 		const BifangTerm t = bifang_compile(
-			p->compiler, (Expr *) with_scales(list_nth(keys, made->n_keys), p->outputs));
+			p->compiler, (Expr *) bifang_results_scaled(list_nth(keys, made->n_keys), p->outputs));
 
 		if (t.expr == BF_EXPR_NONE ||
 			(t.form.kind != BF_LANE_INT && t.form.kind != BF_LANE_FLOAT) ||
@@ -181,22 +128,10 @@ compile_order(Prune *p, const List *plan)
 	made->limit = made->n_keys > 0 || made->any_ties ? intVal(list_nth(plan, PLAN_LIMIT)) : 0;
 }
 
-static BfResult
-result_of(const BifangOutputs *all, const BifangOutput *o)
-{
-	if (o->counts_keys)
-		return (BfResult){BF_RESULT_TOTAL, all->aggregation.n_folds};
-	if (o->function == NULL)
-		return (BfResult){BF_RESULT_KEY, o->key};
-	return (BfResult){o->function->fold == BF_FOLD_COUNT ? BF_RESULT_COUNT : BF_RESULT_VALUE,
-					  o->fold};
-}
-
 const BfPruning *
 bifang_prune_new(const List *plan, const BifangOutputs *all)
 {
 	Prune p = {all, bifang_compiler_new(NULL, false), palloc0(sizeof(BfPruning))};
-	BfResult *inputs;
 
 	if (compile_having(&p, list_nth(plan, PLAN_HAVING)) && intVal(list_nth(plan, PLAN_LIMIT)) > 0)
 		compile_order(&p, plan);
@@ -204,8 +139,6 @@ bifang_prune_new(const List *plan, const BifangOutputs *all)
 		return NULL;
 	p.made->program = p.compiler->program;
 	p.made->n_inputs = list_length(p.compiler->inputs);
-	p.made->inputs = inputs = palloc(sizeof *inputs * (Size) p.made->n_inputs);
-	for (int i = 0; i < p.made->n_inputs; i++)
-		inputs[i] = result_of(all, &all->list[list_nth_int(p.compiler->inputs, i) - 1]);
+	p.made->inputs = bifang_results_inputs(p.compiler, all);
 	return p.made;
 }

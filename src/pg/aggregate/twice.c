@@ -296,11 +296,18 @@ make_plan(PlannerInfo *root, RelOptInfo *rel, CustomPath *path, List *tlist, Lis
 	return bifang_custom_over(linitial(children), tlist, NIL, bifang_regrouped_node());
 }
 
+static const CustomPathMethods path_methods = {"bifang", make_plan};
+
+bool
+bifang_path_regroups(const Path *p)
+{
+	return IsA(p, CustomPath) && ((const CustomPath *) p)->methods == &path_methods;
+}
+
 Path *
 bifang_regrouped_path(Path *top)
 {
-	static const CustomPathMethods methods = {"bifang", make_plan};
-	Path *p = &bifang_custom_path_over(top, &methods)->path;
+	Path *p = &bifang_custom_path_over(top, &path_methods)->path;
 
 	Assert(list_length(top->pathtarget->exprs) == list_length(top->parent->reltarget->exprs));
 	p->pathtarget = top->parent->reltarget;

@@ -92,6 +92,19 @@ agree('pruned groups', $_, 'Groups Pruned',
 agree('floats in their order', $much, 'on vectors: 36000', 'SELECT avg(f), variance(f), stddev(f) FILTER (WHERE k = 1) FROM t',
 	'SELECT k, stddev_pop(f), avg(odd), var_samp(odd) FROM t GROUP BY 1');
 
+my $groups = 'SELECT wide, count(*) c, sum(price) s, min(k) k, count(DISTINCT few) d FROM t GROUP BY 1';
+agree('groups feed another aggregate', $_, 'Groups Fed: [1-9]',
+	"SELECT c, count(*), avg(s), max(wide), count(k), sum(d) FROM ($groups HAVING count(*) > 1) q GROUP BY 1",
+	'SELECT avg(c), count(DISTINCT m) FROM (SELECT name, count(f) c, max(k) + 1 m FROM t GROUP BY 1) q WHERE c < 9',
+	'SELECT g, (SELECT max(c) FROM (SELECT count(*) c FROM t WHERE k + 0 > g GROUP BY wide) q) FROM generate_series(1, 2) g')
+  for $little, $much;
+agree('or come up as rows', $much, 'Vector Agg',
+	'SELECT sum(s * 2.0), count(*) FROM (SELECT sum(big) s FROM t GROUP BY wide) q',
+	'SELECT sum(s), count(*) FROM (SELECT sum(big * 2.0) s FROM t GROUP BY wide) q',
+	'SELECT min(s), sum(s) FROM (SELECT sum(coalesce(nullif(price, 1), 0)) s FROM t WHERE price = 1 GROUP BY wide) q',
+	'SELECT max(c) FROM (SELECT count(*) c FROM t GROUP BY wide HAVING avg(k) > 20) q',
+	'SELECT sum(c) FROM (SELECT count(*) c FROM t GROUP BY wide ORDER BY 1 LIMIT 5) q');
+
 my $percentiles = join ', ', (map { "percentile_cont($_) WITHIN GROUP (ORDER BY f)" } 0, 0.37, 1),
   'percentile_cont(0.9) WITHIN GROUP (ORDER BY odd DESC) FILTER (WHERE id < 40)', 'percentile_disc(0.5) WITHIN GROUP (ORDER BY wide DESC)',
   'percentile_disc(0) WITHIN GROUP (ORDER BY price)', 'count(*)', 'avg(price)';
