@@ -140,12 +140,42 @@ number_word(BfArena *a, Key *k, const BfView *texts, uint64_t rows, int64_t *out
 		hashes[i] = bf_map_hash(&k->numbers, texts[i].ptr, texts[i].len);
 		bf_map_prefetch(&k->numbers, hashes[i]);
 	}
+	for (uint64_t left = rows; left != 0; left &= left - 1)
+		__builtin_prefetch(
+			k->numbers.slots[hashes[__builtin_ctzll(left)] & (k->numbers.n_slots - 1)].key.bytes);
 	for (; rows != 0; rows &= rows - 1)
 	{
 		const int i = __builtin_ctzll(rows);
 
 		BF_TRY(number_of_hashed(a, k, texts[i], hashes[i], &out[i], err));
 	}
+	return BF_OK;
+}
+
+/* Numbers the entries that a word of rows is the first to use. */
+static BfStatus
+number_entries(BfArena *a, Key *k, const BfLane *l, const uint32_t *codes, uint64_t rows,
+			   BfError *err)
+{
+	uint32_t *entries = U32(k->entries);
+	uint32_t unknown[64];
+	BfView texts[64];
+	int64_t numbers[64];
+	int n = 0;
+
+	for (; rows != 0; rows &= rows - 1)
+	{
+		unknown[n] = codes[__builtin_ctzll(rows)];
+		BF_ASSERT(unknown[n] < (uint32_t) l->n_entries);
+		n += entries[unknown[n]] == 0;
+	}
+	if (n == 0)
+		return BF_OK;
+	for (int i = 0; i < n; i++)
+		texts[i] = l->data.views[unknown[i]];
+	BF_TRY(number_word(a, k, texts, UINT64_MAX >> (64 - n), numbers, err));
+	for (int i = 0; i < n; i++)
+		entries[unknown[i]] = (uint32_t) numbers[i] + 1;
 	return BF_OK;
 }
 
@@ -180,15 +210,9 @@ number_texts(BfArena *a, Key *k, const BfLane *l, const uint64_t *rows, int32_t 
 		}
 		return BF_OK;
 	}
-	BF_EACH_ROW(wanted, n, {
-		BF_ASSERT(codes[i] < (uint32_t) l->n_entries);
-		if (BF_UNLIKELY(entries[codes[i]] == 0))
-		{
-			BF_TRY(number_of_text(a, k, l->data.views[codes[i]], &out[i], err));
-			entries[codes[i]] = (uint32_t) out[i] + 1;
-		}
-		out[i] = entries[codes[i]] - 1;
-	});
+	for (int32_t w = 0; w < bf_lane_words(n); w++)
+		BF_TRY(number_entries(a, k, l, codes + w * 64, wanted[w], err));
+	BF_EACH_ROW(wanted, n, out[i] = entries[codes[i]] - 1);
 	return BF_OK;
 }
 
@@ -729,7 +753,7 @@ bf_groups_hashes(const BfGroups *g)
 	bool hashes = g->in_table;
 
 	for (int32_t k = 0; k < g->n_keys; k++)
-		hashes |= g->keys[k].kind == BF_LANE_BYTES && g->keys[k].entries->len == 0;
+		hashes |= g->keys[k].kind == BF_LANE_BYTES;
 	return hashes;
 }
 

@@ -34,7 +34,12 @@ rank_of(const BfTop *t, const BfLane *key, int32_t row)
 void
 bf_top_ranks(const BfTop *t, const BfLane *key, int32_t n, int64_t *ranks)
 {
-	for (int32_t i = 0; i < n; i++)
+	const int64_t flip = t->descending ? -1 : 0;
+	const bool plain = key->kind == BF_LANE_INT && key->valid == NULL;
+
+	for (int32_t i = 0; plain && i < n; i++)
+		ranks[i] = key->data.ints[i] ^ flip;
+	for (int32_t i = 0; !plain && i < n; i++)
 		ranks[i] = rank_of(t, key, i);
 }
 

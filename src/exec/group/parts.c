@@ -15,6 +15,7 @@
 #include "kernels/kernels.h"
 
 #define SPARE_BYTES 8
+#define SHORT_FIELDS_MAX 4
 /* Then a chunk has no more rows than a batch. */
 #define ROW_BYTES_MIN (BF_PARTS_CHUNK_BYTES / BF_BATCH_ROWS)
 #define SLAB_BYTES_MIN ((size_t) 64 << 10)
@@ -30,8 +31,8 @@ typedef struct Column
 
 typedef struct Layout
 {
-	size_t row_bytes; /* of the fields */
-	bool has_bytes;
+	size_t row_bytes;  /* of the fields */
+	int32_t texts_end; /* the lane behind the last BYTES; 0: there is none */
 	Column *columns;
 } Layout;
 
@@ -276,10 +277,10 @@ fit_layout(BfParts *p, const BfLane *lanes, BfError *err)
 			*c = old->columns[i];
 		c->width = width_of(&lanes[i]) > c->width ? width_of(&lanes[i]) : c->width;
 		c->nullable |= lanes[i].valid != NULL;
+		layout->texts_end = lanes[i].kind == BF_LANE_BYTES ? i + 1 : layout->texts_end;
 		layout->row_bytes += (size_t) c->width + c->nullable;
 	}
 	layout->row_bytes = layout->row_bytes < ROW_BYTES_MIN ? ROW_BYTES_MIN : layout->row_bytes;
-	layout->has_bytes = p->writing->n_texts > 0;
 	p->layout = layout;
 	return BF_OK;
 }
@@ -327,17 +328,21 @@ find_fields(BfParts *p, const BfLane *lanes, const uint64_t *rows, int32_t n, Bf
 }
 
 static inline void
+put_field(const Field *f, size_t row, uint8_t *at)
+{
+	uint64_t word;
+
+	memcpy(&word, f->values + row, sizeof word);
+	bf_store64le(at, word);
+}
+
+static inline void
 put_row(const Writing *w, const BfLane *lanes, int64_t row, size_t row_bytes, uint8_t *restrict to)
 {
 	uint8_t *at = to;
 
 	for (const Field *f = w->fields, *end = f + w->n_fields; f < end; at += f->width, f++)
-	{
-		uint64_t word;
-
-		memcpy(&word, f->values + row, sizeof word);
-		bf_store64le(at, word);
-	}
+		put_field(f, (size_t) row, at);
 	at = to + row_bytes;
 	for (int32_t t = 0; t < w->n_texts; t++)
 	{
@@ -359,28 +364,51 @@ write_large(BfParts *p, Part *part, const BfLane *lanes, int64_t row, size_t byt
 	return add_chunk(p, part, large->data, bytes, 1, err);
 }
 
-BfStatus
-bf_parts_write_hashed(BfParts *p, const BfLane *lanes, const int64_t *hashes, const uint64_t *rows,
-					  int32_t n, BfError *err)
+static inline size_t
+part_of(const BfParts *p, const int64_t *hashes, size_t row)
 {
-	const uint32_t n_parts = (uint32_t) p->shape.n_parts;
-	uint16_t list[BF_BATCH_ROWS];
-	const int32_t n_listed = bf_bits_list(rows, n, list);
-	size_t row_bytes;
-	Writing w;
+	return p->shape.n_parts == 1 ? 0 : bf_hash_range(hashes[row], (uint32_t) p->shape.n_parts);
+}
 
-	if (n_listed == 0)
-		return BF_OK;
-	if (p->writing == NULL)
-		BF_TRY(begin_writing(p, err));
-	BF_TRY(fit_layout(p, lanes, err));
-	BF_TRY(find_fields(p, lanes, rows, n, err));
-	p->n_rows += n_listed;
-	w = *p->writing; /* which no store can change */
-	row_bytes = p->layout->row_bytes;
-	for (int32_t i = 0; i < n_listed; i++)
+/* Of short rows without BYTES; one copy for each small number of fields. */
+static inline __attribute__((always_inline)) BfStatus
+write_short(BfParts *p, const int64_t *hashes, const uint16_t *list, int32_t n, const int n_fields,
+			BfError *err)
+{
+	const Writing w = *p->writing; /* which no store can change */
+	const uint32_t bytes = (uint32_t) p->layout->row_bytes;
+	Field fields[SHORT_FIELDS_MAX];
+
+	memcpy(fields, w.fields, (size_t) n_fields * sizeof *fields);
+	for (int32_t i = 0; i < n; i++)
 	{
-		const size_t number = n_parts == 1 ? 0 : bf_hash_range(hashes[list[i]], n_parts);
+		const size_t row = list[i];
+		const size_t number = part_of(p, hashes, row);
+		Part *part = &p->parts[number];
+		uint8_t *at;
+
+		if (BF_UNLIKELY(part->open_bytes + bytes > BF_PARTS_CHUNK_BYTES))
+			BF_TRY(close_chunk(p, number, err));
+		at = open_chunk(&w, number) + part->open_bytes;
+		part->open_bytes += bytes;
+		part->open_rows++;
+#pragma GCC unroll 4
+		for (int k = 0; k < n_fields; at += fields[k++].width)
+			put_field(&fields[k], row, at);
+	}
+	return BF_OK;
+}
+
+static BfStatus
+write_any(BfParts *p, const BfLane *lanes, const int64_t *hashes, const uint16_t *list, int32_t n,
+		  BfError *err)
+{
+	const Writing w = *p->writing; /* which no store can change */
+	const size_t row_bytes = p->layout->row_bytes;
+
+	for (int32_t i = 0; i < n; i++)
+	{
+		const size_t number = part_of(p, hashes, list[i]);
 		Part *part = &p->parts[number];
 		size_t bytes = row_bytes;
 		uint8_t *to;
@@ -400,6 +428,30 @@ bf_parts_write_hashed(BfParts *p, const BfLane *lanes, const int64_t *hashes, co
 		put_row(&w, lanes, list[i], row_bytes, to);
 	}
 	return BF_OK;
+}
+
+BfStatus
+bf_parts_write_hashed(BfParts *p, const BfLane *lanes, const int64_t *hashes, const uint64_t *rows,
+					  int32_t n, BfError *err)
+{
+	uint16_t list[BF_BATCH_ROWS];
+	const int32_t n_listed = bf_bits_list(rows, n, list);
+
+	if (n_listed == 0)
+		return BF_OK;
+	if (p->writing == NULL)
+		BF_TRY(begin_writing(p, err));
+	BF_TRY(fit_layout(p, lanes, err));
+	BF_TRY(find_fields(p, lanes, rows, n, err));
+	p->n_rows += n_listed;
+	switch (p->writing->n_texts > 0 ? 0 : p->writing->n_fields)
+	{
+		case 1: return write_short(p, hashes, list, n_listed, 1, err);
+		case 2: return write_short(p, hashes, list, n_listed, 2, err);
+		case 3: return write_short(p, hashes, list, n_listed, 3, err);
+		case SHORT_FIELDS_MAX: return write_short(p, hashes, list, n_listed, SHORT_FIELDS_MAX, err);
+		default: return write_any(p, lanes, hashes, list, n_listed, err);
+	}
 }
 
 BfStatus
@@ -476,13 +528,17 @@ static void
 find_rows(BfPartsReader *r, const Chunk *c, const uint8_t *at, int32_t first)
 {
 	const Layout *layout = c->layout;
+	const size_t row_bytes = layout->row_bytes;
+	const int32_t end = first + c->n;
 
-	for (int32_t i = first; i < first + c->n; i++)
+	for (int32_t i = first; layout->texts_end == 0 && i < end; i++, at += row_bytes)
+		r->rows[i] = at;
+	for (int32_t i = first; layout->texts_end > 0 && i < end; i++)
 	{
 		const uint8_t *field = r->rows[i] = at;
 
-		at += layout->row_bytes;
-		for (int32_t k = 0, left = layout->has_bytes ? r->shape.n_lanes : 0; k < left; k++)
+		at += row_bytes;
+		for (int32_t k = 0; k < layout->texts_end; k++)
 		{
 			if (r->shape.kinds[k] == BF_LANE_BYTES)
 			{

@@ -24,6 +24,8 @@
 #include "optimizer/planmain.h"
 #include "optimizer/restrictinfo.h"
 #include "parser/parsetree.h"
+#include "utils/fmgroids.h"
+#include "utils/lsyscache.h"
 #include "utils/rel.h"
 #include "utils/snapmgr.h"
 
@@ -55,6 +57,7 @@
 #define THREADS_LOG_PART 0.1
 /* The rows that threads search for are no more than their queues hold. */
 #define SPARSE_ROWS_MAX 10000
+#define PATTERN_PART_MIN 0.05
 
 typedef struct RelInfo
 {
@@ -194,9 +197,29 @@ at_most_keys(RelOptInfo *rel, const BifangScanAsk *ask)
 	return keys > 0 ? Min(ask->rows, keys) : ask->rows;
 }
 
+/* Without a sample, the server takes each letter of a pattern to leave a fifth of the rows. Joins
+ * then expect a single row and become nested loops. */
+static void
+doubt_patterns(PlannerInfo *root, const RelOptInfo *rel)
+{
+	ListCell *lc;
+
+	foreach (lc, rel->baserestrictinfo)
+	{
+		RestrictInfo *r = lfirst(lc);
+		const Oid estimator =
+			IsA(r->clause, OpExpr) ? get_oprrest(((OpExpr *) r->clause)->opno) : InvalidOid;
+
+		if (estimator == F_LIKESEL || estimator == F_ICLIKESEL)
+			r->norm_selec = Max(clause_selectivity(root, (Node *) r->clause, 0, JOIN_INNER, NULL),
+								PATTERN_PART_MIN);
+	}
+}
+
 void
 bifangGetForeignRelSize(PlannerInfo *root, RelOptInfo *rel, Oid foreigntableid)
 {
+	const bool analyzed = rel->tuples >= 0;
 	RelInfo *info = palloc0(sizeof *info);
 	ListCell *lc;
 
@@ -208,6 +231,8 @@ bifangGetForeignRelSize(PlannerInfo *root, RelOptInfo *rel, Oid foreigntableid)
 		if (is_pushed(rel, lfirst(lc)))
 			info->pushed = lappend(info->pushed, lfirst(lc));
 	plan_size(root, rel, info, foreigntableid);
+	if (!analyzed && bms_membership(root->all_baserels) == BMS_MULTIPLE)
+		doubt_patterns(root, rel);
 	set_baserel_size_estimates(root, rel);
 	rel->rows = clamp_row_est(Min(rel->rows, rel->tuples * info->part));
 	rel->rows = at_most_keys(rel, &(BifangScanAsk){.relid = foreigntableid,
@@ -435,8 +460,8 @@ bifangGetForeignPaths(PlannerInfo *root, RelOptInfo *rel, Oid foreigntableid)
 	add_param_paths(root, rel);
 	add_top_path(root, rel);
 	/* Threads find the best rows with one bound for all, and start much sooner than processes. */
-	if (workers > 0 && ask.given > TOP_PART && !threads_find_top(root, rel) && !threads_search(root, rel) &&
-		bifang_scan_keys(rel, &ask) == 0)
+	if (workers > 0 && ask.given > TOP_PART && !threads_find_top(root, rel) &&
+		!threads_search(root, rel) && bifang_scan_keys(rel, &ask) == 0)
 		add_partial_path(rel, scan_path(root, rel, &ask, workers));
 }
 
@@ -517,9 +542,10 @@ bifangGetForeignPlan(PlannerInfo *root, RelOptInfo *rel, Oid foreigntableid, For
 	/* What the relation's parents want, and what its own clauses test. */
 	attrs =
 		bifang_attrs_of((Node *) list_make2(rel->reltarget->exprs, clauses), rel, foreigntableid);
-	return make_foreignscan(tlist, clauses, rel->relid, pushed,
-							lappend(list_make5(attrs, bifang_top_plan(root, rel), why_not,
-									   bifang_members_plan(root, rel, attrs, clauses),
-									   makeInteger(pruned)), makeBoolean(threads_search(root, rel))),
-							NIL, NIL, outer_plan);
+	return make_foreignscan(
+		tlist, clauses, rel->relid, pushed,
+		lappend(list_make5(attrs, bifang_top_plan(root, rel), why_not,
+						   bifang_members_plan(root, rel, attrs, clauses), makeInteger(pruned)),
+				makeBoolean(threads_search(root, rel))),
+		NIL, NIL, outer_plan);
 }
