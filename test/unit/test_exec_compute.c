@@ -6,8 +6,8 @@
 
 #include "exec/compute/aggregate.h"
 #include "exec/compute/key_set.h"
-#include "exec/group/partial.h"
 #include "exec/compute/top.h"
+#include "exec/group/partial.h"
 #include "unit/lib/faults.h"
 #include "unit/lib/runner.h"
 
@@ -271,7 +271,7 @@ sum_in_parts(BfArena *a, BfError *err)
 			a,
 			&(BfPartialInput){
 				.program = what.program, .rules = &rule, .n_rules = 1, .condition = BF_EXPR_NONE},
-			(BfCollecting){what}, &p, err));
+			(BfCollecting){.what = what}, &p, err));
 		BF_TRY(p->taker.take(&p->taker, &(BfBatch){7, 1, .cols = &v}, 0, err));
 		BF_TRY(bf_aggregate_merge(g, p->collector->table, err));
 	}

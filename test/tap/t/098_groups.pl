@@ -95,7 +95,7 @@ agree('floats in their order', $much, 'on vectors: 36000', 'SELECT avg(f), varia
 my $groups = 'SELECT wide, count(*) c, sum(price) s, min(k) k, count(DISTINCT few) d FROM t GROUP BY 1';
 agree('groups feed another aggregate', $_, 'Groups Fed: [1-9]',
 	"SELECT c, count(*), avg(s), max(wide), count(k), sum(d) FROM ($groups HAVING count(*) > 1) q GROUP BY 1",
-	'SELECT avg(c), count(DISTINCT m) FROM (SELECT name, count(f) c, max(k) + 1 m FROM t GROUP BY 1) q WHERE c < 9',
+	'SELECT avg(c), count(DISTINCT m) FROM (SELECT name, count(f) c, max(k) m FROM t GROUP BY 1) q WHERE c < 9',
 	'SELECT g, (SELECT max(c) FROM (SELECT count(*) c FROM t WHERE k + 0 > g GROUP BY wide) q) FROM generate_series(1, 2) g')
   for $little, $much;
 agree('or come up as rows', $much, 'Vector Agg',
