@@ -30,8 +30,8 @@ sql(q{SELECT bifang.set_property('t', 'write.parquet.row-group-size-bytes', '655
 my %queries = (
 	'all rows, in order' => [ q{SELECT md5(string_agg(t::text, '')) FROM t}, qr/Threads: 1/ ],
 	'few rows' => [ 'SELECT * FROM t WHERE n = 1', qr/Threads: 1/ ],
-	'sums of floats' => [ 'SELECT sum(1 / i::float8) FROM t', qr/on vectors=\d+\n.*Threads: 1/s ],
-	'keys that the server computes' => [ q{SELECT date_trunc('decade', ts), count(*) FROM t GROUP BY 1 ORDER BY 1}, qr/Threads: 1/ ],
+	'sums of floats' => [ 'SELECT sum(1 / i::float8) FROM t', qr/on vectors=\d+\n.*Threads: [23]/s ],
+	'keys that the server computes' => [ q{SELECT date_trunc('decade', ts), count(*) FROM t GROUP BY 1 ORDER BY 1}, qr/Threads: [23]/ ],
 	'few groups' => [ q{SELECT w, count(s), sum(n), min(ts) FROM t WHERE s LIKE '%1%' GROUP BY 1 ORDER BY 1}, qr/on threads.*Threads: 3/s ],
 	'many groups' => [ 'SELECT i % 50000, sum(n) FROM t GROUP BY 1 ORDER BY 2, 1 LIMIT 50', qr/on threads/ ],
 	'batches beyond 64 bits' => [ 'SELECT sum(n * i * i * 300) FROM t', qr/on threads=\d+ one by one/ ],
