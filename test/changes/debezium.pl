@@ -77,8 +77,7 @@ sub send_events
 	my ($name, $table, $copy) = @_;
 	my ($portion, %kinds) = (q{});
 
-	open my $events, '<', "$dir/$name" or die "$dir/$name: $!\n";
-	while (my $line = <$events>)
+	for my $line (split /^/m, slurp_file("$dir/$name"))
 	{
 		next if $line !~ s/^$name\.public\.$table\t//;
 		$kinds{ $line =~ /"op":"(\w)"/ ? $1 : 'tombstone' } = 1;
@@ -90,7 +89,6 @@ sub send_events
 		}
 		$portion .= $line;
 	}
-	close $events or die "$dir/$name: $!\n";
 	produce($copy, $portion);
 	return keys %kinds;
 }

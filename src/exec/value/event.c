@@ -110,7 +110,7 @@ bfi_event_read(const BfValueChanges *spec, const BfiSource *value, bool is_null,
 		return BF_OK;
 	}
 	change->kind = BF_EVENT_ROW;
-	if (spec->envelope == BF_ENVELOPE_NONE)
+	if (spec->envelope == BF_ENVELOPE_NONE || value == NULL)
 	{
 		if (content == NULL || value->changed == NULL || !is_string(member(content, "op"), "d"))
 			return BF_OK;
