@@ -289,7 +289,7 @@ bench-docs: ## What make bench measured last, into docs/benchmarks.md
 
 .PHONY: bench-bi
 bench-bi: stage ## Web analytics, star joins and TPC-H beside DuckDB and ClickHouse, tuned and stock
-	@test/bench/bi.sh
+	@mkdir -p build/bench; bash -o pipefail -c "test/bench/bi.sh $(ARGS) | tee build/bench/bi.txt"
 
 .PHONY: bench-keys
 bench-keys: stage ## Upserts, look-ups and index size beside a heap and PyIceberg (KEYS=10000000)

@@ -31,6 +31,20 @@
 
 _Static_assert(BF_BATCH_ROWS < 1 << COUNT_BITS, "the rows of a batch can be counted");
 
+BfLaneKind
+bf_aggregation_kind(const BfAggregation *what, int32_t lane)
+{
+	const int32_t behind = lane - what->n_keys - 1;
+	const BfFold *fold = behind < 0 ? NULL : &what->folds[behind / BF_STATE_PARTS];
+
+	if (lane < what->n_keys)
+		return bf_program_expr(what->program, what->keys[lane])->kind;
+	if (fold == NULL || behind % BF_STATE_PARTS != BF_STATE_RESULT || fold->kind == BF_FOLD_COUNT ||
+		fold->value == BF_EXPR_NONE)
+		return BF_LANE_INT;
+	return bf_program_expr(what->program, fold->value)->kind;
+}
+
 BfStatus
 bf_aggregate_new(BfArena *a, const BfAggregation *what, BfAggregate **out, BfError *err)
 {

@@ -14,20 +14,6 @@ static const int64_t ones[BF_BATCH_ROWS] = {
 
 _Static_assert(BF_BATCH_ROWS == 8 * 512, "each row has a one");
 
-BfLaneKind
-bf_aggregation_kind(const BfAggregation *what, int32_t lane)
-{
-	const int32_t behind = lane - what->n_keys - 1;
-	const BfFold *fold = behind < 0 ? NULL : &what->folds[behind / BF_STATE_PARTS];
-
-	if (lane < what->n_keys)
-		return bf_program_expr(what->program, what->keys[lane])->kind;
-	if (fold == NULL || behind % BF_STATE_PARTS != BF_STATE_RESULT || fold->kind == BF_FOLD_COUNT ||
-		fold->value == BF_EXPR_NONE)
-		return BF_LANE_INT;
-	return bf_program_expr(what->program, fold->value)->kind;
-}
-
 static BfLane *
 parts_of(const BfAggregate *g, const BfiFold *f)
 {

@@ -301,9 +301,7 @@ bifang_crew_new(BifangScan *s)
 					  .rows_alone = bifang_thread_rows_min / ROWS_ALONE_PART};
 	if (takers || s->pred.bound.attnum != 0 || s->use.extent != BIFANG_EXTENT_UNKNOWN)
 	{
-		BIFANG_CHECK(
-			bf_scan_list_cut(&s->work->list, a, pieces_for(s, n), &c->list, &err),
-			&err);
+		BIFANG_CHECK(bf_scan_list_cut(&s->work->list, a, pieces_for(s, n), &c->list, &err), &err);
 		c->n_wanted = Min(n, c->list.n_units);
 		c->n_slots = 2 * n;
 		c->rows_alone = takers ? s->use.first_batch_alone : s->pred.bound.attnum != 0;

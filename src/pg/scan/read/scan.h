@@ -179,8 +179,8 @@ typedef struct BifangScanUse
 {
 	bool extremes; /* see BfRowFilter */
 	bool null_counts;
-	bool threads;  /* it promises to call bifang_scan_stop before the scan's context is deleted */
-	bool passes;   /* its rescans are few and whole, so they keep their threads */
+	bool threads; /* it promises to call bifang_scan_stop before the scan's context is deleted */
+	bool passes;  /* its rescans are few and whole, so they keep their threads */
 	BifangScanExtent extent;
 	double pruned; /* the part of the rows of files that the planner expects not to be read */
 	/* One of n takers for threads, all of it in the scan's context. NULL: batches are wanted. */
