@@ -248,7 +248,8 @@ put_deleted_key(BfValueDecoder *d, const BfiColumn *c, int32_t row, BfError *err
 	if (!c->member->of_key && !bf_valid(c->vector->validity, row))
 		BF_TRY(bfi_event_put_key(d->spec->changes, c, d->deleted_key, bytes_of(d, &d->spec->key),
 								 row, err));
-	BF_DATA(err, bf_valid(c->vector->validity, row), -1, "the record deletes a row without it");
+	BF_DATA(err, bf_valid(c->vector->validity, row), -1,
+			"the record deletes a row, but its key has no value for this column");
 	return BF_OK;
 }
 

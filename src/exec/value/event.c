@@ -171,7 +171,7 @@ bfi_event_lacks(const BfiColumn *c, bool *lacks, BfError *err)
 
 /* ---- the key of a delete ---- */
 
-/* Without the option "key", a key that is no JSON is taken for text. */
+/* Without the option "key", a key is text unless it is a JSON object or string. */
 static BfStatus
 begin_key(const BfValueChanges *spec, BfiSource *key, BfView bytes, BfError *err)
 {
@@ -179,7 +179,12 @@ begin_key(const BfValueChanges *spec, BfiSource *key, BfView bytes, BfError *err
 
 	BF_DATA(err, bytes.ptr != NULL, -1, "the record deletes a row, but has no key");
 	if (bfi_source_begin(key, bytes, &has_row, err) == BF_OK)
+	{
+		if (spec->guesses_key && key->top->kind != BF_JSON_OBJECT &&
+			key->top->kind != BF_JSON_STRING)
+			key->top = NULL;
 		return BF_OK;
+	}
 	if (!spec->guesses_key || err->code != BF_ERR_CORRUPT)
 		return err->code;
 	if (key->text.ptr == NULL)

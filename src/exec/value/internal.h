@@ -140,7 +140,7 @@ typedef struct BfiSource
 	BfValueNames *names; /* the first steps of members; NULL: all are wanted */
 	BfBuffer *json;
 	BfiDocument document;
-	BfiDocument fallback;		/* the Avro default that is being read */
+	BfiDocument fallback;		/* the Avro default, or the JSON in a string, that is being read */
 	BfiDocument inner;			/* a row that a change event has as a string */
 	const BfJsonNode *inner_of; /* that string; NULL = none */
 	int64_t id;					/* of the record's schema */

@@ -327,6 +327,25 @@ put_leaf(const BfiColumn *c, BfiPlace p, const BfField *f, BfVector *v, int32_t 
 
 /* ---- nodes ---- */
 
+/* Debezium writes a JSON column as a string. Only a schema can say so, and an event may lack one.
+ */
+static BfStatus
+open_json_string(const BfiColumn *c, BfiPlace *p, BfError *err)
+{
+	BfiSource *s = c->source;
+	const BfJsonNode *root;
+	BfView text;
+
+	if (!c->member->in_row || p->node->kind != BF_JSON_STRING || p->document != &s->document ||
+		bfi_type_of(*p) != NULL)
+		return BF_OK;
+	BF_TRY(bfi_json_string(s->of_batch, p->node, &text, err));
+	if (bfi_json_parse(s->of_record, text, s->fallback.nodes, &root, err) != BF_OK)
+		return err->code == BF_ERR_CORRUPT ? BF_OK : err->code;
+	*p = (BfiPlace){&s->fallback, root};
+	return BF_OK;
+}
+
 /* Fails for what jsonb would refuse. */
 static BfStatus
 put_json(const BfiColumn *c, BfiPlace p, BfVector *v, int32_t row, BfError *err)
@@ -376,7 +395,7 @@ put_node(const BfiColumn *c, BfiPlace p, const BfField *f, BfVector *v, int32_t 
 				BF_TRY(put_node(c, part, f->children, v->children, item, err));
 			}
 			return BF_OK;
-		case BF_KIND_JSON: return put_json(c, p, v, row, err);
+		case BF_KIND_JSON: BF_TRY(open_json_string(c, &p, err)); return put_json(c, p, v, row, err);
 		default: return put_leaf(c, unwrapped(c->source, p), f, v, row, err);
 	}
 }

@@ -12,6 +12,11 @@
 #include "utils/ruleutils.h"
 
 #include "pg/convert/typemap.h"
+#include "pg/keys/apply.h"
+
+#define NEW_KEY_HINT                                                                              \
+	"The column belongs to the mirror's primary key. Drop the mirror, and create one with a new " \
+	"lake table."
 
 /* One comparison of two shapes. */
 typedef struct Following
@@ -21,6 +26,7 @@ typedef struct Following
 	Relation source;
 	Oid target;
 	bool needs_copy;
+	bool is_partial; /* the mirror leaves out a column of the source, so it gets no new ones */
 } Following;
 
 uint64
@@ -221,11 +227,75 @@ explain_failure(void *arg)
 			   RelationGetRelationName(f->source));
 }
 
+static bool
+is_key_column(const Following *f, const BifangSourceColumn *c)
+{
+	Relation target = table_open(f->target, NoLock);
+	bool found = list_member_int(bifang_key_attnums(target), c->target);
+
+	table_close(target, NoLock);
+	return found;
+}
+
 static void
 alter(const Following *f, const char *action)
 {
 	(void) bifang_capture_execute(
 		psprintf("ALTER FOREIGN TABLE %s %s", bifang_qualified_name(f->target), action));
+}
+
+/* The lake's refusal becomes the detail, and the hint says how the mirror can go on. */
+static void
+alter_or_explain(const Following *f, const char *action, const char *what, const char *hint)
+{
+	MemoryContext cxt = CurrentMemoryContext;
+
+	PG_TRY();
+	{
+		alter(f, action);
+	}
+	PG_CATCH();
+	{
+		ErrorData *error;
+
+		MemoryContextSwitchTo(cxt);
+		error = CopyErrorData();
+		FlushErrorState();
+		if (ERRCODE_TO_CATEGORY(error->sqlerrcode) != ERRCODE_OPERATOR_INTERVENTION &&
+			ERRCODE_TO_CATEGORY(error->sqlerrcode) != ERRCODE_TRANSACTION_ROLLBACK &&
+			error->sqlerrcode != ERRCODE_LOCK_NOT_AVAILABLE)
+		{
+			error->detail = psprintf("The mirror refused the change: %s.", error->message);
+			error->message = psprintf("a mirror cannot follow %s of table \"%s\"", what,
+									  RelationGetRelationName(f->source));
+			error->hint = pstrdup(hint);
+		}
+		ReThrowError(error);
+	}
+	PG_END_TRY();
+}
+
+static void
+drop_column(const Following *f, const BifangSourceColumn *old)
+{
+	alter_or_explain(f, psprintf("DROP COLUMN %s", quote_identifier(target_name(f, old))),
+					 psprintf("the removal of column \"%s\"", old->name),
+					 is_key_column(f, old) ? NEW_KEY_HINT
+										   : "Drop what depends on the mirror's column.");
+}
+
+static void
+alter_type(const Following *f, const BifangSourceColumn *c)
+{
+	bool is_key = is_key_column(f, c);
+
+	alter_or_explain(f,
+					 psprintf("ALTER COLUMN %s TYPE %s", quote_identifier(target_name(f, c)),
+							  type_clause(f->source, c, is_key)),
+					 psprintf("the new type of column \"%s\"", c->name),
+					 is_key ? NEW_KEY_HINT
+							: "Drop the mirror's column and add it with the new type. The mirror "
+							  "then copies the table again.");
 }
 
 static void
@@ -236,7 +306,7 @@ rename_column(const Following *f, const BifangSourceColumn *c, const char *name)
 }
 
 static void
-follow_drops(const Following *f)
+follow_drops(Following *f)
 {
 	ListCell *lc;
 
@@ -246,9 +316,11 @@ follow_drops(const Following *f)
 		BifangSourceColumn *c = column_of(f->now, old->attnum);
 
 		if (target_name(f, old) != NULL && c == NULL)
-			alter(f, psprintf("DROP COLUMN %s", quote_identifier(target_name(f, old))));
+			drop_column(f, old);
 		else if (target_name(f, old) != NULL)
 			c->target = old->target;
+		else
+			f->is_partial |= c != NULL && get_attnum(f->target, c->name) == InvalidAttrNumber;
 	}
 }
 
@@ -272,42 +344,6 @@ follow_renames(const Following *f)
 		rename_column(f, lfirst(lc), psprintf("bifang_renamed_%d", foreach_current_index(lc)));
 	foreach (lc, renamed)
 		rename_column(f, lfirst(lc), ((const BifangSourceColumn *) lfirst(lc))->name);
-}
-
-/* The lake's refusal says why, and this adds how the mirror can go on. */
-static void
-alter_type(const Following *f, const BifangSourceColumn *c)
-{
-	MemoryContext cxt = CurrentMemoryContext;
-	const char *name = target_name(f, c);
-
-	PG_TRY();
-	{
-		alter(f, psprintf("ALTER COLUMN %s TYPE %s", quote_identifier(name),
-						  type_clause(f->source, c, false)));
-	}
-	PG_CATCH();
-	{
-		ErrorData *error;
-
-		MemoryContextSwitchTo(cxt);
-		error = CopyErrorData();
-		FlushErrorState();
-		if (ERRCODE_TO_CATEGORY(error->sqlerrcode) != ERRCODE_OPERATOR_INTERVENTION &&
-			error->sqlerrcode != ERRCODE_LOCK_NOT_AVAILABLE)
-		{
-			error->detail = psprintf("The mirror refused the change: %s.", error->message);
-			error->message =
-				psprintf("a mirror cannot follow the new type of column \"%s\" of table "
-						 "\"%s\"",
-						 c->name, RelationGetRelationName(f->source));
-			error->hint =
-				pstrdup("Drop the mirror's column and add it with the new type. The mirror "
-						"then copies the table again.");
-		}
-		ReThrowError(error);
-	}
-	PG_END_TRY();
 }
 
 /* A column of the mirror that has a type of its own keeps it, and the values are cast. */
@@ -354,7 +390,7 @@ follow_column(Following *f, BifangSourceColumn *c)
 		follow_type(f, old, c);
 	else if (match_column(f->now, c, f->target))
 		f->needs_copy = true;
-	else if (old == NULL)
+	else if (old == NULL && !f->is_partial)
 	{
 		alter(f, psprintf("ADD COLUMN %s %s", quote_identifier(c->name),
 						  type_clause(f->source, c, false)));

@@ -6,6 +6,7 @@
 #include "access/detoast.h"
 #include "catalog/pg_type.h"
 #include "executor/executor.h"
+#include "nodes/nodeFuncs.h"
 #include "optimizer/optimizer.h"
 #include "parser/parse_coerce.h"
 #include "parser/parse_collate.h"
@@ -44,6 +45,21 @@ keeps_keys_apart(const BifangSourceColumn *c, Form_pg_attribute att)
 			(to == INT2OID || to == INT4OID || to == INT8OID));
 }
 
+/* The cast of inet to text adds a netmask that its output does not have. */
+static Node *
+as_shown(CaseTestExpr *value, Oid to)
+{
+	CoerceViaIO *text;
+
+	if (getBaseType(value->typeId) != INETOID || TypeCategory(to) != TYPCATEGORY_STRING)
+		return (Node *) value;
+	text = makeNode(CoerceViaIO);
+	text->arg = (Expr *) value;
+	text->resulttype = TEXTOID;
+	text->location = -1;
+	return (Node *) text;
+}
+
 static ExprState *
 cast_of(const BifangSourceColumn *c, Relation target, bool is_key)
 {
@@ -56,7 +72,8 @@ cast_of(const BifangSourceColumn *c, Relation target, bool is_key)
 	value->typeId = c->typid;
 	value->typeMod = c->typmod;
 	value->collation = get_typcollation(c->typid);
-	cast = coerce_to_target_type(NULL, (Node *) value, c->typid, att->atttypid, att->atttypmod,
+	cast = as_shown(value, att->atttypid);
+	cast = coerce_to_target_type(NULL, cast, exprType(cast), att->atttypid, att->atttypmod,
 								 COERCION_ASSIGNMENT, COERCE_IMPLICIT_CAST, -1);
 	if (cast == NULL || (is_key && !keeps_keys_apart(c, att)))
 		ereport(

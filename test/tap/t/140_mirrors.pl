@@ -37,7 +37,7 @@ sql(q{SET client_min_messages = error; CREATE FUNCTION big(i int) RETURNS text I
 
 # ---- rows
 
-is(mirrored('a', q{(id int PRIMARY KEY, n numeric(10,2), doc text, span interval, tags int[]); INSERT INTO a SELECT g, g, big(g), '1 day', '{1}' FROM generate_series(1, 20) g}),
+is(mirrored('a', q{(id int PRIMARY KEY, n numeric(10,2), doc text, span interval, tags int[], ip inet); INSERT INTO a SELECT g, g, big(g), '1 day', '{1}', '10.0.0.1' FROM generate_series(1, 20) g}),
 	20, 'the first copy') or BAIL_OUT('nothing else can work');
 is(differs('a') . sql(q{SELECT pg_typeof(span) FROM a_m LIMIT 1}), '20|0|0text', 'has the rows, and text for a type that the lake lacks');
 is(after('a', q{INSERT INTO a VALUES (21, 1, big(21)); UPDATE a SET n = 0 WHERE id < 4; DELETE FROM a WHERE id = 5}), '5 20|0|0', 'changes, with unchanged TOAST values');
@@ -91,6 +91,8 @@ is(after('a', q{ALTER TABLE a SET UNLOGGED; DELETE FROM a; ALTER TABLE a SET LOG
 like(after('a', q{UPDATE a SET n = 'NaN'}), qr/^22\d+: .*"n"/, 'a value that the lake cannot store');
 is(after('a', q{UPDATE a SET n = 0; SET bifang.as_of_timestamp = '2000-01-01'; SELECT bifang.ingest('a_m'); RESET bifang.as_of_timestamp}), '2 0 1|0|0',
 	'until the source has another; time travel is ignored');
+is(sql(q{UPDATE a SET n = 1; BEGIN; ALTER FOREIGN TABLE a_m RENAME TO renamed; SELECT bifang.ingest('renamed'); ROLLBACK}), 1, 'a mirror that is renamed');
+like(after('a', q{ALTER TABLE a DROP id, ADD id serial PRIMARY KEY}), qr/cannot follow the removal of column "id"/, 'the key cannot be dropped');
 is(sql(q{SELECT count(*) FROM bifang.check('a_m') WHERE severity = 'error'}), 0, 'the mirror is sound');
 
 # ---- partitions
@@ -161,6 +163,7 @@ said($other, 'GRANT EXECUTE ON FUNCTION bifang.create_mirror TO r');
 like(sql($create), qr/^42501: permission denied to mirror/, 'and SELECT on the source');
 said($other, 'GRANT SELECT ON d TO r');
 is(sql("$create; TABLE d_m; SELECT count(*) FROM bifang.mirrors"), "1\n1|1\n1", 'but not REPLICATION; the mirror has its own columns and types');
+is(said($other, q{ALTER TABLE d ADD secret int DEFAULT 7; SELECT bifang.ingest('d_m'); TABLE d_m}), "0\n1|1", 'and gets no new columns');
 for my $case ([ 'ALTER TABLE d ENABLE ROW LEVEL SECURITY', 'row-level security' ], [ 'ALTER TABLE d DISABLE ROW LEVEL SECURITY; REVOKE SELECT ON d FROM r', 'REVOKE' ])
 {
 	like(said($other, "$case->[0]; SELECT bifang.ingest('d_m')"), qr/^42501: permission denied to mirror/, "$case->[1] stops it, whoever runs it");

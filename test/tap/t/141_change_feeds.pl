@@ -78,6 +78,10 @@ is(sql($_->[0]), $_->[1], "a query sees the changes: $_->[0]") for
 is(sql(q{INSERT INTO twin (i) SELECT generate_series(1, 1000); BEGIN; SET LOCAL parallel_setup_cost = 0; SET LOCAL parallel_tuple_cost = 0;
 	SET LOCAL min_parallel_table_scan_size = 0; SELECT (SELECT count(*) FROM twin), (SELECT sum(v) FROM a); END}), '1000|24', 'also in a parallel plan');
 is(sql(q{BEGIN; DECLARE c CURSOR FOR SELECT sum(v) FROM a; SELECT bifang.ingest('a'); FETCH c; ROLLBACK}), "6\n24", 'and under a cursor');
+is(sql(q{CREATE ROLE reader; GRANT SELECT (v) ON a TO reader; CREATE VIEW of_a AS TABLE a; GRANT SELECT ON of_a TO reader;
+	SET ROLE reader; SELECT sum(v) FROM a; SELECT sum(id) FROM of_a; RESET ROLE}), "24\n6", 'for a role that may read a column, or a view');
+is(sql(q{BEGIN; ALTER FOREIGN TABLE a RENAME TO renamed; SELECT sum(v) FROM renamed; SELECT FROM bifang.ingest('renamed'); SELECT sum(v) FROM ONLY renamed; ROLLBACK}),
+	"24\n24", 'after the table is renamed');
 like(sql(q{SELECT bifang.is_current('a'::regclass, 0::oid, 1)}), qr/^0A000/, 'the filter is not for users');
 becomes('a', [ [ 1, '{"id": 1, "v": 7}' ] ], '(1,7)(2,20)(4,4)', 'tombstones');
 becomes('a', [ [ 4, '{"id": 4, "v": 8}', 1 ] ], '(1,7)(2,20)(4,8)', 'a key in another partition');
@@ -94,7 +98,8 @@ is(sql(q{SELECT count(*), bool_and(skipped) FROM bifang.bad_records}), '5|t', 'w
 fed('b', 1, 'key text, value text', 'key', q{});
 becomes('b', [ [ 'x', 1 ], [ 'y', 2 ], [ 'x', undef ], [ 'y', 3 ] ], '(y,3)', "the record's own key and value");
 fed('c', 1, 'name text, v int', 'name', q{, value 'json'});
-becomes('c', [ [ 'Ada L', '{"name": "Ada L"}' ], [ 'Bo', '{"name": "Bo"}' ], [ 'Ada L', undef ] ], '(Bo,)', 'a key that is plain text');
+becomes('c', [ (map { [ $_, qq({"name": "$_"}) ] } 'Ada L', 'Bo', ' 1', 'null', 'q'), map { [ $_, undef ] } 'Ada L', ' 1', 'null', '"q"' ], '(Bo,)',
+	'a key that is plain text, or a JSON string');
 
 # ---- Debezium
 
@@ -121,6 +126,9 @@ for my $bad ([ row_of(1, 1, $whole), 'no member "op"' ], [ event('x', $key), 'is
 	send_to('d', [ $key, $bad->[0] ]);
 	like(sql(q{TABLE d; SELECT bifang.seek_feed('d_topic', at => 'infinity')}), qr/bad record at offset \d+: .*\Q$bad->[1]\E/, "a bad event: $bad->[1]");
 }
+
+is(sql('ALTER FOREIGN TABLE d ADD j jsonb') . send_to('d', map { [ $key, event('c', row_of(@{$_})) ] } [ 6, 1, '"j": "{\\"a\\": 1}"' ], [ 7, 1, '"j": "text"' ])
+	. sql('SELECT j FROM d WHERE id > 5 ORDER BY id'), qq({"a": 1}\n"text"), 'JSON in a string, without a schema');
 
 my $row_type = '{"type": "record", "name": "Value", "fields": [{"name": "id", "type": "int"}, {"name": "doc", "type": "string"}]}';
 fed('e', 1, 'id int, doc text', 'id', qq{, envelope 'debezium', key 'avro', key_schema '{"type": "record", "name": "Key", "fields": [{"name": "id", "type": "int"}]}',

@@ -173,11 +173,11 @@ bifang_scan_bind_columns(BifangScan *s)
 /* A role that reads through a view or a parent may be kept from some rows by a barrier or policy.
  */
 static bool
-may_read_all_rows(Oid relid, const char *column)
+may_read_all_rows(Oid relid, AttrNumber attnum)
 {
 	return pg_class_aclcheck(relid, GetUserId(), ACL_SELECT) == ACLCHECK_OK ||
-		   pg_attribute_aclcheck(relid, get_attnum(relid, column), GetUserId(), ACL_SELECT) ==
-			   ACLCHECK_OK;
+		   (AttributeNumberIsValid(attnum) &&
+			pg_attribute_aclcheck(relid, attnum, GetUserId(), ACL_SELECT) == ACLCHECK_OK);
 }
 
 static void
@@ -194,7 +194,7 @@ set_conversion(BifangScan *s, BifangColumn *c, const BfField *field)
 							  .typmod = c->typmod,
 							  .column = c->name,
 							  .members = c->members,
-							  .hide_values = !may_read_all_rows(s->options.relid, c->name),
+							  .hide_values = !may_read_all_rows(s->options.relid, c->attnum),
 							  .file = plain ? s->open.reader->name(s->open.reader) : NULL,
 							  .invalid_text = s->options.invalid_text,
 							  .out_of_range = s->options.out_of_range};
