@@ -84,8 +84,9 @@ exec(CustomScanState *node)
 	ExprContext *econtext = node->ss.ps.ps_ExprContext;
 	MemoryContext old;
 
-	s->child_ended = TupIsNull(row);
-	if (s->child_ended && !has_group(s))
+	row = TupIsNull(row) ? NULL : row;
+	s->child_ended = row == NULL;
+	if (row == NULL && !has_group(s))
 		return slot;
 	ResetExprContext(econtext);
 	old = MemoryContextSwitchTo(econtext->ecxt_per_tuple_memory);
@@ -94,10 +95,10 @@ exec(CustomScanState *node)
 		const BifangOutput *o = &s->outputs->list[i];
 		NullableDatum d = {0};
 
-		if (!s->child_ended)
+		if (row != NULL)
 			d.value = slot_getattr(row, i + 1, &d.isnull);
-		d = s->child_ended ? bifang_output_of_group(o, &s->ready, s->next)
-						   : bifang_output_of_row(o, d);
+		d = row == NULL ? bifang_output_of_group(o, &s->ready, s->next)
+						: bifang_output_of_row(o, d);
 		slot->tts_values[i] = d.value;
 		slot->tts_isnull[i] = d.isnull;
 	}

@@ -65,7 +65,8 @@ new_replay(BifangPipeline *p, int32 n_first)
 
 	for (Size i = 0; i < n; i++)
 	{
-		const Var *v = made.columns[i] = needed_column(p, list_nth_int(p->compiler->inputs, i));
+		const Var *v = made.columns[i] =
+			needed_column(p, list_nth_int(p->compiler->inputs, (int) i));
 
 		made.forms[i] =
 			v == NULL ? (BifangForm){BF_LANE_INT} : bifang_form(v->vartype, v->vartypmod);

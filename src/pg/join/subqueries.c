@@ -296,7 +296,8 @@ restrict_keys(Rewrite *r)
 			continue;
 		column_of(list_nth(lfirst_node(OpExpr, lc)->args, side))->varlevelsup = 1;
 		outer->varlevelsup = 0;
-		outer->varno = outer->varnosyn = from->rtindex;
+		outer->varno = from->rtindex;
+		outer->varnosyn = (Index) from->rtindex;
 		clauses = lappend(clauses, lfirst(lc));
 	}
 	keys->commandType = CMD_SELECT;
