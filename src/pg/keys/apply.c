@@ -19,6 +19,23 @@ struct BifangApply
 	BifangKeyGuard *guard;
 };
 
+/* As bifang_keys_of_table decides, but without writing: the option counts before it is adopted. */
+static bool
+find_key(BifangTable *t, Snapshot snap, BifangKey *key)
+{
+	bool declared;
+
+	if (!bifang_table_is_managed(&t->options) || !bifang_catalog_lookup(&t->options, snap, &t->row))
+		return false;
+	declared = bifang_key_find(t->row.id, snap, key);
+	if (!declared && t->options.primary_key == NULL)
+		return false;
+	bifang_table_open_named(t, snap);
+	if (!declared)
+		key->is = bf_ice_identifier(t->ice->metadata);
+	return declared || bifang_key_text(&key->is, t->ice->schema) != NULL;
+}
+
 List *
 bifang_key_attnums(Relation rel)
 {
@@ -30,11 +47,7 @@ bifang_key_attnums(Relation rel)
 	bool keyed;
 
 	bifang_options_get(RelationGetRelid(rel), &t.options);
-	keyed = bifang_table_is_managed(&t.options) &&
-			bifang_catalog_lookup(&t.options, snap, &t.row) &&
-			bifang_key_find(t.row.id, snap, &key);
-	if (keyed)
-		bifang_table_open_named(&t, snap);
+	keyed = find_key(&t, snap, &key);
 	UnregisterSnapshot(snap);
 	if (keyed && !bifang_key_resolve(&key, t.ice->schema))
 		bifang_key_refuse_lost(t.row.ns, t.row.name);

@@ -80,8 +80,10 @@ is(sql(q{INSERT INTO twin (i) SELECT generate_series(1, 1000); BEGIN; SET LOCAL 
 is(sql(q{BEGIN; DECLARE c CURSOR FOR SELECT sum(v) FROM a; SELECT bifang.ingest('a'); FETCH c; ROLLBACK}), "6\n24", 'and under a cursor');
 is(sql(q{CREATE ROLE reader; GRANT SELECT (v) ON a TO reader; CREATE VIEW of_a AS TABLE a; GRANT SELECT ON of_a TO reader;
 	SET ROLE reader; SELECT sum(v) FROM a; SELECT sum(id) FROM of_a; RESET ROLE}), "24\n6", 'for a role that may read a column, or a view');
-is(sql(q{BEGIN; ALTER FOREIGN TABLE a RENAME TO renamed; SELECT sum(v) FROM renamed; SELECT FROM bifang.ingest('renamed'); SELECT sum(v) FROM ONLY renamed; ROLLBACK}),
+is(sql(q{BEGIN; ALTER FOREIGN TABLE a OPTIONS (managed 'true'); ALTER FOREIGN TABLE a RENAME TO renamed; SELECT sum(v) FROM renamed; SELECT FROM bifang.ingest('renamed'); SELECT sum(v) FROM ONLY renamed; ROLLBACK}),
 	"24\n24", 'after the table is renamed');
+is(sql(q{BEGIN; DELETE FROM bifang.primary_key; SELECT sum(v) FROM a; SELECT FROM bifang.ingest('a'); SELECT sum(v) FROM ONLY a; ROLLBACK}),
+	"24\n24", 'and while only the option says the key, as after recover()');
 like(sql(q{SELECT bifang.is_current('a'::regclass, 0::oid, 1)}), qr/^0A000/, 'the filter is not for users');
 becomes('a', [ [ 1, '{"id": 1, "v": 7}' ] ], '(1,7)(2,20)(4,4)', 'tombstones');
 becomes('a', [ [ 4, '{"id": 4, "v": 8}', 1 ] ], '(1,7)(2,20)(4,8)', 'a key in another partition');
