@@ -99,20 +99,21 @@ begin_searching(Guard *u)
 	MemoryContextSwitchTo(caller);
 }
 
-/* False: a column is NULL; *column is that one. */
-static bool
-key_of_slot(Guard *u, const TupleTableSlot *slot, BfPkKey *out, const BifangColumnIn **column)
+/* Returns a column that is NULL, or else InvalidAttrNumber. */
+static AttrNumber
+key_of_slot(Guard *u, const TupleTableSlot *slot, BfPkKey *out)
 {
 	bf_arena_reset(u->bytes);
 	for (int32 i = 0; i < u->key.is.n; i++)
 	{
-		const BifangColumnIn *c = *column = &u->to->cols[u->key.fields[i]];
+		const BifangColumnIn *c = &u->to->cols[u->key.fields[i]];
 
 		if (slot->tts_isnull[c->attnum - 1])
-			return false;
+			return c->attnum;
 		bifang_in_store(c, &u->values[i], 0, slot->tts_values[c->attnum - 1], false, u->bytes);
 	}
-	return bifang_key_of_row(&u->key, u->values, 0, out);
+	(void) bifang_key_of_row(&u->key, u->values, 0, out);
+	return InvalidAttrNumber;
 }
 
 /* ---- buffered rows ---- */
@@ -355,13 +356,13 @@ admit(BifangKeyGuard *guard, TupleTableSlot *slot)
 {
 	Guard *u = (Guard *) guard;
 	MemoryContext caller = begin_row(u);
-	const BifangColumnIn *column = NULL;
 	bool replaces = false;
 	List *rows = NIL;
-	BfPkKey key;
+	BfPkKey key = {0};
+	AttrNumber null_column = key_of_slot(u, slot, &key);
 
-	if (!key_of_slot(u, slot, &key, &column))
-		bifang_keys_refuse_null(u->rri, column->attnum);
+	if (null_column != InvalidAttrNumber)
+		bifang_keys_refuse_null(u->rri, null_column);
 	if (u->action == BIFANG_CONFLICT_UPDATE)
 		replaces = take_rows(u, &key, true);
 	else
@@ -381,11 +382,10 @@ bifang_keys_delete(BifangKeyGuard *guard, TupleTableSlot *slot)
 {
 	Guard *u = (Guard *) guard;
 	MemoryContext caller = begin_row(u);
-	const BifangColumnIn *column;
 	bool found = false;
-	BfPkKey key;
+	BfPkKey key = {0};
 
-	if (key_of_slot(u, slot, &key, &column))
+	if (key_of_slot(u, slot, &key) == InvalidAttrNumber)
 	{
 		found = take_rows(u, &key, false);
 		bifang_unlatch_key(u->key.table_id, hash_of(&key));
@@ -429,8 +429,9 @@ check_columns(const BifangBinding *to, Relation rel, const BifangKey *key)
 	{
 		const BifangColumnIn *c = &to->cols[key->fields[i]];
 
-		bifang_keys_check_column(
-			rel, c->attnum != 0 ? c->attnum : bifang_keys_need_column(rel, c->field), c->field);
+		if (c->attnum == 0)
+			(void) bifang_keys_need_column(rel, c->field);
+		bifang_keys_check_column(rel, c->attnum, c->field);
 	}
 }
 

@@ -14,6 +14,15 @@ sub sql { return $node->safe_psql('postgres', $_[0]); }
 
 sql(q{CREATE FOREIGN TABLE k (id int, v text) SERVER lake OPTIONS (primary_key 'id', on_conflict 'update');
 	INSERT INTO k VALUES (1, 'a'), (2, 'a'); SELECT bifang.flush('k'); INSERT INTO k VALUES (3, 'a')});
+
+# Another engine's upserts have deleted earlier rows of keys 1, 3 and 4 by equality, and that of key 2 by position.
+system_or_bail('cp', '-rL', '--no-preserve=mode', "$ENV{BIFANG_TEST_DATA}/lake/mixed_deletes", "$dir/mixed");
+is(sql(qq{SELECT FROM bifang.register_table('lake', 'x', 'mixed', '$dir/mixed'); IMPORT FOREIGN SCHEMA x FROM SERVER lake INTO public;
+	SELECT FROM bifang.set_primary_key('mixed', 'i');
+	INSERT INTO mixed SELECT g, 'new', '2026-01-01' FROM generate_series(1, 5) g ON CONFLICT DO NOTHING;
+	SELECT string_agg(i || s, ' ' ORDER BY i) FROM mixed WHERE i IN (1, 2, 3, 4, 5)}), '1ant 2new 3new 4dog 5eel',
+	'equality deletes free their keys');
+
 $node->backup('b');
 my $standby = PostgreSQL::Test::Cluster->new('standby');
 $standby->init_from_backup($node, 'b', has_streaming => 1);

@@ -215,11 +215,12 @@ is_skipped(Relation rel, HeapTuple tuple, int64 done_below)
 
 /* By table or by id, whichever key is given. */
 static List *
-read_ledgers(const char *index_name, ScanKey key, int64 done_below, int n_max, Snapshot snap)
+read_ledgers(const char *index_name, int n_keys, ScanKey key, int64 done_below, int n_max,
+			 Snapshot snap)
 {
 	Relation rel = bifang_rows_open("ledger", AccessShareLock);
 	Ends ends = open_ends();
-	BifangRows rows = bifang_rows_begin(rel, index_name, snap, 1, key);
+	BifangRows rows = bifang_rows_begin(rel, index_name, snap, n_keys, key);
 	List *result = NIL;
 	HeapTuple tuple;
 
@@ -240,6 +241,19 @@ read_ledgers(const char *index_name, ScanKey key, int64 done_below, int n_max, S
 }
 
 List *
+bifang_catalog_ledgers_from(int64 table_id, int64 first_id, Snapshot snap)
+{
+	ScanKeyData keys[2];
+
+	if (bifang_catalog_before_ledgers != NULL)
+		bifang_catalog_before_ledgers(table_id);
+	bifang_rows_key_int8(&keys[0], LEDGER_TABLE_ID, table_id);
+	ScanKeyInit(&keys[1], LEDGER_ID, BTGreaterEqualStrategyNumber, F_INT8GE,
+				Int64GetDatum(first_id));
+	return read_ledgers("ledger_table_idx", 2, keys, 0, PG_INT32_MAX, snap);
+}
+
+List *
 bifang_catalog_ledgers(int64 table_id, Snapshot snap)
 {
 	return bifang_catalog_some_ledgers(table_id, 0, PG_INT32_MAX, snap);
@@ -253,7 +267,7 @@ bifang_catalog_some_ledgers(int64 table_id, int64 done_below, int n_max, Snapsho
 	if (bifang_catalog_before_ledgers != NULL)
 		bifang_catalog_before_ledgers(table_id);
 	bifang_rows_key_int8(&key, LEDGER_TABLE_ID, table_id);
-	return read_ledgers("ledger_table_idx", &key, done_below, n_max, snap);
+	return read_ledgers("ledger_table_idx", 1, &key, done_below, n_max, snap);
 }
 
 /* Ledgers that the snapshot doesn't show have writers, too, also those that were released since. */
@@ -422,7 +436,7 @@ bifang_catalog_ledger(int64 ledger_id, Snapshot snap)
 	List *found;
 
 	bifang_rows_key_int8(&key, LEDGER_ID, ledger_id);
-	found = read_ledgers("ledger_pkey", &key, 0, PG_INT32_MAX, snap);
+	found = read_ledgers("ledger_pkey", 1, &key, 0, PG_INT32_MAX, snap);
 	Assert(list_length(found) <= 1);
 	return found == NIL ? NULL : linitial(found);
 }

@@ -106,7 +106,9 @@ bifang_scan_pin(BifangScan *s, Snapshot snapshot)
 		MemoryContext old = MemoryContextSwitchTo(s->cxt);
 
 		bifang_scan_take_store(s);
-		s->work = bifang_worklist_open(s->cxt, &s->options, snapshot);
+		s->work = s->pred.push != NULL
+					  ? bifang_worklist_open_to_search(s->cxt, &s->options, snapshot)
+					  : bifang_worklist_open(s->cxt, &s->options, snapshot);
 		if (s->estimate && s->work->kind->look != NULL)
 			s->work->kind->look(s->work, s->relid);
 		take_analyzed(s, s->work->pins);

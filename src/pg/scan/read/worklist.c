@@ -23,19 +23,32 @@ new_worklist(MemoryContext cxt, const BifangOptions *o)
 	return w;
 }
 
-BifangWorklist *
-bifang_worklist_open(MemoryContext cxt, const BifangOptions *o, Snapshot snap)
+static BifangWorklist *
+open_worklist(MemoryContext cxt, const BifangOptions *o, Snapshot snap, bool searches)
 {
 	MemoryContext old = MemoryContextSwitchTo(cxt);
 	BifangWorklist *w = new_worklist(cxt, o);
 
 	w->snap = snap;
+	w->searches = searches;
 	w->pins = palloc0(sizeof *w->pins);
 	w->pins->snapshot_id = -1;
 	w->kind->open(w, o);
 	Assert((w->schema == NULL) == (w->kind->column == NULL));
 	MemoryContextSwitchTo(old);
 	return w;
+}
+
+BifangWorklist *
+bifang_worklist_open(MemoryContext cxt, const BifangOptions *o, Snapshot snap)
+{
+	return open_worklist(cxt, o, snap, false);
+}
+
+BifangWorklist *
+bifang_worklist_open_to_search(MemoryContext cxt, const BifangOptions *o, Snapshot snap)
+{
+	return open_worklist(cxt, o, snap, true);
 }
 
 BifangWorklist *

@@ -3,7 +3,10 @@
  */
 #include "pg/scan/source/lake/lake.h"
 
+#include "access/xact.h"
+
 #include "base/ascii.h"
+#include "iceberg/table/boundary.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/catalog.h"
 #include "pg/catalog/feeds.h"
@@ -53,12 +56,29 @@ pinned_ledger(const BifangLedger *l)
 	return pin;
 }
 
+/* Days of history keep hundreds of ledgers that are all in Parquet, and reading their rows would be
+ * most of what a look-up by primary key costs. */
+static List *
+ledgers_to_pin(const BifangWorklist *w, int64 table_id)
+{
+	const BifangPoint *p = &bifang_lake_work(w)->point;
+	BfCoverage moved;
+	BfError err = {0};
+
+	if (w->primary == NULL || !w->searches || IsolationIsSerializable())
+		return bifang_catalog_read_ledgers(table_id, w->snap);
+	BIFANG_CHECK(bf_ice_covered_parquet(bifang_arena(w->cxt, "coverage", BIFANG_ARENA_MAX_METADATA),
+										p->table, p->at.main, &moved, &err),
+				 &err);
+	return bifang_catalog_ledgers_from(table_id, moved.whole_below, w->snap);
+}
+
 static void
 pin_ledgers(BifangWorklist *w, int64 table_id)
 {
 	BfScanPins *pins = w->pins;
 	BfArena *lost = NULL;
-	List *ledgers = bifang_catalog_read_ledgers(table_id, w->snap);
+	List *ledgers = ledgers_to_pin(w, table_id);
 	ListCell *lc;
 
 	bifang_ledgers_check_released(ledgers,
@@ -138,12 +158,12 @@ open_lake(BifangWorklist *w, const BifangOptions *o)
 	w->pins->metadata_path = lake->point.metadata_path;
 	w->pins->snapshot_id = snapshot_of(&lake->point);
 	w->pins->current = lake->point.current;
+	bifang_lake_find_key(w, o);
 	if (lake->point.table_id != 0)
 		pin_ledgers(w, lake->point.table_id);
 	open_changes(w, o);
 	if (bifang_rest_request != NULL && bifang_rest_request->relid == o->relid)
 		lake->rest = bifang_rest_find(w, o, &bifang_rest_request->token);
-	bifang_lake_find_key(w, o);
 }
 
 static void

@@ -222,9 +222,8 @@ bifang_lake_find_key(BifangWorklist *w, const BifangOptions *o)
 	const BifangPoint *p = &lake->point;
 
 	if (bifang_options_own(o) && p->current && p->newest && p->table_id != 0 &&
-		lake->since == NULL && lake->rest == NULL &&
-		bifang_key_find(p->table_id, w->snap, &lake->key) &&
-		bifang_key_resolve(&lake->key, w->schema))
+		bifang_rest_request == NULL && bifang_key_find(p->table_id, w->snap, &lake->key) &&
+		bifang_position_wanted(w->cxt, o, p) == NULL && bifang_key_resolve(&lake->key, w->schema))
 		w->primary = &lake->key;
 	lake->relid = o->relid;
 }
@@ -276,7 +275,7 @@ bool
 bifang_lake_plan_by_key(BifangWorklist *w, uint32 prune, BifangLakeFiles files)
 {
 	BifangLakeWork *lake = bifang_lake_work(w);
-	Column columns[BF_ICE_IDENTIFIER_MAX];
+	Column columns[BF_ICE_IDENTIFIER_MAX] = {0};
 	List *places = NIL;
 	BifangKeyIndex *x;
 	int64 n_keys;
