@@ -95,9 +95,11 @@ nth_key(const BifangKey *key, const Column *columns, int64 n)
 
 	for (int32 i = 0; i < key->is.n; i++)
 	{
-		values[i] = *(const BfValue *) list_nth(columns[i].values,
-												(int) (n % list_length(columns[i].values)));
-		n /= list_length(columns[i].values);
+		int count = list_length(columns[i].values);
+
+		Assert(count > 0);
+		values[i] = *(const BfValue *) list_nth(columns[i].values, (int) (n % count));
+		n /= count;
 	}
 	(void) bifang_key_encode(key, values, &out);
 	return out;
