@@ -188,6 +188,14 @@ SELECT bifang.set_primary_key('late', NULL);
 INSERT INTO pk_imported.late VALUES (1, 'b', 5);
 SELECT ftoptions FROM pg_foreign_table WHERE ftrelid = 'late'::regclass;
 
+-- The key survives a rename of the lake table, and a change of padding is refused.
+CREATE FOREIGN TABLE padded (k char(3)) SERVER pk;
+SELECT bifang.set_primary_key('padded', 'k');
+INSERT INTO padded VALUES ('a');
+ALTER FOREIGN TABLE padded OPTIONS (DROP primary_key);
+SELECT bifang.rename_table('pk', 'pk', 'padded', 'pk', 'renamed');
+SELECT failure($$INSERT INTO padded VALUES ('a')$$), failure($$ALTER FOREIGN TABLE padded ALTER k TYPE char(6)$$);
+
 -- Replacing rows needs the UPDATE privilege, and a key is shown only to those who may read it.
 CREATE ROLE pk_other;
 GRANT USAGE ON SCHEMA pk TO pk_other;

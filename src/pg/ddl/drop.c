@@ -93,10 +93,18 @@ bifang_remove_from_catalog(const BifangLakeTable *row)
 		ereport(ERROR, (errcode(ERRCODE_T_R_SERIALIZATION_FAILURE),
 						errmsg("lake table %s.%s changed meanwhile", row->ns, row->name)));
 	bifang_alias_delete(row->id);
+	CommandCounterIncrement();
+}
+
+/* A rename keeps the rest. */
+static void
+remove_for_good(const BifangLakeTable *row)
+{
+	bifang_deleted_drop(row->id);
 	bifang_key_forget(row->id);
 	(void) bifang_bad_records_delete(
 		&(BifangBadRecords){.table_id = row->id, .before = PG_INT64_MAX});
-	CommandCounterIncrement();
+	bifang_remove_from_catalog(row);
 }
 
 /* False: it has left this database, but stays in its outside catalog. */
@@ -110,8 +118,7 @@ drop_keeping_files(const BifangOptions *o, BifangLakeTable *row)
 		keep_deletes(o, row);
 	else
 		dropped = bifang_mirror_intend(o, row, BIFANG_INTENT_DROP, (BifangName){0});
-	bifang_deleted_drop(row->id);
-	bifang_remove_from_catalog(row);
+	remove_for_good(row);
 	bifang_witness_drop(row->uuid, row->metadata_location);
 	return dropped;
 }
@@ -125,8 +132,7 @@ drop_with_files(const BifangOptions *o, const BifangLakeTable *row)
 	bifang_catalog_check_uuid(row, t->metadata->uuid);
 	check_purge(o, row, t);
 	(void) bifang_mirror_intend(o, row, BIFANG_INTENT_PURGE, (BifangName){0});
-	bifang_deleted_drop(row->id);
-	bifang_remove_from_catalog(row);
+	remove_for_good(row);
 	bifang_purge_table(row, t, GetCurrentTimestamp());
 }
 

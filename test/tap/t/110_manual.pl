@@ -25,7 +25,7 @@ delete local $ENV{AWS_SESSION_TOKEN};
 $node->init;
 allow_mirrors($node);
 $node->start;
-peer(map { "create $_ 1" } qw(clicks orders payments shipments));
+peer(map { "create $_ 1" } qw(clicks order_states orders payments shipments));
 
 my $catalog = RestCatalog->new(PostgreSQL::Test::Utils::tempdir());
 

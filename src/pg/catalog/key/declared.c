@@ -58,6 +58,19 @@ bifang_key_find(int64 table_id, Snapshot snap, BifangKey *out)
 	return tuple != NULL;
 }
 
+bool
+bifang_key_has_field(int64 table_id, const BfField *field)
+{
+	BifangKey key;
+
+	if (field == NULL || !bifang_key_find(table_id, SnapshotSelf, &key))
+		return false;
+	for (int32 i = 0; i < key.is.n; i++)
+		if (key.is.ids[i] == field->id)
+			return true;
+	return false;
+}
+
 void
 bifang_key_forget(int64 table_id)
 {

@@ -16,6 +16,8 @@
 
 /* False: the table has none. A caller that has locked the table may pass SnapshotSelf. */
 extern bool bifang_key_find(int64 table_id, Snapshot snap, BifangKey *out);
+/* For a caller that has locked the table. The field may be NULL. */
+extern bool bifang_key_has_field(int64 table_id, const BfField *field);
 
 /* Both need the table's exclusive lock, and remove the index of an earlier key. */
 extern void bifang_key_declare(int64 table_id, const BfIceIdentifier *is);

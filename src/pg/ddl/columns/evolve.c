@@ -37,6 +37,7 @@
 #include "iceberg/commit/commit.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/feeds.h"
+#include "pg/catalog/key/declared.h"
 #include "pg/catalog/log/ledgers.h"
 #include "pg/commit/commit.h"
 #include "pg/convert/declared.h"
@@ -563,6 +564,9 @@ check_cast(const Alteration *a, int i, const char *table, const char *column)
 
 	if (from == BPCHAROID && to != BPCHAROID)
 		why = "Its values would keep the blanks at their ends.";
+	else if (to == BPCHAROID && (from != to || from_typmod != to_typmod) &&
+			 bifang_key_has_field(a->t.row.id, find_field(a, &a->before->all[i])))
+		why = "It is in the primary key, and new values would have other blanks at their ends.";
 	else if ((to == TIMEOID || to == TIMESTAMPOID || to == TIMESTAMPTZOID) && to_typmod >= 0 &&
 			 to_typmod < (from_typmod < 0 ? MAX_TIMESTAMP_PRECISION : from_typmod))
 		why = "Its values would not be rounded.";
