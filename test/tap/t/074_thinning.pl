@@ -1,5 +1,5 @@
 # The worker's snapshots are thinned with age, while positions and time travel keep their five days. Random changes go to a table and its
-# twin, whose trigger logs them; the same run without thinning must give the same answers. THIN_STEPS and SEED make other runs.
+# twin, whose trigger logs them; the same run without thinning must give the same answers. THIN_STEPS, THIN_START and SEED make other runs.
 use strict;
 use warnings;
 use JSON::PP;
@@ -31,6 +31,9 @@ sql(q{SET client_min_messages = warning;
 	CREATE TRIGGER note AFTER INSERT OR UPDATE OR DELETE ON heap FOR EACH ROW EXECUTE FUNCTION note();
 	SELECT bifang.set_property('appends', 'write.metadata.previous-versions-max', '10')});
 $clock->start_worker;
+
+# The periods of thinning follow the clock. From 07:12 UTC on, one of them ends between a TRUNCATE and the next offload.
+$clock->pass_time((($ENV{THIN_START} // 25_943) - time) % $day);
 
 my $digest = q{md5(coalesce(string_agg(k || ' ' || v, ',' ORDER BY k, v), ''))};
 my $events = q{md5(coalesce(string_agg(concat_ws(' ', k, v, sign), ',' ORDER BY k, v, sign), ''))};
