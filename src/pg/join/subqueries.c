@@ -159,6 +159,33 @@ may_fail(Node *node, void *context)
 	}
 }
 
+/* The grouped subquery tests the rows of all keys, which the correlated one need not have met. */
+static bool
+rows_may_fail(Node *node, const Query *q)
+{
+	const JoinExpr *join = (const JoinExpr *) node;
+
+	switch (node == NULL ? T_Const : nodeTag(node))
+	{
+		case T_RangeTblRef:
+			return rt_fetch(((RangeTblRef *) node)->rtindex, q->rtable)->rtekind != RTE_RELATION;
+		case T_JoinExpr:
+			return rows_may_fail(join->larg, q) || rows_may_fail(join->rarg, q) ||
+				   rows_may_fail(join->quals, q);
+		case T_FromExpr:
+		case T_List:
+		case T_BoolExpr:
+		case T_NullTest: return expression_tree_walker(node, rows_may_fail, (void *) q);
+		case T_OpExpr:
+		case T_ScalarArrayOpExpr:
+			return contain_var_clause(node) &&
+				   (check_functions_in_node(node, function_may_fail, NULL) ||
+					expression_tree_walker(node, rows_may_fail, (void *) q));
+		default:
+			return contain_subplans(node) || (contain_var_clause(node) && may_fail(node, NULL));
+	}
+}
+
 /* The grouped subquery ------------------------------------------------------------------------ */
 
 static Var *
@@ -340,7 +367,8 @@ as_join(Query *q, Node *clause, Query *subquery)
 			own = lappend(own, lfirst(lc));
 	r.grouped->jointree->quals = conjunction(own);
 	r.result = (Node *) linitial_node(TargetEntry, r.grouped->targetList)->expr;
-	if (r.links == NIL || contain_vars_of_level((Node *) r.grouped, 1) || may_fail(r.result, NULL))
+	if (r.links == NIL || contain_vars_of_level((Node *) r.grouped, 1) ||
+		may_fail(r.result, NULL) || rows_may_fail((Node *) r.grouped->jointree, r.grouped))
 		return NULL;
 	r.grouped->targetList = NIL;
 	clauses = list_make1(over_grouped(clause, &r));

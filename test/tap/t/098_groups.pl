@@ -160,7 +160,8 @@ agree('a correlated aggregate is joined', $much, '^(?!.*SubPlan)', @correlated);
 agree('and without that', "$much SET bifang.subquery_joins = off;", 'SubPlan', $correlated[1]);
 agree('unless an empty subquery counts, or an expression can fail', $much, 'SubPlan',
 	map { "SELECT k FROM small s WHERE $_" } '(SELECT count(*) FROM t WHERE t.k = s.k) = 0', '(SELECT max(id) FROM t WHERE t.k = s.k) > 5 OR k > 25',
-	'k = 1 AND (SELECT sum(100 / (t.k - 2)) FROM t WHERE t.k = s.k) < 0', '(SELECT max(id) FROM t WHERE t.k = s.k AND id > s.k) > 5');
+	'k = 1 AND (SELECT sum(100 / (t.k - 2)) FROM t WHERE t.k = s.k) < 0', '(SELECT max(id) FROM t WHERE t.k = s.k AND id > s.k) > 5',
+	'k = 1 AND (SELECT sum(id) FROM t WHERE t.k = s.k AND 100 / (t.k - 2) < 0) > 0');
 
 sub error_of { my ($sql) = @_; return ($node->psql('utf8', $sql))[2]; }
 like(error_of("$little SET temp_file_limit = '200kB'; SET search_path = l; $many[0]"), qr/exceeds\ temp_file_limit/x, 'temp_file_limit holds');
