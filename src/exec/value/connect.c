@@ -49,13 +49,6 @@ is_text(BfView v, const char *text)
 	return v.len == strlen(text) && memcmp(v.ptr, text, v.len) == 0;
 }
 
-/* Of any node, or of none. */
-static const BfJsonNode *
-member(const BfJsonNode *n, const char *name)
-{
-	return n != NULL && n->kind == BF_JSON_OBJECT ? bfi_json_member(n, name) : NULL;
-}
-
 static BfView
 unquoted(const BfJsonNode *n)
 {
@@ -103,8 +96,8 @@ bfi_connect_logical_of_avro(const BfAvroSchema *s)
 BfiLogical
 bfi_connect_logical_of_json_schema(const BfJsonNode *s)
 {
-	return logical_of(unquoted(member(s, "title")),
-					  unquoted(member(member(s, "connect.parameters"), "scale")));
+	return logical_of(unquoted(bfi_json_member(s, "title")),
+					  unquoted(bfi_json_member(bfi_json_member(s, "connect.parameters"), "scale")));
 }
 
 BfiLogical
@@ -116,8 +109,8 @@ bfi_connect_logical(BfiPlace p)
 		return (BfiLogical){.kind = BF_KIND_NULL};
 	if (p.document->is_avro)
 		return bfi_connect_logical_of_avro(type);
-	return logical_of(unquoted(member(type, "name")),
-					  unquoted(member(member(type, "parameters"), "scale")));
+	return logical_of(unquoted(bfi_json_member(type, "name")),
+					  unquoted(bfi_json_member(bfi_json_member(type, "parameters"), "scale")));
 }
 
 /* ---- the envelope ---- */
@@ -144,7 +137,7 @@ note_fields(const Types *t, const BfJsonNode *object, const BfJsonNode *fields)
 
 		do
 		{
-			BfView name = unquoted(member(f, "field"));
+			BfView name = unquoted(bfi_json_member(f, "field"));
 
 			found = name.len == m->name.len && memcmp(name.ptr, m->name.ptr, name.len) == 0;
 			if (found)
@@ -162,9 +155,9 @@ note_types(const Types *t, const BfJsonNode *n, const BfJsonNode *schema)
 	t->of_node[n - t->first] = schema;
 	if (n->n_nodes == 1)
 		return;
-	fields = member(schema, "fields");
-	items = member(schema, "items");
-	values = member(schema, "values");
+	fields = bfi_json_member(schema, "fields");
+	items = bfi_json_member(schema, "items");
+	values = bfi_json_member(schema, "values");
 	if (n->kind == BF_JSON_OBJECT && fields != NULL && fields->n_nodes > 1)
 	{
 		note_fields(t, n, fields);
@@ -175,7 +168,7 @@ note_types(const Types *t, const BfJsonNode *n, const BfJsonNode *schema)
 			note_types(t, e, items != NULL ? items : values);
 		else if (e->kind == BF_JSON_ARRAY && e->n_nodes > 1 && e->n_nodes > 1 + e[1].n_nodes)
 		{
-			note_types(t, e + 1, member(schema, "keys"));
+			note_types(t, e + 1, bfi_json_member(schema, "keys"));
 			note_types(t, e + 1 + e[1].n_nodes, values);
 		}
 }
@@ -190,11 +183,11 @@ bfi_connect_open(BfiDocument *d, const BfJsonNode *node, const BfJsonNode **payl
 	if (node->kind != BF_JSON_OBJECT || node->n_nodes < 3 ||
 		!(is_text(node[1].name, "schema") || is_text(node[1].name, "payload")))
 		return BF_OK;
-	schema = member(node, "schema");
-	content = member(node, "payload");
+	schema = bfi_json_member(node, "schema");
+	content = bfi_json_member(node, "payload");
 	if (schema == NULL || content == NULL ||
 		node->n_nodes != 1 + schema->n_nodes + content->n_nodes ||
-		(schema->kind != BF_JSON_NULL && member(schema, "type") == NULL))
+		(schema->kind != BF_JSON_NULL && bfi_json_member(schema, "type") == NULL))
 		return BF_OK;
 	while (d->types->len / sizeof none < d->nodes->len / sizeof *node)
 		BF_TRY(bf_buffer_append(d->types, (const void *) &none, sizeof none, err));
@@ -214,14 +207,14 @@ bfi_connect_is_row_text(const BfJsonNode *n)
 const BfJsonNode *
 bfi_connect_changed_row(const BfJsonNode *event)
 {
-	const BfJsonNode *op = member(event, "op");
+	const BfJsonNode *op = bfi_json_member(event, "op");
 	const BfJsonNode *row;
 
 	if (op == NULL || op->kind != BF_JSON_STRING)
 		return NULL;
-	row = member(event, "after");
+	row = bfi_json_member(event, "after");
 	if (row == NULL || row->kind == BF_JSON_NULL)
-		row = member(event, "before");
+		row = bfi_json_member(event, "before");
 	return row != NULL && (row->kind == BF_JSON_OBJECT || bfi_connect_is_row_text(row)) ? row
 																						: NULL;
 }

@@ -30,20 +30,6 @@ bf_event_precedes(const BfEventOrder *a, const BfEventOrder *b)
 
 /* ---- the event ---- */
 
-static const BfJsonNode *
-member(const BfJsonNode *n, const char *name)
-{
-	return n != NULL && n->kind == BF_JSON_OBJECT ? bfi_json_member(n, name) : NULL;
-}
-
-/* Compares the string as it is written. */
-static bool
-is_string(const BfJsonNode *n, const char *text)
-{
-	return n != NULL && n->kind == BF_JSON_STRING && n->text.len == strlen(text) + 2 &&
-		   memcmp(n->text.ptr + 1, text, n->text.len - 2) == 0;
-}
-
 /* -1: the node is no integer from 0 to `max`. */
 static int64_t
 number_of(const BfJsonNode *n, int64_t max)
@@ -59,8 +45,8 @@ number_of(const BfJsonNode *n, int64_t max)
 static int64_t
 event_time(const BfJsonNode *event)
 {
-	int64_t ns = number_of(member(event, "ts_ns"), INT64_MAX);
-	int64_t ms = number_of(member(event, "ts_ms"), INT64_MAX / 1000000);
+	int64_t ns = number_of(bfi_json_member(event, "ts_ns"), INT64_MAX);
+	int64_t ms = number_of(bfi_json_member(event, "ts_ms"), INT64_MAX / 1000000);
 
 	return ns >= 0 || ms < 0 ? ns : ms * 1000000;
 }
@@ -75,23 +61,24 @@ static BfStatus
 read_event(const BfiSource *s, BfEvent *change, BfError *err)
 {
 	const BfJsonNode *event = content_of(s);
-	const BfJsonNode *op = member(event, "op");
+	const BfJsonNode *op = bfi_json_member(event, "op");
 
 	if (op == NULL)
 	{
 		bf_error(err, BF_ERR_CORRUPT, "the value is no change event: it has no member \"op\"");
 		return bfi_hinted(err, "If the topic has plain rows, drop option \"envelope\".");
 	}
-	change->order.lsn = number_of(member(member(event, "source"), "lsn"), INT64_MAX);
+	change->order.lsn =
+		number_of(bfi_json_member(bfi_json_member(event, "source"), "lsn"), INT64_MAX);
 	change->order.event_ns = event_time(event);
-	if (is_string(op, "c") || is_string(op, "r") || is_string(op, "u"))
-		BF_DATA(err, s->changed != NULL && s->changed == member(event, "after"), -1,
+	if (bfi_json_is_string(op, "c") || bfi_json_is_string(op, "r") || bfi_json_is_string(op, "u"))
+		BF_DATA(err, s->changed != NULL && s->changed == bfi_json_member(event, "after"), -1,
 				"the change event has no row in \"after\"");
-	else if (is_string(op, "d"))
+	else if (bfi_json_is_string(op, "d"))
 		change->kind = BF_EVENT_DELETE;
-	else if (is_string(op, "t"))
+	else if (bfi_json_is_string(op, "t"))
 		change->kind = BF_EVENT_TRUNCATE;
-	else if (is_string(op, "m"))
+	else if (bfi_json_is_string(op, "m"))
 		change->kind = BF_EVENT_NONE;
 	else
 		BF_FAIL(err, BF_ERR_CORRUPT, "\"op\" of the change event is not c, r, u, d, t or m");
@@ -112,14 +99,15 @@ bfi_event_read(const BfValueChanges *spec, const BfiSource *value, bool is_null,
 	change->kind = BF_EVENT_ROW;
 	if (spec->envelope == BF_ENVELOPE_NONE || value == NULL)
 	{
-		if (content == NULL || value->changed == NULL || !is_string(member(content, "op"), "d"))
+		if (content == NULL || value->changed == NULL ||
+			!bfi_json_is_string(bfi_json_member(content, "op"), "d"))
 			return BF_OK;
 		bf_error(err, BF_ERR_CORRUPT, "the value is a change event that deletes a row");
 		return bfi_hinted(err, "Set option \"envelope\" to 'debezium'.");
 	}
 	BF_TRY(read_event(value, change, err));
-	if (spec->n_key_columns > 0 ||
-		!(change->kind == BF_EVENT_DELETE || is_string(member(content, "op"), "u")))
+	if (spec->n_key_columns > 0 || !(change->kind == BF_EVENT_DELETE ||
+									 bfi_json_is_string(bfi_json_member(content, "op"), "u")))
 		return BF_OK;
 	bf_error(err, BF_ERR_CORRUPT, "an update or delete needs a table with a primary key");
 	return bfi_hinted(err, "Give the lake table a key with bifang.set_primary_key().");
@@ -130,8 +118,9 @@ bfi_event_read(const BfValueChanges *spec, const BfiSource *value, bool is_null,
 static bool
 is_placeholder_scalar(const BfJsonNode *n)
 {
-	return is_string(n, BF_EVENT_PLACEHOLDER) || is_string(n, PLACEHOLDER_BASE64) ||
-		   is_string(n, PLACEHOLDER_UUID) || is_string(n, PLACEHOLDER_MAP_TEXT);
+	return bfi_json_is_string(n, BF_EVENT_PLACEHOLDER) ||
+		   bfi_json_is_string(n, PLACEHOLDER_BASE64) || bfi_json_is_string(n, PLACEHOLDER_UUID) ||
+		   bfi_json_is_string(n, PLACEHOLDER_MAP_TEXT);
 }
 
 static bool

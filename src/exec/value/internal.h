@@ -48,8 +48,11 @@ extern BfStatus bfi_json_unescape(BfArena *a, BfView text, BfView *out, BfError 
 /* What a node of kind string says. */
 extern BfStatus
 bfi_json_string(BfArena *a, const BfJsonNode *n, BfView *out, BfError *err) BF_MUST_CHECK;
-/* The last member of that name, else of one that differs in case; NULL = none. */
+/* The last member of that name, else of one that differs in case. NULL: there is none, or the
+ * node is NULL or no object. */
 extern const BfJsonNode *bfi_json_member(const BfJsonNode *object, const char *name);
+/* Compares the string as it is written. The node may be NULL. */
+extern bool bfi_json_is_string(const BfJsonNode *n, const char *text);
 /* Bytes of the number that the text begins with; 0 = it does not. */
 extern size_t bfi_json_number(BfView text);
 

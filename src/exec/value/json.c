@@ -249,7 +249,8 @@ bfi_json_member(const BfJsonNode *object, const char *name)
 	const BfJsonNode *exact = NULL, *alike = NULL;
 	size_t n = strlen(name);
 
-	BF_ASSERT(object->kind == BF_JSON_OBJECT);
+	if (object == NULL || object->kind != BF_JSON_OBJECT)
+		return NULL;
 	for (const BfJsonNode *m = object + 1; m < object + object->n_nodes; m += m->n_nodes)
 		if (m->name.len == n && memcmp(m->name.ptr, name, n) == 0)
 			exact = m;
@@ -257,4 +258,11 @@ bfi_json_member(const BfJsonNode *object, const char *name)
 				 bf_ascii_same_bytes((const char *) m->name.ptr, name, n))
 			alike = m;
 	return exact != NULL ? exact : alike;
+}
+
+bool
+bfi_json_is_string(const BfJsonNode *n, const char *text)
+{
+	return n != NULL && n->kind == BF_JSON_STRING && n->text.len == strlen(text) + 2 &&
+		   memcmp(n->text.ptr + 1, text, n->text.len - 2) == 0;
 }

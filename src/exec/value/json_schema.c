@@ -21,20 +21,6 @@ typedef struct Walk
 	int32_t steps;
 } Walk;
 
-/* Of any node, or of none. */
-static const BfJsonNode *
-member(const BfJsonNode *n, const char *name)
-{
-	return n != NULL && n->kind == BF_JSON_OBJECT ? bfi_json_member(n, name) : NULL;
-}
-
-static bool
-is_string(const BfJsonNode *n, const char *text)
-{
-	return n != NULL && n->kind == BF_JSON_STRING && n->text.len == strlen(text) + 2 &&
-		   memcmp(n->text.ptr + 1, text, strlen(text)) == 0;
-}
-
 /* NULL: it leads to another document, or nowhere. */
 static const BfJsonNode *
 follow(const Walk *w, const BfJsonNode *reference)
@@ -52,7 +38,7 @@ follow(const Walk *w, const BfJsonNode *reference)
 		return NULL;
 	step = path.steps;
 	for (int32_t i = 0; i < path.n_steps; i++, step += strlen(step) + 1)
-		n = member(n, step);
+		n = bfi_json_member(n, step);
 	return n;
 }
 
@@ -64,7 +50,7 @@ only_choice(const BfJsonNode *list)
 
 	for (const BfJsonNode *e = list + 1; e < list + list->n_nodes; e += e->n_nodes)
 	{
-		if (is_string(e, "null") || is_string(member(e, "type"), "null"))
+		if (bfi_json_is_string(e, "null") || bfi_json_is_string(bfi_json_member(e, "type"), "null"))
 			continue;
 		if (only != NULL)
 			return NULL;
@@ -79,12 +65,14 @@ plain(const Walk *w, const BfJsonNode *s)
 {
 	for (int depth = 0; s != NULL && depth < DEPTH_MAX; depth++)
 	{
-		const BfJsonNode *reference = member(s, "$ref");
-		const BfJsonNode *choices = member(s, member(s, "oneOf") != NULL ? "oneOf" : "anyOf");
+		const BfJsonNode *reference = bfi_json_member(s, "$ref");
+		const BfJsonNode *choices =
+			bfi_json_member(s, bfi_json_member(s, "oneOf") != NULL ? "oneOf" : "anyOf");
 
 		if (reference != NULL)
 			s = follow(w, reference);
-		else if (choices != NULL && member(s, "type") == NULL && only_choice(choices) != NULL)
+		else if (choices != NULL && bfi_json_member(s, "type") == NULL &&
+				 only_choice(choices) != NULL)
 			s = only_choice(choices);
 		else
 			return s;
@@ -95,9 +83,10 @@ plain(const Walk *w, const BfJsonNode *s)
 static bool
 has_type(const BfJsonNode *s, const char *name)
 {
-	const BfJsonNode *type = member(s, "type");
+	const BfJsonNode *type = bfi_json_member(s, "type");
 
-	return is_string(type != NULL && type->kind == BF_JSON_ARRAY ? only_choice(type) : type, name);
+	return bfi_json_is_string(
+		type != NULL && type->kind == BF_JSON_ARRAY ? only_choice(type) : type, name);
 }
 
 static BfKind
@@ -122,7 +111,8 @@ kind_of(const BfJsonNode *s)
 
 	for (size_t i = 0; i < sizeof kinds / sizeof *kinds; i++)
 		if (has_type(s, kinds[i].type) &&
-			(kinds[i].keyword == NULL || is_string(member(s, kinds[i].keyword), kinds[i].word)))
+			(kinds[i].keyword == NULL ||
+			 bfi_json_is_string(bfi_json_member(s, kinds[i].keyword), kinds[i].word)))
 			return kinds[i].kind;
 	return BF_KIND_JSON;
 }
@@ -132,7 +122,7 @@ static BfStatus
 add_property(Walk *w, const BfJsonNode *s, const char *name, BfError *err)
 {
 	bool is_list = has_type(s, "array");
-	const BfJsonNode *leaf = is_list ? plain(w, member(s, "items")) : s;
+	const BfJsonNode *leaf = is_list ? plain(w, bfi_json_member(s, "items")) : s;
 	BfiLogical logical = bfi_connect_logical_of_json_schema(leaf);
 	bool has_option = logical.kind >= BF_KIND_DECIMAL && logical.kind <= BF_KIND_TIMESTAMPTZ;
 	BfField f = bfi_columns_leaf(has_option ? logical.kind : kind_of(leaf));
@@ -160,7 +150,7 @@ add_properties(Walk *w, const BfJsonNode *properties, const BfJsonNode *of_event
 		BF_DATA(err, ++w->steps < STEPS_MAX, -1, "the JSON Schema is too large");
 		BF_TRY_PTR(w->arena, name,
 				   bf_arena_strndup(w->arena, (const char *) p->name.ptr, p->name.len), err);
-		if (member(of_event, name) != NULL)
+		if (bfi_json_member(of_event, name) != NULL)
 			BF_TRY_PTR(w->arena, name, bf_arena_printf(w->arena, "after.%s", name), err);
 		if (name[0] != '\0')
 			BF_TRY(add_property(w, plain(w, p), name, err));
@@ -172,16 +162,17 @@ static BfStatus
 add_object(Walk *w, const BfJsonNode *s, int depth, BfError *err)
 {
 	static const char *const lists[] = {"allOf", "oneOf", "anyOf"};
-	const BfJsonNode *properties = member(s, "properties");
+	const BfJsonNode *properties = bfi_json_member(s, "properties");
 
 	BF_DATA(err, ++w->steps < STEPS_MAX && depth < DEPTH_MAX, -1, "the JSON Schema is too deep");
-	if (member(properties, "op") != NULL)
-		BF_TRY(add_properties(w, member(plain(w, member(properties, "after")), "properties"),
-							  properties, err));
+	if (bfi_json_member(properties, "op") != NULL)
+		BF_TRY(add_properties(
+			w, bfi_json_member(plain(w, bfi_json_member(properties, "after")), "properties"),
+			properties, err));
 	BF_TRY(add_properties(w, properties, NULL, err));
 	for (size_t i = 0; i < sizeof lists / sizeof *lists; i++)
 	{
-		const BfJsonNode *list = member(s, lists[i]);
+		const BfJsonNode *list = bfi_json_member(s, lists[i]);
 
 		for (int32_t k = 1; list != NULL && k < list->n_nodes; k += list[k].n_nodes)
 			BF_TRY(add_object(w, plain(w, &list[k]), depth + 1, err));
