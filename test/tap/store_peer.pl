@@ -12,6 +12,7 @@
 #     lose                      it is carried out, and the connection is closed
 #     short                     half of the body is sent
 #     hang                      no answer comes
+#     gather                    it is answered together with the last of the TIMES requests
 #     page N                    an HTML page
 #     redirect URL              307
 #     echo                      an error that quotes the request's credentials
@@ -29,7 +30,7 @@ use StorePeer::Identity;
 use StorePeer::S3;
 use StorePeer::State qw(%set decode http_date error_xml);
 
-my (@rules, @log, %pending);
+my (@rules, @log, %pending, @gathered);
 
 sub script
 {
@@ -70,10 +71,19 @@ sub secrets_of
 	return join ' ', grep { defined } @{ $r->{headers} }{qw(authorization x-amz-security-token)}, $r->{raw_query};
 }
 
+# Keeps the answer while more requests are to come, and then sends all that were kept.
+sub gather
+{
+	my ($client, $text, $to_come) = @_;
+	push @gathered, [ $client, $text ];
+	print { $_->[0] } $_->[1] for $to_come > 0 ? () : splice @gathered;
+	return '';
+}
+
 # The bytes to send, and whether the connection stays open.
 sub answer
 {
-	my ($r) = @_;
+	my ($r, $client) = @_;
 	return (as_text($r, script($r->{body})), 1) if $r->{path} eq '/_script';
 	return (as_text($r, 200, {}, join '', splice @log), 1) if $r->{path} eq '/_log';
 	my $line = "$r->{method} $r->{target}";
@@ -91,6 +101,7 @@ sub answer
 	@answer = error_xml(@words) if $action eq 'after';
 	return ('', 0) if $action eq 'lose';
 	my $text = as_text($r, @answer);
+	return (gather($client, $text, $rule->{times}), 1) if $action eq 'gather';
 	return (substr($text, 0, length($text) - int((length($answer[2]) + 1) / 2)), 0) if $action eq 'short';
 	return ($text, !$answer[1]{Connection});
 }
@@ -120,7 +131,7 @@ sub receive
 	my ($client) = @_;
 	sysread $client, $pending{$client}, 1 << 20, length $pending{$client} or return 0;
 	my $request = take_request(\$pending{$client}) or return 1;
-	my ($text, $stays) = answer($request);
+	my ($text, $stays) = answer($request, $client);
 	return print({$client} $text) && $stays;
 }
 

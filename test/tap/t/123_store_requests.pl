@@ -5,7 +5,7 @@ use PostgreSQL::Test::Cluster;
 use PostgreSQL::Test::Utils;
 use Test::More;
 use Lake;
-use StorePeer qw(start_store store_requests);
+use StorePeer qw(start_store store_script store_requests);
 
 my $node = new_lake('requests', fsync => 'off', 'bifang.worker' => 'off', 'bifang.store_repeat_delay' => 0, 'bifang.enable_store_cache' => 'off',
 	max_parallel_workers_per_gather => 0);
@@ -28,12 +28,15 @@ sub cold
 	return ($plan, map { m{^GET \S*/(\S+)} } store_requests());
 }
 
+# No footer is answered before all four are asked for, so a query that asked for them in turn would time out.
+store_script('on 4 \.parquet gather');
+sql('ALTER ROLE CURRENT_USER SET statement_timeout = 120000');
 my ($plan, @files) = cold('SELECT sum(i) FROM s');
+sql('ALTER ROLE CURRENT_USER RESET statement_timeout');
 is(scalar(grep { /\.parquet/ } @files), 8, 'each Parquet file is asked for its footer and its column');
 is(scalar(grep { !/\.parquet/ } @files), 7, 'the metadata, two lists and four manifests are read once');
 my %seen;
-# On a busy machine, a footer that needs a new connection can arrive after another file's column.
-like(join('', map { $seen{$_}++ ? 'c' : 'f' } grep { /\.parquet/ } @files), qr/^ff/, 'footers are asked for together, before the columns');
+is(join('', map { $seen{$_}++ ? 'c' : 'f' } grep { /\.parquet/ } @files), 'ffffcccc', 'all footers are asked for before the first column');
 
 my $bytes = sql("SELECT sum(bytes) FROM bifang.table_size('s') WHERE tier = 'parquet'");
 ($plan) = cold('SELECT max(s), sum(i) FROM s');
