@@ -292,17 +292,21 @@ give_up_drops(void)
 	foreach (lc, intents)
 	{
 		const BifangIntent *intent = lfirst(lc);
+		List *of_table;
+		ListCell *other;
 
 		if ((intent->kind != BIFANG_INTENT_DROP && intent->kind != BIFANG_INTENT_PURGE) ||
 			OidIsValid(bifang_catalog_server(intent->table.catalog)))
 			continue;
 		(void) bifang_lock_table(intent->table.id, BIFANG_TABLE_MAINTAIN);
+		of_table = bifang_intents(intent->table.id);
 		ereport(WARNING, (errmsg("lake table %s.%s stays in its outside catalog", intent->table.ns,
 								 intent->table.name),
 						  errdetail("A drop is sent after the commit, when the server is gone."),
 						  errhint("Drop the table with another engine. Drop managed tables in a "
 								  "transaction before the one that drops their server.")));
-		bifang_intent_delete(intent);
+		foreach (other, of_table)
+			bifang_intent_delete(lfirst(other));
 	}
 }
 

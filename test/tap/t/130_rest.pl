@@ -50,11 +50,13 @@ ours("SELECT bifang.roll('t'); SELECT bifang.offload('t'); $flush SELECT bifang.
 is(scalar @{ $peer->metadata('t')->{snapshots} }, 1, 'compaction and expiry reach the catalog');
 ours(q{SELECT bifang.expire('t', '0'); SET bifang.garbage_grace = 0; SELECT bifang.remove_garbage(); SELECT bifang.remove_garbage()});
 is(scalar(() = glob "$warehouse/*/data/*"), 1, "... and the expired files are removed");
+is(scalar(() = glob ours(q{SELECT regexp_replace(metadata_location, '^file://|[^/]*$', '', 'g') FROM bifang.tables}) . '*.catalog.json'), 1, "... and the catalog's earlier states");
 is(ours(q{SELECT count(*) FROM bifang.ledger WHERE NOT released}), 0, '... and the ledgers released');
 agrees('... without a change of rows', 1);
 theirs(q{INSERT INTO t VALUES (901, 'a'); SELECT bifang.flush('t'); SELECT bifang.optimize('t', rewrite => 'all'); SELECT bifang.expire('t', '0')});
 ours(q{INSERT INTO twin VALUES (901, 'a')});
 is(join(' ', map { $_->{summary}{operation} } @{ $peer->metadata('t')->{snapshots} }), 'replace append', 'a table that we did not create is not maintained');
+like(($node->psql('other', q{SET client_min_messages = notice; SELECT bifang.optimize('t')}))[2], qr/not compacted.*lake_maintenance/s, '... which optimize says');
 ours(both('TRUNCATE %s') . $flush);
 agrees("TRUNCATE takes another engine's rows too", 1);
 
@@ -127,7 +129,7 @@ for ([ 'arn:aws:s3tables:r:1:bucket/b', 'arn%3Aaws%3As3tables%3Ar%3A1%3Abucket%2
 
 ours(qq{CREATE SERVER brief FOREIGN DATA WRAPPER bifang_fdw OPTIONS (catalog 'rest', catalog_uri '${\ $peer->url }', managed 'true');
 	CREATE FOREIGN TABLE kept (i int) SERVER brief});
-like(said('DROP SERVER brief CASCADE'), qr/WARNING: +lake table public.kept stays in its outside catalog/, 'DROP SERVER says what it cannot drop');
+like(said(q{BEGIN; SELECT bifang.set_property('kept', 'a', 'b'); DROP SERVER brief CASCADE; COMMIT}), qr/WARNING: +lake table public.kept stays in its outside catalog/, 'DROP SERVER says what it cannot drop');
 is(undelivered(), 0, '... and leaves nothing to deliver');
 
 # ---- copies of the database ----
