@@ -20,7 +20,8 @@ my %prefixes = ('arn:aws:s3tables:r:1:bucket/b' => 'arn%3Aaws%3As3tables%3Ar%3A1
 my (%namespaces, %tables, @delayed, @hanging, %tokens);
 my $count = 0;
 
-# `extra` gets the peer, the request and the table, and returns more members for an answer that loads it.
+# `extra` gets the peer, the request and the table, and returns more members for an answer that loads it. Without a table,
+# it answers a request to sign.
 sub new
 {
 	my ($class, $warehouse, $extra) = @_;
@@ -231,6 +232,7 @@ sub route
 	}
 	$self->authenticate($r);
 	return [ 200, { defaults => {}, overrides => { prefix => $prefixes{ unescape($r->{query} =~ s/^warehouse=//r) } } } ] if $path eq '/v1/config';
+	return [ 200, { $self->{extra}->($self, $r) } ] if $path eq '/v1/aws/s3/sign';
 	$path =~ s{^/v1/(?:(?:${\ join '|', values %prefixes })/)?}{};
 	return $self->rename_table($r->{json}) if $path eq 'tables/rename';
 	return [ 200, $namespaces{ join "\x1f", @{ $r->{json}{namespace} } } = {} ] if $path eq 'namespaces';
