@@ -67,6 +67,7 @@ is(sql("SELECT array_agg(n) FROM generate_series(0, 2) piece, LATERAL (SELECT co
 	'{14,14,12}', 'pieces have about the same size');
 
 # A standby reads the primary's points and makes its own, and says so when it lags.
+sql('CREATE FOREIGN TABLE fresh (id int) SERVER lake; INSERT INTO fresh VALUES (1), (2)');
 $node->backup('base');
 my $standby = PostgreSQL::Test::Cluster->new('standby');
 $standby->init_from_backup($node, 'base', has_streaming => 1);
@@ -82,6 +83,8 @@ for my $change ('DELETE FROM e WHERE id % 2 = 0', $insert)
 
 	like((outcome($standby, "SELECT FROM bifang.read_point_rows(NULL::e, '$ahead')"))[2], qr/is\ not\ valid\ here.*standby/sx, "a lagging standby refuses: $change");
 }
+my $first = sql(q{DELETE FROM fresh WHERE id = 1; SELECT token FROM bifang.read_point('fresh')});
+like((outcome($standby, "SELECT FROM bifang.read_point_rows(NULL::fresh, '$first')"))[2], qr/deletes\ are\ not\ visible/x, "and so it does for a table's first delete");
 $standby->stop;
 
 like(error_of("SELECT FROM bifang.read_point_rows(NULL::t, '$token')"), qr/another\ lake\ table/x, "another table's token");

@@ -32,7 +32,7 @@ sub collect_garbage { return sql('SELECT txid_current(); SELECT bifang.remove_ga
 
 # A table's life -------------------------------------------------------------------------------------------------------
 
-sql(put(1, 20000) . q{INSERT INTO p SELECT g, g FROM generate_series(1, 25) g; INSERT INTO ptwin SELECT g, g FROM generate_series(1, 25) g;
+sql('SET bifang.log_compression = none;' . put(1, 20000) . q{INSERT INTO p SELECT g, g FROM generate_series(1, 25) g; INSERT INTO ptwin SELECT g, g FROM generate_series(1, 25) g;
 	SELECT bifang.roll('t'); SELECT bifang.offload('t'); SELECT bifang.commit('t')});
 is(differences($node), $same, 'offloaded rows are read from the store');
 my $offloaded = sql("SELECT offload_path FROM bifang.ledger WHERE offload_path IS NOT NULL");

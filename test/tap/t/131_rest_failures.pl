@@ -245,5 +245,8 @@ ok($node->poll_query_until('postgres', q{SELECT count(*) > 0 FROM bifang.job WHE
 my $waits = () = slurp_file($node->logfile, $log_size) =~ /ERROR: +no answer from the REST catalog at 127/g;
 my $pauses = () = slurp_file($node->logfile, $log_size) =~ /catalog "cat" pauses/g;
 ok($waits > 0 && $waits <= $pauses + 1, '... and one timeout stands for all of its tables');
+my $logged = join ', ', map { /^(\S+ \S+ \S+) .*catalog "cat" pauses for (\d+) / ? "(timestamptz '$1', $2)" : () } split /\n/, slurp_file($node->logfile, $log_size);
+is(ours(qq{SELECT count(*) FROM (SELECT seconds, lead(at) OVER (ORDER BY at) - at AS apart FROM (VALUES $logged) p (at, seconds)) x
+	WHERE apart < seconds * interval '1 s'}), 0, '... because the catalog is not asked during a pause');
 
 done_testing();

@@ -95,6 +95,10 @@ is(sql(q{UPDATE a SET n = 1; BEGIN; ALTER FOREIGN TABLE a_m RENAME TO renamed; S
 like(after('a', q{ALTER TABLE a DROP id, ADD id serial PRIMARY KEY}), qr/cannot follow the removal of column "id"/, 'the key cannot be dropped');
 is(sql(q{SELECT count(*) FROM bifang.check('a_m') WHERE severity = 'error'}), 0, 'the mirror is sound');
 
+is(mirrored('narrow', q{(id int PRIMARY KEY); INSERT INTO narrow VALUES (1), (2)}) . ' ' . after('narrow', 'TRUNCATE narrow; INSERT INTO narrow VALUES (3)'), '2 1 1|0|0',
+	'TRUNCATE of a table that has no TOAST table');
+sql('DROP FOREIGN TABLE narrow_m');
+
 # ---- partitions
 
 is(mirrored('b', q{(k int, id int, s text, PRIMARY KEY (k, id)) PARTITION BY LIST (k); CREATE TABLE b1 (s text, junk int, id int NOT NULL, k int NOT NULL);
