@@ -1,6 +1,7 @@
 # Topics whose records change a lake table with a key: upserts, tombstones and Debezium's events, before and after they are ingested.
 use strict;
 use warnings;
+use MIME::Base64 qw(encode_base64);
 use PostgreSQL::Test::Utils;
 use Test::More;
 use Lake;
@@ -138,6 +139,37 @@ fed('e', 1, 'id int, doc text', 'id', qq{, envelope 'debezium', key 'avro', key_
 	value 'avro', value_schema '{"type": "record", "name": "Envelope", "fields": [{"name": "before", "type": ["null", $row_type]},
 	{"name": "after", "type": ["null", "Value"]}, {"name": "op", "type": "string"}]}'});
 becomes('e', [ (map { [ chr, "\0\2" . chr() . "\2D\2c" ] } 2, 4, 6), [ "\2", "\0\2\2\x38$unavailable\2u" ], [ "\4", "\2\4\0\0\2d" ], [ "\6", undef ] ], '(1,D)', 'Avro');
+
+# Protobuf with Confluent's framing. A row is a message inside the envelope, and proto3 leaves zeros out.
+sub part { my ($number, @bytes) = @_; my $all = join q{}, @bytes; return chr($number << 3 | 2) . varint(length $all) . $all; }
+sub varint { my ($n) = @_; return $n < 128 ? chr $n : chr($n & 127 | 128) . varint($n >> 7); }
+sub number { my ($number, $n) = @_; return $n ? chr($number << 3) . varint($n) : q{}; }
+
+# Each field is [name, number of its type in descriptor.proto, name of a message type].
+sub message
+{
+	my ($name, @fields) = @_;
+	my $n = 0;
+
+	return part(1, $name), map { part(2, part(1, $_->[0]), number(3, ++$n), number(4, 1), number(5, $_->[1]), $_->[2] ? part(6, $_->[2]) : ()) } @fields;
+}
+sub descriptors { my (@message) = @_; return encode_base64(part(1, part(1, 'default'), part(4, @message), part(12, 'proto3')), q{}); }
+sub framed { my (@fields) = @_; return join q{}, "\0\0\0\0\1\0", @fields; }
+sub change { my ($op, $id, @members) = @_; return framed(defined $id ? part($op eq 'd' ? 1 : 2, number(1, $id), @members) : (), part(3, number(1, 7)), part(4, $op)); }
+
+my $envelope = descriptors(message('Envelope', [ 'before', 11, '.Envelope.Value' ], [ 'after', 11, '.Envelope.Value' ], [ 'source', 11, '.Envelope.Source' ], [ 'op', 9 ]),
+	part(3, message('Value', [ 'id', 5 ], [ 'doc', 9 ], [ 'raw', 12 ], [ 'amount', 11, '.confluent.type.Decimal' ], [ 'day', 5 ], [ 'n', 11, '.google.protobuf.Int32Value' ])),
+	part(3, message('Source', [ 'lsn', 3 ])));
+my @members = (part(2, 'D'), part(3, "\1"), part(4, part(1, "\x7d"), number(3, 2)), number(5, 1));
+fed('pb', 1, q{id int, doc text, raw bytea, amount numeric(10,2), day date, n int}, 'id', qq{, envelope 'debezium', value 'protobuf', value_framing 'confluent',
+	value_schema '$envelope', key 'protobuf', key_framing 'confluent', key_schema '@{[ descriptors(message('Key', [ 'id', 5 ])) ]}'});
+sql(q{ALTER FOREIGN TABLE pb_topic ALTER day OPTIONS (unit 'days')});
+$rest = 'D,"\\\\x01",1.25,1970-01-02';
+becomes('pb', [ map { [ framed(number(1, $_)), change($_ ? 'c' : 'r', $_, @members) ] } 0 .. 3 ], join(q{}, map { "($_,$rest,)" } 0 .. 3), 'Protobuf');
+becomes('pb', [ [ undef, change('u', 1, part(2, $unavailable), part(3, $unavailable), @members[ 2, 3 ], part(6)) ], [ undef, change('d', 0) ], [ framed(number(1, 2)), undef ] ],
+	"(1,$rest,0)(3,$rest,)", '... with unavailable values, a delete of key 0 and a tombstone');
+becomes('pb', [ [ undef, change('t') ], [ undef, change('c', 0) ], [ undef, change('c', 4) ], [ framed(), undef ] ], '(4,"","\\\\x",,1970-01-01,)',
+	'... and a truncate; absent fields without presence are zero');
 
 # ---- truncates among partitions, in a table without a key
 
