@@ -286,12 +286,8 @@ bfi_column_jump(BfiColumn *c, int64_t row, BfError *err)
 		return BF_OK;
 	if (!c->chunk.index_tried)
 	{
-		BfiColumnChunk chunk;
-
 		c->chunk.index_tried = true;
-		BF_TRY(bfi_chunk_meta(c->file, c->chunk.rg, c->leaf_index, &chunk, err));
-		BF_TRY(bfi_offset_index(c->file, c->shared->index_arena, c->chunk.rg, &chunk,
-								&c->chunk.index, err));
+		BF_TRY(bfi_kept_offset_index(c, err));
 	}
 	if (c->chunk.index == NULL)
 		return BF_OK;

@@ -98,18 +98,20 @@ static BfStatus
 decode_locations(BfCursor *c, BfArena *a, int64_t n_rows, BfiOffsetIndex *out, BfError *err)
 {
 	BfiThriftList list;
+	BfiPageLocation *pages;
 	int64_t *first_row;
 
 	BF_ASSERT(n_rows >= 0);
 	BF_TRY(bfi_thrift_list(c, LOCATION_BYTES_MIN, &list, err));
 	BF_DATA(err, list.n > 0 && list.type == BFI_T_STRUCT, 0, "no pages");
 	out->n = (int32_t) list.n;
-	BF_NEW(a, out->pages, list.n, err);
+	BF_NEW(a, pages, list.n, err);
 	BF_NEW(a, first_row, (size_t) list.n + 1, err);
+	out->pages = pages;
 	out->first_row = first_row;
 	for (int32_t i = 0; i < out->n; i++)
 	{
-		BfiPageLocation *p = &out->pages[i];
+		BfiPageLocation *p = &pages[i];
 		const BfiPageLocation *last = i > 0 ? p - 1 : NULL;
 
 		BF_TRY(decode_location(&list.c, p, &first_row[i], err));

@@ -249,7 +249,7 @@ typedef struct BfiPageLocation
 typedef struct BfiOffsetIndex
 {
 	int32_t n; /* > 0 */
-	BfiPageLocation *pages;
+	const BfiPageLocation *pages;
 	const int64_t *first_row; /* n + 1 */
 } BfiOffsetIndex;
 
@@ -542,6 +542,8 @@ extern void bfi_kept_note(const BfiColumn *c, BfiLeftPage *left, const BfiPageHe
 						  size_t header_bytes, BfView levels, BfView body);
 /* The scan stops: leaves the pages in use for the next one. */
 extern void bfi_kept_leave(const BfiColumn *c);
+/* Sets c->chunk.index as bfi_offset_index does, from an earlier scan if possible. */
+extern BfStatus bfi_kept_offset_index(BfiColumn *c, BfError *err) BF_MUST_CHECK;
 
 /* What decompressing a page takes. */
 typedef struct BfiFirstPage

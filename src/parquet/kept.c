@@ -7,10 +7,16 @@
  *
  * A stash (bf_parquet_share_pages) gets every page that was decompressed, in the same form.
  *
+ * A scan of single rows leaves the offset indexes that it has decoded, because it reads one of them
+ * for each page. Each is kept under the negated start of its chunk, where no page can be.
+ *
  * A kept page is as good as the one in the file: whoever keeps it knows by the file's identity that
  * it is the same. Only its checksum may still have to be looked at.
  */
 #include "parquet/internal.h"
+
+/* Of an offset index that is kept. */
+#define KEPT_PAGES_MAX (1 << 16)
 
 _Static_assert(sizeof(BfiKeptPage) % 8 == 0, "bytes behind it are aligned");
 
@@ -153,4 +159,66 @@ bfi_kept_leave(const BfiColumn *c)
 		return;
 	leave(c->file->pages, &c->left_dict);
 	leave(c->file->pages, &c->left_page);
+}
+
+/* ---- offset indexes ---- */
+
+/* Followed by the pages' locations and their n + 1 first rows. */
+typedef struct KeptIndex
+{
+	int32_t rg;
+	int32_t leaf;
+	int64_t n;
+} KeptIndex;
+
+static BfStatus
+find_index(BfiColumn *c, int64_t at, BfError *err)
+{
+	BfParquetKeeper *pages = c->file->pages;
+	const KeptIndex *k = (const void *) pages->find(pages, c->shared->index_arena, -at);
+	BfiOffsetIndex *index;
+
+	if (k == NULL || k->rg != c->chunk.rg || k->leaf != c->leaf_index)
+		return BF_OK;
+	BF_NEW(c->shared->index_arena, index, 1, err);
+	index->n = (int32_t) k->n;
+	index->pages = (const void *) (k + 1);
+	index->first_row = (const void *) (index->pages + index->n);
+	c->chunk.index = index;
+	return BF_OK;
+}
+
+static void
+leave_index(const BfiColumn *c, int64_t at)
+{
+	const BfiOffsetIndex *index = c->chunk.index;
+	const KeptIndex head = {c->chunk.rg, c->leaf_index, index->n};
+	const BfView parts[] = {
+		{(const uint8_t *) &head, sizeof head},
+		{(const uint8_t *) index->pages, (uint32_t) ((size_t) index->n * sizeof *index->pages)},
+		{(const uint8_t *) index->first_row,
+		 (uint32_t) ((size_t) (index->n + 1) * sizeof(int64_t))},
+	};
+
+	c->file->pages->keep(c->file->pages, -at, parts, 3);
+}
+
+BfStatus
+bfi_kept_offset_index(BfiColumn *c, BfError *err)
+{
+	int64_t at = c->chunk.start;
+	bool keeps = c->shared->sparse && c->file->pages != NULL && at > 0;
+	BfiColumnChunk chunk;
+
+	BF_ASSERT(c->chunk.index == NULL);
+	if (keeps)
+		BF_TRY(find_index(c, at, err));
+	if (c->chunk.index != NULL)
+		return BF_OK;
+	BF_TRY(bfi_chunk_meta(c->file, c->chunk.rg, c->leaf_index, &chunk, err));
+	BF_TRY(bfi_offset_index(c->file, c->shared->index_arena, c->chunk.rg, &chunk, &c->chunk.index,
+							err));
+	if (keeps && c->chunk.index != NULL && c->chunk.index->n <= KEPT_PAGES_MAX)
+		leave_index(c, at);
+	return BF_OK;
 }

@@ -573,6 +573,9 @@ bfi_page_jump(BfiColumn *c, int32_t p, BfError *err)
 	else
 		BF_TRY(bfi_page_dictionary(c, err));
 	c->chunk.next_page = c->chunk.index->pages[p].offset;
+	if (c->shared->sparse && c->chunk.window.bytes > 0 &&
+		(size_t) c->chunk.index->pages[p].bytes <= c->file->limits.window_bytes)
+		c->chunk.window.bytes = (size_t) c->chunk.index->pages[p].bytes;
 	c->page_left = 0;
 	c->chunk.jumped = true;
 	c->chunk.row = c->chunk.index->first_row[p];

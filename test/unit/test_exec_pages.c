@@ -75,9 +75,11 @@ copy_file(const char *path)
 typedef struct Asked
 {
 	const char *path;
-	bool unverified; /* checksums are not looked at */
-	int64_t stop;	 /* after so many rows of the row group; 0: not */
-	int64_t seek;	 /* what is before is passed over */
+	bool unverified;  /* checksums are not looked at */
+	int64_t stop;	  /* after so many rows of the row group; 0: not */
+	bool single;	  /* the scan with caches is one of single rows */
+	BfIoCounters *io; /* of that scan; or NULL */
+	int64_t seek;	  /* what is before is passed over */
 } Asked;
 
 static void
@@ -110,13 +112,18 @@ scan(const Caches *c, const Asked *q, BfParquetCounters *n)
 	memset(n, 0, sizeof *n);
 	for (int i = 0; i < 2 && status == BF_OK; i++)
 	{
-		status = bf_footer_open(i == 0 ? c->footers : NULL, a, bf_file_ref(NULL, q->path), NULL,
-								&f[i], &test_err);
+		status = bf_footer_open(i == 0 ? c->footers : NULL, a, bf_file_ref(NULL, q->path),
+								i == 0 ? q->io : NULL, &f[i], &test_err);
 		if (status != BF_OK)
 			break;
 		bf_parquet_verify_checksums(f[i], !q->unverified);
 		status =
 			bf_parquet_scan_new(a, f[i], columns, N_TYPES, i == 0 ? n : NULL, &s[i], &test_err);
+		if (status == BF_OK && i == 0 && q->single)
+		{
+			bf_parquet_scan_set_early(s[i], N_TYPES, true);
+			bf_parquet_scan_set_sparse(s[i]);
+		}
 		if (status == BF_OK)
 			status = bf_parquet_scan_row_group(s[i], 0, &test_err);
 		if (status == BF_OK)
@@ -211,6 +218,42 @@ TEST(exec_pages_found)
 	((TestHost *) test_host()->ctx)->clock_us += 10000000;
 	REQUIRE_OK(scan(&c, &q, &again));
 	EXPECT_EQ(again.pages_kept, 0);
+	no_caches(&c);
+}
+
+/* The reads of a look-up of one row. */
+static int64_t
+look_up(const Caches *c, const char *path, int64_t row)
+{
+	BfIoCounters io = {0};
+	const Asked q = {.path = path, .single = true, .io = &io, .seek = row, .stop = row + 1};
+	BfParquetCounters n;
+
+	EXPECT_EQ(scan(c, &q, &n), BF_OK);
+	return io.reads;
+}
+
+/* A look-up leaves the offset indexes for the next one, but not for another file of that name. */
+TEST(exec_pages_offset_indexes)
+{
+	const char *path = test_path("indexes.parquet");
+	BfParquetWriteOptions o = options(BF_CODEC_NONE, 1, false);
+	Caches c = caches(CACHE);
+	int64_t with_indexes;
+
+	put_file(path, &any, &o);
+	(void) look_up(&c, path, 0);
+	EXPECT_EQ(bf_page_cache_bytes(c.pages), 0);
+	with_indexes = look_up(&c, path, ROWS - 1);
+	EXPECT(look_up(&c, path, ROWS - 1) < with_indexes);
+	for (int32_t page_rows = 1200; page_rows > 0; page_rows -= 500)
+	{
+		for (int64_t row = 0; row < ROWS; row += 333)
+			(void) look_up(&c, path, row);
+		o.page_rows = page_rows - 100;
+		remove(path);
+		put_file(path, &any, &o);
+	}
 	no_caches(&c);
 }
 

@@ -2,7 +2,8 @@
  * exec/read/page_cache.h: decompressed pages of Parquet files, kept between scans of one process.
  *
  * Of a file that a footer cache knows, by the same identity: path, size, inode and time of change.
- * What comes in is said in parquet.h: pages of scans that stopped early. Never more than bytes_max
+ * What comes in is said in parquet.h: pages of scans that stopped early, and the offset
+ * indexes of look-ups. Never more than bytes_max
  * is kept, what scans hold of evicted pages aside; what was not used for the longest time goes
  * first, and a page of more than a quarter of it doesn't come in. Not for several threads at once.
  */
