@@ -26,6 +26,9 @@ bf_log_walk_new(BfArena *a, BfLogDir *d, const BfRangeSet *ranges, bool strict, 
 	w->min_timestamp = INT64_MIN;
 	BF_TRY(bf_rangeset_make(a, ranges->ranges, ranges->n, &w->ranges, err));
 	BF_TRY(bfi_segment_init(a, d, !strict, &w->seg, err));
+	/* Single entries of a ledger are look-ups, for which reading ahead would be most of the cost.
+	 */
+	w->seg.sparse = strict && bf_rangeset_count(&w->ranges) == w->ranges.n;
 	w->need = ranges->n > 0 ? ranges->ranges[0].first : 0;
 	w->jump = true;
 	*out = w;

@@ -4,6 +4,8 @@
 #include "log/ledger/live.h"
 
 #define PIECE_BYTES_MAX ((size_t) 1 << 30)
+/* A short range fits without a copy for growth. */
+#define PIECE_BYTES_FIRST ((size_t) 32 << 10)
 
 struct BfLiveWalk
 {
@@ -58,6 +60,7 @@ bf_live_walk_new(BfArena *a, const char *dir, const BfLogTail *tail, const BfRan
 	{
 		w->need = w->ranges.ranges[0].first;
 		BF_TRY(bf_buffer_new(a, PIECE_BYTES_MAX, &w->piece, err));
+		BF_TRY(bf_buffer_reserve(w->piece, PIECE_BYTES_FIRST, err));
 	}
 	*out = w;
 	return BF_OK;

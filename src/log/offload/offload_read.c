@@ -13,6 +13,8 @@
 #define GROUP_BYTES_MAX (1 << 20)
 /* The source's first read at the end of a file brings in so much. */
 #define FIRST_READ_BYTES (64 << 10)
+/* Of a larger local file only so much is read first. It holds most roots. */
+#define LOCAL_END_BYTES (8 << 10)
 
 struct BfOffloadFile
 {
@@ -187,6 +189,19 @@ check_header(BfOffloadFile *f, BfError *err)
 	return BF_OK;
 }
 
+/* The index says exactly which bytes are needed, so a local file is not read ahead. */
+static BfStatus
+read_end(BfSource *source, BfError *err)
+{
+	int64_t size = bf_source_size(source);
+	const uint8_t *p;
+
+	if (bf_source_is_remote(source) || size <= FIRST_READ_BYTES)
+		return BF_OK;
+	bf_source_set_sparse(source);
+	return bf_source_peek(source, size - LOCAL_END_BYTES, LOCAL_END_BYTES, &p, err);
+}
+
 BfStatus
 bfi_offload_open(BfArena *a, BfSource *source, BfLogCounters *counters, BfOffloadFile **out,
 				 BfError *err)
@@ -199,6 +214,7 @@ bfi_offload_open(BfArena *a, BfSource *source, BfLogCounters *counters, BfOffloa
 	f->source = source;
 	f->counters = counters != NULL ? counters : &f->own_counters;
 	f->info.file_bytes = bf_source_size(source);
+	BF_TRY(read_end(source, err));
 	BF_TRY(find_root(source, &root_at, &root_len, err));
 	BF_TRY(parse_root(a, f, root_at, root_len, err));
 	BF_TRY(check_header(f, err));

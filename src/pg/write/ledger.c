@@ -34,6 +34,8 @@
 
 /* Batches of a statement become a row of the tail when they are so many. */
 #define TAIL_ROW_BYTES ((int64) 128 << 10)
+/* The same where single rows are looked up, because a range of the tail is read whole. */
+#define SHORT_ROW_BYTES ((int64) 16 << 10)
 
 #define ENCODER_BYTES_MAX ((size_t) 1 << 30)
 #define ENCODER_BYTES_KEPT ((size_t) 4 << 20)
@@ -413,6 +415,17 @@ leave_tail(BifangWriter *w, size_t bytes, CommandId cid)
 	w->retired = true;
 }
 
+static void
+record_range(BifangWriter *w)
+{
+	bool wakes = w->end.tail_bytes / TAIL_ROW_BYTES > w->recorded.tail_bytes / TAIL_ROW_BYTES;
+
+	bifang_tail_record(w);
+	/* More rows follow. Meanwhile the WAL writer does what they and COMMIT would wait for. */
+	if (wakes)
+		XLogSetAsyncXactLSN(XactLastRecEnd);
+}
+
 void
 bifang_writer_append(BifangWriter *w, const BfSchema *schema, const BfBatch *batch,
 					 const int32_t *rows, int32_t n_rows, CommandId cid, SubTransactionId subid)
@@ -452,12 +465,15 @@ bifang_writer_append(BifangWriter *w, const BfSchema *schema, const BfBatch *bat
 	w->cid = Max(w->cid, cid);
 	/* The statement does not come back to a writer that has retired. */
 	if (own && !w->in_files &&
-		(w->retired || w->end.tail_bytes - w->recorded.tail_bytes >= TAIL_ROW_BYTES))
-	{
-		bifang_tail_record(w);
-		/* More rows follow. Meanwhile the WAL writer does what they and COMMIT would wait for. */
-		XLogSetAsyncXactLSN(XactLastRecEnd);
-	}
+		(w->retired || w->end.tail_bytes - w->recorded.tail_bytes >=
+						   (w->looked_up ? SHORT_ROW_BYTES : TAIL_ROW_BYTES)))
+		record_range(w);
+}
+
+void
+bifang_writer_expect_lookups(BifangWriter *w)
+{
+	w->looked_up = true;
 }
 
 void

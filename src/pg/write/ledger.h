@@ -53,6 +53,8 @@ extern bool bifang_writer_exists(int64 table_id);
 extern void
 bifang_writer_append(BifangWriter *w, const BfSchema *schema, const BfBatch *batch,
 					 const int32_t *rows, int32_t n_rows, CommandId cid, SubTransactionId subid);
+/* Single rows will be looked up, so later batches are stored in short ranges of the tail. */
+extern void bifang_writer_expect_lookups(BifangWriter *w);
 /* Makes what was appended visible to later commands; nothing to do when nothing was. A ledger that
  * is full takes no more rows and is closed when the transaction commits. */
 extern void bifang_writer_record(BifangWriter *w);

@@ -55,7 +55,8 @@ struct BifangWriter
 	bool created; /* by this transaction: its directory goes with it */
 	bool merges;  /* rows of its batches may be in one */
 	bool retired;
-	bool broken; /* an error left it in an unknown state: no more rows */
+	bool looked_up; /* the table has a primary key */
+	bool broken;	/* an error left it in an unknown state: no more rows */
 };
 
 static inline bool

@@ -205,6 +205,8 @@ append_rows(void *arg, const int32 *rows, int32 n)
 	Appending *a = arg;
 	BifangModify *m = a->m;
 
+	if (m->guard != NULL)
+		bifang_writer_expect_lookups(m->writer);
 	if (m->guard != NULL && n > KEYED_BATCH_ROWS)
 		append_in_pieces(m, rows, n);
 	else
