@@ -15,6 +15,7 @@
 #include "iceberg/plan/cache_internal.h"
 #include "iceberg/plan/plan_internal.h"
 
+#define UNSEEDED_PATHS_MAX 16
 #define FILES_MAX 50000000
 #define CAPACITY_FIRST 64
 #define CAPACITY_HINT_MAX (1 << 18)
@@ -310,9 +311,11 @@ static BfStatus
 manifest_paths(BfArena *a, const BfIceManifest *manifests, int32_t n, BfMap *out, BfError *err)
 {
 	const BfHost *host = bf_arena_host(a);
-	uint64_t seed;
+	uint64_t seed = 0;
 
-	BF_TRY(host->random(host, &seed, sizeof seed, err));
+	/* A few paths are harmless even if they all collide, and random bytes take microseconds. */
+	if (n > UNSEEDED_PATHS_MAX)
+		BF_TRY(host->random(host, &seed, sizeof seed, err));
 	bf_map_init(out, a, seed);
 	for (int32_t i = 0; i < n; i++)
 	{
