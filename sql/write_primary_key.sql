@@ -70,6 +70,41 @@ SELECT count(*) FROM plan_lines('SELECT * FROM flat WHERE id = 1', true, 'Key');
 RESET bifang.enable_key_indexes;
 SELECT thrice($$UPDATE @ SET v = 'by key' WHERE id IN (1, 3)$$), thrice('DELETE FROM @ WHERE id = 8');
 
+-- A look-up reads little of a long ledger, and reads no ledger's end for a key that is not there.
+CREATE FOREIGN TABLE in_wal (id int, v text) SERVER pk OPTIONS (primary_key 'id', log_storage 'wal');
+CREATE FOREIGN TABLE in_files (id int, v text) SERVER pk OPTIONS (primary_key 'id', log_storage 'files');
+CREATE VIEW small_reads AS SELECT t, max(substring(line FROM 'bytes=(\d+)')::int) < 40000
+	FROM unnest('{in_wal,in_files}'::text[]) t, generate_series(1, 6000, 700) k, plan_lines(format('SELECT v FROM %s WHERE id = %s', t, k), true, 'I/O:', 'Planning') line
+	GROUP BY t ORDER BY t;
+INSERT INTO in_wal SELECT g, md5(g::text) || md5((-g)::text) FROM generate_series(1, 6000) g;
+SET bifang.tail_limit = 0;
+INSERT INTO in_files TABLE in_wal;
+RESET bifang.tail_limit;
+TABLE small_reads;
+SELECT bifang.roll('in_wal'), bifang.roll('in_files');
+SELECT count(*) FROM bifang.offload('in_wal') a, bifang.offload('in_files') b;
+TABLE small_reads;
+BEGIN;
+DECLARE absent CURSOR FOR SELECT v FROM in_wal WHERE id = 0;
+SELECT pg_stat_get_xact_numscans('bifang.tail_pkey'::regclass) AS scans \gset
+FETCH absent;
+SELECT pg_stat_get_xact_numscans('bifang.tail_pkey'::regclass) - :scans;
+COMMIT;
+-- Other plans of a search need all ledgers: in parallel, and after look-ups of a few keys.
+INSERT INTO in_wal VALUES (6001, 'live');
+SELECT (SELECT count(v) FROM in_wal WHERE id = ANY (keys)) FROM (VALUES ('{6001}'), (ARRAY(SELECT generate_series(5000, 7000))), ('{1,6001}')) x (keys);
+SELECT bifang.roll('in_wal');
+INSERT INTO in_wal VALUES (6002, 'live');
+BEGIN;
+SET LOCAL parallel_setup_cost = 0;
+SET LOCAL parallel_tuple_cost = 0;
+SET LOCAL min_parallel_table_scan_size = 0;
+SET LOCAL parallel_leader_participation = off;
+SET LOCAL bifang.threads = off;
+SELECT count(*) FROM plan_lines('SELECT count(*), max(id) FROM in_wal WHERE id > 0', false, 'Gather');
+SELECT count(*), max(id) FROM in_wal WHERE id > 0;
+COMMIT;
+
 -- Branch main gets a delete only together with the row that replaces it.
 CREATE FOREIGN TABLE tiers (tier text OPTIONS (meta 'tier')) SERVER pk OPTIONS (table 'parts');
 SELECT rows FROM bifang.commit('parts');

@@ -96,20 +96,21 @@ bf_vector_value(BfArena *a, const BfVector *v, int32_t row, BfValue *out, BfErro
 	return BF_OK;
 }
 
-/* Buffers for `capacity` values; children are left alone. */
+/* Buffers for `capacity` values, of which the first `used` are zero; children are left alone. */
 static BfStatus
-give_buffers(BfArena *a, BfVector *v, int32_t capacity, BfError *err)
+give_buffers(BfArena *a, BfVector *v, int32_t capacity, int32_t used, BfError *err)
 {
 	size_t size = bf_storage_size(v->storage);
 
-	BF_ASSERT(capacity >= 0);
+	BF_ASSERT(used >= 0 && used <= capacity);
 	if (v->type.kind == BF_KIND_DECIMAL && v->storage == BF_STORE_VIEW)
 		size += BIG_DECIMAL_BYTES;
 	if (size > 0)
 	{
 		uint8_t *bytes;
 
-		BF_NEW(a, bytes, size * (size_t) capacity, err);
+		BF_NEW_RAW(a, bytes, size * (size_t) capacity, err);
+		memset(bytes, 0, size * (size_t) used);
 		v->own_data = bytes;
 	}
 	if (v->type.kind == BF_KIND_LIST || v->type.kind == BF_KIND_MAP)
@@ -139,7 +140,7 @@ BfStatus
 bf_vector_init(BfArena *a, BfVector *v, BfType type, BfError *err)
 {
 	begin(v, type);
-	return give_buffers(a, v, BF_BATCH_ROWS, err);
+	return give_buffers(a, v, BF_BATCH_ROWS, BF_BATCH_ROWS, err);
 }
 
 BfStatus
@@ -154,7 +155,7 @@ bf_vector_init_field(BfArena *a, BfVector *v, const BfField *field, int32_t capa
 			BF_TRY(
 				bf_vector_init_field(a, &v->own_children[i], &field->children[i], capacity, err));
 	}
-	return give_buffers(a, v, capacity, err);
+	return give_buffers(a, v, capacity, capacity, err);
 }
 
 BfStatus
@@ -165,7 +166,8 @@ bf_vector_reserve(BfArena *a, BfVector *v, int32_t n, BfError *err)
 	BF_ASSERT(v->own_validity != NULL);
 	if (n <= v->capacity)
 		return BF_OK;
-	return give_buffers(a, v, n > capacity ? n : capacity, err);
+	capacity = n > capacity ? n : capacity;
+	return give_buffers(a, v, capacity, capacity, err);
 }
 
 void
@@ -189,15 +191,31 @@ bf_vector_restore(BfVector *v)
 BfStatus
 bf_batch_new(BfArena *a, const BfField *fields, int32_t n, BfBatch **out, BfError *err)
 {
+	return bf_batch_new_for_rows(a, fields, n, BF_BATCH_ROWS, out, err);
+}
+
+BfStatus
+bf_batch_new_for_rows(BfArena *a, const BfField *fields, int32_t n, int64_t rows_max, BfBatch **out,
+					  BfError *err)
+{
+	/* Kernels read whole words of 64 rows. */
+	int32_t used = rows_max < BF_BATCH_ROWS ? (int32_t) (rows_max + 63) / 64 * 64 : BF_BATCH_ROWS;
 	BfBatch *b;
 
-	BF_ASSERT(n >= 0);
+	BF_ASSERT(n >= 0 && rows_max >= 0);
 	BF_NEW(a, b, 1, err);
 	BF_NEW(a, b->cols, n, err);
 	b->n_cols = n;
 	b->first_row = -1;
 	for (int32_t i = 0; i < n; i++)
-		BF_TRY(bf_vector_init_field(a, &b->cols[i], &fields[i], BF_BATCH_ROWS, err));
+	{
+		BfVector *v = &b->cols[i];
+
+		begin(v, fields[i].type);
+		BF_TRY(v->storage == BF_STORE_NESTED
+				   ? bf_vector_init_field(a, v, &fields[i], BF_BATCH_ROWS, err)
+				   : give_buffers(a, v, BF_BATCH_ROWS, used, err));
+	}
 	*out = b;
 	return BF_OK;
 }
@@ -297,7 +315,7 @@ fill(BfArena *a, BfVector *v, const BfField *field, const BfValue *const *values
 	if (v->storage == BF_STORE_NESTED)
 		BF_NEW(a, v->own_children, field->n_children, err);
 	v->own_n_children = v->storage == BF_STORE_NESTED ? field->n_children : 0;
-	BF_TRY(give_buffers(a, v, n > 0 ? n : 1, err));
+	BF_TRY(give_buffers(a, v, n > 0 ? n : 1, n > 0 ? n : 1, err));
 	BF_ASSERT(n >= 0 && n <= v->capacity);
 	v->n = n;
 	for (int32_t i = 0; i < n; i++)

@@ -143,6 +143,10 @@ extern BfStatus bf_vector_value(BfArena *a, const BfVector *v, int32_t row, BfVa
 /* A batch with flat vectors of full capacity, all owned by the arena. */
 extern BfStatus bf_batch_new(BfArena *a, const BfField *fields, int32_t n, BfBatch **out,
 							 BfError *err) BF_MUST_CHECK;
+/* The same for a batch that never gets more than so many rows. Values behind those are not cleared.
+ */
+extern BfStatus bf_batch_new_for_rows(BfArena *a, const BfField *fields, int32_t n,
+									  int64_t rows_max, BfBatch **out, BfError *err) BF_MUST_CHECK;
 /* Gives a flat vector of that type its buffers (validity included, set to all valid). One of nested
  * type has no children then: it can only become a NULL constant. */
 extern BfStatus bf_vector_init(BfArena *a, BfVector *v, BfType type, BfError *err) BF_MUST_CHECK;

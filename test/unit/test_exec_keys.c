@@ -125,7 +125,7 @@ look_with(const BfHost *host, const char *path, int32_t key)
 	counted = (BfLogCounters){0};
 	status = bf_exec_ledger_reader_where(a, path == ledger.dir ? BF_LEDGER_LIVE : BF_LEDGER_OFFLOAD,
 										 bf_file_ref(NULL, path), NULL, &all, &projection, &where,
-										 &counted, &r, &test_err);
+										 NULL, &counted, &r, &test_err);
 	while (status == BF_OK && (status = r->next(r, &b, &test_err)) == BF_OK && b != NULL)
 		for (int32_t i = 0; i < b->n_rows; i++)
 			missing -= ledger.keys[b->entry[i]] == key;

@@ -309,6 +309,49 @@ TEST(exec_ledger_offloaded)
 	}
 }
 
+static BfStatus
+schema_of_text(BfArena *a, const char *json, BfLedgerSchemas *known, const BfSchema **out)
+{
+	const BfLogTail tail = {.name = "the tail", .schema_json = json};
+
+	return bfi_ledger_live_schema(a, NULL, &tail, known, out, &test_err);
+}
+
+static const char *
+schema_with_field(int id)
+{
+	return bf_arena_printf(test_arena(),
+						   "{\"type\": \"record\", \"name\": \"r\", \"fields\": "
+						   "[{\"name\": \"a\", \"type\": \"int\", \"field-id\": %d}]}",
+						   id);
+}
+
+/* A schema is found by its text, and outlives the cache as long as a reader has it. */
+TEST(exec_ledger_known_schemas)
+{
+	static BfLedgerSchemas known;
+	BfArena *reader = bf_arena_new(test_host(), "reader", 1 << 20);
+	const BfSchema *first, *other;
+
+	bf_ledger_schemas_init(&known, test_host(), 1 << 20);
+	REQUIRE_OK(schema_of_text(reader, schema_with_field(1), &known, &first));
+	REQUIRE_OK(schema_of_text(reader, schema_with_field(1), &known, &other));
+	EXPECT(other == first);
+	EXPECT_EQ(schema_of_text(reader, "{\"type\": ", &known, &other), BF_ERR_CORRUPT);
+	for (int id = 2; id < 200; id++)
+	{
+		BfArenaMark mark = bf_arena_mark(reader);
+
+		REQUIRE_OK(schema_of_text(reader, schema_with_field(id), &known, &other));
+		EXPECT_EQ(other->fields[0].id, id);
+		bf_arena_rewind(reader, mark);
+	}
+	EXPECT(known.lru.n < 100);
+	bf_ledger_schemas_clear(&known);
+	EXPECT_EQ(first->fields[0].id, 1);
+	bf_arena_free(reader);
+}
+
 TEST(exec_ledger_empty_ranges)
 {
 	BfArena *a = test_arena();

@@ -108,7 +108,7 @@ count_read(const char *path, const BfLedgerWhere *where, const BfRangeSet *range
 	const BfBatch *b = NULL;
 	int64_t n = 0;
 	BfStatus s = bf_exec_ledger_reader_where(a, BF_LEDGER_OFFLOAD, bf_file_ref(NULL, path), NULL,
-											 ranges, &p, where, NULL, &r, &test_err);
+											 ranges, &p, where, NULL, NULL, &r, &test_err);
 
 	*n_matching = 0;
 	while (s == BF_OK)

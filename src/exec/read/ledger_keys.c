@@ -225,9 +225,9 @@ bf_exec_index_keys(BfArena *a, const char *dir, const BfLogTail *tail, int64_t e
 				   int32_t field_id, BfError *err)
 {
 	const BfKeyHasher *hasher;
-	BfSchema *ledger;
+	const BfSchema *ledger;
 
-	BF_TRY(bfi_ledger_live_schema(a, dir, tail, &ledger, err));
+	BF_TRY(bfi_ledger_live_schema(a, dir, tail, NULL, &ledger, err));
 	BF_TRY(bf_exec_key_hasher(a, ledger, field_id, &hasher, err));
 	return hasher != NULL ? bf_live_index_keys(a, dir, tail, end, hasher, err) : BF_OK;
 }

@@ -90,6 +90,7 @@ typedef struct LedgerReader
 	BfOffloadWalk *offload;	 /* offloaded */
 	BfLogCounters *counters; /* borrowed, or own_counters */
 	BfLogCounters own_counters;
+	BfLedgerSchemas *schemas;		/* borrowed; or NULL */
 	const BfProjection *projection; /* borrowed */
 	BfMisses *misses;				/* NULL: no predicate cache */
 	Wanted want;
@@ -451,7 +452,8 @@ map_columns(BfArena *a, LedgerReader *r, const BfSchema *ledger, const BfProject
 	}
 	r->rows.counting = n == 0 && !projection->want_entry;
 	BF_ASSERT(!r->rows.counting || n_decoded == 0);
-	BF_TRY(bf_batch_new(a, decoded, n_decoded, &r->rows.decoded, err));
+	BF_TRY(bf_batch_new_for_rows(a, decoded, n_decoded, bf_rangeset_count(r->want.ranges),
+								 &r->rows.decoded, err));
 	BF_TRY(bf_avro_decoder_new(a, ledger, fields, n_decoded, &r->rows.decoder, err));
 	bf_avro_decoder_stop_early(r->rows.decoder);
 	return BF_OK;
@@ -460,9 +462,9 @@ map_columns(BfArena *a, LedgerReader *r, const BfSchema *ledger, const BfProject
 static BfStatus
 new_buffers(BfArena *a, LedgerReader *r, const BfProjection *projection, BfError *err)
 {
-	BF_NEW(a, r->rows.values, BF_BATCH_ROWS, err);
-	BF_NEW(a, r->rows.entries, BF_BATCH_ROWS, err);
-	BF_NEW(a, r->rows.timestamps, BF_BATCH_ROWS, err);
+	BF_NEW_RAW(a, r->rows.values, BF_BATCH_ROWS, err);
+	BF_NEW_RAW(a, r->rows.entries, BF_BATCH_ROWS, err);
+	BF_NEW_RAW(a, r->rows.timestamps, BF_BATCH_ROWS, err);
 	if (projection->want_entry)
 	{
 		r->rows.out->entry = r->rows.entries;
@@ -539,12 +541,12 @@ open_offloaded(BfArena *a, LedgerReader *r, BfFileRef ref, const BfLedgerWhere *
 	BfFilter *filter = where != NULL ? where->filter : NULL;
 	BfFileKey before;
 	BfOffloadFile *file;
-	BfSchema *ledger;
+	const BfSchema *ledger;
 
 	if (filter != NULL)
 		BF_TRY(bf_file_key(r->host, ref, &before, err));
 	BF_TRY(bf_offload_open(a, ref, r->counters, &file, err));
-	BF_TRY(bfi_ledger_offload_schema(a, file, &ledger, err));
+	BF_TRY(bfi_ledger_offload_schema(a, file, r->schemas, &ledger, err));
 	BF_TRY(narrow(a, r, file, ledger, r->projection->schema, where, err));
 	BF_TRY(map_columns(a, r, ledger, r->projection, err));
 	BF_TRY(new_buffers(a, r, r->projection, err));
@@ -556,9 +558,9 @@ open_offloaded(BfArena *a, LedgerReader *r, BfFileRef ref, const BfLedgerWhere *
 static BfStatus
 open_live(BfArena *a, LedgerReader *r, const BfLedgerWhere *where, BfError *err)
 {
-	BfSchema *ledger;
+	const BfSchema *ledger;
 
-	BF_TRY(bfi_ledger_live_schema(a, r->path, r->tail, &ledger, err));
+	BF_TRY(bfi_ledger_live_schema(a, r->path, r->tail, r->schemas, &ledger, err));
 	BF_TRY(narrow(a, r, NULL, ledger, r->projection->schema, where, err));
 	BF_TRY(bf_live_walk_new(a, r->path, r->tail, r->want.ranges, r->counters, &r->log, err));
 	BF_TRY(map_columns(a, r, ledger, r->projection, err));
@@ -568,8 +570,8 @@ open_live(BfArena *a, LedgerReader *r, const BfLedgerWhere *where, BfError *err)
 BfStatus
 bf_exec_ledger_reader_where(BfArena *a, BfLedgerPlace place, BfFileRef ref, const BfLogTail *tail,
 							const BfRangeSet *ranges, const BfProjection *projection,
-							const BfLedgerWhere *where, BfLogCounters *counters, BfReader **out,
-							BfError *err)
+							const BfLedgerWhere *where, BfLedgerSchemas *schemas,
+							BfLogCounters *counters, BfReader **out, BfError *err)
 {
 	LedgerReader *r;
 
@@ -582,6 +584,7 @@ bf_exec_ledger_reader_where(BfArena *a, BfLedgerPlace place, BfFileRef ref, cons
 	r->host = bf_arena_host(a);
 	r->place = place;
 	r->tail = tail;
+	r->schemas = schemas;
 	BF_TRY_PTR(a, r->path, bf_arena_strdup(a, ref.uri), err);
 	r->counters = counters != NULL ? counters : &r->own_counters;
 	r->want.ranges = ranges;
@@ -599,8 +602,8 @@ bf_exec_ledger_reader(BfArena *a, BfLedgerPlace place, BfFileRef ref, const BfLo
 					  const BfRangeSet *ranges, const BfProjection *projection,
 					  BfLogCounters *counters, BfReader **out, BfError *err)
 {
-	return bf_exec_ledger_reader_where(a, place, ref, tail, ranges, projection, NULL, counters, out,
-									   err);
+	return bf_exec_ledger_reader_where(a, place, ref, tail, ranges, projection, NULL, NULL,
+									   counters, out, err);
 }
 
 void

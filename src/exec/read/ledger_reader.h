@@ -30,12 +30,12 @@ bf_exec_ledger_reader(BfArena *a, BfLedgerPlace place, BfFileRef ref, const BfLo
 
 /* The same without entries of an offload file that its index rules out, or of a live ledger that
  * came too early, or whose key is another one; the predicate is over the projection's schema.
- * Others may fail it as well. */
+ * Others may fail it as well. `where` and `schemas` may be NULL. */
 extern BfStatus
 bf_exec_ledger_reader_where(BfArena *a, BfLedgerPlace place, BfFileRef ref, const BfLogTail *tail,
 							const BfRangeSet *ranges, const BfProjection *projection,
-							const BfLedgerWhere *where, BfLogCounters *counters, BfReader **out,
-							BfError *err) BF_MUST_CHECK;
+							const BfLedgerWhere *where, BfLedgerSchemas *schemas,
+							BfLogCounters *counters, BfReader **out, BfError *err) BF_MUST_CHECK;
 
 /* A reader made above looks for decompressed batches in the stash (NULL: none), counts those in
  * *found, and puts the others there. */

@@ -5,6 +5,7 @@
 #ifndef BF_EXEC_READ_LEDGER_SCHEMA_H
 #define BF_EXEC_READ_LEDGER_SCHEMA_H
 
+#include "base/lru.h"
 #include "log/offload/offload.h"
 #include "vec/type.h"
 
@@ -23,10 +24,25 @@ bf_exec_ledger_schema(BfArena *a, BfLedgerPlace place, BfFileRef ref, const BfLo
 /* That of a live ledger as it is stored. */
 extern BfStatus bf_exec_ledger_live_json(BfArena *a, const char *dir, const BfLogTail *tail,
 										 BfView *out, BfError *err) BF_MUST_CHECK;
-/* For readers, which have the offload file open. */
-extern BfStatus bfi_ledger_live_schema(BfArena *a, const char *dir, const BfLogTail *tail,
-									   BfSchema **out, BfError *err) BF_MUST_CHECK;
-extern BfStatus bfi_ledger_offload_schema(BfArena *a, const BfOffloadFile *f, BfSchema **out,
-										  BfError *err) BF_MUST_CHECK;
+
+/* Schemas that one process has parsed, found by their text, so that none can become stale. Parsing
+ * takes longer than reading one row. Not for several threads at once. */
+typedef struct BfLedgerSchemas
+{
+	BfLru lru;
+} BfLedgerSchemas;
+
+/* The host must outlive the cache. */
+extern void bf_ledger_schemas_init(BfLedgerSchemas *known, const BfHost *host, size_t bytes_max);
+extern void bf_ledger_schemas_clear(BfLedgerSchemas *known);
+
+/* For readers, which have the offload file open. `known` may be NULL. The schema lives as long as
+ * the arena. */
+extern BfStatus
+bfi_ledger_live_schema(BfArena *a, const char *dir, const BfLogTail *tail, BfLedgerSchemas *known,
+					   const BfSchema **out, BfError *err) BF_MUST_CHECK;
+extern BfStatus
+bfi_ledger_offload_schema(BfArena *a, const BfOffloadFile *f, BfLedgerSchemas *known,
+						  const BfSchema **out, BfError *err) BF_MUST_CHECK;
 
 #endif

@@ -15,6 +15,7 @@
 #define BYTES_MAX ((size_t) 64 * 1024 * 1024)
 /* What the JSON tree takes, which no arena counts, in terms of the file's size. */
 #define TREE_FACTOR 8
+#define SCHEMA_BYTES_MAX ((size_t) 4 * 1024 * 1024)
 
 typedef struct Entry
 {
@@ -194,6 +195,35 @@ bifang_lake_table_mapped(MemoryContext cxt, BfStore *store, const char *metadata
 							store);
 }
 
+const BfIceTable *
+bifang_lake_table_cached(MemoryContext cxt, BfStore *store, const char *metadata_path,
+						 const char *map)
+{
+	BfFileKey key;
+	BfError ignored = {0};
+	Entry *e;
+
+	if (bf_is_uri(metadata_path) ||
+		bf_file_key(bifang_host(), bf_file_ref(store, metadata_path), &key, &ignored) != BF_OK ||
+		key.info.kind != BF_PATH_FILE)
+		return NULL;
+	e = find(key.name, map == NULL ? "" : map, &key.info);
+	if (e == NULL)
+		return NULL;
+	pin(cxt, &e->item);
+	return table_with_store(cxt, e, store);
+}
+
+BfLedgerSchemas *
+bifang_ledger_schemas(void)
+{
+	static BfLedgerSchemas known;
+
+	if (known.lru.host == NULL)
+		bf_ledger_schemas_init(&known, bifang_host(), SCHEMA_BYTES_MAX);
+	return bifang_metadata_cache_kb > 0 ? &known : NULL;
+}
+
 BfIceCache *
 bifang_manifest_cache(void)
 {
@@ -272,10 +302,9 @@ plan_all(Entry *e, const BfIceTable *t, BfIcePlan **plan, BfError *err)
 	return bf_ice_plan_scan(e->item.arena, t, &scan, plan, err);
 }
 
-const BifangLake *
-bifang_lake_open(MemoryContext cxt, BfStore *store, const char *metadata_path)
+static const BifangLake *
+lake_with_plan(MemoryContext cxt, Entry *e, BfStore *store)
 {
-	Entry *e = open_entry(cxt, store, metadata_path, "");
 	BifangLake *lake = MemoryContextAlloc(cxt, sizeof *lake);
 
 	Assert(e->item.holds > 0);
@@ -301,4 +330,22 @@ bifang_lake_open(MemoryContext cxt, BfStore *store, const char *metadata_path)
 	}
 	lake->plan = e->lake.plan;
 	return lake;
+}
+
+const BifangLake *
+bifang_lake_open(MemoryContext cxt, BfStore *store, const char *metadata_path)
+{
+	return lake_with_plan(cxt, open_entry(cxt, store, metadata_path, ""), store);
+}
+
+const BifangLake *
+bifang_lake_of(MemoryContext cxt, const BfIceTable *t, const char *metadata_path)
+{
+	for (BfLruItem *item = lakes()->newest; item != NULL; item = item->older)
+		if (entry_of(item)->lake.table->metadata == t->metadata && entry_of(item)->map[0] == '\0')
+		{
+			pin(cxt, item);
+			return lake_with_plan(cxt, entry_of(item), t->location.store);
+		}
+	return bifang_lake_open(cxt, t->location.store, metadata_path);
 }

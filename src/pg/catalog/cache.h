@@ -13,6 +13,7 @@
 #include "postgres.h"
 
 #include "exec/read/footer_cache.h"
+#include "exec/read/ledger_schema.h"
 #include "iceberg/plan/cache.h"
 #include "iceberg/table/table.h"
 
@@ -26,14 +27,22 @@ typedef struct BifangLake
 /* Pinned while `cxt` lives. The table borrows the store. Raises on any failure. */
 extern const BifangLake *
 bifang_lake_open(MemoryContext cxt, BfStore *store, const char *metadata_path);
+/* The same for a table that came from this cache, without another look at its metadata file. */
+extern const BifangLake *
+bifang_lake_of(MemoryContext cxt, const BfIceTable *t, const char *metadata_path);
 /* The table alone, without reading its manifests; pinned likewise. */
 extern const BfIceTable *
 bifang_lake_table(MemoryContext cxt, BfStore *store, const char *metadata_path);
 /* The same with the option location_map; NULL = none. */
 extern const BfIceTable *bifang_lake_table_mapped(MemoryContext cxt, BfStore *store,
 												  const char *metadata_path, const char *map);
+/* The same if it is a local file that exists and is cached, and else NULL. */
+extern const BfIceTable *bifang_lake_table_cached(MemoryContext cxt, BfStore *store,
+												  const char *metadata_path, const char *map);
 /* Manifests that this backend has decoded; NULL when it must not keep any. */
 extern BfIceCache *bifang_manifest_cache(void);
+/* Parsed schemas of ledgers; NULL when no metadata may be kept. */
+extern BfLedgerSchemas *bifang_ledger_schemas(void);
 /* Footers of Parquet files; NULL when none may be kept. */
 extern BfFooterCache *bifang_footer_cache(void);
 

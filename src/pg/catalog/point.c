@@ -149,9 +149,10 @@ wanted_point(const BifangOptions *o)
 	return at;
 }
 
-void
-bifang_point_of(MemoryContext cxt, const BifangOptions *o, const char *metadata_path, bool current,
-				BifangPoint *out)
+/* `table` is that of the metadata file, or NULL if it must be opened. */
+static void
+make_point(MemoryContext cxt, const BifangOptions *o, const char *metadata_path,
+		   const BfIceTable *table, bool current, BifangPoint *out)
 {
 	BfIceAt at = wanted_point(o);
 	BfError err;
@@ -161,13 +162,22 @@ bifang_point_of(MemoryContext cxt, const BifangOptions *o, const char *metadata_
 	out->table_id = 0;
 	out->newest = at.kind == BF_ICE_AT_CURRENT;
 	out->current = current && at.kind == BF_ICE_AT_CURRENT;
-	out->table = bifang_lake_table_mapped(cxt, bifang_store_of(o), metadata_path, o->location_map);
+	out->table = table != NULL ? table
+							   : bifang_lake_table_mapped(cxt, bifang_store_of(o), metadata_path,
+														  o->location_map);
 	bf_error_clear(&err);
 	if (bf_ice_at_resolve(out->table, &at, &out->at, &err) != BF_OK)
 	{
 		bf_error_object(&err, metadata_path);
 		bifang_report(&err);
 	}
+}
+
+void
+bifang_point_of(MemoryContext cxt, const BifangOptions *o, const char *metadata_path, bool current,
+				BifangPoint *out)
+{
+	make_point(cxt, o, metadata_path, NULL, current, out);
 }
 
 /* The metadata file, NULL = there is none, and the row of this database's catalog. A table that is
@@ -218,6 +228,8 @@ bifang_point_open(MemoryContext cxt, const BifangOptions *o, Snapshot snap, Bifa
 	BifangLakeTable row;
 	bool known;
 	bool current;
+	const BfIceTable *table;
+	const char *viewed;
 	const char *path = find_table(o, snap, &known, &row);
 
 	if (path == NULL && o->location != NULL)
@@ -229,11 +241,14 @@ bifang_point_open(MemoryContext cxt, const BifangOptions *o, Snapshot snap, Bifa
 						errmsg("lake table \"%s.%s\" does not exist in catalog \"%s\"",
 							   o->ns == NULL ? "" : o->ns, o->table == NULL ? "" : o->table,
 							   bifang_options_own(o) ? row.catalog : o->catalog_name)));
-	check_not_overtaken(o, path);
+	table = bifang_lake_table_cached(cxt, bifang_store_of(o), path, o->location_map);
+	if (table == NULL)
+		check_not_overtaken(o, path);
 	current = known ? strcmp(path, row.metadata_location) == 0 : o->location == NULL;
-	if (bifang_options_own(o))
-		path = view_of(o, &row, snap, wanted_point(o).kind == BF_ICE_AT_CURRENT);
-	bifang_point_of(cxt, o, path, current, out);
+	viewed = bifang_options_own(o)
+				 ? view_of(o, &row, snap, wanted_point(o).kind == BF_ICE_AT_CURRENT)
+				 : path;
+	make_point(cxt, o, viewed, strcmp(viewed, path) == 0 ? table : NULL, current, out);
 	if (bifang_options_own(o))
 		bifang_catalog_check_kind(o, &row, out->table->metadata);
 	if (known)

@@ -23,6 +23,25 @@ is(sql(qq{SELECT FROM bifang.register_table('lake', 'x', 'mixed', '$dir/mixed');
 	SELECT string_agg(i || s, ' ' ORDER BY i) FROM mixed WHERE i IN (1, 2, 3, 4, 5)}), '1ant 2new 3new 4dog 5eel',
 	'equality deletes free their keys');
 
+# Each fetch looks one key up, and meets its ledger for the first time. The cursor's snapshot still decides.
+sql(q{CREATE FOREIGN TABLE c (id int, v text) SERVER lake OPTIONS (primary_key 'id', on_conflict 'update');}
+	. join q{}, map { "SELECT bifang.roll('c'); INSERT INTO c VALUES ($_, 'old');" } 1 .. 6);
+my $reader = $node->background_psql('postgres');
+$reader->query_safe(q{BEGIN; DECLARE rows CURSOR FOR SELECT (SELECT v FROM c WHERE id = k) FROM unnest('{1,6,2,3,4,5,7}'::int[]) k; FETCH rows});
+for my $step (q{INSERT INTO c VALUES (6, 'new'), (7, 'new')}, q{DELETE FROM c WHERE id = 2; SELECT bifang.roll('c'), bifang.offload('c')},
+	q{INSERT INTO c VALUES (3, 'new'); SELECT bifang.flush('c')}, q{SELECT bifang.optimize('c', rewrite => 'all'); SELECT bifang.remove_garbage()})
+{
+	sql($step);
+	is($reader->query_safe('FETCH rows'), 'old', "a cursor's look-up after: $step");
+}
+is($reader->query_safe(q{INSERT INTO c VALUES (5, 'own'), (7, 'own'); FETCH 2 FROM rows; SELECT v FROM c WHERE id = 5}), "old\n\nown",
+	'... and after upserts of its own transaction');
+is($reader->query_safe(q{ROLLBACK; SELECT v FROM c WHERE id = 5}), 'old', 'a look-up after their rollback');
+sql(q{ALTER FOREIGN TABLE c ADD w int; INSERT INTO c VALUES (1, 'wide', 1)});
+is($reader->query_safe(q{SELECT * FROM c WHERE id IN (1, 7) ORDER BY id}), "1|wide|1\n7|new|", '... and after a new column');
+$reader->quit;
+sql(q{DROP FOREIGN TABLE c});
+
 $node->backup('b');
 my $standby = PostgreSQL::Test::Cluster->new('standby');
 $standby->init_from_backup($node, 'b', has_streaming => 1);

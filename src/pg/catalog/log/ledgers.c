@@ -144,11 +144,9 @@ close_ends(Ends *e)
 	table_close(e->append, AccessShareLock);
 }
 
-/* `reader`: whoever acknowledged a later end conflicts. */
 static void
-ledger_set_end(const Ends *e, BifangLedger *l, Snapshot snap, bool reader)
+set_files_end(const Ends *e, BifangLedger *l, Snapshot snap, bool reader)
 {
-	BifangTailEnd tail;
 	ScanKeyData key;
 	BifangRows rows;
 	HeapTuple tuple;
@@ -167,6 +165,17 @@ ledger_set_end(const Ends *e, BifangLedger *l, Snapshot snap, bool reader)
 		l->end_position = end.position;
 	}
 	bifang_rows_end(&rows);
+}
+
+/* `reader`: whoever acknowledged a later end conflicts. */
+static void
+ledger_set_end(const Ends *e, BifangLedger *l, Snapshot snap, bool reader)
+{
+	bool offloaded = l->state == BIFANG_LEDGER_OFFLOADED || l->state == BIFANG_LEDGER_TRIMMED;
+	BifangTailEnd tail;
+
+	if (offloaded || !l->in_wal)
+		set_files_end(e, l, snap, reader);
 	if (bifang_tail_end(e->tail, l->id, l->files_entry, snap, reader, &tail))
 	{
 		l->end_entry = tail.entry;
@@ -174,7 +183,7 @@ ledger_set_end(const Ends *e, BifangLedger *l, Snapshot snap, bool reader)
 	}
 	/* Whoever offloads with a snapshot from before somebody settled the tail still sees it, beside
 	 * the file that has it all. */
-	if (l->state == BIFANG_LEDGER_OFFLOADED || l->state == BIFANG_LEDGER_TRIMMED)
+	if (offloaded)
 	{
 		l->files_entry = l->end_entry;
 		l->tail_bytes = 0;
@@ -245,8 +254,6 @@ bifang_catalog_ledgers_from(int64 table_id, int64 first_id, Snapshot snap)
 {
 	ScanKeyData keys[2];
 
-	if (bifang_catalog_before_ledgers != NULL)
-		bifang_catalog_before_ledgers(table_id);
 	bifang_rows_key_int8(&keys[0], LEDGER_TABLE_ID, table_id);
 	ScanKeyInit(&keys[1], LEDGER_ID, BTGreaterEqualStrategyNumber, F_INT8GE,
 				Int64GetDatum(first_id));

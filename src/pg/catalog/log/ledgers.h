@@ -50,7 +50,7 @@ typedef struct BifangLedger
 extern void (*bifang_catalog_before_ledgers)(int64 table_id);
 /* All ledgers of a table in ascending id, as List of BifangLedger *, palloc'd. */
 extern List *bifang_catalog_ledgers(int64 table_id, Snapshot snap);
-/* Those with at least that id. */
+/* Those with at least that id. The caller has called the hook. */
 extern List *bifang_catalog_ledgers_from(int64 table_id, int64 first_id, Snapshot snap);
 /* The first n_max of them, without the offloaded ones below an id. Five days of history keep
  * hundreds of those, and looking up their ends would be most of what a flush costs. */

@@ -1,6 +1,7 @@
 /*
  * pg/scan/read/scan_ledger.c: the reader of a unit that is ranges of a ledger; see unit.h.
  */
+#include "pg/catalog/cache.h"
 #include "pg/scan/read/unit.h"
 
 #include "exec/read/ledger_keys.h"
@@ -63,7 +64,7 @@ where_of(BifangScan *s, BfArena *a, const BfScanUnit *u, BfFilter *f, BfLedgerWh
 
 void
 bifang_scan_read_ledger(BifangScan *s, BfArena *a, const BfScanUnit *u, BfFilter *f,
-						const BfLogTail *tail)
+						const BfLogTail *tail, bool exact)
 {
 	BfLedgerWhere where;
 	BfReader *ledger;
@@ -75,8 +76,8 @@ bifang_scan_read_ledger(BifangScan *s, BfArena *a, const BfScanUnit *u, BfFilter
 	BIFANG_CHECK(bf_exec_ledger_reader_where(
 					 a, u->tier == BF_SCAN_OFFLOAD ? BF_LEDGER_OFFLOAD : BF_LEDGER_LIVE,
 					 bifang_unit_file(s->work, u), tail, &u->ranges, bf_filter_projection(f),
-					 where_of(s, a, u, f, &where) ? &where : NULL, &s->open.count->log, &ledger,
-					 &err),
+					 !exact && where_of(s, a, u, f, &where) ? &where : NULL,
+					 bifang_ledger_schemas(), &s->open.count->log, &ledger, &err),
 				 &err);
 	bf_exec_ledger_share_batches(ledger, bifang_stash(BIFANG_STASH_PAGES),
 								 &s->open.count->batches_shared);

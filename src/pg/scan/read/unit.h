@@ -42,9 +42,10 @@ extern void bifang_scan_open_row_groups(BifangScan *s, BfArena *a, const BfScanU
 extern bool bifang_scan_by_key(const BifangScan *s);
 /* Is that cheaper than to keep them whole for the runs to come? */
 extern bool bifang_scan_stays_by_key(const BifangScan *s);
-/* The reader of a unit of a ledger, live or offloaded, through the filter. `tail` may be NULL. */
+/* The reader of a unit of a ledger, live or offloaded, through the filter. `tail` may be NULL.
+ * With `exact`, an index has chosen the entries, and no other index is asked. */
 extern void bifang_scan_read_ledger(BifangScan *s, BfArena *a, const BfScanUnit *u, BfFilter *f,
-									const BfLogTail *tail);
+									const BfLogTail *tail, bool exact);
 /* The number of a column where all tables have the same, which `what` has; raises when it has none
  * of the name. */
 extern int32 bifang_scan_fixed_column(const BfSchema *schema, const char *what, const char *name);

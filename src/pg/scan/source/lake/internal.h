@@ -33,6 +33,7 @@ typedef struct BifangLakeWork
 	Oid relid;
 	BifangKey key;
 	struct BifangKeyIndex *index; /* NULL before it is needed */
+	bool lacks_pins;			  /* ledgers are pinned when a plan needs them */
 	bool by_key;				  /* the ranges of the plan's units have only rows that count */
 	int64 n_keys;				  /* that were looked up in all plans */
 } BifangLakeWork;
@@ -67,6 +68,14 @@ extern void bifang_lake_find_key(BifangWorklist *w, const BifangOptions *o);
 typedef BfIcePlan *(*BifangLakeFiles)(BifangWorklist *w, uint32 prune);
 /* False: the predicate names no keys, or too many, and nothing is planned. */
 extern bool bifang_lake_plan_by_key(BifangWorklist *w, uint32 prune, BifangLakeFiles files);
+
+/* pins.c */
+/* Pins the ledgers, unless a look-up may need only some. Call it after bifang_lake_find_key. */
+extern void bifang_lake_begin_pins(BifangWorklist *w);
+/* Afterwards w->pins has all ledgers that a scan may read. */
+extern void bifang_lake_pin_all(BifangWorklist *w);
+/* NULL: the table has no such ledger. The result is valid until another ledger is pinned. */
+extern const BfScanLedger *bifang_lake_pin(BifangWorklist *w, int64 ledger_id);
 
 /* served.c */
 /* Makes the point, the pins' ledgers and the pending changes. */

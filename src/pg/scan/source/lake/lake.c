@@ -3,8 +3,6 @@
  */
 #include "pg/scan/source/lake/lake.h"
 
-#include "access/xact.h"
-
 #include "base/ascii.h"
 #include "iceberg/table/boundary.h"
 #include "pg/catalog/cache.h"
@@ -17,88 +15,7 @@
 #include "pg/server/host.h"
 #include "scan/pred.h"
 
-/* A guess, where nothing tells. */
-#define ENTRY_BYTES 64
-
 /* ---- pins ---- */
-
-/* What an entry of the ledger takes: as those of the segment that holds its end do, and of the
- * tail. */
-static int64
-entry_bytes(const BifangLedger *l)
-{
-	int64 entries = l->end_entry - l->end_segment;
-
-	return entries > 0 ? Max((l->end_position + l->tail_bytes) / entries, 1) : ENTRY_BYTES;
-}
-
-static BfScanLedger
-pinned_ledger(const BifangLedger *l)
-{
-	BfScanLedger pin = {.id = l->id,
-						.place = BF_SCAN_IN_DIRECTORY,
-						.path = l->live_dir,
-						.end = l->end_entry,
-						.tail = l->end_entry - l->files_entry,
-						.entry_bytes = entry_bytes(l)};
-
-	if (l->state == BIFANG_LEDGER_OFFLOADED)
-	{
-		pin.place = BF_SCAN_IN_FILE;
-		Assert(pin.tail == 0);
-		pin.path = l->offload_path;
-	}
-	else if (l->state == BIFANG_LEDGER_TRIMMED)
-	{
-		pin.place = BF_SCAN_GONE;
-		pin.path = NULL;
-	}
-	return pin;
-}
-
-/* Days of history keep hundreds of ledgers that are all in Parquet, and reading their rows would be
- * most of what a look-up by primary key costs. */
-static List *
-ledgers_to_pin(const BifangWorklist *w, int64 table_id)
-{
-	const BifangPoint *p = &bifang_lake_work(w)->point;
-	BfCoverage moved;
-	BfError err = {0};
-
-	if (w->primary == NULL || !w->searches || IsolationIsSerializable())
-		return bifang_catalog_read_ledgers(table_id, w->snap);
-	BIFANG_CHECK(bf_ice_covered_parquet(bifang_arena(w->cxt, "coverage", BIFANG_ARENA_MAX_METADATA),
-										p->table, p->at.main, &moved, &err),
-				 &err);
-	return bifang_catalog_ledgers_from(table_id, moved.whole_below, w->snap);
-}
-
-static void
-pin_ledgers(BifangWorklist *w, int64 table_id)
-{
-	BfScanPins *pins = w->pins;
-	BfArena *lost = NULL;
-	List *ledgers = ledgers_to_pin(w, table_id);
-	ListCell *lc;
-
-	bifang_ledgers_check_released(ledgers,
-								  bf_ice_released(bifang_lake_work(w)->point.table->metadata));
-	pins->ledgers =
-		palloc_extended((Size) (list_length(ledgers) + 1) * sizeof *pins->ledgers, MCXT_ALLOC_HUGE);
-	foreach (lc, ledgers)
-	{
-		Assert(pins->n_ledgers == 0 ||
-			   ((BifangLedger *) lfirst(lc))->id > pins->ledgers[pins->n_ledgers - 1].id);
-		pins->ledgers[pins->n_ledgers] = pinned_ledger(lfirst(lc));
-		if (((BifangLedger *) lfirst(lc))->lost != NULL)
-		{
-			if (lost == NULL)
-				lost = bifang_arena(CurrentMemoryContext, "lost", BIFANG_ARENA_MAX_METADATA);
-			pins->ledgers[pins->n_ledgers].lost = bifang_ledger_lost(lost, lfirst(lc));
-		}
-		pins->n_ledgers++;
-	}
-}
 
 static int64
 snapshot_of(const BifangPoint *p)
@@ -159,8 +76,7 @@ open_lake(BifangWorklist *w, const BifangOptions *o)
 	w->pins->snapshot_id = snapshot_of(&lake->point);
 	w->pins->current = lake->point.current;
 	bifang_lake_find_key(w, o);
-	if (lake->point.table_id != 0)
-		pin_ledgers(w, lake->point.table_id);
+	bifang_lake_begin_pins(w);
 	open_changes(w, o);
 	if (bifang_rest_request != NULL && bifang_rest_request->relid == o->relid)
 		lake->rest = bifang_rest_find(w, o, &bifang_rest_request->token);
@@ -169,6 +85,7 @@ open_lake(BifangWorklist *w, const BifangOptions *o)
 static void
 fix_lake(BifangWorklist *w, const BifangOptions *o)
 {
+	bifang_lake_pin_all(w);
 	if (is_served(o))
 		bifang_served_share(w);
 }
@@ -234,14 +151,12 @@ lake_plan(BifangWorklist *w, uint32 prune)
 {
 	BifangLakeWork *lake = bifang_lake_work(w);
 	BfScanList *l = &w->list;
-	BfIceScan scan = {.point = lake->point.at,
-					  .prune = prune,
-					  .cache = bifang_manifest_cache(),
-					  .coverage = w->pins->current && w->pins->n_ledgers > 0};
+	BfIceScan scan = {.point = lake->point.at, .prune = prune, .cache = bifang_manifest_cache()};
 	bool facts;
 	BfIcePlan *plan;
 	BfError err;
 
+	bifang_lake_pin_all(w);
 	bf_error_clear(&err);
 	if (w->given.ptr != NULL)
 	{
@@ -249,6 +164,7 @@ lake_plan(BifangWorklist *w, uint32 prune)
 		w->given.ptr = NULL;
 		return plan;
 	}
+	scan.coverage = w->pins->current && w->pins->n_ledgers > 0;
 	/* An estimate's files are only counted, and facts are about each. */
 	BIFANG_CHECK(bf_scan_asks_for_facts(l, &facts, &err), &err);
 	scan.totals_only = l->how == BF_SCAN_ESTIMATE && !facts && !has_truncated_files(lake);
@@ -289,7 +205,7 @@ static void
 plan_one_ledger(BifangWorklist *w)
 {
 	static const BfScanPart all = {.change = BF_CHANGE_INSERT};
-	const BfScanLedger *l = bf_scan_pins_ledger(w->pins, w->only_ledger);
+	const BfScanLedger *l = bifang_lake_pin(w, w->only_ledger);
 	BfRangeSet entries = {1, palloc(sizeof(BfRange))};
 	BfError err = {0};
 

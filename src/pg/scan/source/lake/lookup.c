@@ -166,7 +166,7 @@ add_file_rows(BfScanList *l, const BfIceDataFile *f, BfRangeSet rows, BfError *e
 static BfStatus
 add_ledger_rows(BifangWorklist *w, int64 ledger_id, BfRangeSet rows, BfError *err)
 {
-	const BfScanLedger *l = bf_scan_pins_ledger(w->pins, ledger_id);
+	const BfScanLedger *l = bifang_lake_pin(w, ledger_id);
 	BfRange all;
 
 	if (l == NULL || l->end == 0 || l->place == BF_SCAN_GONE)
@@ -255,8 +255,7 @@ index_of(BifangWorklist *w)
 
 		lake->index = bifang_key_index(
 			w->primary, lake->relid,
-			bifang_lake_open(w->cxt, lake->point.table->location.store, lake->point.metadata_path),
-			w->snap);
+			bifang_lake_of(w->cxt, lake->point.table, lake->point.metadata_path), w->snap);
 		MemoryContextSwitchTo(caller);
 	}
 	return lake->index->cover->has_log ? lake->index : NULL;
@@ -264,10 +263,11 @@ index_of(BifangWorklist *w)
 
 /* Roughly: deleted rows count, and rows of ledgers may count twice. */
 static int64
-rows_of(const BifangWorklist *w, const BfIcePlan *plan)
+rows_of(BifangWorklist *w, const BfIcePlan *plan)
 {
 	int64 rows = plan->total_rows;
 
+	bifang_lake_pin_all(w);
 	for (int32 i = 0; i < w->pins->n_ledgers; i++)
 		rows += w->pins->ledgers[i].place == BF_SCAN_IN_DIRECTORY ? w->pins->ledgers[i].end : 0;
 	return rows;
@@ -293,7 +293,8 @@ bifang_lake_plan_by_key(BifangWorklist *w, uint32 prune, BifangLakeFiles files)
 		return false;
 	n_keys = count_keys(w, columns);
 	x = n_keys < ANY_VALUE ? index_of(w) : NULL;
-	if (x == NULL || n_keys > FEW_KEYS + rows_of(w, x->lake->plan) / ROWS_PER_KEY)
+	if (x == NULL ||
+		(n_keys > FEW_KEYS && n_keys > FEW_KEYS + rows_of(w, x->lake->plan) / ROWS_PER_KEY))
 		return false;
 	for (int32 i = 0; i < w->primary->is.n; i++)
 		(void) values_of(w->list.pred, &columns[i], 0, true);

@@ -188,7 +188,7 @@ open_ledger(BifangScan *s, BfArena *a, const BfScanUnit *u)
 									 deletes_of(s, a, u));
 
 	if (!bifang_scan_read_again(s, a, f))
-		bifang_scan_read_ledger(s, a, u, f, tail_of_unit(s, a, u));
+		bifang_scan_read_ledger(s, a, u, f, tail_of_unit(s, a, u), is_looked_up(s, u));
 }
 
 /* Only rows of the table as it is can be changed. */
