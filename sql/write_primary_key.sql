@@ -72,7 +72,7 @@ SELECT thrice($$UPDATE @ SET v = 'by key' WHERE id IN (1, 3)$$), thrice('DELETE 
 
 -- A look-up reads little of a long ledger, and reads no ledger's end for a key that is not there.
 CREATE FOREIGN TABLE in_wal (id int, v text) SERVER pk OPTIONS (primary_key 'id', log_storage 'wal');
-CREATE FOREIGN TABLE in_files (id int, v text) SERVER pk OPTIONS (primary_key 'id', log_storage 'files');
+CREATE FOREIGN TABLE in_files (id int, v text) SERVER pk OPTIONS (primary_key 'id', log_storage 'files', key_column 'v');
 CREATE VIEW small_reads AS SELECT t, max(substring(line FROM 'bytes=(\d+)')::int) < 40000
 	FROM unnest('{in_wal,in_files}'::text[]) t, generate_series(1, 6000, 700) k, plan_lines(format('SELECT v FROM %s WHERE id = %s', t, k), true, 'I/O:', 'Planning') line
 	GROUP BY t ORDER BY t;
@@ -84,6 +84,11 @@ TABLE small_reads;
 SELECT bifang.roll('in_wal'), bifang.roll('in_files');
 SELECT count(*) FROM bifang.offload('in_wal') a, bifang.offload('in_files') b;
 TABLE small_reads;
+-- The option key_column has an index of its own, for values that need not be unique.
+INSERT INTO in_files SELECT -id, v FROM in_files WHERE id = 77;
+SELECT v FROM in_files WHERE id = 77 \gset
+SELECT substring(line FROM 'entries decoded=\d+') FROM plan_lines(format('SELECT id FROM in_files WHERE v = %L', :'v'), true, 'Log Read') line;
+SELECT array_agg(id ORDER BY id), (SELECT array_agg(id) FROM in_files WHERE v = :'v' AND id IN (77, 78)) FROM in_files WHERE v = :'v';
 BEGIN;
 DECLARE absent CURSOR FOR SELECT v FROM in_wal WHERE id = 0;
 SELECT pg_stat_get_xact_numscans('bifang.tail_pkey'::regclass) AS scans \gset

@@ -31,6 +31,7 @@ step r1		{ SELECT string_agg(t::text, ' ' ORDER BY id) FROM t; }
 
 session s2
 step rr2	{ BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT count(*) FROM t; }
+step ser2	{ BEGIN ISOLATION LEVEL SERIALIZABLE; SELECT count(*) FROM t; }
 step up2	{ INSERT INTO t VALUES (3, 2); }
 step old2	{ INSERT INTO t VALUES (1, 2), (2, 2); }
 step err2	{ INSERT INTO strict VALUES (3, 2); }
@@ -65,6 +66,12 @@ permutation rr2 new1 up2 c2
 permutation rr2 new1 skip2 c2
 permutation rr2 all1 o1 key2 up2 key2 c2 r1
 permutation rr2 o1 old2 c2 r1
+
+# With one snapshot, too, the second writer waits. It goes on if the first one rolls back.
+permutation rr2 b1 new1 up2 c1 c2 r1
+permutation ser2 b1 new1 up2 c1 c2 r1
+permutation ser2 b1 new1 err2 c1 c2 r1
+permutation ser2 b1 sp1 new1 old2 up2 rb1 c1 c2 r1
 
 # A new key waits for writers, and checks their rows.
 permutation b1 all1 set2 c1
