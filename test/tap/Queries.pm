@@ -41,24 +41,30 @@ sub rows
 my %grammar = (
 	int => [ [qw(s i l id)], [ 0, 1, '(-1)', 7, 30000, '3::int2', 5000000000 ],
 		[ map({ "<int> $_ <int>" } qw(+ - *)), '<int> / nullif(<int>, 0)', '<int> % 5', '<int> / <int>', '<int>::int8', '<int>::int2',
-			'<bool>::int', 'length(<text>)', 'octet_length(<text>)', q{day - date '2000-01-01'}, 'extract(<unit> FROM <time>)::int', 'greatest(s, i)' ] ],
+			'<bool>::int', 'length(<text>)', 'octet_length(<text>)', q{day - date '2000-01-01'}, 'extract(<unit> FROM <time>)::int', 'greatest(s, i)',
+			'abs(<int>)', '- <int>', 'mod(<int>, <int>)', '<numeric>::int', '<float>::int8', '<time>::date - day' ] ],
 	numeric => [ [qw(n m)], [ '0::numeric', '1.5', '(-0.001)', '100.00' ],
 		[ map({ ("<numeric> $_ <numeric>", "<numeric> $_ <int>") } qw(+ - *)), '<int>::numeric', 'round(n / 3, 3)', 'abs(n)',
-			'round(d::numeric, 1)', 'n / 7', '(s / 3.0)::numeric(38,18)', 'extract(<unit> FROM <time>)' ] ],
+			'round(d::numeric, 1)', 'n / 7', '(s / 3.0)::numeric(38,18)', 'extract(<unit> FROM <time>)', '<round>(<numeric>)', 'abs(<numeric>)', 'sign(<numeric>)',
+			'<round>(<numeric> / <numeric>)', 'trunc(<numeric>, 1)', '<numeric>::numeric(7,1)', '<numeric> % 7', 'extract(epoch FROM <time>)' ] ],
 	float => [ [qw(f d)], [ '0::float8', '2.5::float4', '1e30::float4', q{'NaN'::float8} ],
-		[ map({ "<float> $_ <float>" } qw(+ - * /)), '<int>::float8', '<int>::float4', '<numeric>::float8', 'sqrt(f)' ] ],
+		[ map({ "<float> $_ <float>" } qw(+ - * /)), '<int>::float8', '<int>::float4', '<numeric>::float8', 'sqrt(f)',
+			'<round>(<float>)', '- <float>', '<numeric>::float4', q{date_part('second', <time>)} ] ],
 	text => [ [qw(t v)], [ q{'a'::text}, q{''::text}, q{'größe'::text} ],
 		[ 'lower(t)', 'substr(v, 1, 1)', 't || s', 'c::text', q{to_char(date_trunc('<unit>', tz), 'DD HH24:MI')} ] ],
 	time => [ [qw(ts tz)], [ q{timestamp '2000-01-01'}, q{timestamptz '2006-10-29'} ],
-		[ q{date_trunc('<unit>', <time>)}, q{day + interval '1 month'}, 'tz::date::timestamp' ] ],
+		[ q{date_trunc('<unit>', <time>)}, q{day + interval '1 month'}, 'tz::date::timestamp', q{<time> - interval '1 day 90 min'},
+			q{<time> AT TIME ZONE 'America/Sao_Paulo'}, q{<time> + s * interval '1 day'} ] ],
 	bool => [ [ 'b', 's > 0', 'id < 1400' ], [ 'true', 'NULL::bool' ],
 		[ map({ ("<$_> <compare> <$_>", "<$_> IS NULL") } qw(int numeric float text time bool)), '<int> <compare> <numeric>',
 			'day <compare> ts', '<text> COLLATE "C" <compare> <text>', '<bool> AND <bool>', '<bool> OR <bool>', 'NOT <bool>',
 			'<bool> IS <truth>', '<int> IN (1, -2, 7)', '<int> NOT IN (1, NULL)', 'n IN (0.5, 1, 2.25)', q{<text> IN ('a', 'ab')},
 			'i IN (1, 2, 3, 4, 5, 6, 7, 8, 9)', q{<text> LIKE '<pattern>'}, q{v NOT LIKE '<pattern>'}, q{t ILIKE '<pattern>'},
-			q{c = 'x'}, q{u <compare> md5('1')::uuid}, 's <> 0 AND i / s > 3', 'i > (SELECT 5)' ] ]);
+			q{c = 'x'}, q{u <compare> md5('1')::uuid}, 's <> 0 AND i / s > 3', 'i > (SELECT 5)', '<numeric> IS DISTINCT FROM <numeric>',
+			'<int> NOT IN (0, 1, 7, 30000, 5000000000)', q{<text> IN ('a', 'ab', '', 'größe', NULL)} ] ]);
 my %words = (
 	compare => [qw(= != < <= > >=)],
+	round => [qw(round trunc floor ceil)],
 	unit => [qw(minute hour day week month year)],
 	truth => [ map { ($_, "NOT $_") } qw(TRUE FALSE UNKNOWN) ],
 	pattern => [ '', '%', 'a%', '%b', '%ab%', '%a%b', 'a%ab', '%1%2%', '_b%', 'b\\%', '%ö%' ]);
@@ -75,7 +81,7 @@ sub expression
 	$type = pick(sort keys %grammar) if $type eq 'any';
 	my ($columns, $constants, $made) = @{ $grammar{$type} };
 	my @choices = ("CASE WHEN <bool> THEN <$type> ELSE <$type> END", "CASE s WHEN 1 THEN <$type> WHEN 2 THEN <$type> END",
-		"coalesce(<$type>, <$type>)", "nullif(<$type>, <$type>)");
+		"coalesce(<$type>, <$type>)", "nullif(<$type>, <$type>)", pick(qw(least greatest)) . "(<$type>, <$type>)");
 
 	return '(' . pick(rand() < 0.75 ? @$columns : @$constants) . ')' if $depth == 0 || rand() < 0.3;
 	return '(' . expand(pick(rand() < 0.75 ? @$made : @choices), $depth - 1) . ')';

@@ -45,10 +45,20 @@ bound_result(BfiNode *node, const BfLane *x, const BfLane *y)
 	return true;
 }
 
-static inline bool
-matters(const BfiNode *node, int32_t row)
+/* No row can fail, and the result is no larger than the dividend. */
+static void
+divide_by_constant(BfiNode *node, const BfLane *x, int64_t by, int32_t n)
 {
-	return bf_valid(node->rows, row) && bf_valid(node->lane.valid, row);
+	int64_t *out = node->room.data;
+
+	bfi_divide_by_constant(BF_MATH_TRUNC, x->data.ints, by, n, out);
+	node->lane.low = x->low / by;
+	node->lane.high = x->high / by;
+	if (node->expr.op == BF_OP_DIVIDE)
+		return;
+	for (int32_t i = 0; i < n; i++)
+		out[i] = x->data.ints[i] - out[i] * by;
+	bf_kernels()->bounds(out, n, &node->lane.low, &node->lane.high);
 }
 
 bool
@@ -60,6 +70,11 @@ bfi_compute_ints(BfiNode *node, const BfLane *x, const BfLane *y, int32_t n)
 
 	BF_ASSERT(op >= BF_OP_ADD && op <= BF_OP_MODULO);
 	BF_ASSERT(x->kind == BF_LANE_INT && y->kind == BF_LANE_INT);
+	if (op >= BF_OP_DIVIDE && y->low == y->high && y->low > 0)
+	{
+		divide_by_constant(node, x, y->low, n);
+		return true;
+	}
 	if (op < BF_OP_DIVIDE && bound_result(node, x, y))
 	{
 		(op == BF_OP_ADD		? k->add
@@ -72,7 +87,7 @@ bfi_compute_ints(BfiNode *node, const BfLane *x, const BfLane *y, int32_t n)
 		bf_i128 v;
 
 		out[i] = 0;
-		if (!matters(node, i))
+		if (!bfi_matters(node, i))
 			continue;
 		if (op >= BF_OP_DIVIDE && y->data.ints[i] == 0)
 			return false;
@@ -97,29 +112,43 @@ out_of_range(BfOp op, double a, double b, double result)
 }
 
 /* Doubles have more than twice the digits of singles, so rounding twice does no harm. */
-bool
-bfi_compute_floats(BfiNode *node, const BfLane *x, const BfLane *y, int32_t n)
+static inline __attribute__((always_inline)) bool
+compute_floats(BfiNode *node, BfOp op, const double *x, const double *y, int32_t n)
 {
-	BfOp op = node->expr.op;
 	bool single = node->expr.single;
 	double *out = node->room.data;
 
-	BF_ASSERT(op >= BF_OP_ADD && op <= BF_OP_DIVIDE);
-	BF_ASSERT(x->kind == BF_LANE_FLOAT && y->kind == BF_LANE_FLOAT);
 	for (int32_t i = 0; i < n; i++)
 	{
-		double a = x->data.floats[i];
-		double b = y->data.floats[i];
+		double a = x[i];
+		double b = y[i];
 		double v = op == BF_OP_ADD		  ? a + b
 				   : op == BF_OP_SUBTRACT ? a - b
 				   : op == BF_OP_MULTIPLY ? a * b
 										  : a / b;
 
 		out[i] = v = single ? (float) v : v;
-		if (BF_UNLIKELY(out_of_range(op, a, b, v)) && matters(node, i))
+		if (BF_UNLIKELY(out_of_range(op, a, b, v)) && bfi_matters(node, i))
 			return false;
 	}
 	return true;
+}
+
+bool
+bfi_compute_floats(BfiNode *node, const BfLane *x, const BfLane *y, int32_t n)
+{
+	const double *a = x->data.floats;
+	const double *b = y->data.floats;
+
+	BF_ASSERT(node->expr.op >= BF_OP_ADD && node->expr.op <= BF_OP_DIVIDE);
+	BF_ASSERT(x->kind == BF_LANE_FLOAT && y->kind == BF_LANE_FLOAT);
+	switch (node->expr.op)
+	{
+		case BF_OP_ADD: return compute_floats(node, BF_OP_ADD, a, b, n);
+		case BF_OP_SUBTRACT: return compute_floats(node, BF_OP_SUBTRACT, a, b, n);
+		case BF_OP_MULTIPLY: return compute_floats(node, BF_OP_MULTIPLY, a, b, n);
+		default: return compute_floats(node, BF_OP_DIVIDE, a, b, n);
+	}
 }
 
 void

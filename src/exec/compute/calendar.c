@@ -15,12 +15,33 @@
 #define END_DAY 2921940
 
 static int64_t
-field_of_day(BfCalendarField field, int64_t day)
+day_of_year(int64_t day)
+{
+	const int64_t year = bf_civil_from_days(day + DAY_OF_2000).year;
+
+	return day + DAY_OF_2000 - bf_days_from_civil(year, 1, 0);
+}
+
+static int64_t
+months_later(BfCivil c, int64_t months)
+{
+	const int64_t month = c.year * 12 + c.month - 1 + months;
+	const int64_t same =
+		bf_days_from_civil(bf_floor_div(month, 12), (int) bf_floor_mod(month, 12) + 1, c.day);
+	const int64_t last =
+		bf_days_from_civil(bf_floor_div(month + 1, 12), (int) bf_floor_mod(month + 1, 12) + 1, 0);
+
+	return (same < last ? same : last) - DAY_OF_2000;
+}
+
+/* A week belongs to the year of its Thursday. */
+static int64_t
+field_of_day(const BfExpr *e, int64_t day)
 {
 	BfCivil c = bf_civil_from_days(day + DAY_OF_2000);
 	int64_t since_monday = (day - FIRST_DAY) % 7;
 
-	switch (field)
+	switch (e->low)
 	{
 		case BF_CALENDAR_YEAR: return c.year;
 		case BF_CALENDAR_QUARTER: return (c.month + 2) / 3;
@@ -28,6 +49,11 @@ field_of_day(BfCalendarField field, int64_t day)
 		case BF_CALENDAR_DAY: return c.day;
 		case BF_CALENDAR_DOW: return (since_monday + 1) % 7;
 		case BF_CALENDAR_ISODOW: return since_monday + 1;
+		case BF_CALENDAR_DOY: return day_of_year(day);
+		case BF_CALENDAR_WEEK: return (day_of_year(day - since_monday + 3) + 6) / 7;
+		case BF_CALENDAR_ISOYEAR:
+			return bf_civil_from_days(day - since_monday + 3 + DAY_OF_2000).year;
+		case BF_CALENDAR_DAYS_OF_MONTHS: return months_later(c, e->value.v.i) - day;
 		case BF_CALENDAR_YEAR_START: return bf_days_from_civil(c.year, 1, 1) - DAY_OF_2000;
 		case BF_CALENDAR_QUARTER_START:
 			return bf_days_from_civil(c.year, (c.month - 1) / 3 * 3 + 1, 1) - DAY_OF_2000;
@@ -47,7 +73,7 @@ remembered(BfiNode *node, int64_t day)
 	if (slot[0] != tag)
 	{
 		slot[0] = tag;
-		slot[1] = (int32_t) field_of_day((BfCalendarField) node->expr.low, day);
+		slot[1] = (int32_t) field_of_day(&node->expr, day);
 	}
 	return slot[1];
 }
@@ -70,7 +96,7 @@ bfi_compute_calendar(BfArena *a, BfiNode *node, const BfLane *x, int32_t n, BfEr
 
 		if (v < FIRST_DAY * unit || v >= END_DAY * unit)
 		{
-			if (bf_valid(node->rows, i) && bf_valid(x->valid, i))
+			if (bfi_matters(node, i))
 				BF_FAIL(err, BF_ERR_VALUE, "a date is out of range");
 			v = 0;
 		}
@@ -79,6 +105,8 @@ bfi_compute_calendar(BfArena *a, BfiNode *node, const BfLane *x, int32_t n, BfEr
 			out[i] = (int64_t) (since / (60 * MICROS_PER_MINUTE) % 24);
 		else if (field == BF_CALENDAR_MINUTE)
 			out[i] = (int64_t) (since / MICROS_PER_MINUTE % 60);
+		else if (field == BF_CALENDAR_MICROSECOND)
+			out[i] = (int64_t) (since % MICROS_PER_MINUTE);
 		else
 		{
 			int64_t day = of_days ? v : (int64_t) (since / MICROS_PER_DAY) + FIRST_DAY;
@@ -88,4 +116,43 @@ bfi_compute_calendar(BfArena *a, BfiNode *node, const BfLane *x, int32_t n, BfEr
 	}
 	bf_kernels()->bounds(out, n, &node->lane.low, &node->lane.high);
 	return BF_OK;
+}
+
+/* The time must be in one of the n periods. */
+static const BfZonePeriod *
+period_of(const BfZonePeriod *first, size_t n, int64_t time)
+{
+	for (; n > 1; n -= n / 2)
+		first += first[n / 2].start <= time ? n / 2 : 0;
+	return first;
+}
+
+/* Only the periods between the bounds of the lane are searched, which are mostly one. */
+bool
+bfi_compute_zone(BfiNode *node, const BfLane *x, int32_t n)
+{
+	const BfZonePeriod *first = (const void *) node->expr.value.v.view.ptr;
+	const BfZonePeriod *end = first + node->expr.value.v.view.len / sizeof *first - 1;
+	int64_t *out = node->room.data;
+
+	BF_ASSERT(x->kind == BF_LANE_INT && first < end);
+	if (x->low >= first->start && x->high < end->start)
+	{
+		first = period_of(first, (size_t) (end - first), x->low);
+		end = period_of(first, (size_t) (end - first), x->high) + 1;
+	}
+	for (int32_t i = 0; i < n; i++)
+	{
+		int64_t v = x->data.ints[i];
+
+		if (v < first->start || v >= end->start)
+		{
+			if (bfi_matters(node, i))
+				return false;
+			v = first->start;
+		}
+		out[i] = v + period_of(first, (size_t) (end - first), v)->shift;
+	}
+	bf_kernels()->bounds(out, n, &node->lane.low, &node->lane.high);
+	return true;
 }

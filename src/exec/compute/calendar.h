@@ -1,11 +1,13 @@
 /*
- * exec/compute/calendar.h: the fields of BF_OP_CALENDAR.
+ * exec/compute/calendar.h: the fields of BF_OP_CALENDAR, and the periods of BF_OP_ZONE.
  *
- * Its argument counts days or microseconds since 2000, in the proleptic Gregorian calendar. Outside
- * the years 1 to 9999 there is BF_ERR_VALUE.
+ * A field is taken from days or microseconds since 2000, in the proleptic Gregorian calendar.
+ * Outside the years 1 to 9999 there is BF_ERR_VALUE.
  */
 #ifndef BF_EXEC_COMPUTE_CALENDAR_H
 #define BF_EXEC_COMPUTE_CALENDAR_H
+
+#include <stdint.h>
 
 typedef enum BfCalendarField
 {
@@ -15,6 +17,11 @@ typedef enum BfCalendarField
 	BF_CALENDAR_DAY,
 	BF_CALENDAR_DOW,	/* Sunday is 0 */
 	BF_CALENDAR_ISODOW, /* Sunday is 7 */
+	BF_CALENDAR_DOY,
+	BF_CALENDAR_WEEK, /* of ISO 8601, as is the next */
+	BF_CALENDAR_ISOYEAR,
+	/* The days until the same day value.v.i months later, or until that month's last. */
+	BF_CALENDAR_DAYS_OF_MONTHS,
 	/* The first day of a period, in days since 2000. */
 	BF_CALENDAR_YEAR_START,
 	BF_CALENDAR_QUARTER_START,
@@ -23,7 +30,16 @@ typedef enum BfCalendarField
 	BF_CALENDAR_DAY_START,
 	/* Of microseconds only. */
 	BF_CALENDAR_HOUR,
-	BF_CALENDAR_MINUTE
+	BF_CALENDAR_MINUTE,
+	BF_CALENDAR_MICROSECOND /* of the minute */
 } BfCalendarField;
+
+/* Periods are in ascending order, and the last only marks the end. Outside them there is
+ * BF_ERR_VALUE. */
+typedef struct BfZonePeriod
+{
+	int64_t start;
+	int64_t shift; /* is added to the times from there on */
+} BfZonePeriod;
 
 #endif

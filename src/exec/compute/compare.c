@@ -1,12 +1,21 @@
 /*
- * exec/compute/compare.c: comparisons and patterns.
+ * exec/compute/compare.c: comparisons, patterns and sets.
  */
 #include "exec/compute/internal.h"
 
+#include "base/map.h"
+#include "exec/compute/key_set.h"
 #include "kernels/kernels.h"
 
 /* Texts that lie no further apart are searched as one: a page has their lengths between them. */
 #define GAP_MAX 4
+
+struct BfiSet
+{
+	BfMap members;
+	BfKeySet numbers; /* rules out most other INTs, or all */
+	uint64_t lengths; /* of BYTES: a bit for each, modulo 64 */
+};
 
 static inline void
 set_if(uint64_t *bits, int64_t i, bool test)
@@ -183,11 +192,69 @@ match_all(const BfHost *host, const BfView *texts, int32_t n, BfView pattern, ui
 	return BF_OK;
 }
 
+/* ---- sets ---- */
+
+static BfStatus
+add_numbers(BfArena *a, BfView list, BfiSet *set, BfError *err)
+{
+	const int64_t *numbers = (const void *) list.ptr;
+	const int32_t n = (int32_t) (list.len / sizeof *numbers);
+	int64_t *value;
+
+	BF_TRY(bf_key_set_init(a, numbers, n, &set->numbers, err));
+	for (int32_t i = 0; set->numbers.shift != 0 && i < n; i++)
+		BF_TRY(bf_map_put_number(&set->members, numbers[i], 0, &value, err));
+	return BF_OK;
+}
+
+static BfStatus
+add_texts(BfView list, BfiSet *set, BfError *err)
+{
+	while (list.len > 0)
+	{
+		const BfView text = {list.ptr + 4, bf_load32le(list.ptr)};
+		int64_t *value;
+
+		BF_TRY(bf_map_put_borrowed(&set->members, text.ptr, text.len,
+								   bf_map_hash(&set->members, text.ptr, text.len), 0, &value, err));
+		set->lengths |= UINT64_C(1) << (text.len % 64);
+		list = behind(list, 4 + text.len);
+	}
+	return BF_OK;
+}
+
+static inline bool
+has_text(const BfiSet *set, BfView text)
+{
+	return (set->lengths >> (text.len % 64) & 1) != 0 &&
+		   bf_map_find(&set->members, text.ptr, text.len,
+					   bf_map_hash(&set->members, text.ptr, text.len)) != NULL;
+}
+
+static void
+find_numbers(BfiNode *node, const BfLane *x, int32_t n)
+{
+	const BfiSet *set = node->set;
+	uint64_t *truth = node->room.data;
+	uint64_t candidates[BF_VALIDITY_WORDS];
+
+	memcpy(candidates, node->rows, sizeof candidates);
+	bf_key_set_narrow(&set->numbers, x, n, candidates);
+	if (set->numbers.shift == 0)
+		memcpy(truth, candidates, (size_t) bf_lane_words(n) * sizeof *truth);
+	else
+		BF_EACH_ROW(candidates, n,
+					set_if(truth, i, bf_map_find_number(&set->members, x->data.ints[i]) != NULL));
+}
+
+/* ---- lanes ---- */
+
 /* Those of a dictionary that have not been seen before. */
 static BfStatus
 match_entries(BfArena *a, BfiNode *node, const BfLane *x, BfError *err)
 {
 	int32_t word = node->epoch == x->epoch ? node->n_matched / 64 : 0;
+	uint64_t *bits;
 
 	if (node->matches == NULL)
 		BF_TRY(bf_buffer_new(a, SIZE_MAX, &node->matches, err));
@@ -198,9 +265,13 @@ match_entries(BfArena *a, BfiNode *node, const BfLane *x, BfError *err)
 	node->epoch = x->epoch;
 	node->n_matched = x->n_entries;
 	BF_TRY(bfi_compute_grow(node->matches, ((size_t) x->n_entries / 64 + 1) * 8, err));
-	return match_all(bf_arena_host(a), x->data.views + word * 64, x->n_entries - word * 64,
-					 node->expr.value.v.view, (uint64_t *) (void *) node->matches->data + word,
-					 err);
+	bits = (uint64_t *) (void *) node->matches->data;
+	if (node->expr.op == BF_OP_LIKE)
+		return match_all(bf_arena_host(a), x->data.views + word * 64, x->n_entries - word * 64,
+						 node->expr.value.v.view, bits + word, err);
+	for (int32_t i = word * 64; i < x->n_entries; i++)
+		set_if(bits, i, has_text(node->set, x->data.views[i]));
+	return BF_OK;
 }
 
 BfStatus
@@ -214,5 +285,37 @@ bfi_compute_like(BfArena *a, BfiNode *node, const BfLane *x, int32_t n, BfError 
 		return match_all(bf_arena_host(a), x->data.views, n, node->expr.value.v.view, truth, err);
 	BF_TRY(match_entries(a, node, x, err));
 	entries_to_rows((const uint64_t *) (const void *) node->matches->data, x, n, truth);
+	return BF_OK;
+}
+
+BfStatus
+bfi_compute_in(BfArena *a, BfiNode *node, const BfLane *x, int32_t n, BfError *err)
+{
+	const BfView list = node->expr.value.v.view;
+	uint64_t *truth = node->room.data;
+
+	BF_ASSERT((x->kind == BF_LANE_INT || x->kind == BF_LANE_BYTES) && list.len > 0);
+	if (node->set == NULL)
+	{
+		BfiSet *set;
+
+		BF_NEW(a, set, 1, err);
+		/* The members are the query's own, so the seed need not be secret. */
+		bf_map_init(&set->members, a, 0);
+		BF_TRY(x->kind == BF_LANE_INT ? add_numbers(a, list, set, err) : add_texts(list, set, err));
+		node->set = set;
+	}
+	memset(truth, 0, BF_VALIDITY_WORDS * sizeof *truth);
+	if (x->kind == BF_LANE_INT)
+		find_numbers(node, x, n);
+	else if (x->codes == NULL)
+	{
+		BF_EACH_ROW(node->rows, n, set_if(truth, i, has_text(node->set, x->data.views[i])));
+	}
+	else
+	{
+		BF_TRY(match_entries(a, node, x, err));
+		entries_to_rows((const uint64_t *) (const void *) node->matches->data, x, n, truth);
+	}
 	return BF_OK;
 }

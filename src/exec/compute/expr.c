@@ -30,8 +30,8 @@ bf_program_new(BfArena *a, size_t memo_bytes, BfProgram **out, BfError *err)
 static bool
 has_bytes(const BfExpr *e)
 {
-	return !e->value.is_null &&
-		   (e->op == BF_OP_LIKE || (e->op == BF_OP_CONST && e->kind == BF_LANE_BYTES));
+	return !e->value.is_null && (e->op == BF_OP_LIKE || e->op == BF_OP_IN || e->op == BF_OP_ZONE ||
+								 (e->op == BF_OP_CONST && e->kind == BF_LANE_BYTES));
 }
 
 static bool
@@ -225,6 +225,20 @@ compute_test(BfiNode *node, const BfLane *x, int32_t n)
 		node->lane.valid = NULL;
 }
 
+static bool
+compute_numbers(BfiNode *node, const BfLane *x, const BfLane *y, int32_t n)
+{
+	switch (node->expr.op)
+	{
+		case BF_OP_MATH: return bfi_compute_math(node, x, y, n);
+		case BF_OP_QUOTIENT: return bfi_compute_quotient(node, x, y, n);
+		case BF_OP_DECIMAL: return bfi_compute_decimal(node, x, n);
+		case BF_OP_ZONE: return bfi_compute_zone(node, x, n);
+		default:
+			return (x->kind == BF_LANE_INT ? bfi_compute_ints : bfi_compute_floats)(node, x, y, n);
+	}
+}
+
 /* Operations of one argument (then y is x) or two, which are all computed. */
 static BfStatus
 apply(BfProgram *p, BfiNode *node, const BfLane *x, const BfLane *y, BfError *err)
@@ -244,11 +258,12 @@ apply(BfProgram *p, BfiNode *node, const BfLane *x, const BfLane *y, BfError *er
 		case BF_OP_EQUAL:
 		case BF_OP_LESS: bfi_compute_compare(node, x, y, p->n); break;
 		case BF_OP_LIKE: return bfi_compute_like(p->arena, node, x, p->n, err);
+		case BF_OP_IN: return bfi_compute_in(p->arena, node, x, p->n, err);
 		case BF_OP_NOT:
 		case BF_OP_IS_TRUE:
 		case BF_OP_IS_NULL: compute_test(node, x, p->n); break;
 		default:
-			if (!(x->kind == BF_LANE_INT ? bfi_compute_ints : bfi_compute_floats)(node, x, y, p->n))
+			if (!compute_numbers(node, x, y, p->n))
 				BF_FAIL(err, BF_ERR_VALUE, "a number is out of range");
 	}
 	return BF_OK;

@@ -30,6 +30,10 @@ typedef enum BfOp
 	BF_OP_DIVIDE,
 	BF_OP_MODULO,	/* INT only */
 	BF_OP_FLOOR,	/* an INT from low to high, down to a multiple of value.v.i; others stay */
+	BF_OP_MATH,		/* the function `low` of numbers.h */
+	BF_OP_QUOTIENT, /* of two INTs, rounded in the way `low` (numbers.h) */
+	BF_OP_DECIMAL,	/* a FLOAT's numeric, rounded in the way `low` to the scale `high`; unscaled */
+	BF_OP_ZONE,		/* microseconds, shifted by the periods (calendar.h) in value.v.view */
 	BF_OP_CONVERT,	/* INT to FLOAT, TRUTH to INT */
 	BF_OP_LENGTH,	/* BYTES to INT: how many */
 	BF_OP_TEXT,		/* the function `low` of text.h */
@@ -38,6 +42,7 @@ typedef enum BfOp
 	BF_OP_EQUAL,
 	BF_OP_LESS,
 	BF_OP_LIKE, /* BYTES; in the pattern value.v.view a zero byte stands for any bytes */
+	BF_OP_IN, /* value.v.view has INTs of 8 bytes, or BYTES that each follow a length of 4 bytes */
 	BF_OP_AND,
 	BF_OP_NOT,
 	BF_OP_IS_TRUE,
@@ -61,7 +66,7 @@ typedef struct BfExpr
 	BfCell value; /* bytes are borrowed */
 	int64_t low;
 	int64_t high;
-	bool single;		  /* a FLOAT result is rounded to 32 bits */
+	bool single; /* a FLOAT result is rounded to 32 bits; DECIMAL: the argument has 32 bits */
 	BfFunction *function; /* borrowed */
 } BfExpr;
 

@@ -5,10 +5,12 @@
 #define BF_EXEC_COMPUTE_INTERNAL_H
 
 #include "exec/compute/expr.h"
+#include "exec/compute/numbers.h"
 
 #define BFI_DAYS_KEPT 4096
 
 typedef struct BfiMemo BfiMemo;
+typedef struct BfiSet BfiSet;
 typedef struct BfiTexts BfiTexts;
 
 /* An expression of a running program. */
@@ -23,7 +25,8 @@ typedef struct BfiNode
 	BfiMemo *memo;					  /* CALL */
 	BfiTexts *texts;				  /* TEXT */
 	int32_t *days;					  /* CALENDAR: pairs of a day's tag and its field */
-	BfBuffer *matches;				  /* LIKE: a bit for each of so many entries ... */
+	BfiSet *set;					  /* IN */
+	BfBuffer *matches;				  /* LIKE, IN: a bit for each of so many entries ... */
 	int32_t n_matched;
 	uint64_t epoch; /* ... of this dictionary */
 } BfiNode;
@@ -32,12 +35,18 @@ typedef struct BfiNode
  * lane.valid set. false, or BF_ERR_VALUE: see expr.h. */
 extern bool bfi_compute_ints(BfiNode *node, const BfLane *x, const BfLane *y, int32_t n);
 extern bool bfi_compute_floats(BfiNode *node, const BfLane *x, const BfLane *y, int32_t n);
+extern bool bfi_compute_math(BfiNode *node, const BfLane *x, const BfLane *y, int32_t n);
+extern bool bfi_compute_quotient(BfiNode *node, const BfLane *x, const BfLane *y, int32_t n);
+extern bool bfi_compute_decimal(BfiNode *node, const BfLane *x, int32_t n);
+extern bool bfi_compute_zone(BfiNode *node, const BfLane *x, int32_t n);
 extern void bfi_compute_floor(BfiNode *node, const BfLane *x, int32_t n);
 extern void bfi_compute_convert(BfiNode *node, const BfLane *x, int32_t n);
 extern void bfi_compute_length(BfiNode *node, const BfLane *x, int32_t n);
 extern void bfi_compute_compare(BfiNode *node, const BfLane *x, const BfLane *y, int32_t n);
 extern BfStatus
 bfi_compute_like(BfArena *a, BfiNode *node, const BfLane *x, int32_t n, BfError *err) BF_MUST_CHECK;
+extern BfStatus
+bfi_compute_in(BfArena *a, BfiNode *node, const BfLane *x, int32_t n, BfError *err) BF_MUST_CHECK;
 extern BfStatus bfi_compute_call(BfArena *a, BfiNode *node, const BfLane *const *args, int32_t n,
 								 BfError *err) BF_MUST_CHECK;
 extern BfStatus bfi_compute_joined(BfiNode *node, const BfJoinedColumn *from, int32_t n,
@@ -60,6 +69,17 @@ bfi_compute_text(BfArena *a, BfiNode *node, const BfiTextCall *call, BfError *er
 extern bool bfi_memo_first(const BfiNode *node, BfCell *out);
 /* Starts over when the memo is larger than that. Not while its results are in use. */
 extern void bfi_memo_trim(BfiMemo *m, size_t bytes_max);
+
+/* Rounded quotients of n numbers and a positive one. */
+extern void
+bfi_divide_by_constant(BfMath way, const int64_t *in, int64_t by, int32_t n, int64_t *out);
+
+/* Is the row's result asked for, and not NULL? */
+static inline bool
+bfi_matters(const BfiNode *node, int32_t row)
+{
+	return bf_valid(node->rows, row) && bf_valid(node->lane.valid, row);
+}
 
 /* Takes one more word into a hash. */
 static inline uint64_t

@@ -89,14 +89,6 @@ find_columns(Node *node, Finding *f)
 	return expression_tree_walker(node, find_columns, f);
 }
 
-static const Const *
-constant_argument(const FuncExpr *e, int i)
-{
-	const Const *k = list_nth(e->args, i);
-
-	return IsA(k, Const) && !k->constisnull ? k : NULL;
-}
-
 /* Digits behind the point of a numeric, where all results will have the same; else -1. Results are
  * checked, so being wrong costs only time. */
 static int
@@ -120,7 +112,7 @@ expected_scale(const Node *node)
 		case F_EXTRACT_TEXT_TIMESTAMPTZ: return bifang_unit_seconds(linitial(e->args)) > 0 ? 0 : -1;
 		case F_ROUND_NUMERIC_INT4:
 		case F_TRUNC_NUMERIC_INT4:
-			k = constant_argument(e, 1);
+			k = bifang_constant(lsecond(e->args));
 			return k == NULL ? -1 : Max(DatumGetInt32(k->constvalue), 0);
 		default: return -1;
 	}

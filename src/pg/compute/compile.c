@@ -15,7 +15,9 @@
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 
-/* Of a longer list it costs less to ask the server once for each value. */
+/* From so many elements on, a set is faster than a comparison with each. */
+#define IN_SET_MIN 4
+/* Of a longer list that makes no set, it costs less to ask the server once for each value. */
 #define IN_LIST_MAX 8
 #define MEMO_BYTES_MIN ((size_t) 1 << 20)
 
@@ -105,13 +107,17 @@ in_list(BifangCompiler *c, const ScalarArrayOpExpr *e)
 	ArrayType *array;
 	NullableDatum d;
 	BifangTerm x;
+	int n;
 
 	if (!IsA(list, Const) || list->constisnull)
 		return BF_EXPR_NONE;
 	array = DatumGetArrayTypeP(list->constvalue);
-	if (ArrayGetNItems(ARR_NDIM(array), ARR_DIMS(array)) > IN_LIST_MAX)
-		return BF_EXPR_NONE;
+	n = ArrayGetNItems(ARR_NDIM(array), ARR_DIMS(array));
 	x = bifang_compile(c, linitial(e->args));
+	if (n >= IN_SET_MIN)
+		truth = bifang_term_in_set(c, e, x, PointerGetDatum(array));
+	if (truth != BF_EXPR_NONE || n > IN_LIST_MAX)
+		return truth;
 	elements = array_create_iterator(array, 0, NULL);
 	for (bool first = true; array_iterate(elements, &d.value, &d.isnull); first = false)
 	{
@@ -129,6 +135,18 @@ in_list(BifangCompiler *c, const ScalarArrayOpExpr *e)
 		truth = first ? one : join(c, e->useOr, truth, one);
 	}
 	return truth;
+}
+
+static int32
+distinct(BifangCompiler *c, const DistinctExpr *e)
+{
+	BifangTerm x = bifang_compile(c, linitial(e->args));
+	BifangTerm y = bifang_compile(c, lsecond(e->args));
+	int32 equal = bifang_term_truth(c, bifang_term_operator(c, e->opno, e->inputcollid, x, y));
+	int32 nulls = join(c, false, bifang_emit_test(c, BF_OP_IS_NULL, x.expr),
+					   bifang_emit_test(c, BF_OP_IS_NULL, y.expr));
+
+	return negated(c, join(c, true, bifang_emit_test(c, BF_OP_IS_TRUE, equal), nulls), true);
 }
 
 /* ---- choices ---- */
@@ -204,21 +222,61 @@ coalesce(BifangCompiler *c, const CoalesceExpr *e)
 	return t;
 }
 
+/* Of equal values that look different, the first stays. */
+static BifangTerm
+extreme(BifangCompiler *c, const MinMaxExpr *e)
+{
+	const bool least = e->op == IS_LEAST;
+	BifangTerm t = bifang_compile(c, linitial(e->args));
+
+	for (int i = 1; i < list_length(e->args) && t.expr != BF_EXPR_NONE; i++)
+	{
+		BifangTerm y = bifang_compile(c, list_nth(e->args, i));
+		int32 better;
+
+		if (y.expr != BF_EXPR_NONE && t.form.kind == BF_LANE_INT && y.form.kind == BF_LANE_INT &&
+			t.form.scale == y.form.scale && !t.ragged && !y.ragged &&
+			bifang_form_orders(&t.form, InvalidOid))
+		{
+			t.expr = bifang_emit_math(c, least ? BF_MATH_LEAST : BF_MATH_GREATEST, BF_LANE_INT,
+									  t.expr, y.expr);
+			continue;
+		}
+		better =
+			bifang_term_comparison(c, BF_OP_LESS, e->inputcollid, least ? y : t, least ? t : y);
+		t = choice(c, join(c, true, bifang_emit_test(c, BF_OP_IS_NULL, t.expr), better), y, t);
+	}
+	return t;
+}
+
 /* ---- the tree ---- */
+
+/* A function, or that of an operator. */
+static BifangTerm
+by_function(BifangCompiler *c, Expr *e)
+{
+	const Oid funcid = bifang_function_of(e);
+	List *args = bifang_arguments_of(e);
+	BifangTerm t = bifang_term_text_function(c, funcid, args, exprInputCollation((Node *) e));
+
+	if (t.expr == BF_EXPR_NONE)
+		t = bifang_term_number_function(c, funcid, args);
+	if (t.expr == BF_EXPR_NONE)
+		t = bifang_term_time_function(c, funcid, args);
+	return t;
+}
 
 /* NULLIF has the same node. */
 static BifangTerm
 binary(BifangCompiler *c, const OpExpr *e)
 {
+	BifangTerm t = IsA(e, OpExpr) ? by_function(c, (Expr *) e) : BIFANG_NO_TERM;
 	BifangTerm x;
-	BifangTerm t;
 
-	if (list_length(e->args) != 2)
-		return BIFANG_NO_TERM;
-	t = IsA(e, OpExpr) ? bifang_term_text_function(c, get_opcode(e->opno), e->args, e->inputcollid)
-					   : BIFANG_NO_TERM;
-	if (t.expr != BF_EXPR_NONE)
+	if (t.expr != BF_EXPR_NONE || list_length(e->args) != 2)
 		return t;
+	if (IsA(e, OpExpr) && !bifang_operator_is_known(e->opno))
+		return BIFANG_NO_TERM;
 	x = bifang_compile(c, linitial(e->args));
 	t = bifang_term_operator(c, e->opno, e->inputcollid, x, bifang_compile(c, lsecond(e->args)));
 	if (IsA(e, OpExpr))
@@ -233,17 +291,15 @@ cast(BifangCompiler *c, const FuncExpr *e)
 	if (e->funcid >= FirstGenbkiObjectId || list_length(e->args) != 1 ||
 		(e->funcformat != COERCE_EXPLICIT_CAST && e->funcformat != COERCE_IMPLICIT_CAST))
 		return BIFANG_NO_TERM;
-	return bifang_term_cast(c, e->funcresulttype, bifang_compile(c, linitial(e->args)));
+	return bifang_term_cast(c, e);
 }
 
 static BifangTerm
 function(BifangCompiler *c, const FuncExpr *e)
 {
 	BfExpr length = {BF_OP_LENGTH, BF_LANE_INT, 1};
-	BifangTerm t = bifang_term_text_function(c, e->funcid, e->args, e->inputcollid);
+	BifangTerm t = by_function(c, (Expr *) e);
 
-	if (t.expr == BF_EXPR_NONE)
-		t = bifang_term_time_function(c, e);
 	if (t.expr != BF_EXPR_NONE)
 		return t;
 	if (e->funcid != F_LENGTH_BYTEA && e->funcid != F_OCTET_LENGTH_BYTEA &&
@@ -280,6 +336,8 @@ operations(BifangCompiler *c, const void *e)
 		case T_RelabelType: return relabel(c, e);
 		case T_CaseExpr: return cases(c, e);
 		case T_CoalesceExpr: return coalesce(c, e);
+		case T_MinMaxExpr: return extreme(c, e);
+		case T_DistinctExpr: return bifang_term_of_truth(c, distinct(c, e));
 		case T_BoolExpr: return bifang_term_of_truth(c, logic(c, e));
 		case T_NullTest: return bifang_term_of_truth(c, null_test(c, e));
 		case T_BooleanTest: return bifang_term_of_truth(c, boolean_test(c, e));

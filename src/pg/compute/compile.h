@@ -2,7 +2,7 @@
  * pg/compute/compile.h: from SQL expressions over one table to a program of the core.
  *
  * Arithmetic and comparisons of numbers, dates, times and texts, constant LIKE and ILIKE patterns,
- * the common functions of texts and dates, logic, CASE, COALESCE, NULLIF and short IN lists become
+ * their common functions and casts, logic, CASE and its relatives, and constant IN lists become
  * operations on lanes. Any other expression that is not volatile becomes a call: the server
  * evaluates it, once for each distinct combination of its columns' values. Operations never raise
  * an error; calls raise what the server would.

@@ -1,7 +1,8 @@
 /*
  * pg/compute/internal.h: what the files of compile.h share.
  *
- *   compile.c (the tree) --> operators.c, texts.c, times.c, call.c --> terms.c (single operations)
+ *   compile.c (the tree) --> operators.c, numbers.c, texts.c, times.c, call.c
+ *                        --> zones.c --> terms.c (single operations)
  *
  * What cannot be computed is BF_EXPR_NONE, and so is whatever is made of it.
  */
@@ -10,11 +11,32 @@
 
 #include "pg/compute/compile.h"
 
+#include "pgtime.h"
+
+#include "exec/compute/numbers.h"
+
 #define BIFANG_NO_TERM ((BifangTerm){.expr = BF_EXPR_NONE})
+/* Up to here every integer is a double. */
+#define BIFANG_EXACT_DOUBLE_MAX ((INT64CONST(1) << 53) - 1)
 
 /* terms.c */
+/* NULL: the expression is no constant, or NULL. */
+extern const Const *bifang_constant(const Expr *e);
+/* Of a call or an operator; else InvalidOid and NIL. */
+extern Oid bifang_function_of(const Expr *e);
+extern List *bifang_arguments_of(const Expr *e);
+/* 0: it is no integer type. */
+extern int64 bifang_greatest_of(Oid type);
+/* Is it an integer, or a numeric as INT? */
+extern bool bifang_term_is_exact(BifangTerm t);
 extern int32 bifang_emit(BifangCompiler *c, BfExpr e);
 extern int32 bifang_emit_int(BifangCompiler *c, int64 value);
+extern int32 bifang_emit_float(BifangCompiler *c, double value);
+/* With one argument, y is x. */
+extern int32 bifang_emit_math(BifangCompiler *c, BfMath f, BfLaneKind kind, int32 x, int32 y);
+/* Of INTs, with a result from low to high. */
+extern int32
+bifang_emit_within(BifangCompiler *c, BfOp op, int32 x, int32 y, int64 low, int64 high);
 /* Of INTs, with a result from -most - 1 to most. */
 extern int32 bifang_emit_arithmetic(BifangCompiler *c, BfOp op, int32 x, int32 y, int64 most);
 /* What gives TRUTH. */
@@ -28,15 +50,38 @@ extern int32 bifang_term_digits(BifangCompiler *c, BifangTerm t);
 /* An INT at a scale that is no less than its own; others as they are. */
 extern int32 bifang_term_scaled(BifangCompiler *c, BifangTerm t, int scale);
 
-/* operators.c: the server's own operators and casts, as far as there are operations for them. */
+/* operators.c: the server's own operators, as far as there are operations for them. */
+extern bool bifang_operator_is_known(Oid opno);
 extern BifangTerm
 bifang_term_operator(BifangCompiler *c, Oid opno, Oid collation, BifangTerm x, BifangTerm y);
-extern BifangTerm bifang_term_cast(BifangCompiler *c, Oid to, BifangTerm x);
+extern BifangTerm
+bifang_term_arithmetic(BifangCompiler *c, BfOp op, Oid type, BifangTerm x, BifangTerm y);
+/* BF_OP_EQUAL or BF_OP_LESS, as TRUTH. */
+extern int32
+bifang_term_comparison(BifangCompiler *c, BfOp op, Oid collation, BifangTerm x, BifangTerm y);
+/* `x = ANY (array)` or `x <> ALL (array)` as TRUTH, by a set of the elements. */
+extern int32
+bifang_term_in_set(BifangCompiler *c, const ScalarArrayOpExpr *e, BifangTerm x, Datum elements);
 
-/* texts.c, times.c: likewise the server's functions, and the operators that are made of them. */
+/* numbers.c, texts.c, times.c: likewise the server's functions, and the operators that are made of
+ * them. */
+extern BifangTerm bifang_term_number_function(BifangCompiler *c, Oid funcid, List *args);
+/* A built-in cast of one argument. */
+extern BifangTerm bifang_term_cast(BifangCompiler *c, const FuncExpr *e);
 extern BifangTerm
 bifang_term_text_function(BifangCompiler *c, Oid funcid, List *args, Oid collation);
-extern BifangTerm bifang_term_time_function(BifangCompiler *c, const FuncExpr *e);
+extern BifangTerm bifang_term_time_function(BifangCompiler *c, Oid funcid, List *args);
+/* A date or a timestamp as a timestamp of this type. */
+extern int32 bifang_term_as_time(BifangCompiler *c, BifangTerm t, Oid type);
+
+/* zones.c */
+/* A timestamp plus microseconds, if that is a finite timestamp. */
+extern int32 bifang_emit_shift(BifangCompiler *c, int32 time, int32 by);
+extern int32 bifang_emit_finite(BifangCompiler *c, int32 time);
+/* A time of UTC as a local time, or the reverse. Without a zone it stays as it is. */
+extern int32 bifang_emit_zone(BifangCompiler *c, int32 time, const pg_tz *zone, bool to_local);
+/* NULL: the name is no constant, or only the server knows what it means. */
+extern const pg_tz *bifang_named_zone(const Expr *name);
 
 /* case_table.c: the table (exec/compute/text.h) of lower() or upper(); false: none would be exact.
  * Unless it is `to_run`, it may be empty. */

@@ -1,17 +1,20 @@
 /*
- * pg/compute/operators.c: built-in operators and casts as operations on lanes; see internal.h.
+ * pg/compute/operators.c: built-in operators as operations on lanes; see internal.h.
  */
 #include "pg/compute/internal.h"
 
 #include "access/transam.h"
 #include "catalog/pg_type.h"
-#include "datatype/timestamp.h"
+#include "lib/stringinfo.h"
+#include "parser/parse_coerce.h"
+#include "utils/array.h"
 #include "utils/lsyscache.h"
 
+#include "pg/convert/in.h"
 #include "pg/server/version.h"
 
-/* Up to here every integer is a double. */
-#define EXACT_DOUBLE_MAX ((INT64CONST(1) << 53) - 1)
+/* Of a numeric that a lane can hold. */
+#define DIGITS_MAX 18
 
 typedef struct Operator
 {
@@ -35,24 +38,8 @@ static const Operator operators[] = {
 	{">=", BF_OP_LESS, .negate = true},
 };
 
-/* 0: it is no integer type. */
-static int64
-greatest_of(Oid type)
-{
-	return type == INT2OID	 ? PG_INT16_MAX
-		   : type == INT4OID ? PG_INT32_MAX
-		   : type == INT8OID ? PG_INT64_MAX
-							 : 0;
-}
-
-static bool
-is_exact_number(BifangTerm t)
-{
-	return t.form.kind == BF_LANE_INT &&
-		   (t.form.type == NUMERICOID || greatest_of(t.form.type) > 0);
-}
-
-/* A product shows as many digits as its factors together, a sum as many as the longer term. */
+/* A product shows as many digits as its factors together, a sum or a rest as many as the longer
+ * term. */
 static BifangTerm
 numeric_arithmetic(BifangCompiler *c, BfOp op, BifangTerm x, BifangTerm y)
 {
@@ -60,7 +47,7 @@ numeric_arithmetic(BifangCompiler *c, BfOp op, BifangTerm x, BifangTerm y)
 	int scale = product ? x.form.scale + y.form.scale : Max(x.form.scale, y.form.scale);
 	BifangTerm t = {.form = bifang_form_numeric(scale), .ragged = x.ragged || y.ragged};
 
-	if (op > BF_OP_MULTIPLY || t.form.kind != BF_LANE_INT)
+	if (op == BF_OP_DIVIDE || t.form.kind != BF_LANE_INT)
 		return BIFANG_NO_TERM;
 	t.expr =
 		bifang_emit_arithmetic(c, op, product ? x.expr : bifang_term_scaled(c, x, scale),
@@ -77,41 +64,44 @@ numeric_arithmetic(BifangCompiler *c, BfOp op, BifangTerm x, BifangTerm y)
 	return t;
 }
 
-static BifangTerm
-arithmetic(BifangCompiler *c, BfOp op, Oid type, BifangTerm x, BifangTerm y)
+BifangTerm
+bifang_term_arithmetic(BifangCompiler *c, BfOp op, Oid type, BifangTerm x, BifangTerm y)
 {
 	BifangTerm t = {.form = bifang_form(type, -1)};
 
 	if (x.form.kind == BF_LANE_FLOAT && y.form.kind == BF_LANE_FLOAT)
 		t.expr = bifang_emit(
 			c, (BfExpr){op, BF_LANE_FLOAT, 2, {x.expr, y.expr}, .single = type == FLOAT4OID});
-	else if (!is_exact_number(x) || !is_exact_number(y))
+	else if (!bifang_term_is_exact(x) || !bifang_term_is_exact(y))
 		return BIFANG_NO_TERM;
 	else if (type == NUMERICOID)
 		return numeric_arithmetic(c, op, x, y);
 	else
-		t.expr = bifang_emit_arithmetic(c, op, x.expr, y.expr, greatest_of(type));
+		t.expr = bifang_emit_arithmetic(c, op, x.expr, y.expr, bifang_greatest_of(type));
 	return t;
 }
 
+/* Dates and timestamps are compared as the more precise type. */
 static void
-date_as_timestamp(BifangCompiler *c, BifangTerm *t, BifangTerm other)
+widen_time(BifangCompiler *c, BifangTerm *t, BifangTerm other)
 {
-	if (t->form.type != DATEOID || other.form.type != TIMESTAMPOID)
-		return;
-	t->expr = bifang_emit_arithmetic(c, BF_OP_MULTIPLY, t->expr, bifang_emit_int(c, USECS_PER_DAY),
-									 PG_INT64_MAX);
-	t->form = other.form;
+	const Oid from = t->form.type;
+	const Oid to = other.form.type;
+
+	if ((from == DATEOID && (to == TIMESTAMPOID || to == TIMESTAMPTZOID)) ||
+		(from == TIMESTAMPOID && to == TIMESTAMPTZOID))
+		*t = (BifangTerm){bifang_term_as_time(c, *t, to), other.form};
 }
 
-static int32
-comparison(BifangCompiler *c, BfOp op, Oid collation, BifangTerm x, BifangTerm y)
+int32
+bifang_term_comparison(BifangCompiler *c, BfOp op, Oid collation, BifangTerm x, BifangTerm y)
 {
 	int scale = Max(x.form.scale, y.form.scale);
-	bool numbers = x.form.kind == BF_LANE_FLOAT || (is_exact_number(x) && is_exact_number(y));
+	bool numbers =
+		x.form.kind == BF_LANE_FLOAT || (bifang_term_is_exact(x) && bifang_term_is_exact(y));
 
-	date_as_timestamp(c, &x, y);
-	date_as_timestamp(c, &y, x);
+	widen_time(c, &x, y);
+	widen_time(c, &y, x);
 	if (x.form.kind != y.form.kind || (x.form.type != y.form.type && !numbers) ||
 		!(op == BF_OP_LESS ? bifang_form_orders : bifang_form_equates)(&x.form, collation))
 		return BF_EXPR_NONE;
@@ -119,61 +109,110 @@ comparison(BifangCompiler *c, BfOp op, Oid collation, BifangTerm x, BifangTerm y
 								bifang_term_scaled(c, y, scale));
 }
 
+/* Arithmetic is known only with a number as the result. */
+static const Operator *
+find_operator(Oid opno)
+{
+	const char *name = opno < FirstGenbkiObjectId ? get_opname(opno) : "";
+
+	for (const Operator *o = operators; o < operators + lengthof(operators); o++)
+		if (strcmp(o->name, name) == 0)
+			return o->op > BF_OP_MODULO || TypeCategory(get_op_rettype(opno)) == TYPCATEGORY_NUMERIC
+					   ? o
+					   : NULL;
+	return NULL;
+}
+
+bool
+bifang_operator_is_known(Oid opno)
+{
+	return find_operator(opno) != NULL;
+}
+
 BifangTerm
 bifang_term_operator(BifangCompiler *c, Oid opno, Oid collation, BifangTerm x, BifangTerm y)
 {
-	const Operator *o = operators;
-	const char *name;
+	const Operator *o = find_operator(opno);
 	int32 truth;
 
-	if (opno >= FirstGenbkiObjectId || x.expr == BF_EXPR_NONE || y.expr == BF_EXPR_NONE)
+	if (o == NULL || x.expr == BF_EXPR_NONE || y.expr == BF_EXPR_NONE)
 		return BIFANG_NO_TERM;
-	name = get_opname(opno);
-	while (strcmp(o->name, name) != 0)
-		if (++o == operators + lengthof(operators))
-			return BIFANG_NO_TERM;
 	if (o->op <= BF_OP_MODULO)
-		return arithmetic(c, o->op, get_op_rettype(opno), x, y);
+		return bifang_term_arithmetic(c, o->op, get_op_rettype(opno), x, y);
 	Assert(get_op_rettype(opno) == BOOLOID);
-	truth = comparison(c, o->op, collation, o->swap ? y : x, o->swap ? x : y);
+	truth = bifang_term_comparison(c, o->op, collation, o->swap ? y : x, o->swap ? x : y);
 	return bifang_term_of_truth(c, o->negate ? bifang_emit_test(c, BF_OP_NOT, truth) : truth);
 }
 
-static int32
-at_most(BifangCompiler *c, int32 x, int64 most)
+/* ---- sets ---- */
+
+/* An element at the scale of `form`. false: the lane cannot hold it. */
+static bool
+append_member(StringInfo list, const BifangForm *form, const BifangForm *own, Datum element)
 {
-	return bifang_emit_arithmetic(c, BF_OP_ADD, x, bifang_emit_int(c, 0), most);
+	bf_i128 unscaled;
+	const char *why;
+	uint8 length[4];
+	BfCell cell;
+
+	if (own->type == NUMERICOID)
+	{
+		if (!bifang_numeric_unscaled(element, DIGITS_MAX, form->scale, &unscaled, &why))
+			return false;
+		cell.v.i = (int64) unscaled;
+	}
+	else if (!bifang_form_cell(own, (NullableDatum){element, false}, &cell))
+		return false;
+	if (form->kind == BF_LANE_INT)
+	{
+		appendBinaryStringInfo(list, (const char *) &cell.v.i, sizeof cell.v.i);
+		return true;
+	}
+	bf_store32le(length, cell.v.view.len);
+	appendBinaryStringInfo(list, (const char *) length, sizeof length);
+	appendBinaryStringInfo(list, (const char *) cell.v.view.ptr, (int) cell.v.view.len);
+	return true;
 }
 
-/* The quotient of two exact doubles is the nearest one, as when the digits are read. */
-static int32
-numeric_as_double(BifangCompiler *c, BifangTerm x)
+static bool
+tests_membership(const ScalarArrayOpExpr *e, const BifangForm *form, const BifangForm *element)
 {
-	BfExpr whole = {BF_OP_CONVERT, BF_LANE_FLOAT, 1, {at_most(c, x.expr, EXACT_DOUBLE_MAX)}};
-	BfExpr unit = {BF_OP_CONST, BF_LANE_FLOAT, .value.v.f = (double) bf_power_of_ten(x.form.scale)};
+	const bool integers =
+		bifang_greatest_of(form->type) > 0 && bifang_greatest_of(element->type) > 0;
 
-	return bifang_emit(
-		c, (BfExpr){BF_OP_DIVIDE, BF_LANE_FLOAT, 2, {bifang_emit(c, whole), bifang_emit(c, unit)}});
+	return e->opno < FirstGenbkiObjectId &&
+		   strcmp(get_opname(e->opno), e->useOr ? "=" : "<>") == 0 && form->kind != BF_LANE_FLOAT &&
+		   (form->type == element->type || integers) && bifang_form_equates(form, e->inputcollid);
 }
 
-BifangTerm
-bifang_term_cast(BifangCompiler *c, Oid to, BifangTerm x)
+int32
+bifang_term_in_set(BifangCompiler *c, const ScalarArrayOpExpr *e, BifangTerm x, Datum elements)
 {
-	BifangTerm t = {x.expr, to == NUMERICOID ? bifang_form_numeric(0) : bifang_form(to, -1)};
-	Oid from = x.form.type;
+	ArrayType *array = DatumGetArrayTypeP(elements);
+	const BifangForm own = bifang_form(ARR_ELEMTYPE(array), -1);
+	ArrayIterator iterator = array_create_iterator(array, 0, NULL);
+	BfExpr in = {BF_OP_IN, BF_LANE_TRUTH, 1, {x.expr}};
+	StringInfoData list;
+	NullableDatum d;
+	int32 absent;
 
-	if ((from == FLOAT4OID && to == FLOAT8OID) || (from == BOOLOID && to == INT4OID))
-		return t;
-	if (!is_exact_number(x))
-		return BIFANG_NO_TERM;
-	if (from == NUMERICOID)
-		t.expr = to == FLOAT8OID ? numeric_as_double(c, x) : BF_EXPR_NONE;
-	else if (t.form.kind == BF_LANE_FLOAT)
-		t.expr = bifang_emit(
-			c, (BfExpr){BF_OP_CONVERT, BF_LANE_FLOAT, 1, {x.expr}, .single = to == FLOAT4OID});
-	else if (!is_exact_number(t))
-		return BIFANG_NO_TERM;
-	else if (to != NUMERICOID && greatest_of(to) < greatest_of(from))
-		t.expr = at_most(c, x.expr, greatest_of(to));
-	return t;
+	if (x.expr == BF_EXPR_NONE || !tests_membership(e, &x.form, &own))
+		return BF_EXPR_NONE;
+	initStringInfo(&list);
+	while (array_iterate(iterator, &d.value, &d.isnull))
+		if (!d.isnull && !append_member(&list, &x.form, &own, d.value))
+			return BF_EXPR_NONE;
+	if (list.len == 0)
+		return BF_EXPR_NONE;
+	in.value.v.view = (BfView){(const uint8 *) list.data, (uint32) list.len};
+	absent = bifang_emit_test(c, BF_OP_NOT, bifang_emit(c, in));
+	if (array_contains_nulls(array))
+	{
+		const int32 null =
+			bifang_emit(c, (BfExpr){BF_OP_CONST, BF_LANE_INT, .value.is_null = true});
+
+		absent = bifang_emit_relation(c, BF_OP_AND, absent,
+									  bifang_emit_relation(c, BF_OP_EQUAL, null, null));
+	}
+	return e->useOr ? bifang_emit_test(c, BF_OP_NOT, absent) : absent;
 }

@@ -5,8 +5,49 @@
 
 #include "catalog/pg_type.h"
 #include "common/int.h"
+#include "utils/lsyscache.h"
 
 #include "pg/server/error.h"
+
+const Const *
+bifang_constant(const Expr *e)
+{
+	return IsA(e, Const) && !((const Const *) e)->constisnull ? (const Const *) e : NULL;
+}
+
+Oid
+bifang_function_of(const Expr *e)
+{
+	const OpExpr *op = (const OpExpr *) e;
+
+	if (IsA(e, OpExpr))
+		return OidIsValid(op->opfuncid) ? op->opfuncid : get_opcode(op->opno);
+	return IsA(e, FuncExpr) ? ((const FuncExpr *) e)->funcid : InvalidOid;
+}
+
+List *
+bifang_arguments_of(const Expr *e)
+{
+	if (IsA(e, OpExpr))
+		return ((const OpExpr *) e)->args;
+	return IsA(e, FuncExpr) ? ((const FuncExpr *) e)->args : NIL;
+}
+
+int64
+bifang_greatest_of(Oid type)
+{
+	return type == INT2OID	 ? PG_INT16_MAX
+		   : type == INT4OID ? PG_INT32_MAX
+		   : type == INT8OID ? PG_INT64_MAX
+							 : 0;
+}
+
+bool
+bifang_term_is_exact(BifangTerm t)
+{
+	return t.form.kind == BF_LANE_INT &&
+		   (t.form.type == NUMERICOID || bifang_greatest_of(t.form.type) > 0);
+}
 
 int32
 bifang_emit(BifangCompiler *c, BfExpr e)
@@ -26,10 +67,28 @@ bifang_emit_int(BifangCompiler *c, int64 value)
 }
 
 int32
-bifang_emit_arithmetic(BifangCompiler *c, BfOp op, int32 x, int32 y, int64 most)
+bifang_emit_float(BifangCompiler *c, double value)
+{
+	return bifang_emit(c, (BfExpr){BF_OP_CONST, BF_LANE_FLOAT, .value.v.f = value});
+}
+
+int32
+bifang_emit_math(BifangCompiler *c, BfMath f, BfLaneKind kind, int32 x, int32 y)
+{
+	return bifang_emit(c, (BfExpr){BF_OP_MATH, kind, 2, {x, y}, .low = f});
+}
+
+int32
+bifang_emit_within(BifangCompiler *c, BfOp op, int32 x, int32 y, int64 low, int64 high)
 {
 	Assert(op >= BF_OP_ADD && op <= BF_OP_MODULO);
-	return bifang_emit(c, (BfExpr){op, BF_LANE_INT, 2, {x, y}, .low = -most - 1, .high = most});
+	return bifang_emit(c, (BfExpr){op, BF_LANE_INT, 2, {x, y}, .low = low, .high = high});
+}
+
+int32
+bifang_emit_arithmetic(BifangCompiler *c, BfOp op, int32 x, int32 y, int64 most)
+{
+	return bifang_emit_within(c, op, x, y, -most - 1, most);
 }
 
 int32

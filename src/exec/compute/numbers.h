@@ -1,0 +1,34 @@
+/*
+ * exec/compute/numbers.h: the functions of BF_OP_MATH, and the ways to round of BF_OP_QUOTIENT and
+ * BF_OP_DECIMAL.
+ *
+ * They are PostgreSQL's. Where PostgreSQL raises an error, or has special rules for NaN and the
+ * infinities, there is BF_ERR_VALUE.
+ */
+#ifndef BF_EXEC_COMPUTE_NUMBERS_H
+#define BF_EXEC_COMPUTE_NUMBERS_H
+
+typedef enum BfMath
+{
+	/* Of FLOATs, and also the ways to round. */
+	BF_MATH_TRUNC,
+	BF_MATH_FLOOR,
+	BF_MATH_CEIL,
+	BF_MATH_ROUND, /* a tie of FLOATs goes to the even number, one of decimals away from zero */
+	/* Of an INT or a FLOAT. */
+	BF_MATH_NEGATE,
+	BF_MATH_ABS,
+	BF_MATH_SIGN,
+	/* Of FLOATs. */
+	BF_MATH_SQRT,
+	BF_MATH_LN,
+	BF_MATH_LOG10,
+	BF_MATH_EXP,
+	BF_MATH_POWER,
+	BF_MATH_NEAREST_INT, /* the result is an INT */
+	/* Of two INTs. The result is NULL only if both are. */
+	BF_MATH_LEAST,
+	BF_MATH_GREATEST
+} BfMath;
+
+#endif

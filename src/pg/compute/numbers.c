@@ -1,0 +1,260 @@
+/*
+ * pg/compute/numbers.c: built-in functions and casts of numbers as operations; see internal.h.
+ *
+ * A quotient of numerics and a float that is cast to numeric have no fixed scale, so lanes cannot
+ * hold them. They are computed together with the function that rounds them, as in round(a / b, 2).
+ */
+#include "pg/compute/internal.h"
+
+#include "catalog/pg_type.h"
+#include "utils/fmgroids.h"
+#include "utils/lsyscache.h"
+
+/* Up to this scale, the double nearest to a decimal is no false tie between two singles. */
+#define SINGLE_SCALE_MAX 8
+/* The digits of the greatest power of ten that a lane holds. */
+#define DIGITS_MAX 18
+/* The server rounds a quotient to no fewer significant digits. */
+#define QUOTIENT_DIGITS 16
+#define FUNCIDS_MAX 12
+
+static const struct
+{
+	BfMath function;
+	Oid funcids[FUNCIDS_MAX];
+} functions[] = {
+	{BF_MATH_TRUNC, {F_TRUNC_FLOAT8, F_TRUNC_NUMERIC_INT4}},
+	{BF_MATH_FLOOR, {F_FLOOR_FLOAT8, F_FLOOR_NUMERIC}},
+	{BF_MATH_CEIL, {F_CEIL_FLOAT8, F_CEILING_FLOAT8, F_CEIL_NUMERIC, F_CEILING_NUMERIC}},
+	{BF_MATH_ROUND, {F_ROUND_FLOAT8, F_ROUND_NUMERIC_INT4}},
+	{BF_MATH_NEGATE, {F_INT2UM, F_INT4UM, F_INT8UM, F_FLOAT4UM, F_FLOAT8UM, F_NUMERIC_UMINUS}},
+	{BF_MATH_ABS,
+	 {F_ABS_INT2, F_ABS_INT4, F_ABS_INT8, F_ABS_FLOAT4, F_ABS_FLOAT8, F_ABS_NUMERIC, F_INT2ABS,
+	  F_INT4ABS, F_INT8ABS, F_FLOAT4ABS, F_FLOAT8ABS, F_NUMERIC_ABS}},
+	{BF_MATH_SIGN, {F_SIGN_FLOAT8, F_SIGN_NUMERIC}},
+	{BF_MATH_SQRT, {F_SQRT_FLOAT8, F_DSQRT}},
+	{BF_MATH_LN, {F_LN_FLOAT8}},
+	{BF_MATH_LOG10, {F_LOG_FLOAT8, F_LOG10_FLOAT8}},
+	{BF_MATH_EXP, {F_EXP_FLOAT8}},
+	{BF_MATH_POWER, {F_POWER_FLOAT8_FLOAT8, F_POW_FLOAT8_FLOAT8, F_DPOW}},
+};
+
+static int32
+at_most(BifangCompiler *c, int32 x, int64 most)
+{
+	return most == PG_INT64_MAX
+			   ? x
+			   : bifang_emit_arithmetic(c, BF_OP_ADD, x, bifang_emit_int(c, 0), most);
+}
+
+/* An INT that must have no more digits. */
+static int32
+of_digits(BifangCompiler *c, int32 x, int digits)
+{
+	const int64 most = digits > DIGITS_MAX ? PG_INT64_MAX : (int64) bf_power_of_ten(digits) - 1;
+
+	return bifang_emit_within(c, BF_OP_ADD, x, bifang_emit_int(c, 0), -most, most);
+}
+
+/* An INT times a power of ten. */
+static int32
+shifted(BifangCompiler *c, int32 x, int digits)
+{
+	if (digits > DIGITS_MAX)
+		return BF_EXPR_NONE;
+	return bifang_term_scaled(c, (BifangTerm){x, bifang_form_numeric(0)}, digits);
+}
+
+/* ---- rounding ---- */
+
+/* x / y with so many digits behind the point, unscaled. The dividend has at most `precision`. */
+static int32
+quotient(BifangCompiler *c, BfMath way, BifangTerm x, BifangTerm y, int digits, int precision)
+{
+	const int shift = digits + y.form.scale - x.form.scale;
+	BfExpr e = {BF_OP_QUOTIENT, BF_LANE_INT, 2, .low = way};
+
+	if (!bifang_term_is_exact(x) || !bifang_term_is_exact(y))
+		return BF_EXPR_NONE;
+	e.args[0] = of_digits(c, shifted(c, x.expr, Max(shift, 0)), precision);
+	e.args[1] = shifted(c, y.expr, Max(-shift, 0));
+	return bifang_emit(c, e);
+}
+
+static int32
+rounded_term(BifangCompiler *c, BfMath way, BifangTerm x, int digits)
+{
+	const BifangTerm one = {bifang_emit_int(c, 1), bifang_form_numeric(0)};
+
+	if (bifang_term_is_exact(x) && digits >= x.form.scale)
+		return bifang_term_scaled(c, x, digits);
+	return quotient(c, way, x, one, digits, DIGITS_MAX + 1);
+}
+
+/*
+ * A numeric with so many digits behind the point, unscaled.
+ *
+ * The server rounds a quotient twice. An exact quotient that is no multiple of half the last digit
+ * is at least 1 / (2 * dividend) of its size away from one. So the first rounding does not matter
+ * while the dividend has at most QUOTIENT_DIGITS.
+ */
+static int32
+rounded(BifangCompiler *c, BfMath way, Expr *e, int digits)
+{
+	const Oid funcid = bifang_function_of(e);
+	List *args = bifang_arguments_of(e);
+	BfExpr decimal = {BF_OP_DECIMAL, BF_LANE_INT, 1, .low = way, .high = digits};
+	BifangTerm x;
+
+	if (funcid != F_NUMERIC_DIV && funcid != F_NUMERIC_FLOAT4 && funcid != F_NUMERIC_FLOAT8)
+		return rounded_term(c, way, bifang_compile(c, e), digits);
+	x = bifang_compile(c, linitial(args));
+	if (funcid == F_NUMERIC_DIV)
+		return quotient(c, way, x, bifang_compile(c, lsecond(args)), digits, QUOTIENT_DIGITS);
+	decimal.args[0] = x.expr;
+	decimal.single = funcid == F_NUMERIC_FLOAT4;
+	return digits < 0 ? BF_EXPR_NONE : bifang_emit(c, decimal);
+}
+
+static BifangTerm
+rounding_function(BifangCompiler *c, BfMath way, List *args)
+{
+	const Const *k = list_length(args) == 2 ? bifang_constant(lsecond(args)) : NULL;
+	const int digits = k == NULL ? 0 : DatumGetInt32(k->constvalue);
+
+	if ((k == NULL && list_length(args) == 2) || digits > BIFANG_FORM_SCALE_MAX ||
+		digits < -DIGITS_MAX)
+		return BIFANG_NO_TERM;
+	return (BifangTerm){shifted(c, rounded(c, way, linitial(args), digits), Max(-digits, 0)),
+						bifang_form_numeric(Max(digits, 0))};
+}
+
+/* ---- casts ---- */
+
+/* To numeric(p,s). */
+static BifangTerm
+declared(BifangCompiler *c, List *args)
+{
+	const Const *k = bifang_constant(lsecond(args));
+	const int32 typmod = k == NULL ? -1 : DatumGetInt32(k->constvalue);
+	BifangTerm t = {.form = bifang_form(NUMERICOID, typmod)};
+
+	if (t.form.kind != BF_LANE_INT)
+		return BIFANG_NO_TERM;
+	t.expr = of_digits(c, rounded(c, BF_MATH_ROUND, linitial(args), t.form.scale),
+					   (typmod - VARHDRSZ) >> 16);
+	return t;
+}
+
+/* The quotient of two exact doubles is the nearest one, as when the digits are read. */
+static int32
+numeric_as_float(BifangCompiler *c, BifangTerm x, bool single)
+{
+	BfExpr whole = {BF_OP_CONVERT, BF_LANE_FLOAT, 1, {at_most(c, x.expr, BIFANG_EXACT_DOUBLE_MAX)}};
+	BfExpr divide = {BF_OP_DIVIDE, BF_LANE_FLOAT, 2, {bifang_emit(c, whole)}, .single = single};
+
+	divide.args[1] = bifang_emit_float(c, (double) bf_power_of_ten(x.form.scale));
+	return single && x.form.scale > SINGLE_SCALE_MAX ? BF_EXPR_NONE : bifang_emit(c, divide);
+}
+
+static int32
+cast_to_float(BifangCompiler *c, BifangTerm x, bool single)
+{
+	BfExpr e = {BF_OP_CONVERT, BF_LANE_FLOAT, 1, {x.expr}, .single = single};
+
+	if (x.form.kind == BF_LANE_FLOAT && !single)
+		return x.expr;
+	if (x.form.kind == BF_LANE_FLOAT)
+		e = (BfExpr){
+			BF_OP_MULTIPLY, BF_LANE_FLOAT, 2, {x.expr, bifang_emit_float(c, 1)}, .single = true};
+	else if (!bifang_term_is_exact(x))
+		return BF_EXPR_NONE;
+	return x.form.type == NUMERICOID ? numeric_as_float(c, x, single) : bifang_emit(c, e);
+}
+
+static int32
+cast_to_integer(BifangCompiler *c, BifangTerm x, int64 most)
+{
+	if (x.form.kind == BF_LANE_FLOAT)
+		return at_most(c, bifang_emit_math(c, BF_MATH_NEAREST_INT, BF_LANE_INT, x.expr, x.expr),
+					   most);
+	if (x.form.type == BOOLOID)
+		return x.expr;
+	if (!bifang_term_is_exact(x))
+		return BF_EXPR_NONE;
+	return bifang_greatest_of(x.form.type) <= most ? x.expr : at_most(c, x.expr, most);
+}
+
+BifangTerm
+bifang_term_cast(BifangCompiler *c, const FuncExpr *e)
+{
+	const Oid to = e->funcresulttype;
+	BifangTerm t = {BF_EXPR_NONE, to == NUMERICOID ? bifang_form_numeric(0) : bifang_form(to, -1)};
+	BifangTerm x;
+
+	if (e->funcid == F_INT2_NUMERIC || e->funcid == F_INT4_NUMERIC || e->funcid == F_INT8_NUMERIC)
+	{
+		t.expr =
+			at_most(c, rounded(c, BF_MATH_ROUND, linitial(e->args), 0), bifang_greatest_of(to));
+		return t;
+	}
+	if (to != NUMERICOID && t.form.kind != BF_LANE_FLOAT && bifang_greatest_of(to) == 0)
+		return BIFANG_NO_TERM;
+	x = bifang_compile(c, linitial(e->args));
+	if (t.form.kind == BF_LANE_FLOAT)
+		t.expr = cast_to_float(c, x, to == FLOAT4OID);
+	else if (to != NUMERICOID)
+		t.expr = cast_to_integer(c, x, bifang_greatest_of(to));
+	else if (bifang_greatest_of(x.form.type) > 0)
+		t.expr = x.expr;
+	return t;
+}
+
+/* ---- functions ---- */
+
+static BifangTerm
+math(BifangCompiler *c, BfMath f, Oid type, List *args)
+{
+	BifangTerm t;
+	int32 y;
+
+	if (f <= BF_MATH_ROUND && type == NUMERICOID)
+		return rounding_function(c, f, args);
+	t = bifang_compile(c, linitial(args));
+	if (t.form.kind == BF_LANE_BYTES)
+		return BIFANG_NO_TERM;
+	y = f == BF_MATH_POWER ? bifang_compile(c, lsecond(args)).expr : t.expr;
+	t.expr = bifang_emit_math(c, f, t.form.kind, t.expr, y);
+	if (f == BF_MATH_SIGN && type == NUMERICOID)
+		return (BifangTerm){t.expr, bifang_form_numeric(0)};
+	if (bifang_greatest_of(type) > 0)
+		t.expr = at_most(c, t.expr, bifang_greatest_of(type));
+	return t;
+}
+
+BifangTerm
+bifang_term_number_function(BifangCompiler *c, Oid funcid, List *args)
+{
+	BifangTerm x;
+
+	for (size_t i = 0; i < lengthof(functions) * FUNCIDS_MAX && OidIsValid(funcid); i++)
+		if (functions[i / FUNCIDS_MAX].funcids[i % FUNCIDS_MAX] == funcid)
+			return math(c, functions[i / FUNCIDS_MAX].function, get_func_rettype(funcid), args);
+	switch (funcid)
+	{
+		case F_NUMERIC_NUMERIC_INT4: return declared(c, args);
+		case F_DIV:
+			x = bifang_compile(c, linitial(args));
+			return (BifangTerm){
+				quotient(c, BF_MATH_TRUNC, x, bifang_compile(c, lsecond(args)), 0, DIGITS_MAX + 1),
+				bifang_form_numeric(0)};
+		case F_MOD_INT2_INT2:
+		case F_MOD_INT4_INT4:
+		case F_MOD_INT8_INT8:
+		case F_MOD_NUMERIC_NUMERIC:
+			x = bifang_compile(c, linitial(args));
+			return bifang_term_arithmetic(c, BF_OP_MODULO, get_func_rettype(funcid), x,
+										  bifang_compile(c, lsecond(args)));
+		default: return BIFANG_NO_TERM;
+	}
+}

@@ -1,0 +1,74 @@
+# A lake table and a heap twin with the same rows, and tests that expressions give the same results and errors on both.
+package Twin;
+
+use strict;
+use warnings;
+use Exporter 'import';
+use Test::More;
+use Lake;
+
+our @EXPORT = qw(twin sql same computed);
+
+my ($node, $all_rows);
+my $eager = 'SET cpu_operator_cost = 0.5; SET enable_sort = off; SET bifang.thread_rows_min = 0;';
+
+sub sql { my ($text) = @_; return $node->safe_psql('utf8', "SET client_min_messages = warning; SET client_encoding = UTF8; $text"); }
+
+# The query has a column "id". Each 125 rows are a row group, and therefore a batch. A scan tries vectors from its 1024th row on.
+sub twin
+{
+	my ($name, $query) = @_;
+
+	$node = new_lake($name, fsync => 'off', jit => 'off', log_statement => 'none', parallel_setup_cost => '1e12');
+	$node->safe_psql('postgres', "CREATE DATABASE utf8 TEMPLATE template0 ENCODING 'UTF8' LOCALE 'C.UTF-8'");
+	sql("CREATE TABLE heap AS $query;" . <<'END');
+CREATE EXTENSION bifang_fdw;
+CREATE SERVER lake FOREIGN DATA WRAPPER bifang_fdw;
+SELECT bifang.copy_query('lake', 'lake', 'SELECT * FROM heap WHERE false');
+SELECT bifang.set_property('lake', 'write.parquet.row-group-limit', '125');
+INSERT INTO lake TABLE heap;
+SELECT bifang.flush('lake');
+ANALYZE heap, lake;
+
+CREATE FUNCTION answer(expression text, rel text) RETURNS text LANGUAGE plpgsql AS $$
+DECLARE
+	result text;
+BEGIN
+	EXECUTE format('WITH q AS MATERIALIZED (SELECT %s, sum(id) FROM %s GROUP BY 1) SELECT count(*) || '' '' || sum(hashtext(q::text)) FROM q', expression, rel) INTO result;
+	RETURN result;
+EXCEPTION WHEN data_exception OR feature_not_supported THEN
+	RETURN 'error: ' || sqlerrm;
+END$$;
+-- A scan tests a condition only if it needs no call, and removes rows only from batches that it can compute.
+CREATE FUNCTION on_vectors(expression text) RETURNS int LANGUAGE plpgsql AS $$
+DECLARE
+	plan text;
+BEGIN
+	EXECUTE format('EXPLAIN (ANALYZE, TIMING off, FORMAT yaml) SELECT FROM lake WHERE ((%s) IS NULL)::int = 2', expression) INTO plan;
+	RETURN coalesce(substring(plan FROM 'by filter: (\d+)')::int, 0);
+END$$;
+END
+	$all_rows = sql(q{SELECT on_vectors('id')});
+	like(sql("$eager EXPLAIN SELECT id % 9, sum(id) FROM lake GROUP BY 1"), qr/Vector Aggregate/, 'groups are made on vectors');
+	cmp_ok($all_rows, '>', 0, 'a scan tests conditions on vectors');
+	return;
+}
+
+sub check
+{
+	my ($name, $settings, $wrong, @expressions) = @_;
+	my $all = join ', ', map { "\$q\$$_\$q\$" } @expressions;
+
+	is(sql("$eager $settings
+		SELECT e, why FROM unnest(ARRAY[$all]) e, LATERAL (SELECT CASE WHEN answer(e, 'lake') IS DISTINCT FROM answer(e, 'heap') THEN 'differs' $wrong END OFFSET 0) w (why)
+		WHERE why IS NOT NULL"), q{}, $name);
+	return;
+}
+
+# As group keys, the expressions give the heap's answers or errors.
+sub same { my ($name, $settings, @expressions) = @_; return check($name, $settings, q{}, @expressions); }
+
+# Also, all batches that a scan tries are computed on vectors and without a call.
+sub computed { my ($name, $settings, @expressions) = @_; return check($name, $settings, "WHEN on_vectors(e) < $all_rows THEN 'not on vectors'", @expressions); }
+
+1;
