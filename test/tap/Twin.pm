@@ -7,7 +7,7 @@ use Exporter 'import';
 use Test::More;
 use Lake;
 
-our @EXPORT = qw(twin sql same computed);
+our @EXPORT = qw(twin sql same computed count_computed);
 
 my ($node, $all_rows);
 my $eager = 'SET cpu_operator_cost = 0.5; SET enable_sort = off; SET bifang.thread_rows_min = 0;';
@@ -54,13 +54,15 @@ END
 	return;
 }
 
+sub list_of { my @expressions = @_; return 'unnest(ARRAY[' . join(', ', map { "\$q\$$_\$q\$" } @expressions) . ']) e'; }
+
 sub check
 {
 	my ($name, $settings, $wrong, @expressions) = @_;
-	my $all = join ', ', map { "\$q\$$_\$q\$" } @expressions;
+	my $all = list_of(@expressions);
 
 	is(sql("$eager $settings
-		SELECT e, why FROM unnest(ARRAY[$all]) e, LATERAL (SELECT CASE WHEN answer(e, 'lake') IS DISTINCT FROM answer(e, 'heap') THEN 'differs' $wrong END OFFSET 0) w (why)
+		SELECT e, why FROM $all, LATERAL (SELECT CASE WHEN answer(e, 'lake') IS DISTINCT FROM answer(e, 'heap') THEN 'differs' $wrong END OFFSET 0) w (why)
 		WHERE why IS NOT NULL"), q{}, $name);
 	return;
 }
@@ -70,5 +72,7 @@ sub same { my ($name, $settings, @expressions) = @_; return check($name, $settin
 
 # Also, all batches that a scan tries are computed on vectors and without a call.
 sub computed { my ($name, $settings, @expressions) = @_; return check($name, $settings, "WHEN on_vectors(e) < $all_rows THEN 'not on vectors'", @expressions); }
+
+sub count_computed { my @expressions = @_; return sql('SELECT count(*) FROM ' . list_of(@expressions) . " WHERE on_vectors(e) = $all_rows"); }
 
 1;

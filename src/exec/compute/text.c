@@ -8,6 +8,7 @@
 #include "exec/compute/text.h"
 
 #include "exec/compute/internal.h"
+#include "exec/regex/regex.h"
 #include "kernels/kernels.h"
 
 #define ARGS_MAX 3
@@ -16,6 +17,8 @@
 #define RESULT_BYTES_MAX ((size_t) 64 << 20)
 /* Comparisons of bytes that one match may take without a check for a cancel. */
 #define MATCH_STEPS_MAX 100000000
+/* A search for a regular expression can take many steps for each byte. */
+#define REGEX_BYTES_UNCHECKED 128
 #define HIGH_BITS UINT64_C(0x8080808080808080)
 #define EACH_BYTE UINT64_C(0x0101010101010101)
 
@@ -26,6 +29,7 @@ struct BfiTexts
 	size_t left;
 	uint64_t batch; /* that flat results are of; 0: they are of entries */
 	BfBuffer *entries;
+	BfBuffer *pieces; /* of a result whose length is not known beforehand */
 	uint64_t input_epoch;
 	uint64_t epoch;
 };
@@ -328,6 +332,103 @@ replace(BfiTexts *t, BfView text, BfView from, BfView by, BfView *out, BfError *
 	return BF_OK;
 }
 
+/* ---- regular expressions ---- */
+
+static inline BfStatus
+is_yes(BfRegexAnswer answer, bool *yes, BfError *err)
+{
+	*yes = answer == BF_REGEX_YES;
+	if (answer == BF_REGEX_UNKNOWN)
+		BF_FAIL(err, BF_ERR_VALUE, "a regular expression needs the server for a text");
+	return BF_OK;
+}
+
+static inline BfView
+matched_part(const BfRegexSearch *s, int64_t number)
+{
+	return behind(head(s->text, s->parts[number].end), s->parts[number].start);
+}
+
+static BfStatus
+add_piece(BfiTexts *t, BfView piece, BfError *err)
+{
+	if (t->pieces->len + piece.len > RESULT_BYTES_MAX)
+		BF_FAIL(err, BF_ERR_VALUE, "results are too large to be kept");
+	return bf_buffer_append(t->pieces, piece.ptr, piece.len, err);
+}
+
+static BfStatus
+add_replacement(BfiTexts *t, const BfRegexSearch *s, BfView by, BfError *err)
+{
+	while (by.len > 0)
+	{
+		const uint8_t *mark = memchr(by.ptr, 0, by.len);
+		const uint32_t plain = mark == NULL ? by.len : (uint32_t) (mark - by.ptr);
+
+		BF_TRY(add_piece(t, plain > 0 ? head(by, plain) : matched_part(s, by.ptr[1]), err));
+		by = behind(by, plain > 0 ? plain : 2);
+	}
+	return BF_OK;
+}
+
+/* After an empty match, the search goes on one character later. */
+static BfStatus
+replace_matches(BfiTexts *t, BfRegexSearch *s, BfView by, bool all, BfView *out, BfError *err)
+{
+	const BfRegexPart *found = &s->parts[0];
+	uint32_t done = 0;
+
+	if (!all && found->end - found->start == s->text.len && by.len == 2 && by.ptr[0] == 0)
+	{
+		*out = matched_part(s, by.ptr[1]);
+		return BF_OK;
+	}
+	t->pieces->len = 0;
+	for (bool more = true; more;)
+	{
+		BF_TRY(add_piece(t, behind(head(s->text, found->start), done), err));
+		BF_TRY(add_replacement(t, s, by, err));
+		done = found->end;
+		BF_TRY(is_yes(all ? bf_regex_find(s, done + (found->start == done)) : BF_REGEX_NO, &more,
+					  err));
+	}
+	BF_TRY(add_piece(t, behind(s->text, done), err));
+	BF_TRY(reserve(t, t->pieces->len, err));
+	*out = finish(t, put(t->at, (BfView){t->pieces->data, (uint32_t) t->pieces->len}));
+	return BF_OK;
+}
+
+static BfStatus
+regex_bytes(BfTextFunction f, BfiTexts *t, const BfCell *args, BfView *out, BfError *err)
+{
+	BfRegexSearch s;
+	bool found;
+
+	if (args[0].v.view.len > REGEX_BYTES_UNCHECKED)
+		BF_TRY(bf_check_cancel(bf_arena_host(t->arena), err));
+	bf_regex_begin(&s, args[1].v.view.ptr, args[0].v.view);
+	BF_TRY(is_yes(bf_regex_find(&s, 0), &found, err));
+	if (f == BF_TEXT_REGEX_PART)
+		*out = found ? matched_part(&s, args[2].v.i) : head(s.text, 0);
+	else if (found)
+		return replace_matches(t, &s, args[2].v.view, f == BF_TEXT_REGEX_REPLACE_ALL, out, err);
+	else
+		*out = s.text;
+	return BF_OK;
+}
+
+static BfStatus
+regex_test(const BfCell *args, int64_t *out, BfError *err)
+{
+	BfRegexSearch s;
+	bool found;
+
+	bf_regex_begin(&s, args[1].v.view.ptr, args[0].v.view);
+	BF_TRY(is_yes(bf_regex_test(&s), &found, err));
+	*out = found;
+	return BF_OK;
+}
+
 /* ---- one value ---- */
 
 static inline BfStatus
@@ -343,6 +444,7 @@ compute_number(const BfExpr *e, const BfCell *args, int64_t *out, BfError *err)
 			at = args[1].v.view.len == 0 ? 0 : find(text, args[1].v.view);
 			*out = at < 0 ? 0 : 1 + count_characters(text.ptr, (uint32_t) at, e->single);
 			break;
+		case BF_TEXT_REGEX_TEST: return regex_test(args, out, err);
 		default:
 			BF_ASSERT(e->low == BF_TEXT_MATCH && !e->single);
 			if ((uint64_t) text.len * args[1].v.view.len > MATCH_STEPS_MAX)
@@ -389,7 +491,8 @@ compute_bytes(const BfExpr *e, BfiTexts *t, const BfCell *args, BfView *out, BfE
 			BF_TRY(reserve(t, (size_t) text.len + args[1].v.view.len, err));
 			*out = finish(t, put(put(t->at, text), args[1].v.view));
 			return BF_OK;
-		default: return replace(t, text, args[1].v.view, args[2].v.view, out, err);
+		case BF_TEXT_REPLACE: return replace(t, text, args[1].v.view, args[2].v.view, out, err);
+		default: return regex_bytes((BfTextFunction) e->low, t, args, out, err);
 	}
 	BF_FAIL(err, BF_ERR_VALUE, "an argument is out of range");
 }
@@ -493,6 +596,7 @@ bfi_compute_text(BfArena *a, BfiNode *node, const BfiTextCall *call, BfError *er
 		BF_NEW(a, t, 1, err);
 		BF_TRY(bf_arena_child(a, "results of text functions", SIZE_MAX, &t->arena, err));
 		BF_TRY(bf_buffer_new(a, SIZE_MAX, &t->entries, err));
+		BF_TRY(bf_buffer_new(a, SIZE_MAX, &t->pieces, err));
 		node->texts = t;
 	}
 	memset(node->room.valid, 0xff, sizeof node->room.valid);

@@ -34,8 +34,9 @@ typedef enum BfTextFunction
 {
 	/* INT */
 	BF_TEXT_LENGTH,
-	BF_TEXT_POSITION, /* of a part */
-	BF_TEXT_MATCH,	  /* 1 if it matches a pattern, else 0; UTF-8 only */
+	BF_TEXT_POSITION,	/* of a part */
+	BF_TEXT_MATCH,		/* 1 if it matches a pattern, else 0; UTF-8 only */
+	BF_TEXT_REGEX_TEST, /* the same for automata of exec/regex/regex.h */
 	/* BYTES */
 	BF_TEXT_SUBSTRING, /* from a start, and perhaps of a length */
 	BF_TEXT_LEFT,
@@ -45,7 +46,12 @@ typedef enum BfTextFunction
 	BF_TEXT_TRIM_RIGHT,
 	BF_TEXT_CASE, /* by a case table; UTF-8 only */
 	BF_TEXT_CONCAT,
-	BF_TEXT_REPLACE
+	BF_TEXT_REPLACE,
+	/* Of automata. The part with this number of the first match; empty if there is no match. */
+	BF_TEXT_REGEX_PART,
+	/* In the replacement, a zero byte and the number of a part stand for that part. */
+	BF_TEXT_REGEX_REPLACE,
+	BF_TEXT_REGEX_REPLACE_ALL
 } BfTextFunction;
 
 #endif

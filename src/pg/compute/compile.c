@@ -263,6 +263,8 @@ by_function(BifangCompiler *c, Expr *e)
 		t = bifang_term_number_function(c, funcid, args);
 	if (t.expr == BF_EXPR_NONE)
 		t = bifang_term_time_function(c, funcid, args);
+	if (t.expr == BF_EXPR_NONE)
+		t = bifang_term_regex_function(c, e);
 	return t;
 }
 
@@ -336,6 +338,7 @@ operations(BifangCompiler *c, const void *e)
 		case T_RelabelType: return relabel(c, e);
 		case T_CaseExpr: return cases(c, e);
 		case T_CoalesceExpr: return coalesce(c, e);
+		case T_SubscriptingRef: return bifang_term_regex_element(c, e);
 		case T_MinMaxExpr: return extreme(c, e);
 		case T_DistinctExpr: return bifang_term_of_truth(c, distinct(c, e));
 		case T_BoolExpr: return bifang_term_of_truth(c, logic(c, e));

@@ -1,7 +1,7 @@
 /*
  * pg/compute/compile.h: from SQL expressions over one table to a program of the core.
  *
- * Arithmetic and comparisons of numbers, dates, times and texts, constant LIKE and ILIKE patterns,
+ * Arithmetic and comparisons of numbers, dates, times and texts, constant patterns,
  * their common functions and casts, logic, CASE and its relatives, and constant IN lists become
  * operations on lanes. Any other expression that is not volatile becomes a call: the server
  * evaluates it, once for each distinct combination of its columns' values. Operations never raise

@@ -1,7 +1,7 @@
 /*
  * pg/compute/internal.h: what the files of compile.h share.
  *
- *   compile.c (the tree) --> operators.c, numbers.c, texts.c, times.c, call.c
+ *   compile.c (the tree) --> operators.c, numbers.c, texts.c, regexes.c, times.c, call.c
  *                        --> zones.c --> terms.c (single operations)
  *
  * What cannot be computed is BF_EXPR_NONE, and so is whatever is made of it.
@@ -32,6 +32,8 @@ extern bool bifang_term_is_exact(BifangTerm t);
 extern int32 bifang_emit(BifangCompiler *c, BfExpr e);
 extern int32 bifang_emit_int(BifangCompiler *c, int64 value);
 extern int32 bifang_emit_float(BifangCompiler *c, double value);
+extern int32 bifang_emit_bytes(BifangCompiler *c, BfView bytes);
+extern int32 bifang_emit_like(BifangCompiler *c, int32 text, BfView pattern);
 /* With one argument, y is x. */
 extern int32 bifang_emit_math(BifangCompiler *c, BfMath f, BfLaneKind kind, int32 x, int32 y);
 /* Of INTs, with a result from low to high. */
@@ -73,6 +75,11 @@ bifang_term_text_function(BifangCompiler *c, Oid funcid, List *args, Oid collati
 extern BifangTerm bifang_term_time_function(BifangCompiler *c, Oid funcid, List *args);
 /* A date or a timestamp as a timestamp of this type. */
 extern int32 bifang_term_as_time(BifangCompiler *c, BifangTerm t, Oid type);
+
+/* regexes.c */
+extern BifangTerm bifang_term_regex_function(BifangCompiler *c, Expr *e);
+/* Of (regexp_match(...))[n]. */
+extern BifangTerm bifang_term_regex_element(BifangCompiler *c, const SubscriptingRef *e);
 
 /* zones.c */
 /* A timestamp plus microseconds, if that is a finite timestamp. */

@@ -73,6 +73,18 @@ bifang_emit_float(BifangCompiler *c, double value)
 }
 
 int32
+bifang_emit_bytes(BifangCompiler *c, BfView bytes)
+{
+	return bifang_emit(c, (BfExpr){BF_OP_CONST, BF_LANE_BYTES, .value.v.view = bytes});
+}
+
+int32
+bifang_emit_like(BifangCompiler *c, int32 text, BfView pattern)
+{
+	return bifang_emit(c, (BfExpr){BF_OP_LIKE, BF_LANE_TRUTH, 1, {text}, .value.v.view = pattern});
+}
+
+int32
 bifang_emit_math(BifangCompiler *c, BfMath f, BfLaneKind kind, int32 x, int32 y)
 {
 	return bifang_emit(c, (BfExpr){BF_OP_MATH, kind, 2, {x, y}, .low = f});

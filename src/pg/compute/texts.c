@@ -41,12 +41,6 @@ is_deterministic(Oid collation)
 	return OidIsValid(collation) && get_collation_isdeterministic(collation);
 }
 
-static int32
-emit_bytes(BifangCompiler *c, BfView bytes)
-{
-	return bifang_emit(c, (BfExpr){BF_OP_CONST, BF_LANE_BYTES, .value.v.view = bytes});
-}
-
 static BfExpr
 operation(BfTextFunction f, int32 n_args)
 {
@@ -60,7 +54,7 @@ emit_with_bytes(BifangCompiler *c, BfTextFunction f, int32 text, BfView bytes)
 	BfExpr e = operation(f, 2);
 
 	e.args[0] = text;
-	e.args[1] = emit_bytes(c, bytes);
+	e.args[1] = bifang_emit_bytes(c, bytes);
 	return bifang_emit(c, e);
 }
 
@@ -113,12 +107,6 @@ trim(BifangCompiler *c, List *args, bool left, bool right)
 
 /* ---- patterns ---- */
 
-static int32
-emit_like(BifangCompiler *c, int32 text, BfView pattern)
-{
-	return bifang_emit(c, (BfExpr){BF_OP_LIKE, BF_LANE_TRUTH, 1, {text}, .value.v.view = pattern});
-}
-
 /* With `_`, the texts are first searched as if it were `%`, which is faster and leaves few. */
 static int32
 like(BifangCompiler *c, int32 text, const char *pattern)
@@ -141,7 +129,7 @@ like(BifangCompiler *c, int32 text, const char *pattern)
 	}
 	if (has_underscore && GetDatabaseEncoding() != PG_UTF8)
 		return BF_EXPR_NONE;
-	truth = emit_like(c, text, (BfView){loose, n});
+	truth = bifang_emit_like(c, text, (BfView){loose, n});
 	if (!has_underscore)
 		return truth;
 	return bifang_emit_relation(
@@ -166,10 +154,10 @@ pattern_test(BifangCompiler *c, Oid funcid, List *args, Oid collation)
 	if (text == BF_EXPR_NONE)
 		return BIFANG_NO_TERM;
 	/* The zero byte that ends a prefix is the wildcard. */
-	truth =
-		funcid == F_STARTS_WITH
-			? emit_like(c, text, (BfView){(const uint8 *) pattern, (uint32) strlen(pattern) + 1})
-			: like(c, text, pattern);
+	truth = funcid == F_STARTS_WITH
+				? bifang_emit_like(c, text,
+								   (BfView){(const uint8 *) pattern, (uint32) strlen(pattern) + 1})
+				: like(c, text, pattern);
 	if (funcid == F_TEXTNLIKE || funcid == F_TEXTICNLIKE)
 		truth = bifang_emit_test(c, BF_OP_NOT, truth);
 	return bifang_term_of_truth(c, truth);

@@ -1,0 +1,248 @@
+/*
+ * pg/compute/regexes.c: functions with a constant regular expression as operations; see internal.h.
+ *
+ * A pattern of only literals becomes LIKE. Otherwise its literals rule rows out first, and the rest
+ * goes to automata (exec/regex/regex.h), or to the server if there are none.
+ */
+#include "pg/compute/internal.h"
+
+#include "catalog/pg_type.h"
+#include "mb/pg_wchar.h"
+#include "nodes/nodeFuncs.h"
+#include "utils/builtins.h"
+#include "utils/fmgroids.h"
+#include "utils/lsyscache.h"
+
+#include "exec/compute/text.h"
+#include "exec/regex/regex.h"
+#include "pg/server/error.h"
+
+/* Fewer literal bytes rule out too few rows. */
+#define LITERAL_BYTES_MIN 3
+#define WHOLE_MATCH 1U
+#define FIRST_GROUP 2U
+
+/* A call whose first two arguments are a text and a pattern. */
+typedef struct Use
+{
+	Expr *call;
+	const char *flags; /* NULL: they are no constant */
+	bool may_be_global;
+} Use;
+
+static const char *
+text_of(const Expr *e)
+{
+	const Const *k = bifang_constant(e);
+
+	return k == NULL ? NULL : TextDatumGetCString(k->constvalue);
+}
+
+static bool
+server_matches(PGFunction test, Oid collation, const char *text, const char *pattern)
+{
+	return DatumGetBool(DirectFunctionCall2Coll(test, collation, CStringGetTextDatum(text),
+												CStringGetTextDatum(pattern)));
+}
+
+/* The server is asked about the collation: a Turkish one has other cases of the letter i, and only
+ * C has no letters and spaces beyond ASCII. */
+static bool
+compile_regex(BifangCompiler *c, const Use *use, uint32 parts, BfRegex *out)
+{
+	const char *pattern = text_of(lsecond(bifang_arguments_of(use->call)));
+	const Oid collation = exprInputCollation((Node *) use->call);
+	BfRegexOptions options = {.parts = parts};
+	BfError err = {0};
+	BfStatus status;
+
+	if (pattern == NULL || use->flags == NULL || GetDatabaseEncoding() != PG_UTF8 ||
+		use->flags[strspn(use->flags, use->may_be_global ? "gi" : "i")] != '\0' ||
+		!OidIsValid(collation) || !get_collation_isdeterministic(collation))
+		return false;
+	options.ignore_case = strchr(use->flags, 'i') != NULL || strncmp(pattern, "(?i)", 4) == 0;
+	pattern += strncmp(pattern, "(?i)", 4) == 0 ? 4 : 0;
+	if (options.ignore_case && !server_matches(texticregexeq, collation, "iI", "Ii"))
+		return false;
+	options.ascii_classes = (strchr(pattern, '\\') == NULL && strstr(pattern, "[:") == NULL) ||
+							!server_matches(textregexeq, collation,
+											"\xc3\xa9\xd9\xa0\xe2\x80\x83\xe6\xbc\xa2", "[\\w\\s]");
+	status = bf_regex_compile(c->arena, (BfView){(const uint8 *) pattern, (uint32) strlen(pattern)},
+							  &options, out, &err);
+	if (status == BF_ERR_UNSUPPORTED)
+		return false;
+	BIFANG_CHECK(status, &err);
+	return true;
+}
+
+static int32
+subject(BifangCompiler *c, const Use *use)
+{
+	return bifang_compile(c, linitial(bifang_arguments_of(use->call))).expr;
+}
+
+static int32
+run(BifangCompiler *c, BfTextFunction f, int32 text, const BfRegex *regex, int32 last)
+{
+	BfExpr e = {BF_OP_TEXT, f == BF_TEXT_REGEX_TEST ? BF_LANE_INT : BF_LANE_BYTES, 3, .low = f};
+
+	if (regex->automata.len == 0)
+		return BF_EXPR_NONE;
+	e.args[0] = text;
+	e.args[1] = bifang_emit_bytes(c, regex->automata);
+	e.args[2] = last;
+	return bifang_emit(c, e);
+}
+
+/* ---- tests ---- */
+
+static bool
+rules_out_rows(BfView like)
+{
+	uint32 literals = 0;
+
+	for (uint32 i = 0; i < like.len; i++)
+		literals += like.ptr[i] != 0;
+	return literals >= LITERAL_BYTES_MIN;
+}
+
+static int32
+negated_if(BifangCompiler *c, int32 truth, bool negate)
+{
+	return negate ? bifang_emit_test(c, BF_OP_NOT, truth) : truth;
+}
+
+/* Is there a match? `call` is how the server can be asked: 1 if the call tells the same, -1 if it
+ * tells the opposite, and 0 if it does not tell. */
+static int32
+matches(BifangCompiler *c, const Use *use, int call)
+{
+	BfRegex regex;
+	int32 text;
+	int32 like;
+	int32 truth;
+
+	if (!compile_regex(c, use, 0, &regex))
+		return BF_EXPR_NONE;
+	text = subject(c, use);
+	like = bifang_emit_like(c, text, regex.like);
+	if (regex.like_exact)
+		return like;
+	if (regex.automata.len == 0 && call != 0 && c->may_call && rules_out_rows(regex.like))
+		truth = negated_if(c, bifang_term_truth(c, bifang_term_call(c, use->call)), call < 0);
+	else
+		truth =
+			bifang_emit_relation(c, BF_OP_LESS, bifang_emit_int(c, 0),
+								 run(c, BF_TEXT_REGEX_TEST, text, &regex, bifang_emit_int(c, 0)));
+	return rules_out_rows(regex.like) ? bifang_emit_relation(c, BF_OP_AND, like, truth) : truth;
+}
+
+static BifangTerm
+test(BifangCompiler *c, Expr *call, const char *flags, bool negate)
+{
+	return bifang_term_of_truth(
+		c, negated_if(c, matches(c, &(Use){call, flags}, negate ? -1 : 1), negate));
+}
+
+/* ---- texts ---- */
+
+/* A part of the first match, or NULL. A pattern without groups has the whole match as group 1. */
+static BifangTerm
+part(BifangCompiler *c, const Use *use, int group)
+{
+	const BfExpr null = {BF_OP_CONST, BF_LANE_BYTES, .value.is_null = true};
+	BfRegex regex;
+	int32 text;
+
+	if (!compile_regex(c, use, WHOLE_MATCH, &regex))
+		return BIFANG_NO_TERM;
+	group = group == 1 && regex.n_groups == 0 ? 0 : group;
+	if (group < 0 || group >= BF_REGEX_PARTS ||
+		!compile_regex(c, use, WHOLE_MATCH | 1U << group, &regex))
+		return BIFANG_NO_TERM;
+	text = run(c, BF_TEXT_REGEX_PART, subject(c, use), &regex, bifang_emit_int(c, group));
+	return (BifangTerm){
+		bifang_emit_if(c, BF_LANE_BYTES, matches(c, use, 0), text, bifang_emit(c, null)),
+		bifang_form(TEXTOID, -1)};
+}
+
+/* A backslash before any other character stands for itself. */
+static BfView
+replacement(const char *given, uint32 *parts)
+{
+	uint8 *to = palloc(strlen(given) + 1);
+	uint32 n = 0;
+
+	for (const char *p = given; *p != '\0'; p++)
+		if (p[0] == '\\' && (p[1] == '&' || (p[1] >= '1' && p[1] <= '9')))
+		{
+			const int group = *++p == '&' ? 0 : *p - '0';
+
+			*parts |= 1U << group;
+			to[n++] = 0;
+			to[n++] = (uint8) group;
+		}
+		else
+		{
+			to[n++] = (uint8) *p;
+			p += p[0] == '\\' && p[1] == '\\';
+		}
+	return (BfView){to, n};
+}
+
+static BifangTerm
+replaced(BifangCompiler *c, const Use *use)
+{
+	const char *given = text_of(lthird(bifang_arguments_of(use->call)));
+	uint32 parts = WHOLE_MATCH;
+	const BfView by = replacement(given == NULL ? "" : given, &parts);
+	BfRegex regex;
+
+	if (given == NULL || !compile_regex(c, use, parts, &regex))
+		return BIFANG_NO_TERM;
+	return (BifangTerm){
+		run(c, strchr(use->flags, 'g') != NULL ? BF_TEXT_REGEX_REPLACE_ALL : BF_TEXT_REGEX_REPLACE,
+			subject(c, use), &regex, bifang_emit_bytes(c, by)),
+		bifang_form(TEXTOID, -1)};
+}
+
+BifangTerm
+bifang_term_regex_function(BifangCompiler *c, Expr *e)
+{
+	List *args = bifang_arguments_of(e);
+
+	switch (bifang_function_of(e))
+	{
+		case F_TEXTREGEXEQ:
+		case F_REGEXP_LIKE_TEXT_TEXT: return test(c, e, "", false);
+		case F_TEXTREGEXNE: return test(c, e, "", true);
+		case F_TEXTICREGEXEQ: return test(c, e, "i", false);
+		case F_TEXTICREGEXNE: return test(c, e, "i", true);
+		case F_REGEXP_LIKE_TEXT_TEXT_TEXT: return test(c, e, text_of(llast(args)), false);
+		case F_SUBSTRING_TEXT_TEXT: return part(c, &(Use){e, ""}, 1);
+		case F_REGEXP_SUBSTR_TEXT_TEXT: return part(c, &(Use){e, ""}, 0);
+		case F_REGEXP_REPLACE_TEXT_TEXT_TEXT: return replaced(c, &(Use){e, ""});
+		case F_REGEXP_REPLACE_TEXT_TEXT_TEXT_TEXT:
+			return replaced(c, &(Use){e, text_of(llast(args)), true});
+		default: return BIFANG_NO_TERM;
+	}
+}
+
+BifangTerm
+bifang_term_regex_element(BifangCompiler *c, const SubscriptingRef *e)
+{
+	const Oid funcid = bifang_function_of(e->refexpr);
+	const Const *k =
+		list_length(e->refupperindexpr) == 1 && e->reflowerindexpr == NIL && e->refassgnexpr == NULL
+			? bifang_constant(linitial(e->refupperindexpr))
+			: NULL;
+	Use use = {e->refexpr, ""};
+
+	if (k == NULL ||
+		(funcid != F_REGEXP_MATCH_TEXT_TEXT && funcid != F_REGEXP_MATCH_TEXT_TEXT_TEXT) ||
+		DatumGetInt32(k->constvalue) < 1)
+		return BIFANG_NO_TERM;
+	if (funcid == F_REGEXP_MATCH_TEXT_TEXT_TEXT)
+		use.flags = text_of(llast(bifang_arguments_of(e->refexpr)));
+	return part(c, &use, DatumGetInt32(k->constvalue));
+}
