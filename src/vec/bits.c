@@ -66,8 +66,13 @@ bf_bits_list(const uint64_t *bits, int32_t n, uint16_t *out)
 
 		/* Whole words are common, and this loop is one that compilers make vectors of. */
 		if (word == UINT64_MAX)
-			for (int32_t i = 0; i < 64; i++)
-				out[k++] = (uint16_t) (w * 64 + i);
+		{
+			uint16_t *to = out + k;
+
+			for (uint16_t i = 0; i < 64; i++)
+				to[i] = (uint16_t) (w * 64 + i);
+			k += 64;
+		}
 		else
 		{
 			/* Of few bits no CPU guesses how many a word has, so two are taken without a branch.

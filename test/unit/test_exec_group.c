@@ -143,9 +143,10 @@ static BfStatus
 sums_and_medians(BfArena *a, BfSpool *spool, BfError *err)
 {
 	BfFold folds[] = {{BF_FOLD_SUM, 1, .condition = BF_EXPR_NONE},
-					  {BF_FOLD_PERCENTILE, 1, BF_EXPR_NONE, .fraction = 0.5}};
+					  {BF_FOLD_VALUES, 1, .condition = BF_EXPR_NONE},
+					  {BF_FOLD_PERCENTILE, 1, BF_EXPR_NONE, .source = 1, .fraction = 0.5}};
 	int32_t key;
-	BfGroupingPlan plan = {.what = {.n_keys = 1, .keys = &key, .n_folds = 2, .folds = folds},
+	BfGroupingPlan plan = {.what = {.n_keys = 1, .keys = &key, .n_folds = 3, .folds = folds},
 						   .spool = spool};
 	BfGroupingCounters count = {0};
 	BfStates s = {.n = 1};
@@ -162,14 +163,14 @@ sums_and_medians(BfArena *a, BfSpool *spool, BfError *err)
 	BF_TRY(bf_grouping_finish(g, true, err));
 	for (; s.n > 0; groups += s.n)
 	{
-		BF_TRY(bf_grouping_next(g, &s, err));
+		BF_TRY(bf_grouping_next(g, &s, &(int32_t){0}, err));
 		for (int32_t i = 0; i < s.n; i++)
 		{
 			const int64_t median = (s.lanes->data.ints[i] >> 32) + GROUPS;
 			BfFolded r;
 
 			EXPECT(bf_states_result(&s, i, 0, &r) == 3 && r.sum == (bf_i128) median * 3);
-			EXPECT(bf_states_result(&s, i, 1, &r) == 3 && r.i == median);
+			EXPECT(bf_states_result(&s, i, 2, &r) == 3 && r.i == median);
 		}
 	}
 	EXPECT(groups == GROUPS && count.partitioned > 0 && spool->file_bytes > 0);

@@ -60,9 +60,11 @@ bf_aggregate_new(BfArena *a, const BfAggregation *what, BfAggregate **out, BfErr
 	BF_NEW(a, g->lanes, bf_states_lanes(what->n_keys, what->n_folds), err);
 	for (int32_t i = 0; i < what->n_folds; i++)
 	{
+		const BfLaneKind kind = bf_aggregation_kind(what, bf_states_lanes(what->n_keys, i));
+
 		g->folds[i].kind = what->folds[i].kind;
-		g->folds[i].floats =
-			bf_aggregation_kind(what, bf_states_lanes(what->n_keys, i)) == BF_LANE_FLOAT;
+		g->folds[i].floats = kind == BF_LANE_FLOAT;
+		g->folds[i].texts = kind == BF_LANE_BYTES;
 	}
 	BF_TRY(bf_arena_child(a, "groups", SIZE_MAX, &g->arena, err));
 	bf_arena_dense(g->arena);
@@ -76,11 +78,15 @@ bfi_aggregate_begin(BfAggregate *g, BfError *err)
 	size_t shortcut = g->what.of_partition ? PARTITION_SHORTCUT_BYTES_MAX : g->what.bytes_max / 4;
 
 	BF_TRY(bf_buffer_new(g->arena, SIZE_MAX, &g->counts, err));
+	BF_TRY(bf_buffer_new(g->arena, SIZE_MAX, &g->leaders, err));
+	BF_TRY(bf_arena_child(g->arena, "picked texts", SIZE_MAX, &g->texts, err));
+	bf_arena_dense(g->texts);
 	for (int32_t i = 0; i < g->what.n_folds; i++)
 	{
 		BF_TRY(bf_buffer_new(g->arena, SIZE_MAX, &g->folds[i].results, err));
 		BF_TRY(bf_buffer_new(g->arena, SIZE_MAX, &g->folds[i].extras, err));
 		BF_TRY(bf_buffer_new(g->arena, SIZE_MAX, &g->folds[i].missed, err));
+		BF_TRY(bf_buffer_new(g->arena, SIZE_MAX, &g->folds[i].seen, err));
 	}
 	return bf_groups_new(g->arena, g->what.n_keys,
 						 shortcut < SHORTCUT_BYTES_MAX ? shortcut : SHORTCUT_BYTES_MAX, &g->groups,
@@ -101,10 +107,10 @@ compute_fold(BfProgram *p, const BfFold *what, BfiFold *f, const uint64_t *rows,
 	if (what->value == BF_EXPR_NONE)
 		return BF_OK;
 	BF_TRY(bf_program_compute(p, what->value, f->rows, &f->values, err));
-	for (int32_t w = 0; w < bf_lane_words(n); w++)
+	for (int32_t w = 0; f->kind != BF_FOLD_PICK && w < bf_lane_words(n); w++)
 		f->rows[w] &= bf_lane_valid(f->values, w);
-	if (!f->floats || f->kind == BF_FOLD_MIN || f->kind == BF_FOLD_MAX ||
-		f->kind == BF_FOLD_PERCENTILE)
+	if (!f->floats ||
+		(f->kind != BF_FOLD_SUM && f->kind != BF_FOLD_SUM_SINGLE && f->kind != BF_FOLD_SPREAD))
 		return BF_OK;
 	x = f->values->data.floats;
 	BF_EACH_ROW(f->rows, n, too_large |= fabs(x[i]) > most && !isinf(x[i]));
@@ -125,7 +131,7 @@ sums_ints(const BfiFold *f)
 static BfiWord
 neutral(const BfiFold *f)
 {
-	if (f->floats && f->kind != BF_FOLD_SPREAD)
+	if (f->floats && f->kind <= BF_FOLD_MAX)
 		return (BfiWord){.f = f->kind == BF_FOLD_MIN   ? NAN
 							  : f->kind == BF_FOLD_MAX ? -INFINITY
 													   : -0.0};
@@ -154,13 +160,15 @@ bfi_aggregate_find_groups(BfAggregate *g, const BfLane *const *keys, const uint6
 	now = bf_aggregate_groups(g);
 	for (BfiFold *f = g->folds; now > known && f < g->folds + g->what.n_folds; f++)
 	{
-		const bool has_extras = sums_ints(f) || f->kind == BF_FOLD_SPREAD;
+		const bool has_extras =
+			sums_ints(f) || f->kind == BF_FOLD_SPREAD || f->kind == BF_FOLD_PICK;
 		const BfiWord first = neutral(f);
 
 		BF_TRY(bfi_compute_grow(g->counts, now * sizeof(int64_t), err));
 		if (f->kind == BF_FOLD_COUNT)
 			continue;
-		BF_TRY(bfi_compute_grow(f->results, now * sizeof(BfiWord), err));
+		BF_TRY(
+			bfi_compute_grow(f->results, now * (f->texts ? sizeof(BfView) : sizeof(BfiWord)), err));
 		BF_TRY(bfi_compute_grow(f->extras, has_extras ? now * sizeof(int64_t) : 0, err));
 		for (size_t group = known; first.i != 0 && group < now; group++)
 			BFI_RESULTS(f)[group] = first;
@@ -428,7 +436,7 @@ fold_all(BfAggregate *g, const uint64_t *rows, int32_t n, BfError *err)
 			BF_TRY(bfi_compute_grow(f->missed, g->counts->len, err));
 			count_rows(g, missed, n, BFI_COUNTS(f->missed), NULL, 0);
 		}
-		if (f->kind == BF_FOLD_SPREAD)
+		if (f->kind == BF_FOLD_SPREAD || f->kind == BF_FOLD_PICK)
 			continue;
 		if (f->floats)
 			fold_floats(f, g->ids, n);
@@ -437,6 +445,7 @@ fold_all(BfAggregate *g, const uint64_t *rows, int32_t n, BfError *err)
 		else if (f->kind != BF_FOLD_COUNT && (grouped || !fold_in_registers(f, n)))
 			fold_ints(f, g->ids, n);
 	}
+	BF_TRY(bfi_aggregate_pick(g, rows, n, err));
 	if (g->what.n_folds > 0)
 		count_rows(g, rows, n, BFI_COUNTS(g->counts), sums, n_sums);
 	return BF_OK;
@@ -451,7 +460,10 @@ bfi_aggregate_compute(BfAggregate *g, const uint64_t *rows, int32_t n, const BfL
 	for (int32_t k = 0; k < what->n_keys; k++)
 		BF_TRY(bf_program_compute(what->program, what->keys[k], rows, &keys[k], err));
 	for (int32_t i = 0; i < what->n_folds; i++)
-		BF_TRY(compute_fold(what->program, &what->folds[i], &g->folds[i], rows, n, err));
+		if (what->folds[i].kind == BF_FOLD_PERCENTILE)
+			memcpy(g->folds[i].rows, g->folds[what->folds[i].source].rows, sizeof g->folds->rows);
+		else
+			BF_TRY(compute_fold(what->program, &what->folds[i], &g->folds[i], rows, n, err));
 	return BF_OK;
 }
 
@@ -501,6 +513,7 @@ bytes_of(const BfAggregate *g)
 {
 	size_t bytes = bf_arena_bytes(g->arena) + bf_groups_bytes(g->groups) + g->counts->len;
 
+	bytes += bf_arena_used(g->texts) + g->leaders->len;
 	for (int32_t i = 0; i < g->what.n_folds; i++)
 		bytes += g->folds[i].results->len + g->folds[i].extras->len + g->folds[i].missed->len;
 	return bytes;
@@ -527,9 +540,10 @@ bf_aggregate_empty(BfAggregate *g)
 	if (g->groups == NULL)
 		return;
 	bf_groups_empty(g->groups);
+	bf_arena_reset(g->texts);
 	g->counts->len = 0;
 	for (BfiFold *f = g->folds; f < g->folds + g->what.n_folds; f++)
-		f->results->len = f->extras->len = f->missed->len = 0;
+		f->results->len = f->extras->len = f->missed->len = f->seen->len = 0;
 }
 
 void

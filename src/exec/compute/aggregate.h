@@ -1,5 +1,5 @@
 /*
- * exec/compute/aggregate.h: counts, sums and extremes by group.
+ * exec/compute/aggregate.h: counts, sums, extremes and first rows by group.
  *
  * The results are partial ones: when memory is full the caller takes the groups, clears the
  * aggregate and goes on, so one key may come more than once. Sums of integers are exact; floats are
@@ -20,23 +20,37 @@ typedef enum BfFoldKind
 	BF_FOLD_MIN,		/* of equal floats, 0 and -0, the last */
 	BF_FOLD_MAX,
 	BF_FOLD_SPREAD,		/* of FLOAT: the sum and the squared deviations, by Youngs and Cramer */
-	BF_FOLD_PERCENTILE, /* only counts; exec/group/percentile.h finds the result */
+	BF_FOLD_VALUES,		/* only counts, but the states of its rows have their values */
+	BF_FOLD_PERCENTILE, /* of those of the fold `source`; exec/group/percentile.h finds it */
+	BF_FOLD_PICK,		/* of any kind, and NULL too: the first value in an order */
 	BF_FOLD_BIT_AND,
 	BF_FOLD_BIT_OR,
 	BF_FOLD_BIT_XOR
 } BfFoldKind;
 
-#define BF_PERCENTILE_CONTINUOUS 1
-#define BF_PERCENTILE_DESCENDING 2
+/* The flags of percentiles and picks. */
+#define BF_FOLD_CONTINUOUS 1
+#define BF_FOLD_DESCENDING 2
+#define BF_FOLD_NULLS_FIRST 4
+/* This pick breaks the ties of the one before it, and both keep the values of one row. */
+#define BF_FOLD_FOLLOWS 8
+
+/* An order of texts that only the owner's thread may ask for. Only equal bytes tie. */
+typedef struct BfCollation
+{
+	BfStatus (*compare)(const struct BfCollation *c, BfView a, BfView b, int *order, BfError *err);
+} BfCollation;
 
 /* What is done with the values that are not NULL. Numbers are those of expressions. */
 typedef struct BfFold
 {
 	BfFoldKind kind;
 	int32_t value;	   /* INT or FLOAT; for COUNT anything, or BF_EXPR_NONE for rows */
-	int32_t condition; /* BF_EXPR_NONE: all rows */
-	int32_t flags;	   /* of a percentile, as is the next */
+	int32_t condition; /* BF_EXPR_NONE: all rows, which a pick must have */
+	int16_t flags;
+	int16_t source; /* of a percentile, as is the next */
 	double fraction;
+	const BfCollation *collation; /* of a pick of BYTES; borrowed. NULL: the order of memcmp. */
 } BfFold;
 
 /* All of it is borrowed. */

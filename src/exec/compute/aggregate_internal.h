@@ -1,5 +1,5 @@
 /*
- * exec/compute/aggregate_internal.h: what aggregate.c and aggregate_merge.c share.
+ * exec/compute/aggregate_internal.h: what aggregate.c, aggregate_merge.c and pick.c share.
  */
 #ifndef BF_EXEC_COMPUTE_AGGREGATE_INTERNAL_H
 #define BF_EXEC_COMPUTE_AGGREGATE_INTERNAL_H
@@ -17,21 +17,26 @@ typedef struct BfiFold
 {
 	BfFoldKind kind;
 	bool floats;
-	BfBuffer *results;				  /* BfiWord by group; empty for COUNT */
+	bool texts;
+	BfBuffer *results;				  /* BfiWord by group, or BfView; empty for COUNT */
 	BfBuffer *extras;				  /* BF_STATE_EXTRA by group; empty for folds that have none */
 	BfBuffer *missed;				  /* int64_t by group, as far as any was */
 	const BfLane *values;			  /* of the batch; NULL: none */
 	uint64_t rows[BF_VALIDITY_WORDS]; /* that it takes of the batch */
 	int64_t *missed_rows;			  /* for states of rows; NULL before the first */
+	BfBuffer *seen;					  /* see pick.c */
+	uint64_t seen_epoch;
 } BfiFold;
 
 struct BfAggregate
 {
 	BfAggregation what;
-	BfArena *home;	  /* borrowed: the maker's */
-	BfArena *arena;	  /* owned by the maker's; of groups and buffers */
-	BfGroups *groups; /* NULL: no row has come */
-	BfBuffer *counts; /* int64_t by group */
+	BfArena *home;	   /* borrowed: the maker's */
+	BfArena *arena;	   /* owned by the maker's; of groups and buffers */
+	BfGroups *groups;  /* NULL: no row has come */
+	BfBuffer *counts;  /* int64_t by group */
+	BfArena *texts;	   /* owned by `arena`; of picks */
+	BfBuffer *leaders; /* see pick.c */
 	BfiFold *folds;
 	BfLane *lanes;				 /* of states */
 	BfLaneRoom *rooms;			 /* by key, likewise; without data until they are needed */
@@ -53,5 +58,10 @@ extern void bfi_aggregate_fold(const BfiFold *f, const uint32_t *ids, int32_t n)
 /* Before the batch is counted. `states`: whose results f->values are; NULL for rows. */
 extern BfStatus bfi_aggregate_fold_spread(BfAggregate *g, BfiFold *f, const BfStates *states,
 										  int32_t n, BfError *err) BF_MUST_CHECK;
+/* Folds f->values of all picks, of these rows, into the groups g->ids. */
+extern BfStatus
+bfi_aggregate_pick(BfAggregate *g, const uint64_t *rows, int32_t n, BfError *err) BF_MUST_CHECK;
+/* The results of n groups. It uses f->rows. */
+extern BfLane bfi_aggregate_picked(BfiFold *f, uint32_t first, int32_t n);
 
 #endif

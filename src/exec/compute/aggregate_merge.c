@@ -6,14 +6,6 @@
 
 #include "kernels/kernels.h"
 
-static const int64_t ones[BF_BATCH_ROWS] = {
-#define ONES_8 1, 1, 1, 1, 1, 1, 1, 1
-#define ONES_64 ONES_8, ONES_8, ONES_8, ONES_8, ONES_8, ONES_8, ONES_8, ONES_8
-#define ONES_512 ONES_64, ONES_64, ONES_64, ONES_64, ONES_64, ONES_64, ONES_64, ONES_64
-	ONES_512, ONES_512, ONES_512, ONES_512, ONES_512, ONES_512, ONES_512, ONES_512};
-
-_Static_assert(BF_BATCH_ROWS == 8 * 512, "each row has a one");
-
 static BfLane *
 parts_of(const BfAggregate *g, const BfiFold *f)
 {
@@ -28,9 +20,15 @@ fold_of_rows(BfAggregate *g, BfiFold *f, const uint64_t *rows, int32_t n, BfErro
 	BfLane *parts = parts_of(g, f);
 	const bool all = memcmp(rows, f->rows, (size_t) bf_lane_words(n) * sizeof *rows) == 0;
 
-	parts[BF_STATE_RESULT] = f->kind == BF_FOLD_COUNT ? *bf_lane_zeros() : *f->values;
-	parts[BF_STATE_RESULT].valid = all || f->kind == BF_FOLD_COUNT ? NULL : f->rows;
-	parts[BF_STATE_EXTRA] = parts[BF_STATE_MISSED] = *bf_lane_zeros();
+	parts[BF_STATE_RESULT] = parts[BF_STATE_EXTRA] = parts[BF_STATE_MISSED] = *bf_lane_zeros();
+	if (f->kind == BF_FOLD_PERCENTILE)
+		parts[BF_STATE_RESULT].kind = f->floats ? BF_LANE_FLOAT : BF_LANE_INT;
+	else if (f->kind != BF_FOLD_COUNT)
+	{
+		parts[BF_STATE_RESULT] = *f->values;
+		if (f->kind != BF_FOLD_PICK)
+			parts[BF_STATE_RESULT].valid = all ? NULL : f->rows;
+	}
 	if (all)
 		return BF_OK;
 	if (f->missed_rows == NULL)
@@ -50,9 +48,7 @@ bf_aggregate_row_states(BfAggregate *g, const uint64_t *rows, int32_t n, BfState
 	BF_TRY(bfi_aggregate_compute(g, rows, n, keys, err));
 	for (int32_t k = 0; k < g->what.n_keys; k++)
 		g->lanes[k] = *keys[k];
-	g->lanes[g->what.n_keys] = g->what.n_folds == 0
-								   ? *bf_lane_zeros()
-								   : (BfLane){BF_LANE_INT, .data.ints = ones, .low = 1, .high = 1};
+	g->lanes[g->what.n_keys] = g->what.n_folds == 0 ? *bf_lane_zeros() : *bf_lane_ones();
 	for (BfiFold *f = g->folds; f < g->folds + g->what.n_folds; f++)
 		BF_TRY(fold_of_rows(g, f, rows, n, err));
 	*out = (BfStates){.n_keys = g->what.n_keys, .n = n, .lanes = g->lanes};
@@ -100,6 +96,12 @@ bf_aggregate_states(BfAggregate *g, uint32_t first, BfStates *out, BfError *err)
 	{
 		BfLane *parts = parts_of(g, f);
 
+		if (f->kind == BF_FOLD_PICK)
+		{
+			parts[BF_STATE_RESULT] = bfi_aggregate_picked(f, first, out->n);
+			parts[BF_STATE_EXTRA] = parts[BF_STATE_MISSED] = *bf_lane_zeros();
+			continue;
+		}
 		BF_TRY(bfi_compute_grow(f->missed, f->missed->len > 0 ? g->counts->len : 0, err));
 		parts[BF_STATE_RESULT] =
 			lane_of_words(f->results, f->floats ? BF_LANE_FLOAT : BF_LANE_INT, first, out->n);
@@ -136,7 +138,8 @@ merge_fold(BfAggregate *g, int32_t fold, const BfStates *s, BfError *err)
 		f->rows[w] = s->rows[w] & bf_lane_valid(f->values, w);
 	if (f->kind == BF_FOLD_SPREAD)
 		BF_TRY(bfi_aggregate_fold_spread(g, f, s, s->n, err));
-	else if (f->kind != BF_FOLD_COUNT && f->kind != BF_FOLD_PERCENTILE)
+	else if (f->kind != BF_FOLD_COUNT && f->kind != BF_FOLD_VALUES &&
+			 f->kind != BF_FOLD_PERCENTILE && f->kind != BF_FOLD_PICK)
 	{
 		bfi_aggregate_fold(f, g->ids, s->n);
 		BF_TRY(add_lane(g, f->extras, bf_states_part(s, fold, BF_STATE_EXTRA), s, err));
@@ -170,6 +173,7 @@ bf_aggregate_add_states(BfAggregate *g, const BfStates *s, BfError *err)
 	BF_TRY(bf_aggregate_find(g, s, &ids, err));
 	for (int32_t i = 0; i < g->what.n_folds; i++)
 		BF_TRY(merge_fold(g, i, s, err));
+	BF_TRY(bfi_aggregate_pick(g, s->rows, s->n, err));
 	return add_lane(g, g->counts, &s->lanes[s->n_keys], s, err);
 }
 

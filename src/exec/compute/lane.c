@@ -5,6 +5,14 @@
 
 #include "kernels/kernels.h"
 
+static const int64_t ones[BF_BATCH_ROWS] = {
+#define ONES_8 1, 1, 1, 1, 1, 1, 1, 1
+#define ONES_64 ONES_8, ONES_8, ONES_8, ONES_8, ONES_8, ONES_8, ONES_8, ONES_8
+#define ONES_512 ONES_64, ONES_64, ONES_64, ONES_64, ONES_64, ONES_64, ONES_64, ONES_64
+	ONES_512, ONES_512, ONES_512, ONES_512, ONES_512, ONES_512, ONES_512, ONES_512};
+
+_Static_assert(BF_BATCH_ROWS == 8 * 512, "each row has a one");
+
 BfStatus
 bf_lane_room(BfArena *a, BfLaneKind kind, BfLaneRoom *out, BfError *err)
 {
@@ -20,6 +28,14 @@ bf_lane_zeros(void)
 {
 	static const int64_t zeros[BF_BATCH_ROWS];
 	static const BfLane lane = {BF_LANE_INT, .data.ints = zeros};
+
+	return &lane;
+}
+
+const BfLane *
+bf_lane_ones(void)
+{
+	static const BfLane lane = {BF_LANE_INT, .data.ints = ones, .low = 1, .high = 1};
 
 	return &lane;
 }

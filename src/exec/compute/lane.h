@@ -117,6 +117,7 @@ extern BfStatus
 bf_lane_room(BfArena *a, BfLaneKind kind, BfLaneRoom *out, BfError *err) BF_MUST_CHECK;
 /* Of INT, and as long as any. */
 extern const BfLane *bf_lane_zeros(void);
+extern const BfLane *bf_lane_ones(void);
 extern BfCell bf_lane_cell(const BfLane *l, int32_t row);
 
 /* Cell by cell: put all n rows, then close. Bytes are borrowed. */

@@ -15,7 +15,7 @@
 
 typedef enum BfStatePart
 {
-	BF_STATE_RESULT, /* INT or FLOAT; may be NULL if no value was folded; 0 for a count */
+	BF_STATE_RESULT, /* may be NULL if no value was folded; 0 for a count; all that a pick has */
 	BF_STATE_EXTRA,	 /* a sum of INT: times 2^64; a spread: the bits of the squared deviations */
 	BF_STATE_MISSED, /* the group's rows that the fold has left out */
 	BF_STATE_PARTS

@@ -23,8 +23,19 @@ bf_collector_new(BfArena *a, const BfCollecting *how, BfCollector **out, BfError
 	c->rows_to_pass = how->keeps_rows ? INT64_MAX : 0;
 	BF_TRY(bf_arena_child(a, "collector", SIZE_MAX, &c->arena, err));
 	BF_TRY(bf_arena_child(a, "partitions", SIZE_MAX, &c->parts_arena, err));
+	if (how->n_sets > 0)
+		c->how.what.bytes_max /= (size_t) how->n_sets + (how->what.n_keys > 0 && !how->skips_rows);
+	BF_NEW(a, c->sets, how->n_sets, err);
+	for (int32_t i = 0; i < how->n_sets; i++)
+	{
+		BfCollecting set = how->sets[i];
+
+		set.what.program = how->what.program;
+		set.what.bytes_max = c->how.what.bytes_max;
+		BF_TRY(bf_collector_new(a, &set, &c->sets[i], err));
+	}
 	*out = c;
-	return bf_aggregate_new(c->arena, &how->what, &c->table, err);
+	return bf_aggregate_new(c->arena, &c->how.what, &c->table, err);
 }
 
 static BfStatus
@@ -102,10 +113,9 @@ bf_collector_add(BfCollector *c, const BfStates *s, BfError *err)
 	return after_batch(c, rows, before, err);
 }
 
-BfStatus
-bf_collector_visit(void *collector, const uint64_t *rows, int32_t n, bool trial, BfError *err)
+static BfStatus
+take_rows(BfCollector *c, const uint64_t *rows, int32_t n, bool trial, BfError *err)
 {
-	BfCollector *c = collector;
 	const uint32_t before = bf_aggregate_groups(c->table);
 	BfStates s;
 
@@ -120,10 +130,38 @@ bf_collector_visit(void *collector, const uint64_t *rows, int32_t n, bool trial,
 	return bf_collector_add(c, &s, err);
 }
 
+static BfStatus
+take_values(BfCollector *set, const uint64_t *rows, int32_t n, bool trial, BfError *err)
+{
+	const BfAggregation *what = &set->how.what;
+	uint64_t wanted[BF_VALIDITY_WORDS];
+	const BfLane *values;
+
+	BF_TRY(bf_program_compute(what->program, what->keys[what->n_keys - 1], rows, &values, err));
+	for (int32_t w = 0; w < bf_lane_words(n); w++)
+		wanted[w] = rows[w] & (set->how.skips_nulls ? bf_lane_valid(values, w) : UINT64_MAX);
+	return take_rows(set, wanted, n, trial, err);
+}
+
+/* Nothing is taken before all is computed. */
+BfStatus
+bf_collector_visit(void *collector, const uint64_t *rows, int32_t n, bool trial, BfError *err)
+{
+	BfCollector *c = collector;
+
+	for (int32_t i = 0; i < c->how.n_sets; i++)
+		BF_TRY(take_values(c->sets[i], rows, n, true, err));
+	if (!c->how.skips_rows)
+		BF_TRY(take_rows(c, rows, n, trial, err));
+	for (int32_t i = 0; !trial && i < c->how.n_sets; i++)
+		BF_TRY(take_values(c->sets[i], rows, n, false, err));
+	return BF_OK;
+}
+
 BfStatus
 bf_collector_merge(BfCollector *c, BfCollector *from, BfError *err)
 {
-	BF_ASSERT(from->parts == NULL && !c->how.in_order);
+	BF_ASSERT(from->parts == NULL);
 	BF_TRY(bf_aggregate_merge(c->table, from->table, err));
 	return after_batch(c, from->rows_in_table, bf_aggregate_groups(c->table), err);
 }
@@ -137,8 +175,20 @@ bf_collector_flush(BfCollector *c, BfError *err)
 bool
 bf_collector_full(const BfCollector *c)
 {
+	for (int32_t i = 0; i < c->how.n_sets; i++)
+		if (bf_collector_full(c->sets[i]))
+			return true;
 	return c->how.shape.spool == NULL ? bf_aggregate_full(c->table)
 									  : bf_spool_needs_file(c->how.shape.spool);
+}
+
+bool
+bf_collector_has_parts(const BfCollector *c)
+{
+	for (int32_t i = 0; i < c->how.n_sets; i++)
+		if (c->sets[i]->parts != NULL)
+			return true;
+	return c->parts != NULL;
 }
 
 void

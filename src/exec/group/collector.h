@@ -7,6 +7,8 @@
  *
  * With `in_order`, a table is moved only once and all further rows go directly. Each group then
  * folds its rows one by one and in their order, as sums of floats require.
+ *
+ * For each set of values (grouping.h) it has another collector, which sees the same rows.
  */
 #ifndef BF_EXEC_GROUP_COLLECTOR_H
 #define BF_EXEC_GROUP_COLLECTOR_H
@@ -19,7 +21,11 @@ typedef struct BfCollecting
 	BfAggregation what;
 	BfPartsShape shape; /* without a spool, the table only grows, and the caller empties it */
 	bool in_order;
-	bool keeps_rows; /* for percentiles: all rows go to the partitions directly */
+	bool keeps_rows;				 /* for percentiles: all rows go to the partitions directly */
+	bool skips_nulls;				 /* of the last key */
+	bool skips_rows;				 /* only the sets take them */
+	const struct BfCollecting *sets; /* borrowed; the program and memory are this one's */
+	int32_t n_sets;
 } BfCollecting;
 
 typedef struct BfCollector
@@ -31,6 +37,7 @@ typedef struct BfCollector
 	BfParts *parts; /* NULL: nothing has been moved */
 	int64_t rows_in_table;
 	int64_t rows_to_pass; /* that will go to the partitions directly */
+	struct BfCollector **sets;
 } BfCollector;
 
 extern BfStatus bf_collector_new(BfArena *a, const BfCollecting *how, BfCollector **out,
@@ -47,6 +54,8 @@ extern bool bf_collector_overflows(const BfCollector *c);
 extern BfStatus bf_collector_flush(BfCollector *c, BfError *err) BF_MUST_CHECK;
 /* Is there no room for another batch, until the owner has emptied it or made a file? */
 extern bool bf_collector_full(const BfCollector *c);
+/* Has it or one of its sets partitions? */
+extern bool bf_collector_has_parts(const BfCollector *c);
 /* Forgets the groups and frees the partitions. */
 extern void bf_collector_reset(BfCollector *c);
 

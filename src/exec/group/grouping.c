@@ -5,6 +5,7 @@
 
 #include "exec/compute/hash.h"
 #include "exec/group/merge.h"
+#include "exec/group/percentile.h"
 
 /* A thread's table of more groups is not merged by the owner alone. */
 #define MERGED_GROUPS_MAX 65536
@@ -15,9 +16,8 @@ typedef struct Outlet
 {
 	BfStatesSink sink; /* first: it stands for the whole */
 	/* They are rolled up ... */
-	BfCollector *coarse;
-	BfLane *lanes;
-	int64_t *members;
+	BfRollUp *roll_up;
+	BfCollector *whole;
 	/* ... or fed into this table, if there is one ... */
 	BfAggregate *fed;
 	BfProgram *program;
@@ -34,14 +34,18 @@ struct BfGrouping
 {
 	BfGroupingPlan plan;
 	BfGroupingCounters *count; /* borrowed */
-	BfCollecting how;
+	BfCollecting how;		   /* without the sets */
+	BfCollecting *of_sets;
 	BfCollector *own;
 	BfFeeding *feeding; /* borrowed; may be NULL */
-	BfGrouping *coarse; /* NULL unless the plan rolls up */
-	BfBuffer *inputs;	/* BfParts *, borrowed */
+	BfGrouping *sets;
+	BfGrouping *whole; /* of a set, as is the next; else NULL */
+	const BfValueSet *set;
+	BfBuffer *inputs; /* BfParts *, borrowed */
 	/* From the finish to the reset. */
 	BfArena *run;
-	bool rolled_up;
+	bool complete;
+	int32_t giving; /* the set; -1: its own groups */
 	Outlet *outlets;
 	int32_t n_outlets;
 	BfPartsReader *reader; /* NULL: the groups are in the owner's table */
@@ -49,6 +53,8 @@ struct BfGrouping
 	BfParts **outputs;	   /* of the reader */
 	int32_t n_outputs;
 	uint32_t n_output_parts;
+	BfLane *row_lanes; /* NULL unless rows of percentiles are given */
+	double *row_room;
 };
 
 static BfStatus
@@ -74,44 +80,65 @@ make_shape(BfArena *a, BfGrouping *g, BfError *err)
 }
 
 static BfStatus
-make_coarse(BfArena *a, BfGrouping *g, BfError *err)
+begin_grouping(BfArena *a, BfGrouping *g, BfError *err)
 {
-	BfGroupingPlan plan = g->plan;
+	const BfAggregation *what = &g->plan.what;
 
-	plan.rolls_up = false;
-	plan.what.n_keys--;
-	BF_NEW(a, plan.what.folds, ++plan.what.n_folds, err);
-	for (int32_t i = 0; i < g->plan.what.n_folds; i++)
-		plan.what.folds[i] = g->plan.what.folds[i];
-	plan.what.folds[g->plan.what.n_folds] =
-		(BfFold){.kind = BF_FOLD_SUM, .value = BF_EXPR_NONE, .condition = BF_EXPR_NONE};
-	return bf_grouping_new(a, &plan, g->count, &g->coarse, err);
+	g->how = (BfCollecting){.what = *what, .in_order = g->plan.in_order};
+	for (int32_t i = 0; i < what->n_folds; i++)
+		g->how.keeps_rows |= what->folds[i].kind == BF_FOLD_PERCENTILE;
+	BF_TRY(make_shape(a, g, err));
+	BF_TRY(bf_buffer_new(a, SIZE_MAX, &g->inputs, err));
+	return bf_arena_child(a, "finished groups", SIZE_MAX, &g->run, err);
+}
+
+/* If only the sets take rows, the first one has the groups that have no value, too. */
+static BfStatus
+make_sets(BfArena *a, BfGrouping *g, BfError *err)
+{
+	const BfGroupingPlan *plan = &g->plan;
+	const bool suffice = bf_sets_suffice(&plan->what, plan->sets, plan->n_sets);
+
+	BF_NEW(a, g->sets, plan->n_sets, err);
+	BF_NEW(a, g->of_sets, plan->n_sets, err);
+	for (int32_t i = 0; i < plan->n_sets; i++)
+	{
+		BfGrouping *set = &g->sets[i];
+
+		*set = (BfGrouping){.plan.spool = plan->spool, .count = g->count, .whole = g};
+		set->set = &plan->sets[i];
+		BF_TRY(bf_set_aggregation(a, &plan->what, set->set, &set->plan.what, err));
+		BF_TRY(begin_grouping(a, set, err));
+		g->of_sets[i] = set->how;
+		g->of_sets[i].skips_nulls = i > 0 || !suffice || plan->what.n_keys == 0;
+	}
+	return BF_OK;
 }
 
 BfStatus
 bf_grouping_new(BfArena *a, const BfGroupingPlan *plan, BfGroupingCounters *count, BfGrouping **out,
 				BfError *err)
 {
+	BfCollecting how;
 	BfGrouping *g;
 
 	BF_NEW(a, g, 1, err);
 	g->plan = *plan;
 	g->count = count;
-	g->how = (BfCollecting){.what = plan->what, .in_order = plan->in_order};
-	for (int32_t i = 0; i < plan->what.n_folds; i++)
-		g->how.keeps_rows |= plan->what.folds[i].kind == BF_FOLD_PERCENTILE;
-	BF_TRY(make_shape(a, g, err));
-	BF_TRY(bf_collector_new(a, &g->how, &g->own, err));
-	BF_TRY(bf_buffer_new(a, SIZE_MAX, &g->inputs, err));
-	BF_TRY(bf_arena_child(a, "finished groups", SIZE_MAX, &g->run, err));
+	BF_TRY(begin_grouping(a, g, err));
+	BF_TRY(make_sets(a, g, err));
+	how = bf_grouping_share(g, 1);
+	BF_TRY(bf_collector_new(a, &how, &g->own, err));
+	for (int32_t i = 0; i < plan->n_sets; i++)
+		g->sets[i].own = g->own->sets[i];
 	*out = g;
-	return plan->rolls_up ? make_coarse(a, g, err) : BF_OK;
+	return BF_OK;
 }
 
 void
 bf_grouping_feed(BfGrouping *g, BfFeeding *feeding)
 {
-	(g->coarse != NULL ? g->coarse : g)->feeding = feeding;
+	g->feeding = feeding;
 }
 
 BfCollector *
@@ -126,6 +153,9 @@ bf_grouping_share(const BfGrouping *g, int32_t n)
 	BfCollecting how = g->how;
 
 	how.what.bytes_max /= (size_t) n;
+	how.sets = g->of_sets;
+	how.n_sets = g->plan.n_sets;
+	how.skips_rows = bf_sets_suffice(&how.what, g->plan.sets, how.n_sets);
 	return how;
 }
 
@@ -140,6 +170,8 @@ add_input(BfGrouping *g, BfCollector *c, BfError *err)
 BfStatus
 bf_grouping_absorb(BfGrouping *g, BfCollector *c, BfError *err)
 {
+	for (int32_t i = 0; i < c->how.n_sets; i++)
+		BF_TRY(bf_grouping_absorb(&g->sets[i], c->sets[i], err));
 	if (c->parts != NULL ||
 		(g->how.shape.spool != NULL && bf_aggregate_groups(c->table) > MERGED_GROUPS_MAX))
 		return add_input(g, c, err);
@@ -148,24 +180,19 @@ bf_grouping_absorb(BfGrouping *g, BfCollector *c, BfError *err)
 
 /* Outlets ------------------------------------------------------------------------------------- */
 
+static bool
+rolls_up(const BfGrouping *g)
+{
+	return g->whole != NULL && g->complete;
+}
+
 static BfStatus
 roll_up(BfStatesSink *sink, BfStates *s, BfError *err)
 {
 	Outlet *o = (Outlet *) (void *) sink;
-	const int32_t n_folds = o->coarse->how.what.n_folds - 1;
-	const uint64_t *counted = s->lanes[s->n_keys - 1].valid;
-	BfLane *members = o->lanes + bf_states_lanes(s->n_keys - 1, n_folds);
-	BfStates coarse = *s;
+	const BfStates of_whole = bf_roll_up(o->roll_up, s);
 
-	coarse.n_keys--;
-	coarse.lanes = o->lanes;
-	for (int32_t i = 0; o->lanes + i < members; i++)
-		o->lanes[i] = s->lanes[i + (i >= coarse.n_keys)];
-	for (int32_t i = 0; i < s->n; i++)
-		o->members[i] = bf_valid(counted, i);
-	members[BF_STATE_RESULT] = (BfLane){BF_LANE_INT, .data.ints = o->members, .high = 1};
-	members[BF_STATE_EXTRA] = members[BF_STATE_MISSED] = *bf_lane_zeros();
-	return bf_collector_add(o->coarse, &coarse, err);
+	return bf_collector_add(o->whole, &of_whole, err);
 }
 
 static BfStatus
@@ -218,24 +245,24 @@ begin_feeding(BfArena *a, const BfGrouping *g, Outlet *o, BfError *err)
 }
 
 static BfStatus
-make_outlet(BfGrouping *g, Outlet *o, bool complete, BfError *err)
+make_outlet(BfGrouping *g, Outlet *o, BfError *err)
 {
 	BfPartsShape shape = g->how.shape;
 	BfArena *a;
 
 	BF_TRY(bf_arena_child(g->run, "outlet", SIZE_MAX, &a, err));
-	o->sink.take = g->rolled_up ? roll_up : prune_and_keep;
-	if (g->rolled_up)
+	o->sink.take = rolls_up(g) ? roll_up : prune_and_keep;
+	if (rolls_up(g))
 	{
-		const BfCollecting how = bf_grouping_share(g->coarse, g->n_outlets);
+		BfCollecting how = g->whole->how;
 
-		BF_NEW(a, o->lanes, how.shape.n_lanes, err);
-		BF_NEW_RAW(a, o->members, BF_BATCH_ROWS, err);
-		return bf_collector_new(a, &how, &o->coarse, err);
+		how.what.bytes_max /= (size_t) g->n_outlets;
+		BF_TRY(bf_roll_up_new(a, &how.what, g->set, &o->roll_up, err));
+		return bf_collector_new(a, &how, &o->whole, err);
 	}
-	if (complete && g->plan.pruning != NULL)
+	if (g->complete && g->plan.pruning != NULL)
 		BF_TRY(bf_pruner_new(a, g->plan.pruning, &o->pruner, err));
-	if (complete && g->feeding != NULL && shape.spool != NULL)
+	if (g->complete && g->feeding != NULL && shape.spool != NULL)
 		BF_TRY(begin_feeding(a, g, o, err));
 	shape.n_parts = 1;
 	return g->inputs->len > 0 || o->fed != NULL ? bf_parts_new(a, &shape, &o->kept, err) : BF_OK;
@@ -247,8 +274,12 @@ static int32_t
 threads_for(const BfGrouping *g, const BfMerge *m)
 {
 	const BfThreads *threads = bf_arena_host(g->run)->threads;
+	const BfAggregation *what = &(g->whole != NULL ? g->whole : g)->plan.what;
 	int64_t rows = 0;
 
+	for (int32_t i = 0; i < what->n_folds; i++)
+		if (what->folds[i].collation != NULL)
+			return 1;
 	for (int32_t i = 0; i < m->n_inputs; i++)
 		rows += bf_parts_rows(m->inputs[i]);
 	return 1 + (threads == NULL || rows == 0 ? 0 : threads->spare(rows));
@@ -297,34 +328,47 @@ close_outlets(BfGrouping *g, BfError *err)
 	return begin_reading(g, kept, g->n_outlets, 1, err);
 }
 
+static BfStatus
+begin_reading_rows(BfGrouping *g, BfParts **inputs, int32_t n, BfError *err)
+{
+	BF_NEW(g->run, g->row_lanes, g->how.shape.n_lanes, err);
+	BF_NEW_RAW(g->run, g->row_room, g->how.what.n_folds * BF_BATCH_ROWS, err);
+	return begin_reading(g, inputs, n, g->how.shape.n_parts, err);
+}
+
 BfStatus
 bf_grouping_finish(BfGrouping *g, bool complete, BfError *err)
 {
 	BfMerge m = {.how = &g->how};
 	BfParts **inputs;
 
+	g->complete = complete;
+	g->giving = -1;
+	for (int32_t i = 0; i < g->plan.n_sets; i++)
+		BF_TRY(bf_grouping_finish(&g->sets[i], complete, err));
 	if (g->own->parts != NULL || g->inputs->len > 0)
 		BF_TRY(add_input(g, g->own, err));
 	m.inputs = inputs = (BfParts **) (void *) g->inputs->data;
 	m.n_inputs = (int32_t) (g->inputs->len / sizeof(BfParts *));
-	g->rolled_up = complete && g->coarse != NULL;
 	if (g->how.keeps_rows && !complete)
-		return begin_reading(g, inputs, m.n_inputs, g->how.shape.n_parts, err);
+		return begin_reading_rows(g, inputs, m.n_inputs, err);
 	g->n_outlets = threads_for(g, &m);
 	BF_NEW(g->run, g->outlets, g->n_outlets, err);
 	for (int32_t i = 0; i < g->n_outlets; i++)
-		BF_TRY(make_outlet(g, &g->outlets[i], complete, err));
+		BF_TRY(make_outlet(g, &g->outlets[i], err));
 	if (m.n_inputs > 0)
 		BF_TRY(merge_inputs(g, &m, err));
-	else if (g->rolled_up || g->outlets->kept != NULL)
+	else if (rolls_up(g) || g->outlets->kept != NULL)
 		BF_TRY(bf_merge_table(g->own->table, &g->outlets->sink, err));
-	if (!g->rolled_up)
+	if (!rolls_up(g))
 		return g->outlets->kept != NULL ? close_outlets(g, err) : BF_OK;
 	bf_aggregate_clear(g->own->table);
 	for (int32_t i = 0; i < g->n_outlets; i++)
-		BF_TRY(bf_grouping_absorb(g->coarse, g->outlets[i].coarse, err));
-	return bf_grouping_finish(g->coarse, true, err);
+		BF_TRY(bf_grouping_absorb(g->whole, g->outlets[i].whole, err));
+	return BF_OK;
 }
+
+/* Giving -------------------------------------------------------------------------------------- */
 
 static BfStatus
 next_of_table(BfGrouping *g, BfStates *out, BfError *err)
@@ -338,11 +382,9 @@ next_of_table(BfGrouping *g, BfStates *out, BfError *err)
 	return BF_OK;
 }
 
-BfStatus
-bf_grouping_next(BfGrouping *g, BfStates *out, BfError *err)
+static BfStatus
+next_of_own(BfGrouping *g, BfStates *out, BfError *err)
 {
-	if (g->rolled_up)
-		return bf_grouping_next(g->coarse, out, err);
 	if (g->reader == NULL)
 		return next_of_table(g, out, err);
 	out->n_keys = g->how.what.n_keys;
@@ -354,17 +396,34 @@ bf_grouping_next(BfGrouping *g, BfStates *out, BfError *err)
 		bf_parts_seek(g->reader, g->outputs, g->n_outputs, (int32_t) g->next++);
 	}
 	bf_bits_first(out->rows, out->n, BF_VALIDITY_WORDS);
+	if (g->row_lanes == NULL || out->n == 0)
+		return BF_OK;
+	out->lanes = memcpy(g->row_lanes, out->lanes, (size_t) g->how.shape.n_lanes * sizeof(BfLane));
+	bf_percentiles_of_rows(&g->how.what, g->row_lanes, out->n, g->row_room);
 	return BF_OK;
+}
+
+BfStatus
+bf_grouping_next(BfGrouping *g, BfStates *out, int32_t *set, BfError *err)
+{
+	for (;; g->giving++)
+	{
+		*set = g->giving;
+		BF_TRY(next_of_own(*set < 0 ? g : &g->sets[*set], out, err));
+		if (out->n > 0 || g->complete || *set + 1 == g->plan.n_sets)
+			return BF_OK;
+	}
 }
 
 void
 bf_grouping_reset(BfGrouping *g)
 {
-	if (g->coarse != NULL)
-		bf_grouping_reset(g->coarse);
+	for (int32_t i = 0; i < g->plan.n_sets; i++)
+		bf_grouping_reset(&g->sets[i]);
 	bf_aggregate_clear(g->own->table);
 	bf_collector_reset(g->own);
 	bf_arena_rewind(g->run, (BfArenaMark){0});
+	g->row_lanes = NULL;
 	g->inputs->len = 0;
 	g->reader = NULL;
 	g->next = 0;

@@ -6,8 +6,8 @@
  * Few groups skip the partitions: the threads' tables are merged into the owner's. Without a spool
  * there are no partitions, and the owner takes the groups whenever its table is full.
  *
- * count(DISTINCT x) has x as the last key. Its complete groups are rolled up into a second grouping
- * without that key, whose last fold is the number of values of x.
+ * count(DISTINCT x) and the mode of x each have a set of values (sets.h), which is a grouping of
+ * its own. Its complete groups are rolled up into this one's.
  *
  * All functions are for the owner. They start and join the threads that they need.
  */
@@ -16,6 +16,7 @@
 
 #include "exec/group/collector.h"
 #include "exec/group/prune.h"
+#include "exec/group/sets.h"
 
 /* All of it is borrowed. */
 typedef struct BfGroupingPlan
@@ -23,9 +24,9 @@ typedef struct BfGroupingPlan
 	BfAggregation what;
 	BfSpool *spool; /* may be NULL */
 	bool in_order;	/* see collector.h */
-	/* For complete groups. */
-	bool rolls_up;
-	const BfPruning *pruning; /* may be NULL */
+	const BfValueSet *sets;
+	int32_t n_sets;
+	const BfPruning *pruning; /* of complete groups; may be NULL */
 } BfGroupingPlan;
 
 typedef struct BfGroupingCounters
@@ -60,9 +61,11 @@ extern BfCollecting bf_grouping_share(const BfGrouping *g, int32_t n);
 extern BfStatus bf_grouping_absorb(BfGrouping *g, BfCollector *c, BfError *err) BF_MUST_CHECK;
 /* `complete`: no group has any other rows, so they can be rolled up and pruned. */
 extern BfStatus bf_grouping_finish(BfGrouping *g, bool complete, BfError *err) BF_MUST_CHECK;
-/* The next batch of groups, which stays until the next call. Each group comes once; but
- * if groups with percentiles are not complete, each of their rows comes as a group. */
-extern BfStatus bf_grouping_next(BfGrouping *g, BfStates *out, BfError *err) BF_MUST_CHECK;
+/* The next batch of groups, which stays until the next call. Each group comes once. But if groups
+ * are not complete, each row of one with percentiles comes as a group, and the groups of the sets
+ * follow. *set is the number of the batch's set, or -1. */
+extern BfStatus
+bf_grouping_next(BfGrouping *g, BfStates *out, int32_t *set, BfError *err) BF_MUST_CHECK;
 /* Forgets all groups. */
 extern void bf_grouping_reset(BfGrouping *g);
 

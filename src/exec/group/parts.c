@@ -6,8 +6,9 @@
  *   row     field ..., the bytes of each BYTES lane ...
  *   field   a little-endian signed number of 1 to 8 bytes: a value, a length, or 1 for "not NULL"
  *
- * A lane of zeros has no field. The writer widens the layout when a batch needs that, which ends
- * the open chunks. Fields are stored and loaded as 8 bytes, so each buffer has some to spare.
+ * A lane of zeros or of ones has no field. The writer widens the layout when a batch needs that,
+ * which ends the open chunks. Fields are stored and loaded as 8 bytes, so each buffer has some to
+ * spare.
  */
 #include "exec/group/parts.h"
 
@@ -15,6 +16,8 @@
 #include "kernels/kernels.h"
 
 #define SPARE_BYTES 8
+/* The open chunks together are larger than the CPU's cache. */
+#define WRITE_AHEAD_BYTES 64
 #define SHORT_FIELDS_MAX 4
 /* Then a chunk has no more rows than a batch. */
 #define ROW_BYTES_MIN (BF_PARTS_CHUNK_BYTES / BF_BATCH_ROWS)
@@ -27,6 +30,7 @@ typedef struct Column
 {
 	int32_t width; /* of the value or length */
 	bool nullable;
+	bool ones; /* without a width: not zeros */
 } Column;
 
 typedef struct Layout
@@ -238,6 +242,14 @@ begin_writing(BfParts *p, BfError *err)
 	return BF_OK;
 }
 
+static bool
+is_constant(const BfLane *l, bool ones)
+{
+	if (l->kind == BF_LANE_INT)
+		return l->low == ones && l->high == ones;
+	return l->kind == BF_LANE_FLOAT && !ones && l->data.raw == bf_lane_zeros()->data.raw;
+}
+
 static int32_t
 width_of(const BfLane *l)
 {
@@ -245,12 +257,19 @@ width_of(const BfLane *l)
 
 	if (l->kind != BF_LANE_INT)
 		return l->kind == BF_LANE_FLOAT ? 8 : 4;
-	if (l->low == 0 && l->high == 0)
-		return 0;
 	while (width < 8 &&
 		   (l->low < -(INT64_C(1) << (8 * width - 1)) || l->high >= INT64_C(1) << (8 * width - 1)))
 		width++;
 	return width;
+}
+
+static Column
+widened(Column c, const BfLane *l)
+{
+	c.nullable |= l->valid != NULL;
+	if (width_of(l) > c.width && (c.width > 0 || !is_constant(l, c.ones)))
+		c.width = width_of(l);
+	return c;
 }
 
 static BfStatus
@@ -261,8 +280,11 @@ fit_layout(BfParts *p, const BfLane *lanes, BfError *err)
 	Layout *layout;
 
 	for (int32_t i = 0; fits && i < p->shape.n_lanes; i++)
-		fits = width_of(&lanes[i]) <= old->columns[i].width &&
-			   (lanes[i].valid == NULL || old->columns[i].nullable);
+	{
+		const Column c = widened(old->columns[i], &lanes[i]);
+
+		fits = c.width == old->columns[i].width && c.nullable == old->columns[i].nullable;
+	}
 	if (fits)
 		return BF_OK;
 	BF_TRY(close_chunks(p, err));
@@ -273,10 +295,8 @@ fit_layout(BfParts *p, const BfLane *lanes, BfError *err)
 		Column *c = &layout->columns[i];
 
 		BF_ASSERT(lanes[i].kind == p->shape.kinds[i]);
-		if (old != NULL)
-			*c = old->columns[i];
-		c->width = width_of(&lanes[i]) > c->width ? width_of(&lanes[i]) : c->width;
-		c->nullable |= lanes[i].valid != NULL;
+		*c = widened(old != NULL ? old->columns[i] : (Column){.ones = is_constant(&lanes[i], true)},
+					 &lanes[i]);
 		layout->texts_end = lanes[i].kind == BF_LANE_BYTES ? i + 1 : layout->texts_end;
 		layout->row_bytes += (size_t) c->width + c->nullable;
 	}
@@ -390,6 +410,7 @@ write_short(BfParts *p, const int64_t *hashes, const uint16_t *list, int32_t n, 
 		if (BF_UNLIKELY(part->open_bytes + bytes > BF_PARTS_CHUNK_BYTES))
 			BF_TRY(close_chunk(p, number, err));
 		at = open_chunk(&w, number) + part->open_bytes;
+		__builtin_prefetch(at + WRITE_AHEAD_BYTES, 1);
 		part->open_bytes += bytes;
 		part->open_rows++;
 #pragma GCC unroll 4
@@ -586,7 +607,10 @@ load_lane(BfPartsReader *r, int32_t k, Column column, size_t offset, int32_t n)
 	BfLane *l = &r->lanes[k];
 	int64_t *restrict words = room->data;
 
-	*l = column.width == 0 ? *bf_lane_zeros() : (BfLane){r->shape.kinds[k], .data.raw = room->data};
+	*l = column.width > 0 ? (BfLane){.data.raw = room->data}
+		 : column.ones	  ? *bf_lane_ones()
+						  : *bf_lane_zeros();
+	l->kind = r->shape.kinds[k];
 	if (column.width > 0 && l->kind != BF_LANE_BYTES)
 		for (int32_t i = 0; i < n; i++)
 			memcpy(words + i, &(int64_t){load_field(r->rows[i] + offset, column.width)}, 8);

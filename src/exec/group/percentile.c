@@ -10,6 +10,8 @@
 
 #define BUCKETS_MIN 4
 #define BUCKETS_MAX 4096
+/* Among so many ranks, a sample first narrows the search. */
+#define SAMPLED_RANKS_MIN 2048
 #define SIGN (UINT64_C(1) << 63)
 
 /* The search in one group. */
@@ -38,13 +40,15 @@ typedef struct Search
 	const BfFold *fold;
 	int32_t number; /* of the fold */
 	int32_t n_keys;
-	bool floats;
+	bool floats; /* the values are */
+	bool float_result;
 	BfAggregate *table;
 	BfPartsReader *reader;
 	Target *targets;
 	uint32_t n_groups;
 	uint64_t *words; /* buckets by group, or candidates */
 	size_t n_buckets;
+	bool has_all; /* the candidates are all values, and serve other fractions too */
 } Search;
 
 /* Ranks --------------------------------------------------------------------------------------- */
@@ -58,13 +62,15 @@ rank_of(const Search *s, const BfLane *l, int64_t row)
 	if (s->floats && isnan(l->data.floats[row]))
 		bits = ~SIGN;
 	bits = s->floats && (bits & SIGN) != 0 ? ~bits : bits ^ SIGN;
-	return (s->fold->flags & BF_PERCENTILE_DESCENDING) != 0 ? ~bits : bits;
+	return (s->fold->flags & BF_FOLD_DESCENDING) != 0 ? ~bits : bits;
 }
 
 static BfCell
 value_of(const Search *s, uint64_t rank)
 {
-	rank = (s->fold->flags & BF_PERCENTILE_DESCENDING) != 0 ? ~rank : rank;
+	rank = (s->fold->flags & BF_FOLD_DESCENDING) != 0 ? ~rank : rank;
+	if (s->float_result && !s->floats)
+		return (BfCell){.v.f = (double) (int64_t) (rank ^ SIGN)};
 	return (BfCell){.v.i = (int64_t) (s->floats && (rank & SIGN) == 0 ? ~rank : rank ^ SIGN)};
 }
 
@@ -111,6 +117,65 @@ select_kth(const Search *s, uint64_t *x, size_t n, size_t k, BfError *err)
 	return BF_OK;
 }
 
+static size_t
+cube_root(size_t n)
+{
+	size_t root = 1;
+
+	while ((root + 1) * (root + 1) * (root + 1) <= n)
+		root++;
+	return root;
+}
+
+/* Moves to the front a few ranks that have the k-th least and the one after it, and makes *n and *k
+ * refer to those. Two ranks of a sample bound them, as in the method of Floyd and Rivest. If that
+ * misses, *n and *k stay. */
+static BfStatus
+gather_near(const Search *s, uint64_t *x, size_t *n, size_t *k, BfError *err)
+{
+	const size_t root = cube_root(*n);
+	const size_t n_sampled = root * root;
+	const size_t at = (size_t) ((double) *k / (double) *n * (double) n_sampled);
+	uint64_t low = 0;
+	uint64_t high = UINT64_MAX;
+	size_t less = 0;
+	size_t near = 0;
+
+	for (size_t i = 0; i < n_sampled; i++)
+	{
+		const uint64_t rank = x[i * (*n / n_sampled)];
+
+		x[i * (*n / n_sampled)] = x[i];
+		x[i] = rank;
+	}
+	if (at >= 2 * root)
+	{
+		BF_TRY(select_kth(s, x, n_sampled, at - 2 * root, err));
+		low = x[at - 2 * root];
+	}
+	if (at + 2 * root < n_sampled)
+	{
+		BF_TRY(select_kth(s, x, n_sampled, at + 2 * root, err));
+		high = x[at + 2 * root];
+	}
+	for (size_t i = 0; i < *n; i++)
+	{
+		const uint64_t rank = x[i];
+
+		less += rank < low;
+		if (rank - low > high - low)
+			continue;
+		x[i] = x[near];
+		x[near++] = rank;
+	}
+	if (less <= *k && (*k + 1 < less + near || less + near == *n))
+	{
+		*n = near;
+		*k -= less;
+	}
+	return BF_OK;
+}
+
 /* Passes -------------------------------------------------------------------------------------- */
 
 static inline void
@@ -131,6 +196,17 @@ see_rank(const Search *s, Pass pass, uint32_t group, uint64_t rank)
 		s->words[t->filled++] = rank;
 }
 
+/* The search is a copy, which no store can change. */
+static void
+collect_all(Search s, const uint32_t *ids, const BfLane *l, const BfStates *batch)
+{
+	const BfFold fold = *s.fold;
+	const BfLane lane = *l;
+
+	s.fold = &fold;
+	BF_EACH_ROW(batch->rows, batch->n, s.words[s.targets[ids[i]].filled++] = rank_of(&s, &lane, i));
+}
+
 static BfStatus
 run_pass(const Search *s, Pass pass, BfError *err)
 {
@@ -145,12 +221,15 @@ run_pass(const Search *s, Pass pass, BfError *err)
 		BF_TRY(bf_parts_read(s->reader, &batch.lanes, &batch.n, err));
 		if (batch.n == 0)
 			return BF_OK;
-		l = bf_states_part(&batch, s->number, BF_STATE_RESULT);
+		l = bf_states_part(&batch, s->fold->source, BF_STATE_RESULT);
 		bf_bits_first(batch.rows, batch.n, BF_VALIDITY_WORDS);
 		for (int32_t w = 0; w < bf_lane_words(batch.n); w++)
 			batch.rows[w] &= bf_lane_valid(l, w);
 		BF_TRY(bf_aggregate_find(s->table, &batch, &ids, err));
-		BF_EACH_ROW(batch.rows, batch.n, see_rank(s, pass, ids[i], rank_of(s, l, i)));
+		if (s->has_all)
+			collect_all(*s, ids, l, &batch);
+		else
+			BF_EACH_ROW(batch.rows, batch.n, see_rank(s, pass, ids[i], rank_of(s, l, i)));
 	}
 }
 
@@ -217,7 +296,7 @@ first_target(const BfFold *fold, int64_t n)
 {
 	Target t = {.high = UINT64_MAX, .n = n, .above = UINT64_MAX};
 
-	if (n > 0 && (fold->flags & BF_PERCENTILE_CONTINUOUS) != 0)
+	if (n > 0 && (fold->flags & BF_FOLD_CONTINUOUS) != 0)
 	{
 		t.wanted = (int64_t) floor(fold->fraction * (double) (n - 1));
 		if (t.wanted != (int64_t) ceil(fold->fraction * (double) (n - 1)))
@@ -257,10 +336,14 @@ finish_group(const Search *s, uint32_t group, BfError *err)
 	if (t->low < t->high)
 	{
 		uint64_t *x = s->words + (t->filled - (size_t) t->n);
+		size_t n = (size_t) t->n;
+		size_t k = (size_t) t->wanted;
 
-		BF_TRY(select_kth(s, x, (size_t) t->n, (size_t) t->wanted, err));
-		found = x[t->wanted];
-		for (int64_t i = t->wanted + 1; t->between > 0 && i < t->n; i++)
+		if (n >= SAMPLED_RANKS_MIN)
+			BF_TRY(gather_near(s, x, &n, &k, err));
+		BF_TRY(select_kth(s, x, n, k, err));
+		found = x[k];
+		for (size_t i = k + 1; t->between > 0 && i < n; i++)
 			next = x[i] < next ? x[i] : next;
 	}
 	result = value_of(s, found);
@@ -271,17 +354,32 @@ finish_group(const Search *s, uint32_t group, BfError *err)
 }
 
 static BfStatus
-search(BfArena *a, Search *s, size_t words_max, BfError *err)
+find_candidates(BfArena *a, Search *s, size_t words_max, BfError *err)
 {
 	BF_TRY(find_targets(a, s, err));
-	if (place_candidates(s) > words_max)
+	s->has_all = place_candidates(s) <= words_max;
+	if (!s->has_all)
 		BF_TRY(narrow(a, s, words_max, err));
 	BF_NEW_RAW(a, s->words, place_candidates(s), err);
-	BF_TRY(run_pass(s, PASS_COLLECT, err));
-	for (uint32_t group = 0; group < s->n_groups; group++)
-		if (s->targets[group].n > 0)
-			BF_TRY(finish_group(s, group, err));
-	return BF_OK;
+	return run_pass(s, PASS_COLLECT, err);
+}
+
+static void
+aim_again(const Search *s)
+{
+	for (Target *t = s->targets; t < s->targets + s->n_groups; t++)
+	{
+		const size_t filled = t->filled;
+
+		*t = first_target(s->fold, t->n);
+		t->filled = filled;
+	}
+}
+
+static bool
+has_floats(const BfAggregation *what, int32_t fold)
+{
+	return bf_aggregation_kind(what, bf_states_lanes(what->n_keys, fold)) == BF_LANE_FLOAT;
 }
 
 BfStatus
@@ -290,22 +388,54 @@ bf_percentiles_select(BfArena *a, const BfAggregation *what, BfAggregate *table,
 {
 	const size_t words_max = what->bytes_max / sizeof(uint64_t) + BF_BATCH_ROWS;
 	const BfArenaMark mark = bf_arena_mark(a);
+	Search s = {.host = bf_arena_host(a),
+				.n_keys = what->n_keys,
+				.table = table,
+				.reader = reader,
+				.n_groups = bf_aggregate_groups(table)};
 
-	for (int32_t i = 0; i < what->n_folds && bf_aggregate_groups(table) > 0; i++)
+	for (int32_t i = 0; i < what->n_folds && s.n_groups > 0; i++)
 	{
-		Search s = {.host = bf_arena_host(a),
-					.fold = &what->folds[i],
-					.number = i,
-					.n_keys = what->n_keys,
-					.floats = bf_aggregation_kind(what, bf_states_lanes(what->n_keys, i)) ==
-							  BF_LANE_FLOAT,
-					.table = table,
-					.reader = reader,
-					.n_groups = bf_aggregate_groups(table)};
+		const BfFold *fold = &what->folds[i];
+		const bool again = s.has_all && fold->source == s.fold->source &&
+						   ((fold->flags ^ s.fold->flags) & BF_FOLD_DESCENDING) == 0;
 
-		if (s.fold->kind == BF_FOLD_PERCENTILE)
-			BF_TRY(search(a, &s, words_max, err));
-		bf_arena_rewind(a, mark);
+		if (fold->kind != BF_FOLD_PERCENTILE)
+			continue;
+		s.fold = fold;
+		s.number = i;
+		s.floats = has_floats(what, fold->source);
+		s.float_result = has_floats(what, i);
+		if (again)
+			aim_again(&s);
+		else
+		{
+			bf_arena_rewind(a, mark);
+			BF_TRY(find_candidates(a, &s, words_max, err));
+		}
+		for (uint32_t group = 0; group < s.n_groups; group++)
+			if (s.targets[group].n > 0)
+				BF_TRY(finish_group(&s, group, err));
 	}
+	bf_arena_rewind(a, mark);
 	return BF_OK;
+}
+
+void
+bf_percentiles_of_rows(const BfAggregation *what, BfLane *lanes, int32_t n, double *room)
+{
+	for (int32_t i = 0; i < what->n_folds; i++)
+	{
+		BfLane *result = &lanes[bf_states_lanes(what->n_keys, i)];
+
+		if (what->folds[i].kind != BF_FOLD_PERCENTILE)
+			continue;
+		*result = lanes[bf_states_lanes(what->n_keys, what->folds[i].source)];
+		if (result->kind == BF_LANE_FLOAT || !has_floats(what, i))
+			continue;
+		for (int32_t row = 0; row < n; row++)
+			room[(size_t) i * BF_BATCH_ROWS + (size_t) row] = (double) result->data.ints[row];
+		*result = (BfLane){BF_LANE_FLOAT, result->valid,
+						   .data.floats = room + (size_t) i * BF_BATCH_ROWS};
+	}
 }

@@ -32,13 +32,24 @@ bf_pruner_new(BfArena *a, const BfPruning *what, BfPruner **out, BfError *err)
 	return BF_OK;
 }
 
+static int64_t
+rank_of_bytes(BfView text)
+{
+	uint8_t head[8] = {0};
+
+	if (text.len > 0)
+		memcpy(head, text.ptr, text.len < sizeof head ? text.len : sizeof head);
+	return (int64_t) bf_load64be(head) ^ INT64_MIN;
+}
+
 static inline void
 rank_key(const BfSortKey *key, const BfLane *l, int64_t row, int64_t *words)
 {
 	const bool valid = bf_valid(l->valid, (int32_t) row);
-	const int64_t value = !valid				   ? 0
-						  : l->kind == BF_LANE_INT ? l->data.ints[row]
-												   : bf_float_rank(l->data.floats[row]);
+	const int64_t value = !valid					 ? 0
+						  : l->kind == BF_LANE_INT	 ? l->data.ints[row]
+						  : l->kind == BF_LANE_BYTES ? rank_of_bytes(bf_lane_view(l, row))
+													 : bf_float_rank(l->data.floats[row]);
 
 	words[0] = valid == key->nulls_first;
 	words[1] = key->descending ? ~value : value;
@@ -92,10 +103,14 @@ against_worst(const BfPruner *p, const BfLane *const *keys, int64_t row)
 
 	for (int32_t k = 0; order == 0 && k < p->what.n_keys; k++)
 	{
+		const int64_t *worst = p->best->words + 2 * k;
 		int64_t words[2];
 
 		rank_key(&p->what.keys[k], keys[k], row, words);
-		order = compare(words, p->best->words + 2 * k, 1);
+		order = compare(words, worst, 1);
+		if (order > 0 && words[0] == worst[0] &&
+			(uint64_t) words[1] - (uint64_t) worst[1] <= (uint64_t) p->what.keys[k].slack)
+			order = 0;
 	}
 	return order;
 }

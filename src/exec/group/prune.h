@@ -13,9 +13,10 @@
 
 typedef struct BfSortKey
 {
-	int32_t expr; /* INT or FLOAT */
+	int32_t expr; /* BYTES count with their first eight, in the order of memcmp */
 	bool descending;
 	bool nulls_first;
+	int32_t slack; /* of the last key: FLOATs that are so few steps apart may have any order */
 } BfSortKey;
 
 /* All of it is borrowed. The program has no calls, and its inputs are results of groups. */

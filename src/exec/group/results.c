@@ -8,6 +8,7 @@ struct BfResults
 	const BfResult *list;
 	int32_t n;
 	BfLaneRoom *rooms;
+	double **quotients;
 	BfLane *lanes;
 };
 
@@ -20,9 +21,14 @@ bf_results_new(BfArena *a, const BfResult *list, int32_t n, BfResults **out, BfE
 	*r = (BfResults){.list = list, .n = n};
 	BF_NEW(a, r->rooms, n, err);
 	BF_NEW(a, r->lanes, n + 1, err);
+	BF_NEW(a, r->quotients, n, err);
 	for (int32_t i = 0; i < n; i++)
+	{
 		if (list[i].kind == BF_RESULT_COUNT)
 			BF_TRY(bf_lane_room(a, BF_LANE_INT, &r->rooms[i], err));
+		if (list[i].divisor > 0)
+			BF_NEW_RAW(a, r->quotients[i], BF_BATCH_ROWS, err);
+	}
 	*out = r;
 	return BF_OK;
 }
@@ -61,6 +67,23 @@ value_of(const BfStates *s, int32_t fold, BfLaneRoom *room)
 	return l;
 }
 
+static BfLane
+quotient_of(const BfStates *s, const BfResult *what, const BfLane *l, double *to)
+{
+	const int64_t *rows = s->lanes[s->n_keys].data.ints;
+	const int64_t *missed =
+		what->averaged ? bf_states_part(s, what->number, BF_STATE_MISSED)->data.ints : NULL;
+
+	for (int32_t i = 0; i < s->n; i++)
+	{
+		const int64_t n = missed == NULL || rows[i] == missed[i] ? 1 : rows[i] - missed[i];
+
+		to[i] = (l->kind == BF_LANE_INT ? (double) l->data.ints[i] : l->data.floats[i]) /
+				(what->divisor * (double) n);
+	}
+	return (BfLane){BF_LANE_FLOAT, l->valid, .data.floats = to};
+}
+
 const BfLane *
 bf_results_load(BfResults *r, const BfStates *s)
 {
@@ -72,12 +95,15 @@ bf_results_load(BfResults *r, const BfStates *s)
 			r->lanes[i] = s->lanes[number];
 		else if (r->list[i].kind == BF_RESULT_COUNT)
 			r->lanes[i] = count_of(s, number, &r->rooms[i]);
-		else if (!is_zero(bf_states_part(s, number, BF_STATE_EXTRA)))
+		else if (bf_states_part(s, number, BF_STATE_RESULT)->kind == BF_LANE_INT &&
+				 !is_zero(bf_states_part(s, number, BF_STATE_EXTRA)))
 			return NULL;
 		else if (r->list[i].kind == BF_RESULT_VALUE)
 			r->lanes[i] = value_of(s, number, &r->rooms[i]);
 		else
 			r->lanes[i] = *bf_states_part(s, number, BF_STATE_RESULT);
+		if (r->list[i].divisor > 0)
+			r->lanes[i] = quotient_of(s, &r->list[i], &r->lanes[i], r->quotients[i]);
 	}
 	return r->lanes;
 }

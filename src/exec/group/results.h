@@ -18,6 +18,9 @@ typedef struct BfResult
 {
 	BfResultKind kind;
 	int32_t number; /* of the key or fold */
+	/* Above 0: it becomes a FLOAT and is divided by this, which rounds it. */
+	double divisor;
+	bool averaged; /* and by the number of the fold's values */
 } BfResult;
 
 typedef struct BfResults BfResults;

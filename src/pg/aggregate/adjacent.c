@@ -35,8 +35,9 @@ bifang_adjacent_plan(const PathTarget *target, List *keys)
 		const SortGroupClause *key = ref == 0 ? NULL : get_sortgroupref_clause_noerr(ref, keys);
 
 		if (key != NULL)
-			plan = lappend(plan, list_make3_oid((Oid) i + 1, key->sortop,
-												exprCollation(list_nth(target->exprs, i))));
+			plan = lappend(plan, list_make4_oid((Oid) i + 1, key->sortop,
+												exprCollation(list_nth(target->exprs, i)),
+												key->nulls_first));
 	}
 	return plan;
 }
@@ -55,6 +56,7 @@ begin_sort(const List *plan, TupleDesc desc)
 		columns[i] = (AttrNumber) linitial_oid(list_nth(plan, i));
 		operators[i] = lsecond_oid(list_nth(plan, i));
 		collations[i] = lthird_oid(list_nth(plan, i));
+		nulls_first[i] = lfourth_oid(list_nth(plan, i)) != 0;
 	}
 	columns[n - 1] = (AttrNumber) desc->natts;
 	operators[n - 1] = Int8LessOperator;

@@ -20,6 +20,9 @@
  *
  * For DISTINCT there are only keys: most duplicates are gone before the server's node sees them.
  *
+ * For DISTINCT ON, and for row_number() = 1, each state is the best row of its group so far. The
+ * states of a group come in the query's order, and the server's node takes the first.
+ *
  * The server combines no states for grouping sets, or beside an aggregate with DISTINCT. There our
  * node gives finished aggregates of finer groups, and the server's node aggregates those again.
  */

@@ -1,9 +1,10 @@
 /*
  * pg/aggregate/internal.h: what the files of aggregate.h share.
  *
- *   paths.c (planner) --> node.c (executor) --> outputs.c (what is computed) --> states.c
- *                    --> twice.c         --> prune.c, adjacent.c
- *                    --> nested.c        --> results.c
+ *   queries.c --> paths.c (planner) --> node.c (executor) --> outputs.c (what is computed) -->
+ * states.c
+ *             --> twice.c                                 --> prune.c, adjacent.c
+ *                                   --> nested.c          --> results.c
  */
 #ifndef BIFANG_PG_AGGREGATE_INTERNAL_H
 #define BIFANG_PG_AGGREGATE_INTERNAL_H
@@ -49,8 +50,8 @@ typedef struct BifangOutput
 	int32 fold;
 	int32 squares;
 	int32 digits;
-	bool counts_keys; /* count(DISTINCT) of the last key; NULL beside that key */
-	bool finished;	  /* a result, not a state */
+	int32 set;	   /* of values (exec/group/sets.h); without a fold the column has those */
+	bool finished; /* a result, not a state */
 } BifangOutput;
 
 typedef struct BifangOutputs
@@ -58,32 +59,55 @@ typedef struct BifangOutputs
 	BifangCompiler *compiler;
 	int32 condition;
 	BfAggregation aggregation;
+	BfValueSet *sets;
+	int32 n_sets;
 	int32 n;
 	BifangOutput *list;
-	List *keys;			  /* Expr * */
-	bool adds_floats;	  /* results depend on the order of rows */
-	bool has_percentiles; /* which only a node that completes its groups can compute */
-	bool picks_floats;	  /* min or max: of 0 and -0 the last one */
-	bool splits_groups;	  /* keys tell rows apart that the query takes for one group */
-	bool in_any_order;	  /* and without the server: threads can take parts of the rows */
-	bool extremes;		  /* footers may tell all: count(*); count, min, max of integers */
-	bool counts_values;	  /* count of something */
-	bool counts_keys;	  /* one of the outputs does */
-	bool completes;		  /* groups can be merged until each has all its rows */
-	const char *why_not;  /* NULL: all of it can be computed */
+	List *keys;			 /* Expr * */
+	bool adds_floats;	 /* results depend on the order of rows */
+	bool must_complete;	 /* its groups, for percentiles, modes or first rows */
+	bool picks_floats;	 /* min or max: of 0 and -0 the last one */
+	bool splits_groups;	 /* keys tell rows apart that the query takes for one group */
+	bool in_any_order;	 /* and without the server: threads can take parts of the rows */
+	bool extremes;		 /* footers may tell all: count(*); count, min, max of integers */
+	bool counts_values;	 /* count of something */
+	bool completes;		 /* groups can be merged until each has all its rows */
+	const char *why_not; /* NULL: all of it can be computed */
 } BifangOutputs;
 
-/* outputs.c: `exprs` are Aggrefs, partial or not, and keys. */
-extern BifangOutputs *bifang_outputs_new(List *exprs, List *clauses, BifangCompiler *compiler);
-/* Is it count(DISTINCT column), and nothing more? */
-extern bool bifang_counts_column(const Aggref *a);
+/* outputs.c */
+/* The role of a column in a node that gives the first row of each group. BF_FOLD_DESCENDING and
+ * BF_FOLD_NULLS_FIRST go with ORDER. Keys come first, then the columns that order. */
+#define BIFANG_ROLE_OTHER 0
+#define BIFANG_ROLE_KEY 16
+#define BIFANG_ROLE_ORDER 32
+
+/* With `roles`, an IntList by column, it gives first rows. Else `exprs` are Aggrefs, partial or
+ * not, and keys. A partial count(DISTINCT x) stands for the values of x. */
+extern BifangOutputs *
+bifang_outputs_new(List *exprs, const List *roles, List *clauses, BifangCompiler *compiler);
+/* Is it count(DISTINCT x) of a type whose values are equal when their lanes are? */
+extern bool bifang_counts_values(const Aggref *a);
+
+/* collation.c; in the current context. */
+extern const BfCollation *bifang_collation_new(Oid collation);
 
 /* states.c; results are in the current context. */
+/* For count(DISTINCT x), and for a column whose value is that of one row. */
+extern const BifangAggregateFunction bifang_distinct_count;
+extern const BifangAggregateFunction bifang_one_value;
+
 extern const BifangAggregateFunction *bifang_aggregate_function(const Aggref *a);
+extern bool bifang_is_mode(const BifangAggregateFunction *f);
+/* Returns BF_FOLD_DESCENDING or 0, and -1 for an order other than the type's own or its reverse. */
+extern int bifang_sort_direction(Oid type, const SortGroupClause *order);
 /* Without its expressions. */
 extern BfFold bifang_percentile_fold(const Aggref *a);
 extern NullableDatum
 bifang_output_of_group(const BifangOutput *o, const BfStates *groups, int32 row);
+/* Of a group of one of the sets. */
+extern NullableDatum
+bifang_output_of_set(const BifangOutput *o, int32 set, const BfStates *groups, int32 row);
 /* NULL stands for a row that FILTER leaves out, too. */
 extern NullableDatum bifang_output_of_row(const BifangOutput *o, NullableDatum value);
 
@@ -92,6 +116,12 @@ extern NullableDatum bifang_output_of_row(const BifangOutput *o, NullableDatum v
 extern Node *bifang_over_outputs(Node *node, List *outputs);
 /* Makes such an expression ready to be compiled. */
 extern Node *bifang_results_scaled(Node *node, const BifangOutputs *all);
+/* The same of a numeric that lanes cannot have, as a float that is at most BIFANG_ESTIMATE_STEPS
+ * floats away from it. NULL: there is no such estimate. */
+#define BIFANG_ESTIMATE_STEPS 65536
+extern Node *bifang_results_estimated(Node *node, const BifangOutputs *all);
+/* A condition that such an estimate meets wherever the clause is true. NULL: there is none. */
+extern Node *bifang_results_loosened(Node *clause, const BifangOutputs *all);
 extern const BfResult *bifang_results_inputs(const BifangCompiler *c, const BifangOutputs *all);
 /* Of an aggregate over groups. `plan` has two lists of such expressions: outputs and conditions. */
 extern BifangOutputs *bifang_outputs_over(const List *plan, const BifangOutputs *inner);
@@ -108,7 +138,7 @@ extern const BfPruning *bifang_prune_new(const List *plan, const BifangOutputs *
 /* adjacent.c */
 typedef struct BifangAdjacent BifangAdjacent;
 
-/* `keys` are SortGroupClauses of the target. */
+/* `keys` are SortGroupClauses of the target, in the order of its columns. */
 extern List *bifang_adjacent_plan(const PathTarget *target, List *keys);
 extern BifangAdjacent *
 bifang_adjacent_begin(MemoryContext parent, const List *plan, TupleDesc desc);
@@ -124,7 +154,8 @@ typedef enum BifangAggregatePrivate
 	BIFANG_AGGREGATE_ALONE,	   /* Boolean: no other node has rows of the table */
 	BIFANG_AGGREGATE_ADJACENT, /* of adjacent.c; NIL: the states of a group may come apart */
 	BIFANG_AGGREGATE_PRUNE,	   /* of prune.c; may be NIL */
-	BIFANG_AGGREGATE_PIPELINE  /* a spec of join/spec.h; NIL: the only child is the scan */
+	BIFANG_AGGREGATE_PIPELINE, /* a spec of join/spec.h; NIL: the only child is the scan */
+	BIFANG_AGGREGATE_ROLES	   /* of outputs.c; may be NIL */
 } BifangAggregatePrivate;
 
 extern const CustomScanMethods *bifang_aggregate_node(void);
@@ -132,9 +163,15 @@ extern const CustomScanMethods *bifang_aggregate_node(void);
 extern const BifangOutputs *bifang_aggregate_outputs(PlanState *node, BfGrouping **grouping);
 
 /* twice.c */
-/* `sets`: of a query with grouping sets. Rewrites both, and adds what they then need to `below`.
- * false: it can't be done. */
-extern bool bifang_aggregate_twice(List **exprs, List **having, bool sets, PathTarget *below);
+typedef enum BifangTwice
+{
+	BIFANG_TWICE_OF_ROWS,
+	BIFANG_TWICE_OF_GROUPS, /* of a subquery */
+	BIFANG_TWICE_GROUPING_SETS
+} BifangTwice;
+
+/* Rewrites both lists, and adds what they then need to `below`. false: it can't be done. */
+extern bool bifang_aggregate_twice(List **exprs, List **having, BifangTwice how, PathTarget *below);
 /* An aggregate of the query as the node below computes it. */
 extern Aggref *bifang_aggregate_finished(const Aggref *a);
 /* The rows of a path with such expressions, as those that its relation has. */

@@ -39,7 +39,9 @@ typedef struct Ready
 {
 	bool any;
 	BfStates batch;
-	int32 next; /* of the batch */
+	int32 set;	   /* whose groups they are; -1: none */
+	int32 next;	   /* of the batch */
+	int64 repeats; /* how often that has been given */
 } Ready;
 
 typedef struct State
@@ -129,9 +131,10 @@ begin_children(State *s, EState *estate, int eflags)
 	s->pipeline = spec == NIL ? NULL : bifang_pipeline_begin(spec, s->css.custom_ps);
 	c = spec == NIL ? bifang_compiler_new(&s->child->ss, true) : s->pipeline->compiler;
 	c->calls_subplans = true;
-	s->outputs = bifang_outputs_new(spec == NIL ? get_tlist_exprs(plan->custom_scan_tlist, true)
-												: bifang_spec_list(spec, BIFANG_SPEC_RESULTS),
-									s->child->ss.ps.plan->qual, c);
+	s->outputs =
+		bifang_outputs_new(spec == NIL ? get_tlist_exprs(plan->custom_scan_tlist, true)
+									   : bifang_spec_list(spec, BIFANG_SPEC_RESULTS),
+						   private_of(s, BIFANG_AGGREGATE_ROLES), s->child->ss.ps.plan->qual, c);
 }
 
 static bool
@@ -146,13 +149,13 @@ static void
 begin_grouping(State *s)
 {
 	const BifangOutputs *all = s->outputs;
-	BfGroupingPlan plan = {all->aggregation, .in_order = keeps_order(all)};
+	BfGroupingPlan plan = {all->aggregation, .in_order = keeps_order(all), .sets = all->sets,
+						   .n_sets = all->n_sets};
 	BfError err = {0};
 
 	if (all->completes && boolVal(private_of(s, BIFANG_AGGREGATE_ALONE)))
 	{
 		plan.spool = s->spool = bifang_spool_new(s->scan->cxt);
-		plan.rolls_up = all->counts_keys;
 		if (private_of(s, BIFANG_AGGREGATE_PRUNE) != NIL)
 			plan.pruning = bifang_prune_new(private_of(s, BIFANG_AGGREGATE_PRUNE), all);
 	}
@@ -189,7 +192,7 @@ begin(CustomScanState *node, EState *estate, int eflags)
 	/* Another time zone than the planner's may have made the program too long. */
 	if (all->why_not != NULL || (s->pipeline != NULL && !s->pipeline->compiled))
 		return;
-	if (all->has_percentiles && !all->completes)
+	if (all->must_complete && !all->completes)
 		return;
 	begin_grouping(s);
 	s->scan->use.extremes = all->extremes && s->pipeline == NULL;
@@ -317,7 +320,7 @@ add_partial(State *s)
 	s->scan->count.aggregated.on_vectors += p->rows_taken;
 	s->scan->count.aggregated.on_threads += p->rows_taken;
 	bifang_node_count(s->child, p->rows_taken, p->rows_passed);
-	if (p->collector->parts == NULL)
+	if (!bf_collector_has_parts(p->collector))
 		bifang_arena_free(p->arena);
 	else
 	{
@@ -392,7 +395,7 @@ read_on(State *s)
 	BIFANG_CHECK(bf_grouping_finish(s->grouping, s->complete, &err), &err);
 	if (s->spool != NULL)
 		bifang_spool_tend(s->spool, 1);
-	s->ready.batch.n = s->ready.next = 0;
+	s->ready.repeats = s->ready.batch.n = s->ready.next = 0;
 }
 
 static void
@@ -467,27 +470,21 @@ give_stored(State *s, bool sorted, TupleTableSlot *slot)
 	return true;
 }
 
+/* The server must see each value of a mode as often as it came. */
 static void
 give_group(State *s, TupleTableSlot *slot)
 {
-	const BfAggregation *what = &s->outputs->aggregation;
-	const bool rolled_up = s->ready.batch.n_keys < what->n_keys;
+	Ready *r = &s->ready;
 
 	for (int32 i = 0; i < s->outputs->n; i++)
-	{
-		const BifangOutput *o = &s->outputs->list[i];
-
-		if (rolled_up && o->counts_keys)
-			put(slot, i,
-				(NullableDatum){
-					Int64GetDatum(bf_states_part(&s->ready.batch, what->n_folds, BF_STATE_RESULT)
-									  ->data.ints[s->ready.next])});
-		else if (rolled_up && o->key == what->n_keys - 1)
-			put(slot, i, (NullableDatum){.isnull = true});
-		else
-			put(slot, i, bifang_output_of_group(o, &s->ready.batch, s->ready.next));
-	}
-	s->ready.next++;
+		put(slot, i,
+			r->set < 0 ? bifang_output_of_group(&s->outputs->list[i], &r->batch, r->next)
+					   : bifang_output_of_set(&s->outputs->list[i], r->set, &r->batch, r->next));
+	if (r->set >= 0 && s->outputs->sets[r->set].of_mode &&
+		++r->repeats < r->batch.lanes[r->batch.n_keys].data.ints[r->next])
+		return;
+	r->repeats = 0;
+	r->next++;
 }
 
 /* Passes over the groups that are pruned. Returns whether one is left. */
@@ -504,7 +501,7 @@ has_group(State *s)
 		if (s->ready.next >= 0)
 			return true;
 		bf_error_clear(&err);
-		BIFANG_CHECK(bf_grouping_next(s->grouping, &s->ready.batch, &err), &err);
+		BIFANG_CHECK(bf_grouping_next(s->grouping, &s->ready.batch, &s->ready.set, &err), &err);
 		s->ready.next = 0;
 		if (s->ready.batch.n == 0)
 			forget_groups(s);

@@ -40,8 +40,6 @@ add_key(BifangOutputs *all, BifangOutput *o)
 									: list_concat(all->keys, pull_var_clause((Node *) o->value, 0));
 	all->splits_groups |= o->function != NULL || t.form.kind == BF_LANE_FLOAT ||
 						  !bifang_form_equates(&t.form, exprCollation((Node *) o->value));
-	if (o->key >= BF_GROUPS_KEYS_MAX)
-		all->why_not = "there are too many keys";
 }
 
 /* sum(x) and avg(x) need the same. */
@@ -65,27 +63,52 @@ can_fold(const BifangAggregateFunction *f, BifangTerm t)
 			(!t.ragged || f->fold == BF_FOLD_SUM));
 }
 
-/* The argument, and NULL in rows that FILTER leaves out. */
+/* The argument becomes NULL in rows that FILTER leaves out. */
+static void
+absorb_filter(BifangOutput *o)
+{
+	CaseExpr *e;
+	CaseWhen *when;
+
+	if (o->condition == NULL)
+		return;
+	e = makeNode(CaseExpr);
+	when = makeNode(CaseWhen);
+	when->expr = o->condition;
+	when->result = o->value;
+	e->args = list_make1(when);
+	e->casetype = exprType((Node *) o->value);
+	e->casecollid = exprCollation((Node *) o->value);
+	e->defresult =
+		(Expr *) makeNullConst(e->casetype, exprTypmod((Node *) o->value), e->casecollid);
+	o->value = (Expr *) e;
+	o->condition = NULL;
+}
+
 static void
 add_argument_as_key(BifangOutputs *all, BifangOutput *o)
 {
-	if (o->condition != NULL)
-	{
-		CaseExpr *e = makeNode(CaseExpr);
-		CaseWhen *when = makeNode(CaseWhen);
-
-		when->expr = o->condition;
-		when->result = o->value;
-		e->args = list_make1(when);
-		e->casetype = exprType((Node *) o->value);
-		e->casecollid = exprCollation((Node *) o->value);
-		e->defresult = (Expr *) makeNullConst(e->casetype, -1, e->casecollid);
-		o->value = (Expr *) e;
-		o->condition = NULL;
-	}
+	absorb_filter(o);
 	add_key(all, o);
 	if (o->function->fold == BF_FOLD_SUM)
 		o->fold = add_fold(&all->aggregation, (BfFold){BF_FOLD_COUNT, BF_EXPR_NONE, BF_EXPR_NONE});
+}
+
+/* Percentiles of the same values share them. Integers take less room than the floats made of them,
+ * and have the same order. */
+static int16
+add_values(BifangOutputs *all, Expr *value, int32 condition)
+{
+	const FuncExpr *cast = (const FuncExpr *) value;
+
+	if (IsA(value, FuncExpr) && (cast->funcid == F_FLOAT8_INT2 || cast->funcid == F_FLOAT8_INT4 ||
+								 cast->funcid == F_FLOAT8_INT8))
+		value = linitial(cast->args);
+	all->must_complete = true;
+	return (int16) add_fold(&all->aggregation,
+							(BfFold){BF_FOLD_VALUES,
+									 required(all, bifang_compile(all->compiler, value).expr),
+									 condition});
 }
 
 static void
@@ -117,8 +140,9 @@ add_folds(BifangOutputs *all, BifangOutput *o, BfFold fold)
 	o->form = t.form;
 	fold.value = t.expr;
 	fold.condition = condition;
+	if (f->fold == BF_FOLD_PERCENTILE)
+		fold.source = add_values(all, o->value, condition);
 	o->fold = add_fold(&all->aggregation, fold);
-	all->has_percentiles |= f->fold == BF_FOLD_PERCENTILE;
 	all->adds_floats |= f->fold == BF_FOLD_SPREAD;
 	all->picks_floats |=
 		t.form.kind == BF_LANE_FLOAT && (f->fold == BF_FOLD_MIN || f->fold == BF_FOLD_MAX);
@@ -135,12 +159,124 @@ add_folds(BifangOutputs *all, BifangOutput *o, BfFold fold)
 					 (BfFold){BF_FOLD_MAX, required(all, bifang_compile_digits(c, t)), condition});
 }
 
-bool
-bifang_counts_column(const Aggref *a)
+/* Picks and sets ------------------------------------------------------------------------------ */
+
+static int32
+even_value(BifangOutputs *all, BifangOutput *o)
 {
-	return a->aggfnoid == F_COUNT_ANY && a->aggdistinct != NIL && a->aggfilter == NULL &&
-		   a->aggorder == NIL && IsA(linitial_node(TargetEntry, a->args)->expr, Var);
+	BifangTerm t;
+
+	absorb_filter(o);
+	t = bifang_compile_even(all->compiler, o->value);
+	o->form = t.form;
+	return required(all, t.expr);
 }
+
+/* It is never shared, since its place among the folds has a meaning. */
+static int32
+append_fold(BifangOutputs *all, BfFoldKind kind, int32 value, int flags)
+{
+	all->aggregation.folds[all->aggregation.n_folds] =
+		(BfFold){kind, required(all, value), BF_EXPR_NONE, (int16) flags};
+	return all->aggregation.n_folds++;
+}
+
+/* Gives the column's pick the order of its type, in place of that of its bytes. */
+static void
+order_pick(BifangOutputs *all, const BifangOutput *o, Oid collation)
+{
+	if (!bifang_form_equates(&o->form, collation))
+		all->why_not = "only the server can order this type";
+	else if (!bifang_form_orders(&o->form, collation))
+		all->aggregation.folds[o->fold].collation = bifang_collation_new(collation);
+}
+
+static void
+add_extreme_text(BifangOutputs *all, BifangOutput *o, Oid collation)
+{
+	const int flags = o->function->fold == BF_FOLD_MAX ? BF_FOLD_DESCENDING : 0;
+
+	o->function = &bifang_one_value;
+	o->fold = append_fold(all, BF_FOLD_PICK, even_value(all, o), flags);
+	order_pick(all, o, collation);
+}
+
+/* The other columns break ties, so that each run gives the same row. */
+static void
+add_of_first_row(BifangOutputs *all, BifangOutput *o, int role)
+{
+	const int flags = (role & (BF_FOLD_DESCENDING | BF_FOLD_NULLS_FIRST)) |
+					  (all->aggregation.n_folds > 0 ? BF_FOLD_FOLLOWS : 0);
+
+	o->function = &bifang_one_value;
+	o->fold = append_fold(all, BF_FOLD_PICK, even_value(all, o), flags);
+	if ((role & BIFANG_ROLE_ORDER) != 0)
+		order_pick(all, o, exprCollation((Node *) o->value));
+}
+
+static bool
+is_set_member(const BifangForm *form, Oid collation)
+{
+	return form->kind != BF_LANE_FLOAT && bifang_form_equates(form, collation);
+}
+
+bool
+bifang_counts_values(const Aggref *a)
+{
+	const Node *value;
+	BifangForm form;
+
+	if (a->aggfnoid != F_COUNT_ANY || a->aggdistinct == NIL || a->aggorder != NIL)
+		return false;
+	value = (const Node *) linitial_node(TargetEntry, a->args)->expr;
+	form = bifang_form(exprType(value), exprTypmod(value));
+	return is_set_member(&form, exprCollation(value));
+}
+
+/* The two columns of a count(DISTINCT) share their set. */
+static void
+add_set(BifangOutputs *all, BifangOutput *o, bool of_mode)
+{
+	const BfValueSet set = {even_value(all, o), all->aggregation.n_folds, of_mode};
+	const BfCell none = {.is_null = of_mode};
+
+	if (!is_set_member(&o->form, exprCollation((Node *) o->value)))
+		all->why_not = "equal values of a mode or a distinct count may look different";
+	for (o->set = 0; o->set < all->n_sets; o->set++)
+		if (!of_mode && !all->sets[o->set].of_mode && all->sets[o->set].value == set.value)
+			return;
+	all->sets[all->n_sets++] = set;
+	(void) append_fold(all, of_mode ? BF_FOLD_PICK : BF_FOLD_SUM,
+					   bifang_compile_cell(all->compiler, BF_LANE_INT, none),
+					   of_mode ? BF_FOLD_DESCENDING : 0);
+}
+
+static void
+add_distinct(BifangOutputs *all, BifangOutput *o)
+{
+	o->function = o->finished ? &bifang_distinct_count : &bifang_one_value;
+	add_set(all, o, false);
+	if (!o->finished)
+		return;
+	o->fold = all->sets[o->set].fold;
+	o->form = bifang_form(INT8OID, -1);
+	o->value = NULL;
+}
+
+/* Of values that are equally frequent, the server takes the first in the order. */
+static void
+add_mode(BifangOutputs *all, BifangOutput *o, const Aggref *a)
+{
+	add_set(all, o, true);
+	o->fold =
+		append_fold(all, BF_FOLD_PICK,
+					bifang_compile_cell(all->compiler, o->form.kind, (BfCell){.is_null = true}),
+					BF_FOLD_FOLLOWS | bifang_sort_direction(a->aggtype, linitial(a->aggorder)));
+	order_pick(all, o, exprCollation((Node *) o->value));
+	all->must_complete = true;
+}
+
+/* All columns --------------------------------------------------------------------------------- */
 
 /* The server keeps one state for avg(x) and stddev(x) of a float, and may take either's. */
 static BfFoldKind
@@ -165,7 +301,9 @@ fold_of(const BifangAggregateFunction *f, const Aggref *a, const List *exprs)
 static void
 add_aggregate(BifangOutputs *all, BifangOutput *o, const Aggref *a, const List *exprs)
 {
-	o->function = bifang_aggregate_function(a);
+	const bool distinct = a->aggno < 0 && bifang_counts_values(a);
+
+	o->function = distinct ? &bifang_distinct_count : bifang_aggregate_function(a);
 	if (o->function == NULL)
 	{
 		all->why_not = psprintf("%s%s", format_procedure(a->aggfnoid),
@@ -181,12 +319,14 @@ add_aggregate(BifangOutputs *all, BifangOutput *o, const Aggref *a, const List *
 	o->finished = a->aggsplit == AGGSPLIT_SIMPLE;
 	if (o->value != NULL)
 		o->form = bifang_form(exprType((Node *) o->value), -1);
-	if (o->function->fold == BF_FOLD_PERCENTILE)
+	if (distinct)
+		add_distinct(all, o);
+	else if (bifang_is_mode(o->function))
+		add_mode(all, o, a);
+	else if (o->function->fold == BF_FOLD_PERCENTILE)
 		add_folds(all, o, bifang_percentile_fold(a));
-	/* Only the server knows the order of texts: it gets each one once, as a state. */
-	else if (o->function->state == BIFANG_STATE_VALUE && o->form.type == TEXTOID &&
-			 bifang_form_equates(&o->form, a->inputcollid))
-		add_argument_as_key(all, o);
+	else if (o->function->state == BIFANG_STATE_VALUE && o->form.type == TEXTOID)
+		add_extreme_text(all, o, a->inputcollid);
 	else
 		add_folds(all, o, (BfFold){fold_of(o->function, a, exprs)});
 }
@@ -194,7 +334,7 @@ add_aggregate(BifangOutputs *all, BifangOutput *o, const Aggref *a, const List *
 static bool
 footers_may_tell(const BifangOutput *o, BfFoldKind fold)
 {
-	if (!bifang_footer_answers || o->condition != NULL)
+	if (!bifang_footer_answers || o->condition != NULL || o->set >= 0)
 		return false;
 	return o->value == NULL ||
 		   (IsA(o->value, Var) && o->form.kind == BF_LANE_INT &&
@@ -209,26 +349,31 @@ find_freedoms(BifangOutputs *all)
 	all->in_any_order = bifang_calls_allow_threads(all->compiler) && !all->splits_groups;
 	all->extremes = all->condition == BF_EXPR_NONE && all->aggregation.n_keys == 0 && all->n > 0;
 	all->completes = bifang_vector_groups && !all->splits_groups &&
-					 (all->aggregation.n_keys > 0 || all->has_percentiles);
+					 (all->aggregation.n_keys > 0 || all->n_sets > 0 || all->must_complete);
 	all->in_any_order &= !all->adds_floats && !all->picks_floats;
+	for (int32 i = 0; i < all->aggregation.n_folds; i++)
+		all->in_any_order &= all->aggregation.folds[i].collation == NULL;
+	if (all->aggregation.n_keys + (all->n_sets > 0) > BF_GROUPS_KEYS_MAX)
+		all->why_not = "there are too many keys";
 	for (const BifangOutput *o = all->list; o < all->list + all->n; o++)
 	{
 		BfFoldKind fold = o->function == NULL ? BF_FOLD_COUNT : o->function->fold;
 
 		all->extremes &= footers_may_tell(o, fold);
-		all->counts_keys |= o->counts_keys;
 		all->counts_values |= fold == BF_FOLD_COUNT && o->value != NULL;
 	}
 }
 
 BifangOutputs *
-bifang_outputs_new(List *exprs, List *clauses, BifangCompiler *compiler)
+bifang_outputs_new(List *exprs, const List *roles, List *clauses, BifangCompiler *compiler)
 {
 	BifangOutputs *all = palloc0(sizeof *all);
 	ListCell *lc;
 
 	all->compiler = compiler;
 	all->list = palloc(list_length(exprs) * sizeof *all->list);
+	all->sets = palloc(list_length(exprs) * sizeof *all->sets);
+	all->must_complete = roles != NIL;
 	all->aggregation = (BfAggregation){
 		.program = all->compiler->program,
 		.keys = palloc(list_length(exprs) * sizeof(int32)),
@@ -244,11 +389,10 @@ bifang_outputs_new(List *exprs, List *clauses, BifangCompiler *compiler)
 	{
 		BifangOutput *o = &all->list[all->n++];
 
-		*o =
-			(BifangOutput){.value = lfirst(lc), .key = -1, .fold = -1, .squares = -1, .digits = -1};
-		if (IsA(o->value, Aggref) && bifang_counts_column(lfirst(lc)) &&
-			((Aggref *) o->value)->aggsplit == AGGSPLIT_SIMPLE)
-			*o = (BifangOutput){.counts_keys = true, .key = -1, .fold = -1};
+		*o = (BifangOutput){
+			.value = lfirst(lc), .key = -1, .fold = -1, .squares = -1, .digits = -1, .set = -1};
+		if (roles != NIL && list_nth_int(roles, all->n - 1) != BIFANG_ROLE_KEY)
+			add_of_first_row(all, o, list_nth_int(roles, all->n - 1));
 		else if (IsA(o->value, Aggref))
 			add_aggregate(all, o, lfirst(lc), exprs);
 		else

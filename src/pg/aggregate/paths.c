@@ -1,9 +1,7 @@
 /*
- * pg/aggregate/paths.c: plans with vector aggregates, for the planner to choose; see aggregate.h.
+ * pg/aggregate/paths.c: plans with vector aggregates, for the planner to choose; see paths.h.
  */
-#include "pg/aggregate/aggregate.h"
-
-#include "pg/aggregate/internal.h"
+#include "pg/aggregate/paths.h"
 
 #include "nodes/makefuncs.h"
 #include "nodes/nodeFuncs.h"
@@ -31,10 +29,10 @@
 #define STATE_BYTES 24
 #define SPILL_COST_FACTOR 0.4 /* of a key or fold, in terms of cpu_operator_cost */
 #define COMPUTED_KEY_VALUES 1000.0
+/* People ask for the first row of each key because keys repeat, whatever is estimated. */
+#define ROWS_PER_FIRST_ROW 2.0
 /* Groups that are among the best when they come, for each that LIMIT returns. */
 #define KEPT_PER_LIMIT 20.0
-
-static create_upper_paths_hook_type next_hook;
 
 /* A table that is read, and what our node above it gives. */
 typedef struct Leaf
@@ -50,6 +48,7 @@ typedef struct Leaf
 	bool serial;	  /* parallel workers would change its results */
 	List *adjacent;	  /* see BifangAggregatePrivate */
 	List *prune;
+	List *roles;
 	const BifangOutputs *outputs; /* without their program */
 } Leaf;
 
@@ -58,21 +57,6 @@ typedef struct NodePath
 	CustomPath custom;
 	const BifangOutputs *complete; /* NULL: its groups will not be */
 } NodePath;
-
-/* The server's node on top. */
-typedef struct Top
-{
-	RelOptInfo *rel;
-	PathTarget *target;
-	AggStrategy strategy;
-	AggSplit split;
-	List *keys; /* SortGroupClause * */
-	List *having;
-	List *order;			/* PathKey *: how it needs its rows */
-	bool twice;				/* target and having are rewritten */
-	List *query_having;		/* before that */
-	GroupingSetsPath *sets; /* the server's own, with its costs for one row of input; NULL: none */
-} Top;
 
 /* ---- tables ---- */
 
@@ -152,20 +136,43 @@ estimate_groups(PlannerInfo *root, Leaf *leaf, const BifangOutputs *all, List *k
 	double groups = groups_of(root, keys, rows);
 	double fit = (double) all->aggregation.bytes_max / ((all->n + 1) * STATE_BYTES);
 
+	if (leaf->roles != NIL)
+		groups = clamp_row_est(Min(groups, rows / ROWS_PER_FIRST_ROW));
 	Assert(groups >= 1);
 	leaf->threads = all->in_any_order && (groups <= fit || leaf->completes);
 	leaf->rows = clamp_row_est(
 		groups <= fit || leaf->completes ? groups : Max(groups, rows * (1 - fit / groups / 2)));
 	leaf->run = rows * all->n * cpu_operator_cost *
 				(groups <= fit || !leaf->completes ? VALUE_COST_FACTOR : SPILL_COST_FACTOR);
-	if (leaf->completes && all->counts_keys)
-		leaf->rows = groups_of(root, list_delete_last(list_copy(keys)), rows);
+}
+
+/* A set of values has groups of its own, which become rows unless they are rolled up. */
+static void
+estimate_sets(PlannerInfo *root, Leaf *leaf, const BifangOutputs *all, List *keys)
+{
+	for (int32 i = 0; i < all->n; i++)
+	{
+		const Aggref *a = list_nth(leaf->target->exprs, i);
+		BifangOutputs set = *all;
+		Leaf of_set = *leaf;
+
+		if (all->list[i].set < 0 || all->list[i].function == &bifang_distinct_count)
+			continue;
+		set.n = all->aggregation.n_keys + 1;
+		estimate_groups(
+			root, &of_set, &set,
+			list_concat_copy(keys, pull_var_clause((Node *) a->args, PVC_INCLUDE_PLACEHOLDERS)));
+		leaf->run += of_set.run;
+		leaf->threads &= of_set.threads;
+		leaf->rows += leaf->completes ? 0 : of_set.rows;
+	}
 }
 
 static void
 estimate(PlannerInfo *root, Leaf *leaf, const BifangOutputs *all)
 {
 	estimate_groups(root, leaf, all, all->keys);
+	estimate_sets(root, leaf, all, all->keys);
 	leaf->threads *= bifang_plan_threads(leaf->rel);
 	leaf->run += bifang_calls_cost(root, all->compiler, leaf->rel->rows);
 	leaf->by_footers = all->extremes ? bifang_plan_scan_extremes(root, leaf->rel) : NULL;
@@ -187,10 +194,10 @@ take_outputs(Leaf *leaf, BifangOutputs *all, bool alone)
 {
 	leaf->outputs = all;
 	leaf->completes = all->completes && alone;
-	leaf->finishes = leaf->completes && (all->counts_keys || all->has_percentiles);
-	leaf->serial = all->adds_floats || all->has_percentiles;
-	if (all->has_percentiles && !leaf->completes)
-		all->why_not = "a percentile needs all rows of a group in one place";
+	leaf->finishes = leaf->completes && (all->n_sets > 0 || all->must_complete);
+	leaf->serial = all->adds_floats || all->must_complete;
+	if (all->must_complete && !leaf->completes)
+		all->why_not = "a percentile, a mode or a first row needs all rows of a group in one place";
 }
 
 /* NULL: it can be done, and the leaf has its estimates. */
@@ -198,8 +205,9 @@ static const char *
 examine(PlannerInfo *root, Leaf *leaf, bool alone)
 {
 	List *clauses = leaf->rel->baserestrictinfo;
-	BifangOutputs *all = bifang_outputs_new(
-		leaf->target->exprs, extract_actual_clauses(clauses, false), new_compiler(root));
+	BifangOutputs *all =
+		bifang_outputs_new(leaf->target->exprs, leaf->roles, extract_actual_clauses(clauses, false),
+						   new_compiler(root));
 
 	if (extract_actual_clauses(clauses, true) != NIL)
 		all->why_not = "a condition is tested once, above the scan";
@@ -253,9 +261,10 @@ node_path(const Leaf *leaf, Cost input, double rows, int workers, const BifangPi
 					p->rows * list_length(leaf->target->exprs) * cpu_tuple_cost *
 						(alone && leaf->adjacent != NIL ? COMPLETE_COST_FACTOR : STATE_COST_FACTOR);
 	custom->custom_paths = plan->children;
-	custom->custom_private = list_make2(list_make4(makeBoolean(alone), alone ? leaf->adjacent : NIL,
-												   alone ? leaf->prune : NIL, plan->spec),
-										plan->dependencies);
+	custom->custom_private =
+		list_make2(list_make5(makeBoolean(alone), alone ? leaf->adjacent : NIL,
+							  alone ? leaf->prune : NIL, plan->spec, leaf->roles),
+				   plan->dependencies);
 	custom->methods = &node_methods;
 	node->complete = alone && leaf->adjacent != NIL ? leaf->outputs : NULL;
 	return custom;
@@ -298,7 +307,7 @@ gathered(PlannerInfo *root, RelOptInfo *input, PathTarget *target, List *leaves,
 }
 
 static Path *
-groups_path(PlannerInfo *root, const Top *top, Path *below, double rows)
+groups_path(PlannerInfo *root, const BifangAggregateTop *top, Path *below, double rows)
 {
 	double groups = estimate_num_groups(
 		root, get_sortgrouplist_exprs(top->keys, make_tlist_from_pathtarget(below->pathtarget)),
@@ -311,7 +320,7 @@ groups_path(PlannerInfo *root, const Top *top, Path *below, double rows)
 }
 
 static Path *
-sets_path(const Top *top, Path *below)
+sets_path(const BifangAggregateTop *top, Path *below)
 {
 	GroupingSetsPath *p = makeNode(GroupingSetsPath);
 
@@ -326,7 +335,7 @@ sets_path(const Top *top, Path *below)
 }
 
 static void
-add_top(PlannerInfo *root, const Top *top, Path *below)
+add_top(PlannerInfo *root, const BifangAggregateTop *top, Path *below)
 {
 	double rows = below->parent->rows;
 	Path *p;
@@ -339,8 +348,8 @@ add_top(PlannerInfo *root, const Top *top, Path *below)
 
 /* A node that completes its groups gives the states of each together, so the server needs no hash
  * table for them. */
-static Top
-top_over(PlannerInfo *root, Top top, Leaf *leaf)
+static BifangAggregateTop
+top_over(PlannerInfo *root, BifangAggregateTop top, Leaf *leaf)
 {
 	const bool finishes = leaf->finishes && top.twice && top.sets == NULL;
 	const BfPruning *pruning;
@@ -348,7 +357,7 @@ top_over(PlannerInfo *root, Top top, Leaf *leaf)
 	if (!(finishes || (leaf->completes && top.strategy == AGG_HASHED)) || top.keys == NIL ||
 		!grouping_is_sortable(top.keys))
 		return top;
-	leaf->adjacent = bifang_adjacent_plan(leaf->target, top.keys);
+	leaf->adjacent = bifang_adjacent_plan(leaf->target, list_concat_copy(top.keys, top.first_by));
 	if (finishes || top.split == AGGSPLIT_FINAL_DESERIAL)
 		leaf->prune = bifang_prune_plan(root, leaf->target->exprs, top.query_having);
 	pruning = leaf->prune == NIL ? NULL : bifang_prune_new(leaf->prune, leaf->outputs);
@@ -377,28 +386,32 @@ examine_join(PlannerInfo *root, Leaf *leaf, const RelOptInfo *scanned, const Lis
 	const bool compiled = bifang_spec_compile(
 		spec, c, palloc(sizeof(BfJoin) * list_length(bifang_spec_list(spec, BIFANG_SPEC_JOINS))));
 	BifangOutputs *all =
-		bifang_outputs_new(bifang_spec_list(spec, BIFANG_SPEC_RESULTS),
+		bifang_outputs_new(bifang_spec_list(spec, BIFANG_SPEC_RESULTS), leaf->roles,
 						   extract_actual_clauses(scanned->baserestrictinfo, false), c);
 
 	take_outputs(leaf, all, true);
 	if (compiled && all->why_not == NULL)
+	{
 		estimate_groups(root, leaf, all, keys_of(all, leaf->target));
+		estimate_sets(root, leaf, all, keys_of(all, leaf->target));
+	}
 	leaf->threads *= bifang_plan_threads(scanned);
 	bifang_arena_free(c->arena);
 	return compiled ? all->why_not : "a join has a condition that cannot be computed";
 }
 
 static void
-add_join_path(PlannerInfo *root, RelOptInfo *input, PathTarget *target, const Top *top)
+add_join_path(PlannerInfo *root, RelOptInfo *input, PathTarget *target,
+			  const BifangAggregateTop *top)
 {
 	const BifangPipelinePath *pipeline = bifang_join_pipeline(root, input);
 	RelOptInfo *scanned = pipeline->scan->parent;
-	Leaf leaf = {input, target};
+	Leaf leaf = {input, target, .roles = top->roles};
 	BifangPipelinePlan plan;
 	const char *why_not = bifang_pipeline_plan(root, pipeline, target->exprs, &plan)
 							  ? examine_join(root, &leaf, scanned, plan.spec)
 							  : "a join needs a subquery, whole rows or a volatile function";
-	Top over;
+	BifangAggregateTop over;
 	Path *p;
 
 	bifang_plan_note_aggregates(scanned, why_not != NULL ? why_not : "it would cost more");
@@ -412,19 +425,22 @@ add_join_path(PlannerInfo *root, RelOptInfo *input, PathTarget *target, const To
 }
 
 static void
-add_scan_paths(PlannerInfo *root, RelOptInfo *input, PathTarget *target, const Top *top)
+add_scan_paths(PlannerInfo *root, RelOptInfo *input, PathTarget *target,
+			   const BifangAggregateTop *top)
 {
 	List *leaves = find_leaves(root, input, target, NIL);
 	bool parallel = top->rel->consider_parallel && input->consider_parallel;
 	int workers = 0;
-	Top over;
+	BifangAggregateTop over;
 	ListCell *lc;
 
 	foreach (lc, leaves)
 	{
 		Leaf *leaf = lfirst(lc);
-		const char *why_not = examine(root, leaf, list_length(leaves) == 1);
+		const char *why_not;
 
+		leaf->roles = top->roles;
+		why_not = examine(root, leaf, list_length(leaves) == 1);
 		bifang_plan_note_aggregates(leaf->rel, why_not != NULL ? why_not : "it would cost more");
 		if (why_not != NULL)
 			return;
@@ -441,7 +457,8 @@ add_scan_paths(PlannerInfo *root, RelOptInfo *input, PathTarget *target, const T
 
 /* ---- subqueries ---- */
 
-/* Our node, if a relation is a subquery that does no more than finish that node's groups. */
+/* Our node, if a relation is a subquery that does no more than finish and sort that node's groups.
+ */
 static const NodePath *
 grouping_node(const RelOptInfo *rel)
 {
@@ -449,8 +466,7 @@ grouping_node(const RelOptInfo *rel)
 	int aggregates = 0;
 
 	if (rel->rtekind != RTE_SUBQUERY || !IS_SIMPLE_REL(rel) || rel->subroot == NULL || p == NULL ||
-		rel->lateral_relids != NULL || rel->subroot->parse->distinctClause != NIL ||
-		contain_volatile_functions((Node *) rel->subroot->parse))
+		rel->lateral_relids != NULL || contain_volatile_functions((Node *) rel->subroot->parse))
 		return NULL;
 	while (!IsA(p, CustomPath) || ((const CustomPath *) p)->methods != &node_methods)
 	{
@@ -459,6 +475,8 @@ grouping_node(const RelOptInfo *rel)
 			p = ((const SubqueryScanPath *) p)->subpath;
 		else if (IsA(p, ProjectionPath))
 			p = ((const ProjectionPath *) p)->subpath;
+		else if (IsA(p, SortPath))
+			p = ((const SortPath *) p)->subpath;
 		else if (IsA(p, AggPath))
 			p = ((const AggPath *) p)->subpath;
 		else if (bifang_path_regroups(p))
@@ -482,11 +500,14 @@ static Node *
 through_subquery(Node *node, RelOptInfo *rel)
 {
 	const Var *v = (const Var *) node;
+	const Path *p = rel->cheapest_total_path;
 
 	if (node == NULL || !IsA(node, Var) || v->varattno <= 0)
 		return node == NULL ? NULL : expression_tree_mutator(node, through_subquery, rel);
-	return linitial(over_node(
-		list_make1(get_tle_by_resno(rel->subroot->processed_tlist, v->varattno)->expr), rel));
+	while (IsA(p, ProjectionPath))
+		p = ((const ProjectionPath *) p)->subpath;
+	p = castNode(SubqueryScanPath, (Path *) p)->subpath;
+	return linitial(over_node(list_make1(list_nth(p->pathtarget->exprs, v->varattno - 1)), rel));
 }
 
 /* By column of the node, the value that a row adds. NULL: an aggregate needs more than that. */
@@ -526,7 +547,8 @@ make_nested_plan(PlannerInfo *root, RelOptInfo *rel, CustomPath *path, List *tli
 }
 
 static void
-add_nested_path(PlannerInfo *root, RelOptInfo *input, PathTarget *target, const Top *top)
+add_nested_path(PlannerInfo *root, RelOptInfo *input, PathTarget *target,
+				const BifangAggregateTop *top)
 {
 	static const CustomPathMethods methods = {"bifang", make_nested_plan};
 	const NodePath *inner = grouping_node(input);
@@ -558,8 +580,9 @@ add_nested_path(PlannerInfo *root, RelOptInfo *input, PathTarget *target, const 
 	add_top(root, top, p);
 }
 
-static void
-add_paths(PlannerInfo *root, RelOptInfo *input, PathTarget *target, const Top *top)
+void
+bifang_aggregate_add_paths(PlannerInfo *root, RelOptInfo *input, PathTarget *target,
+						   const BifangAggregateTop *top)
 {
 	if (IS_JOIN_REL(input))
 		add_join_path(root, input, target, top);
@@ -569,154 +592,16 @@ add_paths(PlannerInfo *root, RelOptInfo *input, PathTarget *target, const Top *t
 		add_scan_paths(root, input, target, top);
 }
 
-/* ---- queries ---- */
-
-/* What is computed from a key does not need the key's columns. */
-static Node *
-without_keys(Node *node, List *keys)
+bool
+bifang_aggregate_is_nested(const RelOptInfo *input)
 {
-	if (node == NULL || IsA(node, Aggref))
-		return node;
-	if (IsA(node, GroupingFunc) || list_member(keys, node))
-		return (Node *) makeNullConst(exprType(node), -1, InvalidOid);
-	return expression_tree_mutator(node, without_keys, keys);
+	return grouping_node(input) != NULL;
 }
 
-/* Keys, then what else the top needs, aggregates as partial ones unless they are rewritten. */
-static PathTarget *
-partial_target(PlannerInfo *root, const Top *top)
+bool
+bifang_aggregate_can_read(PlannerInfo *root, RelOptInfo *input)
 {
-	PathTarget *target = create_empty_pathtarget();
-	List *others = list_copy(top->having);
-	ListCell *lc;
-
-	foreach (lc, top->target->exprs)
-	{
-		Index ref = get_pathtarget_sortgroupref(top->target, foreach_current_index(lc));
-
-		if (ref != 0 && get_sortgroupref_clause_noerr(ref, top->keys) != NULL)
-			add_column_to_pathtarget(target, lfirst(lc), ref);
-		else
-			others = lappend(others, lfirst(lc));
-	}
-	foreach (lc, pull_var_clause(without_keys((Node *) others, target->exprs),
-								 PVC_INCLUDE_AGGREGATES | PVC_RECURSE_WINDOWFUNCS |
-									 PVC_INCLUDE_PLACEHOLDERS))
-	{
-		Expr *e = copyObject(lfirst(lc));
-
-		if (IsA(e, Aggref) && top->twice)
-			continue;
-		if (IsA(e, Aggref))
-			mark_partial_aggref((Aggref *) e, AGGSPLIT_INITIAL_SERIAL);
-		add_new_column_to_pathtarget(target, e);
-	}
-	target->exprs = bifang_below_grouping(root, target->exprs);
-	return set_pathtarget_cost_width(root, target);
-}
-
-/* How the server has divided the sets between sorting and hashing is taken over. */
-static void
-take_sets(Top *top)
-{
-	GroupingSetsPath *own = top->rel->pathlist == NIL ? NULL : linitial(top->rel->pathlist);
-
-	if (own == NULL || !IsA(own, GroupingSetsPath))
-		return;
-	top->sets = makeNode(GroupingSetsPath);
-	*top->sets = *own;
-	top->sets->path.total_cost =
-		(own->path.total_cost - own->subpath->total_cost) / clamp_row_est(own->subpath->rows);
-	top->order = own->subpath->pathkeys;
-}
-
-/* false: the aggregates are not such that it can be done. */
-static bool
-plan_twice(PlannerInfo *root, RelOptInfo *input, Top top)
-{
-	PathTarget *below;
-
-	top.twice = true;
-	top.split = AGGSPLIT_SIMPLE;
-	top.order = root->group_pathkeys;
-	below = partial_target(root, &top);
-	/* A condition that the planner has taken apart would see the columns of some row of a set. */
-	if (root->parse->groupingSets != NIL && top.having != NIL &&
-		list_length(below->exprs) > list_length(top.keys))
-		return false;
-	top.target = copy_pathtarget(top.target);
-	if (!bifang_aggregate_twice(&top.target->exprs, &top.having, root->parse->groupingSets != NIL,
-								below))
-		return false;
-	take_sets(&top);
-	if (root->parse->groupingSets != NIL ? top.sets != NULL : grouping_is_sortable(top.keys))
-		add_paths(root, input, set_pathtarget_cost_width(root, below), &top);
-	return true;
-}
-
-static void
-plan_groups(PlannerInfo *root, RelOptInfo *input, RelOptInfo *output,
-			const GroupPathExtraData *extra)
-{
-	bool grouped = root->parse->groupClause != NIL;
-	Top top = {output,
-			   output->reltarget,
-			   grouped ? AGG_SORTED : AGG_PLAIN,
-			   AGGSPLIT_FINAL_DESERIAL,
-			   bifang_group_clause(root),
-			   (List *) extra->havingQual,
-			   .query_having = (List *) extra->havingQual};
-
-	if (root->parse->groupingSets != NIL)
-	{
-		plan_twice(root, input, top);
-		return;
-	}
-	if (root->numOrderedAggs > 0 && plan_twice(root, input, top))
-		return;
-	if (top.keys != NIL)
-		top.strategy = AGG_HASHED;
-	if (grouping_is_hashable(top.keys))
-		add_paths(root, input, partial_target(root, &top), &top);
-}
-
-static void
-plan_distinct(PlannerInfo *root, RelOptInfo *input, RelOptInfo *output)
-{
-	Top top = {output, input->reltarget, AGG_HASHED, AGGSPLIT_SIMPLE, bifang_distinct_clause(root)};
-
-	if (top.keys != NIL && !root->parse->hasDistinctOn && grouping_is_hashable(top.keys))
-		add_paths(root, input, input->reltarget, &top);
-}
-
-static void
-upper_paths(PlannerInfo *root, UpperRelationKind stage, RelOptInfo *input, RelOptInfo *output,
-			void *extra)
-{
-	const Query *q = root->parse;
-
-	if (next_hook != NULL)
-		next_hook(root, stage, input, output, extra);
-	if (!bifang_vector_aggregates || (stage != UPPERREL_GROUP_AGG && stage != UPPERREL_DISTINCT) ||
-		q->hasTargetSRFs)
-		return;
-	if (input->reloptkind == RELOPT_BASEREL
-			? !all_ours(root, input) && grouping_node(input) == NULL
-			: IS_DUMMY_REL(input) || bifang_join_pipeline(root, input) == NULL)
-		return;
-	if (stage == UPPERREL_DISTINCT)
-		plan_distinct(root, input, output);
-	else
-		plan_groups(root, input, output, extra);
-}
-
-void
-bifang_aggregate_init(void)
-{
-	RegisterCustomScanMethods(bifang_aggregate_node());
-	RegisterCustomScanMethods(bifang_nested_node());
-	RegisterCustomScanMethods(bifang_regrouped_node());
-	bifang_join_init();
-	next_hook = create_upper_paths_hook;
-	create_upper_paths_hook = upper_paths;
+	if (input->reloptkind == RELOPT_BASEREL)
+		return all_ours(root, input) || grouping_node(input) != NULL;
+	return !IS_DUMMY_REL(input) && bifang_join_pipeline(root, input) != NULL;
 }

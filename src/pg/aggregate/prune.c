@@ -95,36 +95,55 @@ compile_having(Prune *p, const List *having)
 	p->made->condition = BF_EXPR_NONE;
 	foreach (lc, having)
 	{
-		const int32 both =
-			bifang_compile_clause(p->compiler, p->made->condition,
-								  (Expr *) bifang_results_scaled(lfirst(lc), p->outputs));
+		int32 both = bifang_compile_clause(p->compiler, p->made->condition,
+										   (Expr *) bifang_results_scaled(lfirst(lc), p->outputs));
+		Node *looser =
+			both != BF_EXPR_NONE ? NULL : bifang_results_loosened(lfirst(lc), p->outputs);
 
 		all &= both != BF_EXPR_NONE;
+		if (looser != NULL)
+			both = bifang_compile_clause(p->compiler, p->made->condition, (Expr *) looser);
 		p->made->condition = both != BF_EXPR_NONE ? both : p->made->condition;
 	}
 	return all;
 }
 
+/* Returns whether the key is exact. Its expression is BF_EXPR_NONE if it is of no use. */
+static bool
+compile_key(const Prune *p, Node *e, BfSortKey *key)
+{
+	const BifangTerm t = bifang_compile(p->compiler, (Expr *) bifang_results_scaled(e, p->outputs));
+	Node *estimate;
+
+	key->expr = t.expr;
+	if (t.expr != BF_EXPR_NONE && bifang_form_orders(&t.form, exprCollation(e)))
+		return t.form.kind != BF_LANE_BYTES;
+	estimate = bifang_results_estimated(e, p->outputs);
+	key->expr =
+		estimate == NULL ? BF_EXPR_NONE : bifang_compile(p->compiler, (Expr *) estimate).expr;
+	key->slack = 2 * BIFANG_ESTIMATE_STEPS;
+	return false;
+}
+
+/* No key can follow one that is not exact. */
 static void
 compile_order(Prune *p, const List *plan)
 {
 	const List *keys = list_nth(plan, PLAN_KEYS);
 	BfPruning *made = p->made;
+	bool exact = true;
 
-	for (; made->n_keys < Min(list_length(keys), BF_PRUNE_KEYS_MAX); made->n_keys++)
+	while (exact && made->n_keys < Min(list_length(keys), BF_PRUNE_KEYS_MAX))
 	{
 		const int order = list_nth_int(list_nth(plan, PLAN_ORDERS), made->n_keys);
-		const BifangTerm t = bifang_compile(
-			p->compiler, (Expr *) bifang_results_scaled(list_nth(keys, made->n_keys), p->outputs));
+		BfSortKey *key = &made->keys[made->n_keys];
 
-		if (t.expr == BF_EXPR_NONE ||
-			(t.form.kind != BF_LANE_INT && t.form.kind != BF_LANE_FLOAT) ||
-			!bifang_form_orders(&t.form, InvalidOid))
-			break;
-		made->keys[made->n_keys] =
-			(BfSortKey){t.expr, (order & DESCENDING) != 0, (order & NULLS_FIRST) != 0};
+		*key = (BfSortKey){BF_EXPR_NONE, (order & DESCENDING) != 0, (order & NULLS_FIRST) != 0};
+		exact = compile_key(p, list_nth(keys, made->n_keys), key);
+		made->n_keys += key->expr != BF_EXPR_NONE;
 	}
-	made->any_ties = boolVal(list_nth(plan, PLAN_ANY_TIES)) && made->n_keys == list_length(keys);
+	made->any_ties =
+		exact && boolVal(list_nth(plan, PLAN_ANY_TIES)) && made->n_keys == list_length(keys);
 	made->limit = made->n_keys > 0 || made->any_ties ? intVal(list_nth(plan, PLAN_LIMIT)) : 0;
 }
 

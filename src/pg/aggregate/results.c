@@ -1,17 +1,26 @@
 /*
  * pg/aggregate/results.c: expressions over the results of complete groups; see internal.h.
  *
- * They are compiled over a row of the node's outputs, in which an aggregate is its result.
+ * They are compiled over a row of the node's outputs, in which an aggregate is its result. Behind
+ * those the row has each of them again as a float, and there an average has a value too.
  */
 #include "pg/aggregate/internal.h"
 
+#include <float.h>
+#include <math.h>
+
+#include "catalog/namespace.h"
 #include "catalog/pg_type.h"
 #include "nodes/makefuncs.h"
 #include "nodes/nodeFuncs.h"
 #include "optimizer/planner.h"
+#include "utils/fmgroids.h"
 #include "utils/lsyscache.h"
 
 #define NUMERIC_DIGITS 38
+/* The server's quotients have 16 digits or more, so each step of an estimate is off by less than
+ * ten floats. */
+#define ESTIMATE_DEPTH_MAX 6
 
 /* What is no output gets the number 0, which does not compile. */
 Node *
@@ -46,6 +55,18 @@ has_result(const BifangOutput *o)
 		   (strcmp(o->function->name, "sum") == 0);
 }
 
+static bool
+is_average(const BifangOutput *o)
+{
+	return o->function != NULL && o->key < 0 && strcmp(o->function->name, "avg") == 0;
+}
+
+static Node *
+as_float(const Var *v, const BifangOutputs *all)
+{
+	return (Node *) makeVar(1, (AttrNumber) (v->varattno + all->n), FLOAT8OID, -1, InvalidOid, 0);
+}
+
 Node *
 bifang_results_scaled(Node *node, const BifangOutputs *all)
 {
@@ -55,18 +76,117 @@ bifang_results_scaled(Node *node, const BifangOutputs *all)
 		return node == NULL ? NULL
 							: expression_tree_mutator(node, bifang_results_scaled, (void *) all);
 	v = copyObject((Var *) node);
+	if (v->varattno > 0 && is_average(&all->list[v->varattno - 1]) && v->vartype == FLOAT8OID)
+		return as_float(v, all);
 	if (v->varattno > 0 && !has_result(&all->list[v->varattno - 1]))
 		v->varattno = 0;
-	if (v->varattno > 0 && getBaseType(v->vartype) == NUMERICOID)
+	if (v->varattno > 0 && getBaseType(v->vartype) == NUMERICOID &&
+		all->list[v->varattno - 1].form.kind == BF_LANE_INT)
 		v->vartypmod = (NUMERIC_DIGITS << 16 | all->list[v->varattno - 1].form.scale) + VARHDRSZ;
 	return (Node *) v;
 }
 
-static BfResult
-result_of(const BifangOutputs *all, const BifangOutput *o)
+/* Estimates ----------------------------------------------------------------------------------- */
+
+static Node *
+float_constant(double value)
 {
-	if (o->counts_keys)
-		return (BfResult){BF_RESULT_TOTAL, all->aggregation.n_folds};
+	return (Node *) makeConst(FLOAT8OID, -1, InvalidOid, 8, Float8GetDatum(value), false, true);
+}
+
+static Node *
+of_floats(char *operator, Oid type, Node *x, Node *y)
+{
+	const Oid opno = OpernameGetOprid(list_make2(makeString("pg_catalog"), makeString(operator)),
+									  FLOAT8OID, FLOAT8OID);
+
+	if (x == NULL || y == NULL)
+		return NULL;
+	return (Node *) make_opclause(opno, type, false, (Expr *) x, (Expr *) y, InvalidOid,
+								  InvalidOid);
+}
+
+static Node *
+estimated_constant(const Const *k)
+{
+	const BifangForm form =
+		bifang_form_numeric(k->constisnull ? -1 : bifang_numeric_scale(k->constvalue));
+	BfCell cell;
+
+	if (form.kind != BF_LANE_INT || !bifang_form_cell(&form, (NullableDatum){k->constvalue}, &cell))
+		return NULL;
+	return float_constant((double) cell.v.i / (double) bf_power_of_ten(form.scale));
+}
+
+/* Sums and differences have none, since they may cancel the leading digits. */
+static Node *
+estimated(Node *node, const BifangOutputs *all, int depth)
+{
+	const BifangOutput *o = IsA(node, Var) && ((Var *) node)->varattno > 0
+								? &all->list[((Var *) node)->varattno - 1]
+								: NULL;
+	const Oid function = IsA(node, OpExpr)	   ? get_opcode(((OpExpr *) node)->opno)
+						 : IsA(node, FuncExpr) ? ((FuncExpr *) node)->funcid
+											   : InvalidOid;
+
+	if (exprType(node) != NUMERICOID || depth > ESTIMATE_DEPTH_MAX)
+		return NULL;
+	if (o != NULL)
+		return o->form.kind == BF_LANE_INT && (has_result(o) || is_average(o))
+				   ? as_float((Var *) node, all)
+				   : NULL;
+	if (IsA(node, Const))
+		return estimated_constant((Const *) node);
+	if (IsA(node, FuncExpr) && (function == F_NUMERIC_INT4 || function == F_NUMERIC_INT8))
+		return (Node *) makeFuncExpr(
+			function == F_NUMERIC_INT4 ? F_FLOAT8_INT4 : F_FLOAT8_INT8, FLOAT8OID,
+			(List *) bifang_results_scaled((Node *) ((FuncExpr *) node)->args, all), InvalidOid,
+			InvalidOid, COERCE_EXPLICIT_CAST);
+	if (!IsA(node, OpExpr) || (function != F_NUMERIC_MUL && function != F_NUMERIC_DIV))
+		return NULL;
+	return of_floats(function == F_NUMERIC_MUL ? "*" : "/", FLOAT8OID,
+					 estimated(get_leftop(node), all, depth + 1),
+					 estimated(get_rightop(node), all, depth + 1));
+}
+
+Node *
+bifang_results_estimated(Node *node, const BifangOutputs *all)
+{
+	return estimated(node, all, 0);
+}
+
+Node *
+bifang_results_loosened(Node *clause, const BifangOutputs *all)
+{
+	const Oid function = IsA(clause, OpExpr) ? get_opcode(((OpExpr *) clause)->opno) : InvalidOid;
+	const bool above = function == F_NUMERIC_GT || function == F_NUMERIC_GE;
+	const Node *bound;
+	double value;
+
+	if (!above && function != F_NUMERIC_LT && function != F_NUMERIC_LE)
+		return NULL;
+	bound = estimated(get_rightop(clause), all, 0);
+	if (bound == NULL || !IsA(bound, Const))
+		return NULL;
+	value = DatumGetFloat8(((const Const *) bound)->constvalue);
+	value += fabs(value) * BIFANG_ESTIMATE_STEPS * DBL_EPSILON * (above ? -1 : 1);
+	return of_floats(above ? ">=" : "<=", BOOLOID, estimated(get_leftop(clause), all, 0),
+					 float_constant(value));
+}
+
+/* Inputs -------------------------------------------------------------------------------------- */
+
+static const BifangOutput *
+output_of(const BifangOutputs *all, int column)
+{
+	return &all->list[(column - 1) % all->n];
+}
+
+static BfResult
+result_of(const BifangOutput *o)
+{
+	if (o->set >= 0 || o->function == &bifang_one_value)
+		return (BfResult){BF_RESULT_TOTAL, o->fold};
 	if (o->function == NULL)
 		return (BfResult){BF_RESULT_KEY, o->key};
 	return (BfResult){o->function->fold == BF_FOLD_COUNT ? BF_RESULT_COUNT : BF_RESULT_VALUE,
@@ -79,23 +199,30 @@ bifang_results_inputs(const BifangCompiler *c, const BifangOutputs *all)
 	BfResult *inputs = palloc(sizeof *inputs * (Size) list_length(c->inputs));
 
 	for (int i = 0; i < list_length(c->inputs); i++)
-		inputs[i] = result_of(all, &all->list[list_nth_int(c->inputs, i) - 1]);
+	{
+		const BifangOutput *o = output_of(all, list_nth_int(c->inputs, i));
+
+		inputs[i] = result_of(o);
+		if (list_nth_int(c->inputs, i) <= all->n)
+			continue;
+		inputs[i].divisor = (double) bf_power_of_ten(o->form.scale);
+		inputs[i].averaged = is_average(o);
+	}
 	return inputs;
 }
 
 BifangOutputs *
 bifang_outputs_over(const List *plan, const BifangOutputs *inner)
 {
-	BifangOutputs *all = bifang_outputs_new((List *) bifang_results_scaled(linitial(plan), inner),
-											(List *) bifang_results_scaled(lsecond(plan), inner),
-											bifang_compiler_new(NULL, false));
+	BifangOutputs *all = bifang_outputs_new(
+		(List *) bifang_results_scaled(linitial(plan), inner), NIL,
+		(List *) bifang_results_scaled(lsecond(plan), inner), bifang_compiler_new(NULL, false));
 	ListCell *lc;
 
-	if (!all->in_any_order || all->has_percentiles)
+	if (!all->in_any_order || all->must_complete)
 		all->why_not = "it needs its rows in order";
 	foreach (lc, all->compiler->inputs)
-		if (inner->list[lfirst_int(lc) - 1].digits >= 0 &&
-			!inner->list[lfirst_int(lc) - 1].counts_keys)
+		if (output_of(inner, lfirst_int(lc))->digits >= 0)
 			all->why_not = "the scale of a sum varies";
 	return all;
 }

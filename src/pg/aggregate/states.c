@@ -66,36 +66,47 @@ static const BifangAggregateFunction functions[] = {
 
 static const BifangAggregateFunction percentile = {"percentile", InvalidOid, BF_FOLD_PERCENTILE};
 
-/* Only of one constant fraction, in the default order of a type or its reverse. */
+static const BifangAggregateFunction mode = {"mode", InvalidOid, BF_FOLD_PICK};
+const BifangAggregateFunction bifang_one_value = {"value", InvalidOid, BF_FOLD_PICK};
+const BifangAggregateFunction bifang_distinct_count = {"count", InvalidOid, BF_FOLD_SUM,
+													   BIFANG_STATE_COUNT};
+
+bool
+bifang_is_mode(const BifangAggregateFunction *f)
+{
+	return f == &mode;
+}
+
+int
+bifang_sort_direction(Oid type, const SortGroupClause *order)
+{
+	const TypeCacheEntry *t = lookup_type_cache(type, TYPECACHE_LT_OPR | TYPECACHE_GT_OPR);
+
+	return order->sortop == t->lt_opr ? 0 : order->sortop == t->gt_opr ? BF_FOLD_DESCENDING : -1;
+}
+
+/* Only of one constant fraction. */
 static bool
 is_plain_percentile(const Aggref *a)
 {
-	const TypeCacheEntry *type;
-	const SortGroupClause *order;
 	const Const *fraction;
 
 	if (a->aggfnoid != F_PERCENTILE_CONT_FLOAT8_FLOAT8 &&
 		a->aggfnoid != F_PERCENTILE_DISC_FLOAT8_ANYELEMENT)
 		return false;
 	fraction = linitial(a->aggdirectargs);
-	order = linitial(a->aggorder);
-	type = lookup_type_cache(a->aggtype, TYPECACHE_LT_OPR | TYPECACHE_GT_OPR);
 	return IsA(fraction, Const) && !fraction->constisnull &&
-		   DatumGetFloat8(fraction->constvalue) >= 0 && DatumGetFloat8(fraction->constvalue) <= 1 &&
-		   (order->sortop == type->lt_opr || order->sortop == type->gt_opr);
+		   DatumGetFloat8(fraction->constvalue) >= 0 && DatumGetFloat8(fraction->constvalue) <= 1;
 }
 
 BfFold
 bifang_percentile_fold(const Aggref *a)
 {
-	const bool descending = linitial_node(SortGroupClause, a->aggorder)->sortop ==
-							lookup_type_cache(a->aggtype, TYPECACHE_GT_OPR)->gt_opr;
+	const int flags = bifang_sort_direction(a->aggtype, linitial(a->aggorder)) |
+					  (a->aggfnoid == F_PERCENTILE_CONT_FLOAT8_FLOAT8 ? BF_FOLD_CONTINUOUS : 0);
 
-	return (BfFold){
-		BF_FOLD_PERCENTILE,
-		.flags = (a->aggfnoid == F_PERCENTILE_CONT_FLOAT8_FLOAT8 ? BF_PERCENTILE_CONTINUOUS : 0) |
-				 (descending ? BF_PERCENTILE_DESCENDING : 0),
-		.fraction = DatumGetFloat8(linitial_node(Const, a->aggdirectargs)->constvalue)};
+	return (BfFold){BF_FOLD_PERCENTILE, .flags = (int16) flags,
+					.fraction = DatumGetFloat8(linitial_node(Const, a->aggdirectargs)->constvalue)};
 }
 
 const BifangAggregateFunction *
@@ -104,8 +115,9 @@ bifang_aggregate_function(const Aggref *a)
 	const char *name = get_func_name(a->aggfnoid);
 	Oid argument = a->aggargtypes == NIL ? InvalidOid : getBaseType(linitial_oid(a->aggargtypes));
 
-	if (a->aggsplit == AGGSPLIT_SIMPLE && is_plain_percentile(a))
-		return &percentile;
+	if (a->aggsplit == AGGSPLIT_SIMPLE && (is_plain_percentile(a) || a->aggfnoid == F_MODE) &&
+		bifang_sort_direction(a->aggtype, linitial(a->aggorder)) >= 0)
+		return a->aggfnoid == F_MODE ? &mode : &percentile;
 	if (a->aggfnoid >= FirstGenbkiObjectId || a->aggorder != NIL || a->aggdistinct != NIL)
 		return NULL;
 	for (const BifangAggregateFunction *f = functions; f < functions + lengthof(functions); f++)
@@ -212,8 +224,11 @@ bifang_output_of_group(const BifangOutput *o, const BfStates *g, int32 group)
 	BfFolded r;
 	int64 n;
 
-	if (o->counts_keys)
+	if (o->set >= 0 && o->fold < 0)
 		return (NullableDatum){.isnull = true};
+	if (o->set >= 0 || o->function == &bifang_one_value)
+		return bifang_form_datum(&o->form,
+								 bf_lane_cell(bf_states_part(g, o->fold, BF_STATE_RESULT), group));
 	n = o->fold < 0 ? 0 : bf_states_result(g, group, o->fold, &r);
 	if (o->key >= 0)
 	{
@@ -237,15 +252,23 @@ bifang_output_of_group(const BifangOutput *o, const BfStates *g, int32 group)
 }
 
 NullableDatum
+bifang_output_of_set(const BifangOutput *o, int32 set, const BfStates *g, int32 group)
+{
+	if (o->function == NULL)
+		return bifang_form_datum(&o->form, bf_lane_cell(&g->lanes[o->key], group));
+	if (o->set == set && o->function != &bifang_distinct_count)
+		return bifang_form_datum(&o->form, bf_lane_cell(&g->lanes[g->n_keys - 1], group));
+	return bifang_output_of_row(o, (NullableDatum){.isnull = true});
+}
+
+NullableDatum
 bifang_output_of_row(const BifangOutput *o, NullableDatum value)
 {
 	const BifangAggregateFunction *f = o->function;
 	Datum number = value.value;
 
-	if (o->counts_keys)
-		return (NullableDatum){.isnull = true};
 	if (f != NULL && f->state == BIFANG_STATE_COUNT)
-		return (NullableDatum){Int64GetDatum(!value.isnull)};
+		return (NullableDatum){Int64GetDatum(!value.isnull && o->set < 0)};
 	if (f == NULL || f->state == BIFANG_STATE_VALUE || value.isnull)
 		return value;
 	if (f->argument != NUMERICOID)

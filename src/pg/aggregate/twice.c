@@ -6,13 +6,16 @@
  *   avg(x)     sum(sum(x)) / sum(count(x)), which is how the server ends an average
  *   min(x)     min(min(x)), and so all others whose state is a value
  *
- * Where all DISTINCT aggregates are count(DISTINCT x) of one column, the node below may hold every
- * x of a group once, and then gives their number instead of them:
+ * Where all DISTINCT aggregates are counts, the node below has two columns for each. It gives
+ * either the number of a group's values, or the values:
  *
- *   count(DISTINCT x)   count(DISTINCT x) + coalesce(sum(count(DISTINCT x))::bigint, 0)
+ *   count(DISTINCT x)   count(DISTINCT values of x) + coalesce(sum(count(DISTINCT x))::bigint, 0)
  *
- * A percentile is the percentile of percentiles. The node below gives either one row for a group,
- * or each of its values.
+ * A percentile is the percentile of percentiles, and likewise a mode. The node below gives either
+ * one row for a group, or each of its values. An array of percentiles is made of single ones.
+ *
+ * In all these cases the node adds the floats of a group in the order of their rows. With grouping
+ * sets or with other DISTINCT aggregates it would not, so floats are refused there.
  *
  * Nodes further up look for the query's own expressions. A node that does nothing presents the
  * columns as those.
@@ -31,18 +34,19 @@
 #include "optimizer/clauses.h"
 #include "optimizer/optimizer.h"
 #include "optimizer/tlist.h"
+#include "utils/array.h"
 #include "utils/fmgroids.h"
+#include "utils/lsyscache.h"
 #include "utils/syscache.h"
 
 #define NODE_NAME "Regrouped"
+#define FRACTIONS_MAX 128
 
 typedef struct Rewrite
 {
 	PathTarget *below;
-	List *outer;	 /* Aggref *, by the numbers that they get */
-	bool one_column; /* all DISTINCT aggregates count one column, which is no key */
-	bool has_distinct;
-	bool has_percentile;
+	List *outer;	   /* Aggref *, by the numbers that they get */
+	bool whole_groups; /* the node below has the query's own groups */
 	bool failed;
 } Rewrite;
 
@@ -82,7 +86,7 @@ twice(Rewrite *r, const Aggref *a, Oid function, Oid type, bool summed)
 	add_new_column_to_pathtarget(r->below, (Expr *) inner);
 	outer->args = list_make1(makeTargetEntry((Expr *) inner, 1, NULL, false));
 	outer->aggargtypes = list_make1_oid(type);
-	if (a->aggdirectargs != NIL)
+	if (a->aggorder != NIL)
 	{
 		outer->aggargtypes = a->aggargtypes;
 		linitial_node(TargetEntry, outer->args)->ressortgroupref =
@@ -130,6 +134,51 @@ average_twice(Rewrite *r, const Aggref *a, Oid sum, Oid type)
 				list_make2(dividend, twice(r, a, F_COUNT_ANY, INT8OID, true)));
 }
 
+static Node *
+constant(double value)
+{
+	return (Node *) makeConst(FLOAT8OID, -1, InvalidOid, 8, Float8GetDatum(value), false, true);
+}
+
+static Node *
+array_of(Oid type, Oid element, List *elements)
+{
+	ArrayExpr *e = makeNode(ArrayExpr);
+
+	e->array_typeid = type;
+	e->element_typeid = element;
+	e->elements = elements;
+	e->location = -1;
+	return (Node *) e;
+}
+
+/* The server's own final function gets the count and the sum, which begins with 0. */
+static Node *
+float_average_twice(Rewrite *r, const Aggref *a)
+{
+	Aggref *sum = bifang_aggregate_finished(a);
+	TargetEntry *value = linitial(sum->args);
+	Aggref *count = bifang_aggregate_finished(a);
+	CoalesceExpr *total = makeNode(CoalesceExpr);
+
+	count->aggfnoid = F_COUNT_ANY;
+	if (a->aggfnoid == F_AVG_FLOAT4)
+		value->expr = (Expr *) makeFuncExpr(F_FLOAT8_FLOAT4, FLOAT8OID, list_make1(value->expr),
+											InvalidOid, InvalidOid, COERCE_EXPLICIT_CAST);
+	sum->aggfnoid = F_SUM_FLOAT8;
+	sum->aggtranstype = FLOAT8OID;
+	sum->aggargtypes = list_make1_oid(FLOAT8OID);
+	total->coalescetype = FLOAT8OID;
+	total->args = list_make2(twice(r, sum, F_SUM_FLOAT8, FLOAT8OID, false), constant(0));
+	total->location = -1;
+	return call(
+		F_FLOAT8_AVG, FLOAT8OID,
+		list_make1(array_of(
+			FLOAT8ARRAYOID, FLOAT8OID,
+			list_make3(call(F_FLOAT8_INT8, FLOAT8OID, list_make1(count_twice(r, count))),
+					   call(F_FLOAT8PL, FLOAT8OID, list_make2(constant(0), total)), constant(0)))));
+}
+
 /* To one with DISTINCT a row that comes twice makes no difference: its columns are keys below. */
 static Node *
 once(Rewrite *r, Aggref *a)
@@ -137,18 +186,69 @@ once(Rewrite *r, Aggref *a)
 	r->failed |= contain_volatile_functions((Node *) a) || contain_subplans((Node *) a);
 	add_new_columns_to_pathtarget(
 		r->below, pull_var_clause((Node *) a, PVC_RECURSE_AGGREGATES | PVC_INCLUDE_PLACEHOLDERS));
-	r->has_distinct = true;
-	return numbered(r, r->one_column ? bifang_aggregate_finished(a) : copyObject(a));
+	return numbered(r, copyObject(a));
 }
 
 static Node *
-distinct(Rewrite *r, Aggref *a)
+distinct_count(Rewrite *r, const Aggref *a)
 {
-	Node *of_rows = once(r, a);
+	Aggref *values = bifang_aggregate_finished(a);
+	Aggref *outer = bifang_aggregate_finished(a);
+	TargetEntry *value = linitial(outer->args);
+	Node *of_values;
 
-	if (!r->one_column || !bifang_counts_column(a))
-		return of_rows;
-	return call(F_INT8PL, INT8OID, list_make2(of_rows, count_twice(r, a)));
+	values->aggsplit = AGGSPLIT_INITIAL_SERIAL;
+	values->aggtype = exprType((Node *) value->expr);
+	values->aggcollid = exprCollation((Node *) value->expr);
+	add_new_column_to_pathtarget(r->below, (Expr *) values);
+	value->expr = (Expr *) values;
+	outer->aggfilter = NULL;
+	of_values = numbered(r, outer);
+	return call(F_INT8PL, INT8OID, list_make2(of_values, count_twice(r, a)));
+}
+
+static Node *rewrite(Node *node, Rewrite *r);
+
+/* All its elements are NULL or none is, and in the first case the array is NULL itself. */
+static Node *
+percentiles(Rewrite *r, const Aggref *a)
+{
+	const Const *given = linitial(a->aggdirectargs);
+	ArrayType *fractions =
+		IsA(given, Const) && !given->constisnull ? DatumGetArrayTypeP(given->constvalue) : NULL;
+	const Oid type = exprType((Node *) linitial_node(TargetEntry, a->args)->expr);
+	CaseExpr *e = makeNode(CaseExpr);
+	CaseWhen *when = makeNode(CaseWhen);
+	NullTest *any = makeNode(NullTest);
+	List *elements = NIL;
+
+	if (fractions == NULL || ARR_NDIM(fractions) != 1 || ARR_LBOUND(fractions)[0] != 1 ||
+		ARR_DIMS(fractions)[0] > FRACTIONS_MAX || array_contains_nulls(fractions) ||
+		get_array_type(type) != a->aggtype)
+	{
+		r->failed = true;
+		return (Node *) a;
+	}
+	for (int i = 0; i < ARR_DIMS(fractions)[0]; i++)
+	{
+		Aggref *one = copyObjectImpl(a);
+
+		one->aggfnoid = a->aggfnoid == F_PERCENTILE_CONT__FLOAT8_FLOAT8
+							? F_PERCENTILE_CONT_FLOAT8_FLOAT8
+							: F_PERCENTILE_DISC_FLOAT8_ANYELEMENT;
+		one->aggtype = type;
+		one->aggargtypes = list_make2_oid(FLOAT8OID, type);
+		one->aggdirectargs = list_make1(constant(((const double *) ARR_DATA_PTR(fractions))[i]));
+		elements = lappend(elements, rewrite((Node *) one, r));
+	}
+	any->arg = linitial(elements);
+	any->nulltesttype = IS_NOT_NULL;
+	when->expr = (Expr *) any;
+	when->result = (Expr *) array_of(a->aggtype, type, elements);
+	e->casetype = a->aggtype;
+	e->args = list_make1(when);
+	e->defresult = (Expr *) makeNullConst(a->aggtype, -1, InvalidOid);
+	return (Node *) e;
 }
 
 static Node *
@@ -160,13 +260,13 @@ rewrite(Node *node, Rewrite *r)
 	if (node == NULL || !IsA(node, Aggref))
 		return expression_tree_mutator(node, rewrite, r);
 	if (a->aggdistinct != NIL)
-		return distinct(r, a);
+		return r->whole_groups ? distinct_count(r, a) : once(r, a);
+	if (a->aggfnoid == F_PERCENTILE_CONT__FLOAT8_FLOAT8 ||
+		a->aggfnoid == F_PERCENTILE_DISC__FLOAT8_ANYELEMENT)
+		return percentiles(r, a);
 	f = bifang_aggregate_function(a);
-	if (f != NULL && f->fold == BF_FOLD_PERCENTILE)
-	{
-		r->has_percentile = true;
-		return twice(r, a, a->aggfnoid, a->aggtype, false);
-	}
+	r->failed |= !r->whole_groups &&
+				 (a->aggorder != NIL || a->aggtype == FLOAT4OID || a->aggtype == FLOAT8OID);
 	switch (f == NULL ? InvalidOid : a->aggfnoid)
 	{
 		case F_COUNT_:
@@ -181,11 +281,11 @@ rewrite(Node *node, Rewrite *r)
 		case F_AVG_INT4: return average_twice(r, a, F_SUM_INT4, INT8OID);
 		case F_AVG_INT8: return average_twice(r, a, F_SUM_INT8, NUMERICOID);
 		case F_AVG_NUMERIC: return average_twice(r, a, F_SUM_NUMERIC, NUMERICOID);
+		case F_AVG_FLOAT4:
+		case F_AVG_FLOAT8: return float_average_twice(r, a);
 		default: break;
 	}
-	/* Results of floats depend on the order of rows. */
-	r->failed |= f == NULL || f->state != BIFANG_STATE_VALUE || a->aggtype == FLOAT4OID ||
-				 a->aggtype == FLOAT8OID;
+	r->failed |= f == NULL || f->state != BIFANG_STATE_VALUE;
 	return twice(r, a, a->aggfnoid, a->aggtype, false);
 }
 
@@ -213,35 +313,23 @@ is_restricted(Node *node, void *context)
 }
 
 static bool
-count_one_column(Node *exprs, const PathTarget *below)
+has_other_distinct(Node *node, void *context)
 {
-	const Expr *column = NULL;
-	ListCell *lc;
-
-	foreach (lc, pull_var_clause(exprs, PVC_INCLUDE_AGGREGATES | PVC_RECURSE_WINDOWFUNCS |
-											PVC_INCLUDE_PLACEHOLDERS))
-	{
-		const Aggref *a = lfirst(lc);
-
-		if (!IsA(a, Aggref) || a->aggdistinct == NIL)
-			continue;
-		if (!bifang_counts_column(a) ||
-			(column != NULL && !equal(column, linitial_node(TargetEntry, a->args)->expr)))
-			return false;
-		column = linitial_node(TargetEntry, a->args)->expr;
-	}
-	return !list_member(below->exprs, column);
+	if (node != NULL && IsA(node, Aggref))
+		return ((Aggref *) node)->aggdistinct != NIL && !bifang_counts_values((Aggref *) node);
+	return node != NULL && expression_tree_walker(node, has_other_distinct, NULL);
 }
 
 bool
-bifang_aggregate_twice(List **exprs, List **having, bool sets, PathTarget *below)
+bifang_aggregate_twice(List **exprs, List **having, BifangTwice how, PathTarget *below)
 {
-	Rewrite r = {below, .failed = is_restricted((Node *) list_make2(*exprs, *having), NULL)};
+	Node *both = (Node *) list_make2(*exprs, *having);
+	Rewrite r = {below,
+				 .whole_groups = how == BIFANG_TWICE_OF_ROWS && !has_other_distinct(both, NULL),
+				 .failed = is_restricted(both, NULL)};
 
-	r.one_column = !sets && count_one_column((Node *) list_make2(*exprs, *having), below);
 	*exprs = (List *) rewrite((Node *) *exprs, &r);
 	*having = (List *) rewrite((Node *) *having, &r);
-	r.failed |= r.has_percentile && (sets || r.has_distinct);
 	return !r.failed && !is_restricted((Node *) list_make2(*exprs, *having), NULL);
 }
 

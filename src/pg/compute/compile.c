@@ -394,6 +394,12 @@ bifang_compile_clause(BifangCompiler *c, int32 before, Expr *clause)
 }
 
 int32
+bifang_compile_cell(BifangCompiler *c, BfLaneKind kind, BfCell constant)
+{
+	return bifang_emit(c, (BfExpr){BF_OP_CONST, kind, .value = constant});
+}
+
+int32
 bifang_compile_square(BifangCompiler *c, BifangTerm t)
 {
 	Assert(t.form.kind == BF_LANE_INT);

@@ -53,6 +53,7 @@ extern BifangTerm bifang_compile_even(BifangCompiler *c, Expr *e);
 extern int32 bifang_compile_condition(BifangCompiler *c, Expr *e);
 /* `before` (BF_EXPR_NONE: nothing) and the clause, which sees only rows that have passed. */
 extern int32 bifang_compile_clause(BifangCompiler *c, int32 before, Expr *clause);
+extern int32 bifang_compile_cell(BifangCompiler *c, BfLaneKind kind, BfCell constant);
 /* Of an INT, unscaled. */
 extern int32 bifang_compile_square(BifangCompiler *c, BifangTerm t);
 /* Of a ragged one; 0 where it is NULL. */

@@ -262,7 +262,7 @@ is_wanted(PlannerInfo *root, const RelOptInfo *join, const RelOptInfo *outer,
 	const Query *q = root->parse;
 
 	return bifang_vector_joins && bifang_vector_aggregates && enable_hashjoin &&
-		   (q->hasAggs || q->groupClause != NIL || q->distinctClause != NIL) &&
+		   (q->hasAggs || q->groupClause != NIL || q->distinctClause != NIL || q->hasWindowFuncs) &&
 		   join->reloptkind == RELOPT_JOINREL && outer->lateral_relids == NULL &&
 		   inner->lateral_relids == NULL;
 }

@@ -22,6 +22,7 @@
 #include "access/tableam.h"
 #include "commands/vacuum.h"
 #include "executor/executor.h"
+#include "nodes/makefuncs.h"
 #include "optimizer/pathnode.h"
 #include "parser/parsetree.h"
 #include "rewrite/rewriteManip.h"
@@ -302,22 +303,28 @@ bifang_copy_table_entry(Query *to, const Query *from, const RangeTblEntry *rte)
 	to->rtable = list_make1(copy);
 }
 
-/* The values with which the outer query compares a window function that only grows. Rows beyond any
- * of them are dropped. */
+/* The comparisons (OpExpr *) of a window function that only grows, by which the outer query drops
+ * rows. Before 17 they are those of all functions of the window. */
 static inline List *
-bifang_window_bounds(const WindowClause *window, const WindowFunc *function)
+bifang_window_conditions(const WindowClause *window, WindowFunc *function)
 {
-	List *bounds = NIL;
+#if PG_VERSION_NUM >= 170000
+	List *conditions = NIL;
 	ListCell *lc;
 
-#if PG_VERSION_NUM >= 170000
 	foreach (lc, function->runCondition)
-		bounds = lappend(bounds, lfirst_node(WindowFuncRunCondition, lc)->arg);
+	{
+		const WindowFuncRunCondition *c = lfirst(lc);
+
+		conditions = lappend(conditions, make_opclause(c->opno, BOOLOID, false,
+													   c->wfunc_left ? (Expr *) function : c->arg,
+													   c->wfunc_left ? c->arg : (Expr *) function,
+													   InvalidOid, c->inputcollid));
+	}
+	return conditions;
 #else
-	foreach (lc, window->runCondition)
-		bounds = list_concat(bounds, lfirst_node(OpExpr, lc)->args);
+	return list_copy(window->runCondition);
 #endif
-	return bounds;
 }
 
 #endif

@@ -26,8 +26,11 @@ FROM generate_series(1, 36000) g, abs(hashint4(g)) r;
 CREATE TABLE h.large AS SELECT nullif(g % 50000, 3) AS id, g % 23 AS k, g % 7 AS n FROM generate_series(1, 110000) g;
 CREATE TABLE h.small AS SELECT nullif(g, 4) AS k, 'label ' || g % 3 AS label FROM generate_series(1, 30) g;
 CREATE TABLE h.column AS SELECT hashint4(g) / 3.0::float8 AS f, g % 3 AS n FROM generate_series(1, 90000) g;
+CREATE TABLE h.bursts AS SELECT hashint4(g) / 3.0::float8 AS f, g / 8 % 12000 * 1000003::bigint AS n FROM generate_series(1, 200000) g;
+CREATE TABLE h.close AS SELECT k, (CASE WHEN k <= 40 THEN 0.1 ELSE 0.01 END)::numeric(9,2) AS x
+FROM generate_series(1, 3000) k, generate_series(0, k % 40);
 SELECT bifang.copy_query('lake', 'l.t', 'SELECT * FROM h.t WHERE id <= 34000');
-SELECT FROM unnest('{large,small,column}'::text[]) t, bifang.copy_table('lake', 'l.' || t, ('h.' || t)::regclass);
+SELECT FROM unnest('{large,small,column,bursts,close}'::text[]) t, bifang.copy_table('lake', 'l.' || t, ('h.' || t)::regclass);
 SELECT bifang.flush('l.t'), bifang.flush('l.large'), bifang.flush('l.column');
 INSERT INTO l.t SELECT * FROM h.t WHERE id > 34000;
 CREATE TABLE guarded AS TABLE h.small;
@@ -89,6 +92,33 @@ agree('pruned groups', $_, 'Groups Pruned',
 	'SELECT name, count(DISTINCT k) n FROM t GROUP BY 1 ORDER BY n DESC FETCH FIRST 5 ROWS WITH TIES',
 	'SELECT wide, sum(f) s FROM t GROUP BY 1 HAVING count(f) > 1 ORDER BY s NULLS FIRST, wide LIMIT 9',
 	'SELECT wide FROM t GROUP BY 1 HAVING percentile_disc(0.5) WITHIN GROUP (ORDER BY price) > 1200') for $little, $much;
+agree('groups pruned by estimates and by the heads of texts', $much, 'Groups Pruned',
+	'SELECT name, avg(price) a FROM t GROUP BY 1 ORDER BY a DESC, name LIMIT 7',
+	'SELECT wide, avg(k) a FROM t GROUP BY 1 ORDER BY a NULLS FIRST FETCH FIRST 2000 ROWS WITH TIES',
+	'SELECT wide, avg(f) a FROM t GROUP BY 1 ORDER BY a, wide LIMIT 7',
+	'SELECT wide FROM t GROUP BY 1 ORDER BY 100.0 * sum(price) / count(*) / 3 DESC, wide LIMIT 30',
+	'SELECT wide FROM t GROUP BY 1 HAVING avg(k) >= 11.5 AND avg(price) * 3 <= 900.75',
+	q{SELECT 'a prefix' || name COLLATE "C" n FROM t GROUP BY 1 HAVING count(*) > 0 ORDER BY count(*), n DESC LIMIT 3},
+	'SELECT name COLLATE "C" n, count(*) FROM t GROUP BY 1 ORDER BY n DESC LIMIT 3');
+agree('an estimate hides no error', $much, 'division by zero', 'SELECT wide FROM t GROUP BY 1 ORDER BY sum(price) / count(k) LIMIT 3');
+agree('averages that only look different as floats', $much, 'Groups Pruned',
+	'SELECT k FROM close GROUP BY 1 ORDER BY sum(x) / count(*) * 3 / 7 DESC, k LIMIT 2');
+agree('floats are added in one order when they spill', $little, 'Groups Spilled', 'SELECT n, sum(f), avg(f) FROM bursts GROUP BY 1');
+
+my @sets = (
+	'SELECT k, count(DISTINCT wide), count(DISTINCT name) FILTER (WHERE id % 3 = 0), count(DISTINCT price) FROM t GROUP BY 1',
+	'SELECT count(DISTINCT wide), count(DISTINCT upper(name)), count(DISTINCT few) FILTER (WHERE id < 0), count(*), min(name) FROM t',
+	'SELECT name, count(DISTINCT CASE WHEN id < 99 THEN k END), count(DISTINCT name) FROM t GROUP BY 1',
+	'SELECT few, count(DISTINCT wide), sum(odd) FILTER (WHERE id > 9), avg(odd), avg(id::float8), max(f), avg(f) FILTER (WHERE id < 0) FROM t GROUP BY 1',
+	'SELECT count(DISTINCT wide), sum(f), avg(f), percentile_cont(0.5) WITHIN GROUP (ORDER BY k) FROM t',
+	'SELECT label, count(DISTINCT wide), count(DISTINCT name) FROM t JOIN small USING (k) GROUP BY 1 HAVING count(DISTINCT name) > 5',
+	'SELECT name, mode() WITHIN GROUP (ORDER BY k), mode() WITHIN GROUP (ORDER BY few DESC) FILTER (WHERE k > 5) FROM t GROUP BY 1',
+	'SELECT mode() WITHIN GROUP (ORDER BY price), count(DISTINCT k), sum(k) FROM t');
+agree('sets of values', $_, 'one by one: 0|^(?!.*one by one).*on vectors', @sets) for $little, $much;
+agree('sets of values that are given one by one', $little, 'one by one: [1-9]',
+	map { s/\ FROM\ t/, sum(big * 2.0) FROM t/xr } @sets);
+agree('and without groups of our own', "$much SET bifang.vector_groups = off;", 'Vector Agg',
+	'SELECT few, count(DISTINCT k), count(DISTINCT big) FILTER (WHERE k = 1), sum(price) FROM t GROUP BY 1');
 agree('floats in their order', $much, 'on vectors: 36000', 'SELECT avg(f), variance(f), stddev(f) FILTER (WHERE k = 1) FROM t',
 	'SELECT k, stddev_pop(f), avg(odd), var_samp(odd) FROM t GROUP BY 1');
 
@@ -96,6 +126,10 @@ my $groups = 'SELECT wide, count(*) c, sum(price) s, min(k) k, count(DISTINCT fe
 agree('groups feed another aggregate', $_, 'Groups Fed: [1-9]',
 	"SELECT c, count(*), avg(s), max(wide), count(k), sum(d) FROM ($groups HAVING count(*) > 1) q GROUP BY 1",
 	'SELECT avg(c), count(DISTINCT m) FROM (SELECT name, count(f) c, max(k) m FROM t GROUP BY 1) q WHERE c < 9',
+	'SELECT count(*), max(wide) FROM (SELECT DISTINCT wide, k FROM t) q',
+	'SELECT count(*), count(a) FROM (SELECT wide, avg(f) a FROM t GROUP BY 1 ORDER BY 1) q WHERE a > 0 OR wide < 5',
+	'SELECT k, sum(price), count(name) FROM (SELECT DISTINCT ON (wide) * FROM t ORDER BY wide, id DESC) q GROUP BY 1',
+	'SELECT sum(price), max(n) FROM (SELECT price, row_number() OVER (PARTITION BY wide ORDER BY id) n FROM t) q WHERE n = 1',
 	'SELECT g, (SELECT max(c) FROM (SELECT count(*) c FROM t WHERE k + 0 > g GROUP BY wide) q) FROM generate_series(1, 2) g')
   for $little, $much;
 agree('or come up as rows', $much, 'Vector Agg',
@@ -107,19 +141,24 @@ agree('or come up as rows', $much, 'Vector Agg',
 
 my $percentiles = join ', ', (map { "percentile_cont($_) WITHIN GROUP (ORDER BY f)" } 0, 0.37, 1),
   'percentile_cont(0.9) WITHIN GROUP (ORDER BY odd DESC) FILTER (WHERE id < 40)', 'percentile_disc(0.5) WITHIN GROUP (ORDER BY wide DESC)',
-  'percentile_disc(0) WITHIN GROUP (ORDER BY price)', 'count(*)', 'avg(price)';
-agree('percentiles', $little, 'Rows Partitioned', "SELECT $percentiles FROM t", "SELECT k, $percentiles FROM t GROUP BY 1",
+  'percentile_disc(0) WITHIN GROUP (ORDER BY price)', 'count(*)', 'avg(price)',
+  'percentile_cont(ARRAY[0.5, 0.999, 0.0001]) WITHIN GROUP (ORDER BY id)', 'percentile_cont(0.2) WITHIN GROUP (ORDER BY id DESC)',
+  'percentile_disc(ARRAY[1, 0.25]) WITHIN GROUP (ORDER BY price) FILTER (WHERE k = 1)';
+agree('percentiles', $_, 'Rows Partitioned', "SELECT $percentiles FROM t", "SELECT k, $percentiles FROM t GROUP BY 1",
 	'SELECT name, percentile_cont(0.5) WITHIN GROUP (ORDER BY f) FROM t GROUP BY 1',
-	'SELECT label, percentile_cont(0.5) WITHIN GROUP (ORDER BY price) FROM t JOIN small USING (k) GROUP BY 1');
+	'SELECT label, percentile_cont(0.5) WITHIN GROUP (ORDER BY price) FROM t JOIN small USING (k) GROUP BY 1') for $little, $much;
 agree('percentiles of more values than fit', $little, 'Groups Spilled',
 	map { "SELECT percentile_cont($_) WITHIN GROUP (ORDER BY f), percentile_cont($_) WITHIN GROUP (ORDER BY n) FROM \"column\"" } 0.333337, 0.9);
 agree('batches that go one by one', $little, 'one by one: [1-9]',
-	'SELECT k, percentile_cont(0.3) WITHIN GROUP (ORDER BY f), sum(big * 2.0), count(*) FROM t GROUP BY 1',
+	'SELECT k, percentile_cont(0.3) WITHIN GROUP (ORDER BY f), percentile_cont(ARRAY[0.3, 1]) WITHIN GROUP (ORDER BY id), sum(big * 2.0), count(*) FROM t GROUP BY 1',
 	'SELECT wide % 5000, sum(f), sum(big * 2.0) FROM t GROUP BY 1',
 	'SELECT name, count(DISTINCT k), sum(big * 2.0) FROM t GROUP BY 1 HAVING count(DISTINCT k) > 2');
 agree('percentiles that stay with the executor', $much, 'Not Aggregated|^(?!.*Vector Agg)',
 	'SELECT percentile_cont(1.5) WITHIN GROUP (ORDER BY f) FROM t', 'SELECT percentile_disc(0.5) WITHIN GROUP (ORDER BY few) FROM t',
-	'SELECT percentile_cont(0.5) WITHIN GROUP (ORDER BY f), count(DISTINCT k) FROM t',
+	'SELECT percentile_cont(0.5) WITHIN GROUP (ORDER BY f), sum(DISTINCT k) FROM t',
+	q{SELECT percentile_cont('{0.5,NULL}'::float8[]) WITHIN GROUP (ORDER BY f) FROM t},
+	q{SELECT percentile_cont('[0:0]={0.5}'::float8[]) WITHIN GROUP (ORDER BY f) FROM t},
+	'SELECT mode() WITHIN GROUP (ORDER BY odd) FROM t',
 	'SELECT percentile_cont(0.5) WITHIN GROUP (ORDER BY f) FROM t GROUP BY ROLLUP (few)');
 
 my @firsts = (
@@ -128,13 +167,34 @@ my @firsts = (
 	'SELECT id, n FROM (SELECT id, row_number() OVER (PARTITION BY k ORDER BY f DESC NULLS LAST, id) n FROM t) q WHERE n <= 3',
 	'SELECT id, n FROM (SELECT id, rank() OVER (PARTITION BY few ORDER BY k) n FROM t) q WHERE n = 1',
 	'SELECT id FROM (SELECT id, row_number() OVER (ORDER BY wide, id) n FROM t) q WHERE 5 > n');
-agree('the first rows of each group', $much, 'by limit: [1-9]', @firsts);
-agree('and without that', "$much SET bifang.top_n = off;", '^(?!.*by limit: [1-9])', $firsts[0]);
+agree('the first rows of each group', "$much SET bifang.vector_groups = off;", 'by limit: [1-9]', @firsts);
+agree('and without that', "$much SET bifang.top_n = off;", '^(?!.*(by limit: [1-9]|Vector Agg))', $firsts[0]);
 agree('windows that need all rows', $much, '^(?!.*by limit: [1-9])',
 	'SELECT * FROM (SELECT id, row_number() OVER w n, count(*) OVER (PARTITION BY k) FROM t WINDOW w AS (PARTITION BY k ORDER BY id)) q WHERE n = 1',
 	'SELECT * FROM (SELECT id, row_number() OVER w n, lead(id) OVER w FROM t WINDOW w AS (PARTITION BY k ORDER BY id)) q WHERE n = 1',
 	'SELECT * FROM (SELECT id, dense_rank() OVER (PARTITION BY few ORDER BY k) n FROM t) q WHERE n <= 2');
 my $collation = sql(q{SELECT collname FROM pg_collation WHERE collname IN ('en-x-icu', 'default') ORDER BY 1 DESC LIMIT 1});
+my @first = (
+	@firsts[ 0, 1 ],
+	"SELECT DISTINCT ON (wide) *, 100 / (id - 17000) FROM t WHERE id <> 17000 ORDER BY wide, few COLLATE \"$collation\" DESC, odd, id",
+	'SELECT * FROM (SELECT name, few, big, row_number() OVER (PARTITION BY wide ORDER BY f DESC NULLS LAST, wide, id) n FROM t) q WHERE n < 2',
+	'SELECT * FROM (SELECT name, k, row_number() OVER (PARTITION BY name, k) + 0 m, row_number() OVER (PARTITION BY name, k) n FROM t) q WHERE n = 1',
+	'SELECT * FROM (SELECT id, label, row_number() OVER (PARTITION BY name ORDER BY label, id DESC) n FROM t JOIN guarded USING (k)) q WHERE 1 >= n');
+agree('the first row of each group is picked', $_, '^(?!.*WindowAgg).*Vector Agg', @first) for $little, $much;
+agree('also among rows that go one by one', $little, 'one by one: [1-9]',
+	'SELECT DISTINCT ON (wide) id FROM t WHERE big * 2.0 > 3 ORDER BY wide, k DESC, id',
+	'SELECT id FROM (SELECT id, row_number() OVER (PARTITION BY few ORDER BY f, id) n FROM t WHERE big * 2.0 > 3) q WHERE n = 1');
+agree('other bounds and ranks are not', $much, 'WindowAgg|One-Time',
+	map { "SELECT id FROM (SELECT id, $_->[0]() OVER (PARTITION BY wide ORDER BY $_->[1]) n FROM t) q WHERE $_->[2]" }
+	  [ 'row_number', 'id', 'n < 1' ], [ 'row_number', 'id', 'n = 2' ], [ 'row_number', 'id', 'n > 1' ], [ 'rank', 'few', 'n = 1' ]);
+for my $by ('"C"', "\"$collation\"")
+{
+	my $extremes = "min(name COLLATE $by), max(name COLLATE $by) FILTER (WHERE id % 9 = 0), max(few COLLATE $by), count(*)";
+
+	agree("the least and greatest texts under $by", $_, 'Vector Agg.*on vectors: [1-9]',
+		map { "SELECT $extremes FROM t $_" } 'GROUP BY k', 'GROUP BY wide', 'WHERE k + 0 > 1', 'JOIN small USING (k) GROUP BY label',
+		'WHERE big * 2.0 > 3 GROUP BY k') for $little, $much;
+}
 agree("the first texts under $collation", $much, 'by limit: [1-9]',
 	map { "SELECT id FROM t ORDER BY $_, id LIMIT 20" } map { ("$_ COLLATE \"$collation\"", "$_ COLLATE \"$collation\" DESC") } 'name', 'few');
 

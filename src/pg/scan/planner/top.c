@@ -89,12 +89,13 @@ wanted_by_window(const PlannerInfo *root)
 		return (Wanted){NULL};
 	foreach (lc, find_window_functions((Node *) root->processed_tlist, 1)->windowFuncs[1])
 	{
-		const WindowFunc *f = lfirst(lc);
+		WindowFunc *f = lfirst(lc);
 
 		if (f->winfnoid != F_ROW_NUMBER && f->winfnoid != F_RANK_)
 			return (Wanted){NULL};
-		foreach (bound, bifang_window_bounds(window, f))
-			limit = Min(limit, integer_of(lfirst(bound)));
+		foreach (bound, bifang_window_conditions(window, f))
+			limit = Min(limit, Min(integer_of(linitial(lfirst_node(OpExpr, bound)->args)),
+								   integer_of(lsecond(lfirst_node(OpExpr, bound)->args))));
 	}
 	if (limit < 1 || limit > GROUP_ROWS_MAX)
 		return (Wanted){NULL};

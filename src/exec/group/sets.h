@@ -1,0 +1,37 @@
+/*
+ * exec/group/sets.h: the distinct values of an expression in each group.
+ *
+ * A set is an aggregation with the value as one more key. Each of its complete groups becomes a
+ * state of the group that it belongs to, which has no rows and changes only the set's own folds:
+ *
+ *   count(DISTINCT)   a sum, to which the state adds 1
+ *   mode              a descending pick of how often the value came, and one of the value
+ *
+ * Rows must leave those folds alone, so their expressions are 0 and NULL.
+ */
+#ifndef BF_EXEC_GROUP_SETS_H
+#define BF_EXEC_GROUP_SETS_H
+
+#include "exec/compute/aggregate.h"
+
+typedef struct BfValueSet
+{
+	int32_t value; /* the number of an expression */
+	int32_t fold;  /* the first of its own */
+	bool of_mode;
+} BfValueSet;
+
+typedef struct BfRollUp BfRollUp;
+
+extern BfStatus bf_set_aggregation(BfArena *a, const BfAggregation *whole, const BfValueSet *set,
+								   BfAggregation *out, BfError *err) BF_MUST_CHECK;
+/* Do all folds belong to the sets? */
+extern bool bf_sets_suffice(const BfAggregation *whole, const BfValueSet *sets, int32_t n);
+
+/* One for each thread. The set is borrowed. */
+extern BfStatus bf_roll_up_new(BfArena *a, const BfAggregation *whole, const BfValueSet *set,
+							   BfRollUp **out, BfError *err) BF_MUST_CHECK;
+/* The result borrows from the set's groups, and stays until the next call. */
+extern BfStates bf_roll_up(BfRollUp *r, const BfStates *of_set);
+
+#endif
