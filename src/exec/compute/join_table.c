@@ -282,7 +282,7 @@ bf_join_table_add(BfJoinTable *t, const BfLane *lanes, const BfLane *odd, int32_
 		keys[k] = &lanes[k];
 	bf_bits_first(rows, n, BF_VALIDITY_WORDS);
 	keep_pass(t, keys, rows, n, keyed);
-	n_new = bf_bits_list(keyed, n, list);
+	n_new = bf_bits_list(t->notes_matches ? rows : keyed, n, list);
 	if (t->keys_suffice && t->n_keys == 1 && lanes->kind == BF_LANE_INT)
 		n_new = without_repeats(lanes, list, n_new);
 	if (t->n > ROWS_MAX)
@@ -349,6 +349,15 @@ choose_index(BfJoinTable *t, BfError *err)
 	return BF_OK;
 }
 
+static bool
+has_null_key(const BfJoinTable *t, uint32_t row)
+{
+	for (const BfJoinColumn *c = t->columns; c < t->columns + t->n_keys; c++)
+		if (c->states->len > 0 && c->states->data[row] == BF_JOIN_NULL)
+			return true;
+	return false;
+}
+
 static BfStatus
 index_row(BfJoinTable *t, const BfLane *const *keys, uint32_t row, uint64_t hash, BfError *err)
 {
@@ -394,8 +403,11 @@ bf_join_table_finish(BfJoinTable *t, BfError *err)
 			__builtin_prefetch(&t->slots[hashes[i] & (t->n_slots - 1)]);
 		}
 		for (uint32_t i = 0; i < n; i++)
-			BF_TRY(index_row(t, keys, first + i, hashes[i], err));
+			if (!t->notes_matches || !has_null_key(t, first + i))
+				BF_TRY(index_row(t, keys, first + i, hashes[i], err));
 	}
+	if (t->notes_matches)
+		BF_NEW(t->arena, t->matched, t->n, err);
 	return BF_OK;
 }
 
@@ -481,6 +493,19 @@ bf_join_table_find(const BfJoinTable *t, const BfLane *const *keys, uint64_t *ro
 		find_directly(t, keys[0]->data.ints, found, n, matches);
 	for (int32_t w = 0; !t->direct && w < bf_lane_words(n); w++)
 		found[w] = find_by_hash(t, keys, (int64_t) w * WORD_ROWS, found[w], matches);
+}
+
+int32_t
+bf_join_table_unmatched(const BfJoinTable *t, uint32_t *next, uint32_t *rows)
+{
+	int32_t n = 0;
+
+	for (; *next < t->n && n < BF_BATCH_ROWS; ++*next)
+	{
+		rows[n] = *next;
+		n += *next > 0 && !atomic_load_explicit(&t->matched[*next], memory_order_relaxed);
+	}
+	return n;
 }
 
 BfJoinCell

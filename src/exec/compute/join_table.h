@@ -2,8 +2,8 @@
  * exec/compute/join_table.h: the build side of a hash join, stored by columns.
  *
  * The first columns are the keys, which are equal when their bits are. Rows are numbered from 1.
- * Row 0 is all NULLs and stands for "no match". Rows with a NULL key match nothing and are left
- * out.
+ * Row 0 is all NULLs and stands for "no match". Rows with a NULL key match nothing, and are left
+ * out unless the table notes its matches.
  *
  * A table that would not fit in memory is used in several passes. In each, both sides keep only the
  * rows whose key is in the pass's range of hashes (hash.h). Once it is finished, threads may share
@@ -11,6 +11,8 @@
  */
 #ifndef BF_EXEC_COMPUTE_JOIN_TABLE_H
 #define BF_EXEC_COMPUTE_JOIN_TABLE_H
+
+#include <stdatomic.h>
 
 #include "base/map.h"
 #include "exec/compute/lane.h"
@@ -42,6 +44,7 @@ typedef struct BfJoinTable
 	uint32_t pass;
 	uint32_t passes;
 	bool keys_suffice; /* one row of each key is as good as all */
+	bool notes_matches;
 	/* The table's own. */
 	BfArena *arena;
 	uint64_t seed;
@@ -54,7 +57,8 @@ typedef struct BfJoinTable
 	uint32_t *slots; /* the first row of a key, by hash or by the key's distance from `low` */
 	uint64_t n_slots;
 	bool direct;
-	uint64_t *present; /* a bit by that distance, to spare most look-ups; may be NULL */
+	uint64_t *present;	  /* a bit by that distance, to spare most look-ups; may be NULL */
+	atomic_bool *matched; /* by row; NULL unless it notes them */
 } BfJoinTable;
 
 extern BfStatus bf_join_table_new(BfArena *a, const BfLaneKind *kinds, int32_t n_columns,
@@ -75,6 +79,16 @@ extern void bf_join_table_free(BfJoinTable *t);
  * for all the rest of the n rows. `found` gets the rows that have a match. */
 extern void bf_join_table_find(const BfJoinTable *t, const BfLane *const *keys, uint64_t *rows,
 							   int32_t n, uint32_t *matches, uint64_t *found);
+/* Any thread may call this. */
+static inline void
+bf_join_table_note(const BfJoinTable *t, uint32_t row)
+{
+	if (!atomic_load_explicit(&t->matched[row], memory_order_relaxed))
+		atomic_store_explicit(&t->matched[row], true, memory_order_relaxed);
+}
+
+/* Lists up to a batch of the rows from *next on that have had no match, and moves *next on. */
+extern int32_t bf_join_table_unmatched(const BfJoinTable *t, uint32_t *next, uint32_t *rows);
 extern BfJoinCell bf_join_cell(const BfJoinColumn *c, uint32_t row, BfCell *out);
 
 #endif

@@ -26,10 +26,18 @@ bf_lane_room(BfArena *a, BfLaneKind kind, BfLaneRoom *out, BfError *err)
 const BfLane *
 bf_lane_zeros(void)
 {
-	static const int64_t zeros[BF_BATCH_ROWS];
+	static const int64_t zeros[BF_BATCH_ROWS * sizeof(BfView) / sizeof(int64_t)];
 	static const BfLane lane = {BF_LANE_INT, .data.ints = zeros};
 
 	return &lane;
+}
+
+BfLane
+bf_lane_nulls(BfLaneKind kind)
+{
+	static const uint64_t none[BF_VALIDITY_WORDS];
+
+	return (BfLane){kind, none, .data.raw = bf_lane_zeros()->data.raw};
 }
 
 const BfLane *

@@ -118,6 +118,8 @@ bf_lane_room(BfArena *a, BfLaneKind kind, BfLaneRoom *out, BfError *err) BF_MUST
 /* Of INT, and as long as any. */
 extern const BfLane *bf_lane_zeros(void);
 extern const BfLane *bf_lane_ones(void);
+/* Likewise as long as any. */
+extern BfLane bf_lane_nulls(BfLaneKind kind);
 extern BfCell bf_lane_cell(const BfLane *l, int32_t row);
 
 /* Cell by cell: put all n rows, then close. Bytes are borrowed. */

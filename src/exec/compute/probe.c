@@ -15,6 +15,7 @@ struct BfProbe
 	BfProgram *program; /* borrowed */
 	int32_t n_steps;
 	Step *steps;
+	BfJoinedColumn *columns;
 	/* Of the batch. */
 	int32_t n_used; /* steps */
 	int32_t n;
@@ -30,6 +31,12 @@ typedef struct Rows
 
 static BfStatus join_from(BfProbe *p, int32_t at, Rows rows, BfError *err);
 
+static bool
+may_lack(const BfJoin *j)
+{
+	return j->kind != BF_JOIN_INNER && j->kind != BF_JOIN_RIGHT;
+}
+
 BfStatus
 bf_probe_new(BfArena *a, BfProgram *p, const BfJoin *joins, int32_t n_joins, BfProbe **out,
 			 BfError *err)
@@ -44,15 +51,15 @@ bf_probe_new(BfArena *a, BfProgram *p, const BfJoin *joins, int32_t n_joins, BfP
 	for (int32_t j = 0; j < n_joins; j++)
 		n_columns += joins[j].table->n_columns;
 	BF_NEW(a, columns, n_columns, err);
-	bf_program_join(p, columns);
+	bf_program_join(p, probe->columns = columns);
 	for (int32_t j = 0; j < n_joins; j++)
 	{
 		const BfJoinTable *t = joins[j].table;
 
 		probe->steps[j].join = joins[j];
 		for (int32_t i = t->n_keys; i < t->n_columns; i++)
-			*columns++ = (BfJoinedColumn){&t->columns[i], probe->steps[j].matches,
-										  joins[j].kind != BF_JOIN_INNER};
+			*columns++ =
+				(BfJoinedColumn){&t->columns[i], probe->steps[j].matches, may_lack(&joins[j])};
 	}
 	*out = probe;
 	return BF_OK;
@@ -108,6 +115,8 @@ try_matches(BfProbe *p, int32_t at, Rows open, Rows *unmatched, BfError *err)
 
 		BF_TRY(bf_program_narrow(p->program, s->join.on, matched.bits, err));
 		subtract(p, unmatched, &matched);
+		if (s->join.table->notes_matches)
+			BF_EACH_ROW(matched.bits, p->n, bf_join_table_note(s->join.table, s->matches[i]));
 		if (s->join.table->next == NULL)
 			break;
 		if (bf_join_multiplies(&s->join))
@@ -137,7 +146,7 @@ join_from(BfProbe *p, int32_t at, Rows rows, BfError *err)
 	bf_join_table_find(s->join.table, keys, rows.bits, p->n, s->matches, found.bits);
 	unmatched = rows;
 	BF_TRY(try_matches(p, at, found, &unmatched, err));
-	if (s->join.kind == BF_JOIN_INNER || s->join.kind == BF_JOIN_SEMI)
+	if (!bf_join_keeps_unmatched(s->join.kind))
 	{
 		subtract(p, &rows, &unmatched);
 		return bf_join_multiplies(&s->join) ? BF_OK : go_on(p, at, rows, err);
@@ -152,30 +161,74 @@ join_from(BfProbe *p, int32_t at, Rows rows, BfError *err)
 				 err);
 }
 
-/* Rounds cannot be taken back, so a batch that has several is tried first. */
+/* Rounds cannot be taken back, so a batch that has several is tried first. `behind`: the join that
+ * the rows come out of, or -1. */
+static BfStatus
+run(BfProbe *p, int32_t behind, Rows all, BfError *err)
+{
+	BfStatus status;
+
+	p->trial = false;
+	for (int32_t j = behind + 1; j < p->n_used; j++)
+		p->trial |= bf_join_multiplies(&p->steps[j].join);
+	status = behind < 0 ? join_from(p, 0, all, err) : go_on(p, behind, all, err);
+	if (status != BF_OK || !p->trial)
+		return status;
+	p->trial = false;
+	bf_program_again(p->program);
+	status = behind < 0 ? join_from(p, 0, all, err) : go_on(p, behind, all, err);
+	if (status == BF_ERR_VALUE)
+		BF_FAIL(err, BF_ERR_LIMIT, "the results of a function over joined rows are too large");
+	return status;
+}
+
+static void
+begin(BfProbe *p, int32_t n_joins, int32_t n, BfJoinedVisit visit, void *arg)
+{
+	p->n_used = n_joins;
+	p->n = n;
+	p->visit = visit;
+	p->arg = arg;
+}
+
 BfStatus
 bf_probe_first(BfProbe *p, int32_t n_joins, const uint64_t *rows, int32_t n, BfJoinedVisit visit,
 			   void *arg, BfError *err)
 {
 	Rows all = {{0}};
-	BfStatus status;
 
 	memcpy(all.bits, rows, (size_t) bf_lane_words(n) * sizeof *rows);
-	p->n_used = n_joins;
-	p->n = n;
-	p->visit = visit;
-	p->arg = arg;
-	p->trial = false;
-	for (int32_t j = 0; j < n_joins; j++)
-		p->trial |= bf_join_multiplies(&p->steps[j].join);
-	status = join_from(p, 0, all, err);
-	if (status != BF_OK || !p->trial)
-		return status;
-	p->trial = false;
-	bf_program_again(p->program);
-	status = join_from(p, 0, all, err);
-	if (status == BF_ERR_VALUE)
-		BF_FAIL(err, BF_ERR_LIMIT, "the results of a function over joined rows are too large");
+	begin(p, n_joins, n, visit, arg);
+	return run(p, -1, all, err);
+}
+
+/* With `lacking`, the columns of the joins before this one are NULL. */
+static void
+set_lacking(BfProbe *p, int32_t join, bool lacking)
+{
+	BfJoinedColumn *column = p->columns;
+
+	for (Step *s = p->steps; s < p->steps + join; s++)
+	{
+		memset(s->matches, 0, sizeof s->matches);
+		for (int32_t i = s->join.table->n_keys; i < s->join.table->n_columns; i++)
+			column++->may_lack = lacking || may_lack(&s->join);
+	}
+}
+
+BfStatus
+bf_probe_unmatched(BfProbe *p, int32_t join, const uint32_t *table_rows, int32_t n,
+				   BfJoinedVisit visit, void *arg, BfError *err)
+{
+	BfStatus status;
+	Rows all;
+
+	bf_bits_first(all.bits, n, BF_VALIDITY_WORDS);
+	memcpy(p->steps[join].matches, table_rows, (size_t) n * sizeof *table_rows);
+	begin(p, p->n_steps, n, visit, arg);
+	set_lacking(p, join, true);
+	status = run(p, join, all, err);
+	set_lacking(p, join, false);
 	return status;
 }
 

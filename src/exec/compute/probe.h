@@ -16,7 +16,10 @@ typedef enum BfJoinKind
 	BF_JOIN_INNER,
 	BF_JOIN_LEFT,
 	BF_JOIN_SEMI,
-	BF_JOIN_ANTI
+	BF_JOIN_ANTI,
+	/* The table notes its matches, and its other rows follow at the end. */
+	BF_JOIN_RIGHT,
+	BF_JOIN_FULL
 } BfJoinKind;
 
 /* Numbers are those of expressions. The program's joined columns are the columns behind the keys,
@@ -39,7 +42,14 @@ typedef BfStatus (*BfJoinedVisit)(void *arg, const uint64_t *rows, int32_t n, bo
 static inline bool
 bf_join_multiplies(const BfJoin *j)
 {
-	return j->table->next != NULL && (j->kind == BF_JOIN_INNER || j->kind == BF_JOIN_LEFT);
+	return j->table->next != NULL && j->kind != BF_JOIN_SEMI && j->kind != BF_JOIN_ANTI;
+}
+
+/* Does a row of the batch go on without a match? */
+static inline bool
+bf_join_keeps_unmatched(BfJoinKind kind)
+{
+	return kind == BF_JOIN_LEFT || kind == BF_JOIN_ANTI || kind == BF_JOIN_FULL;
 }
 
 typedef struct BfProbe BfProbe;
@@ -55,5 +65,10 @@ extern BfStatus bf_probe_run(BfProbe *p, const uint64_t *rows, int32_t n, BfJoin
 /* The same through only the first of its joins. */
 extern BfStatus bf_probe_first(BfProbe *p, int32_t n_joins, const uint64_t *rows, int32_t n,
 							   BfJoinedVisit visit, void *arg, BfError *err) BF_MUST_CHECK;
+
+/* Takes n rows of a join's table through the joins behind it. The program's batch has n rows, and
+ * all its inputs are NULL. */
+extern BfStatus bf_probe_unmatched(BfProbe *p, int32_t join, const uint32_t *table_rows, int32_t n,
+								   BfJoinedVisit visit, void *arg, BfError *err) BF_MUST_CHECK;
 
 #endif

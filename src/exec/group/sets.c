@@ -39,14 +39,11 @@ bf_sets_suffice(const BfAggregation *whole, const BfValueSet *sets, int32_t n)
 static BfLane
 neutral(const BfAggregation *whole, int32_t fold)
 {
-	static const uint64_t none[BF_VALIDITY_WORDS];
-	const BfFoldKind kind = whole->folds[fold].kind;
-	BfLane l = *bf_lane_zeros();
+	const BfLaneKind kind = bf_aggregation_kind(whole, bf_states_lanes(whole->n_keys, fold));
+	const bool adds =
+		whole->folds[fold].kind == BF_FOLD_COUNT || whole->folds[fold].kind == BF_FOLD_SUM;
 
-	l.kind = bf_aggregation_kind(whole, bf_states_lanes(whole->n_keys, fold));
-	if (l.kind != BF_LANE_INT || (kind != BF_FOLD_COUNT && kind != BF_FOLD_SUM))
-		l.valid = none;
-	return l;
+	return adds && kind == BF_LANE_INT ? *bf_lane_zeros() : bf_lane_nulls(kind);
 }
 
 BfStatus

@@ -332,11 +332,11 @@ add_partial(State *s)
 }
 
 static bool
-replay_batch(State *s)
+join_rest(State *s)
 {
 	const BifangJoinedSink sink = {bf_collector_visit, s->collector, keep_joined_row, s};
 
-	return s->in_pass && s->pipeline->replay != NULL && bifang_pipeline_replay(s->pipeline, &sink);
+	return s->in_pass && bifang_pipeline_join_rest(s->pipeline, &sink);
 }
 
 static bool
@@ -369,7 +369,7 @@ scan_on(State *s)
 		}
 		else if (s->partials != NIL)
 			add_partial(s);
-		else if (!replay_batch(s))
+		else if (!join_rest(s))
 			s->scanned = !next_pass(s);
 		full = is_full(s);
 	} while (!s->scanned && !s->in_batch && !full);

@@ -78,6 +78,7 @@ bifang_build_begin(BifangBuild *b, const List *join, const List *children, Memor
 				 &err);
 	b->table->keys_suffice = (kind == BF_JOIN_SEMI || kind == BF_JOIN_ANTI) &&
 							 bifang_spec_list(join, BIFANG_JOIN_ON) == NIL;
+	b->table->notes_matches = kind == BF_JOIN_RIGHT || kind == BF_JOIN_FULL;
 	b->rows_expected = bifang_spec_int(join, BIFANG_JOIN_ROWS);
 	b->hints = bifang_spec_int(join, BIFANG_JOIN_HINTS);
 	b->odd_cxt = AllocSetContextCreate(CurrentMemoryContext, "bifang join", ALLOCSET_SMALL_SIZES);
@@ -215,11 +216,12 @@ read_pipeline(Singles *s)
 	const BifangJoinedSink sink = {bf_spooler_visit, side->own, add_joined_row, s};
 
 	while (bifang_pipeline_next_pass(p))
+	{
 		if (p->replay == NULL)
 			bifang_side_scan(side, p, p->n_joins, add_joined_row, s);
-		else
-			while (bifang_pipeline_replay(p, &sink))
-				bifang_spool_tend(side->how.shape.spool, 1);
+		while (bifang_pipeline_join_rest(p, &sink))
+			bifang_spool_tend(side->how.shape.spool, 1);
+	}
 }
 
 void

@@ -49,28 +49,32 @@ static set_join_pathlist_hook_type next_hook;
 
 /* Clauses ------------------------------------------------------------------------------------- */
 
-/* With a context, hashed subplans can be called. */
-static bool
-needs_executor(Node *node, void *context)
+/* What an expression may have beside columns. */
+typedef struct Allowed
 {
-	if (node == NULL)
-		return false;
-	if ((IsA(node, SubPlan) && (context == NULL || !((SubPlan *) node)->useHashTable)) ||
-		IsA(node, AlternativeSubPlan) || IsA(node, PlaceHolderVar) ||
-		(IsA(node, Var) && ((Var *) node)->varattno <= 0))
+	bool hashed_subplans;
+	bool placeholders; /* which a build side has computed */
+} Allowed;
+
+static bool
+needs_executor(Node *node, Allowed *allowed)
+{
+	if (node == NULL || IsA(node, PlaceHolderVar))
+		return node != NULL && !allowed->placeholders;
+	if ((IsA(node, SubPlan) && !(allowed->hashed_subplans && ((SubPlan *) node)->useHashTable)) ||
+		IsA(node, AlternativeSubPlan) || (IsA(node, Var) && ((Var *) node)->varattno <= 0))
 		return true;
-	return expression_tree_walker(node, needs_executor, context);
+	return expression_tree_walker(node, needs_executor, allowed);
 }
 
 static bool
-are_plain(const List *restrictions, bool subplans)
+are_plain(const List *restrictions, Allowed allowed)
 {
 	ListCell *lc;
 
 	foreach (lc, restrictions)
 		if (lfirst_node(RestrictInfo, lc)->pseudoconstant ||
-			needs_executor((Node *) lfirst_node(RestrictInfo, lc)->clause,
-						   subplans ? &subplans : NULL))
+			needs_executor((Node *) lfirst_node(RestrictInfo, lc)->clause, &allowed))
 			return false;
 	return true;
 }
@@ -109,7 +113,7 @@ take_key(BifangJoinStep *step, const RestrictInfo *r, Relids outer)
 static bool
 take_clauses(BifangJoinStep *step, const List *restrictions, const RelOptInfo *join, Relids outer)
 {
-	const bool is_outer = step->kind == BF_JOIN_LEFT || step->kind == BF_JOIN_ANTI;
+	const bool is_outer = step->kind != BF_JOIN_INNER && step->kind != BF_JOIN_SEMI;
 	ListCell *lc;
 
 	foreach (lc, restrictions)
@@ -152,8 +156,9 @@ pipeline_of(PlannerInfo *root, RelOptInfo *rel)
 	if (rel->reloptkind != RELOPT_BASEREL)
 		return bifang_join_pipeline(root, rel);
 	if (root->simple_rte_array[rel->relid]->inh || !bifang_plan_is_ours(rel) || IS_DUMMY_REL(rel) ||
-		!are_plain(rel->baserestrictinfo, bifang_may_call_subplans(root)) ||
-		needs_executor((Node *) rel->reltarget->exprs, NULL))
+		!are_plain(rel->baserestrictinfo,
+				   (Allowed){.hashed_subplans = bifang_may_call_subplans(root)}) ||
+		needs_executor((Node *) rel->reltarget->exprs, &(Allowed){0}))
 		return NULL;
 	p = palloc0(sizeof *p);
 	p->scan = bifang_plan_batch_scan(root, rel);
@@ -233,7 +238,8 @@ extended(PlannerInfo *root, const BifangPipelinePath *outer, BifangJoinStep *ste
 	p.rows = rows;
 	p.build += START_COST + choose_source(root, step);
 	step->hints = passes_of(step->inner, built * DOUBT_FACTOR) > 1 ? BIFANG_HINT_LARGE : 0;
-	if (bifang_join_filters &&
+	p.adds_rows |= step->kind == BF_JOIN_RIGHT || step->kind == BF_JOIN_FULL;
+	if (bifang_join_filters && !p.adds_rows &&
 		step->inner->rows >= Max(FILTERED_ROWS_MIN, outer->rows * FILTERED_FACTOR))
 	{
 		step->hints |= BIFANG_HINT_FILTER;
@@ -282,12 +288,14 @@ consider_join(PlannerInfo *root, RelOptInfo *join, RelOptInfo *outer, RelOptInfo
 	{
 		case JOIN_INNER: step.kind = BF_JOIN_INNER; break;
 		case JOIN_LEFT: step.kind = BF_JOIN_LEFT; break;
+		case JOIN_RIGHT: step.kind = BF_JOIN_RIGHT; break;
+		case JOIN_FULL: step.kind = BF_JOIN_FULL; break;
 		case JOIN_SEMI: step.kind = BF_JOIN_SEMI; break;
 		case JOIN_ANTI: step.kind = BF_JOIN_ANTI; break;
 		default: return;
 	}
 	before = is_wanted(root, join, outer, inner) ? pipeline_of(root, outer) : NULL;
-	if (before == NULL || !are_plain(extra->restrictlist, false) ||
+	if (before == NULL || !are_plain(extra->restrictlist, (Allowed){.placeholders = true}) ||
 		!take_clauses(&step, extra->restrictlist, join, outer->relids))
 		return;
 	p = extended(root, before, &step, join->rows);

@@ -29,6 +29,7 @@ typedef struct BifangPipelinePath
 	Cost stream;   /* of the batches, which threads can share */
 	double passes; /* the product of those of its tables */
 	bool replays;
+	bool adds_rows; /* that are not the scan's, so its keys can filter no further side */
 } BifangPipelinePath;
 
 typedef struct BifangJoinStep

@@ -1,7 +1,8 @@
 /*
  * pg/join/internal.h: what the files of pipeline.h share.
  *
- *   pipeline.c (passes) --> build.c, replay.c --> side.c (partitions), rows.c (single rows)
+ *   pipeline.c (passes) --> build.c, replay.c, unmatched.c --> side.c (partitions), rows.c (single
+ * rows)
  */
 #ifndef BIFANG_PG_JOIN_INTERNAL_H
 #define BIFANG_PG_JOIN_INTERNAL_H
@@ -90,10 +91,18 @@ extern bool bifang_replay_is_empty(const BifangPipeline *p);
 extern void bifang_replay_filter(BifangPipeline *p, int32 join);
 /* To the first row of the tables' present pass. */
 extern void bifang_replay_rewind(BifangPipeline *p);
+/* Joins its next batch. Returns false at the pass's end. */
+extern bool bifang_replay_join(BifangPipeline *p, const BifangJoinedSink *sink);
 extern void bifang_replay_free(BifangPipeline *p);
+
+/* unmatched.c: likewise for the rows of tables that have had no match. */
+extern bool bifang_unmatched_join(BifangPipeline *p, const BifangJoinedSink *sink);
 
 /* rows.c */
 /* Joins the wide row, of which the scan's columns are set, in the context's per-tuple memory. */
 extern void bifang_join_wide_row(const BifangPipeline *p, BifangJoinedRow take, void *arg);
+/* The same for a row of a join's table that has had no match. */
+extern void bifang_join_unmatched_row(const BifangPipeline *p, int32 join, uint32 row,
+									  BifangJoinedRow take, void *arg);
 
 #endif

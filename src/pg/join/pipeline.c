@@ -101,6 +101,15 @@ is_futile(const BfJoin *j)
 		   (j->kind == BF_JOIN_INNER || j->kind == BF_JOIN_SEMI);
 }
 
+static bool
+adds_rows(const BifangPipeline *p, int32 first, int32 end)
+{
+	for (int32 i = first; i < end; i++)
+		if (p->joins[i].table->notes_matches)
+			return true;
+	return false;
+}
+
 /* A replay that has failed once would fail again. */
 static bool
 build_tables(BifangPipeline *p)
@@ -117,10 +126,10 @@ build_tables(BifangPipeline *p)
 			bifang_replay_record(p, i);
 			may_replay = false;
 		}
-		if (p->replay != NULL && bifang_replay_is_empty(p))
+		if (p->replay != NULL && bifang_replay_is_empty(p) && !adds_rows(p, 0, p->n_joins))
 			return false;
 		bifang_build_open(b);
-		if (p->replay != NULL)
+		if (p->replay != NULL && !adds_rows(p, 0, i + 1))
 			bifang_replay_filter(p, i);
 		bifang_build_read(b, p->in_order);
 		passes *= b->table->passes;
@@ -130,7 +139,7 @@ build_tables(BifangPipeline *p)
 			may_replay = false;
 		}
 		bifang_build_fill(b, 0);
-		if (is_futile(&p->joins[i]))
+		if (is_futile(&p->joins[i]) && !adds_rows(p, i + 1, p->n_joins))
 			return false;
 	}
 	return true;
@@ -176,11 +185,19 @@ bifang_pipeline_next_pass(BifangPipeline *p)
 	const bool more = p->built ? turn_tables(p) : build_tables(p);
 
 	p->built = true;
+	p->unmatched_of = 0;
+	p->unmatched_row = 0;
 	if (!more)
 		release(p);
 	else if (p->replay != NULL)
 		bifang_replay_rewind(p);
 	return more;
+}
+
+bool
+bifang_pipeline_join_rest(BifangPipeline *p, const BifangJoinedSink *sink)
+{
+	return (p->replay != NULL && bifang_replay_join(p, sink)) || bifang_unmatched_join(p, sink);
 }
 
 void
@@ -196,7 +213,7 @@ bifang_pipeline_rescan(BifangPipeline *p)
 static void
 describe(const BifangPipeline *p, bool analyze, StringInfo to)
 {
-	static const char *const kinds[] = {"inner", "left", "semi", "anti"};
+	static const char *const kinds[] = {"inner", "left", "semi", "anti", "right", "full"};
 
 	appendStringInfoString(to, quote_identifier(p->scan->relname));
 	if (p->rows_replayed >= 0)

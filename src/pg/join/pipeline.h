@@ -10,6 +10,9 @@
  * For two passes the scan runs twice. For more, its rows that pass the first joins are partitioned
  * too, and are replayed from there. The same is done where few such rows meet a large build side,
  * which then keeps only the rows that may have one of their keys.
+ *
+ * The rows of a right or full join's table that have had no match follow the scan's, in the last
+ * pass of the tables before it.
  */
 #ifndef BIFANG_PG_JOIN_PIPELINE_H
 #define BIFANG_PG_JOIN_PIPELINE_H
@@ -38,6 +41,8 @@ typedef struct BifangPipeline
 	bool built;
 	BifangReplay *replay; /* NULL: the rows come from the scan */
 	int64 rows_replayed;  /* for EXPLAIN; -1: there has been no replay */
+	int32 unmatched_of;	  /* the join whose such rows come next, from this row of its table on */
+	uint32 unmatched_row;
 	/* Set by the consumer, once it has compiled its expressions. */
 	BifangLanes *lanes; /* NULL: it cannot compute them */
 	int32 condition;	/* the scan's */
@@ -62,8 +67,9 @@ extern BifangPipeline *bifang_pipeline_begin(const List *spec, const List *child
 extern bool bifang_pipeline_next_pass(BifangPipeline *p);
 /* Joins the next row of the scan's slice. Returns whether it has passed the scan's conditions. */
 extern bool bifang_pipeline_join_row(BifangPipeline *p, BifangJoinedRow take, void *arg);
-/* With a replay, in place of the scan: joins the next batch. Returns false at the pass's end. */
-extern bool bifang_pipeline_replay(BifangPipeline *p, const BifangJoinedSink *sink);
+/* After the scan, or with a replay in its place: joins the next batch of what the pass has besides.
+ * Returns false at its end. */
+extern bool bifang_pipeline_join_rest(BifangPipeline *p, const BifangJoinedSink *sink);
 /* Also before the end. The caller rescans the children. */
 extern void bifang_pipeline_rescan(BifangPipeline *p);
 extern void bifang_pipeline_explain(const BifangPipeline *p, ExplainState *es);

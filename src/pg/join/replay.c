@@ -172,7 +172,7 @@ join_row(BifangPipeline *p, const BfLane *inputs, int32 at, const BifangJoinedSi
 }
 
 bool
-bifang_pipeline_replay(BifangPipeline *p, const BifangJoinedSink *sink)
+bifang_replay_join(BifangPipeline *p, const BifangJoinedSink *sink)
 {
 	const BfLane *inputs;
 	const int32 n = bifang_side_read(p->replay->side, &inputs);

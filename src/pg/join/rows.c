@@ -95,6 +95,8 @@ try_matches(const Joining *j, int32 at, uint32 match)
 		if (!ExecQual(b->on, econtext))
 			continue;
 		matched = true;
+		if (b->table->notes_matches)
+			bf_join_table_note(b->table, match);
 		if (kind != BF_JOIN_ANTI)
 			go_on(j, at);
 		if (kind == BF_JOIN_ANTI || kind == BF_JOIN_SEMI)
@@ -117,8 +119,7 @@ join_from(const Joining *j, int32 at)
 		return;
 	}
 	if (!find_match(&p->builds[at], p->econtext, &match) ||
-		(match != 0 && try_matches(j, at, match)) ||
-		(p->joins[at].kind != BF_JOIN_LEFT && p->joins[at].kind != BF_JOIN_ANTI))
+		(match != 0 && try_matches(j, at, match)) || !bf_join_keeps_unmatched(p->joins[at].kind))
 		return;
 	put_match(&p->builds[at], 0, p->econtext->ecxt_scantuple);
 	go_on(j, at);
@@ -128,6 +129,15 @@ void
 bifang_join_wide_row(const BifangPipeline *p, BifangJoinedRow take, void *arg)
 {
 	join_from(&(Joining){p, take, arg}, 0);
+}
+
+void
+bifang_join_unmatched_row(const BifangPipeline *p, int32 join, uint32 row, BifangJoinedRow take,
+						  void *arg)
+{
+	ExecStoreAllNullTuple(p->econtext->ecxt_scantuple);
+	put_match(&p->builds[join], row, p->econtext->ecxt_scantuple);
+	go_on(&(Joining){p, take, arg}, join);
 }
 
 bool

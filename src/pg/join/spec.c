@@ -24,16 +24,25 @@ typedef struct Row
 {
 	Planning *planning;
 	const RelOptInfo *scanned;
-	List *added; /* Var * */
+	List *added; /* Var * and PlaceHolderVar * */
 } Row;
 
 /* Outer joins mark the columns above them, which makes no other column of one. */
+static bool
+same_column(const Node *a, const Node *b)
+{
+	if (IsA(a, Var) && IsA(b, Var))
+		return ((const Var *) a)->varno == ((const Var *) b)->varno &&
+			   ((const Var *) a)->varattno == ((const Var *) b)->varattno;
+	return IsA(a, PlaceHolderVar) && IsA(b, PlaceHolderVar) &&
+		   ((const PlaceHolderVar *) a)->phid == ((const PlaceHolderVar *) b)->phid;
+}
+
 static int
-index_of(const List *columns, const Var *v)
+index_of(const List *columns, const Node *column)
 {
 	for (int i = 0; i < list_length(columns); i++)
-		if (list_nth_node(Var, columns, i)->varno == v->varno &&
-			list_nth_node(Var, columns, i)->varattno == v->varattno)
+		if (same_column(list_nth(columns, i), column))
 			return i;
 	return -1;
 }
@@ -41,30 +50,33 @@ index_of(const List *columns, const Var *v)
 static Node *
 widen(Node *node, Row *row)
 {
-	const Var *v = (const Var *) node;
 	int attno;
 
 	if (node == NULL)
 		return NULL;
-	if (IsA(node, PlaceHolderVar) || IsA(node, SubPlan) || IsA(node, AlternativeSubPlan) ||
-		(IsA(node, Var) && v->varattno <= 0))
+	if (IsA(node, SubPlan) || IsA(node, AlternativeSubPlan) ||
+		(IsA(node, Var) && ((const Var *) node)->varattno <= 0))
 	{
 		row->planning->failed = true;
 		return node;
 	}
-	if (!IsA(node, Var))
+	if (!IsA(node, Var) && !IsA(node, PlaceHolderVar))
 		return expression_tree_mutator(node, widen, row);
-	attno = v->varno == (int) row->scanned->relid
-				? v->varattno
-				: row->scanned->max_attr + 1 + index_of(row->added, v);
-	return (Node *) makeVar((int) row->scanned->relid, (AttrNumber) attno, v->vartype, v->vartypmod,
-							v->varcollid, 0);
+	if (IsA(node, Var) && ((const Var *) node)->varno == (int) row->scanned->relid)
+		attno = ((const Var *) node)->varattno;
+	else
+	{
+		attno = row->scanned->max_attr + 1 + index_of(row->added, node);
+		row->planning->failed |= attno == row->scanned->max_attr;
+	}
+	return (Node *) makeVar((int) row->scanned->relid, (AttrNumber) attno, exprType(node),
+							exprTypmod(node), exprCollation(node), 0);
 }
 
 static Node *
 without_columns(Node *node, void *context)
 {
-	if (node != NULL && IsA(node, Var))
+	if (node != NULL && (IsA(node, Var) || IsA(node, PlaceHolderVar)))
 		return (Node *) makeNullConst(exprType(node), exprTypmod(node), exprCollation(node));
 	return node == NULL ? NULL : expression_tree_mutator(node, without_columns, context);
 }
@@ -91,16 +103,14 @@ widened_and_noted(Row *row, List *exprs)
 
 /* The columns of a join's inner side that are used, as that side gives them. */
 static List *
-added_columns(Planning *p, const BifangJoinStep *step, const List *used)
+added_columns(const BifangJoinStep *step, const List *used)
 {
 	const List *given = step->inner->reltarget->exprs;
 	List *added = NIL;
 	ListCell *lc;
 
 	foreach (lc, given)
-		if (!IsA(lfirst(lc), Var))
-			p->failed = true;
-		else if (index_of(used, lfirst(lc)) >= 0)
+		if (index_of(used, lfirst(lc)) >= 0)
 			added = lappend(added, lfirst(lc));
 	return added;
 }
@@ -117,7 +127,7 @@ used_columns(const BifangPipelinePath *path, List *results)
 
 		exprs = lappend(exprs, list_make3(step->outer_keys, step->on, step->after));
 	}
-	return pull_var_clause((Node *) exprs, PVC_RECURSE_AGGREGATES | PVC_RECURSE_PLACEHOLDERS);
+	return pull_var_clause((Node *) exprs, PVC_RECURSE_AGGREGATES | PVC_INCLUDE_PLACEHOLDERS);
 }
 
 static Integer *
@@ -161,7 +171,7 @@ spec_of(Planning *p, const BifangPipelinePath *path, List *results, bool outermo
 	foreach (lc, path->joins)
 	{
 		const BifangJoinStep *step = lfirst(lc);
-		List *added = added_columns(p, step, used);
+		List *added = added_columns(step, used);
 		List *given = list_concat_copy(step->inner_keys, added);
 		List *source = step->pipeline != NULL ? spec_of(p, step->pipeline, given, false)
 											  : spec_of_rows(p, step, given);
@@ -175,9 +185,6 @@ spec_of(Planning *p, const BifangPipelinePath *path, List *results, bool outermo
 			llast(joins), list_make2(makeInteger((int) Min(step->inner->rows, PG_INT32_MAX)),
 									 makeInteger(step->hints)));
 	}
-	foreach (lc, used)
-		p->failed |= lfirst_node(Var, lc)->varno != (int) row.scanned->relid &&
-					 index_of(row.added, lfirst(lc)) < 0;
 	p->failed |= row.scanned->max_attr + list_length(row.added) > MaxTupleAttributeNumber;
 	return list_make4(child, makeInteger(row.scanned->max_attr), joins,
 					  outermost ? widened(&row, results) : widened_and_noted(&row, results));

@@ -33,6 +33,7 @@ DELETE FROM l.fact WHERE id % 17 = 1; DELETE FROM h.fact WHERE id % 17 = 1;
 CREATE TABLE odd AS SELECT k, name, label, (CASE k WHEN 9 THEN 'NaN' ELSE weight END)::numeric(6,1) AS weight FROM h.small;
 CREATE TABLE guarded AS TABLE h.twice;
 ALTER TABLE guarded ENABLE ROW LEVEL SECURITY; CREATE POLICY odd_ones ON guarded USING (k % 2 = 1);
+CREATE VIEW labelled AS SELECT k, coalesce(name, 'n1') AS name, 'all' AS label, weight FROM h.twice;
 CREATE ROLE analyst; GRANT USAGE ON SCHEMA h, l TO analyst; GRANT SELECT ON ALL TABLES IN SCHEMA h, l, public TO analyst;
 ANALYZE;
 CREATE FUNCTION answer(schema text, query text) RETURNS text LANGUAGE plpgsql SET search_path = public AS $$
@@ -70,8 +71,8 @@ sub random_from
 
 	for my $alias (('a', 'b', 'c')[ 0 .. rand 3 ])
 	{
-		my $table = pick(qw(small small twice large large odd guarded));
-		my $kind = pick('JOIN', 'JOIN', 'LEFT JOIN', 'EXISTS', 'NOT EXISTS');
+		my $table = pick(qw(small small twice large large odd guarded labelled));
+		my $kind = pick('JOIN', 'JOIN', 'LEFT JOIN', 'RIGHT JOIN', 'FULL JOIN', 'EXISTS', 'NOT EXISTS');
 		my $on = join_condition($table, $alias, pick('f', @aliases));
 
 		if ($kind =~ /EXISTS/x) { push @where, "$kind (SELECT FROM $table $alias WHERE $on)"; next; }
@@ -88,7 +89,7 @@ sub random_query
 	my ($from, @aliases) = rand() < 0.25 ? ('fact f') : random_from();
 	my @keys = grep { rand() < 0.25 } 'f.day', 'f.wide', 'f.id % 9000', map { ("$_.label", "upper($_.name)") } @aliases;
 	my @folds = map { pick('count(*)', 'sum(f.price)', 'avg(f.k)', 'max(f.day)', 'sum(f.big)', 'count(DISTINCT f.wide)', 'count(f.name)',
-		'percentile_cont(0.5) WITHIN GROUP (ORDER BY f.big)', 'sum(f.big * 2.0)', 'min(f.k) FILTER (WHERE f.price > 100)', map { ("sum($_.weight * f.price)", "count($_.label)") } @aliases) } 0 .. rand 3;
+		'percentile_cont(0.5) WITHIN GROUP (ORDER BY f.big)', 'sum(f.big * 2.0)', 'count(DISTINCT f.k) FILTER (WHERE f.price > 9)', 'max(f.name)', 'mode() WITHIN GROUP (ORDER BY f.day)', 'min(f.k) FILTER (WHERE f.price > 100)', map { ("sum($_.weight * f.price)", "count($_.label)") } @aliases) } 0 .. rand 3;
 	my $query = 'SELECT ' . join(', ', @folds, @keys) . " FROM $from";
 
 	return $query if !@keys;
@@ -103,6 +104,8 @@ my @queries = (
 	'SELECT g, (SELECT sum(price) FROM fact JOIN twice a USING (k) WHERE a.weight = g) FROM generate_series(1, 3) g',
 	'SELECT g, (SELECT count(DISTINCT wide) FROM fact WHERE k + 0 > g) FROM generate_series(1, 2) g',
 	'SELECT count(*) FROM (SELECT wide, count(*) FROM fact GROUP BY 1 ORDER BY 2 LIMIT 50) q',
+	'SELECT a.label, count(*), count(f.id) FROM twice a LEFT JOIN (fact f JOIN small b ON b.k = f.k AND b.k > 1000) ON a.k = f.k GROUP BY 1',
+	'SELECT a.label, count(*), sum(price) FROM fact f LEFT JOIN labelled a ON a.k = f.k AND a.weight = 1 GROUP BY 1',
 	'SELECT sum(big * a.k) FROM fact JOIN small a USING (k)',
 	'SELECT sum(price / (a.k - 3)) FROM fact JOIN small a USING (k) WHERE a.k <> 3',
 	'SELECT count(*) FROM fact JOIN small a USING (k) WHERE a.k > 1000',
@@ -118,6 +121,7 @@ for my $i (0 .. $#queries)
 my $output = sql($script);
 is(join("\n", $output =~ /^differs:.*/gmx), q{}, "seed $seed: all queries give the twins' answers");
 for my $seen ('Vector Joins: \w+ inner', 'Vector Joins: .* left', 'Vector Joins: .* semi', 'Vector Joins: .* anti', 'Vector Joins: .* subplan',
+	'Vector Joins: .* right', 'Vector Joins: .* full',
 	'in each of \d+ passes', 'Vector Joins.*\n.*on threads', 'Vector Joins.*\n.*one by one', 'Groups Pruned', 'Groups Spilled')
 {
 	ok(scalar($output =~ qr/$seen/), "some plan shows $seen");    ## no critic (RequireExtendedFormatting)
