@@ -1,13 +1,11 @@
 /*
- * exec/compute/calendar.h: the fields of BF_OP_CALENDAR, and the periods of BF_OP_ZONE.
+ * exec/compute/calendar.h: the fields of BF_OP_CALENDAR.
  *
  * A field is taken from days or microseconds since 2000, in the proleptic Gregorian calendar.
  * Outside the years 1 to 9999 there is BF_ERR_VALUE.
  */
 #ifndef BF_EXEC_COMPUTE_CALENDAR_H
 #define BF_EXEC_COMPUTE_CALENDAR_H
-
-#include <stdint.h>
 
 typedef enum BfCalendarField
 {
@@ -33,13 +31,5 @@ typedef enum BfCalendarField
 	BF_CALENDAR_MINUTE,
 	BF_CALENDAR_MICROSECOND /* of the minute */
 } BfCalendarField;
-
-/* Periods are in ascending order, and the last only marks the end. Outside them there is
- * BF_ERR_VALUE. */
-typedef struct BfZonePeriod
-{
-	int64_t start;
-	int64_t shift; /* is added to the times from there on */
-} BfZonePeriod;
 
 #endif

@@ -30,7 +30,7 @@ bf_program_new(BfArena *a, size_t memo_bytes, BfProgram **out, BfError *err)
 static bool
 has_bytes(const BfExpr *e)
 {
-	return !e->value.is_null && (e->op == BF_OP_LIKE || e->op == BF_OP_IN || e->op == BF_OP_ZONE ||
+	return !e->value.is_null && (e->op == BF_OP_LIKE || e->op == BF_OP_IN || e->op == BF_OP_STEP ||
 								 (e->op == BF_OP_CONST && e->kind == BF_LANE_BYTES));
 }
 
@@ -233,7 +233,7 @@ compute_numbers(BfiNode *node, const BfLane *x, const BfLane *y, int32_t n)
 		case BF_OP_MATH: return bfi_compute_math(node, x, y, n);
 		case BF_OP_QUOTIENT: return bfi_compute_quotient(node, x, y, n);
 		case BF_OP_DECIMAL: return bfi_compute_decimal(node, x, n);
-		case BF_OP_ZONE: return bfi_compute_zone(node, x, n);
+		case BF_OP_STEP: return bfi_compute_step(node, x, n);
 		default:
 			return (x->kind == BF_LANE_INT ? bfi_compute_ints : bfi_compute_floats)(node, x, y, n);
 	}

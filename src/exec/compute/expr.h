@@ -33,7 +33,7 @@ typedef enum BfOp
 	BF_OP_MATH,		/* the function `low` of numbers.h */
 	BF_OP_QUOTIENT, /* of two INTs, rounded in the way `low` (numbers.h) */
 	BF_OP_DECIMAL,	/* a FLOAT's numeric, rounded in the way `low` to the scale `high`; unscaled */
-	BF_OP_ZONE,		/* microseconds, shifted by the periods (calendar.h) in value.v.view */
+	BF_OP_STEP,		/* an INT or FLOAT to the INT of its step (numbers.h) in value.v.view */
 	BF_OP_CONVERT,	/* INT to FLOAT, TRUTH to INT */
 	BF_OP_LENGTH,	/* BYTES to INT: how many */
 	BF_OP_TEXT,		/* the function `low` of text.h */

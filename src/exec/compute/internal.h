@@ -38,7 +38,7 @@ extern bool bfi_compute_floats(BfiNode *node, const BfLane *x, const BfLane *y, 
 extern bool bfi_compute_math(BfiNode *node, const BfLane *x, const BfLane *y, int32_t n);
 extern bool bfi_compute_quotient(BfiNode *node, const BfLane *x, const BfLane *y, int32_t n);
 extern bool bfi_compute_decimal(BfiNode *node, const BfLane *x, int32_t n);
-extern bool bfi_compute_zone(BfiNode *node, const BfLane *x, int32_t n);
+extern bool bfi_compute_step(BfiNode *node, const BfLane *x, int32_t n);
 extern void bfi_compute_floor(BfiNode *node, const BfLane *x, int32_t n);
 extern void bfi_compute_convert(BfiNode *node, const BfLane *x, int32_t n);
 extern void bfi_compute_length(BfiNode *node, const BfLane *x, int32_t n);

@@ -1,5 +1,5 @@
 /*
- * exec/compute/numbers.c: functions of numbers, and rounding; see numbers.h.
+ * exec/compute/numbers.c: functions of numbers, rounding, and step functions; see numbers.h.
  */
 #include "exec/compute/numbers.h"
 
@@ -230,9 +230,9 @@ significant_digits(double v, int digits, int *scale)
 	const uint64_t bits = (uint64_t) bf_float_rank(v);
 	const uint64_t mantissa = (bits & ((UINT64_C(1) << 52) - 1)) | UINT64_C(1) << 52;
 	const int shift = 1075 - (int) (bits >> 52);
-	const bf_u128 half = (bf_u128) 1 << (shift - 1);
 	bf_u128 scaled;
 
+	BF_ASSERT(shift > 0 && shift < 128);
 	/* 1233 / 4096 is about log10(2). The estimate is never too small. */
 	*scale = digits + 20 - (52 - shift + 66) * 1233 / 4096;
 	*scale = *scale > SHIFT_DIGITS_MAX ? SHIFT_DIGITS_MAX : *scale;
@@ -240,7 +240,8 @@ significant_digits(double v, int digits, int *scale)
 		   (bf_u128) bf_power_of_ten(digits))
 		--*scale;
 	BF_ASSERT(scaled >> shift >= (bf_u128) bf_power_of_ten(digits - 1));
-	return (uint64_t) ((scaled + half - 1 + (scaled >> shift & 1)) >> shift);
+	return (uint64_t) ((scaled + ((bf_u128) 1 << (shift - 1)) - 1 + (scaled >> shift & 1)) >>
+					   shift);
 }
 
 static bool
@@ -280,6 +281,44 @@ bfi_compute_decimal(BfiNode *node, const BfLane *x, int32_t n)
 		out[i] = 0;
 		if (bfi_matters(node, i) && !decimal_of(&node->expr, x->data.floats[i], &out[i]))
 			return false;
+	}
+	bf_kernels()->bounds(out, n, &node->lane.low, &node->lane.high);
+	return true;
+}
+
+/* ---- steps ---- */
+
+/* The last of n steps that starts at the number or before, or else the first. */
+static inline const BfStep *
+step_of(const BfStep *first, size_t n, int64_t v)
+{
+	for (; n > 1; n -= n / 2)
+		first += first[n / 2].start <= v ? n / 2 : 0;
+	return first;
+}
+
+/* Only the steps between the bounds of an INT lane are searched. */
+bool
+bfi_compute_step(BfiNode *node, const BfLane *x, int32_t n)
+{
+	const BfStep *first = (const void *) node->expr.value.v.view.ptr;
+	const BfStep *end = first + node->expr.value.v.view.len / sizeof *first - 1;
+	const bool ints = x->kind == BF_LANE_INT;
+	int64_t *out = node->room.data;
+
+	BF_ASSERT((ints || x->kind == BF_LANE_FLOAT) && first < end);
+	if (ints && x->low >= first->start && x->high < end->start)
+	{
+		first = step_of(first, (size_t) (end - first), x->low);
+		end = step_of(first, (size_t) (end - first), x->high) + 1;
+	}
+	for (int32_t i = 0; i < n; i++)
+	{
+		const int64_t v = ints ? x->data.ints[i] : bf_float_rank(x->data.floats[i]);
+
+		if (BF_UNLIKELY(v < first->start || v >= end->start) && bfi_matters(node, i))
+			return false;
+		out[i] = step_of(first, (size_t) (end - first), v)->value;
 	}
 	bf_kernels()->bounds(out, n, &node->lane.low, &node->lane.high);
 	return true;

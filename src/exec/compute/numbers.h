@@ -1,12 +1,14 @@
 /*
- * exec/compute/numbers.h: the functions of BF_OP_MATH, and the ways to round of BF_OP_QUOTIENT and
- * BF_OP_DECIMAL.
+ * exec/compute/numbers.h: the functions of BF_OP_MATH, the ways to round of BF_OP_QUOTIENT and
+ * BF_OP_DECIMAL, and the steps of BF_OP_STEP.
  *
  * They are PostgreSQL's. Where PostgreSQL raises an error, or has special rules for NaN and the
  * infinities, there is BF_ERR_VALUE.
  */
 #ifndef BF_EXEC_COMPUTE_NUMBERS_H
 #define BF_EXEC_COMPUTE_NUMBERS_H
+
+#include <stdint.h>
 
 typedef enum BfMath
 {
@@ -30,5 +32,13 @@ typedef enum BfMath
 	BF_MATH_LEAST,
 	BF_MATH_GREATEST
 } BfMath;
+
+/* Steps are in ascending order, and the last only marks the end. Outside them there is
+ * BF_ERR_VALUE. */
+typedef struct BfStep
+{
+	int64_t start; /* an INT, or the bf_float_rank of a FLOAT */
+	int64_t value;
+} BfStep;
 
 #endif

@@ -317,7 +317,8 @@ relabel(BifangCompiler *c, const RelabelType *e)
 	BifangTerm t = bifang_compile(c, e->arg);
 	Oid type = bifang_form(e->resulttype, -1).type;
 
-	if (t.form.type == VARCHAROID && type == TEXTOID)
+	if ((t.form.type == VARCHAROID && type == TEXTOID) ||
+		(t.form.type == TEXTOID && type == VARCHAROID))
 		t.form.type = type;
 	return t.form.type == type ? t : BIFANG_NO_TERM;
 }

@@ -11,6 +11,7 @@
 
 #include "pg/compute/compile.h"
 
+#include "lib/stringinfo.h"
 #include "pgtime.h"
 
 #include "exec/compute/numbers.h"
@@ -34,6 +35,8 @@ extern int32 bifang_emit_int(BifangCompiler *c, int64 value);
 extern int32 bifang_emit_float(BifangCompiler *c, double value);
 extern int32 bifang_emit_bytes(BifangCompiler *c, BfView bytes);
 extern int32 bifang_emit_like(BifangCompiler *c, int32 text, BfView pattern);
+extern void bifang_append_step(StringInfo steps, int64 start, int64 value);
+extern int32 bifang_emit_step(BifangCompiler *c, int32 x, const StringInfoData *steps);
 /* With one argument, y is x. */
 extern int32 bifang_emit_math(BifangCompiler *c, BfMath f, BfLaneKind kind, int32 x, int32 y);
 /* Of INTs, with a result from low to high. */

@@ -8,6 +8,7 @@
 
 #include "catalog/pg_type.h"
 #include "utils/fmgroids.h"
+#include "utils/fmgrprotos.h"
 #include "utils/lsyscache.h"
 
 /* Up to this scale, the double nearest to a decimal is no false tie between two singles. */
@@ -17,6 +18,10 @@
 /* The server rounds a quotient to no fewer significant digits. */
 #define QUOTIENT_DIGITS 16
 #define FUNCIDS_MAX 12
+/* The server is asked about 60 times for each bucket. */
+#define BUCKETS_MAX 200
+/* Below this, no product of a bound overflows. */
+#define FLOAT_BOUND_MAX 1e100
 
 static const struct
 {
@@ -210,6 +215,76 @@ bifang_term_cast(BifangCompiler *c, const FuncExpr *e)
 	return t;
 }
 
+/* ---- buckets ---- */
+
+/* A bound of width_bucket as the start of a step (exec/compute/numbers.h). Within the limits here,
+ * the server's bucket never falls as the number rises. */
+static bool
+bucket_bound(BifangCompiler *c, Expr *e, const BifangForm *form, int64 *out)
+{
+	const BifangTerm t = bifang_constant(e) == NULL ? BIFANG_NO_TERM : bifang_compile(c, e);
+	const int64 most = (int64) bf_power_of_ten(QUOTIENT_DIGITS) / (2 * BUCKETS_MAX);
+	int32 scaled;
+	BfCell bound;
+
+	if (t.expr == BF_EXPR_NONE || t.form.kind != form->kind || t.form.scale > form->scale)
+		return false;
+	scaled = bifang_term_scaled(c, t, form->scale);
+	if (scaled == BF_EXPR_NONE)
+		return false;
+	bound = bf_program_expr(c->program, scaled)->value;
+	*out = form->kind == BF_LANE_FLOAT ? bf_float_rank(bound.v.f) : bound.v.i;
+	if (form->kind == BF_LANE_FLOAT)
+		return bound.v.f > -FLOAT_BOUND_MAX && bound.v.f < FLOAT_BOUND_MAX;
+	return bound.v.i > -most && bound.v.i < most;
+}
+
+static int32
+bucket_at(const BifangForm *form, List *args, int64 at)
+{
+	/* The bits of a float are its rank, with a sign instead of a complement. */
+	const BfCell cell = {.v.i = form->kind == BF_LANE_FLOAT && at < 0 ? -at | PG_INT64_MIN : at};
+
+	return DatumGetInt32(DirectFunctionCall4(
+		form->kind == BF_LANE_FLOAT ? width_bucket_float8 : width_bucket_numeric,
+		bifang_form_datum(form, cell).value, lsecond_node(Const, args)->constvalue,
+		lthird_node(Const, args)->constvalue, lfourth_node(Const, args)->constvalue));
+}
+
+/* Versions of the server round differently, so it is asked where each bucket starts. */
+static BifangTerm
+width_bucket(BifangCompiler *c, List *args)
+{
+	const Const *k = bifang_constant(lfourth(args));
+	const int32 count = k == NULL ? 0 : DatumGetInt32(k->constvalue);
+	const BifangTerm x = bifang_compile(c, linitial(args));
+	StringInfoData steps;
+	int64 start;
+	int64 end;
+
+	if (x.expr == BF_EXPR_NONE || x.form.kind == BF_LANE_BYTES || count < 1 ||
+		count > BUCKETS_MAX || !bucket_bound(c, lsecond(args), &x.form, &start) ||
+		!bucket_bound(c, lthird(args), &x.form, &end) || start >= end)
+		return BIFANG_NO_TERM;
+	initStringInfo(&steps);
+	bifang_append_step(&steps, PG_INT64_MIN, 0);
+	for (int32 bucket = 1; bucket <= count + 1; bucket++)
+	{
+		for (int64 last = end; start < last;)
+		{
+			const int64 middle = (int64) (((bf_i128) start + last) >> 1);
+
+			if (bucket_at(&x.form, args, middle) >= bucket)
+				last = middle;
+			else
+				start = middle + 1;
+		}
+		bifang_append_step(&steps, start, bucket);
+	}
+	bifang_append_step(&steps, PG_INT64_MAX, 0); /* the rank of NaN, which is an error */
+	return (BifangTerm){bifang_emit_step(c, x.expr, &steps), bifang_form(INT4OID, -1)};
+}
+
 /* ---- functions ---- */
 
 static BifangTerm
@@ -243,6 +318,8 @@ bifang_term_number_function(BifangCompiler *c, Oid funcid, List *args)
 	switch (funcid)
 	{
 		case F_NUMERIC_NUMERIC_INT4: return declared(c, args);
+		case F_WIDTH_BUCKET_FLOAT8_FLOAT8_FLOAT8_INT4:
+		case F_WIDTH_BUCKET_NUMERIC_NUMERIC_NUMERIC_INT4: return width_bucket(c, args);
 		case F_DIV:
 			x = bifang_compile(c, linitial(args));
 			return (BifangTerm){

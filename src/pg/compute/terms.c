@@ -84,6 +84,22 @@ bifang_emit_like(BifangCompiler *c, int32 text, BfView pattern)
 	return bifang_emit(c, (BfExpr){BF_OP_LIKE, BF_LANE_TRUTH, 1, {text}, .value.v.view = pattern});
 }
 
+void
+bifang_append_step(StringInfo steps, int64 start, int64 value)
+{
+	const BfStep step = {start, value};
+
+	appendBinaryStringInfo(steps, (const char *) &step, sizeof step);
+}
+
+int32
+bifang_emit_step(BifangCompiler *c, int32 x, const StringInfoData *steps)
+{
+	const BfView bytes = {(const uint8 *) steps->data, (uint32) steps->len};
+
+	return bifang_emit(c, (BfExpr){BF_OP_STEP, BF_LANE_INT, 1, {x}, .value.v.view = bytes});
+}
+
 int32
 bifang_emit_math(BifangCompiler *c, BfMath f, BfLaneKind kind, int32 x, int32 y)
 {

@@ -6,6 +6,7 @@
 #include "catalog/pg_type.h"
 #include "common/string.h"
 #include "mb/pg_wchar.h"
+#include "nodes/nodeFuncs.h"
 #include "utils/fmgroids.h"
 #include "utils/formatting.h"
 #include "utils/lsyscache.h"
@@ -105,6 +106,45 @@ trim(BifangCompiler *c, List *args, bool left, bool right)
 	return text;
 }
 
+/* concat() of texts, which leaves out those that are NULL. */
+static int32
+concatenation(BifangCompiler *c, List *args)
+{
+	BfExpr e = operation(BF_TEXT_CONCAT, 2);
+
+	for (int i = 0; i < list_length(args); i++)
+	{
+		const Oid type = exprType(list_nth(args, i));
+		const Const *k = bifang_constant(list_nth(args, i));
+		int32 text = type == TEXTOID || type == VARCHAROID ? argument(c, args, i) : BF_EXPR_NONE;
+
+		if (k != NULL && type == UNKNOWNOID)
+			text = bifang_emit_bytes(c, view_of(DatumGetCString(k->constvalue)));
+		else if (k == NULL)
+			text = bifang_emit_if(c, BF_LANE_BYTES, bifang_emit_test(c, BF_OP_IS_NULL, text),
+								  bifang_emit_bytes(c, view_of("")), text);
+		e.args[1] = text;
+		e.args[0] = i == 0 ? text : bifang_emit(c, e);
+	}
+	return e.args[0];
+}
+
+/* An explicit cast to varchar(n) cuts the text off. */
+static BifangTerm
+cast_to_length(BifangCompiler *c, List *args)
+{
+	const Const *typmod = bifang_constant(lsecond(args));
+	const Const *is_explicit = bifang_constant(lthird(args));
+	BfExpr e = operation(BF_TEXT_LEFT, 2);
+
+	if (typmod == NULL || DatumGetInt32(typmod->constvalue) < VARHDRSZ || is_explicit == NULL ||
+		!DatumGetBool(is_explicit->constvalue))
+		return BIFANG_NO_TERM;
+	e.args[0] = argument(c, args, 0);
+	e.args[1] = bifang_emit_int(c, DatumGetInt32(typmod->constvalue) - VARHDRSZ);
+	return (BifangTerm){bifang_emit(c, e), bifang_form(VARCHAROID, -1)};
+}
+
 /* ---- patterns ---- */
 
 /* With `_`, the texts are first searched as if it were `%`, which is faster and leaves few. */
@@ -202,6 +242,8 @@ bifang_term_text_function(BifangCompiler *c, Oid funcid, List *args, Oid collati
 		case F_UPPER_TEXT:
 			text = change_case(c, argument(c, args, 0), collation, funcid == F_UPPER_TEXT);
 			break;
+		case F_CONCAT: text = concatenation(c, args); break;
+		case F_VARCHAR_VARCHAR_INT4_BOOL: return cast_to_length(c, args);
 		case F_BTRIM_TEXT:
 		case F_BTRIM_TEXT_TEXT: text = trim(c, args, true, true); break;
 		case F_LTRIM_TEXT:

@@ -2,15 +2,12 @@
  * pg/compute/zones.c: between UTC and local time, as operations; see internal.h.
  *
  * Threads cannot ask the server about a zone. A zone with one offset is an addition. Of any other,
- * the program gets a table of transitions (exec/compute/calendar.h) for the years 1800 to 2099.
+ * the program gets the offsets as a step function for the years 1800 to 2099.
  */
 #include "pg/compute/internal.h"
 
-#include "lib/stringinfo.h"
 #include "utils/builtins.h"
 #include "utils/timestamp.h"
-
-#include "exec/compute/calendar.h"
 
 #define TIME_OF_1800 (-73048 * USECS_PER_DAY)
 #define TIME_OF_2100 (36525 * USECS_PER_DAY)
@@ -28,14 +25,6 @@ int32
 bifang_emit_finite(BifangCompiler *c, int32 time)
 {
 	return bifang_emit_shift(c, time, bifang_emit_int(c, 0));
-}
-
-static void
-append_period(StringInfo table, int64 start, int64 shift)
-{
-	const BfZonePeriod period = {start, shift};
-
-	appendBinaryStringInfo(table, (const char *) &period, sizeof period);
 }
 
 /* A local time that is skipped has the offset before the transition, and one that occurs twice has
@@ -64,11 +53,11 @@ zone_table(const pg_tz *zone, bool to_local, StringInfo table)
 			resetStringInfo(table);
 			continue;
 		}
-		append_period(table, to_local ? start : start + offset * USECS_PER_SEC, offset * sign);
+		bifang_append_step(table, to_local ? start : start + offset * USECS_PER_SEC, offset * sign);
 		start = end;
 	}
-	append_period(table, to_local ? start : start - USECS_PER_DAY, 0);
-	return table->len > (int) sizeof(BfZonePeriod);
+	bifang_append_step(table, to_local ? start : start - USECS_PER_DAY, 0);
+	return table->len > (int) sizeof(BfStep);
 }
 
 int32
@@ -87,11 +76,7 @@ bifang_emit_zone(BifangCompiler *c, int32 time, const pg_tz *zone, bool to_local
 	initStringInfo(&table);
 	if (!zone_table(zone, to_local, &table))
 		return BF_EXPR_NONE;
-	return bifang_emit(c, (BfExpr){BF_OP_ZONE,
-								   BF_LANE_INT,
-								   1,
-								   {time},
-								   .value.v.view = {(uint8 *) table.data, (uint32) table.len}});
+	return bifang_emit_shift(c, time, bifang_emit_step(c, time, &table));
 }
 
 /* The server tries abbreviations first, which a setting defines. Names with a slash are none, and
@@ -103,7 +88,7 @@ bifang_named_zone(const Expr *name)
 	const char *given = k == NULL ? "" : TextDatumGetCString(k->constvalue);
 	const pg_tz *zone;
 
-	if (strchr(given, '/') == NULL && pg_strcasecmp(given, "UTC") != 0)
+	if (k == NULL || (strchr(given, '/') == NULL && pg_strcasecmp(given, "UTC") != 0))
 		return NULL;
 	zone = pg_tzset(given);
 	if (zone == NULL || !pg_tz_acceptable((pg_tz *) zone))

@@ -70,9 +70,9 @@ sub of_both { my @forms = @_; return map { (s/@/few/gr, s/@/many/gr) } @forms; }
 my @functions = ('length(@)', q{strpos(@, 'т')}, q{position('/S' IN @)}, 'strpos(many, few)', 'substr(@, 3)', 'substring(@ FROM -1 FOR 12)', 'substr(@, n, 9)',
 	'left(@, n)', 'right(@, n)', 'left(@, 17)', 'right(@, -9)', q{split_part(@, '/', 3)}, q{split_part(@, '//', -2)}, 'split_part(many, few, nullif(n, 0))',
 	'btrim(@)', q{ltrim(@, 'aA/')}, q{rtrim(@, '')}, q{@ || '-' || few}, q{replace(@, '/', 'ää')}, q{replace(many, few, '')}, 'left(@, NULL + n)',
-	'CASE WHEN n > 0 THEN upper(@) ELSE left(upper(@), 2) END');
+	q{concat(@, ' ', few::varchar, NULL::text)}, 'CAST(@ AS varchar(3))', 'CASE WHEN n > 0 THEN upper(@) ELSE left(upper(@), 2) END');
 agree('functions of texts', q{}, 'on vectors: [1-9]', grouped(of_both(@functions)));
-agree('without a call', q{}, $no_call, filtered(map { "($_) IS NULL OR id + 0 > 3000" } grep { !/NULL/ } map { s/@/many/gr } @functions));
+agree('without a call', q{}, $no_call, filtered(map { "($_) IS NULL OR id + 0 > 3000" } grep { !/NULL [+]/ } map { s/@/many/gr } @functions));
 agree('errors', q{}, undef, grouped('substr(many, 1, n)', q{split_part(few, '/', n)}, 'right(many, -2147483648)', 'substr(many, 2147483647, 9)'));
 agree('patterns', q{}, $no_call, filtered(of_both(q{@ LIKE '_'}, q{@ NOT LIKE '%__т_%'}, q{@ LIKE '%x\_\%_%'}, q{@ LIKE '%_字%_'}, q{starts_with(@, 'x_%') IS NOT TRUE},
 	q{@ ILIKE ANY ('{%PATH,_b%}')})));

@@ -39,6 +39,7 @@ computed('rounded floats', q{}, each_of([qw(d::numeric f::numeric)], @rounding[ 
 computed('rounded quotients', q{}, each_of([ 'n / 4', 'n / nullif(m, 0)', 'm / -0.008', 'l / 7.0' ], @rounding[ 0, 1, 3, 4 ], 'round(@, 1)'), '(n / 3)::int');
 computed('division of integers', q{}, each_of([qw(i l odd_l)], '@ / 7', '@ % 10', '@ / 1', 'mod(@, 4000000000)', '@ / 9223372036854775807'), 'mod(i, nullif(s, 0))');
 computed('powers', q{}, 'sqrt(abs(d))', 'ln(abs(d) + 1)', 'log(id)', 'exp(f)', 'power(d, 2)', 'id ^ f', 'sqrt(d * 0)');
+computed('buckets', q{}, each_of([qw(i n d f)], 'width_bucket(@, -10, 20, 30)', 'width_bucket(@, 0, 1, 200)', 'width_bucket(@, -7, -2, 1)'), 'width_bucket(d, -0.3, 0.7, 10)');
 computed('GREATEST and LEAST', q{}, (map { ("least($_)", "greatest($_)") } 's, i', 'i, l, NULL', 'n, m, 0', 'd, -d', 'odd_d, f', 'day, ts', 'few COLLATE "C", many'));
 computed('NaN and infinities', q{}, each_of(['odd_d'], @rounding, '- @', 'sqrt(abs(@))'));
 computed('IS DISTINCT FROM', q{}, 's IS DISTINCT FROM i % 7', 'n IS NOT DISTINCT FROM m', q{few IS DISTINCT FROM 'k1'}, 'odd_d IS DISTINCT FROM odd_d + 0');
@@ -49,6 +50,7 @@ computed('IN lists', q{},
 	[ many => join ', ', q{''}, map { "'" . 'x' x ($_ % 70) . "$_'" } 1 .. 1500 ], [ 'ts::date' => join ', ', map { "'2000-01-$_'" } 10 .. 25 ],
 	[ u => join ', ', map { "md5('$_')::uuid" } 4 .. 14 ]);
 same('limits and errors', q{}, each_of([qw(odd_s odd_i odd_l odd_d)], 'abs(@)', '- @', @casts), each_of([qw(odd_d d)], 'sqrt(@)', 'ln(@)', 'exp(@)', '@ ^ 0.5', '@ ^ -2'),
+	'width_bucket(odd_d, 0, 9, 3)', 'width_bucket(d, 1, 1, 3)', 'width_bucket(n, 9, 0, 3)', 'width_bucket(d, 0, 9, 0)', 'width_bucket(m, 0.05, 9, 3)',
 	'round(odd_d::numeric, 9)', 'floor(odd_d::numeric)', 'round(odd_l::numeric, -1)', 'n::numeric(4,2)', 'n % m', 'floor(n / m)', 'mod(odd_l, -1)', 'div(odd_l, -1)',
 	'floor((odd_l::numeric * 10 - 1) / odd_l)', 'floor((id * 100000000000000 - 0.1) / id)', 'floor((900000000000000000 - id % 2) / 300000000000000000::numeric)', 'n IN (1, 2, 3, 0.1251)');
 
