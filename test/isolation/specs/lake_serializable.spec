@@ -23,6 +23,7 @@ teardown
 
 session s1
 step b1		{ BEGIN ISOLATION LEVEL SERIALIZABLE; }
+step f1		{ SET LOCAL bifang.log_storage = files; SET LOCAL bifang.tail_limit = 0; }
 step r1		{ SELECT count(*) FROM t; }
 step ru1	{ SELECT count(*) FROM u; }
 step i1		{ INSERT INTO t SELECT count(*) FROM t; }
@@ -72,6 +73,7 @@ permutation b1 b2 w2 c2 r1 wu1 c1
 # Each reads what the other writes.
 permutation b1 b2 r1 ru2 wu1 w2 c1 c2
 permutation b1 b2 wu1 w2 r1 ru2 c1 c2
+permutation b1 b2 f1 wu1 w2 r1 ru2 c1 c2
 permutation b1 b2 ru1 w2 wu1 c2 r1 c1
 permutation b1 b2 r1 rg2 wh1 w2 rh2 c1 c2
 permutation b1 b2 ru2 r1 w2 c2 wu1 c1
