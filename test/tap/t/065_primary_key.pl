@@ -29,7 +29,8 @@ sql(q{CREATE FOREIGN TABLE c (id int, v text) SERVER lake OPTIONS (primary_key '
 my $reader = $node->background_psql('postgres');
 $reader->query_safe(q{BEGIN; DECLARE rows CURSOR FOR SELECT (SELECT v FROM c WHERE id = k) FROM unnest('{1,6,2,3,4,5,7}'::int[]) k; FETCH rows});
 for my $step (q{INSERT INTO c VALUES (6, 'new'), (7, 'new')}, q{DELETE FROM c WHERE id = 2; SELECT bifang.roll('c'), bifang.offload('c')},
-	q{INSERT INTO c VALUES (3, 'new'); SELECT bifang.flush('c')}, q{SELECT bifang.optimize('c', rewrite => 'all'); SELECT bifang.remove_garbage()})
+	q{INSERT INTO c VALUES (3, 'new'); SELECT bifang.flush('c')},
+	q{SELECT bifang.optimize('c', rewrite => 'all'); SELECT bifang.expire('c', '0'); SELECT bifang.expire('c', '0'); SELECT bifang.remove_garbage()})
 {
 	sql($step);
 	is($reader->query_safe('FETCH rows'), 'old', "a cursor's look-up after: $step");
