@@ -49,7 +49,7 @@ begin_scan(ForeignScanState *node, int eflags)
 	if (OidIsValid(bifang_scan_user(node)))
 		n->scan->options.userid = bifang_scan_user(node);
 	n->scan->explain = (eflags & EXEC_FLAG_EXPLAIN_ONLY) != 0;
-	n->scan->use.threads = true;
+	n->scan->use.threads = !node->ss.ps.plan->parallel_aware && !IsParallelWorker();
 	n->scan->use.pruned = intVal(list_nth(plan->fdw_private, BIFANG_PLAN_PRUNED)) / 1000.0;
 	if (boolVal(list_nth(plan->fdw_private, BIFANG_PLAN_SPARSE)))
 		n->scan->use.extent = BIFANG_EXTENT_SPARSE;

@@ -21,7 +21,7 @@ typedef struct BfiNode
 	BfLaneRoom room;				  /* data is NULL until it is first needed */
 	uint64_t batch;					  /* that the lane is of ... */
 	uint64_t rows[BF_VALIDITY_WORDS]; /* ... and for which of its rows it is right */
-	int32_t filled;					  /* CONST: rows that have the value */
+	int32_t filled;					  /* CONST, JOINED: rows that have a value */
 	BfiMemo *memo;					  /* CALL */
 	BfiTexts *texts;				  /* TEXT */
 	int32_t *days;					  /* CALENDAR: pairs of a day's tag and its field */

@@ -523,6 +523,31 @@ bf_join_cell(const BfJoinColumn *c, uint32_t row, BfCell *out)
 
 /* Joined columns ------------------------------------------------------------------------------ */
 
+/* Where few rows count, the others keep what an earlier batch has fetched from this column. */
+static void
+fetch(BfiNode *node, const BfJoinColumn *c, const uint32_t *matches, int32_t n)
+{
+	const uint32_t *codes = c->kind == BF_LANE_BYTES ? codes_of(c) : NULL;
+	const int64_t *words = words_of(c);
+	uint32_t *restrict to_codes = node->room.data;
+	int64_t *restrict to_words = node->room.data;
+
+	if (node->epoch == c->epoch && node->filled >= n && bf_validity_count(node->rows, n) < n / 2)
+	{
+		if (codes != NULL)
+			BF_EACH_ROW(node->rows, n, to_codes[i] = codes[matches[i]])
+		else
+			BF_EACH_ROW(node->rows, n, memcpy(to_words + i, words + matches[i], sizeof *words))
+		return;
+	}
+	node->epoch = c->epoch;
+	node->filled = n;
+	for (int32_t i = 0; codes != NULL && i < n; i++)
+		to_codes[i] = codes[matches[i]];
+	for (int32_t i = 0; codes == NULL && i < n; i++)
+		memcpy(to_words + i, words + matches[i], sizeof *words);
+}
+
 BfStatus
 bfi_compute_joined(BfiNode *node, const BfJoinedColumn *from, int32_t n, BfError *err)
 {
@@ -531,17 +556,14 @@ bfi_compute_joined(BfiNode *node, const BfJoinedColumn *from, int32_t n, BfError
 	const uint8_t *states = c->states->len > 0 ? c->states->data : NULL;
 	bool odd = false;
 
+	fetch(node, c, matches, n);
 	if (c->kind == BF_LANE_BYTES)
 	{
 		node->lane.data.raw = c->values->data;
-		for (int32_t i = 0; i < n; i++)
-			((uint32_t *) node->room.data)[i] = codes_of(c)[matches[i]];
 		node->lane.codes = node->room.data;
 		node->lane.n_entries = (int32_t) (c->values->len / sizeof(BfView));
 		node->lane.epoch = c->epoch;
 	}
-	for (int32_t i = 0; c->kind != BF_LANE_BYTES && i < n; i++)
-		memcpy((int64_t *) node->room.data + i, c->values->data + (size_t) matches[i] * 8, 8);
 	node->lane.low = c->low;
 	node->lane.high = c->high;
 	if (states == NULL && !from->may_lack)

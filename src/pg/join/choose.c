@@ -168,7 +168,13 @@ pipeline_of(PlannerInfo *root, RelOptInfo *rel)
 	return p;
 }
 
-/* A Gather would put the query into parallel mode, in which scans start no threads. */
+static bool
+gathers(const Path *p)
+{
+	return IsA(p, GatherPath) || IsA(p, GatherMergePath);
+}
+
+/* Workers start slowly, and other scans of a query that has them get no threads. */
 static Path *
 serial_path(const RelOptInfo *rel)
 {
@@ -178,7 +184,7 @@ serial_path(const RelOptInfo *rel)
 	{
 		Path *p = lfirst(lc);
 
-		if (p->param_info == NULL && !IsA(p, GatherPath) && !IsA(p, GatherMergePath))
+		if (p->param_info == NULL && !gathers(p))
 			return p;
 	}
 	return rel->cheapest_total_path;
@@ -197,8 +203,8 @@ choose_source(PlannerInfo *root, BifangJoinStep *step)
 	if (pipeline == NULL)
 		return of_rows;
 	of_batches = pipeline->build + pipeline->stream;
-	step->pipeline = of_batches > of_rows ? NULL : pipeline;
-	return Min(of_batches, of_rows);
+	step->pipeline = of_batches > of_rows && !gathers(step->path) ? NULL : pipeline;
+	return step->pipeline != NULL ? of_batches : of_rows;
 }
 
 static double

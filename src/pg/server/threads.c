@@ -8,7 +8,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "access/xact.h"
+#include "access/parallel.h"
 #include "miscadmin.h"
 #include "optimizer/cost.h"
 #include "storage/fd.h"
@@ -153,7 +153,7 @@ spare(int64_t rows)
 {
 	if (bifang_host_is_on_thread())
 		return 0;
-	return n_threads > 0 || IsInParallelMode() ? 0 : Max(bifang_threads_for((double) rows) - 1, 0);
+	return n_threads > 0 || IsParallelWorker() ? 0 : Max(bifang_threads_for((double) rows) - 1, 0);
 }
 
 static void

@@ -289,7 +289,9 @@ bifang_crew_new(BifangScan *s)
 	BfArena *a;
 	BfError err = {0};
 
-	if (n == 0 || !s->use.threads || s->again || IsInParallelMode() || s->options.format->cluster)
+	/* Beside parallel workers, only a scan that aggregates is worth more threads. */
+	if (n == 0 || !s->use.threads || s->again || (IsInParallelMode() && !takers) ||
+		s->options.format->cluster)
 		return NULL;
 	a = bifang_arena(s->cxt, "threads", BIFANG_ARENA_MAX_METADATA);
 	c = MemoryContextAlloc(s->cxt, sizeof *c);
