@@ -291,6 +291,10 @@ bench-docs: ## What make bench measured last, into docs/benchmarks.md
 bench-bi: stage ## Web analytics, star joins and TPC-H beside DuckDB and ClickHouse, tuned and stock
 	@mkdir -p build/bench; bash -o pipefail -c "test/bench/bi.sh $(ARGS) | tee build/bench/bi.txt"
 
+.PHONY: bench-bi-growth
+bench-bi-growth: stage ## Time and memory of the same queries on ten times the rows; fails above 15 times
+	@mkdir -p build/bench; GROWTH=1 bash -o pipefail -c "test/bench/bi.sh $(ARGS) | tee build/bench/bi_growth.txt"
+
 .PHONY: bench-keys
 bench-keys: stage ## Upserts, look-ups and index size beside a heap and PyIceberg (KEYS=10000000)
 	@test/bench/keys.sh

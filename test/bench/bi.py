@@ -49,6 +49,8 @@ def peers(directory: Path) -> dict[str, Run]:
     duck = duckdb.connect(config={"threads": CORES, "autoinstall_known_extensions": False})
     click = session.Session()
     click.query(f"SET max_threads = {CORES}, session_timezone = 'UTC', join_use_nulls = 1, max_execution_time = 20")
+    # The server's predicate cache is off too: both would remember where a condition found nothing.
+    click.query("SET use_query_condition_cache = 0")
     for path in directory.glob("*.parquet"):
         duck.execute(f"CREATE VIEW {path.stem} AS FROM '{path}'")
         click.query(f"CREATE VIEW {path.stem} AS SELECT * FROM file('{path}', Parquet)")

@@ -35,7 +35,7 @@ def fill(readme, directory, scans):
             print(f"{m[2]} has not been measured by make bench and stays as it is")
             return m[0]
         body = scans if m[2] == "scans" else f"```text\n{printed.read_text().strip()}\n```\n"
-        if m[2] == "bi":  # its last two paragraphs are a caption and a table
+        if m[2] in ("bi", "bi_growth"):  # the last two paragraphs are a caption and a table
             body = "\n" + "\n\n".join(printed.read_text().strip().split("\n\n")[-2:]) + "\n\n"
         return m[1] + re.sub(r"(?m) +$|^\(\d+ rows\)\n", "", body) + m[3]
 
