@@ -177,19 +177,87 @@ sums_and_medians(BfArena *a, BfSpool *spool, BfError *err)
 	return BF_OK;
 }
 
+/* The last text of each of GROUPS / 2 groups, and the number of its values, which is 6. */
+static BfStatus
+picks_and_sets(BfArena *a, BfSpool *spool, BfError *err)
+{
+	static const uint8_t letters[] = "abcdefghijklmnopqrstuvwxyz";
+	static int64_t keys[GROUPS / 2];
+	static int64_t values[GROUPS / 2];
+	static BfView texts[GROUPS / 2];
+	const BfExpr exprs[] = {{BF_OP_INPUT, .value.v.i = 0},
+							{BF_OP_INPUT, .value.v.i = 1},
+							{BF_OP_INPUT, BF_LANE_BYTES, .value.v.i = 2},
+							{BF_OP_CONST, .value.v.i = 0}};
+	const BfLane inputs[] = {{BF_LANE_INT, .data.ints = keys, .high = INT64_MAX},
+							 {BF_LANE_INT, .data.ints = values, .high = INT32_MAX},
+							 {BF_LANE_BYTES, .data.views = texts}};
+	BfFold folds[] = {{BF_FOLD_PICK, 1, BF_EXPR_NONE, .flags = BF_FOLD_DESCENDING},
+					  {BF_FOLD_PICK, 2, BF_EXPR_NONE, .flags = BF_FOLD_FOLLOWS},
+					  {BF_FOLD_SUM, 3, .condition = BF_EXPR_NONE}};
+	BfGroupingPlan plan = {
+		.what = {.n_keys = 1, .keys = &(int32_t){0}, .n_folds = 3, .folds = folds},
+		.spool = spool,
+		.sets = &(BfValueSet){.value = 1, .fold = 2},
+		.n_sets = 1};
+	uint64_t rows[BF_VALIDITY_WORDS];
+	BfGroupingCounters count = {0};
+	BfStates s = {.n = 1};
+	BfGrouping *g;
+	int64_t groups = 0;
+
+	BF_TRY(bf_program_new(a, 0, &plan.what.program, err));
+	for (size_t i = 0; i < sizeof exprs / sizeof *exprs; i++)
+		BF_TRY(bf_program_add(plan.what.program, &exprs[i], &(int32_t){0}, err));
+	BF_TRY(bf_grouping_new(a, &plan, &count, &g, err));
+	bf_bits_first(rows, GROUPS / 2, BF_VALIDITY_WORDS);
+	for (uint32_t batch = 0; batch < BATCHES; batch++)
+	{
+		for (uint32_t i = 0; i < GROUPS / 2; i++)
+		{
+			keys[i] = (int64_t) i << 32;
+			values[i] = (batch + i) % BATCHES;
+			texts[i] = (BfView){letters + i % 9, (uint32_t) values[i] * 3};
+		}
+		bf_program_begin(plan.what.program, inputs, GROUPS / 2);
+		BF_TRY(bf_collector_visit(bf_grouping_collector(g), rows, GROUPS / 2, false, err));
+	}
+	BF_TRY(bf_grouping_finish(g, true, err));
+	for (; s.n > 0; groups += s.n)
+	{
+		BF_TRY(bf_grouping_next(g, &s, &(int32_t){0}, err));
+		for (int32_t i = 0; i < s.n; i++)
+			EXPECT(bf_states_part(&s, 2, BF_STATE_RESULT)->data.ints[i] == BATCHES &&
+				   bf_view_equal(bf_lane_view(bf_states_part(&s, 1, BF_STATE_RESULT), i),
+								 (BfView){letters + (s.lanes->data.ints[i] >> 32) % 9, 15}));
+	}
+	EXPECT(groups == GROUPS / 2 && count.partitioned > 0);
+	return BF_OK;
+}
+
+static BfStatus (*scenario)(BfArena *a, BfSpool *spool, BfError *err);
+
 static BfStatus
 run_grouping(const BfHost *host)
 {
 	BfSpool spool = {.bytes_max = 70000, .file = &file};
 	BfArena *a = bf_arena_new(host, "test", SIZE_MAX);
-	const BfStatus status = a == NULL ? BF_ERR_NOMEM : sums_and_medians(a, &spool, &test_err);
+	const BfStatus status = a == NULL ? BF_ERR_NOMEM : scenario(a, &spool, &test_err);
 
 	bf_arena_free(a);
 	return status;
 }
 
+TEST(group_picks_and_rolls_up_with_every_cancel)
+{
+	scenario = picks_and_sets;
+	REQUIRE_OK(run_grouping(test_host()));
+	test_faults_of_kind(TEST_FAULT_CANCEL, run_grouping, false);
+}
+
 TEST(group_spills_with_every_fault)
 {
+	scenario = sums_and_medians;
 	REQUIRE_OK(run_grouping(test_host()));
 	test_faults_of_kind(TEST_FAULT_ALLOC, run_grouping, false);
 	test_faults_of_kind(TEST_FAULT_CANCEL, run_grouping, false);

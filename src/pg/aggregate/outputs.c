@@ -25,6 +25,17 @@ required(BifangOutputs *all, int32 expr)
 	return expr;
 }
 
+/* Are values of the expression equal exactly when their bits in a lane of this form are? All values
+ * of a char(n) are padded alike. */
+static bool
+equal_by_bits(const BifangForm *form, const Node *e)
+{
+	if (form->type == BPCHAROID && exprTypmod(e) >= VARHDRSZ)
+		return bifang_form_equates(&(BifangForm){.type = TEXTOID}, exprCollation(e));
+	return form->kind != BF_LANE_FLOAT &&
+		   (bifang_form_equates(form, exprCollation(e)) || type_is_enum(form->type));
+}
+
 static void
 add_key(BifangOutputs *all, BifangOutput *o)
 {
@@ -38,8 +49,7 @@ add_key(BifangOutputs *all, BifangOutput *o)
 	/* An argument has as many values as its columns, whatever is hoped of a computed key. */
 	all->keys = o->function == NULL ? lappend(all->keys, o->value)
 									: list_concat(all->keys, pull_var_clause((Node *) o->value, 0));
-	all->splits_groups |= o->function != NULL || t.form.kind == BF_LANE_FLOAT ||
-						  !bifang_form_equates(&t.form, exprCollation((Node *) o->value));
+	all->splits_groups |= o->function != NULL || !equal_by_bits(&t.form, (Node *) o->value);
 }
 
 /* sum(x) and avg(x) need the same. */
@@ -214,12 +224,6 @@ add_of_first_row(BifangOutputs *all, BifangOutput *o, int role)
 		order_pick(all, o, exprCollation((Node *) o->value));
 }
 
-static bool
-is_set_member(const BifangForm *form, Oid collation)
-{
-	return form->kind != BF_LANE_FLOAT && bifang_form_equates(form, collation);
-}
-
 bool
 bifang_counts_values(const Aggref *a)
 {
@@ -230,7 +234,7 @@ bifang_counts_values(const Aggref *a)
 		return false;
 	value = (const Node *) linitial_node(TargetEntry, a->args)->expr;
 	form = bifang_form(exprType(value), exprTypmod(value));
-	return is_set_member(&form, exprCollation(value));
+	return equal_by_bits(&form, value);
 }
 
 /* The two columns of a count(DISTINCT) share their set. */
@@ -240,7 +244,7 @@ add_set(BifangOutputs *all, BifangOutput *o, bool of_mode)
 	const BfValueSet set = {even_value(all, o), all->aggregation.n_folds, of_mode};
 	const BfCell none = {.is_null = of_mode};
 
-	if (!is_set_member(&o->form, exprCollation((Node *) o->value)))
+	if (!equal_by_bits(&o->form, (Node *) o->value))
 		all->why_not = "equal values of a mode or a distinct count may look different";
 	for (o->set = 0; o->set < all->n_sets; o->set++)
 		if (!of_mode && !all->sets[o->set].of_mode && all->sets[o->set].value == set.value)

@@ -106,6 +106,7 @@ my @queries = (
 	'SELECT count(*) FROM (SELECT wide, count(*) FROM fact GROUP BY 1 ORDER BY 2 LIMIT 50) q',
 	'SELECT a.label, count(*), count(f.id) FROM twice a LEFT JOIN (fact f JOIN small b ON b.k = f.k AND b.k > 1000) ON a.k = f.k GROUP BY 1',
 	'SELECT a.label, count(*), sum(price) FROM fact f LEFT JOIN labelled a ON a.k = f.k AND a.weight = 1 GROUP BY 1',
+	(map { "SELECT count(*), count(f.id), sum(b.k) FROM twice b LEFT JOIN (fact f JOIN large a ON a.wide = f.wide) ON b.k = f.id % 9000 AND a.k < $_" } 20, 30),
 	'SELECT sum(big * a.k) FROM fact JOIN small a USING (k)',
 	'SELECT sum(price / (a.k - 3)) FROM fact JOIN small a USING (k) WHERE a.k <> 3',
 	'SELECT count(*) FROM fact JOIN small a USING (k) WHERE a.k > 1000',

@@ -33,6 +33,8 @@ SELECT bifang.copy_query('lake', 'l.t', 'SELECT * FROM h.t WHERE id <= 34000');
 SELECT FROM unnest('{large,small,column,bursts,close}'::text[]) t, bifang.copy_table('lake', 'l.' || t, ('h.' || t)::regclass);
 SELECT bifang.flush('l.t'), bifang.flush('l.large'), bifang.flush('l.column');
 INSERT INTO l.t SELECT * FROM h.t WHERE id > 34000;
+CREATE TYPE size AS ENUM ('small', 'large');
+CREATE TABLE padded AS SELECT k, label::char(9), (label || repeat(' ', k % 2))::bpchar AS ragged, (enum_range(NULL::size))[k % 3] AS size FROM h.small;
 CREATE TABLE guarded AS TABLE h.small;
 ALTER TABLE guarded ENABLE ROW LEVEL SECURITY; CREATE POLICY odd_ones ON guarded USING (k % 2 = 1);
 CREATE ROLE analyst; GRANT USAGE ON SCHEMA h, l TO analyst; GRANT SELECT ON ALL TABLES IN SCHEMA h, l, public TO analyst;
@@ -200,7 +202,7 @@ agree("the first texts under $collation", $much, 'by limit: [1-9]',
 
 agree('a large build side is filtered', $_, 'rows kept.*filtered rows',
 	'SELECT count(*), sum(price) FROM t WHERE k = 5 AND EXISTS (SELECT FROM large x WHERE x.id = t.id AND x.n <> t.k % 7)',
-	'SELECT few, count(*), sum(n) FROM t LEFT JOIN large x ON x.id = nullif(t.id, 9) AND x.k = t.k WHERE t.price < 99 GROUP BY 1',
+	'SELECT few, count(*), sum(n) FROM t LEFT JOIN (TABLE large OFFSET 0) x ON x.id = nullif(t.id, 9) AND x.k = t.k WHERE t.price < 99 GROUP BY 1',
 	'SELECT sum(big * 2.0) FROM t WHERE id BETWEEN 16000 AND 18000 AND NOT EXISTS (SELECT FROM large x WHERE x.id = t.id AND x.n = 1 - t.k)')
   for $little, $much;
 agree('a replay in passes', $little, 'rows kept.*passes',
@@ -208,6 +210,9 @@ agree('a replay in passes', $little, 'rows kept.*passes',
 agree('a hashed subplan is called', $much, 'Vector Agg.*on vectors: [1-9]',
 	'SELECT few, count(*) FROM t WHERE k NOT IN (SELECT k FROM guarded WHERE k < 9) GROUP BY 1',
 	'SELECT label, sum(price) FROM t JOIN small USING (k) WHERE big NOT IN (SELECT k FROM small WHERE k > 9) GROUP BY 1');
+agree('labels of char(n) and enums make whole groups', $much, 'Groups Pruned: [1-9]',
+	'SELECT label, size, count(DISTINCT label), count(*) FROM t JOIN padded USING (k) GROUP BY 1, 2, k % 2 HAVING count(*) > 5000');
+agree('and other padded texts do not', $much, 'Vector Agg', 'SELECT count(*) FROM t JOIN padded USING (k) GROUP BY ragged HAVING count(*) > 9000');
 agree('values without columns reach the threads', $much, 'on threads: [1-9]',
 	'SELECT k, count(*) FROM large WHERE id + n > (SELECT max(k) FROM small) GROUP BY 1',
 	q{SELECT count(*) FROM t WHERE price > length(current_user) OR few = current_user::text COLLATE "default"});
