@@ -112,19 +112,17 @@ negated_if(BifangCompiler *c, int32 truth, bool negate)
 	return negate ? bifang_emit_test(c, BF_OP_NOT, truth) : truth;
 }
 
-/* Is there a match? `call` is how the server can be asked: 1 if the call tells the same, -1 if it
- * tells the opposite, and 0 if it does not tell. */
+/* Has the text a match? `call` is how the server can be asked: 1 if the call tells the same, -1 if
+ * it tells the opposite, and 0 if it does not tell. */
 static int32
-matches(BifangCompiler *c, const Use *use, int call)
+matches(BifangCompiler *c, const Use *use, int32 text, int call)
 {
 	BfRegex regex;
-	int32 text;
 	int32 like;
 	int32 truth;
 
-	if (!compile_regex(c, use, 0, &regex))
+	if (text == BF_EXPR_NONE || !compile_regex(c, use, 0, &regex))
 		return BF_EXPR_NONE;
-	text = subject(c, use);
 	like = bifang_emit_like(c, text, regex.like);
 	if (regex.like_exact)
 		return like;
@@ -140,8 +138,10 @@ matches(BifangCompiler *c, const Use *use, int call)
 static BifangTerm
 test(BifangCompiler *c, Expr *call, const char *flags, bool negate)
 {
+	const Use use = {call, flags};
+
 	return bifang_term_of_truth(
-		c, negated_if(c, matches(c, &(Use){call, flags}, negate ? -1 : 1), negate));
+		c, negated_if(c, matches(c, &use, subject(c, &use), negate ? -1 : 1), negate));
 }
 
 /* ---- texts ---- */
@@ -153,6 +153,7 @@ part(BifangCompiler *c, const Use *use, int group)
 	const BfExpr null = {BF_OP_CONST, BF_LANE_BYTES, .value.is_null = true};
 	BfRegex regex;
 	int32 text;
+	int32 found;
 
 	if (!compile_regex(c, use, WHOLE_MATCH, &regex))
 		return BIFANG_NO_TERM;
@@ -160,9 +161,10 @@ part(BifangCompiler *c, const Use *use, int group)
 	if (group < 0 || group >= BF_REGEX_PARTS ||
 		!compile_regex(c, use, WHOLE_MATCH | 1U << group, &regex))
 		return BIFANG_NO_TERM;
-	text = run(c, BF_TEXT_REGEX_PART, subject(c, use), &regex, bifang_emit_int(c, group));
+	text = subject(c, use);
+	found = run(c, BF_TEXT_REGEX_PART, text, &regex, bifang_emit_int(c, group));
 	return (BifangTerm){
-		bifang_emit_if(c, BF_LANE_BYTES, matches(c, use, 0), text, bifang_emit(c, null)),
+		bifang_emit_if(c, BF_LANE_BYTES, matches(c, use, text, 0), found, bifang_emit(c, null)),
 		bifang_form(TEXTOID, -1)};
 }
 
