@@ -45,7 +45,7 @@ computed('NaN and infinities', q{}, each_of(['odd_d'], @rounding, '- @', 'sqrt(a
 computed('IS DISTINCT FROM', q{}, 's IS DISTINCT FROM i % 7', 'n IS NOT DISTINCT FROM m', q{few IS DISTINCT FROM 'k1'}, 'odd_d IS DISTINCT FROM odd_d + 0');
 computed('IN lists', q{},
 	map { ("$_->[0] IN ($_->[1])", "$_->[0] NOT IN ($_->[1], NULL)") } [ i => join ', ', map { $_ * $_ - 500 } 1 .. 40 ],
-	[ 'l + id % 50' => join ', ', map { $_ * 100000000003 } -20 .. 20 ], [ odd_l => '-9223372036854775808, 9223372036854775807, 2, 3, 4, 5, 6, 7, 8' ],
+	[ 'l + id % 3 * id * id' => join ', ', map { $_ * 200000000006 } -30 .. 30 ], [ odd_l => '-9223372036854775808, 9223372036854775807, 2, 3, 4, 5, 6, 7, 8' ],
 	[ n => '0.5, 1, 2.25, -7.125, 3, 4, 5, 6, 100.00' ], [ few => join ', ', map { "'k$_'" } 3 .. 14 ],
 	[ many => join ', ', q{''}, map { "'" . 'x' x ($_ % 70) . "$_'" } 1 .. 1500 ], [ 'ts::date' => join ', ', map { "'2000-01-$_'" } 10 .. 25 ],
 	[ u => join ', ', map { "md5('$_')::uuid" } 4 .. 14 ]);

@@ -23,11 +23,11 @@ computed('common patterns', q{},
 	q{regexp_replace(url, '^https?://(?:www\.)?([^/]+)/.*$', '\1')}, q{regexp_replace(url, '^(https?)://(www\.)?([^/]*)', '\3 \\\\ \0 \&\1\\')},
 	q{regexp_replace(url, '[0-9]+', 'N', 'g')}, q{regexp_replace(url, 'W*', '-', 'gi')}, q{regexp_replace(url, '\?.*$', '')}, q{substring(url FROM '://([^/]+)')},
 	q{substring(url FROM '[^/]+$')}, q{regexp_substr(url, '(s)i+')}, q{(regexp_match(url, '(.*)/(.+)'))[2]}, q{regexp_like(url, 'b.CHER', 'i')},
-	q{url COLLATE "C" ~ '\w\s[[:alpha:]]'}, q{regexp_replace(t, 'a?(?:ab)?(b?)', '<\1>')});
+	q{url COLLATE "C" ~ '\w\s[[:alpha:]]'}, q{regexp_replace(t, 'a?(?:ab)?(b?)', '<\1>')}, q{regexp_replace(t, '(a?)(?:ab)?', '<\1>')});
 same('patterns for the server', q{},
 	(map { "url $_" } q{~ '\w+er\.example'}, q{!~ 'silk\s'}, q{~* 'BÜ'}, q{~ '(w)\1'}, q{~ '^f|/$'}, q{~ '\msilk'}, q{~ 'a.{12}$'}, q{~ '***=w.'}, q{~ 'silk('}, q{~ NULL}),
 	q{substring(url FROM '(.*?)/')}, q{substring(url FROM '(www)?\.')}, q{regexp_replace(url, '(w)', '\2')}, q{regexp_replace(url, 'w', 'x', 'z')},
-	q{regexp_like(url, 'w', 'g')}, q{(regexp_match(url, 'w'))[2]}, q{substring(repeat('a', 2000) || t FROM 'a*b$')});
+	q{regexp_like(url, 'w', 'g')}, q{(regexp_match(url, 'w'))[2]}, q{substring(CASE WHEN id = 1100 THEN repeat('a', 2000) || 'cb' ELSE t END FROM 'a*b$')});
 
 my @collations = ('default', 'C');
 if (sql(q{SELECT count(*) FROM pg_collation WHERE collname = 'und-x-icu'}))
