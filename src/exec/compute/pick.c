@@ -244,7 +244,8 @@ bfi_aggregate_pick(BfAggregate *g, const uint64_t *rows, int32_t n, BfError *err
 			continue;
 		while (end < g->what.n_folds && (g->what.folds[end].flags & BF_FOLD_FOLLOWS) != 0)
 			end++;
-		BF_TRY(bfi_compute_grow(g->leaders, bf_aggregate_groups(g) * sizeof(uint16_t), err));
+		BF_TRY(
+			bfi_compute_grow(g->leaders, g->counts->len / sizeof(int64_t) * sizeof(uint16_t), err));
 		BF_TRY(pick(g, g->folds + head, g->folds + end, rows, n, err));
 	}
 	return BF_OK;

@@ -202,9 +202,11 @@ agree("the first texts under $collation", $much, 'by limit: [1-9]',
 
 agree('a large build side is filtered', $_, 'rows kept.*filtered rows',
 	'SELECT count(*), sum(price) FROM t WHERE k = 5 AND EXISTS (SELECT FROM large x WHERE x.id = t.id AND x.n <> t.k % 7)',
-	'SELECT few, count(*), sum(n) FROM t LEFT JOIN (TABLE large OFFSET 0) x ON x.id = nullif(t.id, 9) AND x.k = t.k WHERE t.price < 99 GROUP BY 1',
 	'SELECT sum(big * 2.0) FROM t WHERE id BETWEEN 16000 AND 18000 AND NOT EXISTS (SELECT FROM large x WHERE x.id = t.id AND x.n = 1 - t.k)')
   for $little, $much;
+my $left = 'SELECT few, count(*), sum(n) FROM t LEFT JOIN large x ON x.id = nullif(t.id, 9) AND x.k = t.k WHERE t.price < 99 GROUP BY 1';
+agree('also that of a left join', $little, 'rows kept.*filtered rows', $left);
+agree('which is turned around if the small side fits', $much, 'large right t', $left);
 agree('a replay in passes', $little, 'rows kept.*passes',
 	'SELECT few, count(*), sum(x.n), count(label) FROM t LEFT JOIN large x USING (id) LEFT JOIN small s ON s.k = t.k + x.n GROUP BY 1');
 agree('a hashed subplan is called', $much, 'Vector Agg.*on vectors: [1-9]',
