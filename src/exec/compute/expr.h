@@ -75,7 +75,8 @@ typedef struct BfJoinedColumn
 {
 	const struct BfJoinColumn *column;
 	const uint32_t *matches;
-	bool may_lack; /* rows without a match count too */
+	bool may_lack;		 /* rows without a match count too */
+	const BfLane *given; /* in place of all that; may be NULL */
 } BfJoinedColumn;
 
 typedef struct BfProgram BfProgram;

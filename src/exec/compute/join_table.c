@@ -556,6 +556,11 @@ bfi_compute_joined(BfiNode *node, const BfJoinedColumn *from, int32_t n, BfError
 	const uint8_t *states = c->states->len > 0 ? c->states->data : NULL;
 	bool odd = false;
 
+	if (from->given != NULL)
+	{
+		node->lane = *from->given;
+		return BF_OK;
+	}
 	fetch(node, c, matches, n);
 	if (c->kind == BF_LANE_BYTES)
 	{

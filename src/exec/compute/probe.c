@@ -16,6 +16,7 @@ struct BfProbe
 	int32_t n_steps;
 	Step *steps;
 	BfJoinedColumn *columns;
+	int32_t n_skipped;
 	/* Of the batch. */
 	int32_t n_used; /* steps */
 	int32_t n;
@@ -58,11 +59,22 @@ bf_probe_new(BfArena *a, BfProgram *p, const BfJoin *joins, int32_t n_joins, BfP
 
 		probe->steps[j].join = joins[j];
 		for (int32_t i = t->n_keys; i < t->n_columns; i++)
-			*columns++ =
-				(BfJoinedColumn){&t->columns[i], probe->steps[j].matches, may_lack(&joins[j])};
+			*columns++ = (BfJoinedColumn){&t->columns[i], probe->steps[j].matches,
+										  may_lack(&joins[j]), NULL};
 	}
 	*out = probe;
 	return BF_OK;
+}
+
+void
+bf_probe_skip(BfProbe *p, int32_t n_joins, const BfLane *columns)
+{
+	BfJoinedColumn *column = p->columns;
+
+	p->n_skipped = n_joins;
+	for (int32_t j = 0; j < p->n_steps; j++)
+		for (int32_t i = p->steps[j].join.table->n_keys; i < p->steps[j].join.table->n_columns; i++)
+			column++->given = j < n_joins ? columns++ : NULL;
 }
 
 /* One join ------------------------------------------------------------------------------------ */
@@ -169,14 +181,14 @@ run(BfProbe *p, int32_t behind, Rows all, BfError *err)
 	BfStatus status;
 
 	p->trial = false;
-	for (int32_t j = behind + 1; j < p->n_used; j++)
+	for (int32_t j = behind < 0 ? p->n_skipped : behind + 1; j < p->n_used; j++)
 		p->trial |= bf_join_multiplies(&p->steps[j].join);
-	status = behind < 0 ? join_from(p, 0, all, err) : go_on(p, behind, all, err);
+	status = behind < 0 ? join_from(p, p->n_skipped, all, err) : go_on(p, behind, all, err);
 	if (status != BF_OK || !p->trial)
 		return status;
 	p->trial = false;
 	bf_program_again(p->program);
-	status = behind < 0 ? join_from(p, 0, all, err) : go_on(p, behind, all, err);
+	status = behind < 0 ? join_from(p, p->n_skipped, all, err) : go_on(p, behind, all, err);
 	if (status == BF_ERR_VALUE)
 		BF_FAIL(err, BF_ERR_LIMIT, "the results of a function over joined rows are too large");
 	return status;
@@ -226,6 +238,7 @@ bf_probe_unmatched(BfProbe *p, int32_t join, const uint32_t *table_rows, int32_t
 	bf_bits_first(all.bits, n, BF_VALIDITY_WORDS);
 	memcpy(p->steps[join].matches, table_rows, (size_t) n * sizeof *table_rows);
 	begin(p, p->n_steps, n, visit, arg);
+	bf_probe_skip(p, 0, NULL);
 	set_lacking(p, join, true);
 	status = run(p, join, all, err);
 	set_lacking(p, join, false);

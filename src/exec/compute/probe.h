@@ -57,6 +57,8 @@ typedef struct BfProbe BfProbe;
 /* One for each thread. There may be no joins. */
 extern BfStatus bf_probe_new(BfArena *a, BfProgram *p, const BfJoin *joins, int32_t n_joins,
 							 BfProbe **out, BfError *err) BF_MUST_CHECK;
+/* From now on the rows have passed so many joins, and these lanes have those joins' columns. */
+extern void bf_probe_skip(BfProbe *p, int32_t n_joins, const BfLane *columns);
 /* For those of the n rows of the program's batch whose bits are set. BF_ERR_VALUE (expr.h): `visit`
  * has taken nothing. */
 extern BfStatus bf_probe_run(BfProbe *p, const uint64_t *rows, int32_t n, BfJoinedVisit visit,

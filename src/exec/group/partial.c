@@ -11,6 +11,26 @@ is_full(const BfPartial *p)
 }
 
 static BfStatus
+join(BfPartial *p, const uint64_t *rows, int32_t n, BfError *err)
+{
+	return p->collector != NULL
+			   ? bf_probe_run(p->probe, rows, n, bf_collector_visit, p->collector, err)
+			   : bf_probe_run(p->probe, rows, n, bf_spooler_visit, p->spooler, err);
+}
+
+BfStatus
+bf_partial_take_lanes(BfPartial *p, const BfLane *inputs, int32_t n, BfError *err)
+{
+	uint64_t rows[BF_VALIDITY_WORDS];
+
+	if (is_full(p))
+		return BF_ERR_VALUE;
+	bf_bits_first(rows, n, BF_VALIDITY_WORDS);
+	bf_program_begin(p->feed->program, inputs, n);
+	return join(p, rows, n, err);
+}
+
+static BfStatus
 take(BfTaker *taker, const BfBatch *b, int64_t reader, BfError *err)
 {
 	BfPartial *p = (BfPartial *) (void *) taker;
@@ -19,9 +39,7 @@ take(BfTaker *taker, const BfBatch *b, int64_t reader, BfError *err)
 	if (b->n_unseen > 0 || is_full(p) || !bf_feed_batch(f, b, reader))
 		return BF_ERR_VALUE;
 	BF_TRY(bf_program_narrow(f->program, p->condition, f->rows, err));
-	BF_TRY(p->collector != NULL
-			   ? bf_probe_run(p->probe, f->rows, f->n, bf_collector_visit, p->collector, err)
-			   : bf_probe_run(p->probe, f->rows, f->n, bf_spooler_visit, p->spooler, err));
+	BF_TRY(join(p, f->rows, f->n, err));
 	p->rows_taken += bf_batch_n(b);
 	p->rows_passed += bf_validity_count(f->rows, f->n);
 	BF_ASSERT(p->rows_passed <= p->rows_taken);

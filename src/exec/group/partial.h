@@ -33,6 +33,7 @@ typedef struct BfPartial
 	BfProbe *probe;
 	BfCollector *collector; /* one of the two is NULL */
 	BfSpooler *spooler;
+	BfPartsReader *reader; /* see range.h; NULL until it is needed */
 	int64_t rows_taken;
 	int64_t rows_passed; /* the condition */
 } BfPartial;
@@ -41,5 +42,10 @@ extern BfStatus bf_partial_collecting(BfArena *a, const BfPartialInput *in, BfCo
 									  BfPartial **out, BfError *err) BF_MUST_CHECK;
 extern BfStatus bf_partial_spooling(BfArena *a, const BfPartialInput *in, const BfSpooling *how,
 									BfPartial **out, BfError *err) BF_MUST_CHECK;
+
+/* Takes n rows of the program's inputs, which have passed the condition. BF_ERR_VALUE: it declines.
+ */
+extern BfStatus
+bf_partial_take_lanes(BfPartial *p, const BfLane *inputs, int32_t n, BfError *err) BF_MUST_CHECK;
 
 #endif

@@ -7,7 +7,8 @@
  * those, once states have been given, all further rows are given one by one.
  *
  * Where the order does not matter, the threads of the scan each fold what they can into an
- * aggregate of their own. The node's grouping takes those when the scan has ended.
+ * aggregate of their own. The node's grouping takes those when the scan has ended, or after the
+ * last pass of a replay.
  *
  * Groups are complete if the node is alone and has given nothing before its input ended. Only then
  * does it prune or count them, and only then are the states of a group adjacent without a sort.
@@ -334,7 +335,8 @@ add_partial(State *s)
 static bool
 join_rest(State *s)
 {
-	const BifangJoinedSink sink = {bf_collector_visit, s->collector, keep_joined_row, s};
+	const BifangJoinedSink sink = {bf_collector_visit, s->collector, keep_joined_row,
+								   s->outputs->in_any_order ? new_partial : NULL, s};
 
 	return s->in_pass && bifang_pipeline_join_rest(s->pipeline, &sink);
 }
@@ -342,7 +344,8 @@ join_rest(State *s)
 static bool
 next_pass(State *s)
 {
-	s->in_pass = s->pipeline != NULL && bifang_pipeline_next_pass(s->pipeline);
+	s->in_pass = s->pipeline != NULL && (s->in_pass || !s->pipeline->built) &&
+				 bifang_pipeline_next_pass(s->pipeline);
 	return s->in_pass;
 }
 
@@ -367,10 +370,10 @@ scan_on(State *s)
 				add_unseen(s, s->scan->open.batch);
 			s->in_batch = !add_batch(s);
 		}
-		else if (s->partials != NIL)
+		else if (s->partials != NIL && !(s->in_pass && s->pipeline->replay != NULL))
 			add_partial(s);
 		else if (!join_rest(s))
-			s->scanned = !next_pass(s);
+			s->scanned = !next_pass(s) && s->partials == NIL;
 		full = is_full(s);
 	} while (!s->scanned && !s->in_batch && !full);
 	s->complete = s->scanned && !s->has_given && s->singles == NULL && !s->outputs->splits_groups &&

@@ -91,6 +91,12 @@ bifang_build_begin(BifangBuild *b, const List *join, const List *children, Memor
 	compile_source(b, results);
 }
 
+static uint32
+passes_for(const BfJoinTable *t, int64 rows, size_t text_bytes)
+{
+	return bf_join_table_passes(t, rows, text_bytes, Max(get_hash_memory_limit(), BYTES_MIN));
+}
+
 void
 bifang_build_open(BifangBuild *b)
 {
@@ -102,7 +108,9 @@ bifang_build_open(BifangBuild *b)
 	b->side = bifang_side_new(
 		b->source != NULL ? b->source->scan->cxt : MemoryContextGetParent(b->odd_cxt),
 		b->source != NULL ? b->source->compiler->program : NULL, kinds, 2 * t->n_columns,
-		(b->hints & BIFANG_HINT_LARGE) != 0 ? BIFANG_SIDE_PARTS : 1);
+		(b->hints & BIFANG_HINT_LARGE) != 0
+			? bifang_side_parts(passes_for(t, (int64) b->rows_expected, 0))
+			: 1);
 	b->side->how.values = b->results;
 	b->side->how.n_keys = t->n_keys;
 	if (b->source != NULL)
@@ -208,12 +216,20 @@ read_plan(Singles *s)
 	}
 }
 
+static BfTaker *
+new_partial(void *arg, int n)
+{
+	const BifangBuild *b = ((Singles *) arg)->build;
+
+	return bifang_side_taker(b->side, b->source, b->source->n_joins);
+}
+
 static void
 read_pipeline(Singles *s)
 {
 	BifangPipeline *p = s->build->source;
 	BifangSide *side = s->build->side;
-	const BifangJoinedSink sink = {bf_spooler_visit, side->own, add_joined_row, s};
+	const BifangJoinedSink sink = {bf_spooler_visit, side->own, add_joined_row, new_partial, s};
 
 	while (bifang_pipeline_next_pass(p))
 	{
@@ -240,8 +256,7 @@ bifang_build_read(BifangBuild *b, bool in_order)
 		read_plan(&singles);
 	write_singles(&singles);
 	bifang_side_close(b->side);
-	b->table->passes = bf_join_table_passes(b->table, b->side->rows, b->side->text_bytes,
-											Max(get_hash_memory_limit(), BYTES_MIN));
+	b->table->passes = passes_for(b->table, b->side->rows, b->side->text_bytes);
 	MemoryContextSwitchTo(old);
 }
 
@@ -264,6 +279,16 @@ bifang_build_fill(BifangBuild *b, uint32 pass)
 		bifang_side_free(&b->side);
 	b->rows_max = Max(b->rows_max, t->n - 1);
 	BIFANG_CHECK(bf_join_table_finish(t, &err), &err);
+}
+
+void
+bifang_build_drop(BifangBuild *b)
+{
+	BfError err = {0};
+
+	bifang_side_free(&b->side);
+	BIFANG_CHECK(bf_join_table_clear(b->table, 0, &err), &err);
+	BIFANG_CHECK(bf_join_table_finish(b->table, &err), &err);
 }
 
 void

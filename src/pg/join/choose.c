@@ -240,6 +240,7 @@ extended(PlannerInfo *root, const BifangPipelinePath *outer, BifangJoinStep *ste
 	double built = cautious_rows(root, step->inner, outer->scan->parent);
 	BifangPipelinePath p = *outer;
 	double passes;
+	double repeats;
 
 	p.rows = rows;
 	p.build += START_COST + choose_source(root, step);
@@ -253,13 +254,18 @@ extended(PlannerInfo *root, const BifangPipelinePath *outer, BifangJoinStep *ste
 		built = Min(built, Max(rows, outer->rows) * FILTERED_FACTOR);
 	}
 	passes = passes_of(step->inner, built);
+	if (outer->rows < outer->scan->parent->tuples / 2)
+		step->hints |= BIFANG_HINT_FEW_ROWS;
+	/* A replay advances to each join with passes, but not beyond one that adds rows. */
+	repeats = passes > 1 && outer->adds_rows ? outer->passes : 1;
 	p.passes *= passes;
-	p.replays |= (step->hints & BIFANG_HINT_FILTER) != 0 || p.passes > 2;
-	p.build += built * BUILD_FACTOR * cpu_tuple_cost * (passes > 1 ? outer->passes : 1);
-	if (p.replays)
-		p.build += 2 * replay * (passes > 1 && outer->passes > 1 ? p.passes : 1);
-	else
+	p.replays |= (step->hints & BIFANG_HINT_FILTER) != 0 ||
+				 p.passes > ((step->hints & BIFANG_HINT_FEW_ROWS) != 0 ? 1 : 2);
+	p.build += built * BUILD_FACTOR * cpu_tuple_cost * repeats;
+	if (!p.replays)
 		p.stream *= passes;
+	else if (passes > 1 || (step->hints & BIFANG_HINT_FILTER) != 0)
+		p.stream += 2 * replay * (repeats > 1 ? p.passes : 1);
 	p.stream += (outer->rows * list_length(step->outer_keys) *
 					 (built > NEAR_ROWS_MAX ? FAR_PROBE_FACTOR : NEAR_PROBE_FACTOR) +
 				 rows * (terms + (rows > outer->rows)) * NEAR_PROBE_FACTOR) *

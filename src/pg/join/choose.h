@@ -19,6 +19,8 @@
 #define BIFANG_HINT_LARGE 1
 /* It is much larger than the probe side, whose keys should filter it (pipeline.h). */
 #define BIFANG_HINT_FILTER 2
+/* Most of the scan's rows do not reach the join. */
+#define BIFANG_HINT_FEW_ROWS 4
 
 typedef struct BifangPipelinePath
 {

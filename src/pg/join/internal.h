@@ -9,11 +9,8 @@
 
 #include "postgres.h"
 
-#include "exec/group/partial.h"
+#include "exec/group/range.h"
 #include "pg/join/pipeline.h"
-
-/* Of a side whose table may need passes. */
-#define BIFANG_SIDE_PARTS 64
 
 /* The rows of one side of a join, in partitions. */
 typedef struct BifangSide
@@ -28,9 +25,7 @@ typedef struct BifangSide
 	int32 n_parts;
 	int64 rows;
 	size_t text_bytes;
-	BfPartsReader *reader;
-	int32 next_part;
-	int32 end_part;
+	BfRangeReader *reader;
 } BifangSide;
 
 struct BifangBuild
@@ -41,8 +36,9 @@ struct BifangBuild
 	MemoryContext odd_cxt;
 	BifangSide *side; /* NULL: it has not been read, or the table has all of it */
 	double rows_expected;
-	int hints;		/* BIFANG_JOIN_HINTS */
-	int64 rows_max; /* for EXPLAIN, as is the next */
+	int hints;			 /* BIFANG_JOIN_HINTS */
+	int64 rows_max;		 /* for EXPLAIN, as are the next two */
+	int64 rows_advanced; /* to this join */
 	bool filtered;
 	/* The source is a pipeline or a plan. */
 	BifangPipeline *source;
@@ -57,10 +53,17 @@ struct BifangBuild
 	int first_column; /* of the wide row, from 0 */
 };
 
+/* pipeline.c: fills the tables before `end` for their next pass. Returns false after the last. */
+extern bool bifang_pipeline_turn(BifangPipeline *p, int32 end);
+
 /* side.c */
 /* The caller fills in how.values and how.keys. */
 extern BifangSide *bifang_side_new(MemoryContext parent, BfProgram *program,
 								   const BfLaneKind *kinds, int32 n_lanes, int32 n_parts);
+/* The partitions for a table that may need passes, and is expected to need so many. */
+extern int32 bifang_side_parts(uint32 passes);
+/* For a thread that takes rows through the pipeline's first joins into the side. */
+extern BfTaker *bifang_side_taker(BifangSide *s, const BifangPipeline *p, int32 n_joins);
 /* Takes one run of the scan through its first joins. Rows that cannot be computed go to `take`;
  * without one, the scan is stopped there and the result is false. */
 extern bool
@@ -81,11 +84,18 @@ extern void bifang_build_open(BifangBuild *b);
 /* Reads the source, and finds the number of passes. */
 extern void bifang_build_read(BifangBuild *b, bool in_order);
 extern void bifang_build_fill(BifangBuild *b, uint32 pass);
+/* After the last pass: frees the side, and leaves the table empty. */
+extern void bifang_build_drop(BifangBuild *b);
 extern void bifang_build_rescan(BifangBuild *b);
 
 /* replay.c */
 /* Runs the scan into p->replay, if it can. The tables of the joins before `join` are filled. */
 extern void bifang_replay_record(BifangPipeline *p, int32 join);
+/* Takes the replay through all passes of the joins before `join` and into a new one, if it can.
+ * That has their columns, and is divided by the keys of this join. */
+extern void bifang_replay_advance(BifangPipeline *p, int32 join);
+/* Is it divided by the keys of this join? */
+extern bool bifang_replay_is_for(const BifangPipeline *p, int32 join);
 extern bool bifang_replay_is_empty(const BifangPipeline *p);
 /* Gives the side of this join a filter of the replay's keys, if that pays. */
 extern void bifang_replay_filter(BifangPipeline *p, int32 join);
@@ -99,7 +109,8 @@ extern void bifang_replay_free(BifangPipeline *p);
 extern bool bifang_unmatched_join(BifangPipeline *p, const BifangJoinedSink *sink);
 
 /* rows.c */
-/* Joins the wide row, of which the scan's columns are set, in the context's per-tuple memory. */
+/* Joins the wide row, of which the columns before those of p->first_join are set, in the context's
+ * per-tuple memory. */
 extern void bifang_join_wide_row(const BifangPipeline *p, BifangJoinedRow take, void *arg);
 /* The same for a row of a join's table that has had no match. */
 extern void bifang_join_unmatched_row(const BifangPipeline *p, int32 join, uint32 row,

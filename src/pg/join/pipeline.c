@@ -11,9 +11,6 @@
 #include "pg/scan/executor/node.h"
 #include "pg/server/error.h"
 
-/* More runs of the scan than these cost more than a replay. */
-#define SCANS_MAX 2
-
 static List *
 added_by(const List *join)
 {
@@ -91,6 +88,12 @@ bifang_pipeline_begin(const List *spec, const List *children)
 	return p;
 }
 
+bool
+bifang_pipeline_allows_threads(const BifangPipeline *p)
+{
+	return p->lanes != NULL && bifang_calls_allow_threads(p->compiler) && !p->in_order;
+}
+
 /* Passes -------------------------------------------------------------------------------------- */
 
 /* With an empty table, an inner or semi join gives no row. */
@@ -110,12 +113,22 @@ adds_rows(const BifangPipeline *p, int32 first, int32 end)
 	return false;
 }
 
+/* Two runs of the scan cost less than a replay of most of its rows. */
+static bool
+needs_replay(const BifangPipeline *p, int32 join)
+{
+	double passes = 1;
+
+	for (int32 i = 0; i <= join; i++)
+		passes *= p->joins[i].table->passes;
+	return passes > ((p->builds[join].hints & BIFANG_HINT_FEW_ROWS) != 0 ? 1 : 2);
+}
+
 /* A replay that has failed once would fail again. */
 static bool
 build_tables(BifangPipeline *p)
 {
 	bool may_replay = p->lanes != NULL;
-	double passes = 1;
 
 	for (int32 i = 0; i < p->n_joins; i++)
 	{
@@ -132,12 +145,14 @@ build_tables(BifangPipeline *p)
 		if (p->replay != NULL && !adds_rows(p, 0, i + 1))
 			bifang_replay_filter(p, i);
 		bifang_build_read(b, p->in_order);
-		passes *= b->table->passes;
-		if (may_replay && passes > SCANS_MAX)
+		if (may_replay && needs_replay(p, i))
 		{
 			bifang_replay_record(p, i);
 			may_replay = false;
 		}
+		if (p->replay != NULL && b->table->passes > 1 && !bifang_replay_is_for(p, i) &&
+			!adds_rows(p, 0, i))
+			bifang_replay_advance(p, i);
 		bifang_build_fill(b, 0);
 		if (is_futile(&p->joins[i]) && !adds_rows(p, i + 1, p->n_joins))
 			return false;
@@ -146,16 +161,16 @@ build_tables(BifangPipeline *p)
 }
 
 /* The passes of several tables count like the digits of a number. */
-static bool
-turn_tables(BifangPipeline *p)
+bool
+bifang_pipeline_turn(BifangPipeline *p, int32 end)
 {
-	int32 next = 0;
+	int32 next = p->first_join;
 
-	while (next < p->n_joins && p->joins[next].table->pass + 1 >= p->joins[next].table->passes)
+	while (next < end && p->joins[next].table->pass + 1 >= p->joins[next].table->passes)
 		next++;
-	if (next == p->n_joins)
+	if (next == end)
 		return false;
-	for (int32 i = 0; i <= next; i++)
+	for (int32 i = p->first_join; i <= next; i++)
 		if (p->joins[i].table->passes > 1)
 			bifang_build_fill(&p->builds[i], i < next ? 0 : p->joins[i].table->pass + 1);
 	if (p->replay != NULL)
@@ -182,7 +197,7 @@ release(BifangPipeline *p)
 bool
 bifang_pipeline_next_pass(BifangPipeline *p)
 {
-	const bool more = p->built ? turn_tables(p) : build_tables(p);
+	const bool more = p->built ? bifang_pipeline_turn(p, p->n_joins) : build_tables(p);
 
 	p->built = true;
 	p->unmatched_of = 0;
@@ -217,12 +232,15 @@ describe(const BifangPipeline *p, bool analyze, StringInfo to)
 
 	appendStringInfoString(to, quote_identifier(p->scan->relname));
 	if (p->rows_replayed >= 0)
-		appendStringInfo(to, " [" INT64_FORMAT " rows kept]", p->rows_replayed);
+		appendStringInfo(to, " [" INT64_FORMAT " rows kept%s]", p->rows_replayed,
+						 p->replayed_on_threads ? ", on threads" : "");
 	for (int32 i = 0; i < p->n_joins; i++)
 	{
 		const BifangBuild *b = &p->builds[i];
 		const bool nested = b->source != NULL && b->source->n_joins > 0;
 
+		if (b->rows_advanced > 0)
+			appendStringInfo(to, " [" INT64_FORMAT " joined rows kept]", b->rows_advanced);
 		appendStringInfo(to, " %s %s", kinds[p->joins[i].kind], nested ? "(" : "");
 		if (b->source != NULL)
 			describe(b->source, analyze, to);

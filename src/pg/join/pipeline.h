@@ -7,9 +7,11 @@
  * A build side is read once, into partitions. Beyond work_mem * hash_mem_multiplier its table holds
  * a range of them at a time, in passes.
  *
- * For two passes the scan runs twice. For more, its rows that pass the first joins are partitioned
- * too, and are replayed from there. The same is done where few such rows meet a large build side,
- * which then keeps only the rows that may have one of their keys.
+ * For two passes the scan runs twice, unless it drops most rows. Otherwise its rows that pass the
+ * first joins are partitioned too, and are replayed from there, on threads. The same is done where
+ * few such rows meet a large build side, which then keeps only the rows that may have one of their
+ * keys. Before a further join with passes the replay advances: its rows are joined so far, and are
+ * partitioned again with the joined columns. Where that fails, the numbers of passes multiply.
  *
  * The rows of a right or full join's table that have had no match follow the scan's, in the last
  * pass of the tables before it.
@@ -40,9 +42,11 @@ typedef struct BifangPipeline
 	ExprContext *econtext; /* with the wide row */
 	bool built;
 	BifangReplay *replay; /* NULL: the rows come from the scan */
+	int32 first_join;	  /* the rows have passed those before it, whose tables are empty */
 	int64 rows_replayed;  /* for EXPLAIN; -1: there has been no replay */
 	int32 unmatched_of;	  /* the join whose such rows come next, from this row of its table on */
 	uint32 unmatched_row;
+	bool replayed_on_threads; /* for EXPLAIN */
 	/* Set by the consumer, once it has compiled its expressions. */
 	BifangLanes *lanes; /* NULL: it cannot compute them */
 	int32 condition;	/* the scan's */
@@ -58,11 +62,13 @@ typedef struct BifangJoinedSink
 	BfJoinedVisit visit;
 	void *visit_arg;
 	BifangJoinedRow take;
-	void *take_arg;
+	BfTaker *(*new_taker)(void *arg, int n); /* a BfPartial for one of n threads; may be NULL */
+	void *arg;								 /* of those two */
 } BifangJoinedSink;
 
 /* `children`: PlanState *. The consumer adds its expressions to the compiler afterwards. */
 extern BifangPipeline *bifang_pipeline_begin(const List *spec, const List *children);
+extern bool bifang_pipeline_allows_threads(const BifangPipeline *p);
 /* Fills the tables for the first or next pass. Returns false after the last. */
 extern bool bifang_pipeline_next_pass(BifangPipeline *p);
 /* Joins the next row of the scan's slice. Returns whether it has passed the scan's conditions. */

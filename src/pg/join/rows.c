@@ -128,7 +128,7 @@ join_from(const Joining *j, int32 at)
 void
 bifang_join_wide_row(const BifangPipeline *p, BifangJoinedRow take, void *arg)
 {
-	join_from(&(Joining){p, take, arg}, 0);
+	join_from(&(Joining){p, take, arg}, p->first_join);
 }
 
 void

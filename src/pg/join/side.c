@@ -12,6 +12,8 @@
 #include "pg/server/host.h"
 #include "pg/server/spool.h"
 
+#define FEW_PARTS 64
+
 typedef struct Run
 {
 	BifangSide *side;
@@ -39,21 +41,24 @@ bifang_side_new(MemoryContext parent, BfProgram *program, const BfLaneKind *kind
 	return s;
 }
 
+int32
+bifang_side_parts(uint32 passes)
+{
+	return passes > FEW_PARTS / 2 ? BF_PARTS_MAX : FEW_PARTS;
+}
+
 /* Writing ------------------------------------------------------------------------------------- */
 
-static BfTaker *
-new_partial(void *arg, int n)
+BfTaker *
+bifang_side_taker(BifangSide *s, const BifangPipeline *p, int32 n_joins)
 {
-	const Run *run = arg;
-	const BifangPipeline *p = run->pipeline;
-	BifangSide *s = run->side;
 	MemoryContext old = MemoryContextSwitchTo(s->cxt);
 	const BfPartialInput in = {p->compiler->program,
 							   bifang_lanes_rules(p->lanes),
 							   list_length(p->compiler->inputs),
 							   p->condition,
 							   p->joins,
-							   run->n_joins};
+							   n_joins};
 	BfPartial *partial;
 	BfError err = {0};
 
@@ -63,6 +68,14 @@ new_partial(void *arg, int n)
 	s->partials = lappend(s->partials, partial);
 	MemoryContextSwitchTo(old);
 	return &partial->taker;
+}
+
+static BfTaker *
+new_partial(void *arg, int n)
+{
+	const Run *run = arg;
+
+	return bifang_side_taker(run->side, run->pipeline, run->n_joins);
 }
 
 static bool
@@ -111,9 +124,7 @@ bifang_side_scan(BifangSide *s, BifangPipeline *p, int32 n_joins, BifangJoinedRo
 	Run run = {s, p, n_joins};
 	bool whole = true;
 
-	p->scan->use.new_taker =
-		p->lanes != NULL && bifang_calls_allow_threads(p->compiler) && !p->in_order ? new_partial
-																					: NULL;
+	p->scan->use.new_taker = bifang_pipeline_allows_threads(p) ? new_partial : NULL;
 	p->scan->use.arg = &run;
 	p->scan->use.extent = BIFANG_EXTENT_DENSE;
 	p->scan->use.first_batch_alone = p->compiler->calls != NIL;
@@ -138,8 +149,6 @@ bifang_side_close(BifangSide *s)
 {
 	BfError err = {0};
 
-	BIFANG_CHECK(bf_parts_flush(s->own->parts, &err), &err);
-	bifang_spool_tend(s->how.shape.spool, 1);
 	s->n_parts = list_length(s->partials) + 1;
 	s->parts = MemoryContextAlloc(s->cxt, sizeof(BfParts *) * (Size) s->n_parts);
 	for (int32 i = 0; i < s->n_parts; i++)
@@ -147,11 +156,14 @@ bifang_side_close(BifangSide *s)
 		const BfSpooler *spooler =
 			i == 0 ? s->own : ((const BfPartial *) list_nth(s->partials, i - 1))->spooler;
 
+		BIFANG_CHECK(bf_parts_flush(spooler->parts, &err), &err);
+		bifang_spool_tend(s->how.shape.spool, 1);
 		s->parts[i] = spooler->parts;
 		s->rows += bf_parts_rows(spooler->parts);
 		s->text_bytes += spooler->text_bytes;
 	}
-	BIFANG_CHECK(bf_parts_reader_new(s->arena, &s->how.shape, &s->reader, &err), &err);
+	BIFANG_CHECK(bf_range_new(s->arena, &s->how.shape, s->parts, s->n_parts, &s->reader, &err),
+				 &err);
 }
 
 /* Reading ------------------------------------------------------------------------------------- */
@@ -161,25 +173,19 @@ bifang_side_seek(BifangSide *s, uint32 pass, uint32 passes)
 {
 	const uint64 n = (uint64) s->how.shape.n_parts;
 
-	s->next_part = (int32) (pass * n / passes);
-	s->end_part = (int32) (((pass + 1) * n + passes - 1) / passes);
-	bf_parts_seek(s->reader, s->parts, s->n_parts, s->next_part++);
+	bf_range_seek(s->reader, (int32) (pass * n / passes),
+				  (int32) (((pass + 1) * n + passes - 1) / passes));
 }
 
 int32
 bifang_side_read(BifangSide *s, const BfLane **lanes)
 {
-	for (;;)
-	{
-		BfError err;
-		int32 n;
+	BfError err;
+	int32 n;
 
-		bf_error_clear(&err);
-		BIFANG_CHECK(bf_parts_read(s->reader, lanes, &n, &err), &err);
-		if (n > 0 || s->next_part == s->end_part)
-			return n;
-		bf_parts_seek(s->reader, s->parts, s->n_parts, s->next_part++);
-	}
+	bf_error_clear(&err);
+	BIFANG_CHECK(bf_range_read(s->reader, lanes, &n, &err), &err);
+	return n;
 }
 
 void

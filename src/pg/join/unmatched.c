@@ -63,7 +63,7 @@ bifang_unmatched_join(BifangPipeline *p, const BifangJoinedSink *sink)
 		MemoryContext old = MemoryContextSwitchTo(p->econtext->ecxt_per_tuple_memory);
 
 		ResetExprContext(p->econtext);
-		bifang_join_unmatched_row(p, p->unmatched_of, rows[i], sink->take, sink->take_arg);
+		bifang_join_unmatched_row(p, p->unmatched_of, rows[i], sink->take, sink->arg);
 		MemoryContextSwitchTo(old);
 	}
 	return true;

@@ -209,6 +209,11 @@ agree('also that of a left join', $little, 'rows kept.*filtered rows', $left);
 agree('which is turned around if the small side fits', $much, 'large right t', $left);
 agree('a replay in passes', $little, 'rows kept.*passes',
 	'SELECT few, count(*), sum(x.n), count(label) FROM t LEFT JOIN large x USING (id) LEFT JOIN small s ON s.k = t.k + x.n GROUP BY 1');
+my $chain = 'FROM t LEFT JOIN (TABLE large OFFSET 0) x USING (id) LEFT JOIN (TABLE large OFFSET 0) y ON y.id = coalesce(x.id + x.n, 5)';
+agree('a replay advances from join to join', $little, 'on threads.*passes.*joined rows kept.*passes',
+	"SELECT few, x.n, count(*), sum(y.n), max(name) $chain GROUP BY 1, 2", "SELECT sum(big * 2.0), sum(x.n) $chain");
+agree('unless its rows must go one by one', $little, '^(?!.*joined rows kept).*rows kept.*passes.*passes',
+	'SELECT count(*), sum(x.n) ' . $chain =~ s/USING\ \(id\)/ON x.id = t.id AND t.big * 2.0 > x.n/xr);
 agree('a hashed subplan is called', $much, 'Vector Agg.*on vectors: [1-9]',
 	'SELECT few, count(*) FROM t WHERE k NOT IN (SELECT k FROM guarded WHERE k < 9) GROUP BY 1',
 	'SELECT label, sum(price) FROM t JOIN small USING (k) WHERE big NOT IN (SELECT k FROM small WHERE k > 9) GROUP BY 1');
