@@ -79,7 +79,7 @@ SELECT why_not('SELECT sum(k * random()) FROM t');
 SELECT why_not('SELECT max(price / 3) FROM t');
 SELECT why_not('SELECT array_agg(k) FROM t');
 SELECT why_not('SELECT sum(f) FROM parent');
-SELECT why_not('SELECT sum(f), sum(price / 7) FROM t');
+SELECT why_not('SELECT sum(f), sum(sqrt(price)) FROM t');
 
 -- Beyond 64 bits the server computes; its errors stay its own.
 SELECT how('SELECT sum(price * id * id * 400000) FROM t');
@@ -127,7 +127,7 @@ SELECT how($$SELECT id FROM t WHERE nextval('calls') > 0 AND k * 2 + 1 > price$$
 
 -- Of 0 and -0 max() gives the last, so rows of one group must not be taken apart.
 SELECT how('SELECT (0.5 - id % 2)::float8 * 0, max((1.5 - id % 3)::float8 * 0) FROM t WHERE id < 39999 GROUP BY 1');
-SELECT why_not('SELECT sum(price / 7), min(f) FROM t');
+SELECT why_not('SELECT sum(sqrt(price)), min(f) FROM t');
 -- Of 1.0 and 1.00 DISTINCT keeps the first, here where there are few values at first and many later.
 CREATE FOREIGN TABLE scales (n numeric) SERVER rvec;
 INSERT INTO scales SELECT round(g % CASE WHEN g < 20000 THEN 9 ELSE 999 END, g % 2) FROM generate_series(1, 40000) g;

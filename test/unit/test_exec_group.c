@@ -198,7 +198,7 @@ picks_and_sets(BfArena *a, BfSpool *spool, BfError *err)
 	BfGroupingPlan plan = {
 		.what = {.n_keys = 1, .keys = &(int32_t){0}, .n_folds = 3, .folds = folds},
 		.spool = spool,
-		.sets = &(BfValueSet){.value = 1, .fold = 2},
+		.sets = &(BfValueSet){.values = &(int32_t){1}, .n_values = 1, .fold = 2},
 		.n_sets = 1};
 	uint64_t rows[BF_VALIDITY_WORDS];
 	BfGroupingCounters count = {0};

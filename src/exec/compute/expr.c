@@ -232,6 +232,7 @@ compute_numbers(BfiNode *node, const BfLane *x, const BfLane *y, int32_t n)
 	{
 		case BF_OP_MATH: return bfi_compute_math(node, x, y, n);
 		case BF_OP_QUOTIENT: return bfi_compute_quotient(node, x, y, n);
+		case BF_OP_LONG_QUOTIENT: return bfi_compute_long_quotient(node, x, y, n);
 		case BF_OP_DECIMAL: return bfi_compute_decimal(node, x, n);
 		case BF_OP_STEP: return bfi_compute_step(node, x, n);
 		default:

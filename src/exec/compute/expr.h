@@ -28,10 +28,11 @@ typedef enum BfOp
 	BF_OP_SUBTRACT,
 	BF_OP_MULTIPLY,
 	BF_OP_DIVIDE,
-	BF_OP_MODULO,	/* INT only */
-	BF_OP_FLOOR,	/* an INT from low to high, down to a multiple of value.v.i; others stay */
-	BF_OP_MATH,		/* the function `low` of numbers.h */
-	BF_OP_QUOTIENT, /* of two INTs, rounded in the way `low` (numbers.h) */
+	BF_OP_MODULO,		 /* INT only */
+	BF_OP_FLOOR,		 /* an INT from low to high, down to a multiple of value.v.i; others stay */
+	BF_OP_MATH,			 /* the function `low` of numbers.h */
+	BF_OP_QUOTIENT,		 /* of two INTs, rounded in the way `low` (numbers.h) */
+	BF_OP_LONG_QUOTIENT, /* of two INTs: the part `low` (numbers.h) */
 	BF_OP_DECIMAL,	/* a FLOAT's numeric, rounded in the way `low` to the scale `high`; unscaled */
 	BF_OP_STEP,		/* an INT or FLOAT to the INT of its step (numbers.h) in value.v.view */
 	BF_OP_CONVERT,	/* INT to FLOAT, TRUTH to INT */

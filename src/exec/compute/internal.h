@@ -36,6 +36,7 @@ typedef struct BfiNode
 extern bool bfi_compute_ints(BfiNode *node, const BfLane *x, const BfLane *y, int32_t n);
 extern bool bfi_compute_floats(BfiNode *node, const BfLane *x, const BfLane *y, int32_t n);
 extern bool bfi_compute_math(BfiNode *node, const BfLane *x, const BfLane *y, int32_t n);
+extern bool bfi_compute_long_quotient(BfiNode *node, const BfLane *x, const BfLane *y, int32_t n);
 extern bool bfi_compute_quotient(BfiNode *node, const BfLane *x, const BfLane *y, int32_t n);
 extern bool bfi_compute_decimal(BfiNode *node, const BfLane *x, int32_t n);
 extern bool bfi_compute_step(BfiNode *node, const BfLane *x, int32_t n);

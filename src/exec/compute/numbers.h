@@ -33,6 +33,19 @@ typedef enum BfMath
 	BF_MATH_GREATEST
 } BfMath;
 
+/* A quotient of decimals has 16 significant digits or more, so it takes several lanes. The scale of
+ * the dividend is the expression's `high`, and that of the divisor its value. */
+typedef enum BfQuotientPart
+{
+	BF_QUOTIENT_WHOLE,
+	BF_QUOTIENT_HIGH, /* the first BF_QUOTIENT_DIGITS behind the point, with the quotient's sign */
+	BF_QUOTIENT_LOW,  /* and the next */
+	BF_QUOTIENT_SCALE,
+	BF_QUOTIENT_PARTS
+} BfQuotientPart;
+
+#define BF_QUOTIENT_DIGITS 18
+
 /* Steps are in ascending order, and the last only marks the end. Outside them there is
  * BF_ERR_VALUE. */
 typedef struct BfStep

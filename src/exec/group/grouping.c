@@ -110,7 +110,8 @@ make_sets(BfArena *a, BfGrouping *g, BfError *err)
 		BF_TRY(bf_set_aggregation(a, &plan->what, set->set, &set->plan.what, err));
 		BF_TRY(begin_grouping(a, set, err));
 		g->of_sets[i] = set->how;
-		g->of_sets[i].skips_nulls = i > 0 || !suffice || plan->what.n_keys == 0;
+		g->of_sets[i].skips_nulls =
+			set->set->n_values == 1 && (i > 0 || !suffice || plan->what.n_keys == 0);
 	}
 	return BF_OK;
 }

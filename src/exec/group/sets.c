@@ -15,11 +15,11 @@ bf_set_aggregation(BfArena *a, const BfAggregation *whole, const BfValueSet *set
 				   BfAggregation *out, BfError *err)
 {
 	*out = *whole;
-	out->n_keys++;
+	out->n_keys += set->n_values;
 	out->n_folds = set->of_mode;
 	BF_NEW(a, out->keys, out->n_keys, err);
 	for (int32_t k = 0; k < out->n_keys; k++)
-		out->keys[k] = k < whole->n_keys ? whole->keys[k] : set->value;
+		out->keys[k] = k < whole->n_keys ? whole->keys[k] : set->values[k - whole->n_keys];
 	BF_NEW(a, out->folds, 1, err);
 	*out->folds = (BfFold){.kind = BF_FOLD_COUNT, .value = BF_EXPR_NONE, .condition = BF_EXPR_NONE};
 	return BF_OK;
@@ -67,8 +67,8 @@ bf_roll_up_new(BfArena *a, const BfAggregation *whole, const BfValueSet *set, Bf
 BfStates
 bf_roll_up(BfRollUp *r, const BfStates *of_set)
 {
-	const int32_t n_keys = of_set->n_keys - 1;
-	const BfLane *values = &of_set->lanes[n_keys];
+	const int32_t n_keys = of_set->n_keys - r->set->n_values;
+	const BfLane *values = r->set->n_values > 1 ? bf_lane_zeros() : &of_set->lanes[n_keys];
 	BfLane *result = &r->lanes[bf_states_lanes(n_keys, r->set->fold)];
 	BfStates s = *of_set;
 

@@ -1,7 +1,7 @@
 /*
  * exec/group/sets.h: the distinct values of an expression in each group.
  *
- * A set is an aggregation with the value as one more key. Each of its complete groups becomes a
+ * A set is an aggregation with the value as further keys. Each of its complete groups becomes a
  * state of the group that it belongs to, which has no rows and changes only the set's own folds:
  *
  *   count(DISTINCT)   a sum, to which the state adds 1
@@ -16,8 +16,9 @@
 
 typedef struct BfValueSet
 {
-	int32_t value; /* the number of an expression */
-	int32_t fold;  /* the first of its own */
+	const int32_t *values; /* borrowed; numbers of expressions */
+	int32_t n_values;	   /* several make a row, which is never NULL */
+	int32_t fold;		   /* the first of its own */
 	bool of_mode;
 } BfValueSet;
 

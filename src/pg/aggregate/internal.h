@@ -50,8 +50,11 @@ typedef struct BifangOutput
 	int32 fold;
 	int32 squares;
 	int32 digits;
-	int32 set;	   /* of values (exec/group/sets.h); without a fold the column has those */
-	bool finished; /* a result, not a state */
+	const int32 *quotient; /* the folds of the parts of a quotient; NULL: it is none */
+	int32 set;			   /* of values (exec/group/sets.h); without a fold the column has those */
+	BifangForm *fields;	   /* of the set's values */
+	TupleDesc row;		   /* of those, if they are several */
+	bool finished;		   /* a result, not a state */
 } BifangOutput;
 
 typedef struct BifangOutputs

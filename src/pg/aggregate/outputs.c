@@ -3,7 +3,10 @@
  */
 #include "pg/aggregate/internal.h"
 
+#include "catalog/pg_aggregate.h"
 #include "catalog/pg_type.h"
+#include "executor/executor.h"
+#include "funcapi.h"
 #include "miscadmin.h"
 #include "nodes/makefuncs.h"
 #include "nodes/nodeFuncs.h"
@@ -12,10 +15,11 @@
 #include "utils/lsyscache.h"
 #include "utils/regproc.h"
 
+#include "exec/compute/numbers.h"
 #include "pg/server/settings.h"
 
-/* The value, its squares and its digits. */
-#define FOLDS_PER_OUTPUT 3
+/* The value, its squares and its digits; or the parts of a quotient. */
+#define FOLDS_PER_OUTPUT BF_QUOTIENT_PARTS
 
 static int32
 required(BifangOutputs *all, int32 expr)
@@ -121,6 +125,24 @@ add_values(BifangOutputs *all, Expr *value, int32 condition)
 									 condition});
 }
 
+/* Each part is summed by itself, and the sum has the greatest scale of the quotients. */
+static bool
+add_quotient(BifangOutputs *all, BifangOutput *o, int32 condition)
+{
+	int32 *parts = palloc(sizeof *parts * BF_QUOTIENT_PARTS);
+
+	if (o->function->state != BIFANG_STATE_NUMERIC_SUMS || o->function->squares ||
+		!bifang_compile_quotient(all->compiler, o->value, parts))
+		return false;
+	for (int i = 0; i < BF_QUOTIENT_PARTS; i++)
+		parts[i] =
+			add_fold(&all->aggregation, (BfFold){i == BF_QUOTIENT_SCALE ? BF_FOLD_MAX : BF_FOLD_SUM,
+												 required(all, parts[i]), condition});
+	o->quotient = parts;
+	o->fold = parts[BF_QUOTIENT_WHOLE];
+	return true;
+}
+
 static void
 add_folds(BifangOutputs *all, BifangOutput *o, BfFold fold)
 {
@@ -131,6 +153,8 @@ add_folds(BifangOutputs *all, BifangOutput *o, BfFold fold)
 
 	if (o->condition != NULL)
 		condition = required(all, bifang_compile_condition(c, o->condition));
+	if (add_quotient(all, o, condition))
+		return;
 	if (o->value != NULL)
 		t = bifang_compile(c, o->value);
 	if (o->value != NULL && required(all, t.expr) == BF_EXPR_NONE)
@@ -224,30 +248,72 @@ add_of_first_row(BifangOutputs *all, BifangOutput *o, int role)
 		order_pick(all, o, exprCollation((Node *) o->value));
 }
 
+/* The fields of a row such as (a, b), or else the value alone. */
+static List *
+members_of(Expr *value)
+{
+	const RowExpr *row = (const RowExpr *) value;
+
+	return IsA(value, RowExpr) && row->row_typeid == RECORDOID && list_length(row->args) > 1
+			   ? row->args
+			   : list_make1(value);
+}
+
 bool
 bifang_counts_values(const Aggref *a)
 {
-	const Node *value;
-	BifangForm form;
+	List *members;
+	ListCell *lc;
 
 	if (a->aggfnoid != F_COUNT_ANY || a->aggdistinct == NIL || a->aggorder != NIL)
 		return false;
-	value = (const Node *) linitial_node(TargetEntry, a->args)->expr;
-	form = bifang_form(exprType(value), exprTypmod(value));
-	return equal_by_bits(&form, value);
+	members = members_of(linitial_node(TargetEntry, a->args)->expr);
+	foreach (lc, members)
+	{
+		const BifangForm form = bifang_form(exprType(lfirst(lc)), exprTypmod(lfirst(lc)));
+
+		if (!equal_by_bits(&form, lfirst(lc)))
+			return false;
+	}
+	return list_length(members) == 1 || a->aggfilter == NULL;
+}
+
+static BfValueSet
+compile_set(BifangOutputs *all, BifangOutput *o)
+{
+	List *members;
+	int32 *values;
+
+	absorb_filter(o);
+	members = members_of(o->value);
+	values = palloc(sizeof *values * (Size) list_length(members));
+	o->fields = palloc(sizeof *o->fields * (Size) list_length(members));
+	o->row = list_length(members) > 1 ? BlessTupleDesc(ExecTypeFromExprList(members)) : NULL;
+	for (int i = 0; i < list_length(members); i++)
+	{
+		const BifangTerm t = bifang_compile_even(all->compiler, list_nth(members, i));
+
+		values[i] = required(all, t.expr);
+		o->form = o->fields[i] = t.form;
+		if (!equal_by_bits(&t.form, list_nth(members, i)))
+			all->why_not = "equal values of a mode or a distinct count may look different";
+	}
+	return (BfValueSet){values, list_length(members), all->aggregation.n_folds};
 }
 
 /* The two columns of a count(DISTINCT) share their set. */
 static void
 add_set(BifangOutputs *all, BifangOutput *o, bool of_mode)
 {
-	const BfValueSet set = {even_value(all, o), all->aggregation.n_folds, of_mode};
+	BfValueSet set = compile_set(all, o);
 	const BfCell none = {.is_null = of_mode};
 
-	if (!equal_by_bits(&o->form, (Node *) o->value))
-		all->why_not = "equal values of a mode or a distinct count may look different";
+	set.of_mode = of_mode;
+	if (of_mode && set.n_values > 1)
+		all->why_not = "only the server can order this type";
 	for (o->set = 0; o->set < all->n_sets; o->set++)
-		if (!of_mode && !all->sets[o->set].of_mode && all->sets[o->set].value == set.value)
+		if (!of_mode && !all->sets[o->set].of_mode && all->sets[o->set].n_values == set.n_values &&
+			memcmp(all->sets[o->set].values, set.values, sizeof(int32) * (Size) set.n_values) == 0)
 			return;
 	all->sets[all->n_sets++] = set;
 	(void) append_fold(all, of_mode ? BF_FOLD_PICK : BF_FOLD_SUM,
@@ -313,8 +379,11 @@ add_aggregate(BifangOutputs *all, BifangOutput *o, const Aggref *a, const List *
 		all->why_not = psprintf("%s%s", format_procedure(a->aggfnoid),
 								a->aggdistinct != NIL ? " with DISTINCT, beside others that cannot "
 														"be regrouped or functions with privileges"
-								: a->aggorder != NIL  ? " with ORDER BY"
-													  : "");
+								: a->aggkind != AGGKIND_NORMAL
+									? " of such arguments, or beside a variance, another DISTINCT "
+									  "than count, or grouping sets"
+								: a->aggorder != NIL ? " with ORDER BY"
+													 : "");
 		return;
 	}
 	Assert(list_length(a->args) == !a->aggstar);
@@ -349,6 +418,8 @@ footers_may_tell(const BifangOutput *o, BfFoldKind fold)
 static void
 find_freedoms(BifangOutputs *all)
 {
+	int32 n_values = 0;
+
 	all->aggregation.keeps_order = all->splits_groups;
 	all->in_any_order = bifang_calls_allow_threads(all->compiler) && !all->splits_groups;
 	all->extremes = all->condition == BF_EXPR_NONE && all->aggregation.n_keys == 0 && all->n > 0;
@@ -357,7 +428,9 @@ find_freedoms(BifangOutputs *all)
 	all->in_any_order &= !all->adds_floats && !all->picks_floats;
 	for (int32 i = 0; i < all->aggregation.n_folds; i++)
 		all->in_any_order &= all->aggregation.folds[i].collation == NULL;
-	if (all->aggregation.n_keys + (all->n_sets > 0) > BF_GROUPS_KEYS_MAX)
+	for (int32 i = 0; i < all->n_sets; i++)
+		n_values = Max(n_values, all->sets[i].n_values);
+	if (all->aggregation.n_keys + n_values > BF_GROUPS_KEYS_MAX)
 		all->why_not = "there are too many keys";
 	for (const BifangOutput *o = all->list; o < all->list + all->n; o++)
 	{

@@ -29,8 +29,10 @@
 #define STATE_BYTES 24
 #define SPILL_COST_FACTOR 0.4 /* of a key or fold, in terms of cpu_operator_cost */
 #define COMPUTED_KEY_VALUES 1000.0
-/* People ask for the first row of each key because keys repeat, whatever is estimated. */
+/* People ask for subtotals, or for the first row of each key, because keys repeat. If they do not,
+ * vectors lose little; if a poor estimate says so, the server's plan loses a factor of ten. */
 #define ROWS_PER_FIRST_ROW 2.0
+#define ROWS_PER_REGROUPED 4.0
 /* Groups that are among the best when they come, for each that LIMIT returns. */
 #define KEPT_PER_LIMIT 20.0
 
@@ -49,6 +51,7 @@ typedef struct Leaf
 	List *adjacent;	  /* see BifangAggregatePrivate */
 	List *prune;
 	List *roles;
+	double rows_per_group;		  /* at least */
 	const BifangOutputs *outputs; /* without their program */
 } Leaf;
 
@@ -136,8 +139,7 @@ estimate_groups(PlannerInfo *root, Leaf *leaf, const BifangOutputs *all, List *k
 	double groups = groups_of(root, keys, rows);
 	double fit = (double) all->aggregation.bytes_max / ((all->n + 1) * STATE_BYTES);
 
-	if (leaf->roles != NIL)
-		groups = clamp_row_est(Min(groups, rows / ROWS_PER_FIRST_ROW));
+	groups = clamp_row_est(Min(groups, rows / leaf->rows_per_group));
 	Assert(groups >= 1);
 	leaf->threads = all->in_any_order && (groups <= fit || leaf->completes);
 	leaf->rows = clamp_row_est(
@@ -173,7 +175,7 @@ estimate(PlannerInfo *root, Leaf *leaf, const BifangOutputs *all)
 {
 	estimate_groups(root, leaf, all, all->keys);
 	estimate_sets(root, leaf, all, all->keys);
-	leaf->threads *= bifang_plan_threads(leaf->rel);
+	leaf->threads *= bifang_plan_aggregate_threads(leaf->rel, leaf->completes);
 	leaf->run += bifang_calls_cost(root, all->compiler, leaf->rel->rows);
 	leaf->by_footers = all->extremes ? bifang_plan_scan_extremes(root, leaf->rel) : NULL;
 	if (leaf->by_footers != NULL)
@@ -368,6 +370,12 @@ top_over(PlannerInfo *root, BifangAggregateTop top, Leaf *leaf)
 	return top;
 }
 
+static double
+rows_per_group(const BifangAggregateTop *top)
+{
+	return top->roles != NIL ? ROWS_PER_FIRST_ROW : top->sets != NULL ? ROWS_PER_REGROUPED : 1;
+}
+
 static List *
 keys_of(const BifangOutputs *all, const PathTarget *target)
 {
@@ -395,7 +403,7 @@ examine_join(PlannerInfo *root, Leaf *leaf, const RelOptInfo *scanned, const Lis
 		estimate_groups(root, leaf, all, keys_of(all, leaf->target));
 		estimate_sets(root, leaf, all, keys_of(all, leaf->target));
 	}
-	leaf->threads *= bifang_plan_threads(scanned);
+	leaf->threads *= bifang_plan_aggregate_threads(scanned, true);
 	bifang_arena_free(c->arena);
 	return compiled ? all->why_not : "a join has a condition that cannot be computed";
 }
@@ -406,7 +414,7 @@ add_join_path(PlannerInfo *root, RelOptInfo *input, PathTarget *target,
 {
 	const BifangPipelinePath *pipeline = bifang_join_pipeline(root, input);
 	RelOptInfo *scanned = pipeline->scan->parent;
-	Leaf leaf = {input, target, .roles = top->roles};
+	Leaf leaf = {input, target, .roles = top->roles, .rows_per_group = rows_per_group(top)};
 	BifangPipelinePlan plan;
 	const char *why_not = bifang_pipeline_plan(root, pipeline, target->exprs, &plan)
 							  ? examine_join(root, &leaf, scanned, plan.spec)
@@ -440,11 +448,14 @@ add_scan_paths(PlannerInfo *root, RelOptInfo *input, PathTarget *target,
 		const char *why_not;
 
 		leaf->roles = top->roles;
+		leaf->rows_per_group = rows_per_group(top);
 		why_not = examine(root, leaf, list_length(leaves) == 1);
 		bifang_plan_note_aggregates(leaf->rel, why_not != NULL ? why_not : "it would cost more");
 		if (why_not != NULL)
 			return;
-		parallel &= leaf->rel->consider_parallel && !leaf->serial;
+		/* Workers cannot complete groups, of which there may be far more than estimated. */
+		parallel &= leaf->rel->consider_parallel && !leaf->serial &&
+					!(leaf->completes && leaf->threads > 1);
 		workers = Max(workers, leaf->by_footers != NULL ? 0 : bifang_plan_workers(leaf->rel));
 	}
 	if (leaves == NIL)

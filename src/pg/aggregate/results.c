@@ -52,13 +52,14 @@ static bool
 has_result(const BifangOutput *o)
 {
 	return o->function == NULL || o->function->state <= BIFANG_STATE_SUM ||
-		   (strcmp(o->function->name, "sum") == 0);
+		   (strcmp(o->function->name, "sum") == 0 && o->quotient == NULL);
 }
 
 static bool
 is_average(const BifangOutput *o)
 {
-	return o->function != NULL && o->key < 0 && strcmp(o->function->name, "avg") == 0;
+	return o->function != NULL && o->key < 0 && o->quotient == NULL &&
+		   strcmp(o->function->name, "avg") == 0;
 }
 
 static Node *

@@ -11,8 +11,10 @@
 
 #include <math.h>
 
+#include "access/htup_details.h"
 #include "access/transam.h"
 #include "catalog/pg_type.h"
+#include "funcapi.h"
 #include "libpq/pqformat.h"
 #include "utils/array.h"
 #include "utils/fmgroids.h"
@@ -20,6 +22,7 @@
 #include "utils/lsyscache.h"
 #include "utils/typcache.h"
 
+#include "exec/compute/numbers.h"
 #include "pg/server/version.h"
 
 #define SUM(name, type, state, squares)                             \
@@ -201,6 +204,24 @@ shortened(bf_i128 unscaled, int scale, int digits)
 	return bifang_numeric_of(unscaled / bf_power_of_ten(scale - digits), digits);
 }
 
+static Datum
+sum_of_quotients(const BifangOutput *o, const BfStates *g, int32 group)
+{
+	BfFolded parts[BF_QUOTIENT_PARTS];
+	Datum sum;
+
+	for (int i = 0; i < BF_QUOTIENT_PARTS; i++)
+		bf_states_result(g, group, o->quotient[i], &parts[i]);
+	sum = DirectFunctionCall2(numeric_mul,
+							  bifang_numeric_of(parts[BF_QUOTIENT_LOW].sum, BF_QUOTIENT_DIGITS),
+							  bifang_numeric_of(1, BF_QUOTIENT_DIGITS));
+	sum = DirectFunctionCall2(numeric_add, sum,
+							  bifang_numeric_of(parts[BF_QUOTIENT_HIGH].sum, BF_QUOTIENT_DIGITS));
+	sum = DirectFunctionCall2(numeric_add, sum, bifang_numeric_of(parts[BF_QUOTIENT_WHOLE].sum, 0));
+	return DirectFunctionCall2(numeric_round, sum,
+							   Int32GetDatum((int32) parts[BF_QUOTIENT_SCALE].i));
+}
+
 /* The state of n equal numerics. */
 static NullableDatum
 repeated(const BifangOutput *o, NullableDatum x, int64 n)
@@ -242,6 +263,8 @@ bifang_output_of_group(const BifangOutput *o, const BfStates *g, int32 group)
 		return bifang_form_datum(&o->form, (BfCell){.is_null = n == 0, .v.i = r.i});
 	if (o->function->state < BIFANG_STATE_INT_SUMS)
 		return (NullableDatum){plain_state(o->function->state, n, r)};
+	if (o->quotient != NULL)
+		return (NullableDatum){serialize(o, n, sum_of_quotients(o, g, group), 0)};
 	if (o->digits >= 0)
 		bf_states_result(g, group, o->digits, &digits);
 	if (o->squares >= 0)
@@ -251,13 +274,32 @@ bifang_output_of_group(const BifangOutput *o, const BfStates *g, int32 group)
 				  shortened(squares.sum, 2 * o->form.scale, 2 * (int) digits.i))};
 }
 
+static NullableDatum
+row_of_set(const BifangOutput *o, const BfStates *g, int32 group)
+{
+	Datum values[BF_GROUPS_KEYS_MAX];
+	bool nulls[BF_GROUPS_KEYS_MAX];
+
+	for (int i = 0; i < o->row->natts; i++)
+	{
+		const NullableDatum d = bifang_form_datum(
+			&o->fields[i], bf_lane_cell(&g->lanes[g->n_keys - o->row->natts + i], group));
+
+		values[i] = d.value;
+		nulls[i] = d.isnull;
+	}
+	return (NullableDatum){HeapTupleGetDatum(heap_form_tuple(o->row, values, nulls))};
+}
+
 NullableDatum
 bifang_output_of_set(const BifangOutput *o, int32 set, const BfStates *g, int32 group)
 {
 	if (o->function == NULL)
 		return bifang_form_datum(&o->form, bf_lane_cell(&g->lanes[o->key], group));
 	if (o->set == set && o->function != &bifang_distinct_count)
-		return bifang_form_datum(&o->form, bf_lane_cell(&g->lanes[g->n_keys - 1], group));
+		return o->row != NULL
+				   ? row_of_set(o, g, group)
+				   : bifang_form_datum(&o->form, bf_lane_cell(&g->lanes[g->n_keys - 1], group));
 	return bifang_output_of_row(o, (NullableDatum){.isnull = true});
 }
 

@@ -54,6 +54,9 @@ extern int32 bifang_compile_condition(BifangCompiler *c, Expr *e);
 /* `before` (BF_EXPR_NONE: nothing) and the clause, which sees only rows that have passed. */
 extern int32 bifang_compile_clause(BifangCompiler *c, int32 before, Expr *clause);
 extern int32 bifang_compile_cell(BifangCompiler *c, BfLaneKind kind, BfCell constant);
+/* Sets the BF_QUOTIENT_PARTS (exec/compute/numbers.h) of a quotient of numerics. Returns false if
+ * the expression is none, or lanes cannot have its arguments. */
+extern bool bifang_compile_quotient(BifangCompiler *c, Expr *e, int32 *parts);
 /* Of an INT, unscaled. */
 extern int32 bifang_compile_square(BifangCompiler *c, BifangTerm t);
 /* Of a ragged one; 0 where it is NULL. */

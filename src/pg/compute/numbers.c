@@ -86,6 +86,33 @@ quotient(BifangCompiler *c, BfMath way, BifangTerm x, BifangTerm y, int digits, 
 	return bifang_emit(c, e);
 }
 
+bool
+bifang_compile_quotient(BifangCompiler *c, Expr *e, int32 *parts)
+{
+	const int calls = list_length(c->calls);
+	BifangTerm x;
+	BifangTerm y;
+
+	if (bifang_function_of(e) != F_NUMERIC_DIV)
+		return false;
+	x = bifang_compile(c, linitial(bifang_arguments_of(e)));
+	y = bifang_compile(c, lsecond(bifang_arguments_of(e)));
+	if (!bifang_term_is_exact(x) || !bifang_term_is_exact(y))
+	{
+		c->calls = list_truncate(c->calls, calls);
+		return false;
+	}
+	for (int i = 0; i < BF_QUOTIENT_PARTS; i++)
+		parts[i] = bifang_emit(c, (BfExpr){BF_OP_LONG_QUOTIENT,
+										   BF_LANE_INT,
+										   2,
+										   {x.expr, y.expr},
+										   .value.v.i = y.form.scale,
+										   .low = i,
+										   .high = x.form.scale});
+	return true;
+}
+
 static int32
 rounded_term(BifangCompiler *c, BfMath way, BifangTerm x, int digits)
 {

@@ -115,12 +115,20 @@ my @sets = (
 	'SELECT count(DISTINCT wide), sum(f), avg(f), percentile_cont(0.5) WITHIN GROUP (ORDER BY k) FROM t',
 	'SELECT label, count(DISTINCT wide), count(DISTINCT name) FROM t JOIN small USING (k) GROUP BY 1 HAVING count(DISTINCT name) > 5',
 	'SELECT name, mode() WITHIN GROUP (ORDER BY k), mode() WITHIN GROUP (ORDER BY few DESC) FILTER (WHERE k > 5) FROM t GROUP BY 1',
+	'SELECT few, count(DISTINCT (k, name)), count(DISTINCT (nullif(k, k), wide % 5, price)) FROM t GROUP BY 1',
+	'SELECT count(DISTINCT (k, few)) FROM t',
 	'SELECT mode() WITHIN GROUP (ORDER BY price), count(DISTINCT k), sum(k) FROM t');
 agree('sets of values', $_, 'one by one: 0|^(?!.*one by one).*on vectors', @sets) for $little, $much;
 agree('sets of values that are given one by one', $little, 'one by one: [1-9]',
 	map { s/\ FROM\ t/, sum(big * 2.0) FROM t/xr } @sets);
 agree('and without groups of our own', "$much SET bifang.vector_groups = off;", 'Vector Agg',
 	'SELECT few, count(DISTINCT k), count(DISTINCT big) FILTER (WHERE k = 1), sum(price) FROM t GROUP BY 1');
+agree('sums of quotients', $much, '^(?!.*one by one: [1-9]).*on threads: [1-9]',
+	map { "SELECT id % 3000, sum($_), avg($_) FILTER (WHERE k > 9) FROM t GROUP BY 1" } 'price / 1.19', '-price / nullif(k, 1)', 'k / (price - 600.125)',
+	'price * 0.0001 / (id * 7919)', 'wide / 100000 / 0.007', 'price * k / 100', '(id % 3) / 3.0');
+agree('and their limits', $much, 'one by one: [1-9]|division by zero', map { "SELECT k, sum($_) FROM t GROUP BY 1 HAVING sum($_) > 0" } 'big / 0.3',
+	'price / (k - 3)', 'price * 0.00000001 / (wide + 1)');
+agree('subtotals do not hang on an estimate', $much, 'Vector Agg', 'SELECT wide, id, count(*) FROM t JOIN small USING (k) GROUP BY ROLLUP (1, 2)');
 agree('floats in their order', $much, 'on vectors: 36000', 'SELECT avg(f), variance(f), stddev(f) FILTER (WHERE k = 1) FROM t',
 	'SELECT k, stddev_pop(f), avg(odd), var_samp(odd) FROM t GROUP BY 1');
 

@@ -427,6 +427,16 @@ bifang_plan_threads(const RelOptInfo *rel)
 			   : bifang_threads_for(info->size.files.rows);
 }
 
+int
+bifang_plan_aggregate_threads(const RelOptInfo *rel, bool alone)
+{
+	const RelInfo *info = rel->fdw_private;
+
+	return alone && info->size.logs.rows <= info->size.files.rows
+			   ? bifang_threads_for(info->size.files.rows)
+			   : bifang_plan_threads(rel);
+}
+
 static bool
 threads_find_top(PlannerInfo *root, RelOptInfo *rel)
 {

@@ -35,6 +35,9 @@ extern bool bifang_plan_is_ours(const RelOptInfo *rel);
 extern int bifang_plan_workers(RelOptInfo *rel);
 /* The same for threads. */
 extern int bifang_plan_threads(const RelOptInfo *rel);
+/* The same for an aggregate. One that gains by being `alone` keeps them while logs are the smaller
+ * part. */
+extern int bifang_plan_aggregate_threads(const RelOptInfo *rel, bool alone);
 /* A scan whose batches, or rows, a node of ours takes. */
 extern Path *bifang_plan_scan(PlannerInfo *root, RelOptInfo *rel, bool batches, int workers);
 /* The same with batches and without workers, made once. */
