@@ -455,6 +455,39 @@ present_of(const BfJoinTable *t, const int64_t *keys, uint64_t rows)
 	return present;
 }
 
+/* A word of rows, by one INT key. */
+static uint64_t
+find_integers(const BfJoinTable *t, const int64_t *keys, uint64_t rows, uint32_t *matches)
+{
+	const int64_t *stored = words_of(t->columns);
+	const uint32_t *slots = t->slots;
+	const uint64_t mask = t->n_slots - 1;
+	uint64_t at[WORD_ROWS];
+	uint64_t hits = 0;
+
+	for (uint64_t left = rows; left != 0; left &= left - 1)
+	{
+		const int bit = __builtin_ctzll(left);
+
+		at[bit] = bfi_compute_mix(bfi_compute_mix(t->seed, (uint64_t) keys[bit]), t->seed) & mask;
+		__builtin_prefetch(&slots[at[bit]]);
+	}
+	/* Each round moves the rows that are left on by a slot, without a branch that depends on it. */
+	while (rows != 0)
+		for (uint64_t left = rows; left != 0; left &= left - 1)
+		{
+			const int bit = __builtin_ctzll(left);
+			const uint32_t row = slots[at[bit]];
+			const uint64_t hit = (uint64_t) ((row != 0) & (stored[row] == keys[bit]));
+
+			matches[bit] = row;
+			hits |= hit << bit;
+			rows ^= (hit | (row == 0)) << bit;
+			at[bit] = (at[bit] + 1) & mask;
+		}
+	return hits;
+}
+
 /* A word of rows at a time, so that their slots are on the way from memory together. */
 static uint64_t
 find_by_hash(const BfJoinTable *t, const BfLane *const *keys, int64_t first, uint64_t rows,
@@ -465,6 +498,8 @@ find_by_hash(const BfJoinTable *t, const BfLane *const *keys, int64_t first, uin
 
 	if (t->present != NULL)
 		rows = present_of(t, keys[0]->data.ints + first, rows);
+	if (t->n_keys == 1 && keys[0]->kind == BF_LANE_INT)
+		return find_integers(t, keys[0]->data.ints + first, rows, matches + first);
 	for (uint64_t left = rows; left != 0; left &= left - 1)
 	{
 		const int bit = __builtin_ctzll(left);

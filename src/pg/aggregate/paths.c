@@ -427,8 +427,8 @@ add_join_path(PlannerInfo *root, RelOptInfo *input, PathTarget *target,
 		return;
 	over = top_over(root, *top, &leaf);
 	p = &node_path(&leaf, pipeline->stream + leaf.run, input->rows, 0, &plan)->path;
-	p->startup_cost += pipeline->build;
-	p->total_cost += pipeline->build;
+	p->startup_cost += pipeline->build - pipeline->spared;
+	p->total_cost += pipeline->build - pipeline->spared;
 	add_top(root, &over, p);
 }
 

@@ -244,6 +244,12 @@ extended(PlannerInfo *root, const BifangPipelinePath *outer, BifangJoinStep *ste
 
 	p.rows = rows;
 	p.build += START_COST + choose_source(root, step);
+	if (step->pipeline != NULL)
+		p.spared +=
+			step->pipeline->spared +
+			step->pipeline->stream *
+				(1 -
+				 1.0 / Max(bifang_plan_aggregate_threads(step->pipeline->scan->parent, true), 1));
 	step->hints = passes_of(step->inner, built * DOUBT_FACTOR) > 1 ? BIFANG_HINT_LARGE : 0;
 	p.adds_rows |= step->kind == BF_JOIN_RIGHT || step->kind == BF_JOIN_FULL;
 	if (bifang_join_filters && !p.adds_rows &&

@@ -29,6 +29,7 @@ typedef struct BifangPipelinePath
 	double rows;
 	Cost build;	   /* of the tables */
 	Cost stream;   /* of the batches, which threads can share */
+	Cost spared;   /* of `build`, because threads read the sides */
 	double passes; /* the product of those of its tables */
 	bool replays;
 	bool adds_rows; /* that are not the scan's, so its keys can filter no further side */
