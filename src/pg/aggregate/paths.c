@@ -3,6 +3,7 @@
  */
 #include "pg/aggregate/paths.h"
 
+#include "miscadmin.h"
 #include "nodes/makefuncs.h"
 #include "nodes/nodeFuncs.h"
 #include "optimizer/appendinfo.h"
@@ -33,6 +34,8 @@
  * vectors lose little; if a poor estimate says so, the server's plan loses a factor of ten. */
 #define ROWS_PER_FIRST_ROW 2.0
 #define ROWS_PER_REGROUPED 4.0
+#define GAMBLE_FACTOR_MAX 4.0
+#define GAMBLE_DISCOUNT 0.9
 /* Groups that are among the best when they come, for each that LIMIT returns. */
 #define KEPT_PER_LIMIT 20.0
 
@@ -408,6 +411,39 @@ examine_join(PlannerInfo *root, Leaf *leaf, const RelOptInfo *scanned, const Lis
 	return compiled ? all->why_not : "a join has a condition that cannot be computed";
 }
 
+/* Does the plan read a whole table for each row of a join that is estimated to have one? That is
+ * the server's guess for `LEFT JOIN ... WHERE x IS NULL`, among others, and costs hours if it is
+ * wrong. */
+static bool
+gambles(const Path *p)
+{
+	const JoinPath *join = (const JoinPath *) p;
+
+	check_stack_depth();
+	if (IsA(p, ProjectionPath))
+		return gambles(((const ProjectionPath *) p)->subpath);
+	if (IsA(p, GatherPath))
+		return gambles(((const GatherPath *) p)->subpath);
+	if (!IsA(p, NestPath) && !IsA(p, HashPath) && !IsA(p, MergePath))
+		return false;
+	if (IsA(p, NestPath) && IS_JOIN_REL(join->outerjoinpath->parent) &&
+		join->outerjoinpath->rows <= 1 && join->innerjoinpath->param_info == NULL)
+		return true;
+	return gambles(join->outerjoinpath) || gambles(join->innerjoinpath);
+}
+
+/* Hash joins take about the estimated time whatever the rows, so they are preferred to a gamble. */
+static void
+undercut_gamble(Path *ours, const Path *theirs)
+{
+	const Cost less = ours->total_cost - theirs->total_cost * GAMBLE_DISCOUNT;
+
+	if (less <= 0 || ours->total_cost > theirs->total_cost * GAMBLE_FACTOR_MAX || !gambles(theirs))
+		return;
+	ours->startup_cost = Max(ours->startup_cost - less, 0);
+	ours->total_cost -= less;
+}
+
 static void
 add_join_path(PlannerInfo *root, RelOptInfo *input, PathTarget *target,
 			  const BifangAggregateTop *top)
@@ -429,6 +465,7 @@ add_join_path(PlannerInfo *root, RelOptInfo *input, PathTarget *target,
 	p = &node_path(&leaf, pipeline->stream + leaf.run, input->rows, 0, &plan)->path;
 	p->startup_cost += pipeline->build - pipeline->spared;
 	p->total_cost += pipeline->build - pipeline->spared;
+	undercut_gamble(p, input->cheapest_total_path);
 	add_top(root, &over, p);
 }
 

@@ -459,15 +459,15 @@ static const Setting settings[] = {
 	 "Enables the ConsumeQueues and IndexFiles of RocketMQ stores.", NULL,
 	 FLAG(bifang_enable_rocketmq_indexes, true)},
 	{"bifang.vector_aggregates",
-	 "Computes GROUP BY, aggregates and DISTINCT of one table on vectors.", NULL,
+	 "Computes GROUP BY, aggregates and DISTINCT on vectors, which vector joins need too.", NULL,
 	 FLAG(bifang_vector_aggregates, true)},
 	{"bifang.vector_joins", "Computes hash joins below an aggregate on vectors.", NULL,
 	 FLAG(bifang_vector_joins, true)},
 	{"bifang.subquery_joins", "Plans a correlated subquery with an aggregate also as a join.", NULL,
 	 FLAG(bifang_subquery_joins, true)},
 	{"bifang.vector_groups",
-	 "Completes groups on vectors, in temporary files if need be, and applies HAVING and LIMIT "
-	 "there.",
+	 "Completes groups on vectors, in temporary files if need be, for HAVING, LIMIT, "
+	 "percentiles, modes and first rows.",
 	 NULL, FLAG(bifang_vector_groups, true)},
 	{"bifang.vector_filters",
 	 "Tests conditions with arithmetic, several columns or patterns on vectors.", NULL,

@@ -222,6 +222,9 @@ agree('a replay advances from join to join', $little, 'on threads.*passes.*joine
 	"SELECT few, x.n, count(*), sum(y.n), max(name) $chain GROUP BY 1, 2", "SELECT sum(big * 2.0), sum(x.n) $chain");
 agree('unless its rows must go one by one', $little, '^(?!.*joined rows kept).*rows kept.*passes.*passes',
 	'SELECT count(*), sum(x.n) ' . $chain =~ s/USING\ \(id\)/ON x.id = t.id AND t.big * 2.0 > x.n/xr);
+agree('a guess of one row makes no nested loop', $much, '^(?!.*Nested Loop).*Vector Joins',
+	'SELECT c.n, p.size, count(*) FROM t LEFT JOIN h.small s ON s.k = t.id LEFT JOIN h.column c ON c.n = t.id LEFT JOIN padded p ON p.k = t.k'
+	  . ' WHERE s.label IS NULL AND t.id % 1000 = 8 GROUP BY 1, 2');
 agree('a hashed subplan is called', $much, 'Vector Agg.*on vectors: [1-9]',
 	'SELECT few, count(*) FROM t WHERE k NOT IN (SELECT k FROM guarded WHERE k < 9) GROUP BY 1',
 	'SELECT label, sum(price) FROM t JOIN small USING (k) WHERE big NOT IN (SELECT k FROM small WHERE k > 9) GROUP BY 1');
