@@ -4,7 +4,7 @@
     bi_growth.py DIRECTORY [--only WORKLOAD[:N,N] ...] [--settings tuned,stock]
 
 Run by bi.sh, whose schema `large` has the larger tables. Memory is the growth of a backend's peak resident size. Exits with 1
-if a query takes more than 15 times as long.
+if a query takes more than 15 times as long. Such a query is also timed in DuckDB, since larger files are encoded differently.
 """
 
 import argparse
@@ -14,9 +14,10 @@ import sys
 import time
 from pathlib import Path
 
+import duckdb
 import psycopg
 
-from bi import workloads
+from bi import CORES, workloads
 
 GROWTH_MAX = 15
 RUNS = 2
@@ -45,6 +46,18 @@ def measure(database: str, schema: str, query: str) -> tuple[float, float]:
         return min(times), status_mb(db.info.backend_pid, "VmHWM") - before
 
 
+def duckdb_ms(directory: Path, query: str) -> float:
+    db = duckdb.connect(config={"threads": CORES, "autoinstall_known_extensions": False})
+    for path in directory.glob("*.parquet"):
+        db.execute(f"CREATE VIEW {path.stem} AS FROM '{path}'")
+    times = []
+    for _ in range(RUNS):
+        began = time.perf_counter()
+        db.execute(query).fetchall()
+        times.append((time.perf_counter() - began) * 1000)
+    return min(times)
+
+
 def main() -> None:
     parser = argparse.ArgumentParser()
     parser.add_argument("directory", type=Path)
@@ -63,7 +76,11 @@ def main() -> None:
                 (small, small_mb), (large, large_mb) = (measure(database, schema, query) for schema in ("public", "large"))
                 growth[number] = large / small
                 memory.append((small_mb, large_mb))
-                print(f"{workload} {number:2} {database} {small:6.0f} {large:6.0f} ms {large / small:5.1f} {small_mb:5.0f} {large_mb:5.0f} MB", flush=True)
+                line = f"{workload} {number:2} {database} {small:6.0f} {large:6.0f} ms {large / small:5.1f} {small_mb:5.0f} {large_mb:5.0f} MB"
+                if growth[number] > GROWTH_MAX:
+                    peer = [duckdb_ms(Path(f"{o.directory}{suffix}"), query) for suffix in ("", "-10")]
+                    line += f"  DuckDB {peer[0]:6.0f} {peer[1]:6.0f} ms {peer[1] / peer[0]:5.1f}"
+                print(line, flush=True)
             worst = max(growth, key=growth.__getitem__)
             missed |= growth[worst] > GROWTH_MAX
             most = " | ".join(f"{max(column):.0f}" for column in zip(*memory, strict=True))

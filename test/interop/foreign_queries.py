@@ -75,6 +75,8 @@ class Twins:
             self("ROLLBACK")
         except psycopg2.errors.QueryCanceled:
             self("ROLLBACK")
+        # A query may have taken such a lock for each row, and they outlast it.
+        self("SELECT pg_advisory_unlock_all()")
 
     def compare(self, query, steady=True):
         """Of a query that is not steady no more is asked than to end without an internal error."""
@@ -121,9 +123,24 @@ def logic(jar, end):
         counts["files"] += 1
 
 
+def compare_aggregated(twins, query):
+    """sqlsmith rarely aggregates, and joins run on vectors only below an aggregate. Counts what the plans show."""
+    last = re.findall(r" as (c\d+)\s+from", query)[0]
+    query = random.choice((
+        "SELECT c0, count(*), count(DISTINCT {last}) FROM ({query}) q GROUP BY 1",
+        "SELECT max(n), count(*) FROM (SELECT count(*) n FROM ({query}) q GROUP BY c0, {last} HAVING count(*) < 99) g",
+        "SELECT DISTINCT ON (c0) c0, {last} FROM ({query}) q ORDER BY c0, {last} DESC",
+        "SELECT mode() WITHIN GROUP (ORDER BY c0), percentile_disc(0.3) WITHIN GROUP (ORDER BY {last}) FROM ({query}) q",
+    )).format(query=query, last=last)
+    twins.compare(query)
+    plan = str(twins.answer("lake", f"EXPLAIN (ANALYZE, TIMING off) {query}"))
+    counts.update(seen for seen in ("Vector Aggregate", "Vector Joins", "passes", "Groups Spilled") if seen in plan)
+
+
 def smith(end):
+    random.seed(SEED)
     twins = Twins()
-    for table, rows in ("few", 12), ("some_more", 60), ("many", 300):
+    for table, rows in ("few", 12), ("some_more", 60), ("many", 300), ("spilling", 16000):
         twins(f"""CREATE TABLE {table} AS SELECT g AS id, nullif(r % 7, 3)::smallint AS s, r * 1000003::bigint AS l,
             (nullif(r % 2001, 5) / 100.0 - 9)::numeric(12,2) AS n, (r % 41 / 8.0)::float8 AS d, nullif(r % 3, 2) = 0 AS b,
             date '1999-11-01' + r % 200 AS day, timestamptz '2006-10-28' + r % 250000 * interval '1 s' AS at,
@@ -138,7 +155,7 @@ def smith(end):
         query = maker.stdout.readline()
         twins.copy_to_lake()
         twins("""DROP ROLE IF EXISTS smith; CREATE ROLE smith; GRANT USAGE ON SCHEMA heap, lake TO smith;
-            GRANT ALL ON ALL TABLES IN SCHEMA heap, lake TO smith; SET ROLE smith""")
+            GRANT ALL ON ALL TABLES IN SCHEMA heap, lake TO smith; SET ROLE smith; SET work_mem = '64kB'""")
         for line in maker.stdout:
             if time.monotonic() > end:
                 break
@@ -147,7 +164,10 @@ def smith(end):
                 continue
             # Which rows a LIMIT leaves is open. Samples, MERGE and ON CONFLICT are not for foreign tables.
             query = re.sub(r"\bheap\.|limit \d+(?! offset|\d)|tablesample \w+ \([\d.]+\)", "", query)
-            twins.compare(query, steady=not (unsteady & set(re.findall(r'(\w+)"?\(', query)) or re.search(r" over \(|^MERGE|on conflict", query)))
+            steady = not (unsteady & set(re.findall(r'(\w+)"?\(', query)) or re.search(r" over \(|^MERGE|on conflict", query))
+            twins.compare(query, steady)
+            if steady and query.startswith("select"):
+                compare_aggregated(twins, query.rstrip(";\n"))
             query = ""
         maker.kill()
 
