@@ -76,8 +76,6 @@ extern BifangTerm bifang_term_cast(BifangCompiler *c, const FuncExpr *e);
 extern BifangTerm
 bifang_term_text_function(BifangCompiler *c, Oid funcid, List *args, Oid collation);
 extern BifangTerm bifang_term_time_function(BifangCompiler *c, Oid funcid, List *args);
-/* A date or a timestamp as a timestamp of this type. */
-extern int32 bifang_term_as_time(BifangCompiler *c, BifangTerm t, Oid type);
 
 /* regexes.c */
 extern BifangTerm bifang_term_regex_function(BifangCompiler *c, Expr *e);
@@ -90,6 +88,9 @@ extern int32 bifang_emit_shift(BifangCompiler *c, int32 time, int32 by);
 extern int32 bifang_emit_finite(BifangCompiler *c, int32 time);
 /* A time of UTC as a local time, or the reverse. Without a zone it stays as it is. */
 extern int32 bifang_emit_zone(BifangCompiler *c, int32 time, const pg_tz *zone, bool to_local);
+extern int32 bifang_emit_midnight(BifangCompiler *c, int32 days);
+/* A date or a timestamp as a timestamp of this type. */
+extern int32 bifang_term_as_time(BifangCompiler *c, BifangTerm t, Oid type);
 /* NULL: the name is no constant, or only the server knows what it means. */
 extern const pg_tz *bifang_named_zone(const Expr *name);
 

@@ -114,13 +114,6 @@ calendar(BifangCompiler *c, int32 x, int field, bool of_days)
 		c, (BfExpr){BF_OP_CALENDAR, BF_LANE_INT, 1, {x}, .low = field, .single = of_days});
 }
 
-static int32
-midnight_of(BifangCompiler *c, int32 days)
-{
-	return bifang_emit_within(c, BF_OP_MULTIPLY, days, bifang_emit_int(c, USECS_PER_DAY),
-							  MIN_TIMESTAMP, END_TIMESTAMP - 1);
-}
-
 /* ---- truncating ---- */
 
 /* Units below a day keep the offset that the time has. */
@@ -137,8 +130,8 @@ truncated(BifangCompiler *c, List *args, const pg_tz *zone)
 	time = operand(c, lsecond(args));
 	local = bifang_emit_zone(c, time, zone, true);
 	if (u->start != NONE)
-		return bifang_emit_zone(c, midnight_of(c, calendar(c, local, u->start, false)), zone,
-								false);
+		return bifang_emit_zone(c, bifang_emit_midnight(c, calendar(c, local, u->start, false)),
+								zone, false);
 	down.args[0] = local;
 	down.value.v.i = u->seconds * USECS_PER_SEC;
 	if (u->seconds == SECS_PER_DAY || local == time)
@@ -252,7 +245,8 @@ plus_interval(BifangCompiler *c, List *args, int sign)
 	if (!span_of(c, lsecond(args), sign, &span))
 		return BF_EXPR_NONE;
 	time = operand(c, linitial(args));
-	time = type_of(linitial(args)) == DATEOID ? midnight_of(c, time) : bifang_emit_finite(c, time);
+	time = type_of(linitial(args)) == DATEOID ? bifang_emit_midnight(c, time)
+											  : bifang_emit_finite(c, time);
 	if (span.months != 0)
 	{
 		months.args[0] = bifang_emit_zone(c, time, zone, true);
@@ -363,15 +357,6 @@ time_of_epoch(BifangCompiler *c, Expr *seconds)
 }
 
 /* ---- functions ---- */
-
-int32
-bifang_term_as_time(BifangCompiler *c, BifangTerm t, Oid type)
-{
-	const int32 time = t.form.type == DATEOID ? midnight_of(c, t.expr) : t.expr;
-
-	Assert(t.form.type != TIMESTAMPTZOID);
-	return bifang_emit_zone(c, time, type == TIMESTAMPTZOID ? session_timezone : NULL, false);
-}
 
 static int32
 in_named_zone(BifangCompiler *c, Oid funcid, List *args)

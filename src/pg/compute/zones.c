@@ -99,3 +99,19 @@ bifang_named_zone(const Expr *name)
 		return NULL;
 	return zone;
 }
+
+int32
+bifang_emit_midnight(BifangCompiler *c, int32 days)
+{
+	return bifang_emit_within(c, BF_OP_MULTIPLY, days, bifang_emit_int(c, USECS_PER_DAY),
+							  MIN_TIMESTAMP, END_TIMESTAMP - 1);
+}
+
+int32
+bifang_term_as_time(BifangCompiler *c, BifangTerm t, Oid type)
+{
+	const int32 time = t.form.type == DATEOID ? bifang_emit_midnight(c, t.expr) : t.expr;
+
+	Assert(t.form.type != TIMESTAMPTZOID);
+	return bifang_emit_zone(c, time, type == TIMESTAMPTZOID ? session_timezone : NULL, false);
+}

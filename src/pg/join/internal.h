@@ -53,8 +53,11 @@ struct BifangBuild
 	int first_column; /* of the wide row, from 0 */
 };
 
-/* pipeline.c: fills the tables before `end` for their next pass. Returns false after the last. */
-extern bool bifang_pipeline_turn(BifangPipeline *p, int32 end);
+static inline bool
+bifang_pipeline_allows_threads(const BifangPipeline *p)
+{
+	return p->lanes != NULL && bifang_calls_allow_threads(p->compiler) && !p->in_order;
+}
 
 /* side.c */
 /* The caller fills in how.values and how.keys. */
@@ -91,9 +94,12 @@ extern void bifang_build_rescan(BifangBuild *b);
 /* replay.c */
 /* Runs the scan into p->replay, if it can. The tables of the joins before `join` are filled. */
 extern void bifang_replay_record(BifangPipeline *p, int32 join);
-/* Takes the replay through all passes of the joins before `join` and into a new one, if it can.
- * That has their columns, and is divided by the keys of this join. */
-extern void bifang_replay_advance(BifangPipeline *p, int32 join);
+/* Makes a replay that has the columns of the joins before `join`, and is divided by its keys. */
+extern BifangReplay *bifang_replay_next(BifangPipeline *p, int32 join);
+/* Takes the present pass through those joins into it. Returns false if that cannot be done. */
+extern bool bifang_replay_pass_on(BifangPipeline *p, BifangReplay *next);
+/* If it is `whole` it replaces p->replay, and else it is freed. */
+extern void bifang_replay_hand_over(BifangPipeline *p, BifangReplay *next, bool whole);
 /* Is it divided by the keys of this join? */
 extern bool bifang_replay_is_for(const BifangPipeline *p, int32 join);
 extern bool bifang_replay_is_empty(const BifangPipeline *p);

@@ -88,12 +88,6 @@ bifang_pipeline_begin(const List *spec, const List *children)
 	return p;
 }
 
-bool
-bifang_pipeline_allows_threads(const BifangPipeline *p)
-{
-	return p->lanes != NULL && bifang_calls_allow_threads(p->compiler) && !p->in_order;
-}
-
 /* Passes -------------------------------------------------------------------------------------- */
 
 /* With an empty table, an inner or semi join gives no row. */
@@ -124,6 +118,44 @@ needs_replay(const BifangPipeline *p, int32 join)
 	return passes > ((p->builds[join].hints & BIFANG_HINT_FEW_ROWS) != 0 ? 1 : 2);
 }
 
+/* The passes of several tables count like the digits of a number. Turns those before `end`. */
+static bool
+turn_tables(BifangPipeline *p, int32 end)
+{
+	int32 next = p->first_join;
+
+	while (next < end && p->joins[next].table->pass + 1 >= p->joins[next].table->passes)
+		next++;
+	if (next == end)
+		return false;
+	for (int32 i = p->first_join; i <= next; i++)
+		if (p->joins[i].table->passes > 1)
+			bifang_build_fill(&p->builds[i], i < next ? 0 : p->joins[i].table->pass + 1);
+	if (p->replay != NULL)
+		return true;
+	p->scan->use.passes = true;
+	ExecReScan(&p->child->ss.ps);
+	return true;
+}
+
+/* Finishes the joins before this one, so that their passes do not multiply with its own. */
+static void
+advance_replay(BifangPipeline *p, int32 join)
+{
+	BifangReplay *next = bifang_replay_next(p, join);
+	bool whole;
+
+	do
+		whole = bifang_replay_pass_on(p, next);
+	while (whole && turn_tables(p, join));
+	for (int32 i = p->first_join; i < join; i++)
+		if (whole)
+			bifang_build_drop(&p->builds[i]);
+		else if (p->joins[i].table->pass > 0)
+			bifang_build_fill(&p->builds[i], 0);
+	bifang_replay_hand_over(p, next, whole);
+}
+
 /* A replay that has failed once would fail again. */
 static bool
 build_tables(BifangPipeline *p)
@@ -152,31 +184,11 @@ build_tables(BifangPipeline *p)
 		}
 		if (p->replay != NULL && b->table->passes > 1 && !bifang_replay_is_for(p, i) &&
 			!adds_rows(p, 0, i))
-			bifang_replay_advance(p, i);
+			advance_replay(p, i);
 		bifang_build_fill(b, 0);
 		if (is_futile(&p->joins[i]) && !adds_rows(p, i + 1, p->n_joins))
 			return false;
 	}
-	return true;
-}
-
-/* The passes of several tables count like the digits of a number. */
-bool
-bifang_pipeline_turn(BifangPipeline *p, int32 end)
-{
-	int32 next = p->first_join;
-
-	while (next < end && p->joins[next].table->pass + 1 >= p->joins[next].table->passes)
-		next++;
-	if (next == end)
-		return false;
-	for (int32 i = p->first_join; i <= next; i++)
-		if (p->joins[i].table->passes > 1)
-			bifang_build_fill(&p->builds[i], i < next ? 0 : p->joins[i].table->pass + 1);
-	if (p->replay != NULL)
-		return true;
-	p->scan->use.passes = true;
-	ExecReScan(&p->child->ss.ps);
 	return true;
 }
 
@@ -197,7 +209,7 @@ release(BifangPipeline *p)
 bool
 bifang_pipeline_next_pass(BifangPipeline *p)
 {
-	const bool more = p->built ? bifang_pipeline_turn(p, p->n_joins) : build_tables(p);
+	const bool more = p->built ? turn_tables(p, p->n_joins) : build_tables(p);
 
 	p->built = true;
 	p->unmatched_of = 0;

@@ -68,7 +68,6 @@ typedef struct BifangJoinedSink
 
 /* `children`: PlanState *. The consumer adds its expressions to the compiler afterwards. */
 extern BifangPipeline *bifang_pipeline_begin(const List *spec, const List *children);
-extern bool bifang_pipeline_allows_threads(const BifangPipeline *p);
 /* Fills the tables for the first or next pass. Returns false after the last. */
 extern bool bifang_pipeline_next_pass(BifangPipeline *p);
 /* Joins the next row of the scan's slice. Returns whether it has passed the scan's conditions. */

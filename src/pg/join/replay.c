@@ -252,53 +252,47 @@ new_partial(void *arg, int n)
 	return bifang_side_taker(a->to->side, a->pipeline, a->to->n_first);
 }
 
-static bool
-advance_pass(Advance *a)
+BifangReplay *
+bifang_replay_next(BifangPipeline *p, int32 join)
 {
-	const BifangJoinedSink sink = {.new_taker = new_partial, .arg = a};
-	BifangSide *side = a->to->side;
-	const BfLane *inputs;
-	int32 n;
+	return new_replay(p, join, join);
+}
 
-	bifang_replay_rewind(a->pipeline);
-	while ((n = read_batch(a->pipeline, &sink, &inputs)) > 0)
+bool
+bifang_replay_pass_on(BifangPipeline *p, BifangReplay *next)
+{
+	const BifangJoinedSink sink = {.new_taker = new_partial, .arg = &(Advance){p, next}};
+
+	bifang_replay_rewind(p);
+	for (;;)
 	{
-		if (join_batch(a->pipeline, a->to->n_first, inputs, n, bf_spooler_visit, side->own) !=
-			BF_OK)
-			return false;
-		bifang_spool_tend(side->how.shape.spool, 1);
+		const BfLane *inputs;
+		const int32 n = read_batch(p, &sink, &inputs);
+
+		bifang_spool_tend(next->side->how.shape.spool, 1);
+		if (n == 0 ||
+			join_batch(p, next->n_first, inputs, n, bf_spooler_visit, next->side->own) != BF_OK)
+			return n == 0;
 	}
-	bifang_spool_tend(side->how.shape.spool, 1);
-	return true;
 }
 
 void
-bifang_replay_advance(BifangPipeline *p, int32 join)
+bifang_replay_hand_over(BifangPipeline *p, BifangReplay *next, bool whole)
 {
-	Advance a = {p, new_replay(p, join, join)};
-	BifangSide *side = a.to->side;
-	bool whole;
+	BifangSide *side = next->side;
 
-	do
-		whole = advance_pass(&a);
-	while (whole && bifang_pipeline_turn(p, join));
-	for (int32 i = p->first_join; i < join; i++)
-		if (whole)
-			bifang_build_drop(&p->builds[i]);
-		else if (p->joins[i].table->pass > 0)
-			bifang_build_fill(&p->builds[i], 0);
+	p->replay->partials = NULL;
+	p->replay->n_partials = 0;
 	if (!whole)
 	{
 		bifang_side_free(&side);
-		p->replay->partials = NULL;
-		p->replay->n_partials = 0;
 		return;
 	}
 	bifang_replay_free(p);
 	bifang_side_close(side);
-	p->replay = a.to;
-	p->first_join = join;
-	p->builds[join].rows_advanced = side->rows;
+	p->replay = next;
+	p->first_join = next->n_first;
+	p->builds[p->first_join].rows_advanced = side->rows;
 }
 
 /* Filters ------------------------------------------------------------------------------------- */
