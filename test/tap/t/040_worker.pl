@@ -70,7 +70,7 @@ is(differences($node), $same, 'with all rows');
 is(sql("SELECT string_agg(DISTINCT kind, ' ' ORDER BY kind) FROM bifang.jobs WHERE error IS NULL"), 'commit offload optimize roll', 'jobs tell of it');
 is(sql('SELECT string_agg(DISTINCT kind, \' \' ORDER BY kind) FROM bifang.work WHERE failures = 0 AND error IS NULL'), 'commit garbage offload optimize roll settle',
 	'so do runs');
-like(sql("SELECT wait_event FROM pg_stat_activity WHERE backend_type = 'bifang worker'"), qr/^(Extension|BifangWorkerMain)$/, 'it waits');
+becomes("SELECT wait_event ~ '^(Extension|BifangWorkerMain)\$' FROM pg_stat_activity WHERE backend_type = 'bifang worker'", 'it waits');
 
 # ---- nothing to do ----
 

@@ -123,6 +123,7 @@ agree('sets of values that are given one by one', $little, 'one by one: [1-9]',
 	map { s/\ FROM\ t/, sum(big * 2.0) FROM t/xr } @sets);
 agree('and without groups of our own', "$much SET bifang.vector_groups = off;", 'Vector Agg',
 	'SELECT few, count(DISTINCT k), count(DISTINCT big) FILTER (WHERE k = 1), sum(price) FROM t GROUP BY 1');
+agree('0 and -0 are one group', $much, 'Vector Agg', 'SELECT count(DISTINCT k) FROM t GROUP BY (id % 2 - 0.5)::float8 * 0');
 agree('sums of quotients', $much, '^(?!.*one by one: [1-9]).*on threads: [1-9]',
 	map { "SELECT id % 3000, sum($_), avg($_) FILTER (WHERE k > 9) FROM t GROUP BY 1" } 'price / 1.19', '-price / nullif(k, 1)', 'k / (price - 600.125)',
 	'price * 0.0001 / (id * 7919)', 'wide / 100000 / 0.007', 'price * k / 100', '(id % 3) / 3.0');
@@ -161,7 +162,7 @@ agree('percentiles of more values than fit', $little, 'Groups Spilled',
 	map { "SELECT percentile_cont($_) WITHIN GROUP (ORDER BY f), percentile_cont($_) WITHIN GROUP (ORDER BY n) FROM \"column\"" } 0.333337, 0.9);
 agree('batches that go one by one', $little, 'one by one: [1-9]',
 	'SELECT k, percentile_cont(0.3) WITHIN GROUP (ORDER BY f), percentile_cont(ARRAY[0.3, 1]) WITHIN GROUP (ORDER BY id), sum(big * 2.0), count(*) FROM t GROUP BY 1',
-	'SELECT wide % 5000, sum(f), sum(big * 2.0) FROM t GROUP BY 1',
+	'SELECT wide % 5000, sum(f), sum(big * 2.0) FROM t GROUP BY 1', 'SELECT k, sum(big * 2.0) FROM t GROUP BY 1 HAVING count(*) > 1500',
 	'SELECT name, count(DISTINCT k), sum(big * 2.0) FROM t GROUP BY 1 HAVING count(DISTINCT k) > 2');
 agree('percentiles that stay with the executor', $much, 'Not Aggregated|^(?!.*Vector Agg)',
 	'SELECT percentile_cont(1.5) WITHIN GROUP (ORDER BY f) FROM t', 'SELECT percentile_disc(0.5) WITHIN GROUP (ORDER BY few) FROM t',
@@ -222,6 +223,9 @@ agree('a replay advances from join to join', $little, 'on threads.*passes.*joine
 	"SELECT few, x.n, count(*), sum(y.n), max(name) $chain GROUP BY 1, 2", "SELECT sum(big * 2.0), sum(x.n) $chain");
 agree('unless its rows must go one by one', $little, '^(?!.*joined rows kept).*rows kept.*passes.*passes',
 	'SELECT count(*), sum(x.n) ' . $chain =~ s/USING\ \(id\)/ON x.id = t.id AND t.big * 2.0 > x.n/xr);
+agree('a right join keeps NULL keys', $much, 't right small', 'SELECT s.k, count(*), count(id) FROM small s LEFT JOIN t USING (k) GROUP BY 1');
+agree('and waits for the passes before it', $little, 'passes. right small',
+	'SELECT s.k, count(*), sum(n) FROM small s LEFT JOIN (t JOIN (TABLE large OFFSET 0) x USING (id)) ON s.k = (t.id + x.n) % 20000 GROUP BY 1');
 agree('a guess of one row makes no nested loop', $much, '^(?!.*Nested Loop).*Vector Joins',
 	'SELECT c.n, p.size, count(*) FROM t LEFT JOIN h.small s ON s.k = t.id LEFT JOIN h.column c ON c.n = t.id LEFT JOIN padded p ON p.k = t.k'
 	  . ' WHERE s.label IS NULL AND t.id % 1000 = 8 GROUP BY 1, 2');
