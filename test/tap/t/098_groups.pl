@@ -104,7 +104,7 @@ agree('groups pruned by estimates and by the heads of texts', $much, 'Groups Pru
 	'SELECT name COLLATE "C" n, count(*) FROM t GROUP BY 1 ORDER BY n DESC LIMIT 3');
 agree('an estimate hides no error', $much, 'division by zero', 'SELECT wide FROM t GROUP BY 1 ORDER BY sum(price) / count(k) LIMIT 3');
 agree('averages that only look different as floats', $much, 'Groups Pruned',
-	'SELECT k FROM close GROUP BY 1 ORDER BY sum(x) / count(*) * 3 / 7 DESC, k LIMIT 2');
+	'SELECT k FROM close GROUP BY 1 ORDER BY sum(x) / count(*) * 3 / 7 DESC FETCH FIRST 2 ROWS WITH TIES');
 agree('floats are added in one order when they spill', $little, 'Groups Spilled', 'SELECT n, sum(f), avg(f) FROM bursts GROUP BY 1');
 
 my @sets = (
