@@ -87,7 +87,7 @@ plan_twice(PlannerInfo *root, RelOptInfo *input, BifangAggregateTop top)
 
 	top.twice = true;
 	top.split = AGGSPLIT_SIMPLE;
-	top.order = root->group_pathkeys;
+	top.order = bifang_group_pathkeys(root);
 	below = partial_target(root, &top);
 	/* A condition that the planner has taken apart would see the columns of some row of a set. */
 	if (root->parse->groupingSets != NIL && top.having != NIL &&

@@ -186,7 +186,7 @@ once(Rewrite *r, Aggref *a)
 	r->failed |= contain_volatile_functions((Node *) a) || contain_subplans((Node *) a);
 	add_new_columns_to_pathtarget(
 		r->below, pull_var_clause((Node *) a, PVC_RECURSE_AGGREGATES | PVC_INCLUDE_PLACEHOLDERS));
-	return numbered(r, copyObject(a));
+	return numbered(r, bifang_aggregate_finished(a));
 }
 
 static Node *

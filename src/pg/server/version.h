@@ -282,8 +282,12 @@ bifang_wait_event(uint32 *known, const char *name)
 /* From PostgreSQL 16 on, the planner may promise an aggregate that its input is sorted. */
 #if PG_VERSION_NUM >= 160000
 #define bifang_aggref_unsorted(a) ((a)->aggpresorted = false)
+/* Without the keys that such aggregates have added. */
+#define bifang_group_pathkeys(root) \
+	list_copy_head((root)->group_pathkeys, (root)->num_groupby_pathkeys)
 #else
 #define bifang_aggref_unsorted(a) ((void) (a))
+#define bifang_group_pathkeys(root) ((root)->group_pathkeys)
 #endif
 
 /* Makes a table of one query the only one of another, with the privileges that it needs. */
