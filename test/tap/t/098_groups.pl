@@ -112,7 +112,7 @@ my @sets = (
 	'SELECT count(DISTINCT wide), count(DISTINCT upper(name)), count(DISTINCT few) FILTER (WHERE id < 0), count(*), min(name) FROM t',
 	'SELECT name, count(DISTINCT CASE WHEN id < 99 THEN k END), count(DISTINCT name) FROM t GROUP BY 1',
 	'SELECT few, count(DISTINCT wide), sum(odd) FILTER (WHERE id > 9), avg(odd), avg(id::float8), max(f), avg(f) FILTER (WHERE id < 0) FROM t GROUP BY 1',
-	'SELECT count(DISTINCT wide), sum(f), avg(f), percentile_cont(0.5) WITHIN GROUP (ORDER BY k) FROM t',
+	'SELECT count(DISTINCT wide), sum(id / 4::float8), avg(k::real), percentile_cont(0.5) WITHIN GROUP (ORDER BY k) FROM t',
 	'SELECT label, count(DISTINCT wide), count(DISTINCT name) FROM t JOIN small USING (k) GROUP BY 1 HAVING count(DISTINCT name) > 5',
 	'SELECT name, mode() WITHIN GROUP (ORDER BY k), mode() WITHIN GROUP (ORDER BY few DESC) FILTER (WHERE k > 5) FROM t GROUP BY 1',
 	'SELECT few, count(DISTINCT (k, name)), count(DISTINCT (nullif(k, k), wide % 5, price)) FROM t GROUP BY 1',
