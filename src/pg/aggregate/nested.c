@@ -46,7 +46,8 @@ begin(CustomScanState *node, EState *estate, int eflags)
 	BfGrouping *grouping;
 	BfError err = {0};
 
-	s->child = ExecInitNode(linitial(plan->custom_plans), estate, eflags);
+	/* A sort that could rewind would not run the aggregate below it again, which feeds this one. */
+	s->child = ExecInitNode(linitial(plan->custom_plans), estate, eflags & ~EXEC_FLAG_REWIND);
 	node->custom_ps = list_make1(s->child);
 	inner = bifang_aggregate_outputs(inner_aggregate(s->child), &grouping);
 	s->outputs = bifang_outputs_over(plan->custom_private, inner);

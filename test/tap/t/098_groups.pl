@@ -143,6 +143,8 @@ agree('groups feed another aggregate', $_, 'Groups Fed: [1-9]',
 	'SELECT sum(price), max(n) FROM (SELECT price, row_number() OVER (PARTITION BY wide ORDER BY id) n FROM t) q WHERE n = 1',
 	'SELECT g, (SELECT max(c) FROM (SELECT count(*) c FROM t WHERE k + 0 > g GROUP BY wide) q) FROM generate_series(1, 2) g')
   for $little, $much;
+agree('also in each run of a sorted subquery', "$much SET enable_material = off;", 'Nested Loop.*Groups Fed: [1-9]',
+	'SELECT g, c FROM generate_series(1, 3) g LEFT JOIN (SELECT count(*) c FROM (SELECT DISTINCT ON (wide) id FROM t ORDER BY wide, id) q) x ON c > g');
 agree('or come up as rows', $much, 'Vector Agg',
 	'SELECT sum(s * 2.0), count(*) FROM (SELECT sum(big) s FROM t GROUP BY wide) q',
 	'SELECT sum(s), count(*) FROM (SELECT sum(big * 2.0) s FROM t GROUP BY wide) q',
