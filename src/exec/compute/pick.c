@@ -217,7 +217,7 @@ pick(BfAggregate *g, BfiFold *head, const BfiFold *end, const uint64_t *rows, in
 {
 	uint16_t *leaders = (uint16_t *) (void *) g->leaders->data;
 	uint64_t open[BF_VALIDITY_WORDS];
-	uint32_t led[BF_BATCH_ROWS];
+	uint32_t led[BF_BATCH_ROWS] = {0};
 	int32_t n_led = 0;
 
 	memcpy(open, rows, (size_t) bf_lane_words(n) * sizeof *rows);
