@@ -20,14 +20,7 @@ rank_of(const BfTop *t, const BfLane *key, int32_t row)
 	else if (key->kind == BF_LANE_FLOAT)
 		rank = bf_float_rank(key->data.floats[row]);
 	else
-	{
-		BfView text = bf_lane_view(key, row);
-		uint8_t head[8] = {0};
-
-		if (text.len > 0)
-			memcpy(head, text.ptr, text.len < sizeof head ? text.len : sizeof head);
-		rank = (int64_t) bf_load64be(head) ^ INT64_MIN;
-	}
+		rank = bf_top_bytes_rank(bf_lane_view(key, row));
 	return t->descending ? ~rank : rank;
 }
 

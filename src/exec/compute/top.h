@@ -18,6 +18,17 @@ typedef struct BfTop
 	int64_t *heap; /* borrowed, room for `limit`: ranks of the best rows, the worst on top */
 } BfTop;
 
+/* A number that orders bytes by their first eight. */
+static inline int64_t
+bf_top_bytes_rank(BfView text)
+{
+	uint8_t head[8] = {0};
+
+	if (text.len > 0)
+		memcpy(head, text.ptr, text.len < sizeof head ? text.len : sizeof head);
+	return (int64_t) bf_load64be(head) ^ INT64_MIN;
+}
+
 /* Sees the rows whose bits are set, and clears those that are out. `key`: INT, FLOAT, or BYTES in
  * the order of memcmp. */
 extern void bf_top_narrow(BfTop *t, const BfLane *key, int32_t n, uint64_t *rows);

@@ -3,6 +3,8 @@
  */
 #include "exec/group/prune.h"
 
+#include "exec/compute/top.h"
+
 /* Two words for each sort key, the first for NULL. Less is better. */
 typedef struct Rank
 {
@@ -32,23 +34,13 @@ bf_pruner_new(BfArena *a, const BfPruning *what, BfPruner **out, BfError *err)
 	return BF_OK;
 }
 
-static int64_t
-rank_of_bytes(BfView text)
-{
-	uint8_t head[8] = {0};
-
-	if (text.len > 0)
-		memcpy(head, text.ptr, text.len < sizeof head ? text.len : sizeof head);
-	return (int64_t) bf_load64be(head) ^ INT64_MIN;
-}
-
 static inline void
 rank_key(const BfSortKey *key, const BfLane *l, int64_t row, int64_t *words)
 {
 	const bool valid = bf_valid(l->valid, (int32_t) row);
 	const int64_t value = !valid					 ? 0
 						  : l->kind == BF_LANE_INT	 ? l->data.ints[row]
-						  : l->kind == BF_LANE_BYTES ? rank_of_bytes(bf_lane_view(l, row))
+						  : l->kind == BF_LANE_BYTES ? bf_top_bytes_rank(bf_lane_view(l, row))
 													 : bf_float_rank(l->data.floats[row]);
 
 	words[0] = valid == key->nulls_first;

@@ -11,7 +11,9 @@
 
 #include "postgres.h"
 
+#include "catalog/pg_type.h"
 #include "nodes/extensible.h"
+#include "nodes/makefuncs.h"
 
 #include "exec/group/grouping.h"
 #include "pg/compute/compile.h"
@@ -77,6 +79,12 @@ typedef struct BifangOutputs
 	bool completes;		 /* groups can be merged until each has all its rows */
 	const char *why_not; /* NULL: all of it can be computed */
 } BifangOutputs;
+
+static inline Node *
+bifang_float_constant(double value)
+{
+	return (Node *) makeConst(FLOAT8OID, -1, InvalidOid, 8, Float8GetDatum(value), false, true);
+}
 
 /* outputs.c */
 /* The role of a column in a node that gives the first row of each group. BF_FOLD_DESCENDING and

@@ -90,12 +90,6 @@ bifang_results_scaled(Node *node, const BifangOutputs *all)
 /* Estimates ----------------------------------------------------------------------------------- */
 
 static Node *
-float_constant(double value)
-{
-	return (Node *) makeConst(FLOAT8OID, -1, InvalidOid, 8, Float8GetDatum(value), false, true);
-}
-
-static Node *
 of_floats(char *operator, Oid type, Node *x, Node *y)
 {
 	const Oid opno = OpernameGetOprid(list_make2(makeString("pg_catalog"), makeString(operator)),
@@ -116,7 +110,7 @@ estimated_constant(const Const *k)
 
 	if (form.kind != BF_LANE_INT || !bifang_form_cell(&form, (NullableDatum){k->constvalue}, &cell))
 		return NULL;
-	return float_constant((double) cell.v.i / (double) bf_power_of_ten(form.scale));
+	return bifang_float_constant((double) cell.v.i / (double) bf_power_of_ten(form.scale));
 }
 
 /* Sums and differences have none, since they may cancel the leading digits. */
@@ -172,7 +166,7 @@ bifang_results_loosened(Node *clause, const BifangOutputs *all)
 	value = DatumGetFloat8(((const Const *) bound)->constvalue);
 	value += fabs(value) * BIFANG_ESTIMATE_STEPS * DBL_EPSILON * (above ? -1 : 1);
 	return of_floats(above ? ">=" : "<=", BOOLOID, estimated(get_leftop(clause), all, 0),
-					 float_constant(value));
+					 bifang_float_constant(value));
 }
 
 /* Inputs -------------------------------------------------------------------------------------- */

@@ -135,12 +135,6 @@ average_twice(Rewrite *r, const Aggref *a, Oid sum, Oid type)
 }
 
 static Node *
-constant(double value)
-{
-	return (Node *) makeConst(FLOAT8OID, -1, InvalidOid, 8, Float8GetDatum(value), false, true);
-}
-
-static Node *
 array_of(Oid type, Oid element, List *elements)
 {
 	ArrayExpr *e = makeNode(ArrayExpr);
@@ -169,14 +163,16 @@ float_average_twice(Rewrite *r, const Aggref *a)
 	sum->aggtranstype = FLOAT8OID;
 	sum->aggargtypes = list_make1_oid(FLOAT8OID);
 	total->coalescetype = FLOAT8OID;
-	total->args = list_make2(twice(r, sum, F_SUM_FLOAT8, FLOAT8OID, false), constant(0));
+	total->args =
+		list_make2(twice(r, sum, F_SUM_FLOAT8, FLOAT8OID, false), bifang_float_constant(0));
 	total->location = -1;
 	return call(
 		F_FLOAT8_AVG, FLOAT8OID,
 		list_make1(array_of(
 			FLOAT8ARRAYOID, FLOAT8OID,
 			list_make3(call(F_FLOAT8_INT8, FLOAT8OID, list_make1(count_twice(r, count))),
-					   call(F_FLOAT8PL, FLOAT8OID, list_make2(constant(0), total)), constant(0)))));
+					   call(F_FLOAT8PL, FLOAT8OID, list_make2(bifang_float_constant(0), total)),
+					   bifang_float_constant(0)))));
 }
 
 /* To one with DISTINCT a row that comes twice makes no difference: its columns are keys below. */
@@ -238,7 +234,8 @@ percentiles(Rewrite *r, const Aggref *a)
 							: F_PERCENTILE_DISC_FLOAT8_ANYELEMENT;
 		one->aggtype = type;
 		one->aggargtypes = list_make2_oid(FLOAT8OID, type);
-		one->aggdirectargs = list_make1(constant(((const double *) ARR_DATA_PTR(fractions))[i]));
+		one->aggdirectargs =
+			list_make1(bifang_float_constant(((const double *) ARR_DATA_PTR(fractions))[i]));
 		elements = lappend(elements, rewrite((Node *) one, r));
 	}
 	any->arg = linitial(elements);
