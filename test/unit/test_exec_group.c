@@ -114,6 +114,34 @@ TEST(group_partitions_keep_rows_in_order)
 	EXPECT(spool.bytes == 0);
 }
 
+TEST(group_partitions_use_freed_parts_of_the_file_again)
+{
+	static const BfLaneKind kinds[] = {BF_LANE_INT, BF_LANE_BYTES, BF_LANE_INT, BF_LANE_INT};
+	BfSpool spool = {.file = &file};
+	const BfPartsShape shape = {&spool, kinds, .n_lanes = 4, .n_keys = 1, .n_parts = 5};
+	int64_t grown[3];
+
+	for (int round = 0; round < 3; round++)
+	{
+		BfArena *a = bf_arena_new(test_host(), "test", SIZE_MAX);
+		const int64_t before = spool.file_bytes;
+		BfParts *p;
+
+		REQUIRE_OK(bf_parts_new(a, &shape, &p, &test_err));
+		write_batch(p, 0);
+		REQUIRE_OK(bf_parts_flush(p, &test_err));
+		grown[round] = spool.file_bytes - before;
+		if (round == 1)
+		{
+			bf_spool_forget_file(&spool);
+			spool.file = &file;
+		}
+		bf_arena_free(a);
+	}
+	EXPECT(grown[1] < grown[0]);
+	EXPECT_EQ(grown[2], grown[0]);
+}
+
 /* Row r has the key r % GROUPS, far from the others, and the value r. */
 static BfStatus
 add_rows(BfGrouping *g, BfProgram *program, BfError *err)

@@ -8,6 +8,8 @@
 
 /* With three bits for each, about one hash in a hundred passes wrongly. */
 #define HASHES_PER_WORD 4
+/* A filter of so many words is not in the CPU's cache. */
+#define FAR_WORDS 65536
 
 static inline int64_t
 word_of_key(const BfLane *l, int64_t row, uint64_t seed)
@@ -79,6 +81,10 @@ bf_hash_filter_narrow(const BfHashFilter *f, const int64_t *hashes, uint64_t *ro
 	{
 		uint64_t passed = 0;
 
+		if (mask >= FAR_WORDS && w + 1 < bf_lane_words(n))
+			for (uint64_t left = rows[w + 1]; left != 0; left &= left - 1)
+				__builtin_prefetch(
+					&words[(uint64_t) hashes[w * 64 + 64 + __builtin_ctzll(left)] & mask]);
 		for (uint64_t left = rows[w]; left != 0; left &= left - 1)
 		{
 			const int bit = __builtin_ctzll(left);

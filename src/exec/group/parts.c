@@ -64,6 +64,13 @@ typedef struct Field
 	size_t width;
 } Field;
 
+typedef struct Extent
+{
+	struct Extent *before;
+	int64_t position;
+	uint32_t generation;
+} Extent;
+
 /* What a writer needs until it is flushed. */
 typedef struct Writing
 {
@@ -74,6 +81,8 @@ typedef struct Writing
 	int32_t n_fields;
 	int32_t *texts; /* the BYTES lanes */
 	int32_t n_texts;
+	uint8_t *unwritten; /* the last bytes of the extent so far; NULL until needed */
+	size_t n_unwritten;
 } Writing;
 
 struct BfParts
@@ -88,7 +97,9 @@ struct BfParts
 	Part *parts;
 	uint8_t *slab;
 	size_t slab_left;
-	size_t memory; /* taken from the spool */
+	size_t memory;	/* taken from the spool */
+	Extent *extent; /* the one that is being filled; NULL: there is none */
+	size_t extent_used;
 };
 
 struct BfPartsReader
@@ -112,6 +123,8 @@ return_memory(void *arg)
 	BfParts *p = arg;
 
 	p->shape.spool->bytes -= p->memory;
+	for (const Extent *e = p->extent; e != NULL; e = e->before)
+		bf_spool_give_extent(p->shape.spool, e->position, e->generation);
 }
 
 BfStatus
@@ -161,6 +174,57 @@ take_memory(BfParts *p, size_t bytes, uint8_t **out, BfError *err)
 }
 
 static BfStatus
+write_out(BfParts *p, BfError *err)
+{
+	BfSpoolFile *file = p->shape.spool->file;
+	Writing *w = p->writing;
+	const size_t n = w == NULL ? 0 : w->n_unwritten;
+
+	if (n == 0)
+		return BF_OK;
+	w->n_unwritten = 0;
+	return file->write(file, p->extent->position + (int64_t) (p->extent_used - n), w->unwritten, n,
+					   err);
+}
+
+static BfStatus
+next_extent(BfParts *p, BfError *err)
+{
+	Extent *e;
+
+	BF_TRY(write_out(p, err));
+	BF_NEW_RAW(p->arena, e, 1, err);
+	*e = (Extent){p->extent, bf_spool_take_extent(p->shape.spool), p->shape.spool->generation};
+	p->extent = e;
+	p->extent_used = 0;
+	return BF_OK;
+}
+
+/* Chunks are gathered, because writers of one file wait for each other in each system call. */
+static BfStatus
+add_to_file(BfParts *p, const uint8_t *bytes, size_t n, int64_t *position, BfError *err)
+{
+	const size_t extent_bytes = bf_spool_extent_bytes(p->shape.spool);
+	BfSpoolFile *file = p->shape.spool->file;
+	Writing *w = p->writing;
+
+	if (n > extent_bytes / 4)
+	{
+		*position = bf_spool_take_range(p->shape.spool, n);
+		return file->write(file, *position, bytes, n, err);
+	}
+	if (w->unwritten == NULL)
+		BF_NEW_RAW(p->scratch, w->unwritten, extent_bytes, err);
+	if (p->extent == NULL || p->extent_used + n > extent_bytes)
+		BF_TRY(next_extent(p, err));
+	*position = p->extent->position + (int64_t) p->extent_used;
+	memcpy(w->unwritten + w->n_unwritten, bytes, n);
+	w->n_unwritten += n;
+	p->extent_used += n;
+	return BF_OK;
+}
+
+static BfStatus
 add_chunk(BfParts *p, Part *part, const uint8_t *bytes, size_t n_bytes, int32_t n, BfError *err)
 {
 	uint8_t *memory;
@@ -172,12 +236,7 @@ add_chunk(BfParts *p, Part *part, const uint8_t *bytes, size_t n_bytes, int32_t 
 	if (memory != NULL)
 		memcpy(memory, bytes, n_bytes);
 	else
-	{
-		BfSpoolFile *file = p->shape.spool->file;
-
-		c->position = bf_spool_take_range(p->shape.spool, n_bytes);
-		BF_TRY(file->write(file, c->position, bytes, n_bytes, err));
-	}
+		BF_TRY(add_to_file(p, bytes, n_bytes, &c->position, err));
 	*(part->last == NULL ? &part->first : &part->last->next) = c;
 	part->last = c;
 	return BF_OK;
@@ -215,6 +274,7 @@ BfStatus
 bf_parts_flush(BfParts *p, BfError *err)
 {
 	BF_TRY(close_chunks(p, err));
+	BF_TRY(write_out(p, err));
 	bf_arena_rewind(p->scratch, (BfArenaMark){0});
 	p->writing = NULL;
 	p->layout = NULL;

@@ -11,6 +11,7 @@ bf_spooler_new(BfArena *a, const BfSpooling *how, BfProgram *program, BfSpooler 
 	BF_NEW(a, s, 1, err);
 	s->how = how;
 	s->program = program;
+	s->arena = a;
 	BF_NEW(a, s->lanes, how->shape.n_lanes, err);
 	*out = s;
 	return bf_parts_new(a, &how->shape, &s->parts, err);
@@ -35,12 +36,31 @@ bf_spooler_add(BfSpooler *s, const BfLane *const *keys, const uint64_t *rows, in
 	return bf_parts_write_hashed(s->parts, s->lanes, s->hashes, kept, n, err);
 }
 
+static BfStatus
+add_best(BfSpooler *s, const BfLane *const *keys, const BfLane *order, const uint64_t *rows,
+		 int32_t n, BfError *err)
+{
+	uint64_t best[BF_VALIDITY_WORDS];
+
+	if (s->top.heap == NULL)
+	{
+		s->top = s->how->top;
+		BF_NEW_RAW(s->arena, s->top.heap, s->top.limit, err);
+	}
+	memcpy(best, rows, (size_t) bf_lane_words(n) * sizeof *rows);
+	bf_top_narrow(&s->top, order, n, best);
+	return bf_spooler_add(s, keys, best, n, err);
+}
+
 BfStatus
 bf_spooler_visit(void *spooler, const uint64_t *rows, int32_t n, bool trial, BfError *err)
 {
 	BfSpooler *s = spooler;
 	const BfLane *keys[BF_JOIN_KEYS_MAX];
+	const BfLane *order = NULL;
 
+	if (s->how->top.limit > 0)
+		BF_TRY(bf_program_compute(s->program, s->how->top_key, rows, &order, err));
 	for (int32_t k = 0; k < s->how->n_keys; k++)
 		BF_TRY(bf_program_compute(s->program, s->how->keys[k], rows, &keys[k], err));
 	for (int32_t i = 0; i < s->how->shape.n_lanes; i++)
@@ -51,5 +71,8 @@ bf_spooler_visit(void *spooler, const uint64_t *rows, int32_t n, bool trial, BfE
 			BF_TRY(bf_program_compute(s->program, s->how->values[i], rows, &l, err));
 		s->lanes[i] = *l;
 	}
-	return trial ? BF_OK : bf_spooler_add(s, keys, rows, n, err);
+	if (trial)
+		return BF_OK;
+	return order != NULL ? add_best(s, keys, order, rows, n, err)
+						 : bf_spooler_add(s, keys, rows, n, err);
 }

@@ -9,6 +9,7 @@
 #include "exec/compute/expr.h"
 #include "exec/compute/hash.h"
 #include "exec/compute/join_table.h"
+#include "exec/compute/top.h"
 #include "exec/group/parts.h"
 
 /* Numbers are those of expressions. All of it is borrowed. */
@@ -19,12 +20,16 @@ typedef struct BfSpooling
 	int32_t keys[BF_JOIN_KEYS_MAX];
 	int32_t n_keys;
 	BfHashFilter filter; /* of the keys that are wanted */
+	BfTop top; /* with a limit: only rows that may be among the best of this key are wanted */
+	int32_t top_key;
 } BfSpooling;
 
 typedef struct BfSpooler
 {
-	const BfSpooling *how; /* borrowed, as is the next */
+	const BfSpooling *how; /* borrowed, as are the next two */
 	BfProgram *program;
+	BfArena *arena;
+	BfTop top;
 	BfParts *parts;
 	BfLane *lanes;
 	size_t text_bytes; /* of the rows that it has kept */

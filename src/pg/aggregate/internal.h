@@ -3,7 +3,7 @@
  *
  *   queries.c --> paths.c (planner) --> node.c (executor) --> outputs.c (what is computed) -->
  * states.c
- *             --> twice.c                                 --> prune.c, adjacent.c
+ *             --> twice.c --> variances.c                 --> prune.c, adjacent.c
  *                                   --> nested.c          --> results.c
  */
 #ifndef BIFANG_PG_AGGREGATE_INTERNAL_H
@@ -84,6 +84,25 @@ static inline Node *
 bifang_float_constant(double value)
 {
 	return (Node *) makeConst(FLOAT8OID, -1, InvalidOid, 8, Float8GetDatum(value), false, true);
+}
+
+static inline Node *
+bifang_call_of(Oid function, Oid type, List *args)
+{
+	return (Node *) makeFuncExpr(function, type, args, InvalidOid, InvalidOid,
+								 COERCE_EXPLICIT_CALL);
+}
+
+static inline Node *
+bifang_array_of(Oid type, Oid element, List *elements)
+{
+	ArrayExpr *e = makeNode(ArrayExpr);
+
+	e->array_typeid = type;
+	e->element_typeid = element;
+	e->elements = elements;
+	e->location = -1;
+	return (Node *) e;
 }
 
 /* outputs.c */
@@ -185,6 +204,17 @@ typedef enum BifangTwice
 extern bool bifang_aggregate_twice(List **exprs, List **having, BifangTwice how, PathTarget *below);
 /* An aggregate of the query as the node below computes it. */
 extern Aggref *bifang_aggregate_finished(const Aggref *a);
+
+/* variances.c: these return a variance or deviation `f` as an expression with aggregates. */
+/* Those are over the parts of a group, of which each has the server's own state. */
+extern Node *bifang_variance_of_states(const BifangAggregateFunction *f, Expr *state);
+/* Those are sums and counts of the rows. NULL: it would not be exact. */
+extern Node *bifang_variance_of_sums(const BifangAggregateFunction *f, const Aggref *a);
+
+/* jit.c; once, when the library is loaded. */
+extern void bifang_jit_init(void);
+
+/* regrouped.c */
 /* The rows of a path with such expressions, as those that its relation has. */
 extern Path *bifang_regrouped_path(Path *top);
 extern bool bifang_path_regroups(const Path *p);

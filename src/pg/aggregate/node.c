@@ -25,6 +25,7 @@
 #include "pg/scan/executor/explain.h"
 #include "pg/scan/read/lanes.h"
 #include "pg/scan/executor/node.h"
+#include "pg/server/custom.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/spool.h"
@@ -105,26 +106,13 @@ new_partial(void *arg, int n)
 	return &p->taker;
 }
 
-/* Few of the node's expressions ever run in the executor, so compiling them would be wasted. The
- * same goes for the nodes above, where this one is most of the work and leaves them little. */
-static int
-jit_flags_above(const Plan *plan, const EState *estate)
-{
-	const Plan *top = estate->es_plannedstmt->planTree;
-
-	return plan->startup_cost > top->total_cost / 4 ? 0 : estate->es_jit_flags;
-}
-
 static void
-begin_children(State *s, EState *estate, int eflags)
+begin_outputs(State *s)
 {
 	const CustomScan *plan = (const CustomScan *) s->css.ss.ps.plan;
 	const List *spec = private_of(s, BIFANG_AGGREGATE_PIPELINE);
 	BifangCompiler *c;
-	ListCell *lc;
 
-	foreach (lc, plan->custom_plans)
-		s->css.custom_ps = lappend(s->css.custom_ps, ExecInitNode(lfirst(lc), estate, eflags));
 	if (bifang_node_of(linitial(s->css.custom_ps)) == NULL)
 		elog(ERROR, "a vector aggregate has no scan below it");
 	s->child = linitial(s->css.custom_ps);
@@ -170,12 +158,11 @@ static void
 begin(CustomScanState *node, EState *estate, int eflags)
 {
 	State *s = (State *) node;
-	const int jit_flags = jit_flags_above(node->ss.ps.plan, estate);
+	const int jit_flags = bifang_custom_begin_children(node, estate, eflags);
 	PlanState *child;
 	BifangOutputs *all;
 
-	estate->es_jit_flags = 0;
-	begin_children(s, estate, eflags);
+	begin_outputs(s);
 	child = &s->child->ss.ps;
 	all = s->outputs;
 	s->stored = ExecInitExtraTupleSlot(estate, node->ss.ss_ScanTupleSlot->tts_tupleDescriptor,
@@ -448,13 +435,6 @@ give_row(State *s, TupleTableSlot *slot)
 	return passes;
 }
 
-static void
-join_row(State *s)
-{
-	s->scan->count.aggregated.one_by_one++;
-	bifang_node_count(s->child, 1, bifang_pipeline_join_row(s->pipeline, keep_joined_row, s));
-}
-
 /* The next of the sorted states, or else of the single ones. The stored row outlives the call. */
 static bool
 give_stored(State *s, bool sorted, TupleTableSlot *slot)
@@ -525,7 +505,7 @@ give(State *s, TupleTableSlot *slot)
 		else if (s->scan->slice.row == s->scan->slice.n)
 			s->in_batch = bifang_scan_next_slice(s->scan);
 		else if (s->pipeline != NULL)
-			join_row(s);
+			bifang_pipeline_join_row(s->pipeline, keep_joined_row, s);
 		else if (give_row(s, slot))
 			return true;
 	}
@@ -563,7 +543,6 @@ give_in_order(State *s, TupleTableSlot *slot)
 
 /* ---- callbacks ---- */
 
-/* Not by ExecScan: when a locked row is looked at again, that takes the node for a join. */
 static TupleTableSlot *
 exec(CustomScanState *node)
 {
@@ -574,10 +553,7 @@ exec(CustomScanState *node)
 	if (give_in_order((State *) node, slot))
 		ExecStoreVirtualTuple(slot);
 	MemoryContextSwitchTo(old);
-	node->ss.ps.ps_ExprContext->ecxt_scantuple = slot;
-	return node->ss.ps.ps_ProjInfo == NULL || TupIsNull(slot)
-			   ? slot
-			   : ExecProject(node->ss.ps.ps_ProjInfo);
+	return bifang_custom_project(node, slot);
 }
 
 static void
@@ -602,15 +578,9 @@ static void
 rescan(CustomScanState *node)
 {
 	State *s = (State *) node;
-	ListCell *lc;
 
 	release(s);
-	foreach (lc, node->custom_ps)
-	{
-		if (node->ss.ps.chgParam != NULL)
-			UpdateChangedParamSet(lfirst(lc), node->ss.ps.chgParam);
-		ExecReScan(lfirst(lc));
-	}
+	bifang_custom_rescan_children(node);
 	bf_program_forget(s->outputs->compiler->program);
 	s->in_pass = s->in_batch = s->has_given = s->scanned = s->complete = false;
 }
@@ -618,29 +588,19 @@ rescan(CustomScanState *node)
 static void
 end(CustomScanState *node)
 {
-	ListCell *lc;
-
 	release((State *) node);
-	foreach (lc, node->custom_ps)
-		ExecEndNode(lfirst(lc));
+	bifang_custom_end_children(node);
 }
 
 static void
 explain(CustomScanState *node, List *ancestors, ExplainState *es)
 {
 	const State *s = (const State *) node;
-	const BifangCounters *n = &s->scan->count;
 	const int64 spilled = s->spilled_bytes + (s->spool == NULL ? 0 : s->spool->file_bytes);
-	const BifangExplainCounter rows[] = {
-		{"on vectors", n->aggregated.on_vectors},
-		{"on threads", n->aggregated.on_threads},
-		{"one by one", n->aggregated.one_by_one},
-	};
 
 	if (s->pipeline != NULL)
 		bifang_pipeline_explain(s->pipeline, es);
-	if (es->analyze)
-		bifang_explain_counters("Rows Taken", rows, lengthof(rows), es);
+	bifang_explain_rows_taken(s->scan, es);
 	if (s->count.partitioned > 0)
 		ExplainPropertyInteger("Rows Partitioned", NULL, s->count.partitioned, es);
 	if (s->count.pruned > 0)

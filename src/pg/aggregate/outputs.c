@@ -380,8 +380,8 @@ add_aggregate(BifangOutputs *all, BifangOutput *o, const Aggref *a, const List *
 								a->aggdistinct != NIL ? " with DISTINCT, beside others that cannot "
 														"be regrouped or functions with privileges"
 								: a->aggkind != AGGKIND_NORMAL
-									? " of such arguments, or beside a variance, another DISTINCT "
-									  "than count, or grouping sets"
+									? " of such arguments, or beside another DISTINCT than count, "
+									  "a variance of long numerics, or grouping sets"
 								: a->aggorder != NIL ? " with ORDER BY"
 													 : "");
 		return;

@@ -3,6 +3,8 @@
  */
 #include "pg/aggregate/paths.h"
 
+#include <math.h>
+
 #include "miscadmin.h"
 #include "nodes/makefuncs.h"
 #include "nodes/nodeFuncs.h"
@@ -34,10 +36,11 @@
  * vectors lose little; if a poor estimate says so, the server's plan loses a factor of ten. */
 #define ROWS_PER_FIRST_ROW 2.0
 #define ROWS_PER_REGROUPED 4.0
-#define GAMBLE_FACTOR_MAX 4.0
-#define GAMBLE_DISCOUNT 0.9
 /* Groups that are among the best when they come, for each that LIMIT returns. */
 #define KEPT_PER_LIMIT 20.0
+/* People use HAVING on many groups to single out a few, where the server expects a third. */
+#define HAVING_PART 0.05
+#define HAVING_GROUPS_MIN 10000.0
 
 /* A table that is read, and what our node above it gives. */
 typedef struct Leaf
@@ -366,6 +369,8 @@ top_over(PlannerInfo *root, BifangAggregateTop top, Leaf *leaf)
 	if (finishes || top.split == AGGSPLIT_FINAL_DESERIAL)
 		leaf->prune = bifang_prune_plan(root, leaf->target->exprs, top.query_having);
 	pruning = leaf->prune == NIL ? NULL : bifang_prune_new(leaf->prune, leaf->outputs);
+	if (pruning != NULL && pruning->condition != BF_EXPR_NONE)
+		leaf->rows = Min(leaf->rows, Max(rint(leaf->rows * HAVING_PART), HAVING_GROUPS_MIN));
 	if (pruning != NULL && pruning->limit > 0)
 		leaf->rows = Min(leaf->rows, pruning->limit * KEPT_PER_LIMIT);
 	top.order = NIL;
@@ -411,39 +416,6 @@ examine_join(PlannerInfo *root, Leaf *leaf, const RelOptInfo *scanned, const Lis
 	return compiled ? all->why_not : "a join has a condition that cannot be computed";
 }
 
-/* Does the plan read a whole table for each row of a join that is estimated to have one? That is
- * the server's guess for `LEFT JOIN ... WHERE x IS NULL`, among others, and costs hours if it is
- * wrong. */
-static bool
-gambles(const Path *p)
-{
-	const JoinPath *join = (const JoinPath *) p;
-
-	check_stack_depth();
-	if (IsA(p, ProjectionPath))
-		return gambles(((const ProjectionPath *) p)->subpath);
-	if (IsA(p, GatherPath))
-		return gambles(((const GatherPath *) p)->subpath);
-	if (!IsA(p, NestPath) && !IsA(p, HashPath) && !IsA(p, MergePath))
-		return false;
-	if (IsA(p, NestPath) && IS_JOIN_REL(join->outerjoinpath->parent) &&
-		join->outerjoinpath->rows <= 1 && join->innerjoinpath->param_info == NULL)
-		return true;
-	return gambles(join->outerjoinpath) || gambles(join->innerjoinpath);
-}
-
-/* Hash joins take about the estimated time whatever the rows, so they are preferred to a gamble. */
-static void
-undercut_gamble(Path *ours, const Path *theirs)
-{
-	const Cost less = ours->total_cost - theirs->total_cost * GAMBLE_DISCOUNT;
-
-	if (less <= 0 || ours->total_cost > theirs->total_cost * GAMBLE_FACTOR_MAX || !gambles(theirs))
-		return;
-	ours->startup_cost = Max(ours->startup_cost - less, 0);
-	ours->total_cost -= less;
-}
-
 static void
 add_join_path(PlannerInfo *root, RelOptInfo *input, PathTarget *target,
 			  const BifangAggregateTop *top)
@@ -462,10 +434,10 @@ add_join_path(PlannerInfo *root, RelOptInfo *input, PathTarget *target,
 	if (why_not != NULL)
 		return;
 	over = top_over(root, *top, &leaf);
+	bifang_join_undercut(input, input->cheapest_total_path);
 	p = &node_path(&leaf, pipeline->stream + leaf.run, input->rows, 0, &plan)->path;
 	p->startup_cost += pipeline->build - pipeline->spared;
 	p->total_cost += pipeline->build - pipeline->spared;
-	undercut_gamble(p, input->cheapest_total_path);
 	add_top(root, &over, p);
 }
 
@@ -652,4 +624,21 @@ bifang_aggregate_can_read(PlannerInfo *root, RelOptInfo *input)
 	if (input->reloptkind == RELOPT_BASEREL)
 		return all_ours(root, input) || grouping_node(input) != NULL;
 	return !IS_DUMMY_REL(input) && bifang_join_pipeline(root, input) != NULL;
+}
+
+void
+bifang_aggregate_refuse(const PlannerInfo *root, const char *why_not)
+{
+	RelOptInfo *largest = NULL;
+
+	for (int i = 1; i < root->simple_rel_array_size; i++)
+	{
+		RelOptInfo *rel = root->simple_rel_array[i];
+
+		if (rel != NULL && bifang_plan_is_ours(rel) && rel->fdw_private != NULL &&
+			(largest == NULL || rel->tuples > largest->tuples))
+			largest = rel;
+	}
+	if (largest != NULL)
+		bifang_plan_note_aggregates(largest, why_not);
 }

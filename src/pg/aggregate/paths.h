@@ -31,4 +31,7 @@ extern bool bifang_aggregate_is_nested(const RelOptInfo *input);
 extern void bifang_aggregate_add_paths(PlannerInfo *root, RelOptInfo *input, PathTarget *target,
 									   const BifangAggregateTop *top);
 
+/* Gives EXPLAIN the reason, at the largest of our tables in the query. */
+extern void bifang_aggregate_refuse(const PlannerInfo *root, const char *why_not);
+
 #endif

@@ -14,7 +14,7 @@
 #include "optimizer/tlist.h"
 #include "utils/fmgroids.h"
 
-#include "pg/join/choose.h"
+#include "pg/join/paths.h"
 #include "pg/server/settings.h"
 #include "pg/server/version.h"
 
@@ -121,7 +121,8 @@ plan_groups(PlannerInfo *root, RelOptInfo *input, RelOptInfo *output,
 
 	if (root->parse->groupingSets != NIL)
 	{
-		plan_twice(root, input, top);
+		if (!plan_twice(root, input, top))
+			bifang_aggregate_refuse(root, "an aggregate cannot be regrouped for grouping sets");
 		return;
 	}
 	if (root->numOrderedAggs > 0 && plan_twice(root, input, top))
@@ -239,9 +240,15 @@ upper_paths(PlannerInfo *root, UpperRelationKind stage, RelOptInfo *input, RelOp
 	if (next_hook != NULL)
 		next_hook(root, stage, input, output, extra);
 	if (!bifang_vector_aggregates || root->parse->hasTargetSRFs ||
-		(stage != UPPERREL_GROUP_AGG && stage != UPPERREL_DISTINCT && stage != UPPERREL_WINDOW) ||
-		!bifang_aggregate_can_read(root, input))
+		(stage != UPPERREL_GROUP_AGG && stage != UPPERREL_DISTINCT && stage != UPPERREL_WINDOW))
 		return;
+	if (!bifang_aggregate_can_read(root, input))
+	{
+		if (IS_JOIN_REL(input) && stage == UPPERREL_GROUP_AGG && bifang_vector_joins)
+			bifang_aggregate_refuse(root, "a join has no equality that vectors can test, or has a "
+										  "partitioned table or a correlated subquery");
+		return;
+	}
 	if (stage == UPPERREL_DISTINCT)
 		plan_distinct(root, input, output);
 	else if (stage == UPPERREL_WINDOW)
@@ -257,6 +264,7 @@ bifang_aggregate_init(void)
 	RegisterCustomScanMethods(bifang_nested_node());
 	RegisterCustomScanMethods(bifang_regrouped_node());
 	bifang_join_init();
+	bifang_jit_init();
 	next_hook = create_upper_paths_hook;
 	create_upper_paths_hook = upper_paths;
 }

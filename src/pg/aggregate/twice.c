@@ -4,6 +4,7 @@
  *   count(x)   coalesce(sum(count(x))::bigint, 0)
  *   sum(x)     sum(sum(x))
  *   avg(x)     sum(sum(x)) / sum(count(x)), which is how the server ends an average
+ *   var_pop(x) an expression of sums (variances.c), and so all its relatives
  *   min(x)     min(min(x)), and so all others whose state is a value
  *
  * Where all DISTINCT aggregates are counts, the node below has two columns for each. It gives
@@ -16,19 +17,14 @@
  *
  * In all these cases the node adds the floats of a group in the order of their rows. With grouping
  * sets or with other DISTINCT aggregates it would not, so floats are refused there.
- *
- * Nodes further up look for the query's own expressions. A node that does nothing presents the
- * columns as those.
  */
 #include "pg/aggregate/internal.h"
 
-#include "pg/server/custom.h"
 #include "pg/server/version.h"
 
 #include "access/htup_details.h"
 #include "catalog/pg_proc.h"
 #include "catalog/pg_type.h"
-#include "executor/executor.h"
 #include "nodes/makefuncs.h"
 #include "nodes/nodeFuncs.h"
 #include "optimizer/clauses.h"
@@ -39,7 +35,6 @@
 #include "utils/lsyscache.h"
 #include "utils/syscache.h"
 
-#define NODE_NAME "Regrouped"
 #define FRACTIONS_MAX 128
 
 typedef struct Rewrite
@@ -106,21 +101,14 @@ twice(Rewrite *r, const Aggref *a, Oid function, Oid type, bool summed)
 }
 
 static Node *
-call(Oid function, Oid type, List *args)
-{
-	return (Node *) makeFuncExpr(function, type, args, InvalidOid, InvalidOid,
-								 COERCE_EXPLICIT_CALL);
-}
-
-static Node *
 count_twice(Rewrite *r, const Aggref *a)
 {
 	CoalesceExpr *e = makeNode(CoalesceExpr);
 
 	e->coalescetype = INT8OID;
-	e->args = list_make2(
-		call(F_INT8_NUMERIC, INT8OID, list_make1(twice(r, a, a->aggfnoid, INT8OID, true))),
-		makeConst(INT8OID, -1, InvalidOid, 8, Int64GetDatum(0), false, true));
+	e->args = list_make2(bifang_call_of(F_INT8_NUMERIC, INT8OID,
+										list_make1(twice(r, a, a->aggfnoid, INT8OID, true))),
+						 makeConst(INT8OID, -1, InvalidOid, 8, Int64GetDatum(0), false, true));
 	e->location = -1;
 	return (Node *) e;
 }
@@ -130,20 +118,8 @@ average_twice(Rewrite *r, const Aggref *a, Oid sum, Oid type)
 {
 	Node *dividend = twice(r, a, sum, type, true);
 
-	return call(F_NUMERIC_DIV, NUMERICOID,
-				list_make2(dividend, twice(r, a, F_COUNT_ANY, INT8OID, true)));
-}
-
-static Node *
-array_of(Oid type, Oid element, List *elements)
-{
-	ArrayExpr *e = makeNode(ArrayExpr);
-
-	e->array_typeid = type;
-	e->element_typeid = element;
-	e->elements = elements;
-	e->location = -1;
-	return (Node *) e;
+	return bifang_call_of(F_NUMERIC_DIV, NUMERICOID,
+						  list_make2(dividend, twice(r, a, F_COUNT_ANY, INT8OID, true)));
 }
 
 /* The server's own final function gets the count and the sum, which begins with 0. */
@@ -166,13 +142,14 @@ float_average_twice(Rewrite *r, const Aggref *a)
 	total->args =
 		list_make2(twice(r, sum, F_SUM_FLOAT8, FLOAT8OID, false), bifang_float_constant(0));
 	total->location = -1;
-	return call(
+	return bifang_call_of(
 		F_FLOAT8_AVG, FLOAT8OID,
-		list_make1(array_of(
+		list_make1(bifang_array_of(
 			FLOAT8ARRAYOID, FLOAT8OID,
-			list_make3(call(F_FLOAT8_INT8, FLOAT8OID, list_make1(count_twice(r, count))),
-					   call(F_FLOAT8PL, FLOAT8OID, list_make2(bifang_float_constant(0), total)),
-					   bifang_float_constant(0)))));
+			list_make3(
+				bifang_call_of(F_FLOAT8_INT8, FLOAT8OID, list_make1(count_twice(r, count))),
+				bifang_call_of(F_FLOAT8PL, FLOAT8OID, list_make2(bifang_float_constant(0), total)),
+				bifang_float_constant(0)))));
 }
 
 /* To one with DISTINCT a row that comes twice makes no difference: its columns are keys below. */
@@ -200,7 +177,7 @@ distinct_count(Rewrite *r, const Aggref *a)
 	value->expr = (Expr *) values;
 	outer->aggfilter = NULL;
 	of_values = numbered(r, outer);
-	return call(F_INT8PL, INT8OID, list_make2(of_values, count_twice(r, a)));
+	return bifang_call_of(F_INT8PL, INT8OID, list_make2(of_values, count_twice(r, a)));
 }
 
 static Node *rewrite(Node *node, Rewrite *r);
@@ -241,11 +218,37 @@ percentiles(Rewrite *r, const Aggref *a)
 	any->arg = linitial(elements);
 	any->nulltesttype = IS_NOT_NULL;
 	when->expr = (Expr *) any;
-	when->result = (Expr *) array_of(a->aggtype, type, elements);
+	when->result = (Expr *) bifang_array_of(a->aggtype, type, elements);
 	e->casetype = a->aggtype;
 	e->args = list_make1(when);
 	e->defresult = (Expr *) makeNullConst(a->aggtype, -1, InvalidOid);
 	return (Node *) e;
+}
+
+/* The aggregates in the expression have the node's columns in their arguments. */
+static Node *
+all_numbered(Node *node, Rewrite *r)
+{
+	if (node != NULL && IsA(node, Aggref))
+		return numbered(r, copyObject((Aggref *) node));
+	return expression_tree_mutator(node, all_numbered, r);
+}
+
+static Node *
+variance_twice(Rewrite *r, const Aggref *a, const BifangAggregateFunction *f)
+{
+	Aggref *state = bifang_aggregate_finished(a);
+	Node *of_sums;
+
+	if (f->fold == BF_FOLD_SPREAD)
+	{
+		state->aggtype = FLOAT8ARRAYOID;
+		add_new_column_to_pathtarget(r->below, (Expr *) state);
+		return all_numbered(bifang_variance_of_states(f, (Expr *) state), r);
+	}
+	of_sums = bifang_variance_of_sums(f, a);
+	r->failed |= of_sums == NULL;
+	return of_sums == NULL ? (Node *) state : rewrite(of_sums, r);
 }
 
 static Node *
@@ -264,14 +267,16 @@ rewrite(Node *node, Rewrite *r)
 	f = bifang_aggregate_function(a);
 	r->failed |= !r->whole_groups &&
 				 (a->aggorder != NIL || a->aggtype == FLOAT4OID || a->aggtype == FLOAT8OID);
+	if (f != NULL && (f->squares || f->fold == BF_FOLD_SPREAD))
+		return variance_twice(r, a, f);
 	switch (f == NULL ? InvalidOid : a->aggfnoid)
 	{
 		case F_COUNT_:
 		case F_COUNT_ANY: return count_twice(r, a);
 		case F_SUM_INT2:
 		case F_SUM_INT4:
-			return call(F_INT8_NUMERIC, INT8OID,
-						list_make1(twice(r, a, a->aggfnoid, INT8OID, true)));
+			return bifang_call_of(F_INT8_NUMERIC, INT8OID,
+								  list_make1(twice(r, a, a->aggfnoid, INT8OID, true)));
 		case F_SUM_INT8:
 		case F_SUM_NUMERIC: return twice(r, a, a->aggfnoid, NUMERICOID, true);
 		case F_AVG_INT2: return average_twice(r, a, F_SUM_INT2, INT8OID);
@@ -328,73 +333,4 @@ bifang_aggregate_twice(List **exprs, List **having, BifangTwice how, PathTarget 
 	*exprs = (List *) rewrite((Node *) *exprs, &r);
 	*having = (List *) rewrite((Node *) *having, &r);
 	return !r.failed && !is_restricted((Node *) list_make2(*exprs, *having), NULL);
-}
-
-/* ---- the node ---- */
-
-static void
-begin(CustomScanState *node, EState *estate, int eflags)
-{
-	outerPlanState(node) = ExecInitNode(outerPlan(node->ss.ps.plan), estate, eflags);
-}
-
-static TupleTableSlot *
-exec(CustomScanState *node)
-{
-	return bifang_custom_pass(node, ExecProcNode(outerPlanState(node)));
-}
-
-static void
-end(CustomScanState *node)
-{
-	ExecEndNode(outerPlanState(node));
-}
-
-static void
-rescan(CustomScanState *node)
-{
-	ExecReScan(outerPlanState(node));
-}
-
-static Node *
-create(CustomScan *plan)
-{
-	static const CustomExecMethods methods = {NODE_NAME, begin, exec, end, rescan};
-	CustomScanState *node = makeNode(CustomScanState);
-
-	node->methods = &methods;
-	return (Node *) node;
-}
-
-const CustomScanMethods *
-bifang_regrouped_node(void)
-{
-	static const CustomScanMethods methods = {NODE_NAME, create};
-
-	return &methods;
-}
-
-static Plan *
-make_plan(PlannerInfo *root, RelOptInfo *rel, CustomPath *path, List *tlist, List *clauses,
-		  List *children)
-{
-	return bifang_custom_over(linitial(children), tlist, NIL, bifang_regrouped_node());
-}
-
-static const CustomPathMethods path_methods = {"bifang", make_plan};
-
-bool
-bifang_path_regroups(const Path *p)
-{
-	return IsA(p, CustomPath) && ((const CustomPath *) p)->methods == &path_methods;
-}
-
-Path *
-bifang_regrouped_path(Path *top)
-{
-	Path *p = &bifang_custom_path_over(top, &path_methods)->path;
-
-	Assert(list_length(top->pathtarget->exprs) == list_length(top->parent->reltarget->exprs));
-	p->pathtarget = top->parent->reltarget;
-	return equal(top->pathtarget->exprs, p->pathtarget->exprs) ? top : p;
 }

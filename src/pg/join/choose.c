@@ -9,7 +9,6 @@
 #include <math.h>
 
 #include "access/transam.h"
-#include "catalog/pg_type.h"
 #include "miscadmin.h"
 #include "nodes/nodeFuncs.h"
 #include "optimizer/clauses.h"
@@ -19,7 +18,7 @@
 #include "optimizer/restrictinfo.h"
 
 #include "pg/compute/compile.h"
-#include "pg/join/subqueries.h"
+#include "pg/join/keys.h"
 #include "pg/scan/planner/plan.h"
 #include "pg/server/settings.h"
 #include "pg/server/version.h"
@@ -44,8 +43,10 @@
  * part of that table's rows. */
 #define DOUBT_FACTOR 8.0
 #define DOUBT_PART 0.1
-
-static set_join_pathlist_hook_type next_hook;
+#define GAMBLE_FACTOR_MAX 4.0
+#define GAMBLE_DISCOUNT 0.9
+/* The inner side of a nested loop that costs more is no look-up in an index. */
+#define LOOK_UP_COST_MAX 50.0
 
 /* Clauses ------------------------------------------------------------------------------------- */
 
@@ -79,35 +80,24 @@ are_plain(const List *restrictions, Allowed allowed)
 	return true;
 }
 
-static Oid
-key_type(const Expr *e, Oid collation)
-{
-	const BifangForm form = bifang_form(exprType((const Node *) e), -1);
-
-	if (form.kind == BF_LANE_FLOAT || !bifang_form_equates(&form, collation))
-		return InvalidOid;
-	return form.type == INT2OID || form.type == INT4OID ? INT8OID : form.type;
-}
-
-/* Takes a clause as a key if its sides are equal exactly when their lanes are. */
+/* Returns whether the clause needs no further test. */
 static bool
 take_key(BifangJoinStep *step, const RestrictInfo *r, Relids outer)
 {
 	const OpExpr *e = (const OpExpr *) r->clause;
 	const bool outer_is_left = bms_is_subset(r->left_relids, outer);
-	Oid type;
+	BifangJoinKey key;
 
 	if (!r->can_join || !OidIsValid(r->hashjoinoperator) || e->opno >= FirstGenbkiObjectId ||
 		list_length(step->outer_keys) == BF_JOIN_KEYS_MAX ||
 		!bms_is_subset(outer_is_left ? r->left_relids : r->right_relids, outer) ||
-		!bms_is_subset(outer_is_left ? r->right_relids : r->left_relids, step->inner->relids))
+		!bms_is_subset(outer_is_left ? r->right_relids : r->left_relids, step->inner->relids) ||
+		!bifang_join_key(e, outer_is_left, &key))
 		return false;
-	type = key_type(linitial(e->args), e->inputcollid);
-	if (!OidIsValid(type) || type != key_type(lsecond(e->args), e->inputcollid))
-		return false;
-	step->outer_keys = lappend(step->outer_keys, list_nth(e->args, !outer_is_left));
-	step->inner_keys = lappend(step->inner_keys, list_nth(e->args, outer_is_left));
-	return true;
+	step->outer_keys = lappend(step->outer_keys, key.outer);
+	step->inner_keys = lappend(step->inner_keys, key.inner);
+	step->needs_rows |= key.needs_rows;
+	return !key.rechecks;
 }
 
 static bool
@@ -168,6 +158,13 @@ pipeline_of(PlannerInfo *root, RelOptInfo *rel)
 	return p;
 }
 
+Cost
+bifang_pipeline_cost(const BifangPipelinePath *p)
+{
+	return p->build - p->spared +
+		   p->stream / Max(bifang_plan_aggregate_threads(p->scan->parent, true), 1);
+}
+
 static bool
 gathers(const Path *p)
 {
@@ -194,7 +191,7 @@ serial_path(const RelOptInfo *rel)
 static Cost
 choose_source(PlannerInfo *root, BifangJoinStep *step)
 {
-	const BifangPipelinePath *pipeline = pipeline_of(root, step->inner);
+	const BifangPipelinePath *pipeline = step->needs_rows ? NULL : pipeline_of(root, step->inner);
 	Cost of_rows;
 	Cost of_batches;
 
@@ -203,7 +200,8 @@ choose_source(PlannerInfo *root, BifangJoinStep *step)
 	if (pipeline == NULL)
 		return of_rows;
 	of_batches = pipeline->build + pipeline->stream;
-	step->pipeline = of_batches > of_rows && !gathers(step->path) ? NULL : pipeline;
+	step->pipeline =
+		bifang_pipeline_cost(pipeline) > of_rows && !gathers(step->path) ? NULL : pipeline;
 	return step->pipeline != NULL ? of_batches : of_rows;
 }
 
@@ -243,13 +241,11 @@ extended(PlannerInfo *root, const BifangPipelinePath *outer, BifangJoinStep *ste
 	double repeats;
 
 	p.rows = rows;
+	p.ceiling = 0;
 	p.build += START_COST + choose_source(root, step);
 	if (step->pipeline != NULL)
 		p.spared +=
-			step->pipeline->spared +
-			step->pipeline->stream *
-				(1 -
-				 1.0 / Max(bifang_plan_aggregate_threads(step->pipeline->scan->parent, true), 1));
+			step->pipeline->build + step->pipeline->stream - bifang_pipeline_cost(step->pipeline);
 	step->hints = passes_of(step->inner, built * DOUBT_FACTOR) > 1 ? BIFANG_HINT_LARGE : 0;
 	p.adds_rows |= step->kind == BF_JOIN_RIGHT || step->kind == BF_JOIN_FULL;
 	if (bifang_join_filters && !p.adds_rows &&
@@ -279,29 +275,15 @@ extended(PlannerInfo *root, const BifangPipelinePath *outer, BifangJoinStep *ste
 	return p;
 }
 
-static bool
-is_wanted(PlannerInfo *root, const RelOptInfo *join, const RelOptInfo *outer,
-		  const RelOptInfo *inner)
-{
-	const Query *q = root->parse;
-
-	return bifang_vector_joins && bifang_vector_aggregates && enable_hashjoin &&
-		   (q->hasAggs || q->groupClause != NIL || q->distinctClause != NIL || q->hasWindowFuncs) &&
-		   join->reloptkind == RELOPT_JOINREL && outer->lateral_relids == NULL &&
-		   inner->lateral_relids == NULL;
-}
-
-static void
-consider_join(PlannerInfo *root, RelOptInfo *join, RelOptInfo *outer, RelOptInfo *inner,
-			  JoinType type, JoinPathExtraData *extra)
+void
+bifang_join_consider(PlannerInfo *root, RelOptInfo *join, RelOptInfo *outer, RelOptInfo *inner,
+					 JoinType type, const List *restrictions)
 {
 	BifangJoinStep step = {.inner = inner};
 	const BifangPipelinePath *before;
 	const BifangPipelinePath *best;
 	BifangPipelinePath p;
 
-	if (next_hook != NULL)
-		next_hook(root, join, outer, inner, type, extra);
 	switch (type)
 	{
 		case JOIN_INNER: step.kind = BF_JOIN_INNER; break;
@@ -312,22 +294,64 @@ consider_join(PlannerInfo *root, RelOptInfo *join, RelOptInfo *outer, RelOptInfo
 		case JOIN_ANTI: step.kind = BF_JOIN_ANTI; break;
 		default: return;
 	}
-	before = is_wanted(root, join, outer, inner) ? pipeline_of(root, outer) : NULL;
-	if (before == NULL || !are_plain(extra->restrictlist, (Allowed){.placeholders = true}) ||
-		!take_clauses(&step, extra->restrictlist, join, outer->relids))
+	before = pipeline_of(root, outer);
+	if (before == NULL || !are_plain(restrictions, (Allowed){.placeholders = true}) ||
+		!take_clauses(&step, restrictions, join, outer->relids))
 		return;
 	p = extended(root, before, &step, join->rows);
 	best = join->fdw_private;
 	if (best != NULL && best->build + best->stream <= p.build + p.stream)
 		return;
+	p.ceiling = best != NULL ? best->ceiling : 0;
 	p.joins = lappend(list_copy(before->joins), memcpy(palloc(sizeof step), &step, sizeof step));
 	join->fdw_private = memcpy(palloc(sizeof p), &p, sizeof p);
 }
 
-void
-bifang_join_init(void)
+/* Gambles ------------------------------------------------------------------------------------- */
+
+static bool
+is_guessed_single(const Path *p)
 {
-	next_hook = set_join_pathlist_hook;
-	set_join_pathlist_hook = consider_join;
-	bifang_subqueries_init();
+	return IS_JOIN_REL(p->parent) && p->rows <= 1;
+}
+
+/* Does the plan pair all rows of two sides, of which one is a join that is estimated to have one
+ * row? That is the server's guess for `LEFT JOIN ... WHERE x IS NULL` and for keys of several
+ * columns, among others, and costs hours if it is wrong. */
+static bool
+gambles(const Path *p)
+{
+	const JoinPath *join = (const JoinPath *) p;
+
+	check_stack_depth();
+	switch (nodeTag(p))
+	{
+		case T_ProjectionPath: return gambles(((const ProjectionPath *) p)->subpath);
+		case T_GatherPath: return gambles(((const GatherPath *) p)->subpath);
+		case T_NestPath:
+			if (join->innerjoinpath->param_info == NULL
+					? is_guessed_single(join->outerjoinpath) ||
+						  is_guessed_single(join->innerjoinpath)
+					: is_guessed_single(join->outerjoinpath) &&
+						  join->innerjoinpath->total_cost > LOOK_UP_COST_MAX)
+				return true;
+			break;
+		case T_HashPath:
+		case T_MergePath: break;
+		default: return false;
+	}
+	return gambles(join->outerjoinpath) || gambles(join->innerjoinpath);
+}
+
+void
+bifang_join_undercut(RelOptInfo *join, const Path *theirs)
+{
+	BifangPipelinePath *p = join->fdw_private;
+	const Cost cost = bifang_pipeline_cost(p);
+	const Cost ceiling = theirs->total_cost * GAMBLE_DISCOUNT;
+
+	if (cost <= theirs->total_cost * GAMBLE_FACTOR_MAX && gambles(theirs))
+		p->ceiling = p->ceiling > 0 ? Min(p->ceiling, ceiling) : ceiling;
+	if (p->ceiling > 0 && cost > p->ceiling)
+		p->spared += cost - p->ceiling;
 }

@@ -3,8 +3,8 @@
  *
  * A pipeline is the scan of one of our tables, whose batches go through a series of hash joins. The
  * build side of each is another pipeline, or any plan. The planner enumerates the legal join orders
- * and their clauses; a hook notes the best pipeline beside its paths. Only a vector aggregate runs
- * pipelines, so they are no paths themselves.
+ * and their clauses; a hook notes the best pipeline beside its paths (paths.h). A vector
+ * aggregate can run it, and so can a node that returns its rows.
  */
 #ifndef BIFANG_PG_JOIN_CHOOSE_H
 #define BIFANG_PG_JOIN_CHOOSE_H
@@ -29,7 +29,8 @@ typedef struct BifangPipelinePath
 	double rows;
 	Cost build;	   /* of the tables */
 	Cost stream;   /* of the batches, which threads can share */
-	Cost spared;   /* of `build`, because threads read the sides */
+	Cost spared;   /* of those, because threads read the sides, or to stay below the ceiling */
+	Cost ceiling;  /* see bifang_join_undercut; 0: there is none */
 	double passes; /* the product of those of its tables */
 	bool replays;
 	bool adds_rows; /* that are not the scan's, so its keys can filter no further side */
@@ -46,10 +47,17 @@ typedef struct BifangJoinStep
 	List *on;
 	List *after;
 	int hints;
+	bool needs_rows; /* see BifangJoinKey */
 } BifangJoinStep;
 
-/* Once, when the library is loaded. */
-extern void bifang_join_init(void);
+/* Keeps this way to join as the relation's pipeline, if it is one and the best so far. */
+extern void bifang_join_consider(PlannerInfo *root, RelOptInfo *join, RelOptInfo *outer,
+								 RelOptInfo *inner, JoinType type, const List *restrictions);
+/* With threads. */
+extern Cost bifang_pipeline_cost(const BifangPipelinePath *p);
+/* Hash joins take about the estimated time whatever the rows. So the relation's pipeline gets a
+ * lower cost than a path that stakes everything on an estimate of one row. */
+extern void bifang_join_undercut(RelOptInfo *join, const Path *theirs);
 /* NULL: it is no join relation, or has none. */
 extern const BifangPipelinePath *bifang_join_pipeline(PlannerInfo *root, const RelOptInfo *rel);
 

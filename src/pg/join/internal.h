@@ -1,8 +1,8 @@
 /*
  * pg/join/internal.h: what the files of pipeline.h share.
  *
- *   pipeline.c (passes) --> build.c, replay.c, unmatched.c --> side.c (partitions), rows.c (single
- * rows)
+ *   node.c --> source.c <--> pipeline.c (passes) --> build.c, replay.c, unmatched.c
+ *                        --> side.c (partitions), rows.c (single rows), keys.c
  */
 #ifndef BIFANG_PG_JOIN_INTERNAL_H
 #define BIFANG_PG_JOIN_INTERNAL_H
@@ -10,6 +10,7 @@
 #include "postgres.h"
 
 #include "exec/group/range.h"
+#include "pg/join/keys.h"
 #include "pg/join/pipeline.h"
 
 /* The rows of one side of a join, in partitions. */
@@ -28,23 +29,31 @@ typedef struct BifangSide
 	BfRangeReader *reader;
 } BifangSide;
 
+/* Where the rows of a side come from: a pipeline or a plan. Its first columns are keys. */
+typedef struct BifangJoinSource
+{
+	int32 n_columns;
+	int32 n_keys;
+	BifangForm *forms; /* by column */
+	BfLaneKind *kinds; /* by lane of the side */
+	List *odd_values;  /* the Datums of cells that fit no lane */
+	MemoryContext odd_cxt;
+	BifangSide *side; /* NULL: it has not been read, or its reader has taken all of it */
+	BifangPipeline *pipeline;
+	int32 *results;
+	ExprState **result_states;
+	PlanState *plan;
+} BifangJoinSource;
+
 struct BifangBuild
 {
 	BfJoinTable *table;
-	BifangForm *forms; /* by column of the table */
-	List *odd_values;  /* the Datums of its odd cells */
-	MemoryContext odd_cxt;
-	BifangSide *side; /* NULL: it has not been read, or the table has all of it */
+	BifangJoinSource source;
 	double rows_expected;
 	int hints;			 /* BIFANG_JOIN_HINTS */
 	int64 rows_max;		 /* for EXPLAIN, as are the next two */
 	int64 rows_advanced; /* to this join */
 	bool filtered;
-	/* The source is a pipeline or a plan. */
-	BifangPipeline *source;
-	int32 *results;
-	ExprState **result_states;
-	PlanState *plan;
 	/* For rows that are joined one by one. */
 	List *keys; /* ExprState * */
 	BifangForm key_forms[BF_JOIN_KEYS_MAX];
@@ -79,17 +88,31 @@ extern int32 bifang_side_read(BifangSide *s, const BfLane **lanes);
 /* Sets *s to NULL, which it may be. */
 extern void bifang_side_free(BifangSide **s);
 
+/* source.c */
+/* The columns are the first results of the spec. */
+extern void bifang_join_source_begin(BifangJoinSource *from, const List *spec, const List *children,
+									 int32 n_columns, int32 n_keys);
+/* Once the caller has compiled all that it needs besides. */
+extern void bifang_join_source_ready(BifangJoinSource *from);
+/* Makes the side. */
+extern void bifang_join_source_open(BifangJoinSource *from, int32 n_parts);
+/* Fills the side and closes it. */
+extern void bifang_join_source_read(BifangJoinSource *from, bool in_order);
+/* In the current context. */
+extern NullableDatum
+bifang_join_source_datum(const BifangJoinSource *from, int32 column, BfCell cell, bool odd);
+extern void bifang_join_source_rescan(BifangJoinSource *from);
+
 /* build.c */
 extern void
 bifang_build_begin(BifangBuild *b, const List *join, const List *children, MemoryContext table_cxt);
-/* Makes the side, for which the caller may then set a filter. */
+/* Makes the side, for which the caller may then set a filter, and estimates the passes. */
 extern void bifang_build_open(BifangBuild *b);
 /* Reads the source, and finds the number of passes. */
 extern void bifang_build_read(BifangBuild *b, bool in_order);
 extern void bifang_build_fill(BifangBuild *b, uint32 pass);
 /* After the last pass: frees the side, and leaves the table empty. */
 extern void bifang_build_drop(BifangBuild *b);
-extern void bifang_build_rescan(BifangBuild *b);
 
 /* replay.c */
 /* Runs the scan into p->replay, if it can. The tables of the joins before `join` are filled. */

@@ -54,7 +54,7 @@ begin_join(BifangPipeline *p, int32 i, const List *join, const List *children)
 	p->joins[i].table = b->table;
 	b->keys = ExecInitExprList(keys, ps);
 	for (int k = 0; k < list_length(keys); k++)
-		b->key_forms[k] = bifang_form(exprType(list_nth(keys, k)), -1);
+		b->key_forms[k] = bifang_form_of(list_nth(keys, k));
 	b->on = ExecInitQual(bifang_spec_list(join, BIFANG_JOIN_ON), ps);
 	b->after = ExecInitQual(bifang_spec_list(join, BIFANG_JOIN_AFTER), ps);
 }
@@ -107,15 +107,22 @@ adds_rows(const BifangPipeline *p, int32 first, int32 end)
 	return false;
 }
 
+static double
+passes_of(const BifangPipeline *p, int32 first, int32 end)
+{
+	double passes = 1;
+
+	for (int32 i = first; i < end; i++)
+		passes *= p->joins[i].table->passes;
+	return passes;
+}
+
 /* Two runs of the scan cost less than a replay of most of its rows. */
 static bool
 needs_replay(const BifangPipeline *p, int32 join)
 {
-	double passes = 1;
-
-	for (int32 i = 0; i <= join; i++)
-		passes *= p->joins[i].table->passes;
-	return passes > ((p->builds[join].hints & BIFANG_HINT_FEW_ROWS) != 0 ? 1 : 2);
+	return passes_of(p, 0, join + 1) >
+		   ((p->builds[join].hints & BIFANG_HINT_FEW_ROWS) != 0 ? 1 : 2);
 }
 
 /* The passes of several tables count like the digits of a number. Turns those before `end`. */
@@ -136,6 +143,13 @@ turn_tables(BifangPipeline *p, int32 end)
 	p->scan->use.passes = true;
 	ExecReScan(&p->child->ss.ps);
 	return true;
+}
+
+static bool
+needs_advance(const BifangPipeline *p, int32 join)
+{
+	return p->replay != NULL && p->joins[join].table->passes > 1 &&
+		   !bifang_replay_is_for(p, join) && !adds_rows(p, 0, join);
 }
 
 /* Finishes the joins before this one, so that their passes do not multiply with its own. */
@@ -174,6 +188,9 @@ build_tables(BifangPipeline *p)
 		if (p->replay != NULL && bifang_replay_is_empty(p) && !adds_rows(p, 0, p->n_joins))
 			return false;
 		bifang_build_open(b);
+		/* Joins with passes drop no keys from the filter until they are finished. */
+		if (needs_advance(p, i) && passes_of(p, p->first_join, i) > 1)
+			advance_replay(p, i);
 		if (p->replay != NULL && !adds_rows(p, 0, i + 1))
 			bifang_replay_filter(p, i);
 		bifang_build_read(b, p->in_order);
@@ -182,8 +199,7 @@ build_tables(BifangPipeline *p)
 			bifang_replay_record(p, i);
 			may_replay = false;
 		}
-		if (p->replay != NULL && b->table->passes > 1 && !bifang_replay_is_for(p, i) &&
-			!adds_rows(p, 0, i))
+		if (needs_advance(p, i))
 			advance_replay(p, i);
 		bifang_build_fill(b, 0);
 		if (is_futile(&p->joins[i]) && !adds_rows(p, i + 1, p->n_joins))
@@ -201,7 +217,7 @@ release(BifangPipeline *p)
 	bifang_replay_free(p);
 	for (int32 i = 0; i < p->n_joins; i++)
 	{
-		bifang_build_rescan(&p->builds[i]);
+		bifang_join_source_rescan(&p->builds[i].source);
 		bf_join_table_free(p->builds[i].table);
 	}
 }
@@ -249,14 +265,14 @@ describe(const BifangPipeline *p, bool analyze, StringInfo to)
 	for (int32 i = 0; i < p->n_joins; i++)
 	{
 		const BifangBuild *b = &p->builds[i];
-		const bool nested = b->source != NULL && b->source->n_joins > 0;
+		const bool nested = b->source.pipeline != NULL && b->source.pipeline->n_joins > 0;
 
 		if (b->rows_advanced > 0)
 			appendStringInfo(to, " [" INT64_FORMAT " joined rows kept]", b->rows_advanced);
 		appendStringInfo(to, " %s %s", kinds[p->joins[i].kind], nested ? "(" : "");
-		if (b->source != NULL)
-			describe(b->source, analyze, to);
-		appendStringInfoString(to, b->source == NULL ? "subplan" : nested ? ")" : "");
+		if (b->source.pipeline != NULL)
+			describe(b->source.pipeline, analyze, to);
+		appendStringInfoString(to, b->source.pipeline == NULL ? "subplan" : nested ? ")" : "");
 		if (!analyze)
 			continue;
 		appendStringInfo(to, " [" INT64_FORMAT " %srows", b->rows_max,

@@ -70,8 +70,8 @@ typedef struct BifangJoinedSink
 extern BifangPipeline *bifang_pipeline_begin(const List *spec, const List *children);
 /* Fills the tables for the first or next pass. Returns false after the last. */
 extern bool bifang_pipeline_next_pass(BifangPipeline *p);
-/* Joins the next row of the scan's slice. Returns whether it has passed the scan's conditions. */
-extern bool bifang_pipeline_join_row(BifangPipeline *p, BifangJoinedRow take, void *arg);
+/* Joins the next row of the scan's slice. */
+extern void bifang_pipeline_join_row(BifangPipeline *p, BifangJoinedRow take, void *arg);
 /* After the scan, or with a replay in its place: joins the next batch of what the pass has besides.
  * Returns false at its end. */
 extern bool bifang_pipeline_join_rest(BifangPipeline *p, const BifangJoinedSink *sink);

@@ -333,7 +333,7 @@ bifang_replay_filter(BifangPipeline *p, int32 join)
 {
 	BifangBuild *b = &p->builds[join];
 	BifangSide *side = p->replay->side;
-	Filtering f = {p->compiler->program, &p->joins[join], &b->side->how.filter};
+	Filtering f = {p->compiler->program, &p->joins[join], &b->source.side->how.filter};
 	const BfLane *inputs;
 	int32 n_before = p->first_join;
 	int32 n;
@@ -344,7 +344,7 @@ bifang_replay_filter(BifangPipeline *p, int32 join)
 	if (b->rows_expected < (double) side->rows * FILTERED_FACTOR ||
 		(n_before < join && !keys_are_columns(p, join, n_before)))
 		return;
-	BIFANG_CHECK(bf_hash_filter_init(b->side->arena, side->rows, get_hash_memory_limit() / 2,
+	BIFANG_CHECK(bf_hash_filter_init(b->source.side->arena, side->rows, get_hash_memory_limit() / 2,
 									 f.filter, &err),
 				 &err);
 	bifang_side_seek(side, 0, 1);

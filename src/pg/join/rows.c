@@ -8,6 +8,8 @@
 #include "miscadmin.h"
 #include "utils/memutils.h"
 
+#include "pg/scan/executor/node.h"
+
 typedef struct Joining
 {
 	const BifangPipeline *pipeline;
@@ -41,8 +43,7 @@ find_match(const BifangBuild *b, ExprContext *econtext, uint32 *match)
 		NullableDatum d;
 
 		d.value = ExecEvalExpr(list_nth(b->keys, k), econtext, &d.isnull);
-		if (!bifang_form_cell(&b->key_forms[k], d, &cells[k]))
-			elog(ERROR, "a join key does not fit its lane");
+		cells[k] = bifang_key_cell(&b->key_forms[k], d);
 		lanes[k] = lane_of_cell(b->key_forms[k].kind, &cells[k]);
 		keys[k] = &lanes[k];
 	}
@@ -58,10 +59,8 @@ put_match(const BifangBuild *b, uint32 match, TupleTableSlot *row)
 	for (int32 i = t->n_keys; i < t->n_columns; i++)
 	{
 		BfCell cell;
-		const NullableDatum d =
-			bf_join_cell(&t->columns[i], match, &cell) == BF_JOIN_ODD
-				? (NullableDatum){PointerGetDatum(list_nth(b->odd_values, (int) cell.v.i))}
-				: bifang_form_datum(&b->forms[i], cell);
+		const bool odd = bf_join_cell(&t->columns[i], match, &cell) == BF_JOIN_ODD;
+		const NullableDatum d = bifang_join_source_datum(&b->source, i, cell, odd);
 
 		row->tts_values[b->first_column + i - t->n_keys] = d.value;
 		row->tts_isnull[b->first_column + i - t->n_keys] = d.isnull;
@@ -140,7 +139,7 @@ bifang_join_unmatched_row(const BifangPipeline *p, int32 join, uint32 row, Bifan
 	go_on(&(Joining){p, take, arg}, join);
 }
 
-bool
+void
 bifang_pipeline_join_row(BifangPipeline *p, BifangJoinedRow take, void *arg)
 {
 	const int32 at = p->scan->slice.row++;
@@ -159,5 +158,6 @@ bifang_pipeline_join_row(BifangPipeline *p, BifangJoinedRow take, void *arg)
 	if (passes)
 		bifang_join_wide_row(p, take, arg);
 	MemoryContextSwitchTo(old);
-	return passes;
+	p->scan->count.aggregated.one_by_one++;
+	bifang_node_count(p->child, 1, passes);
 }

@@ -135,7 +135,7 @@ bifang_side_scan(BifangSide *s, BifangPipeline *p, int32 n_joins, BifangJoinedRo
 		whole = done || take != NULL;
 		while (!done && whole && bifang_scan_next_slice(p->scan))
 			while (p->scan->slice.row < p->scan->slice.n)
-				bifang_node_count(p->child, 1, bifang_pipeline_join_row(p, take, arg));
+				bifang_pipeline_join_row(p, take, arg);
 		bifang_spool_tend(s->how.shape.spool, 1);
 	}
 	bifang_scan_stop(p->scan);

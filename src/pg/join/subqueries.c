@@ -9,6 +9,7 @@
 #include "catalog/pg_class.h"
 #include "catalog/pg_type.h"
 #include "foreign/fdwapi.h"
+#include "miscadmin.h"
 #include "nodes/makefuncs.h"
 #include "nodes/nodeFuncs.h"
 #include "optimizer/clauses.h"
@@ -70,19 +71,35 @@ is_ours(const RangeTblEntry *rte)
 }
 
 static bool
-is_plain_aggregate(const Query *q)
+reads_ours(const Query *q)
 {
-	bool has_ours = false;
 	ListCell *lc;
 
-	if (!q->hasAggs || q->groupClause != NIL || q->groupingSets != NIL || q->havingQual != NULL ||
-		q->hasWindowFuncs || q->hasTargetSRFs || q->cteList != NIL || q->distinctClause != NIL ||
-		q->sortClause != NIL || q->limitCount != NULL || q->limitOffset != NULL ||
-		list_length(q->targetList) != 1)
-		return false;
+	check_stack_depth();
 	foreach (lc, q->rtable)
-		has_ours |= is_ours(lfirst(lc));
-	return has_ours;
+	{
+		const RangeTblEntry *rte = lfirst(lc);
+
+		if (rte->rtekind == RTE_SUBQUERY ? reads_ours(rte->subquery) : is_ours(rte))
+			return true;
+	}
+	return false;
+}
+
+/* Has it no more than SELECT, FROM and WHERE? */
+static bool
+is_plain(const Query *q)
+{
+	return q->groupClause == NIL && q->groupingSets == NIL && q->havingQual == NULL &&
+		   !q->hasWindowFuncs && !q->hasTargetSRFs && q->cteList == NIL &&
+		   q->distinctClause == NIL && q->sortClause == NIL && q->limitCount == NULL &&
+		   q->limitOffset == NULL && q->setOperations == NULL && q->rowMarks == NIL;
+}
+
+static bool
+is_plain_aggregate(const Query *q)
+{
+	return q->hasAggs && is_plain(q) && list_length(q->targetList) == 1 && reads_ours(q);
 }
 
 static bool
@@ -168,7 +185,16 @@ rows_may_fail(Node *node, const Query *q)
 	switch (node == NULL ? T_Const : nodeTag(node))
 	{
 		case T_RangeTblRef:
-			return rt_fetch(((RangeTblRef *) node)->rtindex, q->rtable)->rtekind != RTE_RELATION;
+		{
+			const RangeTblEntry *rte = rt_fetch(((RangeTblRef *) node)->rtindex, q->rtable);
+			const Query *view = rte->subquery;
+
+			if (rte->rtekind != RTE_SUBQUERY)
+				return rte->rtekind != RTE_RELATION;
+			return rte->lateral || view->hasAggs || !is_plain(view) ||
+				   may_fail((Node *) view->targetList, NULL) ||
+				   rows_may_fail((Node *) view->jointree, view);
+		}
 		case T_JoinExpr:
 			return rows_may_fail(join->larg, q) || rows_may_fail(join->rarg, q) ||
 				   rows_may_fail(join->quals, q);

@@ -48,3 +48,46 @@ bifang_custom_pass(CustomScanState *node, TupleTableSlot *row)
 	memcpy(slot->tts_isnull, row->tts_isnull, n * sizeof(bool));
 	return ExecStoreVirtualTuple(slot);
 }
+
+int
+bifang_custom_begin_children(CustomScanState *node, EState *estate, int eflags)
+{
+	const CustomScan *plan = (const CustomScan *) node->ss.ps.plan;
+	const int jit_flags = estate->es_jit_flags;
+	ListCell *lc;
+
+	estate->es_jit_flags = 0;
+	foreach (lc, plan->custom_plans)
+		node->custom_ps = lappend(node->custom_ps, ExecInitNode(lfirst(lc), estate, eflags));
+	return jit_flags;
+}
+
+void
+bifang_custom_rescan_children(CustomScanState *node)
+{
+	ListCell *lc;
+
+	foreach (lc, node->custom_ps)
+	{
+		if (node->ss.ps.chgParam != NULL)
+			UpdateChangedParamSet(lfirst(lc), node->ss.ps.chgParam);
+		ExecReScan(lfirst(lc));
+	}
+}
+
+void
+bifang_custom_end_children(CustomScanState *node)
+{
+	ListCell *lc;
+
+	foreach (lc, node->custom_ps)
+		ExecEndNode(lfirst(lc));
+}
+
+TupleTableSlot *
+bifang_custom_project(CustomScanState *node, TupleTableSlot *row)
+{
+	node->ss.ps.ps_ExprContext->ecxt_scantuple = row;
+	return node->ss.ps.ps_ProjInfo == NULL || TupIsNull(row) ? row
+															 : ExecProject(node->ss.ps.ps_ProjInfo);
+}

@@ -71,7 +71,9 @@ int bifang_lag_rows_max;
 int bifang_lag_age_max_s;
 char *bifang_lag_action;
 bool bifang_vector_aggregates;
+bool bifang_spare_jit;
 bool bifang_vector_joins;
+bool bifang_vector_join_rows;
 bool bifang_vector_groups;
 bool bifang_subquery_joins;
 bool bifang_vector_filters;
@@ -461,8 +463,13 @@ static const Setting settings[] = {
 	{"bifang.vector_aggregates",
 	 "Computes GROUP BY, aggregates and DISTINCT on vectors, which vector joins need too.", NULL,
 	 FLAG(bifang_vector_aggregates, true)},
-	{"bifang.vector_joins", "Computes hash joins below an aggregate on vectors.", NULL,
+	{"bifang.vector_joins", "Computes hash joins on vectors.", NULL,
 	 FLAG(bifang_vector_joins, true)},
+	{"bifang.vector_join_rows",
+	 "Also computes joins on vectors whose rows the executor sorts or aggregates.", NULL,
+	 FLAG(bifang_vector_join_rows, true)},
+	{"bifang.spare_jit", "Leaves the work on vectors out of the cost that decides about JIT.", NULL,
+	 FLAG(bifang_spare_jit, true)},
 	{"bifang.subquery_joins", "Plans a correlated subquery with an aggregate also as a join.", NULL,
 	 FLAG(bifang_subquery_joins, true)},
 	{"bifang.vector_groups",

@@ -28,7 +28,9 @@ extern bool bifang_enable_rocketmq_indexes;
 
 /* What is done on vectors instead of the executor's rows; the settings have the same names. */
 extern bool bifang_vector_aggregates;
+extern bool bifang_spare_jit;
 extern bool bifang_vector_joins;
+extern bool bifang_vector_join_rows;
 extern bool bifang_vector_groups;
 extern bool bifang_subquery_joins;
 extern bool bifang_vector_filters;

@@ -113,10 +113,11 @@ bifang_spool_tend(BfSpool *spool, int factor)
 		create_file(s);
 	if (spool->file_bytes < s->bytes_told + (int64) spool->bytes_max)
 		return;
-	s->bytes_told = bf_spool_take_range(spool, 1);
+	s->bytes_told = bf_spool_take_range(spool, bf_spool_extent_bytes(spool));
 	if (FileWrite(s->file, &zero, 1, s->bytes_told, WAIT_EVENT_BUFFILE_WRITE) != 1)
 		ereport(ERROR, (errcode_for_file_access(),
 						errmsg("could not write to file \"%s\": %m", FilePathName(s->file))));
+	bf_spool_give_extent(spool, s->bytes_told, spool->generation);
 }
 
 void
@@ -127,7 +128,7 @@ bifang_spool_reset(BfSpool *spool)
 	if (s->descriptor < 0)
 		return;
 	close_descriptor(s);
-	spool->file = NULL;
-	spool->file_bytes = s->bytes_told = 0;
+	bf_spool_forget_file(spool);
+	s->bytes_told = 0;
 	FileClose(s->file);
 }

@@ -31,6 +31,17 @@
 #include "utils/rel.h"
 #include "utils/wait_event.h"
 
+/* Of a path without order or parameters. If not, add_path would reject it. */
+static inline bool
+bifang_path_may_win(const Path *p)
+{
+#if PG_VERSION_NUM >= 180000
+	return add_path_precheck(p->parent, 0, p->startup_cost, p->total_cost, NIL, NULL);
+#else
+	return add_path_precheck(p->parent, p->startup_cost, p->total_cost, NIL, NULL);
+#endif
+}
+
 /* Plain scan path without target list, outer path or private data of the restriction list. */
 static inline ForeignPath *
 bifang_scan_path(PlannerInfo *root, RelOptInfo *rel, double rows, Cost startup, Cost total,

@@ -1,4 +1,4 @@
-# Random aggregates over joins, and over many groups, give what heap twins give: with NULL and repeated keys, values that fit no
+# Random joins, and aggregates over them and over many groups, give what heap twins give: with NULL and repeated keys, values that fit no
 # lane, rows in every tier, threads, and too little memory. SEED and QUERIES make other runs.
 use strict;
 use warnings;
@@ -31,6 +31,9 @@ SELECT FROM bifang.flush('l.fact'), bifang.flush('l.large') f;
 INSERT INTO l.fact SELECT * FROM h.fact WHERE id % 10 = 1; INSERT INTO h.fact SELECT * FROM h.fact WHERE id % 10 = 1;
 DELETE FROM l.fact WHERE id % 17 = 1; DELETE FROM h.fact WHERE id % 17 = 1;
 CREATE TABLE odd AS SELECT k, name, label, (CASE k WHEN 9 THEN 'NaN' ELSE weight END)::numeric(6,1) AS weight FROM h.small;
+CREATE TABLE numbers AS SELECT unnest('{1,2.0,2.25,3.000,4.251,NaN,Infinity,NULL,9e18,18e18,1e40}'::numeric[]) AS n;
+INSERT INTO numbers SELECT n FROM (SELECT hash_numeric('NaN') & 4294967295 AS n) AS same_cell;
+CREATE TABLE whole AS SELECT DISTINCT n::numeric(60,0) FROM numbers WHERE n <> 'Infinity';
 CREATE TABLE guarded AS TABLE h.twice;
 ALTER TABLE guarded ENABLE ROW LEVEL SECURITY; CREATE POLICY odd_ones ON guarded USING (k % 2 = 1);
 CREATE VIEW labelled AS SELECT k, coalesce(name, 'n1') AS name, 'all' AS label, weight FROM h.twice;
@@ -57,7 +60,8 @@ sub join_condition
 {
 	my ($table, $alias, $outer) = @_;
 	my $keys = $table eq 'large' ? pick("$alias.wide = f.wide", "$alias.wide = f.wide AND $alias.k = f.k")
-	  : pick("$alias.k = $outer.k", "$alias.name = $outer.name", "$alias.k = $outer.k + 1", "$alias.k = f.k AND $alias.name = f.name");
+	  : pick("$alias.k = $outer.k", "$alias.name = $outer.name", "$alias.k = $outer.k + 1", "$alias.k = f.k AND $alias.name = f.name",
+		"$alias.weight = f.k::numeric(6,1) AND $alias.k < 20");
 
 	# The planner expects few rows of this, so the table proves too large only when it is filled.
 	$keys .= " AND $alias.k + 0 = $alias.k" if $table eq 'large';
@@ -89,7 +93,7 @@ sub random_query
 	my ($from, @aliases) = rand() < 0.25 ? ('fact f') : random_from();
 	my @keys = grep { rand() < 0.25 } 'f.day', 'f.wide', 'f.id % 9000', map { ("$_.label", "upper($_.name)") } @aliases;
 	my @folds = map { pick('count(*)', 'sum(f.price)', 'avg(f.k)', 'max(f.day)', 'sum(f.big)', 'count(DISTINCT f.wide)', 'count(f.name)',
-		'percentile_cont(0.5) WITHIN GROUP (ORDER BY f.big)', 'sum(f.big * 2.0)', 'count(DISTINCT f.k) FILTER (WHERE f.price > 9)', 'max(f.name)', 'mode() WITHIN GROUP (ORDER BY f.day)', 'min(f.k) FILTER (WHERE f.price > 100)', map { ("sum($_.weight * f.price)", "count($_.label)") } @aliases) } 0 .. rand 3;
+		'percentile_cont(0.5) WITHIN GROUP (ORDER BY f.big)', 'sum(f.big * 2.0)', 'count(DISTINCT f.k) FILTER (WHERE f.price > 9)', 'max(f.name)', 'stddev(f.price)', 'var_pop(f.k)', 'mode() WITHIN GROUP (ORDER BY f.day)', 'min(f.k) FILTER (WHERE f.price > 100)', map { ("sum($_.weight * f.price)", "count($_.label)") } @aliases) } 0 .. rand 3;
 	my $query = 'SELECT ' . join(', ', @folds, @keys) . " FROM $from";
 
 	return $query if !@keys;
@@ -98,9 +102,27 @@ sub random_query
 		"$query ORDER BY 1 DESC FETCH FIRST 3 ROWS WITH TIES");
 }
 
+# The executor sorts or aggregates the rows of these joins.
+sub random_rows
+{
+	my ($from, @aliases) = random_from();
+	my @columns = ((grep { rand() < 0.4 } 'f.name', 'f.big * 1.5', 'f.day', map { ("$_.label", "$_.weight") } @aliases), 'f.price', 'f.id');
+	my $order = join ', ', map { $_ . pick(q{}, ' DESC', ' NULLS FIRST') } 1 .. @columns;
+	my $query = 'SELECT ' . join(', ', @columns) . " FROM $from";
+
+	return pick("$query ORDER BY $order LIMIT 20 OFFSET 3", "$query ORDER BY 1 DESC FETCH FIRST 5 ROWS WITH TIES",
+		"SELECT string_agg(f.name, ',' ORDER BY f.name) FROM $from", "SELECT cardinality(array_agg(1)) FROM $from");
+}
+
 srand $seed;
 my @queries = (
 	(map { random_query() } 1 .. $n_queries),
+	(map { random_rows() } 1 .. $n_queries / 3),
+	'SELECT g, (SELECT id FROM fact JOIN twice a USING (k) WHERE a.weight = g ORDER BY price DESC, id LIMIT 1) FROM generate_series(1, 3) g',
+	'SELECT f.id, a.weight FROM fact f JOIN odd a USING (k) ORDER BY a.weight * f.price DESC NULLS LAST, 1 LIMIT 700',
+	'SELECT f.id, a.weight FROM fact f JOIN small a USING (k) ORDER BY a.weight DESC, 1 LIMIT 9',
+	(map { ("SELECT count(*), count(a.n), sum(f.id) FROM fact f LEFT JOIN $_ a ON a.n = f.big", "SELECT count(*) FROM fact WHERE price IN (SELECT n FROM $_)",
+		"SELECT count(*), count(f.id) FROM fact f FULL JOIN $_ a ON a.n = f.big * 2.0") } qw(numbers whole)),
 	'SELECT g, (SELECT sum(price) FROM fact JOIN twice a USING (k) WHERE a.weight = g) FROM generate_series(1, 3) g',
 	'SELECT g, (SELECT count(DISTINCT wide) FROM fact WHERE k + 0 > g) FROM generate_series(1, 2) g',
 	'SELECT count(*) FROM (SELECT wide, count(*) FROM fact GROUP BY 1 ORDER BY 2 LIMIT 50) q',
@@ -123,7 +145,8 @@ my $output = sql($script);
 is(join("\n", $output =~ /^differs:.*/gmx), q{}, "seed $seed: all queries give the twins' answers");
 for my $seen ('Vector Joins: \w+ inner', 'Vector Joins: .* left', 'Vector Joins: .* semi', 'Vector Joins: .* anti', 'Vector Joins: .* subplan',
 	'Vector Joins: .* right', 'Vector Joins: .* full',
-	'in each of \d+ passes', 'Vector Joins.*\n.*on threads', 'Vector Joins.*\n.*one by one', 'Groups Pruned', 'Groups Spilled')
+	'in each of \d+ passes', 'Vector Joins.*\n.*on threads', 'Vector Joins.*\n.*one by one', 'Groups Pruned', 'Groups Spilled',
+	'\(Vector Join\).*\n.*\n.*\n.*on threads', '\(Vector Join\).*\n.*\n.*\n.*one by one')
 {
 	ok(scalar($output =~ qr/$seen/), "some plan shows $seen");    ## no critic (RequireExtendedFormatting)
 }
@@ -131,6 +154,13 @@ for my $seen ('Vector Joins: \w+ inner', 'Vector Joins: .* left', 'Vector Joins:
 my $star = 'SELECT a.label, sum(price) FROM fact JOIN small a USING (k) GROUP BY 1';
 unlike(sql("SET bifang.vector_joins = off; SELECT plan('$star')"), qr/Vector\ Joins/x, 'the joins can be switched off');
 like(sql("SELECT plan('$star HAVING string_agg(a.name, a.label) > a.label')"), qr/Not\ Aggregated\ on\ Vectors:\ string_agg/x, 'EXPLAIN says why not');
+like(sql("SELECT plan('SELECT count(*) FROM fact JOIN small a ON a.k > fact.k + 40')"), qr/Not\ Aggregated\ on\ Vectors:\ a\ join/x, '... also of a join');
+like(sql("SELECT plan('SELECT count(*) FROM fact JOIN whole ON n = big')"), qr/Vector\ Joins/x, 'numerics are keys');
+
+my $best = 'SELECT a.label, id FROM fact JOIN small a USING (k) ORDER BY wide LIMIT 5';
+like(sql("SELECT plan('$best')"), qr/\(Vector\ Join\).*actual\ rows=\d{1,4}\b/x, 'a join keeps only the rows that may be among the best');
+like(sql("SET bifang.top_n = off; SELECT plan('$best')"), qr/\(Vector\ Join\).*actual\ rows=\d{5}/x, '... unless that is switched off');
+unlike(sql("SET bifang.vector_join_rows = off; SELECT plan('$best')"), qr/Vector\ Join/x, 'the node can be switched off');
 like((outcome($node, q{SET statement_timeout = '300ms'; SELECT count(*) FROM l.fact f JOIN l.fact a USING (day) JOIN l.fact b USING (day)}))[2],
 	qr/statement\ timeout/x, 'a join of very many matches is cancelled');
 $node->stop;

@@ -37,6 +37,7 @@ CREATE TYPE size AS ENUM ('small', 'large');
 CREATE TABLE padded AS SELECT k, label::char(9), (label || repeat(' ', k % 2))::bpchar AS ragged, (enum_range(NULL::size))[k % 3] AS size FROM h.small;
 CREATE TABLE guarded AS TABLE h.small;
 ALTER TABLE guarded ENABLE ROW LEVEL SECURITY; CREATE POLICY odd_ones ON guarded USING (k % 2 = 1);
+CREATE VIEW h.v AS SELECT id, k, price FROM h.t WHERE id > 9; CREATE VIEW l.v AS SELECT id, k, price FROM l.t WHERE id > 9;
 CREATE ROLE analyst; GRANT USAGE ON SCHEMA h, l TO analyst; GRANT SELECT ON ALL TABLES IN SCHEMA h, l, public TO analyst;
 CREATE INDEX ON h.t (k); CREATE INDEX ON h.large (id);
 ANALYZE;
@@ -132,6 +133,17 @@ agree('and their limits', $much, 'one by one: [1-9]|division by zero', map { "SE
 agree('subtotals do not hang on an estimate', $much, 'Vector Agg', 'SELECT wide, id, count(*) FROM t JOIN small USING (k) GROUP BY ROLLUP (1, 2)');
 agree('floats in their order', $much, 'on vectors: 36000', 'SELECT avg(f), variance(f), stddev(f) FILTER (WHERE k = 1) FROM t',
 	'SELECT k, stddev_pop(f), avg(odd), var_samp(odd) FROM t GROUP BY 1');
+
+my @spreads = qw(stddev stddev_pop variance var_pop);
+my $exact = join ', ', map { "$_(k), $_(price) FILTER (WHERE id % 3 = 0), $_(big % 1000000)" } @spreads;
+agree('variances of exact numbers are regrouped to the last digit', $much, 'Regrouped.*Vector Agg',
+	"SELECT k, $exact, count(DISTINCT few) FROM t GROUP BY 1", "SELECT id / 4 % 7000, $exact FROM t WHERE id % 9 < 4 GROUP BY ROLLUP (1)",
+	"SELECT few, $exact, stddev(big), percentile_cont(0.5) WITHIN GROUP (ORDER BY f) FROM t GROUP BY 1",
+	"SELECT $exact, count(DISTINCT k) FROM t WHERE price + id < 0");
+agree('and those of floats beside a percentile', $much, 'Regrouped.*Vector Agg',
+	'SELECT k, ' . join(', ', map { "$_(f), $_(odd), $_(f) FILTER (WHERE id < 9)" } @spreads) . ', avg(f), mode() WITHIN GROUP (ORDER BY k) FROM t GROUP BY 1');
+agree('also of groups in several parts, far from zero', $much, 'Regrouped.*one by one: [1-9]',
+	'SELECT k, stddev(f + 1e11)::numeric(9,2), var_pop(5::float8), sum(big * 2.0), percentile_disc(0.5) WITHIN GROUP (ORDER BY id) FROM t GROUP BY 1');
 
 my $groups = 'SELECT wide, count(*) c, sum(price) s, min(k) k, count(DISTINCT few) d FROM t GROUP BY 1';
 agree('groups feed another aggregate', $_, 'Groups Fed: [1-9]',
@@ -244,13 +256,26 @@ agree('values without columns reach the threads', $much, 'on threads: [1-9]',
 my @correlated = (
 	q{SELECT id FROM t JOIN small s USING (k) WHERE label = 'label 1' AND price < (SELECT 0.1 * avg(price) FROM t u WHERE u.k = s.k) AND id < 300},
 	q{SELECT k FROM guarded g WHERE label <> 'label 0' AND k * 99.0 < (SELECT max(price) + min(id) FROM t WHERE t.k = g.k AND id > 9)},
-	q{SELECT id FROM t WHERE id < 500 AND k IN (SELECT k FROM small WHERE k < 9) AND (SELECT sum(n) FROM large x WHERE t.id = x.id AND x.k = t.k) > 2});
+	q{SELECT id FROM t WHERE id < 500 AND k IN (SELECT k FROM small WHERE k < 9) AND (SELECT sum(n) FROM large x WHERE t.id = x.id AND x.k = t.k) > 2},
+	q{SELECT id FROM v WHERE id < 90 AND price > (SELECT 1.5 * avg(price) FROM v u WHERE u.k = v.k)});
 agree('a correlated aggregate is joined', $much, '^(?!.*SubPlan)', @correlated);
 agree('and without that', "$much SET bifang.subquery_joins = off;", 'SubPlan', $correlated[1]);
 agree('unless an empty subquery counts, or an expression can fail', $much, 'SubPlan',
 	map { "SELECT k FROM small s WHERE $_" } '(SELECT count(*) FROM t WHERE t.k = s.k) = 0', '(SELECT max(id) FROM t WHERE t.k = s.k) > 5 OR k > 25',
 	'k = 1 AND (SELECT sum(100 / (t.k - 2)) FROM t WHERE t.k = s.k) < 0', '(SELECT max(id) FROM t WHERE t.k = s.k AND id > s.k) > 5',
+	'k = 1 AND (SELECT sum(x) FROM (SELECT k, 100 / (k - 2) x FROM t) u WHERE u.k = s.k) < 0',
 	'k = 1 AND (SELECT sum(id) FROM t WHERE t.k = s.k AND 100 / (t.k - 2) < 0) > 0');
+
+SKIP:
+{
+	skip 'the server has no JIT', 3 if sql('SET jit = on; SELECT pg_jit_available()') ne 't';
+	my $jit = 'SET jit = on; SET jit_above_cost = 300;';
+	my @spared = ('SELECT id, sum(n) FROM large GROUP BY 1 HAVING count(*) > 2 ORDER BY 2', 'SELECT * FROM large WHERE k > n ORDER BY id LIMIT 5');
+
+	agree('work on vectors does not start JIT', $jit, '^(?!.*JIT)', @spared);
+	agree('unless that is switched off', "$jit SET bifang.spare_jit = off;", 'JIT', $spared[1]);
+	agree("and the executor's work does", $jit, 'JIT', 'SELECT count(*) FROM (SELECT lag(n) OVER (ORDER BY id, k) x FROM large) w WHERE x > 9');
+}
 
 sub error_of { my ($sql) = @_; return ($node->psql('utf8', $sql))[2]; }
 like(error_of("$little SET temp_file_limit = '200kB'; SET search_path = l; $many[0]"), qr/exceeds\ temp_file_limit/x, 'temp_file_limit holds');

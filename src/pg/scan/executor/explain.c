@@ -79,6 +79,19 @@ bifang_explain_counters(const char *group, const BifangExplainCounter *counters,
 		ExplainPropertyText(group, text.data, es);
 }
 
+void
+bifang_explain_rows_taken(const BifangScan *scan, ExplainState *es)
+{
+	const BifangExplainCounter rows[] = {
+		{"on vectors", scan->count.aggregated.on_vectors},
+		{"on threads", scan->count.aggregated.on_threads},
+		{"one by one", scan->count.aggregated.one_by_one},
+	};
+
+	if (es->analyze)
+		bifang_explain_counters("Rows Taken", rows, lengthof(rows), es);
+}
+
 static void
 explain_kind(const BifangWorklist *w, BifangExplainPart part, ExplainState *es)
 {

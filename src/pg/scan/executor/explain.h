@@ -11,12 +11,16 @@
 
 #include "nodes/execnodes.h"
 
+#include "pg/scan/read/scan.h"
+
 typedef struct BifangExplainCounter
 {
 	const char *label;
 	int64 value;
 } BifangExplainCounter;
 
+/* How the rows of a scan have reached the node above it that works on vectors. */
+extern void bifang_explain_rows_taken(const BifangScan *scan, ExplainState *es);
 /* Text: one line `Parquet Read: row groups=5 pages=10`; other formats: one property each. */
 extern void bifang_explain_counters(const char *group, const BifangExplainCounter *counters, int n,
 									ExplainState *es);

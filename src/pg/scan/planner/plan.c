@@ -530,6 +530,18 @@ bifang_plan_note_aggregates(RelOptInfo *rel, const char *why_not)
 	((RelInfo *) rel->fdw_private)->why_not = makeString(pstrdup(why_not));
 }
 
+void
+bifang_plan_show_note(const PlannerInfo *root, Plan *plan)
+{
+	ForeignScan *scan = (ForeignScan *) plan;
+	const RelOptInfo *rel =
+		IsA(plan, ForeignScan) ? root->simple_rel_array[scan->scan.scanrelid] : NULL;
+
+	if (rel != NULL && bifang_plan_is_ours(rel))
+		lfirst(list_nth_cell(scan->fdw_private, BIFANG_PLAN_WHY_NOT)) =
+			((RelInfo *) rel->fdw_private)->why_not;
+}
+
 /* ---- plan ---- */
 
 ForeignScan *

@@ -47,5 +47,7 @@ extern Path *bifang_plan_batch_scan(PlannerInfo *root, RelOptInfo *rel);
 extern Path *bifang_plan_scan_extremes(PlannerInfo *root, RelOptInfo *rel);
 /* What EXPLAIN VERBOSE says if no such path is chosen. */
 extern void bifang_plan_note_aggregates(RelOptInfo *rel, const char *why_not);
+/* Makes it say so although the plan is a scan of batches. Any other plan is left alone. */
+extern void bifang_plan_show_note(const PlannerInfo *root, Plan *plan);
 
 #endif

@@ -163,7 +163,7 @@ key_of(PlannerInfo *root, const RelOptInfo *rel, SortGroupClause *clause)
 	Node *given = get_sortgroupclause_expr(clause, root->processed_tlist);
 	Node *bare = IsA(given, RelabelType) ? (Node *) ((RelabelType *) given)->arg : given;
 
-	return copyObjectImpl(of_partition(root, rel->relid, bare));
+	return copyObjectImpl(rel == NULL ? bare : of_partition(root, rel->relid, bare));
 }
 
 /* With `collation`, also a text that only the server can order. */
@@ -182,7 +182,7 @@ order_key(PlannerInfo *root, RelOptInfo *rel, SortGroupClause *order, bool *desc
 		return NULL;
 	if (!bifang_form_orders(&form, given))
 		*collation = given;
-	Assert(!IsA(key, Var) || ((Var *) key)->varno == (int) rel->relid);
+	Assert(rel == NULL || !IsA(key, Var) || ((Var *) key)->varno == (int) rel->relid);
 	type = lookup_type_cache(form.type, TYPECACHE_LT_OPR | TYPECACHE_GT_OPR);
 	*descending = order->sortop == type->gt_opr;
 	return *descending || order->sortop == type->lt_opr ? key : NULL;
@@ -239,6 +239,23 @@ bifang_top_plan(PlannerInfo *root, RelOptInfo *rel)
 					   list_make5(makeInteger(ties), makeInteger(of_all),
 								  makeInteger(w.limit == 1 && !ties && not_null && of_all),
 								  makeInteger((int) collation), groups));
+}
+
+List *
+bifang_top_of_join(PlannerInfo *root)
+{
+	SortGroupClause *order;
+	bool descending;
+	Expr *key;
+
+	if (!bifang_top_n || !takes_first_rows(root) ||
+		contain_volatile_functions((Node *) root->processed_tlist))
+		return NIL;
+	order = linitial(root->parse->sortClause);
+	key = order_key(root, NULL, order, &descending, NULL);
+	return key == NULL ? NIL
+					   : list_make4(key, makeInteger(descending), makeInteger(order->nulls_first),
+									makeInteger((int) root->limit_tuples));
 }
 
 double

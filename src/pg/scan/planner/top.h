@@ -26,6 +26,8 @@ typedef enum BifangTopMember
 
 /* NIL: it may want any row. */
 extern List *bifang_top_plan(PlannerInfo *root, RelOptInfo *rel);
+/* The same for the join of all the query's tables, with the members up to the limit. */
+extern List *bifang_top_of_join(PlannerInfo *root);
 /* How many rows the scan is likely to give, where it finds the first of each group. */
 extern double bifang_top_rows(PlannerInfo *root, const RelOptInfo *rel, const List *top);
 /* The first key of ORDER BY, of a query of one table; NULL: lanes cannot have it or order it. */
