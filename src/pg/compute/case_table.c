@@ -140,7 +140,7 @@ make_table(Table t)
 }
 
 bool
-bifang_case_table(Oid collation, bool upper, bool to_run, BfView *out)
+bifang_case_table(Oid collation, bool upper, BfView *out)
 {
 	Table t = {collation, upper};
 	ListCell *lc;
@@ -155,6 +155,6 @@ bifang_case_table(Oid collation, bool upper, bool to_run, BfView *out)
 	}
 	if (GetDatabaseEncoding() != PG_UTF8 || !OidIsValid(collation) || has_rules_of_language(&t))
 		return false;
-	*out = to_run ? make_table(t)->bytes : (BfView){(const uint8 *) "", 0};
+	*out = make_table(t)->bytes;
 	return true;
 }

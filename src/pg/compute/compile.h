@@ -35,7 +35,7 @@ typedef struct BifangCompiler
 {
 	BfArena *arena;
 	BfProgram *program;
-	ScanState *node; /* whose rows it is about; NULL in the planner */
+	ScanState *node; /* whose rows it is about; NULL in the planner, and for groups */
 	TupleDesc row;	 /* of joined rows (join/spec.h); NULL: the node's own */
 	int n_scanned;	 /* columns behind so many are joined ones */
 	bool may_call;

@@ -95,8 +95,8 @@ extern int32 bifang_term_as_time(BifangCompiler *c, BifangTerm t, Oid type);
 extern const pg_tz *bifang_named_zone(const Expr *name);
 
 /* case_table.c: the table (exec/compute/text.h) of lower() or upper(); false: none would be exact.
- * Unless it is `to_run`, it may be empty. */
-extern bool bifang_case_table(Oid collation, bool upper, bool to_run, BfView *out);
+ */
+extern bool bifang_case_table(Oid collation, bool upper, BfView *out);
 
 /* call.c */
 extern BifangTerm bifang_term_call(BifangCompiler *c, Expr *e);

@@ -88,7 +88,7 @@ change_case(BifangCompiler *c, int32 text, Oid collation, bool upper)
 {
 	BfView table;
 
-	if (text == BF_EXPR_NONE || !bifang_case_table(collation, upper, c->node != NULL, &table))
+	if (text == BF_EXPR_NONE || !bifang_case_table(collation, upper, &table))
 		return BF_EXPR_NONE;
 	return emit_with_bytes(c, BF_TEXT_CASE, text, table);
 }

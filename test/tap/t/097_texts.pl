@@ -76,6 +76,12 @@ agree('without a call', q{}, $no_call, filtered(map { "($_) IS NULL OR id + 0 > 
 agree('errors', q{}, undef, grouped('substr(many, 1, n)', q{split_part(few, '/', n)}, 'right(many, -2147483648)', 'substr(many, 2147483647, 9)'));
 agree('patterns', q{}, $no_call, filtered(of_both(q{@ LIKE '_'}, q{@ NOT LIKE '%__т_%'}, q{@ LIKE '%x\_\%_%'}, q{@ LIKE '%_字%_'}, q{starts_with(@, 'x_%') IS NOT TRUE},
 	q{@ ILIKE ANY ('{%PATH,_b%}')})));
+agree('case in the conditions and the order of groups', q{}, 'Groups Pruned: [1-9]',
+	q{SELECT many FROM TABLE GROUP BY 1 HAVING count(*) > 9 OR many ILIKE '%STRAßE%'},
+	q{SELECT many FROM TABLE GROUP BY 1 HAVING count(*) > 9 OR upper(many) = lower(many)},
+	q{SELECT many FROM TABLE GROUP BY 1 HAVING count(*) > 0 ORDER BY lower(many) COLLATE "C" DESC, many COLLATE "C" LIMIT 9});
+agree('and in an aggregate of groups', q{}, 'Groups Fed: [1-9]',
+	'SELECT lower(many), upper(many), sum(c) FROM (SELECT many, count(*) c FROM TABLE GROUP BY 1) q GROUP BY 1, 2');
 
 my @collations = ('default', 'C');
 if (sql(q{SELECT count(*) FROM pg_collation WHERE collname = 'und-x-icu'}))
