@@ -16,6 +16,7 @@ typedef struct Division
 {
 	BfQuotientPart part;
 	int scales[2];
+	bool ragged;		  /* an argument may show fewer digits than its scale */
 	uint64_t factors[2];  /* which bring both to one scale */
 	uint64_t paddings[2]; /* which bring each to a whole digit of the base */
 	uint64_t powers[BF_QUOTIENT_DIGITS + 1];
@@ -33,6 +34,7 @@ weight_of(uint64_t padded, int scale, uint64_t *first)
 	return weight;
 }
 
+/* Returns -1 if the scale depends on how many digits a ragged argument shows. */
 static inline int
 scale_of(const Division *d, const uint64_t *padded)
 {
@@ -42,9 +44,9 @@ scale_of(const Division *d, const uint64_t *padded)
 				 weight_of(padded[1], d->scales[1], &first[1]);
 
 	weight -= first[0] <= first[1];
-	return SIGNIFICANT_DIGITS - weight * BASE_DIGITS > least
-			   ? SIGNIFICANT_DIGITS - weight * BASE_DIGITS
-			   : least;
+	if (SIGNIFICANT_DIGITS - weight * BASE_DIGITS >= least)
+		return SIGNIFICANT_DIGITS - weight * BASE_DIGITS;
+	return d->ragged ? -1 : least;
 }
 
 /* The next BF_QUOTIENT_DIGITS of *rest / divisor, which is rounded to so many. */
@@ -81,6 +83,8 @@ divide(const Division *d, const int64_t *args, int64_t *out)
 	if (terms[1] == 0)
 		return false;
 	scale = d->part == BF_QUOTIENT_WHOLE ? 0 : scale_of(d, padded);
+	if (scale < 0)
+		return false;
 	if (d->part == BF_QUOTIENT_SCALE)
 	{
 		*out = scale;
@@ -102,7 +106,9 @@ bool
 bfi_compute_long_quotient(BfiNode *node, const BfLane *x, const BfLane *y, int32_t n)
 {
 	const BfExpr *e = &node->expr;
-	Division d = {.part = (BfQuotientPart) e->low, .scales = {(int) e->high, (int) e->value.v.i}};
+	Division d = {.part = (BfQuotientPart) e->low,
+				  .scales = {(int) e->high, (int) e->value.v.i},
+				  .ragged = e->single};
 	int64_t *out = node->room.data;
 
 	for (int i = 0; i <= BF_QUOTIENT_DIGITS; i++)

@@ -34,7 +34,8 @@ typedef enum BfMath
 } BfMath;
 
 /* A quotient of decimals has 16 significant digits or more, so it takes several lanes. The scale of
- * the dividend is the expression's `high`, and that of the divisor its value. */
+ * the dividend is the expression's `high`, and that of the divisor its value. With `single`, they
+ * are only the most digits that a row's arguments show. */
 typedef enum BfQuotientPart
 {
 	BF_QUOTIENT_WHOLE,

@@ -109,7 +109,8 @@ bifang_compile_quotient(BifangCompiler *c, Expr *e, int32 *parts)
 										   {x.expr, y.expr},
 										   .value.v.i = y.form.scale,
 										   .low = i,
-										   .high = x.form.scale});
+										   .high = x.form.scale,
+										   .single = x.ragged || y.ragged});
 	return true;
 }
 

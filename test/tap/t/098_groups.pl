@@ -127,9 +127,9 @@ agree('and without groups of our own', "$much SET bifang.vector_groups = off;", 
 agree('0 and -0 are one group', $much, 'Vector Agg', 'SELECT count(DISTINCT k) FROM t GROUP BY (id % 2 - 0.5)::float8 * 0');
 agree('sums of quotients', $much, '^(?!.*one by one: [1-9]).*on threads: [1-9]',
 	map { "SELECT id % 3000, sum($_), avg($_) FILTER (WHERE k > 9) FROM t GROUP BY 1" } 'price / 1.19', '-price / nullif(k, 1)', 'k / (price - 600.125)',
-	'price * 0.0001 / (id * 7919)', 'wide / 100000 / 0.007', 'price * k / 100', '(id % 3) / 3.0');
+	'price * 0.0001 / (id * 7919)', 'wide / 100000 / 0.007', 'price * k / 100', '(id % 3) / 3.0', 'coalesce(nullif(price, 1), 0) / 7');
 agree('and their limits', $much, 'one by one: [1-9]|division by zero', map { "SELECT k, sum($_) FROM t GROUP BY 1 HAVING sum($_) > 0" } 'big / 0.3',
-	'price / (k - 3)', 'price * 0.00000001 / (wide + 1)');
+	'price / (k - 3)', 'price * 0.00000001 / (wide + 1)', '(id + 500000000) / CASE WHEN k = 1 THEN 0.00000007 ELSE 0.0003 END');
 agree('subtotals do not hang on an estimate', $much, 'Vector Agg', 'SELECT wide, id, count(*) FROM t JOIN small USING (k) GROUP BY ROLLUP (1, 2)');
 agree('floats in their order', $much, 'on vectors: 36000', 'SELECT avg(f), variance(f), stddev(f) FILTER (WHERE k = 1) FROM t',
 	'SELECT k, stddev_pop(f), avg(odd), var_samp(odd) FROM t GROUP BY 1');
