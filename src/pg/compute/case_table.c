@@ -20,7 +20,7 @@
 typedef struct Table
 {
 	Oid collation;
-	bool upper;
+	BifangCase to;
 	BfView bytes;
 } Table;
 
@@ -29,7 +29,8 @@ static List *tables;
 static char *
 convert(const Table *t, const char *text)
 {
-	return (t->upper ? str_toupper : str_tolower)(text, strlen(text), t->collation);
+	return (t->to == BIFANG_CASE_UPPER ? str_toupper : str_tolower)(text, strlen(text),
+																	t->collation);
 }
 
 static bool
@@ -100,8 +101,9 @@ add_characters(const Table *t, StringInfo table)
 		if (to[len] != ' ' || len == 0)
 			elog(ERROR, "the collation does not convert characters one by one");
 		if (code < 0x80)
-			as_in_c &= len == 1 && *to == (t->upper ? (char) pg_ascii_toupper(code)
-													: (char) pg_ascii_tolower(code));
+			as_in_c &=
+				len == 1 && *to == (t->to == BIFANG_CASE_UPPER ? (char) pg_ascii_toupper(code)
+															   : (char) pg_ascii_tolower(code));
 		if (len >= BF_CASE_ENTRY_BYTES)
 			*entry_of(table, code) = (char) BF_CASE_UNKNOWN;
 		else if (len != n || memcmp(from, to, n) != 0)
@@ -127,8 +129,8 @@ make_table(Table t)
 	initStringInfo(&table);
 	appendBinaryStringInfo(&table, palloc0(BF_CASE_HEAD_BYTES), BF_CASE_HEAD_BYTES);
 	if (add_characters(&t, &table))
-		table.data[0] = t.upper ? BF_CASE_ASCII_UPPER : BF_CASE_ASCII_LOWER;
-	if (depends_on_neighbour(&t, "A", "\xce\xa3"))
+		table.data[0] = t.to == BIFANG_CASE_UPPER ? BF_CASE_ASCII_UPPER : BF_CASE_ASCII_LOWER;
+	if (t.to != BIFANG_CASE_LOWER_ANY_SIGMA && depends_on_neighbour(&t, "A", "\xce\xa3"))
 		*entry_of(&table, CAPITAL_SIGMA) = (char) BF_CASE_UNKNOWN;
 	MemoryContextSwitchTo(TopMemoryContext);
 	t.bytes = (BfView){memcpy(palloc(table.len), table.data, table.len), (uint32) table.len};
@@ -140,9 +142,9 @@ make_table(Table t)
 }
 
 bool
-bifang_case_table(Oid collation, bool upper, BfView *out)
+bifang_case_table(Oid collation, BifangCase to, BfView *out)
 {
-	Table t = {collation, upper};
+	Table t = {collation, to};
 	ListCell *lc;
 
 	foreach (lc, tables)
@@ -150,7 +152,7 @@ bifang_case_table(Oid collation, bool upper, BfView *out)
 		const Table *known = lfirst(lc);
 
 		*out = known->bytes;
-		if (known->collation == collation && known->upper == upper)
+		if (known->collation == collation && known->to == to)
 			return true;
 	}
 	if (GetDatabaseEncoding() != PG_UTF8 || !OidIsValid(collation) || has_rules_of_language(&t))

@@ -94,9 +94,16 @@ extern int32 bifang_term_as_time(BifangCompiler *c, BifangTerm t, Oid type);
 /* NULL: the name is no constant, or only the server knows what it means. */
 extern const pg_tz *bifang_named_zone(const Expr *name);
 
-/* case_table.c: the table (exec/compute/text.h) of lower() or upper(); false: none would be exact.
- */
-extern bool bifang_case_table(Oid collation, bool upper, BfView *out);
+/* case_table.c */
+typedef enum BifangCase
+{
+	BIFANG_CASE_UPPER,
+	BIFANG_CASE_LOWER,
+	BIFANG_CASE_LOWER_ANY_SIGMA /* a capital sigma may become either small one */
+} BifangCase;
+
+/* A table of exec/compute/text.h. Returns false if none would be exact. */
+extern bool bifang_case_table(Oid collation, BifangCase to, BfView *out);
 
 /* call.c */
 extern BifangTerm bifang_term_call(BifangCompiler *c, Expr *e);

@@ -13,6 +13,9 @@
 
 #include "exec/compute/text.h"
 
+#define SMALL_SIGMA "\xcf\x83"
+#define FINAL_SIGMA "\xcf\x82"
+
 /* Those whose arguments are passed as they are. */
 static const struct
 {
@@ -84,11 +87,11 @@ view_of(const char *text)
 }
 
 static int32
-change_case(BifangCompiler *c, int32 text, Oid collation, bool upper)
+change_case(BifangCompiler *c, int32 text, Oid collation, BifangCase to)
 {
 	BfView table;
 
-	if (text == BF_EXPR_NONE || !bifang_case_table(collation, upper, &table))
+	if (text == BF_EXPR_NONE || !bifang_case_table(collation, to, &table))
 		return BF_EXPR_NONE;
 	return emit_with_bytes(c, BF_TEXT_CASE, text, table);
 }
@@ -178,6 +181,15 @@ like(BifangCompiler *c, int32 text, const char *pattern)
 							 emit_with_bytes(c, BF_TEXT_MATCH, text, (BfView){exact, n})));
 }
 
+/* Only a pattern with a small sigma can tell the final one from the other. */
+static BifangCase
+case_for(const char *pattern)
+{
+	return strstr(pattern, SMALL_SIGMA) != NULL || strstr(pattern, FINAL_SIGMA) != NULL
+			   ? BIFANG_CASE_LOWER
+			   : BIFANG_CASE_LOWER_ANY_SIGMA;
+}
+
 /* In UTF-8, the server's ILIKE is LIKE between the lower cases of both sides. */
 static BifangTerm
 pattern_test(BifangCompiler *c, Oid funcid, List *args, Oid collation)
@@ -186,10 +198,10 @@ pattern_test(BifangCompiler *c, Oid funcid, List *args, Oid collation)
 	int32 text = pattern != NULL ? argument(c, args, 0) : BF_EXPR_NONE;
 	int32 truth;
 
-	if (funcid == F_TEXTICLIKE || funcid == F_TEXTICNLIKE)
+	if (text != BF_EXPR_NONE && (funcid == F_TEXTICLIKE || funcid == F_TEXTICNLIKE))
 	{
-		text = change_case(c, text, collation, false);
-		pattern = text == BF_EXPR_NONE ? NULL : str_tolower(pattern, strlen(pattern), collation);
+		pattern = str_tolower(pattern, strlen(pattern), collation);
+		text = change_case(c, text, collation, case_for(pattern));
 	}
 	if (text == BF_EXPR_NONE)
 		return BIFANG_NO_TERM;
@@ -240,7 +252,8 @@ bifang_term_text_function(BifangCompiler *c, Oid funcid, List *args, Oid collati
 		case F_STARTS_WITH: return pattern_test(c, funcid, args, collation);
 		case F_LOWER_TEXT:
 		case F_UPPER_TEXT:
-			text = change_case(c, argument(c, args, 0), collation, funcid == F_UPPER_TEXT);
+			text = change_case(c, argument(c, args, 0), collation,
+							   funcid == F_UPPER_TEXT ? BIFANG_CASE_UPPER : BIFANG_CASE_LOWER);
 			break;
 		case F_CONCAT: text = concatenation(c, args); break;
 		case F_VARCHAR_VARCHAR_INT4_BOOL: return cast_to_length(c, args);

@@ -88,6 +88,9 @@ if (sql(q{SELECT count(*) FROM pg_collation WHERE collname = 'und-x-icu'}))
 {
 	push @collations, map { "$_-x-icu" } qw(en tr lt el);
 	sql(q{CREATE COLLATION blind (provider = icu, locale = 'und-u-ks-level1', deterministic = false)});
+	agree('a capital sigma stays on vectors', q{}, '^(?!.*one by one: [1-9]).*on vectors: 6000',
+		grouped(map { qq{sigma COLLATE "en-x-icu" ILIKE '$_'} } '%item%', 'οδο_ _Α'));
+	agree('unless the pattern has one', q{}, undef, grouped(map { qq{sigma COLLATE "en-x-icu" ILIKE '$_'} } '%οσ%', '%ος%', '%ΟΣ %', '%ΟΣ_ΣΑ', '%_Σ %'));
 	agree('a nondeterministic collation', q{}, undef, filtered(q{many COLLATE blind LIKE 'a_%'}, q{strpos(few COLLATE blind, 'a') > 0}));
 }
 for my $collation (@collations)
