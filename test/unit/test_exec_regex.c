@@ -119,6 +119,38 @@ TEST(regex_gives_up_on_quadratic_searches_and_large_automata)
 	REQUIRE(regex.automata.len == 0);
 }
 
+static BfRegexAnswer
+test_text(const BfRegex *regex, const char *text)
+{
+	BfRegexSearch s;
+
+	bf_regex_begin(&s, regex->automata.ptr, view_of(text));
+	return bf_regex_test(&s);
+}
+
+TEST(regex_classes_have_the_members_that_they_are_given)
+{
+	static uint8_t members[BF_REGEX_MEMBERS_BYTES];
+	static const uint32_t codes[] = {'x', 0xe9, 0x6f22, BF_REGEX_CODE_END - 1};
+	BfRegexOptions options = {0};
+	BfRegex regex;
+
+	for (size_t i = 0; i < sizeof codes / sizeof *codes; i++)
+		members[codes[i] / 8] |= (uint8_t) (1 << codes[i] % 8);
+	REQUIRE_OK(bf_regex_compile(test_arena(), view_of("^\\w+\\W$"), &options, &regex, &test_err));
+	REQUIRE(regex.automata.len == 0 && __builtin_popcount(regex.lacks) == 1);
+	options.members[__builtin_ctz(regex.lacks)] = members;
+	REQUIRE_OK(bf_regex_compile(test_arena(), view_of("^\\w+\\W$"), &options, &regex, &test_err));
+	REQUIRE(regex.automata.len > 0 && regex.lacks == 0);
+	EXPECT_EQ(test_text(&regex, "x\xc3\xa9\xe6\xbc\xa2\xf0\x9f\xbf\xbfy"), BF_REGEX_YES);
+	EXPECT_EQ(test_text(&regex, "x\xc3\xa8"), BF_REGEX_YES);
+	EXPECT_EQ(test_text(&regex, "x\xc3\xa9"), BF_REGEX_NO);
+	EXPECT_EQ(test_text(&regex, "\xc3\xa8y"), BF_REGEX_NO);
+	EXPECT_EQ(test_text(&regex, "x\xf0\xa0\x80\x80"), BF_REGEX_UNKNOWN);
+	/* A character that is cut off is not read behind the text. */
+	EXPECT_EQ(test_text(&regex, "x\xf0\x9f"), BF_REGEX_YES);
+}
+
 static BfStatus
 compile_a_pattern(const BfHost *host)
 {

@@ -9,8 +9,8 @@
 
 /* Of all automata of a pattern. This bounds the time to plan a query. */
 #define STATES_MAX 1024
-#define DEAD 0
-#define UNKNOWN 1
+/* Of a row. A byte holds the number of a column. */
+#define WIDTH_MAX 256
 
 typedef struct State
 {
@@ -23,47 +23,71 @@ typedef struct Builder
 	BfArena *arena;
 	const BfiPattern *pattern;
 	BfiAutomata *out;
-	int32_t width;			  /* of a row */
-	BfiBits positions[257];	  /* by class: those that take it */
-	bool may_be_digit[257];	  /* by class */
-	State states[STATES_MAX]; /* by the number of the row */
+	int32_t width;				  /* of a row */
+	BfiBits positions[WIDTH_MAX]; /* by column: those that take its bytes */
+	int32_t first_plain;		  /* the columns before it lead to BFI_UNKNOWN */
+	State states[STATES_MAX];	  /* by the number of the row */
 	int32_t n_states;
 	int32_t states_max;
 	BfMap known; /* the states of the automaton that is being built */
 	bool full;
 } Builder;
 
-/* Can a decimal digit of Unicode begin with this byte? The first is U+0660, and there are none from
- * U+2000 to U+9FFF. */
-static bool
-may_begin_digit(int32_t byte)
+/* Bytes that no position tells apart share a column. */
+static uint8_t
+column_of(Builder *b, BfiBits takers)
 {
-	return byte >= 0xd9 && (byte < 0xe2 || byte > 0xe9);
+	int32_t k = b->first_plain;
+
+	while (k < b->width && memcmp(&b->positions[k], &takers, sizeof takers) != 0)
+		k++;
+	b->full |= k == WIDTH_MAX;
+	if (b->full)
+		return 0;
+	b->positions[k] = takers;
+	b->width += k == b->width;
+	return (uint8_t) k;
 }
 
-/* Bytes that no position tells apart share a class. */
+/* The columns of a first byte, for each combination of the pattern's classes. */
 static void
-find_classes(Builder *b)
+add_lead_columns(Builder *b, int32_t byte, BfiBits takers)
 {
-	b->width = 1;
+	for (uint32_t classes = 0; classes < 1U << BF_REGEX_CLASSES; classes++)
+	{
+		BfiBits opposite = {0};
+
+		if ((classes & ~(uint32_t) b->out->classes) != 0)
+			continue;
+		for (int32_t i = 0; i < BF_REGEX_CLASSES; i++)
+			if ((classes >> i & 1) != 0)
+				opposite = bfi_bits_or(opposite, b->pattern->of_class[i]);
+		for (int w = 0; w < 4; w++)
+			opposite.words[w] ^= takers.words[w];
+		b->out->lead_columns[classes][byte - BFI_FIRST_LEAD] = column_of(b, opposite);
+	}
+	b->out->columns[byte] = 1;
+}
+
+static void
+find_columns(Builder *b)
+{
+	for (int32_t i = 0; i < BF_REGEX_CLASSES; i++)
+		b->out->classes |= (uint8_t) (bfi_bits_any(b->pattern->of_class[i]) << i);
+	b->width = b->first_plain = b->out->classes != 0 ? 2 : 1;
 	for (int32_t byte = 0; byte < 256; byte++)
 	{
-		const bool digit = may_begin_digit(byte) && bfi_bits_any(b->pattern->digits);
 		BfiBits takers = {0};
-		int32_t k = 1;
 
 		for (int32_t i = 0; i < b->pattern->n_positions; i++)
 			takers.words[i / 64] |= (uint64_t) bfi_bits_has(&b->pattern->bytes[i], byte)
 									<< (i % 64);
-		while (k < b->width && (memcmp(&b->positions[k], &takers, sizeof takers) != 0 ||
-								b->may_be_digit[k] != digit))
-			k++;
-		b->positions[k] = takers;
-		b->may_be_digit[k] = digit;
-		b->width += k == b->width;
-		/* Bytes that UTF-8 lacks share a class, so there are fewer than 255. */
-		b->out->classes[byte] = (uint8_t) k;
+		if (byte >= BFI_FIRST_LEAD && b->out->classes != 0)
+			add_lead_columns(b, byte, takers);
+		else
+			b->out->columns[byte] = column_of(b, takers);
 	}
+	b->out->unknown = (uint16_t) (BFI_UNKNOWN * b->width);
 	b->states_max = UINT16_MAX / b->width < STATES_MAX ? UINT16_MAX / b->width : STATES_MAX;
 }
 
@@ -72,7 +96,7 @@ row_of(Builder *b, const State *s, uint16_t *row, BfError *err)
 {
 	int64_t *number;
 
-	*row = DEAD;
+	*row = BFI_DEAD;
 	if (!s->accepts && !bfi_bits_any(s->next))
 		return BF_OK;
 	BF_TRY(bf_map_put(&b->known, s, sizeof *s, bf_map_hash(&b->known, s, sizeof *s), b->n_states,
@@ -107,7 +131,8 @@ mark_final_states(Builder *b, int32_t first)
 	{
 		changed = false;
 		for (int32_t row = (b->n_states - 1) * b->width; row >= first * b->width; row -= b->width)
-			for (int32_t k = 1; k < b->width && (table[row] & BFI_STATE_FINAL) != 0; k++)
+			for (int32_t k = b->first_plain; k < b->width && (table[row] & BFI_STATE_FINAL) != 0;
+				 k++)
 				if (table[table[row + k]] != (BFI_STATE_ACCEPTS | BFI_STATE_FINAL))
 				{
 					table[row] = BFI_STATE_ACCEPTS;
@@ -141,7 +166,9 @@ build(Builder *b, int32_t first, int32_t end, bool searches, uint16_t *start, Bf
 		uint16_t *row = b->out->table + (size_t) i * (size_t) b->width;
 
 		row[0] = s->accepts ? BFI_STATE_ACCEPTS | BFI_STATE_FINAL : 0;
-		for (int32_t k = 1; k < b->width; k++)
+		for (int32_t k = 1; k < b->first_plain; k++)
+			row[k] = b->out->unknown;
+		for (int32_t k = b->first_plain; k < b->width; k++)
 		{
 			const BfiBits taken = bfi_bits_and(s->next, b->positions[k]);
 			const State next = {bfi_bits_or(bfi_bits_and(followers(p, taken), own), restart.next),
@@ -149,8 +176,6 @@ build(Builder *b, int32_t first, int32_t end, bool searches, uint16_t *start, Bf
 
 			if (searches && !p->at_end && s->accepts)
 				row[k] = (uint16_t) (i * b->width);
-			else if (b->may_be_digit[k] && bfi_bits_any(bfi_bits_and(s->next, p->digits)))
-				row[k] = (uint16_t) (UNKNOWN * b->width);
 			else
 				BF_TRY(row_of(b, &next, &row[k], err));
 		}
@@ -176,37 +201,54 @@ find_groups(const BfiPattern *p, uint32_t parts, BfiAutomata *out)
 	return missing == 0;
 }
 
+/* Copies the members of the classes behind the table. Returns the size of the whole. */
+static uint32_t
+append_members(const Builder *b, const BfRegexOptions *options)
+{
+	size_t size = sizeof *b->out + (size_t) b->n_states * (size_t) b->width * 2;
+
+	for (int32_t i = 0; i < BF_REGEX_CLASSES; i++)
+		if ((b->out->classes >> i & 1) != 0)
+		{
+			b->out->members_at[i] = (uint32_t) size;
+			memcpy((uint8_t *) b->out + size, options->members[i], BF_REGEX_MEMBERS_BYTES);
+			size += BF_REGEX_MEMBERS_BYTES;
+		}
+	return (uint32_t) size;
+}
+
 static BfStatus
-build_all(BfArena *a, const BfiPattern *p, uint32_t parts, BfView *automata, BfError *err)
+build_all(BfArena *a, const BfiPattern *p, const BfRegexOptions *options, BfView *automata,
+		  BfError *err)
 {
 	BfiAutomata head = {.at_start = p->at_start, .at_end = p->at_end};
 	Builder *b;
 
-	if (p->inexact || !find_groups(p, parts, &head))
+	if (p->inexact || !find_groups(p, options->parts, &head))
 		return BF_OK;
 	BF_NEW(a, b, 1, err);
 	b->arena = a;
 	b->pattern = p;
 	b->out = &head;
-	find_classes(b);
-	BF_TRY_PTR(a, b->out,
-			   bf_arena_alloc(a, sizeof head + (size_t) b->states_max * (size_t) b->width * 2),
-			   err);
+	find_columns(b);
+	BF_TRY_PTR(
+		a, b->out,
+		bf_arena_alloc(a, sizeof head + (size_t) b->states_max * (size_t) b->width * 2 +
+							  (size_t) __builtin_popcount(head.classes) * BF_REGEX_MEMBERS_BYTES),
+		err);
 	memcpy(b->out, &head, sizeof head);
 	memset(b->out->table, 0, (size_t) b->width * 2 * sizeof *b->out->table);
-	b->out->table[DEAD] = BFI_STATE_FINAL;
-	b->out->table[(size_t) UNKNOWN * (size_t) b->width] = BFI_STATE_FINAL | BFI_STATE_UNKNOWN;
+	b->out->table[BFI_DEAD] = BFI_STATE_FINAL;
+	b->out->table[head.unknown] = BFI_STATE_FINAL | BFI_STATE_UNKNOWN;
 	b->n_states = 2;
-	BF_TRY(build(b, 0, p->n_segments, parts == 0, &b->out->whole, err));
+	BF_TRY(build(b, 0, p->n_segments, options->parts == 0, &b->out->whole, err));
 	for (int32_t i = 0; i < head.n_segments; i++)
 	{
 		BF_TRY(build(b, i, i + 1, false, &b->out->segments[i], err));
 		BF_TRY(build(b, i + 1, p->n_segments, false, &b->out->rests[i], err));
 	}
 	if (!b->full)
-		*automata =
-			(BfView){(const uint8_t *) b->out,
-					 (uint32_t) (sizeof head + (size_t) b->n_states * (size_t) b->width * 2)};
+		*automata = (BfView){(const uint8_t *) b->out, append_members(b, options)};
 	return BF_OK;
 }
 
@@ -222,8 +264,8 @@ bf_regex_compile(BfArena *a, BfView pattern, const BfRegexOptions *options, BfRe
 	BF_TRY(bf_arena_child(a, "regular expression", SIZE_MAX, &work, err));
 	BF_NEW(work, p, 1, err);
 	status = bfi_regex_parse(a, pattern, options, p, out, err);
-	if (status == BF_OK)
-		status = build_all(work, p, options->parts, &out->automata, err);
+	if (status == BF_OK && out->lacks == 0)
+		status = build_all(work, p, options, &out->automata, err);
 	if (status == BF_OK && out->automata.len > 0)
 		BF_TRY_PTR(a, out->automata.ptr, bf_arena_memdup(a, out->automata.ptr, out->automata.len),
 				   err);

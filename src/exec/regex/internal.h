@@ -5,6 +5,10 @@
  *
  * A position stands for one byte of a text, as in Glushkov's automaton. A character that need not
  * be ASCII has two: its first byte, and any number of continuation bytes.
+ *
+ * Whether a class of characters takes a first byte depends on the bytes behind it. So if a pattern
+ * has classes, a first byte leads to the state BFI_UNKNOWN. The search then looks up the classes of
+ * the whole character, and goes on by the column for those classes and that byte.
  */
 #ifndef BF_EXEC_REGEX_INTERNAL_H
 #define BF_EXEC_REGEX_INTERNAL_H
@@ -13,6 +17,11 @@
 
 #define BFI_POSITIONS_MAX 256
 #define BFI_SEGMENTS_MAX (2 * BF_REGEX_PARTS)
+/* Bytes from this one on begin a character that is not ASCII. */
+#define BFI_FIRST_LEAD 0xc0
+/* The numbers of the first two rows of states. */
+#define BFI_DEAD 0
+#define BFI_UNKNOWN 1
 
 /* Of positions, or of bytes. */
 typedef struct BfiBits
@@ -40,7 +49,8 @@ typedef struct BfiPattern
 	int32_t n_positions;
 	BfiBits bytes[BFI_POSITIONS_MAX];
 	BfiBits follow[BFI_POSITIONS_MAX];
-	BfiBits digits; /* positions that depend on which other characters are digits */
+	/* Positions that give the opposite answer for the first byte of a member of a class. */
+	BfiBits of_class[BF_REGEX_CLASSES];
 	int32_t n_segments;
 	BfiSegment segments[BFI_SEGMENTS_MAX];
 	bool at_start;
@@ -50,11 +60,16 @@ typedef struct BfiPattern
 
 /*
  * The automata begin with this. A state is the index of its row in `table`. A row has the flags,
- * then the next state for each class of bytes; classes count from 1.
+ * then the next state in a column for each set of like bytes; columns count from 1. The members of
+ * the classes follow the table.
  */
 typedef struct BfiAutomata
 {
-	uint8_t classes[256];
+	uint8_t columns[256];
+	uint8_t lead_columns[1 << BF_REGEX_CLASSES][256 - BFI_FIRST_LEAD]; /* by a bit for each class */
+	uint32_t members_at[BF_REGEX_CLASSES]; /* bytes from the start of this struct */
+	uint8_t classes;					   /* a bit for each that the pattern has */
+	uint16_t unknown;					   /* the state of the row BFI_UNKNOWN */
 	bool at_start;
 	bool at_end;
 	uint8_t n_segments;					 /* up to the last group that is asked for */

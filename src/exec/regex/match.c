@@ -20,6 +20,31 @@ bf_regex_begin(BfRegexSearch *s, const void *automata, BfView text)
 	s->steps = steps < STEPS_MAX ? steps : STEPS_MAX;
 }
 
+/* The state behind the first byte of a character that is not ASCII, by its classes. */
+static uint32_t
+by_classes(const BfRegexSearch *s, const uint16_t *row, int64_t at)
+{
+	const BfiAutomata *a = s->automata;
+	const uint8_t *p = s->text.ptr + at;
+	const int32_t len = *p < 0xe0 ? 2 : *p < 0xf0 ? 3 : 4;
+	uint32_t code = *p & 0x7fU >> len;
+	uint32_t classes = 0;
+
+	BF_ASSERT(*p >= BFI_FIRST_LEAD);
+	for (int32_t i = 1; i < len && at + i < s->text.len; i++)
+		code = code << 6 | (p[i] & 0x3fU);
+	if (code >= BF_REGEX_CODE_END)
+		return a->unknown;
+	for (uint32_t left = a->classes; left != 0; left &= left - 1)
+	{
+		const int i = __builtin_ctz(left);
+		const uint8_t *members = (const uint8_t *) a + a->members_at[i];
+
+		classes |= ((uint32_t) members[code / 8] >> code % 8 & 1) << i;
+	}
+	return row[a->lead_columns[classes][*p - BFI_FIRST_LEAD]];
+}
+
 /* The end of the longest match that starts at `at` and ends no later than `end`. An answer that is
  * not known uses up all steps. */
 static inline int64_t
@@ -36,12 +61,12 @@ longest(BfRegexSearch *s, uint32_t state, int64_t at, int64_t end)
 		uint32_t next = state;
 
 		/* While the state stays, the look-ups do not wait for each other. */
-		while (at < end && (next = row[a->classes[text[at]]]) == state)
+		while (at < end && (next = row[a->columns[text[at]]]) == state)
 			at++;
 		found = (row[0] & BFI_STATE_ACCEPTS) != 0 ? at : found;
 		if (at == end)
 			break;
-		state = next;
+		state = next == a->unknown ? by_classes(s, row, at) : next;
 		at++;
 	}
 	s->steps = (a->table[state] & BFI_STATE_UNKNOWN) != 0 ? -1 : s->steps - at;
@@ -95,7 +120,7 @@ bf_regex_find(BfRegexSearch *s, uint32_t from)
 	{
 		int64_t end;
 
-		if (at < len && ((first[0] == 0 && first[a->classes[s->text.ptr[at]]] == 0) ||
+		if (at < len && ((first[0] == 0 && first[a->columns[s->text.ptr[at]]] == 0) ||
 						 (s->text.ptr[at] & 0xc0) == 0x80))
 			continue;
 		end = longest(s, a->whole, at, len);

@@ -23,6 +23,7 @@ typedef struct Parser
 	int32_t depth;
 	int32_t n_atoms;
 	int32_t n_groups;
+	uint32_t lacks;
 	bool refused;
 } Parser;
 
@@ -30,8 +31,8 @@ typedef struct Parser
 typedef struct Characters
 {
 	BfiBits ascii;
-	bool others; /* all that are not ASCII */
-	bool digits; /* digits of other scripts may be an exception */
+	bool others;	  /* all that are not ASCII, ... */
+	uint32_t classes; /* ... but the opposite for the members of these; a bit for each */
 } Characters;
 
 /* An atom with its quantifier. */
@@ -45,13 +46,13 @@ typedef struct Piece
 	bool quantified;
 } Piece;
 
-/* Classes by their ranges of ASCII, two bytes each. */
+/* Classes, with the ranges that they have in C, two bytes each. */
 static const struct
 {
 	const char *name;
 	char escape;
 	const char *ranges;
-} classes[] = {
+} classes[BF_REGEX_CLASSES] = {
 	{"[:digit:]", 'd', "09"},	 {"[:space:]", 's', "\t\r  "},	{"[:word:]", 'w', "09AZ__az"},
 	{"[:alpha:]", '\0', "AZaz"}, {"[:alnum:]", '\0', "09AZaz"},
 };
@@ -185,11 +186,36 @@ complement(Characters *set)
 	set->others = !set->others;
 }
 
+const char *
+bf_regex_class_name(int32_t number)
+{
+	BF_ASSERT(number >= 0 && number < BF_REGEX_CLASSES);
+	return classes[number].name;
+}
+
+static void
+add_members(Parser *p, Characters *set, int32_t number)
+{
+	const uint8_t *members = p->options.members[number];
+
+	if (p->options.ascii_classes)
+		for (const char *r = classes[number].ranges; *r != '\0'; r += 2)
+			bfi_bits_add(&set->ascii, r[0], r[1]);
+	else if (members == NULL)
+		p->lacks |= 1U << number;
+	else
+	{
+		set->ascii.words[0] |= bf_load64le(members);
+		set->ascii.words[1] |= bf_load64le(members + 8);
+		set->classes |= 1U << number;
+	}
+}
+
 /* Takes a class if there is one: by its name inside brackets, or else as an escape. */
 static bool
 add_class(Parser *p, Characters *set, bool in_brackets)
 {
-	for (size_t i = 0; i < sizeof classes / sizeof *classes; i++)
+	for (int32_t i = 0; i < BF_REGEX_CLASSES; i++)
 	{
 		const char escape[] = {'\\', classes[i].escape, '\0'};
 		const char capital[] = {'\\', (char) (classes[i].escape ^ 0x20), '\0'};
@@ -198,12 +224,9 @@ add_class(Parser *p, Characters *set, bool in_brackets)
 		if (!negated && !(in_brackets && take(p, classes[i].name)) &&
 			!(escape[1] != '\0' && take(p, escape)))
 			continue;
-		for (const char *r = classes[i].ranges; *r != '\0'; r += 2)
-			add_range(p, set, r[0], r[1]);
+		add_members(p, set, i);
 		if (negated)
 			complement(set);
-		set->digits |= !p->options.ascii_classes && escape[1] == 'd';
-		p->pattern->inexact |= !p->options.ascii_classes && escape[1] != 'd';
 		return true;
 	}
 	return false;
@@ -216,11 +239,12 @@ one_of(Parser *p, Characters set)
 	BfiFragment first;
 
 	if (set.others)
-		bfi_bits_add(&set.ascii, 0xc0, 0xff);
+		bfi_bits_add(&set.ascii, BFI_FIRST_LEAD, 0xff);
 	first = position(p, set.ascii);
-	if (set.digits)
-		p->pattern->digits = bfi_bits_or(p->pattern->digits, first.first);
-	if (!set.others)
+	for (int32_t i = 0; i < BF_REGEX_CLASSES; i++)
+		if ((set.classes >> i & 1) != 0)
+			p->pattern->of_class[i] = bfi_bits_or(p->pattern->of_class[i], first.first);
+	if (!set.others && set.classes == 0)
 		return first;
 	bfi_bits_add(&continuations, 0x80, 0xbf);
 	return then(p, first, either(repeated(p, position(p, continuations)), empty));
@@ -482,5 +506,6 @@ bfi_regex_parse(BfArena *a, BfView text, const BfRegexOptions *options, BfiPatte
 	if (p.refused || p.at < text.len)
 		BF_FAIL(err, BF_ERR_UNSUPPORTED, "the regular expression needs the server");
 	out->n_groups = p.n_groups;
+	out->lacks = p.lacks;
 	return BF_OK;
 }

@@ -20,11 +20,18 @@
 /* The whole match, and the groups that a replacement can name. */
 #define BF_REGEX_PARTS 10
 
+/* The classes of characters, such as \w and [:alpha:]. Their members depend on the collation. */
+#define BF_REGEX_CLASSES 5
+/* The members of a class are a bitmap of the code points below this, the lowest bit first. */
+#define BF_REGEX_CODE_END 0x20000
+#define BF_REGEX_MEMBERS_BYTES (BF_REGEX_CODE_END / 8)
+
 typedef struct BfRegexOptions
 {
 	bool ignore_case;	/* ASCII letters must have the cases that they have in C */
-	bool ascii_classes; /* no other character is a letter, a digit or a space */
-	uint32_t parts;		/* a bit for each part that bf_regex_find has to give; 0: only test */
+	bool ascii_classes; /* classes have the members that they have in C, ... */
+	const uint8_t *members[BF_REGEX_CLASSES]; /* ... or else these; borrowed; NULL: not known */
+	uint32_t parts; /* a bit for each part that bf_regex_find has to give; 0: only test */
 } BfRegexOptions;
 
 typedef struct BfRegex
@@ -33,6 +40,7 @@ typedef struct BfRegex
 	BfView like;	 /* a pattern of BF_OP_LIKE that matches at least the same texts ... */
 	bool like_exact; /* ... or exactly those */
 	BfView automata; /* empty: they would be too large, or not exact */
+	uint32_t lacks;	 /* a bit for each class whose members the automata need and did not get */
 } BfRegex;
 
 typedef struct BfRegexPart
@@ -45,7 +53,7 @@ typedef enum BfRegexAnswer
 {
 	BF_REGEX_NO,
 	BF_REGEX_YES,
-	/* A character may be a digit of another script, or the search takes too long. */
+	/* A character is beyond the bitmaps of the classes, or the search takes too long. */
 	BF_REGEX_UNKNOWN
 } BfRegexAnswer;
 
@@ -57,6 +65,9 @@ typedef struct BfRegexSearch
 	int64_t steps;
 	BfRegexPart parts[BF_REGEX_PARTS];
 } BfRegexSearch;
+
+/* The name of a class in brackets, such as "[:alpha:]". */
+extern const char *bf_regex_class_name(int32_t number);
 
 /* BF_ERR_UNSUPPORTED: the pattern is not in the subset. */
 extern BfStatus bf_regex_compile(BfArena *a, BfView pattern, const BfRegexOptions *options,

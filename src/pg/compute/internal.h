@@ -105,6 +105,10 @@ typedef enum BifangCase
 /* A table of exec/compute/text.h. Returns false if none would be exact. */
 extern bool bifang_case_table(Oid collation, BifangCase to, BfView *out);
 
+/* class_members.c: a bitmap of exec/regex/regex.h, which lives as long as the session. The database
+ * has UTF-8, and the collation is deterministic. */
+extern const uint8 *bifang_class_members(Oid collation, int32 number);
+
 /* call.c */
 extern BifangTerm bifang_term_call(BifangCompiler *c, Expr *e);
 

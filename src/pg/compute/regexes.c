@@ -45,6 +45,19 @@ server_matches(PGFunction test, Oid collation, const char *text, const char *pat
 												CStringGetTextDatum(pattern)));
 }
 
+static bool
+compile_with(BifangCompiler *c, const char *pattern, const BfRegexOptions *options, BfRegex *out)
+{
+	const BfView bytes = {(const uint8 *) pattern, (uint32) strlen(pattern)};
+	BfError err = {0};
+	const BfStatus status = bf_regex_compile(c->arena, bytes, options, out, &err);
+
+	if (status == BF_ERR_UNSUPPORTED)
+		return false;
+	BIFANG_CHECK(status, &err);
+	return true;
+}
+
 /* The server is asked about the collation: a Turkish one has other cases of the letter i, and only
  * C has no letters and spaces beyond ASCII. */
 static bool
@@ -53,8 +66,6 @@ compile_regex(BifangCompiler *c, const Use *use, uint32 parts, BfRegex *out)
 	const char *pattern = text_of(lsecond(bifang_arguments_of(use->call)));
 	const Oid collation = exprInputCollation((Node *) use->call);
 	BfRegexOptions options = {.parts = parts};
-	BfError err = {0};
-	BfStatus status;
 
 	if (pattern == NULL || use->flags == NULL || GetDatabaseEncoding() != PG_UTF8 ||
 		use->flags[strspn(use->flags, use->may_be_global ? "gi" : "i")] != '\0' ||
@@ -67,12 +78,12 @@ compile_regex(BifangCompiler *c, const Use *use, uint32 parts, BfRegex *out)
 	options.ascii_classes = (strchr(pattern, '\\') == NULL && strstr(pattern, "[:") == NULL) ||
 							!server_matches(textregexeq, collation,
 											"\xc3\xa9\xd9\xa0\xe2\x80\x83\xe6\xbc\xa2", "[\\w\\s]");
-	status = bf_regex_compile(c->arena, (BfView){(const uint8 *) pattern, (uint32) strlen(pattern)},
-							  &options, out, &err);
-	if (status == BF_ERR_UNSUPPORTED)
+	if (!compile_with(c, pattern, &options, out))
 		return false;
-	BIFANG_CHECK(status, &err);
-	return true;
+	for (int32 i = 0; i < BF_REGEX_CLASSES; i++)
+		if ((out->lacks >> i & 1) != 0)
+			options.members[i] = bifang_class_members(collation, i);
+	return out->lacks == 0 || compile_with(c, pattern, &options, out);
 }
 
 static int32

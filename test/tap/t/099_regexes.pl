@@ -14,7 +14,8 @@ SELECT g AS id, nullif((SELECT coalesce(string_agg((ARRAY['a', 'a', 'b', 'b', 'A
 		FROM generate_series(1, g % 8) k), 'bbb') AS t,
 	(ARRAY['http://', 'https://www.', 'https://', 'ftp://', NULL])[g % 5 + 1] || (ARRAY['www.', 'Bücher.example', 'silk.example', ''])[g % 4 + 1]
 		|| (ARRAY['/', '', '/a/b?id=' || g % 7 * 11, '/siiilk road'])[g / 20 % 4 + 1] AS url,
-	CASE WHEN g % 100 = 0 THEN U&'\0663\FF11\2003' ELSE 'i I 7' END AS foreign_digits
+	CASE WHEN g % 100 = 0 THEN U&'\0663\FF11\2003' ELSE 'i I 7' END AS foreign_digits,
+	chr(g % 127 + 1) || chr(g + 127) || chr(g % 112 + 8192) || chr(g * 41) || chr(g * 52 + 65536) AS scripts
 FROM generate_series(1, 1250) g
 END
 
@@ -25,7 +26,7 @@ computed('common patterns', q{},
 	q{substring(url FROM '[^/]+$')}, q{regexp_substr(url, '(s)i+')}, q{(regexp_match(url, '(.*)/(.+)'))[2]}, q{regexp_like(url, 'b.CHER', 'i')},
 	q{url COLLATE "C" ~ '\w\s[[:alpha:]]'}, q{regexp_replace(t, 'a?(?:ab)?(b?)', '<\1>')}, q{regexp_replace(t, '(a?)(?:ab)?', '<\1>')});
 same('patterns for the server', q{},
-	(map { "url $_" } q{~ '\w+er\.example'}, q{!~ 'silk\s'}, q{~* 'BÜ'}, q{~ '(w)\1'}, q{~ '^f|/$'}, q{~ '\msilk'}, q{~ 'a.{12}$'}, q{~ '***=w.'}, q{~ 'silk('}, q{~ NULL}),
+	(map { "url $_" } q{~ '\m\w+er\.example'}, q{!~ 'silk\s\y'}, q{~* 'BÜ'}, q{~ '(w)\1'}, q{~ '^f|/$'}, q{~ '\msilk'}, q{~ 'a.{12}$'}, q{~ '***=w.'}, q{~ 'silk('}, q{~ NULL}),
 	q{substring(url FROM '(.*?)/')}, q{substring(url FROM '(www)?\.')}, q{regexp_replace(url, '(w)', '\2')}, q{regexp_replace(url, 'w', 'x', 'z')},
 	q{regexp_like(url, 'w', 'g')}, q{(regexp_match(url, 'w'))[2]}, q{substring(CASE WHEN id = 1100 THEN repeat('a', 2000) || 'cb' ELSE t END FROM 'a*b$')});
 
@@ -36,7 +37,14 @@ if (sql(q{SELECT count(*) FROM pg_collation WHERE collname = 'und-x-icu'}))
 	sql(q{CREATE COLLATION blind (provider = icu, locale = 'und-u-ks-level1', deterministic = false)});
 }
 same('classes under collations', q{},
-	map { (qq{regexp_replace(foreign_digits COLLATE "$_", '\\d|i', '', 'gi')}, qq{foreign_digits COLLATE "$_" ~ '\\D\\s\$'}, qq{t COLLATE "$_" ~ '^\\w+\$'}) } @collations);
+	map { (qq{regexp_replace(foreign_digits COLLATE "$_", '\\d|i', '', 'gi')}, qq{foreign_digits COLLATE "$_" ~ '\\D\\s\$'}, qq{t COLLATE "$_" ~ '^\\w+\$'},
+		qq{(t || chr(131072 + id % 2 * 786432)) COLLATE "$_" ~ '\\w\$'}) } @collations);
+my @deterministic = grep { !/^(tr|blind)/ } @collations;
+for my $collation (@deterministic)
+{
+	computed("the classes of all scripts under $collation", q{},
+		map { qq{regexp_replace(scripts COLLATE "$collation", '$_', '<\\&>', 'g')} } qw(\w+ \W \s \S\d [[:alpha:]] [^[:alnum:]\s] [é\d]|\D\w));
+}
 
 sub pick { my @choices = @_; return $choices[ rand @choices ]; }
 
@@ -51,7 +59,7 @@ sub piece
 	my ($depth) = @_;
 	my $atom = $depth > 0 && rand() < 0.35
 		? pick('(?:', '(?:', '(') . join('|', map { sequence($depth - 1) } 0 .. rand 1.6) . ')'
-		: pick(qw(a a a b b . . / é [ab] [^a] [^/b] [é漢a] \d \W []-] \n));
+		: pick(qw(a a a b b . . / é [ab] [^a] [^/b] [é漢a] \d \W \w [^\s\d] []-] \n));
 	return $atom . pick(q{}, q{}, q{}, q{}, qw(* * + ? ?), '{2}', '{1,2}', '{0,2}', '{2,}');
 }
 
@@ -61,9 +69,10 @@ for (1 .. $n)
 {
 	my $pattern = pick(q{}, q{}, '^') . pick(q{}, sequence(1)) . '(' . sequence(1) . ')' . pick(q{}, sequence(1), '(' . sequence(0) . ')') . pick(q{}, q{}, '$');
 	my $noise = join q{}, map { pick(split(//, 'aab1,-^$.*+?|()[][]{}\\:d'), 'é') } 0 .. rand 6;
+	my $t = 't COLLATE "' . pick(@deterministic) . '"';
 
-	push @random, pick("t COLLATE \"C\" ~ '$pattern'", "t COLLATE \"C\" !~* '$pattern'", "substring(t COLLATE \"C\" FROM '$pattern')",
-		map { "regexp_replace(t COLLATE \"C\", '$pattern', $_)" } q{'<\1|\&>'}, q{'<\1>', 'g'}, q{'<\2>'}), "regexp_replace(t, '$noise', '<\\&>', 'g')";
+	push @random, pick("$t ~ '$pattern'", "$t !~* '$pattern'", "substring($t FROM '$pattern')",
+		map { "regexp_replace($t, '$pattern', $_)" } q{'<\1|\&>'}, q{'<\1>', 'g'}, q{'<\2>'}), "regexp_replace(t, '$noise', '<\\&>', 'g')";
 }
 same("random patterns (seed $seed)", q{}, @random);
 cmp_ok(count_computed(@random[ map { 2 * $_ } 0 .. 39 ]), '>=', 20, 'most of them run on vectors');
