@@ -171,11 +171,13 @@ typedef struct KeptIndex
 	int64_t n;
 } KeptIndex;
 
+/* The scan's arena holds the index. That of the row group would let go of it on whichever thread
+ * reads on. */
 static BfStatus
 find_index(BfiColumn *c, int64_t at, BfError *err)
 {
 	BfParquetKeeper *pages = c->file->pages;
-	const KeptIndex *k = (const void *) pages->find(pages, c->shared->index_arena, -at);
+	const KeptIndex *k = (const void *) pages->find(pages, c->shared->arena, -at);
 	BfiOffsetIndex *index;
 
 	if (k == NULL || k->rg != c->chunk.rg || k->leaf != c->leaf_index)

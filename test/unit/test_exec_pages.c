@@ -257,6 +257,62 @@ TEST(exec_pages_offset_indexes)
 	no_caches(&c);
 }
 
+typedef struct CountingKeeper
+{
+	BfParquetKeeper base;
+	int held;
+	int released;
+} CountingKeeper;
+
+static void
+count_release(void *keeper)
+{
+	((CountingKeeper *) keeper)->released++;
+}
+
+static const uint8_t *
+count_hold(BfParquetKeeper *keeper, BfArena *a, int64_t at)
+{
+	((CountingKeeper *) keeper)->held += at < 0 && bf_arena_on_cleanup(a, count_release, keeper);
+	return NULL;
+}
+
+static void
+keep_nothing(BfParquetKeeper *keeper, int64_t at, const BfView *parts, int32_t n_parts)
+{
+	(void) keeper;
+	(void) at;
+	(void) parts;
+	(void) n_parts;
+}
+
+/* A thread may go on with a scan that the cache's owner has begun, and must not touch the cache. */
+TEST(exec_pages_are_held_until_the_scan_ends)
+{
+	const char *path = test_path("held.parquet");
+	const BfParquetWriteOptions o = options(BF_CODEC_NONE, 1, false);
+	CountingKeeper keeper = {.base = {count_hold, keep_nothing}};
+	BfArena *a = bf_arena_new(test_host(), "scan", (size_t) 1 << 30);
+	const BfBatch *b;
+	BfParquetFile *f;
+	BfParquetScan *s;
+
+	put_file(path, &any, &o);
+	REQUIRE_OK(bf_footer_open(NULL, a, bf_file_ref(NULL, path), NULL, &f, &test_err));
+	bf_parquet_keep_pages(f, &keeper.base);
+	REQUIRE_OK(bf_parquet_scan_new(a, f, &(int32_t){0}, 1, NULL, &s, &test_err));
+	bf_parquet_scan_set_early(s, 1, true);
+	bf_parquet_scan_set_sparse(s);
+	REQUIRE_OK(bf_parquet_scan_row_group(s, 0, &test_err));
+	bf_parquet_scan_seek(s, ROWS - 1);
+	REQUIRE_OK(bf_parquet_scan_next_early(s, ROWS, &b, &test_err));
+	bf_parquet_keep_pages(f, NULL);
+	REQUIRE_OK(bf_parquet_scan_row_group(s, 0, &test_err));
+	EXPECT(keeper.held > 0 && keeper.released == 0);
+	bf_arena_free(a);
+	EXPECT_EQ(keeper.released, keeper.held);
+}
+
 /* What was not checked when it was kept is no answer to who wants checksums looked at. */
 TEST(exec_pages_checksums)
 {
