@@ -97,6 +97,16 @@ is(failure('SELECT bifang.remove_garbage()'), '', "INSERT, maintenance and garba
 my (undef, $out, $err) = outcome($node, 'SET ROLE alice; SELECT sum(i) FROM l; SET ROLE bob; SELECT sum(i) FROM lv; SELECT 1 + sum(i) FROM l');
 is($out, "3\n3", 'a view reads with the mapping of its owner');
 like($err, qr/ERROR:  "bifang-test:.*refuses the credentials/, 'what the session has cached for one role is not served to another');
+sql(q{SET ROLE alice; CREATE FOREIGN TABLE keyed (id int, v text) SERVER locked OPTIONS (primary_key 'id'); GRANT SELECT ON keyed TO bob;
+	INSERT INTO keyed SELECT g, md5(g::text) FROM generate_series(1, 50000) g; SELECT bifang.flush('keyed');
+	INSERT INTO keyed VALUES (0, 'offloaded'); SELECT bifang.roll('keyed'); SELECT bifang.offload('keyed')});
+for my $id (0, 49000)
+{
+	my $look_up = "SELECT id FROM keyed WHERE id = $id AND v <> '';";
+
+	(undef, $out, $err) = outcome($node, "SET ROLE alice; $look_up $look_up SET ROLE bob; $look_up");
+	like("$out\n$err", qr/\A$id\n$id\n.*ERROR:  "bifang-test:.*refuses the credentials/, "nor what the look-ups of key $id have cached");
+}
 unlike(sql('SET ROLE alice; EXPLAIN (ANALYZE, VERBOSE) TABLE l') . slurp_file($node->logfile) =~ s/^.*CREATE USER MAPPING.*$//mgr, qr/hunter2|-key/, 'no secret is in a plan or the log');
 like(failure("SET ROLE alice; ALTER USER MAPPING FOR alice SERVER locked OPTIONS (ADD use_server_identity 'true')"),
 	qr/permission denied for option "use_server_identity"/, "only superusers grant the server's identity");
