@@ -2,10 +2,11 @@
 """Queries that others have thought up, on lake tables and on ordinary twins: the same rows or the same error.
 
     foreign_queries.py logic JAR SECONDS     those of SQLite's sqllogictest, file after file in an order that BIFANG_SEED decides
-    foreign_queries.py smith SECONDS         those that sqlsmith makes
+    foreign_queries.py smith SECONDS         those that sqlsmith makes, alone and inside those of vector_queries.py
 
 Schemas `heap` and `lake` of a database of its own have the same tables; the lake's have rows in every tier. A value that
 cannot be computed fails a query only in plans that get to it, so a data exception on one side alone is counted, not failed.
+A run of `smith` also fails if no plan has reached one of the vector operators.
 """
 import collections
 import os
@@ -17,10 +18,13 @@ import time
 import zipfile
 
 import psycopg2
+import vector_queries
 
 SEED = int(os.environ.get("BIFANG_SEED") or 1)
 DATABASE = "foreign_queries"
 DATA_EXCEPTION, INTERNAL_ERROR, TOO_SLOW = "22", "XX", "57014"
+# For each query of sqlsmith that gives rows, so many larger ones are made.
+QUERIES_AROUND = 12
 counts = collections.Counter()
 # Values stay the server's texts: Python has no dates before the year 1.
 psycopg2.extensions.string_types.clear()
@@ -47,7 +51,8 @@ class Twins:
         # Dear operators make vectors pay for so few rows.
         self("""CREATE EXTENSION bifang_fdw; CREATE SERVER lake FOREIGN DATA WRAPPER bifang_fdw; CREATE SCHEMA lake;
             SET cpu_operator_cost = 0.5; SET parallel_setup_cost = 1e12; SET bifang.thread_rows_min = 0""")
-        for table, columns in self("""SELECT relname, string_agg(attname || ' ' || format_type(atttypid, atttypmod), ', ' ORDER BY attnum)
+        for table, columns in self("""SELECT relname, string_agg(attname || ' ' || format_type(atttypid, atttypmod)
+                    || coalesce(' COLLATE ' || nullif(attcollation, 0)::regcollation, ''), ', ' ORDER BY attnum)
                 FROM pg_class c JOIN pg_attribute ON attrelid = c.oid AND attnum > 0
                 WHERE relnamespace = 'heap'::regnamespace AND relkind = 'r' GROUP BY 1"""):
             third = int(self(f"SELECT count(*) / 3 FROM heap.{table}")[0][0])
@@ -58,11 +63,11 @@ class Twins:
                     self(f"SELECT bifang.{step}('lake.{table}')")
             self(f"ANALYZE heap.{table}, lake.{table}")
 
-    def answer(self, schema, query):
+    def answer(self, schema, query, arrange=lambda rows: sorted(map(repr, rows))):
         """Rows as sorted texts, or a SQLSTATE. A crash of the server ends the run."""
         try:
-            rows = self(f"BEGIN; SET LOCAL search_path = {schema}; SET LOCAL statement_timeout = 500; {query}")
-            return sorted(map(repr, rows)) if rows is not None else [self.cursor.statusmessage]
+            rows = self(f"BEGIN; SET LOCAL search_path = {schema}, public; SET LOCAL statement_timeout = 500; {query}")
+            return arrange(rows) if rows is not None else [self.cursor.statusmessage]
         except psycopg2.Error as e:
             if e.pgcode is None:
                 sys.exit(f"FAIL: the server is gone after {query}")
@@ -79,11 +84,12 @@ class Twins:
         self("SELECT pg_advisory_unlock_all()")
 
     def compare(self, query, steady=True):
-        """Of a query that is not steady no more is asked than to end without an internal error."""
+        """Of a query that is not steady no more is asked than to end without an internal error.
+        Returns the rows if both sides gave the same ones."""
         ours = self.answer("lake", query)
         if not steady and not str(ours).startswith(INTERNAL_ERROR):
             counts["not compared"] += 1
-            return
+            return None
         theirs = ours if ours == TOO_SLOW else self.answer("heap", query)
         errors = [a for a in (theirs, ours) if isinstance(a, str)]
         if TOO_SLOW in errors:
@@ -95,6 +101,12 @@ class Twins:
         else:
             counts["failed"] += 1
             print(f"FAIL: {query}\n  heap: {str(theirs)[:300]}\n  lake: {str(ours)[:300]}", flush=True)
+        return ours if ours == theirs and not errors else None
+
+    def types_of(self, query):
+        self(f"{query} LIMIT 0")
+        oids = [column.type_code for column in self.cursor.description]
+        return [name for name, in self(f"SELECT typname FROM unnest(ARRAY{oids}) WITH ORDINALITY t (o, i) JOIN pg_type ON oid = o ORDER BY i")]
 
 
 def records(text):
@@ -123,39 +135,54 @@ def logic(jar, end):
         counts["files"] += 1
 
 
-def compare_aggregated(twins, query):
-    """sqlsmith rarely aggregates, and joins run on vectors only below an aggregate. Counts what the plans show."""
-    last = re.findall(r" as (c\d+)\s+from", query)[0]
-    query = random.choice((
-        "SELECT c0, count(*), count(DISTINCT {last}) FROM ({query}) q GROUP BY 1",
-        "SELECT max(n), count(*) FROM (SELECT count(*) n FROM ({query}) q GROUP BY c0, {last} HAVING count(*) < 99) g",
-        "SELECT DISTINCT ON (c0) c0, {last} FROM ({query}) q ORDER BY c0, {last} DESC",
-        "SELECT mode() WITHIN GROUP (ORDER BY c0), percentile_disc(0.3) WITHIN GROUP (ORDER BY {last}) FROM ({query}) q",
-    )).format(query=query, last=last)
-    twins.compare(query)
-    plan = str(twins.answer("lake", f"EXPLAIN (ANALYZE, TIMING off) {query}"))
-    counts.update(seen for seen in ("Vector Aggregate", "Vector Joins", "passes", "Groups Spilled") if seen in plan)
+def make_table(twins, table, rows):
+    collation = twins("SELECT max(collname) FROM pg_collation WHERE collname IN ('default', 'en-x-icu')")[0][0]
+    twins(f"""CREATE TABLE {table} AS SELECT g AS id, nullif(r % 7, 3)::smallint AS s, nullif(r % 13, 0) * 1000003::bigint * r AS l,
+        (nullif(r % 2001, 5) / 100.0 - 9)::numeric(12,2) AS n, (r % 41 / 8.0)::float8 AS d, nullif(r % 3, 2) = 0 AS b,
+        date '1999-11-01' + nullif(r % 200, 9) AS day, timestamptz '2006-10-28' + nullif(r % 250000, r % 9000) * interval '1 s' AS at,
+        (ARRAY['', 'a', 'A', 'ab', 'b%', 'größe', NULL])[r % 7 + 1] AS t, md5(nullif(r % 6, 0)::text)::uuid AS u,
+        ((ARRAY['a', 'B', 'ö', 'Ö', 'Σ', NULL])[r % 6 + 1] || r % 5003) COLLATE "{collation}" AS w,
+        jsonb_build_object('k', r % 4) AS j, ARRAY[r % 3, NULL] AS a FROM generate_series(1, {rows}) g, abs(hashint4(g)) r""")
+
+
+def add_policies(twins):
+    """A foreign table has no policy of its own. It can be joined to a table that has one, or be its partition."""
+    make_table(twins, "public.guarded", 900)
+    for schema in "heap", "lake":
+        twins(f"""CREATE TABLE {schema}.fenced (LIKE heap.spilling) PARTITION BY RANGE (id);
+            ALTER TABLE {schema}.fenced ATTACH PARTITION {schema}.spilling DEFAULT""")
+    for table in "public.guarded", "heap.fenced", "lake.fenced":
+        twins(f"ALTER TABLE {table} ENABLE ROW LEVEL SECURITY; CREATE POLICY some_rows ON {table} USING (id % 3 > 0 AND t <> 'ab'); ANALYZE {table}")
+
+
+def compare_around(twins, query, reached):
+    """Counts the operators of the plans whose rows were compared."""
+    types = twins.types_of(query)
+    for _ in range(QUERIES_AROUND):
+        larger = vector_queries.around(query, types)
+        settings = f"SET LOCAL enable_nestloop = off; SET LOCAL work_mem = '{random.choice(('64kB', '64kB', '16MB'))}';"
+        if twins.compare(f"{settings} {larger}"):
+            plan = twins.answer("lake", f"{settings} EXPLAIN (ANALYZE, TIMING off) {larger}", lambda rows: "\n".join(line for line, in rows))
+            reached.update(vector_queries.operators_in(larger, plan))
 
 
 def smith(end):
     random.seed(SEED)
-    twins = Twins()
-    for table, rows in ("few", 12), ("some_more", 60), ("many", 300), ("spilling", 16000):
-        twins(f"""CREATE TABLE {table} AS SELECT g AS id, nullif(r % 7, 3)::smallint AS s, r * 1000003::bigint AS l,
-            (nullif(r % 2001, 5) / 100.0 - 9)::numeric(12,2) AS n, (r % 41 / 8.0)::float8 AS d, nullif(r % 3, 2) = 0 AS b,
-            date '1999-11-01' + r % 200 AS day, timestamptz '2006-10-28' + r % 250000 * interval '1 s' AS at,
-            (ARRAY['', 'a', 'A', 'ab', 'b%', 'größe', NULL])[r % 7 + 1] AS t, md5((r % 6)::text)::uuid AS u,
-            jsonb_build_object('k', r % 4) AS j, ARRAY[r % 3, NULL] AS a FROM generate_series(1, {rows}) g, abs(hashint4(g)) r""")
+    twins, reached = Twins(), collections.Counter()
+    for table, rows in ("few", 12), ("some_more", 60), ("many", 300):
+        make_table(twins, table, rows)
     # What has another value each time, or by the order of rows, or tells of the session.
     unsteady = {name for name, in twins("""SELECT proname FROM pg_proc p LEFT JOIN pg_aggregate ON aggfnoid = p.oid
         WHERE provolatile = 'v' OR prokind = 'w' OR proname ~ '_agg$|^(pg_|current_schema|txid_|xmlagg|regr_|corr|covar|stddev|var)|now|timestamp$'""")}
     command = ["sqlsmith", f"--target=dbname={DATABASE}", "--dry-run", "--exclude-catalog", f"--seed={SEED}"]
     with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as maker:
-        # By its first line it has looked which tables there are; the extension's own are not among them.
+        # By its first line it has looked which tables there are; the extension's own and the large one are not among them.
         query = maker.stdout.readline()
+        make_table(twins, "spilling", 12000)
         twins.copy_to_lake()
+        add_policies(twins)
         twins("""DROP ROLE IF EXISTS smith; CREATE ROLE smith; GRANT USAGE ON SCHEMA heap, lake TO smith;
-            GRANT ALL ON ALL TABLES IN SCHEMA heap, lake TO smith; SET ROLE smith; SET work_mem = '64kB'""")
+            GRANT ALL ON ALL TABLES IN SCHEMA heap, lake TO smith; GRANT SELECT ON public.guarded TO smith; SET ROLE smith; SET work_mem = '64kB'""")
         for line in maker.stdout:
             if time.monotonic() > end:
                 break
@@ -165,11 +192,14 @@ def smith(end):
             # Which rows a LIMIT leaves is open. Samples, MERGE and ON CONFLICT are not for foreign tables.
             query = re.sub(r"\bheap\.|limit \d+(?! offset|\d)|tablesample \w+ \([\d.]+\)", "", query)
             steady = not (unsteady & set(re.findall(r'(\w+)"?\(', query)) or re.search(r" over \(|^MERGE|on conflict", query))
-            twins.compare(query, steady)
-            if steady and query.startswith("select"):
-                compare_aggregated(twins, query.rstrip(";\n"))
+            if twins.compare(query, steady) and query.startswith("select"):
+                compare_around(twins, query.rstrip(";\n"), reached)
             query = ""
         maker.kill()
+    print(f"plans: {dict(reached.most_common())}")
+    for operator in vector_queries.OPERATORS.keys() - reached.keys():
+        counts["failed"] += 1
+        print(f"FAIL: no plan has reached this operator: {operator}")
 
 
 def main():
