@@ -27,6 +27,16 @@ bifang_emit_finite(BifangCompiler *c, int32 time)
 	return bifang_emit_shift(c, time, bifang_emit_int(c, 0));
 }
 
+/* A zone that has daylight saving time all year ends and begins it at one moment. The server gives
+ * the local times of the next day the offset between those two transitions. */
+static bool
+is_undone_at_once(const pg_tz *zone, pg_time_t transition, long next_offset)
+{
+	const struct pg_tm *local = pg_localtime(&transition, zone);
+
+	return local == NULL || local->tm_gmtoff != next_offset;
+}
+
 /* A local time that is skipped has the offset before the transition, and one that occurs twice has
  * the offset after it. Either way, the new offset applies from the new local time on. */
 static bool
@@ -47,7 +57,8 @@ zone_table(const pg_tz *zone, bool to_local, StringInfo table)
 
 		if (found < 0 || end <= start || labs(offset) >= SECS_PER_DAY)
 			return false;
-		if (!to_local && end - start < TRANSITIONS_APART)
+		if (!to_local && (end - start < TRANSITIONS_APART ||
+						  (found > 0 && is_undone_at_once(zone, next, next_offset))))
 		{
 			start = end + TRANSITIONS_APART;
 			resetStringInfo(table);

@@ -65,6 +65,7 @@ my @of_tools = ('floor(extract(epoch FROM tz) / 300) * 300', 'to_timestamp(floor
 	q{day + -extract(dow FROM day) * interval '1 day'}, 'trunc(extract(year FROM ts))::int', q{date_trunc('day', tz, 'Europe/Berlin')});
 computed('dates and times', q{SET TimeZone = 'UTC';}, each_of([qw(ts tz)], @of_times), each_of(['day'], @of_dates), @of_tools);
 computed("in zone $_", "SET TimeZone = '$_';", @of_zones) for qw(Europe/Berlin America/Sao_Paulo Pacific/Apia Africa/Monrovia Australia/Lord_Howe <-0330>03:30);
+same('in a zone with daylight saving time all year', q{SET TimeZone = 'XXX0YYY,0/0,J365/25';}, 'ts::timestamptz', 'tz::timestamp');
 same('distant dates', q{SET TimeZone = 'Europe/Berlin';}, each_of(['odd_day'], @of_dates, '@ + odd_i'), each_of([qw(odd_day::timestamp odd_day::timestamptz)], @of_times),
 	'to_timestamp(odd_d)', q{ts + odd_l * interval '1 s'}, q{date_bin('1 mon', ts, ts)}, q{ts AT TIME ZONE 'No/Where'}, 'extract(second FROM day)');
 same('infinite dates', q{}, each_of([ map { "CASE WHEN id = 9 THEN '$_' ELSE ts END" } qw(infinity -infinity) ], @of_times, q{@ - interval '2400 h'}, '@::date - 9', '@::date - day'));
