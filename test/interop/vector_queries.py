@@ -12,12 +12,14 @@ ORDERED = NUMBERS | {"date", "timestamptz", "text"}
 COLUMNS = {"id": "int4", "s": "int2", "l": "int8", "n": "numeric", "d": "float8", "b": "bool", "day": "date", "at": "timestamptz",
            "t": "text", "w": "text", "u": "uuid"}
 # By table, the keys that do not multiply the rows much. All but "id" have NULLs.
-KEYS = {"few": ("s", "t", "u", "id"), "many": ("id", "l", "w", "day"), "guarded": ("id", "l", "w"), "spilling": ("id", "l", "w", "at")}
+KEYS = {"few": ("s", "t", "u", "id"), "many": ("id", "l", "w", "day", "n"), "guarded": ("id", "l", "w"), "spilling": ("id", "l", "w", "at")}
 TABLE_REFERENCE = r"\b(?:few|some_more|many)(?= as (?:ref|sample)_\d)"
 
 # What some plan must show. Each pattern is searched in the query, followed by its plan.
 OPERATORS = {
     **{f"{kind} join": rf"Vector Joins: [^\n]* {kind} " for kind in ("inner", "left", "right", "full", "semi", "anti")},
+    "join that returns rows": r"\(Vector Join\)",
+    "join of numerics": r"\.n = .*Vector Joins",
     "join in passes": r"in each of \d+ passes",
     "replayed scan": r"rows kept",
     "join of sqlsmith's rows": r"\) q (ON|WHERE) q\.c\d+ = f\..*Vector Joins",
@@ -49,7 +51,7 @@ class Source:
     """FROM and WHERE, and the types of the columns that they give."""
 
     def __init__(self, joins):
-        self.tables = "fenced f" if joins == 0 and random.random() < 0.4 else "spilling f"
+        self.tables = "fenced f" if joins == 0 and random.random() < 0.6 else "spilling f"
         self.conditions = random.sample(("f.id % 7 <> f.s", "f.w ILIKE '%ö1%'", r"f.w ~ '^\w\d+5'", "f.id < 900"), random.choice((0, 0, 1)))
         self.aliases = ["f"]
         self.columns = columns_of("f")
@@ -75,7 +77,7 @@ class Source:
         """`types` are those of the query's columns c0, c1 and so on."""
         columns = {f"q.c{i}": kind for i, kind in enumerate(types) if kind in COLUMNS.values()}
         select, _, rest = query.partition("\nfrom ")
-        pairs = [f"{column} = f.{key}" for column, kind in columns.items() for key in KEYS["spilling"] + ("day",)
+        pairs = [f"{column} = f.{key}" for column, kind in columns.items() for key in KEYS["spilling"] + ("day", "n")
                  if kind == COLUMNS[key] or {kind, COLUMNS[key]} <= INTEGERS]
         has_one_table = len(re.findall(TABLE_REFERENCE, query)) == 1 and re.search(TABLE_REFERENCE, rest)
         if pairs and (not has_one_table or random.random() < 0.4):
@@ -97,7 +99,7 @@ class Source:
         """Floats are not added, because the order of a heap's rows is another."""
         return random.choice((
             "count(*)", f"count({self.column()})", f"count(DISTINCT {self.column()})", f"sum({self.column(NUMBERS)})",
-            f"avg({self.column(NUMBERS)})", f"min({self.column(ORDERED)})", f"max({self.column(ORDERED)})",
+            f"avg({self.column(NUMBERS)})", f"var_pop({self.column(NUMBERS)})", f"min({self.column(ORDERED)})", f"max({self.column(ORDERED)})",
             f"percentile_cont(0.25) WITHIN GROUP (ORDER BY {self.column(INTEGERS)})", f"mode() WITHIN GROUP (ORDER BY {self.column(INTEGERS)})",
         )) + random.choice(("", "", "", f" FILTER (WHERE {self.column({'bool'})})"))
 
