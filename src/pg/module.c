@@ -21,6 +21,7 @@
 #include "pg/server/settings.h"
 #include "pg/server/shared.h"
 #include "pg/server/threads.h"
+#include "pg/subquery/subquery.h"
 #include "pg/worker/worker.h"
 #include "pg/write/xact.h"
 
@@ -45,6 +46,7 @@ _PG_init(void)
 	bifang_sorted_init();
 	bifang_threads_init();
 	bifang_aggregate_init();
+	bifang_subqueries_init();
 	bifang_overlay_init();
 	bifang_events_init();
 	bifang_lag_init();

@@ -73,6 +73,7 @@ typedef struct BifangOutputs
 	bool must_complete;	 /* its groups, for percentiles, modes or first rows */
 	bool picks_floats;	 /* min or max: of 0 and -0 the last one */
 	bool splits_groups;	 /* keys tell rows apart that the query takes for one group */
+	bool keys_arguments; /* because an argument is among them */
 	bool in_any_order;	 /* and without the server: threads can take parts of the rows */
 	bool extremes;		 /* footers may tell all: count(*); count, min, max of integers */
 	bool counts_values;	 /* count of something */

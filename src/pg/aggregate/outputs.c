@@ -103,6 +103,7 @@ static void
 add_argument_as_key(BifangOutputs *all, BifangOutput *o)
 {
 	absorb_filter(o);
+	all->keys_arguments = true;
 	add_key(all, o);
 	if (o->function->fold == BF_FOLD_SUM)
 		o->fold = add_fold(&all->aggregation, (BfFold){BF_FOLD_COUNT, BF_EXPR_NONE, BF_EXPR_NONE});

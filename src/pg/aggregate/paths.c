@@ -219,7 +219,7 @@ examine(PlannerInfo *root, Leaf *leaf, bool alone)
 
 	if (extract_actual_clauses(clauses, true) != NIL)
 		all->why_not = "a condition is tested once, above the scan";
-	if (all->adds_floats && (all->splits_groups || !alone))
+	if (all->adds_floats && (all->keys_arguments || !alone))
 		all->why_not = "floats would be added in another order";
 	if (all->picks_floats && all->splits_groups)
 		all->why_not = "floats would be compared in another order";

@@ -17,7 +17,8 @@
 #include "utils/fmgroids.h"
 #include "utils/lsyscache.h"
 
-#define NUMERIC_DIGITS 38
+#include "pg/join/scale.h"
+
 /* The server's quotients have 16 digits or more, so each step of an estimate is off by less than
  * ten floats. */
 #define ESTIMATE_DEPTH_MAX 6
@@ -83,7 +84,7 @@ bifang_results_scaled(Node *node, const BifangOutputs *all)
 		v->varattno = 0;
 	if (v->varattno > 0 && getBaseType(v->vartype) == NUMERICOID &&
 		all->list[v->varattno - 1].form.kind == BF_LANE_INT)
-		v->vartypmod = (NUMERIC_DIGITS << 16 | all->list[v->varattno - 1].form.scale) + VARHDRSZ;
+		v->vartypmod = bifang_typmod_of_scale(all->list[v->varattno - 1].form.scale);
 	return (Node *) v;
 }
 

@@ -8,9 +8,8 @@
 #include "utils/fmgrprotos.h"
 #include "utils/lsyscache.h"
 
-#include "pg/compute/compile.h"
 #include "pg/convert/in.h"
-#include "pg/server/host.h"
+#include "pg/join/scale.h"
 
 #define PRECISION_MAX 38
 
@@ -24,22 +23,11 @@ key_type(const Expr *e, Oid collation)
 	return form.type == INT2OID || form.type == INT4OID ? INT8OID : form.type;
 }
 
-/* Returns -1 if lanes have no such numeric. */
-static int
-scale_of(Expr *e)
-{
-	BifangCompiler *c = bifang_compiler_new(NULL, false);
-	const BifangTerm t = bifang_compile_even(c, e);
-
-	bifang_arena_free(c->arena);
-	return t.expr != BF_EXPR_NONE && t.form.kind == BF_LANE_INT ? t.form.scale : -1;
-}
-
 static Expr *
 with_scale(Expr *e, int scale)
 {
-	return (Expr *) makeRelabelType(e, NUMERICOID, (PRECISION_MAX << 16 | scale) + VARHDRSZ,
-									InvalidOid, COERCE_IMPLICIT_CAST);
+	return (Expr *) makeRelabelType(e, NUMERICOID, bifang_typmod_of_scale(scale), InvalidOid,
+									COERCE_IMPLICIT_CAST);
 }
 
 bool
@@ -53,10 +41,10 @@ bifang_join_key(const OpExpr *equality, bool outer_is_left, BifangJoinKey *out)
 	*out = (BifangJoinKey){outer, inner};
 	if (getBaseType(exprType((Node *) outer)) != NUMERICOID)
 		return OidIsValid(type) && type == key_type(inner, equality->inputcollid);
-	scale = scale_of(outer);
+	scale = bifang_scale_of(outer);
 	if (scale >= 0)
 		*out = (BifangJoinKey){with_scale(outer, scale), with_scale(inner, scale), true,
-							   scale_of(inner) != scale};
+							   bifang_scale_of(inner) != scale};
 	return scale >= 0;
 }
 

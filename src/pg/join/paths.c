@@ -16,7 +16,6 @@
 #include "optimizer/tlist.h"
 
 #include "pg/join/spec.h"
-#include "pg/join/subqueries.h"
 #include "pg/scan/planner/plan.h"
 #include "pg/scan/planner/top.h"
 #include "pg/server/host.h"
@@ -159,5 +158,4 @@ bifang_join_init(void)
 	RegisterCustomScanMethods(bifang_join_node());
 	next_hook = set_join_pathlist_hook;
 	set_join_pathlist_hook = join_paths;
-	bifang_subqueries_init();
 }

@@ -12,6 +12,8 @@
 #include "optimizer/pathnode.h"
 #include "optimizer/tlist.h"
 
+#include "pg/join/scale.h"
+
 typedef struct Planning
 {
 	PlannerInfo *root;
@@ -70,7 +72,8 @@ widen(Node *node, Row *row)
 		row->planning->failed |= attno == row->scanned->max_attr;
 	}
 	return (Node *) makeVar((int) row->scanned->relid, (AttrNumber) attno, exprType(node),
-							exprTypmod(node), exprCollation(node), 0);
+							bifang_guessed_typmod(row->planning->root, node), exprCollation(node),
+							0);
 }
 
 static Node *
@@ -149,7 +152,8 @@ spec_of_rows(Planning *p, const BifangJoinStep *step, List *results)
 		const Node *e = lfirst(lc);
 
 		add_column_to_pathtarget(target, lfirst(lc), 0);
-		columns = lappend(columns, makeNullConst(exprType(e), exprTypmod(e), exprCollation(e)));
+		columns = lappend(columns, makeNullConst(exprType(e), bifang_guessed_typmod(p->root, e),
+												 exprCollation(e)));
 	}
 	return list_make4(
 		add_child(p, (Path *) create_projection_path(p->root, step->inner, step->path,

@@ -301,6 +301,15 @@ bifang_wait_event(uint32 *known, const char *name)
 #define bifang_group_pathkeys(root) ((root)->group_pathkeys)
 #endif
 
+/* For a column that is used above an outer join of which it is on the nullable side. */
+static inline void
+bifang_mark_nullable(Var *column, int join)
+{
+#if PG_VERSION_NUM >= 160000
+	column->varnullingrels = bms_make_singleton(join);
+#endif
+}
+
 /* Makes a table of one query the only one of another, with the privileges that it needs. */
 static inline void
 bifang_copy_table_entry(Query *to, const Query *from, const RangeTblEntry *rte)

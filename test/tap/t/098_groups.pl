@@ -145,6 +145,12 @@ agree('and those of floats beside a percentile', $much, 'Regrouped.*Vector Agg',
 agree('also of groups in several parts, far from zero', $much, 'Regrouped.*one by one: [1-9]',
 	'SELECT k, stddev(f + 1e11)::numeric(9,2), var_pop(5::float8), sum(big * 2.0), percentile_disc(0.5) WITHIN GROUP (ORDER BY id) FROM t GROUP BY 1');
 
+agree('the sums of a subquery keep their scale through a join', $much, 'Vector Joins.*on threads: [1-9]',
+	'SELECT n, sum(s), avg(s * 2), max(m) FROM large JOIN (SELECT k, sum(price * 1.5) s, min(price) + 1 m FROM t GROUP BY 1) g USING (k) GROUP BY 1');
+agree('or another one', $much, 'Vector Joins',
+	'SELECT n, sum(s) FROM large JOIN (SELECT k, sum(big * 99.5) s FROM t GROUP BY 1) g USING (k) WHERE id < 900 GROUP BY 1');
+agree('floats are summed by a key that is a float', $much, 'Vector Agg', 'SELECT ceil(f / 1000), sum(f), stddev(f) FROM t WHERE f > 0 GROUP BY 1');
+
 my $groups = 'SELECT wide, count(*) c, sum(price) s, min(k) k, count(DISTINCT few) d FROM t GROUP BY 1';
 agree('groups feed another aggregate', $_, 'Groups Fed: [1-9]',
 	"SELECT c, count(*), avg(s), max(wide), count(k), sum(d) FROM ($groups HAVING count(*) > 1) q GROUP BY 1",
@@ -243,7 +249,7 @@ agree('and waits for the passes before it', $little, 'passes. right small',
 agree('a guess of one row makes no nested loop', $much, '^(?!.*Nested Loop).*Vector Joins',
 	'SELECT c.n, p.size, count(*) FROM t LEFT JOIN h.small s ON s.k = t.id LEFT JOIN h.column c ON c.n = t.id LEFT JOIN padded p ON p.k = t.k'
 	  . ' WHERE s.label IS NULL AND t.id % 1000 = 8 GROUP BY 1, 2');
-agree('a hashed subplan is called', $much, 'Vector Agg.*on vectors: [1-9]',
+agree('a hashed subplan is called', "$much SET bifang.subquery_joins = off;", 'Vector Agg.*on vectors: [1-9]',
 	'SELECT few, count(*) FROM t WHERE k NOT IN (SELECT k FROM guarded WHERE k < 9) GROUP BY 1',
 	'SELECT label, sum(price) FROM t JOIN small USING (k) WHERE big NOT IN (SELECT k FROM small WHERE k > 9) GROUP BY 1');
 agree('labels of char(n) and enums make whole groups', $much, 'Groups Pruned: [1-9]',
@@ -260,9 +266,17 @@ my @correlated = (
 	q{SELECT id FROM v WHERE id < 90 AND price > (SELECT 1.5 * avg(price) FROM v u WHERE u.k = v.k)});
 agree('a correlated aggregate is joined', $much, '^(?!.*SubPlan)', @correlated);
 agree('and without that', "$much SET bifang.subquery_joins = off;", 'SubPlan', $correlated[1]);
-agree('unless an empty subquery counts, or an expression can fail', $much, 'SubPlan',
-	map { "SELECT k FROM small s WHERE $_" } '(SELECT count(*) FROM t WHERE t.k = s.k) = 0', '(SELECT max(id) FROM t WHERE t.k = s.k) > 5 OR k > 25',
+agree('also if an empty subquery counts, or the condition can fail', $much, '^(?!.*SubPlan)',
+	(map { "SELECT k FROM small s WHERE $_" } '(SELECT count(*) FROM t WHERE t.k = s.k) = 0', '(SELECT max(id) FROM t WHERE t.k = s.k) > 5 OR k > 25',
+		'k = 5 AND 100 / (SELECT max(k) - 2 FROM t WHERE t.k = s.k) > 0'),
+	'SELECT k, (SELECT count(DISTINCT few) + 1 FROM t WHERE t.k = s.k), (SELECT sum(price) / count(*) FROM v WHERE v.k = s.k) FROM small s WHERE k > 9',
+	'SELECT s.k, g.k, (SELECT min(name) FROM t WHERE t.k = g.k) m FROM small s FULL JOIN guarded g ON g.k = s.k + 1 ORDER BY m, 1, 2');
+agree('NOT IN is an anti join', $much, '^(?!.*"SubPlan).*[Aa]nti',
+	map { "SELECT count(*), sum(id) FROM t WHERE $_" } 'k NOT IN (SELECT k FROM small)', 'k + 1 NOT IN (SELECT k FROM small WHERE k < 9)',
+	'k NOT IN (SELECT k FROM small WHERE k + 0 > 99)', 'price NOT IN (SELECT k FROM v WHERE k > 9)');
+agree('unless the subquery can fail for other keys', $much, 'SubPlan', map { "SELECT k FROM small s WHERE $_" }
 	'k = 1 AND (SELECT sum(100 / (t.k - 2)) FROM t WHERE t.k = s.k) < 0', '(SELECT max(id) FROM t WHERE t.k = s.k AND id > s.k) > 5',
+	'k < 3 AND 0 < (SELECT (SELECT max(id) + s.k FROM t WHERE t.k = g.k) FROM guarded g WHERE g.k = 1)',
 	'k = 1 AND (SELECT sum(x) FROM (SELECT k, 100 / (k - 2) x FROM t) u WHERE u.k = s.k) < 0',
 	'k = 1 AND (SELECT sum(id) FROM t WHERE t.k = s.k AND 100 / (t.k - 2) < 0) > 0');
 

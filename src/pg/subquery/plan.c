@@ -1,0 +1,148 @@
+/*
+ * pg/subquery/plan.c: finds the subqueries, and plans both forms of a query; see subquery.h.
+ */
+#include "pg/subquery/subquery.h"
+
+#include "pg/subquery/internal.h"
+
+#include "optimizer/planner.h"
+
+#include "pg/server/settings.h"
+
+/* The number of a subquery's runs is often estimated far too low, and the join hardly depends on
+ * it. */
+#define DOUBT_FACTOR 10.0
+
+static planner_hook_type next_hook;
+
+typedef struct Level
+{
+	Query *query;
+	bool rewritten;
+} Level;
+
+static bool
+find_sublinks(Node *node, List **found)
+{
+	if (node != NULL && IsA(node, SubLink))
+		*found = lappend(*found, node);
+	return node != NULL && expression_tree_walker(node, find_sublinks, found);
+}
+
+static List *
+sublinks_of(Node *node)
+{
+	List *found = NIL;
+
+	find_sublinks(node, &found);
+	return found;
+}
+
+/* Are its results computed for each row of its FROM? */
+static bool
+has_plain_results(const Query *q)
+{
+	return !q->hasAggs && q->groupClause == NIL && q->groupingSets == NIL && q->havingQual == NULL;
+}
+
+static bool
+is_candidate(const Query *q)
+{
+	ListCell *lc;
+
+	if (!q->hasSubLinks || q->commandType != CMD_SELECT || q->rowMarks != NIL ||
+		contain_volatile_functions((Node *) q->jointree))
+		return false;
+	foreach (lc, bifang_conjuncts(q->jointree->quals, NIL))
+		if (bifang_is_plain_not_in(q, lfirst(lc)))
+			return true;
+	foreach (lc, sublinks_of((Node *) list_make2(q->jointree->quals,
+												 has_plain_results(q) ? q->targetList : NIL)))
+		if (bifang_is_correlated_aggregate(lfirst(lc)))
+			return true;
+	return false;
+}
+
+static Node *
+with_left_joins(Node *node, Level *level)
+{
+	Node *joined =
+		node != NULL && IsA(node, SubLink) && bifang_is_correlated_aggregate((SubLink *) node)
+			? bifang_aggregate_as_left_join(level->query, (SubLink *) node)
+			: NULL;
+
+	level->rewritten |= joined != NULL;
+	return joined != NULL ? joined : expression_tree_mutator(node, with_left_joins, level);
+}
+
+static Node *
+with_joins(Node *clause, Level *level)
+{
+	const List *links = sublinks_of(clause);
+	Node *joined = NULL;
+
+	if (bifang_is_plain_not_in(level->query, clause))
+		joined = bifang_not_in_as_join(clause);
+	else if (list_length(links) == 1 && bifang_is_correlated_aggregate(linitial(links)))
+		joined = bifang_aggregate_as_inner_join(level->query, clause, linitial(links));
+	level->rewritten |= joined != NULL;
+	return joined != NULL ? joined : with_left_joins(clause, level);
+}
+
+static bool
+rewrite(Query *q)
+{
+	List *clauses = bifang_conjuncts(q->jointree->quals, NIL);
+	Level level = {q};
+	ListCell *lc;
+
+	foreach (lc, clauses)
+	{
+		lfirst(lc) = with_joins(lfirst(lc), &level);
+		q->jointree->quals = bifang_conjunction(clauses);
+	}
+	if (has_plain_results(q))
+		q->targetList = (List *) with_left_joins((Node *) q->targetList, &level);
+	return level.rewritten;
+}
+
+/* Without `rewritten` it only looks for a query that is worth a try. */
+static bool
+visit(Node *node, bool *rewritten)
+{
+	if (node == NULL || !IsA(node, Query))
+		return node != NULL && expression_tree_walker(node, visit, rewritten);
+	if (query_tree_walker((Query *) node, visit, rewritten, 0))
+		return true;
+	if (!is_candidate((Query *) node))
+		return false;
+	if (rewritten != NULL)
+		*rewritten |= rewrite((Query *) node);
+	return rewritten == NULL;
+}
+
+static PlannedStmt *
+plan(Query *q, const char *text, int options, ParamListInfo params)
+{
+	const planner_hook_type planner = next_hook != NULL ? next_hook : standard_planner;
+	bool rewritten = false;
+	PlannedStmt *joined;
+	PlannedStmt *plain;
+	Query *copy;
+
+	if (!bifang_subquery_joins || !visit((Node *) q, NULL))
+		return planner(q, text, options, params);
+	copy = copyObject(q);
+	visit((Node *) copy, &rewritten);
+	plain = planner(q, text, options, params);
+	joined = rewritten ? planner(copy, text, options, params) : plain;
+	return joined->planTree->total_cost < plain->planTree->total_cost * DOUBT_FACTOR ? joined
+																					 : plain;
+}
+
+void
+bifang_subqueries_init(void)
+{
+	next_hook = planner_hook;
+	planner_hook = plan;
+}
