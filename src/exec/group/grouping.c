@@ -18,8 +18,9 @@ typedef struct Outlet
 	/* They are rolled up ... */
 	BfRollUp *roll_up;
 	BfCollector *whole;
-	/* ... or fed into this table, if there is one ... */
+	/* ... or fed into one of these two, if there is one ... */
 	BfAggregate *fed;
+	BfSpooler *spooler;
 	BfProgram *program;
 	BfResults *results;
 	int32_t condition;
@@ -142,6 +143,12 @@ bf_grouping_feed(BfGrouping *g, BfFeeding *feeding)
 	g->feeding = feeding;
 }
 
+const BfFeeding *
+bf_grouping_feeding(const BfGrouping *g)
+{
+	return g->feeding;
+}
+
 BfCollector *
 bf_grouping_collector(const BfGrouping *g)
 {
@@ -213,7 +220,9 @@ static BfStatus
 feed(BfStatesSink *sink, BfStates *s, BfError *err)
 {
 	Outlet *o = (Outlet *) (void *) sink;
-	const BfLane *inputs = bf_aggregate_full(o->fed) ? NULL : bf_results_load(o->results, s);
+	const bool full = o->fed != NULL ? bf_aggregate_full(o->fed)
+									 : bf_spool_needs_file(o->spooler->how->shape.spool);
+	const BfLane *inputs = full ? NULL : bf_results_load(o->results, s);
 	uint64_t rows[BF_VALIDITY_WORDS];
 	BfStatus status;
 
@@ -223,7 +232,8 @@ feed(BfStatesSink *sink, BfStates *s, BfError *err)
 	bf_program_begin(o->program, inputs, s->n);
 	status = bf_program_narrow(o->program, o->condition, rows, err);
 	if (status == BF_OK)
-		status = bf_aggregate_add(o->fed, rows, s->n, err);
+		status = o->fed != NULL ? bf_aggregate_add(o->fed, rows, s->n, err)
+								: bf_spooler_visit(o->spooler, rows, s->n, false, err);
 	o->n_fed += status == BF_OK ? s->n : 0;
 	if (status != BF_ERR_VALUE)
 		return status;
@@ -240,6 +250,8 @@ begin_feeding(BfArena *a, const BfGrouping *g, Outlet *o, BfError *err)
 	o->condition = g->feeding->condition;
 	BF_TRY(bf_program_copy(a, what.program, &o->program, err));
 	BF_TRY(bf_results_new(a, g->feeding->inputs, g->feeding->n_inputs, &o->results, err));
+	if (g->feeding->table == NULL)
+		return bf_spoolers_add_new(g->feeding->side, o->program, &o->spooler, err);
 	what.program = o->program;
 	what.bytes_max /= (size_t) g->n_outlets;
 	return bf_aggregate_new(a, &what, &o->fed, err);
@@ -263,10 +275,12 @@ make_outlet(BfGrouping *g, Outlet *o, BfError *err)
 	}
 	if (g->complete && g->plan.pruning != NULL)
 		BF_TRY(bf_pruner_new(a, g->plan.pruning, &o->pruner, err));
-	if (g->complete && g->feeding != NULL && shape.spool != NULL)
+	if (g->complete && g->feeding != NULL && shape.spool != NULL &&
+		(g->feeding->table != NULL || g->feeding->side != NULL))
 		BF_TRY(begin_feeding(a, g, o, err));
 	shape.n_parts = 1;
-	return g->inputs->len > 0 || o->fed != NULL ? bf_parts_new(a, &shape, &o->kept, err) : BF_OK;
+	return g->inputs->len > 0 || o->program != NULL ? bf_parts_new(a, &shape, &o->kept, err)
+													: BF_OK;
 }
 
 /* Finishing ----------------------------------------------------------------------------------- */
@@ -321,10 +335,10 @@ close_outlets(BfGrouping *g, BfError *err)
 		kept[i] = o->kept;
 		BF_TRY(bf_parts_flush(o->kept, err));
 		g->count->pruned += o->pruned;
-		if (o->fed == NULL)
-			continue;
-		BF_TRY(bf_aggregate_merge(g->feeding->table, o->fed, err));
-		g->feeding->fed += o->n_fed;
+		if (o->fed != NULL)
+			BF_TRY(bf_aggregate_merge(g->feeding->table, o->fed, err));
+		if (o->program != NULL)
+			g->feeding->fed += o->n_fed;
 	}
 	return begin_reading(g, kept, g->n_outlets, 1, err);
 }

@@ -17,6 +17,7 @@
 #include "exec/group/collector.h"
 #include "exec/group/prune.h"
 #include "exec/group/sets.h"
+#include "exec/group/spooler.h"
 
 /* All of it is borrowed. */
 typedef struct BfGroupingPlan
@@ -35,14 +36,16 @@ typedef struct BfGroupingCounters
 	int64_t pruned;
 } BfGroupingCounters;
 
-/* Another aggregate, whose program has no calls and takes results of complete groups. */
+/* Another aggregate or the side of a join, whose program has no calls and takes results of complete
+ * groups. All of it is borrowed. */
 typedef struct BfFeeding
 {
-	BfAggregation what;
+	BfAggregation what; /* for a join, only the program */
 	const BfResult *inputs;
 	int32_t n_inputs;
 	int32_t condition;
-	BfAggregate *table;
+	BfAggregate *table; /* NULL for a join */
+	BfSpoolers *side;	/* NULL: the join takes no groups in this run */
 	int64_t fed;
 } BfFeeding;
 
@@ -52,6 +55,8 @@ extern BfStatus bf_grouping_new(BfArena *a, const BfGroupingPlan *plan, BfGroupi
 								BfGrouping **out, BfError *err) BF_MUST_CHECK;
 /* Complete groups go there instead of coming out, unless it is full or cannot compute them. */
 extern void bf_grouping_feed(BfGrouping *g, BfFeeding *feeding);
+/* NULL: there is none. */
+extern const BfFeeding *bf_grouping_feeding(const BfGrouping *g);
 /* For the owner's rows. */
 extern BfCollector *bf_grouping_collector(const BfGrouping *g);
 /* How one of n threads collects. */

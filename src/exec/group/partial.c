@@ -78,9 +78,9 @@ bf_partial_collecting(BfArena *a, const BfPartialInput *in, BfCollecting how, Bf
 }
 
 BfStatus
-bf_partial_spooling(BfArena *a, const BfPartialInput *in, const BfSpooling *how, BfPartial **out,
+bf_partial_spooling(BfArena *a, const BfPartialInput *in, BfSpoolers *side, BfPartial **out,
 					BfError *err)
 {
 	BF_TRY(make_partial(a, in, out, err));
-	return bf_spooler_new(a, how, (*out)->feed->program, &(*out)->spooler, err);
+	return bf_spoolers_add_new(side, (*out)->feed->program, &(*out)->spooler, err);
 }

@@ -40,7 +40,7 @@ typedef struct BfPartial
 
 extern BfStatus bf_partial_collecting(BfArena *a, const BfPartialInput *in, BfCollecting how,
 									  BfPartial **out, BfError *err) BF_MUST_CHECK;
-extern BfStatus bf_partial_spooling(BfArena *a, const BfPartialInput *in, const BfSpooling *how,
+extern BfStatus bf_partial_spooling(BfArena *a, const BfPartialInput *in, BfSpoolers *side,
 									BfPartial **out, BfError *err) BF_MUST_CHECK;
 
 /* Takes n rows of the program's inputs, which have passed the condition. BF_ERR_VALUE: it declines.

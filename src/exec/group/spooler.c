@@ -4,17 +4,21 @@
 #include "exec/group/spooler.h"
 
 BfStatus
-bf_spooler_new(BfArena *a, const BfSpooling *how, BfProgram *program, BfSpooler **out, BfError *err)
+bf_spoolers_add_new(BfSpoolers *all, BfProgram *program, BfSpooler **out, BfError *err)
 {
+	const BfSpooling *how = all->how;
 	BfSpooler *s;
+	BfArena *a;
 
+	BF_TRY(bf_arena_child(all->arena, "spooler", SIZE_MAX, &a, err));
 	BF_NEW(a, s, 1, err);
 	s->how = how;
 	s->program = program;
 	s->arena = a;
 	BF_NEW(a, s->lanes, how->shape.n_lanes, err);
 	*out = s;
-	return bf_parts_new(a, &how->shape, &s->parts, err);
+	BF_TRY(bf_parts_new(a, &how->shape, &s->parts, err));
+	return bf_buffer_append(all->list, &s, sizeof(BfSpooler *), err);
 }
 
 BfStatus

@@ -36,8 +36,17 @@ typedef struct BfSpooler
 	int64_t hashes[BF_BATCH_ROWS];
 } BfSpooler;
 
-extern BfStatus bf_spooler_new(BfArena *a, const BfSpooling *how, BfProgram *program,
-							   BfSpooler **out, BfError *err) BF_MUST_CHECK;
+/* Those of all threads of a side. Only one thread may add to the list. */
+typedef struct BfSpoolers
+{
+	BfArena *arena; /* borrowed, as is the next */
+	const BfSpooling *how;
+	BfBuffer *list; /* BfSpooler * */
+} BfSpoolers;
+
+/* It gets an arena of its own. */
+extern BfStatus bf_spoolers_add_new(BfSpoolers *all, BfProgram *program, BfSpooler **out,
+									BfError *err) BF_MUST_CHECK;
 /* A BfJoinedVisit (probe.h). */
 extern BfStatus bf_spooler_visit(void *spooler, const uint64_t *rows, int32_t n, bool trial,
 								 BfError *err) BF_MUST_CHECK;

@@ -143,6 +143,8 @@ bifang_output_of_set(const BifangOutput *o, int32 set, const BfStates *groups, i
 extern NullableDatum bifang_output_of_row(const BifangOutput *o, NullableDatum value);
 
 /* results.c */
+/* Of a built-in operator whose result has this type. NULL if an argument is. */
+extern Node *bifang_operation(char *operator, Oid type, Node *x, Node *y);
 /* Puts columns, by the numbers of the node's `outputs`, in place of those in an expression. */
 extern Node *bifang_over_outputs(Node *node, List *outputs);
 /* Makes such an expression ready to be compiled. */
@@ -154,11 +156,16 @@ extern Node *bifang_results_estimated(Node *node, const BifangOutputs *all);
 /* A condition that such an estimate meets wherever the clause is true. NULL: there is none. */
 extern Node *bifang_results_loosened(Node *clause, const BifangOutputs *all);
 extern const BfResult *bifang_results_inputs(const BifangCompiler *c, const BifangOutputs *all);
+/* Is a sum of varying scale among the inputs? */
+extern bool bifang_results_are_ragged(const BifangCompiler *c, const BifangOutputs *all);
 /* Of an aggregate over groups. `plan` has two lists of such expressions: outputs and conditions. */
 extern BifangOutputs *bifang_outputs_over(const List *plan, const BifangOutputs *inner);
 
 /* nested.c: CustomScan.custom_private is such a plan. */
 extern const CustomScanMethods *bifang_nested_node(void);
+/* BifangGroupsMethods.begin */
+extern BfFeeding *
+bifang_feed_join(PlanState *child, const List *plan, const BifangForm *forms, int32 *values);
 
 /* prune.c */
 /* `outputs` are the node's, with partial or finished aggregates. */
@@ -190,8 +197,9 @@ typedef enum BifangAggregatePrivate
 } BifangAggregatePrivate;
 
 extern const CustomScanMethods *bifang_aggregate_node(void);
-/* Of such a node that has begun. *grouping = NULL: it computes nothing. */
-extern const BifangOutputs *bifang_aggregate_outputs(PlanState *node, BfGrouping **grouping);
+/* Of such a node that has begun. */
+extern const BifangOutputs *bifang_aggregate_outputs(PlanState *node);
+extern void bifang_aggregate_feed(PlanState *node, BfFeeding *feeding);
 
 /* twice.c */
 typedef enum BifangTwice

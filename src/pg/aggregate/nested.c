@@ -4,11 +4,14 @@
  * The subquery's own vector aggregate feeds its complete groups into this node's, on its threads.
  * Groups that it does not feed come up through the subquery's plan, and each becomes a state of its
  * own. That plan has a column for each of the node's.
+ *
+ * The side of a join is fed in the same way (join/groups.h).
  */
 #include "pg/aggregate/internal.h"
 
 #include "executor/executor.h"
 
+#include "pg/server/custom.h"
 #include "pg/server/error.h"
 #include "pg/server/version.h"
 
@@ -43,15 +46,13 @@ begin(CustomScanState *node, EState *estate, int eflags)
 	State *s = (State *) node;
 	const CustomScan *plan = (const CustomScan *) node->ss.ps.plan;
 	const BifangOutputs *inner;
-	BfGrouping *grouping;
 	BfError err = {0};
 
-	/* A sort that could rewind would not run the aggregate below it again, which feeds this one. */
-	s->child = ExecInitNode(linitial(plan->custom_plans), estate, eflags & ~EXEC_FLAG_REWIND);
-	node->custom_ps = list_make1(s->child);
-	inner = bifang_aggregate_outputs(inner_aggregate(s->child), &grouping);
+	estate->es_jit_flags = bifang_custom_begin_children(node, estate, eflags);
+	s->child = linitial(node->custom_ps);
+	inner = bifang_aggregate_outputs(inner_aggregate(s->child));
 	s->outputs = bifang_outputs_over(plan->custom_private, inner);
-	if (grouping == NULL || s->outputs->why_not != NULL)
+	if (inner->why_not != NULL || s->outputs->why_not != NULL)
 		return;
 	s->feeding =
 		(BfFeeding){s->outputs->aggregation, bifang_results_inputs(s->outputs->compiler, inner),
@@ -59,7 +60,39 @@ begin(CustomScanState *node, EState *estate, int eflags)
 	BIFANG_CHECK(bf_aggregate_new(s->outputs->compiler->arena, &s->outputs->aggregation,
 								  &s->feeding.table, &err),
 				 &err);
-	bf_grouping_feed(grouping, &s->feeding);
+	bifang_aggregate_feed(inner_aggregate(s->child), &s->feeding);
+}
+
+BfFeeding *
+bifang_feed_join(PlanState *child, const List *plan, const BifangForm *forms, int32 *values)
+{
+	const BifangOutputs *inner = bifang_aggregate_outputs(inner_aggregate(child));
+	BifangCompiler *c = bifang_compiler_new(NULL, false);
+	BfFeeding *feeding = palloc(sizeof *feeding);
+	bool compiled = inner->why_not == NULL;
+	ListCell *lc;
+
+	*feeding = (BfFeeding){{.program = c->program}, .condition = BF_EXPR_NONE};
+	foreach (lc, (List *) bifang_results_scaled(linitial(plan), inner))
+	{
+		const BifangTerm t = bifang_compile_even(c, lfirst(lc));
+		const int i = foreach_current_index(lc);
+
+		values[i] = t.expr;
+		compiled &= t.expr != BF_EXPR_NONE && t.form.kind == forms[i].kind &&
+					t.form.scale == forms[i].scale;
+	}
+	foreach (lc, (List *) bifang_results_scaled(lsecond(plan), inner))
+	{
+		feeding->condition = bifang_compile_clause(c, feeding->condition, lfirst(lc));
+		compiled &= feeding->condition != BF_EXPR_NONE;
+	}
+	if (!compiled || bifang_results_are_ragged(c, inner))
+		return NULL;
+	feeding->inputs = bifang_results_inputs(c, inner);
+	feeding->n_inputs = list_length(c->inputs);
+	bifang_aggregate_feed(inner_aggregate(child), feeding);
+	return feeding;
 }
 
 static bool
@@ -105,8 +138,7 @@ exec(CustomScanState *node)
 	}
 	MemoryContextSwitchTo(old);
 	s->next += s->child_ended;
-	econtext->ecxt_scantuple = ExecStoreVirtualTuple(slot);
-	return node->ss.ps.ps_ProjInfo == NULL ? slot : ExecProject(node->ss.ps.ps_ProjInfo);
+	return bifang_custom_project(node, ExecStoreVirtualTuple(slot));
 }
 
 static void
@@ -114,19 +146,11 @@ rescan(CustomScanState *node)
 {
 	State *s = (State *) node;
 
-	if (node->ss.ps.chgParam != NULL)
-		UpdateChangedParamSet(s->child, node->ss.ps.chgParam);
-	ExecReScan(s->child);
+	bifang_custom_rescan_children(node);
 	if (s->feeding.table != NULL)
 		bf_aggregate_clear(s->feeding.table);
 	s->child_ended = false;
 	s->first = s->next = s->ready.n = 0;
-}
-
-static void
-end(CustomScanState *node)
-{
-	ExecEndNode(((State *) node)->child);
 }
 
 static void
@@ -139,8 +163,8 @@ explain(CustomScanState *node, List *ancestors, ExplainState *es)
 static Node *
 create(CustomScan *plan)
 {
-	static const CustomExecMethods methods = {NODE_NAME, begin,	 exec,
-											  end,		 rescan, .ExplainCustomScan = explain};
+	static const CustomExecMethods methods = {
+		NODE_NAME, begin, exec, bifang_custom_end_children, rescan, .ExplainCustomScan = explain};
 	State *s = (State *) newNode(sizeof *s, T_CustomScanState);
 
 	s->css.methods = &methods;

@@ -368,6 +368,18 @@ scan_on(State *s)
 	s->has_given = true;
 }
 
+/* The threads that finish the groups cannot create them. */
+static void
+prepare_files(const State *s)
+{
+	const BfFeeding *feeding = bf_grouping_feeding(s->grouping);
+
+	bifang_spool_tend(s->spool, SPOOL_FINISH_FACTOR);
+	if (feeding != NULL && feeding->side != NULL)
+		bifang_spool_expect(feeding->side->how->shape.spool,
+							((int64) s->spool->bytes + s->spool->file_bytes) * SPOOL_FINISH_FACTOR);
+}
+
 /* Groups that can spill wait for the end of the input, unless their order matters. */
 static void
 read_on(State *s)
@@ -381,7 +393,7 @@ read_on(State *s)
 	if (!s->ready.any)
 		return;
 	if (s->spool != NULL)
-		bifang_spool_tend(s->spool, SPOOL_FINISH_FACTOR);
+		prepare_files(s);
 	BIFANG_CHECK(bf_grouping_finish(s->grouping, s->complete, &err), &err);
 	if (s->spool != NULL)
 		bifang_spool_tend(s->spool, 1);
@@ -610,10 +622,18 @@ explain(CustomScanState *node, List *ancestors, ExplainState *es)
 }
 
 const BifangOutputs *
-bifang_aggregate_outputs(PlanState *node, BfGrouping **grouping)
+bifang_aggregate_outputs(PlanState *node)
 {
-	*grouping = ((State *) node)->grouping;
 	return ((State *) node)->outputs;
+}
+
+void
+bifang_aggregate_feed(PlanState *node, BfFeeding *feeding)
+{
+	State *s = (State *) node;
+
+	if (s->grouping != NULL)
+		bf_grouping_feed(s->grouping, feeding);
 }
 
 static Node *

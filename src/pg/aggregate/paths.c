@@ -530,6 +530,18 @@ through_subquery(Node *node, RelOptInfo *rel)
 	return linitial(over_node(list_make1(list_nth(p->pathtarget->exprs, v->varattno - 1)), rel));
 }
 
+List *
+bifang_plan_over_groups(RelOptInfo *rel, List *exprs)
+{
+	List *own = extract_actual_clauses(rel->baserestrictinfo, false);
+
+	if (grouping_node(rel) == NULL || list_length(own) < list_length(rel->baserestrictinfo))
+		return NIL;
+	return list_make2(through_subquery((Node *) exprs, rel),
+					  list_concat(over_node((List *) rel->subroot->parse->havingQual, rel),
+								  (List *) through_subquery((Node *) own, rel)));
+}
+
 /* By column of the node, the value that a row adds. NULL: an aggregate needs more than that. */
 static PathTarget *
 values_of_rows(PlannerInfo *root, const PathTarget *target)
@@ -572,19 +584,17 @@ add_nested_path(PlannerInfo *root, RelOptInfo *input, PathTarget *target,
 {
 	static const CustomPathMethods methods = {"bifang", make_nested_plan};
 	const NodePath *inner = grouping_node(input);
-	List *own = extract_actual_clauses(input->baserestrictinfo, false);
-	List *plan =
-		list_make2(through_subquery((Node *) target->exprs, input),
-				   list_concat(over_node((List *) input->subroot->parse->havingQual, input),
-							   (List *) through_subquery((Node *) own, input)));
-	BifangOutputs *all = bifang_outputs_over(plan, inner->complete);
+	List *plan = bifang_plan_over_groups(input, target->exprs);
+	BifangOutputs *all;
 	PathTarget *values = values_of_rows(root, target);
 	CustomPath *custom = makeNode(CustomPath);
 	Path *p = &custom->path;
 
+	if (plan == NIL || values == NULL)
+		return;
+	all = bifang_outputs_over(plan, inner->complete);
 	bifang_arena_free(all->compiler->arena);
-	if (all->why_not != NULL || values == NULL ||
-		list_length(own) < list_length(input->baserestrictinfo))
+	if (all->why_not != NULL)
 		return;
 	p->pathtype = T_CustomScan;
 	p->parent = input;

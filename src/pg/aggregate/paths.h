@@ -27,6 +27,8 @@ typedef struct BifangAggregateTop
 extern bool bifang_aggregate_can_read(PlannerInfo *root, RelOptInfo *input);
 /* Is the input a subquery whose groups our node can take? */
 extern bool bifang_aggregate_is_nested(const RelOptInfo *input);
+/* BifangGroupsMethods.plan; also for results.c */
+extern List *bifang_plan_over_groups(RelOptInfo *rel, List *exprs);
 /* `target` is our node's. */
 extern void bifang_aggregate_add_paths(PlannerInfo *root, RelOptInfo *input, PathTarget *target,
 									   const BifangAggregateTop *top);

@@ -14,6 +14,7 @@
 #include "optimizer/tlist.h"
 #include "utils/fmgroids.h"
 
+#include "pg/join/groups.h"
 #include "pg/join/paths.h"
 #include "pg/server/settings.h"
 #include "pg/server/version.h"
@@ -260,6 +261,9 @@ upper_paths(PlannerInfo *root, UpperRelationKind stage, RelOptInfo *input, RelOp
 void
 bifang_aggregate_init(void)
 {
+	static const BifangGroupsMethods groups = {bifang_plan_over_groups, bifang_feed_join};
+
+	bifang_groups_methods = &groups;
 	RegisterCustomScanMethods(bifang_aggregate_node());
 	RegisterCustomScanMethods(bifang_nested_node());
 	RegisterCustomScanMethods(bifang_regrouped_node());

@@ -2,7 +2,7 @@
  * pg/aggregate/results.c: expressions over the results of complete groups; see internal.h.
  *
  * They are compiled over a row of the node's outputs, in which an aggregate is its result. Behind
- * those the row has each of them again as a float, and there an average has a value too.
+ * those the row has each of them again in the other parts below.
  */
 #include "pg/aggregate/internal.h"
 
@@ -22,6 +22,28 @@
 /* The server's quotients have 16 digits or more, so each step of an estimate is off by less than
  * ten floats. */
 #define ESTIMATE_DEPTH_MAX 6
+
+typedef enum Part
+{
+	PART_RESULT,
+	PART_FLOAT, /* where an average has a value too */
+	PART_SUM,	/* of an average, as is the next */
+	PART_COUNT
+} Part;
+
+Node *
+bifang_operation(char *operator, Oid type, Node *x, Node *y)
+{
+	Expr *e;
+
+	if (x == NULL || y == NULL)
+		return NULL;
+	e = make_opclause(OpernameGetOprid(list_make2(makeString("pg_catalog"), makeString(operator)),
+									   exprType(x), exprType(y)),
+					  type, false, (Expr *) x, (Expr *) y, InvalidOid, InvalidOid);
+	set_opfuncid((OpExpr *) e);
+	return (Node *) e;
+}
 
 /* What is no output gets the number 0, which does not compile. */
 Node *
@@ -64,43 +86,49 @@ is_average(const BifangOutput *o)
 }
 
 static Node *
+part_of(const Var *v, const BifangOutputs *all, Part part, int scale)
+{
+	return (Node *) makeVar(1, (AttrNumber) (v->varattno + all->n * (int) part),
+							part == PART_FLOAT ? FLOAT8OID : NUMERICOID,
+							bifang_typmod_of_scale(scale), InvalidOid, 0);
+}
+
+static Node *
 as_float(const Var *v, const BifangOutputs *all)
 {
-	return (Node *) makeVar(1, (AttrNumber) (v->varattno + all->n), FLOAT8OID, -1, InvalidOid, 0);
+	return part_of(v, all, PART_FLOAT, -1);
+}
+
+/* This is how the server ends an average of exact numbers. */
+static Node *
+as_quotient(const Var *v, const BifangOutputs *all)
+{
+	return bifang_operation("/", NUMERICOID,
+							part_of(v, all, PART_SUM, all->list[v->varattno - 1].form.scale),
+							part_of(v, all, PART_COUNT, 0));
 }
 
 Node *
 bifang_results_scaled(Node *node, const BifangOutputs *all)
 {
+	const BifangOutput *o;
 	Var *v;
 
 	if (node == NULL || !IsA(node, Var))
 		return node == NULL ? NULL
 							: expression_tree_mutator(node, bifang_results_scaled, (void *) all);
 	v = copyObject((Var *) node);
-	if (v->varattno > 0 && is_average(&all->list[v->varattno - 1]) && v->vartype == FLOAT8OID)
-		return as_float(v, all);
-	if (v->varattno > 0 && !has_result(&all->list[v->varattno - 1]))
+	o = v->varattno > 0 ? &all->list[v->varattno - 1] : NULL;
+	if (o != NULL && is_average(o) && o->digits < 0)
+		return v->vartype == FLOAT8OID ? as_float(v, all) : as_quotient(v, all);
+	if (o != NULL && !has_result(o))
 		v->varattno = 0;
-	if (v->varattno > 0 && getBaseType(v->vartype) == NUMERICOID &&
-		all->list[v->varattno - 1].form.kind == BF_LANE_INT)
-		v->vartypmod = bifang_typmod_of_scale(all->list[v->varattno - 1].form.scale);
+	else if (o != NULL && getBaseType(v->vartype) == NUMERICOID && o->form.kind == BF_LANE_INT)
+		v->vartypmod = bifang_typmod_of_scale(o->form.scale);
 	return (Node *) v;
 }
 
 /* Estimates ----------------------------------------------------------------------------------- */
-
-static Node *
-of_floats(char *operator, Oid type, Node *x, Node *y)
-{
-	const Oid opno = OpernameGetOprid(list_make2(makeString("pg_catalog"), makeString(operator)),
-									  FLOAT8OID, FLOAT8OID);
-
-	if (x == NULL || y == NULL)
-		return NULL;
-	return (Node *) make_opclause(opno, type, false, (Expr *) x, (Expr *) y, InvalidOid,
-								  InvalidOid);
-}
 
 static Node *
 estimated_constant(const Const *k)
@@ -140,9 +168,9 @@ estimated(Node *node, const BifangOutputs *all, int depth)
 			InvalidOid, COERCE_EXPLICIT_CAST);
 	if (!IsA(node, OpExpr) || (function != F_NUMERIC_MUL && function != F_NUMERIC_DIV))
 		return NULL;
-	return of_floats(function == F_NUMERIC_MUL ? "*" : "/", FLOAT8OID,
-					 estimated(get_leftop(node), all, depth + 1),
-					 estimated(get_rightop(node), all, depth + 1));
+	return bifang_operation(function == F_NUMERIC_MUL ? "*" : "/", FLOAT8OID,
+							estimated(get_leftop(node), all, depth + 1),
+							estimated(get_rightop(node), all, depth + 1));
 }
 
 Node *
@@ -166,8 +194,8 @@ bifang_results_loosened(Node *clause, const BifangOutputs *all)
 		return NULL;
 	value = DatumGetFloat8(((const Const *) bound)->constvalue);
 	value += fabs(value) * BIFANG_ESTIMATE_STEPS * DBL_EPSILON * (above ? -1 : 1);
-	return of_floats(above ? ">=" : "<=", BOOLOID, estimated(get_leftop(clause), all, 0),
-					 bifang_float_constant(value));
+	return bifang_operation(above ? ">=" : "<=", BOOLOID, estimated(get_leftop(clause), all, 0),
+							bifang_float_constant(value));
 }
 
 /* Inputs -------------------------------------------------------------------------------------- */
@@ -197,14 +225,26 @@ bifang_results_inputs(const BifangCompiler *c, const BifangOutputs *all)
 	for (int i = 0; i < list_length(c->inputs); i++)
 	{
 		const BifangOutput *o = output_of(all, list_nth_int(c->inputs, i));
+		const Part part = (Part) ((list_nth_int(c->inputs, i) - 1) / all->n);
 
-		inputs[i] = result_of(o);
-		if (list_nth_int(c->inputs, i) <= all->n)
+		inputs[i] = part == PART_COUNT ? (BfResult){BF_RESULT_COUNT, o->fold} : result_of(o);
+		if (part != PART_FLOAT)
 			continue;
 		inputs[i].divisor = (double) bf_power_of_ten(o->form.scale);
 		inputs[i].averaged = is_average(o);
 	}
 	return inputs;
+}
+
+bool
+bifang_results_are_ragged(const BifangCompiler *c, const BifangOutputs *all)
+{
+	ListCell *lc;
+
+	foreach (lc, c->inputs)
+		if (output_of(all, lfirst_int(lc))->digits >= 0)
+			return true;
+	return false;
 }
 
 BifangOutputs *
@@ -213,12 +253,10 @@ bifang_outputs_over(const List *plan, const BifangOutputs *inner)
 	BifangOutputs *all = bifang_outputs_new(
 		(List *) bifang_results_scaled(linitial(plan), inner), NIL,
 		(List *) bifang_results_scaled(lsecond(plan), inner), bifang_compiler_new(NULL, false));
-	ListCell *lc;
 
 	if (!all->in_any_order || all->must_complete)
 		all->why_not = "it needs its rows in order";
-	foreach (lc, all->compiler->inputs)
-		if (output_of(inner, lfirst_int(lc))->digits >= 0)
-			all->why_not = "the scale of a sum varies";
+	if (bifang_results_are_ragged(all->compiler, inner))
+		all->why_not = "the scale of a sum varies";
 	return all;
 }

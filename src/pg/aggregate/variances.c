@@ -4,7 +4,6 @@
  */
 #include "pg/aggregate/internal.h"
 
-#include "catalog/namespace.h"
 #include "catalog/pg_aggregate.h"
 #include "catalog/pg_collation.h"
 #include "nodes/nodeFuncs.h"
@@ -154,13 +153,7 @@ of_same_rows(Aggref *made, const Aggref *a)
 static Node *
 square_of(Node *x)
 {
-	const Oid times = OpernameGetOprid(list_make2(makeString("pg_catalog"), makeString("*")),
-									   NUMERICOID, NUMERICOID);
-	Expr *e =
-		make_opclause(times, NUMERICOID, false, (Expr *) x, (Expr *) x, InvalidOid, InvalidOid);
-
-	set_opfuncid((OpExpr *) e);
-	return (Node *) e;
+	return bifang_operation("*", NUMERICOID, x, x);
 }
 
 /* The server rounds the root once, to the scale of the variance. sqrt() has a scale of its own, so

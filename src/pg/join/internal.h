@@ -10,6 +10,7 @@
 #include "postgres.h"
 
 #include "exec/group/range.h"
+#include "pg/join/groups.h"
 #include "pg/join/keys.h"
 #include "pg/join/pipeline.h"
 
@@ -19,6 +20,7 @@ typedef struct BifangSide
 	MemoryContext cxt; /* has all of it; inside that of the scan whose threads write it */
 	BfArena *arena;
 	BfSpooling how;
+	BfSpoolers spoolers;
 	BfSpooler *own;
 	List *partials; /* BfPartial * */
 	/* Once it is closed. */
@@ -43,6 +45,7 @@ typedef struct BifangJoinSource
 	int32 *results;
 	ExprState **result_states;
 	PlanState *plan;
+	BfFeeding *groups; /* of the plan; may be NULL */
 } BifangJoinSource;
 
 struct BifangBuild

@@ -277,6 +277,8 @@ describe(const BifangPipeline *p, bool analyze, StringInfo to)
 			continue;
 		appendStringInfo(to, " [" INT64_FORMAT " %srows", b->rows_max,
 						 b->filtered ? "filtered " : "");
+		if (b->source.groups != NULL && b->source.groups->fed > 0)
+			appendStringInfoString(to, " fed");
 		if (b->table->passes > 1)
 			appendStringInfo(to, " in each of %u passes", b->table->passes);
 		appendStringInfoChar(to, ']');

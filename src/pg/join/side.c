@@ -37,7 +37,9 @@ bifang_side_new(MemoryContext parent, BfProgram *program, const BfLaneKind *kind
 	/* The join's table needs memory beside it. */
 	s->how.shape.spool->bytes_max /= 2;
 	s->arena = bifang_arena(cxt, "join side", BIFANG_ARENA_MAX_SCAN);
-	BIFANG_CHECK(bf_spooler_new(s->arena, &s->how, program, &s->own, &err), &err);
+	s->spoolers = (BfSpoolers){s->arena, &s->how};
+	BIFANG_CHECK(bf_buffer_new(s->arena, SIZE_MAX, &s->spoolers.list, &err), &err);
+	BIFANG_CHECK(bf_spoolers_add_new(&s->spoolers, program, &s->own, &err), &err);
 	return s;
 }
 
@@ -63,7 +65,7 @@ bifang_side_taker(BifangSide *s, const BifangPipeline *p, int32 n_joins)
 	BfError err = {0};
 
 	BIFANG_CHECK(bf_partial_spooling(bifang_arena(s->cxt, "join side", BIFANG_ARENA_MAX_SCAN), &in,
-									 &s->how, &partial, &err),
+									 &s->spoolers, &partial, &err),
 				 &err);
 	s->partials = lappend(s->partials, partial);
 	MemoryContextSwitchTo(old);
@@ -149,12 +151,11 @@ bifang_side_close(BifangSide *s)
 {
 	BfError err = {0};
 
-	s->n_parts = list_length(s->partials) + 1;
+	s->n_parts = (int32) (s->spoolers.list->len / sizeof(BfSpooler *));
 	s->parts = MemoryContextAlloc(s->cxt, sizeof(BfParts *) * (Size) s->n_parts);
 	for (int32 i = 0; i < s->n_parts; i++)
 	{
-		const BfSpooler *spooler =
-			i == 0 ? s->own : ((const BfPartial *) list_nth(s->partials, i - 1))->spooler;
+		const BfSpooler *spooler = ((BfSpooler **) (void *) s->spoolers.list->data)[i];
 
 		BIFANG_CHECK(bf_parts_flush(spooler->parts, &err), &err);
 		bifang_spool_tend(s->how.shape.spool, 1);

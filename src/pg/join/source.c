@@ -24,6 +24,16 @@ typedef struct Singles
 	size_t bytes;
 } Singles;
 
+static int32 *
+no_results(MemoryContext cxt, int32 n_columns)
+{
+	int32 *results = MemoryContextAlloc(cxt, sizeof *results * 2 * (Size) n_columns);
+
+	for (int32 i = 0; i < 2 * n_columns; i++)
+		results[i] = BF_EXPR_NONE;
+	return results;
+}
+
 static void
 compile_pipeline(BifangJoinSource *from, const List *results)
 {
@@ -37,15 +47,12 @@ compile_pipeline(BifangJoinSource *from, const List *results)
 		p->condition = bifang_compile_clause(p->compiler, p->condition, lfirst(lc));
 		p->compiled &= p->condition != BF_EXPR_NONE;
 	}
-	from->results =
-		MemoryContextAlloc(p->scan->cxt, sizeof(int32) * 2 * (Size) list_length(results));
 	from->result_states = palloc(sizeof(ExprState *) * (Size) list_length(results));
 	for (int i = 0; i < list_length(results); i++)
 	{
 		const BifangTerm t = bifang_compile_even(p->compiler, list_nth(results, i));
 
 		from->results[i] = t.expr;
-		from->results[list_length(results) + i] = BF_EXPR_NONE;
 		p->compiled &= t.expr != BF_EXPR_NONE && t.form.kind == from->forms[i].kind &&
 					   t.form.scale == from->forms[i].scale;
 		from->result_states[i] = ExecInitExpr(list_nth(results, i), &p->child->ss.ps);
@@ -71,10 +78,17 @@ bifang_join_source_begin(BifangJoinSource *from, const List *spec, const List *c
 		AllocSetContextCreate(CurrentMemoryContext, "bifang join", ALLOCSET_SMALL_SIZES);
 	if (bifang_spec_int(spec, BIFANG_SPEC_SCANNED) < 0)
 	{
+		const List *groups = bifang_spec_list(spec, BIFANG_SPEC_GROUPS);
+
 		from->plan = list_nth(children, bifang_spec_int(spec, BIFANG_SPEC_CHILD));
+		from->results = no_results(CurrentMemoryContext, n_columns);
+		if (groups != NIL)
+			from->groups =
+				bifang_groups_methods->begin(from->plan, groups, from->forms, from->results);
 		return;
 	}
 	from->pipeline = bifang_pipeline_begin(spec, children);
+	from->results = no_results(from->pipeline->scan->cxt, n_columns);
 	compile_pipeline(from, results);
 }
 
@@ -97,8 +111,7 @@ bifang_join_source_open(BifangJoinSource *from, int32 n_parts)
 								 2 * from->n_columns, n_parts);
 	from->side->how.values = from->results;
 	from->side->how.n_keys = from->n_keys;
-	if (p != NULL)
-		memcpy(from->side->how.keys, from->results, sizeof(int32) * (Size) from->n_keys);
+	memcpy(from->side->how.keys, from->results, sizeof(int32) * (Size) from->n_keys);
 }
 
 /* Single rows --------------------------------------------------------------------------------- */
@@ -232,6 +245,8 @@ bifang_join_source_read(BifangJoinSource *from, bool in_order)
 	Singles singles = {
 		from, AllocSetContextCreate(from->side->cxt, "bifang rows", ALLOCSET_DEFAULT_SIZES)};
 
+	if (from->groups != NULL)
+		from->groups->side = in_order ? NULL : &from->side->spoolers;
 	if (from->pipeline != NULL)
 	{
 		from->pipeline->in_order = in_order;

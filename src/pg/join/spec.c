@@ -12,7 +12,10 @@
 #include "optimizer/pathnode.h"
 #include "optimizer/tlist.h"
 
+#include "pg/join/groups.h"
 #include "pg/join/scale.h"
+
+const BifangGroupsMethods *bifang_groups_methods;
 
 typedef struct Planning
 {
@@ -155,10 +158,13 @@ spec_of_rows(Planning *p, const BifangJoinStep *step, List *results)
 		columns = lappend(columns, makeNullConst(exprType(e), bifang_guessed_typmod(p->root, e),
 												 exprCollation(e)));
 	}
-	return list_make4(
+	return list_make5(
 		add_child(p, (Path *) create_projection_path(p->root, step->inner, step->path,
 													 set_pathtarget_cost_width(p->root, target))),
-		makeInteger(-1), NIL, columns);
+		makeInteger(-1), NIL, columns,
+		step->path == step->inner->cheapest_total_path
+			? bifang_groups_methods->plan(step->inner, results)
+			: NIL);
 }
 
 /* `results` of the outermost pipeline are also in the plan's target list. */

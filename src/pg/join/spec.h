@@ -17,7 +17,8 @@ typedef enum BifangSpecMember
 	BIFANG_SPEC_CHILD,	 /* Integer: the scan, or a plan that has the results as its columns */
 	BIFANG_SPEC_SCANNED, /* Integer: columns of the scanned table; -1 for such a plan */
 	BIFANG_SPEC_JOINS,	 /* List of lists with the members below */
-	BIFANG_SPEC_RESULTS	 /* List of Expr *: what the consumer computes of each row */
+	BIFANG_SPEC_RESULTS, /* List of Expr *: what the consumer computes of each row */
+	BIFANG_SPEC_GROUPS	 /* only for such a plan: of groups.h; may be NIL */
 } BifangSpecMember;
 
 typedef enum BifangJoinMember

@@ -57,8 +57,11 @@ bifang_custom_begin_children(CustomScanState *node, EState *estate, int eflags)
 	ListCell *lc;
 
 	estate->es_jit_flags = 0;
+	/* A sort that could rewind would not run an aggregate below it again, which may feed the node.
+	 */
 	foreach (lc, plan->custom_plans)
-		node->custom_ps = lappend(node->custom_ps, ExecInitNode(lfirst(lc), estate, eflags));
+		node->custom_ps =
+			lappend(node->custom_ps, ExecInitNode(lfirst(lc), estate, eflags & ~EXEC_FLAG_REWIND));
 	return jit_flags;
 }
 

@@ -104,13 +104,19 @@ create_file(Spool *s)
 }
 
 void
+bifang_spool_expect(BfSpool *spool, int64 bytes)
+{
+	if (spool->file == NULL && bytes > (int64) spool->bytes_max)
+		create_file((Spool *) spool);
+}
+
+void
 bifang_spool_tend(BfSpool *spool, int factor)
 {
 	Spool *s = (Spool *) spool;
 	char zero = 0;
 
-	if (s->descriptor < 0 && spool->bytes > spool->bytes_max / (size_t) factor)
-		create_file(s);
+	bifang_spool_expect(spool, (int64) spool->bytes * factor);
 	if (spool->file_bytes < s->bytes_told + (int64) spool->bytes_max)
 		return;
 	s->bytes_told = bf_spool_take_range(spool, bf_spool_extent_bytes(spool));

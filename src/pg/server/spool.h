@@ -15,6 +15,8 @@ extern BfSpool *bifang_spool_new(MemoryContext cxt);
 /* Creates the file if the memory would not suffice for `factor` times as much as the spool has, and
  * tells the server how large the file has become. */
 extern void bifang_spool_tend(BfSpool *s, int factor);
+/* Creates the file if the memory would not suffice for so many bytes. */
+extern void bifang_spool_expect(BfSpool *s, int64 bytes);
 /* Deletes the file. No thread may be using it. */
 extern void bifang_spool_reset(BfSpool *s);
 

@@ -147,11 +147,19 @@ agree('also of groups in several parts, far from zero', $much, 'Regrouped.*one b
 
 agree('the sums of a subquery keep their scale through a join', $much, 'Vector Joins.*on threads: [1-9]',
 	'SELECT n, sum(s), avg(s * 2), max(m) FROM large JOIN (SELECT k, sum(price * 1.5) s, min(price) + 1 m FROM t GROUP BY 1) g USING (k) GROUP BY 1');
-agree('or another one', $much, 'Vector Joins',
+my $groups = 'SELECT wide, count(*) c, sum(price) s, min(k) k, count(DISTINCT few) d FROM t GROUP BY 1';
+agree('an aggregate takes the averages of a subquery', $much, 'Groups Fed: [1-9]',
+	'SELECT avg(a), sum(b), max(round(a, 1)) FROM (SELECT avg(price) a, avg(k) b FROM t GROUP BY wide) g WHERE round(b) IS DISTINCT FROM 3');
+my @joined_groups = (
+	"SELECT few, count(*), sum(c), sum(s), max(g.k), sum(d) FROM t JOIN ($groups) g USING (wide) GROUP BY 1",
+	'SELECT count(*), count(c), sum(c) FROM t LEFT JOIN (SELECT name, count(*) c FROM t GROUP BY 1 HAVING min(k) > 2 ORDER BY 2) g USING (name)',
+	'SELECT i, (SELECT sum(c) FROM t JOIN (SELECT id, count(*) c FROM large GROUP BY 1 ORDER BY 2) g USING (id) WHERE k + 0 > i) FROM generate_series(1, 3) i');
+agree('a join takes the groups of a subquery', $much, 'rows fed', @joined_groups);
+agree('also into a file', q{SET work_mem = '200kB'; SET cpu_operator_cost = 0.02;}, 'rows fed in each of', $joined_groups[0]);
+agree('or its rows, where a sum outgrows its lane', $much, 'Vector Joins',
 	'SELECT n, sum(s) FROM large JOIN (SELECT k, sum(big * 99.5) s FROM t GROUP BY 1) g USING (k) WHERE id < 900 GROUP BY 1');
 agree('floats are summed by a key that is a float', $much, 'Vector Agg', 'SELECT ceil(f / 1000), sum(f), stddev(f) FROM t WHERE f > 0 GROUP BY 1');
 
-my $groups = 'SELECT wide, count(*) c, sum(price) s, min(k) k, count(DISTINCT few) d FROM t GROUP BY 1';
 agree('groups feed another aggregate', $_, 'Groups Fed: [1-9]',
 	"SELECT c, count(*), avg(s), max(wide), count(k), sum(d) FROM ($groups HAVING count(*) > 1) q GROUP BY 1",
 	'SELECT avg(c), count(DISTINCT m) FROM (SELECT name, count(f) c, max(k) m FROM t GROUP BY 1) q WHERE c < 9',
