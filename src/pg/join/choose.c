@@ -18,6 +18,7 @@
 #include "optimizer/restrictinfo.h"
 
 #include "pg/compute/compile.h"
+#include "pg/join/groups.h"
 #include "pg/join/keys.h"
 #include "pg/scan/planner/plan.h"
 #include "pg/server/settings.h"
@@ -196,6 +197,10 @@ choose_source(PlannerInfo *root, BifangJoinStep *step)
 	Cost of_batches;
 
 	step->path = serial_path(step->inner);
+	step->has_groups = step->path == step->inner->cheapest_total_path &&
+					   bifang_groups_methods->plan(step->inner, NIL) != NIL;
+	if (step->has_groups)
+		return step->path->total_cost;
 	of_rows = step->path->total_cost + step->inner->rows * cpu_tuple_cost * ROWS_TO_BATCHES_FACTOR;
 	if (pipeline == NULL)
 		return of_rows;

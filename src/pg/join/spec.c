@@ -162,9 +162,7 @@ spec_of_rows(Planning *p, const BifangJoinStep *step, List *results)
 		add_child(p, (Path *) create_projection_path(p->root, step->inner, step->path,
 													 set_pathtarget_cost_width(p->root, target))),
 		makeInteger(-1), NIL, columns,
-		step->path == step->inner->cheapest_total_path
-			? bifang_groups_methods->plan(step->inner, results)
-			: NIL);
+		step->has_groups ? bifang_groups_methods->plan(step->inner, results) : NIL);
 }
 
 /* `results` of the outermost pipeline are also in the plan's target list. */
