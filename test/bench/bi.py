@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Times the queries of BI tools beside DuckDB and ClickHouse, with tuned and with stock settings.
 
-    bi.py DIRECTORY [--runs N] [--only WORKLOAD[:N,N] ...] [--settings tuned,stock] [--cpu] [--peer-times FILE]
+    bi.py DIRECTORY [--runs N] [--only WORKLOAD[:N,N] ...] [--settings tuned,stock] [--cpu]
 
 Run by bi.sh, whose server has the databases `tuned` and `stock` over the Parquet files in DIRECTORY. Every engine has two
 cores. A first run is not timed; a peer whose numbers then differ from ours is marked and does not count.
@@ -28,6 +28,7 @@ import scans
 CORES = 2
 REPEAT_MS_MAX = 600
 Run = Callable[[str], list[Any]]
+Clock = Callable[[], float]
 
 
 def workloads(directory: Path) -> dict[str, tuple[str, list[str]]]:
@@ -87,46 +88,38 @@ def cpu_seconds(pid: int) -> float:
     return time.clock_gettime((~pid << 3) | 2) + sum(map(int, stat(stat(pid)[1])[13:15])) / os.sysconf("SC_CLK_TCK")
 
 
-def median_ms(run: Run, query: str, runs: int, clock: Callable[[], float]) -> float:
-    """A slow query is repeated less often."""
-    times: list[float] = []
-    while len(times) < runs and sum(times) < REPEAT_MS_MAX:
-        began = clock()
-        run(query)
-        times.append((clock() - began) * 1000)
-    return statistics.median(times)
+def medians_ms(engines: dict[str, tuple[Run, Clock]], query: str, runs: int) -> dict[str, float]:
+    """The engines take turns, since the speed of a shared machine drifts. A slow one has fewer turns."""
+    times: dict[str, list[float]] = {name: [] for name in engines}
+    for _ in range(runs):
+        for name, (run, clock) in engines.items():
+            if sum(times[name]) < REPEAT_MS_MAX:
+                began = clock()
+                run(query)
+                times[name].append((clock() - began) * 1000)
+    return {name: statistics.median(ms) for name, ms in times.items()}
 
 
-def measure_peer(name: str, run: Run, query: str, o: argparse.Namespace) -> list[Any]:
-    """Returns the answer's numbers and the milliseconds, or nothing if the peer fails."""
-    try:
-        return [numbers(run(query)), median_ms(run, query, o.runs, time.process_time if o.cpu else time.perf_counter)]
-    except RuntimeError as error:
-        print(f"{name}: {str(error)[:100]}", file=sys.stderr)
-        return []
-
-
-def measure(
-    query: str, ours: dict[str, psycopg.Connection[Any]], others: dict[str, Run], known: dict[str, list[Any]], o: argparse.Namespace
-) -> dict[str, float]:
-    """Milliseconds by engine. A query of ours that runs into its timeout counts with that time. A peer runs a query once only."""
+def measure(query: str, ours: dict[str, psycopg.Connection[Any]], others: dict[str, Run], o: argparse.Namespace) -> dict[str, float]:
+    """Milliseconds by engine. A query of ours that runs into its timeout counts with that time."""
+    engines: dict[str, tuple[Run, Clock]] = {}
     ms, answer = {}, None
     for name, db in ours.items():
-        clock = (lambda db=db: cpu_seconds(db.info.backend_pid)) if o.cpu else time.perf_counter
         try:
             answer = numbers(db.execute(query).fetchall())
-            ms[name] = median_ms(lambda q, db=db: db.execute(q).fetchall(), query, o.runs, clock)
+            clock = (lambda db=db: cpu_seconds(db.info.backend_pid)) if o.cpu else time.perf_counter
+            engines[name] = (lambda q, db=db: db.execute(q).fetchall(), clock)
         except psycopg.errors.QueryCanceled:
             ms[name] = o.timeout * 1000
     for name, run in others.items():
-        key = f"{name} {'cpu' if o.cpu else 'wall'} {query}"
-        if key not in known:
-            known[key] = measure_peer(name, run, query, o)
-        if known[key] and (answer is None or agrees(known[key][0], answer)):
-            ms[name] = known[key][1]
-    if o.peer_times:
-        o.peer_times.write_text(json.dumps(known))
-    return ms
+        try:
+            theirs = numbers(run(query))
+        except RuntimeError as error:
+            print(f"{name}: {str(error)[:100]}", file=sys.stderr)
+            continue
+        if answer is None or agrees(theirs, answer):
+            engines[name] = (run, time.process_time if o.cpu else time.perf_counter)
+    return ms | medians_ms(engines, query, o.runs)
 
 
 def mean_and_worst(ratios: dict[int, float]) -> str:
@@ -137,13 +130,12 @@ def mean_and_worst(ratios: dict[int, float]) -> str:
 def arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser()
     parser.add_argument("directory", type=Path)
-    parser.add_argument("--runs", type=int, default=3)
+    parser.add_argument("--runs", type=int, default=5)
     parser.add_argument("--timeout", type=int, default=20)
     parser.add_argument("--only", nargs="*", default=[])
     parser.add_argument("--settings", default="tuned,stock")
     parser.add_argument("--peers", default="DuckDB,chdb")
     parser.add_argument("--cpu", action="store_true", help="CPU time, for a busy machine")
-    parser.add_argument("--peer-times", type=Path, help="keeps the times of the peers for later runs")
     return parser.parse_args()
 
 
@@ -153,7 +145,6 @@ def main() -> None:
     only = dict(name.partition(":")[::2] for name in o.only)
     ours = {name: psycopg.connect(dbname=name, autocommit=True, prepare_threshold=None) for name in o.settings.split(",")}
     others = {name: run for name, run in peers(o.directory).items() if name in o.peers.split(",")}
-    known = json.loads(o.peer_times.read_text()) if o.peer_times and o.peer_times.exists() else {}
     summary = ["| workload | " + " | ".join(f"{name}: mean, worst (query)" for name in ours) + " |", "|---|" + "--:|" * len(ours)]
     for workload, (search_path, queries) in workloads(o.directory).items():
         if only and workload not in only:
@@ -165,7 +156,7 @@ def main() -> None:
         for number, query in enumerate(queries, 1):
             if only.get(workload) and str(number) not in only[workload].split(","):
                 continue
-            ms = measure(query, ours, others, known, o)
+            ms = measure(query, ours, others, o)
             best = min((ms[name] for name in others if name in ms), default=None)
             if best is None:
                 sys.exit(f"no peer agrees with us on {workload} {number}")

@@ -44,10 +44,11 @@
  * part of that table's rows. */
 #define DOUBT_FACTOR 8.0
 #define DOUBT_PART 0.1
+#define GUESSED_ROWS_MAX 5
 #define GAMBLE_FACTOR_MAX 4.0
 #define GAMBLE_DISCOUNT 0.9
 /* The inner side of a nested loop that costs more is no look-up in an index. */
-#define LOOK_UP_COST_MAX 50.0
+#define LOOK_UP_COST_MAX 25.0
 
 /* Clauses ------------------------------------------------------------------------------------- */
 
@@ -315,14 +316,14 @@ bifang_join_consider(PlannerInfo *root, RelOptInfo *join, RelOptInfo *outer, Rel
 /* Gambles ------------------------------------------------------------------------------------- */
 
 static bool
-is_guessed_single(const Path *p)
+is_guessed_small(const Path *p)
 {
-	return IS_JOIN_REL(p->parent) && p->rows <= 1;
+	return IS_JOIN_REL(p->parent) && p->rows <= GUESSED_ROWS_MAX;
 }
 
-/* Does the plan pair all rows of two sides, of which one is a join that is estimated to have one
- * row? That is the server's guess for `LEFT JOIN ... WHERE x IS NULL` and for keys of several
- * columns, among others, and costs hours if it is wrong. */
+/* Does the plan read much for each row of a join that is estimated to have hardly any, or the
+ * other way round? That is the server's guess for `LEFT JOIN ... WHERE x IS NULL` and for keys of
+ * several columns, among others, and costs hours if it is wrong. */
 static bool
 gambles(const Path *p)
 {
@@ -335,9 +336,8 @@ gambles(const Path *p)
 		case T_GatherPath: return gambles(((const GatherPath *) p)->subpath);
 		case T_NestPath:
 			if (join->innerjoinpath->param_info == NULL
-					? is_guessed_single(join->outerjoinpath) ||
-						  is_guessed_single(join->innerjoinpath)
-					: is_guessed_single(join->outerjoinpath) &&
+					? is_guessed_small(join->outerjoinpath) || is_guessed_small(join->innerjoinpath)
+					: is_guessed_small(join->outerjoinpath) &&
 						  join->innerjoinpath->total_cost > LOOK_UP_COST_MAX)
 				return true;
 			break;

@@ -57,7 +57,7 @@ extern void bifang_join_consider(PlannerInfo *root, RelOptInfo *join, RelOptInfo
 /* With threads. */
 extern Cost bifang_pipeline_cost(const BifangPipelinePath *p);
 /* Hash joins take about the estimated time whatever the rows. So the relation's pipeline gets a
- * lower cost than a path that stakes everything on an estimate of one row. */
+ * lower cost than a path that stakes everything on an estimate of hardly any rows. */
 extern void bifang_join_undercut(RelOptInfo *join, const Path *theirs);
 /* NULL: it is no join relation, or has none. */
 extern const BifangPipelinePath *bifang_join_pipeline(PlannerInfo *root, const RelOptInfo *rel);
