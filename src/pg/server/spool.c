@@ -114,12 +114,13 @@ void
 bifang_spool_tend(BfSpool *spool, int factor)
 {
 	Spool *s = (Spool *) spool;
+	const size_t extent_bytes = bf_spool_extent_bytes(spool);
 	char zero = 0;
 
 	bifang_spool_expect(spool, (int64) spool->bytes * factor);
-	if (spool->file_bytes < s->bytes_told + (int64) spool->bytes_max)
+	if (spool->file_bytes < s->bytes_told + (int64) (extent_bytes + spool->bytes_max))
 		return;
-	s->bytes_told = bf_spool_take_range(spool, bf_spool_extent_bytes(spool));
+	s->bytes_told = bf_spool_take_range(spool, extent_bytes);
 	if (FileWrite(s->file, &zero, 1, s->bytes_told, WAIT_EVENT_BUFFILE_WRITE) != 1)
 		ereport(ERROR, (errcode_for_file_access(),
 						errmsg("could not write to file \"%s\": %m", FilePathName(s->file))));
