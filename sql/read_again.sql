@@ -57,6 +57,7 @@ SELECT * FROM again('SELECT g, (SELECT count(*) || max(v) || min(l) FROM own WHE
 SELECT * FROM again('SELECT g, x.* FROM generate_series(0, 9) g, LATERAL (SELECT id, e FROM own WHERE e = g * 11 OFFSET 0) x');
 SELECT * FROM again('SELECT g, (SELECT string_agg(v, '','' ORDER BY id) FROM own WHERE v LIKE g || ''%'') AS v FROM unnest(ARRAY[''a'', ''b'', '''', NULL]) g, generate_series(1, 4)');
 SELECT * FROM again('SELECT g, (SELECT note FROM orders WHERE order_id = g) AS v FROM generate_series(1, 120000, 4321) g, generate_series(1, 4)');
+SET bifang.subquery_joins = off;
 SELECT * FROM again('SELECT g, (SELECT sum(amount) FROM orders WHERE country = g) AS v FROM unnest(ARRAY[''DE'', ''FR'', ''xx'', NULL]) g, generate_series(1, 3)');
 SELECT * FROM again('SELECT x, (SELECT md5(string_agg(m::text || x, '','' ORDER BY m::text)) FROM mor2 m) AS v FROM generate_series(1, 5) x');
 SELECT * FROM again('SELECT g, (SELECT count(*) FROM many WHERE length(value) > g) AS v FROM generate_series(0, 60, 5) g');

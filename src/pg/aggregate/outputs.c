@@ -29,15 +29,10 @@ required(BifangOutputs *all, int32 expr)
 	return expr;
 }
 
-/* Are values of the expression equal exactly when their bits in a lane of this form are? All values
- * of a char(n) are padded alike. */
 static bool
 equal_by_bits(const BifangForm *form, const Node *e)
 {
-	if (form->type == BPCHAROID && exprTypmod(e) >= VARHDRSZ)
-		return bifang_form_equates(&(BifangForm){.type = TEXTOID}, exprCollation(e));
-	return form->kind != BF_LANE_FLOAT &&
-		   (bifang_form_equates(form, exprCollation(e)) || type_is_enum(form->type));
+	return bifang_equal_by_bits(form, e, exprCollation(e));
 }
 
 static void

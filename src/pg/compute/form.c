@@ -4,6 +4,7 @@
 #include "pg/compute/form.h"
 
 #include "catalog/pg_type.h"
+#include "nodes/nodeFuncs.h"
 #include "utils/datum.h"
 #include "utils/fmgrprotos.h"
 #include "utils/lsyscache.h"
@@ -147,6 +148,15 @@ bifang_form_equates(const BifangForm *f, Oid collation)
 		case VARCHAROID: return OidIsValid(collation) && get_collation_isdeterministic(collation);
 		default: return false;
 	}
+}
+
+/* All values of a char(n) are padded alike. */
+bool
+bifang_equal_by_bits(const BifangForm *f, const Node *e, Oid collation)
+{
+	if (f->type == BPCHAROID && exprTypmod(e) >= VARHDRSZ)
+		return bifang_form_equates(&(BifangForm){.type = TEXTOID}, collation);
+	return f->kind != BF_LANE_FLOAT && (bifang_form_equates(f, collation) || type_is_enum(f->type));
 }
 
 bool

@@ -13,6 +13,8 @@
 
 #include "postgres.h"
 
+#include "nodes/nodes.h"
+
 #include "exec/compute/lane.h"
 
 /* With more digits behind the point, too few of 64 bits are left for those before it. */
@@ -37,6 +39,8 @@ extern NullableDatum bifang_form_datum(const BifangForm *f, BfCell cell);
 /* Do comparisons of lanes say what the type's own = does, and its own <? */
 extern bool bifang_form_equates(const BifangForm *f, Oid collation);
 extern bool bifang_form_orders(const BifangForm *f, Oid collation);
+/* Are values of the expression equal exactly when their bits in a lane of this form are? */
+extern bool bifang_equal_by_bits(const BifangForm *f, const Node *e, Oid collation);
 
 extern Datum bifang_numeric_of(bf_i128 unscaled, int scale);
 /* Digits behind the point; -1 for NaN and the infinities. */

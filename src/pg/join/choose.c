@@ -8,7 +8,6 @@
 
 #include <math.h>
 
-#include "access/transam.h"
 #include "miscadmin.h"
 #include "nodes/nodeFuncs.h"
 #include "optimizer/clauses.h"
@@ -27,6 +26,7 @@
 /* Of a probe, in terms of cpu_operator_cost, where the table fits the CPU's cache and where not. */
 #define NEAR_PROBE_FACTOR 0.3
 #define FAR_PROBE_FACTOR 0.8
+#define CALL_FACTOR 2.0
 #define NEAR_ROWS_MAX 100000.0
 /* Of a row of the build side, in terms of cpu_tuple_cost. */
 #define BUILD_FACTOR 1.0
@@ -90,7 +90,7 @@ take_key(BifangJoinStep *step, const RestrictInfo *r, Relids outer)
 	const bool outer_is_left = bms_is_subset(r->left_relids, outer);
 	BifangJoinKey key;
 
-	if (!r->can_join || !OidIsValid(r->hashjoinoperator) || e->opno >= FirstGenbkiObjectId ||
+	if (!r->can_join || !OidIsValid(r->hashjoinoperator) ||
 		list_length(step->outer_keys) == BF_JOIN_KEYS_MAX ||
 		!bms_is_subset(outer_is_left ? r->left_relids : r->right_relids, outer) ||
 		!bms_is_subset(outer_is_left ? r->right_relids : r->left_relids, step->inner->relids) ||
@@ -99,6 +99,7 @@ take_key(BifangJoinStep *step, const RestrictInfo *r, Relids outer)
 	step->outer_keys = lappend(step->outer_keys, key.outer);
 	step->inner_keys = lappend(step->inner_keys, key.inner);
 	step->needs_rows |= key.needs_rows;
+	step->calling_keys += key.calls;
 	return !key.rechecks;
 }
 
@@ -117,7 +118,7 @@ take_clauses(BifangJoinStep *step, const List *restrictions, const RelOptInfo *j
 		else if (!take_key(step, r, outer))
 			step->on = lappend(step->on, r->clause);
 	}
-	return step->outer_keys != NIL;
+	return list_length(step->outer_keys) > step->calling_keys;
 }
 
 /* Pipelines ----------------------------------------------------------------------------------- */
@@ -274,6 +275,7 @@ extended(PlannerInfo *root, const BifangPipelinePath *outer, BifangJoinStep *ste
 		p.stream *= passes;
 	else if (passes > 1 || (step->hints & BIFANG_HINT_FILTER) != 0)
 		p.stream += 2 * replay * (repeats > 1 ? p.passes : 1);
+	p.build += (outer->rows + built + rows) * step->calling_keys * CALL_FACTOR * cpu_operator_cost;
 	p.stream += (outer->rows * list_length(step->outer_keys) *
 					 (built > NEAR_ROWS_MAX ? FAR_PROBE_FACTOR : NEAR_PROBE_FACTOR) +
 				 rows * (terms + (rows > outer->rows)) * NEAR_PROBE_FACTOR) *

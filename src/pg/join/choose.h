@@ -47,6 +47,7 @@ typedef struct BifangJoinStep
 	List *on;
 	List *after;
 	int hints;
+	int calling_keys;
 	bool has_groups; /* `path` may feed them to the join (groups.h) */
 	bool needs_rows; /* see BifangJoinKey */
 } BifangJoinStep;

@@ -3,6 +3,7 @@
  */
 #include "pg/join/keys.h"
 
+#include "access/transam.h"
 #include "catalog/pg_type.h"
 #include "nodes/makefuncs.h"
 #include "utils/fmgrprotos.h"
@@ -13,14 +14,26 @@
 
 #define PRECISION_MAX 38
 
-static Oid
-key_type(const Expr *e, Oid collation)
+/* Are values of the two equal exactly when their cells are? */
+static bool
+cells_equate(const Expr *a, const Expr *b, Oid collation)
 {
-	const BifangForm form = bifang_form(exprType((const Node *) e), -1);
+	const BifangForm x = bifang_form_of((const Node *) a);
+	const BifangForm y = bifang_form_of((const Node *) b);
+	const bool integers = (x.type == INT2OID || x.type == INT4OID || x.type == INT8OID) &&
+						  (y.type == INT2OID || y.type == INT4OID || y.type == INT8OID);
 
-	if (form.kind == BF_LANE_FLOAT || !bifang_form_equates(&form, collation))
-		return InvalidOid;
-	return form.type == INT2OID || form.type == INT4OID ? INT8OID : form.type;
+	if (x.type != y.type || x.type == NUMERICOID)
+		return integers;
+	return bifang_equal_by_bits(&x, (const Node *) a, collation) &&
+		   (x.type != BPCHAROID || exprTypmod((const Node *) a) == exprTypmod((const Node *) b));
+}
+
+static Expr *
+hash_of(Oid function, Expr *e, Oid collation)
+{
+	return (Expr *) makeFuncExpr(function, INT4OID, list_make1(e), InvalidOid, collation,
+								 COERCE_EXPLICIT_CALL);
 }
 
 static Expr *
@@ -35,17 +48,25 @@ bifang_join_key(const OpExpr *equality, bool outer_is_left, BifangJoinKey *out)
 {
 	Expr *outer = list_nth(equality->args, !outer_is_left);
 	Expr *inner = list_nth(equality->args, outer_is_left);
-	const Oid type = key_type(outer, equality->inputcollid);
-	int scale;
+	const bool built_in = equality->opno < FirstGenbkiObjectId;
+	const int scale = built_in && getBaseType(exprType((Node *) outer)) == NUMERICOID
+						  ? bifang_scale_of(outer)
+						  : -1;
+	Oid hashes[2];
 
-	*out = (BifangJoinKey){outer, inner};
-	if (getBaseType(exprType((Node *) outer)) != NUMERICOID)
-		return OidIsValid(type) && type == key_type(inner, equality->inputcollid);
-	scale = bifang_scale_of(outer);
-	if (scale >= 0)
-		*out = (BifangJoinKey){with_scale(outer, scale), with_scale(inner, scale), true,
-							   bifang_scale_of(inner) != scale};
-	return scale >= 0;
+	if (built_in && cells_equate(outer, inner, equality->inputcollid))
+		*out = (BifangJoinKey){outer, inner};
+	else if (scale >= 0)
+		*out = (BifangJoinKey){with_scale(outer, scale), with_scale(inner, scale), .rechecks = true,
+							   .needs_rows = bifang_scale_of(inner) != scale};
+	else if (op_strict(equality->opno) &&
+			 get_op_hash_functions(equality->opno, &hashes[0], &hashes[1]))
+		*out = (BifangJoinKey){hash_of(hashes[!outer_is_left], outer, equality->inputcollid),
+							   hash_of(hashes[outer_is_left], inner, equality->inputcollid),
+							   .rechecks = true, .calls = true};
+	else
+		return false;
+	return true;
 }
 
 BfCell

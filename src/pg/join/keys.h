@@ -2,8 +2,9 @@
  * pg/join/keys.h: which equalities are keys of a vector join, and the cells of their values.
  *
  * Most keys are equal exactly when their cells are. A numeric has the scale of the probe side's
- * key, and a value that does not fit 64 bits at that scale has its hash as its cell. So the join
- * tests an equality of numerics again for each match.
+ * key, and a value that does not fit 64 bits at that scale has its hash as its cell. For all other
+ * types the server computes a hash. In those two cases the join tests the equality again for each
+ * match.
  */
 #ifndef BIFANG_PG_JOIN_KEYS_H
 #define BIFANG_PG_JOIN_KEYS_H
@@ -20,9 +21,10 @@ typedef struct BifangJoinKey
 	Expr *inner;
 	bool rechecks;	 /* equal cells do not imply equal values */
 	bool needs_rows; /* vectors cannot compute the inner side's cells */
+	bool calls;		 /* the server, once for each distinct value */
 } BifangJoinKey;
 
-/* Of a built-in equality that can be hashed. Returns false if it is no key. */
+/* Of an equality that can be hashed. Returns false if it is no key. */
 extern bool bifang_join_key(const OpExpr *equality, bool outer_is_left, BifangJoinKey *out);
 /* The cell borrows from the Datum, or from the current context. */
 extern BfCell bifang_key_cell(const BifangForm *form, NullableDatum d);

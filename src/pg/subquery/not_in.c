@@ -5,7 +5,6 @@
 
 #include "access/transam.h"
 #include "catalog/pg_type.h"
-#include "optimizer/clauses.h"
 #include "utils/lsyscache.h"
 
 static const SubLink *
@@ -19,7 +18,18 @@ link_of(Node *clause)
 			   : NULL;
 }
 
-/* The equalities that can be hashed are NULL exactly where an argument is. */
+static bool
+has_sublinks(Node *node, void *context)
+{
+	if (node == NULL || !IsA(node, Query))
+		return node != NULL && expression_tree_walker(node, has_sublinks, NULL);
+	return ((Query *) node)->hasSubLinks ||
+		   query_tree_walker((Query *) node, has_sublinks, NULL, 0);
+}
+
+/* The equalities that can be hashed are NULL exactly where an argument is. The server does not
+ * compute x for an empty list, so x must not fail. The list is copied three times, so lists in
+ * lists would multiply. */
 bool
 bifang_is_plain_not_in(const Query *q, Node *clause)
 {
@@ -28,7 +38,8 @@ bifang_is_plain_not_in(const Query *q, Node *clause)
 
 	return test != NULL && IsA(test, OpExpr) && test->opno < FirstGenbkiObjectId &&
 		   op_hashjoinable(test->opno, exprType(linitial(test->args))) &&
-		   contain_vars_of_level(linitial(test->args), 0) && !contain_subplans((Node *) test) &&
+		   contain_vars_of_level(linitial(test->args), 0) &&
+		   !bifang_may_fail(linitial(test->args), NULL) && !has_sublinks(link->subselect, NULL) &&
 		   !contain_vars_of_level(link->subselect, 1) && !bifang_may_vary(link->subselect, NULL) &&
 		   (bifang_query_reads_ours(q) || bifang_query_reads_ours((Query *) link->subselect));
 }

@@ -10,7 +10,7 @@
 #include "pg/server/settings.h"
 
 /* The number of a subquery's runs is often estimated far too low, and the join hardly depends on
- * it. */
+ * it. There is no such doubt under a LIMIT, or about a hashed list. */
 #define DOUBT_FACTOR 10.0
 
 static planner_hook_type next_hook;
@@ -18,7 +18,8 @@ static planner_hook_type next_hook;
 typedef struct Level
 {
 	Query *query;
-	bool rewritten;
+	double doubt;  /* about the next subquery */
+	double factor; /* the greatest doubt about those that are rewritten; 0: none is */
 } Level;
 
 static bool
@@ -71,7 +72,8 @@ with_left_joins(Node *node, Level *level)
 			? bifang_aggregate_as_left_join(level->query, (SubLink *) node)
 			: NULL;
 
-	level->rewritten |= joined != NULL;
+	if (joined != NULL)
+		level->factor = Max(level->factor, level->doubt);
 	return joined != NULL ? joined : expression_tree_mutator(node, with_left_joins, level);
 }
 
@@ -82,18 +84,23 @@ with_joins(Node *clause, Level *level)
 	Node *joined = NULL;
 
 	if (bifang_is_plain_not_in(level->query, clause))
-		joined = bifang_not_in_as_join(clause);
-	else if (list_length(links) == 1 && bifang_is_correlated_aggregate(linitial(links)))
+	{
+		level->factor = Max(level->factor, 1);
+		return bifang_not_in_as_join(clause);
+	}
+	if (list_length(links) == 1 && bifang_is_correlated_aggregate(linitial(links)))
 		joined = bifang_aggregate_as_inner_join(level->query, clause, linitial(links));
-	level->rewritten |= joined != NULL;
-	return joined != NULL ? joined : with_left_joins(clause, level);
+	if (joined == NULL)
+		return with_left_joins(clause, level);
+	level->factor = Max(level->factor, level->doubt);
+	return joined;
 }
 
-static bool
+static double
 rewrite(Query *q)
 {
 	List *clauses = bifang_conjuncts(q->jointree->quals, NIL);
-	Level level = {q};
+	Level level = {q, DOUBT_FACTOR};
 	ListCell *lc;
 
 	foreach (lc, clauses)
@@ -101,31 +108,37 @@ rewrite(Query *q)
 		lfirst(lc) = with_joins(lfirst(lc), &level);
 		q->jointree->quals = bifang_conjunction(clauses);
 	}
+	if (q->limitCount != NULL)
+		level.doubt = 1;
 	if (has_plain_results(q))
 		q->targetList = (List *) with_left_joins((Node *) q->targetList, &level);
-	return level.rewritten;
+	return level.factor;
 }
 
-/* Without `rewritten` it only looks for a query that is worth a try. */
+/* Without `factor` it only looks for a query that is worth a try. */
 static bool
-visit(Node *node, bool *rewritten)
+visit(Node *node, double *factor)
 {
+	double own;
+
 	if (node == NULL || !IsA(node, Query))
-		return node != NULL && expression_tree_walker(node, visit, rewritten);
-	if (query_tree_walker((Query *) node, visit, rewritten, 0))
+		return node != NULL && expression_tree_walker(node, visit, factor);
+	if (query_tree_walker((Query *) node, visit, factor, 0))
 		return true;
 	if (!is_candidate((Query *) node))
 		return false;
-	if (rewritten != NULL)
-		*rewritten |= rewrite((Query *) node);
-	return rewritten == NULL;
+	if (factor == NULL)
+		return true;
+	own = rewrite((Query *) node);
+	*factor = Max(*factor, own);
+	return false;
 }
 
 static PlannedStmt *
 plan(Query *q, const char *text, int options, ParamListInfo params)
 {
 	const planner_hook_type planner = next_hook != NULL ? next_hook : standard_planner;
-	bool rewritten = false;
+	double factor = 0;
 	PlannedStmt *joined;
 	PlannedStmt *plain;
 	Query *copy;
@@ -133,11 +146,10 @@ plan(Query *q, const char *text, int options, ParamListInfo params)
 	if (!bifang_subquery_joins || !visit((Node *) q, NULL))
 		return planner(q, text, options, params);
 	copy = copyObject(q);
-	visit((Node *) copy, &rewritten);
+	visit((Node *) copy, &factor);
 	plain = planner(q, text, options, params);
-	joined = rewritten ? planner(copy, text, options, params) : plain;
-	return joined->planTree->total_cost < plain->planTree->total_cost * DOUBT_FACTOR ? joined
-																					 : plain;
+	joined = factor > 0 ? planner(copy, text, options, params) : plain;
+	return joined->planTree->total_cost < plain->planTree->total_cost * factor ? joined : plain;
 }
 
 void

@@ -81,7 +81,8 @@ function_may_fail(Oid function, void *context)
 {
 	static const Oid safe[] = {F_NUMERIC_ADD, F_NUMERIC_SUB,  F_NUMERIC_MUL,  F_NUMERIC_EQ,
 							   F_NUMERIC_NE,  F_NUMERIC_LT,	  F_NUMERIC_LE,	  F_NUMERIC_GT,
-							   F_NUMERIC_GE,  F_NUMERIC_INT2, F_NUMERIC_INT4, F_NUMERIC_INT8};
+							   F_NUMERIC_GE,  F_NUMERIC_INT2, F_NUMERIC_INT4, F_NUMERIC_INT8,
+							   F_LOWER_TEXT,  F_UPPER_TEXT};
 
 	for (size_t i = 0; i < lengthof(safe); i++)
 		if (function == safe[i])

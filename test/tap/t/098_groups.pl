@@ -279,9 +279,14 @@ agree('also if an empty subquery counts, or the condition can fail', $much, '^(?
 		'k = 5 AND 100 / (SELECT max(k) - 2 FROM t WHERE t.k = s.k) > 0'),
 	'SELECT k, (SELECT count(DISTINCT few) + 1 FROM t WHERE t.k = s.k), (SELECT sum(price) / count(*) FROM v WHERE v.k = s.k) FROM small s WHERE k > 9',
 	'SELECT s.k, g.k, (SELECT min(name) FROM t WHERE t.k = g.k) m FROM small s FULL JOIN guarded g ON g.k = s.k + 1 ORDER BY m, 1, 2');
-agree('NOT IN is an anti join', $much, '^(?!.*"SubPlan).*[Aa]nti',
-	map { "SELECT count(*), sum(id) FROM t WHERE $_" } 'k NOT IN (SELECT k FROM small)', 'k + 1 NOT IN (SELECT k FROM small WHERE k < 9)',
-	'k NOT IN (SELECT k FROM small WHERE k + 0 > 99)', 'price NOT IN (SELECT k FROM v WHERE k > 9)');
+agree('a LIMIT keeps a subquery among the results', $much, 'SubPlan', 'SELECT id, (SELECT sum(n) FROM large x WHERE x.id = t.id) FROM t ORDER BY id LIMIT 1');
+agree('NOT IN raises no error for an empty list', $little, 'SubPlan', 'SELECT count(*) FROM small WHERE 9 / (k - 1) NOT IN (SELECT id FROM large WHERE id + 0 > n + 99999)');
+agree('every equality of a join is a key', "$much SET statement_timeout = '20s';", 'Vector Joins',
+	map { "SELECT count(*), sum(b.id) FROM large a JOIN large b ON a.n = b.n AND $_" } 'a.id::float8 = b.id::real', 'a.id::char(9) = b.id::char(9)',
+	'a.id::char(9) = b.id::char(7)', 'a.id / 3.0 = b.id / 3.00');
+agree('NOT IN is an anti join', $little, '^(?!.*"SubPlan).*[Aa]nti',
+	map { "SELECT count(*), sum(id) FROM t WHERE $_" } 'k NOT IN (SELECT id FROM large)', 'k * 2.0 NOT IN (SELECT id FROM large WHERE id > 9)',
+	'k NOT IN (SELECT id FROM large WHERE id > n + 99999)', 'price NOT IN (SELECT k FROM v WHERE k > 9)');
 agree('unless the subquery can fail for other keys', $much, 'SubPlan', map { "SELECT k FROM small s WHERE $_" }
 	'k = 1 AND (SELECT sum(100 / (t.k - 2)) FROM t WHERE t.k = s.k) < 0', '(SELECT max(id) FROM t WHERE t.k = s.k AND id > s.k) > 5',
 	'k < 3 AND 0 < (SELECT (SELECT max(id) + s.k FROM t WHERE t.k = g.k) FROM guarded g WHERE g.k = 1)',
