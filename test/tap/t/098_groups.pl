@@ -255,8 +255,8 @@ agree('a right join keeps NULL keys', $much, 't right small', 'SELECT s.k, count
 agree('and waits for the passes before it', $little, 'passes. right small',
 	'SELECT s.k, count(*), sum(n) FROM small s LEFT JOIN (t JOIN (TABLE large OFFSET 0) x USING (id)) ON s.k = (t.id + x.n) % 20000 GROUP BY 1');
 agree('a guess of one row makes no nested loop', $much, '^(?!.*Nested Loop).*Vector Joins',
-	'SELECT c.n, p.size, count(*) FROM t LEFT JOIN h.small s ON s.k = t.id LEFT JOIN h.column c ON c.n = t.id LEFT JOIN padded p ON p.k = t.k'
-	  . ' WHERE s.label IS NULL AND t.id % 1000 = 8 GROUP BY 1, 2');
+	'SELECT c.n, count(*) FROM t LEFT JOIN h.small s ON s.k = t.id LEFT JOIN h.column c ON c.n = t.k + coalesce(s.k, 0) AND c.f + 0 = c.f'
+	  . ' AND c.n + 0 = c.n WHERE s.label IS NULL AND t.id % 1000 = 8 GROUP BY 1');
 agree('a hashed subplan is called', "$much SET bifang.subquery_joins = off;", 'Vector Agg.*on vectors: [1-9]',
 	'SELECT few, count(*) FROM t WHERE k NOT IN (SELECT k FROM guarded WHERE k < 9) GROUP BY 1',
 	'SELECT label, sum(price) FROM t JOIN small USING (k) WHERE big NOT IN (SELECT k FROM small WHERE k > 9) GROUP BY 1');
