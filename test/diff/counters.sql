@@ -161,7 +161,7 @@ CREATE FUNCTION cnt.opens(t text, query text, most bigint) RETURNS void LANGUAGE
 DECLARE
 	c jsonb;
 BEGIN
-	PERFORM diff.set_mode('{enable_hashjoin=off,enable_mergejoin=off,enable_memoize=off,enable_material=off}');
+	PERFORM diff.set_mode('{enable_hashjoin=off,enable_mergejoin=off,enable_memoize=off,enable_material=off,bifang.subquery_joins=off}');
 	c := cnt.explain(query);
 	PERFORM cnt.must(c IS NULL OR cnt.get(c, 'I/O files') <= most, 'at run time', query, most::text, c::text);
 END$$;

@@ -24,7 +24,7 @@ my @circles = (
 	'parquet/encoding/alp parquet/encoding/byte_stream_split parquet/encoding/delta_byte_array parquet/encoding/table',
 	'pg/commit/catalogs pg/commit/hive pg/commit/rest pg/commit/sql',
 	'pg/compute/compile pg/compute/numbers pg/compute/regexes pg/compute/texts pg/compute/times',
-	'pg/join/build pg/join/pipeline pg/join/source',
+	'pg/join/build pg/join/pipeline pg/join/replay pg/join/rows pg/join/side pg/join/source pg/join/unmatched',
 	'pg/convert/fixed pg/convert/json pg/convert/nested pg/convert/out pg/convert/views',
 	'pg/scan/source/kafka_dir/import pg/scan/source/kafka_dir/kafka_dir pg/scan/source/kafka_dir/unit');
 

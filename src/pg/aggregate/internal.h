@@ -142,9 +142,11 @@ bifang_output_of_set(const BifangOutput *o, int32 set, const BfStates *groups, i
 /* NULL stands for a row that FILTER leaves out, too. */
 extern NullableDatum bifang_output_of_row(const BifangOutput *o, NullableDatum value);
 
-/* results.c */
+/* operation.c */
 /* Of a built-in operator whose result has this type. NULL if an argument is. */
 extern Node *bifang_operation(char *operator, Oid type, Node *x, Node *y);
+
+/* results.c */
 /* Puts columns, by the numbers of the node's `outputs`, in place of those in an expression. */
 extern Node *bifang_over_outputs(Node *node, List *outputs);
 /* Makes such an expression ready to be compiled. */

@@ -9,7 +9,6 @@
 #include <float.h>
 #include <math.h>
 
-#include "catalog/namespace.h"
 #include "catalog/pg_type.h"
 #include "nodes/makefuncs.h"
 #include "nodes/nodeFuncs.h"
@@ -30,20 +29,6 @@ typedef enum Part
 	PART_SUM,	/* of an average, as is the next */
 	PART_COUNT
 } Part;
-
-Node *
-bifang_operation(char *operator, Oid type, Node *x, Node *y)
-{
-	Expr *e;
-
-	if (x == NULL || y == NULL)
-		return NULL;
-	e = make_opclause(OpernameGetOprid(list_make2(makeString("pg_catalog"), makeString(operator)),
-									   exprType(x), exprType(y)),
-					  type, false, (Expr *) x, (Expr *) y, InvalidOid, InvalidOid);
-	set_opfuncid((OpExpr *) e);
-	return (Node *) e;
-}
 
 /* What is no output gets the number 0, which does not compile. */
 Node *
