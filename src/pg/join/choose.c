@@ -103,6 +103,7 @@ take_key(BifangJoinStep *step, const RestrictInfo *r, Relids outer)
 	return !key.rechecks;
 }
 
+/* The server can merge by an equality that cannot be hashed, while we would test every pair. */
 static bool
 take_clauses(BifangJoinStep *step, const List *restrictions, const RelOptInfo *join, Relids outer)
 {
@@ -115,6 +116,8 @@ take_clauses(BifangJoinStep *step, const List *restrictions, const RelOptInfo *j
 
 		if (is_outer && RINFO_IS_PUSHED_DOWN(r, join->relids))
 			step->after = lappend(step->after, r->clause);
+		else if (r->can_join && r->mergeopfamilies != NIL && !OidIsValid(r->hashjoinoperator))
+			return false;
 		else if (!take_key(step, r, outer))
 			step->on = lappend(step->on, r->clause);
 	}

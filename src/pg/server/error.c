@@ -27,7 +27,9 @@ sqlstate_of(const BfError *err)
 																		: ERRCODE_IO_ERROR;
 		case BF_ERR_NOTFOUND: return ERRCODE_UNDEFINED_FILE;
 		case BF_ERR_CONFLICT: return ERRCODE_T_R_SERIALIZATION_FAILURE;
-		case BF_ERR_LIMIT: return ERRCODE_PROGRAM_LIMIT_EXCEEDED;
+		case BF_ERR_LIMIT: /* EFBIG stands for temp_file_limit. */
+			return err->sys_errno == EFBIG ? ERRCODE_CONFIGURATION_LIMIT_EXCEEDED
+										   : ERRCODE_PROGRAM_LIMIT_EXCEEDED;
 		case BF_ERR_AUTH: return ERRCODE_INSUFFICIENT_PRIVILEGE;
 		case BF_ERR_CANCEL: return ERRCODE_QUERY_CANCELED;
 		case BF_ERR_VALUE: return ERRCODE_DATA_EXCEPTION;

@@ -43,8 +43,12 @@ write_at(BfSpoolFile *f, int64_t at, const void *bytes, size_t n, BfError *err)
 	const Spool *s = spool_of(f);
 
 	if (at + (int64) n > s->bytes_max)
-		BF_FAIL(err, BF_ERR_LIMIT, "temporary file size exceeds temp_file_limit (%lldkB)",
-				(long long) (s->bytes_max / 1024));
+	{
+		bf_error(err, BF_ERR_LIMIT, "temporary file size exceeds temp_file_limit (%lldkB)",
+				 (long long) (s->bytes_max / 1024));
+		err->sys_errno = EFBIG;
+		return BF_ERR_LIMIT;
+	}
 	for (size_t done = 0; done < n;)
 	{
 		const ssize_t written =

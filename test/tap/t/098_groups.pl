@@ -284,6 +284,8 @@ agree('NOT IN raises no error for an empty list', $little, 'SubPlan', 'SELECT co
 agree('every equality of a join is a key', "$much SET statement_timeout = '20s';", 'Vector Joins',
 	map { "SELECT count(*), sum(b.id) FROM large a JOIN large b ON a.n = b.n AND $_" } 'a.id::float8 = b.id::real', 'a.id::char(9) = b.id::char(9)',
 	'a.id::char(9) = b.id::char(7)', 'a.id / 3.0 = b.id / 3.00');
+agree('unless it can only be merged', $much, 'Merge Cond',
+	map { "SELECT count(*) FROM t a JOIN t b ON a.k = b.k AND $_" } 'a.id::money = b.id::money', q{date '2000-01-01' + a.id = (date '2000-01-01' + b.id)::timestamp});
 agree('NOT IN is an anti join', $little, '^(?!.*"SubPlan).*[Aa]nti',
 	map { "SELECT count(*), sum(id) FROM t WHERE $_" } 'k NOT IN (SELECT id FROM large)', 'k * 2.0 NOT IN (SELECT id FROM large WHERE id > 9)',
 	'k NOT IN (SELECT id FROM large WHERE id > n + 99999)', 'price NOT IN (SELECT k FROM v WHERE k > 9)');
@@ -305,7 +307,8 @@ SKIP:
 }
 
 sub error_of { my ($sql) = @_; return ($node->psql('utf8', $sql))[2]; }
-like(error_of("$little SET temp_file_limit = '200kB'; SET search_path = l; $many[0]"), qr/exceeds\ temp_file_limit/x, 'temp_file_limit holds');
+like(error_of("\\set VERBOSITY verbose\n$little SET temp_file_limit = '200kB'; SET search_path = l; $many[0]"),
+	qr/53400:.*exceeds\ temp_file_limit/x, 'temp_file_limit holds');
 like(error_of("$little SET statement_timeout = '300ms'; SELECT a.id, b.id FROM l.t a JOIN l.t b USING (k) GROUP BY 1, 2 HAVING count(*) > 1"),
 	qr/statement\ timeout/x, 'spilling threads are cancelled');
 is(sql('SELECT count(*) FROM pg_ls_tmpdir()'), '0', 'and leave no file');
