@@ -578,6 +578,8 @@ is_at_rest(const BifangLakeTable *row)
 	Snapshot snap;
 	bool found;
 
+	if (bifang_table_is_staging(row->id))
+		return false;
 	if (!bifang_table_is_locked(row->id, BIFANG_TABLE_MAINTAIN))
 	{
 		if (!bifang_try_lock_table(row->id, BIFANG_TABLE_MAINTAIN))

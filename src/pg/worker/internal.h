@@ -88,6 +88,11 @@ extern void bifang_tell_failure(const BifangSubject *b, const char *kind, const 
 extern char *
 bifang_in_transaction_on(const char *catalog, BifangWorkFn work, void *arg, const char *activity);
 
+/* job.c */
+
+/* In the job's transaction. False: it is not done, because somebody else is at the table. */
+extern bool bifang_do_job(const BifangSubject *b, BfJobKind job);
+
 /* run.c */
 
 /* Does the job; what came of it is in the survey and the database. */

@@ -25,6 +25,7 @@
 #define LOCK_STATEMENT 0xBF13
 #define LOCK_KEY 0xBF14
 #define LOCK_KEY_INDEX 0xBF15
+#define LOCK_STAGING 0xBF16
 
 static const LOCKMODE table_modes[] = {[BIFANG_TABLE_WRITE] = RowExclusiveLock,
 									   [BIFANG_TABLE_MAINTAIN] = ShareUpdateExclusiveLock,
@@ -207,6 +208,24 @@ pair_tag(int64 a, int64 b, uint16 kind)
 
 	SET_LOCKTAG_ADVISORY(tag, MyDatabaseId, (uint32) a, (uint32) b, kind);
 	return tag;
+}
+
+void
+bifang_lock_staging(int64 table_id)
+{
+	LOCKTAG tag = pair_tag(0, table_id, LOCK_STAGING);
+
+	(void) LockAcquire(&tag, RowExclusiveLock, false, false);
+}
+
+bool
+bifang_table_is_staging(int64 table_id)
+{
+	LOCKTAG tag = pair_tag(0, table_id, LOCK_STAGING);
+	int others;
+
+	pfree(GetLockConflicts(&tag, ShareLock, &others));
+	return others > 0 || bifang_lock_held(&tag, RowExclusiveLock);
 }
 
 static const struct

@@ -41,6 +41,12 @@ extern bool bifang_try_lock_table(int64 table_id, BifangTableLock mode);
 /* When nothing was changed under it. */
 extern void bifang_unlock_table(int64 table_id, BifangTableLock mode);
 
+/* Who writes files of the table without BIFANG_TABLE_MAINTAIN takes this first, and keeps it to the
+ * end of the transaction (0xBF16). It excludes nobody. Garbage removal takes no unreferenced file
+ * for garbage while somebody has it. */
+extern void bifang_lock_staging(int64 table_id);
+extern bool bifang_table_is_staging(int64 table_id);
+
 /* Does somebody wait to alter or drop the foreign table or the lake table? Then no work is done on
  * it before. */
 extern bool bifang_table_is_wanted_alone(Oid relid, int64 table_id);

@@ -1,0 +1,156 @@
+/*
+ * pg/worker/job.c: what each kind of job does in its transaction.
+ *
+ * Locks are not waited for. Somebody who has the table for maintenance does the job, or another
+ * one, by hand.
+ */
+#include "pg/maintain/routine.h"
+#include "pg/worker/internal.h"
+
+#include "access/htup_details.h"
+#include "access/xact.h"
+#include "catalog/pg_inherits.h"
+#include "catalog/pg_proc.h"
+#include "catalog/pg_type.h"
+#include "fmgr.h"
+#include "miscadmin.h"
+#include "nodes/makefuncs.h"
+#include "nodes/value.h"
+#include "parser/parse_func.h"
+#include "storage/lmgr.h"
+#include "utils/builtins.h"
+#include "utils/lsyscache.h"
+#include "utils/syscache.h"
+#include "utils/timestamp.h"
+
+#include "pg/catalog/jobs.h"
+#include "pg/catalog/work.h"
+#include "pg/change/yield.h"
+#include "pg/server/backup.h"
+#include "pg/server/roles.h"
+#include "pg/server/settings.h"
+#include "pg/write/locks.h"
+#include "pg/write/table.h"
+
+/* What does a job: a function of schema bifang, of the table or of nothing. In a worker,
+ * optimize always commits first, which makes it a flush. */
+typedef struct JobFunction
+{
+	const char *name;
+	Oid more[2];	  /* types of further arguments; InvalidOid = there are none */
+	bool given;		  /* these are false or 0, else NULL */
+	const char *text; /* the last one, where it is of that type */
+} JobFunction;
+
+static const JobFunction jobs[BF_JOB_COUNT] = {
+	[BF_JOB_INGEST] = {"ingest", {INT8OID, BOOLOID}, false, NULL},
+	[BF_JOB_SETTLE] = {"settle", {InvalidOid}, false, NULL},
+	[BF_JOB_ROLL] = {"roll", {BOOLOID}, true, NULL}, /* does not wait for writers */
+	[BF_JOB_FLUSH] = {"optimize", {INT8OID, TEXTOID}, false, "none"},
+	[BF_JOB_COMMIT] = {"commit", {InvalidOid}, false, NULL},
+	[BF_JOB_OFFLOAD] = {"offload", {InvalidOid}, false, NULL},
+	[BF_JOB_OPTIMIZE] = {"optimize",
+						 {INT8OID, TEXTOID},
+						 false,
+						 "none"}, /* files as large as the table says */
+	[BF_JOB_COMPACT] = {"optimize", {INT8OID, TEXTOID}, false, "due"},
+	[BF_JOB_EXPIRE] = {"expire", {INTERVALOID, INT4OID}, false, NULL}, /* what the table says */
+	[BF_JOB_GARBAGE] = {"remove_garbage", {InvalidOid}, false, NULL},
+};
+
+/* A role that was a superuser when it made the extension could replace its functions. */
+static bool
+is_trusted(Oid function)
+{
+	HeapTuple tuple = SearchSysCache1(PROCOID, ObjectIdGetDatum(function));
+	Oid owner = InvalidOid;
+
+	if (HeapTupleIsValid(tuple))
+	{
+		owner = ((const FormData_pg_proc *) GETSTRUCT(tuple))->proowner;
+		ReleaseSysCache(tuple);
+	}
+	return superuser_arg(owner) && bifang_is_member(ProcedureRelationId, function);
+}
+
+static void
+call(const BifangSubject *b, BfJobKind job)
+{
+	const JobFunction *f = &jobs[job];
+	Oid types[3] = {REGCLASSOID, f->more[0], f->more[1]};
+	int n = bf_job_is_database(job) ? 0 : 1 + OidIsValid(f->more[0]) + OidIsValid(f->more[1]);
+	LOCAL_FCINFO(arguments, 3);
+	FmgrInfo info;
+	List *name = list_make2(makeString("bifang"), makeString(pstrdup(f->name)));
+	Oid function = LookupFuncName(name, n, types, false);
+
+	if (!is_trusted(function))
+		ereport(
+			ERROR,
+			(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+			 errmsg("function bifang.%s is not a superuser-owned function of extension bifang_fdw",
+					f->name)));
+	fmgr_info(function, &info);
+	InitFunctionCallInfoData(*arguments, &info, (short) n, InvalidOid, NULL, NULL);
+	arguments->args[0] = (NullableDatum){ObjectIdGetDatum(b->relid), false};
+	arguments->args[1] = arguments->args[2] = (NullableDatum){(Datum) 0, !f->given};
+	Assert((f->text != NULL) == (f->more[1] == TEXTOID));
+	if (f->text != NULL)
+		arguments->args[2] = (NullableDatum){CStringGetTextDatum(f->text), false};
+	(void) FunctionCallInvoke(arguments);
+}
+
+/* False: somebody else has it, or it is gone. */
+static bool
+lock_subject(const BifangSubject *b, BfJobKind job)
+{
+	ListCell *lc;
+
+	if (b->table_id == 0)
+		return true;
+	if (!ConditionalLockRelationOid(b->relid, BIFANG_WORK_LOCK))
+		return false;
+	foreach (lc, job == BF_JOB_INGEST ? find_inheritance_children(b->relid, NoLock) : NIL)
+		if (!ConditionalLockRelationOid(lfirst_oid(lc), AccessShareLock))
+			return false;
+	return get_rel_name(b->relid) != NULL && bifang_table_is_ours(b->relid) &&
+		   bifang_try_lock_table(b->table_id, BIFANG_TABLE_MAINTAIN);
+}
+
+/* Would it end in waiting for a base backup? */
+static bool
+meets_backup(const BifangSubject *b)
+{
+	BifangOptions o;
+
+	if (b->table_id == 0)
+		return false;
+	bifang_options_get(b->relid, &o);
+	return bifang_backup_copies(o.warehouse);
+}
+
+bool
+bifang_do_job(const BifangSubject *b, BfJobKind job)
+{
+	BifangIdentitySwitch before;
+	BifangRoutine routine;
+
+	if (!lock_subject(b, job) || meets_backup(b))
+		return false;
+	if (b->table_id == 0)
+	{
+		call(b, job);
+		bifang_catalog_forget_jobs(GetCurrentTimestamp() -
+								   (int64) bifang_worker_history_s * USECS_PER_SEC);
+		bifang_catalog_forget_work();
+		return true;
+	}
+	before = bifang_become_owner(b->relid);
+	routine = bifang_routine_begin(b->relid);
+	bifang_yield_begin(b->table_id);
+	call(b, job);
+	bifang_routine_end(&routine);
+	bifang_yield_finish();
+	bifang_become_again(before);
+	return true;
+}
