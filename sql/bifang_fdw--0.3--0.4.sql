@@ -144,6 +144,41 @@ LEFT JOIN LATERAL (
 	FROM bifang.warning g WHERE g.table_id = t.table_id AND t.readable IS NOT NULL
 ) n ON true;
 
+-- Garbage removal for each table ------------------------------------------------------------------
+
+ALTER TABLE bifang.garbage ADD table_id bigint NOT NULL DEFAULT 0, ADD bytes bigint, ADD writers bigint[];
+CREATE INDEX garbage_table_idx ON bifang.garbage (table_id);
+COMMENT ON COLUMN bifang.garbage.table_id IS '0: a path that no sweep of a table removes';
+COMMENT ON COLUMN bifang.garbage.writers IS
+	'The transactions that may still reference the file. Its wait begins after they have ended.';
+
+CREATE TABLE bifang.sweep (
+	table_id bigint PRIMARY KEY,
+	swept_metadata text NOT NULL,
+	swept_at timestamptz NOT NULL,
+	searched_metadata text NOT NULL,
+	searched_at timestamptz NOT NULL,
+	waiting_since timestamptz NOT NULL
+) USING heap;
+COMMENT ON TABLE bifang.sweep IS 'The worker''s last search for garbage in each table.';
+REVOKE ALL ON bifang.sweep FROM PUBLIC;
+
+CREATE OR REPLACE VIEW bifang.progress WITH (security_barrier) AS
+SELECT p.pid, p.command, t.namespace, t.table_name, t.foreign_table, p.phase, p.done, p.total,
+	p.bytes_done, p.bytes_total, p.started_at
+FROM (
+	SELECT r.pid, r.command, r.relid, r.phase, r.done, r.total, r.bytes_done, r.bytes_total, r.started_at
+	FROM bifang.progress_rows() r
+	UNION ALL
+	SELECT c.pid, 'copy', c.relid, 'rows', c.tuples_processed, NULL, c.bytes_processed,
+		nullif(c.bytes_total, 0), NULL
+	FROM pg_catalog.pg_stat_progress_copy c
+	WHERE c.datname = pg_catalog.current_database()
+) p
+LEFT JOIN bifang.tables t ON t.foreign_table = p.relid
+WHERE t.foreign_table IS NOT NULL OR p.relid = 0;
+COMMENT ON VIEW bifang.progress IS 'The progress of running maintenance, check and COPY commands.';
+
 -- Row locks ---------------------------------------------------------------------------------------
 
 CREATE TABLE bifang.row_lock (

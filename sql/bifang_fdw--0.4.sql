@@ -299,10 +299,28 @@ CREATE TABLE bifang.garbage (
 	is_dir boolean NOT NULL,
 	xid xid8 NOT NULL,
 	reason text NOT NULL,
-	queued_at timestamptz NOT NULL
+	queued_at timestamptz NOT NULL,
+	table_id bigint NOT NULL DEFAULT 0,
+	bytes bigint,
+	writers bigint[]
 ) USING heap;
 COMMENT ON TABLE bifang.garbage IS
 	'Unreferenced files that wait for removal until xid is older than every snapshot.';
+CREATE INDEX garbage_table_idx ON bifang.garbage (table_id);
+COMMENT ON COLUMN bifang.garbage.table_id IS '0: a path that no sweep of a table removes';
+COMMENT ON COLUMN bifang.garbage.writers IS
+	'The transactions that may still reference the file. Its wait begins after they have ended.';
+
+CREATE TABLE bifang.sweep (
+	table_id bigint PRIMARY KEY,
+	swept_metadata text NOT NULL,
+	swept_at timestamptz NOT NULL,
+	searched_metadata text NOT NULL,
+	searched_at timestamptz NOT NULL,
+	waiting_since timestamptz NOT NULL
+) USING heap;
+COMMENT ON TABLE bifang.sweep IS 'The worker''s last search for garbage in each table.';
+REVOKE ALL ON bifang.sweep FROM PUBLIC;
 
 CREATE SEQUENCE bifang.job_id_seq AS bigint;
 COMMENT ON SEQUENCE bifang.job_id_seq IS 'numbers of jobs';
@@ -850,9 +868,9 @@ FROM (
 	FROM pg_catalog.pg_stat_progress_copy c
 	WHERE c.datname = pg_catalog.current_database()
 ) p
-JOIN bifang.tables t ON t.foreign_table = p.relid;
-COMMENT ON VIEW bifang.progress IS
-	'The progress of running commit, offload, optimize, expire, check and COPY commands.';
+LEFT JOIN bifang.tables t ON t.foreign_table = p.relid
+WHERE t.foreign_table IS NOT NULL OR p.relid = 0;
+COMMENT ON VIEW bifang.progress IS 'The progress of running maintenance, check and COPY commands.';
 GRANT SELECT ON bifang.progress TO PUBLIC;
 
 -- Creating and configuring tables -----------------------------------------------------------------

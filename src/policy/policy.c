@@ -144,6 +144,13 @@ want_expire(const BfPolicyTable *t, int64_t now)
 }
 
 static int64_t
+want_sweep(const BfPolicyTable *t, int64_t now)
+{
+	(void) now;
+	return t->backlog.sweep_at;
+}
+
+static int64_t
 want_garbage(const BfPolicyTable *t, int64_t now)
 {
 	const BfJobPast *past = &t->past[BF_JOB_GARBAGE];
@@ -165,6 +172,7 @@ static const Rule rules[] = {
 	[BF_JOB_OPTIMIZE] = {"optimize", false, want_optimize, PART(log)},
 	[BF_JOB_COMPACT] = {"compact", false, want_compact, PART(files)},
 	[BF_JOB_EXPIRE] = {"expire", false, want_expire, PART(history)},
+	[BF_JOB_SWEEP] = {"sweep", false, want_sweep, NO_PART},
 	[BF_JOB_GARBAGE] = {"garbage", true, want_garbage, NO_PART},
 };
 _Static_assert(sizeof rules / sizeof rules[0] == BF_JOB_COUNT, "a rule for each job");
@@ -215,6 +223,7 @@ void
 bf_backlog_clear(BfBacklog *b)
 {
 	memset(b, 0, sizeof *b);
+	b->sweep_at = BF_TIME_NEVER;
 	b->deleted.since = b->tail.since = b->open.since = b->closed.since = BF_TIME_NEVER;
 	b->uncommitted.since = b->log.since = b->files.since = b->history.since = BF_TIME_NEVER;
 	b->unpublished.since = BF_TIME_NEVER;

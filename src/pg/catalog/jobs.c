@@ -71,17 +71,21 @@ bifang_catalog_forget_jobs(int64 before)
 {
 	Relation rel = bifang_rows_open("job", RowExclusiveLock);
 	Snapshot snap = RegisterSnapshot(GetLatestSnapshot());
-	BifangRows rows = bifang_rows_begin(rel, NULL, snap, 0, NULL);
+	BifangRows rows = bifang_rows_begin(rel, "job_pkey", snap, 0, NULL);
 	HeapTuple tuple;
 
 	while (HeapTupleIsValid(tuple = bifang_rows_next(&rows)))
 	{
 		Datum values[JOB_NATTS];
 		bool nulls[JOB_NATTS];
+		TimestampTz ended;
 
 		bifang_rows_read(rel, tuple, JOB_NATTS, values, nulls);
-		if (DatumGetTimestampTz(values[BIFANG_SLOT(JOB_ENDED)]) < before &&
-			bifang_rows_lock(rel, tuple))
+		ended = DatumGetTimestampTz(values[BIFANG_SLOT(JOB_ENDED)]);
+		/* Later ones are younger, unless the clock was set back. */
+		if (ended >= before && ended <= GetCurrentTimestamp())
+			break;
+		if (ended < before && bifang_rows_lock(rel, tuple))
 			bifang_rows_delete(rel, &tuple->t_self);
 	}
 	bifang_rows_end(&rows);

@@ -467,13 +467,13 @@ bifang_rows_delete_of(const char *table, const char *index, int64 id)
 }
 
 static bool
-lock_row(Relation rel, HeapTuple tuple, LockTupleMode mode)
+lock_row(Relation rel, HeapTuple tuple, LockTupleMode mode, LockWaitPolicy wait)
 {
 	HeapTupleData target = *tuple;
 	TM_FailureData failure;
 	Buffer buffer;
-	TM_Result result = heap_lock_tuple(rel, &target, GetCurrentCommandId(true), mode, LockWaitBlock,
-									   false, &buffer, &failure);
+	TM_Result result = heap_lock_tuple(rel, &target, GetCurrentCommandId(true), mode, wait, false,
+									   &buffer, &failure);
 
 	Assert(result != TM_Invisible);
 	ReleaseBuffer(buffer);
@@ -484,13 +484,19 @@ bool
 bifang_rows_lock(Relation rel, HeapTuple tuple)
 {
 	Assert(CheckRelationLockedByMe(rel, RowExclusiveLock, true));
-	return lock_row(rel, tuple, LockTupleExclusive);
+	return lock_row(rel, tuple, LockTupleExclusive, LockWaitBlock);
+}
+
+bool
+bifang_rows_try_lock(Relation rel, HeapTuple tuple)
+{
+	return lock_row(rel, tuple, LockTupleExclusive, LockWaitSkip);
 }
 
 bool
 bifang_rows_share(Relation rel, HeapTuple tuple)
 {
-	return lock_row(rel, tuple, LockTupleKeyShare);
+	return lock_row(rel, tuple, LockTupleKeyShare, LockWaitBlock);
 }
 
 void

@@ -88,6 +88,8 @@ extern void bifang_rows_delete_of(const char *table, const char *index, int64 id
 /* Locks the row version so that it can be changed or deleted without surprise. False: somebody
  * changed it since the snapshot under which it was found. */
 extern bool bifang_rows_lock(Relation rel, HeapTuple tuple);
+/* The same without waiting: false also if somebody has locked it. */
+extern bool bifang_rows_try_lock(Relation rel, HeapTuple tuple);
 /* The same as FOR KEY SHARE. */
 extern bool bifang_rows_share(Relation rel, HeapTuple tuple);
 /* Raises 40001: the transaction's snapshot does not show the newest version. */

@@ -139,10 +139,11 @@ bifang_catalog_has_tables(const char *catalog, Snapshot snap)
 }
 
 static void
-visit_tables(Snapshot snap, BifangTableVisit visit, void *arg)
+visit_tables(Snapshot snap, ScanKey id, BifangTableVisit visit, void *arg)
 {
 	Relation rel = bifang_rows_open("iceberg_tables", AccessShareLock);
-	BifangRows rows = bifang_rows_begin(rel, NULL, snap, 0, NULL);
+	BifangRows rows = bifang_rows_begin(rel, id != NULL ? "iceberg_tables_table_id_key" : NULL,
+										snap, id != NULL, id);
 	HeapTuple tuple;
 	bool more = true;
 
@@ -177,8 +178,26 @@ bifang_catalog_visit_tables(BifangTableVisit visit, void *arg)
 {
 	Snapshot snap = RegisterSnapshot(GetLatestSnapshot());
 
-	visit_tables(snap, visit, arg);
+	visit_tables(snap, NULL, visit, arg);
 	UnregisterSnapshot(snap);
+}
+
+static bool
+take_first(void *arg, const BifangLakeTable *row)
+{
+	*(BifangLakeTable *) arg = *row;
+	return false;
+}
+
+bool
+bifang_catalog_table_by_id(int64 id, Snapshot snap, BifangLakeTable *out)
+{
+	ScanKeyData key;
+
+	*out = (BifangLakeTable){0};
+	bifang_rows_key_int8(&key, TABLES_ID, id);
+	visit_tables(snap, &key, take_first, out);
+	return out->metadata_location != NULL;
 }
 
 typedef struct LakePointer
@@ -216,7 +235,7 @@ bifang_catalog_table_at(const char *metadata_path, Snapshot snap, BifangLakeTabl
 {
 	LakePointer p = {metadata_path, out, false};
 
-	visit_tables(snap, is_of_table, &p);
+	visit_tables(snap, NULL, is_of_table, &p);
 	return p.found;
 }
 

@@ -30,6 +30,9 @@ typedef struct BifangLakeTable
 extern bool bifang_catalog_find_table(const char *catalog, const BifangOptions *o, Snapshot snap,
 									  BifangLakeTable *out);
 
+/* False: there is none, or none that can be reached. */
+extern bool bifang_catalog_table_by_id(int64 id, Snapshot snap, BifangLakeTable *out);
+
 /* Visits every table of every catalog as of now, until `visit` returns false. */
 typedef bool (*BifangTableVisit)(void *arg, const BifangLakeTable *row);
 extern void bifang_catalog_visit_tables(BifangTableVisit visit, void *arg);

@@ -19,7 +19,7 @@
 #include "pg/ddl/names.h"
 #include "pg/ddl/servers.h"
 #include "pg/ddl/table_options.h"
-#include "pg/gc/garbage.h"
+#include "pg/gc/sweep.h"
 #include "pg/mirror/attach.h"
 
 PG_FUNCTION_INFO_V1(bifang_rename_table);

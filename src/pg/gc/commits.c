@@ -26,6 +26,7 @@
 #include "miscadmin.h"
 #include "utils/hsearch.h"
 #include "utils/memutils.h"
+#include "utils/timestamp.h"
 
 #include "base/ascii.h"
 #include "iceberg/commit/commit.h"
@@ -123,19 +124,60 @@ bifang_is_manifest(const char *path)
 	return kind_of(base_name(path)) == MANIFEST;
 }
 
-bool
-bifang_is_past_grace(BifangListing *listing, const char *path)
+BifangFileSearch
+bifang_file_search(BifangGarbageRun *run, const BifangLakeTable *row, const BfIceTable *t)
+{
+	BifangFileSearch search = {.run = run,
+							   .row = row,
+							   .t = t,
+							   .listing = bifang_listing(t->location.store),
+							   .is_ours = bifang_table_may_remove(t, row->metadata_location),
+							   .complete = true,
+							   .young_since = DT_NOEND};
+	List *dirs = search.is_ours ? list_make1(bifang_table_offload_dir(t)) : NIL;
+	ListCell *lc;
+
+	if (search.is_ours && !bf_is_uri(t->location.found)) /* release 0.1 had no stores */
+		dirs = lappend(dirs, psprintf("%s/" BIFANG_OLD_OFFLOAD_DIR, t->location.found));
+	foreach (lc, dirs)
+		if (bifang_is_reached_directly(bifang_parent_of(lfirst(lc)), lfirst(lc)))
+			search.offload_dirs = lappend(search.offload_dirs, lfirst(lc));
+	return search;
+}
+
+void
+bifang_file_search_failed(BifangFileSearch *search, const BfError *err)
+{
+	bifang_garbage_failed(search->run, DEBUG1, err);
+	search->complete = false;
+}
+
+BfPathInfo
+bifang_file_search_stat(BifangFileSearch *search, const char *path)
 {
 	const BfHost *host = bifang_host();
 	BfPathInfo info;
 	BfError err = {0};
 
 	if (bf_is_uri(path))
-		info = bifang_listing_stat(listing, path);
-	else if (host->stat(host, path, &info, &err) != BF_OK)
+		return bifang_listing_stat(search->listing, path);
+	if (host->stat(host, path, &info, &err) == BF_OK)
+		return info;
+	return (BfPathInfo){.kind = BF_PATH_MISSING};
+}
+
+bool
+bifang_is_past_grace(BifangFileSearch *search, const char *path)
+{
+	const BfPathInfo info = bifang_file_search_stat(search, path);
+	const int64 age_us = bifang_host()->now_us(bifang_host()) - info.mtime_us;
+
+	if (info.kind != BF_PATH_FILE)
 		return false;
-	return info.kind == BF_PATH_FILE &&
-		   host->now_us(host) - info.mtime_us >= (int64) bifang_garbage_grace_s * 1000000;
+	if (age_us >= (int64) bifang_garbage_grace_s * USECS_PER_SEC)
+		return true;
+	search->young_since = Min(search->young_since, GetCurrentTimestamp() - age_us);
+	return false;
 }
 
 /* What names them ----------------------------------------------------------------------------- */
@@ -245,8 +287,9 @@ any_manifest(HTAB *candidates)
 
 /* False: a list can't be read, so nothing is known to be left over. */
 static bool
-name_by_list(HTAB *candidates, const BfIceTable *t, const BfIceSnapshot *s)
+name_by_list(HTAB *candidates, BifangFileSearch *search, const BfIceSnapshot *s)
 {
+	const BfIceTable *t = search->t;
 	BfArena *a = bifang_arena(CurrentMemoryContext, "manifests", BIFANG_ARENA_MAX_METADATA);
 	BfIceManifest *list = NULL;
 	const char *path;
@@ -262,8 +305,8 @@ name_by_list(HTAB *candidates, const BfIceTable *t, const BfIceSnapshot *s)
 		if (status == BF_OK)
 			status = bf_ice_read_list_of(a, s, bf_ice_file(t, path, 0), NULL, &list, &n, &err);
 	}
-	if (status == BF_ERR_CANCEL || status == BF_ERR_NOMEM)
-		bifang_report(&err);
+	if (status != BF_OK)
+		bifang_file_search_failed(search, &err);
 	for (int32 i = 0; i < n; i++)
 		(void) name_one(candidates, base_name(list[i].path), strlen(base_name(list[i].path)));
 	bifang_arena_free(a);
@@ -272,8 +315,9 @@ name_by_list(HTAB *candidates, const BfIceTable *t, const BfIceSnapshot *s)
 
 /* Those of the table and of each snapshot. False: a list of them can't be read. */
 static bool
-name_vectors(HTAB *candidates, const BfIceTable *t)
+name_vectors(HTAB *candidates, BifangFileSearch *search)
 {
+	const BfIceTable *t = search->t;
 	const BfIceMetadata *m = t->metadata;
 	BfArena *a = bifang_arena(CurrentMemoryContext, "vectors", BIFANG_ARENA_MAX_METADATA);
 	BfError err = {0};
@@ -291,6 +335,8 @@ name_vectors(HTAB *candidates, const BfIceTable *t)
 			name_by_text(candidates, path, strlen(path));
 		}
 	}
+	if (!all)
+		bifang_file_search_failed(search, &err);
 	bifang_arena_free(a);
 	return all;
 }
@@ -321,16 +367,21 @@ name_private(HTAB *candidates, BfArena *a, const BfIceTable *t)
 
 /* False: not all of it could be read. */
 static bool
-find_named(HTAB *candidates, const char *metadata_path, const BfIceTable *t)
+find_named(HTAB *candidates, BifangFileSearch *search)
 {
+	const char *metadata_path = search->row->metadata_location;
+	const BfIceTable *t = search->t;
 	const BfIceSnapshots *snapshots = &t->metadata->snapshots;
 	BfArena *a = bifang_arena(CurrentMemoryContext, "metadata", BIFANG_ARENA_MAX_METADATA);
 	BfError err = {0};
+	BfFileRef file;
 	BfView bytes;
-	BfStatus status = bf_source_read_file(a, bf_file_ref(t->location.store, metadata_path),
-										  METADATA_BYTES_MAX, NULL, &bytes, &err);
-	bool all = status == BF_OK && name_vectors(candidates, t);
+	bool all = bf_ice_metadata_file(a, t->location.store, metadata_path, &file, &err) == BF_OK &&
+			   bf_source_read_file(a, file, METADATA_BYTES_MAX, NULL, &bytes, &err) == BF_OK;
 
+	if (!all)
+		bifang_file_search_failed(search, &err);
+	all = all && name_vectors(candidates, search);
 	/* The file itself, its log, lists of snapshots, statistics. */
 	if (all)
 		name_by_text(candidates, (const char *) bytes.ptr, bytes.len);
@@ -349,7 +400,7 @@ find_named(HTAB *candidates, const char *metadata_path, const BfIceTable *t)
 	{
 		CHECK_FOR_INTERRUPTS();
 		if (!bf_ice_is_mirror(t->metadata) || bf_ice_is_of_bifang(&snapshots->all[i]))
-			all = name_by_list(candidates, t, &snapshots->all[i]);
+			all = name_by_list(candidates, search, &snapshots->all[i]);
 	}
 	return all;
 }
@@ -363,28 +414,25 @@ is_superseded(const Candidate *c, const BifangLakeTable *row)
 }
 
 List *
-bifang_names_to_sweep(BifangListing *listing, const char *dir, bool *complete)
+bifang_names_to_sweep(BifangFileSearch *search, const char *dir)
 {
 	BfError err = {0};
 	List *names;
-	BfStatus status = bifang_listing_read(listing, dir, false, &names, &err);
 
-	if (status == BF_OK)
+	if (bifang_listing_read(search->listing, dir, false, &names, &err) == BF_OK)
 		return names;
-	if (status == BF_ERR_CANCEL || status == BF_ERR_NOMEM)
-		bifang_report(&err);
-	bifang_warn(WARNING, &err);
-	*complete = false;
+	bifang_garbage_failed(search->run, WARNING, &err);
+	search->complete = false;
 	return NIL;
 }
 
 List *
-bifang_files_of_failed_commits(const BifangLakeTable *row, const BfIceTable *t, bool *complete)
+bifang_files_of_failed_commits(BifangFileSearch *search)
 {
+	const BifangLakeTable *row = search->row;
 	HASHCTL ctl = {
 		.keysize = NAME_BYTES, .entrysize = sizeof(Candidate), .hcxt = CurrentMemoryContext};
 	char *dir = bifang_parent_of(row->metadata_location);
-	BifangListing *listing = bifang_listing(t->location.store);
 	HTAB *candidates;
 	List *result = NIL;
 	HASH_SEQ_STATUS seq;
@@ -392,13 +440,12 @@ bifang_files_of_failed_commits(const BifangLakeTable *row, const BfIceTable *t, 
 	List *names;
 	ListCell *lc;
 
-	if (!bifang_table_may_remove(t, row->metadata_location) ||
-		!bifang_is_reached_directly(bifang_parent_of(dir), dir) ||
+	if (!search->is_ours || !bifang_is_reached_directly(bifang_parent_of(dir), dir) ||
 		kind_of(base_name(row->metadata_location)) != METADATA)
 		return NIL;
 	candidates =
 		hash_create("files of commits", 256, &ctl, HASH_ELEM | HASH_STRINGS | HASH_CONTEXT);
-	names = bifang_names_to_sweep(listing, dir, complete);
+	names = bifang_names_to_sweep(search, dir);
 	foreach (lc, names)
 	{
 		const char *name = lfirst(lc);
@@ -410,7 +457,7 @@ bifang_files_of_failed_commits(const BifangLakeTable *row, const BfIceTable *t, 
 		c->kind = kind;
 		c->named = false;
 	}
-	if (find_named(candidates, row->metadata_location, t))
+	if (find_named(candidates, search))
 	{
 		hash_seq_init(&seq, candidates);
 		while ((c = hash_seq_search(&seq)) != NULL)
@@ -418,12 +465,10 @@ bifang_files_of_failed_commits(const BifangLakeTable *row, const BfIceTable *t, 
 			char *path = psprintf("%s/%s", dir, c->name);
 
 			Assert(c->kind != OTHER);
-			if (!c->named && (is_superseded(c, row) || bifang_is_past_grace(listing, path)))
+			if (!c->named && (is_superseded(c, row) || bifang_is_past_grace(search, path)))
 				result = lappend(result, path);
 		}
 	}
-	else
-		*complete = false;
 	hash_destroy(candidates);
 	return result;
 }

@@ -10,19 +10,37 @@
 
 #include "iceberg/table/table.h"
 #include "pg/catalog/tables.h"
+#include "pg/gc/run.h"
 #include "pg/storage/listing.h"
 
-/* Metadata files, manifest lists and manifests in a table's directory that is ours, superseded or
- * older than bifang.garbage_grace, which nothing in its metadata names; char *, palloc'd. It may be
- * that something did until just now. *complete is cleared if something could not be read, so that
- * files may be missing from the result. */
-extern List *
-bifang_files_of_failed_commits(const BifangLakeTable *row, const BfIceTable *t, bool *complete);
-/* The names in a directory. Where it cannot be read: none, a warning, and *complete is cleared. */
-extern List *bifang_names_to_sweep(BifangListing *listing, const char *dir, bool *complete);
+/* One search through a table's directory. */
+typedef struct BifangFileSearch
+{
+	BifangGarbageRun *run;
+	const BifangLakeTable *row;
+	const BfIceTable *t;
+	BifangListing *listing;
+	bool is_ours;		/* else nothing is searched */
+	List *offload_dirs; /* char * */
+	bool complete;		/* cleared if something could not be read, so that files may be missed */
+	TimestampTz young_since; /* the oldest file that was passed over for its age; DT_NOEND = none */
+} BifangFileSearch;
 
+extern BifangFileSearch
+bifang_file_search(BifangGarbageRun *run, const BifangLakeTable *row, const BfIceTable *t);
+/* Metadata files, manifest lists and manifests, superseded or older than bifang.garbage_grace,
+ * which nothing in the table's metadata names; char *, palloc'd. It may be that something did until
+ * just now. */
+extern List *bifang_files_of_failed_commits(BifangFileSearch *search);
+/* The names in a directory. Where it cannot be read: none, and a warning. */
+extern List *bifang_names_to_sweep(BifangFileSearch *search, const char *dir);
+/* Something could not be read, which is for bifang.check() to report. */
+extern void bifang_file_search_failed(BifangFileSearch *search, const BfError *err);
+
+/* Makes no request for a file that was listed. BF_PATH_MISSING if that cannot be known. */
+extern BfPathInfo bifang_file_search_stat(BifangFileSearch *search, const char *path);
 /* Is it a file, and has nobody changed it for bifang.garbage_grace? */
-extern bool bifang_is_past_grace(BifangListing *listing, const char *path);
+extern bool bifang_is_past_grace(BifangFileSearch *search, const char *path);
 /* By its name. */
 extern bool bifang_is_manifest(const char *path);
 

@@ -65,12 +65,10 @@ what_other(const BifangMark *m)
 static bool
 is_queued(const char *dir)
 {
-	Snapshot snap = RegisterSnapshot(GetLatestSnapshot());
 	bool queued = false;
 
 	for (int i = 0; !queued && i < (int) lengthof(bifang_table_subdirs); i++)
-		queued = bifang_catalog_is_queued(psprintf("%s/%s", dir, bifang_table_subdirs[i]), snap);
-	UnregisterSnapshot(snap);
+		queued = bifang_catalog_is_queued(0, psprintf("%s/%s", dir, bifang_table_subdirs[i]));
 	return queued;
 }
 

@@ -11,6 +11,7 @@
 #include "pg/catalog/dropped.h"
 #include "pg/catalog/store/access.h"
 #include "pg/catalog/log/tail.h"
+#include "pg/catalog/walls.h"
 #include "pg/gc/places.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
@@ -63,17 +64,20 @@ bifang_purge_table(const BifangLakeTable *row, const BfIceTable *t, TimestampTz 
 /* A table whose metadata cannot be read waits for another run. Files that are not this database's
  * own stay, as after bifang.drop_table() without purge. */
 static void
-purge_dropped(const BifangDropped *d)
+purge_dropped(void *arg)
 {
+	const BifangDropped *d = arg;
 	BfArena *arena = bifang_arena(CurrentMemoryContext, "dropped table", BIFANG_ARENA_MAX_METADATA);
 	const BifangLakeTable *row = &d->table;
 	BfIceTable *t;
 	BfError err = {0};
+	BfStatus status =
+		bf_ice_load(arena, bifang_store_of_row(row), row->metadata_location, NULL, &t, &err);
 
-	if (bf_ice_load(arena, bifang_store_of_row(row), row->metadata_location, NULL, &t, &err) ==
-			BF_OK &&
-		bifang_try_lock_table(row->id, BIFANG_TABLE_DROP) && bifang_dropped_take(d) &&
-		strcmp(t->metadata->uuid, row->uuid) == 0 &&
+	if (status == BF_ERR_CANCEL || (status == BF_ERR_IO && bf_is_uri(row->metadata_location)))
+		bifang_report(&err);
+	if (status == BF_OK && bifang_try_lock_table(row->id, BIFANG_TABLE_DROP) &&
+		bifang_dropped_take(d) && strcmp(t->metadata->uuid, row->uuid) == 0 &&
 		bifang_table_may_remove(t, row->metadata_location))
 		bifang_purge_table(row, t, d->dropped_at);
 	bifang_arena_free(arena);
@@ -98,7 +102,7 @@ forget_listed(void *arg, const BifangLakeTable *row)
 
 /* Another engine may have registered such a table again; then it stays. */
 void
-bifang_purge_dropped_tables(void)
+bifang_purge_dropped_tables(BifangGarbageRun *run)
 {
 	List *due = bifang_dropped_tables();
 	ListCell *lc;
@@ -111,8 +115,14 @@ bifang_purge_dropped_tables(void)
 		bifang_catalog_visit_tables(forget_listed, &due);
 	foreach (lc, due)
 	{
+		const BifangLakeTable *row = &((BifangDropped *) lfirst(lc))->table;
+
 		CHECK_FOR_INTERRUPTS();
-		purge_dropped(lfirst(lc));
+		if (bf_is_uri(row->metadata_location))
+			(void) bifang_garbage_try_in_store(run, bifang_catalog_server(row->catalog),
+											   row->metadata_location, purge_dropped, lfirst(lc));
+		else
+			purge_dropped(lfirst(lc));
 	}
 	CommandCounterIncrement();
 }

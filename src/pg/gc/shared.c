@@ -5,15 +5,16 @@
 
 #include "miscadmin.h"
 #include "utils/snapmgr.h"
+#include "utils/timestamp.h"
 
 #include "base/map.h"
 #include "iceberg/commit/choices.h"
 #include "iceberg/table/history.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/store/access.h"
+#include "pg/catalog/walls.h"
 #include "pg/gc/places.h"
 #include "pg/mirror/mirror.h"
-#include "pg/server/attempt.h"
 #include "pg/server/host.h"
 
 /* The files of some snapshots, each once. */
@@ -127,7 +128,7 @@ bifang_is_shared(const BfIceTable *t, const char *path)
 }
 
 void
-bifang_shared_queue(const BfIceTable *before, const BfIceTable *after)
+bifang_shared_queue(int64 table_id, const BfIceTable *before, const BfIceTable *after)
 {
 	Files f = files_of(before);
 	size_t at;
@@ -142,7 +143,10 @@ bifang_shared_queue(const BfIceTable *before, const BfIceTable *after)
 		CHECK_FOR_INTERRUPTS();
 		if (bifang_is_shared(before, path) &&
 			bifang_is_reached_directly(before->location.shared, path))
-			bifang_catalog_insert_garbage(path, false, "expired");
+			bifang_catalog_queue(&(BifangGarbage){.path = unconstify(char *, path),
+												  .reason = "expired",
+												  .queued_at = GetCurrentTimestamp(),
+												  .table_id = table_id});
 	}
 }
 
@@ -171,11 +175,13 @@ ask_catalog(void *arg)
 }
 
 bool
-bifang_shared_keep_unnamed(const BifangLakeTable *row, List **paths)
+bifang_shared_keep_unnamed(BifangGarbageRun *run, const BifangLakeTable *row, List **paths)
 {
 	Asking x = {row, *paths};
 
-	if (bifang_intents_exist(row->id) || bifang_attempt(ask_catalog, &x) != NULL)
+	if (bifang_intents_exist(row->id) ||
+		!bifang_garbage_try_in_store(run, bifang_catalog_server(row->catalog),
+									 bifang_parent_of(linitial(*paths)), ask_catalog, &x))
 		return false;
 	*paths = x.paths;
 	return true;

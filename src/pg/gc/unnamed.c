@@ -37,13 +37,12 @@ typedef struct Candidate
 typedef struct Search
 {
 	const BfIceTable *t;
-	BifangListing *listing;
+	BifangFileSearch *files;
 	HTAB *left;		  /* by name: candidates that nothing was found to name */
 	HTAB *manifests;  /* by path as recorded: those that were read */
 	const char *dir;  /* data/ */
 	BfArena *scratch; /* of one entry */
 	BfBuffer *paths;  /* that left-over manifests have; NUL-terminated */
-	bool *complete;
 } Search;
 
 static void
@@ -53,7 +52,7 @@ add_candidate(Search *s, const char *path)
 	Candidate *c;
 	bool known;
 
-	if (strlen(name) >= NAME_BYTES || !bifang_is_past_grace(s->listing, path))
+	if (strlen(name) >= NAME_BYTES || !bifang_is_past_grace(s->files, path))
 		return;
 	c = hash_search(s->left, name, HASH_ENTER, &known);
 	c->paths = list_append_unique(known ? c->paths : NIL, makeString(pstrdup(path)));
@@ -63,7 +62,7 @@ add_candidate(Search *s, const char *path)
 static bool
 find_ours(Search *s)
 {
-	List *names = bifang_names_to_sweep(s->listing, s->dir, s->complete);
+	List *names = bifang_names_to_sweep(s->files, s->dir);
 	bool others = false;
 	ListCell *lc;
 
@@ -123,7 +122,7 @@ find_theirs(Search *s, const char *manifest_path)
 	if (status == BF_ERR_CANCEL || status == BF_ERR_NOMEM)
 		bifang_report(&err);
 	if (status == BF_ERR_IO)
-		*s->complete = false;
+		bifang_file_search_failed(s->files, &err);
 	for (size_t at = 0; at < s->paths->len; at += strlen((char *) s->paths->data + at) + 1)
 	{
 		CHECK_FOR_INTERRUPTS();
@@ -187,21 +186,19 @@ leave_what_is_named(Search *s)
 		status = read_manifests(s, a, &snapshots->all[i], &err);
 		bifang_arena_free(a);
 	}
-	if (status == BF_ERR_CANCEL || status == BF_ERR_NOMEM)
-		bifang_report(&err);
+	if (status != BF_OK)
+		bifang_file_search_failed(s->files, &err);
 	return status == BF_OK;
 }
 
 static List *
-data_files(const BfIceTable *t, const List *of_commits, bool *complete)
+data_files(BifangFileSearch *files, const List *of_commits)
 {
+	const BfIceTable *t = files->t;
 	HASHCTL names = {
 		.keysize = NAME_BYTES, .entrysize = sizeof(Candidate), .hcxt = CurrentMemoryContext};
 	HASHCTL paths = {.keysize = MAXPGPATH, .entrysize = MAXPGPATH, .hcxt = CurrentMemoryContext};
-	Search s = {.t = t,
-				.complete = complete,
-				.listing = bifang_listing(t->location.store),
-				.dir = psprintf("%s/data", t->location.found)};
+	Search s = {.t = t, .files = files, .dir = psprintf("%s/data", t->location.found)};
 	List *result = NIL;
 	HASH_SEQ_STATUS seq;
 	const Candidate *c;
@@ -220,10 +217,7 @@ data_files(const BfIceTable *t, const List *of_commits, bool *complete)
 			if (bifang_is_manifest(lfirst(lc)))
 				find_theirs(&s, lfirst(lc));
 	if (!leave_what_is_named(&s))
-	{
-		*complete = false;
 		return NIL;
-	}
 	hash_seq_init(&seq, s.left);
 	while ((c = hash_seq_search(&seq)) != NULL)
 		foreach (lc, c->paths)
@@ -233,12 +227,10 @@ data_files(const BfIceTable *t, const List *of_commits, bool *complete)
 }
 
 static List *
-offload_files(const BfIceTable *t, const char *dir, bool *complete)
+offload_files(BifangFileSearch *files, const char *dir)
 {
-	int64 released = bf_ice_released(t->metadata);
-	List *names = released > 0 && bifang_is_reached_directly(bifang_parent_of(dir), dir)
-					  ? bifang_names_to_sweep(bifang_listing(t->location.store), dir, complete)
-					  : NIL;
+	int64 released = bf_ice_released(files->t->metadata);
+	List *names = released > 0 ? bifang_names_to_sweep(files, dir) : NIL;
 	List *result = NIL;
 	ListCell *lc;
 
@@ -254,17 +246,15 @@ offload_files(const BfIceTable *t, const char *dir, bool *complete)
 
 /* Manifests last: should we not get that far, they still tell of their files. */
 List *
-bifang_unnamed_files(const BifangLakeTable *row, const BfIceTable *t, bool *complete)
+bifang_unnamed_files(BifangFileSearch *files)
 {
-	List *of_commits = bifang_files_of_failed_commits(row, t, complete);
-	List *result;
+	List *of_commits = bifang_files_of_failed_commits(files);
+	List *result = NIL;
+	ListCell *lc;
 
-	if (!bifang_table_may_remove(t, row->metadata_location))
-		return NIL;
-	result = list_concat(
-		offload_files(t, bifang_table_offload_dir(t), complete),
-		offload_files(t, psprintf("%s/" BIFANG_OLD_OFFLOAD_DIR, t->location.found), complete));
-	if (bf_ice_property_bool(t->metadata, "gc.enabled", true))
-		result = list_concat(result, data_files(t, of_commits, complete));
+	foreach (lc, files->offload_dirs)
+		result = list_concat(result, offload_files(files, lfirst(lc)));
+	if (files->is_ours && bf_ice_property_bool(files->t->metadata, "gc.enabled", true))
+		result = list_concat(result, data_files(files, of_commits));
 	return list_concat(result, of_commits);
 }

@@ -8,11 +8,10 @@
 
 #include "nodes/pg_list.h"
 
-#include "iceberg/table/table.h"
-#include "pg/catalog/tables.h"
+#include "pg/gc/commits.h"
 
 /* In a table's directory that is ours, in the order in which they are to go; char *, palloc'd. A
- * transaction that still runs may be about to name them. *complete is as in commits.h. */
-extern List *bifang_unnamed_files(const BifangLakeTable *row, const BfIceTable *t, bool *complete);
+ * transaction that still runs may be about to name them. */
+extern List *bifang_unnamed_files(BifangFileSearch *files);
 
 #endif

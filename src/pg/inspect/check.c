@@ -39,7 +39,7 @@
 
 #include "base/sort.h"
 #include "pg/catalog/cache.h"
-#include "pg/gc/garbage.h"
+#include "pg/gc/orphans.h"
 #include "pg/gc/leftovers.h"
 #include "pg/maintain/partitions.h"
 #include "pg/maintain/backlog.h"

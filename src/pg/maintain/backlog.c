@@ -26,6 +26,7 @@
 #include "pg/catalog/cache.h"
 #include "pg/catalog/log/ledgers.h"
 #include "pg/catalog/log/tail.h"
+#include "pg/gc/sweep.h"
 #include "pg/maintain/optimize/inputs.h"
 #include "pg/maintain/release.h"
 #include "pg/maintain/times.h"
@@ -292,6 +293,7 @@ bifang_backlog_add_upkeep(const BifangOptions *o, const BifangLakeTable *row, Bf
 		}
 	}
 	add_unindexed(b, o, row);
+	b->sweep_at = bifang_sweep_due(row);
 	MemoryContextSwitchTo(old);
 	MemoryContextDelete(cxt);
 }

@@ -268,9 +268,9 @@ visit_table(void *arg, const BifangLakeTable *row)
 }
 
 static void
-adopt_left(Adoption *a, List *ledgers, Snapshot snap)
+adopt_left(Adoption *a, List *ledgers)
 {
-	List *garbage = bifang_catalog_take_garbage(FullTransactionIdFromU64(PG_UINT64_MAX), snap);
+	List *garbage = bifang_catalog_garbage(0);
 	List *dirs = bifang_live_directories(ledgers);
 	ListCell *lc;
 	ListCell *name;
@@ -344,7 +344,7 @@ bifang_adopt(PG_FUNCTION_ARGS)
 		adopt_ledger(&a, lfirst(lc));
 	t.look = false;
 	bifang_catalog_visit_tables(visit_table, &t);
-	adopt_left(&a, ledgers, snap);
+	adopt_left(&a, ledgers);
 	UnregisterSnapshot(snap);
 	CommandCounterIncrement();
 	PG_RETURN_INT32(a.taken);

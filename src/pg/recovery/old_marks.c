@@ -77,7 +77,7 @@ bifang_old_marks_replace(void)
 {
 	Snapshot snap = RegisterSnapshot(GetLatestSnapshot());
 	List *ledgers = bifang_catalog_all_ledgers(snap);
-	List *queued = bifang_catalog_take_garbage(FullTransactionIdFromU64(PG_UINT64_MAX), snap);
+	List *queued = bifang_catalog_garbage(0);
 	int32 marked = 0;
 	ListCell *lc;
 

@@ -22,9 +22,10 @@ PG_FUNCTION_INFO_V1(bifang_progress_rows);
 #define COMMAND_BASE 0xBF00
 
 static const char *const command_names[BIFANG_COMMAND_COUNT] = {
-	[BIFANG_COMMAND_COMMIT] = "commit", [BIFANG_COMMAND_OFFLOAD] = "offload",
-	[BIFANG_COMMAND_CHECK] = "check",	[BIFANG_COMMAND_OPTIMIZE] = "optimize",
-	[BIFANG_COMMAND_EXPIRE] = "expire", [BIFANG_COMMAND_INGEST] = "ingest",
+	[BIFANG_COMMAND_COMMIT] = "commit",	  [BIFANG_COMMAND_OFFLOAD] = "offload",
+	[BIFANG_COMMAND_CHECK] = "check",	  [BIFANG_COMMAND_OPTIMIZE] = "optimize",
+	[BIFANG_COMMAND_EXPIRE] = "expire",	  [BIFANG_COMMAND_INGEST] = "ingest",
+	[BIFANG_COMMAND_GARBAGE] = "garbage", [BIFANG_COMMAND_SWEEP] = "sweep",
 };
 static const char *const phase_names[BIFANG_PHASE_COUNT] = {
 	[BIFANG_PHASE_CATALOG] = "reading the catalog",
@@ -39,6 +40,8 @@ static const char *const phase_names[BIFANG_PHASE_COUNT] = {
 	[BIFANG_PHASE_COMPACT] = "rewriting files",
 	[BIFANG_PHASE_METADATA] = "writing metadata",
 	[BIFANG_PHASE_LEFTOVERS] = "left-overs",
+	[BIFANG_PHASE_TABLES] = "searching tables",
+	[BIFANG_PHASE_REMOVE] = "removing files",
 };
 
 enum
@@ -68,7 +71,7 @@ is_told(void)
 void
 bifang_progress_begin(BifangCommand command, Oid relid)
 {
-	Assert(command < BIFANG_COMMAND_COUNT && OidIsValid(relid));
+	Assert(command < BIFANG_COMMAND_COUNT);
 	if (MyBEEntry == NULL || MyBEEntry->st_progress_command != PROGRESS_COMMAND_INVALID)
 		return;
 	pgstat_progress_start_command((ProgressCommandType) (COMMAND_BASE + (int) command), relid);
@@ -123,6 +126,8 @@ bifang_progress_end(void)
 static bool
 may_see(Oid relid)
 {
+	if (!OidIsValid(relid))
+		return has_privs_of_role(GetUserId(), ROLE_PG_READ_ALL_STATS);
 	return get_rel_name(relid) != NULL &&
 		   (has_privs_of_role(GetUserId(), ROLE_PG_READ_ALL_STATS) ||
 			pg_class_aclcheck(relid, GetUserId(), ACL_SELECT) == ACLCHECK_OK);

@@ -19,6 +19,8 @@ typedef enum BifangCommand
 	BIFANG_COMMAND_OPTIMIZE,
 	BIFANG_COMMAND_EXPIRE,
 	BIFANG_COMMAND_INGEST,
+	BIFANG_COMMAND_GARBAGE,
+	BIFANG_COMMAND_SWEEP,
 	BIFANG_COMMAND_COUNT
 } BifangCommand;
 
@@ -36,11 +38,13 @@ typedef enum BifangPhase
 	BIFANG_PHASE_WAL,
 	BIFANG_PHASE_SOURCE,  /* done are rows */
 	BIFANG_PHASE_CHANGES, /* done and total are changes */
+	BIFANG_PHASE_TABLES,  /* done and total are tables */
+	BIFANG_PHASE_REMOVE,  /* done and total are paths */
 	BIFANG_PHASE_COUNT
 } BifangPhase;
 
-/* Of a foreign table; phase CATALOG. Another one may have begun before and not ended: then nothing
- * is told of this one. */
+/* Of a foreign table, or with InvalidOid of the database; phase CATALOG. Another one may have begun
+ * before and not ended: then nothing is told of this one. */
 extern void bifang_progress_begin(BifangCommand command, Oid relid);
 extern void bifang_progress_phase(BifangPhase phase);
 /* What there is to do in this phase; bytes 0 = not known. */

@@ -13,6 +13,7 @@
 #include "catalog/pg_proc.h"
 #include "catalog/pg_type.h"
 #include "fmgr.h"
+#include "mb/pg_wchar.h"
 #include "miscadmin.h"
 #include "nodes/makefuncs.h"
 #include "nodes/value.h"
@@ -20,12 +21,15 @@
 #include "storage/lmgr.h"
 #include "utils/builtins.h"
 #include "utils/lsyscache.h"
+#include "utils/snapmgr.h"
 #include "utils/syscache.h"
 #include "utils/timestamp.h"
 
 #include "pg/catalog/jobs.h"
 #include "pg/catalog/work.h"
 #include "pg/change/yield.h"
+#include "pg/gc/garbage.h"
+#include "pg/gc/sweep.h"
 #include "pg/server/backup.h"
 #include "pg/server/roles.h"
 #include "pg/server/settings.h"
@@ -74,7 +78,7 @@ is_trusted(Oid function)
 }
 
 static void
-call(const BifangSubject *b, BfJobKind job)
+call(const BifangSubject *b, BfJobKind job, Node *context)
 {
 	const JobFunction *f = &jobs[job];
 	Oid types[3] = {REGCLASSOID, f->more[0], f->more[1]};
@@ -91,7 +95,7 @@ call(const BifangSubject *b, BfJobKind job)
 			 errmsg("function bifang.%s is not a superuser-owned function of extension bifang_fdw",
 					f->name)));
 	fmgr_info(function, &info);
-	InitFunctionCallInfoData(*arguments, &info, (short) n, InvalidOid, NULL, NULL);
+	InitFunctionCallInfoData(*arguments, &info, (short) n, InvalidOid, context, NULL);
 	arguments->args[0] = (NullableDatum){ObjectIdGetDatum(b->relid), false};
 	arguments->args[1] = arguments->args[2] = (NullableDatum){(Datum) 0, !f->given};
 	Assert((f->text != NULL) == (f->more[1] == TEXTOID));
@@ -106,8 +110,6 @@ lock_subject(const BifangSubject *b, BfJobKind job)
 {
 	ListCell *lc;
 
-	if (b->table_id == 0)
-		return true;
 	if (!ConditionalLockRelationOid(b->relid, BIFANG_WORK_LOCK))
 		return false;
 	foreach (lc, job == BF_JOB_INGEST ? find_inheritance_children(b->relid, NoLock) : NIL)
@@ -123,10 +125,40 @@ meets_backup(const BifangSubject *b)
 {
 	BifangOptions o;
 
-	if (b->table_id == 0)
-		return false;
 	bifang_options_get(b->relid, &o);
 	return bifang_backup_copies(o.warehouse);
+}
+
+/* What garbage removal has done stands, also if a part of it has failed. */
+static void
+commit_and_raise(const ErrorData *failure)
+{
+	char message[1024];
+	int sqlstate;
+
+	if (failure == NULL)
+		return;
+	sqlstate = failure->sqlerrcode;
+	strlcpy(message, failure->message,
+			(size_t) pg_mbcliplen(failure->message, (int) strlen(failure->message),
+								  sizeof message - 1) +
+				1);
+	PopActiveSnapshot();
+	CommitTransactionCommand();
+	StartTransactionCommand();
+	ereport(ERROR, (errcode(sqlstate), errmsg_internal("%s", message)));
+}
+
+static void
+remove_garbage(const BifangSubject *b)
+{
+	BifangGarbageJob garbage = {.type = T_Invalid};
+
+	call(b, BF_JOB_GARBAGE, (Node *) &garbage);
+	bifang_catalog_forget_jobs(GetCurrentTimestamp() -
+							   (int64) bifang_worker_history_s * USECS_PER_SEC);
+	bifang_catalog_forget_work();
+	commit_and_raise(garbage.failure);
 }
 
 bool
@@ -135,20 +167,22 @@ bifang_do_job(const BifangSubject *b, BfJobKind job)
 	BifangIdentitySwitch before;
 	BifangRoutine routine;
 
-	if (!lock_subject(b, job) || meets_backup(b))
-		return false;
-	if (b->table_id == 0)
+	if (job == BF_JOB_GARBAGE)
 	{
-		call(b, job);
-		bifang_catalog_forget_jobs(GetCurrentTimestamp() -
-								   (int64) bifang_worker_history_s * USECS_PER_SEC);
-		bifang_catalog_forget_work();
+		remove_garbage(b);
 		return true;
 	}
+	if (job == BF_JOB_SWEEP)
+	{
+		commit_and_raise(bifang_sweep_job(b->relid, b->table_id));
+		return true;
+	}
+	if (!lock_subject(b, job) || meets_backup(b))
+		return false;
 	before = bifang_become_owner(b->relid);
 	routine = bifang_routine_begin(b->relid);
 	bifang_yield_begin(b->table_id);
-	call(b, job);
+	call(b, job, NULL);
 	bifang_routine_end(&routine);
 	bifang_yield_finish();
 	bifang_become_again(before);

@@ -9,6 +9,7 @@
 #include "common/hashfn.h"
 #include "miscadmin.h"
 #include "storage/lock.h"
+#include "storage/proc.h"
 
 #include "pg/server/version.h"
 
@@ -218,14 +219,35 @@ bifang_lock_staging(int64 table_id)
 	(void) LockAcquire(&tag, RowExclusiveLock, false, false);
 }
 
-bool
-bifang_table_is_staging(int64 table_id)
+static void
+add_writers(BifangWriters *w, const VirtualTransactionId *holders, int n)
 {
-	LOCKTAG tag = pair_tag(0, table_id, LOCK_STAGING);
-	int others;
+	w->ids = repalloc(w->ids, sizeof *w->ids * (Size) (w->n + n));
+	for (int i = 0; i < n; i++)
+	{
+		w->has_unknown |= VirtualTransactionIdIsRecoveredPreparedXact(holders[i]);
+		memcpy(&w->ids[w->n++], &holders[i], sizeof *w->ids);
+	}
+}
 
-	pfree(GetLockConflicts(&tag, ShareLock, &others));
-	return others > 0 || bifang_lock_held(&tag, RowExclusiveLock);
+/* The staging lock is asked last, since its holder may give up the other one meanwhile. */
+BifangWriters
+bifang_table_file_writers(int64 table_id)
+{
+	LOCKTAG table = table_tag(table_id);
+	LOCKTAG staging = pair_tag(0, table_id, LOCK_STAGING);
+	BifangWriters w = {.ids = palloc(0)};
+	VirtualTransactionId *holders;
+	VirtualTransactionId own;
+	int n;
+
+	holders = GetLockConflicts(&table, table_modes[BIFANG_TABLE_MAINTAIN], &n);
+	add_writers(&w, holders, n);
+	holders = GetLockConflicts(&staging, ShareLock, &n);
+	add_writers(&w, holders, n);
+	GET_VXID_FROM_PGPROC(own, *MyProc);
+	add_writers(&w, &own, bifang_lock_held(&staging, RowExclusiveLock) ? 1 : 0);
+	return w;
 }
 
 static const struct

@@ -45,7 +45,17 @@ extern void bifang_unlock_table(int64 table_id, BifangTableLock mode);
  * end of the transaction (0xBF16). It excludes nobody. Garbage removal takes no unreferenced file
  * for garbage while somebody has it. */
 extern void bifang_lock_staging(int64 table_id);
-extern bool bifang_table_is_staging(int64 table_id);
+
+/* Transactions, as numbers that name them until they end. */
+typedef struct BifangWriters
+{
+	int n;
+	int64 *ids;
+	bool has_unknown; /* one was prepared before a restart, and had another number then */
+} BifangWriters;
+/* Those that may have written files which the table does not reference yet: they stage, or maintain
+ * it in another session. Takes no lock; palloc'd. */
+extern BifangWriters bifang_table_file_writers(int64 table_id);
 
 /* Does somebody wait to alter or drop the foreign table or the lake table? Then no work is done on
  * it before. */

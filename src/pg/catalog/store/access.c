@@ -13,6 +13,7 @@
 #include "utils/memutils.h"
 #include "utils/syscache.h"
 
+#include "base/sort.h"
 #include "pg/catalog/walls.h"
 #include "pg/server/encoding.h"
 #include "pg/server/host.h"
@@ -228,7 +229,25 @@ bound_of(Oid relid, MemoryContext cxt)
 	return b;
 }
 
-/* Kept between calls, because garbage removal asks for every row of the catalog. */
+static int
+compare_names(const Bound *a, const Bound *b)
+{
+	int order = strcmp(a->table, b->table);
+
+	return order != 0 ? order : strcmp(a->ns, b->ns);
+}
+
+static int
+compare_bound(const ListCell *x, const ListCell *y)
+{
+	const Bound *a = lfirst(x);
+	const Bound *b = lfirst(y);
+	int order = compare_names(a, b);
+
+	return order != 0 ? order : (a->relid > b->relid) - (a->relid < b->relid);
+}
+
+/* Sorted by name. Kept between calls, because garbage removal asks for every row of the catalog. */
 static List *
 bound_tables(void)
 {
@@ -256,8 +275,28 @@ bound_tables(void)
 		bound = lappend(bound, b);
 		MemoryContextSwitchTo(old);
 	}
+	list_sort(bound, compare_bound);
 	made_at = before;
 	return bound;
+}
+
+List *
+bifang_tables_bound_to(const BifangLakeTable *row, Oid serverid)
+{
+	const Bound key = {.ns = row->ns, .table = row->name};
+	const List *bound = bound_tables();
+	List *relids = NIL;
+	int at;
+
+	BF_SEARCH(int, at, list_length(bound), i, compare_names(list_nth(bound, i), &key) < 0);
+	for (; at < list_length(bound) && compare_names(list_nth(bound, at), &key) == 0; at++)
+	{
+		const Bound *b = list_nth(bound, at);
+
+		if (b->serverid == serverid && SearchSysCacheExists1(RELOID, ObjectIdGetDatum(b->relid)))
+			relids = lappend_oid(relids, b->relid);
+	}
+	return relids;
 }
 
 static Oid
@@ -274,16 +313,10 @@ bifang_user_of_row(const BifangLakeTable *row, Oid serverid)
 {
 	ListCell *lc;
 
-	foreach (lc, bound_tables())
+	foreach (lc, bifang_tables_bound_to(row, serverid))
 	{
-		const Bound *b = lfirst(lc);
-		Oid owner;
+		Oid owner = bifang_relation_owner(lfirst_oid(lc));
 
-		if (b->serverid != serverid || strcmp(b->table, row->name) != 0 ||
-			strcmp(b->ns, row->ns) != 0 ||
-			!SearchSysCacheExists1(RELOID, ObjectIdGetDatum(b->relid)))
-			continue;
-		owner = bifang_relation_owner(b->relid);
 		if (has_mapping(serverid, owner) || has_mapping(serverid, InvalidOid))
 			return owner;
 	}
@@ -313,8 +346,8 @@ is_below(const char *dir, const char *path)
 		   (path[strlen(dir)] == '/' || path[strlen(dir)] == '\0');
 }
 
-BfStore *
-bifang_store_of_place(const char *path)
+Oid
+bifang_server_of_place(const char *path)
 {
 	ListCell *lc;
 
@@ -324,9 +357,17 @@ bifang_store_of_place(const char *path)
 
 		bifang_server_options_get(lfirst_oid(lc), &o);
 		if (is_below(o.warehouse, path) || is_below(o.offload_location, path))
-			return store_of(o.serverid, user_of_server(o.serverid));
+			return o.serverid;
 	}
-	return NULL;
+	return InvalidOid;
+}
+
+BfStore *
+bifang_store_of_place(const char *path)
+{
+	Oid serverid = bifang_server_of_place(path);
+
+	return OidIsValid(serverid) ? store_of(serverid, user_of_server(serverid)) : NULL;
 }
 
 static bool

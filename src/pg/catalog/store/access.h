@@ -22,6 +22,8 @@
 typedef BfStore *(*BifangStoreVended)(const BifangOptions *o, Oid userid, BfStore *own);
 extern BifangStoreVended bifang_store_vended;
 
+/* The foreign tables of that server which name the row, oldest first; palloc'd. */
+extern List *bifang_tables_bound_to(const BifangLakeTable *row, Oid serverid);
 /* The user for work on a catalog row of that server. */
 extern Oid bifang_user_of_row(const BifangLakeTable *row, Oid serverid);
 
@@ -34,6 +36,7 @@ extern BfStore *bifang_store_of_row(const BifangLakeTable *row);
 /* For a path below some server's warehouse or offload_location whose table may be gone. NULL for a
  * local path, and if no server has it. */
 extern BfStore *bifang_store_of_place(const char *path);
+extern Oid bifang_server_of_place(const char *path);
 /* For a path that the current user passes to a function: by the server whose warehouse or
  * allowed_locations cover it, else by the only server on which the user has a store's credentials.
  * NULL for a local path. Raises if there is no such server. */
