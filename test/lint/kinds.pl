@@ -11,7 +11,7 @@ chdir "$FindBin::Bin/../.." or die;
 
 except('src/pg/catalog/option/option_list.h: "iceberg" is the word of a format', # the default of option format
 	'src/pg/inspect/show_table.c: "parquet" is the word of a format', # a format of files, not of tables
-	map({ "src/pg/$_: \"offload\" is the word of a format" } qw(maintain/offload.c server/progress.c server/remove.h worker/run.c)), # a job, and its directory
+	map({ "src/pg/$_: \"offload\" is the word of a format" } qw(maintain/offload.c server/progress.c server/remove.h worker/job.c)), # a job, and its directory
 	'src/pg/server/settings.c: a kind of tables is told by comparing "off"', # of a setting
 	'src/pg/scan/read/import.c: formats or kinds are compared'); # with the default, whichever that is
 
