@@ -32,7 +32,9 @@ static const struct
 	[BIFANG_RELEASE_0_3] = {"table_alias",
 							{"bad_record", "mirror", "primary_key", "table_alias", "dropped_table",
 							 "catalog_intent", "catalog_intent_id_seq"}},
-	[BIFANG_RELEASE_0_4] = {"release", {NULL}}};
+	[BIFANG_RELEASE_0_4] = {"release",
+							{"release", "row_mark", "schema_mirror", "schema_mirror_table"}},
+	[BIFANG_RELEASE_0_5] = {"deleted_rows_idx", {NULL}}};
 
 static bool
 alters_lake_table(const BifangOptions *o)

@@ -25,7 +25,8 @@ typedef enum BifangRelease
 	BIFANG_RELEASE_0_2,
 	BIFANG_RELEASE_0_3,
 	BIFANG_RELEASE_0_4,
-	BIFANG_RELEASE_CURRENT = BIFANG_RELEASE_0_4
+	BIFANG_RELEASE_0_5,
+	BIFANG_RELEASE_CURRENT = BIFANG_RELEASE_0_5
 } BifangRelease;
 
 /* Of a version such as "0.4"; it can be beyond the current one. */
