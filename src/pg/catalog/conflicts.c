@@ -3,7 +3,11 @@
  */
 #include "pg/catalog/conflicts.h"
 
+#include "access/table.h"
+#include "access/xact.h"
 #include "storage/predicate.h"
+
+#include "pg/catalog/rows.h"
 
 /* Two tables that share one would only conflict more than they have to. */
 static BlockNumber
@@ -23,4 +27,16 @@ void
 bifang_conflicts_write(Relation append, int64 table_id)
 {
 	CheckForSerializableConflictIn(append, NULL, page_of_table(table_id));
+}
+
+void
+bifang_conflicts_write_table(int64 table_id)
+{
+	Relation append;
+
+	if (!IsolationIsSerializable())
+		return;
+	append = bifang_rows_open("append", RowExclusiveLock);
+	bifang_conflicts_write(append, table_id);
+	table_close(append, NoLock);
 }

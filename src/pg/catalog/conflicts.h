@@ -27,5 +27,7 @@
 extern void bifang_conflicts_read(Relation append, int64 table_id, Snapshot snap);
 /* After an end was inserted. */
 extern void bifang_conflicts_write(Relation append, int64 table_id);
+/* The same for a caller that has not opened bifang.append. */
+extern void bifang_conflicts_write_table(int64 table_id);
 
 #endif

@@ -9,6 +9,7 @@
 #include "utils/lsyscache.h"
 #include "utils/rls.h"
 
+#include "pg/catalog/conflicts.h"
 #include "pg/server/version.h"
 
 /* The table that the statement names, which may be a partitioned one. */
@@ -61,6 +62,8 @@ bifang_keys_refuse_duplicate(ResultRelInfo *rri, const BifangBinding *to, const 
 	StringInfoData values;
 	bool readable = true;
 
+	/* As with a B-tree, a transaction that saw the key free gets a serialization failure. */
+	bifang_conflicts_write_table(key->table_id);
 	initStringInfo(&names);
 	initStringInfo(&values);
 	for (int32 i = 0; i < key->is.n; i++)

@@ -136,13 +136,7 @@ bifang_catalog_insert_tail(int64 ledger_id, int64 table_id, int64 first, int64 e
 	insert_range(rel, values, batches, cid);
 	written.ledger_id = ledger_id;
 	written.end = end;
-	if (IsolationIsSerializable())
-	{
-		Relation append = bifang_rows_open("append", RowExclusiveLock);
-
-		bifang_conflicts_write(append, table_id);
-		table_close(append, NoLock);
-	}
+	bifang_conflicts_write_table(table_id);
 	table_close(rel, NoLock);
 }
 

@@ -4,10 +4,12 @@
 #include "pg/ddl/columns/constraints.h"
 
 #include "access/relation.h"
+#include "access/xact.h"
 #include "catalog/namespace.h"
 #include "catalog/partition.h"
 #include "nodes/parsenodes.h"
 #include "utils/builtins.h"
+#include "utils/inval.h"
 #include "utils/lsyscache.h"
 #include "utils/rel.h"
 #include "utils/ruleutils.h"
@@ -51,10 +53,23 @@ validate_checks(Oid relid)
 	}
 }
 
+/* Sessions cache a partition's constraint, which includes those of its ancestors. When a default
+ * partition gets narrower, PostgreSQL invalidates none of the partitions below it. */
+static const char *
+present_bounds(Oid relid)
+{
+	ListCell *lc;
+
+	foreach (lc, lcons_oid(relid, get_partition_ancestors(relid)))
+		CacheInvalidateRelcacheByRelid(lfirst_oid(lc));
+	CommandCounterIncrement();
+	return pg_get_partconstrdef_string(relid, get_rel_name(relid));
+}
+
 static void
 validate_partition(Oid relid)
 {
-	const char *condition = pg_get_partconstrdef_string(relid, get_rel_name(relid));
+	const char *condition = present_bounds(relid);
 
 	if (condition[0] != '\0' && is_violated(relid, condition))
 		ereport(ERROR, (errcode(ERRCODE_CHECK_VIOLATION),

@@ -1,0 +1,45 @@
+# Constraints hold for lake tables as for heap tables: partition bounds, domains, and keys in SERIALIZABLE.
+use strict;
+use warnings;
+use PostgreSQL::Test::Utils;
+use Test::More;
+use Lake;
+use Peer;
+
+my $node = new_lake('constraints', fsync => 'off', shared_preload_libraries => 'bifang_fdw', 'bifang.worker' => 'off', client_min_messages => 'warning');
+my ($session, $other) = map { open_session($node) } 1, 2;
+sub sql { my ($sql) = @_; return said($session, $sql); }
+
+# ---- partition bounds, which a session caches when it inserts into a partition directly
+
+sql(q{DROP TABLE p; CREATE TABLE p (a int, b text) PARTITION BY LIST (b); CREATE TABLE rest PARTITION OF p DEFAULT PARTITION BY LIST (a);
+	CREATE TABLE leaf PARTITION OF rest FOR VALUES IN (5) USING bifang; INSERT INTO leaf VALUES (5, 'y'); CREATE TABLE p_y (LIKE p)});
+for my $adding (q{ALTER TABLE p ATTACH PARTITION p_y FOR VALUES IN ('y')}, q{CREATE TABLE heap_y PARTITION OF p FOR VALUES IN ('y')},
+	q{CREATE TABLE lake_y PARTITION OF p FOR VALUES IN ('y') USING bifang})
+{
+	like(sql("BEGIN; INSERT INTO leaf VALUES (5, 'x'); $adding; ROLLBACK"), qr/^23514/x, "a lake leaf of the default partition has the row: $adding");
+}
+like(said($other, q{INSERT INTO leaf VALUES (5, 'x')}) . sql(q{CREATE TABLE p_z PARTITION OF p FOR VALUES IN ('z')}) . said($other, q{INSERT INTO leaf VALUES (5, 'z')}),
+	qr/^23514/x, 'other sessions learn the narrower bounds');
+like(sql(q{CREATE TABLE q (a int, b text) PARTITION BY LIST (b); CREATE TABLE q_rest PARTITION OF q DEFAULT PARTITION BY LIST (a);
+	CREATE TABLE q_low PARTITION OF q_rest FOR VALUES IN (1, 2) PARTITION BY LIST (a); CREATE TABLE q_1 PARTITION OF q_low FOR VALUES IN (1); INSERT INTO q_1 VALUES (1, 'x');
+	CREATE TABLE q_y PARTITION OF q FOR VALUES IN ('y'); CREATE TABLE q_2 USING bifang AS SELECT 2 AS a, 'y' AS b; ALTER TABLE q_low ATTACH PARTITION q_2 FOR VALUES IN (2)}),
+	qr/^23514/x, "a new lake partition is checked against its ancestors' present bounds");
+
+# ---- a key that another SERIALIZABLE transaction takes first
+
+sql('CREATE TABLE k (id int PRIMARY KEY) USING bifang');
+my $id = 0;
+for my $case ([ 'SELECT FROM k', 1, '40001', 'after a read' ], [ 'SELECT FROM k', 70_000, '40001', 'in a direct load' ], [ 'SELECT', 1, '23505', 'without a read' ])
+{
+	my ($read, $rows, $state, $name) = @{$case};
+
+	$id++;
+	said($_, "BEGIN ISOLATION LEVEL SERIALIZABLE; $read WHERE random() > 2") for $session, $other;
+	said($other, "INSERT INTO k VALUES ($id); COMMIT");
+	like(sql("INSERT INTO k SELECT generate_series($id, $id + $rows - 1); ROLLBACK"), qr/^$state/x, "$state $name");
+}
+like(sql('BEGIN ISOLATION LEVEL SERIALIZABLE; SELECT FROM k WHERE id = 0; INSERT INTO k VALUES (1); ROLLBACK'), qr/^23505/x, '23505 for a row that the snapshot shows');
+
+$_->quit for $session, $other;
+done_testing();
