@@ -329,7 +329,8 @@ static void
 add_files(BfBacklog *b, BfArena *a, const BifangLake *lake)
 {
 	const BfIceMetadata *m = lake->table->metadata;
-	BifangInputs due = bifang_inputs_of_files(a, lake, BF_REWRITE_DUE, bifang_target_bytes(m), -1);
+	BifangInputs due =
+		bifang_inputs_of_files(a, lake, BF_REWRITE_DUE, true, bifang_target_bytes(m), -1);
 	const BfIceSnapshot *head = bf_ice_ref(m, BF_ICE_BRANCH_MAIN);
 	const int64 quiet_at =
 		head == NULL ? 0 : bifang_snapshot_time(head) + bifang_worker_compact_age_s * USECS_PER_SEC;
@@ -359,30 +360,49 @@ add_unindexed(BfBacklog *b, const BifangOptions *o, const BifangLakeTable *row)
 					   bifang_snapshot_time(bf_ice_ref(lake->table->metadata, BF_ICE_BRANCH_MAIN)));
 }
 
+/* Adds the files and the history. Returns whether the worker may compact the table at all. */
+static bool
+add_lake_upkeep(BfBacklog *b, const BifangOptions *o, const BifangLakeTable *row)
+{
+	const BifangLake *lake;
+	BfArena *arena;
+	BfError err = {0};
+	bool maintained;
+
+	if (bifang_catalog_some_ledgers(row->id, 0, 1, GetActiveSnapshot()) == NIL)
+		return false;
+	arena = bifang_arena(CurrentMemoryContext, "upkeep", BIFANG_ARENA_MAX_METADATA);
+	lake = bifang_lake_open(CurrentMemoryContext, bifang_store_of_row(row), row->metadata_location);
+	if (bf_ice_can_commit(lake->table, &err) != BF_OK)
+		return false;
+	maintained = bifang_outside_is_maintained(o, lake->table->metadata);
+	if (maintained)
+		add_files(b, arena, lake);
+	add_history(b, arena, row->id, lake->table, maintained);
+	return maintained;
+}
+
+BifangUpkeep
+bifang_upkeep_of(const BifangOptions *o, const BifangLakeTable *row)
+{
+	BifangUpkeep upkeep;
+	BfBacklog b;
+
+	bf_backlog_clear(&b);
+	upkeep.compacts = add_lake_upkeep(&b, o, row);
+	upkeep.expires = b.history.rows > 0;
+	return upkeep;
+}
+
 void
 bifang_backlog_add_upkeep(const BifangOptions *o, const BifangLakeTable *row, BfBacklog *b)
 {
 	MemoryContext cxt =
 		AllocSetContextCreate(CurrentMemoryContext, "bifang upkeep", ALLOCSET_DEFAULT_SIZES);
 	MemoryContext old = MemoryContextSwitchTo(cxt);
-	BfError err = {0};
 
 	Assert(b->files.rows == 0 && b->history.rows == 0);
-	if (bifang_catalog_some_ledgers(row->id, 0, 1, GetActiveSnapshot()) != NIL)
-	{
-		BfArena *arena = bifang_arena(cxt, "upkeep", BIFANG_ARENA_MAX_METADATA);
-		const BifangLake *lake =
-			bifang_lake_open(cxt, bifang_store_of_row(row), row->metadata_location);
-
-		if (bf_ice_can_commit(lake->table, &err) == BF_OK)
-		{
-			bool maintained = bifang_outside_is_maintained(o, lake->table->metadata);
-
-			if (maintained)
-				add_files(b, arena, lake);
-			add_history(b, arena, row->id, lake->table, maintained);
-		}
-	}
+	(void) add_lake_upkeep(b, o, row);
 	add_unindexed(b, o, row);
 	b->retention_at = bifang_retention_due(o, row);
 	b->analyze_at = bifang_analyze_due(o->relid, row);

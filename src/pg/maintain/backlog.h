@@ -51,6 +51,15 @@ extern bool bifang_backlog_renew(const BifangLakeTable *row, Snapshot snap, cons
 extern void
 bifang_backlog_add_upkeep(const BifangOptions *o, const BifangLakeTable *row, BfBacklog *b);
 
+/* The jobs that the worker would run on a table, if it did not wait for their time. */
+typedef struct BifangUpkeep
+{
+	bool compacts;
+	bool expires;
+} BifangUpkeep;
+
+extern BifangUpkeep bifang_upkeep_of(const BifangOptions *o, const BifangLakeTable *row);
+
 /* Counts the feeds of a foreign table of it, without asking brokers or waiting for locks. */
 extern void bifang_backlog_add_feeds(Oid relid, const BifangLakeTable *row, BfBacklog *b);
 

@@ -4,7 +4,7 @@
  *
  * It is ingest, commit and optimize in one transaction, whatever bifang.job_size_max says.
  */
-#include "postgres.h"
+#include "pg/maintain/flush.h"
 
 #include "fmgr.h"
 #include "utils/snapmgr.h"
@@ -13,7 +13,6 @@
 #include "pg/catalog/feeds.h"
 #include "pg/maintain/ingest.h"
 #include "pg/maintain/lake.h"
-#include "pg/maintain/optimize/optimize.h"
 #include "pg/maintain/partitions.h"
 #include "pg/outside/attach.h"
 
@@ -34,10 +33,21 @@ deliver_earlier(Oid relid)
 	UnregisterSnapshot(snap);
 }
 
+void
+bifang_flush_table(Oid relid, BifangOptimizeResult *sum)
+{
+	const BifangOptimizeRequest request = {.rewrite = BF_REWRITE_NONE, .flush = true};
+
+	bifang_table_check_owner(relid);
+	if (bifang_feeds_of(relid, true) != NIL || bifang_is_mirror(relid))
+		(void) bifang_ingest_table(relid, PG_INT64_MAX, false);
+	bifang_optimize_table(relid, &request, sum);
+	deliver_earlier(relid);
+}
+
 Datum
 bifang_flush(PG_FUNCTION_ARGS)
 {
-	const BifangOptimizeRequest request = {.rewrite = BF_REWRITE_NONE, .flush = true};
 	List *tables = bifang_tables_of(PG_GETARG_OID(0));
 	BifangOptimizeResult result = {0};
 	Datum values[4];
@@ -45,13 +55,7 @@ bifang_flush(PG_FUNCTION_ARGS)
 	ListCell *lc;
 
 	foreach (lc, tables)
-	{
-		bifang_table_check_owner(lfirst_oid(lc));
-		if (bifang_feeds_of(lfirst_oid(lc), true) != NIL || bifang_is_mirror(lfirst_oid(lc)))
-			(void) bifang_ingest_table(lfirst_oid(lc), PG_INT64_MAX, false);
-		bifang_optimize_table(lfirst_oid(lc), &request, &result);
-		deliver_earlier(lfirst_oid(lc));
-	}
+		bifang_flush_table(lfirst_oid(lc), &result);
 	values[0] = Int64GetDatum(result.snapshot_id);
 	nulls[0] = result.tables != 1;
 	values[1] = Int32GetDatum(result.files);

@@ -2,7 +2,7 @@
  * pg/maintain/retention.c: bifang.expire() ends snapshots, and then the ledgers that only those
  * needed (release.h). Files of both are garbage from then on.
  */
-#include "postgres.h"
+#include "pg/maintain/retention.h"
 
 #include "fmgr.h"
 #include "miscadmin.h"
@@ -31,6 +31,7 @@ typedef struct Expiry
 {
 	int64 max_age_ms; /* -1 = as the table says */
 	int32 keep;		  /* 0 = as the table says */
+	bool is_routine;
 	TimestampTz started_at;
 	BfIceExpired gone;		  /* by this try */
 	const BfIceTable *before; /* of a local copy whose main expires in this try */
@@ -82,7 +83,7 @@ write_expiry(void *arg, BfArena *a, const BifangTable *t)
 
 	(void) bf_ice_expiry(t->ice->metadata, &rule);
 	/* The worker spares the read points that were taken while a snapshot was the head. */
-	rule.from_successor = MyBackendType == B_BG_WORKER;
+	rule.from_successor = e->is_routine;
 	rule.branch_only = !may_change_main(t);
 	e->before = bf_ice_is_local_copy(t->ice->metadata) && !rule.branch_only ? t->ice : NULL;
 	if (e->max_age_ms >= 0)
@@ -138,6 +139,12 @@ expire_table(Oid relid, Expiry *e)
 		bifang_unlock_table(table_id, BIFANG_TABLE_MAINTAIN);
 }
 
+void
+bifang_expire_as_worker(Oid relid)
+{
+	expire_table(relid, &(Expiry){.max_age_ms = -1, .is_routine = true});
+}
+
 static int64
 interval_ms(const Interval *i)
 {
@@ -155,7 +162,7 @@ interval_ms(const Interval *i)
 Datum
 bifang_expire(PG_FUNCTION_ARGS)
 {
-	Expiry e = {.max_age_ms = -1};
+	Expiry e = {.max_age_ms = -1, .is_routine = MyBackendType == B_BG_WORKER};
 	List *tables;
 	ListCell *lc;
 	Datum values[2];

@@ -2,7 +2,8 @@
  * pg/utility/vacuum.c: VACUUM of lake tables, which flushes, compacts and expires them.
  *
  * Only tables that the statement names count, with their partitions. The workers do the same for
- * all tables anyway.
+ * all tables anyway, and VACUUM does no more than they would: it only does not wait. Heap tables
+ * come first, and a lake table that fails is skipped with a WARNING.
  */
 #include "pg/utility/internal.h"
 
@@ -13,13 +14,18 @@
 #include "commands/defrem.h"
 #include "miscadmin.h"
 #include "nodes/makefuncs.h"
+#include "storage/lmgr.h"
 #include "utils/acl.h"
 #include "utils/lsyscache.h"
 #include "utils/memutils.h"
 #include "utils/snapmgr.h"
 
-#include "pg/capture/sql.h"
 #include "pg/catalog/option/options.h"
+#include "pg/maintain/backlog.h"
+#include "pg/maintain/flush.h"
+#include "pg/maintain/retention.h"
+#include "pg/server/attempt.h"
+#include "pg/server/roles.h"
 #include "pg/server/version.h"
 #include "pg/write/table.h"
 
@@ -63,7 +69,7 @@ divide(const VacuumRelation *item, List **ours)
 		if (is_maintained(lfirst_oid(lc)))
 			*ours = lappend_oid(*ours, lfirst_oid(lc));
 		else if (get_rel_relkind(lfirst_oid(lc)) == RELKIND_RELATION)
-			rest = lappend(rest, makeVacuumRelation(name_of(lfirst_oid(lc)), InvalidOid, NIL));
+			rest = lappend(rest, makeVacuumRelation(name_of(lfirst_oid(lc)), lfirst_oid(lc), NIL));
 	return list_length(*ours) > n_before
 			   ? rest
 			   : list_make1(makeVacuumRelation(item->relation, InvalidOid, NIL));
@@ -81,29 +87,89 @@ next_transaction(void)
 	PushActiveSnapshot(GetTransactionSnapshot());
 }
 
-static void
-maintain(Oid relid, bool is_full)
+typedef enum Step
 {
-	const char *table = psprintf("'%u'::pg_catalog.regclass", relid);
-	const char *calls[] = {
-		psprintf("flush(%s)", table),
-		psprintf("optimize(%s, rewrite => '%s')", table, is_full ? "all" : "small"),
-		psprintf("expire(%s)", table)};
+	STEP_FLUSH,
+	STEP_COMPACT,
+	STEP_EXPIRE,
+	STEP_COUNT
+} Step;
 
-	for (int i = 0; i < (int) lengthof(calls); i++)
+typedef struct Vacuum
+{
+	Oid relid;
+	bool is_full;
+	bool skips_locked;
+	Step step;
+} Vacuum;
+
+static void
+check_table(const Vacuum *v, const BifangOptions *o)
+{
+	if (!o->worker)
+		ereport(ERROR, (errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+						errmsg("its option \"worker\" is off"),
+						errhint("Call bifang.flush(), bifang.optimize() and bifang.expire() to "
+								"maintain it by hand.")));
+	if (v->skips_locked && !ConditionalLockRelationOid(v->relid, BIFANG_WORK_LOCK))
+		ereport(ERROR, (errcode(ERRCODE_LOCK_NOT_AVAILABLE), errmsg("lock not available")));
+}
+
+static BifangUpkeep
+upkeep_of(Oid relid)
+{
+	BifangTable t;
+
+	bifang_table_open(relid, GetActiveSnapshot(), CurrentMemoryContext, &t);
+	return bifang_upkeep_of(&t.options, &t.row);
+}
+
+static void
+take_step(void *arg)
+{
+	const Vacuum *v = arg;
+	const BifangOptimizeRequest compaction = {
+		.rewrite = v->is_full ? BF_REWRITE_ALL : BF_REWRITE_SMALL, .is_routine = true};
+	BifangOptimizeResult unused = {0};
+	BifangIdentitySwitch caller;
+	BifangOptions o;
+
+	if (!bifang_owns_relation(v->relid, GetUserId()))
+		ereport(ERROR, (errcode(ERRCODE_INSUFFICIENT_PRIVILEGE),
+						errmsg("only its owner can vacuum a lake table")));
+	caller = bifang_become_owner(v->relid);
+	bifang_options_get(v->relid, &o);
+	check_table(v, &o);
+	if (v->step == STEP_FLUSH)
+		bifang_flush_table(v->relid, &unused);
+	else if (v->step == STEP_COMPACT && upkeep_of(v->relid).compacts)
+		bifang_optimize_table(v->relid, &compaction, &unused);
+	else if (v->step == STEP_EXPIRE && upkeep_of(v->relid).expires)
+		bifang_expire_as_worker(v->relid);
+	bifang_become_again(caller);
+}
+
+static void
+maintain(Oid relid, const VacuumStmt *stmt)
+{
+	Vacuum v = {relid, has_flag(stmt, "full"), has_flag(stmt, "skip_locked")};
+	const ErrorData *error = NULL;
+	const char *name = NULL;
+
+	for (v.step = STEP_FLUSH; v.step < STEP_COUNT && error == NULL; v.step++)
 	{
 		next_transaction();
-		if (get_rel_name(relid) == NULL)
+		name = get_rel_name(relid);
+		if (name == NULL)
 			return;
-		if (!bifang_owns_relation(relid, GetUserId()))
-		{
-			ereport(WARNING,
-					(errmsg("skipping \"%s\", because only its owner can vacuum a lake table",
-							get_rel_name(relid))));
-			return;
-		}
-		(void) bifang_capture_execute(psprintf("SELECT FROM bifang.%s", calls[i]));
+		MemoryContextSwitchTo(TopTransactionContext);
+		error = bifang_attempt(take_step, &v);
 	}
+	if (error != NULL)
+		ereport(WARNING,
+				(errcode(error->sqlerrcode), errmsg("skipping \"%s\": %s", name, error->message),
+				 error->detail != NULL ? errdetail_internal("%s", error->detail) : 0,
+				 error->hint != NULL ? errhint("%s", error->hint) : 0));
 }
 
 /* PostgreSQL checks the options, and that VACUUM may run. It skips a table that is gone, and no
@@ -133,16 +199,16 @@ bifang_utility_vacuum(const BifangUtility *u, Node *stmt)
 	if (ours == NIL)
 		return false;
 	check_statement(u, vacuum);
-	foreach (lc, ours)
-		maintain(lfirst_oid(lc), has_flag(vacuum, "full"));
 	vacuum->options =
 		list_delete_ptr(vacuum->options, bifang_utility_option(vacuum->options, "analyze"));
 	next_transaction();
 	if (vacuum->rels != NIL)
 		bifang_utility_pass(u, vacuum);
+	foreach (lc, ours)
+		maintain(lfirst_oid(lc), vacuum);
+	next_transaction();
 	if (has_flag(analyze, "analyze"))
 	{
-		next_transaction();
 		analyze->is_vacuumcmd = false;
 		analyze->options = verbose != NULL ? list_make1(verbose) : NIL;
 		bifang_utility_pass(u, analyze);

@@ -70,7 +70,7 @@ choose_inputs(Compaction *c, Snapshot snap)
 					  .snap = snap,
 					  .lake = lake,
 					  .target_bytes = bifang_target_bytes(lake->table->metadata)};
-	p->inputs = bifang_inputs_of_files(p->arena, lake, BF_REWRITE_DUE, p->target_bytes, -1);
+	p->inputs = bifang_inputs_of_files(p->arena, lake, BF_REWRITE_DUE, true, p->target_bytes, -1);
 }
 
 static void

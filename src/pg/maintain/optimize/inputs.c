@@ -240,10 +240,10 @@ choose_files(const BfCompactRule *rule, const BifangTimes *times, int64 fresh, B
 
 /* Unasked, nobody touches files of other engines in a table of theirs. */
 static BifangInputs
-candidates(const BifangLake *lake, BfRewrite rewrite)
+candidates(const BifangLake *lake, BfRewrite rewrite, bool is_routine)
 {
 	const BfIceMetadata *m = lake->table->metadata;
-	bool all = rewrite != BF_REWRITE_DUE || bf_ice_property(m, BIFANG_ORIGIN_PROPERTY) != NULL;
+	bool all = !is_routine || bf_ice_property(m, BIFANG_ORIGIN_PROPERTY) != NULL;
 	const BfIceDataFile current = {.spec_id = m->specs.default_id};
 	const bool repartitions = rewrite >= BF_REWRITE_PARTITIONING && bf_ice_can_compact(m, &current);
 	BifangInputs inputs = room_for(lake->plan);
@@ -261,12 +261,12 @@ candidates(const BifangLake *lake, BfRewrite rewrite)
 }
 
 BifangInputs
-bifang_inputs_of_files(BfArena *a, const BifangLake *lake, BfRewrite rewrite, int64 target_bytes,
-					   int64 fresh)
+bifang_inputs_of_files(BfArena *a, const BifangLake *lake, BfRewrite rewrite, bool is_routine,
+					   int64 target_bytes, int64 fresh)
 {
 	const BfCompactRule rule = {
 		rewrite, target_bytes, GetCurrentTimestamp() - bifang_worker_compact_age_s * USECS_PER_SEC};
-	BifangInputs inputs = candidates(lake, rewrite);
+	BifangInputs inputs = candidates(lake, rewrite, is_routine);
 	BifangTimes times;
 	int64 room = rewrite == BF_REWRITE_DUE ? DUE_TARGETS * target_bytes : PG_INT64_MAX;
 	int n_chosen = 0;

@@ -46,9 +46,9 @@ typedef struct BifangInputs
 extern BifangInputs bifang_inputs_of_log(BfArena *a, const BifangLake *lake, const List *ledgers,
 										 int64 first_ledger, bool whole);
 /* A partition of which only files of the snapshot `fresh` would be read (-1 = none is) is left out:
- * they were just written. */
+ * they were just written. With `is_routine`, another engine's table keeps that engine's files. */
 extern BifangInputs bifang_inputs_of_files(BfArena *a, const BifangLake *lake, BfRewrite rewrite,
-										   int64 target_bytes, int64 fresh);
+										   bool is_routine, int64 target_bytes, int64 fresh);
 /* How many from `start` on are of one partition. */
 extern int bifang_inputs_partition(const BifangInputs *inputs, int start);
 

@@ -145,8 +145,8 @@ compact(Optimize *o)
 		return;
 	bifang_pass_discard(p);
 	*p = begin_pass(o);
-	p->inputs = bifang_inputs_of_files(o->arena, p->lake, o->request->rewrite, p->target_bytes,
-									   o->snapshot_id);
+	p->inputs = bifang_inputs_of_files(o->arena, p->lake, o->request->rewrite,
+									   o->request->is_routine, p->target_bytes, o->snapshot_id);
 	bifang_pass_write(p);
 	if (!commit_files(o))
 		elog(ERROR, "metadata does not name the files that were planned from it");
@@ -355,6 +355,7 @@ bifang_optimize(PG_FUNCTION_ARGS)
 							   BIFANG_TARGET_BYTES_MAX)));
 	if (!PG_ARGISNULL(2))
 		request.rewrite = rewrite_of(text_to_cstring(PG_GETARG_TEXT_PP(2)));
+	request.is_routine = request.rewrite == BF_REWRITE_DUE;
 	tables = bifang_tables_of(PG_GETARG_OID(0));
 	foreach (lc, tables)
 		bifang_optimize_table(lfirst_oid(lc), &request, &result);

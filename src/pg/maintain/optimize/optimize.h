@@ -12,7 +12,8 @@ typedef struct BifangOptimizeRequest
 {
 	int64 target_bytes; /* 0 = as the table says */
 	BfRewrite rewrite;
-	bool flush; /* all rows are committed first, and the table is never skipped */
+	bool flush;		 /* all rows are committed first, and the table is never skipped */
+	bool is_routine; /* as in a worker, another engine's table keeps that engine's files */
 	struct BifangCommitResult *committed; /* gets the result of that commit; may be NULL */
 } BifangOptimizeRequest;
 

@@ -1,0 +1,74 @@
+# VACUUM of a lake table does no more than the worker would, and its failure keeps no other table from being vacuumed.
+use strict;
+use warnings;
+use PostgreSQL::Test::Utils;
+use Test::More;
+use Lake;
+
+my $dir = PostgreSQL::Test::Utils::tempdir();
+my $node = new_lake('vacuum', options => "warehouse '$dir/lake'", fsync => 'off', autovacuum => 'off', shared_preload_libraries => 'bifang_fdw', 'bifang.worker' => 'off');
+
+sub sql { my ($sql) = @_; return $node->safe_psql('postgres', $sql); }
+sub snapshots { my ($table) = @_; return sql("SELECT count(*) FROM bifang.snapshots('$table')"); }
+sub files { my ($table) = @_; return sql("SELECT string_agg(f::text, ' ' ORDER BY f::text) FROM bifang.files('$table') f"); }
+
+sub flush_thrice
+{
+	my ($table) = @_;
+
+	sql("INSERT INTO $table (id) VALUES ($_); SELECT bifang.flush('$table')") for 1 .. 3;
+	return;
+}
+
+# ---- another engine's table, whose snapshots are older than five days
+
+system_or_bail('cp', '-r', "$ENV{BIFANG_TEST_DATA}/shop/orders", "$dir/orders");
+sql(qq{SELECT bifang.register_table('lake', 'spark', 'orders', '$dir/orders'); IMPORT FOREIGN SCHEMA spark FROM SERVER lake INTO public;
+	CREATE TABLE all_orders (LIKE orders) PARTITION BY LIST (order_id); ALTER TABLE all_orders ATTACH PARTITION orders DEFAULT});
+my $theirs = files('orders');
+for my $statement ('VACUUM ANALYZE orders', 'VACUUM FULL orders', 'VACUUM all_orders')
+{
+	sql($statement);
+	is(snapshots('orders'), 3, "$statement keeps the history of a registered table");
+	ok(files('orders') eq $theirs, 'and its files');
+}
+
+my $paths = q{SELECT count(*) FILTER (WHERE file IN (TABLE theirs)) = (SELECT count(*) FROM theirs), count(*) FILTER (WHERE file NOT IN (TABLE theirs)) FROM bifang.files('orders')};
+sql(q{CREATE TABLE theirs AS SELECT file FROM bifang.files('orders'); CREATE TABLE one AS SELECT * FROM orders LIMIT 1});
+sql(q{INSERT INTO orders TABLE one; SELECT bifang.flush('orders')}) for 1, 2;
+sql('VACUUM FULL orders');
+is(sql($paths), 't|1', 'of a registered table that is written here, only our own files are merged');
+is(sql(q{SELECT count(*) FROM bifang.snapshots('orders') WHERE committed_at < now() - interval '5 days'}), 3, 'and the old snapshots stay');
+
+# ---- tables that were created here
+
+sql(q{CREATE TABLE own (id int) USING bifang; CREATE TABLE left_alone (id int) USING bifang WITH (worker = 'off')});
+flush_thrice($_) for qw(own left_alone);
+sql("SELECT bifang.set_property('$_', 'history.expire.max-snapshot-age-ms', '1'); INSERT INTO $_ VALUES (4)") for qw(own left_alone);
+my ($snapshots, $files) = (snapshots('left_alone'), files('left_alone'));
+like((outcome($node, 'VACUUM left_alone, own'))[2], qr/WARNING:[^\n]*"left_alone"[^\n]*"worker"/x, q{a table with worker 'off' is skipped with a warning});
+ok(snapshots('left_alone') == $snapshots && files('left_alone') eq $files, 'and stays as it is');
+is(sql(q{SELECT count(*), sum(rows) FROM bifang.files('own')}), '1|4', 'the other table is flushed and compacted');
+cmp_ok(snapshots('own'), '<', $snapshots, 'and expired');
+
+# ---- a lake partition that fails
+
+sql(q{CREATE TABLE parted (id int) PARTITION BY RANGE (id); CREATE TABLE cold PARTITION OF parted FOR VALUES FROM (0) TO (10) USING bifang;
+	CREATE TABLE hot PARTITION OF parted DEFAULT; CREATE TABLE later (id int) USING bifang});
+flush_thrice('cold');
+
+# What VACUUM complains of, after the size of the emptied heap partition and the flushed rows of a later table.
+sub vacuum_parted
+{
+	sql('INSERT INTO hot VALUES (10); DELETE FROM hot; INSERT INTO later VALUES (1)');
+	my $complaints = (outcome($node, 'VACUUM parted, later'))[2];
+
+	return sql(q{SELECT pg_relation_size('hot'), sum(rows) FROM bifang.table_size('later') WHERE tier = 'parquet'}) . $complaints;
+}
+
+sql(q{SELECT bifang.set_property('cold', 'gc.enabled', 'false')});
+is(vacuum_parted(), '0|1', 'gc.enabled = false only keeps the snapshots');
+rename("$dir/lake/public/cold", "$dir/away") or die "cold: $!";
+like(vacuum_parted(), qr/^0\|2[^\n]*WARNING:[^\n]*"cold"/x, 'an unreadable lake partition gives a warning, and the other tables are vacuumed');
+
+done_testing();
