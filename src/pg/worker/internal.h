@@ -32,6 +32,8 @@ extern char *bifang_follow_if_due(const BifangSubject *b, BifangSeen *seen);
 
 /* Signals, the connection and the settings of a worker's process. */
 extern void bifang_worker_connect(Oid database);
+/* Between transactions. Takes the time zone and the like as the database has them now. */
+extern void bifang_worker_follow_settings(void);
 extern void
 bifang_worker_describe(BackgroundWorker *w, const char *function, const char *type, Oid database);
 

@@ -72,6 +72,7 @@ take_signals(Launcher *l)
 		ConfigReloadPending = false;
 		ProcessConfigFile(PGC_SIGHUP);
 		l->has_reloaded = true;
+		bifang_pool_renew();
 	}
 }
 

@@ -23,6 +23,7 @@ typedef struct Process
 	dsm_segment *segment; /* NULL: it was let go */
 	shm_mq_handle *queues[BIFANG_QUEUES];
 	BifangStamp stamp;
+	bool is_outdated; /* it gets no further task */
 } Process;
 
 static Process processes[BF_POOL_WORKERS_MAX];
@@ -59,6 +60,7 @@ start(Process *p, Oid database)
 	BackgroundWorker w;
 	BifangDesk *desk;
 
+	p->is_outdated = false;
 	p->segment = dsm_create(bifang_queue_offset(BIFANG_QUEUES), DSM_CREATE_NULL_IF_MAXSEGMENTS);
 	if (p->segment == NULL)
 		return false;
@@ -158,6 +160,11 @@ collect(int32 worker, int64 now)
 	if (bifang_pool.workers[worker].state == BF_WORKER_BUSY &&
 		shm_mq_receive(p->queues[BIFANG_QUEUE_OUTCOMES], &bytes, &message, true) == SHM_MQ_SUCCESS)
 		finish(worker, message, now);
+	if (p->is_outdated && bifang_pool.workers[worker].state == BF_WORKER_IDLE)
+	{
+		bifang_pool.workers[worker].state = BF_WORKER_LEAVING;
+		let_go(p);
+	}
 	if (!has_ended)
 		return;
 	let_go(p);
@@ -185,6 +192,13 @@ bifang_pool_work(int64 now)
 			case BF_POOL_INTERRUPT: interrupt(&processes[step.worker]); break;
 		}
 	}
+}
+
+void
+bifang_pool_renew(void)
+{
+	for (int32 i = 0; i < BF_POOL_WORKERS_MAX; i++)
+		processes[i].is_outdated = true;
 }
 
 void

@@ -81,6 +81,9 @@ extern void bifang_report_activity(int64 now);
 extern int64 bifang_pool_work(int64 now);
 /* Ends the workers of closed databases, or of all, whatever they are doing. */
 extern void bifang_pool_terminate(bool all);
+/* After a reload. Each worker leaves when its task is done, so that later tasks get new settings.
+ */
+extern void bifang_pool_renew(void);
 /* Is there no worker, and could the last one not be started? */
 extern bool bifang_pool_is_stuck(void);
 

@@ -53,6 +53,7 @@ serve(const BifangTask *task, shm_mq_handle *outcomes)
 		ConfigReloadPending = false;
 		ProcessConfigFile(PGC_SIGHUP);
 	}
+	bifang_worker_follow_settings();
 	QueryCancelPending = false; /* it was meant for the last job, or for none */
 	RESUME_CANCEL_INTERRUPTS();
 	o = bifang_run_task(task);

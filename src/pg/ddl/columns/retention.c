@@ -10,6 +10,7 @@
 #include "foreign/foreign.h"
 #include "utils/lsyscache.h"
 
+#include "base/ascii.h"
 #include "pg/ddl/table_options.h"
 #include "pg/maintain/old_rows.h"
 #include "pg/maintain/partitions.h"
@@ -66,6 +67,54 @@ follow_rename(const RenameStmt *stmt)
 	}
 }
 
+#define DIGITS "0123456789"
+
+/* Does what follows a number tell its unit beyond doubt? A number before a time of day is days. */
+static bool
+has_clear_unit(const char *rest)
+{
+	size_t n = 0;
+
+	while (*rest != '\0' && !bf_ascii_digit(*rest) && !isalpha((unsigned char) *rest))
+		rest++;
+	if (bf_ascii_digit(*rest))
+		return rest[strspn(rest, DIGITS)] == ':';
+	while (isalpha((unsigned char) rest[n]))
+		n++;
+	return n > 0 && pg_strncasecmp(rest, "m", n) != 0;
+}
+
+/* An interval reads '6M' as minutes and '90' as seconds. The forms 'P6M', '1-6' and '12:30' have
+ * their units by position. */
+static bool
+is_ambiguous(const char *age)
+{
+	if (age[0] == 'P')
+		return !isalpha((unsigned char) age[strlen(age) - 1]);
+	while (*(age += strcspn(age, DIGITS)) != '\0')
+	{
+		const size_t n = strspn(age, DIGITS ".");
+		const bool has_position = (age[n] == ':' || age[n] == '-') && bf_ascii_digit(age[n + 1]);
+
+		if (!has_position && !has_clear_unit(age + n))
+			return true;
+		age += strspn(age, has_position ? DIGITS ".:-" : DIGITS ".");
+	}
+	return false;
+}
+
+/* Only a new value is asked. A stored one keeps its meaning. */
+static void
+check_new_age(const char *age)
+{
+	if (is_ambiguous(age))
+		ereport(ERROR, (errcode(ERRCODE_FDW_INVALID_ATTRIBUTE_VALUE),
+						errmsg("ambiguous value for option \"retention\": \"%s\"", age),
+						errdetail("An interval reads \"m\" as minutes, and a number without a unit "
+								  "as seconds."),
+						errhint("Write out each unit, as in '6 months' or '6 minutes'.")));
+}
+
 static void
 check_table(Oid relid, bool is_new)
 {
@@ -77,6 +126,7 @@ check_table(Oid relid, bool is_new)
 	(void) bifang_retention_column(&o);
 	if (!is_new)
 		return;
+	check_new_age(o.retention);
 	bifang_table_check_managed(&o, "set a retention on");
 	bifang_check_is_oldest(relid, "Set the retention on that foreign table.");
 	if (!o.worker)
