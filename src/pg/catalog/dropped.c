@@ -10,6 +10,7 @@
 #include "utils/snapmgr.h"
 #include "utils/timestamp.h"
 
+#include "pg/catalog/catalog.h"
 #include "pg/catalog/rows.h"
 
 enum
@@ -116,6 +117,20 @@ bifang_dropped_last(const char *catalog, BifangName name)
 			last = d;
 	}
 	return last;
+}
+
+void
+bifang_refuse_if_newer(const BifangOptions *o)
+{
+	BifangLakeTable row;
+
+	if (bifang_options_own(o) && o->ns != NULL && o->table != NULL &&
+		bifang_catalog_lookup(o, SnapshotSelf, &row))
+		ereport(ERROR,
+				(errcode(ERRCODE_T_R_SERIALIZATION_FAILURE),
+				 errmsg("lake table %s.%s is newer than the snapshot", row.ns, row.name),
+				 errdetail("Another transaction has created, renamed or moved it meanwhile."),
+				 errhint("Run the transaction again.")));
 }
 
 const char *

@@ -226,6 +226,7 @@ refuse_missing(const BifangOptions *o, const char *catalog)
 {
 	const char *hint = bifang_dropped_hint(o, catalog);
 
+	bifang_refuse_if_newer(o);
 	ereport(ERROR, (errcode(ERRCODE_FDW_TABLE_NOT_FOUND),
 					errmsg("lake table \"%s.%s\" does not exist in catalog \"%s\"",
 						   o->ns == NULL ? "" : o->ns, o->table == NULL ? "" : o->table, catalog),

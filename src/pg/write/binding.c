@@ -240,23 +240,45 @@ bifang_binding(Relation rel, const char *verb, bool columns)
 	return &k->binding;
 }
 
-/* The snapshot's scans read the same view of the table. */
-const BifangBinding *
-bifang_binding_as_read(const BifangBinding *b, Relation rel, Snapshot snap)
+/* The columns as the snapshot's scans find them. An outside catalog may have more than its local
+ * copy. */
+static const BifangBinding *
+as_read(const BifangBinding *b, Relation rel, Snapshot snap)
 {
 	const BifangTable *t = &b->table;
 	const char *path =
 		bifang_options_outside(&t->options) ? bifang_metadata_path(&t->options, snap) : NULL;
-	BifangBinding *as_read;
+	const bool is_same = path == NULL || strcmp(path, t->row.metadata_location) == 0;
+	BifangBinding *bound;
 
-	if (path == NULL || strcmp(path, t->row.metadata_location) == 0)
+	if (is_same && b->cols != NULL)
 		return b;
-	as_read = palloc0(sizeof *as_read);
-	as_read->table = *t;
-	as_read->table.ice = bifang_lake_table(CurrentMemoryContext, t->ice->location.store, path);
-	as_read->target.schema = as_read->table.ice->schema;
-	bind_columns(as_read, rel);
-	return as_read;
+	bound = palloc0(sizeof *bound);
+	bound->table = *t;
+	if (!is_same)
+		bound->table.ice = bifang_lake_table(CurrentMemoryContext, t->ice->location.store, path);
+	bound->target.schema = bound->table.ice->schema;
+	bind_columns(bound, rel);
+	return bound;
+}
+
+const char *
+bifang_binding_loss(const BifangBinding *b, Relation rel, Snapshot snap)
+{
+	const BifangOptions *o = &b->table.options;
+
+	if (o->out_of_range != BIFANG_RANGE_ERROR || o->invalid_text != BIFANG_TEXT_ERROR)
+		return "With its option out_of_range or invalid_text, replaced values would be written "
+			   "back.";
+	b = as_read(b, rel, snap);
+	for (int f = 0; f < b->n_cols; f++)
+		if (b->cols[f].attnum == 0)
+			return psprintf("It lacks column \"%s\" of the lake table, whose values would be lost.",
+							bifang_shown(b->cols[f].name));
+		else if (b->cols[f].partial)
+			return psprintf("Column \"%s\" lacks members or some digits, which would be lost.",
+							b->cols[f].name);
+	return NULL;
 }
 
 bool

@@ -32,10 +32,9 @@ typedef struct BifangBinding
 /* With the lake table locked for writing; borrowed: it lives as long as the current memory context.
  * Raises when the table can't be written, `verb` being what was wanted. */
 extern const BifangBinding *bifang_binding(Relation rel, const char *verb, bool columns);
-/* The columns of the lake table as a scan under the snapshot finds them: an outside catalog may
- * have more than its local copy. The result is only for looking at `cols`. */
-extern const BifangBinding *
-bifang_binding_as_read(const BifangBinding *b, Relation rel, Snapshot snap);
+/* Why a row that is read under the snapshot cannot replace the stored one, as a sentence. NULL: it
+ * has all values. A binding that has only its `table` will do. */
+extern const char *bifang_binding_loss(const BifangBinding *b, Relation rel, Snapshot snap);
 /* Do its options name a table of this database's catalog? */
 extern bool bifang_binding_is_own(Relation rel);
 

@@ -93,21 +93,10 @@ unlink_modify(void *arg)
 
 /* An UPDATE writes the whole row as it was read. */
 static void
-check_lossless(const BifangBinding *b, Relation rel)
+check_lossless(const BifangBinding *b, Relation rel, Snapshot snap)
 {
-	const BifangOptions *o = &b->table.options;
-	const char *why = NULL;
+	const char *why = bifang_binding_loss(b, rel, snap);
 
-	if (o->out_of_range != BIFANG_RANGE_ERROR || o->invalid_text != BIFANG_TEXT_ERROR)
-		why =
-			"With its option out_of_range or invalid_text, replaced values would be written back.";
-	for (int f = 0; f < b->n_cols && why == NULL; f++)
-		if (b->cols[f].attnum == 0)
-			why = psprintf("It lacks column \"%s\" of the lake table, whose values would be lost.",
-						   bifang_shown(b->cols[f].name));
-		else if (b->cols[f].partial)
-			why = psprintf("Column \"%s\" lacks members or some digits, which would be lost.",
-						   b->cols[f].name);
 	if (why != NULL)
 		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
 						errmsg("cannot update foreign table \"%s\"", RelationGetRelationName(rel)),
@@ -155,7 +144,7 @@ bifang_modify_begin(EState *estate, Relation rel, BifangChanger *changer)
 	if (operation != CMD_DELETE)
 		m->buffer = bifang_buffer_take(m->to);
 	if (operation == CMD_UPDATE)
-		check_lossless(bifang_binding_as_read(m->to, rel, estate->es_snapshot), rel);
+		check_lossless(m->to, rel, estate->es_snapshot);
 	/* COPY has no plan and no command id in its state. */
 	m->cid = estate->es_plannedstmt != NULL ? estate->es_output_cid : GetCurrentCommandId(true);
 	m->subid = GetCurrentSubTransactionId();

@@ -76,6 +76,7 @@ find_row(const BifangOptions *o, Snapshot snap, BifangLakeTable *row)
 
 	if (bifang_catalog_lookup(o, snap, row))
 		return;
+	bifang_refuse_if_newer(o);
 	hint = bifang_dropped_hint(o, row->catalog);
 	ereport(ERROR,
 			(errcode(ERRCODE_FDW_TABLE_NOT_FOUND),

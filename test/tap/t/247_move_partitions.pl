@@ -122,7 +122,7 @@ like(sql($to_heap), qr/is not a lake table/, 'a heap table does not move to the 
 like(sql(q{BEGIN; CREATE FOREIGN TABLE side () SERVER lake OPTIONS (table 'h0'); INSERT INTO side VALUES ('b', 1); DROP FOREIGN TABLE side;
 	SELECT bifang.move_to_heap('h0')}), qr/violates check constraint/, 'a row outside the bounds is not attached');
 like(sql(q{BEGIN; CREATE FOREIGN TABLE side () SERVER lake OPTIONS (table 'h0'); ALTER TABLE side ADD extra text; DROP FOREIGN TABLE side;
-	SELECT bifang.move_to_heap('h0')}), qr/would lose column "extra" of the lake table/, 'a column that only the lake table has is not dropped');
+	SELECT bifang.move_to_heap('h0')}), qr/lacks column "extra" of the lake table/, 'a column that only the lake table has is not dropped');
 my $upserts = qq{SELECT bifang.move_to_lake($old, 'lake', '{"primary_key": "s", "on_conflict": "update"}')};
 like(sql(qq{BEGIN; UPDATE ev SET s = 's21' WHERE id = 20; $upserts}), qr/duplicate key/, 'on_conflict drops no row of a move');
 is(sql(qq{BEGIN; $upserts; INSERT INTO "Old one" (id, at, s) VALUES (5000, '2025-06-01', 's21'); SELECT id FROM ev WHERE s = 's21'}), "728\n5000", 'but applies afterwards');

@@ -85,14 +85,3 @@ bifang_column_other_user(const BifangTable *t, const BfField *field)
 	}
 	return InvalidOid;
 }
-
-const BfField *
-bifang_column_not_declared(const BifangTable *t)
-{
-	const BfSchema *schema = bf_ice_current_schema(t->ice->metadata);
-
-	for (int32 i = 0; i < schema->n_fields; i++)
-		if (!has_column(t->options.relid, &schema->fields[i]))
-			return &schema->fields[i];
-	return NULL;
-}

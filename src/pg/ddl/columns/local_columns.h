@@ -14,7 +14,5 @@
 extern bool bifang_columns_are_local(const BifangTable *t);
 /* Another foreign table that reads this top-level column of the lake table; InvalidOid if none. */
 extern Oid bifang_column_other_user(const BifangTable *t, const BfField *field);
-/* A top-level column of the lake table that its foreign table lacks; NULL if none. */
-extern const BfField *bifang_column_not_declared(const BifangTable *t);
 
 #endif

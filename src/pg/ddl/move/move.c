@@ -39,6 +39,7 @@
 #include "utils/snapmgr.h"
 
 #include "pg/ddl/copy.h"
+#include "pg/ddl/move/freeze.h"
 #include "pg/ddl/move/twin.h"
 #include "pg/ddl/probe.h"
 #include "pg/server/attempt.h"
@@ -186,26 +187,39 @@ stored_columns(Oid relid)
 	return s.data;
 }
 
+static int64
+insert_into_lake(const Move *m, const char *columns, const char *query)
+{
+	SPIPlanPtr plan = SPI_prepare(
+		psprintf("INSERT INTO %s (%s) %s", bifang_sql_name(m->twin.relid), columns, query), 0,
+		NULL);
+
+	if (plan == NULL || SPI_execute_snapshot(plan, NULL, NULL, m->snapshot, InvalidSnapshot, false,
+											 true, 0) != SPI_OK_INSERT)
+		elog(ERROR, "could not copy the rows of \"%s\"", get_rel_name(m->twin.partition));
+	return (int64) SPI_processed;
+}
+
 static void
 copy_rows(Move *m)
 {
 	const char *twin = bifang_sql_name(m->twin.relid);
 	const char *columns = stored_columns(m->twin.relid);
-	SPIPlanPtr plan = SPI_prepare(psprintf("INSERT INTO %s (%s) SELECT %s FROM ONLY %s", twin,
-										   columns, columns, bifang_sql_name(m->twin.partition)),
-								  0, NULL);
+	const char *query =
+		psprintf("SELECT %s FROM ONLY %s", columns, bifang_sql_name(m->twin.partition));
+	const bool is_again = m->snapshot != NULL;
 
-	if (m->snapshot != NULL)
+	if (is_again)
 	{
 		UnregisterSnapshot(m->snapshot);
 		bifang_run_utility(psprintf("TRUNCATE %s", twin));
 	}
 	m->position = is_to_lake(m) ? NULL : position_now(m);
 	m->snapshot = RegisterSnapshot(GetTransactionSnapshot());
-	if (plan == NULL || SPI_execute_snapshot(plan, NULL, NULL, m->snapshot, InvalidSnapshot, false,
-											 true, 0) != SPI_OK_INSERT)
-		elog(ERROR, "could not copy the rows of \"%s\"", get_rel_name(m->twin.partition));
-	m->rows = (int64) SPI_processed;
+	m->rows = is_to_lake(m) ? insert_into_lake(m, columns, query)
+							: bifang_insert_frozen(m->twin.relid, query, m->snapshot);
+	if (is_again && !is_to_lake(m))
+		bifang_run_utility(psprintf("REINDEX TABLE %s", twin));
 }
 
 /* Nothing has changed if the copy has seen every row that there is now, and no more. */
@@ -343,6 +357,8 @@ move(Move *m, const char *function)
 									"in the same transaction.",
 									bifang_sql_name(m->twin.parent))));
 	UnregisterSnapshot(m->snapshot);
+	if (!is_to_lake(m))
+		bifang_twin_check_values(&m->twin);
 	bifang_twin_take_place(&m->twin);
 	SPI_finish();
 	bifang_become_again(caller);

@@ -33,12 +33,15 @@
 #include "pg/catalog/walls.h"
 #include "pg/convert/literal.h"
 #include "pg/ddl/columns/constraints.h"
-#include "pg/ddl/columns/local_columns.h"
 #include "pg/ddl/copy.h"
+#include "pg/ddl/managed.h"
 #include "pg/ddl/names.h"
-#include "pg/server/encoding.h"
+#include "pg/ddl/table_options.h"
+#include "pg/write/binding.h"
 
 #define BOUNDS_CHECK "bifang_move_bounds"
+/* A foreign table has no replica identity, so its lake table remembers that of the heap table. */
+#define IDENTITY_PROPERTY "postgresql.replica-identity"
 #define RUNNING (BIFANG_LITERAL_ALL & ~BIFANG_LITERAL_NAMES)
 
 /* ---- reading the catalog ---- */
@@ -104,35 +107,49 @@ static const char *const dependents =
 	"'pg_statistic_ext'::regclass) END "
 	"UNION SELECT 'unique index ' || indexrelid::regclass FROM pg_index "
 	"WHERE indrelid = $1 AND indisunique AND NOT indisprimary "
+	"UNION SELECT 'the deferral of constraint ' || quote_ident(conname) FROM pg_constraint "
+	"WHERE conrelid = $1 AND contype = 'p' AND condeferrable "
 	"UNION SELECT 'row-level security' FROM pg_class WHERE oid = $1 AND relrowsecurity ORDER BY 1";
+
+/* What PostgreSQL allows above no foreign table. Each query names one such thing of the parent $1.
+ */
+static const struct
+{
+	const char *query;
+	const char *kind;
+	const char *hint;
+} obstacles[] = {
+	{"SELECT indexrelid::regclass FROM pg_index WHERE indrelid = $1 AND "
+	 "(indisunique OR indisexclusion)",
+	 "a primary key or a unique index",
+	 "Drop the key of the partitioned table, and add it to each partition. A partition keeps its "
+	 "own primary key in the lake."},
+	{"SELECT quote_ident(conname) FROM pg_constraint WHERE conrelid = $1 AND contype = 'f'",
+	 "a foreign key", "Drop the constraint, and add it to each partition that stays on the heap."},
+	{"SELECT quote_ident(tgname) FROM pg_trigger WHERE tgrelid = $1 AND tgconstraint <> 0 AND NOT "
+	 "tgisinternal",
+	 "a constraint trigger",
+	 "Drop the trigger, and add it to each partition that stays on the heap."},
+	{"SELECT format('%I on %s', tgname, tgrelid::regclass) FROM pg_trigger, "
+	 "pg_partition_ancestors($1) WHERE tgrelid = relid AND num_nonnulls(tgoldtable, tgnewtable) > "
+	 "0",
+	 "a trigger with transition tables", "Replace the trigger by one that fires for each row."}};
 
 static void
 check_parent(const BifangTwin *t)
 {
-	const char *key =
-		text_of(t->parent, "SELECT indexrelid::regclass FROM pg_index WHERE indrelid = $1 AND "
-						   "(indisunique OR indisexclusion)");
-	const char *reference = text_of(
-		t->parent, "SELECT conname FROM pg_constraint WHERE conrelid = $1 AND contype = 'f'");
+	for (int i = 0; i < (int) lengthof(obstacles); i++)
+	{
+		const char *name = text_of(t->parent, obstacles[i].query);
 
-	if (key != NULL)
-		ereport(ERROR,
-				(errcode(ERRCODE_WRONG_OBJECT_TYPE),
-				 errmsg("partitioned table \"%s\" cannot have a partition in the lake",
-						get_rel_name(t->parent)),
-				 errdetail("PostgreSQL allows no foreign table below a primary key or a unique "
-						   "index, such as %s.",
-						   key),
-				 errhint("Drop the key of the partitioned table, and add it to each partition. A "
-						 "partition keeps its own primary key in the lake.")));
-	if (reference != NULL)
-		ereport(ERROR, (errcode(ERRCODE_WRONG_OBJECT_TYPE),
-						errmsg("partitioned table \"%s\" cannot have a partition in the lake",
-							   get_rel_name(t->parent)),
-						errdetail("PostgreSQL allows no foreign table below a foreign key."),
-						errhint("Drop constraint \"%s\", and add it to each partition that stays "
-								"on the heap.",
-								reference)));
+		if (name != NULL)
+			ereport(ERROR, (errcode(ERRCODE_WRONG_OBJECT_TYPE),
+							errmsg("partitioned table \"%s\" cannot have a partition in the lake",
+								   get_rel_name(t->parent)),
+							errdetail("PostgreSQL cannot use a foreign table below %s, such as %s.",
+									  obstacles[i].kind, name),
+							errhint("%s", obstacles[i].hint)));
+	}
 }
 
 /* Other foreign tables would lose their lake table, or miss the later changes. */
@@ -149,17 +166,25 @@ other_foreign_table(Oid relid)
 						 : psprintf("foreign table %s", bifang_sql_name(linitial_oid(others)));
 }
 
-/* Another engine may have added it. */
-static const char *
-undeclared_column(Oid relid)
+/* Another engine may have added a column or a member. */
+void
+bifang_twin_check_values(const BifangTwin *t)
 {
-	const BfField *field;
-	BifangTable table;
+	Snapshot snap = RegisterSnapshot(GetTransactionSnapshot());
+	Relation rel = relation_open(t->partition, NoLock);
+	BifangBinding b = {0};
+	const char *why;
 
-	bifang_table_open(relid, GetActiveSnapshot(), CurrentMemoryContext, &table);
-	field = bifang_column_not_declared(&table);
-	return field == NULL ? NULL
-						 : psprintf("column \"%s\" of the lake table", bifang_shown(field->name));
+	bifang_table_open(t->partition, snap, CurrentMemoryContext, &b.table);
+	why = bifang_binding_loss(&b, rel, snap);
+	if (why != NULL)
+		ereport(ERROR, (errcode(ERRCODE_DEPENDENT_OBJECTS_STILL_EXIST),
+						errmsg("cannot move partition \"%s\"", get_rel_name(t->partition)),
+						errdetail_internal("%s", why),
+						errhint("Declare the columns as the lake table has them, with the options "
+								"out_of_range and invalid_text set to 'error'.")));
+	relation_close(rel, NoLock);
+	UnregisterSnapshot(snap);
 }
 
 void
@@ -169,11 +194,11 @@ bifang_twin_check(const BifangTwin *t)
 
 	if (t->server != NULL)
 		check_parent(t);
+	else
+		bifang_twin_check_values(t);
 	lost = text_of(t->partition, dependents);
 	if (lost == NULL)
 		lost = other_foreign_table(t->partition);
-	if (lost == NULL && t->server == NULL)
-		lost = undeclared_column(t->partition);
 	if (lost != NULL)
 		ereport(ERROR, (errcode(ERRCODE_DEPENDENT_OBJECTS_STILL_EXIST),
 						errmsg("cannot move partition \"%s\"", get_rel_name(t->partition)),
@@ -262,6 +287,40 @@ suspend_on_conflict(BifangTwin *t)
 	set_on_conflict(t, "error");
 }
 
+/* NULL: it is the default. */
+static const char *
+replica_identity(Oid relid)
+{
+	return text_of(relid, "SELECT CASE relreplident WHEN 'f' THEN 'FULL' WHEN 'n' THEN 'NOTHING' "
+						  "END FROM pg_class WHERE oid = $1");
+}
+
+static void
+remember_replica_identity(const BifangTwin *t)
+{
+	const char *identity = replica_identity(t->partition);
+
+	if (identity != NULL)
+		(void) text_of(
+			t->relid,
+			psprintf("SELECT bifang.set_property($1, '" IDENTITY_PROPERTY "', '%s')", identity));
+}
+
+/* A table that has neither a remembered identity nor a key takes the parent's. */
+static void
+restore_replica_identity(const BifangTwin *t)
+{
+	const char *identity;
+	BifangTable table;
+
+	bifang_table_open(t->partition, GetActiveSnapshot(), CurrentMemoryContext, &table);
+	identity = bf_ice_property(table.ice->metadata, IDENTITY_PROPERTY);
+	if (identity == NULL && table.options.primary_key == NULL)
+		identity = replica_identity(t->parent);
+	if (identity != NULL && (strcmp(identity, "FULL") == 0 || strcmp(identity, "NOTHING") == 0))
+		alter(t, psprintf("REPLICA IDENTITY %s", identity));
+}
+
 void
 bifang_twin_create(BifangTwin *t)
 {
@@ -279,7 +338,12 @@ bifang_twin_create(BifangTwin *t)
 															t->server, lake_options(t));
 	bifang_literal_end(level);
 	if (t->server != NULL)
+	{
 		suspend_on_conflict(t);
+		remember_replica_identity(t);
+	}
+	else
+		restore_replica_identity(t);
 	add_constraints(t, "contype = 'c' AND convalidated");
 	alter(t,
 		  psprintf("ADD CONSTRAINT " BOUNDS_CHECK " CHECK (%s)", bounds != NULL ? bounds : "true"));
@@ -414,6 +478,21 @@ static const char *const trigger_states =
 	"FROM pg_trigger g, pg_trigger p WHERE g.tgrelid = $1 AND p.oid = g.tgparentid "
 	"AND p.tgenabled <> g.tgenabled AND g.tgconstraint = 0";
 
+/* A managed lake table is renamed along, unless the caller has chosen its name. */
+static void
+take_name(const BifangTwin *t, const char *name)
+{
+	const bool stays =
+		t->server != NULL && bifang_owns_lake_table(t->relid) &&
+		DatumGetBool(DirectFunctionCall2(jsonb_exists, t->options, CStringGetTextDatum("table")));
+
+	if (stays)
+		bifang_set_table_option(t->relid, "managed", "false");
+	alter(t, psprintf("RENAME TO %s", name));
+	if (stays)
+		bifang_set_table_option(t->relid, "managed", "true");
+}
+
 void
 bifang_twin_take_place(const BifangTwin *t)
 {
@@ -429,7 +508,7 @@ bifang_twin_take_place(const BifangTwin *t)
 	copy_privileges_and_comments(t);
 	run(psprintf("DROP %s %s", t->server == NULL ? "FOREIGN TABLE" : "TABLE",
 				 bifang_sql_name(t->partition)));
-	alter(t, psprintf("RENAME TO %s", name));
+	take_name(t, name);
 	attach(t, bounds);
 	alter(t, "DROP CONSTRAINT " BOUNDS_CHECK);
 	foreach (lc, triggers)

@@ -23,6 +23,8 @@ typedef struct BifangTwin
 
 /* Raises if the partition or its parent has something that the twin could not keep. */
 extern void bifang_twin_check(const BifangTwin *t);
+/* The part of that check which other engines can change: a heap table would get all values. */
+extern void bifang_twin_check_values(const BifangTwin *t);
 extern void bifang_twin_create(BifangTwin *t);
 /* For a heap table that has its rows. */
 extern void bifang_twin_build_indexes(const BifangTwin *t);
