@@ -32,6 +32,7 @@
 #include "pg/server/remove.h"
 #include "pg/write/choices.h"
 #include "pg/write/locks.h"
+#include "pg/write/owner.h"
 #include "pg/write/witness.h"
 
 /* Each holds a row group in memory, and a statement may route its rows to many partitions. */
@@ -90,6 +91,17 @@ is_in_data_directory(const char *dir)
 	return !bf_is_uri(dir) && bifang_in_data_directory(dir);
 }
 
+/* The directory's owner removes the data files that it does not know, and it knows no load of a
+ * copy of its database. Another engine's table has no such owner. */
+static bool
+keeps_loaded_files(const BfIceTable *t)
+{
+	return bifang_table_is_own(t) ||
+		   (bf_ice_property(t->metadata, BIFANG_ORIGIN_PROPERTY) == NULL &&
+			bifang_owner_of(t->location.store, t->location.found, t->metadata->uuid) ==
+				BIFANG_OWNER_NONE);
+}
+
 /* Standbys and backups have the rows of the log. Loaded rows need both the data files and the load
  * file, which for an outside catalog lies in the server's own warehouse. */
 static bool
@@ -101,9 +113,11 @@ takes_loads(const BifangTable *t)
 	if (o->direct_load == BIFANG_DIRECT_OFF || location_of(t->ice) == NULL ||
 		!bifang_rows_exist("release"))
 		return false;
-	return o->direct_load == BIFANG_DIRECT_ON ||
-		   (!asks_for_wal(o) && !is_in_data_directory(location_of(t->ice)) &&
-			!is_in_data_directory(t->ice->location.found));
+	if (o->direct_load != BIFANG_DIRECT_ON &&
+		(asks_for_wal(o) || is_in_data_directory(location_of(t->ice)) ||
+		 is_in_data_directory(t->ice->location.found)))
+		return false;
+	return keeps_loaded_files(t->ice);
 }
 
 static int

@@ -7,6 +7,7 @@
 #include "miscadmin.h"
 #include "utils/snapmgr.h"
 
+#include "base/sort.h"
 #include "exec/read/ledger_reader.h"
 #include "log/offload/gone.h"
 #include "pg/catalog/store/access.h"
@@ -143,10 +144,22 @@ add_paths(const BfIceTable *t, const char *load_file, bool may_be_gone, List **p
 	return BF_OK;
 }
 
+static bool
+has_ledger(const List *ledgers, int64 id)
+{
+	int at;
+
+	BF_SEARCH(int, at, list_length(ledgers), i, ((BifangLedger *) list_nth(ledgers, i))->id < id);
+	return at < list_length(ledgers) && ((BifangLedger *) list_nth(ledgers, at))->id == id;
+}
+
+/* A load that has not committed writes its load file after its row, and an abort removes the file.
+ * Until the commit, its lock keeps the data files. */
 BfStatus
 bifang_loaded_paths(int64 table_id, const BfIceTable *t, const List *others, List **paths,
 					BfError *err)
 {
+	const List *committed = bifang_catalog_ledgers(table_id, SnapshotSelf);
 	ListCell *lc;
 
 	*paths = NIL;
@@ -156,7 +169,8 @@ bifang_loaded_paths(int64 table_id, const BfIceTable *t, const List *others, Lis
 
 		/* bifang.repair() has given up the rows of a load file that is gone. */
 		if (bifang_ledger_is_load(l))
-			BF_TRY(add_paths(t, l->offload_path, l->lost != NULL, paths, err));
+			BF_TRY(add_paths(t, l->offload_path, l->lost != NULL || !has_ledger(committed, l->id),
+							 paths, err));
 	}
 	foreach (lc, others)
 		BF_TRY(add_paths(t, lfirst(lc), true, paths, err));

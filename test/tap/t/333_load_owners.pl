@@ -1,0 +1,47 @@
+# Garbage removal and loads that it does not know: those of a copy of the cluster, and those that have not committed.
+use strict;
+use warnings;
+use PostgreSQL::Test::Cluster;
+use PostgreSQL::Test::Utils;
+use Test::More;
+use Lake;
+use Peer qw(open_session said);
+
+my $dir = PostgreSQL::Test::Utils::tempdir();
+my $node = new_lake('original', options => "warehouse '$dir/lake'", init => [ allows_streaming => 1 ], fsync => 'off', 'bifang.garbage_grace' => 0);
+my $load = 'INSERT INTO t (i) SELECT generate_series(1, 100000)';
+my $garbage = 'SELECT FROM bifang.remove_garbage();' x 3;
+
+sub load_files { return glob "$dir/lake/public/t/_offload/{,*/}*.load.avro"; }
+
+$node->safe_psql('postgres', 'CREATE DATABASE restored');
+system_or_bail('pg_dump', '-f', "$dir/dump", '-d', $node->connstr('postgres'));
+$node->safe_psql('restored', slurp_file("$dir/dump"));
+$node->backup('base', backup_options => ['--checkpoint=fast']);
+my $copy = PostgreSQL::Test::Cluster->new('copy');
+$copy->init_from_backup($node, 'base');
+$copy->start;
+
+for my $case ([ 'a copy of the cluster', $copy, 'postgres' ], [ 'a restored dump', $node, 'restored' ])
+{
+	my ($what, $server, $database) = @$case;
+
+	$server->safe_psql($database, $load);
+	$node->safe_psql('postgres', $garbage);
+	is(join(q{}, ($server->psql($database, 'SELECT sum(i) FROM t'))[ 1, 2 ]), 5_000_050_000, "$what keeps its rows");
+}
+$copy->stop;
+
+# The load's file is moved aside, as if its transaction had not written it yet.
+my $loader = open_session($node);
+my %before = map { $_ => 1 } load_files();
+said($loader, "BEGIN; $load");
+my ($file) = grep { !$before{$_} } load_files();
+ok($file && rename($file, "$dir/aside"), 'the owner still loads');
+unlike((outcome($node, "SET client_min_messages = debug1; $garbage"))[2], qr/load[.]avro/x, 'garbage removal does not miss the file of a running load');
+rename("$dir/aside", $file) or die "$file: $!";
+said($loader, 'COMMIT');
+$loader->quit;
+is($node->safe_psql('postgres', "$garbage SELECT sum(i) FROM t"), 5_000_050_000, 'and leaves its rows');
+
+done_testing();
