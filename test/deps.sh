@@ -55,6 +55,8 @@ if [ "$for" = test ]; then
 	if apt-cache show clang-format-14 >/dev/null 2>&1; then packages="$packages clang-format-14"; fi
 	# The manual's example with pg_partman is run.
 	if apt-cache show "postgresql-$major-partman" >/dev/null 2>&1; then packages="$packages postgresql-$major-partman"; fi
+	# A mirror follows a table that pg_repack rewrites.
+	if apt-cache show "postgresql-$major-repack" >/dev/null 2>&1; then packages="$packages postgresql-$major-repack"; fi
 fi
 
 missing=

@@ -3,6 +3,7 @@
  */
 #include "pg/capture/decode.h"
 
+#include "access/detoast.h"
 #include "access/genam.h"
 #include "access/heapam_xlog.h"
 #include "access/htup_details.h"
@@ -17,12 +18,15 @@
 #include "utils/hsearch.h"
 #include "utils/inval.h"
 #include "utils/memutils.h"
+#include "utils/syscache.h"
 #include "utils/timestamp.h"
 
 #include "pg/server/settings.h"
 #include "pg/server/version.h"
 
 #define RECORDS_PER_LOOK 4096
+/* A message must stay below the largest allocation, and a value's text can be twice its size. */
+#define MESSAGE_BYTES_MAX ((Size) 1000 << 20)
 
 typedef struct Leaf
 {
@@ -94,6 +98,16 @@ describe(BifangDecoder *d, Relation rel)
 	bifang_inbox_put(d->upstream->inbox, InvalidTransactionId, m->data, m->len);
 }
 
+/* An error while decoding would come again at each attempt, and stop all mirrors of the slot. */
+static bool
+fits(const StringInfoData *message, Form_pg_attribute att, Datum value)
+{
+	const Size growth = att->atttypid >= FirstGenbkiObjectId ? 2 : 1;
+
+	return att->attlen != -1 ||
+		   (Size) message->len + growth * toast_raw_datum_size(value) <= MESSAGE_BYTES_MAX;
+}
+
 static void
 add_row(BifangDecoder *d, char kind, TupleDesc desc, HeapTuple tuple)
 {
@@ -112,6 +126,8 @@ add_row(BifangDecoder *d, char kind, TupleDesc desc, HeapTuple tuple)
 			pq_sendbyte(&d->message, BIFANG_VALUE_NULL);
 		else if (att->attlen == -1 && VARATT_IS_EXTERNAL_ONDISK(DatumGetPointer(d->values[i])))
 			pq_sendbyte(&d->message, BIFANG_VALUE_UNCHANGED);
+		else if (!fits(&d->message, att, d->values[i]))
+			pq_sendbyte(&d->message, BIFANG_VALUE_UNREADABLE);
 		else
 			bifang_message_add_value(&d->message, att, d->values[i]);
 	}
@@ -144,6 +160,20 @@ on_change(LogicalDecodingContext *ctx, ReorderBufferTXN *txn, Relation rel,
 	d->upstream->n_changes++;
 	MemoryContextSwitchTo(caller);
 	MemoryContextReset(d->change_cxt);
+}
+
+static void
+on_truncate(LogicalDecodingContext *ctx, ReorderBufferTXN *txn, int n, Relation rels[],
+			ReorderBufferChange *change)
+{
+	StringInfo m = &decoder->message;
+
+	for (int i = 0; i < n; i++)
+		if (hash_search(decoder->leaves, &RelationGetRelid(rels[i]), HASH_FIND, NULL) != NULL)
+		{
+			bifang_message_begin(m, 'T', RelationGetRelid(rels[i]));
+			bifang_inbox_put(decoder->upstream->inbox, txn->xid, m->data, m->len);
+		}
 }
 
 static void
@@ -214,7 +244,6 @@ on_startup(LogicalDecodingContext *ctx, OutputPluginOptions *options, bool is_in
 	options->output_type = OUTPUT_PLUGIN_BINARY_OUTPUT;
 }
 
-/* TRUNCATE has no callback, because the shape shows it. */
 void
 _PG_output_plugin_init(OutputPluginCallbacks *callbacks)
 {
@@ -222,6 +251,7 @@ _PG_output_plugin_init(OutputPluginCallbacks *callbacks)
 	callbacks->filter_by_origin_cb = is_of_other_table;
 	callbacks->begin_cb = on_begin;
 	callbacks->change_cb = on_change;
+	callbacks->truncate_cb = on_truncate;
 	callbacks->commit_cb = on_commit;
 }
 
@@ -325,13 +355,31 @@ bifang_decoder_new(BifangUpstream *u, const char *slot, const List *leaves, Bifa
 	MemoryContextSwitchTo(caller);
 }
 
+/* pg_repack and its like fill another table, and then give its files to the source. */
+static bool
+has_filtered_file(const BifangDecoder *d, Oid relid)
+{
+	HeapTuple tuple = SearchSysCache1(RELOID, ObjectIdGetDatum(relid));
+	Oid filenode;
+	Oid toast;
+
+	if (tuple == NULL)
+		return false;
+	filenode = ((Form_pg_class) GETSTRUCT(tuple))->relfilenode;
+	toast = ((Form_pg_class) GETSTRUCT(tuple))->reltoastrelid;
+	ReleaseSysCache(tuple);
+	return hash_search(d->other_filenodes, &filenode, HASH_FIND, NULL) != NULL ||
+		   (OidIsValid(toast) && has_filtered_file(d, toast));
+}
+
 bool
 bifang_decoder_has(const BifangDecoder *d, const List *leaves)
 {
 	ListCell *lc;
 
 	foreach (lc, leaves)
-		if (hash_search(d->leaves, &lfirst_oid(lc), HASH_FIND, NULL) == NULL)
+		if (hash_search(d->leaves, &lfirst_oid(lc), HASH_FIND, NULL) == NULL ||
+			has_filtered_file(d, lfirst_oid(lc)))
 			return false;
 	return true;
 }

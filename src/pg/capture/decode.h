@@ -19,7 +19,7 @@ typedef struct BifangDecoder BifangDecoder;
 /* For the transactions that commit from u->reached on. Sets *out before anything can fail. */
 extern void
 bifang_decoder_new(BifangUpstream *u, const char *slot, const List *leaves, BifangDecoder **out);
-/* Was it made for all of these? */
+/* Does it pass on the changes of all these leaves, in the files that they have now? */
 extern bool bifang_decoder_has(const BifangDecoder *d, const List *leaves);
 /* The limit's end is flushed. */
 extern void bifang_decoder_read(BifangDecoder *d, const BifangReadLimit *limit);

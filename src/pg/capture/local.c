@@ -130,7 +130,7 @@ position(BifangUpstream *u, BifangMirrorSet *set, bool is_exact)
 	return l->end;
 }
 
-static void
+static const char *
 read_changes(BifangUpstream *u, const BifangMirrorSet *set, const List *leaves,
 			 const BifangReadLimit *limit)
 {
@@ -142,6 +142,7 @@ read_changes(BifangUpstream *u, const BifangMirrorSet *set, const List *leaves,
 	if (l->decoder == NULL)
 		bifang_decoder_new(u, set->slot, leaves, &l->decoder);
 	bifang_decoder_read(l->decoder, limit);
+	return NULL;
 }
 
 static void

@@ -32,6 +32,13 @@ bifang_message_relid(const char *data, int length)
 	return pg_ntoh32(relid);
 }
 
+Oid
+bifang_message_partition(StringInfo message)
+{
+	message->cursor = HEAD_BYTES;
+	return pq_getmsgint(message, 4);
+}
+
 BifangLayout *
 bifang_message_layout(StringInfo message)
 {
@@ -62,14 +69,15 @@ read_row(StringInfo message, int n, bool is_local, BifangValue *values)
 	for (BifangValue *v = values; v < values + n; v++)
 	{
 		v->kind = (BifangValueKind) pq_getmsgbyte(message);
-		if (v->kind == BIFANG_VALUE_NULL || v->kind == BIFANG_VALUE_UNCHANGED)
+		if (v->kind == BIFANG_VALUE_NULL || v->kind == BIFANG_VALUE_UNCHANGED ||
+			v->kind == BIFANG_VALUE_UNREADABLE)
 			continue;
 		if (v->kind != BIFANG_VALUE_TEXT && !(v->kind == BIFANG_VALUE_DATUM && is_local))
 			refuse("a value of an unknown kind");
 		v->length = (int32) pq_getmsgint(message, 4);
 		v->data = unconstify(char *, pq_getmsgbytes(message, v->length));
-		if (!is_local)
-			(void) pg_verifymbstr(v->data, v->length, false);
+		if (!is_local && !pg_verifymbstr(v->data, v->length, true))
+			v->kind = BIFANG_VALUE_UNREADABLE;
 	}
 }
 

@@ -5,10 +5,14 @@
  *   'I' relid:4 'N' row
  *   'U' relid:4 [ 'K' row | 'O' row ] 'N' row         K: the old key; O: the whole old row
  *   'D' relid:4 ( 'K' row | 'O' row )
- *   row = n:2 { 'n' | 'u' | 't' length:4 text | 'd' length:4 bytes }
+ *   row = n:2 { 'n' | 'u' | 't' length:4 text | 'd' length:4 bytes | 'x' }
  *
  * https://www.postgresql.org/docs/current/protocol-logicalrep-message-formats.html specifies them,
- * except for 'd'. That is a Datum of a built-in type, which only a source in this database gives.
+ * except for 'd' and 'x'. A 'd' is a Datum of a built-in type, which only a source in this database
+ * gives. These two messages are our own:
+ *
+ *   'T' relid:4                the table was truncated
+ *   'P' relid:4 partition:4    this partition has changes that come as changes of its root
  */
 #ifndef BIFANG_PG_CAPTURE_MESSAGE_H
 #define BIFANG_PG_CAPTURE_MESSAGE_H
@@ -23,7 +27,8 @@ typedef enum BifangValueKind
 	BIFANG_VALUE_NULL = 'n',
 	BIFANG_VALUE_UNCHANGED = 'u', /* a large value that an UPDATE has left alone */
 	BIFANG_VALUE_TEXT = 't',
-	BIFANG_VALUE_DATUM = 'd'
+	BIFANG_VALUE_DATUM = 'd',
+	BIFANG_VALUE_UNREADABLE = 'x' /* too large for a message, or not in this database's encoding */
 } BifangValueKind;
 
 typedef struct BifangValue
@@ -56,8 +61,10 @@ typedef struct BifangRowChange
 	BifangValue *new;
 } BifangRowChange;
 
-/* The table that a message of these four kinds is about. */
+/* The table that a message is about. */
 extern Oid bifang_message_relid(const char *data, int length);
+/* The partition that a 'P' names. */
+extern Oid bifang_message_partition(StringInfo message);
 extern BifangLayout *bifang_message_layout(StringInfo message);
 /* Raises unless the rows have `n` columns. It writes zero bytes into the message. */
 extern void

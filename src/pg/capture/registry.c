@@ -62,7 +62,8 @@ static const Size mirror_offsets[] = {MIRROR(schema),
 									  MIRROR(copy_bytes),
 									  MIRROR(trouble.failures),
 									  MIRROR(trouble.retry_at),
-									  MIRROR(trouble.error)};
+									  MIRROR(trouble.error),
+									  MIRROR(has.fields)};
 static const BifangFields mirror_fields = {"schema_mirror_table", sizeof(BifangMirror), MIRROR(row),
 										   lengthof(mirror_offsets), mirror_offsets};
 

@@ -4,6 +4,7 @@
 #include "pg/capture/set.h"
 
 #include "access/transam.h"
+#include "utils/lsyscache.h"
 
 BifangShape *
 bifang_mirror_shape(BifangMirror *m)
@@ -53,6 +54,16 @@ bifang_mirror_lacks_rows(const BifangMirror *m)
 	return !m->is_removed &&
 		   (m->state == BIFANG_MIRROR_OUTDATED || m->state == BIFANG_MIRROR_COPYING ||
 			(m->state == BIFANG_MIRROR_FOLLOWING && m->has.pending != NIL));
+}
+
+void
+bifang_mirror_warn_of_new_source(const BifangMirror *m, const char *name)
+{
+	ereport(
+		WARNING,
+		(errmsg("the rows of mirror \"%s\" are replaced, because another table is named \"%s\" now",
+				get_rel_name(m->target), name),
+		 errhint("Older snapshots of the mirror have the former rows until they expire.")));
 }
 
 BifangMirror *

@@ -31,6 +31,7 @@ typedef struct BifangMirrored
 {
 	Datum stored; /* the shape as jsonb, perhaps toasted; 0: there is none */
 	List *targets;
+	List *fields;		/* the targets' fields in the lake table; NIL: release 0.4 stored none */
 	BifangShape *shape; /* see bifang_mirror_shape() */
 	bool by_names;		/* the shape's numbers, and the targets, may mean other columns by now */
 	List *left_out;		/* String: columns that stay out, whether the source has them or not */
@@ -63,6 +64,7 @@ typedef struct BifangMirror
 	int64 held_bytes;
 	int64 copy_bytes; /* of the copy that is due; negative: not measured */
 	BifangTrouble trouble;
+	const char *follows; /* of a single mirror; see singles.h */
 
 	/* Not stored. */
 	ItemPointerData row; /* invalid: it is not stored yet */
@@ -81,7 +83,7 @@ typedef struct BifangMirroring
 	const char *publication; /* that the user has given; NULL: the set has one of the slot's name */
 	List *exclude;			 /* String */
 	Datum options;			 /* jsonb */
-	bool replaces;
+	bool replaces;			 /* counts only during the call, although release 0.4 stored it */
 } BifangMirroring;
 
 /* How the slot stood when the set was stored. */
@@ -90,6 +92,7 @@ typedef struct BifangSlotReport
 	const char *status;
 	int64 lag_bytes;
 	int64 wal_bytes;
+	XLogRecPtr wal_end; /* not stored; invalid: the source was not asked */
 } BifangSlotReport;
 
 typedef struct BifangMirrorSet
@@ -99,7 +102,7 @@ typedef struct BifangMirrorSet
 	BifangMirroring asked;
 	const char *holder; /* the database, in this copy of the cluster, that the slot serves */
 	const char *slot;
-	const char *history;	/* of the source when the slot was made; NULL: there is no slot yet */
+	const char *history;	/* of the source, up to applied_lsn; NULL: there is no slot yet */
 	XLogRecPtr slot_start;	/* no two slots of the set have the same */
 	XLogRecPtr applied_lsn; /* the mirrors have all transactions that committed before it */
 	TimestampTz applied_at; /* the source's state of that time */
@@ -141,6 +144,8 @@ extern void bifang_mirror_set_shape(BifangMirror *m, BifangShape *shape);
 extern bool bifang_mirror_lacks_rows(const BifangMirror *m);
 /* Are its changes applied or held? */
 extern bool bifang_mirror_takes_changes(const BifangMirror *m);
+/* Tells that its rows are replaced, because another table has the name of its source. */
+extern void bifang_mirror_warn_of_new_source(const BifangMirror *m, const char *name);
 /* NULL if the set has none. */
 extern BifangMirror *bifang_set_mirror(const BifangMirrorSet *set, Oid target);
 

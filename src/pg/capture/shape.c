@@ -371,7 +371,7 @@ leaves_follow(const BifangShape *old, const BifangShape *now, const List *pendin
 			 (OidIsValid(a->toast_filenode) && a->toast_filenode != b->toast_filenode)))
 			return false;
 	}
-	return !now->via_root || equal(bifang_shape_leaf_oids(old), bifang_shape_leaf_oids(now));
+	return true;
 }
 
 /* Both lists have the same order. A new label of an enum changes no value. */

@@ -34,7 +34,9 @@ typedef struct BifangSourceColumn
 /* A partition's place in its parent. */
 typedef struct BifangBound
 {
-	List *key;			/* String: the parent's partition key; "" for an expression */
+	/* String: the parent's partition key. It has "" for an expression, and for a column whose equal
+	 * values can differ, by its collation, its operator class or its members. */
+	List *key;
 	const char *values; /* FOR VALUES ..., or DEFAULT */
 } BifangBound;
 

@@ -9,6 +9,8 @@
 #include "catalog/namespace.h"
 #include "catalog/pg_class.h"
 #include "catalog/pg_type.h"
+#include "commands/defrem.h"
+#include "foreign/foreign.h"
 #include "utils/array.h"
 #include "utils/lsyscache.h"
 
@@ -40,7 +42,9 @@ static const Size offsets[] = {AT(mirror.target),
 							   AT(leaves),
 							   AT(mirror.has.left_out),
 							   AT(mirror.has.stored),
-							   AT(mirror.has.kept)};
+							   AT(mirror.has.kept),
+							   AT(mirror.has.fields),
+							   AT(mirror.follows)};
 static const BifangFields fields = {"mirror", sizeof(Row), AT(set.row), lengthof(offsets), offsets};
 
 /* ---- shapes as arrays ---- */
@@ -175,7 +179,10 @@ bifang_single_new(Oid source, Oid target)
 {
 	Row *r = palloc0(sizeof *r);
 
-	r->mirror = (BifangMirror){.source = source, .target = target, .state = BIFANG_MIRROR_OUTDATED};
+	r->mirror = (BifangMirror){.source = source,
+							   .target = target,
+							   .state = BIFANG_MIRROR_OUTDATED,
+							   .follows = BIFANG_FOLLOWS_NAME};
 	return set_of(r);
 }
 
@@ -195,6 +202,20 @@ bifang_single_drop(const BifangMirrorSet *set)
 	bifang_slot_drop_at_commit(set->slot);
 }
 
+/* For a row from a dump, or from before the update. Release 0.3 stored no shape. Release 0.4 stored
+ * one at its first ingest, but had marked the tables of 0.3 with an option. */
+static bool
+seems_of_third_release(const BifangMirror *m)
+{
+	ListCell *lc;
+
+	foreach (lc, get_rel_name(m->target) != NULL ? GetForeignTable(m->target)->options : NIL)
+		if (strcmp(lfirst_node(DefElem, lc)->defname, "direct_load") == 0 &&
+			strcmp(defGetString(lfirst(lc)), "false") == 0)
+			return true;
+	return m->has.stored == 0;
+}
+
 bool
 bifang_single_follow_name(BifangMirrorSet *set)
 {
@@ -202,12 +223,15 @@ bifang_single_follow_name(BifangMirrorSet *set)
 	const BifangShape *shape = bifang_mirror_shape(m);
 	Oid named;
 
-	if (shape == NULL || shape->json == NULL)
+	if (m->follows == NULL)
+		m->follows = seems_of_third_release(m) ? BIFANG_FOLLOWS_TABLE : BIFANG_FOLLOWS_NAME;
+	if (strcmp(m->follows, BIFANG_FOLLOWS_NAME) != 0 || shape == NULL || shape->json == NULL)
 		return false;
 	named = get_relname_relid(shape->name, get_namespace_oid(shape->schema, true));
 	if (named == m->source || (get_rel_relkind(named) != RELKIND_RELATION &&
 							   get_rel_relkind(named) != RELKIND_PARTITIONED_TABLE))
 		return false;
+	bifang_mirror_warn_of_new_source(m, shape->name);
 	bifang_mirror_set_state(set, m, BIFANG_MIRROR_OUTDATED);
 	m->source = named;
 	return true;

@@ -58,9 +58,10 @@ typedef struct BifangUpstreamCalls
 
 	/* The end of the WAL. `is_exact`: it is behind every commit that a snapshot has seen. */
 	XLogRecPtr (*position)(BifangUpstream *u, BifangMirrorSet *set, bool is_exact);
-	/* Puts changes of at least these leaves into the inbox, from `reached` on. */
-	void (*read)(BifangUpstream *u, const BifangMirrorSet *set, const List *leaves,
-				 const BifangReadLimit *limit);
+	/* Puts changes of at least these leaves into the inbox, from `reached` on. Returns why the
+	 * slot will never get beyond a change, or NULL. */
+	const char *(*read)(BifangUpstream *u, const BifangMirrorSet *set, const List *leaves,
+						const BifangReadLimit *limit);
 	/* Lets go of the slot. */
 	void (*end_reading)(BifangUpstream *u);
 	/* The source may forget the transactions before `confirmed`. */
@@ -86,7 +87,9 @@ struct BifangUpstream
 	int version;   /* of the server, as PG_VERSION_NUM */
 	Oid gives_way; /* the set whose BIFANG_SET_ALTER ends a wait; InvalidOid: none */
 	BifangInbox *inbox;
-	XLogRecPtr reached; /* all transactions that committed before it were read; 0: not begun */
+	XLogRecPtr reached;	 /* all transactions that committed before it were read; 0: not begun */
+	const char *history; /* the set's, at `reached`; NULL: it stays as it is */
+	bool hides_truncate; /* no message tells of a TRUNCATE */
 	XLogRecPtr confirmed;
 	TimestampTz last_commit;		   /* of those that were read */
 	int64 n_changes;				   /* by the last read */

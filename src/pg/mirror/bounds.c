@@ -4,11 +4,18 @@
 #include "pg/mirror/bounds.h"
 
 #include "access/transam.h"
+#include "catalog/pg_type.h"
+#include "executor/executor.h"
 #include "nodes/parsenodes.h"
+#include "optimizer/optimizer.h"
+#include "parser/parse_clause.h"
+#include "parser/parse_collate.h"
+#include "parser/parse_relation.h"
 #include "parser/parser.h"
 #include "utils/builtins.h"
 #include "utils/lsyscache.h"
 
+#include "pg/capture/sql.h"
 #include "pg/catalog/option/options.h"
 
 #define COLUMN_BEGIN '\1'
@@ -87,17 +94,39 @@ range_side(Level *l, const List *values, bool is_lower)
 					is_lower ? (is_above ? ">" : ">=") : (is_above ? "<=" : "<"), literals.data);
 }
 
+/* The lower bits of a numeric's modifier are its scale, with a sign. */
+static int
+scale_of(int32 typmod)
+{
+	return (((typmod - VARHDRSZ) & 0x7ff) ^ 0x400) - 0x400;
+}
+
+/* A single mirror's column can have fewer digits than its source. */
+static bool
+may_round(Oid typid, int32 from, int32 to)
+{
+	if (to < 0 || from < 0)
+		return to >= 0;
+	return typid == NUMERICOID ? scale_of(to) < scale_of(from) : to < from;
+}
+
 /* Equal values must be equal here too, and for a range have the same order. */
 static bool
 compares_alike(const BifangSourceColumn *c, Oid target, bool is_range)
 {
-	const Oid typid = c != NULL && c->target > 0 ? get_atttype(target, c->target) : InvalidOid;
+	Oid typid;
+	int32 typmod;
+	Oid collation;
 
-	if (!OidIsValid(typid) || c->n_dims > 0)
+	if (c == NULL || c->target <= 0 || c->n_dims > 0 || !OidIsValid(get_atttype(target, c->target)))
+		return false;
+	get_atttypetypmodcoll(target, c->target, &typid, &typmod, &collation);
+	if (OidIsValid(collation) && (is_range || !get_collation_isdeterministic(collation)))
 		return false;
 	if (c->base >= FirstGenbkiObjectId)
 		return !is_range && c->facts != NIL;
-	return getBaseType(typid) == c->base && !(is_range && type_is_collatable(typid));
+	typid = getBaseTypeAndTypmod(typid, &typmod);
+	return typid == c->base && !may_round(typid, c->base_typmod, typmod);
 }
 
 static const PartitionBoundSpec *
@@ -166,26 +195,56 @@ own_condition(const BifangShape *shape, const BifangLeaf *leaf, Oid target)
 	return all;
 }
 
+char *
+bifang_bounds_of_all(const BifangShape *shape, const List *leaves, Oid target)
+{
+	StringInfoData all;
+	ListCell *lc;
+
+	initStringInfo(&all);
+	foreach (lc, shape->leaves)
+	{
+		const char *own = list_member_oid(leaves, ((const BifangLeaf *) lfirst(lc))->relid)
+							  ? own_condition(shape, lfirst(lc), target)
+							  : "";
+
+		if (own == NULL)
+			return NULL;
+		appendStringInfo(&all, "%s%s", all.len > 0 && own[0] != '\0' ? " OR " : "", own);
+	}
+	return all.len > 0 ? all.data : pstrdup("false");
+}
+
 /* A default partition has the rows that no other one has. */
 char *
-bifang_bounds_of(const BifangShape *shape, const BifangLeaf *leaf, Oid target)
+bifang_bounds_of_some(const BifangShape *shape, const List *leaves, Oid target)
 {
-	char *own = own_condition(shape, leaf, target);
-	StringInfoData others;
-	ListCell *lc;
+	char *own = bifang_bounds_of_all(shape, leaves, target);
+	const char *others;
 
 	if (own != NULL)
 		return own;
-	initStringInfo(&others);
-	foreach (lc, shape->leaves)
-	{
-		const char *other = lfirst(lc) != leaf ? own_condition(shape, lfirst(lc), target) : "false";
+	others = bifang_bounds_of_all(shape, list_difference_oid(bifang_shape_leaf_oids(shape), leaves),
+								  target);
+	return others != NULL ? psprintf("(%s) IS NOT TRUE", others) : NULL;
+}
 
-		if (other == NULL)
-			return NULL;
-		appendStringInfo(&others, "%s%s", others.len > 0 ? " OR " : "", other);
-	}
-	return psprintf("(%s) IS NOT TRUE", others.data);
+char *
+bifang_bounds_of(const BifangShape *shape, const BifangLeaf *leaf, Oid target)
+{
+	return bifang_bounds_of_some(shape, list_make1_oid(leaf->relid), target);
+}
+
+List *
+bifang_bounds_vague(const BifangShape *shape, Oid target)
+{
+	List *vague = NIL;
+	ListCell *lc;
+
+	foreach (lc, shape->leaves)
+		if (own_condition(shape, lfirst(lc), target) == NULL)
+			vague = lappend_oid(vague, ((const BifangLeaf *) lfirst(lc))->relid);
+	return vague;
 }
 
 /* ---- conditions ---- */
@@ -233,6 +292,33 @@ char *
 bifang_bounds_sql(const char *condition, const BifangShape *shape, Oid target)
 {
 	return replace_columns(condition, shape, target, NULL);
+}
+
+void
+bifang_bounds_delete(const char *condition, const BifangShape *shape, Oid target)
+{
+	(void) bifang_capture_execute(psprintf("DELETE FROM ONLY %s WHERE %s",
+										   bifang_qualified_name(target),
+										   bifang_bounds_sql(condition, shape, target)));
+}
+
+ExprState *
+bifang_bounds_compile(const char *condition, const BifangShape *shape, Relation target)
+{
+	const char *sql =
+		psprintf("SELECT WHERE %s", bifang_bounds_sql(condition, shape, RelationGetRelid(target)));
+	Node *stmt = linitial_node(RawStmt, raw_parser(sql, RAW_PARSE_DEFAULT))->stmt;
+	ParseState *names = make_parsestate(NULL);
+	Node *test;
+
+	addNSItemToQuery(
+		names, addRangeTableEntryForRelation(names, target, AccessShareLock, NULL, false, true),
+		false, true, true);
+	test = transformWhereClause(names, castNode(SelectStmt, stmt)->whereClause, EXPR_KIND_WHERE,
+								"WHERE");
+	assign_expr_collations(names, test);
+	free_parsestate(names);
+	return ExecInitQual(list_make1(expression_planner((Expr *) test)), NULL);
 }
 
 char *

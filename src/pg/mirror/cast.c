@@ -6,6 +6,8 @@
 #include "access/transam.h"
 #include "catalog/pg_type.h"
 #include "executor/executor.h"
+#include "mb/pg_wchar.h"
+#include "miscadmin.h"
 #include "nodes/nodeFuncs.h"
 #include "optimizer/optimizer.h"
 #include "parser/parse_coerce.h"
@@ -15,6 +17,8 @@
 
 #include "pg/apply/key.h"
 #include "pg/mirror/limits.h"
+#include "pg/mirror/type_owners.h"
+#include "pg/server/roles.h"
 
 typedef struct Column
 {
@@ -27,6 +31,8 @@ typedef struct Column
 	int32 typmod;
 	FmgrInfo input;
 	Oid ioparam;
+	Oid input_role; /* see type_owners.h */
+	Oid cast_role;
 	ExprState *cast;		   /* from that type; NULL: it is the mirror's */
 	BifangValueLimits *limits; /* NULL: no value is mapped */
 } Column;
@@ -60,10 +66,12 @@ keeps_keys_apart(Oid from, Form_pg_attribute att)
 }
 
 static ExprState *
-cast_of(const Column *column, const BifangSourceColumn *c, Relation target, bool is_key)
+cast_of(Column *column, const BifangSourceColumn *c, Relation target, bool is_key)
 {
 	Form_pg_attribute att = TupleDescAttr(RelationGetDescr(target), column->index);
 	CaseTestExpr *value = makeNode(CaseTestExpr);
+	BifangIdentitySwitch before;
+	ExprState *state;
 	Node *cast;
 
 	if ((c->typid == att->atttypid && c->typmod == att->atttypmod) ||
@@ -84,7 +92,11 @@ cast_of(const Column *column, const BifangSourceColumn *c, Relation target, bool
 					format_type_with_typemod(c->typid, c->typmod)),
 			 errhint("Give the column the source's type, or text.")));
 	assign_expr_collations(NULL, cast);
-	return ExecInitExpr(expression_planner((Expr *) cast), NULL);
+	column->cast_role = bifang_role_for_cast(cast, column->name);
+	before = bifang_become_role(OidIsValid(column->cast_role) ? column->cast_role : GetUserId());
+	state = ExecInitExpr(expression_planner((Expr *) cast), NULL);
+	bifang_become_again(before);
+	return state;
 }
 
 /* The labels of an enum may be gone, and the cast of inet adds a netmask that its text lacks. */
@@ -124,6 +136,7 @@ add_column(BifangRowCast *cast, const BifangMirrorSet *set, const BifangSourceCo
 	}
 	getTypeInputInfo(column->parsed, &function, &column->ioparam);
 	fmgr_info(function, &column->input);
+	column->input_role = bifang_role_for_input(column->parsed, column->name);
 	if (!bifang_set_is_local(set) || c->typid >= FirstGenbkiObjectId)
 		return;
 	column->by_value = get_typbyval(c->typid);
@@ -221,6 +234,12 @@ parse(Column *c, const BifangValue *v)
 {
 	char *text = v->data;
 
+	if (v->kind == BIFANG_VALUE_UNREADABLE)
+		ereport(ERROR,
+				(errcode(ERRCODE_CHARACTER_NOT_IN_REPERTOIRE),
+				 errmsg("a value of the source is too large, or not valid in encoding \"%s\"",
+						GetDatabaseEncodingName()),
+				 errhint("Correct the row in the source, or exclude the column.")));
 	if (v->kind == BIFANG_VALUE_DATUM)
 	{
 		const Datum value = bifang_value_datum(v, c->by_value);
@@ -230,6 +249,31 @@ parse(Column *c, const BifangValue *v)
 		text = OutputFunctionCall(c->output, value);
 	}
 	return InputFunctionCall(&c->input, text, c->ioparam, c->typmod);
+}
+
+static Datum
+parse_as_role(Column *c, const BifangValue *v)
+{
+	const BifangIdentitySwitch before = bifang_become_role(c->input_role);
+	const Datum value = parse(c, v);
+
+	bifang_become_again(before);
+	return value;
+}
+
+static inline Datum
+apply_cast(const Column *c, ExprContext *memory, Datum value, bool *isnull)
+{
+	BifangIdentitySwitch before;
+
+	memory->caseValue_datum = value;
+	memory->caseValue_isNull = false;
+	if (!OidIsValid(c->cast_role))
+		return ExecEvalExpr(c->cast, memory, isnull);
+	before = bifang_become_role(c->cast_role);
+	value = ExecEvalExpr(c->cast, memory, isnull);
+	bifang_become_again(before);
+	return value;
 }
 
 static TupleTableSlot *
@@ -251,13 +295,9 @@ convert(BifangRowCast *cast, const BifangValue *values, int n, ExprContext *memo
 		if (v->kind == BIFANG_VALUE_NULL || v->kind == BIFANG_VALUE_UNCHANGED)
 			continue;
 		cast->at = c;
-		value = parse(c, v);
+		value = OidIsValid(c->input_role) ? parse_as_role(c, v) : parse(c, v);
 		if (c->cast != NULL)
-		{
-			memory->caseValue_datum = value;
-			memory->caseValue_isNull = false;
-			value = ExecEvalExpr(c->cast, memory, &isnull);
-		}
+			value = apply_cast(c, memory, value, &isnull);
 		if (c->limits != NULL && !isnull)
 			value = bifang_value_map(c->limits, value, &isnull);
 		row->tts_values[c->index] = value;

@@ -33,7 +33,7 @@ static bool
 goes_with(const BifangMirror *a, const BifangMirror *b)
 {
 	return a->state == BIFANG_MIRROR_OUTDATED && b->state == BIFANG_MIRROR_OUTDATED &&
-		   OidIsValid(a->target) && OidIsValid(b->target) && a->applied_lsn == b->applied_lsn &&
+		   a->has.stored != 0 && b->has.stored != 0 && a->applied_lsn == b->applied_lsn &&
 		   a->trouble.error == NULL && b->trouble.error == NULL;
 }
 

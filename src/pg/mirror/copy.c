@@ -19,6 +19,8 @@
 #include "pg/capture/sql.h"
 #include "pg/catalog/option/options.h"
 #include "pg/ddl/table_options.h"
+#include "pg/maintain/partitions.h"
+#include "pg/mirror/bounds.h"
 #include "pg/mirror/kept.h"
 #include "pg/mirror/target.h"
 #include "pg/server/progress.h"
@@ -142,25 +144,38 @@ options_of_new(const BifangMirrorSet *set)
 	return lappend(options, bifang_option_change("read_only", "true"));
 }
 
-/* A table of the mirror's name that the set may take over; InvalidOid: there is none. */
-static Oid
-existing_table(const BifangMirrorSet *set, const char *name)
+/* A foreign table that is not managed is bound to any lake table of its name. */
+static void
+check_unused(Oid relid)
 {
-	const Oid relid = get_relname_relid(name, set->schema);
+	const char *hint = "Drop that lake table with bifang.drop_table(), or give the mirrors the "
+					   "option managed.";
 
-	if (OidIsValid(relid) && (!set->asked.replaces || !bifang_table_is_ours(relid) ||
-							  bifang_is_mirror(relid) || bifang_set_mirror(set, relid) != NULL))
+	bifang_check_is_oldest(relid, hint);
+	if (bifang_capture_execute(
+			psprintf("SELECT FROM ONLY %s LIMIT 1", bifang_qualified_name(relid))) > 0)
 		ereport(ERROR, (errcode(ERRCODE_DUPLICATE_TABLE),
-						errmsg("relation %s already exists", bifang_qualified_name(relid)),
+						errmsg("a lake table %s already exists, and has rows",
+							   bifang_qualified_name(relid)),
+						errhint("%s", hint)));
+}
+
+static void
+create_table(BifangCopy *c, BifangMirror *m)
+{
+	const BifangMirrorSet *set = c->run->set;
+	const Oid other = get_relname_relid(m->name, set->schema);
+
+	if (OidIsValid(other))
+		ereport(ERROR, (errcode(ERRCODE_DUPLICATE_TABLE),
+						errmsg("relation %s already exists", bifang_qualified_name(other)),
 						errhint("Drop or rename it. To replace the rows of a lake table, call "
 								"bifang.mirror_schema() with replace => true.")));
-	if (OidIsValid(relid))
-	{
-		bifang_table_check_owner(relid);
-		bifang_target_set_options(
-			relid, lappend(bifang_set_options(set), bifang_option_change("read_only", "true")));
-	}
-	return relid;
+	c->plan = bifang_plan(set, m, c->json);
+	c->target =
+		bifang_target_create(c->plan, set->schema, m->name, set->asked.server, options_of_new(set));
+	if (has_option(bifang_set_options(set), "managed"))
+		check_unused(c->target);
 }
 
 /* Other engines must never see the old rows under new fields. Returns the table to write. */
@@ -221,6 +236,18 @@ copy_all(BifangCopy *c, BifangMirror *m)
 		bifang_target_flush(written);
 }
 
+/* Partitions whose changes are routed (follow.c) may have waited with their old rows. */
+static void
+delete_old_rows(const BifangCopy *c)
+{
+	const BifangShape *shape = c->plan->shape;
+	const char *condition = bifang_bounds_of_some(shape, c->leaves, c->target);
+
+	if (condition == NULL)
+		bifang_upstream_refuse_changed(shape);
+	bifang_bounds_delete(condition, shape, c->target);
+}
+
 /* Their rows may have the keys of kept rows. */
 static void
 copy_partitions(BifangCopy *c, BifangMirror *m)
@@ -234,6 +261,8 @@ copy_partitions(BifangCopy *c, BifangMirror *m)
 		list_length(bifang_mirror_shape(m)->columns) != list_length(shape->columns))
 		bifang_upstream_refuse_changed(shape);
 	bifang_target_alter(c->run, c->plan, c->target);
+	if (shape->via_root && m->has.kept == NULL)
+		delete_old_rows(c);
 	foreach (lc, c->leaves)
 		bifang_kept_rows_admit(c->plan, c->target, lfirst_oid(lc));
 	write_rows(c, c->target,
@@ -251,17 +280,18 @@ bifang_copy_rows(void *copy)
 
 	c->began = GetCurrentTimestamp();
 	bifang_progress_begin(BIFANG_COMMAND_INGEST, m.target);
-	c->target = m.target = OidIsValid(m.target) ? m.target : existing_table(set, m.name);
+	c->target = m.target;
 	if (!OidIsValid(c->target))
 	{
-		c->plan = bifang_plan(set, &m, c->json);
-		c->target = bifang_target_create(c->plan, set->schema, m.name, set->asked.server,
-										 options_of_new(set));
+		create_table(c, &m);
 		write_rows(c, c->target, BIFANG_WRITING_COPY);
 		return;
 	}
 	bifang_target_lock(c->run, list_make1_oid(c->target), RowExclusiveLock);
 	before = bifang_become_owner(c->target);
+	if (!bifang_set_is_single(set) && !m.has.by_names && bifang_mirror_shape(&m) != NULL &&
+		bifang_mirror_shape(&m)->relid != m.source)
+		bifang_mirror_warn_of_new_source(&m, m.name);
 	bifang_kept_rows_choose(&m);
 	c->plan = bifang_plan(set, &m, c->json);
 	if (is_whole(c))
@@ -275,9 +305,13 @@ void
 bifang_copy_finish(void *copy)
 {
 	BifangCopy *c = copy;
+	BifangIdentitySwitch before;
 
 	if (OidIsValid(c->twin))
 		bifang_twin_end(c->run, c->plan, c->target, c->twin);
+	before = bifang_become_owner(c->target);
+	bifang_target_find_fields(c->plan, c->target);
+	bifang_become_again(before);
 	if (!bifang_set_is_single(c->run->set))
 		bifang_progress_end();
 }
@@ -292,6 +326,7 @@ bifang_copy_record(const BifangCopy *c, const BifangMirrorSet *set, BifangMirror
 	bifang_mirror_set_shape(m, c->plan->shape);
 	m->has.left_out = c->plan->left_out;
 	m->has.kept = c->plan->kept;
+	m->has.fields = c->plan->fields;
 	m->has.pending = NIL;
 	m->has.copied_under = c->snapshot;
 	m->has.copied = c->leaves;

@@ -1,5 +1,10 @@
 /*
  * pg/mirror/follow.c: takes one mirror from its stored shape and rows to the set's new position.
+ *
+ * With publish_via_partition_root a change does not name its partition. That matters only while
+ * partitions come, go or wait for their copy. Then the changes are routed: a row counts if it lies
+ * within the bounds of a partition that was there all along. Vague partitions (bounds.h) are copied
+ * again, because their rows cannot be told from those of the others.
  */
 #include "pg/mirror/internal.h"
 
@@ -20,6 +25,8 @@
 /* Beyond it, a mirror that is waiting gets a new copy instead. */
 #define HELD_BYTES_MAX ((int64) 256 << 20)
 
+#define NO_BOUNDS "The rows of a partition cannot be told from the others."
+
 typedef struct Following
 {
 	BifangRun *run;
@@ -29,6 +36,7 @@ typedef struct Following
 
 	/* Results. */
 	BifangPlan *plan;
+	bool is_routed;
 	List *pending;
 	BifangReplay replay;
 } Following;
@@ -85,12 +93,21 @@ drop_leaf(const Following *f, const BifangShape *old, const BifangLeaf *leaf)
 				 errhint("Copy them into another table. Only lists, and ranges of numbers "
 						 "or times, can be told from other rows.")));
 	else if (condition != NULL)
-		(void) bifang_capture_execute(psprintf("DELETE FROM ONLY %s WHERE %s",
-											   bifang_qualified_name(target),
-											   bifang_bounds_sql(condition, old, target)));
+		bifang_bounds_delete(condition, old, target);
 	else
-		bifang_replay_refuse("The rows of a dropped partition cannot be told from the others.");
+		bifang_replay_refuse(NO_BOUNDS);
 	return o.dropped_partitions == BIFANG_DROPPED_KEEP;
+}
+
+static bool
+needs_routing(const Following *f, const BifangShape *old)
+{
+	const BifangShape *now = f->plan->shape;
+
+	return now->via_root && (f->mirror->has.pending != NIL ||
+							 !equal(bifang_shape_leaf_oids(old), bifang_shape_leaf_oids(now)) ||
+							 bifang_replay_has_passing_leaf(&(BifangReplay){
+								 .run = f->run, .mirror = f->mirror, .old = old, .now = now}));
 }
 
 /* Returns the leaves whose changes count. Those that are dropped come first, because another leaf
@@ -99,6 +116,7 @@ static List *
 follow_leaves(Following *f, const BifangShape *old)
 {
 	const BifangShape *now = f->plan->shape;
+	const List *vague = f->is_routed ? bifang_bounds_vague(old, f->mirror->target) : NIL;
 	List *counted = NIL;
 	ListCell *lc;
 
@@ -106,15 +124,42 @@ follow_leaves(Following *f, const BifangShape *old)
 	{
 		const BifangLeaf *leaf = lfirst(lc);
 
-		if (list_member_oid(f->mirror->has.pending, leaf->relid))
+		/* A vague leaf keeps its old rows while it waits for its copy. */
+		if (list_member_oid(f->mirror->has.pending, leaf->relid) &&
+			!list_member_oid(vague, leaf->relid))
 			continue;
 		if (bifang_shape_leaf(now, leaf->relid) != NULL)
 			counted = lappend_oid(counted, leaf->relid);
-		else if (drop_leaf(f, old, leaf))
+		else if (drop_leaf(f, old, leaf) && !f->is_routed)
 			counted = lcons_oid(leaf->relid, counted);
 	}
+	counted = list_difference_oid(counted, vague);
+	if (f->is_routed && (counted == NIL || (vague != NIL && f->plan->kept != NULL)))
+		bifang_replay_refuse(NO_BOUNDS);
 	f->pending = list_difference_oid(bifang_shape_leaf_oids(now), counted);
 	return counted;
+}
+
+static ExprState *
+test_for(const Following *f, const List *leaves, Relation target)
+{
+	const char *condition = bifang_bounds_of_all(f->plan->shape, leaves, RelationGetRelid(target));
+
+	if (condition == NULL)
+		bifang_replay_refuse(NO_BOUNDS);
+	return bifang_bounds_compile(condition, f->plan->shape, target);
+}
+
+static void
+route_changes(Following *f, Relation target)
+{
+	const BifangMirror *m = f->replay.mirror;
+	const List *uncopied = list_difference_oid(m->leaves, m->has.copied);
+
+	if (f->is_routed)
+		f->replay.counted = test_for(f, m->leaves, target);
+	if (m->has.copied_under != NIL && uncopied != NIL)
+		f->replay.uncopied = test_for(f, uncopied, target);
 }
 
 /* ---- changes ---- */
@@ -129,6 +174,8 @@ apply_changes(Following *f)
 									(void *) &replay->cast};
 
 	replay->cast = bifang_row_cast_new(f->run->set, replay->now, target);
+	if (replay->now->via_root)
+		route_changes(f, target);
 	error_context_stack = &context;
 	if (bifang_row_cast_key_positions(replay->cast) == NIL)
 		bifang_replay_by_values(replay, target);
@@ -170,8 +217,11 @@ follow(void *arg)
 		bifang_become_again(before);
 		return;
 	}
+	f->is_routed = needs_routing(f, old);
 	counted.leaves = follow_leaves(f, old);
 	bifang_target_alter(r, f->plan, f->mirror->target);
+	if (f->plan->alters || list_length(f->plan->fields) != list_length(f->plan->shape->columns))
+		bifang_target_find_fields(f->plan, f->mirror->target);
 	f->replay = (BifangReplay){.run = r,
 							   .mirror = &counted,
 							   .old = old,
@@ -191,6 +241,7 @@ record(const Following *f)
 
 	m->is_changed |= !equal(m->has.left_out, f->plan->left_out) || m->has.kept != f->plan->kept ||
 					 !equal(m->has.pending, f->pending) || m->has.copied_under != NIL ||
+					 !equal(m->has.fields, f->plan->fields) ||
 					 (m->trouble.failures > 0 && f->pending == NIL);
 	if (!equal(m->has.pending, f->pending))
 	{
@@ -204,6 +255,7 @@ record(const Following *f)
 	bifang_held_forget(m);
 	m->has.left_out = f->plan->left_out;
 	m->has.kept = f->plan->kept;
+	m->has.fields = f->plan->fields;
 	m->has.pending = f->pending;
 	m->has.copied_under = m->has.copied = NIL;
 	f->run->rows += f->replay.n_changes;
@@ -269,6 +321,26 @@ record_failure(Following *f, const ErrorData *error)
 		bifang_mirror_set_state(r->set, m, BIFANG_MIRROR_OUTDATED);
 }
 
+/* Its source is gone, so no copy can mend the mirror. */
+static void
+warn_of_last_changes(void *arg)
+{
+	const Following *f = arg;
+	const char *name = get_rel_name(f->mirror->target);
+
+	if (f->mirror->state == BIFANG_MIRROR_OUTDATED)
+		ereport(WARNING,
+				(errmsg("mirror \"%s\" lacks the last changes of its dropped source", name),
+				 errhint("It shows an earlier state, such as the one before a TRUNCATE.")));
+	else if (f->replay.n_changes > 0 && f->run->upstream->hides_truncate)
+		ereport(
+			WARNING,
+			(errmsg("mirror \"%s\" may have rows that its source had removed before it was dropped",
+					name),
+			 errhint("That is so if its last changes came after a TRUNCATE, which the "
+					 "publication leaves out.")));
+}
+
 void
 bifang_follow_source(BifangRun *r, BifangMirror *m)
 {
@@ -290,6 +362,8 @@ bifang_follow_source(BifangRun *r, BifangMirror *m)
 	else
 		record(&f);
 	MemoryContextDelete(f.cxt);
-	if (m->ends && m->state != BIFANG_MIRROR_WAITING)
-		bifang_mirror_set_state(r->set, m, BIFANG_MIRROR_DROPPED);
+	if (!m->ends || m->state == BIFANG_MIRROR_WAITING)
+		return;
+	(void) bifang_mirror_attempt(r, m->target, warn_of_last_changes, &f);
+	bifang_mirror_set_state(r->set, m, BIFANG_MIRROR_DROPPED);
 }

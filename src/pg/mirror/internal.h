@@ -41,6 +41,9 @@ bifang_mirror_attempt(const BifangRun *r, Oid target, void (*work)(void *arg), v
 extern void bifang_members_reconcile(BifangMirrorSet *set, const BifangSourceTables *tables);
 /* A mirror whose foreign table was dropped is made again. */
 extern void bifang_members_check_targets(BifangMirrorSet *set);
+/* Makes the lake table that has the source's name in the set's schema its mirror, if there is one.
+ * The next copy replaces its rows. Raises if its owner would get rows that it may not read. */
+extern void bifang_members_take_over(BifangMirrorSet *set, const BifangSourceTable *t);
 /* What has these names now no longer stays out, unless the set excludes it by name. */
 extern void bifang_members_admit(BifangMirrorSet *set, const List *patterns);
 

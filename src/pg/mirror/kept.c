@@ -148,9 +148,7 @@ bifang_kept_rows_admit(BifangPlan *p, Oid target, Oid leaf)
 	if (condition == NULL)
 		return;
 	if (bifang_bounds_kept(p->kept, leaf))
-		(void) bifang_capture_execute(psprintf("DELETE FROM ONLY %s WHERE %s",
-											   bifang_qualified_name(target),
-											   bifang_bounds_sql(condition, p->shape, target)));
+		bifang_bounds_delete(condition, p->shape, target);
 	else if (!bifang_bounds_may_meet(p->kept, condition) || has_rows(target, p->shape, condition))
 		return;
 	p->kept = bifang_bounds_release(p->kept, leaf, condition);

@@ -8,12 +8,21 @@
  */
 #include "pg/mirror/internal.h"
 
+#include "miscadmin.h"
+#include "storage/lmgr.h"
+#include "utils/acl.h"
 #include "utils/hsearch.h"
 #include "utils/lsyscache.h"
+#include "utils/rls.h"
 
+#include "pg/capture/registry.h"
 #include "pg/capture/sql.h"
+#include "pg/catalog/option/options.h"
+#include "pg/ddl/table_options.h"
 #include "pg/mirror/target.h"
 #include "pg/server/attempt.h"
+#include "pg/server/roles.h"
+#include "pg/write/table.h"
 
 typedef struct Named
 {
@@ -263,6 +272,55 @@ bifang_members_check_targets(BifangMirrorSet *set)
 		m->target = InvalidOid;
 		m->is_changed = true;
 	}
+}
+
+/* A table's owner reads all its rows, and decides who else does. */
+static void
+check_new_reader(const BifangMirrorSet *set, Oid relid, Oid source)
+{
+	const Oid owner = bifang_relation_owner(relid);
+
+	if (has_privs_of_role(owner, set->owner) ||
+		(bifang_set_is_local(set) && pg_class_aclcheck(source, owner, ACL_SELECT) == ACLCHECK_OK &&
+		 check_enable_rls(source, owner, true) != RLS_ENABLED))
+		return;
+	ereport(ERROR, (errcode(ERRCODE_INSUFFICIENT_PRIVILEGE),
+					errmsg("cannot replace the rows of %s, which belongs to role \"%s\"",
+						   bifang_qualified_name(relid), GetUserNameFromId(owner, false)),
+					errdetail("That role would get the rows of the source."),
+					errhint("Drop or rename the table, or make \"%s\" its owner.",
+							GetUserNameFromId(set->owner, false))));
+}
+
+/* A new mirror gets its source from the next round, which knows what that table leaves out. */
+void
+bifang_members_take_over(BifangMirrorSet *set, const BifangSourceTable *t)
+{
+	const Oid relid = get_relname_relid(t->name, set->schema);
+	BifangMirror *m = NULL;
+	ListCell *lc;
+
+	foreach (lc, set->mirrors)
+		if (!((BifangMirror *) lfirst(lc))->is_removed &&
+			strcmp(((BifangMirror *) lfirst(lc))->name, t->name) == 0)
+			m = lfirst(lc);
+	if (!OidIsValid(relid) || !bifang_table_is_ours(relid) || bifang_is_mirror(relid) ||
+		(m != NULL && (OidIsValid(m->target) || m->state == BIFANG_MIRROR_LEFT_OUT)))
+		return;
+	bifang_table_check_owner(relid);
+	LockRelationOid(relid, RowExclusiveLock);
+	check_new_reader(set, relid, t->relid);
+	bifang_target_set_options(
+		relid, lappend(bifang_set_options(set), bifang_option_change("read_only", "true")));
+	if (m == NULL)
+	{
+		m = new_mirror(set, &(BifangSourceTable){.name = t->name}, NULL);
+		set->mirrors = lappend(set->mirrors, m);
+	}
+	bifang_mirror_set_state(set, m, BIFANG_MIRROR_OUTDATED);
+	m->target = relid;
+	m->trouble = (BifangTrouble){0};
+	m->is_changed = true;
 }
 
 static void

@@ -175,6 +175,88 @@ read_target(Planning *p)
 	table_close(rel, NoLock);
 }
 
+/* ---- after a lost slot or a restore ---- */
+
+/* Attribute numbers of the mirror's columns, by their fields. NIL if the fields were not stored, or
+ * if a column is left under its name with another field, as in a lake table that was made again. */
+static List *
+targets_by_fields(const Planning *p)
+{
+	const BifangMirrored *has = &p->mirror->has;
+	List *targets = NIL;
+	List *fields = NIL;
+	ListCell *lc;
+
+	if (list_length(has->fields) != list_length(p->stored->columns))
+		return NIL;
+	foreach (lc, p->plan->columns)
+		fields = lappend_int(fields,
+							 bifang_field_of_column(p->mirror->target,
+													((BifangPlannedColumn *) lfirst(lc))->attnum));
+	foreach (lc, p->stored->columns)
+	{
+		const BifangSourceColumn *c = lfirst(lc);
+		const int field = list_nth_int(has->fields, foreach_current_index(lc));
+		int target = TARGET_GONE;
+
+		for (int i = 0; field > 0 && i < list_length(fields); i++)
+			if (list_nth_int(fields, i) == field)
+				target = ((BifangPlannedColumn *) list_nth(p->plan->columns, i))->attnum;
+		if (c->target > 0 && target == TARGET_GONE && column_named(p, c->name) != NULL)
+			return NIL;
+		targets = lappend_int(targets, target);
+	}
+	return targets;
+}
+
+/* A restore closes the gaps between attribute numbers, but keeps their order. So a column in the
+ * same place, whose name the source does not have, was renamed. */
+static int
+target_by_name(const Planning *p, const char *name, int former)
+{
+	const BifangPlannedColumn *column = column_named(p, name);
+	int n_targets = 0;
+	int place = 0;
+	ListCell *lc;
+
+	if (column != NULL)
+		return column->attnum;
+	foreach (lc, p->mirror->has.targets)
+	{
+		n_targets += lfirst_int(lc) > 0;
+		place += lfirst_int(lc) > 0 && lfirst_int(lc) < former;
+	}
+	column = n_targets == list_length(p->plan->columns) ? list_nth(p->plan->columns, place) : NULL;
+	if (column != NULL && column->attnum <= former &&
+		bifang_shape_column_named(p->stored, column->name) == NULL)
+		return column->attnum;
+	ereport(WARNING, (errmsg("mirror \"%s\" no longer has a column for \"%s\"",
+							 get_rel_name(p->mirror->target), name),
+					  errhint("If you have renamed the column, give it that name again.")));
+	return TARGET_GONE;
+}
+
+/* Gives the stored shape the numbers that the mirror's columns have now. */
+static void
+find_targets(const Planning *p)
+{
+	const List *by_fields = targets_by_fields(p);
+	ListCell *column;
+	ListCell *former;
+
+	forboth(column, p->stored->columns, former, p->mirror->has.targets)
+	{
+		BifangSourceColumn *c = lfirst(column);
+
+		if (lfirst_int(former) > 0)
+			c->target =
+				(AttrNumber) (by_fields != NIL
+								  ? list_nth_int(by_fields,
+												 list_cell_number(p->stored->columns, column))
+								  : target_by_name(p, c->name, lfirst_int(former)));
+	}
+}
+
 /* A column whose name is gone was renamed if its number has a new name, and else dropped. */
 static const BifangShape *
 renumbered(const Planning *p)
@@ -188,15 +270,12 @@ renumbered(const Planning *p)
 		BifangSourceColumn *c = memcpy(palloc(sizeof *c), lfirst(lc), sizeof *c);
 		const BifangSourceColumn *same_name = bifang_shape_column_named(now, c->name);
 		const BifangSourceColumn *same_number = bifang_shape_column(now, c->attnum);
-		const BifangPlannedColumn *column = column_named(p, c->name);
 
 		if (same_name != NULL)
 			c->attnum = same_name->attnum;
 		else if (same_number != NULL &&
 				 bifang_shape_column_named(p->stored, same_number->name) != NULL)
 			c->attnum = InvalidAttrNumber;
-		if (c->target > 0 && p->mirror->has.by_names)
-			c->target = (AttrNumber) (column != NULL ? column->attnum : TARGET_GONE);
 		old->columns = lappend(old->columns, c);
 	}
 	return old;
@@ -465,8 +544,11 @@ bifang_plan(const BifangMirrorSet *set, BifangMirror *m, Jsonb *json)
 
 	plan->shape = bifang_shape_parse(json);
 	plan->kept = m->has.kept;
+	plan->fields = m->has.fields;
 	if (OidIsValid(m->target))
 		read_target(&p);
+	if (p.stored != NULL && m->has.by_names)
+		find_targets(&p);
 	if (p.stored != NULL && (m->has.by_names || p.stored->relid != plan->shape->relid))
 	{
 		p.old = renumbered(&p);

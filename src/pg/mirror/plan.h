@@ -35,6 +35,7 @@ typedef struct BifangPlan
 	List *key;			/* some of them */
 	List *left_out;
 	const char *kept;
+	List *fields;	  /* as in BifangMirrored; bifang_target_find_fields() brings them up to date */
 	const char *name; /* that the foreign table gets; NULL: it keeps its name */
 	bool alters;	  /* its columns or its key */
 	bool needs_copy;

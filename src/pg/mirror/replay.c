@@ -3,6 +3,7 @@
  */
 #include "pg/mirror/replay.h"
 
+#include "executor/executor.h"
 #include "miscadmin.h"
 #include "utils/memutils.h"
 
@@ -20,6 +21,7 @@ typedef struct Reader
 	List *doubted; /* positions of columns whose types have labels or members that are new */
 	StringInfoData message;
 	MemoryContext change_cxt;
+	ExprContext *test_memory;
 
 	/* Of the changes that follow. */
 	MemoryContext layout_cxt;
@@ -52,6 +54,25 @@ bifang_replay_lacks_row(void *arg, int32 origin, const char *key)
 
 /* ---- messages ---- */
 
+static bool
+was_copied(const BifangReplay *replay, Oid relid)
+{
+	return replay->mirror->has.copied_under != NIL &&
+		   (list_member_oid(replay->mirror->has.copied, relid) || relid == replay->old->relid);
+}
+
+static bool
+is_in_copy(const BifangReplay *replay, TransactionId xid)
+{
+	return bifang_xids_have(replay->mirror->has.copied_under, xid);
+}
+
+static bool
+is_in_time(const BifangReplay *replay, TransactionId xid)
+{
+	return replay->until == NIL || bifang_xids_have(replay->until, xid);
+}
+
 static void
 take_layout(Reader *r)
 {
@@ -62,9 +83,7 @@ take_layout(Reader *r)
 	r->layout = bifang_message_layout(&r->message);
 	r->positions = NULL;
 	r->is_skipped = list_member_oid(replay->skipped, r->layout->relid);
-	r->is_copied = replay->mirror->has.copied_under != NIL &&
-				   (list_member_oid(replay->mirror->has.copied, r->layout->relid) ||
-					r->layout->relid == replay->old->relid);
+	r->is_copied = was_copied(replay, r->layout->relid);
 	MemoryContextSwitchTo(caller);
 }
 
@@ -130,8 +149,21 @@ doubted_columns(const BifangReplay *replay)
 	return positions;
 }
 
+/* An UPDATE stays within its leaf. A DELETE without its key is refused later. */
+static bool
+passes(const Reader *r, ExprState *test)
+{
+	BifangRowCast *cast = r->replay->cast;
+
+	if (test == NULL || (r->new == NULL &&bifang_row_cast_key(cast, r->old) == NULL))
+		return true;
+	ResetExprContext(r->test_memory);
+	r->test_memory->ecxt_scantuple = bifang_row_cast(cast, r->new != NULL ? r->new : r->old, NULL);
+	return ExecQual(test, r->test_memory);
+}
+
 static void
-take_change(Reader *r)
+take_change(Reader *r, ExprState *test)
 {
 	const char kind = r->message.data[0];
 	BifangRowChange *sent = &r->as_sent;
@@ -148,18 +180,37 @@ take_change(Reader *r)
 	r->old = sent->old_kind != '\0' ? arrange(r, sent->old, r->room[0]) : NULL;
 	r->new = sent->has_new ? arrange(r, sent->new, r->room[1]) : NULL;
 	check_labels(r);
+	if (!passes(r, test))
+		return;
 	r->take(r);
 	r->replay->n_changes++;
 }
 
-static bool
-counts(const Reader *r, TransactionId xid)
+static void
+take_if_counted(Reader *r, TransactionId xid)
 {
+	const BifangReplay *replay = r->replay;
+
 	if (r->layout == NULL)
 		bifang_replay_refuse("A change has come without its columns.");
-	return !r->is_skipped && !(r->only_removed && r->message.data[0] == 'I') &&
-		   !(r->is_copied && bifang_xids_have(r->replay->mirror->has.copied_under, xid)) &&
-		   (r->replay->until == NIL || bifang_xids_have(r->replay->until, xid));
+	if (r->is_skipped || (r->only_removed && r->message.data[0] == 'I') || !is_in_time(replay, xid))
+		return;
+	if (!r->is_copied || !is_in_copy(replay, xid))
+		take_change(r, replay->counted);
+	else if (replay->uncopied != NULL)
+		take_change(r, replay->uncopied);
+}
+
+/* The shape shows a TRUNCATE too, but not of a table that was dropped since. */
+static void
+take_truncate(const Reader *r, TransactionId xid)
+{
+	const BifangReplay *replay = r->replay;
+	const Oid relid = bifang_message_relid(r->message.data, r->message.len);
+
+	if (!list_member_oid(replay->skipped, relid) && is_in_time(replay, xid) &&
+		!(was_copied(replay, relid) && is_in_copy(replay, xid)))
+		bifang_replay_refuse("The source was truncated.");
 }
 
 static void
@@ -174,8 +225,10 @@ take_chunk(void *arg, const char *data, int length)
 		CHECK_FOR_INTERRUPTS();
 		if (r->message.data[0] == 'R')
 			take_layout(r);
-		else if (counts(r, xid))
-			take_change(r);
+		else if (r->message.data[0] == 'T')
+			take_truncate(r, xid);
+		else if (r->message.data[0] != 'P')
+			take_if_counted(r, xid);
 		MemoryContextReset(r->change_cxt);
 	}
 	MemoryContextSwitchTo(caller);
@@ -192,13 +245,50 @@ read_changes(Reader *r)
 		AllocSetContextCreate(CurrentMemoryContext, "bifang change", ALLOCSET_DEFAULT_SIZES);
 	r->layout_cxt =
 		AllocSetContextCreate(CurrentMemoryContext, "bifang layout", ALLOCSET_SMALL_SIZES);
+	r->test_memory = CreateStandaloneExprContext();
 	r->room[0] = palloc(bytes);
 	r->room[1] = palloc(bytes);
 	initStringInfo(&r->message);
 	bifang_held_visit(r->replay->mirror, r->replay->run->upstream->inbox, take_chunk, r);
 	MemoryContextDelete(r->change_cxt);
 	MemoryContextDelete(r->layout_cxt);
+	FreeExprContext(r->test_memory, true);
 	pfree(r->message.data);
+}
+
+/* ---- partitions that come and go ---- */
+
+typedef struct Search
+{
+	const BifangReplay *replay;
+	StringInfoData message;
+	bool found;
+} Search;
+
+static void
+search_chunk(void *arg, const char *data, int length)
+{
+	Search *s = arg;
+	const BifangReplay *replay = s->replay;
+	TransactionId xid;
+
+	for (int offset = 0; !s->found && bifang_chunk_next(data, length, &offset, &xid, &s->message);)
+		if (s->message.data[0] == 'P' &&
+			!(was_copied(replay, replay->old->relid) && is_in_copy(replay, xid)))
+			s->found =
+				bifang_shape_leaf(replay->old, bifang_message_partition(&s->message)) == NULL &&
+				bifang_shape_leaf(replay->now, bifang_message_partition(&s->message)) == NULL;
+}
+
+bool
+bifang_replay_has_passing_leaf(const BifangReplay *r)
+{
+	Search s = {r};
+
+	initStringInfo(&s.message);
+	bifang_held_visit(r->mirror, r->run->upstream->inbox, search_chunk, &s);
+	pfree(s.message.data);
+	return s.found;
 }
 
 /* ---- by key ---- */
@@ -214,8 +304,8 @@ keeps_key(const Reader *r)
 		const BifangValue *b = &r->new[lfirst_int(lc)];
 
 		if (a->kind != b->kind || a->kind == BIFANG_VALUE_NULL ||
-			a->kind == BIFANG_VALUE_UNCHANGED || a->length != b->length ||
-			memcmp(a->data, b->data, (Size) a->length) != 0)
+			a->kind == BIFANG_VALUE_UNCHANGED || a->kind == BIFANG_VALUE_UNREADABLE ||
+			a->length != b->length || memcmp(a->data, b->data, (Size) a->length) != 0)
 			return false;
 	}
 	return true;

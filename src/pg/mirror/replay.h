@@ -6,6 +6,8 @@
 
 #include "postgres.h"
 
+#include "nodes/execnodes.h"
+
 #include "pg/apply/delta.h"
 #include "pg/mirror/cast.h"
 #include "pg/mirror/internal.h"
@@ -21,10 +23,15 @@ typedef struct BifangReplay
 	const BifangShape *now; /* with its targets */
 	List *skipped;			/* leaves whose changes do not count */
 	List *until;			/* a snapshot, if only the transactions that it sees count */
+	/* Where changes do not name their leaves, tests of their rows stand in for lists of leaves. */
+	ExprState *counted;	 /* NULL: every row counts */
+	ExprState *uncopied; /* for transactions that the last copy has; NULL: no row counts */
 	BifangRowCast *cast;
 	int64 n_changes;
 } BifangReplay;
 
+/* Did a partition that neither shape has send changes as its root's? It needs no cast. */
+extern bool bifang_replay_has_passing_leaf(const BifangReplay *r);
 /* For a mirror with a key. */
 extern void bifang_replay_into(BifangReplay *r, BifangDelta *delta);
 /* For one without: the rows that the changes remove, or those that they add. */

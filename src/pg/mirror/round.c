@@ -41,6 +41,15 @@ outdate_all(BifangMirrorSet *set)
 	}
 }
 
+static void
+refuse_slot(const BifangMirrorSet *set, const char *problem)
+{
+	ereport(ERROR, (errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+					errmsg("the mirror cannot continue from replication slot \"%s\"", set->slot),
+					errdetail_internal("%s", problem),
+					errhint("Ingest in a transaction of its own, which copies the source again.")));
+}
+
 /* A new slot waits for all running transactions, also for this one if it has written. */
 static void
 renew_slot(BifangRun *r, const char *problem)
@@ -51,11 +60,7 @@ renew_slot(BifangRun *r, const char *problem)
 
 	if (r->runner == BIFANG_RUNNER_COPIER ||
 		(problem[0] != '\0' && TransactionIdIsValid(GetTopTransactionIdIfAny())))
-		ereport(ERROR,
-				(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
-				 errmsg("the mirror cannot continue from replication slot \"%s\"", set->slot),
-				 errdetail_internal("%s", problem),
-				 errhint("Ingest in a transaction of its own, which copies the source again.")));
+		refuse_slot(set, problem);
 	if (problem[0] != '\0')
 		ereport(WARNING, (errmsg("replication slot \"%s\" is lost, so its mirrors are copied again",
 								 set->slot),
@@ -64,6 +69,8 @@ renew_slot(BifangRun *r, const char *problem)
 		bifang_capture_set("lock_timeout", "0");
 	r->upstream->calls->create_slot(r->upstream, set);
 	AtEOXact_GUC(true, level);
+	bifang_inbox_clear(r->upstream->inbox);
+	r->upstream->confirmed = InvalidXLogRecPtr;
 	r->upstream->reached = set->slot_start = set->applied_lsn;
 	set->applied_lsn = before;
 	outdate_all(set);
@@ -94,7 +101,8 @@ is_retried(const BifangRun *r, const BifangMirror *m)
 			r->runner == BIFANG_RUNNER_CALLER);
 }
 
-static void
+/* Returns why the slot cannot go on, or NULL. */
+static const char *
 read_changes(BifangRun *r, bool is_exact)
 {
 	BifangUpstream *u = r->upstream;
@@ -104,6 +112,7 @@ read_changes(BifangRun *r, bool is_exact)
 	BifangReadLimit limit = {
 		u->calls->position(u, set, is_exact || !is_follower), is_exact ? PG_INT64_MAX : r->at_most,
 		is_exact || !is_follower ? DT_NOEND : TimestampTzPlusMilliseconds(now, READ_MS)};
+	const char *problem = NULL;
 	List *leaves = NIL;
 	ListCell *lc;
 
@@ -112,16 +121,17 @@ read_changes(BifangRun *r, bool is_exact)
 			leaves = list_concat(leaves, ((const BifangMirror *) lfirst(lc))->leaves);
 	u->n_changes = 0;
 	if (limit.end > u->reached || !is_follower)
-		u->calls->read(u, set, leaves, &limit);
+		problem = u->calls->read(u, set, leaves, &limit);
 	set->caught_up = u->reached >= limit.end;
 	set->report.lag_bytes = set->caught_up ? 0 : (int64) (limit.end - u->reached);
 	r->read_at = set->caught_up ? now : Max(u->last_commit, set->applied_at);
+	return problem;
 }
 
 /* Reads until the catalog is the same before and after. Returns the one before, which differs from
- * r->tables if DDL has kept coming. */
+ * r->tables if DDL has kept coming, or NULL with the slot's problem. */
 static const BifangSourceTables *
-settle(BifangRun *r, bool is_exact)
+settle(BifangRun *r, bool is_exact, const char **problem)
 {
 	BifangUpstream *u = r->upstream;
 	const BifangSourceTables *before = u->tables != NULL ? u->tables : bifang_describe(u, r->set);
@@ -135,7 +145,9 @@ settle(BifangRun *r, bool is_exact)
 	{
 		const XLogRecPtr reached = u->reached;
 
-		read_changes(r, is_exact);
+		*problem = read_changes(r, is_exact);
+		if (*problem != NULL)
+			return NULL;
 		r->tables = before;
 		if (u->reached > reached ||
 			TimestampDifferenceExceeds(before->checked_at, GetCurrentTimestamp(), DESCRIBE_MS))
@@ -194,10 +206,9 @@ has_waiting(const BifangMirrorSet *set)
 }
 
 static void
-run_pass(BifangRun *r, bool is_exact)
+advance(BifangRun *r, const BifangSourceTables *before)
 {
 	BifangMirrorSet *set = r->set;
-	const BifangSourceTables *before = settle(r, is_exact);
 	const bool is_single = bifang_set_is_single(set);
 	const bool is_same = !is_single && is_reconciled(r, r->tables);
 
@@ -214,6 +225,8 @@ run_pass(BifangRun *r, bool is_exact)
 	apply_all(r, before, is_same);
 	set->applied_lsn = r->upstream->reached;
 	set->applied_at = r->read_at;
+	if (r->upstream->history != NULL)
+		set->history = pstrdup(r->upstream->history);
 	set->digest = pstrdup(r->tables->digest);
 	r->must_store |= !is_same;
 	r->is_published &= is_same;
@@ -221,6 +234,28 @@ run_pass(BifangRun *r, bool is_exact)
 		(r->upstream->unpublished_at != 0 &&
 		 TimestampDifferenceExceeds(r->upstream->unpublished_at, r->read_at, PUBLISH_MS)))
 		bifang_round_publish(r);
+}
+
+/* Returns why the slot cannot go on, or NULL. */
+static const char *
+try_pass(BifangRun *r, bool is_exact)
+{
+	const char *problem;
+	const BifangSourceTables *before = settle(r, is_exact, &problem);
+
+	if (before != NULL)
+		advance(r, before);
+	return problem;
+}
+
+/* The first pass of the next round meets the same problem, and replaces the slot. */
+static void
+run_further_pass(BifangRun *r, bool is_exact)
+{
+	const char *problem = try_pass(r, is_exact);
+
+	if (problem != NULL)
+		refuse_slot(r->set, problem);
 }
 
 static bool
@@ -247,16 +282,21 @@ bifang_run_round(BifangRun *r)
 	const char *problem = r->renews_slot ? "" : bifang_round_open(r);
 
 	bifang_catalog_check_adopted();
-	if (problem != NULL)
-		renew_slot(r, problem);
-	if (set->is_committed)
+	if (problem == NULL && set->is_committed)
 		bifang_upstream_confirm(r->upstream, set->applied_lsn);
-	r->has_more = r->must_store = problem != NULL;
+	if (problem == NULL)
+		problem = try_pass(r, r->runner == BIFANG_RUNNER_COPIER);
+	if (problem != NULL)
+	{
+		renew_slot(r, problem);
+		r->has_more = r->must_store = true;
+	}
+	if (problem != NULL && r->runner != BIFANG_RUNNER_FOLLOWER)
+		run_further_pass(r, false);
 	if (problem == NULL || r->runner != BIFANG_RUNNER_FOLLOWER)
 	{
-		run_pass(r, r->runner == BIFANG_RUNNER_COPIER);
 		while (bifang_copies_make(r))
-			run_pass(r, true);
+			run_further_pass(r, true);
 		r->has_more |= !set->caught_up;
 	}
 	r->is_stored = is_worth_storing(r, stored_at);

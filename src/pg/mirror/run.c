@@ -103,6 +103,8 @@ bifang_run(BifangRun *r, void (*work)(BifangRun *r))
 	PG_CATCH();
 	{
 		bifang_modify_for_mirror = outer;
+		r->report = r->set != NULL ? r->set->report : (BifangSlotReport){0};
+		r->report.status = NULL;
 		bifang_run_disconnect(r, true);
 		PG_RE_THROW();
 	}

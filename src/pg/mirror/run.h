@@ -38,7 +38,8 @@ typedef struct BifangRun
 	bool is_stored;
 	bool has_more; /* another round has work at once */
 	bool wants_copier;
-	Oid culprit; /* after a copier's error: the source that it was at */
+	Oid culprit;			 /* after a copier's error: the source that it was at */
+	BifangSlotReport report; /* after an error: the set's, without its status */
 } BifangRun;
 
 /* Calls `work` as the set's owner, with an upstream. */

@@ -213,7 +213,7 @@ arguments_of(FunctionCallInfo fcinfo, const BifangMirroring *old)
 		asked.options = PointerGetDatum(PG_GETARG_JSONB_P(ARG_OPTIONS));
 	if (asked.options == 0)
 		asked.options = DirectFunctionCall1(jsonb_in, CStringGetDatum("{}"));
-	asked.replaces |= !PG_ARGISNULL(ARG_REPLACE) && PG_GETARG_BOOL(ARG_REPLACE);
+	asked.replaces = !PG_ARGISNULL(ARG_REPLACE) && PG_GETARG_BOOL(ARG_REPLACE);
 	if (!OidIsValid(asked.source_server) &&
 		strcmp(asked.source_schema, name_argument(fcinfo, ARG_TARGET_SCHEMA)) == 0)
 		ereport(ERROR, (errcode(ERRCODE_INVALID_PARAMETER_VALUE),
@@ -251,27 +251,34 @@ give_own_slot(BifangMirrorSet *set)
 	set->holder = bifang_set_holder(set);
 }
 
+/* The argument replace is used up here, so it covers only the tables that both schemas have now. */
 static void
-check_source(BifangRun *r)
+meet_source(BifangRun *r)
 {
-	const BifangMirrorSet *set = r->set;
+	BifangMirrorSet *set = r->set;
 	const BifangSourceTables *tables;
 	ListCell *lc;
 
 	r->upstream->calls->check(r->upstream, set);
 	tables = bifang_describe(r->upstream, set);
 	bifang_exclude_check(set, tables);
-	foreach (lc, set->asked.replaces || ItemPointerIsValid(&set->row) ? NIL : tables->all)
+	bifang_members_check_targets(set);
+	foreach (lc, tables->all)
 	{
 		const char *name = ((const BifangSourceTable *) lfirst(lc))->name;
 
-		if (OidIsValid(get_relname_relid(name, set->schema)) &&
-			!bifang_is_excluded(set, name, NULL))
+		if (!OidIsValid(get_relname_relid(name, set->schema)) ||
+			bifang_is_excluded(set, name, NULL))
+			continue;
+		if (set->asked.replaces)
+			bifang_members_take_over(set, lfirst(lc));
+		else if (!ItemPointerIsValid(&set->row))
 			ereport(ERROR, (errcode(ERRCODE_DUPLICATE_TABLE),
 							errmsg("relation \"%s\" already exists in schema \"%s\"", name,
 								   get_namespace_name(set->schema)),
 							errhint("Pass replace => true to replace the rows of lake tables.")));
 	}
+	set->asked.replaces = false;
 }
 
 /* Whoever calls it again may have removed the cause of a failure. */
@@ -341,8 +348,8 @@ bifang_mirror_schema(PG_FUNCTION_ARGS)
 	if (set->holder == NULL || strcmp(set->holder, bifang_set_holder(set)) != 0)
 		give_own_slot(set);
 	check_options(set);
-	bifang_run(&(BifangRun){.set = set}, check_source);
 	bifang_members_admit(set, admitted);
+	bifang_run(&(BifangRun){.set = set}, meet_source);
 	change_mirrors(set, !PG_ARGISNULL(ARG_OPTIONS));
 	set->digest = set->error = NULL;
 	bifang_set_store(set);

@@ -168,6 +168,20 @@ bifang_target_create(BifangPlan *p, Oid schema, const char *name, Oid server, Li
 	return relid;
 }
 
+void
+bifang_target_find_fields(BifangPlan *p, Oid relid)
+{
+	ListCell *lc;
+
+	p->fields = NIL;
+	foreach (lc, p->shape->columns)
+	{
+		const AttrNumber target = ((const BifangSourceColumn *) lfirst(lc))->target;
+
+		p->fields = lappend_int(p->fields, target > 0 ? bifang_field_of_column(relid, target) : 0);
+	}
+}
+
 /* ---- altering ---- */
 
 static bool

@@ -33,6 +33,8 @@ extern void bifang_target_lock(const BifangRun *r, const List *relids, LOCKMODE 
 /* Adds or sets options; a DefElem without a value drops one. */
 extern void bifang_target_set_options(Oid relid, const List *options);
 /* Puts all its rows where other engines read them. */
+/* Sets the plan's fields, once the foreign table has its columns. */
+extern void bifang_target_find_fields(BifangPlan *p, Oid relid);
 extern void bifang_target_flush(Oid relid);
 /* Calls `take` for each row that meets the condition. */
 extern void

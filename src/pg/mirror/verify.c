@@ -241,8 +241,11 @@ read_to_snapshot(BifangRun *r, BifangMirror *m)
 			bifang_source_json(bifang_describe_in_snapshot(u, r->set, list_make1_oid(m->source)),
 							   m->source)))
 		refuse_behind(m, "Its source has been altered.");
-	u->calls->read(u, r->set, m->leaves,
-				   &(BifangReadLimit){u->calls->position(u, r->set, true), PG_INT64_MAX, DT_NOEND});
+	problem = u->calls->read(
+		u, r->set, m->leaves,
+		&(BifangReadLimit){u->calls->position(u, r->set, true), PG_INT64_MAX, DT_NOEND});
+	if (problem != NULL)
+		refuse_behind(m, problem);
 	u->calls->end_reading(u);
 	return snapshot;
 }

@@ -13,6 +13,7 @@
 #include "pg/ddl/update_guard.h"
 #include "pg/recovery/dumpers.h"
 #include "pg/recovery/old_marks.h"
+#include "pg/recovery/old_mirrors.h"
 #include "pg/recovery/old_rows.h"
 #include "pg/recovery/old_tables.h"
 #include "pg/recovery/releases.h"
@@ -62,6 +63,8 @@ bifang_end_update(PG_FUNCTION_ARGS)
 		bifang_old_tables_of_second();
 		bifang_old_tables_of_third();
 	}
+	if (bifang_release_of_version(text_to_cstring(PG_GETARG_TEXT_PP(0))) == BIFANG_RELEASE_0_5)
+		bifang_old_mirrors_update();
 	bifang_dumpers_extend(true);
 	PG_RETURN_VOID();
 }

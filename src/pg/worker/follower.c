@@ -143,14 +143,23 @@ confirm(void *arg)
 	bifang_upstream_confirm(f->run.upstream, f->stored);
 }
 
+/* The slot keeps ever more WAL while rounds fail, so its figures are stored with the error. */
 static void
 store_error(void *arg)
 {
 	const Follower *f = arg;
 	BifangMirrorSet *set = bifang_set_of_schema(f->schema);
 	const char *text = bifang_error_text(f->error);
+	const BifangSlotReport *seen = &f->run.report;
+	bool is_news = set != NULL && (set->error == NULL || strcmp(set->error, text) != 0);
 
-	if (set == NULL || (set->error != NULL && strcmp(set->error, text) == 0))
+	if (set != NULL && set->history != NULL && seen->wal_end > set->applied_lsn)
+	{
+		is_news |= set->report.wal_bytes != seen->wal_bytes;
+		set->report.lag_bytes = (int64) (seen->wal_end - set->applied_lsn);
+		set->report.wal_bytes = seen->wal_bytes;
+	}
+	if (!is_news)
 		return;
 	set->error = text;
 	bifang_set_store(set);

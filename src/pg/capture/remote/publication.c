@@ -74,8 +74,8 @@ bifang_publication_find(BifangRemoteSource *s, const BifangMirrorSet *set)
 {
 	BifangWire *w = &s->control;
 
-	(void) bifang_wire_run(w, psprintf("SELECT oid, pubinsert AND pubupdate AND pubdelete FROM "
-									   "pg_publication WHERE pubname = %s",
+	(void) bifang_wire_run(w, psprintf("SELECT oid, pubinsert AND pubupdate AND pubdelete, "
+									   "pubtruncate FROM pg_publication WHERE pubname = %s",
 									   quote_literal_cstr(bifang_publication_name(set))));
 	if (PQntuples(w->result) == 0 && !s->owns_publication)
 		ereport(ERROR, (errcode(ERRCODE_UNDEFINED_OBJECT),
@@ -86,20 +86,25 @@ bifang_publication_find(BifangRemoteSource *s, const BifangMirrorSet *set)
 						errmsg("publication \"%s\" leaves out inserts, updates or deletes",
 							   bifang_publication_name(set)),
 						errhint("Set its parameter publish to 'insert, update, delete'.")));
+	s->upstream.hides_truncate = bifang_wire_value(w, 0, 2)[0] == 'f';
 	return bifang_wire_value(w, 0, 0);
 }
 
+/* Release 0.4 left TRUNCATE out. Altering a publication leads to new copies, as a new slot does. */
 void
 bifang_publication_create(BifangRemoteSource *s, const BifangMirrorSet *set)
 {
 	if (bifang_publication_find(s, set)[0] == '\0')
+		(void) bifang_wire_run(&s->control,
+							   psprintf("CREATE PUBLICATION %s%s", quote_identifier(set->slot),
+										s->upstream.version >= VERSION_WITH_GENERATED
+											? " WITH (publish_generated_columns = stored)"
+											: ""));
+	else if (s->owns_publication && s->upstream.hides_truncate)
 		(void) bifang_wire_run(
 			&s->control,
-			psprintf("CREATE PUBLICATION %s WITH (publish = 'insert, update, delete'%s)",
-					 quote_identifier(set->slot),
-					 s->upstream.version >= VERSION_WITH_GENERATED
-						 ? ", publish_generated_columns = stored"
-						 : ""));
+			psprintf("ALTER PUBLICATION %s SET (publish = 'insert, update, delete, truncate')",
+					 quote_identifier(set->slot)));
 }
 
 static void

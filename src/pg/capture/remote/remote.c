@@ -2,7 +2,8 @@
  * pg/capture/remote/remote.c: the upstream of a set whose source is on another server; see
  * upstream.h.
  *
- * The set's history is "<system identifier> <OID of the publication> <timeline>".
+ * The set's history is "<system identifier> <OID of the publication> <timeline> <position> <time>".
+ * The last two are a BifangLastCommit, and release 0.4 did not store them.
  */
 #include "pg/capture/remote/internal.h"
 
@@ -32,18 +33,11 @@ query(BifangUpstream *u, const char *sql, bool in_snapshot)
 }
 
 static void
-end_reading(BifangUpstream *u)
-{
-	bifang_wire_close(&((BifangRemoteSource *) u)->stream);
-	((BifangRemoteSource *) u)->is_streaming = false;
-}
-
-static void
 close_all(BifangUpstream *u, bool after_error)
 {
 	BifangRemoteSource *s = (BifangRemoteSource *) u;
 
-	end_reading(u);
+	bifang_remote_end_reading(u);
 	bifang_wire_close(&s->snapshot);
 	bifang_wire_close(&s->control);
 }
@@ -65,7 +59,6 @@ is_true(const BifangWire *w, int column)
 	return bifang_wire_value(w, 0, column)[0] == 't';
 }
 
-/* Commits would wait for a reader that counts as a synchronous standby. */
 static void
 check_server(BifangRemoteSource *s, const BifangMirrorSet *set)
 {
@@ -73,7 +66,6 @@ check_server(BifangRemoteSource *s, const BifangMirrorSet *set)
 
 	(void) bifang_wire_run(
 		w, psprintf("SELECT NOT pg_is_in_recovery(), current_setting('wal_level') = 'logical', "
-					"strpos(current_setting('synchronous_standby_names'), '*') = 0, "
 					"has_database_privilege(current_database(), 'CREATE') OR EXISTS (SELECT FROM "
 					"pg_publication WHERE pubname = %s)",
 					quote_literal_cstr(set->slot)));
@@ -81,10 +73,20 @@ check_server(BifangRemoteSource *s, const BifangMirrorSet *set)
 	require(s, is_true(w, 0), "it is a standby", "Name the primary in the option \"host\".");
 	require(s, is_true(w, 1), "its wal_level is not \"logical\"",
 			"Set wal_level = logical there, and restart it.");
-	require(s, is_true(w, 2), "its synchronous_standby_names has a *, which would match the mirror",
-			"Name its standbys in that setting.");
-	require(s, is_true(w, 3) || !s->owns_publication, "the user may not create a publication",
+	require(s, is_true(w, 2) || !s->owns_publication, "the user may not create a publication",
 			"Grant CREATE on the database to the user, or pass a publication.");
+}
+
+/* A reload can change the setting at any time. While the stream confirms a position, the server
+ * could take that for the answer of a synchronous standby. */
+static void
+check_standby_names(BifangRemoteSource *s)
+{
+	(void) bifang_wire_run(&s->control,
+						   "SELECT strpos(current_setting('synchronous_standby_names'), '*') = 0");
+	require(s, is_true(&s->control, 0),
+			"its synchronous_standby_names has a *, which would match the mirror",
+			"Name its standbys in that setting.");
 }
 
 static void
@@ -93,6 +95,7 @@ check(BifangUpstream *u, const BifangMirrorSet *set)
 	BifangRemoteSource *s = (BifangRemoteSource *) u;
 
 	check_server(s, set);
+	check_standby_names(s);
 	if (query(u,
 			  psprintf("SELECT 1 FROM pg_namespace WHERE nspname = %s",
 					   quote_literal_cstr(set->asked.source_schema)),
@@ -106,10 +109,37 @@ check(BifangUpstream *u, const BifangMirrorSet *set)
 
 /* ---- the slot ---- */
 
+/* The server sends only flushed WAL. A commit has its record flushed soon, and all before it. */
+static XLogRecPtr
+position(BifangUpstream *u, BifangMirrorSet *set, bool is_exact)
+{
+	BifangWire *w = &((BifangRemoteSource *) u)->control;
+	XLogRecPtr flushed;
+	XLogRecPtr inserted;
+	XLogRecPtr restart;
+
+	(void) bifang_wire_run(
+		w,
+		psprintf("SELECT pg_current_wal_insert_lsn(), pg_current_wal_flush_lsn(), wal_status, "
+				 "restart_lsn FROM (SELECT) one LEFT JOIN pg_replication_slots ON slot_name = %s",
+				 quote_literal_cstr(set->slot)));
+	inserted = bifang_parse_lsn(bifang_wire_value(w, 0, 0));
+	flushed = bifang_parse_lsn(bifang_wire_value(w, 0, 1));
+	restart = bifang_parse_lsn(bifang_wire_value(w, 0, 3));
+	set->report.status = bifang_wire_value(w, 0, 2);
+	set->report.wal_bytes = restart != InvalidXLogRecPtr ? (int64) (flushed - restart) : 0;
+	set->report.wal_end = flushed;
+	check_standby_names((BifangRemoteSource *) u);
+	if (!is_exact || inserted <= flushed)
+		return flushed;
+	(void) bifang_wire_run(w, "SELECT pg_current_xact_id()");
+	return inserted;
+}
+
 static void
 drop_slot(BifangRemoteSource *s, const char *slot)
 {
-	end_reading(&s->upstream);
+	bifang_remote_end_reading(&s->upstream);
 	bifang_remote_use_slot(s, slot, psprintf("DROP_REPLICATION_SLOT %s", quote_identifier(slot)));
 	if (bifang_wire_failed(&s->stream, 0) &&
 		!bifang_wire_failed(&s->stream, ERRCODE_UNDEFINED_OBJECT))
@@ -147,9 +177,20 @@ end_of_timeline(BifangRemoteSource *s, long timeline, long current)
 	return InvalidXLogRecPtr;
 }
 
-static const char *
-history_problem(BifangRemoteSource *s, BifangMirrorSet *set)
+static void
+set_history(BifangRemoteSource *s, BifangMirrorSet *set, const char *origin, long timeline,
+			BifangLastCommit last)
 {
+	snprintf(s->origin, sizeof s->origin, "%s%ld", origin, timeline);
+	bifang_remote_note_commit(s, last);
+	set->history = pstrdup(s->history);
+}
+
+static const char *
+history_problem(BifangRemoteSource *s, BifangMirrorSet *set, XLogRecPtr confirmed)
+{
+	BifangLastCommit last = {set->applied_lsn};
+	char *rest;
 	XLogRecPtr end;
 	long current;
 	const char *origin = identify(s, set, &current, &end);
@@ -157,13 +198,18 @@ history_problem(BifangRemoteSource *s, BifangMirrorSet *set)
 
 	if (strncmp(set->history, origin, strlen(origin)) != 0)
 		return "The server or the publication was replaced.";
-	timeline = strtol(set->history + strlen(origin), NULL, 10);
+	timeline = strtol(set->history + strlen(origin), &rest, 10);
+	if (*rest != '\0')
+	{
+		last.lsn = strtou64(rest, &rest, 10);
+		last.time = strtoi64(rest, NULL, 10);
+	}
 	if (timeline != current)
 		end = timeline < current ? end_of_timeline(s, timeline, current) : InvalidXLogRecPtr;
 	if (end < set->applied_lsn)
 		return "The server lacks transactions that the mirrors have, as after a failover.";
-	set->history = psprintf("%s%ld", origin, current);
-	return NULL;
+	set_history(s, set, origin, current, last);
+	return bifang_remote_reread(s, set, confirmed);
 }
 
 static const char *
@@ -171,8 +217,10 @@ slot_problem(BifangUpstream *u, BifangMirrorSet *set)
 {
 	BifangRemoteSource *s = (BifangRemoteSource *) u;
 	BifangWire *w = &s->control;
+	XLogRecPtr confirmed;
 
 	check_server(s, set);
+	(void) position(u, set, false);
 	if (PQntuples(bifang_wire_run(
 			w, psprintf("SELECT wal_status = 'lost' OR restart_lsn IS NULL OR to_jsonb(s) ->> "
 						"'invalidation_reason' IS NOT NULL, confirmed_flush_lsn FROM "
@@ -182,9 +230,10 @@ slot_problem(BifangUpstream *u, BifangMirrorSet *set)
 		return "The slot does not exist.";
 	if (is_true(w, 0))
 		return "The server has invalidated the slot, for example by max_slot_wal_keep_size.";
-	if (bifang_parse_lsn(bifang_wire_value(w, 0, 1)) > set->applied_lsn)
+	confirmed = bifang_parse_lsn(bifang_wire_value(w, 0, 1));
+	if (confirmed > set->applied_lsn)
 		return "The slot was advanced beyond changes that the mirrors lack.";
-	return history_problem(s, set);
+	return history_problem(s, set, confirmed);
 }
 
 /* The plugin looks the publication up in the catalog of the past, so that comes first. */
@@ -204,6 +253,7 @@ create_slot(BifangUpstream *u, BifangMirrorSet *set)
 				 errdetail("A rollback would leave the slot there."),
 				 errhint("Commit the call of bifang.mirror_schema() first.")));
 	check_server(s, set);
+	check_standby_names(s);
 	drop_slot(s, set->slot);
 	bifang_publication_create(s, set);
 	origin = identify(s, set, &timeline, &end);
@@ -216,7 +266,7 @@ create_slot(BifangUpstream *u, BifangMirrorSet *set)
 													: "NOEXPORT_SNAPSHOT"));
 	s->stream.is_patient = false;
 	set->applied_lsn = bifang_parse_lsn(bifang_wire_value(&s->stream, 0, 1));
-	set->history = psprintf("%s%ld", origin, timeline);
+	set_history(s, set, origin, timeline, (BifangLastCommit){set->applied_lsn});
 }
 
 static void
@@ -224,31 +274,6 @@ leave(BifangUpstream *u, BifangMirrorSet *set)
 {
 	drop_slot((BifangRemoteSource *) u, set->slot);
 	bifang_publication_drop((BifangRemoteSource *) u, set);
-}
-
-/* The server sends only flushed WAL. A commit has its record flushed soon, and all before it. */
-static XLogRecPtr
-position(BifangUpstream *u, BifangMirrorSet *set, bool is_exact)
-{
-	BifangWire *w = &((BifangRemoteSource *) u)->control;
-	XLogRecPtr flushed;
-	XLogRecPtr inserted;
-	XLogRecPtr restart;
-
-	(void) bifang_wire_run(
-		w,
-		psprintf("SELECT pg_current_wal_insert_lsn(), pg_current_wal_flush_lsn(), wal_status, "
-				 "restart_lsn FROM (SELECT) one LEFT JOIN pg_replication_slots ON slot_name = %s",
-				 quote_literal_cstr(set->slot)));
-	inserted = bifang_parse_lsn(bifang_wire_value(w, 0, 0));
-	flushed = bifang_parse_lsn(bifang_wire_value(w, 0, 1));
-	restart = bifang_parse_lsn(bifang_wire_value(w, 0, 3));
-	set->report.status = bifang_wire_value(w, 0, 2);
-	set->report.wal_bytes = restart != InvalidXLogRecPtr ? (int64) (flushed - restart) : 0;
-	if (!is_exact || inserted <= flushed)
-		return flushed;
-	(void) bifang_wire_run(w, "SELECT pg_current_xact_id()");
-	return inserted;
 }
 
 static void
@@ -291,7 +316,7 @@ bifang_remote_upstream(const BifangMirrorSet *set)
 											  .leave = leave,
 											  .position = position,
 											  .read = bifang_remote_read,
-											  .end_reading = end_reading,
+											  .end_reading = bifang_remote_end_reading,
 											  .confirm = bifang_remote_confirm,
 											  .await_writers = bifang_remote_await_writers,
 											  .begin_snapshot = bifang_remote_begin_snapshot,

@@ -167,8 +167,8 @@ bifang_wire_run(BifangWire *w, const char *sql)
 	return w->result;
 }
 
-static int
-sqlstate_of(const BifangWire *w)
+int
+bifang_wire_sqlstate(const BifangWire *w)
 {
 	const char *s = PQresultErrorField(w->result, PG_DIAG_SQLSTATE);
 
@@ -180,7 +180,7 @@ bool
 bifang_wire_failed(const BifangWire *w, int sqlstate)
 {
 	return w->result != NULL && PQresultStatus(w->result) == PGRES_FATAL_ERROR &&
-		   (sqlstate == 0 || sqlstate_of(w) == sqlstate);
+		   (sqlstate == 0 || bifang_wire_sqlstate(w) == sqlstate);
 }
 
 static char *
@@ -206,10 +206,11 @@ bifang_wire_raise(const BifangWire *w)
 {
 	const char *detail = field_of(w, PG_DIAG_MESSAGE_DETAIL);
 	const char *hint = field_of(w, PG_DIAG_MESSAGE_HINT);
-	const bool has_ended = ERRCODE_TO_CATEGORY(sqlstate_of(w)) == ERRCODE_OPERATOR_INTERVENTION;
+	const bool has_ended =
+		ERRCODE_TO_CATEGORY(bifang_wire_sqlstate(w)) == ERRCODE_OPERATOR_INTERVENTION;
 
 	ereport(ERROR,
-			(errcode(has_ended ? ERRCODE_CONNECTION_FAILURE : sqlstate_of(w)),
+			(errcode(has_ended ? ERRCODE_CONNECTION_FAILURE : bifang_wire_sqlstate(w)),
 			 errmsg("server \"%s\" reports: %s", w->source->params.server, bifang_wire_error(w)),
 			 detail != NULL ? errdetail_internal("%s", detail) : 0,
 			 hint != NULL ? errhint("%s", hint) : 0));
@@ -242,7 +243,14 @@ bifang_wire_receive(BifangWire *w, int wait_ms)
 void
 bifang_wire_put(BifangWire *w, const char *data, int length)
 {
-	if (PQputCopyData(w->conn, data, length) < 0 || PQflush(w->conn) < 0)
+	if (PQputCopyData(w->conn, data, length) < 0)
+		refuse_lost(w);
+}
+
+void
+bifang_wire_flush(BifangWire *w)
+{
+	if (PQflush(w->conn) < 0)
 		refuse_lost(w);
 }
 

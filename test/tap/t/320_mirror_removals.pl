@@ -1,0 +1,149 @@
+# Rows that the source of a mirror removes without a DELETE, partitions that are published as their root, and columns after a lost slot.
+use strict;
+use warnings;
+use PostgreSQL::Test::Utils;
+use Test::More;
+use Lake;
+use Mirrors qw(allow_mirrors source_of contents_query);
+use Peer;
+
+my ($kind, $lake, $source, $arguments, $here, $there);
+
+sub sql { my ($sql) = @_; return said($here, $sql); }
+sub app { my ($sql) = @_; return said($there, $sql); }
+sub ingest { return sql(q{SELECT bifang.ingest_schema('copy')}); }
+sub ids { my ($name) = @_; return sql("SELECT string_agg(id::text, ' ' ORDER BY id) FROM copy.$name"); }
+sub warnings_of { my ($name) = @_; return sql("SELECT warnings FROM bifang.lag WHERE table_name = '$name'"); }
+
+# After the statements the table equals its mirror, which took so many rows and changes, unless that number is undef.
+sub follows
+{
+	my ($name, $statements, $rows, $title) = @_;
+	my $said = app($statements) . ingest();
+
+	$said =~ s/\A\d+\z//x unless defined $rows;
+	return is("$said " . sql(contents_query('copy', $name)), ($rows // q{}) . q{ } . app(contents_query('shop', $name)), "$kind: $title");
+}
+
+sub bounds
+{
+	SKIP:
+	{
+		skip 'this server has no ICU', 2 if app(q{CREATE COLLATION ci (provider = icu, locale = 'und-u-ks-level2', deterministic = false)}) ne q{};
+		for my $table ([ 'of_column', '(land text COLLATE ci, id int) PARTITION BY LIST (land)' ], [ 'of_key', '(land text, id int) PARTITION BY LIST (land COLLATE ci)' ])
+		{
+			my ($name, $definition) = @{$table};
+
+			app("CREATE TABLE $name $definition; CREATE TABLE ${name}_de PARTITION OF $name FOR VALUES IN ('de'); CREATE TABLE ${name}_fr PARTITION OF $name FOR VALUES IN ('fr');
+				INSERT INTO $name VALUES ('de', 1), ('DE', 2), ('fr', 3)");
+			ingest();
+			follows($name, "DROP TABLE ${name}_de", undef, "a list that ignores case, by the collation $name");
+		}
+	}
+	app(q{CREATE TYPE amount AS (n numeric); CREATE TABLE pairs (a amount, id int) PARTITION BY LIST (a); CREATE TABLE pairs1 PARTITION OF pairs FOR VALUES IN ('(1)');
+		CREATE TABLE pairs2 PARTITION OF pairs FOR VALUES IN ('(2)'); INSERT INTO pairs VALUES ('(1)', 1), ('(1.0)', 2), ('(2)', 3)});
+	ingest();
+	follows('pairs', 'DROP TABLE pairs1', undef, 'a list of records, whose equal values have several texts');
+	return if $kind ne 'local';
+	sql(q{CREATE TABLE exact (n numeric(4,1), id int) PARTITION BY RANGE (n); CREATE TABLE exact1 PARTITION OF exact FOR VALUES FROM (0) TO (1);
+		CREATE TABLE exact2 PARTITION OF exact FOR VALUES FROM (1) TO (2); INSERT INTO exact VALUES (0.9, 1), (1.1, 2); CREATE FOREIGN TABLE rounded (n numeric(4,0), id int) SERVER lake});
+	sql(q{SELECT bifang.create_mirror('exact', 'rounded')});
+	return is(sql(q{DROP TABLE exact1; SELECT FROM bifang.ingest('rounded'); SELECT id FROM rounded; DROP FOREIGN TABLE rounded}), 2, 'a mirror that rounds its values across a bound');
+}
+
+sub last_changes
+{
+	app("CREATE TABLE $_ (id int PRIMARY KEY); INSERT INTO $_ VALUES (1), (2)") for qw(emptied filled other);
+	app(q{CREATE TABLE k (id int PRIMARY KEY) PARTITION BY RANGE (id); CREATE TABLE k1 PARTITION OF k FOR VALUES FROM (0) TO (10); CREATE TABLE k2 PARTITION OF k DEFAULT;
+		INSERT INTO k VALUES (1), (2), (11)});
+	ingest();
+	sql(q{ALTER FOREIGN TABLE copy.k OPTIONS (dropped_partitions 'keep')});
+	app(q{BEGIN; TRUNCATE other, emptied, k1; INSERT INTO emptied VALUES (3); INSERT INTO k VALUES (3); INSERT INTO filled VALUES (3); DROP TABLE emptied, filled, k1; COMMIT});
+	follows('other', 'SELECT', undef, 'one TRUNCATE of several tables');
+	is(ids('emptied'), '1 2', "$kind: a table that is emptied, filled and dropped keeps a state that it had");
+	like(warnings_of('emptied'), qr/lacks\ the\ last\ changes/x, "$kind: and says that it is not the last one");
+	is(ids('k'), '1 2 11', "$kind: so does a partition that is kept");
+	is(ids('filled') . warnings_of('filled'), '1 2 3', "$kind: a table that is only dropped gets its last changes");
+	app('CREATE TABLE filled (id int PRIMARY KEY)');
+	ingest();
+	return like(warnings_of('filled'), qr/another\ table/x, "$kind: a new table of its name does not empty it without a message");
+}
+
+sub lose_slot
+{
+	$source->poll_query_until('postgres', 'SELECT NOT bool_or(active) FROM pg_replication_slots');
+	return $source->safe_psql('postgres', 'SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots');
+}
+
+sub renamed_columns
+{
+	my $rows = 'SELECT id, holder, a, b FROM copy.r';
+
+	app(q{CREATE TABLE r (id int PRIMARY KEY, gone int, owner text, a text, b text); INSERT INTO r VALUES (1, 0, 'ann', 'a', 'b')});
+	ingest();
+	app('ALTER TABLE r DROP gone');
+	ingest();
+	sql('ALTER FOREIGN TABLE copy.r RENAME ' . $_) for 'owner TO holder', 'a TO c', 'b TO a', 'c TO b';
+	lose_slot();
+	ingest();
+	is(sql($rows), '1|ann|b|a', "$kind: columns that the mirror has renamed keep their sources when the slot is lost");
+	return if $kind ne 'local';
+	sql(q{SELECT bifang.create_mirror('shop.r', 'single', 'lake')});
+	sql('ALTER FOREIGN TABLE single RENAME owner TO holder');
+	is(sql(q{SELECT FROM bifang.reload_mirror('single'); SELECT holder FROM single}), 'ann', 'and when a single mirror is reloaded');
+
+	my $dump = PostgreSQL::Test::Utils::tempdir() . '/dump';
+	system_or_bail('pg_dump', '-Fc', '-f', $dump, '-d', $lake->connstr('postgres'));
+	sql('CREATE DATABASE restored');
+	system_or_bail('pg_restore', '-d', $lake->connstr('restored'), $dump);
+	$lake->safe_psql('restored', "SELECT bifang.adopt(); SELECT bifang.mirror_schema($arguments); SELECT bifang.ingest_schema('copy'); SELECT bifang.ingest('single')");
+	return is($lake->safe_psql('restored', "$rows; SELECT holder FROM single"), "1|ann|b|a\nann", 'and after a restore, which gives them other numbers');
+}
+
+sub through_root
+{
+	my $new = sub { my ($table, $k) = @_; return "CREATE TABLE $table$k PARTITION OF $table FOR VALUES IN ($k);"; };
+
+	sql('DROP SCHEMA copy CASCADE');
+	app(q{CREATE TABLE e (k int, id int, v text, PRIMARY KEY (k, id)) PARTITION BY LIST (k); CREATE TABLE n (k int, id int, v text) PARTITION BY LIST (k);
+		CREATE TABLE h (id int PRIMARY KEY) PARTITION BY HASH (id); CREATE TABLE h0 PARTITION OF h FOR VALUES WITH (MODULUS 2, REMAINDER 0);
+		CREATE TABLE lone (id int PRIMARY KEY); INSERT INTO lone VALUES (1); CREATE PUBLICATION p FOR TABLE e, n, h, lone WITH (publish_via_partition_root, publish = 'insert, update, delete')});
+	app($new->($_, 1) . "INSERT INTO $_ SELECT 1, generate_series(1, 100)") for qw(e n);
+	sql("SELECT bifang.mirror_schema($arguments, 'p')");
+	ingest();
+	for my $t (qw(e n))
+	{
+		follows($t, 'BEGIN;' . $new->($t, 2) . "INSERT INTO $t VALUES (2, 1), (1, 101), (2, 2); DROP TABLE ${t}2; COMMIT", 1, "$t: a short-lived partition leaves no rows");
+		follows($t, $new->($t, 3) . "INSERT INTO $t VALUES (3, 1), (1, 102), (3, 2)", 3, "$t: only a new partition is copied");
+		follows($t, "INSERT INTO $t VALUES (3, 3), (1, 103); DROP TABLE ${t}3", 1, "$t: a dropped one needs no copy");
+		follows($t, "CREATE TABLE ${t}0 PARTITION OF $t DEFAULT; INSERT INTO $t VALUES (7, 1), (8, 1)", 2, "$t: a default partition");
+		follows($t, "INSERT INTO $t VALUES (9, 1)", 1, "$t: gets its changes");
+		follows($t, $new->($t, 4) . "INSERT INTO $t VALUES (4, 1), (1, 104); DROP TABLE ${t}4; INSERT INTO $t VALUES (4, 2)", 5, "$t: and is copied after a short-lived one");
+		follows($t, "DELETE FROM ${t}0 WHERE k = 7;" . $new->($t, 7) . "INSERT INTO $t VALUES (7, 2)", 4, "$t: or a new one") if $t eq 'e';
+		follows($t, "INSERT INTO $t VALUES (10, 1); DROP TABLE ${t}0", 0, "$t: and can be dropped");
+	}
+	follows('e', $new->('e', 5) . q{UPDATE e SET k = 5 WHERE k = 1 AND id < 3; UPDATE e SET k = 1, v = 'back' WHERE k = 5 AND id = 1; DROP TABLE e5}, 3, 'rows that move through a short-lived partition');
+	follows('h', q{CREATE TABLE h1 PARTITION OF h FOR VALUES WITH (MODULUS 2, REMAINDER 1); INSERT INTO h SELECT generate_series(1, 9); DROP TABLE h1}, undef, 'a hash partition leads to a copy');
+	sql(q{ALTER FOREIGN TABLE copy.e OPTIONS (dropped_partitions 'keep')});
+	is(app('DROP TABLE e7;' . $new->('e', 6) . 'INSERT INTO e VALUES (6, 1)') . ingest() . sql('SELECT k, id FROM copy.e WHERE k > 1 ORDER BY 1'), "16|1\n7|2", 'a partition is kept beside a new one');
+	app('INSERT INTO lone VALUES (2); DROP TABLE lone');
+	ingest();
+	return like(ids('lone') . warnings_of('lone'), qr/\A1\ 2.*TRUNCATE/sx, 'the last changes are in doubt if the publication leaves out TRUNCATE');
+}
+
+for my $each (qw(local remote))
+{
+	$kind = $each;
+	$lake = new_lake("removals_$kind", fsync => 'off', jit => 'off', autovacuum => 'off', log_statement => 'none', wal_writer_delay => '5ms');
+	allow_mirrors($lake);
+	$lake->restart;
+	($source, $arguments) = source_of($lake, $kind, wal_writer_delay => '5ms');
+	($here, $there) = map { open_session($_) } $lake, $source;
+	sql('SET client_min_messages = error');
+	app('SET client_min_messages = error; SET ROLE app; SET search_path = shop');
+	sql("SELECT bifang.mirror_schema($arguments)");
+	$_->() for \&bounds, \&last_changes, \&renamed_columns, $kind eq 'remote' ? \&through_root : ();
+	$_->quit for $here, $there;
+	$lake->stop;
+}
+done_testing();

@@ -1,0 +1,130 @@
+# What else happens on a server while workers follow it: pg_repack, long rounds, synchronous standbys and values that stop a mirror.
+use strict;
+use warnings;
+use IPC::Run;
+use PostgreSQL::Test::Utils;
+use Test::More;
+use Lake;
+use Mirrors qw(allow_mirrors source_of contents_query await_following);
+use Peer;
+
+my %settings = (fsync => 'off', jit => 'off', autovacuum => 'off', log_statement => 'none');
+my ($lake, $source, $arguments);
+
+sub sql { my ($sql) = @_; return $lake->safe_psql('postgres', $sql); }
+sub app { my ($sql) = @_; return $source->safe_psql('postgres', "SET search_path = shop; $sql"); }
+sub await { my ($node, $sql) = @_; return $node->poll_query_until('postgres', $sql); }
+sub all_follow { my ($title) = @_; return is(await_following($lake, $source) . sql(contents_query('copy')), app(contents_query('shop')), $title); }
+
+sub start
+{
+	my ($kind, %of_source) = @_;
+
+	$lake = new_lake("followers_$kind", %settings, shared_preload_libraries => 'bifang_fdw', 'bifang.worker_naptime' => 1, 'bifang.worker_launch_interval' => 1);
+	allow_mirrors($lake);
+	$lake->restart;
+	($source, $arguments) = source_of($lake, $kind, %settings, %of_source);
+	app('SET ROLE app; CREATE TABLE t (id int PRIMARY KEY, v int); INSERT INTO t SELECT g, 0 FROM generate_series(1, 100) g');
+	sql("SELECT bifang.mirror_schema($arguments)");
+	return await_following($lake, $source);
+}
+
+# The file that the table gets in `swap` is another table's when a decoder starts. An open transaction keeps that decoder going.
+sub changes_after
+{
+	my ($swap, $title) = @_;
+	my $batch = open_session($source);
+
+	said($batch, q{BEGIN; INSERT INTO noise SELECT repeat('x', 500) FROM generate_series(1, 2000)});
+	sql(q{SELECT bifang.ingest_schema('copy')});
+	await($source, 'SELECT active FROM pg_replication_slots');
+	$swap->();
+	await_following($lake, $source);
+	app('UPDATE t SET v = v + 1 WHERE id < 10; INSERT INTO t SELECT max(id) + 1 FROM t');
+	all_follow($title);
+	return $batch->quit;
+}
+
+sub swapped_files
+{
+	app('CREATE TABLE public.noise (p text); CREATE TABLE public.twin_of_t (LIKE t INCLUDING ALL); INSERT INTO public.twin_of_t TABLE t');
+	return changes_after(sub {
+		app(q{UPDATE pg_class c SET relfilenode = o.relfilenode FROM pg_class o, (VALUES ('t', 'public.twin_of_t'), ('t_pkey', 'public.twin_of_t_pkey')) p (a, b)
+			WHERE (c.oid, o.oid) IN ((a::regclass, b::regclass), (b::regclass, a::regclass))});
+	}, 'changes in a file that the table has taken over');
+}
+
+# pg_repack waits for older transactions only before its copy, so the batch begins while it builds an index.
+sub repacked
+{
+	SKIP:
+	{
+		skip 'SKIPPED: pg_repack is not installed', 1 if app(q{SELECT count(*) FROM pg_available_extensions WHERE name = 'pg_repack'}) == 0;
+		app(q{CREATE EXTENSION pg_repack SCHEMA public;
+			CREATE FUNCTION public.gate(i int) RETURNS int IMMUTABLE LANGUAGE plpgsql AS $$BEGIN PERFORM pg_advisory_xact_lock_shared(1); RETURN i; END$$; CREATE INDEX ON t (public.gate(id))});
+		my $gate = open_session($source);
+
+		said($gate, 'SELECT pg_advisory_lock(1)');
+		my $repack = IPC::Run::start([ 'pg_repack', '--no-kill-backend', '-t', 'shop.t', '-h', $source->host, '-p', $source->port, '-d', 'postgres' ], '&>', \my $told);
+
+		await($source, q{SELECT count(*) > 0 FROM pg_locks WHERE locktype = 'advisory' AND NOT granted AND objid = 1});
+		changes_after(sub { $gate->quit; $repack->finish or fail($told); }, 'changes after pg_repack');
+	}
+	return;
+}
+
+sub stopped_single
+{
+	my $state = q{FROM bifang.mirrors WHERE foreign_table = 'single'::regclass};
+
+	sql('CREATE TABLE prices (id int PRIMARY KEY, n numeric(5,2))');
+	sql(q{SELECT bifang.create_mirror('prices', 'single', 'lake')});
+	sql(q{INSERT INTO prices VALUES (1, 'NaN')});
+	await($lake, q{SELECT alert = 'stopped' AND failing ~ 'NaN' FROM bifang.lag WHERE table_name = 'single'});
+	ok(await($lake, "SELECT state = 'stopped' AND error ~ 'NaN' $state"), 'a single mirror that is stopped says so');
+	sql(q{UPDATE prices SET n = 1});
+	sql(q{SELECT bifang.ingest('single')});
+	return ok(await($lake, "SELECT state = 'following' AND error IS NULL $state"), 'until it follows again');
+}
+
+# The source ends the stream while a constraint of the mirror keeps the round waiting.
+sub long_round
+{
+	my $gate = open_session($lake);
+	my $waits = q{SELECT count(*) > 0 FROM pg_locks WHERE locktype = 'advisory' AND NOT granted AND objid = 1 AND classid = 0};
+
+	sql(q{CREATE SEQUENCE rounds; CREATE FUNCTION public.gate(v int) RETURNS boolean LANGUAGE sql SET lock_timeout = 0 SET deadlock_timeout = '1h'
+			AS $$SELECT v <> 77 OR (SELECT nextval('public.rounds') > 0 FROM pg_advisory_xact_lock_shared(1))$$; ALTER FOREIGN TABLE copy.t ADD CHECK (public.gate(v))});
+	said($gate, 'SELECT pg_advisory_lock(1)');
+	app('SET ROLE app; BEGIN; UPDATE t SET v = 77 WHERE id = 1; CREATE TABLE fresh (id int PRIMARY KEY); COMMIT');
+	await($lake, $waits);
+	await($source, 'SELECT count(*) = 0 FROM pg_stat_replication');
+	$gate->quit;
+	all_follow('a migration whose round outlasts wal_sender_timeout');
+	return is(sql('SELECT last_value FROM rounds'), 1, 'is applied once');
+}
+
+sub synchronous_standbys
+{
+	app('ALTER SYSTEM SET wal_sender_timeout = 0');
+	app(q{ALTER SYSTEM SET synchronous_standby_names = 'bifang_fdw'});
+	$source->reload;
+	app('SET synchronous_commit = local; UPDATE t SET v = 78');
+	await($lake, 'SELECT bool_and(v = 78) FROM copy.t');
+	is(app('SELECT sync_state FROM pg_stat_replication'), 'async', 'a mirror is no synchronous standby, even if the setting matches it');
+	app(q{ALTER SYSTEM SET synchronous_standby_names = '*'});
+	$source->reload;
+	ok(await($lake, q{SELECT bool_and(error ~ 'synchronous_standby_names') FROM bifang.mirrors}), 'a * that is set later stops the mirrors');
+	app(q{SET synchronous_commit = local; CREATE TABLE public.pad AS SELECT repeat('x', 500) FROM generate_series(1, 4000)});
+	ok(await($lake, q{SELECT mirror_lag_bytes > 2e6 AND mirror_wal_bytes > 2e6 FROM bifang.lag WHERE foreign_table = 'copy.t'::regclass}), 'stopped mirrors show how much WAL they keep');
+	app('ALTER SYSTEM RESET synchronous_standby_names');
+	$source->reload;
+	return all_follow('and go on without it');
+}
+
+start('local');
+$_->() for \&swapped_files, \&repacked, \&stopped_single;
+$lake->stop;
+start('remote', wal_sender_timeout => '3s');
+$_->() for \&long_round, \&synchronous_standbys;
+done_testing();

@@ -1,0 +1,84 @@
+# Whose tables a schema's mirrors may replace, and with whose rights the code of a source's owner runs.
+use strict;
+use warnings;
+use PostgreSQL::Test::Utils;
+use Test::More;
+use Lake;
+use Mirrors qw(allow_mirrors);
+use Peer;
+
+my $node = new_lake('mirror_rights', fsync => 'off', jit => 'off', autovacuum => 'off', log_statement => 'none');
+
+allow_mirrors($node);
+$node->restart;
+
+my $session = open_session($node);
+sub sql { my ($sql) = @_; return said($session, $sql); }
+sub as_ann { my ($sql) = @_; return sql("SET ROLE ann; $sql; RESET ROLE"); }
+sub ingest { return sql(q{SELECT FROM bifang.ingest_schema('dst')}); }
+sub source { my ($name) = @_; return sql("CREATE TABLE src.$name (id int PRIMARY KEY, v text); INSERT INTO src.$name VALUES (1, 'secret')"); }
+sub lake_table { my ($name, $options) = @_; return "CREATE FOREIGN TABLE $name (id int, v text) SERVER lake @{[ $options // q{} ]}; INSERT INTO $name VALUES (1, 'own')"; }
+sub shown { my ($name) = @_; return sql("SELECT v FROM dst.$name; SELECT state, error ~ 'already exists' FROM bifang.mirrors WHERE source_name = 'src.$name'"); }
+
+my $replace = q{SELECT FROM bifang.mirror_schema('src', 'dst', 'lake', replace => true)};
+
+sql('SET client_min_messages = error; CREATE ROLE ann; CREATE SCHEMA src; CREATE SCHEMA dst; GRANT USAGE, CREATE ON SCHEMA dst, public TO ann; GRANT USAGE ON FOREIGN SERVER lake TO ann');
+
+# ---- replace => true
+
+source('a');
+sql(lake_table('dst.a') . q{;} . lake_table('dst.unmatched'));
+sql($replace);
+source('unmatched');
+is(ingest() . shown('a'), "secret\nfollowing|", 'a table of the call is replaced');
+is(shown('unmatched'), "own\nstopped|t", 'but none that had no source then');
+sql(lake_table('dst.later'));
+as_ann(lake_table('dst.notes'));
+source($_) for qw(later notes);
+is(ingest() . shown($_), "own\nstopped|t", "nor the later table $_") for qw(later notes);
+sql('UPDATE bifang.schema_mirror SET replaces = true');
+is(ingest() . shown('later'), "own\nstopped|t", 'also if release 0.4 has stored the argument');
+like(sql($replace), qr/\A42501:.*dst[.]notes/x, 'a new call refuses to give rows to the owner of another table');
+is(ingest() . shown('notes'), "own\nstopped|t", 'which stays as it is');
+sql("GRANT SELECT ON src.notes TO ann; $replace");
+is(ingest() . shown($_), "secret\nfollowing|", "unless that role can read the source: $_ is replaced") for qw(notes later unmatched);
+
+as_ann(lake_table('dst.kept') . '; DROP FOREIGN TABLE dst.kept');
+sql('CREATE TABLE src.kept (id int, v text)');
+sql(q{SELECT bifang.mirror_schema('src', 'dst', 'lake', options => '{"managed": "false"}')});
+like(ingest() . sql(q{SELECT state, error FROM bifang.mirrors WHERE source_name = 'src.kept'}), qr/\Astopped.*has\ rows/x, 'a new mirror is not bound to a lake table with other rows');
+
+# ---- the code of the source's owner
+
+as_ann(q{CREATE FUNCTION f(int) RETURNS boolean LANGUAGE plpgsql AS $$BEGIN RAISE LOG 'runs as %', current_user; RETURN true; END$$;
+	CREATE DOMAIN d AS int CHECK (public.f(VALUE)); CREATE TYPE pair AS (a d); CREATE TYPE e AS ENUM ('one');
+	CREATE FUNCTION number(e) RETURNS int LANGUAGE plpgsql AS $$BEGIN RETURN public.f(1)::int; END$$; CREATE CAST (e AS int) WITH FUNCTION number AS ASSIGNMENT;
+	CREATE FUNCTION fixed(int) RETURNS int IMMUTABLE LANGUAGE plpgsql AS $$BEGIN PERFORM public.f(1); RETURN $1; END$$});
+for my $case (
+	[ 'an array of a domain', '(id int PRIMARY KEY, v d[])', q{'{1}'} ],
+	[ 'a record with a domain', '(id int PRIMARY KEY, v pair)', q{'(1)'} ],
+	[ 'a cast', '(id int PRIMARY KEY, v e)', q{'one'}, '(id int, v int)' ],
+	[ 'a default, a check, a generated column, an index and a partition key',
+		'(id int, v int CHECK (f(v)), w int DEFAULT fixed(1), g int GENERATED ALWAYS AS (fixed(v)) STORED) PARTITION BY LIST ((id + fixed(0))); CREATE TABLE s1 PARTITION OF s DEFAULT; CREATE INDEX ON s ((v + fixed(1)))', 1 ])
+{
+	my ($title, $definition, $value, $columns) = @{$case};
+	my $logged = -s $node->logfile;
+
+	as_ann("CREATE TABLE s $definition; INSERT INTO s VALUES (1, $value)");
+	sql("CREATE FOREIGN TABLE m $columns SERVER lake") if $columns;
+	my $rows = sql(q{SELECT bifang.create_mirror('s', 'm'} . ($columns ? ')' : q{, 'lake')}));
+
+	$rows .= as_ann("INSERT INTO s VALUES (2, $value)") . sql(q{SELECT bifang.ingest('m')});
+	is(join(q{ }, $rows, grep { $_ ne 'ann' } slurp_file($node->logfile, $logged) =~ /LOG:\ \ runs\ as\ (\w+)/gx), 11, "$title: no code runs as the mirror's owner");
+	sql(q{DROP FOREIGN TABLE m; DROP TABLE s; SELECT bifang.drop_table('lake', 'public', 'm')});
+}
+
+# ---- a table that takes the name of a single mirror's source
+
+sql('CREATE TABLE log (id int PRIMARY KEY); INSERT INTO log VALUES (1)');
+sql(q{SELECT bifang.create_mirror('log', 'of_log', 'lake')});
+sql('ALTER TABLE log RENAME TO log_old; CREATE TABLE log (id int PRIMARY KEY)');
+like((outcome($node, q{SELECT bifang.ingest('of_log')}))[2], qr/WARNING:.*another\ table/x, 'a single mirror is not emptied without a message');
+
+$session->quit;
+done_testing();

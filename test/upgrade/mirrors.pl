@@ -1,0 +1,96 @@
+# A single mirror of 0.3 stays with its table, and one of 0.4 follows its table's name: through updates and dumps.
+use strict;
+use warnings;
+use PostgreSQL::Test::Utils;
+use Test::More;
+use Lake;
+use Mirrors qw(allow_mirrors);
+use Release qw(needs_versions old_node switch_to);
+
+needs_versions('0.3', '0.4');
+
+my $node = old_node('mirrors', '0.3');
+my $dir = PostgreSQL::Test::Utils::tempdir();
+my $update = 'ALTER EXTENSION bifang_fdw UPDATE';
+
+sub sql { my ($database, $sql) = @_; return $node->safe_psql($database, $sql); }
+sub take_dump { my ($database, $name) = @_; return system_or_bail('pg_dump', '-Fc', '-f', "$dir/$name", '-d', $node->connstr($database)); }
+
+sub restore
+{
+	my ($name, $database) = @_;
+
+	sql('postgres', "CREATE DATABASE $database");
+	system_or_bail('pg_restore', '--exit-on-error', '-d', $node->connstr($database), "$dir/$name");
+	return sql($database, 'SELECT bifang.adopt()');
+}
+
+sub mirror
+{
+	my ($database, $name) = @_;
+
+	sql($database, "CREATE TABLE $name (id int PRIMARY KEY, gone int, v int); INSERT INTO $name VALUES (1, 0, 7)");
+	return sql($database, "SELECT bifang.create_mirror('$name', 'of_$name', 'lake')");
+}
+
+# Gives the source's name to an empty table, and says which table the mirror has then.
+sub follows
+{
+	my ($database, $name) = @_;
+
+	return sql($database, "SELECT FROM bifang.ingest('of_$name'); ALTER TABLE $name RENAME TO ${name}_old; CREATE TABLE $name (LIKE ${name}_old INCLUDING ALL);
+		SELECT FROM bifang.ingest('of_$name'); SELECT CASE count(*) WHEN 0 THEN 'name' ELSE 'table' END FROM of_$name");
+}
+
+sub rules { my ($database) = @_; return follows($database, 'third') . q{ } . follows($database, 'fourth'); }
+
+allow_mirrors($node);
+$node->append_conf('postgresql.conf', 'max_replication_slots = 30');
+$node->restart;
+for my $database (qw(direct stepwise waiting))
+{
+	sql('postgres', "CREATE DATABASE $database");
+	sql($database, "CREATE EXTENSION bifang_fdw; CREATE SERVER lake FOREIGN DATA WRAPPER bifang_fdw OPTIONS (warehouse '$dir/$database')");
+	mirror($database, 'third');
+}
+mirror('direct', 'dropped');
+take_dump('direct', 'third');
+
+switch_to($node, '0.4');
+for my $database (qw(stepwise waiting))
+{
+	sql($database, "$update; SELECT bifang.ingest('of_third')");
+	mirror($database, 'fourth');
+}
+mirror('stepwise', 'renamed');
+sql('stepwise', q{ALTER TABLE renamed DROP gone; SELECT bifang.ingest('of_renamed'); ALTER FOREIGN TABLE of_renamed RENAME v TO w});
+take_dump('stepwise', 'fourth');
+sql('stepwise', q{ALTER FOREIGN TABLE of_third OPTIONS (DROP direct_load); ALTER FOREIGN TABLE of_fourth OPTIONS (ADD direct_load 'false');
+	CREATE ROLE ann; CREATE SCHEMA src; CREATE SCHEMA dst; GRANT ALL ON SCHEMA dst TO ann; GRANT USAGE ON FOREIGN SERVER lake TO ann;
+	SELECT bifang.mirror_schema('src', 'dst', 'lake', replace => true); CREATE TABLE src.early (id int PRIMARY KEY);
+	SET ROLE ann; CREATE FOREIGN TABLE dst.early (id int) SERVER lake; CREATE FOREIGN TABLE dst.notes (id int) SERVER lake; INSERT INTO dst.notes VALUES (1); RESET ROLE;
+	SELECT bifang.ingest_schema('dst')});
+
+switch_to($node, 'today');
+is(rules('waiting'), 'table name', 'each mirror has the rule of its release before the update');
+sql('direct', $update);
+is(follows('direct', 'third'), 'table', 'a mirror of 0.3 stays with its table');
+is(sql('direct', q{SELECT FROM bifang.ingest('of_dropped'); BEGIN; ALTER TABLE dropped RENAME TO x; CREATE TABLE dropped (id int); DROP TABLE x; COMMIT;
+	SELECT count(*) FROM bifang.mirrors WHERE foreign_table = 'of_dropped'::regclass; SELECT v FROM of_dropped}), "0\n7", 'and ends with it, keeping its rows');
+
+my $told = (outcome($node, $update, connstr => $node->connstr('stepwise')))[2];
+is(join(q{ }, $told =~ /mirror\ (\S+)\ stays\ with\ its\ table/gx), 'public.of_third', 'the update from 0.4 names the mirror that gets its rule back');
+like($told, qr/WARNING:.*dst[.]early.*"ann"/x, 'and the table of another role that 0.4 has filled');
+take_dump('stepwise', 'today');
+is(rules('stepwise'), 'table name', 'each mirror has the rule of its release after it');
+is(sql('stepwise', q{CREATE TABLE src.notes (id int PRIMARY KEY); SELECT FROM bifang.ingest_schema('dst'); TABLE dst.notes}), 1, 'replace => true of 0.4 has ended');
+
+restore('third', 'third');
+is(follows('third', 'third'), 'table', 'a dump of 0.3');
+for my $name (qw(fourth today))
+{
+	restore($name, $name);
+	is(rules($name), 'table name', "the dump $name has both rules");
+	is(sql($name, q{SELECT FROM bifang.ingest('of_renamed'); SELECT w FROM of_renamed}), 7, 'and the values of a renamed column');
+}
+done_testing();
