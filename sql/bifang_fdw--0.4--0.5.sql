@@ -24,6 +24,10 @@ DROP FUNCTION bifang.begin_update(text);
 
 UPDATE bifang.release SET version = '0.5';
 
+ALTER TABLE bifang.iceberg_tables ADD made_by text;
+COMMENT ON COLUMN bifang.iceberg_tables.made_by IS
+	'The release that created or registered the table, from 0.5 on. Earlier libraries do not know this column, and so refuse all lake tables.';
+
 -- Storage, retention and moved partitions ---------------------------------------------------------
 
 -- Ordinary SQL ------------------------------------------------------------------------------------

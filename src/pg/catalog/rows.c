@@ -27,6 +27,7 @@
 #include "utils/snapmgr.h"
 #include "utils/syscache.h"
 
+#include "pg/catalog/release.h"
 #include "pg/server/encoding.h"
 #include "pg/server/roles.h"
 #include "pg/server/version.h"
@@ -108,6 +109,7 @@ bifang_rows_relid(const char *name)
 {
 	Oid relid = known_relid(name);
 
+	bifang_release_check();
 	if (!OidIsValid(relid))
 		relid = bifang_rows_find(name);
 	if (!OidIsValid(relid))

@@ -11,6 +11,7 @@
 #include "utils/builtins.h"
 #include "utils/snapmgr.h"
 
+#include "pg/catalog/release.h"
 #include "pg/catalog/rows.h"
 #include "pg/server/backup.h"
 #include "pg/server/encoding.h"
@@ -28,8 +29,18 @@ enum
 	TABLES_TYPE,
 	TABLES_ID,
 	TABLES_UUID,
-	TABLES_NATTS = TABLES_UUID
+	TABLES_MADE_BY,
+	TABLES_NATTS = TABLES_MADE_BY
 };
+
+/* An extension before version 0.5 lacks the last column. */
+static void
+read_row(Relation rel, HeapTuple tuple, Datum *values, bool *nulls)
+{
+	bifang_rows_read(rel, tuple,
+					 RelationGetDescr(rel)->natts == TABLES_UUID ? TABLES_UUID : TABLES_NATTS,
+					 values, nulls);
+}
 
 static BifangRows
 begin_table_scan(Relation rel, const char *catalog, const char *ns, const char *name, Snapshot snap)
@@ -83,7 +94,7 @@ take_table(Relation rel, HeapTuple tuple, BifangLakeTable *t)
 	bool nulls[TABLES_NATTS];
 	char *type;
 
-	bifang_rows_read(rel, tuple, TABLES_NATTS, values, nulls);
+	read_row(rel, tuple, values, nulls);
 	type = bifang_rows_text(values, nulls, TABLES_TYPE);
 	if (type != NULL && strcmp(type, "TABLE") != 0)
 		return false;
@@ -155,7 +166,7 @@ visit_tables(Snapshot snap, ScanKey id, BifangTableVisit visit, void *arg)
 		char *location;
 
 		CHECK_FOR_INTERRUPTS();
-		bifang_rows_read(rel, tuple, TABLES_NATTS, values, nulls);
+		read_row(rel, tuple, values, nulls);
 		location = bifang_rows_text(values, nulls, TABLES_LOCATION);
 		/* Other engines may keep tables here that are no local files, and what one of them wrote
 		 * must not be in the way of the others. */
@@ -299,6 +310,7 @@ bifang_catalog_insert_table(BifangLakeTable *t)
 	values[BIFANG_SLOT(TABLES_TYPE)] = CStringGetTextDatum("TABLE");
 	values[BIFANG_SLOT(TABLES_ID)] = Int64GetDatum(t->id);
 	values[BIFANG_SLOT(TABLES_UUID)] = CStringGetTextDatum(t->uuid);
+	values[BIFANG_SLOT(TABLES_MADE_BY)] = CStringGetTextDatum(BIFANG_VERSION);
 	bifang_rows_insert(rel, values, nulls);
 	table_close(rel, NoLock);
 }
@@ -319,7 +331,7 @@ lock_table_row(Relation rel, const BifangLakeTable *t)
 		bool nulls[TABLES_NATTS];
 		char *location;
 
-		bifang_rows_read(rel, tuple, TABLES_NATTS, values, nulls);
+		read_row(rel, tuple, values, nulls);
 		location = bifang_rows_text(values, nulls, TABLES_LOCATION);
 		if (location != NULL && strcmp(lake_path(location), t->metadata_location) == 0 &&
 			bifang_rows_lock(rel, tuple))

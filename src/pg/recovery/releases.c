@@ -64,17 +64,6 @@ static const struct
 			 {BIFANG_RELEASE_0_2, "compatibility", "0.2", has_current_rules},
 			 {BIFANG_RELEASE_0_3, "direct_load", "false", may_load_directly}};
 
-int
-bifang_release_of_version(const char *version)
-{
-	char *end;
-	const long major = strtol(version, &end, 10);
-	const long minor = *end == '.' ? strtol(end + 1, NULL, 10) : -1;
-
-	return major >= 0 && major < 100 && minor >= 0 && minor < 100 ? (int) (100 * major + minor)
-																  : BIFANG_RELEASE_UNKNOWN;
-}
-
 /* Oids wrap around, so they are counted from the extension's oldest table. */
 BifangRelease
 bifang_release_of_table(Oid relid)

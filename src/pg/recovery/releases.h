@@ -17,20 +17,8 @@
 
 #include "postgres.h"
 
-/* 100 * major + minor of the extension's version. */
-typedef enum BifangRelease
-{
-	BIFANG_RELEASE_UNKNOWN,
-	BIFANG_RELEASE_0_1,
-	BIFANG_RELEASE_0_2,
-	BIFANG_RELEASE_0_3,
-	BIFANG_RELEASE_0_4,
-	BIFANG_RELEASE_0_5,
-	BIFANG_RELEASE_CURRENT = BIFANG_RELEASE_0_5
-} BifangRelease;
+#include "pg/catalog/release.h"
 
-/* Of a version such as "0.4"; it can be beyond the current one. */
-extern int bifang_release_of_version(const char *version);
 /* The release that made the foreign table. */
 extern BifangRelease bifang_release_of_table(Oid relid);
 /* The transaction that brought the database to a release after the first, or created it there. */

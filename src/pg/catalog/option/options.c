@@ -15,6 +15,7 @@
 #include "utils/syscache.h"
 
 #include "pg/catalog/option/option_table.h"
+#include "pg/catalog/release.h"
 #include "pg/server/roles.h"
 #include "pg/server/settings.h"
 
@@ -164,6 +165,7 @@ bifang_options_get(Oid foreigntableid, BifangOptions *out)
 	ForeignTable *table = GetForeignTable(foreigntableid);
 	const char *server_map;
 
+	bifang_release_check();
 	bifang_server_options_get(table->serverid, out);
 	out->relid = foreigntableid;
 	server_map = out->location_map;
