@@ -17,6 +17,7 @@
 #include "pg/convert/literal.h"
 #include "pg/convert/typemap.h"
 #include "log/kafka/batch.h"
+#include "pg/server/authors.h"
 #include "pg/server/error.h"
 #include "pg/server/version.h"
 #include "vec/powers.h"
@@ -374,11 +375,7 @@ store_name(const BifangColumnIn *c, BfVector *v, int32 row, Datum d, BfArena *by
 static void
 check_names(const BifangColumnIn *c, char *text)
 {
-	Oid input;
-	Oid parameter;
-
-	getTypeInputInfo(c->typid, &input, &parameter);
-	(void) OidInputFunctionCall(input, text, parameter, -1);
+	(void) bifang_input_as_author(text, c->typid, -1);
 }
 
 static void

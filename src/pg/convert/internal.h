@@ -19,6 +19,7 @@
 
 #include "pg/convert/out.h"
 #include "pg/server/error.h"
+#include "pg/server/authors.h"
 
 #define BIFANG_UNIX_DAYS (POSTGRES_EPOCH_JDATE - UNIX_EPOCH_JDATE)
 #define BIFANG_UNIX_USECS ((int64) BIFANG_UNIX_DAYS * USECS_PER_DAY)
@@ -54,8 +55,8 @@ typedef struct BifangTarget
 	Oid declared;
 	int32 typmod;
 	Datum numeric_limit; /* what a numeric of the declared type is below; 0: not made yet */
-	bool has_domain;
-	void *domain; /* the server's cache of the constraints */
+	BifangAuthor author; /* of the domain checks in the declared type */
+	void *domain;		 /* the server's cache of the constraints */
 } BifangTarget;
 
 /* The declared type's input function, if the conversion needs it: from bifang_out_new on. */

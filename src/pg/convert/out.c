@@ -255,7 +255,7 @@ bifang_out_new(MemoryContext cxt, const BifangOutWhat *what)
 	bump_init(&o->dict.bump, cxt);
 	o->bump = &o->row_bump;
 	choose_conversion(o, what);
-	o->to.has_domain = o->to.declared != o->to.typid && DomainHasConstraints(o->to.declared);
+	o->to.author = bifang_author_of_type(o->to.declared);
 	MemoryContextSwitchTo(old);
 	return o;
 }
@@ -452,9 +452,9 @@ check_domain(BifangOut *o, int32 n, const Datum *values, const bool *isnull, con
 	error_context_stack = callback.previous;
 }
 
-bool
-bifang_out_run(BifangOut *o, const BfVector *v, int32 first, int32 n, Datum *values, bool *isnull,
-			   const bool *parent)
+static bool
+run(BifangOut *o, const BfVector *v, int32 first, int32 n, Datum *values, bool *isnull,
+	const bool *parent)
 {
 	bool any_null = false;
 
@@ -481,9 +481,42 @@ bifang_out_run(BifangOut *o, const BfVector *v, int32 first, int32 n, Datum *val
 		convert_run(o, v, first, n, values, isnull);
 	any_null |= o->nulled;
 	o->nulled = false;
-	if (unlikely(o->to.has_domain))
+	if (unlikely(OidIsValid(o->to.author.role)) && o->to.declared != o->to.typid)
 		check_domain(o, n, values, isnull, parent);
 	return any_null;
+}
+
+typedef struct Run
+{
+	BifangOut *o;
+	const BfVector *v;
+	int32 first;
+	int32 n;
+	Datum *values;
+	bool *isnull;
+	const bool *parent;
+	bool any_null;
+} Run;
+
+static void
+run_checked(void *arg)
+{
+	Run *r = arg;
+
+	r->any_null = run(r->o, r->v, r->first, r->n, r->values, r->isnull, r->parent);
+}
+
+/* The input function of an array or a range checks the domains in it too. */
+bool
+bifang_out_run(BifangOut *o, const BfVector *v, int32 first, int32 n, Datum *values, bool *isnull,
+			   const bool *parent)
+{
+	Run r = {o, v, first, n, values, isnull, parent};
+
+	if (likely(!OidIsValid(o->to.author.role)))
+		return run(o, v, first, n, values, isnull, parent);
+	bifang_run_as_author(o->to.author, run_checked, &r);
+	return r.any_null;
 }
 
 void

@@ -10,6 +10,7 @@
 #include "utils/rel.h"
 
 #include "pg/convert/in.h"
+#include "pg/server/authors.h"
 #include "pg/server/columns.h"
 #include "pg/server/error.h"
 
@@ -63,26 +64,20 @@ bifang_write_default(BfArena *arena, Oid relid, AttrNumber attnum, const BfField
 	Relation rel = relation_open(relid, NoLock);
 	FormData_pg_attribute att = *TupleDescAttr(RelationGetDescr(rel), attnum - 1);
 	Expr *expr = (Expr *) build_column_default(rel, attnum);
-	BfValue *out = NULL;
-	EState *estate;
-	Datum value;
-	bool is_null;
+	const Const *value;
+	BfValue *out;
 	BfError err = {0};
 
 	relation_close(rel, NoLock);
-	if (expr == NULL || att.attgenerated != '\0' || field->n_children > 0 ||
-		contain_mutable_functions((Node *) expression_planner(expr)))
+	if (expr == NULL || att.attgenerated != '\0' || field->n_children > 0)
 		return NULL;
-	estate = CreateExecutorState();
-	value = ExecEvalExpr(ExecPrepareExpr(expr, estate), GetPerTupleExprContext(estate), &is_null);
-	if (!is_null)
-	{
-		out = bf_arena_alloc_array(arena, 1, sizeof *out);
-		if (out == NULL)
-			BIFANG_CHECK(bf_arena_fail(arena, sizeof *out, &err), &err);
-		convert(arena, &att, value, field, out);
-	}
-	FreeExecutorState(estate);
+	value = bifang_value_as_author(relid, expr);
+	if (value == NULL || value->constisnull)
+		return NULL;
+	out = bf_arena_alloc_array(arena, 1, sizeof *out);
+	if (out == NULL)
+		BIFANG_CHECK(bf_arena_fail(arena, sizeof *out, &err), &err);
+	convert(arena, &att, value->constvalue, field, out);
 	return out;
 }
 

@@ -16,6 +16,7 @@
 #include "utils/snapmgr.h"
 
 #include "pg/scan/read/scan.h"
+#include "pg/server/authors.h"
 #include "pg/server/columns.h"
 #include "pg/server/version.h"
 
@@ -135,6 +136,14 @@ options_of(Relation relation)
 	return o;
 }
 
+/* The server calls a range type's function subtype_diff for the sampled values, as the table's
+ * owner. A mirror's owner has not chosen its types. */
+static bool
+may_be_sampled(const FormData_pg_attribute *column)
+{
+	return !bifang_exceeds_author(bifang_author_of_ranges(column->atttypid));
+}
+
 static int
 acquire_rows(Relation relation, int elevel, HeapTuple *rows, int targrows, double *totalrows,
 			 double *totaldeadrows)
@@ -147,7 +156,8 @@ acquire_rows(Relation relation, int elevel, HeapTuple *rows, int targrows, doubl
 
 	for (int i = 0; i < desc->natts; i++)
 		if (!TupleDescAttr(desc, i)->attisdropped &&
-			!bifang_is_virtual(TupleDescAttr(desc, i)->attgenerated))
+			!bifang_is_virtual(TupleDescAttr(desc, i)->attgenerated) &&
+			may_be_sampled(TupleDescAttr(desc, i)))
 			attrs = lappend_int(attrs, i + 1);
 	sm.scan = bifang_scan_new(CurrentMemoryContext, relation, attrs, NULL, &o);
 	sm.values = palloc0((Size) desc->natts * sizeof(Datum));

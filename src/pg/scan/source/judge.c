@@ -19,6 +19,7 @@
 #include "pg/convert/out.h"
 #include "pg/convert/typemap.h"
 #include "pg/scan/source/values.h"
+#include "pg/server/authors.h"
 #include "pg/server/columns.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
@@ -35,6 +36,8 @@ typedef struct Column
 typedef struct Check
 {
 	const char *name;
+	Expr *expr;
+	BifangAuthor author;
 	ExprState *state;
 } Check;
 
@@ -156,12 +159,20 @@ judge_column(Judge *j, BfError *err)
 }
 
 static void
-run_check(Judge *j)
+run_check(void *arg)
 {
+	const Judge *j = arg;
+
 	if (!ExecCheck(j->check->state, j->econtext))
 		ereport(ERROR, (errcode(ERRCODE_CHECK_VIOLATION),
 						errmsg("new row for relation \"%s\" violates check constraint \"%s\"",
 							   j->table, j->check->name)));
+}
+
+static void
+run_check_as_author(Judge *j)
+{
+	bifang_run_as_author(j->check->author, run_check, j);
 }
 
 static void
@@ -172,7 +183,7 @@ judge_checks(Judge *j, BfError *err)
 		const ErrorData *error;
 
 		j->check = list_nth(j->checks, i);
-		error = attempt(j, run_check);
+		error = attempt(j, run_check_as_author);
 		if (error != NULL && j->spec->bad_records == BF_BAD_ERROR)
 			raise_for_record(j, error);
 		if (error != NULL)
@@ -229,7 +240,7 @@ may_refuse(Oid typid, int32 typmod, bool is_member)
 	Oid base = getBaseTypeAndTypmod(typid, &typmod);
 	TupleDesc desc;
 
-	if ((base != typid && DomainHasConstraints(typid)) || type_is_enum(base) || base == NAMEOID ||
+	if (OidIsValid(bifang_author_of_type(typid).role) || type_is_enum(base) || base == NAMEOID ||
 		bifang_type_is_literal(base))
 		return true;
 	if (base == TEXTOID || base == VARCHAROID || base == BPCHAROID || base == JSONOID ||
@@ -259,9 +270,19 @@ may_be_ragged(const BfField *f)
 	return false;
 }
 
+/* The planner already calls immutable functions. */
+static void
+plan_check(void *arg)
+{
+	Check *check = arg;
+
+	check->expr = expression_planner(check->expr);
+	check->state = ExecInitCheck(make_ands_implicit(check->expr), NULL);
+}
+
 /* Returns the attributes that they read, as pull_varattnos numbers them. */
 static Bitmapset *
-add_checks(Judge *j, const TupleConstr *constr)
+add_checks(Judge *j, Oid relid, const TupleConstr *constr)
 {
 	Bitmapset *read = NULL;
 
@@ -272,12 +293,13 @@ add_checks(Judge *j, const TupleConstr *constr)
 
 		if (!bifang_check_is_enforced(&constr->check[i]))
 			continue;
-		expr = expression_planner(stringToNode(constr->check[i].ccbin));
+		expr = stringToNode(constr->check[i].ccbin);
 		check = palloc(sizeof *check);
-		*check = (Check){pstrdup(constr->check[i].ccname),
-						 ExecInitCheck(make_ands_implicit(expr), NULL)};
+		*check = (Check){pstrdup(constr->check[i].ccname), expr,
+						 bifang_author_of_expression(relid, (Node *) expr)};
+		bifang_run_as_author(check->author, plan_check, check);
 		j->checks = lappend(j->checks, check);
-		pull_varattnos((Node *) expr, 1, &read);
+		pull_varattnos((Node *) check->expr, 1, &read);
 	}
 	return read;
 }
@@ -285,7 +307,7 @@ add_checks(Judge *j, const TupleConstr *constr)
 static void
 add_columns(Judge *j, const BifangScan *s, TupleDesc desc, bool whole_rows)
 {
-	Bitmapset *read = whole_rows ? add_checks(j, desc->constr) : NULL;
+	Bitmapset *read = whole_rows ? add_checks(j, s->options.relid, desc->constr) : NULL;
 	bool *wants = palloc0((Size) j->spec->schema.n_fields * sizeof *wants);
 
 	for (int i = 0; i < desc->natts; i++)

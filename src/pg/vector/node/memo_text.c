@@ -22,6 +22,7 @@
 #include "utils/typcache.h"
 
 #include "pg/scan/read/kind.h"
+#include "pg/server/authors.h"
 #include "pg/storage/storage.h"
 
 #define VALUE_BYTES_MAX 256
@@ -300,7 +301,7 @@ write_type(StringInfo key, Oid typid)
 	Oid input;
 	Oid ioparam;
 
-	if (base != typid && DomainHasConstraints(typid))
+	if (OidIsValid(bifang_author_of_type(typid).role))
 		return false;
 	if (type_is_enum(base))
 		write_labels(key, base);

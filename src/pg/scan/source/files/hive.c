@@ -13,6 +13,7 @@
 #include "pg/convert/typemap.h"
 #include "pg/scan/source/location.h"
 #include "pg/scan/source/walk.h"
+#include "pg/server/authors.h"
 #include "pg/server/error.h"
 
 #define HIVE_NULL "__HIVE_DEFAULT_PARTITION__"
@@ -146,12 +147,8 @@ convert(BfArena *a, const char *text, Form_pg_attribute att, const BfField *fiel
 	BifangColumnIn in = {0};
 	BfError err = {0};
 	BfVector v;
-	Oid input;
-	Oid parameter;
-	Datum datum;
+	const Datum datum = bifang_input_as_author(text, att->atttypid, att->atttypmod);
 
-	getTypeInputInfo(att->atttypid, &input, &parameter);
-	datum = OidInputFunctionCall(input, unconstify(char *, text), parameter, att->atttypmod);
 	BIFANG_CHECK(bf_vector_init_field(a, &v, field, 1, &err), &err);
 	bifang_in_prepare(&in, field, att);
 	bifang_in_store(&in, &v, 0, datum, false, a);

@@ -1,0 +1,277 @@
+/*
+ * pg/server/authors.c: see authors.h.
+ */
+#include "pg/server/authors.h"
+
+#include "access/genam.h"
+#include "access/htup_details.h"
+#include "access/table.h"
+#include "access/transam.h"
+#include "catalog/pg_constraint.h"
+#include "catalog/pg_proc.h"
+#include "catalog/pg_range.h"
+#include "catalog/pg_type.h"
+#include "miscadmin.h"
+#include "nodes/nodeFuncs.h"
+#include "optimizer/optimizer.h"
+#include "utils/acl.h"
+#include "utils/builtins.h"
+#include "utils/fmgroids.h"
+#include "utils/guc.h"
+#include "utils/lsyscache.h"
+#include "utils/rel.h"
+#include "utils/syscache.h"
+#include "utils/typcache.h"
+
+#include "pg/server/roles.h"
+
+typedef struct Search
+{
+	BifangAuthor author;
+	bool has_code;
+	bool of_ranges; /* else of domains */
+	List *types;	/* that have been seen; a constraint can name its own domain */
+} Search;
+
+static void search_type(Search *s, Oid typid);
+
+/* Of two roles with different rights, the first one stays: it has chosen the other's code. */
+static void
+add_owner(Search *s, Oid owner)
+{
+	if (!OidIsValid(s->author.role) || has_privs_of_role(s->author.role, owner))
+		s->author.role = owner;
+}
+
+static bool
+add_function(Oid function, void *arg)
+{
+	HeapTuple tuple;
+
+	if (function < FirstNormalObjectId)
+		return false;
+	tuple = SearchSysCache1(PROCOID, ObjectIdGetDatum(function));
+	if (!HeapTupleIsValid(tuple))
+		elog(ERROR, "cache lookup failed for function %u", function);
+	add_owner(arg, ((Form_pg_proc) GETSTRUCT(tuple))->proowner);
+	ReleaseSysCache(tuple);
+	return false;
+}
+
+static bool
+search_expression(Node *node, Search *s)
+{
+	if (node == NULL)
+		return false;
+	if (IsA(node, CoerceToDomain) || IsA(node, CoerceViaIO))
+		search_type(s, exprType(node));
+	(void) check_functions_in_node(node, add_function, s);
+	return expression_tree_walker(node, search_expression, s);
+}
+
+static void
+search_constraints(Search *s, Oid domain)
+{
+	Relation catalog = table_open(ConstraintRelationId, AccessShareLock);
+	ScanKeyData key;
+	SysScanDesc scan;
+	HeapTuple tuple;
+
+	ScanKeyInit(&key, Anum_pg_constraint_contypid, BTEqualStrategyNumber, F_OIDEQ,
+				ObjectIdGetDatum(domain));
+	scan = systable_beginscan(catalog, ConstraintTypidIndexId, true, NULL, 1, &key);
+	while ((tuple = systable_getnext(scan)) != NULL)
+	{
+		bool isnull;
+		const Datum check =
+			heap_getattr(tuple, Anum_pg_constraint_conbin, RelationGetDescr(catalog), &isnull);
+
+		s->has_code = true;
+		if (!isnull)
+			(void) search_expression(stringToNode(TextDatumGetCString(check)), s);
+	}
+	systable_endscan(scan);
+	table_close(catalog, AccessShareLock);
+}
+
+static void
+search_range(Search *s, Oid range)
+{
+	HeapTuple tuple = SearchSysCache1(RANGETYPE, ObjectIdGetDatum(range));
+	FormData_pg_range row;
+
+	if (!HeapTupleIsValid(tuple))
+		elog(ERROR, "cache lookup failed for range type %u", range);
+	row = *(Form_pg_range) GETSTRUCT(tuple);
+	ReleaseSysCache(tuple);
+	if (s->of_ranges && row.rngsubdiff >= FirstNormalObjectId)
+	{
+		s->has_code = true;
+		(void) add_function(row.rngsubdiff, s);
+	}
+	search_type(s, row.rngsubtype);
+}
+
+static void
+search_members(Search *s, Oid composite)
+{
+	TupleDesc desc = lookup_rowtype_tupdesc_copy(composite, -1);
+
+	for (int i = 0; i < desc->natts; i++)
+		if (!TupleDescAttr(desc, i)->attisdropped)
+			search_type(s, TupleDescAttr(desc, i)->atttypid);
+}
+
+static void
+search_type(Search *s, Oid typid)
+{
+	FormData_pg_type type;
+	HeapTuple tuple;
+
+	check_stack_depth();
+	if (typid < FirstGenbkiObjectId || list_member_oid(s->types, typid))
+		return;
+	s->types = lappend_oid(s->types, typid);
+	tuple = SearchSysCache1(TYPEOID, ObjectIdGetDatum(typid));
+	if (!HeapTupleIsValid(tuple))
+		elog(ERROR, "cache lookup failed for type %u", typid);
+	type = *(Form_pg_type) GETSTRUCT(tuple);
+	ReleaseSysCache(tuple);
+	if (!OidIsValid(s->author.schema))
+		s->author.schema = type.typnamespace;
+	add_owner(s, type.typowner);
+	if (type.typtype == TYPTYPE_DOMAIN && !s->of_ranges)
+	{
+		s->has_code |= type.typnotnull;
+		search_constraints(s, typid);
+	}
+	if (type.typtype == TYPTYPE_RANGE)
+		search_range(s, typid);
+	else if (type.typtype == TYPTYPE_COMPOSITE)
+		search_members(s, typid);
+	else if (type.typtype == TYPTYPE_MULTIRANGE)
+		search_type(s, get_multirange_range(typid));
+	else
+		search_type(s, type.typtype == TYPTYPE_DOMAIN ? type.typbasetype : type.typelem);
+}
+
+static BifangAuthor
+author_of(Oid typid, bool of_ranges)
+{
+	Search s = {.of_ranges = of_ranges};
+
+	search_type(&s, typid);
+	list_free(s.types);
+	return s.has_code ? s.author : (BifangAuthor){InvalidOid};
+}
+
+BifangAuthor
+bifang_author_of_type(Oid typid)
+{
+	return author_of(typid, false);
+}
+
+BifangAuthor
+bifang_author_of_ranges(Oid typid)
+{
+	return author_of(typid, true);
+}
+
+BifangAuthor
+bifang_author_of_expression(Oid relid, Node *e)
+{
+	Search s = {{bifang_relation_owner(relid), get_rel_namespace(relid)}};
+
+	(void) search_expression(e, &s);
+	return s.author;
+}
+
+bool
+bifang_exceeds_author(BifangAuthor author)
+{
+	return OidIsValid(author.role) && !has_privs_of_role(author.role, GetUserId());
+}
+
+/* A role that could not become the author must not choose what the code's names mean. */
+static void
+hide_search_path(BifangAuthor author)
+{
+	const char *path =
+		psprintf("pg_catalog, %s, pg_temp", quote_identifier(get_namespace_name(author.schema)));
+
+	(void) set_config_option("search_path", path, PGC_USERSET, PGC_S_SESSION, GUC_ACTION_SAVE, true,
+							 0, false);
+}
+
+void
+bifang_run_as_author(BifangAuthor author, void (*work)(void *arg), void *arg)
+{
+	const Oid caller = GetUserId();
+	BifangIdentitySwitch before;
+
+	if (!bifang_exceeds_author(author))
+	{
+		work(arg);
+		return;
+	}
+	before = bifang_become_role(author.role);
+	PG_TRY();
+	{
+		if (!has_privs_of_role(caller, author.role))
+			hide_search_path(author);
+		work(arg);
+	}
+	PG_FINALLY();
+	{
+		bifang_become_again(before);
+	}
+	PG_END_TRY();
+}
+
+/* Common jobs --------------------------------------------------------------------------------- */
+
+typedef struct Input
+{
+	const char *text;
+	Oid typid;
+	int32 typmod;
+	Datum value;
+} Input;
+
+static void
+call_input(void *arg)
+{
+	Input *in = arg;
+	Oid function;
+	Oid parameter;
+
+	getTypeInputInfo(in->typid, &function, &parameter);
+	in->value = OidInputFunctionCall(function, unconstify(char *, in->text), parameter, in->typmod);
+}
+
+Datum
+bifang_input_as_author(const char *text, Oid typid, int32 typmod)
+{
+	Input in = {text, typid, typmod};
+
+	bifang_run_as_author(bifang_author_of_type(typid), call_input, &in);
+	return in.value;
+}
+
+static void
+compute(void *arg)
+{
+	Expr **value = arg;
+	Node *e = (Node *) expression_planner(*value);
+
+	*value = contain_mutable_functions(e)
+				 ? NULL
+				 : evaluate_expr((Expr *) e, exprType(e), exprTypmod(e), exprCollation(e));
+}
+
+Const *
+bifang_value_as_author(Oid relid, Expr *e)
+{
+	bifang_run_as_author(bifang_author_of_expression(relid, (Node *) e), compute, &e);
+	return (Const *) e;
+}

@@ -1,0 +1,41 @@
+/*
+ * pg/server/authors.h: the one way to run a user's code that the current role did not ask for.
+ *
+ * A heap table runs the checks of a domain when a row is written. A lake table runs them also when
+ * a row is read, and so in every query, job and check of any role. Such code runs with the rights
+ * of its author. The author is the owner of the type or table that has the code, or the owner of a
+ * function in it who has fewer rights. A role that has no more rights than the author stays itself.
+ */
+#ifndef BIFANG_PG_SERVER_AUTHORS_H
+#define BIFANG_PG_SERVER_AUTHORS_H
+
+#include "postgres.h"
+
+#include "nodes/primnodes.h"
+
+typedef struct BifangAuthor
+{
+	Oid role;	/* InvalidOid: there is no such code */
+	Oid schema; /* of the type or table */
+} BifangAuthor;
+
+/* Of the constraints of all domains in a type, at any depth. It only reads the catalog, while
+ * DomainHasConstraints() already calls the immutable functions of a constraint. */
+extern BifangAuthor bifang_author_of_type(Oid typid);
+/* Of the functions that ANALYZE calls for the ranges in a type. */
+extern BifangAuthor bifang_author_of_ranges(Oid typid);
+/* Of a table's default or constraints, before they are planned. It takes a list too. */
+extern BifangAuthor bifang_author_of_expression(Oid relid, Node *e);
+
+/* Has the current role rights that the author lacks? */
+extern bool bifang_exceeds_author(BifangAuthor author);
+/* Calls `work` with the author's rights. The role and the settings are restored after an error too.
+ */
+extern void bifang_run_as_author(BifangAuthor author, void (*work)(void *arg), void *arg);
+/* Calls the type's input function in that way. */
+extern Datum bifang_input_as_author(const char *text, Oid typid, int32 typmod);
+/* Computes a table's expression without columns in that way. Returns NULL unless it is immutable.
+ */
+extern Const *bifang_value_as_author(Oid relid, Expr *e);
+
+#endif

@@ -1,0 +1,105 @@
+# A role's code in a domain, a constraint, a default or a range type runs only with that role's rights: in each job of the worker, in each
+# function that a superuser calls, and in other roles' queries.
+use strict;
+use warnings;
+use PostgreSQL::Test::Utils;
+use Test::More;
+use Lake;
+use Mirrors qw(allow_mirrors);
+
+my $node = new_lake('authors', fsync => 'off', log_statement => 'none', shared_preload_libraries => 'bifang_fdw', 'bifang.worker' => 'off',
+	'bifang.worker_naptime' => '1s', 'bifang.garbage_grace' => 0);
+my $dir = PostgreSQL::Test::Utils::tempdir();
+my $seen = 0;
+
+allow_mirrors($node);
+$node->restart;
+
+sub sql { my ($sql) = @_; return $node->safe_psql('postgres', "SET client_min_messages = error; $sql"); }
+
+# The roles that have run ann's code since the last call.
+sub runners
+{
+	my $log = slurp_file($node->logfile, $seen);
+	my %roles = map { $_ => 1 } $log =~ /LOG:\ \ runs\ as\ (\w+)/gx;
+
+	$seen += length $log;
+	return join q{ }, sort keys %roles;
+}
+
+sub only_ann
+{
+	my ($sql, $must_run) = @_;
+
+	sql($sql);
+	like(runners(), $must_run ? qr/\Aann\z/x : qr/\A(?:ann)?\z/x, $sql);
+	return;
+}
+
+mkdir "$dir/k=1";
+append_to_file("$dir/k=1/a.csv", "list\n\"{1,2}\"\n");
+sql(<<'SQL');
+CREATE ROLE ann; CREATE ROLE bob; GRANT CREATE ON SCHEMA public TO ann, bob; GRANT USAGE ON FOREIGN SERVER lake TO ann, bob;
+SET ROLE ann;
+CREATE FUNCTION noted(int) RETURNS int LANGUAGE plpgsql IMMUTABLE AS $$BEGIN IF $1 < 3 THEN RAISE LOG 'runs as %', current_user; END IF; RETURN $1; END$$;
+CREATE FUNCTION distance(int, int) RETURNS float8 LANGUAGE sql IMMUTABLE AS 'SELECT public.noted(1)::float8';
+CREATE DOMAIN checked AS int CHECK (noted(VALUE) > 0);
+CREATE DOMAIN folded AS int CHECK (VALUE >= noted(1));
+CREATE TYPE pair AS (a checked, b folded);
+CREATE TYPE span AS RANGE (subtype = checked);
+CREATE TYPE measured AS RANGE (subtype = int, subtype_diff = distance);
+CREATE TABLE source (id int PRIMARY KEY, v checked, f folded, list checked[], p pair, s span, m measured);
+CREATE TABLE keyed (id checked PRIMARY KEY, f folded, list checked[], p pair, s span, at timestamptz, plain int DEFAULT noted(1)) USING bifang;
+ALTER FOREIGN TABLE keyed OPTIONS (ADD freshness '1', ADD roll_age '1', ADD retention '1 day', ADD retention_column 'at');
+GRANT SELECT ON keyed TO bob;
+RESET ROLE;
+CREATE DOMAIN of_superuser AS int CHECK (noted(VALUE) > 0);
+CREATE TABLE borrowing (id of_superuser) USING bifang;
+SELECT bifang.create_mirror('source', 'mirror', 'lake');
+GRANT INSERT ON borrowing TO ann;
+SQL
+sql("CREATE FOREIGN TABLE listed (list checked[], k checked) SERVER lake OPTIONS (format 'csv', location '$dir')");
+is(runners() =~ s/ann//rx, q{}, 'creating the tables');
+
+sub add_rows
+{
+	my ($first) = @_;
+	my $values = "1, ARRAY[1], (1, 1)::pair, span(1, 2)";
+	my $ids = "generate_series($first, $first + 1100) g";
+
+	sql("SET ROLE ann; INSERT INTO source SELECT g, 1, $values, measured(g, g + 1) FROM $ids; INSERT INTO borrowing VALUES (1);
+		INSERT INTO keyed SELECT g, $values, now() - g % 9 / 8 * interval '2 days' FROM $ids; UPDATE source SET v = 2 WHERE id = 1; DELETE FROM keyed WHERE id = $first + 5");
+	return;
+}
+
+add_rows(1);
+only_ann(q{SELECT bifang.ingest('mirror')});
+only_ann("SELECT count(t) FROM $_ t", 1) for qw(keyed mirror borrowing listed);
+only_ann('SELECT sum(f), count(DISTINCT v) FROM mirror', 1);
+only_ann('SET ROLE bob; SET search_path = pg_temp; SELECT count(t) FROM public.keyed t', 1);
+only_ann('SELECT * FROM bifang.check()', 1);
+only_ann("ANALYZE $_", 1) for qw(keyed mirror borrowing);
+for my $table (qw(keyed mirror))
+{
+	only_ann("SELECT bifang.$_('$table')") for qw(commit roll offload flush optimize expire reindex table_size manifest);
+	only_ann("VACUUM (FULL, ANALYZE) $table");
+}
+only_ann(q{SELECT bifang.verify_mirror('mirror')});
+only_ann(q{SELECT bifang.reload_mirror('mirror'); SELECT bifang.ingest('mirror')});
+only_ann("COPY keyed TO '$dir/keyed.parquet' (FORMAT parquet)", 1);
+only_ann(q{SELECT bifang.set_property('keyed', 'format-version', '3'); ALTER FOREIGN TABLE keyed ALTER plain SET DEFAULT noted(2)});
+
+sql(q{SELECT bifang.create_mirror('source', 'later', 'lake'); ALTER FOREIGN TABLE later OPTIONS (ADD freshness '1')});
+add_rows(2000);
+sql('ALTER SYSTEM SET bifang.worker = on; SELECT pg_reload_conf()');
+sql('SELECT bifang.start_worker()');
+ok($node->poll_query_until('postgres', q{SELECT sum(rows) >= 2202 FROM bifang.table_size('later') WHERE tier = 'parquet'}), 'the worker flushes the mirror');
+ok($node->poll_query_until('postgres', q{SELECT reltuples > 1000 FROM pg_class WHERE relname = 'later'}), 'and analyzes it');
+ok($node->poll_query_until('postgres', q{SELECT count(*) = 0 FROM keyed WHERE at < now() - interval '1 day'}), 'and deletes old rows');
+is(runners(), 'ann', 'the jobs of the worker');
+
+append_to_file("$dir/k=1/a.csv", "\"{0}\"\n");
+like((outcome($node, 'TABLE listed'))[2], qr/violates\ check\ constraint/x, 'the check still refuses a value');
+is(sql(q{DO $$BEGIN PERFORM count(list) FROM listed; EXCEPTION WHEN check_violation THEN END$$; SELECT current_user, current_setting('search_path')}),
+	'postgres|"$user", public', 'and the role is itself again');
+done_testing();
