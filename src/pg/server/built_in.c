@@ -4,7 +4,9 @@
 #include "pg/server/built_in.h"
 
 #include "access/transam.h"
+#include "common/string.h"
 #include "nodes/nodeFuncs.h"
+#include "utils/lsyscache.h"
 
 static bool
 is_users_function(Oid function, void *context)
@@ -34,4 +36,25 @@ bool
 bifang_may_defer_errors(const Node *e)
 {
 	return !runs_other_code(unconstify(Node *, e), &(bool){true});
+}
+
+static bool
+function_wants_guard(Oid function, void *context)
+{
+	static const char *const endings[] = {"div",	 "mod",		  "ln",			 "log",
+										  "log10",	 "sqrt",	  "pow",		 "power",
+										  "to_date", "to_number", "to_timestamp"};
+	const char *name = get_func_name(function);
+
+	for (size_t i = 0; i < lengthof(endings); i++)
+		if (pg_str_endswith(name, endings[i]))
+			return true;
+	return function >= FirstGenbkiObjectId;
+}
+
+bool
+bifang_is_often_guarded(Node *node)
+{
+	return IsA(node, CoerceViaIO) || IsA(node, CoerceToDomain) ||
+		   check_functions_in_node(node, function_wants_guard, NULL);
 }

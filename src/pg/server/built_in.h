@@ -12,5 +12,8 @@
 extern bool bifang_is_built_in(const Node *e);
 /* Can an error of the expression be kept for later (bifang_defer_error)? */
 extern bool bifang_may_defer_errors(const Node *e);
+/* Does the node itself fail for ordinary values, as a division, a cast of text or a user's function
+ * does? */
+extern bool bifang_is_often_guarded(Node *node);
 
 #endif

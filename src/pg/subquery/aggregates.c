@@ -44,12 +44,21 @@ over_grouped(Node *node, Rewrite *r)
 {
 	Var *column;
 
-	if (node != NULL && IsA(node, SubLink))
-		return over_grouped(r->result, r);
 	if (node == NULL || !IsA(node, Aggref))
 		return expression_tree_mutator(node, over_grouped, r);
 	column = bifang_split_output(r->query, &r->split, node, r->type);
 	return r->type == JOIN_LEFT ? result_of_left_join((Aggref *) node, column) : (Node *) column;
+}
+
+/* The condition's own aggregates belong to an outer query, and stay. */
+static Node *
+with_result(Node *node, Rewrite *r)
+{
+	if (node != NULL && IsA(node, SubLink))
+		return over_grouped(r->result, r);
+	if (node != NULL && IsA(node, Aggref))
+		return node;
+	return expression_tree_mutator(node, with_result, r);
 }
 
 /* Returns true if the expression has more than those and constants, so that it cannot move. */
@@ -93,7 +102,7 @@ bifang_aggregate_as_inner_join(BifangLevel *level, Node *clause, const SubLink *
 	foreach (lc, r.aggregates)
 		if (is_count(lfirst(lc)))
 			return NULL;
-	clause = over_grouped(clause, &r);
+	clause = with_result(clause, &r);
 	if (bifang_may_fail(clause, NULL) || !bms_is_member(rtindex, find_nonnullable_rels(clause)) ||
 		!bifang_split_is_chosen(level, &r.split))
 		return NULL;

@@ -13,13 +13,18 @@
  */
 #include "pg/subquery/internal.h"
 
+#include "access/transam.h"
 #include "catalog/pg_proc.h"
+#include "miscadmin.h"
 #include "nodes/makefuncs.h"
 #include "nodes/nodeFuncs.h"
 #include "optimizer/clauses.h"
 #include "optimizer/optimizer.h"
+#include "parser/parsetree.h"
 #include "rewrite/rewriteManip.h"
 #include "utils/lsyscache.h"
+
+#include "pg/server/version.h"
 
 typedef struct Readers
 {
@@ -141,6 +146,73 @@ filtered(const CommonTableExpr *cte, List *conditions)
 	return q;
 }
 
+static bool takes_conditions(const BifangScope *scope, AttrNumber column);
+
+/* Values that are equal under another collation or type can differ for a condition. */
+static bool
+equals_alike(const Var *var)
+{
+	const Oid type = getBaseType(var->vartype);
+
+	return (type < FirstGenbkiObjectId || type_is_enum(type)) &&
+		   (!OidIsValid(var->varcollid) || get_collation_isdeterministic(var->varcollid));
+}
+
+/* The expressions for which the columns of a join, or of the groups, stand. */
+static const List *
+aliases_of(const Query *q, const RangeTblEntry *rte)
+{
+	List **keys = bifang_group_expressions(q);
+
+	if (keys != NULL && rte->rtekind > RTE_RESULT)
+		return *keys;
+	return rte->rtekind == RTE_JOIN ? rte->joinaliasvars : NIL;
+}
+
+static bool
+expression_takes_conditions(const BifangScope *scope, Node *e)
+{
+	ListCell *lc;
+
+	check_stack_depth();
+	if (bifang_may_fail(e, NULL) || checkExprHasSubLink(e))
+		return false;
+	foreach (lc, pull_var_clause(e, PVC_RECURSE_AGGREGATES | PVC_RECURSE_WINDOWFUNCS))
+	{
+		const Var *var = lfirst(lc);
+		const RangeTblEntry *rte = rt_fetch(var->varno, scope->query->rtable);
+		const List *aliased = aliases_of(scope->query, rte);
+		BifangScope inner;
+
+		if (var->varattno <= 0 || !equals_alike(var) ||
+			(aliased != NIL &&
+			 !expression_takes_conditions(scope, list_nth(aliased, var->varattno - 1))) ||
+			(bifang_entry_scope(rte, scope, &inner) && !takes_conditions(&inner, var->varattno)))
+			return false;
+	}
+	return true;
+}
+
+/* The planner puts a column's expression in its place, and may test the condition before the
+ * query's own conditions and joins, and before its groups are made. */
+static bool
+takes_conditions(const BifangScope *scope, AttrNumber column)
+{
+	const Query *q = scope->query;
+	TargetEntry *target = get_tle_by_resno(q->targetList, column);
+	ListCell *lc;
+
+	foreach (lc, q->setOperations != NULL ? q->rtable : NIL)
+	{
+		Query *branch = lfirst_node(RangeTblEntry, lc)->subquery;
+
+		if (branch != NULL && !takes_conditions(&(BifangScope){branch, scope}, column))
+			return false;
+	}
+	return equals_alike(makeVarFromTargetEntry(1, target)) &&
+		   (q->setOperations != NULL || expression_takes_conditions(scope, (Node *) target->expr));
+}
+
 static bool
 may_be_filtered(const BifangScope *scope, const CommonTableExpr *cte)
 {
@@ -170,7 +242,9 @@ bifang_filter_ctes(const BifangScope *scope, BifangPass *pass)
 		{
 			List *different = list_concat_unique(NIL, r.wanted[i]);
 
-			if (r.n > 0 && list_length(r.wanted[i]) == r.n)
+			if (r.n > 0 && list_length(r.wanted[i]) == r.n &&
+				takes_conditions(&(BifangScope){(Query *) cte->ctequery, scope},
+								 (AttrNumber) (i + 1)))
 				conditions =
 					lappend(conditions, list_length(different) == 1 ? linitial(different)
 																	: make_orclause(different));

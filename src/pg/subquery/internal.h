@@ -103,9 +103,6 @@ extern bool bifang_rows_may_fail(Node *node, const BifangScope *scope);
 extern bool bifang_results_may_fail(const BifangScope *scope);
 /* Is it unsafe to run the CTEs of a subquery to their end? */
 extern bool bifang_ctes_may_fail(const BifangLevel *level, Query *subquery);
-/* Has it what fails for ordinary values, such as a division, a cast of text or a user's function?
- * People put conditions before those, but not before a sum that might overflow. */
-extern bool bifang_wants_guard(Node *node, void *context);
 /* Is it an OR or a CASE like `$1 = 'all' OR EXISTS (... $1::int ...)`? */
 extern bool bifang_parameter_is_guard(Node *node);
 /* Might a second run give other rows? Without a scope, every CTE might. */

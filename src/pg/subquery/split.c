@@ -102,6 +102,8 @@ bifang_split_add_equality(BifangSplit *split, Node *clause, int inner)
 	if (!is_opclause(clause) || list_length(e->test->args) != 2 ||
 		e->test->opno >= FirstGenbkiObjectId ||
 		!op_hashjoinable(e->test->opno, exprType(linitial(e->test->args))) ||
+		(type_is_collatable(exprType(linitial(e->test->args))) &&
+		 !OidIsValid(e->test->inputcollid)) ||
 		!contain_var_clause(outer_side(e)) || !can_move((Node *) e->test->args))
 		return false;
 	grouping = grouping_of(inner_side(e))->eqop;

@@ -15,6 +15,7 @@
 #include "utils/fmgroids.h"
 #include "utils/lsyscache.h"
 
+#include "pg/server/built_in.h"
 #include "pg/server/version.h"
 
 List *
@@ -279,33 +280,12 @@ bifang_ctes_may_fail(const BifangLevel *level, Query *subquery)
 	return false;
 }
 
-static bool
-function_wants_guard(Oid function, void *context)
-{
-	static const char *const endings[] = {"div",	 "mod",		  "ln",			 "log",
-										  "log10",	 "sqrt",	  "pow",		 "power",
-										  "to_date", "to_number", "to_timestamp"};
-	const char *name = get_func_name(function);
-
-	for (size_t i = 0; i < lengthof(endings); i++)
-		if (pg_str_endswith(name, endings[i]))
-			return true;
-	return function >= FirstGenbkiObjectId;
-}
-
-static bool
-is_often_guarded(Node *node)
-{
-	return IsA(node, CoerceViaIO) || IsA(node, CoerceToDomain) ||
-		   check_functions_in_node(node, function_wants_guard, NULL);
-}
-
 bool
 bifang_wants_guard(Node *node, void *context)
 {
 	if (node == NULL || IsA(node, Query))
 		return node != NULL && query_tree_walker((Query *) node, bifang_wants_guard, NULL, 0);
-	if (is_often_guarded(node) && depends_on_rows(node, NULL))
+	if (bifang_is_often_guarded(node) && depends_on_rows(node, NULL))
 		return true;
 	return expression_tree_walker(node, bifang_wants_guard, NULL);
 }
@@ -324,7 +304,7 @@ bifang_fails_by_parameter(Node *node, void *context)
 	if (node == NULL || IsA(node, Query))
 		return node != NULL &&
 			   query_tree_walker((Query *) node, bifang_fails_by_parameter, NULL, 0);
-	return (is_often_guarded(node) && has_parameter(node, NULL)) ||
+	return (bifang_is_often_guarded(node) && has_parameter(node, NULL)) ||
 		   expression_tree_walker(node, bifang_fails_by_parameter, NULL);
 }
 
