@@ -3,6 +3,7 @@
  */
 #include "pg/scan/executor/sieve.h"
 
+#include "pgtime.h"
 #include "utils/fmgroids.h"
 
 #include "pg/scan/read/lanes.h"
@@ -25,6 +26,7 @@ struct BifangSieve
 	int rest;
 	BifangCompiler *compiler; /* NULL: not yet */
 	BifangLanes *lanes;		  /* NULL: there is nothing to do */
+	const pg_tz *zone;		  /* the session's, which the program has built in */
 	int32 condition;
 	bool complete;	/* that is all of the node's */
 	int first_left; /* of the conditions, from 1; 0: none */
@@ -59,6 +61,7 @@ prepare(BifangSieve *v)
 	v->compiler = bifang_compiler_new(NULL, false);
 	while (n > 0 && predicate_suffices(plan, list_nth(clauses, n - 1)))
 		n--;
+	v->zone = session_timezone;
 	v->condition = BF_EXPR_NONE;
 	for (int i = 0; i < n && v->first_left == 0; i++)
 	{
@@ -93,7 +96,7 @@ bifang_sieve_batch(BifangSieve *v)
 	v->rest = REST_BATCHES;
 	if (v->compiler == NULL)
 		prepare(v);
-	f = v->lanes == NULL ? NULL : bifang_lanes_load(v->lanes);
+	f = v->lanes == NULL || v->zone != session_timezone ? NULL : bifang_lanes_load(v->lanes);
 	if (f == NULL)
 		return false;
 	status = bf_program_narrow(v->compiler->program, v->condition, f->rows, &err);

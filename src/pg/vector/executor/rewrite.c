@@ -52,6 +52,12 @@ has_keys_of_input(const Limit *limit)
 	return keys != NIL && list_length(keys) == limit->uniqNumCols;
 }
 
+static List *
+range_of(const Limit *limit)
+{
+	return list_make2(limit->limitOffset, limit->limitCount);
+}
+
 static const Limit *
 limit_below(const Plan *plan, const BifangPlace *place)
 {
@@ -61,10 +67,7 @@ limit_below(const Plan *plan, const BifangPlace *place)
 		return passes_all_rows(plan) ? place->limit : NULL;
 	if (limit->limitOption == LIMIT_OPTION_WITH_TIES && !has_keys_of_input(limit))
 		return NULL;
-	return bifang_expression_refusal(list_make2(limit->limitOffset, limit->limitCount), place,
-									 false) == NULL
-			   ? limit
-			   : NULL;
+	return bifang_expression_refusal(range_of(limit), place, false) == NULL ? limit : NULL;
 }
 
 static BifangPlace
@@ -83,7 +86,7 @@ place_below(const Plan *plan, BifangPlace place, bool is_inner)
 	below.stops_early =
 		!reads_all && (place.stops_early || IsA(plan, Limit) || IsA(plan, MergeJoin) || is_inner);
 	below.repeats =
-		keeps_its_input(plan) && bifang_plan_is_constant(place.statement, plan)
+		keeps_its_input(plan) && bifang_may_keep(place.statement, plan, NULL)
 			? false
 			: place.repeats || (is_inner && (IsA(plan, NestLoop) || IsA(plan, RecursiveUnion)));
 	below.scrolls = (is_inner && IsA(plan, MergeJoin)) || (place.scrolls && !keeps_its_input(plan));
@@ -120,7 +123,7 @@ is_worth_it(const Plan *plan, const BifangPlace *place)
 	if (place->on_vectors || IsA(plan, CteScan))
 		return true;
 	return plan->total_cost >= BIFANG_VECTOR_COST_MIN &&
-		   (bifang_plan_is_constant(place->statement, plan) || plan->lefttree == NULL ||
+		   (!bifang_plan_has_parameters(place->statement, plan) || plan->lefttree == NULL ||
 			Max(plan->lefttree->plan_rows,
 				plan->righttree == NULL ? 0 : plan->righttree->plan_rows) >= REPEATED_ROWS_MIN);
 }
@@ -149,10 +152,11 @@ try_shell(Plan *plan, BifangPlace place)
 	s->scan.scan.plan.lefttree = plan;
 	s->kind = kind;
 	s->place = place;
+	s->place.unused =
+		bms_difference(place.unused, bifang_columns_with_effects(place.statement, plan));
 	s->keeps =
 		place.repeats && kind->is_active && !IsA(plan, CteScan) &&
-		bifang_plan_is_constant(place.statement, plan) &&
-		(place.limit == NULL || bifang_plan_is_constant(place.statement, &place.limit->plan));
+		bifang_may_keep(place.statement, plan, place.limit == NULL ? NIL : range_of(place.limit));
 	foreach (lc, bifang_plan_inputs(plan))
 	{
 		s->below[s->n_inputs] = (BifangPlace){place.statement, true, place.ordered,
@@ -160,6 +164,8 @@ try_shell(Plan *plan, BifangPlace place)
 		s->inputs[s->n_inputs++] = lfirst(lc);
 	}
 	refusal = kind->accept(s);
+	if (refusal == NULL && !IsA(plan, CteScan))
+		refusal = bifang_effects_refusal(s);
 	if (refusal != NULL && !IsA(plan, NestLoop))
 		(void) note_refusal(plan, IsA(plan, Agg) ? "Not Aggregated on Vectors" : "Not Vectorized",
 							refusal);
@@ -204,6 +210,17 @@ finish_shell(BifangShell *s)
 
 /* Plans --------------------------------------------------------------------------------------- */
 
+/* PostgreSQL 15 overlooks the parameters of a window's run condition. Its hash tables above the
+ * window would then be kept, also those that only our planner's hooks have chosen. */
+static void
+complete_params(Plan *plan, const BifangStatement *s)
+{
+	const Bitmapset *params = bifang_plan_dependence(s->dependences, plan).params;
+
+	plan->extParam = bms_union(plan->extParam, params);
+	plan->allParam = bms_union(plan->allParam, params);
+}
+
 static Plan *
 rewrite(Plan *plan, BifangPlace place)
 {
@@ -215,7 +232,8 @@ rewrite(Plan *plan, BifangPlace place)
 	while ((IsA(plan, Sort) || IsA(plan, IncrementalSort)) && place.on_vectors && !place.ordered &&
 		   plan->initPlan == NIL)
 		plan = plan->lefttree;
-	place.repeats |= !bifang_plan_is_constant(place.statement, plan);
+	complete_params(plan, place.statement);
+	place.repeats |= bifang_plan_has_parameters(place.statement, plan);
 	shell = try_shell(plan, place);
 	if (shell != NULL)
 		return finish_shell(shell);

@@ -34,22 +34,29 @@ survey(Plan *plan, bool rewritable, Survey *s)
 
 /* A subquery may depend on the results of others. */
 static void
-find_fixed_params(BifangStatement *s, List *init_plans)
+classify_params(BifangStatement *s, List *init_plans)
 {
 	int before = -1;
 	ListCell *lc;
 	ListCell *param;
 
-	while (before < bms_num_members(s->fixed_params))
+	while (before < bms_num_members(s->fixed_params) + bms_num_members(s->volatile_params))
 	{
-		before = bms_num_members(s->fixed_params);
+		before = bms_num_members(s->fixed_params) + bms_num_members(s->volatile_params);
 		foreach (lc, init_plans)
 		{
 			const SubPlan *subplan = lfirst(lc);
+			const Plan *plan = list_nth(s->stmt->subplans, subplan->plan_id - 1);
+			const BifangDependence d = bifang_plan_dependence(s->dependences, plan);
 
-			if (bifang_plan_is_constant(s, list_nth(s->stmt->subplans, subplan->plan_id - 1)))
-				foreach (param, subplan->setParam)
+			foreach (param, subplan->setParam)
+			{
+				if (!bifang_plan_has_parameters(s, plan))
 					s->fixed_params = bms_add_member(s->fixed_params, lfirst_int(param));
+				if (d.is_volatile || d.has_volatile_init_plan ||
+					bms_overlap(d.params, s->volatile_params))
+					s->volatile_params = bms_add_member(s->volatile_params, lfirst_int(param));
+			}
 		}
 	}
 }
@@ -61,7 +68,8 @@ can_share(BifangStatement *s, const CteScan *scan)
 	const BifangPlace place = {s, .stops_early = true};
 
 	return cte->total_cost >= BIFANG_VECTOR_COST_MIN && !IsA(cte, RecursiveUnion) &&
-		   !IsA(cte, ModifyTable) && bifang_plan_is_constant(s, cte) &&
+		   bifang_may_keep(s, cte, NULL) && !s->whole.sets_settings &&
+		   !bifang_plan_dependence(s->dependences, &scan->scan.plan).is_volatile &&
 		   bifang_plan_reads_ours(cte, s->stmt->subplans) &&
 		   bifang_expression_refusal(list_make2(scan->scan.plan.qual, scan->scan.plan.targetlist),
 									 &place, true) == NULL;
@@ -77,11 +85,15 @@ bifang_statement_new(PlannedStmt *stmt, int eflags)
 	ListCell *lc;
 
 	s->stmt = stmt;
+	s->dependences = bifang_dependences_new(stmt);
 	foreach (lc, lcons(stmt->planTree, list_copy(stmt->subplans)))
+	{
+		bifang_dependence_add(&s->whole, bifang_plan_dependence(s->dependences, lfirst(lc)));
 		survey(lfirst(lc),
 			   bifang_vector_aggregates && only_reads && (eflags & EXEC_FLAG_BACKWARD) == 0,
 			   &found);
-	find_fixed_params(s, found.init_plans);
+	}
+	classify_params(s, found.init_plans);
 	foreach (lc, found.cte_scans)
 	{
 		Bitmapset **set = can_share(s, lfirst(lc)) ? &s->shared_ctes : &found.unshared;

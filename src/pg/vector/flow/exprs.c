@@ -46,6 +46,8 @@ bifang_operation(const char *name, Expr *x, Expr *y)
 Expr *
 bifang_cast(Expr *e, Oid type)
 {
+	if (type != bifang_type_of(e) && type != getBaseType(type))
+		return NULL;
 	return (Expr *) coerce_to_target_type(NULL, (Node *) e, bifang_type_of(e), type, -1,
 										  COERCION_EXPLICIT, COERCE_EXPLICIT_CAST, -1);
 }

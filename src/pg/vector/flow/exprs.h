@@ -22,7 +22,7 @@ extern Expr *bifang_null_like(const Expr *e);
 extern Expr *bifang_function_call(Oid function, List *args);
 /* Of two values of one type. */
 extern Expr *bifang_operation(const char *name, Expr *x, Expr *y);
-/* Returns NULL if there is no such cast. */
+/* Returns NULL if there is no such cast, or if it would check a domain. */
 extern Expr *bifang_cast(Expr *e, Oid type);
 extern Expr *bifang_null_check(Expr *e, NullTestType test);
 /* CASE; without a condition it is `then`, and `otherwise` may be NULL. */

@@ -64,6 +64,9 @@ extern int32 bifang_flow_cut(BifangFlow *f);
 extern List *bifang_flow_compute(BifangFlow *f, List *conditions, List *exprs);
 /* The same, but the outputs become fields too. */
 extern List *bifang_flow_compute_all(BifangFlow *f, List *exprs);
+/* Computes these outputs now, and those that have grown large. Each use of an output copies its
+ * expression, so a chain of projections would otherwise grow exponentially. */
+extern void bifang_flow_settle(BifangFlow *f, const Bitmapset *columns);
 /* Makes these fields of the outputs that are not NULL, in their order. */
 extern void bifang_flow_conform(BifangFlow *f, const List *fields);
 /* Adds a field for an expression over the fields, which all stay. Returns a Var for it. */

@@ -5,6 +5,9 @@
 
 #include "exec/operator/project.h"
 
+/* The nodes of an expression that may stay an output. */
+#define OUTPUT_NODES_MAX 100
+
 static bool
 is_field(const Expr *e)
 {
@@ -159,6 +162,26 @@ bifang_flow_compute_all(BifangFlow *f, List *exprs)
 	all = bifang_flow_compute(f, NIL, all);
 	f->outputs = list_truncate(list_copy(all), n);
 	return list_copy_tail(all, n);
+}
+
+static bool
+exceeds(Node *node, int *nodes_left)
+{
+	return node != NULL && (--*nodes_left < 0 || expression_tree_walker(node, exceeds, nodes_left));
+}
+
+void
+bifang_flow_settle(BifangFlow *f, const Bitmapset *columns)
+{
+	List *exprs = NIL;
+	ListCell *lc;
+
+	foreach (lc, f->outputs)
+		if (bms_is_member(foreach_current_index(lc) + 1, columns) ||
+			exceeds(lfirst(lc), &(int){OUTPUT_NODES_MAX}))
+			exprs = lappend(exprs, lfirst(lc));
+	if (exprs != NIL)
+		(void) bifang_flow_compute(f, NIL, exprs);
 }
 
 void

@@ -4,11 +4,16 @@
  */
 #include "pg/vector/node/calls.h"
 
+#include "utils/lsyscache.h"
+
 #include "exec/group/group.h"
 #include "pg/server/settings.h"
 #include "pg/vector/node/memo.h"
 
 #define SETS_MAX 256
+/* The core has one program for all keys and arguments. An argument takes at most five of its
+ * expressions, and a key one. */
+#define ARGUMENTS_MAX ((BF_PROGRAM_EXPRS_MAX - 2 * BF_GROUPS_KEYS_MAX) / 5)
 
 /* What the node computes for each group, and where that stands among the flow's outputs. */
 typedef struct Shape
@@ -90,6 +95,68 @@ is_sorted(const Plan *plan)
 
 /* Accepting ----------------------------------------------------------------------------------- */
 
+static bool
+find_others(Node *node, BifangGrouping *g)
+{
+	if (node == NULL || IsA(node, Aggref) || IsA(node, GroupingFunc))
+		return false;
+	if (IsA(node, Var) &&
+		position_among(list_concat(bifang_row_key_exprs(g->keys), g->others), (Var *) node) < 0)
+		g->others = lappend(g->others, node);
+	return expression_tree_walker(node, find_others, g);
+}
+
+/* Beside its calls, the core picks a value of each key and of each other column. */
+static int
+count_arguments(List *exprs, BifangGrouping g)
+{
+	int n;
+	ListCell *lc;
+
+	(void) find_others((Node *) exprs, &g);
+	n = list_length(g.keys) + list_length(g.others);
+	foreach (lc, bifang_find_calls(exprs, NIL))
+	{
+		const BifangCall *call = bifang_call_of(lfirst(lc));
+
+		n += Max(list_length(bifang_call_arguments(call)), list_length(call->fractions));
+	}
+	return n;
+}
+
+/* A sorted aggregate gives each subtotal behind its rows. The planner relies on that even for the
+ * keys that it has left out of the sort, because a condition fixes them or equates them with
+ * others. The direction of those is known only if all of the sort's keys ascend. */
+static const char *
+restore_order_of_sets(BifangShell *s, const List *keys)
+{
+	const List *sorted = list_truncate(bifang_order_of_plan(*s->inputs[0]), list_length(keys));
+	bool ascends = true;
+	ListCell *lc;
+
+	if (!s->place.ordered || keys == NIL)
+		return NULL;
+	if (list_member_ptr(sorted, NULL) ||
+		(sorted == NIL && !bifang_plan_is_our_scan(*s->inputs[0]) && !IsA(*s->inputs[0], HashJoin)))
+		return "the groups must come in the order of an index or a merge join";
+	foreach (lc, sorted)
+		ascends &=
+			!bifang_row_key_descends(lfirst(lc)) && !((BifangRowKey *) lfirst(lc))->nulls_first;
+	foreach (lc, keys)
+	{
+		const BifangRowKey *key = lfirst(lc);
+		const int at = position_among(bifang_row_key_exprs(sorted), (Var *) key->expr);
+		const Oid less = get_ordering_op_for_equality_op(key->op, true);
+
+		if (at < 0 && (!ascends || !OidIsValid(less)))
+			return "a key of the grouping sets has no known order";
+		s->order =
+			lappend(s->order, at >= 0 ? list_nth(sorted, at)
+									  : bifang_row_key_new(key->expr, less, key->collation, false));
+	}
+	return bifang_order_refusal(s->order);
+}
+
 static const char *
 accept_calls(BifangShell *s, const BifangGrouping *g, const List *aggregates)
 {
@@ -126,23 +193,15 @@ accept_node(BifangShell *s)
 		return "there are too many grouping sets";
 	if (refusal == NULL)
 		refusal = accept_calls(s, &g, bifang_find_calls(exprs, NIL));
+	if (refusal == NULL && count_arguments(exprs, g) > ARGUMENTS_MAX)
+		return "there are too many aggregates";
 	if (refusal == NULL && is_sorted(plan))
-		refusal = bifang_restore_order(s, list_length(g.keys));
+		refusal = g.sets != NIL ? restore_order_of_sets(s, g.keys)
+								: bifang_restore_order(s, list_length(g.keys));
 	return refusal != NULL ? refusal : bifang_expression_refusal(exprs, &s->place, false);
 }
 
 /* Building ------------------------------------------------------------------------------------ */
-
-static bool
-find_others(Node *node, BifangGrouping *g)
-{
-	if (node == NULL || IsA(node, Aggref) || IsA(node, GroupingFunc))
-		return false;
-	if (IsA(node, Var) &&
-		position_among(list_concat(bifang_row_key_exprs(g->keys), g->others), (Var *) node) < 0)
-		g->others = lappend(g->others, node);
-	return expression_tree_walker(node, find_others, g);
-}
 
 static Node *
 output_var(int position, const Node *like)

@@ -123,6 +123,16 @@ bifang_call_sorts(const BifangCall *call)
 	return call->distinct || call->kind >= BF_CALL_FRACTION;
 }
 
+/* The square of such a numeric may need more digits than the type has. The server's sum has more.
+ */
+static bool
+has_unbounded_column(Node *node, void *context)
+{
+	if (node != NULL && IsA(node, Var))
+		return exprType(node) == NUMERICOID && exprTypmod(node) < 0;
+	return expression_tree_walker(node, has_unbounded_column, NULL);
+}
+
 static bool
 takes_its_type(const BifangCall *call)
 {
@@ -132,7 +142,9 @@ takes_its_type(const BifangCall *call)
 	{
 		case BF_CALL_SUM:
 		case BF_CALL_SPREAD:
-			return is_integer(form.type) || form.type == NUMERICOID || form.kind == BF_LANE_FLOAT;
+			return is_integer(form.type) || form.kind == BF_LANE_FLOAT ||
+				   (form.type == NUMERICOID && (call->kind == BF_CALL_SUM ||
+												!has_unbounded_column(linitial(call->args), NULL)));
 		case BF_CALL_MIN:
 		case BF_CALL_MAX:
 			return form.type == NUMERICOID || bifang_form_equates(&form, call->collation) ||
@@ -152,14 +164,18 @@ takes_its_type(const BifangCall *call)
 }
 
 static BifangCall *
-new_call(const Function *f, Oid type, Oid collation, List *args, Expr *filter)
+new_call(const Function *f, Oid function, Oid type, Oid collation, List *args, Expr *filter)
 {
 	BifangCall *call = palloc0(sizeof *call);
 
-	*call = (BifangCall){
-		f->kind, f->exact_formula != NULL && type == NUMERICOID ? f->exact_formula : f->formula,
-		type,	 collation,
-		args,	 filter};
+	*call =
+		(BifangCall){f->kind,
+					 f->exact_formula != NULL && type == NUMERICOID ? f->exact_formula : f->formula,
+					 type,
+					 collation,
+					 args,
+					 filter,
+					 .function = function};
 	return takes_its_type(call) ? call : NULL;
 }
 
@@ -258,7 +274,8 @@ call_of_aggregate(const Aggref *a)
 	foreach (lc, a->args)
 		if (!lfirst_node(TargetEntry, lc)->resjunk)
 			args = lappend(args, lfirst_node(TargetEntry, lc)->expr);
-	call = f == NULL ? NULL : new_call(f, a->aggtype, a->inputcollid, args, a->aggfilter);
+	call =
+		f == NULL ? NULL : new_call(f, a->aggfnoid, a->aggtype, a->inputcollid, args, a->aggfilter);
 	if (call == NULL || call->kind == BF_CALL_MIN || call->kind == BF_CALL_MAX)
 		return call;
 	if (call->kind == BF_CALL_COUNT)
@@ -285,7 +302,8 @@ call_of_window(const WindowFunc *w)
 {
 	const Function *f = function_of(w->winagg ? aggregates : window_functions, w->winfnoid);
 	BifangCall *call =
-		f == NULL ? NULL : new_call(f, w->wintype, w->inputcollid, w->args, w->aggfilter);
+		f == NULL ? NULL
+				  : new_call(f, w->winfnoid, w->wintype, w->inputcollid, w->args, w->aggfilter);
 	const int at = f != NULL && f->kind != BF_CALL_NTILE;
 
 	if (call == NULL || w->winagg)

@@ -25,6 +25,7 @@ typedef struct BifangCall
 	bool continuous;
 	List *fractions; /* Const *, of a percentile */
 	int64 number;
+	Oid function; /* the server's, if it has a formula */
 } BifangCall;
 
 /* calls.c */

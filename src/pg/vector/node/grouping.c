@@ -165,7 +165,6 @@ unseen_of(BifangFlow *f, BifangFooters *footers, const List *columns)
 {
 	ListCell *lc;
 
-	footers->unseen.nulls = palloc0(f->op->shape.n_lanes * sizeof *footers->unseen.nulls);
 	foreach (lc, footers->numbers)
 		*(int32 *) lfirst(lc) =
 			bifang_flow_field(f, list_nth(columns, *(int32 *) lfirst(lc) - 1))->lane;
@@ -286,6 +285,8 @@ bifang_group_flow(BifangFlow *f, const BifangGrouping *g)
 	how.sets = masks_of(g->sets, &keys);
 	how.n_calls = list_length(calls.list);
 	how.calls = bifang_calls_array(&calls);
+	if (how.unseen != NULL)
+		how.unseen->nulls = palloc0(f->op->shape.n_lanes * sizeof *how.unseen->nulls);
 	if (g->memo != NULL)
 		use_memo(g, f, &how);
 	BIFANG_BUILD(bf_group_new(f->op, &how, &results->op, &err));

@@ -7,6 +7,7 @@
 
 #include "pg/server/settings.h"
 #include "pg/server/version.h"
+#include "pg/subquery/subquery.h"
 
 /* What a row of the table costs beside its columns, in bytes. */
 #define ROW_BYTES 24
@@ -64,6 +65,27 @@ keeps_order(const BifangShell *s)
 		   size_of(join->plan.righttree) < (double) get_hash_memory_limit();
 }
 
+static List *
+keys_of(const HashJoin *join, int side)
+{
+	List *keys = NIL;
+	ListCell *lc;
+
+	foreach (lc, join->hashclauses)
+		keys = lappend(keys, list_nth(lfirst_node(OpExpr, lc)->args, side));
+	return keys;
+}
+
+/* The executor stops at a row's first match, and vectors test all of its pairs. */
+static bool
+may_fail_behind_match(const HashJoin *join)
+{
+	const JoinType type = join->join.jointype;
+
+	return (hidden_side(type) != 0 || type == JOIN_ANTI || bifang_is_right_anti(type)) &&
+		   bifang_wants_guard((Node *) join->join.joinqual, NULL);
+}
+
 static const char *
 accept_node(BifangShell *s)
 {
@@ -77,13 +99,15 @@ accept_node(BifangShell *s)
 
 	if (!bifang_vector_joins || !(s->place.on_vectors || bifang_vector_join_rows))
 		return "a setting has switched it off";
+	if (may_fail_behind_match(join))
+		return "a condition might fail for rows behind the first match";
 	s->inputs[1] = &plan->righttree->lefttree;
 	s->swapped = size_of(plan->lefttree) < size_of(plan->righttree) && !keeps_order(s);
 	s->below[0].ordered = keeps_order(s);
 	s->below[1].ordered = false;
 	s->below[!s->swapped].stops_early = false;
 	s->below[!s->swapped].repeats &=
-		!bifang_plan_is_constant(s->place.statement, *s->inputs[!s->swapped]);
+		!bifang_may_keep(s->place.statement, *s->inputs[!s->swapped], keys_of(join, !s->swapped));
 	for (int side = 0; side < 2; side++)
 		s->below[side].unused =
 			bms_difference(bifang_all_columns(*s->inputs[side]),

@@ -52,14 +52,20 @@ BifangFlow *
 bifang_build(BifangNode *reader, PlanState *ps, const BifangPlace *place, BifangWant want)
 {
 	const BifangShell *shell = bifang_shell_of(ps->plan);
+	const Bitmapset *with_effects = bifang_columns_with_effects(
+		place->statement, shell != NULL ? bifang_shell_node(shell) : ps->plan);
 	BifangBuilt *built;
 	BifangFlow *f;
 
 	check_stack_depth();
 	CHECK_FOR_INTERRUPTS();
-	f = flow_of(reader, ps, place, want);
+	f = flow_of(reader, ps, place,
+				with_effects == NULL ? want : (BifangWant){bms_union(want.columns, with_effects)});
 	if (f == NULL)
 		return bifang_rows_flow(reader, ps, want.columns, false);
+	bifang_flow_settle(f, with_effects);
+	if (with_effects != NULL)
+		bifang_flow_drop_others(f, want.columns, list_length(f->outputs));
 	built = palloc0(sizeof *built);
 	*built = (BifangBuilt){ps, f->op};
 	reader->engine->built = lappend(reader->engine->built, built);

@@ -23,24 +23,19 @@ equalities_of(const SubPlan *subplan)
 	return make_ands_implicit((Expr *) subplan->testexpr);
 }
 
-/* Sets the expressions that the node has beside its columns and conditions. False: not known. */
+/* Can the node fail only by its expressions? */
 static bool
-own_expressions(const Plan *plan, List **exprs)
+is_plain_node(const Plan *plan)
 {
 	switch (nodeTag(plan))
 	{
-		case T_IndexScan: *exprs = ((const IndexScan *) plan)->indexqualorig; return true;
-		case T_IndexOnlyScan: *exprs = ((const IndexOnlyScan *) plan)->indexqual; return true;
-		case T_BitmapHeapScan:
-			*exprs = ((const BitmapHeapScan *) plan)->bitmapqualorig;
-			return true;
-		case T_Result: *exprs = (List *) ((const Result *) plan)->resconstantqual; return true;
-		case T_NestLoop: *exprs = ((const Join *) plan)->joinqual; return true;
-		case T_HashJoin:
-			*exprs =
-				list_make2(((const Join *) plan)->joinqual, ((const HashJoin *) plan)->hashclauses);
-			return true;
 		case T_ForeignScan: return bifang_plan_is_our_scan(plan);
+		case T_IndexScan:
+		case T_IndexOnlyScan:
+		case T_BitmapHeapScan:
+		case T_Result:
+		case T_NestLoop:
+		case T_HashJoin:
 		case T_SeqScan:
 		case T_BitmapIndexScan:
 		case T_SubqueryScan:
@@ -57,16 +52,15 @@ own_expressions(const Plan *plan, List **exprs)
 static bool
 plan_may_fail(Plan *plan)
 {
-	List *exprs = NIL;
+	List *exprs = bifang_plan_expressions(plan);
 	ListCell *lc;
 
 	check_stack_depth();
-	if (plan->initPlan != NIL || !own_expressions(plan, &exprs))
+	if (plan->initPlan != NIL || !is_plain_node(plan))
 		return true;
 	foreach (lc, bifang_plan_inputs(plan))
 		if (plan_may_fail(*(Plan **) lfirst(lc)))
 			return true;
-	exprs = list_make3(exprs, plan->targetlist, plan->qual);
 	return contain_subplans((Node *) exprs) || bifang_may_fail((Node *) exprs, NULL) ||
 		   bifang_fails_by_parameter((Node *) exprs, NULL);
 }
@@ -79,8 +73,8 @@ bifang_subplan_is_mark(const SubPlan *subplan, const BifangStatement *statement,
 	Plan *plan = list_nth(statement->stmt->subplans, subplan->plan_id - 1);
 	ListCell *lc;
 
-	if (!bifang_vector_joins || !subplan->useHashTable ||
-		!bifang_plan_is_constant(statement, plan) || (is_guarded && plan_may_fail(plan)))
+	if (!bifang_vector_joins || !subplan->useHashTable || !bifang_may_keep(statement, plan, NULL) ||
+		(is_guarded && plan_may_fail(plan)))
 		return false;
 	foreach (lc, equalities_of(subplan))
 		if (!IsA(bifang_bare(linitial(lfirst_node(OpExpr, lc)->args)), Var))

@@ -16,6 +16,7 @@
 
 #include "nodes/extensible.h"
 
+#include "pg/server/dependence.h"
 #include "pg/vector/flow/keys.h"
 
 /* Below this cost, the executor is done before an engine has been set up. */
@@ -24,10 +25,13 @@
 typedef struct BifangStatement
 {
 	PlannedStmt *stmt;
-	Bitmapset *fixed_params; /* that keep their first value */
-	Bitmapset *shared_ctes;	 /* plan ids; all their readers are shells */
-	Bitmapset *ordered_ctes; /* of those: a reader needs their order */
-	Bitmapset *early_ctes;	 /* of those: a reader may stop early */
+	BifangDependences *dependences;
+	BifangDependence whole;		/* of all its plans together */
+	Bitmapset *fixed_params;	/* that keep their first value */
+	Bitmapset *volatile_params; /* whose init plans are volatile */
+	Bitmapset *shared_ctes;		/* plan ids; all their readers are shells */
+	Bitmapset *ordered_ctes;	/* of those: a reader needs their order */
+	Bitmapset *early_ctes;		/* of those: a reader may stop early */
 } BifangStatement;
 
 /* What the nodes above ask of a node. */
@@ -127,12 +131,23 @@ bifang_plan_is_closed(const Plan *plan)
 extern bool bifang_plan_is_our_scan(const Plan *plan);
 /* Does it read one of our tables? `subplans` are those of its statement. */
 extern bool bifang_plan_reads_ours(Plan *plan, const List *subplans);
-extern bool bifang_plan_is_constant(const BifangStatement *s, const Plan *plan);
 /* The known order of a plan's rows, over its columns. NULL stands for a key that it lacks. */
 extern List *bifang_order_of_plan(const Plan *plan);
 /* Returns NULL, or why vectors cannot compute an expression or a list there. With `marks`, it may
  * have hashed subplans. */
 extern const char *bifang_expression_refusal(const void *e, const BifangPlace *place, bool marks);
+
+/* reuse.c */
+
+/* Has the plan a parameter that can change, so that it may run again? */
+extern bool bifang_plan_has_parameters(const BifangStatement *s, const Plan *plan);
+/* Are the plan's rows, and the values of `exprs` over them, the same in each run? `exprs` is an
+ * expression, a list or NULL. */
+extern bool bifang_may_keep(const BifangStatement *s, const Plan *plan, const void *exprs);
+/* The columns of the node that must be computed even if nobody reads them. */
+extern Bitmapset *bifang_columns_with_effects(const BifangStatement *s, const Plan *plan);
+/* After `accept`: returns NULL if the shell calls volatile functions as often as the executor. */
+extern const char *bifang_effects_refusal(const BifangShell *s);
 
 /* append.c: is it an Append or a MergeAppend that the node above builds, if that is on vectors? */
 extern bool bifang_appends_on_vectors(const Plan *plan, const BifangPlace *place);

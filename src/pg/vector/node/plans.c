@@ -17,20 +17,9 @@
 List *
 bifang_plan_inputs(Plan *plan)
 {
-	List *list = IsA(plan, Append)		  ? ((Append *) plan)->appendplans
-				 : IsA(plan, MergeAppend) ? ((MergeAppend *) plan)->mergeplans
-				 : IsA(plan, CustomScan)  ? ((CustomScan *) plan)->custom_plans
-										  : NIL;
-	List *inputs = NIL;
-	ListCell *lc;
+	List *inputs = bifang_plan_children(plan);
 
-	foreach (lc, list)
-		inputs = lappend(inputs, &lfirst(lc));
-	if (IsA(plan, SubqueryScan))
-		inputs = lappend(inputs, &((SubqueryScan *) plan)->subplan);
-	if (plan->lefttree != NULL && bifang_shell_of(plan) == NULL)
-		inputs = lappend(inputs, &plan->lefttree);
-	return plan->righttree != NULL ? lappend(inputs, &plan->righttree) : inputs;
+	return bifang_shell_of(plan) != NULL ? list_delete_ptr(inputs, &plan->lefttree) : inputs;
 }
 
 bool
@@ -67,12 +56,6 @@ bool
 bifang_plan_reads_ours(Plan *plan, const List *subplans)
 {
 	return reads_ours(plan, subplans, &(Bitmapset *){NULL});
-}
-
-bool
-bifang_plan_is_constant(const BifangStatement *s, const Plan *plan)
-{
-	return bms_is_subset(plan->extParam, s->fixed_params);
 }
 
 /* Expressions --------------------------------------------------------------------------------- */

@@ -3,11 +3,18 @@
  */
 #include "pg/vector/node/calls.h"
 
+#include "access/htup_details.h"
+#include "catalog/pg_aggregate.h"
 #include "utils/fmgroids.h"
 #include "utils/lsyscache.h"
+#include "utils/syscache.h"
 
 /* The square of a number with more digits may not fit 64 bits. */
 #define SQUARE_DIGITS_MAX 9
+/* No formula overflows or underflows if its floats are 0, or lie between this and its inverse. */
+#define MODERATE_FLOAT_MAX 1e70
+/* The server's state of an average: the count, the sum and the squared deviations. */
+#define STATE_FLOATS_MIN 3
 
 /* Arguments ----------------------------------------------------------------------------------- */
 
@@ -286,6 +293,62 @@ value_of_formula(const BifangCall *call, const List *results)
 	return linitial(stack);
 }
 
+static Expr *
+float_of(double value)
+{
+	return (Expr *) makeConst(FLOAT8OID, -1, InvalidOid, sizeof value, Float8GetDatum(value), false,
+							  true);
+}
+
+static Expr *
+is_extreme(Expr *x)
+{
+	Expr *size = bifang_function_call(F_ABS_FLOAT8, list_make1(x));
+
+	return make_andclause(list_make2(
+		bifang_operation("<>", x, float_of(0)),
+		make_orclause(list_make2(bifang_operation("<", size, float_of(1 / MODERATE_FLOAT_MAX)),
+								 bifang_operation(">", size, float_of(MODERATE_FLOAT_MAX))))));
+}
+
+static Oid
+final_function_of(Oid aggregate)
+{
+	HeapTuple tuple = SearchSysCache1(AGGFNOID, ObjectIdGetDatum(aggregate));
+	Oid function;
+
+	if (!HeapTupleIsValid(tuple))
+		elog(ERROR, "cache lookup failed for aggregate %u", aggregate);
+	function = ((Form_pg_aggregate) GETSTRUCT(tuple))->aggfinalfn;
+	ReleaseSysCache(tuple);
+	return function;
+}
+
+/* The operators of a formula raise errors for overflow and underflow, and the server's final
+ * functions do not. So groups with extreme floats get the final function's value. */
+static Expr *
+value_of_floats(const BifangCall *call, const List *results)
+{
+	ArrayExpr *state = makeNode(ArrayExpr);
+	List *tests = NIL;
+	ListCell *lc;
+
+	state->array_typeid = FLOAT8ARRAYOID;
+	state->element_typeid = FLOAT8OID;
+	state->location = -1;
+	foreach (lc, results)
+	{
+		state->elements = lappend(state->elements, bifang_cast(lfirst(lc), FLOAT8OID));
+		if (foreach_current_index(lc) > 0)
+			tests = lappend(tests, is_extreme(llast(state->elements)));
+	}
+	while (list_length(state->elements) < STATE_FLOATS_MIN)
+		state->elements = lappend(state->elements, float_of(0));
+	return bifang_either(list_length(tests) == 1 ? linitial(tests) : make_orclause(tests),
+						 bifang_function_call(final_function_of(call->function), list_make1(state)),
+						 value_of_formula(call, results));
+}
+
 /* Returns the results that the call's formula is over. */
 static List *
 add_moments(BifangCalls *all, const BifangCall *call, List *vars)
@@ -312,7 +375,8 @@ add_value(BifangCalls *all, const BifangCall *call, List *vars)
 	BfCall plain = over_fields(all, (BfCall){call->kind, .number = call->number}, vars);
 
 	if (call->formula != NULL)
-		return value_of_formula(call, add_moments(all, call, vars));
+		return (call->type == FLOAT8OID ? value_of_floats
+										: value_of_formula)(call, add_moments(all, call, vars));
 	switch (call->kind)
 	{
 		case BF_CALL_SUM: return add_sum(all, linitial(vars));

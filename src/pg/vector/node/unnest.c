@@ -117,7 +117,10 @@ accept_node(BifangShell *s)
 	Unnesting u = unnesting_of(bifang_shell_node(s));
 
 	if (u.call == NULL || type_is_rowtype(u.call->funcresulttype) ||
-		!bifang_may_execute(u.call->funcid) || (u.scan != NULL && !is_plain_join(&u)))
+		!bifang_may_execute(u.call->funcid) ||
+		(u.scan != NULL &&
+		 (!is_plain_join(&u) ||
+		  bifang_columns_with_effects(s->place.statement, &u.scan->scan.plan) != NULL)))
 		return NO_UNNEST;
 	s->n_inputs = 1;
 	if (u.scan != NULL)

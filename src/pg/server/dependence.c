@@ -1,0 +1,261 @@
+/*
+ * pg/server/dependence.c: see dependence.h.
+ */
+#include "pg/server/dependence.h"
+
+#include "access/transam.h"
+#include "catalog/pg_proc.h"
+#include "miscadmin.h"
+#include "nodes/nodeFuncs.h"
+#include "utils/fmgroids.h"
+#include "utils/hsearch.h"
+#include "utils/lsyscache.h"
+
+#include "pg/server/built_in.h"
+
+#define NODES_EXPECTED 16
+
+struct BifangDependences
+{
+	const PlannedStmt *stmt;
+	HTAB *known; /* of Known */
+};
+
+typedef struct Known
+{
+	const Plan *plan; /* the key */
+	BifangDependence dependence;
+} Known;
+
+typedef struct Walk
+{
+	BifangDependences *all;
+	BifangDependence found;
+} Walk;
+
+/* The parts of a node ------------------------------------------------------------------------- */
+
+static void *
+expressions_of_scan(const Plan *plan)
+{
+	switch (nodeTag(plan))
+	{
+		case T_SampleScan: return ((const SampleScan *) plan)->tablesample;
+		case T_IndexScan:
+			return list_make2(((const IndexScan *) plan)->indexqualorig,
+							  ((const IndexScan *) plan)->indexorderbyorig);
+		case T_IndexOnlyScan:
+			return list_make2(((const IndexOnlyScan *) plan)->indexqual,
+							  ((const IndexOnlyScan *) plan)->indexorderby);
+		case T_BitmapHeapScan: return ((const BitmapHeapScan *) plan)->bitmapqualorig;
+		case T_TidScan: return ((const TidScan *) plan)->tidquals;
+		case T_TidRangeScan: return ((const TidRangeScan *) plan)->tidrangequals;
+		case T_FunctionScan: return ((const FunctionScan *) plan)->functions;
+		case T_ValuesScan: return ((const ValuesScan *) plan)->values_lists;
+		case T_TableFuncScan: return ((const TableFuncScan *) plan)->tablefunc;
+		case T_ForeignScan: return ((const ForeignScan *) plan)->fdw_exprs;
+		case T_CustomScan: return ((const CustomScan *) plan)->custom_exprs;
+		default: return NULL;
+	}
+}
+
+static void *
+expressions_of_kind(const Plan *plan)
+{
+	const Join *join = (const Join *) plan;
+	const WindowAgg *window = (const WindowAgg *) plan;
+
+	switch (nodeTag(plan))
+	{
+		case T_Result: return ((const Result *) plan)->resconstantqual;
+		case T_NestLoop: return join->joinqual;
+		case T_MergeJoin:
+			return list_make2(join->joinqual, ((const MergeJoin *) plan)->mergeclauses);
+		case T_HashJoin: return list_make2(join->joinqual, ((const HashJoin *) plan)->hashclauses);
+		case T_Memoize: return ((const Memoize *) plan)->param_exprs;
+		case T_WindowAgg:
+			return list_make3(window->startOffset, window->endOffset, window->runCondition);
+		case T_Limit:
+			return list_make2(((const Limit *) plan)->limitOffset,
+							  ((const Limit *) plan)->limitCount);
+		case T_ModifyTable: return ((const ModifyTable *) plan)->returningLists;
+		default: return expressions_of_scan(plan);
+	}
+}
+
+List *
+bifang_plan_expressions(const Plan *plan)
+{
+	return list_make3(plan->targetlist, plan->qual, expressions_of_kind(plan));
+}
+
+List *
+bifang_plan_children(Plan *plan)
+{
+	List *list = IsA(plan, Append)		  ? ((Append *) plan)->appendplans
+				 : IsA(plan, MergeAppend) ? ((MergeAppend *) plan)->mergeplans
+				 : IsA(plan, CustomScan)  ? ((CustomScan *) plan)->custom_plans
+										  : NIL;
+	List *children = NIL;
+	ListCell *lc;
+
+	foreach (lc, list)
+		children = lappend(children, &lfirst(lc));
+	if (IsA(plan, SubqueryScan))
+		children = lappend(children, &((SubqueryScan *) plan)->subplan);
+	if (plan->lefttree != NULL)
+		children = lappend(children, &plan->lefttree);
+	return plan->righttree != NULL ? lappend(children, &plan->righttree) : children;
+}
+
+/* The parameters to which the node itself gives values. */
+static Bitmapset *
+params_set_by(const Plan *plan)
+{
+	const int own = IsA(plan, RecursiveUnion) ? ((const RecursiveUnion *) plan)->wtParam
+					: IsA(plan, Gather)		  ? ((const Gather *) plan)->rescan_param
+					: IsA(plan, GatherMerge)  ? ((const GatherMerge *) plan)->rescan_param
+					: IsA(plan, LockRows)	  ? ((const LockRows *) plan)->epqParam
+					: IsA(plan, ModifyTable)  ? ((const ModifyTable *) plan)->epqParam
+											  : -1;
+	Bitmapset *set = own < 0 ? NULL : bms_make_singleton(own);
+	ListCell *lc;
+	ListCell *param;
+
+	foreach (lc, IsA(plan, NestLoop) ? ((const NestLoop *) plan)->nestParams : NIL)
+		set = bms_add_member(set, lfirst_node(NestLoopParam, lc)->paramno);
+	foreach (lc, plan->initPlan)
+		foreach (param, lfirst_node(SubPlan, lc)->setParam)
+			set = bms_add_member(set, lfirst_int(param));
+	return set;
+}
+
+/* The walk ------------------------------------------------------------------------------------ */
+
+void
+bifang_dependence_add(BifangDependence *to, BifangDependence more)
+{
+	to->params = bms_add_members(to->params, more.params);
+	to->is_volatile |= more.is_volatile;
+	to->subplans = bms_add_members(to->subplans, more.subplans);
+	to->has_volatile_init_plan |= more.has_volatile_init_plan;
+	to->wants_guard |= more.wants_guard;
+	to->reads_settings |= more.reads_settings;
+	to->sets_settings |= more.sets_settings;
+	to->may_set_settings |= more.may_set_settings;
+}
+
+static BifangDependence
+of_subplan(BifangDependences *all, int plan_id)
+{
+	BifangDependence d = bifang_plan_dependence(all, list_nth(all->stmt->subplans, plan_id - 1));
+
+	d.subplans = bms_add_member(bms_copy(d.subplans), plan_id);
+	return d;
+}
+
+static bool
+note_function(Oid function, void *arg)
+{
+	BifangDependence *found = arg;
+	const char volatility = func_volatile(function);
+
+	found->is_volatile |= volatility == PROVOLATILE_VOLATILE;
+	found->reads_settings |= volatility == PROVOLATILE_STABLE;
+	found->sets_settings |= function == F_SET_CONFIG;
+	found->may_set_settings |=
+		volatility == PROVOLATILE_VOLATILE && function >= FirstGenbkiObjectId;
+	return false;
+}
+
+/* The subquery gets its arguments, and gives its columns to the test, through parameters. */
+static void
+add_subquery(Walk *w, const SubPlan *subplan)
+{
+	BifangDependence d = bifang_expression_dependence(w->all, subplan->testexpr);
+	ListCell *lc;
+
+	bifang_dependence_add(&d, of_subplan(w->all, subplan->plan_id));
+	foreach (lc, list_concat_copy(subplan->parParam, subplan->paramIds))
+		d.params = bms_del_member(d.params, lfirst_int(lc));
+	bifang_dependence_add(&w->found, d);
+	bifang_dependence_add(&w->found, bifang_expression_dependence(w->all, subplan->args));
+}
+
+static bool
+walk(Node *node, Walk *w)
+{
+	if (node == NULL)
+		return false;
+	if (IsA(node, SubPlan))
+	{
+		add_subquery(w, (const SubPlan *) node);
+		return false;
+	}
+	if (IsA(node, Param) && ((const Param *) node)->paramkind == PARAM_EXEC)
+		w->found.params = bms_add_member(w->found.params, ((const Param *) node)->paramid);
+	w->found.is_volatile |= IsA(node, NextValueExpr);
+	w->found.reads_settings |= IsA(node, SQLValueFunction);
+	w->found.wants_guard |= bifang_is_often_guarded(node);
+	(void) check_functions_in_node(node, note_function, &w->found);
+	return expression_tree_walker(node, walk, w);
+}
+
+BifangDependence
+bifang_expression_dependence(BifangDependences *all, const void *e)
+{
+	Walk w = {all};
+
+	(void) walk(unconstify(void *, e), &w);
+	return w.found;
+}
+
+static BifangDependence
+of_plan(BifangDependences *all, const Plan *plan)
+{
+	BifangDependence d = bifang_expression_dependence(all, bifang_plan_expressions(plan));
+	ListCell *lc;
+
+	d.is_volatile |= IsA(plan, ModifyTable) || IsA(plan, LockRows);
+	if (IsA(plan, CteScan))
+		bifang_dependence_add(&d, of_subplan(all, ((const CteScan *) plan)->ctePlanId));
+	foreach (lc, bifang_plan_children(unconstify(Plan *, plan)))
+		bifang_dependence_add(&d, bifang_plan_dependence(all, *(Plan **) lfirst(lc)));
+	foreach (lc, plan->initPlan)
+	{
+		BifangDependence once = of_subplan(all, lfirst_node(SubPlan, lc)->plan_id);
+
+		once.has_volatile_init_plan |= once.is_volatile;
+		once.is_volatile = false;
+		bifang_dependence_add(&d, once);
+	}
+	d.params = bms_add_members(bms_del_members(d.params, params_set_by(plan)), plan->extParam);
+	return d;
+}
+
+BifangDependence
+bifang_plan_dependence(BifangDependences *all, const Plan *plan)
+{
+	Known *known = hash_search(all->known, &plan, HASH_FIND, NULL);
+	BifangDependence d = {0};
+
+	check_stack_depth();
+	if (known != NULL || plan == NULL)
+		return known != NULL ? known->dependence : d;
+	d = of_plan(all, plan);
+	known = hash_search(all->known, &plan, HASH_ENTER, NULL);
+	known->dependence = d;
+	return d;
+}
+
+BifangDependences *
+bifang_dependences_new(const PlannedStmt *stmt)
+{
+	const HASHCTL how = {
+		.keysize = sizeof(const Plan *), .entrysize = sizeof(Known), .hcxt = CurrentMemoryContext};
+	BifangDependences *all = palloc(sizeof *all);
+
+	*all = (BifangDependences){stmt, hash_create("bifang dependences", NODES_EXPECTED, &how,
+												 HASH_ELEM | HASH_BLOBS | HASH_CONTEXT)};
+	return all;
+}

@@ -1,0 +1,69 @@
+/*
+ * pg/vector/node/reuse.c: what may be kept between runs, dropped as unused, or read ahead; see
+ * node.h. No kind of node decides that for itself.
+ */
+#include "pg/vector/node/internal.h"
+
+/* A stable function is as good as volatile where the statement can change a setting. */
+static bool
+is_volatile(const BifangStatement *s, BifangDependence d)
+{
+	return d.is_volatile || (d.reads_settings && s->whole.may_set_settings);
+}
+
+static bool
+has_parameters(const BifangStatement *s, BifangDependence d)
+{
+	return !bms_is_subset(d.params, s->fixed_params);
+}
+
+bool
+bifang_plan_has_parameters(const BifangStatement *s, const Plan *plan)
+{
+	return has_parameters(s, bifang_plan_dependence(s->dependences, plan));
+}
+
+bool
+bifang_may_keep(const BifangStatement *s, const Plan *plan, const void *exprs)
+{
+	const BifangDependence rows = bifang_plan_dependence(s->dependences, plan);
+	const BifangDependence values = bifang_expression_dependence(s->dependences, exprs);
+
+	return !has_parameters(s, rows) && !is_volatile(s, rows) && !has_parameters(s, values) &&
+		   !is_volatile(s, values);
+}
+
+Bitmapset *
+bifang_columns_with_effects(const BifangStatement *s, const Plan *plan)
+{
+	Bitmapset *columns = NULL;
+	ListCell *lc;
+
+	foreach (lc, s->whole.is_volatile ? plan->targetlist : NIL)
+	{
+		const BifangDependence d = bifang_expression_dependence(s->dependences, lfirst(lc));
+
+		if (d.is_volatile || d.has_volatile_init_plan || bms_overlap(d.params, s->volatile_params))
+			columns = bms_add_member(columns, foreach_current_index(lc) + 1);
+	}
+	return columns;
+}
+
+/* The executor's nodes differ in what they keep for the next run, and they read one row at a time.
+ * Programs read the settings when they are compiled. */
+const char *
+bifang_effects_refusal(const BifangShell *s)
+{
+	const BifangStatement *statement = s->place.statement;
+	const BifangDependence d = bifang_plan_dependence(statement->dependences, bifang_shell_node(s));
+
+	if (d.reads_settings && statement->whole.sets_settings)
+		return "the statement changes a setting";
+	if (s->place.repeats && is_volatile(statement, d))
+		return "it runs several times, and a volatile function may change its rows";
+	for (int i = 0; i < s->n_inputs; i++)
+		if (s->below[i].stops_early &&
+			bifang_plan_dependence(statement->dependences, *s->inputs[i]).is_volatile)
+			return "a volatile function might be called for rows that are not wanted";
+	return NULL;
+}
