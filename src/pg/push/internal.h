@@ -77,6 +77,8 @@ struct BifangPushdown
 	List *conds;
 	List *values; /* of BifangPushValue * */
 	bool evaluated;
+	const struct pg_tz *zone; /* the session's, at the last evaluation */
+	bool begins_qual;		  /* its first clause is the first that the executor tests */
 };
 
 typedef struct BifangPushParse
@@ -87,6 +89,10 @@ typedef struct BifangPushParse
 
 /* parse.c: negate = NOT of the node. */
 extern BifangCond *bifang_push_parse(BifangPushParse *p, Node *node, bool negate);
+
+/* trial.c: gives the value's parameters their values. Returns false if a subquery would fail, or if
+ * that cannot be tried. */
+extern bool bifang_push_run_subqueries(Expr *value, ExprContext *context);
 
 /* The operator that is true where this one is false. */
 extern int bifang_push_negated(int op);

@@ -3,12 +3,15 @@
  */
 #include "pg/push/internal.h"
 
+#include "access/xact.h"
 #include "executor/executor.h"
 #include "nodes/nodeFuncs.h"
+#include "pgtime.h"
 #include "utils/datum.h"
 #include "utils/lsyscache.h"
 #include "utils/memutils.h"
 
+#include "pg/server/attempt.h"
 #include "pg/server/built_in.h"
 
 /* Parameters that only a running query has. */
@@ -49,6 +52,8 @@ bifang_pushdown_new(List *clauses, Index varno, PlanState *node)
 		AllocSetContextCreate(CurrentMemoryContext, "bifang values", ALLOCSET_SMALL_SIZES);
 	p->node = node;
 	p->varno = varno;
+	p->begins_qual = node != NULL && clauses != NIL && node->plan->qual != NIL &&
+					 equal(linitial(clauses), linitial(node->plan->qual));
 	foreach (lc, clauses)
 		p->conds = lappend(p->conds, bifang_push_parse(&parser, lfirst(lc), false));
 	p->values = parser.values;
@@ -84,6 +89,8 @@ typedef struct Eval
 	MemoryContext fresh;
 	bool explain;
 	bool changed;
+	bool guarded;			/* no row may pass the conditions before this one */
+	BifangPushValue *value; /* that is being attempted */
 } Eval;
 
 typedef enum Verdict
@@ -139,7 +146,26 @@ try_value(Eval *e, BifangPushValue *v)
 	PG_END_TRY();
 }
 
-/* The errors of a subquery or of a user's function cannot be taken back. */
+static void
+compute_attempted(void *arg)
+{
+	compute_value(arg, ((Eval *) arg)->value);
+}
+
+/* Likewise for a value with a subquery or a user's function, whose errors need a subtransaction. */
+static void
+attempt_value(Eval *e, BifangPushValue *v)
+{
+	if (!bifang_push_run_subqueries(v->expr, e->econtext))
+		return;
+	e->value = v;
+	if (v->is_built_in)
+		try_value(e, v);
+	else
+		(void) bifang_attempt(compute_attempted, e);
+}
+
+/* Behind an OR such a value is not worth its cost. Parallel mode has no subtransactions. */
 static void
 eval_value(Eval *e, BifangPushValue *v, bool behind)
 {
@@ -149,6 +175,8 @@ eval_value(Eval *e, BifangPushValue *v, bool behind)
 		set_value(e, v, false, false, (Datum) 0);
 	else if (v->is_built_in && !runs_subquery((Node *) v->expr, e->econtext))
 		try_value(e, v);
+	else if (!behind && e->guarded && !IsInParallelMode())
+		attempt_value(e, v);
 	else if (!behind)
 		compute_value(e, v);
 }
@@ -188,6 +216,7 @@ eval_cond(Eval *e, const BifangCond *c, bool in_or, bool behind)
 		{
 			all = OPEN;
 			behind |= in_or;
+			e->guarded = true;
 		}
 	}
 	return all;
@@ -199,7 +228,8 @@ bifang_pushdown_eval(BifangPushdown *p, bool explain)
 	Eval e = {.p = p,
 			  .econtext = p->node == NULL ? NULL : p->node->ps_ExprContext,
 			  .explain = explain,
-			  .changed = !p->evaluated};
+			  .changed = !p->evaluated || p->zone != session_timezone,
+			  .guarded = !p->begins_qual};
 	ListCell *lc;
 
 	Assert(p->node == NULL || p->node->ps_ExprContext != NULL);
@@ -209,8 +239,11 @@ bifang_pushdown_eval(BifangPushdown *p, bool explain)
 	foreach (lc, p->values)
 		((BifangPushValue *) lfirst(lc))->seen = false;
 	foreach (lc, p->conds)
+	{
 		if (eval_cond(&e, lfirst(lc), false, false) == NEVER)
 			break;
+		e.guarded = true;
+	}
 	foreach (lc, p->values)
 	{
 		BifangPushValue *v = lfirst(lc);
@@ -221,5 +254,6 @@ bifang_pushdown_eval(BifangPushdown *p, bool explain)
 	MemoryContextDelete(p->value_cxt);
 	p->value_cxt = e.fresh;
 	p->evaluated = true;
+	p->zone = session_timezone;
 	return e.changed;
 }
