@@ -47,14 +47,12 @@ classify_params(BifangStatement *s, List *init_plans)
 		{
 			const SubPlan *subplan = lfirst(lc);
 			const Plan *plan = list_nth(s->stmt->subplans, subplan->plan_id - 1);
-			const BifangDependence d = bifang_plan_dependence(s->dependences, plan);
 
 			foreach (param, subplan->setParam)
 			{
 				if (!bifang_plan_has_parameters(s, plan))
 					s->fixed_params = bms_add_member(s->fixed_params, lfirst_int(param));
-				if (d.is_volatile || d.has_volatile_init_plan ||
-					bms_overlap(d.params, s->volatile_params))
+				if (bifang_plan_has_effects(s, plan))
 					s->volatile_params = bms_add_member(s->volatile_params, lfirst_int(param));
 			}
 		}
@@ -69,7 +67,7 @@ can_share(BifangStatement *s, const CteScan *scan)
 
 	return cte->total_cost >= BIFANG_VECTOR_COST_MIN && !IsA(cte, RecursiveUnion) &&
 		   bifang_may_keep(s, cte, NULL) && !s->whole.sets_settings &&
-		   !bifang_plan_dependence(s->dependences, &scan->scan.plan).is_volatile &&
+		   !bifang_plan_has_effects(s, &scan->scan.plan) &&
 		   bifang_plan_reads_ours(cte, s->stmt->subplans) &&
 		   bifang_expression_refusal(list_make2(scan->scan.plan.qual, scan->scan.plan.targetlist),
 									 &place, true) == NULL;

@@ -17,6 +17,19 @@ has_parameters(const BifangStatement *s, BifangDependence d)
 	return !bms_is_subset(d.params, s->fixed_params);
 }
 
+/* Reading a parameter may run its init plan. */
+static bool
+has_effects(const BifangStatement *s, BifangDependence d)
+{
+	return d.is_volatile || d.has_volatile_init_plan || bms_overlap(d.params, s->volatile_params);
+}
+
+bool
+bifang_plan_has_effects(const BifangStatement *s, const Plan *plan)
+{
+	return has_effects(s, bifang_plan_dependence(s->dependences, plan));
+}
+
 bool
 bifang_plan_has_parameters(const BifangStatement *s, const Plan *plan)
 {
@@ -40,12 +53,8 @@ bifang_columns_with_effects(const BifangStatement *s, const Plan *plan)
 	ListCell *lc;
 
 	foreach (lc, s->whole.is_volatile ? plan->targetlist : NIL)
-	{
-		const BifangDependence d = bifang_expression_dependence(s->dependences, lfirst(lc));
-
-		if (d.is_volatile || d.has_volatile_init_plan || bms_overlap(d.params, s->volatile_params))
+		if (has_effects(s, bifang_expression_dependence(s->dependences, lfirst(lc))))
 			columns = bms_add_member(columns, foreach_current_index(lc) + 1);
-	}
 	return columns;
 }
 
@@ -62,8 +71,7 @@ bifang_effects_refusal(const BifangShell *s)
 	if (s->place.repeats && is_volatile(statement, d))
 		return "it runs several times, and a volatile function may change its rows";
 	for (int i = 0; i < s->n_inputs; i++)
-		if (s->below[i].stops_early &&
-			bifang_plan_dependence(statement->dependences, *s->inputs[i]).is_volatile)
+		if (s->below[i].stops_early && bifang_plan_has_effects(statement, *s->inputs[i]))
 			return "a volatile function might be called for rows that are not wanted";
 	return NULL;
 }
