@@ -5,6 +5,7 @@
 
 #include "access/transam.h"
 #include "common/string.h"
+#include "fmgr.h"
 #include "nodes/nodeFuncs.h"
 #include "utils/lsyscache.h"
 
@@ -52,9 +53,26 @@ function_wants_guard(Oid function, void *context)
 	return function >= FirstGenbkiObjectId;
 }
 
+/* Is it a built-in division or remainder whose divisor is a constant other than zero? */
+static bool
+has_safe_divisor(const Node *node)
+{
+	const OpExpr *op = (const OpExpr *) node;
+	const Const *divisor =
+		IsA(node, OpExpr) && op->opno < FirstGenbkiObjectId ? llast(op->args) : NULL;
+	Oid output;
+	bool is_varlena;
+
+	if (divisor == NULL || !IsA(divisor, Const) || divisor->constisnull ||
+		strpbrk(get_opname(op->opno), "/%") == NULL)
+		return false;
+	getTypeOutputInfo(divisor->consttype, &output, &is_varlena);
+	return strpbrk(OidOutputFunctionCall(output, divisor->constvalue), "123456789") != NULL;
+}
+
 bool
 bifang_is_often_guarded(Node *node)
 {
 	return IsA(node, CoerceViaIO) || IsA(node, CoerceToDomain) ||
-		   check_functions_in_node(node, function_wants_guard, NULL);
+		   (check_functions_in_node(node, function_wants_guard, NULL) && !has_safe_divisor(node));
 }

@@ -102,7 +102,7 @@ SKIP:
 }
 
 like(output_of("EXPLAIN ANALYZE SELECT * FROM sales WHERE till > 0 AND buyer = $_"), qr/Files\ Pruned:\ by\ bounds=1/x, "$_ prunes behind a condition")
-	for '(SELECT -id FROM buyers WHERE id = 7)', '(SELECT -sale / 2 FROM returns WHERE sale = 7)', 'first_buyer()';
+	for '(SELECT -id FROM buyers WHERE id = 7)', '(SELECT -sale / (sale - 5) FROM returns WHERE sale = 7)', 'first_buyer()';
 like(output_of('EXPLAIN WITH y AS (SELECT till, sum(price / 2) FROM sales GROUP BY 1) SELECT * FROM y a, y b WHERE a.till = 1 AND b.till = 2'), qr/Pushed\ Filter/x,
 	'a condition on a plain column still moves into a CTE');
 like(output_of(q{EXPLAIN SELECT till, count(DISTINCT buyer) FROM sales WHERE till = 3 GROUP BY ROLLUP (till) ORDER BY till}), qr/Vector\ Aggregate/x, 'the total is on vectors');
