@@ -163,7 +163,7 @@ sql() {
 		run regress test/regress.sh
 		run isolation test/isolation.sh
 	} &
-	TAP_JOBS=2 step tap tap test/tap.sh $(tap_files 068 087 088 090 094 140 170 18 233)
+	TAP_JOBS=2 step tap tap test/tap.sh $(tap_files 068 087 088 090 094 140 170 18 233 27)
 	wait
 	add diff sum
 	for name in regress isolation; do add $name regress; done

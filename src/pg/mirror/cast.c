@@ -7,7 +7,6 @@
 #include "catalog/pg_type.h"
 #include "executor/executor.h"
 #include "mb/pg_wchar.h"
-#include "miscadmin.h"
 #include "nodes/nodeFuncs.h"
 #include "optimizer/optimizer.h"
 #include "parser/parse_coerce.h"
@@ -17,8 +16,7 @@
 
 #include "pg/apply/key.h"
 #include "pg/mirror/limits.h"
-#include "pg/mirror/type_owners.h"
-#include "pg/server/roles.h"
+#include "pg/server/authors.h"
 
 typedef struct Column
 {
@@ -31,8 +29,8 @@ typedef struct Column
 	int32 typmod;
 	FmgrInfo input;
 	Oid ioparam;
-	Oid input_role; /* see type_owners.h */
-	Oid cast_role;
+	BifangAuthor input_author;
+	BifangAuthor cast_author;
 	ExprState *cast;		   /* from that type; NULL: it is the mirror's */
 	BifangValueLimits *limits; /* NULL: no value is mapped */
 } Column;
@@ -65,13 +63,20 @@ keeps_keys_apart(Oid from, Form_pg_attribute att)
 			(to == INT2OID || to == INT4OID || to == INT8OID));
 }
 
+/* Replaces the expression with its state. The planner already calls immutable functions. */
+static void
+prepare_cast(void *arg)
+{
+	Node **cast = arg;
+
+	*cast = (Node *) ExecInitExpr(expression_planner((Expr *) *cast), NULL);
+}
+
 static ExprState *
 cast_of(Column *column, const BifangSourceColumn *c, Relation target, bool is_key)
 {
 	Form_pg_attribute att = TupleDescAttr(RelationGetDescr(target), column->index);
 	CaseTestExpr *value = makeNode(CaseTestExpr);
-	BifangIdentitySwitch before;
-	ExprState *state;
 	Node *cast;
 
 	if ((c->typid == att->atttypid && c->typmod == att->atttypmod) ||
@@ -92,11 +97,9 @@ cast_of(Column *column, const BifangSourceColumn *c, Relation target, bool is_ke
 					format_type_with_typemod(c->typid, c->typmod)),
 			 errhint("Give the column the source's type, or text.")));
 	assign_expr_collations(NULL, cast);
-	column->cast_role = bifang_role_for_cast(cast, column->name);
-	before = bifang_become_role(OidIsValid(column->cast_role) ? column->cast_role : GetUserId());
-	state = ExecInitExpr(expression_planner((Expr *) cast), NULL);
-	bifang_become_again(before);
-	return state;
+	column->cast_author = bifang_author_of_cast(cast, column->parsed);
+	bifang_run_as_author(column->cast_author, prepare_cast, &cast);
+	return (ExprState *) cast;
 }
 
 /* The labels of an enum may be gone, and the cast of inet adds a netmask that its text lacks. */
@@ -136,7 +139,7 @@ add_column(BifangRowCast *cast, const BifangMirrorSet *set, const BifangSourceCo
 	}
 	getTypeInputInfo(column->parsed, &function, &column->ioparam);
 	fmgr_info(function, &column->input);
-	column->input_role = bifang_role_for_input(column->parsed, column->name);
+	column->input_author = bifang_author_of_type(column->parsed);
 	if (!bifang_set_is_local(set) || c->typid >= FirstGenbkiObjectId)
 		return;
 	column->by_value = get_typbyval(c->typid);
@@ -251,29 +254,31 @@ parse(Column *c, const BifangValue *v)
 	return InputFunctionCall(&c->input, text, c->ioparam, c->typmod);
 }
 
-static Datum
-parse_as_role(Column *c, const BifangValue *v)
+/* One value on its way to the mirror's type. */
+typedef struct Conversion
 {
-	const BifangIdentitySwitch before = bifang_become_role(c->input_role);
-	const Datum value = parse(c, v);
+	Column *column;
+	const BifangValue *from;
+	ExprContext *memory;
+	NullableDatum to;
+} Conversion;
 
-	bifang_become_again(before);
-	return value;
+static void
+run_input(void *arg)
+{
+	Conversion *c = arg;
+
+	c->to.value = parse(c->column, c->from);
 }
 
-static inline Datum
-apply_cast(const Column *c, ExprContext *memory, Datum value, bool *isnull)
+static void
+run_cast(void *arg)
 {
-	BifangIdentitySwitch before;
+	Conversion *c = arg;
 
-	memory->caseValue_datum = value;
-	memory->caseValue_isNull = false;
-	if (!OidIsValid(c->cast_role))
-		return ExecEvalExpr(c->cast, memory, isnull);
-	before = bifang_become_role(c->cast_role);
-	value = ExecEvalExpr(c->cast, memory, isnull);
-	bifang_become_again(before);
-	return value;
+	c->memory->caseValue_datum = c->to.value;
+	c->memory->caseValue_isNull = false;
+	c->to.value = ExecEvalExpr(c->column->cast, c->memory, &c->to.isnull);
 }
 
 static TupleTableSlot *
@@ -289,19 +294,18 @@ convert(BifangRowCast *cast, const BifangValue *values, int n, ExprContext *memo
 	for (Column *c = cast->columns; c < cast->columns + n; c++)
 	{
 		const BifangValue *v = &values[c->position];
-		bool isnull = false;
-		Datum value;
+		Conversion one = {c, v, memory};
 
 		if (v->kind == BIFANG_VALUE_NULL || v->kind == BIFANG_VALUE_UNCHANGED)
 			continue;
 		cast->at = c;
-		value = OidIsValid(c->input_role) ? parse_as_role(c, v) : parse(c, v);
+		bifang_run_as_author(c->input_author, run_input, &one);
 		if (c->cast != NULL)
-			value = apply_cast(c, memory, value, &isnull);
-		if (c->limits != NULL && !isnull)
-			value = bifang_value_map(c->limits, value, &isnull);
-		row->tts_values[c->index] = value;
-		row->tts_isnull[c->index] = isnull;
+			bifang_run_as_author(c->cast_author, run_cast, &one);
+		if (c->limits != NULL && !one.to.isnull)
+			one.to.value = bifang_value_map(c->limits, one.to.value, &one.to.isnull);
+		row->tts_values[c->index] = one.to.value;
+		row->tts_isnull[c->index] = one.to.isnull;
 	}
 	cast->at = NULL;
 	error_context_stack = context.previous;

@@ -8,6 +8,7 @@
 #include "access/table.h"
 #include "access/transam.h"
 #include "catalog/pg_constraint.h"
+#include "catalog/pg_namespace.h"
 #include "catalog/pg_proc.h"
 #include "catalog/pg_range.h"
 #include "catalog/pg_type.h"
@@ -183,6 +184,38 @@ bifang_author_of_expression(Oid relid, Node *e)
 	Search s = {{bifang_relation_owner(relid), get_rel_namespace(relid)}};
 
 	(void) search_expression(e, &s);
+	return s.author;
+}
+
+static bool
+has_users_function(Node *node, void *context)
+{
+	return node != NULL &&
+		   ((IsA(node, FuncExpr) && ((FuncExpr *) node)->funcid >= FirstNormalObjectId) ||
+			expression_tree_walker(node, has_users_function, NULL));
+}
+
+/* The owner of either type can have created the cast, and neither has chosen the other's code. */
+BifangAuthor
+bifang_author_of_cast(Node *cast, Oid from)
+{
+	const BifangAuthor of_checks = bifang_author_of_type(exprType(cast));
+	Search s = {{InvalidOid}};
+
+	if (!has_users_function(cast, NULL))
+		return of_checks;
+	search_type(&s, from);
+	search_type(&s, exprType(cast));
+	(void) search_expression(cast, &s);
+	if (OidIsValid(of_checks.role) && !has_privs_of_role(of_checks.role, s.author.role))
+		ereport(ERROR,
+				(errcode(ERRCODE_INSUFFICIENT_PRIVILEGE),
+				 errmsg("cannot cast type %s to %s for another role", format_type_be(from),
+						format_type_be(exprType(cast))),
+				 errdetail("The checks of one role's type would run with another role's rights."),
+				 errhint("Give the types one owner, or give the column the type text.")));
+	if (!OidIsValid(s.author.schema))
+		s.author.schema = PG_CATALOG_NAMESPACE;
 	return s.author;
 }
 

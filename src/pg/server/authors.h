@@ -24,6 +24,8 @@ typedef struct BifangAuthor
 extern BifangAuthor bifang_author_of_type(Oid typid);
 /* Of the functions that ANALYZE calls for the ranges in a type. */
 extern BifangAuthor bifang_author_of_ranges(Oid typid);
+/* Of a cast from that type, before it is planned. Raises an error if it has no single author. */
+extern BifangAuthor bifang_author_of_cast(Node *cast, Oid from);
 /* Of a table's default or constraints, before they are planned. It takes a list too. */
 extern BifangAuthor bifang_author_of_expression(Oid relid, Node *e);
 
