@@ -69,7 +69,7 @@ sub service_account
 	IPC::Run::run([ qw(openssl dgst -sha256 -sign), "$keys/key" ], '<', \$signed, '>', \my $expected);
 	@{ $r->{fields} }{qw(iss scope)} = @{$claims}{qw(iss scope)};
 	return ('gcs', 'key', delete $r->{fields}{grant_type} eq 'urn:ietf:params:oauth:grant-type:jwt-bearer' && decode_base64url($signature) eq $expected
-		&& "@{$header}{qw(alg typ kid)}" eq 'RS256 JWT k1' && $claims->{aud} eq "http://$r->{headers}{host}/google/token"
+		&& "@{$header}{qw(alg typ kid)}" eq 'RS256 JWT k1' && $claims->{aud} eq 'https://oauth2.googleapis.com/token'
 		&& $claims->{exp} - $claims->{iat} == 3600 && abs($claims->{iat} - time) < 300 && $claims->{iss} !~ /^deleted/);
 }
 

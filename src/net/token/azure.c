@@ -67,7 +67,7 @@ ask_entra(const BfiTokenFetch *f, const Application *app, BfLease *out, BfError 
 
 /* These services take the resource that the scope belongs to. */
 static BfStatus
-ask_managed_identity(const BfiTokenFetch *f, const Application *app, BfLease *out, BfError *err)
+ask_managed_identity(BfiTokenFetch *f, const Application *app, BfLease *out, BfError *err)
 {
 	const char *base =
 		either(f->net->variable("AZURE_POD_IDENTITY_AUTHORITY_HOST"), INSTANCE_ENDPOINT);
@@ -83,6 +83,7 @@ ask_managed_identity(const BfiTokenFetch *f, const Application *app, BfLease *ou
 	{
 		header = (BfHttpHeader){"Metadata", "true"};
 		version = "2018-02-01";
+		f->asks_azure_instance = true;
 		BF_TRY_PTR(a, url,
 				   bf_arena_printf(a, "%.*s/metadata/identity/oauth2/token",
 								   length_without_slash(base), base),

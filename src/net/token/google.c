@@ -90,6 +90,7 @@ encode_object(BfArena *a, const char *start, const BfHttpHeader *members, size_t
 	return bfi_token_base64url(a, (BfView){json->data, (uint32_t) json->len}, out, err);
 }
 
+/* The audience is the public endpoint, also if the key names a private one. */
 static BfStatus
 make_assertion(const BfiTokenFetch *f, const ServiceAccount *account, const char **out,
 			   BfError *err)
@@ -97,7 +98,7 @@ make_assertion(const BfiTokenFetch *f, const ServiceAccount *account, const char
 	const long long now_s = f->began_us / BFI_TOKEN_SECOND_US;
 	const BfHttpHeader header[] = {{"typ", "JWT"}, {"kid", account->key_id}};
 	const BfHttpHeader claims[] = {
-		{"iss", account->email}, {"scope", scope_of(f)}, {"aud", account->url}};
+		{"iss", account->email}, {"scope", scope_of(f)}, {"aud", TOKEN_ENDPOINT}};
 	BfArena *a = f->arena;
 	const char *parts[3];
 	const char *text;
@@ -175,6 +176,23 @@ impersonate(const BfiTokenFetch *f, const char *url, BfLease *lease, BfError *er
 	return BF_OK;
 }
 
+/* A workforce pool belongs to no project, so its account names one for quota and billing. */
+static BfStatus
+exchange_options(BfArena *a, const json_t *file, const char **out, BfError *err)
+{
+	const char *project = bfi_token_member(file, "workforce_pool_user_project");
+	BfBuffer *json;
+
+	*out = NULL;
+	if (project == NULL)
+		return BF_OK;
+	BF_TRY(bf_buffer_new(a, JSON_BYTES_MAX, &json, err));
+	BF_TRY(bf_text_put(json, "{\"userProject\":", err));
+	BF_TRY(bf_text_name(json, project, err));
+	BF_TRY(bf_text_put(json, "}", err));
+	return bf_text_end(json, out, err);
+}
+
 static BfStatus
 from_external_account(const BfiTokenFetch *f, const json_t *file, BfLease *out, BfError *err)
 {
@@ -182,6 +200,7 @@ from_external_account(const BfiTokenFetch *f, const json_t *file, BfLease *out, 
 	BfHttpRequest request = {.url = bfi_token_member(file, "token_url")};
 	BfHttpHeader fields[] = {
 		{"subject_token", NULL},
+		{"options", NULL},
 		{"subject_token_type", bfi_token_member(file, "subject_token_type")},
 		{"grant_type", "urn:ietf:params:oauth:grant-type:token-exchange"},
 		{"requested_token_type", "urn:ietf:params:oauth:token-type:access_token"},
@@ -192,6 +211,7 @@ from_external_account(const BfiTokenFetch *f, const json_t *file, BfLease *out, 
 		return bfi_token_fail(f, "the external account has no token_url", err);
 	BF_TRY(
 		read_subject_token(f, json_object_get(file, "credential_source"), &fields[0].value, err));
+	BF_TRY(exchange_options(f->arena, file, &fields[1].value, err));
 	BF_TRY(bfi_token_post(f, &request, fields, BFI_TOKEN_COUNT(fields), out, err));
 	if (account_url == NULL || out->text == NULL || !bf_http_is_token(out->text))
 		return BF_OK;

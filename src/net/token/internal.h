@@ -20,8 +20,9 @@ typedef struct BfiTokenFetch
 	const BfTokenSource *source;
 	const BfLogin *login;
 	int64_t began_us;
-	const char *wanted; /* for messages: "an OAuth token" */
-	const char *hint;	/* for a refusal */
+	const char *wanted;		  /* for messages: "an OAuth token" */
+	const char *hint;		  /* for a refusal */
+	bool asks_azure_instance; /* Azure's instance metadata service, whose requests hold no secret */
 } BfiTokenFetch;
 
 /* request.c */

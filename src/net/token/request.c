@@ -18,6 +18,10 @@
 #define ATTEMPTS 3
 #define MACHINE_ATTEMPTS 2
 #define MACHINE_TIMEOUT_S 5
+/* Azure's instance metadata service answers 404 while an identity is assigned, and 410 while the
+ * service is updated, which takes up to 70 seconds. */
+#define INSTANCE_ATTEMPTS 6
+#define INSTANCE_UPDATE_S 70
 /* Where the answer does not say. */
 #define LIFETIME_S 300
 #define CODE_BYTES 80
@@ -108,24 +112,67 @@ is_harmless(const BfLogin *login, const char *text)
 	return text[0] != '\0';
 }
 
+/* How many bytes of an issuer's description of an error are shown. */
+static int
+shown_length(const BfiTokenFetch *f, const char *text)
+{
+	int n = 0;
+
+	if (!f->asks_azure_instance)
+		return is_harmless(f->login, text) ? (int) strlen(text) : 0;
+	while (text != NULL && n < DESCRIPTION_BYTES_MAX && text[n] >= ' ' && text[n] <= '~')
+		n++;
+	return n;
+}
+
+/* May the same request succeed later? */
+static bool
+is_passing(const BfiTokenFetch *f, int32_t status)
+{
+	return status >= 500 || status == 429 || status == 408 ||
+		   (f->asks_azure_instance && (status == 404 || status == 410));
+}
+
+/* A machine without the service gives no answer at all, and that is not tried for longer. */
+static BfStatus
+judge_instance(BfHttpCall *call, BfHttpVerdict *verdict, BfError *err)
+{
+	const BfiTokenFetch *f = call->arg;
+	const BfHost *host = f->net->host;
+	const int64_t waited_us = host->now_us(host) - f->began_us;
+
+	(void) err;
+	if (!is_passing(f, call->response.status))
+		return BF_OK;
+	*verdict = BF_HTTP_RETRY;
+	call->attempts_max = INSTANCE_ATTEMPTS;
+	if (call->response.status == 410 && waited_us >= 0 &&
+		waited_us < INSTANCE_UPDATE_S * BFI_TOKEN_SECOND_US)
+		call->attempts_max = INT32_MAX;
+	return BF_OK;
+}
+
 static BfStatus
 refuse(const BfiTokenFetch *f, int32_t status, const json_t *answer, BfError *err)
 {
 	const char *code = bfi_token_member(answer, "error");
 	const json_t *number = json_array_get(json_object_get(answer, "error_codes"), 0);
 	const char *description = bfi_token_member(answer, "error_description");
-	const bool described = is_harmless(f->login, description);
+	const int shown = shown_length(f, description);
 	char entra[CODE_BYTES] = "";
 
-	if (status >= 500 || status == 429 || status == 408)
-		return bf_net_unreachable(err, "could not get %s: HTTP status %d", f->wanted, status);
+	if (shown == 0)
+		description = "";
+	if (is_passing(f, status))
+		return bf_net_unreachable(err, "could not get %s: HTTP status %d%s%.*s", f->wanted, status,
+								  shown > 0 ? ": " : "", shown, description);
 	if (code == NULL || code[strspn(code, "abcdefghijklmnopqrstuvwxyz_")] != '\0')
 		code = "no reason given";
 	if (json_is_integer(number))
 		(void) snprintf(entra, sizeof entra, ", AADSTS%lld",
 						(long long) json_integer_value(number));
-	(void) bf_error(err, BF_ERR_AUTH, "could not get %s: HTTP status %d (%.40s%s)%s%s", f->wanted,
-					status, code, entra, described ? ": " : "", described ? description : "");
+	(void) bf_error(err, BF_ERR_AUTH, "could not get %s: HTTP status %d (%.40s%s)%s%.*s", f->wanted,
+					status, code, entra, shown > 0 ? ": " : "", shown, description);
 	err->hint = f->hint;
 	return BF_ERR_AUTH;
 }
@@ -151,8 +198,11 @@ bfi_token_ask(const BfiTokenFetch *f, BfHttpRequest *request, json_t **answer, B
 {
 	const BfHttpSettings *given = &f->source->http;
 	BfHttpSettings *s = &request->settings;
+	BfiTokenFetch judged = *f;
 	BfHttpCall call = {.net = f->net,
-					   .attempts_max = request->link_local ? MACHINE_ATTEMPTS : ATTEMPTS};
+					   .attempts_max = request->link_local ? MACHINE_ATTEMPTS : ATTEMPTS,
+					   .judge = f->asks_azure_instance ? judge_instance : NULL,
+					   .arg = &judged};
 
 	s->bytes_max = TEXT_BYTES_MAX;
 	s->timeout_s = request->link_local ? MACHINE_TIMEOUT_S : given->timeout_s;

@@ -58,6 +58,16 @@ is(writes($azure), "token instance api-version=2018-02-01 resource=$storage", 't
 is(writes($google), 'token metadata', "Google's metadata server");
 like(lists(), qr{\A/v1/config gcs-token-metadata}, '... whose token serves the catalog too');
 
+# ---- a managed identity that is not ready ----
+
+$issuer->faults(map { "token instance => $_" } 404, 410, 429, 500, 404);
+like(writes_with_new_token($azure), qr/\A(token\ instance\ \S+\ \S+\n?){6}\z/x, "Azure's metadata service is asked again five times");
+$issuer->faults(('token instance => 410') x 6);
+like(writes_with_new_token($azure), qr/\A(token\ instance\ \S+\ \S+\n?){7}\z/x, '... and for longer while it is updated');
+$issuer->faults('token instance => 400 {"error": "invalid_request", "error_description": "Identity 0a-1 not found"}');
+like(writes_with_new_token($azure), qr/400\ [(]invalid_request[)]:\ Identity\ 0a-1\ not\ found.*managed\ identity/sx, 'its refusal is final, and gives its reason');
+writes($azure);
+
 # ---- whose addresses ----
 
 my $refusal = qr/cannot be sent to an address that an ordinary role has chosen/;
@@ -95,6 +105,8 @@ put(google => encode_json(\%account));
 is(writes_with_new_token($google), 'token exchange audience=//iam/pool grant_type=urn:ietf:params:oauth:grant-type:token-exchange '
 	. 'requested_token_type=urn:ietf:params:oauth:token-type:access_token scope=https://www.googleapis.com/auth/cloud-platform '
 	. 'subject_token=pod-1 subject_token_type=urn:ietf:params:oauth:token-type:jwt', 'an external account');
+put(google => encode_json({ %account, workforce_pool_user_project => 'p-1' }));
+like(writes_with_new_token($google), qr/\ options=[{]"userProject":"p-1"[}]\ /x, '... of a workforce pool');
 put(token => '{"id": "pod-1"}');
 put(google => encode_json({ %account, service_account_impersonation_url => "$url/google/impersonate",
 	credential_source => { file => "$dir/token", format => { type => 'json', subject_token_field_name => 'id' } } }));
