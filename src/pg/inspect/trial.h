@@ -2,7 +2,7 @@
  * pg/inspect/trial.h: what the parts of bifang.check_server() share.
  *
  *   trial.c           the rows
- *   trial_server.c    the function, and the brokers and the registry
+ *   trial_server.c    the function, and the brokers, the registry and a source of mirrors
  *   trial_catalog.c   the catalog, which also finds a table
  *   trial_store.c     the server's directories and that table's
  *

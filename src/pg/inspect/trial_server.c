@@ -8,6 +8,7 @@
 #include "foreign/foreign.h"
 
 #include "exec/value/registry.h"
+#include "pg/capture/upstream.h"
 #include "pg/ddl/servers.h"
 #include "pg/scan/source/values.h"
 #include "pg/server/attempt.h"
@@ -15,14 +16,14 @@
 
 PG_FUNCTION_INFO_V1(bifang_check_server);
 
-/* ---- brokers and the registry ---- */
+/* ---- brokers, the registry and a source of mirrors ---- */
 
-typedef struct Listing
+typedef struct Visit
 {
 	const BifangOptions *options;
 	bool logged_in;
 	const char *remark;
-} Listing;
+} Visit;
 
 static void
 check_owner(const BifangOptions *o, const char *option)
@@ -35,7 +36,7 @@ check_owner(const BifangOptions *o, const char *option)
 static void
 list_topics(void *arg)
 {
-	Listing *l = arg;
+	Visit *l = arg;
 
 	check_owner(l->options, "brokers");
 	for (const BifangFormat *const *f = bifang_formats(); *f != NULL; f++)
@@ -47,7 +48,7 @@ list_topics(void *arg)
 static void
 list_subjects(void *arg)
 {
-	Listing *l = arg;
+	Visit *l = arg;
 	BfError err = {0};
 
 	check_owner(l->options, "schema_registry");
@@ -61,22 +62,31 @@ list_subjects(void *arg)
 }
 
 static void
-try_listing(BifangTrial *t, const char *part, const char *target, void (*list)(void *arg),
-			const char *hint)
+read_source(void *arg)
 {
-	Listing l = {.options = &t->options};
-	const ErrorData *error = bifang_attempt(list, &l);
+	Visit *l = arg;
+
+	bifang_remote_upstream_try(l->options->serverid, &l->logged_in);
+}
+
+/* `work` logs in, and then takes the step. */
+static void
+try_peer(BifangTrial *t, const char *part, const char *target, BfTrialStep step,
+		 void (*work)(void *arg), const char *hint)
+{
+	Visit l = {.options = &t->options};
+	const ErrorData *error = bifang_attempt(work, &l);
 
 	t->part = part;
 	t->target = target;
 	if (l.logged_in)
 		bifang_trial_passed(t, BF_TRIAL_LOGIN, NULL);
 	if (error == NULL)
-		bifang_trial_passed(t, BF_TRIAL_LIST, l.remark);
+		bifang_trial_passed(t, step, l.remark);
 	else
-		bifang_trial_failed(t, l.logged_in ? BF_TRIAL_LIST : BF_TRIAL_LOGIN, error, hint);
+		bifang_trial_failed(t, l.logged_in ? step : BF_TRIAL_LOGIN, error, hint);
 	if (!l.logged_in)
-		bifang_trial_skipped(t, BF_TRIAL_LIST, "the login has failed");
+		bifang_trial_skipped(t, step, "the login has failed");
 }
 
 /* ---- the function ---- */
@@ -102,11 +112,15 @@ bifang_check_server(PG_FUNCTION_ARGS)
 	bifang_trial_catalog(&t);
 	bifang_trial_stores(&t);
 	if (o->brokers != NULL)
-		try_listing(&t, "brokers", o->brokers, list_topics,
-					"Check the server's options \"brokers\", \"broker_protocol\" and "
-					"\"broker_mechanism\", and the user mapping's broker_ options.");
+		try_peer(&t, "brokers", o->brokers, BF_TRIAL_LIST, list_topics,
+				 "Check the server's options \"brokers\", \"broker_protocol\" and "
+				 "\"broker_mechanism\", and the user mapping's broker_ options.");
 	if (o->schema_registry != NULL)
-		try_listing(&t, "registry", o->schema_registry, list_subjects,
-					"Check the server's option \"schema_registry\".");
+		try_peer(&t, "registry", o->schema_registry, BF_TRIAL_LIST, list_subjects,
+				 "Check the server's option \"schema_registry\".");
+	if (o->format->database)
+		try_peer(&t, "source", o->host, BF_TRIAL_READ, read_source,
+				 "Check the server's options \"host\", \"port\" and \"dbname\", and the user "
+				 "mapping's \"user\" and \"password\". That user needs the attribute REPLICATION.");
 	return (Datum) 0;
 }

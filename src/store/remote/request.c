@@ -109,18 +109,16 @@ refuses_credentials(const BfRemote *r)
 		   bf_remote_code_is(r, "TokenRefreshRequired");
 }
 
-/* Stores answer with 403 both to a caller whom they do not know and to one who lacks a right. */
+/* Stores answer with 403 both to a caller whom they do not know and to one who lacks a right. Each
+ * store has its own codes for the first case, such as InvalidToken and InvalidTokenId. */
 static bool
 lacks_right(const BfRemote *r)
 {
-	static const char *const strangers[] = {"InvalidAccessKeyId",	"SignatureDoesNotMatch",
-											"InvalidSecurity",		"InvalidToken",
-											"ExpiredToken",			"RequestTimeTooSkewed",
-											"AuthenticationFailed", "InvalidAuthenticationInfo",
-											"SecurityException"};
+	static const char *const of_strangers[] = {
+		"AccessKey", "Authentication", "Credential", "Security", "Signature", "Skewed", "Token"};
 
-	for (size_t i = 0; i < sizeof strangers / sizeof *strangers; i++)
-		if (bf_remote_code_is(r, strangers[i]))
+	for (size_t i = 0; r->code != NULL && i < sizeof of_strangers / sizeof *of_strangers; i++)
+		if (strstr(r->code, of_strangers[i]) != NULL)
 			return false;
 	return r->call.response.status == 403;
 }

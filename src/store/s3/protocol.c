@@ -170,7 +170,7 @@ hint_for(const BfRemote *r)
 		return "Check the bucket's name, and the server's options s3_endpoint and s3_url_style.";
 	if (bf_remote_code_is(r, "InvalidAccessKeyId") || bf_remote_code_is(r, "SignatureDoesNotMatch"))
 		return "Check s3_access_key_id and s3_secret_access_key in the user mapping.";
-	if (bf_remote_code_is(r, "ExpiredToken") || bf_remote_code_is(r, "InvalidToken"))
+	if (r->call.response.status / 100 == 4 && r->code != NULL && strstr(r->code, "Token") != NULL)
 		return "If the user mapping has s3_session_token, replace that token and its keys.";
 	if (bf_remote_code_is(r, "AccessDenied") && !r->to.whole_bucket &&
 		strcmp(bf_http_method(&r->call.request), "GET") == 0)

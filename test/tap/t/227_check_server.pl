@@ -6,6 +6,7 @@ use PostgreSQL::Test::Cluster;
 use PostgreSQL::Test::Utils;
 use Test::More;
 use Metastore;
+use Mirrors ();
 use Outside;
 use Peer qw(start_peer);
 use RestCatalog;
@@ -66,7 +67,8 @@ my $mapping = 'BEGIN; ALTER USER MAPPING FOR postgres SERVER s3 OPTIONS';
 like(check(s3 => 'warehouse', "$mapping (SET s3_secret_access_key 'hush');"), qr/$no_login(?!.*hush).*s3_secret_access_key/x, 'a wrong key names its option');
 like(check(s3 => 'warehouse', q{BEGIN; ALTER SERVER s3 OPTIONS (SET warehouse 's3://missing/wh');}), qr/$no_login.*bucket's\ name/x, 'a missing bucket');
 like(refusing('^GET', 'RequestTimeTooSkewed', s3 => 'warehouse'), qr/$no_login.*clock/x, 'a clock that is wrong');
-like(refusing('^GET', 'ExpiredToken', s3 => 'warehouse'), qr/$no_login.*s3_session_token/x, 'a token that has expired');
+like(refusing('^GET', $_, s3 => 'warehouse'), qr/$no_login.*s3_session_token/x, "a token that is refused with $_")
+	for qw(ExpiredToken InvalidTokenId InvalidClientTokenId);
 like(refusing('^POST', 'AccessDenied', s3 => 'warehouse', "$mapping (s3_role_arn 'arn:aws:iam::1:role/r');"),
 	qr/$no_login.*sts:AssumeRole.*s3_role_arn.*s3_external_id/x, 'a role that STS refuses');
 store_script('on 99 ^PUT echo');
@@ -195,5 +197,15 @@ for my $case ([ 200, qr/^ok\ ok$/x ], [ 401, qr/^failed\ skipped:.*registry_pass
 is(check(kafka => 'brokers'), 'ok ok', 'brokers');
 like(check(kafka => 'brokers', q{BEGIN; ALTER SERVER kafka OPTIONS (broker_protocol 'sasl_plaintext');}), qr/^failed\ skipped:.*broker_password/x,
 	'... whose login lacks an option');
+
+# ---- a source of mirrors
+
+my $source = Mirrors::new_source('source');
+server(app => "format 'postgres', host '${\ $source->host }', port '${\ $source->port }', dbname 'postgres'", q{user 'app'});
+is(check(app => 'source'), 'ok ok', 'a source of mirrors');
+like(check(app => 'source', q{BEGIN; ALTER USER MAPPING FOR postgres SERVER app OPTIONS (SET user 'stranger');}), qr/^failed\ skipped:.*user/x,
+	'... that refuses the login');
+$source->safe_psql('postgres', 'ALTER ROLE app NOREPLICATION');
+like(check(app => 'source'), qr/^ok\ failed:.*REPLICATION/x, '... or the replication connection');
 
 done_testing();

@@ -336,3 +336,16 @@ bifang_remote_upstream(const BifangMirrorSet *set)
 	(void) bifang_wire_run(&s->control, "SELECT");
 	return &s->upstream;
 }
+
+/* A set may be given its publication, so the right to create one is not asked for. */
+void
+bifang_remote_upstream_try(Oid server, bool *logged_in)
+{
+	const BifangMirrorSet set = {.asked = {.source_server = server, .publication = ""}, .slot = ""};
+	BifangRemoteSource *s = (BifangRemoteSource *) bifang_remote_upstream(&set);
+
+	*logged_in = true;
+	check_server(s, &set);
+	(void) bifang_wire_run(&s->stream, "IDENTIFY_SYSTEM");
+	close_all(&s->upstream, false);
+}
