@@ -47,7 +47,21 @@ put_refs(BifangShow *r, const BfIceMetadata *m, int64 snapshot_id)
 		bifang_show_text(r, s.data);
 }
 
-/* Keys such as "partitions.country=DE" have values of columns. */
+/* Keys such as "partitions.country=DE" have values of columns. A writer can add any other text, so
+ * a role that only monitors the table gets nothing but Iceberg's counters. */
+static bool
+is_shown(const char *key, bool with_partitions)
+{
+	static const char *const counters[] = {"added-", "deleted-", "removed-", "total-"};
+
+	if (!bifang_inspects_for_monitor())
+		return with_partitions || strncmp(key, "partitions.", strlen("partitions.")) != 0;
+	for (size_t i = 0; i < lengthof(counters); i++)
+		if (strncmp(key, counters[i], strlen(counters[i])) == 0)
+			return true;
+	return false;
+}
+
 static void
 put_summary(BifangShow *r, const BfIceSnapshot *snapshot, bool with_partitions)
 {
@@ -57,7 +71,7 @@ put_summary(BifangShow *r, const BfIceSnapshot *snapshot, bool with_partitions)
 	appendStringInfoChar(&s, '{');
 	for (int32 i = 0; i < snapshot->n_summary; i++)
 	{
-		if (!with_partitions && strncmp(snapshot->summary_keys[i], "partitions.", 11) == 0)
+		if (!is_shown(snapshot->summary_keys[i], with_partitions))
 			continue;
 		if (s.len > 1)
 			appendStringInfoString(&s, ", ");
@@ -97,7 +111,7 @@ PG_FUNCTION_INFO_V1(bifang_snapshots);
 Datum
 bifang_snapshots(PG_FUNCTION_ARGS)
 {
-	return bifang_show_each(fcinfo, show_snapshots);
+	return bifang_inspect_each(fcinfo, show_snapshots);
 }
 
 static void
@@ -125,7 +139,7 @@ PG_FUNCTION_INFO_V1(bifang_refs);
 Datum
 bifang_refs(PG_FUNCTION_ARGS)
 {
-	return bifang_show_each(fcinfo, show_refs);
+	return bifang_inspect_each(fcinfo, show_refs);
 }
 
 /* Is it main's head or before that? */
@@ -166,5 +180,5 @@ PG_FUNCTION_INFO_V1(bifang_history);
 Datum
 bifang_history(PG_FUNCTION_ARGS)
 {
-	return bifang_show_each(fcinfo, show_history);
+	return bifang_inspect_each(fcinfo, show_history);
 }

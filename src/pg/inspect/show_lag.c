@@ -19,7 +19,6 @@
 #include "pg/maintain/limits.h"
 #include "pg/scan/follow/note.h"
 #include "pg/server/activity.h"
-#include "pg/server/roles.h"
 #include "pg/write/table.h"
 
 PG_FUNCTION_INFO_V1(bifang_table_lag);
@@ -178,7 +177,7 @@ show_outage(BifangShow *r, const BifangOptions *o)
 }
 
 static void
-show_lag(BifangShow *r, const BifangOptions *o, bool hides_text)
+show_lag(BifangShow *r, const BifangOptions *o)
 {
 	Seen s = {.options = o};
 	bool seen;
@@ -198,7 +197,8 @@ show_lag(BifangShow *r, const BifangOptions *o, bool hides_text)
 	if (s.problem == NULL)
 		bifang_show_null(r);
 	else
-		bifang_show(r, CStringGetTextDatum(hides_text ? BIFANG_HIDDEN : s.problem));
+		bifang_show(r,
+					CStringGetTextDatum(bifang_inspects_for_monitor() ? BIFANG_HIDDEN : s.problem));
 	if (seen)
 		show_unpublished(r, &s.backlog);
 	while (r->n < WORKER_COLUMN)
@@ -211,27 +211,8 @@ show_lag(BifangShow *r, const BifangOptions *o, bool hides_text)
 	bifang_show_end_row(r);
 }
 
-static void
-show_to_reader(BifangShow *r, const BifangOptions *o)
-{
-	show_lag(r, o, false);
-}
-
-static void
-show_to_monitor(BifangShow *r, const BifangOptions *o)
-{
-	show_lag(r, o, true);
-}
-
 Datum
 bifang_table_lag(PG_FUNCTION_ARGS)
 {
-	BifangIdentitySwitch before;
-
-	if (!bifang_only_monitors(PG_GETARG_OID(0)))
-		return bifang_show_each(fcinfo, show_to_reader);
-	before = bifang_become_owner(PG_GETARG_OID(0));
-	(void) bifang_show_each(fcinfo, show_to_monitor);
-	bifang_become_again(before);
-	return (Datum) 0;
+	return bifang_inspect_each(fcinfo, show_lag);
 }

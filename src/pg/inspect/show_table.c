@@ -198,7 +198,7 @@ PG_FUNCTION_INFO_V1(bifang_manifest);
 Datum
 bifang_manifest(PG_FUNCTION_ARGS)
 {
-	return bifang_show_each(fcinfo, show_manifest);
+	return bifang_inspect_each(fcinfo, show_manifest);
 }
 
 /* Ids of the partition columns whose values the caller may not read. */
@@ -287,7 +287,7 @@ PG_FUNCTION_INFO_V1(bifang_files);
 Datum
 bifang_files(PG_FUNCTION_ARGS)
 {
-	return bifang_show_each(fcinfo, show_files);
+	return bifang_inspect_each(fcinfo, show_files);
 }
 
 typedef struct Partition
@@ -361,7 +361,7 @@ PG_FUNCTION_INFO_V1(bifang_partitions);
 Datum
 bifang_partitions(PG_FUNCTION_ARGS)
 {
-	return bifang_show_each(fcinfo, show_partitions);
+	return bifang_inspect_each(fcinfo, show_partitions);
 }
 
 static void
@@ -416,5 +416,5 @@ PG_FUNCTION_INFO_V1(bifang_manifests);
 Datum
 bifang_manifests(PG_FUNCTION_ARGS)
 {
-	return bifang_show_each(fcinfo, show_manifests);
+	return bifang_inspect_each(fcinfo, show_manifests);
 }

@@ -23,7 +23,6 @@
 #include "pg/inspect/visible.h"
 #include "pg/maintain/backlog.h"
 #include "pg/scan/read/worklist.h"
-#include "pg/server/roles.h"
 
 PG_FUNCTION_INFO_V1(bifang_table_size);
 PG_FUNCTION_INFO_V1(bifang_tier_bytes);
@@ -66,7 +65,7 @@ bifang_table_size(PG_FUNCTION_ARGS)
 	Sizes sizes = {.relid = PG_GETARG_OID(0)};
 	BifangShow r;
 
-	measure(&sizes);
+	bifang_inspect(sizes.relid, measure, &sizes);
 	r = bifang_show_begin(fcinfo);
 	for (int tier = 0; tier < BF_SCAN_LAKE_TIERS; tier++)
 	{
@@ -164,12 +163,9 @@ measure_part(void *arg)
 }
 
 static void
-measure_as_owner(void *arg)
+inspect_part(void *arg)
 {
-	BifangIdentitySwitch before = bifang_become_owner(((const Part *) arg)->relid);
-
-	measure_part(arg);
-	bifang_become_again(before);
+	bifang_inspect(((const Part *) arg)->relid, measure_part, arg);
 }
 
 /* The view must also list tables that cannot be read. */
@@ -181,10 +177,7 @@ bifang_tier_bytes(PG_FUNCTION_ARGS)
 							 ? GetForeignTable(p.relid)->serverid
 							 : InvalidOid;
 
-	if (bifang_attempt_briefly(serverid,
-							   bifang_only_monitors(p.relid) ? measure_as_owner : measure_part,
-							   &p) != NULL ||
-		p.bytes < 0)
+	if (bifang_attempt_briefly(serverid, inspect_part, &p) != NULL || p.bytes < 0)
 		PG_RETURN_NULL();
 	PG_RETURN_INT64(p.bytes);
 }

@@ -12,6 +12,9 @@
 
 #include "iceberg/table/table.h"
 #include "pg/server/encoding.h"
+#include "pg/server/roles.h"
+
+static bool for_monitor = false;
 
 const char *
 bifang_visible_path(const char *path)
@@ -19,7 +22,7 @@ bifang_visible_path(const char *path)
 	const char *slash = path == NULL ? NULL : strrchr(path, '/');
 
 	if (slash == NULL || bf_is_logical_path(path) ||
-		is_member_of_role(GetUserId(), ROLE_PG_READ_SERVER_FILES))
+		(!for_monitor && is_member_of_role(GetUserId(), ROLE_PG_READ_SERVER_FILES)))
 		return path;
 	return slash + 1;
 }
@@ -27,6 +30,8 @@ bifang_visible_path(const char *path)
 bool
 bifang_sees_all_columns(const BifangOptions *o)
 {
+	if (for_monitor)
+		return false;
 	/* Binding a table to a location takes another privilege. */
 	if (o->location != NULL)
 		return is_member_of_role(GetUserId(), ROLE_PG_READ_SERVER_FILES);
@@ -42,7 +47,8 @@ bifang_sees_field(const BifangOptions *o, const BfSchema *schema, int32 id)
 	bool found = bifang_sees_all_columns(o);
 	Relation rel = relation_open(o->relid, AccessShareLock);
 
-	for (int i = 0; !found && field >= 0 && i < RelationGetNumberOfAttributes(rel); i++)
+	for (int i = 0; !found && !for_monitor && field >= 0 && i < RelationGetNumberOfAttributes(rel);
+		 i++)
 	{
 		Form_pg_attribute att = TupleDescAttr(RelationGetDescr(rel), i);
 		BifangColumnOptions column;
@@ -60,10 +66,77 @@ bifang_sees_field(const BifangOptions *o, const BfSchema *schema, int32 id)
 	return found;
 }
 
-bool
-bifang_only_monitors(Oid relid)
+static bool
+only_monitors(Oid relid)
 {
 	return get_rel_relkind(relid) == RELKIND_FOREIGN_TABLE &&
 		   pg_class_aclcheck(relid, GetUserId(), ACL_SELECT) != ACLCHECK_OK &&
 		   has_privs_of_role(GetUserId(), ROLE_PG_READ_ALL_STATS);
+}
+
+static void
+raise_without_text(Oid relid, MemoryContext cxt)
+{
+	const int sqlstate = geterrcode();
+
+	if (sqlstate == ERRCODE_QUERY_CANCELED)
+		PG_RE_THROW();
+	MemoryContextSwitchTo(cxt);
+	FlushErrorState();
+	ereport(ERROR, (errcode(sqlstate), errmsg("could not examine foreign table with OID %u", relid),
+					errhint("A role with SELECT on the table gets the reason.")));
+}
+
+void
+bifang_inspect(Oid relid, void (*work)(void *arg), void *arg)
+{
+	MemoryContext cxt = CurrentMemoryContext;
+	BifangIdentitySwitch before;
+
+	if (!only_monitors(relid))
+	{
+		work(arg);
+		return;
+	}
+	before = bifang_become_owner(relid);
+	for_monitor = true;
+	PG_TRY();
+	{
+		work(arg);
+	}
+	PG_CATCH();
+	{
+		for_monitor = false;
+		raise_without_text(relid, cxt);
+	}
+	PG_END_TRY();
+	for_monitor = false;
+	bifang_become_again(before);
+}
+
+bool
+bifang_inspects_for_monitor(void)
+{
+	return for_monitor;
+}
+
+typedef struct Showing
+{
+	FunctionCallInfo fcinfo;
+	void (*show)(BifangShow *r, const BifangOptions *o);
+} Showing;
+
+static void
+show_each(void *arg)
+{
+	const Showing *s = arg;
+
+	(void) bifang_show_each(s->fcinfo, s->show);
+}
+
+Datum
+bifang_inspect_each(FunctionCallInfo fcinfo, void (*show)(BifangShow *r, const BifangOptions *o))
+{
+	bifang_inspect(PG_GETARG_OID(0), show_each, &(Showing){fcinfo, show});
+	return (Datum) 0;
 }

@@ -13,6 +13,7 @@
 #include "nodes/pg_list.h"
 
 #include "pg/catalog/option/options.h"
+#include "pg/catalog/show.h"
 #include "vec/type.h"
 
 /* The path for a member of pg_read_server_files, as in the view bifang.tables. Other roles get the
@@ -25,8 +26,14 @@ extern bool bifang_sees_field(const BifangOptions *o, const BfSchema *schema, in
 
 /* What a monitoring role sees in place of a message, which may quote a table's values. */
 #define BIFANG_HIDDEN "(hidden)"
-/* Is it a foreign table that the current user may monitor, but not read? Its numbers are then found
- * with its owner's rights. */
-extern bool bifang_only_monitors(Oid relid);
+/* Runs `work` on a table. If the current user may monitor the table but not read it, `work` has the
+ * owner's rights, the functions above show no path and no column, and an error keeps only its
+ * SQLSTATE. */
+extern void bifang_inspect(Oid relid, void (*work)(void *arg), void *arg);
+/* Is `work` running for such a role? */
+extern bool bifang_inspects_for_monitor(void);
+/* bifang_show_each() under bifang_inspect(). */
+extern Datum
+bifang_inspect_each(FunctionCallInfo fcinfo, void (*show)(BifangShow *r, const BifangOptions *o));
 
 #endif

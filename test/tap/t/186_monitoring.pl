@@ -55,7 +55,20 @@ for my $view (qw(lag tables ledgers jobs))
 is(monitor(q{SELECT unpublished_rows, problem FROM bifang.lag WHERE table_name = 's'}), '1|', 'it gets the numbers without a user mapping');
 is(monitor(q{SELECT parquet_bytes > 0, history_bytes > 0, offloaded_bytes > 0, garbage_bytes >= 0, metadata_location FROM bifang.tables WHERE table_name = 's'}),
 	't|t|t|t|', '... and the sizes, but no path');
-like((outcome($node, "SET ROLE watcher; $_"))[2], qr/permission denied/, "it may not run $_") for 'TABLE t', q{SELECT bifang.files('s')};
+like((outcome($node, 'SET ROLE watcher; TABLE t'))[2], qr/permission denied/, 'it may not read a table');
+sql(q{CREATE FOREIGN TABLE parted (s text) SERVER lake OPTIONS (partition_by 's'); INSERT INTO parted VALUES ('SecretValue'); SELECT bifang.flush('parted')});
+for my $function (qw(table_size snapshots manifest manifests files partitions refs history))
+{
+	my $rows = "FROM bifang.tables, bifang.$function(foreign_table) f";
+	my ($failed, $shown, $error) = outcome($node, "SET ROLE watcher; SELECT count(*), count(*) FILTER (WHERE f::text ~ 'SecretValue|/data/|/metadata/|s3://') $rows");
+
+	is($shown . $error, sql("SELECT count(*) $rows") . '|0', "bifang.$function answers it for each table of the views, without values or paths");
+	like((outcome($node, "SET ROLE nobody; SELECT bifang.$function('parted')"))[2], qr/permission denied/, '... and refuses other roles');
+}
+store_script('on 9 ^GET status 403 SecretValue');
+like((outcome($node, q{SET bifang.enable_store_cache = off; SET ROLE watcher; SELECT bifang.snapshots('s')}))[2], qr/\A(?!.*SecretValue).*could\ not\ examine/sx,
+	'their errors have no text of the owner');
+store_script('clear');
 like((outcome($node, q{SET ROLE nobody; SELECT bifang.lag_row('s')}))[2], qr/permission denied/, 'the function behind the view checks rights too');
 
 # The store's timeout is longer than any test may wait.
