@@ -84,6 +84,109 @@ WHERE r.may_read OR pg_catalog.pg_has_role('pg_read_all_stats', 'USAGE');
 
 -- Monitoring --------------------------------------------------------------------------------------
 
+CREATE INDEX job_ended_idx ON bifang.job (ended_at);
+
+ALTER FUNCTION bifang.table_lag(regclass) ROWS 1;
+ALTER FUNCTION bifang.lag_of(regclass) ROWS 1;
+ALTER FUNCTION bifang.lag_row(regclass) ROWS 1;
+
+-- A full join is never a nested loop, whatever the statistics say.
+CREATE OR REPLACE VIEW bifang.bound_table AS
+SELECT t.table_id, t.catalog_name, t.table_namespace AS namespace, t.table_name, t.metadata_location, t.relid,
+	(pg_catalog.has_table_privilege(t.relid, 'SELECT')
+		OR t.catalog_name IN (SELECT u.catalog_name FROM bifang.usable_catalog u)
+		OR (SELECT rolsuper FROM pg_catalog.pg_roles WHERE rolname = current_user)) IS TRUE AS may_use
+FROM (
+	SELECT t.table_id, t.catalog_name, t.table_namespace, t.table_name, t.metadata_location, t.iceberg_type, f.relid
+	FROM bifang.iceberg_tables t
+	FULL JOIN (
+		SELECT ft.ftrelid::regclass AS relid,
+			s.catalog_name,
+			(SELECT o.option_value FROM pg_catalog.pg_options_to_table(ft.ftoptions) o
+				WHERE o.option_name = 'namespace') AS namespace,
+			(SELECT o.option_value FROM pg_catalog.pg_options_to_table(ft.ftoptions) o
+				WHERE o.option_name = 'table') AS table_name
+		FROM pg_catalog.pg_foreign_table ft
+		JOIN (
+			SELECT s.oid, bifang.catalog_of(s.oid) AS catalog_name
+			FROM pg_catalog.pg_foreign_server s
+			JOIN pg_catalog.pg_foreign_data_wrapper w ON w.oid = s.srvfdw
+			WHERE w.fdwname = 'bifang_fdw'
+			OFFSET 0
+		) s ON s.oid = ft.ftserver
+	) f ON f.catalog_name = t.catalog_name AND f.namespace = t.table_namespace
+		AND f.table_name = t.table_name
+	OFFSET 0
+) t
+WHERE t.table_name IS NOT NULL AND (t.iceberg_type IS NULL OR t.iceberg_type = 'TABLE');
+
+CREATE OR REPLACE VIEW bifang.lag WITH (security_barrier) AS
+SELECT t.namespace,
+	t.table_name,
+	t.foreign_table,
+	l.live_rows,
+	l.live_bytes,
+	l.tail_rows,
+	l.tail_bytes,
+	l.open_ledgers,
+	l.closed_ledgers,
+	l.closed_bytes,
+	l.uncommitted_rows,
+	l.uncommitted_bytes,
+	l.uncommitted_since,
+	pg_catalog.clock_timestamp() - l.uncommitted_since AS age,
+	l.topic_offsets,
+	l.beyond,
+	coalesce(w.failing, 'ingest: ' || m.error) AS failing,
+	w.retry_at,
+	l.problem,
+	l.unpublished_rows,
+	pg_catalog.clock_timestamp() - l.unpublished_since AS unpublished_age,
+	l.worker,
+	CASE WHEN t.watched IS NOT NULL THEN
+		(SELECT pg_catalog.count(*) FROM bifang.bad_record r WHERE r.table_id = t.table_id) END AS bad_records,
+	pg_catalog.clock_timestamp() - m.applied_at AS mirror_age,
+	m.lag_bytes AS mirror_lag_bytes,
+	m.wal_bytes AS mirror_wal_bytes,
+	n.warnings,
+	n.warned_at,
+	CASE WHEN l.worker = 'not running' OR l.problem IS NOT NULL OR l.outage_since IS NOT NULL OR w.fails OR m.error IS NOT NULL THEN 'stopped'
+		WHEN l.overdue AND w.failing IS NOT NULL THEN 'starved'
+		WHEN l.overdue OR l.beyond IS NOT NULL OR u.is_late OR t.table_id = 0 THEN 'overdue' END AS alert,
+	l.outage_since
+FROM (
+	(SELECT DISTINCT ON (b.table_id) b.table_id, b.namespace, b.table_name, b.relid AS foreign_table, b.may_use,
+		CASE WHEN pg_catalog.has_table_privilege(b.relid, 'SELECT') THEN b.relid END AS readable,
+		CASE WHEN pg_catalog.has_table_privilege(b.relid, 'SELECT') OR pg_catalog.pg_has_role('pg_read_all_stats', 'USAGE') THEN b.relid END AS watched
+	FROM bifang.bound_table b
+	WHERE b.may_use OR pg_catalog.pg_has_role('pg_read_all_stats', 'USAGE')
+	ORDER BY b.table_id, pg_catalog.has_table_privilege(b.relid, 'SELECT') DESC NULLS LAST, b.relid)
+	UNION ALL
+	-- The database has a row while something fails that belongs to no table.
+	SELECT 0, NULL::varchar(255), NULL::varchar(255), NULL, (SELECT rolsuper FROM pg_catalog.pg_roles WHERE rolname = current_user), NULL, NULL
+	WHERE pg_catalog.pg_has_role('pg_read_all_stats', 'USAGE')
+		AND (EXISTS (SELECT FROM bifang.work f WHERE f.table_id = 0 AND f.ended_at IS NOT NULL AND f.failures > 0)
+			OR EXISTS (SELECT FROM bifang.catalog_intent i WHERE i.error IS NOT NULL
+				AND NOT EXISTS (SELECT FROM bifang.iceberg_tables k WHERE k.table_id = i.table_id)))
+) t
+LEFT JOIN LATERAL bifang.lag_row(t.watched) l ON true
+LEFT JOIN LATERAL (
+	SELECT pg_catalog.string_agg(f.kind || ': ' || CASE WHEN t.may_use OR f.failures = 0 THEN f.error ELSE '(hidden)' END, '; ' ORDER BY f.kind) AS failing,
+		pg_catalog.min(f.retry_at) AS retry_at, pg_catalog.bool_or(f.failures > 0) AS fails
+	FROM bifang.work f
+	WHERE f.table_id = t.table_id AND f.ended_at IS NOT NULL AND (f.failures > 0 OR (f.error IS NOT NULL AND l.unpublished_rows > 0))
+) w ON true
+LEFT JOIN LATERAL (
+	SELECT pg_catalog.bool_or(i.error IS NOT NULL) AS is_late FROM bifang.catalog_intent i WHERE i.table_id = t.table_id
+) u ON true
+LEFT JOIN bifang.mirrors m ON m.foreign_table = t.watched
+LEFT JOIN LATERAL (
+	SELECT pg_catalog.string_agg(CASE WHEN t.readable IS NULL THEN '(hidden)' ELSE pg_catalog.concat_ws('. ', g.message, g.hint) END,
+			E'\n' ORDER BY g.warned_at DESC) AS warnings,
+		pg_catalog.max(g.warned_at) AS warned_at
+	FROM bifang.warning g WHERE g.table_id = t.table_id AND t.watched IS NOT NULL
+) n ON true;
+
 -- The end -----------------------------------------------------------------------------------------
 
 -- This comes last, because it needs every table of the new version.

@@ -361,6 +361,7 @@ CREATE TABLE bifang.job (
 	failures integer,
 	retry_at timestamptz
 ) USING heap;
+CREATE INDEX job_ended_idx ON bifang.job (ended_at);
 COMMENT ON TABLE bifang.job IS
 	'The rows behind the view bifang.jobs.';
 COMMENT ON COLUMN bifang.job.failures IS 'runs in a row that failed, up to this one';
@@ -785,30 +786,35 @@ CREATE FUNCTION bifang.tier_bytes("table" regclass, tier text) RETURNS bigint
 COMMENT ON FUNCTION bifang.tier_bytes(regclass, text) IS
 	'Returns the bytes of a table in one tier, or NULL if the table cannot be read. The view bifang.tables uses it.';
 
+-- A full join is never a nested loop, whatever the statistics say.
 CREATE VIEW bifang.bound_table AS
-SELECT t.table_id, t.catalog_name, t.table_namespace AS namespace, t.table_name, t.metadata_location, f.relid,
-	(pg_catalog.has_table_privilege(f.relid, 'SELECT')
+SELECT t.table_id, t.catalog_name, t.table_namespace AS namespace, t.table_name, t.metadata_location, t.relid,
+	(pg_catalog.has_table_privilege(t.relid, 'SELECT')
 		OR t.catalog_name IN (SELECT u.catalog_name FROM bifang.usable_catalog u)
 		OR (SELECT rolsuper FROM pg_catalog.pg_roles WHERE rolname = current_user)) IS TRUE AS may_use
-FROM bifang.iceberg_tables t
-LEFT JOIN (
-	SELECT ft.ftrelid::regclass AS relid,
-		s.catalog_name,
-		(SELECT o.option_value FROM pg_catalog.pg_options_to_table(ft.ftoptions) o
-			WHERE o.option_name = 'namespace') AS namespace,
-		(SELECT o.option_value FROM pg_catalog.pg_options_to_table(ft.ftoptions) o
-			WHERE o.option_name = 'table') AS table_name
-	FROM pg_catalog.pg_foreign_table ft
-	JOIN (
-		SELECT s.oid, bifang.catalog_of(s.oid) AS catalog_name
-		FROM pg_catalog.pg_foreign_server s
-		JOIN pg_catalog.pg_foreign_data_wrapper w ON w.oid = s.srvfdw
-		WHERE w.fdwname = 'bifang_fdw'
-		OFFSET 0
-	) s ON s.oid = ft.ftserver
-) f ON f.catalog_name = t.catalog_name AND f.namespace = t.table_namespace
-	AND f.table_name = t.table_name
-WHERE t.iceberg_type IS NULL OR t.iceberg_type = 'TABLE';
+FROM (
+	SELECT t.table_id, t.catalog_name, t.table_namespace, t.table_name, t.metadata_location, t.iceberg_type, f.relid
+	FROM bifang.iceberg_tables t
+	FULL JOIN (
+		SELECT ft.ftrelid::regclass AS relid,
+			s.catalog_name,
+			(SELECT o.option_value FROM pg_catalog.pg_options_to_table(ft.ftoptions) o
+				WHERE o.option_name = 'namespace') AS namespace,
+			(SELECT o.option_value FROM pg_catalog.pg_options_to_table(ft.ftoptions) o
+				WHERE o.option_name = 'table') AS table_name
+		FROM pg_catalog.pg_foreign_table ft
+		JOIN (
+			SELECT s.oid, bifang.catalog_of(s.oid) AS catalog_name
+			FROM pg_catalog.pg_foreign_server s
+			JOIN pg_catalog.pg_foreign_data_wrapper w ON w.oid = s.srvfdw
+			WHERE w.fdwname = 'bifang_fdw'
+			OFFSET 0
+		) s ON s.oid = ft.ftserver
+	) f ON f.catalog_name = t.catalog_name AND f.namespace = t.table_namespace
+		AND f.table_name = t.table_name
+	OFFSET 0
+) t
+WHERE t.table_name IS NOT NULL AND (t.iceberg_type IS NULL OR t.iceberg_type = 'TABLE');
 COMMENT ON VIEW bifang.bound_table IS
 	'All lake tables with their foreign tables, and whether the current role may use them. The other views are built on it.';
 
@@ -906,7 +912,7 @@ CREATE FUNCTION bifang.table_lag("table" regclass, OUT live_rows bigint, OUT liv
 	OUT tail_rows bigint, OUT tail_bytes bigint, OUT open_ledgers bigint, OUT closed_ledgers bigint,
 	OUT closed_bytes bigint, OUT uncommitted_rows bigint, OUT uncommitted_bytes bigint,
 	OUT uncommitted_since timestamptz, OUT topic_offsets bigint, OUT beyond text, OUT problem text) RETURNS SETOF record
-	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_table_lag';
+	LANGUAGE C VOLATILE STRICT ROWS 1 AS 'MODULE_PATHNAME', 'bifang_table_lag';
 COMMENT ON FUNCTION bifang.table_lag(regclass) IS
 	'Returns the lag of one table. The view bifang.lag shows it for all tables.';
 
@@ -915,7 +921,7 @@ CREATE FUNCTION bifang.lag_of("table" regclass, OUT live_rows bigint, OUT live_b
 	OUT closed_bytes bigint, OUT uncommitted_rows bigint, OUT uncommitted_bytes bigint,
 	OUT uncommitted_since timestamptz, OUT topic_offsets bigint, OUT beyond text, OUT problem text,
 	OUT unpublished_rows bigint, OUT unpublished_since timestamptz, OUT worker text) RETURNS SETOF record
-	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_table_lag';
+	LANGUAGE C VOLATILE STRICT ROWS 1 AS 'MODULE_PATHNAME', 'bifang_table_lag';
 COMMENT ON FUNCTION bifang.lag_of(regclass) IS
 	'Returns the columns of table_lag and how far branch main is behind.';
 
@@ -1546,7 +1552,7 @@ CREATE FUNCTION bifang.lag_row("table" regclass, OUT live_rows bigint, OUT live_
 	OUT uncommitted_since timestamptz, OUT topic_offsets bigint, OUT beyond text, OUT problem text,
 	OUT unpublished_rows bigint, OUT unpublished_since timestamptz, OUT worker text,
 	OUT overdue boolean, OUT outage_since timestamptz) RETURNS SETOF record
-	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_table_lag';
+	LANGUAGE C VOLATILE STRICT ROWS 1 AS 'MODULE_PATHNAME', 'bifang_table_lag';
 COMMENT ON FUNCTION bifang.lag_row(regclass) IS
 	'Returns the columns of lag_of and the state of the table''s maintenance. The view bifang.lag uses it.';
 
@@ -1582,15 +1588,22 @@ SELECT t.namespace,
 	n.warned_at,
 	CASE WHEN l.worker = 'not running' OR l.problem IS NOT NULL OR l.outage_since IS NOT NULL OR w.fails OR m.error IS NOT NULL THEN 'stopped'
 		WHEN l.overdue AND w.failing IS NOT NULL THEN 'starved'
-		WHEN l.overdue OR l.beyond IS NOT NULL OR u.is_late THEN 'overdue' END AS alert,
+		WHEN l.overdue OR l.beyond IS NOT NULL OR u.is_late OR t.table_id = 0 THEN 'overdue' END AS alert,
 	l.outage_since
 FROM (
-	SELECT DISTINCT ON (b.table_id) b.table_id, b.namespace, b.table_name, b.relid AS foreign_table, b.may_use,
+	(SELECT DISTINCT ON (b.table_id) b.table_id, b.namespace, b.table_name, b.relid AS foreign_table, b.may_use,
 		CASE WHEN pg_catalog.has_table_privilege(b.relid, 'SELECT') THEN b.relid END AS readable,
 		CASE WHEN pg_catalog.has_table_privilege(b.relid, 'SELECT') OR pg_catalog.pg_has_role('pg_read_all_stats', 'USAGE') THEN b.relid END AS watched
 	FROM bifang.bound_table b
 	WHERE b.may_use OR pg_catalog.pg_has_role('pg_read_all_stats', 'USAGE')
-	ORDER BY b.table_id, pg_catalog.has_table_privilege(b.relid, 'SELECT') DESC NULLS LAST, b.relid
+	ORDER BY b.table_id, pg_catalog.has_table_privilege(b.relid, 'SELECT') DESC NULLS LAST, b.relid)
+	UNION ALL
+	-- The database has a row while something fails that belongs to no table.
+	SELECT 0, NULL::varchar(255), NULL::varchar(255), NULL, (SELECT rolsuper FROM pg_catalog.pg_roles WHERE rolname = current_user), NULL, NULL
+	WHERE pg_catalog.pg_has_role('pg_read_all_stats', 'USAGE')
+		AND (EXISTS (SELECT FROM bifang.work f WHERE f.table_id = 0 AND f.ended_at IS NOT NULL AND f.failures > 0)
+			OR EXISTS (SELECT FROM bifang.catalog_intent i WHERE i.error IS NOT NULL
+				AND NOT EXISTS (SELECT FROM bifang.iceberg_tables k WHERE k.table_id = i.table_id)))
 ) t
 LEFT JOIN LATERAL bifang.lag_row(t.watched) l ON true
 LEFT JOIN LATERAL (

@@ -348,6 +348,18 @@ bf_policy_due(const BfPolicyTable *t, BfJobKind job, int64_t now)
 	return wanted > allowed ? wanted : allowed;
 }
 
+bool
+bf_policy_needs(const BfPolicyTable *t, BfJobKind job, int64_t now)
+{
+	BfPolicyTable fresh = *t;
+	int64_t wanted;
+
+	fresh.past[job].started = BF_TIME_NEVER;
+	wanted = rules[job].wanted(&fresh, now);
+	/* A sweep that fails in part puts off the next one, although its garbage is still there. */
+	return job == BF_JOB_SWEEP ? wanted != BF_TIME_NEVER : wanted <= now;
+}
+
 BfChoice
 bf_policy_next_of(const BfPolicyTable *t, BfJobSet jobs, int64_t now)
 {

@@ -204,6 +204,9 @@ extern int64_t bf_policy_wait(int64_t pause, int32_t runs);
 extern int64_t bf_policy_retry_time(const BfJobPast *past, int64_t pause);
 /* When the job may run, BF_TIME_NEVER if it need not. */
 extern int64_t bf_policy_due(const BfPolicyTable *t, BfJobKind job, int64_t now);
+/* Does the table still need a job whose last run failed? Another job, an operator or a changed
+ * option may have removed the need, and the failure with it. Pauses do not count. */
+extern bool bf_policy_needs(const BfPolicyTable *t, BfJobKind job, int64_t now);
 /* What is to be done for the table. */
 extern BfChoice bf_policy_next(const BfPolicyTable *t, int64_t now);
 /* The same among some of its jobs. */

@@ -26,7 +26,9 @@ typedef struct BifangJob
 } BifangJob;
 
 extern void bifang_catalog_insert_job(const BifangJob *job);
-/* Those that ended before that time go. */
-extern void bifang_catalog_forget_jobs(int64 before);
+/* Sets the end of this transaction's last job to now, because its uploads have taken until now. */
+extern void bifang_catalog_prolong_job(void);
+/* Removes the jobs that are older than bifang.worker_history, and the oldest of too many. */
+extern void bifang_catalog_forget_jobs(void);
 
 #endif

@@ -55,11 +55,13 @@ work_from_tuple(Relation rel, HeapTuple tuple)
 	return w;
 }
 
-List *
-bifang_catalog_work(Snapshot snap)
+/* `key` is NULL, or of the table's id. */
+static List *
+read_work(ScanKey key, Snapshot snap)
 {
 	Relation rel = bifang_rows_open("work", AccessShareLock);
-	BifangRows rows = bifang_rows_begin(rel, NULL, snap, 0, NULL);
+	BifangRows rows =
+		bifang_rows_begin(rel, key != NULL ? "work_pkey" : NULL, snap, key != NULL, key);
 	List *result = NIL;
 	HeapTuple tuple;
 
@@ -68,6 +70,21 @@ bifang_catalog_work(Snapshot snap)
 	bifang_rows_end(&rows);
 	table_close(rel, AccessShareLock);
 	return result;
+}
+
+List *
+bifang_catalog_work(Snapshot snap)
+{
+	return read_work(NULL, snap);
+}
+
+List *
+bifang_catalog_work_of_table(int64 table_id, Snapshot snap)
+{
+	ScanKeyData key;
+
+	bifang_rows_key_int8(&key, WORK_TABLE_ID, table_id);
+	return read_work(&key, snap);
 }
 
 static BifangRows
@@ -125,6 +142,24 @@ bifang_catalog_set_work(const BifangWork *w)
 		tuple->t_self = old->t_self;
 		bifang_rows_update(rel, &old->t_self, tuple);
 	}
+	bifang_rows_end(&rows);
+	UnregisterSnapshot(snap);
+	table_close(rel, NoLock);
+	CommandCounterIncrement();
+}
+
+void
+bifang_catalog_forget_run(const BifangWork *w)
+{
+	Relation rel = bifang_rows_open("work", RowExclusiveLock);
+	Snapshot snap = RegisterSnapshot(GetLatestSnapshot());
+	BifangRows rows = rows_of_job(rel, w->table_id, w->kind, snap);
+	HeapTuple tuple = bifang_rows_next(&rows);
+	const BifangWork *stored = HeapTupleIsValid(tuple) ? work_from_tuple(rel, tuple) : NULL;
+
+	if (stored != NULL && stored->started_at == w->started_at && stored->ended_at == w->ended_at &&
+		bifang_rows_try_lock(rel, tuple))
+		bifang_rows_delete(rel, &tuple->t_self);
 	bifang_rows_end(&rows);
 	UnregisterSnapshot(snap);
 	table_close(rel, NoLock);

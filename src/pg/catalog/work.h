@@ -26,10 +26,14 @@ typedef struct BifangWork
 
 /* Palloc'd, of all tables. */
 extern List *bifang_catalog_work(Snapshot snap);
+/* The same for one table. */
+extern List *bifang_catalog_work_of_table(int64 table_id, Snapshot snap);
 /* NULL: the job has not run. */
 extern BifangWork *bifang_catalog_work_of(int64 table_id, const char *kind, Snapshot snap);
 /* In place of what there is for the table and kind. */
 extern void bifang_catalog_set_work(const BifangWork *w);
+/* Removes the row of that run, unless a later run has replaced it or is doing so. */
+extern void bifang_catalog_forget_run(const BifangWork *w);
 /* Rows of tables that are not there any more go. */
 extern void bifang_catalog_forget_work(void);
 

@@ -254,6 +254,7 @@ bifang_remove_garbage(PG_FUNCTION_ARGS)
 	CommandCounterIncrement();
 	bifang_catalog_forget_garbage();
 	bifang_sweep_records_forget();
+	bifang_catalog_forget_jobs();
 	/* Whoever waits for no reader may be erasing rows. The cache cannot tell which file had them.
 	 */
 	if (run.removed_objects && bifang_garbage_grace_s == 0 && MyBackendType != B_BG_WORKER)

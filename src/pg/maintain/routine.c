@@ -11,6 +11,7 @@
 
 #include "iceberg/commit/choices.h"
 #include "iceberg/commit/commit_thin.h"
+#include "pg/catalog/jobs.h"
 #include "pg/catalog/point.h"
 #include "pg/commit/commit.h"
 #include "pg/server/attempt.h"
@@ -148,6 +149,7 @@ bifang_routine_end(const BifangRoutine *routine)
 	{
 		bifang_commit_open(routine->relid, &t);
 		bifang_backup_wait(t.row.metadata_location);
+		bifang_catalog_prolong_job();
 	}
 	bifang_uploads_end(routine->uploads);
 }

@@ -9,7 +9,9 @@
 
 #include "fmgr.h"
 #include "utils/builtins.h"
+#include "utils/snapmgr.h"
 
+#include "pg/catalog/work.h"
 #include "pg/ddl/update_guard.h"
 #include "pg/recovery/dumpers.h"
 #include "pg/recovery/old_marks.h"
@@ -17,6 +19,7 @@
 #include "pg/recovery/old_rows.h"
 #include "pg/recovery/old_tables.h"
 #include "pg/recovery/releases.h"
+#include "pg/server/changed.h"
 
 PG_FUNCTION_INFO_V1(bifang_check_update);
 PG_FUNCTION_INFO_V1(bifang_mend_update);
@@ -55,6 +58,18 @@ bifang_begin_update(PG_FUNCTION_ARGS)
 	PG_RETURN_VOID();
 }
 
+/* Jobs may have failed between the restart and the update, for want of the new objects. */
+static void
+end_pauses(void)
+{
+	ListCell *lc;
+
+	foreach (lc, bifang_catalog_work(GetActiveSnapshot()))
+		if (((const BifangWork *) lfirst(lc))->failures > 0)
+			bifang_catalog_forget_run(lfirst(lc));
+	bifang_changed_note(BIFANG_CHANGED_LIST);
+}
+
 Datum
 bifang_end_update(PG_FUNCTION_ARGS)
 {
@@ -66,5 +81,6 @@ bifang_end_update(PG_FUNCTION_ARGS)
 	if (bifang_release_of_version(text_to_cstring(PG_GETARG_TEXT_PP(0))) == BIFANG_RELEASE_0_5)
 		bifang_old_mirrors_update();
 	bifang_dumpers_extend(true);
+	end_pauses();
 	PG_RETURN_VOID();
 }

@@ -73,8 +73,9 @@ extern void bifang_followers_start(void);
 
 /* job.c */
 
-/* In the job's transaction. False: it is not done, because somebody else is at the table. */
-extern bool bifang_do_job(const BifangSubject *b, BfJobKind job);
+/* In the job's transaction. False: it is not done, because somebody else is at the table.
+ * `obstacle` may then say who that is. */
+extern bool bifang_do_job(const BifangSubject *b, BfJobKind job, const char **obstacle);
 
 /* run.c */
 

@@ -23,9 +23,7 @@
 #include "utils/lsyscache.h"
 #include "utils/snapmgr.h"
 #include "utils/syscache.h"
-#include "utils/timestamp.h"
 
-#include "pg/catalog/jobs.h"
 #include "pg/catalog/work.h"
 #include "pg/change/yield.h"
 #include "pg/gc/garbage.h"
@@ -35,7 +33,6 @@
 #include "pg/maintain/statistics.h"
 #include "pg/server/backup.h"
 #include "pg/server/roles.h"
-#include "pg/server/settings.h"
 #include "pg/write/locks.h"
 #include "pg/write/table.h"
 
@@ -158,14 +155,12 @@ remove_garbage(const BifangSubject *b)
 	BifangGarbageJob garbage = {.type = T_Invalid};
 
 	call(b, BF_JOB_GARBAGE, (Node *) &garbage);
-	bifang_catalog_forget_jobs(GetCurrentTimestamp() -
-							   (int64) bifang_worker_history_s * USECS_PER_SEC);
 	bifang_catalog_forget_work();
 	commit_and_raise(garbage.failure);
 }
 
 bool
-bifang_do_job(const BifangSubject *b, BfJobKind job)
+bifang_do_job(const BifangSubject *b, BfJobKind job, const char **obstacle)
 {
 	BifangIdentitySwitch before;
 
@@ -183,8 +178,13 @@ bifang_do_job(const BifangSubject *b, BfJobKind job)
 		commit_and_raise(bifang_sweep_job(b->relid, b->table_id));
 		return true;
 	}
-	if (!lock_subject(b, job) || meets_backup(b))
+	if (!lock_subject(b, job))
 		return false;
+	if (meets_backup(b))
+	{
+		*obstacle = "gave way to a base backup";
+		return false;
+	}
 	before = bifang_become_owner(b->relid);
 	bifang_yield_begin(b->table_id);
 	if (job != BF_JOB_COMPACT || !bifang_compact_concurrently(b->relid))

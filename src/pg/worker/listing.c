@@ -8,9 +8,13 @@
 #include "pg/worker/internal.h"
 
 #include "access/htup_details.h"
+#include "access/table.h"
 #include "access/xact.h"
+#include "catalog/objectaddress.h"
+#include "catalog/pg_extension.h"
 #include "catalog/pg_foreign_table.h"
 #include "catalog/pg_inherits.h"
+#include "commands/extension.h"
 #include "common/hashfn.h"
 #include "foreign/foreign.h"
 #include "miscadmin.h"
@@ -33,9 +37,9 @@
 
 typedef struct Listing
 {
-	HTAB *tables; /* BifangListed by the table's number */
-	bool adopted;
-	Oid relid; /* at hand */
+	HTAB *tables;	 /* BifangListed by the table's number */
+	uint64 database; /* a hash of what all definitions depend on */
+	Oid relid;		 /* at hand */
 } Listing;
 
 StaticAssertDecl(offsetof(BifangListed, subject.table_id) == 0, "the key comes first");
@@ -68,12 +72,24 @@ with_table(uint64 hash, Oid relid, Oid owner)
 					SearchSysCache2(USERMAPPINGUSERSERVER, ObjectIdGetDatum(InvalidOid), server));
 }
 
+/* It changes with ALTER EXTENSION ... UPDATE. */
+static uint64
+extension_row_version(void)
+{
+	Relation rel = table_open(ExtensionRelationId, AccessShareLock);
+	HeapTuple tuple = get_catalog_object_by_oid(rel, Anum_pg_extension_oid,
+												get_extension_oid("bifang_fdw", true));
+
+	table_close(rel, AccessShareLock);
+	return HeapTupleIsValid(tuple) ? HeapTupleHeaderGetRawXmin(tuple->t_data) : 0;
+}
+
 /* Its children may be topics that feed it. */
 static uint64
 definition_of(const Listing *l, const BifangOptions *o)
 {
 	const Oid owner = bifang_relation_owner(o->relid);
-	uint64 hash = with_table(hash_combine64(l->adopted, owner), o->relid, owner);
+	uint64 hash = with_table(hash_combine64(l->database, owner), o->relid, owner);
 	ListCell *lc;
 
 	foreach (lc, find_inheritance_children(o->relid, NoLock))
@@ -166,6 +182,7 @@ add_intents(const Listing *l)
 	}
 }
 
+/* A table that the worker has given up, as by the option worker 'off', has no failing jobs. */
 static void
 add_past(const Listing *l)
 {
@@ -177,6 +194,8 @@ add_past(const Listing *l)
 		const BfJobKind job = bf_job_find(w->kind);
 		BifangListed *t = hash_search(l->tables, &w->table_id, HASH_FIND, NULL);
 
+		if (t == NULL && w->error != NULL)
+			bifang_catalog_forget_run(w);
 		if (job != BF_JOB_NONE && t != NULL)
 			t->past[job] = (BfJobPast){.started = w->started_at, .failures = w->failures};
 	}
@@ -196,8 +215,8 @@ bifang_list_tables(BifangOutcome *o)
 	bifang_followers_start();
 	bifang_capture_sweep();
 	bifang_activity_forget_servers();
-	l.adopted = bifang_catalog_is_adopted();
-	add(&l, 0, InvalidOid, "", "database")->definition += l.adopted;
+	l.database = extension_row_version() << 2 | (uint64) bifang_catalog_is_adopted() << 1;
+	add(&l, 0, InvalidOid, "", "database")->definition = l.database | 1;
 	add_foreign_tables(&l);
 	add_intents(&l);
 	add_past(&l);

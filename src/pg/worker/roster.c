@@ -102,13 +102,12 @@ table_of(BifangRosterDatabase *d, int64 table_id, bool *known)
 	return t;
 }
 
-/* Whoever has changed a table's definition, or called bifang.adopt(), may have removed the reason
- * why its jobs failed. */
 static void
-forgive(BfPolicyTable *t)
+forgive(BfPolicyTable *t, BfJobSet jobs)
 {
 	for (BfJobKind job = 0; job < BF_JOB_COUNT; job++)
-		t->past[job].failures = t->past[job].idle = 0;
+		if ((jobs & BF_JOB_BIT(job)) != 0)
+			t->past[job].failures = t->past[job].idle = 0;
 }
 
 static void
@@ -126,8 +125,10 @@ take_listed(BifangRosterDatabase *d, const BifangListed *l, int64 now)
 	for (BfJobKind job = 0; job < BF_JOB_COUNT && is_new; job++)
 		if (bf_job_is_recorded(job))
 			policy->past[job] = l->past[job];
+	/* Whoever has changed a table's definition, called bifang.adopt() or updated the extension may
+	 * have removed the reason why its jobs failed. */
 	if (differs && !is_new)
-		forgive(policy);
+		forgive(policy, ~(BfJobSet) 0);
 	if (differs && t != d->own)
 	{
 		clear(t);
@@ -221,6 +222,7 @@ bifang_roster_learn(const BfPoolJob *job, BifangStamp stamp, const BifangOutcome
 	}
 	if (t == d->own || !t->is_listed)
 		return;
+	forgive(policy, o->needless);
 	t->seen.followed_at = o->seen.followed_at;
 	t->seen.follows_in_vain = o->seen.follows_in_vain;
 	if (job->kind == BF_JOB_DELIVER && o->end == BF_END_DONE)

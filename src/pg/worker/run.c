@@ -8,7 +8,7 @@
  *
  * A server that the job takes down finds the first row, and leaves the job alone for as long as
  * after any other failure. A job that finds its table busy, or gives way, has not failed. It is
- * tried again after the pause.
+ * tried again after the pause. Each look removes the failures of jobs that the table needs no more.
  */
 #include "pg/worker/internal.h"
 
@@ -24,8 +24,9 @@ typedef struct Run
 	BifangOutcome *outcome;
 	int64 started;
 	char *activity;
-	BifangWork work; /* as it is while it runs */
-	bool busy;		 /* somebody else is at the table */
+	BifangWork work;	  /* as it is while it runs */
+	bool busy;			  /* somebody else is at the table */
+	const char *obstacle; /* who that is, for the view bifang.lag; NULL: it is not known */
 } Run;
 
 static int64
@@ -58,23 +59,39 @@ list_tables(void *arg)
 	r->outcome = bifang_list_tables(r->outcome);
 }
 
-/* A look writes to bifang.work only when it fails, and when it succeeds after that. */
+/* A run that has not ended may be running, or may have taken the server down. Its row stays for as
+ * long as the job has any work, so that the pause holds. */
+static bool
+is_needless(const BifangWork *w, const BifangSeen *seen)
+{
+	const BfPolicyTable table = {.backlog = seen->backlog, .limits = seen->limits};
+	const BfJobKind job = bf_job_find(w->kind);
+
+	return job == BF_JOB_LOOK || job == BF_JOB_NONE ||
+		   !bf_policy_needs(&table, job,
+							w->ended_at != 0 ? GetCurrentTimestamp() : BF_TIME_NEVER - 1);
+}
+
+/* Only a run that succeeds would replace a failure, and a job that is not needed never runs. */
 static void
 look_at_table(void *arg)
 {
 	const Run *r = arg;
-	const BifangWork *last;
+	BifangOutcome *o = r->outcome;
+	ListCell *lc;
 
-	r->outcome->looked = bifang_look(&r->task->subject, r->outcome);
-	if (!r->outcome->looked)
+	o->looked = bifang_look(&r->task->subject, o);
+	if (!o->looked)
 		return;
-	last = bifang_catalog_work_of(r->task->subject.table_id, bf_job_name(BF_JOB_LOOK),
-								  GetActiveSnapshot());
-	if (last != NULL && last->failures > 0)
-		bifang_catalog_set_work(&(BifangWork){.table_id = last->table_id,
-											  .kind = last->kind,
-											  .started_at = r->started,
-											  .ended_at = GetCurrentTimestamp()});
+	foreach (lc, bifang_catalog_work_of_table(r->task->subject.table_id, GetActiveSnapshot()))
+	{
+		const BifangWork *w = lfirst(lc);
+
+		if (w->error == NULL || !is_needless(w, &o->seen))
+			continue;
+		bifang_catalog_forget_run(w);
+		o->needless |= BF_JOB_BIT(bf_job_find(w->kind));
+	}
 }
 
 /* Other engines may have removed the files that the table has here, so its catalog comes first. */
@@ -109,7 +126,7 @@ do_job(void *arg)
 	Run *r = arg;
 	BifangWork done = r->work;
 
-	r->busy = !bifang_do_job(&r->task->subject, r->task->job);
+	r->busy = !bifang_do_job(&r->task->subject, r->task->job, &r->obstacle);
 	if (r->busy)
 		return;
 	done.ended_at = GetCurrentTimestamp();
@@ -160,7 +177,8 @@ run_job(Run *r)
 		note_setback(r, failures, error);
 	}
 	else if (r->busy)
-		note_setback(r, failures, failures == 0 ? NULL : "the table was busy after a failure");
+		note_setback(r, failures,
+					 failures == 0 ? r->obstacle : "the table was busy after a failure");
 	return r->busy ? BF_END_POSTPONED : fail(r, task->job, error);
 }
 

@@ -67,10 +67,11 @@ typedef struct BifangListed
 typedef struct BifangOutcome
 {
 	BfJobEnd end;
-	bool unanswered; /* the job is done, but a server did not answer the look */
-	bool looked;	 /* `seen` is new */
-	bool gone;		 /* the foreign table does not show that lake table any more */
-	int32 idle;		 /* as in BfJobPast */
+	bool unanswered;   /* the job is done, but a server did not answer the look */
+	bool looked;	   /* `seen` is new */
+	bool gone;		   /* the foreign table does not show that lake table any more */
+	int32 idle;		   /* as in BfJobPast */
+	BfJobSet needless; /* jobs that had failed, and that the table does not need any more */
 	BifangSetback setback;
 	BifangSeen seen;
 	/* After a look at the database. It is in the list itself, which is empty if there is no
