@@ -127,6 +127,22 @@ begin_modify(ModifyTableState *mtstate, ResultRelInfo *rri, List *fdw_private, i
 		bifang_change_begin(mtstate, rri, fdw_private);
 }
 
+static TupleTableSlot *
+insert_row(EState *estate, ResultRelInfo *rri, TupleTableSlot *slot, TupleTableSlot *plan_slot)
+{
+	if (rri->ri_returningList != NIL)
+		bifang_check_header_returned(rri);
+	return bifangExecForeignInsert(estate, rri, slot, plan_slot);
+}
+
+static TupleTableSlot *
+update_row(EState *estate, ResultRelInfo *rri, TupleTableSlot *slot, TupleTableSlot *plan_slot)
+{
+	if (rri->ri_returningList != NIL)
+		bifang_check_header_returned(rri);
+	return bifangExecForeignUpdate(estate, rri, slot, plan_slot);
+}
+
 Datum
 bifang_fdw_handler(PG_FUNCTION_ARGS)
 {
@@ -158,8 +174,8 @@ bifang_fdw_handler(PG_FUNCTION_ARGS)
 	r->AddForeignUpdateTargets = bifangAddForeignUpdateTargets;
 	r->PlanForeignModify = plan_modify;
 	r->BeginForeignModify = begin_modify;
-	r->ExecForeignInsert = bifangExecForeignInsert;
-	r->ExecForeignUpdate = bifangExecForeignUpdate;
+	r->ExecForeignInsert = insert_row;
+	r->ExecForeignUpdate = update_row;
 	r->ExecForeignDelete = bifangExecForeignDelete;
 	r->EndForeignModify = bifangEndForeignModify;
 	r->BeginForeignInsert = bifangBeginForeignInsert;

@@ -83,11 +83,28 @@ result_of(const Query *query)
 	return FetchPreparedStatementResultDesc(prepared);
 }
 
+/* A column definition without a collation would get the default one. */
+static void
+check_collations(TupleDesc desc)
+{
+	for (int i = 0; i < desc->natts; i++)
+	{
+		Form_pg_attribute att = TupleDescAttr(desc, i);
+
+		if (!OidIsValid(att->attcollation) && type_is_collatable(att->atttypid))
+			ereport(ERROR, (errcode(ERRCODE_INDETERMINATE_COLLATION),
+							errmsg("could not determine the collation of column \"%s\"",
+								   NameStr(att->attname)),
+							errhint("Give the column a COLLATE clause in the query.")));
+	}
+}
+
 static CreateStmt *
 definition_of(const IntoClause *into, TupleDesc desc)
 {
 	CreateStmt *create = makeNode(CreateStmt);
 
+	check_collations(desc);
 	if (list_length(into->colNames) > desc->natts)
 		ereport(ERROR,
 				(errcode(ERRCODE_SYNTAX_ERROR), errmsg("too many column names were specified")));

@@ -193,6 +193,10 @@ bifang_utility_vacuum(const BifangUtility *u, Node *stmt)
 	List *ours = NIL;
 	ListCell *lc;
 
+	/* PostgreSQL refuses a list of columns without ANALYZE. */
+	foreach (lc, analyze->rels)
+		if (lfirst_node(VacuumRelation, lc)->va_cols != NIL && !has_flag(analyze, "analyze"))
+			return false;
 	vacuum->rels = NIL;
 	foreach (lc, analyze->is_vacuumcmd ? analyze->rels : NIL)
 		vacuum->rels = list_concat(vacuum->rels, divide(lfirst(lc), &ours));

@@ -5,11 +5,13 @@
 
 #include "access/sysattr.h"
 #include "catalog/pg_type.h"
+#include "nodes/execnodes.h"
 #include "nodes/nodeFuncs.h"
 #include "optimizer/optimizer.h"
 #include "parser/parsetree.h"
 #include "utils/fmgroids.h"
 #include "utils/lsyscache.h"
+#include "utils/rel.h"
 
 #include "pg/server/version.h"
 
@@ -217,4 +219,29 @@ bifang_check_ctid_returned(PlannerInfo *root, Index result_relation)
 	pull_varattnos((Node *) root->parse->returningList, root->parse->resultRelation, &used);
 	if (bms_is_member(CTID_MEMBER, used))
 		refuse(planner_rt_fetch(result_relation, root)->relid);
+}
+
+/* In a finished plan, the columns of all relations but the target have a special varno. */
+static bool
+reads_header(Node *node, void *unused)
+{
+	const Var *var = (const Var *) node;
+
+	if (node == NULL)
+		return false;
+	if (!IsA(node, Var))
+		return expression_tree_walker(node, reads_header, unused);
+	return !IS_SPECIAL_VARNO(var->varno) && var->varattno < 0 &&
+		   var->varattno != TableOidAttributeNumber;
+}
+
+void
+bifang_check_header_returned(const ResultRelInfo *rri)
+{
+	if (reads_header((Node *) rri->ri_returningList, NULL))
+		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
+						errmsg("cannot return a system column of foreign table \"%s\"",
+							   RelationGetRelationName(rri->ri_RelationDesc)),
+						errdetail("Its rows have no xmin, xmax, cmin, cmax or lasting ctid."),
+						errhint("Keep a row's version in a column of its own.")));
 }
