@@ -19,6 +19,8 @@ DATABASE = "postgres"
 ROWS = 3
 # With so many flushes, the default of 100 manifests is reached more than once.
 FLUSHES_TO_MERGE = 250
+# The fifth flush adds the first barrier, and thinning reaches it when a later append has aged.
+FLUSHES_TO_THIN = 12
 
 
 def start_spark(jars, work):
@@ -88,17 +90,17 @@ def thinned(spark):
     sql(DATABASE, "CREATE FOREIGN TABLE thinned (id int) SERVER lake OPTIONS (freshness '1', thin_age '1')")
     running = start_stream(spark, "keeping_up", "thinned")
     began = int(time.time() * 1000)
-    for value in range(8):
+    for value in range(FLUSHES_TO_THIN):
         worker_flushes(value)
         running.processAllAvailable()
-    check_ids("a stream that keeps up with thinning", ids_of(spark, running), range(8))
+    check_ids("a stream that keeps up with thinning", ids_of(spark, running), range(FLUSHES_TO_THIN))
     for name, options in ("late", {}), ("late_from_time", {"stream-from-timestamp": began}):
         refusal = ids_of(spark, start_stream(spark, name, "thinned", options))
         check(f"stream {name} is refused: {str(refusal)[:200]}", "Cannot process overwrite snapshot" in str(refusal), True)
     now = int(time.time() * 1000)
-    worker_flushes(8)
+    worker_flushes(FLUSHES_TO_THIN)
     recent = start_stream(spark, "recent", "thinned", {"stream-from-timestamp": now})
-    check_ids("a stream from a recent time", ids_of(spark, recent), [8])
+    check_ids("a stream from a recent time", ids_of(spark, recent), [FLUSHES_TO_THIN])
 
 
 def main():

@@ -125,8 +125,8 @@ renew_manifests(BfiCommit *c, int32_t first, int32_t end, int64_t snapshot_id, B
 	return BF_OK;
 }
 
-static BfStatus
-commit_same_files(BfiCommit *c, const char **metadata_path, BfError *err)
+BfStatus
+bfi_commit_same_files(BfiCommit *c, const char *flag, const char **metadata_path, BfError *err)
 {
 	BfiBranch *b = &c->branch;
 	json_t *summary;
@@ -137,6 +137,8 @@ commit_same_files(BfiCommit *c, const char **metadata_path, BfError *err)
 	BF_TRY(bfi_branch_add(b, NULL, 0, NULL, err));
 	BF_TRY(renew_manifests(c, b->n_logical_manifests, b->n_list, c->main_id, err));
 	BF_TRY(bfi_main_end(c, "replace", &summary, err));
+	if (flag != NULL)
+		BF_TRY(bfi_json_set(summary, flag, json_string("true"), err));
 	if (b->branch_head != NULL)
 	{
 		c->sequence_number++;
@@ -166,6 +168,6 @@ bf_ice_forget_partitions(BfArena *a, const BfIceTable *t, const char **metadata_
 	status = take_census(&s, err);
 	bf_arena_free(s.scratch);
 	if (status == BF_OK && s.n_bare > 0)
-		status = commit_same_files(&c, metadata_path, err);
+		status = bfi_commit_same_files(&c, NULL, metadata_path, err);
 	return status == BF_OK ? BF_OK : bf_error_object(err, t->metadata_path);
 }

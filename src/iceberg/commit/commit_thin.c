@@ -14,6 +14,11 @@
 #define STEP "step" /* the job made a later snapshot on the same branch */
 #define END "end"
 
+#define BARRIER "bifang.barrier" /* a key of the summary */
+/* A barrier is due after so many routine snapshots of main, and that part of the rule's age. */
+#define BARRIER_SNAPSHOTS 4
+#define BARRIERS_PER_AGE 4
+
 typedef struct Node
 {
 	const BfIceSnapshot *snapshot;
@@ -22,7 +27,7 @@ typedef struct Node
 	int32_t children;
 	bool kept;
 	bool thinned;
-	bool stops_streams; /* if it follows a gap */
+	bool stops_streams; /* it is a barrier behind a gap */
 } Node;
 
 /* A branch, from its oldest snapshot to its head. */
@@ -136,6 +141,50 @@ mark_job(const Thinning *t)
 	int64_t made = t->metadata->last_sequence_number - t->job->heads_sequence;
 
 	return made > 0 && mark_line(t, &t->main) + mark_line(t, &t->bifang) == made;
+}
+
+/* Barriers ------------------------------------------------------------------------------------ */
+
+static bool
+is_barrier(const Node *node)
+{
+	return node->mark != NULL && bf_ice_summary(node->snapshot, BARRIER) != NULL;
+}
+
+/* The job's snapshots are marked. */
+static bool
+barrier_is_due(const Thinning *t, int64_t now_ms)
+{
+	const Line *main = &t->main;
+	int64_t first_ms = now_ms;
+	int32_t n = 0;
+
+	if (main->n == 0 ||
+		main->nodes[main->n - 1]->snapshot->sequence_number <= t->job->heads_sequence)
+		return false;
+	for (int32_t i = main->n; i-- > 0 && !is_barrier(main->nodes[i]);)
+		if (main->nodes[i]->mark != NULL)
+		{
+			first_ms = main->nodes[i]->snapshot->timestamp_ms;
+			n++;
+		}
+	return n >= BARRIER_SNAPSHOTS && now_ms - first_ms >= t->job->age_ms / BARRIERS_PER_AGE;
+}
+
+/* What a routine snapshot of main did. Release 0.4 called any that follows a gap `overwrite`. */
+static const char *
+operation_of(const BfIceSnapshot *s)
+{
+	const char *added = bf_ice_summary(s, "added-data-files");
+
+	if (s->operation == NULL || strcmp(s->operation, "overwrite") != 0 ||
+		bf_ice_summary(s, BF_ICE_THINNED) == NULL || bf_ice_summary(s, BF_ICE_WRITER) == NULL ||
+		bf_ice_summary(s, BARRIER) != NULL)
+		return s->operation;
+	if (bf_ice_summary(s, BF_ICE_CHANGES) != NULL)
+		return "delete";
+	return bf_ice_removes_files(s) || added == NULL || strcmp(added, "0") == 0 ? "replace"
+																			   : "append";
 }
 
 /* What is kept -------------------------------------------------------------------------------- */
@@ -254,6 +303,38 @@ keep_on_line(const Thinning *t, const Line *line, int64_t min_snapshots)
 	}
 }
 
+/* Rule 7. Returns the barrier's place on main; 0 if there is none, and then all is kept. A stream
+ * that keeps up stands at the last append, so it has passed that barrier. */
+static int32_t
+keep_from_barrier(const Thinning *t)
+{
+	bool is_passed = false;
+	int32_t at = t->main.n;
+
+	while (at > 0)
+	{
+		Node *node = t->main.nodes[--at];
+		const char *operation = operation_of(node->snapshot);
+
+		node->kept = true;
+		if (is_passed && is_barrier(node))
+			break;
+		is_passed |= !is_young(t, at) && operation != NULL && strcmp(operation, "append") == 0;
+	}
+	return at;
+}
+
+static void
+stop_streams_at(const Line *main, int32_t barrier)
+{
+	bool has_gap = false;
+
+	for (int32_t i = 0; i <= barrier && i < main->n; i++)
+		has_gap |= main->nodes[i]->gap.ancestor_id != main->nodes[i]->snapshot->parent_id;
+	if (has_gap && is_barrier(main->nodes[barrier]))
+		main->nodes[barrier]->stops_streams = true;
+}
+
 /* Rule 4. A snapshot that publishes deletes and removes files, a TRUNCATE, is read with its parent.
  */
 static void
@@ -341,12 +422,14 @@ choose(const Thinning *t)
 {
 	BfIceExpiry rule;
 	bool more = true;
+	int32_t barrier;
 
 	(void) bf_ice_expiry(t->metadata, &rule);
 	keep_referenced(t);
 	keep_fixed(t);
 	keep_on_line(t, &t->main, rule.min_snapshots);
 	keep_on_line(t, &t->bifang, rule.min_snapshots);
+	barrier = keep_from_barrier(t);
 	keep_files_of_changes(&t->main);
 	while (more)
 	{
@@ -356,8 +439,7 @@ choose(const Thinning *t)
 	}
 	thin_line(&t->main);
 	thin_line(&t->bifang);
-	for (int32_t i = 0; i < t->main.n; i++)
-		t->main.nodes[i]->stops_streams = !is_young(t, i + 1);
+	stop_streams_at(&t->main, barrier);
 }
 
 /* The new metadata ---------------------------------------------------------------------------- */
@@ -378,13 +460,14 @@ put_summary(const Node *node, json_t *list, const char *key, const char *value, 
 static BfStatus
 write_summary(const Node *node, json_t *list, BfError *err)
 {
+	const char *operation = node->stops_streams ? "overwrite" : operation_of(node->snapshot);
 	char gap[BF_ICE_GAP_TEXT_BYTES];
 
+	if (operation != NULL)
+		BF_TRY(put_summary(node, list, "operation", operation, err));
 	BF_TRY(put_summary(node, list, BF_ICE_ROUTINE, node->mark, err));
 	if (node->gap.ancestor_id == node->snapshot->parent_id)
 		return BF_OK;
-	if (node->stops_streams)
-		BF_TRY(put_summary(node, list, "operation", "overwrite", err));
 	bf_ice_gap_format(&node->gap, gap);
 	return put_summary(node, list, BF_ICE_THINNED, gap, err);
 }
@@ -519,6 +602,24 @@ thin(Thinning *t, BfIceThinning *out, BfError *err)
 	if (out->follows_seen && bf_outbox_holds(t->commit.table->location.store))
 		BF_TRY(drop_drafts(t, out, err));
 	return bfi_commit_publish(&t->commit, &out->metadata_path, err);
+}
+
+BfStatus
+bf_ice_add_barrier(BfArena *a, const BfIceTable *t, const BfIceRoutine *job,
+				   const char **metadata_path, BfError *err)
+{
+	const BfHost *host = bf_arena_host(a);
+	Thinning thinning = {.metadata = t->metadata, .job = job};
+	BfStatus status;
+
+	*metadata_path = NULL;
+	BF_NEVER(err, t->metadata->lean);
+	bfi_commit_init(&thinning.commit, a, t, NULL, 0);
+	status = read_history(&thinning, err);
+	if (status == BF_OK && mark_job(&thinning) &&
+		barrier_is_due(&thinning, host->now_us(host) / 1000))
+		status = bfi_commit_same_files(&thinning.commit, BARRIER, metadata_path, err);
+	return status == BF_OK ? BF_OK : bf_error_object(err, t->metadata_path);
 }
 
 BfStatus

@@ -18,6 +18,7 @@
  *   5. It was the head of its branch when a kept snapshot of the other branch was made. Time travel
  *      reads the two as a pair.
  *   6. It has the rows of a flush whose deletes are kept. It stands for both in the snapshot log.
+ *   7. It is on main, and not older than the barrier at which thinning ends.
  *
  * Rules 2, 3 and 5 do not keep a snapshot of the branch bifang that adds nothing to main.
  *
@@ -25,9 +26,14 @@
  * expiry. An engine that needs an unbroken history therefore fails instead of missing a commit.
  *
  * But a new stream of Spark begins at the oldest snapshot that parents lead to, as if all before
- * had expired. So a snapshot of main that follows a gap gets the operation `overwrite`, which a
- * stream refuses. That is why rule 2 keeps one more: a stream that keeps up never stands at such a
- * one.
+ * had expired. Only the operation `overwrite` stops it, and Iceberg's incremental scan leaves out
+ * the rows of such a snapshot. So no snapshot with rows can have it. From time to time a job adds a
+ * barrier to main instead: a snapshot that changes no file, of which `replace` and `overwrite` are
+ * both true. It begins as `replace`, which streams pass over. Once an append behind it is older
+ * than the rule's age, thinning goes up to it, and it becomes `overwrite`.
+ *
+ *     thinned ... barrier <- append <- append <- barrier <- append      main
+ *                 overwrite                      replace
  */
 #ifndef BF_ICEBERG_COMMIT_THIN_H
 #define BF_ICEBERG_COMMIT_THIN_H
@@ -46,6 +52,10 @@ typedef struct BfIceRoutine
 
 /* The greater sequence number of the heads of main and bifang; 0 if there are none. */
 extern int64_t bf_ice_heads_sequence(const BfIceMetadata *m);
+/* Commits a barrier after the job's snapshots, if one is due. Else *metadata_path = NULL. */
+extern BfStatus bf_ice_add_barrier(BfArena *a, const BfIceTable *t, const BfIceRoutine *job,
+								   const char **metadata_path, BfError *err) BF_MUST_CHECK;
+
 typedef struct BfIceThinning
 {
 	/* NULL: nothing was done, because the job made no snapshot or because other commits lie between

@@ -106,6 +106,20 @@ move_pointer(BifangTable *t, const char *path)
 }
 
 static void
+add_barrier(BfArena *arena, BifangTable *t, const BfIceRoutine *job)
+{
+	const char *path;
+	BfError err = {0};
+
+	BIFANG_CHECK(bf_ice_add_barrier(arena, t->ice, job, &path, &err), &err);
+	if (path == NULL)
+		return;
+	bifang_remove_on_abort(path, 0);
+	move_pointer(t, path);
+	bifang_commit_open(t->options.relid, t);
+}
+
+static void
 thin(const BifangRoutine *routine)
 {
 	BfIceRoutine job = {.heads_sequence = routine->heads_sequence,
@@ -122,8 +136,9 @@ thin(const BifangRoutine *routine)
 	if (bf_ice_is_local_copy(t.ice->metadata) ||
 		!bf_ice_property_bool(t.ice->metadata, BF_ICE_GC_ENABLED, true))
 		return;
-	find_fixed(&t, &job);
 	arena = bifang_arena(CurrentMemoryContext, "thinning", BIFANG_ARENA_MAX_METADATA);
+	add_barrier(arena, &t, &job);
+	find_fixed(&t, &job);
 	BIFANG_CHECK(bf_ice_thin(arena, t.ice, &job, &thinned, &err), &err);
 	if (thinned.metadata_path == NULL)
 		return;

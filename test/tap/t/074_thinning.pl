@@ -98,7 +98,7 @@ is(sql('SELECT kind, error FROM bifang.jobs WHERE error IS NOT NULL'), q{}, 'no 
 
 my %snapshots = map { $_ => sql("SELECT count(*) FROM bifang.snapshots('$_')") } qw(thin full_history appends);
 note join ', ', map { "$_: $snapshots{$_} snapshots" } sort keys %snapshots;
-cmp_ok($snapshots{appends}, '<', $steps / 2, 'appends leave few snapshots');
+cmp_ok($snapshots{appends}, '<', $steps / 2 + 10, 'appends leave few snapshots, and the last two bursts');
 cmp_ok($snapshots{thin}, '<', 0.7 * $snapshots{full_history}, 'with updates they are fewer, too');
 is(sql("SELECT count(*) FROM bifang.snapshots('appends') WHERE snapshot_id = $by_hand"), 1, 'a snapshot that was made by hand stays');
 is(sql(q{SELECT bool_and(is_current_ancestor) FROM bifang.history('appends')}), 't', 'all that are left are ancestors');

@@ -1,4 +1,4 @@
-# What readers of a table's history are given and told: fixed foreign tables, time travel, and other engines' streams.
+# What readers of a table's history are given and told: fixed foreign tables, time travel, and the order of manifests.
 use strict;
 use warnings;
 use IO::Uncompress::RawInflate qw(rawinflate);
@@ -74,8 +74,6 @@ like(join(q{ }, (outcome($node, 'SELECT (SELECT count(*) FROM e_then), (SELECT c
 	'thinning keeps the snapshots that foreign tables name');
 like(join(q{ }, as_of($times[2], 'SELECT count(*) FROM e')), qr/^2 \S+ WARNING: +"e" is read as of its snapshot of .* thinned/, 'a thinned time says so');
 unlike((as_of($times[-1], 'SELECT count(*) FROM e'))[1], qr/WARNING/, 'a recent one does not');
-is(join(q{ }, map { $_->{summary}{operation} } ancestors(metadata('e'))), 'append append append overwrite',
-	'a stream that would begin behind a gap is refused, and one that keeps up is not');
 is(sql('SELECT kind, error FROM bifang.jobs WHERE error IS NOT NULL'), q{}, 'no job has failed');
 $clock->finish;
 done_testing();
