@@ -79,7 +79,10 @@ append(old => 1);
 is(directories('PUT'), 'lake/wh/old/data lake/wh/old/metadata', 'a table has files under its normalized location');
 $peer->update(old => { action => 'remove-properties', removals => [qw(write.data.path write.metadata.path)] });
 append(old => 2);
-is(their_sum('old') . q{ } . directories('PUT'), '3 lake/wh//old/data lake/wh//old/metadata', '... and is read whole when it has others under its location');
+is(their_sum('old') . q{ } . directories('PUT'), '3 lake/wh/old/data lake/wh/old/metadata', '... gets its new files there too');
+set_path(old => $_, "s3://lake/wh//old/$_") for qw(data metadata);
+append(old => 3);
+is(their_sum('old') . q{ } . directories('PUT'), '6 lake/wh//old/data lake/wh//old/metadata', '... and is read whole when it has others under its location');
 
 create(plain => 's3://lake/wh/plain');
 for my $dir (qw(s3://lake/wh//plain2 s3://lake/wh/plain2 s3://lake/wh/plain/../t s3://lake/wh/plain//../t s3://lake2/wh/plain gs://lake/wh/plain))
