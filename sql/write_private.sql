@@ -24,7 +24,7 @@ BEGIN
 	RETURN result;
 END$$;
 CREATE FUNCTION private_files(t regclass, pattern text) RETURNS bigint LANGUAGE sql AS
-	$$ SELECT count(*) FROM pg_ls_dir(replace(metadata(t)->>'location', 'file://', '') || '/metadata') f WHERE f ~ pattern $$;
+	$$ SELECT count(*) FROM pg_ls_dir(replace(metadata(t)->>'location', 'file://', '') || '/_bifang', true, false) f WHERE f ~ pattern $$;
 
 -- The same steps on a table of each kind; after each one the points in time are noted.
 CREATE FOREIGN TABLE shown (id int, p int) SERVER pv OPTIONS (partition_by 'p');

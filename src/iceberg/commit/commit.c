@@ -112,17 +112,26 @@ bfi_shared_metadata_dir(BfArena *a, const BfIceTable *t, const char **out, BfErr
 	return BF_OK;
 }
 
-/* A local copy keeps the files of its private branch apart from those that other engines read. */
+/* The files of a private branch lie apart from those that other engines read. */
 static BfStatus
 publish(BfiCommit *c, const char *name, BfView bytes, const char **recorded, BfError *err)
 {
-	bool shared = bf_ice_is_local_copy(c->table->metadata) && name[0] != BF_ICE_PRIVATE_PREFIX[0];
+	const BfIceTable *t = c->table;
+	const bool is_private = name[0] == BF_ICE_PRIVATE_PREFIX[0];
+	const bool is_local_copy = bf_ice_is_local_copy(t->metadata);
+	const char *dir = c->dir;
 	const char *path;
 
-	if (shared && c->branch.main_dir == NULL)
-		BF_TRY(bfi_shared_metadata_dir(c->arena, c->table, &c->branch.main_dir, err));
-	BF_TRY_PTR(c->arena, path,
-			   bf_arena_printf(c->arena, "%s/%s", shared ? c->branch.main_dir : c->dir, name), err);
+	if (is_local_copy && !is_private)
+	{
+		if (c->branch.main_dir == NULL)
+			BF_TRY(bfi_shared_metadata_dir(c->arena, t, &c->branch.main_dir, err));
+		dir = c->branch.main_dir;
+	}
+	else if (is_private && !is_local_copy)
+		BF_TRY_PTR(c->arena, dir,
+				   bf_arena_printf(c->arena, "%s/" BF_ICE_PRIVATE_DIR, t->location.found), err);
+	BF_TRY_PTR(c->arena, path, bf_arena_printf(c->arena, "%s/%s", dir, name), err);
 	BF_TRY(bfi_commit_put(c, path, bytes, err));
 	return bf_location_record(c->arena, &c->table->location, path, recorded, err);
 }

@@ -47,6 +47,8 @@ bf_ice_release(BfArena *a, const BfIceTable *t, int64_t below, const char **meta
 	if (below > bf_ice_released(t->metadata))
 		BF_TRY(bfi_commit_set_count(properties, BF_ICE_RELEASED, below, err));
 	BF_TRY(bf_ice_ledger_deletes(a, t->metadata, NULL, &deletes, err));
+	if (deletes.n == 0)
+		return bfi_commit_publish(&c, metadata_path, err);
 	for (; deletes.n > 0 && deletes.items[0].ledger_id < below; deletes.n--)
 		deletes.items++;
 	BF_TRY(bfi_commit_set_ledger_deletes(&c, &deletes, err));

@@ -6,6 +6,7 @@
 #include "base/sort.h"
 #include "iceberg/commit/commit_internal.h"
 #include "iceberg/table/history.h"
+#include "iceberg/table/private.h"
 #include "store/outbox.h"
 
 #define MINUTE_MS ((int64_t) 60 * 1000)
@@ -557,13 +558,12 @@ keep_draft(const BfiCommit *c, const char *recorded, BfError *err)
 	return BF_OK;
 }
 
-/* Of the job's drafts, only the files of kept snapshots are still needed. */
+/* Of the job's drafts in that directory, only the files of kept snapshots are still needed. */
 static BfStatus
-drop_drafts(const Thinning *t, BfIceThinning *out, BfError *err)
+sweep_drafts(const Thinning *t, const char *dir, const char *below, BfError *err)
 {
 	const BfiCommit *c = &t->commit;
 	const char *prefix;
-	int32_t n_written = 0;
 
 	for (const Node *node = t->nodes; node < t->nodes + t->metadata->snapshots.n; node++)
 	{
@@ -578,13 +578,23 @@ drop_drafts(const Thinning *t, BfIceThinning *out, BfError *err)
 		for (int32_t i = 0; i < n; i++)
 			BF_TRY(keep_draft(c, manifests[i].path, err));
 	}
+	BF_TRY_PTR(c->arena, prefix, bf_arena_printf(c->arena, "%s/%s", dir, below), err);
+	bf_outbox_sweep(c->table->location.store, prefix);
+	return BF_OK;
+}
+
+static BfStatus
+drop_drafts(const Thinning *t, BfIceThinning *out, BfError *err)
+{
+	const BfiCommit *c = &t->commit;
+	int32_t n_written = 0;
+
 	for (int32_t i = 0; i < out->n_unseen; i++)
 		if (!bf_outbox_is_held(c->table->location.store, out->unseen_paths[i]))
 			out->unseen_paths[n_written++] = out->unseen_paths[i];
 	out->n_unseen = n_written;
-	BF_TRY_PTR(c->arena, prefix, bf_arena_printf(c->arena, "%s/", c->dir), err);
-	bf_outbox_sweep(c->table->location.store, prefix);
-	return BF_OK;
+	BF_TRY(sweep_drafts(t, c->dir, "", err));
+	return sweep_drafts(t, c->table->location.found, BF_ICE_PRIVATE_DIR "/", err);
 }
 
 static BfStatus

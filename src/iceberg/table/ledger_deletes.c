@@ -5,6 +5,7 @@
 
 #include "base/ascii.h"
 #include "base/sort.h"
+#include "iceberg/table/private.h"
 
 /* A number and the character behind it. */
 static BfStatus
@@ -73,11 +74,11 @@ bf_ice_ledger_vector_path(BfArena *a, const BfIceTable *t, int64_t number, const
 						  BfError *err)
 {
 	BF_ASSERT(number >= 0);
-	BF_TRY_PTR(a, *out,
-			   bf_arena_printf(
-				   a, "%s/metadata/" BF_ICE_LEDGER_VECTOR_PREFIX "%lld" BF_ICE_LEDGER_VECTOR_SUFFIX,
-				   t->location.found, (long long) number),
-			   err);
+	BF_TRY_PTR(
+		a, *out,
+		bf_arena_printf(a, "%s/%s/" BF_ICE_LEDGER_VECTOR_PREFIX "%lld" BF_ICE_LEDGER_VECTOR_SUFFIX,
+						t->location.found, bf_ice_private_dir(t), (long long) number),
+		err);
 	return BF_OK;
 }
 

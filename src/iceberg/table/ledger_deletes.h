@@ -2,7 +2,7 @@
  * iceberg/table/ledger_deletes.h: which entries of ledgers are deleted, as the lake has it.
  *
  * Iceberg's deletes are about positions in files, and logical files merge. So a ledger has one
- * deletion vector of entry numbers, in metadata/_deleted-<number>.puffin, which each commit that
+ * deletion vector of entry numbers, in _bifang/_deleted-<number>.puffin, which each commit that
  * deletes more of it replaces. A text names them:
  *
  *     list = [ item *( ";" item ) ]                 ledgers ascend

@@ -3,15 +3,31 @@
  */
 #include "iceberg/table/private.h"
 
+#include "iceberg/spec/shared.h"
 #include "iceberg/table/internal.h"
+
+const char *
+bf_ice_private_dir(const BfIceTable *t)
+{
+	return bf_ice_is_local_copy(t->metadata) ? "metadata" : BF_ICE_PRIVATE_DIR;
+}
+
+BfStatus
+bf_ice_private_former_path(BfArena *a, const BfIceTable *t, const char *path, const char **out,
+						   BfError *err)
+{
+	BF_TRY_PTR(a, *out, bf_arena_printf(a, "%s/metadata%s", t->location.found, strrchr(path, '/')),
+			   err);
+	return BF_OK;
+}
 
 BfStatus
 bf_ice_private_path(BfArena *a, const BfIceTable *t, int64_t number, const char **out, BfError *err)
 {
 	BF_ASSERT(number > 0);
 	BF_TRY_PTR(a, *out,
-			   bf_arena_printf(a, "%s/metadata/" BF_ICE_PRIVATE_PREFIX "%lld" BF_ICE_PRIVATE_SUFFIX,
-							   t->location.found, (long long) number),
+			   bf_arena_printf(a, "%s/%s/" BF_ICE_PRIVATE_PREFIX "%lld" BF_ICE_PRIVATE_SUFFIX,
+							   t->location.found, bf_ice_private_dir(t), (long long) number),
 			   err);
 	return BF_OK;
 }
@@ -78,6 +94,13 @@ bfi_private_load(BfArena *a, BfArena *scratch, BfIceTable *t, BfIoCounters *io, 
 	BF_TRY(bf_ice_private_path(a, t, number, &path, err));
 	status = bf_source_read_file(scratch, bf_ice_file(t, path, 0), BF_ICE_JSON_BYTES_MAX, io,
 								 &bytes, err);
+	if (status == BF_ERR_NOTFOUND)
+	{
+		bf_error_clear(err);
+		BF_TRY(bf_ice_private_former_path(a, t, path, &path, err));
+		status = bf_source_read_file(scratch, bf_ice_file(t, path, 0), BF_ICE_JSON_BYTES_MAX, io,
+									 &bytes, err);
+	}
 	if (status == BF_ERR_NOTFOUND)
 	{
 		bf_error_clear(err);

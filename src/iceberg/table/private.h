@@ -6,7 +6,7 @@
  * snapshots. They stand in a file of their own, which the property names by its number (0 = the
  * branch has no snapshot yet):
  *
- *   <table>/metadata/_<number>.branch.json     {"ref": {...}, "snapshots": [...]}
+ *   <table>/_bifang/_<number>.branch.json     {"ref": {...}, "snapshots": [...]}
  *
  * Both members have the form that they have in table metadata. Each of our commits writes a new
  * file before the metadata that names it, and other engines' commits keep the property. Loading
@@ -15,8 +15,9 @@
  *   1. The manifest list of a private snapshot names logical manifests only. Other engines do not
  *      know of it when they expire snapshots, so it must not depend on a file of theirs. Its
  * summary says which snapshot of main it was made on.
- *   2. Private files have names that begin with an underscore, which Iceberg's removal of orphan
- *      files passes over.
+ *   2. Private files lie in a directory of their own. Iceberg's removal of orphan files passes over
+ *      names with an underscore, but other tools delete all that they do not know in `data` and
+ *      `metadata`. Up to release 0.4 the files lay in `metadata`, where they are still found.
  *   3. A table whose file is missing, such as a copy that another engine made, has no branch. That
  *      loses no row: what the branch named is live until the next commit.
  */
@@ -26,6 +27,7 @@
 #include "iceberg/table/table.h"
 
 #define BF_ICE_PRIVATE_BRANCH "bifang.private-branch"
+#define BF_ICE_PRIVATE_DIR "_bifang"
 #define BF_ICE_PRIVATE_PREFIX "_"
 #define BF_ICE_PRIVATE_SUFFIX ".branch.json"
 
@@ -42,6 +44,12 @@ bf_ice_private_number(const BfIceMetadata *m)
 	return bf_ice_property_number(m, BF_ICE_PRIVATE_BRANCH, 1, INT64_MAX, 0);
 }
 
+/* The subdirectory for files that no public manifest names. No other engine knows the directory of
+ * a local copy, so that needs none. */
+extern const char *bf_ice_private_dir(const BfIceTable *t);
+/* Where release 0.4 had a file of that subdirectory. */
+extern BfStatus bf_ice_private_former_path(BfArena *a, const BfIceTable *t, const char *path,
+										   const char **out, BfError *err) BF_MUST_CHECK;
 extern BfStatus bf_ice_private_path(BfArena *a, const BfIceTable *t, int64_t number,
 									const char **out, BfError *err) BF_MUST_CHECK;
 

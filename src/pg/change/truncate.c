@@ -18,7 +18,7 @@
 #include "pg/change/marker.h"
 #include "pg/change/turn.h"
 #include "pg/commit/catalogs.h"
-#include "pg/scan/read/taken.h"
+#include "pg/scan/read/lost_vector.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/write/modify.h"
@@ -27,6 +27,7 @@ typedef struct Truncate
 {
 	BifangTable t;
 	const BfIcePlan *plan;
+	Snapshot snap;
 	List *touched;
 	BifangTaken *taken;
 	BifangMarker *marker;
@@ -61,14 +62,15 @@ truncate_files(Truncate *x)
 	}
 }
 
-/* The entries that are rows of the table now. */
+/* The entries that are rows of the table now. `known` stands in for a vector that is lost. */
 static void
-rows_of_ledger(Truncate *x, const BifangLedger *l, BfRows *out)
+rows_of_ledger(Truncate *x, const BifangLedger *l, const BfRows *known, BfRows *out)
 {
 	BfArena *a = out->arena;
 	BfRange whole = {0, l->end_entry - 1};
 	BfRangeSet left = {1, &whole};
 	BfRangeSet lost = bifang_ledger_lost(a, l);
+	const BifangTouched *pending = bifang_touched_find(x->touched, (BifangSource){l->id, NULL});
 	const BfDeletes *deletes;
 	BfRows deleted;
 	BfError err = {0};
@@ -79,7 +81,14 @@ rows_of_ledger(Truncate *x, const BifangLedger *l, BfRows *out)
 									  &left, &err),
 				 &err);
 	bf_rows_init(&deleted, a);
-	if (left.n > 0 && (deletes = bifang_taken_of_ledger(x->taken, l->id)) != NULL)
+	if (known != NULL)
+	{
+		BIFANG_CHECK(bf_rows_add_all(&deleted, known, &err), &err);
+		if (pending != NULL)
+			BIFANG_CHECK(bf_rows_add_all(&deleted, bifang_touched_rows(a, pending, x->snap), &err),
+						 &err);
+	}
+	else if (left.n > 0 && (deletes = bifang_taken_of_ledger(x->taken, l->id)) != NULL)
 		BIFANG_CHECK(bf_deletes_rows(deletes, &deleted, &err), &err);
 	for (int32 i = 0; i < left.n; i++)
 		for (int64 entry = left.ranges[i].first; entry <= left.ranges[i].last; entry++)
@@ -94,15 +103,19 @@ static void
 truncate_ledger(Truncate *x, const BifangLedger *l)
 {
 	BfArena *a = bifang_arena(CurrentMemoryContext, "truncated entries", BIFANG_ARENA_MAX_METADATA);
+	const BfRows *known = l->state == BIFANG_LEDGER_TRIMMED
+							  ? NULL
+							  : bifang_lost_vector_rows(a, x->t.ice, l->table_id, l->id, x->snap);
 	BfRows rows;
 	BfBuffer *bytes;
 	BfError err = {0};
 
 	bf_rows_init(&rows, a);
-	rows_of_ledger(x, l, &rows);
+	rows_of_ledger(x, l, known, &rows);
 	BIFANG_CHECK(bf_buffer_new(a, MaxAllocSize, &bytes, &err), &err);
 	BIFANG_CHECK(bf_rows_write(&rows, bytes, &err), &err);
-	if (rows.n > 0)
+	/* The next commit then replaces a vector that is lost. */
+	if (rows.n > 0 || known != NULL)
 		record(x, (BifangSource){l->id, NULL}, l->end_entry,
 			   (BfView){bytes->data, (uint32) bytes->len});
 	bifang_arena_free(a);
@@ -204,6 +217,7 @@ truncate_table(Oid relid)
 	Assert(bifang_table_is_locked(x.t.row.id, BIFANG_TABLE_DROP));
 	lake = open_lake(&x.t, snap);
 	x.plan = lake->plan;
+	x.snap = snap;
 	x.touched = bifang_touched(bifang_changes_pending(x.t.row.id, snap, false));
 	x.taken = bifang_taken_new(CurrentMemoryContext, x.t.ice, NULL, x.touched, snap);
 	if (bifang_options_outside(&x.t.options))

@@ -56,10 +56,11 @@ typedef enum Kind
 	PRIVATE_BRANCH
 } Kind;
 
-/* A file of one of these kinds, by its name: all are in one directory. */
+/* A file of one of these kinds, by its name, which no two directories share. */
 typedef struct Candidate
 {
 	char name[NAME_BYTES];
+	const char *dir;
 	Kind kind;
 	bool named;
 } Candidate;
@@ -425,6 +426,28 @@ bifang_names_to_sweep(BifangFileSearch *search, const char *dir)
 	return NIL;
 }
 
+static void
+add_candidates(HTAB *candidates, BifangFileSearch *search, const char *dir)
+{
+	ListCell *lc;
+
+	if (!bifang_is_reached_directly(bifang_parent_of(dir), dir))
+		return;
+	foreach (lc, bifang_names_to_sweep(search, dir))
+	{
+		const char *name = lfirst(lc);
+		Kind kind = strlen(name) < NAME_BYTES ? kind_of(bifang_unhidden(name)) : OTHER;
+		Candidate *c;
+
+		if (kind == OTHER)
+			continue;
+		c = hash_search(candidates, name, HASH_ENTER, NULL);
+		c->dir = dir;
+		c->kind = kind;
+		c->named = false;
+	}
+}
+
 List *
 bifang_files_of_failed_commits(BifangFileSearch *search)
 {
@@ -436,32 +459,22 @@ bifang_files_of_failed_commits(BifangFileSearch *search)
 	List *result = NIL;
 	HASH_SEQ_STATUS seq;
 	Candidate *c;
-	List *names;
-	ListCell *lc;
 
 	if (!search->is_ours || !bifang_is_reached_directly(bifang_parent_of(dir), dir) ||
 		kind_of(base_name(row->metadata_location)) != METADATA)
 		return NIL;
 	candidates =
 		hash_create("files of commits", 256, &ctl, HASH_ELEM | HASH_STRINGS | HASH_CONTEXT);
-	names = bifang_names_to_sweep(search, dir);
-	foreach (lc, names)
-	{
-		const char *name = lfirst(lc);
-		Kind kind = strlen(name) < NAME_BYTES ? kind_of(bifang_unhidden(name)) : OTHER;
-
-		if (kind == OTHER)
-			continue;
-		c = hash_search(candidates, name, HASH_ENTER, NULL);
-		c->kind = kind;
-		c->named = false;
-	}
+	add_candidates(candidates, search, dir);
+	if (!bf_ice_is_local_copy(search->t->metadata))
+		add_candidates(candidates, search,
+					   psprintf("%s/" BF_ICE_PRIVATE_DIR, search->t->location.found));
 	if (find_named(candidates, search))
 	{
 		hash_seq_init(&seq, candidates);
 		while ((c = hash_seq_search(&seq)) != NULL)
 		{
-			char *path = psprintf("%s/%s", dir, c->name);
+			char *path = psprintf("%s/%s", c->dir, c->name);
 
 			Assert(c->kind != OTHER);
 			if (!c->named && (is_superseded(c, row) || bifang_is_past_grace(search, path)))

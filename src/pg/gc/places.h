@@ -9,12 +9,13 @@
 #include "nodes/pg_list.h"
 
 #include "base/arena.h"
+#include "iceberg/table/private.h"
 #include "pg/server/remove.h"
 #include "pg/storage/listing.h"
 
 /* What a table's directory is made of. Removing the last of them removes the directory, too, unless
  * something else is in it. */
-static const char *const bifang_table_subdirs[] = {"data", BIFANG_OFFLOAD_DIR,
+static const char *const bifang_table_subdirs[] = {"data", BF_ICE_PRIVATE_DIR, BIFANG_OFFLOAD_DIR,
 												   BIFANG_OLD_OFFLOAD_DIR, "metadata"};
 
 /* The directories that ledgers of this database are in, or may be: the default one, those of

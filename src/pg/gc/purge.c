@@ -8,6 +8,7 @@
 #include "utils/snapmgr.h"
 #include "utils/timestamp.h"
 
+#include "iceberg/spec/shared.h"
 #include "pg/catalog/dropped.h"
 #include "pg/catalog/store/access.h"
 #include "pg/catalog/log/tail.h"
@@ -19,6 +20,19 @@
 #include "pg/write/owner.h"
 #include "pg/write/table.h"
 #include "pg/write/witness.h"
+
+/* Many tables lack these two parts. A store is not asked, and release 0.1 had none. */
+static bool
+may_exist(const BfIceTable *t, const char *name, const char *path)
+{
+	const bool is_old = strcmp(name, BIFANG_OLD_OFFLOAD_DIR) == 0;
+	BifangFileId id;
+
+	if (!is_old && strcmp(name, BF_ICE_PRIVATE_DIR) != 0)
+		return true;
+	return bf_is_uri(path) ? !is_old && !bf_ice_is_local_copy(t->metadata)
+						   : bifang_file_id(path, &id);
+}
 
 void
 bifang_purge_table(const BifangLakeTable *row, const BfIceTable *t, TimestampTz dropped_at)
@@ -53,10 +67,8 @@ bifang_purge_table(const BifangLakeTable *row, const BfIceTable *t, TimestampTz 
 	for (int i = 0; i < (int) lengthof(bifang_table_subdirs); i++)
 	{
 		const char *part = psprintf("%s/%s", t->location.found, bifang_table_subdirs[i]);
-		BifangFileId id;
 
-		if (strcmp(bifang_table_subdirs[i], BIFANG_OLD_OFFLOAD_DIR) != 0 ||
-			(!bf_is_uri(part) && bifang_file_id(part, &id)))
+		if (may_exist(t, bifang_table_subdirs[i], part))
 			bifang_catalog_insert_garbage_since(part, true, "table dropped", dropped_at);
 	}
 }

@@ -1,10 +1,10 @@
 /*
  * pg/gc/unnamed.c: see unnamed.h.
  *
- *   data/bifang-*         made here, finished or not
+ *   data/bifang-*         made here, finished or not; so are those of loads, in _bifang/
  *   others below data/    that a manifest has which is left over itself: they were the table's.
  *                         What no manifest ever named may be anybody's, and stays
- *   metadata/             commits.c
+ *   metadata/, _bifang/   commits.c
  *   _offload/, offload/   of ledgers that were released
  *
  * The first two go unless a live entry has their name, in whatever directory. Manifests are read,
@@ -19,6 +19,7 @@
 #include "utils/memutils.h"
 
 #include "iceberg/spec/manifest.h"
+#include "iceberg/spec/shared.h"
 #include "pg/gc/commits.h"
 #include "pg/gc/places.h"
 #include "pg/scan/read/ledger_rows.h"
@@ -39,11 +40,12 @@ typedef struct Search
 {
 	const BfIceTable *t;
 	BifangFileSearch *files;
-	HTAB *left;		  /* by name: candidates that nothing was found to name */
-	HTAB *manifests;  /* by path as recorded: those that were read */
-	const char *dir;  /* data/ */
-	BfArena *scratch; /* of one entry */
-	BfBuffer *paths;  /* that left-over manifests have; NUL-terminated */
+	HTAB *left;				 /* by name: candidates that nothing was found to name */
+	HTAB *manifests;		 /* by path as recorded: those that were read */
+	const char *dir;		 /* data/ */
+	const char *private_dir; /* the same for a local copy */
+	BfArena *scratch;		 /* of one entry */
+	BfBuffer *paths;		 /* that left-over manifests have; NUL-terminated */
 } Search;
 
 static void
@@ -61,9 +63,9 @@ add_candidate(Search *s, const char *path)
 
 /* False: there is nothing else. */
 static bool
-find_ours(Search *s)
+find_ours(Search *s, const char *dir)
 {
-	List *names = bifang_names_to_sweep(s->files, s->dir);
+	List *names = bifang_names_to_sweep(s->files, dir);
 	bool others = false;
 	ListCell *lc;
 
@@ -73,11 +75,17 @@ find_ours(Search *s)
 
 		CHECK_FOR_INTERRUPTS();
 		if (bifang_is_data_file(name))
-			add_candidate(s, psprintf("%s/%s", s->dir, name));
+			add_candidate(s, psprintf("%s/%s", dir, name));
 		else
 			others = true;
 	}
 	return others;
+}
+
+static bool
+is_below(const char *dir, const char *path)
+{
+	return strncmp(path, dir, strlen(dir)) == 0 && path[strlen(dir)] == '/';
 }
 
 static BfStatus
@@ -89,7 +97,7 @@ note_path(void *arg, const BfIceFile *file, BfError *err)
 	if (!bf_is_logical_path(file->path))
 	{
 		BF_TRY(bf_location_resolve(s->scratch, &s->t->location, file->path, &path, err));
-		if (strncmp(path, s->dir, strlen(s->dir)) == 0 && path[strlen(s->dir)] == '/')
+		if (is_below(s->dir, path) || is_below(s->private_dir, path))
 			BF_TRY(bf_buffer_append(s->paths, path, strlen(path) + 1, err));
 	}
 	bf_arena_reset(s->scratch);
@@ -224,6 +232,7 @@ data_files(BifangFileSearch *files, const List *of_commits)
 	List *result = NIL;
 	HASH_SEQ_STATUS seq;
 	const Candidate *c;
+	bool has_others;
 	BfError err = {0};
 	ListCell *lc;
 
@@ -234,7 +243,14 @@ data_files(BifangFileSearch *files, const List *of_commits)
 		bf_buffer_new(bifang_arena(CurrentMemoryContext, "paths", BIFANG_ARENA_MAX_METADATA),
 					  BIFANG_ARENA_MAX_METADATA, &s.paths, &err),
 		&err);
-	if (find_ours(&s))
+	s.private_dir = bf_ice_is_local_copy(t->metadata)
+						? s.dir
+						: psprintf("%s/" BF_ICE_PRIVATE_DIR, t->location.found);
+	has_others = find_ours(&s, s.dir);
+	if (s.private_dir != s.dir)
+		has_others |= find_ours(&s, s.private_dir) &&
+					  bf_ice_property_bool(t->metadata, "write.object-storage.enabled", false);
+	if (has_others)
 		foreach (lc, of_commits)
 			if (bifang_is_manifest(lfirst(lc)))
 				find_theirs(&s, lfirst(lc));

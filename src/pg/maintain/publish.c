@@ -71,30 +71,40 @@ write_of_files(const Writing *w)
 
 /* ---- ledgers ---- */
 
+BfIceLedgerVector
+bifang_write_ledger_vector(BfArena *a, const BfIceTable *t, int64 ledger_id, const BfRows *rows)
+{
+	int64 number;
+	const char *path;
+	BfDeleteWritten is;
+	BfError err = {0};
+
+	BIFANG_CHECK(bifang_host()->random(bifang_host(), &number, sizeof number, &err), &err);
+	number &= PG_INT64_MAX;
+	BIFANG_CHECK(bf_ice_ledger_vector_path(a, t, number, &path, &err), &err);
+	bifang_remove_on_abort(path, 0);
+	BIFANG_CHECK(bf_delete_write_vector(a, t->location.store, path,
+										psprintf("ledger " INT64_FORMAT, ledger_id), rows, &is,
+										&err),
+				 &err);
+	return (BfIceLedgerVector){ledger_id, number, is.vector_length, is.rows};
+}
+
 static BfIceLedgerVector
 write_vector(const Writing *w, int64 ledger_id)
 {
 	BfArena *a = bifang_arena(CurrentMemoryContext, "deleted entries", BIFANG_ARENA_MAX_SCAN);
 	const BfDeletes *deletes = bifang_taken_of_ledger(w->taken, ledger_id);
-	int64 number;
-	const char *path;
+	BfIceLedgerVector vector;
 	BfRows rows;
-	BfDeleteWritten is;
 	BfError err = {0};
 
 	bf_rows_init(&rows, a);
 	if (deletes != NULL)
 		BIFANG_CHECK(bf_deletes_rows(deletes, &rows, &err), &err);
-	BIFANG_CHECK(bifang_host()->random(bifang_host(), &number, sizeof number, &err), &err);
-	number &= PG_INT64_MAX;
-	BIFANG_CHECK(bf_ice_ledger_vector_path(a, w->t->ice, number, &path, &err), &err);
-	bifang_remove_on_abort(path, 0);
-	BIFANG_CHECK(bf_delete_write_vector(a, w->t->ice->location.store, path,
-										psprintf("ledger " INT64_FORMAT, ledger_id), &rows, &is,
-										&err),
-				 &err);
+	vector = bifang_write_ledger_vector(a, w->t->ice, ledger_id, &rows);
 	bifang_arena_free(a);
-	return (BfIceLedgerVector){ledger_id, number, is.vector_length, is.rows};
+	return vector;
 }
 
 /* Vectors of ledgers that were released are left behind. */

@@ -30,6 +30,10 @@ typedef struct BifangPublish
 extern BifangPublish *bifang_publish_begin(BfArena *a, const BifangTable *t, Snapshot snap);
 extern void bifang_publish_end(const BifangPublish *p, const char *metadata_path);
 
+/* A new file, which goes if the transaction aborts. */
+extern BfIceLedgerVector
+bifang_write_ledger_vector(BfArena *a, const BfIceTable *t, int64 ledger_id, const BfRows *rows);
+
 extern bool bifang_publish_is_due(int64 table_id);
 /* All of it, for a table that is about to leave the catalog; *row follows the pointer. */
 extern void bifang_publish_before_leaving(BifangLakeTable *row);

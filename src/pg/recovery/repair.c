@@ -36,6 +36,7 @@
 #include "pg/catalog/log/tail.h"
 #include "pg/gc/garbage.h"
 #include "pg/maintain/lake.h"
+#include "pg/recovery/private_files.h"
 #include "pg/scan/read/ledger_rows.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
@@ -299,6 +300,7 @@ bifang_repair(PG_FUNCTION_ARGS)
 	InitMaterializedSRF(fcinfo, 0);
 	r.rsinfo = (ReturnSetInfo *) fcinfo->resultinfo;
 	(void) bifang_table_begin_work(relid, "bifang.repair()");
+	bifang_repair_private_files(relid);
 	snap = RegisterSnapshot(bifang_work_snapshot());
 	bifang_table_open(relid, snap, CurrentMemoryContext, &r.t);
 	r.plan =

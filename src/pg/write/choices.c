@@ -87,6 +87,8 @@ bifang_load_place(BfArena *a, const BifangTable *t)
 
 	if (bf_ice_is_local_copy(t->ice->metadata))
 		place = (BifangDataPlace){.dir = psprintf("%s/data", t->ice->location.found)};
+	else if (strcmp(place.dir, psprintf("%s/data", t->ice->location.found)) == 0)
+		place.dir = psprintf("%s/" BF_ICE_PRIVATE_DIR, t->ice->location.found);
 	place.hidden = true;
 	return place;
 }

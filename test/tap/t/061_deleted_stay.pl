@@ -77,7 +77,7 @@ $location = $node->data_dir . "/$location" unless $location =~ m{^(file:)?/};
 is(sql(qq{DELETE FROM t WHERE i IN (3, 7); SELECT FROM bifang.drop_table('lake', 'public', 't');
 	SELECT FROM bifang.register_table('lake', 'public', 't', '$location'); $left}), '{4,8,9,20,60}', 'and so does drop_table');
 
-truncate $_, 10 or die "$_: $!" for glob(($location =~ s{^file://}{}r) . '/metadata/_deleted-*');
+truncate $_, 10 or die "$_: $!" for glob(($location =~ s{^file://}{}r) . '/_bifang/_deleted-*');
 like((outcome($node, $left))[2], qr/_deleted-\d+\.puffin/, 'a damaged vector is an error');
 like(sql(q{SELECT * FROM bifang.check('t')}), qr/^error\|ledger \d+\|deleted rows are not known/m, 'which check finds');
 

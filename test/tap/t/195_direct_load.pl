@@ -17,7 +17,7 @@ my ($session, $other) = map { open_session($node) } 1, 2;
 sub sql { my ($sql) = @_; return said($session, $sql); }
 sub differs { my ($table) = @_; return sql(difference_query("${table}_twin", $table)); }
 sub loads { my ($table) = @_; return sql("SELECT loads('$table')"); }
-sub data_files { my ($table) = @_; return scalar(() = glob "$dir/lake/public/$table/data/*"); }
+sub data_files { my ($table) = @_; return scalar(() = glob "$dir/lake/public/$table/{data,_bifang}/*.parquet"); }
 
 # Runs the statements on the table and on its twin. Each % stands for the table.
 sub both
@@ -80,10 +80,10 @@ for my $case ([ q{}, 'on' ], [ q{}, 'off' ], [ q{partition_by 'bucket(3, id)'}, 
 create('once');
 my $lsn = sql('SELECT pg_current_wal_insert_lsn()');
 sql('INSERT INTO once TABLE source');
-my @loaded = glob "$dir/lake/public/once/data/*";
+my @loaded = glob "$dir/lake/public/once/_bifang/*";
 sql(q{SELECT bifang.flush('once'), bifang.roll('once'), bifang.offload('once')});
 cmp_ok(sql("SELECT pg_current_wal_insert_lsn() - '$lsn'"), '<', 100_000, 'the rows are not in WAL');
-is(join(' ', glob "$dir/lake/public/once/{data/*,_offload/*.bfo}"), "@loaded", 'main takes the files as they are, and there is no offload file');
+is(join(' ', glob "$dir/lake/public/once/{data/*,_bifang/*,_offload/*.bfo}"), "@loaded", 'main takes the files as they are, and there is no offload file');
 
 # ---- sources
 

@@ -9,6 +9,7 @@
 #include "base/sort.h"
 #include "exec/delete/load.h"
 #include "exec/delete/write.h"
+#include "iceberg/table/private.h"
 #include "pg/catalog/deleted.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
@@ -223,8 +224,21 @@ bifang_read_ledger_vector(BfArena *a, const BfIceTable *t, const BfIceLedgerVect
 							 .length = v->length,
 							 .record_count = v->rows};
 
+	BfError former = {0};
+	BfStatus status;
+
 	BF_TRY(bf_ice_ledger_vector_path(a, t, v->number, &source.path, err));
-	return bf_delete_read_vector(a, &source, out, err);
+	status = bf_delete_read_vector(a, &source, out, err);
+	if (status == BF_ERR_NOTFOUND)
+	{
+		BF_TRY(bf_ice_private_former_path(a, t, source.path, &source.path, err));
+		status = bf_delete_read_vector(a, &source, out, &former);
+		if (status != BF_ERR_NOTFOUND)
+			*err = former;
+	}
+	if (status == BF_ERR_NOTFOUND)
+		err->hint = "If another engine has removed the file, call bifang.repair() for the table.";
+	return status;
 }
 
 static BfRows *
@@ -252,7 +266,8 @@ bifang_taken_of_ledger(BifangTaken *t, int64 ledger_id)
 	if (known == NULL)
 	{
 		BIFANG_CHECK(bf_deletes_of_entries(t->arena, &d, &err), &err);
-		if (vector != NULL)
+		/* A TRUNCATE has taken all that the vector has, which may be lost. */
+		if (vector != NULL && (pending == NULL || pending->truncated == NULL))
 			BIFANG_CHECK(bf_deletes_add_rows(t->arena, d, published_rows(t, vector), &err), &err);
 		if (pending != NULL)
 			BIFANG_CHECK(bf_deletes_add_rows(t->arena, d, pending_rows(t, pending), &err), &err);

@@ -1,0 +1,18 @@
+/*
+ * iceberg/commit/commit_repair.h: commits that stop naming private files which are lost.
+ */
+#ifndef BF_ICEBERG_COMMIT_REPAIR_H
+#define BF_ICEBERG_COMMIT_REPAIR_H
+
+#include "iceberg/table/ledger_deletes.h"
+
+/* These vectors count from now on. */
+extern BfStatus
+bf_ice_set_ledger_deletes(BfArena *a, const BfIceTable *t, const BfIceLedgerDeletes *d,
+						  const char **metadata_path, BfError *err) BF_MUST_CHECK;
+/* Gives up a private branch with its snapshots. The rows that it named are live until the next
+ * commit (table/private.h). */
+extern BfStatus bf_ice_drop_private_branch(BfArena *a, const BfIceTable *t,
+										   const char **metadata_path, BfError *err) BF_MUST_CHECK;
+
+#endif
