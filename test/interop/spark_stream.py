@@ -19,7 +19,7 @@ DATABASE = "postgres"
 ROWS = 3
 # With so many flushes, the default of 100 manifests is reached more than once.
 FLUSHES_TO_MERGE = 250
-# The fifth flush adds the first barrier, and thinning reaches it when a later append has aged.
+# The fifth flush adds the first barrier, and thinning reaches it when two later appends have aged.
 FLUSHES_TO_THIN = 12
 
 

@@ -304,12 +304,13 @@ keep_on_line(const Thinning *t, const Line *line, int64_t min_snapshots)
 	}
 }
 
-/* Rule 7. Returns the barrier's place on main; 0 if there is none, and then all is kept. A stream
- * that keeps up stands at the last append, so it has passed that barrier. */
+/* Rule 7. Returns the barrier's place on main; 0 if there is none, and then all is kept. Spark's
+ * stream does not move on to a `replace`. One that is a single change behind has passed that
+ * barrier too, however long ago that change was made. */
 static int32_t
 keep_from_barrier(const Thinning *t)
 {
-	bool is_passed = false;
+	int32_t old_changes = 0;
 	int32_t at = t->main.n;
 
 	while (at > 0)
@@ -318,9 +319,10 @@ keep_from_barrier(const Thinning *t)
 		const char *operation = operation_of(node->snapshot);
 
 		node->kept = true;
-		if (is_passed && is_barrier(node))
+		if (old_changes >= 2 && is_barrier(node))
 			break;
-		is_passed |= !is_young(t, at) && operation != NULL && strcmp(operation, "append") == 0;
+		old_changes += !is_young(t, at) && !is_barrier(node) && operation != NULL &&
+					   strcmp(operation, "replace") != 0;
 	}
 	return at;
 }

@@ -29,7 +29,7 @@
  * had expired. Only the operation `overwrite` stops it, and Iceberg's incremental scan leaves out
  * the rows of such a snapshot. So no snapshot with rows can have it. From time to time a job adds a
  * barrier to main instead: a snapshot that changes no file, of which `replace` and `overwrite` are
- * both true. It begins as `replace`, which streams pass over. Once an append behind it is older
+ * both true. It begins as `replace`, which streams pass over. Once two changes behind it are older
  * than the rule's age, thinning goes up to it, and it becomes `overwrite`.
  *
  *     thinned ... barrier <- append <- append <- barrier <- append      main
