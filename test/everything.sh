@@ -10,6 +10,8 @@ commands=(
 	'PG=18 CHECKED=1 make tap'
 	'CHECKED=1 make stage && QUERIES=104000 test/tap.sh test/tap/t/088_repeats.pl'
 	'export PG=18 CHECKED=1; make stage && QUERIES=104000 test/tap.sh test/tap/t/088_repeats.pl'
+	'CHECKED=1 make stage && QUERIES=50000 test/tap.sh test/tap/t/270_correlated.pl'
+	'export PG=18 CHECKED=1; make stage && QUERIES=50000 test/tap.sh test/tap/t/270_correlated.pl'
 	'make stage && TRANSFER_SECONDS=600 STREAM_FLUSHES=300 test/interop.sh transfers stream'
 	'make stage && test/interop.sh sql keys trino points logic smith cluster'
 	'make test-stores'

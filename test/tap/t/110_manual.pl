@@ -1,5 +1,6 @@
 # Runs every SQL example of README.md and docs/, and compares the output that a page shows.
 # test/README.md says how an example is written. PAGES="writing.md kafka.md" runs only the pages of those names.
+# MANUAL names another tree's manual.
 use strict;
 use warnings;
 use File::Basename qw(basename);
@@ -203,9 +204,11 @@ sub first_step
 		SQL
 }
 
-for my $path ("$ENV{TESTDIR}/README.md", glob "$ENV{TESTDIR}/docs/{,reference/}*.md")
+my $manual = $ENV{MANUAL} // $ENV{TESTDIR};
+
+for my $path ("$manual/README.md", glob "$manual/docs/{,reference/}*.md")
 {
-	my $page = $path =~ s{^\Q$ENV{TESTDIR}\E/(?:docs/)?}{}r;
+	my $page = $path =~ s{^\Q$manual\E/(?:docs/)?}{}r;
 	my @sessions = ([ first_step() ]);
 
 	next if $page eq 'services.md';    # 215_services.pl gives each of its examples a peer

@@ -1,0 +1,13 @@
+# The examples of the last release's manual run with today's code, and print what that manual shows.
+use strict;
+use warnings;
+use PostgreSQL::Test::Cluster;
+use PostgreSQL::Test::Utils;
+use Test::More;
+use Release qw(versions);
+
+my ($version) = reverse grep { $_ ge '0.4' } versions();
+
+plan skip_all => 'needs release 0.4 or a later one: make test-upgrade' if !$version;
+local $ENV{MANUAL} = "$ENV{BIFANG_RELEASES}/$version";
+do "$ENV{TESTDIR}/t/110_manual.pl" // die "110_manual.pl: $@ $!\n";
