@@ -75,6 +75,7 @@ sub total_of
 	return "SELECT ($total)::text FROM $rows z (id, k, v, s)";
 }
 
+# IN and EXISTS read as many rows as their plan needs, so they get no volatile function.
 sub repeated
 {
 	my ($rows) = @_;
@@ -85,7 +86,7 @@ sub repeated
 	return 'WITH shared AS MATERIALIZED (SELECT * FROM u) ' . pick("SELECT n, ($total) FROM $outer", "SELECT n, ($plain) FROM $outer",
 		"SELECT n, x.* FROM $outer, LATERAL ($total) x", "SELECT n, x.* FROM $outer LEFT JOIN LATERAL ($plain) x ON true",
 		"SELECT n, count(*), sum(id), sum(k) FROM $outer, LATERAL (SELECT * FROM $rows z (id, k) OFFSET 0) x GROUP BY n",
-		"SELECT n, n * 101 IN (SELECT id FROM $rows z (id, k) WHERE id IS NOT NULL), EXISTS (SELECT FROM $rows z (id, k) WHERE id % 97 = n) FROM $outer",
+		$rows =~ /tick/x ? () : "SELECT n, n * 101 IN (SELECT id FROM $rows z (id, k) WHERE id IS NOT NULL), EXISTS (SELECT FROM $rows z (id, k) WHERE id % 97 = n) FROM $outer",
 		"SELECT * FROM (WITH RECURSIVE o (p, x) AS (SELECT 1, '' UNION ALL SELECT p + 1, y.* FROM o, LATERAL ($plain) y WHERE p < 4) TABLE o) r");
 }
 

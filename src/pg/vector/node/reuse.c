@@ -58,6 +58,16 @@ bifang_columns_with_effects(const BifangStatement *s, const Plan *plan)
 	return columns;
 }
 
+static bool
+reads_effects_ahead(const BifangShell *s)
+{
+	for (int i = 0; i < s->n_inputs; i++)
+		if (s->below[i].stops_early && bifang_plan_has_effects(s->place.statement, *s->inputs[i]))
+			return true;
+	return s->place.stops_early &&
+		   bifang_columns_with_effects(s->place.statement, bifang_shell_node(s)) != NULL;
+}
+
 /* The executor's nodes differ in what they keep for the next run, and they read one row at a time.
  * Programs read the settings when they are compiled. */
 const char *
@@ -70,8 +80,7 @@ bifang_effects_refusal(const BifangShell *s)
 		return "the statement changes a setting";
 	if (s->place.repeats && is_volatile(statement, d))
 		return "it runs several times, and a volatile function may change its rows";
-	for (int i = 0; i < s->n_inputs; i++)
-		if (s->below[i].stops_early && bifang_plan_has_effects(statement, *s->inputs[i]))
-			return "a volatile function might be called for rows that are not wanted";
-	return NULL;
+	return reads_effects_ahead(s)
+			   ? "a volatile function might be called for rows that are not wanted"
+			   : NULL;
 }
