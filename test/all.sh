@@ -5,6 +5,7 @@
 #   test/all.sh sanitized           make test-sanitized: unit tests and fuzz replay under the sanitizers
 #   test/all.sh slow                make test-slow: the TAP files of test/tap/slow.txt
 #   PG=18 test/all.sh sql           make test-sql: the SQL and differential tests, on that server
+#   test/all.sh postgres            make test-postgres: PostgreSQL's own suites on lake tables
 #   SANITIZE=thread test/all.sh server   make test-races, and with address make test-memory
 #   ONLY="step ..." test/all.sh     some steps
 # The sum counts tests. Builds and lints count only when they fail. A step that could not do anything
@@ -157,16 +158,34 @@ tap_files() {
 
 # What depends most on the server's version: the planner, DDL and logical decoding.
 sql() {
+	local files="068 087 088 090 094 140 170 18 233 27"
+	# The vector engine builds plan nodes, slots and Datums of its own.
+	[ "${PG:-}" != cassert ] || files="$files 089 099 260 261 262"
 	step stage work $make stage || return
 	{
 		run diff test/diff/run.sh
 		run regress test/regress.sh
 		run isolation test/isolation.sh
 	} &
-	TAP_JOBS=2 step tap tap test/tap.sh $(tap_files 068 087 088 090 094 140 170 18 233 27)
+	TAP_JOBS=2 step tap tap test/tap.sh $(tap_files $files)
 	wait
 	add diff sum
 	for name in regress isolation; do add $name regress; done
+	[ "${PG:-}" != cassert ] || step server-logs work no_complaints
+}
+
+# A test may expect a crash, and a damaged or leaked resource is only a WARNING.
+no_complaints() {
+	! grep -sE '^TRAP: |WARNING: +(problem in alloc set|detected write past chunk end|.* (leak|still referenced))' \
+		"$RUN"/servers/*/log "$RUN"/tap/{tmp,tmp_check}/log/*.log | grep .
+}
+
+postgres() {
+	local mode
+	CHECKED=1 step stage work $make stage || return
+	for mode in log vectors isolation; do run "postgres-$mode" test/postgres/run.sh $mode & done
+	wait
+	for mode in log vectors isolation; do add "postgres-$mode" sum; done
 }
 
 no_reports() {
@@ -185,8 +204,8 @@ server() {
 }
 
 case ${1:-quick} in
-	quick | sanitized | slow | sql | server) "${1:-quick}" ;;
-	*) die "quick, sanitized, slow, sql or server" ;;
+	quick | sanitized | slow | sql | server | postgres) "${1:-quick}" ;;
+	*) die "quick, sanitized, slow, sql, server or postgres" ;;
 esac
 tell_failed
 echo "$passed passed, $failed failed, $skipped skipped"

@@ -1,6 +1,6 @@
 # The checks that .ci/run adds to `make test`.
 
-.PHONY: test-sanitized test-races test-memory test-slow test-sql linters
+.PHONY: test-sanitized test-races test-memory test-slow test-sql test-postgres linters
 test-sanitized: ## Unit tests and fuzz replay under AddressSanitizer and UBSan
 	@test/all.sh sanitized
 
@@ -10,12 +10,15 @@ test-races: ## Joins, threads and catalog clients in a server, under ThreadSanit
 test-memory: ## The same under AddressSanitizer
 	@SANITIZE=address test/all.sh server
 
-test-sql: ## SQL, isolation and differential tests on another server (PG=18)
+test-sql: ## SQL, isolation and differential tests on another server (PG=18, PG=cassert)
 	@test/all.sh sql
+
+test-postgres: ## PostgreSQL's own regression and isolation suites on lake tables, beside heap twins
+	@test/all.sh postgres
 
 # What .ci/run leaves out, or runs only in short.
 .PHONY: test-all
-test-all: ## Everything else: PostgreSQL 16 and 17, all stores and catalogs, and the long runs
+test-all: ## Everything else: PostgreSQL 16, 17 and one with assertions, all stores and catalogs, and the long runs
 	@test/everything.sh
 
 test-slow: ## The long TAP files, which test/tap/slow.txt lists

@@ -1,11 +1,12 @@
 #!/bin/bash
 # Prints the pg_config of a major version of PostgreSQL, for `PG=18 make regress` and the like.
 #   test/postgres.sh 18
+#   test/postgres.sh cassert     a server with --enable-cassert, built from the source of the system's
 # It prefers the system's server. Otherwise it installs conda-forge's with micromamba, below
 # BIFANG_POSTGRES, where the server's user can read it. The exit code is 77 if neither is to be had.
 major=$1
-[[ $major =~ ^[0-9]+$ ]] || {
-	echo "usage: test/postgres.sh MAJOR" >&2
+[[ $major =~ ^([0-9]+|cassert)$ ]] || {
+	echo "usage: test/postgres.sh MAJOR|cassert" >&2
 	exit 2
 }
 if [ -f "/usr/include/postgresql/$major/server/postgres.h" ] && [ -x "/usr/lib/postgresql/$major/bin/postgres" ]; then
@@ -32,8 +33,27 @@ install_server() {
 	use_system_compiler && chmod -R a+rX "$prefix" && touch "$prefix/ready"
 }
 
+# Such a server also overwrites freed memory, and warns about a write past the end of a chunk.
+build_server() {
+	local source part
+	source=$("$(dirname "$0")/postgres/source.sh") || exit
+	echo "building PostgreSQL with assertions; see $prefix/build.log" >&2
+	rm -rf "$prefix"
+	mkdir -p "$prefix/objects" && cd "$prefix/objects" || exit 1
+	# The server's makefiles generate their headers only when no other make has called them.
+	unset MAKEFLAGS MAKELEVEL MFLAGS
+	{
+		"$source/configure" --prefix="$prefix" --enable-cassert --with-icu --without-readline CFLAGS='-Og -g1' || exit 1
+		for part in . contrib/{citext,hstore,postgres_fdw,spi}; do
+			make -s -j"${JOBS:-2}" -C "$part" install || exit 1
+		done
+	} >"$prefix/build.log" 2>&1
+	cd / && rm -rf "$prefix/objects" && chmod -R a+rX "$prefix" && touch "$prefix/ready"
+}
+
 if [ ! -e "$prefix/ready" ]; then
 	mkdir -p "${prefix%/*}" && exec 9>"$prefix.lock" && flock 9 || exit 1
-	[ -e "$prefix/ready" ] || install_server || exit 1
+	if [ "$major" = cassert ]; then provide=build_server; else provide=install_server; fi
+	[ -e "$prefix/ready" ] || "$provide" || exit 1
 fi
 echo "$prefix/bin/pg_config"
