@@ -68,8 +68,8 @@ for my $case (
 	sql("CREATE FOREIGN TABLE m $columns SERVER lake") if $columns;
 	my $rows = sql(q{SELECT bifang.create_mirror('s', 'm'} . ($columns ? ')' : q{, 'lake')}));
 
-	$rows .= as_ann("INSERT INTO s VALUES (2, $value)") . sql(q{SELECT bifang.ingest('m')});
-	is(join(q{ }, $rows, grep { $_ ne 'ann' } slurp_file($node->logfile, $logged) =~ /LOG:\ \ runs\ as\ (\w+)/gx), 11, "$title: no code runs as the mirror's owner");
+	$rows .= as_ann("INSERT INTO s VALUES (2, $value); ALTER TABLE s ADD later d") . sql(q{SELECT bifang.ingest('m'); SELECT count(*) FROM bifang.verify_mirror('m')});
+	like(join(q{ }, $rows, grep { $_ ne 'ann' } slurp_file($node->logfile, $logged) =~ /LOG:\ \ runs\ as\ (\w+)/gx), qr/\A1[12]\n0\z/x, "$title: no code runs as the mirror's owner");
 	sql(q{DROP FOREIGN TABLE m; DROP TABLE s; SELECT bifang.drop_table('lake', 'public', 'm')});
 }
 
