@@ -197,9 +197,10 @@ note_table(Oid relid)
 	BifangOptions o = {0};
 	Relation rel;
 
-	/* An option that the dump itself has must not be taken for an assumption. */
+	/* An option that the dump itself has must not be taken for an assumption. Both came with 0.4.
+	 */
 	bifang_option_take(GetForeignTable(relid)->options, BIFANG_ON_TABLE, &o);
-	if (o.compatibility != BIFANG_RULES_CURRENT)
+	if (o.compatibility != BIFANG_RULES_CURRENT || o.direct_load != BIFANG_DIRECT_AUTO)
 		return;
 	rel = bifang_rows_open("restored_table", RowExclusiveLock);
 	bifang_rows_insert(rel, values, nulls);

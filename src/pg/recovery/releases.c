@@ -34,7 +34,7 @@ static const struct
 							 "catalog_intent", "catalog_intent_id_seq"}},
 	[BIFANG_RELEASE_0_4] = {"release",
 							{"release", "row_mark", "schema_mirror", "schema_mirror_table"}},
-	[BIFANG_RELEASE_0_5] = {"deleted_rows_idx", {NULL}}};
+	[BIFANG_RELEASE_0_5] = {NULL, {NULL}}};
 
 static bool
 alters_lake_table(const BifangOptions *o)
@@ -71,13 +71,13 @@ bifang_release_of_table(Oid relid)
 	const Oid first = bifang_rows_relid(releases[BIFANG_RELEASE_0_1].first_table);
 	BifangRelease release = BIFANG_RELEASE_0_1;
 
-	while (release < BIFANG_RELEASE_CURRENT)
+	for (BifangRelease next = release + 1; next <= BIFANG_RELEASE_CURRENT; next++)
 	{
-		const Oid next = bifang_rows_find(releases[release + 1].first_table);
+		const char *name = releases[next].first_table;
+		const Oid table = name != NULL ? bifang_rows_find(name) : InvalidOid;
 
-		if (!OidIsValid(next) || relid - first < next - first)
-			break;
-		release++;
+		if (OidIsValid(table) && relid - first >= table - first)
+			release = next;
 	}
 	return release;
 }

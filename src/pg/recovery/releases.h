@@ -6,9 +6,9 @@
  * update finds a table's release here, and a restore finds a dump's release in dumps.c. Both then
  * call bifang_release_keep_rules(), whose table lists all such options.
  *
- * In a database, the release follows from oids. Each release has a table that its predecessor
+ * In a database, the release follows from oids. A release has a table that its predecessor
  * lacked, and a foreign table that is older than this table was made by an earlier release.
- * pg_upgrade keeps these oids.
+ * pg_upgrade keeps these oids. Release 0.5 has no such table, so its foreign tables count as 0.4's.
  *
  * Callers are superusers.
  */

@@ -59,7 +59,9 @@ is(readings($node, restore('third', catalog_first(as_dump_of('0.3', $copies))), 
 is(readings($node, restore('third_inserts', as_dump_of('0.3', $inserts)), 'r'), $OF_THIRD, 'and with INSERT');
 
 sql(join q{}, map { "ALTER FOREIGN TABLE r.$_ OPTIONS (ADD compatibility '0.2');" } qw(folder pattern stars records));
+sql(q{ALTER FOREIGN TABLE t OPTIONS (ADD direct_load 'false')});
 restore('newest', catalog_first(dump_of()));
+is(sql(q{SELECT ftrelid::regclass FROM pg_foreign_table WHERE 'direct_load=false' = ANY (ftoptions)}, 'newest'), 't', 'a new dump keeps direct_load');
 is(readings($node, 'newest', 'r'), $OF_SECOND, 'a new dump keeps the option');
 is(sql(q{SELECT count(*), (SELECT count(*) FROM bifang.release) FROM pg_foreign_table WHERE 'compatibility=0.2' = ANY (ftoptions)}, 'newest'), '4|1', 'and adds none');
 
