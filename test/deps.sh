@@ -57,6 +57,8 @@ if [ "$for" = test ]; then
 	if apt-cache show "postgresql-$major-partman" >/dev/null 2>&1; then packages="$packages postgresql-$major-partman"; fi
 	# A mirror follows a table that pg_repack rewrites.
 	if apt-cache show "postgresql-$major-repack" >/dev/null 2>&1; then packages="$packages postgresql-$major-repack"; fi
+	# Translated statements are tested beside pgaudit's hooks.
+	if apt-cache show "postgresql-$major-pgaudit" >/dev/null 2>&1; then packages="$packages postgresql-$major-pgaudit"; fi
 fi
 
 missing=

@@ -14,6 +14,7 @@
 #include "utils/memutils.h"
 #include "utils/typcache.h"
 
+#include "pg/convert/domains.h"
 #include "pg/convert/literal.h"
 #include "pg/convert/typemap.h"
 #include "pg/server/encoding.h"
@@ -448,7 +449,7 @@ check_domain(BifangOut *o, int32 n, const Datum *values, const bool *isnull, con
 	error_context_stack = &callback;
 	for (int32 i = 0; i < n; i++)
 		if (parent == NULL || !parent[i])
-			domain_check(values[i], isnull[i], o->to.declared, &o->to.domain, o->cxt);
+			bifang_domain_check(values[i], isnull[i], o->to.declared, &o->to.domain, o->cxt);
 	error_context_stack = callback.previous;
 }
 

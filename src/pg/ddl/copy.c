@@ -8,7 +8,6 @@
 
 #include "access/relation.h"
 #include "catalog/namespace.h"
-#include "catalog/partition.h"
 #include "catalog/pg_type.h"
 #include "rewrite/rewriteHandler.h"
 #include "utils/builtins.h"
@@ -66,24 +65,6 @@ check_type(Form_pg_attribute att)
 				 errdetail("%s", why), errhint("Copy a query that casts the column to text.")));
 }
 
-/* A partition does not inherit the number of dimensions that an array was declared with. */
-static int
-declared_dimensions(Relation source, Form_pg_attribute att)
-{
-	const bool inherits = source != NULL && source->rd_rel->relispartition;
-	int n_dims = att->attndims;
-	ListCell *lc;
-
-	foreach (lc, inherits ? get_partition_ancestors(RelationGetRelid(source)) : NIL)
-	{
-		HeapTuple row = SearchSysCacheCopyAttName(lfirst_oid(lc), NameStr(att->attname));
-
-		if (row != NULL)
-			n_dims = Max(n_dims, ((Form_pg_attribute) GETSTRUCT(row))->attndims);
-	}
-	return n_dims;
-}
-
 static void
 append_default(StringInfo s, Relation source, Form_pg_attribute att)
 {
@@ -113,9 +94,10 @@ column_definitions(TupleDesc desc, Relation source, bool generated)
 		if (att->attisdropped)
 			continue;
 		check_type(att);
-		appendStringInfo(
-			&s, "%s%s %s", s.len == 0 ? "" : ", ", quote_identifier(NameStr(att->attname)),
-			bifang_type_sql(att->atttypid, att->atttypmod, declared_dimensions(source, att)));
+		appendStringInfo(&s, "%s%s %s", s.len == 0 ? "" : ", ",
+						 quote_identifier(NameStr(att->attname)),
+						 bifang_type_sql(att->atttypid, att->atttypmod,
+										 bifang_declared_dimensions(source, att)));
 		if (OidIsValid(att->attcollation) && att->attcollation != get_typcollation(att->atttypid))
 			appendStringInfo(&s, " COLLATE %s", generate_collation_name(att->attcollation));
 		if (source == NULL)

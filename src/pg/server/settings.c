@@ -564,6 +564,8 @@ bifang_prune_flags(void)
 	return flags;
 }
 
+bool bifang_translating;
+
 bool
 bifang_session_restores_dump(void)
 {
@@ -572,7 +574,8 @@ bifang_session_restores_dump(void)
 	const char *search_path = GetConfigOption("search_path", true, false);
 
 	/* --enable-row-security leaves row_security on. */
-	return check_bodies != NULL && strcmp(check_bodies, "off") == 0 && row_security != NULL &&
+	return !bifang_translating && check_bodies != NULL && strcmp(check_bodies, "off") == 0 &&
+		   row_security != NULL &&
 		   (strcmp(row_security, "off") == 0 || client_min_messages == WARNING) &&
 		   search_path != NULL && (search_path[0] == '\0' || strcmp(search_path, "\"\"") == 0);
 }

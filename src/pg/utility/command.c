@@ -3,17 +3,22 @@
  */
 #include "pg/utility/internal.h"
 
+#include "access/table.h"
 #include "access/xact.h"
 #include "catalog/namespace.h"
+#include "commands/defrem.h"
 #include "executor/executor.h"
+#include "foreign/foreign.h"
 #include "parser/parser.h"
 #include "rewrite/rewriteHandler.h"
 #include "utils/builtins.h"
 #include "utils/guc.h"
+#include "utils/lsyscache.h"
 #include "utils/snapmgr.h"
 
 #include "pg/capture/sql.h"
 #include "pg/catalog/option/options.h"
+#include "pg/keys/apply.h"
 #include "pg/server/version.h"
 
 /* Event triggers make and drop the lake table, and none fires for a subcommand. */
@@ -27,6 +32,17 @@ bifang_utility_pass(const BifangUtility *u, void *stmt)
 	planned->utilityStmt = stmt;
 	u->next(planned, u->text, false, needs_triggers ? PROCESS_UTILITY_QUERY : u->context, u->params,
 			u->env, u->dest, u->completion);
+}
+
+void
+bifang_utility_pass_part(const BifangUtility *u, void *stmt)
+{
+	PlannedStmt *planned = memcpy(palloc(sizeof *planned), u->planned, sizeof *planned);
+
+	planned->utilityStmt = stmt;
+	planned->queryId = 0;
+	u->next(planned, u->text, false, PROCESS_UTILITY_SUBCOMMAND, u->params, u->env, None_Receiver,
+			NULL);
 }
 
 void
@@ -59,9 +75,6 @@ bifang_utility_run(const BifangUtility *u, Query *query, DestReceiver *dest)
 		PlannedStmt *plan = pg_plan_query(lfirst(lc), u->text, 0, u->params);
 		QueryDesc *run;
 
-		if (plan->commandType == CMD_UTILITY)
-			ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
-							errmsg("a rule with a utility statement is not supported here")));
 		CommandCounterIncrement();
 		PushCopiedSnapshot(GetActiveSnapshot());
 		UpdateActiveSnapshotCommandId();
@@ -131,4 +144,42 @@ bifang_utility_names(const List *names)
 	foreach (lc, names)
 		appendStringInfo(&s, "%s%s", s.len > 0 ? ", " : "", quote_identifier(strVal(lfirst(lc))));
 	return s.data;
+}
+
+char *
+bifang_utility_option_of(Oid relid, const char *name)
+{
+	DefElem *option = bifang_utility_option(GetForeignTable(relid)->options, name);
+
+	return option != NULL ? defGetString(option) : NULL;
+}
+
+List *
+bifang_utility_key_columns(Oid relid)
+{
+	Relation rel = table_open(relid, AccessShareLock);
+	List *names = NIL;
+	ListCell *lc;
+
+	foreach (lc, bifang_key_attnums(rel))
+		names = lappend(names, makeString(get_attname(relid, (AttrNumber) lfirst_int(lc), false)));
+	table_close(rel, NoLock);
+	return names;
+}
+
+List *
+bifang_utility_require(const List *columns)
+{
+	List *cmds = NIL;
+	ListCell *lc;
+
+	foreach (lc, columns)
+	{
+		AlterTableCmd *cmd = makeNode(AlterTableCmd);
+
+		cmd->subtype = AT_SetNotNull;
+		cmd->name = strVal(lfirst(lc));
+		cmds = lappend(cmds, cmd);
+	}
+	return cmds;
 }

@@ -6,13 +6,15 @@
 #include "access/table.h"
 #include "commands/copy.h"
 #include "commands/defrem.h"
-#include "executor/spi.h"
 #include "miscadmin.h"
 #include "nodes/makefuncs.h"
 #include "parser/analyze.h"
+#include "rewrite/rewriteHandler.h"
 #include "utils/builtins.h"
 #include "utils/guc.h"
+#include "utils/lsyscache.h"
 #include "utils/rel.h"
+#include "utils/rls.h"
 #include "utils/ruleutils.h"
 
 #include "pg/capture/sql.h"
@@ -34,21 +36,36 @@ path_of(const CopyStmt *stmt)
 	return stmt->filename != NULL && !stmt->is_program ? stmt->filename : "";
 }
 
-/* The columns that the statement copies, with their types if `with_types`. */
+/* The columns that the statement copies. They have no domains and type modifiers, so that a value
+ * is rounded and checked when it enters the table. */
+static TupleDesc
+columns_of(const CopyStmt *stmt, Relation rel)
+{
+	const List *attnums = CopyGetAttnums(RelationGetDescr(rel), rel, stmt->attlist);
+	TupleDesc columns = CreateTemplateTupleDesc(list_length(attnums));
+
+	for (int i = 0; i < columns->natts; i++)
+	{
+		Form_pg_attribute att = TupleDescAttr(RelationGetDescr(rel), list_nth_int(attnums, i) - 1);
+
+		TupleDescInitEntry(columns, (AttrNumber) (i + 1), NameStr(att->attname),
+						   getBaseType(att->atttypid), -1, att->attndims);
+	}
+	return columns;
+}
+
 static char *
-columns_of(const CopyStmt *stmt, Relation rel, bool with_types)
+list_of(TupleDesc columns, bool with_types)
 {
 	StringInfoData s;
-	ListCell *lc;
 
 	initStringInfo(&s);
-	foreach (lc, CopyGetAttnums(RelationGetDescr(rel), rel, stmt->attlist))
+	for (int i = 0; i < columns->natts; i++)
 	{
-		Form_pg_attribute att = TupleDescAttr(RelationGetDescr(rel), lfirst_int(lc) - 1);
+		Form_pg_attribute att = TupleDescAttr(columns, i);
 
-		appendStringInfo(
-			&s, "%s%s %s", s.len > 0 ? ", " : "", quote_identifier(NameStr(att->attname)),
-			with_types ? bifang_type_sql(att->atttypid, att->atttypmod, att->attndims) : "");
+		appendStringInfo(&s, "%s%s %s", i > 0 ? ", " : "", quote_identifier(NameStr(att->attname)),
+						 with_types ? bifang_type_sql(att->atttypid, -1, att->attndims) : "");
 	}
 	return s.data;
 }
@@ -60,7 +77,7 @@ copy_as_query(CopyStmt *stmt)
 	Relation rel = table_openrv(stmt->relation, AccessShareLock);
 
 	stmt->query = bifang_utility_parse(
-		psprintf("SELECT %s FROM %s%s", columns_of(stmt, rel, false),
+		psprintf("SELECT %s FROM %s%s", list_of(columns_of(stmt, rel), false),
 				 rel->rd_rel->relkind == RELKIND_PARTITIONED_TABLE ? "" : "ONLY ",
 				 bifang_qualified_name(RelationGetRelid(rel))));
 	stmt->relation = NULL;
@@ -79,30 +96,57 @@ analyze(const BifangUtility *u, Node *stmt)
 
 /* ---- Parquet ---- */
 
-static uint64
-import_parquet(const BifangUtility *u, const CopyStmt *stmt)
+/* PostgreSQL's COPY refuses an updatable view and a table with row-level security. */
+static bool
+needs_insert(Relation rel)
+{
+	if (rel->rd_rel->relkind == RELKIND_VIEW)
+		return rel->trigdesc == NULL || !rel->trigdesc->trig_insert_instead_row;
+	return check_enable_rls(RelationGetRelid(rel), InvalidOid, false) == RLS_ENABLED;
+}
+
+/* Returns NULL if a rule would fire. */
+static Query *
+insert_for(const BifangUtility *u, const CopyStmt *stmt, Oid relid, TupleDesc columns)
+{
+	InsertStmt *insert =
+		castNode(InsertStmt, bifang_utility_parse(psprintf(
+								 "INSERT INTO %s (%s) OVERRIDING SYSTEM VALUE SELECT * FROM "
+								 "bifang.read_parquet(%s) AS %s (%s)",
+								 bifang_qualified_name(relid), list_of(columns, false),
+								 quote_literal_cstr(stmt->filename),
+								 quote_identifier(get_rel_name(relid)), list_of(columns, true))));
+	const List *rewritten;
+	Query *query;
+
+	castNode(SelectStmt, insert->selectStmt)->whereClause = copyObjectImpl(stmt->whereClause);
+	query = analyze(u, (Node *) insert);
+	rewritten = QueryRewrite(copyObjectImpl(query));
+	return list_length(rewritten) == 1 &&
+				   linitial_node(Query, rewritten)->querySource == QSRC_ORIGINAL
+			   ? query
+			   : NULL;
+}
+
+static void
+import_parquet(const BifangUtility *u, CopyStmt *stmt)
 {
 	Relation rel = table_openrv(stmt->relation, AccessShareLock);
-	InsertStmt *insert =
-		castNode(InsertStmt,
-				 bifang_utility_parse(psprintf(
-					 "INSERT INTO %s (%s) OVERRIDING SYSTEM VALUE SELECT * FROM "
-					 "bifang.read_parquet(%s) AS %s (%s)",
-					 bifang_qualified_name(RelationGetRelid(rel)), columns_of(stmt, rel, false),
-					 quote_literal_cstr(stmt->filename),
-					 quote_identifier(RelationGetRelationName(rel)), columns_of(stmt, rel, true))));
+	TupleDesc columns = columns_of(stmt, rel);
+	Query *insert = needs_insert(rel) ? insert_for(u, stmt, RelationGetRelid(rel), columns) : NULL;
 	BifangHint hint = {ERRCODE_UNDEFINED_FILE, "The files must exist and have all columns. To copy "
 											   "only some, write COPY name (a, b) FROM."};
 	ErrorContextCallback context = {error_context_stack, bifang_utility_add_hint, &hint};
-	uint64 rows;
 
+	if (!rel->rd_islocaltemp)
+		PreventCommandIfReadOnly("COPY FROM");
 	table_close(rel, NoLock);
-	PreventCommandIfReadOnly("COPY FROM");
-	castNode(SelectStmt, insert->selectStmt)->whereClause = stmt->whereClause;
 	error_context_stack = &context;
-	rows = bifang_utility_run(u, analyze(u, (Node *) insert), None_Receiver);
+	if (insert != NULL)
+		bifang_utility_complete(u, CMDTAG_COPY, bifang_utility_run(u, insert, None_Receiver));
+	else
+		bifang_utility_copy_parquet(u, stmt, columns);
 	error_context_stack = context.previous;
-	return rows;
 }
 
 static char *
@@ -122,11 +166,10 @@ text_of(Query *query)
 	return text;
 }
 
-static uint64
+static void
 export_parquet(const BifangUtility *u, CopyStmt *stmt, DefElem *compression)
 {
 	const char *sql;
-	uint64 rows;
 
 	if (stmt->relation != NULL)
 		copy_as_query(stmt);
@@ -134,11 +177,7 @@ export_parquet(const BifangUtility *u, CopyStmt *stmt, DefElem *compression)
 				   quote_literal_cstr(text_of(analyze(u, stmt->query))),
 				   quote_literal_cstr(stmt->filename),
 				   quote_literal_cstr(compression != NULL ? defGetString(compression) : "zstd"));
-	if (SPI_connect() != SPI_OK_CONNECT || SPI_execute(sql, false, 0) != SPI_OK_SELECT)
-		elog(ERROR, "could not export the query");
-	rows = strtou64(SPI_getvalue(SPI_tuptable->vals[0], SPI_tuptable->tupdesc, 1), NULL, 10);
-	SPI_finish();
-	return rows;
+	bifang_utility_complete(u, CMDTAG_COPY, bifang_utility_copy_number(u, sql));
 }
 
 static void
@@ -158,9 +197,10 @@ copy_parquet(const BifangUtility *u, CopyStmt *stmt, DefElem *format)
 		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
 						errmsg("COPY of Parquet needs a file on the server, or a URI"),
 						errhint("For a file of the client, use FORMAT csv.")));
-	bifang_utility_complete(u, CMDTAG_COPY,
-							stmt->is_from ? import_parquet(u, stmt)
-										  : export_parquet(u, stmt, compression));
+	if (stmt->is_from)
+		import_parquet(u, stmt);
+	else
+		export_parquet(u, stmt, compression);
 }
 
 /* ---- the statement ---- */

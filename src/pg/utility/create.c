@@ -144,12 +144,17 @@ take_key(List *elements, const ColumnDef *column, CreateForeignTableStmt *stmt, 
 							errmsg("multiple primary keys for table \"%s\" are not allowed",
 								   stmt->base.relation->relname)));
 		*key = column != NULL ? list_make1(makeString(column->colname)) : bifang_utility_key_of(c);
+		if (c->conname != NULL)
+			stmt->options =
+				lappend(stmt->options,
+						makeDefElem("primary_key_name", (Node *) makeString(c->conname), -1));
 		elements = foreach_delete_current(elements, lc);
 	}
 	return elements;
 }
 
-static void
+/* Returns the key's columns that the table inherits, and so cannot declare NOT NULL. */
+static List *
 declare_key(CreateForeignTableStmt *stmt)
 {
 	List *key = NIL;
@@ -157,7 +162,7 @@ declare_key(CreateForeignTableStmt *stmt)
 
 	stmt->base.tableElts = take_key(stmt->base.tableElts, NULL, stmt, &key);
 	if (key == NIL)
-		return;
+		return NIL;
 	stmt->options =
 		lappend(stmt->options,
 				makeDefElem("primary_key", (Node *) makeString(bifang_utility_names(key)), -1));
@@ -173,8 +178,10 @@ declare_key(CreateForeignTableStmt *stmt)
 			not_null->location = -1;
 			bifang_constraint_enforce(not_null);
 			column->constraints = lappend(column->constraints, not_null);
+			key = list_delete(key, makeString(column->colname));
 		}
 	}
+	return stmt->base.inhRelations != NIL ? key : NIL;
 }
 
 BifangHint
@@ -204,39 +211,70 @@ bifang_utility_constraints_hint(const List *elements)
 
 /* ---- the statements ---- */
 
-static void
-create_foreign(const BifangUtility *u, CreateForeignTableStmt *stmt, const List *comments)
+/* What is left to do when the table exists. */
+typedef struct Creation
 {
-	Oid existing = InvalidOid;
-	BifangHint hint;
+	RangeVar *name; /* with its schema */
+	List *comments;
+	List *required;
+	BifangStep fill;
+} Creation;
+
+static void
+finish_table(const BifangUtility *u, Node *stmt, void *arg)
+{
+	const Creation *c = arg;
+	AlterTableStmt *alter = makeNode(AlterTableStmt);
+	Oid relid = RangeVarGetRelid(c->name, NoLock, false);
 	ListCell *lc;
 
-	if (comments != NIL)
-		existing = get_relname_relid(stmt->base.relation->relname,
-									 RangeVarGetCreationNamespace(stmt->base.relation));
-	declare_key(stmt);
-	hint = bifang_utility_constraints_hint(stmt->base.tableElts);
-	if (hint.text == NULL && stmt->base.partbound != NULL)
-		hint = (BifangHint){ERRCODE_WRONG_OBJECT_TYPE,
-							"A table with lake partitions can have no unique index or foreign key. "
-							"Give each partition a PRIMARY KEY instead."};
-	bifang_utility_pass_hinted(u, stmt, hint);
-	CommandCounterIncrement();
-	foreach (lc, OidIsValid(existing) ? NIL : comments)
-		bifang_utility_pass(u, lfirst(lc));
+	alter->relation = c->name;
+	alter->objtype = OBJECT_FOREIGN_TABLE;
+	alter->cmds = bifang_utility_require(c->required);
+	if (alter->cmds != NIL)
+		bifang_utility_pass_part(u, alter);
+	foreach (lc, c->comments)
+		bifang_utility_pass_part(u, lfirst(lc));
+	if (c->fill != NULL)
+		c->fill(u, stmt, &relid);
+}
+
+static void
+create_foreign(const BifangUtility *u, CreateForeignTableStmt *stmt, Creation c)
+{
+	BifangTyped how = {.arg = &c};
+
+	c.required = declare_key(stmt);
+	if (c.comments != NIL || c.required != NIL || c.fill != NULL)
+	{
+		const Oid schema = RangeVarGetCreationNamespace(stmt->base.relation);
+
+		c.name = makeRangeVar(get_namespace_name(schema), stmt->base.relation->relname, -1);
+		how.finish = OidIsValid(get_relname_relid(c.name->relname, schema)) ? NULL : finish_table;
+	}
+	how.hint = bifang_utility_constraints_hint(stmt->base.tableElts);
+	if (how.hint.text == NULL && stmt->base.partbound != NULL)
+		how.hint =
+			(BifangHint){ERRCODE_WRONG_OBJECT_TYPE,
+						 "A table with lake partitions can have no unique index or foreign key. "
+						 "Give each partition a PRIMARY KEY instead."};
+	bifang_utility_pass_typed(u, stmt, how);
 }
 
 bool
 bifang_utility_create_foreign(const BifangUtility *u, Node *stmt)
 {
 	CreateForeignTableStmt *create = (CreateForeignTableStmt *) stmt;
+	Creation c = {0};
 
 	if (u->context == PROCESS_UTILITY_SUBCOMMAND ||
 		!is_ours(GetForeignServerByName(create->servername, true)))
 		return false;
-	create_foreign(u, create,
-				   BIFANG_FOREIGN_TABLES_HAVE_LIKE ? NIL
-												   : bifang_utility_expand_like(&create->base));
+	if (BIFANG_FOREIGN_TABLES_HAVE_LIKE)
+		bifang_utility_warn_of_like(&create->base);
+	else
+		c.comments = bifang_utility_expand_like(create);
+	create_foreign(u, create, c);
 	return true;
 }
 
@@ -249,11 +287,11 @@ is_temporary(const RangeVar *name)
 }
 
 void
-bifang_utility_create_lake(const BifangUtility *u, CreateStmt *stmt)
+bifang_utility_create_lake(const BifangUtility *u, CreateStmt *stmt, BifangStep fill)
 {
 	CreateForeignTableStmt *create = makeNode(CreateForeignTableStmt);
 	DefElem *server = bifang_utility_option(stmt->options, "server");
-	const List *comments = bifang_utility_expand_like(stmt);
+	Creation c = {.fill = fill};
 	ListCell *lc;
 
 	if (is_temporary(stmt->relation) || stmt->tablespacename != NULL || stmt->ofTypename != NULL ||
@@ -267,7 +305,6 @@ bifang_utility_create_lake(const BifangUtility *u, CreateStmt *stmt)
 						errmsg("option \"location\" does not apply to a new lake table"),
 						errhint("New tables go into the server's \"warehouse\". To read existing "
 								"files, write CREATE FOREIGN TABLE.")));
-	create->servername = choose_server(server);
 	foreach (lc, list_delete_ptr(stmt->options, server))
 		create->options = lappend(
 			create->options, makeDefElem(lfirst_node(DefElem, lc)->defname,
@@ -282,7 +319,9 @@ bifang_utility_create_lake(const BifangUtility *u, CreateStmt *stmt)
 	create->base.type = T_CreateForeignTableStmt;
 	create->base.options = NIL;
 	create->base.accessMethod = NULL;
-	create_foreign(u, create, comments);
+	c.comments = bifang_utility_expand_like(create);
+	create->servername = choose_server(server);
+	create_foreign(u, create, c);
 }
 
 bool
@@ -320,6 +359,7 @@ bifang_utility_create(const BifangUtility *u, Node *stmt)
 
 	if (create->partspec != NULL)
 	{
+		(void) bifang_utility_like_lake(create);
 		if (create->accessMethod == NULL || strcmp(create->accessMethod, METHOD) != 0)
 			return false;
 		bifang_utility_pass_hinted(
@@ -334,8 +374,8 @@ bifang_utility_create(const BifangUtility *u, Node *stmt)
 		create->accessMethod = method_of_parent(create);
 	given = create->accessMethod;
 	if (bifang_utility_wants_lake(&create->accessMethod, create->relation, true))
-		bifang_utility_create_lake(u, create);
-	else if (create->accessMethod != given)
+		bifang_utility_create_lake(u, create, NULL);
+	else if (bifang_utility_like_lake(create) || create->accessMethod != given)
 		bifang_utility_pass(u, create);
 	else
 		return false;

@@ -9,7 +9,6 @@
 #include "access/table.h"
 #include "access/xact.h"
 #include "catalog/namespace.h"
-#include "commands/createas.h"
 #include "commands/defrem.h"
 #include "commands/prepare.h"
 #include "executor/executor.h"
@@ -19,6 +18,7 @@
 
 #include "pg/apply/writer.h"
 #include "pg/catalog/option/options.h"
+#include "pg/write/query.h"
 #include "pg/write/table.h"
 
 typedef struct Receiver
@@ -69,18 +69,18 @@ end_nothing(DestReceiver *dest)
 }
 
 static TupleDesc
-result_of(const Query *query)
+result_of(Query *query)
 {
 	PreparedStatement *prepared;
 
 	if (query->commandType != CMD_UTILITY)
-		return ExecCleanTypeFromTL(query->targetList);
+		return bifang_query_result(query);
 	prepared = FetchPreparedStatement(castNode(ExecuteStmt, query->utilityStmt)->name, true);
 	if (prepared->plansource->commandTag != CMDTAG_SELECT ||
 		prepared->plansource->resultDesc == NULL)
 		ereport(ERROR,
 				(errcode(ERRCODE_WRONG_OBJECT_TYPE), errmsg("prepared statement is not a SELECT")));
-	return FetchPreparedStatementResultDesc(prepared);
+	return bifang_prepared_result(prepared->plansource);
 }
 
 /* A column definition without a collation would get the default one. */
@@ -111,12 +111,14 @@ definition_of(const IntoClause *into, TupleDesc desc)
 	for (int i = 0; i < desc->natts; i++)
 	{
 		Form_pg_attribute att = TupleDescAttr(desc, i);
-
-		create->tableElts = lappend(
-			create->tableElts,
+		ColumnDef *column =
 			makeColumnDef(i < list_length(into->colNames) ? strVal(list_nth(into->colNames, i))
 														  : NameStr(att->attname),
-						  att->atttypid, att->atttypmod, att->attcollation));
+						  att->atttypid, att->atttypmod, att->attcollation);
+
+		for (int k = 0; k < att->attndims && att->attndims > 1; k++)
+			column->typeName->arrayBounds = lappend(column->typeName->arrayBounds, makeInteger(-1));
+		create->tableElts = lappend(create->tableElts, column);
 	}
 	create->relation = into->rel;
 	create->options = into->options;
@@ -139,10 +141,11 @@ writing_of(Relation rel)
 }
 
 /* The writer's snapshot is newer than the statement's, which the query has to use. */
-static uint64
-fill(const BifangUtility *u, Query *query, Oid relid)
+static void
+fill(const BifangUtility *u, Node *stmt, void *relid)
 {
-	Relation rel = table_open(relid, RowExclusiveLock);
+	Query *query = copyObjectImpl(castNode(CreateTableAsStmt, u->planned->utilityStmt)->query);
+	Relation rel = table_open(*(Oid *) relid, RowExclusiveLock);
 	const BifangWriting how = writing_of(rel);
 	Snapshot snap = GetActiveSnapshot();
 	Receiver r = {{receive, check_columns, end_nothing, end_nothing, DestIntoRel},
@@ -165,7 +168,7 @@ fill(const BifangUtility *u, Query *query, Oid relid)
 	bifang_row_writer_end(r.writer);
 	ExecDropSingleTupleTableSlot(r.row);
 	table_close(rel, NoLock);
-	return done.nprocessed;
+	bifang_utility_complete(u, CMDTAG_SELECT, done.nprocessed);
 }
 
 bool
@@ -176,7 +179,6 @@ bifang_utility_create_as(const BifangUtility *u, Node *stmt)
 	const char *given = into->accessMethod;
 	const DefElem *managed = bifang_utility_option(into->options, "managed");
 	Query *query = castNode(Query, as->query);
-	Oid schema;
 
 	if (!bifang_utility_wants_lake(&into->accessMethod, into->rel, as->objtype == OBJECT_TABLE))
 	{
@@ -188,13 +190,11 @@ bifang_utility_create_as(const BifangUtility *u, Node *stmt)
 		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
 						errmsg("CREATE TABLE AS always makes a managed lake table"),
 						errhint("Leave out the option \"managed\", and drop it afterwards.")));
-	if (CreateTableAsRelExists(as))
-		return true;
-	schema = RangeVarGetCreationNamespace(into->rel);
-	bifang_utility_create_lake(u, definition_of(into, result_of(query)));
-	if (!into->skipData)
-		bifang_utility_complete(u, CMDTAG_SELECT,
-								fill(u, query, get_relname_relid(into->rel->relname, schema)));
+	/* PostgreSQL skips or refuses the statement before it asks for the access method. */
+	if (OidIsValid(get_relname_relid(into->rel->relname, RangeVarGetCreationNamespace(into->rel))))
+		return false;
+	bifang_utility_create_lake(u, definition_of(into, result_of(query)),
+							   into->skipData ? NULL : fill);
 	return true;
 }
 

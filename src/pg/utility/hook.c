@@ -27,6 +27,7 @@ static const struct
 					{T_CopyStmt, bifang_utility_copy}};
 
 static ProcessUtility_hook_type next_hook;
+static bool saw_statement; /* so the library was loaded before the present one */
 
 static void
 process(PlannedStmt *planned, const char *text, bool is_read_only, ProcessUtilityContext context,
@@ -42,6 +43,7 @@ process(PlannedStmt *planned, const char *text, bool is_read_only, ProcessUtilit
 							 dest,
 							 completion};
 
+	saw_statement = true;
 	for (int i = 0; i < (int) lengthof(translations); i++)
 		if (translations[i].tag == nodeTag(planned->utilityStmt) && !IsBinaryUpgrade &&
 			OidIsValid(get_foreign_data_wrapper_oid("bifang_fdw", true)) &&
@@ -60,9 +62,10 @@ bifang_access_method(PG_FUNCTION_ARGS)
 		 errmsg("access method \"bifang\" cannot be used in this statement"),
 		 errdetail(
 			 "It works in CREATE TABLE and CREATE TABLE AS, if the library is loaded before."),
-		 errhint(
-			 "Add bifang_fdw to shared_preload_libraries, or run the statement again in this "
-			 "session. To copy an existing table, use CREATE TABLE ... USING bifang AS TABLE.")));
+		 saw_statement
+			 ? errhint("To copy an existing table, use CREATE TABLE ... USING bifang AS TABLE.")
+			 : errhint("Add bifang_fdw to shared_preload_libraries, or run the statement again in "
+					   "this session.")));
 	PG_RETURN_NULL();
 }
 

@@ -1,28 +1,30 @@
 /*
- * pg/utility/like.c: the clause LIKE of a new lake table.
+ * pg/utility/like.c: the clause LIKE, where the new table or its source is a lake table.
  *
  * The source's definition is written as SQL and parsed again, so its column numbers do not matter.
  */
 #include "pg/utility/internal.h"
 
+#include "access/genam.h"
 #include "access/relation.h"
 #include "catalog/namespace.h"
 #include "catalog/objectaddress.h"
 #include "commands/comment.h"
 #include "executor/spi.h"
 #include "miscadmin.h"
+#include "nodes/makefuncs.h"
 #include "utils/acl.h"
 #include "utils/guc.h"
 #include "utils/lsyscache.h"
 #include "utils/rel.h"
 
 #include "pg/capture/sql.h"
+#include "pg/catalog/option/options.h"
 
-/* Its arguments: the table, and whether defaults, generated columns, identities, checks and the key
- * are included. */
+/* Its arguments: the table, and whether defaults, generated columns, identities and checks are
+ * included. */
 #define ELEMENTS_SQL                                                                               \
-	"WITH o (rel, defaults, generated, identities, checks, key) AS (VALUES (%u::oid, %s, %s, %s, " \
-	"%s, %s))"                                                                                     \
+	"WITH o (rel, defaults, generated, identities, checks) AS (VALUES (%u::oid, %s, %s, %s, %s))"  \
 	" SELECT string_agg(element, ', ' ORDER BY attnum, element) FROM o, LATERAL ("                 \
 	" SELECT attnum, concat_ws(' ', quote_ident(attname),"                                         \
 	"  format_type(atttypid, atttypmod) || repeat('[]', attndims - 1),"                            \
@@ -43,14 +45,16 @@
 	"e"                                                                                            \
 	" WHERE attrelid = rel AND attnum > 0 AND NOT attisdropped"                                    \
 	" UNION ALL SELECT NULL, format('CONSTRAINT %%I %%s', conname, pg_get_constraintdef(oid))"     \
-	" FROM pg_constraint WHERE conrelid = rel AND (contype = 'c' AND checks OR contype = 'p' AND " \
-	"key)"                                                                                         \
-	" UNION ALL SELECT NULL, 'PRIMARY KEY (' || (SELECT string_agg(coalesce((SELECT "              \
-	"quote_ident(attname)"                                                                         \
-	"   FROM pg_attribute WHERE attrelid = rel AND attname = trim(name)), name), ',' ORDER BY n)"  \
-	"  FROM string_to_table(option_value, ',') WITH ORDINALITY k (name, n)) || ')'"                \
-	" FROM pg_foreign_table, pg_options_to_table(ftoptions)"                                       \
-	" WHERE ftrelid = rel AND option_name = 'primary_key' AND key) e (attnum, element)"
+	" FROM pg_constraint WHERE conrelid = rel AND contype = 'c' AND checks) e (attnum, element)"
+
+/* The options of a lake table that a copy gets, and with which part of the source. */
+static const struct
+{
+	char *name;
+	bits32 part;
+} copied_options[] = {{"partition_by", CREATE_TABLE_LIKE_STORAGE},
+					  {"key_column", CREATE_TABLE_LIKE_INDEXES},
+					  {"on_conflict", CREATE_TABLE_LIKE_INDEXES}};
 
 static const char *
 includes(const TableLikeClause *like, bits32 what)
@@ -71,8 +75,7 @@ elements_of(const TableLikeClause *like, Oid relid)
 	if (SPI_execute(psprintf(ELEMENTS_SQL, relid, includes(like, CREATE_TABLE_LIKE_DEFAULTS),
 							 includes(like, CREATE_TABLE_LIKE_GENERATED),
 							 includes(like, CREATE_TABLE_LIKE_IDENTITY),
-							 includes(like, CREATE_TABLE_LIKE_CONSTRAINTS),
-							 includes(like, CREATE_TABLE_LIKE_INDEXES)),
+							 includes(like, CREATE_TABLE_LIKE_CONSTRAINTS)),
 					false, 0) != SPI_OK_SELECT)
 		elog(ERROR, "could not read the definition of relation %u", relid);
 	MemoryContextSwitchTo(caller);
@@ -123,26 +126,155 @@ open_source(const TableLikeClause *like)
 	return source;
 }
 
-List *
-bifang_utility_expand_like(CreateStmt *stmt)
+/* ---- keys ---- */
+
+static void
+warn_of_index(Relation source, const char *what)
 {
+	ereport(WARNING, (errmsg("%s of \"%s\" is not copied", what, RelationGetRelationName(source)),
+					  errdetail("The new table will accept rows that it forbids.")));
+}
+
+/* Returns the columns of the primary key, as String, if the new table can take it. Warns of each
+ * other index that forbids rows. */
+static List *
+key_of(const TableLikeClause *like, Relation source, bool takes_key)
+{
+	const Oid relid = RelationGetRelid(source);
+	List *key = NIL;
+	ListCell *lc;
+
+	if ((like->options & CREATE_TABLE_LIKE_INDEXES) == 0)
+		return NIL;
+	if (bifang_table_is_ours(relid))
+		key = bifang_utility_key_columns(relid);
+	if (key != NIL && !takes_key)
+		warn_of_index(source, "the primary key");
+	foreach (lc, RelationGetIndexList(source))
+	{
+		Relation index = index_open(lfirst_oid(lc), AccessShareLock);
+		const FormData_pg_index *is = index->rd_index;
+
+		if (takes_key && is->indisprimary && is->indimmediate && !is->indisexclusion)
+			for (int i = 0; i < is->indnkeyatts; i++)
+				key = lappend(key, makeString(get_attname(relid, is->indkey.values[i], false)));
+		else if (is->indisunique || is->indisexclusion)
+			warn_of_index(source, psprintf("index \"%s\"", RelationGetRelationName(index)));
+		index_close(index, AccessShareLock);
+	}
+	return takes_key ? key : NIL;
+}
+
+/* The elements that declare it. */
+static List *
+constraint_of(const List *key)
+{
+	return key == NIL ? NIL
+					  : castNode(CreateStmt,
+								 bifang_utility_parse(psprintf("CREATE TABLE t (PRIMARY KEY (%s))",
+															   bifang_utility_names(key))))
+							->tableElts;
+}
+
+static bool
+has_key(const List *elements)
+{
+	ListCell *lc;
+
+	foreach (lc, elements)
+		if (IsA(lfirst(lc), ColumnDef) ? has_key(lfirst_node(ColumnDef, lc)->constraints)
+									   : IsA(lfirst(lc), Constraint) &&
+											 lfirst_node(Constraint, lc)->contype == CONSTR_PRIMARY)
+			return true;
+	return false;
+}
+
+/* ---- the statement ---- */
+
+/* The statement's own options come first. */
+static void
+copy_options(const TableLikeClause *like, Oid source, CreateForeignTableStmt *stmt)
+{
+	for (int i = 0; i < (int) lengthof(copied_options); i++)
+	{
+		char *name = copied_options[i].name;
+		char *value = bifang_utility_option_of(source, name);
+
+		if (value != NULL && (like->options & copied_options[i].part) != 0 &&
+			bifang_utility_option(stmt->options, name) == NULL)
+			stmt->options =
+				lappend(stmt->options, makeDefElem(name, (Node *) makeString(value), -1));
+	}
+}
+
+/* CREATE FOREIGN TABLE may name files, or a lake table that exists with another layout. */
+List *
+bifang_utility_expand_like(CreateForeignTableStmt *stmt)
+{
+	const bool is_new = bifang_utility_option(stmt->options, "managed") != NULL;
+	const bool has_own_key = has_key(stmt->base.tableElts) ||
+							 bifang_utility_option(stmt->options, "primary_key") != NULL;
 	List *elements = NIL;
 	List *comments = NIL;
+	ListCell *lc;
+
+	foreach (lc, stmt->base.tableElts)
+	{
+		const TableLikeClause *like = lfirst(lc);
+		Relation source = IsA(like, TableLikeClause) ? open_source(like) : NULL;
+
+		if (source == NULL)
+		{
+			elements = lappend(elements, lfirst(lc));
+			continue;
+		}
+		elements = list_concat(elements, elements_of(like, RelationGetRelid(source)));
+		elements = list_concat(elements, constraint_of(key_of(like, source, !has_own_key)));
+		if (is_new && bifang_table_is_ours(RelationGetRelid(source)))
+			copy_options(like, RelationGetRelid(source), stmt);
+		if ((like->options & CREATE_TABLE_LIKE_COMMENTS) != 0)
+			comments = list_concat(comments, comments_of(source, stmt->base.relation));
+		relation_close(source, NoLock);
+	}
+	stmt->base.tableElts = elements;
+	return comments;
+}
+
+void
+bifang_utility_warn_of_like(const CreateStmt *stmt)
+{
+	ListCell *lc;
+
+	foreach (lc, stmt->tableElts)
+		if (IsA(lfirst(lc), TableLikeClause))
+		{
+			Relation source = open_source(lfirst(lc));
+
+			(void) key_of(lfirst(lc), source, false);
+			relation_close(source, NoLock);
+		}
+}
+
+/* A partitioned table with a key could have no lake partitions. */
+bool
+bifang_utility_like_lake(CreateStmt *stmt)
+{
+	const bool takes_key = stmt->partspec == NULL && !has_key(stmt->tableElts);
+	List *keys = NIL;
 	ListCell *lc;
 
 	foreach (lc, stmt->tableElts)
 	{
 		const TableLikeClause *like = lfirst(lc);
-		Relation source = IsA(like, TableLikeClause) ? open_source(like) : NULL;
 
-		elements =
-			list_concat(elements, source != NULL ? elements_of(like, RelationGetRelid(source))
-												 : list_make1(lfirst(lc)));
-		if (source != NULL && (like->options & CREATE_TABLE_LIKE_COMMENTS) != 0)
-			comments = list_concat(comments, comments_of(source, stmt->relation));
-		if (source != NULL)
+		if (IsA(like, TableLikeClause) && OidIsValid(bifang_utility_table(like->relation)))
+		{
+			Relation source = open_source(like);
+
+			keys = list_concat(keys, constraint_of(key_of(like, source, takes_key)));
 			relation_close(source, NoLock);
+		}
 	}
-	stmt->tableElts = elements;
-	return comments;
+	stmt->tableElts = list_concat(stmt->tableElts, keys);
+	return keys != NIL;
 }

@@ -1,25 +1,32 @@
 /*
- * pg/utility/staging.c: COPY to and from a store, in PostgreSQL's own formats.
+ * pg/utility/staging.c: COPY to and from a store, and from Parquet.
  *
  * PostgreSQL's COPY runs on a temporary file, so all its options and checks stay its own.
  */
 #include "pg/utility/internal.h"
 
 #include "catalog/pg_authid.h"
+#include "mb/pg_wchar.h"
 #include "miscadmin.h"
+#include "nodes/makefuncs.h"
 #include "storage/fd.h"
 #include "utils/acl.h"
+#include "utils/builtins.h"
+#include "utils/guc.h"
+#include "utils/lsyscache.h"
 #include "utils/wait_event.h"
 
 #include "io/publish.h"
 #include "io/source.h"
 #include "pg/catalog/store/access.h"
+#include "pg/scan/source/file_type.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/files.h"
 #include "pg/server/host.h"
 
 #define PIECE_BYTES (8 << 20)
+#define LINES_BYTES (256 << 10)
 
 static void
 refuse_file(File file)
@@ -27,6 +34,14 @@ refuse_file(File file)
 	ereport(ERROR, (errcode_for_file_access(),
 					errmsg("could not use temporary file \"%s\": %m", FilePathName(file))));
 }
+
+static char *
+path_of(File file)
+{
+	return psprintf("%s/%s", DataDir, FilePathName(file));
+}
+
+/* ---- stores ---- */
 
 static void
 download(BfArena *a, BfFileRef from, File to, char *piece)
@@ -91,7 +106,7 @@ bifang_utility_copy_staged(const BifangUtility *u, CopyStmt *stmt)
 	file = OpenTemporaryFile(false);
 	if (stmt->is_from)
 		download(a, bf_file_ref(store, uri), file, piece);
-	stmt->filename = psprintf("%s/%s", DataDir, FilePathName(file));
+	stmt->filename = path_of(file);
 	if (stmt->is_from)
 		error_context_stack = &context;
 	bifang_utility_pass(u, stmt);
@@ -101,4 +116,105 @@ bifang_utility_copy_staged(const BifangUtility *u, CopyStmt *stmt)
 	FileClose(file);
 	pfree(piece);
 	bifang_arena_free(a);
+}
+
+/* ---- Parquet ---- */
+
+/* Rows in COPY's text format. */
+typedef struct Lines
+{
+	File file;
+	int64 written;
+	StringInfoData text;
+	int n_columns;
+	FmgrInfo *outputs;
+} Lines;
+
+static void
+write_lines(Lines *l)
+{
+	if (l->text.len > 0 && FileWrite(l->file, l->text.data, l->text.len, l->written,
+									 WAIT_EVENT_COPY_FILE_WRITE) != l->text.len)
+		refuse_file(l->file);
+	l->written += l->text.len;
+	resetStringInfo(&l->text);
+}
+
+static void
+add_escaped(StringInfo to, const char *value)
+{
+	static const char special[] = "\\\t\n\r";
+
+	for (;;)
+	{
+		const size_t n = strcspn(value, special);
+
+		appendBinaryStringInfo(to, value, (int) n);
+		if (value[n] == '\0')
+			return;
+		appendStringInfo(to, "\\%c", "\\tnr"[strchr(special, value[n]) - special]);
+		value += n + 1;
+	}
+}
+
+static void
+add_line(void *arg, const Datum *values, const bool *nulls)
+{
+	Lines *l = arg;
+
+	for (int i = 0; i < l->n_columns; i++)
+	{
+		if (i > 0)
+			appendStringInfoCharMacro(&l->text, '\t');
+		if (nulls[i])
+			appendStringInfoString(&l->text, "\\N");
+		else
+			add_escaped(&l->text, OutputFunctionCall(&l->outputs[i], values[i]));
+	}
+	appendStringInfoCharMacro(&l->text, '\n');
+	if (l->text.len >= LINES_BYTES)
+		write_lines(l);
+}
+
+void
+bifang_utility_copy_parquet(const BifangUtility *u, CopyStmt *stmt, TupleDesc columns)
+{
+	ErrorContextCallback context = {error_context_stack, name_uri, stmt->filename};
+	Lines l = {.file = OpenTemporaryFile(false), .n_columns = columns->natts};
+	const int level = bifang_utility_exact_constants();
+
+	initStringInfo(&l.text);
+	l.outputs = palloc((Size) l.n_columns * sizeof *l.outputs);
+	for (int i = 0; i < l.n_columns; i++)
+	{
+		Oid output;
+		bool is_varlena;
+
+		getTypeOutputInfo(TupleDescAttr(columns, i)->atttypid, &output, &is_varlena);
+		fmgr_info(output, &l.outputs[i]);
+	}
+	bifang_visit_parquet(stmt->filename, columns, add_line, &l);
+	write_lines(&l);
+	AtEOXact_GUC(true, level);
+	stmt->filename = path_of(l.file);
+	stmt->options = list_make1(
+		makeDefElem("encoding", (Node *) makeString(pstrdup(GetDatabaseEncodingName())), -1));
+	error_context_stack = &context;
+	bifang_utility_pass(u, stmt);
+	error_context_stack = context.previous;
+	FileClose(l.file);
+}
+
+uint64
+bifang_utility_copy_number(const BifangUtility *u, const char *query)
+{
+	const File file = OpenTemporaryFile(false);
+	char number[MAXINT8LEN + 2] = "";
+
+	bifang_utility_pass(u, bifang_utility_parse(psprintf("COPY (%s) TO %s", query,
+														 quote_literal_cstr(path_of(file)))));
+	if (FileRead(file, number, sizeof number - 1, 0, WAIT_EVENT_COPY_FILE_READ) <= 0)
+		refuse_file(file);
+	FileClose(file);
+	return strtou64(number, NULL, 10);
 }

@@ -1,59 +1,118 @@
 /*
- * pg/utility/tables.c: DROP TABLE, LOCK TABLE, COMMENT ON TABLE, ALTER TABLE and CREATE INDEX for
- * our foreign tables.
+ * pg/utility/tables.c: DROP TABLE, LOCK TABLE, COMMENT ON TABLE and CREATE INDEX for our foreign
+ * tables.
  */
 #include "pg/utility/internal.h"
 
-#include "access/xact.h"
+#include "catalog/catalog.h"
+#include "catalog/dependency.h"
 #include "catalog/namespace.h"
+#include "catalog/partition.h"
 #include "catalog/pg_inherits.h"
-#include "commands/defrem.h"
-#include "foreign/foreign.h"
+#include "catalog/pg_namespace.h"
 #include "miscadmin.h"
 #include "nodes/makefuncs.h"
 #include "storage/lmgr.h"
 #include "utils/acl.h"
 #include "utils/builtins.h"
 #include "utils/lsyscache.h"
+#include "utils/syscache.h"
 
 #include "pg/capture/sql.h"
+#include "pg/catalog/option/options.h"
 #include "pg/server/version.h"
 
 /* ---- DROP and COMMENT ---- */
 
 static bool
-is_relation(List *name)
+is_table(Oid relid)
 {
-	return OidIsValid(RangeVarGetRelid(makeRangeVarFromNameList(name), NoLock, true));
+	const char kind = get_rel_relkind(relid);
+
+	return kind == RELKIND_FOREIGN_TABLE
+			   ? bifang_table_is_ours(relid)
+			   : (kind == RELKIND_RELATION || kind == RELKIND_PARTITIONED_TABLE) &&
+					 !IsCatalogRelationOid(relid);
 }
 
-/* Ours go first, because dropping a parent would take its partitions along. CASCADE may take
- * some of the others along with ours. */
+/* Queries lock a parent before its partition, so the drop does too. */
+static void
+check_may_drop(const RangeVar *name, Oid relid, Oid old, void *arg)
+{
+	if (!is_table(relid))
+		return;
+	if (!bifang_owns_relation(relid, GetUserId()) &&
+		!has_privs_of_role(GetUserId(),
+						   GetSysCacheOid1(NAMESPACEOID, Anum_pg_namespace_nspowner,
+										   ObjectIdGetDatum(get_rel_namespace(relid)))))
+		aclcheck_error(ACLCHECK_NOT_OWNER, OBJECT_TABLE, name->relname);
+	if (get_rel_relispartition(relid))
+		LockRelationOid(get_partition_parent(relid, true), AccessExclusiveLock);
+}
+
+/* InvalidOid if the name is no table that we may drop. */
+static Oid
+lock_to_drop(List *name, bool *exists)
+{
+	const RangeVar *table = makeRangeVarFromNameList(name);
+	Oid relid = RangeVarGetRelid(table, NoLock, true);
+
+	if (is_table(relid))
+		relid = RangeVarGetRelidExtended(table, AccessExclusiveLock, RVR_MISSING_OK, check_may_drop,
+										 NULL);
+	*exists = OidIsValid(relid);
+	return is_table(relid) ? relid : InvalidOid;
+}
+
+/* Tables that depend on each other must go at once. The statement keeps the other names, for which
+ * PostgreSQL has the notice or the error. */
+static void
+drop_together(const BifangUtility *u, Node *stmt, void *names)
+{
+	DropStmt *drop = (DropStmt *) stmt;
+	ObjectAddresses *tables = new_object_addresses();
+	ListCell *lc;
+
+	drop->objects = NIL;
+	foreach (lc, (List *) names)
+	{
+		bool exists;
+		const ObjectAddress table = {RelationRelationId, lock_to_drop(lfirst(lc), &exists), 0};
+
+		if (OidIsValid(table.objectId))
+			add_exact_object_address(&table, tables);
+		else if (drop->missing_ok && !exists)
+			drop->objects = lappend(drop->objects, lfirst(lc));
+		else
+		{
+			drop->objects = list_make1(lfirst(lc));
+			return;
+		}
+	}
+	performMultipleDeletions(tables, drop->behavior, 0);
+}
+
 bool
 bifang_utility_drop(const BifangUtility *u, Node *stmt)
 {
-	DropStmt *others = (DropStmt *) stmt;
-	DropStmt *ours = memcpy(palloc(sizeof *ours), others, sizeof *ours);
-	List *existing = NIL;
+	DropStmt *drop = (DropStmt *) stmt;
+	List *names = drop->objects;
+	List *ours = NIL;
 	ListCell *lc;
 
-	ours->removeType = OBJECT_FOREIGN_TABLE;
-	ours->objects = NIL;
-	foreach (lc, others->removeType == OBJECT_TABLE ? others->objects : NIL)
+	foreach (lc, drop->removeType == OBJECT_TABLE ? names : NIL)
 		if (OidIsValid(bifang_utility_table(makeRangeVarFromNameList(lfirst(lc)))))
-			ours->objects = lappend(ours->objects, lfirst(lc));
-	if (ours->objects == NIL)
+			ours = lappend(ours, lfirst(lc));
+	if (ours == NIL)
 		return false;
-	others->objects = list_difference_ptr(others->objects, ours->objects);
-	foreach (lc, others->objects)
-		if (is_relation(lfirst(lc)))
-			existing = lappend(existing, lfirst(lc));
-	bifang_utility_pass(u, ours);
-	foreach (lc, existing)
-		if (!is_relation(lfirst(lc)))
-			others->objects = list_delete_ptr(others->objects, lfirst(lc));
-	if (others->objects != NIL)
-		bifang_utility_pass(u, others);
+	if (!bifang_utility_starts_within())
+	{
+		drop->objects = list_difference_ptr(names, ours);
+		names = ours;
+	}
+	bifang_utility_pass_typed(
+		u, drop,
+		(BifangTyped){.foreign = CMDTAG_DROP_FOREIGN_TABLE, .start = drop_together, .arg = names});
 	return true;
 }
 
@@ -112,93 +171,18 @@ bifang_utility_lock(const BifangUtility *u, Node *stmt)
 
 	foreach (lc, names)
 		any |= OidIsValid(bifang_utility_table(lfirst(lc)));
-	foreach (lc, any ? names : NIL)
-	{
-		const bool is_ours = OidIsValid(bifang_utility_table(lfirst(lc)));
-
-		lock->relations = is_ours ? NIL : list_make1(lfirst(lc));
-		bifang_utility_pass(u, lock);
-		if (is_ours)
-			lock_ours(lfirst(lc), lock);
-	}
-	return any;
-}
-
-/* ---- ALTER TABLE ---- */
-
-/* SET and RESET, as OPTIONS. */
-static void
-as_options(AlterTableCmd *cmd, Oid relid)
-{
-	const List *existing = GetForeignTable(relid)->options;
-	List *changes = NIL;
-	ListCell *lc;
-
-	foreach (lc, (List *) cmd->def)
-	{
-		DefElem *d = lfirst(lc);
-		const bool exists = bifang_utility_option(existing, d->defname) != NULL;
-
-		if (cmd->subtype == AT_SetRelOptions)
-			changes = lappend(
-				changes,
-				makeDefElemExtended(NULL, d->defname,
-									(Node *) makeString(d->arg != NULL ? defGetString(d) : "true"),
-									exists ? DEFELEM_SET : DEFELEM_ADD, -1));
-		else if (exists)
-			changes =
-				lappend(changes, makeDefElemExtended(NULL, d->defname, NULL, DEFELEM_DROP, -1));
-	}
-	cmd->subtype = AT_GenericOptions;
-	cmd->def = (Node *) changes;
-}
-
-static void
-add_key(Oid relid, const List *key)
-{
-	if (bifang_utility_option(GetForeignTable(relid)->options, "primary_key") != NULL)
-		ereport(ERROR, (errcode(ERRCODE_INVALID_TABLE_DEFINITION),
-						errmsg("multiple primary keys for table \"%s\" are not allowed",
-							   get_rel_name(relid)),
-						errhint("To change the key, call bifang.set_primary_key().")));
-	(void) bifang_capture_execute(
-		psprintf("SELECT bifang.set_primary_key('%u'::pg_catalog.regclass, %s::pg_catalog.text)",
-				 relid, quote_literal_cstr(bifang_utility_names(key))));
-}
-
-bool
-bifang_utility_alter(const BifangUtility *u, Node *stmt)
-{
-	AlterTableStmt *alter = (AlterTableStmt *) stmt;
-	const bool is_table = alter->objtype == OBJECT_TABLE || alter->objtype == OBJECT_FOREIGN_TABLE;
-	const Oid relid = is_table && u->context != PROCESS_UTILITY_SUBCOMMAND
-						  ? bifang_utility_table(alter->relation)
-						  : InvalidOid;
-	List *added = NIL;
-	List *key = NIL;
-	ListCell *lc;
-
-	if (!OidIsValid(relid))
+	if (!any)
 		return false;
-	foreach (lc, alter->cmds)
+	lock->relations = NIL;
+	bifang_utility_pass(u, lock);
+	foreach (lc, names)
 	{
-		AlterTableCmd *cmd = lfirst(lc);
-		const Constraint *c = cmd->subtype == AT_AddConstraint ? (Constraint *) cmd->def : NULL;
-
-		if (cmd->subtype == AT_SetRelOptions || cmd->subtype == AT_ResetRelOptions)
-			as_options(cmd, relid);
-		else if (c != NULL && c->contype == CONSTR_PRIMARY && key == NIL)
-		{
-			key = bifang_utility_key_of(c);
-			alter->cmds = foreach_delete_current(alter->cmds, lc);
-		}
-		else if (c != NULL || cmd->subtype == AT_AddColumn)
-			added = lappend(added, cmd->def);
+		lock->relations = list_make1(lfirst(lc));
+		if (OidIsValid(bifang_utility_table(lfirst(lc))))
+			lock_ours(lfirst(lc), lock);
+		else
+			bifang_utility_pass_part(u, lock);
 	}
-	if (alter->cmds != NIL)
-		bifang_utility_pass_hinted(u, alter, bifang_utility_constraints_hint(added));
-	if (key != NIL)
-		add_key(relid, key);
 	return true;
 }
 

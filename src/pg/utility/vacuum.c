@@ -172,6 +172,19 @@ maintain(Oid relid, const VacuumStmt *stmt)
 				 error->hint != NULL ? errhint("%s", error->hint) : 0));
 }
 
+/* VACUUM cannot be a subcommand, so the next hook gets several statements. pgaudit takes one for
+ * unfinished until the memory in which it began is freed. */
+static void
+pass(const BifangUtility *u, VacuumStmt *stmt)
+{
+	MemoryContext cxt = AllocSetContextCreate(PortalContext, "bifang VACUUM", ALLOCSET_SMALL_SIZES);
+
+	MemoryContextSwitchTo(cxt);
+	bifang_utility_pass(u, stmt);
+	MemoryContextSwitchTo(PortalContext);
+	MemoryContextDelete(cxt);
+}
+
 /* PostgreSQL checks the options, and that VACUUM may run. It skips a table that is gone, and no
  * table has the OID of a built-in schema. */
 static void
@@ -180,8 +193,7 @@ check_statement(const BifangUtility *u, const VacuumStmt *stmt)
 	VacuumStmt *empty = copyObjectImpl(stmt);
 
 	empty->rels = list_make1(makeVacuumRelation(NULL, PG_CATALOG_NAMESPACE, NIL));
-	bifang_utility_pass(u, empty);
-	MemoryContextSwitchTo(PortalContext);
+	pass(u, empty);
 }
 
 bool
@@ -207,7 +219,7 @@ bifang_utility_vacuum(const BifangUtility *u, Node *stmt)
 		list_delete_ptr(vacuum->options, bifang_utility_option(vacuum->options, "analyze"));
 	next_transaction();
 	if (vacuum->rels != NIL)
-		bifang_utility_pass(u, vacuum);
+		pass(u, vacuum);
 	foreach (lc, ours)
 		maintain(lfirst_oid(lc), vacuum);
 	next_transaction();
@@ -215,7 +227,7 @@ bifang_utility_vacuum(const BifangUtility *u, Node *stmt)
 	{
 		analyze->is_vacuumcmd = false;
 		analyze->options = verbose != NULL ? list_make1(verbose) : NIL;
-		bifang_utility_pass(u, analyze);
+		pass(u, analyze);
 	}
 	if (ActiveSnapshotSet())
 		PopActiveSnapshot();

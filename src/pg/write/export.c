@@ -13,6 +13,7 @@
 #include "common/pg_prng.h"
 #include "miscadmin.h"
 #include "utils/acl.h"
+#include "utils/array.h"
 #include "utils/builtins.h"
 #include "utils/lsyscache.h"
 #include "utils/memutils.h"
@@ -94,6 +95,27 @@ check_target(BfStore *store, const char *path, bool overwrite)
 		refuse_existing(path);
 }
 
+/* A heap table's arrays need not have the declared dimensions, so the first values come first. */
+static void
+learn_dimensions(TupleDesc desc, const SPITupleTable *rows)
+{
+	for (int i = 0; i < desc->natts; i++)
+	{
+		Form_pg_attribute att = TupleDescAttr(desc, i);
+		int n = 0;
+
+		for (uint64 row = 0; n == 0 && row < rows->numvals && type_is_array(att->atttypid); row++)
+		{
+			bool is_null;
+			const Datum value = heap_getattr(rows->vals[row], i + 1, rows->tupdesc, &is_null);
+
+			n = is_null ? 0 : ARR_NDIM(DatumGetArrayTypeP(value));
+		}
+		if (n > 0)
+			att->attndims = (int16) n;
+	}
+}
+
 static void
 describe(Export *e, TupleDesc desc)
 {
@@ -169,23 +191,25 @@ add_rows(Export *e, const SPITupleTable *rows)
 	MemoryContextReset(e->row_cxt);
 }
 
+static SPITupleTable *
+fetch(Portal portal)
+{
+	SPI_cursor_fetch(portal, true, FETCH_ROWS);
+	return SPI_tuptable;
+}
+
+/* `rows` are the first ones. */
 static int64
-write_rows(Export *e, Portal portal)
+write_rows(Export *e, Portal portal, SPITupleTable *rows)
 {
 	BfParquetWritten written;
 	BfError err = {0};
-	uint64 n;
 
-	do
+	for (; rows->numvals > 0; rows = fetch(portal))
 	{
-		SPITupleTable *rows;
-
-		SPI_cursor_fetch(portal, true, FETCH_ROWS);
-		rows = SPI_tuptable;
-		n = SPI_processed;
 		add_rows(e, rows);
 		SPI_freetuptable(rows);
-	} while (n > 0);
+	}
 	write_batch(e);
 	BIFANG_CHECK(bf_parquet_writer_close(e->writer, &written, &err), &err);
 	BIFANG_CHECK(bf_publish_finish(e->file, &err), &err);
@@ -236,7 +260,9 @@ bifang_export_parquet(PG_FUNCTION_ARGS)
 	Export e = {.options = bf_parquet_write_defaults};
 	BfError err = {0};
 	BfStore *store;
+	BifangQuery query;
 	Portal portal;
+	SPITupleTable *first;
 	int64 rows;
 
 	if (!has_privs_of_role(GetUserId(), ROLE_PG_WRITE_SERVER_FILES))
@@ -251,15 +277,17 @@ bifang_export_parquet(PG_FUNCTION_ARGS)
 	e.arena = bifang_arena(CurrentMemoryContext, "export", ARENA_BYTES_MAX);
 	e.bytes = bifang_arena(CurrentMemoryContext, "export strings", ARENA_BYTES_MAX);
 	e.row_cxt = AllocSetContextCreate(CurrentMemoryContext, "export rows", ALLOCSET_DEFAULT_SIZES);
-	portal = SPI_cursor_open(NULL, bifang_query_prepare(text_to_cstring(PG_GETARG_TEXT_PP(0))).plan,
-							 NULL, NULL, false);
+	query = bifang_query_prepare(text_to_cstring(PG_GETARG_TEXT_PP(0)));
+	portal = SPI_cursor_open(NULL, query.plan, NULL, NULL, false);
 	PinPortal(portal);
-	describe(&e, portal->tupDesc);
+	first = fetch(portal);
+	learn_dimensions(query.desc, first);
+	describe(&e, query.desc);
 	BIFANG_CHECK(begin_file(&e, store, store != NULL ? path : hidden,
 							store != NULL && overwrite ? BF_STORE_REPLACE : BF_STORE_IF_ABSENT,
 							&err),
 				 &err);
-	rows = write_rows(&e, portal);
+	rows = write_rows(&e, portal, first);
 	UnpinPortal(portal);
 	SPI_cursor_close(portal);
 	if (store == NULL)

@@ -70,8 +70,8 @@ is(sql(q{SAVEPOINT s; CREATE TABLE toasted USING bifang AS TABLE a; ROLLBACK TO 
 	CREATE TABLE b2 USING bifang WITH (primary_key = 'n') AS EXECUTE all_b; COMMIT; DELETE FROM b WHERE n = 0; DROP TABLE wide;
 	SELECT sum(length(s)), (SELECT count(*) FROM b2) FROM toasted}), '288000|70000', "AS reads the transaction's snapshot, and copies long values");
 like(sql(q{CREATE FUNCTION widen() RETURNS event_trigger LANGUAGE plpgsql AS 'BEGIN ALTER TABLE widened ADD s text; END';
-	CREATE EVENT TRIGGER widen ON ddl_command_end WHEN TAG IN ('CREATE FOREIGN TABLE') EXECUTE FUNCTION widen();
-	CREATE TABLE widened USING bifang AS SELECT 1 AS i; DROP EVENT TRIGGER widen}), qr/^55000/x, 'and writes no columns but those of its query');
+	CREATE EVENT TRIGGER add_column ON ddl_command_end WHEN TAG IN ('CREATE FOREIGN TABLE') EXECUTE FUNCTION widen();
+	CREATE TABLE widened USING bifang AS SELECT 1 AS i; DROP EVENT TRIGGER add_column}), qr/^55000/x, 'and writes no columns but those of its query');
 like(sql('PREPARE wipe AS DELETE FROM b2 RETURNING n; CREATE TABLE wiped USING bifang AS EXECUTE wipe'), qr/^42809/x, 'EXECUTE needs a SELECT');
 
 sql(q{CREATE SERVER second FOREIGN DATA WRAPPER bifang_fdw OPTIONS (catalog_name 'second'); CREATE ROLE r; GRANT CREATE ON SCHEMA public TO r});

@@ -26,6 +26,20 @@ like(sql(q{CREATE TABLE q (a int, b text) PARTITION BY LIST (b); CREATE TABLE q_
 	CREATE TABLE q_y PARTITION OF q FOR VALUES IN ('y'); CREATE TABLE q_2 USING bifang AS SELECT 2 AS a, 'y' AS b; ALTER TABLE q_low ATTACH PARTITION q_2 FOR VALUES IN (2)}),
 	qr/^23514/x, "a new lake partition is checked against its ancestors' present bounds");
 
+# ---- domains
+
+sql(q{CREATE ROLE typist; GRANT CREATE ON SCHEMA public TO typist; SET ROLE typist; CREATE DOMAIN amount AS int; CREATE DOMAIN fee AS amount CHECK (VALUE < 100);
+	RESET ROLE; CREATE TABLE fees (id int, a fee) USING bifang; INSERT INTO fees VALUES (1, -1), (2, NULL);
+	SELECT bifang.flush('fees')});
+like(sql('SET ROLE typist; ALTER DOMAIN amount ADD CHECK (VALUE > 0); ALTER DOMAIN amount SET NOT NULL; RESET ROLE'),
+	qr/\A23514.*\n23502/x, 'ALTER DOMAIN checks the rows of lake tables');
+is(sql('SET ROLE typist; ALTER DOMAIN amount ADD CHECK (VALUE > -5); RESET ROLE; ALTER DOMAIN amount ADD CONSTRAINT positive CHECK (VALUE > 0) NOT VALID; SELECT sum(a) FROM fees'),
+	-1, 'a row that violates a NOT VALID constraint is read');
+like(sql('INSERT INTO fees VALUES (3, -2); ALTER DOMAIN amount VALIDATE CONSTRAINT positive'), qr/\A23514.*\n23514/x, 'but not written or validated');
+is(sql('UPDATE fees SET a = 1 WHERE a < 0; ALTER DOMAIN amount VALIDATE CONSTRAINT positive; SELECT sum(a) FROM fees'), 1, 'until it is repaired');
+like(sql(q{ALTER DOMAIN fee ADD CHECK (VALUE > 9) NOT VALID; CREATE FOREIGN TABLE plain (id int, a int) SERVER lake OPTIONS (table 'fees'); INSERT INTO plain VALUES (4, 100); TABLE fees}),
+	qr/^23514.*fee_check"/x, 'valid constraints beside it are still checked');
+
 # ---- a key that another SERIALIZABLE transaction takes first
 
 sql('CREATE TABLE k (id int PRIMARY KEY) USING bifang');

@@ -124,6 +124,7 @@ typedef enum BifangMaintenance
 typedef enum BifangMissingColumns
 {
 	BIFANG_MISSING_ERROR,
+	BIFANG_MISSING_PER_FILE, /* NULL, but a CSV record must have all fields of its file */
 	BIFANG_MISSING_NULL
 } BifangMissingColumns;
 
@@ -246,7 +247,8 @@ typedef enum BifangHiveMode
 #define BIFANG_FOLDER_OPTIONS(X) \
 	X(missing_columns, "missing_columns", MISSING_COLUMNS, ON_TABLE | ON_IMPORT, \
 	  VALUE("error"), ANYONE, FILES, \
-	  "Handling of a file that lacks a column: raise an error or return NULL.")                    \
+	  "Handling of a file that lacks a column: raise an error or return NULL. With 'null', a CSV " \
+	  "record may also end early.")                                                                \
 	X(hive_partitioning, "hive_partitioning", HIVE_MODE, ON_TABLE | ON_IMPORT, \
 	  VALUE("auto"), ANYONE, FILES, \
 	  "Reads key=value directories as columns. With true, a directory always takes precedence "    \
@@ -336,6 +338,9 @@ typedef enum BifangHiveMode
 	X(primary_key, "primary_key", TEXT, ON_TABLE, \
 	  NO_DEFAULT, ANYONE, LAKES, \
 	  "Columns that identify a row, such as 'tenant, id'.")                                        \
+	X(primary_key_name, "primary_key_name", TEXT, ON_TABLE, \
+	  TOLD("<table>_pkey"), ANYONE, LAKES, \
+	  "Name by which DROP CONSTRAINT finds the primary key.")                                      \
 	X(on_conflict, "on_conflict", ON_CONFLICT, ON_TABLE, \
 	  VALUE("error"), ANYONE, LAKES, \
 	  "what INSERT and COPY do with a row whose primary key exists")                               \

@@ -6,7 +6,10 @@
  */
 #include "pg/catalog/option/option_table.h"
 
+#include "access/genam.h"
+#include "access/htup_details.h"
 #include "access/reloptions.h"
+#include "access/table.h"
 #include "catalog/pg_attribute.h"
 #include "catalog/pg_foreign_server.h"
 #include "catalog/pg_foreign_table.h"
@@ -15,8 +18,10 @@
 #include "funcapi.h"
 #include "mb/pg_wchar.h"
 #include "miscadmin.h"
+#include "nodes/makefuncs.h"
 #include "utils/builtins.h"
 #include "utils/fmgrprotos.h"
+#include "utils/rel.h"
 #include "utils/timestamp.h"
 
 #include "base/ascii.h"
@@ -120,12 +125,42 @@ take_prefixes(const OptionDef *d, const char *value, void *at)
 	*(const char **) at = bifang_to_utf8(value);
 }
 
-/* A blank at the end is hard to see, and would name another directory. */
+static bool
+is_stored_in(Oid catalog, AttrNumber column, const DefElem *option)
+{
+	Relation rel = table_open(catalog, AccessShareLock);
+	SysScanDesc scan = systable_beginscan(rel, InvalidOid, false, NULL, 0, NULL);
+	bool found = false;
+	HeapTuple tuple;
+
+	while (!found && (tuple = systable_getnext(scan)) != NULL)
+	{
+		bool is_null;
+		const Datum options = heap_getattr(tuple, column, RelationGetDescr(rel), &is_null);
+
+		found = !is_null && list_member(untransformRelOptions(options), option);
+	}
+	systable_endscan(scan);
+	table_close(rel, AccessShareLock);
+	return found;
+}
+
+/* A validator gets all options of an object, and is not told which of them the statement sets. */
+static bool
+is_stored(const OptionDef *d, const char *value)
+{
+	const DefElem *option = makeDefElem(pstrdup(d->name), (Node *) makeString(pstrdup(value)), -1);
+
+	return is_stored_in(ForeignServerRelationId, Anum_pg_foreign_server_srvoptions, option) ||
+		   is_stored_in(ForeignTableRelationId, Anum_pg_foreign_table_ftoptions, option);
+}
+
+/* A blank at the end is hard to see, and would name another directory. Release 0.3 took it. */
 static void
 check_path_end(const OptionDef *d, const char *value)
 {
 	if (bf_ascii_space(value[strlen(value) - 1]) && !IsBinaryUpgrade &&
-		!bifang_session_restores_dump())
+		!bifang_session_restores_dump() && !is_stored(d, value))
 		ereport(ERROR, (errcode(ERRCODE_FDW_INVALID_ATTRIBUTE_VALUE),
 						errmsg("option \"%s\" ends with a space or a line end", d->name),
 						errhint("Remove it. If it is part of the name, write a slash after it.")));
@@ -500,7 +535,8 @@ OPTION_WORDS(DELIVER, {"commit", BIFANG_DELIVER_AT_COMMIT},
 OPTION_WORDS(TEXT_POLICY, {"error", BIFANG_TEXT_ERROR}, {"replace", BIFANG_TEXT_REPLACE},
 			 {"null", BIFANG_TEXT_NULL});
 OPTION_WORDS(RANGE_POLICY, {"error", BIFANG_RANGE_ERROR}, {"null", BIFANG_RANGE_NULL});
-OPTION_WORDS(MISSING_COLUMNS, {"error", BIFANG_MISSING_ERROR}, {"null", BIFANG_MISSING_NULL});
+OPTION_WORDS(MISSING_COLUMNS, {"error", BIFANG_MISSING_ERROR},
+			 {"per_file", BIFANG_MISSING_PER_FILE}, {"null", BIFANG_MISSING_NULL});
 OPTION_WORDS(HIVE_MODE, {"auto", BIFANG_HIVE_AUTO}, {"true", BIFANG_HIVE_ON},
 			 {"false", BIFANG_HIVE_OFF});
 OPTION_WORDS(HEADER, {"auto", BF_HEADER_AUTO}, {"true", BF_HEADER_ON}, {"false", BF_HEADER_OFF});

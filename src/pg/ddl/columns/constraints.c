@@ -6,8 +6,11 @@
 #include "access/relation.h"
 #include "access/xact.h"
 #include "catalog/namespace.h"
+#include "catalog/objectaddress.h"
 #include "catalog/partition.h"
-#include "nodes/parsenodes.h"
+#include "nodes/makefuncs.h"
+#include "parser/parse_type.h"
+#include "storage/lmgr.h"
 #include "utils/builtins.h"
 #include "utils/inval.h"
 #include "utils/lsyscache.h"
@@ -16,9 +19,11 @@
 
 #include "pg/ddl/bind.h"
 #include "pg/ddl/columns/subcommands.h"
+#include "pg/ddl/columns/types_used.h"
 #include "pg/ddl/names.h"
 #include "pg/ddl/probe.h"
 #include "pg/server/columns.h"
+#include "pg/server/roles.h"
 #include "pg/server/settings.h"
 
 Oid bifang_partition_in_bounds;
@@ -150,6 +155,40 @@ validate_altered(const AlterTableStmt *stmt)
 		check_family(relid, validate_checks);
 }
 
+static bool
+is_lake_table(Oid relid)
+{
+	return get_rel_relkind(relid) == RELKIND_FOREIGN_TABLE &&
+		   list_member_oid(bifang_lake_family(relid), relid);
+}
+
+/* A scan checks each value that it returns. The domain's owner may have no right to the table. */
+static void
+validate_domain(const AlterDomainStmt *stmt)
+{
+	const bool narrows = stmt->subtype == 'O' || stmt->subtype == 'V' ||
+						 (stmt->subtype == 'C' && !((Constraint *) stmt->def)->skip_validation);
+	const Oid domain = typenameTypeId(NULL, makeTypeNameFromNameList(stmt->typeName));
+	ListCell *lc;
+
+	foreach (lc, narrows ? bifang_columns_of_type(domain, is_lake_table) : NIL)
+	{
+		const ObjectAddress *column = lfirst(lc);
+		BifangIdentitySwitch before;
+		const char *name;
+
+		LockRelationOid(column->objectId, ShareLock);
+		name = get_attname(column->objectId, (AttrNumber) column->objectSubId, true);
+		if (name == NULL)
+			continue;
+		before = bifang_become_owner(column->objectId);
+		(void) is_violated(column->objectId,
+						   psprintf("pg_catalog.pg_column_size(%s) OPERATOR(pg_catalog.>=) 0",
+									quote_identifier(name)));
+		bifang_become_again(before);
+	}
+}
+
 void
 bifang_validate_constraints(const Node *command)
 {
@@ -157,6 +196,8 @@ bifang_validate_constraints(const Node *command)
 		return;
 	if (IsA(command, AlterTableStmt))
 		validate_altered((const AlterTableStmt *) command);
+	else if (IsA(command, AlterDomainStmt))
+		validate_domain((const AlterDomainStmt *) command);
 	else if (IsA(command, CreateStmt) && ((const CreateStmt *) command)->partbound != NULL)
 		validate_new_partition(
 			RangeVarGetRelid(((const CreateStmt *) command)->relation, NoLock, true));

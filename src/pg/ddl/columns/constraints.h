@@ -1,5 +1,6 @@
 /*
- * pg/ddl/columns/constraints.h: new CHECK and partition constraints are validated against the rows.
+ * pg/ddl/columns/constraints.h: new constraints of tables, partitions and domains are validated
+ * against the rows.
  *
  * PostgreSQL takes a foreign table's constraints on trust, and the planner relies on them. INSERT
  * and UPDATE enforce them for lake tables that can be written, so DDL does too. Tables that are

@@ -7,6 +7,7 @@
 #include "access/htup_details.h"
 #include "access/table.h"
 #include "catalog/namespace.h"
+#include "catalog/objectaddress.h"
 #include "catalog/pg_class.h"
 #include "catalog/pg_depend.h"
 #include "catalog/pg_type.h"
@@ -49,14 +50,14 @@ changed_type(const Node *command)
 	return InvalidOid;
 }
 
-/* A relation that counts and has the type in a column, at any depth; InvalidOid: none. */
-static Oid
-find_user(Relation depend, Oid typid, bool (*counts)(Oid relid))
+List *
+bifang_columns_of_type(Oid typid, bool (*counts)(Oid relid))
 {
+	Relation depend = table_open(DependRelationId, AccessShareLock);
 	ScanKeyData keys[2];
 	SysScanDesc scan;
 	HeapTuple tuple;
-	Oid found = InvalidOid;
+	List *found = NIL;
 
 	check_stack_depth();
 	ScanKeyInit(&keys[0], Anum_pg_depend_refclassid, BTEqualStrategyNumber, F_OIDEQ,
@@ -64,32 +65,33 @@ find_user(Relation depend, Oid typid, bool (*counts)(Oid relid))
 	ScanKeyInit(&keys[1], Anum_pg_depend_refobjid, BTEqualStrategyNumber, F_OIDEQ,
 				ObjectIdGetDatum(typid));
 	scan = systable_beginscan(depend, DependReferenceIndexId, true, NULL, 2, keys);
-	while (!OidIsValid(found) && (tuple = systable_getnext(scan)) != NULL)
+	while ((tuple = systable_getnext(scan)) != NULL)
 	{
 		Form_pg_depend d = (Form_pg_depend) GETSTRUCT(tuple);
+		const ObjectAddress column = {d->classid, d->objid, d->objsubid};
 
 		if (d->classid == TypeRelationId)
-			found = find_user(depend, d->objid, counts);
-		else if (d->classid == RelationRelationId && d->objsubid > 0)
-			found =
-				counts(d->objid) ? d->objid : find_user(depend, get_rel_type_id(d->objid), counts);
+			found = list_concat(found, bifang_columns_of_type(d->objid, counts));
+		else if (d->classid != RelationRelationId || d->objsubid == 0)
+			continue;
+		else if (counts(d->objid))
+			found = lappend(found, memcpy(palloc(sizeof column), &column, sizeof column));
+		else
+			found = list_concat(found, bifang_columns_of_type(get_rel_type_id(d->objid), counts));
 	}
 	systable_endscan(scan);
+	table_close(depend, AccessShareLock);
 	return found;
 }
 
 void
 bifang_check_types_used(const Node *command, bool (*counts)(Oid relid))
 {
-	Oid typid = changed_type(command);
-	Relation depend;
-	Oid user;
+	const Oid typid = changed_type(command);
+	const List *columns = OidIsValid(typid) ? bifang_columns_of_type(typid, counts) : NIL;
+	const Oid user =
+		columns != NIL ? ((const ObjectAddress *) linitial(columns))->objectId : InvalidOid;
 
-	if (!OidIsValid(typid))
-		return;
-	depend = table_open(DependRelationId, AccessShareLock);
-	user = find_user(depend, typid, counts);
-	table_close(depend, AccessShareLock);
 	if (OidIsValid(user))
 		ereport(
 			ERROR,

@@ -9,8 +9,10 @@
 
 #include "postgres.h"
 
-#include "nodes/nodes.h"
+#include "nodes/pg_list.h"
 
+/* ObjectAddress: the columns that have the type at any depth, of the relations that count. */
+extern List *bifang_columns_of_type(Oid typid, bool (*counts)(Oid relid));
 /* Before the command runs. `counts` says of a relation whether it is written to a lake table. */
 extern void bifang_check_types_used(const Node *command, bool (*counts)(Oid relid));
 

@@ -13,6 +13,8 @@ const BifangFileType bifang_parquet_files = {"Parquet", {".parquet"}, false};
 static const BifangFileType csv_files = {"CSV", {".csv", ".tsv", ".psv", ".tab", ".txt"}, true};
 static const BifangFileType json_files = {"JSON", {".json", ".jsonl", ".ndjson"}, true};
 
+BifangParquetReader bifang_visit_parquet;
+
 const BifangFileType *
 bifang_file_type(const BifangFormat *format)
 {
@@ -60,6 +62,22 @@ extension_of(const char *path, size_t n)
 	return point != NULL && strchr(point, '/') == NULL && !bf_ascii_digit(point[1]) ? point : "";
 }
 
+/* README and its like, bare or as .txt. Of the others only the capitals are no name for data. */
+static bool
+is_about_files(const char *path)
+{
+	static const char *const names[] = {"LICENSE", "LICENCE",	"COPYING",	 "NOTICE",
+										"AUTHORS", "CHANGELOG", "CHECKSUMS", "SHA256SUMS",
+										"MD5SUMS", NULL};
+	const char *name = strrchr(path, '/') != NULL ? strrchr(path, '/') + 1 : path;
+	const size_t n = length_without(name, strlen(name), (const char *const[]){".txt", NULL});
+
+	for (const char *const *known = names; *known != NULL; known++)
+		if (n == strlen(*known) && strncmp(name, *known, n) == 0)
+			return true;
+	return n == strlen("readme") && bf_ascii_same_bytes(name, "readme", n);
+}
+
 bool
 bifang_file_counts(const BifangFileType *type, const char *location, BfFileRef file)
 {
@@ -67,6 +85,8 @@ bifang_file_counts(const BifangFileType *type, const char *location, BfFileRef f
 	const char *extension;
 
 	CHECK_FOR_INTERRUPTS();
+	if (type->is_text && strcmp(location, file.uri) != 0 && is_about_files(file.uri))
+		return false;
 	if (strcmp(location, file.uri) == 0 || length_without(file.uri, n, type->extensions) < n)
 		return true;
 	if (!type->is_text)

@@ -135,6 +135,7 @@ const BifangKind bifang_kind_files = {
 			   .parquet = true,
 			   .needs_location = true},
 	.tiers = bf_scan_file_tiers,
+	.init = bifang_files_init,
 	.open = open_files,
 	.join = join_files,
 	.prune = bifang_files_prune,

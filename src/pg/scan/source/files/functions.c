@@ -4,14 +4,20 @@
  *   bifang.parquet_schema(path)    the columns that IMPORT FOREIGN SCHEMA would declare
  *   bifang.preview_parquet(path)   the first rows, as jsonb objects
  *   bifang.read_parquet(path)      all rows, with the columns of the call's column definition list
+ *
+ * COPY FROM reads its files here too.
  */
 #include "pg/scan/source/files/internal.h"
 
+#include "executor/executor.h"
 #include "funcapi.h"
 #include "miscadmin.h"
 #include "nodes/makefuncs.h"
+#include "optimizer/optimizer.h"
+#include "parser/parse_coerce.h"
 #include "parser/scansup.h"
 #include "utils/builtins.h"
+#include "utils/lsyscache.h"
 #include "utils/memutils.h"
 
 #include "exec/read/parquet_reader.h"
@@ -34,7 +40,9 @@ typedef struct Reading
 {
 	BifangOptions options;
 	BifangHiveLayout layout;
-	ReturnSetInfo *result;
+	ReturnSetInfo *result; /* NULL: `visit` gets the rows */
+	BifangRowVisitor visit;
+	void *arg;
 	bool as_json;
 	int64 rows_left;
 
@@ -43,17 +51,25 @@ typedef struct Reading
 	TupleDesc desc;
 	BifangFileColumn *columns;
 	BifangOut **outs;
+	ExprState **casts; /* NULL where a column needs none */
+	ExprContext *econtext;
 } Reading;
+
+static void
+begin_path(const char *path, const char *function, Reading *r)
+{
+	bifang_check_path_role(function);
+	*r = (Reading){.rows_left = PG_INT64_MAX};
+	bifang_option_defaults(BIFANG_ON_TABLE, &r->options);
+	r->options.location = bifang_to_utf8(bifang_location(path, "path"));
+	r->listing = bifang_listing(bifang_store_of_argument(r->options.location));
+}
 
 static void
 begin_reading(FunctionCallInfo fcinfo, const char *function, Reading *r)
 {
-	bifang_check_path_role(function);
-	*r = (Reading){.result = (ReturnSetInfo *) fcinfo->resultinfo, .rows_left = PG_INT64_MAX};
-	bifang_option_defaults(BIFANG_ON_TABLE, &r->options);
-	r->options.location =
-		bifang_to_utf8(bifang_location(text_to_cstring(PG_GETARG_TEXT_PP(0)), "path"));
-	r->listing = bifang_listing(bifang_store_of_argument(r->options.location));
+	begin_path(text_to_cstring(PG_GETARG_TEXT_PP(0)), function, r);
+	r->result = (ReturnSetInfo *) fcinfo->resultinfo;
 }
 
 /* Sets the layout, too. */
@@ -109,6 +125,19 @@ bifang_parquet_schema(PG_FUNCTION_ARGS)
 }
 
 static void
+visit_row(const Reading *r, Datum *values, bool *nulls)
+{
+	for (int i = 0; i < r->desc->natts; i++)
+		if (r->casts[i] != NULL)
+		{
+			r->econtext->caseValue_datum = values[i];
+			r->econtext->caseValue_isNull = nulls[i];
+			values[i] = ExecEvalExpr(r->casts[i], r->econtext, &nulls[i]);
+		}
+	r->visit(r->arg, values, nulls);
+}
+
+static void
 put_row(const Reading *r, const BfBatch *batch, int32 row, Datum *values, bool *nulls)
 {
 	for (int i = 0; i < r->desc->natts; i++)
@@ -122,7 +151,10 @@ put_row(const Reading *r, const BfBatch *batch, int32 row, Datum *values, bool *
 		values[0] = DirectFunctionCall1(jsonb_in, CStringGetDatum(json));
 		nulls[0] = false;
 	}
-	tuplestore_putvalues(r->result->setResult, r->result->setDesc, values, nulls);
+	if (r->result != NULL)
+		tuplestore_putvalues(r->result->setResult, r->result->setDesc, values, nulls);
+	else
+		visit_row(r, values, nulls);
 }
 
 static void
@@ -179,6 +211,36 @@ describe_file(Reading *r, const char *path)
 	r->desc = BlessTupleDesc(r->desc);
 }
 
+static bool
+has_numbers(Oid typid)
+{
+	const Oid element = type_is_array(typid) ? get_element_type(typid) : typid;
+
+	return TypeCategory(element) == TYPCATEGORY_NUMERIC;
+}
+
+/* Has the column read in the file's own type, and returns the cast from that. Returns NULL if a
+ * scan gives the same value, or if there is no cast. A scan refuses a number that a cast rounds. */
+static ExprState *
+cast_for(BifangOutWhat *what)
+{
+	CaseTestExpr *value = makeNode(CaseTestExpr);
+	Node *cast;
+
+	if (!bifang_type_default(what->field, &value->typeId, &value->typeMod) ||
+		value->typeId == what->typid ||
+		(bifang_out_can_read(what->field, what->typid, what->typmod) &&
+		 (what->typid == NUMERICOID || !has_numbers(value->typeId) || !has_numbers(what->typid))))
+		return NULL;
+	cast = coerce_to_target_type(NULL, (Node *) value, value->typeId, what->typid, -1,
+								 COERCION_ASSIGNMENT, COERCE_IMPLICIT_CAST, -1);
+	if (cast == NULL)
+		return NULL;
+	what->typid = value->typeId;
+	what->typmod = value->typeMod;
+	return ExecInitExpr(expression_planner((Expr *) cast), NULL);
+}
+
 static void
 read_file(Reading *r, const char *path)
 {
@@ -198,15 +260,17 @@ read_file(Reading *r, const char *path)
 		.fields = fields,
 		.n_fields = n};
 	r->outs = palloc((Size) (n + 1) * sizeof(BifangOut *));
+	r->casts = palloc((Size) (n + 1) * sizeof(ExprState *));
 	for (int32 i = 0; i < n; i++)
 	{
-		const BifangOutWhat what = {.field = &projection->schema->fields[i],
-									.typid = r->columns[i].typid,
-									.typmod = r->columns[i].typmod,
-									.column = NameStr(TupleDescAttr(r->desc, i)->attname),
-									.file = path};
+		BifangOutWhat what = {.field = &projection->schema->fields[i],
+							  .typid = r->columns[i].typid,
+							  .typmod = r->columns[i].typmod,
+							  .column = NameStr(TupleDescAttr(r->desc, i)->attname),
+							  .file = path};
 
 		fields[i] = i;
+		r->casts[i] = r->result == NULL ? cast_for(&what) : NULL;
 		r->outs[i] = bifang_out_new(CurrentMemoryContext, &what);
 		bifang_out_begin(r->outs[i], path);
 	}
@@ -249,11 +313,30 @@ bifang_preview_parquet(PG_FUNCTION_ARGS)
 	return (Datum) 0;
 }
 
+static void
+read_columns(Reading *r, TupleDesc desc)
+{
+	List *paths = bifang_expand_tree(r->listing, &bifang_parquet_files, r->options.location, ERROR);
+
+	r->desc = desc;
+	r->columns = palloc((Size) (desc->natts + 1) * sizeof *r->columns);
+	for (int i = 0; i < desc->natts; i++)
+	{
+		Form_pg_attribute att = TupleDescAttr(desc, i);
+
+		r->columns[i] = (BifangFileColumn){bifang_to_utf8(NameStr(att->attname)), 1, att->atttypid,
+										   att->atttypmod};
+	}
+	(void) bifang_files_check_plain(r->listing, &r->options, paths, ERROR);
+	r->layout = bifang_hive_layout(&r->options, linitial(paths));
+	read_files(r,
+			   bifang_require_files(r->listing, &bifang_parquet_files, r->options.location, paths));
+}
+
 Datum
 bifang_read_parquet(PG_FUNCTION_ARGS)
 {
 	Node *missing = (Node *) makeString(text_to_cstring(PG_GETARG_TEXT_PP(1)));
-	List *paths;
 	Reading r;
 
 	begin_reading(fcinfo, "bifang.read_parquet", &r);
@@ -261,19 +344,25 @@ bifang_read_parquet(PG_FUNCTION_ARGS)
 					   &r.options);
 	r.options.raw_files = PG_GETARG_BOOL(2);
 	InitMaterializedSRF(fcinfo, 0);
-	r.desc = r.result->setDesc;
-	r.columns = palloc((Size) (r.desc->natts + 1) * sizeof *r.columns);
-	for (int i = 0; i < r.desc->natts; i++)
-	{
-		Form_pg_attribute att = TupleDescAttr(r.desc, i);
-
-		r.columns[i] = (BifangFileColumn){bifang_to_utf8(NameStr(att->attname)), 1, att->atttypid,
-										  att->atttypmod};
-	}
-	paths = bifang_expand_tree(r.listing, &bifang_parquet_files, r.options.location, ERROR);
-	(void) bifang_files_check_plain(r.listing, &r.options, paths, ERROR);
-	r.layout = bifang_hive_layout(&r.options, linitial(paths));
-	read_files(&r,
-			   bifang_require_files(r.listing, &bifang_parquet_files, r.options.location, paths));
+	read_columns(&r, r.result->setDesc);
 	return (Datum) 0;
+}
+
+static void
+visit_parquet(const char *path, TupleDesc columns, BifangRowVisitor visit, void *arg)
+{
+	Reading r;
+
+	begin_path(path, "bifang.read_parquet", &r);
+	r.visit = visit;
+	r.arg = arg;
+	r.econtext = CreateStandaloneExprContext();
+	read_columns(&r, columns);
+	FreeExprContext(r.econtext, true);
+}
+
+void
+bifang_files_init(void)
+{
+	bifang_visit_parquet = visit_parquet;
 }

@@ -22,6 +22,9 @@ typedef struct BifangFilesWork
 	bool *pruned;				 /* by the keys of its directories, for the current predicate */
 	bool *checked;				 /* it is known whether the file is of the table's type */
 	bool *foreign;				 /* it is not */
+	/* By delimiter: one of the CSV files that were surveyed has a decimal comma. */
+	bool has_comma[UINT8_MAX + 1];
+	int32 n_surveyed;
 } BifangFilesWork;
 
 static inline BifangFilesWork *
@@ -68,6 +71,9 @@ extern BfFlatOptions bifang_flat_options(const BifangOptions *o);
 extern BifangFlatTable *bifang_flat_table(const BifangOptions *o);
 extern BfStatus bifang_flat_open(const BifangWorklist *w, BfArena *a, BfFileRef ref,
 								 BfIoCounters *counters, BfFlatFile **out, BfError *err);
+/* 1.234 is ambiguous if another file of the table has decimal commas. `numbers` are as below. */
+extern void
+bifang_flat_settle_points(const BifangWorklist *w, BfFlatFile *file, const int32 *numbers, int32 n);
 extern bool bifang_flat_has(const BifangWorklist *w, const BfFlatFile *file, AttrNumber attnum);
 /* Returns a field for each vector of the scan, and sets the `numbers` that bf_flat_reader wants. */
 extern BfSchema *bifang_flat_columns(const BifangScan *s, BfArena *a, const char *path,
@@ -79,6 +85,9 @@ extern BfSchema *bifang_flat_columns(const BifangScan *s, BfArena *a, const char
 extern const BfSchema *
 bifang_files_schema(BifangListing *listing, const BifangOptions *o, const BifangHiveLayout *layout,
 					List *paths, bool *uneven, BfError *err);
+
+/* functions.c; of BifangKind */
+extern void bifang_files_init(void);
 
 /* prune.c; of BifangKind */
 extern void bifang_files_prune(BifangScan *s);

@@ -1,0 +1,101 @@
+/*
+ * pg/convert/domains.c: see domains.h.
+ */
+#include "pg/convert/domains.h"
+
+#include "access/genam.h"
+#include "access/htup_details.h"
+#include "access/table.h"
+#include "catalog/pg_constraint.h"
+#include "catalog/pg_type.h"
+#include "executor/executor.h"
+#include "utils/builtins.h"
+#include "utils/fmgroids.h"
+#include "utils/syscache.h"
+#include "utils/typcache.h"
+
+typedef struct Checks
+{
+	List *not_valid; /* String; NIL: the server checks all, and keeps its state in `extra` */
+	void *extra;
+	DomainConstraintRef all;
+	ExprContext *econtext;
+} Checks;
+
+/* Also of the domains below it. */
+static List *
+names_not_valid(Oid domain)
+{
+	Relation rel = table_open(ConstraintRelationId, AccessShareLock);
+	List *names = NIL;
+
+	for (; OidIsValid(domain);
+		 domain = GetSysCacheOid1(TYPEOID, Anum_pg_type_typbasetype, ObjectIdGetDatum(domain)))
+	{
+		ScanKeyData key;
+		SysScanDesc scan;
+		HeapTuple tuple;
+
+		ScanKeyInit(&key, Anum_pg_constraint_contypid, BTEqualStrategyNumber, F_OIDEQ,
+					ObjectIdGetDatum(domain));
+		scan = systable_beginscan(rel, ConstraintTypidIndexId, true, NULL, 1, &key);
+		while ((tuple = systable_getnext(scan)) != NULL)
+		{
+			const FormData_pg_constraint *c = (Form_pg_constraint) GETSTRUCT(tuple);
+
+			if (!c->convalidated)
+				names = lappend(names, makeString(pstrdup(NameStr(c->conname))));
+		}
+		systable_endscan(scan);
+	}
+	table_close(rel, AccessShareLock);
+	return names;
+}
+
+static Checks *
+new_checks(Oid domain, MemoryContext cxt)
+{
+	MemoryContext caller = MemoryContextSwitchTo(cxt);
+	Checks *c = palloc0(sizeof *c);
+
+	c->not_valid = names_not_valid(domain);
+	if (c->not_valid != NIL)
+	{
+		InitDomainConstraintRef(domain, &c->all, cxt, true);
+		c->econtext = CreateStandaloneExprContext();
+	}
+	MemoryContextSwitchTo(caller);
+	return c;
+}
+
+void
+bifang_domain_check(Datum value, bool is_null, Oid domain, void **state, MemoryContext cxt)
+{
+	Checks *c = *state != NULL ? *state : new_checks(domain, cxt);
+	ListCell *lc;
+
+	*state = c;
+	if (c->not_valid == NIL)
+	{
+		domain_check(value, is_null, domain, &c->extra, cxt);
+		return;
+	}
+	c->econtext->domainValue_datum = value;
+	c->econtext->domainValue_isNull = is_null;
+	foreach (lc, c->all.constraints)
+	{
+		const DomainConstraintState *one = lfirst(lc);
+
+		if (one->constrainttype == DOM_CONSTRAINT_NOTNULL && is_null)
+			ereport(ERROR,
+					(errcode(ERRCODE_NOT_NULL_VIOLATION),
+					 errmsg("domain %s does not allow null values", format_type_be(domain))));
+		if (one->constrainttype == DOM_CONSTRAINT_CHECK &&
+			!list_member(c->not_valid, &(String){.type = T_String, .sval = one->name}) &&
+			!ExecCheck(one->check_exprstate, c->econtext))
+			ereport(ERROR, (errcode(ERRCODE_CHECK_VIOLATION),
+							errmsg("value for domain %s violates check constraint \"%s\"",
+								   format_type_be(domain), one->name)));
+	}
+	ReScanExprContext(c->econtext);
+}

@@ -1,0 +1,70 @@
+# COPY FROM Parquet is a COPY, and a query keeps the dimensions of its arrays on the way into the lake.
+use strict;
+use warnings;
+use PostgreSQL::Test::Utils;
+use Test::More;
+use Lake;
+use Peer;
+
+my $node = new_lake('copy', fsync => 'off', shared_preload_libraries => 'bifang_fdw', 'bifang.worker' => 'off', client_min_messages => 'warning', timezone => 'UTC');
+my $dir = PostgreSQL::Test::Utils::tempdir();
+my $session = open_session($node);
+my $file = "'$dir/file' (FORMAT parquet)";
+sub sql { my ($sql) = @_; return said($session, $sql); }
+
+# ---- values
+
+sql(q{CREATE DOMAIN seconds AS timestamp(0); CREATE DOMAIN positive AS numeric(5,2) CHECK (VALUE > 0); CREATE TYPE fine AS (ts timestamp); CREATE TYPE coarse AS (ts timestamp(0));
+	SET TimeZone = 'Asia/Kolkata'; SET DateStyle = 'SQL, DMY'; SET IntervalStyle = sql_standard});
+my $late = q{'2026-01-02 10:00:00.7'};
+for my $case (
+	[ "timestamp $late", 'timestamp(0)' ], [ "timestamptz $late", 'timestamptz(0)' ], [ q{time '10:00:00.7'}, 'time(0)' ], [ "ARRAY[timestamp $late]", 'timestamp(0)[]' ],
+	[ "timestamp $late", 'seconds' ], [ q{interval '-1 day 1.7 s'}, 'interval(0)' ], [ "timestamp $late", 'timestamptz' ], [ "timestamp $late", 'date' ],
+	[ '1.2345::numeric(9,4)', 'numeric(5,2)' ], [ '1.2345::numeric(9,4)', 'positive' ], [ '1.2345', 'numeric(5,2)' ], [ '-1::numeric(9,4)', 'positive' ],
+	[ '12345::numeric(9,4)', 'numeric(5,2)' ], [ '1.2345::numeric(9,4)', 'double precision' ], [ '1.5::numeric(9,4)', 'integer' ], [ '2.7::float8', 'bigint' ],
+	[ '0.1234567890123456::float8', 'real' ], [ '0.1::float8 + 0.2', 'double precision' ], [ '7', 'text' ], [ 'true', 'text' ], [ '70000', 'smallint' ], [ 'ARRAY[1, NULL]', 'text[]' ],
+	[ q{'ab  '}, 'varchar(3)' ], [ q{'abcd'}, 'varchar(3)' ], [ q{'a'}, 'char(3)' ], [ q{E'\\\\N\t\n\r\\\\.'}, 'text' ], [ q{'\\x005c'::bytea}, 'bytea' ], [ 'NULL::int', 'text' ])
+{
+	my ($value, $type) = @{$case};
+	my ($inserted, $copied) = map { sql("CREATE TABLE x (c $type); $_; SELECT format('%L', c) FROM x; DROP TABLE x") =~ s/^(\w{5}):[ ].*/$1/mrx }
+	  "INSERT INTO x SELECT $value", "COPY (SELECT $value AS c) TO $file; COPY x FROM $file";
+
+	is($copied, $inserted, "$value goes into $type as by INSERT");
+}
+sql('RESET TimeZone; RESET DateStyle; RESET IntervalStyle');
+is(sql("COPY (SELECT ROW($late)::fine AS c) TO $file; CREATE TABLE members (c coarse); COPY members FROM $file; SELECT (c).ts FROM members"), '2026-01-02 10:00:01', 'members are rounded too');
+is(sql("COPY (SELECT timestamp $late AS c, 7 AS \"N\") TO $file; CREATE TABLE lake (c timestamp(0) PRIMARY KEY, n text) USING bifang; COPY lake FROM $file; TABLE lake"),
+	'2026-01-02 10:00:01|7', 'also in a lake table');
+is(sql("COPY (SELECT 'é€' AS c) TO $file; CREATE TABLE texts (c text); SET client_encoding = LATIN1; COPY texts FROM $file; RESET client_encoding; SELECT c = 'é€' FROM texts"),
+	't', "the client's encoding plays no part");
+
+# ---- rules, WHERE, views and row-level security
+
+sql("COPY (SELECT generate_series(1, 3) AS id) TO $file; CREATE TABLE other (id int)");
+for my $rule ('INSTEAD NOTHING', 'INSTEAD INSERT INTO other VALUES (new.id)', 'ALSO INSERT INTO other VALUES (new.id)', 'ALSO NOTIFY x')
+{
+	is(sql("CREATE TABLE ruled (id int); CREATE RULE r AS ON INSERT TO ruled DO $rule; COPY ruled FROM $file;\n\\echo :ROW_COUNT\n"
+			  . 'SELECT count(*), (SELECT count(*) FROM other) FROM ruled; DROP TABLE ruled'), "3\n3|0", "no rule fires: $rule");
+}
+is(sql("CREATE TABLE d (id int, n serial); COPY d (id) FROM $file WHERE n > 1; SELECT sum(id) FROM d"), 5, 'WHERE sees defaults');
+like(sql("COPY d (id) FROM $file WHERE id IN (SELECT 1)"), qr/^0A000/x, 'and has no subquery');
+is(sql("CREATE VIEW v AS TABLE other; COPY v FROM $file WHERE id > 1; SELECT count(*) FROM other"), 2, 'an updatable view takes rows');
+like(sql("CREATE RULE r AS ON INSERT TO other DO INSTEAD NOTHING; COPY v FROM $file; DROP RULE r ON other"), qr/^42809/x, 'unless a rule would get them');
+is(sql("CREATE ROLE r IN ROLE pg_read_server_files; GRANT INSERT ON other TO r; ALTER TABLE other ENABLE ROW LEVEL SECURITY; CREATE POLICY p ON other WITH CHECK (id < 3);
+	SET ROLE r; COPY other FROM $file; COPY other FROM $file WHERE id = 1; COPY d (id) FROM $file; RESET ROLE; SELECT count(*) FROM other") =~ s/:.*//grx, "3\n42501\n42501", 'policies and privileges hold');
+
+# ---- dimensions
+
+sql(q{CREATE TABLE matrix (id int, m int[][]) USING bifang; INSERT INTO matrix VALUES (1, '{{1},{2}}'); CREATE TABLE heap_matrix (id int, m int[][]); INSERT INTO heap_matrix TABLE matrix;
+	CREATE VIEW of_matrix AS TABLE matrix; PREPARE all_matrix AS TABLE matrix});
+for my $query ('TABLE matrix', 'TABLE heap_matrix', 'TABLE of_matrix', 'WITH w AS (TABLE matrix) SELECT m FROM (TABLE w) s JOIN (SELECT 1 AS id) o USING (id)',
+	'SELECT m FROM matrix GROUP BY m', 'TABLE matrix UNION TABLE heap_matrix', 'SELECT ARRAY[[1], [2]] AS m')
+{
+	is(sql("COPY ($query) TO $file; CREATE TABLE x (m int[][]) USING bifang; COPY x FROM $file; CREATE TABLE y USING bifang AS $query; SELECT x.m, y.m FROM x, y; DROP TABLE IF EXISTS x, y"),
+		'{{1},{2}}|{{1},{2}}', "a matrix of $query");
+}
+is(sql("COPY matrix TO $file; CREATE TABLE x USING bifang AS EXECUTE all_matrix; SELECT m FROM x"), '{{1},{2}}', 'of a table, and of a prepared statement');
+is(sql(qq{CREATE TABLE vector (m int[][]); INSERT INTO vector VALUES ('{1,2}'); COPY vector TO $file}), q{}, 'an export follows the values of a heap table');
+
+$session->quit;
+done_testing();
