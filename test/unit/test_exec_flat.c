@@ -189,6 +189,54 @@ TEST(flat_csv_refuses_what_it_could_misread)
 				  "line 4, column \"day\"") != NULL);
 }
 
+#define FITS "the line stands above the header, but fits the table"
+#define TWO_HEADERS \
+	"line 1: the line is a header with rows, but a header with other columns follows"
+
+TEST(flat_csv_drops_no_line_that_fits_the_table)
+{
+	static const BfFlatColumn numbers[] = {COLUMN("id", .kind = BF_KIND_INT64),
+										   COLUMN("n", .kind = BF_KIND_INT64)};
+	static const BfFlatColumn mixed[] = {COLUMN("name", .kind = BF_KIND_STRING),
+										 COLUMN("n", .kind = BF_KIND_INT64)};
+	static const BfFlatColumn texts[] = {COLUMN("name", .kind = BF_KIND_STRING),
+										 COLUMN("town", .kind = BF_KIND_STRING)};
+	static const struct
+	{
+		const BfFlatColumn *columns;
+		const char *file;
+		const char *rows;
+	} cases[] = {{numbers, "1,10\n2,20\nid,n\n", "1|10;2|20;"},
+				 {numbers, "10,a,1\n\nn,x,id\r\n20,b,2\n", "1|10;2|20;"},
+				 {numbers, "007,\nid,n\n", "7|~;"},
+				 {mixed, "Ann,1\nBo,2\nname,n\n", "Ann|1;Bo|2;"},
+				 {texts, "Ann,Oslo\nBo,Rome\nname,town\n", "Ann|Oslo;Bo|Rome;"},
+				 {mixed, "Ann,1\nBo,2\nname,n\nzoe,3\n", "line 1: " FITS},
+				 {texts, "Ann,Oslo\nname,town\nzoe,Rome\n", "line 1: " FITS},
+				 {numbers, "a,b\n1,2\n\nid,n\n3,4\n", "line 2: " FITS},
+				 {numbers, "1,10\nid,n,tax\n3,30,1\n4,40,1\n", "line 1: " FITS},
+				 {numbers, "id,host,n\n1,a,5\nid,host,n,ok\n2,b,6,y\n3,c,7,y\n", TWO_HEADERS},
+				 {numbers, "id,host\n1,a\nid,host,n\n2,b,6\n3,c,7\n", TWO_HEADERS},
+				 {numbers, "Report,March\nid,n\n1,2\n", "1|2;"},
+				 {numbers, "2024,,\nid,x,n\n1,a,2\n", "1|2;"},
+				 {mixed, "Account:,123\nname,n\nAnn,2\n", "Ann|2;"},
+				 {mixed, "Account,123\nday,name,n\nx,Ann,2\ny,Bo,3\n", "Ann|2;Bo|3;"},
+				 {mixed, "Year,2023,2024\nname,n,m\nAnn,2,3\n", "Ann|2;"},
+				 {texts, "Report, March\nname,town\nAnn,Oslo\n", "Ann|Oslo;"},
+				 {texts, "Made by,Bo\n\nname,town\nAnn,Oslo\n", "Ann|Oslo;"},
+				 {texts, "Who,Where,Count\nname,town,n\nAnn,Oslo,1\n", "Ann|Oslo;"}};
+	BfFlatOptions promised = csv;
+
+	promised.header = BF_HEADER_ON;
+	for (size_t i = 0; i < sizeof cases / sizeof *cases; i++)
+	{
+		const BfView file = view(cases[i].file);
+
+		EXPECT_STR(shown(file, (BfFlatTable){&csv, cases[i].columns, 2}, 2, 1), cases[i].rows);
+		EXPECT_STR(shown(file, (BfFlatTable){&promised, cases[i].columns, 2}, 2, 1), cases[i].rows);
+	}
+}
+
 TEST(flat_options_settle_it)
 {
 	BfFlatOptions o = csv;
@@ -280,6 +328,24 @@ TEST(flat_guesses_columns)
 	EXPECT_STR(guessed(false, "name\nAnn\nDoe, John\nBob\n"), "name string;");
 	EXPECT_STR(guessed(true, "{\"a\":1,\"b\":\"7\",\"t\":\"2024-01-31T10:00:00Z\"}{\"a\":1.5}"),
 			   "a decimal;b string;t timestamptz;");
+}
+
+TEST(flat_guess_keeps_a_first_row_of_data)
+{
+	static const char *const cases[][2] = {
+		{"Ann,5,NA\nBo,6,7\n", "column_1 string;column_2 long;column_3 string;"},
+		{"Ann,5,null\nBo,6,7\n", "column_1 string;column_2 long;column_3 string;"},
+		{"0012,Ann,$5.00\n0013,Bo,$6.00\n", "column_1 string;column_2 string;column_3 string;"},
+		{"Ann,12%\nBo,7.5%\n", "column_1 string;column_2 string;"},
+		{"10.0.0.1,up\n10.0.0.2,down\n", "column_1 string;column_2 string;"},
+		{"1,Ann,Oslo|Rome\n2,Bo,Bern|Linz\n", "column_1 long;column_2 string;column_3 string;"},
+		{"Ann,1,a;b\nBo,2,c;d\n", "column_1 string;column_2 long;column_3 string;"},
+		{"land,01,02\nDE,15,17\n", "land string;01 long;02 long;"},
+		{"age,0-17,25%\nDE,1,2\n", "age string;0-17 long;25% long;"},
+		{"region,NA,EU\nx,1,2\n", "region string;NA long;EU long;"}};
+
+	for (size_t i = 0; i < sizeof cases / sizeof *cases; i++)
+		EXPECT_STR(guessed(false, cases[i][0]), cases[i][1]);
 }
 
 /* Texts of quotes, delimiters and line ends look like records wherever a piece begins. */

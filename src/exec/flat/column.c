@@ -100,6 +100,17 @@ learn_from_part(BfiFlatColumn *c, BfFlatContent content, BfView *text, BfError *
 	return BF_OK;
 }
 
+static BfFlatPoint
+point_of(const BfiFlatColumn *c, const BfiLayout *layout)
+{
+	if (c->shortcut != BFI_AS_NUMBER || c->separator != 0 || c->doubts_point)
+		return BF_POINT_SETTLED;
+	for (const BfiRecord *r = layout->sample; r < layout->sample + layout->n_sample; r++)
+		if (c->cell < r->n && memchr(r->cells[c->cell].ptr, '.', r->cells[c->cell].len) != NULL)
+			return BF_POINT_GUESSED;
+	return layout->has_all_records ? BF_POINT_SETTLED : BF_POINT_UNSEEN;
+}
+
 /* The first value that has only one reading speaks for the column. One that contradicts it is an
  * error when it is read. */
 BfStatus
@@ -128,6 +139,7 @@ bfi_flat_column_learn(BfiFlatColumn *c, const BfiLayout *layout, BfError *err)
 		else
 			break;
 	}
+	c->point = point_of(c, layout);
 	return BF_OK;
 }
 

@@ -100,7 +100,7 @@ bind_by_position(BfFlatFile *f, BfError *err)
 			n++;
 		}
 	if (n == 0 || n == l->n_cells || (n == l->n_cells - 1 && is_empty_column(l, n)) ||
-		(n > l->n_cells && f->table.options->allows_missing))
+		(n > l->n_cells && (f->table.options->allows_missing || f->table.options->allows_narrow)))
 		return BF_OK;
 	bf_error(err, BF_ERR_CORRUPT,
 			 "the record has %d fields for %d columns, and no header has their names", l->n_cells,

@@ -35,6 +35,7 @@ typedef struct BfFlatOptions
 	const uint16_t *code_pairs;
 	bool checks_text;	  /* text that is no UTF-8 is an error; else it is passed on */
 	bool allows_missing;  /* records may lack columns */
+	bool allows_narrow;	  /* a whole file may */
 	const char *zone_dir; /* as in BfValueSpec */
 	uint32_t record_bytes_max;
 	int64_t chunk_bytes;
@@ -96,6 +97,22 @@ extern BfStatus bf_flat_open(BfArena *a, BfSource *source, BfFlatTable table, Bf
 extern bool bf_flat_has(const BfFlatFile *f, int32_t column);
 /* Is a column that the file does not have an error? */
 extern bool bf_flat_needs_columns(const BfFlatFile *f);
+
+/* Does the reading of a column rest on the guess that 1.234 is a fraction? */
+typedef enum BfFlatPoint
+{
+	BF_POINT_SETTLED,
+	BF_POINT_UNSEEN, /* the file's first records have no such value, but others follow */
+	BF_POINT_GUESSED
+} BfFlatPoint;
+
+extern BfFlatPoint bf_flat_point(const BfFlatFile *f, int32_t column);
+/* Have the file's first records a number with a decimal comma? */
+extern bool bf_flat_has_comma(const BfFlatFile *f);
+/* Makes such values an error, in the columns whose own values do not decide. */
+extern void bf_flat_doubt_point(BfFlatFile *f);
+extern uint8_t bf_flat_delimiter(const BfFlatFile *f);
+
 /* Once for a file. `columns` has the table's column for each field of the projection's schema, or
  * -1 for a field that is its initial default in all rows. Both are borrowed. */
 extern BfStatus
@@ -107,14 +124,17 @@ typedef struct BfFlatGuess
 	/* NULL, BOOL, INT64, DECIMAL without a precision, DATE, TIME, TIMESTAMP, TIMESTAMPTZ, UUID,
 	 * STRING or JSON. */
 	BfSchema schema;
-	int32_t n_titles;  /* records above the header */
-	bool has_units;	   /* the first record of data seems to name units */
-	bool lacks_header; /* the first record seems to be data, and no option says so */
+	int32_t n_titles;	/* records above the header */
+	bool has_units;		/* the first record of data seems to name units */
+	bool lacks_header;	/* the first record seems to be data, and no option says so */
+	bool doubts_header; /* it is taken for the header, although little speaks for that */
 } BfFlatGuess;
 
 /* The columns of the records in the first `bytes` of the file's text. */
 extern BfStatus bf_flat_guess(BfArena *a, BfSource *source, const BfFlatOptions *options,
 							  int64_t bytes, BfFlatGuess *out, BfError *err) BF_MUST_CHECK;
+/* Would a table's column with one name find the other in a file? */
+extern bool bf_flat_same_name(const BfFlatOptions *options, const char *a, const char *b);
 /* Of two guessed types, one that reads the values of both. */
 extern BfType bf_flat_wider(BfType a, BfType b);
 

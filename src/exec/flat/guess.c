@@ -46,6 +46,15 @@ bf_flat_wider(BfType a, BfType b)
 	return are(a, b, BF_KIND_DATE, BF_KIND_TIMESTAMP) ? BF_TYPE(TIMESTAMP) : BF_TYPE(STRING);
 }
 
+bool
+bf_flat_same_name(const BfFlatOptions *options, const char *a, const char *b)
+{
+	int64_t (*const hash)(BfView) = options->json ? bfi_json_name_hash : bfi_name_hash;
+
+	return hash((BfView){(const uint8_t *) a, (uint32_t) strlen(a)}) ==
+		   hash((BfView){(const uint8_t *) b, (uint32_t) strlen(b)});
+}
+
 static void
 widen(BfField *f, BfKind kind)
 {
@@ -117,6 +126,7 @@ begins_with_units(const BfFlatOptions *options, const BfiLayout *l)
 			below = bf_flat_wider(below, (BfType){.kind = kind_at(&l->sample[k], i)});
 		found |= (below.kind == BF_KIND_INT64 || below.kind == BF_KIND_DECIMAL) &&
 				 !bfi_number_is_code(bfi_cell_trimmed(&l->sample->cells[i])) &&
+				 !bfi_is_null_word(bfi_cell_trimmed(&l->sample->cells[i])) &&
 				 !bfi_cell_is_null(options, &l->sample->cells[i], false);
 	}
 	return found;
@@ -241,6 +251,7 @@ bf_flat_guess(BfArena *a, BfSource *source, const BfFlatOptions *options, int64_
 
 	BF_TRY(bf_flat_open(a, source, (BfFlatTable){options, none, 0}, &g.file, err));
 	*out = (BfFlatGuess){.n_titles = g.file->layout.n_titles,
+						 .doubts_header = g.file->layout.doubts_header,
 						 .has_units = begins_with_units(options, &g.file->layout),
 						 .lacks_header = options->header == BF_HEADER_AUTO &&
 										 g.file->layout.n_cells > 0 &&

@@ -13,6 +13,8 @@
 #define COUNTING_BYTES ((size_t) 512 << 10)
 /* For what has no character. It is no UTF-8, so option invalid_text decides. */
 #define NO_CHARACTER 0xff
+/* So many characters are no chance, even before the end of a file, or in an encoding with pairs. */
+#define UTF8_CHARACTERS_SURE 8
 
 static const struct
 {
@@ -91,6 +93,38 @@ from_code_page(const BfiInput *in, BfCursor *c, uint8_t *to)
 	return to;
 }
 
+/* Three bytes of a character are much less likely to be chance than two. */
+static void
+count_like_utf8(BfiInput *in, const uint8_t *p, const uint8_t *end)
+{
+	for (; p < end && in->n_like_utf8 >= 0; p++)
+		if (in->utf8_rest > 0 ? *p >> 6 != 2 : *p >= 0x80 && (*p < 0xc2 || *p > 0xf4))
+			in->n_like_utf8 = -1;
+		else if (in->utf8_rest > 0)
+			in->utf8_rest--;
+		else if (*p >= 0x80)
+		{
+			in->utf8_rest = 1 + (*p >= 0xe0) + (*p >= 0xf0);
+			in->n_like_utf8 += *p >= 0xe0 ? UTF8_CHARACTERS_SURE / 2 : 1;
+		}
+}
+
+/* One option serves all files of a table, and some of them may be in UTF-8. */
+static BfStatus
+refuse_utf8(const BfiInput *in, BfError *err)
+{
+	const bool needs_few = in->at_end && in->options->code_pairs == NULL;
+
+	if (in->n_like_utf8 < (needs_few ? 1 : UTF8_CHARACTERS_SURE) ||
+		(in->at_end && in->utf8_rest > 0))
+		return BF_OK;
+	bf_error(err, BF_ERR_VALUE,
+			 "the file is in UTF-8, but option \"encoding\" names another encoding");
+	err->hint = "Convert all files to one encoding, or read this one through a table without the "
+				"option. A byte order mark also takes precedence over the option.";
+	return bf_error_object(err, bf_source_name(in->source));
+}
+
 /* Appends the raw bytes to the window. */
 static BfStatus
 convert(BfiInput *in, BfError *err)
@@ -102,10 +136,12 @@ convert(BfiInput *in, BfError *err)
 	to = in->window->data + in->window->len;
 	to = in->encoding == BFI_CODE_PAGE ? from_code_page(in, &c, to) : from_utf16(in, &c, to);
 	in->window->len = (size_t) (to - in->window->data);
+	if (in->encoding == BFI_CODE_PAGE)
+		count_like_utf8(in, in->raw->data, c.pos);
 	in->raw->len = bf_cursor_left(&c);
 	if (in->raw->len > 0)
 		memmove(in->raw->data, c.pos, in->raw->len);
-	return BF_OK;
+	return refuse_utf8(in, err);
 }
 
 /* Without a byte order mark, UTF-16 shows in the zero half of an ASCII character. */

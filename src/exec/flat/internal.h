@@ -37,6 +37,9 @@ typedef struct BfiInput
 	BfiEncoding encoding;
 	BfBuffer *window;
 	BfBuffer *raw; /* bytes of another encoding that are not converted yet */
+	/* While a code page's bytes are valid UTF-8 too: their characters beyond ASCII; else -1. */
+	int64_t n_like_utf8;
+	int32_t utf8_rest; /* continuation bytes that the last of them still needs */
 } BfiInput;
 
 /* With the head of the file in the window. */
@@ -187,8 +190,64 @@ typedef struct BfiDateParts
 extern bool bfi_date_next(BfView text, BfiDateParts *d);
 /* The type that a text suggests, of those of BfFlatGuess. */
 extern BfKind bfi_text_kind(BfView text);
+/* Is it NA or another usual word for a missing value? */
+extern bool bfi_is_null_word(BfView text);
+/* Has it digits and no letters, as codes and amounts of money do? */
+extern bool bfi_is_figure(BfView text);
+/* Do two such texts differ only in their numbers and signs? */
+extern bool bfi_figures_are_alike(BfView a, BfView b);
 /* The same for names that differ only in case, blanks, underscores, hyphens and points. */
 extern int64_t bfi_name_hash(BfView name);
+
+/* ---- lines.c: what a line is, by its values and those below it ---- */
+
+typedef struct BfiSample
+{
+	const BfFlatOptions *options;
+	BfiRecord *records; /* not empty ones; one that breaks the grammar has no cells */
+	int32_t n;
+	int32_t empty_width; /* of the widest empty record above them */
+	bool has_all;		 /* of the file's records */
+} BfiSample;
+
+typedef enum BfiReading
+{
+	BFI_READS_AS_DATA,
+	BFI_READS_AS_EITHER,
+	BFI_READS_AS_HEADER
+} BfiReading;
+
+extern bool bfi_cell_is_blank(const BfiCell *c);
+/* A number, a time, a boolean or a UUID. */
+extern bool bfi_cell_is_typed(const BfiCell *c);
+/* Neither blank nor typed. */
+extern bool bfi_cell_is_word(const BfiCell *c);
+/* 0 if it is none. */
+extern int64_t bfi_cell_year(const BfiCell *c);
+/* Has the record too many values for a title? */
+extern bool bfi_line_fills(const BfiRecord *r, int32_t width);
+extern bool bfi_line_has_values(const BfiSample *s, int32_t at);
+extern bool bfi_line_has_word_above_values(const BfiSample *s, int32_t at);
+/* Of a record that has values, without regard to its words. */
+extern BfiReading bfi_line_reading_of_values(const BfiSample *s, int32_t at);
+extern BfiReading bfi_line_reading(const BfiSample *s, int32_t at);
+/* Does more speak for a header than that the record has only words? */
+extern bool bfi_line_is_sure_header(const BfiSample *s, int32_t at);
+
+/* ---- titles.c ---- */
+
+/* What stands above a header that has names of the table. */
+typedef enum BfiAbove
+{
+	BFI_ABOVE_TITLES,
+	BFI_ABOVE_ROWS,		   /* the header has moved below rows, as in a sorted file */
+	BFI_ABOVE_EITHER,	   /* a line can be a title or a row */
+	BFI_ABOVE_OTHER_HEADER /* with rows of its own */
+} BfiAbove;
+
+/* Sets *line to the first record that is no title. */
+extern BfiAbove
+bfi_lines_above(const BfiSample *s, const BfFlatTable *table, int32_t header, int32_t *line);
 
 /* ---- layout.c ---- */
 
@@ -204,11 +263,14 @@ typedef struct BfiLayout
 	int32_t n_titles;
 	int32_t n_cells; /* of each record; 0: the file is empty */
 	bool by_position;
+	bool doubts_header;
+	bool has_comma;		/* as a decimal separator */
 	bool doubts_point;	/* it may be from a place where points group thousands */
 	const char **names; /* by cell; "" for none */
 	/* The first records of data. They point into the window, until that moves. */
 	BfiRecord *sample;
 	int32_t n_sample;
+	bool has_all_records; /* in the sample */
 } BfiLayout;
 
 /* Leaves the input at the first record of data. */
@@ -244,6 +306,7 @@ typedef struct BfiFlatColumn
 	BfiShortcut shortcut;
 	uint8_t separator; /* of decimals; 0: unknown */
 	bool doubts_point; /* without a separator, 1.234 is ambiguous */
+	BfFlatPoint point;
 	bool is_inferred;
 	/* Of the sample without its last record, if the column is inferred. */
 	double sum;
@@ -338,6 +401,8 @@ extern BfStatus bfi_json_open(BfFlatFile *f, BfError *err) BF_MUST_CHECK;
 /* Into f->values.source.top. */
 extern BfStatus bfi_json_next(BfFlatFile *f, bool *found, BfError *err) BF_MUST_CHECK;
 extern BfStatus bfi_json_fill(BfFlatFile *f, int32_t *n_rows, BfError *err) BF_MUST_CHECK;
+/* bfi_name_hash() for members. */
+extern int64_t bfi_json_name_hash(BfView name);
 /* As bfi_csv_cut. */
 extern BfiCut bfi_json_cut(const BfiInput *in, const uint8_t **out);
 

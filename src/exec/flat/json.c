@@ -28,8 +28,8 @@ name_of(const BfiFlatColumn *c)
 }
 
 /* As in a header, except that _id is not id: objects often have both. */
-static int64_t
-hash_of(BfView name)
+int64_t
+bfi_json_name_hash(BfView name)
 {
 	return bfi_name_hash(name) ^ (name.len > 0 && name.ptr[0] == '_');
 }
@@ -39,7 +39,7 @@ note_names(BfFlatFile *f)
 {
 	for (BfiFlatColumn *c = f->columns; c < f->columns + f->table.n_columns; c++)
 	{
-		c->name_hash = hash_of(name_of(c));
+		c->name_hash = bfi_json_name_hash(name_of(c));
 		for (BfiFlatColumn *other = f->columns; other < c && c->member.path == NULL; other++)
 			if (other->name_hash == c->name_hash && other->member.path == NULL &&
 				strcmp(other->put.field->name, c->put.field->name) != 0)
@@ -55,7 +55,7 @@ hash_members(BfFlatFile *f, BfError *err)
 
 	BF_NEW_RAW(f->values.source.of_record, f->member_hashes, top->n_nodes, err);
 	for (const BfJsonNode *m = top + 1; m < top + top->n_nodes; m += m->n_nodes)
-		f->member_hashes[n++] = hash_of(m->name);
+		f->member_hashes[n++] = bfi_json_name_hash(m->name);
 	return BF_OK;
 }
 
@@ -281,7 +281,8 @@ bfi_json_open(BfFlatFile *f, BfError *err)
 
 	note_names(f);
 	for (int32_t i = 0; i < f->table.n_columns; i++)
-		needs_members |= !f->table.columns[i].in_path && !f->table.options->allows_missing;
+		needs_members |= !f->table.columns[i].in_path && !f->table.options->allows_missing &&
+						 !f->table.options->allows_narrow;
 	while (f->table.n_columns > 0)
 	{
 		BF_TRY(look_at_window(f, &first, &n_found, err));

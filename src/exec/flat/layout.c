@@ -3,7 +3,8 @@
  *
  * The head of the file is split with each possible delimiter. A record that has names of the
  * table's columns settles both. Without one, the shape decides: the delimiter that gives the most
- * records one width, and the first record that fills that width. What stands above it is a title.
+ * records one width, and the first record that fills that width. What stands above it is a title,
+ * unless titles.c finds that it fits the table.
  * If an option promises a header, it need not fill the width. A line that can be the header as well
  * as data is an error.
  */
@@ -22,20 +23,6 @@
 /* The first wins a tie, because commas are more common inside values than the others. */
 static const uint8_t delimiters[] = {'\t', ';', '|', ',', BFI_NO_DELIMITER};
 
-typedef struct Sample
-{
-	BfiRecord *records; /* not empty ones; one that breaks the grammar has no cells */
-	int32_t n;
-	int32_t empty_width; /* of the widest empty record above them */
-} Sample;
-
-typedef enum Reading
-{
-	READS_AS_DATA,
-	READS_AS_EITHER,
-	READS_AS_HEADER
-} Reading;
-
 typedef struct Doubt
 {
 	const char *text;
@@ -49,6 +36,13 @@ static const Doubt title_or_header = {
 	"Set option \"missing_columns\" to 'null' if the first line is the header. Otherwise give the "
 	"columns the names that this line has."};
 
+static const Doubt title_or_row = {
+	"the line stands above the header, but fits the table",
+	"Remove the line if it is a title. If it is a row, move the header to the top."};
+static const Doubt two_headers = {
+	"the line is a header with rows, but a header with other columns follows",
+	"Move each header and its rows into a file of their own."};
+
 typedef struct Choice
 {
 	uint8_t delimiter;
@@ -58,6 +52,8 @@ typedef struct Choice
 	bool fits_table;	/* without names: it has a cell for each column */
 	int32_t n_agreeing; /* records from there on that have one width */
 	int32_t n_cells;	/* of the data below a header that has fewer; else 0 */
+	bool has_typed;		/* that record has a typed cell */
+	bool begins_typed;
 	const Doubt *doubt; /* about the first record; NULL: none */
 } Choice;
 
@@ -65,6 +61,7 @@ typedef struct Finder
 {
 	BfArena *arena;
 	BfiInput *in;
+	const BfFlatTable *table;
 	const BfFlatOptions *options;
 	BfMap names;	  /* hashes of the table's */
 	int32_t n_needed; /* columns that only the file can give */
@@ -74,13 +71,13 @@ typedef struct Finder
 /* ---- records ---- */
 
 static BfStatus
-take_sample(const Finder *f, uint8_t delimiter, int32_t most, Sample *s, BfError *err)
+take_sample(const Finder *f, uint8_t delimiter, int32_t most, BfiSample *s, BfError *err)
 {
 	const BfiDialect d = {delimiter, f->options->quote, f->options->escape, false};
 	const uint8_t *p = f->in->pos;
 	int32_t n_cells = 0;
 
-	s->n = s->empty_width = 0;
+	*s = (BfiSample){.options = f->options};
 	BF_NEW_RAW(f->arena, s->records, most, err);
 	while (s->n < most && n_cells < SAMPLE_CELLS_MAX)
 	{
@@ -104,150 +101,12 @@ take_sample(const Finder *f, uint8_t delimiter, int32_t most, Sample *s, BfError
 		s->records[s->n++] = r;
 		n_cells += r.n;
 	}
+	s->has_all = f->in->at_end && bfi_skip_line_ends(p, f->in->end) >= f->in->end;
 	return BF_OK;
 }
 
-static bool
-is_blank(const BfiCell *c)
-{
-	return bfi_cell_trimmed(c).len == 0;
-}
-
-/* A title has few cells, even if a spreadsheet has padded it. An index column has no name. */
-static bool
-fills(const BfiRecord *r, int32_t width)
-{
-	int32_t n = 0;
-
-	for (int32_t i = 0; i < r->n; i++)
-		n += !is_blank(&r->cells[i]);
-	return 2 * n > width || (n > 0 && n == width - 1 && is_blank(r->cells));
-}
-
-static bool
-is_typed(const BfiCell *c)
-{
-	BfKind kind = bfi_text_kind(bfi_cell_trimmed(c));
-
-	return kind != BF_KIND_STRING && kind != BF_KIND_NULL;
-}
-
-static bool
-is_word(const BfiCell *c)
-{
-	return bfi_text_kind(bfi_cell_trimmed(c)) == BF_KIND_STRING;
-}
-
-/* 0 if it is none. */
-static int64_t
-year_in(const BfiCell *c)
-{
-	const BfView text = bfi_cell_trimmed(c);
-	int64_t year;
-
-	return text.len == 4 && bf_ascii_number(text.ptr, 4, 9999, &year) == 4 && year >= 1900 &&
-				   year <= 2100
-			   ? year
-			   : 0;
-}
-
-/* Below the values of a record, are most values numbers that are no years? */
-static bool
-has_amounts_below(const Sample *s, int32_t at)
-{
-	const BfiRecord *top = &s->records[at];
-	int32_t lead = 0;
-
-	for (int32_t i = 0; i < top->n; i++)
-	{
-		if (!is_typed(&top->cells[i]))
-			continue;
-		for (const BfiRecord *r = top + 1; r < s->records + s->n; r++)
-		{
-			const BfKind kind =
-				i < r->n ? bfi_text_kind(bfi_cell_trimmed(&r->cells[i])) : BF_KIND_NULL;
-
-			if (kind != BF_KIND_NULL && kind != BF_KIND_STRING)
-				lead +=
-					(kind == BF_KIND_INT64 || kind == BF_KIND_DECIMAL) && year_in(&r->cells[i]) == 0
-						? 1
-						: -1;
-		}
-	}
-	return lead > 0;
-}
-
-/* Years and dates can name columns. Two things speak for that: they form a series, and amounts
- * stand below them. With only one of the two, the record can be either. */
-static Reading
-reading_of_values(const Sample *s, int32_t at)
-{
-	const BfiRecord *r = &s->records[at];
-	int32_t n_years = 0, n_dates = 0, n_rising = 0;
-	int64_t last = 0, step = 0;
-	bool is_series;
-
-	for (const BfiCell *c = r->cells; c < r->cells + r->n; c++)
-	{
-		const BfKind kind = bfi_text_kind(bfi_cell_trimmed(c));
-		const int64_t year = year_in(c);
-
-		if (year != 0)
-		{
-			step = n_years++ > 0 ? year - last : 0;
-			n_rising += (step > 0) - (step < 0);
-			last = year;
-		}
-		else if (kind >= BF_KIND_DATE && kind <= BF_KIND_TIMESTAMPTZ)
-			n_dates++;
-		else if (kind != BF_KIND_STRING && kind != BF_KIND_NULL)
-			return READS_AS_DATA;
-	}
-	is_series =
-		n_years > 2 ? n_rising == n_years - 1 || n_rising == 1 - n_years : step == 1 || step == -1;
-	if (has_amounts_below(s, at))
-		return is_series || n_dates > 0 ? READS_AS_HEADER : READS_AS_EITHER;
-	return is_series ? READS_AS_EITHER : READS_AS_DATA;
-}
-
-static bool
-has_values(const BfiRecord *r)
-{
-	for (const BfiCell *c = r->cells; c < r->cells + r->n; c++)
-		if (is_typed(c))
-			return true;
-	return false;
-}
-
-static bool
-has_word_above_values(const Finder *f, const Sample *s, int32_t at)
-{
-	const BfiRecord *r = &s->records[at];
-
-	for (int32_t i = 0; i < r->n && at + 1 < s->n; i++)
-	{
-		BfView text = bfi_cell_trimmed(&r->cells[i]);
-		bool above = text.len > 0 && bf_ascii_letter(text.ptr[0]) && !is_typed(&r->cells[i]) &&
-					 !bfi_cell_is_null(f->options, &r->cells[i], false);
-
-		for (int32_t k = at + 1; above && k < s->n; k++)
-			above = i < s->records[k].n && is_typed(&s->records[k].cells[i]);
-		if (above)
-			return true;
-	}
-	return false;
-}
-
-static Reading
-reading_of(const Finder *f, const Sample *s, int32_t at)
-{
-	return !has_values(&s->records[at]) || has_word_above_values(f, s, at)
-			   ? READS_AS_HEADER
-			   : reading_of_values(s, at);
-}
-
 static int32_t
-count_width(const Sample *s, int32_t from, int32_t width)
+count_width(const BfiSample *s, int32_t from, int32_t width)
 {
 	int32_t n = 0;
 
@@ -261,7 +120,7 @@ count_width(const Sample *s, int32_t from, int32_t width)
 static bool
 is_name(const Finder *f, const BfiCell *c)
 {
-	return !is_blank(c) &&
+	return !bfi_cell_is_blank(c) &&
 		   bf_map_find_number(&f->names, bfi_name_hash((BfView){c->ptr, c->len})) != NULL;
 }
 
@@ -269,14 +128,14 @@ static bool
 has_word_as_name(const Finder *f, const BfiRecord *r, uint32_t least_bytes)
 {
 	for (const BfiCell *c = r->cells; c < r->cells + r->n; c++)
-		if (bfi_cell_trimmed(c).len >= least_bytes && is_name(f, c) && is_word(c))
+		if (bfi_cell_trimmed(c).len >= least_bytes && is_name(f, c) && bfi_cell_is_word(c))
 			return true;
 	return false;
 }
 
 /* Numbers that equal names are values, if a record of the table stands above them. */
 static int32_t
-count_names(const Finder *f, const Sample *s, int32_t at)
+count_names(const Finder *f, const BfiSample *s, int32_t at)
 {
 	const BfiRecord *r = &s->records[at];
 	int32_t n = 0;
@@ -286,7 +145,7 @@ count_names(const Finder *f, const Sample *s, int32_t at)
 	if (n == 0 || has_word_as_name(f, r, 1))
 		return n;
 	for (const BfiRecord *above = s->records; above < r; above++)
-		if (above->n == r->n && fills(above, r->n))
+		if (above->n == r->n && bfi_line_fills(above, r->n))
 			return 0;
 	return n;
 }
@@ -307,14 +166,18 @@ is_better(const Choice *a, const Choice *b)
 		return a->n_names > b->n_names;
 	if (a->fits_table != b->fits_table)
 		return a->fits_table;
-	return a->n_agreeing > b->n_agreeing;
+	if (a->n_agreeing != b->n_agreeing)
+		return a->n_agreeing > b->n_agreeing;
+	/* In 1,Ann,Oslo|Rome only the comma sets a value apart. */
+	return a->n_agreeing > 0 && a->n_names == 0 && !a->has_header && a->has_typed &&
+		   !b->has_typed && b->delimiter != '\t' && (b->has_header || a->begins_typed);
 }
 
 /* Returns the shape's choice if no record has names. A record of nothing but names is no title,
  * even if a longer header was appended later. A name among the first values is a reason for doubt,
  * unless it is one letter. */
 static Choice
-by_names(const Finder *f, const Sample *s, const Choice *shape)
+by_names(const Finder *f, const BfiSample *s, const Choice *shape)
 {
 	Choice best = *shape;
 
@@ -339,7 +202,7 @@ by_names(const Finder *f, const Sample *s, const Choice *shape)
 
 /* The most common one above 1, else 1. */
 static int32_t
-usual_width(const Sample *s)
+usual_width(const BfiSample *s)
 {
 	int32_t width = 1;
 	int32_t most = 0;
@@ -360,17 +223,18 @@ usual_width(const Sample *s)
 
 /* Records of data may end with a delimiter that the header lacks. */
 static bool
-begins_table(const Sample *s, int32_t at, int32_t width)
+begins_table(const BfiSample *s, int32_t at, int32_t width)
 {
 	const BfiRecord *r = &s->records[at];
 
-	return fills(r, width) && (r->n >= width || (r->n > 1 && r->n == width - 1 && at + 1 < s->n &&
-												 r[1].n == width && is_blank(&r[1].cells[r->n])));
+	return bfi_line_fills(r, width) &&
+		   (r->n >= width || (r->n > 1 && r->n == width - 1 && at + 1 < s->n && r[1].n == width &&
+							  bfi_cell_is_blank(&r[1].cells[r->n])));
 }
 
 /* A title counts only above a header. Without agreeing records, the delimiter is a poor choice. */
 static Choice
-by_shape(const Finder *f, const Sample *s)
+by_shape(const Finder *f, const BfiSample *s)
 {
 	const BfFlatHeader header = f->options->header;
 	int32_t width = usual_width(s);
@@ -381,16 +245,16 @@ by_shape(const Finder *f, const Sample *s)
 	while (header != BF_HEADER_OFF && width > 1 && c.first < s->n &&
 		   !begins_table(s, c.first, width))
 		c.first++;
-	if (c.first == s->n || reading_of(f, s, c.first) == READS_AS_DATA ||
+	if (c.first == s->n || bfi_line_reading(s, c.first) == BFI_READS_AS_DATA ||
 		2 * count_width(s, c.first + 1, width) < s->n - c.first)
 		c.first = 0;
 	c.has_header = header == BF_HEADER_ON;
 	if (header == BF_HEADER_AUTO)
 	{
-		const Reading reading = reading_of(f, s, c.first);
+		const BfiReading reading = bfi_line_reading(s, c.first);
 
-		c.has_header = reading != READS_AS_DATA;
-		c.doubt = reading == READS_AS_EITHER ? &header_or_data : NULL;
+		c.has_header = reading != BFI_READS_AS_DATA;
+		c.doubt = reading == BFI_READS_AS_EITHER ? &header_or_data : NULL;
 	}
 	c.fits_table = s->records[c.first].n == f->n_needed && width > 1;
 	if (s->records[c.first].n > 1)
@@ -400,10 +264,10 @@ by_shape(const Finder *f, const Sample *s)
 
 /* Do all records of that width end with a delimiter? */
 static bool
-end_blank(const Sample *s, int32_t width)
+end_blank(const BfiSample *s, int32_t width)
 {
 	for (const BfiRecord *r = s->records; r < s->records + s->n; r++)
-		if (r->n == width && !is_blank(&r->cells[width - 1]))
+		if (r->n == width && !bfi_cell_is_blank(&r->cells[width - 1]))
 			return false;
 	return true;
 }
@@ -411,10 +275,11 @@ end_blank(const Sample *s, int32_t width)
 /* Shorter lines stand above c->first. They are titles if the values below show it to be a header.
  * If records may end early, the first line is the header, as in COPY. */
 static void
-weigh_short_lines(const Finder *f, const Sample *s, Choice *c)
+weigh_short_lines(const Finder *f, const BfiSample *s, Choice *c)
 {
-	if (has_values(&s->records[c->first]) ? reading_of_values(s, c->first) == READS_AS_HEADER
-										  : has_word_above_values(f, s, c->first))
+	if (bfi_line_has_values(s, c->first)
+			? bfi_line_reading_of_values(s, c->first) == BFI_READS_AS_HEADER
+			: bfi_line_has_word_above_values(s, c->first))
 		return;
 	if (!f->options->allows_missing)
 	{
@@ -431,13 +296,13 @@ weigh_short_lines(const Finder *f, const Sample *s, Choice *c)
  * Taking that for a title would lose a row. Only a guess of columns, which tells of the titles that
  * it skips, may look further down. */
 static void
-take_promised_header(const Finder *f, const Sample *s, Choice *c)
+take_promised_header(const Finder *f, const BfiSample *s, Choice *c)
 {
 	const bool guesses = f->names.n == 0;
 	int32_t width;
 
 	if (f->options->header != BF_HEADER_ON || c->n_names > 0 || s->n == 0 ||
-		(guesses && has_word_above_values(f, s, c->first)))
+		(guesses && bfi_line_has_word_above_values(s, c->first)))
 		return;
 	width = s->records[c->first].n;
 	if (width < f->n_needed && f->n_needed > 1 && usual_width(s) == f->n_needed)
@@ -466,7 +331,7 @@ choose(Finder *f, uint8_t given, Choice *best, BfError *err)
 		const uint8_t delimiter = given != 0 ? given : delimiters[i];
 		const bool is_last = given != 0 || delimiter == BFI_NO_DELIMITER;
 		BfArenaMark mark = bf_arena_mark(f->arena);
-		Sample s;
+		BfiSample s;
 		Choice c;
 
 		if (!is_last && memchr(f->in->pos, delimiter, bfi_input_left(f->in)) == NULL)
@@ -476,6 +341,11 @@ choose(Finder *f, uint8_t given, Choice *best, BfError *err)
 		c = by_names(f, &s, &c);
 		take_promised_header(f, &s, &c);
 		c.delimiter = delimiter;
+		for (int32_t k = 0; s.n > 0 && k < s.records[c.first].n; k++)
+		{
+			c.has_typed |= bfi_cell_is_typed(&s.records[c.first].cells[k]);
+			c.begins_typed |= c.has_typed && k == 0;
+		}
 		if (is_better(&c, best) || (is_last && best->delimiter == 0))
 			*best = c;
 		bf_arena_rewind(f->arena, mark);
@@ -513,7 +383,7 @@ sum_of_names(const BfiRecord *r)
 	int32_t n = 0;
 
 	for (const BfiCell *c = r->cells; c < r->cells + r->n; c++)
-		if (name_in(c).len > 0 && !is_blank(c))
+		if (name_in(c).len > 0 && !bfi_cell_is_blank(c))
 		{
 			const int64_t hash = bfi_name_hash(name_in(c));
 
@@ -573,14 +443,14 @@ width_of_data(const BfiLayout *l, const BfiRecord *header)
 	const int32_t width = l->n_sample > 0 ? l->sample->n : 0;
 
 	for (int32_t i = width; i < header->n; i++)
-		if (!is_blank(&header->cells[i]))
+		if (!bfi_cell_is_blank(&header->cells[i]))
 			return header->n;
 	for (const BfiRecord *r = l->sample; r < l->sample + l->n_sample; r++)
 	{
 		if (r->n != width)
 			return header->n;
 		for (int32_t i = header->n; i < width; i++)
-			if (!is_blank(&r->cells[i]))
+			if (!bfi_cell_is_blank(&r->cells[i]))
 				return header->n;
 	}
 	return width > 0 ? width : header->n;
@@ -606,7 +476,7 @@ take_header(const Finder *f, const BfiRecord *r, BfiLayout *l, BfError *err)
 	l->header_sum = l->header_is_like_data ? 0 : sum_of_names(r);
 	for (const BfiCell *c = r->cells; c < r->cells + r->n; c++)
 		l->header_initials[initial_of(c)] = true;
-	f->in->pos = r->end;
+	f->in->pos = l->n_sample > 0 && l->sample->start < r->start ? l->sample->start : r->end;
 	return BF_OK;
 }
 
@@ -622,27 +492,59 @@ has_decimal_comma(const BfiLayout *l)
 }
 
 static bool
-is_like_data(const Sample *s, int32_t at)
+is_like_data(const BfiSample *s, int32_t at)
 {
 	const BfiRecord *r = &s->records[at];
 
 	for (const BfiCell *c = r->cells; c < r->cells + r->n; c++)
-		if (is_word(c))
+		if (bfi_cell_is_word(c))
 			return false;
-	return reading_of_values(s, at) != READS_AS_HEADER;
+	return bfi_line_reading_of_values(s, at) != BFI_READS_AS_HEADER;
+}
+
+/* Rows above the header change places with it in the sample. The reader then skips the header as it
+ * skips a repeated one. */
+static BfStatus
+keep_rows_above(const Finder *f, Choice *c, BfiSample *s, BfError *err)
+{
+	const BfiRecord header = s->records[c->first];
+	const Doubt *doubt = &title_or_row;
+	int32_t line;
+
+	switch (bfi_lines_above(s, f->table, c->first, &line))
+	{
+		case BFI_ABOVE_TITLES: return BF_OK;
+		case BFI_ABOVE_OTHER_HEADER: doubt = &two_headers; break;
+		case BFI_ABOVE_EITHER: break;
+		case BFI_ABOVE_ROWS:
+			if (header.n < 2 || is_like_data(s, c->first))
+				break;
+			memmove(s->records + 1, s->records, (size_t) c->first * sizeof header);
+			s->records[0] = header;
+			c->first = 0;
+			return BF_OK;
+	}
+	return bfi_input_fail(f->in, s->records[line].start, doubt->text, doubt->hint, err);
 }
 
 static BfStatus
-describe(const Finder *f, const Choice *c, const Sample *s, BfiLayout *l, BfError *err)
+describe(const Finder *f, Choice *c, BfiSample *s, BfiLayout *l, BfError *err)
 {
-	const BfiRecord *first = &s->records[c->first];
+	const BfiRecord *first;
 
+	if (c->n_names > 0)
+		BF_TRY(keep_rows_above(f, c, s, err));
+	first = &s->records[c->first];
+	l->has_all_records = s->has_all;
 	l->dialect.padded = is_padded(first, c->delimiter);
 	l->n_titles = c->first;
 	l->by_position = c->n_names == 0;
 	l->sample = s->records + c->first + c->has_header;
 	l->n_sample = s->n - c->first - c->has_header;
-	l->doubts_point = c->delimiter == ';' || has_decimal_comma(l);
+	l->has_comma = has_decimal_comma(l);
+	l->doubts_point = c->delimiter == ';' || l->has_comma;
+	l->doubts_header = c->has_header && f->names.n == 0 && f->options->header == BF_HEADER_AUTO &&
+					   !bfi_line_is_sure_header(s, c->first);
 	l->n_cells = c->n_cells > 0 ? c->n_cells : c->has_header ? width_of_data(l, first) : first->n;
 	l->header_is_like_data = c->has_header && is_like_data(s, c->first);
 	if ((size_t) (first->end - first->start) > f->options->record_bytes_max)
@@ -681,9 +583,9 @@ bfi_layout_find(BfArena *a, BfiInput *in, const BfFlatTable *table, BfiLayout *o
 {
 	const BfFlatOptions *o = table->options;
 	const uint8_t told = take_separator_line(in);
-	Finder f = {.arena = a, .in = in, .options = o};
+	Finder f = {.arena = a, .in = in, .table = table, .options = o};
 	Choice c;
-	Sample s;
+	BfiSample s;
 
 	BF_TRY(add_names(&f, table, err));
 	BF_NEW_RAW(a, f.cells, BFI_CELLS_MAX, err);

@@ -52,6 +52,31 @@ bf_flat_needs_columns(const BfFlatFile *f)
 	return f->layout.n_cells > 0;
 }
 
+BfFlatPoint
+bf_flat_point(const BfFlatFile *f, int32_t column)
+{
+	return f->columns[column].point;
+}
+
+bool
+bf_flat_has_comma(const BfFlatFile *f)
+{
+	return f->layout.has_comma;
+}
+
+void
+bf_flat_doubt_point(BfFlatFile *f)
+{
+	for (int32_t i = 0; i < f->table.n_columns; i++)
+		f->columns[i].doubts_point = true;
+}
+
+uint8_t
+bf_flat_delimiter(const BfFlatFile *f)
+{
+	return f->layout.dialect.delimiter;
+}
+
 /* ---- pieces ---- */
 
 /* An array of JSON has no place that can be told from the inside of an element. */

@@ -266,6 +266,57 @@ bfi_text_kind(BfView text)
 	return time != BF_KIND_NULL ? time : BF_KIND_STRING;
 }
 
+bool
+bfi_is_null_word(BfView text)
+{
+	static const char *const words[] = {"na",  "n/a", "#n/a", "n.a.", "<na>", "null", "none", "nil",
+										"nan", "inf", "-inf", "\\n",  "-",	  "?",	  "."};
+
+	for (size_t i = 0; i < sizeof words / sizeof *words; i++)
+		if (is_word(text, words[i]))
+			return true;
+	return false;
+}
+
+bool
+bfi_is_figure(BfView text)
+{
+	bool has_digit = false;
+
+	for (const uint8_t *p = text.ptr; p < text.ptr + text.len; p++)
+	{
+		if (bf_ascii_letter(*p))
+			return false;
+		has_digit |= bf_ascii_digit(*p);
+	}
+	return has_digit;
+}
+
+/* -1 at the end. */
+static int
+next_symbol(BfCursor *c)
+{
+	while (c->pos < c->end && is_among(*c->pos, "0123456789.,+- "))
+		c->pos++;
+	return c->pos < c->end ? *c->pos++ : -1;
+}
+
+bool
+bfi_figures_are_alike(BfView a, BfView b)
+{
+	BfCursor one = bf_cursor(a.ptr, a.len, 0);
+	BfCursor other = bf_cursor(b.ptr, b.len, 0);
+	int symbol = 0;
+
+	while (symbol >= 0)
+	{
+		symbol = next_symbol(&one);
+		if (symbol != next_symbol(&other))
+			return false;
+	}
+	return true;
+}
+
 /* ---- names ---- */
 
 /* Of a character with two bytes: the capitals of Latin-1, Greek and Cyrillic become small. */

@@ -84,15 +84,16 @@ bifang_files_key_field(BfArena *a, const char *path, const BifangFileColumn *c,
 void
 bifang_files_check_missing(const BifangOptions *o, const char *path, const BifangFileColumn *c)
 {
-	if (o->missing_columns != BIFANG_MISSING_NULL)
+	if (o->missing_columns == BIFANG_MISSING_ERROR)
 		ereport(ERROR, (errcode(ERRCODE_UNDEFINED_FILE),
 						c->occurrence == 1
 							? errmsg("\"%s\": the file has no column \"%s\"", bifang_shown(path),
 									 bifang_shown(c->name))
 							: errmsg("\"%s\": the file has no %d columns \"%s\"",
 									 bifang_shown(path), c->occurrence, bifang_shown(c->name)),
-						errhint("Set option \"missing_columns\" to 'null' to read NULL from "
-								"files that lack a column.")));
+						errhint("Set option \"missing_columns\" to '%s' to read NULL from "
+								"files that lack a column.",
+								o->format->delimited ? "per_file" : "null")));
 }
 
 static BfField

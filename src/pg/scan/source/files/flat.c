@@ -11,6 +11,7 @@
 #include "catalog/namespace.h"
 #include "catalog/pg_type.h"
 #include "mb/pg_wchar.h"
+#include "miscadmin.h"
 #include "utils/lsyscache.h"
 #include "utils/memutils.h"
 #include "utils/syscache.h"
@@ -21,9 +22,13 @@
 #include "pg/server/columns.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
+#include "pg/server/host.h"
 
 #define HIGH_BYTES 128
 #define PAIRS (HIGH_BYTES * 256)
+/* Files that are searched for decimal commas: if a value is in doubt, and if a later one may be. */
+#define SURVEY_FILES 500
+#define BRIEF_SURVEY_FILES 8
 
 struct BifangFlatTable
 {
@@ -101,6 +106,7 @@ bifang_flat_options(const BifangOptions *o)
 								   : NULL,
 						   .checks_text = o->invalid_text == BIFANG_TEXT_ERROR,
 						   .allows_missing = o->missing_columns == BIFANG_MISSING_NULL,
+						   .allows_narrow = o->missing_columns != BIFANG_MISSING_ERROR,
 						   .zone_dir = bifang_zone_dir(),
 						   .record_bytes_max = BF_FLAT_RECORD_BYTES_MAX,
 						   .chunk_bytes = BF_FLAT_CHUNK_BYTES};
@@ -257,6 +263,52 @@ bifang_flat_open(const BifangWorklist *w, BfArena *a, BfFileRef ref, BfIoCounter
 	}
 	BF_TRY(bf_source_open_file(a, ref, counters, &source, err));
 	return bf_flat_open(a, source, (BfFlatTable){&t->options, columns, t->n_columns}, out, err);
+}
+
+/* Reads the heads of up to `most` files, which are spread over the table. A file that cannot be
+ * read fails only the scans that need it. */
+static void
+survey(const BifangWorklist *w, int32 most)
+{
+	BifangFilesWork *work = bifang_files_work(w);
+	const int32 n_files = w->pins->n_sources;
+	const int32 n = Min(n_files, most);
+	MemoryContext cxt =
+		AllocSetContextCreate(CurrentMemoryContext, "bifang survey", ALLOCSET_DEFAULT_SIZES);
+	MemoryContext caller = MemoryContextSwitchTo(cxt);
+
+	for (int32 i = 0; i < n && n > 1 && work->n_surveyed < n; i++)
+	{
+		const BfFileRef ref =
+			bifang_source_file(w, &w->pins->sources[(int64) i * (n_files - 1) / (n - 1)]);
+		BfArena *a = bifang_arena(cxt, "head of a file", BIFANG_ARENA_MAX_SCAN);
+		BfFlatFile *file;
+		BfError err = {0};
+
+		if (bifang_file_counts(bifang_file_type(&w->kind->format), work->location, ref) &&
+			bifang_flat_open(w, a, ref, NULL, &file, &err) == BF_OK && bf_flat_has_comma(file))
+			work->has_comma[bf_flat_delimiter(file)] = true;
+		MemoryContextReset(cxt);
+		CHECK_FOR_INTERRUPTS();
+	}
+	work->n_surveyed = Max(work->n_surveyed, n);
+	MemoryContextSwitchTo(caller);
+	MemoryContextDelete(cxt);
+}
+
+void
+bifang_flat_settle_points(const BifangWorklist *w, BfFlatFile *file, const int32 *numbers, int32 n)
+{
+	BfFlatPoint point = BF_POINT_SETTLED;
+
+	for (int32 i = 0; i < n; i++)
+		if (numbers[i] >= 0)
+			point = Max(point, bf_flat_point(file, numbers[i]));
+	if (point == BF_POINT_SETTLED)
+		return;
+	survey(w, point == BF_POINT_GUESSED ? SURVEY_FILES : BRIEF_SURVEY_FILES);
+	if (bifang_files_work(w)->has_comma[bf_flat_delimiter(file)])
+		bf_flat_doubt_point(file);
 }
 
 bool

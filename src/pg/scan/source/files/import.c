@@ -65,8 +65,10 @@ import_table(BifangImport *im, BifangListing *listing, const char *name, const c
 	im->valid_json = o.format->members;
 	if (!bifang_import_begin(im, name, schema) || !bifang_import_location(im, location))
 		return;
-	if (uneven || o.missing_columns == BIFANG_MISSING_NULL)
-		bifang_import_option(im, "missing_columns", "null");
+	if (uneven || o.missing_columns != BIFANG_MISSING_ERROR)
+		bifang_import_option(
+			im, "missing_columns",
+			o.format->delimited && o.missing_columns != BIFANG_MISSING_NULL ? "per_file" : "null");
 	if (o.hive_partitioning != BIFANG_HIVE_AUTO)
 		bifang_import_option(im, "hive_partitioning",
 							 o.hive_partitioning == BIFANG_HIVE_ON ? "true" : "false");

@@ -5,6 +5,7 @@
  * types. If the types cannot be reconciled, the first one stays and the scan names the other file.
  *
  * Of CSV and JSON files the first records are read: many of the first files, and a few of the rest.
+ * Nothing marks a CSV file as part of a table, so its files must be linked by common names.
  */
 #include "pg/convert/out.h"
 #include "pg/scan/source/files/internal.h"
@@ -17,23 +18,36 @@
 #include "pg/convert/typemap.h"
 #include "pg/server/encoding.h"
 #include "pg/server/host.h"
+#include "pg/scan/source/location.h"
 
 #define CLOSELY_READ_FILES 4
 #define CLOSE_READ_BYTES ((int64) 4 << 20)
 #define BRIEF_READ_BYTES ((int64) 32 << 10)
+#define TOLD_COLUMNS_MAX 10
 
 typedef struct Column
 {
 	BfField *field;
 	int32 n_files; /* that have it, in themselves or in their path */
 	int32 last_file;
+	int32 first_without; /* the first file that lacks it; -1: none does */
 } Column;
+
+typedef struct Nameless
+{
+	int32 file;
+	BfField all; /* its children are the columns */
+} Nameless;
 
 typedef struct Union
 {
 	MemoryContext cxt;
 	const BfFlatOptions *flat; /* NULL: the files are Parquet */
 	int32 n_files;			   /* that have columns */
+	const List *paths;
+	int32 first_file; /* that has columns */
+	int32 *links;	  /* by file: an earlier one that common names lead to, or itself */
+	List *nameless;	  /* Nameless *, of the CSV files without a header */
 	bool told_of_titles;
 	bool told_of_header;
 	bool told_of_units;
@@ -51,11 +65,9 @@ copy_field(const BfField *from, BfField *to)
 		copy_field(&from->children[i], &to->children[i]);
 }
 
-/* Finds a column as the scan does, among those that file number `file` has not matched yet. */
 static Column *
-find_column(List *columns, const char *name, int32 file)
+find_exactly(List *columns, const char *name, int32 file)
 {
-	Column *similar = NULL;
 	ListCell *lc;
 
 	foreach (lc, columns)
@@ -64,10 +76,38 @@ find_column(List *columns, const char *name, int32 file)
 
 		if (c->last_file != file && strcmp(c->field->name, name) == 0)
 			return c;
-		if (c->last_file != file && similar == NULL && bf_ascii_same(c->field->name, name))
-			similar = c;
 	}
-	return similar;
+	return NULL;
+}
+
+static bool
+has_name(const BfSchema *schema, const char *name)
+{
+	for (int32 i = 0; i < schema->n_fields; i++)
+		if (strcmp(schema->fields[i].name, name) == 0)
+			return true;
+	return false;
+}
+
+/* Finds a column as the scan does, among those that file number `file` has not matched yet. `own`
+ * has that file's columns, and is NULL for the key of a directory. */
+static Column *
+find_column(const Union *u, List *columns, const char *name, const BfSchema *own, int32 file)
+{
+	Column *exact = find_exactly(columns, name, file);
+	ListCell *lc;
+
+	foreach (lc, exact == NULL ? columns : NIL)
+	{
+		Column *c = lfirst(lc);
+
+		if (c->last_file != file &&
+			(u->flat != NULL && own != NULL ? bf_flat_same_name(u->flat, c->field->name, name)
+											: bf_ascii_same(c->field->name, name)) &&
+			(own == NULL || !has_name(own, c->field->name)))
+			return c;
+	}
+	return exact;
 }
 
 /* Decimal digits before the point; -1: the type is no integer or decimal. */
@@ -154,17 +194,37 @@ widen(BfField *f, const BfField *other)
 		f->type = wider_type(f->type, other->type);
 }
 
+/* The first of the files that are linked with this one. */
+static int32
+first_linked(const Union *u, int32 file)
+{
+	while (u->links[file] != file)
+		file = u->links[file] = u->links[u->links[file]];
+	return file;
+}
+
+static void
+link_files(const Union *u, int32 a, int32 b)
+{
+	a = first_linked(u, a);
+	b = first_linked(u, b);
+	u->links[Max(a, b)] = Min(a, b);
+}
+
 static Column *
-add_field(const Union *u, List **columns, const BfField *f, int32 file)
+add_field(const Union *u, List **columns, const BfField *f, const BfSchema *own, int32 file)
 {
 	MemoryContext old = MemoryContextSwitchTo(u->cxt);
-	Column *c = find_column(*columns, f->name, file);
+	Column *c = find_column(u, *columns, f->name, own, file);
 
+	if (c != NULL && own != NULL)
+		link_files(u, c->last_file, file);
 	if (c == NULL)
 	{
 		c = palloc0(sizeof *c);
 		c->field = bifang_fields_new(1);
 		copy_field(f, c->field);
+		c->first_without = file != u->first_file ? u->first_file : -1;
 		*columns = lappend(*columns, c);
 	}
 	else if (u->flat != NULL)
@@ -189,7 +249,7 @@ add_keys(Union *u, List *keys, int32 file)
 
 		if (!key->below || bifang_hive_find(keys, key->name) != key)
 			continue;
-		type = &add_field(u, &u->keys, &(BfField){.name = key->name}, file)->field->type;
+		type = &add_field(u, &u->keys, &(BfField){.name = key->name}, NULL, file)->field->type;
 		type->kind = bifang_hive_infer(type->kind, key);
 	}
 }
@@ -208,7 +268,11 @@ tell_of_layout(Union *u, const char *uri, const BfFlatGuess *guess)
 			NOTICE,
 			(errmsg("\"%s\": the first line is read as data", bifang_shown(uri)),
 			 errhint("If it is a header, create the table with option \"header\" set to true.")));
-	u->told_of_header |= guess->lacks_header;
+	if (guess->doubts_header && !u->told_of_header)
+		ereport(NOTICE,
+				(errmsg("\"%s\": the first line is read as the header", bifang_shown(uri)),
+				 errhint("If it is data, create the table with option \"header\" set to false.")));
+	u->told_of_header |= guess->lacks_header || guess->doubts_header;
 	if (guess->has_units && !u->told_of_units)
 		ereport(NOTICE, (errmsg("\"%s\": the first row may hold units, but is read as data",
 								bifang_shown(uri)),
@@ -217,32 +281,84 @@ tell_of_layout(Union *u, const char *uri, const BfFlatGuess *guess)
 	u->told_of_units |= guess->has_units;
 }
 
-static BfStatus
-guess_schema(Union *u, BfArena *a, BfFileRef ref, const BfSchema **out, BfError *err)
+static void
+add_columns(Union *u, const BfSchema *schema, int32 file)
 {
-	BfFlatGuess *guess = palloc(sizeof *guess);
+	ListCell *lc;
+
+	if (u->columns == NIL)
+		u->first_file = file;
+	for (int32 i = 0; i < schema->n_fields; i++)
+		(void) add_field(u, &u->columns, &schema->fields[i], schema, file);
+	foreach (lc, u->columns)
+	{
+		Column *c = lfirst(lc);
+
+		if (c->last_file != file && c->first_without < 0)
+			c->first_without = file;
+	}
+}
+
+/* The scan reads a file without a header by position, so it has the columns of those with one. */
+static void
+add_nameless(Union *u)
+{
+	const int32 n_named = list_length(u->columns);
+	ListCell *lc;
+
+	foreach (lc, u->nameless)
+	{
+		const Nameless *n = lfirst(lc);
+
+		for (int32 i = 0; i < n_named && n->all.n_children == n_named; i++)
+			n->all.children[i].name = ((Column *) list_nth(u->columns, i))->field->name;
+		add_columns(u, &(BfSchema){.n_fields = n->all.n_children, .fields = n->all.children},
+					n->file);
+	}
+}
+
+static BfStatus
+add_flat_file(Union *u, BfArena *a, BfFileRef ref, int32 number, BfError *err)
+{
+	BfFlatGuess guess;
 	BfSource *source;
 
 	BF_TRY(bf_source_open_file(a, ref, NULL, &source, err));
 	if (bf_flat_guess(a, source, u->flat,
-					  u->n_files < CLOSELY_READ_FILES ? CLOSE_READ_BYTES : BRIEF_READ_BYTES, guess,
+					  u->n_files < CLOSELY_READ_FILES ? CLOSE_READ_BYTES : BRIEF_READ_BYTES, &guess,
 					  err) != BF_OK)
 		/* As a damaged file, it keeps no other table from being imported. */
 		return err->code = err->code == BF_ERR_VALUE ? BF_ERR_CORRUPT : err->code;
-	tell_of_layout(u, ref.uri, guess);
-	*out = &guess->schema;
+	tell_of_layout(u, ref.uri, &guess);
+	u->n_files += guess.schema.n_fields > 0;
+	if (guess.schema.n_fields == 0)
+		u->links[number] = -1;
+	else if (guess.lacks_header)
+	{
+		MemoryContext old = MemoryContextSwitchTo(u->cxt);
+		Nameless *n = palloc(sizeof *n);
+
+		n->file = number;
+		copy_field(&(BfField){.name = "",
+							  .children = guess.schema.fields,
+							  .n_children = guess.schema.n_fields},
+				   &n->all);
+		u->nameless = lappend(u->nameless, n);
+		MemoryContextSwitchTo(old);
+	}
+	else
+		add_columns(u, &guess.schema, number);
 	return BF_OK;
 }
 
 static BfStatus
-read_schema(Union *u, BfArena *a, BfFileRef ref, const BfSchema **out, BfError *err)
+add_parquet_file(Union *u, BfArena *a, BfFileRef ref, int32 number, BfError *err)
 {
 	BfParquetFile *file;
 
-	if (u->flat != NULL)
-		return guess_schema(u, a, ref, out, err);
 	BF_TRY(bf_exec_parquet_open(a, ref, NULL, &file, err));
-	*out = bf_parquet_schema(file);
+	u->n_files++;
+	add_columns(u, bf_parquet_schema(file), number);
 	return BF_OK;
 }
 
@@ -250,15 +366,54 @@ static BfStatus
 add_file(Union *u, const BifangHiveLayout *layout, BfFileRef ref, int32 number, BfError *err)
 {
 	BfArena *a = bifang_arena(CurrentMemoryContext, "footer", BIFANG_ARENA_MAX_METADATA);
-	const BfSchema *schema;
 
-	if (read_schema(u, a, ref, &schema, err) != BF_OK)
+	u->links[number] = number;
+	if ((u->flat != NULL ? add_flat_file : add_parquet_file)(u, a, ref, number, err) != BF_OK)
 		return bf_error_object(err, ref.uri);
-	u->n_files += u->flat == NULL || schema->n_fields > 0;
-	for (int32 i = 0; i < schema->n_fields; i++)
-		(void) add_field(u, &u->columns, &schema->fields[i], number);
 	add_keys(u, bifang_hive_keys(layout, ref.uri), number);
 	return BF_OK;
+}
+
+static BfStatus
+check_linked(const Union *u, BfError *err)
+{
+	for (int32 i = 0; i < list_length(u->paths); i++)
+		if (u->links[i] >= 0 && first_linked(u, i) != first_linked(u, u->first_file))
+		{
+			bf_error(err, BF_ERR_CORRUPT, "the file has no column in common with \"%s\"",
+					 bifang_base_name(list_nth(u->paths, u->first_file)));
+			err->hint =
+				"Choose the table's files by a pattern such as *.csv. Set option \"header\" "
+				"to false if they have no header, or option \"missing_columns\" to "
+				"'per_file' to combine them anyway.";
+			return bf_error_object(err, list_nth(u->paths, i));
+		}
+	return BF_OK;
+}
+
+static void
+tell_of_missing(const Union *u)
+{
+	StringInfoData detail;
+	int n = 0;
+	ListCell *lc;
+
+	initStringInfo(&detail);
+	foreach (lc, u->columns)
+	{
+		const Column *c = lfirst(lc);
+
+		if (c->n_files < u->n_files && n++ < TOLD_COLUMNS_MAX)
+			appendStringInfo(
+				&detail, "%sColumn \"%s\" is missing in %d of %d files, such as \"%s\".",
+				n > 1 ? "\n" : "", bifang_shown(c->field->name), u->n_files - c->n_files,
+				u->n_files, bifang_shown(list_nth(u->paths, c->first_without)));
+	}
+	if (n > 0)
+		ereport(NOTICE,
+				(errmsg_plural("%d column is not in all files, and is NULL in the others",
+							   "%d columns are not in all files, and are NULL in the others", n, n),
+				 errdetail_internal("%s", detail.data)));
 }
 
 /* A key that the files also have as a column keeps the column's place and type. */
@@ -271,7 +426,7 @@ all_columns(const Union *u)
 	foreach (lc, u->keys)
 	{
 		Column *key = lfirst(lc);
-		Column *same = find_column(u->columns, key->field->name, -1);
+		Column *same = find_column(u, u->columns, key->field->name, NULL, -1);
 
 		if (same == NULL)
 			all = lappend(all, key);
@@ -286,7 +441,10 @@ bifang_files_schema(BifangListing *listing, const BifangOptions *o, const Bifang
 					List *paths, bool *uneven, BfError *err)
 {
 	const BfFlatOptions flat = o->format->flat ? bifang_flat_options(o) : (BfFlatOptions){0};
-	Union u = {.cxt = CurrentMemoryContext, .flat = o->format->flat ? &flat : NULL};
+	Union u = {.cxt = CurrentMemoryContext,
+			   .flat = o->format->flat ? &flat : NULL,
+			   .paths = paths,
+			   .links = palloc((Size) list_length(paths) * sizeof(int32))};
 	MemoryContext cxt = AllocSetContextCreate(u.cxt, "bifang footer", ALLOCSET_DEFAULT_SIZES);
 	BfSchema *schema = palloc0(sizeof *schema);
 	BfStatus status = BF_OK;
@@ -304,7 +462,12 @@ bifang_files_schema(BifangListing *listing, const BifangOptions *o, const Bifang
 	MemoryContextDelete(cxt);
 	if (status != BF_OK)
 		return NULL;
+	add_nameless(&u);
+	if (o->format->delimited && !flat.allows_narrow && check_linked(&u, err) != BF_OK)
+		return NULL;
 	all = all_columns(&u);
+	if (o->format->delimited)
+		tell_of_missing(&u);
 	schema->fields = bifang_fields_new(list_length(all));
 	*uneven = false;
 	foreach (lc, all)

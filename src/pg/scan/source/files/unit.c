@@ -108,6 +108,7 @@ open_flat(BifangScan *s, BfArena *a, const BfScanUnit *u, BfProjection *projecti
 		bifang_flat_open(s->work, a, bifang_unit_file(s->work, u), &s->open.count->io, &file, &err),
 		&err);
 	s->open.schema = bifang_flat_columns(s, a, u->path, file, numbers);
+	bifang_flat_settle_points(s->work, file, numbers, s->cols.n_vectors);
 	note_schema(s, s->open.schema);
 	ask(s, a, s->open.schema, projection, &what);
 	BIFANG_CHECK(bf_filter_new(a, projection, &what, &filter, &err), &err);

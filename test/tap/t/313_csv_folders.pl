@@ -1,0 +1,95 @@
+# Folders of CSV and JSON files: which files make a table, and that one spelling has one value in it.
+use strict;
+use warnings;
+use Encode qw(encode);
+use File::Path qw(make_path remove_tree);
+use File::Basename qw(dirname);
+use PostgreSQL::Test::Utils;
+use Test::More;
+use Lake;
+
+my $node = new_lake('folders', fsync => 'off', 'bifang.worker' => 'off', init => [ extra => [qw(-E UTF8 --locale=C)] ]);
+my $dir = PostgreSQL::Test::Utils::tempdir() . '/f';
+
+# The rows, and after them the messages.
+sub said { my ($sql) = @_; return join "\n", grep { $_ ne q{} } (outcome($node, $sql))[ 1, 2 ]; }
+
+sub put
+{
+	my (%files) = @_;
+
+	for my $name (keys %files)
+	{
+		make_path(dirname("$dir/$name"));
+		append_to_file("$dir/$name", $files{$name});
+	}
+	return;
+}
+
+# Makes the table f over a new folder, and reads it.
+sub folder
+{
+	my ($files, $columns, @options) = @_;
+	my $options = join ', ', "location '$dir'", (grep { /json/x } keys %{$files}) ? "format 'json'" : "format 'csv'", @options;
+
+	remove_tree($dir);
+	put(%{$files});
+	$node->safe_psql('postgres', 'DROP FOREIGN TABLE IF EXISTS f');
+	return said("CREATE FOREIGN TABLE f ($columns) SERVER lake OPTIONS ($options); SELECT f FROM f ORDER BY 1");
+}
+
+# ---- files that do not belong together
+
+my $sale = "id,amount\n1,10\n";
+like(folder({ 'a.csv' => $sale, $_ => "About the files\nMade each night\n" }, q{}), qr/\A[(]1,10[)]\n[^\n]*WARNING:\s+skipped[ ]1[ ]file/x, "$_ is skipped") for qw(README.txt LICENSE readme);
+is(folder({ 'license.txt' => $sale, 'README.csv' => $sale }, q{}), "(1,10)\n(1,10)", 'but no data with such a name');
+like(folder($_, q{}), qr/no[ ]column[ ]in[ ]common.*HINT:.*"header".*without[ ]columns/sx, 'files without a common name are refused: ' . join q{ }, sort keys %{$_})
+  for { 'a.csv' => $sale, 'notes.txt' => "About\nthem\n" }, { 'p1' => "Ann,Oslo\nBo,Rome\n", 'p2' => "Cy,Bern\nDi,Linz\n" },
+  { 'x/a.csv' => $sale, 'x/notes' => "About\nx\n", 'y/a.csv' => $sale, 'y/notes' => "About\ny\n" };
+like(folder({ 'a.csv' => "x\n1\n", 'b.csv' => "y\n2\n", 'c.csv' => "x,y\n3,4\n", 'd.csv' => q{} }, q{}), qr/\A[(]1,[)]\n[(]3,4[)]\n[(],2[)]\n/x, 'unless a third links them');
+like(folder({ 'a.csv' => "x\n1\n", 'b.csv' => "y\n2\n" }, q{}, "missing_columns 'per_file'"), qr/\A[(]1,[)]\n[(],2[)]\n/x, 'or the option asks for it');
+like(folder({ 'a' => "2,2.5\n", 'b' => $sale }, q{}), qr/\A[(]1,10[)]\n[(]2,2[.]5[)]\n/x, 'a part without a header has the columns of the others');
+
+# ---- names
+
+is(folder({ 'a.csv' => "Order ID\n1\n", 'b.csv' => "order_id\n2\n" }, q{}), "(1)\n(2)", 'names are merged as the scan matches them');
+is(folder({ 'a.json' => '{"Order ID":1,"id":1}', 'b.json' => '{"order_id":2,"_id":2}' }, q{}), "(1,1,)\n(2,,2)", 'also in JSON');
+like(folder({ 'a.csv' => "k,a_b\n1,1\n", 'b.csv' => "k,ab,a_b\n2,3,2\n" }, q{}), qr/\A[(]1,1,\d?[)]\n[(]2,2,3[)]\n/x, 'an exact name comes first');
+
+# ---- missing columns
+
+like(folder({ 'a.csv' => $sale, 'b.csv' => "id,amount,tax\n3,30,1\n" }, q{}), qr/\A[(]1,10,[)]\n[(]3,30,1[)]\n.*NOTICE.*"tax".*1[ ]of[ ]2.*a[.]csv/sx, 'a NOTICE names the file that lacks a column');
+put('c.csv' => "id,amount,tax\n4,40,1\n5,5");
+like(said('TABLE f'), qr/c[.]csv":[ ]line[ ]3:[ ]the[ ]record[ ]has[ ]2[ ]fields/x, 'and a record that is cut off stays an error');
+is(said(q{ALTER FOREIGN TABLE f OPTIONS (SET missing_columns 'null'); SELECT count(*) FROM f}), 4, "but not with 'null'");
+like(said("CREATE SCHEMA s; IMPORT FOREIGN SCHEMA x FROM SERVER lake INTO s OPTIONS (format 'csv', location '$dir/[ab].csv', as_table 'i'); SELECT ftoptions FROM pg_foreign_table WHERE ftrelid = 's.i'::regclass"),
+	qr/missing_columns=per_file/x, 'IMPORT does the same');
+
+# ---- one spelling
+
+my $sales = 'town text, sales numeric(10,2)';
+my %german = ('m=1/a.tsv' => "town\tsales\nA\t1.234,50\nB\t2.500\n", 'm=2/a.tsv' => "town\tsales\nC\t2.500\n");
+my $asks = qr/m=2.*2[.]500[ ]can[ ]have.*HINT:.*"decimal_separator"/sx;
+like(folder({ %german, map { ("m=3/$_.tsv" => "town\tsales\nD\t1\n") } 1 .. 20 }, "$sales, m int"), $asks, "2.500 is ambiguous beside another file's decimal comma");
+like(said('SELECT sales FROM f WHERE m = 2'), $asks, 'also if the query skips that file');
+is(said(q{ALTER FOREIGN TABLE f OPTIONS (decimal_separator ','); SELECT DISTINCT sales FROM f WHERE town IN ('B', 'C')}), '2500.00', 'until the option settles it');
+like(folder({ %german, 'm=2/a.tsv' => "town\tsales\n" . "C\t7\n" x 1500 . "C\t2.500\n" }, $sales), $asks, 'also far down in a file');
+is(folder({ 'a.tsv' => "town\tsales\nA\t2.500\n", 'b.tsv' => "town\tsales\nB\t1.5\n", 'c.csv' => "town;sales\nC;1,5\n" }, $sales), "(A,2.50)\n(B,1.50)\n(C,1.50)",
+	'but not beside points, or files of another dialect');
+
+for my $case ([ 'WIN1252', 'cp1252', "Ren\x{e9}e" ], [ 'SJIS', 'cp932', "\x{6771}\x{4eac}" ])
+{
+	my ($option, $encoding, $name) = @{$case};
+	my %files = ('a.csv' => encode($encoding, "name,n\n$name,1\n"), 'b.csv' => "name,n\nAnn,2\n", 'c.csv' => encode('UTF-8', "\x{feff}name,n\n$name,3\n"));
+
+	like(folder(\%files, 'name text, n int', "encoding '$option'"), qr/\A(?:[(].*[)]\n?){3}\z/x, "$option goes with ASCII, and with UTF-8 that has a byte order mark");
+	like(folder({ %files, 'd.csv' => encode('UTF-8', "name,n\n" . "Bo,4\n" x $_ . "$name,5\n") }, 'name text, n int', "encoding '$option'"),
+		qr/d[.]csv":[ ]the[ ]file[ ]is[ ]in[ ]UTF-8/x, "but other UTF-8 is refused, after $_ rows") for 0, 30_000;
+}
+
+# ---- a first line that can be data
+
+like(folder({ 'a.csv' => $_ }, q{}), qr/NOTICE:.*read[ ]as[ ]the[ ]header.*HINT:.*"header"/sx, 'a NOTICE asks for the option: ' . s/\n/ /grx)
+  for "Ann,Oslo\nBo,Rome\n", "Ann,NA\nBo,7\n", "Ann,5,unknown\nBo,6,7\n", "A1,x\nA2,y\n";
+unlike(folder({ 'a.csv' => $_ }, q{}), qr/NOTICE/x, 'but not for ' . s/\n/ /grx) for "name,n\nAnn,NA\nBo,7\n", "name,price\nAnn,\$5\n", "land,2019,2020\nDE,1,2\n";
+done_testing();
