@@ -36,6 +36,10 @@ install_server() {
 # Such a server also overwrites freed memory, and warns about a write past the end of a chunk.
 build_server() {
 	local source part
+	{ command -v pkg-config >/dev/null && pkg-config --exists libxml-2.0 icu-uc; } || {
+		echo "skipped: PostgreSQL with assertions needs the packages pkg-config, libxml2-dev and libicu-dev" >&2
+		exit 77
+	}
 	source=$("$(dirname "$0")/postgres/source.sh") || exit
 	echo "building PostgreSQL with assertions; see $prefix/build.log" >&2
 	rm -rf "$prefix"
@@ -43,7 +47,7 @@ build_server() {
 	# The server's makefiles generate their headers only when no other make has called them.
 	unset MAKEFLAGS MAKELEVEL MFLAGS
 	{
-		"$source/configure" --prefix="$prefix" --enable-cassert --with-icu --without-readline CFLAGS='-Og -g1' || exit 1
+		"$source/configure" --prefix="$prefix" --enable-cassert --with-icu --with-libxml --without-readline CFLAGS='-Og -g1' || exit 1
 		for part in . contrib/{citext,hstore,postgres_fdw,spi}; do
 			make -s -j"${JOBS:-2}" -C "$part" install || exit 1
 		done
