@@ -44,8 +44,8 @@ my $sale = "id,amount\n1,10\n";
 like(folder({ 'a.csv' => $sale, $_ => "About the files\nMade each night\n" }, q{}), qr/\A[(]1,10[)]\n[^\n]*WARNING:\s+skipped[ ]1[ ]file/x, "$_ is skipped") for qw(README.txt LICENSE readme);
 is(folder({ 'license.txt' => $sale, 'README.csv' => $sale }, q{}), "(1,10)\n(1,10)", 'but no data with such a name');
 like(folder($_, q{}), qr/no[ ]column[ ]in[ ]common.*HINT:.*"header".*without[ ]columns/sx, 'files without a common name are refused: ' . join q{ }, sort keys %{$_})
-  for { 'a.csv' => $sale, 'notes.txt' => "About\nthem\n" }, { 'p1' => "Ann,Oslo\nBo,Rome\n", 'p2' => "Cy,Bern\nDi,Linz\n" },
-  { 'x/a.csv' => $sale, 'x/notes' => "About\nx\n", 'y/a.csv' => $sale, 'y/notes' => "About\ny\n" };
+  for ({ 'a.csv' => $sale, 'notes.txt' => "About\nthem\n" }, { 'p1' => "Ann,Oslo\nBo,Rome\n", 'p2' => "Cy,Bern\nDi,Linz\n" },
+  { 'x/a.csv' => $sale, 'x/notes' => "About\nx\n", 'y/a.csv' => $sale, 'y/notes' => "About\ny\n" });
 like(folder({ 'a.csv' => "x\n1\n", 'b.csv' => "y\n2\n", 'c.csv' => "x,y\n3,4\n", 'd.csv' => q{} }, q{}), qr/\A[(]1,[)]\n[(]3,4[)]\n[(],2[)]\n/x, 'unless a third links them');
 like(folder({ 'a.csv' => "x\n1\n", 'b.csv' => "y\n2\n" }, q{}, "missing_columns 'per_file'"), qr/\A[(]1,[)]\n[(],2[)]\n/x, 'or the option asks for it');
 like(folder({ 'a' => "2,2.5\n", 'b' => $sale }, q{}), qr/\A[(]1,10[)]\n[(]2,2[.]5[)]\n/x, 'a part without a header has the columns of the others');

@@ -13,7 +13,7 @@ const BifangFileType bifang_parquet_files = {"Parquet", {".parquet"}, false};
 static const BifangFileType csv_files = {"CSV", {".csv", ".tsv", ".psv", ".tab", ".txt"}, true};
 static const BifangFileType json_files = {"JSON", {".json", ".jsonl", ".ndjson"}, true};
 
-BifangParquetReader bifang_visit_parquet;
+BifangParquetReader bifang_visit_parquet = NULL;
 
 const BifangFileType *
 bifang_file_type(const BifangFormat *format)
