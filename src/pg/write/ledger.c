@@ -642,6 +642,10 @@ bifang_writers_sync(void)
 	dlist_iter it;
 	BfError err = {0};
 
+	if (dlist_is_empty(&writers))
+		return;
+	/* A commit has no snapshot, and a change of a table with TOAST needs one. */
+	PushActiveSnapshot(GetTransactionSnapshot());
 	dlist_foreach(it, &writers)
 	{
 		BifangWriter *w = dlist_container(BifangWriter, node, it.cur);
@@ -651,6 +655,7 @@ bifang_writers_sync(void)
 			BIFANG_CHECK(bf_ledger_writer_sync(w->log->writer, &err), &err);
 		bifang_writer_index_keys(w);
 	}
+	PopActiveSnapshot();
 }
 
 static void
