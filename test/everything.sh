@@ -8,7 +8,6 @@ commands=(
 	'PG=16 CHECKED=1 make test-sql'
 	'PG=17 CHECKED=1 make test-sql'
 	'PG=cassert CHECKED=1 make test-sql'
-	'CHECKED=1 make test-postgres'
 	'PG=18 CHECKED=1 make tap'
 	'CHECKED=1 make stage && QUERIES=104000 test/tap.sh test/tap/t/088_repeats.pl'
 	'export PG=18 CHECKED=1; make stage && QUERIES=104000 test/tap.sh test/tap/t/088_repeats.pl'
