@@ -24,6 +24,9 @@ typedef struct Trial
 	bool has_failed;
 } Trial;
 
+/* The statement of the innermost trial that is running. */
+static const PlannedStmt *on_trial = NULL;
+
 static bool
 has_one_row_at_most(const Plan *plan)
 {
@@ -98,6 +101,7 @@ run_trial(void *arg)
 	query = CreateQueryDesc(statement_of(t), t->estate->es_sourceText, GetActiveSnapshot(),
 							InvalidSnapshot, None_Receiver, t->estate->es_param_list_info,
 							t->estate->es_queryEnv, 0);
+	on_trial = query->plannedstmt;
 	standard_ExecutorStart(query, 0);
 	for (int id = -1; (id = bms_next_member(t->needs.params, id)) >= 0;)
 		query->estate->es_param_exec_vals[id] = t->estate->es_param_exec_vals[id];
@@ -110,6 +114,26 @@ run_trial(void *arg)
 }
 
 static bool
+passes_trial(Trial *t)
+{
+	const PlannedStmt *outer = on_trial;
+
+	PG_TRY();
+	{
+		if (bifang_attempt(run_trial, t) != NULL)
+			t->has_failed = true;
+	}
+	PG_FINALLY();
+	{
+		on_trial = outer;
+	}
+	PG_END_TRY();
+	return !t->has_failed;
+}
+
+/* A trial takes back the errors of its own subqueries too. Trying them again would double the work
+ * at each level. */
+static bool
 succeeds(EState *estate, BifangDependences *all, const SubPlan *subquery)
 {
 	Plan *plan = list_nth(estate->es_plannedstmt->subplans, subquery->plan_id - 1);
@@ -117,7 +141,7 @@ succeeds(EState *estate, BifangDependences *all, const SubPlan *subquery)
 
 	if (!t.needs.wants_guard && (!needs_one_row(subquery) || has_one_row_at_most(plan)))
 		return true;
-	return can_be_tried(&t) && bifang_attempt(run_trial, &t) == NULL && !t.has_failed;
+	return estate->es_plannedstmt == on_trial || (can_be_tried(&t) && passes_trial(&t));
 }
 
 bool

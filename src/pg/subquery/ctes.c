@@ -24,6 +24,8 @@
 #include "rewrite/rewriteManip.h"
 #include "utils/lsyscache.h"
 
+#include "pg/server/built_in.h"
+#include "pg/server/columns.h"
 #include "pg/server/version.h"
 
 typedef struct Readers
@@ -146,7 +148,7 @@ filtered(const CommonTableExpr *cte, List *conditions)
 	return q;
 }
 
-static bool takes_conditions(const BifangScope *scope, AttrNumber column);
+static bool takes_conditions(const BifangScope *scope, AttrNumber column, List **seen);
 
 /* Values that are equal under another collation or type can differ for a condition. */
 static bool
@@ -169,8 +171,19 @@ aliases_of(const Query *q, const RangeTblEntry *rte)
 	return rte->rtekind == RTE_JOIN ? rte->joinaliasvars : NIL;
 }
 
+/* The planner also puts in a single row of VALUES, the body of a user's function, and the
+ * expression of a virtual column. */
 static bool
-expression_takes_conditions(const BifangScope *scope, Node *e)
+hides_failing_expression(const RangeTblEntry *rte, AttrNumber column)
+{
+	if (rte->rtekind == RTE_RELATION)
+		return bifang_is_virtual(get_attgenerated(rte->relid, column));
+	return bifang_may_fail((Node *) rte->values_lists, NULL) ||
+		   !bifang_is_built_in((Node *) rte->functions);
+}
+
+static bool
+expression_takes_conditions(const BifangScope *scope, Node *e, List **seen)
 {
 	ListCell *lc;
 
@@ -185,32 +198,39 @@ expression_takes_conditions(const BifangScope *scope, Node *e)
 		BifangScope inner;
 
 		if (var->varattno <= 0 || !equals_alike(var) ||
+			hides_failing_expression(rte, var->varattno) ||
 			(aliased != NIL &&
-			 !expression_takes_conditions(scope, list_nth(aliased, var->varattno - 1))) ||
-			(bifang_entry_scope(rte, scope, &inner) && !takes_conditions(&inner, var->varattno)))
+			 !expression_takes_conditions(scope, list_nth(aliased, var->varattno - 1), seen)) ||
+			(bifang_entry_scope(rte, scope, &inner) &&
+			 !takes_conditions(&inner, var->varattno, seen)))
 			return false;
 	}
 	return true;
 }
 
 /* The planner puts a column's expression in its place, and may test the condition before the
- * query's own conditions and joins, and before its groups are made. */
+ * query's own conditions and joins, and before its groups are made. `seen` has the columns that
+ * were asked, because a chain of subqueries can use each one many times. */
 static bool
-takes_conditions(const BifangScope *scope, AttrNumber column)
+takes_conditions(const BifangScope *scope, AttrNumber column, List **seen)
 {
 	const Query *q = scope->query;
 	TargetEntry *target = get_tle_by_resno(q->targetList, column);
 	ListCell *lc;
 
+	if (list_member_ptr(*seen, target))
+		return true;
+	*seen = lappend(*seen, target);
 	foreach (lc, q->setOperations != NULL ? q->rtable : NIL)
 	{
 		Query *branch = lfirst_node(RangeTblEntry, lc)->subquery;
 
-		if (branch != NULL && !takes_conditions(&(BifangScope){branch, scope}, column))
+		if (branch != NULL && !takes_conditions(&(BifangScope){branch, scope}, column, seen))
 			return false;
 	}
 	return equals_alike(makeVarFromTargetEntry(1, target)) &&
-		   (q->setOperations != NULL || expression_takes_conditions(scope, (Node *) target->expr));
+		   (q->setOperations != NULL ||
+			expression_takes_conditions(scope, (Node *) target->expr, seen));
 }
 
 static bool
@@ -244,7 +264,7 @@ bifang_filter_ctes(const BifangScope *scope, BifangPass *pass)
 
 			if (r.n > 0 && list_length(r.wanted[i]) == r.n &&
 				takes_conditions(&(BifangScope){(Query *) cte->ctequery, scope},
-								 (AttrNumber) (i + 1)))
+								 (AttrNumber) (i + 1), &(List *){NIL}))
 				conditions =
 					lappend(conditions, list_length(different) == 1 ? linitial(different)
 																	: make_orclause(different));

@@ -32,6 +32,8 @@ CREATE SEQUENCE calls;
 CREATE FUNCTION only_buyer(int) RETURNS int LANGUAGE plpgsql STABLE AS $$BEGIN RETURN (SELECT id FROM buyers); END$$;
 CREATE FUNCTION first_buyer() RETURNS int LANGUAGE plpgsql STABLE AS $$BEGIN RETURN (SELECT min(id) - 1 FROM buyers); END$$;
 CREATE FUNCTION use_zone(zone text) RETURNS text LANGUAGE plpgsql AS $$BEGIN EXECUTE format('SET TIME ZONE %L', zone); RETURN zone; END$$;
+CREATE FUNCTION numbered() RETURNS TABLE (id int, n int, ref text) LANGUAGE sql STABLE AS 'SELECT id, ref::int, ref FROM h.sales';
+CREATE FUNCTION counted_seven() RETURNS int LANGUAGE plpgsql STABLE AS $$BEGIN PERFORM nextval('calls'); RETURN 7; END$$;
 ANALYZE; ANALYZE l.sales, l.returns, l.tags;
 SQL
 
@@ -63,6 +65,8 @@ my @cases = (
 	[ 'a total behind a fixed key', 'SELECT till, count(DISTINCT buyer) FROM sales WHERE till = 3 GROUP BY ROLLUP (till) ORDER BY till', '3|100, |100' ],
 	[ 'a subtotal behind a fixed key', 'SELECT till, day, count(DISTINCT buyer) FROM sales WHERE till = 3 GROUP BY ROLLUP (till, day) ORDER BY till, day OFFSET 39' ],
 	[ 'subtotals of equated keys', q{SET work_mem = '64kB'; SELECT s.buyer, b.id, count(DISTINCT day) FROM sales s JOIN buyers b ON b.id = s.buyer GROUP BY ROLLUP (1, 2) ORDER BY 1, 2 LIMIT 5} ],
+	[ 'a CTE that casts in VALUES', "WITH y AS (SELECT id, n FROM sales, LATERAL (VALUES (ref::int)) v (n) WHERE ref NOT IN (TABLE unwanted)) $cleaned", '5|6' ],
+	[ 'a CTE that casts in a function', "WITH y AS (SELECT id, n FROM numbered() f JOIN sales USING (id) WHERE f.ref NOT IN (TABLE unwanted)) $cleaned", '5|6' ],
 	[ 'a CTE that cleans its rows', "WITH y AS (SELECT id, ref::int AS n FROM sales WHERE ref NOT IN (TABLE unwanted)) $cleaned", '5|6' ],
 	[ 'a CTE over a view that cleans its rows', "WITH v AS (SELECT id, ref::int AS n FROM sales s WHERE NOT EXISTS (SELECT FROM unwanted u WHERE u.ref = s.ref)),
 		y AS (SELECT id, n FROM v JOIN buyers USING (id) UNION ALL SELECT 0, 0) $cleaned", '5|6' ],
@@ -115,5 +119,16 @@ for my $step ('CASE WHEN x > 1 THEN x - 1 ELSE x + 1 END AS x FROM @ s OFFSET 0'
 	$chain = '(SELECT id, till, ' . ($step =~ s/@/$chain/rx) . ')' for 1 .. $ENV{STEPS} // 40;
 	is(output_of("SET statement_timeout = '5min'; SELECT sum(x) FROM $chain c"), output_of("SELECT sum(x) FROM $chain c", 'h'), 'a chain of subqueries');
 }
+my $steps = '(SELECT id, till AS n FROM sales WHERE id < 9)';
+
+$steps = "(SELECT id, CASE WHEN n > 9 THEN n ELSE coalesce(n, n) END AS n FROM $steps s OFFSET 0)" for 1 .. $ENV{STEPS} // 40;
+is(output_of("WITH y AS $steps SELECT count(*) FROM y a, y b WHERE a.n = 1 AND b.n = 2"), 4, 'a chain of subqueries in a CTE');
+
+my $nested = 'SELECT counted_seven()';
+
+$nested = "SELECT id FROM sales WHERE till >= 0 AND id = ($nested)" for 1 .. 8;
+my (undef, $found, $calls) = split /,\ /x, output_of(counting($nested));
+
+ok($found == 7 && $calls <= 9, 'each level of nested subqueries adds one run at most') or diag("$found, $calls");
 unlike(slurp_file($node->logfile), qr/WARNING:\ \ (?:detected\ write|problem\ in\ alloc)|terminated\ by\ signal/x, 'no memory was overwritten');
 done_testing();
