@@ -99,15 +99,23 @@ drop_leaf(const Following *f, const BifangShape *old, const BifangLeaf *leaf)
 	return o.dropped_partitions == BIFANG_DROPPED_KEEP;
 }
 
+/* A stream names a partition only before its first change. A short-lived one may have more changes
+ * than this round has read, so the next round needs a new stream, which names it again. */
 static bool
 needs_routing(const Following *f, const BifangShape *old)
 {
 	const BifangShape *now = f->plan->shape;
 
-	return now->via_root && (f->mirror->has.pending != NIL ||
-							 !equal(bifang_shape_leaf_oids(old), bifang_shape_leaf_oids(now)) ||
-							 bifang_replay_has_passing_leaf(&(BifangReplay){
-								 .run = f->run, .mirror = f->mirror, .old = old, .now = now}));
+	if (!now->via_root)
+		return false;
+	if (bifang_replay_has_passing_leaf(
+			&(BifangReplay){.run = f->run, .mirror = f->mirror, .old = old, .now = now}))
+	{
+		f->run->upstream->calls->end_reading(f->run->upstream);
+		return true;
+	}
+	return f->mirror->has.pending != NIL ||
+		   !equal(bifang_shape_leaf_oids(old), bifang_shape_leaf_oids(now));
 }
 
 /* Returns the leaves whose changes count. Those that are dropped come first, because another leaf

@@ -19,6 +19,7 @@ typedef struct Reader
 	BifangRowFn take_row;
 	bool only_removed;
 	List *doubted; /* positions of columns whose types have labels or members that are new */
+	List *bounded; /* positions of the columns that partition the source */
 	StringInfoData message;
 	MemoryContext change_cxt;
 	ExprContext *test_memory;
@@ -149,16 +150,39 @@ doubted_columns(const BifangReplay *replay)
 	return positions;
 }
 
-/* An UPDATE stays within its leaf. A DELETE without its key is refused later. */
+static List *
+bounded_columns(const BifangShape *shape)
+{
+	List *names = NIL;
+	List *positions = NIL;
+	ListCell *lc;
+	ListCell *bound;
+
+	foreach (lc, shape->leaves)
+		foreach (bound, ((const BifangLeaf *) lfirst(lc))->bounds)
+			names = list_concat_unique(names, ((const BifangBound *) lfirst(bound))->key);
+	foreach (lc, names)
+		for (int i = 0; i < list_length(shape->columns); i++)
+			if (list_nth(shape->columns, i) == bifang_shape_column_named(shape, strVal(lfirst(lc))))
+				positions = lappend_int(positions, i);
+	return positions;
+}
+
+/* An UPDATE stays within its leaf. A DELETE has only the columns of its leaf's replica identity,
+ * whatever the root's is, so a NULL in it does not show that the row was of another leaf. */
 static bool
 passes(const Reader *r, ExprState *test)
 {
-	BifangRowCast *cast = r->replay->cast;
+	const BifangValue *row = r->new != NULL ? r->new : r->old;
+	ListCell *lc;
 
-	if (test == NULL || (r->new == NULL &&bifang_row_cast_key(cast, r->old) == NULL))
+	if (test == NULL)
 		return true;
+	foreach (lc, row == r->old ? r->bounded : NIL)
+		if (row[lfirst_int(lc)].kind == BIFANG_VALUE_NULL)
+			bifang_replay_refuse(NO_IDENTITY);
 	ResetExprContext(r->test_memory);
-	r->test_memory->ecxt_scantuple = bifang_row_cast(cast, r->new != NULL ? r->new : r->old, NULL);
+	r->test_memory->ecxt_scantuple = bifang_row_cast(r->replay->cast, row, NULL);
 	return ExecQual(test, r->test_memory);
 }
 
@@ -245,6 +269,8 @@ read_changes(Reader *r)
 		AllocSetContextCreate(CurrentMemoryContext, "bifang change", ALLOCSET_DEFAULT_SIZES);
 	r->layout_cxt =
 		AllocSetContextCreate(CurrentMemoryContext, "bifang layout", ALLOCSET_SMALL_SIZES);
+	if (r->replay->counted != NULL || r->replay->uncopied != NULL)
+		r->bounded = bounded_columns(r->replay->now);
 	r->test_memory = CreateStandaloneExprContext();
 	r->room[0] = palloc(bytes);
 	r->room[1] = palloc(bytes);

@@ -1,0 +1,44 @@
+# Changes that are published as those of their root, and do not tell their partition: in a backlog of several rounds, and without the partition key.
+use strict;
+use warnings;
+use PostgreSQL::Test::Utils;
+use Test::More;
+use Time::HiRes qw(usleep);
+use Lake;
+use Mirrors qw(allow_mirrors source_of contents_query await_following);
+use Peer;
+
+my %settings = (fsync => 'off', jit => 'off', autovacuum => 'off', log_statement => 'none');
+my $lake = new_lake('routing', %settings, shared_preload_libraries => 'bifang_fdw', 'bifang.worker_naptime' => 1, 'bifang.worker_launch_interval' => 1);
+
+allow_mirrors($lake);
+$lake->restart;
+my ($source, $arguments) = source_of($lake, 'remote', %settings);
+
+sub sql { my ($sql) = @_; return $lake->safe_psql('postgres', $sql); }
+sub app { my ($sql) = @_; return $source->safe_psql('postgres', "SET ROLE app; SET search_path = shop; $sql"); }
+sub follows { my ($name, $title) = @_; return is(await_following($lake, $source) . sql(contents_query('copy', $name)), app(contents_query('shop', $name)), $title); }
+
+app(q{CREATE TYPE mood AS ENUM ('calm'); CREATE TABLE e (k int, id int, m mood, PRIMARY KEY (k, id)) PARTITION BY LIST (k); CREATE TABLE e1 PARTITION OF e FOR VALUES IN (1);
+	CREATE TABLE n (k int, id int) PARTITION BY LIST (k); ALTER TABLE n REPLICA IDENTITY FULL; CREATE TABLE n1 PARTITION OF n (PRIMARY KEY (id)) FOR VALUES IN (1); INSERT INTO n VALUES (1, 1), (1, 2);
+	CREATE PUBLICATION p FOR TABLE e, n WITH (publish_via_partition_root)});
+sql("SELECT bifang.mirror_schema($arguments, 'p')");
+await_following($lake, $source);
+app('BEGIN; CREATE TABLE n2 PARTITION OF n FOR VALUES IN (2); DELETE FROM n1 WHERE id = 1; COMMIT');
+follows('n', 'a DELETE without the partition key counts beside a new partition');
+
+# The lock delays the first label, so a round ends between the two transactions. On a slow machine it may end elsewhere.
+my $follower = sql(q{SELECT pid FROM pg_stat_activity WHERE backend_type ~ '^bifang mirror' ORDER BY backend_start LIMIT 1});
+my $lock = open_session($source);
+
+kill 'STOP', $follower;
+my $writer = open_session($source);
+
+said($writer, q{SET ROLE app; SET search_path = shop; CREATE TABLE e2 PARTITION OF e FOR VALUES IN (2); SELECT 'calm'::mood});
+said($lock, 'BEGIN; LOCK pg_enum');
+said($writer, $_) for q{INSERT INTO e VALUES (2, 1, 'calm'), (2, 3, NULL)}, 'INSERT INTO e VALUES (2, 2), (1, 1)', 'DROP TABLE e2';
+kill 'CONT', $follower;
+usleep(3_000_000);
+$_->quit for $lock, $writer;
+follows('e', 'a short-lived partition leaves no rows if its changes come in two rounds');
+done_testing();
