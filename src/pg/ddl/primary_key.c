@@ -216,11 +216,13 @@ char *
 bifang_primary_key_doubled(const BifangTable *t, const BfIceIdentifier *is)
 {
 	const char *columns = check_columns(t->options.relid, t->ice->schema, is);
-	char *values = bifang_first_text(psprintf(
-		"SELECT pg_catalog.format('%%s) is duplicated (duplicated keys in all: %%s)', "
-		"pg_catalog.concat_ws(', ', %s), pg_catalog.count(*) OVER ()) FROM ONLY %s GROUP BY %s "
-		"HAVING pg_catalog.count(*) OPERATOR(pg_catalog.>) 1",
-		columns, name_of(t->options.relid), columns));
+	char *values = bifang_first_text(
+		t->options.relid,
+		psprintf(
+			"SELECT pg_catalog.format('%%s) is duplicated (duplicated keys in all: %%s)', "
+			"pg_catalog.concat_ws(', ', %s), pg_catalog.count(*) OVER ()) FROM ONLY %s GROUP BY %s "
+			"HAVING pg_catalog.count(*) OPERATOR(pg_catalog.>) 1",
+			columns, name_of(t->options.relid), columns));
 
 	return values == NULL ? NULL : psprintf("(%s)=(%s", columns, values);
 }
@@ -235,6 +237,7 @@ check_rows(const BifangTable *t, const BfIceIdentifier *is)
 	for (int32 i = 0; i < is->n; i++)
 		check_in_all_files(t, field_of(t->ice->schema, is, i));
 	if (bifang_has_row(
+			relid,
 			psprintf("SELECT FROM ONLY %s WHERE pg_catalog.num_nulls(%s) OPERATOR(pg_catalog.>) 0",
 					 name_of(relid), columns)))
 		ereport(ERROR, (errcode(ERRCODE_NOT_NULL_VIOLATION),

@@ -3,9 +3,13 @@
  */
 #include "pg/ddl/probe.h"
 
+#include "access/relation.h"
 #include "executor/spi.h"
 #include "utils/guc.h"
+#include "utils/relcache.h"
 #include "utils/snapmgr.h"
+
+#include "pg/server/roles.h"
 
 static void
 set_for_query(const char *name, const char *value)
@@ -36,8 +40,8 @@ bifang_read_newest_rows(void)
 	set_for_query("constraint_exclusion", "off");
 }
 
-char *
-bifang_first_text(const char *query)
+static char *
+first_text(const char *query)
 {
 	int level = NewGUCNestLevel();
 	MemoryContext caller = CurrentMemoryContext;
@@ -55,10 +59,36 @@ bifang_first_text(const char *query)
 	return found;
 }
 
-bool
-bifang_has_row(const char *query)
+static bool
+has_statistics_objects(Oid relid)
 {
-	return bifang_first_text(query) != NULL;
+	Relation rel = relation_open(relid, AccessShareLock);
+	const bool has = RelationGetStatExtList(rel) != NIL;
+
+	relation_close(rel, NoLock);
+	return has;
+}
+
+/* The planner calls the immutable functions of a statistics object, which are the owner's code.
+ * Other tables are read as the caller, because an owner may have no right to the table's schema. */
+char *
+bifang_first_text(Oid relid, const char *query)
+{
+	BifangIdentitySwitch caller;
+	char *found;
+
+	if (!has_statistics_objects(relid))
+		return first_text(query);
+	caller = bifang_become_owner(relid);
+	found = first_text(query);
+	bifang_become_again(caller);
+	return found;
+}
+
+bool
+bifang_has_row(Oid relid, const char *query)
+{
+	return bifang_first_text(relid, query) != NULL;
 }
 
 bool

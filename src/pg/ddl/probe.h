@@ -8,11 +8,11 @@
 
 #include "pg/write/table.h"
 
-/* Does the query return a row? It reads the newest rows, whatever point in time the session reads
- * at, and the planner does not rely on constraints. */
-extern bool bifang_has_row(const char *query);
+/* Does the query of that table return a row? It reads the newest rows, whatever point in time the
+ * session reads at, and the planner does not rely on constraints. */
+extern bool bifang_has_row(Oid relid, const char *query);
 /* The same, but returns the first value of that row as text, or NULL if there is no row. */
-extern char *bifang_first_text(const char *query);
+extern char *bifang_first_text(Oid relid, const char *query);
 /* Gives all queries those settings, until the caller's nesting level of settings ends. */
 extern void bifang_read_newest_rows(void);
 

@@ -97,9 +97,10 @@ check_count(const Skipper *s)
 {
 	BifangName table = bifang_name_of_relation(s->relid);
 
-	if (bifang_has_row(psprintf(
-			"SELECT FROM ONLY %s HAVING pg_catalog.count(*) OPERATOR(pg_catalog.<>) " INT64_FORMAT,
-			quote_qualified_identifier(table.ns, table.name), s->n_rows)))
+	if (bifang_has_row(s->relid,
+					   psprintf("SELECT FROM ONLY %s HAVING pg_catalog.count(*) "
+								"OPERATOR(pg_catalog.<>) " INT64_FORMAT,
+								quote_qualified_identifier(table.ns, table.name), s->n_rows)))
 		ereport(
 			ERROR,
 			(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
@@ -173,8 +174,8 @@ has_rows(Oid relid)
 {
 	BifangName table = bifang_name_of_relation(relid);
 
-	return bifang_has_row(
-		psprintf("SELECT FROM ONLY %s LIMIT 1", quote_qualified_identifier(table.ns, table.name)));
+	return bifang_has_row(relid, psprintf("SELECT FROM ONLY %s LIMIT 1",
+										  quote_qualified_identifier(table.ns, table.name)));
 }
 
 /* Only a drop that bifang.undrop_table() can take back makes way for the dump's rows. */

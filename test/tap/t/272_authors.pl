@@ -51,6 +51,9 @@ CREATE TYPE measured AS RANGE (subtype = int, subtype_diff = distance);
 CREATE TABLE source (id int PRIMARY KEY, v checked, f folded, list checked[], p pair, s span, m measured);
 CREATE TABLE keyed (id checked PRIMARY KEY, f folded, list checked[], p pair, s span, at timestamptz, plain int DEFAULT noted(1)) USING bifang;
 ALTER FOREIGN TABLE keyed OPTIONS (ADD freshness '1', ADD roll_age '1', ADD retention '1 day', ADD retention_column 'at');
+CREATE TABLE estimated (id int PRIMARY KEY, v int) USING bifang;
+INSERT INTO estimated VALUES (1, 1);
+CREATE STATISTICS of_sums ON (v + noted(1)), id FROM estimated;
 GRANT SELECT ON keyed TO bob;
 RESET ROLE;
 CREATE DOMAIN of_superuser AS int CHECK (noted(VALUE) > 0);
@@ -78,6 +81,7 @@ only_ann("SELECT count(t) FROM $_ t", 1) for qw(keyed mirror borrowing listed);
 only_ann('SELECT sum(f), count(DISTINCT v) FROM mirror', 1);
 only_ann('SET ROLE bob; SET search_path = pg_temp; SELECT count(t) FROM public.keyed t', 1);
 only_ann('SELECT * FROM bifang.check()', 1);
+only_ann(q{SELECT bifang.set_primary_key('estimated', 'id, v'); ALTER FOREIGN TABLE estimated ADD CHECK (v > 0)}, 1);
 only_ann("ANALYZE $_", 1) for qw(keyed mirror borrowing);
 for my $table (qw(keyed mirror))
 {

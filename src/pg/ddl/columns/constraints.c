@@ -33,7 +33,8 @@ is_violated(Oid relid, const char *condition)
 {
 	BifangName table = bifang_name_of_relation(relid);
 
-	return bifang_has_row(psprintf("SELECT FROM ONLY %s WHERE NOT (%s)",
+	return bifang_has_row(relid,
+						  psprintf("SELECT FROM ONLY %s WHERE NOT (%s)",
 								   quote_qualified_identifier(table.ns, table.name), condition));
 }
 

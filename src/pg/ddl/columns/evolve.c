@@ -535,7 +535,7 @@ check_added(const Alteration *a, BfArena *arena, int i, const char *table, const
 	field->required =
 		field->required && (field->has_default || bifang_field_is_in_all_files(&a->t, 0));
 	if (field->has_default || (why == NULL && !now->not_null && !is_domain(now->typid)) ||
-		!bifang_has_row(psprintf("SELECT FROM ONLY %s", table)))
+		!bifang_has_row(a->now->relid, psprintf("SELECT FROM ONLY %s", table)))
 		return;
 	if (why != NULL)
 		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
@@ -610,7 +610,7 @@ check_cast(const Alteration *a, int i, const char *table, const char *column)
 	else if (to != TEXTOID && (a->t.options.out_of_range != BIFANG_RANGE_ERROR ||
 							   a->t.options.invalid_text != BIFANG_TEXT_ERROR))
 		why = "With option out_of_range or invalid_text, values that don't fit would go unnoticed.";
-	if (why != NULL && bifang_has_row(psprintf("SELECT FROM ONLY %s", table)))
+	if (why != NULL && bifang_has_row(a->now->relid, psprintf("SELECT FROM ONLY %s", table)))
 		ereport(ERROR,
 				(errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
 				 errmsg("cannot change the type of column \"%s\" without writing its rows again",
@@ -658,7 +658,8 @@ check_rows(const Alteration *a, BfArena *arena)
 		/* The planner takes the table's word for NOT NULL by now, so IS NULL would find nothing. A
 		 * value that the new type can't hold is the scan's error. */
 		else if ((no_nulls || (redeclared && a->now->all[i].typid != TEXTOID)) &&
-				 bifang_has_row(psprintf("SELECT FROM ONLY %s WHERE pg_catalog.num_nulls(%s) "
+				 bifang_has_row(a->now->relid,
+								psprintf("SELECT FROM ONLY %s WHERE pg_catalog.num_nulls(%s) "
 										 "OPERATOR(pg_catalog.>) %d",
 										 table, quote_identifier(column), no_nulls ? 0 : 1)))
 			refuse_nulls(a, column);

@@ -165,6 +165,7 @@ static const char *
 position_now(const Move *m)
 {
 	return bifang_first_text(
+		m->twin.partition,
 		psprintf("SELECT bifang.position('%u'::pg_catalog.regclass)", m->twin.partition));
 }
 
