@@ -24,7 +24,10 @@
 #include "utils/syscache.h"
 #include "utils/typcache.h"
 
+#include "pg/server/role_settings.h"
 #include "pg/server/roles.h"
+
+#define DEFAULT_SEARCH_PATH "\"$user\", public"
 
 typedef struct Search
 {
@@ -225,12 +228,16 @@ bifang_exceeds_author(BifangAuthor author)
 	return OidIsValid(author.role) && !has_privs_of_role(author.role, GetUserId());
 }
 
-/* A role that could not become the author must not choose what the code's names mean. */
+/* A role that could not become the author must not choose what the code's names mean. They mean
+ * what they do in the author's sessions. A name that is missing there would be a temporary table's.
+ */
 static void
 hide_search_path(BifangAuthor author)
 {
+	const char *stored = bifang_role_setting(author.role, "search_path");
 	const char *path =
-		psprintf("pg_catalog, %s, pg_temp", quote_identifier(get_namespace_name(author.schema)));
+		psprintf("pg_catalog, %s, %s, pg_temp", quote_identifier(get_namespace_name(author.schema)),
+				 stored != NULL && stored[0] != '\0' ? stored : DEFAULT_SEARCH_PATH);
 
 	(void) set_config_option("search_path", path, PGC_USERSET, PGC_S_SESSION, GUC_ACTION_SAVE, true,
 							 0, false);

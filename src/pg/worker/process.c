@@ -5,23 +5,16 @@
 
 #include <signal.h>
 
-#include "access/genam.h"
-#include "access/htup_details.h"
-#include "access/table.h"
 #include "access/xact.h"
-#include "catalog/pg_db_role_setting.h"
 #include "libpq/pqsignal.h"
 #include "miscadmin.h"
 #include "postmaster/bgworker.h"
 #include "postmaster/interrupt.h"
 #include "tcop/tcopprot.h"
-#include "utils/array.h"
-#include "utils/builtins.h"
-#include "utils/fmgroids.h"
 #include "utils/guc.h"
 #include "utils/memutils.h"
-#include "utils/rel.h"
 
+#include "pg/server/role_settings.h"
 #include "pg/server/settings.h"
 #include "pg/server/version.h"
 
@@ -91,60 +84,9 @@ note_server_settings(void)
 static void
 follow(const char *name, const char *value)
 {
-	for (int i = 0; value != NULL && i < (int) lengthof(followed); i++)
-		if (pg_strcasecmp(name, followed[i].name) == 0)
-			(void) set_config_option(name, value, PGC_SUSET, PGC_S_OVERRIDE, GUC_ACTION_SET, true,
-									 DEBUG1, false);
-}
-
-static void
-follow_array(ArrayType *settings)
-{
-	ArrayIterator items = array_create_iterator(settings, 0, NULL);
-	Datum item;
-	bool is_null;
-
-	while (array_iterate(items, &item, &is_null))
-	{
-		char *name;
-		char *value;
-
-		if (is_null)
-			continue;
-		ParseLongOption(TextDatumGetCString(item), &name, &value);
-		follow(name, value);
-#if PG_VERSION_NUM < 160000
-		free(name);
-		free(value);
-#endif
-	}
-}
-
-/* The settings for all roles in that database; InvalidOid: in all databases. */
-static void
-follow_stored(Oid database)
-{
-	Relation rel = table_open(DbRoleSettingRelationId, AccessShareLock);
-	ScanKeyData keys[2];
-	SysScanDesc scan;
-	HeapTuple tuple;
-
-	ScanKeyInit(&keys[0], Anum_pg_db_role_setting_setdatabase, BTEqualStrategyNumber, F_OIDEQ,
-				ObjectIdGetDatum(database));
-	ScanKeyInit(&keys[1], Anum_pg_db_role_setting_setrole, BTEqualStrategyNumber, F_OIDEQ,
-				ObjectIdGetDatum(InvalidOid));
-	scan = systable_beginscan(rel, DbRoleSettingDatidRolidIndexId, true, NULL, 2, keys);
-	while (HeapTupleIsValid(tuple = systable_getnext(scan)))
-	{
-		bool is_null;
-		const Datum settings =
-			heap_getattr(tuple, Anum_pg_db_role_setting_setconfig, RelationGetDescr(rel), &is_null);
-
-		if (!is_null)
-			follow_array(DatumGetArrayTypeP(settings));
-	}
-	systable_endscan(scan);
-	table_close(rel, AccessShareLock);
+	if (value != NULL)
+		(void) set_config_option(name, value, PGC_SUSET, PGC_S_OVERRIDE, GUC_ACTION_SET, true,
+								 DEBUG1, false);
 }
 
 void
@@ -154,9 +96,10 @@ bifang_worker_follow_settings(void)
 
 	StartTransactionCommand();
 	for (int i = 0; i < (int) lengthof(followed); i++)
+	{
 		follow(followed[i].name, followed[i].of_server);
-	follow_stored(InvalidOid);
-	follow_stored(MyDatabaseId);
+		follow(followed[i].name, bifang_role_setting(InvalidOid, followed[i].name));
+	}
 	CommitTransactionCommand();
 	MemoryContextSwitchTo(caller);
 }

@@ -102,6 +102,22 @@ ok($node->poll_query_until('postgres', q{SELECT reltuples > 1000 FROM pg_class W
 ok($node->poll_query_until('postgres', q{SELECT count(*) = 0 FROM keyed WHERE at < now() - interval '1 day'}), 'and deletes old rows');
 is(runners(), 'ann', 'the jobs of the worker');
 
+sql(<<'SQL');
+CREATE SCHEMA types AUTHORIZATION ann; CREATE SCHEMA lists AUTHORIZATION ann; CREATE SCHEMA bobs AUTHORIZATION bob; GRANT USAGE ON SCHEMA bobs TO ann;
+SET ROLE ann;
+CREATE TABLE countries AS SELECT 'de' AS code;
+CREATE FUNCTION is_country(text) RETURNS boolean LANGUAGE plpgsql STABLE AS $$BEGIN RETURN $1 IN (TABLE countries); END$$;
+CREATE DOMAIN types.country AS text CHECK (is_country(VALUE));
+CREATE TABLE people (born_in types.country) USING bifang;
+INSERT INTO people VALUES ('de');
+GRANT SELECT ON people TO bob;
+SQL
+my $as_bob = q{SET ROLE bob; SET search_path = pg_temp, bobs; CREATE TEMP TABLE countries (code text); CREATE TABLE IF NOT EXISTS bobs.countries (code text); TABLE public.people};
+
+is((outcome($node, $as_bob))[1], 'de', q{a check finds names in the default path, and not in the reader's});
+sql('ALTER TABLE countries SET SCHEMA lists; ALTER ROLE ann SET search_path = lists');
+is((outcome($node, $as_bob))[1], 'de', q{and in the author's own path});
+
 append_to_file("$dir/k=1/a.csv", "\"{0}\"\n");
 like((outcome($node, 'TABLE listed'))[2], qr/violates\ check\ constraint/x, 'the check still refuses a value');
 is(sql(q{DO $$BEGIN PERFORM count(list) FROM listed; EXCEPTION WHEN check_violation THEN END$$; SELECT current_user, current_setting('search_path')}),
