@@ -18,6 +18,7 @@
 
 #include "io/publish.h"
 #include "io/source.h"
+#include "pg/capture/sql.h"
 #include "pg/catalog/store/access.h"
 #include "pg/scan/source/file_type.h"
 #include "pg/server/encoding.h"
@@ -181,7 +182,7 @@ bifang_utility_copy_parquet(const BifangUtility *u, CopyStmt *stmt, TupleDesc co
 {
 	ErrorContextCallback context = {error_context_stack, name_uri, stmt->filename};
 	Lines l = {.file = OpenTemporaryFile(false), .n_columns = columns->natts};
-	const int level = bifang_utility_exact_constants();
+	int level = bifang_utility_exact_constants();
 
 	initStringInfo(&l.text);
 	l.outputs = palloc((Size) l.n_columns * sizeof *l.outputs);
@@ -199,9 +200,13 @@ bifang_utility_copy_parquet(const BifangUtility *u, CopyStmt *stmt, TupleDesc co
 	stmt->filename = path_of(l.file);
 	stmt->options = list_make1(
 		makeDefElem("encoding", (Node *) makeString(pstrdup(GetDatabaseEncodingName())), -1));
+	/* Without this setting, an array's input would take a NULL for a text. */
+	level = NewGUCNestLevel();
+	bifang_capture_set("array_nulls", "on");
 	error_context_stack = &context;
 	bifang_utility_pass(u, stmt);
 	error_context_stack = context.previous;
+	AtEOXact_GUC(true, level);
 	FileClose(l.file);
 }
 

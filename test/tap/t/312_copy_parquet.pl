@@ -37,6 +37,8 @@ is(sql("COPY (SELECT timestamp $late AS c, 7 AS \"N\") TO $file; CREATE TABLE la
 	'2026-01-02 10:00:01|7', 'also in a lake table');
 is(sql("COPY (SELECT 'é€' AS c) TO $file; CREATE TABLE texts (c text); SET client_encoding = LATIN1; COPY texts FROM $file; RESET client_encoding; SELECT c = 'é€' FROM texts"),
 	't', "the client's encoding plays no part");
+is(sql("COPY (SELECT ARRAY['NULL', NULL] AS c) TO $file; CREATE TABLE lists (c text[]); SET array_nulls = off; COPY lists FROM $file; RESET array_nulls; TABLE lists"),
+	'{"NULL",NULL}', 'nor does array_nulls');
 
 # ---- rules, WHERE, views and row-level security
 
