@@ -151,6 +151,8 @@ void
 bifang_primary_key_set_option(Oid relid, const char *text)
 {
 	bifang_set_table_option(relid, "primary_key", text);
+	if (text == NULL)
+		bifang_set_table_option(relid, "primary_key_name", NULL);
 }
 
 void

@@ -75,6 +75,7 @@ for my $case (
 	[ 'id int PRIMARY KEY', 'DROP CONSTRAINT u_pkey', 2 ],
 	[ 'id int CONSTRAINT pk PRIMARY KEY', 'DROP CONSTRAINT IF EXISTS pk', 2 ],
 	[ 'id int CONSTRAINT pk PRIMARY KEY', 'DROP CONSTRAINT IF EXISTS u_pkey', 1 ],
+	[ 'id int CONSTRAINT pk PRIMARY KEY', q{DROP CONSTRAINT pk; SELECT FROM bifang.set_primary_key('u', 'id'); ALTER TABLE u DROP CONSTRAINT IF EXISTS u_pkey}, 2 ],
 	[ 'id int PRIMARY KEY', 'DROP CONSTRAINT IF EXISTS positive', 1 ],
 	[ 'id int PRIMARY KEY CONSTRAINT u_pkey2 CHECK (id > 0)', 'DROP CONSTRAINT u_pkey2', 1 ],
 	[ 'id int', 'ADD CONSTRAINT pk PRIMARY KEY (id); ALTER TABLE u DROP CONSTRAINT IF EXISTS pk', 2 ],
