@@ -201,6 +201,12 @@ TEST(flat_csv_drops_no_line_that_fits_the_table)
 										 COLUMN("n", .kind = BF_KIND_INT64)};
 	static const BfFlatColumn texts[] = {COLUMN("name", .kind = BF_KIND_STRING),
 										 COLUMN("town", .kind = BF_KIND_STRING)};
+	static const BfFlatColumn days[] = {COLUMN("id", .kind = BF_KIND_INT64),
+										COLUMN("day", .kind = BF_KIND_DATE)};
+	static const BfFlatColumn times[] = {COLUMN("id", .kind = BF_KIND_INT64),
+										 COLUMN("at", .kind = BF_KIND_TIMESTAMPTZ)};
+	static const BfFlatColumn floats[] = {COLUMN("id", .kind = BF_KIND_INT64),
+										  COLUMN("x", .kind = BF_KIND_FLOAT64)};
 	static const struct
 	{
 		const BfFlatColumn *columns;
@@ -217,6 +223,20 @@ TEST(flat_csv_drops_no_line_that_fits_the_table)
 				 {numbers, "1,10\nid,n,tax\n3,30,1\n4,40,1\n", "line 1: " FITS},
 				 {numbers, "id,host,n\n1,a,5\nid,host,n,ok\n2,b,6,y\n3,c,7,y\n", TWO_HEADERS},
 				 {numbers, "id,host\n1,a\nid,host,n\n2,b,6\n3,c,7\n", TWO_HEADERS},
+				 {days, "a,b\n1,20260105\nid,day\n", "line 2: " FITS},
+				 {days, "a,b\n1,infinity\nid,day\n", "line 2: " FITS},
+				 {times, "a,b\n1,1767225600000\nid,at\n", "line 2: " FITS},
+				 {times, "a,b\n1,2026-01-05 10:00:00 Europe/Oslo\nid,at\n", "line 2: " FITS},
+				 {floats, "a,b\n1,1e5\nid,x\n", "line 2: " FITS},
+				 {floats, "a,b\n1,-Infinity\nid,x\n", "line 2: " FITS},
+				 {mixed, "Ann,1,,\nname,n,a,b\nzoe,,3,\n", "line 1: " FITS},
+				 {mixed, "Ann,1,,\nname,n,a,b\n", "line 1: " FITS},
+				 {mixed, "Ann, 1\nBo, 2\nname,n\n", "Ann|1;Bo|2;"},
+				 {mixed, "Ann, 1\nname,n\nzoe, 2\n", "line 1: " FITS},
+				 {texts, "Ann,A7\nBo,B8\nname,town\nzoe,12\n", "line 1: " FITS},
+				 {days, "12345678,1\nday,id\n", ""},
+				 {mixed, "Account,123,,\nname,n,a,b\nAnn,2,3,4\n", "Ann|2;"},
+				 {mixed, "Sales, 2026\nname,n\n", ""},
 				 {numbers, "Report,March\nid,n\n1,2\n", "1|2;"},
 				 {numbers, "2024,,\nid,x,n\n1,a,2\n", "1|2;"},
 				 {mixed, "Account:,123\nname,n\nAnn,2\n", "Ann|2;"},

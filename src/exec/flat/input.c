@@ -6,6 +6,7 @@
  */
 #include "exec/flat/internal.h"
 
+#include "base/ascii.h"
 #include "base/text.h"
 #include "kernels/kernels.h"
 
@@ -93,11 +94,20 @@ from_code_page(const BfiInput *in, BfCursor *c, uint8_t *to)
 	return to;
 }
 
+/* After a letter of ASCII, UTF-8 has a Latin letter, an accent or a sign. Other pairs of bytes
+ * there are a word's last letter and a sign in a code page, such as a capital E acute and a quote.
+ */
+static bool
+may_follow_letter(uint8_t lead)
+{
+	return lead <= 0xc8 || lead == 0xcc || lead == 0xe1 || lead == 0xe2;
+}
+
 /* Three bytes of a character are much less likely to be chance than two. */
 static void
 count_like_utf8(BfiInput *in, const uint8_t *p, const uint8_t *end)
 {
-	for (; p < end && in->n_like_utf8 >= 0; p++)
+	for (; p < end && in->n_like_utf8 >= 0; in->after_letter = bf_ascii_letter(*p++))
 		if (in->utf8_rest > 0 ? *p >> 6 != 2 : *p >= 0x80 && (*p < 0xc2 || *p > 0xf4))
 			in->n_like_utf8 = -1;
 		else if (in->utf8_rest > 0)
@@ -105,7 +115,8 @@ count_like_utf8(BfiInput *in, const uint8_t *p, const uint8_t *end)
 		else if (*p >= 0x80)
 		{
 			in->utf8_rest = 1 + (*p >= 0xe0) + (*p >= 0xf0);
-			in->n_like_utf8 += *p >= 0xe0 ? UTF8_CHARACTERS_SURE / 2 : 1;
+			if (!in->after_letter || may_follow_letter(*p))
+				in->n_like_utf8 += *p >= 0xe0 ? UTF8_CHARACTERS_SURE / 2 : 1;
 		}
 }
 

@@ -40,6 +40,7 @@ typedef struct BfiInput
 	/* While a code page's bytes are valid UTF-8 too: their characters beyond ASCII; else -1. */
 	int64_t n_like_utf8;
 	int32_t utf8_rest; /* continuation bytes that the last of them still needs */
+	bool after_letter; /* the last byte was a letter of ASCII */
 } BfiInput;
 
 /* With the head of the file in the window. */
@@ -190,6 +191,10 @@ typedef struct BfiDateParts
 extern bool bfi_date_next(BfView text, BfiDateParts *d);
 /* The type that a text suggests, of those of BfFlatGuess. */
 extern BfKind bfi_text_kind(BfView text);
+/* A number that bfi_text_kind() calls a string, such as 007, 1e5 or Infinity. */
+extern bool bfi_may_be_number(BfView text);
+/* Could a column of dates or times read it? `of_day`: the column is no date, and takes epochs. */
+extern bool bfi_may_be_time(BfView text, bool of_day);
 /* Is it NA or another usual word for a missing value? */
 extern bool bfi_is_null_word(BfView text);
 /* Has it digits and no letters, as codes and amounts of money do? */

@@ -7,6 +7,7 @@
 
 #define MINUS_SIGN "\xe2\x88\x92"
 #define TIME_BYTES_MAX 100
+#define EPOCH_DIGITS_MIN 10 /* of the seconds since 1970, from 2001 on */
 
 /* ---- numbers ---- */
 
@@ -264,6 +265,32 @@ bfi_text_kind(BfView text)
 	time = time_kind(text, BF_DATES_DMY);
 	time = time != BF_KIND_NULL ? time : time_kind(text, BF_DATES_MDY);
 	return time != BF_KIND_NULL ? time : BF_KIND_STRING;
+}
+
+bool
+bfi_may_be_number(BfView text)
+{
+	const uint32_t sign = text.len > 0 && (text.ptr[0] == '-' || text.ptr[0] == '+');
+
+	return bfi_number_is_code(text) ||
+		   is_word((BfView){text.ptr + sign, text.len - sign}, "infinity");
+}
+
+bool
+bfi_may_be_time(BfView text, bool of_day)
+{
+	BfView clock = text;
+	int64_t number;
+
+	while (clock.len > 0 && clock.ptr[clock.len - 1] != ' ')
+		clock.len--;
+	clock.len -= clock.len > 0;
+	return time_kind(text, BF_DATES_DMY) != BF_KIND_NULL ||
+		   time_kind(text, BF_DATES_MDY) != BF_KIND_NULL || is_word(text, "infinity") ||
+		   is_word(text, "-infinity") || time_kind(clock, BF_DATES_DMY) == BF_KIND_TIMESTAMP ||
+		   time_kind(clock, BF_DATES_MDY) == BF_KIND_TIMESTAMP ||
+		   (of_day && text.len >= EPOCH_DIGITS_MIN &&
+			bf_ascii_integer(text.ptr, text.len, &number) == text.len);
 }
 
 bool

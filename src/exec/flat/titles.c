@@ -44,7 +44,8 @@ column_named(const BfFlatTable *table, const BfiCell *name)
 static bool
 is_value(const BfiCell *c)
 {
-	return bfi_cell_is_typed(c) || bfi_is_figure(bfi_cell_trimmed(c));
+	return bfi_cell_is_typed(c) || bfi_is_figure(bfi_cell_trimmed(c)) ||
+		   bfi_may_be_number(bfi_cell_trimmed(c));
 }
 
 static bool
@@ -64,36 +65,29 @@ refuses(const Head *h, const BfFlatColumn *column, const BfiCell *c)
 	if (bfi_wants_number(&column->field) || column->literal.content == BF_FLAT_MONEY)
 		return is_time || !is_value(c);
 	return column->field.type.kind >= BF_KIND_DATE &&
-		   column->field.type.kind <= BF_KIND_TIMESTAMPTZ && !is_time &&
+		   column->field.type.kind <= BF_KIND_TIMESTAMPTZ &&
+		   !bfi_may_be_time(bfi_cell_trimmed(c), column->field.type.kind != BF_KIND_DATE) &&
 		   (column->member.unit == 0 || !is_value(c));
 }
 
-/* Are all cells below the header's values? False if there are none. */
+/* Are all cells below the header's values? Fewer than the lines above prove nothing about those. */
 static bool
 has_only_values(const Head *h, int32_t cell)
 {
+	int32_t lead = 0;
 	bool any = false;
 
+	for (const BfiRecord *r = h->sample->records; r < h->header; r++)
+		lead -= r->n == h->header->n && bfi_line_fills(r, r->n);
 	for (const BfiRecord *r = h->header + 1; r < h->sample->records + h->sample->n; r++)
 		if (cell < r->n && !is_missing(h, &r->cells[cell]))
 		{
 			if (!is_value(&r->cells[cell]))
 				return false;
 			any = true;
+			lead++;
 		}
-	return any;
-}
-
-/* A label, as in "Account:,123", or a sentence with a comma. */
-static bool
-is_prose(const Head *h, const BfiRecord *r)
-{
-	const BfView first = bfi_cell_trimmed(r->cells);
-
-	return (first.len > 0 && first.ptr[first.len - 1] == ':') ||
-		   (r->n > 1 && h->header->n > 1 && !is_value(r->cells) && r->cells[1].len > 0 &&
-			r->cells[1].ptr[0] == ' ' &&
-			(h->header->cells[1].len == 0 || h->header->cells[1].ptr[0] != ' '));
+	return any && lead >= 0;
 }
 
 /* A year or a date. */
@@ -103,6 +97,45 @@ names_period(const BfiCell *c)
 	const BfKind kind = bfi_text_kind(bfi_cell_trimmed(c));
 
 	return bfi_cell_year(c) != 0 || (kind >= BF_KIND_DATE && kind <= BF_KIND_TIMESTAMPTZ);
+}
+
+static bool
+has_blank_after_delimiter(const BfiRecord *r)
+{
+	return r->n > 1 && r->cells[1].len > 0 && r->cells[1].ptr[0] == ' ';
+}
+
+/* A label, as in "Account:,123", or a sentence with a comma. Rows can have such a blank too. */
+static bool
+is_prose(const Head *h, const BfiRecord *r)
+{
+	const BfView first = bfi_cell_trimmed(r->cells);
+
+	if (first.len > 0 && first.ptr[first.len - 1] == ':')
+		return true;
+	if (h->header->n < 2 || is_value(r->cells) || !has_blank_after_delimiter(r) ||
+		has_blank_after_delimiter(h->header))
+		return false;
+	if (!is_value(&r->cells[1]) || names_period(&r->cells[1]))
+		return true;
+	return h->header + 1 < h->sample->records + h->sample->n &&
+		   !has_blank_after_delimiter(h->header + 1);
+}
+
+/* A table may have so many NULLs that none of its rows fills the header's width. */
+static bool
+is_as_full_as_rows(const Head *h, const BfiRecord *line)
+{
+	for (const BfiRecord *r = h->header + 1; r < h->sample->records + h->sample->n; r++)
+	{
+		int32_t n_filled = 0;
+
+		for (const BfiCell *c = r->cells; c < r->cells + r->n; c++)
+			n_filled += !bfi_cell_is_blank(c);
+		if (!bfi_line_fills(line, n_filled))
+			return false;
+	}
+	return true;
 }
 
 /* A delimiter may end the header or the rows. */
@@ -136,7 +169,8 @@ fit_by_name(const Head *h, int32_t at)
 		n_odd_words += !is_value(c) && !is_missing(h, c) && has_only_values(h, i);
 	}
 	if (!bfi_line_fills(r, h->header->n) &&
-		(!is_value(r->cells) || (n_filled < 2 && names_period(r->cells))))
+		(!is_value(r->cells) || (n_filled < 2 && names_period(r->cells))) &&
+		(n_filled < 2 || n_values == 0 || !is_as_full_as_rows(h, r)))
 		return FIT_NONE;
 	if (n_values == 0)
 		return n_odd_words > 0 ? FIT_NONE : FIT_WORDS;
@@ -243,6 +277,7 @@ BfiAbove
 bfi_lines_above(const BfiSample *s, const BfFlatTable *table, int32_t header, int32_t *line)
 {
 	const Head h = {s, table, &s->records[header]};
+	bool begins_with_value, fills;
 
 	for (*line = 0; *line < header; ++*line)
 	{
@@ -250,9 +285,11 @@ bfi_lines_above(const BfiSample *s, const BfFlatTable *table, int32_t header, in
 			return BFI_ABOVE_OTHER_HEADER;
 		if (!may_be_row(&h, *line))
 			continue;
+		begins_with_value = is_value(s->records->cells);
+		fills = bfi_line_fills(s->records, h.header->n);
 		return *line == 0 && fit_by_name(&h, 0) != FIT_NONE &&
-					   (header == s->n - 1 ||
-						(is_value(s->records->cells) && bfi_line_fills(s->records, h.header->n)))
+					   (header == s->n - 1 ? begins_with_value || fills
+										   : begins_with_value && fills)
 				   ? BFI_ABOVE_ROWS
 				   : BFI_ABOVE_EITHER;
 	}

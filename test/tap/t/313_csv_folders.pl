@@ -77,6 +77,8 @@ like(folder({ %german, 'm=2/a.tsv' => "town\tsales\n" . "C\t7\n" x 1500 . "C\t2.
 is(folder({ 'a.tsv' => "town\tsales\nA\t2.500\n", 'b.tsv' => "town\tsales\nB\t1.5\n", 'c.csv' => "town;sales\nC;1,5\n" }, $sales), "(A,2.50)\n(B,1.50)\n(C,1.50)",
 	'but not beside points, or files of another dialect');
 
+like(folder({ 'a.csv' => encode('cp1252', "name,n\n$_,1\n") }, 'name text, n int', q{encoding 'WIN1252'}), qr/\A[(].*,1[)]\z/x, 'a letter and a sign that are valid UTF-8 by chance are read')
+  for "NESCAF\x{c9}\x{ae}", "Gru\x{df}\x{201c}";
 for my $case ([ 'WIN1252', 'cp1252', "Ren\x{e9}e" ], [ 'SJIS', 'cp932', "\x{6771}\x{4eac}" ])
 {
 	my ($option, $encoding, $name) = @{$case};
