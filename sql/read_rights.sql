@@ -113,6 +113,8 @@ INSERT INTO calls VALUES
 	('on_drop_server()', '', '39P01'),
 	('on_restore_command()', '', '39P01'),
 	('on_table_command()', '', '39P01'),
+	('on_typed_command()', '', '39P01'),
+	('show_typed_tag()', '', '39P01'),
 	('on_import_foreign_schema()', '', '39P01'),
 	-- Nothing that is not in the documentation, and the catalog's name as pg_foreign_server tells it to everyone.
 	('catalog_of(oid)', $$(SELECT oid FROM pg_foreign_server WHERE srvname = 'rights')$$, 'no error'),
