@@ -111,7 +111,6 @@ extern BfFlatPoint bf_flat_point(const BfFlatFile *f, int32_t column);
 extern bool bf_flat_has_comma(const BfFlatFile *f);
 /* Makes such values an error, in the columns whose own values do not decide. */
 extern void bf_flat_doubt_point(BfFlatFile *f);
-extern uint8_t bf_flat_delimiter(const BfFlatFile *f);
 
 /* Once for a file. `columns` has the table's column for each field of the projection's schema, or
  * -1 for a field that is its initial default in all rows. Both are borrowed. */

@@ -71,12 +71,6 @@ bf_flat_doubt_point(BfFlatFile *f)
 		f->columns[i].doubts_point = true;
 }
 
-uint8_t
-bf_flat_delimiter(const BfFlatFile *f)
-{
-	return f->layout.dialect.delimiter;
-}
-
 /* ---- pieces ---- */
 
 /* An array of JSON has no place that can be told from the inside of an element. */

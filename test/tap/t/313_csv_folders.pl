@@ -74,8 +74,8 @@ like(folder({ %german, map { ("m=3/$_.tsv" => "town\tsales\nD\t1\n") } 1 .. 20 }
 like(said('SELECT sales FROM f WHERE m = 2'), $asks, 'also if the query skips that file');
 is(said(q{ALTER FOREIGN TABLE f OPTIONS (decimal_separator ','); SELECT DISTINCT sales FROM f WHERE town IN ('B', 'C')}), '2500.00', 'until the option settles it');
 like(folder({ %german, 'm=2/a.tsv' => "town\tsales\n" . "C\t7\n" x 1500 . "C\t2.500\n" }, $sales), $asks, 'also far down in a file');
-is(folder({ 'a.tsv' => "town\tsales\nA\t2.500\n", 'b.tsv' => "town\tsales\nB\t1.5\n", 'c.csv' => "town;sales\nC;1,5\n" }, $sales), "(A,2.50)\n(B,1.50)\n(C,1.50)",
-	'but not beside points, or files of another dialect');
+like(folder({ %german, 'm=1/a.tsv' => "town;sales\nA;1.234,50\n" }, $sales), $asks, 'also beside another delimiter');
+is(folder({ 'a.tsv' => "town\tsales\nA\t2.500\n", 'b.tsv' => "town\tsales\nB\t1.5\n" }, $sales), "(A,2.50)\n(B,1.50)", 'but not beside points');
 
 like(folder({ 'a.csv' => encode('cp1252', "name,n\n$_,1\n") }, 'name text, n int', q{encoding 'WIN1252'}), qr/\A[(].*,1[)]\z/x, 'a letter and a sign that are valid UTF-8 by chance are read')
   for "NESCAF\x{c9}\x{ae}", "Gru\x{df}\x{201c}";

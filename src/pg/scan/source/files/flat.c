@@ -287,7 +287,7 @@ survey(const BifangWorklist *w, int32 most)
 
 		if (bifang_file_counts(bifang_file_type(&w->kind->format), work->location, ref) &&
 			bifang_flat_open(w, a, ref, NULL, &file, &err) == BF_OK && bf_flat_has_comma(file))
-			work->has_comma[bf_flat_delimiter(file)] = true;
+			work->has_comma = true;
 		MemoryContextReset(cxt);
 		CHECK_FOR_INTERRUPTS();
 	}
@@ -307,7 +307,7 @@ bifang_flat_settle_points(const BifangWorklist *w, BfFlatFile *file, const int32
 	if (point == BF_POINT_SETTLED)
 		return;
 	survey(w, point == BF_POINT_GUESSED ? SURVEY_FILES : BRIEF_SURVEY_FILES);
-	if (bifang_files_work(w)->has_comma[bf_flat_delimiter(file)])
+	if (bifang_files_work(w)->has_comma)
 		bf_flat_doubt_point(file);
 }
 
