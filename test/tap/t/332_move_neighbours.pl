@@ -65,6 +65,8 @@ is(sql(qq{BEGIN; ALTER TABLE leaf REPLICA IDENTITY FULL; CREATE PUBLICATION chan
 	UPDATE top SET id = 0 WHERE id = 1 RETURNING id}), 0, 'a published partition keeps its replica identity');
 is(sql(q{BEGIN; SELECT FROM bifang.move_to_lake('leaf', 'lake', '{"table": "orders"}'); SELECT table_name FROM bifang.tables WHERE foreign_table = 'leaf'::regclass;}
 	  . qq{$to_heap; SELECT count(*) FROM bifang.tables WHERE table_name = 'orders'}), "orders\n0", 'the lake table gets the name that was asked for');
+is(sql("BEGIN; ALTER TABLE leaf ADD CONSTRAINT named PRIMARY KEY (id); $to_lake; $to_heap; SELECT conname FROM pg_constraint WHERE conrelid = 'leaf'::regclass AND contype = 'p'"),
+	'named', 'a key keeps its name');
 for my $case (
 	[ 'CREATE TRIGGER g AFTER UPDATE ON top REFERENCING OLD TABLE AS o EXECUTE FUNCTION nothing()' => qr/transition[ ]tables,[ ]such[ ]as[ ]g[ ]on[ ]public.top/x ],
 	[ 'CREATE CONSTRAINT TRIGGER g AFTER INSERT ON top DEFERRABLE FOR EACH ROW EXECUTE FUNCTION nothing()' => qr/below[ ]a[ ]constraint[ ]trigger/x ],

@@ -218,6 +218,9 @@ lake_options(const BifangTwin *t)
 				"SELECT string_agg(quote_ident(attname), ', ' ORDER BY n) FROM pg_constraint, "
 				"unnest(conkey) WITH ORDINALITY k (number, n), pg_attribute "
 				"WHERE conrelid = $1 AND contype = 'p' AND attrelid = $1 AND attnum = number");
+	const char *key_name = text_of(
+		t->partition, "SELECT conname FROM pg_constraint, pg_class c WHERE conrelid = $1 AND "
+					  "contype = 'p' AND c.oid = $1 AND conname <> relname || '_pkey'");
 	StringInfoData json;
 	BifangOptions o;
 
@@ -230,6 +233,11 @@ lake_options(const BifangTwin *t)
 	{
 		appendStringInfoString(&json, ", \"primary_key\": ");
 		escape_json(&json, key);
+	}
+	if (key_name != NULL)
+	{
+		appendStringInfoString(&json, ", \"primary_key_name\": ");
+		escape_json(&json, key_name);
 	}
 	appendStringInfoChar(&json, '}');
 	return DirectFunctionCall2(
@@ -360,6 +368,7 @@ static void
 add_primary_key(const BifangTwin *t)
 {
 	const char *names = NULL;
+	bool keeps_name;
 	BifangOptions o;
 	ListCell *lc;
 
@@ -367,8 +376,13 @@ add_primary_key(const BifangTwin *t)
 	foreach (lc, o.primary_key != NULL ? bifang_spelled_names(o.primary_key) : NIL)
 		names = names == NULL ? quote_identifier(lfirst(lc))
 							  : psprintf("%s, %s", names, quote_identifier(lfirst(lc)));
+	keeps_name =
+		o.primary_key_name != NULL &&
+		!OidIsValid(get_relname_relid(o.primary_key_name, get_rel_namespace(t->partition)));
 	if (names != NULL)
-		alter(t, psprintf("ADD CONSTRAINT %s PRIMARY KEY (%s)", index_name(t, "pkey"), names));
+		alter(t, psprintf("ADD CONSTRAINT %s PRIMARY KEY (%s)",
+						  keeps_name ? quote_identifier(o.primary_key_name) : index_name(t, "pkey"),
+						  names));
 }
 
 /* ATTACH would build the parent's indexes while it locks readers out. */
