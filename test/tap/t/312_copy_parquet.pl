@@ -22,7 +22,7 @@ for my $case (
 	[ "timestamp $late", 'seconds' ], [ q{interval '-1 day 1.7 s'}, 'interval(0)' ], [ "timestamp $late", 'timestamptz' ], [ "timestamp $late", 'date' ],
 	[ '1.2345::numeric(9,4)', 'numeric(5,2)' ], [ '1.2345::numeric(9,4)', 'positive' ], [ '1.2345', 'numeric(5,2)' ], [ '-1::numeric(9,4)', 'positive' ],
 	[ '12345::numeric(9,4)', 'numeric(5,2)' ], [ '1.2345::numeric(9,4)', 'double precision' ], [ '1.5::numeric(9,4)', 'integer' ], [ '2.7::float8', 'bigint' ],
-	[ '0.1234567890123456::float8', 'real' ], [ '0.1::float8 + 0.2', 'double precision' ], [ '7', 'text' ], [ 'true', 'text' ], [ '70000', 'smallint' ], [ 'ARRAY[1, NULL]', 'text[]' ],
+	[ '0.1234567890123456::float8', 'real' ], [ '0.1::float8 + 0.2', 'double precision' ], [ '7', 'text' ], [ 'true', 'text' ], [ '70000', 'smallint' ], [ '12::numeric', 'bigint' ], [ '1.5', 'double precision' ], [ 'ARRAY[1, NULL]', 'text[]' ],
 	[ q{'ab  '}, 'varchar(3)' ], [ q{'abcd'}, 'varchar(3)' ], [ q{'a'}, 'char(3)' ], [ q{E'\\\\N\t\n\r\\\\.'}, 'text' ], [ q{'\\x005c'::bytea}, 'bytea' ], [ 'NULL::int', 'text' ])
 {
 	my ($value, $type) = @{$case};

@@ -220,7 +220,8 @@ has_numbers(Oid typid)
 }
 
 /* Has the column read in the file's own type, and returns the cast from that. Returns NULL if a
- * scan gives the same value, or if there is no cast. A scan refuses a number that a cast rounds. */
+ * scan gives the same value, or if there is no cast. A scan refuses a number that a cast rounds.
+ * A string is read as COPY reads a text. */
 static ExprState *
 cast_for(BifangOutWhat *what)
 {
@@ -233,7 +234,8 @@ cast_for(BifangOutWhat *what)
 		 (what->typid == NUMERICOID || !has_numbers(value->typeId) || !has_numbers(what->typid))))
 		return NULL;
 	cast = coerce_to_target_type(NULL, (Node *) value, value->typeId, what->typid, -1,
-								 COERCION_ASSIGNMENT, COERCE_IMPLICIT_CAST, -1);
+								 value->typeId == TEXTOID ? COERCION_PLPGSQL : COERCION_ASSIGNMENT,
+								 COERCE_IMPLICIT_CAST, -1);
 	if (cast == NULL)
 		return NULL;
 	what->typid = value->typeId;
