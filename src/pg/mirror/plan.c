@@ -412,6 +412,14 @@ follow_new_column(const Planning *p, BifangSourceColumn *c)
 	if (column != NULL && !bifang_set_is_single(p->set) && (old == NULL || old->target == 0) &&
 		!is_wanted(p, c, old))
 		return;
+	if (column != NULL && column->source != NULL && old == NULL && is_wanted(p, c, old))
+		ereport(ERROR,
+				(errcode(ERRCODE_DUPLICATE_COLUMN),
+				 errmsg("the new column \"%s\" has no place in mirror \"%s\"", c->name,
+						get_rel_name(p->mirror->target)),
+				 errdetail("The mirror's column of that name follows column \"%s\" of the source.",
+						   column->source->name),
+				 errhint("Rename the mirror's column.")));
 	if (column != NULL && column->source == NULL)
 		p->plan->needs_copy = true;
 	else if (column == NULL && is_wanted(p, c, old))

@@ -87,6 +87,17 @@ sub renamed_columns
 	lose_slot();
 	ingest();
 	is(sql($rows), '1|ann|b|a', "$kind: columns that the mirror has renamed keep their sources when the slot is lost");
+	app(q{CREATE TABLE clash (id int PRIMARY KEY, a text); INSERT INTO clash VALUES (1, 'old')});
+	ingest();
+	sql('ALTER FOREIGN TABLE copy.clash RENAME a TO b');
+	app(q{ALTER TABLE clash ADD b text; UPDATE clash SET b = 'new'});
+	ingest();
+	is(sql(q{SELECT state FROM bifang.mirrors WHERE source_name = 'shop.clash'}), 'stopped', "$kind: a new column whose name the mirror has taken stops it");
+	sql('ALTER FOREIGN TABLE copy.clash RENAME b TO c');
+	ingest();
+	is(sql('SELECT c, b FROM copy.clash'), 'old|new', "$kind: until the mirror's column has another name");
+	app('DROP TABLE clash');
+	ingest();
 	return if $kind ne 'local';
 	sql(q{SELECT bifang.create_mirror('shop.r', 'single', 'lake')});
 	sql('ALTER FOREIGN TABLE single RENAME owner TO holder');
