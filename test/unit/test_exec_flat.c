@@ -234,6 +234,14 @@ TEST(flat_csv_drops_no_line_that_fits_the_table)
 				 {mixed, "Ann, 1\nBo, 2\nname,n\n", "Ann|1;Bo|2;"},
 				 {mixed, "Ann, 1\nname,n\nzoe, 2\n", "line 1: " FITS},
 				 {texts, "Ann,A7\nBo,B8\nname,town\nzoe,12\n", "line 1: " FITS},
+				 {numbers, "1,10,x\n2,20,y\nid,n\n3,30\n", "line 1: " FITS},
+				 {numbers, "1;10\n2;20\nid,n\n3,30\n", "line 1: " FITS},
+				 {numbers, "1,1.5x\n2,2y\nid,n\n3,4\n", "line 1: " FITS},
+				 {numbers, "id,x,y\n1,a,b\nid,n\n3,6\n", "line 2: " FITS},
+				 {days, "31/01/26,5,x\n30/01/26,6,y\nday,id\n2026-01-01,4\n", "line 1: " FITS},
+				 {mixed, "Error:,5\nWarn:,7\nname,n\n", "line 1: " FITS},
+				 {texts, "Ann,,\nBo,,\nname,town,mail\n", "line 1: " FITS},
+				 {numbers, "2026-01-31,Sales,North\nid,n\n1,2\n", "1|2;"},
 				 {days, "12345678,1\nday,id\n", ""},
 				 {mixed, "Account,123,,\nname,n,a,b\nAnn,2,3,4\n", "Ann|2;"},
 				 {mixed, "Sales, 2026\nname,n\n", ""},
@@ -255,6 +263,18 @@ TEST(flat_csv_drops_no_line_that_fits_the_table)
 		EXPECT_STR(shown(file, (BfFlatTable){&csv, cases[i].columns, 2}, 2, 1), cases[i].rows);
 		EXPECT_STR(shown(file, (BfFlatTable){&promised, cases[i].columns, 2}, 2, 1), cases[i].rows);
 	}
+}
+
+TEST(flat_csv_finds_the_delimiter_below_a_short_first_row)
+{
+	static const BfFlatColumn mixed[] = {COLUMN("name", .kind = BF_KIND_STRING),
+										 COLUMN("n", .kind = BF_KIND_INT64)};
+	BfFlatOptions o = csv;
+
+	o.header = BF_HEADER_OFF;
+	o.allows_missing = true;
+	EXPECT_STR(shown(view("Ann\nBo,6\nCy,7\n"), (BfFlatTable){&o, mixed, 2}, 2, 1),
+			   "Ann|~;Bo|6;Cy|7;");
 }
 
 TEST(flat_options_settle_it)

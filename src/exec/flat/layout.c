@@ -257,7 +257,7 @@ by_shape(const Finder *f, const BfiSample *s)
 		c.doubt = reading == BFI_READS_AS_EITHER ? &header_or_data : NULL;
 	}
 	c.fits_table = s->records[c.first].n == f->n_needed && width > 1;
-	if (s->records[c.first].n > 1)
+	if (s->records[c.first].n > 1 || (f->options->allows_missing && f->n_needed > 1 && width > 1))
 		c.n_agreeing = count_width(s, c.first, width);
 	return c;
 }
@@ -546,6 +546,8 @@ describe(const Finder *f, Choice *c, BfiSample *s, BfiLayout *l, BfError *err)
 	l->doubts_header = c->has_header && f->names.n == 0 && f->options->header == BF_HEADER_AUTO &&
 					   !bfi_line_is_sure_header(s, c->first);
 	l->n_cells = c->n_cells > 0 ? c->n_cells : c->has_header ? width_of_data(l, first) : first->n;
+	if (!c->has_header && f->options->allows_missing && l->n_cells < f->n_needed)
+		l->n_cells = f->n_needed;
 	l->header_is_like_data = c->has_header && is_like_data(s, c->first);
 	if ((size_t) (first->end - first->start) > f->options->record_bytes_max)
 		return bfi_input_too_long(f->in, first->start, err);

@@ -233,6 +233,55 @@ may_be_row(const Head *h, int32_t at)
 			(r + 1 < h->header && fits_by_position(h, r + 1) && !ends_block(h->header - 1)));
 }
 
+/* Also before another delimiter than the header's. */
+static bool
+begins_like_row(const BfiRecord *r, BfiCell *first)
+{
+	if (r->n == 0)
+		return false;
+	*first = r->cells[0];
+	for (uint32_t i = 0; r->n == 1 && i + 1 < first->len; i++)
+		if (first->ptr[i] != '\0' && strchr(",;\t|", first->ptr[i]) != NULL)
+			first->len = i;
+	if (r->n == 1 ? first->len == r->cells->len : !bfi_line_fills(r, r->n))
+		return false;
+	return is_value(first) || bfi_may_be_time(bfi_cell_trimmed(first), false);
+}
+
+/* Rows of other columns, or with bad values. One line that begins with a year or a date is a title.
+ */
+static bool
+is_row_of_other_table(const Head *h, int32_t at)
+{
+	const BfiRecord *r = &h->sample->records[at];
+	BfiCell first, next;
+
+	if (!begins_like_row(r, &first) || names_years(h, at))
+		return false;
+	return (r + 1 < h->header && r[1].n == r->n && begins_like_row(r + 1, &next)) ||
+		   (r->n > 1 && is_value(&first) && !names_period(&first) && at > 0 && r[-1].n == r->n);
+}
+
+/* Without rows below the header, several lines of its width can be a sorted table of any content.
+ */
+static bool
+may_be_sorted(const Head *h)
+{
+	const BfiRecord *first = h->sample->records;
+
+	if (h->header != first + h->sample->n - 1 || h->header - first < 2 || h->header->n < 2)
+		return false;
+	for (const BfiRecord *r = first; r < h->header; r++)
+	{
+		if (r->n != h->header->n || ends_block(r))
+			return false;
+		for (int32_t i = 0; i < r->n; i++)
+			if (refuses(h, column_named(h->table, &h->header->cells[i]), &r->cells[i]))
+				return false;
+	}
+	return true;
+}
+
 /* ---- other headers ---- */
 
 static bool
@@ -293,5 +342,9 @@ bfi_lines_above(const BfiSample *s, const BfFlatTable *table, int32_t header, in
 				   ? BFI_ABOVE_ROWS
 				   : BFI_ABOVE_EITHER;
 	}
-	return BFI_ABOVE_TITLES;
+	for (*line = 0; *line < header; ++*line)
+		if (is_row_of_other_table(&h, *line))
+			return BFI_ABOVE_EITHER;
+	*line = 0;
+	return may_be_sorted(&h) ? BFI_ABOVE_EITHER : BFI_ABOVE_TITLES;
 }
