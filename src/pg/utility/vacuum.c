@@ -149,7 +149,8 @@ take_step(void *arg)
 	bifang_become_again(caller);
 }
 
-static void
+/* False: the table was skipped. */
+static bool
 maintain(Oid relid, const VacuumStmt *stmt)
 {
 	Vacuum v = {relid, has_flag(stmt, "full"), has_flag(stmt, "skip_locked")};
@@ -161,7 +162,7 @@ maintain(Oid relid, const VacuumStmt *stmt)
 		next_transaction();
 		name = get_rel_name(relid);
 		if (name == NULL)
-			return;
+			return true;
 		MemoryContextSwitchTo(TopTransactionContext);
 		error = bifang_attempt(take_step, &v);
 	}
@@ -170,6 +171,7 @@ maintain(Oid relid, const VacuumStmt *stmt)
 				(errcode(error->sqlerrcode), errmsg("skipping \"%s\": %s", name, error->message),
 				 error->detail != NULL ? errdetail_internal("%s", error->detail) : 0,
 				 error->hint != NULL ? errhint("%s", error->hint) : 0));
+	return error == NULL;
 }
 
 /* VACUUM cannot be a subcommand, so the next hook gets several statements. pgaudit takes one for
@@ -196,12 +198,58 @@ check_statement(const BifangUtility *u, const VacuumStmt *stmt)
 	pass(u, empty);
 }
 
+typedef struct Analyze
+{
+	const BifangUtility *u;
+	VacuumStmt *stmt;
+} Analyze;
+
+static void
+run_analyze(void *arg)
+{
+	const Analyze *a = arg;
+
+	bifang_utility_pass(a->u, a->stmt);
+}
+
+/* A lake table that was skipped may be unreadable, and must not cost the others their statistics.
+ * A parent that fails for it is replaced by its heap partitions. */
+static void
+analyze_each(const BifangUtility *u, const VacuumStmt *stmt)
+{
+	List *items = list_copy(stmt->rels);
+
+	for (int i = 0; i < list_length(items); i++)
+	{
+		VacuumRelation *item = list_nth(items, i);
+		Analyze a = {u, copyObjectImpl(stmt)};
+		const ErrorData *error;
+		List *ours = NIL;
+
+		a.stmt->rels = list_make1(item);
+		error = bifang_attempt(run_analyze, &a);
+		if (error != NULL)
+		{
+			List *rest = divide(item, &ours);
+
+			if (ours == NIL)
+				ReThrowError(unconstify(ErrorData *, error));
+			items = list_concat(items, rest);
+			ereport(WARNING,
+					(errcode(error->sqlerrcode), errmsg("skipping analyze of \"%s\": %s",
+														item->relation->relname, error->message)));
+		}
+		next_transaction();
+	}
+}
+
 bool
 bifang_utility_vacuum(const BifangUtility *u, Node *stmt)
 {
 	VacuumStmt *analyze = (VacuumStmt *) stmt;
 	VacuumStmt *vacuum = copyObjectImpl(analyze);
 	DefElem *verbose = bifang_utility_option(analyze->options, "verbose");
+	bool has_skipped = false;
 	List *ours = NIL;
 	ListCell *lc;
 
@@ -221,13 +269,16 @@ bifang_utility_vacuum(const BifangUtility *u, Node *stmt)
 	if (vacuum->rels != NIL)
 		pass(u, vacuum);
 	foreach (lc, ours)
-		maintain(lfirst_oid(lc), vacuum);
+		has_skipped |= !maintain(lfirst_oid(lc), vacuum);
 	next_transaction();
 	if (has_flag(analyze, "analyze"))
 	{
 		analyze->is_vacuumcmd = false;
 		analyze->options = verbose != NULL ? list_make1(verbose) : NIL;
-		pass(u, analyze);
+		if (has_skipped)
+			analyze_each(u, analyze);
+		else
+			pass(u, analyze);
 	}
 	if (ActiveSnapshotSet())
 		PopActiveSnapshot();

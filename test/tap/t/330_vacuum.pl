@@ -70,5 +70,8 @@ sql(q{SELECT bifang.set_property('cold', 'gc.enabled', 'false')});
 is(vacuum_parted(), '0|1', 'gc.enabled = false only keeps the snapshots');
 rename("$dir/lake/public/cold", "$dir/away") or die "cold: $!";
 like(vacuum_parted(), qr/^0\|2[^\n]*WARNING:[^\n]*"cold"/x, 'an unreadable lake partition gives a warning, and the other tables are vacuumed');
+sql('INSERT INTO hot VALUES (10), (11), (12)');
+unlike((outcome($node, 'VACUUM ANALYZE parted'))[2], qr/ERROR/x, 'also with ANALYZE');
+is(sql(q{SELECT n_distinct FROM pg_stats WHERE tablename = 'hot'}), -1, 'and the heap partition has its statistics');
 
 done_testing();
