@@ -256,7 +256,7 @@ bifang_out_new(MemoryContext cxt, const BifangOutWhat *what)
 	bump_init(&o->dict.bump, cxt);
 	o->bump = &o->row_bump;
 	choose_conversion(o, what);
-	o->to.author = bifang_author_of_type(o->to.declared);
+	o->to.author = bifang_author_of_column(o->to.declared, what->chooser);
 	MemoryContextSwitchTo(old);
 	return o;
 }

@@ -176,6 +176,17 @@ bifang_author_of_type(Oid typid)
 }
 
 BifangAuthor
+bifang_author_of_column(Oid typid, Oid chooser)
+{
+	BifangAuthor author = author_of(typid, false);
+
+	if (OidIsValid(author.role) && OidIsValid(chooser) && !superuser_arg(author.role) &&
+		!has_privs_of_role(chooser, author.role))
+		author.role = chooser;
+	return author;
+}
+
+BifangAuthor
 bifang_author_of_ranges(Oid typid)
 {
 	return author_of(typid, true);

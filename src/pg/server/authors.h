@@ -22,6 +22,10 @@ typedef struct BifangAuthor
 /* Of the constraints of all domains in a type, at any depth. It only reads the catalog, while
  * DomainHasConstraints() already calls the immutable functions of a constraint. */
 extern BifangAuthor bifang_author_of_type(Oid typid);
+/* The same for a column that `chooser` gave the type, or InvalidOid. A role that lacks the author's
+ * rights must not borrow them for its own values, so it is the author itself, as in a heap table.
+ */
+extern BifangAuthor bifang_author_of_column(Oid typid, Oid chooser);
 /* Of the functions that ANALYZE calls for the ranges in a type. */
 extern BifangAuthor bifang_author_of_ranges(Oid typid);
 /* Of a cast from that type, before it is planned. Raises an error if it has no single author. */

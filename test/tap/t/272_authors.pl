@@ -118,6 +118,14 @@ is((outcome($node, $as_bob))[1], 'de', q{a check finds names in the default path
 sql('ALTER TABLE countries SET SCHEMA lists; ALTER ROLE ann SET search_path = lists');
 is((outcome($node, $as_bob))[1], 'de', q{and in the author's own path});
 
+sql('SET ROLE bob; CREATE TABLE lent (v checked) USING bifang; INSERT INTO lent VALUES (1)');
+runners();
+for my $reader (qw(bob postgres))
+{
+	sql("SET ROLE $reader; TABLE lent");
+	is(runners(), 'bob', "bob's own values do not get ann's rights when $reader reads them");
+}
+
 append_to_file("$dir/k=1/a.csv", "\"{0}\"\n");
 like((outcome($node, 'TABLE listed'))[2], qr/violates\ check\ constraint/x, 'the check still refuses a value');
 is(sql(q{DO $$BEGIN PERFORM count(list) FROM listed; EXCEPTION WHEN check_violation THEN END$$; SELECT current_user, current_setting('search_path')}),

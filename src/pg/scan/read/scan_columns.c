@@ -9,6 +9,7 @@
 #include "utils/lsyscache.h"
 #include "catalog/pg_type.h"
 
+#include "pg/catalog/type_chooser.h"
 #include "pg/convert/typemap.h"
 #include "pg/scan/read/kind.h"
 #include "pg/scan/read/members.h"
@@ -194,6 +195,7 @@ set_conversion(BifangScan *s, BifangColumn *c, const BfField *field)
 							  .typmod = c->typmod,
 							  .column = c->name,
 							  .members = c->members,
+							  .chooser = bifang_type_chooser(s->options.relid, c->typid),
 							  .hide_values = !may_read_all_rows(s->options.relid, c->attnum),
 							  .file = plain ? s->open.reader->name(s->open.reader) : NULL,
 							  .invalid_text = s->options.invalid_text,

@@ -16,6 +16,7 @@
 #include "utils/lsyscache.h"
 #include "utils/typcache.h"
 
+#include "pg/catalog/type_chooser.h"
 #include "pg/convert/out.h"
 #include "pg/convert/typemap.h"
 #include "pg/scan/source/values.h"
@@ -337,6 +338,7 @@ add_columns(Judge *j, const BifangScan *s, TupleDesc desc, bool whole_rows)
 							   .column = NameStr(att->attname),
 							   .invalid_text = s->options.invalid_text,
 							   .out_of_range = s->options.out_of_range,
+							   .chooser = bifang_type_chooser(s->options.relid, att->atttypid),
 							   .hide_values = !j->ingesting},
 					  .field = field,
 					  .index = i,

@@ -269,6 +269,7 @@ read_file(Reading *r, const char *path)
 							  .typid = r->columns[i].typid,
 							  .typmod = r->columns[i].typmod,
 							  .column = NameStr(TupleDescAttr(r->desc, i)->attname),
+							  .chooser = GetUserId(),
 							  .file = path};
 
 		fields[i] = i;
