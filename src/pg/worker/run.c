@@ -15,6 +15,7 @@
 #include "utils/snapmgr.h"
 #include "utils/timestamp.h"
 
+#include "pg/capture/singles.h"
 #include "pg/catalog/work.h"
 #include "pg/server/settings.h"
 
@@ -59,6 +60,16 @@ list_tables(void *arg)
 	r->outcome = bifang_list_tables(r->outcome);
 }
 
+/* A mirror always needs an ingest, but one by hand shows that the cause of a failure is gone. */
+static bool
+was_ingested_since(const BifangWork *w, Oid relid)
+{
+	const BifangMirrorSet *set =
+		bf_job_find(w->kind) == BF_JOB_INGEST && w->ended_at != 0 ? bifang_single_of(relid) : NULL;
+
+	return set != NULL && set->applied_at > w->ended_at;
+}
+
 /* A run that has not ended may be running, or may have taken the server down. Its row stays for as
  * long as the job has any work, so that the pause holds. */
 static bool
@@ -87,7 +98,8 @@ look_at_table(void *arg)
 	{
 		const BifangWork *w = lfirst(lc);
 
-		if (w->error == NULL || !is_needless(w, &o->seen))
+		if (w->error == NULL ||
+			!(is_needless(w, &o->seen) || was_ingested_since(w, r->task->subject.relid)))
 			continue;
 		bifang_catalog_forget_run(w);
 		o->needless |= BF_JOB_BIT(bf_job_find(w->kind));
@@ -118,6 +130,19 @@ static void
 write_work(void *arg)
 {
 	bifang_catalog_set_work(&((Run *) arg)->work);
+}
+
+/* The view bifang.lag shows the last failure while the job is tried again. */
+static void
+note_start(void *arg)
+{
+	BifangWork w = ((Run *) arg)->work;
+	const BifangWork *last =
+		w.failures > 1 ? bifang_catalog_work_of(w.table_id, w.kind, GetActiveSnapshot()) : NULL;
+
+	if (last != NULL && last->error != NULL)
+		w.error = last->error;
+	bifang_catalog_set_work(&w);
 }
 
 static void
@@ -161,7 +186,7 @@ run_job(Run *r)
 						   .failures = failures + 1,
 						   .retry_at = retry_time(r, failures + 1, false),
 						   .error = "it did not end"};
-	error = bifang_in_transaction(write_work, r, r->activity);
+	error = bifang_in_transaction(note_start, r, r->activity);
 	if (error != NULL)
 		return bifang_end_of(error);
 	bifang_yield_setback = task->setback;
