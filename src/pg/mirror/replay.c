@@ -176,7 +176,7 @@ passes(const Reader *r, ExprState *test)
 	const BifangValue *row = r->new != NULL ? r->new : r->old;
 	ListCell *lc;
 
-	if (test == NULL)
+	if (test == NULL || row == NULL)
 		return true;
 	foreach (lc, row == r->old ? r->bounded : NIL)
 		if (row[lfirst_int(lc)].kind == BIFANG_VALUE_NULL)
