@@ -82,12 +82,14 @@ sub repeated
 	my $outer = '(VALUES (1, 2), (2, 1), (3, 3), (4, 2)) o (n, p)';
 	my $total = total_of($rows) . ' WHERE o.n > 0';
 	my $plain = total_of($rows);
+	# A plan may keep an input that has no outer column, whatever it calls.
+	my $step = $plain . ($rows =~ /tick/x ? ' WHERE o.p > 0' : q{});
 
 	return 'WITH shared AS MATERIALIZED (SELECT * FROM u) ' . pick("SELECT n, ($total) FROM $outer", "SELECT n, ($plain) FROM $outer",
 		"SELECT n, x.* FROM $outer, LATERAL ($total) x", "SELECT n, x.* FROM $outer LEFT JOIN LATERAL ($plain) x ON true",
 		"SELECT n, count(*), sum(id), sum(k) FROM $outer, LATERAL (SELECT * FROM $rows z (id, k) OFFSET 0) x GROUP BY n",
 		$rows =~ /tick/x ? () : "SELECT n, n * 101 IN (SELECT id FROM $rows z (id, k) WHERE id IS NOT NULL), EXISTS (SELECT FROM $rows z (id, k) WHERE id % 97 = n) FROM $outer",
-		"SELECT * FROM (WITH RECURSIVE o (p, x) AS (SELECT 1, '' UNION ALL SELECT p + 1, y.* FROM o, LATERAL ($plain) y WHERE p < 4) TABLE o) r");
+		"SELECT * FROM (WITH RECURSIVE o (p, x) AS (SELECT 1, '' UNION ALL SELECT p + 1, y.* FROM o, LATERAL ($step) y WHERE p < 4) TABLE o) r");
 }
 
 sub stacked

@@ -139,6 +139,7 @@ bifang_dependence_add(BifangDependence *to, BifangDependence more)
 	to->is_volatile |= more.is_volatile;
 	to->subplans = bms_add_members(to->subplans, more.subplans);
 	to->has_volatile_init_plan |= more.has_volatile_init_plan;
+	to->rehashes |= more.rehashes;
 	to->wants_guard |= more.wants_guard;
 	to->reads_settings |= more.reads_settings;
 	to->sets_settings |= more.sets_settings;
@@ -173,9 +174,11 @@ static void
 add_subquery(Walk *w, const SubPlan *subplan)
 {
 	BifangDependence d = bifang_expression_dependence(w->all, subplan->testexpr);
+	const BifangDependence rows = of_subplan(w->all, subplan->plan_id);
 	ListCell *lc;
 
-	bifang_dependence_add(&d, of_subplan(w->all, subplan->plan_id));
+	bifang_dependence_add(&d, rows);
+	d.rehashes |= subplan->useHashTable && !bms_is_empty(rows.params);
 	foreach (lc, list_concat_copy(subplan->parParam, subplan->paramIds))
 		d.params = bms_del_member(d.params, lfirst_int(lc));
 	bifang_dependence_add(&w->found, d);

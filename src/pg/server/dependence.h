@@ -19,6 +19,7 @@ typedef struct BifangDependence
 	Bitmapset *subplans; /* the plan ids of all that it can run */
 	bool is_volatile;	 /* it calls a volatile function, or changes or locks rows */
 	bool has_volatile_init_plan;
+	bool rehashes;		   /* it has a hashed subquery with parameters */
 	bool wants_guard;	   /* see bifang_is_often_guarded() */
 	bool reads_settings;   /* it calls a stable function */
 	bool sets_settings;	   /* it calls set_config() */

@@ -65,7 +65,11 @@ bifang_build(BifangNode *reader, PlanState *ps, const BifangPlace *place, Bifang
 		return bifang_rows_flow(reader, ps, want.columns, false);
 	bifang_flow_settle(f, with_effects);
 	if (with_effects != NULL)
+	{
 		bifang_flow_drop_others(f, want.columns, list_length(f->outputs));
+		/* A join's filter would drop rows before these columns are computed. */
+		reader->engine->core->uses_filters = false;
+	}
 	built = palloc0(sizeof *built);
 	*built = (BifangBuilt){ps, f->op};
 	reader->engine->built = lappend(reader->engine->built, built);

@@ -49,10 +49,11 @@ bifang_may_keep(const BifangStatement *s, const Plan *plan, const void *exprs)
 Bitmapset *
 bifang_columns_with_effects(const BifangStatement *s, const Plan *plan)
 {
+	const bool any = s->whole.is_volatile || s->whole.has_volatile_init_plan;
 	Bitmapset *columns = NULL;
 	ListCell *lc;
 
-	foreach (lc, s->whole.is_volatile ? plan->targetlist : NIL)
+	foreach (lc, any ? plan->targetlist : NIL)
 		if (has_effects(s, bifang_expression_dependence(s->dependences, lfirst(lc))))
 			columns = bms_add_member(columns, foreach_current_index(lc) + 1);
 	return columns;
@@ -69,7 +70,8 @@ reads_effects_ahead(const BifangShell *s)
 }
 
 /* The executor's nodes differ in what they keep for the next run, and they read one row at a time.
- * Programs read the settings when they are compiled. */
+ * Programs read the settings when they are compiled. Partitions share the plan of a hashed
+ * subquery, and each learns of new parameters only if it is rescanned just before its first row. */
 const char *
 bifang_effects_refusal(const BifangShell *s)
 {
@@ -80,6 +82,8 @@ bifang_effects_refusal(const BifangShell *s)
 		return "the statement changes a setting";
 	if (s->place.repeats && is_volatile(statement, d))
 		return "it runs several times, and a volatile function may change its rows";
+	if (d.rehashes && has_parameters(statement, d))
+		return "a hashed subquery changes between its runs";
 	return reads_effects_ahead(s)
 			   ? "a volatile function might be called for rows that are not wanted"
 			   : NULL;

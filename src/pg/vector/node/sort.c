@@ -10,7 +10,9 @@
 void
 bifang_sort_flow(BifangNode *n, BifangFlow *f, const List *keys)
 {
-	const Limit *limit = bifang_top_n ? n->shell->place.limit : NULL;
+	const bool may_skip = bifang_top_n && !bifang_plan_has_effects(n->shell->place.statement,
+																   bifang_shell_node(n->shell));
+	const Limit *limit = may_skip ? n->shell->place.limit : NULL;
 	List *exprs = bifang_row_key_exprs(keys);
 	List *vars =
 		limit != NULL ? bifang_flow_compute(f, NIL, exprs) : bifang_flow_compute_all(f, exprs);
