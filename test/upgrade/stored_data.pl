@@ -157,7 +157,8 @@ sub store
 sub check_options
 {
 	my ($version, $database) = @_;
-	my %options = ('0.1' => 'alter_columns=local compatibility=0.2 direct_load=false', '0.2' => 'compatibility=0.2 direct_load=false', '0.3' => 'direct_load=false');
+	my %options = ('0.1' => 'alter_columns=local compatibility=0.2 direct_load=false', '0.2' => 'compatibility=0.2 direct_load=false', '0.3' => 'direct_load=false',
+		'0.4' => 'key_column=i');
 
 	is(sql(q{SELECT string_agg(o, ' ' ORDER BY o) FROM pg_foreign_table, unnest(ftoptions) o WHERE ftrelid = 'embedded'::regclass AND o !~ '^(namespace|table)='},
 		$database), $options{$version} // q{}, "$version: a table has the rules of its release ($database)");
@@ -221,7 +222,8 @@ for my $version (versions())
 	like(error_of($update), qr/transaction\ "p"\ is\ prepared.*HINT/sx, "$version: no update beside a prepared transaction");
 	sql(q{COMMIT PREPARED 'p'});
 	check_before_update($version);
-	like(error_of($update), qr/\A\S+\ INFO:\ \ role\ backup\ may\ read[^\n]*\nDETAIL:[^\n]*\z/x, "$version: updated");
+	# 0.5 has no tables that 0.4 lacks, so that update grants nothing.
+	like(error_of($update), $version eq '0.4' ? qr/\A\z/x : qr/\A\S+\ INFO:\ \ role\ backup\ may\ read[^\n]*\nDETAIL:[^\n]*\z/x, "$version: updated");
 	$node->command_ok([ 'pg_dump', '-U', 'backup', '-f', "$dir/new", '-d', $node->connstr('postgres') ], "$version: a role that could dump still can");
 	like(slurp_file("$dir/new"), qr/^GRANT\ SELECT\ ON\ TABLE\ bifang.release\ TO\ backup/mx, "$version: and the dump has its new grants");
 	check_options($version, 'postgres');
