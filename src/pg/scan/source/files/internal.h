@@ -22,7 +22,7 @@ typedef struct BifangFilesWork
 	bool *pruned;				 /* by the keys of its directories, for the current predicate */
 	bool *checked;				 /* it is known whether the file is of the table's type */
 	bool *foreign;				 /* it is not */
-	bool has_comma; /* one of the CSV files that were surveyed has a decimal comma */
+	bool has_comma;				 /* one of the CSV files that were surveyed has a decimal comma */
 	int32 n_surveyed;
 } BifangFilesWork;
 
