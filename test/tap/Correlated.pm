@@ -124,7 +124,7 @@ sub ordered_sets
 	my $rows = pick('(SELECT *, id % 3 AS g, k + 0 AS same FROM t WHERE k > 0) a', '(SELECT t.*, t.id % 3 AS g, c.id AS same FROM t JOIN names c ON c.id = t.k) a');
 	my $order = join ', ', map { $_ . pick(q{}, q{}, ' DESC NULLS LAST') } split /,\ /x, $keys;
 
-	return "SELECT p, ARRAY(SELECT r::text FROM (SELECT $keys, count(DISTINCT v) FROM $rows WHERE " . pick('k = 3', 'k = p', 'g = 1', 'k < 9')
+	return "SELECT p, ARRAY(SELECT r::text FROM (SELECT $keys, count(DISTINCT id) FROM $rows WHERE " . pick('k = 3', 'k = p', 'g = 1', 'k < 9')
 		. " GROUP BY ROLLUP ($keys) ORDER BY $order) r) FROM generate_series(1, 2) p";
 }
 
