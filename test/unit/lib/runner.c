@@ -99,7 +99,9 @@ test_arena(void)
 {
 	BfArena *a = bf_arena_new(test_host(), "test", TEST_ARENA_BYTES_MAX);
 
-	arenas = realloc(arenas, (size_t) (n_arenas + 1) * sizeof(BfArena *));
+	/* The list doubles, because AddressSanitizer's realloc() always copies. */
+	if ((n_arenas & (n_arenas - 1)) == 0)
+		arenas = realloc(arenas, (size_t) (2 * n_arenas + 1) * sizeof(BfArena *));
 	if (a == NULL || arenas == NULL)
 		abort();
 	arenas[n_arenas++] = a;
