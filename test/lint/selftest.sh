@@ -12,7 +12,7 @@ cp -r test/lint test/unit test/*.mk "$copy/test/"
 mkdir "$copy/test/fuzz"
 cp test/fuzz/*.[ch] "$copy/test/fuzz/"
 cp sql/*.sql "$copy/sql/"
-cp -r test/tap test/isolation test/interop "$copy/test/"
+cp -r test/tap test/isolation test/interop test/postgres "$copy/test/"
 find test -name '*.md' -exec cp --parents -t "$copy" {} +
 cd "$copy" || exit 2
 find . -name '*.[od]' -delete
