@@ -6,7 +6,9 @@
  */
 #include "pg/utility/internal.h"
 
+#include "access/table.h"
 #include "access/xact.h"
+#include "catalog/heap.h"
 #include "catalog/pg_constraint.h"
 #include "commands/defrem.h"
 #include "commands/tablecmds.h"
@@ -80,22 +82,38 @@ names_key(Oid relid, const char *name)
 	return strcmp(name, stored != NULL ? stored : usual) == 0;
 }
 
+/* A constraint for the typed command to drop, so that event triggers and other hooks see a drop. */
+static void
+add_stand_in(Oid relid, char *name)
+{
+	Relation rel = table_open(relid, NoLock);
+	Constraint *c = makeNode(Constraint);
+
+	c->contype = CONSTR_CHECK;
+	c->conname = name;
+	c->cooked_expr = nodeToString(makeBoolConst(true, false));
+	c->is_no_inherit = true;
+	(void) AddRelationNewConstraints(rel, NIL, list_make1(c), false, true, true, NULL);
+	table_close(rel, NoLock);
+}
+
 /* As in PostgreSQL, this precedes the statement's other commands. */
 static void
-drop_key(AlterTableStmt *alter, Oid relid)
+drop_key(const AlterTableStmt *alter, Oid relid)
 {
 	ListCell *lc;
 
 	foreach (lc, alter->cmds)
 	{
-		AlterTableCmd *cmd = lfirst(lc);
+		const AlterTableCmd *cmd = lfirst(lc);
 
 		if (cmd->subtype != AT_DropConstraint || !names_key(relid, cmd->name))
 			continue;
 		(void) bifang_capture_execute(
 			psprintf("SELECT bifang.set_primary_key('%u'::pg_catalog.regclass, NULL)", relid));
 		CommandCounterIncrement();
-		become_options(cmd, NIL);
+		add_stand_in(relid, cmd->name);
+		CommandCounterIncrement();
 	}
 }
 

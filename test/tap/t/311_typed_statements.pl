@@ -39,7 +39,7 @@ sub seen_with
 		CREATE TABLE e2 (LIKE model INCLUDING ALL); CREATE TABLE e3 AS TABLE e; SELECT 1 AS i INTO e4; CREATE TABLE e5 () USING heap;
 		CREATE TABLE IF NOT EXISTS e3 AS TABLE e; CREATE TABLE IF NOT EXISTS e (i int);
 		DROP TABLE e; DROP TABLE IF EXISTS e2, e3, e4, e5, e6; RESET default_table_access_method;}
-		  . join(q{}, map { "DROP EVENT TRIGGER a_$_;" } @events) . q{SELECT what FROM seen WHERE what <> 'sql_drop ALTER TABLE' ORDER BY n});
+		  . join(q{}, map { "DROP EVENT TRIGGER a_$_;" } @events) . q{SELECT what FROM seen ORDER BY n});
 }
 for my $filter (q{}, q{WHEN TAG IN ('CREATE TABLE', 'CREATE TABLE AS', 'SELECT INTO', 'ALTER TABLE', 'DROP TABLE')},
 	q{WHEN TAG IN ('CREATE TABLE', 'CREATE FOREIGN TABLE', 'CREATE TABLE AS', 'SELECT INTO', 'DROP TABLE', 'DROP FOREIGN TABLE')})
