@@ -97,6 +97,8 @@ extern BfStatus bf_flat_open(BfArena *a, BfSource *source, BfFlatTable table, Bf
 extern bool bf_flat_has(const BfFlatFile *f, int32_t column);
 /* Is a column that the file does not have an error? */
 extern bool bf_flat_needs_columns(const BfFlatFile *f);
+/* Is a line skipped as a title, although it could be read as a row? Then `note` says which. */
+extern bool bf_flat_doubts_title(const BfFlatFile *f, BfError *note);
 
 /* Does the reading of a column rest on the guess that 1.234 is a fraction? */
 typedef enum BfFlatPoint

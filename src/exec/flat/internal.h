@@ -253,6 +253,9 @@ typedef enum BfiAbove
 /* Sets *line to the first record that is no title. */
 extern BfiAbove
 bfi_lines_above(const BfiSample *s, const BfFlatTable *table, int32_t header, int32_t *line);
+/* The first title that could be read as a row, or -1. A single cell counts only if a row has no
+ * more. */
+extern int32_t bfi_title_that_fits(const BfiSample *s, const BfFlatTable *table, int32_t header);
 
 /* ---- layout.c ---- */
 
@@ -266,7 +269,9 @@ typedef struct BfiLayout
 	uint64_t header_sum;
 	bool header_initials[128];
 	int32_t n_titles;
-	int32_t n_cells; /* of each record; 0: the file is empty */
+	bool has_fitting_title; /* that could be read as a row */
+	int64_t title_offset;	/* of the first such one */
+	int32_t n_cells;		/* of each record; 0: the file is empty */
 	bool by_position;
 	bool doubts_header;
 	bool has_comma;		/* as a decimal separator */

@@ -533,7 +533,14 @@ describe(const Finder *f, Choice *c, BfiSample *s, BfiLayout *l, BfError *err)
 	const BfiRecord *first;
 
 	if (c->n_names > 0)
+	{
+		int32_t title;
+
 		BF_TRY(keep_rows_above(f, c, s, err));
+		title = bfi_title_that_fits(s, f->table, c->first);
+		l->has_fitting_title = title >= 0;
+		l->title_offset = title >= 0 ? bfi_input_offset(f->in, s->records[title].start) : 0;
+	}
 	first = &s->records[c->first];
 	l->has_all_records = s->has_all;
 	l->dialect.padded = is_padded(first, c->delimiter);

@@ -186,16 +186,58 @@ has_figures_below(const BfiSample *s, int32_t at, int32_t cell)
 	return lead > 0;
 }
 
+/* The length of the text before its first digit. */
+static uint32_t
+stem_length(BfView text)
+{
+	uint32_t n = 0;
+
+	while (n < text.len && !bf_ascii_digit(text.ptr[n]))
+		n++;
+	return n;
+}
+
+/* Capitals and digits, as in a postcode. */
+static bool
+may_be_code(BfView text)
+{
+	for (uint32_t i = 0; i < text.len; i++)
+		if (text.ptr[i] >= 'a' && text.ptr[i] <= 'z')
+			return false;
+	return stem_length(text) < text.len;
+}
+
+/* As "Store 1" above "Store 2". */
+static bool
+is_numbered_like_next(const BfiSample *s, int32_t at)
+{
+	const BfiRecord *r = &s->records[at];
+
+	for (int32_t i = 0; at + 1 < s->n && i < r->n && i < r[1].n; i++)
+	{
+		const BfView own = bfi_cell_trimmed(&r->cells[i]);
+		const BfView next = bfi_cell_trimmed(&r[1].cells[i]);
+		const uint32_t n = stem_length(own);
+
+		if (n > 0 && n < own.len && n < next.len && n == stem_length(next) &&
+			memcmp(own.ptr, next.ptr, n) == 0)
+			return true;
+	}
+	return false;
+}
+
 bool
 bfi_line_is_sure_header(const BfiSample *s, int32_t at)
 {
 	const BfiRecord *r = &s->records[at];
 
+	if (is_numbered_like_next(s, at))
+		return false;
 	if (bfi_line_has_values(s, at) && bfi_line_reading_of_values(s, at) != BFI_READS_AS_EITHER)
 		return bfi_line_reading_of_values(s, at) == BFI_READS_AS_HEADER;
 	for (int32_t i = 0; i < r->n; i++)
 		if (may_be_name(s, &r->cells[i]) && !bfi_is_figure(bfi_cell_trimmed(&r->cells[i])) &&
-			has_figures_below(s, at, i))
+			!may_be_code(bfi_cell_trimmed(&r->cells[i])) && has_figures_below(s, at, i))
 			return true;
 	return false;
 }

@@ -59,6 +59,16 @@ bf_flat_point(const BfFlatFile *f, int32_t column)
 }
 
 bool
+bf_flat_doubts_title(const BfFlatFile *f, BfError *note)
+{
+	if (!f->layout.has_fitting_title)
+		return false;
+	bf_error(note, BF_ERR_CORRUPT, "the line is skipped as a title, although it fits the table");
+	note->hint = "If it is a row, move the header to the top.";
+	return bfi_input_blame_offset(&f->in, f->layout.title_offset, note) == BF_ERR_VALUE;
+}
+
+bool
 bf_flat_has_comma(const BfFlatFile *f)
 {
 	return f->layout.has_comma;

@@ -1,8 +1,9 @@
 /*
  * exec/flat/titles.c: whether the lines above a header may be skipped; see internal.h.
  *
- * A line that fits the table is never a title. It is a row if it begins the file, and if its values
- * show that. Otherwise the file is refused, because "Account,123" can be either.
+ * A line that fits the table is a row if it begins the file, and if its values show that. Otherwise
+ * the file is refused, because "Account,123" can be either. Only a line that is written as reports
+ * write their titles is skipped, and the user is told if it fits too.
  */
 #include "exec/flat/internal.h"
 
@@ -122,19 +123,23 @@ is_prose(const Head *h, const BfiRecord *r)
 		   !has_blank_after_delimiter(h->header + 1);
 }
 
+static int32_t
+count_filled(const BfiRecord *r)
+{
+	int32_t n = 0;
+
+	for (const BfiCell *c = r->cells; c < r->cells + r->n; c++)
+		n += !bfi_cell_is_blank(c);
+	return n;
+}
+
 /* A table may have so many NULLs that none of its rows fills the header's width. */
 static bool
 is_as_full_as_rows(const Head *h, const BfiRecord *line)
 {
 	for (const BfiRecord *r = h->header + 1; r < h->sample->records + h->sample->n; r++)
-	{
-		int32_t n_filled = 0;
-
-		for (const BfiCell *c = r->cells; c < r->cells + r->n; c++)
-			n_filled += !bfi_cell_is_blank(c);
-		if (!bfi_line_fills(line, n_filled))
+		if (!bfi_line_fills(line, count_filled(r)))
 			return false;
-	}
 	return true;
 }
 
@@ -148,23 +153,33 @@ has_width(const Head *h, const BfiRecord *r)
 									bfi_cell_is_blank(&longer->cells[longer->n - 1]));
 }
 
+/* Would the reader take it, if it stood below the header? */
+static bool
+is_readable(const Head *h, const BfiRecord *r)
+{
+	if (r->n == 0 ||
+		!(has_width(h, r) || (h->sample->options->allows_missing && r->n < h->header->n)))
+		return false;
+	for (int32_t i = 0; i < r->n && i < h->header->n; i++)
+		if (refuses(h, column_named(h->table, &h->header->cells[i]), &r->cells[i]))
+			return false;
+	return true;
+}
+
 /* As a row below that header. */
 static Fit
 fit_by_name(const Head *h, int32_t at)
 {
 	const BfiRecord *r = &h->sample->records[at];
-	int32_t n_filled = 0, n_values = 0, n_odd_words = 0;
+	const int32_t n_filled = count_filled(r);
+	int32_t n_values = 0, n_odd_words = 0;
 
-	if (r->n == 0 || is_prose(h, r) ||
-		!(has_width(h, r) || (h->sample->options->allows_missing && r->n < h->header->n)))
+	if (!is_readable(h, r) || is_prose(h, r))
 		return FIT_NONE;
 	for (int32_t i = 0; i < r->n && i < h->header->n; i++)
 	{
 		const BfiCell *c = &r->cells[i];
 
-		if (refuses(h, column_named(h->table, &h->header->cells[i]), c))
-			return FIT_NONE;
-		n_filled += !bfi_cell_is_blank(c);
 		n_values += is_value(c);
 		n_odd_words += !is_value(c) && !is_missing(h, c) && has_only_values(h, i);
 	}
@@ -347,4 +362,18 @@ bfi_lines_above(const BfiSample *s, const BfFlatTable *table, int32_t header, in
 			return BFI_ABOVE_EITHER;
 	*line = 0;
 	return may_be_sorted(&h) ? BFI_ABOVE_EITHER : BFI_ABOVE_TITLES;
+}
+
+int32_t
+bfi_title_that_fits(const BfiSample *s, const BfFlatTable *table, int32_t header)
+{
+	const Head h = {s, table, &s->records[header]};
+	int32_t n_least = 2;
+
+	for (const BfiRecord *r = h.header + 1; r < s->records + s->n && n_least > 1; r++)
+		n_least -= count_filled(r) == 1;
+	for (int32_t line = 0; line < header; line++)
+		if (count_filled(&s->records[line]) >= n_least && is_readable(&h, &s->records[line]))
+			return line;
+	return -1;
 }

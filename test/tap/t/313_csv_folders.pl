@@ -92,6 +92,18 @@ for my $case ([ 'WIN1252', 'cp1252', "Ren\x{e9}e" ], [ 'SJIS', 'cp932', "\x{6771
 # ---- a first line that can be data
 
 like(folder({ 'a.csv' => $_ }, q{}), qr/NOTICE:.*read[ ]as[ ]the[ ]header.*HINT:.*"header"/sx, 'a NOTICE asks for the option: ' . s/\n/ /grx)
-  for "Ann,Oslo\nBo,Rome\n", "Ann,NA\nBo,7\n", "Ann,5,unknown\nBo,6,7\n", "A1,x\nA2,y\n";
-unlike(folder({ 'a.csv' => $_ }, q{}), qr/NOTICE/x, 'but not for ' . s/\n/ /grx) for "name,n\nAnn,NA\nBo,7\n", "name,price\nAnn,\$5\n", "land,2019,2020\nDE,1,2\n";
+  for "Ann,Oslo\nBo,Rome\n", "Ann,NA\nBo,7\n", "Ann,5,unknown\nBo,6,7\n", "A1,x\nA2,y\n", "A12,Ann\n13,Bo\n", "SW1A 1AA,Ann\n10115,Bo\n", "Store 1,2024,2025\nStore 2,1500,1700\n";
+unlike(folder({ 'a.csv' => $_ }, q{}), qr/NOTICE/x, 'but not for ' . s/\n/ /grx) for "name,n\nAnn,NA\nBo,7\n", "name,price\nAnn,\$5\n", "land,2019,2020\nDE,1,2\n", "col1,col2\n1,2\n";
+
+# ---- a title that can be a row
+
+my $wide = 'name text, a int, b int, c int';
+for my $case ([ "Ann,1,,\nname,a,b,c\nZoe,6,7,8\n", 1 ], [ "Report\nError:,5,6,7\nname,a,b,c\nZoe,6,7,8\n", 2 ], [ "Ann,,,\nname,a,b,c\nZoe,,,\n", 1 ])
+{
+	my ($text, $line) = @{$case};
+
+	like(folder({ 'a.csv' => $text, 'b.csv' => $text }, $wide), qr/\A(?:[(]Zoe.*\n){2}.*NOTICE:.*[ab][.]csv":[ ]line[ ]$line:.*title.*\nHINT:.*\z/x, 'one NOTICE names the line of ' . $text =~ s/\n/ /grx);
+}
+like(folder({ 'a.csv' => "Ann,Oslo\n\nname,city\nZoe,Bern\n" }, 'name text, city text'), qr/NOTICE:.*line[ ]1:/x, 'also of words above an empty line');
+is(folder({ 'a.csv' => "$_\nname,a,b,c\nZoe,6,7,8\n" }, $wide), '(Zoe,6,7,8)', "but the title $_ is skipped without one") for 'Report,,,', 'Report', 'Made by:,Ann,,';
 done_testing();

@@ -24,6 +24,7 @@ typedef struct BifangFilesWork
 	bool *foreign;				 /* it is not */
 	bool has_comma;				 /* one of the CSV files that were surveyed has a decimal comma */
 	int32 n_surveyed;
+	bool told_of_title; /* that fits the table */
 } BifangFilesWork;
 
 static inline BifangFilesWork *

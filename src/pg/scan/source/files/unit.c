@@ -94,6 +94,18 @@ ask(BifangScan *s, BfArena *a, const BfSchema *schema, BfProjection *projection,
 	*filter = bifang_scan_row_filter(s, a, bifang_scan_pred(s, a), s->cols.n_vectors, NULL);
 }
 
+/* Once in a scan. */
+static void
+tell_of_title(BifangFilesWork *work, const BfFlatFile *file)
+{
+	BfError note = {0};
+
+	if (work->told_of_title || !bf_flat_doubts_title(file, &note))
+		return;
+	bifang_warn(NOTICE, &note);
+	work->told_of_title = true;
+}
+
 static void
 open_flat(BifangScan *s, BfArena *a, const BfScanUnit *u, BfProjection *projection)
 {
@@ -107,6 +119,8 @@ open_flat(BifangScan *s, BfArena *a, const BfScanUnit *u, BfProjection *projecti
 	BIFANG_CHECK(
 		bifang_flat_open(s->work, a, bifang_unit_file(s->work, u), &s->open.count->io, &file, &err),
 		&err);
+	if (u->piece == 0)
+		tell_of_title(bifang_files_work(s->work), file);
 	s->open.schema = bifang_flat_columns(s, a, u->path, file, numbers);
 	bifang_flat_settle_points(s->work, file, numbers, s->cols.n_vectors);
 	note_schema(s, s->open.schema);
