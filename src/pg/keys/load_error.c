@@ -4,6 +4,7 @@
 #include "pg/keys/load.h"
 
 #include "executor/executor.h"
+#include "miscadmin.h"
 #include "utils/rel.h"
 
 #include "pg/convert/out.h"
@@ -32,9 +33,10 @@ bifang_keys_refuse_loaded(const BifangLoadSpec *spec, const BifangKey *key, cons
 	{
 		const BifangColumnIn *column = &spec->to->cols[key->fields[i]];
 		Form_pg_attribute att = TupleDescAttr(desc, column->attnum - 1);
-		BifangOut *out = bifang_out_new(
-			CurrentMemoryContext, &(BifangOutWhat){&columns.schema->fields[columns.fields[i]],
-												   att->atttypid, att->atttypmod, column->name});
+		BifangOut *out = bifang_out_new(CurrentMemoryContext,
+										&(BifangOutWhat){&columns.schema->fields[columns.fields[i]],
+														 att->atttypid, att->atttypmod,
+														 column->name, .chooser = GetUserId()});
 
 		bifang_out_begin(out, reader->name(reader));
 		if (bifang_out_convert(

@@ -7,6 +7,7 @@
 #include "access/htup_details.h"
 #include "access/table.h"
 #include "access/transam.h"
+#include "catalog/namespace.h"
 #include "catalog/pg_constraint.h"
 #include "catalog/pg_namespace.h"
 #include "catalog/pg_proc.h"
@@ -26,6 +27,7 @@
 
 #include "pg/server/role_settings.h"
 #include "pg/server/roles.h"
+#include "pg/server/version.h"
 
 #define DEFAULT_SEARCH_PATH "\"$user\", public"
 
@@ -58,6 +60,7 @@ add_function(Oid function, void *arg)
 	if (!HeapTupleIsValid(tuple))
 		elog(ERROR, "cache lookup failed for function %u", function);
 	add_owner(arg, ((Form_pg_proc) GETSTRUCT(tuple))->proowner);
+	((Search *) arg)->author.has_functions = true;
 	ReleaseSysCache(tuple);
 	return false;
 }
@@ -178,10 +181,11 @@ bifang_author_of_type(Oid typid)
 BifangAuthor
 bifang_author_of_column(Oid typid, Oid chooser)
 {
+	const Oid asker = GetOuterUserId();
 	BifangAuthor author = author_of(typid, false);
 
 	if (OidIsValid(author.role) && OidIsValid(chooser) && !superuser_arg(author.role) &&
-		!has_privs_of_role(chooser, author.role))
+		has_privs_of_role(asker, chooser) && !has_privs_of_role(asker, author.role))
 		author.role = chooser;
 	return author;
 }
@@ -239,37 +243,56 @@ bifang_exceeds_author(BifangAuthor author)
 	return OidIsValid(author.role) && !has_privs_of_role(author.role, GetUserId());
 }
 
-/* A role that could not become the author must not choose what the code's names mean. They mean
- * what they do in the author's sessions. A name that is missing there would be a temporary table's.
- */
-static void
-hide_search_path(BifangAuthor author)
+/* The schemas of the author's sessions, and then that of the type or table. */
+static const char *
+path_of(BifangAuthor author)
 {
 	const char *stored = bifang_role_setting(author.role, "search_path");
-	const char *path =
-		psprintf("pg_catalog, %s, %s, pg_temp", quote_identifier(get_namespace_name(author.schema)),
-				 stored != NULL && stored[0] != '\0' ? stored : DEFAULT_SEARCH_PATH);
 
-	(void) set_config_option("search_path", path, PGC_USERSET, PGC_S_SESSION, GUC_ACTION_SAVE, true,
-							 0, false);
+	return psprintf("%s, %s", stored != NULL && stored[0] != '\0' ? stored : DEFAULT_SEARCH_PATH,
+					quote_identifier(get_namespace_name(author.schema)));
+}
+
+static bool
+anybody_may_create_in_public(void)
+{
+	const Oid schema = get_namespace_oid("public", true);
+
+	return OidIsValid(schema) && bifang_may_create_in(schema, ACL_ID_PUBLIC);
+}
+
+/* A role that could not become the author must not choose what the code's names mean. A name that
+ * is missing on that path would be a temporary table's. Other callers, such as the worker and
+ * pg_dump, keep their own path in front. They have left out "public" for a reason if it is open. */
+static void
+set_search_path(BifangAuthor author, bool hides_callers)
+{
+	const char *callers = namespace_search_path[0] != '\0' ? namespace_search_path : "pg_catalog";
+
+	if (!hides_callers && (!author.has_functions || anybody_may_create_in_public()))
+		return;
+	(void) set_config_option("search_path",
+							 hides_callers ? psprintf("pg_catalog, %s, pg_temp", path_of(author))
+										   : psprintf("%s, %s", callers, path_of(author)),
+							 PGC_USERSET, PGC_S_SESSION, GUC_ACTION_SAVE, true, 0, false);
 }
 
 void
 bifang_run_as_author(BifangAuthor author, void (*work)(void *arg), void *arg)
 {
 	const Oid caller = GetUserId();
+	const bool exceeds = bifang_exceeds_author(author);
 	BifangIdentitySwitch before;
 
-	if (!bifang_exceeds_author(author))
+	if (!exceeds && !(author.has_functions && InSecurityRestrictedOperation()))
 	{
 		work(arg);
 		return;
 	}
-	before = bifang_become_role(author.role);
+	before = bifang_become_role(exceeds ? author.role : caller);
 	PG_TRY();
 	{
-		if (!has_privs_of_role(caller, author.role))
-			hide_search_path(author);
+		set_search_path(author, exceeds && !has_privs_of_role(caller, author.role));
 		work(arg);
 	}
 	PG_FINALLY();

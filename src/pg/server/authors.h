@@ -15,16 +15,17 @@
 
 typedef struct BifangAuthor
 {
-	Oid role;	/* InvalidOid: there is no such code */
-	Oid schema; /* of the type or table */
+	Oid role;			/* InvalidOid: there is no such code */
+	Oid schema;			/* of the type or table */
+	bool has_functions; /* that are not built in */
 } BifangAuthor;
 
 /* Of the constraints of all domains in a type, at any depth. It only reads the catalog, while
  * DomainHasConstraints() already calls the immutable functions of a constraint. */
 extern BifangAuthor bifang_author_of_type(Oid typid);
-/* The same for a column that `chooser` gave the type, or InvalidOid. A role that lacks the author's
- * rights must not borrow them for its own values, so it is the author itself, as in a heap table.
- */
+/* The same for a column that `chooser` gave the type, or InvalidOid. That role must not borrow the
+ * author's rights for its own values, so in its sessions it is the author, as of a heap table's
+ * row. Nobody else can make the code run with the chooser's rights. */
 extern BifangAuthor bifang_author_of_column(Oid typid, Oid chooser);
 /* Of the functions that ANALYZE calls for the ranges in a type. */
 extern BifangAuthor bifang_author_of_ranges(Oid typid);

@@ -118,13 +118,21 @@ is((outcome($node, $as_bob))[1], 'de', q{a check finds names in the default path
 sql('ALTER TABLE countries SET SCHEMA lists; ALTER ROLE ann SET search_path = lists');
 is((outcome($node, $as_bob))[1], 'de', q{and in the author's own path});
 
-sql('SET ROLE bob; CREATE TABLE lent (v checked) USING bifang; INSERT INTO lent VALUES (1)');
+sql(q{GRANT ALL ON SCHEMA types TO bob; SET ROLE bob; CREATE VIEW types.countries AS SELECT 'xx' AS code; GRANT SELECT ON types.countries TO ann});
+is((outcome($node, $as_bob))[1], 'de', q{the author's path comes before the domain's schema});
+is((outcome($node, q{SET search_path = ''; TABLE public.people}))[1], 'de', q{a superuser's read has the author's path too});
+sql(q{SET ROLE ann; SET search_path = lists, public; INSERT INTO people SELECT 'de' FROM generate_series(1, 1100); ALTER FOREIGN TABLE people OPTIONS (ADD freshness '1')});
+ok($node->poll_query_until('postgres', q{SELECT reltuples > 1000 OR EXISTS (SELECT FROM bifang.lag WHERE alert = 'stopped') FROM pg_class WHERE relname = 'people'})
+	  && sql(q{SELECT reltuples > 1000 FROM pg_class WHERE relname = 'people'}) eq 't', 'and so has the worker');
+
+sql('SET ROLE ann; CREATE DOMAIN open AS int; SET ROLE bob; CREATE TABLE lent (v checked, o open) USING bifang; INSERT INTO lent VALUES (1, 1); GRANT SELECT ON lent TO ann');
 runners();
-for my $reader (qw(bob postgres))
-{
-	sql("SET ROLE $reader; TABLE lent");
-	is(runners(), 'bob', "bob's own values do not get ann's rights when $reader reads them");
-}
+sql('SET ROLE bob; TABLE lent');
+is(runners(), 'bob', q{bob's own values do not get ann's rights});
+only_ann($_, 1) for 'SET ROLE ann; TABLE lent', 'TABLE lent', 'ANALYZE lent', 'SET ROLE ann; ALTER DOMAIN open ADD CHECK (noted(VALUE) > 0)';
+
+is((outcome($node, 'CREATE SCHEMA closed; CREATE TABLE closed.t (a int, b int) USING bifang; CREATE STATISTICS closed.s ON a, b FROM closed.t; ALTER TABLE closed.t OWNER TO bob;
+	ALTER TABLE closed.t ADD CHECK (a > 0)'))[0], 0, 'statistics without expressions need no rights of the owner');
 
 append_to_file("$dir/k=1/a.csv", "\"{0}\"\n");
 like((outcome($node, 'TABLE listed'))[2], qr/violates\ check\ constraint/x, 'the check still refuses a value');
