@@ -3,11 +3,14 @@
  */
 #include "pg/ddl/probe.h"
 
+#include "access/htup_details.h"
 #include "access/relation.h"
+#include "catalog/pg_statistic_ext.h"
 #include "executor/spi.h"
 #include "utils/guc.h"
 #include "utils/relcache.h"
 #include "utils/snapmgr.h"
+#include "utils/syscache.h"
 
 #include "pg/server/roles.h"
 
@@ -60,12 +63,23 @@ first_text(const char *query)
 }
 
 static bool
-has_statistics_objects(Oid relid)
+has_statistics_of_expressions(Oid relid)
 {
 	Relation rel = relation_open(relid, AccessShareLock);
-	const bool has = RelationGetStatExtList(rel) != NIL;
+	const List *objects = RelationGetStatExtList(rel);
+	bool has = false;
+	ListCell *lc;
 
 	relation_close(rel, NoLock);
+	foreach (lc, objects)
+	{
+		HeapTuple tuple = SearchSysCache1(STATEXTOID, ObjectIdGetDatum(lfirst_oid(lc)));
+
+		if (!HeapTupleIsValid(tuple))
+			continue;
+		has |= !heap_attisnull(tuple, Anum_pg_statistic_ext_stxexprs, NULL);
+		ReleaseSysCache(tuple);
+	}
 	return has;
 }
 
@@ -77,7 +91,7 @@ bifang_first_text(Oid relid, const char *query)
 	BifangIdentitySwitch caller;
 	char *found;
 
-	if (!has_statistics_objects(relid))
+	if (!has_statistics_of_expressions(relid))
 		return first_text(query);
 	caller = bifang_become_owner(relid);
 	found = first_text(query);
