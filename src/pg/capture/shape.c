@@ -153,6 +153,7 @@ parse_leaf(JsonbContainer *o)
 					 .attached = text_at(o, "attached"),
 					 .published = text_of(member(o, "published")),
 					 .identity = text_at(o, "identity")[0],
+					 .logged = numbers_at(o, "logged"),
 					 .attnums = numbers_at(o, "attnums"),
 					 .bounds = objects_at(o, "bounds", parse_bound)};
 	return leaf;
@@ -291,6 +292,21 @@ bifang_shape_key(const BifangShape *shape)
 			best = u;
 	}
 	return best != NULL ? best->attnums : NIL;
+}
+
+bool
+bifang_shape_leaves_log(const BifangShape *shape, const List *attnums)
+{
+	ListCell *lc;
+
+	foreach (lc, shape->leaves)
+	{
+		const List *logged = ((const BifangLeaf *) lfirst(lc))->logged;
+
+		if (logged != NIL && (attnums == NIL || list_difference_int(attnums, logged) != NIL))
+			return false;
+	}
+	return true;
 }
 
 List *

@@ -50,9 +50,10 @@ typedef struct BifangLeaf
 	const char *attached;  /* each ATTACH on its path changes it */
 	const char *published; /* likewise each entry into the publication; NULL: it is in none */
 	char identity;		   /* relreplident */
-	List *order;		   /* the source's attribute numbers, in the leaf's order */
-	List *attnums;		   /* its own, in the order of the source's columns */
-	List *bounds;		   /* BifangBound *, from the top down */
+	List *logged;  /* with via_root, the source's attribute numbers of its identity's index */
+	List *order;   /* the source's attribute numbers, in the leaf's order */
+	List *attnums; /* its own, in the order of the source's columns */
+	List *bounds;  /* BifangBound *, from the top down */
 } BifangLeaf;
 
 /* An index that keeps columns unique at all times. */
@@ -93,6 +94,9 @@ extern List *bifang_shape_leaf_oids(const BifangShape *shape);
 
 /* The attribute numbers of the columns that identify a row in the WAL; NIL: there are none. */
 extern List *bifang_shape_key(const BifangShape *shape);
+/* A change that is published via the root names the root's identity, but has that of its leaf. Has
+ * each leaf's these attribute numbers? NIL asks for the whole row. */
+extern bool bifang_shape_leaves_log(const BifangShape *shape, const List *attnums);
 /* The ids of the indexes that keep these attribute numbers unique. */
 extern List *bifang_shape_uniques(const BifangShape *shape, const List *attnums);
 /* Raises if the table cannot be mirrored. */

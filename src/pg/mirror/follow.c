@@ -285,7 +285,8 @@ warn_of_copies(void *arg)
 	ereport(WARNING,
 			(errmsg("mirror \"%s\" needs a new copy for each UPDATE or DELETE of its source",
 					get_rel_name(f->mirror->target)),
-			 errhint("Give the source a primary key, or REPLICA IDENTITY FULL.")));
+			 errhint("Give the source a primary key, or REPLICA IDENTITY FULL. Its partitions need "
+					 "the same identity.")));
 }
 
 static bool
@@ -301,7 +302,7 @@ lacks_identity(const BifangShape *shape)
 		if (identity == REPLICA_IDENTITY_NOTHING || (identity != REPLICA_IDENTITY_FULL && !has_key))
 			return true;
 	}
-	return false;
+	return !bifang_shape_leaves_log(shape, bifang_shape_key(shape));
 }
 
 /* A copy cures a value that cannot be cast, once the source has another. One that the lake refuses

@@ -94,7 +94,9 @@ place_columns(Reader *r)
 {
 	const List *key = bifang_row_cast_key_positions(r->replay->cast);
 	MemoryContext caller = MemoryContextSwitchTo(r->layout_cxt);
+	List *attnums = NIL;
 	int n_logged = 0;
+	ListCell *lc;
 
 	r->positions = bifang_shape_place(r->replay->old, r->replay->now, r->layout);
 	if (r->positions == NULL)
@@ -102,7 +104,13 @@ place_columns(Reader *r)
 	for (int i = 0; i < r->layout->n; i++)
 		n_logged += r->layout->columns[i].is_logged &&
 					(key == NIL || list_member_int(key, r->positions[i]));
-	r->has_identity = n_logged == (key != NIL ? list_length(key) : r->layout->n);
+	foreach (lc, key)
+		attnums = lappend_int(
+			attnums,
+			((BifangSourceColumn *) list_nth(r->replay->now->columns, lfirst_int(lc)))->attnum);
+	r->has_identity = n_logged == (key != NIL ? list_length(key) : r->layout->n) &&
+					  bifang_shape_leaves_log(r->replay->old, attnums) &&
+					  bifang_shape_leaves_log(r->replay->now, attnums);
 	r->as_sent.old = palloc((Size) r->layout->n * sizeof *r->as_sent.old);
 	r->as_sent.new = palloc((Size) r->layout->n * sizeof *r->as_sent.new);
 	MemoryContextSwitchTo(caller);

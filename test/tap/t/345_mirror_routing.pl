@@ -1,4 +1,4 @@
-# Changes that are published as those of their root, and do not tell their partition: in a backlog of several rounds, and without the partition key.
+# Changes that are published as those of their root, and do not tell their partition: in a backlog of several rounds, and with another replica identity.
 use strict;
 use warnings;
 use PostgreSQL::Test::Utils;
@@ -21,11 +21,19 @@ sub follows { my ($name, $title) = @_; return is(await_following($lake, $source)
 
 app(q{CREATE TYPE mood AS ENUM ('calm'); CREATE TABLE e (k int, id int, m mood, PRIMARY KEY (k, id)) PARTITION BY LIST (k); CREATE TABLE e1 PARTITION OF e FOR VALUES IN (1);
 	CREATE TABLE n (k int, id int) PARTITION BY LIST (k); ALTER TABLE n REPLICA IDENTITY FULL; CREATE TABLE n1 PARTITION OF n (PRIMARY KEY (id)) FOR VALUES IN (1); INSERT INTO n VALUES (1, 1), (1, 2);
-	CREATE PUBLICATION p FOR TABLE e, n WITH (publish_via_partition_root)});
+	CREATE TABLE of_leaf (k int, id int, code int NOT NULL, PRIMARY KEY (k, id)) PARTITION BY LIST (k); CREATE TABLE of_leaf1 PARTITION OF of_leaf FOR VALUES IN (1);
+	CREATE UNIQUE INDEX of_leaf1_code ON of_leaf1 (code); ALTER TABLE of_leaf1 REPLICA IDENTITY USING INDEX of_leaf1_code; INSERT INTO of_leaf VALUES (1, 1, 10);
+	CREATE TABLE of_root (LIKE of_leaf INCLUDING ALL) PARTITION BY LIST (k); CREATE TABLE of_root1 PARTITION OF of_root FOR VALUES IN (1);
+	CREATE UNIQUE INDEX of_root_code ON of_root (k, code); ALTER TABLE of_root REPLICA IDENTITY USING INDEX of_root_code; INSERT INTO of_root VALUES (1, 1, 10);
+	CREATE TABLE whole (k int, id int) PARTITION BY LIST (k); ALTER TABLE whole REPLICA IDENTITY FULL; CREATE TABLE whole1 PARTITION OF whole (PRIMARY KEY (id)) FOR VALUES IN (1);
+	CREATE TABLE whole0 PARTITION OF whole (PRIMARY KEY (id)) FOR VALUES IN (NULL); INSERT INTO whole VALUES (1, 1), (NULL, 1);
+	CREATE PUBLICATION p FOR TABLE e, n, of_leaf, of_root, whole WITH (publish_via_partition_root)});
 sql("SELECT bifang.mirror_schema($arguments, 'p')");
 await_following($lake, $source);
 app('BEGIN; CREATE TABLE n2 PARTITION OF n FOR VALUES IN (2); DELETE FROM n1 WHERE id = 1; COMMIT');
 follows('n', 'a DELETE without the partition key counts beside a new partition');
+app('UPDATE of_leaf SET id = 3; UPDATE of_root SET code = 11; DELETE FROM whole WHERE k = 1');
+follows($_, "$_: a partition with another identity than its root") for qw(of_leaf of_root whole);
 
 # The lock delays the first label, so a round ends between the two transactions. On a slow machine it may end elsewhere.
 my $follower = sql(q{SELECT pid FROM pg_stat_activity WHERE backend_type ~ '^bifang mirror' ORDER BY backend_start LIMIT 1});
