@@ -412,7 +412,7 @@ follow_new_column(const Planning *p, BifangSourceColumn *c)
 	if (column != NULL && !bifang_set_is_single(p->set) && (old == NULL || old->target == 0) &&
 		!is_wanted(p, c, old))
 		return;
-	if (column != NULL && column->source != NULL && old == NULL && is_wanted(p, c, old))
+	if (column != NULL && column->source != NULL && is_wanted(p, c, old))
 		ereport(ERROR,
 				(errcode(ERRCODE_DUPLICATE_COLUMN),
 				 errmsg("the new column \"%s\" has no place in mirror \"%s\"", c->name,

@@ -178,6 +178,11 @@ sub left_out
 	app(q{BEGIN; ALTER TABLE users RENAME TO users_old; CREATE TABLE users (LIKE users_old); COMMIT});
 	gives(ingest() . sql($all), '1copy.users.id copy.users_old.id', 'also after a swap');
 	gives(again(q{exclude => '{users.pw, SECRET*, *.pw}'}) . ingest() . sql($all), '0copy.users.id copy.users_old.id', 'and after one more pattern');
+	sql('ALTER FOREIGN TABLE copy.users RENAME id TO pw2');
+	again(q{exclude => '{*.pw}', admit => '{users.pw2}'});
+	ingest();
+	gives(state_of('users'), qr/has\ no\ place/x, 'an admitted column needs its name');
+	sql('ALTER FOREIGN TABLE copy.users RENAME pw2 TO id');
 	gives(again(q{exclude => '{*.pw}', admit => '{hidden, users*.pw2}'}) . ingest() . sql($all), '1copy.hidden.id copy.users.id copy.users.pw2 copy.users_old.id copy.users_old.pw2', 'until they are admitted');
 	sql('CREATE VIEW of_users AS TABLE copy.users_old');
 	gives(app('ALTER TABLE users_old DROP pw2; ALTER TABLE users_old RENAME pw TO pw2') . ingest() . sql('TABLE of_users; DROP VIEW of_users'), '11|', 'a column that is kept for a view gets none of them');
