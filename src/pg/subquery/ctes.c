@@ -182,6 +182,61 @@ hides_failing_expression(const RangeTblEntry *rte, AttrNumber column)
 		   !bifang_is_built_in((Node *) rte->functions);
 }
 
+/* A search for the conditions that use a column. */
+typedef struct Uses
+{
+	const BifangScope *scope;
+	const Var *var;
+	List **seen;
+	Index levels; /* between the node at hand and the scope */
+} Uses;
+
+static bool expression_takes_conditions(const BifangScope *scope, Node *e, List **seen);
+
+static bool
+mentions(Node *node, Uses *u)
+{
+	bool found;
+
+	if (node != NULL && IsA(node, Var))
+		return ((Var *) node)->varlevelsup == u->levels && ((Var *) node)->varno == u->var->varno &&
+			   ((Var *) node)->varattno == u->var->varattno;
+	if (node == NULL || !IsA(node, Query))
+		return expression_tree_walker(node, mentions, u);
+	u->levels++;
+	found = query_tree_walker((Query *) node, mentions, u, QTW_IGNORE_JOINALIASES);
+	u->levels--;
+	return found;
+}
+
+/* The planner also compares with the constant whatever a join or a subquery equates with the
+ * column. Is there such an expression that takes no condition? */
+static bool
+equates_with_failing(Node *node, Uses *u)
+{
+	const OpExpr *op = (const OpExpr *) node;
+
+	if (node == NULL || list_member_ptr(*u->seen, node))
+		return false;
+	if (IsA(node, SubLink))
+		return mentions(node, u);
+	if (IsA(node, RangeTblRef))
+	{
+		const RangeTblEntry *rte =
+			rt_fetch(((RangeTblRef *) node)->rtindex, u->scope->query->rtable);
+
+		return rte->lateral && mentions((Node *) rte->subquery, u);
+	}
+	if (!IsA(node, OpExpr) || list_length(op->args) != 2 ||
+		!op_mergejoinable(op->opno, exprType(linitial(op->args))))
+		return expression_tree_walker(node, equates_with_failing, u);
+	if (!mentions(node, u) || !contain_var_clause(linitial(op->args)) ||
+		!contain_var_clause(lsecond(op->args)))
+		return false;
+	*u->seen = lappend(*u->seen, node);
+	return !expression_takes_conditions(u->scope, (Node *) op->args, u->seen);
+}
+
 static bool
 expression_takes_conditions(const BifangScope *scope, Node *e, List **seen)
 {
@@ -199,6 +254,7 @@ expression_takes_conditions(const BifangScope *scope, Node *e, List **seen)
 
 		if (var->varattno <= 0 || !equals_alike(var) ||
 			hides_failing_expression(rte, var->varattno) ||
+			equates_with_failing((Node *) scope->query->jointree, &(Uses){scope, var, seen}) ||
 			(aliased != NIL &&
 			 !expression_takes_conditions(scope, list_nth(aliased, var->varattno - 1), seen)) ||
 			(bifang_entry_scope(rte, scope, &inner) &&

@@ -52,8 +52,8 @@ BifangFlow *
 bifang_build(BifangNode *reader, PlanState *ps, const BifangPlace *place, BifangWant want)
 {
 	const BifangShell *shell = bifang_shell_of(ps->plan);
-	const Bitmapset *with_effects = bifang_columns_with_effects(
-		place->statement, shell != NULL ? bifang_shell_node(shell) : ps->plan);
+	const Plan *plan = shell != NULL ? bifang_shell_node(shell) : ps->plan;
+	const Bitmapset *with_effects = bifang_columns_with_effects(place->statement, plan);
 	BifangBuilt *built;
 	BifangFlow *f;
 
@@ -65,11 +65,10 @@ bifang_build(BifangNode *reader, PlanState *ps, const BifangPlace *place, Bifang
 		return bifang_rows_flow(reader, ps, want.columns, false);
 	bifang_flow_settle(f, with_effects);
 	if (with_effects != NULL)
-	{
 		bifang_flow_drop_others(f, want.columns, list_length(f->outputs));
-		/* A join's filter would drop rows before these columns are computed. */
+	/* A join's filter would drop rows before these expressions are computed. */
+	if (with_effects != NULL || bifang_conditions_have_effects(place->statement, plan))
 		reader->engine->core->uses_filters = false;
-	}
 	built = palloc0(sizeof *built);
 	*built = (BifangBuilt){ps, f->op};
 	reader->engine->built = lappend(reader->engine->built, built);

@@ -141,6 +141,8 @@ extern const char *bifang_expression_refusal(const void *e, const BifangPlace *p
 
 /* Can computing a row call a volatile function? Then no row may be read ahead. */
 extern bool bifang_plan_has_effects(const BifangStatement *s, const Plan *plan);
+/* The same of the node's own conditions. */
+extern bool bifang_conditions_have_effects(const BifangStatement *s, const Plan *plan);
 /* Has the plan a parameter that can change, so that it may run again? */
 extern bool bifang_plan_has_parameters(const BifangStatement *s, const Plan *plan);
 /* Are the plan's rows, and the values of `exprs` over them, the same in each run? `exprs` is an

@@ -31,6 +31,13 @@ bifang_plan_has_effects(const BifangStatement *s, const Plan *plan)
 }
 
 bool
+bifang_conditions_have_effects(const BifangStatement *s, const Plan *plan)
+{
+	return (s->whole.is_volatile || s->whole.has_volatile_init_plan) &&
+		   has_effects(s, bifang_expression_dependence(s->dependences, plan->qual));
+}
+
+bool
 bifang_plan_has_parameters(const BifangStatement *s, const Plan *plan)
 {
 	return has_parameters(s, bifang_plan_dependence(s->dependences, plan));
