@@ -149,8 +149,7 @@ take_step(void *arg)
 	bifang_become_again(caller);
 }
 
-/* False: the table was skipped. */
-static bool
+static void
 maintain(Oid relid, const VacuumStmt *stmt)
 {
 	Vacuum v = {relid, has_flag(stmt, "full"), has_flag(stmt, "skip_locked")};
@@ -162,7 +161,7 @@ maintain(Oid relid, const VacuumStmt *stmt)
 		next_transaction();
 		name = get_rel_name(relid);
 		if (name == NULL)
-			return true;
+			return;
 		MemoryContextSwitchTo(TopTransactionContext);
 		error = bifang_attempt(take_step, &v);
 	}
@@ -171,7 +170,6 @@ maintain(Oid relid, const VacuumStmt *stmt)
 				(errcode(error->sqlerrcode), errmsg("skipping \"%s\": %s", name, error->message),
 				 error->detail != NULL ? errdetail_internal("%s", error->detail) : 0,
 				 error->hint != NULL ? errhint("%s", error->hint) : 0));
-	return error == NULL;
 }
 
 /* VACUUM cannot be a subcommand, so the next hook gets several statements. pgaudit takes one for
@@ -202,6 +200,7 @@ typedef struct Analyze
 {
 	const BifangUtility *u;
 	VacuumStmt *stmt;
+	MemoryContext cxt; /* as in pass() */
 } Analyze;
 
 static void
@@ -209,11 +208,24 @@ run_analyze(void *arg)
 {
 	const Analyze *a = arg;
 
+	MemoryContextSwitchTo(a->cxt);
 	bifang_utility_pass(a->u, a->stmt);
 }
 
-/* A lake table that was skipped may be unreadable, and must not cost the others their statistics.
- * A parent that fails for it is replaced by its heap partitions. */
+/* ANALYZE of a parent samples its children too, also by plain inheritance. */
+static bool
+samples_ours(const VacuumRelation *item)
+{
+	ListCell *lc;
+
+	foreach (lc, find_all_inheritors(RangeVarGetRelid(item->relation, NoLock, false), NoLock, NULL))
+		if (is_maintained(lfirst_oid(lc)))
+			return true;
+	return false;
+}
+
+/* A lake table may be unreadable, and must not cost the others their statistics. A parent that
+ * fails for it is replaced by its heap partitions, if it has any. */
 static void
 analyze_each(const BifangUtility *u, const VacuumStmt *stmt)
 {
@@ -222,19 +234,22 @@ analyze_each(const BifangUtility *u, const VacuumStmt *stmt)
 	for (int i = 0; i < list_length(items); i++)
 	{
 		VacuumRelation *item = list_nth(items, i);
-		Analyze a = {u, copyObjectImpl(stmt)};
+		Analyze a = {u, copyObjectImpl(stmt),
+					 AllocSetContextCreate(PortalContext, "bifang ANALYZE", ALLOCSET_SMALL_SIZES)};
 		const ErrorData *error;
 		List *ours = NIL;
 
 		a.stmt->rels = list_make1(item);
 		error = bifang_attempt(run_analyze, &a);
+		MemoryContextDelete(a.cxt);
 		if (error != NULL)
 		{
 			List *rest = divide(item, &ours);
 
-			if (ours == NIL)
+			if (!samples_ours(item) || error->sqlerrcode == ERRCODE_UNDEFINED_COLUMN ||
+				error->sqlerrcode == ERRCODE_DUPLICATE_COLUMN)
 				ReThrowError(unconstify(ErrorData *, error));
-			items = list_concat(items, rest);
+			items = list_concat(items, ours != NIL ? rest : NIL);
 			ereport(WARNING,
 					(errcode(error->sqlerrcode), errmsg("skipping analyze of \"%s\": %s",
 														item->relation->relname, error->message)));
@@ -243,13 +258,24 @@ analyze_each(const BifangUtility *u, const VacuumStmt *stmt)
 	}
 }
 
+/* The options of VACUUM that ANALYZE has too. */
+static List *
+analyze_options(const VacuumStmt *stmt)
+{
+	static const char *const names[] = {"verbose", "skip_locked", "buffer_usage_limit"};
+	List *options = NIL;
+
+	for (size_t i = 0; i < lengthof(names); i++)
+		if (bifang_utility_option(stmt->options, names[i]) != NULL)
+			options = lappend(options, bifang_utility_option(stmt->options, names[i]));
+	return options;
+}
+
 bool
 bifang_utility_vacuum(const BifangUtility *u, Node *stmt)
 {
 	VacuumStmt *analyze = (VacuumStmt *) stmt;
 	VacuumStmt *vacuum = copyObjectImpl(analyze);
-	DefElem *verbose = bifang_utility_option(analyze->options, "verbose");
-	bool has_skipped = false;
 	List *ours = NIL;
 	ListCell *lc;
 
@@ -269,16 +295,13 @@ bifang_utility_vacuum(const BifangUtility *u, Node *stmt)
 	if (vacuum->rels != NIL)
 		pass(u, vacuum);
 	foreach (lc, ours)
-		has_skipped |= !maintain(lfirst_oid(lc), vacuum);
+		maintain(lfirst_oid(lc), vacuum);
 	next_transaction();
 	if (has_flag(analyze, "analyze"))
 	{
 		analyze->is_vacuumcmd = false;
-		analyze->options = verbose != NULL ? list_make1(verbose) : NIL;
-		if (has_skipped)
-			analyze_each(u, analyze);
-		else
-			pass(u, analyze);
+		analyze->options = analyze_options(analyze);
+		analyze_each(u, analyze);
 	}
 	if (ActiveSnapshotSet())
 		PopActiveSnapshot();

@@ -74,4 +74,14 @@ sql('INSERT INTO hot VALUES (10), (11), (12)');
 unlike((outcome($node, 'VACUUM ANALYZE parted'))[2], qr/ERROR/x, 'also with ANALYZE');
 is(sql(q{SELECT n_distinct FROM pg_stats WHERE tablename = 'hot'}), -1, 'and the heap partition has its statistics');
 
+sql(q{CREATE TABLE elder (id int); CREATE TABLE lacking () INHERITS (elder) USING bifang; INSERT INTO lacking VALUES (1); SELECT bifang.flush('lacking'); CREATE TABLE plain AS SELECT 1 AS id});
+unlink(glob("$dir/lake/public/lacking/data/*.parquet")) or die "lacking: $!";
+like((outcome($node, 'VACUUM ANALYZE lacking, elder, plain'))[2], qr/\A[^\n]*WARNING:[^\n]*"lacking"/x, 'a missing data file only skips its table');
+is(sql(q{SELECT count(*) FROM pg_stats WHERE tablename = 'plain'}), 1, 'and the next one has its statistics');
+like((outcome($node, 'VACUUM ANALYZE left_alone (unknown)'))[2], qr/ERROR:.*"unknown"/x, 'a wrong column is an error');
+
+sql(q{BEGIN; LOCK plain, own IN SHARE MODE; PREPARE TRANSACTION 'holder'});
+unlike((outcome($node, q{SET lock_timeout = '10s'; VACUUM (ANALYZE, SKIP_LOCKED) plain, own}))[2], qr/timeout/x, 'SKIP_LOCKED holds for ANALYZE too');
+sql(q{ROLLBACK PREPARED 'holder'});
+
 done_testing();
