@@ -93,7 +93,7 @@ FROM (
 	FROM bifang.mirror LEFT JOIN (
 		SELECT b.relid, w.error, w.started_at
 		FROM bifang.work w JOIN bifang.bound_table b USING (table_id)
-		WHERE w.kind = 'ingest' AND w.failures > (w.ended_at IS NULL)::integer
+		WHERE w.kind = 'ingest' AND w.failures > CASE WHEN w.ended_at IS NOT NULL THEN 0 WHEN w.error = 'it did not end' THEN 2 ELSE 1 END
 	) f ON f.relid = target AND f.started_at > applied_at
 	UNION ALL
 	SELECT nullif(t.target, 0)::regclass, t.source::regclass, s.slot_name,
@@ -199,7 +199,7 @@ FROM (
 	-- The database has a row while something fails that belongs to no table.
 	SELECT 0, NULL::varchar(255), NULL::varchar(255), NULL, (SELECT rolsuper FROM pg_catalog.pg_roles WHERE rolname = current_user), NULL, NULL
 	WHERE pg_catalog.pg_has_role('pg_read_all_stats', 'USAGE')
-		AND (EXISTS (SELECT FROM bifang.work f WHERE f.table_id = 0 AND f.failures > (f.ended_at IS NULL)::integer)
+		AND (EXISTS (SELECT FROM bifang.work f WHERE f.table_id = 0 AND f.failures > CASE WHEN f.ended_at IS NOT NULL THEN 0 WHEN f.error = 'it did not end' THEN 2 ELSE 1 END)
 			OR EXISTS (SELECT FROM bifang.catalog_intent i WHERE i.error IS NOT NULL
 				AND NOT EXISTS (SELECT FROM bifang.iceberg_tables k WHERE k.table_id = i.table_id)))
 ) t
@@ -208,9 +208,10 @@ LEFT JOIN LATERAL (
 	SELECT pg_catalog.string_agg(f.kind || ': ' || CASE WHEN t.may_use OR f.failures = 0 THEN f.error ELSE '(hidden)' END, '; ' ORDER BY f.kind) AS failing,
 		pg_catalog.min(f.retry_at) AS retry_at, pg_catalog.bool_or(f.failures > 0) AS fails
 	FROM bifang.work f
-	-- A run counts as a failure until it ends.
+	-- A run counts as a failure until it ends. One earlier run that did not end may have met a restart.
 	WHERE f.table_id = t.table_id
-		AND (f.failures > (f.ended_at IS NULL)::integer OR (f.ended_at IS NOT NULL AND f.error IS NOT NULL AND l.unpublished_rows > 0))
+		AND (f.failures > CASE WHEN f.ended_at IS NOT NULL THEN 0 WHEN f.error = 'it did not end' THEN 2 ELSE 1 END
+			OR (f.ended_at IS NOT NULL AND f.error IS NOT NULL AND l.unpublished_rows > 0))
 ) w ON true
 LEFT JOIN LATERAL (
 	SELECT pg_catalog.bool_or(i.error IS NOT NULL) AS is_late FROM bifang.catalog_intent i WHERE i.table_id = t.table_id

@@ -26,5 +26,12 @@ becomes(q{SELECT failing ~ 'saw stopped retention: saw' FROM bifang.lag WHERE ta
 is(sql(q{SELECT failing FROM bifang.lag WHERE table_name = 'm'}), 'ingest: refused', 'a mirror keeps its failure');
 sql(q{INSERT INTO s VALUES (1); SELECT bifang.ingest('m'); INSERT INTO s VALUES (2)});
 becomes(q{SELECT alert IS NULL AND (SELECT count(*) FROM m) = 2 FROM bifang.lag WHERE table_name = 'm'}, '... until an ingest by hand, after which the worker goes on');
+
+sql(q{ALTER SYSTEM SET bifang.worker = off; SELECT pg_reload_conf()});
+my $running = q{BEGIN; DELETE FROM bifang.work; INSERT INTO bifang.work SELECT table_id, 'retention', now(), NULL, %d, now(), 'it did not end' FROM bifang.tables WHERE table_name = 'r';
+	SELECT failing FROM bifang.lag WHERE table_name = 'r'};
+$node->restart;
+is(sql(sprintf $running, 2), q{}, 'a job that one restart has cut off is not failing while it runs again');
+is(sql(sprintf $running, 3), 'retention: it did not end', 'but one that never ends is');
 $node->stop;
 done_testing();
