@@ -67,6 +67,8 @@ is(sql(q{BEGIN; SELECT FROM bifang.move_to_lake('leaf', 'lake', '{"table": "orde
 	  . qq{$to_heap; SELECT count(*) FROM bifang.tables WHERE table_name = 'orders'}), "orders\n0", 'the lake table gets the name that was asked for');
 is(sql("BEGIN; ALTER TABLE leaf ADD CONSTRAINT named PRIMARY KEY (id); $to_lake; $to_heap; SELECT conname FROM pg_constraint WHERE conrelid = 'leaf'::regclass AND contype = 'p'"),
 	'named', 'a key keeps its name');
+is(sql("BEGIN; ALTER TABLE leaf ADD PRIMARY KEY (id); $to_lake; ALTER TABLE leaf RENAME TO sheet; @{[ $to_heap =~ s/leaf/sheet/rx ]};
+	SELECT conname FROM pg_constraint WHERE conrelid = 'sheet'::regclass AND contype = 'p'"), 'leaf_pkey', 'also if its table is renamed in the lake');
 for my $case (
 	[ 'CREATE TRIGGER g AFTER UPDATE ON top REFERENCING OLD TABLE AS o EXECUTE FUNCTION nothing()' => qr/transition[ ]tables,[ ]such[ ]as[ ]g[ ]on[ ]public.top/x ],
 	[ 'CREATE CONSTRAINT TRIGGER g AFTER INSERT ON top DEFERRABLE FOR EACH ROW EXECUTE FUNCTION nothing()' => qr/below[ ]a[ ]constraint[ ]trigger/x ],

@@ -219,8 +219,7 @@ lake_options(const BifangTwin *t)
 				"unnest(conkey) WITH ORDINALITY k (number, n), pg_attribute "
 				"WHERE conrelid = $1 AND contype = 'p' AND attrelid = $1 AND attnum = number");
 	const char *key_name = text_of(
-		t->partition, "SELECT conname FROM pg_constraint, pg_class c WHERE conrelid = $1 AND "
-					  "contype = 'p' AND c.oid = $1 AND conname <> relname || '_pkey'");
+		t->partition, "SELECT conname FROM pg_constraint WHERE conrelid = $1 AND contype = 'p'");
 	StringInfoData json;
 	BifangOptions o;
 
