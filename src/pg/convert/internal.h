@@ -56,7 +56,8 @@ typedef struct BifangTarget
 	int32 typmod;
 	Datum numeric_limit; /* what a numeric of the declared type is below; 0: not made yet */
 	BifangAuthor author; /* of the domain checks in the declared type */
-	void *domain;		 /* the server's cache of the constraints */
+	bool checks_domain;
+	void *domain; /* the server's cache of the constraints */
 } BifangTarget;
 
 /* The declared type's input function, if the conversion needs it: from bifang_out_new on. */

@@ -257,6 +257,8 @@ bifang_out_new(MemoryContext cxt, const BifangOutWhat *what)
 	o->bump = &o->row_bump;
 	choose_conversion(o, what);
 	o->to.author = bifang_author_of_column(o->to.declared, what->chooser);
+	o->to.checks_domain = OidIsValid(o->to.author.role) && o->to.declared != o->to.typid &&
+						  !o->to.author.is_contested && !what->is_sample;
 	MemoryContextSwitchTo(old);
 	return o;
 }
@@ -482,7 +484,7 @@ run(BifangOut *o, const BfVector *v, int32 first, int32 n, Datum *values, bool *
 		convert_run(o, v, first, n, values, isnull);
 	any_null |= o->nulled;
 	o->nulled = false;
-	if (unlikely(OidIsValid(o->to.author.role)) && o->to.declared != o->to.typid)
+	if (unlikely(o->to.checks_domain))
 		check_domain(o, n, values, isnull, parent);
 	return any_null;
 }

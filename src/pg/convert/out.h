@@ -60,6 +60,7 @@ typedef struct BifangOutWhat
 	bool hide_values;  /* errors name neither the value nor its file: the row may be a hidden one */
 	BfMembers members; /* borrowed; others may be missing in jsonb, are NULL in a composite value */
 	Oid chooser;	   /* of the type, for bifang_author_of_column() */
+	bool is_sample;	   /* nobody is shown the values, so domains need no check */
 } BifangOutWhat;
 
 /* Can a table's column be read into a foreign table's column declared so? */

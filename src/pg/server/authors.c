@@ -27,7 +27,6 @@
 
 #include "pg/server/role_settings.h"
 #include "pg/server/roles.h"
-#include "pg/server/version.h"
 
 #define DEFAULT_SEARCH_PATH "\"$user\", public"
 
@@ -184,9 +183,13 @@ bifang_author_of_column(Oid typid, Oid chooser)
 	const Oid asker = GetOuterUserId();
 	BifangAuthor author = author_of(typid, false);
 
-	if (OidIsValid(author.role) && OidIsValid(chooser) && !superuser_arg(author.role) &&
-		has_privs_of_role(asker, chooser) && !has_privs_of_role(asker, author.role))
+	if (!OidIsValid(chooser) || !bifang_exceeds_author(author) ||
+		has_privs_of_role(chooser, author.role) || has_privs_of_role(asker, author.role))
+		return author;
+	if (has_privs_of_role(asker, chooser) && has_privs_of_role(GetUserId(), chooser))
 		author.role = chooser;
+	else
+		author.is_contested = true;
 	return author;
 }
 
@@ -243,56 +246,41 @@ bifang_exceeds_author(BifangAuthor author)
 	return OidIsValid(author.role) && !has_privs_of_role(author.role, GetUserId());
 }
 
-/* The schemas of the author's sessions, and then that of the type or table. */
-static const char *
-path_of(BifangAuthor author)
+/* The code's names mean what they do in the author's sessions. A role that could not become the
+ * author must not choose their meaning, and a name that is missing would be a temporary table's.
+ * Any other caller keeps its own path in front. */
+static void
+set_search_path(BifangAuthor author, bool trusts_caller)
 {
 	const char *stored = bifang_role_setting(author.role, "search_path");
+	const bool has_own = namespace_search_path[strspn(namespace_search_path, " \t\r\n")] != '\0';
+	const char *path = psprintf("%s, %s, %s, pg_temp",
+								trusts_caller && has_own ? namespace_search_path : "pg_catalog",
+								stored != NULL && stored[0] != '\0' ? stored : DEFAULT_SEARCH_PATH,
+								quote_identifier(get_namespace_name(author.schema)));
 
-	return psprintf("%s, %s", stored != NULL && stored[0] != '\0' ? stored : DEFAULT_SEARCH_PATH,
-					quote_identifier(get_namespace_name(author.schema)));
-}
-
-static bool
-anybody_may_create_in_public(void)
-{
-	const Oid schema = get_namespace_oid("public", true);
-
-	return OidIsValid(schema) && bifang_may_create_in(schema, ACL_ID_PUBLIC);
-}
-
-/* A role that could not become the author must not choose what the code's names mean. A name that
- * is missing on that path would be a temporary table's. Other callers, such as the worker and
- * pg_dump, keep their own path in front. They have left out "public" for a reason if it is open. */
-static void
-set_search_path(BifangAuthor author, bool hides_callers)
-{
-	const char *callers = namespace_search_path[0] != '\0' ? namespace_search_path : "pg_catalog";
-
-	if (!hides_callers && (!author.has_functions || anybody_may_create_in_public()))
-		return;
-	(void) set_config_option("search_path",
-							 hides_callers ? psprintf("pg_catalog, %s, pg_temp", path_of(author))
-										   : psprintf("%s, %s", callers, path_of(author)),
-							 PGC_USERSET, PGC_S_SESSION, GUC_ACTION_SAVE, true, 0, false);
+	(void) set_config_option("search_path", path, PGC_USERSET, PGC_S_SESSION, GUC_ACTION_SAVE, true,
+							 0, false);
 }
 
 void
 bifang_run_as_author(BifangAuthor author, void (*work)(void *arg), void *arg)
 {
 	const Oid caller = GetUserId();
-	const bool exceeds = bifang_exceeds_author(author);
 	BifangIdentitySwitch before;
 
-	if (!exceeds && !(author.has_functions && InSecurityRestrictedOperation()))
+	if (!bifang_exceeds_author(author))
 	{
 		work(arg);
 		return;
 	}
-	before = bifang_become_role(exceeds ? author.role : caller);
+	before = bifang_become_role(author.role);
 	PG_TRY();
 	{
-		set_search_path(author, exceeds && !has_privs_of_role(caller, author.role));
+		const bool trusts_caller = has_privs_of_role(caller, author.role);
+
+		if (author.has_functions || !trusts_caller)
+			set_search_path(author, trusts_caller);
 		work(arg);
 	}
 	PG_FINALLY();

@@ -18,14 +18,16 @@ typedef struct BifangAuthor
 	Oid role;			/* InvalidOid: there is no such code */
 	Oid schema;			/* of the type or table */
 	bool has_functions; /* that are not built in */
+	bool is_contested;	/* the code is not to run, where it can be left out */
 } BifangAuthor;
 
 /* Of the constraints of all domains in a type, at any depth. It only reads the catalog, while
  * DomainHasConstraints() already calls the immutable functions of a constraint. */
 extern BifangAuthor bifang_author_of_type(Oid typid);
-/* The same for a column that `chooser` gave the type, or InvalidOid. That role must not borrow the
- * author's rights for its own values, so in its sessions it is the author, as of a heap table's
- * row. Nobody else can make the code run with the chooser's rights. */
+/* The same for a column that `chooser` gave the type, or InvalidOid. If that role lacks the
+ * author's rights, it must not borrow them for its own values, nor may the author borrow the
+ * chooser's. So each of the two is the author in its own sessions, and for third roles the code is
+ * contested. */
 extern BifangAuthor bifang_author_of_column(Oid typid, Oid chooser);
 /* Of the functions that ANALYZE calls for the ranges in a type. */
 extern BifangAuthor bifang_author_of_ranges(Oid typid);

@@ -237,13 +237,9 @@ bifang_wait_event(uint32 *known, const char *name)
 #if PG_VERSION_NUM >= 160000
 #define bifang_may_use_server(server, role) \
 	(object_aclcheck(ForeignServerRelationId, (server), (role), ACL_USAGE) == ACLCHECK_OK)
-#define bifang_may_create_in(schema, role) \
-	(object_aclcheck(NamespaceRelationId, (schema), (role), ACL_CREATE) == ACLCHECK_OK)
 #else
 #define bifang_may_use_server(server, role) \
 	(pg_foreign_server_aclcheck((server), (role), ACL_USAGE) == ACLCHECK_OK)
-#define bifang_may_create_in(schema, role) \
-	(pg_namespace_aclcheck((schema), (role), ACL_CREATE) == ACLCHECK_OK)
 #endif
 
 /* Logical decoding. The files that use these include the server's headers of replication. */

@@ -82,7 +82,7 @@ only_ann('SELECT sum(f), count(DISTINCT v) FROM mirror', 1);
 only_ann('SET ROLE bob; SET search_path = pg_temp; SELECT count(t) FROM public.keyed t', 1);
 only_ann('SELECT * FROM bifang.check()', 1);
 only_ann(q{SELECT bifang.set_primary_key('estimated', 'id, v'); ALTER FOREIGN TABLE estimated ADD CHECK (v > 0)}, 1);
-only_ann("ANALYZE $_", 1) for qw(keyed mirror borrowing);
+only_ann("ANALYZE $_", $_ eq 'keyed') for qw(keyed mirror borrowing);
 for my $table (qw(keyed mirror))
 {
 	only_ann("SELECT bifang.$_('$table')") for qw(commit roll offload flush optimize expire reindex table_size manifest);
@@ -123,13 +123,20 @@ is((outcome($node, $as_bob))[1], 'de', q{the author's path comes before the doma
 is((outcome($node, q{SET search_path = ''; TABLE public.people}))[1], 'de', q{a superuser's read has the author's path too});
 sql(q{SET ROLE ann; SET search_path = lists, public; INSERT INTO people SELECT 'de' FROM generate_series(1, 1100); ALTER FOREIGN TABLE people OPTIONS (ADD freshness '1')});
 ok($node->poll_query_until('postgres', q{SELECT reltuples > 1000 OR EXISTS (SELECT FROM bifang.lag WHERE alert = 'stopped') FROM pg_class WHERE relname = 'people'})
-	  && sql(q{SELECT reltuples > 1000 FROM pg_class WHERE relname = 'people'}) eq 't', 'and so has the worker');
+	  && sql(q{SELECT reltuples > 1000 FROM pg_class WHERE relname = 'people'}) eq 't', 'the worker analyzes without the check');
 
 sql('SET ROLE ann; CREATE DOMAIN open AS int; SET ROLE bob; CREATE TABLE lent (v checked, o open) USING bifang; INSERT INTO lent VALUES (1, 1); GRANT SELECT ON lent TO ann');
 runners();
 sql('SET ROLE bob; TABLE lent');
 is(runners(), 'bob', q{bob's own values do not get ann's rights});
-only_ann($_, 1) for 'SET ROLE ann; TABLE lent', 'TABLE lent', 'ANALYZE lent', 'SET ROLE ann; ALTER DOMAIN open ADD CHECK (noted(VALUE) > 0)';
+only_ann($_, 1) for 'SET ROLE ann; TABLE lent', 'TABLE lent', 'SET ROLE ann; ALTER DOMAIN open ADD CHECK (noted(VALUE) > 0)';
+sql('CREATE ROLE readers ROLE bob; GRANT SELECT ON lent TO readers; SET ROLE readers; TABLE lent');
+is(runners(), q{}, 'a third role lends neither of them the rights of the other');
+
+sql(q{CREATE FUNCTION is_lower(v varchar) RETURNS boolean LANGUAGE plpgsql AS 'BEGIN RETURN v = lower(v); END'; CREATE DOMAIN code AS varchar CHECK (is_lower(VALUE));
+	CREATE TABLE codes (c code) USING bifang; INSERT INTO codes VALUES ('a');
+	SET ROLE ann; CREATE FUNCTION public.lower(varchar) RETURNS text LANGUAGE sql AS 'SELECT public.noted(1)::text'});
+only_ann(q{SET search_path = pg_catalog, pg_temp; ANALYZE public.codes; TABLE public.codes});
 
 is((outcome($node, 'CREATE SCHEMA closed; CREATE TABLE closed.t (a int, b int) USING bifang; CREATE STATISTICS closed.s ON a, b FROM closed.t; ALTER TABLE closed.t OWNER TO bob;
 	ALTER TABLE closed.t ADD CHECK (a > 0)'))[0], 0, 'statistics without expressions need no rights of the owner');

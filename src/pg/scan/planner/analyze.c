@@ -160,6 +160,7 @@ acquire_rows(Relation relation, int elevel, HeapTuple *rows, int targrows, doubl
 			may_be_sampled(TupleDescAttr(desc, i)))
 			attrs = lappend_int(attrs, i + 1);
 	sm.scan = bifang_scan_new(CurrentMemoryContext, relation, attrs, NULL, &o);
+	sm.scan->is_sample = true;
 	sm.values = palloc0((Size) desc->natts * sizeof(Datum));
 	sm.isnull = palloc((Size) desc->natts * sizeof(bool));
 	sm.order = palloc((Size) targrows * sizeof(int64));

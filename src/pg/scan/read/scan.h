@@ -219,6 +219,7 @@ typedef struct BifangScan
 	BifangWorklist *work; /* NULL until the first fill */
 	bool explain;		  /* only what is known without running anything */
 	bool estimate;		  /* only how many rows there are: nothing will be read */
+	bool is_sample;		  /* it is read for ANALYZE */
 	bool again;			  /* it runs more than once, or is expected to */
 	bool planned;		  /* the worklist is planned for the predicate's values as they are */
 	BifangScanColumns cols;

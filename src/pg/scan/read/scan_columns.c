@@ -196,6 +196,7 @@ set_conversion(BifangScan *s, BifangColumn *c, const BfField *field)
 							  .column = c->name,
 							  .members = c->members,
 							  .chooser = bifang_type_chooser(s->options.relid, c->typid),
+							  .is_sample = s->is_sample,
 							  .hide_values = !may_read_all_rows(s->options.relid, c->attnum),
 							  .file = plain ? s->open.reader->name(s->open.reader) : NULL,
 							  .invalid_text = s->options.invalid_text,
