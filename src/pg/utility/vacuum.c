@@ -216,46 +216,63 @@ run_analyze(void *arg)
 static bool
 samples_ours(const VacuumRelation *item)
 {
+	const Oid relid =
+		OidIsValid(item->oid) ? item->oid : RangeVarGetRelid(item->relation, NoLock, false);
 	ListCell *lc;
 
-	foreach (lc, find_all_inheritors(RangeVarGetRelid(item->relation, NoLock, false), NoLock, NULL))
+	foreach (lc, get_rel_name(relid) != NULL ? find_all_inheritors(relid, NoLock, NULL) : NIL)
 		if (is_maintained(lfirst_oid(lc)))
 			return true;
 	return false;
 }
 
-/* A lake table may be unreadable, and must not cost the others their statistics. A parent that
- * fails for it is replaced by its heap partitions, if it has any. */
+/* A lake table may be unreadable, and must not cost the others their statistics. */
+static void
+analyze_one(const BifangUtility *u, const VacuumStmt *stmt, VacuumRelation *item)
+{
+	Analyze a = {u, copyObjectImpl(stmt)};
+	const ErrorData *error = NULL;
+
+	a.stmt->rels = list_make1(item);
+	a.cxt = AllocSetContextCreate(PortalContext, "bifang ANALYZE", ALLOCSET_SMALL_SIZES);
+	if (samples_ours(item))
+		error = bifang_attempt(run_analyze, &a);
+	else
+		pass(u, a.stmt);
+	MemoryContextDelete(a.cxt);
+	if (error != NULL && (error->sqlerrcode == ERRCODE_UNDEFINED_COLUMN ||
+						  error->sqlerrcode == ERRCODE_DUPLICATE_COLUMN))
+		ReThrowError(unconstify(ErrorData *, error));
+	if (error != NULL)
+		ereport(WARNING,
+				(errcode(error->sqlerrcode), errmsg("skipping analyze of \"%s\": %s",
+													item->relation->relname, error->message)));
+	next_transaction();
+}
+
+/* Each partition has a transaction of its own. PostgreSQL does not expand an item with an OID. */
 static void
 analyze_each(const BifangUtility *u, const VacuumStmt *stmt)
 {
-	List *items = list_copy(stmt->rels);
+	List *items = NIL;
+	ListCell *lc;
 
-	for (int i = 0; i < list_length(items); i++)
+	foreach (lc, stmt->rels)
 	{
-		VacuumRelation *item = list_nth(items, i);
-		Analyze a = {u, copyObjectImpl(stmt),
-					 AllocSetContextCreate(PortalContext, "bifang ANALYZE", ALLOCSET_SMALL_SIZES)};
-		const ErrorData *error;
-		List *ours = NIL;
+		VacuumRelation *item = lfirst(lc);
+		const Oid relid = RangeVarGetRelid(item->relation, NoLock, false);
+		ListCell *part;
 
-		a.stmt->rels = list_make1(item);
-		error = bifang_attempt(run_analyze, &a);
-		MemoryContextDelete(a.cxt);
-		if (error != NULL)
-		{
-			List *rest = divide(item, &ours);
-
-			if (!samples_ours(item) || error->sqlerrcode == ERRCODE_UNDEFINED_COLUMN ||
-				error->sqlerrcode == ERRCODE_DUPLICATE_COLUMN)
-				ReThrowError(unconstify(ErrorData *, error));
-			items = list_concat(items, ours != NIL ? rest : NIL);
-			ereport(WARNING,
-					(errcode(error->sqlerrcode), errmsg("skipping analyze of \"%s\": %s",
-														item->relation->relname, error->message)));
-		}
-		next_transaction();
+		if (get_rel_relkind(relid) != RELKIND_PARTITIONED_TABLE || !item->relation->inh ||
+			!samples_ours(item))
+			items = lappend(items, item);
+		else
+			foreach (part, find_all_inheritors(relid, NoLock, NULL))
+				items = lappend(items, makeVacuumRelation(name_of(lfirst_oid(part)),
+														  lfirst_oid(part), item->va_cols));
 	}
+	foreach (lc, items)
+		analyze_one(u, stmt, lfirst(lc));
 }
 
 /* The options of VACUUM that ANALYZE has too. */

@@ -70,9 +70,10 @@ sql(q{SELECT bifang.set_property('cold', 'gc.enabled', 'false')});
 is(vacuum_parted(), '0|1', 'gc.enabled = false only keeps the snapshots');
 rename("$dir/lake/public/cold", "$dir/away") or die "cold: $!";
 like(vacuum_parted(), qr/^0\|2[^\n]*WARNING:[^\n]*"cold"/x, 'an unreadable lake partition gives a warning, and the other tables are vacuumed');
-sql('INSERT INTO hot VALUES (10), (11), (12)');
+sql('CREATE TABLE sound PARTITION OF parted FOR VALUES FROM (-10) TO (0) USING bifang; INSERT INTO parted VALUES (10), (11), (12), (-1)');
 unlike((outcome($node, 'VACUUM ANALYZE parted'))[2], qr/ERROR/x, 'also with ANALYZE');
 is(sql(q{SELECT n_distinct FROM pg_stats WHERE tablename = 'hot'}), -1, 'and the heap partition has its statistics');
+is(sql(q{SELECT n_distinct FROM pg_stats WHERE tablename = 'sound'}), -1, 'like the other lake partition');
 
 sql(q{CREATE TABLE elder (id int); CREATE TABLE lacking () INHERITS (elder) USING bifang; INSERT INTO lacking VALUES (1); SELECT bifang.flush('lacking'); CREATE TABLE plain AS SELECT 1 AS id});
 unlink(glob("$dir/lake/public/lacking/data/*.parquet")) or die "lacking: $!";
@@ -83,5 +84,10 @@ like((outcome($node, 'VACUUM ANALYZE left_alone (unknown)'))[2], qr/ERROR:.*"unk
 sql(q{BEGIN; LOCK plain, own IN SHARE MODE; PREPARE TRANSACTION 'holder'});
 unlike((outcome($node, q{SET lock_timeout = '10s'; VACUUM (ANALYZE, SKIP_LOCKED) plain, own}))[2], qr/timeout/x, 'SKIP_LOCKED holds for ANALYZE too');
 sql(q{ROLLBACK PREPARED 'holder'});
+
+sql(q{CREATE TABLE many (id int) PARTITION BY LIST (id); CREATE TABLE many_0 PARTITION OF many FOR VALUES IN (0) USING bifang;
+	CREATE TABLE many_1 PARTITION OF many FOR VALUES IN (1); CREATE TABLE many_2 PARTITION OF many FOR VALUES IN (2); INSERT INTO many VALUES (0), (1), (2); CREATE INDEX ON many_1 (id)});
+sql('VACUUM ANALYZE many');
+is(sql(q{SELECT count(DISTINCT xmin::text) FROM pg_statistic WHERE starelid::regclass::text LIKE 'many%'}), 4, 'each partition is analyzed by itself');
 
 done_testing();
