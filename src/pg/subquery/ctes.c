@@ -182,61 +182,6 @@ hides_failing_expression(const RangeTblEntry *rte, AttrNumber column)
 		   !bifang_is_built_in((Node *) rte->functions);
 }
 
-/* A search for the conditions that use a column. */
-typedef struct Uses
-{
-	const BifangScope *scope;
-	const Var *var;
-	List **seen;
-	Index levels; /* between the node at hand and the scope */
-} Uses;
-
-static bool expression_takes_conditions(const BifangScope *scope, Node *e, List **seen);
-
-static bool
-mentions(Node *node, Uses *u)
-{
-	bool found;
-
-	if (node != NULL && IsA(node, Var))
-		return ((Var *) node)->varlevelsup == u->levels && ((Var *) node)->varno == u->var->varno &&
-			   ((Var *) node)->varattno == u->var->varattno;
-	if (node == NULL || !IsA(node, Query))
-		return expression_tree_walker(node, mentions, u);
-	u->levels++;
-	found = query_tree_walker((Query *) node, mentions, u, QTW_IGNORE_JOINALIASES);
-	u->levels--;
-	return found;
-}
-
-/* The planner also compares with the constant whatever a join or a subquery equates with the
- * column. Is there such an expression that takes no condition? */
-static bool
-equates_with_failing(Node *node, Uses *u)
-{
-	const OpExpr *op = (const OpExpr *) node;
-
-	if (node == NULL || list_member_ptr(*u->seen, node))
-		return false;
-	if (IsA(node, SubLink))
-		return mentions(node, u);
-	if (IsA(node, RangeTblRef))
-	{
-		const RangeTblEntry *rte =
-			rt_fetch(((RangeTblRef *) node)->rtindex, u->scope->query->rtable);
-
-		return rte->lateral && mentions((Node *) rte->subquery, u);
-	}
-	if (!IsA(node, OpExpr) || list_length(op->args) != 2 ||
-		!op_mergejoinable(op->opno, exprType(linitial(op->args))))
-		return expression_tree_walker(node, equates_with_failing, u);
-	if (!mentions(node, u) || !contain_var_clause(linitial(op->args)) ||
-		!contain_var_clause(lsecond(op->args)))
-		return false;
-	*u->seen = lappend(*u->seen, node);
-	return !expression_takes_conditions(u->scope, (Node *) op->args, u->seen);
-}
-
 static bool
 expression_takes_conditions(const BifangScope *scope, Node *e, List **seen)
 {
@@ -254,7 +199,6 @@ expression_takes_conditions(const BifangScope *scope, Node *e, List **seen)
 
 		if (var->varattno <= 0 || !equals_alike(var) ||
 			hides_failing_expression(rte, var->varattno) ||
-			equates_with_failing((Node *) scope->query->jointree, &(Uses){scope, var, seen}) ||
 			(aliased != NIL &&
 			 !expression_takes_conditions(scope, list_nth(aliased, var->varattno - 1), seen)) ||
 			(bifang_entry_scope(rte, scope, &inner) &&
@@ -290,6 +234,50 @@ takes_conditions(const BifangScope *scope, AttrNumber column, List **seen)
 }
 
 static bool
+is_constant(Node *e)
+{
+	return !contain_var_clause(e) && !contain_subplans(e);
+}
+
+/* Has a condition between columns an expression that wants a guard? */
+static bool
+relates_guarded(Node *node, void *context)
+{
+	if (node == NULL || IsA(node, RangeTblRef))
+		return false;
+	if (IsA(node, FromExpr) || IsA(node, JoinExpr) || IsA(node, List) || is_andclause(node))
+		return expression_tree_walker(node, relates_guarded, NULL);
+	if (IsA(node, OpExpr) && (is_constant(linitial(((OpExpr *) node)->args)) ||
+							  is_constant(llast(((OpExpr *) node)->args))))
+		return false;
+	return bifang_wants_guard(node, NULL);
+}
+
+/* The planner also compares with the constant whatever a chain of equalities links with the column.
+ * That can be an expression of a condition, or any column of a subquery. */
+static bool
+may_equate_guarded(const BifangScope *scope)
+{
+	const Query *q = scope->query;
+	ListCell *lc;
+
+	check_stack_depth();
+	foreach (lc, q->rtable)
+	{
+		Query *inner = lfirst_node(RangeTblEntry, lc)->subquery;
+
+		if (inner != NULL &&
+			(q->setOperations != NULL ? may_equate_guarded(&(BifangScope){inner, scope})
+									  : bifang_wants_guard((Node *) inner, NULL)))
+			return true;
+	}
+	foreach (lc, bifang_sources_of(scope, true).ctes)
+		if (bifang_wants_guard(lfirst_node(CommonTableExpr, lc)->ctequery, NULL))
+			return true;
+	return relates_guarded((Node *) list_make2(q->jointree, q->havingQual), NULL);
+}
+
+static bool
 may_be_filtered(const BifangScope *scope, const CommonTableExpr *cte)
 {
 	Query *q = (Query *) cte->ctequery;
@@ -297,7 +285,8 @@ may_be_filtered(const BifangScope *scope, const CommonTableExpr *cte)
 	return cte->cterefcount > 1 && cte->ctematerialized == CTEMaterializeDefault &&
 		   !cte->cterecursive && q->commandType == CMD_SELECT && q->rowMarks == NIL &&
 		   !contain_volatile_functions((Node *) q) &&
-		   bifang_sources_of(&(BifangScope){q, scope}, true).ours;
+		   bifang_sources_of(&(BifangScope){q, scope}, true).ours &&
+		   !may_equate_guarded(&(BifangScope){q, scope});
 }
 
 void

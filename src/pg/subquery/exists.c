@@ -112,6 +112,19 @@ copy_split(const BifangSplit *split)
 						 split->correlated};
 }
 
+/* The server hashes a short list and tests it early in the scan, where it guards other conditions.
+ */
+static bool
+may_be_guard(const BifangLevel *level, const SubLink *link)
+{
+	BifangSources sources;
+
+	if (!level->wants_guard)
+		return false;
+	sources = bifang_sources_of(&(BifangScope){(Query *) link->subselect, &level->scope}, true);
+	return bifang_sources_are_small(&sources);
+}
+
 /* The server does not compute x for an empty list, so x must not fail either. The NULLs of several
  * columns would need a test for each combination. */
 static bool
@@ -124,7 +137,7 @@ begin_membership(Membership *m, BifangLevel *level, const SubLink *link, bool ex
 	ListCell *lc;
 
 	m->level = level;
-	if (contain_subplans(link->testexpr) ||
+	if (contain_subplans(link->testexpr) || (!correlated && may_be_guard(level, link)) ||
 		(exact && (list_length(tests) > 1 || !can_run_again(level, link->subselect))))
 		return false;
 	if (correlated ? rows == NULL || bifang_may_fail((Node *) outputs, NULL) ||

@@ -52,8 +52,9 @@ typedef struct BifangLevel
 	BifangScope scope;
 	BifangSources from; /* of its FROM, before any rewrite */
 	BifangPass *pass;
-	double doubt; /* the factor for the place of the next subquery; 0: all rows are wanted */
-	List *done;	  /* places.c: the subqueries that are left joins already */
+	double doubt;	  /* the factor for the place of the next subquery; 0: all rows are wanted */
+	bool wants_guard; /* a condition may rely on a subquery for that */
+	List *done;		  /* places.c: the subqueries that are left joins already */
 } BifangLevel;
 
 /* An equality between a subquery and its query. The columns of both sides are of level 0. */

@@ -272,6 +272,9 @@ bifang_rewrite_subqueries(const BifangScope *scope, BifangPass *pass, bool limit
 
 	if (stops_early || repeated || bifang_sources_are_small(&level.from))
 		level.doubt = BIFANG_DOUBT_FACTOR;
+	/* The conditions of the query around it can move in, with the expressions of the results. */
+	level.wants_guard = bifang_wants_guard((Node *) q->jointree, NULL) ||
+						(scope->outer != NULL && bifang_wants_guard((Node *) q->targetList, NULL));
 	in_where(q, &level);
 	if (q->hasAggs || q->groupClause != NIL || q->groupingSets != NIL || q->havingQual != NULL)
 		in_groups(q, &level);

@@ -55,6 +55,8 @@ my @cases = (
 	[ 'an unused volatile column beside unnest', counting(q{SELECT count(*) FROM sales, LATERAL (SELECT e, nextval('calls') FROM unnest(ARRAY[id]) e) u}), 'f, 16000, 16000' ],
 	[ 'a volatile subquery in a condition below a join', counting(q{SELECT count(*) FROM sales s JOIN buyers USING (id) WHERE CASE WHEN s.id = 9000 THEN (SELECT nextval('calls')) > 0 ELSE true END}),
 		'f, 499, 1' ],
+	[ 'a volatile subquery in a lower join', counting(q{SELECT count(*) FROM (SELECT s.id FROM sales s JOIN sales r ON r.id = s.id
+		AND CASE WHEN s.id + r.till > 9000 THEN (SELECT nextval('calls')) > 0 ELSE true END OFFSET 0) s JOIN buyers USING (id)}), 'f, 499, 1' ],
 	[ 'the first rows of a volatile CTE', counting(q{WITH c AS (SELECT nextval('calls') FROM sales) SELECT count(*) FROM (TABLE c LIMIT 3) f}), 'f, 3, 3' ],
 	[ 'a parameter in the hashed key', 'SELECT n FROM generate_series(0, 2) d, LATERAL (SELECT count(*) n FROM sales s JOIN returns r ON r.sale = s.id AND s.day = r.day - d) j',
 		'2000, 1000, 1000' ],
@@ -76,7 +78,10 @@ my @cases = (
 	(map { [ "a CTE whose column is equated with a cast: $_", "WITH v AS (SELECT id, ref::int AS m FROM sales WHERE ref NOT IN (TABLE unwanted)), y AS (SELECT b.id, b.id AS n FROM $_)
 		SELECT a.id, b.id FROM y a, y b WHERE a.n = 5 AND b.n = 5", '5|5' ] }
 		'v JOIN buyers b ON b.id = m', 'v LEFT JOIN buyers b ON b.id = m', 'v, buyers c, buyers b WHERE b.id = c.id AND c.id = m', 'buyers b WHERE b.id IN (SELECT m FROM v)',
-		'buyers b, LATERAL (SELECT FROM v WHERE m = b.id) l'),
+		'buyers b, LATERAL (SELECT FROM v WHERE m = b.id) l', 'v, LATERAL (SELECT id FROM buyers WHERE id = v.m) b', '(SELECT id, id AS same FROM buyers) b JOIN v ON same = m',
+		'v, buyers b GROUP BY b.id, m HAVING b.id = m', 'buyers b, v WHERE NOT b.id <> m'),
+	[ 'NOT IN before a cast', 'SELECT count(*) FROM sales WHERE ref NOT IN (TABLE unwanted) AND ref::int = 5', 1 ],
+	[ 'NOT IN in a view that casts', 'SELECT count(*) FROM (SELECT ref::int AS m FROM sales WHERE ref NOT IN (TABLE unwanted)) v WHERE m < 5', 4 ],
 	[ 'a CTE that cleans its rows', "WITH y AS (SELECT id, ref::int AS n FROM sales WHERE ref NOT IN (TABLE unwanted)) $cleaned", '5|6' ],
 	[ 'a CTE over a view that cleans its rows', "WITH v AS (SELECT id, ref::int AS n FROM sales s WHERE NOT EXISTS (SELECT FROM unwanted u WHERE u.ref = s.ref)),
 		y AS (SELECT id, n FROM v JOIN buyers USING (id) UNION ALL SELECT 0, 0) $cleaned", '5|6' ],

@@ -33,8 +33,12 @@ bifang_plan_has_effects(const BifangStatement *s, const Plan *plan)
 bool
 bifang_conditions_have_effects(const BifangStatement *s, const Plan *plan)
 {
+	const bool is_join = IsA(plan, NestLoop) || IsA(plan, HashJoin) || IsA(plan, MergeJoin);
+	const List *conditions =
+		list_make2(plan->qual, is_join ? ((const Join *) plan)->joinqual : NIL);
+
 	return (s->whole.is_volatile || s->whole.has_volatile_init_plan) &&
-		   has_effects(s, bifang_expression_dependence(s->dependences, plan->qual));
+		   has_effects(s, bifang_expression_dependence(s->dependences, conditions));
 }
 
 bool
