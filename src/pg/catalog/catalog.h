@@ -22,8 +22,12 @@
 
 /* The table that namespace and table of the options name; false = the catalog has none (*out is
  * then filled but for metadata_location, which is NULL). Results are palloc'd. A catalog of another
- * database raises instead of false; one of this database that is another server's always. */
+ * database raises instead of false; one of this database that is another server's always. It is a
+ * serialization failure if the snapshot shows an earlier foreign table's lake table of that name.
+ */
 extern bool bifang_catalog_lookup(const BifangOptions *o, Snapshot snap, BifangLakeTable *out);
+/* For a table that a snapshot does not show. Raises a serialization failure if it exists by now. */
+extern void bifang_refuse_if_newer(const BifangOptions *o);
 
 /* Raises if the table is a local copy and the server has no outside catalog, or the reverse. */
 extern void bifang_catalog_check_kind(const BifangOptions *o, const BifangLakeTable *row,

@@ -119,20 +119,6 @@ bifang_dropped_last(const char *catalog, BifangName name)
 	return last;
 }
 
-void
-bifang_refuse_if_newer(const BifangOptions *o)
-{
-	BifangLakeTable row;
-
-	if (bifang_options_own(o) && o->ns != NULL && o->table != NULL &&
-		bifang_catalog_lookup(o, SnapshotSelf, &row))
-		ereport(ERROR,
-				(errcode(ERRCODE_T_R_SERIALIZATION_FAILURE),
-				 errmsg("lake table %s.%s is newer than the snapshot", row.ns, row.name),
-				 errdetail("Another transaction has created, renamed or moved it meanwhile."),
-				 errhint("Run the transaction again.")));
-}
-
 const char *
 bifang_dropped_hint(const BifangOptions *o, const char *catalog)
 {

@@ -27,8 +27,6 @@ extern List *bifang_dropped_tables(void);
 extern const BifangDropped *bifang_dropped_last(const char *catalog, BifangName name);
 /* The hint that tells how to bring back the options' lake table; NULL if undrop_table() cannot. */
 extern const char *bifang_dropped_hint(const BifangOptions *o, const char *catalog);
-/* For a table that a snapshot does not show. Raises a serialization failure if it exists by now. */
-extern void bifang_refuse_if_newer(const BifangOptions *o);
 /* Deletes the row. Returns false if another transaction has done so. */
 extern bool bifang_dropped_take(const BifangDropped *d);
 
