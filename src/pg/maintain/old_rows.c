@@ -1,8 +1,8 @@
 /*
  * pg/maintain/old_rows.c: see old_rows.h.
  *
- * Times are Timestamps: in UTC for a timestamptz column, and else of the session's time zone. A
- * date counts as its last microsecond.
+ * Times are Timestamps: in UTC if the column or its field in the lake has a zone, and else of the
+ * session's time zone. A date counts as its last microsecond.
  */
 #include "pg/maintain/old_rows.h"
 
@@ -38,7 +38,8 @@ typedef struct Retention
 	const BifangLakeTable *row;
 	TimestampTz now;
 	AttrNumber attnum;
-	Oid type; /* of the column, without domains */
+	Oid type;	 /* of the column, without domains */
+	bool is_utc; /* the lake has instants, which a column without a zone shows in UTC */
 	BfRetention is;
 } Retention;
 
@@ -130,6 +131,7 @@ find_files(Retention *r)
 	BifangColumnOptions column;
 	BifangPoint point;
 	BfIcePlan *plan;
+	BfKind kind;
 	BfError err = {0};
 
 	bifang_column_options_get(r->options->relid, r->attnum, &column);
@@ -137,6 +139,8 @@ find_files(Retention *r)
 	not_null.field = bf_ice_column_find(
 		point.table, &point.at, point.at.schema, column.field_id,
 		bifang_to_utf8(bifang_column_name(&column, r->options->retention_column)));
+	kind = not_null.field >= 0 ? point.at.schema->fields[not_null.field].type.kind : BF_KIND_NULL;
+	r->is_utc = kind == BF_KIND_TIMESTAMPTZ || kind == BF_KIND_TIMESTAMPTZ_NS;
 	scan.point = point.at;
 	scan.pred = not_null.field >= 0 ? &not_null : NULL;
 	scan.stats = scan.pred != NULL;
@@ -160,12 +164,12 @@ survey(void *arg)
 	r->attnum = bifang_retention_column(r->options);
 	r->type = getBaseType(get_atttype(r->options->relid, r->attnum));
 	has_zone = r->type == TIMESTAMPTZOID;
-	if (!has_zone)
+	find_files(r);
+	if (!has_zone && !r->is_utc)
 		now = DirectFunctionCall1(timestamptz_timestamp, now);
 	r->is.limit = DatumGetTimestamp(
 		DirectFunctionCall2(has_zone ? timestamptz_mi_interval : timestamp_mi_interval, now, age));
 	r->is.age = Max(DatumGetTimestamp(now) - r->is.limit, 1);
-	find_files(r);
 }
 
 TimestampTz

@@ -48,4 +48,9 @@ $node->reload;
 ok($node->poll_query_until('postgres', "SELECT count(*) = 0 FROM pg_stat_activity WHERE pid = ANY ('$workers')"), 'a reload replaces the workers');
 is(survivors('America/Denver'), '0 1', "which take the server's new zone");
 
+sql(q{ALTER DATABASE postgres SET timezone = 'Asia/Shanghai'; CREATE FOREIGN TABLE instants (ts timestamptz, id int) SERVER lake; INSERT INTO instants SELECT now() - h * interval '1 hour', h FROM unnest('{0,1,5}'::int[]) h;
+	DROP FOREIGN TABLE instants;} . create('instants', '2 hours') . q{; SELECT bifang.start_worker()});
+$node->poll_query_until('postgres', 'SELECT count(*) < 3 FROM instants');
+is(sql('SELECT id FROM instants ORDER BY 1'), "0\n1", 'instants of the lake that are declared without a zone count in UTC');
+
 done_testing();
