@@ -8,7 +8,8 @@ use Lake;
 use Peer qw(open_session said);
 
 my $dir = PostgreSQL::Test::Utils::tempdir();
-my $node = new_lake('original', options => "warehouse '$dir/lake'", init => [ allows_streaming => 1 ], fsync => 'off', 'bifang.garbage_grace' => 0);
+my $node = new_lake('original', options => "warehouse '$dir/lake'", init => [ allows_streaming => 1 ], fsync => 'off', 'bifang.garbage_grace' => 0,
+	'bifang.worker_naptime' => 1);
 my $load = 'INSERT INTO t (i) SELECT generate_series(1, 100000)';
 my $garbage = 'SELECT FROM bifang.remove_garbage();' x 3;
 
@@ -31,6 +32,15 @@ for my $case ([ 'a copy of the cluster', $copy, 'postgres' ], [ 'a restored dump
 	is(join(q{}, ($server->psql($database, 'SELECT sum(i) FROM t'))[ 1, 2 ]), 5_000_050_000, "$what keeps its rows");
 }
 $copy->stop;
+
+$node->safe_psql('restored', q{ALTER FOREIGN TABLE t OPTIONS (ADD freshness '1'); SELECT bifang.start_worker()});
+$node->poll_query_until('restored', q{SELECT failing IS NOT NULL OR unpublished_rows = 0 FROM bifang.lag WHERE table_name = 't'});
+like($node->safe_psql('restored', q{SELECT alert, failing FROM bifang.lag WHERE table_name = 't'}), qr/^stopped.*belongs[ ]to[ ]another[ ]database/x,
+	q{the worker of a restored dump commits nothing to the original's directory});
+$node->safe_psql('postgres', $garbage);
+is($node->safe_psql('restored', 'SELECT sum(i) FROM t'), 5_000_050_000, 'so its rows stay');
+like(($node->psql('restored', q{SELECT bifang.flush('t')}))[2], qr/WARNING:.*belongs[ ]to[ ]another[ ]database/x, 'a flush by hand gives a warning');
+$node->safe_psql('postgres', 'DROP DATABASE restored WITH (FORCE)');
 
 # The load's file is moved aside, as if its transaction had not written it yet.
 my $loader = open_session($node);
