@@ -214,13 +214,11 @@ run_analyze(void *arg)
 
 /* ANALYZE of a parent samples its children too, also by plain inheritance. */
 static bool
-samples_ours(const VacuumRelation *item)
+samples_ours(Oid relid)
 {
-	const Oid relid =
-		OidIsValid(item->oid) ? item->oid : RangeVarGetRelid(item->relation, NoLock, false);
 	ListCell *lc;
 
-	foreach (lc, get_rel_name(relid) != NULL ? find_all_inheritors(relid, NoLock, NULL) : NIL)
+	foreach (lc, find_all_inheritors(relid, NoLock, NULL))
 		if (is_maintained(lfirst_oid(lc)))
 			return true;
 	return false;
@@ -228,14 +226,17 @@ samples_ours(const VacuumRelation *item)
 
 /* A lake table may be unreadable, and must not cost the others their statistics. */
 static void
-analyze_one(const BifangUtility *u, const VacuumStmt *stmt, VacuumRelation *item)
+analyze_one(const BifangUtility *u, const VacuumStmt *stmt, const VacuumRelation *item)
 {
 	Analyze a = {u, copyObjectImpl(stmt)};
 	const ErrorData *error = NULL;
 
-	a.stmt->rels = list_make1(item);
+	if (get_rel_name(item->oid) == NULL)
+		return;
+	a.stmt->rels = list_make1(makeVacuumRelation(
+		item->relation, item->relation->inh ? InvalidOid : item->oid, item->va_cols));
 	a.cxt = AllocSetContextCreate(PortalContext, "bifang ANALYZE", ALLOCSET_SMALL_SIZES);
-	if (samples_ours(item))
+	if (samples_ours(item->oid))
 		error = bifang_attempt(run_analyze, &a);
 	else
 		pass(u, a.stmt);
@@ -250,29 +251,32 @@ analyze_one(const BifangUtility *u, const VacuumStmt *stmt, VacuumRelation *item
 	next_transaction();
 }
 
-/* Each partition has a transaction of its own. PostgreSQL does not expand an item with an OID. */
-static void
-analyze_each(const BifangUtility *u, const VacuumStmt *stmt)
+/* The items of the statement's ANALYZE, with the OIDs that their names have now. Each partition of
+ * a parent with lake tables is an item, and so has a transaction of its own. PostgreSQL is to
+ * expand only the items whose name has `inh`. */
+static List *
+analyze_items(const VacuumStmt *stmt)
 {
 	List *items = NIL;
 	ListCell *lc;
+	ListCell *part;
 
 	foreach (lc, stmt->rels)
 	{
-		VacuumRelation *item = lfirst(lc);
+		const VacuumRelation *item = lfirst(lc);
 		const Oid relid = RangeVarGetRelid(item->relation, NoLock, false);
-		ListCell *part;
+		const bool expands = get_rel_relkind(relid) == RELKIND_PARTITIONED_TABLE &&
+							 item->relation->inh && samples_ours(relid);
 
-		if (get_rel_relkind(relid) != RELKIND_PARTITIONED_TABLE || !item->relation->inh ||
-			!samples_ours(item))
-			items = lappend(items, item);
-		else
-			foreach (part, find_all_inheritors(relid, NoLock, NULL))
-				items = lappend(items, makeVacuumRelation(name_of(lfirst_oid(part)),
-														  lfirst_oid(part), item->va_cols));
+		foreach (part, expands ? find_all_inheritors(relid, NoLock, NULL) : list_make1_oid(relid))
+		{
+			RangeVar *name = name_of(lfirst_oid(part));
+
+			name->inh = !expands && item->relation->inh && has_subclass(relid);
+			items = lappend(items, makeVacuumRelation(name, lfirst_oid(part), item->va_cols));
+		}
 	}
-	foreach (lc, items)
-		analyze_one(u, stmt, lfirst(lc));
+	return items;
 }
 
 /* The options of VACUUM that ANALYZE has too. */
@@ -294,6 +298,7 @@ bifang_utility_vacuum(const BifangUtility *u, Node *stmt)
 	VacuumStmt *analyze = (VacuumStmt *) stmt;
 	VacuumStmt *vacuum = copyObjectImpl(analyze);
 	List *ours = NIL;
+	List *items = NIL;
 	ListCell *lc;
 
 	/* PostgreSQL refuses a list of columns without ANALYZE. */
@@ -305,6 +310,8 @@ bifang_utility_vacuum(const BifangUtility *u, Node *stmt)
 		vacuum->rels = list_concat(vacuum->rels, divide(lfirst(lc), &ours));
 	if (ours == NIL)
 		return false;
+	if (has_flag(analyze, "analyze"))
+		items = analyze_items(analyze);
 	check_statement(u, vacuum);
 	vacuum->options =
 		list_delete_ptr(vacuum->options, bifang_utility_option(vacuum->options, "analyze"));
@@ -314,12 +321,10 @@ bifang_utility_vacuum(const BifangUtility *u, Node *stmt)
 	foreach (lc, ours)
 		maintain(lfirst_oid(lc), vacuum);
 	next_transaction();
-	if (has_flag(analyze, "analyze"))
-	{
-		analyze->is_vacuumcmd = false;
-		analyze->options = analyze_options(analyze);
-		analyze_each(u, analyze);
-	}
+	analyze->is_vacuumcmd = false;
+	analyze->options = analyze_options(analyze);
+	foreach (lc, items)
+		analyze_one(u, analyze, lfirst(lc));
 	if (ActiveSnapshotSet())
 		PopActiveSnapshot();
 	return true;
