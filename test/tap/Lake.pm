@@ -4,6 +4,7 @@ package Lake;
 
 use strict;
 use warnings;
+use Digest::MD5 'md5_hex';
 use Exporter 'import';
 use Fcntl ':flock';
 use IPC::Run;
@@ -31,14 +32,15 @@ sub lakes_in_store
 	return $store //= PostgreSQL::Test::Utils::tempdir();
 }
 
-# One initdb serves all tests: the first cluster of each is a copy. Further ones need system identifiers of their own.
+# A cluster is a copy of a template that all tests share. Within a test, each has another template, and so a system identifier of its own.
 my $run = \&PostgreSQL::Test::Utils::system_or_bail;
 my $clusters = 0;
 
 sub copy_or_run
 {
 	my ($data, @command) = @_;
-	my $template = "$ENV{TESTDIR}/template";
+	my $kind = md5_hex(join ' ', (grep { $_ ne $data } @command), map { "$_=$ENV{$_}" } sort grep { /^(?:LANG|LC_|TZ)/ } keys %ENV);
+	my $template = "$ENV{TESTDIR}/template-$clusters-$kind";
 
 	return $run->(@command) if $command[0] ne 'initdb';
 	open(my $lock, '>', "$template.lock") or die "$template.lock: $!";
@@ -55,9 +57,9 @@ sub copy_or_run
 
 	*PostgreSQL::Test::Cluster::init = sub {
 		my ($self, %params) = @_;
-		my $plain = $clusters++ == 0 && !$params{extra};
-		local *PostgreSQL::Test::Utils::system_or_bail = $plain ? sub { copy_or_run($self->data_dir, @_) } : $run;
+		local *PostgreSQL::Test::Utils::system_or_bail = sub { copy_or_run($self->data_dir, @_) };
 
+		$clusters++;
 		$params{extra} = [ @{ $params{extra} // [] }, '-U', 'postgres' ];
 		$init->($self, %params);
 		$self->append_conf('postgresql.conf', "bifang.log_storage = files\nbifang.tail_limit = 0") if $in_files;

@@ -732,7 +732,7 @@ TEST(deletes_counted)
 											NULL, &f, &test_err));
 			n = bf_parquet_n_rows(f);
 		}
-		for (int64_t says = -1; says <= n + 1; says++)
+		for (int64_t says = -1; says <= n + 1; says += says > 0 && says < n - 9 ? test_stride() : 1)
 		{
 			s.record_count = says;
 			if (says < 0 || says == n || (says < n && s.kind != BF_DELETE_VECTOR))

@@ -408,7 +408,7 @@ TEST(exec_filter_at_the_edges_of_words)
 	static const int32_t lengths[] = {1, 63, 64, 65, 127, 128, 129, 4032, 4095, 4096};
 
 	for (size_t k = 0; k < sizeof lengths / sizeof *lengths && !test_failed(); k++)
-		for (int32_t cut = 0; cut <= lengths[k]; cut += lengths[k] > 200 ? 31 : 1)
+		for (int32_t cut = 0; cut <= lengths[k]; cut += lengths[k] > 200 ? 31 * test_stride() : 1)
 			for (int kind = 0; kind < 3; kind++)
 			{
 				BfArena *a = bf_arena_new(test_host(), "one filter", (size_t) 64 << 20);

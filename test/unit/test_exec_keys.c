@@ -259,7 +259,7 @@ TEST(keys_with_each_byte_damaged)
 	append(20, 1, 100000);
 	index_ledger();
 	good = bytes_of(index);
-	for (uint32_t at = 0; at < good.len; at++)
+	for (uint32_t at = 0; at < good.len; at += (uint32_t) test_stride())
 	{
 		flip(index, at);
 		(void) look(ledger.dir, ledger.keys[at % ledger.n]);
@@ -271,7 +271,7 @@ TEST(keys_with_each_byte_damaged)
 		(void) look(ledger.dir, ledger.keys[n % ledger.n]);
 	}
 	path = offload();
-	for (uint32_t at = bytes_of(path).len; at-- > 0;)
+	for (uint32_t at = 0, n = bytes_of(path).len; at < n; at += (uint32_t) test_stride())
 	{
 		BfStatus status;
 

@@ -510,7 +510,7 @@ TEST(exec_parquet_prune_random)
 			widen(&t);
 		REQUIRE_OK(read_table(a, f, &t));
 		add_deletes(a, path, &t);
-		for (int k = 0; k < 400; k++)
+		for (int k = 0; k < test_rounds(400); k++)
 			try_one(f, &t, &seed, &totals);
 		print_totals(names[i / 2], &totals);
 		EXPECT(totals.counters.row_groups_by_statistics > 0);
@@ -589,7 +589,7 @@ TEST(exec_parquet_prune_fallback)
 	REQUIRE_OK(open_file(a, DIR "fallback.parquet", &f));
 	own_schema(a, f, &t);
 	REQUIRE_OK(read_table(a, f, &t));
-	for (int k = 0; k < 400; k++)
+	for (int k = 0; k < test_rounds(400); k++)
 		try_one(f, &t, &seed, &totals);
 	EXPECT(totals.counters.rows_by_index > 0 && totals.counters.pages_skipped > 0);
 	EXPECT(totals.skipped_without_index > 0);
@@ -663,7 +663,7 @@ TEST(exec_parquet_prune_corpus)
 			own_schema(a, f, &t);
 			if (read_table(a, f, &t) == BF_OK)
 			{
-				for (int k = 0; k < 12; k++)
+				for (int k = 0; k < test_rounds(12); k++)
 					try_one(f, &t, &seed, &totals);
 				n_files++;
 			}

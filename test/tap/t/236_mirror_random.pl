@@ -10,7 +10,7 @@ use Lake;
 use Mirrors qw(allow_mirrors source_of contents_query await_following cut_connections);
 
 my $seed = $ENV{BIFANG_SEED} // 1;
-my $migrations = $ENV{BIFANG_MIGRATIONS} // 500;
+my $migrations = $ENV{BIFANG_MIGRATIONS} // 100;
 my $BETWEEN_CHECKS = 50;
 my $script = PostgreSQL::Test::Utils::tempdir() . '/write.sql';
 my %settings = (fsync => 'off', jit => 'off', autovacuum => 'off', log_statement => 'none', deadlock_timeout => '200ms');

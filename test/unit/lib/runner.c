@@ -169,6 +169,12 @@ test_rounds(int n)
 	return n;
 }
 
+int
+test_stride(void)
+{
+	return test_rounds(2) == 2 ? 1 : 5;
+}
+
 /* FNV-1a of the name and $BIFANG_SEED: adding a test doesn't change the numbers of another. */
 static void
 seed_random(const char *name)
