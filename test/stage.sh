@@ -9,10 +9,10 @@ exec 9>"$RUN/stage.lock"
 flock 9
 
 # With CHECKED the assertions of both worlds are compiled in; the server has what they call. A warning
-# is a failure then.
+# is a failure then, and -O1 saves a third of the time.
 objects=$OUT/pg flags=
 if [ -n "$CHECKED" ]; then
-	objects=$OUT/pg-checked flags="-DUSE_ASSERT_CHECKING -DBF_DEBUG -Werror -g1"
+	objects=$OUT/pg-checked flags="-DUSE_ASSERT_CHECKING -DBF_DEBUG -Werror -O1 -g1"
 fi
 if [ -n "${SANITIZE:-}" ]; then
 	objects=$OUT/pg flags="-fsanitize=$SANITIZE -O1 -g1 -fno-omit-frame-pointer -DUSE_ASSERT_CHECKING -DBF_DEBUG"

@@ -2,6 +2,7 @@
 # Runs clang-tidy, ruff, shellcheck and perlcritic on every source file that test/lint/exempt.txt does not list.
 #   test/lint/linters.sh [FILE ...]
 # Their rules are in .clang-tidy, ruff.toml, .shellcheckrc and .perlcriticrc. `make linters` installs them first.
+# With SINCE=<commit>, clang's path analyzer, which takes most of the time, leaves out the files that are as they were then.
 # Ends with `N passed, N failed, N skipped`, where a file is one test.
 cd "$(dirname "$0")/../.." || exit 2
 PATH=$PATH:$PWD/build/linters/bin
@@ -13,7 +14,7 @@ new_files() {
 }
 
 tidy() {
-	local flags=(-x c -std=gnu11 -D_GNU_SOURCE -Isrc -Itest -Wno-unused-function)
+	local flags=(-x c -std=gnu11 -D_GNU_SOURCE -Isrc -Itest -Wno-unused-function) checks=()
 
 	case $1 in
 		src/pg/*)
@@ -21,9 +22,12 @@ tidy() {
 			flags+=(-DUSE_ASSERT_CHECKING -include postgres.h)
 			;;
 	esac
+	if [ -n "$SINCE" ] && git cat-file -e "$SINCE:$1" 2>/dev/null && git diff --quiet "$SINCE" -- "$1"; then
+		checks=('--checks=-clang-analyzer-*')
+	fi
 	# With assertions the analyzer knows what the code may rely on. Its default budget of 225,000 states
 	# for a function would take a third of a CI run.
-	clang-tidy --quiet "$1" -- "${flags[@]}" -DBF_DEBUG -Xclang -analyzer-config -Xclang max-nodes=40000
+	clang-tidy --quiet "${checks[@]}" "$1" -- "${flags[@]}" -DBF_DEBUG -Xclang -analyzer-config -Xclang max-nodes=40000
 }
 
 lint() {
@@ -42,7 +46,7 @@ lint() {
 }
 
 export -f tidy lint
-export PG_CONFIG
+export PG_CONFIG SINCE=${SINCE:-}
 results=$(if [ $# = 0 ]; then new_files; else printf '%s\n' "$@"; fi | while read -r file; do
 	[ ! -e "$file" ] || echo "$file"
 done | xargs -r -d '\n' -n 1 -P "${JOBS:-2}" bash -c "lint \"\$1\"" -)
