@@ -15,6 +15,8 @@ commands=(
 	'export PG=18 CHECKED=1; make stage && QUERIES=50000 test/tap.sh test/tap/t/270_correlated.pl'
 	'CHECKED=1 make stage && BIFANG_MIGRATIONS=500 test/tap.sh test/tap/t/236_mirror_random.pl'
 	'BIFANG_ALL_ROUNDS=1 make test-sanitized'
+	'make test-races'
+	'make test-memory'
 	'make linters'
 	'make stage && TRANSFER_SECONDS=600 STREAM_FLUSHES=300 test/interop.sh transfers stream'
 	'make stage && test/interop.sh sql keys trino points logic smith cluster'

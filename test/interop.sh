@@ -164,7 +164,7 @@ if [ -z "$duckdb" ] && [ -n "$peers" ]; then
 fi
 
 if wanted unit && [ -n "$peers" ]; then
-	step unit "$peers" test/interop/iceberg_check.py build/unit/run $duckdb
+	step unit "$peers" test/interop/iceberg_check.py build/core/unit $duckdb
 fi
 if wanted parquet; then
 	# Files of our Parquet writer, judged by everybody who reads such.

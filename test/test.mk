@@ -241,7 +241,7 @@ mutants-check: ## Do all mutants fit the sources?
 corpus: stage ## The files that BIFANG_CORPUS names, read through SQL
 	@test/corpus/run.sh
 
-test-interop: $(BUILD)/unit/run stage ## Other programs against ours, in both directions
+test-interop: $(BUILD)/core/unit stage ## Other programs against ours, in both directions
 	@test/interop.sh
 
 test-clients: stage ## The recipes of docs/clients.md, with dbt, pandas, Django and JDBC; a step of test-interop

@@ -14,7 +14,7 @@ cd "$(dirname "$0")/../.."
 if [ $# -eq 0 ]; then
 	rm -rf "$work/ledgers"
 	mkdir -p "$work/ledgers"
-	BIFANG_KEEP_DIR="$PWD/$work/ledgers" "${UNIT_RUN:-$BUILD/unit/run}" keep_ledgers
+	BIFANG_KEEP_DIR="$PWD/$work/ledgers" "${UNIT_RUN:-$BUILD/core/unit}" keep_ledgers
 	set -- "$work/ledgers"
 fi
 
