@@ -510,7 +510,7 @@ TEST(exec_parquet_prune_random)
 			widen(&t);
 		REQUIRE_OK(read_table(a, f, &t));
 		add_deletes(a, path, &t);
-		for (int k = 0; k < test_rounds(400); k++)
+		for (int k = 0; k < 400; k++)
 			try_one(f, &t, &seed, &totals);
 		print_totals(names[i / 2], &totals);
 		EXPECT(totals.counters.row_groups_by_statistics > 0);
