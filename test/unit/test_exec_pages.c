@@ -181,14 +181,14 @@ TEST(exec_pages_same_rows)
 				size_t bytes;
 
 				put_file(path, &made, &o);
-				for (q.stop = 1; q.stop < ROWS; q.stop += 1111 * test_stride())
+				for (q.stop = 1; q.stop < ROWS; q.stop += 1111)
 					REQUIRE_OK(scan(&c, &q, &n));
 				bytes = bf_page_cache_bytes(c.pages);
 				EXPECT_EQ(n.pages_kept > 0, bytes > 0);
 				EXPECT(codecs[i] != BF_CODEC_NONE || bytes == 0);
 				/* Few values in runs may be better off without a codec. */
 				EXPECT(codecs[i] == BF_CODEC_NONE || bytes > 0 || nulls != MADE_NO_NULLS);
-				for (q.seek = 0, q.stop = 0; q.seek < ROWS; q.seek += 777 * test_stride())
+				for (q.seek = 0, q.stop = 0; q.seek < ROWS; q.seek += 777)
 					REQUIRE_OK(scan(&c, &q, &n));
 				/* Scans that came to the end have left nothing. */
 				EXPECT_EQ(bf_page_cache_bytes(c.pages), bytes);
