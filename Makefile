@@ -34,7 +34,7 @@ PG_CFLAGS += -fno-semantic-interposition
 PG_CFLAGS += -fno-plt
 # What servers from 16 on ask for, so that all tell the same; clang does not know it.
 SHADOW = $(shell $(CC) -Werror -Wshadow=compatible-local -E -x c /dev/null >/dev/null 2>&1 && echo -Wshadow=compatible-local)
-EXPORTS = $(SRC)src/pg/exports.map
+EXPORTS = $(SRC)src/pg/entry/exports.map
 SHLIB_LINK = $(CORE_LIBS) -lpq -pthread -Wl,-Bsymbolic-functions -Wl,--version-script=$(EXPORTS)
 
 EXTRA_CLEAN = $(BUILD) $(OBJS:.o=.d)

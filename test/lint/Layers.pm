@@ -26,7 +26,7 @@ my %may = (
 
 # From below to above; behind them what stands in src/pg itself.
 my @pg = qw(server storage convert catalog push compute write commit scan subquery vector change keys apply capture outside gc maintain ddl mirror utility recovery inspect worker);
-my @pg_top = qw(src/pg/fdw src/pg/module);
+my @pg_top = qw(src/pg/entry/fdw src/pg/entry/module);
 my $kinds = 'src/pg/scan/source/kinds';
 
 # Folders that are divided into rooms, from below to above. A room may use the internal headers of

@@ -32,7 +32,7 @@ my %library = (
 	'xxhash.h' => qr/^(base|exec|log|parquet)$/,
 	(map { $_ => qr/^codec$/ } qw(zlib.h zstd.h zstd_errors.h lz4.h lz4frame.h snappy-c.h brotli/decode.h)));
 
-my %other_file = ('src/pg/exports.map' => 1);
+my %other_file = ('src/pg/entry/exports.map' => 1);
 
 my %edge; # {from}{to} = [file, line]: between modules, and between folders next to each other
 

@@ -18,7 +18,7 @@ my %prefix = (
 except('src/parquet/encoding/encoding.h: a macro that declares what is elsewhere');
 
 # Declared where they are defined, since the server or libFuzzer looks for them by name.
-my %elsewhere = ('src/pg/module.c' => '_PG_init', 'test/fuzz/libfuzzer.c' => 'LLVMFuzzerTestOneInput');
+my %elsewhere = ('src/pg/entry/module.c' => '_PG_init', 'test/fuzz/libfuzzer.c' => 'LLVMFuzzerTestOneInput');
 
 sub lines_before
 {

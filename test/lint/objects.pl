@@ -126,5 +126,5 @@ for my $circle (map { join ' ', map { s{^src/}{}r } @$_ } circles(\%edge))
 {
 	complain('src', 0, "these files need each other in a circle: $circle") unless delete $meant{$circle};
 }
-complain('src', 0, "no circle any more: $_") for grep { $edge{'src/pg/fdw'} || !/^pg/ } sort keys %meant;
+complain('src', 0, "no circle any more: $_") for grep { $edge{'src/pg/entry/fdw'} || !/^pg/ } sort keys %meant;
 finish();

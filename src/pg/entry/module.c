@@ -1,5 +1,5 @@
 /*
- * pg/module.c: what happens when the server loads the library.
+ * pg/entry/module.c: what happens when the server loads the library.
  */
 #include "postgres.h"
 

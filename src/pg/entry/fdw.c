@@ -1,5 +1,5 @@
 /*
- * pg/fdw.c: the wrapper's callbacks, and the scan as a plan node.
+ * pg/entry/fdw.c: the wrapper's callbacks, and the scan as a plan node.
  */
 #include "postgres.h"
 
