@@ -6,7 +6,7 @@
 #include <regex.h>
 
 #include "base/text.h"
-#include "exec/regex/regex.h"
+#include "engine/regex/regex.h"
 
 #define TEXT_BYTES_MAX 256
 #define MODEL_BYTES_MAX 16 /* the C library takes exponential time */

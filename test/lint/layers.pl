@@ -93,7 +93,7 @@ sub check_line
 	elsif ($layer ne 'pg')
 	{
 		my $who = $library{$name};
-		return if defined $other && $name eq 'pthread.h' && folder_of($file) eq 'src/exec/pipeline'; # its locks
+		return if defined $other && $name eq 'pthread.h' && folder_of($file) eq 'src/engine/pipeline'; # its locks
 		complain($file, $line, defined $ours ? "there is no src/$name, and only src/pg may include the server's headers" :
 			"$layer must not include <$name>") unless defined $other && $who && $layer =~ $who;
 	}

@@ -64,7 +64,7 @@ for my $file (@files)
 			next if $words{$name} || $pure{$name} || $defined{$name} || $local{$name} || $name =~ /^[A-Z][A-Z0-9_]*$/;
 			next if grep { index($name, $_) == 0 } @pasted;
 			# The driver has locks of its own. Its threads come from the host.
-			next if $file =~ m{^src/exec/pipeline/} && $name =~ /^pthread_(mutex|cond)_/;
+			next if $file =~ m{^src/engine/pipeline/} && $name =~ /^pthread_(mutex|cond)_/;
 			next if grep { $layer =~ $_->[0] && $name =~ $_->[1] } @library;
 			complain($file, $at, "$name() is not for the core");
 		}

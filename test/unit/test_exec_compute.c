@@ -4,10 +4,10 @@
  */
 #include <fnmatch.h>
 
-#include "exec/compute/aggregate.h"
-#include "exec/compute/feed.h"
-#include "exec/compute/key_set.h"
-#include "exec/compute/top.h"
+#include "engine/compute/aggregate.h"
+#include "engine/compute/feed.h"
+#include "engine/compute/key_set.h"
+#include "engine/compute/top.h"
 #include "unit/lib/faults.h"
 #include "unit/lib/runner.h"
 

@@ -12,13 +12,13 @@
 #ifndef TEST_UNIT_TEST_EXEC_ENGINE_H
 #define TEST_UNIT_TEST_EXEC_ENGINE_H
 
-#include "exec/compute/float_sum.h"
-#include "exec/compute/numeric.h"
-#include "exec/operator/call.h"
-#include "exec/operator/evaluator.h"
-#include "exec/operator/limit.h"
-#include "exec/pipeline/driver.h"
-#include "exec/sort/order.h"
+#include "engine/compute/float_sum.h"
+#include "engine/compute/numeric.h"
+#include "engine/operator/call.h"
+#include "engine/operator/evaluator.h"
+#include "engine/operator/limit.h"
+#include "engine/pipeline/driver.h"
+#include "engine/sort/order.h"
 #include "unit/lib/host_posix.h"
 #include "unit/lib/runner.h"
 

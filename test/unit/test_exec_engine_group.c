@@ -1,7 +1,7 @@
 /*
  * Groups and their aggregates against a model that sorts; see test_exec_engine.h.
  */
-#include "exec/group/group.h"
+#include "engine/group/group.h"
 #include "unit/test_exec_engine.h"
 
 #define KEYS_MAX 3

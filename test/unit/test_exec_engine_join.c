@@ -2,9 +2,9 @@
  * Joins of all kinds against a model that tests each pair with equal keys; see test_exec_engine.h.
  */
 #include "base/sort.h"
-#include "exec/group/group.h"
-#include "exec/join/join.h"
-#include "exec/operator/project.h"
+#include "engine/group/group.h"
+#include "engine/join/join.h"
+#include "engine/operator/project.h"
 #include "unit/test_exec_engine.h"
 
 #define KEYS_MAX 2

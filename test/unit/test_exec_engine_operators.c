@@ -1,13 +1,13 @@
 /*
  * The sources and the streaming operators against their models; see test_exec_engine.h.
  */
-#include "exec/operator/append.h"
-#include "exec/operator/expand.h"
-#include "exec/operator/materialize.h"
-#include "exec/operator/project.h"
-#include "exec/operator/rows.h"
-#include "exec/operator/scan.h"
-#include "exec/operator/unnest.h"
+#include "engine/operator/append.h"
+#include "engine/operator/expand.h"
+#include "engine/operator/materialize.h"
+#include "engine/operator/project.h"
+#include "engine/operator/rows.h"
+#include "engine/operator/scan.h"
+#include "engine/operator/unnest.h"
 #include "unit/test_exec_engine.h"
 
 #define CONVERTED_ROWS_MAX 500

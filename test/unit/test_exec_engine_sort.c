@@ -2,9 +2,9 @@
  * Sorts, top-N and windows against models that compare cells; see test_exec_engine.h.
  */
 #include "base/sort.h"
-#include "exec/operator/project.h"
-#include "exec/sort/sort.h"
-#include "exec/window/window.h"
+#include "engine/operator/project.h"
+#include "engine/sort/sort.h"
+#include "engine/window/window.h"
 #include "unit/test_exec_engine.h"
 
 #define CALLS_MAX 4

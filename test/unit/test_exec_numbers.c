@@ -4,8 +4,8 @@
 #include <math.h>
 #include <stdlib.h>
 
-#include "exec/compute/expr.h"
-#include "exec/compute/numbers.h"
+#include "engine/compute/expr.h"
+#include "engine/compute/numbers.h"
 #include "unit/lib/runner.h"
 
 /* The operation of two constants, or of the first. false: it has no result. */

@@ -3,10 +3,10 @@
  */
 #include <stdlib.h>
 
-#include "exec/compute/feed.h"
-#include "exec/compute/numbers.h"
-#include "exec/compute/numeric.h"
-#include "exec/compute/numeric_long.h"
+#include "engine/compute/feed.h"
+#include "engine/compute/numbers.h"
+#include "engine/compute/numeric.h"
+#include "engine/compute/numeric_long.h"
 #include "unit/lib/runner.h"
 
 #define BYTES(text) ((BfView){(const uint8_t *) (text), sizeof(text) - 1})

@@ -4,7 +4,7 @@
  */
 #include <regex.h>
 
-#include "exec/regex/regex.h"
+#include "engine/regex/regex.h"
 #include "unit/lib/faults.h"
 #include "unit/lib/runner.h"
 

@@ -1,8 +1,8 @@
 /*
  * Partitions give back their rows, from memory and from the file.
  */
-#include "exec/spill/block.h"
-#include "exec/spill/parts.h"
+#include "engine/spill/block.h"
+#include "engine/spill/parts.h"
 #include "unit/lib/runner.h"
 
 #define FILE_BYTES (16 << 20)

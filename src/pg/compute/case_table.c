@@ -13,7 +13,7 @@
 #include "utils/formatting.h"
 #include "utils/memutils.h"
 
-#include "exec/compute/text.h"
+#include "engine/compute/text.h"
 
 #define CAPITAL_SIGMA 0x3a3
 

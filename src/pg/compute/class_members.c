@@ -10,7 +10,7 @@
 #include "utils/builtins.h"
 #include "utils/memutils.h"
 
-#include "exec/regex/regex.h"
+#include "engine/regex/regex.h"
 
 typedef struct Class
 {

@@ -17,7 +17,7 @@
 #include "nodes/execnodes.h"
 #include "nodes/pathnodes.h"
 
-#include "exec/compute/expr.h"
+#include "engine/compute/expr.h"
 #include "pg/compute/form.h"
 
 /* A compiled expression. */

@@ -13,7 +13,7 @@
 #include "pg/convert/in.h"
 #include "pg/convert/numeric_out.h"
 #include "pg/server/version.h"
-#include "exec/compute/numeric.h"
+#include "engine/compute/numeric.h"
 #include "access/tupmacs.h"
 
 BifangForm

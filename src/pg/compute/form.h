@@ -1,5 +1,5 @@
 /*
- * pg/compute/form.h: how values of a type stand in a lane (exec/compute/lane.h).
+ * pg/compute/form.h: how values of a type stand in a lane (engine/compute/lane.h).
  *
  *   real, double precision              FLOAT
  *   other types passed by value         INT: the Datum
@@ -15,9 +15,9 @@
 
 #include "nodes/nodes.h"
 
-#include "exec/compute/lane.h"
+#include "engine/compute/lane.h"
 #include "catalog/pg_type_d.h"
-#include "exec/compute/array.h"
+#include "engine/compute/array.h"
 
 /* With more digits behind the point, too few of 64 bits are left for those before it. */
 #define BIFANG_FORM_SCALE_MAX 10
@@ -51,8 +51,8 @@ extern int bifang_numeric_scale(Datum numeric);
 
 #define BIFANG_FIELD_LANES_MAX 3
 
-/* A column of chunks (exec/compute/chunk.h). A numeric in an INT lane has its overflow lane
- * (exec/compute/numeric.h) next. If it is ragged, a third lane says how many digits it shows. */
+/* A column of chunks (engine/compute/chunk.h). A numeric in an INT lane has its overflow lane
+ * (engine/compute/numeric.h) next. If it is ragged, a third lane says how many digits it shows. */
 typedef struct BifangField
 {
 	Oid type; /* as it is declared */

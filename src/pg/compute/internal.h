@@ -14,7 +14,7 @@
 #include "lib/stringinfo.h"
 #include "pgtime.h"
 
-#include "exec/compute/numbers.h"
+#include "engine/compute/numbers.h"
 
 #define BIFANG_NO_TERM ((BifangTerm){.expr = BF_EXPR_NONE})
 /* Up to here every integer is a double. */
@@ -121,11 +121,11 @@ typedef enum BifangCase
 	BIFANG_CASE_LOWER_ANY_SIGMA /* a capital sigma may become either small one */
 } BifangCase;
 
-/* A table of exec/compute/text.h. Returns false if none would be exact. */
+/* A table of engine/compute/text.h. Returns false if none would be exact. */
 extern bool bifang_case_table(Oid collation, BifangCase to, BfView *out);
 
-/* class_members.c: a bitmap of exec/regex/regex.h, which lives as long as the session. The database
- * has UTF-8, and the collation is deterministic. */
+/* class_members.c: a bitmap of engine/regex/regex.h, which lives as long as the session. The
+ * database has UTF-8, and the collation is deterministic. */
 extern const uint8 *bifang_class_members(Oid collation, int32 number);
 
 /* call.c */

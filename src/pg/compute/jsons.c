@@ -11,8 +11,8 @@
 #include "utils/builtins.h"
 #include "utils/fmgroids.h"
 
-#include "exec/compute/json.h"
-#include "exec/compute/text.h"
+#include "engine/compute/json.h"
+#include "engine/compute/text.h"
 
 #define POSITION_DIGITS_MAX 9
 

@@ -226,8 +226,8 @@ bifang_term_cast(BifangCompiler *c, const FuncExpr *e)
 
 /* ---- buckets ---- */
 
-/* A bound of width_bucket as the start of a step (exec/compute/numbers.h). Within the limits here,
- * the server's bucket never falls as the number rises. */
+/* A bound of width_bucket as the start of a step (engine/compute/numbers.h). Within the limits
+ * here, the server's bucket never falls as the number rises. */
 static bool
 bucket_bound(BifangCompiler *c, Expr *e, const BifangForm *form, int64 *out)
 {

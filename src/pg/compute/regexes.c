@@ -2,7 +2,7 @@
  * pg/compute/regexes.c: functions with a constant regular expression as operations; see internal.h.
  *
  * A pattern of only literals becomes LIKE. Otherwise its literals rule rows out first, and the rest
- * goes to automata (exec/regex/regex.h), or to the server if there are none.
+ * goes to automata (engine/regex/regex.h), or to the server if there are none.
  */
 #include "pg/compute/internal.h"
 
@@ -13,8 +13,8 @@
 #include "utils/fmgroids.h"
 #include "utils/lsyscache.h"
 
-#include "exec/compute/text.h"
-#include "exec/regex/regex.h"
+#include "engine/compute/text.h"
+#include "engine/regex/regex.h"
 #include "pg/server/error.h"
 
 /* Fewer literal bytes rule out too few rows. */

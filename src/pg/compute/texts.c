@@ -11,7 +11,7 @@
 #include "utils/formatting.h"
 #include "utils/lsyscache.h"
 
-#include "exec/compute/text.h"
+#include "engine/compute/text.h"
 
 #define SMALL_SIGMA "\xcf\x83"
 #define FINAL_SIGMA "\xcf\x82"

@@ -14,7 +14,7 @@
 #include "utils/lsyscache.h"
 #include "utils/timestamp.h"
 
-#include "exec/compute/calendar.h"
+#include "engine/compute/calendar.h"
 
 #define NONE (-1)
 #define DAYS_SINCE_1970 (POSTGRES_EPOCH_JDATE - UNIX_EPOCH_JDATE)

@@ -1,5 +1,5 @@
 /*
- * pg/server/spool.h: a spool (exec/spill/spool.h) whose file is one of the server's temporary
+ * pg/server/spool.h: a spool (engine/spill/spool.h) whose file is one of the server's temporary
  * files. Its owner adds work_mem * hash_mem_multiplier to its budget for each node.
  */
 #ifndef BIFANG_PG_SERVER_SPOOL_H
@@ -7,7 +7,7 @@
 
 #include "postgres.h"
 
-#include "exec/spill/spool.h"
+#include "engine/spill/spool.h"
 
 /* Threads may use it as long as the context exists. Its users' arenas must be freed before it is.
  */

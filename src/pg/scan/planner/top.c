@@ -14,7 +14,7 @@
 #include "utils/selfuncs.h"
 #include "utils/typcache.h"
 
-#include "exec/compute/groups.h"
+#include "engine/compute/groups.h"
 #include "pg/compute/compile.h"
 #include "pg/server/settings.h"
 #include "pg/server/version.h"

@@ -10,10 +10,10 @@
 
 #include "postgres.h"
 
-#include "exec/compute/feed.h"
+#include "engine/compute/feed.h"
 #include "pg/compute/compile.h"
 #include "pg/scan/read/scan.h"
-#include "exec/operator/scan.h"
+#include "engine/operator/scan.h"
 
 typedef struct BifangLanes BifangLanes;
 

@@ -7,7 +7,7 @@
 #ifndef BIFANG_PG_SCAN_PIECES_H
 #define BIFANG_PG_SCAN_PIECES_H
 
-#include "exec/operator/scan.h"
+#include "engine/operator/scan.h"
 #include "pg/scan/read/scan.h"
 
 typedef struct BifangPiece

@@ -20,7 +20,7 @@
 #include "utils/rel.h"
 #include "utils/snapshot.h"
 
-#include "exec/compute/feed.h"
+#include "engine/compute/feed.h"
 #include "exec/delete/load.h"
 #include "exec/filter/filter.h"
 #include "exec/keep/keep.h"

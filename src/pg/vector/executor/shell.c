@@ -10,7 +10,7 @@
 #include "executor/nodeSubplan.h"
 #include "miscadmin.h"
 
-#include "exec/pipeline/driver.h"
+#include "engine/pipeline/driver.h"
 
 typedef struct State
 {

@@ -5,7 +5,7 @@
 
 #include "utils/memutils.h"
 
-#include "exec/pipeline/driver.h"
+#include "engine/pipeline/driver.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/settings.h"

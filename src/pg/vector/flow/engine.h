@@ -12,8 +12,8 @@
 
 #include "nodes/execnodes.h"
 
-#include "exec/pipeline/engine.h"
-#include "exec/pipeline/operator.h"
+#include "engine/pipeline/engine.h"
+#include "engine/pipeline/operator.h"
 
 /* The operator that gives the rows of a plan node. */
 typedef struct BifangBuilt

@@ -13,7 +13,7 @@
 #ifndef BIFANG_PG_VECTOR_FLOW_H
 #define BIFANG_PG_VECTOR_FLOW_H
 
-#include "exec/operator/evaluator.h"
+#include "engine/operator/evaluator.h"
 #include "pg/compute/compile.h"
 #include "pg/server/error.h"
 #include "pg/vector/flow/engine.h"

@@ -4,7 +4,7 @@
 #ifndef BIFANG_PG_VECTOR_KEYS_H
 #define BIFANG_PG_VECTOR_KEYS_H
 
-#include "exec/sort/order.h"
+#include "engine/sort/order.h"
 #include "pg/vector/flow/flow.h"
 
 /* A key takes at most so many lanes. */

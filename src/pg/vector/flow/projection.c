@@ -3,7 +3,7 @@
  */
 #include "pg/vector/flow/flow.h"
 
-#include "exec/operator/project.h"
+#include "engine/operator/project.h"
 
 /* The nodes of an expression that may stay an output. */
 #define OUTPUT_NODES_MAX 100

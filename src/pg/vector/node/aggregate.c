@@ -6,7 +6,7 @@
 
 #include "utils/lsyscache.h"
 
-#include "exec/group/group.h"
+#include "engine/group/group.h"
 #include "pg/server/settings.h"
 #include "pg/vector/node/memo.h"
 

@@ -7,8 +7,8 @@
 #ifndef BIFANG_PG_VECTOR_CALLS_H
 #define BIFANG_PG_VECTOR_CALLS_H
 
-#include "exec/operator/call.h"
-#include "exec/window/window.h"
+#include "engine/operator/call.h"
+#include "engine/window/window.h"
 #include "pg/vector/node/internal.h"
 
 typedef struct BifangCall

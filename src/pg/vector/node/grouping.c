@@ -11,7 +11,7 @@
 
 #include "catalog/pg_operator_d.h"
 
-#include "exec/group/group.h"
+#include "engine/group/group.h"
 #include "pg/vector/node/memo.h"
 
 /* Windows ------------------------------------------------------------------------------------- */

@@ -4,10 +4,10 @@
 #ifndef BIFANG_PG_VECTOR_NODE_INTERNAL_H
 #define BIFANG_PG_VECTOR_NODE_INTERNAL_H
 
-#include "exec/join/join.h"
-#include "exec/operator/append.h"
-#include "exec/operator/limit.h"
-#include "exec/operator/scan.h"
+#include "engine/join/join.h"
+#include "engine/operator/append.h"
+#include "engine/operator/limit.h"
+#include "engine/operator/scan.h"
 #include "pg/vector/node/node.h"
 
 extern const BifangNodeKind bifang_aggregate_kind;

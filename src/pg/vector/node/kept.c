@@ -4,7 +4,7 @@
  */
 #include "pg/vector/node/internal.h"
 
-#include "exec/operator/materialize.h"
+#include "engine/operator/materialize.h"
 
 Bitmapset *
 bifang_all_columns(const Plan *plan)

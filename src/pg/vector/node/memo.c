@@ -5,7 +5,7 @@
 
 #include "utils/memutils.h"
 
-#include "exec/operator/digest.h"
+#include "engine/operator/digest.h"
 #include "pg/scan/executor/node.h"
 #include "pg/scan/read/kind.h"
 #include "pg/server/settings.h"

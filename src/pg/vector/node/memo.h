@@ -1,6 +1,6 @@
 /*
  * pg/vector/node/memo.h: the aggregate cache, which keeps an aggregate's groups of each data file
- * (exec/group/memo.h).
+ * (engine/group/memo.h).
  *
  *   aggregate <- projections, and joins that hash their other side <- the scan of a lake table,
  *                                             or an Append <- projections <- such scans and others
@@ -17,7 +17,7 @@
 #ifndef BIFANG_PG_VECTOR_MEMO_H
 #define BIFANG_PG_VECTOR_MEMO_H
 
-#include "exec/group/memo.h"
+#include "engine/group/memo.h"
 #include "pg/scan/read/scan.h"
 #include "pg/vector/node/node.h"
 

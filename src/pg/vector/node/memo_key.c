@@ -6,7 +6,7 @@
 #include "access/xact.h"
 #include "miscadmin.h"
 
-#include "exec/operator/digest.h"
+#include "engine/operator/digest.h"
 #include "pg/scan/read/kind.h"
 #include "pg/server/attempt.h"
 #include "pg/server/settings.h"

@@ -7,7 +7,7 @@
 #include "parser/parsetree.h"
 #include "utils/memutils.h"
 
-#include "exec/operator/rows.h"
+#include "engine/operator/rows.h"
 
 typedef struct Supply
 {

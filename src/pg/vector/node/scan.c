@@ -6,7 +6,7 @@
 
 #include "utils/memutils.h"
 
-#include "exec/compute/numeric.h"
+#include "engine/compute/numeric.h"
 #include "pg/scan/executor/node.h"
 #include "pg/scan/planner/plan.h"
 #include "pg/scan/planner/top.h"

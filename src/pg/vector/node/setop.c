@@ -4,8 +4,8 @@
  */
 #include "pg/vector/node/calls.h"
 
-#include "exec/group/group.h"
-#include "exec/operator/unnest.h"
+#include "engine/group/group.h"
+#include "engine/operator/unnest.h"
 #include "pg/server/version.h"
 
 /* Texts that are padded to different lengths have no common one. */

@@ -3,7 +3,7 @@
  */
 #include "pg/vector/node/internal.h"
 
-#include "exec/sort/sort.h"
+#include "engine/sort/sort.h"
 #include "pg/server/settings.h"
 
 /* Under a limit, the outputs are computed only for the rows that are left. */

@@ -3,7 +3,7 @@
  */
 #include "pg/vector/node/calls.h"
 
-#include "exec/spill/parts.h"
+#include "engine/spill/parts.h"
 #include "pg/server/settings.h"
 
 static List *

@@ -11,7 +11,7 @@
 #include "utils/fmgroids.h"
 #include "utils/lsyscache.h"
 
-#include "exec/operator/unnest.h"
+#include "engine/operator/unnest.h"
 #include "pg/server/version.h"
 
 #define NO_UNNEST "it is no unnest() of one array"

@@ -12,7 +12,7 @@
 #include "utils/timestamp.h"
 #include "utils/typcache.h"
 
-#include "exec/spill/parts.h"
+#include "engine/spill/parts.h"
 #include "pg/server/settings.h"
 #include "pg/subquery/subquery.h"
 

@@ -1,0 +1,115 @@
+/*
+ * engine/compute/array.c: see array.h.
+ */
+#include "engine/compute/array.h"
+
+#define WORD_BYTES 4
+#define HEAD_BYTES 16
+#define DIMENSION_BYTES 8
+#define ELEMENTS_ALIGNMENT 8
+/* The server's own limit. */
+#define ELEMENTS_MAX (((INT64_C(1) << 30) - 1) / 8)
+
+static inline size_t
+aligned(size_t n, size_t alignment)
+{
+	return (n + alignment - 1) & ~(alignment - 1);
+}
+
+BfArrayReader
+bf_array_read(const BfArrayLayout *layout, BfView array)
+{
+	const uint32_t dimensions = bf_load32le(array.ptr);
+	const size_t offset = bf_load32le(array.ptr + WORD_BYTES);
+	const size_t head = HEAD_BYTES + (size_t) dimensions * DIMENSION_BYTES;
+	BfArrayReader r = {.layout = layout, .n = dimensions > 0};
+
+	for (uint32_t d = 0; d < dimensions; d++)
+		r.n *= bf_load32le(array.ptr + HEAD_BYTES - WORD_BYTES + d * WORD_BYTES);
+	r.bitmap = offset != 0 ? array.ptr + head - WORD_BYTES : NULL;
+	r.at = array.ptr + (offset != 0 ? offset : head) - WORD_BYTES;
+	return r;
+}
+
+static BfCell
+number_at(const BfArrayLayout *layout, const uint8_t *at)
+{
+	const int shift = 64 - 8 * layout->length;
+	uint64_t bits = 0;
+	float single;
+
+	memcpy(&bits, at, (size_t) layout->length);
+	if (layout->kind == BF_LANE_INT || shift == 0)
+		return (BfCell){.v.i = (int64_t) (bits << shift) >> shift};
+	memcpy(&single, at, sizeof single);
+	return (BfCell){.v.f = single};
+}
+
+BfCell
+bf_array_next(BfArrayReader *r)
+{
+	const int64_t i = r->next++;
+	const uint8_t *at = r->at;
+	uint32_t head = 0;
+	uint32_t bytes = (uint32_t) r->layout->length;
+
+	if (r->bitmap != NULL && (r->bitmap[i / 8] >> i % 8 & 1) == 0)
+		return (BfCell){.is_null = true};
+	if (r->layout->length < 0)
+	{
+		head = (*at & 1) != 0 ? 1 : WORD_BYTES;
+		bytes = head == 1 ? *at >> 1 : bf_load32le(at) >> 2;
+	}
+	r->at += aligned(bytes, (size_t) r->layout->alignment);
+	return r->layout->kind != BF_LANE_BYTES ? number_at(r->layout, at)
+											: (BfCell){.v.view = {at + head, bytes - head}};
+}
+
+BfStatus
+bf_array_begin(BfArrayWriter *w, const BfArrayLayout *layout, int64_t n, bool has_nulls,
+			   BfBuffer *to, BfError *err)
+{
+	const size_t head = HEAD_BYTES + (n > 0 ? DIMENSION_BYTES : 0);
+	const size_t all = aligned(head + (has_nulls ? ((size_t) n + 7) / 8 : 0), ELEMENTS_ALIGNMENT);
+	const uint32_t words[] = {n > 0, has_nulls ? (uint32_t) all : 0, layout->type, (uint32_t) n, 1};
+
+	if (n > ELEMENTS_MAX)
+		BF_FAIL(err, BF_ERR_LIMIT, "array size exceeds the maximum allowed (%d)",
+				(int) ELEMENTS_MAX);
+	*w = (BfArrayWriter){layout, to, has_nulls ? to->len + head - WORD_BYTES : 0, 0};
+	BF_TRY(bf_buffer_reserve(to, all, err));
+	memset(to->data + to->len, 0, all);
+	memcpy(to->data + to->len, words, head - WORD_BYTES);
+	to->len += all - WORD_BYTES;
+	return BF_OK;
+}
+
+BfStatus
+bf_array_add(BfArrayWriter *w, BfCell cell, BfError *err)
+{
+	const BfArrayLayout *layout = w->layout;
+	const int64_t i = w->next++;
+	const size_t head = layout->length < 0 ? WORD_BYTES : 0;
+	const size_t bytes = head > 0 ? cell.v.view.len : (size_t) layout->length;
+	const size_t padded = aligned(head + bytes, (size_t) layout->alignment);
+	const float single = layout->kind == BF_LANE_FLOAT ? (float) cell.v.f : 0;
+	uint8_t *at;
+
+	if (cell.is_null)
+		return BF_OK;
+	BF_TRY(bf_buffer_reserve(w->to, padded + ELEMENTS_ALIGNMENT, err));
+	at = w->to->data + w->to->len;
+	w->to->len += padded;
+	if (w->bitmap != 0)
+		w->to->data[w->bitmap + (size_t) i / 8] |= (uint8_t) (1 << i % 8);
+	bf_store64le(at + head + bytes, 0);
+	if (head > 0)
+		bf_store32le(at, (uint32_t) (head + bytes) << 2);
+	if (bytes > 0)
+		memcpy(at + head,
+			   layout->kind == BF_LANE_BYTES ? (const void *) cell.v.view.ptr
+			   : layout->kind == BF_LANE_FLOAT && bytes == sizeof single ? (const void *) &single
+																		 : (const void *) &cell.v.i,
+			   bytes);
+	return BF_OK;
+}

@@ -1,0 +1,35 @@
+/*
+ * engine/compute/calendar.h: the fields of BF_OP_CALENDAR.
+ *
+ * A field is taken from days or microseconds since 2000, in the proleptic Gregorian calendar.
+ * Outside the years 1 to 9999 there is BF_ERR_VALUE.
+ */
+#ifndef BF_ENGINE_COMPUTE_CALENDAR_H
+#define BF_ENGINE_COMPUTE_CALENDAR_H
+
+typedef enum BfCalendarField
+{
+	BF_CALENDAR_YEAR,
+	BF_CALENDAR_QUARTER,
+	BF_CALENDAR_MONTH,
+	BF_CALENDAR_DAY,
+	BF_CALENDAR_DOW,	/* Sunday is 0 */
+	BF_CALENDAR_ISODOW, /* Sunday is 7 */
+	BF_CALENDAR_DOY,
+	BF_CALENDAR_WEEK, /* of ISO 8601, as is the next */
+	BF_CALENDAR_ISOYEAR,
+	/* The days until the same day value.v.i months later, or until that month's last. */
+	BF_CALENDAR_DAYS_OF_MONTHS,
+	/* The first day of a period, in days since 2000. */
+	BF_CALENDAR_YEAR_START,
+	BF_CALENDAR_QUARTER_START,
+	BF_CALENDAR_MONTH_START,
+	BF_CALENDAR_WEEK_START,
+	BF_CALENDAR_DAY_START,
+	/* Of microseconds only. */
+	BF_CALENDAR_HOUR,
+	BF_CALENDAR_MINUTE,
+	BF_CALENDAR_MICROSECOND /* of the minute */
+} BfCalendarField;
+
+#endif

@@ -1,0 +1,51 @@
+/*
+ * engine/compute/chunk.h: the batch that operators pass to each other.
+ *
+ * A chunk has up to BF_BATCH_ROWS rows in lanes, and a selection of the rows that count. The values
+ * of the other rows mean nothing, but may be read. No lane is of TRUTH. Whoever gives a chunk owns
+ * its memory, which stays until that one is asked again.
+ */
+#ifndef BF_ENGINE_COMPUTE_CHUNK_H
+#define BF_ENGINE_COMPUTE_CHUNK_H
+
+#include "engine/compute/lane.h"
+
+typedef struct BfChunk
+{
+	int32_t n;
+	int32_t n_selected; /* 0: nothing else has a meaning */
+	const BfLane *lanes;
+	uint64_t rows[BF_VALIDITY_WORDS]; /* no bit is set from n on */
+} BfChunk;
+
+/* The kinds of the lanes of chunks. */
+typedef struct BfShape
+{
+	int32_t n_lanes;
+	const BfLaneKind *kinds;
+} BfShape;
+
+/* Makes a chunk of n rows that all count. */
+static inline void
+bf_chunk_set(BfChunk *c, const BfLane *lanes, int32_t n)
+{
+	c->n = c->n_selected = n;
+	c->lanes = lanes;
+	bf_bits_first(c->rows, n, BF_VALIDITY_WORDS);
+}
+
+/* After its bits have changed. */
+static inline void
+bf_chunk_recount(BfChunk *c)
+{
+	c->n_selected = bf_validity_count(c->rows, c->n);
+}
+
+/* Most operations take time for all rows, so a sparse chunk is better made dense. */
+static inline bool
+bf_chunk_is_sparse(const BfChunk *c)
+{
+	return c->n_selected < c->n / 3;
+}
+
+#endif

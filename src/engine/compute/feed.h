@@ -1,0 +1,84 @@
+/*
+ * engine/compute/feed.h: the vectors of a batch as the inputs of a program.
+ *
+ * Only values that need no conversion are taken: of the expected type, in range, valid as text.
+ * What becomes of others, an error or another value, is for the caller to find out.
+ */
+#ifndef BF_ENGINE_COMPUTE_FEED_H
+#define BF_ENGINE_COMPUTE_FEED_H
+
+#include "engine/compute/expr.h"
+#include "engine/compute/array.h"
+
+/* What bytes must be. Texts have no zero byte. */
+typedef enum BfFeedBytes
+{
+	BF_FEED_BINARY,
+	BF_FEED_ASCII,
+	BF_FEED_UTF8,
+	BF_FEED_JSON,	 /* in UTF-8 */
+	BF_FEED_NUMERIC, /* they are made of decimals or of their texts (numeric.h) */
+	BF_FEED_ARRAY	 /* they are made of lists (array.h) */
+} BfFeedBytes;
+
+/* What is taken for one input. */
+typedef struct BfFeedRule
+{
+	uint64_t kinds; /* a bit for each BfKind; 0: nothing is */
+	int64_t low;	/* INT: the range, once `plus` has been added */
+	int64_t high;
+	int64_t plus;
+	int32_t scale; /* DECIMAL: exactly; -1: any */
+	int32_t precision_max;
+	BfFeedBytes bytes;
+	uint32_t text_bytes_max;
+	BfLaneKind kind;
+	int32_t vector; /* of the batch */
+	bool
+		overflows; /* INT: the next input is its overflow lane (numeric.h), and is loaded with it */
+	BfArrayLayout array;
+} BfFeedRule;
+
+typedef struct BfFeedInput
+{
+	BfFeedRule rule;
+	BfLaneRoom room;
+	/* The dictionary that came last. Readers count their epochs each for itself. */
+	const BfVector *dict;
+	uint64_t dict_epoch;
+	uint64_t epoch;
+	bool dict_plain;
+	BfArena *made;	 /* of bytes that the feed has made; NULL before the first */
+	BfView *entries; /* made of the dictionary */
+	BfBuffer *arrays;
+} BfFeedInput;
+
+typedef struct BfFeed
+{
+	BfArena *arena;
+	BfProgram *program; /* borrowed; may be NULL */
+	int32_t n_inputs;
+	BfFeedInput *inputs;
+	BfLane *lanes;
+	int64_t reader;					  /* whose batch came last */
+	int32_t n;						  /* the length of the lanes ... */
+	uint64_t rows[BF_VALIDITY_WORDS]; /* ... and which of their rows count */
+	const uint16_t *list;			  /* which rows of the batch they are; NULL: the same */
+	uint16_t *list_room;
+} BfFeed;
+
+extern BfStatus bf_feed_new(BfArena *a, BfProgram *p, const BfFeedRule *rules, int32_t n,
+							BfFeed **out, BfError *err) BF_MUST_CHECK;
+extern bool bf_feed_takes(const BfFeedRule *rule, BfType type);
+
+/* Begins the program's next batch, with lanes of the rows that count. `reader`: any number that
+ * tells readers apart. Each input has to be loaded then, or its lane filled by the caller. */
+extern void bf_feed_begin(BfFeed *f, const BfBatch *b, int64_t reader);
+extern bool bf_feed_load(BfFeed *f, const BfBatch *b, int32_t input);
+/* The same, but where most rows count, the others stay in the lanes, so nothing moves. A load may
+ * then fail for a row that does not count. */
+extern void bf_feed_begin_in_place(BfFeed *f, const BfBatch *b, int64_t reader);
+/* Begins so, and loads all inputs. */
+extern bool bf_feed_batch(BfFeed *f, const BfBatch *b, int64_t reader);
+
+#endif

@@ -1,0 +1,12 @@
+/*
+ * engine/compute/feed_internal.h: what the files of feed.h share.
+ */
+#ifndef BF_ENGINE_COMPUTE_FEED_INTERNAL_H
+#define BF_ENGINE_COMPUTE_FEED_INTERNAL_H
+
+#include "engine/compute/feed.h"
+
+/* Loads a lane whose bytes the vector does not have: numerics, an overflow lane, or arrays. */
+extern bool bfi_feed_make(BfFeed *f, int32_t input, const BfVector *v);
+
+#endif

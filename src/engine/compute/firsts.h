@@ -1,0 +1,22 @@
+/*
+ * engine/compute/firsts.h: which rows may be among the first N of their group; see top.h.
+ *
+ * When the groups fill their memory they are forgotten, which only lets more rows pass.
+ */
+#ifndef BF_ENGINE_COMPUTE_FIRSTS_H
+#define BF_ENGINE_COMPUTE_FIRSTS_H
+
+#include "engine/compute/groups.h"
+#include "engine/compute/top.h"
+
+typedef struct BfFirsts BfFirsts;
+
+/* `order` needs no heap. */
+extern BfStatus bf_firsts_new(BfArena *a, const BfTop *order, int32_t n_keys, size_t bytes_max,
+							  BfFirsts **out, BfError *err) BF_MUST_CHECK;
+/* Sees the rows whose bits are set, and clears those that are out. */
+extern BfStatus bf_firsts_narrow(BfFirsts *f, const BfLane *const *group_keys, const BfLane *key,
+								 int32_t n, uint64_t *rows, BfError *err) BF_MUST_CHECK;
+extern void bf_firsts_forget(BfFirsts *f);
+
+#endif

@@ -1,0 +1,73 @@
+/*
+ * engine/compute/float_sum.h: PostgreSQL's steps for sums and variances of floats.
+ *
+ * A step returns false if finite values have led to an infinite one, which is an error.
+ */
+#ifndef BF_ENGINE_COMPUTE_FLOAT_SUM_H
+#define BF_ENGINE_COMPUTE_FLOAT_SUM_H
+
+#include <errno.h>
+#include <math.h>
+
+#include "base/status.h"
+
+static inline BfStatus
+bf_float_overflow(BfError *err)
+{
+	const BfStatus status = bf_error(err, BF_ERR_VALUE, "value out of range: overflow");
+
+	err->sys_errno = ERANGE;
+	return bf_failed_(status);
+}
+
+static inline bool
+bf_float_sum_add(double *sum, double x, bool single)
+{
+	const double before = *sum;
+
+	*sum = single ? (float) (before + x) : before + x;
+	return BF_LIKELY(!isinf(*sum)) || isinf(before) || isinf(x);
+}
+
+/* Some values, by their number, their sum and the sum of their squared deviations. */
+typedef struct BfSpread
+{
+	double n;
+	double sum;
+	double deviations;
+} BfSpread;
+
+/* How far the means of the two lie apart, times both their numbers. */
+static inline double
+bf_spread_gap(BfSpread s, BfSpread more)
+{
+	return more.n == 1 ? more.sum * (s.n + 1) - (s.sum + more.sum)
+					   : more.sum * s.n - s.sum * more.n;
+}
+
+/* `between` is what the gap adds to the deviations. */
+static inline bool
+bf_spread_add(BfSpread *s, BfSpread more, double between)
+{
+	const BfSpread before = *s;
+
+	s->n += more.n;
+	s->sum += more.sum;
+	s->deviations =
+		before.n > 0 ? before.deviations + (more.deviations + between) : more.deviations;
+	if (BF_LIKELY(isfinite(s->sum) && !isinf(s->deviations)))
+		return true;
+	s->deviations = NAN;
+	return !isfinite(before.sum) || !isfinite(more.sum);
+}
+
+/* The method of Youngs and Cramer. */
+static inline bool
+bf_spread_merge(BfSpread *s, BfSpread more)
+{
+	const double gap = bf_spread_gap(*s, more);
+
+	return bf_spread_add(s, more, gap * gap / ((s->n + more.n) * s->n * more.n));
+}
+
+#endif

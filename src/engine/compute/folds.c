@@ -1,0 +1,178 @@
+/*
+ * engine/compute/folds.c: the folds of spreads and of numerics; see aggregate.h.
+ */
+#include "engine/compute/aggregate_internal.h"
+#include "engine/compute/float_sum.h"
+#include "engine/compute/numeric.h"
+
+#define PAIRED_FOLDS 3
+
+/* Spreads ------------------------------------------------------------------------------------- */
+
+static inline BfSpread
+spread_of_group(const BfiFold *f, uint32_t group, double n)
+{
+	return (BfSpread){n, BFI_RESULTS(f)[group].f,
+					  ((const double *) (void *) f->extras->data)[group]};
+}
+
+static inline void
+store_spread(const BfiFold *f, uint32_t group, BfSpread s)
+{
+	BFI_RESULTS(f)[group].f = s.sum;
+	((double *) (void *) f->extras->data)[group] = s.deviations;
+}
+
+static inline BfSpread
+spread_of_row(const BfAggregate *g, const BfiFold *f, const BfStates *states, int64_t row)
+{
+	BfFolded r;
+	int64_t n;
+
+	if (states == NULL)
+		return (BfSpread){1, f->values->data.floats[row], 0};
+	n = bf_states_result(states, (int32_t) row, (int32_t) (f - g->folds), &r);
+	return (BfSpread){(double) n, r.f, r.deviations};
+}
+
+static inline bool
+add_pair(const BfAggregate *g, const BfiFold *f, const BfStates *states, int64_t row, double before)
+{
+	const uint32_t group = g->ids[row];
+	BfSpread own[PAIRED_FOLDS];
+	BfSpread more[PAIRED_FOLDS];
+	double gaps[2];
+	double scale;
+	bool fits = true;
+
+	for (int k = 0; k < PAIRED_FOLDS; k++)
+	{
+		own[k] = spread_of_group(f + k, group, before);
+		more[k] = spread_of_row(g, f + k, states, row);
+	}
+	gaps[0] = bf_spread_gap(own[0], more[0]);
+	gaps[1] = bf_spread_gap(own[1], more[1]);
+	scale = 1.0 / ((before + more->n) * before * more->n);
+	for (int k = 0; k < 2; k++)
+		fits &= bf_spread_add(&own[k], more[k], gaps[k] * gaps[k] * scale);
+	own[2].deviations = before > 0
+							? own[2].deviations + (more[2].deviations + gaps[0] * gaps[1] * scale)
+							: more[2].deviations;
+	if (isnan(own[0].deviations) || isnan(own[1].deviations))
+		own[2].deviations = NAN;
+	for (int k = 0; k < PAIRED_FOLDS; k++)
+		store_spread(f + k, group, own[k]);
+	return fits;
+}
+
+static inline bool
+add_single(const BfiFold *f, uint32_t group, double before, BfSpread more)
+{
+	BfSpread own = spread_of_group(f, group, before);
+	const bool fits = bf_spread_merge(&own, more);
+
+	store_spread(f, group, own);
+	return fits;
+}
+
+/* A group's values are its rows less the missed ones, so for the moment each value makes those
+ * fewer. The first of three paired folds does the work of all. */
+BfStatus
+bfi_aggregate_fold_spread(BfAggregate *g, BfiFold *f, const BfStates *states, int32_t n,
+						  BfError *err)
+{
+	const int64_t *counts = BFI_COUNTS(g->counts);
+	int64_t taken[BF_BATCH_ROWS];
+	int64_t *missed;
+	bool fits = true;
+
+	if ((g->what.folds[f - g->folds].flags & BF_FOLD_FOLLOWS) != 0)
+		return BF_OK;
+	BF_TRY(bf_buffer_grow(f->missed, g->counts->len, err));
+	missed = BFI_COUNTS(f->missed);
+	for (int32_t w = 0; w < bf_lane_words(n); w++)
+		for (uint64_t left = f->rows[w]; left != 0; left &= left - 1)
+		{
+			const int32_t i = w * 64 + __builtin_ctzll(left);
+			const uint32_t group = g->ids[i];
+			const double before = (double) (counts[group] - missed[group]);
+			const BfSpread more = spread_of_row(g, f, states, i);
+
+			if (more.n > 0)
+				fits &= f->kind == BF_FOLD_PAIRED ? add_pair(g, f, states, i, before)
+												  : add_single(f, group, before, more);
+			missed[group] -= taken[i] = (int64_t) more.n;
+		}
+	BF_EACH_ROW(f->rows, n, missed[g->ids[i]] += taken[i]);
+	return fits ? BF_OK : bf_float_overflow(err);
+}
+
+/* Numerics ------------------------------------------------------------------------------------ */
+
+static BfStatus
+compare_numerics(const BfCollation *c, BfView a, BfView b, int *order, BfError *err)
+{
+	(void) c;
+	(void) err;
+	*order = bf_numeric_compare(a, b);
+	return BF_OK;
+}
+
+const BfCollation bf_numeric_order = {compare_numerics, false};
+
+static BfStatus
+grow_sums(const BfAggregate *g, const BfiFold *f, BfNumericSum **out, BfError *err)
+{
+	BF_TRY(bf_buffer_grow(f->results, g->counts->len / sizeof(int64_t) * sizeof **out, err));
+	*out = (BfNumericSum *) (void *) f->results->data;
+	return BF_OK;
+}
+
+/* The groups get room for their sums only when a value comes. */
+BfStatus
+bfi_aggregate_fold_numerics(BfAggregate *g, BfiFold *f, int32_t n, BfError *err)
+{
+	BfNumericSum *sums;
+
+	if (bf_lane_is_absent(f->values))
+		return BF_OK;
+	BF_TRY(grow_sums(g, f, &sums, err));
+	for (int32_t w = 0; w < bf_lane_words(n); w++)
+		for (uint64_t left = f->rows[w] & bf_lane_valid(f->values, w); left != 0; left &= left - 1)
+		{
+			const int32_t i = w * 64 + __builtin_ctzll(left);
+
+			BF_TRY(bf_numeric_sum_add(g->texts, &sums[g->ids[i]], bf_lane_view(f->values, i), err));
+		}
+	return BF_OK;
+}
+
+BfStatus
+bfi_aggregate_numerics(BfAggregate *g, BfiFold *f, uint32_t first, int32_t n, BfLane *out,
+					   BfError *err)
+{
+	BfNumericSum *sums;
+	BfView *views;
+	uint8_t *room;
+
+	*out = bf_lane_nulls(BF_LANE_BYTES);
+	if (f->results->len == 0)
+		return BF_OK;
+	BF_TRY(grow_sums(g, f, &sums, err));
+	if (f->shown == NULL)
+		BF_TRY(bf_arena_child(g->home, "sums", SIZE_MAX, &f->shown, err));
+	bf_arena_reset(f->shown);
+	BF_NEW(f->shown, views, n, err);
+	BF_NEW_RAW(f->shown, room, n * BF_NUMERIC_BYTES, err);
+	for (int32_t i = 0; i < n; i++, room += BF_NUMERIC_BYTES)
+	{
+		const BfNumericSum *sum = &sums[first + (uint32_t) i];
+
+		bf_validity_set(f->rows, i, sum->any);
+		if (sum->any)
+			BF_TRY(bf_numeric_sum_result(f->shown, sum, room, &views[i], err));
+	}
+	if (bf_bits_next(f->rows, n, 0) >= 0)
+		*out = (BfLane){BF_LANE_BYTES, f->rows, .data.views = views};
+	return BF_OK;
+}

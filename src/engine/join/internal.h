@@ -1,0 +1,134 @@
+/*
+ * engine/join/internal.h: what the files of join.h share.
+ *
+ *   join.c (the operator) --> build.c (its sink), partitions.c --> probe.c --> table.c, find.c
+ */
+#ifndef BF_ENGINE_JOIN_INTERNAL_H
+#define BF_ENGINE_JOIN_INTERNAL_H
+
+#include "engine/join/table.h"
+#include "engine/spill/parts.h"
+
+/* Keys ---------------------------------------------------------------------------------------- */
+
+static inline const BfColumn *
+bfi_join_key_column(const BfJoinTable *t, int32_t key)
+{
+	return &t->columns->list[t->how->build_keys[key]];
+}
+
+static inline bool
+bfi_join_has_integer_key(const BfJoinTable *t)
+{
+	return t->how->n_keys == 1 && bfi_join_key_column(t, 0)->kind == BF_LANE_INT;
+}
+
+static inline uint64_t
+bfi_join_distance(const BfJoinTable *t, int64_t key)
+{
+	return (uint64_t) key - (uint64_t) t->low;
+}
+
+static inline uint32_t
+bfi_join_tag(const BfJoinTable *t, int64_t hash)
+{
+	return (uint32_t) ((uint64_t) hash >> 32) & ~t->row_mask;
+}
+
+static inline bool
+bfi_join_key_equals(const BfColumn *c, uint32_t stored, const BfLane *key, int64_t row)
+{
+	return c->kind == BF_LANE_BYTES
+			   ? bf_view_equal(bf_column_view(c, stored), bf_lane_view(key, row))
+			   : bf_load64le(bf_column_words(c) + stored) == bf_load64le(key->data.ints + row);
+}
+
+/* The slot of the row's key, or else a free one. */
+static inline uint32_t *
+bfi_join_slot(const BfJoinTable *t, int64_t hash, const BfLane *const *keys, int64_t row)
+{
+	for (uint64_t at = (uint64_t) hash;; at++)
+	{
+		uint32_t *slot = &t->slots[at & (t->n_slots - 1)];
+		bool same = (*slot & ~t->row_mask) == bfi_join_tag(t, hash);
+
+		for (int32_t k = 0; *slot != 0 && same && k < t->how->n_keys; k++)
+			same =
+				bfi_join_key_equals(bfi_join_key_column(t, k), *slot & t->row_mask, keys[k], row);
+		if (*slot == 0 || same)
+			return slot;
+	}
+}
+
+/* build.c: the sink of the build side. ------------------------------------------------------- */
+
+/* Partitions of one side, from all its writers. */
+typedef struct BfiJoinSide
+{
+	BfPartsShape shape;
+	BfParts *list[BF_SLOTS_MAX];
+	int32_t n;
+} BfiJoinSide;
+
+typedef struct BfiJoinBuild
+{
+	BfOperator op;
+	const BfJoining *how;
+	/* Of the run. */
+	BfJoinTable *table;
+	size_t held_bytes;	 /* of the budget */
+	bool failed;		 /* the table may have half a chunk; that worker has the error */
+	atomic_bool spilled; /* the rows are in `side` instead */
+	BfiJoinSide side;
+	BfHashFilter hashes; /* of the spilled rows' keys */
+	atomic_bool has_rows;
+	atomic_bool has_null_key;
+	int32_t n_filters;
+	BfRuntimeFilter *filters; /* by key */
+} BfiJoinBuild;
+
+extern BfStatus bfi_join_build_new(BfOperator *input, const BfJoining *how, BfiJoinBuild **out,
+								   BfError *err) BF_MUST_CHECK;
+
+/* probe.c: joins chunks with one table. ------------------------------------------------------ */
+
+typedef struct BfiProber BfiProber;
+
+/* For a partition that is joined with one part of its table after another. */
+typedef struct BfiJoinPass
+{
+	uint64_t *matched; /* the chunk's rows that have had a match; it is updated. NULL: one pass. */
+	bool is_last;
+} BfiJoinPass;
+
+extern BfStatus bfi_prober_new(BfArena *a, BfOperator *join, const BfiJoinBuild *build,
+							   BfiProber **out, BfError *err) BF_MUST_CHECK;
+/* The chunk must stay until all its results are given. */
+extern BfStatus bfi_prober_begin(BfiProber *p, const BfJoinTable *t, const BfChunk *chunk,
+								 BfiJoinPass pass, BfError *err) BF_MUST_CHECK;
+/* *out = NULL: all results are given. */
+extern BfStatus bfi_prober_next(BfiProber *p, const BfChunk **out, BfError *err) BF_MUST_CHECK;
+/* After all probes: gives rows of the table by themselves, from *row on and before `end`. */
+extern BfStatus bfi_prober_build_rows(BfiProber *p, const BfJoinTable *t, int64_t *row, int64_t end,
+									  const BfChunk **out, BfError *err) BF_MUST_CHECK;
+
+/* partitions.c: joins one partition of both sides. ------------------------------------------- */
+
+typedef struct BfiPartJoiner BfiPartJoiner;
+
+extern BfStatus
+bfi_part_joiner_new(BfArena *a, const BfiJoinBuild *build, const BfiJoinSide *probe,
+					BfiProber *prober, BfiPartJoiner **out, BfError *err) BF_MUST_CHECK;
+extern void bfi_part_joiner_begin(BfiPartJoiner *j, int32_t part);
+/* *out = NULL at the partition's end. */
+extern BfStatus
+bfi_part_joiner_next(BfiPartJoiner *j, const BfChunk **out, BfError *err) BF_MUST_CHECK;
+
+/* Does a row of the probe side without a match come out? */
+static inline bool
+bfi_join_keeps_unmatched(const BfJoining *how)
+{
+	return how->probe_rows == BF_JOIN_UNMATCHED || how->probe_rows == BF_JOIN_MARKED;
+}
+
+#endif

@@ -1,0 +1,77 @@
+/*
+ * engine/join/join.h: the hash join.
+ *
+ * All rows of the build side go into a table, and the rows of the probe side look for their matches
+ * there. A match has equal keys and passes the test. Keys are equal when their bits are, and NULL
+ * equals nothing. Without keys, all pairs are tested.
+ *
+ *   SQL                     pairs   probe_rows   build_rows
+ *   inner                   yes
+ *   left, right, full       yes     UNMATCHED    UNMATCHED     (either or both)
+ *   semi, anti              no      MATCHED or UNMATCHED, on the side that is returned
+ *   IN or EXISTS as a value no      MARKED
+ *
+ * If the table outgrows the budget, both sides are divided into partitions by their keys, and each
+ * pair of partitions is a task.
+ */
+#ifndef BF_ENGINE_JOIN_JOIN_H
+#define BF_ENGINE_JOIN_JOIN_H
+
+#include "engine/operator/evaluator.h"
+
+#define BF_JOIN_KEYS_MAX 16
+/* As a lane of the probe side: 1 if the row has a match, else 0. */
+#define BF_JOIN_MARK (-1)
+#define BF_JOIN_NO_LANE (-2)
+
+/* The rows of one side that come out by themselves, with NULLs for the other side. */
+typedef enum BfJoinRows
+{
+	BF_JOIN_NONE,
+	BF_JOIN_MATCHED,
+	BF_JOIN_UNMATCHED,
+	BF_JOIN_MARKED /* all */
+} BfJoinRows;
+
+typedef struct BfJoinLane
+{
+	bool of_build;
+	int32_t lane;
+} BfJoinLane;
+
+/* The test implies `start <= at_most` and `reach >= at_least`, where start and reach are lanes of
+ * the build side. Each key's rows are then sorted by start, and searched. The lanes are INT or
+ * FLOAT. Either bound may be BF_JOIN_NO_LANE. */
+typedef struct BfJoinRange
+{
+	int32_t start;
+	int32_t at_most;
+	int32_t reach;
+	int32_t at_least;
+} BfJoinRange;
+
+/* All of it is borrowed. */
+typedef struct BfJoining
+{
+	bool pairs;
+	BfJoinRows probe_rows;
+	BfJoinRows build_rows;
+	int32_t n_keys;
+	const int32_t *probe_keys; /* lanes */
+	const int32_t *build_keys;
+	int32_t n_outputs;
+	const BfJoinLane *outputs;
+	int32_t n_tested;
+	const BfJoinLane *tested; /* the inputs of the test */
+	BfEvaluation test;
+	const BfJoinRange *range; /* may be NULL */
+	bool null_aware;   /* the mark is NULL where IN is: no match, but a NULL key on either side */
+	bool keeps_table;  /* the build side's rows are the same in each run */
+	bool never_spills; /* the probe side must keep its order, whatever the table takes */
+	double build_rows_expected;
+} BfJoining;
+
+extern BfStatus bf_join_new(BfOperator *probe, BfOperator *build, const BfJoining *how,
+							BfOperator **out, BfError *err) BF_MUST_CHECK;
+
+#endif

@@ -1,0 +1,23 @@
+/*
+ * engine/operator/append.h: the rows of several inputs, one input after another.
+ *
+ * The tasks of different inputs can run at once, so many small partitions use threads as one table
+ * does.
+ */
+#ifndef BF_ENGINE_OPERATOR_APPEND_H
+#define BF_ENGINE_OPERATOR_APPEND_H
+
+#include "engine/pipeline/operator.h"
+
+/* The host's pruning of partitions. */
+typedef struct BfInputChoice
+{
+	/* Called at each start. Sets a flag for each input that has no row. */
+	BfStatus (*prune)(struct BfInputChoice *c, bool *pruned, BfError *err);
+} BfInputChoice;
+
+/* The inputs have this shape, which is borrowed. `choice` is borrowed too, and may be NULL. */
+extern BfStatus bf_append_new(BfEngine *e, BfOperator *const *inputs, int32_t n, BfShape shape,
+							  BfInputChoice *choice, BfOperator **out, BfError *err) BF_MUST_CHECK;
+
+#endif

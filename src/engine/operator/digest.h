@@ -1,0 +1,24 @@
+/*
+ * engine/operator/digest.h: passes rows on, and sums up their hashes.
+ *
+ * Two runs with the same rows, in any order, have the same digest.
+ */
+#ifndef BF_ENGINE_OPERATOR_DIGEST_H
+#define BF_ENGINE_OPERATOR_DIGEST_H
+
+#include "engine/pipeline/operator.h"
+
+/* Beyond so many rows it stops hashing, and the sums mean nothing. */
+#define BF_DIGEST_ROWS_MAX 200000
+
+typedef struct BfDigest
+{
+	_Atomic int64_t rows;
+	_Atomic uint64_t sums[2];
+} BfDigest;
+
+/* `digest` is borrowed, and begins anew with each run. */
+extern BfStatus
+bf_digest_new(BfOperator *input, BfDigest *digest, BfOperator **out, BfError *err) BF_MUST_CHECK;
+
+#endif

@@ -1,0 +1,21 @@
+/*
+ * engine/operator/materialize.h: rows that are computed once and read several times, as a CTE's
+ * are.
+ *
+ * If the first reader needs all rows, threads compute them at once. Otherwise they are computed
+ * only as far as any reader has come.
+ */
+#ifndef BF_ENGINE_OPERATOR_MATERIALIZE_H
+#define BF_ENGINE_OPERATOR_MATERIALIZE_H
+
+#include "engine/pipeline/operator.h"
+
+/* It keeps its rows as long as the engine, and is read only through readers. */
+extern BfStatus
+bf_materialize_new(BfOperator *input, bool in_order, BfOperator **out, BfError *err) BF_MUST_CHECK;
+
+/* A source of the listed lanes. The list is borrowed. */
+extern BfStatus bf_materialized_reader_new(BfOperator *materialize, const int32_t *lanes, int32_t n,
+										   BfOperator **out, BfError *err) BF_MUST_CHECK;
+
+#endif

@@ -1,0 +1,300 @@
+/*
+ * engine/operator/scan.c: see scan.h.
+ */
+#include "engine/operator/scan.h"
+
+#include "base/owner.h"
+#include "engine/pipeline/engine.h"
+
+typedef struct Scan
+{
+	BfOperator op;
+	BfScanning how;
+	int32_t *outputs;		 /* 0, 1, 2 and so on */
+	const BfFeedRule *rules; /* of the run, as is the next */
+	int64_t n_tasks;
+} Scan;
+
+typedef struct State
+{
+	BfState state;
+	const Scan *scan;
+	BfFeed *feed;
+	BfEvaluator *evaluator;
+	BfArena *bytes; /* of converted values */
+	bool *loaded;	/* by input */
+	BfTask *task;
+	const BfBatch *batch;				 /* the reader's */
+	uint64_t pending[BF_VALIDITY_WORDS]; /* its rows that are still to be given */
+	int32_t n_pending;
+	int32_t rows_max; /* of a chunk; less where converted values are large */
+	bool too_large;
+	BfBatch narrowed; /* the batch with the rows of the feed */
+	uint64_t selected[BF_VALIDITY_WORDS];
+	BfChunk chunk;
+} State;
+
+static BfStatus
+start(BfOperator *op, BfError *err)
+{
+	Scan *scan = (Scan *) op;
+
+	return scan->how.supply->start(scan->how.supply, op->filters, op->n_filters, &scan->rules, err);
+}
+
+static BfStatus
+next_task(BfOperator *op, BfDemand demand, BfTask *task, BfError *err)
+{
+	Scan *scan = (Scan *) op;
+
+	BF_TRY(scan->how.supply->open(scan->how.supply, demand, task, err));
+	task->source = task->data != NULL ? op : NULL;
+	task->number = ++scan->n_tasks;
+	return BF_OK;
+}
+
+static BfStatus
+begin(BfOperator *op, BfState *state, BfError *err)
+{
+	const Scan *scan = (const Scan *) op;
+	State *s = (State *) state;
+
+	s->scan = scan;
+	BF_NEW(state->arena, s->loaded, scan->how.inputs.n_lanes, err);
+	BF_TRY(bf_arena_child(state->arena, "converted values", SIZE_MAX, &s->bytes, err));
+	if (scan->how.test.has_condition)
+		BF_TRY(bf_evaluator_new(state->arena, &scan->how.test, &op->count, &s->evaluator, err));
+	return bf_feed_new(state->arena, NULL, scan->rules, scan->how.inputs.n_lanes, &s->feed, err);
+}
+
+/* Lanes --------------------------------------------------------------------------------------- */
+
+/* Begins the feed anew, with the rows in s->selected. */
+static void
+feed_selected(State *s, bool in_place)
+{
+	BF_ASSERT(s->batch != NULL);
+	s->narrowed = *s->batch;
+	s->narrowed.n_selected = bf_validity_count(s->selected, s->batch->n_rows);
+	s->narrowed.selected = s->narrowed.n_selected < s->batch->n_rows ? s->selected : NULL;
+	(in_place ? bf_feed_begin_in_place : bf_feed_begin)(s->feed, &s->narrowed, s->task->number);
+	memset(s->loaded, 0, (size_t) s->feed->n_inputs * sizeof *s->loaded);
+	s->chunk.n = s->feed->n;
+	s->chunk.n_selected = s->narrowed.n_selected;
+	s->chunk.lanes = s->feed->lanes;
+	memcpy(s->chunk.rows, s->feed->rows, sizeof s->chunk.rows);
+}
+
+/* Leaves out the rows that no longer count. All lanes must then be loaded again. */
+static void
+compact(State *s)
+{
+	const uint16_t *list = s->feed->list;
+
+	memset(s->selected, 0, sizeof s->selected);
+	if (list == NULL)
+		memcpy(s->selected, s->chunk.rows, (size_t) bf_lane_words(s->chunk.n) * sizeof(uint64_t));
+	else
+		BF_EACH_ROW(s->chunk.rows, s->chunk.n, bf_validity_set(s->selected, list[i], true));
+	feed_selected(s, false);
+}
+
+typedef struct Request
+{
+	BfScanSupply *supply;
+	BfScanConversion conversion;
+} Request;
+
+static BfStatus
+convert_on_owner(void *arg, BfError *err)
+{
+	Request *r = arg;
+
+	return r->supply->convert(r->supply, &r->conversion, err);
+}
+
+/* The host converts only rows that count, since a value may be an error. */
+static BfStatus
+load(State *s, const int32_t *inputs, int32_t n, BfError *err)
+{
+	if (bf_chunk_is_sparse(&s->chunk))
+		compact(s);
+	for (int32_t i = 0; i < n && !s->too_large; i++)
+	{
+		const int32_t input =
+			inputs[i] - (inputs[i] > 0 && s->scan->rules[inputs[i] - 1].overflows);
+		Request r = {s->scan->how.supply,
+					 {s->task->data, &s->narrowed, s->feed, input, s->bytes, false}};
+
+		if (s->loaded[input] || (s->loaded[input] = bf_feed_load(s->feed, &s->narrowed, input)))
+			continue;
+		if (s->chunk.n_selected < s->chunk.n)
+		{
+			compact(s);
+			i = -1;
+			continue;
+		}
+		BF_TRY(bf_owner_call(convert_on_owner, &r, err));
+		s->loaded[input] = true;
+		s->too_large = r.conversion.too_large;
+	}
+	return BF_OK;
+}
+
+/* Rows ---------------------------------------------------------------------------------------- */
+
+/* The filter that has let the fewest rows pass goes first. */
+static BfStatus
+apply_filters(State *s, BfOperator *op, BfError *err)
+{
+	BfFilterTrial *trials = s->state.trials;
+	const int32_t before = s->chunk.n_selected;
+	int32_t order[BF_FILTERS_MAX];
+	int32_t n = 0;
+
+	for (int32_t i = 0; i < op->n_filters; i++)
+	{
+		int32_t at = n;
+
+		if (!bf_filter_trial_is_due(&trials[i]))
+			continue;
+		for (n++; at > 0 && trials[order[at - 1]].passed > trials[i].passed; at--)
+			order[at] = order[at - 1];
+		order[at] = i;
+	}
+	for (int32_t i = 0; i < n && s->chunk.n_selected > 0; i++)
+	{
+		const BfLaneFilter *f = &op->filters[order[i]];
+
+		BF_TRY(load(s, &f->lane, 1, err));
+		if (s->too_large)
+			return BF_OK;
+		bf_runtime_filter_narrow(f->filter, &s->feed->lanes[f->lane], &trials[order[i]], &s->chunk);
+	}
+	if (before != s->chunk.n_selected)
+		op->count.filtered_rows += before - s->chunk.n_selected;
+	return BF_OK;
+}
+
+static BfStatus
+make_chunk(State *s, BfOperator *op, BfError *err)
+{
+	const BfScanning *how = &s->scan->how;
+
+	bf_arena_reset(s->bytes);
+	s->too_large = false;
+	feed_selected(s, true);
+	BF_TRY(apply_filters(s, op, err));
+	if (s->evaluator != NULL && s->chunk.n_selected > 0)
+	{
+		BF_TRY(load(s, how->tested, how->n_tested, err));
+		if (!s->too_large)
+			BF_TRY(bf_evaluate(s->evaluator, &s->chunk, NULL, err));
+	}
+	return s->chunk.n_selected > 0 ? load(s, s->scan->outputs, how->n_outputs, err) : BF_OK;
+}
+
+static void
+count_unseen(const Scan *scan, const BfBatch *b)
+{
+	const BfScanning *how = &scan->how;
+
+	how->unseen->rows += b->n_unseen;
+	for (int32_t i = 0; b->unseen_nulls != NULL && i < how->n_outputs; i++)
+		if (how->unseen_numbers[i] >= 0)
+			how->unseen->nulls[how->unseen_numbers[i]] += b->unseen_nulls[scan->rules[i].vector];
+}
+
+static BfStatus
+read_batch(State *s, BfError *err)
+{
+	BfScanPiece *piece = s->task->data;
+
+	s->scan->how.supply->narrow(s->scan->how.supply, piece);
+	BF_TRY(piece->reader->next(piece->reader, &s->batch, err));
+	if (s->batch == NULL)
+		return BF_OK;
+	if (s->batch->n_unseen > 0 && s->scan->how.unseen != NULL)
+		count_unseen(s->scan, s->batch);
+	s->state.rows += s->batch->n_unseen;
+	s->n_pending = bf_batch_n(s->batch);
+	s->rows_max = BF_BATCH_ROWS;
+	if (s->batch->selected != NULL)
+		memcpy(s->pending, s->batch->selected, sizeof s->pending);
+	else
+		bf_bits_first(s->pending, s->batch->n_rows, BF_VALIDITY_WORDS);
+	return BF_OK;
+}
+
+/* Sets `taken` to the first pending rows, and returns their number. */
+static int32_t
+first_pending(const State *s, uint64_t *taken)
+{
+	int32_t n = 0;
+
+	BF_ASSERT(s->batch != NULL);
+	memcpy(taken, s->pending, sizeof s->pending);
+	if (s->n_pending <= s->rows_max)
+		return s->n_pending;
+	BF_EACH_ROW(s->pending, s->batch->n_rows,
+				bf_validity_set(taken, (int32_t) i, n++ < s->rows_max));
+	return s->rows_max;
+}
+
+static BfStatus
+next(BfOperator *op, BfState *state, BfTask *task, const BfChunk **out, BfError *err)
+{
+	State *s = (State *) state;
+	uint64_t taken[BF_VALIDITY_WORDS];
+	int32_t n;
+
+	BF_TRY(bf_evaluator_check(s->evaluator, err));
+	s->task = task;
+	if (s->n_pending == 0)
+		BF_TRY(read_batch(s, err));
+	*out = s->batch == NULL ? NULL : &bf_empty_chunk;
+	if (s->n_pending == 0)
+		return BF_OK;
+	n = first_pending(s, taken);
+	memcpy(s->selected, taken, sizeof taken);
+	BF_TRY(make_chunk(s, op, err));
+	if (s->too_large)
+	{
+		s->rows_max = (n + 1) / 2;
+		return BF_OK;
+	}
+	for (int32_t w = 0; w < BF_VALIDITY_WORDS; w++)
+		s->pending[w] &= ~taken[w];
+	s->n_pending -= n;
+	*out = &s->chunk;
+	return BF_OK;
+}
+
+static void
+end_task(BfOperator *op, BfTask *task)
+{
+	((Scan *) op)->how.supply->close(((Scan *) op)->how.supply, task->data);
+}
+
+static void
+stop(BfOperator *op)
+{
+	((Scan *) op)->how.supply->stop(((Scan *) op)->how.supply);
+}
+
+BfStatus
+bf_scan_new(BfEngine *e, const BfScanning *how, BfOperator **out, BfError *err)
+{
+	static const BfMethods methods = {sizeof(State), start,	   next_task, begin,
+									  next,			 end_task, stop,	  bf_operator_keep_filter};
+	Scan *scan;
+
+	BF_TRY(bf_operator_new(e, &methods, sizeof *scan, NULL, 0, &scan, err));
+	BF_NEW(e->arena, scan->outputs, how->n_outputs, err);
+	for (int32_t i = 0; i < how->n_outputs; i++)
+		scan->outputs[i] = i;
+	scan->how = *how;
+	scan->op.shape = (BfShape){how->n_outputs, how->inputs.kinds};
+	*out = &scan->op;
+	return BF_OK;
+}

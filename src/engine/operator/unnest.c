@@ -1,0 +1,139 @@
+/*
+ * engine/operator/unnest.c: see unnest.h.
+ */
+#include "engine/operator/unnest.h"
+
+#include "engine/compute/columns.h"
+#include "engine/pipeline/engine.h"
+
+typedef struct Unnest
+{
+	BfOperator op;
+	BfUnnesting how;
+	bool of_arrays;
+} Unnest;
+
+typedef struct State
+{
+	BfState state;
+	const BfChunk *input; /* NULL: all of it has been given */
+	int32_t row;
+	BfArrayReader elements; /* of that row; of a count only `next` and `n` */
+	BfFetcher out;
+} State;
+
+static BfStatus
+begin(BfOperator *op, BfState *state, BfError *err)
+{
+	State *s = (State *) state;
+
+	BF_TRY(bf_fetcher_init(state->arena, op->shape.n_lanes, &s->out, err));
+	for (int32_t i = ((Unnest *) op)->how.n_kept; i < op->shape.n_lanes; i++)
+		BF_TRY(bf_lane_room(state->arena, op->shape.kinds[i], &s->out.rooms[i], err));
+	return BF_OK;
+}
+
+/* Returns false if the chunk has no further row. */
+static bool
+enter_next_row(const Unnest *u, State *s)
+{
+	const BfLane *lane = &s->input->lanes[u->how.lane];
+
+	s->row = bf_bits_next(s->input->rows, s->input->n, s->row + 1);
+	s->elements = (BfArrayReader){0};
+	if (s->row < 0 || !bf_valid(lane->valid, s->row))
+		return s->row >= 0;
+	if (u->of_arrays)
+		s->elements = bf_array_read(&u->how.layout, bf_lane_view(lane, s->row));
+	else
+		s->elements.n = lane->data.ints[s->row];
+	return true;
+}
+
+/* Lists the input's row for each row of the result, and returns their number. */
+static int32_t
+take_elements(const Unnest *u, State *s, uint16_t *list)
+{
+	BfLaneRoom *rooms = &s->out.rooms[u->how.n_kept];
+	int32_t n = 0;
+
+	while (n < BF_BATCH_ROWS)
+	{
+		BfCell element = {.is_null = true};
+
+		if (s->elements.next >= s->elements.n)
+		{
+			if (!enter_next_row(u, s))
+				break;
+			if (s->elements.n > 0 || !u->how.keeps_empty)
+				continue;
+		}
+		else if (u->of_arrays)
+			element = bf_array_next(&s->elements);
+		else
+			s->elements.next++;
+		bf_lane_put(&rooms[0], BF_LANE_INT, n,
+					(BfCell){s->elements.next == 0, .v.i = s->elements.next});
+		if (u->of_arrays)
+			bf_lane_put(&rooms[1], u->how.layout.kind, n, element);
+		list[n++] = (uint16_t) s->row;
+	}
+	return n;
+}
+
+static BfStatus
+next(BfOperator *op, BfState *state, BfTask *task, const BfChunk **out, BfError *err)
+{
+	const Unnest *u = (const Unnest *) op;
+	State *s = (State *) state;
+	uint16_t list[BF_BATCH_ROWS];
+	int32_t n;
+
+	if (s->input == NULL)
+	{
+		BF_TRY(bf_operator_next(op->inputs[0], state->slot, task, out, err));
+		if (*out == NULL || (*out)->n_selected == 0)
+			return BF_OK;
+		s->input = *out;
+		s->row = -1;
+	}
+	n = take_elements(u, s, list);
+	for (int32_t i = 0; n > 0 && i < op->shape.n_lanes; i++)
+		if (i < u->how.n_kept)
+			BF_TRY(bf_lane_gather(state->arena, &s->input->lanes[i], list, n, &s->out.rooms[i],
+								  &s->out.lanes[i], err));
+		else
+			s->out.lanes[i] = bf_lane_close(&s->out.rooms[i], op->shape.kinds[i], n);
+	s->input = s->row < 0 ? NULL : s->input;
+	bf_chunk_set(&s->out.chunk, s->out.lanes, n);
+	*out = &s->out.chunk;
+	return BF_OK;
+}
+
+static bool
+push_filter(BfOperator *op, int32_t lane, const BfRuntimeFilter *filter)
+{
+	if (lane < ((Unnest *) op)->how.n_kept)
+		bf_operator_push_filter(op->inputs[0], lane, filter);
+	return lane < ((Unnest *) op)->how.n_kept;
+}
+
+BfStatus
+bf_unnest_new(BfOperator *input, BfUnnesting how, BfOperator **out, BfError *err)
+{
+	static const BfMethods methods = {sizeof(State), .begin = begin, .next = next,
+									  .push_filter = push_filter};
+	BfLaneKind *kinds;
+	Unnest *u;
+
+	BF_TRY(bf_operator_new(input->engine, &methods, sizeof *u, &input, 1, &u, err));
+	u->how = how;
+	u->of_arrays = input->shape.kinds[how.lane] == BF_LANE_BYTES;
+	BF_TRY(bf_operator_shape(&u->op, how.n_kept + 1 + u->of_arrays, &kinds, err));
+	for (int32_t i = 0; i < u->op.shape.n_lanes; i++)
+		kinds[i] = i < how.n_kept	 ? input->shape.kinds[i]
+				   : i == how.n_kept ? BF_LANE_INT
+									 : how.layout.kind;
+	*out = &u->op;
+	return BF_OK;
+}

@@ -1,0 +1,34 @@
+/*
+ * engine/pipeline/driver.h: runs the tasks of an operator, on the owner's thread and on others.
+ *
+ * There are two ways to read an operator. A drain hands each chunk to a sink on the thread that
+ * has made it. A stream gives the chunks to the owner in the order of their tasks, while threads
+ * fill queues with those of the next tasks.
+ *
+ * All functions are for the owner. It opens and ends the tasks, serves the calls that threads
+ * cannot make (base/owner.h), and works on tasks itself. So it needs no thread, and a source or a
+ * call may use the driver again.
+ */
+#ifndef BF_ENGINE_PIPELINE_DRIVER_H
+#define BF_ENGINE_PIPELINE_DRIVER_H
+
+#include "engine/pipeline/engine.h"
+
+/* Takes a chunk that has rows. No two calls with the same slot overlap. */
+typedef BfStatus (*BfConsume)(BfOperator *sink, int32_t slot, const BfChunk *chunk, BfError *err);
+
+/* Reads all of the input, and stops it. `in_order`: the owner consumes a stream, in slot 0. */
+extern BfStatus bf_drain(BfOperator *input, bool in_order, BfConsume consume, BfOperator *sink,
+						 BfError *err) BF_MUST_CHECK;
+
+typedef struct BfStream BfStream;
+
+/* `whole`: all rows will be read. Else threads start only once some chunks have been wanted. */
+extern BfStatus
+bf_stream_open(BfOperator *input, bool whole, BfStream **out, BfError *err) BF_MUST_CHECK;
+/* The next chunk that has rows, or NULL at the end. A task's error comes after its earlier rows. */
+extern BfStatus bf_stream_next(BfStream *s, const BfChunk **out, BfError *err) BF_MUST_CHECK;
+/* Also stops the input. Sets *s to NULL, which it may be. */
+extern void bf_stream_close(BfStream **s);
+
+#endif

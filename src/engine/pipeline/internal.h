@@ -1,0 +1,119 @@
+/*
+ * engine/pipeline/internal.h: what the owner's side of the driver (driver.c) and the threads' side
+ * (pool.c) share.
+ *
+ *   a job:  FREE --open_jobs--> WAITING --take--> RUNNING --step--> DONE --end_job--> FREE
+ *                                  ^-------- its queue is full --------'
+ */
+#ifndef BF_ENGINE_PIPELINE_INTERNAL_H
+#define BF_ENGINE_PIPELINE_INTERNAL_H
+
+#include <pthread.h>
+
+#include "base/owner.h"
+#include "engine/compute/columns.h"
+#include "engine/pipeline/driver.h"
+
+typedef enum BfiJobState
+{
+	BFI_JOB_FREE,
+	BFI_JOB_WAITING,
+	BFI_JOB_RUNNING,
+	BFI_JOB_DONE
+} BfiJobState;
+
+/* A block (engine/spill/block.h) in a job's queue. */
+typedef struct BfiQueued
+{
+	struct BfiQueued *next;
+	BfBuffer bytes;
+	int32_t n;
+} BfiQueued;
+
+/* A call that a thread waits for. */
+typedef struct BfiRequest
+{
+	BfOwnerCall call;
+	void *arg;
+	BfError *err;
+	BfStatus status;
+} BfiRequest;
+
+typedef struct BfiJob
+{
+	BfStream *run;
+	BfiJobState state;
+	BfTask task;
+	int64_t sequence;
+	int32_t slot; /* -1: it has not begun */
+	BfiRequest *request;
+	BfiQueued *first;
+	BfiQueued *last;
+	size_t queued_bytes;
+	size_t block_bytes; /* of the last one that it has queued */
+	BfStatus status;
+	BfError err;
+} BfiJob;
+
+/* A drain or a stream. */
+struct BfStream
+{
+	BfArena *arena; /* has all of it */
+	BfOperator *input;
+	BfConsume consume; /* NULL: it is a stream */
+	BfOperator *sink;
+	BfStream *next; /* in the pool's list */
+	BfDemand demand;
+	size_t queue_bytes;
+	int32_t n_jobs;
+	BfiJob *jobs;
+	/* The owner's alone. */
+	int32_t n_open;
+	int64_t n_opened;
+	int64_t rows;  /* of the tasks so far */
+	int64_t steps; /* that the owner has taken */
+	bool exhausted;
+	bool waits;		 /* for the open jobs to end, before it asks for more */
+	BfiJob *own;	 /* the job that the owner is at */
+	BfiQueued *held; /* whose chunk the owner has given out */
+	BfFetcher out;
+	/* Under the pool's lock. */
+	bool shared;	/* threads may take its jobs */
+	uint64_t slots; /* of a drain: a bit for each that is in use */
+	atomic_bool stopping;
+	atomic_int attention; /* a job has ended or has a request */
+};
+
+struct BfPool
+{
+	BfEngine *engine;
+	pthread_mutex_t sink_lock;
+	pthread_mutex_t lock; /* of all that follows, and of the jobs */
+	pthread_cond_t for_owner;
+	pthread_cond_t for_threads;
+	pthread_cond_t for_answers;
+	BfStream *runs; /* the newest first */
+	int32_t n_threads;
+	int32_t n_blocked; /* in a request */
+	bool ending;
+	bool halted;
+	void *threads[BF_SLOTS_MAX];
+};
+
+/* These need the lock. */
+
+/* Makes the run's first waiting job a running one. Returns NULL if there is none for this worker.
+ */
+extern BfiJob *bfi_pool_take(BfStream *run, bool owner);
+/* After a step: the job is done, or waits for a worker. */
+extern void bfi_pool_leave(BfiJob *job, bool done);
+
+/* These need it not to be held. */
+
+/* Pulls one chunk, and consumes or queues it. Returns whether the job is done. */
+extern bool bfi_pool_step(BfiJob *job);
+/* Starts threads for the jobs that wait. */
+extern void bfi_pool_grow(BfPool *p, BfStream *run);
+extern void bfi_queued_free(const BfHost *host, BfiQueued *q);
+
+#endif

@@ -1,0 +1,307 @@
+/*
+ * engine/pipeline/pool.c: the threads of an engine, and the steps of jobs; see driver.h.
+ */
+#include "engine/pipeline/internal.h"
+#include "engine/spill/block.h"
+
+#define QUEUED_TEXT_BYTES ((size_t) 1 << 20)
+
+/* A thread's way to the owner. */
+typedef struct Relay
+{
+	BfRelay relay; /* first: it stands for the whole */
+	BfPool *pool;
+	BfiJob *job;
+} Relay;
+
+/* Jobs ---------------------------------------------------------------------------------------- */
+
+static bool
+has_room(const BfiJob *job)
+{
+	return job->queued_bytes <= job->run->queue_bytes;
+}
+
+/* The owner prefers a job that only it can run. In a stream, the order matters more. */
+static bool
+comes_before(const BfiJob *a, const BfiJob *b)
+{
+	if (a->run->consume != NULL && a->task.owner_only != b->task.owner_only)
+		return a->task.owner_only;
+	return a->sequence < b->sequence;
+}
+
+/* A job of a stream may change its worker, so it has a slot of its own. */
+BfiJob *
+bfi_pool_take(BfStream *run, bool owner)
+{
+	const int32_t free_slot = owner ? 0 : __builtin_ctzll(~(run->slots | 1));
+	BfiJob *best = NULL;
+
+	if (run->stopping || (!owner && !run->shared) ||
+		(run->consume != NULL && free_slot >= run->input->engine->n_workers))
+		return NULL;
+	for (BfiJob *job = run->jobs; job < run->jobs + run->n_jobs; job++)
+		if (job->state == BFI_JOB_WAITING && (owner || !job->task.owner_only) && has_room(job) &&
+			(best == NULL || comes_before(job, best)))
+			best = job;
+	if (best == NULL)
+		return NULL;
+	best->state = BFI_JOB_RUNNING;
+	best->slot = run->consume != NULL ? free_slot : (int32_t) (best - run->jobs);
+	run->slots |= UINT64_C(1) << best->slot;
+	return best;
+}
+
+/* A failure may have left the states of a slot half made, so no other job gets that slot. */
+void
+bfi_pool_leave(BfiJob *job, bool done)
+{
+	BfPool *p = job->run->input->engine->pool;
+
+	job->state = done ? BFI_JOB_DONE : BFI_JOB_WAITING;
+	if (job->status == BF_OK)
+		job->run->slots &= ~(UINT64_C(1) << job->slot);
+	job->run->attention += done;
+	pthread_cond_signal(&p->for_owner);
+}
+
+void
+bfi_queued_free(const BfHost *host, BfiQueued *q)
+{
+	if (q == NULL)
+		return;
+	bf_buffer_free(&q->bytes);
+	host->mem_free(host, q, sizeof *q);
+}
+
+static BfStatus
+queue_block(BfiJob *job, BfBlockCutter *cutter, BfError *err)
+{
+	const BfEngine *e = job->run->input->engine;
+	BfiQueued *q = e->host->mem_alloc(e->host, sizeof *q);
+	BfStatus status;
+
+	if (q == NULL)
+		BF_FAIL(err, BF_ERR_NOMEM, "out of memory for rows that wait");
+	*q = (BfiQueued){0};
+	bf_buffer_init(&q->bytes, e->host, SIZE_MAX);
+	status = bf_buffer_reserve(&q->bytes, job->block_bytes, err);
+	if (status == BF_OK)
+		status = bf_block_cut(cutter, BF_BATCH_ROWS, QUEUED_TEXT_BYTES, &q->bytes, &q->n, err);
+	if (status != BF_OK)
+	{
+		bfi_queued_free(e->host, q);
+		return status;
+	}
+	job->block_bytes = q->bytes.len;
+	pthread_mutex_lock(&e->pool->lock);
+	*(job->first == NULL ? &job->first : &job->last->next) = q;
+	job->last = q;
+	job->queued_bytes += q->bytes.len + sizeof *q;
+	if (job->first == q)
+		pthread_cond_signal(&e->pool->for_owner);
+	pthread_mutex_unlock(&e->pool->lock);
+	return BF_OK;
+}
+
+static BfStatus
+deliver(BfiJob *job, const BfChunk *chunk, BfError *err)
+{
+	const BfStream *run = job->run;
+	BfBlockCutter cutter;
+
+	if (run->consume != NULL)
+		return run->consume(run->sink, job->slot, chunk, err);
+	bf_block_cutter_init(&cutter, chunk, run->input->shape.n_lanes);
+	while (cutter.next < cutter.n)
+		BF_TRY(queue_block(job, &cutter, err));
+	return BF_OK;
+}
+
+bool
+bfi_pool_step(BfiJob *job)
+{
+	const BfChunk *chunk;
+
+	job->status = bf_operator_next(job->run->input, job->slot, &job->task, &chunk, &job->err);
+	if (job->status == BF_OK && chunk != NULL && chunk->n_selected > 0)
+		job->status = deliver(job, chunk, &job->err);
+	return job->status != BF_OK || chunk == NULL;
+}
+
+/* Threads ------------------------------------------------------------------------------------- */
+
+/* While the owner serves a request, only a halt can end the wait. That call is failing then. */
+static BfStatus
+send_request(BfRelay *relay, BfOwnerCall call, void *arg, BfError *err)
+{
+	BfPool *p = ((Relay *) (void *) relay)->pool;
+	BfiJob *job = ((Relay *) (void *) relay)->job;
+	BfiRequest request = {call, arg, err, BF_OK};
+	bool answered;
+
+	pthread_mutex_lock(&p->lock);
+	job->request = &request;
+	job->run->attention++;
+	p->n_blocked++;
+	pthread_cond_signal(&p->for_owner);
+	while (job->request != NULL && !job->run->stopping && !p->halted)
+		pthread_cond_wait(&p->for_answers, &p->lock);
+	answered = job->request == NULL;
+	job->request = NULL;
+	p->n_blocked--;
+	pthread_mutex_unlock(&p->lock);
+	return answered ? request.status : bf_error(err, BF_ERR_CANCEL, "cancelled on request");
+}
+
+/* Comes and goes with the lock. */
+static void
+work_on(BfPool *p, BfiJob *job)
+{
+	bool done = false;
+
+	while (!done && has_room(job) && !job->run->stopping && !p->halted)
+	{
+		pthread_mutex_unlock(&p->lock);
+		do
+			done = bfi_pool_step(job);
+		while (!done && job->run->consume != NULL && !job->run->stopping);
+		pthread_mutex_lock(&p->lock);
+	}
+	bfi_pool_leave(job, done);
+}
+
+static void
+work(void *pool)
+{
+	BfPool *p = pool;
+	Relay relay = {{send_request}, p, NULL};
+
+	bf_owner_use_relay(&relay.relay);
+	pthread_mutex_lock(&p->lock);
+	while (!p->ending)
+	{
+		relay.job = NULL;
+		for (BfStream *run = p->runs; run != NULL && relay.job == NULL; run = run->next)
+			relay.job = bfi_pool_take(run, false);
+		if (relay.job != NULL)
+			work_on(p, relay.job);
+		else
+			pthread_cond_wait(&p->for_threads, &p->lock);
+	}
+	pthread_mutex_unlock(&p->lock);
+	bf_owner_use_relay(NULL);
+}
+
+/* A thread that waits for the owner of an outer run cannot help this one. */
+void
+bfi_pool_grow(BfPool *p, BfStream *run)
+{
+	const BfThreads *threads = p->engine->host->threads;
+	int32_t wanted = p->engine->n_workers - 1;
+	int32_t blocked;
+
+	pthread_mutex_lock(&p->lock);
+	run->shared = true;
+	blocked = p->n_blocked;
+	for (const BfiJob *job = run->jobs; job < run->jobs + run->n_jobs; job++)
+		blocked -= job->request != NULL;
+	pthread_mutex_unlock(&p->lock);
+	pthread_cond_broadcast(&p->for_threads);
+	wanted = (wanted < run->n_open ? wanted : run->n_open) + blocked;
+	while (threads != NULL && p->n_threads < wanted && p->n_threads < BF_SLOTS_MAX &&
+		   (p->threads[p->n_threads] = threads->start(work, p)) != NULL)
+		p->n_threads++;
+}
+
+/* The engine ---------------------------------------------------------------------------------- */
+
+static void
+join_threads(BfPool *p)
+{
+	pthread_mutex_lock(&p->lock);
+	p->ending = true;
+	pthread_mutex_unlock(&p->lock);
+	pthread_cond_broadcast(&p->for_threads);
+	pthread_cond_broadcast(&p->for_answers);
+	while (p->n_threads > 0)
+		p->engine->host->threads->join(p->threads[--p->n_threads]);
+	p->ending = false;
+}
+
+void
+bf_engine_rest(BfEngine *e)
+{
+	for (const BfStream *run = e->pool->runs; run != NULL; run = run->next)
+		if (run->shared)
+			return;
+	if (e->pool->n_threads > 0)
+		join_threads(e->pool);
+}
+
+void
+bf_engine_halt(BfEngine *e)
+{
+	BfPool *p = e->pool;
+
+	pthread_mutex_lock(&p->lock);
+	p->halted = true;
+	for (BfStream *run = p->runs; run != NULL; run = run->next)
+		run->stopping = true;
+	pthread_mutex_unlock(&p->lock);
+	join_threads(p);
+}
+
+void
+bf_engine_lock(BfEngine *e)
+{
+	pthread_mutex_lock(&e->pool->sink_lock);
+}
+
+void
+bf_engine_unlock(BfEngine *e)
+{
+	pthread_mutex_unlock(&e->pool->sink_lock);
+}
+
+/* Runs are left when an error has ended the query. Their sources may be gone. */
+static void
+free_pool(void *pool)
+{
+	BfPool *p = pool;
+
+	BF_ASSERT(p->n_threads == 0);
+	while (p->runs != NULL)
+		bf_arena_free(p->runs->arena);
+	pthread_cond_destroy(&p->for_owner);
+	pthread_cond_destroy(&p->for_threads);
+	pthread_cond_destroy(&p->for_answers);
+	pthread_mutex_destroy(&p->lock);
+	pthread_mutex_destroy(&p->sink_lock);
+}
+
+BfStatus
+bf_engine_new(BfArena *a, BfSpool *spool, BfEngine **out, BfError *err)
+{
+	BfEngine *e;
+
+	BF_NEW(a, e, 1, err);
+	*e = (BfEngine){
+		.host = bf_arena_host(a), .arena = a, .spool = spool, .n_workers = 1, .uses_filters = true};
+	BF_NEW(a, e->pool, 1, err);
+	*e->pool = (BfPool){.engine = e,
+						.sink_lock = PTHREAD_MUTEX_INITIALIZER,
+						.lock = PTHREAD_MUTEX_INITIALIZER,
+						.for_owner = PTHREAD_COND_INITIALIZER,
+						.for_threads = PTHREAD_COND_INITIALIZER,
+						.for_answers = PTHREAD_COND_INITIALIZER};
+	*out = e;
+	return bf_arena_on_cleanup(a, free_pool, e->pool) ? BF_OK : bf_arena_fail(a, 0, err);
+}
+
+bool
+bf_engine_is_halted(const BfEngine *e)
+{
+	return e->pool->halted;
+}

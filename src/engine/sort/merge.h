@@ -1,0 +1,27 @@
+/*
+ * engine/sort/merge.h: merges sorted runs of rows.
+ */
+#ifndef BF_ENGINE_SORT_MERGE_H
+#define BF_ENGINE_SORT_MERGE_H
+
+#include "engine/sort/order.h"
+#include "engine/spill/tape.h"
+
+/* Some blocks of a tape that is flushed. */
+typedef struct BfRun
+{
+	const BfTape *tape;
+	int64_t first;
+	int64_t end;
+} BfRun;
+
+typedef struct BfMerge BfMerge;
+
+/* Of rows that tie, those of an earlier run come first. If the order needs the owner, only the
+ * owner's thread may use the merge. */
+extern BfStatus bf_merge_new(BfArena *a, BfOrder order, BfShape shape, const BfRun *runs, int32_t n,
+							 BfMerge **out, BfError *err) BF_MUST_CHECK;
+/* *out = NULL at the end. */
+extern BfStatus bf_merge_next(BfMerge *m, const BfChunk **out, BfError *err) BF_MUST_CHECK;
+
+#endif

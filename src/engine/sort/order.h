@@ -1,0 +1,56 @@
+/*
+ * engine/sort/order.h: an order of rows, and the sort of rows that are in memory.
+ *
+ * Floats are ordered as in SQL: NaN above all, and -0 equal to 0.
+ */
+#ifndef BF_ENGINE_SORT_ORDER_H
+#define BF_ENGINE_SORT_ORDER_H
+
+#include "engine/compute/aggregate.h"
+#include "engine/compute/columns.h"
+
+/* Beside its columns, the sort needs so much for each row. */
+#define BF_ORDER_BYTES_PER_ROW 32
+
+typedef struct BfSortKey
+{
+	int32_t lane;
+	bool descending;
+	bool nulls_first;
+	const BfCollation *collation; /* of BYTES; borrowed. NULL: the order of memcmp. */
+} BfSortKey;
+
+typedef struct BfOrder
+{
+	int32_t n_keys;
+	const BfSortKey *keys; /* borrowed */
+} BfOrder;
+
+extern bool bf_order_needs_owner(BfOrder order);
+
+/* Sets *result below 0 if the first value comes before the second, and to 0 if neither does. */
+static inline BfStatus
+bf_order_compare_texts(const BfSortKey *key, BfView a, BfView b, int *result, BfError *err)
+{
+	*result = bf_view_compare(a, b);
+	if (*result != 0 && key->collation != NULL)
+		BF_TRY(key->collation->compare(key->collation, a, b, result, err));
+	*result = key->descending ? (*result < 0) - (*result > 0) : *result;
+	return BF_OK;
+}
+
+/* The same for a row of some lanes and a row of others. */
+extern BfStatus bf_order_compare(BfOrder order, const BfLane *a, int32_t a_row, const BfLane *b,
+								 int32_t b_row, int *result, BfError *err) BF_MUST_CHECK;
+
+typedef struct BfOrderer BfOrderer;
+
+extern BfStatus
+bf_orderer_new(BfArena *a, BfOrder order, BfOrderer **out, BfError *err) BF_MUST_CHECK;
+/* Sets *rows to the numbers of all rows in order. Rows that tie keep theirs. Any thread may call
+ * it. */
+extern BfStatus bf_orderer_sort(BfOrderer *o, const BfColumns *columns, const uint32_t **rows,
+								BfError *err) BF_MUST_CHECK;
+extern void bf_orderer_release(BfOrderer *o);
+
+#endif

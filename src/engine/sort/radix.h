@@ -1,0 +1,19 @@
+/*
+ * engine/sort/radix.h: a stable sort of rows by a word of 64 bits.
+ */
+#ifndef BF_ENGINE_SORT_RADIX_H
+#define BF_ENGINE_SORT_RADIX_H
+
+#include <stddef.h>
+#include <stdint.h>
+
+typedef struct __attribute__((packed, aligned(4))) BfSortItem
+{
+	uint64_t word;
+	uint32_t row;
+} BfSortItem;
+
+/* `scratch` is as long as `items`. */
+extern void bf_radix_sort(BfSortItem *items, BfSortItem *scratch, size_t n);
+
+#endif

@@ -1,0 +1,18 @@
+/*
+ * engine/sort/sort.h: the operator for ORDER BY, also with a LIMIT.
+ *
+ * Each worker sorts the rows that it gets, and the owner merges them. Rows that tie come in any
+ * order, unless the sort is stable.
+ */
+#ifndef BF_ENGINE_SORT_SORT_H
+#define BF_ENGINE_SORT_SORT_H
+
+#include "engine/operator/limit.h"
+#include "engine/sort/order.h"
+
+/* With a `range`, which is borrowed, it may leave out the rows behind that. Its lanes are the first
+ * `n_kept` of the input. */
+extern BfStatus bf_sort_new(BfOperator *input, BfOrder order, int32_t n_kept, bool stable,
+							BfRowRange *range, BfOperator **out, BfError *err) BF_MUST_CHECK;
+
+#endif

@@ -1,0 +1,39 @@
+/*
+ * engine/spill/block.h: the rows of a chunk as bytes, lane by lane.
+ *
+ *   block    a head for each lane, then the lanes
+ *   lane     its validity bits if it has a NULL, then one of
+ *              numbers      each minus the least, in 0, 1, 2, 4 or 8 bytes
+ *              texts        their lengths as numbers, then their bytes
+ *              dictionary   the codes as numbers, then the entries as texts
+ *
+ * Each part starts at a multiple of 8. Blocks never leave the process, so they are not checked.
+ */
+#ifndef BF_ENGINE_SPILL_BLOCK_H
+#define BF_ENGINE_SPILL_BLOCK_H
+
+#include "engine/compute/chunk.h"
+
+/* Takes the rows of a chunk apart into blocks. */
+typedef struct BfBlockCutter
+{
+	const BfLane *lanes;
+	int32_t n_lanes;
+	int32_t next;
+	int32_t n;
+	uint16_t list[BF_BATCH_ROWS];
+} BfBlockCutter;
+
+extern void bf_block_cutter_init(BfBlockCutter *c, const BfChunk *chunk, int32_t n_lanes);
+
+/* While next < n: replaces the buffer's content by a block of the next rows. It has at most
+ * `rows_max` rows, and texts of about `text_bytes_max` at most. Sets *n to its rows. */
+extern BfStatus bf_block_cut(BfBlockCutter *c, int32_t rows_max, size_t text_bytes_max,
+							 BfBuffer *out, int32_t *n, BfError *err) BF_MUST_CHECK;
+
+/* Makes one lane of a block of n rows, which borrows from the block. See bf_lane_gather for `room`.
+ */
+extern BfStatus bf_block_lane(BfArena *a, const uint8_t *block, int32_t lane, int32_t n,
+							  BfLaneRoom *room, BfLane *out, BfError *err) BF_MUST_CHECK;
+
+#endif
