@@ -16,7 +16,7 @@ my @local = (
 	qw(pg/server/host_ pg/server/file_mode.c pg/server/remove.c), # the host
 	qw(log/kafka/ log/ledger/ exec/read/ledger_schema.c pg/write/log_cache.c pg/gc/guests.c), # live ledgers
 	qw(log/rocketmq/ log/pulsar/entry_log.c exec/read/broker/kafka_start.c pg/scan/source/kafka_dir/ pg/scan/source/rocketmq/), # brokers
-	qw(exec/value/zone.c pg/scan/source/values.c pg/storage/cache_file.c), # time zones, schemas and the cache
+	qw(exec/value/zone.c pg/scan/source/values.c pg/server/storage/cache_file.c), # time zones, schemas and the cache
 	qw(pg/server/net.c pg/server/threads.c)); # certificates and the like
 
 # Code that also meets URIs and tells them apart, with its number of calls for local paths. A new call needs a look.
@@ -24,8 +24,8 @@ my %mixed = (
 	'io/identity.c' => 2, 'log/offload/offload_write.c' => 1, 'pg/catalog/point.c' => 1, 'pg/catalog/tables.c' => 1,
 	'pg/ddl/update_guard.c' => 2, 'pg/gc/commits.c' => 1, 'pg/gc/discard.c' => 5, 'pg/gc/orphans.c' => 1, 'pg/gc/places.c' => 1, 'pg/maintain/offload.c' => 1,
 	'pg/recovery/adopt.c' => 1, 'pg/scan/read/pieces.c' => 1, 'pg/scan/source/walk.c' => 8,
-	'pg/server/error.c' => 1, 'pg/server/files.c' => 2, 'pg/storage/calls.c' => 1,
-	'pg/storage/listing.c' => 3, 'pg/write/export.c' => 3, 'pg/write/mark.c' => 3, 'pg/write/owner.c' => 1, 'pg/write/witness.c' => 9,
+	'pg/server/error.c' => 1, 'pg/server/files.c' => 2, 'pg/server/storage/calls.c' => 1,
+	'pg/server/storage/listing.c' => 3, 'pg/write/export.c' => 3, 'pg/write/mark.c' => 3, 'pg/write/owner.c' => 1, 'pg/write/witness.c' => 9,
 );
 
 my $of_host = qr/\b(?:h|\w*host(?:\([^()]*\))?)(?:->|\.)(?:open|stat|list|mkdirs|rename|rename_new|unlink|rmdir|sync_dir)/;

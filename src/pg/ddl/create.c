@@ -47,7 +47,7 @@
 #include "pg/server/file_mode.h"
 #include "pg/server/files.h"
 #include "pg/server/host.h"
-#include "pg/storage/listing.h"
+#include "pg/server/storage/listing.h"
 #include "pg/write/partition.h"
 #include "pg/write/owner.h"
 #include "pg/write/table.h"

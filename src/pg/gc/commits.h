@@ -11,7 +11,7 @@
 #include "iceberg/table/table.h"
 #include "pg/catalog/tables.h"
 #include "pg/gc/run.h"
-#include "pg/storage/listing.h"
+#include "pg/server/storage/listing.h"
 
 /* One search through a table's directory. */
 typedef struct BifangFileSearch

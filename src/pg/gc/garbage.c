@@ -28,7 +28,7 @@
 #include "pg/server/attempt.h"
 #include "pg/server/progress.h"
 #include "pg/server/settings.h"
-#include "pg/storage/cache_file.h"
+#include "pg/server/storage/cache_file.h"
 #include "pg/write/table.h"
 #include "pg/write/witness.h"
 

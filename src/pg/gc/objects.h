@@ -9,7 +9,7 @@
 #include "utils/hsearch.h"
 
 #include "pg/server/remove.h"
-#include "pg/storage/storage.h"
+#include "pg/server/storage/storage.h"
 
 /* Removes the objects below a part of a table's directory that have a name which we or other
  * Iceberg writers make, and that no row names. If only the ownership marker is left of the table

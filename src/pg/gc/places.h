@@ -11,7 +11,7 @@
 #include "base/arena.h"
 #include "iceberg/table/private.h"
 #include "pg/server/remove.h"
-#include "pg/storage/listing.h"
+#include "pg/server/storage/listing.h"
 
 /* What a table's directory is made of. Removing the last of them removes the directory, too, unless
  * something else is in it. */

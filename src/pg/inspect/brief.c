@@ -9,7 +9,7 @@
 #include "utils/timestamp.h"
 
 #include "pg/server/attempt.h"
-#include "pg/storage/storage.h"
+#include "pg/server/storage/storage.h"
 
 /* A request is tried again for as long once more, and Prometheus gives a scrape ten seconds. */
 #define STORE_WAIT_S 2

@@ -25,7 +25,7 @@
 #include "pg/server/error.h"
 #include "pg/server/files.h"
 #include "pg/server/host.h"
-#include "pg/storage/listing.h"
+#include "pg/server/storage/listing.h"
 
 /* Paths below the data directory may be given as bifang.ledger has them, without it. */
 static const char *

@@ -40,7 +40,7 @@
 #include "pg/server/files.h"
 #include "pg/server/host.h"
 #include "pg/server/progress.h"
-#include "pg/storage/storage.h"
+#include "pg/server/storage/storage.h"
 #include "pg/write/owner.h"
 #include "pg/write/uploads.h"
 #include "pg/write/witness.h"

@@ -19,7 +19,7 @@
 
 #include "iceberg/table/columns.h"
 #include "pg/capture/registry.h"
-#include "pg/capture/sql.h"
+#include "pg/server/sql.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/point.h"
 #include "pg/catalog/work.h"

@@ -20,7 +20,7 @@
 #include "pg/server/files.h"
 #include "pg/server/host.h"
 #include "pg/server/settings.h"
-#include "pg/storage/storage.h"
+#include "pg/server/storage/storage.h"
 #include "pg/write/table.h"
 #include "pg/write/witness.h"
 

@@ -26,7 +26,7 @@
 
 #include "pg/capture/registry.h"
 #include "pg/capture/singles.h"
-#include "pg/capture/sql.h"
+#include "pg/server/sql.h"
 #include "pg/ddl/columns/alter.h"
 #include "pg/maintain/ingest.h"
 #include "pg/mirror/target.h"

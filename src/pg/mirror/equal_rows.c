@@ -20,7 +20,7 @@
 #include "utils/memutils.h"
 
 #include "pg/apply/writer.h"
-#include "pg/capture/sql.h"
+#include "pg/server/sql.h"
 
 struct BifangRowText
 {

@@ -15,7 +15,7 @@
 #include "utils/timestamp.h"
 
 #include "pg/capture/held.h"
-#include "pg/capture/sql.h"
+#include "pg/server/sql.h"
 #include "pg/catalog/option/options.h"
 #include "pg/mirror/bounds.h"
 #include "pg/mirror/replay.h"

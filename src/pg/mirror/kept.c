@@ -11,7 +11,7 @@
 #include "utils/snapmgr.h"
 
 #include "pg/apply/writer.h"
-#include "pg/capture/sql.h"
+#include "pg/server/sql.h"
 #include "pg/catalog/option/options.h"
 #include "pg/mirror/bounds.h"
 #include "pg/mirror/replay.h"

@@ -16,7 +16,7 @@
 #include "utils/rls.h"
 
 #include "pg/capture/registry.h"
-#include "pg/capture/sql.h"
+#include "pg/server/sql.h"
 #include "pg/catalog/option/options.h"
 #include "pg/ddl/table_options.h"
 #include "pg/mirror/target.h"

@@ -10,7 +10,7 @@
 
 #include "pg/capture/held.h"
 #include "pg/capture/registry.h"
-#include "pg/capture/sql.h"
+#include "pg/server/sql.h"
 #include "pg/catalog/identity.h"
 #include "pg/catalog/log/ledgers.h"
 #include "pg/mirror/internal.h"

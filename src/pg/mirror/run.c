@@ -11,7 +11,7 @@
 #include "utils/syscache.h"
 #include "utils/timestamp.h"
 
-#include "pg/capture/sql.h"
+#include "pg/server/sql.h"
 #include "pg/catalog/identity.h"
 #include "pg/ddl/names.h"
 #include "pg/maintain/warnings.h"

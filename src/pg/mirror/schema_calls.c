@@ -28,7 +28,7 @@
 #include "pg/capture/locks.h"
 #include "pg/capture/registry.h"
 #include "pg/capture/slot.h"
-#include "pg/capture/sql.h"
+#include "pg/server/sql.h"
 #include "pg/catalog/option/option_table.h"
 #include "pg/catalog/rows.h"
 #include "pg/ddl/servers.h"

@@ -24,7 +24,7 @@
 #include "pg/capture/registry.h"
 #include "pg/capture/singles.h"
 #include "pg/capture/slot.h"
-#include "pg/capture/sql.h"
+#include "pg/server/sql.h"
 #include "pg/catalog/feeds.h"
 #include "pg/catalog/rows.h"
 #include "pg/keys/apply.h"

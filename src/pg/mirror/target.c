@@ -19,7 +19,7 @@
 #include "utils/timestamp.h"
 
 #include "pg/capture/locks.h"
-#include "pg/capture/sql.h"
+#include "pg/server/sql.h"
 #include "pg/convert/declared.h"
 #include "pg/ddl/primary_key.h"
 #include "pg/ddl/table_options.h"

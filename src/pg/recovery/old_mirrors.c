@@ -9,7 +9,7 @@
 
 #include "pg/capture/registry.h"
 #include "pg/capture/singles.h"
-#include "pg/capture/sql.h"
+#include "pg/server/sql.h"
 #include "pg/recovery/releases.h"
 #include "pg/recovery/statements.h"
 #include "pg/server/roles.h"

@@ -16,7 +16,7 @@
 #include "utils/lsyscache.h"
 #include "utils/snapmgr.h"
 
-#include "pg/capture/sql.h"
+#include "pg/server/sql.h"
 #include "pg/catalog/option/options.h"
 #include "pg/keys/apply.h"
 #include "pg/server/version.h"

@@ -17,7 +17,7 @@
 #include "utils/rls.h"
 #include "utils/ruleutils.h"
 
-#include "pg/capture/sql.h"
+#include "pg/server/sql.h"
 #include "pg/convert/declared.h"
 #include "store/uri.h"
 

@@ -18,7 +18,7 @@
 #include "utils/lsyscache.h"
 #include "utils/rel.h"
 
-#include "pg/capture/sql.h"
+#include "pg/server/sql.h"
 #include "pg/catalog/option/options.h"
 
 /* Its arguments: the table, and whether defaults, generated columns, identities and checks are

@@ -18,7 +18,7 @@
 
 #include "io/publish.h"
 #include "io/source.h"
-#include "pg/capture/sql.h"
+#include "pg/server/sql.h"
 #include "pg/catalog/store/access.h"
 #include "pg/scan/source/file_type.h"
 #include "pg/server/encoding.h"

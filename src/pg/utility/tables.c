@@ -18,7 +18,7 @@
 #include "utils/lsyscache.h"
 #include "utils/syscache.h"
 
-#include "pg/capture/sql.h"
+#include "pg/server/sql.h"
 #include "pg/catalog/option/options.h"
 #include "pg/server/version.h"
 

@@ -18,7 +18,7 @@
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
-#include "pg/storage/storage.h"
+#include "pg/server/storage/storage.h"
 
 #define MARK_BYTES_MAX 8192
 

@@ -12,7 +12,7 @@
 #include "pg/catalog/log/ledgers.h"
 #include "pg/server/host.h"
 #include "pg/server/remove.h"
-#include "pg/storage/storage.h"
+#include "pg/server/storage/storage.h"
 
 bool
 bifang_owner_was_here(const BifangMark *m, const char *dir)

@@ -8,7 +8,7 @@
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/settings.h"
-#include "pg/storage/storage.h"
+#include "pg/server/storage/storage.h"
 #include "pg/write/mark.h"
 #include "store/outbox.h"
 

@@ -19,7 +19,7 @@
 
 #include "pg/catalog/queue.h"
 #include "pg/catalog/tables.h"
-#include "pg/storage/listing.h"
+#include "pg/server/storage/listing.h"
 
 /* In place of a name, while the files of a purged table wait. */
 #define BIFANG_WITNESS_PURGED "purged"

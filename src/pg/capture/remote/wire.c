@@ -11,7 +11,7 @@
 #include "utils/pg_lsn.h"
 #include "utils/timestamp.h"
 
-#include "pg/capture/sql.h"
+#include "pg/server/sql.h"
 #include "pg/server/version.h"
 
 #define LOOK_MS 100

@@ -24,7 +24,7 @@
 #include "pg/server/error.h"
 #include "pg/server/files.h"
 #include "pg/server/host.h"
-#include "pg/storage/storage.h"
+#include "pg/server/storage/storage.h"
 
 #define CATALOGS_NAMED 5 /* in a hint */
 

@@ -16,7 +16,7 @@
 
 #include "pg/catalog/log/ledgers.h"
 #include "pg/catalog/tables.h"
-#include "pg/storage/storage.h"
+#include "pg/server/storage/storage.h"
 
 /* Set by pg/outside/: the store of a table for which a REST catalog may vend credentials. */
 typedef BfStore *(*BifangStoreVended)(const BifangOptions *o, Oid userid, BfStore *own);

@@ -22,7 +22,7 @@
 #include "pg/server/files.h"
 #include "pg/server/host.h"
 #include "pg/server/remove.h"
-#include "pg/storage/storage.h"
+#include "pg/server/storage/storage.h"
 
 #define COPY_BYTES ((int64) 8 << 20)
 

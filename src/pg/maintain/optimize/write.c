@@ -18,7 +18,7 @@
 #include "pg/server/host.h"
 #include "pg/server/progress.h"
 #include "pg/server/remove.h"
-#include "pg/storage/storage.h"
+#include "pg/server/storage/storage.h"
 
 /* Where the rows of a partition go. */
 typedef struct Output

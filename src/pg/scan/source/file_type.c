@@ -7,7 +7,7 @@
 #include "miscadmin.h"
 
 #include "base/ascii.h"
-#include "pg/storage/storage.h"
+#include "pg/server/storage/storage.h"
 
 const BifangFileType bifang_parquet_files = {"Parquet", {".parquet"}, false};
 static const BifangFileType csv_files = {"CSV", {".csv", ".tsv", ".psv", ".tab", ".txt"}, true};

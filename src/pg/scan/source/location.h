@@ -14,7 +14,7 @@
 
 #include "iceberg/table/table.h"
 #include "pg/scan/source/file_type.h"
-#include "pg/storage/listing.h"
+#include "pg/server/storage/listing.h"
 
 /* Paths that a location names: itself, what matches a glob, or, with `suffix`, the files of a
  * directory whose names end so; sorted bytewise. Palloc'd strings. Raises when there is none; that

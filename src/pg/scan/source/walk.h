@@ -10,7 +10,8 @@
  * directories whose key has no dot. They skip links to parent directories as well. A pattern finds
  * such a name by spelling out its first character.
  *
- * A store is walked through the listing (pg/storage/listing.h), which may be NULL for local paths.
+ * A store is walked through the listing (pg/server/storage/listing.h), which may be NULL for local
+ * paths.
  *
  * All functions return palloc'd paths, sorted bytewise and without duplicates. A directory that
  * cannot be read is reported at `elevel`.
@@ -22,7 +23,7 @@
 
 #include "nodes/pg_list.h"
 
-#include "pg/storage/listing.h"
+#include "pg/server/storage/listing.h"
 
 /* The files and directories that match an absolute pattern. */
 extern List *

@@ -11,7 +11,7 @@
 #include "pg/server/attempt.h"
 #include "pg/server/settings.h"
 #include "pg/server/stashes.h"
-#include "pg/storage/storage.h"
+#include "pg/server/storage/storage.h"
 #include "pg/vector/flow/flow.h"
 
 /* No stash takes larger entries than one of this size. */

@@ -23,7 +23,7 @@
 
 #include "pg/scan/read/kind.h"
 #include "pg/server/authors.h"
-#include "pg/storage/storage.h"
+#include "pg/server/storage/storage.h"
 
 #define VALUE_BYTES_MAX 256
 

@@ -16,7 +16,7 @@
 
 #include "pg/scan/executor/node.h"
 #include "pg/server/attempt.h"
-#include "pg/storage/storage.h"
+#include "pg/server/storage/storage.h"
 
 #define THRESHOLDS_MAX ((BF_ICE_MISSES_MAX - BIFANG_FIRST_ASKED) / 2)
 #define TRUE_BITS (UINT32_C(0x55555555) << BIFANG_FIRST_ASKED)

@@ -9,7 +9,7 @@
 #include "pg/scan/read/kind.h"
 #include "pg/scan/source/file_type.h"
 #include "pg/scan/source/files/hive.h"
-#include "pg/storage/listing.h"
+#include "pg/server/storage/listing.h"
 
 typedef struct BifangFlatTable BifangFlatTable;
 

@@ -1,8 +1,8 @@
 /*
- * pg/capture/sql.h: statements that mirrors run, and the settings that they run under.
+ * pg/server/sql.h: statements that mirrors run, and the settings that they run under.
  */
-#ifndef BIFANG_PG_CAPTURE_SQL_H
-#define BIFANG_PG_CAPTURE_SQL_H
+#ifndef BIFANG_PG_SERVER_SQL_H
+#define BIFANG_PG_SERVER_SQL_H
 
 #include "postgres.h"
 

@@ -1,7 +1,7 @@
 /*
- * pg/capture/sql.c: see sql.h.
+ * pg/server/sql.c: see sql.h.
  */
-#include "pg/capture/sql.h"
+#include "pg/server/sql.h"
 
 #include "executor/spi.h"
 #include "lib/stringinfo.h"

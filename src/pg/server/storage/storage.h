@@ -1,10 +1,10 @@
 /*
- * pg/storage/storage.h: the stores of a backend (store/store.h).
+ * pg/server/storage/storage.h: the stores of a backend (store/store.h).
  *
  * pg/catalog/store/access.h chooses the server and the user mapping. This folder needs neither.
  */
-#ifndef BIFANG_PG_STORAGE_STORAGE_H
-#define BIFANG_PG_STORAGE_STORAGE_H
+#ifndef BIFANG_PG_SERVER_STORAGE_STORAGE_H
+#define BIFANG_PG_SERVER_STORAGE_STORAGE_H
 
 #include "postgres.h"
 

@@ -1,8 +1,8 @@
 /*
- * pg/storage/host.c: what the stores of a backend share; see storage.h.
+ * pg/server/storage/host.c: what the stores of a backend share; see storage.h.
  */
-#include "pg/storage/cache_file.h"
-#include "pg/storage/storage.h"
+#include "pg/server/storage/cache_file.h"
+#include "pg/server/storage/storage.h"
 
 #include <pthread.h>
 

@@ -1,7 +1,7 @@
 /*
- * pg/storage/calls.c: single calls of a store that raise their errors; see storage.h.
+ * pg/server/storage/calls.c: single calls of a store that raise their errors; see storage.h.
  */
-#include "pg/storage/storage.h"
+#include "pg/server/storage/storage.h"
 
 #include "io/publish.h"
 #include "pg/server/error.h"

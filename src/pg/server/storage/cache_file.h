@@ -1,12 +1,13 @@
 /*
- * pg/storage/cache_file.h: the file of the cache on disk, whose content is store/remote/cache.h's.
+ * pg/server/storage/cache_file.h: the file of the cache on disk, whose content is
+ * store/remote/cache.h's.
  *
  * By default it is in the data directory, under a name that base backups and pg_rewind leave out.
  * It may be removed at any time. Its callbacks run on scan threads too, so they use a plain
  * descriptor and nothing of the server's.
  */
-#ifndef BIFANG_PG_STORAGE_CACHE_FILE_H
-#define BIFANG_PG_STORAGE_CACHE_FILE_H
+#ifndef BIFANG_PG_SERVER_STORAGE_CACHE_FILE_H
+#define BIFANG_PG_SERVER_STORAGE_CACHE_FILE_H
 
 #include "postgres.h"
 

@@ -1,5 +1,5 @@
 /*
- * pg/storage/listing.h: directories, wherever they are.
+ * pg/server/storage/listing.h: directories, wherever they are.
  *
  * A store has keys and no directories, and each question costs a request. A listing remembers the
  * answers, so that a walk over a tree lists it once and takes sizes, times and versions from that.
@@ -7,10 +7,10 @@
  *
  * The listing NULL reaches local paths only. Names are palloc'd.
  */
-#ifndef BIFANG_PG_STORAGE_LISTING_H
-#define BIFANG_PG_STORAGE_LISTING_H
+#ifndef BIFANG_PG_SERVER_STORAGE_LISTING_H
+#define BIFANG_PG_SERVER_STORAGE_LISTING_H
 
-#include "pg/storage/storage.h"
+#include "pg/server/storage/storage.h"
 
 typedef struct BifangListing BifangListing;
 

@@ -1,7 +1,7 @@
 /*
- * pg/storage/listing.c: see listing.h.
+ * pg/server/storage/listing.c: see listing.h.
  */
-#include "pg/storage/listing.h"
+#include "pg/server/storage/listing.h"
 
 #include "base/map.h"
 #include "pg/server/error.h"
