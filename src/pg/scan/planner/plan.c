@@ -31,8 +31,8 @@
 
 #include "pg/catalog/key/key.h"
 #include "pg/catalog/option/options.h"
-#include "pg/compute/form.h"
-#include "pg/push/pushdown.h"
+#include "pg/expr/compute/form.h"
+#include "pg/expr/push/pushdown.h"
 #include "pg/scan/planner/cost.h"
 #include "pg/scan/planner/ctid_use.h"
 #include "pg/scan/read/kind.h"

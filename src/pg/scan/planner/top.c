@@ -15,7 +15,7 @@
 #include "utils/typcache.h"
 
 #include "engine/compute/groups.h"
-#include "pg/compute/compile.h"
+#include "pg/expr/compute/compile.h"
 #include "pg/server/settings.h"
 #include "pg/server/version.h"
 

@@ -11,7 +11,7 @@
 #include "postgres.h"
 
 #include "engine/compute/feed.h"
-#include "pg/compute/compile.h"
+#include "pg/expr/compute/compile.h"
 #include "pg/scan/read/scan.h"
 #include "engine/operator/scan.h"
 

@@ -29,11 +29,11 @@
 #include "parquet/parquet.h"
 #include "pg/catalog/option/options.h"
 #include "pg/convert/out.h"
-#include "pg/push/pushdown.h"
+#include "pg/expr/push/pushdown.h"
 #include "pg/scan/read/ctid.h"
 #include "pg/scan/read/worklist.h"
 #include "scan/next.h"
-#include "pg/compute/form.h"
+#include "pg/expr/compute/form.h"
 
 typedef enum BifangSourceKind
 {

@@ -14,7 +14,7 @@
 #define BIFANG_PG_VECTOR_FLOW_H
 
 #include "engine/operator/evaluator.h"
-#include "pg/compute/compile.h"
+#include "pg/expr/compute/compile.h"
 #include "pg/server/error.h"
 #include "pg/vector/flow/engine.h"
 #include "pg/vector/flow/exprs.h"

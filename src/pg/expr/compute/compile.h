@@ -1,5 +1,5 @@
 /*
- * pg/compute/compile.h: from SQL expressions to a program of the core.
+ * pg/expr/compute/compile.h: from SQL expressions to a program of the core.
  *
  * Arithmetic and comparisons of numbers, dates, times and texts, constant patterns,
  * their common functions and casts, logic, CASE and its relatives, and constant IN lists become
@@ -9,8 +9,8 @@
  *
  * The planner compiles to learn what the calls cost.
  */
-#ifndef BIFANG_PG_COMPUTE_COMPILE_H
-#define BIFANG_PG_COMPUTE_COMPILE_H
+#ifndef BIFANG_PG_EXPR_COMPUTE_COMPILE_H
+#define BIFANG_PG_EXPR_COMPUTE_COMPILE_H
 
 #include "postgres.h"
 
@@ -18,7 +18,7 @@
 #include "nodes/pathnodes.h"
 
 #include "engine/compute/expr.h"
-#include "pg/compute/form.h"
+#include "pg/expr/compute/form.h"
 
 /* A compiled expression. */
 typedef struct BifangTerm

@@ -1,10 +1,10 @@
 /*
- * pg/push/trial.c: runs the subqueries of a value early, if they do not fail; see internal.h.
+ * pg/expr/push/trial.c: runs the subqueries of a value early, if they do not fail; see internal.h.
  *
  * An error in the executor's own run of a subquery cannot be taken back. So a subquery that may
  * fail is first tried in a subtransaction, by an executor of its own.
  */
-#include "pg/push/internal.h"
+#include "pg/expr/push/internal.h"
 
 #include "executor/executor.h"
 #include "executor/nodeSubplan.h"

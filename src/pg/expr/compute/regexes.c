@@ -1,10 +1,11 @@
 /*
- * pg/compute/regexes.c: functions with a constant regular expression as operations; see internal.h.
+ * pg/expr/compute/regexes.c: functions with a constant regular expression as operations; see
+ * internal.h.
  *
  * A pattern of only literals becomes LIKE. Otherwise its literals rule rows out first, and the rest
  * goes to automata (engine/regex/regex.h), or to the server if there are none.
  */
-#include "pg/compute/internal.h"
+#include "pg/expr/compute/internal.h"
 
 #include "catalog/pg_type.h"
 #include "mb/pg_wchar.h"

@@ -1,10 +1,10 @@
 /*
- * pg/compute/numbers.c: built-in functions and casts of numbers as operations; see internal.h.
+ * pg/expr/compute/numbers.c: built-in functions and casts of numbers as operations; see internal.h.
  *
  * A quotient of numerics and a float that is cast to numeric have no fixed scale. Together with a
  * function that rounds them, as in round(a / b, 2), they are still computed in 64 bits.
  */
-#include "pg/compute/internal.h"
+#include "pg/expr/compute/internal.h"
 
 #include "catalog/pg_type.h"
 #include "utils/fmgroids.h"

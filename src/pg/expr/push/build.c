@@ -1,7 +1,7 @@
 /*
- * pg/push/build.c: conditions with their values as a BfPred; see pushdown.h.
+ * pg/expr/push/build.c: conditions with their values as a BfPred; see pushdown.h.
  */
-#include "pg/push/internal.h"
+#include "pg/expr/push/internal.h"
 
 #include "catalog/pg_type.h"
 #include "miscadmin.h"
@@ -10,7 +10,7 @@
 #include "utils/lsyscache.h"
 #include "utils/memutils.h"
 
-#include "pg/push/monotonic.h"
+#include "pg/expr/push/monotonic.h"
 
 /* Beyond this, comparisons of one array that are not equalities become UNKNOWN. */
 #define ARRAY_LEAVES_MAX 100

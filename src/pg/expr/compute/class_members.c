@@ -1,10 +1,10 @@
 /*
- * pg/compute/class_members.c: the members of a regular expression's classes; see internal.h.
+ * pg/expr/compute/class_members.c: the members of a regular expression's classes; see internal.h.
  *
  * Threads cannot ask the server, and the C library, ICU and PostgreSQL disagree about letters and
  * spaces, even in ASCII. So the server tests all characters once, and a session keeps the bitmap.
  */
-#include "pg/compute/internal.h"
+#include "pg/expr/compute/internal.h"
 
 #include "mb/pg_wchar.h"
 #include "utils/builtins.h"

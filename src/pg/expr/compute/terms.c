@@ -1,7 +1,7 @@
 /*
- * pg/compute/terms.c: single operations of a program; see internal.h.
+ * pg/expr/compute/terms.c: single operations of a program; see internal.h.
  */
-#include "pg/compute/internal.h"
+#include "pg/expr/compute/internal.h"
 
 #include "catalog/pg_type.h"
 #include "common/int.h"

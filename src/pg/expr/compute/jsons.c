@@ -1,9 +1,9 @@
 /*
- * pg/compute/jsons.c: members of JSON as operations; see internal.h.
+ * pg/expr/compute/jsons.c: members of JSON as operations; see internal.h.
  *
  * A chain of operators becomes one path. It starts at a text, so neither json nor jsonb is made.
  */
-#include "pg/compute/internal.h"
+#include "pg/expr/compute/internal.h"
 
 #include "mb/pg_wchar.h"
 #include "nodes/nodeFuncs.h"

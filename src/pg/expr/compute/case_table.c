@@ -1,12 +1,12 @@
 /*
- * pg/compute/case_table.c: what lower() and upper() do to each character; see internal.h.
+ * pg/expr/compute/case_table.c: what lower() and upper() do to each character; see internal.h.
  *
  * Threads cannot ask the server, and rules of our own would differ from those of the C library or
  * ICU. So the server converts all characters once, and a session keeps the table. That is exact
  * where a letter's case does not depend on its neighbours. Unicode has such rules for the final
  * sigma, and for Turkish, Azeri, Lithuanian and Greek as languages. Sample words reveal them.
  */
-#include "pg/compute/internal.h"
+#include "pg/expr/compute/internal.h"
 
 #include "mb/pg_wchar.h"
 #include "utils/builtins.h"

@@ -1,11 +1,11 @@
 /*
- * pg/push/parse.c: clauses taken apart into conditions; see pushdown.h.
+ * pg/expr/push/parse.c: clauses taken apart into conditions; see pushdown.h.
  *
  * A clause becomes a tree of conditions once, in negation normal form: the planner asks whether
  * there is anything useful in it, the executor evaluates the values and builds a BfPred of it. What
  * is not understood is BIFANG_COND_UNKNOWN, which may always be true.
  */
-#include "pg/push/internal.h"
+#include "pg/expr/push/internal.h"
 
 #include "catalog/pg_collation.h"
 #include "catalog/pg_operator.h"
@@ -20,7 +20,7 @@
 #include "utils/lsyscache.h"
 #include "utils/typcache.h"
 
-#include "pg/push/monotonic.h"
+#include "pg/expr/push/monotonic.h"
 #include "pg/server/version.h"
 
 static BifangCond *

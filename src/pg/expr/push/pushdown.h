@@ -1,5 +1,5 @@
 /*
- * pg/push/pushdown.h: from SQL predicates to those of the core.
+ * pg/expr/push/pushdown.h: from SQL predicates to those of the core.
  *
  * The plan carries the clauses themselves (ForeignScan.fdw_exprs), so that it can be copied,
  * cached, printed and sent to workers, and parameters are replaced and tracked by the server. When
@@ -28,8 +28,8 @@
  * column cannot hold makes a comparison true or false for all. Order on text is taken over only for
  * the C collation, equality for every deterministic one. char(n) is left alone.
  */
-#ifndef BIFANG_PG_PUSH_PUSHDOWN_H
-#define BIFANG_PG_PUSH_PUSHDOWN_H
+#ifndef BIFANG_PG_EXPR_PUSH_PUSHDOWN_H
+#define BIFANG_PG_EXPR_PUSH_PUSHDOWN_H
 
 #include "postgres.h"
 

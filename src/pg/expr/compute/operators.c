@@ -1,7 +1,7 @@
 /*
- * pg/compute/operators.c: built-in operators as operations on lanes; see internal.h.
+ * pg/expr/compute/operators.c: built-in operators as operations on lanes; see internal.h.
  */
-#include "pg/compute/internal.h"
+#include "pg/expr/compute/internal.h"
 
 #include "access/transam.h"
 #include "catalog/pg_type.h"

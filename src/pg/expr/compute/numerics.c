@@ -1,7 +1,7 @@
 /*
- * pg/compute/numerics.c: numerics of any scale as operations; see internal.h.
+ * pg/expr/compute/numerics.c: numerics of any scale as operations; see internal.h.
  */
-#include "pg/compute/internal.h"
+#include "pg/expr/compute/internal.h"
 
 #include "catalog/pg_collation_d.h"
 #include "nodes/makefuncs.h"

@@ -1,7 +1,7 @@
 /*
- * pg/compute/compile.c: see compile.h.
+ * pg/expr/compute/compile.c: see compile.h.
  */
-#include "pg/compute/internal.h"
+#include "pg/expr/compute/internal.h"
 
 #include "access/transam.h"
 #include "catalog/pg_type.h"

@@ -1,12 +1,12 @@
 /*
- * pg/push/value.c: a column, an operator and a value as a leaf of a BfPred; see pushdown.h.
+ * pg/expr/push/value.c: a column, an operator and a value as a leaf of a BfPred; see pushdown.h.
  *
  * Whatever has an order of whole numbers (integers, decimals, dates, times) is compared in it: the
  * value becomes a position between two whole numbers or at one, the operator a span of them,
  * cut to what the column's storage can hold. So a value of any scale and size, rounding to
  * microseconds and functions of times are one calculation.
  */
-#include "pg/push/internal.h"
+#include "pg/expr/push/internal.h"
 
 #include <float.h>
 #include <math.h>
@@ -20,7 +20,7 @@
 #include "utils/timestamp.h"
 #include "utils/uuid.h"
 
-#include "pg/push/monotonic.h"
+#include "pg/expr/push/monotonic.h"
 #include "pg/server/error.h"
 #include "pg/server/version.h"
 

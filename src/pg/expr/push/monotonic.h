@@ -1,5 +1,6 @@
 /*
- * pg/push/monotonic.h: comparisons of functions of a date or timestamp, as ranges of the column.
+ * pg/expr/push/monotonic.h: comparisons of functions of a date or timestamp, as ranges of the
+ * column.
  *
  * A function is a list of steps, from its result to the column:
  *
@@ -14,10 +15,10 @@
  * Times are microseconds since 1970, and a date is its midnight. Nothing here raises an error for a
  * wrong unit or zone; the executor does, if it meets a row.
  */
-#ifndef BIFANG_PG_PUSH_MONOTONIC_H
-#define BIFANG_PG_PUSH_MONOTONIC_H
+#ifndef BIFANG_PG_EXPR_PUSH_MONOTONIC_H
+#define BIFANG_PG_EXPR_PUSH_MONOTONIC_H
 
-#include "pg/push/internal.h"
+#include "pg/expr/push/internal.h"
 
 typedef enum BifangStepKind
 {

@@ -1,10 +1,10 @@
 /*
- * pg/compute/times.c: functions, arithmetic and casts of dates as operations; see internal.h.
+ * pg/expr/compute/times.c: functions, arithmetic and casts of dates as operations; see internal.h.
  *
  * A timestamp with a zone is shifted to local time first (zones.c), and a result is shifted back.
  * Where a function takes a zone, NULL stands for a timestamp without one.
  */
-#include "pg/compute/internal.h"
+#include "pg/expr/compute/internal.h"
 
 #include "catalog/pg_type.h"
 #include "nodes/nodeFuncs.h"

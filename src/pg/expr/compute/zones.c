@@ -1,10 +1,10 @@
 /*
- * pg/compute/zones.c: between UTC and local time, as operations; see internal.h.
+ * pg/expr/compute/zones.c: between UTC and local time, as operations; see internal.h.
  *
  * Threads cannot ask the server about a zone. A zone with one offset is an addition. Of any other,
  * the program gets the offsets as a step function for the years 1800 to 2099.
  */
-#include "pg/compute/internal.h"
+#include "pg/expr/compute/internal.h"
 
 #include "utils/builtins.h"
 #include "utils/timestamp.h"

@@ -1,7 +1,7 @@
 /*
- * pg/compute/form.c: see form.h.
+ * pg/expr/compute/form.c: see form.h.
  */
-#include "pg/compute/form.h"
+#include "pg/expr/compute/form.h"
 
 #include "catalog/pg_type.h"
 #include "nodes/nodeFuncs.h"

@@ -1,5 +1,5 @@
 /*
- * pg/compute/form.h: how values of a type stand in a lane (engine/compute/lane.h).
+ * pg/expr/compute/form.h: how values of a type stand in a lane (engine/compute/lane.h).
  *
  *   real, double precision              FLOAT
  *   other types passed by value         INT: the Datum
@@ -8,8 +8,8 @@
  *
  * So every type has a form, and a value that went into a lane comes back as it was.
  */
-#ifndef BIFANG_PG_COMPUTE_FORM_H
-#define BIFANG_PG_COMPUTE_FORM_H
+#ifndef BIFANG_PG_EXPR_COMPUTE_FORM_H
+#define BIFANG_PG_EXPR_COMPUTE_FORM_H
 
 #include "postgres.h"
 

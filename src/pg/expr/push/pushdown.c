@@ -1,7 +1,7 @@
 /*
- * pg/push/pushdown.c: the values of pushed conditions; see pushdown.h.
+ * pg/expr/push/pushdown.c: the values of pushed conditions; see pushdown.h.
  */
-#include "pg/push/internal.h"
+#include "pg/expr/push/internal.h"
 
 #include "access/xact.h"
 #include "executor/executor.h"

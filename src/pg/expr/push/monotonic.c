@@ -1,9 +1,9 @@
 /*
- * pg/push/monotonic.c: see monotonic.h.
+ * pg/expr/push/monotonic.c: see monotonic.h.
  *
  * The calendar and the zones are the server's: thresholds are found by calling its functions.
  */
-#include "pg/push/monotonic.h"
+#include "pg/expr/push/monotonic.h"
 
 #include "parser/scansup.h"
 #include "pgtime.h"

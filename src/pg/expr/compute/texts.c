@@ -1,7 +1,7 @@
 /*
- * pg/compute/texts.c: built-in functions and patterns of texts as operations; see internal.h.
+ * pg/expr/compute/texts.c: built-in functions and patterns of texts as operations; see internal.h.
  */
-#include "pg/compute/internal.h"
+#include "pg/expr/compute/internal.h"
 
 #include "catalog/pg_type.h"
 #include "common/string.h"

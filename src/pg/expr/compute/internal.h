@@ -1,15 +1,15 @@
 /*
- * pg/compute/internal.h: what the files of compile.h share.
+ * pg/expr/compute/internal.h: what the files of compile.h share.
  *
  *   compile.c (the tree) --> operators.c, numbers.c, texts.c, regexes.c, times.c, call.c
  *                        --> zones.c --> terms.c (single operations)
  *
  * What cannot be computed is BF_EXPR_NONE, and so is whatever is made of it.
  */
-#ifndef BIFANG_PG_COMPUTE_INTERNAL_H
-#define BIFANG_PG_COMPUTE_INTERNAL_H
+#ifndef BIFANG_PG_EXPR_COMPUTE_INTERNAL_H
+#define BIFANG_PG_EXPR_COMPUTE_INTERNAL_H
 
-#include "pg/compute/compile.h"
+#include "pg/expr/compute/compile.h"
 
 #include "lib/stringinfo.h"
 #include "pgtime.h"

@@ -1,7 +1,7 @@
 /*
- * pg/compute/call.c: expressions that the server evaluates for a program; see internal.h.
+ * pg/expr/compute/call.c: expressions that the server evaluates for a program; see internal.h.
  */
-#include "pg/compute/internal.h"
+#include "pg/expr/compute/internal.h"
 
 #include "catalog/pg_type.h"
 #include "executor/executor.h"

@@ -1,15 +1,15 @@
 /*
- * pg/push/internal.h: what the files of pushdown.h share.
+ * pg/expr/push/internal.h: what the files of pushdown.h share.
  *
  *   clause --parse.c--> BifangCond --build.c--> BfPred
  *                          |                |
  *                     pushdown.c         value.c ---------------------------> monotonic.c
  *                     (values)           (leaves of columns and values)       (functions of times)
  */
-#ifndef BIFANG_PG_PUSH_INTERNAL_H
-#define BIFANG_PG_PUSH_INTERNAL_H
+#ifndef BIFANG_PG_EXPR_PUSH_INTERNAL_H
+#define BIFANG_PG_EXPR_PUSH_INTERNAL_H
 
-#include "pg/push/pushdown.h"
+#include "pg/expr/push/pushdown.h"
 
 #include "access/stratnum.h"
 

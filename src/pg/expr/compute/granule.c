@@ -1,5 +1,5 @@
 /*
- * pg/compute/granule.c: how exactly an expression needs to know a timestamp; see internal.h.
+ * pg/expr/compute/granule.c: how exactly an expression needs to know a timestamp; see internal.h.
  *
  * Nearly every row has its own timestamp, but to_char(ts, 'YYYY-MM') is the same for a whole day
  * of them. Rounded down first, they need one call a day, and the calendar stays the server's. With
@@ -7,7 +7,7 @@
  * an hour for Berlin, half an hour for Kolkata. Zones are asked about the years 1980 to 2099; other
  * times are not rounded.
  */
-#include "pg/compute/internal.h"
+#include "pg/expr/compute/internal.h"
 
 #include "nodes/nodeFuncs.h"
 #include "pgtime.h"
