@@ -16,7 +16,7 @@
 #include "utils/lsyscache.h"
 #include "utils/snapmgr.h"
 
-#include "pg/catalog/rows.h"
+#include "pg/catalog/rows/rows.h"
 
 static bool
 is_list(Oid typid)

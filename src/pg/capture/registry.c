@@ -12,7 +12,7 @@
 #include "pg/capture/singles.h"
 #include "pg/capture/slot.h"
 #include "pg/capture/state.h"
-#include "pg/catalog/rows.h"
+#include "pg/catalog/rows/rows.h"
 #include "pg/server/settings.h"
 
 /* ---- rows ---- */

@@ -14,7 +14,7 @@
 #include "utils/memutils.h"
 #include "utils/varlena.h"
 
-#include "pg/catalog/rows.h"
+#include "pg/catalog/rows/rows.h"
 #include "pg/server/version.h"
 
 #define NAME_PREFIX "bifang_mirror_"

@@ -9,7 +9,7 @@
 #include "utils/syscache.h"
 
 #include "pg/catalog/remote/remote.h"
-#include "pg/catalog/walls.h"
+#include "pg/catalog/tables/walls.h"
 
 static void
 refuse_newer(const BifangLakeTable *row)

@@ -13,11 +13,11 @@
 
 #include "iceberg/spec/shared.h"
 #include "pg/catalog/identity.h"
-#include "pg/catalog/jobs.h"
+#include "pg/catalog/work/jobs.h"
 #include "pg/catalog/log/ledgers.h"
 #include "pg/catalog/option/options.h"
-#include "pg/catalog/queue.h"
-#include "pg/catalog/tables.h"
+#include "pg/catalog/work/queue.h"
+#include "pg/catalog/tables/tables.h"
 #include "pg/server/pins.h"
 
 /* The table that namespace and table of the options name; false = the catalog has none (*out is

@@ -11,7 +11,7 @@
 #include "utils/timestamp.h"
 
 #include "pg/catalog/catalog.h"
-#include "pg/catalog/rows.h"
+#include "pg/catalog/rows/rows.h"
 
 enum
 {

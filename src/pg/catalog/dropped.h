@@ -11,7 +11,7 @@
 #include "datatype/timestamp.h"
 #include "nodes/pg_list.h"
 
-#include "pg/catalog/aliases.h"
+#include "pg/catalog/tables/aliases.h"
 
 typedef struct BifangDropped
 {

@@ -14,7 +14,7 @@
 #include "utils/snapshot.h"
 
 #include "iceberg/table/table.h"
-#include "pg/catalog/tables.h"
+#include "pg/catalog/tables/tables.h"
 
 typedef struct BifangPoint
 {

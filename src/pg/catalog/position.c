@@ -11,7 +11,7 @@
 #include "utils/xid8.h"
 
 #include "iceberg/table/history.h"
-#include "pg/catalog/changes.h"
+#include "pg/catalog/changes/changes.h"
 #include "pg/catalog/log/ledgers.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"

@@ -9,7 +9,7 @@
 #include "utils/fmgroids.h"
 #include "utils/snapmgr.h"
 
-#include "pg/catalog/rows.h"
+#include "pg/catalog/rows/rows.h"
 #include "pg/server/roles.h"
 
 #define ATT_MIRROR_TARGET 1

@@ -6,8 +6,8 @@
 #include "access/xact.h"
 #include "miscadmin.h"
 
-#include "pg/catalog/deleted.h"
-#include "pg/catalog/marks.h"
+#include "pg/catalog/changes/deleted.h"
+#include "pg/catalog/changes/marks.h"
 #include "pg/scan/follow/marking.h"
 
 typedef struct Storing

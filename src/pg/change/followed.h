@@ -1,6 +1,6 @@
 /*
  * pg/change/followed.h: the new places of displaced rows (scan/follow/follow.h) become
- * copies of their changes (catalog/changes.h), so that nobody has to search again.
+ * copies of their changes (catalog/changes/changes.h), so that nobody has to search again.
  */
 #ifndef BIFANG_PG_CHANGE_FOLLOWED_H
 #define BIFANG_PG_CHANGE_FOLLOWED_H

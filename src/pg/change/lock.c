@@ -14,7 +14,7 @@
 #include "utils/memutils.h"
 
 #include "pg/catalog/point.h"
-#include "pg/catalog/row_locks.h"
+#include "pg/catalog/changes/row_locks.h"
 #include "pg/change/fetch.h"
 #include "pg/change/taking.h"
 #include "pg/change/turn.h"

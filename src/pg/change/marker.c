@@ -9,9 +9,9 @@
 #include "utils/snapmgr.h"
 
 #include "base/map.h"
-#include "pg/catalog/deleted.h"
-#include "pg/catalog/marks.h"
-#include "pg/catalog/rows.h"
+#include "pg/catalog/changes/deleted.h"
+#include "pg/catalog/changes/marks.h"
+#include "pg/catalog/rows/rows.h"
 #include "pg/change/rivals.h"
 #include "pg/scan/read/taken.h"
 #include "pg/scan/read/deleted_rows.h"

@@ -10,8 +10,8 @@
 
 #include "postgres.h"
 
-#include "pg/catalog/changes.h"
-#include "pg/catalog/row_locks.h"
+#include "pg/catalog/changes/changes.h"
+#include "pg/catalog/changes/row_locks.h"
 
 typedef struct BifangMarker BifangMarker;
 

@@ -11,8 +11,8 @@
 #include "utils/snapmgr.h"
 
 #include "base/sort.h"
-#include "pg/catalog/deleted.h"
-#include "pg/catalog/row_locks.h"
+#include "pg/catalog/changes/deleted.h"
+#include "pg/catalog/changes/row_locks.h"
 #include "pg/server/host.h"
 #include "pg/server/error.h"
 

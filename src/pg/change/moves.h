@@ -3,8 +3,8 @@
  *
  * A worker writes the state of one snapshot, while UPDATE and DELETE go on. It notes from where
  * each row came. Before it commits, every pending change of a moved row gets a copy that names the
- * row's new place (catalog/changes.h). That includes the changes of transactions that are still
- * open, so the worker never has to wait for one. Their row locks are copied too.
+ * row's new place (catalog/changes/changes.h). That includes the changes of transactions that are
+ * still open, so the worker never has to wait for one. Their row locks are copied too.
  *
  * The notes are runs of consecutive rows, in a temporary file. Sorted rows take 16 bytes each.
  */
@@ -14,7 +14,7 @@
 #include "postgres.h"
 
 #include "exec/filter/rows.h"
-#include "pg/catalog/changes.h"
+#include "pg/catalog/changes/changes.h"
 
 typedef struct BifangMoves BifangMoves;
 

@@ -6,8 +6,8 @@
 #include "miscadmin.h"
 #include "utils/snapmgr.h"
 
-#include "pg/catalog/changes.h"
-#include "pg/catalog/marks.h"
+#include "pg/catalog/changes/changes.h"
+#include "pg/catalog/changes/marks.h"
 #include "pg/server/error.h"
 
 /* Row ids are left aside, because not every engine keeps them. */

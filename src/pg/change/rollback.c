@@ -5,7 +5,7 @@
 
 #include "utils/snapmgr.h"
 
-#include "pg/catalog/changes.h"
+#include "pg/catalog/changes/changes.h"
 #include "pg/catalog/key/declared.h"
 
 const char *

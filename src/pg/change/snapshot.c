@@ -12,7 +12,7 @@
 #include "lib/ilist.h"
 #include "utils/snapmgr.h"
 
-#include "pg/catalog/rows.h"
+#include "pg/catalog/rows/rows.h"
 #include "pg/change/lock.h"
 #include "pg/change/turn.h"
 #include "pg/server/version.h"

@@ -12,8 +12,8 @@
 
 #include "utils/hsearch.h"
 
-#include "pg/catalog/deleted.h"
-#include "pg/catalog/row_locks.h"
+#include "pg/catalog/changes/deleted.h"
+#include "pg/catalog/changes/row_locks.h"
 #include "pg/change/marker.h"
 
 typedef struct BifangTaking

@@ -13,7 +13,7 @@
 #include "iceberg/commit/commit.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/position.h"
-#include "pg/catalog/rows.h"
+#include "pg/catalog/rows/rows.h"
 #include "pg/change/followed.h"
 #include "pg/change/marker.h"
 #include "pg/change/turn.h"

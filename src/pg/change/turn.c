@@ -13,8 +13,8 @@
 
 #include "iceberg/table/history.h"
 #include "pg/catalog/cache.h"
-#include "pg/catalog/changes.h"
-#include "pg/catalog/rows.h"
+#include "pg/catalog/changes/changes.h"
+#include "pg/catalog/rows/rows.h"
 #include "pg/catalog/store/access.h"
 #include "pg/change/yield.h"
 #include "pg/server/activity.h"

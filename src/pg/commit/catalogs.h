@@ -17,7 +17,7 @@
 
 #include "catalogs/catalog.h"
 #include "iceberg/outside/outside.h"
-#include "pg/catalog/tables.h"
+#include "pg/catalog/tables/tables.h"
 #include "pg/server/error.h"
 
 /* A private property of a local copy: the catalog took no commits when the local copy was made. */

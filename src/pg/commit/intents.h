@@ -13,7 +13,7 @@
 #include "nodes/pg_list.h"
 #include "storage/itemptr.h"
 
-#include "pg/catalog/aliases.h"
+#include "pg/catalog/tables/aliases.h"
 
 typedef enum BifangIntentKind
 {

@@ -45,7 +45,7 @@
 #include "pg/catalog/cache.h"
 #include "pg/catalog/option/option_table.h"
 #include "pg/catalog/store/access.h"
-#include "pg/catalog/walls.h"
+#include "pg/catalog/tables/walls.h"
 #include "pg/convert/out.h"
 #include "pg/convert/typemap.h"
 #include "pg/ddl/columns/alter.h"

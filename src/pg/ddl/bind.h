@@ -9,7 +9,7 @@
 #include "nodes/pg_list.h"
 #include "tcop/cmdtag.h"
 
-#include "pg/catalog/tables.h"
+#include "pg/catalog/tables/tables.h"
 
 /* Oids of the foreign tables of our wrapper that the current event's commands with that tag have
  * made or altered. */

@@ -33,7 +33,7 @@
 #include "iceberg/commit/identify.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/store/access.h"
-#include "pg/catalog/walls.h"
+#include "pg/catalog/tables/walls.h"
 #include "pg/convert/declared.h"
 #include "pg/convert/typemap.h"
 #include "pg/ddl/key.h"

@@ -6,7 +6,7 @@
 
 #include "postgres.h"
 
-#include "pg/catalog/tables.h"
+#include "pg/catalog/tables/tables.h"
 
 /* Called when a foreign table is dropped. True: a restore does it, and the lake table stays. */
 extern bool bifang_kept_note(const BifangLakeTable *row, bool managed);

@@ -7,7 +7,7 @@
 #include "utils/lsyscache.h"
 
 #include "pg/catalog/option/option_table.h"
-#include "pg/catalog/walls.h"
+#include "pg/catalog/tables/walls.h"
 #include "pg/ddl/kept.h"
 #include "pg/ddl/names.h"
 #include "pg/ddl/servers.h"

@@ -10,7 +10,7 @@
 
 #include "postgres.h"
 
-#include "pg/catalog/tables.h"
+#include "pg/catalog/tables/tables.h"
 
 extern bool bifang_owns_lake_table(Oid relid);
 /* Raises 42501 if the catalog is shared with the server, and not the current user's. */

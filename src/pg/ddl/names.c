@@ -10,7 +10,7 @@
 
 #include "pg/catalog/catalog.h"
 #include "pg/catalog/option/option_table.h"
-#include "pg/catalog/walls.h"
+#include "pg/catalog/tables/walls.h"
 #include "pg/server/attempt.h"
 #include "pg/write/table.h"
 

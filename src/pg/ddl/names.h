@@ -23,7 +23,7 @@
 
 #include "nodes/pg_list.h"
 
-#include "pg/catalog/aliases.h"
+#include "pg/catalog/tables/aliases.h"
 
 static inline bool
 bifang_name_equal(BifangName a, BifangName b)

@@ -6,7 +6,7 @@
 
 #include "postgres.h"
 
-#include "pg/catalog/aliases.h"
+#include "pg/catalog/tables/aliases.h"
 
 /* After RENAME or SET SCHEMA of a foreign table of this wrapper, or a RENAME of its schema. */
 extern void bifang_follow_rename(Oid relid, BifangName old);

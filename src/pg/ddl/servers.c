@@ -28,8 +28,8 @@
 #include "utils/lsyscache.h"
 
 #include "pg/catalog/identity.h"
-#include "pg/catalog/rows.h"
-#include "pg/catalog/walls.h"
+#include "pg/catalog/rows/rows.h"
+#include "pg/catalog/tables/walls.h"
 #include "pg/commit/intents.h"
 #include "pg/ddl/columns/alter.h"
 #include "pg/ddl/columns/alter_branch.h"

@@ -6,8 +6,8 @@
 #include "foreign/foreign.h"
 #include "miscadmin.h"
 
-#include "pg/catalog/tables.h"
-#include "pg/catalog/walls.h"
+#include "pg/catalog/tables/tables.h"
+#include "pg/catalog/tables/walls.h"
 #include "pg/gc/places.h"
 #include "pg/server/file_mode.h"
 #include "pg/write/owner.h"

@@ -30,8 +30,8 @@
 #include "utils/syscache.h"
 
 #include "iceberg/table/table.h"
-#include "pg/catalog/rows.h"
-#include "pg/catalog/tables.h"
+#include "pg/catalog/rows/rows.h"
+#include "pg/catalog/tables/tables.h"
 #include "pg/ddl/update_guard.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"

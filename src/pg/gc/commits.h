@@ -9,7 +9,7 @@
 #include "nodes/pg_list.h"
 
 #include "iceberg/table/table.h"
-#include "pg/catalog/tables.h"
+#include "pg/catalog/tables/tables.h"
 #include "pg/gc/run.h"
 #include "pg/server/storage/listing.h"
 

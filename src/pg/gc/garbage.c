@@ -17,8 +17,8 @@
 
 #include "pg/catalog/catalog.h"
 #include "pg/catalog/store/access.h"
-#include "pg/catalog/sweeps.h"
-#include "pg/catalog/walls.h"
+#include "pg/catalog/work/sweeps.h"
+#include "pg/catalog/tables/walls.h"
 #include "pg/gc/discard.h"
 #include "pg/gc/orphans.h"
 #include "pg/gc/places.h"

@@ -14,7 +14,7 @@
 
 #include "postgres.h"
 
-#include "pg/catalog/tables.h"
+#include "pg/catalog/tables/tables.h"
 #include "pg/write/mark.h"
 
 /* Taken back when the transaction aborts. */

@@ -12,7 +12,7 @@
 #include "pg/catalog/dropped.h"
 #include "pg/catalog/store/access.h"
 #include "pg/catalog/log/tail.h"
-#include "pg/catalog/walls.h"
+#include "pg/catalog/tables/walls.h"
 #include "pg/gc/places.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"

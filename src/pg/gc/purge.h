@@ -9,7 +9,7 @@
 #include "datatype/timestamp.h"
 
 #include "iceberg/table/table.h"
-#include "pg/catalog/tables.h"
+#include "pg/catalog/tables/tables.h"
 #include "pg/gc/run.h"
 
 /* The caller holds BIFANG_TABLE_DROP and has checked that the directory is ours to remove. The

@@ -9,7 +9,7 @@
 #include "storage/procarray.h"
 #include "utils/timestamp.h"
 
-#include "pg/catalog/rows.h"
+#include "pg/catalog/rows/rows.h"
 #include "pg/gc/named.h"
 #include "pg/server/attempt.h"
 #include "pg/server/encoding.h"

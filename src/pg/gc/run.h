@@ -12,7 +12,7 @@
 #include "utils/hsearch.h"
 
 #include "base/status.h"
-#include "pg/catalog/queue.h"
+#include "pg/catalog/work/queue.h"
 
 typedef struct BifangGarbageRun
 {

@@ -12,7 +12,7 @@
 #include "iceberg/table/history.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/store/access.h"
-#include "pg/catalog/walls.h"
+#include "pg/catalog/tables/walls.h"
 #include "pg/gc/places.h"
 #include "pg/outside/outside.h"
 #include "pg/server/host.h"

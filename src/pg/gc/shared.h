@@ -14,7 +14,7 @@
 #include "nodes/pg_list.h"
 
 #include "iceberg/table/table.h"
-#include "pg/catalog/tables.h"
+#include "pg/catalog/tables/tables.h"
 #include "pg/gc/run.h"
 
 /* Queues the files that the local copy has lost between two states. */

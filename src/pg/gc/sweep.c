@@ -8,10 +8,10 @@
 #include "utils/timestamp.h"
 
 #include "pg/catalog/catalog.h"
-#include "pg/catalog/rows.h"
+#include "pg/catalog/rows/rows.h"
 #include "pg/catalog/store/access.h"
-#include "pg/catalog/sweeps.h"
-#include "pg/catalog/walls.h"
+#include "pg/catalog/work/sweeps.h"
+#include "pg/catalog/tables/walls.h"
 #include "pg/gc/orphans.h"
 #include "pg/gc/places.h"
 #include "pg/gc/waiting.h"

@@ -16,7 +16,7 @@
 #include "postgres.h"
 
 #include "iceberg/table/table.h"
-#include "pg/catalog/tables.h"
+#include "pg/catalog/tables/tables.h"
 #include "pg/gc/run.h"
 
 typedef enum BifangSweepKind

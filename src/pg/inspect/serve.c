@@ -21,7 +21,7 @@
 #include "exec/read/ledger_schema.h"
 #include "pg/catalog/catalog.h"
 #include "pg/catalog/point.h"
-#include "pg/catalog/walls.h"
+#include "pg/catalog/tables/walls.h"
 #include "pg/maintain/lake.h"
 #include "pg/ddl/servers.h"
 #include "pg/scan/read/taken.h"

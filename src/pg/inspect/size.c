@@ -17,7 +17,7 @@
 
 #include "pg/catalog/cache.h"
 #include "pg/catalog/catalog.h"
-#include "pg/catalog/queue.h"
+#include "pg/catalog/work/queue.h"
 #include "pg/catalog/store/access.h"
 #include "pg/inspect/brief.h"
 #include "pg/inspect/visible.h"

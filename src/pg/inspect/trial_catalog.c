@@ -9,7 +9,7 @@
 #include "catalogs/rest/trial.h"
 #include "pg/catalog/identity.h"
 #include "pg/catalog/remote/remote.h"
-#include "pg/catalog/walls.h"
+#include "pg/catalog/tables/walls.h"
 #include "pg/commit/catalogs.h"
 #include "pg/commit/driver/rest.h"
 #include "pg/server/attempt.h"

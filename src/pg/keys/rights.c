@@ -9,7 +9,7 @@
 #include "utils/lsyscache.h"
 #include "utils/rls.h"
 
-#include "pg/catalog/conflicts.h"
+#include "pg/catalog/rows/conflicts.h"
 #include "pg/server/version.h"
 
 /* The table that the statement names, which may be a partitioned one. */

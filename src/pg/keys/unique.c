@@ -21,7 +21,7 @@
 #include "iceberg/commit/commit.h"
 #include "pg/catalog/log/ledgers.h"
 #include "pg/catalog/point.h"
-#include "pg/catalog/rows.h"
+#include "pg/catalog/rows/rows.h"
 #include "pg/change/taking.h"
 #include "pg/change/turn.h"
 #include "pg/keys/build.h"

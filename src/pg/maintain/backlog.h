@@ -8,7 +8,7 @@
 
 #include "utils/snapshot.h"
 
-#include "pg/catalog/tables.h"
+#include "pg/catalog/tables/tables.h"
 #include "pg/catalog/feeds.h"
 #include "pg/catalog/log/ledgers.h"
 #include "policy/policy.h"

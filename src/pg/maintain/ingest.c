@@ -34,7 +34,7 @@
 #include "iceberg/commit/commit.h"
 #include "pg/apply/events.h"
 #include "pg/capture/registry.h"
-#include "pg/catalog/bad_records.h"
+#include "pg/catalog/work/bad_records.h"
 #include "pg/catalog/feeds.h"
 #include "pg/keys/apply.h"
 #include "pg/maintain/amend.h"

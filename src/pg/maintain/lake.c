@@ -32,7 +32,7 @@
 #include "iceberg/commit/commit.h"
 #include "pg/capture/registry.h"
 #include "pg/catalog/cache.h"
-#include "pg/catalog/changes.h"
+#include "pg/catalog/changes/changes.h"
 #include "pg/catalog/key/declared.h"
 #include "pg/catalog/store/access.h"
 #include "pg/change/yield.h"

@@ -26,7 +26,7 @@
 #include "utils/timestamp.h"
 
 #include "exec/write/offload_rows.h"
-#include "pg/catalog/rows.h"
+#include "pg/catalog/rows/rows.h"
 #include "pg/catalog/log/tail.h"
 #include "pg/maintain/damage.h"
 #include "pg/gc/garbage.h"

@@ -22,7 +22,7 @@
 #include "pg/server/sql.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/point.h"
-#include "pg/catalog/work.h"
+#include "pg/catalog/work/work.h"
 #include "pg/server/attempt.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"

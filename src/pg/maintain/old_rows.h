@@ -13,7 +13,7 @@
 #include "datatype/timestamp.h"
 
 #include "pg/catalog/option/options.h"
-#include "pg/catalog/tables.h"
+#include "pg/catalog/tables/tables.h"
 
 /* Of a table that has the option retention. Raises if the job cannot run on it. */
 extern AttrNumber bifang_retention_column(const BifangOptions *o);

@@ -1,5 +1,5 @@
 /*
- * pg/maintain/publish.h: pending changes (catalog/changes.h) become files of the lake.
+ * pg/maintain/publish.h: pending changes (catalog/changes/changes.h) become files of the lake.
  *
  *   bifang_publish_begin    writes the files
  *   bf_ice_commit_changes   names them; the pointer moves

@@ -11,7 +11,7 @@
 
 #include "iceberg/commit/choices.h"
 #include "iceberg/commit/commit_thin.h"
-#include "pg/catalog/jobs.h"
+#include "pg/catalog/work/jobs.h"
 #include "pg/catalog/point.h"
 #include "pg/commit/commit.h"
 #include "pg/server/attempt.h"

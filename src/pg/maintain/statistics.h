@@ -12,7 +12,7 @@
 
 #include "datatype/timestamp.h"
 
-#include "pg/catalog/tables.h"
+#include "pg/catalog/tables/tables.h"
 
 /* Since when the foreign table needs it; DT_NOEND: it does not. */
 extern TimestampTz bifang_analyze_due(Oid relid, const BifangLakeTable *row);

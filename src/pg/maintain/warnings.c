@@ -12,7 +12,7 @@
 #include "utils/guc.h"
 #include "utils/timestamp.h"
 
-#include "pg/catalog/warnings.h"
+#include "pg/catalog/work/warnings.h"
 #include "pg/maintain/lake.h"
 #include "pg/write/table.h"
 

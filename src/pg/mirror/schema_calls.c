@@ -30,7 +30,7 @@
 #include "pg/capture/slot.h"
 #include "pg/server/sql.h"
 #include "pg/catalog/option/option_table.h"
-#include "pg/catalog/rows.h"
+#include "pg/catalog/rows/rows.h"
 #include "pg/ddl/servers.h"
 #include "pg/ddl/table_options.h"
 #include "pg/maintain/ingest.h"

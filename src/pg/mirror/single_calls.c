@@ -26,7 +26,7 @@
 #include "pg/capture/slot.h"
 #include "pg/server/sql.h"
 #include "pg/catalog/feeds.h"
-#include "pg/catalog/rows.h"
+#include "pg/catalog/rows/rows.h"
 #include "pg/keys/apply.h"
 #include "pg/maintain/ingest.h"
 #include "pg/maintain/lake.h"

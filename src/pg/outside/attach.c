@@ -11,10 +11,10 @@
 #include "utils/snapmgr.h"
 
 #include "pg/catalog/cache.h"
-#include "pg/catalog/changes.h"
+#include "pg/catalog/changes/changes.h"
 #include "pg/catalog/log/ledgers.h"
 #include "pg/catalog/store/access.h"
-#include "pg/catalog/walls.h"
+#include "pg/catalog/tables/walls.h"
 #include "pg/outside/internal.h"
 #include "pg/server/attempt.h"
 #include "pg/server/encoding.h"

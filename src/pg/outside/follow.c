@@ -11,8 +11,8 @@
 #include "utils/snapmgr.h"
 
 #include "pg/catalog/cache.h"
-#include "pg/catalog/changes.h"
-#include "pg/catalog/rows.h"
+#include "pg/catalog/changes/changes.h"
+#include "pg/catalog/rows/rows.h"
 #include "pg/change/followed.h"
 #include "pg/change/marker.h"
 #include "pg/server/attempt.h"

@@ -3,7 +3,7 @@
  */
 #include "iceberg/commit/choices.h"
 #include "pg/catalog/store/access.h"
-#include "pg/catalog/walls.h"
+#include "pg/catalog/tables/walls.h"
 #include "pg/outside/internal.h"
 
 #include "access/xlog.h"

@@ -9,7 +9,7 @@
 
 #include "utils/snapmgr.h"
 
-#include "pg/catalog/rows.h"
+#include "pg/catalog/rows/rows.h"
 #include "pg/change/delete_files.h"
 #include "pg/scan/follow/follow.h"
 #include "pg/server/host.h"

@@ -31,9 +31,9 @@
 
 #include "io/publish.h"
 #include "pg/catalog/cache.h"
-#include "pg/catalog/changes.h"
+#include "pg/catalog/changes/changes.h"
 #include "pg/catalog/point.h"
-#include "pg/catalog/withdrawn.h"
+#include "pg/catalog/changes/withdrawn.h"
 #include "pg/scan/follow/follow.h"
 #include "pg/server/host.h"
 #include "pg/server/pins.h"

@@ -17,7 +17,7 @@
 #include "utils/rel.h"
 
 #include "pg/catalog/option/option_table.h"
-#include "pg/catalog/rows.h"
+#include "pg/catalog/rows/rows.h"
 #include "pg/ddl/bind.h"
 #include "pg/ddl/columns/alter.h"
 #include "pg/recovery/dumpers.h"

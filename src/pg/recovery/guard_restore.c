@@ -12,7 +12,7 @@
 #include "fmgr.h"
 
 #include "pg/catalog/identity.h"
-#include "pg/catalog/rows.h"
+#include "pg/catalog/rows/rows.h"
 #include "pg/catalog/store/access.h"
 #include "pg/gc/places.h"
 #include "pg/server/attempt.h"

@@ -29,7 +29,7 @@
 #include "exec/read/ledger_schema.h"
 #include "io/publish.h"
 #include "pg/catalog/catalog.h"
-#include "pg/catalog/rows.h"
+#include "pg/catalog/rows/rows.h"
 #include "pg/catalog/store/access.h"
 #include "pg/ddl/columns/alter.h"
 #include "pg/gc/garbage.h"

@@ -6,7 +6,7 @@
 #include "miscadmin.h"
 
 #include "iceberg/table/table.h"
-#include "pg/catalog/tables.h"
+#include "pg/catalog/tables/tables.h"
 #include "pg/ddl/update_guard.h"
 #include "pg/recovery/statements.h"
 #include "pg/server/encoding.h"

@@ -37,7 +37,7 @@
 #include "exec/read/ledger_schema.h"
 #include "log/kafka/segment.h"
 #include "pg/catalog/store/access.h"
-#include "pg/catalog/walls.h"
+#include "pg/catalog/tables/walls.h"
 #include "pg/catalog/cache.h"
 #include "pg/ddl/create.h"
 #include "pg/gc/guests.h"

@@ -11,7 +11,7 @@
 #include "utils/syscache.h"
 
 #include "pg/catalog/option/option_table.h"
-#include "pg/catalog/rows.h"
+#include "pg/catalog/rows/rows.h"
 #include "pg/recovery/statements.h"
 #include "pg/write/table.h"
 

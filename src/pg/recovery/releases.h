@@ -17,7 +17,7 @@
 
 #include "postgres.h"
 
-#include "pg/catalog/release.h"
+#include "pg/catalog/rows/release.h"
 
 /* The release that made the foreign table. */
 extern BifangRelease bifang_release_of_table(Oid relid);

@@ -12,7 +12,7 @@
 #include "utils/snapmgr.h"
 
 #include "pg/capture/registry.h"
-#include "pg/catalog/walls.h"
+#include "pg/catalog/tables/walls.h"
 #include "pg/change/turn.h"
 #include "pg/ddl/names.h"
 #include "pg/ddl/servers.h"

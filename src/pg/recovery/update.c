@@ -11,7 +11,7 @@
 #include "utils/builtins.h"
 #include "utils/snapmgr.h"
 
-#include "pg/catalog/work.h"
+#include "pg/catalog/work/work.h"
 #include "pg/ddl/update_guard.h"
 #include "pg/recovery/dumpers.h"
 #include "pg/recovery/old_marks.h"

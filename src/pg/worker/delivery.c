@@ -22,7 +22,7 @@
 #include "utils/timestamp.h"
 #include "utils/wait_event.h"
 
-#include "pg/catalog/rows.h"
+#include "pg/catalog/rows/rows.h"
 #include "pg/outside/outside.h"
 #include "pg/server/version.h"
 #include "pg/worker/worker.h"

@@ -24,7 +24,7 @@
 #include "utils/snapmgr.h"
 #include "utils/syscache.h"
 
-#include "pg/catalog/work.h"
+#include "pg/catalog/work/work.h"
 #include "pg/change/yield.h"
 #include "pg/gc/garbage.h"
 #include "pg/gc/sweep.h"

@@ -16,7 +16,7 @@
 #include "utils/timestamp.h"
 
 #include "pg/capture/singles.h"
-#include "pg/catalog/work.h"
+#include "pg/catalog/work/work.h"
 #include "pg/server/settings.h"
 
 typedef struct Run

@@ -13,8 +13,8 @@
 #include "utils/snapmgr.h"
 #include "utils/timestamp.h"
 
-#include "pg/catalog/jobs.h"
-#include "pg/catalog/work.h"
+#include "pg/catalog/work/jobs.h"
+#include "pg/catalog/work/work.h"
 #include "pg/change/yield.h"
 
 char bifang_gave_way[] = "gave way to UPDATE or DELETE";

@@ -13,7 +13,7 @@
 #include "iceberg/commit/commit.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/point.h"
-#include "pg/catalog/walls.h"
+#include "pg/catalog/tables/walls.h"
 #include "pg/server/columns.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"

@@ -81,7 +81,7 @@ extern bool bifang_lock_rows(int64 table_id, BifangRowsLock mode, bool wait);
 extern void bifang_unlock_rows(int64 table_id, BifangRowsLock mode);
 /* The other transactions whose locks conflict with the mode, as numbers above 0; palloc'd. */
 extern uint64 *bifang_rows_holders(int64 table_id, BifangRowsLock mode, int *n);
-/* A lane of changes (0xBF11; catalog/changes.h). False: somebody else has it. */
+/* A lane of changes (0xBF11; catalog/changes/changes.h). False: somebody else has it. */
 extern bool bifang_claim_lane(int64 table_id, int64 lane);
 extern void bifang_release_lane(int64 table_id, int64 lane);
 /* From seeing that a row is free until it is taken (0xBF12). */

@@ -17,7 +17,7 @@
 #include "iceberg/spec/shared.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/dropped.h"
-#include "pg/catalog/rows.h"
+#include "pg/catalog/rows/rows.h"
 #include "pg/catalog/store/access.h"
 #include "pg/server/encoding.h"
 #include "pg/server/file_mode.h"

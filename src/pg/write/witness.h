@@ -17,8 +17,8 @@
 
 #include "postgres.h"
 
-#include "pg/catalog/queue.h"
-#include "pg/catalog/tables.h"
+#include "pg/catalog/work/queue.h"
+#include "pg/catalog/tables/tables.h"
 #include "pg/server/storage/listing.h"
 
 /* In place of a name, while the files of a purged table wait. */

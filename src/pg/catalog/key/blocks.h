@@ -9,7 +9,7 @@
 
 #include "exec/key_index/block.h"
 #include "pg/catalog/key/runs.h"
-#include "pg/catalog/rows.h"
+#include "pg/catalog/rows/rows.h"
 
 /* ---- reading ---- */
 

@@ -11,7 +11,7 @@
 
 #include "pg/catalog/key/entries.h"
 #include "pg/catalog/key/runs.h"
-#include "pg/catalog/rows.h"
+#include "pg/catalog/rows/rows.h"
 
 enum
 {

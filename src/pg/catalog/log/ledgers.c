@@ -16,8 +16,8 @@
 #include "utils/timestamp.h"
 
 #include "log/rangeset.h"
-#include "pg/catalog/conflicts.h"
-#include "pg/catalog/rows.h"
+#include "pg/catalog/rows/conflicts.h"
+#include "pg/catalog/rows/rows.h"
 #include "pg/catalog/log/tail.h"
 #include "pg/server/pins.h"
 

@@ -15,8 +15,8 @@
 #include "utils/fmgroids.h"
 #include "utils/timestamp.h"
 
-#include "pg/catalog/conflicts.h"
-#include "pg/catalog/rows.h"
+#include "pg/catalog/rows/conflicts.h"
+#include "pg/catalog/rows/rows.h"
 #include "pg/catalog/log/tail_keys.h"
 #include "pg/server/error.h"
 #include "pg/server/version.h"

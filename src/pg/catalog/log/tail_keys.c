@@ -8,7 +8,7 @@
 #include "utils/datum.h"
 #include "utils/timestamp.h"
 
-#include "pg/catalog/rows.h"
+#include "pg/catalog/rows/rows.h"
 #include "pg/server/error.h"
 
 enum

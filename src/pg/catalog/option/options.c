@@ -15,7 +15,7 @@
 #include "utils/syscache.h"
 
 #include "pg/catalog/option/option_table.h"
-#include "pg/catalog/release.h"
+#include "pg/catalog/rows/release.h"
 #include "pg/server/roles.h"
 #include "pg/server/settings.h"
 

@@ -37,7 +37,7 @@
 
 #include "pg/catalog/option/options.h"
 #include "pg/catalog/remote/remote_connection.h"
-#include "pg/catalog/tables.h"
+#include "pg/catalog/tables/tables.h"
 
 /* As bifang_catalog_lookup, for a server with catalog_host; o->ns and o->table are given. Raises
  * when there is no such table, naming the catalogs that do exist when none has this one's name. */

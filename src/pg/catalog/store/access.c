@@ -15,7 +15,7 @@
 
 #include "base/sort.h"
 #include "pg/catalog/option/logins.h"
-#include "pg/catalog/walls.h"
+#include "pg/catalog/tables/walls.h"
 #include "pg/server/activity.h"
 #include "pg/server/encoding.h"
 #include "pg/server/host.h"

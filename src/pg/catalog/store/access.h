@@ -15,7 +15,7 @@
 #include "postgres.h"
 
 #include "pg/catalog/log/ledgers.h"
-#include "pg/catalog/tables.h"
+#include "pg/catalog/tables/tables.h"
 #include "pg/server/storage/storage.h"
 
 /* Set by pg/outside/: the store of a table for which a REST catalog may vend credentials. */

@@ -12,7 +12,7 @@
 
 #include "iceberg/commit/commit.h"
 #include "iceberg/spec/shared.h"
-#include "pg/catalog/walls.h"
+#include "pg/catalog/tables/walls.h"
 #include "pg/server/encoding.h"
 
 bool

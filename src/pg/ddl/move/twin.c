@@ -30,7 +30,7 @@
 #include "utils/syscache.h"
 
 #include "pg/catalog/option/spelling.h"
-#include "pg/catalog/walls.h"
+#include "pg/catalog/tables/walls.h"
 #include "pg/convert/literal.h"
 #include "pg/ddl/columns/constraints.h"
 #include "pg/ddl/copy.h"

@@ -21,7 +21,7 @@
 #include "iceberg/commit/loaded.h"
 #include "iceberg/spec/shared.h"
 #include "pg/catalog/cache.h"
-#include "pg/catalog/rows.h"
+#include "pg/catalog/rows/rows.h"
 #include "pg/keys/load.h"
 #include "pg/maintain/load/files.h"
 #include "pg/maintain/load/pull.h"

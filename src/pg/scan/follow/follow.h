@@ -20,7 +20,7 @@
 
 #include "exec/mark/record.h"
 #include "pg/catalog/cache.h"
-#include "pg/catalog/stretch.h"
+#include "pg/catalog/changes/stretch.h"
 #include "pg/scan/read/taken.h"
 
 typedef struct BifangFollowing

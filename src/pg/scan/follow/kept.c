@@ -8,7 +8,7 @@
 
 #include "utils/memutils.h"
 
-#include "pg/catalog/withdrawn.h"
+#include "pg/catalog/changes/withdrawn.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/settings.h"

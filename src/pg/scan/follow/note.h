@@ -15,7 +15,7 @@
 
 #include "postgres.h"
 
-#include "pg/catalog/changes.h"
+#include "pg/catalog/changes/changes.h"
 
 /* These two do nothing on a standby, and raise no error if the directory cannot be written. */
 extern void bifang_note_rows(const BfIceTable *t, const BifangChange *c, int64 sequence_number,

@@ -6,7 +6,7 @@
 #include "miscadmin.h"
 #include "utils/snapmgr.h"
 
-#include "pg/catalog/deleted.h"
+#include "pg/catalog/changes/deleted.h"
 #include "pg/catalog/log/ledgers.h"
 #include "pg/scan/read/deleted_rows.h"
 #include "pg/scan/follow/marking.h"

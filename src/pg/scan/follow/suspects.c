@@ -7,8 +7,8 @@
 
 #include "miscadmin.h"
 
-#include "pg/catalog/deleted.h"
-#include "pg/catalog/marks.h"
+#include "pg/catalog/changes/deleted.h"
+#include "pg/catalog/changes/marks.h"
 #include "pg/scan/read/deleted_rows.h"
 #include "pg/scan/follow/marking.h"
 #include "pg/scan/read/inside.h"

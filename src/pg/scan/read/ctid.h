@@ -12,7 +12,7 @@
 
 #include "storage/itemptr.h"
 
-#include "pg/catalog/changes.h"
+#include "pg/catalog/changes/changes.h"
 
 extern ItemPointerData bifang_ctid_of(BifangSource source, int64 row);
 /* False: it is none of these. The source lives as long as the transaction. */

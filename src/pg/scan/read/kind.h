@@ -22,7 +22,7 @@
 
 #include "commands/explain.h"
 
-#include "pg/catalog/changes.h"
+#include "pg/catalog/changes/changes.h"
 #include "pg/catalog/feeds.h"
 #include "pg/scan/read/import.h"
 #include "pg/scan/read/known.h"

@@ -12,7 +12,7 @@
 #include "utils/memutils.h"
 
 #include "base/sort.h"
-#include "pg/catalog/deleted.h"
+#include "pg/catalog/changes/deleted.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/settings.h"

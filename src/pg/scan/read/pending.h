@@ -4,10 +4,10 @@
  * Reading all pending changes for each scan would make n single-row updates cost n * n. So a
  * session keeps them for a few tables, and a scan reads only what has been added since.
  *
- * In a lane, changes become visible in the order of their ids (catalog/changes.h). So what was kept
- * is a part of what a snapshot shows if the snapshot shows the last kept change of each lane, and
- * the table's pointer is the same: publishing a change moves the pointer. Otherwise all is read
- * anew, as after a rollback or for an older snapshot.
+ * In a lane, changes become visible in the order of their ids (catalog/changes/changes.h). So what
+ * was kept is a part of what a snapshot shows if the snapshot shows the last kept change of each
+ * lane, and the table's pointer is the same: publishing a change moves the pointer. Otherwise all
+ * is read anew, as after a rollback or for an older snapshot.
  *
  * Nothing is kept for a scan that cannot see all changes of its own transaction, since those of
  * nested statements are not in that order, nor under SERIALIZABLE, where reading the changes is

@@ -10,7 +10,7 @@
 #include "exec/delete/load.h"
 #include "exec/delete/write.h"
 #include "iceberg/table/private.h"
-#include "pg/catalog/deleted.h"
+#include "pg/catalog/changes/deleted.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 

@@ -2,7 +2,7 @@
  * pg/scan/read/taken.h: rows that DELETE, UPDATE and TRUNCATE have taken and Iceberg's deletes
  * lack.
  *
- * These are pending changes (catalog/changes.h) and the vectors of ledgers
+ * These are pending changes (catalog/changes/changes.h) and the vectors of ledgers
  * (iceberg/table/ledger_deletes.h). The rows of a file or ledger are read when it is first asked
  * for.
  */
@@ -13,7 +13,7 @@
 
 #include "exec/filter/deletes.h"
 #include "iceberg/table/ledger_deletes.h"
-#include "pg/catalog/changes.h"
+#include "pg/catalog/changes/changes.h"
 
 typedef struct BifangKeptSource BifangKeptSource;
 

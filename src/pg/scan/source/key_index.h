@@ -18,7 +18,7 @@
 #include "postgres.h"
 
 #include "pg/catalog/cache.h"
-#include "pg/catalog/deleted.h"
+#include "pg/catalog/changes/deleted.h"
 #include "pg/catalog/key/runs.h"
 
 typedef struct BifangIndexedRun

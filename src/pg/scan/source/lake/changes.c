@@ -21,7 +21,7 @@
 #include "base/map.h"
 #include "iceberg/table/history.h"
 #include "pg/catalog/cache.h"
-#include "pg/catalog/deleted.h"
+#include "pg/catalog/changes/deleted.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/write/modify.h"

@@ -12,7 +12,7 @@
 
 #include "pg/catalog/catalog.h"
 #include "pg/catalog/point.h"
-#include "pg/catalog/walls.h"
+#include "pg/catalog/tables/walls.h"
 #include "pg/scan/source/location.h"
 #include "pg/server/attempt.h"
 #include "pg/server/encoding.h"

@@ -8,7 +8,7 @@
 #include "pg/catalog/cache.h"
 #include "pg/catalog/catalog.h"
 #include "pg/catalog/feeds.h"
-#include "pg/catalog/withdrawn.h"
+#include "pg/catalog/changes/withdrawn.h"
 #include "pg/scan/executor/explain.h"
 #include "pg/scan/read/pending.h"
 #include "pg/scan/follow/follow.h"

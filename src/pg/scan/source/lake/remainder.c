@@ -9,7 +9,7 @@
 #include "iceberg/table/boundary.h"
 #include "iceberg/table/history.h"
 #include "pg/catalog/cache.h"
-#include "pg/catalog/deleted.h"
+#include "pg/catalog/changes/deleted.h"
 #include "pg/scan/source/lake/internal.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"

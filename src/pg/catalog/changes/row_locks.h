@@ -1,0 +1,47 @@
+/*
+ * pg/catalog/changes/row_locks.h: rows of bifang.row_lock, one for each row that FOR UPDATE or FOR
+ * SHARE has locked.
+ *
+ * A lock names a place, as bifang.deleted does, and counts while its holder runs. The holder is a
+ * subtransaction, so a rollback to a savepoint frees the row, and a prepared transaction keeps it.
+ * It deletes the tuple at once: others still find it until the transaction ends, and nobody has to
+ * clean up. Only a worker's copies for moved rows outlive their holders, until its next job.
+ */
+#ifndef BIFANG_PG_CATALOG_CHANGES_ROW_LOCKS_H
+#define BIFANG_PG_CATALOG_CHANGES_ROW_LOCKS_H
+
+#include "postgres.h"
+
+#include "access/transam.h"
+#include "nodes/pg_list.h"
+
+typedef struct BifangRowLock
+{
+	int64 table_id;
+	int64 source; /* the key of a BifangSource */
+	int64 row;
+	FullTransactionId holder;
+	bool exclusive;
+} BifangRowLock;
+
+/* The table and its index, open for one statement. */
+typedef struct BifangRowLocks BifangRowLocks;
+
+extern BifangRowLocks *bifang_row_locks_open(void);
+extern void bifang_row_locks_close(BifangRowLocks *l);
+/* Another running transaction whose lock excludes the wanted one; else invalid. The caller has
+ * latched the row (write/locks.h), and keeps it so until it has locked or taken it. */
+extern TransactionId bifang_row_locks_rival(BifangRowLocks *l, const BifangRowLock *wanted);
+/* Rows `low` to `high` that other running transactions have locked, as BifangRowLock *. */
+extern List *
+bifang_row_locks_of_others(BifangRowLocks *l, int64 table_id, int64 source, int64 low, int64 high);
+/* For the current subtransaction, whatever `holder` says. */
+extern void bifang_row_locks_take(BifangRowLocks *l, const BifangRowLock *wanted);
+
+/* For whoever moves rows, while no statement runs on the table: BifangRowLock * of all that count.
+ * Copies whose holders have ended are deleted. */
+extern List *bifang_row_locks_held(BifangRowLocks *l, int64 table_id);
+extern void bifang_row_locks_copy(BifangRowLocks *l, const BifangRowLock *at_new_place);
+extern void bifang_row_locks_drop(int64 table_id);
+
+#endif

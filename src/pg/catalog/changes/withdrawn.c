@@ -1,0 +1,24 @@
+/*
+ * pg/catalog/changes/withdrawn.c: see withdrawn.h.
+ */
+#include "pg/catalog/changes/withdrawn.h"
+
+List *
+bifang_changes_withdrawn(const BfIceMetadata *m, int64 table_id, Snapshot snap)
+{
+	List *changes = NIL;
+	ListCell *lc;
+	char *rest;
+	int64 seen;
+
+	if (!bifang_has_withdrawn(m))
+		return NIL;
+	seen = strtoi64(bf_ice_property(m, BIFANG_WITHDRAWN), &rest, 10);
+	while (*rest == ',')
+		changes =
+			list_concat(changes, bifang_changes_of_snapshot(table_id, strtoi64(rest + 1, &rest, 10),
+															PG_INT64_MAX - 1, snap));
+	foreach (lc, changes)
+		((BifangChange *) lfirst(lc))->snapshot_id = seen;
+	return changes;
+}

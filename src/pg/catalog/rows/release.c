@@ -1,0 +1,81 @@
+/*
+ * pg/catalog/rows/release.c: see release.h.
+ */
+#include "pg/catalog/rows/release.h"
+
+#include "access/genam.h"
+#include "access/htup_details.h"
+#include "access/table.h"
+#include "catalog/pg_extension.h"
+#include "utils/builtins.h"
+#include "utils/fmgroids.h"
+#include "utils/inval.h"
+#include "utils/rel.h"
+#include "utils/syscache.h"
+
+/* Every update of the extension changes one of its relations. */
+static uint64 n_changes = 1;
+
+int
+bifang_release_of_version(const char *version)
+{
+	char *end;
+	const long major = strtol(version, &end, 10);
+	const long minor = *end == '.' ? strtol(end + 1, NULL, 10) : -1;
+
+	return major >= 0 && major < 100 && minor >= 0 && minor < 100 ? (int) (100 * major + minor)
+																  : BIFANG_RELEASE_UNKNOWN;
+}
+
+static void
+note_change(Datum arg, int cache, uint32 hash)
+{
+	n_changes++;
+}
+
+/* Returns "" if the database has no such extension. */
+static const char *
+version_of_extension(void)
+{
+	Relation rel = table_open(ExtensionRelationId, AccessShareLock);
+	const char *version = "";
+	ScanKeyData key;
+	SysScanDesc scan;
+	HeapTuple tuple;
+	bool isnull;
+
+	ScanKeyInit(&key, Anum_pg_extension_extname, BTEqualStrategyNumber, F_NAMEEQ,
+				CStringGetDatum("bifang_fdw"));
+	scan = systable_beginscan(rel, ExtensionNameIndexId, true, NULL, 1, &key);
+	tuple = systable_getnext(scan);
+	if (tuple != NULL)
+		version = TextDatumGetCString(
+			heap_getattr(tuple, Anum_pg_extension_extversion, RelationGetDescr(rel), &isnull));
+	systable_endscan(scan);
+	table_close(rel, AccessShareLock);
+	return version;
+}
+
+void
+bifang_release_check(void)
+{
+	static bool follows_changes = false;
+	static uint64 checked_at = 0;
+	const uint64 before = n_changes;
+	const char *version;
+
+	if (checked_at == n_changes)
+		return;
+	if (!follows_changes)
+		CacheRegisterSyscacheCallback(RELOID, note_change, (Datum) 0);
+	follows_changes = true;
+	version = version_of_extension();
+	if (bifang_release_of_version(version) > BIFANG_RELEASE_CURRENT)
+		ereport(ERROR, (errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+						errmsg("extension \"bifang_fdw\" is newer than its library"),
+						errdetail("The extension has version %s, and the library has version %s.",
+								  version, BIFANG_VERSION),
+						errhint("Install release %s or a later one on this server, and restart it.",
+								version)));
+	checked_at = before;
+}

@@ -1,0 +1,29 @@
+/*
+ * pg/catalog/rows/release.h: the releases, and the rule that a library refuses a newer extension.
+ */
+#ifndef BIFANG_PG_CATALOG_ROWS_RELEASE_H
+#define BIFANG_PG_CATALOG_ROWS_RELEASE_H
+
+#include "postgres.h"
+
+#define BIFANG_VERSION "0.5"
+
+/* 100 * major + minor of the extension's version. */
+typedef enum BifangRelease
+{
+	BIFANG_RELEASE_UNKNOWN,
+	BIFANG_RELEASE_0_1,
+	BIFANG_RELEASE_0_2,
+	BIFANG_RELEASE_0_3,
+	BIFANG_RELEASE_0_4,
+	BIFANG_RELEASE_0_5,
+	BIFANG_RELEASE_CURRENT = BIFANG_RELEASE_0_5
+} BifangRelease;
+
+/* Of a version such as "0.4"; it can be beyond the current one. */
+extern int bifang_release_of_version(const char *version);
+/* Raises an error if the database's extension is newer than this library, which might take a new
+ * stored form for an old one. The answer is kept until a relation changes. */
+extern void bifang_release_check(void);
+
+#endif

@@ -1,0 +1,30 @@
+/*
+ * pg/catalog/work/bad_records.h: rows of bifang.bad_record: the records that bifang.ingest()
+ * skipped, or stored with NULLs. They are written in the transaction that moves the ingest offsets
+ * past them.
+ */
+#ifndef BIFANG_PG_CATALOG_WORK_BAD_RECORDS_H
+#define BIFANG_PG_CATALOG_WORK_BAD_RECORDS_H
+
+#include "postgres.h"
+
+#include "exec/value/decode.h"
+
+/* Of one lake table. */
+typedef struct BifangBadRecords
+{
+	int64 table_id;
+	const char *topic; /* NULL: all, whatever their partition and offset */
+	int32 partition;
+	int64 first_offset;
+	int64 before; /* TimestampTz: those that were ingested earlier */
+} BifangBadRecords;
+
+/* False until the extension is updated to a version that has the table. */
+extern bool bifang_bad_records_are_kept(void);
+extern void bifang_bad_record_insert(int64 table_id, const char *topic, int32 partition,
+									 const BfBadRecord *record);
+/* Returns how many it has deleted. */
+extern int64 bifang_bad_records_delete(const BifangBadRecords *which);
+
+#endif

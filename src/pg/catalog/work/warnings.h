@@ -1,0 +1,24 @@
+/*
+ * pg/catalog/work/warnings.h: rows of bifang.warning: what the ingests of each table have warned
+ * of.
+ *
+ * The caller of the functions that write has the table for maintenance, or is dropping it.
+ */
+#ifndef BIFANG_PG_CATALOG_WORK_WARNINGS_H
+#define BIFANG_PG_CATALOG_WORK_WARNINGS_H
+
+#include "postgres.h"
+
+#include "datatype/timestamp.h"
+
+/* Of one table. Beyond it, the oldest warning makes room. */
+#define BIFANG_WARNINGS_MAX 20
+
+/* Do two messages differ only in numbers that are not part of a name? */
+extern bool bifang_warnings_are_alike(const char *a, const char *b);
+/* Replaces a warning that is alike. `hint` may be NULL. */
+extern void bifang_warning_store(int64 table_id, const char *message, const char *hint);
+/* Deletes the warnings that were last given before that time, and returns their number. */
+extern int64 bifang_warnings_delete(int64 table_id, TimestampTz before);
+
+#endif
