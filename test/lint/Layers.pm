@@ -36,7 +36,7 @@ my %rooms = (
 	'src/iceberg' => [qw(spec table plan commit outside)],
 	'src/log' => [qw(kafka ledger offload)],
 	'src/pg/scan' => [qw(read planner executor follow source)],
-	'src/pg/vector' => [qw(flow node executor planner)]);
+	'src/pg/query/vector' => [qw(flow node executor planner)]);
 
 my %rank;
 @rank{@pg} = 0 .. $#pg;

@@ -8,7 +8,7 @@
 #include "utils/memutils.h"
 
 #include "pg/change/batch.h"
-#include "pg/scan/executor/node.h"
+#include "pg/query/executor/node.h"
 #include "pg/scan/read/kind.h"
 #include "pg/server/settings.h"
 

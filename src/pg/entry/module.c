@@ -15,8 +15,8 @@
 #include "pg/outside/outside.h"
 #include "pg/recovery/dumps.h"
 #include "pg/scan/read/kind.h"
-#include "pg/scan/executor/sorted.h"
-#include "pg/scan/planner/statistics.h"
+#include "pg/query/executor/sorted.h"
+#include "pg/query/planner/statistics.h"
 #include "pg/server/activity.h"
 #include "pg/server/changed.h"
 #include "pg/server/host.h"
@@ -25,12 +25,12 @@
 #include "pg/server/shared.h"
 #include "pg/mirror/run.h"
 #include "pg/server/threads.h"
-#include "pg/subquery/subquery.h"
+#include "pg/query/subquery/subquery.h"
 #include "pg/utility/utility.h"
 #include "pg/worker/worker.h"
 #include "pg/write/xact.h"
-#include "pg/vector/executor/rewrite.h"
-#include "pg/vector/planner/planner.h"
+#include "pg/query/vector/executor/rewrite.h"
+#include "pg/query/vector/planner/planner.h"
 
 PG_MODULE_MAGIC;
 

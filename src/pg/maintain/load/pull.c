@@ -8,8 +8,8 @@
 #include "mb/pg_wchar.h"
 #include "utils/rel.h"
 
-#include "pg/scan/executor/node.h"
-#include "pg/scan/executor/sieve.h"
+#include "pg/query/executor/node.h"
+#include "pg/query/executor/sieve.h"
 #include "pg/server/settings.h"
 
 /* The years 1 to 9999, in days since 1970. */

@@ -9,7 +9,7 @@
 #include "pg/catalog/catalog.h"
 #include "pg/catalog/feeds.h"
 #include "pg/catalog/changes/withdrawn.h"
-#include "pg/scan/executor/explain.h"
+#include "pg/query/executor/explain.h"
 #include "pg/scan/read/pending.h"
 #include "pg/scan/follow/follow.h"
 #include "pg/scan/source/lake/internal.h"

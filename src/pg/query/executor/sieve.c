@@ -1,0 +1,111 @@
+/*
+ * pg/query/executor/sieve.c: see sieve.h.
+ */
+#include "pg/query/executor/sieve.h"
+
+#include "pgtime.h"
+#include "utils/fmgroids.h"
+
+#include "pg/scan/read/lanes.h"
+#include "pg/server/error.h"
+#include "pg/server/settings.h"
+
+/* The executor is done with fewer rows before a program is compiled, or its lanes loaded. */
+#define SCAN_ROWS_MIN 1024
+#define BATCH_ROWS_MIN 16
+/* What passes is tested twice. So a sieve that drops less than one row of eight rests for some
+ * batches. */
+#define DROPS_ONE_OF 8
+#define REST_BATCHES 15
+
+struct BifangSieve
+{
+	ForeignScanState *node;
+	BifangScan *scan;
+	int64 rows_seen;
+	int rest;
+	BifangCompiler *compiler; /* NULL: not yet */
+	BifangLanes *lanes;		  /* NULL: there is nothing to do */
+	const pg_tz *zone;		  /* the session's, which the program has built in */
+	int32 condition;
+	bool complete;	/* that is all of the node's */
+	int first_left; /* of the conditions, from 1; 0: none */
+};
+
+BifangSieve *
+bifang_sieve_new(ForeignScanState *node, BifangScan *s)
+{
+	BifangSieve *v = MemoryContextAllocZero(s->cxt, sizeof *v);
+
+	v->node = node;
+	v->scan = s;
+	return v;
+}
+
+/* A guess, by which nothing is lost but time. */
+static bool
+predicate_suffices(const ForeignScan *plan, const Node *clause)
+{
+	return list_member(plan->fdw_exprs, clause) && !IsA(clause, BoolExpr) &&
+		   !(IsA(clause, OpExpr) && ((const OpExpr *) clause)->opfuncid == F_TEXTLIKE);
+}
+
+static void
+prepare(BifangSieve *v)
+{
+	MemoryContext old = MemoryContextSwitchTo(v->scan->cxt);
+	const ForeignScan *plan = (ForeignScan *) v->node->ss.ps.plan;
+	List *clauses = plan->scan.plan.qual;
+	int n = bifang_vector_filters ? list_length(clauses) : 0;
+
+	v->compiler = bifang_compiler_new(NULL, false);
+	while (n > 0 && predicate_suffices(plan, list_nth(clauses, n - 1)))
+		n--;
+	v->zone = session_timezone;
+	v->condition = BF_EXPR_NONE;
+	for (int i = 0; i < n && v->first_left == 0; i++)
+	{
+		const int32 longer = bifang_compile_clause(v->compiler, v->condition, list_nth(clauses, i));
+
+		v->first_left = longer == BF_EXPR_NONE ? i + 1 : 0;
+		v->condition = longer == BF_EXPR_NONE ? v->condition : longer;
+	}
+	v->complete = v->first_left == 0 && n == list_length(clauses);
+	if (v->condition != BF_EXPR_NONE)
+		v->lanes = bifang_lanes_new(v->scan, v->compiler);
+	MemoryContextSwitchTo(old);
+}
+
+int
+bifang_sieve_first_left(const BifangSieve *v)
+{
+	return v->first_left;
+}
+
+bool
+bifang_sieve_batch(BifangSieve *v)
+{
+	const int32 n = bf_batch_n(v->scan->open.batch);
+	BfError err = {0};
+	BfStatus status;
+	BfFeed *f;
+
+	v->rows_seen += n;
+	if (v->rows_seen < SCAN_ROWS_MIN || n < BATCH_ROWS_MIN || v->rest-- > 0)
+		return false;
+	v->rest = REST_BATCHES;
+	if (v->compiler == NULL)
+		prepare(v);
+	f = v->lanes == NULL || v->zone != session_timezone ? NULL : bifang_lanes_load(v->lanes);
+	if (f == NULL)
+		return false;
+	status = bf_program_narrow(v->compiler->program, v->condition, f->rows, &err);
+	if (status == BF_ERR_VALUE)
+		return false;
+	BIFANG_CHECK(status, &err);
+	v->scan->count.removed.by_filter += n - bf_validity_count(f->rows, f->n);
+	bifang_scan_narrow_batch(v->scan, f);
+	if (v->complete || n - bf_batch_n(v->scan->open.batch) >= n / DROPS_ONE_OF)
+		v->rest = 0;
+	return v->complete;
+}

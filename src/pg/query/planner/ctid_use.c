@@ -1,0 +1,247 @@
+/*
+ * pg/query/planner/ctid_use.c: see ctid_use.h.
+ */
+#include "pg/query/planner/ctid_use.h"
+
+#include "access/sysattr.h"
+#include "catalog/pg_type.h"
+#include "nodes/execnodes.h"
+#include "nodes/nodeFuncs.h"
+#include "optimizer/optimizer.h"
+#include "parser/parsetree.h"
+#include "utils/fmgroids.h"
+#include "utils/lsyscache.h"
+#include "utils/rel.h"
+
+#include "pg/server/version.h"
+
+#define CTID_MEMBER (SelfItemPointerAttributeNumber - FirstLowInvalidHeapAttributeNumber)
+
+/* The planner itself adds a ctid for UPDATE, DELETE and FOR UPDATE, which asks for no privilege. */
+static bool
+is_mentioned(PlannerInfo *root, RelOptInfo *rel, List *clauses)
+{
+	Index named = rel->relid;
+	Bitmapset *used = NULL;
+
+	pull_varattnos((Node *) list_make2(rel->reltarget->exprs, clauses), rel->relid, &used);
+	if (!bms_is_member(CTID_MEMBER, used))
+		return false;
+	while (root->append_rel_array != NULL && root->append_rel_array[named] != NULL &&
+		   OidIsValid(root->append_rel_array[named]->parent_reloid))
+		named = root->append_rel_array[named]->parent_relid;
+	return bms_is_member(CTID_MEMBER, bifang_selected_columns(root, named));
+}
+
+static bool
+has_tid_type(const Node *node)
+{
+	switch (nodeTag(node))
+	{
+		case T_Aggref:
+		case T_ArrayCoerceExpr:
+		case T_ArrayExpr:
+		case T_CaseExpr:
+		case T_CoalesceExpr:
+		case T_CoerceViaIO:
+		case T_Const:
+		case T_FieldSelect:
+		case T_FuncExpr:
+		case T_MinMaxExpr:
+		case T_Param:
+		case T_PlaceHolderVar:
+		case T_RelabelType:
+		case T_SubLink:
+		case T_SubPlan:
+		case T_SubscriptingRef:
+		case T_Var:
+		case T_WindowFunc: return exprType(node) == TIDOID || exprType(node) == TIDARRAYOID;
+		default: return false;
+	}
+}
+
+/* What an expression can make of a ctid without revealing it: a comparison, a count, or a ctid. */
+static bool
+keeps_tid_inside(const Node *node)
+{
+	switch (nodeTag(node))
+	{
+		case T_DistinctExpr:
+		case T_NullTest:
+		case T_RowCompareExpr:
+		case T_ScalarArrayOpExpr:
+		case T_SubLink:
+		case T_SubPlan: return true;
+		case T_OpExpr: return exprType(node) == BOOLOID;
+		case T_Aggref: return exprType(node) == INT8OID || has_tid_type(node);
+		default: return has_tid_type(node);
+	}
+}
+
+typedef struct Walk
+{
+	const Query *query;
+	const Node *parent; /* the nearest expression above; NULL: none */
+} Walk;
+
+/* Is a tid turned into another type, or does one come from a constant, a parameter, a column or
+ * another type? */
+static bool
+has_outside_tid(Node *node, void *context)
+{
+	const Walk *w = context;
+	Walk below = {w->query, node};
+
+	if (node == NULL)
+		return false;
+	if (IsA(node, List) || IsA(node, TargetEntry) || IsA(node, CaseWhen))
+		return expression_tree_walker(node, has_outside_tid, context);
+	if (!has_tid_type(node))
+		return expression_tree_walker(node, has_outside_tid, &below);
+	if (IsA(node, Const) || IsA(node, CoerceViaIO) || IsA(node, FuncExpr) ||
+		(IsA(node, Param) && ((Param *) node)->paramkind == PARAM_EXTERN))
+		return true;
+	if (IsA(node, Var) && ((Var *) node)->varattno > 0 && ((Var *) node)->varlevelsup == 0 &&
+		!IS_SPECIAL_VARNO(((Var *) node)->varno) &&
+		rt_fetch(((Var *) node)->varno, w->query->rtable)->rtekind == RTE_RELATION)
+		return true;
+	return (w->parent != NULL && !keeps_tid_inside(w->parent)) ||
+		   expression_tree_walker(node, has_outside_tid, &below);
+}
+
+static bool
+query_has_outside_tid(const Query *query, List *clauses)
+{
+	Walk w = {query, NULL};
+
+	return has_outside_tid((Node *) list_make5(clauses, query->targetList, query->returningList,
+											   query->jointree, query->havingQual),
+						   &w);
+}
+
+static bool
+puts_out_tid(const List *targets)
+{
+	ListCell *lc;
+
+	foreach (lc, targets)
+		if (!lfirst_node(TargetEntry, lc)->resjunk &&
+			has_tid_type((Node *) lfirst_node(TargetEntry, lc)->expr))
+			return true;
+	return false;
+}
+
+/* Is it a sort key only of windows in which any order is as good as that of the ctids? */
+static bool
+only_orders_windows(const Query *query, const TargetEntry *target)
+{
+	const Index ref = target->ressortgroupref;
+	bool elsewhere = get_sortgroupref_clause_noerr(ref, query->sortClause) != NULL ||
+					 get_sortgroupref_clause_noerr(ref, query->groupClause) != NULL ||
+					 get_sortgroupref_clause_noerr(ref, query->distinctClause) != NULL;
+	ListCell *lc;
+
+	foreach (lc, query->windowClause)
+		elsewhere |= get_sortgroupref_clause_noerr(
+						 ref, lfirst_node(WindowClause, lc)->partitionClause) != NULL;
+	return target->resjunk && ref != 0 && IsA(target->expr, Var) && !elsewhere;
+}
+
+/* count(ctid) and row_number() OVER (ORDER BY ctid) are right even if all rows have the same ctid.
+ */
+static bool
+needs_tid_values(Node *node, void *query)
+{
+	if (node == NULL)
+		return false;
+	if (IsA(node, TargetEntry) && has_tid_type((Node *) ((TargetEntry *) node)->expr) &&
+		only_orders_windows(query, (TargetEntry *) node))
+		return false;
+	if (IsA(node, Aggref) && ((Aggref *) node)->aggfnoid == F_COUNT_ANY &&
+		((Aggref *) node)->aggdistinct == NIL &&
+		IsA(linitial_node(TargetEntry, ((Aggref *) node)->args)->expr, Var))
+		return needs_tid_values((Node *) ((Aggref *) node)->aggfilter, query);
+	if (IsA(node, WindowFunc) && ((WindowFunc *) node)->winfnoid != F_ROW_NUMBER)
+		return true;
+	return has_tid_type(node) || expression_tree_walker(node, needs_tid_values, query);
+}
+
+static bool
+query_needs_tid_values(const PlannerInfo *root, const RelOptInfo *rel, List *clauses)
+{
+	Query *query = root->parse;
+	ListCell *lc;
+
+	/* A branch of UNION ALL computes expressions that the query does not have. */
+	foreach (lc, rel->reltarget->exprs)
+		if (!IsA(lfirst(lc), Var) && needs_tid_values(lfirst(lc), query))
+			return true;
+	return query->commandType != CMD_SELECT || root->hasLateralRTEs ||
+		   needs_tid_values(
+			   (Node *) list_make4(clauses, query->targetList, query->jointree, query->havingQual),
+			   query);
+}
+
+static void
+refuse(Oid relid)
+{
+	ereport(ERROR,
+			(errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
+			 errmsg("rows of foreign table \"%s\" have no lasting ctid", get_rel_name(relid)),
+			 errdetail("A ctid can only be compared with others inside one UPDATE or DELETE of a "
+					   "lake table."),
+			 errhint("Identify rows by a key column.")));
+}
+
+void
+bifang_check_ctid_use(PlannerInfo *root, RelOptInfo *rel, const BifangOptions *o, List *clauses)
+{
+	const Query *top;
+
+	if (!is_mentioned(root, rel, clauses) || !query_needs_tid_values(root, rel, clauses))
+		return;
+	if (!bifang_options_own(o) || query_has_outside_tid(root->parse, clauses))
+		refuse(o->relid);
+	while (root->parent_root != NULL)
+		root = root->parent_root;
+	top = root->parse;
+	if ((top->commandType != CMD_UPDATE && top->commandType != CMD_DELETE &&
+		 !top->hasModifyingCTE) ||
+		puts_out_tid(top->targetList) || puts_out_tid(top->returningList))
+		refuse(o->relid);
+}
+
+void
+bifang_check_ctid_returned(PlannerInfo *root, Index result_relation)
+{
+	Bitmapset *used = NULL;
+
+	pull_varattnos((Node *) root->parse->returningList, root->parse->resultRelation, &used);
+	if (bms_is_member(CTID_MEMBER, used))
+		refuse(planner_rt_fetch(result_relation, root)->relid);
+}
+
+/* In a finished plan, the columns of all relations but the target have a special varno. */
+static bool
+reads_header(Node *node, void *unused)
+{
+	const Var *var = (const Var *) node;
+
+	if (node == NULL)
+		return false;
+	if (!IsA(node, Var))
+		return expression_tree_walker(node, reads_header, unused);
+	return !IS_SPECIAL_VARNO(var->varno) && var->varattno < 0 &&
+		   var->varattno != TableOidAttributeNumber;
+}
+
+void
+bifang_check_header_returned(const ResultRelInfo *rri)
+{
+	if (reads_header((Node *) rri->ri_returningList, NULL))
+		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
+						errmsg("cannot return a system column of foreign table \"%s\"",
+							   RelationGetRelationName(rri->ri_RelationDesc)),
+						errdetail("Its rows have no xmin, xmax, cmin, cmax or lasting ctid."),
+						errhint("Keep a row's version in a column of its own.")));
+}

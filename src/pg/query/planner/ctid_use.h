@@ -1,0 +1,28 @@
+/*
+ * pg/query/planner/ctid_use.h: where a query may mention ctid.
+ *
+ * Rows have a ctid only inside one UPDATE or DELETE of a lake table (scan/read/ctid.h). Wherever a
+ * ctid could leave that statement or come from outside, it would name another row, so it is
+ * refused. A query may still count ctids, and number rows in their order.
+ */
+#ifndef BIFANG_PG_QUERY_PLANNER_CTID_USE_H
+#define BIFANG_PG_QUERY_PLANNER_CTID_USE_H
+
+#include "postgres.h"
+
+#include "nodes/pathnodes.h"
+
+#include "pg/catalog/option/options.h"
+
+struct ResultRelInfo;
+
+/* For a scan with these clauses. Raises 0A000. */
+extern void
+bifang_check_ctid_use(PlannerInfo *root, RelOptInfo *rel, const BifangOptions *o, List *clauses);
+/* For the RETURNING list of a statement that changes the foreign table. */
+extern void bifang_check_ctid_returned(PlannerInfo *root, Index result_relation);
+/* For a row that is written with RETURNING. The executor would take xmin, xmax and the like from a
+ * tuple header that nobody has filled. A parent's statement may still return them for heap rows. */
+extern void bifang_check_header_returned(const struct ResultRelInfo *rri);
+
+#endif

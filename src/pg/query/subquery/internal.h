@@ -1,0 +1,148 @@
+/*
+ * pg/query/subquery/internal.h: what the files of subquery.h share.
+ *
+ *   plan.c (the hook) --> places.c --> aggregates.c, exists.c --> split.c --> traits.c, sources.c
+ */
+#ifndef BIFANG_PG_QUERY_SUBQUERY_INTERNAL_H
+#define BIFANG_PG_QUERY_SUBQUERY_INTERNAL_H
+
+#include "postgres.h"
+
+#include "nodes/makefuncs.h"
+#include "nodes/nodeFuncs.h"
+#include "optimizer/optimizer.h"
+#include "rewrite/rewriteManip.h"
+
+#include "pg/query/subquery/subquery.h"
+
+/* The aliases of the subqueries that the rewrites add. */
+#define BIFANG_GROUPED_NAME "grouped"
+#define BIFANG_LISTED_NAME "listed"
+
+/* The number of a subquery's runs is often estimated far too low, and a hash join hardly depends on
+ * it. So a join may be estimated to cost this many times as much. */
+#define BIFANG_DOUBT_FACTOR 10.0
+
+/* A query with those around it, which have its CTEs. */
+typedef struct BifangScope
+{
+	Query *query;
+	const struct BifangScope *outer; /* NULL at the top */
+} BifangScope;
+
+/* What a query reads, through views and CTEs. */
+typedef struct BifangSources
+{
+	List *tables; /* OidList, with partitions and children */
+	List *ctes;	  /* CommonTableExpr * */
+	bool ours;	  /* one of the tables is */
+} BifangSources;
+
+/* One pass over a statement. A rewrite is doubtful if the subquery may be much cheaper. */
+typedef struct BifangPass
+{
+	bool dares;	   /* to make doubtful rewrites too */
+	bool changed;  /* it has made a rewrite */
+	double factor; /* the greatest doubt about those that it has made; 0: there was none */
+} BifangPass;
+
+/* A query whose own subqueries are being rewritten. */
+typedef struct BifangLevel
+{
+	BifangScope scope;
+	BifangSources from; /* of its FROM, before any rewrite */
+	BifangPass *pass;
+	double doubt;	  /* the factor for the place of the next subquery; 0: all rows are wanted */
+	bool wants_guard; /* a condition may rely on a subquery for that */
+	List *done;		  /* places.c: the subqueries that are left joins already */
+} BifangLevel;
+
+/* An equality between a subquery and its query. The columns of both sides are of level 0. */
+typedef struct BifangEquality
+{
+	OpExpr *test;
+	int inner; /* which argument is the subquery's */
+} BifangEquality;
+
+/* A subquery, and apart from it all that refers to its query. */
+typedef struct BifangSplit
+{
+	Query *rows;	  /* has only FROM and WHERE at first */
+	List *equalities; /* BifangEquality * */
+	List *tests;	  /* its conditions on the query's columns alone */
+	bool correlated;  /* more than by the comparison of IN */
+} BifangSplit;
+
+/* sources.c */
+extern bool bifang_relation_is_ours(Oid relid);
+/* The table with all its partitions or children. */
+extern List *bifang_entry_tables(const RangeTblEntry *rte);
+/* Finds the query of a subquery in FROM, or of a CTE that the server will treat as one. */
+extern bool
+bifang_entry_scope(const RangeTblEntry *rte, const BifangScope *scope, BifangScope *inner);
+/* Without `everywhere`, only of the FROM clauses. */
+extern BifangSources bifang_sources_of(const BifangScope *scope, bool everywhere);
+/* Are there only small heap tables, functions and VALUES? */
+extern bool bifang_sources_are_small(const BifangSources *sources);
+/* Might the query find the rows that have some value of `key` without a scan? */
+extern bool bifang_may_look_up(const BifangScope *scope, Node *key);
+/* Could WHERE CURRENT OF work with a cursor for it? */
+extern bool bifang_query_may_be_updated(const Query *q);
+
+/* traits.c; `context` is for the server's walkers, and may be NULL. */
+/* Appends the parts of an AND. */
+extern List *bifang_conjuncts(Node *clause, List *list);
+extern Node *bifang_conjunction(List *clauses);
+/* Moves the wanted conditions of inner joins to WHERE, unless an outer join is in the way. */
+extern void bifang_hoist_conditions(Query *q, bool (*wanted)(Node *));
+extern RangeTblEntry *bifang_subquery_entry(Query *subquery, const char *name);
+/* Has it no more than SELECT, FROM and WHERE? */
+extern bool bifang_query_is_plain(const Query *q);
+/* Like bifang_may_fail, for a part of the query's FROM and WHERE. */
+extern bool bifang_rows_may_fail(Node *node, const BifangScope *scope);
+/* The same for the select lists of the query and of the subqueries in its FROM. */
+extern bool bifang_results_may_fail(const BifangScope *scope);
+/* Is it unsafe to run the CTEs of a subquery to their end? */
+extern bool bifang_ctes_may_fail(const BifangLevel *level, Query *subquery);
+/* Is it an OR or a CASE like `$1 = 'all' OR EXISTS (... $1::int ...)`? */
+extern bool bifang_parameter_is_guard(Node *node);
+/* Might a second run give other rows? Without a scope, every CTE might. */
+extern bool bifang_may_vary(Node *node, const BifangScope *scope);
+
+/* split.c */
+/* Takes apart `rows`, which is a copy of a plain subquery. False: it has another correlation than
+ * equalities, or might fail for the rows of keys that the query does not have. */
+extern bool bifang_split_subquery(const BifangLevel *level, Query *rows, BifangSplit *split);
+/* False: the clause is no equality that a join with groups can test. */
+extern bool bifang_split_add_equality(BifangSplit *split, Node *clause, int inner);
+/* Decides whether the rewrite is made, which must not fail afterwards. */
+extern bool bifang_split_is_chosen(BifangLevel *level, const BifangSplit *split);
+/* Adds an output to the groups, and returns it as a column of the next join's result. */
+extern Var *bifang_split_output(const Query *q, const BifangSplit *split, Node *e, JoinType type);
+/* Adds the groups to the query's FROM. An inner join returns its condition, which belongs in WHERE.
+ * A left join returns the test whether a row has met a group. */
+extern Node *bifang_split_join(Query *q, const BifangSplit *split, JoinType type);
+/* The same test as a subquery, for the server to pull up or to run once. */
+extern Node *bifang_split_exists(const BifangSplit *split);
+extern Node *bifang_null_test(Node *value, NullTestType type);
+
+/* aggregates.c and exists.c return what takes the place of their argument, or NULL. */
+/* For a condition of WHERE that has only this subquery. */
+extern Node *bifang_aggregate_as_inner_join(BifangLevel *level, Node *clause, const SubLink *link);
+extern Node *bifang_aggregate_as_left_join(BifangLevel *level, const SubLink *link);
+/* For a condition of WHERE that is an IN or a NOT IN. */
+extern Node *bifang_in_as_semi_join(BifangLevel *level, const SubLink *link, bool negated);
+/* Without `exact`, the result is false in place of NULL. */
+extern Node *bifang_in_as_left_join(BifangLevel *level, const SubLink *link, bool exact);
+extern Node *bifang_exists_as_left_join(BifangLevel *level, const SubLink *link);
+
+/* places.c; `limited`: the query's consumer may stop early; `repeated`: it may run many times. */
+extern void
+bifang_rewrite_subqueries(const BifangScope *scope, BifangPass *pass, bool limited, bool repeated);
+/* ctes.c: of the scope's query. */
+extern void bifang_filter_ctes(const BifangScope *scope, BifangPass *pass);
+
+/* Can it return its first rows before it has read all? */
+extern bool bifang_query_streams(const Query *q);
+
+#endif

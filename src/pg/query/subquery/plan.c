@@ -1,0 +1,95 @@
+/*
+ * pg/query/subquery/plan.c: visits the queries of a statement, and plans its forms; see subquery.h.
+ */
+#include "pg/query/subquery/subquery.h"
+
+#include "pg/query/subquery/internal.h"
+
+#include "optimizer/planner.h"
+
+#include "pg/server/settings.h"
+
+static planner_hook_type next_hook;
+
+typedef struct Visit
+{
+	BifangPass *pass;
+	const BifangScope *scope;
+	bool limited;  /* by the queries around */
+	bool repeated; /* likewise */
+} Visit;
+
+static bool
+has_subqueries(Node *node, void *context)
+{
+	if (node == NULL || !IsA(node, Query))
+		return node != NULL && expression_tree_walker(node, has_subqueries, NULL);
+	return ((Query *) node)->hasSubLinks || ((Query *) node)->cteList != NIL ||
+		   query_tree_walker((Query *) node, has_subqueries, NULL, 0);
+}
+
+/* Inner queries come first, so that each is final when it moves into a join. */
+static bool
+visit(Node *node, const Visit *around)
+{
+	Query *q = (Query *) node;
+	const BifangScope scope = {q, around->scope};
+	Visit within = {around->pass, &scope};
+
+	if (node != NULL && IsA(node, CommonTableExpr) && ((CommonTableExpr *) node)->cterecursive)
+		return visit(((CommonTableExpr *) node)->ctequery,
+					 &(Visit){around->pass, around->scope, .repeated = true});
+	if (node == NULL || !IsA(node, Query))
+		return node != NULL && expression_tree_walker(node, visit, (void *) around);
+	within.limited = (around->limited || q->limitCount != NULL) && bifang_query_streams(q) &&
+					 q->sortClause == NIL;
+	within.repeated = around->repeated ||
+					  (around->scope != NULL && q->hasSubLinks && contain_vars_of_level(node, 1));
+	bifang_filter_ctes(&scope, around->pass);
+	query_tree_walker(q, visit, &within, 0);
+	if (q->hasSubLinks && q->commandType == CMD_SELECT && q->rowMarks == NIL &&
+		!contain_volatile_functions((Node *) q->jointree))
+		bifang_rewrite_subqueries(&scope, around->pass, around->limited || q->limitCount != NULL,
+								  within.repeated);
+	return false;
+}
+
+static Query *
+rewritten(const Query *q, BifangPass *pass, bool cursor)
+{
+	Query *copy = copyObjectImpl(q);
+
+	visit((Node *) copy, &(Visit){pass, .limited = cursor});
+	return pass->changed ? copy : NULL;
+}
+
+static PlannedStmt *
+plan(Query *q, const char *text, int options, ParamListInfo params)
+{
+	const planner_hook_type planner = next_hook != NULL ? next_hook : standard_planner;
+	const bool cursor = (options & CURSOR_OPT_FAST_PLAN) != 0;
+	BifangPass all = {.dares = true};
+	PlannedStmt *joined;
+	PlannedStmt *plain;
+	Query *copy = NULL;
+
+	/* A cursor's current row is lost in a join. */
+	if (bifang_subquery_joins && has_subqueries((Node *) q, NULL) &&
+		bifang_sources_of(&(BifangScope){q}, true).ours &&
+		!(cursor && bifang_query_may_be_updated(q)))
+		copy = rewritten(q, &all, cursor);
+	joined = planner(copy != NULL ? copy : q, text, options, params);
+	if (all.factor == 0)
+		return joined;
+	copy = rewritten(q, &(BifangPass){.dares = false}, cursor);
+	plain = planner(copy != NULL ? copy : q, text, options, params);
+	return joined->planTree->total_cost < plain->planTree->total_cost * all.factor ? joined : plain;
+}
+
+void
+bifang_subqueries_init(void)
+{
+
+	next_hook = planner_hook;
+	planner_hook = plan;
+}

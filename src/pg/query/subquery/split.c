@@ -1,0 +1,369 @@
+/*
+ * pg/query/subquery/split.c: takes the correlation out of a subquery, and joins the query with the
+ * subquery's groups; see subquery.h.
+ */
+#include "pg/query/subquery/internal.h"
+
+#include "access/transam.h"
+#include "optimizer/clauses.h"
+#include "parser/parse_oper.h"
+#include "parser/parsetree.h"
+#include "utils/lsyscache.h"
+
+#include "pg/server/version.h"
+
+/* No query can give a join so long a name. */
+#define JOIN_NAME "the left join of a query with the groups of its correlated subquery"
+
+static Node *
+inner_side(const BifangEquality *e)
+{
+	return list_nth(e->test->args, e->inner);
+}
+
+static Node *
+outer_side(const BifangEquality *e)
+{
+	return list_nth(e->test->args, !e->inner);
+}
+
+static Node *
+with_sides(const BifangEquality *e, Node *inner, Node *outer)
+{
+	OpExpr *test = copyObject(e->test);
+
+	test->args = e->inner == 0 ? list_make2(inner, outer) : list_make2(outer, inner);
+	return (Node *) test;
+}
+
+/* A copy for a query that is so many levels further in. */
+static Node *
+moved(const void *node, int levels)
+{
+	Node *copy = copyObjectImpl(node);
+
+	IncrementVarSublevelsUp(copy, levels, levels < 0);
+	return copy;
+}
+
+Node *
+bifang_null_test(Node *value, NullTestType type)
+{
+	NullTest *test = makeNode(NullTest);
+
+	test->arg = copyObject((Expr *) value);
+	test->nulltesttype = type;
+	test->location = -1;
+	return (Node *) test;
+}
+
+/* Taking apart -------------------------------------------------------------------------------- */
+
+static bool
+is_correlated(Node *node)
+{
+	return contain_vars_of_level(node, 1);
+}
+
+/* Has it more than ordinary columns and functions of one row? */
+static bool
+is_special(Node *node, void *context)
+{
+	return node != NULL && (IsA(node, SubLink) || IsA(node, Aggref) || IsA(node, WindowFunc) ||
+							(IsA(node, Var) && ((Var *) node)->varattno <= 0) ||
+							expression_tree_walker(node, is_special, NULL));
+}
+
+/* A join computes it for every row. */
+static bool
+can_move(Node *e)
+{
+	return !is_special(e, NULL) && !expression_returns_set(e) && !bifang_may_fail(e, NULL);
+}
+
+static SortGroupClause *
+grouping_of(const Node *key)
+{
+	SortGroupClause *group = makeNode(SortGroupClause);
+
+	get_sort_group_operators(exprType(key), false, false, false, &group->sortop, &group->eqop, NULL,
+							 &group->hashable);
+	return group;
+}
+
+/* The equalities that can be hashed are NULL exactly where an argument is. */
+bool
+bifang_split_add_equality(BifangSplit *split, Node *clause, int inner)
+{
+	BifangEquality *e = palloc(sizeof *e);
+	Oid grouping;
+
+	*e = (BifangEquality){(OpExpr *) clause, inner};
+	if (!is_opclause(clause) || list_length(e->test->args) != 2 ||
+		e->test->opno >= FirstGenbkiObjectId ||
+		!op_hashjoinable(e->test->opno, exprType(linitial(e->test->args))) ||
+		(type_is_collatable(exprType(linitial(e->test->args))) &&
+		 !OidIsValid(e->test->inputcollid)) ||
+		!contain_var_clause(outer_side(e)) || !can_move((Node *) e->test->args))
+		return false;
+	grouping = grouping_of(inner_side(e))->eqop;
+	if (!OidIsValid(grouping) || !equality_ops_are_compatible(grouping, e->test->opno))
+		return false;
+	split->equalities = lappend(split->equalities, e);
+	return true;
+}
+
+static bool
+add_correlated(BifangSplit *split, Node *clause)
+{
+	const List *args = is_opclause(clause) ? ((OpExpr *) clause)->args : NIL;
+	BifangEquality e = {(OpExpr *) clause};
+
+	if (!contain_vars_of_level(clause, 0))
+	{
+		split->tests = lappend(split->tests, moved(clause, -1));
+		return can_move(llast(split->tests));
+	}
+	if (list_length(args) != 2)
+		return false;
+	e.inner = is_correlated(linitial(args));
+	return !contain_vars_of_level(outer_side(&e), 0) &&
+		   bifang_split_add_equality(
+			   split, with_sides(&e, inner_side(&e), moved(outer_side(&e), -1)), e.inner);
+}
+
+/* What all branches of a correlated OR have in common becomes conditions of its own. */
+static List *
+factored_conjuncts(Node *quals)
+{
+	List *clauses = NIL;
+	ListCell *lc;
+
+	foreach (lc, bifang_conjuncts(quals, NIL))
+		clauses = bifang_conjuncts(is_orclause(lfirst(lc)) && is_correlated(lfirst(lc))
+									   ? (Node *) canonicalize_qual(lfirst(lc), false)
+									   : lfirst(lc),
+								   clauses);
+	return clauses;
+}
+
+bool
+bifang_split_subquery(const BifangLevel *level, Query *rows, BifangSplit *split)
+{
+	const BifangScope scope = {rows, &level->scope};
+	List *own = NIL;
+	ListCell *lc;
+
+	*split = (BifangSplit){rows, .correlated = true};
+	rows->targetList = NIL;
+	bifang_hoist_conditions(rows, is_correlated);
+	foreach (lc, factored_conjuncts(rows->jointree->quals))
+		if (!is_correlated(lfirst(lc)))
+			own = lappend(own, lfirst(lc));
+		else if (!add_correlated(split, lfirst(lc)))
+			return false;
+	rows->jointree->quals = bifang_conjunction(own);
+	return split->equalities != NIL && !is_correlated((Node *) rows) &&
+		   !contain_volatile_functions((Node *) rows) && !bifang_ctes_may_fail(level, rows) &&
+		   !bifang_rows_may_fail((Node *) rows->jointree, &scope);
+}
+
+/* The server runs a list that is not correlated once, so its estimates need no allowance. */
+bool
+bifang_split_is_chosen(BifangLevel *level, const BifangSplit *split)
+{
+	const BifangScope scope = {split->rows, &level->scope};
+	double doubt = split->correlated ? level->doubt : Min(level->doubt, 1);
+	ListCell *lc;
+
+	if (!level->from.ours && !bifang_sources_of(&scope, false).ours)
+		return false;
+	foreach (lc, split->correlated ? split->equalities : NIL)
+		if (doubt == 0 && bifang_may_look_up(&scope, inner_side(lfirst(lc))))
+			doubt = BIFANG_DOUBT_FACTOR;
+	if (doubt > 0 && !level->pass->dares)
+		return false;
+	level->pass->changed = true;
+	level->pass->factor = Max(level->pass->factor, doubt);
+	return true;
+}
+
+/* Only the keys that are needed --------------------------------------------------------------- */
+
+static Node *
+exists_of(Query *q)
+{
+	SubLink *exists = makeNode(SubLink);
+
+	exists->subLinkType = EXISTS_SUBLINK;
+	exists->subselect = (Node *) q;
+	exists->location = -1;
+	return (Node *) exists;
+}
+
+/* An IN may be joined later than a left join, whose users would then see the result of no rows. */
+static bool
+is_tested_early(Node *clause, JoinType type)
+{
+	const SubLink *link = (const SubLink *) clause;
+
+	return !contain_subplans(clause) ||
+		   (type == JOIN_INNER && IsA(link, SubLink) && !((Query *) link->subselect)->hasAggs);
+}
+
+/* The conditions of the query that have no other table, and need no other condition before them.
+ * There are none behind an outer join, except behind our own. */
+static List *
+conditions_of_table(const Query *q, int rtindex, JoinType type)
+{
+	List *found = NIL;
+	ListCell *lc;
+
+	foreach (lc, q->rtable)
+		if (lfirst_node(RangeTblEntry, lc)->rtekind == RTE_JOIN &&
+			lfirst_node(RangeTblEntry, lc)->jointype != JOIN_INNER &&
+			strcmp(lfirst_node(RangeTblEntry, lc)->eref->aliasname, JOIN_NAME) != 0)
+			return NIL;
+	foreach (lc, bifang_conjuncts(q->jointree->quals, NIL))
+		if (is_tested_early(lfirst(lc), type) && !bifang_may_vary(lfirst(lc), NULL) &&
+			!bifang_may_fail(lfirst(lc), NULL) &&
+			bms_equal(pull_varnos(NULL, lfirst(lc)), bms_make_singleton(rtindex)))
+			found = lappend(found, copyObjectImpl(lfirst(lc)));
+	return found;
+}
+
+static void
+restrict_keys(const Query *q, const BifangSplit *split, JoinType type)
+{
+	const int table =
+		bms_next_member(pull_varnos(NULL, outer_side(linitial(split->equalities))), -1);
+	RangeTblEntry *rte = rt_fetch(table, q->rtable);
+	List *clauses = conditions_of_table(q, table, type);
+	const int n_conditions = list_length(clauses);
+	RangeTblRef *from = makeNode(RangeTblRef);
+	Query *keys = makeNode(Query);
+	ListCell *lc;
+
+	if (clauses == NIL || rte->rtekind != RTE_RELATION || bifang_may_vary((Node *) rte, NULL))
+		return;
+	keys->hasSubLinks = checkExprHasSubLink((Node *) clauses);
+	IncrementVarSublevelsUp((Node *) clauses, 2, 1);
+	foreach (lc, split->equalities)
+	{
+		const BifangEquality *e = lfirst(lc);
+
+		if (bms_equal(pull_varnos(NULL, outer_side(e)), bms_make_singleton(table)))
+			clauses =
+				lappend(clauses, with_sides(e, moved(inner_side(e), 1), moved(outer_side(e), 0)));
+	}
+	if (list_length(clauses) == n_conditions)
+		return;
+	ChangeVarNodes((Node *) clauses, table, from->rtindex = 1, 0);
+	keys->commandType = CMD_SELECT;
+	keys->canSetTag = true;
+	bifang_copy_table_entry(keys, q, rte);
+	keys->jointree = makeFromExpr(list_make1(from), bifang_conjunction(clauses));
+	split->rows->jointree->quals = make_and_qual(split->rows->jointree->quals, exists_of(keys));
+	split->rows->hasSubLinks = true;
+}
+
+/* Joins --------------------------------------------------------------------------------------- */
+
+/* The groups will be the query's next entry, and a left join the one after it. */
+Var *
+bifang_split_output(const Query *q, const BifangSplit *split, Node *e, JoinType type)
+{
+	List **outputs = &split->rows->targetList;
+	const int number = list_length(*outputs) + 1;
+	Var *column;
+
+	*outputs = lappend(*outputs, makeTargetEntry(copyObject((Expr *) e), (AttrNumber) number,
+												 psprintf("column%d", number), false));
+	column = makeVarFromTargetEntry(list_length(q->rtable) + 1, llast(*outputs));
+	if (type == JOIN_LEFT)
+		bifang_mark_nullable(column, list_length(q->rtable) + 2);
+	return column;
+}
+
+/* Groups are made by the collation that the equality compares by. */
+static Var *
+add_key(const Query *q, const BifangSplit *split, const BifangEquality *e)
+{
+	Node *key = inner_side(e);
+	SortGroupClause *group = grouping_of(key);
+	Query *rows = split->rows;
+	Var *column;
+
+	if (exprCollation(key) != e->test->inputcollid)
+		key = (Node *) makeRelabelType((Expr *) key, exprType(key), exprTypmod(key),
+									   e->test->inputcollid, COERCE_IMPLICIT_CAST);
+	column = bifang_split_output(q, split, key, JOIN_INNER);
+	group->tleSortGroupRef = llast_node(TargetEntry, rows->targetList)->ressortgroupref =
+		(Index) column->varattno;
+	rows->groupClause = lappend(rows->groupClause, group);
+	return column;
+}
+
+static void
+add_left_join(Query *q, RangeTblRef *right, Node *quals)
+{
+	RangeTblEntry *entry = makeNode(RangeTblEntry);
+	JoinExpr *join = makeNode(JoinExpr);
+
+	entry->rtekind = RTE_JOIN;
+	entry->jointype = join->jointype = JOIN_LEFT;
+	entry->eref = makeAlias(JOIN_NAME, NIL);
+	q->rtable = lappend(q->rtable, entry);
+	join->rtindex = list_length(q->rtable);
+	join->larg = (Node *) makeFromExpr(q->jointree->fromlist, NULL);
+	join->rarg = (Node *) right;
+	join->quals = quals;
+	q->jointree->fromlist = list_make1(join);
+}
+
+Node *
+bifang_split_join(Query *q, const BifangSplit *split, JoinType type)
+{
+	RangeTblRef *ref = makeNode(RangeTblRef);
+	List *clauses = copyObjectImpl(split->tests);
+	Var *key = NULL;
+	ListCell *lc;
+
+	foreach (lc, split->equalities)
+	{
+		const BifangEquality *e = lfirst(lc);
+
+		key = add_key(q, split, e);
+		clauses = lappend(clauses, with_sides(e, moved(key, 0), moved(outer_side(e), 0)));
+	}
+	Assert(key != NULL);
+	if (split->correlated)
+		restrict_keys(q, split, type);
+	q->rtable = lappend(q->rtable, bifang_subquery_entry(split->rows, BIFANG_GROUPED_NAME));
+	ref->rtindex = list_length(q->rtable);
+	if (type == JOIN_INNER)
+	{
+		q->jointree->fromlist = lappend(q->jointree->fromlist, ref);
+		return bifang_conjunction(clauses);
+	}
+	add_left_join(q, ref, bifang_conjunction(clauses));
+	bifang_mark_nullable(key, list_length(q->rtable));
+	return bifang_null_test((Node *) key, IS_NOT_NULL);
+}
+
+Node *
+bifang_split_exists(const BifangSplit *split)
+{
+	List *clauses = (List *) moved(split->tests, 1);
+	ListCell *lc;
+
+	foreach (lc, split->equalities)
+	{
+		const BifangEquality *e = lfirst(lc);
+
+		clauses = lappend(clauses, with_sides(e, moved(inner_side(e), 0), moved(outer_side(e), 1)));
+	}
+	split->rows->jointree->quals =
+		make_and_qual(split->rows->jointree->quals, bifang_conjunction(clauses));
+	return exists_of(split->rows);
+}

@@ -1,0 +1,52 @@
+/*
+ * pg/query/subquery/subquery.h: plans subqueries that the server would run for each row as joins.
+ *
+ * The query or its subquery reads one of our tables, and the two are correlated by equalities. The
+ * subquery is grouped by its side of those, so that each row of the query meets at most one group:
+ *
+ *   SELECT ... FROM p, l WHERE p.size = 5 AND l.q < (SELECT 0.2 * avg(q) FROM t WHERE t.k = p.k)
+ *
+ *   SELECT ... FROM p, l, (SELECT avg(q), k FROM t
+ *                          WHERE EXISTS (SELECT FROM p WHERE p.size = 5 AND p.k = t.k)
+ *                          GROUP BY k) g
+ *   WHERE p.size = 5 AND l.q < 0.2 * g.avg AND g.k = p.k
+ *
+ * The join is an inner one if the condition fails where the subquery has no row, and cannot raise
+ * an error. Otherwise, and for a subquery among the results, it is a left join.
+ *
+ * An EXISTS that the server cannot pull up is a left join too, and becomes g.k IS NOT NULL.
+ *
+ * The server hashes the list of x IN (SELECT y ...) only if it is not correlated and is estimated
+ * to fit in memory. So IN is expressed by EXISTS:
+ *
+ *   EXISTS (SELECT FROM list WHERE y = x) OR
+ *   NULL AND CASE WHEN x IS NULL THEN EXISTS (SELECT FROM list)
+ *                 ELSE EXISTS (SELECT FROM list WHERE y IS NULL) END
+ *
+ * The first line is enough where NULL counts as false. For NOT IN as a condition of WHERE, the
+ * server makes that line an anti join.
+ *
+ * A join costs at most a few runs of the subquery over all keys, whatever was estimated, so usually
+ * only the rewritten query is planned. Where the subquery may be much cheaper, because it runs for
+ * few rows or looks up a key, both forms are planned and their costs decide. A subquery is left as
+ * it is where the join could compute a failing expression for a row that it would not have met.
+ */
+#ifndef BIFANG_PG_QUERY_SUBQUERY_SUBQUERY_H
+#define BIFANG_PG_QUERY_SUBQUERY_SUBQUERY_H
+
+#include "postgres.h"
+
+#include "nodes/nodes.h"
+
+/* Can an expression raise an error for some rows only? Columns of outer queries count too. */
+extern bool bifang_may_fail(Node *node, void *context);
+/* Has it what fails for ordinary values, such as a division, a cast of text or a user's function?
+ * People put conditions before those, but not before a sum that might overflow. */
+extern bool bifang_wants_guard(Node *node, void *context);
+/* Does it convert a parameter, or divide by one, which can fail for all rows? */
+extern bool bifang_fails_by_parameter(Node *node, void *context);
+
+/* Once, when the library is loaded. */
+extern void bifang_subqueries_init(void);
+
+#endif

@@ -1,0 +1,236 @@
+/*
+ * pg/query/vector/executor/explain.c: what EXPLAIN says of a shell; see internal.h.
+ */
+#include "pg/query/vector/executor/internal.h"
+
+#include "parser/parsetree.h"
+#include "utils/ruleutils.h"
+
+#include "pg/query/executor/explain.h"
+#include "pg/query/executor/node.h"
+#include "pg/server/version.h"
+#include "pg/query/vector/node/memo.h"
+
+#define US_PER_SECOND 1e6
+
+/* Counts -------------------------------------------------------------------------------------- */
+
+static bool
+returns_rows(const PlanState *ps)
+{
+	return bifang_shell_of(ps->plan) != NULL && !bifang_shell_of(ps->plan)->place.on_vectors;
+}
+
+static void
+count_scan(BifangScan *scan, const BfOperator *op, Instrumentation *instrument)
+{
+	while (op->n_inputs > 0)
+		op = op->inputs[0];
+	scan->count.threads = op->count.threads;
+	scan->count.removed.by_join = op->count.filtered_rows;
+	scan->count.removed.by_filter = op->count.rejected_rows;
+	scan->count.removed.one_by_one = op->count.fallback_rows;
+	instrument->nfiltered1 = (double) op->count.rejected_rows;
+}
+
+void
+bifang_count_nodes(const BifangEngine *e)
+{
+	ListCell *lc;
+
+	foreach (lc, e->built)
+	{
+		const BifangBuilt *b = lfirst(lc);
+		Instrumentation *instrument =
+			b->node == NULL || returns_rows(b->node) ? NULL : b->node->instrument;
+
+		if (instrument == NULL)
+			continue;
+		instrument->nloops = (double) b->op->count.starts;
+		instrument->ntuples = (double) b->op->count.rows;
+		instrument->startup = instrument->total = (double) b->op->count.time_us / US_PER_SECOND;
+		if (bifang_node_of(b->node) != NULL)
+			count_scan(bifang_node_of(b->node)->scan, b->op, instrument);
+	}
+}
+
+typedef struct Sums
+{
+	int64 spilled;
+	int64 partitioned;
+	int64 rejected;
+	int64 one_by_one;
+} Sums;
+
+/* Adds up the operators that lie between a node's own and those of its inputs. */
+static void
+add_up(const BfOperator *op, const List *inputs, Sums *sums)
+{
+	if (list_member_ptr(inputs, op))
+		return;
+	sums->spilled += op->count.spilled_bytes;
+	sums->partitioned += op->count.partitioned_rows;
+	sums->rejected += op->count.rejected_rows;
+	sums->one_by_one += op->count.fallback_rows;
+	for (int32 i = 0; i < op->n_inputs; i++)
+		add_up(op->inputs[i], inputs, sums);
+}
+
+static void
+explain_counts(const BifangNode *n, ExplainState *es)
+{
+	const BifangBuilt *own = bifang_engine_built(n->engine, &n->css.ss.ps);
+	List *inputs = NIL;
+	Sums sums = {0};
+	ListCell *lc;
+
+	foreach (lc, n->css.custom_ps)
+		if (bifang_engine_built(n->engine, lfirst(lc)) != NULL)
+			inputs = lappend(inputs, bifang_engine_built(n->engine, lfirst(lc))->op);
+	if (own != NULL)
+		add_up(own->op, inputs, &sums);
+	foreach (lc, IsA(bifang_shell_node(n->shell), CteScan) ? n->engine->built : NIL)
+		if (((BifangBuilt *) lfirst(lc))->plan_id ==
+			((CteScan *) bifang_shell_node(n->shell))->ctePlanId)
+			sums.spilled += ((BifangBuilt *) lfirst(lc))->kept->count.spilled_bytes;
+	bifang_explain_counters("Rows",
+							(BifangExplainCounter[]){{"removed", sums.rejected},
+													 {"partitioned", sums.partitioned},
+													 {"one by one", sums.one_by_one}},
+							3, es);
+	if (n->memo != NULL && n->memo->aggregate == n)
+		bifang_explain_counters(
+			"Aggregate Cache",
+			(BifangExplainCounter[]){{"files answered", n->memo->core.n_answered},
+									 {"files stored", n->memo->core.n_stored},
+									 {"files noted", n->memo->core.n_noted}},
+			3, es);
+	if (sums.spilled > 0)
+		ExplainPropertyInteger("Spilled", "kB", (sums.spilled + 1023) / 1024, es);
+}
+
+/* Expressions --------------------------------------------------------------------------------- */
+
+typedef struct Showing
+{
+	ExplainState *es;
+	const Plan *plan;
+	List *context;
+} Showing;
+
+static char *
+text_of(const Showing *s, void *e)
+{
+	return deparse_expression(e, s->context, s->es->verbose || list_length(s->es->rtable) > 1,
+							  false);
+}
+
+static void
+show_conditions(const Showing *s, const char *label, List *conditions)
+{
+	if (conditions != NIL)
+		ExplainPropertyText(label, text_of(s, make_ands_explicit(conditions)), s->es);
+}
+
+static void
+show_columns(const Showing *s, const char *label, int n, const AttrNumber *columns)
+{
+	List *texts = NIL;
+
+	for (int i = 0; i < n; i++)
+		texts = lappend(texts, text_of(s, makeVarFromTargetEntry(
+											  OUTER_VAR, list_nth(s->plan->lefttree->targetlist,
+																  columns[i] - 1))));
+	if (texts != NIL)
+		ExplainPropertyList(label, texts, s->es);
+}
+
+static void
+show_order(const Showing *s, const List *keys)
+{
+	List *texts = NIL;
+	ListCell *lc;
+
+	foreach (lc, keys)
+	{
+		const BifangRowKey *key = lfirst(lc);
+		const bool descends = bifang_row_key_descends(key);
+
+		texts = lappend(texts, psprintf("%s%s%s", text_of(s, key->expr), descends ? " DESC" : "",
+										key->nulls_first == descends ? ""
+										: descends					 ? " NULLS LAST"
+																	 : " NULLS FIRST"));
+	}
+	if (texts != NIL)
+		ExplainPropertyList("Sort Key", texts, s->es);
+}
+
+static void
+show_join(const Showing *s, const BifangShell *shell)
+{
+	static const char *const types[] = {
+		[JOIN_INNER] = "Inner", [JOIN_LEFT] = "Left", [JOIN_FULL] = "Full",
+		[JOIN_RIGHT] = "Right", [JOIN_SEMI] = "Semi", [JOIN_ANTI] = "Anti"};
+	const HashJoin *join = (const HashJoin *) s->plan;
+	const JoinType type = join->join.jointype;
+
+	ExplainPropertyText("Join Type",
+						type < lengthof(types)		 ? types[type]
+						: bifang_is_right_semi(type) ? "Right Semi"
+													 : "Right Anti",
+						s->es);
+	ExplainPropertyText("Hashed Input", shell->swapped ? "first" : "second", s->es);
+	if (!IsA(linitial(linitial_node(OpExpr, join->hashclauses)->args), Const))
+		show_conditions(s, "Hash Cond", join->hashclauses);
+	show_conditions(s, "Join Filter", join->join.joinqual);
+}
+
+static void
+show_keys(const Showing *s, const BifangShell *shell)
+{
+	static const char *const commands[] = {[SETOPCMD_INTERSECT] = "Intersect",
+										   [SETOPCMD_INTERSECT_ALL] = "Intersect All",
+										   [SETOPCMD_EXCEPT] = "Except",
+										   [SETOPCMD_EXCEPT_ALL] = "Except All"};
+	const Plan *p = s->plan;
+
+	if (IsA(p, Agg))
+		show_columns(s, "Group Key", ((const Agg *) p)->numCols, ((const Agg *) p)->grpColIdx);
+	else if (IsA(p, Group))
+		show_columns(s, "Group Key", ((const Group *) p)->numCols, ((const Group *) p)->grpColIdx);
+	else if (IsA(p, Unique))
+		show_columns(s, "Group Key", ((const Unique *) p)->numCols,
+					 ((const Unique *) p)->uniqColIdx);
+	else if (IsA(p, WindowAgg))
+		show_columns(s, "Partition Key", ((const WindowAgg *) p)->partNumCols,
+					 ((const WindowAgg *) p)->partColIdx);
+	else if (IsA(p, HashJoin))
+		show_join(s, shell);
+	else if (IsA(p, SetOp))
+		ExplainPropertyText("Command", commands[((const SetOp *) p)->cmd], s->es);
+	else if (IsA(p, CteScan))
+		ExplainPropertyText("CTE Name",
+							rt_fetch(((const Scan *) p)->scanrelid, s->es->rtable)->ctename, s->es);
+	else if (IsA(p, Result))
+		show_conditions(s, "One-Time Filter", (List *) ((const Result *) p)->resconstantqual);
+	show_order(s, shell->presorted ? NIL : shell->order);
+}
+
+void
+bifang_explain_shell(CustomScanState *node, List *ancestors, ExplainState *es)
+{
+	const BifangNode *n = (const BifangNode *) node;
+	Plan *plan = bifang_shell_node(n->shell);
+	const Showing s = {es, plan, set_deparse_context_plan(es->deparse_cxt, plan, ancestors)};
+
+	show_keys(&s, n->shell);
+	show_conditions(&s, "Filter", plan->qual);
+	if (!es->analyze)
+		return;
+	if (!bf_engine_is_halted(n->engine->core))
+	{
+		bifang_engine_stop(n->engine);
+		bifang_count_nodes(n->engine);
+	}
+	explain_counts(n, es);
+}

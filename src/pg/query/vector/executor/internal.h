@@ -1,0 +1,24 @@
+/*
+ * pg/query/vector/executor/internal.h: what the files of this folder share.
+ *
+ *   rewrite.c --> statement.c, jit.c      before the plan starts
+ *   shell.c   --> explain.c               while it runs
+ */
+#ifndef BIFANG_PG_QUERY_VECTOR_EXECUTOR_INTERNAL_H
+#define BIFANG_PG_QUERY_VECTOR_EXECUTOR_INTERNAL_H
+
+#include "pg/query/vector/node/node.h"
+
+/* statement.c: finds the parameters that never change, and the CTEs that vectors can share. */
+extern BifangStatement *bifang_statement_new(PlannedStmt *stmt, int eflags);
+/* jit.c: the flags that the executor's own part of the plan is worth. */
+extern int bifang_jit_flags(const PlannedStmt *stmt);
+/* shell.c */
+extern Node *bifang_shell_state(CustomScan *plan);
+
+/* explain.c */
+/* Gives the operators' counts to the nodes that the executor has not run. */
+extern void bifang_count_nodes(const BifangEngine *e);
+extern void bifang_explain_shell(CustomScanState *node, List *ancestors, struct ExplainState *es);
+
+#endif

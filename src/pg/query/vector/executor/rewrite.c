@@ -1,0 +1,317 @@
+/*
+ * pg/query/vector/executor/rewrite.c: see rewrite.h.
+ */
+#include "pg/query/vector/executor/rewrite.h"
+
+#include "pg/query/vector/executor/internal.h"
+
+#include "access/parallel.h"
+#include "catalog/pg_class.h"
+#include "executor/executor.h"
+#include "jit/jit.h"
+#include "miscadmin.h"
+#include "utils/memutils.h"
+
+#include "pg/query/planner/plan.h"
+#include "pg/server/custom.h"
+#include "pg/server/settings.h"
+
+/* A node that runs again and again with fewer rows is left to the executor. */
+#define REPEATED_ROWS_MIN 1000
+
+static ExecutorStart_hook_type next_hook;
+
+static Plan *rewrite(Plan *plan, BifangPlace place);
+
+/* Nodes that the server runs ------------------------------------------------------------------ */
+
+static bool
+keeps_its_input(const Plan *plan)
+{
+	return IsA(plan, Sort) || IsA(plan, Hash) || IsA(plan, Material);
+}
+
+/* Does each of its input's rows become one of its own? */
+static bool
+passes_all_rows(const Plan *plan)
+{
+	return IsA(plan, Append) || IsA(plan, MergeAppend) ||
+		   ((IsA(plan, Result) || IsA(plan, SubqueryScan)) && plan->qual == NIL);
+}
+
+/* A sort takes ties by its own keys. */
+static bool
+has_keys_of_input(const Limit *limit)
+{
+	const List *keys = bifang_order_of_plan(limit->plan.lefttree);
+
+	for (int i = 0; i < list_length(keys) && list_length(keys) == limit->uniqNumCols; i++)
+		if (list_nth(keys, i) == NULL ||
+			((Var *) ((BifangRowKey *) list_nth(keys, i))->expr)->varattno != limit->uniqColIdx[i])
+			return false;
+	return keys != NIL && list_length(keys) == limit->uniqNumCols;
+}
+
+static List *
+range_of(const Limit *limit)
+{
+	return list_make2(limit->limitOffset, limit->limitCount);
+}
+
+static const Limit *
+limit_below(const Plan *plan, const BifangPlace *place)
+{
+	const Limit *limit = (const Limit *) plan;
+
+	if (!IsA(plan, Limit))
+		return passes_all_rows(plan) ? place->limit : NULL;
+	if (limit->limitOption == LIMIT_OPTION_WITH_TIES && !has_keys_of_input(limit))
+		return NULL;
+	return bifang_expression_refusal(range_of(limit), place, false) == NULL ? limit : NULL;
+}
+
+static BifangPlace
+place_below(const Plan *plan, BifangPlace place, bool is_inner)
+{
+	const bool reads_all = IsA(plan, Sort) || IsA(plan, Hash) ||
+						   (IsA(plan, Agg) && ((const Agg *) plan)->aggstrategy != AGG_SORTED);
+	BifangPlace below = place;
+
+	below.on_vectors = bifang_appends_on_vectors(plan, &place);
+	below.limit = limit_below(plan, &place);
+	below.unused = NULL;
+	if (below.on_vectors)
+		return below;
+	below.ordered = !IsA(plan, Sort) && !IsA(plan, Hash);
+	below.stops_early =
+		!reads_all && (place.stops_early || IsA(plan, Limit) || IsA(plan, MergeJoin) || is_inner);
+	below.repeats =
+		keeps_its_input(plan) && bifang_may_keep(place.statement, plan, NULL)
+			? false
+			: place.repeats || (is_inner && (IsA(plan, NestLoop) || IsA(plan, RecursiveUnion)));
+	below.scrolls = (is_inner && IsA(plan, MergeJoin)) || (place.scrolls && !keeps_its_input(plan));
+	below.rechecked =
+		IsA(plan, LockRows) ||
+		(IsA(plan, ModifyTable) && ((const ModifyTable *) plan)->operation != CMD_INSERT) ||
+		(place.rechecked && !IsA(plan, SubqueryScan));
+	return below;
+}
+
+/* EXPLAIN shows the first reason at the first scan below the node. */
+static bool
+note_refusal(Plan *plan, const char *label, const char *refusal)
+{
+	ListCell *lc;
+
+	if (!bifang_plan_is_our_scan(plan))
+	{
+		foreach (lc, bifang_plan_inputs(plan))
+			if (note_refusal(*(Plan **) lfirst(lc), label, refusal))
+				return true;
+		return false;
+	}
+	lc = list_nth_cell(((ForeignScan *) plan)->fdw_private, BIFANG_PLAN_WHY_NOT);
+	lfirst(lc) = list_make2(makeString(pstrdup(label)), makeString(pstrdup(refusal)));
+	return true;
+}
+
+/* Shells -------------------------------------------------------------------------------------- */
+
+static bool
+is_worth_it(const Plan *plan, const BifangPlace *place)
+{
+	if (place->on_vectors || IsA(plan, CteScan))
+		return true;
+	return plan->total_cost >= BIFANG_VECTOR_COST_MIN &&
+		   (!bifang_plan_has_parameters(place->statement, plan) || plan->lefttree == NULL ||
+			Max(plan->lefttree->plan_rows,
+				plan->righttree == NULL ? 0 : plan->righttree->plan_rows) >= REPEATED_ROWS_MIN);
+}
+
+static bool
+is_switched_on(const Plan *plan, const BifangPlace *place)
+{
+	return bifang_vector_aggregates || (bifang_top_n && IsA(plan, Sort) && place->limit != NULL);
+}
+
+/* Returns NULL if the node stays the server's. Nothing is changed but the notes for EXPLAIN. */
+static BifangShell *
+try_shell(Plan *plan, BifangPlace place)
+{
+	const BifangNodeKind *kind = bifang_node_kind(plan);
+	const char *refusal;
+	BifangShell *s;
+	ListCell *lc;
+
+	/* All readers of a shared CTE must become shells. None is ever asked to return to a mark. */
+	if (kind == NULL || (place.scrolls && !IsA(plan, CteScan)) || place.rechecked ||
+		!is_switched_on(plan, &place) || (kind->is_active && !is_worth_it(plan, &place)) ||
+		!bifang_plan_reads_ours(plan, place.statement->stmt->subplans))
+		return NULL;
+	s = (BifangShell *) newNode(sizeof *s, T_CustomScan);
+	s->scan.scan.plan.lefttree = plan;
+	s->kind = kind;
+	s->place = place;
+	s->place.unused =
+		bms_difference(place.unused, bifang_columns_with_effects(place.statement, plan));
+	s->keeps =
+		place.repeats && kind->is_active && !IsA(plan, CteScan) &&
+		bifang_may_keep(place.statement, plan, place.limit == NULL ? NIL : range_of(place.limit));
+	foreach (lc, bifang_plan_inputs(plan))
+	{
+		s->below[s->n_inputs] = (BifangPlace){place.statement, true, place.ordered,
+											  place.stops_early, place.repeats && !s->keeps};
+		s->inputs[s->n_inputs++] = lfirst(lc);
+	}
+	refusal = kind->accept(s);
+	if (refusal == NULL && !IsA(plan, CteScan))
+		refusal = bifang_effects_refusal(s);
+	if (refusal != NULL && !IsA(plan, NestLoop))
+		(void) note_refusal(plan, IsA(plan, Agg) ? "Not Aggregated on Vectors" : "Not Vectorized",
+							refusal);
+	if (refusal != NULL || kind->is_active || place.on_vectors)
+		return refusal == NULL ? s : NULL;
+	/* A node that only passes rows on follows its input. */
+	s->below[0].on_vectors = false;
+	refusal = try_shell(*s->inputs[0], s->below[0]) == NULL ? "" : NULL;
+	s->below[0].on_vectors = true;
+	return refusal == NULL ? s : NULL;
+}
+
+static void
+note_cte_reader(const CteScan *scan, const BifangPlace *place)
+{
+	BifangStatement *statement = place->statement;
+
+	if (place->ordered)
+		statement->ordered_ctes = bms_add_member(statement->ordered_ctes, scan->ctePlanId);
+	if (place->stops_early)
+		statement->early_ctes = bms_add_member(statement->early_ctes, scan->ctePlanId);
+}
+
+static Plan *
+finish_shell(BifangShell *s)
+{
+	Plan *plan = bifang_shell_node(s);
+
+	s->methods = (CustomScanMethods){s->kind->name, bifang_shell_state};
+	bifang_custom_cover(&s->scan, plan, &s->methods);
+	if (IsA(plan, SubqueryScan) || IsA(plan, CteScan))
+		s->scan.custom_relids = bms_make_singleton((int) ((Scan *) plan)->scanrelid);
+	if (IsA(plan, CteScan))
+		note_cte_reader((CteScan *) plan, &s->place);
+	for (int i = 0; i < s->n_inputs; i++)
+	{
+		*s->inputs[i] = rewrite(*s->inputs[i], s->below[i]);
+		s->scan.custom_plans = lappend(s->scan.custom_plans, *s->inputs[i]);
+	}
+	return &s->scan.scan.plan;
+}
+
+/* Plans --------------------------------------------------------------------------------------- */
+
+/* PostgreSQL 15 overlooks the parameters of a window's run condition. Its hash tables above the
+ * window would then be kept, also those that only our planner's hooks have chosen. */
+static void
+complete_params(Plan *plan, const BifangStatement *s)
+{
+	const Bitmapset *params = bifang_plan_dependence(s->dependences, plan).params;
+
+	plan->extParam = bms_union(plan->extParam, params);
+	plan->allParam = bms_union(plan->allParam, params);
+}
+
+static Plan *
+rewrite(Plan *plan, BifangPlace place)
+{
+	BifangShell *shell;
+	ListCell *lc;
+
+	check_stack_depth();
+	CHECK_FOR_INTERRUPTS();
+	while ((IsA(plan, Sort) || IsA(plan, IncrementalSort)) && place.on_vectors && !place.ordered &&
+		   plan->initPlan == NIL)
+		plan = plan->lefttree;
+	complete_params(plan, place.statement);
+	place.repeats |= bifang_plan_has_parameters(place.statement, plan);
+	shell = try_shell(plan, place);
+	if (shell != NULL)
+		return finish_shell(shell);
+	foreach (lc, bifang_plan_is_closed(plan) ? NIL : bifang_plan_inputs(plan))
+	{
+		Plan **input = lfirst(lc);
+
+		*input = rewrite(*input, place_below(plan, place, input == &plan->righttree));
+	}
+	return plan;
+}
+
+/* A CTE comes before the subplans that read it. Parallel workers get the safe ones as they are. */
+static void
+rewrite_statement(PlannedStmt *stmt, int eflags)
+{
+	BifangStatement *s = bifang_statement_new(stmt, eflags);
+
+	stmt->planTree =
+		rewrite(stmt->planTree,
+				(BifangPlace){s, .ordered = true, .scrolls = (eflags & EXEC_FLAG_BACKWARD) != 0});
+	for (int id = list_length(stmt->subplans); id > 0; id--)
+	{
+		Plan **plan = (Plan **) &lfirst(list_nth_cell(stmt->subplans, id - 1));
+		BifangPlace place = {s, .ordered = true, .stops_early = true,
+							 .repeats = bms_is_member(id, stmt->rewindPlanIDs)};
+
+		if (bms_is_member(id, s->shared_ctes))
+			place = (BifangPlace){s, true, bms_is_member(id, s->ordered_ctes),
+								  bms_is_member(id, s->early_ctes)};
+		if (place.on_vectors)
+			(*plan)->parallel_safe = false;
+		if (*plan != NULL && !(stmt->parallelModeNeeded && (*plan)->parallel_safe))
+			*plan = rewrite(*plan, place);
+	}
+}
+
+/* A cheap look first, since every statement of the session comes here. */
+static bool
+may_gain(const PlannedStmt *stmt)
+{
+	bool has_foreign_table = false;
+	ListCell *lc;
+
+	foreach (lc, stmt->rtable)
+		has_foreign_table |= lfirst_node(RangeTblEntry, lc)->relkind == RELKIND_FOREIGN_TABLE;
+	if (!has_foreign_table || IsParallelWorker())
+		return false;
+	foreach (lc, lcons(stmt->planTree, list_copy(stmt->subplans)))
+		if (lfirst(lc) != NULL &&
+			(((Plan *) lfirst(lc))->total_cost >= BIFANG_VECTOR_COST_MIN ||
+			 IsA(lfirst(lc), Limit)) &&
+			bifang_plan_reads_ours(lfirst(lc), stmt->subplans))
+			return true;
+	return false;
+}
+
+static PlannedStmt *
+with_shells(const PlannedStmt *planned, int eflags)
+{
+	PlannedStmt *stmt = copyObjectImpl(planned);
+
+	rewrite_statement(stmt, eflags);
+	if (stmt->jitFlags != PGJIT_NONE && bifang_spare_jit)
+		stmt->jitFlags = bifang_jit_flags(stmt);
+	return stmt;
+}
+
+static void
+start(QueryDesc *query, int eflags)
+{
+	bifang_custom_start(query, eflags, may_gain(query->plannedstmt) ? with_shells : NULL,
+						next_hook);
+}
+
+void
+bifang_rewrite_init(void)
+{
+	next_hook = ExecutorStart_hook;
+	ExecutorStart_hook = start;
+}

@@ -1,0 +1,204 @@
+/*
+ * pg/query/vector/executor/shell.c: a shell as a node of the executor.
+ *
+ * The topmost of neighbouring shells builds the operators of all, and returns their rows. The
+ * others only hold their inputs, and pass rescans on.
+ */
+#include "pg/query/vector/executor/internal.h"
+
+#include "executor/executor.h"
+#include "executor/nodeSubplan.h"
+#include "miscadmin.h"
+
+#include "engine/pipeline/driver.h"
+
+typedef struct State
+{
+	BifangNode node; /* first: it stands for the whole */
+	/* Of the topmost one. */
+	BfOperator *op;
+	const BifangField **fields; /* by column */
+	BfStream *stream;
+	const BfChunk *chunk; /* NULL: none is being returned */
+	int32 row;
+	bool ended;
+} State;
+
+/* Starting ------------------------------------------------------------------------------------ */
+
+/* Joins run them, but EXPLAIN shows a subplan only with a node that has it. */
+static bool
+adopt_subplans(Node *node, PlanState *ps)
+{
+	if (node == NULL || !IsA(node, SubPlan))
+		return expression_tree_walker(node, adopt_subplans, ps);
+	ps->subPlan = lappend(ps->subPlan, ExecInitSubPlan((SubPlan *) node, ps));
+	return false;
+}
+
+static void
+build_operators(State *s)
+{
+	BifangEngine *e = s->node.engine;
+	MemoryContext old = MemoryContextSwitchTo(e->cxt);
+	PlanState *ps = &s->node.css.ss.ps;
+	const int n = list_length(ps->plan->targetlist);
+	BifangFlow *f =
+		bifang_build(&s->node, ps, &s->node.shell->place, (BifangWant){bms_add_range(NULL, 1, n)});
+
+	(void) bifang_flow_compute_all(f, NIL);
+	s->op = f->op;
+	s->fields = palloc(n * sizeof *s->fields);
+	for (int i = 0; i < n; i++)
+		s->fields[i] = bifang_flow_field(f, list_nth(f->outputs, i));
+	e->streams = lappend(e->streams, &s->stream);
+	MemoryContextSwitchTo(old);
+}
+
+/* Few of its expressions ever run in the executor, so they are not compiled. */
+static void
+begin(CustomScanState *node, EState *estate, int eflags)
+{
+	State *s = (State *) node;
+	const Plan *plan = bifang_shell_node(s->node.shell);
+	const int jit_flags = estate->es_jit_flags;
+	ListCell *lc;
+
+	s->node.engine = bifang_engine_of(estate);
+	foreach (lc, s->node.shell->scan.custom_plans)
+		node->custom_ps =
+			lappend(node->custom_ps, ExecInitNode(lfirst(lc), estate, eflags & ~EXEC_FLAG_REWIND));
+	estate->es_jit_flags = 0;
+	(void) adopt_subplans(
+		(Node *) list_make3(plan->targetlist, plan->qual,
+							IsA(plan, HashJoin) ? ((const Join *) plan)->joinqual : NIL),
+		&node->ss.ps);
+	if (!s->node.shell->place.on_vectors)
+		build_operators(s);
+	estate->es_jit_flags = jit_flags;
+}
+
+/* Running ------------------------------------------------------------------------------------- */
+
+static void
+end_run(State *s)
+{
+	BfError err = {0};
+
+	s->chunk = NULL;
+	if (s->stream == NULL)
+		return;
+	bf_stream_close(&s->stream);
+	if (bf_engine_is_halted(s->node.engine->core))
+		BIFANG_CHECK(bf_error(&err, BF_ERR_CANCEL, "cancelled on request"), &err);
+	bf_engine_rest(s->node.engine->core);
+	if (s->node.css.ss.ps.instrument != NULL)
+		bifang_count_nodes(s->node.engine);
+}
+
+static void
+next_chunk(State *s)
+{
+	BfEngine *core = s->node.engine->core;
+	BfError err = {0};
+	BfStatus status = s->stream == NULL ? bf_stream_open(s->op, !s->node.shell->place.stops_early,
+														 &s->stream, &err)
+										: BF_OK;
+
+	if (status == BF_OK)
+		status = bf_stream_next(s->stream, &s->chunk, &err);
+	if (status != BF_OK)
+	{
+		bf_engine_halt(core);
+		bifang_report(&err);
+	}
+	s->row = -1;
+	s->ended = s->chunk == NULL;
+	if (s->ended)
+		end_run(s);
+}
+
+static TupleTableSlot *
+exec(CustomScanState *node)
+{
+	State *s = (State *) node;
+	TupleTableSlot *slot = ExecClearTuple(node->ss.ss_ScanTupleSlot);
+	MemoryContext old;
+
+	Assert(s->op != NULL);
+	ResetExprContext(node->ss.ps.ps_ExprContext);
+	while (s->chunk == NULL || (s->row = bf_bits_next(s->chunk->rows, s->chunk->n, s->row + 1)) < 0)
+	{
+		if (s->ended)
+			return slot;
+		next_chunk(s);
+	}
+	old = MemoryContextSwitchTo(node->ss.ps.ps_ExprContext->ecxt_per_tuple_memory);
+	for (int i = 0; i < slot->tts_tupleDescriptor->natts; i++)
+	{
+		const NullableDatum d = bifang_field_datum(s->fields[i], s->chunk->lanes, s->row);
+
+		slot->tts_values[i] = d.value;
+		slot->tts_isnull[i] = d.isnull;
+	}
+	MemoryContextSwitchTo(old);
+	return ExecStoreVirtualTuple(slot);
+}
+
+/* An Append leaves the rescan of a changed input to that one's first row, which may never come. */
+static void
+rescan_input(PlanState *ps)
+{
+	const int n = IsA(ps, AppendState)		  ? ((AppendState *) ps)->as_nplans
+				  : IsA(ps, MergeAppendState) ? ((MergeAppendState *) ps)->ms_nplans
+											  : 0;
+
+	check_stack_depth();
+	ExecReScan(ps);
+	for (int i = 0; i < n; i++)
+	{
+		PlanState *input = IsA(ps, AppendState) ? ((AppendState *) ps)->appendplans[i]
+												: ((MergeAppendState *) ps)->mergeplans[i];
+
+		if (input->chgParam != NULL)
+			rescan_input(input);
+	}
+}
+
+static void
+rescan(CustomScanState *node)
+{
+	State *s = (State *) node;
+	ListCell *lc;
+
+	end_run(s);
+	s->ended = false;
+	foreach (lc, s->node.shell->keeps ? NIL : node->custom_ps)
+	{
+		if (node->ss.ps.chgParam != NULL)
+			UpdateChangedParamSet(lfirst(lc), node->ss.ps.chgParam);
+		rescan_input(lfirst(lc));
+	}
+}
+
+static void
+end(CustomScanState *node)
+{
+	ListCell *lc;
+
+	bifang_engine_stop(((State *) node)->node.engine);
+	foreach (lc, node->custom_ps)
+		ExecEndNode(lfirst(lc));
+}
+
+Node *
+bifang_shell_state(CustomScan *plan)
+{
+	static const CustomExecMethods methods = {
+		"bifang", begin, exec, end, rescan, .ExplainCustomScan = bifang_explain_shell};
+	State *s = (State *) newNode(sizeof *s, T_CustomScanState);
+
+	s->node.css.methods = &methods;
+	s->node.shell = (const BifangShell *) plan;
+	return (Node *) s;
+}

@@ -1,0 +1,103 @@
+/*
+ * pg/query/vector/executor/statement.c: what holds for a whole statement; see internal.h.
+ */
+#include "pg/query/vector/executor/internal.h"
+
+#include "executor/executor.h"
+#include "miscadmin.h"
+
+#include "pg/server/settings.h"
+
+typedef struct Survey
+{
+	List *init_plans;	 /* SubPlan * */
+	List *cte_scans;	 /* that shells can replace */
+	Bitmapset *unshared; /* the plan ids of other CTE scans */
+} Survey;
+
+static void
+survey(Plan *plan, bool rewritable, Survey *s)
+{
+	ListCell *lc;
+
+	check_stack_depth();
+	if (plan == NULL)
+		return;
+	s->init_plans = list_concat(s->init_plans, plan->initPlan);
+	if (IsA(plan, CteScan) && rewritable)
+		s->cte_scans = lappend(s->cte_scans, plan);
+	else if (IsA(plan, CteScan))
+		s->unshared = bms_add_member(s->unshared, ((CteScan *) plan)->ctePlanId);
+	foreach (lc, bifang_plan_inputs(plan))
+		survey(*(Plan **) lfirst(lc), rewritable && !bifang_plan_is_closed(plan), s);
+}
+
+/* A subquery may depend on the results of others. */
+static void
+classify_params(BifangStatement *s, List *init_plans)
+{
+	int before = -1;
+	ListCell *lc;
+	ListCell *param;
+
+	while (before < bms_num_members(s->fixed_params) + bms_num_members(s->volatile_params))
+	{
+		before = bms_num_members(s->fixed_params) + bms_num_members(s->volatile_params);
+		foreach (lc, init_plans)
+		{
+			const SubPlan *subplan = lfirst(lc);
+			const Plan *plan = list_nth(s->stmt->subplans, subplan->plan_id - 1);
+
+			foreach (param, subplan->setParam)
+			{
+				if (!bifang_plan_has_parameters(s, plan))
+					s->fixed_params = bms_add_member(s->fixed_params, lfirst_int(param));
+				if (bifang_plan_has_effects(s, plan))
+					s->volatile_params = bms_add_member(s->volatile_params, lfirst_int(param));
+			}
+		}
+	}
+}
+
+static bool
+can_share(BifangStatement *s, const CteScan *scan)
+{
+	Plan *cte = list_nth(s->stmt->subplans, scan->ctePlanId - 1);
+	const BifangPlace place = {s, .stops_early = true};
+
+	return cte->total_cost >= BIFANG_VECTOR_COST_MIN && !IsA(cte, RecursiveUnion) &&
+		   bifang_may_keep(s, cte, NULL) && !s->whole.sets_settings &&
+		   !bifang_plan_has_effects(s, &scan->scan.plan) &&
+		   bifang_plan_reads_ours(cte, s->stmt->subplans) &&
+		   bifang_expression_refusal(list_make2(scan->scan.plan.qual, scan->scan.plan.targetlist),
+									 &place, true) == NULL;
+}
+
+BifangStatement *
+bifang_statement_new(PlannedStmt *stmt, int eflags)
+{
+	BifangStatement *s = palloc0(sizeof *s);
+	const bool only_reads = (stmt->commandType == CMD_SELECT || stmt->commandType == CMD_INSERT) &&
+							stmt->rowMarks == NIL && !stmt->hasModifyingCTE;
+	Survey found = {NIL};
+	ListCell *lc;
+
+	s->stmt = stmt;
+	s->dependences = bifang_dependences_new(stmt);
+	foreach (lc, lcons(stmt->planTree, list_copy(stmt->subplans)))
+	{
+		bifang_dependence_add(&s->whole, bifang_plan_dependence(s->dependences, lfirst(lc)));
+		survey(lfirst(lc),
+			   bifang_vector_aggregates && only_reads && (eflags & EXEC_FLAG_BACKWARD) == 0,
+			   &found);
+	}
+	classify_params(s, found.init_plans);
+	foreach (lc, found.cte_scans)
+	{
+		Bitmapset **set = can_share(s, lfirst(lc)) ? &s->shared_ctes : &found.unshared;
+
+		*set = bms_add_member(*set, lfirst_node(CteScan, lc)->ctePlanId);
+	}
+	s->shared_ctes = bms_del_members(s->shared_ctes, found.unshared);
+	return s;
+}

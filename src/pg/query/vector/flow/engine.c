@@ -1,0 +1,112 @@
+/*
+ * pg/query/vector/flow/engine.c: see engine.h.
+ */
+#include "pg/query/vector/flow/engine.h"
+
+#include "utils/memutils.h"
+
+#include "engine/pipeline/driver.h"
+#include "pg/server/error.h"
+#include "pg/server/host.h"
+#include "pg/server/settings.h"
+#include "pg/server/spool.h"
+#include "pg/server/threads.h"
+
+/* BifangEngine *, in TopMemoryContext. */
+static List *engines;
+
+static void
+free_engine(void *arg)
+{
+	BifangEngine *e = arg;
+
+	engines = list_delete_ptr(engines, e);
+	e->failed = true;
+	if (e->core != NULL)
+	{
+		bf_engine_halt(e->core);
+		bifang_arena_free(e->core->arena);
+	}
+	MemoryContextDelete(e->cxt);
+}
+
+static BfStatus
+tend(BfEngine *core, BfError *err)
+{
+	return bifang_spool_tend(core->spool, err);
+}
+
+static BifangEngine *
+new_engine(EState *estate)
+{
+	MemoryContext cxt =
+		AllocSetContextCreate(estate->es_query_cxt, "bifang vectors", ALLOCSET_DEFAULT_SIZES);
+	BifangEngine *e = MemoryContextAllocZero(cxt, sizeof *e);
+	MemoryContext old;
+	BfError err = {0};
+
+	*e = (BifangEngine){.estate = estate, .cxt = cxt, .callback = {free_engine, e}};
+	MemoryContextSetParent(cxt, TopMemoryContext);
+	MemoryContextRegisterResetCallback(estate->es_query_cxt, &e->callback);
+	old = MemoryContextSwitchTo(TopMemoryContext);
+	engines = lcons(e, engines);
+	MemoryContextSwitchTo(old);
+	BIFANG_CHECK(bf_engine_new(bifang_arena(cxt, "operators", SIZE_MAX), bifang_spool_new(cxt),
+							   &e->core, &err),
+				 &err);
+	e->core->n_workers = bifang_workers_max();
+	e->core->thread_rows_min = bifang_thread_rows_min;
+	e->core->timed = (estate->es_instrument & INSTRUMENT_TIMER) != 0;
+	e->core->uses_filters = bifang_join_filters;
+	e->core->tend = tend;
+	return e;
+}
+
+BifangEngine *
+bifang_engine_of(EState *estate)
+{
+	ListCell *lc;
+
+	foreach (lc, engines)
+		if (((BifangEngine *) lfirst(lc))->estate == estate)
+			return lfirst(lc);
+	return new_engine(estate);
+}
+
+void
+bifang_engine_allow_node(BifangEngine *e)
+{
+	e->core->spool->bytes_max += e->core->spool->node_bytes;
+}
+
+BifangBuilt *
+bifang_engine_built(const BifangEngine *e, const PlanState *node)
+{
+	for (int i = list_length(e->built) - 1; i >= 0; i--)
+		if (((BifangBuilt *) list_nth(e->built, i))->node == node)
+			return list_nth(e->built, i);
+	return NULL;
+}
+
+static void
+stop_for_good(BfOperator *op)
+{
+	op->keeps = false;
+	bf_operator_stop(op);
+}
+
+void
+bifang_engine_stop(BifangEngine *e)
+{
+	ListCell *lc;
+
+	if (bf_engine_is_halted(e->core))
+		return;
+	bf_engine_halt(e->core);
+	foreach (lc, e->streams)
+		bf_stream_close(lfirst(lc));
+	foreach (lc, e->built)
+		if (((BifangBuilt *) lfirst(lc))->kept != NULL)
+			stop_for_good(((BifangBuilt *) lfirst(lc))->kept);
+	bifang_spool_end(e->core->spool);
+}

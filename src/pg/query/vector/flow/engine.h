@@ -1,0 +1,50 @@
+/*
+ * pg/query/vector/flow/engine.h: the core's engine of one execution of a statement.
+ *
+ * Threads go on while the backend is elsewhere, and an error there deletes memory contexts in no
+ * order that one could rely on. So all that threads use is in a context outside of the query's. It
+ * goes after the threads have been joined, when the query's context goes.
+ */
+#ifndef BIFANG_PG_QUERY_VECTOR_FLOW_ENGINE_H
+#define BIFANG_PG_QUERY_VECTOR_FLOW_ENGINE_H
+
+#include "postgres.h"
+
+#include "nodes/execnodes.h"
+
+#include "engine/pipeline/engine.h"
+#include "engine/pipeline/operator.h"
+
+/* The operator that gives the rows of a plan node. */
+typedef struct BifangBuilt
+{
+	PlanState *node; /* NULL: it only keeps rows */
+	BfOperator *op;
+	int plan_id;	  /* of a subplan whose rows it keeps; else 0 */
+	BfOperator *kept; /* has its rows for all runs and readers; may be NULL */
+	List *fields;	  /* of those rows, by column */
+	bool in_order;
+} BifangBuilt;
+
+typedef struct BifangEngine
+{
+	BfEngine *core;
+	EState *estate;
+	MemoryContext cxt;
+	List *built;		 /* BifangBuilt *, inputs first */
+	List *streams;		 /* BfStream ** of the nodes that return rows */
+	double scanned_rows; /* by the scans that have started, and could use threads */
+	bool failed;		 /* the query's context is going, and with it the nodes */
+	MemoryContextCallback callback;
+} BifangEngine;
+
+/* Makes it at the first call. */
+extern BifangEngine *bifang_engine_of(EState *estate);
+/* Adds what PostgreSQL would allow a node that keeps rows to the budget. */
+extern void bifang_engine_allow_node(BifangEngine *e);
+/* Returns NULL if no operator has been built for the node. */
+extern BifangBuilt *bifang_engine_built(const BifangEngine *e, const PlanState *node);
+/* Stops all operators and threads. The counters are then complete. */
+extern void bifang_engine_stop(BifangEngine *e);
+
+#endif

@@ -1,0 +1,150 @@
+/*
+ * pg/query/vector/flow/evaluation.c: expressions as a program, and as the server's fallback; see
+ * flow.h.
+ */
+#include "pg/query/vector/flow/flow.h"
+
+#include "executor/executor.h"
+#include "miscadmin.h"
+
+#include "pg/server/built_in.h"
+#include "pg/server/settings.h"
+
+typedef struct Fallback
+{
+	BfFallback core; /* first: it stands for the whole */
+	List *fields;
+	Bitmapset *used; /* of those, from 1 */
+	ExprContext *row;
+	ExprState *condition;
+	List *exprs; /* ExprState * */
+	List *results;
+	bool defers_errors;
+} Fallback;
+
+static bool
+evaluate_row(const Fallback *f, const BfLane *inputs, int32 row, BfCell *cells)
+{
+	TupleTableSlot *slot = f->row->ecxt_scantuple;
+	NullableDatum d;
+
+	for (int i = -1; (i = bms_next_member(f->used, i)) >= 0;)
+	{
+		d = bifang_field_datum(list_nth(f->fields, i - 1), inputs, row);
+		slot->tts_values[i - 1] = d.value;
+		slot->tts_isnull[i - 1] = d.isnull;
+	}
+	CHECK_FOR_INTERRUPTS();
+	if (!ExecQual(f->condition, f->row))
+		return false;
+	for (int i = 0; i < list_length(f->exprs); i++)
+	{
+		const BifangField *result = list_nth(f->results, i);
+
+		d.value = ExecEvalExpr(list_nth(f->exprs, i), f->row, &d.isnull);
+		bifang_field_cells(result, d, cells + result->lane);
+	}
+	return true;
+}
+
+static BfStatus
+fall_back(BfFallback *core, const BfLane *inputs, int32_t row, bool *passes, BfCell *results,
+		  BfError *err)
+{
+	const Fallback *f = (const Fallback *) core;
+	MemoryContext old = MemoryContextSwitchTo(f->row->ecxt_per_tuple_memory);
+	volatile BfStatus status = BF_OK;
+
+	ResetExprContext(f->row);
+	BIFANG_GUARDED_BY(f->defers_errors ? bifang_defer_error : bifang_keep_error, status,
+					  *passes = evaluate_row(f, inputs, row, results), err);
+	MemoryContextSwitchTo(old);
+	return status;
+}
+
+static ExprContext *
+new_row(const BifangFlow *f)
+{
+	TupleDesc desc = CreateTemplateTupleDesc(list_length(f->fields));
+	ExprContext *row = CreateExprContext(f->engine->estate);
+	ListCell *lc;
+
+	foreach (lc, f->fields)
+		TupleDescInitEntry(desc, (AttrNumber) (foreach_current_index(lc) + 1), NULL,
+						   ((BifangField *) lfirst(lc))->type, ((BifangField *) lfirst(lc))->typmod,
+						   0);
+	row->ecxt_scantuple = ExecStoreAllNullTuple(MakeTupleTableSlot(desc, &TTSOpsVirtual));
+	return row;
+}
+
+BifangCompiler *
+bifang_flow_compiler(const BifangFlow *f)
+{
+	BifangCompiler *c = bifang_compiler_new(f->host, true);
+
+	c->fields = list_copy(f->fields);
+	c->row = new_row(f);
+	return c;
+}
+
+static BfFallback *
+new_fallback(const BifangCompiler *c, List *conditions, List *exprs, List *results)
+{
+	const Node *all = (Node *) list_make2(conditions, exprs);
+	Fallback *f = palloc(sizeof *f);
+
+	*f = (Fallback){{fall_back},
+					c->fields,
+					bifang_columns_of(all, 0, NULL),
+					c->row,
+					ExecInitQual(conditions, &c->node->ps),
+					ExecInitExprList(exprs, &c->node->ps),
+					results,
+					bifang_may_defer_errors(all)};
+	return &f->core;
+}
+
+/* Adds the field of a result, and sets the expressions of its lanes. */
+static bool
+compile_result(BifangCompiler *c, Expr *e, const BifangField *wanted, BifangFlow *results,
+			   int32 *lanes)
+{
+	const BifangTerm t = bifang_compile(c, e);
+	BifangField field = wanted != NULL ? *wanted : bifang_field_of((Node *) e);
+
+	if (wanted == NULL && field.form.type == NUMERICOID)
+	{
+		field.form = t.expr != BF_EXPR_NONE ? t.form : bifang_form_numeric(-1);
+		field.ragged = t.ragged;
+	}
+	field = *bifang_flow_field(results, bifang_flow_append(results, field));
+	return bifang_compile_lanes(c, t, &field, lanes + field.lane);
+}
+
+BfEvaluation
+bifang_evaluation(const BifangFlow *f, List *conditions, List *exprs, List **results)
+{
+	BfEvaluation what = {.has_condition = conditions != NIL, .condition = BF_EXPR_NONE};
+	int32 *lanes = palloc(list_length(exprs) * BIFANG_FIELD_LANES_MAX * sizeof *lanes);
+	bool compiled = conditions == NIL || bifang_vector_filters;
+	BifangFlow made = {0};
+	BifangCompiler *c;
+	ListCell *lc;
+
+	if (conditions == NIL && exprs == NIL)
+		return what;
+	c = bifang_flow_compiler(f);
+	foreach (lc, conditions)
+		compiled = compiled && (what.condition = bifang_compile_clause(c, what.condition,
+																	   lfirst(lc))) != BF_EXPR_NONE;
+	foreach (lc, exprs)
+		compiled &= compile_result(
+			c, lfirst(lc), *results == NIL ? NULL : list_nth(*results, foreach_current_index(lc)),
+			&made, lanes);
+	*results = made.fields;
+	what.program = compiled ? c->program : NULL;
+	what.results = lanes;
+	what.shape = bifang_flow_shape(&made);
+	what.fallback = new_fallback(c, conditions, exprs, list_copy(made.fields));
+	return what;
+}

@@ -1,0 +1,140 @@
+/*
+ * pg/query/vector/flow/flow.c: see flow.h.
+ */
+#include "pg/query/vector/flow/flow.h"
+
+#include "miscadmin.h"
+
+BifangFlow *
+bifang_flow_new(BifangEngine *engine, ScanState *host)
+{
+	BifangFlow *f = palloc0(sizeof *f);
+
+	f->engine = engine;
+	f->host = host;
+	return f;
+}
+
+Expr *
+bifang_flow_add(BifangFlow *f, BifangField field)
+{
+	f->fields = lappend(f->fields, memcpy(palloc(sizeof field), &field, sizeof field));
+	return (Expr *) makeVar(INDEX_VAR, (AttrNumber) list_length(f->fields), field.type,
+							field.typmod, field.collation, 0);
+}
+
+static int32
+end_of(const BifangField *field)
+{
+	return field->lane + bifang_field_lanes(field);
+}
+
+Expr *
+bifang_flow_append(BifangFlow *f, BifangField field)
+{
+	field.lane = f->fields == NIL ? 0 : end_of(llast(f->fields));
+	return bifang_flow_add(f, field);
+}
+
+Expr *
+bifang_flow_output(BifangFlow *f, Expr *e)
+{
+	f->outputs = lappend(f->outputs, e);
+	return (Expr *) makeVar(OUTER_VAR, (AttrNumber) list_length(f->outputs), bifang_type_of(e),
+							exprTypmod((Node *) e), exprCollation((Node *) e), 0);
+}
+
+const BifangField *
+bifang_flow_field(const BifangFlow *f, const Expr *var)
+{
+	Assert(IsA(var, Var) && ((const Var *) var)->varno == INDEX_VAR);
+	return list_nth(f->fields, ((const Var *) var)->varattno - 1);
+}
+
+BfShape
+bifang_flow_shape(const BifangFlow *f)
+{
+	const int32 n = f->fields == NIL ? 0 : end_of(llast(f->fields));
+	BfLaneKind *kinds = palloc(n * sizeof *kinds);
+	ListCell *lc;
+
+	foreach (lc, f->fields)
+		for (int32 i = 0; i < bifang_field_lanes(lfirst(lc)); i++)
+			kinds[((BifangField *) lfirst(lc))->lane + i] = bifang_field_kind(lfirst(lc), i);
+	return (BfShape){n, kinds};
+}
+
+/* Expressions --------------------------------------------------------------------------------- */
+
+static Node *
+resolve(Node *node, BifangFlow *f)
+{
+	const Var *var = (const Var *) node;
+
+	if (node == NULL || !IsA(node, Var))
+		return expression_tree_mutator(node, resolve, f);
+	if (var->varno == INDEX_VAR)
+		return node;
+	if (var->varattno > list_length(f->outputs) || list_nth(f->outputs, var->varattno - 1) == NULL)
+		elog(ERROR, "column %d is missing on vectors", var->varattno);
+	return list_nth(f->outputs, var->varattno - 1);
+}
+
+void *
+bifang_flow_resolve(const BifangFlow *f, void *e)
+{
+	return resolve(e, unconstify(BifangFlow *, f));
+}
+
+typedef struct Search
+{
+	int varno;
+	Bitmapset *found;
+} Search;
+
+static bool
+find_columns(Node *node, Search *s)
+{
+	if (node == NULL || !IsA(node, Var))
+		return expression_tree_walker(node, find_columns, s);
+	if (s->varno == 0 || ((Var *) node)->varno == s->varno)
+		s->found = bms_add_member(s->found, ((Var *) node)->varattno);
+	return false;
+}
+
+Bitmapset *
+bifang_columns_of(const void *e, int varno, Bitmapset *found)
+{
+	Search s = {varno, bms_copy(found)};
+
+	(void) find_columns(unconstify(void *, e), &s);
+	return s.found;
+}
+
+int32 *
+bifang_numbers_of(const List *list)
+{
+	int32 *numbers = palloc(list_length(list) * sizeof *numbers);
+
+	for (int i = 0; i < list_length(list); i++)
+		numbers[i] = list_nth_int(list, i);
+	return numbers;
+}
+
+int32
+bifang_flow_cut(BifangFlow *f)
+{
+	f->fields = list_truncate(f->fields,
+							  Max(bms_prev_member(bifang_columns_of(f->outputs, 0, NULL), -1), 0));
+	return f->fields == NIL ? 0 : end_of(llast(f->fields));
+}
+
+void
+bifang_flow_drop_others(BifangFlow *f, const Bitmapset *columns, int n)
+{
+	List *outputs = NIL;
+
+	for (int i = 0; i < n; i++)
+		outputs = lappend(outputs, bms_is_member(i + 1, columns) ? list_nth(f->outputs, i) : NULL);
+	f->outputs = outputs;
+}

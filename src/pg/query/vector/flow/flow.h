@@ -1,0 +1,91 @@
+/*
+ * pg/query/vector/flow/flow.h: the rows of a plan node, while operators for them are being built.
+ *
+ *   lanes of an operator -> fields -> outputs
+ *
+ * A field is a column that lanes have. An output is a column of the plan node, as an expression
+ * over the fields. It is computed only when an operator needs its values, so a chain of projections
+ * becomes one, and an output that nobody needs costs nothing.
+ *
+ * In the expressions that these functions take, a Var of INDEX_VAR stands for a field, and any
+ * other for an output. Everything is allocated in the engine's context, which must be the current.
+ */
+#ifndef BIFANG_PG_QUERY_VECTOR_FLOW_FLOW_H
+#define BIFANG_PG_QUERY_VECTOR_FLOW_FLOW_H
+
+#include "engine/operator/evaluator.h"
+#include "pg/expr/compute/compile.h"
+#include "pg/server/error.h"
+#include "pg/query/vector/flow/engine.h"
+#include "pg/query/vector/flow/exprs.h"
+
+typedef struct BifangFlow
+{
+	BifangEngine *engine;
+	ScanState *host; /* the node that runs its calls of the server */
+	BfOperator *op;
+	List *fields;  /* BifangField * */
+	List *outputs; /* Expr *, by column number; NULL for one that is not needed */
+	bool in_order; /* each run gives its rows in the same order, which is the executor's */
+} BifangFlow;
+
+/* For a call of the core that has `&err` as its last argument. */
+#define BIFANG_BUILD(call)        \
+	do                            \
+	{                             \
+		BfError err = {0};        \
+                                  \
+		BIFANG_CHECK(call, &err); \
+	} while (0)
+
+/* It has no operator yet. */
+extern BifangFlow *bifang_flow_new(BifangEngine *engine, ScanState *host);
+/* Adds a field, and returns a Var for it. */
+extern Expr *bifang_flow_add(BifangFlow *f, BifangField field);
+/* The same, in the lanes behind those of the last field. */
+extern Expr *bifang_flow_append(BifangFlow *f, BifangField field);
+/* Adds an output, and returns a Var for it. */
+extern Expr *bifang_flow_output(BifangFlow *f, Expr *e);
+/* Of a Var that stands for a field. */
+extern const BifangField *bifang_flow_field(const BifangFlow *f, const Expr *var);
+/* Of its fields, if those follow each other from lane 0 on. */
+extern BfShape bifang_flow_shape(const BifangFlow *f);
+/* Puts the outputs in place of their Vars. It takes an expression or a list, and NULL. */
+extern void *bifang_flow_resolve(const BifangFlow *f, void *e);
+/* Leaves n outputs, and of those only these columns. */
+extern void bifang_flow_drop_others(BifangFlow *f, const Bitmapset *columns, int n);
+/* Forgets the last fields that no output needs, and returns the number of the others' lanes. */
+extern int32 bifang_flow_cut(BifangFlow *f);
+
+/* projection.c */
+
+/* Drops the rows that fail the conditions, and makes fields of the expressions. Returns Vars for
+ * those, and NULL for NULL. The fields that the outputs need come first, and others are dropped. */
+extern List *bifang_flow_compute(BifangFlow *f, List *conditions, List *exprs);
+/* The same, but the outputs become fields too. */
+extern List *bifang_flow_compute_all(BifangFlow *f, List *exprs);
+/* Computes these outputs now, and those that have grown large. Each use of an output copies its
+ * expression, so a chain of projections would otherwise grow exponentially. */
+extern void bifang_flow_settle(BifangFlow *f, const Bitmapset *columns);
+/* Makes these fields of the outputs that are not NULL, in their order. */
+extern void bifang_flow_conform(BifangFlow *f, const List *fields);
+/* Adds a field for an expression over the fields, which all stay. Returns a Var for it. */
+extern Expr *bifang_flow_extend(BifangFlow *f, Expr *e);
+/* Adds a lane behind the operator's others, and returns its number. */
+extern int32 bifang_flow_surrogate(BifangFlow *f, const Expr *var, BifangSurrogate how);
+
+/* evaluation.c. The expressions are over the fields. If *results is NIL, it gets the fields in
+ * which the values come. Else the values get those forms. */
+extern BfEvaluation
+bifang_evaluation(const BifangFlow *f, List *conditions, List *exprs, List **results);
+extern BifangCompiler *bifang_flow_compiler(const BifangFlow *f);
+
+/* The columns that the Vars of an expression or a list stand for. `varno` 0: any. */
+extern Bitmapset *bifang_columns_of(const void *e, int varno, Bitmapset *found);
+/* An IntList as an array. */
+extern int32 *bifang_numbers_of(const List *list);
+
+/* Of the first equal expression; -1 if there is none. */
+extern int bifang_position_in(const List *list, const void *e);
+
+#endif

@@ -1,0 +1,233 @@
+/*
+ * pg/query/vector/flow/projection.c: makes fields of expressions, and drops those not needed; see
+ * flow.h.
+ */
+#include "pg/query/vector/flow/flow.h"
+
+#include "engine/operator/project.h"
+
+/* The nodes of an expression that may stay an output. */
+#define OUTPUT_NODES_MAX 100
+
+static bool
+is_field(const Expr *e)
+{
+	return IsA(bifang_bare(e), Var);
+}
+
+static List *
+append_lanes(List *lanes, const BifangField *field, int32 first)
+{
+	for (int32 i = 0; i < bifang_field_lanes(field); i++)
+		lanes = lappend_int(lanes, first + i);
+	return lanes;
+}
+
+static bool
+is_identity(const BifangFlow *f, const List *lanes)
+{
+	for (int i = 0; i < list_length(lanes); i++)
+		if (list_nth_int(lanes, i) != i)
+			return false;
+	return list_length(lanes) == f->op->shape.n_lanes;
+}
+
+static void
+add_project(BifangFlow *f, const List *kept, const BfEvaluation *what)
+{
+	if (what->has_condition || what->shape.n_lanes > 0 || !is_identity(f, kept))
+		BIFANG_BUILD(
+			bf_project_new(f->op, bifang_numbers_of(kept), list_length(kept), what, &f->op, &err));
+}
+
+/* A field that has the values of an expression which is a Var, under the expression's type. */
+static BifangField
+relabelled(const BifangFlow *f, const Expr *e)
+{
+	const BifangField *from = bifang_flow_field(f, bifang_bare(e));
+	BifangField field = bifang_field_of((const Node *) e);
+
+	field.form = field.form.type == from->form.type ? from->form : field.form;
+	field.ragged = from->ragged;
+	field.lane = from->lane;
+	return field;
+}
+
+static bool
+can_keep(const BifangFlow *f, const Expr *e, const BifangField *wanted)
+{
+	const BifangField *own = is_field(e) ? bifang_flow_field(f, bifang_bare(e)) : NULL;
+
+	return own != NULL &&
+		   (wanted == NULL ||
+			(own->form.kind == wanted->form.kind && own->form.scale == wanted->form.scale &&
+			 own->form.as_text == wanted->form.as_text && own->ragged == wanted->ragged));
+}
+
+/* Afterwards the flow has one field for each expression, and no other lane. Returns their Vars. */
+static List *
+project(BifangFlow *f, List *conditions, List *exprs, const List *wanted)
+{
+	const BifangFlow before = *f;
+	List *computed = NIL;
+	List *results = NIL;
+	List *kept = NIL;
+	List *order = NIL;
+	List *vars = NIL;
+	BfEvaluation what;
+	int32 n_passed = 0;
+
+	for (int i = 0; i < list_length(exprs); i++)
+	{
+		Expr *e = list_nth(exprs, i);
+
+		if (can_keep(f, e, wanted == NIL ? NULL : list_nth(wanted, i)))
+			kept = append_lanes(kept, bifang_flow_field(f, bifang_bare(e)), relabelled(f, e).lane);
+		else
+		{
+			computed = lappend(computed, e);
+			results = wanted == NIL ? NIL : lappend(results, list_nth(wanted, i));
+		}
+	}
+	what = bifang_evaluation(f, conditions, computed, &results);
+	add_project(f, kept, &what);
+	f->fields = NIL;
+	for (int i = 0, n_results = 0; i < list_length(exprs); i++)
+	{
+		const bool is_kept =
+			can_keep(&before, list_nth(exprs, i), wanted == NIL ? NULL : list_nth(wanted, i));
+		const BifangField field = is_kept ? relabelled(&before, list_nth(exprs, i))
+										  : *(BifangField *) list_nth(results, n_results++);
+
+		order = append_lanes(order, &field, is_kept ? n_passed : list_length(kept) + field.lane);
+		n_passed += is_kept ? bifang_field_lanes(&field) : 0;
+		vars = lappend(vars, bifang_flow_append(f, field));
+	}
+	add_project(f, order, &(BfEvaluation){0});
+	return vars;
+}
+
+typedef struct Carrying
+{
+	const List *computed;
+	List *exprs; /* that become fields */
+	List *vars;	 /* for those; NIL: they are still being collected */
+} Carrying;
+
+int
+bifang_position_in(const List *list, const void *e)
+{
+	for (int i = 0; i < list_length(list); i++)
+		if (equal(list_nth(list, i), e))
+			return i;
+	return -1;
+}
+
+static Node *
+carry(Node *node, Carrying *c)
+{
+	if (node == NULL || (!IsA(node, Var) && (IsA(node, Const) || !list_member(c->computed, node))))
+		return expression_tree_mutator(node, carry, c);
+	c->exprs = list_append_unique(c->exprs, node);
+	return c->vars == NIL ? node : list_nth(c->vars, bifang_position_in(c->exprs, node));
+}
+
+List *
+bifang_flow_compute(BifangFlow *f, List *conditions, List *exprs)
+{
+	List *computed = bifang_flow_resolve(f, exprs);
+	Carrying c = {computed};
+	List *vars = NIL;
+	ListCell *lc;
+
+	(void) carry((Node *) f->outputs, &c);
+	foreach (lc, computed)
+		if (lfirst(lc) != NULL)
+			c.exprs = list_append_unique(c.exprs, lfirst(lc));
+	c.vars = project(f, bifang_flow_resolve(f, conditions), c.exprs, NIL);
+	foreach (lc, computed)
+		vars = lappend(vars, lfirst(lc) == NULL
+								 ? NULL
+								 : list_nth(c.vars, bifang_position_in(c.exprs, lfirst(lc))));
+	f->outputs = (List *) carry((Node *) f->outputs, &c);
+	return vars;
+}
+
+List *
+bifang_flow_compute_all(BifangFlow *f, List *exprs)
+{
+	const int n = list_length(f->outputs);
+	List *all = list_concat_copy(f->outputs, bifang_flow_resolve(f, exprs));
+
+	f->outputs = NIL;
+	all = bifang_flow_compute(f, NIL, all);
+	f->outputs = list_truncate(list_copy(all), n);
+	return list_copy_tail(all, n);
+}
+
+static bool
+exceeds(Node *node, int *nodes_left)
+{
+	return node != NULL && (--*nodes_left < 0 || expression_tree_walker(node, exceeds, nodes_left));
+}
+
+void
+bifang_flow_settle(BifangFlow *f, const Bitmapset *columns)
+{
+	List *exprs = NIL;
+	ListCell *lc;
+
+	foreach (lc, f->outputs)
+		if (bms_is_member(foreach_current_index(lc) + 1, columns) ||
+			exceeds(lfirst(lc), &(int){OUTPUT_NODES_MAX}))
+			exprs = lappend(exprs, lfirst(lc));
+	if (exprs != NIL)
+		(void) bifang_flow_compute(f, NIL, exprs);
+}
+
+void
+bifang_flow_conform(BifangFlow *f, const List *fields)
+{
+	List *exprs = NIL;
+	ListCell *lc;
+
+	foreach (lc, f->outputs)
+		if (lfirst(lc) != NULL)
+			exprs = lappend(exprs, lfirst(lc));
+	f->outputs = project(f, NIL, exprs, fields);
+}
+
+/* Returns the first lane of the results. */
+static int32
+add_lanes(BifangFlow *f, const BfEvaluation *what)
+{
+	List *all = NIL;
+
+	for (int32 i = 0; i < f->op->shape.n_lanes; i++)
+		all = lappend_int(all, i);
+	add_project(f, all, what);
+	return list_length(all);
+}
+
+Expr *
+bifang_flow_extend(BifangFlow *f, Expr *e)
+{
+	List *results = NIL;
+	const BfEvaluation what = bifang_evaluation(f, NIL, list_make1(e), &results);
+	BifangField field = *(const BifangField *) linitial(results);
+
+	field.lane = add_lanes(f, &what);
+	return bifang_flow_add(f, field);
+}
+
+int32
+bifang_flow_surrogate(BifangFlow *f, const Expr *var, BifangSurrogate how)
+{
+	BifangCompiler *c = bifang_flow_compiler(f);
+	int32 *result = palloc(sizeof *result);
+	BfLaneKind *kind = palloc(sizeof *kind);
+
+	*result = bifang_compile_surrogate(c, (const Var *) var, how);
+	*kind = bf_program_expr(c->program, *result)->kind;
+	return add_lanes(f, &(BfEvaluation){c->program, .results = result, .shape = {1, kind}});
+}

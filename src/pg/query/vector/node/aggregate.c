@@ -1,0 +1,339 @@
+/*
+ * pg/query/vector/node/aggregate.c: Agg, Group, and Unique of whole rows. All of them hash,
+ * whatever the planner has chosen, and the groups are sorted afterwards if their order matters.
+ */
+#include "pg/query/vector/node/calls.h"
+
+#include "utils/lsyscache.h"
+
+#include "engine/group/group.h"
+#include "pg/server/settings.h"
+#include "pg/query/vector/node/memo.h"
+
+#define SETS_MAX 256
+/* The core has one program for all keys and arguments. An argument takes at most five of its
+ * expressions, and a key one. */
+#define ARGUMENTS_MAX ((BF_PROGRAM_EXPRS_MAX - 2 * BF_GROUPS_KEYS_MAX) / 5)
+
+/* What the node computes for each group, and where that stands among the flow's outputs. */
+typedef struct Shape
+{
+	BifangGrouping grouping;
+	List *aggregates;
+} Shape;
+
+/* Keys ---------------------------------------------------------------------------------------- */
+
+static int
+position_among(const List *exprs, const Var *column)
+{
+	for (int i = 0; i < list_length(exprs); i++)
+		if (IsA(list_nth(exprs, i), Var) &&
+			list_nth_node(Var, exprs, i)->varattno == column->varattno)
+			return i;
+	return -1;
+}
+
+static int
+key_position(BifangGrouping *g, BifangRowKey *key)
+{
+	const int known = position_among(bifang_row_key_exprs(g->keys), (Var *) key->expr);
+
+	if (known < 0)
+		g->keys = lappend(g->keys, key);
+	return known < 0 ? list_length(g->keys) - 1 : known;
+}
+
+/* Each set of a node in the chain has the first of that node's columns. */
+static void
+add_sets(BifangGrouping *g, const Agg *agg, const Plan *input)
+{
+	const List *keys =
+		bifang_keys_of(input, agg->numCols, agg->grpColIdx, agg->grpOperators, agg->grpCollations);
+	ListCell *lc;
+
+	foreach (lc, agg->groupingSets)
+	{
+		Bitmapset *set = NULL;
+
+		for (int i = 0; i < list_length(lfirst(lc)); i++)
+			set = bms_add_member(set, key_position(g, list_nth(keys, i)));
+		g->sets = lappend(g->sets, set);
+	}
+}
+
+static BifangGrouping
+keys_of(const Plan *plan)
+{
+	const Agg *agg = (const Agg *) plan;
+	const Group *group = (const Group *) plan;
+	const Unique *unique = (const Unique *) plan;
+	BifangGrouping g = {.bytes_expected = bifang_bytes_of(plan->lefttree)};
+	ListCell *lc;
+
+	if (IsA(plan, Group))
+		g.keys = bifang_keys_of(plan->lefttree, group->numCols, group->grpColIdx,
+								group->grpOperators, group->grpCollations);
+	else if (IsA(plan, Unique))
+		g.keys = bifang_keys_of(plan->lefttree, unique->numCols, unique->uniqColIdx,
+								unique->uniqOperators, unique->uniqCollations);
+	else if (agg->groupingSets == NIL)
+		g.keys = bifang_keys_of(plan->lefttree, agg->numCols, agg->grpColIdx, agg->grpOperators,
+								agg->grpCollations);
+	else
+		foreach (lc, lcons(unconstify(Agg *, agg), list_copy(agg->chain)))
+			add_sets(&g, lfirst(lc), plan->lefttree);
+	return g;
+}
+
+static bool
+is_sorted(const Plan *plan)
+{
+	return !IsA(plan, Agg) ||
+		   (((const Agg *) plan)->aggstrategy == AGG_SORTED && ((const Agg *) plan)->chain == NIL);
+}
+
+/* Accepting ----------------------------------------------------------------------------------- */
+
+static bool
+find_others(Node *node, BifangGrouping *g)
+{
+	if (node == NULL || IsA(node, Aggref) || IsA(node, GroupingFunc))
+		return false;
+	if (IsA(node, Var) &&
+		position_among(list_concat(bifang_row_key_exprs(g->keys), g->others), (Var *) node) < 0)
+		g->others = lappend(g->others, node);
+	return expression_tree_walker(node, find_others, g);
+}
+
+/* Beside its calls, the core picks a value of each key and of each other column. */
+static int
+count_arguments(List *exprs, BifangGrouping g)
+{
+	int n;
+	ListCell *lc;
+
+	(void) find_others((Node *) exprs, &g);
+	n = list_length(g.keys) + list_length(g.others);
+	foreach (lc, bifang_find_calls(exprs, NIL))
+	{
+		const BifangCall *call = bifang_call_of(lfirst(lc));
+
+		n += Max(list_length(bifang_call_arguments(call)), list_length(call->fractions));
+	}
+	return n;
+}
+
+/* A sorted aggregate gives each subtotal behind its rows. The planner relies on that even for the
+ * keys that it has left out of the sort, because a condition fixes them or equates them with
+ * others. The direction of those is known only if all of the sort's keys ascend. */
+static const char *
+restore_order_of_sets(BifangShell *s, const List *keys)
+{
+	const List *sorted = list_truncate(bifang_order_of_plan(*s->inputs[0]), list_length(keys));
+	bool ascends = true;
+	ListCell *lc;
+
+	if (!s->place.ordered || keys == NIL)
+		return NULL;
+	if (list_member_ptr(sorted, NULL) ||
+		(sorted == NIL && !bifang_plan_is_our_scan(*s->inputs[0]) && !IsA(*s->inputs[0], HashJoin)))
+		return "the groups must come in the order of an index or a merge join";
+	foreach (lc, sorted)
+		ascends &=
+			!bifang_row_key_descends(lfirst(lc)) && !((BifangRowKey *) lfirst(lc))->nulls_first;
+	foreach (lc, keys)
+	{
+		const BifangRowKey *key = lfirst(lc);
+		const int at = position_among(bifang_row_key_exprs(sorted), (Var *) key->expr);
+		const Oid less = get_ordering_op_for_equality_op(key->op, true);
+
+		if (at < 0 && (!ascends || !OidIsValid(less)))
+			return "a key of the grouping sets has no known order";
+		s->order =
+			lappend(s->order, at >= 0 ? list_nth(sorted, at)
+									  : bifang_row_key_new(key->expr, less, key->collation, false));
+	}
+	return bifang_order_refusal(s->order);
+}
+
+static const char *
+accept_calls(BifangShell *s, const BifangGrouping *g, const List *aggregates)
+{
+	const Plan *plan = bifang_shell_node(s);
+	const char *refusal = bifang_calls_refusal(aggregates);
+	ListCell *lc;
+
+	foreach (lc, refusal == NULL ? aggregates : NIL)
+	{
+		const BifangCall *call = bifang_call_of(lfirst(lc));
+
+		if (bifang_call_sorts(call) && g->sets != NIL)
+			return "an aggregate with DISTINCT or a list, beside grouping sets";
+		/* A sort of the node's own has no say in the order of a sum. */
+		s->below[0].ordered |=
+			(call->kind >= BF_CALL_CONCAT && call->order == NIL) ||
+			(bifang_call_adds_floats(call) && !is_sorted(plan) && g->sets == NIL);
+	}
+	return refusal;
+}
+
+static const char *
+accept_node(BifangShell *s)
+{
+	const Plan *plan = bifang_shell_node(s);
+	List *exprs = list_make2(plan->qual, plan->targetlist);
+	const BifangGrouping g = keys_of(plan);
+	const char *refusal = bifang_equality_refusal(g.keys, BF_GROUPING_KEYS_MAX);
+
+	bifang_reads_all(s, false);
+	if (IsA(plan, Agg) && ((const Agg *) plan)->aggsplit != AGGSPLIT_SIMPLE)
+		return "the aggregate is computed in parts";
+	if (list_length(g.sets) > SETS_MAX)
+		return "there are too many grouping sets";
+	if (refusal == NULL)
+		refusal = accept_calls(s, &g, bifang_find_calls(exprs, NIL));
+	if (refusal == NULL && count_arguments(exprs, g) > ARGUMENTS_MAX)
+		return "there are too many aggregates";
+	if (refusal == NULL && is_sorted(plan))
+		refusal = g.sets != NIL ? restore_order_of_sets(s, g.keys)
+								: bifang_restore_order(s, list_length(g.keys));
+	return refusal != NULL ? refusal : bifang_expression_refusal(exprs, &s->place, false);
+}
+
+/* Building ------------------------------------------------------------------------------------ */
+
+static Node *
+output_var(int position, const Node *like)
+{
+	return (Node *) makeVar(OUTER_VAR, (AttrNumber) (position + 1), exprType(like),
+							exprTypmod(like), exprCollation(like), 0);
+}
+
+static Node *
+grouping_value(const GroupingFunc *function, const Shape *s, int n_before)
+{
+	const List *keys = bifang_row_key_exprs(s->grouping.keys);
+	Expr *value = bifang_number(INT4OID, 0);
+	ListCell *set;
+	ListCell *lc;
+
+	foreach (set, s->grouping.sets)
+	{
+		Expr *number = bifang_number(INT8OID, foreach_current_index(set));
+		int bits = 0;
+
+		foreach (lc, function->cols)
+		{
+			const int k = position_among(keys, &(Var){.varattno = (AttrNumber) lfirst_int(lc)});
+
+			bits = bits << 1 | (k < 0 || !bms_is_member(k, lfirst(set)));
+		}
+		if (bits != 0)
+			value = bifang_either(
+				bifang_operation("=", (Expr *) output_var(n_before, (Node *) number), number),
+				bifang_number(INT4OID, bits), value);
+	}
+	return (Node *) value;
+}
+
+static Node *
+over_groups(Node *node, Shape *s)
+{
+	const List *columns = list_concat(bifang_row_key_exprs(s->grouping.keys), s->grouping.others);
+
+	if (node != NULL && IsA(node, Var))
+		return output_var(position_among(columns, (Var *) node), node);
+	if (node != NULL && IsA(node, GroupingFunc))
+		return grouping_value((GroupingFunc *) node, s,
+							  list_length(columns) + list_length(s->aggregates));
+	for (int i = 0; node != NULL && IsA(node, Aggref) && i < list_length(s->aggregates); i++)
+		if (equal(node, list_nth(s->aggregates, i)))
+			return output_var(list_length(columns) + i, node);
+	return expression_tree_mutator(node, over_groups, s);
+}
+
+/* Returns NULL unless the number of rows and the extremes of columns tell all. */
+static BifangFooters *
+footers_for(const BifangGrouping *g)
+{
+	BifangFooters *footers = palloc0(sizeof *footers);
+	ListCell *lc;
+
+	foreach (lc, g->calls)
+	{
+		const BifangCall *call = lfirst(lc);
+
+		if ((call->kind != BF_CALL_COUNT && call->kind != BF_CALL_MIN &&
+			 call->kind != BF_CALL_MAX) ||
+			call->filter != NULL || (call->args != NIL && !IsA(linitial(call->args), Var)))
+			return NULL;
+		footers->counts_values |= call->kind == BF_CALL_COUNT && call->args != NIL;
+	}
+	return bifang_footer_answers && g->keys == NIL && g->sets == NIL && g->others == NIL ? footers
+																						 : NULL;
+}
+
+/* From PostgreSQL 16 on, keys that a condition fixes are dropped. Their group needs a row. */
+static bool
+has_lost_its_keys(const Plan *plan, const BifangGrouping *g)
+{
+	return g->keys == NIL && g->sets == NIL &&
+		   !(IsA(plan, Agg) && ((const Agg *) plan)->aggstrategy == AGG_PLAIN);
+}
+
+static bool
+sorts(const BifangGrouping *g)
+{
+	ListCell *lc;
+
+	foreach (lc, g->calls)
+		if (bifang_call_sorts(lfirst(lc)))
+			return true;
+	return false;
+}
+
+static BifangFlow *
+build(BifangNode *n, Bitmapset *columns)
+{
+	const Plan *plan = bifang_shell_node(n->shell);
+	List *exprs = list_make3(plan->qual, bifang_targets(plan, columns),
+							 bifang_row_key_exprs(n->shell->order));
+	Shape s = {keys_of(plan), bifang_find_calls(exprs, NIL)};
+	BifangGrouping *g = &s.grouping;
+	BifangWant want = {
+		bifang_columns_of(list_make2(exprs, bifang_row_key_exprs(g->keys)), 0, NULL)};
+	List *order = NIL;
+	BifangFlow *f;
+	ListCell *lc;
+
+	if (has_lost_its_keys(plan, g))
+		g->keys = list_make1(
+			bifang_row_key_new(bifang_number(INT8OID, 0), InvalidOid, InvalidOid, false));
+	(void) find_others((Node *) exprs, g);
+	foreach (lc, s.aggregates)
+		g->calls = lappend(g->calls, bifang_call_of(lfirst(lc)));
+	want.footers = g->footers = footers_for(g);
+	if (!sorts(g))
+		bifang_memo_begin(n, list_make3(bifang_row_key_exprs(g->keys), g->others, s.aggregates));
+	g->memo = n->memo;
+	f = bifang_build(n, linitial(n->css.custom_ps), &n->shell->below[0], want);
+	bifang_group_flow(f, g);
+	exprs = (List *) over_groups((Node *) exprs, &s);
+	f = bifang_finish(n, f, linitial(exprs), list_concat_copy(lsecond(exprs), lthird(exprs)));
+	foreach (lc, n->shell->order)
+	{
+		const BifangRowKey *key = lfirst(lc);
+
+		order =
+			lappend(order, bifang_row_key_new(list_nth(f->outputs, list_length(plan->targetlist) +
+																	   foreach_current_index(lc)),
+											  key->op, key->collation, key->nulls_first));
+	}
+	f->outputs = list_truncate(f->outputs, list_length(plan->targetlist));
+	if (order != NIL)
+		bifang_sort_flow(n, f, order);
+	return f;
+}
+
+const BifangNodeKind bifang_aggregate_kind = {"Vector Aggregate", true, accept_node, build};

@@ -1,0 +1,161 @@
+/*
+ * pg/query/vector/node/append.c: Append, and MergeAppend where no order is needed.
+ *
+ * These get no shell. The server sets them up and prunes their partitions, but they never run.
+ */
+#include "pg/query/vector/node/internal.h"
+
+#include "executor/execPartition.h"
+#include "executor/executor.h"
+
+#include "pg/server/version.h"
+#include "pg/query/vector/node/memo.h"
+
+typedef struct Pruning
+{
+	BfInputChoice core;			/* first: it stands for the whole */
+	PartitionPruneState *state; /* may be NULL */
+	BifangMemo *memo;			/* likewise */
+	int n_inputs;
+	bool *pruned; /* by the server, in this run of the node above */
+} Pruning;
+
+bool
+bifang_appends_on_vectors(const Plan *plan, const BifangPlace *place)
+{
+	if (!place->on_vectors)
+		return false;
+	return IsA(plan, Append) ? ((const Append *) plan)->nasyncplans == 0
+							 : IsA(plan, MergeAppend) && !place->ordered;
+}
+
+static void
+find_pruned(const Pruning *p, bool *pruned)
+{
+	Bitmapset *left = bifang_matching_subplans(p->state);
+
+	for (int i = 0; i < p->n_inputs; i++)
+		pruned[i] = !bms_is_member(i, left);
+	bms_free(left);
+}
+
+static BfStatus
+prune(BfInputChoice *core, bool *pruned, BfError *err)
+{
+	const Pruning *p = (const Pruning *) core;
+	volatile BfStatus status = BF_OK;
+
+	if (p->state != NULL && (p->memo == NULL || !p->memo->core.is_running))
+		BIFANG_GUARDED(status, find_pruned(p, p->pruned), err);
+	if (p->state != NULL)
+		memcpy(pruned, p->pruned, (Size) p->n_inputs * sizeof *pruned);
+	if (p->memo != NULL)
+		bifang_memo_prune(p->memo, pruned, p->n_inputs);
+	return status;
+}
+
+/* A form that holds the values of all flows in this column. */
+static void
+widen(BifangField *field, const List *flows, int column)
+{
+	bool first = true;
+	ListCell *lc;
+
+	foreach (lc, flows)
+	{
+		const BifangFlow *f = lfirst(lc);
+		const Expr *e = list_nth(f->outputs, column);
+		const BifangField *own = IsA(e, Const) ? NULL : bifang_flow_field(f, e);
+
+		if (own == NULL)
+			continue;
+		field->ragged |= own->ragged || (!first && own->form.scale != field->form.scale);
+		if (first || (own->form.kind == BF_LANE_BYTES && !field->form.as_text) ||
+			(field->form.kind == BF_LANE_INT && own->form.scale > field->form.scale))
+			field->form = own->form;
+		first = false;
+	}
+	field->ragged &= field->form.kind == BF_LANE_INT;
+}
+
+/* A constant NULL fits any form, so it stays a constant. */
+static void
+compute_outputs(BifangFlow *f)
+{
+	List *exprs = NIL;
+	ListCell *lc;
+
+	foreach (lc, f->outputs)
+	{
+		const Const *k = lfirst(lc);
+
+		exprs = lappend(exprs, k != NULL && IsA(k, Const) && k->constisnull ? NULL : lfirst(lc));
+	}
+	exprs = bifang_flow_compute(f, NIL, exprs);
+	foreach (lc, exprs)
+		if (lfirst(lc) != NULL)
+			lfirst(list_nth_cell(f->outputs, foreach_current_index(lc))) = lfirst(lc);
+}
+
+BifangFlow *
+bifang_union_of(BifangNode *n, List *flows, const List *like, BfInputChoice *choice)
+{
+	BifangFlow *all = bifang_flow_new(n->engine, &n->css.ss);
+	BfOperator **inputs = palloc(list_length(flows) * sizeof *inputs);
+	ListCell *lc;
+
+	foreach (lc, flows)
+		compute_outputs(lfirst(lc));
+	foreach (lc, like)
+	{
+		BifangField field = lfirst(lc) == NULL ? (BifangField){0} : bifang_field_of(lfirst(lc));
+
+		if (field.form.type == NUMERICOID || field.form.type == JSONBOID)
+			widen(&field, flows, foreach_current_index(lc));
+		all->outputs =
+			lappend(all->outputs, lfirst(lc) == NULL ? NULL : bifang_flow_append(all, field));
+	}
+	all->in_order = true;
+	foreach (lc, flows)
+	{
+		BifangFlow *f = lfirst(lc);
+
+		bifang_flow_conform(f, all->fields);
+		inputs[foreach_current_index(lc)] = f->op;
+		all->in_order &= f->in_order;
+	}
+	BIFANG_BUILD(bf_append_new(n->engine->core, inputs, list_length(flows), bifang_flow_shape(all),
+							   choice, &all->op, &err));
+	return all;
+}
+
+List *
+bifang_append_inputs(const PlanState *ps)
+{
+	const AppendState *append = IsA(ps, AppendState) ? (const AppendState *) ps : NULL;
+	const MergeAppendState *merge = (const MergeAppendState *) ps;
+	List *inputs = NIL;
+
+	for (int i = 0; i < (append != NULL ? append->as_nplans : merge->ms_nplans); i++)
+		inputs = lappend(inputs, (append != NULL ? append->appendplans : merge->mergeplans)[i]);
+	return inputs;
+}
+
+BifangFlow *
+bifang_append_flow(BifangNode *n, PlanState *ps, const BifangPlace *place, BifangWant want)
+{
+	PartitionPruneState *state = IsA(ps, AppendState) ? ((AppendState *) ps)->as_prune_state
+													  : ((MergeAppendState *) ps)->ms_prune_state;
+	List *flows = bifang_append_inputs(ps);
+	Pruning *p = palloc(sizeof *p);
+	ListCell *lc;
+
+	*p = (Pruning){{prune},
+				   flows != NIL && state != NULL && state->do_exec_prune ? state : NULL,
+				   n->memo != NULL && n->memo->append == ps ? n->memo : NULL,
+				   list_length(flows),
+				   palloc0(list_length(flows) * sizeof *p->pruned)};
+	foreach (lc, flows)
+		lfirst(lc) = bifang_build(n, lfirst(lc), place, want);
+	return bifang_union_of(n, flows, bifang_targets(ps->plan, want.columns), &p->core);
+}

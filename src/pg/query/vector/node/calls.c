@@ -1,0 +1,363 @@
+/*
+ * pg/query/vector/node/calls.c: the aggregates and window functions that vectors have; see calls.h.
+ *
+ * A formula is in postfix notation. The letters A to F are the results of the call's kind:
+ *
+ *   sum      count, sum
+ *   spread   count, sum, and the squared deviations; of exact numbers the sum of the squares
+ *   paired   count, the sum and deviations of x, those of y, and the co-deviations
+ *
+ * `a b ?` is a where b is not 0, and else NULL. `a b |` is COALESCE(a, b), and `r` the square root.
+ */
+#include "pg/query/vector/node/calls.h"
+
+#include "access/transam.h"
+#include "catalog/pg_aggregate.h"
+#include "catalog/pg_proc.h"
+#include "miscadmin.h"
+#include "optimizer/optimizer.h"
+#include "utils/acl.h"
+#include "utils/array.h"
+#include "utils/fmgroids.h"
+#include "utils/lsyscache.h"
+#include "utils/regproc.h"
+
+#include "pg/server/settings.h"
+#include "pg/server/version.h"
+
+#define FRACTIONS_MAX 100
+
+#define SAMPLE(root) "C A1- /" root " A1- ? A ?", "AC* BB* - AA1-* /" root " AC* BB* - ? 0| AA1-* ?"
+#define POPULATION(root) "C A /" root " A ?", "AC* BB* - AA* /" root " AC* BB* - ? 0| A ?"
+
+typedef struct Function
+{
+	const char *name;
+	BfCallKind kind;
+	const char *formula;
+	const char *exact_formula; /* for integers and numerics, if it is another */
+} Function;
+
+static const Function aggregates[] = {
+	{"count", BF_CALL_COUNT},
+	{"sum", BF_CALL_SUM},
+	{"avg", BF_CALL_SUM, "B0+ A /", "B A /"},
+	{"min", BF_CALL_MIN},
+	{"max", BF_CALL_MAX},
+	{"bool_and", BF_CALL_MIN},
+	{"every", BF_CALL_MIN},
+	{"bool_or", BF_CALL_MAX},
+	{"variance", BF_CALL_SPREAD, SAMPLE("")},
+	{"var_samp", BF_CALL_SPREAD, SAMPLE("")},
+	{"var_pop", BF_CALL_SPREAD, POPULATION("")},
+	{"stddev", BF_CALL_SPREAD, SAMPLE("r")},
+	{"stddev_samp", BF_CALL_SPREAD, SAMPLE("r")},
+	{"stddev_pop", BF_CALL_SPREAD, POPULATION("r")},
+	{"regr_count", BF_CALL_PAIRED},
+	{"regr_avgx", BF_CALL_PAIRED, "B A /"},
+	{"regr_avgy", BF_CALL_PAIRED, "D A /"},
+	{"regr_sxx", BF_CALL_PAIRED, "C A ?"},
+	{"regr_syy", BF_CALL_PAIRED, "E A ?"},
+	{"regr_sxy", BF_CALL_PAIRED, "F A ?"},
+	{"regr_slope", BF_CALL_PAIRED, "F C / C ?"},
+	{"regr_intercept", BF_CALL_PAIRED, "D BF* C / - A / C ?"},
+	{"regr_r2", BF_CALL_PAIRED, "FF* CE* / E ? 1| C ?"},
+	{"covar_pop", BF_CALL_PAIRED, "F A / A ?"},
+	{"covar_samp", BF_CALL_PAIRED, "F A1- / A1- ? A ?"},
+	{"corr", BF_CALL_PAIRED, "F CE* r / C ? E ?"},
+	{"bit_and", BF_CALL_BIT_AND},
+	{"bit_or", BF_CALL_BIT_OR},
+	{"bit_xor", BF_CALL_BIT_XOR},
+	{"percentile_cont", BF_CALL_PERCENTILE},
+	{"percentile_disc", BF_CALL_PERCENTILE},
+	{"mode", BF_CALL_MODE},
+	{"string_agg", BF_CALL_CONCAT},
+	{"array_agg", BF_CALL_ARRAY},
+	{NULL},
+};
+
+static const Function window_functions[] = {
+	{"row_number", BF_CALL_ROW_NUMBER}, {"rank", BF_CALL_RANK},
+	{"dense_rank", BF_CALL_DENSE_RANK}, {"percent_rank", BF_CALL_PERCENT_RANK},
+	{"cume_dist", BF_CALL_CUME_DIST},	{"ntile", BF_CALL_NTILE},
+	{"lag", BF_CALL_SHIFTED},			{"lead", BF_CALL_SHIFTED},
+	{"first_value", BF_CALL_NTH},		{"nth_value", BF_CALL_NTH},
+	{"last_value", BF_CALL_LAST},		{NULL},
+};
+
+/* The server raises the error for a function that the user may not call. */
+static const Function *
+function_of(const Function *list, Oid oid)
+{
+	const char *name =
+		oid < FirstGenbkiObjectId && bifang_may_execute(oid) ? get_func_name(oid) : "";
+
+	while (list->name != NULL && strcmp(list->name, name) != 0)
+		list++;
+	return list->name != NULL ? list : NULL;
+}
+
+static BifangForm
+form_of(const BifangCall *call)
+{
+	return bifang_field_of(linitial(call->args)).form;
+}
+
+static bool
+is_integer(Oid type)
+{
+	return type == INT2OID || type == INT4OID || type == INT8OID;
+}
+
+bool
+bifang_call_adds_floats(const BifangCall *call)
+{
+	return (call->kind == BF_CALL_SUM || call->kind == BF_CALL_SPREAD ||
+			call->kind == BF_CALL_PAIRED) &&
+		   form_of(call).kind == BF_LANE_FLOAT;
+}
+
+bool
+bifang_call_sorts(const BifangCall *call)
+{
+	return call->distinct || call->kind >= BF_CALL_FRACTION;
+}
+
+/* The square of such a numeric may need more digits than the type has. The server's sum has more.
+ */
+static bool
+has_unbounded_column(Node *node, void *context)
+{
+	if (node != NULL && IsA(node, Var))
+		return exprType(node) == NUMERICOID && exprTypmod(node) < 0;
+	return expression_tree_walker(node, has_unbounded_column, NULL);
+}
+
+static bool
+takes_its_type(const BifangCall *call)
+{
+	const BifangForm form = call->args == NIL ? (BifangForm){0} : form_of(call);
+
+	switch (call->kind)
+	{
+		case BF_CALL_SUM:
+		case BF_CALL_SPREAD:
+			return is_integer(form.type) || form.kind == BF_LANE_FLOAT ||
+				   (form.type == NUMERICOID && (call->kind == BF_CALL_SUM ||
+												!has_unbounded_column(linitial(call->args), NULL)));
+		case BF_CALL_MIN:
+		case BF_CALL_MAX:
+			return form.type == NUMERICOID || bifang_form_equates(&form, call->collation) ||
+				   (form.type == BPCHAROID &&
+					bifang_equal_by_bits(&form, linitial(call->args), call->collation));
+		case BF_CALL_BIT_AND:
+		case BF_CALL_BIT_OR:
+		case BF_CALL_BIT_XOR: return is_integer(form.type);
+		case BF_CALL_MODE:
+			return form.kind != BF_LANE_FLOAT &&
+				   (form.type != NUMERICOID || exprTypmod(linitial(call->args)) >= 0);
+		case BF_CALL_ARRAY:
+			return get_element_type(call->type) == bifang_type_of(linitial(call->args)) &&
+				   form.length != -2;
+		default: return true;
+	}
+}
+
+static BifangCall *
+new_call(const Function *f, Oid function, Oid type, Oid collation, List *args, Expr *filter)
+{
+	BifangCall *call = palloc0(sizeof *call);
+
+	*call =
+		(BifangCall){f->kind,
+					 f->exact_formula != NULL && type == NUMERICOID ? f->exact_formula : f->formula,
+					 type,
+					 collation,
+					 args,
+					 filter,
+					 .function = function};
+	return takes_its_type(call) ? call : NULL;
+}
+
+/* Aggregates ---------------------------------------------------------------------------------- */
+
+static List *
+keys_of(const Aggref *a, const List *clauses, bool equalities)
+{
+	List *keys = NIL;
+	ListCell *lc;
+
+	foreach (lc, clauses)
+	{
+		SortGroupClause *clause = lfirst(lc);
+		Node *e = get_sortgroupclause_expr(clause, a->args);
+
+		keys =
+			lappend(keys, bifang_row_key_new((Expr *) e, equalities ? clause->eqop : clause->sortop,
+											 exprCollation(e), clause->nulls_first));
+	}
+	return keys;
+}
+
+/* The members of a row such as (a, b) are keys by themselves. */
+static bool
+counts_distinct(BifangCall *call, const Aggref *a)
+{
+	const RowExpr *row = linitial(call->args);
+	List *keys = keys_of(a, a->aggdistinct, true);
+	ListCell *lc;
+
+	call->kind = BF_CALL_COUNT_DISTINCT;
+	if (!IsA(row, RowExpr) || row->row_typeid != RECORDOID || list_length(row->args) < 2 ||
+		call->filter != NULL)
+		return bifang_equality_refusal(keys, BF_CALL_LANES_MAX) == NULL;
+	call->args = row->args;
+	keys = NIL;
+	foreach (lc, row->args)
+		keys = lappend(
+			keys, bifang_row_key_new(lfirst(lc), InvalidOid, exprCollation(lfirst(lc)), false));
+	return bifang_equality_refusal(keys, BF_CALL_LANES_MAX) == NULL;
+}
+
+static List *
+fractions_of(const Const *k)
+{
+	Datum *values = &unconstify(Const *, k)->constvalue;
+	List *fractions = NIL;
+	int n = 1;
+
+	if (!IsA(k, Const) || k->constisnull)
+		return NIL;
+	if (k->consttype == FLOAT8ARRAYOID)
+	{
+		ArrayType *array = DatumGetArrayTypeP(k->constvalue);
+
+		if (ARR_NDIM(array) != 1 || ARR_LBOUND(array)[0] != 1 ||
+			ARR_DIMS(array)[0] > FRACTIONS_MAX || array_contains_nulls(array))
+			return NIL;
+		deconstruct_array(array, FLOAT8OID, sizeof(float8), true, TYPALIGN_DOUBLE, &values, NULL,
+						  &n);
+	}
+	for (int i = 0; i < n; i++)
+	{
+		if (!(DatumGetFloat8(values[i]) >= 0 && DatumGetFloat8(values[i]) <= 1))
+			return NIL;
+		fractions = lappend(fractions, makeConst(FLOAT8OID, -1, InvalidOid, sizeof(float8),
+												 values[i], false, true));
+	}
+	return fractions;
+}
+
+/* Numbers of one lane are found by selection, and other values by a sort. */
+static bool
+takes_percentile(BifangCall *call, const Aggref *a)
+{
+	const BifangForm form = form_of(call);
+
+	call->continuous = strcmp(get_func_name(a->aggfnoid), "percentile_cont") == 0;
+	call->fractions = fractions_of(linitial(a->aggdirectargs));
+	if (form.kind == BF_LANE_BYTES || form.type == NUMERICOID)
+		call->kind = BF_CALL_FRACTION;
+	return call->fractions != NIL && (call->kind == BF_CALL_PERCENTILE || !call->continuous);
+}
+
+static BifangCall *
+call_of_aggregate(const Aggref *a)
+{
+	const Function *f = a->aggsplit == AGGSPLIT_SIMPLE && !a->aggvariadic
+							? function_of(aggregates, a->aggfnoid)
+							: NULL;
+	BifangCall *call;
+	List *args = NIL;
+	ListCell *lc;
+
+	foreach (lc, a->args)
+		if (!lfirst_node(TargetEntry, lc)->resjunk)
+			args = lappend(args, lfirst_node(TargetEntry, lc)->expr);
+	call =
+		f == NULL ? NULL : new_call(f, a->aggfnoid, a->aggtype, a->inputcollid, args, a->aggfilter);
+	if (call == NULL || call->kind == BF_CALL_MIN || call->kind == BF_CALL_MAX)
+		return call;
+	if (call->kind == BF_CALL_COUNT)
+		return a->aggdistinct == NIL || counts_distinct(call, a) ? call : NULL;
+	call->distinct = a->aggdistinct != NIL;
+	call->order = keys_of(a, call->distinct ? a->aggdistinct : a->aggorder, false);
+	if (bifang_order_refusal(call->order) != NULL ||
+		(a->aggorder != NIL && bifang_call_adds_floats(call)) ||
+		(a->aggkind != AGGKIND_NORMAL && !bifang_vector_groups))
+		return NULL;
+	return call->kind != BF_CALL_PERCENTILE || takes_percentile(call, a) ? call : NULL;
+}
+
+bool
+bifang_aggregate_is_supported(Aggref *a)
+{
+	return call_of_aggregate(a) != NULL;
+}
+
+/* Windows ------------------------------------------------------------------------------------- */
+
+static BifangCall *
+call_of_window(const WindowFunc *w)
+{
+	const Function *f = function_of(w->winagg ? aggregates : window_functions, w->winfnoid);
+	BifangCall *call =
+		f == NULL ? NULL
+				  : new_call(f, w->winfnoid, w->wintype, w->inputcollid, w->args, w->aggfilter);
+	const int at = f != NULL && f->kind != BF_CALL_NTILE;
+
+	if (call == NULL || w->winagg)
+		return call != NULL && call->kind <= BF_CALL_SPREAD ? call : NULL;
+	call->number = 1;
+	if (list_length(w->args) > at && !bifang_integer_of(list_nth(w->args, at), &call->number))
+		return NULL;
+	if (call->kind != BF_CALL_SHIFTED && call->number < 1)
+		return NULL;
+	call->number = call->kind == BF_CALL_NTH	 ? call->number - 1
+				   : strcmp(f->name, "lag") == 0 ? -call->number
+												 : call->number;
+	call->otherwise = list_length(w->args) > 2 ? lthird(w->args) : NULL;
+	call->args = list_truncate(list_copy(w->args), at);
+	return call;
+}
+
+/* Both ---------------------------------------------------------------------------------------- */
+
+BifangCall *
+bifang_call_of(Node *node)
+{
+	return IsA(node, Aggref) ? call_of_aggregate((Aggref *) node)
+							 : call_of_window((WindowFunc *) node);
+}
+
+static bool
+find_calls(Node *node, List **found)
+{
+	if (node == NULL || !(IsA(node, Aggref) || IsA(node, WindowFunc)))
+		return expression_tree_walker(node, find_calls, found);
+	*found = list_append_unique(*found, node);
+	return false;
+}
+
+List *
+bifang_find_calls(void *e, List *found)
+{
+	(void) find_calls(e, &found);
+	return found;
+}
+
+const char *
+bifang_calls_refusal(const List *nodes)
+{
+	ListCell *lc;
+
+	foreach (lc, nodes)
+	{
+		Node *node = lfirst(lc);
+
+		if (bifang_call_of(node) == NULL)
+			return format_procedure(IsA(node, Aggref) ? ((Aggref *) node)->aggfnoid
+													  : ((WindowFunc *) node)->winfnoid);
+	}
+	return NULL;
+}

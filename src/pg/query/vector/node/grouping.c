@@ -1,0 +1,295 @@
+/*
+ * pg/query/vector/node/grouping.c: the groups of a flow; see calls.h.
+ *
+ * A call that needs each group's rows together goes through a window first, whose partitions are
+ * the groups:
+ *
+ *   sum(DISTINCT x)     the window marks the first of equal values, and the sum takes only those
+ *   string_agg(x, ...)  the window gives the result in one of the rows, and max() finds it
+ */
+#include "pg/query/vector/node/calls.h"
+
+#include "catalog/pg_operator_d.h"
+
+#include "engine/group/group.h"
+#include "pg/query/vector/node/memo.h"
+
+/* Windows ------------------------------------------------------------------------------------- */
+
+static List *
+window_over_groups(BifangFlow *f, const BifangGrouping *g, List *order, List *calls)
+{
+	const BifangWindow w = {
+		g->keys, order, calls, {.stable = order == NIL, .bytes_expected = g->bytes_expected}};
+
+	return bifang_window_flow(f, &w, bms_add_range(NULL, 1, list_length(f->outputs)));
+}
+
+/* The keys are NULL in the rows that FILTER leaves out, and those rows are no peers of others. */
+static List *
+filtered_order(const BifangCall *call)
+{
+	List *order = NIL;
+	ListCell *lc;
+
+	foreach (lc, call->order)
+	{
+		const BifangRowKey *key = lfirst(lc);
+
+		order =
+			lappend(order, bifang_row_key_new(bifang_either(call->filter, key->expr, NULL), key->op,
+											  key->collation,
+											  key->nulls_first && call->kind != BF_CALL_FRACTION));
+	}
+	if (call->filter == NULL || !call->distinct)
+		return order;
+	return lcons(bifang_row_key_new(bifang_either(call->filter, bifang_number(INT8OID, 1), NULL),
+									Int8LessOperator, InvalidOid, false),
+				 order);
+}
+
+static void
+drop_repeats(BifangFlow *f, const BifangGrouping *g, BifangCall *call)
+{
+	BifangCall peers = {BF_CALL_NEW_PEERS, .type = INT8OID};
+	Expr *is_first = bifang_null_check(
+		linitial(window_over_groups(f, g, filtered_order(call), list_make1(&peers))), IS_NOT_NULL);
+
+	call->filter =
+		call->filter == NULL ? is_first : make_andclause(list_make2(is_first, call->filter));
+	call->distinct = false;
+}
+
+static bool
+have_same_order(const BifangCall *a, const BifangCall *b)
+{
+	const List *x = filtered_order(a);
+	const List *y = filtered_order(b);
+
+	for (int i = 0; i < list_length(x) && list_length(x) == list_length(y); i++)
+	{
+		const BifangRowKey *p = list_nth(x, i);
+		const BifangRowKey *q = list_nth(y, i);
+
+		if (!equal(p->expr, q->expr) || p->op != q->op || p->nulls_first != q->nulls_first)
+			return false;
+	}
+	return list_length(x) == list_length(y);
+}
+
+/* Lists of the same order share a window, so that their ties agree. */
+static void
+make_lists(BifangFlow *f, const BifangGrouping *g, const BifangCall *first)
+{
+	List *calls = NIL;
+	List *values;
+	ListCell *lc;
+
+	foreach (lc, g->calls)
+		if (((BifangCall *) lfirst(lc))->kind >= BF_CALL_FRACTION &&
+			!((BifangCall *) lfirst(lc))->distinct && have_same_order(first, lfirst(lc)))
+			calls = lappend(calls, lfirst(lc));
+	values = window_over_groups(f, g, filtered_order(first), calls);
+	foreach (lc, calls)
+		*(BifangCall *) lfirst(lc) =
+			(BifangCall){BF_CALL_MAX, .type = ((BifangCall *) lfirst(lc))->type,
+						 .args = list_make1(list_nth(values, foreach_current_index(lc)))};
+}
+
+/* Lists without an order of their own come first, while the rows have that of the input. */
+static void
+sort_for_calls(BifangFlow *f, const BifangGrouping *g)
+{
+	ListCell *lc;
+
+	for (int ordered = 0; ordered < 2; ordered++)
+		foreach (lc, g->calls)
+		{
+			BifangCall *call = lfirst(lc);
+
+			if ((call->order != NIL) != ordered)
+				continue;
+			if (call->distinct)
+				drop_repeats(f, g, call);
+			if (call->kind >= BF_CALL_FRACTION)
+				make_lists(f, g, call);
+		}
+}
+
+/* Groups -------------------------------------------------------------------------------------- */
+
+typedef struct Keys
+{
+	List *lanes;
+	List *firsts; /* by key, its position among those, and then their number */
+} Keys;
+
+static const uint32 *
+masks_of(const List *sets, const Keys *keys)
+{
+	uint32 *masks = palloc0(list_length(sets) * sizeof *masks);
+	ListCell *lc;
+
+	foreach (lc, sets)
+		for (int k = -1; (k = bms_next_member(lfirst(lc), k)) >= 0;)
+			for (int i = list_nth_int(keys->firsts, k); i < list_nth_int(keys->firsts, k + 1); i++)
+				masks[foreach_current_index(lc)] |= UINT32_C(1) << i;
+	return masks;
+}
+
+/* Where a key's lanes do not have all of its value, that is taken from one of the group's rows. */
+static Expr *
+key_value(BifangCalls *calls, const Expr *var, const Keys *keys, int k, bool has_sets)
+{
+	BifangField field = *bifang_flow_field(calls->input, var);
+	const int32 lane = list_nth_int(keys->firsts, k);
+	const bool is_whole = list_nth_int(keys->lanes, lane) == field.lane && !field.ragged;
+	Expr *value = is_whole ? NULL : bifang_calls_pick(calls, (BfCall){BF_CALL_ANY}, var);
+	const Oid of_lane = field.form.kind == BF_LANE_BYTES ? BYTEAOID
+						: field.form.kind == BF_LANE_INT ? INT8OID
+														 : FLOAT8OID;
+
+	if (!is_whole && !has_sets)
+		return value;
+	field = is_whole ? field : (BifangField){of_lane, -1, InvalidOid, bifang_form(of_lane, -1)};
+	field.lane = lane;
+	return is_whole ? bifang_flow_add(calls->results, field)
+					: bifang_either(
+						  bifang_null_check(bifang_flow_add(calls->results, field), IS_NOT_NULL),
+						  value, NULL);
+}
+
+/* Scans count NULLs by the lanes that their columns have here. */
+static BfUnseen *
+unseen_of(BifangFlow *f, BifangFooters *footers, const List *columns)
+{
+	ListCell *lc;
+
+	foreach (lc, footers->numbers)
+		*(int32 *) lfirst(lc) =
+			bifang_flow_field(f, list_nth(columns, *(int32 *) lfirst(lc) - 1))->lane;
+	return &footers->unseen;
+}
+
+/* 1.5 equals 1.50, and 0 equals -0. The order of the rows decides which of them a group shows. */
+static bool
+shows_ties(const BifangFlow *f, const Expr *var, bool is_key)
+{
+	const BifangField *field = bifang_flow_field(f, var);
+
+	return field->ragged || (field->form.type == NUMERICOID && field->form.kind == BF_LANE_BYTES) ||
+		   (is_key && field->form.kind == BF_LANE_FLOAT);
+}
+
+static bool
+depends_on_order(const BifangFlow *f, const BifangGrouping *g, const List *vars)
+{
+	int at = list_length(g->keys) + list_length(g->others);
+	bool depends = false;
+	ListCell *lc;
+
+	for (int k = 0; k < list_length(g->keys); k++)
+		depends |= shows_ties(f, list_nth(vars, k), true);
+	foreach (lc, g->calls)
+	{
+		const BifangCall *call = lfirst(lc);
+
+		depends |= bifang_call_adds_floats(call) ||
+				   ((call->kind == BF_CALL_MIN || call->kind == BF_CALL_MAX) &&
+					shows_ties(f, list_nth(vars, at), false));
+		at += list_length(bifang_call_arguments(call));
+	}
+	return depends;
+}
+
+/* Returns Vars for the keys, the others, and the arguments of the calls. */
+static List *
+compute_arguments(BifangFlow *f, const BifangGrouping *g, BfGrouping *how)
+{
+	List *exprs = list_concat(bifang_row_key_exprs(g->keys), g->others);
+	ListCell *lc;
+
+	foreach (lc, g->calls)
+		exprs = list_concat(exprs, bifang_call_arguments(lfirst(lc)));
+	exprs = bifang_flow_resolve(f, exprs);
+	f->outputs = g->footers != NULL ? f->outputs : NIL;
+	exprs = bifang_flow_compute_all(f, exprs);
+	how->in_order = f->in_order && depends_on_order(f, g, exprs);
+	how->unseen = g->footers != NULL ? unseen_of(f, g->footers, f->outputs) : NULL;
+	return exprs;
+}
+
+static void
+use_memo(const BifangGrouping *g, const BifangFlow *f, BfGrouping *how)
+{
+	BifangMemo *memo = g->memo;
+	ListCell *lc;
+
+	foreach (lc, g->calls)
+		memo->core.adds_floats |= bifang_call_adds_floats(lfirst(lc));
+	bifang_memo_add_flow(memo, f);
+	appendStringInfo(&memo->forms, "%d %d", how->in_order, how->n_keys);
+	appendBinaryStringInfo(&memo->forms, (const char *) how->keys,
+						   how->n_keys * (int) sizeof *how->keys);
+	for (const BfCall *c = how->calls; c < how->calls + how->n_calls; c++)
+	{
+		appendStringInfo(&memo->forms, "[%d %d %d %d]", c->kind, c->scale, c->single, c->n_lanes);
+		appendBinaryStringInfo(&memo->forms, (const char *) c->lanes,
+							   c->n_lanes * (int) sizeof *c->lanes);
+	}
+	how->memo = &memo->core;
+}
+
+void
+bifang_group_flow(BifangFlow *f, const BifangGrouping *g)
+{
+	BifangFlow *results = bifang_flow_new(f->engine, f->host);
+	BfGrouping how = {.n_sets = list_length(g->sets)};
+	BifangCalls calls = {f, results};
+	Keys keys = {NIL, list_make1_int(0)};
+	int at = 0;
+	List *vars;
+	ListCell *lc;
+
+	sort_for_calls(f, g);
+	vars = compute_arguments(f, g, &how);
+	for (int k = 0; k < list_length(g->keys); k++)
+	{
+		keys.lanes = bifang_equality_lanes(f, list_nth(vars, k), keys.lanes);
+		keys.firsts = lappend_int(keys.firsts, list_length(keys.lanes));
+	}
+	how.n_keys = list_length(keys.lanes);
+	calls.n_lanes = how.n_keys + (g->sets != NIL);
+	for (; at < list_length(g->keys); at++)
+		results->outputs = lappend(
+			results->outputs, key_value(&calls, list_nth(vars, at), &keys, at, g->sets != NIL));
+	for (int i = 0; i < list_length(g->others); i++)
+		results->outputs =
+			lappend(results->outputs,
+					bifang_calls_pick(&calls, (BfCall){BF_CALL_ANY}, list_nth(vars, at++)));
+	foreach (lc, g->calls)
+	{
+		const int n = list_length(bifang_call_arguments(lfirst(lc)));
+
+		results->outputs =
+			lappend(results->outputs, bifang_calls_add(&calls, lfirst(lc),
+													   list_truncate(list_copy_tail(vars, at), n)));
+		at += n;
+	}
+	if (g->sets != NIL)
+		results->outputs = lappend(
+			results->outputs,
+			bifang_flow_add(results, (BifangField){INT8OID, -1, InvalidOid,
+												   bifang_form(INT8OID, -1), .lane = how.n_keys}));
+	how.keys = bifang_numbers_of(keys.lanes);
+	how.sets = masks_of(g->sets, &keys);
+	how.n_calls = list_length(calls.list);
+	how.calls = bifang_calls_array(&calls);
+	if (how.unseen != NULL)
+		how.unseen->nulls = palloc0(f->op->shape.n_lanes * sizeof *how.unseen->nulls);
+	if (g->memo != NULL)
+		use_memo(g, f, &how);
+	BIFANG_BUILD(bf_group_new(f->op, &how, &results->op, &err));
+	bifang_engine_allow_node(f->engine);
+	*f = *results;
+}

@@ -1,0 +1,127 @@
+/*
+ * pg/query/vector/node/internal.h: what the kinds of nodes share.
+ */
+#ifndef BIFANG_PG_QUERY_VECTOR_NODE_INTERNAL_H
+#define BIFANG_PG_QUERY_VECTOR_NODE_INTERNAL_H
+
+#include "engine/join/join.h"
+#include "engine/operator/append.h"
+#include "engine/operator/limit.h"
+#include "engine/operator/scan.h"
+#include "pg/query/vector/node/node.h"
+
+extern const BifangNodeKind bifang_aggregate_kind;
+extern const BifangNodeKind bifang_cte_kind;
+extern const BifangNodeKind bifang_join_kind;
+extern const BifangNodeKind bifang_limit_kind;
+extern const BifangNodeKind bifang_project_kind;
+extern const BifangNodeKind bifang_setop_kind;
+extern const BifangNodeKind bifang_sort_kind;
+extern const BifangNodeKind bifang_unique_kind;
+extern const BifangNodeKind bifang_unnest_kind;
+extern const BifangNodeKind bifang_window_kind;
+
+/* kinds.c */
+
+extern BifangFlow *bifang_input(BifangNode *n, int input, Bitmapset *columns);
+/* For a node that reads all of its inputs before it gives a row. */
+extern void bifang_reads_all(BifangShell *s, bool ordered);
+/* The expressions of these columns of a plan, and NULL for the others. */
+extern List *bifang_targets(const Plan *plan, const Bitmapset *columns);
+/* Keeps the rows that pass the conditions, and makes the targets the flow's outputs. */
+extern BifangFlow *bifang_finish(BifangNode *n, BifangFlow *f, List *conditions, List *targets);
+
+/* plans.c */
+
+/* A Var for a column of a node's input. */
+extern Expr *bifang_column_of(const Plan *input, AttrNumber column);
+/* BifangRowKey * for columns of a node's input. `ops` may be NULL. */
+extern List *bifang_keys_of(const Plan *input, int n, const AttrNumber *columns, const Oid *ops,
+							const Oid *collations);
+/* These return NULL, or why lanes cannot have the keys. */
+extern const char *bifang_equality_refusal(const List *keys, int lanes_max);
+extern const char *bifang_order_refusal(const List *keys);
+extern bool bifang_has_subplan(const void *e);
+
+/* sort.c */
+
+extern void bifang_sort_flow(BifangNode *n, BifangFlow *f, const List *keys);
+/* For a node whose input is sorted by n keys, and whose rows keep that order. Sets s->order if
+ * they have to be sorted again. Returns NULL or a refusal. */
+extern const char *bifang_restore_order(BifangShell *s, int n_keys);
+
+/* limit.c: `raises` errors for negative numbers. */
+extern BfRowRange *bifang_row_range(BifangNode *n, const Limit *limit, bool raises);
+
+/* scan.c */
+
+/* The aggregate above some scans, which count rows for it that they never read. */
+struct BifangFooters
+{
+	BfUnseen unseen;
+	bool counts_values;
+	List *numbers; /* int32 *: a column's number, which the aggregate replaces with its lane */
+};
+
+/* Returns NULL if the scan has to give rows. */
+extern BifangFlow *
+bifang_scan_flow(BifangNode *n, PlanState *ps, const BifangPlace *place, BifangWant want);
+
+/* rows.c; with `rewinds`, the plan is rescanned before it is read. */
+extern BifangFlow *
+bifang_rows_flow(BifangNode *n, PlanState *ps, const Bitmapset *columns, bool rewinds);
+
+/* append.c */
+
+/* The PlanStates below an Append or a MergeAppend. */
+extern List *bifang_append_inputs(const PlanState *ps);
+extern BifangFlow *
+bifang_append_flow(BifangNode *n, PlanState *ps, const BifangPlace *place, BifangWant want);
+/* The flows have outputs where `like` has expressions. `choice` may be NULL. */
+extern BifangFlow *
+bifang_union_of(BifangNode *n, List *flows, const List *like, BfInputChoice *choice);
+
+/* kept.c */
+
+/* Computes the flow's rows once, for all runs and readers. */
+extern void bifang_keep_flow(BifangFlow *f, BifangBuilt *built, bool ordered);
+extern BifangFlow *
+bifang_kept_flow(BifangNode *n, const BifangBuilt *built, const Bitmapset *columns);
+/* The rows of a hashed subplan. */
+extern BifangFlow *bifang_subplan_flow(BifangNode *n, const SubPlan *subplan);
+extern Bitmapset *bifang_all_columns(const Plan *plan);
+
+/* joining.c */
+
+/* In its expressions, OUTER_VAR is the first side, and INNER_VAR the second. */
+typedef struct BifangJoin
+{
+	BifangFlow *sides[2];
+	Bitmapset *columns[2]; /* that come out */
+	BfJoinRows rows[2];
+	bool pairs;
+	int build;		  /* the side that is hashed */
+	List *equalities; /* OpExpr *, with an argument for each side */
+	List *conditions;
+	bool null_aware;
+	bool keeps_table;
+	struct BifangMemo *memo; /* wants a digest of the hashed side; may be NULL */
+	bool keeps_order;		 /* of the first side, which is not hashed */
+	double build_rows;
+	int n_first; /* is set: the second side's columns follow so many */
+} BifangJoin;
+
+/* The last output is the mark, if there is one. */
+extern BifangFlow *bifang_join_flows(BifangJoin *j);
+/* An expression or a list over the sides, as one over the outputs of the join. */
+extern void *bifang_over_join(const BifangJoin *j, void *e);
+
+/* marks.c */
+
+extern bool
+bifang_subplan_is_mark(const SubPlan *subplan, const BifangStatement *statement, bool is_guarded);
+/* Joins the flow with the subplans of a list of expressions, and puts their marks in their place.
+ */
+extern List *bifang_mark_subplans(BifangNode *n, BifangFlow **f, List *exprs);
+
+#endif

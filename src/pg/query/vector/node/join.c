@@ -1,0 +1,173 @@
+/*
+ * pg/query/vector/node/join.c: HashJoin. Whichever input is expected to be smaller goes into the
+ * table.
+ */
+#include "pg/query/vector/node/internal.h"
+
+#include "miscadmin.h"
+
+#include "pg/server/settings.h"
+#include "pg/server/version.h"
+#include "pg/query/subquery/subquery.h"
+
+/* What a row of the table costs beside its columns, in bytes. */
+#define ROW_BYTES 24
+
+/* Of a semi join, the input that gives no rows; else 0. */
+static int
+hidden_side(JoinType type)
+{
+	return type == JOIN_SEMI ? INNER_VAR : bifang_is_right_semi(type) ? OUTER_VAR : 0;
+}
+
+typedef struct Replacing
+{
+	const HashJoin *join;
+	bool failed;
+} Replacing;
+
+/* A join above may use a key of the hidden side in place of the one that equals it. */
+static Node *
+without_hidden(Node *node, Replacing *r)
+{
+	const int hidden = hidden_side(r->join->join.jointype);
+	ListCell *lc;
+
+	if (node == NULL || !IsA(node, Var) || ((Var *) node)->varno != hidden)
+		return expression_tree_mutator(node, without_hidden, r);
+	foreach (lc, r->join->hashclauses)
+	{
+		const OpExpr *op = lfirst(lc);
+		const Var *key = (const Var *) bifang_bare(list_nth(op->args, hidden == INNER_VAR));
+		Expr *other = IsA(key, Var) && key->varattno == ((Var *) node)->varattno
+						  ? bifang_cast(list_nth(op->args, hidden != INNER_VAR), exprType(node))
+						  : NULL;
+
+		if (other != NULL)
+			return (Node *) other;
+	}
+	r->failed = true;
+	return node;
+}
+
+static double
+size_of(const Plan *plan)
+{
+	return plan->plan_rows * (plan->plan_width + ROW_BYTES);
+}
+
+/* A subquery among the results becomes a left join, and people expect the rows to stay in place. */
+static bool
+keeps_order(const BifangShell *s)
+{
+	const Join *join = bifang_shell_node(s);
+
+	return s->place.ordered && join->jointype == JOIN_LEFT &&
+		   size_of(join->plan.righttree) < (double) get_hash_memory_limit();
+}
+
+static List *
+keys_of(const HashJoin *join, int side)
+{
+	List *keys = NIL;
+	ListCell *lc;
+
+	foreach (lc, join->hashclauses)
+		keys = lappend(keys, list_nth(lfirst_node(OpExpr, lc)->args, side));
+	return keys;
+}
+
+/* The executor stops at a row's first match, and vectors test all of its pairs. */
+static bool
+may_fail_behind_match(const HashJoin *join)
+{
+	const JoinType type = join->join.jointype;
+
+	return (hidden_side(type) != 0 || type == JOIN_ANTI || bifang_is_right_anti(type)) &&
+		   bifang_wants_guard((Node *) join->join.joinqual, NULL);
+}
+
+static const char *
+accept_node(BifangShell *s)
+{
+	HashJoin *join = bifang_shell_node(s);
+	Plan *plan = &join->join.plan;
+	const bool is_inner = join->join.jointype == JOIN_INNER;
+	List *targets = bifang_targets(plan, bms_difference(bifang_all_columns(plan), s->place.unused));
+	List *exprs = list_make4(targets, plan->qual, join->hashclauses, join->join.joinqual);
+	Replacing replacing = {join};
+	const char *refusal;
+
+	if (!bifang_vector_joins || !(s->place.on_vectors || bifang_vector_join_rows))
+		return "a setting has switched it off";
+	if (may_fail_behind_match(join))
+		return "a condition might fail for rows behind the first match";
+	s->inputs[1] = &plan->righttree->lefttree;
+	s->swapped = size_of(plan->lefttree) < size_of(plan->righttree) && !keeps_order(s);
+	s->below[0].ordered = keeps_order(s);
+	s->below[1].ordered = false;
+	s->below[!s->swapped].stops_early = false;
+	s->below[!s->swapped].repeats &=
+		!bifang_may_keep(s->place.statement, *s->inputs[!s->swapped], keys_of(join, !s->swapped));
+	for (int side = 0; side < 2; side++)
+		s->below[side].unused =
+			bms_difference(bifang_all_columns(*s->inputs[side]),
+						   bifang_columns_of(exprs, side == 0 ? OUTER_VAR : INNER_VAR, NULL));
+	(void) without_hidden((Node *) targets, &replacing);
+	if (replacing.failed)
+		return "a join above needs a column of the subquery";
+	refusal = bifang_expression_refusal(
+		list_make2(join->hashclauses, is_inner ? NIL : join->join.joinqual), &s->place, false);
+	return refusal != NULL ? refusal
+						   : bifang_expression_refusal(
+								 list_make3(join->join.joinqual, plan->qual, plan->targetlist),
+								 &s->place, true);
+}
+
+static void
+set_type(BifangJoin *j, JoinType type)
+{
+	j->pairs = type == JOIN_INNER || type == JOIN_LEFT || type == JOIN_RIGHT || type == JOIN_FULL;
+	if (type == JOIN_LEFT || type == JOIN_FULL || type == JOIN_ANTI)
+		j->rows[0] = BF_JOIN_UNMATCHED;
+	if (type == JOIN_RIGHT || type == JOIN_FULL || bifang_is_right_anti(type))
+		j->rows[1] = BF_JOIN_UNMATCHED;
+	if (hidden_side(type) != 0)
+		j->rows[hidden_side(type) == OUTER_VAR] = BF_JOIN_MATCHED;
+}
+
+static BifangFlow *
+build(BifangNode *n, Bitmapset *columns)
+{
+	const BifangShell *s = n->shell;
+	const HashJoin *join = bifang_shell_node(s);
+	List *targets = (List *) without_hidden((Node *) bifang_targets(&join->join.plan, columns),
+											&(Replacing){join});
+	BifangJoin j = {
+		.build = !s->swapped, .equalities = join->hashclauses, .conditions = join->join.joinqual};
+	List *later = join->join.plan.qual;
+	BifangFlow *f;
+
+	if (bifang_has_subplan(j.conditions))
+	{
+		later = list_concat_copy(j.conditions, later);
+		j.conditions = NIL;
+	}
+	set_type(&j, join->join.jointype);
+	j.memo = n->memo;
+	j.keeps_table = n->memo != NULL || (s->below[!j.build].repeats && !s->below[j.build].repeats);
+	j.build_rows = (*s->inputs[j.build])->plan_rows;
+	for (int side = 0; side < 2; side++)
+	{
+		const int varno = side == 0 ? OUTER_VAR : INNER_VAR;
+
+		j.columns[side] = bifang_columns_of(list_make2(later, targets), varno, NULL);
+		j.sides[side] = bifang_input(
+			n, side,
+			bifang_columns_of(list_make2(j.equalities, j.conditions), varno, j.columns[side]));
+	}
+	f = bifang_join_flows(&j);
+	return bifang_finish(n, f, bifang_over_join(&j, later), bifang_over_join(&j, targets));
+}
+
+const BifangNodeKind bifang_join_kind = {"Vector Join", true, accept_node, build};

@@ -1,0 +1,380 @@
+/*
+ * pg/query/vector/node/joining.c: the hash join of two flows; see internal.h.
+ *
+ * Keys whose bits do not tell whether they are equal are joined by their hashes, and their operator
+ * becomes one more condition.
+ */
+#include "pg/query/vector/node/internal.h"
+
+#include "access/transam.h"
+#include "utils/lsyscache.h"
+#include "utils/uuid.h"
+
+#include "pg/query/vector/node/memo.h"
+
+typedef enum KeyKind
+{
+	KEY_BITS,
+	KEY_FLOAT,
+	KEY_NUMERIC
+} KeyKind;
+
+typedef struct Keys
+{
+	List *kinds;	/* KeyKind */
+	List *exprs[2]; /* over the outputs of each side */
+} Keys;
+
+static int
+side_of(const Var *var)
+{
+	return var->varno == INNER_VAR;
+}
+
+static Node *
+shift(Node *node, BifangJoin *j)
+{
+	Var *var;
+
+	if (node == NULL || !IsA(node, Var))
+		return expression_tree_mutator(node, shift, j);
+	var = copyObject((Var *) node);
+	var->varattno = (AttrNumber) (var->varattno + side_of(var) * j->n_first);
+	var->varno = OUTER_VAR;
+	return (Node *) var;
+}
+
+void *
+bifang_over_join(const BifangJoin *j, void *e)
+{
+	return shift(e, unconstify(BifangJoin *, j));
+}
+
+/* Keys ---------------------------------------------------------------------------------------- */
+
+static bool
+is_named(const OpExpr *op, const char *name)
+{
+	return op->opno < FirstGenbkiObjectId && list_length(op->args) == 2 &&
+		   strcmp(get_opname(op->opno), name) == 0;
+}
+
+static bool
+is_integer(Oid type)
+{
+	return type == INT2OID || type == INT4OID || type == INT8OID;
+}
+
+static BifangForm
+form_of(const OpExpr *op, int arg)
+{
+	return bifang_field_of(list_nth(op->args, arg)).form;
+}
+
+static bool
+equal_by_bits(const OpExpr *op)
+{
+	const BifangForm x = form_of(op, 0);
+	const BifangForm y = form_of(op, 1);
+
+	if (!is_named(op, "=") || x.type == NUMERICOID ||
+		(x.type == BPCHAROID && exprTypmod(linitial(op->args)) != exprTypmod(lsecond(op->args))))
+		return false;
+	return (x.type == y.type || (is_integer(x.type) && is_integer(y.type))) &&
+		   bifang_equal_by_bits(&x, linitial(op->args), op->inputcollid);
+}
+
+static bool
+add_key(Keys *keys, KeyKind kind, Expr *first, Expr *second)
+{
+	if (list_length(keys->kinds) == BF_JOIN_KEYS_MAX)
+		return false;
+	keys->kinds = lappend_int(keys->kinds, kind);
+	keys->exprs[0] = lappend(keys->exprs[0], first);
+	keys->exprs[1] = lappend(keys->exprs[1], second);
+	return true;
+}
+
+static Expr *
+hash_of(Oid function, Expr *e, Oid collation)
+{
+	return (Expr *) makeFuncExpr(function, INT4OID, list_make1(e), InvalidOid, collation,
+								 COERCE_EXPLICIT_CALL);
+}
+
+static void
+add_equality(BifangJoin *j, Keys *keys, const OpExpr *op)
+{
+	OpExpr *test;
+	Oid hashes[2];
+
+	if (IsA(linitial(op->args), Const) && equal(linitial(op->args), lsecond(op->args)) &&
+		!((Const *) linitial(op->args))->constisnull && equal_by_bits(op))
+		return;
+	if ((equal_by_bits(op) && add_key(keys, KEY_BITS, linitial(op->args), lsecond(op->args))) ||
+		(is_named(op, "=") && form_of(op, 0).kind == BF_LANE_FLOAT &&
+		 add_key(keys, KEY_FLOAT, linitial(op->args), lsecond(op->args))))
+		return;
+	test = copyObjectImpl(op);
+	for (int side = 0; side < 2; side++)
+	{
+		Var *operand = (Var *) bifang_flow_output(
+			j->sides[side], bifang_flow_resolve(j->sides[side], list_nth(op->args, side)));
+
+		operand->varno = side == 0 ? OUTER_VAR : INNER_VAR;
+		lfirst(list_nth_cell(test->args, side)) = operand;
+	}
+	j->conditions = lcons(test, j->conditions);
+	if (is_named(op, "=") && form_of(op, 0).type == NUMERICOID)
+		(void) add_key(keys, KEY_NUMERIC, linitial(test->args), lsecond(test->args));
+	else if (get_op_hash_functions(op->opno, &hashes[0], &hashes[1]))
+		(void) add_key(keys, KEY_BITS, hash_of(hashes[0], linitial(test->args), op->inputcollid),
+					   hash_of(hashes[1], lsecond(test->args), op->inputcollid));
+}
+
+/* Sets the columns that an operator compares, by side. Returns false unless each side has one. */
+static bool
+compares_sides(const OpExpr *op, Expr **operands)
+{
+	const Var *x =
+		list_length(op->args) == 2 ? (const Var *) bifang_bare(linitial(op->args)) : NULL;
+	const Var *y = x == NULL ? NULL : (const Var *) bifang_bare(lsecond(op->args));
+
+	if (x == NULL || !IsA(x, Var) || !IsA(y, Var) || side_of(x) == side_of(y))
+		return false;
+	operands[side_of(x)] = linitial(op->args);
+	operands[side_of(y)] = lsecond(op->args);
+	return true;
+}
+
+static bool
+says_both_are_null(const Expr *e, const OpExpr *op)
+{
+	List *args = is_andclause(e) ? ((const BoolExpr *) e)->args : NIL;
+
+	for (int i = 0; i < 2 && list_length(args) == 2; i++)
+		if (!list_member(args, bifang_null_check(bifang_bare(list_nth(op->args, i)), IS_NULL)))
+			return false;
+	return list_length(args) == 2;
+}
+
+/* Of `a IS NOT DISTINCT FROM b`, or of `a = b OR (a IS NULL AND b IS NULL)`; else NULL. */
+static const OpExpr *
+null_safe_equality(const Expr *e)
+{
+	List *args = IsA(e, BoolExpr) ? ((const BoolExpr *) e)->args : NIL;
+
+	if (is_notclause(e) && IsA(linitial(args), DistinctExpr))
+		return linitial(args);
+	for (int i = 0; i < 2 && is_orclause(e) && list_length(args) == 2; i++)
+	{
+		const OpExpr *op = list_nth(args, i);
+
+		if (IsA(op, OpExpr) && list_length(op->args) == 2 &&
+			says_both_are_null(list_nth(args, 1 - i), op))
+			return op;
+	}
+	return NULL;
+}
+
+/* The value, or one that stands for NULL. */
+static Expr *
+never_null(Expr *e)
+{
+	const BifangField field = bifang_field_of((Node *) e);
+	void *zeros = palloc0(UUID_LEN);
+
+	if (field.form.length < 0)
+		SET_VARSIZE(zeros, VARHDRSZ);
+	return bifang_coalesce(
+		e, (Expr *) makeConst(field.type, -1, field.collation, field.form.length,
+							  field.form.kind == BF_LANE_INT ? 0 : PointerGetDatum(zeros), false,
+							  field.form.kind == BF_LANE_INT));
+}
+
+/* The condition stays, since NULL and the value that stands for it share a key. */
+static void
+add_null_safe(Keys *keys, const Expr *condition)
+{
+	const OpExpr *op = null_safe_equality(condition);
+	Expr *operands[2];
+
+	if (op == NULL || !compares_sides(op, operands))
+		return;
+	if (is_named(op, "=") &&
+		(form_of(op, 0).type == NUMERICOID || form_of(op, 0).kind == BF_LANE_FLOAT))
+		(void) add_key(keys, form_of(op, 0).type == NUMERICOID ? KEY_NUMERIC : KEY_FLOAT,
+					   bifang_coalesce(operands[0], bifang_number(bifang_type_of(operands[0]), 0)),
+					   bifang_coalesce(operands[1], bifang_number(bifang_type_of(operands[1]), 0)));
+	else if (equal_by_bits(op) &&
+			 add_key(keys, KEY_BITS, never_null(operands[0]), never_null(operands[1])))
+		(void) add_key(keys, KEY_BITS, bifang_null_check(operands[0], IS_NULL),
+					   bifang_null_check(operands[1], IS_NULL));
+}
+
+static void
+set_keys(BifangJoin *j, BfJoining *how)
+{
+	List *lanes[2] = {NIL, NIL};
+	Keys keys = {NIL};
+	ListCell *lc;
+
+	foreach (lc, j->conditions)
+		add_null_safe(&keys, lfirst(lc));
+	foreach (lc, j->equalities)
+		add_equality(j, &keys, lfirst(lc));
+	for (int side = 0; side < 2; side++)
+		keys.exprs[side] = bifang_flow_compute_all(j->sides[side], keys.exprs[side]);
+	for (int k = 0; k < list_length(keys.kinds); k++)
+	{
+		const BifangForm x = bifang_flow_field(j->sides[0], list_nth(keys.exprs[0], k))->form;
+		const BifangForm y = bifang_flow_field(j->sides[1], list_nth(keys.exprs[1], k))->form;
+		const KeyKind kind = list_nth_int(keys.kinds, k);
+		const bool as_they_are = kind == KEY_BITS || (x.kind == BF_LANE_INT &&
+													  y.kind == BF_LANE_INT && x.scale == y.scale);
+
+		for (int side = 0; side < 2; side++)
+		{
+			const Expr *var = list_nth(keys.exprs[side], k);
+
+			lanes[side] = lappend_int(
+				lanes[side],
+				as_they_are ? bifang_flow_field(j->sides[side], var)->lane
+							: bifang_flow_surrogate(j->sides[side], var, BIFANG_SURROGATE_HASH));
+		}
+	}
+	how->n_keys = list_length(keys.kinds);
+	how->build_keys = bifang_numbers_of(lanes[j->build]);
+	how->probe_keys = bifang_numbers_of(lanes[!j->build]);
+}
+
+/* Ranges -------------------------------------------------------------------------------------- */
+
+static void
+add_bound(const BifangJoin *j, const OpExpr *op, BfJoinRange *range)
+{
+	const bool less = IsA(op, OpExpr) && (is_named(op, "<") || is_named(op, "<="));
+	const BifangField *fields[2];
+	Expr *operands[2];
+
+	if (!(less || (IsA(op, OpExpr) && (is_named(op, ">") || is_named(op, ">=")))) ||
+		!compares_sides(op, operands))
+		return;
+	for (int side = 0; side < 2; side++)
+		fields[side] = bifang_flow_field(
+			j->sides[side], bifang_flow_resolve(j->sides[side], bifang_bare(operands[side])));
+	if (fields[0]->form.kind == BF_LANE_BYTES || fields[0]->form.kind != fields[1]->form.kind ||
+		fields[0]->form.scale != fields[1]->form.scale ||
+		!bifang_form_orders(&fields[0]->form, InvalidOid) ||
+		fields[0]->form.type != form_of(op, operands[0] != linitial(op->args)).type ||
+		(fields[0]->form.type != fields[1]->form.type &&
+		 !(is_integer(fields[0]->form.type) && is_integer(fields[1]->form.type))))
+		return;
+	if (less == (operands[j->build] == linitial(op->args)))
+	{
+		range->start = fields[j->build]->lane;
+		range->at_most = fields[!j->build]->lane;
+	}
+	else
+	{
+		range->reach = fields[j->build]->lane;
+		range->at_least = fields[!j->build]->lane;
+	}
+}
+
+static const BfJoinRange *
+range_of(const BifangJoin *j)
+{
+	BfJoinRange *range = palloc(sizeof *range);
+	ListCell *lc;
+
+	*range = (BfJoinRange){.at_most = BF_JOIN_NO_LANE, .at_least = BF_JOIN_NO_LANE};
+	foreach (lc, j->conditions)
+		add_bound(j, lfirst(lc), range);
+	range->start = range->at_most == BF_JOIN_NO_LANE ? range->reach : range->start;
+	range->reach = range->at_least == BF_JOIN_NO_LANE ? range->start : range->reach;
+	return range->at_most == BF_JOIN_NO_LANE && range->at_least == BF_JOIN_NO_LANE ? NULL : range;
+}
+
+/* The join ------------------------------------------------------------------------------------ */
+
+/* A flow with these columns of the sides. Sets the lanes that it takes, with room for a mark. */
+static BifangFlow *
+gather(const BifangJoin *j, Bitmapset *const *columns, BfJoinLane **lanes, int32 *n_lanes)
+{
+	BifangFlow *f = bifang_flow_new(j->sides[0]->engine, j->sides[0]->host);
+	ListCell *lc;
+
+	*lanes = palloc(
+		((bms_num_members(columns[0]) + bms_num_members(columns[1])) * BIFANG_FIELD_LANES_MAX + 1) *
+		sizeof **lanes);
+	*n_lanes = 0;
+	for (int side = 0; side < 2; side++)
+		foreach (lc, j->sides[side]->outputs)
+		{
+			const BifangField *field =
+				lfirst(lc) != NULL && bms_is_member(foreach_current_index(lc) + 1, columns[side])
+					? bifang_flow_field(j->sides[side], lfirst(lc))
+					: NULL;
+
+			for (int32 i = 0; field != NULL && i < bifang_field_lanes(field); i++)
+				(*lanes)[(*n_lanes)++] = (BfJoinLane){side == j->build, field->lane + i};
+			f->outputs = lappend(f->outputs, field == NULL ? NULL : bifang_flow_append(f, *field));
+		}
+	return f;
+}
+
+static void
+set_test(const BifangJoin *j, BfJoining *how)
+{
+	Bitmapset *columns[] = {bifang_columns_of(j->conditions, OUTER_VAR, NULL),
+							bifang_columns_of(j->conditions, INNER_VAR, NULL)};
+	BfJoinLane *lanes;
+	const BifangFlow *tested = gather(j, columns, &lanes, &how->n_tested);
+
+	how->tested = lanes;
+	how->test =
+		bifang_evaluation(tested, bifang_flow_resolve(tested, bifang_over_join(j, j->conditions)),
+						  NIL, &(List *){NIL});
+	how->range = range_of(j);
+}
+
+BifangFlow *
+bifang_join_flows(BifangJoin *j)
+{
+	BfJoining how = {j->pairs,
+					 j->rows[!j->build],
+					 j->rows[j->build],
+					 .null_aware = j->null_aware,
+					 .keeps_table = j->keeps_table,
+					 .never_spills = j->keeps_order,
+					 .build_rows_expected = j->build_rows};
+	BfJoinLane *lanes;
+	BifangFlow *f;
+
+	j->conditions = list_copy(j->conditions);
+	set_keys(j, &how);
+	j->n_first = list_length(j->sides[0]->outputs);
+	set_test(j, &how);
+	f = gather(j, j->columns, &lanes, &how.n_outputs);
+	if (how.probe_rows == BF_JOIN_MARKED)
+	{
+		lanes[how.n_outputs++] = (BfJoinLane){false, BF_JOIN_MARK};
+		f->outputs = lappend(f->outputs,
+							 bifang_flow_append(f, bifang_field_of(makeBoolConst(false, false))));
+	}
+	how.outputs = lanes;
+	f->in_order = j->keeps_order && j->sides[0]->in_order;
+	if (j->memo != NULL)
+		bifang_memo_add_digest(j->memo, j->sides[j->build]);
+	BIFANG_BUILD(bf_join_new(j->sides[!j->build]->op, j->sides[j->build]->op, &how, &f->op, &err));
+	bifang_engine_allow_node(f->engine);
+	if (j->keeps_table)
+	{
+		BifangBuilt *table = palloc0(sizeof *table);
+
+		table->kept = f->op->inputs[1];
+		f->engine->built = lappend(f->engine->built, table);
+	}
+	return f;
+}

@@ -1,0 +1,130 @@
+/*
+ * pg/query/vector/node/kinds.c: chooses the kind of a node, and builds any plan; see node.h.
+ */
+#include "pg/query/vector/node/internal.h"
+
+#include "miscadmin.h"
+
+#include "pg/query/executor/node.h"
+
+const BifangNodeKind *
+bifang_node_kind(const Plan *plan)
+{
+	switch (nodeTag(plan))
+	{
+		case T_Agg:
+		case T_Group: return &bifang_aggregate_kind;
+		case T_Unique:
+			return ((const Unique *) plan)->numCols == list_length(plan->targetlist)
+					   ? &bifang_aggregate_kind
+					   : &bifang_unique_kind;
+		case T_CteScan: return &bifang_cte_kind;
+		case T_HashJoin: return &bifang_join_kind;
+		case T_Limit: return &bifang_limit_kind;
+		case T_Result:
+		case T_SubqueryScan: return &bifang_project_kind;
+		case T_SetOp: return &bifang_setop_kind;
+		case T_Sort:
+		case T_IncrementalSort: return &bifang_sort_kind;
+		case T_ProjectSet:
+		case T_NestLoop: return &bifang_unnest_kind;
+		case T_WindowAgg: return &bifang_window_kind;
+		default: return NULL;
+	}
+}
+
+static BifangFlow *
+flow_of(BifangNode *reader, PlanState *ps, const BifangPlace *place, BifangWant want)
+{
+	const BifangShell *shell = bifang_shell_of(ps->plan);
+	BifangFlow *f = NULL;
+
+	if (shell != NULL)
+		f = shell->kind->build((BifangNode *) ps, want.columns);
+	else if (bifang_appends_on_vectors(ps->plan, place))
+		f = bifang_append_flow(reader, ps, place, want);
+	else if (bifang_node_of(ps) != NULL)
+		f = bifang_scan_flow(reader, ps, place, want);
+	return f;
+}
+
+BifangFlow *
+bifang_build(BifangNode *reader, PlanState *ps, const BifangPlace *place, BifangWant want)
+{
+	const BifangShell *shell = bifang_shell_of(ps->plan);
+	const Plan *plan = shell != NULL ? bifang_shell_node(shell) : ps->plan;
+	const Bitmapset *with_effects = bifang_columns_with_effects(place->statement, plan);
+	BifangBuilt *built;
+	BifangFlow *f;
+
+	check_stack_depth();
+	CHECK_FOR_INTERRUPTS();
+	f = flow_of(reader, ps, place,
+				with_effects == NULL ? want : (BifangWant){bms_union(want.columns, with_effects)});
+	if (f == NULL)
+		return bifang_rows_flow(reader, ps, want.columns, false);
+	bifang_flow_settle(f, with_effects);
+	if (with_effects != NULL)
+		bifang_flow_drop_others(f, want.columns, list_length(f->outputs));
+	/* A join's filter would drop rows before these expressions are computed. */
+	if (with_effects != NULL || bifang_conditions_have_effects(place->statement, plan))
+		reader->engine->core->uses_filters = false;
+	built = palloc0(sizeof *built);
+	*built = (BifangBuilt){ps, f->op};
+	reader->engine->built = lappend(reader->engine->built, built);
+	if (shell == NULL || !shell->keeps)
+		return f;
+	bifang_keep_flow(f, built, place->ordered);
+	return bifang_kept_flow(reader, built, want.columns);
+}
+
+BifangFlow *
+bifang_input(BifangNode *n, int input, Bitmapset *columns)
+{
+	return bifang_build(n, list_nth(n->css.custom_ps, input), &n->shell->below[input],
+						(BifangWant){columns});
+}
+
+void
+bifang_reads_all(BifangShell *s, bool ordered)
+{
+	for (int i = 0; i < s->n_inputs; i++)
+	{
+		s->below[i].ordered = ordered;
+		s->below[i].stops_early = false;
+	}
+}
+
+List *
+bifang_targets(const Plan *plan, const Bitmapset *columns)
+{
+	List *targets = NIL;
+
+	for (int i = 0; i < list_length(plan->targetlist); i++)
+		targets = lappend(targets, bms_is_member(i + 1, columns)
+									   ? list_nth_node(TargetEntry, plan->targetlist, i)->expr
+									   : NULL);
+	return targets;
+}
+
+/* The conditions before the first subplan spare its join some rows. */
+BifangFlow *
+bifang_finish(BifangNode *n, BifangFlow *f, List *conditions, List *targets)
+{
+	if (bifang_has_subplan(conditions) || bifang_has_subplan(targets))
+	{
+		int n_plain = 0;
+
+		while (n_plain < list_length(conditions) &&
+			   !bifang_has_subplan(list_nth(conditions, n_plain)))
+			n_plain++;
+		(void) bifang_flow_compute(f, list_truncate(list_copy(conditions), n_plain), NIL);
+		conditions = bifang_mark_subplans(n, &f, list_copy_tail(conditions, n_plain));
+		targets = bifang_mark_subplans(n, &f, targets);
+	}
+	conditions = bifang_flow_resolve(f, conditions);
+	f->outputs = bifang_flow_resolve(f, targets);
+	if (conditions != NIL)
+		(void) bifang_flow_compute(f, conditions, NIL);
+	return f;
+}

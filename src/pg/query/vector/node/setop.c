@@ -1,0 +1,121 @@
+/*
+ * pg/query/vector/node/setop.c: INTERSECT and EXCEPT. The rows of both sides are grouped, and each
+ * group comes as often as its two counts say.
+ */
+#include "pg/query/vector/node/calls.h"
+
+#include "engine/group/group.h"
+#include "engine/operator/unnest.h"
+#include "pg/server/version.h"
+
+/* Texts that are padded to different lengths have no common one. */
+static List *
+keys_of(const SetOp *op)
+{
+	List *keys = bifang_keys_of(op->plan.lefttree, BIFANG_SETOP_KEYS(op));
+	ListCell *lc;
+
+	foreach (lc, op->plan.righttree == NULL ? NIL : keys)
+	{
+		Var *column = (Var *) ((BifangRowKey *) lfirst(lc))->expr;
+
+		if (column->vartypmod !=
+			exprTypmod((Node *) bifang_column_of(op->plan.righttree, column->varattno)))
+			column->vartypmod = -1;
+	}
+	return keys;
+}
+
+static const char *
+accept_node(BifangShell *s)
+{
+	const SetOp *op = bifang_shell_node(s);
+	const char *refusal = bifang_equality_refusal(keys_of(op), BF_GROUPING_KEYS_MAX);
+
+	bifang_reads_all(s, false);
+	return refusal == NULL && op->strategy == SETOP_SORTED ? bifang_restore_order(s, op->numCols)
+														   : refusal;
+}
+
+/* The keys, and a column that is 1 in the rows of the right side and else 0. */
+static BifangFlow *
+both_sides(BifangNode *n, const SetOp *op, List *keys)
+{
+	List *flows = NIL;
+	List *columns = NIL;
+
+	for (int side = 0; side < n->shell->n_inputs; side++)
+	{
+		Expr *flag = n->shell->n_inputs == 1
+						 ? bifang_column_of(op->plan.lefttree, bifang_setop_flag(op))
+						 : bifang_number(INT4OID, side);
+
+		columns = lappend(bifang_row_key_exprs(keys), flag);
+		flows = lappend(flows,
+						bifang_finish(n, bifang_input(n, side, bifang_columns_of(columns, 0, NULL)),
+									  NIL, columns));
+	}
+	return list_length(flows) == 1 ? linitial(flows) : bifang_union_of(n, flows, columns, NULL);
+}
+
+static Expr *
+copies_of(const SetOp *op, Expr *all, Expr *right)
+{
+	Expr *left = bifang_operation("-", all, right);
+	Expr *zero = bifang_number(INT8OID, 0);
+
+	if (op->cmd == SETOPCMD_INTERSECT || op->cmd == SETOPCMD_INTERSECT_ALL)
+		return bifang_either(bifang_operation("<", left, right), left, right);
+	return op->cmd == SETOPCMD_EXCEPT
+			   ? bifang_either(bifang_operation("=", right, zero), left, zero)
+			   : bifang_operation("-", left, right);
+}
+
+static Expr *
+output_of(const BifangFlow *f, int position)
+{
+	const Node *e = list_nth(f->outputs, position);
+
+	return (Expr *) makeVar(OUTER_VAR, (AttrNumber) (position + 1), exprType(e), exprTypmod(e),
+							exprCollation(e), 0);
+}
+
+/* The keys are the node's first columns. */
+static BifangFlow *
+build(BifangNode *n, Bitmapset *columns)
+{
+	const SetOp *op = bifang_shell_node(n->shell);
+	BifangFlow *f = both_sides(n, op, keys_of(op));
+	BifangCall all = {BF_CALL_COUNT, .type = INT8OID};
+	BifangCall right = {BF_CALL_SUM, .type = INT8OID,
+						.args = list_make1(output_of(f, op->numCols))};
+	BifangGrouping g = {.calls = list_make2(&all, &right)};
+	Expr *copies;
+
+	for (int i = 0; i < op->numCols; i++)
+		g.keys =
+			lappend(g.keys, bifang_row_key_new(output_of(f, i), InvalidOid, InvalidOid, false));
+	bifang_group_flow(f, &g);
+	copies =
+		copies_of(op, list_nth(f->outputs, op->numCols), list_nth(f->outputs, op->numCols + 1));
+	f->outputs = list_truncate(f->outputs, op->numCols);
+	if (op->cmd == SETOPCMD_INTERSECT || op->cmd == SETOPCMD_EXCEPT)
+		(void) bifang_flow_compute(
+			f, list_make1(bifang_operation(">", copies, bifang_number(INT8OID, 0))), NIL);
+	else
+	{
+		BfUnnesting how = {
+			.lane = bifang_flow_field(f, linitial(bifang_flow_compute_all(f, list_make1(copies))))
+						->lane};
+
+		how.n_kept = bifang_flow_cut(f);
+		BIFANG_BUILD(bf_unnest_new(f->op, how, &f->op, &err));
+	}
+	if (n->shell->order != NIL)
+		bifang_sort_flow(n, f, n->shell->order);
+	f->outputs = lappend(f->outputs, bifang_number(INT4OID, 0));
+	bifang_flow_drop_others(f, columns, list_length(op->plan.targetlist));
+	return f;
+}
+
+const BifangNodeKind bifang_setop_kind = {"Vector SetOp", true, accept_node, build};

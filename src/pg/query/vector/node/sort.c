@@ -1,0 +1,77 @@
+/*
+ * pg/query/vector/node/sort.c: Sort and IncrementalSort, and the order of groups that were not
+ * sorted.
+ */
+#include "pg/query/vector/node/internal.h"
+
+#include "engine/sort/sort.h"
+#include "pg/server/settings.h"
+
+/* Under a limit, the outputs are computed only for the rows that are left. */
+void
+bifang_sort_flow(BifangNode *n, BifangFlow *f, const List *keys)
+{
+	const bool may_skip = bifang_top_n && !bifang_plan_has_effects(n->shell->place.statement,
+																   bifang_shell_node(n->shell));
+	const Limit *limit = may_skip ? n->shell->place.limit : NULL;
+	List *exprs = bifang_row_key_exprs(keys);
+	List *vars =
+		limit != NULL ? bifang_flow_compute(f, NIL, exprs) : bifang_flow_compute_all(f, exprs);
+	List *order = NIL;
+
+	for (int i = 0; i < list_length(keys); i++)
+		order = bifang_order_lanes(f, list_nth(vars, i), list_nth(keys, i), order);
+	BIFANG_BUILD(bf_sort_new(f->op, bifang_order_of(order), bifang_flow_cut(f), false,
+							 limit == NULL ? NULL : bifang_row_range(n, limit, false), &f->op,
+							 &err));
+	bifang_engine_allow_node(n->engine);
+	f->in_order = true;
+}
+
+/* An input without any order counts as sorted if a condition fixes all keys. */
+const char *
+bifang_restore_order(BifangShell *s, int n_keys)
+{
+	if (!s->place.ordered || n_keys == 0 || bifang_plan_is_our_scan(*s->inputs[0]) ||
+		IsA(*s->inputs[0], HashJoin))
+		return NULL;
+	s->order = list_truncate(bifang_order_of_plan(*s->inputs[0]), n_keys);
+	if (s->order == NIL || list_member_ptr(s->order, NULL))
+		return "the groups must come in the order of an index or a merge join";
+	return bifang_order_refusal(s->order);
+}
+
+/* An incremental sort of rows that come one by one may end long before they do. */
+static const char *
+accept_node(BifangShell *s)
+{
+	const Plan *plan = bifang_shell_node(s);
+
+	s->order = bifang_order_of_plan(plan);
+	bifang_reads_all(s, false);
+	if (IsA(plan, IncrementalSort) && bifang_order_of_plan(plan->lefttree) == NIL)
+		return "its input is sorted in part";
+	return bifang_order_refusal(s->order);
+}
+
+static BifangFlow *
+build(BifangNode *n, Bitmapset *columns)
+{
+	List *exprs = bifang_row_key_exprs(n->shell->order);
+	BifangFlow *f = bifang_input(n, 0, bifang_columns_of(exprs, 0, columns));
+	List *keys = NIL;
+	ListCell *lc;
+
+	foreach (lc, n->shell->order)
+	{
+		const BifangRowKey *key = lfirst(lc);
+
+		keys = lappend(keys, bifang_row_key_new(bifang_flow_resolve(f, key->expr), key->op,
+												key->collation, key->nulls_first));
+	}
+	f = bifang_finish(n, f, NIL, bifang_targets(bifang_shell_node(n->shell), columns));
+	bifang_sort_flow(n, f, keys);
+	return f;
+}
+
+const BifangNodeKind bifang_sort_kind = {"Vector Sort", true, accept_node, build};

@@ -1,0 +1,163 @@
+/*
+ * pg/query/vector/node/unnest.c: unnest() of one array, among the results (ProjectSet) or in FROM
+ * (a NestLoop over a FunctionScan).
+ */
+#include "pg/query/vector/node/internal.h"
+
+#include "access/transam.h"
+#include "catalog/pg_proc.h"
+#include "miscadmin.h"
+#include "utils/acl.h"
+#include "utils/fmgroids.h"
+#include "utils/lsyscache.h"
+
+#include "engine/operator/unnest.h"
+#include "pg/server/version.h"
+
+#define NO_UNNEST "it is no unnest() of one array"
+
+/* The node in terms of its first input. The element and its number follow that one's columns. */
+typedef struct Unnesting
+{
+	const Plan *plan;
+	const FunctionScan *scan; /* NULL for a ProjectSet */
+	const FuncExpr *call;
+} Unnesting;
+
+static Unnesting
+unnesting_of(const Plan *plan)
+{
+	const Plan *inner = plan->righttree != NULL && IsA(plan->righttree, Memoize)
+							? plan->righttree->lefttree
+							: plan->righttree;
+	Unnesting u = {plan,
+				   inner != NULL && IsA(inner, FunctionScan) ? (const FunctionScan *) inner : NULL};
+	List *calls = NIL;
+	ListCell *lc;
+
+	foreach (lc, u.scan != NULL ? u.scan->functions : NIL)
+		calls = lappend(calls, lfirst_node(RangeTblFunction, lc)->funcexpr);
+	foreach (lc, IsA(plan, ProjectSet) ? plan->targetlist : NIL)
+		if (expression_returns_set((Node *) lfirst_node(TargetEntry, lc)->expr))
+			calls = lappend(calls, lfirst_node(TargetEntry, lc)->expr);
+	if (list_length(calls) == 1 && IsA(linitial(calls), FuncExpr) &&
+		linitial_node(FuncExpr, calls)->funcid == F_UNNEST_ANYARRAY)
+		u.call = linitial(calls);
+	return u;
+}
+
+static Node *
+element_column(const Unnesting *u, bool number)
+{
+	const AttrNumber column =
+		(AttrNumber) (list_length(u->plan->lefttree->targetlist) + 1 + number);
+
+	return (Node *) (number ? makeVar(OUTER_VAR, column, INT8OID, -1, InvalidOid, 0)
+							: makeVar(OUTER_VAR, column, u->call->funcresulttype, -1,
+									  u->call->funccollid, 0));
+}
+
+static Node *
+over_input(Node *node, Unnesting *u)
+{
+	const Var *var = (const Var *) node;
+	ListCell *lc;
+
+	if (node == NULL)
+		return NULL;
+	if (equal(node, u->call))
+		return element_column(u, false);
+	if (IsA(node, Var) && var->varno == INNER_VAR)
+		return over_input(
+			(Node *) list_nth_node(TargetEntry, u->scan->scan.plan.targetlist, var->varattno - 1)
+				->expr,
+			u);
+	if (IsA(node, Var) && var->varno != OUTER_VAR)
+		return var->varattno > 0 ? element_column(u, var->varattno > 1) : node;
+	foreach (lc, u->scan != NULL && IsA(node, Param) && ((Param *) node)->paramkind == PARAM_EXEC
+					 ? ((const NestLoop *) u->plan)->nestParams
+					 : NIL)
+		if (lfirst_node(NestLoopParam, lc)->paramno == ((Param *) node)->paramid)
+			return (Node *) lfirst_node(NestLoopParam, lc)->paramval;
+	return expression_tree_mutator(node, over_input, u);
+}
+
+/* Those that decide which elements a row has. */
+static List *
+join_conditions(const Unnesting *u)
+{
+	return u->scan == NULL
+			   ? NIL
+			   : list_concat_copy(u->scan->scan.plan.qual, ((const Join *) u->plan)->joinqual);
+}
+
+static bool
+keeps_empty(const Unnesting *u)
+{
+	return u->scan != NULL && ((const Join *) u->plan)->jointype == JOIN_LEFT;
+}
+
+static bool
+is_plain_join(const Unnesting *u)
+{
+	ListCell *lc;
+
+	if (u->scan->scan.plan.initPlan != NIL || u->plan->righttree->initPlan != NIL)
+		return false;
+	foreach (lc, keeps_empty(u) ? u->scan->scan.plan.targetlist : NIL)
+		if (!IsA(lfirst_node(TargetEntry, lc)->expr, Var))
+			return false;
+	return keeps_empty(u) ? join_conditions(u) == NIL
+						  : ((const Join *) u->plan)->jointype == JOIN_INNER;
+}
+
+static const char *
+accept_node(BifangShell *s)
+{
+	Unnesting u = unnesting_of(bifang_shell_node(s));
+
+	if (u.call == NULL || type_is_rowtype(u.call->funcresulttype) ||
+		!bifang_may_execute(u.call->funcid) ||
+		(u.scan != NULL &&
+		 (!is_plain_join(&u) ||
+		  bifang_columns_with_effects(s->place.statement, &u.scan->scan.plan) != NULL)))
+		return NO_UNNEST;
+	s->n_inputs = 1;
+	if (u.scan != NULL)
+		s->scan.custom_relids = bms_make_singleton((int) u.scan->scan.scanrelid);
+	return bifang_expression_refusal(
+		over_input((Node *) list_make4(u.call->args, join_conditions(&u), u.plan->qual,
+									   u.plan->targetlist),
+				   &u),
+		&s->place, false);
+}
+
+static BifangFlow *
+build(BifangNode *n, Bitmapset *columns)
+{
+	Unnesting u = unnesting_of(bifang_shell_node(n->shell));
+	const int n_columns = list_length(u.plan->lefttree->targetlist);
+	List *array = (List *) over_input((Node *) u.call->args, &u);
+	List *conditions =
+		(List *) over_input((Node *) list_concat_copy(join_conditions(&u), u.plan->qual), &u);
+	List *targets = (List *) over_input((Node *) bifang_targets(u.plan, columns), &u);
+	Bitmapset *kept = bms_int_members(bifang_columns_of(list_make2(conditions, targets), 0, NULL),
+									  bifang_all_columns(u.plan->lefttree));
+	BifangFlow *f = bifang_input(n, 0, bifang_columns_of(array, 0, kept));
+	BfUnnesting how = {.layout = bifang_array_layout(u.call->funcresulttype),
+					   .keeps_empty = keeps_empty(&u)};
+	BifangField element = bifang_field_of(element_column(&u, false));
+	Expr *number;
+
+	array = bifang_flow_resolve(f, array);
+	bifang_flow_drop_others(f, kept, n_columns);
+	how.lane = bifang_flow_field(f, linitial(bifang_flow_compute_all(f, array)))->lane;
+	how.n_kept = bifang_flow_cut(f);
+	BIFANG_BUILD(bf_unnest_new(f->op, how, &f->op, &err));
+	element.form = bifang_form(element.form.type, -1);
+	number = bifang_flow_append(f, bifang_field_of(element_column(&u, true)));
+	f->outputs = lappend(lappend(f->outputs, bifang_flow_append(f, element)), number);
+	return bifang_finish(n, f, conditions, targets);
+}
+
+const BifangNodeKind bifang_unnest_kind = {"Vector Unnest", true, accept_node, build};

@@ -1,0 +1,234 @@
+/*
+ * pg/query/vector/planner/joins.c: joins that survive a wrong estimate.
+ *
+ * Two conditions are enough for an estimate of one row. The planner then prefers a nested loop that
+ * reads the whole other side for each row. So a join over our rows gets a hash join, and keeps only
+ * those loops that look rows up and would still pay if far more rows came.
+ */
+#include "pg/query/vector/planner/internal.h"
+
+#include <float.h>
+
+#include "nodes/makefuncs.h"
+#include "optimizer/cost.h"
+#include "optimizer/optimizer.h"
+#include "optimizer/pathnode.h"
+#include "utils/guc.h"
+#include "utils/lsyscache.h"
+
+#include "pg/server/settings.h"
+#include "pg/server/version.h"
+#include "pg/query/vector/node/node.h"
+
+/* Where a look-up in our rows costs more, the runtime filter of a join on vectors does as well. */
+#define LOOK_UP_COST_MAX 25.0
+/* A loop must be the cheaper way even with so many times as many rows. */
+#define ROWS_FACTOR 30.0
+/* Of a pair that is tested, in units of cpu_operator_cost. */
+#define PAIR_COST 0.25
+
+static set_join_pathlist_hook_type next_hook;
+
+/* A join with the side first that keeps its rows. */
+typedef struct Sides
+{
+	RelOptInfo *outer;
+	RelOptInfo *inner;
+	JoinType type;
+} Sides;
+
+bool
+bifang_plans_joins(const PlannerInfo *root)
+{
+	return enable_hashjoin && root->rowMarks == NIL &&
+		   (root->parse->commandType == CMD_SELECT || root->parse->commandType == CMD_INSERT);
+}
+
+static bool
+has_vectors(void)
+{
+	return bifang_vector_aggregates && bifang_vector_joins;
+}
+
+/* Returns false for a part of a semi join, which only a unique inner side allows. */
+static bool
+find_sides(RelOptInfo *outer, RelOptInfo *inner, const SpecialJoinInfo *info, Sides *out)
+{
+	*out = (Sides){outer, inner, info->jointype};
+	if (info->jointype == JOIN_INNER || info->jointype == JOIN_FULL)
+		return true;
+	if (!bms_is_subset(info->min_righthand, inner->relids))
+		*out = (Sides){inner, outer, info->jointype};
+	return bms_is_subset(info->min_lefthand, out->outer->relids) &&
+		   bms_is_subset(info->min_righthand, out->inner->relids);
+}
+
+static bool
+is_between(RestrictInfo *r, const Sides *s)
+{
+	r->outer_is_left = r->can_join && bms_is_subset(r->left_relids, s->outer->relids) &&
+					   bms_is_subset(r->right_relids, s->inner->relids);
+	return r->outer_is_left || (r->can_join && bms_is_subset(r->left_relids, s->inner->relids) &&
+								bms_is_subset(r->right_relids, s->outer->relids));
+}
+
+/* Sets *can_merge if an equality can be sorted but not hashed. */
+static List *
+hash_clauses(const RelOptInfo *join, const Sides *s, const List *restrictions, bool *can_merge)
+{
+	List *clauses = NIL;
+	ListCell *lc;
+
+	foreach (lc, restrictions)
+	{
+		RestrictInfo *r = lfirst(lc);
+
+		if ((IS_OUTER_JOIN(s->type) && RINFO_IS_PUSHED_DOWN(r, join->relids)) || !is_between(r, s))
+			continue;
+		if (OidIsValid(r->hashjoinoperator) &&
+			(r->outer_is_left || OidIsValid(get_commutator(r->hashjoinoperator))))
+			clauses = lappend(clauses, r);
+		else
+			*can_merge |= r->mergeopfamilies != NIL;
+	}
+	return clauses;
+}
+
+/* A hash join needs an equality, and this one holds for all pairs. */
+static RestrictInfo *
+always_true(void)
+{
+	RestrictInfo *r = makeNode(RestrictInfo);
+
+	r->clause = bifang_operation("=", bifang_number(INT8OID, 0), bifang_number(INT8OID, 0));
+	r->hashjoinoperator = ((OpExpr *) r->clause)->opno;
+	return r;
+}
+
+static Path *
+hash_path(RelOptInfo *join, const Sides *s, List *restrictions, List *clauses)
+{
+	HashPath *p = makeNode(HashPath);
+	Path *path = &p->jpath.path;
+	Path *outer = p->jpath.outerjoinpath = s->outer->cheapest_total_path;
+	Path *inner = p->jpath.innerjoinpath = s->inner->cheapest_total_path;
+	const double factor = has_vectors() ? 1 : 4;
+
+	path->pathtype = T_HashJoin;
+	path->parent = join;
+	path->pathtarget = join->reltarget;
+	path->parallel_safe = join->consider_parallel && outer->parallel_safe && inner->parallel_safe;
+	path->rows = join->rows;
+	bifang_inherit_disabled(path, outer, inner);
+	path->startup_cost = outer->startup_cost + inner->total_cost +
+						 (has_vectors() ? Min(inner->rows, outer->rows) : inner->rows) *
+							 BIFANG_BUILD_ROW_COST * factor * cpu_operator_cost;
+	path->total_cost = path->startup_cost + outer->total_cost - outer->startup_cost +
+					   ((outer->rows + inner->rows) * BIFANG_PROBE_ROW_COST +
+						(clauses == NIL ? outer->rows * inner->rows * PAIR_COST : 0)) *
+						   factor * cpu_operator_cost;
+	p->jpath.jointype = s->type;
+	p->jpath.joinrestrictinfo = restrictions;
+	p->path_hashclauses = clauses != NIL ? clauses : list_make1(always_true());
+	p->num_batches = 1;
+	p->inner_rows_total = inner->rows;
+	return path;
+}
+
+static bool
+wants_first_rows(const PlannerInfo *root)
+{
+	return root->tuple_fraction > 0 && !root->parse->hasAggs && root->parse->groupClause == NIL &&
+		   root->parse->distinctClause == NIL && !root->parse->hasWindowFuncs;
+}
+
+static bool
+is_safe_loop(PlannerInfo *root, const JoinPath *loop, Cost hashed)
+{
+	const Path *inner = IsA(loop->innerjoinpath, MemoizePath)
+							? ((const MemoizePath *) loop->innerjoinpath)->subpath
+							: loop->innerjoinpath;
+
+	if (inner->param_info == NULL || (inner->total_cost > LOOK_UP_COST_MAX && has_vectors() &&
+									  bifang_rel_reads_ours(root, inner->parent)))
+		return false;
+	return wants_first_rows(root) ||
+		   loop->path.total_cost + ROWS_FACTOR * loop->outerjoinpath->rows * inner->total_cost <
+			   hashed;
+}
+
+/* With vectors, a merge join is never the faster one. */
+static List *
+without_risks(PlannerInfo *root, List *paths, Cost hashed, bool keeps_merges)
+{
+	ListCell *lc;
+
+	foreach (lc, paths)
+	{
+		const Path *p = lfirst(lc);
+
+		if (p->param_info == NULL &&
+			(IsA(p, NestPath) ? !is_safe_loop(root, (const JoinPath *) p, hashed)
+							  : IsA(p, MergePath) && !keeps_merges))
+			paths = foreach_delete_current(paths, lc);
+	}
+	return paths;
+}
+
+/* The loops have pushed the merge joins out of the list, so those are made again. */
+static void
+merge_instead(PlannerInfo *root, RelOptInfo *join, const Sides *given, JoinPathExtraData *extra)
+{
+	const int level = NewGUCNestLevel();
+
+	join->pathlist = without_risks(root, join->pathlist, 0, true);
+	join->partial_pathlist = without_risks(root, join->partial_pathlist, 0, true);
+	(void) set_config_option("enable_nestloop", "off", PGC_USERSET, PGC_S_SESSION, GUC_ACTION_SAVE,
+							 true, 0, false);
+	add_paths_to_joinrel(root, join, given->outer, given->inner, given->type, extra->sjinfo,
+						 extra->restrictlist);
+	AtEOXact_GUC(true, level);
+}
+
+static bool
+is_plain(const RelOptInfo *rel)
+{
+	return rel->lateral_relids == NULL && rel->cheapest_total_path->param_info == NULL;
+}
+
+static void
+add_paths(PlannerInfo *root, RelOptInfo *join, RelOptInfo *outer, RelOptInfo *inner, JoinType type,
+		  JoinPathExtraData *extra)
+{
+	bool can_merge = false;
+	List *clauses;
+	Path *hashed;
+	Cost rival;
+	Sides s;
+
+	if (next_hook != NULL)
+		next_hook(root, join, outer, inner, type, extra);
+	if (!bifang_plans_joins(root) || !IS_JOIN_REL(join) || !is_plain(outer) || !is_plain(inner) ||
+		outer->cheapest_total_path->total_cost + inner->cheapest_total_path->total_cost <
+			BIFANG_VECTOR_COST_MIN ||
+		!find_sides(outer, inner, extra->sjinfo, &s) || !bifang_rel_reads_ours(root, join))
+		return;
+	clauses = hash_clauses(join, &s, extra->restrictlist, &can_merge);
+	if (can_merge && enable_nestloop && enable_mergejoin)
+		merge_instead(root, join, &(Sides){outer, inner, type}, extra);
+	if (can_merge || (clauses == NIL && (s.type == JOIN_FULL || !has_vectors())))
+		return;
+	hashed = hash_path(join, &s, extra->restrictlist, clauses);
+	/* Without an equality it tests all pairs, which any look-up may beat. */
+	rival = clauses != NIL ? hashed->total_cost : DBL_MAX;
+	join->pathlist = without_risks(root, join->pathlist, rival, !has_vectors());
+	join->partial_pathlist = without_risks(root, join->partial_pathlist, rival, true);
+	add_path(join, hashed);
+}
+
+void
+bifang_joins_init(void)
+{
+	next_hook = set_join_pathlist_hook;
+	set_join_pathlist_hook = add_paths;
+}

@@ -1,0 +1,134 @@
+/*
+ * pg/query/vector/planner/scans.c: keeps parallel workers away from scans that threads will read.
+ *
+ * Nothing below a Gather runs on vectors, and the planner does not know how much that costs.
+ */
+#include "pg/query/vector/planner/planner.h"
+
+#include "pg/query/vector/planner/internal.h"
+
+#include "optimizer/optimizer.h"
+#include "optimizer/restrictinfo.h"
+#include "parser/parsetree.h"
+
+#include "pg/query/planner/plan.h"
+#include "pg/server/host.h"
+#include "pg/server/settings.h"
+#include "pg/query/vector/node/node.h"
+
+/* A table of another kind with so many times as many rows needs the workers more. */
+#define OTHER_ROWS_FACTOR 4
+
+static set_rel_pathlist_hook_type next_hook;
+
+static bool
+has_work_for_vectors(const PlannerInfo *root)
+{
+	const Query *q = root->parse;
+
+	if (q->rowMarks != NIL || (q->commandType != CMD_SELECT && q->commandType != CMD_INSERT))
+		return false;
+	if (q->hasAggs || q->groupClause != NIL || q->distinctClause != NIL || q->hasWindowFuncs ||
+		q->sortClause != NIL || q->setOperations != NULL ||
+		(bifang_vector_joins && bms_membership(root->all_baserels) == BMS_MULTIPLE))
+		return true;
+	return root->parent_root != NULL && has_work_for_vectors(root->parent_root);
+}
+
+static bool
+is_dwarfed(const PlannerInfo *root, const RelOptInfo *own)
+{
+	double ours = own->tuples;
+	double others = 0;
+
+	for (int i = 1; i < root->simple_rel_array_size; i++)
+	{
+		const RelOptInfo *rel = root->simple_rel_array[i];
+
+		if (rel == NULL || rel->rtekind != RTE_RELATION || root->simple_rte_array[i]->inh)
+			continue;
+		*(bifang_plan_is_ours(rel) ? &ours : &others) += rel == own ? 0 : rel->tuples;
+	}
+	return others > ours * OTHER_ROWS_FACTOR;
+}
+
+/* The expressions that are computed for each row. Returns false if one needs the executor. */
+static bool
+find_row_work(PlannerInfo *root, List **exprs)
+{
+	const Query *q = root->parse;
+	List *parts = pull_var_clause((Node *) list_make2(root->processed_tlist, q->havingQual),
+								  PVC_INCLUDE_AGGREGATES | PVC_RECURSE_WINDOWFUNCS |
+									  PVC_RECURSE_PLACEHOLDERS);
+	ListCell *lc;
+	ListCell *arg;
+
+	*exprs = get_sortgrouplist_exprs(q->groupClause, root->processed_tlist);
+	foreach (lc, *exprs)
+		if (!bifang_row_key_equates(
+				bifang_row_key_new(lfirst(lc), InvalidOid, exprCollation(lfirst(lc)), false)))
+			return false;
+	foreach (lc, parts)
+	{
+		if (!IsA(lfirst(lc), Aggref))
+			continue;
+		if (!bifang_aggregate_is_supported(lfirst(lc)))
+			return false;
+		foreach (arg, lfirst_node(Aggref, lc)->args)
+			*exprs = lappend(*exprs, lfirst_node(TargetEntry, arg)->expr);
+	}
+	return true;
+}
+
+/* Only the backend can call the server's functions, but each worker could. */
+static bool
+threads_do_the_work(PlannerInfo *root, RelOptInfo *rel)
+{
+	BifangCompiler *c;
+	List *exprs;
+	Cost cost;
+	ListCell *lc;
+
+	if (!has_work_for_vectors(root) || !find_row_work(root, &exprs) || is_dwarfed(root, rel))
+		return false;
+	c = bifang_compiler_new(NULL, true);
+	foreach (lc, extract_actual_clauses(rel->baserestrictinfo, false))
+		(void) bifang_compile(c, lfirst(lc));
+	cost = bifang_calls_cost(root, c, rel->tuples);
+	c->calls = NIL;
+	foreach (lc, bms_membership(root->all_baserels) == BMS_SINGLETON &&
+						 rel->reloptkind == RELOPT_BASEREL
+					 ? exprs
+					 : NIL)
+		if (!IsA(lfirst(lc), Var))
+			(void) bifang_compile(c, lfirst(lc));
+	cost += bifang_calls_cost(root, c, rel->rows);
+	bifang_arena_free(c->arena);
+	return cost < rel->tuples * cpu_tuple_cost;
+}
+
+static void
+add_paths(PlannerInfo *root, RelOptInfo *rel, Index rti, RangeTblEntry *rte)
+{
+	ListCell *lc;
+
+	if (next_hook != NULL)
+		next_hook(root, rel, rti, rte);
+	if (!bifang_vector_aggregates || !rel->consider_parallel || rte->inh || IS_DUMMY_REL(rel) ||
+		!bifang_plan_is_ours(rel) || !bifang_plan_has_threads(rel) ||
+		!threads_do_the_work(root, rel))
+		return;
+	rel->consider_parallel = false;
+	rel->partial_pathlist = NIL;
+	foreach (lc, rel->pathlist)
+		((Path *) lfirst(lc))->parallel_safe = false;
+}
+
+void
+bifang_vector_planner_init(void)
+{
+	next_hook = set_rel_pathlist_hook;
+	set_rel_pathlist_hook = add_paths;
+	bifang_joins_init();
+	bifang_order_init();
+}
