@@ -5,13 +5,13 @@
 
 #include "fmgr.h"
 
-#include "pg/apply/overlay.h"
-#include "pg/change/batch_plan.h"
-#include "pg/change/snapshot.h"
+#include "pg/dml/apply/overlay.h"
+#include "pg/dml/change/batch_plan.h"
+#include "pg/dml/change/snapshot.h"
 #include "pg/ddl/events.h"
-#include "pg/keys/unique.h"
+#include "pg/dml/keys/unique.h"
 #include "pg/maintain/lag.h"
-#include "pg/maintain/load/load.h"
+#include "pg/dml/load/load.h"
 #include "pg/outside/outside.h"
 #include "pg/recovery/dumps.h"
 #include "pg/scan/read/kind.h"

@@ -32,11 +32,11 @@
 #include "utils/timestamp.h"
 
 #include "iceberg/commit/commit.h"
-#include "pg/apply/events.h"
+#include "pg/dml/apply/events.h"
 #include "pg/capture/registry.h"
 #include "pg/catalog/work/bad_records.h"
 #include "pg/catalog/feeds.h"
-#include "pg/keys/apply.h"
+#include "pg/dml/keys/apply.h"
 #include "pg/maintain/amend.h"
 #include "pg/maintain/lake.h"
 #include "pg/maintain/warnings.h"

@@ -12,7 +12,7 @@
 #include "iceberg/commit/commit.h"
 #include "pg/commit/commit.h"
 #include "pg/gc/shared.h"
-#include "pg/keys/build.h"
+#include "pg/dml/keys/build.h"
 #include "pg/maintain/amend.h"
 #include "pg/maintain/lake.h"
 #include "pg/maintain/partitions.h"

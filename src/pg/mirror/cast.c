@@ -14,7 +14,7 @@
 #include "utils/builtins.h"
 #include "utils/lsyscache.h"
 
-#include "pg/apply/key.h"
+#include "pg/dml/apply/key.h"
 #include "pg/mirror/limits.h"
 #include "pg/server/authors.h"
 

@@ -14,7 +14,7 @@
 #include "utils/snapmgr.h"
 #include "utils/timestamp.h"
 
-#include "pg/apply/writer.h"
+#include "pg/dml/apply/writer.h"
 #include "pg/capture/registry.h"
 #include "pg/server/sql.h"
 #include "pg/catalog/option/options.h"

@@ -19,7 +19,7 @@
 #include "utils/lsyscache.h"
 #include "utils/memutils.h"
 
-#include "pg/apply/writer.h"
+#include "pg/dml/apply/writer.h"
 #include "pg/server/sql.h"
 
 struct BifangRowText

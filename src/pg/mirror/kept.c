@@ -10,7 +10,7 @@
 #include "utils/lsyscache.h"
 #include "utils/snapmgr.h"
 
-#include "pg/apply/writer.h"
+#include "pg/dml/apply/writer.h"
 #include "pg/server/sql.h"
 #include "pg/catalog/option/options.h"
 #include "pg/mirror/bounds.h"

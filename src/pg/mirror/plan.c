@@ -14,7 +14,7 @@
 
 #include "pg/catalog/option/options.h"
 #include "pg/convert/typemap.h"
-#include "pg/keys/apply.h"
+#include "pg/dml/keys/apply.h"
 #include "pg/mirror/bounds.h"
 #include "pg/mirror/internal.h"
 #include "pg/mirror/views.h"

@@ -8,7 +8,7 @@
 
 #include "nodes/execnodes.h"
 
-#include "pg/apply/delta.h"
+#include "pg/dml/apply/delta.h"
 #include "pg/mirror/cast.h"
 #include "pg/mirror/internal.h"
 

@@ -27,7 +27,7 @@
 #include "pg/server/sql.h"
 #include "pg/catalog/feeds.h"
 #include "pg/catalog/rows/rows.h"
-#include "pg/keys/apply.h"
+#include "pg/dml/keys/apply.h"
 #include "pg/maintain/ingest.h"
 #include "pg/maintain/lake.h"
 #include "pg/maintain/partitions.h"

@@ -22,7 +22,7 @@
 #include "utils/snapmgr.h"
 #include "utils/tuplesort.h"
 
-#include "pg/apply/key.h"
+#include "pg/dml/apply/key.h"
 #include "pg/capture/locks.h"
 #include "pg/capture/registry.h"
 #include "pg/catalog/show.h"

@@ -13,8 +13,8 @@
 #include "pg/catalog/cache.h"
 #include "pg/catalog/changes/changes.h"
 #include "pg/catalog/rows/rows.h"
-#include "pg/change/followed.h"
-#include "pg/change/marker.h"
+#include "pg/dml/change/followed.h"
+#include "pg/dml/change/marker.h"
 #include "pg/server/attempt.h"
 #include "pg/server/host.h"
 

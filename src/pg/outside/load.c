@@ -10,7 +10,7 @@
 #include "foreign/foreign.h"
 #include "miscadmin.h"
 
-#include "pg/change/rollback.h"
+#include "pg/dml/change/rollback.h"
 #include "pg/commit/commit.h"
 #include "pg/scan/follow/note.h"
 #include "pg/server/encoding.h"

@@ -13,10 +13,10 @@
 
 #include "pg/capture/registry.h"
 #include "pg/catalog/tables/walls.h"
-#include "pg/change/turn.h"
+#include "pg/dml/change/turn.h"
 #include "pg/ddl/names.h"
 #include "pg/ddl/servers.h"
-#include "pg/keys/duplicates.h"
+#include "pg/dml/keys/duplicates.h"
 #include "pg/maintain/lake.h"
 #include "pg/maintain/optimize/optimize.h"
 #include "pg/maintain/partitions.h"

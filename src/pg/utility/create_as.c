@@ -16,7 +16,7 @@
 #include "utils/lsyscache.h"
 #include "utils/snapmgr.h"
 
-#include "pg/apply/writer.h"
+#include "pg/dml/apply/writer.h"
 #include "pg/catalog/option/options.h"
 #include "pg/write/query.h"
 #include "pg/write/table.h"

@@ -26,7 +26,7 @@ extern void bifangExplainForeignModify(ModifyTableState *mtstate, ResultRelInfo 
 
 typedef struct BifangModify BifangModify;
 
-/* A statement that takes rows away (pg/change/), as far as this folder knows it. */
+/* A statement that takes rows away (pg/dml/change/), as far as this folder knows it. */
 typedef struct BifangChanger BifangChanger;
 struct BifangChanger
 {
@@ -54,7 +54,7 @@ extern void bifang_modify_add_version(BifangModify *m, TupleTableSlot *slot);
 /* Raises while a statement of this backend has done a part of an UPDATE or DELETE of the table. */
 extern void bifang_modify_check_settled(int64 table_id, const char *what);
 
-/* What keeps a primary key unique while a statement adds rows (pg/keys/unique.h). */
+/* What keeps a primary key unique while a statement adds rows (pg/dml/keys/unique.h). */
 typedef struct BifangKeyGuard BifangKeyGuard;
 struct BifangKeyGuard
 {
@@ -77,7 +77,7 @@ typedef enum BifangKeyUse
 	BIFANG_KEY_APPLY   /* its row is replaced */
 } BifangKeyUse;
 
-/* Set by pg/keys/. Returns NULL if the table has no primary key. */
+/* Set by pg/dml/keys/. Returns NULL if the table has no primary key. */
 extern BifangKeyGuard *(*bifang_modify_new_guard)(BifangModify *m, EState *estate,
 												  ResultRelInfo *rri, BifangKeyUse use);
 /* Gives the statement its guard, which may be NULL, before its first row. */
@@ -89,7 +89,7 @@ extern bool bifang_modify_next_place(BifangModify *m, int64 *ledger_id, int64 *e
 /* Writes out the buffered rows of the table, so that all their keys have entries with places. */
 extern void bifang_modify_place_keys(int64 table_id);
 
-/* Rows of a statement on their way straight into Parquet (pg/maintain/load/load.h). */
+/* Rows of a statement on their way straight into Parquet (pg/dml/load/load.h). */
 typedef struct BifangLoad BifangLoad;
 struct BifangLoad
 {
@@ -113,7 +113,7 @@ typedef struct BifangLoadSpec
 	bool keyed;
 } BifangLoadSpec;
 
-/* Set by pg/maintain/load/. Returns NULL if the table's rows must go through the log. */
+/* Set by pg/dml/load/. Returns NULL if the table's rows must go through the log. */
 extern BifangLoad *(*bifang_modify_new_load)(const BifangLoadSpec *spec);
 /* The statement may become a load once it has proved large, or if so many rows are expected. */
 extern void bifang_modify_allow_load(BifangModify *m, ResultRelInfo *rri, double expected_rows);

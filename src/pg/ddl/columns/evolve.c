@@ -53,7 +53,7 @@
 #include "pg/ddl/columns/local_columns.h"
 #include "pg/ddl/layout.h"
 #include "pg/ddl/probe.h"
-#include "pg/keys/columns.h"
+#include "pg/dml/keys/columns.h"
 #include "pg/maintain/amend.h"
 #include "pg/maintain/lake.h"
 #include "pg/maintain/partitions.h"

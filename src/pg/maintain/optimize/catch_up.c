@@ -12,7 +12,7 @@
 
 #include "base/map.h"
 #include "iceberg/commit/commit_thin.h"
-#include "pg/change/delete_files.h"
+#include "pg/dml/change/delete_files.h"
 #include "pg/scan/read/inside.h"
 #include "pg/server/error.h"
 

@@ -8,9 +8,9 @@
 #include "utils/snapmgr.h"
 #include "utils/timestamp.h"
 
-#include "pg/change/yield.h"
+#include "pg/dml/change/yield.h"
 #include "pg/commit/commit.h"
-#include "pg/keys/build.h"
+#include "pg/dml/keys/build.h"
 #include "pg/maintain/lake.h"
 #include "pg/maintain/optimize/internal.h"
 #include "pg/maintain/routine.h"

@@ -28,10 +28,10 @@
 #include "utils/snapmgr.h"
 #include "utils/timestamp.h"
 
-#include "pg/change/turn.h"
-#include "pg/change/yield.h"
+#include "pg/dml/change/turn.h"
+#include "pg/dml/change/yield.h"
 #include "pg/commit/commit.h"
-#include "pg/keys/build.h"
+#include "pg/dml/keys/build.h"
 #include "pg/maintain/backlog.h"
 #include "pg/maintain/lake.h"
 #include "pg/maintain/optimize/internal.h"

@@ -1,0 +1,71 @@
+/*
+ * pg/dml/apply/delta.h: the net effect of a stream of changes on a lake table.
+ *
+ * A delta has the last change of each key: a row or a delete. For a table without a key it has all
+ * rows. It is either written into the table, or laid over the table for one query.
+ *
+ * A change can leave columns out because they are unchanged, as logical decoding does with TOASTed
+ * values. They come from the key's previous change, or else from the table's row when needed. A
+ * row that lacks them is no fault if a later change replaces or deletes it.
+ */
+#ifndef BIFANG_PG_DML_APPLY_DELTA_H
+#define BIFANG_PG_DML_APPLY_DELTA_H
+
+#include "postgres.h"
+
+#include "executor/tuptable.h"
+#include "utils/rel.h"
+#include "utils/snapshot.h"
+
+typedef struct BifangDelta BifangDelta;
+typedef struct BifangDeltaEntry BifangDeltaEntry;
+
+typedef struct BifangDeltaSpec
+{
+	Relation table; /* borrowed */
+	TupleDesc desc; /* of rows; it begins with the table's columns */
+	/* Of a query, which reads the table under it as `userid`. NULL: the delta is for writing,
+	 * and stays within maintenance_work_mem. */
+	Snapshot snap;
+	Oid userid;
+	/* Is called if the table has no row to take unchanged columns from. It raises, or returns to
+	 * leave them NULL. `key` describes the key. */
+	void (*row_is_missing)(void *arg, int32 origin, const char *key);
+	void *arg;
+} BifangDeltaSpec;
+
+/* Where a change comes from. If a key has changes in several partitions of an origin, the
+ * partition with the latest time counts. In all other cases the change that is added last counts.
+ */
+typedef struct BifangDeltaSource
+{
+	int32 origin;
+	int32 partition;
+	int64 time;
+} BifangDeltaSource;
+
+/* It lives as long as the current memory context. */
+extern BifangDelta *bifang_delta_new(const BifangDeltaSpec *spec);
+
+/* `row` is a virtual slot, which may be overwritten. `unchanged` has attribute numbers. `old_key`
+ * is a row with the key before the change, or NULL if the change keeps the key. */
+extern void bifang_delta_put(BifangDelta *d, BifangDeltaSource source, TupleTableSlot *row,
+							 const Bitmapset *unchanged, TupleTableSlot *old_key);
+extern void bifang_delta_delete(BifangDelta *d, BifangDeltaSource source, TupleTableSlot *key);
+extern void bifang_delta_truncate(BifangDelta *d);
+
+/* Has the row's key a change that comes from another partition? The key may have NULLs. */
+extern bool bifang_delta_has_elsewhere(BifangDelta *d, int32 partition, TupleTableSlot *row);
+
+/* Writes the delta into its table, and empties it. */
+extern void bifang_delta_write(BifangDelta *d);
+
+/* Does the delta replace or delete the table's row with these key values? NULL: a row without a
+ * key. */
+extern bool bifang_delta_hides(BifangDelta *d, const Datum *key);
+/* The next row of an origin, or NULL. *cursor begins as NULL. Unchanged columns that are not among
+ * `wanted` may be NULL. The row lives until the next call. */
+extern TupleTableSlot *bifang_delta_next_row(BifangDelta *d, int32 origin, const Bitmapset *wanted,
+											 BifangDeltaEntry **cursor);
+
+#endif

@@ -1,0 +1,357 @@
+/*
+ * pg/dml/apply/events.c: see events.h.
+ */
+#include "pg/dml/apply/events.h"
+
+#include "access/table.h"
+#include "executor/executor.h"
+#include "miscadmin.h"
+#include "utils/acl.h"
+#include "utils/lsyscache.h"
+#include "utils/memutils.h"
+
+#include "pg/dml/keys/apply.h"
+#include "pg/scan/read/kind.h"
+#include "pg/scan/source/records.h"
+#include "pg/server/progress.h"
+
+/* One pass over the feed's records. */
+typedef struct Pass
+{
+	BifangEvents *e;
+	BifangScan *scan;
+	TupleTableSlot *row;
+	int64 truncate_offset; /* in the partition of the last truncate; -1: it is before the mark */
+	bool met_truncate;	   /* of several partitions, so another pass follows */
+	TupleTableSlot *old_key;
+	int32 last_partition; /* of the previous change */
+	BfEvent last;
+	int64 n_ignored; /* tombstones */
+} Pass;
+
+/* The change at which a scan is. */
+typedef struct Change
+{
+	BfEvent event;
+	int32 partition;
+	const char *lacking;
+} Change;
+
+bool
+bifang_feed_has_changes(const BifangOptions *feed, Relation table)
+{
+	return feed->envelope != BF_ENVELOPE_NONE || bifang_key_attnums(table) != NIL;
+}
+
+AttrNumber *
+bifang_events_columns(Relation feed, Relation table)
+{
+	AttrNumber *attnums =
+		palloc0((Size) (RelationGetNumberOfAttributes(feed) + 1) * sizeof *attnums);
+
+	for (int i = 0; i < RelationGetNumberOfAttributes(feed); i++)
+	{
+		Form_pg_attribute att = TupleDescAttr(RelationGetDescr(feed), i);
+
+		if (!att->attisdropped)
+			attnums[att->attnum] = get_attnum(RelationGetRelid(table), NameStr(att->attname));
+	}
+	return attnums;
+}
+
+bool
+bifang_events_need_rows(const BifangOptions *feed)
+{
+	return feed->bad_records == BF_BAD_ERROR && feed->bad_members != BF_BAD_MEMBER_NULL;
+}
+
+/* The key is shown only to a role that may read the feed itself. */
+void
+bifang_events_lack_row(const BifangOptions *feed, const char *key)
+{
+	bool stops = bifang_events_need_rows(feed);
+
+	ereport(
+		stops ? ERROR : WARNING,
+		(errcode(ERRCODE_DATA_EXCEPTION),
+		 errmsg("a change event of topic \"%s\" lacks a large value, and the table has no row to "
+				"take it from",
+				feed->topic),
+		 pg_class_aclcheck(feed->relid, GetUserId(), ACL_SELECT) == ACLCHECK_OK
+			 ? errdetail("The key is %s.", key)
+			 : 0,
+		 stops ? errhint("Set option \"bad_members\" of \"%s\" to 'null' to store NULL instead. "
+						 "With REPLICA IDENTITY FULL, the source sends all values.",
+						 get_rel_name(feed->relid))
+			   : errhint("The column is NULL. With REPLICA IDENTITY FULL, the source sends all "
+						 "values.")));
+}
+
+/* ---- the scan ---- */
+
+/* Deletes have NULLs that a domain may forbid. The decoder's judge checks the domains of rows. */
+static BifangScan *
+open_scan(const BifangEvents *e, const BifangOptions *feed)
+{
+	Relation rel = table_open(e->feed->relid, NoLock);
+	const List *table_key = bifang_key_attnums(e->table);
+	List *attrs = NIL;
+	List *key = NIL;
+	BifangScan *scan;
+
+	for (int attnum = 1; attnum <= RelationGetNumberOfAttributes(rel); attnum++)
+	{
+		if (e->attnums[attnum] != 0)
+			attrs = lappend_int(attrs, attnum);
+		if (list_member_int(table_key, e->attnums[attnum]))
+			key = lappend_int(key, attnum);
+	}
+	scan = bifang_scan_new(CurrentMemoryContext, rel, attrs, NULL, feed);
+	table_close(rel, NoLock);
+	for (BifangColumn *c = scan->cols.list; c < scan->cols.list + scan->cols.n; c++)
+		c->typid = getBaseTypeAndTypmod(c->typid, &c->typmod);
+	(void) bifang_scan_pin(scan, e->snap);
+	bifang_records_as_changes(scan, key);
+	return scan;
+}
+
+static Change
+current_change(const BifangScan *s)
+{
+	const char *bytes =
+		VARDATA_ANY(DatumGetPointer(s->cols.list[s->cols.n - 1].values[s->slice.row]));
+	Change c = {.partition = s->open.unit->source->partition, .lacking = bytes + sizeof c.event};
+
+	memcpy(&c.event, bytes, sizeof c.event);
+	return c;
+}
+
+/* Returns the columns for which the record has a placeholder. */
+static Bitmapset *
+load_row(const Pass *p, const char *lacking)
+{
+	const BifangScan *s = p->scan;
+	Bitmapset *unchanged = NULL;
+
+	ExecStoreAllNullTuple(p->row);
+	for (const BifangColumn *c = s->cols.list; c < s->cols.list + s->cols.n - 1; c++)
+	{
+		AttrNumber attnum = p->e->attnums[c->attnum];
+		bool lacks = c->kind == BIFANG_FROM_FIELD && lacking[c->number] != 0;
+
+		p->row->tts_values[attnum - 1] = c->values[s->slice.row];
+		p->row->tts_isnull[attnum - 1] = c->isnull[s->slice.row];
+		if (lacks && attnum <= RelationGetNumberOfAttributes(p->e->table))
+			unchanged = bms_add_member(unchanged, attnum);
+		if (p->e->has_value != NULL)
+			p->e->has_value[attnum - 1] |= lacks || !c->isnull[s->slice.row];
+	}
+	return unchanged;
+}
+
+/* ---- tombstones ---- */
+
+/* Nothing is lost with the tombstone that Debezium sends after a delete. */
+static bool
+ignores_tombstone(Pass *p, const Change *c)
+{
+	BfEventTrust *trust = bifang_feed_trust(&p->e->past, c->partition);
+	bool ignores =
+		c->event.kind == BF_EVENT_UNREAD_TOMBSTONE || !bf_event_is_trusted(trust, &c->event);
+
+	bf_event_trust_note(trust, &c->event);
+	p->n_ignored +=
+		ignores && !(p->last_partition == c->partition && p->last.kind == BF_EVENT_DELETE &&
+					 p->last.key != BF_EVENT_KEY_USED);
+	return ignores;
+}
+
+static void
+warn_of_tombstones(const BifangEvents *e)
+{
+	ereport(
+		WARNING,
+		(errmsg("tombstones of topic \"%s\" were ignored, because the keys of its records are "
+				"not the primary key of \"%s\"",
+				e->feed->topic, RelationGetRelationName(e->table)),
+		 errdetail("The rows that they were meant to delete are still there."),
+		 errhint("Set option \"key\" to the format of the keys, or give the table a primary key "
+				 "whose columns read the record's key.")));
+}
+
+/* ---- changes ---- */
+
+static bool
+is_truncated(const Pass *p, int32 partition, const BfEvent *change)
+{
+	const BifangFeedTruncate *last = &p->e->past.truncate;
+
+	if (!last->happened)
+		return false;
+	return partition == last->partition ? change->entry <= p->truncate_offset
+										: bf_event_precedes(&change->order, &last->order);
+}
+
+static void
+take_truncate(Pass *p, int32 partition, const BfEvent *change)
+{
+	bifang_delta_truncate(p->e->delta);
+	if (p->scan->work->pins->n_sources == 1)
+		return;
+	p->e->past.truncate = (BifangFeedTruncate){true, partition, change->order};
+	p->truncate_offset = change->entry;
+	p->met_truncate = true;
+}
+
+static void
+apply_change(Pass *p, const Change *c)
+{
+	BifangDeltaSource source = {p->e->origin, c->partition, c->event.order.timestamp_ms};
+	Bitmapset *unchanged = load_row(p, c->lacking);
+	bool has_old_key = p->last.kind == BF_EVENT_OLD_KEY && p->last_partition == c->partition &&
+					   p->last.entry == c->event.entry;
+
+	p->e->n_rows += c->event.kind == BF_EVENT_ROW;
+	if (c->event.kind == BF_EVENT_OLD_KEY)
+		ExecCopySlot(p->old_key, p->row);
+	else if (c->event.kind == BF_EVENT_ROW)
+		bifang_delta_put(p->e->delta, source, p->row, unchanged, has_old_key ? p->old_key : NULL);
+	else
+		bifang_delta_delete(p->e->delta, source, p->row);
+	bms_free(unchanged);
+}
+
+static bool
+has_key(BfEventKind kind)
+{
+	return kind == BF_EVENT_ROW || kind == BF_EVENT_DELETE || kind == BF_EVENT_OLD_KEY;
+}
+
+/* The first pass has found the last truncate, so the second one takes no other. */
+static void
+take_change(Pass *p)
+{
+	Change c = current_change(p->scan);
+	BfEventKind kind = c.event.kind;
+	bool counts = !ignores_tombstone(p, &c) && kind != BF_EVENT_NONE;
+
+	p->e->n_changes += !p->e->rereading && counts && kind != BF_EVENT_OLD_KEY;
+	counts = counts && !is_truncated(p, c.partition, &c.event);
+	if (counts && kind == BF_EVENT_TRUNCATE && !p->e->rereading)
+		take_truncate(p, c.partition, &c.event);
+	else if (counts && has_key(kind) && !p->met_truncate)
+		apply_change(p, &c);
+	p->last_partition = c.partition;
+	p->last = c.event;
+}
+
+/* What a fill allocates besides the scan's own memory is needed only for its slice. */
+static bool
+next_slice(const Pass *p, MemoryContext scratch)
+{
+	MemoryContext old = MemoryContextSwitchTo(scratch);
+	bool found;
+
+	MemoryContextReset(scratch);
+	found = bifang_scan_fill(p->scan, p->e->snap);
+	MemoryContextSwitchTo(old);
+	return found;
+}
+
+static void
+read_pass(Pass *p)
+{
+	BifangEvents *e = p->e;
+	BifangScan *scan = p->scan = open_scan(e, e->feed);
+	MemoryContext scratch =
+		AllocSetContextCreate(scan->cxt, "bifang events", ALLOCSET_DEFAULT_SIZES);
+
+	if (e->rereading)
+		scan->work->kind->feed->reach_back(
+			scan->work, &scan->options,
+			Max(e->past.truncate.order.timestamp_ms - BF_EVENT_DISORDER_MS, 0));
+	while (next_slice(p, scratch))
+	{
+		for (; scan->slice.row < scan->slice.n; scan->slice.row++)
+			take_change(p);
+		if (e->has_value != NULL && !e->rereading)
+			bifang_progress_add(scan->slice.n, 0);
+	}
+	bifang_scan_stop(scan);
+	if (!e->rereading)
+		scan->work->at_end(scan->work);
+	MemoryContextDelete(scan->cxt);
+}
+
+static TupleTableSlot *
+new_slot(const BifangEvents *e)
+{
+	return MakeSingleTupleTableSlot(CreateTupleDescCopy(e->desc), &TTSOpsVirtual);
+}
+
+void
+bifang_events_read(BifangEvents *e)
+{
+	Pass p = {.e = e,
+			  .row = new_slot(e),
+			  .truncate_offset = -1,
+			  .old_key = new_slot(e),
+			  .last_partition = -1};
+	BifangFeedPast marked = e->past;
+
+	e->past = bifang_feed_past_copy(&marked);
+	read_pass(&p);
+	if (p.met_truncate)
+	{
+		p.met_truncate = false;
+		marked.truncate = e->past.truncate;
+		e->past = bifang_feed_past_copy(&marked);
+		e->rereading = true;
+		read_pass(&p);
+		e->rereading = false;
+	}
+	if (p.n_ignored > 0)
+		warn_of_tombstones(e);
+}
+
+static bool
+finds_moved_key(Pass *p)
+{
+	BifangScan *scan = p->scan;
+	MemoryContext scratch =
+		AllocSetContextCreate(scan->cxt, "bifang events", ALLOCSET_DEFAULT_SIZES);
+
+	scan->work->kind->feed->read_rest(scan->work, &scan->options);
+	while (next_slice(p, scratch))
+		for (; scan->slice.row < scan->slice.n; scan->slice.row++)
+		{
+			Change c = current_change(scan);
+
+			if (!has_key(c.event.kind))
+				continue;
+			bms_free(load_row(p, c.lacking));
+			if (bifang_delta_has_elsewhere(p->e->delta, c.partition, p->row))
+				return true;
+		}
+	return false;
+}
+
+/* A bad record among them is left to the ingest that takes it. */
+bool
+bifang_events_rest_has_moved_key(BifangEvents *e)
+{
+	BifangOptions lenient = *e->feed;
+	BifangEvents rest = *e;
+	Pass p = {.e = &rest, .row = new_slot(e)};
+	bool found;
+
+	lenient.bad_records = BF_BAD_SKIP;
+	rest.has_value = NULL;
+	e->rereading = true;
+	p.scan = open_scan(e, &lenient);
+	found = finds_moved_key(&p);
+	bifang_scan_stop(p.scan);
+	MemoryContextDelete(p.scan->cxt);
+	e->rereading = false;
+	return found;
+}

@@ -1,0 +1,44 @@
+/*
+ * pg/dml/apply/overlay.h: lays the changes that are not ingested yet over a lake table, for one
+ * query.
+ *
+ * The server reads a fed table as an Append of the lake table and its feeds. If the feeds have
+ * changes (events.h), both sides use one delta of all records behind the marks:
+ *
+ *   Append
+ *     -> Foreign Scan on orders              Filter: bifang.is_current(...), for keys not in it
+ *     -> Custom Scan on orders_topic         its rows
+ *
+ * FROM ONLY has neither. The delta is in the memory of one process, so neither side is parallel.
+ */
+#ifndef BIFANG_PG_DML_APPLY_OVERLAY_H
+#define BIFANG_PG_DML_APPLY_OVERLAY_H
+
+#include "postgres.h"
+
+#include "nodes/pathnodes.h"
+
+#include "pg/dml/apply/delta.h"
+
+/* ---- overlay.c ---- */
+
+typedef struct BifangOverlay
+{
+	BifangDelta *delta;
+	List *feeds;   /* BifangOptions *; the position of a feed is its origin in the delta */
+	List *attnums; /* of each feed, as BifangEvents has them */
+} BifangOverlay;
+
+/* Reads the feeds, unless a caller with the same arguments has. The overlay lives as long as `cxt`,
+ * and the table must stay open while it is used. `userid` may be InvalidOid for the current user.
+ */
+extern const BifangOverlay *
+bifang_overlay_of(Relation table, Snapshot snap, Oid userid, MemoryContext cxt);
+
+/* ---- overlay_plan.c ---- */
+
+/* The wrapper's GetForeignRelSize. It adds the filter, or replaces the paths of a feed. */
+extern void bifang_overlay_rel_size(PlannerInfo *root, RelOptInfo *rel, Oid relid);
+extern void bifang_overlay_init(void);
+
+#endif

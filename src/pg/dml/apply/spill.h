@@ -1,0 +1,25 @@
+/*
+ * pg/dml/apply/spill.h: records in a temporary file, which are found again by a hash.
+ *
+ * Only an index stays in memory, with 11 to 22 bytes for each record. It tells most misses without
+ * reading the file.
+ */
+#ifndef BIFANG_PG_DML_APPLY_SPILL_H
+#define BIFANG_PG_DML_APPLY_SPILL_H
+
+#include "postgres.h"
+
+typedef struct BifangSpill BifangSpill;
+
+/* In the current memory context and resource owner. */
+extern BifangSpill *bifang_spill_new(void);
+extern void bifang_spill_free(BifangSpill *s);
+
+extern void bifang_spill_put(BifangSpill *s, uint32 hash, const void *record, uint32 bytes);
+/* Removes the record with that hash that matches, and returns it, palloc'd. NULL: there is none. */
+extern void *
+bifang_spill_take(BifangSpill *s, uint32 hash, bool (*matches)(void *arg, void *record), void *arg);
+/* The same of the oldest record. */
+extern void *bifang_spill_take_next(BifangSpill *s);
+
+#endif

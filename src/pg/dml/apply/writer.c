@@ -1,0 +1,119 @@
+/*
+ * pg/dml/apply/writer.c: see writer.h.
+ */
+#include "pg/dml/apply/writer.h"
+
+#include "access/xact.h"
+#include "executor/executor.h"
+#include "executor/nodeModifyTable.h"
+#include "utils/snapmgr.h"
+
+#include "pg/dml/apply/key.h"
+#include "pg/dml/change/change.h"
+#include "pg/dml/keys/apply.h"
+#include "pg/write/modify.h"
+
+struct BifangRowWriter
+{
+	EState *estate;		/* owns the writer's memory */
+	BifangApply *keyed; /* NULL: the table has no key */
+	BifangKeyColumns keys;
+	TupleTableSlot *row; /* that is being written */
+	ResultRelInfo *into; /* of a table without a key */
+};
+
+BifangRowWriter *
+bifang_row_writer_begin(Relation rel, BifangWriting how)
+{
+	EState *estate = CreateExecutorState();
+	MemoryContext old = MemoryContextSwitchTo(estate->es_query_cxt);
+	BifangRowWriter *w = palloc0(sizeof *w);
+
+	w->estate = estate;
+	PushActiveSnapshot(GetLatestSnapshot());
+	if (bifang_key_attnums(rel) != NIL)
+	{
+		w->keyed = bifang_apply_begin(rel, how == BIFANG_WRITING_COPY	   ? BIFANG_KEY_UNIQUE
+										   : how == BIFANG_WRITING_MISSING ? BIFANG_KEY_DO_NOTHING
+																		   : BIFANG_KEY_APPLY);
+		w->keys = bifang_row_key_columns(rel);
+	}
+	else
+	{
+		w->into = makeNode(ResultRelInfo);
+		InitResultRelInfo(w->into, rel, 0, NULL, 0);
+		w->into->ri_FdwState = bifang_modify_begin(estate, rel, NULL);
+	}
+	MemoryContextSwitchTo(old);
+	return w;
+}
+
+void
+bifang_row_writer_allow_load(BifangRowWriter *w, double expected_rows)
+{
+	ResultRelInfo *rri = w->keyed != NULL ? bifang_apply_target(w->keyed) : w->into;
+
+	bifang_modify_allow_load(rri->ri_FdwState, rri, expected_rows);
+}
+
+static void
+insert_row(BifangRowWriter *w, TupleTableSlot *row)
+{
+	const TupleConstr *constraints = RelationGetDescr(w->into->ri_RelationDesc)->constr;
+
+	ResetPerTupleExprContext(w->estate);
+	if (constraints != NULL && constraints->has_generated_stored)
+		ExecComputeStoredGenerated(w->into, w->estate, row, CMD_INSERT);
+	(void) bifangExecForeignInsert(w->estate, w->into, row, NULL);
+}
+
+static void
+name_row(void *arg)
+{
+	const BifangRowWriter *w = arg;
+	const char *key = ERRCODE_TO_CATEGORY(geterrcode()) == ERRCODE_DATA_EXCEPTION
+						  ? bifang_row_key_text(&w->keys, w->row)
+						  : NULL;
+
+	if (key != NULL)
+		errdetail("The row has the key %s.", key);
+}
+
+void
+bifang_row_writer_put(BifangRowWriter *w, TupleTableSlot *row)
+{
+	ErrorContextCallback context = {error_context_stack, name_row, w};
+
+	w->row = row;
+	error_context_stack = &context;
+	if (w->keyed != NULL)
+		bifang_apply_upsert(w->keyed, row);
+	else
+		insert_row(w, row);
+	error_context_stack = context.previous;
+}
+
+void
+bifang_row_writer_delete(BifangRowWriter *w, TupleTableSlot *key)
+{
+	Assert(w->keyed != NULL);
+	(void) bifang_apply_delete(w->keyed, key);
+}
+
+void
+bifang_row_writer_end(BifangRowWriter *w)
+{
+	if (w->keyed != NULL)
+		bifang_apply_end(w->keyed);
+	else
+		bifangEndForeignInsert(w->estate, w->into);
+	PopActiveSnapshot();
+	FreeExecutorState(w->estate);
+	CommandCounterIncrement();
+}
+
+void
+bifang_delete_all_rows(Relation rel)
+{
+	bifangExecForeignTruncate(list_make1(rel), DROP_RESTRICT, false);
+}

@@ -1,0 +1,38 @@
+/*
+ * pg/dml/apply/writer.h: writes rows into a lake table without a plan.
+ *
+ * A table with a primary key takes upserts and deletes. A table without one takes only inserts.
+ * Constraints are checked, no trigger fires, and the caller checks privileges.
+ */
+#ifndef BIFANG_PG_DML_APPLY_WRITER_H
+#define BIFANG_PG_DML_APPLY_WRITER_H
+
+#include "postgres.h"
+
+#include "executor/tuptable.h"
+#include "utils/rel.h"
+
+typedef struct BifangRowWriter BifangRowWriter;
+
+/* What becomes of a row whose key exists. */
+typedef enum BifangWriting
+{
+	BIFANG_WRITING_CHANGES, /* it replaces the other one */
+	BIFANG_WRITING_COPY,	/* it is an error */
+	BIFANG_WRITING_MISSING	/* it is skipped */
+} BifangWriting;
+
+/* `rel` is open with RowExclusiveLock. Slots have its descriptor. */
+extern BifangRowWriter *bifang_row_writer_begin(Relation rel, BifangWriting how);
+/* For BIFANG_WRITING_COPY, before the first row: the rows may become a direct load. */
+extern void bifang_row_writer_allow_load(BifangRowWriter *w, double expected_rows);
+extern void bifang_row_writer_put(BifangRowWriter *w, TupleTableSlot *row);
+/* Reads only the key's columns. A key that the table lacks is no error. */
+extern void bifang_row_writer_delete(BifangRowWriter *w, TupleTableSlot *key);
+/* Makes the changes visible to later commands. */
+extern void bifang_row_writer_end(BifangRowWriter *w);
+
+/* Deletes all rows without blocking readers. No writer may be open. */
+extern void bifang_delete_all_rows(Relation rel);
+
+#endif

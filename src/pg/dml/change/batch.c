@@ -1,0 +1,254 @@
+/*
+ * pg/dml/change/batch.c: see batch.h.
+ */
+#include "pg/dml/change/batch.h"
+
+#include "executor/executor.h"
+#include "miscadmin.h"
+#include "utils/memutils.h"
+
+#include "pg/scan/read/ctid.h"
+#include "pg/server/custom.h"
+
+#define BATCH_ROWS_MIN 16
+#define BATCH_ROWS_MAX 65536
+
+typedef struct Target
+{
+	Oid relid;
+	BifangTaking *taking;
+	const int64 *n_added;
+} Target;
+
+typedef struct Buffered
+{
+	MinimalTuple tuple;
+	const Target *target; /* NULL: the row is of another kind of table */
+	ItemPointerData ctid;
+	bool taken;
+} Buffered;
+
+/* The input of a ModifyTable node. Without targets it only passes rows on. */
+struct BifangBatch
+{
+	CustomScanState css;
+	ModifyTableState *node;
+	AttrNumber ctid;
+	List *targets;		/* Target * */
+	const Target *last; /* of the row that was read last */
+	int streak;			/* rows since the last conflict or other table */
+	bool has_taken;
+
+	MemoryContext rows_cxt; /* NULL before the first batch */
+	Buffered *rows;
+	int n_rows;
+	int next;
+	int n_tried; /* rows before this one are not part of another batch */
+	bool at_end;
+};
+
+/* ---- reading ahead ---- */
+
+static const Target *
+target_of(const BifangBatch *b, TupleTableSlot *slot)
+{
+	ListCell *lc;
+	bool isnull;
+	Oid relid;
+
+	if (!AttributeNumberIsValid(b->node->mt_resultOidAttno))
+		return linitial(b->targets);
+	relid = DatumGetObjectId(ExecGetJunkAttribute(slot, b->node->mt_resultOidAttno, &isnull));
+	if (b->last != NULL && b->last->relid == relid)
+		return b->last;
+	foreach (lc, b->targets)
+		if (((const Target *) lfirst(lc))->relid == relid)
+			return lfirst(lc);
+	return NULL;
+}
+
+/* NULL at the end. */
+static TupleTableSlot *
+read_row(BifangBatch *b)
+{
+	TupleTableSlot *slot = ExecProcNode(outerPlanState(b));
+	const Target *target;
+
+	b->at_end = TupIsNull(slot);
+	if (b->at_end)
+		return NULL;
+	target = target_of(b, slot);
+	if (target == NULL || target != b->last)
+		b->streak = 0;
+	b->last = target;
+	return slot;
+}
+
+/* Ends after the first row of another table, whose triggers may look at this one. */
+static void
+fill_buffer(BifangBatch *b)
+{
+	const int wanted = b->streak;
+	TupleTableSlot *slot;
+	Size bytes = 0;
+
+	if (b->rows_cxt == NULL)
+		b->rows_cxt = AllocSetContextCreate(b->css.ss.ps.state->es_query_cxt, "bifang batch",
+											ALLOCSET_DEFAULT_SIZES);
+	MemoryContextReset(b->rows_cxt);
+	b->rows = MemoryContextAlloc(b->rows_cxt, sizeof *b->rows * (Size) wanted);
+	b->n_rows = b->next = b->n_tried = 0;
+	while (b->n_rows < b->streak && bytes < (Size) work_mem * 1024 && (slot = read_row(b)) != NULL)
+	{
+		MemoryContext caller = MemoryContextSwitchTo(b->rows_cxt);
+		Buffered *row = &b->rows[b->n_rows++];
+		bool isnull;
+		Datum ctid = ExecGetJunkAttribute(slot, b->ctid, &isnull);
+
+		*row = (Buffered){ExecCopySlotMinimalTuple(slot), b->last};
+		if (!isnull)
+			row->ctid = *(ItemPointer) DatumGetPointer(ctid);
+		bytes += row->tuple->t_len;
+		MemoryContextSwitchTo(caller);
+	}
+}
+
+/* ---- taking ---- */
+
+/* At most `most` rows from the next one on, and none of another table. */
+static void
+take_rows(BifangBatch *b, int most)
+{
+	MemoryContext cxt =
+		AllocSetContextCreate(b->rows_cxt, "bifang taken batch", ALLOCSET_DEFAULT_SIZES);
+	MemoryContext caller = MemoryContextSwitchTo(cxt);
+	Buffered *rows = &b->rows[b->next];
+	const Target *target = rows->target;
+	BifangWanted *wanted = palloc0(sizeof *wanted * (Size) most);
+	int n = 0;
+	int n_tried = 0;
+
+	while (target != NULL && n < Min(most, b->n_rows - b->next) && rows[n].target == target &&
+		   bifang_ctid_row(&rows[n].ctid, &wanted[n].source, &wanted[n].row))
+		n++;
+	if (n >= BATCH_ROWS_MIN)
+		n_tried = bifang_taking_try_all(target->taking, wanted, n,
+										target->n_added != NULL ? *target->n_added : -1,
+										b->node->ps.state->es_snapshot);
+	for (int i = 0; i < n_tried; i++)
+		rows[i].taken = wanted[i].taken;
+	if (n_tried < n)
+		b->streak = 0;
+	b->n_tried = b->next + Max(n_tried, 1);
+	MemoryContextSwitchTo(caller);
+	MemoryContextDelete(cxt);
+}
+
+static TupleTableSlot *
+next_buffered(BifangBatch *b, int most)
+{
+	TupleTableSlot *slot = b->css.ss.ss_ScanTupleSlot;
+
+	if (b->next >= b->n_tried && most >= BATCH_ROWS_MIN)
+		take_rows(b, most);
+	b->has_taken = b->rows[b->next].taken;
+	ExecForceStoreMinimalTuple(b->rows[b->next++].tuple, slot, false);
+	return slot;
+}
+
+/* ---- the node ---- */
+
+static void
+begin(CustomScanState *node, EState *estate, int eflags)
+{
+	outerPlanState(node) = ExecInitNode(outerPlan(node->ss.ps.plan), estate, eflags);
+}
+
+static TupleTableSlot *
+next_row(CustomScanState *node)
+{
+	BifangBatch *b = (BifangBatch *) node;
+	const int most = b->streak;
+	TupleTableSlot *slot;
+
+	if (b->targets == NIL)
+		return bifang_custom_pass(node, ExecProcNode(outerPlanState(node)));
+	b->has_taken = false;
+	if (b->next == b->n_rows && !b->at_end && most >= BATCH_ROWS_MIN)
+		fill_buffer(b);
+	if (b->next < b->n_rows)
+		slot = next_buffered(b, most);
+	else
+		slot = bifang_custom_pass(node, b->at_end ? NULL : read_row(b));
+	b->streak = Min(b->streak + 1, BATCH_ROWS_MAX);
+	return slot;
+}
+
+static void
+end(CustomScanState *node)
+{
+	ExecEndNode(outerPlanState(node));
+}
+
+/* Only the copy of the plan that rechecks a heap's changed row runs again, and it has no targets.
+ */
+static void
+rescan(CustomScanState *node)
+{
+	Assert(((BifangBatch *) node)->targets == NIL);
+	if (outerPlanState(node)->chgParam == NULL)
+		ExecReScan(outerPlanState(node));
+}
+
+static Node *
+new_state(CustomScan *plan)
+{
+	static const CustomExecMethods methods = {"bifang", begin, next_row, end, rescan};
+	BifangBatch *b = (BifangBatch *) newNode(sizeof *b, T_CustomScanState);
+
+	b->css.methods = &methods;
+	b->ctid = ExecFindJunkAttributeInTlist(plan->scan.plan.targetlist, "ctid");
+	return (Node *) b;
+}
+
+const CustomScanMethods bifang_batch_methods = {"Row Batches", new_state};
+
+/* ---- the statement ---- */
+
+static BifangBatch *
+batch_of(const ModifyTableState *node)
+{
+	const Plan *input = outerPlan(node->ps.plan);
+
+	return IsA(input, CustomScan) && ((const CustomScan *) input)->methods == &bifang_batch_methods
+			   ? (BifangBatch *) outerPlanState(node)
+			   : NULL;
+}
+
+PlanState *
+bifang_batch_input(const ModifyTableState *node)
+{
+	const BifangBatch *b = batch_of(node);
+
+	return b != NULL ? outerPlanState(b) : outerPlanState(node);
+}
+
+BifangBatch *
+bifang_batch_begin(ModifyTableState *node, Oid relid, BifangTaking *taking, const int64 *n_added)
+{
+	BifangBatch *b = batch_of(node);
+	const Target target = {relid, taking, n_added};
+
+	Assert(CurrentMemoryContext == node->ps.state->es_query_cxt);
+	if (b == NULL)
+		return NULL;
+	b->node = node;
+	b->targets = lappend(b->targets, memcpy(palloc(sizeof target), &target, sizeof target));
+	return b;
+}
+
+bool
+bifang_batch_has_taken(const BifangBatch *b)
+{
+	return b != NULL && b->has_taken;
+}

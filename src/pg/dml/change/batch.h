@@ -1,0 +1,37 @@
+/*
+ * pg/dml/change/batch.h: a large DELETE or UPDATE takes its rows in batches, as bitmaps.
+ *
+ * A row must be taken before RETURNING or a trigger reports it. So a node below ModifyTable
+ * reads the plan ahead, and the rows are taken before the executor gets them:
+ *
+ *   plan --rows--> buffer --one by one--> ModifyTable --> change.c
+ *                    '--> taking.h, all that come before the first row that somebody else has
+ *
+ * That row and the next few go the ordinary way, which waits and follows newer versions. Rows are
+ * therefore locked in the same order as without batches. A batch is as long as the run of rows
+ * without a conflict before it, so small statements have none.
+ */
+#ifndef BIFANG_PG_DML_CHANGE_BATCH_H
+#define BIFANG_PG_DML_CHANGE_BATCH_H
+
+#include "postgres.h"
+
+#include "nodes/execnodes.h"
+#include "nodes/extensible.h"
+
+#include "pg/dml/change/taking.h"
+
+typedef struct BifangBatch BifangBatch;
+
+extern const CustomScanMethods bifang_batch_methods;
+
+/* The plan that finds the statement's rows. */
+extern PlanState *bifang_batch_input(const ModifyTableState *node);
+/* For one of the node's tables. `n_added` counts the new rows of an UPDATE, and is NULL for a
+ * DELETE. Returns NULL where there are no batches. Lives in the executor's memory. */
+extern BifangBatch *
+bifang_batch_begin(ModifyTableState *node, Oid relid, BifangTaking *taking, const int64 *n_added);
+/* Is the row that the executor has got last taken already? */
+extern bool bifang_batch_has_taken(const BifangBatch *b);
+
+#endif

@@ -1,0 +1,137 @@
+/*
+ * pg/dml/change/batch_plan.c: see batch_plan.h.
+ */
+#include "pg/dml/change/batch_plan.h"
+
+#include "catalog/pg_proc.h"
+#include "executor/executor.h"
+#include "nodes/nodeFuncs.h"
+#include "utils/fmgroids.h"
+#include "utils/lsyscache.h"
+
+#include "pg/dml/change/batch.h"
+#include "pg/server/custom.h"
+#include "pg/server/settings.h"
+#include "pg/server/version.h"
+
+#define TAKES_EARLY "bifang takes rows early"
+
+static ExecutorStart_hook_type next_hook;
+
+/* ---- when the statement is planned ---- */
+
+static bool
+can_notice(Oid function, void *arg)
+{
+	return func_volatile(function) == PROVOLATILE_VOLATILE && function != F_CLOCK_TIMESTAMP &&
+		   function != F_NEXTVAL && function != F_GEN_RANDOM_UUID && function != BIFANG_F_RANDOM;
+}
+
+static bool
+calls_what_notices(Node *node, void *arg)
+{
+	if (node == NULL)
+		return false;
+	if (IsA(node, Query))
+		return query_tree_walker((Query *) node, calls_what_notices, arg, 0);
+	return check_functions_in_node(node, can_notice, arg) ||
+		   expression_tree_walker(node, calls_what_notices, arg);
+}
+
+static bool
+is_unnoticed(PlannerInfo *root)
+{
+	ListCell *lc;
+
+	foreach (lc, root->glob->subroots)
+		if (lfirst(lc) != NULL &&
+			calls_what_notices((Node *) lfirst_node(PlannerInfo, lc)->parse, NULL))
+			return false;
+	return !calls_what_notices((Node *) root->parse, NULL);
+}
+
+List *
+bifang_batch_plan(PlannerInfo *root)
+{
+	return is_unnoticed(root) ? list_make1(makeString(pstrdup(TAKES_EARLY))) : NIL;
+}
+
+bool
+bifang_batch_is_planned(const List *planned)
+{
+	return planned != NIL && IsA(planned, List) && linitial(planned) != NULL &&
+		   IsA(linitial(planned), String) && strcmp(strVal(linitial(planned)), TAKES_EARLY) == 0;
+}
+
+/* ---- when it starts ---- */
+
+/* A direct change of another wrapper happens when its row is read, and must not be read ahead. */
+static bool
+needs_node(const Plan *plan)
+{
+	ListCell *lc;
+
+	if (plan == NULL || !IsA(plan, ModifyTable) ||
+		!bms_is_empty(((const ModifyTable *) plan)->fdwDirectModifyPlans))
+		return false;
+	foreach (lc, ((const ModifyTable *) plan)->fdwPrivLists)
+		if (bifang_batch_is_planned(lfirst(lc)))
+			return true;
+	return false;
+}
+
+static bool
+needs_nodes(const PlannedStmt *stmt)
+{
+	ListCell *lc;
+
+	foreach (lc, stmt->hasModifyingCTE ? stmt->subplans : NIL)
+		if (needs_node(lfirst(lc)))
+			return true;
+	return needs_node(stmt->planTree);
+}
+
+static Plan *
+with_node(Plan *plan)
+{
+	ModifyTable *copy;
+	CustomScan *node;
+
+	if (!needs_node(plan))
+		return plan;
+	copy = memcpy(palloc(sizeof *copy), plan, sizeof *copy);
+	node = makeNode(CustomScan);
+	bifang_custom_cover(node, outerPlan(plan), &bifang_batch_methods);
+	node->scan.plan.initPlan = NIL;
+	outerPlan(copy) = &node->scan.plan;
+	return &copy->plan;
+}
+
+/* A cached plan must not change, so what leads to a new node is copied. */
+static PlannedStmt *
+with_nodes(const PlannedStmt *stmt, int eflags)
+{
+	PlannedStmt *copy = memcpy(palloc(sizeof *copy), stmt, sizeof *copy);
+	ListCell *lc;
+
+	copy->planTree = with_node(stmt->planTree);
+	copy->subplans = list_copy(stmt->subplans);
+	foreach (lc, copy->subplans)
+		lfirst(lc) = with_node(lfirst(lc));
+	return copy;
+}
+
+static void
+start(QueryDesc *query, int eflags)
+{
+	const bool changes = bifang_enable_delete_bitmaps && needs_nodes(query->plannedstmt);
+
+	bifang_custom_start(query, eflags, changes ? with_nodes : NULL, next_hook);
+}
+
+void
+bifang_batch_plan_init(void)
+{
+	next_hook = ExecutorStart_hook;
+	ExecutorStart_hook = start;
+}

@@ -1,0 +1,22 @@
+/*
+ * pg/dml/change/batch_plan.h: which statements may take their rows early, and their node (batch.h).
+ *
+ * The node is put in when the statement starts. While it is planned, a partitioned table's row
+ * identity has no form yet that a custom node could pass on.
+ */
+#ifndef BIFANG_PG_DML_CHANGE_BATCH_PLAN_H
+#define BIFANG_PG_DML_CHANGE_BATCH_PLAN_H
+
+#include "postgres.h"
+
+#include "nodes/pathnodes.h"
+
+/* Must precede bifang_rewrite_init(), so that the vector nodes are chosen first. */
+extern void bifang_batch_plan_init(void);
+/* The private list for a table of an UPDATE or DELETE. */
+extern List *bifang_batch_plan(PlannerInfo *root);
+/* False: the query calls a function that could notice that rows are taken early, or the list is
+ * another wrapper's. */
+extern bool bifang_batch_is_planned(const List *planned);
+
+#endif

@@ -1,0 +1,375 @@
+/*
+ * pg/dml/change/change.c: DELETE and UPDATE, row by row.
+ *
+ * A row that came with no batch (batch.h) or file (whole.h) is taken at once, by a record of
+ * bifang.deleted. Where it has one already, it is as in a heap:
+ *
+ *   its transaction runs        wait for it, look again
+ *   it is this statement's      a join found the row twice: nothing to do
+ *   it has committed            40001; in READ COMMITTED nothing to do after a DELETE, and after an
+ *                               UPDATE the same with the new version, if the statement means that
+ * too
+ */
+#include "pg/dml/change/change.h"
+
+#include "access/xact.h"
+#include "catalog/pg_type.h"
+#include "executor/executor.h"
+#include "executor/nodeModifyTable.h"
+#include "miscadmin.h"
+#include "nodes/makefuncs.h"
+#include "optimizer/appendinfo.h"
+#include "storage/lmgr.h"
+#include "utils/lsyscache.h"
+#include "utils/memutils.h"
+#include "utils/snapmgr.h"
+
+#include "pg/catalog/position.h"
+#include "pg/dml/change/batch.h"
+#include "pg/dml/change/batch_plan.h"
+#include "pg/dml/change/fetch.h"
+#include "pg/dml/change/taking.h"
+#include "pg/dml/change/turn.h"
+#include "pg/dml/change/whole.h"
+#include "pg/server/error.h"
+#include "pg/write/choices.h"
+#include "pg/write/modify.h"
+
+/* What a statement does to one table; in the executor's memory. */
+typedef struct Statement
+{
+	BifangChanger changer;
+	ModifyTableState *node;
+	EState *estate;
+	ResultRelInfo *rri;
+	AttrNumber ctid; /* junk columns */
+	AttrNumber whole_row;
+	BifangTaking taking;
+	BifangBatch *batch; /* NULL: there are none */
+	/* From the first row on. */
+	MemoryContext row_cxt;
+	BifangFetch fetch;
+	int64 n_added;
+} Statement;
+
+void
+bifangAddForeignUpdateTargets(PlannerInfo *root, Index rtindex, RangeTblEntry *target_rte,
+							  Relation target_relation)
+{
+	add_row_identity_var(
+		root, makeVar((int) rtindex, SelfItemPointerAttributeNumber, TIDOID, -1, InvalidOid, 0),
+		rtindex, "ctid");
+	/* For UPDATE and for triggers the server asks for it itself. */
+	if (root->parse->commandType == CMD_DELETE && root->parse->returningList != NIL)
+		add_row_identity_var(
+			root, makeVar((int) rtindex, InvalidAttrNumber, RECORDOID, -1, InvalidOid, 0), rtindex,
+			"wholerow");
+}
+
+/* ---- beginning and end ---- */
+
+static void
+note_written(BifangChanger *changer, int64 ledger_id, int64 first, const int32 *order, int32 n)
+{
+	bifang_taking_note(&((Statement *) changer)->taking, ledger_id, first, order, n, NULL);
+}
+
+static void
+end_statement(BifangChanger *changer)
+{
+	Statement *s = (Statement *) changer;
+
+	Assert(s->taking.n_written == s->n_added);
+	bifang_fetch_end(&s->fetch);
+	bifang_taking_end(&s->taking);
+	bifang_turn_end_statement(s->taking.like.table_id);
+}
+
+BIFANG_NORETURN static void
+refuse_past(Relation rel)
+{
+	ereport(
+		ERROR,
+		(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+		 errmsg("cannot change rows of \"%s\" while a time travel or change feed setting is active",
+				RelationGetRelationName(rel)),
+		 errhint("RESET bifang.as_of_snapshot, bifang.as_of_timestamp, bifang.ref and "
+				 "bifang.changes_since.")));
+}
+
+static void
+check_targets(ResultRelInfo *rri, EState *estate)
+{
+	const Bitmapset *targets = ExecGetUpdatedCols(rri, estate);
+	Oid relid = RelationGetRelid(rri->ri_RelationDesc);
+
+	for (int i = bms_next_member(targets, -1); i >= 0; i = bms_next_member(targets, i))
+	{
+		AttrNumber attnum = (AttrNumber) (i + FirstLowInvalidHeapAttributeNumber);
+		BifangColumnOptions options;
+
+		bifang_column_options_get(relid, attnum, &options);
+		if (options.meta != BF_FACT_NONE)
+			ereport(ERROR,
+					(errcode(ERRCODE_GENERATED_ALWAYS),
+					 errmsg("cannot update column \"%s\"", get_attname(relid, attnum, false)),
+					 errdetail("It is a metadata column.")));
+	}
+}
+
+static const BfIceTable *
+seen_by_scan(const BifangTable *t, const EState *estate)
+{
+	BifangPoint point;
+
+	if (!bifang_options_outside(&t->options))
+		return t->ice;
+	bifang_point_open(CurrentMemoryContext, &t->options, estate->es_snapshot, &point);
+	return point.table;
+}
+
+/* Such a trigger may keep its row, and sees which of the other rows are gone. */
+static bool
+has_triggers_before(const Statement *s)
+{
+	const TriggerDesc *t = s->rri->ri_TrigDesc;
+
+	return t != NULL && (s->changer.operation == CMD_UPDATE ? t->trig_update_before_row
+															: t->trig_delete_before_row);
+}
+
+static void
+begin_taking_early(Statement *s)
+{
+	const bool updates = s->changer.operation == CMD_UPDATE;
+
+	s->batch = bifang_batch_begin(s->node, RelationGetRelid(s->rri->ri_RelationDesc), &s->taking,
+								  updates ? &s->n_added : NULL);
+	if (!updates)
+		bifang_whole_begin(s->node, s->rri, &s->taking);
+}
+
+void
+bifang_change_begin(ModifyTableState *mtstate, ResultRelInfo *rri, const List *planned)
+{
+	EState *estate = mtstate->ps.state;
+	List *columns = outerPlan(mtstate->ps.plan)->targetlist;
+	Statement *s = palloc(sizeof *s);
+	const BifangTable *t;
+	const BfIceTable *seen;
+	BifangPoint point;
+
+	*s = (Statement){.changer = {mtstate->operation, note_written, end_statement},
+					 .node = mtstate,
+					 .estate = estate,
+					 .rri = rri,
+					 .ctid = ExecFindJunkAttributeInTlist(columns, "ctid"),
+					 .whole_row = ExecFindJunkAttributeInTlist(columns, "wholerow")};
+	Assert(CurrentMemoryContext == estate->es_query_cxt && AttributeNumberIsValid(s->ctid));
+	if (mtstate->operation == CMD_UPDATE)
+		check_targets(rri, estate);
+	rri->ri_FdwState = bifang_modify_begin(estate, rri->ri_RelationDesc, &s->changer);
+	t = &bifang_modify_binding(rri->ri_FdwState)->table;
+	bifang_point_of(CurrentMemoryContext, &t->options, t->row.metadata_location, true, &point);
+	if (!point.newest || bifang_position_wanted(CurrentMemoryContext, &t->options, &point) != NULL)
+		refuse_past(rri->ri_RelationDesc);
+	bifang_choices_check_change(t, mtstate->operation == CMD_UPDATE);
+	bifang_turn_begin_statement(&t->options, t->row.id, estate->es_snapshot);
+	seen = seen_by_scan(t, estate);
+	s->taking = (BifangTaking){
+		.like = {.table_id = t->row.id, .snapshot_id = bifang_change_seen(seen->metadata)},
+		.cid = estate->es_output_cid,
+		.cxt = estate->es_query_cxt,
+		.marker = bifang_marker_new(seen, estate->es_snapshot, NULL, estate->es_output_cid)};
+	if (mtstate->operation == CMD_UPDATE)
+		(void) bifang_modify_guard(rri->ri_FdwState, estate, rri, BIFANG_KEY_UPDATE);
+	if (bifang_batch_is_planned(planned) && !has_triggers_before(s))
+		begin_taking_early(s);
+}
+
+static void
+before_first_row(Statement *s)
+{
+	s->row_cxt = AllocSetContextCreate(s->estate->es_query_cxt, "bifang changed row",
+									   ALLOCSET_DEFAULT_SIZES);
+	bifang_taking_open(&s->taking);
+}
+
+/* ---- taking a row ---- */
+
+/* False: *taker has it. */
+static bool
+try_take(Statement *s, BifangSource source, int64 row, BifangTaker *taker)
+{
+	return bifang_taking_try(&s->taking, source, row,
+							 s->changer.operation == CMD_UPDATE ? s->n_added : -1,
+							 s->estate->es_snapshot, taker);
+}
+
+/* The server shows triggers of foreign tables the version that was scanned, and fires those BEFORE
+ * ahead of the wrapper. */
+static bool
+misleads_triggers(const Statement *s, bool updated)
+{
+	const TriggerDesc *t = s->rri->ri_TrigDesc;
+
+	if (t == NULL)
+		return false;
+	return has_triggers_before(s) ||
+		   (updated && (s->changer.operation == CMD_UPDATE ? t->trig_update_after_row
+														   : t->trig_delete_after_row));
+}
+
+/* Is there a newer version to go on with? Messages are those of heaps. */
+static bool
+may_follow(const Statement *s, const BifangTaker *taker)
+{
+	bool updated = taker->ordinal >= 0;
+
+	if (taker->own && taker->cid != s->estate->es_output_cid)
+		ereport(ERROR, (errcode(ERRCODE_TRIGGERED_DATA_CHANGE_VIOLATION),
+						errmsg("tuple to be %s was already modified by an operation triggered by "
+							   "the current command",
+							   s->changer.operation == CMD_UPDATE ? "updated" : "deleted"),
+						errhint("An AFTER trigger can change other rows of the statement.")));
+	if (taker->own)
+		return false;
+	if (IsolationUsesXactSnapshot() || misleads_triggers(s, updated))
+		ereport(ERROR, (errcode(ERRCODE_T_R_SERIALIZATION_FAILURE),
+						errmsg("could not serialize access due to concurrent %s",
+							   updated ? "update" : "delete"),
+						IsolationUsesXactSnapshot()
+							? 0
+							: errhint("Row triggers of a foreign table cannot be shown the newer "
+									  "row; run the transaction again.")));
+	return updated;
+}
+
+/* A version of a row. */
+typedef struct Version
+{
+	BifangSource source;
+	int64 row;
+	TupleTableSlot *planned; /* what the plan makes of it; NULL = it was not asked yet */
+} Version;
+
+static void
+follow(const BifangTaker *taker, Version *v)
+{
+	memset(v, 0, sizeof *v);
+	bifang_taker_successor(taker, &v->source.key, &v->row);
+}
+
+/* Does the statement mean this version, too? It is read into `old`. */
+static bool
+recheck(Statement *s, Version *v, TupleTableSlot *old)
+{
+	Relation rel = s->rri->ri_RelationDesc;
+	MemoryContext caller;
+
+	Assert(v->source.file == NULL && !IsolationUsesXactSnapshot());
+	bifang_fetch(&s->fetch, s->estate->es_query_cxt, rel, v->source.key, v->row, old);
+	caller = MemoryContextSwitchTo(s->estate->es_query_cxt);
+	EvalPlanQualSlot(&s->node->mt_epqstate, rel, s->rri->ri_RangeTableIndex)->tts_tableOid =
+		RelationGetRelid(rel);
+	v->planned = EvalPlanQual(&s->node->mt_epqstate, rel, s->rri->ri_RangeTableIndex, old);
+	MemoryContextSwitchTo(caller);
+	return !TupIsNull(v->planned);
+}
+
+/* False: there is nothing to do. */
+static bool
+take_newest(Statement *s, Version *v, TupleTableSlot *old)
+{
+	for (;;)
+	{
+		BifangTaker taker;
+
+		CHECK_FOR_INTERRUPTS();
+		if (v->planned == NULL &&
+			!bifang_deleted_find(s->taking.deleted, s->taking.like.table_id, v->source.key, v->row,
+								 s->estate->es_snapshot, &taker) &&
+			!recheck(s, v, old))
+			return false;
+		if (v->planned != NULL && try_take(s, v->source, v->row, &taker))
+			return true;
+		if (TransactionIdIsValid(taker.running))
+			XactLockTableWait(taker.running, NULL, NULL, XLTW_None);
+		else if (may_follow(s, &taker))
+			follow(&taker, v);
+		else
+			return false;
+	}
+}
+
+/* Takes the plan's row and returns it; or a newer version, which is in `old` then, and returns what
+ * the plan makes of that; or nothing. */
+static TupleTableSlot *
+take(Statement *s, TupleTableSlot *plan_slot, TupleTableSlot *old)
+{
+	Version v = {.planned = plan_slot};
+	bool isnull;
+	Datum ctid = ExecGetJunkAttribute(plan_slot, s->ctid, &isnull);
+	MemoryContext caller;
+	bool taken;
+
+	if (isnull || !bifang_ctid_row((ItemPointer) DatumGetPointer(ctid), &v.source, &v.row))
+		refuse_past(s->rri->ri_RelationDesc);
+	if (s->row_cxt == NULL)
+		before_first_row(s);
+	caller = MemoryContextSwitchTo(s->row_cxt);
+	bifang_taking_record(&s->taking);
+	taken = bifang_batch_has_taken(s->batch) || take_newest(s, &v, old);
+	MemoryContextSwitchTo(caller);
+	MemoryContextReset(s->row_cxt);
+	return taken ? v.planned : NULL;
+}
+
+TupleTableSlot *
+bifangExecForeignDelete(EState *estate, ResultRelInfo *rri, TupleTableSlot *slot,
+						TupleTableSlot *plan_slot)
+{
+	Statement *s = (Statement *) bifang_modify_changer(rri->ri_FdwState);
+	TupleTableSlot *planned = take(s, plan_slot, slot);
+	bool isnull;
+
+	if (planned == plan_slot && rri->ri_projectReturning != NULL)
+	{
+		ExecStoreHeapTupleDatum(ExecGetJunkAttribute(plan_slot, s->whole_row, &isnull), slot);
+		Assert(!isnull);
+	}
+	return planned != NULL ? slot : NULL;
+}
+
+TupleTableSlot *
+bifangExecForeignUpdate(EState *estate, ResultRelInfo *rri, TupleTableSlot *slot,
+						TupleTableSlot *plan_slot)
+{
+	Statement *s = (Statement *) bifang_modify_changer(rri->ri_FdwState);
+	Relation rel = rri->ri_RelationDesc;
+	const TupleConstr *constraints = RelationGetDescr(rel)->constr;
+	TupleTableSlot *planned = take(s, plan_slot, rri->ri_oldTupleSlot);
+
+	if (planned == NULL)
+		return NULL;
+	if (planned != plan_slot)
+	{
+		slot = ExecGetUpdateNewTuple(rri, planned, rri->ri_oldTupleSlot);
+		slot->tts_tableOid = RelationGetRelid(rel);
+		if (constraints != NULL && constraints->has_generated_stored)
+			ExecComputeStoredGenerated(rri, estate, slot, CMD_UPDATE);
+	}
+	if (rri->ri_WithCheckOptions != NIL)
+		ExecWithCheckOptions(WCO_RLS_UPDATE_CHECK, rri, slot, estate);
+	if (rel->rd_rel->relispartition && !ExecPartitionCheck(rri, slot, estate, false))
+		ereport(ERROR, (errcode(ERRCODE_CHECK_VIOLATION),
+						errmsg("new row for relation \"%s\" violates partition constraint",
+							   RelationGetRelationName(rel)),
+						errhint("PostgreSQL moves no rows out of foreign partitions: use DELETE "
+								"... RETURNING and INSERT.")));
+	if (constraints != NULL)
+		ExecConstraints(rri, slot, estate);
+	s->n_added++;
+	bifang_modify_add_version(rri->ri_FdwState, slot);
+	return slot;
+}

@@ -1,0 +1,126 @@
+/*
+ * pg/dml/change/fetch.c: see fetch.h.
+ */
+#include "pg/dml/change/fetch.h"
+
+#include "utils/memutils.h"
+#include "utils/snapmgr.h"
+
+#include "pg/scan/read/ctid.h"
+
+void
+bifang_fetch_end(BifangFetch *f)
+{
+	if (f->scan != NULL)
+		MemoryContextDelete(f->scan->cxt);
+	UnregisterSnapshot(f->snap);
+	memset(f, 0, sizeof *f);
+}
+
+static BifangScan *
+scan_of_whole_rows(MemoryContext cxt, Relation rel)
+{
+	TupleDesc desc = RelationGetDescr(rel);
+	List *attrs = NIL;
+
+	for (int i = 0; i < desc->natts; i++)
+		if (!TupleDescAttr(desc, i)->attisdropped)
+			attrs = lappend_int(attrs, i + 1);
+	return bifang_scan_new(cxt, rel, attrs, NULL, NULL);
+}
+
+static void
+store_row(const BifangScan *s, Relation rel, TupleTableSlot *slot)
+{
+	ExecStoreAllNullTuple(slot);
+	for (int32 i = 0; i < s->cols.n; i++)
+	{
+		const BifangColumn *c = &s->cols.list[i];
+
+		slot->tts_values[c->attnum - 1] = c->values[s->slice.row];
+		slot->tts_isnull[c->attnum - 1] = c->isnull[s->slice.row];
+	}
+	ExecMaterializeSlot(slot);
+	slot->tts_tableOid = RelationGetRelid(rel);
+}
+
+static void
+start_at(BifangFetch *f, MemoryContext cxt, Relation rel, int64 ledger_id, int64 entry)
+{
+	BifangWorklist *w;
+
+	bifang_fetch_end(f);
+	f->snap = RegisterSnapshot(GetLatestSnapshot());
+	f->scan = scan_of_whole_rows(cxt, rel);
+	w = bifang_scan_pin(f->scan, f->snap);
+	w->only_ledger = ledger_id;
+	w->from_entry = f->next_entry = entry;
+}
+
+/* Until it is the next row of the slice. False: the scan ends before. */
+static bool
+go_on_to(BifangFetch *f, int64 entry)
+{
+	BifangScanSlice *slice = &f->scan->slice;
+
+	while (entry >= f->next_entry + slice->n - slice->row)
+	{
+		f->next_entry += slice->n - slice->row;
+		if (!bifang_scan_fill(f->scan, f->snap))
+			return false;
+	}
+	slice->row += (int32) (entry - f->next_entry);
+	f->next_entry = entry;
+	Assert(slice->row >= 0 && slice->row < slice->n);
+	return true;
+}
+
+static bool
+is_near(const BifangFetch *f, int64 ledger_id, int64 entry)
+{
+	return f->scan != NULL && f->scan->work->only_ledger == ledger_id &&
+		   entry >= f->next_entry - f->scan->slice.row && entry < f->next_entry + BF_BATCH_ROWS;
+}
+
+void
+bifang_fetch(BifangFetch *f, MemoryContext cxt, Relation rel, int64 ledger_id, int64 entry,
+			 TupleTableSlot *slot)
+{
+	if (!is_near(f, ledger_id, entry) || !go_on_to(f, entry))
+	{
+		start_at(f, cxt, rel, ledger_id, entry);
+		if (!go_on_to(f, entry))
+			ereport(ERROR, (errcode(ERRCODE_DATA_CORRUPTED),
+							errmsg("entry " INT64_FORMAT " of ledger " INT64_FORMAT " is missing",
+								   entry, ledger_id)));
+	}
+	store_row(f->scan, rel, slot);
+}
+
+bool
+bifang_fetch_seen(Relation rel, Snapshot snap, ItemPointer ctid, TupleTableSlot *slot)
+{
+	BifangSource source;
+	BifangWorklist *w;
+	BifangScan *s;
+	int64 row;
+	bool found = false;
+
+	if (!bifang_ctid_row(ctid, &source, &row))
+		return false;
+	s = scan_of_whole_rows(CurrentMemoryContext, rel);
+	bifang_scan_want_ctids(s, false);
+	w = bifang_scan_pin(s, snap);
+	w->only_source = source.key;
+	w->from_entry = row;
+	while (!found && bifang_scan_fill(s, snap))
+	{
+		while (s->slice.row < s->slice.n && !ItemPointerEquals(&s->slice.ctids[s->slice.row], ctid))
+			s->slice.row++;
+		found = s->slice.row < s->slice.n;
+	}
+	if (found)
+		store_row(s, rel, slot);
+	MemoryContextDelete(s->cxt);
+	return found;
+}

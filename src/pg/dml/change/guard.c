@@ -1,0 +1,263 @@
+/*
+ * pg/dml/change/guard.c: commits of other engines against deletes and rows that they cannot know
+ * of.
+ *
+ * Who rewrites a file copies the rows that only PostgreSQL knows to be deleted, and they would be
+ * back. Every commit of theirs is an UPDATE of bifang.iceberg_tables, so a trigger lets the pending
+ * changes follow their rows in that transaction (followed.h), and refuses a commit that changes one
+ * of those rows. Appends neither wait nor fail. Our own commits fire no trigger.
+ *
+ * A second trigger keeps the boundary between main and the log (iceberg/table/boundary.h), refuses
+ * rollbacks that bring rows back (rollback.h), and lets their DROP TABLE wait for our writers as
+ * ours does.
+ */
+#include "postgres.h"
+
+#include "commands/trigger.h"
+#include "executor/spi.h"
+#include "fmgr.h"
+#include "miscadmin.h"
+#include "utils/builtins.h"
+#include "utils/snapmgr.h"
+
+#include "iceberg/table/boundary.h"
+#include "iceberg/table/history.h"
+#include "pg/catalog/cache.h"
+#include "pg/catalog/changes/deleted.h"
+#include "pg/catalog/key/declared.h"
+#include "pg/catalog/rows/rows.h"
+#include "pg/catalog/store/access.h"
+#include "pg/catalog/tables/tables.h"
+#include "pg/dml/change/followed.h"
+#include "pg/dml/change/rollback.h"
+#include "pg/scan/read/taken.h"
+#include "pg/server/encoding.h"
+#include "pg/server/error.h"
+#include "pg/server/host.h"
+#include "pg/write/locks.h"
+#include "pg/write/witness.h"
+
+PG_FUNCTION_INFO_V1(bifang_guard_deletes);
+PG_FUNCTION_INFO_V1(bifang_guard_log);
+
+static char *
+column_of(const TriggerData *data, HeapTuple tuple, const char *name)
+{
+	TupleDesc desc = RelationGetDescr(data->tg_relation);
+
+	return SPI_getvalue(tuple, desc, SPI_fnumber(desc, name));
+}
+
+static BfStore *
+store_of(const TriggerData *data)
+{
+	return bifang_store_of_row(
+		&(BifangLakeTable){.catalog = column_of(data, data->tg_trigtuple, "catalog_name"),
+						   .ns = column_of(data, data->tg_trigtuple, "table_namespace"),
+						   .name = column_of(data, data->tg_trigtuple, "table_name")});
+}
+
+/* NULL = it is no file here. */
+static const char *
+metadata_of(const TriggerData *data, HeapTuple tuple)
+{
+	const char *location = column_of(data, tuple, "metadata_location");
+
+	return location == NULL ? NULL : bifang_catalog_find_path(location);
+}
+
+static List *
+touched_now(int64 table_id)
+{
+	Snapshot snap = RegisterSnapshot(GetLatestSnapshot());
+	List *touched = bifang_touched(bifang_changes_pending(table_id, snap, false));
+
+	UnregisterSnapshot(snap);
+	return touched;
+}
+
+/* TRUNCATE has no record that copies of single rows could depend on. */
+static bool
+truncates_single_rows(const BifangFollowed *followed)
+{
+	ListCell *lc;
+
+	foreach (lc, followed->displaced)
+	{
+		const BifangDisplaced *d = lfirst(lc);
+
+		if (d->change->kind == BIFANG_CHANGE_TRUNCATE && !bifang_change_drops_file(d->change) &&
+			d->found != NIL)
+			return true;
+	}
+	return false;
+}
+
+/* False: the commit conflicts with a pending change. */
+static bool
+follow_commit(BfStore *store, int64 table_id, const char *old_path, const char *new_path)
+{
+	MemoryContext cxt = CurrentMemoryContext;
+	const BfIceMetadata *old = bifang_lake_table(cxt, store, old_path)->metadata;
+	BfIceSince since = bf_ice_since(bifang_lake_table(cxt, store, new_path)->metadata,
+									BF_ICE_BRANCH_MAIN, bf_ice_head_id(old, BF_ICE_BRANCH_MAIN));
+	BifangFollowing in = {.table_id = table_id, .seen = old->last_sequence_number};
+	BifangFollowed followed;
+	bool fits;
+
+	if (since.whole && (since.effects & ~(uint32) BF_ICE_APPENDS) == 0)
+		return true;
+	(void) bifang_lock_rows(table_id, BIFANG_ROWS_MOVE, true);
+	if (touched_now(table_id) == NIL)
+		return true;
+	/* With another history of main, entries of the log may be Parquet that were not. */
+	if (!since.whole)
+		return false;
+	in.lake = bifang_lake_open(cxt, store, new_path);
+	in.snap = RegisterSnapshot(GetLatestSnapshot());
+	in.changes = bifang_changes_pending(table_id, in.snap, false);
+	followed = bifang_follow(&in);
+	fits = followed.conflict == NULL && !truncates_single_rows(&followed);
+	if (fits)
+		(void) bifang_followed_store(in.lake, &followed);
+	UnregisterSnapshot(in.snap);
+	return fits;
+}
+
+Datum
+bifang_guard_deletes(PG_FUNCTION_ARGS)
+{
+	const TriggerData *data = (TriggerData *) fcinfo->context;
+	const char *old_path;
+	const char *new_path;
+	int64 table_id;
+
+	if (!CALLED_AS_TRIGGER(fcinfo) || !TRIGGER_FIRED_BY_UPDATE(data->tg_event) ||
+		!TRIGGER_FIRED_FOR_ROW(data->tg_event) ||
+		RelationGetRelid(data->tg_relation) != bifang_rows_relid("iceberg_tables"))
+		ereport(ERROR,
+				(errcode(ERRCODE_E_R_I_E_TRIGGER_PROTOCOL_VIOLATED),
+				 errmsg("bifang.guard_deletes() is for updated rows of bifang.iceberg_tables")));
+	table_id = pg_strtoint64(column_of(data, data->tg_trigtuple, "table_id"));
+	if (bifang_lock_rows(table_id, BIFANG_ROWS_MOVE, false) && touched_now(table_id) == NIL)
+		return PointerGetDatum(NULL);
+	old_path = metadata_of(data, data->tg_trigtuple);
+	new_path = metadata_of(data, data->tg_newtuple);
+	if (old_path != NULL &&
+		(new_path == NULL || !follow_commit(store_of(data), table_id, old_path, new_path)))
+		ereport(
+			ERROR,
+			(errcode(ERRCODE_T_R_SERIALIZATION_FAILURE),
+			 errmsg(
+				 "commit to lake table %s.%s conflicts with deletes that are not in the lake yet",
+				 column_of(data, data->tg_trigtuple, "table_namespace"),
+				 column_of(data, data->tg_trigtuple, "table_name")),
+			 errdetail(
+				 "It changes rows that were deleted or updated in PostgreSQL, or sets main back."),
+			 errhint("Run it again after bifang.commit() of the table.")));
+	return PointerGetDatum(NULL);
+}
+
+static void
+check_rollback(const TriggerData *data, BfArena *a, const BfIceMetadata *old,
+			   const BfIceMetadata *next)
+{
+	int64 table_id = pg_strtoint64(column_of(data, data->tg_trigtuple, "table_id"));
+	const char *why;
+	BfIceFork fork;
+	BfError err = {0};
+
+	BIFANG_CHECK(bf_ice_fork(a, old, bf_ice_ref(old, BF_ICE_BRANCH_MAIN), next, &fork, &err), &err);
+	why = bifang_rollback_doubles(table_id, &fork, next->snapshots.current_id);
+	if (why == NULL)
+		why = bifang_rollback_revives(table_id, fork.returned);
+	if (why != NULL)
+		ereport(ERROR,
+				(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+				 errmsg("commit to lake table %s.%s is refused: %s",
+						column_of(data, data->tg_trigtuple, "table_namespace"),
+						column_of(data, data->tg_trigtuple, "table_name"), why),
+				 errdetail("Rows that were deleted or updated in PostgreSQL would be back."),
+				 errhint("Read the old rows with bifang.as_of_snapshot, and write them again.")));
+}
+
+/* What the server can't read, it can't read wrongly; and a table that is damaged may be mended. An
+ * outage of the store is neither. */
+static void
+check_successor(const TriggerData *data, const char *old_path, const char *new_path)
+{
+	BfArena *arena = bifang_arena(CurrentMemoryContext, "their commit", BIFANG_ARENA_MAX_METADATA);
+	BfStore *store = store_of(data);
+	BfIceTable *old, *next;
+	BfError err = {0};
+	BfStatus status = bf_ice_load(arena, store, old_path, NULL, &old, &err);
+
+	if (status == BF_OK)
+		status = bf_ice_load(arena, store, new_path, NULL, &next, &err);
+	if (status == BF_OK)
+		status = bf_ice_check_successor(arena, old->metadata, next->metadata, &err);
+	if (status == BF_ERR_CANCEL || status == BF_ERR_NOMEM || status == BF_ERR_HOST ||
+		(status == BF_ERR_IO && bf_is_uri(old_path)))
+		bifang_report(&err);
+	if (status == BF_ERR_CONFLICT)
+		ereport(ERROR,
+				(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+				 errmsg("commit to lake table %s.%s is refused: %s",
+						column_of(data, data->tg_trigtuple, "table_namespace"),
+						column_of(data, data->tg_trigtuple, "table_name"), bifang_shown(err.text)),
+				 errdetail("Rows that were inserted in PostgreSQL could be lost or doubled."),
+				 errhint("Snapshots can expire after the next bifang.commit() that has rows, or by "
+						 "bifang.expire(). Only PostgreSQL may change the branch \"bifang\" and "
+						 "the properties \"bifang.*\".")));
+	if (status == BF_OK)
+		check_rollback(data, arena, old->metadata, next->metadata);
+	bifang_arena_free(arena);
+}
+
+/* A table is also dropped to be registered elsewhere. */
+static void
+check_drop(const TriggerData *data)
+{
+	int64 table_id = pg_strtoint64(column_of(data, data->tg_trigtuple, "table_id"));
+	const char *path = metadata_of(data, data->tg_trigtuple);
+
+	(void) bifang_lock_table(table_id, BIFANG_TABLE_DROP);
+	if (touched_now(table_id) != NIL)
+		ereport(ERROR, (errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+						errmsg("lake table %s.%s has deletes that are not in the lake yet",
+							   column_of(data, data->tg_trigtuple, "table_namespace"),
+							   column_of(data, data->tg_trigtuple, "table_name")),
+						errhint("Call bifang.commit() first, or use bifang.drop_table().")));
+	bifang_deleted_drop(table_id);
+	bifang_key_forget(table_id);
+	if (path != NULL)
+		bifang_witness_drop(column_of(data, data->tg_trigtuple, "table_uuid"), path);
+}
+
+Datum
+bifang_guard_log(PG_FUNCTION_ARGS)
+{
+	const TriggerData *data = (TriggerData *) fcinfo->context;
+	const char *old_path, *new_path, *previous;
+
+	if (!CALLED_AS_TRIGGER(fcinfo) || TRIGGER_FIRED_BY_INSERT(data->tg_event) ||
+		!TRIGGER_FIRED_FOR_ROW(data->tg_event) ||
+		RelationGetRelid(data->tg_relation) != bifang_rows_relid("iceberg_tables"))
+		ereport(ERROR, (errcode(ERRCODE_E_R_I_E_TRIGGER_PROTOCOL_VIOLATED),
+						errmsg("bifang.guard_log() is for changed rows of bifang.iceberg_tables")));
+	if (TRIGGER_FIRED_BY_DELETE(data->tg_event))
+	{
+		check_drop(data);
+		return PointerGetDatum(NULL);
+	}
+	old_path = metadata_of(data, data->tg_trigtuple);
+	new_path = metadata_of(data, data->tg_newtuple);
+	previous = column_of(data, data->tg_newtuple, "previous_metadata_location");
+	/* Engines say what they build on; who sets the pointer by hand means it. */
+	if (old_path != NULL && new_path != NULL && previous != NULL &&
+		strcmp(previous, column_of(data, data->tg_trigtuple, "metadata_location")) == 0)
+		check_successor(data, old_path, new_path);
+	if (new_path != NULL)
+		bifang_witness(column_of(data, data->tg_trigtuple, "table_uuid"), new_path);
+	return PointerGetDatum(NULL);
+}

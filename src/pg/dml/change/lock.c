@@ -1,0 +1,265 @@
+/*
+ * pg/dml/change/lock.c: see lock.h.
+ *
+ * The server wants each locked row read again, but looks at it only if a row that was joined to it
+ * has changed meanwhile. So the row is left NULL, and is read if the scan is rechecked.
+ */
+#include "pg/dml/change/lock.h"
+
+#include "access/xact.h"
+#include "executor/executor.h"
+#include "miscadmin.h"
+#include "storage/lmgr.h"
+#include "storage/procarray.h"
+#include "utils/memutils.h"
+
+#include "pg/catalog/point.h"
+#include "pg/catalog/changes/row_locks.h"
+#include "pg/dml/change/fetch.h"
+#include "pg/dml/change/taking.h"
+#include "pg/dml/change/turn.h"
+#include "pg/scan/read/ctid.h"
+
+/* Of one table in one statement; in the executor's memory. */
+typedef struct Locker
+{
+	const ForeignScanState *node;
+	int64 table_id;
+	BifangDeleted *deleted;
+	BifangRowLocks *locks;
+	MemoryContext row_cxt;
+	BifangMarker *marker;
+	BifangFetch fetch;
+	bool is_unread; /* the last row that was locked */
+	bool has_warned;
+	bool is_done; /* the statement's turn has ended */
+} Locker;
+
+RowMarkType
+bifangGetForeignRowMarkType(RangeTblEntry *rte, LockClauseStrength strength)
+{
+	BifangOptions o;
+
+	if (strength == LCS_NONE)
+		return ROW_MARK_COPY;
+	bifang_options_get(rte->relid, &o);
+	if (!bifang_table_is_managed(&o))
+		return ROW_MARK_COPY;
+	return strength >= LCS_FORNOKEYUPDATE ? ROW_MARK_EXCLUSIVE : ROW_MARK_SHARE;
+}
+
+/* ---- the scan ---- */
+
+/* NULL: the query asks for no lock. */
+static ExecRowMark *
+mark_of(const ScanState *node)
+{
+	ExecRowMark *mark =
+		ExecFindRowMark(node->ps.state, ((const Scan *) node->ps.plan)->scanrelid, true);
+
+	return mark != NULL && mark->strength != LCS_NONE ? mark : NULL;
+}
+
+static void
+warn_unlocked(Relation rel)
+{
+	ereport(WARNING,
+			(errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
+			 errmsg("rows of foreign table \"%s\" are not locked", RelationGetRelationName(rel)),
+			 errdetail("Only the current rows of a lake table that this database writes can be "
+					   "locked."),
+			 errhint("Use an advisory lock, or name the other tables in FOR UPDATE OF.")));
+}
+
+void
+bifang_lock_warn(const ScanState *node)
+{
+	if (mark_of(node) != NULL && node->ps.state->es_epq_active == NULL)
+		warn_unlocked(node->ss_currentRelation);
+}
+
+bool
+bifang_lock_begin(ForeignScanState *node)
+{
+	EState *estate = node->ss.ps.state;
+	ExecRowMark *mark = mark_of(&node->ss);
+	BifangOptions o;
+	BifangLakeTable row;
+	Locker *l;
+
+	if (mark == NULL || !RowMarkRequiresRowShareLock(mark->markType))
+	{
+		bifang_lock_warn(&node->ss);
+		return false;
+	}
+	/* A recheck sets the plan up a second time. */
+	if (mark->ermExtra != NULL)
+		return true;
+	bifang_options_get(mark->relid, &o);
+	bifang_table_lock(&o, BIFANG_TABLE_WRITE, &row);
+	bifang_turn_begin_statement(&o, row.id, estate->es_snapshot);
+	mark->ermExtra = l = palloc(sizeof *l);
+	*l = (Locker){
+		node, row.id, bifang_deleted_open_to_read(), bifang_row_locks_open(),
+		AllocSetContextCreate(estate->es_query_cxt, "bifang locked row", ALLOCSET_DEFAULT_SIZES)};
+	if (bifang_options_outside(&o))
+	{
+		BifangPoint point;
+
+		bifang_point_open(estate->es_query_cxt, &o, estate->es_snapshot, &point);
+		l->marker = bifang_marker_new(point.table, estate->es_snapshot, NULL, InvalidCommandId);
+	}
+	return true;
+}
+
+static void
+end_turn(Locker *l)
+{
+	if (l->is_done)
+		return;
+	bifang_marker_end(l->marker);
+	bifang_turn_end_statement(l->table_id);
+	l->is_done = true;
+}
+
+void
+bifang_lock_after_last_row(const EState *estate)
+{
+	for (Index i = 0; estate->es_rowmarks != NULL && i < estate->es_range_table_size; i++)
+	{
+		const ExecRowMark *mark = estate->es_rowmarks[i];
+
+		if (mark != NULL && mark->ermExtra != NULL && bifang_table_is_ours(mark->relid))
+			end_turn(mark->ermExtra);
+	}
+}
+
+void
+bifang_lock_end(ForeignScanState *node)
+{
+	const ExecRowMark *mark = mark_of(&node->ss);
+	Locker *l = mark != NULL ? mark->ermExtra : NULL;
+
+	if (l == NULL || l->node != node)
+		return;
+	bifang_fetch_end(&l->fetch);
+	bifang_row_locks_close(l->locks);
+	bifang_deleted_close(l->deleted);
+	end_turn(l);
+}
+
+/* ---- one row ---- */
+
+/* False: *taker has taken or locked the row. */
+static bool
+try_lock(Locker *l, const BifangRowLock *wanted, Snapshot seen, BifangTaker *taker)
+{
+	bool is_free;
+
+	bifang_latch_row(wanted->table_id, wanted->source, wanted->row);
+	is_free = bifang_row_is_free(l->deleted, l->locks, wanted, seen, taker);
+	if (is_free)
+		bifang_row_locks_take(l->locks, wanted);
+	bifang_unlatch_row(wanted->table_id, wanted->source, wanted->row);
+	if (is_free)
+		bifang_marker_add_lock(l->marker, wanted);
+	return is_free;
+}
+
+/* False: the row is skipped. The message is that of heaps. */
+static bool
+wait_for(const ExecRowMark *mark, TransactionId holder)
+{
+	if (mark->waitPolicy == LockWaitBlock)
+		XactLockTableWait(holder, NULL, NULL, XLTW_None);
+	else if (TransactionIdIsInProgress(holder))
+	{
+		if (mark->waitPolicy == LockWaitSkip)
+			return false;
+		ereport(ERROR, (errcode(ERRCODE_LOCK_NOT_AVAILABLE),
+						errmsg("could not obtain lock on row in relation \"%s\"",
+							   RelationGetRelationName(mark->relation))));
+	}
+	return true;
+}
+
+/* Locks the row or its newest version, whose place `wanted` has then. False: there is none. */
+static bool
+lock_newest(const ExecRowMark *mark, Snapshot seen, BifangRowLock *wanted, bool *updated)
+{
+	BifangTaker taker;
+
+	while (!try_lock(mark->ermExtra, wanted, seen, &taker))
+	{
+		CHECK_FOR_INTERRUPTS();
+		if (TransactionIdIsValid(taker.running))
+		{
+			if (!wait_for(mark, taker.running))
+				return false;
+			continue;
+		}
+		if (!taker.own && IsolationUsesXactSnapshot())
+			ereport(ERROR, (errcode(ERRCODE_T_R_SERIALIZATION_FAILURE),
+							errmsg("could not serialize access due to concurrent update")));
+		if (taker.own || taker.ordinal < 0)
+			return false;
+		bifang_taker_successor(&taker, &wanted->source, &wanted->row);
+		*updated = true;
+	}
+	return true;
+}
+
+void
+bifangRefetchForeignRow(EState *estate, ExecRowMark *mark, Datum ctid, TupleTableSlot *slot,
+						bool *updated)
+{
+	Locker *l = mark->ermExtra;
+	BifangRowLock wanted = {l->table_id, .exclusive = mark->markType == ROW_MARK_EXCLUSIVE};
+	BifangSource source;
+	MemoryContext caller;
+	bool found = true;
+
+	Assert(!l->is_done);
+	*updated = false;
+	MemoryContextReset(l->row_cxt);
+	caller = MemoryContextSwitchTo(l->row_cxt);
+	if (bifang_ctid_row((ItemPointer) DatumGetPointer(ctid), &source, &wanted.row))
+	{
+		wanted.source = source.key;
+		found = lock_newest(mark, estate->es_snapshot, &wanted, updated);
+	}
+	else if (!l->has_warned)
+	{
+		l->has_warned = true;
+		warn_unlocked(mark->relation);
+	}
+	l->is_unread = !*updated;
+	if (!found)
+		ExecClearTuple(slot);
+	else if (*updated)
+		bifang_fetch(&l->fetch, estate->es_query_cxt, mark->relation, wanted.source, wanted.row,
+					 slot);
+	else
+		ExecStoreAllNullTuple(slot);
+	slot->tts_tid = *(ItemPointer) DatumGetPointer(ctid);
+	MemoryContextSwitchTo(caller);
+}
+
+bool
+bifangRecheckForeignScan(ForeignScanState *node, TupleTableSlot *slot)
+{
+	const ExecRowMark *mark = mark_of(&node->ss);
+	Locker *l = mark != NULL ? mark->ermExtra : NULL;
+	ItemPointerData ctid = slot->tts_tid;
+
+	if (l == NULL || !l->is_unread)
+		return true;
+	if (!bifang_fetch_seen(mark->relation, node->ss.ps.state->es_snapshot, &ctid, slot))
+		ereport(ERROR, (errcode(ERRCODE_T_R_SERIALIZATION_FAILURE),
+						errmsg("could not serialize access due to concurrent update"),
+						errdetail("A row of \"%s\" cannot be read a second time.",
+								  RelationGetRelationName(mark->relation))));
+	slot->tts_tid = ctid;
+	l->is_unread = false;
+	return true;
+}

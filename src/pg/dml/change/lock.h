@@ -1,0 +1,28 @@
+/*
+ * pg/dml/change/lock.h: SELECT ... FOR UPDATE, FOR SHARE and their relatives; see README.md here.
+ *
+ * The scan gives each row a ctid, as for a DELETE, and the server's LockRows node asks for the
+ * lock. FOR NO KEY UPDATE is taken as FOR UPDATE, and FOR KEY SHARE as FOR SHARE.
+ */
+#ifndef BIFANG_PG_DML_CHANGE_LOCK_H
+#define BIFANG_PG_DML_CHANGE_LOCK_H
+
+#include "postgres.h"
+
+#include "foreign/fdwapi.h"
+
+extern RowMarkType bifangGetForeignRowMarkType(RangeTblEntry *rte, LockClauseStrength strength);
+/* For every scan that runs. Returns whether its rows get locked, and warns if they should but
+ * cannot. */
+extern bool bifang_lock_begin(ForeignScanState *node);
+/* Only that warning, for another kind of scan. */
+extern void bifang_lock_warn(const ScanState *node);
+/* The query has returned its last row, and will lock no more. A driver's portal stays open until
+ * its next statement, and must not keep the worker waiting. */
+extern void bifang_lock_after_last_row(const EState *estate);
+extern void bifang_lock_end(ForeignScanState *node);
+extern void bifangRefetchForeignRow(EState *estate, ExecRowMark *mark, Datum ctid,
+									TupleTableSlot *slot, bool *updated);
+extern bool bifangRecheckForeignScan(ForeignScanState *node, TupleTableSlot *slot);
+
+#endif

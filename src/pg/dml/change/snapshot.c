@@ -1,0 +1,249 @@
+/*
+ * pg/dml/change/snapshot.c: see snapshot.h.
+ *
+ * The executor expects the query's snapshot to be the active one. The caller's entry on that stack
+ * is not ours to replace, so a renewed query has its own pushed around each call of the executor.
+ */
+#include "pg/dml/change/snapshot.h"
+
+#include "access/relation.h"
+#include "access/xact.h"
+#include "executor/executor.h"
+#include "lib/ilist.h"
+#include "utils/snapmgr.h"
+
+#include "pg/catalog/rows/rows.h"
+#include "pg/dml/change/lock.h"
+#include "pg/dml/change/turn.h"
+#include "pg/server/version.h"
+
+/* A query that runs under another snapshot than its caller's. It lives in the executor's memory. */
+typedef struct Renewed
+{
+	dlist_node node;
+	MemoryContextCallback forget;
+	const QueryDesc *query;
+} Renewed;
+
+static dlist_head renewed = DLIST_STATIC_INIT(renewed);
+static ExecutorStart_hook_type next_start;
+static ExecutorRun_hook_type next_run;
+static ExecutorFinish_hook_type next_finish;
+
+/* ---- the tables whose rows a statement changes or locks ---- */
+
+static List *
+add_if_ours(List *relids, const PlannedStmt *statement, int rti)
+{
+	const RangeTblEntry *rte = rt_fetch(rti, statement->rtable);
+
+	return rte->relkind == RELKIND_FOREIGN_TABLE && bifang_table_is_ours(rte->relid)
+			   ? lappend_oid(relids, rte->relid)
+			   : relids;
+}
+
+static List *
+add_targets(List *relids, const PlannedStmt *statement, const Plan *plan)
+{
+	const ModifyTable *modify = (const ModifyTable *) plan;
+	ListCell *lc;
+
+	if (plan == NULL || !IsA(plan, ModifyTable) || modify->operation == CMD_INSERT)
+		return relids;
+	foreach (lc, modify->resultRelations)
+		relids = add_if_ours(relids, statement, lfirst_int(lc));
+	return relids;
+}
+
+/* Data-modifying WITH queries are among the subplans. */
+static List *
+targets_of(const PlannedStmt *statement)
+{
+	List *relids = add_targets(NIL, statement, statement->planTree);
+	ListCell *lc;
+
+	foreach (lc, statement->subplans)
+		relids = add_targets(relids, statement, lfirst(lc));
+	foreach (lc, statement->rowMarks)
+		if (RowMarkRequiresRowShareLock(lfirst_node(PlanRowMark, lc)->markType))
+			relids = add_if_ours(relids, statement, (int) lfirst_node(PlanRowMark, lc)->rti);
+	return relids;
+}
+
+static bool
+has_rules_for_changes(Oid relid)
+{
+	Relation rel = relation_open(relid, AccessShareLock);
+	bool found = false;
+
+	for (int i = 0; rel->rd_rules != NULL && i < rel->rd_rules->numLocks; i++)
+		found |= rel->rd_rules->rules[i]->event != CMD_SELECT;
+	relation_close(rel, AccessShareLock);
+	return found;
+}
+
+static bool
+may_come_from_rule(const PlannedStmt *statement)
+{
+	ListCell *lc;
+
+	foreach (lc, statement->rtable)
+	{
+		const RangeTblEntry *rte = lfirst(lc);
+
+		if (OidIsValid(rte->relid) && has_rules_for_changes(rte->relid))
+			return true;
+	}
+	return false;
+}
+
+/* Fills in the lake tables' ids and returns their number. *usable: no row has moved. */
+static int
+take_turns(const List *relids, Snapshot snap, int64 *table_ids, bool *usable)
+{
+	int n = 0;
+	ListCell *lc;
+
+	*usable = true;
+	foreach (lc, relids)
+	{
+		BifangOptions o;
+		BifangLakeTable row;
+
+		bifang_options_get(lfirst_oid(lc), &o);
+		if (!bifang_table_is_managed(&o))
+			continue;
+		bifang_table_lock(&o, BIFANG_TABLE_WRITE, &row);
+		*usable &= bifang_turn_to_change(&o, row.id, snap);
+		table_ids[n++] = row.id;
+	}
+	return n;
+}
+
+/* ---- renewed queries ---- */
+
+static void
+forget(void *arg)
+{
+	dlist_delete(&((Renewed *) arg)->node);
+}
+
+static void
+remember(const QueryDesc *query)
+{
+	Renewed *r = MemoryContextAlloc(query->estate->es_query_cxt, sizeof *r);
+
+	*r = (Renewed){.forget = {.func = forget, .arg = r}, .query = query};
+	dlist_push_head(&renewed, &r->node);
+	MemoryContextRegisterResetCallback(query->estate->es_query_cxt, &r->forget);
+}
+
+/* True: the caller pops it again. An abort pops it too. */
+static bool
+push_if_renewed(const QueryDesc *query)
+{
+	dlist_iter it;
+
+	dlist_foreach(it, &renewed)
+	{
+		if (dlist_container(Renewed, node, it.cur)->query != query)
+			continue;
+		PushActiveSnapshot(query->snapshot);
+		return true;
+	}
+	return false;
+}
+
+/* ---- hooks ---- */
+
+static void
+start_next(QueryDesc *query, int eflags)
+{
+	(next_start != NULL ? next_start : standard_ExecutorStart)(query, eflags);
+}
+
+static void
+start_renewed(QueryDesc *query, int eflags)
+{
+	Snapshot old = query->snapshot;
+
+	if (IsolationUsesXactSnapshot() || may_come_from_rule(query->plannedstmt))
+		bifang_rows_refuse();
+	query->snapshot = RegisterSnapshot(GetTransactionSnapshot());
+	UnregisterSnapshot(old);
+	PushActiveSnapshot(query->snapshot);
+	start_next(query, eflags);
+	PopActiveSnapshot();
+	remember(query);
+}
+
+static void
+start(QueryDesc *query, int eflags)
+{
+	bool changes =
+		(query->plannedstmt->resultRelations != NIL || query->plannedstmt->rowMarks != NIL) &&
+		!XactReadOnly && (eflags & EXEC_FLAG_EXPLAIN_ONLY) == 0;
+	List *relids = changes ? targets_of(query->plannedstmt) : NIL;
+	int64 *table_ids;
+	bool usable;
+	int n;
+
+	if (relids == NIL)
+	{
+		start_next(query, eflags);
+		return;
+	}
+	table_ids = palloc((Size) list_length(relids) * sizeof *table_ids);
+	n = take_turns(relids, query->snapshot, table_ids, &usable);
+	if (usable)
+		start_next(query, eflags);
+	else
+		start_renewed(query, eflags);
+	/* The executor's nodes hold the turns from here on. */
+	while (n > 0)
+		bifang_turn_end_statement(table_ids[--n]);
+	pfree(table_ids);
+	list_free(relids);
+}
+
+/* After a run for `count` rows. WITH may go on in ExecutorFinish, and a cursor may scroll back. */
+static bool
+is_exhausted(const QueryDesc *query, ScanDirection direction, uint64 count)
+{
+	return query->operation == CMD_SELECT && !query->plannedstmt->hasModifyingCTE &&
+		   (query->estate->es_top_eflags & (EXEC_FLAG_REWIND | EXEC_FLAG_BACKWARD)) == 0 &&
+		   ScanDirectionIsForward(direction) && (count == 0 || query->estate->es_processed < count);
+}
+
+static void
+run(QueryDesc *query, BIFANG_RUN_PARAMETERS)
+{
+	bool pushed = push_if_renewed(query);
+
+	(next_run != NULL ? next_run : standard_ExecutorRun)(query, BIFANG_RUN_ARGUMENTS);
+	if (pushed)
+		PopActiveSnapshot();
+	if (query->plannedstmt->rowMarks != NIL && is_exhausted(query, direction, count))
+		bifang_lock_after_last_row(query->estate);
+}
+
+static void
+finish(QueryDesc *query)
+{
+	bool pushed = push_if_renewed(query);
+
+	(next_finish != NULL ? next_finish : standard_ExecutorFinish)(query);
+	if (pushed)
+		PopActiveSnapshot();
+}
+
+void
+bifang_snapshot_hooks_init(void)
+{
+	next_start = ExecutorStart_hook;
+	ExecutorStart_hook = start;
+	next_run = ExecutorRun_hook;
+	ExecutorRun_hook = run;
+	next_finish = ExecutorFinish_hook;
+	ExecutorFinish_hook = finish;
+}

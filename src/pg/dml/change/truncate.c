@@ -1,0 +1,254 @@
+/*
+ * pg/dml/change/truncate.c: TRUNCATE: one change for each file and ledger, and no row is read.
+ */
+#include "pg/catalog/key/declared.h"
+#include "pg/catalog/key/runs.h"
+#include "pg/dml/change/change.h"
+
+#include "access/xact.h"
+#include "miscadmin.h"
+#include "utils/memutils.h"
+#include "utils/snapmgr.h"
+
+#include "iceberg/commit/commit.h"
+#include "pg/catalog/cache.h"
+#include "pg/catalog/position.h"
+#include "pg/catalog/rows/rows.h"
+#include "pg/dml/change/followed.h"
+#include "pg/dml/change/marker.h"
+#include "pg/dml/change/turn.h"
+#include "pg/commit/catalogs.h"
+#include "pg/scan/read/lost_vector.h"
+#include "pg/server/error.h"
+#include "pg/server/host.h"
+#include "pg/write/modify.h"
+
+typedef struct Truncate
+{
+	BifangTable t;
+	const BfIcePlan *plan;
+	Snapshot snap;
+	List *touched;
+	BifangTaken *taken;
+	BifangMarker *marker;
+	BifangChange change; /* the last one */
+} Truncate;
+
+static void
+record(Truncate *x, BifangSource source, int64 end_entry, BfView detail)
+{
+	x->change.source = source;
+	x->change.end_entry = end_entry;
+	x->change.detail = detail;
+	bifang_changes_insert(&x->change, GetCurrentCommandId(true));
+	bifang_marker_add_change(x->marker, &x->change);
+}
+
+static void
+truncate_files(Truncate *x)
+{
+	BfError err = {0};
+
+	for (int32 i = 0; i < x->plan->n_files; i++)
+	{
+		BifangSource source = bifang_source_of_file(x->t.ice, x->plan->files[i].path);
+		const BifangTouched *before = bifang_touched_find(x->touched, source);
+
+		CHECK_FOR_INTERRUPTS();
+		if (x->plan->files[i].logical || (before != NULL && before->truncated != NULL))
+			continue;
+		BIFANG_CHECK(bf_ice_can_delete(x->t.ice->metadata, &x->plan->files[i], &err), &err);
+		record(x, source, 0, (BfView){NULL, 0});
+	}
+}
+
+/* The entries that are rows of the table now. `known` stands in for a vector that is lost. */
+static void
+rows_of_ledger(Truncate *x, const BifangLedger *l, const BfRows *known, BfRows *out)
+{
+	BfArena *a = out->arena;
+	BfRange whole = {0, l->end_entry - 1};
+	BfRangeSet left = {1, &whole};
+	BfRangeSet lost = bifang_ledger_lost(a, l);
+	const BifangTouched *pending = bifang_touched_find(x->touched, (BifangSource){l->id, NULL});
+	const BfDeletes *deletes;
+	BfRows deleted;
+	BfError err = {0};
+
+	Assert(l->end_entry > 0);
+	BIFANG_CHECK(bf_rangeset_subtract(a, &left, &lost, &left, &err), &err);
+	BIFANG_CHECK(bf_rangeset_subtract(a, &left, bf_coverage_of(&x->plan->covered_parquet, l->id),
+									  &left, &err),
+				 &err);
+	bf_rows_init(&deleted, a);
+	if (known != NULL)
+	{
+		BIFANG_CHECK(bf_rows_add_all(&deleted, known, &err), &err);
+		if (pending != NULL)
+			BIFANG_CHECK(bf_rows_add_all(&deleted, bifang_touched_rows(a, pending, x->snap), &err),
+						 &err);
+	}
+	else if (left.n > 0 && (deletes = bifang_taken_of_ledger(x->taken, l->id)) != NULL)
+		BIFANG_CHECK(bf_deletes_rows(deletes, &deleted, &err), &err);
+	for (int32 i = 0; i < left.n; i++)
+		for (int64 entry = left.ranges[i].first; entry <= left.ranges[i].last; entry++)
+		{
+			CHECK_FOR_INTERRUPTS();
+			if (!bf_rows_has(&deleted, (uint64) entry))
+				BIFANG_CHECK(bf_rows_add(out, (uint64) entry, &err), &err);
+		}
+}
+
+static void
+truncate_ledger(Truncate *x, const BifangLedger *l)
+{
+	BfArena *a = bifang_arena(CurrentMemoryContext, "truncated entries", BIFANG_ARENA_MAX_METADATA);
+	const BfRows *known = l->state == BIFANG_LEDGER_TRIMMED
+							  ? NULL
+							  : bifang_lost_vector_rows(a, x->t.ice, l->table_id, l->id, x->snap);
+	BfRows rows;
+	BfBuffer *bytes;
+	BfError err = {0};
+
+	bf_rows_init(&rows, a);
+	rows_of_ledger(x, l, known, &rows);
+	BIFANG_CHECK(bf_buffer_new(a, MaxAllocSize, &bytes, &err), &err);
+	BIFANG_CHECK(bf_rows_write(&rows, bytes, &err), &err);
+	/* The next commit then replaces a vector that is lost. */
+	if (rows.n > 0 || known != NULL)
+		record(x, (BifangSource){l->id, NULL}, l->end_entry,
+			   (BfView){bytes->data, (uint32) bytes->len});
+	bifang_arena_free(a);
+}
+
+static const char *
+position_under(const BifangTable *t, Snapshot snap)
+{
+	BifangOptions o = t->options;
+	BifangPoint point;
+	BfPosition position;
+
+	snap = RegisterSnapshot(snap);
+	o.time_travel = false;
+	bifang_point_open(CurrentMemoryContext, &o, snap, &point);
+	position = bifang_position_now(&o, &point, snap);
+	UnregisterSnapshot(snap);
+	return bifang_position_text(&position, 1);
+}
+
+/* All rows are to go, so the transaction has to see all that has happened to the table. */
+static void
+lock_alone(Oid relid, BifangTable *t)
+{
+	BfError err = {0};
+
+	bifang_options_get(relid, &t->options);
+	bifang_table_check_managed(&t->options, "truncate");
+	bifang_modify_check_writable(&t->options, "truncate");
+	bifang_options_check_write(&t->options);
+	bifang_catalog_check_adopted();
+	bifang_table_open_locked(t, BIFANG_TABLE_DROP, CurrentMemoryContext);
+	BIFANG_CHECK(bf_ice_can_commit(t->ice, &err), &err);
+	bifang_catalog_check_commits(&t->options, t->ice->metadata);
+	if (bifang_modify_is_running(t->row.id))
+		ereport(ERROR, (errcode(ERRCODE_OBJECT_IN_USE),
+						errmsg("a running statement of this session is writing to lake table %s.%s",
+							   t->row.ns, t->row.name)));
+	(void) bifang_lock_rows(t->row.id, BIFANG_ROWS_CHANGE, true);
+	if (IsolationUsesXactSnapshot() && strcmp(position_under(t, GetTransactionSnapshot()),
+											  position_under(t, GetLatestSnapshot())) != 0)
+		bifang_rows_refuse();
+}
+
+/* The table becomes the one with the commits of an outside catalog's other writers. */
+static const BifangLake *
+open_lake(BifangTable *t, Snapshot snap)
+{
+	const BifangLake *lake = bifang_lake_open(CurrentMemoryContext, t->ice->location.store,
+											  bifang_metadata_path(&t->options, snap));
+
+	t->ice = lake->table;
+	return lake;
+}
+
+/* TRUNCATE leaves out the rows that earlier changes have taken of a file, so displaced rows get
+ * their copies first. No pointer moves, so sessions may overlook those copies. That is harmless
+ * only because TRUNCATE records the same files and entries as without them. */
+static void
+place_displaced(const BifangTable *t, const BifangLake *lake, Snapshot snap)
+{
+	const BifangFollowing in = {lake,	   t->options.relid,
+								t->row.id, bifang_changes_pending(t->row.id, snap, false),
+								snap,	   -1};
+	BifangFollowed followed = bifang_follow(&in);
+	ListCell *lc;
+
+	foreach (lc, followed.displaced)
+		if (((const BifangDisplaced *) lfirst(lc))->found == NIL)
+			followed.displaced = foreach_delete_current(followed.displaced, lc);
+	if (followed.conflict == NULL)
+		(void) bifang_followed_store(lake, &followed);
+}
+
+static void
+empty_key_index(const Truncate *x)
+{
+	BifangKey key;
+
+	if (!bifang_key_find(x->t.row.id, SnapshotSelf, &key))
+		return;
+	bifang_key_entries_drop(key.table_id);
+	bifang_key_runs_drop(key.table_id);
+	if (bifang_key_resolve(&key, x->t.ice->schema))
+		bifang_key_state_set(&key, &x->plan->covered_parquet);
+}
+
+static void
+truncate_table(Oid relid)
+{
+	Truncate x = {.change.kind = BIFANG_CHANGE_TRUNCATE};
+	const BifangLake *lake;
+	Snapshot snap;
+	ListCell *lc;
+
+	lock_alone(relid, &x.t);
+	snap = RegisterSnapshot(bifang_work_snapshot());
+	bifang_table_open(relid, snap, CurrentMemoryContext, &x.t);
+	Assert(bifang_table_is_locked(x.t.row.id, BIFANG_TABLE_DROP));
+	lake = open_lake(&x.t, snap);
+	x.plan = lake->plan;
+	x.snap = snap;
+	x.touched = bifang_touched(bifang_changes_pending(x.t.row.id, snap, false));
+	x.taken = bifang_taken_new(CurrentMemoryContext, x.t.ice, NULL, x.touched, snap);
+	if (bifang_options_outside(&x.t.options))
+		place_displaced(&x.t, lake, snap);
+	x.change.table_id = x.t.row.id;
+	x.change.lane = bifang_turn_lane(x.t.row.id);
+	x.change.snapshot_id = bifang_change_seen(x.t.ice->metadata);
+	x.marker = bifang_marker_new(x.t.ice, snap, NULL, GetCurrentCommandId(true));
+	truncate_files(&x);
+	bifang_marker_end(x.marker);
+	foreach (lc, bifang_catalog_ledgers(x.t.row.id, snap))
+		if (((BifangLedger *) lfirst(lc))->end_entry > 0)
+			truncate_ledger(&x, lfirst(lc));
+	UnregisterSnapshot(snap);
+	CommandCounterIncrement();
+	empty_key_index(&x);
+}
+
+void
+bifangExecForeignTruncate(List *rels, DropBehavior behavior, bool restart_seqs)
+{
+	MemoryContext cxt =
+		AllocSetContextCreate(CurrentMemoryContext, "bifang truncate", ALLOCSET_DEFAULT_SIZES);
+	MemoryContext caller = MemoryContextSwitchTo(cxt);
+	ListCell *lc;
+
+	foreach (lc, rels)
+	{
+		truncate_table(RelationGetRelid((Relation) lfirst(lc)));
+		MemoryContextReset(cxt);
+	}
+	MemoryContextSwitchTo(caller);
+	MemoryContextDelete(cxt);
+}

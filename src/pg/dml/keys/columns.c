@@ -1,0 +1,101 @@
+/*
+ * pg/dml/keys/columns.c: see columns.h.
+ */
+#include "pg/dml/keys/columns.h"
+
+#include "catalog/pg_type.h"
+#include "utils/builtins.h"
+#include "utils/lsyscache.h"
+#include "utils/snapmgr.h"
+
+#include "pg/server/encoding.h"
+
+void
+bifang_keys_adopt(const BifangTable *t)
+{
+	BfIceIdentifier is;
+	BifangKey key;
+
+	if (t->options.primary_key == NULL || bifang_key_find(t->row.id, SnapshotSelf, &key))
+		return;
+	is = bf_ice_identifier(t->ice->metadata);
+	if (bifang_key_text(&is, t->ice->schema) == NULL)
+		return;
+	(void) bifang_lock_table(t->row.id, BIFANG_TABLE_DROP);
+	if (!bifang_key_find(t->row.id, SnapshotSelf, &key))
+		bifang_key_declare(t->row.id, &is);
+}
+
+/* The option without a row is left by a restore of the schema alone, followed by recover(). */
+bool
+bifang_keys_of_table(const BifangTable *t, BifangKey *out)
+{
+	if (!bifang_key_find(t->row.id, SnapshotSelf, out))
+	{
+		bifang_keys_adopt(t);
+		if (t->options.primary_key == NULL || !bifang_key_find(t->row.id, SnapshotSelf, out))
+			return false;
+	}
+	if (!bifang_key_resolve(out, t->ice->schema))
+		bifang_key_refuse_lost(t->row.ns, t->row.name);
+	return true;
+}
+
+AttrNumber
+bifang_keys_need_column(Relation rel, const BfField *field)
+{
+	AttrNumber attnum = bifang_key_column(rel, field);
+
+	if (attnum != InvalidAttrNumber)
+		return attnum;
+	ereport(ERROR, (errcode(ERRCODE_UNDEFINED_COLUMN),
+					errmsg("foreign table \"%s\" lacks column \"%s\" of the primary key",
+						   RelationGetRelationName(rel), bifang_shown(field->name))));
+}
+
+static bool
+is_equal_as_stored(Oid typid, int32 typmod, BfType stored)
+{
+	switch (typid)
+	{
+		case TEXTOID:
+		case VARCHAROID: return true;
+		case BPCHAROID: return typmod >= 0;
+		case BOOLOID:
+		case INT2OID:
+		case INT4OID:
+		case INT8OID:
+		case NUMERICOID:
+		case DATEOID:
+		case TIMEOID:
+		case TIMESTAMPOID:
+		case TIMESTAMPTZOID: return stored.kind != BF_KIND_STRING;
+		case BYTEAOID:
+		case OIDOID:
+		case UUIDOID: return true;
+		default: return type_is_enum(typid);
+	}
+}
+
+void
+bifang_keys_check_column(Relation rel, AttrNumber attnum, const BfField *field)
+{
+	Form_pg_attribute att = TupleDescAttr(RelationGetDescr(rel), attnum - 1);
+	int32 typmod = att->atttypmod;
+	Oid typid = getBaseTypeAndTypmod(att->atttypid, &typmod);
+
+	if (!bf_pk_takes(field->type) || !is_equal_as_stored(typid, typmod, field->type))
+		ereport(
+			ERROR,
+			(errcode(ERRCODE_DATATYPE_MISMATCH),
+			 errmsg("column \"%s\" of type %s cannot be part of a primary key",
+					NameStr(att->attname), format_type_with_typemod(att->atttypid, att->atttypmod)),
+			 errhint("Use an integer, numeric with at most 38 digits, boolean, date, time, "
+					 "timestamp, text, bytea, uuid or an enum.")));
+	if (OidIsValid(att->attcollation) && !get_collation_isdeterministic(att->attcollation))
+		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
+						errmsg("column \"%s\" of a primary key cannot have a nondeterministic "
+							   "collation",
+							   NameStr(att->attname)),
+						errdetail("Keys of lake tables are compared by their bytes.")));
+}

@@ -1,0 +1,162 @@
+/*
+ * pg/dml/keys/duplicates.c: see duplicates.h.
+ */
+#include "pg/dml/keys/duplicates.h"
+
+#include "access/xact.h"
+#include "common/hashfn.h"
+#include "storage/lmgr.h"
+#include "utils/memutils.h"
+#include "utils/snapmgr.h"
+
+#include "iceberg/spec/shared.h"
+#include "pg/catalog/key/declared.h"
+#include "pg/dml/change/taking.h"
+#include "pg/dml/change/turn.h"
+#include "pg/dml/keys/build.h"
+#include "pg/dml/keys/rows.h"
+#include "pg/scan/read/ledger_rows.h"
+#include "pg/server/host.h"
+#include "pg/write/locks.h"
+
+typedef struct Search
+{
+	BifangKeyIndex *index;
+	BifangTaking taking;
+	MemoryContext key_cxt;
+	int64 n_deleted;
+} Search;
+
+/* A compaction's files do not count, because they have other engines' rows too. */
+static bool
+is_undelivered(const BifangKeyIndex *x, int32 file)
+{
+	const BfIceMetadata *m = x->lake->table->metadata;
+	const BfIceDataFile *f = &x->lake->plan->files[file];
+	const BfIceSnapshot *s = f->logical ? NULL : bf_ice_snapshot(m, f->snapshot_id);
+
+	return s != NULL && !bf_ice_is_foreign(s) && s->sequence_number > bf_ice_local_sequence(m) &&
+		   s->operation != NULL && strcmp(s->operation, "replace") != 0;
+}
+
+static int64
+time_of_entry(const BifangKeyIndex *x, const BifangKeyPlace *p)
+{
+	BfArena *a = bifang_arena(CurrentMemoryContext, "time of a row", BIFANG_ARENA_MAX_SCAN);
+	const BfProjection nothing = {.schema = x->lake->table->schema, .want_entry = true};
+	const BfRangeSet one = {1, &(BfRange){p->row, p->row}};
+	const BifangLedger *l = bifang_catalog_ledger(p->source.key, x->snap);
+	const BfBatch *batch;
+	BfReader *reader;
+	BfError err = {0};
+
+	/* The row has come since the snapshot. */
+	if (l == NULL || p->row >= l->end_entry)
+		return PG_INT64_MAX;
+	BIFANG_CHECK(
+		bifang_ledger_rows(a, x->relid, x->lake->table, l, x->snap, &one, &nothing, &reader, &err),
+		&err);
+	BIFANG_CHECK(reader->next(reader, &batch, &err), &err);
+	return batch != NULL ? batch->timestamp[bf_batch_next(batch, 0)] : 0;
+}
+
+/* Both are rows that were written here. */
+static bool
+is_newer(const BifangKeyIndex *x, const BifangKeyPlace *p, const BifangKeyPlace *than)
+{
+	const BfIceDataFile *files = x->lake->plan->files;
+	int64 later;
+
+	if (p->source.key == than->source.key)
+		return p->row > than->row;
+	if ((p->file < 0) != (than->file < 0))
+		return p->file < 0;
+	if (p->file >= 0)
+		return files[p->file].sequence_number > files[than->file].sequence_number;
+	later = time_of_entry(x, p) - time_of_entry(x, than);
+	return later != 0 ? later > 0 : p->source.key > than->source.key;
+}
+
+/* Returns a transaction that has to end before the next try; else invalid. */
+static TransactionId
+keep_newest(Search *s, const BfPkKey *key)
+{
+	const BifangKeyPlace *kept = NULL;
+	List *rows = NIL;
+	ListCell *lc;
+
+	foreach (lc, bifang_key_index_find(s->index, key))
+	{
+		BifangKeyPlace *p = lfirst(lc);
+
+		if (TransactionIdIsValid(p->running))
+			return p->running;
+		if (p->fate != BIFANG_ROW_THERE || p->source.key == BIFANG_KEY_UNPLACED)
+			continue;
+		rows = lappend(rows, p);
+		if ((p->file < 0 || is_undelivered(s->index, p->file)) &&
+			(kept == NULL || is_newer(s->index, p, kept)))
+			kept = p;
+	}
+	foreach (lc, kept != NULL ? rows : NIL)
+	{
+		const BifangKeyPlace *p = lfirst(lc);
+		BifangTaker taker;
+
+		if (p->source.key == kept->source.key && p->row == kept->row)
+			continue;
+		bifang_taking_open(&s->taking);
+		if (bifang_taking_try(&s->taking, p->source, p->row, -1, s->index->snap, &taker))
+			s->n_deleted++;
+		else if (TransactionIdIsValid(taker.running))
+			return taker.running;
+	}
+	return InvalidTransactionId;
+}
+
+static void
+visit_key(void *arg, const BfPkKey *key, int64 ledger_id, int64 row)
+{
+	Search *s = arg;
+	MemoryContext caller = MemoryContextSwitchTo(s->key_cxt);
+	const uint32 hash = hash_bytes(key->bytes, key->len);
+	TransactionId running;
+
+	do
+	{
+		bifang_latch_key(s->index->key.table_id, hash);
+		running = keep_newest(s, key);
+		bifang_unlatch_key(s->index->key.table_id, hash);
+		if (TransactionIdIsValid(running))
+			XactLockTableWait(running, NULL, NULL, XLTW_None);
+	} while (TransactionIdIsValid(running));
+	MemoryContextSwitchTo(caller);
+	MemoryContextReset(s->key_cxt);
+}
+
+int64
+bifang_keys_delete_duplicates(const BifangOptions *o, int64 table_id)
+{
+	Search s = {.taking = {.like.table_id = table_id, .cxt = CurrentMemoryContext}};
+	BifangKey key;
+
+	if (!bifang_key_find(table_id, SnapshotSelf, &key))
+		return 0;
+	bifang_turn_to_look(o, table_id);
+	s.index = bifang_keys_complete(o, &key);
+	s.key_cxt = AllocSetContextCreate(CurrentMemoryContext, "bifang key", ALLOCSET_DEFAULT_SIZES);
+	s.taking.cid = GetCurrentCommandId(true);
+	s.taking.like.snapshot_id = bifang_change_seen(s.index->lake->table->metadata);
+	s.taking.marker = bifang_marker_new(s.index->lake->table, s.index->snap, NULL, s.taking.cid);
+	bifang_key_index_begin(s.index, true);
+	bifang_keys_visit_log(s.index, 0, visit_key, &s);
+	for (int32 i = 0; i < s.index->lake->plan->n_files; i++)
+		if (is_undelivered(s.index, i))
+			bifang_keys_visit_file(s.index, i, visit_key, &s);
+	bifang_key_index_end(s.index);
+	bifang_taking_end(&s.taking);
+	UnregisterSnapshot(s.index->snap);
+	bifang_turn_end_look(table_id, s.taking.deleted != NULL);
+	CommandCounterIncrement();
+	return s.n_deleted;
+}

@@ -1,0 +1,25 @@
+/*
+ * pg/dml/keys/load.h: the primary key of a direct load.
+ *
+ * The keys are checked when the load's files are complete, as a deferred constraint would be.
+ *
+ *   1. They are read back, sorted, and stored as a run. Neighbours must differ.
+ *   2. The run is announced. From now on every writer searches it, and waits for this transaction.
+ *   3. Each key is searched under its lock, which finds the writers that came before.
+ */
+#ifndef BIFANG_PG_DML_KEYS_LOAD_H
+#define BIFANG_PG_DML_KEYS_LOAD_H
+
+#include "postgres.h"
+
+#include "pg/catalog/key/declared.h"
+#include "pg/catalog/log/ledgers.h"
+#include "pg/write/modify.h"
+
+/* May wait for other writers. Raises for a key that exists or is NULL. */
+extern void bifang_keys_load(const BifangLoadSpec *spec, const BifangLedger *ledger);
+/* Raises for the row: for a NULL in its key, or else as a duplicate. */
+extern void bifang_keys_refuse_loaded(const BifangLoadSpec *spec, const BifangKey *key,
+									  const BfIceTable *t, const BifangLedger *ledger, int64 entry);
+
+#endif

@@ -1,0 +1,25 @@
+/*
+ * pg/dml/keys/rights.h: who may replace rows by their key, and who is told a key that exists.
+ */
+#ifndef BIFANG_PG_DML_KEYS_RIGHTS_H
+#define BIFANG_PG_DML_KEYS_RIGHTS_H
+
+#include "postgres.h"
+
+#include "nodes/execnodes.h"
+
+#include "pg/catalog/key/declared.h"
+#include "pg/server/error.h"
+#include "pg/write/binding.h"
+
+/* An INSERT that replaces rows needs the UPDATE privilege on the table that it names. It is refused
+ * under row-level security, because no policy is applied to the old row. */
+extern void bifang_keys_check_may_replace(EState *estate, ResultRelInfo *rri);
+
+/* Raises 23505. As for a heap, it shows the values only to a user who may read their columns. */
+extern void
+bifang_keys_refuse_duplicate(ResultRelInfo *rri, const BifangBinding *to, const BifangKey *key,
+							 const TupleTableSlot *slot) BIFANG_NORETURN;
+extern void bifang_keys_refuse_null(ResultRelInfo *rri, AttrNumber attnum) BIFANG_NORETURN;
+
+#endif

@@ -1,0 +1,113 @@
+/*
+ * pg/dml/keys/rows.c: see rows.h.
+ */
+#include "pg/dml/keys/rows.h"
+
+#include "miscadmin.h"
+
+#include "pg/catalog/log/ledgers.h"
+#include "pg/catalog/store/access.h"
+#include "pg/scan/read/inside.h"
+#include "pg/scan/read/taken.h"
+#include "pg/scan/read/ledger_rows.h"
+#include "pg/server/host.h"
+#include "scan/data_file.h"
+
+static BfProjection
+key_columns(const BifangKeyIndex *x)
+{
+	return (BfProjection){x->lake->table->schema, x->key.fields, x->key.is.n, true};
+}
+
+static void
+visit_rows(const BifangKeyIndex *x, BfReader *reader, int64 ledger_id, BifangKeyVisit visit,
+		   void *arg)
+{
+	const BfBatch *batch;
+	BfError err = {0};
+	BfPkKey key;
+
+	for (int64 position = 0;; position += batch->n_rows)
+	{
+		CHECK_FOR_INTERRUPTS();
+		BIFANG_CHECK(reader->next(reader, &batch, &err), &err);
+		if (batch == NULL)
+			return;
+		for (int32 row = bf_batch_next(batch, 0); row >= 0; row = bf_batch_next(batch, row + 1))
+			if (bifang_key_of_row(&x->key, batch->cols, row, &key))
+				visit(arg, &key, ledger_id, ledger_id != 0 ? batch->entry[row] : position + row);
+	}
+}
+
+void
+bifang_keys_visit_file(const BifangKeyIndex *x, int32 file, BifangKeyVisit visit, void *arg)
+{
+	BfArena *a = bifang_arena(CurrentMemoryContext, "keys of a file", BIFANG_ARENA_MAX_SCAN);
+	const BfIceDataFile *f = &x->lake->plan->files[file];
+	const BfProjection columns = key_columns(x);
+	BfReader *reader;
+	BfError err = {0};
+
+	bifang_check_inside(x->relid, x->lake->table, f);
+	BIFANG_CHECK(bf_scan_data_file(a, x->lake->table, f, &columns, &reader, &err), &err);
+	visit_rows(x, reader, 0, visit, arg);
+	bifang_arena_free(a);
+}
+
+static BfRangeSet
+rows_in_log(BfArena *a, const BifangKeyIndex *x, const BifangLedger *l, const List *touched)
+{
+	const BifangTouched *changed = bifang_touched_find(touched, (BifangSource){l->id, NULL});
+	BfRange all = {changed != NULL && changed->truncated != NULL ? changed->truncated->end_entry
+																 : 0,
+				   l->end_entry - 1};
+	BfRangeSet left = {all.first <= all.last, &all};
+	BfRangeSet lost = bifang_ledger_lost(a, l);
+	BfError err = {0};
+
+	BIFANG_CHECK(bf_rangeset_make(a, &all, left.n, &left, &err), &err);
+	BIFANG_CHECK(bf_rangeset_subtract(a, &left, &lost, &left, &err), &err);
+	BIFANG_CHECK(bf_rangeset_subtract(
+					 a, &left, bf_coverage_of(&x->lake->plan->covered_parquet, l->id), &left, &err),
+				 &err);
+	return left;
+}
+
+static void
+visit_ledger(const BifangKeyIndex *x, const BifangLedger *l, const List *touched,
+			 BifangKeyVisit visit, void *arg)
+{
+	BfArena *a = bifang_arena(CurrentMemoryContext, "keys of a ledger", BIFANG_ARENA_MAX_SCAN);
+	const BfRangeSet ranges = rows_in_log(a, x, l, touched);
+	const BfProjection columns = key_columns(x);
+	BfReader *reader;
+	BfError err = {0};
+
+	if (ranges.n > 0)
+	{
+		BIFANG_CHECK(bifang_ledger_rows(a, x->relid, x->lake->table, l, x->snap, &ranges, &columns,
+										&reader, &err),
+					 &err);
+		visit_rows(x, reader, l->id, visit, arg);
+	}
+	bifang_arena_free(a);
+}
+
+void
+bifang_keys_visit_load(const BifangKeyIndex *x, const BifangLedger *l, BifangKeyVisit visit,
+					   void *arg)
+{
+	visit_ledger(x, l, NIL, visit, arg);
+}
+
+void
+bifang_keys_visit_log(const BifangKeyIndex *x, int64 except, BifangKeyVisit visit, void *arg)
+{
+	List *ledgers = bifang_catalog_ledgers(x->key.table_id, x->snap);
+	List *touched = bifang_touched(bifang_changes_pending(x->key.table_id, x->snap, false));
+	ListCell *lc;
+
+	foreach (lc, ledgers)
+		if (((const BifangLedger *) lfirst(lc))->id != except)
+			visit_ledger(x, lfirst(lc), touched, visit, arg);
+}

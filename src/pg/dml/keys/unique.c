@@ -1,0 +1,561 @@
+/*
+ * pg/dml/keys/unique.c: see unique.h.
+ *
+ * An entry names the place of its row, which is still in the statement's buffer. Without partitions
+ * that place is known beforehand. With partitions the buffer is regrouped when it is written out,
+ * so the key is first claimed by an entry without a place, which is replaced then.
+ *
+ * Removed entries stay in the B-tree while their transaction runs, and a search passes them all. So
+ * a statement remembers the newest entry of each key that it repeats.
+ */
+#include "pg/dml/keys/unique.h"
+
+#include "access/xact.h"
+#include "common/hashfn.h"
+#include "miscadmin.h"
+#include "storage/lmgr.h"
+#include "utils/memutils.h"
+#include "utils/snapmgr.h"
+
+#include "base/map.h"
+#include "iceberg/commit/commit.h"
+#include "pg/catalog/log/ledgers.h"
+#include "pg/catalog/point.h"
+#include "pg/catalog/rows/rows.h"
+#include "pg/dml/change/taking.h"
+#include "pg/dml/change/turn.h"
+#include "pg/dml/keys/build.h"
+#include "pg/dml/keys/columns.h"
+#include "pg/dml/keys/rights.h"
+#include "pg/dml/keys/unbound.h"
+#include "pg/server/host.h"
+#include "pg/write/choices.h"
+#include "pg/write/locks.h"
+
+/* A buffered row of a table with partitions. */
+typedef struct Claim
+{
+	BfPkKey key;
+	ItemPointerData tid;
+	int64 ledger_id;
+	int64 entry;
+} Claim;
+
+typedef struct Guard
+{
+	BifangKeyGuard guard;
+	BifangModify *modify;
+	const BifangBinding *to;
+	EState *estate;
+	ResultRelInfo *rri;
+	BifangKey key;
+	BifangOnConflict action;
+	SubTransactionId subid;
+	BifangTaking taking;
+
+	/* From the first row on. */
+	BifangKeyIndex *index;
+	BifangUnbound *unbound; /* NULL: no value can be erased */
+	MemoryContext row_cxt;
+	BfArena *bytes;
+	BfVector *values;		/* one row of each column of the key */
+	const BfIcePlan *shown; /* by the transaction's snapshot; NULL: not needed yet */
+	BfMap newest;			/* a repeated key -> BifangKeyEntry *, with an invalid tid if unknown */
+	bool repeats;			/* the row at hand replaces one of this transaction */
+	bool *is_shown;			/* by file of the index's plan, as far as that is known */
+
+	/* The rows in the buffer. */
+	int32 n_buffered;
+	int64 first_entry; /* of the first one, if the table has no partitions */
+	List *claims;	   /* Claim *, if it has */
+	List *placed;	   /* Claim * that got their places in another subtransaction */
+	bool replaces[BF_BATCH_ROWS];
+} Guard;
+
+/* What a search has found. */
+typedef struct Found
+{
+	List *rows;			   /* BifangKeyPlace * */
+	TransactionId running; /* which has to end first; else invalid */
+	bool unplaced;		   /* a buffered row of this backend has the key */
+} Found;
+
+/* ---- the first row ---- */
+
+static void
+begin_searching(Guard *u)
+{
+	MemoryContext cxt = u->taking.cxt;
+	MemoryContext caller = MemoryContextSwitchTo(cxt);
+	BfArena *vectors = bifang_arena(cxt, "key", BIFANG_ARENA_MAX_METADATA);
+	BfError err = {0};
+
+	u->row_cxt = AllocSetContextCreate(cxt, "bifang key", ALLOCSET_DEFAULT_SIZES);
+	u->bytes = bifang_arena(cxt, "key strings", BIFANG_ARENA_MAX_SCAN);
+	bf_map_init(&u->newest, bifang_arena(cxt, "repeated keys", BIFANG_ARENA_MAX_SCAN), 0);
+	u->values = palloc0(sizeof *u->values * (Size) u->key.is.n);
+	for (int32 i = 0; i < u->key.is.n; i++)
+	{
+		BIFANG_CHECK(bf_vector_init_field(vectors, &u->values[i],
+										  u->to->cols[u->key.fields[i]].field, 1, &err),
+					 &err);
+		u->values[i].n = 1;
+	}
+	bifang_turn_to_look(&u->to->table.options, u->key.table_id);
+	u->index = bifang_keys_complete(&u->to->table.options, &u->key);
+	if (u->index->key.format != u->key.format)
+		bifang_rows_refuse();
+	bifang_key_index_begin(u->index, true);
+	if (u->action == BIFANG_CONFLICT_UPDATE)
+		u->unbound = bifang_unbound_find(u->to, u->index);
+	u->taking.like.snapshot_id = bifang_change_seen(u->index->lake->table->metadata);
+	u->taking.marker =
+		bifang_marker_new(u->index->lake->table, u->index->snap, u->values, u->taking.cid);
+	MemoryContextSwitchTo(caller);
+}
+
+/* Returns a column that is NULL, or else InvalidAttrNumber. */
+static AttrNumber
+key_of_slot(Guard *u, const TupleTableSlot *slot, BfPkKey *out)
+{
+	bf_arena_reset(u->bytes);
+	for (int32 i = 0; i < u->key.is.n; i++)
+	{
+		const BifangColumnIn *c = &u->to->cols[u->key.fields[i]];
+
+		if (slot->tts_isnull[c->attnum - 1])
+			return c->attnum;
+		bifang_in_store(c, &u->values[i], 0, slot->tts_values[c->attnum - 1], false, u->bytes);
+	}
+	(void) bifang_key_of_row(&u->key, u->values, 0, out);
+	return InvalidAttrNumber;
+}
+
+/* ---- buffered rows ---- */
+
+static BifangKeyEntry *
+newest_of(const Guard *u, const BfPkKey *key)
+{
+	const int64_t *known = bf_map_find(&u->newest, key->bytes, key->len,
+									   bf_map_hash(&u->newest, key->bytes, key->len));
+
+	return known != NULL ? (BifangKeyEntry *) (intptr_t) *known : NULL;
+}
+
+/* An entry of another subtransaction may be rolled back, and is not remembered. */
+static ItemPointerData
+put_entry(Guard *u, const BfPkKey *key, int64 ledger_id, int64 entry, bool repeats)
+{
+	const ItemPointerData tid =
+		bifang_key_entries_put(u->index->entries, key, ledger_id, entry, u->taking.cid);
+	BifangKeyEntry *newest = newest_of(u, key);
+	BfError err = {0};
+	int64_t *ignored;
+
+	if (newest == NULL && repeats)
+	{
+		newest = MemoryContextAlloc(u->taking.cxt, sizeof *newest);
+		BIFANG_CHECK(bf_map_put(&u->newest, key->bytes, key->len,
+								bf_map_hash(&u->newest, key->bytes, key->len), (intptr_t) newest,
+								&ignored, &err),
+					 &err);
+	}
+	if (newest != NULL && GetCurrentSubTransactionId() == u->subid)
+		*newest = (BifangKeyEntry){
+			.ledger_id = ledger_id, .entry = entry, .tid = tid, .xmin = GetCurrentTransactionId()};
+	else if (newest != NULL)
+		ItemPointerSetInvalid(&newest->tid);
+	return tid;
+}
+
+static void
+place_claims(Guard *u, const List *claims)
+{
+	ListCell *lc;
+
+	foreach (lc, claims)
+	{
+		Claim *c = lfirst(lc);
+
+		(void) put_entry(u, &c->key, c->ledger_id, c->entry, false);
+		bifang_key_entries_remove(u->index->entries, &c->tid);
+	}
+}
+
+/* The subtransaction that has placed them may have been rolled back. If not, the second entry of a
+ * row does no harm. */
+static void
+place_again(BifangKeyGuard *guard)
+{
+	Guard *u = (Guard *) guard;
+
+	place_claims(u, u->placed);
+	if (GetCurrentSubTransactionId() != u->subid)
+		return;
+	list_free_deep(u->placed);
+	u->placed = NIL;
+}
+
+static void
+note_written(BifangKeyGuard *guard, int64 ledger_id, int64 first, const int32 *order, int32 n)
+{
+	Guard *u = (Guard *) guard;
+	MemoryContext caller = MemoryContextSwitchTo(u->taking.cxt);
+
+	if (n != u->n_buffered || (u->claims == NIL && (first != u->first_entry || order != NULL)))
+		elog(ERROR, "rows were not written where the index of their primary key expects them");
+	bifang_taking_note(&u->taking, ledger_id, first, order, n, u->replaces);
+	for (int32 i = 0; i < list_length(u->claims); i++)
+	{
+		Claim *c = list_nth(u->claims, order != NULL ? order[i] : i);
+
+		c->ledger_id = ledger_id;
+		c->entry = first + i;
+	}
+	u->placed = list_concat(u->placed, u->claims);
+	list_free(u->claims);
+	u->claims = NIL;
+	u->n_buffered = 0;
+	MemoryContextSwitchTo(caller);
+	place_again(guard);
+}
+
+static void
+make_entry(Guard *u, const BfPkKey *key, bool replaces)
+{
+	int64 ledger_id;
+	int64 entry;
+	MemoryContext caller;
+	Claim *c;
+
+	if (bifang_modify_next_place(u->modify, &ledger_id, &entry))
+	{
+		(void) put_entry(u, key, ledger_id, entry, u->repeats);
+		u->first_entry = entry - u->n_buffered;
+		u->replaces[u->n_buffered++] = replaces;
+		return;
+	}
+	caller = MemoryContextSwitchTo(u->taking.cxt);
+	c = palloc(sizeof *c);
+	c->key = *key;
+	u->claims = lappend(u->claims, c);
+	MemoryContextSwitchTo(caller);
+	c->tid = put_entry(u, key, BIFANG_KEY_UNPLACED, 0, u->repeats);
+	u->replaces[u->n_buffered++] = replaces;
+}
+
+/* ---- searching ---- */
+
+/* A row of this statement that still exists is the only one with its key. */
+static List *
+places_of(const Guard *u, const BfPkKey *key)
+{
+	BifangKeyEntry *e = newest_of(u, key);
+	BifangKeyPlace *p;
+
+	if (e == NULL || !ItemPointerIsValid(&e->tid) ||
+		!bifang_key_index_has_entry(u->index, e->ledger_id, e->entry))
+		return bifang_key_index_find(u->index, key);
+	p = palloc(sizeof *p);
+	*p = (BifangKeyPlace){.source.key = e->ledger_id,
+						  .row = e->entry,
+						  .file = -1,
+						  .entry = e,
+						  .fate = BIFANG_ROW_THERE};
+	return list_make1(p);
+}
+
+/* The entry of a row that is gone is removed, unless the transaction's snapshot may show the row.
+ */
+static Found
+search(Guard *u, const BfPkKey *key)
+{
+	Found found = {0};
+	ListCell *lc;
+
+	foreach (lc, places_of(u, key))
+	{
+		BifangKeyPlace *p = lfirst(lc);
+
+		if (TransactionIdIsValid(p->running))
+			found.running = p->running;
+		else if (p->source.key == BIFANG_KEY_UNPLACED)
+			found.unplaced = true;
+		else if (p->fate == BIFANG_ROW_THERE)
+			found.rows = lappend(found.rows, p);
+		else if (p->entry != NULL && (p->fate == BIFANG_ROW_OWN || !IsolationUsesXactSnapshot()))
+			bifang_key_entries_remove(u->index->entries, &p->entry->tid);
+	}
+	return found;
+}
+
+static uint32
+hash_of(const BfPkKey *key)
+{
+	return hash_bytes(key->bytes, key->len);
+}
+
+/* Returns the rows that have the key, which is latched then. */
+static List *
+latch_and_search(Guard *u, const BfPkKey *key)
+{
+	for (;;)
+	{
+		Found found;
+
+		CHECK_FOR_INTERRUPTS();
+		bifang_latch_key(u->key.table_id, hash_of(key));
+		found = search(u, key);
+		if (!TransactionIdIsValid(found.running) && !found.unplaced)
+			return found.rows;
+		bifang_unlatch_key(u->key.table_id, hash_of(key));
+		if (TransactionIdIsValid(found.running))
+			XactLockTableWait(found.running, NULL, NULL, XLTW_None);
+		else
+			bifang_modify_place_keys(u->key.table_id);
+	}
+}
+
+/* ---- rows that have the key ---- */
+
+static bool
+snapshot_shows_file(Guard *u, int32 file)
+{
+	const BifangLake *now = u->index->lake;
+
+	if (u->shown == NULL)
+	{
+		const char *path = bifang_metadata_path(&u->to->table.options, u->estate->es_snapshot);
+
+		u->shown = bifang_lake_open(u->taking.cxt, now->table->location.store, path)->plan;
+		u->is_shown = MemoryContextAllocZero(u->taking.cxt, (Size) now->plan->n_files);
+	}
+	for (int32 i = 0; u->shown != now->plan && !u->is_shown[file] && i < u->shown->n_files; i++)
+		u->is_shown[file] = strcmp(u->shown->files[i].path, now->plan->files[file].path) == 0;
+	return u->shown == now->plan || u->is_shown[file];
+}
+
+/* A transaction with one snapshot must not act on a row that it cannot see. */
+static void
+check_shown(Guard *u, const List *rows)
+{
+	ListCell *lc;
+
+	foreach (lc, IsolationUsesXactSnapshot() ? rows : NIL)
+	{
+		const BifangKeyPlace *p = lfirst(lc);
+
+		if (p->entry != NULL ? !TransactionIdIsCurrentTransactionId(p->entry->xmin) &&
+								   XidInMVCCSnapshot(p->entry->xmin, u->estate->es_snapshot)
+			: p->file < 0 ? bifang_catalog_ledger(p->source.key, u->estate->es_snapshot) == NULL &&
+								!bifang_ledger_is_locked(p->source.key)
+						  : !snapshot_shows_file(u, p->file))
+			ereport(ERROR, (errcode(ERRCODE_T_R_SERIALIZATION_FAILURE),
+							errmsg("could not serialize access due to concurrent update")));
+	}
+}
+
+/* False: another transaction has just taken it, or has locked it. *running may become that one. */
+static bool
+take_row(Guard *u, const BifangKeyPlace *p, int64 ordinal, TransactionId *running)
+{
+	const BifangLake *lake = u->index->lake;
+	BifangTaker taker;
+	BfError err = {0};
+
+	if (u->taking.deleted == NULL)
+	{
+		bifang_choices_check_change(&u->to->table, ordinal >= 0);
+		bifang_taking_open(&u->taking);
+	}
+	if (p->file >= 0)
+		BIFANG_CHECK(bf_ice_can_delete(lake->table->metadata, &lake->plan->files[p->file], &err),
+					 &err);
+	if (p->file >= 0 && ordinal >= 0 && u->unbound != NULL)
+		bifang_unbound_check(u->unbound, p->file, (int64) p->row);
+	if (!bifang_taking_try(&u->taking, p->source, p->row, ordinal, u->index->snap, &taker))
+	{
+		*running = taker.running;
+		return false;
+	}
+	if (p->entry != NULL)
+		bifang_key_entries_remove(u->index->entries, &p->entry->tid);
+	u->repeats = p->entry != NULL && TransactionIdIsCurrentTransactionId(p->entry->xmin);
+	return true;
+}
+
+/* Returns whether there was any; the key is latched then. Only another engine can have left
+ * several. The first gets the successor, and the others are deleted. */
+static bool
+take_rows(Guard *u, const BfPkKey *key, bool replace)
+{
+	bool any = false;
+
+	for (;;)
+	{
+		List *rows = latch_and_search(u, key);
+		TransactionId running = InvalidTransactionId;
+		bool all = true;
+		ListCell *lc;
+
+		check_shown(u, rows);
+		foreach (lc, rows)
+		{
+			bool taken =
+				take_row(u, lfirst(lc), replace && !any ? u->taking.n_written + u->n_buffered : -1,
+						 &running);
+
+			any |= taken;
+			all &= taken;
+		}
+		if (all)
+			return any;
+		bifang_unlatch_key(u->key.table_id, hash_of(key));
+		if (TransactionIdIsValid(running))
+			XactLockTableWait(running, NULL, NULL, XLTW_None);
+	}
+}
+
+/* ---- the statement ---- */
+
+static MemoryContext
+begin_row(Guard *u)
+{
+	MemoryContext caller;
+
+	if (u->index == NULL)
+		begin_searching(u);
+	MemoryContextReset(u->row_cxt);
+	caller = MemoryContextSwitchTo(u->row_cxt);
+	u->repeats = false;
+	place_again(&u->guard);
+	bifang_taking_record(&u->taking);
+	return caller;
+}
+
+static bool
+admit(BifangKeyGuard *guard, TupleTableSlot *slot)
+{
+	Guard *u = (Guard *) guard;
+	MemoryContext caller = begin_row(u);
+	bool replaces = false;
+	List *rows = NIL;
+	BfPkKey key = {0};
+	AttrNumber null_column = key_of_slot(u, slot, &key);
+
+	if (null_column != InvalidAttrNumber)
+		bifang_keys_refuse_null(u->rri, null_column);
+	if (u->action == BIFANG_CONFLICT_UPDATE)
+		replaces = take_rows(u, &key, true);
+	else
+		rows = latch_and_search(u, &key);
+	if (rows == NIL)
+		make_entry(u, &key, replaces);
+	bifang_unlatch_key(u->key.table_id, hash_of(&key));
+	if (rows != NIL && u->action == BIFANG_CONFLICT_ERROR)
+		bifang_keys_refuse_duplicate(u->rri, u->to, &u->key, slot);
+	check_shown(u, rows);
+	MemoryContextSwitchTo(caller);
+	return rows == NIL;
+}
+
+bool
+bifang_keys_delete(BifangKeyGuard *guard, TupleTableSlot *slot)
+{
+	Guard *u = (Guard *) guard;
+	MemoryContext caller = begin_row(u);
+	bool found = false;
+	BfPkKey key = {0};
+
+	if (key_of_slot(u, slot, &key) == InvalidAttrNumber)
+	{
+		found = take_rows(u, &key, false);
+		bifang_unlatch_key(u->key.table_id, hash_of(&key));
+	}
+	MemoryContextSwitchTo(caller);
+	return found;
+}
+
+static void
+end_statement(BifangKeyGuard *guard)
+{
+	Guard *u = (Guard *) guard;
+
+	if (u->index == NULL)
+		return;
+	Assert(u->n_buffered == 0);
+	place_again(guard);
+	bifang_key_index_end(u->index);
+	bifang_taking_end(&u->taking);
+	UnregisterSnapshot(u->index->snap);
+	bifang_turn_end_look(u->key.table_id, u->taking.deleted != NULL);
+}
+
+static BifangOnConflict
+action_of(const BifangOptions *o, BifangKeyUse use)
+{
+	switch (use)
+	{
+		case BIFANG_KEY_INSERT: return o->on_conflict;
+		case BIFANG_KEY_DO_NOTHING: return BIFANG_CONFLICT_IGNORE;
+		case BIFANG_KEY_APPLY: return BIFANG_CONFLICT_UPDATE;
+		case BIFANG_KEY_UNIQUE:
+		case BIFANG_KEY_UPDATE: break;
+	}
+	return BIFANG_CONFLICT_ERROR;
+}
+
+static void
+check_columns(const BifangBinding *to, Relation rel, const BifangKey *key)
+{
+	for (int32 i = 0; i < key->is.n; i++)
+	{
+		const BifangColumnIn *c = &to->cols[key->fields[i]];
+
+		if (c->attnum == 0)
+			(void) bifang_keys_need_column(rel, c->field);
+		bifang_keys_check_column(rel, c->attnum, c->field);
+	}
+}
+
+static BifangKeyGuard *
+begin_statement(BifangModify *m, EState *estate, ResultRelInfo *rri, BifangKeyUse use)
+{
+	const BifangBinding *to = bifang_modify_binding(m);
+	BifangOnConflict action = action_of(&to->table.options, use);
+	BifangKey key;
+	Guard *u;
+
+	if (!bifang_keys_of_table(&to->table, &key))
+	{
+		if (action != BIFANG_CONFLICT_ERROR && use != BIFANG_KEY_DO_NOTHING)
+			ereport(ERROR,
+					(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+					 errmsg("foreign table \"%s\" has no primary key to resolve conflicts by",
+							RelationGetRelationName(rri->ri_RelationDesc)),
+					 errhint("Call bifang.set_primary_key(), or drop the option on_conflict.")));
+		return NULL;
+	}
+	check_columns(to, rri->ri_RelationDesc, &key);
+	if (action == BIFANG_CONFLICT_UPDATE && use == BIFANG_KEY_INSERT)
+		bifang_keys_check_may_replace(estate, rri);
+	u = palloc0(sizeof *u);
+	u->guard = (BifangKeyGuard){admit, note_written, place_again, end_statement,
+								action == BIFANG_CONFLICT_ERROR};
+	u->modify = m;
+	u->to = to;
+	u->estate = estate;
+	u->rri = rri;
+	u->key = key;
+	u->action = action;
+	u->subid = GetCurrentSubTransactionId();
+	u->taking = (BifangTaking){
+		.like.table_id = key.table_id, .cid = bifang_modify_cid(m), .cxt = estate->es_query_cxt};
+	return &u->guard;
+}
+
+void
+bifang_keys_init(void)
+{
+	bifang_modify_new_guard = begin_statement;
+}

@@ -1,0 +1,321 @@
+/*
+ * pg/dml/load/load.c: which tables take a load, and a load's life.
+ *
+ *   taking rows --seal--> files are complete --seal--> recorded --free--> gone
+ *                                 ^----- the subtransaction that has sealed it aborts
+ *
+ * Threads work on a load's memory while the backend does anything else, so that memory belongs to
+ * the transaction and not to the statement, and goes only after the threads are joined.
+ */
+#include "pg/dml/load/load.h"
+
+#include "postgres.h"
+
+#include "access/xact.h"
+#include "commands/defrem.h"
+#include "foreign/foreign.h"
+#include "lib/ilist.h"
+#include "miscadmin.h"
+#include "utils/memutils.h"
+
+#include "iceberg/commit/loaded.h"
+#include "iceberg/spec/shared.h"
+#include "pg/catalog/cache.h"
+#include "pg/catalog/rows/rows.h"
+#include "pg/dml/keys/load.h"
+#include "pg/dml/load/files.h"
+#include "pg/dml/load/pull.h"
+#include "pg/server/backup.h"
+#include "pg/server/error.h"
+#include "pg/server/files.h"
+#include "pg/server/host.h"
+#include "pg/server/remove.h"
+#include "pg/write/choices.h"
+#include "pg/write/locks.h"
+#include "pg/write/owner.h"
+#include "pg/write/witness.h"
+
+/* Each holds a row group in memory, and a statement may route its rows to many partitions. */
+#define OPEN_LOADS_MAX 4
+
+typedef struct Load
+{
+	BifangLoad load;
+	dlist_node node;
+	MemoryContext cxt;
+	BifangLoadSpec spec; /* points into the statement's memory, which only the backend uses */
+	BifangTable table;
+	BifangLoadFiles *writing;
+	BifangPull *pull;
+	const BfIceNewFile *files; /* NULL: it still takes rows */
+	int32 n_files;
+	SubTransactionId subid;
+	SubTransactionId recorded_in; /* invalid: it has no ledger */
+	bool busy;					  /* with files; if that is found later, an error has ended it */
+} Load;
+
+static dlist_head loads = DLIST_STATIC_INIT(loads);
+
+/* ---- which tables ---- */
+
+static const char *
+option_in(List *options, const char *name)
+{
+	ListCell *lc;
+
+	foreach (lc, options)
+		if (strcmp(lfirst_node(DefElem, lc)->defname, name) == 0)
+			return defGetString(lfirst(lc));
+	return NULL;
+}
+
+/* By an option, and not by the default of the setting. */
+static bool
+asks_for_wal(const BifangOptions *o)
+{
+	return o->log_storage == BIFANG_LOG_WAL &&
+		   (option_in(GetForeignTable(o->relid)->options, "log_storage") != NULL ||
+			option_in(GetForeignServer(o->serverid)->options, "log_storage") != NULL);
+}
+
+/* The directory of the table's data files. NULL: its catalog has not created it yet. */
+static const char *
+location_of(const BfIceTable *t)
+{
+	return bf_ice_is_local_copy(t->metadata) ? t->location.shared : t->location.found;
+}
+
+static bool
+is_in_data_directory(const char *dir)
+{
+	return !bf_is_uri(dir) && bifang_in_data_directory(dir);
+}
+
+/* The directory's owner removes the data files that it does not know, and it knows no load of a
+ * copy of its database. Another engine's table has no such owner. */
+static bool
+keeps_loaded_files(const BfIceTable *t)
+{
+	return bifang_table_is_own(t) ||
+		   (bf_ice_property(t->metadata, BIFANG_ORIGIN_PROPERTY) == NULL &&
+			bifang_owner_of(t->location.store, t->location.found, t->metadata->uuid) ==
+				BIFANG_OWNER_NONE);
+}
+
+/* Standbys and backups have the rows of the log. Loaded rows need both the data files and the load
+ * file, which for an outside catalog lies in the server's own warehouse. */
+static bool
+takes_loads(const BifangTable *t)
+{
+	const BifangOptions *o = &t->options;
+
+	/* Tables of earlier releases get their option only from the update. */
+	if (o->direct_load == BIFANG_DIRECT_OFF || location_of(t->ice) == NULL ||
+		!bifang_rows_exist("release"))
+		return false;
+	if (o->direct_load != BIFANG_DIRECT_ON &&
+		(asks_for_wal(o) || is_in_data_directory(location_of(t->ice)) ||
+		 is_in_data_directory(t->ice->location.found)))
+		return false;
+	return keeps_loaded_files(t->ice);
+}
+
+static int
+count_open(void)
+{
+	dlist_iter it;
+	int n = 0;
+
+	dlist_foreach(it, &loads) n += dlist_container(Load, node, it.cur)->files == NULL;
+	return n;
+}
+
+/* ---- rows ---- */
+
+static MemoryContext
+enter(Load *l)
+{
+	if (l->busy)
+		ereport(ERROR, (errcode(ERRCODE_IO_ERROR),
+						errmsg("could not write the data files of lake table %s.%s",
+							   l->table.row.ns, l->table.row.name),
+						errdetail("A function of the statement has caught the original error."),
+						errhint("Run the statement again.")));
+	l->busy = true;
+	return MemoryContextSwitchTo(l->cxt);
+}
+
+/* The files must outlive a subtransaction of a function that the statement calls. */
+static void
+leave(Load *l, MemoryContext caller)
+{
+	if (GetCurrentSubTransactionId() == l->subid)
+		bifang_load_files_watch(l->writing);
+	l->busy = false;
+	MemoryContextSwitchTo(caller);
+}
+
+static void
+put(BifangLoad *load, const BfBatch *batch)
+{
+	Load *l = (Load *) load;
+	MemoryContext caller = enter(l);
+
+	Assert(l->files == NULL);
+	bifang_load_files_put(l->writing, batch);
+	leave(l, caller);
+}
+
+static bool
+can_pull(const BifangLoad *load)
+{
+	return bifang_pull_is_ready(((const Load *) load)->pull);
+}
+
+static int64
+pull(BifangLoad *load)
+{
+	Load *l = (Load *) load;
+	const BfBatch *batch;
+	int64 rows = 0;
+
+	while ((batch = bifang_pull_next(l->pull)) != NULL)
+	{
+		CHECK_FOR_INTERRUPTS();
+		put(load, batch);
+		rows += bf_batch_n(batch);
+	}
+	return rows;
+}
+
+/* ---- the ledger ---- */
+
+static void
+record(Load *l)
+{
+	const BfIceTable *t = l->table.ice;
+	BfArena *a = bifang_arena(CurrentMemoryContext, "load file", BIFANG_ARENA_MAX_METADATA);
+	const BifangLedger *ledger;
+	int64 rows = 0;
+	int64 bytes = 0;
+	BfError err = {0};
+
+	for (int32 i = 0; i < l->n_files; i++)
+	{
+		rows += l->files[i].record_count;
+		bytes += l->files[i].file_size;
+	}
+	ledger = bifang_ledger_of_load(&l->spec.to->target, bifang_table_offload_dir(t), rows, bytes,
+								   l->spec.cid);
+	bifang_witness_doubt(t->location.store, ledger->offload_path);
+	bifang_remove_on_abort(ledger->offload_path, 0);
+	BIFANG_CHECK(bf_ice_loaded_write(a, t, ledger->offload_path, l->files, l->n_files,
+									 bifang_host()->now_us(bifang_host()) / 1000, &err),
+				 &err);
+	bifang_arena_free(a);
+	bifang_backup_wait(ledger->offload_path);
+	if (l->spec.keyed)
+		bifang_keys_load(&l->spec, ledger);
+}
+
+/* Checking the keys reads the table's ledgers, which comes here again. */
+static void
+seal(BifangLoad *load)
+{
+	Load *l = (Load *) load;
+	MemoryContext caller = enter(l);
+
+	if (l->pull != NULL)
+		bifang_pull_stop(l->pull);
+	if (l->files == NULL)
+		l->files = bifang_load_files_end(l->writing, &l->n_files);
+	leave(l, caller);
+	if (l->recorded_in != InvalidSubTransactionId || l->n_files == 0)
+		return;
+	l->recorded_in = GetCurrentSubTransactionId();
+	MemoryContextSwitchTo(AllocSetContextCreate(l->cxt, "bifang seal", ALLOCSET_DEFAULT_SIZES));
+	record(l);
+	MemoryContextDelete(MemoryContextSwitchTo(caller));
+}
+
+/* ---- its life ---- */
+
+/* Raises nothing. */
+static void
+free_load(BifangLoad *load)
+{
+	Load *l = (Load *) load;
+
+	bifang_load_files_stop(l->writing);
+	dlist_delete(&l->node);
+	MemoryContextDelete(l->cxt);
+}
+
+static BifangLoad *
+new_load(const BifangLoadSpec *spec)
+{
+	const BifangTable *t = &spec->to->table;
+	MemoryContext cxt;
+	MemoryContext caller;
+	Load *l;
+
+	if (!takes_loads(t) || count_open() >= OPEN_LOADS_MAX)
+		return NULL;
+	cxt = AllocSetContextCreate(TopTransactionContext, "bifang load", ALLOCSET_DEFAULT_SIZES);
+	caller = MemoryContextSwitchTo(cxt);
+	l = palloc(sizeof *l);
+	*l = (Load){.cxt = cxt, .spec = *spec, .table = *t, .subid = GetCurrentSubTransactionId()};
+	l->table.ice = bifang_lake_table(cxt, t->ice->location.store, t->ice->metadata_path);
+	l->writing = bifang_load_files_new(&l->table);
+	l->pull = bifang_pull_new(spec);
+	l->load = (BifangLoad){put, seal, free_load, l->pull != NULL ? can_pull : NULL, pull};
+	MemoryContextSwitchTo(caller);
+	if (l->writing == NULL)
+	{
+		MemoryContextDelete(cxt);
+		return NULL;
+	}
+	dlist_push_tail(&loads, &l->node);
+	/* Garbage waits for transactions that had their id when it was found. */
+	(void) GetTopTransactionId();
+	bifang_lock_staging(t->row.id);
+	return &l->load;
+}
+
+static void
+on_xact(XactEvent event, void *arg)
+{
+	dlist_mutable_iter it;
+
+	if (event == XACT_EVENT_COMMIT || event == XACT_EVENT_PREPARE || event == XACT_EVENT_ABORT)
+		dlist_foreach_modify(it, &loads) free_load(&dlist_container(Load, node, it.cur)->load);
+}
+
+static void
+on_subxact(SubXactEvent event, SubTransactionId subid, SubTransactionId parent, void *arg)
+{
+	const bool abort = event == SUBXACT_EVENT_ABORT_SUB;
+	dlist_mutable_iter it;
+
+	if (!abort && event != SUBXACT_EVENT_COMMIT_SUB)
+		return;
+	dlist_foreach_modify(it, &loads)
+	{
+		Load *l = dlist_container(Load, node, it.cur);
+
+		if (l->recorded_in == subid)
+			l->recorded_in = abort ? InvalidSubTransactionId : parent;
+		if (l->subid == subid && abort)
+			free_load(&l->load);
+		else if (l->subid == subid)
+			l->subid = parent;
+	}
+}
+
+void
+bifang_loads_init(void)
+{
+	bifang_modify_new_load = new_load;
+	RegisterXactCallback(on_xact, NULL);
+	RegisterSubXactCallback(on_subxact, NULL);
+}
