@@ -23,7 +23,7 @@
 #include "utils/lsyscache.h"
 #include "utils/memutils.h"
 
-#include "pg/capture/registry.h"
+#include "pg/ingest/capture/registry.h"
 #include "pg/ddl/columns/alter.h"
 #include "pg/ddl/columns/constraints.h"
 #include "pg/ddl/columns/retention.h"

@@ -23,7 +23,7 @@
 #include "pg/server/jansson.h"
 #include "pg/server/settings.h"
 #include "pg/server/shared.h"
-#include "pg/mirror/run.h"
+#include "pg/ingest/mirror/run.h"
 #include "pg/server/threads.h"
 #include "pg/query/subquery/subquery.h"
 #include "pg/utility/utility.h"

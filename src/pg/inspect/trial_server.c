@@ -8,7 +8,7 @@
 #include "foreign/foreign.h"
 
 #include "exec/value/registry.h"
-#include "pg/capture/upstream.h"
+#include "pg/ingest/capture/upstream.h"
 #include "pg/ddl/servers.h"
 #include "pg/scan/source/values.h"
 #include "pg/server/attempt.h"

@@ -9,9 +9,9 @@
 #include "fmgr.h"
 #include "utils/snapmgr.h"
 
-#include "pg/capture/registry.h"
+#include "pg/ingest/capture/registry.h"
 #include "pg/catalog/feeds.h"
-#include "pg/maintain/ingest.h"
+#include "pg/ingest/ingest.h"
 #include "pg/maintain/lake.h"
 #include "pg/maintain/partitions.h"
 #include "pg/outside/attach.h"

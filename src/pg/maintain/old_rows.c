@@ -18,7 +18,7 @@
 #include "utils/timestamp.h"
 
 #include "iceberg/table/columns.h"
-#include "pg/capture/registry.h"
+#include "pg/ingest/capture/registry.h"
 #include "pg/server/sql.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/point.h"

@@ -7,8 +7,8 @@
 #include "utils/acl.h"
 #include "utils/lsyscache.h"
 
-#include "pg/capture/registry.h"
-#include "pg/capture/singles.h"
+#include "pg/ingest/capture/registry.h"
+#include "pg/ingest/capture/singles.h"
 #include "pg/server/sql.h"
 #include "pg/recovery/releases.h"
 #include "pg/recovery/statements.h"

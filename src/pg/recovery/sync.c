@@ -11,7 +11,7 @@
 #include "utils/lsyscache.h"
 #include "utils/snapmgr.h"
 
-#include "pg/capture/registry.h"
+#include "pg/ingest/capture/registry.h"
 #include "pg/catalog/tables/walls.h"
 #include "pg/dml/change/turn.h"
 #include "pg/ddl/names.h"

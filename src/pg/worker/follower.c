@@ -1,5 +1,5 @@
 /*
- * pg/worker/follower.c: the processes of a schema's mirrors (pg/mirror/README.md).
+ * pg/worker/follower.c: the processes of a schema's mirrors (pg/ingest/mirror/README.md).
  *
  * They are not of the pool. A follower keeps its place in the slot from round to round, which a job
  * could not, and no flush or compaction may delay it.
@@ -16,10 +16,10 @@
 #include "utils/memutils.h"
 #include "utils/timestamp.h"
 
-#include "pg/capture/locks.h"
-#include "pg/capture/registry.h"
+#include "pg/ingest/capture/locks.h"
+#include "pg/ingest/capture/registry.h"
 #include "pg/maintain/lag.h"
-#include "pg/mirror/run.h"
+#include "pg/ingest/mirror/run.h"
 #include "pg/server/changed.h"
 #include "pg/server/settings.h"
 #include "pg/worker/scheduler.h"

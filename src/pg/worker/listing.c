@@ -24,8 +24,8 @@
 #include "utils/snapmgr.h"
 #include "utils/syscache.h"
 
-#include "pg/capture/registry.h"
-#include "pg/capture/singles.h"
+#include "pg/ingest/capture/registry.h"
+#include "pg/ingest/capture/singles.h"
 #include "pg/catalog/catalog.h"
 #include "pg/catalog/rows/rows.h"
 #include "pg/catalog/tables/walls.h"

@@ -15,7 +15,7 @@
 #include "utils/snapmgr.h"
 #include "utils/timestamp.h"
 
-#include "pg/capture/singles.h"
+#include "pg/ingest/capture/singles.h"
 #include "pg/catalog/work/work.h"
 #include "pg/server/settings.h"
 

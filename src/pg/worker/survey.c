@@ -4,7 +4,7 @@
  * While the table's metadata and definition stay the same, a look reads catalog rows alone
  * (BifangDigest). So rows that trickle into a thousand tables cost no request and no parsing.
  */
-#include "pg/capture/singles.h"
+#include "pg/ingest/capture/singles.h"
 #include "pg/maintain/limits.h"
 #include "pg/outside/outside.h"
 #include "pg/worker/internal.h"

@@ -1,0 +1,467 @@
+/*
+ * pg/ingest/capture/decode.c: see decode.h.
+ */
+#include "pg/ingest/capture/decode.h"
+
+#include "access/detoast.h"
+#include "access/genam.h"
+#include "access/heapam_xlog.h"
+#include "access/htup_details.h"
+#include "access/table.h"
+#include "access/xlogutils.h"
+#include "catalog/pg_class.h"
+#include "libpq/pqformat.h"
+#include "miscadmin.h"
+#include "replication/decode.h"
+#include "replication/logical.h"
+#include "replication/slot.h"
+#include "utils/hsearch.h"
+#include "utils/inval.h"
+#include "utils/memutils.h"
+#include "utils/syscache.h"
+#include "utils/timestamp.h"
+
+#include "pg/server/settings.h"
+#include "pg/server/version.h"
+
+#define RECORDS_PER_LOOK 4096
+/* A message must stay below the largest allocation, and a value's text can be twice its size. */
+#define MESSAGE_BYTES_MAX ((Size) 1000 << 20)
+
+typedef struct Leaf
+{
+	Oid relid;
+	bool is_described; /* the inbox has its layout */
+} Leaf;
+
+struct BifangDecoder
+{
+	BifangUpstream *upstream;
+	MemoryContext cxt;
+	MemoryContext change_cxt;
+	HTAB *leaves;
+	HTAB *other_filenodes;
+	LogicalDecodingContext *ctx;
+	bool has_slot;
+	StringInfoData message;
+	Datum values[MaxHeapAttributeNumber];
+	bool nulls[MaxHeapAttributeNumber];
+};
+
+/* A process has at most one slot. */
+static BifangDecoder *decoder = NULL;
+static bool is_running = false;
+static emit_log_hook_type next_log_hook = NULL;
+
+/* ---- the output plugin ---- */
+
+/* Virtual generated columns are neither stored nor logged. */
+static bool
+is_sent(Form_pg_attribute att)
+{
+	return !att->attisdropped &&
+		   (att->attgenerated == '\0' || att->attgenerated == ATTRIBUTE_GENERATED_STORED);
+}
+
+static void
+add_count(StringInfo message, TupleDesc desc)
+{
+	uint16 n = 0;
+
+	for (int i = 0; i < desc->natts; i++)
+		n += is_sent(TupleDescAttr(desc, i));
+	pq_sendint16(message, n);
+}
+
+static void
+describe(BifangDecoder *d, Relation rel)
+{
+	const Bitmapset *logged = RelationGetIdentityKeyBitmap(rel);
+	StringInfo m = &d->message;
+
+	bifang_message_begin(m, 'R', RelationGetRelid(rel));
+	pq_sendint16(m, 0); /* two empty names */
+	pq_sendbyte(m, (uint8) rel->rd_rel->relreplident);
+	add_count(m, RelationGetDescr(rel));
+	for (int i = 0; i < RelationGetNumberOfAttributes(rel); i++)
+	{
+		Form_pg_attribute att = TupleDescAttr(RelationGetDescr(rel), i);
+
+		if (!is_sent(att))
+			continue;
+		pq_sendbyte(m, rel->rd_rel->relreplident == REPLICA_IDENTITY_FULL ||
+						   bms_is_member(att->attnum - FirstLowInvalidHeapAttributeNumber, logged));
+		appendBinaryStringInfo(m, NameStr(att->attname), (int) strlen(NameStr(att->attname)) + 1);
+		pq_sendint32(m, att->atttypid);
+		pq_sendint32(m, (uint32) att->atttypmod);
+	}
+	bifang_inbox_put(d->upstream->inbox, InvalidTransactionId, m->data, m->len);
+}
+
+/* An error while decoding would come again at each attempt, and stop all mirrors of the slot. */
+static bool
+fits(const StringInfoData *message, Form_pg_attribute att, Datum value)
+{
+	const Size growth = att->atttypid >= FirstGenbkiObjectId ? 2 : 1;
+
+	return att->attlen != -1 ||
+		   (Size) message->len + growth * toast_raw_datum_size(value) <= MESSAGE_BYTES_MAX;
+}
+
+static void
+add_row(BifangDecoder *d, char kind, TupleDesc desc, HeapTuple tuple)
+{
+	if (tuple == NULL)
+		return;
+	heap_deform_tuple(tuple, desc, d->values, d->nulls);
+	pq_sendbyte(&d->message, (uint8) kind);
+	add_count(&d->message, desc);
+	for (int i = 0; i < desc->natts; i++)
+	{
+		Form_pg_attribute att = TupleDescAttr(desc, i);
+
+		if (!is_sent(att))
+			continue;
+		if (d->nulls[i])
+			pq_sendbyte(&d->message, BIFANG_VALUE_NULL);
+		else if (att->attlen == -1 && VARATT_IS_EXTERNAL_ONDISK(DatumGetPointer(d->values[i])))
+			pq_sendbyte(&d->message, BIFANG_VALUE_UNCHANGED);
+		else if (!fits(&d->message, att, d->values[i]))
+			pq_sendbyte(&d->message, BIFANG_VALUE_UNREADABLE);
+		else
+			bifang_message_add_value(&d->message, att, d->values[i]);
+	}
+}
+
+/* A table without a replica identity has a DELETE without a row. */
+static void
+on_change(LogicalDecodingContext *ctx, ReorderBufferTXN *txn, Relation rel,
+		  ReorderBufferChange *change)
+{
+	BifangDecoder *d = decoder;
+	Leaf *leaf = hash_search(d->leaves, &RelationGetRelid(rel), HASH_FIND, NULL);
+	MemoryContext caller;
+
+	if (leaf == NULL)
+		return;
+	caller = MemoryContextSwitchTo(d->change_cxt);
+	if (!leaf->is_described)
+		describe(d, rel);
+	leaf->is_described = true;
+	bifang_message_begin(&d->message,
+						 (char) (change->action == REORDER_BUFFER_CHANGE_INSERT	  ? 'I'
+								 : change->action == REORDER_BUFFER_CHANGE_UPDATE ? 'U'
+																				  : 'D'),
+						 leaf->relid);
+	add_row(d, rel->rd_rel->relreplident == REPLICA_IDENTITY_FULL ? 'O' : 'K',
+			RelationGetDescr(rel), bifang_decoded_tuple(change->data.tp.oldtuple));
+	add_row(d, 'N', RelationGetDescr(rel), bifang_decoded_tuple(change->data.tp.newtuple));
+	bifang_inbox_put(d->upstream->inbox, txn->xid, d->message.data, d->message.len);
+	d->upstream->n_changes++;
+	MemoryContextSwitchTo(caller);
+	MemoryContextReset(d->change_cxt);
+}
+
+static void
+on_truncate(LogicalDecodingContext *ctx, ReorderBufferTXN *txn, int n, Relation rels[],
+			ReorderBufferChange *change)
+{
+	StringInfo m = &decoder->message;
+
+	for (int i = 0; i < n; i++)
+		if (hash_search(decoder->leaves, &RelationGetRelid(rels[i]), HASH_FIND, NULL) != NULL)
+		{
+			bifang_message_begin(m, 'T', RelationGetRelid(rels[i]));
+			bifang_inbox_put(decoder->upstream->inbox, txn->xid, m->data, m->len);
+		}
+}
+
+static void
+forget_layout(Datum arg, Oid relid)
+{
+	HASH_SEQ_STATUS each;
+	Leaf *leaf;
+
+	if (decoder == NULL)
+		return;
+	if (OidIsValid(relid))
+	{
+		leaf = hash_search(decoder->leaves, &relid, HASH_FIND, NULL);
+		if (leaf != NULL)
+			leaf->is_described = false;
+		return;
+	}
+	hash_seq_init(&each, decoder->leaves);
+	while ((leaf = hash_seq_search(&each)) != NULL)
+		leaf->is_described = false;
+}
+
+static bool
+changes_rows(XLogReaderState *record)
+{
+	int op = XLogRecGetInfo(record) & XLOG_HEAP_OPMASK;
+
+	if (XLogRecGetRmid(record) == RM_HEAP2_ID)
+		return op == XLOG_HEAP2_MULTI_INSERT;
+	return XLogRecGetRmid(record) == RM_HEAP_ID &&
+		   (op == XLOG_HEAP_INSERT || op == XLOG_HEAP_UPDATE || op == XLOG_HEAP_HOT_UPDATE ||
+			op == XLOG_HEAP_DELETE || op == XLOG_HEAP_CONFIRM);
+}
+
+/* The server calls the origin filter before it buffers a row, perhaps on disk, until the commit.
+ * Most rows are those that mirrors write themselves, so the rows of other tables are refused here.
+ */
+static bool
+is_of_other_table(LogicalDecodingContext *ctx, RepOriginId origin)
+{
+	XLogReaderState *record = ctx->reader;
+	Oid filenode;
+
+	if (!is_running || !bifang_enable_wal_filter || !changes_rows(record) ||
+		!XLogRecHasBlockRef(record, 0))
+		return false;
+	filenode = bifang_wal_filenode(record);
+	return hash_search(decoder->other_filenodes, &filenode, HASH_FIND, NULL) != NULL;
+}
+
+static void
+on_begin(LogicalDecodingContext *ctx, ReorderBufferTXN *txn)
+{
+}
+
+static void
+on_commit(LogicalDecodingContext *ctx, ReorderBufferTXN *txn, XLogRecPtr commit_lsn)
+{
+	decoder->upstream->last_commit = txn->xact_time.commit_time;
+}
+
+static void
+on_startup(LogicalDecodingContext *ctx, OutputPluginOptions *options, bool is_init)
+{
+	if (!is_init && !is_running)
+		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
+						errmsg("only a mirror can read the changes of this replication slot")));
+	options->output_type = OUTPUT_PLUGIN_BINARY_OUTPUT;
+}
+
+void
+_PG_output_plugin_init(OutputPluginCallbacks *callbacks)
+{
+	callbacks->startup_cb = on_startup;
+	callbacks->filter_by_origin_cb = is_of_other_table;
+	callbacks->begin_cb = on_begin;
+	callbacks->change_cb = on_change;
+	callbacks->truncate_cb = on_truncate;
+	callbacks->commit_cb = on_commit;
+}
+
+/* ---- decoders ---- */
+
+static HTAB *
+new_table(const char *name, Size entry_bytes)
+{
+	HASHCTL how = {.keysize = sizeof(Oid), .entrysize = entry_bytes, .hcxt = CurrentMemoryContext};
+
+	return hash_create(name, 256, &how, HASH_ELEM | HASH_BLOBS | HASH_CONTEXT);
+}
+
+/* A file that comes later passes the filter, because a leaf may get a TOAST table at any time. Two
+ * tablespaces may have the same file node. */
+static void
+find_other_filenodes(BifangDecoder *d)
+{
+	Relation rel = table_open(RelationRelationId, AccessShareLock);
+	HTAB *ours = new_table("bifang own tables", sizeof(Oid));
+
+	for (int pass = 0; pass < 2; pass++)
+	{
+		SysScanDesc scan = systable_beginscan(rel, InvalidOid, false, NULL, 0, NULL);
+		HeapTuple tuple;
+
+		while ((tuple = systable_getnext(scan)) != NULL)
+		{
+			const FormData_pg_class *c = (Form_pg_class) GETSTRUCT(tuple);
+			const bool is_leaf = hash_search(d->leaves, &c->oid, HASH_FIND, NULL) != NULL;
+
+			if (pass == 0 && is_leaf)
+				(void) hash_search(ours, &c->reltoastrelid, HASH_ENTER, NULL);
+			if (pass == 0 && (c->relkind == RELKIND_RELATION || c->relkind == RELKIND_TOASTVALUE))
+				(void) hash_search(d->other_filenodes, &c->relfilenode, HASH_ENTER, NULL);
+			if (pass == 1 && (is_leaf || hash_search(ours, &c->oid, HASH_FIND, NULL) != NULL))
+				(void) hash_search(d->other_filenodes, &c->relfilenode, HASH_REMOVE, NULL);
+		}
+		systable_endscan(scan);
+	}
+	hash_destroy(ours);
+	table_close(rel, AccessShareLock);
+}
+
+/* The server logs two lines whenever decoding starts, which may be every few seconds. */
+static void
+drop_start_messages(ErrorData *e)
+{
+	if (is_running && e->elevel == LOG && e->message_id != NULL &&
+		strstr(e->message_id, "logical decoding") != NULL)
+		e->output_to_server = false;
+	if (next_log_hook != NULL)
+		next_log_hook(e);
+}
+
+static void
+install_hooks(void)
+{
+	static bool installed = false;
+
+	if (installed)
+		return;
+	CacheRegisterRelcacheCallback(forget_layout, 0);
+	next_log_hook = emit_log_hook;
+	emit_log_hook = drop_start_messages;
+	installed = true;
+}
+
+void
+bifang_decoder_new(BifangUpstream *u, const char *slot, const List *leaves, BifangDecoder **out)
+{
+	MemoryContext cxt = AllocSetContextCreate(u->cxt, "bifang decoder", ALLOCSET_DEFAULT_SIZES);
+	MemoryContext caller = MemoryContextSwitchTo(cxt);
+	BifangDecoder *d = palloc0(sizeof *d);
+	ListCell *lc;
+
+	if (decoder != NULL || MyReplicationSlot != NULL)
+		ereport(ERROR, (errcode(ERRCODE_OBJECT_IN_USE),
+						errmsg("this session is reading a replication slot already")));
+	install_hooks();
+	d->upstream = u;
+	d->cxt = cxt;
+	d->change_cxt = AllocSetContextCreate(cxt, "bifang decoded change", ALLOCSET_DEFAULT_SIZES);
+	d->leaves = new_table("bifang leaves", sizeof(Leaf));
+	d->other_filenodes = new_table("bifang file nodes", sizeof(Oid));
+	initStringInfo(&d->message);
+	foreach (lc, leaves)
+		((Leaf *) hash_search(d->leaves, &lfirst_oid(lc), HASH_ENTER, NULL))->is_described = false;
+	decoder = *out = d;
+	find_other_filenodes(d);
+	bifang_slot_acquire(slot);
+	d->has_slot = true;
+	if (MyReplicationSlot == NULL || MyReplicationSlot->data.confirmed_flush > u->reached)
+		ereport(ERROR, (errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+						errmsg("replication slot \"%s\" was advanced by somebody else", slot)));
+	bifang_decoder_confirm(d);
+	is_running = true;
+	d->ctx = CreateDecodingContext(u->reached, NIL, false, BIFANG_LOCAL_WAL, NULL, NULL, NULL);
+	XLogBeginRead(d->ctx->reader, MyReplicationSlot->data.restart_lsn);
+	is_running = false;
+	MemoryContextSwitchTo(caller);
+}
+
+/* pg_repack and its like fill another table, and then give its files to the source. */
+static bool
+has_filtered_file(const BifangDecoder *d, Oid relid)
+{
+	HeapTuple tuple = SearchSysCache1(RELOID, ObjectIdGetDatum(relid));
+	Oid filenode;
+	Oid toast;
+
+	if (tuple == NULL)
+		return false;
+	filenode = ((Form_pg_class) GETSTRUCT(tuple))->relfilenode;
+	toast = ((Form_pg_class) GETSTRUCT(tuple))->reltoastrelid;
+	ReleaseSysCache(tuple);
+	return hash_search(d->other_filenodes, &filenode, HASH_FIND, NULL) != NULL ||
+		   (OidIsValid(toast) && has_filtered_file(d, toast));
+}
+
+bool
+bifang_decoder_has(const BifangDecoder *d, const List *leaves)
+{
+	ListCell *lc;
+
+	foreach (lc, leaves)
+		if (hash_search(d->leaves, &lfirst_oid(lc), HASH_FIND, NULL) == NULL ||
+			has_filtered_file(d, lfirst_oid(lc)))
+			return false;
+	return true;
+}
+
+/* A transaction's changes all arrive with its commit record, so every stop is between two. */
+static void
+read_wal(BifangDecoder *d, const BifangReadLimit *limit)
+{
+	XLogReaderState *reader = d->ctx->reader;
+	BifangUpstream *u = d->upstream;
+
+	for (int64 n = 1; reader->EndRecPtr < limit->end && u->n_changes < limit->changes; n++)
+	{
+		char *message = NULL;
+		XLogRecord *record = XLogReadRecord(reader, &message);
+
+		if (message != NULL)
+			ereport(ERROR, (errcode(ERRCODE_DATA_CORRUPTED),
+							errmsg("could not read the WAL of replication slot \"%s\": %s",
+								   NameStr(MyReplicationSlot->data.name), message)));
+		if (record != NULL)
+			LogicalDecodingProcessRecord(d->ctx, reader);
+		CHECK_FOR_INTERRUPTS();
+		if (n % RECORDS_PER_LOOK == 0 && reader->EndRecPtr > u->reached &&
+			GetCurrentTimestamp() > limit->deadline)
+			break;
+	}
+	u->reached = Max(u->reached, reader->EndRecPtr);
+}
+
+/* Decoding sees the catalogs of the past. Its subtransactions leave another resource owner and
+ * context current. */
+void
+bifang_decoder_read(BifangDecoder *d, const BifangReadLimit *limit)
+{
+	ResourceOwner owner = CurrentResourceOwner;
+	MemoryContext caller = MemoryContextSwitchTo(d->cxt);
+
+	InvalidateSystemCaches();
+	PG_TRY();
+	{
+		is_running = true;
+		read_wal(d, limit);
+	}
+	PG_FINALLY();
+	{
+		is_running = false;
+		InvalidateSystemCaches();
+		CurrentResourceOwner = owner;
+		MemoryContextSwitchTo(caller);
+	}
+	PG_END_TRY();
+}
+
+void
+bifang_decoder_confirm(const BifangDecoder *d)
+{
+	if (d->upstream->confirmed < MyReplicationSlot->data.confirmed_flush)
+		return;
+	LogicalConfirmReceivedLocation(d->upstream->confirmed);
+	ReplicationSlotMarkDirty();
+}
+
+int64
+bifang_decoder_backlog(const BifangDecoder *d)
+{
+	return (int64) (d->upstream->reached - MyReplicationSlot->data.restart_lsn);
+}
+
+void
+bifang_decoder_free(BifangDecoder *d, bool after_error)
+{
+	LogicalDecodingContext *ctx = d->ctx;
+
+	d->ctx = NULL;
+	decoder = NULL;
+	is_running = false;
+	if (ctx != NULL && !after_error)
+		FreeDecodingContext(ctx);
+	else if (ctx != NULL)
+		XLogReaderFree(ctx->reader);
+	if (d->has_slot && MyReplicationSlot != NULL)
+		ReplicationSlotRelease();
+	MemoryContextDelete(d->cxt);
+}

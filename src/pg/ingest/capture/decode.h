@@ -1,0 +1,34 @@
+/*
+ * pg/ingest/capture/decode.h: reads a replication slot of this database into an inbox.
+ *
+ * The library is the slot's output plugin. The plugin decodes only for a decoder, so the slot gives
+ * nothing to SQL functions or replication clients. A decoder has the slot until it is freed. It may
+ * outlive its transaction, and then need not read the WAL of open transactions again.
+ */
+#ifndef BIFANG_PG_INGEST_CAPTURE_DECODE_H
+#define BIFANG_PG_INGEST_CAPTURE_DECODE_H
+
+#include "postgres.h"
+
+#include "replication/output_plugin.h"
+
+#include "pg/ingest/capture/upstream.h"
+
+typedef struct BifangDecoder BifangDecoder;
+
+/* For the transactions that commit from u->reached on. Sets *out before anything can fail. */
+extern void
+bifang_decoder_new(BifangUpstream *u, const char *slot, const List *leaves, BifangDecoder **out);
+/* Does it pass on the changes of all these leaves, in the files that they have now? */
+extern bool bifang_decoder_has(const BifangDecoder *d, const List *leaves);
+/* The limit's end is flushed. */
+extern void bifang_decoder_read(BifangDecoder *d, const BifangReadLimit *limit);
+extern void bifang_decoder_confirm(const BifangDecoder *d);
+/* The WAL that a new decoder would read again. */
+extern int64 bifang_decoder_backlog(const BifangDecoder *d);
+extern void bifang_decoder_free(BifangDecoder *d, bool after_error);
+
+/* The server looks it up by name. */
+extern PGDLLEXPORT void _PG_output_plugin_init(OutputPluginCallbacks *callbacks);
+
+#endif

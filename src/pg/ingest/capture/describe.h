@@ -1,0 +1,39 @@
+/*
+ * pg/ingest/capture/describe.h: the shapes of a set's tables, as the source's catalog has them.
+ *
+ * The queries lock no table, and run on PostgreSQL 13 and later.
+ */
+#ifndef BIFANG_PG_INGEST_CAPTURE_DESCRIBE_H
+#define BIFANG_PG_INGEST_CAPTURE_DESCRIBE_H
+
+#include "postgres.h"
+
+#include "pg/ingest/capture/upstream.h"
+
+typedef struct BifangSourceTable
+{
+	Oid relid;
+	const char *name;
+	Jsonb *json; /* for bifang_shape_parse() */
+} BifangSourceTable;
+
+typedef struct BifangSourceTables
+{
+	MemoryContext cxt;
+	const char *digest; /* any DDL of these tables changes it */
+	TimestampTz checked_at;
+	List *all; /* BifangSourceTable * */
+} BifangSourceTables;
+
+/* As they are now. While their digest stays, the result is u->tables again. One that is replaced
+ * lives until the transaction ends. */
+extern const BifangSourceTables *bifang_describe(BifangUpstream *u, const BifangMirrorSet *set);
+/* Some of them, under the upstream's snapshot. */
+extern const BifangSourceTables *
+bifang_describe_in_snapshot(BifangUpstream *u, const BifangMirrorSet *set, const List *relids);
+/* NULL if there is none. */
+extern Jsonb *bifang_source_json(const BifangSourceTables *tables, Oid relid);
+/* As SQL: '{1,2}'::oid[] */
+extern char *bifang_oid_array(const List *oids);
+
+#endif

@@ -1,0 +1,23 @@
+/*
+ * pg/ingest/capture/held.h: the rows of bifang.held_change, which keep changes for a mirror that is
+ * behind.
+ *
+ * So the slot moves on, and the source frees its WAL, while one table is copied or in trouble.
+ */
+#ifndef BIFANG_PG_INGEST_CAPTURE_HELD_H
+#define BIFANG_PG_INGEST_CAPTURE_HELD_H
+
+#include "postgres.h"
+
+#include "pg/ingest/capture/inbox.h"
+#include "pg/ingest/capture/set.h"
+
+/* Adds the mirror's changes in the inbox. */
+extern void bifang_held_add(BifangMirror *m, BifangInbox *in);
+/* The chunks that are held for the mirror, and then those in the inbox. */
+extern void
+bifang_held_visit(const BifangMirror *m, BifangInbox *in, BifangChunkFn visit, void *arg);
+extern bool bifang_held_exist(const BifangMirror *m, BifangInbox *in);
+extern void bifang_held_forget(BifangMirror *m);
+
+#endif

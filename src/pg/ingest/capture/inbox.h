@@ -1,0 +1,35 @@
+/*
+ * pg/ingest/capture/inbox.h: changes that were read from a source and are not applied yet.
+ *
+ * Nothing may be written to the database while WAL is decoded, and one table's failure must not
+ * undo the others. So changes are sorted into a queue for each leaf, which spills to disk.
+ *
+ * A queue is a series of chunks, and a chunk one of { length:4 xid:4 message } in the machine's
+ * byte order. A queue begins with the layout of its changes, so it can be stored and read by
+ * itself.
+ */
+#ifndef BIFANG_PG_INGEST_CAPTURE_INBOX_H
+#define BIFANG_PG_INGEST_CAPTURE_INBOX_H
+
+#include "postgres.h"
+
+#include "lib/stringinfo.h"
+
+typedef struct BifangInbox BifangInbox;
+typedef void (*BifangChunkFn)(void *arg, const char *data, int length);
+
+/* It lives as long as the current memory context. */
+extern BifangInbox *bifang_inbox_new(void);
+/* Takes a message of message.h. A layout stays for all later changes of its table. */
+extern void bifang_inbox_put(BifangInbox *in, TransactionId xid, const char *message, int length);
+extern int64 bifang_inbox_bytes(const BifangInbox *in);
+extern bool bifang_inbox_has(BifangInbox *in, Oid leaf);
+extern void bifang_inbox_visit(BifangInbox *in, Oid leaf, BifangChunkFn visit, void *arg);
+/* Empties the queues. */
+extern void bifang_inbox_clear(BifangInbox *in);
+
+/* Copies the chunk's message at *offset, and advances that. False: the chunk has no more. */
+extern bool bifang_chunk_next(const char *data, int length, int *offset, TransactionId *xid,
+							  StringInfo message);
+
+#endif

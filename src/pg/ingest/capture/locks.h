@@ -1,0 +1,39 @@
+/*
+ * pg/ingest/capture/locks.h: what mirrors wait for, and the locks of a set (objsubid 0xBF30).
+ *
+ * Order: ALTER, COPY, STREAM, the mirrors' tables. A source is locked only for one chunk of a copy,
+ * and nothing is waited for meanwhile.
+ */
+#ifndef BIFANG_PG_INGEST_CAPTURE_LOCKS_H
+#define BIFANG_PG_INGEST_CAPTURE_LOCKS_H
+
+#include "postgres.h"
+
+typedef enum BifangSetLock
+{
+	BIFANG_SET_ALTER,	/* of who changes or drops the set; background work gives way to it */
+	BIFANG_SET_COPY,	/* of who copies the mirrors in the state COPYING */
+	BIFANG_SET_STREAM,	/* of who reads the slot, or changes the set's rows */
+	BIFANG_SET_FOLLOWER /* of the set's background process */
+} BifangSetLock;
+
+/* To the end of the transaction. False: `wait` is false, and somebody has it. */
+extern bool bifang_set_lock(Oid id, BifangSetLock lock, bool wait);
+extern void bifang_set_unlock(Oid id, BifangSetLock lock);
+/* The same across transactions, without waiting. */
+extern bool bifang_set_claim(Oid id, BifangSetLock lock);
+extern void bifang_set_release(Oid id, BifangSetLock lock);
+/* Does another process have it? */
+extern bool bifang_set_is_locked(Oid id, BifangSetLock lock);
+/* Does somebody wait for the lock that this process has claimed? */
+extern bool bifang_set_is_wanted(Oid id, BifangSetLock lock);
+
+/* Serves interrupts, and may return early. */
+extern void bifang_mirror_pause(int ms);
+
+/* A transaction is in the WAL a moment before snapshots see it. Returns when snapshots see all
+ * commits that were in the WAL at the call. These transactions take no more locks, and open ones
+ * are not waited for. False: `wait` is false, and a synchronous standby keeps a commit waiting. */
+extern bool bifang_await_commits(bool wait);
+
+#endif

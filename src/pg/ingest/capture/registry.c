@@ -1,0 +1,290 @@
+/*
+ * pg/ingest/capture/registry.c: see registry.h.
+ */
+#include "pg/ingest/capture/registry.h"
+
+#include "catalog/pg_class.h"
+#include "storage/lmgr.h"
+#include "utils/lsyscache.h"
+
+#include "pg/ingest/capture/fields.h"
+#include "pg/ingest/capture/held.h"
+#include "pg/ingest/capture/singles.h"
+#include "pg/ingest/capture/slot.h"
+#include "pg/ingest/capture/state.h"
+#include "pg/catalog/rows/rows.h"
+#include "pg/server/settings.h"
+
+/* ---- rows ---- */
+
+#define SET(member) offsetof(BifangMirrorSet, member)
+static const Size set_offsets[] = {SET(schema),
+								   SET(owner),
+								   SET(asked.source_schema),
+								   SET(asked.server),
+								   SET(asked.source_server),
+								   SET(asked.publication),
+								   SET(asked.exclude),
+								   SET(asked.options),
+								   SET(asked.replaces),
+								   SET(holder),
+								   SET(slot),
+								   SET(history),
+								   SET(slot_start),
+								   SET(applied_lsn),
+								   SET(applied_at),
+								   SET(digest),
+								   SET(report.status),
+								   SET(report.lag_bytes),
+								   SET(report.wal_bytes),
+								   SET(error)};
+static const BifangFields set_fields = {"schema_mirror", sizeof(BifangMirrorSet), SET(row),
+										lengthof(set_offsets), set_offsets};
+
+#define MIRROR(member) offsetof(BifangMirror, member)
+static const Size mirror_offsets[] = {MIRROR(schema),
+									  MIRROR(target),
+									  MIRROR(name),
+									  MIRROR(source),
+									  MIRROR(state),
+									  MIRROR(leaves),
+									  MIRROR(has.stored),
+									  MIRROR(has.targets),
+									  MIRROR(has.by_names),
+									  MIRROR(has.left_out),
+									  MIRROR(has.kept),
+									  MIRROR(has.pending),
+									  MIRROR(has.copied_under),
+									  MIRROR(has.copied),
+									  MIRROR(applied_lsn),
+									  MIRROR(applied_at),
+									  MIRROR(held_bytes),
+									  MIRROR(copy_bytes),
+									  MIRROR(trouble.failures),
+									  MIRROR(trouble.retry_at),
+									  MIRROR(trouble.error),
+									  MIRROR(has.fields)};
+static const BifangFields mirror_fields = {"schema_mirror_table", sizeof(BifangMirror), MIRROR(row),
+										   lengthof(mirror_offsets), mirror_offsets};
+
+enum
+{
+	COLUMN_SCHEMA = 1,
+	COLUMN_TARGET
+};
+
+List *
+bifang_schema_sets(void)
+{
+	return bifang_fields_read(&set_fields, NULL, InvalidAttrNumber, InvalidOid, NULL);
+}
+
+static int
+by_name(const ListCell *a, const ListCell *b)
+{
+	return strcmp(((const BifangMirror *) lfirst(a))->name,
+				  ((const BifangMirror *) lfirst(b))->name);
+}
+
+BifangMirrorSet *
+bifang_set_of_schema(Oid schema)
+{
+	bool is_own = false;
+	const List *rows = bifang_fields_read(&set_fields, NULL, COLUMN_SCHEMA, schema, &is_own);
+	BifangMirrorSet *set = rows != NIL ? linitial(rows) : NULL;
+
+	if (set == NULL)
+		return NULL;
+	set->is_committed = !is_own;
+	set->mirrors = bifang_fields_read(&mirror_fields, NULL, COLUMN_SCHEMA, schema, NULL);
+	list_sort(set->mirrors, by_name);
+	return set;
+}
+
+static BifangMirror *
+mirror_in_schema(Oid target)
+{
+	const List *rows = bifang_fields_read(&mirror_fields, "schema_mirror_table_target_idx",
+										  COLUMN_TARGET, target, NULL);
+
+	return rows != NIL && OidIsValid(target) ? linitial(rows) : NULL;
+}
+
+Oid
+bifang_schema_of_mirror(Oid target)
+{
+	const BifangMirror *m = mirror_in_schema(target);
+
+	return m != NULL ? m->schema : InvalidOid;
+}
+
+bool
+bifang_is_mirror(Oid relid)
+{
+	return mirror_in_schema(relid) != NULL || bifang_single_of(relid) != NULL;
+}
+
+void
+bifang_set_store(BifangMirrorSet *set)
+{
+	ListCell *lc;
+
+	if (bifang_set_is_single(set))
+	{
+		bifang_single_store(set);
+		return;
+	}
+	foreach (lc, set->mirrors)
+	{
+		BifangMirror *m = lfirst(lc);
+
+		if (m->is_removed)
+		{
+			bifang_held_forget(m);
+			bifang_fields_delete(&mirror_fields, m);
+		}
+		else if (m->is_changed)
+			bifang_fields_write(&mirror_fields, m);
+	}
+	bifang_fields_write(&set_fields, set);
+}
+
+void
+bifang_set_rename(const BifangMirrorSet *set, const char *schema)
+{
+	ListCell *lc;
+
+	foreach (lc, set->mirrors)
+		bifang_fields_write_in(&mirror_fields, lfirst(lc), schema);
+	bifang_fields_write_in(&set_fields, set, schema);
+}
+
+void
+bifang_set_delete(BifangMirrorSet *set)
+{
+	ListCell *lc;
+
+	foreach (lc, set->mirrors)
+	{
+		bifang_held_forget(lfirst(lc));
+		bifang_fields_delete(&mirror_fields, lfirst(lc));
+	}
+	bifang_fields_delete(&set_fields, set);
+	if (bifang_set_is_local(set) && set->history != NULL)
+		bifang_slot_drop_at_commit(set->slot);
+}
+
+bool
+bifang_mirror_outdate(Oid target)
+{
+	const Oid schema = bifang_schema_of_mirror(target);
+	BifangMirrorSet *set =
+		OidIsValid(schema) ? bifang_set_of_schema(schema) : bifang_single_of(target);
+	BifangMirror *m = set != NULL ? bifang_set_mirror(set, target) : NULL;
+
+	if (m == NULL || !(bifang_mirror_takes_changes(m) || bifang_mirror_lacks_rows(m)))
+		return false;
+	bifang_mirror_set_state(set, m, BIFANG_MIRROR_OUTDATED);
+	set->caught_up = false;
+	if (OidIsValid(schema))
+		bifang_fields_write(&mirror_fields, m);
+	else
+		bifang_single_store(set);
+	return true;
+}
+
+/* ---- cleaning up ---- */
+
+static bool
+is_whole(const BifangMirror *m)
+{
+	return get_rel_name(m->source) != NULL && get_rel_name(m->target) != NULL;
+}
+
+static void
+end_single(const BifangMirrorSet *set, Oid dropped)
+{
+	const BifangMirror *m = linitial(set->mirrors);
+
+	/* A restore shows no notices, and creates the table again as if nothing had happened. */
+	if (bifang_session_restores_dump() && is_whole(m))
+		ereport(WARNING,
+				(errmsg("\"%s\" no longer mirrors table \"%s\"", get_rel_name(m->target),
+						get_rel_name(m->source)),
+				 errhint("After the restore, call bifang.create_mirror() with replace => true.")));
+	else if (m->source == dropped && get_rel_name(m->target) != NULL)
+		ereport(NOTICE, (errmsg("\"%s\" no longer mirrors table \"%s\"", get_rel_name(m->target),
+								get_rel_name(dropped)),
+						 errdetail("It keeps the rows of its last ingest.")));
+	bifang_single_drop(set);
+}
+
+void
+bifang_capture_follow_drop(Oid relid)
+{
+	char kind = get_rel_relkind(relid);
+	ListCell *lc;
+
+	/* The TOAST table of bifang.mirror is dropped before it, so the rows cannot always be read. */
+	if (kind != RELKIND_RELATION && kind != RELKIND_PARTITIONED_TABLE &&
+		kind != RELKIND_FOREIGN_TABLE)
+		return;
+	if (relid == bifang_rows_find("mirror"))
+	{
+		foreach (lc, bifang_slot_names())
+			bifang_slot_drop_at_commit(lfirst(lc));
+		return;
+	}
+	foreach (lc, bifang_singles())
+	{
+		const BifangMirror *m = linitial(((BifangMirrorSet *) lfirst(lc))->mirrors);
+
+		if (m->source == relid && bifang_single_follow_name(lfirst(lc)))
+			bifang_single_store(lfirst(lc));
+		else if (m->source == relid || m->target == relid)
+			end_single(lfirst(lc), relid);
+	}
+}
+
+/* Returns whether there are leftovers. */
+static bool
+find_leftovers(bool drop)
+{
+	List *slots = bifang_slot_names();
+	bool found = false;
+	ListCell *lc;
+
+	foreach (lc, list_concat(bifang_singles(), bifang_schema_sets()))
+	{
+		const BifangMirrorSet *set = lfirst(lc);
+		const bool has_ended = bifang_set_is_single(set) && !is_whole(linitial(set->mirrors));
+		ListCell *slot;
+
+		foreach (slot, slots)
+			if (strcmp(lfirst(slot), set->slot) == 0)
+				slots = foreach_delete_current(slots, slot);
+		found |= has_ended;
+		if (drop && has_ended)
+			bifang_single_drop(set);
+	}
+	foreach (lc, drop ? slots : NIL)
+	{
+		ereport(LOG, (errmsg("dropping replication slot \"%s\", which belongs to no mirror",
+							 (char *) lfirst(lc))));
+		bifang_slot_drop_at_commit(lfirst(lc));
+	}
+	return found || slots != NIL;
+}
+
+/* A slot becomes persistent while its creator holds a lock that conflicts with this one. */
+void
+bifang_capture_sweep(void)
+{
+	Oid relid = bifang_rows_find("mirror");
+
+	if (!OidIsValid(relid) || !find_leftovers(false) ||
+		!ConditionalLockRelationOid(relid, ShareRowExclusiveLock))
+		return;
+	(void) find_leftovers(true);
+	UnlockRelationOid(relid, ShareRowExclusiveLock);
+}

@@ -1,0 +1,351 @@
+/*
+ * pg/ingest/capture/remote/remote.c: the upstream of a set whose source is on another server; see
+ * upstream.h.
+ *
+ * The set's history is "<system identifier> <OID of the publication> <timeline> <position> <time>".
+ * The last two are a BifangLastCommit, and release 0.4 did not store them.
+ */
+#include "pg/ingest/capture/remote/internal.h"
+
+#include "catalog/pg_foreign_server.h"
+#include "foreign/foreign.h"
+#include "libpq-fe.h"
+#include "utils/acl.h"
+#include "utils/builtins.h"
+#include "utils/memutils.h"
+
+#include "pg/server/version.h"
+
+#define VERSION_MIN 130000
+#define VERSION_WITH_FAILOVER 170000
+
+static List *
+query(BifangUpstream *u, const char *sql, bool in_snapshot)
+{
+	BifangRemoteSource *s = (BifangRemoteSource *) u;
+	BifangWire *w = in_snapshot ? &s->snapshot : &s->control;
+	const int n = PQntuples(bifang_wire_run(w, sql));
+	List *rows = NIL;
+
+	for (int i = 0; i < n; i++)
+		rows = lappend(rows, makeString(bifang_wire_value(w, i, 0)));
+	return rows;
+}
+
+static void
+close_all(BifangUpstream *u, bool after_error)
+{
+	BifangRemoteSource *s = (BifangRemoteSource *) u;
+
+	bifang_remote_end_reading(u);
+	bifang_wire_close(&s->snapshot);
+	bifang_wire_close(&s->control);
+}
+
+/* ---- the server ---- */
+
+static void
+require(const BifangRemoteSource *s, bool holds, const char *what, const char *hint)
+{
+	if (!holds)
+		ereport(ERROR, (errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+						errmsg("cannot mirror from server \"%s\": %s", s->params.server, what),
+						errhint("%s", hint)));
+}
+
+static bool
+is_true(const BifangWire *w, int column)
+{
+	return bifang_wire_value(w, 0, column)[0] == 't';
+}
+
+static void
+check_server(BifangRemoteSource *s, const BifangMirrorSet *set)
+{
+	BifangWire *w = &s->control;
+
+	(void) bifang_wire_run(
+		w, psprintf("SELECT NOT pg_is_in_recovery(), current_setting('wal_level') = 'logical', "
+					"has_database_privilege(current_database(), 'CREATE') OR EXISTS (SELECT FROM "
+					"pg_publication WHERE pubname = %s)",
+					quote_literal_cstr(set->slot)));
+	require(s, s->upstream.version >= VERSION_MIN, "it is older than PostgreSQL 13", "Upgrade it.");
+	require(s, is_true(w, 0), "it is a standby", "Name the primary in the option \"host\".");
+	require(s, is_true(w, 1), "its wal_level is not \"logical\"",
+			"Set wal_level = logical there, and restart it.");
+	require(s, is_true(w, 2) || !s->owns_publication, "the user may not create a publication",
+			"Grant CREATE on the database to the user, or pass a publication.");
+}
+
+/* A reload can change the setting at any time. While the stream confirms a position, the server
+ * could take that for the answer of a synchronous standby. */
+static void
+check_standby_names(BifangRemoteSource *s)
+{
+	(void) bifang_wire_run(&s->control,
+						   "SELECT strpos(current_setting('synchronous_standby_names'), '*') = 0");
+	require(s, is_true(&s->control, 0),
+			"its synchronous_standby_names has a *, which would match the mirror",
+			"Name its standbys in that setting.");
+}
+
+static void
+check(BifangUpstream *u, const BifangMirrorSet *set)
+{
+	BifangRemoteSource *s = (BifangRemoteSource *) u;
+
+	check_server(s, set);
+	check_standby_names(s);
+	if (query(u,
+			  psprintf("SELECT 1 FROM pg_namespace WHERE nspname = %s",
+					   quote_literal_cstr(set->asked.source_schema)),
+			  false) == NIL)
+		ereport(ERROR, (errcode(ERRCODE_UNDEFINED_SCHEMA),
+						errmsg("server \"%s\" has no schema \"%s\"", s->params.server,
+							   set->asked.source_schema)));
+	(void) bifang_publication_find(s, set);
+	(void) bifang_wire_run(&s->stream, "IDENTIFY_SYSTEM");
+}
+
+/* ---- the slot ---- */
+
+/* The server sends only flushed WAL. A commit has its record flushed soon, and all before it. */
+static XLogRecPtr
+position(BifangUpstream *u, BifangMirrorSet *set, bool is_exact)
+{
+	BifangWire *w = &((BifangRemoteSource *) u)->control;
+	XLogRecPtr flushed;
+	XLogRecPtr inserted;
+	XLogRecPtr restart;
+
+	(void) bifang_wire_run(
+		w,
+		psprintf("SELECT pg_current_wal_insert_lsn(), pg_current_wal_flush_lsn(), wal_status, "
+				 "restart_lsn FROM (SELECT) one LEFT JOIN pg_replication_slots ON slot_name = %s",
+				 quote_literal_cstr(set->slot)));
+	inserted = bifang_parse_lsn(bifang_wire_value(w, 0, 0));
+	flushed = bifang_parse_lsn(bifang_wire_value(w, 0, 1));
+	restart = bifang_parse_lsn(bifang_wire_value(w, 0, 3));
+	set->report.status = bifang_wire_value(w, 0, 2);
+	set->report.wal_bytes = restart != InvalidXLogRecPtr ? (int64) (flushed - restart) : 0;
+	set->report.wal_end = flushed;
+	check_standby_names((BifangRemoteSource *) u);
+	if (!is_exact || inserted <= flushed)
+		return flushed;
+	(void) bifang_wire_run(w, "SELECT pg_current_xact_id()");
+	return inserted;
+}
+
+static void
+drop_slot(BifangRemoteSource *s, const char *slot)
+{
+	bifang_remote_end_reading(&s->upstream);
+	bifang_remote_use_slot(s, slot, psprintf("DROP_REPLICATION_SLOT %s", quote_identifier(slot)));
+	if (bifang_wire_failed(&s->stream, 0) &&
+		!bifang_wire_failed(&s->stream, ERRCODE_UNDEFINED_OBJECT))
+		bifang_wire_raise(&s->stream);
+}
+
+/* Returns the history without its timeline. */
+static char *
+identify(BifangRemoteSource *s, const BifangMirrorSet *set, long *timeline, XLogRecPtr *end)
+{
+	const char *publication = bifang_publication_find(s, set);
+
+	(void) bifang_wire_run(&s->stream, "IDENTIFY_SYSTEM");
+	*timeline = strtol(bifang_wire_value(&s->stream, 0, 1), NULL, 10);
+	*end = bifang_parse_lsn(bifang_wire_value(&s->stream, 0, 2));
+	return psprintf("%s %s ", bifang_wire_value(&s->stream, 0, 0), publication);
+}
+
+/* Where the server's history leaves that timeline; invalid if it never was on it. Each line of the
+ * file has a timeline and its end. */
+static XLogRecPtr
+end_of_timeline(BifangRemoteSource *s, long timeline, long current)
+{
+	char *rest = NULL;
+
+	(void) bifang_wire_run(&s->stream, psprintf("TIMELINE_HISTORY %ld", current));
+	for (char *line = strtok_r(bifang_wire_value(&s->stream, 0, 1), "\n", &rest); line != NULL;
+		 line = strtok_r(NULL, "\n", &rest))
+	{
+		char *end;
+
+		if (strtol(line, &end, 10) == timeline && *end == '\t')
+			return bifang_parse_lsn(pnstrdup(end + 1, strcspn(end + 1, "\t")));
+	}
+	return InvalidXLogRecPtr;
+}
+
+static void
+set_history(BifangRemoteSource *s, BifangMirrorSet *set, const char *origin, long timeline,
+			BifangLastCommit last)
+{
+	snprintf(s->origin, sizeof s->origin, "%s%ld", origin, timeline);
+	bifang_remote_note_commit(s, last);
+	set->history = pstrdup(s->history);
+}
+
+static const char *
+history_problem(BifangRemoteSource *s, BifangMirrorSet *set, XLogRecPtr confirmed)
+{
+	BifangLastCommit last = {set->applied_lsn};
+	char *rest;
+	XLogRecPtr end;
+	long current;
+	const char *origin = identify(s, set, &current, &end);
+	long timeline;
+
+	if (strncmp(set->history, origin, strlen(origin)) != 0)
+		return "The server or the publication was replaced.";
+	timeline = strtol(set->history + strlen(origin), &rest, 10);
+	if (*rest != '\0')
+	{
+		last.lsn = strtou64(rest, &rest, 10);
+		last.time = strtoi64(rest, NULL, 10);
+	}
+	if (timeline != current)
+		end = timeline < current ? end_of_timeline(s, timeline, current) : InvalidXLogRecPtr;
+	if (end < set->applied_lsn)
+		return "The server lacks transactions that the mirrors have, as after a failover.";
+	set_history(s, set, origin, current, last);
+	return bifang_remote_reread(s, set, confirmed);
+}
+
+static const char *
+slot_problem(BifangUpstream *u, BifangMirrorSet *set)
+{
+	BifangRemoteSource *s = (BifangRemoteSource *) u;
+	BifangWire *w = &s->control;
+	XLogRecPtr confirmed;
+
+	check_server(s, set);
+	(void) position(u, set, false);
+	if (PQntuples(bifang_wire_run(
+			w, psprintf("SELECT wal_status = 'lost' OR restart_lsn IS NULL OR to_jsonb(s) ->> "
+						"'invalidation_reason' IS NOT NULL, confirmed_flush_lsn FROM "
+						"pg_replication_slots s WHERE slot_name = %s AND database = "
+						"current_database() AND NOT temporary",
+						quote_literal_cstr(set->slot)))) == 0)
+		return "The slot does not exist.";
+	if (is_true(w, 0))
+		return "The server has invalidated the slot, for example by max_slot_wal_keep_size.";
+	confirmed = bifang_parse_lsn(bifang_wire_value(w, 0, 1));
+	if (confirmed > set->applied_lsn)
+		return "The slot was advanced beyond changes that the mirrors lack.";
+	return history_problem(s, set, confirmed);
+}
+
+/* The plugin looks the publication up in the catalog of the past, so that comes first. */
+static void
+create_slot(BifangUpstream *u, BifangMirrorSet *set)
+{
+	BifangRemoteSource *s = (BifangRemoteSource *) u;
+	const char *origin;
+	XLogRecPtr end;
+	long timeline;
+
+	if (!set->is_committed)
+		ereport(ERROR,
+				(errcode(ERRCODE_ACTIVE_SQL_TRANSACTION),
+				 errmsg("cannot create a replication slot on server \"%s\" in this transaction",
+						s->params.server),
+				 errdetail("A rollback would leave the slot there."),
+				 errhint("Commit the call of bifang.mirror_schema() first.")));
+	check_server(s, set);
+	check_standby_names(s);
+	drop_slot(s, set->slot);
+	bifang_publication_create(s, set);
+	origin = identify(s, set, &timeline, &end);
+	(void) bifang_wire_run(&s->stream, "SET lock_timeout = 0");
+	s->stream.is_patient = true;
+	(void) bifang_wire_run(&s->stream, psprintf("CREATE_REPLICATION_SLOT %s LOGICAL pgoutput %s",
+												quote_identifier(set->slot),
+												u->version >= VERSION_WITH_FAILOVER
+													? "(SNAPSHOT 'nothing', FAILOVER)"
+													: "NOEXPORT_SNAPSHOT"));
+	s->stream.is_patient = false;
+	set->applied_lsn = bifang_parse_lsn(bifang_wire_value(&s->stream, 0, 1));
+	set_history(s, set, origin, timeline, (BifangLastCommit){set->applied_lsn});
+}
+
+static void
+leave(BifangUpstream *u, BifangMirrorSet *set)
+{
+	drop_slot((BifangRemoteSource *) u, set->slot);
+	bifang_publication_drop((BifangRemoteSource *) u, set);
+}
+
+static void
+find_params(const BifangMirrorSet *set, BifangRemoteParams *params)
+{
+	BifangOptions o;
+
+	bifang_server_options_get(set->asked.source_server, &o);
+	if (!bifang_may_use_server(o.serverid, o.userid))
+		aclcheck_error(ACLCHECK_NO_PRIV, OBJECT_FOREIGN_SERVER,
+					   GetForeignServer(o.serverid)->servername);
+	bifang_options_check_read(&o);
+	bifang_remote_params(&o, params);
+}
+
+static bool
+is_current(BifangUpstream *u, const BifangMirrorSet *set)
+{
+	BifangRemoteParams now;
+
+	find_params(set, &now);
+	return now.hash == ((BifangRemoteSource *) u)->params.hash;
+}
+
+static void
+close_at_end(void *arg)
+{
+	close_all(arg, true);
+}
+
+BifangUpstream *
+bifang_remote_upstream(const BifangMirrorSet *set)
+{
+	static const BifangUpstreamCalls calls = {.query = query,
+											  .is_current = is_current,
+											  .check = check,
+											  .slot_problem = slot_problem,
+											  .create_slot = create_slot,
+											  .publish = bifang_remote_publish,
+											  .leave = leave,
+											  .position = position,
+											  .read = bifang_remote_read,
+											  .end_reading = bifang_remote_end_reading,
+											  .confirm = bifang_remote_confirm,
+											  .await_writers = bifang_remote_await_writers,
+											  .begin_snapshot = bifang_remote_begin_snapshot,
+											  .fetch = bifang_remote_fetch_pages,
+											  .end_snapshot = bifang_remote_end_snapshot,
+											  .close = close_all};
+	BifangRemoteSource *s = palloc0(sizeof *s);
+	MemoryContextCallback *at_end = palloc(sizeof *at_end);
+
+	find_params(set, &s->params);
+	s->upstream.calls = &calls;
+	s->owns_publication = set->asked.publication == NULL;
+	s->control.source = s->stream.source = s->snapshot.source = s;
+	s->stream.is_replication = true;
+	*at_end = (MemoryContextCallback){.func = close_at_end, .arg = s};
+	MemoryContextRegisterResetCallback(CurrentMemoryContext, at_end);
+	(void) bifang_wire_run(&s->control, "SELECT");
+	return &s->upstream;
+}
+
+/* A set may be given its publication, so the right to create one is not asked for. */
+void
+bifang_remote_upstream_try(Oid server, bool *logged_in)
+{
+	const BifangMirrorSet set = {.asked = {.source_server = server, .publication = ""}, .slot = ""};
+	BifangRemoteSource *s = (BifangRemoteSource *) bifang_remote_upstream(&set);
+
+	*logged_in = true;
+	check_server(s, &set);
+	(void) bifang_wire_run(&s->stream, "IDENTIFY_SYSTEM");
+	close_all(&s->upstream, false);
+}

@@ -1,0 +1,443 @@
+/*
+ * pg/ingest/capture/remote/stream.c: reads a slot by the streaming replication protocol
+ * (https://www.postgresql.org/docs/current/protocol-replication.html).
+ *
+ *   from the server   'w' start:8 end:8 time:8 message     'k' end:8 time:8 wants_reply:1
+ *   to the server     'r' written:8 flushed:8 applied:8 time:8 wants_reply:1
+ *   messages          'B' lsn:8 time:8 xid:4     'C' flags:1 lsn:8 end:8 time:8
+ *                     'T' n:4 flags:1 { relid:4 }, and the layouts and changes of message.h
+ *
+ * The end in a 'k' says how far the server has decoded. That moves the position while the
+ * publication's tables are idle.
+ */
+#include "pg/ingest/capture/remote/internal.h"
+
+#include "access/transam.h"
+#include "libpq-fe.h"
+#include "libpq/pqformat.h"
+#include "mb/pg_wchar.h"
+#include "miscadmin.h"
+#include "utils/builtins.h"
+#include "utils/timestamp.h"
+
+#include "pg/ingest/capture/locks.h"
+
+#define ASK_MS 10
+#define ASK_BYTES (4 << 20)
+#define DATA_HEAD_BYTES 24
+#define SLOT_PAUSE_MS 20
+#define SLOT_TRIES 250
+#define SLOT_TRIES_BEFORE_ENDING 50
+#define UNANSWERED_MS_MAX 10000 /* well within the connection's tcp_user_timeout */
+
+#define OTHER_HISTORY \
+	"The server has other transactions than the mirrors, as after a restore of its files."
+
+typedef struct Reading
+{
+	BifangRemoteSource *source;
+	TransactionId xid; /* invalid between transactions */
+	BifangLastCommit commit;
+	List *xids;
+	Oid described; /* the table of the layout just before; InvalidOid: another message came */
+	StringInfoData message;
+	const char *problem;
+
+	/* Of bifang_remote_reread(). */
+	XLogRecPtr known_until; /* invalid: the changes are new */
+	bool has_met_last;
+} Reading;
+
+/* ---- the connection ---- */
+
+static void
+put_status(BifangRemoteSource *s, XLogRecPtr flushed, bool wants_reply)
+{
+	StringInfoData status;
+
+	initStringInfo(&status);
+	pq_sendbyte(&status, 'r');
+	pq_sendint64(&status, s->upstream.confirmed);
+	pq_sendint64(&status, flushed);
+	pq_sendint64(&status, s->upstream.confirmed);
+	pq_sendint64(&status, (uint64) s->answered_at);
+	pq_sendbyte(&status, wants_reply);
+	bifang_wire_put(&s->stream, status.data, status.len);
+	pfree(status.data);
+}
+
+/* The slot keeps a flushed position, but a reader without one never becomes a synchronous standby.
+ * So the position is withdrawn at once, and no commit of the source waits for the mirrors. */
+static void
+send_status(BifangRemoteSource *s, bool wants_reply)
+{
+	s->answered_at = GetCurrentTimestamp();
+	if (s->told != s->upstream.confirmed)
+		put_status(s, s->upstream.confirmed, false);
+	s->told = s->upstream.confirmed;
+	put_status(s, InvalidXLogRecPtr, wants_reply);
+	bifang_wire_flush(&s->stream);
+}
+
+void
+bifang_remote_end_reading(BifangUpstream *u)
+{
+	bifang_wire_close(&((BifangRemoteSource *) u)->stream);
+	((BifangRemoteSource *) u)->is_streaming = false;
+}
+
+/* This process has the set's lock, so any other reader has lost its client. */
+void
+bifang_remote_use_slot(BifangRemoteSource *s, const char *slot, const char *command)
+{
+	for (int i = 0; i < SLOT_TRIES; i++)
+	{
+		(void) bifang_wire_try(&s->stream, command);
+		if (!bifang_wire_failed(&s->stream, ERRCODE_OBJECT_IN_USE))
+			return;
+		if (i == SLOT_TRIES_BEFORE_ENDING)
+			(void) bifang_wire_try(&s->control,
+								   psprintf("SELECT pg_terminate_backend(active_pid) FROM "
+											"pg_replication_slots WHERE slot_name = %s",
+											quote_literal_cstr(slot)));
+		bifang_mirror_pause(SLOT_PAUSE_MS);
+	}
+}
+
+/* The command's scanner knows no escapes. */
+static char *
+command_literal(const char *text)
+{
+	StringInfoData s;
+
+	initStringInfo(&s);
+	for (const char *p = text; *p != '\0'; p++)
+		appendStringInfo(&s, *p == '\'' ? "%c'" : "%c", *p);
+	return psprintf("'%s'", s.data);
+}
+
+/* The control connection is as old as the check of the slot. While it lives, the server is the one
+ * that was checked. */
+static void
+start(BifangRemoteSource *s)
+{
+	const char *command = psprintf(
+		"START_REPLICATION SLOT %s LOGICAL %X/%X (proto_version '1', publication_names %s)",
+		quote_identifier(NameStr(s->slot)), LSN_FORMAT_ARGS(s->upstream.reached),
+		command_literal(quote_identifier(NameStr(s->publication))));
+	int timeout_ms;
+
+	(void) bifang_wire_run(&s->stream,
+						   "SET lock_timeout = 0; SELECT setting, set_config('client_encoding', "
+						   "current_setting('server_encoding'), false) FROM pg_settings "
+						   "WHERE name = 'wal_sender_timeout'");
+	timeout_ms = (int) strtol(bifang_wire_value(&s->stream, 0, 0), NULL, 10);
+	s->unanswered_ms = timeout_ms > 0 ? Min(timeout_ms / 2, UNANSWERED_MS_MAX) : UNANSWERED_MS_MAX;
+	s->encoding = pg_char_to_encoding(bifang_wire_value(&s->stream, 0, 1));
+	if (s->encoding < 0 || s->encoding == PG_SQL_ASCII || GetDatabaseEncoding() == PG_SQL_ASCII)
+		s->encoding = GetDatabaseEncoding();
+	(void) bifang_wire_run(&s->control, "SELECT");
+	bifang_remote_use_slot(s, NameStr(s->slot),
+						   pg_server_to_any(command, (int) strlen(command), s->encoding));
+	if (PQresultStatus(s->stream.result) != PGRES_COPY_BOTH)
+		bifang_wire_raise(&s->stream);
+	s->is_streaming = true;
+	s->told = InvalidXLogRecPtr;
+}
+
+/* Nothing answers the server while changes are applied or tables are copied. It may have given up
+ * meanwhile, so a stream that was left alone for long is started again. */
+static void
+resume(BifangRemoteSource *s)
+{
+	if (s->is_streaming &&
+		TimestampDifferenceExceeds(s->answered_at, GetCurrentTimestamp(), s->unanswered_ms))
+		bifang_remote_end_reading(&s->upstream);
+	if (!s->is_streaming)
+		start(s);
+	send_status(s, false);
+}
+
+void
+bifang_remote_confirm(BifangUpstream *u)
+{
+	if (((BifangRemoteSource *) u)->is_streaming)
+		resume((BifangRemoteSource *) u);
+}
+
+/* ---- messages ---- */
+
+void
+bifang_remote_note_commit(BifangRemoteSource *s, BifangLastCommit last)
+{
+	s->last = last;
+	snprintf(s->history, sizeof s->history, "%s " UINT64_FORMAT " " INT64_FORMAT, s->origin,
+			 last.lsn, last.time);
+	s->upstream.history = s->history;
+}
+
+static void
+put_message(Reading *r, char kind, StringInfo m)
+{
+	BifangInbox *inbox = r->source->upstream.inbox;
+
+	if (r->source->encoding == GetDatabaseEncoding())
+	{
+		bifang_inbox_put(inbox, r->xid, m->data + m->cursor - 1, m->len - m->cursor + 1);
+		return;
+	}
+	bifang_remote_recode(kind, m, r->source->encoding, &r->message);
+	bifang_inbox_put(inbox, r->xid, r->message.data, r->message.len);
+}
+
+static void
+put_truncated(Reading *r, StringInfo m)
+{
+	uint32 n = pq_getmsgint(m, 4);
+
+	for ((void) pq_getmsgbyte(m); n > 0; n--)
+	{
+		bifang_message_begin(&r->message, 'T', pq_getmsgint(m, 4));
+		bifang_inbox_put(r->source->upstream.inbox, r->xid, r->message.data, r->message.len);
+	}
+}
+
+/* A partition that is published as its root is named only by its layout, which comes just before
+ * its first change. */
+static void
+put_change(Reading *r, char kind, StringInfo m)
+{
+	const Oid relid = bifang_message_relid(m->data + m->cursor - 1, m->len - m->cursor + 1);
+
+	if (kind != 'R' && OidIsValid(r->described) && r->described != relid)
+	{
+		bifang_message_begin(&r->message, 'P', relid);
+		pq_sendint32(&r->message, r->described);
+		bifang_inbox_put(r->source->upstream.inbox, r->xid, r->message.data, r->message.len);
+	}
+	r->described = kind == 'R' ? relid : InvalidOid;
+	put_message(r, kind, m);
+	r->source->upstream.n_changes += kind != 'R';
+}
+
+static bool
+is_last(const Reading *r)
+{
+	return r->commit.lsn == r->source->last.lsn && r->commit.time == r->source->last.time;
+}
+
+static void
+take_change(Reading *r, char kind, StringInfo m)
+{
+	if (r->known_until != InvalidXLogRecPtr)
+	{
+		if (kind != 'R' && !is_last(r))
+			r->problem = OTHER_HISTORY;
+		return;
+	}
+	if (kind != 'R' && !is_last(r))
+		bifang_remote_note_commit(r->source, r->commit);
+	if (kind != 'T')
+	{
+		put_change(r, kind, m);
+		return;
+	}
+	r->described = InvalidOid;
+	put_truncated(r, m);
+}
+
+static void
+take_begin(Reading *r, StringInfo m)
+{
+	r->commit.lsn = (XLogRecPtr) pq_getmsgint64(m);
+	r->commit.time = pq_getmsgint64(m);
+	r->described = InvalidOid;
+	r->has_met_last |= is_last(r);
+	if (r->known_until != InvalidXLogRecPtr && r->commit.lsn >= r->known_until)
+	{
+		r->source->upstream.reached = r->known_until;
+		return;
+	}
+	r->xid = pq_getmsgint(m, 4);
+	r->xids = lappend_oid(r->xids, r->xid);
+}
+
+static void
+take_message(Reading *r, StringInfo m)
+{
+	BifangUpstream *u = &r->source->upstream;
+	const char kind = (char) pq_getmsgbyte(m);
+
+	if (kind == 'B')
+		take_begin(r, m);
+	else if (kind == 'C')
+	{
+		(void) pq_getmsgbytes(m, 1 + sizeof(int64));
+		u->reached = (XLogRecPtr) pq_getmsgint64(m);
+		u->last_commit = pq_getmsgint64(m);
+		r->xid = InvalidTransactionId;
+	}
+	else if (kind == 'R' || kind == 'I' || kind == 'U' || kind == 'D' || kind == 'T')
+		take_change(r, kind, m);
+}
+
+static void
+take(Reading *r, int length)
+{
+	BifangUpstream *u = &r->source->upstream;
+	StringInfoData m = {.data = r->source->stream.data, .len = length};
+	const int kind = pq_getmsgbyte(&m);
+
+	if (kind == 'w')
+	{
+		(void) pq_getmsgbytes(&m, DATA_HEAD_BYTES);
+		take_message(r, &m);
+	}
+	else if (kind == 'k')
+	{
+		const XLogRecPtr end = (XLogRecPtr) pq_getmsgint64(&m);
+
+		if (!TransactionIdIsValid(r->xid))
+			u->reached = Max(u->reached, end);
+		(void) pq_getmsgint64(&m);
+		if (pq_getmsgbyte(&m) != 0)
+			send_status(r->source, false);
+	}
+}
+
+/* ---- reading ---- */
+
+/* These errors come from the WAL or from the catalog of its time, which nobody can change: a value
+ * that is too large to send, a publication that was missing, or a segment that is gone. */
+static bool
+is_lasting(int sqlstate)
+{
+	const int category = ERRCODE_TO_CATEGORY(sqlstate);
+
+	return category == ERRCODE_DATA_EXCEPTION || category == ERRCODE_PROGRAM_LIMIT_EXCEEDED ||
+		   category == ERRCODE_INTERNAL_ERROR || category == ERRCODE_FEATURE_NOT_SUPPORTED ||
+		   sqlstate == ERRCODE_UNDEFINED_OBJECT || sqlstate == ERRCODE_UNDEFINED_FILE;
+}
+
+/* Raises unless the stream would end there again. */
+static const char *
+reason_of_end(BifangRemoteSource *s)
+{
+	(void) bifang_wire_next(&s->stream);
+	if (!bifang_wire_failed(&s->stream, 0))
+		ereport(ERROR, (errcode(ERRCODE_CONNECTION_FAILURE),
+						errmsg("server \"%s\" has ended the replication", s->params.server)));
+	if (!is_lasting(bifang_wire_sqlstate(&s->stream)))
+		bifang_wire_raise(&s->stream);
+	return psprintf("The server cannot send a change: %s.", bifang_wire_error(&s->stream));
+}
+
+/* The server sends a commit before its snapshots see it, for as long as that waits for a
+ * synchronous standby. Its catalog and its copies must not be older than the mirrors. */
+static void
+await_visible(BifangRemoteSource *s, List *xids)
+{
+	for (const TimestampTz began = GetCurrentTimestamp(); xids != NIL;)
+	{
+		const List *snapshot;
+		List *unseen = NIL;
+		ListCell *lc;
+
+		(void) bifang_wire_run(&s->control, "SELECT pg_current_snapshot()");
+		snapshot = bifang_parse_xids(bifang_wire_value(&s->control, 0, 0));
+		foreach (lc, xids)
+			if (!bifang_xids_have(snapshot, lfirst_oid(lc)))
+				unseen = lappend_oid(unseen, lfirst_oid(lc));
+		xids = unseen;
+		if (xids != NIL &&
+			TimestampDifferenceExceeds(began, GetCurrentTimestamp(), s->params.timeout * 1000))
+			ereport(ERROR, (errcode(ERRCODE_CONNECTION_FAILURE),
+							errmsg("a commit on server \"%s\" is waiting for a synchronous standby",
+								   s->params.server)));
+		if (xids != NIL)
+			bifang_mirror_pause(ASK_MS);
+	}
+}
+
+static bool
+goes_on(const Reading *r, const BifangReadLimit *limit, TimestampTz now)
+{
+	const BifangUpstream *u = &r->source->upstream;
+
+	return r->problem == NULL &&
+		   (TransactionIdIsValid(r->xid) ||
+			(u->reached < limit->end && u->n_changes < limit->changes && now < limit->deadline));
+}
+
+/* One question is under way at a time, because a busy server does not read them. */
+static void
+read_stream(Reading *r, const BifangMirrorSet *set, const BifangReadLimit *limit)
+{
+	BifangRemoteSource *s = r->source;
+	TimestampTz now;
+	TimestampTz heard_at;
+	bool has_asked = false;
+	int64 bytes = 0;
+
+	namestrcpy(&s->slot, set->slot);
+	namestrcpy(&s->publication, bifang_publication_name(set));
+	heard_at = now = GetCurrentTimestamp();
+	resume(s);
+	initStringInfo(&r->message);
+	while (goes_on(r, limit, now))
+	{
+		const int length = bifang_wire_receive(&s->stream, ASK_MS);
+
+		CHECK_FOR_INTERRUPTS();
+		if (length < 0)
+		{
+			r->problem = reason_of_end(s);
+			break;
+		}
+		if (length > 0)
+			take(r, length);
+		bytes += length;
+		if (length == 0 || !TransactionIdIsValid(r->xid) || bytes > ASK_BYTES)
+			now = GetCurrentTimestamp();
+		if (length > 0)
+			heard_at = now;
+		else if (TimestampDifferenceExceeds(heard_at, now, s->params.timeout * 1000))
+			bifang_wire_refuse_silence(&s->stream);
+		if ((length == 0 && !has_asked) || bytes > ASK_BYTES)
+			send_status(s, length == 0);
+		has_asked = length == 0;
+		bytes = bytes > ASK_BYTES ? 0 : bytes;
+	}
+	pfree(r->message.data);
+}
+
+const char *
+bifang_remote_read(BifangUpstream *u, const BifangMirrorSet *set, const List *leaves,
+				   const BifangReadLimit *limit)
+{
+	Reading r = {.source = (BifangRemoteSource *) u};
+
+	read_stream(&r, set, limit);
+	if (r.problem != NULL)
+		bifang_remote_end_reading(u);
+	else
+		await_visible(r.source, r.xids);
+	return r.problem;
+}
+
+/* A slot that is beyond the last commit proves it, because the slot is put back with the files. */
+const char *
+bifang_remote_reread(BifangRemoteSource *s, const BifangMirrorSet *set, XLogRecPtr confirmed)
+{
+	Reading r = {.source = s,
+				 .known_until = set->applied_lsn,
+				 .has_met_last = s->last.time == 0 || confirmed > s->last.lsn};
+
+	if (Max(confirmed, s->last.lsn) >= set->applied_lsn)
+		return NULL;
+	s->upstream.reached = Max(confirmed, s->last.lsn);
+	read_stream(&r, set, &(BifangReadLimit){set->applied_lsn, PG_INT64_MAX, DT_NOEND});
+	bifang_remote_end_reading(&s->upstream);
+	s->upstream.reached = InvalidXLogRecPtr;
+	return r.problem != NULL || r.has_met_last ? r.problem : OTHER_HISTORY;
+}

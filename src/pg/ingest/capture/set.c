@@ -1,0 +1,89 @@
+/*
+ * pg/ingest/capture/set.c: see set.h.
+ */
+#include "pg/ingest/capture/set.h"
+
+#include "access/transam.h"
+#include "utils/lsyscache.h"
+
+BifangShape *
+bifang_mirror_shape(BifangMirror *m)
+{
+	ListCell *column;
+	ListCell *target;
+
+	if (m->has.shape != NULL || m->has.stored == 0)
+		return m->has.shape;
+	m->has.shape = bifang_shape_parse(DatumGetJsonbPCopy(m->has.stored));
+	forboth(column, m->has.shape->columns, target, m->has.targets)
+	{
+		((BifangSourceColumn *) lfirst(column))->target = (AttrNumber) lfirst_int(target);
+	}
+	return m->has.shape;
+}
+
+void
+bifang_mirror_set_shape(BifangMirror *m, BifangShape *shape)
+{
+	const BifangShape *old = bifang_mirror_shape(m);
+	List *targets = NIL;
+	ListCell *lc;
+
+	foreach (lc, shape->columns)
+		targets = lappend_int(targets, ((const BifangSourceColumn *) lfirst(lc))->target);
+	m->is_changed |= old == NULL || !bifang_json_equal(old->json, shape->json) ||
+					 !equal(targets, m->has.targets);
+	m->has.stored = PointerGetDatum(shape->json);
+	m->has.targets = targets;
+	m->has.shape = shape;
+	m->has.by_names = false;
+	m->leaves = bifang_shape_leaf_oids(shape);
+}
+
+bool
+bifang_mirror_takes_changes(const BifangMirror *m)
+{
+	return !m->is_removed &&
+		   (m->state == BIFANG_MIRROR_FOLLOWING || m->state == BIFANG_MIRROR_WAITING ||
+			m->state == BIFANG_MIRROR_COPYING);
+}
+
+bool
+bifang_mirror_lacks_rows(const BifangMirror *m)
+{
+	return !m->is_removed &&
+		   (m->state == BIFANG_MIRROR_OUTDATED || m->state == BIFANG_MIRROR_COPYING ||
+			(m->state == BIFANG_MIRROR_FOLLOWING && m->has.pending != NIL));
+}
+
+void
+bifang_mirror_warn_of_new_source(const BifangMirror *m, const char *name)
+{
+	ereport(
+		WARNING,
+		(errmsg("the rows of mirror \"%s\" are replaced, because another table is named \"%s\" now",
+				get_rel_name(m->target), name),
+		 errhint("Older snapshots of the mirror have the former rows until they expire.")));
+}
+
+BifangMirror *
+bifang_set_mirror(const BifangMirrorSet *set, Oid target)
+{
+	ListCell *lc;
+
+	foreach (lc, OidIsValid(target) ? set->mirrors : NIL)
+		if (((BifangMirror *) lfirst(lc))->target == target)
+			return lfirst(lc);
+	return NULL;
+}
+
+bool
+bifang_xids_have(const List *snapshot, TransactionId xid)
+{
+	if (TransactionIdPrecedes(xid, linitial_oid(snapshot)))
+		return true;
+	for (int i = 2; i < list_length(snapshot); i++)
+		if (list_nth_oid(snapshot, i) == xid)
+			return false;
+	return TransactionIdPrecedes(xid, lsecond_oid(snapshot));
+}

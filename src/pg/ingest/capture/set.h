@@ -1,0 +1,156 @@
+/*
+ * pg/ingest/capture/set.h: mirrors, and the sets of them that share a replication slot and a
+ * moment.
+ *
+ * bifang.mirror_schema() makes a set with a mirror for each table of a schema.
+ * bifang.create_mirror() makes a single mirror, which is a set of one.
+ */
+#ifndef BIFANG_PG_INGEST_CAPTURE_SET_H
+#define BIFANG_PG_INGEST_CAPTURE_SET_H
+
+#include "postgres.h"
+
+#include "access/xlogdefs.h"
+#include "datatype/timestamp.h"
+#include "storage/itemptr.h"
+
+#include "pg/ingest/capture/shape.h"
+
+typedef enum BifangMirrorState
+{
+	BIFANG_MIRROR_FOLLOWING, /* it shows the set's moment */
+	BIFANG_MIRROR_WAITING,	 /* its changes could not be applied, and are held (held.h) */
+	BIFANG_MIRROR_OUTDATED,	 /* it needs a copy, so its changes are not held */
+	BIFANG_MIRROR_COPYING,	 /* another process copies it, and its changes are held */
+	BIFANG_MIRROR_DROPPED,	 /* its source is gone */
+	BIFANG_MIRROR_LEFT_OUT,
+	BIFANG_MIRROR_STATES
+} BifangMirrorState;
+
+/* What a mirror has of its source. */
+typedef struct BifangMirrored
+{
+	Datum stored; /* the shape as jsonb, perhaps toasted; 0: there is none */
+	List *targets;
+	List *fields;		/* the targets' fields in the lake table; NIL: release 0.4 stored none */
+	BifangShape *shape; /* see bifang_mirror_shape() */
+	bool by_names;		/* the shape's numbers, and the targets, may mean other columns by now */
+	List *left_out;		/* String: columns that stay out, whether the source has them or not */
+	const char *kept;	/* a condition of mirror/bounds.h, for rows of dropped partitions */
+	List *pending;		/* leaves of the shape whose rows it lacks */
+	/* The last copy has the transactions of this snapshot, in these leaves. NIL: no change that is
+	 * still to be applied is older. */
+	List *copied_under;
+	List *copied;
+} BifangMirrored;
+
+typedef struct BifangTrouble
+{
+	int32 failures; /* in a row */
+	TimestampTz retry_at;
+	const char *error;
+} BifangTrouble;
+
+typedef struct BifangMirror
+{
+	Oid schema;		  /* of its set */
+	const char *name; /* of its source; NULL for a single mirror */
+	Oid source;
+	Oid target; /* InvalidOid: it was never copied */
+	BifangMirrorState state;
+	List *leaves; /* whose changes are read */
+	BifangMirrored has;
+	XLogRecPtr applied_lsn; /* its moment, while it does not follow */
+	TimestampTz applied_at;
+	int64 held_bytes;
+	int64 copy_bytes; /* of the copy that is due; negative: not measured */
+	BifangTrouble trouble;
+	const char *follows; /* of a single mirror; see singles.h */
+
+	/* Not stored. */
+	ItemPointerData row; /* invalid: it is not stored yet */
+	bool is_changed;
+	bool is_removed;
+	bool ends; /* the changes at hand are its last */
+	int n_copies;
+} BifangMirror;
+
+/* The arguments of bifang.mirror_schema(). */
+typedef struct BifangMirroring
+{
+	const char *source_schema;
+	Oid server;
+	Oid source_server;		 /* InvalidOid: the source is in this database */
+	const char *publication; /* that the user has given; NULL: the set has one of the slot's name */
+	List *exclude;			 /* String */
+	Datum options;			 /* jsonb */
+	bool replaces;			 /* counts only during the call, although release 0.4 stored it */
+} BifangMirroring;
+
+/* How the slot stood when the set was stored. */
+typedef struct BifangSlotReport
+{
+	const char *status;
+	int64 lag_bytes;
+	int64 wal_bytes;
+	XLogRecPtr wal_end; /* not stored; invalid: the source was not asked */
+} BifangSlotReport;
+
+typedef struct BifangMirrorSet
+{
+	Oid schema; /* InvalidOid: it is a single mirror */
+	Oid owner;
+	BifangMirroring asked;
+	const char *holder; /* the database, in this copy of the cluster, that the slot serves */
+	const char *slot;
+	const char *history;	/* of the source, up to applied_lsn; NULL: there is no slot yet */
+	XLogRecPtr slot_start;	/* no two slots of the set have the same */
+	XLogRecPtr applied_lsn; /* the mirrors have all transactions that committed before it */
+	TimestampTz applied_at; /* the source's state of that time */
+	bool caught_up;			/* the last run read the WAL to its end */
+	const char *digest;		/* of the source's catalog at that moment */
+	BifangSlotReport report;
+	const char *error;
+
+	/* Not stored. */
+	List *mirrors; /* BifangMirror * */
+	ItemPointerData row;
+	bool is_committed; /* another transaction has stored this version */
+} BifangMirrorSet;
+
+static inline bool
+bifang_set_is_single(const BifangMirrorSet *set)
+{
+	return !OidIsValid(set->schema);
+}
+
+static inline bool
+bifang_set_is_local(const BifangMirrorSet *set)
+{
+	return !OidIsValid(set->asked.source_server);
+}
+
+/* What its locks are named by. */
+static inline Oid
+bifang_set_id(const BifangMirrorSet *set)
+{
+	return bifang_set_is_single(set) ? ((const BifangMirror *) linitial(set->mirrors))->target
+									 : set->schema;
+}
+
+/* With its targets; NULL if it has none. */
+extern BifangShape *bifang_mirror_shape(BifangMirror *m);
+extern void bifang_mirror_set_shape(BifangMirror *m, BifangShape *shape);
+/* Is a copy of all of it, or of new leaves, to be made? */
+extern bool bifang_mirror_lacks_rows(const BifangMirror *m);
+/* Are its changes applied or held? */
+extern bool bifang_mirror_takes_changes(const BifangMirror *m);
+/* Tells that its rows are replaced, because another table has the name of its source. */
+extern void bifang_mirror_warn_of_new_source(const BifangMirror *m, const char *name);
+/* NULL if the set has none. */
+extern BifangMirror *bifang_set_mirror(const BifangMirrorSet *set, Oid target);
+
+/* A snapshot of a source is a list of OIDs: xmin, xmax, and the running transactions. */
+extern bool bifang_xids_have(const List *snapshot, TransactionId xid);
+
+#endif

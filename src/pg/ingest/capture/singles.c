@@ -1,0 +1,238 @@
+/*
+ * pg/ingest/capture/singles.c: see singles.h.
+ *
+ * Release 0.3 stored a shape as three arrays. They are still written, because the extension may
+ * not be updated yet. A file node of 0 in them says that the mirror needs a copy.
+ */
+#include "pg/ingest/capture/singles.h"
+
+#include "catalog/namespace.h"
+#include "catalog/pg_class.h"
+#include "catalog/pg_type.h"
+#include "commands/defrem.h"
+#include "foreign/foreign.h"
+#include "utils/array.h"
+#include "utils/lsyscache.h"
+
+#include "pg/ingest/capture/fields.h"
+#include "pg/ingest/capture/slot.h"
+#include "pg/ingest/capture/state.h"
+
+#define NUMBERS_PER_COLUMN 4
+#define NUMBERS_PER_LEAF 3
+
+typedef struct Row
+{
+	BifangMirrorSet set;
+	BifangMirror mirror;
+	List *names;
+	Datum columns;
+	Datum leaves;
+} Row;
+
+#define AT(member) offsetof(Row, member)
+static const Size offsets[] = {AT(mirror.target),
+							   AT(mirror.source),
+							   AT(set.slot),
+							   AT(set.applied_lsn),
+							   AT(set.applied_at),
+							   AT(set.caught_up),
+							   AT(names),
+							   AT(columns),
+							   AT(leaves),
+							   AT(mirror.has.left_out),
+							   AT(mirror.has.stored),
+							   AT(mirror.has.kept),
+							   AT(mirror.has.fields),
+							   AT(mirror.follows)};
+static const BifangFields fields = {"mirror", sizeof(Row), AT(set.row), lengthof(offsets), offsets};
+
+/* ---- shapes as arrays ---- */
+
+static Datum *
+numbers_of(Datum array, int *n)
+{
+	Datum *numbers;
+
+	deconstruct_array(DatumGetArrayTypeP(array), INT8OID, sizeof(int64), FLOAT8PASSBYVAL,
+					  TYPALIGN_DOUBLE, &numbers, NULL, n);
+	return numbers;
+}
+
+static void
+read_arrays(Row *r)
+{
+	BifangShape *shape = palloc0(sizeof *shape);
+	int n;
+	const Datum *v = numbers_of(r->columns, &n);
+
+	shape->relid = r->mirror.source;
+	for (int i = 0; i < Min(list_length(r->names), n / NUMBERS_PER_COLUMN); i++)
+	{
+		BifangSourceColumn *c = palloc(sizeof *c);
+
+		*c = (BifangSourceColumn){.attnum = (AttrNumber) DatumGetInt64(v[0]),
+								  .name = strVal(list_nth(r->names, i)),
+								  .typid = (Oid) DatumGetInt64(v[1]),
+								  .typmod = (int32) DatumGetInt64(v[2]),
+								  .target = (AttrNumber) DatumGetInt64(v[3])};
+		shape->columns = lappend(shape->columns, c);
+		r->mirror.has.targets = lappend_int(r->mirror.has.targets, c->target);
+		v += NUMBERS_PER_COLUMN;
+	}
+	v = numbers_of(r->leaves, &n);
+	for (int i = 0; i < n / NUMBERS_PER_LEAF; i++, v += NUMBERS_PER_LEAF)
+	{
+		BifangLeaf *leaf = palloc(sizeof *leaf);
+
+		*leaf = (BifangLeaf){.relid = (Oid) DatumGetInt64(v[0]),
+							 .filenode = (Oid) DatumGetInt64(v[1]),
+							 .toast_filenode = (Oid) DatumGetInt64(v[2])};
+		shape->leaves = lappend(shape->leaves, leaf);
+		if (!OidIsValid(leaf->filenode))
+			r->mirror.state = BIFANG_MIRROR_OUTDATED;
+	}
+	r->mirror.leaves = bifang_shape_leaf_oids(shape);
+	if (r->mirror.has.stored == 0)
+		r->mirror.has.shape = shape;
+}
+
+static void
+add_numbers(ArrayBuildState *array, const int64 *numbers, int n)
+{
+	for (int i = 0; i < n; i++)
+		(void) accumArrayResult(array, Int64GetDatum(numbers[i]), false, INT8OID,
+								CurrentMemoryContext);
+}
+
+static void
+write_arrays(Row *r)
+{
+	const BifangShape *shape = bifang_mirror_shape(&r->mirror);
+	const bool lacks_rows = bifang_mirror_lacks_rows(&r->mirror);
+	ArrayBuildState *columns = initArrayResult(INT8OID, CurrentMemoryContext, false);
+	ArrayBuildState *leaves = initArrayResult(INT8OID, CurrentMemoryContext, false);
+	ListCell *lc;
+
+	foreach (lc, shape->columns)
+	{
+		const BifangSourceColumn *c = lfirst(lc);
+
+		r->names = lappend(r->names, makeString(pstrdup(c->name)));
+		add_numbers(columns, (const int64[]){c->attnum, c->typid, c->typmod, c->target},
+					NUMBERS_PER_COLUMN);
+	}
+	foreach (lc, lacks_rows ? NIL : shape->leaves)
+	{
+		const BifangLeaf *leaf = lfirst(lc);
+
+		add_numbers(leaves, (const int64[]){leaf->relid, leaf->filenode, leaf->toast_filenode},
+					NUMBERS_PER_LEAF);
+	}
+	if (lacks_rows)
+		add_numbers(leaves, (const int64[]){r->mirror.source, 0, 0}, NUMBERS_PER_LEAF);
+	r->columns = makeArrayResult(columns, CurrentMemoryContext);
+	r->leaves = makeArrayResult(leaves, CurrentMemoryContext);
+}
+
+/* ---- rows ---- */
+
+static BifangMirrorSet *
+set_of(Row *r)
+{
+	r->set.mirrors = list_make1(&r->mirror);
+	r->set.history = "";
+	r->mirror.copy_bytes = -1;
+	return &r->set;
+}
+
+List *
+bifang_singles(void)
+{
+	List *sets = NIL;
+	ListCell *lc;
+
+	foreach (lc, bifang_fields_read(&fields, NULL, InvalidAttrNumber, InvalidOid, NULL))
+	{
+		read_arrays(lfirst(lc));
+		sets = lappend(sets, set_of(lfirst(lc)));
+	}
+	return sets;
+}
+
+BifangMirrorSet *
+bifang_single_of(Oid target)
+{
+	bool is_own = false;
+	const List *rows = bifang_fields_read(&fields, NULL, 1, target, &is_own);
+	Row *r = rows != NIL ? linitial(rows) : NULL;
+
+	if (r == NULL)
+		return NULL;
+	read_arrays(r);
+	r->set.is_committed = !is_own;
+	return set_of(r);
+}
+
+BifangMirrorSet *
+bifang_single_new(Oid source, Oid target)
+{
+	Row *r = palloc0(sizeof *r);
+
+	r->mirror = (BifangMirror){.source = source,
+							   .target = target,
+							   .state = BIFANG_MIRROR_OUTDATED,
+							   .follows = BIFANG_FOLLOWS_NAME};
+	return set_of(r);
+}
+
+void
+bifang_single_store(const BifangMirrorSet *set)
+{
+	Row r = {.set = *set, .mirror = *(const BifangMirror *) linitial(set->mirrors)};
+
+	write_arrays(&r);
+	bifang_fields_write(&fields, &r);
+}
+
+void
+bifang_single_drop(const BifangMirrorSet *set)
+{
+	bifang_fields_delete(&fields, &(Row){.set = *set});
+	bifang_slot_drop_at_commit(set->slot);
+}
+
+/* For a row from a dump, or from before the update. Release 0.3 stored no shape. Release 0.4 stored
+ * one at its first ingest, but had marked the tables of 0.3 with an option. */
+static bool
+seems_of_third_release(const BifangMirror *m)
+{
+	ListCell *lc;
+
+	foreach (lc, get_rel_name(m->target) != NULL ? GetForeignTable(m->target)->options : NIL)
+		if (strcmp(lfirst_node(DefElem, lc)->defname, "direct_load") == 0 &&
+			strcmp(defGetString(lfirst(lc)), "false") == 0)
+			return true;
+	return m->has.stored == 0;
+}
+
+bool
+bifang_single_follow_name(BifangMirrorSet *set)
+{
+	BifangMirror *m = linitial(set->mirrors);
+	const BifangShape *shape = bifang_mirror_shape(m);
+	Oid named;
+
+	if (m->follows == NULL)
+		m->follows = seems_of_third_release(m) ? BIFANG_FOLLOWS_TABLE : BIFANG_FOLLOWS_NAME;
+	if (strcmp(m->follows, BIFANG_FOLLOWS_NAME) != 0 || shape == NULL || shape->json == NULL)
+		return false;
+	named = get_relname_relid(shape->name, get_namespace_oid(shape->schema, true));
+	if (named == m->source || (get_rel_relkind(named) != RELKIND_RELATION &&
+							   get_rel_relkind(named) != RELKIND_PARTITIONED_TABLE))
+		return false;
+	bifang_mirror_warn_of_new_source(m, shape->name);
+	bifang_mirror_set_state(set, m, BIFANG_MIRROR_OUTDATED);
+	m->source = named;
+	return true;
+}

@@ -1,0 +1,30 @@
+/*
+ * pg/ingest/capture/singles.h: the rows of bifang.mirror, one for each single mirror.
+ *
+ * When another table takes the name of its source, a mirror follows either the name or its table.
+ * Release 0.3 made mirrors of the second kind, and later releases make the first.
+ */
+#ifndef BIFANG_PG_INGEST_CAPTURE_SINGLES_H
+#define BIFANG_PG_INGEST_CAPTURE_SINGLES_H
+
+#include "postgres.h"
+
+#include "pg/ingest/capture/set.h"
+
+/* Values of BifangMirror.follows. It is NULL in a row that 0.4 or 0.3 has stored. */
+#define BIFANG_FOLLOWS_NAME "name"
+#define BIFANG_FOLLOWS_TABLE "table"
+
+/* BifangMirrorSet * of all single mirrors as they are now. */
+extern List *bifang_singles(void);
+/* NULL if the table is no single mirror. */
+extern BifangMirrorSet *bifang_single_of(Oid target);
+/* Not stored yet. */
+extern BifangMirrorSet *bifang_single_new(Oid source, Oid target);
+extern void bifang_single_store(const BifangMirrorSet *set);
+/* Deletes the row, and drops the slot when the transaction commits. */
+extern void bifang_single_drop(const BifangMirrorSet *set);
+/* If the mirror follows the name, and another table has it now, that one becomes the source. */
+extern bool bifang_single_follow_name(BifangMirrorSet *set);
+
+#endif

@@ -1,0 +1,339 @@
+/*
+ * pg/ingest/capture/slot.c: see slot.h.
+ */
+#include "pg/ingest/capture/slot.h"
+
+#include "access/xact.h"
+#include "access/xlog.h"
+#include "access/xlogutils.h"
+#include "miscadmin.h"
+#include "replication/logical.h"
+#include "replication/slot.h"
+#include "storage/lmgr.h"
+#include "utils/guc.h"
+#include "utils/memutils.h"
+#include "utils/varlena.h"
+
+#include "pg/catalog/rows/rows.h"
+#include "pg/server/version.h"
+
+#define NAME_PREFIX "bifang_mirror_"
+
+/* What the end of the transaction does to a slot. */
+typedef struct Pending
+{
+	NameData name;
+	bool created; /* else it is to be dropped */
+	int level;	  /* of the subtransaction */
+} Pending;
+
+static List *pending = NIL; /* Pending *, in TopTransactionContext */
+
+/* ---- looking at slots ---- */
+
+static bool
+is_ours(const ReplicationSlot *slot)
+{
+	return slot->data.database == MyDatabaseId &&
+		   strcmp(NameStr(slot->data.plugin), BIFANG_OUTPUT_PLUGIN) == 0;
+}
+
+/* The caller holds ReplicationSlotControlLock. */
+static ReplicationSlot
+copy_of(ReplicationSlot *slot)
+{
+	ReplicationSlot copy;
+
+	SpinLockAcquire(&slot->mutex);
+	copy = *slot;
+	SpinLockRelease(&slot->mutex);
+	return copy;
+}
+
+BifangSlotState
+bifang_slot_state(const char *name, XLogRecPtr *confirmed)
+{
+	ReplicationSlot copy = {0};
+	ReplicationSlot *slot;
+
+	if (max_replication_slots == 0)
+		return BIFANG_SLOT_MISSING;
+	LWLockAcquire(ReplicationSlotControlLock, LW_SHARED);
+	slot = SearchNamedReplicationSlot(name, false);
+	if (slot != NULL)
+		copy = copy_of(slot);
+	LWLockRelease(ReplicationSlotControlLock);
+	*confirmed = copy.data.confirmed_flush;
+	if (slot == NULL)
+		return BIFANG_SLOT_MISSING;
+	if (!is_ours(&copy))
+		return BIFANG_SLOT_FOREIGN;
+	return bifang_slot_is_invalidated(&copy) ? BIFANG_SLOT_INVALIDATED : BIFANG_SLOT_USABLE;
+}
+
+/* ReplicationSlot * of all slots in use, as copies. */
+static List *
+all_slots(void)
+{
+	List *slots = NIL;
+
+	LWLockAcquire(ReplicationSlotControlLock, LW_SHARED);
+	for (int i = 0; i < max_replication_slots; i++)
+		if (ReplicationSlotCtl->replication_slots[i].in_use)
+		{
+			ReplicationSlot *copy = palloc(sizeof *copy);
+
+			*copy = copy_of(&ReplicationSlotCtl->replication_slots[i]);
+			slots = lappend(slots, copy);
+		}
+	LWLockRelease(ReplicationSlotControlLock);
+	return slots;
+}
+
+List *
+bifang_slot_names(void)
+{
+	List *names = NIL;
+	ListCell *lc;
+
+	foreach (lc, all_slots())
+	{
+		ReplicationSlot *slot = lfirst(lc);
+
+		if (is_ours(slot) && slot->data.persistency == RS_PERSISTENT &&
+			strncmp(NameStr(slot->data.name), NAME_PREFIX, strlen(NAME_PREFIX)) == 0)
+			names = lappend(names, NameStr(slot->data.name));
+	}
+	return names;
+}
+
+/* ---- the end of a transaction ---- */
+
+static bool
+exists(const char *name)
+{
+	XLogRecPtr ignored;
+	BifangSlotState state = bifang_slot_state(name, &ignored);
+
+	return state == BIFANG_SLOT_USABLE || state == BIFANG_SLOT_INVALIDATED;
+}
+
+/* The transaction's outcome is decided, so a failure is only a warning. */
+static void
+drop_without_error(const char *name)
+{
+	MemoryContext cxt = CurrentMemoryContext;
+	uint32 holdoff = InterruptHoldoffCount;
+
+	if (!exists(name))
+		return;
+	PG_TRY();
+	{
+		ReplicationSlotDrop(name, true);
+	}
+	PG_CATCH();
+	{
+		ErrorData *error;
+
+		InterruptHoldoffCount = holdoff;
+		MemoryContextSwitchTo(cxt);
+		error = CopyErrorData();
+		FlushErrorState();
+		ereport(WARNING, (errmsg("could not drop replication slot \"%s\"", name),
+						  errdetail_internal("%s", error->message),
+						  errhint("The background worker drops it later.")));
+	}
+	PG_END_TRY();
+}
+
+static void
+make_persistent(const char *name)
+{
+	if (!exists(name))
+		ereport(ERROR, (errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+						errmsg("the replication slot of a new mirror no longer exists"),
+						errdetail("Any error before the commit drops it, also one that a savepoint "
+								  "has undone."),
+						errhint("Run the transaction again.")));
+	bifang_slot_acquire(name);
+	bifang_slot_allow_failover(MyReplicationSlot);
+	ReplicationSlotPersist();
+	ReplicationSlotRelease();
+}
+
+static void
+at_transaction_end(XactEvent event, void *arg)
+{
+	ListCell *lc;
+
+	if (event == XACT_EVENT_PRE_PREPARE && pending != NIL)
+		ereport(ERROR,
+				(errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
+				 errmsg("cannot PREPARE a transaction that has created or dropped a mirror")));
+	foreach (lc, pending)
+	{
+		const Pending *p = lfirst(lc);
+
+		if (event == XACT_EVENT_PRE_COMMIT && p->created)
+			make_persistent(NameStr(p->name));
+		else if (event == (p->created ? XACT_EVENT_ABORT : XACT_EVENT_COMMIT))
+			drop_without_error(NameStr(p->name));
+	}
+	if (event == XACT_EVENT_COMMIT || event == XACT_EVENT_ABORT)
+		pending = NIL;
+}
+
+static void
+at_subtransaction_end(SubXactEvent event, SubTransactionId own, SubTransactionId parent, void *arg)
+{
+	int level = GetCurrentTransactionNestLevel();
+	ListCell *lc;
+
+	foreach (lc, pending)
+	{
+		Pending *p = lfirst(lc);
+
+		if (p->level >= level && event == SUBXACT_EVENT_COMMIT_SUB)
+			p->level = level - 1;
+		else if (p->level >= level && event == SUBXACT_EVENT_ABORT_SUB)
+		{
+			pending = foreach_delete_current(pending, lc);
+			if (p->created)
+				drop_without_error(NameStr(p->name));
+		}
+	}
+}
+
+static void
+add_pending(const char *name, bool created)
+{
+	static bool registered = false;
+	MemoryContext old = MemoryContextSwitchTo(TopTransactionContext);
+	Pending *p = palloc0(sizeof *p);
+
+	if (!registered)
+	{
+		RegisterXactCallback(at_transaction_end, NULL);
+		RegisterSubXactCallback(at_subtransaction_end, NULL);
+		registered = true;
+	}
+	strlcpy(NameStr(p->name), name, NAMEDATALEN);
+	p->created = created;
+	p->level = GetCurrentTransactionNestLevel();
+	pending = lappend(pending, p);
+	MemoryContextSwitchTo(old);
+}
+
+/* The slot must not go before the commit is durable. */
+void
+bifang_slot_drop_at_commit(const char *name)
+{
+	ForceSyncCommit();
+	add_pending(name, false);
+}
+
+/* ---- creating ---- */
+
+/* Minor releases without the setting allow every plugin. */
+static bool
+plugin_is_allowed(void)
+{
+	const char *setting = GetConfigOption("output_plugin_libraries", true, false);
+	List *libraries;
+	ListCell *lc;
+
+	if (setting == NULL || !SplitGUCList(pstrdup(setting), ',', &libraries))
+		return true;
+	foreach (lc, libraries)
+		if (strcmp(lfirst(lc), BIFANG_OUTPUT_PLUGIN) == 0)
+			return true;
+	return false;
+}
+
+void
+bifang_slot_check_server(void)
+{
+	if (wal_level < WAL_LEVEL_LOGICAL)
+		ereport(ERROR,
+				(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+				 errmsg("mirrors need wal_level \"logical\""),
+				 errhint("Run ALTER SYSTEM SET wal_level = logical, and restart the server.")));
+	if (!plugin_is_allowed())
+		ereport(ERROR,
+				(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+				 errmsg("mirrors need \"%s\" in output_plugin_libraries", BIFANG_OUTPUT_PLUGIN),
+				 errhint("Add it to that setting in the server's configuration, and reload "
+						 "the configuration.")));
+}
+
+void
+bifang_slot_check_room(void)
+{
+	bifang_slot_check_server();
+	if (list_length(all_slots()) >= max_replication_slots)
+		ereport(ERROR, (errcode(ERRCODE_CONFIGURATION_LIMIT_EXCEEDED),
+						errmsg("no replication slot is free for the mirror"),
+						errhint("Increase max_replication_slots, and restart the server. "
+								"bifang.mirror_schema() needs one slot for all its tables.")));
+}
+
+static void
+check_can_create(void)
+{
+	bifang_slot_check_room();
+	if (TransactionIdIsValid(GetTopTransactionIdIfAny()))
+		ereport(ERROR,
+				(errcode(ERRCODE_ACTIVE_SQL_TRANSACTION),
+				 errmsg("cannot create a mirror's replication slot in a transaction that has "
+						"written"),
+				 errhint("Create or reload each mirror in a transaction of its own.")));
+}
+
+static XLogRecPtr
+find_start(void)
+{
+	LogicalDecodingContext *ctx = CreateInitDecodingContext(
+		BIFANG_OUTPUT_PLUGIN, NIL, false, InvalidXLogRecPtr, BIFANG_LOCAL_WAL, NULL, NULL, NULL);
+
+	DecodingContextFindStartpoint(ctx);
+	FreeDecodingContext(ctx);
+	return MyReplicationSlot->data.confirmed_flush;
+}
+
+char *
+bifang_slot_new_name(void)
+{
+	uint64 random;
+
+	if (!pg_strong_random(&random, sizeof random))
+		elog(ERROR, "could not generate a random slot name");
+	return psprintf(NAME_PREFIX "%016llx", (unsigned long long) random);
+}
+
+void
+bifang_slot_drop_lost(const char *name)
+{
+	drop_without_error(name);
+}
+
+/* The lock keeps bifang_capture_sweep away until the slot's set is committed. */
+char *
+bifang_slot_create(XLogRecPtr *start)
+{
+	char *name = bifang_slot_new_name();
+
+	check_can_create();
+	LockRelationOid(bifang_rows_relid("mirror"), RowExclusiveLock);
+	add_pending(name, true);
+	bifang_slot_create_temporary(name);
+	PG_TRY();
+	{
+		*start = find_start();
+	}
+	PG_FINALLY();
+	{
+		ReplicationSlotRelease();
+	}
+	PG_END_TRY();
+	return name;
+}

@@ -1,0 +1,49 @@
+/*
+ * pg/ingest/capture/slot.h: the replication slots of mirrors.
+ *
+ * PostgreSQL creates and drops slots outside of transactions. Here a slot follows its transaction:
+ *
+ *   create   temporary, so that a crash or an error removes it; persistent just before the commit
+ *   drop     after the commit
+ *
+ * A crash in the moment between those steps and the commit leaves a slot without a mirror, which
+ * bifang_capture_sweep drops.
+ */
+#ifndef BIFANG_PG_INGEST_CAPTURE_SLOT_H
+#define BIFANG_PG_INGEST_CAPTURE_SLOT_H
+
+#include "postgres.h"
+
+#include "access/xlogdefs.h"
+#include "nodes/pg_list.h"
+
+#define BIFANG_OUTPUT_PLUGIN "bifang_fdw"
+
+typedef enum BifangSlotState
+{
+	BIFANG_SLOT_USABLE,
+	BIFANG_SLOT_MISSING,
+	BIFANG_SLOT_FOREIGN, /* of another database or plugin */
+	BIFANG_SLOT_INVALIDATED
+} BifangSlotState;
+
+/* Raises, with a hint, if the server's configuration does not allow mirrors. */
+extern void bifang_slot_check_server(void);
+/* The same, and if no slot is free. */
+extern void bifang_slot_check_room(void);
+/* Palloc'd. No other slot has it, on any server. */
+extern char *bifang_slot_new_name(void);
+/* Must come before the transaction's first write, and waits for running transactions. Returns the
+ * slot's name. The slot decodes the transactions that commit from *start on. */
+extern char *bifang_slot_create(XLogRecPtr *start);
+/* Does nothing if the slot is missing or foreign by then. */
+extern void bifang_slot_drop_at_commit(const char *name);
+/* The same at once, for a slot that is of no use whatever becomes of the transaction. */
+extern void bifang_slot_drop_lost(const char *name);
+
+/* *confirmed is set for a usable slot. */
+extern BifangSlotState bifang_slot_state(const char *name, XLogRecPtr *confirmed);
+/* The names of this database's persistent slots that mirrors have created. */
+extern List *bifang_slot_names(void);
+
+#endif

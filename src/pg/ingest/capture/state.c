@@ -1,0 +1,27 @@
+/*
+ * pg/ingest/capture/state.c: see state.h.
+ */
+#include "pg/ingest/capture/state.h"
+
+#include "pg/ingest/capture/held.h"
+
+void
+bifang_mirror_set_state(const BifangMirrorSet *set, BifangMirror *m, BifangMirrorState state)
+{
+	if (m->state == state)
+		return;
+	if (m->state == BIFANG_MIRROR_FOLLOWING)
+	{
+		m->applied_lsn = set->applied_lsn;
+		m->applied_at = set->applied_at;
+	}
+	m->state = state;
+	m->is_changed = true;
+	if (state == BIFANG_MIRROR_WAITING || state == BIFANG_MIRROR_COPYING)
+		return;
+	bifang_held_forget(m);
+	m->has.copied_under = m->has.copied = NIL;
+	m->copy_bytes = -1;
+	if (state != BIFANG_MIRROR_FOLLOWING)
+		m->has.pending = NIL;
+}

@@ -1,0 +1,117 @@
+/*
+ * pg/ingest/capture/upstream.h: the database that a set of mirrors follows, as a table of
+ * functions.
+ *
+ * local.c is this database, and remote.c one on another server. Both give the messages of
+ * message.h, and neither holds a lock on a source's table between two calls.
+ */
+#ifndef BIFANG_PG_INGEST_CAPTURE_UPSTREAM_H
+#define BIFANG_PG_INGEST_CAPTURE_UPSTREAM_H
+
+#include "postgres.h"
+
+#include "pg/ingest/capture/inbox.h"
+#include "pg/ingest/capture/set.h"
+#include "pg/server/error.h"
+
+typedef struct BifangUpstream BifangUpstream;
+
+/* Reading stops between two transactions. */
+typedef struct BifangReadLimit
+{
+	XLogRecPtr end;
+	int64 changes;
+	TimestampTz deadline;
+} BifangReadLimit;
+
+/* The rows of a leaf from one place up to another. Items count from 1, so 0 begins a page. */
+typedef struct BifangFetch
+{
+	const BifangShape *shape; /* columns without a target come as NULL */
+	const BifangLeaf *leaf;
+	ItemPointerData first;
+	ItemPointerData end;
+	BifangInbox *rows; /* gets an 'I' for each row, with the shape's columns; NULL: only measure */
+
+	/* Results. */
+	int64 leaf_pages;
+	int64 leaf_bytes; /* with its TOAST table */
+} BifangFetch;
+
+typedef struct BifangUpstreamCalls
+{
+	/* String of each row. `in_snapshot`: under the one that is begun, else under a new one. */
+	List *(*query)(BifangUpstream *u, const char *sql, bool in_snapshot);
+	/* Would a new one, of the current user, be the same? Raises if there could be none. */
+	bool (*is_current)(BifangUpstream *u, const BifangMirrorSet *set);
+	/* Raises if the source cannot serve a new set. */
+	void (*check)(BifangUpstream *u, const BifangMirrorSet *set);
+
+	/* Why the slot cannot go on from the set's position; NULL: it can. */
+	const char *(*slot_problem)(BifangUpstream *u, BifangMirrorSet *set);
+	/* Replaces the set's slot, and sets its position. It waits for the source's transactions. */
+	void (*create_slot)(BifangUpstream *u, BifangMirrorSet *set);
+	/* Makes the source send the changes of these shapes. Returns DefElem: the OID of a leaf for
+	 * which that has failed, and why. NULL: it sends all. */
+	List *(*publish)(BifangUpstream *u, BifangMirrorSet *set, const List *shapes);
+	/* Removes all that the set has on the source. NULL: that goes with the set's rows. */
+	void (*leave)(BifangUpstream *u, BifangMirrorSet *set);
+
+	/* The end of the WAL. `is_exact`: it is behind every commit that a snapshot has seen. */
+	XLogRecPtr (*position)(BifangUpstream *u, BifangMirrorSet *set, bool is_exact);
+	/* Puts changes of at least these leaves into the inbox, from `reached` on. Returns why the
+	 * slot will never get beyond a change, or NULL. */
+	const char *(*read)(BifangUpstream *u, const BifangMirrorSet *set, const List *leaves,
+						const BifangReadLimit *limit);
+	/* Lets go of the slot. */
+	void (*end_reading)(BifangUpstream *u);
+	/* The source may forget the transactions before `confirmed`. */
+	void (*confirm)(BifangUpstream *u);
+
+	/* Before a copy of these leaves, which would lack what open transactions have written. It and
+	 * the next raise a lock timeout if they would have to wait for longer. NULL: never needed. */
+	void (*await_writers)(BifangUpstream *u, const List *leaves, int patience_ms);
+	/* A snapshot (set.h) that sees all that was read. */
+	List *(*begin_snapshot)(BifangUpstream *u, int patience_ms);
+	/* False: the leaf is locked. Raises if it is not as the shape says. */
+	bool (*fetch)(BifangUpstream *u, BifangFetch *f);
+	void (*end_snapshot)(BifangUpstream *u);
+
+	/* Raises nothing if `after_error`. */
+	void (*close)(BifangUpstream *u, bool after_error);
+} BifangUpstreamCalls;
+
+struct BifangUpstream
+{
+	const BifangUpstreamCalls *calls;
+	MemoryContext cxt;
+	int version;   /* of the server, as PG_VERSION_NUM */
+	Oid gives_way; /* the set whose BIFANG_SET_ALTER ends a wait; InvalidOid: none */
+	BifangInbox *inbox;
+	XLogRecPtr reached;	 /* all transactions that committed before it were read; 0: not begun */
+	const char *history; /* the set's, at `reached`; NULL: it stays as it is */
+	bool hides_truncate; /* no message tells of a TRUNCATE */
+	XLogRecPtr confirmed;
+	TimestampTz last_commit;		   /* of those that were read */
+	int64 n_changes;				   /* by the last read */
+	struct BifangSourceTables *tables; /* describe.c */
+	TimestampTz unpublished_at;		   /* when `publish` has last failed; 0: it has not */
+};
+
+extern void bifang_upstream_free(BifangUpstream *u, bool after_error);
+/* The position must be committed here, and is made durable first. */
+extern void bifang_upstream_confirm(BifangUpstream *u, XLogRecPtr position);
+/* Raises a lock timeout if somebody waits to change or drop the set. */
+extern void bifang_upstream_give_way(const BifangUpstream *u);
+/* Raises what `fetch` does for a table that has changed. */
+extern void bifang_upstream_refuse_changed(const BifangShape *shape) BIFANG_NORETURN;
+/* Raises unless the role may read all rows of a table of this database. */
+extern void bifang_source_check_rights(Oid relid, Oid role);
+
+/* Their caller sets `cxt` and `inbox`. */
+extern BifangUpstream *bifang_local_upstream(void);
+extern BifangUpstream *bifang_remote_upstream(const BifangMirrorSet *set);
+/* Raises if the current user could not mirror from that server. */
+extern void bifang_remote_upstream_try(Oid server, bool *logged_in);
+
+#endif

@@ -1,0 +1,358 @@
+/*
+ * pg/ingest/mirror/bounds.c: see bounds.h.
+ */
+#include "pg/ingest/mirror/bounds.h"
+
+#include "access/transam.h"
+#include "catalog/pg_type.h"
+#include "executor/executor.h"
+#include "nodes/parsenodes.h"
+#include "optimizer/optimizer.h"
+#include "parser/parse_clause.h"
+#include "parser/parse_collate.h"
+#include "parser/parse_relation.h"
+#include "parser/parser.h"
+#include "utils/builtins.h"
+#include "utils/lsyscache.h"
+
+#include "pg/server/sql.h"
+#include "pg/catalog/option/options.h"
+
+#define COLUMN_BEGIN '\1'
+#define COLUMN_END '\2'
+
+/* One level of partitions. */
+typedef struct Level
+{
+	List *columns; /* their placeholders */
+	bool is_exact;
+} Level;
+
+static const char *
+literal_of(Level *l, Node *value)
+{
+	const A_Const *c = (A_Const *) value;
+	const char *text = NULL;
+
+	if (IsA(value, A_Const) && !c->isnull)
+		text = IsA(&c->val, Integer)   ? psprintf("%d", c->val.ival.ival)
+			   : IsA(&c->val, Float)   ? c->val.fval.fval
+			   : IsA(&c->val, Boolean) ? (c->val.boolval.boolval ? "true" : "false")
+			   : IsA(&c->val, String)  ? c->val.sval.sval
+									   : NULL;
+	l->is_exact &= text != NULL && strchr(text, COLUMN_BEGIN) == NULL;
+	return text != NULL ? quote_literal_cstr(text) : "";
+}
+
+static char *
+list_condition(Level *l, const List *values)
+{
+	const char *column = linitial(l->columns);
+	StringInfoData others;
+	bool has_null = false;
+	ListCell *lc;
+
+	initStringInfo(&others);
+	foreach (lc, values)
+		if (IsA(lfirst(lc), A_Const) && lfirst_node(A_Const, lc)->isnull)
+			has_null = true;
+		else
+			appendStringInfo(&others, "%s%s", others.len > 0 ? ", " : "",
+							 literal_of(l, lfirst(lc)));
+	if (others.len == 0)
+		return psprintf("%s IS NULL", column);
+	return has_null ? psprintf("(%s IN (%s) OR %s IS NULL)", column, others.data, column)
+					: psprintf("%s IN (%s)", column, others.data);
+}
+
+/* MINVALUE and MAXVALUE end the comparison, and decide it for equal rows. */
+static char *
+range_side(Level *l, const List *values, bool is_lower)
+{
+	StringInfoData columns;
+	StringInfoData literals;
+	bool is_above = false; /* the bound is above the rows that equal it so far */
+
+	initStringInfo(&columns);
+	initStringInfo(&literals);
+	l->is_exact &= list_length(values) == list_length(l->columns);
+	for (int i = 0; l->is_exact && i < list_length(values); i++)
+	{
+		Node *value = list_nth(values, i);
+
+		if (IsA(value, ColumnRef))
+		{
+			is_above = equal(((ColumnRef *) value)->fields, list_make1(makeString("maxvalue")));
+			break;
+		}
+		appendStringInfo(&columns, "%s%s", i > 0 ? ", " : "", (char *) list_nth(l->columns, i));
+		appendStringInfo(&literals, "%s%s", i > 0 ? ", " : "", literal_of(l, value));
+	}
+	if (columns.len == 0)
+		return pstrdup("true");
+	return psprintf("(%s) %s (%s)", columns.data,
+					is_lower ? (is_above ? ">" : ">=") : (is_above ? "<=" : "<"), literals.data);
+}
+
+/* The lower bits of a numeric's modifier are its scale, with a sign. */
+static int
+scale_of(int32 typmod)
+{
+	return (((typmod - VARHDRSZ) & 0x7ff) ^ 0x400) - 0x400;
+}
+
+/* A single mirror's column can have fewer digits than its source. */
+static bool
+may_round(Oid typid, int32 from, int32 to)
+{
+	if (to < 0 || from < 0)
+		return to >= 0;
+	return typid == NUMERICOID ? scale_of(to) < scale_of(from) : to < from;
+}
+
+/* Equal values must be equal here too, and for a range have the same order. */
+static bool
+compares_alike(const BifangSourceColumn *c, Oid target, bool is_range)
+{
+	Oid typid;
+	int32 typmod;
+	Oid collation;
+
+	if (c == NULL || c->target <= 0 || c->n_dims > 0 || !OidIsValid(get_atttype(target, c->target)))
+		return false;
+	get_atttypetypmodcoll(target, c->target, &typid, &typmod, &collation);
+	if (OidIsValid(collation) && (is_range || !get_collation_isdeterministic(collation)))
+		return false;
+	if (c->base >= FirstGenbkiObjectId)
+		return !is_range && c->facts != NIL;
+	typid = getBaseTypeAndTypmod(typid, &typmod);
+	return typid == c->base && !may_round(typid, c->base_typmod, typmod);
+}
+
+static const PartitionBoundSpec *
+parse(const char *values)
+{
+	const List *parsed =
+		raw_parser(psprintf("CREATE TABLE leaf PARTITION OF root %s", values), RAW_PARSE_DEFAULT);
+	const Node *stmt = linitial_node(RawStmt, parsed)->stmt;
+
+	return IsA(stmt, CreateStmt) ? ((const CreateStmt *) stmt)->partbound : NULL;
+}
+
+static char *
+level_condition(const BifangShape *shape, const BifangBound *bound, Oid target)
+{
+	const PartitionBoundSpec *spec = parse(bound->values);
+	Level l = {NIL, spec != NULL && !spec->is_default && bound->key != NIL};
+	const bool is_range = l.is_exact && spec->strategy == PARTITION_STRATEGY_RANGE;
+	char *condition;
+	ListCell *lc;
+
+	foreach (lc, bound->key)
+	{
+		const BifangSourceColumn *c = bifang_shape_column_named(shape, strVal(lfirst(lc)));
+
+		if (!compares_alike(c, target, is_range))
+			return NULL;
+		l.columns = lappend(l.columns, psprintf("%c%d%c", COLUMN_BEGIN, c->attnum, COLUMN_END));
+	}
+	if (!l.is_exact || (!is_range && spec->strategy != PARTITION_STRATEGY_LIST))
+		return NULL;
+	condition = is_range ? psprintf("%s AND %s", range_side(&l, spec->lowerdatums, true),
+									range_side(&l, spec->upperdatums, false))
+						 : list_condition(&l, spec->listdatums);
+	foreach (lc, is_range ? l.columns : NIL)
+		condition = psprintf("%s AND %s IS NOT NULL", condition, (char *) lfirst(lc));
+	return l.is_exact ? condition : NULL;
+}
+
+/* Mapped values may lie outside the bounds that their originals had. */
+static bool
+may_have_mapped_key(const BifangBound *bound, Oid target)
+{
+	BifangOptions o;
+
+	bifang_options_get(target, &o);
+	return o.bad_values != BIFANG_BAD_VALUE_ERROR &&
+		   (strstr(bound->values, "VALUE)") != NULL || strstr(bound->values, "nfinity") != NULL ||
+			strstr(bound->values, "NaN") != NULL || strstr(bound->values, "NULL") != NULL);
+}
+
+static char *
+own_condition(const BifangShape *shape, const BifangLeaf *leaf, Oid target)
+{
+	char *all = NULL;
+	ListCell *lc;
+
+	foreach (lc, leaf->bounds)
+	{
+		char *level = level_condition(shape, lfirst(lc), target);
+
+		if (level == NULL || may_have_mapped_key(lfirst(lc), target))
+			return NULL;
+		all = all != NULL ? psprintf("%s AND %s", all, level) : level;
+	}
+	return all;
+}
+
+char *
+bifang_bounds_of_all(const BifangShape *shape, const List *leaves, Oid target)
+{
+	StringInfoData all;
+	ListCell *lc;
+
+	initStringInfo(&all);
+	foreach (lc, shape->leaves)
+	{
+		const char *own = list_member_oid(leaves, ((const BifangLeaf *) lfirst(lc))->relid)
+							  ? own_condition(shape, lfirst(lc), target)
+							  : "";
+
+		if (own == NULL)
+			return NULL;
+		appendStringInfo(&all, "%s%s", all.len > 0 && own[0] != '\0' ? " OR " : "", own);
+	}
+	return all.len > 0 ? all.data : pstrdup("false");
+}
+
+/* A default partition has the rows that no other one has. */
+char *
+bifang_bounds_of_some(const BifangShape *shape, const List *leaves, Oid target)
+{
+	char *own = bifang_bounds_of_all(shape, leaves, target);
+	const char *others;
+
+	if (own != NULL)
+		return own;
+	others = bifang_bounds_of_all(shape, list_difference_oid(bifang_shape_leaf_oids(shape), leaves),
+								  target);
+	return others != NULL ? psprintf("(%s) IS NOT TRUE", others) : NULL;
+}
+
+char *
+bifang_bounds_of(const BifangShape *shape, const BifangLeaf *leaf, Oid target)
+{
+	return bifang_bounds_of_some(shape, list_make1_oid(leaf->relid), target);
+}
+
+List *
+bifang_bounds_vague(const BifangShape *shape, Oid target)
+{
+	List *vague = NIL;
+	ListCell *lc;
+
+	foreach (lc, shape->leaves)
+		if (own_condition(shape, lfirst(lc), target) == NULL)
+			vague = lappend_oid(vague, ((const BifangLeaf *) lfirst(lc))->relid);
+	return vague;
+}
+
+/* ---- conditions ---- */
+
+static void
+refuse_lost_column(const BifangShape *shape)
+{
+	ereport(ERROR,
+			(errcode(ERRCODE_UNDEFINED_COLUMN),
+			 errmsg("table \"%s\" no longer has the column that tells the rows of its dropped "
+					"partitions",
+					shape->name),
+			 errhint("Copy these rows out of the mirror, and set its option "
+					 "dropped_partitions to 'delete'.")));
+}
+
+/* Writes either the target's names, or the numbers in `now`. */
+static char *
+replace_columns(const char *condition, const BifangShape *shape, Oid target, const BifangShape *now)
+{
+	StringInfoData s;
+
+	initStringInfo(&s);
+	for (const char *at; (at = strchr(condition, COLUMN_BEGIN)) != NULL;)
+	{
+		char *end;
+		const BifangSourceColumn *c = bifang_shape_column(shape, (int) strtol(at + 1, &end, 10));
+
+		if (c != NULL && now != NULL)
+			c = bifang_shape_column_named(now, c->name);
+		if (c == NULL || (now == NULL && c->target <= 0))
+			refuse_lost_column(now != NULL ? now : shape);
+		appendBinaryStringInfo(&s, condition, (int) (at - condition));
+		if (now != NULL)
+			appendStringInfo(&s, "%c%d%c", COLUMN_BEGIN, c->attnum, COLUMN_END);
+		else
+			appendStringInfoString(&s, quote_identifier(get_attname(target, c->target, false)));
+		condition = end + (*end != '\0');
+	}
+	appendStringInfoString(&s, condition);
+	return s.data;
+}
+
+char *
+bifang_bounds_sql(const char *condition, const BifangShape *shape, Oid target)
+{
+	return replace_columns(condition, shape, target, NULL);
+}
+
+void
+bifang_bounds_delete(const char *condition, const BifangShape *shape, Oid target)
+{
+	(void) bifang_capture_execute(psprintf("DELETE FROM ONLY %s WHERE %s",
+										   bifang_qualified_name(target),
+										   bifang_bounds_sql(condition, shape, target)));
+}
+
+ExprState *
+bifang_bounds_compile(const char *condition, const BifangShape *shape, Relation target)
+{
+	const char *sql =
+		psprintf("SELECT WHERE %s", bifang_bounds_sql(condition, shape, RelationGetRelid(target)));
+	Node *stmt = linitial_node(RawStmt, raw_parser(sql, RAW_PARSE_DEFAULT))->stmt;
+	ParseState *names = make_parsestate(NULL);
+	Node *test;
+
+	addNSItemToQuery(
+		names, addRangeTableEntryForRelation(names, target, AccessShareLock, NULL, false, true),
+		false, true, true);
+	test = transformWhereClause(names, castNode(SelectStmt, stmt)->whereClause, EXPR_KIND_WHERE,
+								"WHERE");
+	assign_expr_collations(names, test);
+	free_parsestate(names);
+	return ExecInitQual(list_make1(expression_planner((Expr *) test)), NULL);
+}
+
+char *
+bifang_bounds_renumber(const char *condition, const BifangShape *old, const BifangShape *now)
+{
+	return condition != NULL ? replace_columns(condition, old, InvalidOid, now) : NULL;
+}
+
+char *
+bifang_bounds_keep(const char *kept, Oid leaf, const char *condition)
+{
+	return psprintf("%s%s/* %u */ %s", kept != NULL ? kept : "", kept != NULL ? " OR " : "", leaf,
+					condition);
+}
+
+char *
+bifang_bounds_release(const char *kept, Oid leaf, const char *condition)
+{
+	const char *mark = psprintf("/* %u */", leaf);
+	char *rest = psprintf("(%s) AND (%s) IS NOT TRUE", kept, condition);
+
+	for (char *at; (at = strstr(rest, mark)) != NULL;)
+		memset(at, ' ', strlen(mark));
+	return rest;
+}
+
+bool
+bifang_bounds_may_meet(const char *kept, const char *condition)
+{
+	return kept != NULL && (strstr(kept, "IS NOT TRUE") != NULL || strstr(kept, condition) != NULL);
+}
+
+bool
+bifang_bounds_kept(const char *kept, Oid leaf)
+{
+	return kept != NULL && strstr(kept, psprintf("/* %u */", leaf)) != NULL;
+}

@@ -1,0 +1,45 @@
+/*
+ * pg/ingest/mirror/bounds.h: the rows of a source's partition, as a condition on the mirror.
+ *
+ * A condition is SQL with \1<attribute number of the source>\2 for each column, so it outlives a
+ * rename. Only constants of a source's text get into it.
+ */
+#ifndef BIFANG_PG_INGEST_MIRROR_BOUNDS_H
+#define BIFANG_PG_INGEST_MIRROR_BOUNDS_H
+
+#include "postgres.h"
+
+#include "nodes/execnodes.h"
+#include "utils/rel.h"
+
+#include "pg/ingest/capture/shape.h"
+
+/* NULL: the mirror's values do not tell, as for a hash or an expression. The shape has targets. */
+extern char *bifang_bounds_of(const BifangShape *shape, const BifangLeaf *leaf, Oid target);
+/* The same for the leaves with these OIDs. */
+extern char *bifang_bounds_of_some(const BifangShape *shape, const List *leaves, Oid target);
+/* The same, but NULL if one of them is vague. */
+extern char *bifang_bounds_of_all(const BifangShape *shape, const List *leaves, Oid target);
+/* The OIDs of the leaves whose own bounds do not tell their rows, such as a default partition. */
+extern List *bifang_bounds_vague(const BifangShape *shape, Oid target);
+
+/* With the names of the mirror's columns. */
+extern char *bifang_bounds_sql(const char *condition, const BifangShape *shape, Oid target);
+/* Deletes the mirror's rows that meet the condition. */
+extern void bifang_bounds_delete(const char *condition, const BifangShape *shape, Oid target);
+/* For ExecQual(), with a row of the mirror as the scan tuple. */
+extern ExprState *
+bifang_bounds_compile(const char *condition, const BifangShape *shape, Relation target);
+/* For the columns of the same names in another shape. NULL gives NULL. */
+extern char *
+bifang_bounds_renumber(const char *condition, const BifangShape *old, const BifangShape *now);
+
+/* Adds a dropped leaf's rows to those that are kept, which may be NULL. */
+extern char *bifang_bounds_keep(const char *kept, Oid leaf, const char *condition);
+/* Takes out the rows of a leaf that the source has. */
+extern char *bifang_bounds_release(const char *kept, Oid leaf, const char *condition);
+/* Could the kept rows and those of the condition be the same, judging by their text? */
+extern bool bifang_bounds_may_meet(const char *kept, const char *condition);
+extern bool bifang_bounds_kept(const char *kept, Oid leaf);
+
+#endif

@@ -1,0 +1,201 @@
+/*
+ * pg/ingest/mirror/commands.c: the DDL that concerns mirrors.
+ *
+ * A schema's set ends with the schema or the extension, and keeps its servers from being dropped.
+ * A single mirror has the enums and domains of its source, until a command would fail because of
+ * it. Then its column gets the built-in type.
+ */
+#include "pg/ingest/mirror/internal.h"
+
+#include "access/relation.h"
+#include "catalog/namespace.h"
+#include "catalog/objectaccess.h"
+#include "catalog/pg_foreign_server.h"
+#include "catalog/pg_namespace.h"
+#include "catalog/pg_type.h"
+#include "commands/event_trigger.h"
+#include "foreign/foreign.h"
+#include "miscadmin.h"
+#include "nodes/makefuncs.h"
+#include "parser/parse_type.h"
+#include "storage/lmgr.h"
+#include "utils/acl.h"
+#include "utils/builtins.h"
+#include "utils/lsyscache.h"
+#include "utils/syscache.h"
+
+#include "pg/ingest/capture/registry.h"
+#include "pg/ingest/capture/singles.h"
+#include "pg/server/sql.h"
+#include "pg/ddl/columns/alter.h"
+#include "pg/ingest/ingest.h"
+#include "pg/ingest/mirror/target.h"
+#include "pg/server/roles.h"
+
+PG_FUNCTION_INFO_V1(bifang_on_mirror_command);
+
+static object_access_hook_type next_hook;
+
+/* ---- types ---- */
+
+/* Returns the type without its enum or domains, if `typid` is among those. */
+static bool
+without_type(Form_pg_attribute att, Oid typid, BifangColumnType *out)
+{
+	BifangSourceColumn c = {.base = att->atttypid, .base_typmod = att->atttypmod};
+	bool found = false;
+
+	for (Oid inner = c.base; OidIsValid(inner);)
+	{
+		HeapTuple tuple = SearchSysCache1(TYPEOID, ObjectIdGetDatum(inner));
+		const FormData_pg_type *type = (Form_pg_type) GETSTRUCT(tuple);
+
+		c.base = inner;
+		c.base_typmod = Max(c.base_typmod, type->typtypmod);
+		found |= inner == typid;
+		inner = type->typtype == TYPTYPE_DOMAIN ? type->typbasetype : get_element_type(inner);
+		if (type->typtype != TYPTYPE_DOMAIN && OidIsValid(inner))
+			c.n_dims = Max(att->attndims, 1);
+		ReleaseSysCache(tuple);
+	}
+	*out = bifang_portable_type(&c, false);
+	return found && get_typtype(c.base) != TYPTYPE_COMPOSITE;
+}
+
+static void
+release_in(BifangMirror *m, Oid typid)
+{
+	ListCell *lc;
+
+	foreach (lc, m->has.targets)
+	{
+		HeapTuple tuple = SearchSysCacheCopyAttNum(m->target, (AttrNumber) lfirst_int(lc));
+		BifangIdentitySwitch before;
+		BifangColumnType type;
+
+		if (tuple == NULL || !without_type((Form_pg_attribute) GETSTRUCT(tuple), typid, &type))
+			continue;
+		ereport(NOTICE, (errmsg("column \"%s\" of mirror \"%s\" becomes of type %s",
+								NameStr(((Form_pg_attribute) GETSTRUCT(tuple))->attname),
+								get_rel_name(m->target),
+								format_type_with_typemod(type.typid, type.typmod))));
+		before = bifang_become_owner(m->target);
+		bifang_capture_fix_settings();
+		bifang_target_retype(m->target, (AttrNumber) lfirst_int(lc), type);
+		bifang_become_again(before);
+	}
+}
+
+static void
+release_type(TypeName *name)
+{
+	const Oid typid = LookupTypeNameOid(NULL, name, true);
+	ListCell *lc;
+
+	if (!OidIsValid(typid) ||
+		!has_privs_of_role(
+			GetUserId(), GetSysCacheOid1(TYPEOID, Anum_pg_type_typowner, ObjectIdGetDatum(typid))))
+		return;
+	foreach (lc, bifang_singles())
+		release_in(linitial(((BifangMirrorSet *) lfirst(lc))->mirrors), typid);
+}
+
+static void
+release_types(const Node *command)
+{
+	const DropStmt *drop = (const DropStmt *) command;
+	const AlterDomainStmt *domain = (const AlterDomainStmt *) command;
+	ListCell *lc;
+
+	if (IsA(command, AlterEnumStmt) && ((const AlterEnumStmt *) command)->oldVal != NULL)
+		release_type(makeTypeNameFromNameList(((const AlterEnumStmt *) command)->typeName));
+	else if (IsA(command, AlterDomainStmt) && (domain->subtype == 'C' || domain->subtype == 'O'))
+		release_type(makeTypeNameFromNameList(domain->typeName));
+	else if (IsA(command, DropStmt) &&
+			 (drop->removeType == OBJECT_TYPE || drop->removeType == OBJECT_DOMAIN))
+		foreach (lc, drop->objects)
+			release_type(lfirst(lc));
+}
+
+/* ---- schemas, servers and the extension ---- */
+
+/* Background work must not hold the set while it waits for a table that the command has. */
+static void
+take_sets(const Node *command)
+{
+	const DropStmt *drop = (const DropStmt *) command;
+	const RenameStmt *rename = (const RenameStmt *) command;
+	const bool ends_all = superuser() && bifang_drops_extension(command) &&
+						  (!IsA(command, DropStmt) || drop->behavior == DROP_CASCADE);
+	ListCell *lc;
+
+	foreach (lc, bifang_schema_sets())
+	{
+		const Oid schema = ((const BifangMirrorSet *) lfirst(lc))->schema;
+		char *name = get_namespace_name(schema);
+
+		if (name == NULL)
+			continue;
+		if (IsA(command, RenameStmt) && rename->renameType == OBJECT_SCHEMA &&
+			strcmp(rename->subname, name) == 0 &&
+			!OidIsValid(get_namespace_oid(rename->newname, true)))
+			bifang_set_rename(bifang_set_take(schema), rename->newname);
+		else if (ends_all)
+			bifang_set_end(bifang_set_take(schema));
+		else if (IsA(command, DropStmt) && drop->removeType == OBJECT_SCHEMA &&
+				 list_member(drop->objects, makeString(name)))
+			(void) bifang_set_take(schema);
+	}
+}
+
+static void
+check_server_unused(Oid server)
+{
+	ListCell *lc;
+
+	foreach (lc, bifang_schema_sets())
+	{
+		const BifangMirrorSet *set = lfirst(lc);
+
+		if ((set->asked.server == server || set->asked.source_server == server) &&
+			strcmp(set->holder, bifang_set_holder(set)) == 0)
+			ereport(
+				ERROR,
+				(errcode(ERRCODE_DEPENDENT_OBJECTS_STILL_EXIST),
+				 errmsg("cannot drop server \"%s\", because the mirrors of schema \"%s\" use it",
+						GetForeignServer(server)->servername, get_namespace_name(set->schema)),
+				 errhint("Call bifang.drop_mirror_schema() first.")));
+	}
+}
+
+static void
+on_object_access(ObjectAccessType access, Oid class, Oid object, int column, void *arg)
+{
+	if (next_hook != NULL)
+		next_hook(access, class, object, column, arg);
+	if (access != OAT_DROP || IsBinaryUpgrade)
+		return;
+	if (class == ForeignServerRelationId)
+		check_server_unused(object);
+	else if (class == NamespaceRelationId && bifang_set_of_schema(object) != NULL)
+		bifang_set_end(bifang_set_take(object));
+}
+
+Datum
+bifang_on_mirror_command(PG_FUNCTION_ARGS)
+{
+	bifang_check_event(fcinfo, "bifang.on_mirror_command()");
+	if (IsBinaryUpgrade)
+		PG_RETURN_NULL();
+	release_types(((const EventTriggerData *) fcinfo->context)->parsetree);
+	take_sets(((const EventTriggerData *) fcinfo->context)->parsetree);
+	PG_RETURN_NULL();
+}
+
+void
+bifang_mirrors_init(void)
+{
+	next_hook = object_access_hook;
+	object_access_hook = on_object_access;
+	bifang_ingest_mirror = bifang_ingest_any_mirror;
+}

@@ -1,0 +1,337 @@
+/*
+ * pg/ingest/mirror/copy.c: replaces a mirror's rows with a copy of its source, or adds those of new
+ * partitions.
+ */
+#include "pg/ingest/mirror/internal.h"
+
+#include "access/table.h"
+#include "access/xact.h"
+#include "commands/defrem.h"
+#include "foreign/foreign.h"
+#include "miscadmin.h"
+#include "utils/lsyscache.h"
+#include "utils/memutils.h"
+#include "utils/snapmgr.h"
+#include "utils/timestamp.h"
+
+#include "pg/dml/apply/writer.h"
+#include "pg/ingest/capture/registry.h"
+#include "pg/server/sql.h"
+#include "pg/catalog/option/options.h"
+#include "pg/ddl/table_options.h"
+#include "pg/maintain/partitions.h"
+#include "pg/ingest/mirror/bounds.h"
+#include "pg/ingest/mirror/kept.h"
+#include "pg/ingest/mirror/target.h"
+#include "pg/server/progress.h"
+#include "pg/server/roles.h"
+#include "pg/write/table.h"
+
+/* By this guess, a copy that is left to the copier is a direct load from its first row. */
+#define ROW_BYTES 256
+
+/* A table that needs one copy after another gets a fifth of the time. */
+#define COPY_PAUSES 4
+
+/* ---- what is copied ---- */
+
+static bool
+is_whole(const BifangCopy *c)
+{
+	return c->mirror->has.pending == NIL;
+}
+
+static void
+check_published(const BifangCopy *c, const BifangLeaf *leaf)
+{
+	const char *why = "it is not in the publication";
+	ListCell *lc;
+
+	if (bifang_set_is_local(c->run->set) || leaf->published != NULL)
+		return;
+	foreach (lc, c->run->unpublished)
+		if (atooid(lfirst_node(DefElem, lc)->defname) == leaf->relid)
+			why = defGetString(lfirst(lc));
+	ereport(
+		ERROR,
+		(errcode(strstr(why, "lock") != NULL ? ERRCODE_LOCK_NOT_AVAILABLE
+											 : ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+		 errmsg("the source does not send the changes of table %s: %s", leaf->name, why),
+		 errhint("The table must be in a publication. To put it there, the user must own it.")));
+}
+
+/* The changes of another leaf may have been read past. */
+static BifangShape *
+checked_shape(BifangCopy *c)
+{
+	BifangShape *shape = c->json != NULL ? bifang_shape_parse(c->json) : NULL;
+	ListCell *lc;
+
+	if (shape == NULL)
+		ereport(ERROR, (errcode(ERRCODE_T_R_SERIALIZATION_FAILURE),
+						errmsg("the source of a mirror was dropped before it was copied")));
+	bifang_shape_check(shape);
+	if (!equal(bifang_shape_leaf_oids(shape), c->mirror->leaves) ||
+		(c->mirror->name != NULL && strcmp(c->mirror->name, shape->name) != 0))
+		bifang_upstream_refuse_changed(shape);
+	c->leaves = is_whole(c) ? c->mirror->leaves : c->mirror->has.pending;
+	foreach (lc, c->leaves)
+		check_published(c, bifang_shape_leaf(shape, lfirst_oid(lc)));
+	return shape;
+}
+
+void
+bifang_copy_measure(void *copy)
+{
+	BifangCopy *c = copy;
+	const BifangShape *shape = checked_shape(c);
+	ListCell *lc;
+
+	c->bytes = 0;
+	foreach (lc, c->leaves)
+	{
+		BifangFetch f = {.shape = shape, .leaf = bifang_shape_leaf(shape, lfirst_oid(lc))};
+
+		bifang_read_pages(c->run, &f);
+		c->bytes += f.leaf_bytes;
+	}
+}
+
+/* ---- the foreign table ---- */
+
+List *
+bifang_set_options(const BifangMirrorSet *set)
+{
+	Jsonb *json = DatumGetJsonbP(set->asked.options);
+	JsonbIterator *each = JsonbIteratorInit(&json->root);
+	List *options = NIL;
+	JsonbValue v;
+
+	for (JsonbIteratorToken token; (token = JsonbIteratorNext(&each, &v, true)) != WJB_DONE;)
+		if (token == WJB_KEY)
+		{
+			const char *name = pnstrdup(v.val.string.val, (Size) v.val.string.len);
+			const char *value = bifang_shape_member(json, name);
+
+			if (value != NULL)
+				options = lappend(options, bifang_option_change(name, value));
+		}
+	return options;
+}
+
+static bool
+has_option(const List *options, const char *name)
+{
+	ListCell *lc;
+
+	foreach (lc, options)
+		if (strcmp(lfirst_node(DefElem, lc)->defname, name) == 0)
+			return true;
+	return false;
+}
+
+/* The source has the rows too, so a copy need not be in the WAL unless somebody asks for that. */
+static List *
+options_of_new(const BifangMirrorSet *set)
+{
+	List *options = bifang_set_options(set);
+	const List *chosen = list_concat_copy(options, GetForeignServer(set->asked.server)->options);
+
+	if (!has_option(options, "managed"))
+		options = lappend(options, bifang_option_change("managed", "true"));
+	if (!has_option(chosen, "direct_load") && !has_option(chosen, "log_storage"))
+		options = lappend(options, bifang_option_change("direct_load", "true"));
+	return lappend(options, bifang_option_change("read_only", "true"));
+}
+
+/* A foreign table that is not managed is bound to any lake table of its name. */
+static void
+check_unused(Oid relid)
+{
+	const char *hint = "Drop that lake table with bifang.drop_table(), or give the mirrors the "
+					   "option managed.";
+
+	bifang_check_is_oldest(relid, hint);
+	if (bifang_capture_execute(
+			psprintf("SELECT FROM ONLY %s LIMIT 1", bifang_qualified_name(relid))) > 0)
+		ereport(ERROR, (errcode(ERRCODE_DUPLICATE_TABLE),
+						errmsg("a lake table %s already exists, and has rows",
+							   bifang_qualified_name(relid)),
+						errhint("%s", hint)));
+}
+
+static void
+create_table(BifangCopy *c, BifangMirror *m)
+{
+	const BifangMirrorSet *set = c->run->set;
+	const Oid other = get_relname_relid(m->name, set->schema);
+
+	if (OidIsValid(other))
+		ereport(ERROR, (errcode(ERRCODE_DUPLICATE_TABLE),
+						errmsg("relation %s already exists", bifang_qualified_name(other)),
+						errhint("Drop or rename it. To replace the rows of a lake table, call "
+								"bifang.mirror_schema() with replace => true.")));
+	c->plan = bifang_plan(set, m, c->json);
+	c->target =
+		bifang_target_create(c->plan, set->schema, m->name, set->asked.server, options_of_new(set));
+	if (has_option(bifang_set_options(set), "managed"))
+		check_unused(c->target);
+}
+
+/* Other engines must never see the old rows under new fields. Returns the table to write. */
+static Oid
+replace_definition(BifangCopy *c)
+{
+	const BifangRun *r = c->run;
+	Relation rel = table_open(c->target, NoLock);
+
+	bifang_delete_all_rows(rel);
+	table_close(rel, NoLock);
+	if (c->plan->needs_empty)
+		bifang_target_flush(c->target);
+	if (c->plan->alters && c->bytes > BIFANG_SMALL_COPY_BYTES && !bifang_set_is_single(r->set) &&
+		GetUserId() == r->set->owner)
+		return c->twin = bifang_twin_begin(c->plan, c->target);
+	bifang_target_alter(r, c->plan, c->target);
+	return c->target;
+}
+
+/* ---- copying ---- */
+
+static void
+put_row(void *writer, TupleTableSlot *row)
+{
+	bifang_row_writer_put(writer, row);
+}
+
+static void
+write_rows(BifangCopy *c, Oid relid, BifangWriting how)
+{
+	MemoryContext cxt =
+		AllocSetContextCreate(CurrentMemoryContext, "bifang copy", ALLOCSET_DEFAULT_SIZES);
+	MemoryContext caller = MemoryContextSwitchTo(cxt);
+	Relation rel = table_open(relid, RowExclusiveLock);
+	BifangRowWriter *w = bifang_row_writer_begin(rel, how);
+
+	if (how == BIFANG_WRITING_COPY)
+		bifang_row_writer_allow_load(w, (double) c->bytes / ROW_BYTES);
+	bifang_progress_phase(BIFANG_PHASE_SOURCE);
+	bifang_progress_total(0, c->bytes);
+	c->rows = bifang_read_source(c->run, c->plan->shape, c->leaves, rel, put_row, w);
+	bifang_row_writer_end(w);
+	table_close(rel, NoLock);
+	MemoryContextSwitchTo(caller);
+	MemoryContextDelete(cxt);
+}
+
+static void
+copy_all(BifangCopy *c, BifangMirror *m)
+{
+	BifangInbox *kept = bifang_kept_rows_take(m, c->plan);
+	const Oid written = replace_definition(c);
+
+	write_rows(c, written, BIFANG_WRITING_COPY);
+	bifang_kept_rows_restore(c->run, kept, c->plan, written);
+	if (c->plan->needs_empty)
+		bifang_target_flush(written);
+}
+
+/* Partitions whose changes are routed (follow.c) may have waited with their old rows. */
+static void
+delete_old_rows(const BifangCopy *c)
+{
+	const BifangShape *shape = c->plan->shape;
+	const char *condition = bifang_bounds_of_some(shape, c->leaves, c->target);
+
+	if (condition == NULL)
+		bifang_upstream_refuse_changed(shape);
+	bifang_bounds_delete(condition, shape, c->target);
+}
+
+/* Their rows may have the keys of kept rows. */
+static void
+copy_partitions(BifangCopy *c, BifangMirror *m)
+{
+	const BifangShape *shape = c->plan->shape;
+	ListCell *lc;
+
+	if (c->plan->alters || c->plan->needs_copy || c->plan->name != NULL ||
+		!bifang_shape_follows(bifang_mirror_shape(m), shape, c->leaves) ||
+		bifang_mirror_shape(m)->natts != shape->natts ||
+		list_length(bifang_mirror_shape(m)->columns) != list_length(shape->columns))
+		bifang_upstream_refuse_changed(shape);
+	bifang_target_alter(c->run, c->plan, c->target);
+	if (shape->via_root && m->has.kept == NULL)
+		delete_old_rows(c);
+	foreach (lc, c->leaves)
+		bifang_kept_rows_admit(c->plan, c->target, lfirst_oid(lc));
+	write_rows(c, c->target,
+			   m->has.kept != NULL && c->plan->key != NIL ? BIFANG_WRITING_CHANGES
+														  : BIFANG_WRITING_COPY);
+}
+
+void
+bifang_copy_rows(void *copy)
+{
+	BifangCopy *c = copy;
+	const BifangMirrorSet *set = c->run->set;
+	BifangMirror m = *c->mirror;
+	BifangIdentitySwitch before;
+
+	c->began = GetCurrentTimestamp();
+	bifang_progress_begin(BIFANG_COMMAND_INGEST, m.target);
+	c->target = m.target;
+	if (!OidIsValid(c->target))
+	{
+		create_table(c, &m);
+		write_rows(c, c->target, BIFANG_WRITING_COPY);
+		return;
+	}
+	bifang_target_lock(c->run, list_make1_oid(c->target), RowExclusiveLock);
+	before = bifang_become_owner(c->target);
+	if (!bifang_set_is_single(set) && !m.has.by_names && bifang_mirror_shape(&m) != NULL &&
+		bifang_mirror_shape(&m)->relid != m.source)
+		bifang_mirror_warn_of_new_source(&m, m.name);
+	bifang_kept_rows_choose(&m);
+	c->plan = bifang_plan(set, &m, c->json);
+	if (is_whole(c))
+		copy_all(c, &m);
+	else
+		copy_partitions(c, &m);
+	bifang_become_again(before);
+}
+
+void
+bifang_copy_finish(void *copy)
+{
+	BifangCopy *c = copy;
+	BifangIdentitySwitch before;
+
+	if (OidIsValid(c->twin))
+		bifang_twin_end(c->run, c->plan, c->target, c->twin);
+	before = bifang_become_owner(c->target);
+	bifang_target_find_fields(c->plan, c->target);
+	bifang_become_again(before);
+	if (!bifang_set_is_single(c->run->set))
+		bifang_progress_end();
+}
+
+void
+bifang_copy_record(const BifangCopy *c, const BifangMirrorSet *set, BifangMirror *m)
+{
+	const TimestampTz now = GetCurrentTimestamp();
+
+	m->target = c->target;
+	bifang_mirror_set_state(set, m, BIFANG_MIRROR_WAITING);
+	bifang_mirror_set_shape(m, c->plan->shape);
+	m->has.left_out = c->plan->left_out;
+	m->has.kept = c->plan->kept;
+	m->has.fields = c->plan->fields;
+	m->has.pending = NIL;
+	m->has.copied_under = c->snapshot;
+	m->has.copied = c->leaves;
+	m->trouble = (BifangTrouble){.retry_at = now + COPY_PAUSES * (now - c->began)};
+	m->n_copies++;
+	m->is_changed = true;
+	c->run->rows += c->rows;
+}

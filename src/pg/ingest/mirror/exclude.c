@@ -1,0 +1,108 @@
+/*
+ * pg/ingest/mirror/exclude.c: the patterns of bifang.mirror_schema()'s argument exclude.
+ *
+ * A pattern is a table's name, or that and a column's, written as in SQL. A * is any text.
+ */
+#include "pg/ingest/mirror/internal.h"
+
+#include "utils/varlena.h"
+
+/* After a mismatch, only the last * needs to take one more character. */
+static bool
+matches(const char *pattern, const char *name)
+{
+	const char *star = NULL;
+	const char *taken = NULL;
+
+	while (*name != '\0')
+		if (*pattern == '*')
+		{
+			star = ++pattern;
+			taken = name;
+		}
+		else if (*pattern == *name)
+		{
+			pattern++;
+			name++;
+		}
+		else if (star != NULL)
+		{
+			pattern = star;
+			name = ++taken;
+		}
+		else
+			return false;
+	return pattern[strspn(pattern, "*")] == '\0';
+}
+
+static List *
+names_of(const char *pattern)
+{
+	List *names;
+
+	if (!SplitIdentifierString(pstrdup(pattern), '.', &names) || names == NIL ||
+		list_length(names) > 2)
+		ereport(ERROR,
+				(errcode(ERRCODE_INVALID_PARAMETER_VALUE),
+				 errmsg("invalid pattern \"%s\"", pattern),
+				 errhint("Write 'table' or 'table.column', without the schema. A * stands for "
+						 "any text.")));
+	return names;
+}
+
+static bool
+excludes(const List *names, const char *table, const char *column)
+{
+	return (list_length(names) == 2) == (column != NULL) && matches(linitial(names), table) &&
+		   (column == NULL || matches(lsecond(names), column));
+}
+
+bool
+bifang_patterns_match(const List *patterns, const char *table, const char *column)
+{
+	ListCell *lc;
+
+	foreach (lc, patterns)
+		if (excludes(names_of(strVal(lfirst(lc))), table, column))
+			return true;
+	return false;
+}
+
+bool
+bifang_is_excluded(const BifangMirrorSet *set, const char *table, const char *column)
+{
+	return bifang_patterns_match(set->asked.exclude, table, column);
+}
+
+static bool
+excludes_any(const List *names, const BifangSourceTables *tables)
+{
+	ListCell *lc;
+	ListCell *column;
+
+	foreach (lc, tables->all)
+	{
+		const BifangSourceTable *t = lfirst(lc);
+
+		if (excludes(names, t->name, NULL))
+			return true;
+		foreach (column,
+				 matches(linitial(names), t->name) ? bifang_shape_parse(t->json)->columns : NIL)
+			if (excludes(names, t->name, ((const BifangSourceColumn *) lfirst(column))->name))
+				return true;
+	}
+	return false;
+}
+
+void
+bifang_exclude_check(const BifangMirrorSet *set, const BifangSourceTables *tables)
+{
+	ListCell *lc;
+
+	foreach (lc, set->asked.exclude)
+		if (!excludes_any(names_of(strVal(lfirst(lc))), tables))
+			ereport(WARNING, (errmsg("pattern \"%s\" matches no table or column of schema \"%s\"",
+									 strVal(lfirst(lc)), set->asked.source_schema),
+							  errhint("Write 'table' or 'table.column', without the schema. Put a "
+									  "name with capitals in double quotes.")));
+}

@@ -1,0 +1,135 @@
+/*
+ * pg/ingest/mirror/internal.h: what the files of this folder share.
+ */
+#ifndef BIFANG_PG_INGEST_MIRROR_INTERNAL_H
+#define BIFANG_PG_INGEST_MIRROR_INTERNAL_H
+
+#include "postgres.h"
+
+#include "executor/tuptable.h"
+#include "utils/rel.h"
+
+#include "pg/ingest/capture/state.h"
+#include "pg/ingest/mirror/plan.h"
+#include "pg/ingest/mirror/run.h"
+
+/* run.c */
+
+/* Its memory is a child of `parent`. */
+extern BifangUpstream *bifang_upstream_new(const BifangMirrorSet *set, MemoryContext parent);
+/* What BifangMirrorSet.holder is in this database. */
+extern char *bifang_set_holder(const BifangMirrorSet *set);
+/* Checks the slot when the upstream is new. Returns why it is lost, "" if there is none yet, or
+ * NULL. */
+extern const char *bifang_round_open(BifangRun *r);
+/* Raises the error if the runner has asked for this mirror. Otherwise the mirror is tried again
+ * later, after a pause that grows with its failures and with the time since `began`. */
+extern void bifang_round_note_failure(const BifangRun *r, BifangMirror *m, const ErrorData *error,
+									  TimestampTz began);
+/* `error` NULL: the work begins, and counts as failed until it has ended. */
+extern void bifang_trouble_add(BifangTrouble *t, const ErrorData *error, TimestampTz began);
+/* Brings the source's publication up to date with the mirrors. */
+extern void bifang_round_publish(BifangRun *r);
+/* Calls `work`, and keeps its warnings for the mirror. */
+extern void bifang_mirror_work(const BifangRun *r, Oid target, void (*work)(void *arg), void *arg);
+/* The same in a subtransaction. Returns its error, or NULL. */
+extern ErrorData *
+bifang_mirror_attempt(const BifangRun *r, Oid target, void (*work)(void *arg), void *arg);
+
+/* members.c */
+
+extern void bifang_members_reconcile(BifangMirrorSet *set, const BifangSourceTables *tables);
+/* A mirror whose foreign table was dropped is made again. */
+extern void bifang_members_check_targets(BifangMirrorSet *set);
+/* Makes the lake table that has the source's name in the set's schema its mirror, if there is one.
+ * The next copy replaces its rows. Raises if its owner would get rows that it may not read. */
+extern void bifang_members_take_over(BifangMirrorSet *set, const BifangSourceTable *t);
+/* What has these names now no longer stays out, unless the set excludes it by name. */
+extern void bifang_members_admit(BifangMirrorSet *set, const List *patterns);
+
+/* exclude.c */
+
+/* `column` is NULL to ask for the whole table. */
+extern bool bifang_patterns_match(const List *patterns, const char *table, const char *column);
+extern bool bifang_is_excluded(const BifangMirrorSet *set, const char *table, const char *column);
+/* Raises for a pattern that is malformed, and warns of one that matches nothing. */
+extern void bifang_exclude_check(const BifangMirrorSet *set, const BifangSourceTables *tables);
+
+/* follow.c */
+
+/* Applies the mirror's changes, or holds them, or finds that it needs a copy. */
+extern void bifang_follow_source(BifangRun *r, BifangMirror *m);
+
+/* copies.c */
+
+/* Makes the copies that are due and are the runner's. False: it has made none. */
+extern bool bifang_copies_make(BifangRun *r);
+/* The copier's. Then it has BIFANG_SET_STREAM, and the set as it is now. */
+extern bool bifang_copies_make_large(BifangRun *r);
+
+/* copy.c */
+
+typedef struct BifangCopy
+{
+	BifangRun *run;
+	BifangMirror *mirror; /* is not changed before bifang_copy_record() */
+	Jsonb *json;		  /* its source under the snapshot; NULL: that is gone */
+	List *snapshot;
+
+	/* Results. */
+	BifangPlan *plan;
+	Oid target;
+	Oid twin; /* see target.h */
+	List *leaves;
+	int64 bytes;
+	int64 rows;
+	TimestampTz began;
+} BifangCopy;
+
+/* The three steps take a BifangCopy. The first sets its bytes. */
+extern void bifang_copy_measure(void *copy);
+/* Queries see the mirror's old rows meanwhile, unless a small one gets other columns. */
+extern void bifang_copy_rows(void *copy);
+/* Queries of the mirror may have to wait from here to the commit. */
+extern void bifang_copy_finish(void *copy);
+/* `m` is the copy's mirror, perhaps read again. */
+extern void bifang_copy_record(const BifangCopy *c, const BifangMirrorSet *set, BifangMirror *m);
+
+/* DefElem: the options that the user has given for its foreign tables. */
+extern List *bifang_set_options(const BifangMirrorSet *set);
+
+/* Copies beyond it are left to the copier. */
+#define BIFANG_SMALL_COPY_BYTES (16 << 20)
+
+/* read.c */
+
+/* Waits for a locked leaf as long as the runner may. */
+extern void bifang_read_pages(const BifangRun *r, BifangFetch *f);
+
+/* Calls `take` for each row of these leaves under the upstream's snapshot. The columns of `shape`
+ * have their targets. Returns the number of rows. */
+typedef void (*BifangRowFn)(void *arg, TupleTableSlot *row);
+extern int64 bifang_read_source(const BifangRun *r, const BifangShape *shape, const List *leaves,
+								Relation target, BifangRowFn take, void *arg);
+
+/* The same for rows in an inbox, under the shape's OID. */
+extern void bifang_read_rows(const BifangRun *r, const BifangShape *shape, BifangInbox *rows,
+							 Relation target, BifangRowFn take, void *arg);
+
+/* schema_calls.c */
+
+/* Raises unless the current user may change the schema's set. Takes all its locks. */
+extern BifangMirrorSet *bifang_set_take(Oid schema);
+/* With what it has on the source. */
+extern void bifang_set_end(BifangMirrorSet *set);
+/* bifang.ingest() of one of its mirrors; `reload`: after a new copy. */
+extern int64 bifang_set_ingest(Oid schema, Oid target, int64 at_most, bool reload);
+
+/* single_calls.c */
+
+/* bifang.ingest() of a mirror of either kind. */
+extern int64 bifang_ingest_any_mirror(Oid relid, int64 at_most);
+/* Raises if the table is no single mirror. */
+extern BifangMirrorSet *bifang_single_existing(Oid relid);
+
+#endif

@@ -1,0 +1,108 @@
+/*
+ * pg/ingest/mirror/limits.c: see limits.h.
+ */
+#include "pg/ingest/mirror/limits.h"
+
+#include "catalog/pg_type.h"
+#include "utils/array.h"
+#include "utils/builtins.h"
+#include "utils/date.h"
+#include "utils/datetime.h"
+#include "utils/lsyscache.h"
+#include "utils/numeric.h"
+
+#include "pg/convert/typemap.h"
+
+#define FIRST_DAY (date2j(1, 1, 1) - POSTGRES_EPOCH_JDATE)
+#define LAST_DAY (date2j(9999, 12, 31) - POSTGRES_EPOCH_JDATE)
+#define USECS_TO_UNIX ((int64) (POSTGRES_EPOCH_JDATE - UNIX_EPOCH_JDATE) * USECS_PER_DAY)
+
+struct BifangValueLimits
+{
+	BifangBadValues how;
+	Oid typid;	   /* of the value, or of its elements */
+	BfType stored; /* likewise */
+	int64 tick;	   /* the microseconds between two of its times */
+	int n_dims;	   /* 0: it is no array */
+};
+
+BifangValueLimits *
+bifang_value_limits(Form_pg_attribute att, BifangBadValues how)
+{
+	BifangValueLimits l = {how, .tick = 1};
+	int32 typmod = att->atttypmod;
+	BfField *field = bifang_fields_new(1);
+
+	field->name = "";
+	if (how == BIFANG_BAD_VALUE_ERROR ||
+		bifang_type_try_stored(att->atttypid, att->atttypmod, att->attndims, field) != NULL)
+		return NULL;
+	for (; field->type.kind == BF_KIND_LIST; field = field->children)
+		l.n_dims++;
+	l.stored = field->type;
+	l.typid = getBaseTypeAndTypmod(att->atttypid, &typmod);
+	if (l.n_dims > 0)
+		l.typid = getBaseTypeAndTypmod(get_element_type(l.typid), &typmod);
+	for (int32 digits = typmod; digits >= 0 && digits < MAX_TIMESTAMP_PRECISION; digits++)
+		l.tick *= 10;
+	return memcpy(palloc(sizeof l), &l, sizeof l);
+}
+
+/* False: it fits. Otherwise sets *value to the limit, or *isnull if there is none. */
+static bool
+exceeds(const BifangValueLimits *l, Datum *value, bool *isnull)
+{
+	const bool is_timestamp = l->typid == TIMESTAMPOID || l->typid == TIMESTAMPTZOID;
+
+	if (l->typid == DATEOID && DATE_NOT_FINITE(DatumGetDateADT(*value)))
+		*value = DateADTGetDatum(DatumGetDateADT(*value) < 0 ? FIRST_DAY : LAST_DAY);
+	else if (is_timestamp && TIMESTAMP_IS_NOBEGIN(DatumGetTimestamp(*value)))
+		*value = TimestampGetDatum(FIRST_DAY * USECS_PER_DAY);
+	else if (is_timestamp && DatumGetTimestamp(*value) > PG_INT64_MAX - USECS_TO_UNIX)
+		*value = TimestampGetDatum((LAST_DAY + 1) * USECS_PER_DAY - l->tick);
+	else if (l->typid == TIMEOID && DatumGetTimeADT(*value) >= USECS_PER_DAY)
+		*value = TimeADTGetDatum(USECS_PER_DAY - l->tick);
+	else if (l->stored.kind == BF_KIND_DECIMAL && numeric_is_nan(DatumGetNumeric(*value)))
+		*isnull = true;
+	else
+		return false;
+	*isnull |= l->how == BIFANG_BAD_VALUE_NULL;
+	return true;
+}
+
+static Datum
+map_array(const BifangValueLimits *l, Datum value, bool *isnull)
+{
+	ArrayType *array = DatumGetArrayTypeP(value);
+	bool is_mapped = false;
+	Datum *elements;
+	bool *nulls;
+	int16 length;
+	bool by_value;
+	char align;
+	int n;
+
+	*isnull = ARR_NDIM(array) != 0 && ARR_NDIM(array) != l->n_dims;
+	for (int i = 0; i < ARR_NDIM(array); i++)
+		*isnull |= ARR_LBOUND(array)[i] != 1;
+	if (*isnull)
+		return 0;
+	get_typlenbyvalalign(ARR_ELEMTYPE(array), &length, &by_value, &align);
+	deconstruct_array(array, ARR_ELEMTYPE(array), length, by_value, align, &elements, &nulls, &n);
+	for (int i = 0; i < n; i++)
+		is_mapped |= !nulls[i] && exceeds(l, &elements[i], &nulls[i]);
+	if (!is_mapped)
+		return value;
+	return PointerGetDatum(construct_md_array(elements, nulls, ARR_NDIM(array), ARR_DIMS(array),
+											  ARR_LBOUND(array), ARR_ELEMTYPE(array), length,
+											  by_value, align));
+}
+
+Datum
+bifang_value_map(const BifangValueLimits *l, Datum value, bool *isnull)
+{
+	if (l->n_dims > 0)
+		return map_array(l, value, isnull);
+	(void) exceeds(l, &value, isnull);
+	return value;
+}

@@ -1,0 +1,359 @@
+/*
+ * pg/ingest/mirror/members.c: the mirrors of a schema follow the tables that it has.
+ *
+ * A mirror stands for a name. If another table takes that name, the mirror copies that one, so its
+ * views and privileges stay. If its table gets a name that no mirror has, the mirror is renamed.
+ *
+ * What is left out goes with the table: through a rename, and into a partition that is detached.
+ */
+#include "pg/ingest/mirror/internal.h"
+
+#include "miscadmin.h"
+#include "storage/lmgr.h"
+#include "utils/acl.h"
+#include "utils/hsearch.h"
+#include "utils/lsyscache.h"
+#include "utils/rls.h"
+
+#include "pg/ingest/capture/registry.h"
+#include "pg/server/sql.h"
+#include "pg/catalog/option/options.h"
+#include "pg/ddl/table_options.h"
+#include "pg/ingest/mirror/target.h"
+#include "pg/server/attempt.h"
+#include "pg/server/roles.h"
+#include "pg/write/table.h"
+
+typedef struct Named
+{
+	NameData name;
+	BifangMirror *mirror;			/* NULL: there is none */
+	const BifangSourceTable *table; /* likewise */
+} Named;
+
+typedef struct Members
+{
+	BifangMirrorSet *set;
+	const BifangSourceTables *tables;
+	HTAB *names;
+} Members;
+
+static Named *
+named(const Members *x, const char *name)
+{
+	bool found;
+	Named *n = hash_search(x->names, name, HASH_ENTER, &found);
+
+	if (!found)
+	{
+		n->mirror = NULL;
+		n->table = NULL;
+	}
+	return n;
+}
+
+/* The mirror of the table, or else of one whose partition it was. */
+static BifangMirror *
+former_mirror(const BifangMirrorSet *set, Oid relid)
+{
+	BifangMirror *found = NULL;
+	ListCell *lc;
+
+	foreach (lc, set->mirrors)
+	{
+		BifangMirror *m = lfirst(lc);
+
+		if (m->is_removed || m->state == BIFANG_MIRROR_DROPPED)
+			continue;
+		if (m->source == relid)
+			return m;
+		if (list_member_oid(m->leaves, relid))
+			found = m;
+	}
+	return found;
+}
+
+static List *
+left_out_of(BifangMirror *m)
+{
+	const BifangShape *shape = m != NULL ? bifang_mirror_shape(m) : NULL;
+	List *names = m != NULL ? list_copy(m->has.left_out) : NIL;
+	ListCell *lc;
+
+	foreach (lc, shape != NULL ? shape->columns : NIL)
+		if (((const BifangSourceColumn *) lfirst(lc))->target == 0)
+			names = list_append_unique(
+				names, makeString(pstrdup(((const BifangSourceColumn *) lfirst(lc))->name)));
+	return names;
+}
+
+/* With the columns that the patterns name under the table's former name. */
+static List *
+inherited_left_out(const BifangMirrorSet *set, BifangMirror *former, const BifangSourceTable *t)
+{
+	List *names = left_out_of(former);
+	ListCell *lc;
+
+	foreach (lc, former != NULL ? bifang_shape_parse(t->json)->columns : NIL)
+		if (bifang_is_excluded(set, former->name, ((const BifangSourceColumn *) lfirst(lc))->name))
+			names = list_append_unique(
+				names, makeString(pstrdup(((const BifangSourceColumn *) lfirst(lc))->name)));
+	return names;
+}
+
+static BifangMirror *
+new_mirror(const BifangMirrorSet *set, const BifangSourceTable *t, BifangMirror *former)
+{
+	BifangMirror *m = palloc(sizeof *m);
+
+	*m = (BifangMirror){.schema = set->schema,
+						.name = pstrdup(t->name),
+						.source = t->relid,
+						.state = former != NULL && former->state == BIFANG_MIRROR_LEFT_OUT
+									 ? BIFANG_MIRROR_LEFT_OUT
+									 : BIFANG_MIRROR_OUTDATED,
+						.has.left_out = inherited_left_out(set, former, t),
+						.copy_bytes = -1,
+						.is_changed = true};
+	return m;
+}
+
+static bool
+may_rename(const Members *x, const BifangMirror *m, const BifangSourceTable *t)
+{
+	return m != NULL && m->source == t->relid && named(x, m->name)->table == NULL &&
+		   (m->state == BIFANG_MIRROR_LEFT_OUT || !bifang_is_excluded(x->set, t->name, NULL));
+}
+
+/* No mirror changes its source here, so each table still finds its former one. A mirror that is
+ * being copied is looked at when that is done. Returns the new mirrors. */
+static List *
+name_tables(const Members *x)
+{
+	List *added = NIL;
+	ListCell *lc;
+
+	foreach (lc, x->tables->all)
+	{
+		const BifangSourceTable *t = lfirst(lc);
+		Named *n = named(x, t->name);
+		BifangMirror *former = n->mirror == NULL || n->mirror->source != t->relid
+								   ? former_mirror(x->set, t->relid)
+								   : NULL;
+
+		if (former != NULL && former->state == BIFANG_MIRROR_COPYING && former->source == t->relid)
+			n->mirror = NULL;
+		else if (n->mirror != NULL && former != NULL)
+			n->mirror->has.left_out =
+				list_concat_unique(n->mirror->has.left_out, inherited_left_out(x->set, former, t));
+		else if (n->mirror == NULL && may_rename(x, former, t))
+		{
+			former->has.left_out = inherited_left_out(x->set, former, t);
+			former->name = pstrdup(t->name);
+			former->is_changed = true;
+			n->mirror = former;
+		}
+		else if (n->mirror == NULL)
+			added = lappend(added, n->mirror = new_mirror(x->set, t, former));
+	}
+	return added;
+}
+
+static void
+take_table(const BifangMirrorSet *set, BifangMirror *m, const BifangSourceTable *t)
+{
+	if (m->state == BIFANG_MIRROR_COPYING)
+		return;
+	if (bifang_is_excluded(set, t->name, NULL))
+		bifang_mirror_set_state(set, m, BIFANG_MIRROR_LEFT_OUT);
+	if (m->state != BIFANG_MIRROR_LEFT_OUT &&
+		(m->source != t->relid || m->state == BIFANG_MIRROR_DROPPED))
+	{
+		bifang_mirror_set_state(set, m, BIFANG_MIRROR_OUTDATED);
+		m->trouble = (BifangTrouble){0};
+	}
+	m->is_changed |= m->source != t->relid;
+	m->source = t->relid;
+	if (m->state == BIFANG_MIRROR_LEFT_OUT)
+	{
+		List *leaves = bifang_shape_leaf_oids(bifang_shape_parse(t->json));
+
+		m->is_changed |= !equal(leaves, m->leaves);
+		m->leaves = leaves;
+	}
+}
+
+static void
+drop_target(void *arg)
+{
+	bifang_capture_set("lock_timeout", "100ms");
+	(void) bifang_capture_execute(psprintf(
+		"DROP FOREIGN TABLE %s", bifang_qualified_name(((const BifangMirror *) arg)->target)));
+}
+
+/* Has its table taken the name of another mirror, which then gets its rows? */
+static bool
+has_moved(const Members *x, const BifangMirror *m)
+{
+	Jsonb *json =
+		m->state != BIFANG_MIRROR_DROPPED ? bifang_source_json(x->tables, m->source) : NULL;
+	const BifangMirror *heir =
+		json != NULL ? named(x, bifang_shape_member(json, "name"))->mirror : NULL;
+
+	return heir != NULL && heir != m && heir->state != BIFANG_MIRROR_LEFT_OUT &&
+		   m->has.kept == NULL;
+}
+
+static void
+end_mirror(const Members *x, BifangMirror *m)
+{
+	if (m->state == BIFANG_MIRROR_COPYING || m->is_removed)
+		return;
+	if (!OidIsValid(m->target) || (has_moved(x, m) && bifang_attempt(drop_target, m) == NULL))
+		m->is_removed = true;
+	else if (bifang_mirror_takes_changes(m))
+		m->ends = true;
+	else
+		bifang_mirror_set_state(x->set, m, BIFANG_MIRROR_DROPPED);
+}
+
+void
+bifang_members_reconcile(BifangMirrorSet *set, const BifangSourceTables *tables)
+{
+	HASHCTL how = {
+		.keysize = NAMEDATALEN, .entrysize = sizeof(Named), .hcxt = CurrentMemoryContext};
+	const Members x = {
+		set, tables,
+		hash_create("bifang members", 64, &how, HASH_ELEM | HASH_STRINGS | HASH_CONTEXT)};
+	ListCell *lc;
+
+	foreach (lc, set->mirrors)
+	{
+		BifangMirror *m = lfirst(lc);
+
+		m->ends = false;
+		if (!m->is_removed)
+			named(&x, m->name)->mirror = m;
+	}
+	foreach (lc, tables->all)
+		named(&x, ((const BifangSourceTable *) lfirst(lc))->name)->table = lfirst(lc);
+	set->mirrors = list_concat(set->mirrors, name_tables(&x));
+	foreach (lc, set->mirrors)
+	{
+		BifangMirror *m = lfirst(lc);
+		const Named *n = named(&x, m->name);
+
+		if (n->table == NULL)
+			end_mirror(&x, m);
+		else if (n->mirror == m)
+			take_table(set, m, n->table);
+		else if (m->state != BIFANG_MIRROR_COPYING && bifang_mirror_takes_changes(m))
+			bifang_mirror_set_state(set, m, BIFANG_MIRROR_OUTDATED);
+	}
+	hash_destroy(x.names);
+}
+
+void
+bifang_members_check_targets(BifangMirrorSet *set)
+{
+	ListCell *lc;
+
+	foreach (lc, set->mirrors)
+	{
+		BifangMirror *m = lfirst(lc);
+
+		if (m->is_removed || !OidIsValid(m->target) ||
+			get_rel_relkind(m->target) == RELKIND_FOREIGN_TABLE)
+			continue;
+		m->is_removed = m->state == BIFANG_MIRROR_DROPPED;
+		if (m->state != BIFANG_MIRROR_LEFT_OUT)
+			bifang_mirror_set_state(set, m, BIFANG_MIRROR_OUTDATED);
+		m->has = (BifangMirrored){.left_out = left_out_of(m)};
+		m->target = InvalidOid;
+		m->is_changed = true;
+	}
+}
+
+/* A table's owner reads all its rows, and decides who else does. */
+static void
+check_new_reader(const BifangMirrorSet *set, Oid relid, Oid source)
+{
+	const Oid owner = bifang_relation_owner(relid);
+
+	if (has_privs_of_role(owner, set->owner) ||
+		(bifang_set_is_local(set) && pg_class_aclcheck(source, owner, ACL_SELECT) == ACLCHECK_OK &&
+		 check_enable_rls(source, owner, true) != RLS_ENABLED))
+		return;
+	ereport(ERROR, (errcode(ERRCODE_INSUFFICIENT_PRIVILEGE),
+					errmsg("cannot replace the rows of %s, which belongs to role \"%s\"",
+						   bifang_qualified_name(relid), GetUserNameFromId(owner, false)),
+					errdetail("That role would get the rows of the source."),
+					errhint("Drop or rename the table, or make \"%s\" its owner.",
+							GetUserNameFromId(set->owner, false))));
+}
+
+/* A new mirror gets its source from the next round, which knows what that table leaves out. */
+void
+bifang_members_take_over(BifangMirrorSet *set, const BifangSourceTable *t)
+{
+	const Oid relid = get_relname_relid(t->name, set->schema);
+	BifangMirror *m = NULL;
+	ListCell *lc;
+
+	foreach (lc, set->mirrors)
+		if (!((BifangMirror *) lfirst(lc))->is_removed &&
+			strcmp(((BifangMirror *) lfirst(lc))->name, t->name) == 0)
+			m = lfirst(lc);
+	if (!OidIsValid(relid) || !bifang_table_is_ours(relid) || bifang_is_mirror(relid) ||
+		(m != NULL && (OidIsValid(m->target) || m->state == BIFANG_MIRROR_LEFT_OUT)))
+		return;
+	bifang_table_check_owner(relid);
+	LockRelationOid(relid, RowExclusiveLock);
+	check_new_reader(set, relid, t->relid);
+	bifang_target_set_options(
+		relid, lappend(bifang_set_options(set), bifang_option_change("read_only", "true")));
+	if (m == NULL)
+	{
+		m = new_mirror(set, &(BifangSourceTable){.name = t->name}, NULL);
+		set->mirrors = lappend(set->mirrors, m);
+	}
+	bifang_mirror_set_state(set, m, BIFANG_MIRROR_OUTDATED);
+	m->target = relid;
+	m->trouble = (BifangTrouble){0};
+	m->is_changed = true;
+}
+
+static void
+admit_columns(BifangMirror *m, const List *patterns)
+{
+	const BifangShape *shape = bifang_mirror_shape(m);
+	ListCell *lc;
+
+	foreach (lc, shape != NULL ? shape->columns : NIL)
+	{
+		BifangSourceColumn *c = lfirst(lc);
+
+		if (c->target == 0 && bifang_patterns_match(patterns, m->name, c->name))
+			lfirst_int(list_nth_cell(m->has.targets, foreach_current_index(lc))) = c->target =
+				BIFANG_TARGET_ADMITTED;
+	}
+	foreach (lc, m->has.left_out)
+		if (bifang_patterns_match(patterns, m->name, strVal(lfirst(lc))))
+			m->has.left_out = foreach_delete_current(m->has.left_out, lc);
+}
+
+void
+bifang_members_admit(BifangMirrorSet *set, const List *patterns)
+{
+	ListCell *lc;
+
+	foreach (lc, set->mirrors)
+	{
+		BifangMirror *m = lfirst(lc);
+
+		admit_columns(m, patterns);
+		if (m->state == BIFANG_MIRROR_LEFT_OUT && bifang_patterns_match(patterns, m->name, NULL))
+			bifang_mirror_set_state(set, m, BIFANG_MIRROR_OUTDATED);
+		m->is_changed = true;
+	}
+}

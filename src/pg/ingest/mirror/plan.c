@@ -1,0 +1,583 @@
+/*
+ * pg/ingest/mirror/plan.c: see plan.h.
+ *
+ * A mirror that leaves a column out gets no new ones, because a migration may give that column's
+ * values another name.
+ */
+#include "pg/ingest/mirror/plan.h"
+
+#include "access/table.h"
+#include "access/transam.h"
+#include "catalog/pg_type.h"
+#include "utils/builtins.h"
+#include "utils/lsyscache.h"
+
+#include "pg/catalog/option/options.h"
+#include "pg/convert/typemap.h"
+#include "pg/dml/keys/apply.h"
+#include "pg/ingest/mirror/bounds.h"
+#include "pg/ingest/mirror/internal.h"
+#include "pg/ingest/mirror/views.h"
+
+/* As a column's target: the mirror had the column, and has dropped it. */
+#define TARGET_GONE MaxAttrNumber
+
+typedef struct Planning
+{
+	const BifangMirrorSet *set;
+	const BifangMirror *mirror;
+	BifangPlan *plan;
+	const BifangShape *stored; /* NULL: the mirror has none */
+	const BifangShape *old;	   /* the same, with the numbers that its columns have now */
+	List *old_key;			   /* BifangPlannedColumn * */
+	bool is_partial;
+} Planning;
+
+/* ---- types ---- */
+
+/* Mirrors declare as text what other engines see as a string anyway, such as an interval. */
+static bool
+is_storable(BifangColumnType type, bool is_key)
+{
+	BfField *field = bifang_fields_new(1);
+	int32 typmod = type.typmod;
+	const Oid base = getBaseTypeAndTypmod(type.typid, &typmod);
+
+	field->name = "";
+	if (bifang_type_try_native(type.typid, type.typmod, type.n_dims, field) != NULL)
+		return false;
+	return !is_key ||
+		   !(field->n_children > 0 || base == FLOAT4OID || base == FLOAT8OID || base == JSONBOID ||
+			 base == JSONOID || base == NAMEOID || (base == BPCHAROID && typmod < 0) ||
+			 (base == NUMERICOID && field->type.kind != BF_KIND_DECIMAL));
+}
+
+BifangColumnType
+bifang_portable_type(const BifangSourceColumn *c, bool is_key)
+{
+	BifangColumnType type = {c->base, c->base_typmod, c->n_dims};
+
+	if (c->base >= FirstGenbkiObjectId || get_typtype(c->base) != TYPTYPE_BASE)
+		type.typid = InvalidOid;
+	else if (c->n_dims > 0)
+		type.typid = get_array_type(c->base);
+	if (OidIsValid(type.typid) && is_storable(type, is_key))
+		return type;
+	return c->n_dims > 0 && !is_key ? (BifangColumnType){TEXTARRAYOID, -1, c->n_dims}
+									: (BifangColumnType){TEXTOID, -1};
+}
+
+static BifangColumnType
+declared_type(const BifangSourceColumn *c, bool is_key)
+{
+	BifangColumnType type = {c->typid, c->typmod, c->n_dims};
+
+	if (!is_storable(type, is_key))
+		return (BifangColumnType){TEXTOID, -1};
+	if (c->collation != get_typcollation(c->typid) && get_collation_isdeterministic(c->collation))
+		type.collation = c->collation;
+	return type;
+}
+
+static void
+plan_type(const Planning *p, BifangPlannedColumn *column)
+{
+	const BifangSourceColumn *c = column->source;
+	const BifangSourceColumn *old = p->old != NULL ? bifang_shape_column(p->old, c->attnum) : NULL;
+	const bool is_single = bifang_set_is_single(p->set);
+	const bool is_key = list_member_ptr(p->plan->key, column);
+	const BifangColumnType had = column->type;
+	BifangColumnType wanted;
+
+	p->plan->needs_copy |= old != NULL && old->typid != c->typid;
+	if (is_single && column->attnum != 0 &&
+		(old == NULL || had.typid != old->typid || had.typmod != old->typmod))
+		return;
+	/* Its owner has declared the column so. */
+	if (is_single && !is_key && had.typid == c->typid && had.typmod == c->typmod)
+		return;
+	wanted = is_single ? declared_type(c, is_key) : bifang_portable_type(c, is_key);
+	if (wanted.typid == had.typid && wanted.typmod == had.typmod &&
+		(is_single || Max(wanted.n_dims, 1) == Max(had.n_dims, 1)))
+		return;
+	column->type = wanted;
+	column->is_retyped = column->attnum != 0;
+	p->plan->needs_copy |= column->is_retyped && had.typid != wanted.typid;
+	p->plan->needs_empty |= column->is_retyped && !bifang_type_keeps_rows(had, wanted, is_key);
+}
+
+/* ---- the mirror as it is ---- */
+
+static BifangPlannedColumn *
+column_at(const Planning *p, AttrNumber attnum)
+{
+	ListCell *lc;
+
+	foreach (lc, attnum > 0 ? p->plan->columns : NIL)
+		if (((BifangPlannedColumn *) lfirst(lc))->attnum == attnum)
+			return lfirst(lc);
+	return NULL;
+}
+
+static BifangPlannedColumn *
+column_named(const Planning *p, const char *name)
+{
+	ListCell *lc;
+
+	foreach (lc, p->plan->columns)
+	{
+		BifangPlannedColumn *column = lfirst(lc);
+
+		if (!column->is_dropped && strcmp(column->name, name) == 0)
+			return column;
+	}
+	return NULL;
+}
+
+static BifangPlannedColumn *
+column_of(const Planning *p, int source_attnum)
+{
+	ListCell *lc;
+
+	foreach (lc, p->plan->columns)
+	{
+		BifangPlannedColumn *column = lfirst(lc);
+
+		if (column->source != NULL && column->source->attnum == source_attnum)
+			return column;
+	}
+	return NULL;
+}
+
+static void
+read_target(Planning *p)
+{
+	Relation rel = table_open(p->mirror->target, NoLock);
+	ListCell *lc;
+
+	for (int i = 0; i < RelationGetNumberOfAttributes(rel); i++)
+	{
+		Form_pg_attribute att = TupleDescAttr(RelationGetDescr(rel), i);
+		BifangPlannedColumn *column = palloc0(sizeof *column);
+		BifangColumnOptions options;
+
+		if (att->attisdropped)
+			continue;
+		bifang_column_options_get(RelationGetRelid(rel), att->attnum, &options);
+		column->attnum = att->attnum;
+		column->name = column->old_name = pstrdup(NameStr(att->attname));
+		column->type = (BifangColumnType){att->atttypid, att->atttypmod, att->attndims};
+		column->is_computed = att->attgenerated != '\0' || options.meta != BF_FACT_NONE;
+		p->plan->columns = lappend(p->plan->columns, column);
+	}
+	foreach (lc, bifang_key_attnums(rel))
+		p->old_key = lappend(p->old_key, column_at(p, (AttrNumber) lfirst_int(lc)));
+	table_close(rel, NoLock);
+}
+
+/* ---- after a lost slot or a restore ---- */
+
+/* Attribute numbers of the mirror's columns, by their fields. NIL if the fields were not stored, or
+ * if a column is left under its name with another field, as in a lake table that was made again. */
+static List *
+targets_by_fields(const Planning *p)
+{
+	const BifangMirrored *has = &p->mirror->has;
+	List *targets = NIL;
+	List *fields = NIL;
+	ListCell *lc;
+
+	if (list_length(has->fields) != list_length(p->stored->columns))
+		return NIL;
+	foreach (lc, p->plan->columns)
+		fields = lappend_int(fields,
+							 bifang_field_of_column(p->mirror->target,
+													((BifangPlannedColumn *) lfirst(lc))->attnum));
+	foreach (lc, p->stored->columns)
+	{
+		const BifangSourceColumn *c = lfirst(lc);
+		const int field = list_nth_int(has->fields, foreach_current_index(lc));
+		int target = TARGET_GONE;
+
+		for (int i = 0; field > 0 && i < list_length(fields); i++)
+			if (list_nth_int(fields, i) == field)
+				target = ((BifangPlannedColumn *) list_nth(p->plan->columns, i))->attnum;
+		if (c->target > 0 && target == TARGET_GONE && column_named(p, c->name) != NULL)
+			return NIL;
+		targets = lappend_int(targets, target);
+	}
+	return targets;
+}
+
+/* A restore closes the gaps between attribute numbers, but keeps their order. So a column in the
+ * same place, whose name the source does not have, was renamed. */
+static int
+target_by_name(const Planning *p, const char *name, int former)
+{
+	const BifangPlannedColumn *column = column_named(p, name);
+	int n_targets = 0;
+	int place = 0;
+	ListCell *lc;
+
+	if (column != NULL)
+		return column->attnum;
+	foreach (lc, p->mirror->has.targets)
+	{
+		n_targets += lfirst_int(lc) > 0;
+		place += lfirst_int(lc) > 0 && lfirst_int(lc) < former;
+	}
+	column = n_targets == list_length(p->plan->columns) ? list_nth(p->plan->columns, place) : NULL;
+	if (column != NULL && column->attnum <= former &&
+		bifang_shape_column_named(p->stored, column->name) == NULL)
+		return column->attnum;
+	ereport(WARNING, (errmsg("mirror \"%s\" no longer has a column for \"%s\"",
+							 get_rel_name(p->mirror->target), name),
+					  errhint("If you have renamed the column, give it that name again.")));
+	return TARGET_GONE;
+}
+
+/* Gives the stored shape the numbers that the mirror's columns have now. */
+static void
+find_targets(const Planning *p)
+{
+	const List *by_fields = targets_by_fields(p);
+	ListCell *column;
+	ListCell *former;
+
+	forboth(column, p->stored->columns, former, p->mirror->has.targets)
+	{
+		BifangSourceColumn *c = lfirst(column);
+
+		if (lfirst_int(former) > 0)
+			c->target =
+				(AttrNumber) (by_fields != NIL
+								  ? list_nth_int(by_fields,
+												 list_cell_number(p->stored->columns, column))
+								  : target_by_name(p, c->name, lfirst_int(former)));
+	}
+}
+
+/* A column whose name is gone was renamed if its number has a new name, and else dropped. */
+static const BifangShape *
+renumbered(const Planning *p)
+{
+	const BifangShape *now = p->plan->shape;
+	BifangShape *old = palloc0(sizeof *old);
+	ListCell *lc;
+
+	foreach (lc, p->stored->columns)
+	{
+		BifangSourceColumn *c = memcpy(palloc(sizeof *c), lfirst(lc), sizeof *c);
+		const BifangSourceColumn *same_name = bifang_shape_column_named(now, c->name);
+		const BifangSourceColumn *same_number = bifang_shape_column(now, c->attnum);
+
+		if (same_name != NULL)
+			c->attnum = same_name->attnum;
+		else if (same_number != NULL &&
+				 bifang_shape_column_named(p->stored, same_number->name) != NULL)
+			c->attnum = InvalidAttrNumber;
+		old->columns = lappend(old->columns, c);
+	}
+	return old;
+}
+
+/* ---- columns ---- */
+
+static bool
+is_excluded(const Planning *p, const BifangSourceColumn *c)
+{
+	return bifang_is_excluded(p->set, p->mirror->name, c->name);
+}
+
+static void
+remember_left_out(Planning *p, const char *name)
+{
+	if (column_named(p, name) == NULL)
+		p->plan->left_out = list_append_unique(p->plan->left_out, makeString(pstrdup(name)));
+}
+
+/* The choice outlives the source's column. One that both tables have dropped was not left out,
+ * unless the source has only replaced it. DROP TYPE takes the columns of both tables. */
+static void
+find_left_out(Planning *p)
+{
+	const BifangShape *now = p->plan->shape;
+	ListCell *lc;
+
+	foreach (lc, p->mirror->has.left_out)
+		remember_left_out(p, strVal(lfirst(lc)));
+	foreach (lc, p->old != NULL ? p->old->columns : NIL)
+	{
+		const BifangSourceColumn *old = lfirst(lc);
+		const BifangSourceColumn *c = bifang_shape_column(now, old->attnum);
+
+		if (old->target == BIFANG_TARGET_ADMITTED || column_at(p, old->target) != NULL)
+			continue;
+		if (c != NULL)
+			p->is_partial |= column_named(p, c->name) == NULL;
+		else if (old->target == 0 ||
+				 (bifang_shape_column_named(now, old->name) != NULL &&
+				  (!bifang_set_is_single(p->set) || get_typisdefined(old->typid))))
+			remember_left_out(p, old->name);
+	}
+	p->is_partial |= p->plan->left_out != NIL;
+}
+
+static void
+drop_column(const Planning *p, BifangPlannedColumn *column)
+{
+	column->is_dropped = !bifang_column_is_used(p->mirror->target, column->attnum);
+	if (column->is_dropped)
+		return;
+	p->plan->needs_copy = true;
+	ereport(WARNING,
+			(errmsg("column \"%s\" of mirror \"%s\" is NULL, because it has no source any more",
+					column->name, get_rel_name(p->mirror->target)),
+			 errhint("Drop what depends on the column, and then the column.")));
+}
+
+/* A column that has a name of its own keeps it. */
+static void
+follow_old_columns(const Planning *p)
+{
+	ListCell *lc;
+
+	foreach (lc, p->old != NULL ? p->old->columns : NIL)
+	{
+		const BifangSourceColumn *old = lfirst(lc);
+		BifangSourceColumn *c = bifang_shape_column(p->plan->shape, old->attnum);
+		BifangPlannedColumn *column = column_at(p, old->target);
+
+		if (column == NULL)
+			continue;
+		if (c == NULL || is_excluded(p, c))
+		{
+			p->plan->needs_copy |= c != NULL;
+			drop_column(p, column);
+			continue;
+		}
+		column->source = c;
+		if (strcmp(column->old_name, old->name) == 0)
+			column->name = c->name;
+	}
+}
+
+/* A column that was kept for a view may have the name that another one gets. */
+static void
+free_names(const Planning *p)
+{
+	ListCell *lc;
+	ListCell *other;
+
+	foreach (lc, p->plan->columns)
+		foreach (other, p->plan->columns)
+		{
+			BifangPlannedColumn *a = lfirst(lc);
+			BifangPlannedColumn *b = lfirst(other);
+
+			if (a->source == NULL && !a->is_dropped && b->source != NULL &&
+				strcmp(a->name, b->name) == 0)
+			{
+				a->source = b->source;
+				b->source = NULL;
+				b->name = b->old_name;
+				p->plan->needs_copy = true;
+				drop_column(p, b);
+			}
+		}
+}
+
+static bool
+is_wanted(const Planning *p, const BifangSourceColumn *c, const BifangSourceColumn *old)
+{
+	if (p->old == NULL)
+		return (!OidIsValid(p->mirror->target) || !bifang_set_is_single(p->set)) &&
+			   !list_member(p->plan->left_out, makeString(pstrdup(c->name)));
+	if (old == NULL && p->is_partial && !bifang_set_is_single(p->set) &&
+		!list_member(p->plan->left_out, makeString(pstrdup(c->name))))
+		ereport(WARNING,
+				(errmsg("the new column \"%s\" stays out of mirror \"%s\", which leaves out others",
+						c->name, get_rel_name(p->mirror->target)),
+				 errhint("To get it, call bifang.mirror_schema() again with the argument admit.")));
+	return old != NULL ? old->target == BIFANG_TARGET_ADMITTED : !p->is_partial;
+}
+
+static void
+follow_new_column(const Planning *p, BifangSourceColumn *c)
+{
+	const BifangSourceColumn *old = p->old != NULL ? bifang_shape_column(p->old, c->attnum) : NULL;
+	BifangPlannedColumn *column = column_named(p, c->name);
+
+	/* One that was kept for a view must not get what stays out. */
+	if (column != NULL && !bifang_set_is_single(p->set) && (old == NULL || old->target == 0) &&
+		!is_wanted(p, c, old))
+		return;
+	if (column != NULL && column->source != NULL && is_wanted(p, c, old))
+		ereport(ERROR,
+				(errcode(ERRCODE_DUPLICATE_COLUMN),
+				 errmsg("the new column \"%s\" has no place in mirror \"%s\"", c->name,
+						get_rel_name(p->mirror->target)),
+				 errdetail("The mirror's column of that name follows column \"%s\" of the source.",
+						   column->source->name),
+				 errhint("Rename the mirror's column.")));
+	if (column != NULL && column->source == NULL)
+		p->plan->needs_copy = true;
+	else if (column == NULL && is_wanted(p, c, old))
+	{
+		column = palloc0(sizeof *column);
+		column->name = c->name;
+		p->plan->columns = lappend(p->plan->columns, column);
+		p->plan->needs_copy |= old != NULL || c->has_default;
+	}
+	if (column != NULL && column->source == NULL)
+		column->source = c;
+}
+
+static void
+plan_columns(Planning *p)
+{
+	ListCell *lc;
+
+	find_left_out(p);
+	follow_old_columns(p);
+	free_names(p);
+	foreach (lc, p->plan->shape->columns)
+		if (column_of(p, ((BifangSourceColumn *) lfirst(lc))->attnum) == NULL &&
+			!is_excluded(p, lfirst(lc)))
+			follow_new_column(p, lfirst(lc));
+	/* A table that a set takes over may have any columns. */
+	foreach (lc, p->old == NULL && !bifang_set_is_single(p->set) ? p->plan->columns : NIL)
+	{
+		BifangPlannedColumn *column = lfirst(lc);
+
+		if (column->source == NULL && !column->is_computed)
+			drop_column(p, column);
+	}
+}
+
+/* ---- the key ---- */
+
+/* Of their sources; NIL if one has none. */
+static List *
+source_attnums(const List *key)
+{
+	List *attnums = NIL;
+	ListCell *lc;
+
+	foreach (lc, key)
+	{
+		const BifangSourceColumn *c = ((const BifangPlannedColumn *) lfirst(lc))->source;
+
+		if (c == NULL)
+			return NIL;
+		attnums = lappend_int(attnums, c->attnum);
+	}
+	return attnums;
+}
+
+static List *
+key_of_source(const Planning *p)
+{
+	List *key = NIL;
+	ListCell *lc;
+
+	foreach (lc, bifang_shape_key(p->plan->shape))
+	{
+		if (column_of(p, lfirst_int(lc)) == NULL)
+			return NIL;
+		key = lappend(key, column_of(p, lfirst_int(lc)));
+	}
+	return key;
+}
+
+static bool
+had_key_of_source(const Planning *p)
+{
+	const List *key = p->stored->json != NULL ? bifang_shape_key(p->stored) : NIL;
+	bool same = p->stored->json != NULL && list_length(key) == list_length(p->old_key);
+	ListCell *lc;
+
+	foreach (lc, key)
+	{
+		const BifangSourceColumn *c = bifang_shape_column(p->stored, lfirst_int(lc));
+
+		same &= c != NULL && list_member_ptr(p->old_key, column_at(p, c->target));
+	}
+	return same;
+}
+
+static void
+plan_key(const Planning *p)
+{
+	BifangPlan *plan = p->plan;
+	const List *attnums = source_attnums(p->old_key);
+	const List *uniques = attnums != NIL ? bifang_shape_uniques(plan->shape, attnums) : NIL;
+	List *of_source = key_of_source(p);
+
+	plan->key = p->old_key;
+	if (!bifang_set_is_single(p->set) || !OidIsValid(p->mirror->target) ||
+		(p->old_key != NIL && uniques == NIL) ||
+		(p->stored != NULL && of_source != NIL && had_key_of_source(p)))
+		plan->key = of_source;
+	if (list_length(plan->key) == list_length(p->old_key) &&
+		list_difference_ptr(plan->key, p->old_key) == NIL)
+		plan->key = p->old_key;
+	plan->needs_empty = plan->key != p->old_key;
+	/* Without one index all along, two rows may have had one key. */
+	if (plan->key != NIL && p->stored != NULL &&
+		list_length(list_difference_oid(uniques, bifang_shape_uniques(p->stored, attnums))) ==
+			list_length(uniques))
+		plan->needs_copy = true;
+}
+
+char *
+bifang_plan_key(const BifangPlan *p)
+{
+	StringInfoData names;
+	ListCell *lc;
+
+	initStringInfo(&names);
+	foreach (lc, p->key)
+		appendStringInfo(&names, "%s%s", names.len > 0 ? ", " : "",
+						 quote_identifier(((const BifangPlannedColumn *) lfirst(lc))->name));
+	return p->key != NIL ? names.data : NULL;
+}
+
+BifangPlan *
+bifang_plan(const BifangMirrorSet *set, BifangMirror *m, Jsonb *json)
+{
+	BifangPlan *plan = palloc0(sizeof *plan);
+	Planning p = {set, m, plan, bifang_mirror_shape(m), bifang_mirror_shape(m)};
+	ListCell *lc;
+
+	plan->shape = bifang_shape_parse(json);
+	plan->kept = m->has.kept;
+	plan->fields = m->has.fields;
+	if (OidIsValid(m->target))
+		read_target(&p);
+	if (p.stored != NULL && m->has.by_names)
+		find_targets(&p);
+	if (p.stored != NULL && (m->has.by_names || p.stored->relid != plan->shape->relid))
+	{
+		p.old = renumbered(&p);
+		plan->kept = bifang_bounds_renumber(m->has.kept, p.stored, plan->shape);
+		plan->needs_copy = true;
+	}
+	plan_columns(&p);
+	plan_key(&p);
+	foreach (lc, plan->columns)
+	{
+		BifangPlannedColumn *column = lfirst(lc);
+
+		if (column->source != NULL)
+			plan_type(&p, column);
+		plan->alters |= column->attnum == 0 || column->is_dropped || column->is_retyped ||
+						strcmp(column->name, column->old_name) != 0;
+	}
+	plan->alters |= plan->needs_empty;
+	plan->needs_copy |= plan->needs_empty;
+	if (m->name != NULL && p.stored != NULL && strcmp(p.stored->name, m->name) != 0 &&
+		strcmp(get_rel_name(m->target), p.stored->name) == 0)
+		plan->name = m->name;
+	return plan;
+}

@@ -1,0 +1,53 @@
+/*
+ * pg/ingest/mirror/plan.h: the columns and the key that a mirror is to have for a shape of its
+ * source.
+ *
+ * A mirror of a schema has the source's columns, with built-in types, and its key. A single mirror
+ * keeps what its owner has chosen: a column's name or type changes only while it is the source's.
+ */
+#ifndef BIFANG_PG_INGEST_MIRROR_PLAN_H
+#define BIFANG_PG_INGEST_MIRROR_PLAN_H
+
+#include "postgres.h"
+
+#include "pg/ingest/capture/set.h"
+#include "pg/ddl/redefine.h"
+
+/* As the target of a column that was left out, and is to be mirrored now. */
+#define BIFANG_TARGET_ADMITTED (-1)
+
+typedef struct BifangPlannedColumn
+{
+	AttrNumber attnum;	  /* 0: it is new */
+	const char *old_name; /* NULL likewise */
+	const char *name;
+	BifangColumnType type;
+	BifangSourceColumn *source; /* NULL: it has none */
+	bool is_dropped;
+	bool is_retyped;
+	bool is_computed;	  /* generated, or a metadata column */
+	BifangRedefined lake; /* target.c */
+} BifangPlannedColumn;
+
+typedef struct BifangPlan
+{
+	BifangShape *shape; /* target.c sets its targets */
+	List *columns;		/* BifangPlannedColumn * */
+	List *key;			/* some of them */
+	List *left_out;
+	const char *kept;
+	List *fields;	  /* as in BifangMirrored; bifang_target_find_fields() brings them up to date */
+	const char *name; /* that the foreign table gets; NULL: it keeps its name */
+	bool alters;	  /* its columns or its key */
+	bool needs_copy;
+	bool needs_empty; /* the lake table can change so only without rows */
+} BifangPlan;
+
+/* Changes nothing. The mirror's foreign table is locked, if it has one. */
+extern BifangPlan *bifang_plan(const BifangMirrorSet *set, BifangMirror *m, Jsonb *json);
+/* As for the option primary_key; NULL: there is none. */
+extern char *bifang_plan_key(const BifangPlan *p);
+/* Built-in, and such that a lake table can have it. */
+extern BifangColumnType bifang_portable_type(const BifangSourceColumn *c, bool is_key);
+
+#endif

@@ -1,0 +1,409 @@
+/*
+ * pg/ingest/mirror/replay.c: see replay.h.
+ */
+#include "pg/ingest/mirror/replay.h"
+
+#include "executor/executor.h"
+#include "miscadmin.h"
+#include "utils/memutils.h"
+
+#include "pg/ingest/capture/held.h"
+
+#define NO_IDENTITY "An UPDATE or DELETE does not say which row it has changed."
+
+typedef struct Reader
+{
+	BifangReplay *replay;
+	void (*take)(struct Reader *r);
+	void *arg;
+	BifangRowFn take_row;
+	bool only_removed;
+	List *doubted; /* positions of columns whose types have labels or members that are new */
+	List *bounded; /* positions of the columns that partition the source */
+	StringInfoData message;
+	MemoryContext change_cxt;
+	ExprContext *test_memory;
+
+	/* Of the changes that follow. */
+	MemoryContext layout_cxt;
+	const BifangLayout *layout;
+	bool is_skipped;
+	bool is_copied;
+	const int *positions; /* NULL: not needed yet */
+	bool has_identity;
+	BifangRowChange as_sent;
+
+	/* The change at hand, in the order of the shape's columns. */
+	BifangValue *old; /* NULL: it has none */
+	BifangValue *new;
+	BifangValue *room[2];
+} Reader;
+
+void
+bifang_replay_refuse(const char *why)
+{
+	ereport(ERROR, (errcode(BIFANG_NEEDS_COPY), errmsg("the mirror needs a new copy of its source"),
+					errdetail_internal("%s", why)));
+}
+
+void
+bifang_replay_lacks_row(void *arg, int32 origin, const char *key)
+{
+	bifang_replay_refuse(
+		psprintf("It lacks the row %s, whose large values are not in the WAL.", key));
+}
+
+/* ---- messages ---- */
+
+static bool
+was_copied(const BifangReplay *replay, Oid relid)
+{
+	return replay->mirror->has.copied_under != NIL &&
+		   (list_member_oid(replay->mirror->has.copied, relid) || relid == replay->old->relid);
+}
+
+static bool
+is_in_copy(const BifangReplay *replay, TransactionId xid)
+{
+	return bifang_xids_have(replay->mirror->has.copied_under, xid);
+}
+
+static bool
+is_in_time(const BifangReplay *replay, TransactionId xid)
+{
+	return replay->until == NIL || bifang_xids_have(replay->until, xid);
+}
+
+static void
+take_layout(Reader *r)
+{
+	const BifangReplay *replay = r->replay;
+	MemoryContext caller = MemoryContextSwitchTo(r->layout_cxt);
+
+	MemoryContextReset(r->layout_cxt);
+	r->layout = bifang_message_layout(&r->message);
+	r->positions = NULL;
+	r->is_skipped = list_member_oid(replay->skipped, r->layout->relid);
+	r->is_copied = was_copied(replay, r->layout->relid);
+	MemoryContextSwitchTo(caller);
+}
+
+/* Without a key, the whole row identifies it. */
+static void
+place_columns(Reader *r)
+{
+	const List *key = bifang_row_cast_key_positions(r->replay->cast);
+	MemoryContext caller = MemoryContextSwitchTo(r->layout_cxt);
+	List *attnums = NIL;
+	int n_logged = 0;
+	ListCell *lc;
+
+	r->positions = bifang_shape_place(r->replay->old, r->replay->now, r->layout);
+	if (r->positions == NULL)
+		bifang_replay_refuse("A change has columns that the table had only for a while.");
+	for (int i = 0; i < r->layout->n; i++)
+		n_logged += r->layout->columns[i].is_logged &&
+					(key == NIL || list_member_int(key, r->positions[i]));
+	foreach (lc, key)
+		attnums = lappend_int(
+			attnums,
+			((BifangSourceColumn *) list_nth(r->replay->now->columns, lfirst_int(lc)))->attnum);
+	r->has_identity = n_logged == (key != NIL ? list_length(key) : r->layout->n) &&
+					  bifang_shape_leaves_log(r->replay->old, attnums) &&
+					  bifang_shape_leaves_log(r->replay->now, attnums);
+	r->as_sent.old = palloc((Size) r->layout->n * sizeof *r->as_sent.old);
+	r->as_sent.new = palloc((Size) r->layout->n * sizeof *r->as_sent.new);
+	MemoryContextSwitchTo(caller);
+}
+
+/* A column that was added later is NULL. */
+static BifangValue *
+arrange(const Reader *r, const BifangValue *sent, BifangValue *values)
+{
+	for (int i = 0; i < list_length(r->replay->now->columns); i++)
+		values[i].kind = BIFANG_VALUE_NULL;
+	for (int i = 0; i < r->layout->n; i++)
+		if (r->positions[i] >= 0)
+			values[r->positions[i]] = sent[i];
+	return values;
+}
+
+/* A new label may have had another name when the row was written. */
+static void
+check_labels(const Reader *r)
+{
+	ListCell *lc;
+
+	foreach (lc, r->new != NULL ? r->doubted : NIL)
+		if (r->new[lfirst_int(lc)].kind == BIFANG_VALUE_TEXT &&
+			!bifang_column_has_labels(list_nth(r->replay->now->columns, lfirst_int(lc)),
+									  r->new[lfirst_int(lc)].data))
+			bifang_replay_refuse("A value was written while its type was being altered.");
+}
+
+static List *
+doubted_columns(const BifangReplay *replay)
+{
+	List *positions = NIL;
+	ListCell *lc;
+
+	foreach (lc, replay->now->columns)
+	{
+		const BifangSourceColumn *c = lfirst(lc);
+		const BifangSourceColumn *old = bifang_shape_column(replay->old, c->attnum);
+
+		if (c->target > 0 && !equal(c->facts, old != NULL ? old->facts : NIL))
+			positions = lappend_int(positions, foreach_current_index(lc));
+	}
+	return positions;
+}
+
+static List *
+bounded_columns(const BifangShape *shape)
+{
+	List *names = NIL;
+	List *positions = NIL;
+	ListCell *lc;
+	ListCell *bound;
+
+	foreach (lc, shape->leaves)
+		foreach (bound, ((const BifangLeaf *) lfirst(lc))->bounds)
+			names = list_concat_unique(names, ((const BifangBound *) lfirst(bound))->key);
+	foreach (lc, names)
+		for (int i = 0; i < list_length(shape->columns); i++)
+			if (list_nth(shape->columns, i) == bifang_shape_column_named(shape, strVal(lfirst(lc))))
+				positions = lappend_int(positions, i);
+	return positions;
+}
+
+/* An UPDATE stays within its leaf. A DELETE has only the columns of its leaf's replica identity,
+ * whatever the root's is, so a NULL in it does not show that the row was of another leaf. */
+static bool
+passes(const Reader *r, ExprState *test)
+{
+	const BifangValue *row = r->new != NULL ? r->new : r->old;
+	ListCell *lc;
+
+	if (test == NULL || row == NULL)
+		return true;
+	foreach (lc, row == r->old ? r->bounded : NIL)
+		if (row[lfirst_int(lc)].kind == BIFANG_VALUE_NULL)
+			bifang_replay_refuse(NO_IDENTITY);
+	ResetExprContext(r->test_memory);
+	r->test_memory->ecxt_scantuple = bifang_row_cast(r->replay->cast, row, NULL);
+	return ExecQual(test, r->test_memory);
+}
+
+static void
+take_change(Reader *r, ExprState *test)
+{
+	const char kind = r->message.data[0];
+	BifangRowChange *sent = &r->as_sent;
+
+	if (r->positions == NULL)
+		place_columns(r);
+	bifang_message_change(&r->message, r->layout->n, bifang_set_is_local(r->replay->run->set),
+						  sent);
+	if (kind != 'I' && (!r->has_identity || (kind == 'D' && sent->old_kind == '\0')))
+		bifang_replay_refuse(NO_IDENTITY);
+	for (int i = 0; sent->has_new && sent->old_kind != '\0' && i < r->layout->n; i++)
+		if (sent->new[i].kind == BIFANG_VALUE_UNCHANGED && sent->old[i].kind != BIFANG_VALUE_NULL)
+			sent->new[i] = sent->old[i];
+	r->old = sent->old_kind != '\0' ? arrange(r, sent->old, r->room[0]) : NULL;
+	r->new = sent->has_new ? arrange(r, sent->new, r->room[1]) : NULL;
+	check_labels(r);
+	if (!passes(r, test))
+		return;
+	r->take(r);
+	r->replay->n_changes++;
+}
+
+static void
+take_if_counted(Reader *r, TransactionId xid)
+{
+	const BifangReplay *replay = r->replay;
+
+	if (r->layout == NULL)
+		bifang_replay_refuse("A change has come without its columns.");
+	if (r->is_skipped || (r->only_removed && r->message.data[0] == 'I') || !is_in_time(replay, xid))
+		return;
+	if (!r->is_copied || !is_in_copy(replay, xid))
+		take_change(r, replay->counted);
+	else if (replay->uncopied != NULL)
+		take_change(r, replay->uncopied);
+}
+
+/* The shape shows a TRUNCATE too, but not of a table that was dropped since. */
+static void
+take_truncate(const Reader *r, TransactionId xid)
+{
+	const BifangReplay *replay = r->replay;
+	const Oid relid = bifang_message_relid(r->message.data, r->message.len);
+
+	if (!list_member_oid(replay->skipped, relid) && is_in_time(replay, xid) &&
+		!(was_copied(replay, relid) && is_in_copy(replay, xid)))
+		bifang_replay_refuse("The source was truncated.");
+}
+
+static void
+take_chunk(void *arg, const char *data, int length)
+{
+	Reader *r = arg;
+	MemoryContext caller = MemoryContextSwitchTo(r->change_cxt);
+	TransactionId xid;
+
+	for (int offset = 0; bifang_chunk_next(data, length, &offset, &xid, &r->message);)
+	{
+		CHECK_FOR_INTERRUPTS();
+		if (r->message.data[0] == 'R')
+			take_layout(r);
+		else if (r->message.data[0] == 'T')
+			take_truncate(r, xid);
+		else if (r->message.data[0] != 'P')
+			take_if_counted(r, xid);
+		MemoryContextReset(r->change_cxt);
+	}
+	MemoryContextSwitchTo(caller);
+}
+
+static void
+read_changes(Reader *r)
+{
+	const Size bytes = (Size) list_length(r->replay->now->columns) * sizeof(BifangValue);
+
+	r->replay->n_changes = 0;
+	r->doubted = doubted_columns(r->replay);
+	r->change_cxt =
+		AllocSetContextCreate(CurrentMemoryContext, "bifang change", ALLOCSET_DEFAULT_SIZES);
+	r->layout_cxt =
+		AllocSetContextCreate(CurrentMemoryContext, "bifang layout", ALLOCSET_SMALL_SIZES);
+	if (r->replay->counted != NULL || r->replay->uncopied != NULL)
+		r->bounded = bounded_columns(r->replay->now);
+	r->test_memory = CreateStandaloneExprContext();
+	r->room[0] = palloc(bytes);
+	r->room[1] = palloc(bytes);
+	initStringInfo(&r->message);
+	bifang_held_visit(r->replay->mirror, r->replay->run->upstream->inbox, take_chunk, r);
+	MemoryContextDelete(r->change_cxt);
+	MemoryContextDelete(r->layout_cxt);
+	FreeExprContext(r->test_memory, true);
+	pfree(r->message.data);
+}
+
+/* ---- partitions that come and go ---- */
+
+typedef struct Search
+{
+	const BifangReplay *replay;
+	StringInfoData message;
+	bool found;
+} Search;
+
+static void
+search_chunk(void *arg, const char *data, int length)
+{
+	Search *s = arg;
+	const BifangReplay *replay = s->replay;
+	TransactionId xid;
+
+	for (int offset = 0; !s->found && bifang_chunk_next(data, length, &offset, &xid, &s->message);)
+		if (s->message.data[0] == 'P' &&
+			!(was_copied(replay, replay->old->relid) && is_in_copy(replay, xid)))
+			s->found =
+				bifang_shape_leaf(replay->old, bifang_message_partition(&s->message)) == NULL &&
+				bifang_shape_leaf(replay->now, bifang_message_partition(&s->message)) == NULL;
+}
+
+bool
+bifang_replay_has_passing_leaf(const BifangReplay *r)
+{
+	Search s = {r};
+
+	initStringInfo(&s.message);
+	bifang_held_visit(r->mirror, r->run->upstream->inbox, search_chunk, &s);
+	pfree(s.message.data);
+	return s.found;
+}
+
+/* ---- by key ---- */
+
+static bool
+keeps_key(const Reader *r)
+{
+	ListCell *lc;
+
+	foreach (lc, bifang_row_cast_key_positions(r->replay->cast))
+	{
+		const BifangValue *a = &r->old[lfirst_int(lc)];
+		const BifangValue *b = &r->new[lfirst_int(lc)];
+
+		if (a->kind != b->kind || a->kind == BIFANG_VALUE_NULL ||
+			a->kind == BIFANG_VALUE_UNCHANGED || a->kind == BIFANG_VALUE_UNREADABLE ||
+			a->length != b->length || memcmp(a->data, b->data, (Size) a->length) != 0)
+			return false;
+	}
+	return true;
+}
+
+static void
+take_by_key(Reader *r)
+{
+	const BifangDeltaSource source = {0};
+	BifangRowCast *cast = r->replay->cast;
+	TupleTableSlot *old_key = NULL;
+	Bitmapset *unchanged = NULL;
+	TupleTableSlot *row;
+	ListCell *lc;
+
+	if (r->old != NULL && (r->new == NULL || !keeps_key(r)))
+	{
+		old_key = bifang_row_cast_key(cast, r->old);
+		if (old_key == NULL)
+			bifang_replay_refuse(NO_IDENTITY);
+	}
+	if (r->new == NULL)
+	{
+		bifang_delta_delete(r->arg, source, old_key);
+		return;
+	}
+	foreach (lc, bifang_row_cast_key_positions(cast))
+		if (r->new[lfirst_int(lc)].kind == BIFANG_VALUE_UNCHANGED)
+			bifang_replay_refuse(NO_IDENTITY);
+	row = bifang_row_cast(cast, r->new, &unchanged);
+	bifang_delta_put(r->arg, source, row, unchanged, old_key);
+}
+
+void
+bifang_replay_into(BifangReplay *r, BifangDelta *delta)
+{
+	read_changes(&(Reader){.replay = r, .take = take_by_key, .arg = delta});
+}
+
+/* ---- by whole rows ---- */
+
+static void
+take_whole_row(Reader *r)
+{
+	const BifangValue *values = r->only_removed ? r->old : r->new;
+	Bitmapset *unchanged = NULL;
+	TupleTableSlot *row;
+
+	if (r->message.data[0] != 'I' && r->as_sent.old_kind != 'O')
+		bifang_replay_refuse(NO_IDENTITY);
+	if (values == NULL)
+		return;
+	row = bifang_row_cast(r->replay->cast, values, &unchanged);
+	if (unchanged != NULL)
+		bifang_replay_refuse(NO_IDENTITY);
+	r->take_row(r->arg, row);
+}
+
+void
+bifang_replay_rows(BifangReplay *r, bool removed, BifangRowFn take, void *arg)
+{
+	read_changes(&(Reader){.replay = r,
+						   .take = take_whole_row,
+						   .arg = arg,
+						   .take_row = take,
+						   .only_removed = removed});
+}

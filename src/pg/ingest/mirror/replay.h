@@ -1,0 +1,51 @@
+/*
+ * pg/ingest/mirror/replay.h: reads a mirror's changes, held and new, as rows of the mirror.
+ */
+#ifndef BIFANG_PG_INGEST_MIRROR_REPLAY_H
+#define BIFANG_PG_INGEST_MIRROR_REPLAY_H
+
+#include "postgres.h"
+
+#include "nodes/execnodes.h"
+
+#include "pg/dml/apply/delta.h"
+#include "pg/ingest/mirror/cast.h"
+#include "pg/ingest/mirror/internal.h"
+
+/* The error of a change that has not all that is needed to apply it. */
+#define BIFANG_NEEDS_COPY ERRCODE_FDW_INCONSISTENT_DESCRIPTOR_INFORMATION
+
+typedef struct BifangReplay
+{
+	const BifangRun *run;
+	const BifangMirror *mirror;
+	const BifangShape *old;
+	const BifangShape *now; /* with its targets */
+	List *skipped;			/* leaves whose changes do not count */
+	List *until;			/* a snapshot, if only the transactions that it sees count */
+	/* Where changes do not name their leaves, tests of their rows stand in for lists of leaves. */
+	ExprState *counted;	 /* NULL: every row counts */
+	ExprState *uncopied; /* for transactions that the last copy has; NULL: no row counts */
+	BifangRowCast *cast;
+	int64 n_changes;
+} BifangReplay;
+
+/* Did a partition that neither shape has send changes as its root's? It needs no cast. */
+extern bool bifang_replay_has_passing_leaf(const BifangReplay *r);
+/* For a mirror with a key. */
+extern void bifang_replay_into(BifangReplay *r, BifangDelta *delta);
+/* For one without: the rows that the changes remove, or those that they add. */
+extern void bifang_replay_rows(BifangReplay *r, bool removed, BifangRowFn take, void *arg);
+/* For a BifangDeltaSpec. */
+extern void bifang_replay_lacks_row(void *arg, int32 origin, const char *key);
+/* Raises BIFANG_NEEDS_COPY. */
+extern void bifang_replay_refuse(const char *why);
+
+/* equal_rows.c: applies them to a mirror without a key, in which equal rows are interchangeable. */
+extern void bifang_replay_by_values(BifangReplay *r, Relation target);
+/* The text of a row's mirrored columns, as ROW(...)::text has it. */
+typedef struct BifangRowText BifangRowText;
+extern BifangRowText *bifang_row_text_new(const BifangShape *shape, Relation target);
+extern char *bifang_row_text(BifangRowText *t, TupleTableSlot *row);
+
+#endif

@@ -1,0 +1,315 @@
+/*
+ * pg/ingest/mirror/round.c: reads a set's changes, and moves its mirrors to their end.
+ */
+#include "pg/ingest/mirror/run.h"
+
+#include "access/xact.h"
+#include "utils/guc.h"
+#include "utils/lsyscache.h"
+#include "utils/timestamp.h"
+
+#include "pg/ingest/capture/held.h"
+#include "pg/ingest/capture/registry.h"
+#include "pg/server/sql.h"
+#include "pg/catalog/identity.h"
+#include "pg/catalog/log/ledgers.h"
+#include "pg/ingest/mirror/internal.h"
+#include "pg/server/settings.h"
+
+#define READ_MS 1000
+#define DESCRIBE_MS 2000 /* while there is no WAL */
+#define PUBLISH_MS 5000	 /* after a failure */
+#define SETTLE_TRIES 3
+#define SINGLE_SETTLE_TRIES 50
+
+/* ---- the slot ---- */
+
+static void
+outdate_all(BifangMirrorSet *set)
+{
+	ListCell *lc;
+
+	foreach (lc, set->mirrors)
+	{
+		BifangMirror *m = lfirst(lc);
+
+		if (bifang_mirror_takes_changes(m))
+			bifang_mirror_set_state(set, m, BIFANG_MIRROR_OUTDATED);
+		m->has.by_names = true;
+		m->trouble = (BifangTrouble){0};
+		m->is_changed = true;
+	}
+}
+
+static void
+refuse_slot(const BifangMirrorSet *set, const char *problem)
+{
+	ereport(ERROR, (errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+					errmsg("the mirror cannot continue from replication slot \"%s\"", set->slot),
+					errdetail_internal("%s", problem),
+					errhint("Ingest in a transaction of its own, which copies the source again.")));
+}
+
+/* A new slot waits for all running transactions, also for this one if it has written. */
+static void
+renew_slot(BifangRun *r, const char *problem)
+{
+	BifangMirrorSet *set = r->set;
+	const XLogRecPtr before = set->applied_lsn;
+	const int level = NewGUCNestLevel();
+
+	if (r->runner == BIFANG_RUNNER_COPIER ||
+		(problem[0] != '\0' && TransactionIdIsValid(GetTopTransactionIdIfAny())))
+		refuse_slot(set, problem);
+	if (problem[0] != '\0')
+		ereport(WARNING, (errmsg("replication slot \"%s\" is lost, so its mirrors are copied again",
+								 set->slot),
+						  errdetail_internal("%s", problem)));
+	if (r->runner == BIFANG_RUNNER_FOLLOWER)
+		bifang_capture_set("lock_timeout", "0");
+	r->upstream->calls->create_slot(r->upstream, set);
+	AtEOXact_GUC(true, level);
+	bifang_inbox_clear(r->upstream->inbox);
+	r->upstream->confirmed = InvalidXLogRecPtr;
+	r->upstream->reached = set->slot_start = set->applied_lsn;
+	set->applied_lsn = before;
+	outdate_all(set);
+	set->applied_lsn = set->slot_start;
+	set->is_committed = false;
+	set->digest = NULL;
+}
+
+/* ---- reading ---- */
+
+static bool
+is_reconciled(const BifangRun *r, const BifangSourceTables *tables)
+{
+	BifangMirror *m = r->set->mirrors != NIL ? linitial(r->set->mirrors) : NULL;
+
+	if (!bifang_set_is_single(r->set))
+		return r->set->digest != NULL && strcmp(r->set->digest, tables->digest) == 0;
+	return m != NULL && bifang_mirror_shape(m) != NULL &&
+		   (bifang_mirror_shape(m)->json == NULL ||
+			bifang_json_equal(bifang_mirror_shape(m)->json, bifang_source_json(tables, m->source)));
+}
+
+static bool
+is_retried(const BifangRun *r, const BifangMirror *m)
+{
+	return m->state == BIFANG_MIRROR_WAITING &&
+		   (m->trouble.failures == 0 || m->trouble.retry_at <= GetCurrentTimestamp() ||
+			r->runner == BIFANG_RUNNER_CALLER);
+}
+
+/* Returns why the slot cannot go on, or NULL. */
+static const char *
+read_changes(BifangRun *r, bool is_exact)
+{
+	BifangUpstream *u = r->upstream;
+	BifangMirrorSet *set = r->set;
+	const TimestampTz now = GetCurrentTimestamp();
+	const bool is_follower = r->runner == BIFANG_RUNNER_FOLLOWER;
+	BifangReadLimit limit = {
+		u->calls->position(u, set, is_exact || !is_follower), is_exact ? PG_INT64_MAX : r->at_most,
+		is_exact || !is_follower ? DT_NOEND : TimestampTzPlusMilliseconds(now, READ_MS)};
+	const char *problem = NULL;
+	List *leaves = NIL;
+	ListCell *lc;
+
+	foreach (lc, set->mirrors)
+		if (bifang_mirror_takes_changes(lfirst(lc)))
+			leaves = list_concat(leaves, ((const BifangMirror *) lfirst(lc))->leaves);
+	u->n_changes = 0;
+	if (limit.end > u->reached || !is_follower)
+		problem = u->calls->read(u, set, leaves, &limit);
+	set->caught_up = u->reached >= limit.end;
+	set->report.lag_bytes = set->caught_up ? 0 : (int64) (limit.end - u->reached);
+	r->read_at = set->caught_up ? now : Max(u->last_commit, set->applied_at);
+	return problem;
+}
+
+/* Reads until the catalog is the same before and after. Returns the one before, which differs from
+ * r->tables if DDL has kept coming, or NULL with the slot's problem. */
+static const BifangSourceTables *
+settle(BifangRun *r, bool is_exact, const char **problem)
+{
+	BifangUpstream *u = r->upstream;
+	const BifangSourceTables *before = u->tables != NULL ? u->tables : bifang_describe(u, r->set);
+	const int tries = bifang_set_is_single(r->set) ? SINGLE_SETTLE_TRIES : SETTLE_TRIES;
+	ListCell *lc;
+
+	is_exact |= !is_reconciled(r, before);
+	foreach (lc, r->set->mirrors)
+		is_exact |= is_retried(r, lfirst(lc));
+	for (int i = 1;; i++)
+	{
+		const XLogRecPtr reached = u->reached;
+
+		*problem = read_changes(r, is_exact);
+		if (*problem != NULL)
+			return NULL;
+		r->tables = before;
+		if (u->reached > reached ||
+			TimestampDifferenceExceeds(before->checked_at, GetCurrentTimestamp(), DESCRIBE_MS))
+			r->tables = bifang_describe(u, r->set);
+		if (r->tables == before || i == tries)
+			return before;
+		before = r->tables;
+		is_exact = true;
+	}
+}
+
+/* ---- applying ---- */
+
+static bool
+is_moving(const BifangRun *r, const BifangSourceTables *before, const BifangMirror *m)
+{
+	return before != r->tables && !bifang_json_equal(bifang_source_json(before, m->source),
+													 bifang_source_json(r->tables, m->source));
+}
+
+static void
+apply_all(BifangRun *r, const BifangSourceTables *before, bool is_same)
+{
+	BifangInbox *inbox = r->upstream->inbox;
+	ListCell *lc;
+
+	foreach (lc, r->set->mirrors)
+	{
+		BifangMirror *m = lfirst(lc);
+
+		if (!bifang_mirror_takes_changes(m))
+			continue;
+		if (is_moving(r, before, m) && bifang_set_is_single(r->set))
+			bifang_upstream_refuse_changed(bifang_mirror_shape(m));
+		if (is_moving(r, before, m) && m->state == BIFANG_MIRROR_FOLLOWING)
+			bifang_mirror_set_state(r->set, m, BIFANG_MIRROR_WAITING);
+		if (m->state == BIFANG_MIRROR_COPYING || is_moving(r, before, m) ||
+			(m->state == BIFANG_MIRROR_WAITING && !is_retried(r, m)))
+			bifang_held_add(m, inbox);
+		else if (!is_same || m->ends || m->state == BIFANG_MIRROR_WAITING ||
+				 bifang_held_exist(m, inbox))
+			bifang_follow_source(r, m);
+	}
+	bifang_inbox_clear(inbox);
+}
+
+static bool
+has_waiting(const BifangMirrorSet *set)
+{
+	bool found = false;
+	ListCell *lc;
+
+	foreach (lc, set->mirrors)
+		found |= ((const BifangMirror *) lfirst(lc))->state == BIFANG_MIRROR_WAITING;
+	return found;
+}
+
+static void
+advance(BifangRun *r, const BifangSourceTables *before)
+{
+	BifangMirrorSet *set = r->set;
+	const bool is_single = bifang_set_is_single(set);
+	const bool is_same = !is_single && is_reconciled(r, r->tables);
+
+	if (is_single &&
+		bifang_source_json(r->tables, ((BifangMirror *) linitial(set->mirrors))->source) == NULL)
+		ereport(ERROR,
+				(errcode(ERRCODE_UNDEFINED_TABLE),
+				 errmsg("the source of mirror \"%s\" no longer exists", get_rel_name(r->asked)),
+				 errhint("Call bifang.drop_mirror().")));
+	if (!is_single)
+		bifang_members_check_targets(set);
+	if (!is_single && (!is_same || has_waiting(set)))
+		bifang_members_reconcile(set, r->tables);
+	apply_all(r, before, is_same);
+	set->applied_lsn = r->upstream->reached;
+	set->applied_at = r->read_at;
+	if (r->upstream->history != NULL)
+		set->history = pstrdup(r->upstream->history);
+	set->digest = pstrdup(r->tables->digest);
+	r->must_store |= !is_same;
+	r->is_published &= is_same;
+	if (!is_same ||
+		(r->upstream->unpublished_at != 0 &&
+		 TimestampDifferenceExceeds(r->upstream->unpublished_at, r->read_at, PUBLISH_MS)))
+		bifang_round_publish(r);
+}
+
+/* Returns why the slot cannot go on, or NULL. */
+static const char *
+try_pass(BifangRun *r, bool is_exact)
+{
+	const char *problem;
+	const BifangSourceTables *before = settle(r, is_exact, &problem);
+
+	if (before != NULL)
+		advance(r, before);
+	return problem;
+}
+
+/* The first pass of the next round meets the same problem, and replaces the slot. */
+static void
+run_further_pass(BifangRun *r, bool is_exact)
+{
+	const char *problem = try_pass(r, is_exact);
+
+	if (problem != NULL)
+		refuse_slot(r->set, problem);
+}
+
+static bool
+is_worth_storing(const BifangRun *r, TimestampTz stored_at)
+{
+	bool worth =
+		r->must_store || r->runner != BIFANG_RUNNER_FOLLOWER || r->rows > 0 ||
+		r->set->error != NULL ||
+		TimestampDifferenceExceeds(stored_at, r->set->applied_at, bifang_worker_naptime_s * 1000);
+	ListCell *lc;
+
+	foreach (lc, r->set->mirrors)
+		worth |= ((const BifangMirror *) lfirst(lc))->is_changed ||
+				 ((const BifangMirror *) lfirst(lc))->is_removed;
+	return worth;
+}
+
+/* A follower commits a new slot before it reads it. */
+void
+bifang_run_round(BifangRun *r)
+{
+	BifangMirrorSet *set = r->set;
+	const TimestampTz stored_at = set->applied_at;
+	const char *problem = r->renews_slot ? "" : bifang_round_open(r);
+
+	bifang_catalog_check_adopted();
+	if (problem == NULL && set->is_committed)
+		bifang_upstream_confirm(r->upstream, set->applied_lsn);
+	if (problem == NULL)
+		problem = try_pass(r, r->runner == BIFANG_RUNNER_COPIER);
+	if (problem != NULL)
+	{
+		renew_slot(r, problem);
+		r->has_more = r->must_store = true;
+	}
+	if (problem != NULL && r->runner != BIFANG_RUNNER_FOLLOWER)
+		run_further_pass(r, false);
+	if (problem == NULL || r->runner != BIFANG_RUNNER_FOLLOWER)
+	{
+		while (bifang_copies_make(r))
+			run_further_pass(r, true);
+		r->has_more |= !set->caught_up;
+	}
+	r->is_stored = is_worth_storing(r, stored_at);
+	set->error = NULL;
+	if (r->is_stored)
+		bifang_set_store(set);
+}
+
+void
+bifang_run_copies(BifangRun *r)
+{
+	if (!bifang_copies_make_large(r))
+		return;
+	r->patience_ms = 0;
+	bifang_run_round(r);
+}

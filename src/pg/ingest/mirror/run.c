@@ -1,0 +1,261 @@
+/*
+ * pg/ingest/mirror/run.c: what all work on a set needs: its owner, its upstream, and failures that
+ * stop only one mirror.
+ */
+#include "pg/ingest/mirror/run.h"
+
+#include "miscadmin.h"
+#include "utils/guc.h"
+#include "utils/lsyscache.h"
+#include "utils/memutils.h"
+#include "utils/syscache.h"
+#include "utils/timestamp.h"
+
+#include "pg/server/sql.h"
+#include "pg/catalog/identity.h"
+#include "pg/ddl/names.h"
+#include "pg/ingest/warnings.h"
+#include "pg/ingest/mirror/internal.h"
+#include "pg/server/attempt.h"
+#include "pg/server/roles.h"
+#include "pg/write/mark.h"
+#include "pg/write/modify.h"
+
+#define RETRY_MS 250
+#define RETRY_DOUBLINGS_MAX 8
+#define PASSING_DOUBLINGS_MAX 4
+#define RETRY_PAUSES 4 /* times the duration of the attempt */
+#define RETRY_MS_MAX 3600000
+
+void (*bifang_start_follower)(Oid schema) = NULL;
+
+/* ---- runs ---- */
+
+/* A slot on another server serves one copy of this cluster. A slot here is copied or lost. */
+char *
+bifang_set_holder(const BifangMirrorSet *set)
+{
+	return psprintf("%s %s", bifang_catalog_origin(),
+					bifang_set_is_local(set) ? "" : bifang_mark_identity());
+}
+
+void
+bifang_set_check_holder(const BifangMirrorSet *set)
+{
+	if (!bifang_set_is_single(set) && strcmp(set->holder, bifang_set_holder(set)) != 0)
+		ereport(ERROR,
+				(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+				 errmsg("the mirrors of schema \"%s\" belong to another database",
+						get_namespace_name(set->schema)),
+				 errdetail("This one is a copy of it, or was restored or upgraded."),
+				 errhint("Call bifang.mirror_schema() again to give them a slot of their own.")));
+}
+
+BifangUpstream *
+bifang_upstream_new(const BifangMirrorSet *set, MemoryContext parent)
+{
+	MemoryContext cxt =
+		AllocSetContextCreate(CurrentMemoryContext, "bifang upstream", ALLOCSET_DEFAULT_SIZES);
+	MemoryContext caller = MemoryContextSwitchTo(cxt);
+	BifangUpstream *u =
+		bifang_set_is_local(set) ? bifang_local_upstream() : bifang_remote_upstream(set);
+
+	u->cxt = cxt;
+	u->inbox = bifang_inbox_new();
+	MemoryContextSwitchTo(caller);
+	MemoryContextSetParent(cxt, parent);
+	return u;
+}
+
+void
+bifang_run(BifangRun *r, void (*work)(BifangRun *r))
+{
+	const bool outer = bifang_modify_for_mirror;
+	const bool keeps = r->runner == BIFANG_RUNNER_FOLLOWER;
+	BifangIdentitySwitch before;
+
+	bifang_set_check_holder(r->set);
+	if (bifang_set_is_single(r->set))
+		r->set->owner = bifang_relation_owner(bifang_set_id(r->set));
+	if (!SearchSysCacheExists1(AUTHOID, ObjectIdGetDatum(r->set->owner)))
+		ereport(
+			ERROR,
+			(errcode(ERRCODE_UNDEFINED_OBJECT),
+			 errmsg("the role that has mirrored schema \"%s\" was dropped",
+					get_namespace_name(r->set->schema)),
+			 errhint("Call bifang.mirror_schema() again as the role that is to own the mirrors.")));
+	before = bifang_become_role(r->set->owner);
+	bifang_capture_fix_settings();
+	if (client_min_messages < WARNING && client_min_messages >= NOTICE &&
+		!bifang_set_is_single(r->set))
+		bifang_capture_set("client_min_messages", "warning");
+	PG_TRY();
+	{
+		bifang_modify_for_mirror = true;
+		if (r->upstream != NULL && !r->upstream->calls->is_current(r->upstream, r->set))
+			bifang_run_disconnect(r, false);
+		if (r->upstream == NULL)
+			r->upstream =
+				bifang_upstream_new(r->set, keeps ? TopMemoryContext : CurrentMemoryContext);
+		r->upstream->gives_way = r->runner != BIFANG_RUNNER_CALLER ? r->set->schema : InvalidOid;
+		work(r);
+	}
+	PG_CATCH();
+	{
+		bifang_modify_for_mirror = outer;
+		r->report = r->set != NULL ? r->set->report : (BifangSlotReport){0};
+		r->report.status = NULL;
+		bifang_run_disconnect(r, true);
+		PG_RE_THROW();
+	}
+	PG_END_TRY();
+	bifang_modify_for_mirror = outer;
+	if (!keeps)
+		bifang_run_disconnect(r, false);
+	bifang_become_again(before);
+}
+
+void
+bifang_run_disconnect(BifangRun *r, bool after_error)
+{
+	BifangUpstream *u = r->upstream;
+
+	r->upstream = NULL;
+	if (u != NULL)
+		bifang_upstream_free(u, after_error);
+}
+
+/* ---- one mirror's trouble ---- */
+
+typedef struct Work
+{
+	const BifangRun *run;
+	Oid target;
+	void (*work)(void *arg);
+	void *arg;
+} Work;
+
+static int64
+call_work(void *arg)
+{
+	((Work *) arg)->work(((Work *) arg)->arg);
+	return 0;
+}
+
+/* The warnings of a single mirror are kept by its ingest. */
+static void
+keep_warnings(void *arg)
+{
+	const Work *w = arg;
+	BifangLakeTable row;
+	BifangOptions o;
+
+	if (!bifang_set_is_single(w->run->set) && get_rel_name(w->target) != NULL &&
+		bifang_find_bound(w->target, &o, &row))
+		(void) bifang_keep_warnings(row.id, call_work, arg);
+	else
+		(void) call_work(arg);
+}
+
+void
+bifang_mirror_work(const BifangRun *r, Oid target, void (*work)(void *arg), void *arg)
+{
+	keep_warnings(&(Work){r, target, work, arg});
+}
+
+ErrorData *
+bifang_mirror_attempt(const BifangRun *r, Oid target, void (*work)(void *arg), void *arg)
+{
+	return bifang_attempt(keep_warnings, &(Work){r, target, work, arg});
+}
+
+char *
+bifang_error_text(const ErrorData *error)
+{
+	return psprintf("%s.%s%s%s%s", error->message, error->detail != NULL ? " " : "",
+					error->detail != NULL ? error->detail : "", error->hint != NULL ? " " : "",
+					error->hint != NULL ? error->hint : "");
+}
+
+/* Such an error is told only if it keeps coming. */
+static bool
+is_passing(const ErrorData *error)
+{
+	return error->sqlerrcode == ERRCODE_LOCK_NOT_AVAILABLE ||
+		   ERRCODE_TO_CATEGORY(error->sqlerrcode) == ERRCODE_TRANSACTION_ROLLBACK ||
+		   ERRCODE_TO_CATEGORY(error->sqlerrcode) == ERRCODE_CONNECTION_EXCEPTION;
+}
+
+void
+bifang_trouble_add(BifangTrouble *t, const ErrorData *error, TimestampTz began)
+{
+	const TimestampTz now = GetCurrentTimestamp();
+	const bool passes = error != NULL && is_passing(error);
+	int64 pause_ms = RETRY_MS << Min(t->failures + (passes ? 0 : 2),
+									 passes ? PASSING_DOUBLINGS_MAX : RETRY_DOUBLINGS_MAX);
+
+	if (!passes)
+		pause_ms = Max(pause_ms, RETRY_PAUSES * TimestampDifferenceMilliseconds(began, now));
+	t->retry_at = TimestampTzPlusMilliseconds(now, Min(pause_ms, RETRY_MS_MAX));
+	t->failures += t->failures < PG_INT16_MAX;
+	if (error != NULL && (!passes || t->failures > PASSING_DOUBLINGS_MAX))
+		t->error = bifang_error_text(error);
+}
+
+void
+bifang_round_note_failure(const BifangRun *r, BifangMirror *m, const ErrorData *error,
+						  TimestampTz began)
+{
+	const char *told = m->trouble.error;
+
+	if (OidIsValid(r->asked) && m->target == r->asked)
+		ReThrowError(unconstify(ErrorData *, error));
+	bifang_trouble_add(&m->trouble, error, began);
+	m->is_changed = true;
+	if (r->copies_all ||
+		(m->trouble.error != NULL && (told == NULL || strcmp(told, m->trouble.error) != 0)))
+		ereport(WARNING, (errcode(error->sqlerrcode),
+						  errmsg("the mirror of table \"%s\" in schema \"%s\" is stopped: %s",
+								 m->name, get_namespace_name(m->schema), error->message),
+						  error->detail != NULL ? errdetail_internal("%s", error->detail) : 0,
+						  error->hint != NULL ? errhint("%s", error->hint) : 0));
+}
+
+/* ---- the source ---- */
+
+const char *
+bifang_round_open(BifangRun *r)
+{
+	BifangUpstream *u = r->upstream;
+	const char *problem;
+
+	if (u->reached != InvalidXLogRecPtr)
+		return NULL;
+	problem = r->set->history != NULL ? u->calls->slot_problem(u, r->set) : "";
+	if (problem == NULL)
+		u->reached = r->set->applied_lsn;
+	return problem;
+}
+
+void
+bifang_round_publish(BifangRun *r)
+{
+	List *shapes = NIL;
+	ListCell *lc;
+
+	if (r->upstream->calls->publish == NULL || r->is_published)
+		return;
+	foreach (lc, r->set->mirrors)
+	{
+		const BifangMirror *m = lfirst(lc);
+		Jsonb *json = bifang_mirror_takes_changes(m) || bifang_mirror_lacks_rows(m)
+						  ? bifang_source_json(r->tables, m->source)
+						  : NULL;
+
+		if (json != NULL && bifang_shape_member(json, "problem") == NULL)
+			shapes = lappend(shapes, bifang_shape_parse(json));
+	}
+	r->unpublished = r->upstream->calls->publish(r->upstream, r->set, shapes);
+	r->upstream->unpublished_at = r->unpublished != NIL ? GetCurrentTimestamp() : 0;
+	r->is_published = r->must_store = true;
+}

@@ -1,0 +1,69 @@
+/*
+ * pg/ingest/mirror/run.h: brings a set of mirrors up to date, within the current transaction.
+ * README.md has the design.
+ */
+#ifndef BIFANG_PG_INGEST_MIRROR_RUN_H
+#define BIFANG_PG_INGEST_MIRROR_RUN_H
+
+#include "postgres.h"
+
+#include "pg/ingest/capture/describe.h"
+
+typedef enum BifangRunner
+{
+	BIFANG_RUNNER_CALLER, /* of a function, or a job of the pool */
+	BIFANG_RUNNER_FOLLOWER,
+	BIFANG_RUNNER_COPIER
+} BifangRunner;
+
+typedef struct BifangRun
+{
+	BifangRunner runner;
+	BifangMirrorSet *set;
+	BifangUpstream *upstream; /* a follower keeps it from run to run; an error frees it */
+	Oid asked;		 /* the mirror that is copied whatever its size, and whose error is raised */
+	bool copies_all; /* whatever their sizes; the runner has BIFANG_SET_COPY */
+	bool renews_slot;
+	int64 at_most;	 /* changes, after which the next commit ends the round */
+	int patience_ms; /* with a source's locks; negative: any */
+
+	const BifangSourceTables *tables; /* at the set's position */
+	bool is_published;				  /* for these tables */
+	List *unpublished;				  /* the result of that */
+	TimestampTz read_at;			  /* the moment of the changes that were read */
+	bool must_store;
+
+	/* Results. */
+	int64 rows; /* that were copied, and changes that were applied */
+	bool is_stored;
+	bool has_more; /* another round has work at once */
+	bool wants_copier;
+	Oid culprit;			 /* after a copier's error: the source that it was at */
+	BifangSlotReport report; /* after an error: the set's, without its status */
+} BifangRun;
+
+/* Calls `work` as the set's owner, with an upstream. */
+extern void bifang_run(BifangRun *r, void (*work)(BifangRun *r));
+
+/* Frees the upstream, if there is one. */
+extern void bifang_run_disconnect(BifangRun *r, bool after_error);
+
+/* These are such work. The runner of a round has BIFANG_SET_STREAM. */
+extern void bifang_run_round(BifangRun *r);
+/* The runner has BIFANG_SET_COPY. */
+extern void bifang_run_copies(BifangRun *r);
+/* After that has failed; the set is stored. */
+extern void
+bifang_copies_failed(BifangMirrorSet *set, Oid culprit, const ErrorData *error, TimestampTz began);
+
+/* Raises if the set belongs to another database, of which this one is a copy. */
+extern void bifang_set_check_holder(const BifangMirrorSet *set);
+/* Message, detail and hint. */
+extern char *bifang_error_text(const ErrorData *error);
+
+/* Set by pg/worker/: starts the follower of a schema's set once this transaction has ended. */
+extern void (*bifang_start_follower)(Oid schema);
+/* Once, when the library is loaded. */
+extern void bifang_mirrors_init(void);
+
+#endif

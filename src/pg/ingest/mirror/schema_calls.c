@@ -1,0 +1,457 @@
+/*
+ * pg/ingest/mirror/schema_calls.c: bifang.mirror_schema(), bifang.ingest_schema() and
+ * bifang.drop_mirror_schema().
+ *
+ * bifang.mirror_schema() only checks the source, and stores the set. Its first round makes the
+ * slot, so the call neither waits for the source's transactions nor leaves anything after a
+ * rollback.
+ */
+#include "pg/ingest/mirror/internal.h"
+
+#include "access/xact.h"
+#include "catalog/namespace.h"
+#include "catalog/pg_namespace.h"
+#include "catalog/pg_type.h"
+#include "commands/defrem.h"
+#include "foreign/foreign.h"
+#include "miscadmin.h"
+#include "tcop/utility.h"
+#include "utils/acl.h"
+#include "utils/array.h"
+#include "utils/builtins.h"
+#include "utils/guc.h"
+#include "utils/lsyscache.h"
+#include "utils/memutils.h"
+#include "utils/syscache.h"
+#include "utils/timestamp.h"
+
+#include "pg/ingest/capture/locks.h"
+#include "pg/ingest/capture/registry.h"
+#include "pg/ingest/capture/slot.h"
+#include "pg/server/sql.h"
+#include "pg/catalog/option/option_table.h"
+#include "pg/catalog/rows/rows.h"
+#include "pg/ddl/servers.h"
+#include "pg/ddl/table_options.h"
+#include "pg/ingest/ingest.h"
+#include "pg/maintain/lag.h"
+#include "pg/ingest/mirror/target.h"
+#include "pg/server/attempt.h"
+#include "pg/server/changed.h"
+#include "pg/server/roles.h"
+#include "pg/server/version.h"
+
+PG_FUNCTION_INFO_V1(bifang_mirror_schema);
+PG_FUNCTION_INFO_V1(bifang_ingest_schema);
+PG_FUNCTION_INFO_V1(bifang_drop_mirror_schema);
+
+#define LOOK_MS 50
+
+enum
+{
+	ARG_SOURCE_SCHEMA,
+	ARG_TARGET_SCHEMA,
+	ARG_SERVER,
+	ARG_SOURCE,
+	ARG_PUBLICATION,
+	ARG_EXCLUDE,
+	ARG_OPTIONS,
+	ARG_REPLACE,
+	ARG_ADMIT
+};
+
+/* ---- sets ---- */
+
+static BifangMirrorSet *
+existing_set(Oid schema)
+{
+	BifangMirrorSet *set = bifang_set_of_schema(schema);
+
+	if (set == NULL)
+		ereport(ERROR,
+				(errcode(ERRCODE_WRONG_OBJECT_TYPE),
+				 errmsg("schema \"%s\" has no mirrors of another", get_namespace_name(schema)),
+				 errhint("Name the target schema. The view bifang.mirrors lists the mirrors.")));
+	return set;
+}
+
+static void
+check_owner(const BifangMirrorSet *set)
+{
+	if (!has_privs_of_role(GetUserId(), set->owner) &&
+		!has_privs_of_role(GetUserId(), GetSysCacheOid1(NAMESPACEOID, Anum_pg_namespace_nspowner,
+														ObjectIdGetDatum(set->schema))))
+		aclcheck_error(ACLCHECK_NOT_OWNER, OBJECT_SCHEMA, get_namespace_name(set->schema));
+}
+
+static void
+lock_all(Oid schema)
+{
+	for (BifangSetLock lock = BIFANG_SET_ALTER; lock <= BIFANG_SET_STREAM; lock++)
+		(void) bifang_set_lock(schema, lock, true);
+}
+
+BifangMirrorSet *
+bifang_set_take(Oid schema)
+{
+	check_owner(existing_set(schema));
+	lock_all(schema);
+	return existing_set(schema);
+}
+
+static void
+leave_source(BifangRun *r)
+{
+	r->upstream->calls->leave(r->upstream, r->set);
+}
+
+static void
+try_to_leave(void *set)
+{
+	bifang_run(&(BifangRun){.set = set}, leave_source);
+}
+
+static void
+tell_of_slot(const BifangMirrorSet *set, int level, const char *why)
+{
+	ereport(
+		level,
+		(errmsg("replication slot \"%s\" may still be on the source", set->slot),
+		 errdetail_internal("%s", why),
+		 errhint(
+			 "If nobody reads it, call pg_drop_replication_slot() there, because it keeps WAL.%s",
+			 set->asked.publication == NULL ? " Drop the publication of that name too." : "")));
+}
+
+void
+bifang_set_end(BifangMirrorSet *set)
+{
+	const ErrorData *error = !bifang_set_is_local(set) ? bifang_attempt(try_to_leave, set) : NULL;
+
+	if (error != NULL)
+		tell_of_slot(set, WARNING, psprintf("It was not dropped: %s.", error->message));
+	bifang_set_delete(set);
+}
+
+/* ---- arguments ---- */
+
+static void
+check_options(const BifangMirrorSet *set)
+{
+	static const char *const ours[] = {
+		"format",	 "location",	   "table",			  "primary_key", "read_only",
+		"retention", "as_of_snapshot", "as_of_timestamp", "ref",		 "changes_since"};
+	List *options;
+	ListCell *lc;
+
+	if (!JB_ROOT_IS_OBJECT(DatumGetJsonbP(set->asked.options)))
+		ereport(ERROR, (errcode(ERRCODE_INVALID_PARAMETER_VALUE),
+						errmsg("options must be a JSON object")));
+	options = bifang_set_options(set);
+	bifang_option_check(options, BIFANG_ON_TABLE);
+	foreach (lc, options)
+		for (int i = 0; i < (int) lengthof(ours); i++)
+			if (strcmp(lfirst_node(DefElem, lc)->defname, ours[i]) == 0)
+				ereport(ERROR,
+						(errcode(ERRCODE_INVALID_PARAMETER_VALUE),
+						 errmsg("the mirrors of a schema cannot have option \"%s\"", ours[i])));
+}
+
+static const char *
+name_argument(FunctionCallInfo fcinfo, int i)
+{
+	return PG_ARGISNULL(i) ? NULL : NameStr(*PG_GETARG_NAME(i));
+}
+
+static Oid
+server_argument(const char *name, bool is_source)
+{
+	BifangOptions o;
+
+	if (name == NULL)
+		return InvalidOid;
+	bifang_server_named(name, &o);
+	if (is_source ? !o.format->database : !o.format->lake || o.remote_catalog)
+		ereport(ERROR,
+				(errcode(ERRCODE_WRONG_OBJECT_TYPE),
+				 errmsg("server \"%s\" cannot be the argument %s", name,
+						is_source ? "source" : "server"),
+				 errhint("The source is a PostgreSQL server with the option host. The server "
+						 "has the lake tables.")));
+	return o.serverid;
+}
+
+static List *
+patterns_of(ArrayType *array)
+{
+	ArrayIterator each = array_create_iterator(array, 0, NULL);
+	List *patterns = NIL;
+	Datum value;
+	bool isnull;
+
+	while (array_iterate(each, &value, &isnull))
+		if (!isnull)
+			patterns = lappend(patterns, makeString(TextDatumGetCString(value)));
+	return patterns;
+}
+
+/* Arguments that are left out stay as they are in `old`. */
+static BifangMirroring
+arguments_of(FunctionCallInfo fcinfo, const BifangMirroring *old)
+{
+	BifangMirroring asked = *old;
+
+	asked.source_schema = name_argument(fcinfo, ARG_SOURCE_SCHEMA);
+	asked.server = server_argument(name_argument(fcinfo, ARG_SERVER), false);
+	if (!PG_ARGISNULL(ARG_SOURCE))
+		asked.source_server = server_argument(name_argument(fcinfo, ARG_SOURCE), true);
+	if (!PG_ARGISNULL(ARG_PUBLICATION))
+		asked.publication = name_argument(fcinfo, ARG_PUBLICATION);
+	if (!PG_ARGISNULL(ARG_EXCLUDE))
+		asked.exclude = patterns_of(PG_GETARG_ARRAYTYPE_P(ARG_EXCLUDE));
+	if (!PG_ARGISNULL(ARG_OPTIONS))
+		asked.options = PointerGetDatum(PG_GETARG_JSONB_P(ARG_OPTIONS));
+	if (asked.options == 0)
+		asked.options = DirectFunctionCall1(jsonb_in, CStringGetDatum("{}"));
+	asked.replaces = !PG_ARGISNULL(ARG_REPLACE) && PG_GETARG_BOOL(ARG_REPLACE);
+	if (!OidIsValid(asked.source_server) &&
+		strcmp(asked.source_schema, name_argument(fcinfo, ARG_TARGET_SCHEMA)) == 0)
+		ereport(ERROR, (errcode(ERRCODE_INVALID_PARAMETER_VALUE),
+						errmsg("a schema cannot be mirrored into itself")));
+	if (asked.publication != NULL && !OidIsValid(asked.source_server))
+		ereport(ERROR, (errcode(ERRCODE_INVALID_PARAMETER_VALUE),
+						errmsg("a source in this database needs no publication")));
+	return asked;
+}
+
+/* ---- bifang.mirror_schema() ---- */
+
+static void
+check_same_source(const BifangMirrorSet *set, const BifangMirroring *asked)
+{
+	if (strcmp(set->asked.source_schema, asked->source_schema) != 0 ||
+		set->asked.server != asked->server || set->asked.source_server != asked->source_server ||
+		(asked->publication != NULL && (set->asked.publication == NULL ||
+										strcmp(set->asked.publication, asked->publication) != 0)))
+		ereport(ERROR,
+				(errcode(ERRCODE_DUPLICATE_OBJECT),
+				 errmsg("schema \"%s\" has mirrors of another source, or on another server",
+						get_namespace_name(set->schema)),
+				 errhint("Call bifang.drop_mirror_schema() first, and pass replace => true.")));
+}
+
+/* The slot of the database that this one is a copy of is left alone. */
+static void
+give_own_slot(BifangMirrorSet *set)
+{
+	if (set->slot != NULL && !bifang_set_is_local(set))
+		tell_of_slot(set, NOTICE, "It belongs to the database of which this one is a copy.");
+	set->slot = bifang_slot_new_name();
+	set->history = NULL;
+	set->holder = bifang_set_holder(set);
+}
+
+/* The argument replace is used up here, so it covers only the tables that both schemas have now. */
+static void
+meet_source(BifangRun *r)
+{
+	BifangMirrorSet *set = r->set;
+	const BifangSourceTables *tables;
+	ListCell *lc;
+
+	r->upstream->calls->check(r->upstream, set);
+	tables = bifang_describe(r->upstream, set);
+	bifang_exclude_check(set, tables);
+	bifang_members_check_targets(set);
+	foreach (lc, tables->all)
+	{
+		const char *name = ((const BifangSourceTable *) lfirst(lc))->name;
+
+		if (!OidIsValid(get_relname_relid(name, set->schema)) ||
+			bifang_is_excluded(set, name, NULL))
+			continue;
+		if (set->asked.replaces)
+			bifang_members_take_over(set, lfirst(lc));
+		else if (!ItemPointerIsValid(&set->row))
+			ereport(ERROR, (errcode(ERRCODE_DUPLICATE_TABLE),
+							errmsg("relation \"%s\" already exists in schema \"%s\"", name,
+								   get_namespace_name(set->schema)),
+							errhint("Pass replace => true to replace the rows of lake tables.")));
+	}
+	set->asked.replaces = false;
+}
+
+/* Whoever calls it again may have removed the cause of a failure. */
+static void
+change_mirrors(BifangMirrorSet *set, bool sets_options)
+{
+	ListCell *lc;
+
+	foreach (lc, set->mirrors)
+	{
+		BifangMirror *m = lfirst(lc);
+
+		m->trouble.retry_at = 0;
+		m->is_changed = true;
+		if (sets_options && get_rel_name(m->target) != NULL)
+			bifang_target_set_options(m->target, bifang_set_options(set));
+	}
+}
+
+static Oid
+target_schema(FunctionCallInfo fcinfo)
+{
+	const char *name = name_argument(fcinfo, ARG_TARGET_SCHEMA);
+	Oid schema;
+
+	if (name == NULL || PG_ARGISNULL(ARG_SOURCE_SCHEMA) || PG_ARGISNULL(ARG_SERVER))
+		ereport(ERROR, (errcode(ERRCODE_NULL_VALUE_NOT_ALLOWED),
+						errmsg("source_schema, target_schema and server must not be null")));
+	if (!OidIsValid(get_namespace_oid(name, true)))
+		(void) bifang_capture_execute(psprintf("CREATE SCHEMA %s", quote_identifier(name)));
+	schema = LookupCreationNamespace(name);
+	if (bifang_set_of_schema(schema) != NULL)
+		check_owner(existing_set(schema));
+	return schema;
+}
+
+Datum
+bifang_mirror_schema(PG_FUNCTION_ARGS)
+{
+	BifangMirrorSet *set;
+	BifangMirroring asked;
+	const List *admitted;
+	Oid schema;
+
+	PreventCommandIfReadOnly("bifang.mirror_schema()");
+	schema = target_schema(fcinfo);
+	lock_all(schema);
+	set = bifang_set_of_schema(schema);
+	if (set == NULL)
+		set = palloc0(sizeof *set);
+	else if (strcmp(set->holder, bifang_set_holder(set)) != 0 && !bifang_set_is_local(set) &&
+			 PG_ARGISNULL(ARG_SOURCE))
+		ereport(ERROR, (errcode(ERRCODE_NULL_VALUE_NOT_ALLOWED),
+						errmsg("in a copy of the database, the argument source is needed again")));
+	asked = arguments_of(fcinfo, &set->asked);
+	if (set->holder != NULL && strcmp(set->holder, bifang_set_holder(set)) == 0)
+		check_same_source(set, &asked);
+	admitted =
+		list_concat(list_difference(set->asked.exclude, asked.exclude),
+					PG_ARGISNULL(ARG_ADMIT) ? NIL : patterns_of(PG_GETARG_ARRAYTYPE_P(ARG_ADMIT)));
+	set->schema = schema;
+	set->asked = asked;
+	if (set->holder == NULL || strcmp(set->holder, bifang_set_holder(set)) != 0 ||
+		!SearchSysCacheExists1(AUTHOID, ObjectIdGetDatum(set->owner)) ||
+		!has_privs_of_role(GetUserId(), set->owner))
+		set->owner = GetUserId();
+	if (set->holder == NULL || strcmp(set->holder, bifang_set_holder(set)) != 0)
+		give_own_slot(set);
+	check_options(set);
+	bifang_members_admit(set, admitted);
+	bifang_run(&(BifangRun){.set = set}, meet_source);
+	change_mirrors(set, !PG_ARGISNULL(ARG_OPTIONS));
+	set->digest = set->error = NULL;
+	bifang_set_store(set);
+	bifang_changed_note(BIFANG_CHANGED_LIST);
+	if (bifang_maintenance_runs())
+		bifang_start_follower(schema);
+	else
+		ereport(NOTICE, (errmsg("no background worker runs in this database"),
+						 errdetail("The mirrors change only by bifang.ingest_schema()."),
+						 errhint("Add bifang_fdw to shared_preload_libraries, or call "
+								 "bifang.start_worker().")));
+	PG_RETURN_VOID();
+}
+
+/* ---- ingesting ---- */
+
+static bool
+is_being_copied(const BifangMirrorSet *set, Oid target)
+{
+	bool found = set->error == NULL && (set->history == NULL || set->digest == NULL);
+	ListCell *lc;
+
+	foreach (lc, set->mirrors)
+	{
+		const BifangMirror *m = lfirst(lc);
+
+		found |=
+			(!OidIsValid(target) || m->target == target) && set->error == NULL &&
+			bifang_mirror_lacks_rows(m) && m->trouble.error == NULL &&
+			(m->state == BIFANG_MIRROR_COPYING || m->trouble.retry_at <= GetCurrentTimestamp());
+	}
+	return found;
+}
+
+/* A follower makes its copies beside the other mirrors, and each in a transaction of its own. It
+ * cannot while this transaction has the set, or has written what a new slot would wait for. */
+static void
+await_follower(Oid schema, Oid target)
+{
+	MemoryContext cxt =
+		AllocSetContextCreate(CurrentMemoryContext, "bifang wait", ALLOCSET_DEFAULT_SIZES);
+	MemoryContext caller = MemoryContextSwitchTo(cxt);
+
+	while (!TransactionIdIsValid(GetTopTransactionIdIfAny()) && bifang_maintenance_runs() &&
+		   bifang_set_is_locked(schema, BIFANG_SET_FOLLOWER) &&
+		   is_being_copied(existing_set(schema), target))
+	{
+		bifang_mirror_pause(LOOK_MS);
+		MemoryContextReset(cxt);
+	}
+	MemoryContextSwitchTo(caller);
+	MemoryContextDelete(cxt);
+}
+
+int64
+bifang_set_ingest(Oid schema, Oid target, int64 at_most, bool reload)
+{
+	BifangRun r = {
+		.asked = target, .copies_all = !OidIsValid(target), .at_most = at_most, .patience_ms = -1};
+	BifangMirror *m;
+
+	await_follower(schema, target);
+	if (r.copies_all)
+		(void) bifang_set_lock(schema, BIFANG_SET_COPY, true);
+	(void) bifang_set_lock(schema, BIFANG_SET_STREAM, true);
+	r.set = existing_set(schema);
+	m = bifang_set_mirror(r.set, target);
+	if (m != NULL && (reload ? bifang_mirror_takes_changes(m)
+							 : m->state == BIFANG_MIRROR_COPYING &&
+								   bifang_set_lock(schema, BIFANG_SET_COPY, false)))
+		bifang_mirror_set_state(r.set, m, BIFANG_MIRROR_OUTDATED);
+	bifang_run(&r, bifang_run_round);
+	return r.rows;
+}
+
+Datum
+bifang_ingest_schema(PG_FUNCTION_ARGS)
+{
+	const Oid schema = get_namespace_oid(NameStr(*PG_GETARG_NAME(0)), false);
+
+	PreventCommandIfReadOnly("bifang.ingest_schema()");
+	PreventCommandIfParallelMode("bifang.ingest_schema()");
+	bifang_ingest_check_isolation("bifang.ingest_schema()");
+	check_owner(existing_set(schema));
+	PG_RETURN_INT64(bifang_set_ingest(schema, InvalidOid, PG_INT64_MAX, false));
+}
+
+Datum
+bifang_drop_mirror_schema(PG_FUNCTION_ARGS)
+{
+	BifangMirrorSet *set;
+	ListCell *lc;
+
+	PreventCommandIfReadOnly("bifang.drop_mirror_schema()");
+	set = bifang_set_take(get_namespace_oid(NameStr(*PG_GETARG_NAME(0)), false));
+	foreach (lc, set->mirrors)
+	{
+		const Oid target = ((const BifangMirror *) lfirst(lc))->target;
+
+		if (get_rel_name(target) != NULL && bifang_owns_relation(target, GetUserId()))
+			bifang_target_set_options(target, list_make1(bifang_option_change("read_only", NULL)));
+	}
+	bifang_set_end(set);
+	PG_RETURN_VOID();
+}

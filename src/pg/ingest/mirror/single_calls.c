@@ -1,0 +1,364 @@
+/*
+ * pg/ingest/mirror/single_calls.c: bifang.create_mirror(), bifang.reload_mirror() and
+ * bifang.drop_mirror().
+ *
+ * A slot can only be created before the transaction's first write. So everything that can be
+ * checked is checked first, then the slot is created, and then the tables are changed.
+ */
+#include "pg/ingest/mirror/internal.h"
+
+#include "access/relation.h"
+#include "access/xact.h"
+#include "catalog/catalog.h"
+#include "catalog/namespace.h"
+#include "foreign/foreign.h"
+#include "miscadmin.h"
+#include "storage/lmgr.h"
+#include "tcop/utility.h"
+#include "utils/builtins.h"
+#include "utils/guc.h"
+#include "utils/lsyscache.h"
+#include "utils/varlena.h"
+
+#include "pg/ingest/capture/locks.h"
+#include "pg/ingest/capture/registry.h"
+#include "pg/ingest/capture/singles.h"
+#include "pg/ingest/capture/slot.h"
+#include "pg/server/sql.h"
+#include "pg/catalog/feeds.h"
+#include "pg/catalog/rows/rows.h"
+#include "pg/dml/keys/apply.h"
+#include "pg/ingest/ingest.h"
+#include "pg/maintain/lake.h"
+#include "pg/maintain/partitions.h"
+#include "pg/ingest/warnings.h"
+#include "pg/ingest/mirror/target.h"
+#include "pg/server/columns.h"
+#include "pg/server/progress.h"
+#include "pg/server/roles.h"
+
+PG_FUNCTION_INFO_V1(bifang_create_mirror);
+PG_FUNCTION_INFO_V1(bifang_reload_mirror);
+PG_FUNCTION_INFO_V1(bifang_drop_mirror);
+
+#define WORKER_PATIENCE_MS 100
+
+static void
+begin_command(const char *function)
+{
+	PreventCommandIfReadOnly(function);
+	PreventCommandIfParallelMode(function);
+	bifang_ingest_check_isolation(function);
+	(void) bifang_rows_relid("mirror");
+}
+
+BifangMirrorSet *
+bifang_single_existing(Oid relid)
+{
+	BifangMirrorSet *set = bifang_single_of(relid);
+
+	if (set == NULL)
+		ereport(ERROR,
+				(errcode(ERRCODE_WRONG_OBJECT_TYPE),
+				 errmsg("\"%s\" is not a mirror", get_rel_name(relid)),
+				 errhint("Name the lake table. The view bifang.mirrors lists the mirrors.")));
+	return set;
+}
+
+/* ---- rounds ---- */
+
+static void
+warn_of_virtual(BifangMirror *m)
+{
+	Relation target = relation_open(m->target, NoLock);
+
+	for (int i = 0; i < RelationGetNumberOfAttributes(target); i++)
+	{
+		Form_pg_attribute att = TupleDescAttr(RelationGetDescr(target), i);
+		const AttrNumber attnum = get_attnum(m->source, NameStr(att->attname));
+
+		if (att->attgenerated == '\0' && attnum > 0 &&
+			!list_member_int(m->has.targets, att->attnum) &&
+			bifang_is_virtual(get_attgenerated(m->source, attnum)))
+			ereport(
+				WARNING,
+				(errmsg("column \"%s\" of mirror \"%s\" is NULL, because it is a virtual "
+						"generated column of table \"%s\"",
+						NameStr(att->attname), RelationGetRelationName(target),
+						get_rel_name(m->source)),
+				 errhint("Create the mirror with the column as GENERATED ALWAYS AS (...) STORED, "
+						 "or without it.")));
+	}
+	relation_close(target, NoLock);
+}
+
+/* A job of the pool has other tables to look after. */
+static int64
+run_single(BifangMirrorSet *set, int64 at_most, bool renews_slot)
+{
+	BifangMirror *m = linitial(set->mirrors);
+	BifangRun r = {.set = set,
+				   .asked = m->target,
+				   .copies_all = true,
+				   .renews_slot = renews_slot,
+				   .at_most = at_most,
+				   .patience_ms = MyBackendType == B_BG_WORKER ? WORKER_PATIENCE_MS : -1};
+
+	(void) bifang_single_follow_name(set);
+	bifang_source_check_rights(m->source, bifang_relation_owner(m->target));
+	bifang_run(&r, bifang_run_round);
+	if (r.rows > 0 || m->n_copies > 0)
+		warn_of_virtual(m);
+	return r.rows;
+}
+
+int64
+bifang_ingest_any_mirror(Oid relid, int64 at_most)
+{
+	const Oid schema = bifang_schema_of_mirror(relid);
+	BifangMirrorSet *set;
+
+	if (OidIsValid(schema))
+		return bifang_set_ingest(schema, relid, at_most, false);
+	(void) bifang_set_lock(relid, BIFANG_SET_STREAM, true);
+	set = bifang_single_of(relid);
+	return set != NULL ? run_single(set, at_most, false) : 0;
+}
+
+typedef struct Load
+{
+	BifangMirrorSet *set;
+	bool renews_slot;
+} Load;
+
+static int64
+load_rows(void *arg)
+{
+	return run_single(((Load *) arg)->set, PG_INT64_MAX, ((Load *) arg)->renews_slot);
+}
+
+static int64
+load(Load *l, int64 table_id)
+{
+	int64 rows;
+
+	bifang_progress_begin(BIFANG_COMMAND_INGEST, bifang_set_id(l->set));
+	rows = bifang_keep_warnings(table_id, load_rows, l);
+	bifang_progress_end();
+	return rows;
+}
+
+/* Returns the lake table's number. */
+static int64
+lock_target(Oid relid, const char *function)
+{
+	int64 table_id;
+
+	bifang_table_check_owner(relid);
+	LockRelationOid(relid, RowExclusiveLock);
+	table_id = bifang_table_begin_work(relid, function);
+	(void) bifang_set_lock(relid, BIFANG_SET_STREAM, true);
+	return table_id;
+}
+
+/* ---- creating ---- */
+
+static Jsonb *
+describe_source(const BifangMirrorSet *set)
+{
+	const Oid relid = ((const BifangMirror *) linitial(set->mirrors))->source;
+	const int level = NewGUCNestLevel();
+	Jsonb *json;
+
+	bifang_source_check_rights(relid, GetUserId());
+	bifang_capture_fix_settings();
+	json = bifang_source_json(bifang_describe(bifang_upstream_new(set, CurrentMemoryContext), set),
+							  relid);
+	AtEOXact_GUC(true, level);
+	if (json == NULL)
+		ereport(ERROR, (errcode(ERRCODE_UNDEFINED_TABLE),
+						errmsg("the table to mirror was dropped concurrently")));
+	if (IsCatalogRelationOid(relid) || relid < FirstNormalObjectId ||
+		bifang_is_member(RelationRelationId, relid))
+		bifang_shape_check(&(BifangShape){
+			.name = get_rel_name(relid),
+			.problem = "System tables and the tables of this extension cannot be mirrored."});
+	bifang_shape_check(bifang_shape_parse(json));
+	return json;
+}
+
+static void
+check_target(Oid relid, bool replace)
+{
+	BifangOptions o;
+
+	if (bifang_is_mirror(relid))
+		ereport(ERROR, (errcode(ERRCODE_DUPLICATE_OBJECT),
+						errmsg("\"%s\" is a mirror already", get_rel_name(relid)),
+						errhint("bifang.reload_mirror() copies its source again.")));
+	if (bifang_feeds_of(relid, true) != NIL)
+		ereport(ERROR, (errcode(ERRCODE_OBJECT_IN_USE),
+						errmsg("\"%s\" is fed by a topic, and cannot be a mirror too",
+							   get_rel_name(relid))));
+	bifang_options_get(relid, &o);
+	if (o.retention != NULL)
+		ereport(ERROR,
+				(errcode(ERRCODE_OBJECT_IN_USE),
+				 errmsg("\"%s\" has a retention, and cannot be a mirror too", get_rel_name(relid)),
+				 errhint("Drop its option \"retention\".")));
+	bifang_check_is_oldest(relid, "Make that foreign table the mirror.");
+	if (!replace && bifang_capture_execute(
+						psprintf("SELECT FROM ONLY %s LIMIT 1", bifang_qualified_name(relid))) > 0)
+		ereport(ERROR,
+				(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+				 errmsg("lake table \"%s\" is not empty", get_rel_name(relid)),
+				 errhint("Pass replace => true to replace its rows with those of the source.")));
+}
+
+/* Later, a mirror whose key is not unique takes the source's. At first that is a mistake. */
+static void
+check_key(const BifangShape *shape, Oid relid)
+{
+	Relation target = relation_open(relid, NoLock);
+	List *attnums = NIL;
+	ListCell *lc;
+
+	foreach (lc, bifang_key_attnums(target))
+	{
+		const char *name = get_attname(relid, (AttrNumber) lfirst_int(lc), false);
+
+		if (bifang_shape_column_named(shape, name) == NULL)
+			ereport(ERROR,
+					(errcode(ERRCODE_UNDEFINED_COLUMN),
+					 errmsg("table \"%s\" has no column for key column \"%s\" of mirror \"%s\"",
+							shape->name, name, RelationGetRelationName(target))));
+		attnums = lappend_int(attnums, bifang_shape_column_named(shape, name)->attnum);
+	}
+	if (attnums != NIL && bifang_shape_uniques(shape, attnums) == NIL)
+		ereport(ERROR,
+				(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+				 errmsg("the primary key of mirror \"%s\" is not unique in table \"%s\"",
+						RelationGetRelationName(target), shape->name),
+				 errhint("The table needs a primary key or unique index on those columns that "
+						 "is not deferrable. Otherwise give the mirror the table's key with "
+						 "bifang.set_primary_key().")));
+	foreach (lc, attnums != NIL ? shape->leaves : NIL)
+		if (((const BifangLeaf *) lfirst(lc))->identity != REPLICA_IDENTITY_FULL &&
+			(((const BifangLeaf *) lfirst(lc))->identity == REPLICA_IDENTITY_NOTHING ||
+			 list_difference_int(attnums, bifang_shape_key(shape)) != NIL))
+			ereport(
+				ERROR,
+				(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+				 errmsg("the replica identity of %s lacks a column of the key of mirror \"%s\"",
+						((const BifangLeaf *) lfirst(lc))->name, RelationGetRelationName(target)),
+				 errhint("Set the table's REPLICA IDENTITY to DEFAULT, to FULL, or to an "
+						 "index on that key.")));
+	relation_close(target, NoLock);
+}
+
+static void
+check_server_argument(const RangeVar *name, Oid existing, const char *server)
+{
+	if (server == NULL && !OidIsValid(existing))
+		ereport(ERROR, (errcode(ERRCODE_UNDEFINED_TABLE),
+						errmsg("relation \"%s\" does not exist", name->relname),
+						errhint("Name a server as the third argument to create the lake table.")));
+	if (server != NULL && OidIsValid(existing))
+		ereport(ERROR,
+				(errcode(ERRCODE_DUPLICATE_TABLE),
+				 errmsg("relation \"%s\" already exists", name->relname),
+				 errhint("Leave out the server to make an existing lake table the mirror.")));
+	if (server != NULL)
+		(void) GetForeignServerByName(server, false);
+	else
+		bifang_table_check_owner(existing);
+}
+
+static Oid
+create_target(const BifangMirrorSet *set, Jsonb *json, const RangeVar *name, const char *server)
+{
+	BifangMirror *m = linitial(set->mirrors);
+	BifangPlan *plan = bifang_plan(set, m, json);
+	const Oid relid = bifang_target_create(plan, RangeVarGetCreationNamespace(name), name->relname,
+										   get_foreign_server_oid(server, false), NIL);
+
+	if (plan->key == NIL)
+		ereport(
+			NOTICE,
+			(errmsg("table \"%s\" has no primary key that is not deferrable", plan->shape->name),
+			 errdetail("Without REPLICA IDENTITY FULL, its mirror needs a new copy after "
+					   "each UPDATE or DELETE.")));
+	bifang_mirror_set_shape(m, plan->shape);
+	return relid;
+}
+
+Datum
+bifang_create_mirror(PG_FUNCTION_ARGS)
+{
+	const char *server = PG_ARGISNULL(2) ? NULL : NameStr(*PG_GETARG_NAME(2));
+	BifangMirrorSet *set;
+	BifangMirror *m;
+	RangeVar *name;
+	Jsonb *json;
+	Oid target;
+	int64 table_id;
+
+	if (PG_ARGISNULL(0) || PG_ARGISNULL(1))
+		PG_RETURN_NULL();
+	begin_command("bifang.create_mirror()");
+	name = makeRangeVarFromNameList(textToQualifiedNameList(PG_GETARG_TEXT_PP(1)));
+	target = server != NULL ? get_relname_relid(name->relname, RangeVarGetCreationNamespace(name))
+							: RangeVarGetRelid(name, NoLock, true);
+	check_server_argument(name, target, server);
+	set = bifang_single_new(PG_GETARG_OID(0), target);
+	m = linitial(set->mirrors);
+	(void) describe_source(set);
+	set->slot = bifang_slot_create(&set->applied_lsn);
+	json = describe_source(set);
+	if (server != NULL)
+		m->target = create_target(set, json, name, server);
+	table_id = lock_target(m->target, "bifang.create_mirror()");
+	check_target(m->target, !PG_ARGISNULL(3) && PG_GETARG_BOOL(3));
+	if (server == NULL)
+		check_key(bifang_shape_parse(json), m->target);
+	PG_RETURN_INT64(load(&(Load){set, false}, table_id));
+}
+
+/* ---- existing mirrors ---- */
+
+/* The old slot stays until the commit, so two are in use meanwhile. */
+Datum
+bifang_reload_mirror(PG_FUNCTION_ARGS)
+{
+	const Oid relid = PG_GETARG_OID(0);
+	int64 table_id;
+
+	begin_command("bifang.reload_mirror()");
+	bifang_table_check_owner(relid);
+	if (OidIsValid(bifang_schema_of_mirror(relid)))
+		PG_RETURN_INT64(
+			bifang_set_ingest(bifang_schema_of_mirror(relid), relid, PG_INT64_MAX, true));
+	(void) bifang_single_existing(relid);
+	table_id = lock_target(relid, "bifang.reload_mirror()");
+	PG_RETURN_INT64(load(&(Load){bifang_single_existing(relid), true}, table_id));
+}
+
+/* It must work when the lake table cannot be opened, so the foreign table's lock keeps runs out. */
+Datum
+bifang_drop_mirror(PG_FUNCTION_ARGS)
+{
+	const Oid relid = PG_GETARG_OID(0);
+
+	PreventCommandIfReadOnly("bifang.drop_mirror()");
+	bifang_table_check_owner(relid);
+	if (OidIsValid(bifang_schema_of_mirror(relid)))
+		ereport(ERROR,
+				(errcode(ERRCODE_WRONG_OBJECT_TYPE),
+				 errmsg("\"%s\" is one of the mirrors of a schema", get_rel_name(relid)),
+				 errhint("Call bifang.mirror_schema() again with it in the argument exclude, or "
+						 "call bifang.drop_mirror_schema().")));
+	LockRelationOid(relid, ShareLock);
+	(void) bifang_set_lock(relid, BIFANG_SET_STREAM, true);
+	bifang_single_drop(bifang_single_existing(relid));
+	PG_RETURN_VOID();
+}

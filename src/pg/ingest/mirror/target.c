@@ -1,0 +1,458 @@
+/*
+ * pg/ingest/mirror/target.c: see target.h.
+ */
+#include "pg/ingest/mirror/target.h"
+
+#include "access/xact.h"
+#include "catalog/dependency.h"
+#include "catalog/pg_class.h"
+#include "commands/defrem.h"
+#include "executor/spi.h"
+#include "foreign/foreign.h"
+#include "storage/lmgr.h"
+#include "utils/builtins.h"
+#include "utils/guc.h"
+#include "utils/lsyscache.h"
+#include "utils/memutils.h"
+#include "utils/ruleutils.h"
+#include "utils/snapmgr.h"
+#include "utils/timestamp.h"
+
+#include "pg/ingest/capture/locks.h"
+#include "pg/server/sql.h"
+#include "pg/convert/declared.h"
+#include "pg/ddl/primary_key.h"
+#include "pg/ddl/table_options.h"
+#include "pg/maintain/optimize/optimize.h"
+#include "pg/ingest/mirror/views.h"
+#include "pg/server/attempt.h"
+
+#define QUEUE_MS 100
+#define PAUSE_MS_MAX 1000
+#define ROWS_AT_ONCE 256
+
+/* ---- locks ---- */
+
+typedef struct Locking
+{
+	const List *relids;
+	LOCKMODE mode;
+} Locking;
+
+static void
+lock_all(const Locking *l)
+{
+	ListCell *lc;
+
+	foreach (lc, l->relids)
+		LockRelationOid(lfirst_oid(lc), l->mode);
+}
+
+static void
+queue_briefly(void *arg)
+{
+	bifang_capture_set("lock_timeout", psprintf("%d", QUEUE_MS));
+	lock_all(arg);
+}
+
+void
+bifang_target_lock(const BifangRun *r, const List *relids, LOCKMODE mode)
+{
+	const TimestampTz began = GetCurrentTimestamp();
+	Locking l = {relids, mode};
+
+	if (r->runner == BIFANG_RUNNER_CALLER)
+	{
+		lock_all(&l);
+		return;
+	}
+	if (list_length(relids) == 1 && ConditionalLockRelationOid(linitial_oid(relids), mode))
+		return;
+	for (int pause_ms = QUEUE_MS / 2;; pause_ms = Min(2 * pause_ms, PAUSE_MS_MAX))
+	{
+		ErrorData *error = bifang_attempt(queue_briefly, &l);
+
+		if (error == NULL)
+			return;
+		if (r->patience_ms >= 0 &&
+			TimestampDifferenceExceeds(began, GetCurrentTimestamp(), r->patience_ms))
+			ReThrowError(error);
+		bifang_upstream_give_way(r->upstream);
+		bifang_mirror_pause(pause_ms);
+	}
+}
+
+/* ---- statements ---- */
+
+static char *
+type_sql(BifangColumnType type)
+{
+	char *sql = bifang_type_sql(type.typid, type.typmod, type.n_dims);
+
+	return OidIsValid(type.collation)
+			   ? psprintf("%s COLLATE %s", sql, generate_collation_name(type.collation))
+			   : sql;
+}
+
+static void
+alter(Oid relid, const char *action)
+{
+	(void) bifang_capture_execute(
+		psprintf("ALTER FOREIGN TABLE %s %s", bifang_qualified_name(relid), action));
+}
+
+/* Statements change only the foreign table until the level that it returns ends. */
+static int
+leave_lake_alone(void)
+{
+	const int level = NewGUCNestLevel();
+
+	bifang_capture_set("bifang.create_on_ddl", "off");
+	return level;
+}
+
+static Oid
+create(const BifangPlan *p, Oid schema, const char *name, Oid server, const List *options)
+{
+	StringInfoData columns;
+	StringInfoData clause;
+	ListCell *lc;
+
+	initStringInfo(&columns);
+	initStringInfo(&clause);
+	foreach (lc, p->columns)
+	{
+		const BifangPlannedColumn *c = lfirst(lc);
+
+		if (!c->is_dropped && !c->is_computed)
+			appendStringInfo(&columns, "%s%s %s", columns.len > 0 ? ", " : "",
+							 quote_identifier(c->name), type_sql(c->type));
+	}
+	foreach (lc, options)
+		appendStringInfo(&clause, "%s%s %s", clause.len > 0 ? ", " : " OPTIONS (",
+						 quote_identifier(lfirst_node(DefElem, lc)->defname),
+						 quote_literal_cstr(defGetString(lfirst(lc))));
+	(void) bifang_capture_execute(
+		psprintf("CREATE FOREIGN TABLE %s (%s) SERVER %s%s%s",
+				 quote_qualified_identifier(get_namespace_name(schema), name), columns.data,
+				 quote_identifier(GetForeignServer(server)->servername), clause.data,
+				 clause.len > 0 ? ")" : ""));
+	return get_relname_relid(name, schema);
+}
+
+static void
+set_targets(const BifangPlan *p, Oid relid)
+{
+	ListCell *lc;
+
+	foreach (lc, p->columns)
+	{
+		BifangPlannedColumn *c = lfirst(lc);
+
+		c->lake.attnum =
+			(AttrNumber) (c->is_dropped ? InvalidAttrNumber : get_attnum(relid, c->name));
+		if (c->source != NULL)
+			c->source->target = c->lake.attnum;
+	}
+}
+
+Oid
+bifang_target_create(BifangPlan *p, Oid schema, const char *name, Oid server, List *options)
+{
+	Oid relid;
+
+	if (p->key != NIL)
+		options = lappend(options, bifang_option_change("primary_key", bifang_plan_key(p)));
+	relid = create(p, schema, name, server, options);
+	set_targets(p, relid);
+	return relid;
+}
+
+void
+bifang_target_find_fields(BifangPlan *p, Oid relid)
+{
+	ListCell *lc;
+
+	p->fields = NIL;
+	foreach (lc, p->shape->columns)
+	{
+		const AttrNumber target = ((const BifangSourceColumn *) lfirst(lc))->target;
+
+		p->fields = lappend_int(p->fields, target > 0 ? bifang_field_of_column(relid, target) : 0);
+	}
+}
+
+/* ---- altering ---- */
+
+static bool
+is_renamed(const BifangPlannedColumn *c)
+{
+	return c->attnum != 0 && !c->is_dropped && strcmp(c->name, c->old_name) != 0;
+}
+
+/* A query locks a view before its tables. */
+static List *
+lock_with_views(const BifangRun *r, const BifangPlan *p, Oid relid)
+{
+	List *views = NIL;
+	List *all = list_make1_oid(relid);
+	ListCell *lc;
+
+	foreach (lc, p->columns)
+		if (((const BifangPlannedColumn *) lfirst(lc))->is_retyped && views == NIL)
+			views = bifang_views_on(relid);
+	foreach (lc, views)
+		all = lcons_oid(lfirst_oid(lc), all);
+	bifang_target_lock(r, all, AccessExclusiveLock);
+	return views;
+}
+
+static void
+rename_column(Oid relid, AttrNumber attnum, const char *name)
+{
+	alter(relid,
+		  psprintf("RENAME COLUMN %s TO %s", quote_identifier(get_attname(relid, attnum, false)),
+				   quote_identifier(name)));
+}
+
+static void
+hint_at_dependents(void *arg)
+{
+	if (geterrcode() == ERRCODE_FEATURE_NOT_SUPPORTED)
+		errhint("Drop what depends on the mirror's column, and create it again when the mirror "
+				"follows.");
+}
+
+/* Several columns may have swapped their names. */
+static void
+alter_foreign_table(const BifangPlan *p, Oid relid, const List *views)
+{
+	const int level = leave_lake_alone();
+	ErrorContextCallback context = {error_context_stack, hint_at_dependents};
+	const List *definitions;
+	ListCell *lc;
+
+	foreach (lc, p->columns)
+	{
+		const BifangPlannedColumn *c = lfirst(lc);
+
+		if (c->is_dropped)
+			alter(relid, psprintf("DROP COLUMN %s", quote_identifier(c->old_name)));
+		else if (is_renamed(c))
+			rename_column(relid, c->attnum, psprintf("bifang_renamed_%d", c->attnum));
+	}
+	foreach (lc, p->columns)
+		if (is_renamed(lfirst(lc)))
+			rename_column(relid, ((const BifangPlannedColumn *) lfirst(lc))->attnum,
+						  ((const BifangPlannedColumn *) lfirst(lc))->name);
+	definitions = bifang_views_detach(views);
+	error_context_stack = &context;
+	foreach (lc, p->columns)
+	{
+		const BifangPlannedColumn *c = lfirst(lc);
+
+		if (c->attnum == 0 || c->is_retyped)
+			alter(relid, psprintf(c->attnum == 0 ? "ADD COLUMN %s %s" : "ALTER COLUMN %s TYPE %s",
+								  quote_identifier(c->name), type_sql(c->type)));
+	}
+	error_context_stack = context.previous;
+	bifang_views_attach(views, definitions);
+	AtEOXact_GUC(true, level);
+}
+
+/* While the foreign table is as it was. */
+static BifangRedefinition
+redefinition_of(const BifangPlan *p, Oid relid)
+{
+	BifangRedefinition r = {.is_empty = p->needs_empty, .key = bifang_plan_key(p)};
+	ListCell *lc;
+
+	foreach (lc, p->columns)
+	{
+		BifangPlannedColumn *c = lfirst(lc);
+
+		c->lake = (BifangRedefined){
+			.field_id = c->attnum != 0 ? bifang_field_of_column(relid, c->attnum) : 0,
+			.is_renamed = is_renamed(c),
+			.is_retyped = c->is_retyped};
+		if (c->is_dropped)
+			r.dropped = lappend_int(r.dropped, c->lake.field_id);
+		else if (!c->is_computed)
+			r.columns = lappend(r.columns, &c->lake);
+	}
+	return r;
+}
+
+static void
+rename_table(const BifangRun *r, const BifangPlan *p, Oid relid)
+{
+	if (p->name == NULL)
+		return;
+	bifang_target_lock(r, list_make1_oid(relid), AccessExclusiveLock);
+	alter(relid, psprintf("RENAME TO %s", quote_identifier(p->name)));
+}
+
+void
+bifang_target_alter(const BifangRun *r, BifangPlan *p, Oid relid)
+{
+	if (p->alters)
+	{
+		const List *views = lock_with_views(r, p, relid);
+		BifangRedefinition change = redefinition_of(p, relid);
+
+		alter_foreign_table(p, relid, views);
+		set_targets(p, relid);
+		change.relid = relid;
+		bifang_redefine(&change);
+	}
+	set_targets(p, relid);
+	rename_table(r, p, relid);
+}
+
+void
+bifang_target_retype(Oid relid, AttrNumber attnum, BifangColumnType type)
+{
+	BifangRedefined column = {attnum, bifang_field_of_column(relid, attnum), .is_retyped = true};
+	const int level = leave_lake_alone();
+
+	alter(relid, psprintf("ALTER COLUMN %s TYPE %s",
+						  quote_identifier(get_attname(relid, attnum, false)), type_sql(type)));
+	AtEOXact_GUC(true, level);
+	bifang_redefine(&(BifangRedefinition){.relid = relid, .columns = list_make1(&column)});
+}
+
+/* ---- twins ---- */
+
+Oid
+bifang_twin_begin(BifangPlan *p, Oid relid)
+{
+	const ForeignTable *table = GetForeignTable(relid);
+	BifangRedefinition change = redefinition_of(p, relid);
+	const int level = leave_lake_alone();
+	List *options = NIL;
+	ListCell *lc;
+
+	foreach (lc, table->options)
+		if (strcmp(lfirst_node(DefElem, lc)->defname, "managed") != 0)
+			options = lappend(options, lfirst(lc));
+	change.relid = create(p, get_rel_namespace(relid), psprintf("bifang_twin_%u", relid),
+						  table->serverid, options);
+	AtEOXact_GUC(true, level);
+	set_targets(p, change.relid);
+	bifang_redefine(&change);
+	return change.relid;
+}
+
+void
+bifang_twin_end(const BifangRun *r, BifangPlan *p, Oid relid, Oid twin)
+{
+	const List *views = lock_with_views(r, p, relid);
+	ListCell *lc;
+
+	performDeletion(&(ObjectAddress){RelationRelationId, twin}, DROP_RESTRICT,
+					PERFORM_DELETION_INTERNAL);
+	alter_foreign_table(p, relid, views);
+	set_targets(p, relid);
+	foreach (lc, p->columns)
+	{
+		const BifangPlannedColumn *c = lfirst(lc);
+
+		if (!c->is_dropped && !c->is_computed)
+			bifang_bind_field(relid, c->lake.attnum, c->lake.field_id);
+	}
+	bifang_primary_key_set_option(relid, bifang_plan_key(p));
+	rename_table(r, p, relid);
+}
+
+/* ---- options and rows ---- */
+
+void
+bifang_target_set_options(Oid relid, const List *options)
+{
+	ListCell *lc;
+	ListCell *had;
+
+	foreach (lc, options)
+	{
+		DefElem *wanted = lfirst(lc);
+		const char *name = quote_identifier(wanted->defname);
+		const char *value = NULL;
+
+		foreach (had, GetForeignTable(relid)->options)
+			if (strcmp(lfirst_node(DefElem, had)->defname, wanted->defname) == 0)
+				value = defGetString(lfirst(had));
+		if (wanted->arg == NULL && value != NULL)
+			alter(relid, psprintf("OPTIONS (DROP %s)", name));
+		else if (wanted->arg != NULL && (value == NULL || strcmp(value, defGetString(wanted)) != 0))
+			alter(relid, psprintf("OPTIONS (%s %s %s)", value != NULL ? "SET" : "ADD", name,
+								  quote_literal_cstr(defGetString(wanted))));
+	}
+}
+
+void
+bifang_target_flush(Oid relid)
+{
+	CommandCounterIncrement();
+	PushActiveSnapshot(GetLatestSnapshot());
+	bifang_optimize_table(relid,
+						  &(BifangOptimizeRequest){.rewrite = BF_REWRITE_NONE, .flush = true},
+						  &(BifangOptimizeResult){0});
+	PopActiveSnapshot();
+	CommandCounterIncrement();
+}
+
+/* A dropped column keeps its place, so that a result has the table's attribute numbers. */
+static char *
+select_sql(Relation rel, const char *condition)
+{
+	StringInfoData list;
+
+	initStringInfo(&list);
+	for (int i = 0; i < RelationGetNumberOfAttributes(rel); i++)
+	{
+		Form_pg_attribute att = TupleDescAttr(RelationGetDescr(rel), i);
+
+		appendStringInfo(&list, "%s%s", i > 0 ? ", " : "",
+						 att->attisdropped ? "NULL" : quote_identifier(NameStr(att->attname)));
+	}
+	return psprintf("SELECT %s FROM ONLY %s WHERE %s", list.data,
+					bifang_qualified_name(RelationGetRelid(rel)), condition);
+}
+
+void
+bifang_target_read(Relation rel, Snapshot snap, const char *condition, BifangRowFn take, void *arg)
+{
+	TupleTableSlot *row =
+		MakeSingleTupleTableSlot(CreateTupleDescCopy(RelationGetDescr(rel)), &TTSOpsVirtual);
+	MemoryContext row_cxt =
+		AllocSetContextCreate(CurrentMemoryContext, "bifang mirror's row", ALLOCSET_DEFAULT_SIZES);
+	Portal cursor;
+
+	PushActiveSnapshot(snap);
+	SPI_connect();
+	cursor = SPI_cursor_open_with_args(NULL, select_sql(rel, condition), 0, NULL, NULL, NULL, true,
+									   CURSOR_OPT_NO_SCROLL);
+	for (bool more = true; more;)
+	{
+		SPITupleTable *rows;
+		MemoryContext outer;
+
+		SPI_cursor_fetch(cursor, true, ROWS_AT_ONCE);
+		rows = SPI_tuptable;
+		more = rows->numvals > 0;
+		outer = MemoryContextSwitchTo(row_cxt);
+		for (uint64 i = 0; i < rows->numvals; i++)
+		{
+			ExecClearTuple(row);
+			heap_deform_tuple(rows->vals[i], rows->tupdesc, row->tts_values, row->tts_isnull);
+			take(arg, ExecStoreVirtualTuple(row));
+			MemoryContextReset(row_cxt);
+		}
+		MemoryContextSwitchTo(outer);
+		SPI_freetuptable(rows);
+	}
+	SPI_cursor_close(cursor);
+	SPI_finish();
+	PopActiveSnapshot();
+	MemoryContextDelete(row_cxt);
+}

@@ -1,0 +1,43 @@
+/*
+ * pg/ingest/mirror/target.h: the foreign table of a mirror.
+ *
+ * Altering a foreign table keeps its queries out until the commit, which a large copy must not.
+ * Such a copy changes the lake table, and writes its rows, through a twin: a second foreign table
+ * that no other transaction ever sees. The mirror gets the twin's columns at the end.
+ */
+#ifndef BIFANG_PG_INGEST_MIRROR_TARGET_H
+#define BIFANG_PG_INGEST_MIRROR_TARGET_H
+
+#include "postgres.h"
+
+#include "storage/lockdefs.h"
+#include "utils/snapshot.h"
+
+#include "pg/ingest/mirror/internal.h"
+
+/* Those that make or alter a table set the targets of the plan's shape to its columns. */
+
+/* `options` are DefElem. */
+extern Oid
+bifang_target_create(BifangPlan *p, Oid schema, const char *name, Oid server, List *options);
+/* The foreign table and its lake table. If the plan needs that, the caller has emptied the lake. */
+extern void bifang_target_alter(const BifangRun *r, BifangPlan *p, Oid relid);
+/* The lake table alone. Returns the twin. */
+extern Oid bifang_twin_begin(BifangPlan *p, Oid relid);
+extern void bifang_twin_end(const BifangRun *r, BifangPlan *p, Oid relid, Oid twin);
+/* Gives one column a type that its values have in the lake already. */
+extern void bifang_target_retype(Oid relid, AttrNumber attnum, BifangColumnType type);
+
+/* Background work never stands in a lock's queue for long, because queries would wait behind it. */
+extern void bifang_target_lock(const BifangRun *r, const List *relids, LOCKMODE mode);
+/* Adds or sets options; a DefElem without a value drops one. */
+extern void bifang_target_set_options(Oid relid, const List *options);
+/* Puts all its rows where other engines read them. */
+/* Sets the plan's fields, once the foreign table has its columns. */
+extern void bifang_target_find_fields(BifangPlan *p, Oid relid);
+extern void bifang_target_flush(Oid relid);
+/* Calls `take` for each row that meets the condition. */
+extern void
+bifang_target_read(Relation rel, Snapshot snap, const char *condition, BifangRowFn take, void *arg);
+
+#endif

@@ -1,0 +1,200 @@
+/*
+ * pg/ingest/mirror/views.c: see views.h.
+ */
+#include "pg/ingest/mirror/views.h"
+
+#include "access/genam.h"
+#include "access/htup_details.h"
+#include "access/relation.h"
+#include "access/table.h"
+#include "access/transam.h"
+#include "access/xact.h"
+#include "catalog/dependency.h"
+#include "catalog/indexing.h"
+#include "catalog/pg_constraint.h"
+#include "catalog/pg_depend.h"
+#include "catalog/pg_rewrite.h"
+#include "commands/tablecmds.h"
+#include "commands/view.h"
+#include "miscadmin.h"
+#include "nodes/nodeFuncs.h"
+#include "parser/analyze.h"
+#include "parser/parser.h"
+#include "rewrite/rewriteSupport.h"
+#include "utils/builtins.h"
+#include "utils/fmgroids.h"
+#include "utils/fmgrprotos.h"
+#include "utils/lsyscache.h"
+#include "utils/rel.h"
+#include "utils/syscache.h"
+
+#include "pg/server/roles.h"
+
+/* FormData_pg_depend * of what needs the column; 0: the table or any of its columns. */
+static List *
+dependents_of(Oid relid, AttrNumber attnum)
+{
+	Relation rel = table_open(DependRelationId, AccessShareLock);
+	List *found = NIL;
+	ScanKeyData keys[3];
+	SysScanDesc scan;
+	HeapTuple tuple;
+
+	ScanKeyInit(&keys[0], Anum_pg_depend_refclassid, BTEqualStrategyNumber, F_OIDEQ,
+				ObjectIdGetDatum(RelationRelationId));
+	ScanKeyInit(&keys[1], Anum_pg_depend_refobjid, BTEqualStrategyNumber, F_OIDEQ,
+				ObjectIdGetDatum(relid));
+	ScanKeyInit(&keys[2], Anum_pg_depend_refobjsubid, BTEqualStrategyNumber, F_INT4EQ,
+				Int32GetDatum(attnum));
+	scan = systable_beginscan(rel, DependReferenceIndexId, true, NULL, attnum != 0 ? 3 : 2, keys);
+	while ((tuple = systable_getnext(scan)) != NULL)
+	{
+		Form_pg_depend d = (Form_pg_depend) GETSTRUCT(tuple);
+
+		if (d->deptype == DEPENDENCY_NORMAL && d->classid != ConstraintRelationId)
+			found = lappend(found, memcpy(palloc(sizeof *d), d, sizeof *d));
+	}
+	systable_endscan(scan);
+	table_close(rel, AccessShareLock);
+	return found;
+}
+
+bool
+bifang_column_is_used(Oid relid, AttrNumber attnum)
+{
+	return dependents_of(relid, attnum) != NIL;
+}
+
+/* InvalidOid: the rule is no view's. */
+static Oid
+view_of_rule(Oid rule)
+{
+	Relation rel = table_open(RewriteRelationId, AccessShareLock);
+	Oid view = InvalidOid;
+	ScanKeyData key;
+	SysScanDesc scan;
+	HeapTuple tuple;
+
+	ScanKeyInit(&key, Anum_pg_rewrite_oid, BTEqualStrategyNumber, F_OIDEQ, ObjectIdGetDatum(rule));
+	scan = systable_beginscan(rel, RewriteOidIndexId, true, NULL, 1, &key);
+	tuple = systable_getnext(scan);
+	if (tuple != NULL &&
+		namestrcmp(&((Form_pg_rewrite) GETSTRUCT(tuple))->rulename, ViewSelectRuleName) == 0)
+		view = ((Form_pg_rewrite) GETSTRUCT(tuple))->ev_class;
+	systable_endscan(scan);
+	table_close(rel, AccessShareLock);
+	return get_rel_relkind(view) == RELKIND_VIEW ? view : InvalidOid;
+}
+
+/* Puts the table in front of all that reads it. */
+static void
+visit(Oid relid, List **seen, List **done)
+{
+	ListCell *lc;
+
+	check_stack_depth();
+	*seen = lappend_oid(*seen, relid);
+	foreach (lc, dependents_of(relid, 0))
+	{
+		const FormData_pg_depend *d = lfirst(lc);
+		const Oid view = d->classid == RewriteRelationId ? view_of_rule(d->objid) : InvalidOid;
+
+		if (OidIsValid(view) && !list_member_oid(*seen, view))
+			visit(view, seen, done);
+	}
+	*done = lcons_oid(relid, *done);
+}
+
+List *
+bifang_views_on(Oid relid)
+{
+	List *seen = NIL;
+	List *done = NIL;
+
+	visit(relid, &seen, &done);
+	return list_delete_first(done);
+}
+
+List *
+bifang_views_detach(const List *views)
+{
+	List *definitions = NIL;
+	ListCell *lc;
+
+	foreach (lc, views)
+	{
+		definitions = lappend(definitions, TextDatumGetCString(DirectFunctionCall1(
+											   pg_get_viewdef, ObjectIdGetDatum(lfirst_oid(lc)))));
+		(void) deleteDependencyRecordsFor(
+			RewriteRelationId, get_rewrite_oid(lfirst_oid(lc), ViewSelectRuleName, false), false);
+	}
+	CommandCounterIncrement();
+	return definitions;
+}
+
+/* A view has no storage. Built-in types have no rows in pg_depend. */
+static void
+retype(Relation view, AttrNumber attnum, const Node *expr)
+{
+	Relation rel = table_open(AttributeRelationId, RowExclusiveLock);
+	HeapTuple tuple = SearchSysCacheCopyAttNum(RelationGetRelid(view), attnum);
+	Form_pg_attribute att = (Form_pg_attribute) GETSTRUCT(tuple);
+
+	if (att->atttypid != exprType(expr) || att->atttypmod != exprTypmod(expr) ||
+		att->attcollation != exprCollation(expr))
+	{
+		if (Max(att->atttypid, exprType(expr)) >= FirstGenbkiObjectId ||
+			bifang_column_is_used(RelationGetRelid(view), attnum))
+			ereport(ERROR, (errcode(ERRCODE_DEPENDENT_OBJECTS_STILL_EXIST),
+							errmsg("cannot change the type of column \"%s\" of the view",
+								   NameStr(att->attname))));
+		find_composite_type_dependencies(view->rd_rel->reltype, view, NULL);
+		att->atttypid = exprType(expr);
+		att->atttypmod = exprTypmod(expr);
+		att->attcollation = exprCollation(expr);
+		att->attstorage = get_typstorage(att->atttypid);
+		get_typlenbyvalalign(att->atttypid, &att->attlen, &att->attbyval, &att->attalign);
+		CatalogTupleUpdate(rel, &tuple->t_self, tuple);
+	}
+	table_close(rel, RowExclusiveLock);
+}
+
+static void
+name_view(void *arg)
+{
+	errhint("View %s does not fit the new type of a mirror's column. Change or drop it.",
+			(const char *) arg);
+}
+
+static void
+attach(Oid relid, const char *definition)
+{
+	ErrorContextCallback context = {error_context_stack, name_view, get_rel_name(relid)};
+	const BifangIdentitySwitch before = bifang_become_owner(relid);
+	Relation view = relation_open(relid, NoLock);
+	Query *query;
+	ListCell *lc;
+
+	error_context_stack = &context;
+	query = parse_analyze_fixedparams(linitial(raw_parser(definition, RAW_PARSE_DEFAULT)),
+									  definition, NULL, 0, NULL);
+	foreach (lc, query->targetList)
+		if (!lfirst_node(TargetEntry, lc)->resjunk)
+			retype(view, lfirst_node(TargetEntry, lc)->resno,
+				   (Node *) lfirst_node(TargetEntry, lc)->expr);
+	relation_close(view, NoLock);
+	CommandCounterIncrement();
+	StoreViewQuery(relid, query, true);
+	CommandCounterIncrement();
+	error_context_stack = context.previous;
+	bifang_become_again(before);
+}
+
+void
+bifang_views_attach(const List *views, const List *definitions)
+{
+	ListCell *view;
+	ListCell *definition;
+
+	forboth(view, views, definition, definitions) attach(lfirst_oid(view), lfirst(definition));
+}

@@ -1,0 +1,22 @@
+/*
+ * pg/ingest/mirror/views.h: the views of a mirror outlive a change of its columns' types.
+ *
+ * They are parsed again in place, so they keep their OIDs, privileges, options and comments.
+ */
+#ifndef BIFANG_PG_INGEST_MIRROR_VIEWS_H
+#define BIFANG_PG_INGEST_MIRROR_VIEWS_H
+
+#include "postgres.h"
+
+#include "access/attnum.h"
+#include "nodes/pg_list.h"
+
+/* The views on the table, and those on these, each behind all that it reads. */
+extern List *bifang_views_on(Oid relid);
+/* Frees the table of the views, which the caller has locked. Returns their definitions. */
+extern List *bifang_views_detach(const List *views);
+extern void bifang_views_attach(const List *views, const List *definitions);
+/* Would DROP COLUMN need CASCADE? */
+extern bool bifang_column_is_used(Oid relid, AttrNumber attnum);
+
+#endif
