@@ -23,7 +23,7 @@ my @local = (
 my %mixed = (
 	'io/identity.c' => 2, 'log/offload/offload_write.c' => 1, 'pg/catalog/point.c' => 1, 'pg/catalog/tables/tables.c' => 1,
 	'pg/ddl/update_guard.c' => 2, 'pg/gc/commits.c' => 1, 'pg/gc/discard.c' => 5, 'pg/gc/orphans.c' => 1, 'pg/gc/places.c' => 1, 'pg/maintain/offload.c' => 1,
-	'pg/recovery/adopt.c' => 1, 'pg/scan/read/pieces.c' => 1, 'pg/scan/source/walk.c' => 8,
+	'pg/admin/recovery/adopt.c' => 1, 'pg/scan/read/pieces.c' => 1, 'pg/scan/source/walk.c' => 8,
 	'pg/server/error.c' => 1, 'pg/server/files.c' => 2, 'pg/server/storage/calls.c' => 1,
 	'pg/server/storage/listing.c' => 3, 'pg/write/export.c' => 3, 'pg/write/mark.c' => 3, 'pg/write/owner.c' => 1, 'pg/write/witness.c' => 9,
 );

@@ -13,7 +13,7 @@
 #include "pg/maintain/lag.h"
 #include "pg/dml/load/load.h"
 #include "pg/outside/outside.h"
-#include "pg/recovery/dumps.h"
+#include "pg/admin/recovery/dumps.h"
 #include "pg/scan/read/kind.h"
 #include "pg/query/executor/sorted.h"
 #include "pg/query/planner/statistics.h"

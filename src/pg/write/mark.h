@@ -42,7 +42,7 @@ typedef struct BifangMark
 	const char *catalog_id; /* "" = it does not say */
 	const char *ns;			/* likewise */
 	const char *name;
-	/* Said by a catalog that goes (pg/recovery/leave.c), taken back when it goes on. */
+	/* Said by a catalog that goes (pg/admin/recovery/leave.c), taken back when it goes on. */
 	BfLedgerEnd end;	  /* entry -1 = not said */
 	const char *lost;	  /* "" = nothing, or not said */
 	const char *metadata; /* likewise */

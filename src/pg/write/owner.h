@@ -7,7 +7,8 @@
  * of the data directory was copied along with it, so that this doesn't matter there. A catalog that
  * was made anew in the same database has another id: what the dropped one had is not its own.
  *
- * What is not ours and should be is taken over by bifang.adopt() (pg/recovery/adopt.c), on purpose.
+ * What is not ours and should be is taken over by bifang.adopt() (pg/admin/recovery/adopt.c), on
+ * purpose.
  */
 #ifndef BIFANG_PG_WRITE_OWNER_H
 #define BIFANG_PG_WRITE_OWNER_H

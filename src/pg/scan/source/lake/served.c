@@ -1,10 +1,10 @@
 /*
  * pg/scan/source/lake/served.c: a lake table whose log another database has (option remote).
  *
- * That database says what its rows alone say (pg/inspect/serve.c): the pointer, the ledgers' ends
- * and pending deletes. Metadata, Parquet and offload files are read here as those of any table. A
- * live ledger looks to the core as if all of it were a tail (log/ledger/live.h), whose pieces come
- * over the connection; so batches are checked and decoded here, and a hole is an error.
+ * That database says what its rows alone say (pg/admin/inspect/serve.c): the pointer, the ledgers'
+ * ends and pending deletes. Metadata, Parquet and offload files are read here as those of any
+ * table. A live ledger looks to the core as if all of it were a tail (log/ledger/live.h), whose
+ * pieces come over the connection; so batches are checked and decoded here, and a hole is an error.
  *
  * All of it is asked for in one transaction over there, which lasts as long as the snapshot here
  * and keeps that database from removing files. Workers of a parallel scan import its snapshot.

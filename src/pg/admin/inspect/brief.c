@@ -1,0 +1,75 @@
+/*
+ * pg/admin/inspect/brief.c: see brief.h.
+ */
+#include "pg/admin/inspect/brief.h"
+
+#include "access/xact.h"
+#include "nodes/pg_list.h"
+#include "utils/memutils.h"
+#include "utils/timestamp.h"
+
+#include "pg/server/attempt.h"
+#include "pg/server/storage/storage.h"
+
+/* A request is tried again for as long once more, and Prometheus gives a scrape ten seconds. */
+#define STORE_WAIT_S 2
+#define LONG_WAIT_MS 1000
+
+/* The servers that are not asked again, in TopMemoryContext. */
+static List **
+silent_servers(void)
+{
+	static TimestampTz statement = 0;
+	static List *silent = NIL;
+
+	if (statement != GetCurrentStatementStartTimestamp())
+	{
+		list_free(silent);
+		silent = NIL;
+	}
+	statement = GetCurrentStatementStartTimestamp();
+	return &silent;
+}
+
+bool
+bifang_server_is_silent(Oid serverid)
+{
+	return list_member_oid(*silent_servers(), serverid);
+}
+
+void
+bifang_note_if_silent(Oid serverid, TimestampTz began, int wait_ms)
+{
+	MemoryContext caller = MemoryContextSwitchTo(TopMemoryContext);
+	List **silent = silent_servers();
+
+	if (TimestampDifferenceExceeds(began, GetCurrentTimestamp(), wait_ms))
+		*silent = lappend_oid(*silent, serverid);
+	MemoryContextSwitchTo(caller);
+}
+
+const char *
+bifang_attempt_briefly(Oid serverid, void (*work)(void *arg), void *arg)
+{
+	const TimestampTz began = GetCurrentTimestamp();
+	BfStoreHost *host = bifang_store_host();
+	const ErrorData *volatile error = NULL;
+
+	if (bifang_server_is_silent(serverid))
+		return "the store does not answer";
+	PG_TRY();
+	{
+		atomic_store(&host->hurry_s, STORE_WAIT_S);
+		error = bifang_attempt(work, arg);
+	}
+	PG_FINALLY();
+	{
+		atomic_store(&host->hurry_s, 0);
+	}
+	PG_END_TRY();
+	if (error == NULL)
+		return NULL;
+	if (ERRCODE_TO_CATEGORY(error->sqlerrcode) == ERRCODE_CONNECTION_EXCEPTION)
+		bifang_note_if_silent(serverid, began, LONG_WAIT_MS);
+	return error->message;
+}

@@ -1,0 +1,64 @@
+/*
+ * pg/admin/inspect/show_activity.c: bifang.activity_rows(), the totals of pg/server/activity.h.
+ */
+#include "pg/catalog/show.h"
+
+#include "mb/pg_wchar.h"
+#include "utils/builtins.h"
+#include "utils/timestamp.h"
+
+#include "pg/server/activity.h"
+
+PG_FUNCTION_INFO_V1(bifang_activity_rows);
+
+/* The name may be in another database's encoding. */
+static void
+show_name(BifangShow *r, NameData name)
+{
+	char *text = NameStr(name);
+
+	text[NAMEDATALEN - 1] = '\0';
+	if (!pg_verifymbstr(text, (int) strlen(text), true))
+		for (char *c = text; *c != '\0'; c++)
+			if (IS_HIGHBIT_SET(*c))
+				*c = '?';
+	if (text[0] == '\0')
+		bifang_show_null(r);
+	else
+		bifang_show(r, CStringGetTextDatum(text));
+}
+
+static void
+show_figure(BifangShow *r, BifangFigure figure, int64 value)
+{
+	const bool is_time =
+		figure == BIFANG_FIGURE_UNPUBLISHED_SINCE || figure == BIFANG_FIGURE_OUTAGE_SINCE;
+
+	/* A timestamptz is an int64 too. */
+	if (is_time && value == 0)
+		bifang_show_null(r);
+	else
+		bifang_show(r, Int64GetDatum(value));
+}
+
+Datum
+bifang_activity_rows(PG_FUNCTION_ARGS)
+{
+	BifangShow r = bifang_show_begin(fcinfo);
+	int n;
+	const BifangActivity *all = bifang_activities(&n);
+
+	for (const BifangActivity *a = all; a < all + n; a++)
+	{
+		const Oid database = bifang_activity_database(a);
+
+		if (!OidIsValid(database))
+			continue;
+		bifang_show(&r, ObjectIdGetDatum(database));
+		show_name(&r, a->name);
+		for (BifangFigure f = 0; f < BIFANG_FIGURE_COUNT; f++)
+			show_figure(&r, f, a->figures[f]);
+		bifang_show_end_row(&r);
+	}
+	return (Datum) 0;
+}

@@ -1,0 +1,218 @@
+/*
+ * pg/admin/inspect/show_lag.c: the functions behind the view bifang.lag.
+ */
+#include "pg/catalog/cache.h"
+#include "pg/catalog/store/access.h"
+#include "pg/catalog/show.h"
+
+#include "access/xlog.h"
+#include "miscadmin.h"
+#include "utils/builtins.h"
+#include "utils/snapmgr.h"
+#include "utils/timestamp.h"
+
+#include "pg/catalog/catalog.h"
+#include "pg/admin/inspect/brief.h"
+#include "pg/admin/inspect/visible.h"
+#include "pg/maintain/backlog.h"
+#include "pg/maintain/lag.h"
+#include "pg/maintain/limits.h"
+#include "pg/scan/follow/note.h"
+#include "pg/server/activity.h"
+#include "pg/write/table.h"
+
+PG_FUNCTION_INFO_V1(bifang_table_lag);
+
+#define BROKER_WAIT_S 2
+#define PROBLEM_COLUMN 12
+#define WORKER_COLUMN 15
+
+typedef struct Seen
+{
+	const BifangOptions *options;
+	BfBacklog backlog;
+	BfLagOver over;
+	bool overdue;
+	const char *problem;  /* NULL = none; then there is nothing else */
+	const char *conflict; /* with its outside catalog */
+	List *feeds;
+	int64 topic_offsets;
+	bool near_loss;
+	const char *feed_problem;
+} Seen;
+
+static void
+see(void *arg)
+{
+	Seen *s = arg;
+	const BifangOptions *o = s->options;
+	Snapshot snap = GetActiveSnapshot();
+	BfPolicyLimits limits;
+	BifangLakeTable row;
+
+	bf_backlog_clear(&s->backlog);
+	if (o->ns == NULL || o->table == NULL || o->remote_catalog ||
+		!bifang_catalog_lookup(o, snap, &row))
+		return;
+	bifang_limits_of(o, &limits);
+	bifang_backlog_of(&row, snap, &s->backlog);
+	s->over = bf_lag_over(&s->backlog.uncommitted, &limits.lag, GetCurrentTimestamp());
+	s->overdue = o->worker && bifang_table_is_managed(o) &&
+				 bf_policy_is_overdue(&s->backlog, &limits, GetCurrentTimestamp());
+	if (bifang_options_outside(o))
+		s->conflict =
+			bifang_noted(bifang_lake_table(CurrentMemoryContext, bifang_store_of_row(&row),
+										   row.metadata_location),
+						 row.id, snap);
+}
+
+/* Each cluster gets a short wait. */
+static BifangFeedBacklog
+see_feed(const BifangOptions *feed)
+{
+	const TimestampTz began = GetCurrentTimestamp();
+	BifangOptions *hurried = memcpy(palloc(sizeof *feed), feed, sizeof *feed);
+	BifangFeedBacklog f;
+
+	if (bifang_server_is_silent(feed->serverid))
+		return (BifangFeedBacklog){.feed = feed, .problem = "the Kafka brokers do not answer"};
+	hurried->broker_timeout = Min(feed->broker_timeout, BROKER_WAIT_S);
+	f = bifang_backlog_of_feed(hurried);
+	if (f.problem != NULL)
+		bifang_note_if_silent(feed->serverid, began, hurried->broker_timeout * 1000);
+	return f;
+}
+
+static void
+see_feeds(Seen *s)
+{
+	ListCell *lc;
+
+	s->feeds = bifang_feeds_of(s->options->relid, true);
+	foreach (lc, s->feeds)
+	{
+		BifangFeedBacklog f = see_feed(lfirst(lc));
+
+		s->topic_offsets += Min(f.lag.offsets, PG_INT64_MAX - s->topic_offsets);
+		s->near_loss |= f.lag.near_loss;
+		if (f.problem != NULL)
+			s->feed_problem = f.problem;
+	}
+}
+
+static const char *
+limit_name(BfLagOver over)
+{
+	switch (over)
+	{
+		case BF_LAG_ROWS: return "rows";
+		case BF_LAG_BYTES: return "size";
+		case BF_LAG_AGE: return "age";
+		case BF_LAG_WITHIN: break;
+	}
+	return NULL;
+}
+
+static void
+show_numbers(BifangShow *r, const Seen *s)
+{
+	const BfBacklog *b = &s->backlog;
+
+	bifang_show(r, Int64GetDatum(b->open.rows + b->closed.rows));
+	bifang_show(r, Int64GetDatum(b->open.bytes + b->closed.bytes));
+	bifang_show(r, Int64GetDatum(b->tail.rows));
+	bifang_show(r, Int64GetDatum(b->tail.bytes));
+	bifang_show(r, Int64GetDatum(b->open_ledgers));
+	bifang_show(r, Int64GetDatum(b->closed_ledgers));
+	bifang_show(r, Int64GetDatum(b->closed.bytes));
+	bifang_show(r, Int64GetDatum(b->uncommitted.rows));
+	bifang_show(r, Int64GetDatum(b->uncommitted.bytes));
+	if (b->uncommitted.rows == 0)
+		bifang_show_null(r);
+	else
+		bifang_show(r, TimestampTzGetDatum(b->uncommitted.since));
+	bifang_show_count(r, s->feeds == NIL || s->feed_problem != NULL ? -1 : s->topic_offsets);
+	if (s->near_loss)
+		bifang_show(r, CStringGetTextDatum("retention"));
+	else if (s->over == BF_LAG_WITHIN)
+		bifang_show_null(r);
+	else
+		bifang_show(r, CStringGetTextDatum(limit_name(s->over)));
+}
+
+static void
+show_unpublished(BifangShow *r, const BfBacklog *b)
+{
+	BfBacklogPart all = b->unpublished;
+
+	if (b->deleted.rows > 0)
+		bf_backlog_add(&all, b->deleted.rows, 0, b->deleted.since);
+	bifang_show(r, Int64GetDatum(all.rows));
+	if (all.rows == 0)
+		bifang_show_null(r);
+	else
+		bifang_show(r, TimestampTzGetDatum(all.since));
+}
+
+static const char *
+worker_of(const BifangOptions *o)
+{
+	if (!o->worker)
+		return "off";
+	if (RecoveryInProgress())
+		return "standby";
+	return bifang_maintenance_runs() ? "running" : "not running";
+}
+
+static void
+show_outage(BifangShow *r, const BifangOptions *o)
+{
+	const BifangActivity *a = bifang_activity_find(MyDatabaseId, o->serverid);
+	const int64 since = a == NULL || !o->worker ? 0 : a->figures[BIFANG_FIGURE_OUTAGE_SINCE];
+
+	if (since == 0)
+		bifang_show_null(r);
+	else
+		bifang_show(r, TimestampTzGetDatum(since));
+}
+
+static void
+show_lag(BifangShow *r, const BifangOptions *o)
+{
+	Seen s = {.options = o};
+	bool seen;
+
+	/* A table that can't be looked at is a row that says why, not the end of the view. */
+	s.problem = bifang_attempt_briefly(o->serverid, see, &s);
+	seen = s.problem == NULL;
+	if (seen)
+	{
+		see_feeds(&s);
+		show_numbers(r, &s);
+		s.problem = s.conflict != NULL ? psprintf("it conflicts with its catalog: %s", s.conflict)
+									   : s.feed_problem;
+	}
+	while (r->n < PROBLEM_COLUMN)
+		bifang_show_null(r);
+	if (s.problem == NULL)
+		bifang_show_null(r);
+	else
+		bifang_show(r,
+					CStringGetTextDatum(bifang_inspects_for_monitor() ? BIFANG_HIDDEN : s.problem));
+	if (seen)
+		show_unpublished(r, &s.backlog);
+	while (r->n < WORKER_COLUMN)
+		bifang_show_null(r);
+	bifang_show(r, CStringGetTextDatum(worker_of(o)));
+	bifang_show(r, BoolGetDatum(s.overdue));
+	show_outage(r, o);
+	/* bifang.table_lag() and bifang.lag_of() have only the first columns of bifang.lag_row(). */
+	r->n = Min(r->n, r->rsinfo->setDesc->natts);
+	bifang_show_end_row(r);
+}
+
+Datum
+bifang_table_lag(PG_FUNCTION_ARGS)
+{
+	return bifang_inspect_each(fcinfo, show_lag);
+}

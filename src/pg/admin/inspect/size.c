@@ -1,0 +1,183 @@
+/*
+ * pg/admin/inspect/size.c: the size of a lake table by tier.
+ *
+ * The numbers are those of the work list of a scan without conditions, as EXPLAIN shows them. They
+ * count each row in the one tier that it is read from, before deletes are applied. Files that only
+ * older snapshots or the garbage queue refer to are not included.
+ */
+#include "pg/catalog/show.h"
+
+#include "catalog/pg_class.h"
+#include "foreign/foreign.h"
+#include "miscadmin.h"
+#include "utils/builtins.h"
+#include "utils/lsyscache.h"
+#include "utils/memutils.h"
+#include "utils/snapmgr.h"
+
+#include "pg/catalog/cache.h"
+#include "pg/catalog/catalog.h"
+#include "pg/catalog/work/queue.h"
+#include "pg/catalog/store/access.h"
+#include "pg/admin/inspect/brief.h"
+#include "pg/admin/inspect/visible.h"
+#include "pg/maintain/backlog.h"
+#include "pg/scan/read/worklist.h"
+
+PG_FUNCTION_INFO_V1(bifang_table_size);
+PG_FUNCTION_INFO_V1(bifang_tier_bytes);
+
+typedef struct Sizes
+{
+	Oid relid;
+	int64 files[BF_SCAN_LAKE_TIERS];
+	int64 rows[BF_SCAN_LAKE_TIERS];
+	int64 bytes[BF_SCAN_LAKE_TIERS];
+} Sizes;
+
+static void
+measure(void *arg)
+{
+	Sizes *sizes = arg;
+	ListCell *lc;
+
+	foreach (lc, bifang_show_lake_tables(sizes->relid))
+	{
+		MemoryContext cxt =
+			AllocSetContextCreate(CurrentMemoryContext, "bifang size", ALLOCSET_DEFAULT_SIZES);
+		BifangWorklist *w = bifang_worklist_open(cxt, lfirst(lc), GetActiveSnapshot());
+
+		CHECK_FOR_INTERRUPTS();
+		bifang_worklist_plan(w, NULL, BF_PRUNE_ALL, BF_SCAN_ESTIMATE);
+		for (int tier = 0; tier < BF_SCAN_LAKE_TIERS; tier++)
+		{
+			sizes->files[tier] += w->list.totals.n_of_tier[tier];
+			sizes->rows[tier] += w->list.totals.rows_of_tier[tier];
+			sizes->bytes[tier] += w->list.totals.bytes_of_tier[tier];
+		}
+		MemoryContextDelete(cxt);
+	}
+}
+
+Datum
+bifang_table_size(PG_FUNCTION_ARGS)
+{
+	Sizes sizes = {.relid = PG_GETARG_OID(0)};
+	BifangShow r;
+
+	bifang_inspect(sizes.relid, measure, &sizes);
+	r = bifang_show_begin(fcinfo);
+	for (int tier = 0; tier < BF_SCAN_LAKE_TIERS; tier++)
+	{
+		bifang_show_text(&r, bf_scan_lake_tiers[tier].name);
+		bifang_show_count(&r, sizes.files[tier]);
+		bifang_show_count(&r, sizes.rows[tier]);
+		bifang_show_count(&r, sizes.bytes[tier]);
+		bifang_show_end_row(&r);
+	}
+	return (Datum) 0;
+}
+
+/* ---- what the table keeps besides its rows ---- */
+
+/* Snapshots say what they have removed. The oldest one's files are garbage already. */
+static int64
+history_bytes(const BifangLakeTable *row)
+{
+	const BfIceMetadata *m =
+		bifang_lake_table(CurrentMemoryContext, bifang_store_of_row(row), row->metadata_location)
+			->metadata;
+	const BfIceSnapshot *s = bf_ice_ref(m, BF_ICE_BRANCH_MAIN);
+	int64 bytes = 0;
+
+	for (int32 i = 0; s != NULL && i < m->snapshots.n; i++)
+	{
+		const char *removed = bf_ice_summary(s, "removed-files-size");
+
+		s = bf_ice_snapshot(m, s->parent_id);
+		if (s != NULL && removed != NULL)
+			bytes += Min(Max(strtoi64(removed, NULL, 10), 0), PG_INT64_MAX - bytes);
+	}
+	return bytes;
+}
+
+static int64
+offloaded_bytes(const BifangLakeTable *row)
+{
+	int64 bytes = 0;
+	ListCell *lc;
+
+	foreach (lc, bifang_catalog_ledgers(row->id, GetActiveSnapshot()))
+		if (((const BifangLedger *) lfirst(lc))->state == BIFANG_LEDGER_OFFLOADED)
+			bytes += bifang_backlog_ledger_bytes(lfirst(lc));
+	return bytes;
+}
+
+static int64
+garbage_bytes(const BifangLakeTable *row)
+{
+	return bifang_garbage_bytes(row->id, GetActiveSnapshot());
+}
+
+static const struct
+{
+	const char *name;
+	int64 (*bytes)(const BifangLakeTable *row);
+} kept[] = {{"history", history_bytes}, {"offloaded", offloaded_bytes}, {"garbage", garbage_bytes}};
+
+/* ---- the view bifang.tables ---- */
+
+typedef struct Part
+{
+	Oid relid;
+	const char *name;
+	int64 bytes; /* -1: not known */
+} Part;
+
+static void
+measure_kept(Part *p, int64 (*bytes)(const BifangLakeTable *row))
+{
+	const BifangOptions *o = linitial(bifang_show_lake_tables(p->relid));
+	BifangLakeTable row;
+
+	if (o->relid == p->relid && o->ns != NULL && o->table != NULL && !o->remote_catalog &&
+		bifang_catalog_lookup(o, GetActiveSnapshot(), &row))
+		p->bytes = bytes(&row);
+}
+
+static void
+measure_part(void *arg)
+{
+	Part *p = arg;
+	Sizes sizes = {.relid = p->relid};
+
+	for (int i = 0; i < (int) lengthof(kept); i++)
+		if (strcmp(kept[i].name, p->name) == 0)
+			measure_kept(p, kept[i].bytes);
+	for (int tier = 0; tier < BF_SCAN_LAKE_TIERS; tier++)
+		if (strcmp(bf_scan_lake_tiers[tier].name, p->name) == 0)
+		{
+			measure(&sizes);
+			p->bytes = sizes.bytes[tier];
+		}
+}
+
+static void
+inspect_part(void *arg)
+{
+	bifang_inspect(((const Part *) arg)->relid, measure_part, arg);
+}
+
+/* The view must also list tables that cannot be read. */
+Datum
+bifang_tier_bytes(PG_FUNCTION_ARGS)
+{
+	Part p = {PG_GETARG_OID(0), text_to_cstring(PG_GETARG_TEXT_PP(1)), -1};
+	const Oid serverid = get_rel_relkind(p.relid) == RELKIND_FOREIGN_TABLE
+							 ? GetForeignTable(p.relid)->serverid
+							 : InvalidOid;
+
+	if (bifang_attempt_briefly(serverid, inspect_part, &p) != NULL || p.bytes < 0)
+		PG_RETURN_NULL();
+	PG_RETURN_INT64(p.bytes);
+}

@@ -1,0 +1,142 @@
+/*
+ * pg/admin/inspect/visible.c: see visible.h.
+ */
+#include "pg/admin/inspect/visible.h"
+
+#include "access/relation.h"
+#include "catalog/pg_authid.h"
+#include "miscadmin.h"
+#include "utils/acl.h"
+#include "utils/builtins.h"
+#include "utils/lsyscache.h"
+
+#include "iceberg/table/table.h"
+#include "pg/server/encoding.h"
+#include "pg/server/roles.h"
+
+static bool for_monitor = false;
+
+const char *
+bifang_visible_path(const char *path)
+{
+	const char *slash = path == NULL ? NULL : strrchr(path, '/');
+
+	if (slash == NULL || bf_is_logical_path(path) ||
+		(!for_monitor && is_member_of_role(GetUserId(), ROLE_PG_READ_SERVER_FILES)))
+		return path;
+	return slash + 1;
+}
+
+bool
+bifang_sees_all_columns(const BifangOptions *o)
+{
+	if (for_monitor)
+		return false;
+	/* Binding a table to a location takes another privilege. */
+	if (o->location != NULL)
+		return is_member_of_role(GetUserId(), ROLE_PG_READ_SERVER_FILES);
+	return DatumGetBool(DirectFunctionCall2(has_server_privilege_id, ObjectIdGetDatum(o->serverid),
+											CStringGetTextDatum("USAGE")));
+}
+
+/* A composite type may leave out members of a struct, so only whole columns count. */
+bool
+bifang_sees_field(const BifangOptions *o, const BfSchema *schema, int32 id)
+{
+	int32 field = bf_schema_find_id(schema, id);
+	bool found = bifang_sees_all_columns(o);
+	Relation rel = relation_open(o->relid, AccessShareLock);
+
+	for (int i = 0; !found && !for_monitor && field >= 0 && i < RelationGetNumberOfAttributes(rel);
+		 i++)
+	{
+		Form_pg_attribute att = TupleDescAttr(RelationGetDescr(rel), i);
+		BifangColumnOptions column;
+
+		if (att->attisdropped)
+			continue;
+		bifang_column_options_get(o->relid, att->attnum, &column);
+		if (column.meta == BF_FACT_NONE)
+			found = column.field_id > 0
+						? column.field_id == id
+						: strcmp(bifang_to_utf8(bifang_column_name(&column, NameStr(att->attname))),
+								 schema->fields[field].name) == 0;
+	}
+	relation_close(rel, AccessShareLock);
+	return found;
+}
+
+static bool
+only_monitors(Oid relid)
+{
+	return get_rel_relkind(relid) == RELKIND_FOREIGN_TABLE &&
+		   pg_class_aclcheck(relid, GetUserId(), ACL_SELECT) != ACLCHECK_OK &&
+		   has_privs_of_role(GetUserId(), ROLE_PG_READ_ALL_STATS);
+}
+
+static void
+raise_without_text(Oid relid, MemoryContext cxt)
+{
+	const int sqlstate = geterrcode();
+
+	if (sqlstate == ERRCODE_QUERY_CANCELED)
+		PG_RE_THROW();
+	MemoryContextSwitchTo(cxt);
+	FlushErrorState();
+	ereport(ERROR, (errcode(sqlstate), errmsg("could not examine foreign table with OID %u", relid),
+					errhint("A role with SELECT on the table gets the reason.")));
+}
+
+void
+bifang_inspect(Oid relid, void (*work)(void *arg), void *arg)
+{
+	MemoryContext cxt = CurrentMemoryContext;
+	BifangIdentitySwitch before;
+
+	if (!only_monitors(relid))
+	{
+		work(arg);
+		return;
+	}
+	before = bifang_become_owner(relid);
+	for_monitor = true;
+	PG_TRY();
+	{
+		work(arg);
+	}
+	PG_CATCH();
+	{
+		for_monitor = false;
+		raise_without_text(relid, cxt);
+	}
+	PG_END_TRY();
+	for_monitor = false;
+	bifang_become_again(before);
+}
+
+bool
+bifang_inspects_for_monitor(void)
+{
+	return for_monitor;
+}
+
+typedef struct Showing
+{
+	FunctionCallInfo fcinfo;
+	void (*show)(BifangShow *r, const BifangOptions *o);
+} Showing;
+
+static void
+show_each(void *arg)
+{
+	const Showing *s = arg;
+
+	(void) bifang_show_each(s->fcinfo, s->show);
+}
+
+Datum
+bifang_inspect_each(FunctionCallInfo fcinfo, void (*show)(BifangShow *r, const BifangOptions *o))
+{
+	bifang_inspect(PG_GETARG_OID(0), show_each, &(Showing){fcinfo, show});
+	return (Datum) 0;
+}

@@ -1,0 +1,126 @@
+/*
+ * pg/admin/recovery/dumpers.c: see dumpers.h.
+ */
+#include "pg/admin/recovery/dumpers.h"
+
+#include "access/xact.h"
+#include "commands/extension.h"
+#include "lib/stringinfo.h"
+#include "miscadmin.h"
+#include "utils/acl.h"
+#include "utils/builtins.h"
+
+#include "pg/admin/recovery/releases.h"
+#include "pg/admin/recovery/statements.h"
+
+#define DUMPED                                                                     \
+	"pg_class c JOIN pg_extension e ON c.oid = ANY (e.extconfig) AND e.extname = " \
+	"'bifang_fdw'"
+
+enum
+{
+	DUMPED_OID = 1,
+	DUMPED_NAME,
+	DUMPED_XMIN /* of its membership in the extension */
+};
+
+/* What a role may not read. */
+typedef struct Lack
+{
+	StringInfoData names;
+	int first_release; /* of those relations */
+	int last_readable; /* the latest release of the others */
+	bool all_new;	   /* the running update has created them all */
+} Lack;
+
+static Lack
+lack_of(Oid role, const SPITupleTable *dumped, bool updating)
+{
+	Lack lack = {.first_release = BIFANG_RELEASE_CURRENT, .all_new = updating};
+
+	initStringInfo(&lack.names);
+	for (uint64 i = 0; i < dumped->numvals; i++)
+	{
+		const char *name = bifang_statement_text(dumped, i, DUMPED_NAME);
+		const int release = (int) bifang_release_of_dumped(name);
+
+		if (pg_class_aclcheck(bifang_statement_number(dumped, i, DUMPED_OID), role, ACL_SELECT) ==
+			ACLCHECK_OK)
+		{
+			lack.last_readable = Max(lack.last_readable, release);
+			continue;
+		}
+		appendStringInfo(&lack.names, "%s%s", lack.names.len > 0 ? ", " : "",
+						 quote_qualified_identifier("bifang", name));
+		lack.first_release = Min(lack.first_release, release);
+		lack.all_new &=
+			TransactionIdIsCurrentTransactionId(bifang_statement_number(dumped, i, DUMPED_XMIN));
+	}
+	return lack;
+}
+
+/* What an extension's script grants counts as the extension's own, and pg_dump would leave it out.
+ */
+static void
+grant_as_user(const char *statement)
+{
+	const bool in_script = creating_extension;
+
+	creating_extension = false;
+	PG_TRY();
+	{
+		(void) bifang_statement(statement, 0, NULL);
+	}
+	PG_FINALLY();
+	{
+		creating_extension = in_script;
+	}
+	PG_END_TRY();
+}
+
+static void
+extend(Oid role, const SPITupleTable *dumped, bool updating)
+{
+	const Lack lack = lack_of(role, dumped, updating);
+	const char *name;
+	const char *grant;
+
+	if (lack.names.len == 0 || lack.first_release == BIFANG_RELEASE_0_1)
+		return;
+	name = role == ACL_ID_PUBLIC ? "PUBLIC" : quote_identifier(GetUserNameFromId(role, false));
+	grant = psprintf("GRANT SELECT ON %s TO %s", lack.names.data, name);
+	if (lack.all_new || lack.last_readable < lack.first_release)
+	{
+		grant_as_user(grant);
+		if (updating)
+			ereport(INFO, (errmsg("role %s may read the new tables that pg_dump needs", name),
+						   errdetail("They are %s.", lack.names.data)));
+	}
+	else if (updating)
+		ereport(WARNING,
+				(errmsg("role %s cannot dump the tables of extension \"bifang_fdw\"", name),
+				 errhint("If it makes backups, run %s.", grant)));
+}
+
+/* Roles with grants of their own come first, so that their members inherit the new ones. */
+void
+bifang_dumpers_extend(bool updating)
+{
+	const int level = bifang_statements_begin();
+	const SPITupleTable *dumped = bifang_statement(
+		"SELECT c.oid, c.relname, (SELECT d.xmin FROM pg_depend d WHERE d.classid = c.tableoid "
+		"  AND d.objid = c.oid AND d.deptype = 'e') FROM " DUMPED " ORDER BY c.relname",
+		0, NULL);
+	const SPITupleTable *roles = bifang_statement(
+		"SELECT r.oid FROM pg_roles r ORDER BY r.oid NOT IN (SELECT a.grantee FROM " DUMPED
+		", aclexplode(c.relacl) a), r.oid",
+		0, NULL);
+
+	extend(ACL_ID_PUBLIC, dumped, updating);
+	for (uint64 i = 0; i < roles->numvals; i++)
+	{
+		CHECK_FOR_INTERRUPTS();
+		extend(bifang_statement_number(roles, i, 1), dumped, updating);
+	}
+	bifang_statements_end(level);
+}

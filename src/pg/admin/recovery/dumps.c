@@ -1,0 +1,259 @@
+/*
+ * pg/admin/recovery/dumps.c: see dumps.h; the triggers that follow a restore.
+ */
+#include "pg/admin/recovery/dumps.h"
+
+#include "access/table.h"
+#include "access/xact.h"
+#include "commands/event_trigger.h"
+#include "commands/trigger.h"
+#include "executor/executor.h"
+#include "foreign/foreign.h"
+#include "miscadmin.h"
+#include "storage/lmgr.h"
+#include "tcop/pquery.h"
+#include "utils/fmgroids.h"
+#include "utils/fmgrprotos.h"
+#include "utils/rel.h"
+
+#include "pg/catalog/option/option_table.h"
+#include "pg/catalog/rows/rows.h"
+#include "pg/ddl/bind.h"
+#include "pg/ddl/columns/alter.h"
+#include "pg/admin/recovery/dumpers.h"
+#include "pg/admin/recovery/old_rows.h"
+#include "pg/admin/recovery/releases.h"
+#include "pg/admin/recovery/statements.h"
+#include "pg/server/attempt.h"
+#include "pg/server/settings.h"
+
+PG_FUNCTION_INFO_V1(bifang_on_restore);
+PG_FUNCTION_INFO_V1(bifang_on_restore_command);
+
+static ExecutorStart_hook_type next_start;
+static bool has_created_tables; /* this session, from a dump */
+
+/* Whichever part of a parallel restore comes last sees what the others did. */
+static void
+take_turn(void)
+{
+	LockRelationOid(bifang_rows_relid("work"), ShareUpdateExclusiveLock);
+}
+
+static void
+change_rules(Oid relid, int assumed, int release)
+{
+	for (int last = assumed; assumed != BIFANG_RELEASE_UNKNOWN && last < release; last++)
+		bifang_release_drop_rules(relid, last);
+	for (int last = release; last < BIFANG_RELEASE_CURRENT; last++)
+		(void) bifang_release_keep_rules(relid, last);
+}
+
+/* The dump is of that release or a later one; only the first release is known exactly. */
+static void
+assume_release(int release)
+{
+	const char *const argument = psprintf("%d", release);
+	const SPITupleTable *tables;
+	int level;
+
+	if (!bifang_rows_exist("restored_table"))
+		return;
+	take_turn();
+	level = bifang_statements_begin();
+	tables =
+		bifang_statement("UPDATE bifang.restored_table r SET release = $1::integer "
+						 "FROM bifang.restored_table old "
+						 "WHERE old.foreign_table = r.foreign_table AND r.release < $1::integer "
+						 "  AND (r.release, $1::integer) <> (1, 2) "
+						 "RETURNING r.foreign_table, old.release",
+						 1, &argument);
+	for (uint64 i = 0; i < tables->numvals; i++)
+	{
+		const Oid relid = bifang_statement_number(tables, i, 1);
+
+		CHECK_FOR_INTERRUPTS();
+		if (bifang_table_is_ours(relid))
+			change_rules(relid, (int) bifang_statement_number(tables, i, 2), release);
+	}
+	if (release >= BIFANG_RELEASE_CURRENT)
+		(void) bifang_statement("DELETE FROM bifang.restored_table", 0, NULL);
+	bifang_statements_end(level);
+}
+
+/* Rows ----------------------------------------------------------------------------------------- */
+
+static void
+ask_for_last_table_id(void *arg)
+{
+	(void) DirectFunctionCall1(currval_oid,
+							   ObjectIdGetDatum(bifang_rows_find("iceberg_tables_table_id_seq")));
+}
+
+/* Later releases dump the numbers of tables, so restoring them draws none from the sequence. */
+static void
+follow_lake_tables(void)
+{
+	take_turn();
+	if (bifang_attempt(ask_for_last_table_id, NULL) == NULL)
+	{
+		bifang_old_rows_give_owners();
+		assume_release(BIFANG_RELEASE_0_1);
+	}
+	else if (ActivePortal != NULL && ActivePortal->commandTag == CMDTAG_COPY)
+		assume_release(BIFANG_RELEASE_0_2);
+	bifang_old_rows_link(BIFANG_OLD_ROWS_RESTORE);
+}
+
+static void
+follow_version(const char *version)
+{
+	const int release = bifang_release_of_version(version);
+
+	if (release > BIFANG_RELEASE_CURRENT)
+		ereport(WARNING,
+				(errmsg("the dump is of version %s of extension \"bifang_fdw\", which is newer "
+						"than this one",
+						version),
+				 errhint("Install that release or a later one, and restore the dump again.")));
+	assume_release(release);
+}
+
+/* Fires before each row of bifang.release, which it leaves out, and after other statements. */
+Datum
+bifang_on_restore(PG_FUNCTION_ARGS)
+{
+	const TriggerData *trigger = (const TriggerData *) fcinfo->context;
+	const char *table;
+
+	if (!CALLED_AS_TRIGGER(fcinfo))
+		ereport(ERROR, (errcode(ERRCODE_E_R_I_E_TRIGGER_PROTOCOL_VIOLATED),
+						errmsg("bifang.on_restore() must be called as trigger")));
+	table = RelationGetRelationName(trigger->tg_relation);
+	if (!superuser() || IsBinaryUpgrade)
+		return PointerGetDatum(NULL);
+	if (strcmp(table, "ledger") == 0 || strcmp(table, "job") == 0)
+	{
+		take_turn();
+		bifang_old_rows_link(BIFANG_OLD_ROWS_RESTORE);
+	}
+	else if (!bifang_session_restores_dump())
+		return PointerGetDatum(NULL);
+	else if (RelationGetRelid(trigger->tg_relation) == bifang_rows_relid("iceberg_tables"))
+		follow_lake_tables();
+	else if (TRIGGER_FIRED_FOR_ROW(trigger->tg_event))
+	{
+		const char *version =
+			SPI_getvalue(trigger->tg_trigtuple, RelationGetDescr(trigger->tg_relation), 1);
+
+		follow_version(version != NULL ? version : "");
+	}
+	else
+		assume_release(bifang_release_of_dumped(table));
+	return PointerGetDatum(NULL);
+}
+
+/* Sequences ------------------------------------------------------------------------------------ */
+
+/* The sequence that a statement such as pg_dump's sets, or InvalidOid. */
+static Oid
+sequence_set_by(const Plan *plan)
+{
+	const FuncExpr *call;
+
+	if (!IsA(plan, Result) || list_length(plan->targetlist) != 1)
+		return InvalidOid;
+	call = (const FuncExpr *) linitial_node(TargetEntry, plan->targetlist)->expr;
+	if (!IsA(call, FuncExpr) || call->funcid != F_SETVAL_REGCLASS_INT8_BOOL ||
+		!IsA(linitial(call->args), Const))
+		return InvalidOid;
+	return DatumGetObjectId(linitial_node(Const, call->args)->constvalue);
+}
+
+static void
+start_executor(QueryDesc *query, int flags)
+{
+	const Oid sequence =
+		has_created_tables ? sequence_set_by(query->plannedstmt->planTree) : InvalidOid;
+
+	if (OidIsValid(sequence) && superuser() && bifang_session_restores_dump())
+	{
+		if (sequence == bifang_rows_find("catalog_intent_id_seq"))
+			assume_release(BIFANG_RELEASE_0_3);
+		else if (sequence == bifang_rows_find("job_id_seq"))
+			assume_release(BIFANG_RELEASE_0_2);
+	}
+	(next_start != NULL ? next_start : standard_ExecutorStart)(query, flags);
+}
+
+/* Commands ------------------------------------------------------------------------------------- */
+
+/* The table's owner may be the one who creates it, so this needs no privilege. */
+static void
+note_table(Oid relid)
+{
+	Datum values[] = {ObjectIdGetDatum(relid), Int32GetDatum(BIFANG_RELEASE_UNKNOWN)};
+	bool nulls[lengthof(values)] = {false};
+	BifangOptions o = {0};
+	Relation rel;
+
+	/* An option that the dump itself has must not be taken for an assumption. Both came with 0.4.
+	 */
+	bifang_option_take(GetForeignTable(relid)->options, BIFANG_ON_TABLE, &o);
+	if (o.compatibility != BIFANG_RULES_CURRENT || o.direct_load != BIFANG_DIRECT_AUTO)
+		return;
+	rel = bifang_rows_open("restored_table", RowExclusiveLock);
+	bifang_rows_insert(rel, values, nulls);
+	table_close(rel, NoLock);
+	has_created_tables = true;
+}
+
+/* A dump of a whole database creates its servers before its tables. */
+static void
+forget_earlier_restores(void)
+{
+	const int level = bifang_statements_begin();
+
+	(void) bifang_statement("DELETE FROM bifang.restored_table", 0, NULL);
+	bifang_statements_end(level);
+}
+
+static bool
+grants_in_our_schema(const GrantStmt *grant)
+{
+	return grant->is_grant && grant->targtype == ACL_TARGET_OBJECT &&
+		   IsA(linitial(grant->objects), RangeVar) &&
+		   linitial_node(RangeVar, grant->objects)->schemaname != NULL &&
+		   strcmp(linitial_node(RangeVar, grant->objects)->schemaname, "bifang") == 0;
+}
+
+Datum
+bifang_on_restore_command(PG_FUNCTION_ARGS)
+{
+	const Node *command;
+	ListCell *lc;
+
+	bifang_check_event(fcinfo, "bifang.on_restore_command()");
+	command = ((const EventTriggerData *) fcinfo->context)->parsetree;
+	if (IsBinaryUpgrade || !bifang_session_restores_dump())
+		PG_RETURN_NULL();
+	if (IsA(command, CreateForeignTableStmt))
+		foreach (lc, bifang_tables_of_event(CMDTAG_CREATE_FOREIGN_TABLE))
+			note_table(lfirst_oid(lc));
+	else if (IsA(command, CreateForeignServerStmt) && superuser())
+		forget_earlier_restores();
+	else if (IsA(command, GrantStmt) && superuser() &&
+			 grants_in_our_schema((const GrantStmt *) command))
+	{
+		take_turn();
+		bifang_dumpers_extend(false);
+	}
+	PG_RETURN_NULL();
+}
+
+void
+bifang_dumps_init(void)
+{
+	next_start = ExecutorStart_hook;
+	ExecutorStart_hook = start_executor;
+}

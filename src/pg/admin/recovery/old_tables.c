@@ -1,0 +1,280 @@
+/*
+ * pg/admin/recovery/old_tables.c: see old_tables.h.
+ */
+#include "pg/admin/recovery/old_tables.h"
+
+#include "access/transam.h"
+#include "access/xact.h"
+#include "catalog/namespace.h"
+#include "foreign/foreign.h"
+#include "miscadmin.h"
+#include "utils/builtins.h"
+#include "utils/lsyscache.h"
+#include "utils/memutils.h"
+#include "utils/snapmgr.h"
+
+#include "iceberg/commit/commit.h"
+#include "pg/catalog/option/option_table.h"
+#include "pg/ddl/names.h"
+#include "pg/maintain/amend.h"
+#include "pg/maintain/publish.h"
+#include "pg/admin/recovery/releases.h"
+#include "pg/admin/recovery/statements.h"
+#include "pg/server/attempt.h"
+#include "pg/server/error.h"
+#include "pg/write/choices.h"
+
+static const char *
+name_of(Oid relid)
+{
+	const BifangName name = bifang_name_of_relation(relid);
+
+	return quote_qualified_identifier(name.ns, name.name);
+}
+
+static List *
+tables_up_to(BifangRelease release)
+{
+	List *tables = NIL;
+	ListCell *lc;
+
+	foreach (lc, bifang_foreign_tables(InvalidOid))
+		if (bifang_table_is_ours(lfirst_oid(lc)) &&
+			bifang_release_of_table(lfirst_oid(lc)) <= release)
+			tables = lappend_oid(tables, lfirst_oid(lc));
+	return tables;
+}
+
+void
+bifang_old_tables_of_first(void)
+{
+	ListCell *lc;
+
+	foreach (lc, tables_up_to(BIFANG_RELEASE_0_1))
+		(void) bifang_release_keep_rules(lfirst_oid(lc), BIFANG_RELEASE_0_1);
+}
+
+/* Rules ---------------------------------------------------------------------------------------- */
+
+/* Were the table's options changed after that transaction? pg_upgrade writes all
+ * rows again, so the time of the table's own creation does not count. */
+static bool
+was_altered_after(Oid relid, TransactionId since)
+{
+	const SPITupleTable *rows = bifang_statement(
+		"SELECT f.xmin, d.xmin FROM pg_foreign_table f JOIN pg_depend d ON d.objid = f.ftrelid "
+		"  AND d.classid = 'pg_class'::regclass AND d.refclassid = 'pg_foreign_server'::regclass "
+		"WHERE f.ftrelid = $1::oid",
+		1, (const char *[]){psprintf("%u", relid)});
+	const TransactionId altered = bifang_statement_number(rows, 0, 1);
+
+	return altered != bifang_statement_number(rows, 0, 2) && TransactionIdFollows(altered, since) &&
+		   !TransactionIdIsCurrentTransactionId(altered);
+}
+
+static const char *
+option_of(Oid relid, const char *name)
+{
+	ListCell *lc;
+
+	foreach (lc, GetForeignTable(relid)->options)
+		if (strcmp(lfirst_node(DefElem, lc)->defname, name) == 0)
+			return strVal(lfirst_node(DefElem, lc)->arg);
+	return NULL;
+}
+
+/* Release 0.3 read these tables by its own rules. Whoever changed their options there meant those.
+ */
+static void
+keep_rules(Oid relid)
+{
+	const TransactionId third = bifang_release_began_in(BIFANG_RELEASE_0_3);
+	const bool read_differently =
+		!TransactionIdIsCurrentTransactionId(third) && option_of(relid, "table") == NULL;
+	BifangOptions o;
+
+	if (read_differently && was_altered_after(relid, third))
+		return;
+	if (!bifang_release_keep_rules(relid, BIFANG_RELEASE_0_2) || !read_differently)
+		return;
+	bifang_server_options_get(GetForeignTable(relid)->serverid, &o);
+	bifang_option_take(GetForeignTable(relid)->options, BIFANG_ON_TABLE, &o);
+	if (o.value != BF_VALUES_BYTES || (o.format->parquet && !o.format->lake))
+		ereport(
+			WARNING,
+			(errmsg("foreign table %s is read by the rules of release 0.2 again", name_of(relid)),
+			 errdetail("Release 0.3 selected other files and record members for it."),
+			 errhint("To keep the rules of 0.3, run ALTER FOREIGN TABLE %s OPTIONS (DROP "
+					 "compatibility).",
+					 name_of(relid))));
+}
+
+/* Names ---------------------------------------------------------------------------------------- */
+
+static bool
+has_old_table(const BifangLakeTable *row)
+{
+	ListCell *lc;
+
+	foreach (lc, bifang_bound_tables(row))
+		if (bifang_release_of_table(lfirst_oid(lc)) <= BIFANG_RELEASE_0_2)
+			return true;
+	return false;
+}
+
+/* The update to 0.3 took the SQL name from each lake table that might have been renamed, for good.
+ */
+static void
+give_names_back(void)
+{
+	const TransactionId third = bifang_release_began_in(BIFANG_RELEASE_0_3);
+	const SPITupleTable *rows = bifang_statement(
+		"SELECT t.table_id, t.catalog_name, t.table_namespace, t.table_name, a.xmin "
+		"FROM bifang.table_alias a JOIN bifang.iceberg_tables t USING (table_id) "
+		"WHERE a.name IS NULL ORDER BY 1",
+		0, NULL);
+
+	for (uint64 i = 0; i < rows->numvals; i++)
+	{
+		const BifangLakeTable row = {.id = pg_strtoint64(bifang_statement_text(rows, i, 1)),
+									 .catalog = bifang_statement_text(rows, i, 2),
+									 .ns = bifang_statement_text(rows, i, 3),
+									 .name = bifang_statement_text(rows, i, 4)};
+		BifangLakeTable other;
+
+		CHECK_FOR_INTERRUPTS();
+		if (bifang_statement_number(rows, i, 5) != third && !has_old_table(&row))
+			continue;
+		if (!bifang_name_find(row.catalog, (BifangName){row.ns, row.name}, &other))
+			bifang_alias_delete(row.id);
+		else if (bifang_bound_tables(&row) == NIL)
+			ereport(WARNING,
+					(errmsg("lake table %s.%s has no foreign table", row.ns, row.name),
+					 errdetail("Release 0.3 gave its name to the new lake table %s.%s.", other.ns,
+							   other.name),
+					 errhint("A foreign table with the option \"table\" reads its rows.")));
+	}
+}
+
+/* CREATE appended the options "namespace" and "table" that were left out, in this order. */
+static bool
+was_given_its_table(Oid relid)
+{
+	bool has_table = false;
+	ListCell *lc;
+
+	foreach (lc, GetForeignTable(relid)->options)
+	{
+		if (strcmp(lfirst_node(DefElem, lc)->defname, "namespace") == 0)
+			break;
+		has_table |= strcmp(lfirst_node(DefElem, lc)->defname, "table") == 0;
+	}
+	return has_table;
+}
+
+static void
+tell_of_name(Oid relid, const BifangLakeTable *row)
+{
+	/* Without such a schema, only the option "namespace" leads to the lake table. */
+	if (bifang_name_withheld_by(row, !OidIsValid(get_namespace_oid(row->ns, true))) != relid)
+		return;
+	if (was_given_its_table(relid) && strcmp(get_rel_name(relid), row->name) != 0)
+		bifang_name_confirm(row);
+	else
+		ereport(
+			WARNING,
+			(errmsg("a new foreign table %s will not share the rows of foreign table %s",
+					quote_qualified_identifier(row->ns, row->name), name_of(relid)),
+			 errdetail("That table may have been renamed or moved. While it exists, its old name "
+					   "gets a new lake table."),
+			 errhint("To share them, give the new table the option \"table\".")));
+}
+
+/* Writes --------------------------------------------------------------------------------------- */
+
+static const char *
+write_second_version(void *arg, BfArena *a, const BifangTable *t)
+{
+	const char *path;
+	BfError err = {0};
+
+	BIFANG_CHECK(bf_ice_set_property(a, t->ice, "format-version", "2", &path, &err), &err);
+	return path;
+}
+
+static void
+tell_of_writes(void *arg)
+{
+	const Oid relid = *(const Oid *) arg;
+	BifangTable t;
+	ListCell *lc;
+
+	bifang_table_open(relid, GetActiveSnapshot(), CurrentMemoryContext, &t);
+	if (t.ice->metadata->format_version == 1 && bifang_publish_is_due(t.row.id))
+	{
+		bifang_amend_all(relid, "ALTER EXTENSION",
+						 &(BifangAmendment){.write = write_second_version});
+		ereport(WARNING,
+				(errmsg("foreign table %s now has Iceberg format version 2", name_of(relid)),
+				 errdetail("Its pending deletes need that version. Release 0.2 would have "
+						   "set it with the next commit.")));
+		return;
+	}
+	foreach (lc, bifang_choices_refused(&t))
+		ereport(WARNING,
+				(errmsg("foreign table %s refuses %s", name_of(relid), (char *) lfirst(lc)),
+				 errhint("Change the property with bifang.set_property().")));
+}
+
+static void
+look_at_lake_table(Oid relid)
+{
+	const ErrorData *error;
+	BifangLakeTable row;
+	BifangOptions o;
+
+	if (!bifang_find_bound(relid, &o, &row) || !bifang_table_is_managed(&o))
+		return;
+	tell_of_name(relid, &row);
+	error = bifang_attempt(tell_of_writes, &relid);
+	if (error != NULL)
+		ereport(WARNING, (errmsg("could not check whether foreign table %s still takes writes",
+								 name_of(relid)),
+						  errdetail("%s", error->message),
+						  errhint("Run bifang.check() when the table can be read.")));
+}
+
+void
+bifang_old_tables_of_second(void)
+{
+	const int level = bifang_statements_begin();
+	List *tables = tables_up_to(BIFANG_RELEASE_0_2);
+	MemoryContext cxt =
+		AllocSetContextCreate(CurrentMemoryContext, "bifang old table", ALLOCSET_DEFAULT_SIZES);
+	ListCell *lc;
+
+	foreach (lc, tables)
+		keep_rules(lfirst_oid(lc));
+	give_names_back();
+	foreach (lc, tables)
+	{
+		MemoryContext old = MemoryContextSwitchTo(cxt);
+
+		CHECK_FOR_INTERRUPTS();
+		PushActiveSnapshot(GetLatestSnapshot());
+		look_at_lake_table(lfirst_oid(lc));
+		PopActiveSnapshot();
+		MemoryContextSwitchTo(old);
+		MemoryContextReset(cxt);
+	}
+	bifang_statements_end(level);
+}
+
+void
+bifang_old_tables_of_third(void)
+{
+	ListCell *lc;
+
+	foreach (lc, tables_up_to(BIFANG_RELEASE_0_3))
+		(void) bifang_release_keep_rules(lfirst_oid(lc), BIFANG_RELEASE_0_3);
+}

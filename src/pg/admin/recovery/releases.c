@@ -1,0 +1,156 @@
+/*
+ * pg/admin/recovery/releases.c: see releases.h.
+ */
+#include "pg/admin/recovery/releases.h"
+
+#include "access/htup_details.h"
+#include "access/xact.h"
+#include "foreign/foreign.h"
+#include "utils/inval.h"
+#include "utils/lsyscache.h"
+#include "utils/syscache.h"
+
+#include "pg/catalog/option/option_table.h"
+#include "pg/catalog/rows/rows.h"
+#include "pg/admin/recovery/statements.h"
+#include "pg/write/table.h"
+
+#define DUMPED_MAX 8
+
+/* The current release has no list: whatever else is dumped came with it. */
+static const struct
+{
+	const char *first_table;
+	const char *dumped[DUMPED_MAX];
+} releases[BIFANG_RELEASE_CURRENT + 1] = {
+	[BIFANG_RELEASE_0_1] = {"iceberg_tables",
+							{"iceberg_tables", "iceberg_namespace_properties", "ledger", "append",
+							 "job", "ledger_id_seq", "job_id_seq"}},
+	[BIFANG_RELEASE_0_2] = {"identity",
+							{"iceberg_tables_table_id_seq", "catalog", "catalog_share", "tail",
+							 "tail_keys", "change", "change_id_seq", "deleted"}},
+	[BIFANG_RELEASE_0_3] = {"table_alias",
+							{"bad_record", "mirror", "primary_key", "table_alias", "dropped_table",
+							 "catalog_intent", "catalog_intent_id_seq"}},
+	[BIFANG_RELEASE_0_4] = {"release",
+							{"release", "row_mark", "schema_mirror", "schema_mirror_table"}},
+	[BIFANG_RELEASE_0_5] = {NULL, {NULL}}};
+
+static bool
+alters_lake_table(const BifangOptions *o)
+{
+	return bifang_table_is_managed(o) && o->alter_columns == BIFANG_ALTER_AS_MADE;
+}
+
+static bool
+has_current_rules(const BifangOptions *o)
+{
+	return o->compatibility == BIFANG_RULES_CURRENT;
+}
+
+static bool
+may_load_directly(const BifangOptions *o)
+{
+	return bifang_table_is_managed(o) && o->direct_load == BIFANG_DIRECT_AUTO;
+}
+
+static const struct
+{
+	BifangRelease last; /* that had the rule */
+	const char *option;
+	const char *value;
+	bool (*needs_it)(const BifangOptions *o);
+} rules[] = {{BIFANG_RELEASE_0_1, "alter_columns", "local", alters_lake_table},
+			 {BIFANG_RELEASE_0_2, "compatibility", "0.2", has_current_rules},
+			 {BIFANG_RELEASE_0_3, "direct_load", "false", may_load_directly}};
+
+/* Oids wrap around, so they are counted from the extension's oldest table. */
+BifangRelease
+bifang_release_of_table(Oid relid)
+{
+	const Oid first = bifang_rows_relid(releases[BIFANG_RELEASE_0_1].first_table);
+	BifangRelease release = BIFANG_RELEASE_0_1;
+
+	for (BifangRelease next = release + 1; next <= BIFANG_RELEASE_CURRENT; next++)
+	{
+		const char *name = releases[next].first_table;
+		const Oid table = name != NULL ? bifang_rows_find(name) : InvalidOid;
+
+		if (OidIsValid(table) && relid - first >= table - first)
+			release = next;
+	}
+	return release;
+}
+
+/* GRANT and VACUUM FULL write a table's row again, but not that of its row type. */
+TransactionId
+bifang_release_began_in(BifangRelease release)
+{
+	const Oid type = get_rel_type_id(bifang_rows_relid(releases[release].first_table));
+	HeapTuple tuple = SearchSysCache1(TYPEOID, ObjectIdGetDatum(type));
+	TransactionId xid;
+
+	if (!HeapTupleIsValid(tuple))
+		elog(ERROR, "cache lookup failed for type %u", type);
+	xid = HeapTupleHeaderGetRawXmin(tuple->t_data);
+	ReleaseSysCache(tuple);
+	return xid;
+}
+
+BifangRelease
+bifang_release_of_dumped(const char *name)
+{
+	for (BifangRelease r = BIFANG_RELEASE_0_1; r < BIFANG_RELEASE_CURRENT; r++)
+		for (int i = 0; i < DUMPED_MAX && releases[r].dumped[i] != NULL; i++)
+			if (strcmp(releases[r].dumped[i], name) == 0)
+				return r;
+	return BIFANG_RELEASE_CURRENT;
+}
+
+/* Stored options may be ones that the validator refuses, so ALTER FOREIGN TABLE would fail. */
+static bool
+change_options(Oid relid, int rule, const char *statement)
+{
+	const int level = bifang_statements_begin();
+	bool changed;
+
+	(void) bifang_statement(
+		statement, 3,
+		(const char *[]){psprintf("%u", relid), rules[rule].option, rules[rule].value});
+	changed = SPI_processed > 0;
+	bifang_statements_end(level);
+	CacheInvalidateRelcacheByRelid(relid);
+	CommandCounterIncrement();
+	return changed;
+}
+
+bool
+bifang_release_keep_rules(Oid relid, BifangRelease last)
+{
+	const ForeignTable *table = GetForeignTable(relid);
+	bool changed = false;
+	BifangOptions o;
+
+	/* Options that contradict each other are for the table's queries to report. */
+	bifang_server_options_get(table->serverid, &o);
+	bifang_option_take(table->options, BIFANG_ON_TABLE, &o);
+	for (int i = 0; i < (int) lengthof(rules); i++)
+		if (rules[i].last == last && rules[i].needs_it(&o))
+			changed |= change_options(
+				relid, i,
+				"UPDATE pg_foreign_table SET ftoptions = ftoptions || ($2 || '=' || $3) "
+				"WHERE ftrelid = $1::oid AND $2 NOT IN "
+				"(SELECT option_name FROM pg_options_to_table(ftoptions))");
+	return changed;
+}
+
+void
+bifang_release_drop_rules(Oid relid, BifangRelease last)
+{
+	for (int i = 0; i < (int) lengthof(rules); i++)
+		if (rules[i].last == last)
+			(void) change_options(relid, i,
+								  "UPDATE pg_foreign_table SET ftoptions = "
+								  "nullif(array_remove(ftoptions, $2 || '=' || $3), '{}') "
+								  "WHERE ftrelid = $1::oid");
+}

@@ -1,0 +1,86 @@
+/*
+ * pg/admin/recovery/update.c: the SQL functions that update scripts call.
+ *
+ * They are thin: pg/ddl/update_guard.h decides whether an update is safe, and the other headers
+ * mend what earlier releases stored. Released scripts never change, so these functions keep their
+ * names.
+ */
+#include "postgres.h"
+
+#include "fmgr.h"
+#include "utils/builtins.h"
+#include "utils/snapmgr.h"
+
+#include "pg/catalog/work/work.h"
+#include "pg/ddl/update_guard.h"
+#include "pg/admin/recovery/dumpers.h"
+#include "pg/admin/recovery/old_marks.h"
+#include "pg/admin/recovery/old_mirrors.h"
+#include "pg/admin/recovery/old_rows.h"
+#include "pg/admin/recovery/old_tables.h"
+#include "pg/admin/recovery/releases.h"
+#include "pg/server/changed.h"
+
+PG_FUNCTION_INFO_V1(bifang_check_update);
+PG_FUNCTION_INFO_V1(bifang_mend_update);
+PG_FUNCTION_INFO_V1(bifang_begin_update);
+PG_FUNCTION_INFO_V1(bifang_end_update);
+
+/* The update to 0.3 ---------------------------------------------------------------------------- */
+
+Datum
+bifang_check_update(PG_FUNCTION_ARGS)
+{
+	bifang_update_check(false);
+	PG_RETURN_VOID();
+}
+
+Datum
+bifang_mend_update(PG_FUNCTION_ARGS)
+{
+	bifang_old_rows_link(BIFANG_OLD_ROWS_UPDATE);
+	(void) bifang_old_marks_replace();
+	bifang_old_tables_of_first();
+	PG_RETURN_VOID();
+}
+
+/* Later updates, which pass the version that they lead to -------------------------------------- */
+
+Datum
+bifang_begin_update(PG_FUNCTION_ARGS)
+{
+	if (bifang_release_of_version(text_to_cstring(PG_GETARG_TEXT_PP(0))) > BIFANG_RELEASE_CURRENT)
+		ereport(ERROR, (errcode(ERRCODE_OBJECT_IN_USE),
+						errmsg("cannot update extension \"bifang_fdw\" in a session that has the "
+							   "old library"),
+						errhint("Restart the server, and update again.")));
+	bifang_update_check(false);
+	PG_RETURN_VOID();
+}
+
+/* Jobs may have failed between the restart and the update, for want of the new objects. */
+static void
+end_pauses(void)
+{
+	ListCell *lc;
+
+	foreach (lc, bifang_catalog_work(GetActiveSnapshot()))
+		if (((const BifangWork *) lfirst(lc))->failures > 0)
+			bifang_catalog_forget_run(lfirst(lc));
+	bifang_changed_note(BIFANG_CHANGED_LIST);
+}
+
+Datum
+bifang_end_update(PG_FUNCTION_ARGS)
+{
+	if (bifang_release_of_version(text_to_cstring(PG_GETARG_TEXT_PP(0))) == BIFANG_RELEASE_0_4)
+	{
+		bifang_old_tables_of_second();
+		bifang_old_tables_of_third();
+	}
+	if (bifang_release_of_version(text_to_cstring(PG_GETARG_TEXT_PP(0))) == BIFANG_RELEASE_0_5)
+		bifang_old_mirrors_update();
+	bifang_dumpers_extend(true);
+	end_pauses();
+	PG_RETURN_VOID();
+}
