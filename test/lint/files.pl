@@ -22,10 +22,10 @@ my @local = (
 # Code that also meets URIs and tells them apart, with its number of calls for local paths. A new call needs a look.
 my %mixed = (
 	'io/identity.c' => 2, 'log/offload/offload_write.c' => 1, 'pg/catalog/point.c' => 1, 'pg/catalog/tables/tables.c' => 1,
-	'pg/ddl/update_guard.c' => 2, 'pg/gc/commits.c' => 1, 'pg/gc/discard.c' => 5, 'pg/gc/orphans.c' => 1, 'pg/gc/places.c' => 1, 'pg/maintain/offload.c' => 1,
+	'pg/ddl/update/update_guard.c' => 2, 'pg/gc/commits.c' => 1, 'pg/gc/discard.c' => 5, 'pg/gc/orphans.c' => 1, 'pg/gc/places.c' => 1, 'pg/maintain/offload.c' => 1,
 	'pg/admin/recovery/adopt.c' => 1, 'pg/scan/read/pieces.c' => 1, 'pg/scan/source/walk.c' => 8,
 	'pg/server/error.c' => 1, 'pg/server/files.c' => 2, 'pg/server/storage/calls.c' => 1,
-	'pg/server/storage/listing.c' => 3, 'pg/write/export.c' => 3, 'pg/write/mark.c' => 3, 'pg/write/owner.c' => 1, 'pg/write/witness.c' => 9,
+	'pg/server/storage/listing.c' => 3, 'pg/ddl/export/export.c' => 3, 'pg/write/mark.c' => 3, 'pg/write/owner.c' => 1, 'pg/write/witness.c' => 9,
 );
 
 my $of_host = qr/\b(?:h|\w*host(?:\([^()]*\))?)(?:->|\.)(?:open|stat|list|mkdirs|rename|rename_new|unlink|rmdir|sync_dir)/;

@@ -5,7 +5,7 @@
  * all tables anyway, and VACUUM does no more than they would: it only does not wait. Heap tables
  * come first, and a lake table that fails is skipped with a WARNING.
  */
-#include "pg/utility/internal.h"
+#include "pg/ddl/utility/internal.h"
 
 #include "access/xact.h"
 #include "catalog/namespace.h"

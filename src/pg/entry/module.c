@@ -26,7 +26,7 @@
 #include "pg/ingest/mirror/run.h"
 #include "pg/server/threads.h"
 #include "pg/query/subquery/subquery.h"
-#include "pg/utility/utility.h"
+#include "pg/ddl/utility/utility.h"
 #include "pg/worker/worker.h"
 #include "pg/write/xact.h"
 #include "pg/query/vector/executor/rewrite.h"

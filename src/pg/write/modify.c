@@ -668,7 +668,7 @@ key_use_of(const ModifyTable *plan)
 		return BIFANG_KEY_UPDATE;
 	if (plan == NULL || plan->onConflictAction == ONCONFLICT_NONE)
 		return BIFANG_KEY_INSERT;
-	/* See pg/utility/conflict.c. */
+	/* See pg/ddl/utility/conflict.c. */
 	return plan->exclRelTlist != NIL ? BIFANG_KEY_APPLY : BIFANG_KEY_DO_NOTHING;
 }
 

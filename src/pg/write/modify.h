@@ -135,8 +135,8 @@ extern bool bifang_modify_is_running(int64 table_id);
 extern void bifang_modify_end_sub(SubTransactionId subid, SubTransactionId parent, bool abort);
 extern void bifang_modify_forget(void);
 
-/* Set by pg/ddl/restore.c and asked before each INSERT or COPY into a lake table. Returns a sink
- * that takes the rows instead, or NULL. */
+/* Set by pg/ddl/tables/restore.c and asked before each INSERT or COPY into a lake table. Returns a
+ * sink that takes the rows instead, or NULL. */
 extern BifangSink *(*bifang_modify_divert)(Relation rel, bool is_copy);
 
 #endif

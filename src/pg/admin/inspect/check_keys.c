@@ -4,7 +4,7 @@
 #include "pg/admin/inspect/check.h"
 
 #include "pg/catalog/key/declared.h"
-#include "pg/ddl/primary_key.h"
+#include "pg/ddl/tables/primary_key.h"
 #include "pg/dml/keys/verify.h"
 #include "pg/server/attempt.h"
 #include "pg/server/encoding.h"

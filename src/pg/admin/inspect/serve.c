@@ -23,7 +23,7 @@
 #include "pg/catalog/point.h"
 #include "pg/catalog/tables/walls.h"
 #include "pg/maintain/lake.h"
-#include "pg/ddl/servers.h"
+#include "pg/ddl/options/servers.h"
 #include "pg/scan/read/taken.h"
 #include "pg/scan/read/worklist.h"
 #include "pg/scan/follow/follow.h"

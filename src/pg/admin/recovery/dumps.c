@@ -18,8 +18,8 @@
 
 #include "pg/catalog/option/option_table.h"
 #include "pg/catalog/rows/rows.h"
-#include "pg/ddl/bind.h"
-#include "pg/ddl/columns/alter.h"
+#include "pg/ddl/tables/bind.h"
+#include "pg/ddl/options/alter.h"
 #include "pg/admin/recovery/dumpers.h"
 #include "pg/admin/recovery/old_rows.h"
 #include "pg/admin/recovery/releases.h"

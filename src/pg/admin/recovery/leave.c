@@ -31,7 +31,7 @@
 #include "pg/catalog/catalog.h"
 #include "pg/catalog/rows/rows.h"
 #include "pg/catalog/store/access.h"
-#include "pg/ddl/columns/alter.h"
+#include "pg/ddl/options/alter.h"
 #include "pg/gc/garbage.h"
 #include "pg/gc/guests.h"
 #include "pg/gc/places.h"

@@ -7,7 +7,7 @@
 
 #include "iceberg/table/table.h"
 #include "pg/catalog/tables/tables.h"
-#include "pg/ddl/update_guard.h"
+#include "pg/ddl/update/update_guard.h"
 #include "pg/admin/recovery/statements.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"

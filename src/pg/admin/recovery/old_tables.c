@@ -15,7 +15,7 @@
 
 #include "iceberg/commit/commit.h"
 #include "pg/catalog/option/option_table.h"
-#include "pg/ddl/names.h"
+#include "pg/ddl/tables/names.h"
 #include "pg/maintain/amend.h"
 #include "pg/maintain/publish.h"
 #include "pg/admin/recovery/releases.h"

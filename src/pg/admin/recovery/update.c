@@ -1,9 +1,9 @@
 /*
  * pg/admin/recovery/update.c: the SQL functions that update scripts call.
  *
- * They are thin: pg/ddl/update_guard.h decides whether an update is safe, and the other headers
- * mend what earlier releases stored. Released scripts never change, so these functions keep their
- * names.
+ * They are thin: pg/ddl/update/update_guard.h decides whether an update is safe, and the other
+ * headers mend what earlier releases stored. Released scripts never change, so these functions keep
+ * their names.
  */
 #include "postgres.h"
 
@@ -12,7 +12,7 @@
 #include "utils/snapmgr.h"
 
 #include "pg/catalog/work/work.h"
-#include "pg/ddl/update_guard.h"
+#include "pg/ddl/update/update_guard.h"
 #include "pg/admin/recovery/dumpers.h"
 #include "pg/admin/recovery/old_marks.h"
 #include "pg/admin/recovery/old_mirrors.h"

@@ -11,7 +11,7 @@
 #include "utils/lsyscache.h"
 
 #include "base/ascii.h"
-#include "pg/ddl/table_options.h"
+#include "pg/ddl/options/table_options.h"
 #include "pg/maintain/old_rows.h"
 #include "pg/maintain/partitions.h"
 #include "pg/server/settings.h"

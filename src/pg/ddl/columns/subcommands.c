@@ -8,8 +8,8 @@
 #include "nodes/parsenodes.h"
 #include "utils/builtins.h"
 
-#include "pg/ddl/names.h"
-#include "pg/ddl/probe.h"
+#include "pg/ddl/tables/names.h"
+#include "pg/ddl/tables/probe.h"
 #include "pg/server/settings.h"
 #include "pg/server/version.h"
 #include "pg/write/table.h"

@@ -38,10 +38,10 @@
 #include "utils/rel.h"
 #include "utils/snapmgr.h"
 
-#include "pg/ddl/copy.h"
+#include "pg/ddl/tables/copy.h"
 #include "pg/ddl/move/freeze.h"
 #include "pg/ddl/move/twin.h"
-#include "pg/ddl/probe.h"
+#include "pg/ddl/tables/probe.h"
 #include "pg/server/attempt.h"
 #include "pg/server/roles.h"
 #include "pg/server/version.h"

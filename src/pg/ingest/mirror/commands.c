@@ -27,7 +27,7 @@
 #include "pg/ingest/capture/registry.h"
 #include "pg/ingest/capture/singles.h"
 #include "pg/server/sql.h"
-#include "pg/ddl/columns/alter.h"
+#include "pg/ddl/options/alter.h"
 #include "pg/ingest/ingest.h"
 #include "pg/ingest/mirror/target.h"
 #include "pg/server/roles.h"

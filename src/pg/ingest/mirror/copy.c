@@ -18,7 +18,7 @@
 #include "pg/ingest/capture/registry.h"
 #include "pg/server/sql.h"
 #include "pg/catalog/option/options.h"
-#include "pg/ddl/table_options.h"
+#include "pg/ddl/options/table_options.h"
 #include "pg/maintain/partitions.h"
 #include "pg/ingest/mirror/bounds.h"
 #include "pg/ingest/mirror/kept.h"

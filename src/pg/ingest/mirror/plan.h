@@ -11,7 +11,7 @@
 #include "postgres.h"
 
 #include "pg/ingest/capture/set.h"
-#include "pg/ddl/redefine.h"
+#include "pg/ddl/tables/redefine.h"
 
 /* As the target of a column that was left out, and is to be mirrored now. */
 #define BIFANG_TARGET_ADMITTED (-1)

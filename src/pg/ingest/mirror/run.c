@@ -13,7 +13,7 @@
 
 #include "pg/server/sql.h"
 #include "pg/catalog/identity.h"
-#include "pg/ddl/names.h"
+#include "pg/ddl/tables/names.h"
 #include "pg/ingest/warnings.h"
 #include "pg/ingest/mirror/internal.h"
 #include "pg/server/attempt.h"

@@ -1,0 +1,297 @@
+/*
+ * pg/ddl/export/export.c: bifang.export_parquet(), the result of a query as one Parquet file.
+ *
+ * Columns have the types that a lake table would store. The file is written under a name that
+ * begins with a dot, so readers of the directory skip it, and is renamed when it is complete. As
+ * with COPY TO, a rollback afterwards does not remove it.
+ */
+#include "postgres.h"
+
+#include <sys/stat.h>
+
+#include "catalog/pg_type.h"
+#include "common/pg_prng.h"
+#include "miscadmin.h"
+#include "utils/acl.h"
+#include "utils/array.h"
+#include "utils/builtins.h"
+#include "utils/lsyscache.h"
+#include "utils/memutils.h"
+
+#include "parquet/write/writer.h"
+#include "pg/catalog/store/access.h"
+#include "pg/convert/in.h"
+#include "pg/convert/typemap.h"
+#include "pg/server/encoding.h"
+#include "pg/server/error.h"
+#include "pg/server/files.h"
+#include "pg/server/host.h"
+#include "pg/server/roles.h"
+#include "pg/ddl/export/query.h"
+
+#define FETCH_ROWS 100
+#define BATCH_BYTES_MAX ((size_t) 1 << 20) /* of strings */
+#define ARENA_BYTES_MAX ((size_t) 4 << 30)
+#define EXPORT_MODE 0644 /* that of COPY TO */
+
+PG_FUNCTION_INFO_V1(bifang_export_parquet);
+
+typedef struct Export
+{
+	BfArena *arena;
+	BfArena *bytes;		   /* of the batch's values */
+	MemoryContext row_cxt; /* likewise */
+	BfSchema schema;
+	BifangColumnIn *columns;
+	BfBatch *batch;
+	BfParquetWriteOptions options;
+	BfPublish *file;
+	BfParquetWriter *writer;
+} Export;
+
+static BfCodec
+codec_named(const char *name)
+{
+	static const struct
+	{
+		const char *name;
+		BfCodec codec;
+	} codecs[] = {{"zstd", BF_CODEC_ZSTD},
+				  {"snappy", BF_CODEC_SNAPPY},
+				  {"gzip", BF_CODEC_GZIP},
+				  {"lz4", BF_CODEC_LZ4_RAW},
+				  {"uncompressed", BF_CODEC_NONE}};
+
+	for (int i = 0; i < (int) lengthof(codecs); i++)
+		if (pg_strcasecmp(codecs[i].name, name) == 0)
+			return codecs[i].codec;
+	ereport(ERROR,
+			(errcode(ERRCODE_INVALID_PARAMETER_VALUE), errmsg("unknown compression \"%s\"", name),
+			 errhint("Use zstd, snappy, gzip, lz4 or uncompressed.")));
+}
+
+static void
+refuse_existing(const char *path)
+{
+	ereport(ERROR, (errcode(ERRCODE_DUPLICATE_FILE),
+					errmsg("file \"%s\" already exists", bifang_shown(path)),
+					errhint("Pass overwrite => true to replace it.")));
+}
+
+static void
+check_target(BfStore *store, const char *path, bool overwrite)
+{
+	struct stat st;
+
+	if (bf_is_uri(path) && !overwrite &&
+		bifang_store_stat(store, path).file.kind != BF_PATH_MISSING)
+		refuse_existing(path);
+	if (bf_is_uri(path) || lstat(path, &st) != 0)
+		return;
+	if (!S_ISREG(st.st_mode))
+		ereport(ERROR, (errcode(ERRCODE_WRONG_OBJECT_TYPE),
+						errmsg("\"%s\" is not a regular file", bifang_shown(path))));
+	if (!overwrite)
+		refuse_existing(path);
+}
+
+/* A heap table's arrays need not have the declared dimensions, so the first values come first. */
+static void
+learn_dimensions(TupleDesc desc, const SPITupleTable *rows)
+{
+	for (int i = 0; i < desc->natts; i++)
+	{
+		Form_pg_attribute att = TupleDescAttr(desc, i);
+		int n = 0;
+
+		for (uint64 row = 0; n == 0 && row < rows->numvals && type_is_array(att->atttypid); row++)
+		{
+			bool is_null;
+			const Datum value = heap_getattr(rows->vals[row], i + 1, rows->tupdesc, &is_null);
+
+			n = is_null ? 0 : ARR_NDIM(DatumGetArrayTypeP(value));
+		}
+		if (n > 0)
+			att->attndims = (int16) n;
+	}
+}
+
+static void
+describe(Export *e, TupleDesc desc)
+{
+	e->schema.fields = bifang_fields_new(desc->natts);
+	e->columns = palloc0((Size) desc->natts * sizeof *e->columns);
+	for (int i = 0; i < desc->natts; i++)
+	{
+		Form_pg_attribute att = TupleDescAttr(desc, i);
+		const char *name = NameStr(att->attname);
+		BfField *f = &e->schema.fields[i];
+		const char *why;
+
+		f->name = bifang_to_utf8(name);
+		if (bf_schema_find_name(&e->schema, f->name) >= 0)
+			ereport(ERROR, (errcode(ERRCODE_DUPLICATE_COLUMN),
+							errmsg("column \"%s\" specified more than once", name)));
+		e->schema.n_fields++;
+		why = bifang_type_try_stored(att->atttypid, att->atttypmod, att->attndims, f);
+		if (why != NULL)
+			ereport(ERROR, (errcode(ERRCODE_FDW_INVALID_DATA_TYPE),
+							errmsg("column \"%s\" of type %s cannot be exported to Parquet", name,
+								   bifang_pg_type_text(att->atttypid, att->atttypmod)),
+							errdetail("%s", why), errhint("Cast it to text in the query.")));
+		if (f->type.kind == BF_KIND_STRING && getBaseType(att->atttypid) == NUMERICOID)
+			ereport(
+				NOTICE,
+				(errmsg("column \"%s\" is exported as text", name),
+				 errhint("Cast it to numeric(p, s) with at most 38 digits to export a decimal.")));
+		bifang_in_prepare(&e->columns[i], f, att);
+	}
+}
+
+static BfStatus
+begin_file(Export *e, BfStore *store, const char *path, BfStoreCreate how, BfError *err)
+{
+	BF_TRY(bf_batch_new(e->arena, e->schema.fields, e->schema.n_fields, &e->batch, err));
+	BF_TRY(bf_publish_open(e->arena, store, path, how, &e->file, err));
+	return bf_parquet_writer_new(e->arena, bf_output_publish(e->file), &e->schema, &e->options,
+								 &e->writer, err);
+}
+
+static void
+write_batch(Export *e)
+{
+	BfError err = {0};
+
+	for (int32 i = 0; i < e->batch->n_cols; i++)
+		e->batch->cols[i].n = e->batch->n_rows;
+	if (e->batch->n_rows > 0)
+		BIFANG_CHECK(bf_parquet_writer_write(e->writer, e->batch, &err), &err);
+	e->batch->n_rows = 0;
+	bf_arena_reset(e->bytes);
+}
+
+static void
+add_rows(Export *e, const SPITupleTable *rows)
+{
+	MemoryContext old = MemoryContextSwitchTo(e->row_cxt);
+	Datum *values = palloc((Size) e->schema.n_fields * sizeof *values);
+	bool *nulls = palloc((Size) e->schema.n_fields * sizeof *nulls);
+
+	for (uint64 row = 0; row < rows->numvals; row++)
+	{
+		CHECK_FOR_INTERRUPTS();
+		heap_deform_tuple(rows->vals[row], rows->tupdesc, values, nulls);
+		for (int32 i = 0; i < e->schema.n_fields; i++)
+			bifang_in_store(&e->columns[i], &e->batch->cols[i], e->batch->n_rows, values[i],
+							nulls[i], e->bytes);
+		if (++e->batch->n_rows == BF_BATCH_ROWS || bf_arena_used(e->bytes) >= BATCH_BYTES_MAX)
+			write_batch(e);
+	}
+	MemoryContextSwitchTo(old);
+	MemoryContextReset(e->row_cxt);
+}
+
+static SPITupleTable *
+fetch(Portal portal)
+{
+	SPI_cursor_fetch(portal, true, FETCH_ROWS);
+	return SPI_tuptable;
+}
+
+/* `rows` are the first ones. */
+static int64
+write_rows(Export *e, Portal portal, SPITupleTable *rows)
+{
+	BfParquetWritten written;
+	BfError err = {0};
+
+	for (; rows->numvals > 0; rows = fetch(portal))
+	{
+		add_rows(e, rows);
+		SPI_freetuptable(rows);
+	}
+	write_batch(e);
+	BIFANG_CHECK(bf_parquet_writer_close(e->writer, &written, &err), &err);
+	BIFANG_CHECK(bf_publish_finish(e->file, &err), &err);
+	return written.rows;
+}
+
+static void
+move_into_place(const char *hidden, const char *dir, const char *path, bool overwrite)
+{
+	const BfHost *host = bifang_host();
+	BfError err = {0};
+	BfStatus status;
+
+	bifang_remove_on_abort(hidden, 0);
+	if (chmod(hidden, EXPORT_MODE) != 0)
+		ereport(ERROR, (errcode_for_file_access(),
+						errmsg("could not change permissions of file \"%s\": %m", hidden)));
+	status = (overwrite ? host->rename : host->rename_new)(host, hidden, path, &err);
+	if (status == BF_ERR_CONFLICT)
+		refuse_existing(path);
+	BIFANG_CHECK(status, &err);
+	BIFANG_CHECK(host->sync_dir(host, dir, &err), &err);
+}
+
+/* The path of a directory would lose its slash, and name a file. */
+static const char *
+file_path(const char *given)
+{
+	const char *path = bifang_location(given, "path");
+
+	if (given[strlen(given) - 1] == '/')
+		ereport(
+			ERROR,
+			(errcode(ERRCODE_INVALID_PARAMETER_VALUE),
+			 errmsg("path \"%s\" names a directory", given),
+			 errhint("An export writes one file. Add its name, as in \"%sdata.parquet\".", given)));
+	return bifang_to_utf8(path);
+}
+
+Datum
+bifang_export_parquet(PG_FUNCTION_ARGS)
+{
+	const char *path = file_path(text_to_cstring(PG_GETARG_TEXT_PP(1)));
+	const char *dir = pnstrdup(path, (Size) (strrchr(path, '/') - path) + 1);
+	const char *hidden =
+		psprintf("%s.export-%08x", dir, (unsigned) pg_prng_uint32(&pg_global_prng_state));
+	bool overwrite = PG_GETARG_BOOL(2);
+	Export e = {.options = bf_parquet_write_defaults};
+	BfError err = {0};
+	BfStore *store;
+	BifangQuery query;
+	Portal portal;
+	SPITupleTable *first;
+	int64 rows;
+
+	if (!has_privs_of_role(GetUserId(), ROLE_PG_WRITE_SERVER_FILES))
+		ereport(ERROR, (errcode(ERRCODE_INSUFFICIENT_PRIVILEGE),
+						errmsg("permission denied for function bifang.export_parquet"),
+						errdetail("Only roles with privileges of the \"pg_write_server_files\" "
+								  "role may write to a file.")));
+	e.options.codec = codec_named(text_to_cstring(PG_GETARG_TEXT_PP(3)));
+	store = bifang_store_of_argument(path);
+	check_target(store, path, overwrite);
+	SPI_connect();
+	e.arena = bifang_arena(CurrentMemoryContext, "export", ARENA_BYTES_MAX);
+	e.bytes = bifang_arena(CurrentMemoryContext, "export strings", ARENA_BYTES_MAX);
+	e.row_cxt = AllocSetContextCreate(CurrentMemoryContext, "export rows", ALLOCSET_DEFAULT_SIZES);
+	query = bifang_query_prepare(text_to_cstring(PG_GETARG_TEXT_PP(0)));
+	portal = SPI_cursor_open(NULL, query.plan, NULL, NULL, false);
+	PinPortal(portal);
+	first = fetch(portal);
+	learn_dimensions(query.desc, first);
+	describe(&e, query.desc);
+	BIFANG_CHECK(begin_file(&e, store, store != NULL ? path : hidden,
+							store != NULL && overwrite ? BF_STORE_REPLACE : BF_STORE_IF_ABSENT,
+							&err),
+				 &err);
+	rows = write_rows(&e, portal, first);
+	UnpinPortal(portal);
+	SPI_cursor_close(portal);
+	if (store == NULL)
+		move_into_place(hidden, dir, path, overwrite);
+	SPI_finish();
+	PG_RETURN_INT64(rows);
+}

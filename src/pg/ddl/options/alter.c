@@ -1,0 +1,239 @@
+/*
+ * pg/ddl/options/alter.c: see alter.h. What ALTER FOREIGN TABLE and ALTER SERVER do beyond
+ * PostgreSQL's own part: options that mean nothing for what a table is then are refused, as at its
+ * creation.
+ *
+ * A validator sees the options of one object; what a table is may stand on its server, and what a
+ * column's option means on its table. So event triggers look at the end of the command, of ALTER
+ * TABLE too, which takes foreign tables. Options of columns that were there before are let be.
+ */
+#include "pg/ddl/options/alter.h"
+
+#include "access/htup_details.h"
+#include "access/table.h"
+#include "catalog/namespace.h"
+#include "catalog/objectaddress.h"
+#include "catalog/pg_extension.h"
+#include "catalog/pg_namespace.h"
+#include "commands/defrem.h"
+#include "commands/event_trigger.h"
+#include "commands/extension.h"
+#include "foreign/foreign.h"
+#include "miscadmin.h"
+#include "nodes/parsenodes.h"
+#include "parser/parse_type.h"
+#include "utils/acl.h"
+#include "utils/lsyscache.h"
+#include "utils/rel.h"
+#include "utils/syscache.h"
+
+#include "pg/catalog/option/option_table.h"
+#include "pg/catalog/option/options.h"
+
+void
+bifang_check_event(FunctionCallInfo fcinfo, const char *function)
+{
+	if (!CALLED_AS_EVENT_TRIGGER(fcinfo))
+		ereport(ERROR, (errcode(ERRCODE_E_R_I_E_TRIGGER_PROTOCOL_VIOLATED),
+						errmsg("%s must be called as event trigger", function)));
+}
+
+static void
+name_table(void *arg)
+{
+	errcontext("options of foreign table \"%s\"", get_rel_name(*(Oid *) arg));
+}
+
+/* The format that it has, checked with its own options; server: options of its server. */
+static const BifangFormat *
+check_table(Oid relid, const BifangOptions *server)
+{
+	BifangOptions o = *server;
+	List *options = GetForeignTable(relid)->options;
+	ErrorContextCallback context = {
+		.callback = name_table, .arg = &relid, .previous = error_context_stack};
+
+	bifang_option_take(options, BIFANG_ON_TABLE, &o);
+	error_context_stack = &context;
+	bifang_option_check_format(options, BIFANG_ON_TABLE, o.format);
+	error_context_stack = context.previous;
+	return o.format;
+}
+
+void
+bifang_check_tables_of_server(Oid serverid)
+{
+	List *tables = bifang_foreign_tables(serverid);
+	BifangOptions server;
+	ListCell *lc;
+
+	bifang_server_options_get(serverid, &server);
+	foreach (lc, tables)
+		(void) check_table(lfirst_oid(lc), &server);
+}
+
+/* Options of columns that the command gives. */
+static void
+check_commands(const AlterTableStmt *stmt, const BifangFormat *format)
+{
+	ListCell *lc;
+
+	foreach (lc, stmt->cmds)
+	{
+		const AlterTableCmd *cmd = lfirst(lc);
+		List *options = NIL;
+		List *kept = NIL;
+		ListCell *option;
+
+		if (cmd->subtype == AT_AlterColumnGenericOptions)
+			options = (List *) cmd->def;
+		else if (cmd->subtype == AT_AddColumn)
+			options = ((ColumnDef *) cmd->def)->fdwoptions;
+		foreach (option, options)
+			if (((DefElem *) lfirst(option))->defaction != DEFELEM_DROP)
+				kept = lappend(kept, lfirst(option));
+		bifang_option_check_format(kept, BIFANG_ON_COLUMN, format);
+	}
+}
+
+List *
+bifang_altered_options(const Node *command)
+{
+	List *options = NIL;
+	ListCell *lc;
+
+	if (IsBinaryUpgrade || !IsA(command, AlterTableStmt))
+		return NIL;
+	foreach (lc, ((const AlterTableStmt *) command)->cmds)
+	{
+		const AlterTableCmd *cmd = lfirst(lc);
+
+		if (cmd->subtype == AT_GenericOptions)
+			options = list_concat(options, (List *) cmd->def);
+	}
+	return options;
+}
+
+bool
+bifang_binds_anew(const Node *command)
+{
+	List *names = list_make4(makeString("namespace"), makeString("table"), makeString("topic"),
+							 makeString("managed"));
+	ListCell *lc;
+
+	foreach (lc, bifang_altered_options(command))
+	{
+		const DefElem *def = lfirst(lc);
+
+		if (def->defaction != DEFELEM_DROP && list_member(names, makeString(def->defname)))
+			return true;
+	}
+	return false;
+}
+
+bool
+bifang_alters_location(const Node *command)
+{
+	ListCell *lc;
+
+	foreach (lc, bifang_altered_options(command))
+		if (strcmp(((const DefElem *) lfirst(lc))->defname, "table_location") == 0)
+			return true;
+	return false;
+}
+
+void
+bifang_check_altered_table(const Node *command)
+{
+	const AlterTableStmt *stmt;
+	ForeignServer *server;
+	BifangOptions o;
+	Oid relid;
+
+	if (IsBinaryUpgrade || !IsA(command, AlterTableStmt))
+		return;
+	stmt = (const AlterTableStmt *) command;
+	relid = RangeVarGetRelid(stmt->relation, NoLock, true);
+	if (!OidIsValid(relid) || get_rel_relkind(relid) != RELKIND_FOREIGN_TABLE)
+		return;
+	server = GetForeignServer(GetForeignTable(relid)->serverid);
+	if (server->fdwid != get_foreign_data_wrapper_oid("bifang_fdw", true))
+		return;
+	bifang_server_options_get(server->serverid, &o);
+	check_commands(stmt, check_table(relid, &o));
+}
+
+static bool
+owns_extension_or_schema(Oid role)
+{
+	Relation rel = table_open(ExtensionRelationId, AccessShareLock);
+	HeapTuple row = get_catalog_object_by_oid(rel, Anum_pg_extension_oid,
+											  get_extension_oid("bifang_fdw", false));
+
+	table_close(rel, AccessShareLock);
+	return (row != NULL && ((Form_pg_extension) GETSTRUCT(row))->extowner == role) ||
+		   GetSysCacheOid1(NAMESPACENAME, Anum_pg_namespace_nspowner, CStringGetDatum("bifang")) ==
+			   role;
+}
+
+bool
+bifang_drops_extension(const Node *parsetree)
+{
+	const DropStmt *stmt = (const DropStmt *) parsetree;
+	bool meant = false;
+	ListCell *lc;
+
+	if (IsA(parsetree, DropOwnedStmt))
+		foreach (lc, ((const DropOwnedStmt *) parsetree)->roles)
+			meant |= owns_extension_or_schema(get_rolespec_oid(lfirst(lc), true));
+	else if (IsA(parsetree, DropStmt) && stmt->removeType == OBJECT_EXTENSION)
+		meant = list_member(stmt->objects, makeString("bifang_fdw"));
+	else if (IsA(parsetree, DropStmt) && stmt->removeType == OBJECT_SCHEMA)
+		meant = stmt->behavior == DROP_CASCADE && list_member(stmt->objects, makeString("bifang"));
+	return meant;
+}
+
+/* Is the expression the column itself, or its cast to the new type? */
+static bool
+is_plain_cast(const Node *expression, const AlterTableCmd *cmd)
+{
+	if (IsA(expression, TypeCast))
+	{
+		Oid types[2];
+		int32 typmods[2];
+
+		typenameTypeIdAndMod(NULL, ((const TypeCast *) expression)->typeName, &types[0],
+							 &typmods[0]);
+		typenameTypeIdAndMod(NULL, ((ColumnDef *) cmd->def)->typeName, &types[1], &typmods[1]);
+		if (types[0] != types[1] || (typmods[0] != -1 && typmods[0] != typmods[1]))
+			return false;
+		expression = ((const TypeCast *) expression)->arg;
+	}
+	return IsA(expression, ColumnRef) &&
+		   equal(((const ColumnRef *) expression)->fields, list_make1(makeString(cmd->name)));
+}
+
+void
+bifang_check_using(Node *command)
+{
+	AlterTableStmt *stmt = (AlterTableStmt *) command;
+	ListCell *lc;
+
+	foreach (lc, IsA(command, AlterTableStmt) ? stmt->cmds : NIL)
+	{
+		const AlterTableCmd *cmd = lfirst(lc);
+		ColumnDef *column = (ColumnDef *) cmd->def;
+
+		if (cmd->subtype != AT_AlterColumnType || column->raw_default == NULL ||
+			!bifang_table_is_ours(RangeVarGetRelid(stmt->relation, NoLock, true)))
+			continue;
+		if (!is_plain_cast(column->raw_default, cmd))
+			ereport(ERROR,
+					(errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
+					 errmsg("cannot compute new values for column \"%s\" of foreign table \"%s\"",
+							cmd->name, stmt->relation->relname),
+					 errdetail("USING may only cast the column to its new type."),
+					 errhint("Add a column, fill it by UPDATE, and drop the old one.")));
+		column->raw_default = NULL;
+	}
+}

@@ -1,0 +1,31 @@
+/*
+ * pg/ddl/options/alter.h: options of foreign tables after an ALTER.
+ */
+#ifndef BIFANG_PG_DDL_OPTIONS_ALTER_H
+#define BIFANG_PG_DDL_OPTIONS_ALTER_H
+
+#include "postgres.h"
+
+#include "fmgr.h"
+#include "nodes/nodes.h"
+#include "nodes/pg_list.h"
+
+/* Raises unless the function is called as event trigger. */
+extern void bifang_check_event(FunctionCallInfo fcinfo, const char *function);
+/* Raises when a foreign table of the server has options that mean nothing for what it is. */
+extern void bifang_check_tables_of_server(Oid serverid);
+/* The same for the table of an ALTER. */
+extern void bifang_check_altered_table(const Node *command);
+/* The DefElems of the table's options that the command adds, sets or drops. */
+extern List *bifang_altered_options(const Node *command);
+/* Is it an ALTER after which its table may be another lake table, or topic? */
+extern bool bifang_binds_anew(const Node *command);
+/* Does it add, set or drop the option "table_location"? */
+extern bool bifang_alters_location(const Node *command);
+/* Before an ALTER. PostgreSQL refuses ALTER COLUMN TYPE with USING on foreign tables, so a USING
+ * that only casts the column is taken out of the command. Any other one raises an error. */
+extern void bifang_check_using(Node *command);
+/* Does the command drop this extension: by its name, with its schema, or with what a role owns? */
+extern bool bifang_drops_extension(const Node *parsetree);
+
+#endif

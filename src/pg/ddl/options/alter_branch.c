@@ -1,0 +1,64 @@
+/*
+ * pg/ddl/options/alter_branch.c: see alter_branch.h.
+ */
+#include "pg/ddl/options/alter_branch.h"
+
+#include "catalog/pg_class.h"
+#include "foreign/foreign.h"
+#include "miscadmin.h"
+#include "utils/acl.h"
+#include "utils/snapmgr.h"
+
+#include "pg/maintain/lake.h"
+#include "pg/maintain/logical_files.h"
+#include "pg/server/settings.h"
+#include "pg/server/version.h"
+
+bool
+bifang_logical_files_is_among(List *options)
+{
+	ListCell *lc;
+
+	foreach (lc, options)
+		if (strcmp(lfirst_node(DefElem, lc)->defname, "logical_files") == 0)
+			return true;
+	return false;
+}
+
+static bool
+is_bound(const BifangOptions *o)
+{
+	BifangLakeTable row;
+
+	return bifang_table_is_managed(o) && o->ns != NULL && o->table != NULL &&
+		   bifang_catalog_lookup(o, GetActiveSnapshot(), &row);
+}
+
+void
+bifang_logical_files_altered(Oid relid)
+{
+	BifangOptions o;
+
+	if (IsBinaryUpgrade || !bifang_create_on_ddl || !bifang_owns_relation(relid, GetUserId()))
+		return;
+	bifang_options_get(relid, &o);
+	if (!is_bound(&o))
+		return;
+	(void) bifang_table_begin_work(relid, "ALTER FOREIGN TABLE");
+	if (o.logical_files == BIFANG_LOGICAL_AS_IS)
+		bifang_logical_files_set(relid, false);
+}
+
+void
+bifang_logical_files_server_altered(const AlterForeignServerStmt *command)
+{
+	const ForeignServer *server = GetForeignServerByName(command->servername, true);
+	ListCell *lc;
+
+	if (server == NULL || server->fdwid != get_foreign_data_wrapper_oid("bifang_fdw", true) ||
+		!bifang_logical_files_is_among(command->options))
+		return;
+	foreach (lc, bifang_foreign_tables(server->serverid))
+		if (!bifang_logical_files_is_among(GetForeignTable(lfirst_oid(lc))->options))
+			bifang_logical_files_altered(lfirst_oid(lc));
+}

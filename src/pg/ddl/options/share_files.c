@@ -1,0 +1,69 @@
+/*
+ * pg/ddl/options/share_files.c: see share_files.h.
+ */
+#include "pg/ddl/options/share_files.h"
+
+#include "foreign/foreign.h"
+#include "miscadmin.h"
+
+#include "pg/catalog/tables/tables.h"
+#include "pg/catalog/tables/walls.h"
+#include "pg/gc/places.h"
+#include "pg/server/file_mode.h"
+#include "pg/write/owner.h"
+
+typedef struct Sharing
+{
+	BifangOptions options; /* of the server */
+	const char *catalog;
+} Sharing;
+
+static bool
+share_table(void *arg, const BifangLakeTable *row)
+{
+	const Sharing *s = arg;
+	const char *dir = bifang_parent_of(bifang_parent_of(row->metadata_location));
+
+	CHECK_FOR_INTERRUPTS();
+	if (strcmp(row->catalog, s->catalog) == 0 && row->uuid != NULL && !bf_is_uri(dir) &&
+		bifang_owner_of(NULL, dir, row->uuid) == BIFANG_OWNER_OURS)
+	{
+		bifang_file_mode_set(dir, s->options.file_mode);
+		bifang_file_mode_spread(dir, s->options.warehouse);
+	}
+	return true;
+}
+
+static bool
+sets_file_mode(const List *changes)
+{
+	const ListCell *lc;
+
+	foreach (lc, changes)
+	{
+		const DefElem *change = lfirst(lc);
+
+		if (strcmp(change->defname, "file_mode") == 0 && change->defaction != DEFELEM_DROP)
+			return true;
+	}
+	return false;
+}
+
+void
+bifang_share_files(const AlterForeignServerStmt *command)
+{
+	const ForeignServer *server = GetForeignServerByName(command->servername, true);
+	BifangCatalog catalog;
+	Sharing s;
+
+	if (server == NULL || server->fdwid != get_foreign_data_wrapper_oid("bifang_fdw", true) ||
+		!sets_file_mode(command->options))
+		return;
+	bifang_server_options_get(server->serverid, &s.options);
+	if (s.options.remote_catalog)
+		return;
+	catalog = bifang_catalog_of(&s.options);
+	s.catalog = catalog.name;
+	if (catalog.standing == BIFANG_CATALOG_OWN)
+		bifang_catalog_visit_tables(share_table, &s);
+}

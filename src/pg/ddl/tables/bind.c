@@ -1,0 +1,517 @@
+/*
+ * pg/ddl/tables/bind.c: what CREATE FOREIGN TABLE does beyond PostgreSQL's own part.
+ *
+ * At the end of the command an event trigger looks at each new foreign table of the wrapper. Its
+ * options must be of use for its format, which the server may have said. Then, when it is a table
+ * of the catalog (format iceberg, no location):
+ *
+ *   1. options namespace and table, where left out, follow from the relation's name (names.h)
+ *   2. the catalog has no such table: it is made from the columns (option partition_by)
+ *      it has one: every column must be there with a type that can be read as declared, and the
+ *      foreign table must not be managed (managed.h)
+ *   3. each column's field id becomes its option field_id
+ *
+ * A table without columns gets those of its source (infer.h), whatever its format.
+ *
+ * Step 2 and 3 are left out with bifang.create_on_ddl off and in a session that restores a dump:
+ * there the catalog rows come after the table definitions.
+ */
+#include "postgres.h"
+
+#include "access/htup_details.h"
+#include "access/relation.h"
+#include "access/table.h"
+#include "access/xact.h"
+#include "catalog/indexing.h"
+#include "catalog/namespace.h"
+#include "catalog/pg_attribute.h"
+#include "catalog/pg_foreign_table.h"
+#include "commands/defrem.h"
+#include "commands/event_trigger.h"
+#include "executor/spi.h"
+#include "fmgr.h"
+#include "foreign/fdwapi.h"
+#include "foreign/foreign.h"
+#include "miscadmin.h"
+#include "nodes/makefuncs.h"
+#include "utils/builtins.h"
+#include "utils/guc.h"
+#include "utils/inval.h"
+#include "utils/lsyscache.h"
+#include "utils/rel.h"
+#include "utils/syscache.h"
+#include "utils/varlena.h"
+
+#include "pg/catalog/cache.h"
+#include "pg/catalog/option/option_table.h"
+#include "pg/catalog/store/access.h"
+#include "pg/catalog/tables/walls.h"
+#include "pg/convert/out.h"
+#include "pg/convert/typemap.h"
+#include "pg/ddl/options/alter.h"
+#include "pg/ddl/tables/bind.h"
+#include "pg/ddl/tables/create.h"
+#include "pg/ddl/tables/infer.h"
+#include "pg/ddl/tables/layout.h"
+#include "pg/ddl/tables/managed.h"
+#include "pg/ddl/tables/names.h"
+#include "pg/ddl/tables/primary_key.h"
+#include "pg/ddl/options/servers.h"
+#include "pg/ddl/options/table_options.h"
+#include "pg/maintain/lag.h"
+#include "pg/outside/attach.h"
+#include "pg/server/attempt.h"
+#include "pg/server/columns.h"
+#include "pg/server/encoding.h"
+#include "pg/server/settings.h"
+#include "pg/write/partition.h"
+#include "pg/write/table.h"
+
+PG_FUNCTION_INFO_V1(bifang_on_alter_foreign_table);
+PG_FUNCTION_INFO_V1(bifang_on_create_foreign_table);
+
+/* Columns ------------------------------------------------------------------------------------- */
+
+static void
+bind_column(Oid relid, Form_pg_attribute att, const BfSchema *schema, const BifangLakeTable *row)
+{
+	BifangColumnOptions options;
+	int32_t f;
+
+	Assert(att->attnum > 0 && !att->attisdropped);
+	bifang_column_options_get(relid, att->attnum, &options);
+	if (options.meta != BF_FACT_NONE)
+		return;
+	f = options.field_id > 0
+			? bf_schema_find_id(schema, options.field_id)
+			: bf_schema_find_name(
+				  schema, bifang_to_utf8(bifang_column_name(&options, NameStr(att->attname))));
+	if (f < 0)
+		ereport(ERROR, (errcode(ERRCODE_FDW_COLUMN_NAME_NOT_FOUND),
+						errmsg("lake table %s.%s exists already and has no column \"%s\"", row->ns,
+							   row->name, NameStr(att->attname)),
+						errhint("IMPORT FOREIGN SCHEMA declares the columns as they are.")));
+	if (!bifang_out_can_read(&schema->fields[f], att->atttypid, att->atttypmod))
+		ereport(ERROR,
+				(errcode(ERRCODE_FDW_INVALID_DATA_TYPE),
+				 errmsg("lake table %s.%s exists already and its column \"%s\" is of type %s, "
+						"which cannot be read as %s",
+						row->ns, row->name, bifang_shown(schema->fields[f].name),
+						bifang_type_text(schema->fields[f].type),
+						bifang_pg_type_text(att->atttypid, att->atttypmod)),
+				 errhint("IMPORT FOREIGN SCHEMA declares the columns as they are.")));
+	if (options.field_id == 0 && schema->fields[f].id > 0)
+		bifang_add_column_option(relid, att->attnum, "field_id",
+								 psprintf("%d", schema->fields[f].id));
+}
+
+static void
+bind_columns(Oid relid, const BifangLakeTable *row)
+{
+	const BfSchema *schema =
+		bifang_lake_table(CurrentMemoryContext, bifang_store_of_row(row), row->metadata_location)
+			->schema;
+	Relation rel = relation_open(relid, NoLock);
+	TupleDesc desc = CreateTupleDescCopy(RelationGetDescr(rel));
+
+	relation_close(rel, NoLock);
+	for (int i = 0; i < desc->natts; i++)
+		if (!TupleDescAttr(desc, i)->attisdropped &&
+			!bifang_is_virtual(get_attgenerated(relid, (AttrNumber) (i + 1))))
+			bind_column(relid, TupleDescAttr(desc, i), schema, row);
+}
+
+/* Accidents ----------------------------------------------------------------------------------- */
+
+#define TYPO_MAX 2 /* letters that differ in a name that was meant */
+
+typedef struct Nearest
+{
+	const BifangLakeTable *wanted;
+	const char *name;
+	int distance;
+} Nearest;
+
+static bool
+is_nearer(void *arg, const BifangLakeTable *row)
+{
+	Nearest *n = arg;
+	int len = (int) strlen(n->wanted->name);
+	int other = (int) strlen(row->name);
+	int distance;
+
+	if (strcmp(row->catalog, n->wanted->catalog) != 0 || strcmp(row->ns, n->wanted->ns) != 0 ||
+		len > NAMEDATALEN || other > NAMEDATALEN)
+		return true;
+	distance = varstr_levenshtein_less_equal(n->wanted->name, len, row->name, other, 1, 1, 1,
+											 n->distance, true);
+	if (distance < n->distance && distance < len)
+	{
+		n->distance = distance;
+		n->name = pstrdup(row->name);
+	}
+	return true;
+}
+
+/* The table of the namespace that may be the one that a misspelt option means; NULL: none. */
+static const char *
+nearest_table(const BifangLakeTable *wanted)
+{
+	Nearest n = {wanted, NULL, TYPO_MAX + 1};
+
+	bifang_catalog_visit_tables(is_nearer, &n);
+	return n.name;
+}
+
+static void
+tell_bound(const BifangOptions *o, const BifangLakeTable *row)
+{
+	bifang_layout_bind(o, row);
+	ereport(NOTICE, (errmsg("foreign table \"%s\" is bound to lake table %s.%s of catalog \"%s\", "
+							"which exists already",
+							get_rel_name(o->relid), row->ns, row->name, row->catalog)));
+}
+
+/* The server asks for USAGE when a foreign table is made, not when it is turned to another. */
+static void
+check_binding(Oid relid)
+{
+	BifangOptions o;
+	BifangLakeTable row;
+
+	bifang_check_server_usage(GetForeignServerIdByRelId(relid));
+	if (bifang_owns_lake_table(relid))
+		bifang_check_new_owner(relid);
+	bifang_options_get(relid, &o);
+	if (!bifang_options_own(&o) || o.ns == NULL || o.table == NULL || !bifang_create_on_ddl)
+		return;
+	if (bifang_lookup_or_attach(&o, &row))
+		tell_bound(&o, &row);
+	else
+		ereport(WARNING, (errcode(ERRCODE_FDW_TABLE_NOT_FOUND),
+						  errmsg("lake table %s.%s does not exist in catalog \"%s\"", row.ns,
+								 row.name, row.catalog),
+						  errhint("The view bifang.tables lists the existing lake tables.")));
+}
+
+/* A second foreign table without the option leaves the location of the first one alone. */
+static void
+follow_location(Oid relid)
+{
+	BifangOptions o;
+	BifangLakeTable row;
+
+	bifang_options_get(relid, &o);
+	if (bifang_options_outside(&o) && bifang_create_on_ddl && bifang_find_bound(relid, &o, &row) &&
+		bifang_outside_needs_relocation(&o, &row) &&
+		(o.table_location != NULL || list_length(bifang_bound_tables(&row)) == 1))
+		bifang_outside_relocate(&o);
+}
+
+/* The command --------------------------------------------------------------------------------- */
+
+static void
+check_column_options(Oid relid, const BifangFormat *format)
+{
+	Relation rel = relation_open(relid, NoLock);
+	TupleDesc desc = RelationGetDescr(rel);
+
+	for (int i = 0; i < desc->natts; i++)
+		if (!TupleDescAttr(desc, i)->attisdropped)
+			bifang_option_check_format(GetForeignColumnOptions(relid, (AttrNumber) (i + 1)),
+									   BIFANG_ON_COLUMN, format);
+	relation_close(rel, NoLock);
+}
+
+typedef struct Naming
+{
+	BifangOptions *o;
+	bool may_bind;
+	bool ns_given;
+} Naming;
+
+/* For a table without option "table": the lake table that has the foreign table's name as its SQL
+ * name, or else a name for a new lake table. */
+static void
+choose_name(void *arg)
+{
+	const Naming *n = arg;
+	BifangOptions *o = n->o;
+	const BifangName name = {o->ns, get_rel_name(o->relid)};
+	BifangLakeTable row;
+	BifangCatalog c;
+
+	o->table = name.name;
+	if (o->remote_catalog || bifang_session_restores_dump())
+		return;
+	c = bifang_catalog_of(o);
+	if (c.standing != BIFANG_CATALOG_OWN && c.standing != BIFANG_CATALOG_SHARED)
+		return;
+	if (n->may_bind && bifang_name_find(c.name, name, &row) &&
+		(!n->ns_given || strcmp(row.ns, o->ns) == 0) &&
+		!OidIsValid(bifang_name_withheld_by(&row, n->ns_given)))
+	{
+		o->ns = row.ns;
+		o->table = row.name;
+	}
+	else
+		o->table = bifang_name_unused(c.name, name);
+}
+
+/* `named`: the name is the user's option, which may be misspelt. */
+static void
+create_lake_table(const BifangOptions *o, bool named, BifangLakeTable *row)
+{
+	const char *near = named ? nearest_table(row) : NULL;
+	const char *relname = get_rel_name(o->relid);
+
+	(void) bifang_make_table(o, bifang_columns_of_relation(o->relid),
+							 o->partition_by == NULL ? NIL
+													 : bifang_partition_split(o->partition_by));
+	if (!bifang_lookup_now(o, row))
+		elog(ERROR, "lake table %s.%s vanished", o->ns, o->table);
+	if (!named)
+		bifang_name_give(row, (BifangName){row->ns, relname});
+	ereport(NOTICE, (errmsg("lake table %s.%s is created in catalog \"%s\"", row->ns, row->name,
+							row->catalog),
+					 !named && strcmp(row->name, relname) != 0
+						 ? errdetail("Another lake table is called %s.%s.", row->ns, relname)
+						 : 0,
+					 near != NULL ? errhint("The catalog has a table %s.%s; drop the new one with "
+											"bifang.drop_table() if that was meant.",
+											row->ns, near)
+								  : 0));
+}
+
+static void
+make_owner(const BifangOptions *o, const BifangLakeTable *row)
+{
+	if (row->metadata_location != NULL)
+		ereport(ERROR, (errcode(ERRCODE_DUPLICATE_TABLE),
+						errmsg("lake table %s.%s already exists in catalog \"%s\"", row->ns,
+							   row->name, row->catalog),
+						errdetail("A managed foreign table creates its own lake table."),
+						errhint("Add option managed 'false' to bind the foreign table to it.")));
+	bifang_check_catalog_owner(o);
+	if (bifang_owns_lake_table(o->relid))
+		return;
+	bifang_alter_table_options(o->relid, list_make1(bifang_option_change("managed", "true")));
+	CommandCounterIncrement();
+}
+
+/* Foreign tables find their lake table by name, so they outlive a managed table that is replaced.
+ */
+static void
+warn_of_older_tables(Oid relid, const BifangLakeTable *row)
+{
+	List *bound = list_delete_oid(bifang_bound_tables(row), relid);
+	ListCell *lc;
+
+	foreach (lc, bound)
+		ereport(WARNING, (errmsg("foreign table \"%s\" now reads the new lake table %s.%s",
+								 get_rel_name(lfirst_oid(lc)), row->ns, row->name),
+						  errdetail("It was bound to an earlier lake table of that name."),
+						  errhint("Drop it, and create it again if you need it.")));
+}
+
+/* A local copy may lack columns, and its catalog has to know the user. */
+static bool
+find_current(const BifangOptions *o, BifangLakeTable *row)
+{
+	if (bifang_options_outside(o) && bifang_lookup_now(o, row))
+		(void) bifang_outside_follow(o);
+	return bifang_lookup_or_attach(o, row);
+}
+
+void
+bifang_bind_imported(Oid relid)
+{
+	BifangOptions o;
+	BifangLakeTable row;
+
+	bifang_options_get(relid, &o);
+	if (bifang_options_outside(&o))
+		(void) find_current(&o, &row);
+	CommandCounterIncrement();
+	if (o.primary_key != NULL && bifang_table_is_managed(&o) && bifang_lookup_now(&o, &row))
+		bifang_primary_key_bind(&o, &row);
+}
+
+static void
+bind_table(Oid relid)
+{
+	const bool creates = bifang_create_on_ddl && !bifang_session_restores_dump();
+	BifangOptions o;
+	BifangLakeTable row;
+	bool ns_given;
+	bool named;
+	bool owns;
+	bool found;
+
+	bifang_options_get(relid, &o);
+	bifang_option_check_format(GetForeignTable(relid)->options, BIFANG_ON_TABLE, o.format);
+	check_column_options(relid, o.format);
+	if (bifang_owns_lake_table(relid) && !(creates && bifang_options_own(&o)))
+		bifang_check_new_owner(relid);
+	if (!o.format->lake || o.location != NULL)
+	{
+		bifang_infer_columns(&o);
+		return;
+	}
+	owns = o.managed && !o.remote_catalog &&
+		   (bifang_table_is_managed(&o) || bifang_owns_lake_table(relid));
+	named = o.table != NULL;
+	ns_given = o.ns != NULL;
+	if (!ns_given)
+		o.ns = get_namespace_name(get_rel_namespace(relid));
+	/* A broken catalog row is reported by the lookup below, or else by the first query. */
+	if (!named)
+		(void) bifang_attempt(choose_name, &(Naming){&o, !owns, ns_given});
+	bifang_bind_options(relid, o.ns, o.table);
+	if (!creates)
+		return;
+	found = find_current(&o, &row);
+	if (owns)
+		make_owner(&o, &row);
+	if (found)
+	{
+		tell_bound(&o, &row);
+		bifang_infer_columns(&o);
+	}
+	else
+		create_lake_table(&o, named, &row);
+	if (owns)
+		warn_of_older_tables(relid, &row);
+	if (!o.remote_catalog) /* nobody here drops what is another server's */
+		bifang_table_lock(&o, BIFANG_TABLE_WRITE, &row);
+	Assert(row.metadata_location != NULL);
+	bind_columns(relid, &row);
+	CommandCounterIncrement();
+	if (found)
+		follow_location(relid);
+	if (bifang_table_is_managed(&o))
+		bifang_lag_tell_of_no_worker(&o);
+}
+
+static void
+forget_field_ids(Oid relid)
+{
+	for (AttrNumber attnum = 1;
+		 SearchSysCacheExists2(ATTNUM, ObjectIdGetDatum(relid), Int16GetDatum(attnum)); attnum++)
+	{
+		BifangColumnOptions column;
+
+		bifang_column_options_get(relid, attnum, &column);
+		if (column.field_id > 0 && OidIsValid(get_atttype(relid, attnum)))
+			bifang_add_column_option(relid, attnum, "field_id", NULL);
+	}
+	CommandCounterIncrement();
+}
+
+void
+bifang_bind_by_names(Oid relid, const BifangLakeTable *row)
+{
+	forget_field_ids(relid);
+	bind_columns(relid, row);
+	CommandCounterIncrement();
+}
+
+void
+bifang_bind_to_new_table(Oid relid)
+{
+	BifangOptions o;
+	BifangLakeTable row;
+
+	bifang_table_check_owner(relid);
+	bifang_check_server_usage(GetForeignServerIdByRelId(relid));
+	bifang_options_get(relid, &o);
+	if (bifang_options_outside(&o) && bifang_session_restores_dump())
+		ereport(
+			ERROR,
+			(errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
+			 errmsg("a restore cannot give foreign table \"%s\" a new table in an outside catalog",
+					get_rel_name(relid)),
+			 errhint("Leave its data out of the dump, and bind it with "
+					 "bifang.create_missing_tables().")));
+	o.table = bifang_name_unused(bifang_catalog_enter(&o).name, (BifangName){o.ns, o.table});
+	bifang_bind_options(relid, o.ns, o.table);
+	forget_field_ids(relid);
+	create_lake_table(&o, false, &row);
+	bind_columns(relid, &row);
+	CommandCounterIncrement();
+}
+
+/* The query has no operator: one of a schema that the caller's search_path puts in front would run
+ * with the rights of the caller. */
+List *
+bifang_tables_of_event(CommandTag tag)
+{
+	MemoryContext caller = CurrentMemoryContext;
+	Oid wrapper = get_foreign_data_wrapper_oid("bifang_fdw", true);
+	List *result = NIL;
+
+	if (!OidIsValid(wrapper))
+		return NIL;
+	SPI_connect();
+	if (SPI_execute("SELECT objid, command_tag FROM pg_catalog.pg_event_trigger_ddl_commands()",
+					true, 0) != SPI_OK_SELECT)
+		elog(ERROR, "cannot read the commands of the event");
+	for (uint64 i = 0; i < SPI_processed; i++)
+	{
+		HeapTuple tuple = SPI_tuptable->vals[i];
+		bool is_null;
+		Oid relid = DatumGetObjectId(SPI_getbinval(tuple, SPI_tuptable->tupdesc, 1, &is_null));
+		const char *name = SPI_getvalue(tuple, SPI_tuptable->tupdesc, 2);
+		MemoryContext old;
+
+		if (name == NULL || GetCommandTagEnum(name) != tag)
+			continue;
+		if (GetForeignServer(GetForeignServerIdByRelId(relid))->fdwid != wrapper)
+			continue;
+		old = MemoryContextSwitchTo(caller);
+		result = list_append_unique_oid(result, relid);
+		MemoryContextSwitchTo(old);
+	}
+	SPI_finish();
+	return result;
+}
+
+Datum
+bifang_on_create_foreign_table(PG_FUNCTION_ARGS)
+{
+	List *tables;
+	ListCell *lc;
+
+	if (!CALLED_AS_EVENT_TRIGGER(fcinfo))
+		ereport(ERROR,
+				(errcode(ERRCODE_E_R_I_E_TRIGGER_PROTOCOL_VIOLATED),
+				 errmsg("bifang.on_create_foreign_table() must be called as event trigger")));
+	if (!IsBinaryUpgrade)
+	{
+		tables = bifang_tables_of_event(CMDTAG_CREATE_FOREIGN_TABLE);
+		foreach (lc, tables)
+			bind_table(lfirst_oid(lc));
+	}
+	PG_RETURN_NULL();
+}
+
+Datum
+bifang_on_alter_foreign_table(PG_FUNCTION_ARGS)
+{
+	const EventTriggerData *trigger = (const EventTriggerData *) fcinfo->context;
+	bool binds;
+	ListCell *lc;
+
+	bifang_check_event(fcinfo, "bifang.on_alter_foreign_table()");
+	bifang_check_altered_table(trigger->parsetree);
+	binds = bifang_binds_anew(trigger->parsetree);
+	/* Not by the command's name for it, which may lead elsewhere by now. */
+	if (binds || bifang_layout_is_among(bifang_altered_options(trigger->parsetree)))
+		foreach (lc, bifang_tables_of_event(trigger->tag))
+			if (binds || !bifang_layout_can_change(lfirst_oid(lc)))
+				check_binding(lfirst_oid(lc));
+	if (bifang_alters_location(trigger->parsetree))
+		foreach (lc, bifang_tables_of_event(trigger->tag))
+			follow_location(lfirst_oid(lc));
+	PG_RETURN_NULL();
+}

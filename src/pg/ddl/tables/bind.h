@@ -1,0 +1,24 @@
+/*
+ * pg/ddl/tables/bind.h: new and altered foreign tables, for event triggers.
+ */
+#ifndef BIFANG_PG_DDL_TABLES_BIND_H
+#define BIFANG_PG_DDL_TABLES_BIND_H
+
+#include "postgres.h"
+
+#include "nodes/pg_list.h"
+#include "tcop/cmdtag.h"
+
+#include "pg/catalog/tables/tables.h"
+
+/* Oids of the foreign tables of our wrapper that the current event's commands with that tag have
+ * made or altered. */
+extern List *bifang_tables_of_event(CommandTag tag);
+/* Makes a new lake table from the columns of a foreign table, and binds the foreign table to it. */
+extern void bifang_bind_to_new_table(Oid relid);
+/* An imported table of an outside catalog gets its local copy, or brings it up to date. */
+extern void bifang_bind_imported(Oid relid);
+/* Gives the columns the field ids that their names have in the lake table. */
+extern void bifang_bind_by_names(Oid relid, const BifangLakeTable *row);
+
+#endif

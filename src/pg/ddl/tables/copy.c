@@ -1,0 +1,239 @@
+/*
+ * pg/ddl/tables/copy.c: bifang.copy_table() and bifang.copy_query(), CREATE TABLE AS for lake
+ * tables.
+ *
+ * Both run CREATE FOREIGN TABLE and INSERT with the caller's privileges, in the caller's
+ * transaction. A table's NOT NULL constraints, defaults and collations are copied with its columns.
+ */
+#include "pg/ddl/tables/copy.h"
+
+#include "access/relation.h"
+#include "catalog/namespace.h"
+#include "catalog/pg_type.h"
+#include "rewrite/rewriteHandler.h"
+#include "utils/builtins.h"
+#include "utils/lsyscache.h"
+#include "utils/rel.h"
+#include "utils/ruleutils.h"
+#include "utils/syscache.h"
+#include "utils/varlena.h"
+
+#include "pg/catalog/catalog.h"
+#include "pg/convert/declared.h"
+#include "pg/convert/typemap.h"
+#include "pg/ddl/tables/names.h"
+#include "pg/server/columns.h"
+#include "pg/ddl/export/query.h"
+#include "pg/write/table.h"
+
+PG_FUNCTION_INFO_V1(bifang_copy_table);
+PG_FUNCTION_INFO_V1(bifang_copy_query);
+
+static void
+run(const char *sql, int expected)
+{
+	int status = SPI_execute(sql, false, 0);
+
+	if (status != expected)
+		elog(ERROR, "could not run \"%s\": %s", sql, SPI_result_code_string(status));
+}
+
+void
+bifang_run_utility(const char *sql)
+{
+	run(sql, SPI_OK_UTILITY);
+}
+
+char *
+bifang_sql_name(Oid relid)
+{
+	const BifangName name = bifang_name_of_relation(relid);
+
+	return quote_qualified_identifier(name.ns, name.name);
+}
+
+static void
+check_type(Form_pg_attribute att)
+{
+	const char *why =
+		bifang_type_try_stored(att->atttypid, att->atttypmod, att->attndims, bifang_fields_new(1));
+
+	if (why != NULL)
+		ereport(ERROR,
+				(errcode(ERRCODE_FDW_INVALID_DATA_TYPE),
+				 errmsg("column \"%s\" of type %s cannot be stored in a lake table",
+						NameStr(att->attname), bifang_pg_type_text(att->atttypid, att->atttypmod)),
+				 errdetail("%s", why), errhint("Copy a query that casts the column to text.")));
+}
+
+static void
+append_default(StringInfo s, Relation source, Form_pg_attribute att)
+{
+	const char *expression = deparse_expression(
+		build_column_default(source, att->attnum),
+		deparse_context_for(RelationGetRelationName(source), RelationGetRelid(source)), false,
+		false);
+
+	if (att->attgenerated == '\0')
+		appendStringInfo(s, " DEFAULT (%s)", expression);
+	else
+		appendStringInfo(s, " GENERATED ALWAYS AS (%s) %s", expression,
+						 bifang_is_virtual(att->attgenerated) ? "VIRTUAL" : "STORED");
+}
+
+/* `source` is the relation that has the columns, or NULL for those of a query. */
+static char *
+column_definitions(TupleDesc desc, Relation source, bool generated)
+{
+	StringInfoData s;
+
+	initStringInfo(&s);
+	for (int i = 0; i < desc->natts; i++)
+	{
+		Form_pg_attribute att = TupleDescAttr(desc, i);
+
+		if (att->attisdropped)
+			continue;
+		check_type(att);
+		appendStringInfo(&s, "%s%s %s", s.len == 0 ? "" : ", ",
+						 quote_identifier(NameStr(att->attname)),
+						 bifang_type_sql(att->atttypid, att->atttypmod,
+										 bifang_declared_dimensions(source, att)));
+		if (OidIsValid(att->attcollation) && att->attcollation != get_typcollation(att->atttypid))
+			appendStringInfo(&s, " COLLATE %s", generate_collation_name(att->attcollation));
+		if (source == NULL)
+			continue;
+		if (bifang_has_no_nulls(source, att->attnum))
+			appendStringInfoString(&s, " NOT NULL");
+		if (att->atthasdef && (att->attgenerated == '\0' || generated))
+			append_default(&s, source, att);
+	}
+	return s.data;
+}
+
+char *
+bifang_column_definitions(Relation source, bool generated)
+{
+	return column_definitions(RelationGetDescr(source), source, generated);
+}
+
+/* The OPTIONS clause for a JSON object. Members that are null are left out. */
+static char *
+options_clause(Datum options)
+{
+	Oid type = JSONBOID;
+	StringInfoData s;
+
+	if (SPI_execute_with_args("SELECT * FROM pg_catalog.jsonb_each_text($1)", 1, &type, &options,
+							  NULL, true, 0) != SPI_OK_SELECT)
+		elog(ERROR, "could not read the options");
+	initStringInfo(&s);
+	for (uint64 i = 0; i < SPI_processed; i++)
+	{
+		const char *name = SPI_getvalue(SPI_tuptable->vals[i], SPI_tuptable->tupdesc, 1);
+		const char *value = SPI_getvalue(SPI_tuptable->vals[i], SPI_tuptable->tupdesc, 2);
+
+		if (value != NULL)
+			appendStringInfo(&s, "%s%s %s", s.len == 0 ? " OPTIONS (" : ", ",
+							 quote_identifier(name), quote_literal_cstr(value));
+	}
+	if (s.len > 0)
+		appendStringInfoChar(&s, ')');
+	return s.data;
+}
+
+static bool
+note_newest(void *arg, const BifangLakeTable *row)
+{
+	int64 *newest = arg;
+
+	*newest = Max(*newest, row->id);
+	return true;
+}
+
+/* CREATE FOREIGN TABLE may bind to an existing lake table, which must not receive the rows. */
+static void
+check_new(Oid relid, int64 newest_before)
+{
+	BifangOptions o;
+	BifangLakeTable row;
+
+	if (bifang_table_is_ours(relid))
+		bifang_options_get(relid, &o);
+	if (!bifang_table_is_ours(relid) || !bifang_table_is_managed(&o) ||
+		!bifang_lookup_now(&o, &row))
+		ereport(ERROR, (errcode(ERRCODE_WRONG_OBJECT_TYPE),
+						errmsg("foreign table \"%s\" would not be a writable lake table",
+							   get_rel_name(relid)),
+						errhint("Use a server of bifang_fdw with its own catalog, and no option "
+								"\"location\" or \"format\".")));
+	if (row.id <= newest_before)
+		ereport(ERROR, (errcode(ERRCODE_DUPLICATE_TABLE),
+						errmsg("lake table %s.%s already exists in catalog \"%s\"", row.ns,
+							   row.name, row.catalog),
+						errhint("Choose another name, or remove it with bifang.drop_table().")));
+}
+
+Oid
+bifang_create_lake_table(Oid schema, const char *name, const char *columns, const char *server,
+						 Datum options)
+{
+	int64 newest = 0;
+	Oid relid;
+
+	bifang_catalog_visit_tables(note_newest, &newest);
+	bifang_run_utility(psprintf("CREATE FOREIGN TABLE %s (%s) SERVER %s%s",
+								quote_qualified_identifier(get_namespace_name(schema), name),
+								columns, quote_identifier(server), options_clause(options)));
+	relid = get_relname_relid(name, schema);
+	check_new(relid, newest);
+	return relid;
+}
+
+/* The arguments are the server, the new table's name, the source and the options. */
+static int64
+create_and_fill(FunctionCallInfo fcinfo, const char *columns, const BifangQuery *query)
+{
+	RangeVar *name = makeRangeVarFromNameList(textToQualifiedNameList(PG_GETARG_TEXT_PP(1)));
+	const Oid relid =
+		bifang_create_lake_table(RangeVarGetCreationNamespace(name), name->relname, columns,
+								 NameStr(*PG_GETARG_NAME(0)), PG_GETARG_DATUM(3));
+	const char *target = bifang_sql_name(relid);
+
+	if (list_member_oid(bifang_query_prepare(query->text).relids, relid))
+		ereport(ERROR, (errcode(ERRCODE_AMBIGUOUS_ALIAS),
+						errmsg("the new table %s hides a table that the query reads", target),
+						errhint("Qualify the name in the query with its schema.")));
+	run(psprintf("INSERT INTO %s %s", target, query->text), SPI_OK_INSERT);
+	return (int64) SPI_processed;
+}
+
+Datum
+bifang_copy_table(PG_FUNCTION_ARGS)
+{
+	Relation source = relation_open(PG_GETARG_OID(2), AccessShareLock);
+	const char *name = bifang_sql_name(RelationGetRelid(source));
+	const char *columns = bifang_column_definitions(source, false);
+	BifangQuery query;
+	int64 rows;
+
+	relation_close(source, NoLock);
+	SPI_connect();
+	query = bifang_query_prepare(psprintf("TABLE %s", name));
+	rows = create_and_fill(fcinfo, columns, &query);
+	SPI_finish();
+	PG_RETURN_INT64(rows);
+}
+
+Datum
+bifang_copy_query(PG_FUNCTION_ARGS)
+{
+	BifangQuery query;
+	int64 rows;
+
+	SPI_connect();
+	query = bifang_query_prepare(text_to_cstring(PG_GETARG_TEXT_PP(2)));
+	rows = create_and_fill(fcinfo, column_definitions(query.desc, NULL, false), &query);
+	SPI_finish();
+	PG_RETURN_INT64(rows);
+}

@@ -1,0 +1,448 @@
+/*
+ * pg/ddl/tables/create.c: making lake tables; see create.h.
+ *
+ * A new table's directory is <warehouse>/<namespace>/<table>, with unusual characters replaced and
+ * a few digits of a random number behind it when that name is taken; below the data directory it is
+ * just such a number, since paths there must be short (options.h). Its metadata file is written
+ * first, then the catalog row, in the caller's transaction; when that is rolled back the file is
+ * garbage that nothing names.
+ */
+#include "pg/ddl/tables/create.h"
+
+#include "access/relation.h"
+#include "access/xact.h"
+#include "catalog/pg_authid.h"
+#include "commands/defrem.h"
+#include "commands/sequence.h"
+#include "fmgr.h"
+#include "foreign/foreign.h"
+#include "mb/pg_wchar.h"
+#include "miscadmin.h"
+#include "parser/parse_type.h"
+#include "parser/parser.h"
+#include "tcop/utility.h"
+#include "utils/acl.h"
+#include "utils/array.h"
+#include "utils/builtins.h"
+#include "utils/fmgrprotos.h"
+#include "utils/lsyscache.h"
+#include "utils/rel.h"
+#include "utils/snapmgr.h"
+
+#include "base/ascii.h"
+#include "iceberg/commit/identify.h"
+#include "pg/catalog/cache.h"
+#include "pg/catalog/store/access.h"
+#include "pg/catalog/tables/walls.h"
+#include "pg/convert/declared.h"
+#include "pg/convert/typemap.h"
+#include "pg/ddl/tables/key.h"
+#include "pg/ddl/tables/names.h"
+#include "pg/ddl/tables/primary_key.h"
+#include "pg/ddl/options/servers.h"
+#include "pg/outside/attach.h"
+#include "pg/server/columns.h"
+#include "pg/server/encoding.h"
+#include "pg/server/error.h"
+#include "pg/server/file_mode.h"
+#include "pg/server/files.h"
+#include "pg/server/host.h"
+#include "pg/server/storage/listing.h"
+#include "pg/write/partition.h"
+#include "pg/write/owner.h"
+#include "pg/write/table.h"
+#include "pg/write/witness.h"
+
+PG_FUNCTION_INFO_V1(bifang_create_table_like);
+PG_FUNCTION_INFO_V1(bifang_create_table_text);
+
+/* Columns ------------------------------------------------------------------------------------- */
+
+struct BifangNewColumns
+{
+	BfSchema schema;
+	const char **declared; /* for each field, as in convert/declared.h */
+};
+
+static void
+add_field(BifangNewColumns *columns, const char *name, Oid typid, int32 typmod, int n_dims,
+		  bool required)
+{
+	int32 i = columns->schema.n_fields++;
+	BfField *f = &columns->schema.fields[i];
+
+	Assert(f->name == NULL);
+	f->name = bifang_to_utf8(name);
+	f->required = required;
+	bifang_type_stored(typid, typmod, n_dims, f);
+	columns->declared[i] = bifang_declared_value(f, typid, typmod);
+}
+
+static BifangNewColumns *
+new_columns(int n_max)
+{
+	BifangNewColumns *columns = palloc0(sizeof *columns);
+
+	columns->schema.fields = bifang_fields_new(n_max);
+	columns->declared = palloc0((Size) n_max * sizeof *columns->declared);
+	return columns;
+}
+
+BifangNewColumns *
+bifang_columns_of_relation(Oid relid)
+{
+	Relation rel = relation_open(relid, AccessShareLock);
+	TupleDesc desc = RelationGetDescr(rel);
+	BifangNewColumns *columns = new_columns(desc->natts);
+
+	for (int i = 0; i < desc->natts; i++)
+	{
+		Form_pg_attribute att = TupleDescAttr(desc, i);
+		BifangColumnOptions options = {0};
+
+		if (att->attisdropped)
+			continue;
+		if (rel->rd_rel->relkind == RELKIND_FOREIGN_TABLE)
+			bifang_column_options_get(relid, att->attnum, &options);
+		if (options.meta == BF_FACT_NONE)
+			add_field(columns, bifang_column_name(&options, NameStr(att->attname)), att->atttypid,
+					  att->atttypmod, att->attndims, bifang_has_no_nulls(rel, att->attnum));
+	}
+	relation_close(rel, AccessShareLock);
+	return columns;
+}
+
+static bool
+is_not_null(const ColumnDef *column)
+{
+	ListCell *lc;
+
+	foreach (lc, column->constraints)
+	{
+		const Constraint *c = lfirst(lc);
+
+		if (c->contype == CONSTR_NOTNULL)
+			return true;
+		if (c->contype != CONSTR_NULL)
+			ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
+							errmsg("column \"%s\" of a lake table can only be NOT NULL",
+								   column->colname)));
+	}
+	return column->is_not_null;
+}
+
+/* "id bigint not null, ts timestamptz" as the server's own grammar reads it. */
+static BifangNewColumns *
+columns_of_text(const char *text)
+{
+	List *parsed = raw_parser(psprintf("CREATE TABLE columns (%s)", text), RAW_PARSE_DEFAULT);
+	CreateStmt *stmt = NULL;
+	BifangNewColumns *columns;
+	ListCell *lc;
+
+	if (list_length(parsed) == 1 && IsA(linitial_node(RawStmt, parsed)->stmt, CreateStmt))
+		stmt = (CreateStmt *) linitial_node(RawStmt, parsed)->stmt;
+	if (stmt == NULL || stmt->inhRelations != NIL || stmt->partspec != NULL ||
+		stmt->options != NIL || stmt->tablespacename != NULL)
+		ereport(ERROR,
+				(errcode(ERRCODE_INVALID_PARAMETER_VALUE),
+				 errmsg("not a list of columns: \"%s\"", text),
+				 errhint("Write it as in CREATE TABLE: 'id bigint not null, ts timestamptz'.")));
+	columns = new_columns(list_length(stmt->tableElts));
+	foreach (lc, stmt->tableElts)
+	{
+		const ColumnDef *column = lfirst(lc);
+		int32 typmod;
+		Oid typid;
+
+		if (!IsA(column, ColumnDef))
+			ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
+							errmsg("lake tables have columns only, no table constraints")));
+		typenameTypeIdAndMod(NULL, column->typeName, &typid, &typmod);
+		add_field(columns, column->colname, typid, typmod,
+				  list_length(column->typeName->arrayBounds), is_not_null(column));
+	}
+	return columns;
+}
+
+static void
+check_duplicates(const BfSchema *schema)
+{
+	if (schema->n_fields == 0)
+		ereport(ERROR, (errcode(ERRCODE_INVALID_TABLE_DEFINITION),
+						errmsg("a lake table needs at least one column"),
+						errhint("Columns can be left out only for a lake table that exists. Check "
+								"the options \"namespace\" and \"table\".")));
+	for (int i = 0; i < schema->n_fields; i++)
+		if (bf_schema_find_name(schema, schema->fields[i].name) != i)
+			ereport(ERROR, (errcode(ERRCODE_DUPLICATE_COLUMN),
+							errmsg("column \"%s\" specified more than once",
+								   bifang_shown(schema->fields[i].name))));
+}
+
+/* Making -------------------------------------------------------------------------------------- */
+
+/* A part of a path that any file system and URI takes as it is. */
+static char *
+path_part(const char *name, bool *changed)
+{
+	char *part = pstrdup(name);
+
+	for (char *p = part; *p != '\0'; p++)
+		if (!(bf_ascii_letter(*p) || bf_ascii_digit(*p) || *p == '_' || *p == '-' ||
+			  (*p == '.' && p != part)))
+		{
+			*p = '_';
+			*changed = true;
+		}
+	if (strlen(part) > 100)
+	{
+		part[100] = '\0';
+		*changed = true;
+	}
+	Assert(part[0] != '.' && strchr(part, '/') == NULL);
+	return part;
+}
+
+static char *
+new_directory(const BifangOptions *o, const char *root)
+{
+	BifangListing *listing = bifang_listing(bifang_store_of_owner(o));
+	const BfHost *host = bifang_host();
+	bool changed = false;
+	char *ns = path_part(o->ns, &changed);
+	char *dir = psprintf("%s/%s/%s", root, ns, path_part(o->table, &changed));
+	size_t n = strlen(DataDir);
+	bool embedded = strncmp(root, DataDir, n) == 0 && root[n] == '/';
+
+	for (int attempt = 0; attempt < 100; attempt++)
+	{
+		uint32 random;
+		BfError err = {0};
+		char *candidate = dir;
+
+		if (attempt > 0 || changed || embedded || root != o->warehouse || bifang_options_outside(o))
+		{
+			BIFANG_CHECK(host->random(host, &random, sizeof random, &err), &err);
+			candidate =
+				embedded ? psprintf("%s/%08x", root, random) : psprintf("%s-%08x", dir, random);
+		}
+		if (bf_is_uri(candidate) ? bifang_names_in(listing, candidate) != NIL
+								 : bifang_listing_stat(NULL, candidate).kind != BF_PATH_MISSING)
+			continue;
+		bifang_file_mode_set(candidate, o->file_mode);
+		return candidate;
+	}
+	ereport(ERROR, (errcode(ERRCODE_DUPLICATE_FILE), errmsg("no free directory \"%s\"", dir)));
+}
+
+void
+bifang_add_to_catalog(BifangLakeTable *row)
+{
+	bifang_catalog_insert_table(row);
+	CommandCounterIncrement();
+	bifang_name_give(row, (BifangName){row->ns, row->name});
+}
+
+typedef struct Properties
+{
+	const char **keys;
+	const char **values;
+	int32 n;
+} Properties;
+
+static void
+add_property(Properties *p, const char *key, const char *value)
+{
+	p->keys[p->n] = key;
+	p->values[p->n++] = value;
+}
+
+/* With room for `more`. */
+static Properties
+private_properties(const BifangOptions *o, int more)
+{
+	Size bytes = (Size) (more + 2) * sizeof(char *);
+	Properties p = {palloc(bytes), palloc(bytes), 0};
+
+	add_property(&p, BIFANG_ORIGIN_PROPERTY, bifang_catalog_origin());
+	if (o->offload_location != NULL)
+		add_property(&p, BIFANG_OFFLOAD_PROPERTY, new_directory(o, o->offload_location));
+	return p;
+}
+
+static Properties
+initial_properties(const BifangOptions *o, const BifangNewColumns *columns)
+{
+	const BfSchema *schema = &columns->schema;
+	Properties p = private_properties(o, schema->n_fields + 2);
+
+	/* Each commit writes a metadata file, so tables that are ours from the start don't keep all. */
+	if (!bifang_options_outside(o))
+		add_property(&p, BF_ICE_DELETE_OLD_METADATA, "true");
+	if (o->key_column != NULL)
+		add_property(&p, BF_ICE_KEY_FIELD_ID,
+					 psprintf("%d", bifang_key_named(schema, o->key_column)));
+	for (int32 i = 0; i < schema->n_fields; i++)
+		if (columns->declared[i] != NULL)
+			add_property(&p, bifang_declared_key(schema->fields[i].id), columns->declared[i]);
+	return p;
+}
+
+/* Gives a new directory its catalog row and its ownership marker. */
+static void
+enter_table(const BifangOptions *o, BifangLakeTable *row, const char *metadata_path)
+{
+	const BfIceTable *t =
+		bifang_lake_table(CurrentMemoryContext, bifang_store_of_owner(o), metadata_path);
+	BifangMark ours;
+
+	row->metadata_location = metadata_path;
+	row->uuid = t->metadata->uuid;
+	bifang_add_to_catalog(row);
+	ours = bifang_mark_ours(t->metadata->uuid, row->ns, row->name);
+	bifang_owner_claim(t->location.store, t->location.found, &ours);
+	/* Removed before the directory that it is in. */
+	bifang_remove_on_abort(psprintf("%s/" BIFANG_OWNER_FILE, t->location.found), 0);
+	bifang_table_mark_offload_root(t, &ours);
+	bifang_witness(row->uuid, metadata_path);
+}
+
+/* Below an outside catalog's warehouse. A renamed table keeps its directory, so the name is not
+ * enough. */
+static char *
+unused_location(const BifangOptions *o)
+{
+	bool changed;
+	uint32 random;
+	BfError err = {0};
+
+	BIFANG_CHECK(bifang_host()->random(bifang_host(), &random, sizeof random, &err), &err);
+	return psprintf("%s/%s-%08x", path_part(o->ns, &changed), path_part(o->table, &changed),
+					random);
+}
+
+bool
+bifang_lookup_or_attach(const BifangOptions *o, BifangLakeTable *row)
+{
+	bool found = bifang_lookup_now(o, row);
+	BfIceOutside outside;
+	Properties p;
+	BfArena *a;
+
+	if (found || !bifang_options_outside(o))
+		return found;
+	a = bifang_arena(CurrentMemoryContext, "outside table", BIFANG_ARENA_MAX_METADATA);
+	found = bifang_outside_find(o, a, &outside);
+	if (found)
+	{
+		bifang_options_check_write(o);
+		bifang_catalog_check_adopted();
+		row->catalog = bifang_catalog_claim(o);
+		bifang_outside_refuse_second(o, row->catalog, &outside);
+		p = private_properties(o, 1);
+		if (!bifang_catalog_takes(o, BF_CATALOG_COMMIT, false))
+			add_property(&p, BIFANG_READ_ONLY_PROPERTY, "true");
+		enter_table(o, row,
+					bifang_outside_attach(o, new_directory(o, o->warehouse), &outside,
+										  &(BfIceProperties){p.n, p.keys, p.values}));
+	}
+	bifang_arena_free(a);
+	return found;
+}
+
+const char *
+bifang_make_table(const BifangOptions *o, BifangNewColumns *columns, List *partition_by)
+{
+	BfSchema *schema = &columns->schema;
+	BifangLakeTable row = {.catalog = o->catalog_name, .ns = o->ns, .name = o->table};
+	BfArena *arena = bifang_arena(CurrentMemoryContext, "new table", BIFANG_ARENA_MAX_METADATA);
+	Properties properties;
+	const char *metadata_path;
+	int32 last_id = 0;
+	int32 seed = 0;
+	BfIceIdentifier key;
+	BfIceSpec *spec;
+	BfError err = {0};
+
+	bifang_options_check_write(o);
+	bifang_catalog_check_adopted();
+	bifang_catalog_check_names(&row);
+	check_duplicates(schema);
+	if (o->table_location != NULL && !bifang_options_outside(o))
+		ereport(ERROR,
+				(errcode(ERRCODE_FDW_INVALID_OPTION_NAME),
+				 errmsg("option \"table_location\" needs a server with an outside catalog")));
+	if (bifang_options_outside(o))
+		bifang_outside_check_creation(o);
+	if (bifang_catalog_kind(o)->chooses_ids)
+		seed = bf_ice_local_number_fields(schema);
+	else
+		bf_fields_number(schema->fields, schema->n_fields, &last_id);
+	key = bifang_primary_key_of_new(o, schema);
+	spec = bifang_partition_spec(schema, partition_by);
+	properties = initial_properties(o, columns);
+	row.catalog = bifang_catalog_claim(o);
+	BIFANG_CHECK(bf_ice_create_identified(
+					 arena, bifang_store_of_owner(o), new_directory(o, o->warehouse), NULL, schema,
+					 &key, spec,
+					 &(BfIceProperties){properties.n, properties.keys, properties.values},
+					 &metadata_path, &err),
+				 &err);
+	bifang_remove_on_abort(metadata_path, 2);
+
+	if (bifang_options_outside(o))
+		metadata_path = bifang_outside_begin(o, metadata_path, unused_location(o), seed);
+	enter_table(o, &row, metadata_path);
+	if (key.n > 0)
+		bifang_primary_key_begin(row.id, &key, schema);
+	(void) bifang_outside_intend(o, &row, BIFANG_INTENT_COMMIT, (BifangName){0});
+	return row.uuid;
+}
+
+void
+bifang_refuse_existing(const BifangOptions *o, BifangLakeTable *row)
+{
+	if (bifang_lookup_or_attach(o, row))
+		ereport(ERROR, (errcode(ERRCODE_DUPLICATE_TABLE),
+						errmsg("lake table %s.%s already exists in catalog \"%s\"", row->ns,
+							   row->name, row->catalog)));
+	Assert(row->metadata_location == NULL);
+}
+
+static Datum
+create_named(FunctionCallInfo fcinfo, BifangNewColumns *columns)
+{
+	BifangOptions o;
+	BifangLakeTable row;
+
+	bifang_name_arguments("bifang.create_table()", NameStr(*PG_GETARG_NAME(0)),
+						  text_to_cstring(PG_GETARG_TEXT_PP(1)),
+						  text_to_cstring(PG_GETARG_TEXT_PP(2)), &o);
+	bifang_refuse_existing(&o, &row);
+	return CStringGetTextDatum(bifang_make_table(
+		&o, columns, PG_ARGISNULL(4) ? NIL : bifang_partition_list(PG_GETARG_ARRAYTYPE_P(4))));
+}
+
+static void
+refuse_null_arguments(FunctionCallInfo fcinfo)
+{
+	for (int i = 0; i < 4; i++)
+		if (PG_ARGISNULL(i))
+			ereport(ERROR, (errcode(ERRCODE_NULL_VALUE_NOT_ALLOWED),
+							errmsg("server, namespace, table_name and columns must not be null")));
+}
+
+Datum
+bifang_create_table_like(PG_FUNCTION_ARGS)
+{
+	refuse_null_arguments(fcinfo);
+	return create_named(fcinfo, bifang_columns_of_relation(PG_GETARG_OID(3)));
+}
+
+Datum
+bifang_create_table_text(PG_FUNCTION_ARGS)
+{
+	refuse_null_arguments(fcinfo);
+	return create_named(fcinfo, columns_of_text(text_to_cstring(PG_GETARG_TEXT_PP(3))));
+}

@@ -1,0 +1,32 @@
+/*
+ * pg/ddl/tables/create.h: making lake tables.
+ */
+#ifndef BIFANG_PG_DDL_TABLES_CREATE_H
+#define BIFANG_PG_DDL_TABLES_CREATE_H
+
+#include "postgres.h"
+
+#include "nodes/pg_list.h"
+
+#include "pg/catalog/catalog.h"
+#include "pg/ddl/tables/names.h"
+#include "vec/type.h"
+
+typedef struct BifangNewColumns BifangNewColumns;
+
+/* The columns of a relation, without those of a foreign table that are facts about rows. Raises
+ * for a type that cannot be stored. */
+extern BifangNewColumns *bifang_columns_of_relation(Oid relid);
+/* Writes the metadata of a new table and its catalog row; field ids are given by position.
+ * `partition_by` as in pg/write/partition.h. Returns the uuid. */
+extern const char *
+bifang_make_table(const BifangOptions *o, BifangNewColumns *columns, List *partition_by);
+/* Inserts the catalog row. Its name becomes the table's SQL name (names.h). */
+extern void bifang_add_to_catalog(BifangLakeTable *row);
+/* Raises when the catalog has such a table; *row is then as bifang_catalog_lookup leaves it. */
+extern void bifang_refuse_existing(const BifangOptions *o, BifangLakeTable *row);
+
+/* As bifang_lookup_now. A table that only the server's outside catalog has gets its local copy. */
+extern bool bifang_lookup_or_attach(const BifangOptions *o, BifangLakeTable *row);
+
+#endif

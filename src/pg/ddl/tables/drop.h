@@ -1,0 +1,21 @@
+/*
+ * pg/ddl/tables/drop.h: taking lake tables out of the catalog.
+ */
+#ifndef BIFANG_PG_DDL_TABLES_DROP_H
+#define BIFANG_PG_DDL_TABLES_DROP_H
+
+#include "postgres.h"
+
+#include "pg/write/table.h"
+
+/* Raises if a statement of this session is writing to the table. */
+extern void bifang_refuse_running_insert(const BifangLakeTable *row);
+/* Deletes the table's row and alias. The caller holds BIFANG_TABLE_DROP. */
+extern void bifang_remove_from_catalog(const BifangLakeTable *row);
+/* Just before a foreign table of this wrapper is dropped. The lake table of a managed table is
+ * dropped with it; of any other a NOTICE says that it stays. */
+extern void bifang_follow_drop(Oid relid);
+/* What DROP FOREIGN TABLE does to the lake table of a managed table. */
+extern void bifang_drop_managed(const BifangOptions *o);
+
+#endif

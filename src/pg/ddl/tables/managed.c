@@ -1,0 +1,54 @@
+/*
+ * pg/ddl/tables/managed.c: see managed.h.
+ */
+#include "pg/ddl/tables/managed.h"
+
+#include "foreign/foreign.h"
+#include "utils/lsyscache.h"
+
+#include "pg/catalog/option/option_table.h"
+#include "pg/catalog/tables/walls.h"
+#include "pg/ddl/tables/kept.h"
+#include "pg/ddl/tables/names.h"
+#include "pg/ddl/options/servers.h"
+
+bool
+bifang_owns_lake_table(Oid relid)
+{
+	BifangOptions o = {0};
+
+	bifang_option_take(GetForeignTable(relid)->options, BIFANG_ON_TABLE, &o);
+	return o.managed;
+}
+
+void
+bifang_check_catalog_owner(const BifangOptions *o)
+{
+	BifangCatalog c = bifang_catalog_of(o);
+
+	if (c.standing == BIFANG_CATALOG_SHARED)
+		bifang_check_server_owner(c.owner);
+}
+
+void
+bifang_check_new_owner(Oid relid)
+{
+	BifangOptions o;
+	BifangLakeTable row;
+	const bool found = bifang_find_bound(relid, &o, &row);
+	List *bound;
+	ListCell *lc;
+
+	if (!found || !bifang_kept_has(&row, true))
+		bifang_check_server_owner(GetForeignTable(relid)->serverid);
+	if (!found)
+		return;
+	bifang_check_catalog_owner(&o);
+	bound = bifang_bound_tables(&row);
+	foreach (lc, bound)
+		if (lfirst_oid(lc) != relid && bifang_owns_lake_table(lfirst_oid(lc)))
+			ereport(ERROR, (errcode(ERRCODE_OBJECT_IN_USE),
+							errmsg("lake table %s.%s is managed by foreign table \"%s\"", row.ns,
+								   row.name, get_rel_name(lfirst_oid(lc))),
+							errhint("Drop option \"managed\" of that foreign table first.")));
+}

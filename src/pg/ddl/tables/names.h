@@ -1,0 +1,62 @@
+/*
+ * pg/ddl/tables/names.h: which lake table a CREATE FOREIGN TABLE without option "table" is bound
+ * to.
+ *
+ * A lake table has at most one SQL name, and a SQL name belongs to at most one lake table of a
+ * catalog. At first it is the table's name in the catalog. RENAME and SET SCHEMA of the foreign
+ * table move it, while the name in the catalog, which other engines use, stays. DROP leaves it.
+ *
+ *   command                      foreign table   lake table   SQL name
+ *   CREATE orders                orders          orders       orders
+ *   RENAME orders TO old         old             orders       old
+ *   CREATE orders                orders          orders_2     orders
+ *   DROP orders, CREATE orders   orders          orders_2     orders
+ *
+ * In release 0.2 the SQL name never moved, and nothing recorded a rename. That stays so for a
+ * foreign table with compatibility '0.2', with one correction: while such a table has another name
+ * than its lake table, it withholds the SQL name, because a new table of that name would share its
+ * rows.
+ */
+#ifndef BIFANG_PG_DDL_TABLES_NAMES_H
+#define BIFANG_PG_DDL_TABLES_NAMES_H
+
+#include "postgres.h"
+
+#include "nodes/pg_list.h"
+
+#include "pg/catalog/tables/aliases.h"
+
+static inline bool
+bifang_name_equal(BifangName a, BifangName b)
+{
+	return a.name != NULL && b.name != NULL && strcmp(a.ns, b.ns) == 0 &&
+		   strcmp(a.name, b.name) == 0;
+}
+
+/* The catalog's row as of now. */
+extern bool bifang_lookup_now(const BifangOptions *o, BifangLakeTable *row);
+
+extern BifangName bifang_name_of_relation(Oid relid);
+/* Finds the lake table with this SQL name. */
+extern bool bifang_name_find(const char *catalog, BifangName name, BifangLakeTable *row);
+/* Makes it the SQL name of the table. The table that had it is left without one. */
+extern void bifang_name_give(const BifangLakeTable *row, BifangName name);
+/* Afterwards no table has this SQL name. */
+extern void bifang_name_give_up(const char *catalog, BifangName name);
+/* The foreign table of release 0.2 that withholds the lake table's SQL name, or InvalidOid.
+ * `ns_given`: the new table names the namespace by an option, so schemas do not matter. */
+extern Oid bifang_name_withheld_by(const BifangLakeTable *row, bool ns_given);
+/* Records that the lake table's name in the catalog is its SQL name, which is then not withheld. */
+extern void bifang_name_confirm(const BifangLakeTable *row);
+/* Before a foreign table is dropped: the name that it had must not be withheld by others. */
+extern void bifang_name_outlive(Oid relid);
+/* The wanted name, or that name with the first number that no lake table has: orders_2. */
+extern const char *bifang_name_unused(const char *catalog, BifangName wanted);
+
+/* Looks up the lake table of a foreign table of this wrapper, and fills in its options. Returns
+ * false where a query would raise an error, so that DROP and RENAME of a broken table work. */
+extern bool bifang_find_bound(Oid relid, BifangOptions *o, BifangLakeTable *row);
+/* The oids of the foreign tables, of any server, whose options name the lake table. */
+extern List *bifang_bound_tables(const BifangLakeTable *row);
+
+#endif

@@ -1,0 +1,352 @@
+/*
+ * pg/ddl/tables/primary_key.c: see primary_key.h.
+ */
+#include "pg/ddl/tables/primary_key.h"
+
+#include "access/relation.h"
+#include "access/xact.h"
+#include "fmgr.h"
+#include "miscadmin.h"
+#include "storage/lmgr.h"
+#include "utils/builtins.h"
+#include "utils/inval.h"
+#include "utils/lsyscache.h"
+#include "utils/snapmgr.h"
+
+#include "iceberg/commit/identify.h"
+#include "pg/catalog/option/spelling.h"
+#include "pg/catalog/store/access.h"
+#include "pg/ddl/tables/names.h"
+#include "pg/ddl/tables/probe.h"
+#include "pg/ddl/options/table_options.h"
+#include "pg/dml/keys/build.h"
+#include "pg/dml/keys/columns.h"
+#include "pg/maintain/amend.h"
+#include "pg/maintain/lake.h"
+#include "pg/maintain/partitions.h"
+#include "pg/outside/outside.h"
+#include "pg/server/encoding.h"
+#include "pg/server/host.h"
+#include "pg/write/modify.h"
+
+PG_FUNCTION_INFO_V1(bifang_set_primary_key);
+PG_FUNCTION_INFO_V1(bifang_reindex);
+
+/* ---- lists of columns ---- */
+
+static void
+add_field(BfIceIdentifier *is, const BfSchema *schema, const char *name)
+{
+	int32 at = bf_fields_find(schema->fields, schema->n_fields, bifang_to_utf8(name));
+
+	if (at < 0)
+		ereport(ERROR, (errcode(ERRCODE_UNDEFINED_COLUMN),
+						errmsg("column \"%s\" of the primary key does not exist in the lake table",
+							   name)));
+	for (int32 i = 0; i < is->n; i++)
+		if (is->ids[i] == schema->fields[at].id)
+			ereport(ERROR, (errcode(ERRCODE_DUPLICATE_COLUMN),
+							errmsg("column \"%s\" appears twice in the primary key", name)));
+	if (is->n == BF_ICE_IDENTIFIER_MAX)
+		ereport(ERROR,
+				(errcode(ERRCODE_TOO_MANY_COLUMNS),
+				 errmsg("a primary key can have at most %d columns", BF_ICE_IDENTIFIER_MAX)));
+	is->ids[is->n++] = schema->fields[at].id;
+}
+
+static BfIceIdentifier
+fields_named(const BfSchema *schema, const char *text)
+{
+	BfIceIdentifier is = {0};
+	List *names = bifang_spelled_names(text);
+	ListCell *lc;
+
+	if (names == NIL)
+		ereport(ERROR, (errcode(ERRCODE_INVALID_PARAMETER_VALUE),
+						errmsg("invalid primary key \"%s\"", text),
+						errhint("Write column names with commas between them, such as 'a, b'.")));
+	foreach (lc, names)
+		add_field(&is, schema, lfirst(lc));
+	return is;
+}
+
+static const BfField *
+field_of(const BfSchema *schema, const BfIceIdentifier *is, int32 i)
+{
+	return &schema->fields[bf_schema_find_id(schema, is->ids[i])];
+}
+
+/* Returns the foreign table's names of the columns, as an SQL list. */
+static char *
+check_columns(Oid relid, const BfSchema *schema, const BfIceIdentifier *is)
+{
+	Relation rel = relation_open(relid, AccessShareLock);
+	StringInfoData names;
+
+	initStringInfo(&names);
+	for (int32 i = 0; i < is->n; i++)
+	{
+		AttrNumber attnum = bifang_keys_need_column(rel, field_of(schema, is, i));
+
+		bifang_keys_check_column(rel, attnum, field_of(schema, is, i));
+		appendStringInfo(&names, "%s%s", i > 0 ? ", " : "",
+						 quote_identifier(get_attname(relid, attnum, false)));
+	}
+	relation_close(rel, NoLock);
+	return names.data;
+}
+
+/* ---- the option ---- */
+
+BfIceIdentifier
+bifang_primary_key_of_new(const BifangOptions *o, BfSchema *schema)
+{
+	BfIceIdentifier is = {0};
+
+	if (o->primary_key == NULL)
+		return is;
+	is = fields_named(schema, o->primary_key);
+	(void) check_columns(o->relid, schema, &is);
+	for (int32 i = 0; i < is.n; i++)
+		schema->fields[bf_schema_find_id(schema, is.ids[i])].required = true;
+	return is;
+}
+
+void
+bifang_primary_key_begin(int64 table_id, const BfIceIdentifier *is, const BfSchema *schema)
+{
+	BifangKey key = {.table_id = table_id, .is = *is};
+
+	(void) bifang_lock_table(table_id, BIFANG_TABLE_DROP);
+	bifang_key_declare(table_id, is);
+	if (bifang_key_resolve(&key, schema))
+		bifang_key_state_set(&key, &(BfCoverage){0});
+}
+
+void
+bifang_primary_key_bind(const BifangOptions *o, const BifangLakeTable *row)
+{
+	BifangTable t = {.options = *o, .row = *row};
+	BfIceIdentifier named;
+	BifangKey key;
+
+	if (o->primary_key == NULL)
+		return;
+	t.ice =
+		bifang_lake_table(CurrentMemoryContext, bifang_store_of_owner(o), row->metadata_location);
+	named = fields_named(t.ice->schema, o->primary_key);
+	if (o->remote_catalog || !bifang_key_find(row->id, SnapshotSelf, &key))
+		key.is = bf_ice_identifier(t.ice->metadata);
+	if (!bf_ice_identifier_equal(&named, &key.is))
+		ereport(ERROR,
+				(errcode(ERRCODE_FDW_INVALID_ATTRIBUTE_VALUE),
+				 errmsg("lake table %s.%s exists already and its primary key is not (%s)", row->ns,
+						row->name, o->primary_key),
+				 errhint("Drop option \"primary_key\", and call bifang.set_primary_key().")));
+	if (bifang_table_is_managed(o))
+		bifang_keys_adopt(&t);
+}
+
+void
+bifang_primary_key_set_option(Oid relid, const char *text)
+{
+	bifang_set_table_option(relid, "primary_key", text);
+	if (text == NULL)
+		bifang_set_table_option(relid, "primary_key_name", NULL);
+}
+
+void
+bifang_primary_key_renew_option(Oid relid)
+{
+	BifangTable t;
+	BifangKey key;
+
+	bifang_options_get(relid, &t.options);
+	if (t.options.primary_key == NULL)
+		return;
+	PushActiveSnapshot(GetLatestSnapshot());
+	bifang_table_open_named(&t, GetActiveSnapshot());
+	PopActiveSnapshot();
+	if (bifang_key_find(t.row.id, SnapshotSelf, &key))
+		bifang_primary_key_set_option(relid, bifang_key_text(&key.is, t.ice->schema));
+}
+
+/* ---- bifang.set_primary_key() ---- */
+
+/* Writers are waited for before the lock for maintenance is taken, since they may ask for that. */
+static void
+lock_alone(Oid relid, const char *function, BifangTable *t)
+{
+	PreventCommandIfReadOnly(function);
+	bifang_table_check_owner(relid);
+	LockRelationOid(relid, ShareRowExclusiveLock);
+	bifang_table_check_owner(relid);
+	bifang_options_get(relid, &t->options);
+	bifang_table_check_managed(&t->options, "change");
+	bifang_table_lock(&t->options, BIFANG_TABLE_DROP, &t->row);
+	if (bifang_modify_is_running(t->row.id))
+		ereport(ERROR, (errcode(ERRCODE_OBJECT_IN_USE),
+						errmsg("a running statement of this session is writing to lake table %s.%s",
+							   t->row.ns, t->row.name)));
+	(void) bifang_table_begin_work(relid, function);
+	bifang_outside_follow_table(relid);
+	PushActiveSnapshot(GetLatestSnapshot());
+	bifang_table_open_named(t, GetActiveSnapshot());
+	PopActiveSnapshot();
+}
+
+static void
+check_in_all_files(const BifangTable *t, const BfField *field)
+{
+	if (!field->required && !field->has_default && !bifang_field_is_in_all_files(t, field->id))
+		ereport(
+			ERROR,
+			(errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
+			 errmsg("column \"%s\" cannot become part of a primary key", bifang_shown(field->name)),
+			 errdetail("It was added after rows had been written, so older files lack it."),
+			 errhint("Copy the rows into a new table that has the key.")));
+}
+
+static const char *
+name_of(Oid relid)
+{
+	return quote_qualified_identifier(get_namespace_name(get_rel_namespace(relid)),
+									  get_rel_name(relid));
+}
+
+char *
+bifang_primary_key_doubled(const BifangTable *t, const BfIceIdentifier *is)
+{
+	const char *columns = check_columns(t->options.relid, t->ice->schema, is);
+	char *values = bifang_first_text(
+		t->options.relid,
+		psprintf(
+			"SELECT pg_catalog.format('%%s) is duplicated (duplicated keys in all: %%s)', "
+			"pg_catalog.concat_ws(', ', %s), pg_catalog.count(*) OVER ()) FROM ONLY %s GROUP BY %s "
+			"HAVING pg_catalog.count(*) OPERATOR(pg_catalog.>) 1",
+			columns, name_of(t->options.relid), columns));
+
+	return values == NULL ? NULL : psprintf("(%s)=(%s", columns, values);
+}
+
+static void
+check_rows(const BifangTable *t, const BfIceIdentifier *is)
+{
+	Oid relid = t->options.relid;
+	const char *columns = check_columns(relid, t->ice->schema, is);
+	const char *doubled;
+
+	for (int32 i = 0; i < is->n; i++)
+		check_in_all_files(t, field_of(t->ice->schema, is, i));
+	if (bifang_has_row(
+			relid,
+			psprintf("SELECT FROM ONLY %s WHERE pg_catalog.num_nulls(%s) OPERATOR(pg_catalog.>) 0",
+					 name_of(relid), columns)))
+		ereport(ERROR, (errcode(ERRCODE_NOT_NULL_VIOLATION),
+						errmsg("could not create the primary key of \"%s\"", get_rel_name(relid)),
+						errdetail("Key (%s) contains null values.", columns)));
+	doubled = bifang_primary_key_doubled(t, is);
+	if (doubled != NULL)
+		ereport(ERROR, (errcode(ERRCODE_UNIQUE_VIOLATION),
+						errmsg("could not create the primary key of \"%s\"", get_rel_name(relid)),
+						errdetail("Key %s.", doubled)));
+}
+
+static const char *
+write_identifier(void *arg, BfArena *a, const BifangTable *t)
+{
+	const BfIceIdentifier before = bf_ice_identifier(t->ice->metadata);
+	const char *path = NULL;
+	BfError err = {0};
+
+	if (!bf_ice_identifier_equal(&before, arg))
+		BIFANG_CHECK(bf_ice_set_identifier(a, t->ice, arg, &path, &err), &err);
+	return path;
+}
+
+static void
+build_index(const BifangTable *t, const BfIceIdentifier *is)
+{
+	const BifangKey key = {.table_id = t->row.id, .is = *is};
+
+	bifang_key_declare(t->row.id, is);
+	UnregisterSnapshot(bifang_keys_complete(&t->options, &key)->snap);
+}
+
+static void
+set_key(Oid relid, const char *columns, bool is_empty)
+{
+	BfIceIdentifier is = {0};
+	BifangTable t;
+	ListCell *lc;
+
+	lock_alone(relid, "bifang.set_primary_key()", &t);
+	if (columns != NULL)
+		is = fields_named(t.ice->schema, columns);
+	if (columns != NULL && !is_empty)
+		check_rows(&t, &is);
+	(void) bifang_amend(relid, &(BifangAmendment){write_identifier, NULL, &is});
+	CommandCounterIncrement();
+	if (columns != NULL)
+		build_index(&t, &is);
+	else
+		bifang_key_forget(t.row.id);
+	bifang_primary_key_set_option(relid, bifang_key_text(&is, t.ice->schema));
+	/* Plans of a fed table depend on its key. */
+	foreach (lc, bifang_bound_tables(&t.row))
+		CacheInvalidateRelcacheByRelid(lfirst_oid(lc));
+}
+
+void
+bifang_primary_key_of_empty(Oid relid, const char *columns)
+{
+	set_key(relid, columns, true);
+}
+
+void
+bifang_primary_key_alter(Oid relid, const char *columns)
+{
+	BfIceIdentifier named;
+	BifangTable t;
+	BifangKey key;
+
+	lock_alone(relid, "ALTER FOREIGN TABLE", &t);
+	named = fields_named(t.ice->schema, columns);
+	if (bifang_key_find(t.row.id, SnapshotSelf, &key) && bf_ice_identifier_equal(&named, &key.is))
+		bifang_primary_key_set_option(relid, bifang_key_text(&named, t.ice->schema));
+	else
+		set_key(relid, columns, false);
+}
+
+Datum
+bifang_set_primary_key(PG_FUNCTION_ARGS)
+{
+	const char *columns = PG_ARGISNULL(1) ? NULL : text_to_cstring(PG_GETARG_TEXT_PP(1));
+	ListCell *lc;
+
+	if (PG_ARGISNULL(0))
+		PG_RETURN_NULL();
+	foreach (lc, bifang_tables_of(PG_GETARG_OID(0)))
+		set_key(lfirst_oid(lc), columns, false);
+	PG_RETURN_VOID();
+}
+
+Datum
+bifang_reindex(PG_FUNCTION_ARGS)
+{
+	ListCell *lc;
+
+	foreach (lc, bifang_tables_of(PG_GETARG_OID(0)))
+	{
+		BifangTable t;
+		BifangKey key;
+
+		lock_alone(lfirst_oid(lc), "bifang.reindex()", &t);
+		if (!bifang_keys_of_table(&t, &key))
+			ereport(ERROR, (errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+							errmsg("foreign table \"%s\" has no primary key",
+								   get_rel_name(lfirst_oid(lc)))));
+		build_index(&t, &key.is);
+	}
+	PG_RETURN_VOID();
+}

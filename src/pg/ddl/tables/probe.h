@@ -1,0 +1,23 @@
+/*
+ * pg/ddl/tables/probe.h: the queries by which DDL looks at the rows of a lake table.
+ */
+#ifndef BIFANG_PG_DDL_TABLES_PROBE_H
+#define BIFANG_PG_DDL_TABLES_PROBE_H
+
+#include "postgres.h"
+
+#include "pg/write/table.h"
+
+/* Does the query of that table return a row? It reads the newest rows, whatever point in time the
+ * session reads at, and the planner does not rely on constraints. */
+extern bool bifang_has_row(Oid relid, const char *query);
+/* The same, but returns the first value of that row as text, or NULL if there is no row. */
+extern char *bifang_first_text(Oid relid, const char *query);
+/* Gives all queries those settings, until the caller's nesting level of settings ends. */
+extern void bifang_read_newest_rows(void);
+
+/* No engine reads a file that lacks a required column, even if all of its rows are deleted. `id` 0:
+ * of a new column. */
+extern bool bifang_field_is_in_all_files(const BifangTable *t, int32 id);
+
+#endif

@@ -1,0 +1,49 @@
+/*
+ * pg/ddl/tables/redefine.h: gives a lake table the columns that its foreign table has got with
+ * bifang.create_on_ddl off.
+ *
+ * Unlike ALTER it reads no row, never binds a new column to an old field, and replaces a field
+ * whose type Iceberg cannot change. It is for a caller that knows the rows to fit, or writes them
+ * again.
+ */
+#ifndef BIFANG_PG_DDL_TABLES_REDEFINE_H
+#define BIFANG_PG_DDL_TABLES_REDEFINE_H
+
+#include "postgres.h"
+
+#include "access/attnum.h"
+#include "nodes/pg_list.h"
+
+typedef struct BifangColumnType
+{
+	Oid typid;
+	int32 typmod;
+	int n_dims;
+	Oid collation; /* InvalidOid: the type's */
+} BifangColumnType;
+
+typedef struct BifangRedefined
+{
+	AttrNumber attnum;
+	int32 field_id; /* 0: the column is new; afterwards, the field that it has */
+	bool is_renamed;
+	bool is_retyped;
+} BifangRedefined;
+
+typedef struct BifangRedefinition
+{
+	Oid relid;
+	List *columns;	 /* BifangRedefined *; the others stay as they are */
+	List *dropped;	 /* field ids */
+	bool is_empty;	 /* no file has a row; only then a field is replaced, and the key is set */
+	const char *key; /* as for the option primary_key; NULL: none */
+} BifangRedefinition;
+
+extern void bifang_redefine(const BifangRedefinition *r);
+/* Can rows of the one type stay as they are under the other? */
+extern bool bifang_type_keeps_rows(BifangColumnType from, BifangColumnType to, bool is_key);
+/* 0: the lake table has none. */
+extern int32 bifang_field_of_column(Oid relid, AttrNumber attnum);
+extern void bifang_bind_field(Oid relid, AttrNumber attnum, int32 field_id);
+
+#endif

@@ -1,0 +1,138 @@
+/*
+ * pg/ddl/tables/rename.c: see rename.h; bifang.rename_table().
+ *
+ * A renamed lake table keeps its number, ledgers and directory. All foreign tables that are bound
+ * to it follow, whoever owns them: otherwise the next table of the old name would be theirs.
+ */
+#include "pg/ddl/tables/rename.h"
+
+#include "access/xact.h"
+#include "catalog/namespace.h"
+#include "fmgr.h"
+#include "storage/lmgr.h"
+#include "utils/builtins.h"
+#include "utils/lsyscache.h"
+
+#include "pg/ddl/tables/create.h"
+#include "pg/ddl/tables/drop.h"
+#include "pg/ddl/tables/managed.h"
+#include "pg/ddl/tables/names.h"
+#include "pg/ddl/options/servers.h"
+#include "pg/ddl/options/table_options.h"
+#include "pg/gc/sweep.h"
+#include "pg/outside/attach.h"
+
+PG_FUNCTION_INFO_V1(bifang_rename_table);
+
+/* Foreign tables are locked before the lake table, as writers do. */
+static void
+rename_lake_table(const BifangOptions *o, BifangLakeTable *row, BifangName to)
+{
+	List *bound = bifang_bound_tables(row);
+	BifangTable t = {.options = *o};
+	ListCell *lc;
+
+	foreach (lc, bound)
+		LockRelationOid(lfirst_oid(lc), AccessExclusiveLock);
+	bifang_catalog_check_adopted();
+	bifang_table_open_locked(&t, BIFANG_TABLE_DROP, CurrentMemoryContext);
+	bifang_refuse_running_insert(&t.row);
+	bound = bifang_bound_tables(&t.row);
+	(void) bifang_outside_intend(o, &t.row, BIFANG_INTENT_RENAME, to);
+	bifang_remove_from_catalog(&t.row);
+	*row = t.row;
+	row->uuid = t.uuid;
+	row->ns = to.ns;
+	row->name = to.name;
+	bifang_add_to_catalog(row);
+	foreach (lc, bound)
+	{
+		LockRelationOid(lfirst_oid(lc), AccessExclusiveLock);
+		bifang_bind_options(lfirst_oid(lc), row->ns, row->name);
+	}
+	bifang_update_marked_name(row, t.ice);
+}
+
+Datum
+bifang_rename_table(PG_FUNCTION_ARGS)
+{
+	BifangOptions o;
+	BifangOptions to;
+	BifangLakeTable row;
+
+	bifang_name_arguments("bifang.rename_table()", NameStr(*PG_GETARG_NAME(0)),
+						  text_to_cstring(PG_GETARG_TEXT_PP(1)),
+						  text_to_cstring(PG_GETARG_TEXT_PP(2)), &o);
+	bifang_check_server_owner(o.serverid);
+	bifang_check_catalog_owner(&o);
+	to = o;
+	to.ns = text_to_cstring(PG_GETARG_TEXT_PP(3));
+	to.table = text_to_cstring(PG_GETARG_TEXT_PP(4));
+	if (bifang_lookup_now(&to, &row) || !bifang_lookup_now(&o, &row) ||
+		!bifang_outside_has_name(&row, &to))
+		bifang_refuse_existing(&to, &row);
+	(void) bifang_lookup_or_attach(&o, &row); /* a missing table is reported when it is locked */
+	rename_lake_table(&o, &row, (BifangName){to.ns, to.table});
+	PG_RETURN_VOID();
+}
+
+/* A table whose option "namespace" is not its schema keeps that namespace through a RENAME. */
+static BifangName
+moved_name(BifangName name, BifangName old, BifangName now)
+{
+	return (BifangName){strcmp(old.ns, now.ns) == 0 ? name.ns : now.ns, now.name};
+}
+
+static void
+follow_with_lake_table(const BifangOptions *o, BifangLakeTable *row, BifangName wanted)
+{
+	const BifangName from = {row->ns, row->name};
+
+	if (!bifang_name_equal(from, wanted))
+	{
+		bifang_check_catalog_owner(o);
+		rename_lake_table(o, row,
+						  (BifangName){wanted.ns, bifang_name_unused(row->catalog, wanted)});
+		ereport(NOTICE, (errmsg("lake table %s.%s is renamed to %s.%s", from.ns, from.name, row->ns,
+								row->name)));
+	}
+	bifang_name_give(row, wanted);
+}
+
+/* Is the lake table's SQL name that of another foreign table which is bound to it? */
+static bool
+is_in_use(const BifangLakeTable *row, BifangName name)
+{
+	Oid relid = get_relname_relid(name.name, get_namespace_oid(name.ns, true));
+	BifangLakeTable other;
+	BifangOptions o;
+
+	return OidIsValid(relid) && bifang_table_is_ours(relid) &&
+		   bifang_find_bound(relid, &o, &other) && other.id == row->id;
+}
+
+void
+bifang_follow_rename(Oid relid, BifangName old)
+{
+	const BifangName now = bifang_name_of_relation(relid);
+	BifangLakeTable row;
+	BifangOptions o;
+	BifangName name;
+
+	if (bifang_name_equal(old, now) || !bifang_find_bound(relid, &o, &row))
+		return;
+	name = bifang_alias_of(&row);
+	if (o.compatibility == BIFANG_RULES_0_2 && !bifang_owns_lake_table(relid) &&
+		bifang_name_equal(name, (BifangName){row.ns, row.name}))
+	{
+		/* The name stays, and can be withheld again if this table had it. */
+		if (strcmp(name.name, old.name) == 0)
+			bifang_alias_delete(row.id);
+		return;
+	}
+	bifang_name_give_up(row.catalog, old);
+	if (bifang_owns_lake_table(relid))
+		follow_with_lake_table(&o, &row, moved_name((BifangName){row.ns, row.name}, old, now));
+	else if (name.name != NULL && strcmp(name.name, old.name) == 0 && !is_in_use(&row, name))
+		bifang_name_give(&row, moved_name(name, old, now));
+}

@@ -1,0 +1,185 @@
+/*
+ * pg/ddl/utility/command.c: what the translations of statements have in common; see internal.h.
+ */
+#include "pg/ddl/utility/internal.h"
+
+#include "access/table.h"
+#include "access/xact.h"
+#include "catalog/namespace.h"
+#include "commands/defrem.h"
+#include "executor/executor.h"
+#include "foreign/foreign.h"
+#include "parser/parser.h"
+#include "rewrite/rewriteHandler.h"
+#include "utils/builtins.h"
+#include "utils/guc.h"
+#include "utils/lsyscache.h"
+#include "utils/snapmgr.h"
+
+#include "pg/server/sql.h"
+#include "pg/catalog/option/options.h"
+#include "pg/dml/keys/apply.h"
+#include "pg/server/version.h"
+
+/* Event triggers make and drop the lake table, and none fires for a subcommand. */
+void
+bifang_utility_pass(const BifangUtility *u, void *stmt)
+{
+	PlannedStmt *planned = memcpy(palloc(sizeof *planned), u->planned, sizeof *planned);
+	const bool needs_triggers =
+		u->context == PROCESS_UTILITY_SUBCOMMAND && IsA(stmt, CreateForeignTableStmt);
+
+	planned->utilityStmt = stmt;
+	u->next(planned, u->text, false, needs_triggers ? PROCESS_UTILITY_QUERY : u->context, u->params,
+			u->env, u->dest, u->completion);
+}
+
+void
+bifang_utility_pass_part(const BifangUtility *u, void *stmt)
+{
+	PlannedStmt *planned = memcpy(palloc(sizeof *planned), u->planned, sizeof *planned);
+
+	planned->utilityStmt = stmt;
+	planned->queryId = 0;
+	u->next(planned, u->text, false, PROCESS_UTILITY_SUBCOMMAND, u->params, u->env, None_Receiver,
+			NULL);
+}
+
+void
+bifang_utility_add_hint(void *hint)
+{
+	const BifangHint *h = hint;
+
+	if (h->text != NULL && geterrcode() == h->code)
+		errhint("%s", h->text);
+}
+
+void
+bifang_utility_pass_hinted(const BifangUtility *u, void *stmt, BifangHint hint)
+{
+	ErrorContextCallback context = {error_context_stack, bifang_utility_add_hint, &hint};
+
+	error_context_stack = &context;
+	bifang_utility_pass(u, stmt);
+	error_context_stack = context.previous;
+}
+
+uint64
+bifang_utility_run(const BifangUtility *u, Query *query, DestReceiver *dest)
+{
+	uint64 rows = 0;
+	ListCell *lc;
+
+	foreach (lc, QueryRewrite(query))
+	{
+		PlannedStmt *plan = pg_plan_query(lfirst(lc), u->text, 0, u->params);
+		QueryDesc *run;
+
+		CommandCounterIncrement();
+		PushCopiedSnapshot(GetActiveSnapshot());
+		UpdateActiveSnapshotCommandId();
+		run = CreateQueryDesc(plan, u->text, GetActiveSnapshot(), InvalidSnapshot, dest, u->params,
+							  u->env, 0);
+		ExecutorStart(run, 0);
+		bifang_executor_run(run);
+		rows += plan->canSetTag ? run->estate->es_processed : 0;
+		ExecutorFinish(run);
+		ExecutorEnd(run);
+		FreeQueryDesc(run);
+		PopActiveSnapshot();
+	}
+	return rows;
+}
+
+void
+bifang_utility_complete(const BifangUtility *u, CommandTag tag, uint64 rows)
+{
+	if (u->completion != NULL)
+		SetQueryCompletion(u->completion, tag, rows);
+}
+
+Oid
+bifang_utility_table(const RangeVar *name)
+{
+	const Oid relid = name != NULL ? RangeVarGetRelid(name, NoLock, true) : InvalidOid;
+
+	return OidIsValid(relid) && bifang_table_is_ours(relid) ? relid : InvalidOid;
+}
+
+/* Other date styles abbreviate the zone, and IST is both India and Israel. */
+int
+bifang_utility_exact_constants(void)
+{
+	const int level = NewGUCNestLevel();
+
+	bifang_capture_set("DateStyle", "ISO");
+	bifang_capture_set("extra_float_digits", "1");
+	return level;
+}
+
+Node *
+bifang_utility_parse(const char *sql)
+{
+	return linitial_node(RawStmt, raw_parser(sql, RAW_PARSE_DEFAULT))->stmt;
+}
+
+DefElem *
+bifang_utility_option(const List *options, const char *name)
+{
+	ListCell *lc;
+
+	foreach (lc, options)
+		if (strcmp(lfirst_node(DefElem, lc)->defname, name) == 0)
+			return lfirst(lc);
+	return NULL;
+}
+
+char *
+bifang_utility_names(const List *names)
+{
+	StringInfoData s;
+	ListCell *lc;
+
+	initStringInfo(&s);
+	foreach (lc, names)
+		appendStringInfo(&s, "%s%s", s.len > 0 ? ", " : "", quote_identifier(strVal(lfirst(lc))));
+	return s.data;
+}
+
+char *
+bifang_utility_option_of(Oid relid, const char *name)
+{
+	DefElem *option = bifang_utility_option(GetForeignTable(relid)->options, name);
+
+	return option != NULL ? defGetString(option) : NULL;
+}
+
+List *
+bifang_utility_key_columns(Oid relid)
+{
+	Relation rel = table_open(relid, AccessShareLock);
+	List *names = NIL;
+	ListCell *lc;
+
+	foreach (lc, bifang_key_attnums(rel))
+		names = lappend(names, makeString(get_attname(relid, (AttrNumber) lfirst_int(lc), false)));
+	table_close(rel, NoLock);
+	return names;
+}
+
+List *
+bifang_utility_require(const List *columns)
+{
+	List *cmds = NIL;
+	ListCell *lc;
+
+	foreach (lc, columns)
+	{
+		AlterTableCmd *cmd = makeNode(AlterTableCmd);
+
+		cmd->subtype = AT_SetNotNull;
+		cmd->name = strVal(lfirst(lc));
+		cmds = lappend(cmds, cmd);
+	}
+	return cmds;
+}

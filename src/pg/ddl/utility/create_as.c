@@ -1,0 +1,219 @@
+/*
+ * pg/ddl/utility/create_as.c: CREATE TABLE ... USING bifang AS.
+ *
+ * The query is analyzed already, and may have parameters or change other tables. So it runs as it
+ * is, and a receiver writes its rows.
+ */
+#include "pg/ddl/utility/internal.h"
+
+#include "access/table.h"
+#include "access/xact.h"
+#include "catalog/namespace.h"
+#include "commands/defrem.h"
+#include "commands/prepare.h"
+#include "executor/executor.h"
+#include "nodes/makefuncs.h"
+#include "utils/lsyscache.h"
+#include "utils/snapmgr.h"
+
+#include "pg/dml/apply/writer.h"
+#include "pg/catalog/option/options.h"
+#include "pg/ddl/export/query.h"
+#include "pg/write/table.h"
+
+typedef struct Receiver
+{
+	DestReceiver dest;
+	BifangRowWriter *writer;
+	TupleTableSlot *row;
+	ResourceOwner owner; /* of the writer; EXECUTE runs under that of its own portal */
+} Receiver;
+
+static bool
+receive(TupleTableSlot *slot, DestReceiver *dest)
+{
+	const Receiver *r = (Receiver *) dest;
+	const Size n = (Size) r->row->tts_tupleDescriptor->natts;
+	ResourceOwner caller = CurrentResourceOwner;
+
+	slot_getallattrs(slot);
+	ExecClearTuple(r->row);
+	memcpy(r->row->tts_values, slot->tts_values, n * sizeof(Datum));
+	memcpy(r->row->tts_isnull, slot->tts_isnull, n * sizeof(bool));
+	CurrentResourceOwner = r->owner;
+	bifang_row_writer_put(r->writer, ExecStoreVirtualTuple(r->row));
+	CurrentResourceOwner = caller;
+	return true;
+}
+
+static void
+check_columns(DestReceiver *dest, int operation, TupleDesc desc)
+{
+	TupleDesc table = ((Receiver *) dest)->row->tts_tupleDescriptor;
+	bool same = table->natts == desc->natts;
+
+	for (int i = 0; same && i < desc->natts; i++)
+		same = TupleDescAttr(table, i)->atttypid == TupleDescAttr(desc, i)->atttypid;
+	if (!same)
+		ereport(
+			ERROR,
+			(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+			 errmsg("the new table does not have the columns of its query"),
+			 errhint(
+				 "If an event trigger changes new tables, write CREATE TABLE and then INSERT.")));
+}
+
+static void
+end_nothing(DestReceiver *dest)
+{
+}
+
+static TupleDesc
+result_of(Query *query)
+{
+	PreparedStatement *prepared;
+
+	if (query->commandType != CMD_UTILITY)
+		return bifang_query_result(query);
+	prepared = FetchPreparedStatement(castNode(ExecuteStmt, query->utilityStmt)->name, true);
+	if (prepared->plansource->commandTag != CMDTAG_SELECT ||
+		prepared->plansource->resultDesc == NULL)
+		ereport(ERROR,
+				(errcode(ERRCODE_WRONG_OBJECT_TYPE), errmsg("prepared statement is not a SELECT")));
+	return bifang_prepared_result(prepared->plansource);
+}
+
+/* A column definition without a collation would get the default one. */
+static void
+check_collations(TupleDesc desc)
+{
+	for (int i = 0; i < desc->natts; i++)
+	{
+		Form_pg_attribute att = TupleDescAttr(desc, i);
+
+		if (!OidIsValid(att->attcollation) && type_is_collatable(att->atttypid))
+			ereport(ERROR, (errcode(ERRCODE_INDETERMINATE_COLLATION),
+							errmsg("could not determine the collation of column \"%s\"",
+								   NameStr(att->attname)),
+							errhint("Give the column a COLLATE clause in the query.")));
+	}
+}
+
+static CreateStmt *
+definition_of(const IntoClause *into, TupleDesc desc)
+{
+	CreateStmt *create = makeNode(CreateStmt);
+
+	check_collations(desc);
+	if (list_length(into->colNames) > desc->natts)
+		ereport(ERROR,
+				(errcode(ERRCODE_SYNTAX_ERROR), errmsg("too many column names were specified")));
+	for (int i = 0; i < desc->natts; i++)
+	{
+		Form_pg_attribute att = TupleDescAttr(desc, i);
+		ColumnDef *column =
+			makeColumnDef(i < list_length(into->colNames) ? strVal(list_nth(into->colNames, i))
+														  : NameStr(att->attname),
+						  att->atttypid, att->atttypmod, att->attcollation);
+
+		for (int k = 0; k < att->attndims && att->attndims > 1; k++)
+			column->typeName->arrayBounds = lappend(column->typeName->arrayBounds, makeInteger(-1));
+		create->tableElts = lappend(create->tableElts, column);
+	}
+	create->relation = into->rel;
+	create->options = into->options;
+	create->oncommit = into->onCommit;
+	create->tablespacename = into->tableSpaceName;
+	return create;
+}
+
+static BifangWriting
+writing_of(Relation rel)
+{
+	BifangOptions o;
+
+	bifang_options_get(RelationGetRelid(rel), &o);
+	bifang_table_check_managed(&o, "insert into");
+	if (o.on_conflict == BIFANG_CONFLICT_ERROR)
+		return BIFANG_WRITING_COPY;
+	return o.on_conflict == BIFANG_CONFLICT_UPDATE ? BIFANG_WRITING_CHANGES
+												   : BIFANG_WRITING_MISSING;
+}
+
+/* The writer's snapshot is newer than the statement's, which the query has to use. */
+static void
+fill(const BifangUtility *u, Node *stmt, void *relid)
+{
+	Query *query = copyObjectImpl(castNode(CreateTableAsStmt, u->planned->utilityStmt)->query);
+	Relation rel = table_open(*(Oid *) relid, RowExclusiveLock);
+	const BifangWriting how = writing_of(rel);
+	Snapshot snap = GetActiveSnapshot();
+	Receiver r = {{receive, check_columns, end_nothing, end_nothing, DestIntoRel},
+				  bifang_row_writer_begin(rel, how),
+				  MakeSingleTupleTableSlot(RelationGetDescr(rel), &TTSOpsVirtual),
+				  CurrentResourceOwner};
+	QueryCompletion done = {0};
+	ParseState *pstate = make_parsestate(NULL);
+
+	if (how == BIFANG_WRITING_COPY)
+		bifang_row_writer_allow_load(r.writer, 0);
+	PushCopiedSnapshot(snap);
+	pstate->p_sourcetext = u->text;
+	if (query->commandType == CMD_UTILITY)
+		ExecuteQuery(pstate, castNode(ExecuteStmt, query->utilityStmt), NULL, u->params, &r.dest,
+					 &done);
+	else
+		done.nprocessed = bifang_utility_run(u, query, &r.dest);
+	PopActiveSnapshot();
+	bifang_row_writer_end(r.writer);
+	ExecDropSingleTupleTableSlot(r.row);
+	table_close(rel, NoLock);
+	bifang_utility_complete(u, CMDTAG_SELECT, done.nprocessed);
+}
+
+bool
+bifang_utility_create_as(const BifangUtility *u, Node *stmt)
+{
+	CreateTableAsStmt *as = (CreateTableAsStmt *) stmt;
+	IntoClause *into = as->into;
+	const char *given = into->accessMethod;
+	const DefElem *managed = bifang_utility_option(into->options, "managed");
+	Query *query = castNode(Query, as->query);
+
+	if (!bifang_utility_wants_lake(&into->accessMethod, into->rel, as->objtype == OBJECT_TABLE))
+	{
+		if (into->accessMethod != given)
+			bifang_utility_pass(u, as);
+		return into->accessMethod != given;
+	}
+	if (managed != NULL)
+		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
+						errmsg("CREATE TABLE AS always makes a managed lake table"),
+						errhint("Leave out the option \"managed\", and drop it afterwards.")));
+	/* PostgreSQL skips or refuses the statement before it asks for the access method. */
+	if (OidIsValid(get_relname_relid(into->rel->relname, RangeVarGetCreationNamespace(into->rel))))
+		return false;
+	bifang_utility_create_lake(u, definition_of(into, result_of(query)),
+							   into->skipData ? NULL : fill);
+	return true;
+}
+
+/* EXPLAIN ANALYZE creates the table without calling a hook. */
+bool
+bifang_utility_explain(const BifangUtility *u, Node *stmt)
+{
+	const ExplainStmt *explain = (ExplainStmt *) stmt;
+	const CreateTableAsStmt *as =
+		(CreateTableAsStmt *) castNode(Query, explain->query)->utilityStmt;
+	DefElem *analyze = bifang_utility_option(explain->options, "analyze");
+
+	if (as == NULL || !IsA(as, CreateTableAsStmt) || analyze == NULL || !defGetBoolean(analyze))
+		return false;
+	if (bifang_utility_wants_lake(&as->into->accessMethod, as->into->rel,
+								  as->objtype == OBJECT_TABLE))
+		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
+						errmsg("EXPLAIN ANALYZE cannot create a lake table"),
+						errhint("Explain the query alone, or an INSERT.")));
+	bifang_utility_pass(u, stmt);
+	return true;
+}

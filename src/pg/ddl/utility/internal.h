@@ -1,0 +1,142 @@
+/*
+ * pg/ddl/utility/internal.h: what the files of this folder share.
+ */
+#ifndef BIFANG_PG_DDL_UTILITY_INTERNAL_H
+#define BIFANG_PG_DDL_UTILITY_INTERNAL_H
+
+#include "postgres.h"
+
+#include "tcop/utility.h"
+
+/* For errors with one SQLSTATE. */
+typedef struct BifangHint
+{
+	int code;
+	const char *text; /* NULL: none */
+} BifangHint;
+
+/* The arguments of ProcessUtility(). */
+typedef struct BifangUtility
+{
+	ProcessUtility_hook_type next;
+	const PlannedStmt *planned;
+	const char *text;
+	ProcessUtilityContext context;
+	ParamListInfo params;
+	QueryEnvironment *env;
+	DestReceiver *dest;
+	QueryCompletion *completion; /* may be NULL */
+} BifangUtility;
+
+/* command.c */
+
+/* Runs another statement in the place of this one. Other hooks expect one such call. */
+extern void bifang_utility_pass(const BifangUtility *u, void *stmt);
+/* Runs a further statement, as a subcommand. */
+extern void bifang_utility_pass_part(const BifangUtility *u, void *stmt);
+extern void bifang_utility_pass_hinted(const BifangUtility *u, void *stmt, BifangHint hint);
+/* An error context callback, for a BifangHint. */
+extern void bifang_utility_add_hint(void *hint);
+/* Runs an analyzed query, which it changes, and returns the number of its rows. */
+extern uint64 bifang_utility_run(const BifangUtility *u, Query *query, DestReceiver *dest);
+extern void bifang_utility_complete(const BifangUtility *u, CommandTag tag, uint64 rows);
+/* The foreign table of this wrapper with that name, unlocked; InvalidOid: it is none. */
+extern Oid bifang_utility_table(const RangeVar *name);
+/* Until the GUC nest level that it returns ends, deparsed constants read back exactly. */
+extern int bifang_utility_exact_constants(void);
+/* The first statement of the text. */
+extern Node *bifang_utility_parse(const char *sql);
+extern DefElem *bifang_utility_option(const List *options, const char *name);
+/* String: as the option primary_key has them. */
+extern char *bifang_utility_names(const List *names);
+
+/* The value of the foreign table's option; NULL: it has none. */
+extern char *bifang_utility_option_of(Oid relid, const char *name);
+/* String: the columns of the table's primary key. */
+extern List *bifang_utility_key_columns(Oid relid);
+/* AlterTableCmd that make these columns NOT NULL. */
+extern List *bifang_utility_require(const List *columns);
+
+/* typed.c */
+
+/* `stmt` is the statement that PostgreSQL runs. */
+typedef void (*BifangStep)(const BifangUtility *u, Node *stmt, void *arg);
+
+typedef struct BifangTyped
+{
+	CommandTag foreign; /* of the same statement for a foreign table, if the typed one is passed */
+	BifangHint hint;
+	BifangStep start;  /* after the triggers of ddl_command_start; may be NULL */
+	BifangStep finish; /* when a new table is bound; may be NULL */
+	void *arg;
+} BifangTyped;
+
+/* bifang_utility_pass() for DDL, with the steps inside the statement. */
+extern void bifang_utility_pass_typed(const BifangUtility *u, void *stmt, BifangTyped how);
+/* False without the extension's event triggers. Both steps then follow the statement. */
+extern bool bifang_utility_starts_within(void);
+
+/* Each of the following takes a statement that it may change. False: it is none of ours, and has
+ * not run. */
+
+/* create.c */
+
+extern bool bifang_utility_create(const BifangUtility *u, Node *stmt);
+extern bool bifang_utility_create_foreign(const BifangUtility *u, Node *stmt);
+/* Is a new table with that access method, which may be NULL, a lake table? If the default is ours
+ * but cannot serve, *method becomes "heap". */
+extern bool bifang_utility_wants_lake(char **method, const RangeVar *name, bool is_table);
+/* `fill` may be NULL. Its argument is the new table's Oid. */
+extern void bifang_utility_create_lake(const BifangUtility *u, CreateStmt *stmt, BifangStep fill);
+/* For the first constraint that PostgreSQL will refuse. The list has ColumnDef and Constraint. */
+extern BifangHint bifang_utility_constraints_hint(const List *elements);
+/* Its columns; raises for a form that a lake table cannot have. */
+extern List *bifang_utility_key_of(const Constraint *c);
+
+/* like.c */
+
+/* Replaces each LIKE with columns, constraints and options. Returns CommentStmt for the table. */
+extern List *bifang_utility_expand_like(CreateForeignTableStmt *stmt);
+/* For a LIKE that PostgreSQL expands for a foreign table. */
+extern void bifang_utility_warn_of_like(const CreateStmt *stmt);
+/* Gives a heap table the key of a lake table that it is LIKE. False: nothing was changed. */
+extern bool bifang_utility_like_lake(CreateStmt *stmt);
+
+/* create_as.c */
+
+extern bool bifang_utility_create_as(const BifangUtility *u, Node *stmt);
+extern bool bifang_utility_explain(const BifangUtility *u, Node *stmt);
+
+/* tables.c */
+
+extern bool bifang_utility_drop(const BifangUtility *u, Node *stmt);
+extern bool bifang_utility_lock(const BifangUtility *u, Node *stmt);
+extern bool bifang_utility_comment(const BifangUtility *u, Node *stmt);
+extern bool bifang_utility_index(const BifangUtility *u, Node *stmt);
+
+/* alter.c */
+
+extern bool bifang_utility_alter(const BifangUtility *u, Node *stmt);
+
+/* vacuum.c */
+
+extern bool bifang_utility_vacuum(const BifangUtility *u, Node *stmt);
+
+/* copy.c */
+
+extern bool bifang_utility_copy(const BifangUtility *u, Node *stmt);
+
+/* staging.c */
+
+/* Runs a COPY whose file is in a store, through a temporary file. */
+extern void bifang_utility_copy_staged(const BifangUtility *u, CopyStmt *stmt);
+/* Runs a COPY FROM with the rows of Parquet files, which are read with those types. */
+extern void bifang_utility_copy_parquet(const BifangUtility *u, CopyStmt *stmt, TupleDesc columns);
+/* Runs a query that returns a number as a COPY TO, and returns that number. */
+extern uint64 bifang_utility_copy_number(const BifangUtility *u, const char *query);
+
+/* conflict.c */
+
+extern void bifang_utility_conflicts_init(void);
+
+#endif

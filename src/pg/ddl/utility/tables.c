@@ -1,0 +1,217 @@
+/*
+ * pg/ddl/utility/tables.c: DROP TABLE, LOCK TABLE, COMMENT ON TABLE and CREATE INDEX for our
+ * foreign tables.
+ */
+#include "pg/ddl/utility/internal.h"
+
+#include "catalog/catalog.h"
+#include "catalog/dependency.h"
+#include "catalog/namespace.h"
+#include "catalog/partition.h"
+#include "catalog/pg_inherits.h"
+#include "catalog/pg_namespace.h"
+#include "miscadmin.h"
+#include "nodes/makefuncs.h"
+#include "storage/lmgr.h"
+#include "utils/acl.h"
+#include "utils/builtins.h"
+#include "utils/lsyscache.h"
+#include "utils/syscache.h"
+
+#include "pg/server/sql.h"
+#include "pg/catalog/option/options.h"
+#include "pg/server/version.h"
+
+/* ---- DROP and COMMENT ---- */
+
+static bool
+is_table(Oid relid)
+{
+	const char kind = get_rel_relkind(relid);
+
+	return kind == RELKIND_FOREIGN_TABLE
+			   ? bifang_table_is_ours(relid)
+			   : (kind == RELKIND_RELATION || kind == RELKIND_PARTITIONED_TABLE) &&
+					 !IsCatalogRelationOid(relid);
+}
+
+/* Queries lock a parent before its partition, so the drop does too. */
+static void
+check_may_drop(const RangeVar *name, Oid relid, Oid old, void *arg)
+{
+	if (!is_table(relid))
+		return;
+	if (!bifang_owns_relation(relid, GetUserId()) &&
+		!has_privs_of_role(GetUserId(),
+						   GetSysCacheOid1(NAMESPACEOID, Anum_pg_namespace_nspowner,
+										   ObjectIdGetDatum(get_rel_namespace(relid)))))
+		aclcheck_error(ACLCHECK_NOT_OWNER, OBJECT_TABLE, name->relname);
+	if (get_rel_relispartition(relid))
+		LockRelationOid(get_partition_parent(relid, true), AccessExclusiveLock);
+}
+
+/* InvalidOid if the name is no table that we may drop. */
+static Oid
+lock_to_drop(List *name, bool *exists)
+{
+	const RangeVar *table = makeRangeVarFromNameList(name);
+	Oid relid = RangeVarGetRelid(table, NoLock, true);
+
+	if (is_table(relid))
+		relid = RangeVarGetRelidExtended(table, AccessExclusiveLock, RVR_MISSING_OK, check_may_drop,
+										 NULL);
+	*exists = OidIsValid(relid);
+	return is_table(relid) ? relid : InvalidOid;
+}
+
+/* Tables that depend on each other must go at once. The statement keeps the other names, for which
+ * PostgreSQL has the notice or the error. */
+static void
+drop_together(const BifangUtility *u, Node *stmt, void *names)
+{
+	DropStmt *drop = (DropStmt *) stmt;
+	ObjectAddresses *tables = new_object_addresses();
+	ListCell *lc;
+
+	drop->objects = NIL;
+	foreach (lc, (List *) names)
+	{
+		bool exists;
+		const ObjectAddress table = {RelationRelationId, lock_to_drop(lfirst(lc), &exists), 0};
+
+		if (OidIsValid(table.objectId))
+			add_exact_object_address(&table, tables);
+		else if (drop->missing_ok && !exists)
+			drop->objects = lappend(drop->objects, lfirst(lc));
+		else
+		{
+			drop->objects = list_make1(lfirst(lc));
+			return;
+		}
+	}
+	performMultipleDeletions(tables, drop->behavior, 0);
+}
+
+bool
+bifang_utility_drop(const BifangUtility *u, Node *stmt)
+{
+	DropStmt *drop = (DropStmt *) stmt;
+	List *names = drop->objects;
+	List *ours = NIL;
+	ListCell *lc;
+
+	foreach (lc, drop->removeType == OBJECT_TABLE ? names : NIL)
+		if (OidIsValid(bifang_utility_table(makeRangeVarFromNameList(lfirst(lc)))))
+			ours = lappend(ours, lfirst(lc));
+	if (ours == NIL)
+		return false;
+	if (!bifang_utility_starts_within())
+	{
+		drop->objects = list_difference_ptr(names, ours);
+		names = ours;
+	}
+	bifang_utility_pass_typed(
+		u, drop,
+		(BifangTyped){.foreign = CMDTAG_DROP_FOREIGN_TABLE, .start = drop_together, .arg = names});
+	return true;
+}
+
+bool
+bifang_utility_comment(const BifangUtility *u, Node *stmt)
+{
+	CommentStmt *comment = (CommentStmt *) stmt;
+
+	if (comment->objtype != OBJECT_TABLE ||
+		!OidIsValid(bifang_utility_table(makeRangeVarFromNameList((List *) comment->object))))
+		return false;
+	comment->objtype = OBJECT_FOREIGN_TABLE;
+	bifang_utility_pass(u, comment);
+	return true;
+}
+
+/* ---- LOCK ---- */
+
+static void
+check_may_lock(const RangeVar *name, Oid relid, Oid old, void *arg)
+{
+	const LOCKMODE mode = ((const LockStmt *) arg)->mode;
+	const AclMode any = ACL_UPDATE | ACL_DELETE | ACL_TRUNCATE | BIFANG_ACL_MAINTAIN |
+						(mode <= RowExclusiveLock ? ACL_INSERT : 0) |
+						(mode == AccessShareLock ? ACL_SELECT : 0);
+
+	if (OidIsValid(relid) && get_rel_name(relid) != NULL &&
+		pg_class_aclcheck(relid, GetUserId(), any) != ACLCHECK_OK)
+		aclcheck_error(ACLCHECK_NO_PRIV, OBJECT_FOREIGN_TABLE, name->relname);
+}
+
+static void
+lock_ours(const RangeVar *name, LockStmt *lock)
+{
+	const Oid relid = RangeVarGetRelidExtended(name, lock->mode, lock->nowait ? RVR_NOWAIT : 0,
+											   check_may_lock, lock);
+	ListCell *lc;
+
+	foreach (lc, name->inh ? find_all_inheritors(relid, NoLock, NULL) : NIL)
+		if (!lock->nowait)
+			LockRelationOid(lfirst_oid(lc), lock->mode);
+		else if (!ConditionalLockRelationOid(lfirst_oid(lc), lock->mode))
+			ereport(ERROR,
+					(errcode(ERRCODE_LOCK_NOT_AVAILABLE),
+					 errmsg("could not obtain lock on a child of relation \"%s\"", name->relname)));
+}
+
+/* A statement without tables lets PostgreSQL check that it may run at all. */
+bool
+bifang_utility_lock(const BifangUtility *u, Node *stmt)
+{
+	LockStmt *lock = (LockStmt *) stmt;
+	const List *names = lock->relations;
+	bool any = false;
+	ListCell *lc;
+
+	foreach (lc, names)
+		any |= OidIsValid(bifang_utility_table(lfirst(lc)));
+	if (!any)
+		return false;
+	lock->relations = NIL;
+	bifang_utility_pass(u, lock);
+	foreach (lc, names)
+	{
+		lock->relations = list_make1(lfirst(lc));
+		if (OidIsValid(bifang_utility_table(lfirst(lc))))
+			lock_ours(lfirst(lc), lock);
+		else
+			bifang_utility_pass_part(u, lock);
+	}
+	return true;
+}
+
+/* ---- CREATE INDEX ---- */
+
+bool
+bifang_utility_index(const BifangUtility *u, Node *stmt)
+{
+	const IndexStmt *index = (IndexStmt *) stmt;
+	const Oid relid = bifang_utility_table(index->relation);
+	const char *table = OidIsValid(relid) ? bifang_qualified_name(relid) : NULL;
+	List *names = NIL;
+	const char *hint;
+	ListCell *lc;
+
+	if (table == NULL)
+		return false;
+	foreach (lc, index->indexParams)
+		names = lappend(names, makeString(lfirst_node(IndexElem, lc)->name != NULL
+											  ? lfirst_node(IndexElem, lc)->name
+											  : "column"));
+	hint =
+		index->unique
+			? psprintf("Write ALTER TABLE %s ADD PRIMARY KEY (%s).", table,
+					   bifang_utility_names(names))
+			: psprintf("For ranges, write SELECT bifang.set_sort_order(%s, %s). For look-ups, "
+					   "write SELECT bifang.set_key(%s, %s).",
+					   quote_literal_cstr(table), quote_literal_cstr(bifang_utility_names(names)),
+					   quote_literal_cstr(table), quote_literal_cstr(strVal(linitial(names))));
+	bifang_utility_pass_hinted(u, stmt, (BifangHint){ERRCODE_WRONG_OBJECT_TYPE, hint});
+	return true;
+}
