@@ -1,6 +1,6 @@
 /*
  * pg/catalog/dropped.h: rows of bifang.dropped_table: managed tables that DROP took out of the
- * catalog. Their ledgers and files stay until pg/gc/purge.c removes them.
+ * catalog. Their ledgers and files stay until pg/maintain/gc/purge.c removes them.
  */
 #ifndef BIFANG_PG_CATALOG_DROPPED_H
 #define BIFANG_PG_CATALOG_DROPPED_H

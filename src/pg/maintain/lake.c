@@ -38,7 +38,7 @@
 #include "pg/dml/change/yield.h"
 #include "pg/commit/commit.h"
 #include "pg/maintain/damage.h"
-#include "pg/gc/garbage.h"
+#include "pg/maintain/gc/garbage.h"
 #include "pg/maintain/lake.h"
 #include "pg/maintain/logical_files.h"
 #include "pg/maintain/metrics.h"

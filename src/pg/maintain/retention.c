@@ -11,7 +11,7 @@
 #include "iceberg/commit/choices.h"
 #include "iceberg/commit/commit.h"
 #include "pg/commit/commit.h"
-#include "pg/gc/shared.h"
+#include "pg/maintain/gc/shared.h"
 #include "pg/dml/keys/build.h"
 #include "pg/maintain/amend.h"
 #include "pg/maintain/lake.h"

@@ -26,8 +26,8 @@
 
 #include "pg/catalog/work/work.h"
 #include "pg/dml/change/yield.h"
-#include "pg/gc/garbage.h"
-#include "pg/gc/sweep.h"
+#include "pg/maintain/gc/garbage.h"
+#include "pg/maintain/gc/sweep.h"
 #include "pg/maintain/old_rows.h"
 #include "pg/maintain/optimize/compact.h"
 #include "pg/maintain/statistics.h"

@@ -15,7 +15,7 @@
  *   end <entry> <base entry of its segment> <position>   of a ledger: what was acknowledged
  *   lost <ranges>               of a ledger: what is gone
  *   metadata <name of a file>   of a table: its current metadata
- *   guest <name of a catalog>   see pg/gc/guests.h
+ *   guest <name of a catalog>   see pg/maintain/gc/guests.h
  *
  * and by bifang.recover(), until the table is adopted:
  *

@@ -40,8 +40,8 @@
 
 #include "base/sort.h"
 #include "pg/catalog/cache.h"
-#include "pg/gc/orphans.h"
-#include "pg/gc/leftovers.h"
+#include "pg/maintain/gc/orphans.h"
+#include "pg/maintain/gc/leftovers.h"
 #include "pg/maintain/partitions.h"
 #include "pg/maintain/backlog.h"
 #include "pg/outside/outside.h"

@@ -15,7 +15,7 @@
 #include "pg/catalog/identity.h"
 #include "pg/catalog/rows/rows.h"
 #include "pg/catalog/store/access.h"
-#include "pg/gc/places.h"
+#include "pg/maintain/gc/places.h"
 #include "pg/server/attempt.h"
 #include "pg/server/settings.h"
 #include "pg/write/mark.h"

@@ -7,7 +7,7 @@
 #include "utils/snapmgr.h"
 
 #include "pg/catalog/catalog.h"
-#include "pg/gc/places.h"
+#include "pg/maintain/gc/places.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/write/owner.h"

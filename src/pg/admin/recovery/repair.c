@@ -34,7 +34,7 @@
 #include "pg/catalog/key/entries.h"
 #include "pg/catalog/store/access.h"
 #include "pg/catalog/log/tail.h"
-#include "pg/gc/garbage.h"
+#include "pg/maintain/gc/garbage.h"
 #include "pg/maintain/lake.h"
 #include "pg/admin/recovery/private_files.h"
 #include "pg/scan/read/ledger_rows.h"

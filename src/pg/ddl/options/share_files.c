@@ -8,7 +8,7 @@
 
 #include "pg/catalog/tables/tables.h"
 #include "pg/catalog/tables/walls.h"
-#include "pg/gc/places.h"
+#include "pg/maintain/gc/places.h"
 #include "pg/server/file_mode.h"
 #include "pg/write/owner.h"
 

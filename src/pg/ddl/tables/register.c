@@ -24,7 +24,7 @@
 #include "pg/catalog/store/access.h"
 #include "pg/catalog/tables/walls.h"
 #include "pg/ddl/tables/create.h"
-#include "pg/gc/guests.h"
+#include "pg/maintain/gc/guests.h"
 #include "pg/ddl/options/servers.h"
 #include "pg/ddl/options/table_options.h"
 #include "pg/server/encoding.h"

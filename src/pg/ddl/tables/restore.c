@@ -24,7 +24,7 @@
 #include "pg/ddl/tables/managed.h"
 #include "pg/ddl/tables/names.h"
 #include "pg/ddl/tables/probe.h"
-#include "pg/gc/places.h"
+#include "pg/maintain/gc/places.h"
 #include "pg/server/encoding.h"
 #include "pg/server/settings.h"
 #include "pg/server/version.h"

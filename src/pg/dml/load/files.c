@@ -7,7 +7,7 @@
 
 #include "base/map.h"
 #include "pg/dml/load/encoder.h"
-#include "pg/maintain/optimize/inputs.h"
+#include "pg/maintain/inputs.h"
 #include "pg/dml/files/layout.h"
 #include "pg/server/error.h"
 #include "pg/server/files.h"

@@ -15,7 +15,7 @@
 #include "iceberg/spec/sort_order.h"
 #include "parquet/write/writer.h"
 #include "pg/dml/change/moves.h"
-#include "pg/maintain/optimize/inputs.h"
+#include "pg/maintain/inputs.h"
 #include "pg/dml/files/layout.h"
 #include "pg/scan/read/deletes.h"
 #include "pg/scan/read/taken.h"

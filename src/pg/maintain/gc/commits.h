@@ -1,0 +1,48 @@
+/*
+ * pg/maintain/gc/commits.h: files of commits that don't count, or not any more.
+ */
+#ifndef BIFANG_PG_MAINTAIN_GC_COMMITS_H
+#define BIFANG_PG_MAINTAIN_GC_COMMITS_H
+
+#include "postgres.h"
+
+#include "nodes/pg_list.h"
+
+#include "iceberg/table/table.h"
+#include "pg/catalog/tables/tables.h"
+#include "pg/maintain/gc/run.h"
+#include "pg/server/storage/listing.h"
+
+/* One search through a table's directory. */
+typedef struct BifangFileSearch
+{
+	BifangGarbageRun *run;
+	const BifangLakeTable *row;
+	const BfIceTable *t;
+	BifangListing *listing;
+	bool is_ours;		/* else nothing is searched */
+	List *offload_dirs; /* char * */
+	List *kept_loads;	/* char *: load files that stay, although the catalog lacks their ledgers */
+	bool complete;		/* cleared if something could not be read, so that files may be missed */
+	TimestampTz young_since; /* the oldest file that was passed over for its age; DT_NOEND = none */
+} BifangFileSearch;
+
+extern BifangFileSearch
+bifang_file_search(BifangGarbageRun *run, const BifangLakeTable *row, const BfIceTable *t);
+/* Metadata files, manifest lists and manifests, superseded or older than bifang.garbage_grace,
+ * which nothing in the table's metadata names; char *, palloc'd. It may be that something did until
+ * just now. */
+extern List *bifang_files_of_failed_commits(BifangFileSearch *search);
+/* The names in a directory. Where it cannot be read: none, and a warning. */
+extern List *bifang_names_to_sweep(BifangFileSearch *search, const char *dir);
+/* Something could not be read, which is for bifang.check() to report. */
+extern void bifang_file_search_failed(BifangFileSearch *search, const BfError *err);
+
+/* Makes no request for a file that was listed. BF_PATH_MISSING if that cannot be known. */
+extern BfPathInfo bifang_file_search_stat(BifangFileSearch *search, const char *path);
+/* Is it a file, and has nobody changed it for bifang.garbage_grace? */
+extern bool bifang_is_past_grace(BifangFileSearch *search, const char *path);
+/* By its name. */
+extern bool bifang_is_manifest(const char *path);
+
+#endif

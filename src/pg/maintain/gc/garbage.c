@@ -1,0 +1,267 @@
+/*
+ * pg/maintain/gc/garbage.c: bifang.remove_garbage(): queued directories, and a sweep of each table.
+ *
+ * A queued path was named by rows until transaction `xid` changed them. Once xid is older than what
+ * any snapshot of the database may still need (running transactions, prepared ones, physical
+ * slots and standbys that report), nobody can be shown the path any more and the files go. The
+ * queue row is deleted in the same transaction; should that roll back, the next run finds nothing
+ * to remove and deletes the row again.
+ */
+#include "pg/maintain/gc/garbage.h"
+
+#include "access/xact.h"
+#include "fmgr.h"
+#include "miscadmin.h"
+#include "tcop/utility.h"
+#include "utils/timestamp.h"
+
+#include "pg/catalog/catalog.h"
+#include "pg/catalog/store/access.h"
+#include "pg/catalog/work/sweeps.h"
+#include "pg/catalog/tables/walls.h"
+#include "pg/maintain/gc/discard.h"
+#include "pg/maintain/gc/orphans.h"
+#include "pg/maintain/gc/places.h"
+#include "pg/maintain/gc/purge.h"
+#include "pg/maintain/gc/sweep.h"
+#include "pg/maintain/gc/waiting.h"
+#include "pg/server/attempt.h"
+#include "pg/server/progress.h"
+#include "pg/server/settings.h"
+#include "pg/server/storage/cache_file.h"
+#include "pg/write/table.h"
+#include "pg/write/witness.h"
+
+/* The worker's transaction stays short. The other tables follow in its next runs. */
+#define JOB_TABLES_MAX 100
+
+PG_FUNCTION_INFO_V1(bifang_remove_garbage);
+
+/* Paths of no table --------------------------------------------------------------------------- */
+
+typedef struct Queued
+{
+	BifangGarbageRun *run;
+	const BifangGarbage *garbage;
+	bool done;
+} Queued;
+
+static void
+do_queued(void *arg)
+{
+	Queued *q = arg;
+	BfStore *store = bifang_store_of_place(q->garbage->path);
+
+	if (store == NULL)
+		ereport(ERROR,
+				(errcode(ERRCODE_UNDEFINED_OBJECT),
+				 errmsg("no server has this location as its warehouse or offload_location")));
+	if (bifang_witness_is_queued(q->garbage))
+		bifang_witness_write_queued(store, q->garbage);
+	q->done = bifang_witness_is_queued(q->garbage) || bifang_discard(q->run, store, q->garbage);
+}
+
+static bool
+remove_queued_path(BifangGarbageRun *run, const BifangGarbage *g)
+{
+	Queued q = {run, g, false};
+
+	if (!bf_is_uri(g->path))
+		return bifang_discard(run, NULL, g);
+	return bifang_garbage_try_in_store(run, bifang_server_of_place(g->path), g->path, do_queued,
+									   &q) &&
+		   q.done;
+}
+
+/* A purged table waits for backups that still have it. */
+static bool
+is_due_directory(const BifangGarbage *g)
+{
+	return g->is_dir &&
+		   (!bifang_is_table_part(strrchr(g->path, '/') + 1) || bifang_garbage_has_waited(g));
+}
+
+/* Markers are written first, or one would come back into an empty directory. Nothing is ours to
+ * mark outside a server's warehouse. What can't be removed stays in the queue. */
+static void
+remove_queued(BifangGarbageRun *run)
+{
+	List *markers = NIL;
+	List *dirs = NIL;
+	ListCell *lc;
+
+	foreach (lc, bifang_catalog_garbage(0))
+	{
+		if (!bifang_garbage_is_invisible(run, lfirst(lc)))
+			continue;
+		if (bifang_witness_is_queued(lfirst(lc)))
+			markers = lappend(markers, lfirst(lc));
+		else if (is_due_directory(lfirst(lc)))
+			dirs = lappend(dirs, lfirst(lc));
+	}
+	foreach (lc, bifang_garbage_take(markers))
+	{
+		const BifangGarbage *g = lfirst(lc);
+
+		if (bifang_store_of_place(g->path) == NULL || remove_queued_path(run, g))
+			(void) bifang_catalog_delete_garbage(g);
+	}
+	bifang_progress_phase(BIFANG_PHASE_REMOVE);
+	bifang_progress_total(list_length(dirs), 0);
+	foreach (lc, bifang_garbage_take(dirs))
+	{
+		CHECK_FOR_INTERRUPTS();
+		if (remove_queued_path(run, lfirst(lc)))
+			run->removed += bifang_catalog_delete_garbage(lfirst(lc));
+		bifang_progress_add(1, 0);
+	}
+}
+
+/* Tables -------------------------------------------------------------------------------------- */
+
+static bool
+collect_table(void *arg, const BifangLakeTable *row)
+{
+	List **tables = arg;
+	BifangLakeTable *copy = palloc(sizeof *copy);
+
+	*copy = *row;
+	*tables = lappend(*tables, copy);
+	return true;
+}
+
+static List *
+all_tables(void)
+{
+	List *tables = NIL;
+
+	bifang_catalog_visit_tables(collect_table, &tables);
+	return tables;
+}
+
+/* False: one of them could not be read. */
+static bool
+sweep_tables(BifangGarbageRun *run, const List *tables, BifangSweepKind kind)
+{
+	bool complete = true;
+	int swept = 0;
+	ListCell *lc;
+
+	bifang_progress_phase(BIFANG_PHASE_TABLES);
+	bifang_progress_total(list_length(tables), 0);
+	foreach (lc, tables)
+	{
+		CHECK_FOR_INTERRUPTS();
+		if (kind == BIFANG_SWEEP_DUE && swept == JOB_TABLES_MAX)
+			return false;
+		if (bifang_sweep(run, ((BifangLakeTable *) lfirst(lc))->id, kind))
+			swept++;
+		else
+			complete = false;
+		bifang_progress_add(1, 0);
+	}
+	return complete;
+}
+
+typedef struct Served
+{
+	const BifangLakeTable *row;
+	bool is_served;
+} Served;
+
+static void
+find_served(void *arg)
+{
+	Served *s = arg;
+	ListCell *lc;
+
+	foreach (lc, bifang_tables_bound_to(s->row, bifang_catalog_server(s->row->catalog)))
+	{
+		BifangOptions o;
+
+		bifang_options_get(lfirst_oid(lc), &o);
+		s->is_served |= o.worker && bifang_table_is_managed(&o);
+	}
+}
+
+/* Those that are due, and have no foreign table through which the worker would sweep them. Returns
+ * whether every table has been searched at some time. */
+static bool
+sweep_unserved(BifangGarbageRun *run)
+{
+	List *due = NIL;
+	bool all_searched = true;
+	ListCell *lc;
+
+	foreach (lc, all_tables())
+	{
+		Served s = {.row = lfirst(lc)};
+		BifangSweepRecord last;
+
+		CHECK_FOR_INTERRUPTS();
+		if (bifang_sweep_due(s.row) > GetCurrentTimestamp())
+			continue;
+		all_searched &= bifang_sweep_record_find(s.row->id, &last);
+		(void) bifang_attempt(find_served, &s);
+		if (!s.is_served)
+			due = lappend(due, lfirst(lc));
+	}
+	(void) sweep_tables(run, due, BIFANG_SWEEP_DUE);
+	return all_searched;
+}
+
+/* After all tables were searched: their table is gone. */
+static void
+forget_strays(const BifangGarbageRun *run)
+{
+	ListCell *lc;
+
+	foreach (lc, run->strays)
+	{
+		CHECK_FOR_INTERRUPTS();
+		if (((BifangGarbage *) lfirst(lc))->table_id == 0)
+			(void) bifang_catalog_delete_garbage(lfirst(lc));
+	}
+}
+
+void
+bifang_remove_orphans(void)
+{
+	BifangGarbageRun run = bifang_garbage_run();
+
+	bifang_remove_orphan_ledgers(&run);
+	(void) sweep_tables(&run, all_tables(), BIFANG_SWEEP_ORPHANS);
+}
+
+Datum
+bifang_remove_garbage(PG_FUNCTION_ARGS)
+{
+	BifangGarbageJob *job = (BifangGarbageJob *) fcinfo->context;
+	BifangGarbageRun run;
+
+	PreventCommandIfReadOnly("bifang.remove_garbage()");
+	bifang_catalog_check_adopted();
+	bifang_progress_begin(BIFANG_COMMAND_GARBAGE, InvalidOid);
+	bifang_catalog_refresh_names();
+	run = bifang_garbage_run();
+	bifang_purge_dropped_tables(&run);
+	remove_queued(&run);
+	bifang_progress_phase(BIFANG_PHASE_LEFTOVERS);
+	bifang_remove_orphan_ledgers(&run);
+	run.strays = bifang_stray_files();
+	if (job != NULL ? sweep_unserved(&run) : sweep_tables(&run, all_tables(), BIFANG_SWEEP_ALL))
+		forget_strays(&run);
+	CommandCounterIncrement();
+	bifang_catalog_forget_garbage();
+	bifang_sweep_records_forget();
+	bifang_catalog_forget_jobs();
+	/* Whoever waits for no reader may be erasing rows. The cache cannot tell which file had them.
+	 */
+	if (run.removed_objects && bifang_garbage_grace_s == 0 && MyBackendType != B_BG_WORKER)
+		bifang_cache_file_empty(bifang_store_cache_directory);
+	if (job != NULL)
+		job->failure = run.failure;
+	CommandCounterIncrement();
+	bifang_progress_end();
+	PG_RETURN_INT32((int32) run.removed);
+}

@@ -1,0 +1,241 @@
+/*
+ * pg/maintain/gc/orphans.c: see orphans.h.
+ */
+#include "pg/maintain/gc/orphans.h"
+
+#include "miscadmin.h"
+
+#include "pg/catalog/catalog.h"
+#include "pg/maintain/gc/discard.h"
+#include "pg/maintain/gc/named.h"
+#include "pg/maintain/gc/places.h"
+#include "pg/scan/read/ledger_rows.h"
+#include "pg/server/host.h"
+#include "pg/server/remove.h"
+#include "pg/write/ledger.h"
+#include "pg/write/locks.h"
+#include "pg/write/owner.h"
+#include "pg/write/table.h"
+#include "pg/write/witness.h"
+
+/* After a warehouse or live_dir was moved or copied, a ledger's row names the old place. The file
+ * or directory at the new place may then be the only copy of its rows. */
+static bool
+may_have_moved(const BifangLedger *l, const char *path, bool is_dir)
+{
+	const char *named = is_dir ? l->live_dir : l->offload_path;
+	bool live = l->state == BIFANG_LEDGER_OPEN || l->state == BIFANG_LEDGER_CLOSED;
+	BifangFileId id;
+
+	if (named == NULL || (is_dir && (!live || l->in_wal)))
+		return false;
+	return strcmp(strrchr(named, '/'), strrchr(path, '/')) == 0 || !bifang_file_id(named, &id);
+}
+
+/* Nobody writes the ledger, and its row, if there is one, names another path. *known: there is. */
+static bool
+is_orphan(int64 table_id, int64 ledger_id, const char *path, bool is_dir, bool *known)
+{
+	List *versions;
+	ListCell *lc;
+	bool orphan = true;
+
+	if (!bifang_lock_ledger(ledger_id, false))
+		return false;
+	versions = bifang_catalog_ledger_versions(ledger_id);
+	*known = versions != NIL;
+	foreach (lc, versions)
+	{
+		const BifangLedger *l = lfirst(lc);
+		const char *named = is_dir ? l->live_dir : l->offload_path;
+
+		/* The file of one that was released after its table was looked at has to wait like others.
+		 */
+		orphan = orphan && (is_dir || !l->released);
+		orphan = orphan && (named == NULL || !bifang_same_file(named, path));
+		orphan = orphan && !may_have_moved(l, path, is_dir);
+	}
+	orphan = orphan && !bifang_catalog_is_queued(table_id, path);
+	if (!orphan)
+		bifang_unlock_ledger(ledger_id);
+	return orphan;
+}
+
+static BfStatus
+no_log(void *arg, const char *name, BfPathKind kind, BfError *err)
+{
+	bool *none = arg;
+	size_t n = strlen(name);
+
+	(void) kind;
+	(void) err;
+	*none &= n < 4 || strcmp(name + n - 4, ".log") != 0;
+	return BF_OK;
+}
+
+/* Whoever makes a ledger's directory says first whose it is: one that says nothing, and has no
+ * bytes yet, is left from a crash just then. */
+static bool
+is_our_ledger(const char *dir, const char *table_uuid)
+{
+	const BfHost *host = bifang_host();
+	BifangMark mark;
+	BifangMarkState state = bifang_mark_read(NULL, dir, &mark);
+	bool none = true;
+	BfError err = {0};
+
+	/* What does not say which catalog had it may be of one that was dropped. */
+	if (state == BIFANG_MARK_READ)
+		return mark.catalog_id[0] != '\0' &&
+			   bifang_owner_by(&mark, dir, table_uuid) == BIFANG_OWNER_OURS;
+	if (state != BIFANG_MARK_NONE || table_uuid != NULL)
+		return false;
+	return bifang_in_data_directory(dir) && host->list(host, dir, no_log, &none, &err) == BF_OK &&
+		   none;
+}
+
+typedef struct Search
+{
+	const char *suffix;
+	bool is_dir;
+	const char *table_uuid; /* NULL = of any */
+	BifangOrphanVisit visit;
+	BifangOrphanVisit unknown; /* garbage.h */
+	void *arg;
+	int64 first; /* ledgers below it were released */
+	BfStore *store;
+	int64 table_id; /* of offload files */
+} Search;
+
+static int
+compare_names(const ListCell *a, const ListCell *b)
+{
+	return strcmp(lfirst(a), lfirst(b));
+}
+
+static void
+search(const Search *s, const char *dir, List *names)
+{
+	ListCell *lc;
+
+	/* A file goes before the one that casts doubt on it. */
+	list_sort(names, compare_names);
+	foreach (lc, names)
+	{
+		const char *name = lfirst(lc);
+		int64 id = bifang_ledger_of_name(name, s->suffix);
+		BifangGarbage g = {.is_dir = s->is_dir};
+		bool known;
+		bool ours;
+
+		CHECK_FOR_INTERRUPTS();
+		if (id < s->first || bifang_writer_has_added(id))
+			continue;
+		g.path = psprintf("%s/%s", dir, name);
+		ours = !s->is_dir || is_our_ledger(g.path, s->table_uuid);
+		if (!ours &&
+			(s->table_uuid != NULL || bifang_owner_of(NULL, g.path, NULL) != BIFANG_OWNER_NONE))
+			continue;
+		if (!is_orphan(s->table_id, id, g.path, s->is_dir, &known))
+			continue;
+		Assert(bifang_ledger_is_locked(id));
+		if (!s->is_dir && !known && name[bifang_final_length(name)] == '\0' &&
+			!bifang_witness_doubts(s->store, g.path))
+			s->unknown(s->arg, &g);
+		else if (ours)
+			s->visit(s->arg, &g);
+		else
+			bifang_discard_notice(
+				g.path, "It is unreferenced, but it lacks this database's ownership marker.");
+		bifang_unlock_ledger(id);
+	}
+}
+
+void
+bifang_orphan_ledgers(const char *live_dir, const char *table_uuid, BifangOrphanVisit visit,
+					  void *arg)
+{
+	const Search s = {
+		.suffix = "", .is_dir = true, .table_uuid = table_uuid, .visit = visit, .arg = arg};
+
+	search(&s, live_dir, bifang_names_if_readable(NULL, live_dir));
+}
+
+static void
+search_offloads(BifangFileSearch *files, BifangOrphanVisit visit, BifangOrphanVisit unknown,
+				void *arg)
+{
+	const BfIceTable *t = files->t;
+	const Search s = {.suffix = ".bfo",
+					  .visit = visit,
+					  .unknown = unknown,
+					  .arg = arg,
+					  .first = bf_ice_released(t->metadata),
+					  .store = t->location.store,
+					  .table_id = files->row->id};
+	ListCell *lc;
+
+	foreach (lc, files->offload_dirs)
+		search(&s, lfirst(lc), bifang_names_to_sweep(files, lfirst(lc)));
+}
+
+void
+bifang_orphan_offloads(const BifangLakeTable *row, const BfIceTable *t, BifangOrphanVisit visit,
+					   BifangOrphanVisit unknown, void *arg)
+{
+	BifangGarbageRun run = bifang_garbage_run();
+	BifangFileSearch files = bifang_file_search(&run, row, t);
+
+	search_offloads(&files, visit, unknown, arg);
+}
+
+static void
+remove_ledger(void *arg, const BifangGarbage *g)
+{
+	BifangGarbageRun *run = arg;
+
+	run->removed += bifang_discard(run, NULL, g);
+}
+
+void
+bifang_remove_orphan_ledgers(BifangGarbageRun *run)
+{
+	const Search s = {.suffix = "", .is_dir = true, .visit = remove_ledger, .arg = run};
+	ListCell *lc;
+
+	foreach (lc, bifang_live_directories(bifang_ledgers_now()))
+	{
+		BfError err = {0};
+		List *names;
+
+		if (bifang_listing_read(NULL, lfirst(lc), false, &names, &err) == BF_OK)
+			search(&s, lfirst(lc), names);
+		else
+			bifang_garbage_failed(run, WARNING, &err);
+	}
+}
+
+static void
+remove_offload(void *arg, const BifangGarbage *g)
+{
+	BifangFileSearch *files = arg;
+
+	files->run->removed += bifang_discard(files->run, files->t->location.store, g);
+}
+
+static void
+keep_unknown(void *arg, const BifangGarbage *g)
+{
+	BifangFileSearch *files = arg;
+
+	if (bifang_is_load_file(g->path))
+		files->kept_loads = lappend(files->kept_loads, g->path);
+	bifang_discard_notice(
+		g->path, "Its ledger is not in the catalog, so it may hold the only copy of its rows.");
+}
+
+void
+bifang_remove_orphan_offloads(BifangFileSearch *files)
+{
+	search_offloads(files, remove_offload, keep_unknown, files);
+}

@@ -1,0 +1,95 @@
+/*
+ * pg/maintain/gc/places.c: see places.h.
+ */
+#include "pg/maintain/gc/places.h"
+
+#include <sys/stat.h>
+
+#include "miscadmin.h"
+
+#include "pg/catalog/catalog.h"
+#include "pg/server/remove.h"
+
+/* Names --------------------------------------------------------------------------------------- */
+
+char *
+bifang_parent_of(const char *path)
+{
+	const char *slash = strrchr(path, '/');
+
+	return slash == path ? pstrdup("/") : pnstrdup(path, (Size) (slash - path));
+}
+
+bool
+bifang_is_reached_directly(const char *root, const char *path)
+{
+	struct stat st;
+
+	for (; !bf_is_uri(path) && strlen(path) > strlen(root); path = bifang_parent_of(path))
+		if (lstat(path, &st) != 0 || S_ISLNK(st.st_mode))
+			return false;
+	return true;
+}
+
+bool
+bifang_is_table_part(const char *name)
+{
+	for (int i = 0; i < (int) lengthof(bifang_table_subdirs); i++)
+		if (strcmp(name, bifang_table_subdirs[i]) == 0)
+			return true;
+	return false;
+}
+
+int64
+bifang_ledger_of_name(const char *name, const char *suffix)
+{
+	char *end;
+	size_t n;
+	int64 id;
+
+	if (name[0] < '1' || name[0] > '9')
+		return -1;
+	errno = 0;
+	id = strtoi64(name, &end, 10);
+	if (errno != 0)
+		return -1;
+	if (*end == '-')
+		end += 1 + strspn(end + 1, "0123456789");
+	n = bifang_final_length(name) - (size_t) (end - name);
+	/* A load file stands where an offload file would. */
+	if (strcmp(suffix, ".bfo") == 0 && n == strlen(BIFANG_LOAD_FILE_SUFFIX))
+		suffix = BIFANG_LOAD_FILE_SUFFIX;
+	return n == strlen(suffix) && memcmp(end, suffix, n) == 0 ? id : -1;
+}
+
+/* Where to look ------------------------------------------------------------------------------- */
+
+static List *
+add_directory(List *dirs, char *dir)
+{
+	ListCell *lc;
+
+	Assert(dir[0] == '/');
+	foreach (lc, dirs)
+		if (strcmp(lfirst(lc), dir) == 0)
+			return dirs;
+	return lappend(dirs, dir);
+}
+
+List *
+bifang_live_directories(List *ledgers)
+{
+	List *dirs = list_make1(psprintf("%s/bifang/live/%u", DataDir, MyDatabaseId));
+	ListCell *lc;
+
+	foreach (lc, ledgers)
+		dirs = add_directory(dirs, bifang_parent_of(((BifangLedger *) lfirst(lc))->live_dir));
+	foreach (lc, bifang_servers())
+	{
+		BifangOptions o;
+
+		bifang_server_options_get(lfirst_oid(lc), &o);
+		dirs = add_directory(dirs, pstrdup(o.live_dir));
+	}
+	return dirs;
+}

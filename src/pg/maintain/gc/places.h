@@ -1,0 +1,33 @@
+/*
+ * pg/maintain/gc/places.h: directories that ledgers and lake tables are in, and names in them.
+ */
+#ifndef BIFANG_PG_MAINTAIN_GC_PLACES_H
+#define BIFANG_PG_MAINTAIN_GC_PLACES_H
+
+#include "postgres.h"
+
+#include "nodes/pg_list.h"
+
+#include "base/arena.h"
+#include "iceberg/table/private.h"
+#include "pg/server/remove.h"
+#include "pg/server/storage/listing.h"
+
+/* What a table's directory is made of. Removing the last of them removes the directory, too, unless
+ * something else is in it. */
+static const char *const bifang_table_subdirs[] = {"data", BF_ICE_PRIVATE_DIR, BIFANG_OFFLOAD_DIR,
+												   BIFANG_OLD_OFFLOAD_DIR, "metadata"};
+
+/* The directories that ledgers of this database are in, or may be: the default one, those of
+ * servers, and wherever `ledgers` are. */
+extern List *bifang_live_directories(List *ledgers);
+/* "12", "12-1" with the given end, perhaps not finished: 12; anything else: -1. */
+extern int64 bifang_ledger_of_name(const char *name, const char *suffix);
+extern char *bifang_parent_of(const char *path);
+/* Is the way from a table's directory down to `path` without a symbolic link? What lies behind one
+ * may be another table's: nobody looks for left-overs there. */
+extern bool bifang_is_reached_directly(const char *root, const char *path);
+/* Is it the name of a part of a lake table's directory? */
+extern bool bifang_is_table_part(const char *name);
+
+#endif

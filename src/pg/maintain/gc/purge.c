@@ -1,0 +1,140 @@
+/*
+ * pg/maintain/gc/purge.c: see purge.h.
+ */
+#include "pg/maintain/gc/purge.h"
+
+#include "access/xact.h"
+#include "miscadmin.h"
+#include "utils/snapmgr.h"
+#include "utils/timestamp.h"
+
+#include "iceberg/spec/shared.h"
+#include "pg/catalog/dropped.h"
+#include "pg/catalog/store/access.h"
+#include "pg/catalog/log/tail.h"
+#include "pg/catalog/tables/walls.h"
+#include "pg/maintain/gc/places.h"
+#include "pg/server/error.h"
+#include "pg/server/host.h"
+#include "pg/server/settings.h"
+#include "pg/write/owner.h"
+#include "pg/write/table.h"
+#include "pg/write/witness.h"
+
+/* Many tables lack these two parts. A store is not asked, and release 0.1 had none. */
+static bool
+may_exist(const BfIceTable *t, const char *name, const char *path)
+{
+	const bool is_old = strcmp(name, BIFANG_OLD_OFFLOAD_DIR) == 0;
+	BifangFileId id;
+
+	if (!is_old && strcmp(name, BF_ICE_PRIVATE_DIR) != 0)
+		return true;
+	return bf_is_uri(path) ? !is_old && !bf_ice_is_local_copy(t->metadata)
+						   : bifang_file_id(path, &id);
+}
+
+void
+bifang_purge_table(const BifangLakeTable *row, const BfIceTable *t, TimestampTz dropped_at)
+{
+	const char *root = bifang_table_offload_root(t);
+	Snapshot snap;
+	List *ledgers;
+	ListCell *lc;
+
+	Assert(bifang_table_is_locked(row->id, BIFANG_TABLE_DROP));
+	snap = RegisterSnapshot(GetLatestSnapshot());
+	ledgers = bifang_catalog_ledgers(row->id, snap);
+	foreach (lc, ledgers)
+	{
+		BifangLedger *l = lfirst(lc);
+
+		CHECK_FOR_INTERRUPTS();
+		(void) bifang_writer_retire(l->id);
+		bifang_catalog_delete_ledger(l->id);
+		(void) bifang_catalog_prune_appends(l->id, PG_INT64_MAX, snap);
+		(void) bifang_catalog_delete_tail(l->id, snap);
+		if (l->state != BIFANG_LEDGER_OFFLOADED && bifang_owner_has_directory(l))
+			bifang_catalog_insert_garbage(l->live_dir, true, "table dropped");
+	}
+	UnregisterSnapshot(snap);
+	bifang_witness_purge(t->metadata->uuid, t->location.found);
+	if (root != NULL &&
+		bifang_owner_of(t->location.store, root, t->metadata->uuid) == BIFANG_OWNER_OURS)
+		bifang_catalog_insert_garbage_since(psprintf("%s/" BIFANG_OFFLOAD_DIR, root), true,
+											"table dropped", dropped_at);
+	/* Not the directory as a whole: what else somebody keeps there is not ours. */
+	for (int i = 0; i < (int) lengthof(bifang_table_subdirs); i++)
+	{
+		const char *part = psprintf("%s/%s", t->location.found, bifang_table_subdirs[i]);
+
+		if (may_exist(t, bifang_table_subdirs[i], part))
+			bifang_catalog_insert_garbage_since(part, true, "table dropped", dropped_at);
+	}
+}
+
+/* A table whose metadata cannot be read waits for another run. Files that are not this database's
+ * own stay, as after bifang.drop_table() without purge. */
+static void
+purge_dropped(void *arg)
+{
+	const BifangDropped *d = arg;
+	BfArena *arena = bifang_arena(CurrentMemoryContext, "dropped table", BIFANG_ARENA_MAX_METADATA);
+	const BifangLakeTable *row = &d->table;
+	BfIceTable *t;
+	BfError err = {0};
+	BfStatus status =
+		bf_ice_load(arena, bifang_store_of_row(row), row->metadata_location, NULL, &t, &err);
+
+	if (status == BF_ERR_CANCEL || (status == BF_ERR_IO && bf_is_uri(row->metadata_location)))
+		bifang_report(&err);
+	if (status == BF_OK && bifang_try_lock_table(row->id, BIFANG_TABLE_DROP) &&
+		bifang_dropped_take(d) && strcmp(t->metadata->uuid, row->uuid) == 0 &&
+		bifang_table_may_remove(t, row->metadata_location))
+		bifang_purge_table(row, t, d->dropped_at);
+	bifang_arena_free(arena);
+}
+
+static bool
+forget_listed(void *arg, const BifangLakeTable *row)
+{
+	List **due = arg;
+	ListCell *lc;
+
+	foreach (lc, *due)
+	{
+		const BifangDropped *d = lfirst(lc);
+
+		if (bifang_same_file(bifang_parent_of(d->table.metadata_location),
+							 bifang_parent_of(row->metadata_location)))
+			*due = foreach_delete_current(*due, lc);
+	}
+	return true;
+}
+
+/* Another engine may have registered such a table again; then it stays. */
+void
+bifang_purge_dropped_tables(BifangGarbageRun *run)
+{
+	List *due = bifang_dropped_tables();
+	ListCell *lc;
+
+	foreach (lc, due)
+		if (GetCurrentTimestamp() - ((BifangDropped *) lfirst(lc))->dropped_at <
+			(TimestampTz) bifang_garbage_grace_s * USECS_PER_SEC)
+			due = foreach_delete_current(due, lc);
+	if (due != NIL)
+		bifang_catalog_visit_tables(forget_listed, &due);
+	foreach (lc, due)
+	{
+		const BifangLakeTable *row = &((BifangDropped *) lfirst(lc))->table;
+
+		CHECK_FOR_INTERRUPTS();
+		if (bf_is_uri(row->metadata_location))
+			(void) bifang_garbage_try_in_store(run, bifang_catalog_server(row->catalog),
+											   row->metadata_location, purge_dropped, lfirst(lc));
+		else
+			purge_dropped(lfirst(lc));
+	}
+	CommandCounterIncrement();
+}

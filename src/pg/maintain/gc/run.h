@@ -1,0 +1,49 @@
+/*
+ * pg/maintain/gc/run.h: one run of garbage removal, in one transaction: what it knows and what went
+ * wrong.
+ *
+ * A run does not end at a failure. It goes on with what does not depend on the failed part, and
+ * asks no server again that has not answered once.
+ */
+#ifndef BIFANG_PG_MAINTAIN_GC_RUN_H
+#define BIFANG_PG_MAINTAIN_GC_RUN_H
+
+#include "postgres.h"
+
+#include "utils/hsearch.h"
+
+#include "base/status.h"
+#include "pg/catalog/work/queue.h"
+
+typedef struct BifangGarbageRun
+{
+	MemoryContext cxt;
+	FullTransactionId horizon; /* no snapshot is older */
+	HTAB *named;			   /* NULL until something is to be removed */
+	List *strays;			   /* queued files of no table yet (waiting.h) */
+	List *silent;			   /* servers */
+	ErrorData *failure;		   /* the first outage, or else the first failure; NULL = none */
+	int64 removed;
+	bool removed_objects; /* of tables in stores */
+} BifangGarbageRun;
+
+/* In the current memory context. */
+extern BifangGarbageRun bifang_garbage_run(void);
+/* What the catalog's rows name (named.h). */
+extern HTAB *bifang_garbage_named(BifangGarbageRun *run);
+
+/* Can no snapshot of this cluster lead to the path any more? */
+extern bool bifang_garbage_is_invisible(const BifangGarbageRun *run, const BifangGarbage *g);
+/* Has it been queued for the time that readers elsewhere have? */
+extern bool bifang_garbage_has_waited(const BifangGarbage *g);
+/* Locks rows of the queue (BifangGarbage *), and returns those whose paths may be removed now. */
+extern List *bifang_garbage_take(List *due);
+
+/* Notes a failure and reports it at `elevel`. Raises a cancel, a lack of memory and an outage. */
+extern void bifang_garbage_failed(BifangGarbageRun *run, int elevel, const BfError *err);
+/* Calls `work`, which needs the store of `path` on that server. False: it has failed, with a
+ * warning, or was not tried. */
+extern bool bifang_garbage_try_in_store(BifangGarbageRun *run, Oid serverid, const char *path,
+										void (*work)(void *arg), void *arg);
+
+#endif

@@ -1,0 +1,194 @@
+/*
+ * pg/maintain/gc/sweep.c: see sweep.h.
+ */
+#include "pg/maintain/gc/sweep.h"
+
+#include "utils/memutils.h"
+#include "utils/snapmgr.h"
+#include "utils/timestamp.h"
+
+#include "pg/catalog/catalog.h"
+#include "pg/catalog/rows/rows.h"
+#include "pg/catalog/store/access.h"
+#include "pg/catalog/work/sweeps.h"
+#include "pg/catalog/tables/walls.h"
+#include "pg/maintain/gc/orphans.h"
+#include "pg/maintain/gc/places.h"
+#include "pg/maintain/gc/waiting.h"
+#include "pg/server/host.h"
+#include "pg/server/progress.h"
+#include "pg/server/settings.h"
+#include "pg/write/owner.h"
+#include "pg/write/table.h"
+#include "pg/write/witness.h"
+
+#define SEARCHES_PER_GRACE 3
+#define SEARCH_AGE_MAX (7 * USECS_PER_DAY)
+
+typedef struct Sweep
+{
+	BifangGarbageRun *run;
+	BifangSweepKind kind;
+	BifangLakeTable row;
+	BifangWaiting waiting;
+	BifangSweepRecord record;
+	bool searches;
+	bool complete;
+} Sweep;
+
+/* A time to come is none to wait for: the clock was set back. */
+static TimestampTz
+after(TimestampTz time, int64 pause_s)
+{
+	return time > GetCurrentTimestamp() ? 0 : time + pause_s * USECS_PER_SEC;
+}
+
+static TimestampTz
+search_due(const BifangSweepRecord *last, const BifangLakeTable *row)
+{
+	const int64 pause_s =
+		Max(bifang_worker_garbage_interval_s, bifang_garbage_grace_s / SEARCHES_PER_GRACE);
+	const TimestampTz allowed = after(last->searched_at, pause_s);
+	TimestampTz wanted = last->searched_at + SEARCH_AGE_MAX;
+
+	if (allowed == 0 || strcmp(last->searched_metadata, row->metadata_location) != 0)
+		return allowed;
+	if (last->waiting_since != DT_NOEND)
+		wanted = Min(wanted, last->waiting_since + bifang_garbage_grace_s * USECS_PER_SEC);
+	return Max(wanted, allowed);
+}
+
+TimestampTz
+bifang_sweep_due(const BifangLakeTable *row)
+{
+	BifangSweepRecord last;
+	TimestampTz due;
+
+	if (!bifang_rows_exist("sweep"))
+		return DT_NOEND;
+	if (!bifang_sweep_record_find(row->id, &last))
+		return GetCurrentTimestamp();
+	due = search_due(&last, row);
+	if (strcmp(last.swept_metadata, row->metadata_location) != 0)
+		due = Min(due, after(last.swept_at, bifang_worker_garbage_interval_s));
+	return due == 0 ? GetCurrentTimestamp() : due;
+}
+
+void
+bifang_update_marked_name(const BifangLakeTable *row, const BfIceTable *t)
+{
+	const BifangMark ours = bifang_mark_ours(t->metadata->uuid, row->ns, row->name);
+	BifangMark m;
+
+	if (bifang_table_may_remove(t, row->metadata_location) &&
+		bifang_mark_read(t->location.store, t->location.found, &m) == BIFANG_MARK_READ &&
+		!bifang_mark_has_left(&m) && m.name[0] != '\0' &&
+		(strcmp(m.ns, ours.ns) != 0 || strcmp(m.name, ours.name) != 0))
+		bifang_mark_write(t->location.store, t->location.found, &ours);
+}
+
+/* Past the cache, which a table that nobody uses should not fill. */
+static bool
+search(Sweep *s, BfStore *store)
+{
+	BfArena *arena =
+		bifang_arena(CurrentMemoryContext, "table metadata", BIFANG_ARENA_MAX_METADATA);
+	BifangFileSearch files;
+	BfIceTable *t;
+	BfError err = {0};
+
+	if (bf_ice_load(arena, store, s->row.metadata_location, NULL, &t, &err) != BF_OK)
+	{
+		bifang_garbage_failed(s->run, DEBUG1, &err);
+		return false;
+	}
+	files = bifang_file_search(s->run, &s->row, t);
+	bifang_remove_orphan_offloads(&files);
+	if (s->kind != BIFANG_SWEEP_ORPHANS)
+		s->record.waiting_since = bifang_waiting_advance(&s->waiting, &files);
+	bifang_witness_catch_up(store, &s->row);
+	bifang_update_marked_name(&s->row, t);
+	s->record.searched_metadata = s->row.metadata_location;
+	s->record.searched_at = GetCurrentTimestamp();
+	return files.complete;
+}
+
+static void
+sweep_row(void *arg)
+{
+	Sweep *s = arg;
+	BfStore *store = bifang_store_of_row(&s->row);
+
+	if (!s->searches)
+		bifang_witness_catch_up(store, &s->row);
+	s->complete = !s->searches || search(s, store);
+	if (!s->complete || s->kind != BIFANG_SWEEP_DUE)
+		return;
+	s->record.table_id = s->row.id;
+	s->record.swept_metadata = s->row.metadata_location;
+	s->record.swept_at = GetCurrentTimestamp();
+	bifang_sweep_record_set(&s->record);
+}
+
+static bool
+find_row(int64 table_id, BifangLakeTable *row)
+{
+	Snapshot snap = RegisterSnapshot(GetLatestSnapshot());
+	bool found = bifang_catalog_table_by_id(table_id, snap, row);
+
+	UnregisterSnapshot(snap);
+	return found;
+}
+
+static bool
+sweep_table(Sweep *s, int64 table_id)
+{
+	if (!find_row(table_id, &s->row))
+		return true;
+	s->searches = s->kind != BIFANG_SWEEP_DUE || !bifang_sweep_record_find(table_id, &s->record) ||
+				  search_due(&s->record, &s->row) <= GetCurrentTimestamp();
+	if (s->searches && s->kind != BIFANG_SWEEP_ORPHANS)
+	{
+		s->waiting = bifang_waiting_of(table_id);
+		if (!find_row(table_id, &s->row))
+			return true;
+	}
+	if (!bf_is_uri(s->row.metadata_location))
+		sweep_row(s);
+	else if (!bifang_garbage_try_in_store(
+				 s->run, bifang_catalog_server(s->row.catalog),
+				 bifang_parent_of(bifang_parent_of(s->row.metadata_location)), sweep_row, s))
+		return false;
+	return s->complete;
+}
+
+/* There may be very many tables: nothing stays of one. */
+bool
+bifang_sweep(BifangGarbageRun *run, int64 table_id, BifangSweepKind kind)
+{
+	MemoryContext cxt =
+		AllocSetContextCreate(CurrentMemoryContext, "bifang swept table", ALLOCSET_DEFAULT_SIZES);
+	MemoryContext old = MemoryContextSwitchTo(cxt);
+	Sweep s = {.run = run, .kind = kind};
+	bool complete = sweep_table(&s, table_id);
+
+	MemoryContextSwitchTo(old);
+	MemoryContextDelete(cxt);
+	return complete;
+}
+
+const ErrorData *
+bifang_sweep_job(Oid relid, int64 table_id)
+{
+	BifangGarbageRun run = bifang_garbage_run();
+	BifangSweepRecord last;
+
+	bifang_catalog_check_adopted();
+	bifang_progress_begin(BIFANG_COMMAND_SWEEP, relid);
+	bifang_progress_phase(BIFANG_PHASE_LEFTOVERS);
+	if (!bifang_sweep_record_find(table_id, &last))
+		run.strays = bifang_stray_files();
+	(void) bifang_sweep(&run, table_id, BIFANG_SWEEP_DUE);
+	bifang_progress_end();
+	return run.failure;
+}

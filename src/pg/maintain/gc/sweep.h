@@ -1,0 +1,40 @@
+/*
+ * pg/maintain/gc/sweep.h: garbage removal in one table, and when the worker has reason for it.
+ *
+ * Every sweep brings the table's commit marker up to date (pg/write/witness.h). It is due
+ * bifang.worker_garbage_interval after the last one, if the table has changed since.
+ *
+ * A search lists the table's files too, so the worker leaves a third of bifang.garbage_grace
+ * between two. One is due if the table has changed since the last, or a file's grace period ends.
+ * A transaction that rolled back changes nothing, and its files are found by a search each week.
+ *
+ * A sweep holds no lock on the table.
+ */
+#ifndef BIFANG_PG_MAINTAIN_GC_SWEEP_H
+#define BIFANG_PG_MAINTAIN_GC_SWEEP_H
+
+#include "postgres.h"
+
+#include "iceberg/table/table.h"
+#include "pg/catalog/tables/tables.h"
+#include "pg/maintain/gc/run.h"
+
+typedef enum BifangSweepKind
+{
+	BIFANG_SWEEP_ORPHANS, /* only what orphans.h finds */
+	BIFANG_SWEEP_ALL,
+	BIFANG_SWEEP_DUE /* the worker's, which is recorded */
+} BifangSweepKind;
+
+/* False: something of the table could not be read. */
+extern bool bifang_sweep(BifangGarbageRun *run, int64 table_id, BifangSweepKind kind);
+/* When the worker is to sweep the table. Asks no store. */
+extern TimestampTz bifang_sweep_due(const BifangLakeTable *row);
+/* The worker's job. Returns a failure that has not ended it; NULL = none. */
+extern const ErrorData *bifang_sweep_job(Oid relid, int64 table_id);
+
+/* bifang.recover() takes a table's name from the marker in its directory. This writes the name of
+ * a renamed table there. After a rename that was rolled back, a sweep corrects it. */
+extern void bifang_update_marked_name(const BifangLakeTable *row, const BfIceTable *t);
+
+#endif

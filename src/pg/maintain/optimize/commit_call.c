@@ -1,0 +1,71 @@
+/*
+ * pg/maintain/optimize/commit_call.c: bifang.commit() of a table, or of each of its partitions.
+ *
+ * A commit puts deletes on branch main, and new rows on the branch bifang. Other engines would miss
+ * an updated row until the next optimize. So if a row of a data file is deleted, the commit
+ * becomes a flush: in a worker, for a table with a primary key, and for a mirror. Programs that
+ * commit any other table by hand rely on a commit that waits for no writer and moves no row.
+ */
+#include "postgres.h"
+
+#include "fmgr.h"
+
+#include "pg/maintain/lake.h"
+#include "pg/maintain/optimize/optimize.h"
+#include "pg/maintain/partitions.h"
+#include "pg/outside/outside.h"
+#include "pg/server/progress.h"
+#include "pg/write/uploads.h"
+
+PG_FUNCTION_INFO_V1(bifang_commit);
+
+/* Adds to a result of several tables: it has a snapshot when just one of them has a new one. */
+static void
+commit_one(Oid relid, BifangCommitResult *sum, int *n_changed)
+{
+	int64 table_id = bifang_table_begin_work(relid, "bifang.commit()");
+	BifangCommitResult one;
+
+	bifang_progress_begin(BIFANG_COMMAND_COMMIT, relid);
+	bifang_outside_try_to_follow(relid);
+	bifang_commit_table(relid, false, &one);
+	bifang_progress_end();
+	if (one.snapshot_id == -1)
+		bifang_unlock_table(table_id, BIFANG_TABLE_MAINTAIN);
+	if (one.needs_move)
+		bifang_optimize_table(
+			relid,
+			&(BifangOptimizeRequest){.rewrite = BF_REWRITE_NONE, .flush = true, .committed = &one},
+			&(BifangOptimizeResult){0});
+	if (one.snapshot_id == -1)
+		return;
+	Assert(one.snapshot_id > 0 && one.rows >= one.files);
+	sum->snapshot_id = ++*n_changed == 1 ? one.snapshot_id : -1;
+	sum->files += one.files;
+	sum->rows += one.rows;
+}
+
+Datum
+bifang_commit(PG_FUNCTION_ARGS)
+{
+	BifangCommitResult result = {.snapshot_id = -1};
+	int n_changed = 0;
+	List *tables;
+	ListCell *lc;
+	Datum values[3];
+	bool nulls[3] = {false};
+
+	tables = bifang_tables_of(PG_GETARG_OID(0));
+	foreach (lc, tables)
+	{
+		BifangUploads *uploads = bifang_uploads_begin(false);
+
+		commit_one(lfirst_oid(lc), &result, &n_changed);
+		bifang_uploads_end(uploads);
+	}
+	values[0] = Int64GetDatum(result.snapshot_id);
+	nulls[0] = result.snapshot_id < 0;
+	values[1] = Int32GetDatum(result.files);
+	values[2] = Int64GetDatum(result.rows);
+	return bifang_lake_row(fcinfo, values, nulls);
+}
