@@ -14,7 +14,7 @@ except('src/pg/scan/source/records.c: open reaches only local files; use store/s
 my @local = (
 	qw(store/local/ store/test/ io/source.), # the way to the host
 	qw(pg/server/host_ pg/server/file_mode.c pg/server/remove.c), # the host
-	qw(log/kafka/ log/ledger/ exec/read/ledger_schema.c pg/write/log_cache.c pg/maintain/gc/guests.c), # live ledgers
+	qw(log/kafka/ log/ledger/ exec/read/ledger_schema.c pg/table/ledger/log_cache.c pg/maintain/gc/guests.c), # live ledgers
 	qw(log/rocketmq/ log/pulsar/entry_log.c exec/read/broker/kafka_start.c pg/scan/source/kafka_dir/ pg/scan/source/rocketmq/), # brokers
 	qw(exec/value/zone.c pg/scan/source/values.c pg/server/storage/cache_file.c), # time zones, schemas and the cache
 	qw(pg/server/net.c pg/server/threads.c)); # certificates and the like
@@ -25,7 +25,7 @@ my %mixed = (
 	'pg/ddl/update/update_guard.c' => 2, 'pg/maintain/gc/commits.c' => 1, 'pg/maintain/gc/discard.c' => 5, 'pg/maintain/gc/orphans.c' => 1, 'pg/maintain/gc/places.c' => 1, 'pg/maintain/offload.c' => 1,
 	'pg/admin/recovery/adopt.c' => 1, 'pg/scan/read/pieces.c' => 1, 'pg/scan/source/walk.c' => 8,
 	'pg/server/error.c' => 1, 'pg/server/files.c' => 2, 'pg/server/storage/calls.c' => 1,
-	'pg/server/storage/listing.c' => 3, 'pg/ddl/export/export.c' => 3, 'pg/write/mark.c' => 3, 'pg/write/owner.c' => 1, 'pg/write/witness.c' => 9,
+	'pg/server/storage/listing.c' => 3, 'pg/ddl/export/export.c' => 3, 'pg/table/owner/mark.c' => 3, 'pg/table/owner/owner.c' => 1, 'pg/table/owner/witness.c' => 9,
 );
 
 my $of_host = qr/\b(?:h|\w*host(?:\([^()]*\))?)(?:->|\.)(?:open|stat|list|mkdirs|rename|rename_new|unlink|rmdir|sync_dir)/;

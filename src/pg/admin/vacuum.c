@@ -27,7 +27,7 @@
 #include "pg/server/attempt.h"
 #include "pg/server/roles.h"
 #include "pg/server/version.h"
-#include "pg/write/table.h"
+#include "pg/table/table.h"
 
 static bool
 has_flag(const VacuumStmt *stmt, const char *name)

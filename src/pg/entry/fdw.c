@@ -21,7 +21,7 @@
 #include "pg/query/executor/rows.h"
 #include "pg/server/pins.h"
 #include "pg/server/version.h"
-#include "pg/write/modify.h"
+#include "pg/table/write/modify.h"
 
 PG_FUNCTION_INFO_V1(bifang_fdw_handler);
 

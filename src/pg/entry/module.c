@@ -28,7 +28,7 @@
 #include "pg/query/subquery/subquery.h"
 #include "pg/ddl/utility/utility.h"
 #include "pg/worker/worker.h"
-#include "pg/write/xact.h"
+#include "pg/table/write/xact.h"
 #include "pg/query/vector/executor/rewrite.h"
 #include "pg/query/vector/planner/planner.h"
 

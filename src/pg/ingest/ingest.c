@@ -50,7 +50,7 @@
 #include "pg/server/progress.h"
 #include "pg/server/roles.h"
 #include "pg/server/version.h"
-#include "pg/write/modify.h"
+#include "pg/table/write/modify.h"
 
 PG_FUNCTION_INFO_V1(bifang_ingest);
 PG_FUNCTION_INFO_V1(bifang_seek_feed);

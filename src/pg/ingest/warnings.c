@@ -14,7 +14,7 @@
 
 #include "pg/catalog/work/warnings.h"
 #include "pg/maintain/lake.h"
-#include "pg/write/table.h"
+#include "pg/table/table.h"
 
 PG_FUNCTION_INFO_V1(bifang_forget_warnings);
 

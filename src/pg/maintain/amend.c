@@ -4,7 +4,7 @@
 #include "pg/maintain/amend.h"
 
 #include "iceberg/commit/commit.h"
-#include "pg/commit/commit.h"
+#include "pg/table/commit/commit.h"
 #include "pg/maintain/lake.h"
 #include "pg/maintain/partitions.h"
 #include "pg/outside/outside.h"

@@ -9,7 +9,7 @@
 
 #include "postgres.h"
 
-#include "pg/write/table.h"
+#include "pg/table/table.h"
 
 typedef struct BifangAmendment
 {

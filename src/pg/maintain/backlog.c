@@ -40,7 +40,7 @@
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/settings.h"
-#include "pg/write/table.h"
+#include "pg/table/table.h"
 
 #define FAR_MS ((int64) 1 << 48)
 

@@ -14,7 +14,7 @@
 #include "pg/server/error.h"
 #include "pg/server/remove.h"
 #include "pg/server/settings.h"
-#include "pg/write/table.h"
+#include "pg/table/table.h"
 #include "vec/key.h"
 
 #define TARGET_BYTES ((int64) 128 << 20)

@@ -37,8 +37,8 @@
 #include "pg/maintain/backlog.h"
 #include "pg/server/settings.h"
 #include "pg/server/version.h"
-#include "pg/write/locks.h"
-#include "pg/write/modify.h"
+#include "pg/table/ledger/locks.h"
+#include "pg/table/write/modify.h"
 
 #define LOOK_MS 200
 #define TELL_MS 5000

@@ -36,7 +36,7 @@
 #include "pg/catalog/key/declared.h"
 #include "pg/catalog/store/access.h"
 #include "pg/dml/change/yield.h"
-#include "pg/commit/commit.h"
+#include "pg/table/commit/commit.h"
 #include "pg/maintain/damage.h"
 #include "pg/maintain/gc/garbage.h"
 #include "pg/maintain/lake.h"
@@ -52,8 +52,8 @@
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/progress.h"
-#include "pg/write/locks.h"
-#include "pg/write/partition.h"
+#include "pg/table/ledger/locks.h"
+#include "pg/table/partition.h"
 #include "vec/key.h"
 
 PG_FUNCTION_INFO_V1(bifang_settle);

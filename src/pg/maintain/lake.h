@@ -8,7 +8,7 @@
 
 #include "fmgr.h"
 
-#include "pg/write/table.h"
+#include "pg/table/table.h"
 
 typedef struct BifangCommitResult
 {

@@ -5,7 +5,7 @@
 
 #include "iceberg/commit/commit.h"
 #include "iceberg/table/private.h"
-#include "pg/commit/commit.h"
+#include "pg/table/commit/commit.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 

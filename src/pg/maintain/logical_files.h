@@ -11,7 +11,7 @@
 
 #include "postgres.h"
 
-#include "pg/write/table.h"
+#include "pg/table/table.h"
 
 /* The table is locked for maintenance. */
 extern void bifang_logical_files_follow(const BifangTable *t);

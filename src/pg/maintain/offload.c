@@ -4,16 +4,16 @@
  *   open --roll (or a full ledger's last writer)--> closed --offload--> offloaded
  *   open, empty: stays open
  *
- * A ledger that is rolled settles its tail (pg/write/ledger_tail.c) first; one that has no
+ * A ledger that is rolled settles its tail (pg/table/ledger/ledger_tail.c) first; one that has no
  * files goes from there to its offload file.
  *
  * Both functions work in the caller's transaction: when it rolls back the ledger is what it was,
  * and a copy that was made is garbage. They hold the table's lock to its end, but a ledger's only
- * while they are at it (pg/write/locks.h). A transaction with one snapshot for all statements works
- * on the ledgers that it sees and fails (40001) when one of them changed since. A closed ledger
- * that it sees has all its entries in sight. Readers find the bytes through the state that their
- * snapshot shows; the live files go only when no snapshot shows the old state (garbage.c). A ledger
- * that lost entries in its midst (repair.c) stays where it is.
+ * while they are at it (pg/table/ledger/locks.h). A transaction with one snapshot for all
+ * statements works on the ledgers that it sees and fails (40001) when one of them changed since. A
+ * closed ledger that it sees has all its entries in sight. Readers find the bytes through the state
+ * that their snapshot shows; the live files go only when no snapshot shows the old state
+ * (garbage.c). A ledger that lost entries in its midst (repair.c) stays where it is.
  */
 #include "postgres.h"
 
@@ -41,9 +41,9 @@
 #include "pg/server/host.h"
 #include "pg/server/progress.h"
 #include "pg/server/storage/storage.h"
-#include "pg/write/owner.h"
-#include "pg/write/uploads.h"
-#include "pg/write/witness.h"
+#include "pg/table/owner/owner.h"
+#include "pg/table/uploads.h"
+#include "pg/table/owner/witness.h"
 
 PG_FUNCTION_INFO_V1(bifang_roll);
 PG_FUNCTION_INFO_V1(bifang_offload);

@@ -23,7 +23,7 @@
 #include "utils/regproc.h"
 
 #include "pg/server/version.h"
-#include "pg/write/table.h"
+#include "pg/table/table.h"
 
 static bool
 is_maintained(Oid relid)

@@ -15,14 +15,14 @@
 #include "pg/catalog/rows/rows.h"
 #include "pg/catalog/store/access.h"
 #include "pg/dml/change/delete_files.h"
-#include "pg/commit/commit.h"
+#include "pg/table/commit/commit.h"
 #include "pg/scan/read/taken.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/files.h"
 #include "pg/server/host.h"
 #include "pg/server/remove.h"
-#include "pg/write/modify.h"
+#include "pg/table/write/modify.h"
 
 typedef struct Writing
 {

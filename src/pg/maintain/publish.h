@@ -15,7 +15,7 @@
 
 #include "exec/filter/rows.h"
 #include "iceberg/commit/commit.h"
-#include "pg/write/table.h"
+#include "pg/table/table.h"
 
 typedef struct BifangPublish
 {

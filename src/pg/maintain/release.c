@@ -15,7 +15,7 @@
 #include "pg/catalog/log/tail.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
-#include "pg/write/owner.h"
+#include "pg/table/owner/owner.h"
 
 int64
 bifang_ledgers_parquet_below(const BfIceTable *t)

@@ -10,7 +10,7 @@
 
 #include "postgres.h"
 
-#include "pg/write/table.h"
+#include "pg/table/table.h"
 
 /* The table's first ledgers that are closed, with their entries, as bf_coverage_cut wants them. */
 extern BfCoverage bifang_ledgers_ended(BfArena *a, int64 table_id, const BfIceTable *t);

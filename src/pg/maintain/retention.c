@@ -10,7 +10,7 @@
 
 #include "iceberg/commit/choices.h"
 #include "iceberg/commit/commit.h"
-#include "pg/commit/commit.h"
+#include "pg/table/commit/commit.h"
 #include "pg/maintain/gc/shared.h"
 #include "pg/dml/keys/build.h"
 #include "pg/maintain/amend.h"

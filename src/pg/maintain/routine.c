@@ -13,7 +13,7 @@
 #include "iceberg/commit/commit_thin.h"
 #include "pg/catalog/work/jobs.h"
 #include "pg/catalog/point.h"
-#include "pg/commit/commit.h"
+#include "pg/table/commit/commit.h"
 #include "pg/server/attempt.h"
 #include "pg/server/backup.h"
 #include "pg/server/error.h"
@@ -21,8 +21,8 @@
 #include "pg/server/host.h"
 #include "pg/server/settings.h"
 #include "pg/server/storage/storage.h"
-#include "pg/write/table.h"
-#include "pg/write/witness.h"
+#include "pg/table/table.h"
+#include "pg/table/owner/witness.h"
 
 BifangRoutine
 bifang_routine_begin(Oid relid)

@@ -10,7 +10,7 @@
 
 #include "postgres.h"
 
-#include "pg/write/uploads.h"
+#include "pg/table/uploads.h"
 
 typedef struct BifangRoutine
 {

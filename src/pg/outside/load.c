@@ -11,7 +11,7 @@
 #include "miscadmin.h"
 
 #include "pg/dml/change/rollback.h"
-#include "pg/commit/commit.h"
+#include "pg/table/commit/commit.h"
 #include "pg/scan/follow/note.h"
 #include "pg/server/encoding.h"
 #include "pg/server/net.h"

@@ -9,9 +9,9 @@
 
 #include "postgres.h"
 
-#include "pg/commit/catalogs.h"
-#include "pg/commit/intents.h"
-#include "pg/write/table.h"
+#include "pg/table/commit/catalogs.h"
+#include "pg/table/commit/intents.h"
+#include "pg/table/table.h"
 
 /* What bifang.sync() may give up. */
 typedef enum BifangDiscard

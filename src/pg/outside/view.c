@@ -12,7 +12,7 @@
  * newer than the answer.
  */
 #include "pg/catalog/store/access.h"
-#include "pg/commit/driver/rest.h"
+#include "pg/table/commit/driver/rest.h"
 #include "pg/outside/internal.h"
 
 #include <sys/stat.h>
@@ -37,7 +37,7 @@
 #include "pg/scan/follow/follow.h"
 #include "pg/server/host.h"
 #include "pg/server/pins.h"
-#include "pg/write/choices.h"
+#include "pg/table/choices.h"
 
 /* A function that runs for longer than this asks again for its next statement. */
 #define STATEMENT_MS 2000

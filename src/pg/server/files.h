@@ -22,7 +22,7 @@ extern char *bifang_find_location(const char *path);
  * crash it stays, as a file that nothing names. So does a file in a store, because an abort must
  * not wait for the network. */
 extern void bifang_remove_on_abort(const char *path, int parents);
-/* For the transaction callbacks (write/ledger.c); raise nothing. */
+/* For the transaction callbacks (table/ledger/ledger.c); raise nothing. */
 extern void bifang_on_abort_end(bool abort);
 extern void bifang_on_abort_end_sub(SubTransactionId subid, SubTransactionId parent, bool abort);
 

@@ -43,13 +43,13 @@ extern bool bifang_is_table_file(const char *name);
 
 /* What is ours and in no manifest has a name that Iceberg's search for orphan files passes over.
  * The old ones are those of version 0.1. */
-#define BIFANG_OWNER_FILE "_table" /* pg/write/mark.h */
+#define BIFANG_OWNER_FILE "_table" /* pg/table/owner/mark.h */
 #define BIFANG_OLD_OWNER_FILE "table"
 #define BIFANG_OFFLOAD_DIR "_offload"
 #define BIFANG_OLD_OFFLOAD_DIR "offload"
 /* In place of an offload file, the ledger of a direct load has a list of its data files. */
 #define BIFANG_LOAD_FILE_SUFFIX ".load.avro"
-/* In a table's metadata (pg/write/witness.h). */
+/* In a table's metadata (pg/table/owner/witness.h). */
 #define BIFANG_WITNESS_FILE "_committed"
 #define BIFANG_NEXT_WITNESS_FILE "_committed.next"
 

@@ -33,8 +33,8 @@
 #include "pg/maintain/statistics.h"
 #include "pg/server/backup.h"
 #include "pg/server/roles.h"
-#include "pg/write/locks.h"
-#include "pg/write/table.h"
+#include "pg/table/ledger/locks.h"
+#include "pg/table/table.h"
 
 /* What does a job: a function of schema bifang, of the table or of nothing. In a worker,
  * optimize always commits first, which makes it a flush. */

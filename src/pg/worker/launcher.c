@@ -33,7 +33,7 @@
 #include "pg/server/version.h"
 #include "pg/worker/scheduler.h"
 #include "pg/worker/worker.h"
-#include "pg/write/locks.h"
+#include "pg/table/ledger/locks.h"
 
 PG_FUNCTION_INFO_V1(bifang_start_worker);
 

@@ -30,10 +30,10 @@
 #include "pg/catalog/rows/rows.h"
 #include "pg/catalog/tables/walls.h"
 #include "pg/catalog/work/work.h"
-#include "pg/commit/intents.h"
+#include "pg/table/commit/intents.h"
 #include "pg/server/activity.h"
 #include "pg/server/attempt.h"
-#include "pg/write/table.h"
+#include "pg/table/table.h"
 
 typedef struct Listing
 {

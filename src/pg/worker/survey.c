@@ -18,10 +18,10 @@
 #include "utils/timestamp.h"
 
 #include "pg/catalog/catalog.h"
-#include "pg/commit/intents.h"
+#include "pg/table/commit/intents.h"
 #include "pg/maintain/lag.h"
 #include "pg/server/roles.h"
-#include "pg/write/table.h"
+#include "pg/table/table.h"
 
 /* An outside catalog is asked once in so many pauses. That doubles while it has no news, which by
  * default ends at three hours. Queries and jobs ask it themselves. */

@@ -51,7 +51,7 @@
 #include "pg/server/host.h"
 #include "pg/server/progress.h"
 #include "pg/server/settings.h"
-#include "pg/write/owner.h"
+#include "pg/table/owner/owner.h"
 
 PG_FUNCTION_INFO_V1(bifang_check);
 

@@ -9,7 +9,7 @@
 #include "funcapi.h"
 
 #include "iceberg/plan/audit.h"
-#include "pg/write/table.h"
+#include "pg/table/table.h"
 
 typedef struct BifangCheck
 {

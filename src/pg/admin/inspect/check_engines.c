@@ -12,7 +12,7 @@
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/remove.h"
-#include "pg/write/choices.h"
+#include "pg/table/choices.h"
 
 typedef struct Refused
 {

@@ -19,7 +19,7 @@
 #include "pg/maintain/limits.h"
 #include "pg/scan/follow/note.h"
 #include "pg/server/activity.h"
-#include "pg/write/table.h"
+#include "pg/table/table.h"
 
 PG_FUNCTION_INFO_V1(bifang_table_lag);
 

@@ -3,9 +3,9 @@
  * purpose.
  *
  * The catalog travels: pg_upgrade takes it into a new cluster, a data directory is copied or moved,
- * a control file is lost, a dump is restored. Directories say whose they are (pg/write/owner.h), so
- * that two who have the same catalog don't destroy each other's rows; only somebody who knows that
- * there is but one left can say so.
+ * a control file is lost, a dump is restored. Directories say whose they are
+ * (pg/table/owner/owner.h), so that two who have the same catalog don't destroy each other's rows;
+ * only somebody who knows that there is but one left can say so.
  *
  *   what                                mark that is replaced
  *   ledgers' directories                of the origin in the ledger's row, or of this database in
@@ -37,9 +37,9 @@
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
-#include "pg/write/owner.h"
-#include "pg/write/table.h"
-#include "pg/write/witness.h"
+#include "pg/table/owner/owner.h"
+#include "pg/table/table.h"
+#include "pg/table/owner/witness.h"
 
 PG_FUNCTION_INFO_V1(bifang_adopt);
 

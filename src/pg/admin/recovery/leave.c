@@ -4,9 +4,9 @@
  *
  * The catalog goes, ledgers and tables stay where they are. Ledgers don't say themselves which of
  * their bytes were acknowledged: behind the end may be rows of a transaction that a crash ended.
- * Nor do tables say which of their metadata files counts. So the marks are told (pg/write/mark.h),
- * under a lock that keeps writers out until the command has ended. Should it roll back, whoever
- * goes on with a directory takes the word back (bifang_owner_claim).
+ * Nor do tables say which of their metadata files counts. So the marks are told
+ * (pg/table/owner/mark.h), under a lock that keeps writers out until the command has ended. Should
+ * it roll back, whoever goes on with a directory takes the word back (bifang_owner_claim).
  */
 #include "postgres.h"
 
@@ -41,8 +41,8 @@
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/settings.h"
-#include "pg/write/owner.h"
-#include "pg/write/witness.h"
+#include "pg/table/owner/owner.h"
+#include "pg/table/owner/witness.h"
 
 PG_FUNCTION_INFO_V1(bifang_on_drop_extension);
 

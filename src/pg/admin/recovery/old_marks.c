@@ -10,8 +10,8 @@
 #include "pg/maintain/gc/places.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
-#include "pg/write/owner.h"
-#include "pg/write/table.h"
+#include "pg/table/owner/owner.h"
+#include "pg/table/table.h"
 
 /* uuid NULL: of whichever table the old marker names. */
 static bool

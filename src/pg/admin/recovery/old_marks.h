@@ -2,7 +2,7 @@
  * pg/admin/recovery/old_marks.h: ownership markers for the directories of version 0.1.
  *
  * That version put only the table's uuid into a ledger's directory, and nothing into a table's.
- * Garbage removal, drop_table() with purge and recover() all need a marker (pg/write/mark.h).
+ * Garbage removal, drop_table() with purge and recover() all need a marker (pg/table/owner/mark.h).
  */
 #ifndef BIFANG_PG_ADMIN_RECOVERY_OLD_MARKS_H
 #define BIFANG_PG_ADMIN_RECOVERY_OLD_MARKS_H

@@ -3,17 +3,16 @@
  *
  * For who comes back after DROP EXTENSION, lost the catalog, or brings directories from elsewhere.
  *
- *   table    a directory in the server's warehouse with a mark (pg/write/mark.h) of no catalog
- *            that lives; its metadata is the last that is known to be committed
- *            (pg/write/witness.h). If there is a later one, either may lack rows that the other
- *            has: the caller must name one, `force` or not
- *            Tables without a mark are known from guests.h. Those of this database come first,
- *            those that were dropped last
- *   ledgers  directories and offload files with that table's uuid; a ledger that is there in both
- *            forms is read from the file. All are closed. Offload files that a copy of the
- *            database put beside them are taken when that is gone and their numbers are free.
- *   end      of a directory what the mark says, else all whole batches that are there; then rows of
- *            a transaction that a crash ended may be among them, and a NOTICE says so
+ *   table    a directory in the server's warehouse with a mark (pg/table/owner/mark.h) of no
+ * catalog that lives; its metadata is the last that is known to be committed
+ *            (pg/table/owner/witness.h). If there is a later one, either may lack rows that the
+ * other has: the caller must name one, `force` or not Tables without a mark are known from
+ * guests.h. Those of this database come first, those that were dropped last ledgers  directories
+ * and offload files with that table's uuid; a ledger that is there in both forms is read from the
+ * file. All are closed. Offload files that a copy of the database put beside them are taken when
+ * that is gone and their numbers are free. end      of a directory what the mark says, else all
+ * whole batches that are there; then rows of a transaction that a crash ended may be among them,
+ * and a NOTICE says so
  *
  *   gaps     entries that the lake names and no file has were in bifang.tail. What Parquet has of
  *            them is not missed; `force` gives up the others, as repair.c does
@@ -48,10 +47,10 @@
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/remove.h"
-#include "pg/write/locks.h"
-#include "pg/write/owner.h"
-#include "pg/write/table.h"
-#include "pg/write/witness.h"
+#include "pg/table/ledger/locks.h"
+#include "pg/table/owner/owner.h"
+#include "pg/table/table.h"
+#include "pg/table/owner/witness.h"
 
 PG_FUNCTION_INFO_V1(bifang_recover);
 
@@ -239,8 +238,9 @@ is_earlier(const char *path, const char *taken)
 		   attempt_of(path) < attempt_of(taken);
 }
 
-/* Its last rows are of the transaction that wrote it (pg/write/witness.h). If that was rolled back
- * a later file may have other rows by these numbers, so it proves nothing that the lake names them.
+/* Its last rows are of the transaction that wrote it (pg/table/owner/witness.h). If that was rolled
+ * back a later file may have other rows by these numbers, so it proves nothing that the lake names
+ * them.
  */
 static bool
 is_in_doubt(const Recovery *r, Finding *f, const char *path)

@@ -13,7 +13,7 @@
 #include "pg/catalog/option/option_table.h"
 #include "pg/catalog/rows/rows.h"
 #include "pg/admin/recovery/statements.h"
-#include "pg/write/table.h"
+#include "pg/table/table.h"
 
 #define DUMPED_MAX 8
 

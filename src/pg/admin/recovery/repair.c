@@ -242,7 +242,7 @@ look_at(Repair *r, const BifangLedger *l, Snapshot snap, bool tell)
 	return true;
 }
 
-/* Nobody waits for a writer who may be waiting for this table (pg/write/locks.h). */
+/* Nobody waits for a writer who may be waiting for this table (pg/table/ledger/locks.h). */
 static void
 repair_locked(Repair *r, int64 ledger_id)
 {

@@ -30,7 +30,7 @@ typedef struct BifangRowLocks BifangRowLocks;
 extern BifangRowLocks *bifang_row_locks_open(void);
 extern void bifang_row_locks_close(BifangRowLocks *l);
 /* Another running transaction whose lock excludes the wanted one; else invalid. The caller has
- * latched the row (write/locks.h), and keeps it so until it has locked or taken it. */
+ * latched the row (table/ledger/locks.h), and keeps it so until it has locked or taken it. */
 extern TransactionId bifang_row_locks_rival(BifangRowLocks *l, const BifangRowLock *wanted);
 /* Rows `low` to `high` that other running transactions have locked, as BifangRowLock *. */
 extern List *

@@ -19,8 +19,8 @@
  *    statement, so that all scans of a statement see the same.
  * 2. Waiting can be cancelled at any time and ends after catalog_timeout. (Looking up a host's name
  *    is the C library's and can't be; an address or a socket's directory avoids it.)
- * 3. A connection ends with the transaction, a failed one at once. Only pg/commit/driver/sql.c
- * writes there.
+ * 3. A connection ends with the transaction, a failed one at once. Only
+ * pg/table/commit/driver/sql.c writes there.
  * 4. A password leaves a user mapping for libpq only: no message has it. Who is not a superuser
  *    connects with a password or not at all, as in postgres_fdw: else the server's own identity
  *    (socket, files, tickets) would be lent out.

@@ -41,7 +41,7 @@
 #include "pg/catalog/feeds.h"
 #include "pg/catalog/key/declared.h"
 #include "pg/catalog/log/ledgers.h"
-#include "pg/commit/commit.h"
+#include "pg/table/commit/commit.h"
 #include "pg/convert/declared.h"
 #include "pg/convert/literal.h"
 #include "pg/convert/out.h"
@@ -66,7 +66,7 @@
 #include "pg/server/host.h"
 #include "pg/server/files.h"
 #include "pg/server/settings.h"
-#include "pg/write/modify.h"
+#include "pg/table/write/modify.h"
 
 PG_FUNCTION_INFO_V1(bifang_on_alter_columns);
 

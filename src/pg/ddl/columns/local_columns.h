@@ -7,7 +7,7 @@
 
 #include "postgres.h"
 
-#include "pg/write/table.h"
+#include "pg/table/table.h"
 
 /* By the option alter_columns. Without the option: whether version 0.1, in which both commands were
  * local, made the lake table. */

@@ -15,7 +15,7 @@
 #include "pg/maintain/old_rows.h"
 #include "pg/maintain/partitions.h"
 #include "pg/server/settings.h"
-#include "pg/write/table.h"
+#include "pg/table/table.h"
 
 /* NULL: the list does not set it. */
 static const char *

@@ -12,7 +12,7 @@
 #include "pg/ddl/tables/probe.h"
 #include "pg/server/settings.h"
 #include "pg/server/version.h"
-#include "pg/write/table.h"
+#include "pg/table/table.h"
 
 typedef enum Effect
 {

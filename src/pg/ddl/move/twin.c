@@ -37,7 +37,7 @@
 #include "pg/ddl/tables/managed.h"
 #include "pg/ddl/tables/names.h"
 #include "pg/ddl/options/table_options.h"
-#include "pg/write/binding.h"
+#include "pg/table/binding.h"
 
 #define BOUNDS_CHECK "bifang_move_bounds"
 /* A foreign table has no replica identity, so its lake table remembers that of the heap table. */

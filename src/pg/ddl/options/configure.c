@@ -14,8 +14,8 @@
 #include "pg/maintain/amend.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
-#include "pg/write/choices.h"
-#include "pg/write/partition.h"
+#include "pg/table/choices.h"
+#include "pg/table/partition.h"
 
 PG_FUNCTION_INFO_V1(bifang_set_property);
 PG_FUNCTION_INFO_V1(bifang_set_sort_order);

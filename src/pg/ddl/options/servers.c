@@ -30,11 +30,11 @@
 #include "pg/catalog/identity.h"
 #include "pg/catalog/rows/rows.h"
 #include "pg/catalog/tables/walls.h"
-#include "pg/commit/intents.h"
+#include "pg/table/commit/intents.h"
 #include "pg/ddl/options/alter.h"
 #include "pg/ddl/options/alter_branch.h"
 #include "pg/ddl/options/share_files.h"
-#include "pg/write/table.h"
+#include "pg/table/table.h"
 
 PG_FUNCTION_INFO_V1(bifang_share_catalog);
 PG_FUNCTION_INFO_V1(bifang_unshare_catalog);

@@ -10,7 +10,7 @@
 #include "pg/catalog/tables/walls.h"
 #include "pg/maintain/gc/places.h"
 #include "pg/server/file_mode.h"
-#include "pg/write/owner.h"
+#include "pg/table/owner/owner.h"
 
 typedef struct Sharing
 {

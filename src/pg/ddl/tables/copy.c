@@ -24,7 +24,7 @@
 #include "pg/ddl/tables/names.h"
 #include "pg/server/columns.h"
 #include "pg/ddl/export/query.h"
-#include "pg/write/table.h"
+#include "pg/table/table.h"
 
 PG_FUNCTION_INFO_V1(bifang_copy_table);
 PG_FUNCTION_INFO_V1(bifang_copy_query);

@@ -48,10 +48,10 @@
 #include "pg/server/files.h"
 #include "pg/server/host.h"
 #include "pg/server/storage/listing.h"
-#include "pg/write/partition.h"
-#include "pg/write/owner.h"
-#include "pg/write/table.h"
-#include "pg/write/witness.h"
+#include "pg/table/partition.h"
+#include "pg/table/owner/owner.h"
+#include "pg/table/table.h"
+#include "pg/table/owner/witness.h"
 
 PG_FUNCTION_INFO_V1(bifang_create_table_like);
 PG_FUNCTION_INFO_V1(bifang_create_table_text);

@@ -30,9 +30,9 @@
 #include "pg/maintain/gc/purge.h"
 #include "pg/maintain/publish.h"
 #include "pg/outside/attach.h"
-#include "pg/write/modify.h"
-#include "pg/write/owner.h"
-#include "pg/write/witness.h"
+#include "pg/table/write/modify.h"
+#include "pg/table/owner/owner.h"
+#include "pg/table/owner/witness.h"
 
 PG_FUNCTION_INFO_V1(bifang_drop_table);
 PG_FUNCTION_INFO_V1(bifang_undrop_table);

@@ -6,7 +6,7 @@
 
 #include "postgres.h"
 
-#include "pg/write/table.h"
+#include "pg/table/table.h"
 
 /* Raises if a statement of this session is writing to the table. */
 extern void bifang_refuse_running_insert(const BifangLakeTable *row);

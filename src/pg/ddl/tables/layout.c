@@ -23,7 +23,7 @@
 #include "pg/maintain/partitions.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
-#include "pg/write/partition.h"
+#include "pg/table/partition.h"
 
 PG_FUNCTION_INFO_V1(bifang_set_partitioning);
 PG_FUNCTION_INFO_V1(bifang_set_key);

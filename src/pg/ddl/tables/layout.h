@@ -17,7 +17,7 @@
 
 #include "nodes/pg_list.h"
 
-#include "pg/write/table.h"
+#include "pg/table/table.h"
 
 /* Does one of the options of a command (DefElem *) belong to these? */
 extern bool bifang_layout_is_among(const List *options);

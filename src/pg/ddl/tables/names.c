@@ -12,7 +12,7 @@
 #include "pg/catalog/option/option_table.h"
 #include "pg/catalog/tables/walls.h"
 #include "pg/server/attempt.h"
-#include "pg/write/table.h"
+#include "pg/table/table.h"
 
 BifangName
 bifang_name_of_relation(Oid relid)

@@ -27,7 +27,7 @@
 #include "pg/outside/outside.h"
 #include "pg/server/encoding.h"
 #include "pg/server/host.h"
-#include "pg/write/modify.h"
+#include "pg/table/write/modify.h"
 
 PG_FUNCTION_INFO_V1(bifang_set_primary_key);
 PG_FUNCTION_INFO_V1(bifang_reindex);

@@ -12,7 +12,7 @@
 #include "postgres.h"
 
 #include "iceberg/spec/identifier.h"
-#include "pg/write/table.h"
+#include "pg/table/table.h"
 
 /* The fields that the option names, which become required. The schema has its field ids. */
 extern BfIceIdentifier bifang_primary_key_of_new(const BifangOptions *o, BfSchema *schema);

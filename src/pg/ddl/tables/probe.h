@@ -6,7 +6,7 @@
 
 #include "postgres.h"
 
-#include "pg/write/table.h"
+#include "pg/table/table.h"
 
 /* Does the query of that table return a row? It reads the newest rows, whatever point in time the
  * session reads at, and the planner does not rely on constraints. */

@@ -33,9 +33,9 @@
 #include "pg/server/host.h"
 #include "pg/server/remove.h"
 #include "pg/server/version.h"
-#include "pg/write/locks.h"
-#include "pg/write/owner.h"
-#include "pg/write/witness.h"
+#include "pg/table/ledger/locks.h"
+#include "pg/table/owner/owner.h"
+#include "pg/table/owner/witness.h"
 
 PG_FUNCTION_INFO_V1(bifang_register_table);
 

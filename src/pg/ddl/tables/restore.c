@@ -28,8 +28,8 @@
 #include "pg/server/encoding.h"
 #include "pg/server/settings.h"
 #include "pg/server/version.h"
-#include "pg/write/modify.h"
-#include "pg/write/owner.h"
+#include "pg/table/write/modify.h"
+#include "pg/table/owner/owner.h"
 
 PG_FUNCTION_INFO_V1(bifang_create_missing_tables);
 

@@ -19,7 +19,7 @@
 #include "pg/server/sql.h"
 #include "pg/catalog/option/options.h"
 #include "pg/server/settings.h"
-#include "pg/write/table.h"
+#include "pg/table/table.h"
 
 #define NAME_OPTION "primary_key_name"
 

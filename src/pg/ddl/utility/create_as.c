@@ -19,7 +19,7 @@
 #include "pg/dml/apply/writer.h"
 #include "pg/catalog/option/options.h"
 #include "pg/ddl/export/query.h"
-#include "pg/write/table.h"
+#include "pg/table/table.h"
 
 typedef struct Receiver
 {

@@ -11,7 +11,7 @@
 #include "pg/dml/apply/key.h"
 #include "pg/dml/change/change.h"
 #include "pg/dml/keys/apply.h"
-#include "pg/write/modify.h"
+#include "pg/table/write/modify.h"
 
 struct BifangRowWriter
 {

@@ -32,8 +32,8 @@
 #include "pg/dml/change/turn.h"
 #include "pg/dml/change/whole.h"
 #include "pg/server/error.h"
-#include "pg/write/choices.h"
-#include "pg/write/modify.h"
+#include "pg/table/choices.h"
+#include "pg/table/write/modify.h"
 
 /* What a statement does to one table; in the executor's memory. */
 typedef struct Statement

@@ -8,7 +8,7 @@
 
 #include "iceberg/commit/commit.h"
 #include "pg/scan/read/taken.h"
-#include "pg/write/table.h"
+#include "pg/table/table.h"
 
 typedef struct BifangDeleteFiles
 {

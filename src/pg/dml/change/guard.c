@@ -34,8 +34,8 @@
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
-#include "pg/write/locks.h"
-#include "pg/write/witness.h"
+#include "pg/table/ledger/locks.h"
+#include "pg/table/owner/witness.h"
 
 PG_FUNCTION_INFO_V1(bifang_guard_deletes);
 PG_FUNCTION_INFO_V1(bifang_guard_log);

@@ -16,7 +16,7 @@
 #include "utils/snapmgr.h"
 
 #include "pg/catalog/position.h"
-#include "pg/write/modify.h"
+#include "pg/table/write/modify.h"
 
 PG_FUNCTION_INFO_V1(bifang_position);
 

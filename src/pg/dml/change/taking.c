@@ -8,7 +8,7 @@
 
 #include "pg/dml/change/turn.h"
 #include "pg/scan/read/pending.h"
-#include "pg/write/ledger.h"
+#include "pg/table/ledger/ledger.h"
 
 /* Other statements wait while a batch is taken, so it writes about this many records at most. */
 #define BATCH_RECORDS_MAX 2048

@@ -17,11 +17,11 @@
 #include "pg/dml/change/followed.h"
 #include "pg/dml/change/marker.h"
 #include "pg/dml/change/turn.h"
-#include "pg/commit/catalogs.h"
+#include "pg/table/commit/catalogs.h"
 #include "pg/scan/read/lost_vector.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
-#include "pg/write/modify.h"
+#include "pg/table/write/modify.h"
 
 typedef struct Truncate
 {

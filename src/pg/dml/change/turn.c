@@ -18,7 +18,7 @@
 #include "pg/catalog/store/access.h"
 #include "pg/dml/change/yield.h"
 #include "pg/server/activity.h"
-#include "pg/write/modify.h"
+#include "pg/table/write/modify.h"
 
 #define RETRY_MS 10
 

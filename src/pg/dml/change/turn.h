@@ -6,7 +6,7 @@
 
 #include "postgres.h"
 
-#include "pg/write/table.h"
+#include "pg/table/table.h"
 
 /* Waits until nobody moves rows of the table, and keeps it so until bifang_turn_end_statement.
  * False: the rows are not where the snapshot shows them any more (snapshot.h). */

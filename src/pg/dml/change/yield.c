@@ -11,7 +11,7 @@
 
 #include "pg/server/attempt.h"
 #include "pg/server/error.h"
-#include "pg/write/locks.h"
+#include "pg/table/ledger/locks.h"
 
 #define LOOK_MS 10
 #define QUEUE_MS_MIN 200

@@ -11,7 +11,7 @@
 #include "nodes/pg_list.h"
 #include "utils/rel.h"
 
-#include "pg/write/modify.h"
+#include "pg/table/write/modify.h"
 
 /* Attribute numbers of the primary key's columns, in key order. NIL: the table has no key. */
 extern List *bifang_key_attnums(Relation rel);

@@ -15,7 +15,7 @@
 #include "pg/dml/keys/merge.h"
 #include "pg/dml/keys/rows.h"
 #include "pg/dml/keys/sort.h"
-#include "pg/write/locks.h"
+#include "pg/table/ledger/locks.h"
 
 /* A writer indexes so many rows a second time rather than wait for the transaction that has. */
 #define REPEATED_ROWS_MAX 1000000

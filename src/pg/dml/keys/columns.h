@@ -9,7 +9,7 @@
 #include "utils/rel.h"
 
 #include "pg/catalog/key/declared.h"
-#include "pg/write/table.h"
+#include "pg/table/table.h"
 
 /* The key of a table that the caller has locked, resolved for t's schema. False: it has none. */
 extern bool bifang_keys_of_table(const BifangTable *t, BifangKey *out);

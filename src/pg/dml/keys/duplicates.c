@@ -17,7 +17,7 @@
 #include "pg/dml/keys/rows.h"
 #include "pg/scan/read/ledger_rows.h"
 #include "pg/server/host.h"
-#include "pg/write/locks.h"
+#include "pg/table/ledger/locks.h"
 
 typedef struct Search
 {

@@ -6,7 +6,7 @@
 
 #include "postgres.h"
 
-#include "pg/write/table.h"
+#include "pg/table/table.h"
 
 /* For a table of an outside catalog, which is locked for maintenance. Of each key that has a row in
  * the log or in an undelivered file, the newest such row stays, and all its other rows are deleted.

@@ -16,7 +16,7 @@
 #include "pg/dml/keys/columns.h"
 #include "pg/dml/keys/rows.h"
 #include "pg/dml/keys/sort.h"
-#include "pg/write/locks.h"
+#include "pg/table/ledger/locks.h"
 
 /* Rows can move between two steps of so many keys, so a long check keeps no flush waiting. */
 #define KEYS_AT_ONCE 100000

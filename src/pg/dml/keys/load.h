@@ -14,7 +14,7 @@
 
 #include "pg/catalog/key/declared.h"
 #include "pg/catalog/log/ledgers.h"
-#include "pg/write/modify.h"
+#include "pg/table/write/modify.h"
 
 /* May wait for other writers. Raises for a key that exists or is NULL. */
 extern void bifang_keys_load(const BifangLoadSpec *spec, const BifangLedger *ledger);

@@ -10,7 +10,7 @@
 
 #include "pg/catalog/key/declared.h"
 #include "pg/server/error.h"
-#include "pg/write/binding.h"
+#include "pg/table/binding.h"
 
 /* An INSERT that replaces rows needs the UPDATE privilege on the table that it names. It is refused
  * under row-level security, because no policy is applied to the old row. */

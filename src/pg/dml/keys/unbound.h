@@ -12,7 +12,7 @@
 #include "postgres.h"
 
 #include "pg/scan/source/key_index.h"
-#include "pg/write/binding.h"
+#include "pg/table/binding.h"
 
 typedef struct BifangUnbound BifangUnbound;
 

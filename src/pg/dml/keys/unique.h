@@ -15,7 +15,7 @@
 
 #include "postgres.h"
 
-#include "pg/write/modify.h"
+#include "pg/table/write/modify.h"
 
 /* Once, when the library is loaded. */
 extern void bifang_keys_init(void);

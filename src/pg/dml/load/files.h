@@ -10,7 +10,7 @@
 #include "postgres.h"
 
 #include "iceberg/spec/manifest.h"
-#include "pg/write/table.h"
+#include "pg/table/table.h"
 #include "vec/batch.h"
 
 typedef struct BifangLoadFiles BifangLoadFiles;

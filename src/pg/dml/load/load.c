@@ -30,10 +30,10 @@
 #include "pg/server/files.h"
 #include "pg/server/host.h"
 #include "pg/server/remove.h"
-#include "pg/write/choices.h"
-#include "pg/write/locks.h"
-#include "pg/write/owner.h"
-#include "pg/write/witness.h"
+#include "pg/table/choices.h"
+#include "pg/table/ledger/locks.h"
+#include "pg/table/owner/owner.h"
+#include "pg/table/owner/witness.h"
 
 /* Each holds a row group in memory, and a statement may route its rows to many partitions. */
 #define OPEN_LOADS_MAX 4

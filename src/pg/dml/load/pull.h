@@ -10,7 +10,7 @@
 
 #include "postgres.h"
 
-#include "pg/write/modify.h"
+#include "pg/table/write/modify.h"
 
 typedef struct BifangPull BifangPull;
 

@@ -25,7 +25,7 @@
 #include "pg/ingest/mirror/target.h"
 #include "pg/server/progress.h"
 #include "pg/server/roles.h"
-#include "pg/write/table.h"
+#include "pg/table/table.h"
 
 /* By this guess, a copy that is left to the copier is a direct load from its first row. */
 #define ROW_BYTES 256

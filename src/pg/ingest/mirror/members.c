@@ -22,7 +22,7 @@
 #include "pg/ingest/mirror/target.h"
 #include "pg/server/attempt.h"
 #include "pg/server/roles.h"
-#include "pg/write/table.h"
+#include "pg/table/table.h"
 
 typedef struct Named
 {

@@ -18,8 +18,8 @@
 #include "pg/ingest/mirror/internal.h"
 #include "pg/server/attempt.h"
 #include "pg/server/roles.h"
-#include "pg/write/mark.h"
-#include "pg/write/modify.h"
+#include "pg/table/owner/mark.h"
+#include "pg/table/write/modify.h"
 
 #define RETRY_MS 250
 #define RETRY_DOUBLINGS_MAX 8

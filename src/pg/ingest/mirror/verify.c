@@ -33,7 +33,7 @@
 #include "pg/server/progress.h"
 #include "pg/server/roles.h"
 #include "pg/server/version.h"
-#include "pg/write/table.h"
+#include "pg/table/table.h"
 
 PG_FUNCTION_INFO_V1(bifang_verify_mirror);
 

@@ -41,7 +41,7 @@
 #include "pg/server/host.h"
 #include "pg/server/remove.h"
 #include "pg/server/settings.h"
-#include "pg/write/table.h"
+#include "pg/table/table.h"
 
 #define METADATA_BYTES_MAX ((size_t) 512 << 20)
 #define NAME_BYTES 256 /* longer ones are not ours */

@@ -9,7 +9,7 @@
 #include "pg/server/encoding.h"
 #include "pg/server/host.h"
 #include "pg/server/remove.h"
-#include "pg/write/owner.h"
+#include "pg/table/owner/owner.h"
 
 void
 bifang_discard_notice(const char *path, const char *fmt, ...)

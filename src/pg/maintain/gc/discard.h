@@ -2,7 +2,7 @@
  * pg/maintain/gc/discard.h: the removal of one path that was found to be garbage.
  *
  * What a row of any table names stays, by whatever path it is reached, and so does what lies in
- * directories that are not marked as this database's own (pg/write/owner.h).
+ * directories that are not marked as this database's own (pg/table/owner/owner.h).
  */
 #ifndef BIFANG_PG_MAINTAIN_GC_DISCARD_H
 #define BIFANG_PG_MAINTAIN_GC_DISCARD_H

@@ -29,8 +29,8 @@
 #include "pg/server/progress.h"
 #include "pg/server/settings.h"
 #include "pg/server/storage/cache_file.h"
-#include "pg/write/table.h"
-#include "pg/write/witness.h"
+#include "pg/table/table.h"
+#include "pg/table/owner/witness.h"
 
 /* The worker's transaction stays short. The other tables follow in its next runs. */
 #define JOB_TABLES_MAX 100

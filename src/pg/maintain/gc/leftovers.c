@@ -25,8 +25,8 @@
 #include "pg/maintain/gc/named.h"
 #include "pg/maintain/gc/places.h"
 #include "pg/server/encoding.h"
-#include "pg/write/locks.h"
-#include "pg/write/owner.h"
+#include "pg/table/ledger/locks.h"
+#include "pg/table/owner/owner.h"
 
 PG_FUNCTION_INFO_V1(bifang_leftovers);
 

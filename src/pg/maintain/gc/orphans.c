@@ -12,11 +12,11 @@
 #include "pg/scan/read/ledger_rows.h"
 #include "pg/server/host.h"
 #include "pg/server/remove.h"
-#include "pg/write/ledger.h"
-#include "pg/write/locks.h"
-#include "pg/write/owner.h"
-#include "pg/write/table.h"
-#include "pg/write/witness.h"
+#include "pg/table/ledger/ledger.h"
+#include "pg/table/ledger/locks.h"
+#include "pg/table/owner/owner.h"
+#include "pg/table/table.h"
+#include "pg/table/owner/witness.h"
 
 /* After a warehouse or live_dir was moved or copied, a ledger's row names the old place. The file
  * or directory at the new place may then be the only copy of its rows. */

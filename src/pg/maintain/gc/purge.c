@@ -17,9 +17,9 @@
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/settings.h"
-#include "pg/write/owner.h"
-#include "pg/write/table.h"
-#include "pg/write/witness.h"
+#include "pg/table/owner/owner.h"
+#include "pg/table/table.h"
+#include "pg/table/owner/witness.h"
 
 /* Many tables lack these two parts. A store is not asked, and release 0.1 had none. */
 static bool

@@ -18,9 +18,9 @@
 #include "pg/server/host.h"
 #include "pg/server/progress.h"
 #include "pg/server/settings.h"
-#include "pg/write/owner.h"
-#include "pg/write/table.h"
-#include "pg/write/witness.h"
+#include "pg/table/owner/owner.h"
+#include "pg/table/table.h"
+#include "pg/table/owner/witness.h"
 
 #define SEARCHES_PER_GRACE 3
 #define SEARCH_AGE_MAX (7 * USECS_PER_DAY)

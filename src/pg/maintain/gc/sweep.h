@@ -1,7 +1,7 @@
 /*
  * pg/maintain/gc/sweep.h: garbage removal in one table, and when the worker has reason for it.
  *
- * Every sweep brings the table's commit marker up to date (pg/write/witness.h). It is due
+ * Every sweep brings the table's commit marker up to date (pg/table/owner/witness.h). It is due
  * bifang.worker_garbage_interval after the last one, if the table has changed since.
  *
  * A search lists the table's files too, so the worker leaves a third of bifang.garbage_grace

@@ -26,7 +26,7 @@
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/remove.h"
-#include "pg/write/table.h"
+#include "pg/table/table.h"
 
 #define NAME_BYTES 256
 

@@ -15,7 +15,7 @@
 #include "pg/maintain/gc/shared.h"
 #include "pg/maintain/gc/unnamed.h"
 #include "pg/server/settings.h"
-#include "pg/write/witness.h"
+#include "pg/table/owner/witness.h"
 
 typedef struct Step
 {

@@ -20,7 +20,7 @@
 #include "postgres.h"
 
 #include "pg/maintain/gc/commits.h"
-#include "pg/write/locks.h"
+#include "pg/table/ledger/locks.h"
 
 typedef struct BifangWaiting
 {

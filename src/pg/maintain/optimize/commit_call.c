@@ -15,7 +15,7 @@
 #include "pg/maintain/partitions.h"
 #include "pg/outside/outside.h"
 #include "pg/server/progress.h"
-#include "pg/write/uploads.h"
+#include "pg/table/uploads.h"
 
 PG_FUNCTION_INFO_V1(bifang_commit);
 

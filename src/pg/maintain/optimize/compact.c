@@ -9,7 +9,7 @@
 #include "utils/timestamp.h"
 
 #include "pg/dml/change/yield.h"
-#include "pg/commit/commit.h"
+#include "pg/table/commit/commit.h"
 #include "pg/dml/keys/build.h"
 #include "pg/maintain/lake.h"
 #include "pg/maintain/optimize/internal.h"
@@ -19,7 +19,7 @@
 #include "pg/server/host.h"
 #include "pg/server/progress.h"
 #include "pg/server/settings.h"
-#include "pg/write/witness.h"
+#include "pg/table/owner/witness.h"
 
 #define FUNCTION "bifang.optimize()"
 

@@ -30,7 +30,7 @@
 
 #include "pg/dml/change/turn.h"
 #include "pg/dml/change/yield.h"
-#include "pg/commit/commit.h"
+#include "pg/table/commit/commit.h"
 #include "pg/dml/keys/build.h"
 #include "pg/maintain/backlog.h"
 #include "pg/maintain/lake.h"
@@ -44,7 +44,7 @@
 #include "pg/server/files.h"
 #include "pg/server/host.h"
 #include "pg/server/progress.h"
-#include "pg/write/uploads.h"
+#include "pg/table/uploads.h"
 
 PG_FUNCTION_INFO_V1(bifang_optimize);
 

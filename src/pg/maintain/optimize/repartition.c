@@ -15,7 +15,7 @@
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/progress.h"
-#include "pg/write/partition.h"
+#include "pg/table/partition.h"
 
 /* Temporary files hold the rows of inputs of so many target sizes. */
 #define PORTION_TARGETS 8

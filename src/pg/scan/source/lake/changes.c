@@ -24,7 +24,7 @@
 #include "pg/catalog/changes/deleted.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
-#include "pg/write/modify.h"
+#include "pg/table/write/modify.h"
 
 /* Deleted entries that are nearer to each other are read as one range. */
 #define GAP_ENTRIES 1024

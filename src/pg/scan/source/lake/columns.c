@@ -13,7 +13,7 @@
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
-#include "pg/write/table.h"
+#include "pg/table/table.h"
 
 /* Letters that may differ for a name to be suggested. */
 #define TYPO_MAX 3

@@ -4,7 +4,7 @@
  */
 #include "pg/catalog/key/key.h"
 #include "pg/catalog/store/access.h"
-#include "pg/commit/catalogs.h"
+#include "pg/table/commit/catalogs.h"
 #include "pg/scan/source/lake/internal.h"
 
 #include "miscadmin.h"
@@ -20,7 +20,7 @@
 #include "pg/server/files.h"
 #include "pg/server/host.h"
 #include "pg/server/pins.h"
-#include "pg/write/witness.h"
+#include "pg/table/owner/witness.h"
 
 typedef struct LakeImport
 {

@@ -29,7 +29,7 @@
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/settings.h"
-#include "pg/write/modify.h"
+#include "pg/table/write/modify.h"
 
 PG_FUNCTION_INFO_V1(bifang_read_point);
 PG_FUNCTION_INFO_V1(bifang_read_point_rows);

@@ -1,0 +1,41 @@
+/*
+ * pg/table/binding.h: what a foreign table stands for, to a statement that writes it.
+ *
+ * Finding that out takes longer than inserting a row, so a backend keeps the bindings of the tables
+ * that it wrote last. One is used again while nothing that it was made of has changed:
+ *
+ *   options, columns, types           the server tells (syscache callbacks)
+ *   role, bifang.log_storage          compared
+ *   whose catalog it is, the pointer  read again, the pointer under the table's lock
+ *
+ * Rights are looked at each time.
+ */
+#ifndef BIFANG_PG_TABLE_BINDING_H
+#define BIFANG_PG_TABLE_BINDING_H
+
+#include "postgres.h"
+
+#include "pg/convert/in.h"
+#include "pg/table/table.h"
+
+typedef struct BifangBinding
+{
+	BifangTable table;
+	BifangTarget target;
+	int n_cols;
+	BifangColumnIn *cols; /* in the order of the lake's schema; NULL = not asked for */
+	int n_meta;
+	AttrNumber *meta; /* columns that are facts about rows: nothing can be stored there */
+	struct BifangBuffer **spare; /* buffer.h: where a statement leaves its own */
+} BifangBinding;
+
+/* With the lake table locked for writing; borrowed: it lives as long as the current memory context.
+ * Raises when the table can't be written, `verb` being what was wanted. */
+extern const BifangBinding *bifang_binding(Relation rel, const char *verb, bool columns);
+/* Why a row that is read under the snapshot cannot replace the stored one, as a sentence. NULL: it
+ * has all values. A binding that has only its `table` will do. */
+extern const char *bifang_binding_loss(const BifangBinding *b, Relation rel, Snapshot snap);
+/* Do its options name a table of this database's catalog? */
+extern bool bifang_binding_is_own(Relation rel);
+
+#endif

@@ -1,0 +1,481 @@
+/*
+ * pg/table/ledger/locks.c: see locks.h.
+ *
+ * A ledger's holder has ExclusiveLock on its tag. A reservation is ShareLock on a second tag. A
+ * writer that has claimed the ledger probes that tag, and lets go at once if it is reserved.
+ */
+#include "pg/table/ledger/locks.h"
+
+#include "common/hashfn.h"
+#include "miscadmin.h"
+#include "storage/lock.h"
+#include "storage/proc.h"
+
+#include "pg/server/changed.h"
+#include "pg/server/version.h"
+
+#define LOCK_LEDGER 0xBF01
+#define LOCK_TABLE 0xBF02
+#define LOCK_UUID 0xBF03
+#define LOCK_NUMBERING 0xBF08
+#define LOCK_WORKER 0xBF04
+#define LOCK_RECOVERY 0xBF05
+#define LOCK_RESERVATION 0xBF06
+#define LOCK_ROWS 0xBF10
+#define LOCK_LANE 0xBF11
+#define LOCK_ROW 0xBF12
+#define LOCK_ALL_ROWS 0xBF20
+#define LOCK_STATEMENT 0xBF13
+#define LOCK_KEY 0xBF14
+#define LOCK_KEY_INDEX 0xBF15
+#define LOCK_STAGING 0xBF16
+
+static const LOCKMODE table_modes[] = {[BIFANG_TABLE_WRITE] = RowExclusiveLock,
+									   [BIFANG_TABLE_MAINTAIN] = ShareUpdateExclusiveLock,
+									   [BIFANG_TABLE_DROP] = AccessExclusiveLock};
+
+static LOCKTAG
+ledger_tag(int64 ledger_id)
+{
+	LOCKTAG tag;
+
+	SET_LOCKTAG_ADVISORY(tag, MyDatabaseId, (uint32) ((uint64) ledger_id >> 32), (uint32) ledger_id,
+						 LOCK_LEDGER);
+	return tag;
+}
+
+static LOCKTAG
+table_tag(int64 table_id)
+{
+	LOCKTAG tag;
+
+	Assert(table_id > 0);
+	SET_LOCKTAG_ADVISORY(tag, MyDatabaseId, (uint32) ((uint64) table_id >> 32), (uint32) table_id,
+						 LOCK_TABLE);
+	return tag;
+}
+
+bool
+bifang_lock_table(int64 table_id, BifangTableLock mode)
+{
+	LOCKTAG tag = table_tag(table_id);
+
+	bifang_changed_note(table_id);
+	if (mode == BIFANG_TABLE_DROP)
+		bifang_changed_note(BIFANG_CHANGED_LIST);
+	return LockAcquire(&tag, table_modes[mode], false, false) != LOCKACQUIRE_ALREADY_HELD;
+}
+
+bool
+bifang_try_lock_table(int64 table_id, BifangTableLock mode)
+{
+	LOCKTAG tag = table_tag(table_id);
+
+	bifang_changed_note(table_id);
+	return LockAcquire(&tag, table_modes[mode], false, true) != LOCKACQUIRE_NOT_AVAIL;
+}
+
+void
+bifang_unlock_table(int64 table_id, BifangTableLock mode)
+{
+	LOCKTAG tag = table_tag(table_id);
+
+	LockRelease(&tag, table_modes[mode], false);
+}
+
+/* Trying a weak lock would not tell: newer servers let who holds one pass those that wait for it.
+ */
+bool
+bifang_table_is_wanted_alone(Oid relid, int64 table_id)
+{
+	LOCKTAG tags[2] = {table_tag(table_id)};
+	LockData *all = GetLockStatusData();
+	bool wanted = false;
+
+	SET_LOCKTAG_RELATION(tags[1], MyDatabaseId, relid);
+	for (int i = 0; i < all->nelements; i++)
+		for (int k = 0; k < (int) lengthof(tags); k++)
+			wanted |= all->locks[i].waitLockMode >= ExclusiveLock &&
+					  memcmp(&all->locks[i].locktag, &tags[k], sizeof tags[k]) == 0;
+	pfree(all->locks);
+	pfree(all);
+	return wanted;
+}
+
+static LOCKTAG
+numbering_tag(int64 table_id)
+{
+	LOCKTAG tag = table_tag(table_id);
+
+	tag.locktag_field4 = LOCK_NUMBERING;
+	return tag;
+}
+
+void
+bifang_numbering_begin(int64 table_id)
+{
+	LOCKTAG tag = numbering_tag(table_id);
+
+	(void) LockAcquire(&tag, RowExclusiveLock, false, false);
+}
+
+void
+bifang_numbering_end(int64 table_id)
+{
+	LOCKTAG tag = numbering_tag(table_id);
+
+	LockRelease(&tag, RowExclusiveLock, false);
+}
+
+bool
+bifang_numbering_is_idle(int64 table_id)
+{
+	LOCKTAG tag = numbering_tag(table_id);
+
+	if (LockAcquire(&tag, ShareLock, false, true) == LOCKACQUIRE_NOT_AVAIL)
+		return false;
+	LockRelease(&tag, ShareLock, false);
+	return true;
+}
+
+static LOCKTAG
+reservation_tag(int64 ledger_id)
+{
+	LOCKTAG tag = ledger_tag(ledger_id);
+
+	tag.locktag_field4 = LOCK_RESERVATION;
+	return tag;
+}
+
+/* For the holder of the ledger. Whoever reserves it later waits for the holder. */
+static bool
+is_reserved_by_others(int64 ledger_id)
+{
+	LOCKTAG tag = reservation_tag(ledger_id);
+
+	if (LockAcquire(&tag, RowExclusiveLock, false, true) == LOCKACQUIRE_NOT_AVAIL)
+		return true;
+	LockRelease(&tag, RowExclusiveLock, false);
+	return false;
+}
+
+bool
+bifang_claim_ledger(int64 ledger_id)
+{
+	LOCKTAG tag = ledger_tag(ledger_id);
+
+	if (LockAcquire(&tag, ExclusiveLock, false, true) == LOCKACQUIRE_NOT_AVAIL)
+		return false;
+	if (!is_reserved_by_others(ledger_id))
+		return true;
+	LockRelease(&tag, ExclusiveLock, false);
+	return false;
+}
+
+bool
+bifang_lock_ledger(int64 ledger_id, bool wait)
+{
+	LOCKTAG tag = ledger_tag(ledger_id);
+	LOCKTAG reservation = reservation_tag(ledger_id);
+
+	/* Once its writer has ended, others have a reserved ledger for moments only. */
+	wait = wait || bifang_lock_held(&reservation, ShareLock);
+	return LockAcquire(&tag, ExclusiveLock, false, !wait) != LOCKACQUIRE_NOT_AVAIL;
+}
+
+void
+bifang_unlock_ledger(int64 ledger_id)
+{
+	LOCKTAG tag = ledger_tag(ledger_id);
+
+	LockRelease(&tag, ExclusiveLock, false);
+}
+
+void
+bifang_reserve_ledger(int64 ledger_id)
+{
+	LOCKTAG tag = reservation_tag(ledger_id);
+
+	(void) LockAcquire(&tag, ShareLock, false, false);
+}
+
+void
+bifang_release_ledger(int64 ledger_id)
+{
+	LOCKTAG tag = reservation_tag(ledger_id);
+
+	LockRelease(&tag, ShareLock, false);
+}
+
+/* Pairs that share a tag are only in each other's way more than they have to be. */
+static LOCKTAG
+pair_tag(int64 a, int64 b, uint16 kind)
+{
+	LOCKTAG tag;
+
+	SET_LOCKTAG_ADVISORY(tag, MyDatabaseId, (uint32) a, (uint32) b, kind);
+	return tag;
+}
+
+void
+bifang_lock_staging(int64 table_id)
+{
+	LOCKTAG tag = pair_tag(0, table_id, LOCK_STAGING);
+
+	(void) LockAcquire(&tag, RowExclusiveLock, false, false);
+}
+
+static void
+add_writers(BifangWriters *w, const VirtualTransactionId *holders, int n)
+{
+	w->ids = repalloc(w->ids, sizeof *w->ids * (Size) (w->n + n));
+	for (int i = 0; i < n; i++)
+	{
+		w->has_unknown |= VirtualTransactionIdIsRecoveredPreparedXact(holders[i]);
+		memcpy(&w->ids[w->n++], &holders[i], sizeof *w->ids);
+	}
+}
+
+/* The staging lock is asked last, since its holder may give up the other one meanwhile. */
+BifangWriters
+bifang_table_file_writers(int64 table_id)
+{
+	LOCKTAG table = table_tag(table_id);
+	LOCKTAG staging = pair_tag(0, table_id, LOCK_STAGING);
+	BifangWriters w = {.ids = palloc(0)};
+	VirtualTransactionId *holders;
+	VirtualTransactionId own;
+	int n;
+
+	holders = GetLockConflicts(&table, table_modes[BIFANG_TABLE_MAINTAIN], &n);
+	add_writers(&w, holders, n);
+	holders = GetLockConflicts(&staging, ShareLock, &n);
+	add_writers(&w, holders, n);
+	GET_VXID_FROM_PGPROC(own, *MyProc);
+	add_writers(&w, &own, bifang_lock_held(&staging, RowExclusiveLock) ? 1 : 0);
+	return w;
+}
+
+static const struct
+{
+	uint16 kind;
+	LOCKMODE mode;
+} rows_locks[] = {[BIFANG_ROWS_CHANGE] = {LOCK_ROWS, RowExclusiveLock},
+				  [BIFANG_ROWS_MOVE] = {LOCK_ROWS, ShareLock},
+				  [BIFANG_ROWS_STATEMENT] = {LOCK_STATEMENT, RowExclusiveLock},
+				  [BIFANG_ROWS_MOVE_UNCHANGED] = {LOCK_STATEMENT, ShareLock}};
+
+bool
+bifang_lock_rows(int64 table_id, BifangRowsLock mode, bool wait)
+{
+	LOCKTAG tag = pair_tag(0, table_id, rows_locks[mode].kind);
+
+	bifang_changed_note(table_id);
+	return LockAcquire(&tag, rows_locks[mode].mode, false, !wait) != LOCKACQUIRE_NOT_AVAIL;
+}
+
+void
+bifang_unlock_rows(int64 table_id, BifangRowsLock mode)
+{
+	LOCKTAG tag = pair_tag(0, table_id, rows_locks[mode].kind);
+
+	LockRelease(&tag, rows_locks[mode].mode, false);
+}
+
+bool
+bifang_rows_are_locked(int64 table_id, BifangRowsLock mode)
+{
+	LOCKTAG tag = pair_tag(0, table_id, rows_locks[mode].kind);
+
+	return bifang_lock_held(&tag, rows_locks[mode].mode);
+}
+
+uint64 *
+bifang_rows_holders(int64 table_id, BifangRowsLock mode, int *n)
+{
+	LOCKTAG tag = pair_tag(0, table_id, rows_locks[mode].kind);
+	VirtualTransactionId *holders = GetLockConflicts(&tag, rows_locks[mode].mode, n);
+	uint64 *numbers = palloc(sizeof *numbers * (Size) *n);
+
+	StaticAssertStmt(sizeof *holders == sizeof *numbers, "a virtual transaction id has 64 bits");
+	memcpy(numbers, holders, sizeof *numbers * (Size) *n);
+	pfree(holders);
+	return numbers;
+}
+
+bool
+bifang_table_is_in_use(int64 table_id)
+{
+	const LOCKTAG tags[] = {table_tag(table_id), pair_tag(0, table_id, LOCK_ROWS)};
+	int n = 0;
+
+	for (int i = 0; i < (int) lengthof(tags) && n == 0; i++)
+		pfree(GetLockConflicts(&tags[i], AccessExclusiveLock, &n));
+	return n > 0;
+}
+
+bool
+bifang_claim_lane(int64 table_id, int64 lane)
+{
+	LOCKTAG tag = pair_tag(lane, table_id, LOCK_LANE);
+
+	return LockAcquire(&tag, ExclusiveLock, false, true) != LOCKACQUIRE_NOT_AVAIL;
+}
+
+void
+bifang_release_lane(int64 table_id, int64 lane)
+{
+	LOCKTAG tag = pair_tag(lane, table_id, LOCK_LANE);
+
+	LockRelease(&tag, ExclusiveLock, false);
+}
+
+void
+bifang_latch_row(int64 table_id, int64 source, int64 row)
+{
+	LOCKTAG all = pair_tag(0, table_id, LOCK_ALL_ROWS);
+	LOCKTAG tag = pair_tag(source, row, LOCK_ROW);
+
+	(void) LockAcquire(&all, RowExclusiveLock, false, false);
+	(void) LockAcquire(&tag, ExclusiveLock, false, false);
+}
+
+void
+bifang_unlatch_row(int64 table_id, int64 source, int64 row)
+{
+	LOCKTAG all = pair_tag(0, table_id, LOCK_ALL_ROWS);
+	LOCKTAG tag = pair_tag(source, row, LOCK_ROW);
+
+	LockRelease(&tag, ExclusiveLock, false);
+	LockRelease(&all, RowExclusiveLock, false);
+}
+
+void
+bifang_latch_all_rows(int64 table_id)
+{
+	LOCKTAG all = pair_tag(0, table_id, LOCK_ALL_ROWS);
+
+	(void) LockAcquire(&all, ExclusiveLock, false, false);
+}
+
+void
+bifang_unlatch_all_rows(int64 table_id)
+{
+	LOCKTAG all = pair_tag(0, table_id, LOCK_ALL_ROWS);
+
+	LockRelease(&all, ExclusiveLock, false);
+}
+
+void
+bifang_latch_key(int64 table_id, uint32 hash)
+{
+	LOCKTAG tag = pair_tag(hash, table_id, LOCK_KEY);
+
+	(void) LockAcquire(&tag, ExclusiveLock, false, false);
+}
+
+void
+bifang_unlatch_key(int64 table_id, uint32 hash)
+{
+	LOCKTAG tag = pair_tag(hash, table_id, LOCK_KEY);
+
+	LockRelease(&tag, ExclusiveLock, false);
+}
+
+bool
+bifang_lock_key_index(int64 table_id, bool wait)
+{
+	LOCKTAG tag = pair_tag(0, table_id, LOCK_KEY_INDEX);
+
+	return LockAcquire(&tag, ExclusiveLock, false, !wait) != LOCKACQUIRE_NOT_AVAIL;
+}
+
+void
+bifang_unlock_key_index(int64 table_id)
+{
+	LOCKTAG tag = pair_tag(0, table_id, LOCK_KEY_INDEX);
+
+	LockRelease(&tag, ExclusiveLock, false);
+}
+
+void
+bifang_lock_uuid(const char *uuid)
+{
+	uint64 hash = hash_bytes_extended((const unsigned char *) uuid, (int) strlen(uuid), 0);
+	LOCKTAG tag;
+
+	SET_LOCKTAG_ADVISORY(tag, MyDatabaseId, (uint32) (hash >> 32), (uint32) hash, LOCK_UUID);
+	(void) LockAcquire(&tag, ExclusiveLock, false, false);
+}
+
+static LOCKTAG
+recovery_tag(void)
+{
+	LOCKTAG tag;
+
+	SET_LOCKTAG_ADVISORY(tag, InvalidOid, 0, 0, LOCK_RECOVERY);
+	return tag;
+}
+
+void
+bifang_recovery_begin(void)
+{
+	LOCKTAG tag = recovery_tag();
+
+	(void) LockAcquire(&tag, ExclusiveLock, false, false);
+}
+
+void
+bifang_recovery_end(void)
+{
+	LOCKTAG tag = recovery_tag();
+
+	LockRelease(&tag, ExclusiveLock, false);
+}
+
+bool
+bifang_claim_worker(Oid database, BifangWorkerRole role)
+{
+	LOCKTAG tag;
+
+	SET_LOCKTAG_ADVISORY(tag, database, 0, (uint32) role, LOCK_WORKER);
+	return LockAcquire(&tag, ExclusiveLock, true, true) != LOCKACQUIRE_NOT_AVAIL;
+}
+
+void
+bifang_release_worker(Oid database, BifangWorkerRole role)
+{
+	LOCKTAG tag;
+
+	SET_LOCKTAG_ADVISORY(tag, database, 0, (uint32) role, LOCK_WORKER);
+	LockRelease(&tag, ExclusiveLock, true);
+}
+
+/* Two who look at once see nobody. */
+bool
+bifang_has_worker(Oid database, BifangWorkerRole role)
+{
+	LOCKTAG tag;
+
+	SET_LOCKTAG_ADVISORY(tag, database, 0, (uint32) role, LOCK_WORKER);
+	if (LockAcquire(&tag, ShareLock, true, true) == LOCKACQUIRE_NOT_AVAIL)
+		return true;
+	LockRelease(&tag, ShareLock, true);
+	return false;
+}
+
+bool
+bifang_ledger_is_locked(int64 ledger_id)
+{
+	LOCKTAG tag = ledger_tag(ledger_id);
+
+	return bifang_lock_held(&tag, ExclusiveLock);
+}
+
+bool
+bifang_table_is_locked(int64 table_id, BifangTableLock mode)
+{
+	LOCKTAG tag = table_tag(table_id);
+
+	return bifang_lock_held(&tag, table_modes[mode]);
+}

@@ -1,0 +1,359 @@
+/*
+ * pg/table/owner/mark.c: see mark.h.
+ */
+#include "pg/table/owner/mark.h"
+
+#include <fcntl.h>
+#include <inttypes.h>
+#include <sys/stat.h>
+
+#include "lib/stringinfo.h"
+#include "miscadmin.h"
+#include "utils/memutils.h"
+
+#include "base/ascii.h"
+#include "io/source.h"
+#include "pg/catalog/identity.h"
+#include "pg/catalog/log/ledgers.h"
+#include "pg/server/encoding.h"
+#include "pg/server/error.h"
+#include "pg/server/host.h"
+#include "pg/server/storage/storage.h"
+
+#define MARK_BYTES_MAX 8192
+
+typedef struct Fetched
+{
+	const BfStore *store;
+	const char *dir;
+	const char *text;
+} Fetched;
+
+static struct
+{
+	MemoryContext cxt; /* NULL: nothing is remembered */
+	MemoryContextCallback at_end;
+	List *marks; /* Fetched * */
+} fetched;
+
+/* A file that initdb makes and nobody writes again: whoever copies the data directory makes another
+ * one. The time of its birth besides, where the file system tells it: inodes of two file systems
+ * that were filled alike may be the same. */
+const char *
+bifang_mark_identity(void)
+{
+	static char text[64];
+	char path[MAXPGPATH];
+	struct statx st;
+
+	if (text[0] != '\0')
+		return text;
+	snprintf(path, sizeof path, "%s/PG_VERSION", DataDir);
+	if (statx(AT_FDCWD, path, 0, STATX_INO | STATX_BTIME, &st) != 0)
+		ereport(ERROR, (errcode_for_file_access(), errmsg("could not stat file \"%s\": %m", path)));
+	if ((st.stx_mask & STATX_BTIME) == 0)
+		st.stx_btime = (struct statx_timestamp){0};
+	snprintf(text, sizeof text, "%llu-%lld.%09u", (unsigned long long) st.stx_ino,
+			 (long long) st.stx_btime.tv_sec, st.stx_btime.tv_nsec);
+	return text;
+}
+
+/* Writing ------------------------------------------------------------------------------------- */
+
+static void
+append_line(StringInfo text, const char *key, const char *value)
+{
+	if (value == NULL || value[0] == '\0')
+		return;
+	appendStringInfo(text, "%s ", key);
+	for (const char *p = value; *p != '\0'; p++)
+		if (*p == '%' || *p == '\n')
+			appendStringInfo(text, "%%%02X", (unsigned int) *p);
+		else
+			appendStringInfoChar(text, *p);
+	appendStringInfoChar(text, '\n');
+}
+
+char *
+bifang_mark_text(const BifangMark *m)
+{
+	StringInfoData text;
+
+	Assert(m->uuid[0] != '\0' && strchr(m->uuid, '\n') == NULL && strchr(m->origin, '/') != NULL);
+	initStringInfo(&text);
+	appendStringInfo(&text, "%s\n%s\n%s\n", m->uuid, m->origin, m->identity);
+	append_line(&text, "catalog", m->catalog_id);
+	append_line(&text, "namespace", m->ns);
+	append_line(&text, "name", m->name);
+	if (m->end.entry >= 0)
+		appendStringInfo(&text, "end " INT64_FORMAT " " INT64_FORMAT " " INT64_FORMAT "\n",
+						 m->end.entry, m->end.segment, m->end.position);
+	append_line(&text, "lost", m->lost);
+	append_line(&text, "metadata", m->metadata);
+	append_line(&text, "guest", m->guest_of);
+	append_line(&text, "heir", m->heir);
+	return text.data;
+}
+
+BifangMark
+bifang_mark_ours(const char *uuid, const char *ns, const char *name)
+{
+	return (BifangMark){.uuid = uuid,
+						.origin = bifang_catalog_origin(),
+						.identity = bifang_mark_identity(),
+						.catalog_id = bifang_catalog_id(),
+						.ns = bifang_to_utf8(ns),
+						.name = bifang_to_utf8(name),
+						.end = {.entry = -1},
+						.lost = "",
+						.metadata = ""};
+}
+
+void
+bifang_mark_rename(const char *dir)
+{
+	const BfHost *host = bifang_host();
+	const char *old = psprintf("%s/" BIFANG_OLD_OWNER_FILE, dir);
+	BfPathInfo info;
+	BfError err = {0};
+	BfStatus status;
+
+	BIFANG_CHECK(host->stat(host, old, &info, &err), &err);
+	if (info.kind != BF_PATH_FILE)
+		return;
+	status = host->rename(host, old, psprintf("%s/" BIFANG_OWNER_FILE, dir), &err);
+	if (status != BF_OK && status != BF_ERR_NOTFOUND) /* another was quicker */
+		bifang_report(&err);
+}
+
+void
+bifang_mark_write(BfStore *store, const char *dir, const BifangMark *m)
+{
+	if (!bf_is_uri(dir))
+	{
+		if (bifang_store_stat(NULL, dir).file.kind != BF_PATH_DIR)
+			return;
+		bifang_mark_rename(dir);
+	}
+	fetched.marks = NIL;
+	(void) bifang_store_put(store, psprintf("%s/" BIFANG_OWNER_FILE, dir), bifang_mark_text(m),
+							BF_STORE_REPLACE);
+}
+
+/* Numbers ------------------------------------------------------------------------------------- */
+
+static char *
+last_ledger_path(void)
+{
+	return psprintf("%s/bifang/live/%u/last", DataDir, MyDatabaseId);
+}
+
+int64
+bifang_mark_last_ledger(void)
+{
+	BfArena *arena = bifang_arena(CurrentMemoryContext, "last", BIFANG_ARENA_MAX_METADATA);
+	BfError err = {0};
+	BfView bytes;
+	int64 id = 0;
+	BfStatus status =
+		bf_source_read_all(arena, last_ledger_path(), MARK_BYTES_MAX, NULL, &bytes, &err);
+
+	if (status == BF_OK)
+		id = strtoi64(pnstrdup((const char *) bytes.ptr, bytes.len), NULL, 10);
+	else if (status != BF_ERR_NOTFOUND)
+		bifang_report(&err);
+	bifang_arena_free(arena);
+	return Max(id, 0);
+}
+
+void
+bifang_mark_set_last_ledger(int64 id)
+{
+	(void) bifang_store_put(NULL, last_ledger_path(), psprintf(INT64_FORMAT "\n", id),
+							BF_STORE_REPLACE);
+}
+
+/* Reading ------------------------------------------------------------------------------------- */
+
+/* Cuts a line off the text; NULL at its end. */
+static char *
+next_line(char **text)
+{
+	char *line = *text;
+	char *end = line != NULL ? strchr(line, '\n') : NULL;
+
+	if (end == NULL)
+		return NULL;
+	*end = '\0';
+	*text = end + 1;
+	return line;
+}
+
+static const char *
+decoded(const char *value)
+{
+	StringInfoData text;
+
+	initStringInfo(&text);
+	for (; *value != '\0'; value++)
+		if (strncmp(value, "%25", 3) == 0 || strncmp(value, "%0A", 3) == 0)
+		{
+			appendStringInfoChar(&text, value[1] == '2' ? '%' : '\n');
+			value += 2;
+		}
+		else
+			appendStringInfoChar(&text, *value);
+	return text.data;
+}
+
+/* Three numbers; anything else is not an end. */
+static void
+take_end(BifangMark *m, const char *text)
+{
+	BfLedgerEnd end;
+	int64_t *const numbers[] = {&end.entry, &end.segment, &end.position};
+
+	for (int i = 0; i < 3; i++)
+	{
+		size_t digits = bf_ascii_number(text, strlen(text), PG_INT64_MAX, numbers[i]);
+
+		if (digits == 0 || *numbers[i] < 0 || text[digits] != (i < 2 ? ' ' : '\0'))
+			return;
+		text += digits + 1;
+	}
+	if (end.entry >= end.segment)
+		m->end = end;
+}
+
+static void
+take_line(BifangMark *m, const char *line)
+{
+	if (strncmp(line, "end ", 4) == 0)
+		take_end(m, line + 4);
+	else if (strncmp(line, "lost ", 5) == 0)
+		m->lost = decoded(line + 5);
+	else if (strncmp(line, "metadata ", 9) == 0)
+		m->metadata = decoded(line + 9);
+	else if (strncmp(line, "guest ", 6) == 0)
+		m->guest_of = decoded(line + 6);
+	else if (strncmp(line, "heir ", 5) == 0)
+		m->heir = decoded(line + 5);
+	else if (strncmp(line, "catalog ", 8) == 0)
+		m->catalog_id = decoded(line + 8);
+	else if (strncmp(line, "namespace ", 10) == 0)
+		m->ns = decoded(line + 10);
+	else if (strncmp(line, "name ", 5) == 0)
+		m->name = decoded(line + 5);
+}
+
+static void
+forget_marks(void *arg)
+{
+	fetched.cxt = NULL;
+	fetched.marks = NIL;
+}
+
+void
+bifang_marks_remember(MemoryContext cxt)
+{
+	Assert(fetched.cxt == NULL);
+	fetched.cxt = cxt;
+	fetched.at_end.func = forget_marks;
+	MemoryContextRegisterResetCallback(cxt, &fetched.at_end);
+}
+
+static void
+remember(const BfStore *store, const char *dir, BfView bytes)
+{
+	MemoryContext caller = MemoryContextSwitchTo(fetched.cxt);
+	Fetched *f = palloc(sizeof *f);
+
+	*f = (Fetched){store, pstrdup(dir), pnstrdup((const char *) bytes.ptr, bytes.len)};
+	fetched.marks = lappend(fetched.marks, f);
+	MemoryContextSwitchTo(caller);
+}
+
+static bool
+recall(const BfStore *store, const char *dir, BfView *bytes)
+{
+	ListCell *lc;
+
+	foreach (lc, fetched.marks)
+	{
+		const Fetched *f = lfirst(lc);
+
+		if (f->store != store || strcmp(f->dir, dir) != 0)
+			continue;
+		*bytes = (BfView){(const uint8_t *) f->text, (uint32) strlen(f->text)};
+		return true;
+	}
+	return false;
+}
+
+/* It may be renamed between the first two tries. */
+static BfStatus
+read_bytes(BfArena *a, BfStore *store, const char *dir, BfView *bytes, BfError *err)
+{
+	static const char *const names[] = {BIFANG_OWNER_FILE, BIFANG_OLD_OWNER_FILE,
+										BIFANG_OWNER_FILE};
+	BfStatus status = BF_ERR_NOTFOUND;
+	int n = bf_is_uri(dir) ? 1 : (int) lengthof(names);
+
+	if (recall(store, dir, bytes))
+		return BF_OK;
+	for (int i = 0; status == BF_ERR_NOTFOUND && i < n; i++)
+	{
+		bf_error_clear(err);
+		status = bf_source_read_file(a, bf_file_ref(store, psprintf("%s/%s", dir, names[i])),
+									 MARK_BYTES_MAX, NULL, bytes, err);
+	}
+	if (status == BF_OK && bytes->len > 0 && fetched.cxt != NULL && bf_is_uri(dir))
+		remember(store, dir, *bytes);
+	return status;
+}
+
+BifangMarkState
+bifang_mark_read(BfStore *store, const char *dir, BifangMark *out)
+{
+	BfArena *arena = bifang_arena(CurrentMemoryContext, "mark", BIFANG_ARENA_MAX_METADATA);
+	char *text = NULL;
+	char *line;
+	BfError err = {0};
+	BfView bytes;
+	BfStatus status = read_bytes(arena, store, dir, &bytes, &err);
+
+	*out = (BifangMark){
+		.catalog_id = "", .ns = "", .name = "", .end = {.entry = -1}, .lost = "", .metadata = ""};
+	if (status == BF_OK)
+		text = pnstrdup((const char *) bytes.ptr, bytes.len);
+	bifang_arena_free(arena);
+	if (status == BF_ERR_CANCEL || (bf_is_uri(dir) && status != BF_OK && status != BF_ERR_NOTFOUND))
+		bifang_report(&err);
+	if (status != BF_OK)
+		return status == BF_ERR_NOTFOUND ? BIFANG_MARK_NONE : BIFANG_MARK_UNREADABLE;
+	out->uuid = next_line(&text);
+	out->origin = next_line(&text);
+	out->identity = next_line(&text);
+	if (out->identity == NULL)
+		return BIFANG_MARK_NONE;
+	while ((line = next_line(&text)) != NULL)
+		take_line(out, line);
+	return BIFANG_MARK_READ;
+}
+
+const char *
+bifang_mark_old_uuid(const char *dir)
+{
+	BfArena *arena = bifang_arena(CurrentMemoryContext, "mark", BIFANG_ARENA_MAX_METADATA);
+	const char *uuid = NULL;
+	BfError err = {0};
+	BfView bytes;
+	BfStatus status = read_bytes(arena, NULL, dir, &bytes, &err);
+
+	if (status == BF_OK && bytes.len > 0 && memchr(bytes.ptr, '\n', bytes.len) == NULL)
+		uuid = pnstrdup((const char *) bytes.ptr, bytes.len);
+	bifang_arena_free(arena);
+	if (status == BF_ERR_CANCEL)
+		bifang_report(&err);
+	return uuid;
+}

@@ -1,0 +1,54 @@
+/*
+ * pg/table/owner/owner.h: whose directory is it?
+ *
+ * The mark in a directory (pg/table/owner/mark.h) says so. A copy of the cluster has the same
+ * names, numbers and system identifier, but its data directory was made by somebody else at another
+ * time: where both reach one directory, it belongs to the one that is written in it. A directory
+ * inside of the data directory was copied along with it, so that this doesn't matter there. A
+ * catalog that was made anew in the same database has another id: what the dropped one had is not
+ * its own.
+ *
+ * What is not ours and should be is taken over by bifang.adopt() (pg/admin/recovery/adopt.c), on
+ * purpose.
+ */
+#ifndef BIFANG_PG_TABLE_OWNER_OWNER_H
+#define BIFANG_PG_TABLE_OWNER_OWNER_H
+
+#include "postgres.h"
+
+#include "pg/catalog/log/ledgers.h"
+#include "pg/table/owner/mark.h"
+
+typedef enum BifangOwner
+{
+	BIFANG_OWNER_NONE,	 /* no such file, or none that can be understood */
+	BIFANG_OWNER_OURS,	 /* of this database */
+	BIFANG_OWNER_OTHER,	 /* of another database, or another table */
+	BIFANG_OWNER_FORMER, /* of this database and a catalog that it had before */
+	BIFANG_OWNER_COPY	 /* of this database in another copy of the cluster */
+} BifangOwner;
+
+/* table_uuid NULL: whatever the table. */
+extern BifangOwner bifang_owner_of(BfStore *store, const char *dir, const char *table_uuid);
+/* For a directory that stands for something which no copy of the cluster takes along. */
+extern BifangOwner bifang_owner_of_shared(BfStore *store, const char *dir, const char *table_uuid);
+/* By a mark that was read. */
+extern BifangOwner bifang_owner_by(const BifangMark *m, const char *dir, const char *table_uuid);
+/* Is it of this database in this copy of the cluster, whichever catalog that had then? */
+extern bool bifang_owner_was_here(const BifangMark *m, const char *dir);
+/* The oid that is the name of a database's directory, InvalidOid for any other name. */
+extern Oid bifang_database_of_name(const char *name);
+extern bool bifang_database_exists(Oid database);
+/* Does another database of this cluster, as it is now, have it? */
+extern bool bifang_owner_lives(const BifangMark *m);
+/* Has the ledger a directory that goes with it? A copied database must not take the files of the
+ * one it was copied from. A ledger that is in_wal has one after a DROP EXTENSION that was rolled
+ * back. */
+extern bool bifang_owner_has_directory(const BifangLedger *l);
+/* Raises, with a hint how to take it over. */
+extern void bifang_owner_refuse_copy(const char *dir);
+/* Before bytes in a known directory are changed: raises when it belongs to somebody else, with a
+ * hint how to take it over. One that nobody has marked is marked as ours. */
+extern void bifang_owner_claim(BfStore *store, const char *dir, const BifangMark *ours);
+
+#endif

@@ -1,0 +1,324 @@
+/*
+ * pg/table/owner/witness.c: see witness.h.
+ */
+#include "pg/table/owner/witness.h"
+
+#include "access/xact.h"
+#include "access/xlog.h"
+#include "access/xloginsert.h"
+#include "catalog/pg_control.h"
+#include "common/string.h"
+#include "utils/memutils.h"
+
+#include "io/source.h"
+#include "pg/server/error.h"
+#include "pg/server/files.h"
+#include "pg/server/host.h"
+#include "pg/server/remove.h"
+#include "pg/table/owner/owner.h"
+
+#define DROPPED "\ndropped"
+/* The reason of a queued row; the table's uuid, a space and the text follow. */
+#define QUEUED "commit marker "
+
+typedef struct Due
+{
+	SubTransactionId subid;
+	const char *dir;
+	const char *path;
+	const char *next;
+	const char *text; /* NULL: the file is removed */
+} Due;
+
+/* In TopTransactionContext, oldest first. */
+static List *due = NIL;
+static bool moved_in_store = false;	  /* a pointer to a store is not committed yet */
+static const char *first_left = NULL; /* in TopTransactionContext */
+
+static char *
+table_dir_of(const char *metadata_path)
+{
+	char *dir = pstrdup(metadata_path);
+
+	for (int i = 0; i < 2 && strrchr(dir, '/') > dir; i++)
+		*strrchr(dir, '/') = '\0';
+	return dir;
+}
+
+static char *
+path_in(const char *table_dir)
+{
+	return psprintf("%s/metadata/" BIFANG_WITNESS_FILE, table_dir);
+}
+
+static const char *
+read_text(BfStore *store, const char *table_dir)
+{
+	BfArena *arena = bifang_arena(CurrentMemoryContext, "witness", BIFANG_ARENA_MAX_METADATA);
+	const char *path = path_in(table_dir);
+	const char *text = "";
+	BfError err = {0};
+	BfView bytes;
+	BfStatus status =
+		bf_source_read_file(arena, bf_file_ref(store, path), MAXPGPATH, NULL, &bytes, &err);
+
+	if (status == BF_ERR_CANCEL || (status == BF_ERR_IO && bf_is_uri(path)))
+		bifang_report(&err);
+	if (status == BF_OK && bytes.len > 0)
+		text = pnstrdup((const char *) bytes.ptr, bytes.len);
+	bifang_arena_free(arena);
+	return text;
+}
+
+static void
+say_at_commit(const char *table_uuid, const char *table_dir, const char *text)
+{
+	MemoryContext old;
+	Due *d;
+
+	if (table_uuid != NULL && bf_is_uri(table_dir))
+	{
+		bifang_catalog_insert_garbage(path_in(table_dir), false,
+									  psprintf(QUEUED "%s %s", table_uuid, text));
+		return;
+	}
+	if (table_uuid == NULL || bifang_owner_of(NULL, table_dir, table_uuid) != BIFANG_OWNER_OURS)
+		return;
+	old = MemoryContextSwitchTo(TopTransactionContext);
+	d = palloc(sizeof *d);
+	d->subid = GetCurrentSubTransactionId();
+	d->dir = psprintf("%s/metadata", table_dir);
+	d->path = psprintf("%s/" BIFANG_WITNESS_FILE, d->dir);
+	d->next = psprintf("%s/" BIFANG_NEXT_WITNESS_FILE, d->dir);
+	d->text = pstrdup(text);
+	due = lappend(due, d);
+	MemoryContextSwitchTo(old);
+}
+
+void
+bifang_witness(const char *table_uuid, const char *metadata_path)
+{
+	if (bf_is_uri(metadata_path))
+		moved_in_store = true;
+	else
+		say_at_commit(table_uuid, table_dir_of(metadata_path), strrchr(metadata_path, '/') + 1);
+}
+
+bool
+bifang_move_pointer(const BifangLakeTable *row, const char *metadata_path)
+{
+	if (!bifang_catalog_move_pointer(row, metadata_path))
+		return false;
+	if (first_left == NULL)
+		first_left = MemoryContextStrdup(TopTransactionContext, row->metadata_location);
+	bifang_witness(row->uuid, metadata_path);
+	return true;
+}
+
+const char *
+bifang_pointer_first_left(void)
+{
+	return first_left;
+}
+
+/* A record of its own, because the insert position can lie behind a page header that is not
+ * written yet. */
+static void
+flush_wal(void)
+{
+	char nothing = 0;
+
+	XLogBeginInsert();
+	XLogRegisterData(&nothing, 1);
+	XLogFlush(XLogInsert(RM_XLOG_ID, XLOG_NOOP));
+}
+
+/* What the text says was committed, but perhaps with synchronous_commit off. */
+static void
+say_now(BfStore *store, const char *table_uuid, const char *table_dir, const char *text)
+{
+	if (table_uuid == NULL || bifang_owner_of(store, table_dir, table_uuid) != BIFANG_OWNER_OURS)
+		return;
+	flush_wal();
+	(void) bifang_store_put(store, path_in(table_dir), text, BF_STORE_REPLACE);
+}
+
+void
+bifang_witness_catch_up(BfStore *store, const BifangLakeTable *row)
+{
+	const char *path = row->metadata_location;
+	const char *name = strrchr(path, '/') + 1;
+
+	if (strcmp(read_text(store, table_dir_of(path)), name) == 0)
+		return;
+	if (!bf_is_uri(path))
+		bifang_witness(row->uuid, path);
+	else if (!moved_in_store)
+		say_now(store, row->uuid, table_dir_of(path), name);
+}
+
+bool
+bifang_witness_is_queued(const BifangGarbage *g)
+{
+	return strncmp(g->reason, QUEUED, strlen(QUEUED)) == 0 &&
+		   strchr(g->reason + strlen(QUEUED), ' ') != NULL;
+}
+
+void
+bifang_witness_write_queued(BfStore *store, const BifangGarbage *g)
+{
+	const char *uuid = g->reason + strlen(QUEUED);
+	size_t n = strcspn(uuid, " ");
+
+	say_now(store, pnstrdup(uuid, n), table_dir_of(g->path), uuid + n + 1);
+}
+
+void
+bifang_witness_drop(const char *table_uuid, const char *metadata_path)
+{
+	say_at_commit(table_uuid, table_dir_of(metadata_path),
+				  psprintf("%s" DROPPED, strrchr(metadata_path, '/') + 1));
+}
+
+void
+bifang_witness_purge(const char *table_uuid, const char *table_dir)
+{
+	say_at_commit(table_uuid, table_dir, BIFANG_WITNESS_PURGED);
+}
+
+const char *
+bifang_witness_read(BfStore *store, const char *table_dir)
+{
+	const char *text = read_text(store, table_dir);
+
+	return pnstrdup(text, strcspn(text, "\n"));
+}
+
+bool
+bifang_witness_says_dropped(BfStore *store, const char *table_dir)
+{
+	return strstr(read_text(store, table_dir), DROPPED) != NULL;
+}
+
+void
+bifang_witness_doubt(BfStore *store, const char *offload_path)
+{
+	const BfHost *host = bifang_host();
+	MemoryContext old;
+	Due *d;
+	BfError err = {0};
+	int file;
+
+	if (bf_is_uri(offload_path))
+	{
+		(void) bifang_store_put(store, psprintf("%s" BIFANG_DOUBT_SUFFIX, offload_path), "",
+								BF_STORE_IF_ABSENT);
+		return;
+	}
+	old = MemoryContextSwitchTo(TopTransactionContext);
+	d = palloc0(sizeof *d);
+
+	d->subid = GetCurrentSubTransactionId();
+	d->dir = pnstrdup(offload_path, (Size) (strrchr(offload_path, '/') - offload_path));
+	d->path = psprintf("%s" BIFANG_DOUBT_SUFFIX, offload_path);
+	due = lappend(due, d);
+	MemoryContextSwitchTo(old);
+	BIFANG_CHECK(host->mkdirs(host, d->dir, &err), &err);
+	BIFANG_CHECK(host->open(host, d->path, BF_OPEN_CREATE_NEW, &file, &err), &err);
+	host->close(host, file);
+	bifang_remove_on_abort(d->path, 0);
+	BIFANG_CHECK(host->sync_dir(host, d->dir, &err), &err);
+}
+
+bool
+bifang_witness_doubts(BfStore *store, const char *offload_path)
+{
+	return bifang_store_stat(store, psprintf("%s" BIFANG_DOUBT_SUFFIX, offload_path)).file.kind !=
+		   BF_PATH_MISSING;
+}
+
+bool
+bifang_witness_doubts_any(BfStore *store, const char *table_dir)
+{
+	BfError err = {0};
+	List *names;
+	ListCell *lc;
+
+	if (bifang_listing_read(bifang_listing(store), psprintf("%s/" BIFANG_OFFLOAD_DIR, table_dir),
+							false, &names, &err) != BF_OK)
+		return false;
+	foreach (lc, names)
+		if (pg_str_endswith(lfirst(lc), BIFANG_DOUBT_SUFFIX))
+			return true;
+	return false;
+}
+
+static BfStatus
+end_doubt(const Due *d, BfError *err)
+{
+	const BfHost *host = bifang_host();
+
+	BF_TRY(host->unlink(host, d->path, err));
+	return host->sync_dir(host, d->dir, err);
+}
+
+/* A commit record that is flushed, whatever synchronous_commit says. It stands behind those of all
+ * transactions whose pointers this one has seen. */
+void
+bifang_witness_before_commit(void)
+{
+	if (due == NIL)
+		return;
+	(void) GetTopTransactionId();
+	ForceSyncCommit();
+}
+
+/* Of two that do this at once the older may win, or leave the file empty: both only say less. */
+static BfStatus
+replace(const Due *d, BfError *err)
+{
+	const BfHost *host = bifang_host();
+	BfStatus status;
+	int file;
+
+	Assert(d->dir[0] == '/');
+	BF_TRY(host->unlink(host, d->next, err));
+	BF_TRY(host->open(host, d->next, BF_OPEN_CREATE_NEW, &file, err));
+	status = host->write_at(host, file, 0, d->text, strlen(d->text), err);
+	if (status == BF_OK)
+		status = host->sync(host, file, err);
+	host->close(host, file);
+	BF_TRY(status);
+	BF_TRY(host->rename(host, d->next, d->path, err));
+	return host->sync_dir(host, d->dir, err);
+}
+
+void
+bifang_witness_end(bool committed)
+{
+	List *all = committed ? due : NIL;
+	ListCell *lc;
+
+	due = NIL;
+	first_left = NULL;
+	moved_in_store = false;
+	foreach (lc, all)
+	{
+		const Due *d = lfirst(lc);
+		const ListCell *later = lnext(all, lc);
+		BfError err = {0};
+
+		if (later != NULL && strcmp(((Due *) lfirst(later))->path, d->path) == 0)
+			continue;
+		if ((d->text != NULL ? replace(d, &err) : end_doubt(d, &err)) != BF_OK)
+			bifang_warn(LOG, &err);
+	}
+}
+
+/* Those inside of it have higher numbers. */
+void
+bifang_witness_abort_sub(SubTransactionId subid)
+{
+	while (due != NIL && ((Due *) llast(due))->subid >= subid)
+		due = list_delete_last(due);
+}

@@ -1,0 +1,56 @@
+/*
+ * pg/table/uploads.c: see uploads.h.
+ */
+#include "pg/table/uploads.h"
+
+#include "utils/memutils.h"
+
+#include "pg/server/error.h"
+#include "pg/server/host.h"
+#include "pg/server/settings.h"
+#include "pg/server/storage/storage.h"
+#include "pg/table/owner/mark.h"
+#include "store/outbox.h"
+
+struct BifangUploads
+{
+	MemoryContext cxt; /* owned: all of it is in there */
+	BfOutbox *outbox;
+};
+
+BifangUploads *
+bifang_uploads_begin(bool holds)
+{
+	BfStoreHost *host = bifang_store_host();
+	MemoryContext cxt;
+	BifangUploads *u;
+	BfError err = {0};
+
+	if (!bifang_enable_background_uploads || atomic_load(&host->outbox) != NULL)
+		return NULL;
+	cxt = AllocSetContextCreate(CurTransactionContext, "bifang uploads", ALLOCSET_SMALL_SIZES);
+	u = MemoryContextAlloc(cxt, sizeof *u);
+	u->cxt = cxt;
+	BIFANG_CHECK(bf_outbox_open(bifang_arena(cxt, "outbox", BIFANG_ARENA_MAX_METADATA), host, holds,
+								&u->outbox, &err),
+				 &err);
+	bifang_marks_remember(cxt);
+	return u;
+}
+
+void
+bifang_uploads_wait(const BifangUploads *u)
+{
+	BfError err = {0};
+
+	if (u != NULL)
+		BIFANG_CHECK(bf_outbox_wait(u->outbox, &err), &err);
+}
+
+void
+bifang_uploads_end(BifangUploads *u)
+{
+	bifang_uploads_wait(u);
+	if (u != NULL)
+		MemoryContextDelete(u->cxt);
+}

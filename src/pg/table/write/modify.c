@@ -1,0 +1,802 @@
+/*
+ * pg/table/write/modify.c: see modify.h.
+ *
+ * A row is converted straight into column vectors when the executor hands it over, so a bad value
+ * is reported in its statement. A full buffer becomes log batches, one per partition of the lake
+ * table. The end of the statement makes them visible: bifang.append gets one row per ledger.
+ *
+ * Functions and triggers that the statement calls may read the table. They see the rows that were
+ * inserted before, as with an ordinary table: reading the ledgers (catalog.c) first writes out
+ * what running statements have buffered, acknowledged under the command id of *their* statement,
+ * so that the statement itself still does not see its own rows.
+ *
+ * A large INSERT or COPY turns from the log to a load, at the end of a full buffer. Reading the
+ * table seals the load, and the statement returns to the log until it has proved large again.
+ */
+#include "pg/table/write/modify.h"
+
+#include "access/xact.h"
+#include "catalog/pg_class.h"
+#include "executor/executor.h"
+#include "lib/ilist.h"
+#include "miscadmin.h"
+#include "nodes/plannodes.h"
+#include "parser/parsetree.h"
+#include "utils/lsyscache.h"
+#include "utils/memutils.h"
+
+#include "pg/server/columns.h"
+#include "pg/server/encoding.h"
+#include "pg/server/settings.h"
+#include "pg/server/version.h"
+#include "pg/table/write/buffer.h"
+
+/* A look-up by primary key reads the whole log batch of its row. */
+#define KEYED_BATCH_ROWS 128
+
+/* A statement that writes a table. */
+struct BifangModify
+{
+	dlist_node node;
+	bool linked; /* in `running` */
+	MemoryContextCallback unlink_on_reset;
+	BifangChanger *changer; /* NULL: it only inserts */
+	BifangKeyGuard *guard;	/* NULL: the table has no primary key, or it only deletes */
+	BifangModify *routed;	/* of an UPDATE: rows that come from other partitions */
+
+	/* Where the rows go. */
+	BifangSink *sink; /* of a table that is none of the lake; then nothing else is set */
+	Oid relid;
+	const BifangBinding *to;
+	CommandId cid;
+	SubTransactionId subid;
+	BifangWriter *writer; /* NULL before the first row */
+	BifangBuffer *buffer; /* NULL: of a DELETE, or the statement has ended */
+
+	/* Loads. */
+	BifangLoadSpec load_spec; /* without `to`: the rows stay in the log */
+	double expected_rows;
+	int64 n_full;	  /* buffers that were filled since the last load */
+	BifangLoad *load; /* NULL: rows go to the log */
+	List *loads;	  /* BifangLoad *: that one, and the sealed ones */
+	EState *estate;
+	bool guard_rests; /* a load has ended the guard, and the log needs another one */
+
+	/* For EXPLAIN. */
+	int64 n_loaded;
+	int64 n_rows;
+	int64 n_batches;
+};
+
+void (*bifang_modify_before_rows)(Oid relid, const BifangTable *t) = NULL;
+BifangSink *(*bifang_modify_divert)(Relation rel, bool is_copy) = NULL;
+
+BifangKeyGuard *(*bifang_modify_new_guard)(BifangModify *m, EState *estate, ResultRelInfo *rri,
+										   BifangKeyUse use) = NULL;
+
+BifangLoad *(*bifang_modify_new_load)(const BifangLoadSpec *spec) = NULL;
+
+/* Statements that are running in this backend, outermost first. */
+static dlist_head running = DLIST_STATIC_INIT(running);
+
+/* Setting up ---------------------------------------------------------------------------------- */
+
+static void
+unlink_modify(void *arg)
+{
+	BifangModify *m = arg;
+
+	if (m->linked)
+		dlist_delete(&m->node);
+	m->linked = false;
+}
+
+/* An UPDATE writes the whole row as it was read. */
+static void
+check_lossless(const BifangBinding *b, Relation rel, Snapshot snap)
+{
+	const char *why = bifang_binding_loss(b, rel, snap);
+
+	if (why != NULL)
+		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
+						errmsg("cannot update foreign table \"%s\"", RelationGetRelationName(rel)),
+						errdetail_internal("%s", why),
+						errhint("IMPORT FOREIGN SCHEMA declares the columns as they are.")));
+}
+
+static const char *
+verb_of(CmdType operation)
+{
+	return operation == CMD_INSERT	 ? "insert into"
+		   : operation == CMD_UPDATE ? "update"
+									 : "delete from";
+}
+
+bool bifang_modify_for_mirror = false;
+
+void
+bifang_modify_check_writable(const BifangOptions *o, const char *verb)
+{
+	if (o->read_only && !bifang_modify_for_mirror)
+		ereport(ERROR, (errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+						errmsg("cannot %s foreign table \"%s\"", verb, get_rel_name(o->relid)),
+						errdetail("It has the option read_only, as the mirrors of a schema do."),
+						errhint("Change the mirror's source instead.")));
+}
+
+static void seal_loads_of(int64 table_id);
+
+/* Everything lives in the executor's context and goes with it. */
+BifangModify *
+bifang_modify_begin(EState *estate, Relation rel, BifangChanger *changer)
+{
+	CmdType operation = changer != NULL ? changer->operation : CMD_INSERT;
+	MemoryContext cxt = estate->es_query_cxt;
+	MemoryContext old = MemoryContextSwitchTo(cxt);
+	BifangModify *m = palloc0(sizeof *m);
+
+	m->relid = RelationGetRelid(rel);
+	m->changer = changer;
+	m->estate = estate;
+	m->to = bifang_binding(rel, verb_of(operation), operation != CMD_DELETE);
+	bifang_modify_check_writable(&m->to->table.options, verb_of(operation));
+	seal_loads_of(m->to->target.table_id);
+	if (operation != CMD_DELETE)
+		m->buffer = bifang_buffer_take(m->to);
+	if (operation == CMD_UPDATE)
+		check_lossless(m->to, rel, estate->es_snapshot);
+	/* COPY has no plan and no command id in its state. */
+	m->cid = estate->es_plannedstmt != NULL ? estate->es_output_cid : GetCurrentCommandId(true);
+	m->subid = GetCurrentSubTransactionId();
+	m->unlink_on_reset.func = unlink_modify;
+	m->unlink_on_reset.arg = m;
+	MemoryContextRegisterResetCallback(cxt, &m->unlink_on_reset);
+	dlist_push_tail(&running, &m->node);
+	m->linked = true;
+	MemoryContextSwitchTo(old);
+	return m;
+}
+
+BifangChanger *
+bifang_modify_changer(const BifangModify *m)
+{
+	Assert(m->changer != NULL);
+	return m->changer;
+}
+
+const BifangBinding *
+bifang_modify_binding(const BifangModify *m)
+{
+	return m->to;
+}
+
+CommandId
+bifang_modify_cid(const BifangModify *m)
+{
+	return m->cid;
+}
+
+BifangKeyGuard *
+bifang_modify_guard(BifangModify *m, EState *estate, ResultRelInfo *rri, BifangKeyUse use)
+{
+	MemoryContext old = MemoryContextSwitchTo(estate->es_query_cxt);
+
+	m->guard = bifang_modify_new_guard(m, estate, rri, use);
+	MemoryContextSwitchTo(old);
+	return m->guard;
+}
+
+/* Writing ------------------------------------------------------------------------------------- */
+
+/* A batch on its way into the ledger. */
+typedef struct Appending
+{
+	BifangModify *m;
+	int32 *order; /* its rows as they become entries; NULL: nobody asks, or it is their own */
+	int32 n;
+} Appending;
+
+static void
+append_batch(BifangModify *m, const int32 *rows, int32 n)
+{
+	bifang_writer_append(m->writer, m->to->target.schema, m->buffer->batch, rows, n, m->cid,
+						 m->subid);
+	m->n_batches++;
+}
+
+static void
+append_in_pieces(BifangModify *m, const int32 *rows, int32 n)
+{
+	int32 piece[KEYED_BATCH_ROWS];
+
+	for (int32 first = 0; first < n; first += KEYED_BATCH_ROWS)
+	{
+		int32 count = Min(n - first, KEYED_BATCH_ROWS);
+
+		for (int32 i = 0; i < count; i++)
+			piece[i] = rows != NULL ? rows[first + i] : first + i;
+		append_batch(m, piece, count);
+	}
+}
+
+static void
+append_rows(void *arg, const int32 *rows, int32 n)
+{
+	Appending *a = arg;
+	BifangModify *m = a->m;
+
+	if (m->guard != NULL)
+		bifang_writer_expect_lookups(m->writer);
+	if (m->guard != NULL && n > KEYED_BATCH_ROWS)
+		append_in_pieces(m, rows, n);
+	else
+		append_batch(m, rows, n);
+	if (rows == NULL)
+		a->order = NULL;
+	else if (a->order != NULL)
+		memcpy(a->order + a->n, rows, (size_t) n * sizeof *rows);
+	a->n += n;
+}
+
+static void
+write_out(BifangModify *m)
+{
+	Appending a = {.m = m};
+	BifangBuffer *b = m->buffer;
+
+	if (b == NULL || b->batch->n_rows == 0)
+		return;
+	Assert(m->linked && m->writer != NULL);
+	Assert(b->batch->n_rows <= BF_BATCH_ROWS);
+	for (int i = 0; i < m->to->n_cols; i++)
+		b->batch->cols[i].n = b->batch->n_rows;
+	if (m->load != NULL)
+	{
+		m->load->put(m->load, b->batch);
+		m->n_loaded += b->batch->n_rows;
+		bifang_buffer_clear(b);
+		return;
+	}
+	if (m->changer != NULL || m->guard != NULL)
+		a.order = MemoryContextAlloc(b->row_cxt, (size_t) b->batch->n_rows * sizeof *a.order);
+	if (b->groups != NULL)
+		bifang_groups_split(b->groups, b->batch, append_rows, &a);
+	else
+		append_rows(&a, NULL, b->batch->n_rows);
+	Assert(a.n == b->batch->n_rows);
+	if (m->changer != NULL)
+		m->changer->written(m->changer, bifang_writer_ledger_id(m->writer),
+							bifang_writer_end(m->writer) - a.n, a.order, a.n);
+	if (m->guard != NULL)
+		m->guard->written(m->guard, bifang_writer_ledger_id(m->writer),
+						  bifang_writer_end(m->writer) - a.n, a.order, a.n);
+	bifang_buffer_clear(b);
+}
+
+/* Loads --------------------------------------------------------------------------------------- */
+
+void
+bifang_modify_allow_load(BifangModify *m, ResultRelInfo *rri, double expected_rows)
+{
+	m->load_spec = (BifangLoadSpec){.to = m->to, .rri = rri, .cid = m->cid};
+	m->expected_rows = expected_rows;
+}
+
+static bool
+writes_alone(const BifangModify *m)
+{
+	dlist_iter it;
+
+	dlist_foreach(it, &running)
+	{
+		const BifangModify *other = dlist_container(BifangModify, node, it.cur);
+
+		if (other != m && other->to->target.table_id == m->to->target.table_id)
+			return false;
+	}
+	return true;
+}
+
+/* The buffer is full. Its rows go along, unless their keys have entries already. A guard keeps rows
+ * from moving, which a long load must not. */
+static void
+consider_load(BifangModify *m)
+{
+	BifangLoad *load = NULL;
+	MemoryContext caller;
+
+	if (Max((double) ++m->n_full * BF_BATCH_ROWS, m->expected_rows) < bifang_direct_load_rows)
+		return;
+	m->load_spec.keyed = m->guard != NULL;
+	if (bifang_enable_direct_load && (m->guard == NULL || m->guard->only_refuses) &&
+		writes_alone(m))
+		load = bifang_modify_new_load(&m->load_spec);
+	if (load == NULL)
+	{
+		m->load_spec.to = NULL;
+		return;
+	}
+	if (m->guard != NULL)
+		write_out(m);
+	bifang_writer_record(m->writer);
+	if (m->guard != NULL)
+		m->guard->ended(m->guard);
+	m->guard_rests = m->guard != NULL;
+	m->guard = NULL;
+	caller = MemoryContextSwitchTo(m->estate->es_query_cxt);
+	m->loads = lappend(m->loads, m->load = load);
+	MemoryContextSwitchTo(caller);
+}
+
+static void
+seal_loads(BifangModify *m)
+{
+	ListCell *lc;
+
+	if (m->load != NULL)
+	{
+		write_out(m);
+		m->load = NULL;
+		m->n_full = 0;
+		m->expected_rows = 0;
+	}
+	foreach (lc, m->loads)
+		((BifangLoad *) lfirst(lc))->seal(lfirst(lc));
+}
+
+/* A statement that begins within another one must find that one's keys. */
+static void
+seal_loads_of(int64 table_id)
+{
+	dlist_iter it;
+
+	dlist_foreach(it, &running)
+	{
+		BifangModify *m = dlist_container(BifangModify, node, it.cur);
+
+		if (m->to->target.table_id == table_id)
+			seal_loads(m);
+	}
+}
+
+static void
+pull_rows(BifangModify *m)
+{
+	BifangLoad *load = m->load;
+	int64 n;
+
+	write_out(m);
+	n = load->pull(load);
+	m->n_rows += n;
+	m->n_loaded += n;
+	if (m->load_spec.node->canSetTag)
+		m->estate->es_processed += (uint64) n;
+}
+
+/* Rows ---------------------------------------------------------------------------------------- */
+
+static void
+clear_meta(const BifangModify *m, TupleTableSlot *slot)
+{
+	for (int i = 0; i < m->to->n_meta; i++)
+		slot->tts_isnull[m->to->meta[i] - 1] = true;
+}
+
+/* A dump has the values of metadata columns, which mean nothing at the new place. */
+static void
+refuse_meta(const BifangModify *m, TupleTableSlot *slot)
+{
+	for (int i = 0; i < m->to->n_meta; i++)
+		if (!slot->tts_isnull[m->to->meta[i] - 1] && bifang_session_restores_dump())
+			clear_meta(m, slot);
+		else if (!slot->tts_isnull[m->to->meta[i] - 1])
+			ereport(
+				ERROR,
+				(errcode(ERRCODE_GENERATED_ALWAYS),
+				 errmsg("cannot insert a value into column \"%s\"",
+						NameStr(
+							TupleDescAttr(slot->tts_tupleDescriptor, m->to->meta[i] - 1)->attname)),
+				 errdetail("It is a metadata column.")));
+}
+
+static inline void
+find_writer(BifangModify *m)
+{
+	if (m->writer == NULL && bifang_modify_before_rows != NULL &&
+		!bifang_writer_exists(m->to->target.table_id))
+		bifang_modify_before_rows(m->relid, &m->to->table);
+	/* At the statement's own level: an inner subtransaction that reads the table writes this
+	 * buffer out, and the ledger must not go when that aborts. */
+	if (m->writer == NULL || bifang_writer_retired(m->writer))
+		m->writer = bifang_writer_get(&m->to->target, m->cid);
+}
+
+/* Only one statement at a time has buffered rows of such a table, so they follow the ledger's end.
+ */
+bool
+bifang_modify_next_place(BifangModify *m, int64 *ledger_id, int64 *entry)
+{
+	dlist_iter it;
+
+	dlist_foreach(it, &running)
+	{
+		BifangModify *other = dlist_container(BifangModify, node, it.cur);
+
+		if (other != m && other->to->target.table_id == m->to->target.table_id)
+			write_out(other);
+	}
+	find_writer(m);
+	*ledger_id = bifang_writer_ledger_id(m->writer);
+	*entry = bifang_writer_end(m->writer) + m->buffer->batch->n_rows;
+	return m->buffer->groups == NULL;
+}
+
+void
+bifang_modify_place_keys(int64 table_id)
+{
+	dlist_iter it;
+
+	dlist_foreach(it, &running)
+	{
+		BifangModify *m = dlist_container(BifangModify, node, it.cur);
+
+		if (m->guard == NULL || m->to->target.table_id != table_id)
+			continue;
+		write_out(m);
+		m->guard->place_again(m->guard);
+	}
+}
+
+/* False: its key exists, and the row is skipped. */
+static bool
+add_row(BifangModify *m, TupleTableSlot *slot)
+{
+	find_writer(m);
+	if (m->guard_rests && m->load == NULL)
+	{
+		m->guard_rests = false;
+		(void) bifang_modify_guard(m, m->estate, m->load_spec.rri, BIFANG_KEY_UNIQUE);
+	}
+	if (m->guard != NULL && !m->guard->admit(m->guard, slot))
+		return false;
+	m->n_rows++;
+	if (!bifang_buffer_add(m->buffer, m->to, slot))
+		return true;
+	if (m->load == NULL && m->load_spec.to != NULL)
+		consider_load(m);
+	write_out(m);
+	return true;
+}
+
+void
+bifang_modify_add_version(BifangModify *m, TupleTableSlot *slot)
+{
+	Assert(m->changer != NULL && m->changer->operation == CMD_UPDATE);
+	slot_getallattrs(slot);
+	clear_meta(m, slot);
+	(void) add_row(m, slot);
+}
+
+/* A statement's end, also of one that inserted nothing. */
+static void
+modify_end(BifangModify *m)
+{
+	if (m->sink != NULL)
+		m->sink->end(m->sink);
+	m->sink = NULL;
+	if (!m->linked)
+		return;
+	write_out(m);
+	if (m->writer != NULL)
+		bifang_writer_record(m->writer);
+	if (m->guard != NULL)
+		m->guard->ended(m->guard);
+	m->guard = NULL;
+	seal_loads(m);
+	for (; m->loads != NIL; m->loads = list_delete_last(m->loads))
+		((BifangLoad *) llast(m->loads))->free(llast(m->loads));
+	if (m->changer != NULL)
+		m->changer->ended(m->changer);
+	if (m->routed != NULL)
+		modify_end(m->routed);
+	if (m->buffer != NULL)
+		bifang_buffer_leave(m->buffer, m->to);
+	m->buffer = NULL;
+	unlink_modify(m);
+}
+
+void
+bifang_modify_check_settled(int64 table_id, const char *what)
+{
+	dlist_iter it;
+
+	dlist_foreach(it, &running)
+	{
+		const BifangModify *m = dlist_container(BifangModify, node, it.cur);
+
+		if (m->changer == NULL && (m->guard != NULL || m->guard_rests) &&
+			m->to->target.table_id == table_id)
+			ereport(ERROR, (errcode(ERRCODE_OBJECT_IN_USE),
+							errmsg("%s cannot be used within an INSERT into lake table %s.%s, "
+								   "which has a primary key",
+								   what, m->to->table.row.ns, m->to->table.row.name)));
+		if (m->changer != NULL && m->to->target.table_id == table_id)
+			ereport(ERROR,
+					(errcode(ERRCODE_OBJECT_IN_USE),
+					 errmsg("%s cannot be used within an UPDATE or DELETE of lake table %s.%s",
+							what, m->to->table.row.ns, m->to->table.row.name)));
+	}
+}
+
+bool
+bifang_modify_is_running(int64 table_id)
+{
+	bool found = false;
+	dlist_iter it;
+
+	dlist_foreach(it, &running)
+	{
+		const BifangModify *m = dlist_container(BifangModify, node, it.cur);
+
+		found |= m->to->target.table_id == table_id;
+	}
+	return found;
+}
+
+void
+bifang_modify_flush(int64 table_id)
+{
+	dlist_iter it;
+
+	dlist_foreach(it, &running)
+	{
+		BifangModify *m = dlist_container(BifangModify, node, it.cur);
+
+		if (m->writer == NULL || (table_id != 0 && m->to->target.table_id != table_id))
+			continue;
+		/* Recorded one by one: each under the command id of its statement. */
+		write_out(m);
+		bifang_writer_record(m->writer);
+		seal_loads(m);
+	}
+}
+
+void
+bifang_modify_spill(BifangWriter *w, SubTransactionId subid)
+{
+	dlist_iter it;
+
+	dlist_foreach(it, &running)
+	{
+		BifangModify *m = dlist_container(BifangModify, node, it.cur);
+
+		if (m->writer == w && m->subid != subid)
+			write_out(m);
+	}
+}
+
+void
+bifang_modify_end_sub(SubTransactionId subid, SubTransactionId parent, bool abort)
+{
+	dlist_mutable_iter it;
+
+	dlist_foreach_modify(it, &running)
+	{
+		BifangModify *m = dlist_container(BifangModify, node, it.cur);
+
+		if (m->subid != subid)
+			continue;
+		if (abort)
+			unlink_modify(m);
+		else
+		{
+			Assert(parent < subid);
+			m->subid = parent;
+		}
+	}
+}
+
+void
+bifang_modify_forget(void)
+{
+	dlist_mutable_iter it;
+
+	dlist_foreach_modify(it, &running) unlink_modify(dlist_container(BifangModify, node, it.cur));
+	Assert(dlist_is_empty(&running));
+}
+
+/* Callbacks ----------------------------------------------------------------------------------- */
+
+int
+bifangIsForeignRelUpdatable(Relation rel)
+{
+	BifangOptions o;
+
+	if (bifang_binding_is_own(rel))
+		return 1 << CMD_INSERT | 1 << CMD_UPDATE | 1 << CMD_DELETE;
+	bifang_options_get(RelationGetRelid(rel), &o);
+	return o.format->sink != NULL ? 1 << CMD_INSERT : 0;
+}
+
+List *
+bifangPlanForeignModify(PlannerInfo *root, ModifyTable *plan, Index result_relation,
+						int subplan_index)
+{
+	RangeTblEntry *rte = planner_rt_fetch(result_relation, root);
+	BifangOptions o;
+
+	bifang_options_get(rte->relid, &o);
+	if (o.format->sink == NULL || plan->operation != CMD_INSERT)
+		bifang_table_check_managed(&o, verb_of(plan->operation));
+	return NIL;
+}
+
+static BifangSink *
+sink_of_format(EState *estate, ResultRelInfo *rri)
+{
+	BifangOptions o;
+
+	bifang_options_get(RelationGetRelid(rri->ri_RelationDesc), &o);
+	if (o.format->sink == NULL)
+		bifang_table_check_managed(&o, verb_of(CMD_INSERT));
+	Assert(o.format->sink != NULL);
+	bifang_refuse_virtual_columns(rri->ri_RelationDesc);
+	if (OidIsValid(bifang_result_user(rri, estate)))
+		o.userid = bifang_result_user(rri, estate);
+	return o.format->sink(rri->ri_RelationDesc, &o);
+}
+
+static BifangModify *
+begin_insert(EState *estate, ResultRelInfo *rri)
+{
+	Relation rel = rri->ri_RelationDesc;
+	MemoryContext old = MemoryContextSwitchTo(estate->es_query_cxt);
+	BifangSink *sink = bifang_binding_is_own(rel)
+						   ? bifang_modify_divert(rel, estate->es_plannedstmt == NULL)
+						   : sink_of_format(estate, rri);
+	BifangModify *m = sink != NULL ? palloc0(sizeof *m) : bifang_modify_begin(estate, rel, NULL);
+
+	m->sink = sink;
+	MemoryContextSwitchTo(old);
+	return m;
+}
+
+static BifangKeyUse
+key_use_of(const ModifyTable *plan)
+{
+	if (plan != NULL && plan->operation != CMD_INSERT)
+		return BIFANG_KEY_UPDATE;
+	if (plan == NULL || plan->onConflictAction == ONCONFLICT_NONE)
+		return BIFANG_KEY_INSERT;
+	/* See pg/ddl/utility/conflict.c. */
+	return plan->exclRelTlist != NIL ? BIFANG_KEY_APPLY : BIFANG_KEY_DO_NOTHING;
+}
+
+/* The executor has no way to take the replaced row from a wrapper, and would return NULLs. */
+static void
+check_returning(const ModifyTable *plan, Relation rel)
+{
+	BifangOptions o;
+
+	if (plan == NULL || !bifang_returns_old((Node *) plan->returningLists))
+		return;
+	bifang_options_get(RelationGetRelid(rel), &o);
+	if (o.on_conflict == BIFANG_CONFLICT_UPDATE)
+		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
+						errmsg("INSERT into foreign table \"%s\" cannot return the old row",
+							   RelationGetRelationName(rel)),
+						errdetail("With on_conflict 'update', it can replace a row."),
+						errhint("Use UPDATE ... RETURNING old, and INSERT for the other rows.")));
+}
+
+/* The planner's estimate is for all partitions of a parent together. */
+static void
+allow_load(BifangModify *m, ModifyTableState *mtstate, ResultRelInfo *rri)
+{
+	const bool planned = mtstate->ps.plan != NULL && rri->ri_RootResultRelInfo == NULL;
+
+	bifang_modify_allow_load(m, rri, planned ? outerPlan(mtstate->ps.plan)->plan_rows : 0);
+	m->load_spec.node = planned ? mtstate : NULL;
+}
+
+void
+bifangBeginForeignInsert(ModifyTableState *mtstate, ResultRelInfo *rri)
+{
+	/* Also what INSERT or UPDATE of a partitioned parent routes to, and COPY. */
+	BifangKeyUse use = key_use_of((const ModifyTable *) mtstate->ps.plan);
+	BifangModify *updating = rri->ri_FdwState;
+	BifangModify *m = begin_insert(mtstate->ps.state, rri);
+
+	if (use == BIFANG_KEY_INSERT)
+		check_returning((const ModifyTable *) mtstate->ps.plan, rri->ri_RelationDesc);
+	if (m->sink == NULL)
+		(void) bifang_modify_guard(m, mtstate->ps.state, rri, use);
+	if ((use == BIFANG_KEY_DO_NOTHING || use == BIFANG_KEY_APPLY) && m->guard == NULL)
+		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
+						errmsg("ON CONFLICT is not supported on foreign table \"%s\"",
+							   RelationGetRelationName(rri->ri_RelationDesc)),
+						errdetail("It has no primary key.")));
+	if (m->sink == NULL && use == BIFANG_KEY_INSERT)
+		allow_load(m, mtstate, rri);
+	if (updating != NULL)
+		updating->routed = m;
+	else
+		rri->ri_FdwState = m;
+}
+
+TupleTableSlot *
+bifangExecForeignInsert(EState *estate, ResultRelInfo *rri, TupleTableSlot *slot,
+						TupleTableSlot *plan_slot)
+{
+	BifangModify *m = rri->ri_FdwState;
+	Relation rel = rri->ri_RelationDesc;
+
+	if (m->changer != NULL)
+		m = m->routed;
+	/* The executor skips the policies of a parent for foreign partitions. A statement has those of
+	 * its kind, and an UPDATE may have moved the row here. */
+	if (rri->ri_WithCheckOptions != NIL)
+	{
+		ExecWithCheckOptions(WCO_RLS_INSERT_CHECK, rri, slot, estate);
+		ExecWithCheckOptions(WCO_RLS_UPDATE_CHECK, rri, slot, estate);
+	}
+	/* The executor leaves the constraints of a foreign table to the wrapper; the planner believes
+	 * in them. */
+	if (RelationGetDescr(rel)->constr != NULL)
+		ExecConstraints(rri, slot, estate);
+	if (rel->rd_rel->relispartition &&
+		(rri->ri_RootResultRelInfo == NULL ||
+		 (rri->ri_TrigDesc != NULL && rri->ri_TrigDesc->trig_insert_before_row)))
+		(void) ExecPartitionCheck(rri, slot, estate, true);
+	slot_getallattrs(slot);
+	if (m->sink != NULL)
+	{
+		m->sink->add(m->sink, slot);
+		return slot;
+	}
+	if (m->to->n_meta > 0)
+		refuse_meta(m, slot);
+	if (!add_row(m, slot))
+		return NULL;
+	if (m->load != NULL && m->load->can_pull != NULL && m->load->can_pull(m->load))
+		pull_rows(m);
+	return slot;
+}
+
+void
+bifangEndForeignModify(EState *estate, ResultRelInfo *rri)
+{
+	if (rri->ri_FdwState != NULL)
+		modify_end(rri->ri_FdwState);
+}
+
+void
+bifangEndForeignInsert(EState *estate, ResultRelInfo *rri)
+{
+	if (rri->ri_FdwState != NULL)
+		modify_end(rri->ri_FdwState);
+}
+
+void
+bifangExplainForeignModify(ModifyTableState *mtstate, ResultRelInfo *rri, List *fdw_private,
+						   int subplan_index, ExplainState *es)
+{
+	BifangModify *m = rri->ri_FdwState;
+	BifangOptions o;
+
+	bifang_options_get(RelationGetRelid(rri->ri_RelationDesc), &o);
+	if (o.ns != NULL && o.table != NULL)
+		ExplainPropertyText("Lake Table", psprintf("%s.%s", o.ns, o.table), es);
+	if (key_use_of((const ModifyTable *) mtstate->ps.plan) == BIFANG_KEY_APPLY)
+		ExplainPropertyText("Existing Rows", "replaced", es);
+	if (m == NULL || m->sink != NULL || !es->analyze || mtstate->operation == CMD_DELETE)
+		return;
+	/* What is buffered still would be counted by nobody. */
+	write_out(m);
+	ExplainPropertyInteger("Rows Appended", NULL, m->n_rows, es);
+	if (m->n_loaded > 0)
+		ExplainPropertyInteger("Rows Loaded Directly", NULL, m->n_loaded, es);
+	ExplainPropertyInteger("Log Batches", NULL, m->n_batches, es);
+	if (es->verbose && m->writer != NULL)
+		ExplainPropertyInteger("Ledger", NULL, bifang_writer_ledger_id(m->writer), es);
+}
