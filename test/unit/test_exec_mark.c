@@ -5,7 +5,7 @@
 #include <string.h>
 #include <xxhash.h>
 
-#include "exec/mark/record.h"
+#include "exec/row_digest/record.h"
 
 #include "unit/lib/runner.h"
 

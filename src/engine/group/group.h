@@ -9,7 +9,7 @@
 #ifndef BF_ENGINE_GROUP_GROUP_H
 #define BF_ENGINE_GROUP_GROUP_H
 
-#include "engine/group/memo.h"
+#include "engine/group/aggregate_cache.h"
 #include "engine/operator/call.h"
 #include "engine/operator/scan.h"
 

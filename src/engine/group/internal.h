@@ -54,7 +54,8 @@ extern void bfi_merger_begin(BfiMerger *m, int32_t part);
 /* out->n = 0 at the partition's end. */
 extern BfStatus bfi_merger_next(BfiMerger *m, BfStates *out, BfError *err) BF_MUST_CHECK;
 
-/* memo.c -------------------------------------------------------------------------------------- */
+/* aggregate_cache.c
+ * -------------------------------------------------------------------------------------- */
 
 typedef struct BfiRecalling
 {

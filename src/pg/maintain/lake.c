@@ -35,7 +35,7 @@
 #include "pg/catalog/changes/changes.h"
 #include "pg/catalog/key/declared.h"
 #include "pg/catalog/store/access.h"
-#include "pg/dml/change/yield.h"
+#include "pg/dml/change/concurrent_move.h"
 #include "pg/table/commit/commit.h"
 #include "pg/maintain/damage.h"
 #include "pg/maintain/gc/garbage.h"

@@ -16,7 +16,7 @@
 #include "base/ascii.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/store/access.h"
-#include "pg/dml/change/yield.h"
+#include "pg/dml/change/concurrent_move.h"
 #include "pg/maintain/times.h"
 #include "pg/server/host.h"
 #include "pg/server/version.h"

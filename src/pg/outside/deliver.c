@@ -15,7 +15,7 @@
 
 #include "pg/catalog/cache.h"
 #include "pg/catalog/store/access.h"
-#include "pg/dml/change/marker.h"
+#include "pg/dml/change/row_digests.h"
 #include "pg/table/commit/commit.h"
 #include "pg/server/attempt.h"
 #include "pg/server/encoding.h"

@@ -14,7 +14,7 @@
 #include "pg/catalog/changes/changes.h"
 #include "pg/catalog/rows/rows.h"
 #include "pg/dml/change/followed.h"
-#include "pg/dml/change/marker.h"
+#include "pg/dml/change/row_digests.h"
 #include "pg/server/attempt.h"
 #include "pg/server/host.h"
 

@@ -25,7 +25,7 @@
 #include "utils/syscache.h"
 
 #include "pg/catalog/work/work.h"
-#include "pg/dml/change/yield.h"
+#include "pg/dml/change/concurrent_move.h"
 #include "pg/maintain/gc/garbage.h"
 #include "pg/maintain/gc/sweep.h"
 #include "pg/maintain/old_rows.h"

@@ -1,7 +1,7 @@
 /*
- * pg/admin/inspect/trial.c: the rows of bifang.check_server(); see trial.h.
+ * pg/admin/inspect/trial.c: the rows of bifang.check_server(); see check_server.h.
  */
-#include "pg/admin/inspect/trial.h"
+#include "pg/admin/inspect/check_server.h"
 
 #include "utils/builtins.h"
 

@@ -14,7 +14,7 @@
 #include "pg/catalog/work/work.h"
 #include "pg/ddl/update/update_guard.h"
 #include "pg/admin/recovery/dumpers.h"
-#include "pg/admin/recovery/old_marks.h"
+#include "pg/admin/recovery/old_ownership.h"
 #include "pg/admin/recovery/old_mirrors.h"
 #include "pg/admin/recovery/old_rows.h"
 #include "pg/admin/recovery/old_tables.h"

@@ -10,7 +10,7 @@
 #include "utils/builtins.h"
 #include "utils/snapmgr.h"
 
-#include "pg/catalog/changes/marks.h"
+#include "pg/catalog/changes/row_digests.h"
 #include "pg/catalog/changes/row_locks.h"
 #include "pg/catalog/rows/rows.h"
 #include "pg/server/settings.h"

@@ -6,7 +6,7 @@
  *
  *   row_number >= 0   that row
  *   -1                the whole data file
- *   -2 - n            the rows that its bitmap has of the n-th stretch (stretch.h)
+ *   -2 - n            the rows that its bitmap has of the n-th stretch (delete_bitmap.h)
  */
 #ifndef BIFANG_PG_CATALOG_CHANGES_DELETED_H
 #define BIFANG_PG_CATALOG_CHANGES_DELETED_H
@@ -15,7 +15,7 @@
 
 #include "exec/filter/rows.h"
 #include "pg/catalog/changes/changes.h"
-#include "pg/catalog/changes/stretch.h"
+#include "pg/catalog/changes/delete_bitmap.h"
 
 /* Fewer rows of a stretch get a record each, so that a stretch has few bitmaps to search. */
 #define BIFANG_BITMAP_ROWS_MIN 8

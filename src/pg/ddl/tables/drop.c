@@ -23,7 +23,7 @@
 #include "pg/catalog/store/access.h"
 #include "pg/catalog/tables/walls.h"
 #include "pg/ddl/tables/create.h"
-#include "pg/ddl/tables/kept.h"
+#include "pg/ddl/tables/restored_tables.h"
 #include "pg/ddl/tables/managed.h"
 #include "pg/ddl/tables/names.h"
 #include "pg/ddl/options/servers.h"

@@ -8,7 +8,7 @@
 
 #include "pg/catalog/option/option_table.h"
 #include "pg/catalog/tables/walls.h"
-#include "pg/ddl/tables/kept.h"
+#include "pg/ddl/tables/restored_tables.h"
 #include "pg/ddl/tables/names.h"
 #include "pg/ddl/options/servers.h"
 

@@ -20,7 +20,7 @@
 #include "pg/ddl/tables/bind.h"
 #include "pg/ddl/tables/create.h"
 #include "pg/ddl/tables/drop.h"
-#include "pg/ddl/tables/kept.h"
+#include "pg/ddl/tables/restored_tables.h"
 #include "pg/ddl/tables/managed.h"
 #include "pg/ddl/tables/names.h"
 #include "pg/ddl/tables/probe.h"

@@ -7,8 +7,8 @@
 #include "miscadmin.h"
 
 #include "pg/catalog/changes/deleted.h"
-#include "pg/catalog/changes/marks.h"
-#include "pg/scan/follow/marking.h"
+#include "pg/catalog/changes/row_digests.h"
+#include "pg/scan/follow/row_digests.h"
 
 typedef struct Storing
 {

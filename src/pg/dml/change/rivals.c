@@ -7,7 +7,7 @@
 #include "utils/snapmgr.h"
 
 #include "pg/catalog/changes/changes.h"
-#include "pg/catalog/changes/marks.h"
+#include "pg/catalog/changes/row_digests.h"
 #include "pg/server/error.h"
 
 /* Row ids are left aside, because not every engine keeps them. */

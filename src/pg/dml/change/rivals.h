@@ -2,7 +2,8 @@
  * pg/dml/change/rivals.h: transactions that take or lock one row on both sides of a rewrite.
  *
  * They know the row by two places, so neither waits for the other. Each statement stores the marks
- * of its rows (marker.h), and then looks at those of the others. So the later one raises 40001.
+ * of its rows (row_digests.h), and then looks at those of the others. So the later one raises
+ * 40001.
  */
 #ifndef BIFANG_PG_DML_CHANGE_RIVALS_H
 #define BIFANG_PG_DML_CHANGE_RIVALS_H
@@ -12,7 +13,7 @@
 #include "utils/snapshot.h"
 
 #include "base/map.h"
-#include "exec/mark/record.h"
+#include "exec/row_digest/record.h"
 
 typedef struct BifangClaimant
 {

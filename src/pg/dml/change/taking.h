@@ -15,7 +15,7 @@
 
 #include "pg/catalog/changes/deleted.h"
 #include "pg/catalog/changes/row_locks.h"
-#include "pg/dml/change/marker.h"
+#include "pg/dml/change/row_digests.h"
 
 typedef struct BifangTaking
 {

@@ -15,7 +15,7 @@
 #include "pg/catalog/position.h"
 #include "pg/catalog/rows/rows.h"
 #include "pg/dml/change/followed.h"
-#include "pg/dml/change/marker.h"
+#include "pg/dml/change/row_digests.h"
 #include "pg/dml/change/turn.h"
 #include "pg/table/commit/catalogs.h"
 #include "pg/scan/read/lost_vector.h"

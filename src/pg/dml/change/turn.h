@@ -15,7 +15,7 @@ extern bool bifang_turn_to_change(const BifangOptions *o, int64 table_id, Snapsh
  * takes it, and raises 40001 if the rows have moved. */
 extern void bifang_turn_begin_statement(const BifangOptions *o, int64 table_id, Snapshot snap);
 /* Once for each call of the two above. Until the transaction ends, only a worker moves the
- * changed or locked rows (yield.h). */
+ * changed or locked rows (concurrent_move.h). */
 extern void bifang_turn_end_statement(int64 table_id);
 /* The turn of a statement that looks at the newest state, whatever its snapshot shows. Unless it
  * has `changed` rows, the turn ends with the statement. */

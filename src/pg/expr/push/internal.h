@@ -90,8 +90,8 @@ typedef struct BifangPushParse
 /* parse.c: negate = NOT of the node. */
 extern BifangCond *bifang_push_parse(BifangPushParse *p, Node *node, bool negate);
 
-/* trial.c: gives the value's parameters their values. Returns false if a subquery would fail, or if
- * that cannot be tried. */
+/* early_subqueries.c: gives the value's parameters their values. Returns false if a subquery would
+ * fail, or if that cannot be tried. */
 extern bool bifang_push_run_subqueries(Expr *value, ExprContext *context);
 
 /* The operator that is true where this one is false. */

@@ -21,7 +21,7 @@
 #include "pg/ddl/options/table_options.h"
 #include "pg/maintain/partitions.h"
 #include "pg/ingest/mirror/bounds.h"
-#include "pg/ingest/mirror/kept.h"
+#include "pg/ingest/mirror/dropped_partitions.h"
 #include "pg/ingest/mirror/target.h"
 #include "pg/server/progress.h"
 #include "pg/server/roles.h"

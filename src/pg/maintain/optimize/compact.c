@@ -8,7 +8,7 @@
 #include "utils/snapmgr.h"
 #include "utils/timestamp.h"
 
-#include "pg/dml/change/yield.h"
+#include "pg/dml/change/concurrent_move.h"
 #include "pg/table/commit/commit.h"
 #include "pg/dml/keys/build.h"
 #include "pg/maintain/lake.h"

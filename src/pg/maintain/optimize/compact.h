@@ -5,9 +5,9 @@
  *   2. with the staging lock:      read them, write the new files and index their keys
  *   3. with BIFANG_TABLE_MAINTAIN: carry over the deletes that were published meanwhile, commit
  *
- * Deletes that are still pending follow their rows as in a flush (change/yield.h). The job gives
- * way, and is tried again, if somebody else has rewritten an input, or if one has new equality
- * deletes or has lost deletes to a rollback.
+ * Deletes that are still pending follow their rows as in a flush (dml/change/concurrent_move.h).
+ * The job gives way, and is tried again, if somebody else has rewritten an input, or if one has new
+ * equality deletes or has lost deletes to a rollback.
  */
 #ifndef BIFANG_PG_MAINTAIN_OPTIMIZE_COMPACT_H
 #define BIFANG_PG_MAINTAIN_OPTIMIZE_COMPACT_H

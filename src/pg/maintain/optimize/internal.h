@@ -55,7 +55,7 @@ typedef struct BifangPass
 extern BfStatus bifang_pass_read(const BifangPass *p, const BifangInput *input, BfArena *a,
 								 BfReader **out, BfError *err) BF_MUST_CHECK;
 
-/* ahead.c: the inputs before that one were read. Starts to fetch it and those after it. */
+/* prefetch.c: the inputs before that one were read. Starts to fetch it and those after it. */
 extern void bifang_pass_read_ahead(BifangPass *p, int next);
 
 /* spool.c: the rows of all inputs, grouped by their index. Damaged ledgers are added to the pass.

@@ -29,7 +29,7 @@
 #include "utils/timestamp.h"
 
 #include "pg/dml/change/turn.h"
-#include "pg/dml/change/yield.h"
+#include "pg/dml/change/concurrent_move.h"
 #include "pg/table/commit/commit.h"
 #include "pg/dml/keys/build.h"
 #include "pg/maintain/backlog.h"

@@ -3,7 +3,7 @@
  *
  * A change names its rows by file and position. A row is displaced if the table no longer has that
  * file, or if another engine has deleted that position. It is then searched by its mark
- * (exec/mark/mark.h):
+ * (exec/row_digest/row_digest.h):
  *
  *   found as it was                     the change takes it there
  *   found with other values             a conflict: the other engine has updated it
@@ -18,9 +18,9 @@
 
 #include "postgres.h"
 
-#include "exec/mark/record.h"
+#include "exec/row_digest/record.h"
 #include "pg/catalog/cache.h"
-#include "pg/catalog/changes/stretch.h"
+#include "pg/catalog/changes/delete_bitmap.h"
 #include "pg/scan/read/taken.h"
 
 typedef struct BifangFollowing

@@ -12,7 +12,7 @@
 
 #include "base/sort.h"
 #include "iceberg/table/history.h"
-#include "pg/scan/follow/marking.h"
+#include "pg/scan/follow/row_digests.h"
 #include "pg/scan/read/deleted_rows.h"
 #include "pg/scan/read/inside.h"
 #include "pg/server/error.h"

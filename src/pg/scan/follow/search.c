@@ -9,7 +9,7 @@
 #include "pg/catalog/changes/deleted.h"
 #include "pg/catalog/log/ledgers.h"
 #include "pg/scan/read/deleted_rows.h"
-#include "pg/scan/follow/marking.h"
+#include "pg/scan/follow/row_digests.h"
 #include "pg/scan/read/inside.h"
 #include "pg/scan/read/ledger_rows.h"
 #include "pg/server/error.h"

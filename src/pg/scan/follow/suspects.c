@@ -8,9 +8,9 @@
 #include "miscadmin.h"
 
 #include "pg/catalog/changes/deleted.h"
-#include "pg/catalog/changes/marks.h"
+#include "pg/catalog/changes/row_digests.h"
 #include "pg/scan/read/deleted_rows.h"
-#include "pg/scan/follow/marking.h"
+#include "pg/scan/follow/row_digests.h"
 #include "pg/scan/read/inside.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"

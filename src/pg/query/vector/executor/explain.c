@@ -9,7 +9,7 @@
 #include "pg/query/executor/explain.h"
 #include "pg/query/executor/node.h"
 #include "pg/server/version.h"
-#include "pg/query/vector/node/memo.h"
+#include "pg/query/vector/node/aggregate_cache.h"
 
 #define US_PER_SECOND 1e6
 

@@ -8,7 +8,7 @@
 
 #include "engine/group/group.h"
 #include "pg/server/settings.h"
-#include "pg/query/vector/node/memo.h"
+#include "pg/query/vector/node/aggregate_cache.h"
 
 #define SETS_MAX 256
 /* The core has one program for all keys and arguments. An argument takes at most five of its

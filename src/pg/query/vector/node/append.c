@@ -9,7 +9,7 @@
 #include "executor/executor.h"
 
 #include "pg/server/version.h"
-#include "pg/query/vector/node/memo.h"
+#include "pg/query/vector/node/aggregate_cache.h"
 
 typedef struct Pruning
 {

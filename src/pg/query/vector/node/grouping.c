@@ -12,7 +12,7 @@
 #include "catalog/pg_operator_d.h"
 
 #include "engine/group/group.h"
-#include "pg/query/vector/node/memo.h"
+#include "pg/query/vector/node/aggregate_cache.h"
 
 /* Windows ------------------------------------------------------------------------------------- */
 

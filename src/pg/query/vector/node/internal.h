@@ -81,7 +81,7 @@ bifang_append_flow(BifangNode *n, PlanState *ps, const BifangPlace *place, Bifan
 extern BifangFlow *
 bifang_union_of(BifangNode *n, List *flows, const List *like, BfInputChoice *choice);
 
-/* kept.c */
+/* materialize.c */
 
 /* Computes the flow's rows once, for all runs and readers. */
 extern void bifang_keep_flow(BifangFlow *f, BifangBuilt *built, bool ordered);
@@ -116,7 +116,7 @@ extern BifangFlow *bifang_join_flows(BifangJoin *j);
 /* An expression or a list over the sides, as one over the outputs of the join. */
 extern void *bifang_over_join(const BifangJoin *j, void *e);
 
-/* marks.c */
+/* mark_join.c */
 
 extern bool
 bifang_subplan_is_mark(const SubPlan *subplan, const BifangStatement *statement, bool is_guarded);

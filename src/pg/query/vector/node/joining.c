@@ -10,7 +10,7 @@
 #include "utils/lsyscache.h"
 #include "utils/uuid.h"
 
-#include "pg/query/vector/node/memo.h"
+#include "pg/query/vector/node/aggregate_cache.h"
 
 typedef enum KeyKind
 {

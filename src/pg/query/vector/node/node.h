@@ -72,7 +72,8 @@ typedef struct BifangNode
 	CustomScanState css;
 	const BifangShell *shell;
 	BifangEngine *engine;
-	struct BifangMemo *memo; /* of the aggregate that it is or feeds (memo.h); may be NULL */
+	struct BifangMemo
+		*memo; /* of the aggregate that it is or feeds (aggregate_cache.h); may be NULL */
 } BifangNode;
 
 typedef struct BifangFooters BifangFooters;

@@ -13,7 +13,7 @@
 #include "pg/scan/read/lanes.h"
 #include "pg/scan/read/pieces.h"
 #include "pg/server/settings.h"
-#include "pg/query/vector/node/memo.h"
+#include "pg/query/vector/node/aggregate_cache.h"
 
 #define PIECES_PER_WORKER 4
 /* A table of less than this part of bifang.thread_rows_min is not cut. */

@@ -1,0 +1,233 @@
+/*
+ * engine/group/aggregate_cache.c: see aggregate_cache.h.
+ *
+ *   entry   its kind:8, and if that is KEPT { rows:8 length:8 block }...
+ */
+#include "engine/group/internal.h"
+#include "engine/compute/columns.h"
+#include "engine/spill/block.h"
+
+/* Merging a group costs as much as scanning some rows, and a byte of the stash is dear. */
+#define ROWS_PER_GROUP_MIN 32
+#define BYTES_PER_ROW_MAX 2
+#define STASH_PARTS 16	/* an entry gets one at most */
+#define IDLE_RUNS_MAX 8 /* then the rescans of a query are taken to differ */
+#define BLOCK_TEXT_BYTES ((size_t) 1 << 20)
+
+typedef enum Kind
+{
+	UNKNOWN,
+	SEEN,
+	TOO_MANY,
+	KEPT
+} Kind;
+
+typedef struct Run
+{
+	BfOperator sink; /* first: it stands for the whole, as the sink of a drain */
+	const BfiRecalling *how;
+	BfFetcher out;
+	BfBuffer *block;
+	BfBuffer *entry;
+	int64_t groups_left; /* of the file that is being read; negative: they are not kept */
+	int64_t bytes_max;
+	int64_t too_many_up_to; /* rows of files that are not tried */
+} Run;
+
+static void
+put(const Run *r, const BfMemoFile *f, int64_t kind)
+{
+	const BfView parts[] = {{(const uint8_t *) &kind, sizeof kind},
+							{r->entry->data, (uint32_t) r->entry->len}};
+
+	bf_stash_put(r->how->memo->stash, &(BfStashKey){.of = f->key}, parts, kind == KEPT ? 2 : 1);
+}
+
+/* Leaves an entry that is KEPT in r->entry. */
+static BfStatus
+look_up(Run *r, const BfMemoFile *f, Kind *out, BfError *err)
+{
+	BfStash *stash = r->how->memo->stash;
+	const BfStashKey key = {.of = f->key};
+	int64_t kind = UNKNOWN;
+	const int64_t length = bf_stash_get(stash, &key, 0, &kind, sizeof kind);
+
+	*out = length < 0 ? UNKNOWN : (Kind) kind;
+	if (*out != KEPT)
+		return BF_OK;
+	r->entry->len = 0;
+	BF_TRY(bf_buffer_reserve(r->entry, (size_t) length, err));
+	if (bf_stash_get(stash, &key, 0, r->entry->data, (size_t) length) != length ||
+		memcmp(r->entry->data, &kind, sizeof kind) != 0)
+		*out = UNKNOWN;
+	r->entry->len = (size_t) length;
+	return BF_OK;
+}
+
+static BfStatus
+add_kept(Run *r, BfError *err)
+{
+	int64_t head[2];
+
+	for (size_t at = sizeof(int64_t); at < r->entry->len; at += (size_t) head[1])
+	{
+		memcpy(head, r->entry->data + at, sizeof head);
+		at += sizeof head;
+		for (int32_t i = 0; i < r->how->of_file->shape.n_lanes; i++)
+			BF_TRY(bf_block_lane(r->out.arena, r->entry->data + at, i, (int32_t) head[0],
+								 &r->out.rooms[i], &r->out.lanes[i], err));
+		bf_chunk_set(&r->out.chunk, r->out.lanes, (int32_t) head[0]);
+		BF_TRY(r->how->add(r->how->whole, 0, &r->out.chunk, err));
+	}
+	r->how->memo->n_answered++;
+	return BF_OK;
+}
+
+static BfStatus
+consume(BfOperator *sink, int32_t slot, const BfChunk *chunk, BfError *err)
+{
+	static const uint8_t zeros[8];
+	Run *r = (Run *) sink;
+	BfBlockCutter cutter;
+
+	r->groups_left -= chunk->n_selected;
+	bf_block_cutter_init(&cutter, chunk, r->how->of_file->shape.n_lanes);
+	while (r->groups_left >= 0 && cutter.next < cutter.n)
+	{
+		int64_t head[2];
+		int32_t n;
+
+		BF_TRY(bf_block_cut(&cutter, BF_BATCH_ROWS, BLOCK_TEXT_BYTES, r->block, &n, err));
+		BF_TRY(bf_buffer_append(r->block, zeros, -r->block->len % sizeof zeros, err));
+		head[0] = n;
+		head[1] = (int64_t) r->block->len;
+		if ((int64_t) r->entry->len + head[1] > r->bytes_max)
+		{
+			r->groups_left = -1;
+			break;
+		}
+		BF_TRY(bf_buffer_append(r->entry, head, sizeof head, err));
+		BF_TRY(bf_buffer_append(r->entry, r->block->data, r->block->len, err));
+	}
+	return r->how->add(r->how->whole, slot, chunk, err);
+}
+
+static BfStatus
+read_file(Run *r, const BfMemoFile *f, bool keeps, BfError *err)
+{
+	BfMemo *m = r->how->memo;
+	const int64_t most = m->stash_bytes / STASH_PARTS;
+
+	r->entry->len = 0;
+	r->groups_left = keeps ? f->rows / ROWS_PER_GROUP_MIN : -1;
+	r->bytes_max = f->rows < most / BYTES_PER_ROW_MAX ? f->rows * BYTES_PER_ROW_MAX : most;
+	m->reading = (int32_t) (f - m->files);
+	r->how->rewind(r->how->whole);
+	BF_TRY(bf_drain(r->how->of_file, true, consume, &r->sink, err));
+	if (!keeps)
+		return BF_OK;
+	put(r, f, r->groups_left >= 0 ? KEPT : TOO_MANY);
+	m->n_stored += r->groups_left >= 0;
+	if (r->groups_left < 0 && f->rows > r->too_many_up_to)
+		r->too_many_up_to = f->rows + f->rows / 4;
+	return BF_OK;
+}
+
+static bool
+takes_all_apart(const BfiRecalling *how)
+{
+	return how->memo->adds_floats && (how->in_order || !how->memo->has_threads);
+}
+
+static BfStatus
+read_rows_before(Run *r, const BfMemoFile *f, BfError *err)
+{
+	BfMemo *m = r->how->memo;
+	BfOperator *input = r->how->whole->inputs[0];
+
+	m->reading = BF_MEMO_REST;
+	m->rest_before = (int32_t) (f - m->files);
+	if (f->follows_others || m->rest_before > m->rest_after + 1)
+	{
+		r->how->rewind(r->how->whole);
+		BF_TRY(bf_drain(input, true, r->how->take, r->how->whole, err));
+	}
+	m->rest_after = m->rest_before;
+	return BF_OK;
+}
+
+static BfStatus
+take_file(Run *r, BfMemoFile *f, BfError *err)
+{
+	Kind kind = TOO_MANY;
+
+	if (f->key.len > 0)
+		BF_TRY(look_up(r, f, &kind, err));
+	r->how->memo->n_noted += kind == UNKNOWN;
+	if (kind == UNKNOWN)
+		put(r, f, SEEN);
+	else if (kind == SEEN && f->rows <= r->too_many_up_to)
+		put(r, f, kind = TOO_MANY);
+	f->is_apart = kind == KEPT || kind == SEEN || takes_all_apart(r->how);
+	if (!f->is_apart)
+		return BF_OK;
+	if (r->how->in_order)
+		BF_TRY(read_rows_before(r, f, err));
+	if (kind == KEPT || kind == SEEN)
+		r->how->memo->n_idle_runs = 0;
+	return kind == KEPT ? add_kept(r, err) : read_file(r, f, kind == SEEN, err);
+}
+
+/* A join would read such a table again for each file. */
+static bool
+has_spilled_table(const BfOperator *op)
+{
+	for (; op->n_inputs > 0; op = op->inputs[0])
+		if (op->n_inputs == 2 && op->inputs[1]->keeps && op->inputs[1]->count.spilled_bytes > 0)
+			return true;
+	return false;
+}
+
+static uint64_t
+digest_of_filters(const BfOperator *op)
+{
+	uint64_t digest = 0;
+
+	for (const BfLaneFilter *f = op->filters; f < op->filters + op->n_filters; f++)
+		if (!f->filter->narrows)
+			digest = bf_runtime_filter_digest(f->filter, digest + (uint64_t) f->lane);
+	return digest;
+}
+
+BfStatus
+bfi_recall(BfArena *a, const BfiRecalling *how, BfError *err)
+{
+	BfMemo *m = how->memo;
+	Run *r;
+
+	m->may_keep &= m->n_idle_runs < IDLE_RUNS_MAX;
+	m->n_idle_runs += m->may_keep;
+	if ((!m->may_keep && !m->adds_floats) || has_spilled_table(how->whole))
+		return BF_OK;
+	m->filters = digest_of_filters(how->whole);
+	BF_TRY(m->list(m, err));
+	if (m->n_files == 0)
+		return BF_OK;
+	BF_NEW(a, r, 1, err);
+	r->how = how;
+	BF_TRY(bf_fetcher_init(a, how->of_file->shape.n_lanes, &r->out, err));
+	BF_TRY(bf_buffer_new(a, INT32_MAX, &r->block, err));
+	BF_TRY(bf_buffer_new(a, INT32_MAX, &r->entry, err));
+	m->is_running = true;
+	m->rest_after = -1;
+	for (BfMemoFile *f = m->files; f < m->files + m->n_files; f++)
+	{
+		BF_TRY(bf_check_cancel(bf_arena_host(a), err));
+		BF_TRY(take_file(r, f, err));
+	}
+	m->reading = BF_MEMO_REST;
+	m->rest_before = m->n_files;
+	if (m->rest_after >= 0 || how->whole->inputs[0]->arena == NULL)
+		how->rewind(how->whole);
+	return BF_OK;
+}

@@ -1,0 +1,120 @@
+/*
+ * exec/row_digest/record.c: see record.h.
+ */
+#include "exec/row_digest/record.h"
+
+#include "base/sort.h"
+
+#define VERSION 1
+
+static size_t
+digest_bytes(const BfMarkRecord *r)
+{
+	return sizeof(BfDigest) * (r->has_values && r->scheme.kind != BF_MARK_VALUES ? 2 : 1);
+}
+
+BfStatus
+bf_mark_record_write(const BfMarkRecord *r, BfBuffer *out, BfError *err)
+{
+	const int64_t head[] = {VERSION, r->scheme.kind, r->has_values, r->scheme.last_id,
+							r->scheme.n_key};
+	int64_t row = -1;
+
+	for (size_t i = 0; i < sizeof head / sizeof *head; i++)
+		BF_TRY(bf_buffer_varint(out, head[i], err));
+	for (int32_t i = 0; i < r->scheme.n_key; i++)
+		BF_TRY(bf_buffer_varint(out, r->scheme.key_ids[i], err));
+	BF_TRY(bf_buffer_varint(out, r->seen, err));
+	BF_TRY(bf_buffer_varint(out, r->file_sequence, err));
+	BF_TRY(bf_buffer_append(out, &r->shape, sizeof r->shape, err));
+	BF_TRY(bf_buffer_uvarint(out, strlen(r->covered), err));
+	BF_TRY(bf_buffer_append(out, r->covered, strlen(r->covered), err));
+	BF_TRY(bf_buffer_uvarint(out, (uint64_t) r->marks.n, err));
+	for (int64_t i = 0; i < r->marks.n; i++)
+	{
+		const BfMark *m = &r->marks.all[i];
+		const BfDigest digests[] = {m->identity, m->values};
+
+		BF_NEVER(err, m->row <= row);
+		BF_TRY(bf_buffer_uvarint(out, (uint64_t) m->row - (uint64_t) row, err));
+		BF_TRY(bf_buffer_append(out, digests, digest_bytes(r), err));
+		row = m->row;
+	}
+	return BF_OK;
+}
+
+static BfStatus
+read_scheme(BfCursor *c, BfMarkRecord *out, BfError *err)
+{
+	BfMarkScheme *s = &out->scheme;
+	int32_t version, has_values;
+
+	BF_TRY(bf_cursor_varint32(c, &version, err));
+	BF_DATA(err, version == VERSION, 0, "marks of version %d, expected %d", version, VERSION);
+	BF_TRY(bf_cursor_varint32(c, &s->kind, err));
+	BF_TRY(bf_cursor_varint32(c, &has_values, err));
+	BF_TRY(bf_cursor_varint32(c, &s->last_id, err));
+	BF_TRY(bf_cursor_varint32(c, &s->n_key, err));
+	BF_DATA(err,
+			s->kind >= BF_MARK_KEY && s->kind <= BF_MARK_VALUES && s->n_key >= 0 &&
+				s->n_key <= BF_MARK_KEY_MAX && (s->n_key > 0) == (s->kind == BF_MARK_KEY),
+			bf_cursor_offset(c), "marks of kind %d with %d key columns", s->kind, s->n_key);
+	for (int32_t i = 0; i < s->n_key; i++)
+		BF_TRY(bf_cursor_varint32(c, &s->key_ids[i], err));
+	out->has_values = has_values != 0;
+	return BF_OK;
+}
+
+static BfStatus
+read_marks(BfArena *a, BfCursor *c, BfMarkRecord *out, BfError *err)
+{
+	const size_t size = digest_bytes(out);
+	int64_t row = -1;
+	uint64_t n;
+
+	BF_TRY(bf_cursor_uvarint(c, &n, err));
+	BF_DATA(err, n <= bf_cursor_left(c) / size, bf_cursor_offset(c), "too few bytes for the marks");
+	BF_NEW(a, out->marks.all, n, err);
+	for (BfMark *m = out->marks.all; (uint64_t) out->marks.n < n; m++, out->marks.n++)
+	{
+		const uint8_t *digests;
+		uint64_t distance;
+
+		BF_TRY(bf_cursor_uvarint(c, &distance, err));
+		BF_DATA(err, distance > 0 && !__builtin_add_overflow(row, distance, &row),
+				bf_cursor_offset(c), "the rows of marks do not ascend");
+		BF_TRY(bf_cursor_take(c, size, &digests, err));
+		m->row = row;
+		memcpy(&m->identity, digests, sizeof m->identity);
+		if (out->has_values)
+			memcpy(&m->values, digests + size - sizeof m->values, sizeof m->values);
+	}
+	return BF_OK;
+}
+
+BfStatus
+bf_mark_record_read(BfArena *a, BfView bytes, BfMarkRecord *out, BfError *err)
+{
+	BfCursor c = bf_cursor(bytes.ptr, bytes.len, 0);
+	const uint8_t *covered;
+	uint64_t length;
+
+	*out = (BfMarkRecord){0};
+	BF_TRY(read_scheme(&c, out, err));
+	BF_TRY(bf_cursor_varint(&c, &out->seen, err));
+	BF_TRY(bf_cursor_varint(&c, &out->file_sequence, err));
+	BF_TRY(bf_cursor_u64le(&c, &out->shape, err));
+	BF_TRY(bf_cursor_uvarint(&c, &length, err));
+	BF_TRY(bf_cursor_take(&c, length, &covered, err));
+	BF_TRY_PTR(a, out->covered, bf_arena_strndup(a, (const char *) covered, length), err);
+	return read_marks(a, &c, out, err);
+}
+
+const BfMark *
+bf_marks_find(BfMarks marks, int64_t row)
+{
+	int64_t at;
+
+	BF_SEARCH(int64_t, at, marks.n, i, marks.all[i].row < row);
+	return at < marks.n && marks.all[at].row == row ? &marks.all[at] : NULL;
+}

@@ -1,0 +1,35 @@
+/*
+ * exec/row_digest/record.h: the marks of one change's rows, as they are stored.
+ *
+ *     version = 1, kind, has_values, last_id, n_key, key_ids, seen, file_sequence   zigzag varints
+ *     shape                                                                         uint64 LE
+ *     length of the coverage, the coverage, number of marks
+ *     for each mark: the distance from the row before, the identity, perhaps the values
+ *
+ * A digest takes 16 little-endian bytes. Where the identity is made of the values, it stands alone.
+ */
+#ifndef BF_EXEC_ROW_DIGEST_RECORD_H
+#define BF_EXEC_ROW_DIGEST_RECORD_H
+
+#include "exec/row_digest/row_digest.h"
+
+/* The table's state when the marks were made is part of the record. */
+typedef struct BfMarkRecord
+{
+	BfMarkScheme scheme;
+	bool has_values;
+	uint64_t shape;		   /* of the schema, up to the scheme's last_id */
+	int64_t seen;		   /* the catalog's last sequence number */
+	int64_t file_sequence; /* of the snapshot that added the data file */
+	const char *covered;   /* the entries of the log that main had, as log/rangeset.h writes them */
+	BfMarks marks;		   /* by row */
+} BfMarkRecord;
+
+extern BfStatus
+bf_mark_record_write(const BfMarkRecord *r, BfBuffer *out, BfError *err) BF_MUST_CHECK;
+extern BfStatus
+bf_mark_record_read(BfArena *a, BfView bytes, BfMarkRecord *out, BfError *err) BF_MUST_CHECK;
+/* NULL: that row has none. */
+extern const BfMark *bf_marks_find(BfMarks marks, int64_t row);
+
+#endif

@@ -1,0 +1,82 @@
+/*
+ * exec/row_digest/row_digest.h: marks, by which a row is found again after another engine has
+ * rewritten its file.
+ *
+ * A mark has the row's identity: a digest of its primary key, its row id in format version 3, or
+ * else a digest of all its values. Beside a key or row id, the digest of the values tells whether
+ * the row is still the same.
+ *
+ * Digests are stored, so they never change. A value's digest is XXH3's 128 bits, with its field id
+ * as the seed, of: an integer as 16 little-endian bytes, a float as a double, or the bytes. NULL is
+ * 0. Digests of columns, members and pairs are added up. So a digest outlasts the promotion of a
+ * type, another order of the columns, and new columns without values.
+ */
+#ifndef BF_EXEC_ROW_DIGEST_ROW_DIGEST_H
+#define BF_EXEC_ROW_DIGEST_ROW_DIGEST_H
+
+#include "exec/filter/rows.h"
+#include "exec/reader.h"
+
+#define BF_MARK_KEY_MAX 32
+
+typedef bf_u128 BfDigest;
+
+typedef enum BfMarkKind
+{
+	BF_MARK_KEY,
+	BF_MARK_ROW_ID,
+	BF_MARK_VALUES
+} BfMarkKind;
+
+/* How marks are made. It has no padding, and unused members are 0, so memcmp compares two. */
+typedef struct BfMarkScheme
+{
+	int32_t kind;	 /* BfMarkKind */
+	int32_t last_id; /* the initial defaults of later fields are no values of the row */
+	int32_t n_key;
+	int32_t key_ids[BF_MARK_KEY_MAX];
+} BfMarkScheme;
+
+typedef struct BfMark
+{
+	int64_t row; /* position or entry */
+	BfDigest identity;
+	BfDigest values; /* where they were asked for */
+} BfMark;
+
+typedef struct BfMarks
+{
+	BfMark *all;
+	int64_t n;
+} BfMarks;
+
+/* The greatest field id at any depth. */
+extern int32_t bf_mark_last_id(const BfSchema *schema);
+/* A number that changes when one of the fields up to `last_id` is dropped, or its digests change.
+ */
+extern uint64_t bf_mark_shape(const BfSchema *schema, int32_t last_id);
+/* Fits a scheme to a later schema, so that schemes with the same results become equal. False: a
+ * column of the key is gone. */
+extern bool bf_mark_scheme_fit(BfMarkScheme *scheme, const BfSchema *schema);
+/* The identity of a row of the vectors of a key's columns. */
+extern BfDigest bf_mark_of_key(const BfMarkScheme *scheme, const BfVector *cols, int32_t row);
+
+/* What to mark of a reader's rows. */
+typedef struct BfMarking
+{
+	const BfMarkScheme *scheme;
+	bool values;
+	const BfRows *rows;			/* NULL = all */
+	const BfDigest *identities; /* ascending; only rows that have one of these. NULL = any */
+	int64_t n_identities;
+	int64_t first_row_id; /* of the file; -1 = its rows have none */
+} BfMarking;
+
+/* The columns that the reader has to give. */
+extern BfStatus bf_mark_columns(BfArena *a, const BfMarking *m, const BfSchema *schema,
+								BfProjection *out, BfError *err) BF_MUST_CHECK;
+/* The marks come in the reader's order, and live in `a`. */
+extern BfStatus bf_marks_read(BfArena *a, const BfMarking *m, const BfProjection *columns,
+							  BfReader *reader, BfMarks *out, BfError *err) BF_MUST_CHECK;
+
+#endif

@@ -1,0 +1,212 @@
+/*
+ * pg/admin/inspect/check_server_store.c: the directories that bifang.check_server() tries; see
+ * check_server.h.
+ */
+#include "pg/admin/inspect/check_server.h"
+
+#include "miscadmin.h"
+#include "storage/latch.h"
+#include "utils/timeout.h"
+
+#include "pg/catalog/store/access.h"
+#include "pg/server/attempt.h"
+#include "pg/server/encoding.h"
+#include "pg/server/error.h"
+#include "pg/server/files.h"
+#include "pg/server/host.h"
+
+#define TIDY_MS 500
+
+typedef struct Place
+{
+	BifangOptions options;
+	BfArena *arena;
+	BfStoreTrial trial;
+} Place;
+
+/* ---- after a cancel ---- */
+
+static void
+interrupt(void)
+{
+	QueryCancelPending = true;
+	InterruptPending = true;
+	SetLatch(MyLatch);
+}
+
+static void
+remove_written(void *arg)
+{
+	const BfStoreTrial *trial = arg;
+
+	bifang_store_remove(trial->store, list_make1(unconstify(char *, trial->written)));
+}
+
+/* The cancel has been served, so nothing but a timer of its own would end this wait. */
+static void
+tidy_briefly(BfStoreTrial *trial)
+{
+	static TimeoutId timer = 0;
+	MemoryContext cxt = CurrentMemoryContext;
+
+	if (timer == 0)
+		timer = RegisterTimeout(USER_TIMEOUT, interrupt);
+	enable_timeout_after(timer, TIDY_MS);
+	PG_TRY();
+	{
+		(void) bifang_attempt(remove_written, trial);
+	}
+	PG_CATCH();
+	{
+		MemoryContextSwitchTo(cxt);
+		FlushErrorState();
+	}
+	PG_END_TRY();
+	disable_timeout(timer, false);
+	QueryCancelPending = false;
+}
+
+/* ---- one directory ---- */
+
+static void
+check_writing(void *arg)
+{
+	bifang_options_check_write(arg);
+}
+
+static void
+run(void *arg)
+{
+	Place *p = arg;
+	BfError err = {0};
+
+	bifang_options_check_read(&p->options);
+	p->trial.store = bifang_store_of(&p->options);
+	BIFANG_CHECK(bf_store_try(p->arena, &p->trial, &err), &err);
+}
+
+static const ErrorData *
+attempt_and_tidy(Place *p)
+{
+	MemoryContext cxt = CurrentMemoryContext;
+	ErrorData *volatile error = NULL;
+
+	PG_TRY();
+	{
+		error = bifang_attempt(run, p);
+	}
+	PG_CATCH();
+	{
+		MemoryContextSwitchTo(cxt);
+		error = CopyErrorData();
+		FlushErrorState();
+	}
+	PG_END_TRY();
+	if (p->trial.written != NULL)
+		tidy_briefly(&p->trial);
+	if (error != NULL && error->sqlerrcode == ERRCODE_QUERY_CANCELED)
+		ReThrowError(error);
+	return error;
+}
+
+static void
+show_result(BifangTrial *t, BfTrialStep step, const BfTrialResult *result)
+{
+	const BfError *why = &result->failure;
+	ErrorData error = {.elevel = ERROR};
+
+	if (result->skipped != NULL)
+		bifang_trial_skipped(t, step, result->skipped);
+	else if (why->code == BF_OK)
+		bifang_trial_passed(t, step, NULL);
+	else
+	{
+		error.message = pstrdup(bifang_shown(why->text));
+		bifang_trial_failed(t, step, &error, why->hint);
+	}
+}
+
+/* `dir` and `file` are UTF-8. */
+static void
+try_place(BifangTrial *t, const BifangOptions *o, const char *dir, const char *file,
+		  const char *read_only)
+{
+	Place *p = palloc(sizeof *p);
+	const ErrorData *no_role, *error;
+
+	*p = (Place){*o, bifang_arena(CurrentMemoryContext, "trial", BIFANG_ARENA_MAX_METADATA),
+				 .trial = {.dir = dir, .known_file = file, .read_only = read_only}};
+	no_role = read_only == NULL ? bifang_attempt(check_writing, &p->options) : NULL;
+	if (no_role != NULL)
+		p->trial.read_only = "the server may not write";
+	error = attempt_and_tidy(p);
+	for (BfTrialStep step = BF_TRIAL_LOGIN; step < BF_TRIAL_STEPS; step++)
+		if (error != NULL && step == BF_TRIAL_LOGIN)
+			bifang_trial_failed(t, step, error, NULL);
+		else if (error != NULL)
+			bifang_trial_skipped(t, step, "the login has failed");
+		else if (no_role != NULL && step == BF_TRIAL_WRITE)
+			bifang_trial_failed(t, step, no_role, "Grant that role to the server's owner.");
+		else
+			show_result(t, step, &p->trial.results[step]);
+	bifang_arena_free(p->arena);
+}
+
+/* ---- which directories ---- */
+
+static void
+try_option(BifangTrial *t, const char *option, const char *dir, const char *read_only)
+{
+	t->part = option;
+	t->target = bifang_shown(dir);
+	try_place(t, &t->options, dir, NULL, read_only);
+}
+
+static void
+try_table(BifangTrial *t)
+{
+	BifangOptions o = t->options;
+	const char *dir = bifang_find_location(t->table.location);
+
+	o.ns = bifang_from_utf8(t->table.ns);
+	o.table = bifang_from_utf8(t->table.name);
+	t->part = "table";
+	t->target = bifang_shown(dir != NULL ? dir : t->table.name);
+	if (dir == NULL)
+		bifang_trial_skipped(t, BF_TRIAL_LOGIN, "the table's location is in no known store");
+	else
+		try_place(t, &o, dir, t->table.file != NULL ? bifang_find_location(t->table.file) : NULL,
+				  t->read_only);
+}
+
+void
+bifang_trial_stores(BifangTrial *t)
+{
+	const BifangOptions *o = &t->options;
+	const bool embedded =
+		strcmp(o->warehouse, psprintf("%s/" BIFANG_EMBEDDED_WAREHOUSE, DataDir)) == 0;
+	const char *p = o->allowed_locations != NULL ? o->allowed_locations : "";
+
+	if (!embedded)
+		try_option(t, "warehouse", o->warehouse, t->read_only);
+	else if (o->format->lake && !o->remote_catalog)
+	{
+		/* Not every role may know where the data directory is. */
+		t->part = "warehouse";
+		t->target = BIFANG_EMBEDDED_WAREHOUSE;
+		try_place(t, o, o->warehouse, NULL, t->read_only);
+	}
+	if (o->offload_location != NULL)
+		try_option(t, "offload_location", o->offload_location, t->read_only);
+	for (p += strspn(p, ", "); *p != '\0'; p += strspn(p, ", "))
+	{
+		size_t n = strcspn(p, ",");
+		char *prefix = pnstrdup(p, n);
+
+		for (p += n; prefix[n - 1] == ' ' || prefix[n - 1] == '/';)
+			prefix[--n] = '\0';
+		try_option(t, "allowed_locations", prefix, "an allowed location need not be writable");
+	}
+	if (t->table.location != NULL)
+		try_table(t);
+}

@@ -1,0 +1,100 @@
+/*
+ * pg/admin/recovery/old_ownership.c: see old_ownership.h.
+ */
+#include "pg/admin/recovery/old_ownership.h"
+
+#include "miscadmin.h"
+#include "utils/snapmgr.h"
+
+#include "pg/catalog/catalog.h"
+#include "pg/maintain/gc/places.h"
+#include "pg/server/error.h"
+#include "pg/server/host.h"
+#include "pg/table/owner/owner.h"
+#include "pg/table/table.h"
+
+/* uuid NULL: of whichever table the old marker names. */
+static bool
+mark_ledger(const char *dir, const char *uuid, const char *ns, const char *name)
+{
+	const char *old = bifang_mark_old_uuid(dir);
+	BifangMark ours;
+
+	if (old == NULL || (uuid != NULL && strcmp(old, uuid) != 0))
+		return false;
+	ours = bifang_mark_ours(old, ns, name);
+	bifang_mark_write(NULL, dir, &ours);
+	return true;
+}
+
+/* The metadata says which database made the table; `metadata` is its file or the directory. */
+static bool
+mark_table(const char *dir, const char *metadata, const char *ns, const char *name)
+{
+	BfArena *arena;
+	BfIceTable *t;
+	BfError err = {0};
+	bool ours;
+
+	if (bf_is_uri(dir) || bifang_owner_of(NULL, dir, NULL) != BIFANG_OWNER_NONE)
+		return false;
+	arena = bifang_arena(CurrentMemoryContext, "table metadata", BIFANG_ARENA_MAX_METADATA);
+	ours = bf_ice_load(arena, NULL, metadata, NULL, &t, &err) == BF_OK &&
+		   t->metadata->uuid[0] != '\0' && bifang_same_file(t->location.found, dir) &&
+		   bifang_table_is_own(t);
+	if (ours)
+	{
+		const BifangMark mark = bifang_mark_ours(t->metadata->uuid, ns, name);
+
+		bifang_mark_write(NULL, dir, &mark);
+	}
+	bifang_arena_free(arena);
+	return ours;
+}
+
+static bool
+visit_table(void *marked, const BifangLakeTable *row)
+{
+	CHECK_FOR_INTERRUPTS();
+	*(int32 *) marked += mark_table(bifang_parent_of(bifang_parent_of(row->metadata_location)),
+									row->metadata_location, row->ns, row->name);
+	return true;
+}
+
+static bool
+mark_queued(const BifangGarbage *g)
+{
+	const char *parent = bifang_parent_of(g->path);
+
+	if (!g->is_dir)
+		return false;
+	return bifang_is_table_part(strrchr(g->path, '/') + 1) ? mark_table(parent, parent, "", "")
+														   : mark_ledger(g->path, NULL, "", "");
+}
+
+int32
+bifang_old_marks_replace(void)
+{
+	Snapshot snap = RegisterSnapshot(GetLatestSnapshot());
+	List *ledgers = bifang_catalog_all_ledgers(snap);
+	List *queued = bifang_catalog_garbage(0);
+	int32 marked = 0;
+	ListCell *lc;
+
+	foreach (lc, ledgers)
+	{
+		const BifangLedger *l = lfirst(lc);
+
+		CHECK_FOR_INTERRUPTS();
+		if (strcmp(l->origin, bifang_catalog_origin()) == 0)
+			marked += mark_ledger(l->live_dir, l->table_uuid, l->ns, l->table);
+	}
+	bifang_catalog_visit_tables(visit_table, &marked);
+	foreach (lc, queued)
+	{
+		CHECK_FOR_INTERRUPTS();
+		marked += mark_queued(lfirst(lc));
+	}
+	UnregisterSnapshot(snap);
+	return marked;
+}

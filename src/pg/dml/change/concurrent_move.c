@@ -1,0 +1,240 @@
+/*
+ * pg/dml/change/concurrent_move.c: see concurrent_move.h.
+ */
+#include "pg/dml/change/concurrent_move.h"
+
+#include "miscadmin.h"
+#include "storage/latch.h"
+#include "utils/guc.h"
+#include "utils/memutils.h"
+#include "utils/wait_event.h"
+
+#include "pg/server/attempt.h"
+#include "pg/server/error.h"
+#include "pg/table/ledger/locks.h"
+
+#define LOOK_MS 10
+#define QUEUE_MS_MIN 200
+#define PATIENCE_MS_MIN 5000
+#define PATIENCE_MS_MAX 600000
+
+BifangSetback bifang_yield_setback;
+
+static struct
+{
+	int64 table_id; /* 0: no job is running */
+	List *moves;	/* BifangMoves *, in TopTransactionContext */
+	bool gave_way;
+} job;
+
+/* ---- giving way ---- */
+
+static int
+patience_ms(void)
+{
+	return (int) Max(bifang_yield_setback.patience_ms, PATIENCE_MS_MIN);
+}
+
+BIFANG_NORETURN static void
+give_way(void)
+{
+	job.gave_way = true;
+	ereport(ERROR, (errcode(ERRCODE_QUERY_CANCELED),
+					errmsg("canceling optimize because rows of the table are being changed")));
+}
+
+BIFANG_NORETURN static void
+lose_patience(uint64 statement)
+{
+	bifang_yield_setback = (BifangSetback){statement, Min(2 * patience_ms(), PATIENCE_MS_MAX)};
+	give_way();
+}
+
+/* ---- the turn ---- */
+
+/* Leaves those of the statements that are still running, and returns their number. */
+static int
+keep_running(uint64 *statements, int n)
+{
+	int n_now;
+	uint64 *now = bifang_rows_holders(job.table_id, BIFANG_ROWS_MOVE_UNCHANGED, &n_now);
+	int n_kept = 0;
+
+	for (int i = 0; i < n; i++)
+		for (int k = 0; k < n_now; k++)
+			if (now[k] == statements[i])
+			{
+				statements[n_kept++] = statements[i];
+				break;
+			}
+	pfree(now);
+	return n_kept;
+}
+
+/* Waits for the running statements, and holds up no other. True: it has got the turn meanwhile. */
+static bool
+outlast_statements(int *waited_ms)
+{
+	int n;
+	uint64 *statements = bifang_rows_holders(job.table_id, BIFANG_ROWS_MOVE_UNCHANGED, &n);
+
+	for (*waited_ms = 0; !bifang_lock_rows(job.table_id, BIFANG_ROWS_MOVE_UNCHANGED, false);
+		 *waited_ms += LOOK_MS)
+	{
+		n = keep_running(statements, n);
+		if (n == 0)
+			return false;
+		if (*waited_ms >= patience_ms())
+			lose_patience(statements[0]);
+		(void) WaitLatch(MyLatch, WL_TIMEOUT | WL_EXIT_ON_PM_DEATH, LOOK_MS, PG_WAIT_EXTENSION);
+		CHECK_FOR_INTERRUPTS();
+	}
+	return true;
+}
+
+typedef struct Queue
+{
+	BifangRowsLock mode;
+	int ms;
+} Queue;
+
+static void
+wait_for_lock(void *arg)
+{
+	const Queue *q = arg;
+	int level = NewGUCNestLevel();
+
+	(void) set_config_option("lock_timeout", psprintf("%d", q->ms), PGC_SUSET, PGC_S_SESSION,
+							 GUC_ACTION_SAVE, true, 0, false);
+	(void) bifang_lock_rows(job.table_id, q->mode, true);
+	AtEOXact_GUC(true, level);
+}
+
+static bool
+queue(BifangRowsLock mode, int ms)
+{
+	ErrorData *error = bifang_attempt(wait_for_lock, &(Queue){mode, ms});
+
+	if (error != NULL && error->sqlerrcode == ERRCODE_T_R_DEADLOCK_DETECTED)
+		give_way();
+	if (error != NULL && error->sqlerrcode != ERRCODE_LOCK_NOT_AVAILABLE)
+		ReThrowError(error);
+	return error == NULL;
+}
+
+static void
+follow(bool running)
+{
+	ListCell *lc;
+
+	foreach (lc, job.moves)
+		if (!bifang_moves_follow(lfirst(lc), running))
+			give_way();
+}
+
+/* A statement may wait for a row of a transaction whose next statement is queued behind the job.
+ * The second lock is for that: it keeps only new transactions out. */
+static void
+take_turn(void)
+{
+	for (int queue_ms = QUEUE_MS_MIN; queue_ms <= 2 * patience_ms(); queue_ms *= 2)
+	{
+		int waited_ms;
+
+		follow(false);
+		if (outlast_statements(&waited_ms))
+			return;
+		queue_ms = Max(queue_ms, 2 * waited_ms);
+		if (queue(BIFANG_ROWS_MOVE_UNCHANGED, queue_ms) || queue(BIFANG_ROWS_MOVE, queue_ms))
+			return;
+	}
+	lose_patience(0);
+}
+
+/* ---- the job ---- */
+
+void
+bifang_yield_begin(int64 table_id)
+{
+	Assert(job.table_id == 0 && table_id > 0);
+	job.table_id = table_id;
+}
+
+void
+bifang_yield_finish(void)
+{
+	ListCell *lc;
+
+	if (job.moves != NIL)
+	{
+		take_turn();
+		follow(true);
+		bifang_yield_setback = (BifangSetback){0};
+	}
+	foreach (lc, job.moves)
+		bifang_moves_free(lfirst(lc));
+	memset(&job, 0, sizeof job);
+}
+
+bool
+bifang_yield_abort(void)
+{
+	bool gave_way = job.gave_way;
+
+	memset(&job, 0, sizeof job);
+	return gave_way;
+}
+
+void
+bifang_yield_soon(void)
+{
+	job.gave_way = true;
+	QueryCancelPending = true;
+	InterruptPending = true;
+}
+
+bool
+bifang_yield_is_on(int64 table_id)
+{
+	return job.table_id == table_id;
+}
+
+void
+bifang_yield_before_moving(void)
+{
+	uint64 statement = bifang_yield_setback.statement;
+
+	if (statement != 0 && keep_running(&statement, 1) > 0)
+		give_way();
+}
+
+void
+bifang_yield_give_way(void)
+{
+	give_way();
+}
+
+/* It does not queue, because the lock's holder may want to drop the table next. */
+void
+bifang_yield_lock_table(Oid relid)
+{
+	for (int waited_ms = 0; !bifang_try_lock_table(job.table_id, BIFANG_TABLE_MAINTAIN);
+		 waited_ms += LOOK_MS)
+	{
+		if (waited_ms >= PATIENCE_MS_MAX ||
+			(waited_ms % QUEUE_MS_MIN == 0 && bifang_table_is_wanted_alone(relid, job.table_id)))
+			give_way();
+		(void) WaitLatch(MyLatch, WL_TIMEOUT | WL_EXIT_ON_PM_DEATH, LOOK_MS, PG_WAIT_EXTENSION);
+		CHECK_FOR_INTERRUPTS();
+	}
+}
+
+void
+bifang_yield_add_moves(BifangMoves *moves)
+{
+	MemoryContext caller = MemoryContextSwitchTo(TopTransactionContext);
+
+	Assert(job.table_id != 0);
+	job.moves = lappend(job.moves, moves);
+	MemoryContextSwitchTo(caller);
+}

@@ -1,0 +1,358 @@
+/*
+ * pg/dml/change/row_digests.c: see row_digests.h.
+ */
+#include "pg/dml/change/row_digests.h"
+
+#include "access/xact.h"
+#include "miscadmin.h"
+#include "utils/memutils.h"
+#include "utils/snapmgr.h"
+
+#include "base/map.h"
+#include "pg/catalog/changes/deleted.h"
+#include "pg/catalog/changes/row_digests.h"
+#include "pg/catalog/rows/rows.h"
+#include "pg/dml/change/rivals.h"
+#include "pg/scan/read/taken.h"
+#include "pg/scan/read/deleted_rows.h"
+#include "pg/scan/follow/row_digests.h"
+#include "pg/server/encoding.h"
+#include "pg/server/host.h"
+
+/* Beyond these numbers, rows are followed only while a snapshot has their file. */
+#define WHOLE_ROWS_MAX 100000 /* of a statement, in files that it deletes whole */
+#define FILE_ROWS_MAX 10000000
+
+struct BifangMarker
+{
+	MemoryContext cxt;
+	BfArena *arena;
+	const BfIceTable *table;
+	Snapshot snap;
+	const BfVector *key;
+	CommandId cid;
+	BfMarkScheme scheme;
+	List *changes;		/* BifangChange * of data files */
+	BfMap keyed;		/* the id of an upsert's change -> BfBuffer * of BfMark */
+	BfMap locked;		/* the key of a data file -> BfRows * */
+	BifangRowLock lock; /* one of those */
+	List *lock_records; /* BfMarkRecord * */
+	int64 n_whole_rows;
+	bool is_statement;
+	const BifangLake *lake; /* while marks are stored */
+};
+
+BifangMarker *
+bifang_marker_new(const BfIceTable *seen, Snapshot snap, const BfVector *key, CommandId cid)
+{
+	BifangMarker *m;
+
+	if (!bf_ice_is_local_copy(seen->metadata) || !bifang_rows_exist("row_mark"))
+		return NULL;
+	m = palloc(sizeof *m);
+	*m = (BifangMarker){CurrentMemoryContext,
+						bifang_arena(CurrentMemoryContext, "marks", BIFANG_ARENA_MAX_SCAN),
+						seen,
+						snap,
+						key,
+						cid,
+						.is_statement = true};
+	bf_map_init(&m->keyed, m->arena, 0);
+	bf_map_init(&m->locked, m->arena, 0);
+	return m;
+}
+
+void
+bifang_marker_add_change(BifangMarker *m, const BifangChange *c)
+{
+	MemoryContext caller;
+	BifangChange *kept;
+
+	if (m == NULL || c->source.file == NULL)
+		return;
+	if (m->changes == NIL)
+		m->scheme = bifang_mark_scheme(c->table_id, m->table->schema, SnapshotSelf);
+	caller = MemoryContextSwitchTo(m->cxt);
+	kept = palloc(sizeof *kept);
+	*kept = *c;
+	kept->source.file = pstrdup(c->source.file);
+	m->changes = lappend(m->changes, kept);
+	MemoryContextSwitchTo(caller);
+}
+
+void
+bifang_marker_add_row(BifangMarker *m, const BifangChange *c, int64 row)
+{
+	BfMark mark = {.row = row};
+	BfError err = {0};
+	BfBuffer *marks;
+	int64_t *known;
+
+	if (m == NULL || m->key == NULL || c->source.file == NULL)
+		return;
+	BIFANG_CHECK(bf_map_put_number(&m->keyed, c->id, 0, &known, &err), &err);
+	if (*known == 0)
+	{
+		BIFANG_CHECK(bf_buffer_new(m->arena, BIFANG_ARENA_MAX_SCAN, &marks, &err), &err);
+		*known = (intptr_t) marks;
+	}
+	mark.identity = bf_mark_of_key(&m->scheme, m->key, 0);
+	BIFANG_CHECK(bf_buffer_append((BfBuffer *) (intptr_t) *known, &mark, sizeof mark, &err), &err);
+}
+
+void
+bifang_marker_add_lock(BifangMarker *m, const BifangRowLock *lock)
+{
+	BfError err = {0};
+	int64_t *known;
+
+	if (m == NULL || lock->source >= 0)
+		return;
+	if (m->locked.n == 0)
+		m->scheme = bifang_mark_scheme(lock->table_id, m->table->schema, SnapshotSelf);
+	m->lock = *lock;
+	BIFANG_CHECK(bf_map_put_number(&m->locked, lock->source, 0, &known, &err), &err);
+	if (*known == 0)
+	{
+		*known = (intptr_t) MemoryContextAlloc(m->cxt, sizeof(BfRows));
+		bf_rows_init((BfRows *) (intptr_t) *known, m->arena);
+	}
+	BIFANG_CHECK(bf_rows_add((BfRows *) (intptr_t) *known, (uint64) lock->row, &err), &err);
+}
+
+/* ---- storing ---- */
+
+static int
+compare_rows(const void *a, const void *b)
+{
+	const BfMark *x = a;
+	const BfMark *y = b;
+
+	return (x->row > y->row) - (x->row < y->row);
+}
+
+/* A row comes twice if a subtransaction that took it was rolled back. */
+static BfMarks
+marks_of_keys(const BifangMarker *m, const BifangChange *c)
+{
+	const int64_t *known = bf_map_find_number(&m->keyed, c->id);
+	const BfBuffer *bytes = known != NULL ? (const BfBuffer *) (intptr_t) *known : NULL;
+	const size_t n = bytes != NULL ? bytes->len / sizeof(BfMark) : 0;
+	BfMarks marks = {bytes != NULL ? (BfMark *) (void *) bytes->data : NULL, 0};
+
+	qsort(marks.all, n, sizeof(BfMark), compare_rows);
+	for (size_t i = 0; i < n; i++)
+		if (i == 0 || marks.all[i].row != marks.all[marks.n - 1].row)
+			marks.all[marks.n++] = marks.all[i];
+	return marks;
+}
+
+static BfRows *
+rows_of(BfArena *a, const List *changes)
+{
+	BfRows *rows = palloc(sizeof *rows);
+
+	bf_rows_init(rows, a);
+	bifang_deleted_rows(changes, 0, SnapshotSelf, rows);
+	return rows;
+}
+
+/* `rows` = NULL: all that the lake has not deleted. False: they stay without marks. */
+static bool
+read_marks(BifangMarker *m, BfArena *a, const BfRows *rows, const BfIceDataFile *f, BfMarkRecord *r)
+{
+	BfDeleteCounters counters = {0};
+	BfError err = {0};
+	BfRows deleted;
+
+	m->n_whole_rows += rows == NULL ? bf_ice_rows(f->record_count, f->file_size) : 0;
+	if (rows == NULL ? m->n_whole_rows > WHOLE_ROWS_MAX : bf_rows_cardinality(rows) > FILE_ROWS_MAX)
+		return false;
+	if (bifang_marks_of_file(a, m->table, f, (BfMarking){&r->scheme, true, rows}, false, &r->marks,
+							 &err) != BF_OK)
+	{
+		if (err.code == BF_ERR_CANCEL ||
+			(rows != NULL && m->is_statement && err.code != BF_ERR_UNSUPPORTED))
+			bifang_report(&err);
+		return false;
+	}
+	if (rows != NULL)
+		return true;
+	bf_rows_init(&deleted, a);
+	bifang_file_deleted_rows(
+		bifang_delete_set_new(CurrentMemoryContext, m->table, true, NULL, &counters), m->table, f,
+		&deleted);
+	bifang_marks_remove(&r->marks, &deleted);
+	return true;
+}
+
+static BfStatus
+pick_mark(void *arg, uint64_t row, BfError *err)
+{
+	BfMarks *from_and_to = arg;
+	const BfMark *mark = bf_marks_find(from_and_to[0], (int64) row);
+
+	if (mark != NULL)
+		from_and_to[1].all[from_and_to[1].n++] = *mark;
+	return BF_OK;
+}
+
+static BfMarks
+marks_of_change(BfArena *a, BfMarks of_file, BifangChange *c)
+{
+	const BfRows *rows = rows_of(a, list_make1(c));
+	BfMarks from_and_to[] = {
+		of_file, {palloc_extended(sizeof(BfMark) * bf_rows_cardinality(rows), MCXT_ALLOC_HUGE), 0}};
+	BfError err = {0};
+
+	BIFANG_CHECK(bf_rows_visit(rows, pick_mark, from_and_to, &err), &err);
+	return from_and_to[1];
+}
+
+static void
+mark_file(BifangMarker *m, const BifangTouched *of, const BfIceDataFile *f)
+{
+	BfArena *a = bifang_arena(CurrentMemoryContext, "marks", BIFANG_ARENA_MAX_SCAN);
+	BfMarkRecord all =
+		bifang_mark_record(m->lake, &m->scheme, f, bifang_change_seen(m->table->metadata));
+	ListCell *lc;
+
+	all.has_values = m->key == NULL;
+	if (all.has_values &&
+		!read_marks(m, a, of->truncated != NULL ? NULL : rows_of(a, of->changes), f, &all))
+	{
+		if (of->truncated == NULL)
+			return;
+		/* The record still tells when the file was there. */
+		all.scheme = (BfMarkScheme){.kind = BF_MARK_VALUES};
+		all.has_values = false;
+		all.marks.n = 0;
+	}
+	foreach (lc, of->changes)
+	{
+		BifangChange *c = lfirst(lc);
+		BfMarkRecord r = all;
+
+		r.seen = c->snapshot_id;
+		if (m->key != NULL)
+			r.marks = marks_of_keys(m, c);
+		else if (c != of->truncated && list_length(of->changes) > 1)
+			r.marks = marks_of_change(a, all.marks, c);
+		bifang_marks_insert(c->id, &r, m->cid);
+	}
+}
+
+static void
+mark_locked(BifangMarker *m, const BfRows *rows, const BfIceDataFile *f)
+{
+	MemoryContext caller = MemoryContextSwitchTo(m->cxt);
+	BfMarkRecord *r = palloc(sizeof *r);
+
+	*r = bifang_mark_record(m->lake, &m->scheme, f, bifang_change_seen(m->table->metadata));
+	if (read_marks(m, m->arena, rows, f, r))
+	{
+		bifang_marks_lock(m->lock.table_id, m->lock.exclusive, r);
+		m->lock_records = lappend(m->lock_records, r);
+	}
+	MemoryContextSwitchTo(caller);
+}
+
+static void
+mark_all(BifangMarker *m)
+{
+	const List *touched = bifang_touched(m->changes);
+	MemoryContext cxt =
+		AllocSetContextCreate(CurrentMemoryContext, "bifang marks", ALLOCSET_DEFAULT_SIZES);
+	MemoryContext caller;
+	const BfIcePlan *plan;
+
+	m->lake = bifang_lake_of(CurrentMemoryContext, m->table, m->table->metadata_path);
+	plan = m->lake->plan;
+	caller = MemoryContextSwitchTo(cxt);
+	for (const BfIceDataFile *f = plan->files; f < plan->files + plan->n_files; f++)
+	{
+		const BifangSource source = bifang_source_of_file(m->table, f->path);
+		const BifangTouched *of = bifang_touched_find(touched, source);
+		const int64_t *locked = bf_map_find_number(&m->locked, source.key);
+
+		CHECK_FOR_INTERRUPTS();
+		if (of != NULL)
+			mark_file(m, of, f);
+		if (locked != NULL)
+			mark_locked(m, (const BfRows *) (intptr_t) *locked, f);
+		MemoryContextReset(cxt);
+	}
+	MemoryContextSwitchTo(caller);
+	MemoryContextDelete(cxt);
+}
+
+static void
+check_rivals(const BifangMarker *m)
+{
+	const BifangChange *own = m->changes != NIL ? linitial(m->changes) : NULL;
+	BfMarkRecord r;
+	BfMap rivals;
+	ListCell *lc;
+
+	bifang_rivals_find(m->arena,
+					   &(BifangClaimant){own != NULL ? own->table_id : m->lock.table_id,
+										 bifang_change_seen(m->table->metadata),
+										 own != NULL ? own->statement_id : 0, m->snap,
+										 m->key != NULL, own == NULL && !m->lock.exclusive},
+					   &rivals);
+	foreach (lc, rivals.n > 0 ? m->changes : NIL)
+		if (bifang_marks_find(m->arena, ((const BifangChange *) lfirst(lc))->id, SnapshotSelf, &r))
+			bifang_rivals_check(&rivals, &r);
+	foreach (lc, m->lock_records)
+		bifang_rivals_check(&rivals, lfirst(lc));
+}
+
+void
+bifang_marker_end(BifangMarker *m)
+{
+	if (m == NULL || (m->changes == NIL && m->locked.n == 0))
+		return;
+	mark_all(m);
+	check_rivals(m);
+}
+
+/* ---- later marks ---- */
+
+/* Marks without a key are of no use after a column was dropped, and are deleted. */
+static bool
+lacks_marks(const BifangMarker *m, const BifangChange *c)
+{
+	BfMarkRecord r;
+
+	if (!bifang_marks_find(m->arena, c->id, SnapshotSelf, &r))
+		return c->origin != NULL;
+	if (r.scheme.kind != BF_MARK_VALUES || !r.has_values ||
+		r.shape == bf_mark_shape(m->table->schema, r.scheme.last_id) ||
+		c->snapshot_id != bifang_change_seen(m->table->metadata))
+		return false;
+	bifang_marks_delete(c->id);
+	return true;
+}
+
+void
+bifang_marks_complete(const BfIceTable *t, int64 table_id)
+{
+	BifangMarker *m = bifang_marker_new(t, SnapshotSelf, NULL, GetCurrentCommandId(false));
+	SnapshotData dirty;
+	ListCell *lc;
+
+	InitDirtySnapshot(dirty);
+	foreach (lc, m != NULL ? bifang_changes_pending(table_id, &dirty, false) : NIL)
+	{
+		const BifangChange *c = lfirst(lc);
+
+		if (c->source.file != NULL && !c->copied && lacks_marks(m, c))
+			bifang_marker_add_change(m, c);
+	}
+	if (m == NULL || m->changes == NIL)
+		return;
+	m->cid = GetCurrentCommandId(true);
+	m->is_statement = false;
+	mark_all(m);
+	CommandCounterIncrement();
+}

@@ -1,0 +1,34 @@
+/*
+ * pg/dml/change/row_digests.h: a statement marks the rows that it takes from an outside catalog's
+ * files.
+ *
+ * Another engine may rewrite and remove such a file at any time, and the marks then find the rows
+ * (scan/follow/follow.h). An upsert marks only the key, so it reads no data file.
+ * Rows that are only locked get marks too, for rivals.h.
+ */
+#ifndef BIFANG_PG_DML_CHANGE_ROW_DIGESTS_H
+#define BIFANG_PG_DML_CHANGE_ROW_DIGESTS_H
+
+#include "postgres.h"
+
+#include "pg/catalog/changes/changes.h"
+#include "pg/catalog/changes/row_locks.h"
+
+typedef struct BifangMarker BifangMarker;
+
+/* `seen` is the table as the snapshot shows it. `key` has one row of the key's columns whenever a
+ * row is added, or is NULL. All is borrowed. NULL: the table is in no outside catalog, and the
+ * functions below accept that. */
+extern BifangMarker *
+bifang_marker_new(const BfIceTable *seen, Snapshot snap, const BfVector *key, CommandId cid);
+extern void bifang_marker_add_change(BifangMarker *m, const BifangChange *c);
+extern void bifang_marker_add_row(BifangMarker *m, const BifangChange *c, int64 row);
+extern void bifang_marker_add_lock(BifangMarker *m, const BifangRowLock *lock);
+extern void bifang_marker_end(BifangMarker *m);
+
+/* Marks the copies that a worker has made for rows that it moved (moves.h), and renews marks after
+ * a column was dropped, before other engines hear of either. The table is the local copy, and is
+ * locked for maintenance. */
+extern void bifang_marks_complete(const BfIceTable *t, int64 table_id);
+
+#endif

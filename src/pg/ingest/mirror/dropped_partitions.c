@@ -1,0 +1,266 @@
+/*
+ * pg/ingest/mirror/dropped_partitions.c: see dropped_partitions.h.
+ */
+#include "pg/ingest/mirror/dropped_partitions.h"
+
+#include "access/table.h"
+#include "common/hashfn.h"
+#include "libpq/pqformat.h"
+#include "utils/hsearch.h"
+#include "utils/lsyscache.h"
+#include "utils/snapmgr.h"
+
+#include "pg/dml/apply/writer.h"
+#include "pg/server/sql.h"
+#include "pg/catalog/option/options.h"
+#include "pg/ingest/mirror/bounds.h"
+#include "pg/ingest/mirror/replay.h"
+#include "pg/ingest/mirror/target.h"
+#include "pg/server/attempt.h"
+
+typedef struct Taking
+{
+	const BifangShape *shape;
+	BifangInbox *rows;
+	StringInfoData message;
+} Taking;
+
+/* Equal rows of the source that lie within the bounds of the kept ones. */
+typedef struct Copied
+{
+	uint64 hashes[2];
+	int64 n;
+} Copied;
+
+typedef struct Restoring
+{
+	const BifangRun *run;
+	BifangInbox *rows;
+	const BifangPlan *plan;
+	Oid relid;
+	BifangWriting how;
+	BifangRowWriter *writer;
+	BifangRowText *text;
+	HTAB *copied; /* Copied; NULL: the table has a key */
+} Restoring;
+
+static bool
+keeps(Oid target)
+{
+	BifangOptions o;
+
+	bifang_options_get(target, &o);
+	return o.dropped_partitions == BIFANG_DROPPED_KEEP;
+}
+
+void
+bifang_kept_rows_choose(BifangMirror *m)
+{
+	if (m->has.pending == NIL && !keeps(m->target))
+		m->has.kept = NULL;
+}
+
+/* As text, which the column's new type may read. */
+static void
+take_row(void *arg, TupleTableSlot *row)
+{
+	Taking *t = arg;
+	ListCell *lc;
+
+	bifang_message_begin(&t->message, 'I', t->shape->relid);
+	pq_sendbyte(&t->message, 'N');
+	pq_sendint16(&t->message, (uint16) list_length(t->shape->columns));
+	foreach (lc, t->shape->columns)
+	{
+		const int i = ((const BifangSourceColumn *) lfirst(lc))->target - 1;
+
+		if (i < 0 || row->tts_isnull[i])
+			pq_sendbyte(&t->message, BIFANG_VALUE_NULL);
+		else
+			bifang_message_add_text(&t->message,
+									TupleDescAttr(row->tts_tupleDescriptor, i)->atttypid,
+									row->tts_values[i]);
+	}
+	bifang_inbox_put(t->rows, InvalidTransactionId, t->message.data, t->message.len);
+}
+
+static bool
+has_bounds_of(const BifangLeaf *a, const BifangLeaf *b)
+{
+	bool same = list_length(a->bounds) == list_length(b->bounds);
+
+	for (int i = 0; same && i < list_length(a->bounds); i++)
+		same = strcmp(((BifangBound *) list_nth(a->bounds, i))->values,
+					  ((BifangBound *) list_nth(b->bounds, i))->values) == 0;
+	return same;
+}
+
+/* After a restore, the leaves have other OIDs, and only their bounds can be compared. */
+static bool
+is_dropped(const BifangLeaf *leaf, const BifangShape *now, bool by_names)
+{
+	ListCell *lc;
+
+	foreach (lc, now->leaves)
+		if (((const BifangLeaf *) lfirst(lc))->relid == leaf->relid ||
+			(by_names && has_bounds_of(leaf, lfirst(lc))))
+			return false;
+	return true;
+}
+
+static void
+keep_dropped_since(BifangMirror *m, BifangPlan *p)
+{
+	const BifangShape *old = bifang_mirror_shape(m);
+	ListCell *lc;
+
+	if (old == NULL || old->json == NULL || old->relid != p->shape->relid || !keeps(m->target))
+		return;
+	foreach (lc, old->leaves)
+	{
+		const BifangLeaf *leaf = lfirst(lc);
+		const char *condition = leaf->bounds != NIL && is_dropped(leaf, p->shape, m->has.by_names)
+									? bifang_bounds_of(old, leaf, m->target)
+									: NULL;
+
+		if (condition != NULL && m->has.by_names)
+			condition = bifang_bounds_renumber(condition, old, p->shape);
+		if (condition != NULL)
+			p->kept = bifang_bounds_keep(p->kept, leaf->relid, condition);
+	}
+}
+
+static bool
+has_rows(Oid target, const BifangShape *shape, const char *condition)
+{
+	return bifang_capture_execute(psprintf("SELECT FROM ONLY %s WHERE %s LIMIT 1",
+										   bifang_qualified_name(target),
+										   bifang_bounds_sql(condition, shape, target))) > 0;
+}
+
+void
+bifang_kept_rows_admit(BifangPlan *p, Oid target, Oid leaf)
+{
+	const char *condition =
+		p->kept != NULL ? bifang_bounds_of(p->shape, bifang_shape_leaf(p->shape, leaf), target)
+						: NULL;
+
+	if (condition == NULL)
+		return;
+	if (bifang_bounds_kept(p->kept, leaf))
+		bifang_bounds_delete(condition, p->shape, target);
+	else if (!bifang_bounds_may_meet(p->kept, condition) || has_rows(target, p->shape, condition))
+		return;
+	p->kept = bifang_bounds_release(p->kept, leaf, condition);
+}
+
+BifangInbox *
+bifang_kept_rows_take(BifangMirror *m, BifangPlan *p)
+{
+	Taking t = {p->shape};
+	Relation rel;
+	ListCell *lc;
+
+	keep_dropped_since(m, p);
+	if (p->kept == NULL)
+		return NULL;
+	foreach (lc, p->columns)
+		if (((BifangPlannedColumn *) lfirst(lc))->source != NULL)
+			((BifangPlannedColumn *) lfirst(lc))->source->target =
+				((BifangPlannedColumn *) lfirst(lc))->attnum;
+	foreach (lc, p->shape->leaves)
+		if (bifang_bounds_kept(p->kept, ((const BifangLeaf *) lfirst(lc))->relid) ||
+			(bifang_mirror_shape(m) != NULL &&
+			 bifang_shape_leaf(bifang_mirror_shape(m), ((const BifangLeaf *) lfirst(lc))->relid) ==
+				 NULL))
+			bifang_kept_rows_admit(p, m->target, ((const BifangLeaf *) lfirst(lc))->relid);
+	t.rows = bifang_inbox_new();
+	initStringInfo(&t.message);
+	rel = table_open(m->target, NoLock);
+	bifang_target_read(rel, GetLatestSnapshot(), bifang_bounds_sql(p->kept, p->shape, m->target),
+					   take_row, &t);
+	table_close(rel, NoLock);
+	return t.rows;
+}
+
+static Copied *
+copied_like(const Restoring *r, TupleTableSlot *row, HASHACTION action)
+{
+	char *text = bifang_row_text(r->text, row);
+	uint64 hashes[2];
+	bool found;
+	Copied *c;
+
+	for (int i = 0; i < 2; i++)
+		hashes[i] =
+			hash_bytes_extended((const unsigned char *) text, (int) strlen(text), (uint64) i);
+	pfree(text);
+	c = hash_search(r->copied, hashes, action, &found);
+	if (c != NULL && !found)
+		c->n = 0;
+	return c;
+}
+
+static void
+count_copied(void *arg, TupleTableSlot *row)
+{
+	copied_like(arg, row, HASH_ENTER)->n++;
+}
+
+static void
+put_row(void *arg, TupleTableSlot *row)
+{
+	const Restoring *r = arg;
+	Copied *c = r->copied != NULL && hash_get_num_entries(r->copied) > 0
+					? copied_like(r, row, HASH_FIND)
+					: NULL;
+
+	if (c == NULL || c->n-- <= 0)
+		bifang_row_writer_put(r->writer, row);
+}
+
+static void
+restore(void *arg)
+{
+	Restoring *r = arg;
+	const BifangShape *shape = r->plan->shape;
+	Relation rel = table_open(r->relid, NoLock);
+	HASHCTL how = {
+		.keysize = offsetof(Copied, n), .entrysize = sizeof(Copied), .hcxt = CurrentMemoryContext};
+
+	if (r->plan->key == NIL)
+	{
+		r->text = bifang_row_text_new(shape, rel);
+		r->copied =
+			hash_create("bifang copied rows", 64, &how, HASH_ELEM | HASH_BLOBS | HASH_CONTEXT);
+		bifang_target_read(rel, GetLatestSnapshot(),
+						   bifang_bounds_sql(r->plan->kept, shape, r->relid), count_copied, r);
+	}
+	r->writer = bifang_row_writer_begin(rel, r->how);
+	if (r->how == BIFANG_WRITING_COPY)
+		bifang_row_writer_allow_load(r->writer, 0);
+	bifang_read_rows(r->run, shape, r->rows, rel, put_row, r);
+	bifang_row_writer_end(r->writer);
+	table_close(rel, NoLock);
+}
+
+void
+bifang_kept_rows_restore(const BifangRun *r, BifangInbox *rows, const BifangPlan *p, Oid relid)
+{
+	Restoring restoring = {r, rows, p, relid, BIFANG_WRITING_COPY};
+	ErrorData *error = rows != NULL ? bifang_attempt(restore, &restoring) : NULL;
+
+	if (error != NULL && error->sqlerrcode == ERRCODE_UNIQUE_VIOLATION)
+	{
+		restoring.how = BIFANG_WRITING_MISSING;
+		error = bifang_attempt(restore, &restoring);
+	}
+	if (rows != NULL)
+		bifang_inbox_clear(rows);
+	if (error == NULL)
+		return;
+	error->hint =
+		pstrdup("The row is of a dropped partition. Copy those rows out of the mirror, and "
+				"set its option dropped_partitions to 'delete'.");
+	ReThrowError(error);
+}

@@ -1,0 +1,127 @@
+/*
+ * pg/query/vector/node/aggregate_cache.c: the path from an aggregate to its scans; see
+ * aggregate_cache.h.
+ */
+#include "pg/query/vector/node/aggregate_cache.h"
+
+#include "utils/memutils.h"
+
+#include "engine/operator/digest.h"
+#include "pg/query/executor/node.h"
+#include "pg/scan/read/kind.h"
+#include "pg/server/settings.h"
+#include "pg/query/vector/node/internal.h"
+
+/* A digest of a row costs about two probes, so this keeps it within 5 percent. */
+#define PROBES_PER_HASHED_ROW 40
+
+static bool
+gives_hashed_rows(const BifangShell *s)
+{
+	const JoinType type = ((const Join *) bifang_shell_node(s))->jointype;
+
+	return type != JOIN_INNER &&
+		   (s->swapped ? type != JOIN_RIGHT
+					   : type != JOIN_LEFT && type != JOIN_SEMI && type != JOIN_ANTI);
+}
+
+/* The input from which each of the node's rows comes; NULL: it has none. */
+static PlanState *
+step_down(const BifangNode *n, bool joins)
+{
+	const BifangShell *s = n->shell;
+	const Plan *plan = bifang_shell_node(s);
+
+	if (s->keeps)
+		return NULL;
+	if (s->kind == &bifang_project_kind && s->n_inputs == 1)
+		return IsA(plan, Result) && ((const Result *) plan)->resconstantqual != NULL
+				   ? NULL
+				   : linitial(n->css.custom_ps);
+	if (!joins || s->kind != &bifang_join_kind || s->place.repeats || gives_hashed_rows(s) ||
+		(*s->inputs[!s->swapped])->plan_rows > BF_DIGEST_ROWS_MAX ||
+		(*s->inputs[!s->swapped])->plan_rows * PROBES_PER_HASHED_ROW >
+			Max((*s->inputs[s->swapped])->plan_rows, BF_DIGEST_ROWS_MAX))
+		return NULL;
+	return list_nth(n->css.custom_ps, s->swapped);
+}
+
+/* Returns where the path ends, which may be NULL. */
+static PlanState *
+follow(PlanState *ps, bool joins, List **path)
+{
+	for (; ps != NULL && bifang_shell_of(ps->plan) != NULL;
+		 ps = step_down((BifangNode *) ps, joins))
+		*path = lappend(*path, ps);
+	return ps;
+}
+
+/* Returns the expressions of the path. */
+static List *
+claim(BifangMemo *m, const List *path)
+{
+	List *exprs = NIL;
+	ListCell *lc;
+
+	foreach (lc, path)
+	{
+		BifangNode *n = lfirst(lc);
+		const Plan *plan = bifang_shell_node(n->shell);
+		const HashJoin *join = IsA(plan, HashJoin) ? (const HashJoin *) plan : NULL;
+
+		n->memo = m;
+		exprs = lappend(exprs, list_make4(plan->targetlist, plan->qual,
+										  join != NULL ? join->hashclauses : NIL,
+										  join != NULL ? join->join.joinqual : NIL));
+		if (n->shell->kind == &bifang_join_kind)
+			appendStringInfo(&m->forms, "{%d %d}", (int) ((const Join *) plan)->jointype,
+							 n->shell->swapped);
+	}
+	return exprs;
+}
+
+static void
+add_source(BifangMemo *m, const List *above, PlanState *input, int branch)
+{
+	List *path = NIL;
+	PlanState *ps = follow(input, false, &path);
+	BifangScan *scan = ps != NULL && bifang_node_of(ps) != NULL ? bifang_node_of(ps)->scan : NULL;
+	BifangMemoSource *source;
+
+	if (scan == NULL || bifang_kind_of(&scan->options)->files == NULL)
+		return;
+	source = palloc(sizeof *source);
+	*source = (BifangMemoSource){m, ps, lappend(claim(m, path), ps->plan->targetlist), branch};
+	m->sources = lappend(m->sources, source);
+	scan->use.conditions = true;
+	source->path = list_concat_copy(above, path);
+}
+
+void
+bifang_memo_begin(BifangNode *aggregate, List *exprs)
+{
+	List *path = NIL;
+	PlanState *ps = follow(linitial(aggregate->css.custom_ps), true, &path);
+	BifangMemo *m = palloc0(sizeof *m);
+	const List *inputs = NIL;
+	ListCell *lc;
+
+	if (ps != NULL && (IsA(ps, AppendState) || IsA(ps, MergeAppendState)))
+		inputs = bifang_append_inputs(m->append = ps);
+	else
+		add_source(m, path, ps, 0);
+	foreach (lc, inputs)
+		add_source(m, path, lfirst(lc), foreach_current_index(lc));
+	if (m->sources == NIL)
+		return;
+	m->core = (BfMemo){.may_keep = bifang_aggregate_cache_kb > 0, .list = bifang_memo_list};
+	m->aggregate = aggregate;
+	m->cxt =
+		AllocSetContextCreate(CurrentMemoryContext, "bifang aggregate cache", ALLOCSET_SMALL_SIZES);
+	initStringInfo(&m->forms);
+	bifang_memo_write_settings(&m->forms);
+	m->exprs = lappend(claim(m, path), bifang_memo_find_thresholds(m, exprs));
+	foreach (lc, m->sources)
+		bifang_memo_ask(lfirst(lc));
+	aggregate->memo = m;
+}

@@ -1,0 +1,123 @@
+/*
+ * pg/query/vector/node/aggregate_cache.h: the aggregate cache, which keeps an aggregate's groups of
+ * each data file (engine/group/aggregate_cache.h).
+ *
+ *   aggregate <- projections, and joins that hash their other side <- the scan of a lake table,
+ *                                             or an Append <- projections <- such scans and others
+ *
+ * A file's key has the expressions on that path with their parameters, the settings and the role, a
+ * digest of each hashed side, the columns, the conditions that the file's bounds leave open, and
+ * the file with its deletes. A large file at the edge of a window counts as several, which are
+ * sections of its row groups.
+ *
+ * A threshold is a comparison of a column with a time inside an aggregate, as in
+ * `sum(x) FILTER (WHERE ts > now() - interval '1 day')`. If a file's bounds decide it, the key has
+ * the outcome in place of the time.
+ */
+#ifndef BIFANG_PG_QUERY_VECTOR_NODE_AGGREGATE_CACHE_H
+#define BIFANG_PG_QUERY_VECTOR_NODE_AGGREGATE_CACHE_H
+
+#include "engine/group/aggregate_cache.h"
+#include "pg/scan/read/scan.h"
+#include "pg/query/vector/node/node.h"
+
+typedef struct BifangMemoSource
+{
+	struct BifangMemo *memo;
+	PlanState *ps;
+	List *exprs;	  /* of the nodes between it and the Append, without its conditions */
+	int branch;		  /* of the Append */
+	List *path;		  /* the nodes from the aggregate's input to it, without the Append */
+	BfOperator *op;	  /* NULL: it is not read on vectors */
+	BifangScan *scan; /* while that is running; else NULL */
+	/* Of a run. */
+	bool is_wanted;	  /* the Append has not pruned it */
+	List *units;	  /* BfScanUnit *: all, with sections in place of a file at an edge */
+	int32 first_file; /* of the memo's; negative: they are not listed */
+} BifangMemoSource;
+
+typedef struct BifangThreshold
+{
+	OpExpr *test;
+	const Var *column;	/* of the aggregate's input */
+	OpExpr *fixed;		/* with the time as a constant; NULL: it has none */
+	const char *digest; /* of that, with the settings */
+} BifangThreshold;
+
+typedef struct BifangMemo
+{
+	BfMemo core; /* first: it stands for the whole */
+	BifangNode *aggregate;
+	List *exprs;		  /* of the aggregate and the path that all sources share */
+	StringInfoData forms; /* what the lanes on that path mean */
+	List *digests;		  /* BfDigest * */
+	PlanState *append;	  /* may be NULL */
+	List *sources;
+	List *thresholds;
+	/* Of a run. */
+	MemoryContext cxt;
+	List *files;   /* BfScanUnit *, of core.files */
+	List *of_file; /* their sources */
+	List *places;  /* their numbers among those sources' units */
+} BifangMemo;
+
+/* Before the aggregate's input is built. Gives it and each node on the path their `memo`, unless
+ * the input is of another shape. `exprs` are its keys and calls. */
+extern void bifang_memo_begin(BifangNode *aggregate, List *exprs);
+
+/* aggregate_cache_files.c */
+
+/* NULL if that scan is none of them, or `m` is NULL. */
+extern BifangMemoSource *bifang_memo_source(const BifangMemo *m, const PlanState *ps);
+/* The core's `list`. */
+extern BfStatus bifang_memo_list(BfMemo *core, BfError *err);
+/* When the Append starts: adds the inputs that this run leaves out. */
+extern void bifang_memo_prune(BifangMemo *m, bool *pruned, int n_inputs);
+/* The units that the scan is to read now, if the next function is true. */
+extern BfScanList bifang_memo_units(const BifangMemoSource *source);
+
+/* The scan keeps its plan, and reads a part of it. */
+static inline bool
+bifang_memo_is_reading(const BifangMemoSource *source)
+{
+	return source != NULL && source->memo->core.is_running && source->first_file >= 0;
+}
+
+/* aggregate_cache_key.c */
+
+/* Notes what the lanes of the flow's fields and outputs mean. */
+extern void bifang_memo_add_flow(BifangMemo *m, const BifangFlow *f);
+/* For the side that a join on the path hashes. */
+extern void bifang_memo_add_digest(BifangMemo *m, BifangFlow *f);
+/* Sets the stash, and the keys of those files whose groups can be kept. */
+extern void bifang_memo_make_keys(BifangMemo *m);
+
+/* aggregate_cache_thresholds.c */
+
+/* Returns the expressions with a placeholder for each threshold. */
+extern List *bifang_memo_find_thresholds(BifangMemo *m, List *exprs);
+/* Has the scan note for each file whether its bounds decide them. */
+extern void bifang_memo_ask(const BifangMemoSource *source);
+/* The bits of u->matches, and both bits of each threshold that is decided. */
+extern uint32 bifang_memo_settled(const BfScanUnit *u);
+/* The digest of a threshold in this run; NULL as bifang_memo_write's false. */
+extern char *bifang_memo_threshold_digest(const BifangMemo *m, OpExpr *test);
+/* Appends what the unit's key has for the thresholds, whose digests in this run are given. */
+extern void bifang_memo_write_thresholds(StringInfo key, const BifangMemo *m, const List *digests,
+										 const BfScanUnit *u);
+
+/* aggregate_cache_text.c */
+
+/* Is it computed by safe functions, and from nothing that changes while the plan runs? */
+extern bool bifang_memo_is_fixed(Node *e);
+/* In the current memory context. Evaluating may raise an error. */
+extern Const *bifang_memo_value(Node *e, PlanState *ps);
+/* Appends an expression or a list, with the values of all that does not depend on a row. False: the
+ * text would not decide its results. Evaluating may raise an error. */
+extern bool bifang_memo_write(StringInfo key, void *e, PlanState *ps);
+/* Appends the settings that functions depend on. Some read them when they are compiled. */
+extern void bifang_memo_write_settings(StringInfo key);
+/* Appends the role, and the scan's options and columns. False: as above. */
+extern bool bifang_memo_write_scan(StringInfo key, const BifangScan *s);
+
+#endif

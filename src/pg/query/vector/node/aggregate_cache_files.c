@@ -1,0 +1,235 @@
+/*
+ * pg/query/vector/node/aggregate_cache_files.c: the units that an aggregate can take one by one;
+ * see aggregate_cache.h.
+ *
+ * They depend on nothing that the cache holds, so floats are added in the same parts without it.
+ */
+#include "pg/query/vector/node/aggregate_cache.h"
+
+#include "miscadmin.h"
+#include "utils/memutils.h"
+
+#include "pg/scan/read/kind.h"
+#include "pg/scan/read/pieces.h"
+#include "pg/server/error.h"
+#include "pg/server/settings.h"
+
+#define SECTION_ROWS_MIN 200000
+/* A condition that more files leave open is no window, and their footers stay unread. */
+#define EDGES_MAX 8
+
+BifangMemoSource *
+bifang_memo_source(const BifangMemo *m, const PlanState *ps)
+{
+	ListCell *lc;
+
+	foreach (lc, m != NULL ? m->sources : NIL)
+		if (((BifangMemoSource *) lfirst(lc))->ps == ps)
+			return lfirst(lc);
+	return NULL;
+}
+
+static bool
+is_range(const BfPred *pred)
+{
+	for (int32 i = 0; i < pred->n_children; i++)
+		if (is_range(pred->children[i]))
+			return true;
+	return pred->kind >= BF_PRED_LT && pred->kind <= BF_PRED_GE;
+}
+
+static bool
+has_sections(BifangScan *s, const BfScanUnit *u)
+{
+	return u->rows >= (int64) 2 * SECTION_ROWS_MIN &&
+		   s->work->kind->files->identify_unit(s, u, NULL);
+}
+
+static uint32
+windows_of(BifangScan *s)
+{
+	const BfScanList *l = &s->work->list;
+	uint32 windows = 0;
+
+	for (int i = 0; i < BF_ICE_MISSES_MAX; i++)
+	{
+		int32 n_edges = 0;
+
+		if (s->work->misses[i] == NULL || !is_range(s->work->misses[i]))
+			continue;
+		for (const BfScanUnit *u = l->units; u < l->units + l->n_units; u++)
+			n_edges += (bifang_memo_settled(u) >> i & 1) == 0 && has_sections(s, u);
+		windows |= (uint32) (n_edges <= EDGES_MAX) << i;
+	}
+	return windows;
+}
+
+static void
+list_units(BifangMemoSource *source)
+{
+	BifangScan *s = source->scan;
+	const BfScanList *l = &s->work->list;
+	const uint32 windows = windows_of(s);
+
+	source->units = NIL;
+	for (BfScanUnit *u = l->units; u < l->units + l->n_units; u++)
+	{
+		List *sections = has_sections(s, u)
+							 ? s->work->kind->files->sections(
+								   s, u, windows & ~bifang_memo_settled(u), SECTION_ROWS_MIN)
+							 : NIL;
+
+		CHECK_FOR_INTERRUPTS();
+		source->units =
+			sections != NIL ? list_concat(source->units, sections) : lappend(source->units, u);
+	}
+}
+
+static void
+add_files(BifangMemo *m, BifangMemoSource *source)
+{
+	const int64 rows_min = m->core.adds_floats ? BF_MEMO_FLOAT_ROWS_MIN : BF_MEMO_ROWS_MIN;
+	ListCell *lc;
+
+	source->first_file = list_length(m->files);
+	foreach (lc, source->units)
+	{
+		BfScanUnit *u = lfirst(lc);
+
+		if (u->rows < rows_min ||
+			!source->scan->work->kind->files->identify_unit(source->scan, u, NULL))
+			continue;
+		m->files = lappend(m->files, u);
+		m->of_file = lappend(m->of_file, source);
+		m->places = lappend_int(m->places, foreach_current_index(lc));
+	}
+}
+
+static bool
+follows_others(const BifangMemo *m, int32 file)
+{
+	const int place = list_nth_int(m->places, file);
+
+	if (((const BifangMemoSource *) list_nth(m->of_file, file))->first_file == file)
+		return place > 0 || m->append != NULL;
+	return place > list_nth_int(m->places, file - 1) + 1;
+}
+
+static void
+find_files(BifangMemo *m)
+{
+	MemoryContext caller = MemoryContextSwitchTo(m->cxt);
+	double rows = 0;
+	ListCell *lc;
+
+	MemoryContextReset(m->cxt);
+	m->files = m->of_file = m->places = NIL;
+	foreach (lc, m->sources)
+	{
+		BifangMemoSource *source = lfirst(lc);
+
+		source->first_file = -1;
+		if (source->scan == NULL || source->scan->use.extremes)
+			continue;
+		rows += bifang_scan_thread_rows(source->scan);
+		list_units(source);
+		add_files(m, source);
+	}
+	m->core.has_threads =
+		m->aggregate->engine->core->n_workers > 1 && rows > 0 && rows >= bifang_thread_rows_min;
+	m->core.n_files = list_length(m->files);
+	m->core.files = palloc0((Size) m->core.n_files * sizeof *m->core.files);
+	for (int32 i = 0; i < m->core.n_files; i++)
+		m->core.files[i] = (BfMemoFile){.rows = ((const BfScanUnit *) list_nth(m->files, i))->rows,
+										.follows_others = follows_others(m, i)};
+	if (m->files != NIL)
+		bifang_memo_make_keys(m);
+	MemoryContextSwitchTo(caller);
+}
+
+/* An Append would start its inputs one after the other. */
+BfStatus
+bifang_memo_list(BfMemo *core, BfError *err)
+{
+	BifangMemo *m = (BifangMemo *) core;
+	volatile BfStatus status = BF_OK;
+
+	for (int i = 0; i < list_length(m->sources); i++)
+	{
+		BifangMemoSource *source = list_nth(m->sources, i);
+
+		if (source->is_wanted && source->op != NULL)
+			BF_TRY(bf_operator_start(source->op, err));
+		source->is_wanted = false;
+	}
+	BIFANG_GUARDED(status, find_files(m), err);
+	return status;
+}
+
+/* NULL if there is no such file. */
+static const BifangMemoSource *
+source_of(const BifangMemo *m, int32 file)
+{
+	return file >= 0 && file < m->core.n_files ? list_nth(m->of_file, file) : NULL;
+}
+
+void
+bifang_memo_prune(BifangMemo *m, bool *pruned, int n_inputs)
+{
+	const bool is_rest = m->core.reading == BF_MEMO_REST;
+	const BifangMemoSource *first;
+	const BifangMemoSource *last;
+	ListCell *lc;
+
+	foreach (lc, m->core.is_running ? NIL : m->sources)
+	{
+		BifangMemoSource *source = lfirst(lc);
+
+		source->is_wanted = !pruned[source->branch];
+	}
+	if (!m->core.is_running)
+		return;
+	first = source_of(m, is_rest ? m->core.rest_after : m->core.reading);
+	last = source_of(m, is_rest ? m->core.rest_before : m->core.reading);
+	for (int i = 0; i < n_inputs; i++)
+		pruned[i] |= (first != NULL && i < first->branch) || (last != NULL && i > last->branch);
+}
+
+static void
+add_unit(BfScanList *list, const BfScanUnit *u)
+{
+	list->units[list->n_units++] = *u;
+	bf_scan_list_count(list, u->tier, 1, u->rows, u->bytes);
+}
+
+BfScanList
+bifang_memo_units(const BifangMemoSource *source)
+{
+	const BifangMemo *m = source->memo;
+	const BfMemo *c = &m->core;
+	BfScanList list = source->scan->work->list;
+	int32 file = Max(source->first_file, c->rest_after + 1);
+	int first =
+		source_of(m, c->rest_after) == source ? list_nth_int(m->places, c->rest_after) + 1 : 0;
+	int end = source_of(m, c->rest_before) == source ? list_nth_int(m->places, c->rest_before)
+													 : list_length(source->units);
+
+	if (c->reading != BF_MEMO_REST)
+	{
+		first = list_nth_int(m->places, c->reading);
+		end = first + 1;
+		file = c->n_files;
+	}
+	list.units = MemoryContextAlloc(m->cxt, (Size) (end - first) * sizeof *list.units);
+	list.n_units = 0;
+	list.totals = (BfScanTotals){.exact = list.totals.exact};
+	for (int i = first; i < end; i++)
+	{
+		const bool is_file = source_of(m, file) == source && list_nth_int(m->places, file) == i;
+
+		if (!is_file || !c->files[file].is_apart)
+			add_unit(&list, list_nth(source->units, i));
+		file += is_file;
+	}
+	return list;
+}

@@ -1,0 +1,183 @@
+/*
+ * pg/query/vector/node/aggregate_cache_key.c: the keys of the files of a run; see
+ * aggregate_cache.h.
+ */
+#include "pg/query/vector/node/aggregate_cache.h"
+
+#include "access/xact.h"
+#include "miscadmin.h"
+
+#include "engine/operator/digest.h"
+#include "pg/scan/read/kind.h"
+#include "pg/server/attempt.h"
+#include "pg/server/settings.h"
+#include "pg/server/stashes.h"
+#include "pg/server/storage/storage.h"
+#include "pg/query/vector/flow/flow.h"
+
+/* No stash takes larger entries than one of this size. */
+#define STASH_KB_COUNTED (256 * 1024)
+
+/* What the keys of a source's files share, as digests. */
+typedef struct Common
+{
+	const char *path; /* NULL: nothing is kept */
+	List *conditions;
+	List *pushed; /* for each condition, its number among the pushed ones, or -1 */
+} Common;
+
+typedef struct Keying
+{
+	BifangMemo *memo;
+	Common *commons;  /* at the first file of each source */
+	List *thresholds; /* their digests */
+} Keying;
+
+void
+bifang_memo_add_flow(BifangMemo *m, const BifangFlow *f)
+{
+	ListCell *lc;
+
+	foreach (lc, f->fields)
+	{
+		const BifangField *field = lfirst(lc);
+
+		appendStringInfo(&m->forms, "(%u %d %u %d %d %d %d %d)", field->type, field->typmod,
+						 field->collation, field->form.kind, field->form.scale, field->form.as_text,
+						 field->ragged, field->lane);
+	}
+	m->exprs = lappend(m->exprs, list_copy(f->outputs));
+}
+
+void
+bifang_memo_add_digest(BifangMemo *m, BifangFlow *f)
+{
+	BfDigest *digest = palloc0(sizeof *digest);
+
+	if (!m->core.may_keep)
+		return;
+	bifang_memo_add_flow(m, f);
+	m->digests = lappend(m->digests, digest);
+	BIFANG_BUILD(bf_digest_new(f->op, digest, &f->op, &err));
+}
+
+static char *
+digest_of(StringInfo text)
+{
+	char *digest = bifang_store_principal(text->data, (size_t) text->len);
+
+	resetStringInfo(text);
+	return digest;
+}
+
+static const char *
+shared_path(const BifangMemo *m, StringInfo text)
+{
+	ListCell *lc;
+
+	foreach (lc, m->digests)
+	{
+		const BfDigest *d = lfirst(lc);
+
+		if (d->rows > BF_DIGEST_ROWS_MAX)
+			return NULL;
+		appendStringInfo(text, "%lld %llx %llx ", (long long) d->rows,
+						 (unsigned long long) d->sums[0], (unsigned long long) d->sums[1]);
+	}
+	appendStringInfo(text, "%llx ", (unsigned long long) m->core.filters);
+	bifang_memo_write_settings(text);
+	appendBinaryStringInfo(text, m->forms.data, m->forms.len);
+	return bifang_memo_write(text, m->exprs, &m->aggregate->css.ss.ps) ? digest_of(text) : NULL;
+}
+
+static Common
+common_of(const BifangMemoSource *source, const char *shared, StringInfo text)
+{
+	const ForeignScan *plan = (const ForeignScan *) source->ps->plan;
+	Common c = {0};
+	ListCell *lc;
+
+	resetStringInfo(text);
+	foreach (lc, plan->scan.plan.qual)
+	{
+		if (!bifang_memo_write(text, lfirst(lc), source->ps))
+			return c;
+		c.conditions = lappend(c.conditions, digest_of(text));
+		c.pushed = lappend_int(c.pushed, bifang_position_in(plan->fdw_exprs, lfirst(lc)));
+	}
+	appendStringInfoString(text, shared);
+	if (bifang_memo_write(text, source->exprs, source->ps) &&
+		bifang_memo_write_scan(text, source->scan))
+		c.path = digest_of(text);
+	return c;
+}
+
+static void
+find_commons(void *keying)
+{
+	Keying *k = keying;
+	MemoryContext caller = MemoryContextSwitchTo(k->memo->cxt);
+	StringInfo text = makeStringInfo();
+	const char *shared = shared_path(k->memo, text);
+	ListCell *lc;
+
+	foreach (lc, k->memo->thresholds)
+	{
+		const BifangThreshold *t = lfirst(lc);
+
+		k->thresholds = lappend(k->thresholds, bifang_memo_threshold_digest(k->memo, t->test));
+		shared = llast(k->thresholds) != NULL ? shared : NULL;
+	}
+	for (int32 i = 0; shared != NULL && i < k->memo->core.n_files; i++)
+	{
+		const BifangMemoSource *source = list_nth(k->memo->of_file, i);
+
+		if (source->first_file == i)
+			k->commons[i] = common_of(source, shared, text);
+	}
+	MemoryContextSwitchTo(caller);
+}
+
+static BfView
+key_of(const Common *c, BifangScan *scan, const BfScanUnit *u, StringInfo text)
+{
+	const char *digest;
+
+	appendStringInfoString(text, c->path);
+	for (int i = 0; i < list_length(c->conditions); i++)
+	{
+		const int pushed = list_nth_int(c->pushed, i);
+
+		if (pushed < 0 || pushed >= BIFANG_FIRST_ASKED || (u->matches >> pushed & 1) == 0)
+			appendStringInfoString(text, list_nth(c->conditions, i));
+	}
+	appendStringInfoChar(text, '|');
+	(void) scan->work->kind->files->identify_unit(scan, u, text);
+	digest = digest_of(text);
+	return (BfView){(const uint8 *) digest, (uint32) strlen(digest)};
+}
+
+/* An error in a value may be one that the query never meets. */
+void
+bifang_memo_make_keys(BifangMemo *m)
+{
+	Keying k = {m, palloc0((Size) m->core.n_files * sizeof *k.commons)};
+	StringInfo text = makeStringInfo();
+
+	m->core.stash =
+		!m->core.may_keep || IsInParallelMode() ? NULL : bifang_stash(BIFANG_STASH_AGGREGATES);
+	m->core.stash_bytes = (int64) Min(bifang_aggregate_cache_kb, STASH_KB_COUNTED) * 1024;
+	if (m->core.stash == NULL || bifang_attempt(find_commons, &k) != NULL)
+		return;
+	for (int32 i = 0; i < m->core.n_files; i++)
+	{
+		const BifangMemoSource *source = list_nth(m->of_file, i);
+		const Common *c = &k.commons[source->first_file];
+
+		CHECK_FOR_INTERRUPTS();
+		if (c->path == NULL)
+			continue;
+		bifang_memo_write_thresholds(text, m, k.thresholds, list_nth(m->files, i));
+		m->core.files[i].key = key_of(c, source->scan, list_nth(m->files, i), text);
+	}
+}

@@ -1,0 +1,336 @@
+/*
+ * pg/query/vector/node/aggregate_cache_text.c: what an aggregate's results depend on, as text; see
+ * aggregate_cache.h.
+ *
+ * Only what is known to be safe is written: built-in functions that are immutable, and those of
+ * times that depend on nothing but the settings below.
+ */
+#include "pg/query/vector/node/aggregate_cache.h"
+
+#include "access/htup_details.h"
+#include "access/transam.h"
+#include "catalog/pg_enum.h"
+#include "catalog/pg_proc.h"
+#include "catalog/pg_type.h"
+#include "executor/executor.h"
+#include "foreign/foreign.h"
+#include "miscadmin.h"
+#include "utils/catcache.h"
+#include "utils/datum.h"
+#include "utils/guc.h"
+#include "utils/lsyscache.h"
+#include "utils/syscache.h"
+#include "utils/typcache.h"
+
+#include "pg/scan/read/kind.h"
+#include "pg/server/authors.h"
+#include "pg/server/storage/storage.h"
+
+#define VALUE_BYTES_MAX 256
+
+static const char *const settings[] = {"TimeZone",
+									   "timezone_abbreviations",
+									   "DateStyle",
+									   "IntervalStyle",
+									   "extra_float_digits",
+									   "bytea_output",
+									   "lc_time",
+									   "lc_numeric",
+									   "lc_monetary",
+									   "array_nulls",
+									   "quote_all_identifiers"};
+
+typedef struct Writing
+{
+	StringInfo key;
+	PlanState *ps;
+	bool is_safe;
+} Writing;
+
+/* ---- expressions ---- */
+
+static bool
+is_plain(const Node *node)
+{
+	switch (nodeTag(node))
+	{
+		case T_List:
+		case T_TargetEntry:
+		case T_SortGroupClause:
+		case T_Var:
+		case T_Const:
+		case T_Aggref:
+		case T_FuncExpr:
+		case T_OpExpr:
+		case T_DistinctExpr:
+		case T_NullIfExpr:
+		case T_ScalarArrayOpExpr:
+		case T_BoolExpr:
+		case T_RelabelType:
+		case T_CoerceViaIO:
+		case T_CaseExpr:
+		case T_CaseWhen:
+		case T_CaseTestExpr:
+		case T_ArrayExpr:
+		case T_CoalesceExpr:
+		case T_MinMaxExpr:
+		case T_NullTest:
+		case T_BooleanTest: return true;
+		case T_SubscriptingRef:
+			return ((const SubscriptingRef *) node)->refcontainertype == JSONBOID ||
+				   type_is_array(((const SubscriptingRef *) node)->refcontainertype);
+		default: return false;
+	}
+}
+
+static bool
+is_unknown(Oid function, void *arg)
+{
+	return function >= FirstGenbkiObjectId || func_volatile(function) == PROVOLATILE_VOLATILE;
+}
+
+/* Not age(), nor what has a timetz or reads a text: those look at the clock. */
+static bool
+needs_more_than_settings(Oid function, void *arg)
+{
+	static const char *const names[] = {"date",
+										"time",
+										"timestamp",
+										"timestamptz",
+										"date_trunc",
+										"date_part",
+										"extract",
+										"to_char",
+										"date_out",
+										"timestamp_out",
+										"timestamptz_out",
+										"interval_out",
+										"enum_out",
+										"concat",
+										"concat_ws",
+										"format",
+										"timestamptz_pl_interval",
+										"timestamptz_mi_interval"};
+	const char *name;
+	const char *tail;
+
+	if (is_unknown(function, arg) || func_volatile(function) == PROVOLATILE_IMMUTABLE)
+		return is_unknown(function, arg);
+	name = get_func_name(function);
+	for (int i = 0; i < (int) lengthof(names); i++)
+		if (strcmp(name, names[i]) == 0)
+			return false;
+	tail = strrchr(name, '_');
+	return !(get_func_rettype(function) == BOOLOID && tail != NULL &&
+			 (strcmp(tail, "_timestamptz") == 0 ||
+			  strncmp(name, "timestamptz_", strlen("timestamptz_")) == 0));
+}
+
+/* A function that takes any type, such as concat(), prints it. */
+static bool
+prints_more_than_settings(const Node *node)
+{
+	ListCell *lc;
+
+	if (!IsA(node, FuncExpr) ||
+		func_volatile(((const FuncExpr *) node)->funcid) == PROVOLATILE_IMMUTABLE)
+		return false;
+	foreach (lc, ((const FuncExpr *) node)->args)
+	{
+		Oid output;
+		bool is_varlena;
+
+		getTypeOutputInfo(exprType(lfirst(lc)), &output, &is_varlena);
+		if (needs_more_than_settings(output, NULL))
+			return true;
+	}
+	return false;
+}
+
+static void
+write_labels(StringInfo key, Oid typid)
+{
+	CatCList *labels = SearchSysCacheList1(ENUMTYPOIDNAME, ObjectIdGetDatum(typid));
+
+	for (int i = 0; i < labels->n_members; i++)
+	{
+		const FormData_pg_enum *label = (Form_pg_enum) GETSTRUCT(&labels->members[i]->tuple);
+
+		appendStringInfo(key, " %u %zu %s", label->oid, strlen(NameStr(label->enumlabel)),
+						 NameStr(label->enumlabel));
+	}
+	ReleaseSysCacheList(labels);
+}
+
+/* A parameter whose subquery has not run may never be needed. Without `w`, none of the executor's
+ * has a value. */
+static bool
+is_open(Node *node, Writing *w)
+{
+	if (node == NULL)
+		return false;
+	if (IsA(node, Param))
+		return ((Param *) node)->paramkind == PARAM_EXEC &&
+			   (w == NULL ||
+				w->ps->state->es_param_exec_vals[((Param *) node)->paramid].execPlan != NULL);
+	return IsA(node, Var) || IsA(node, CaseTestExpr) || IsA(node, Aggref) ||
+		   !(is_plain(node) || IsA(node, SQLValueFunction)) ||
+		   check_functions_in_node(node, is_unknown, NULL) ||
+		   expression_tree_walker(node, is_open, w);
+}
+
+bool
+bifang_memo_is_fixed(Node *e)
+{
+	return !is_open(e, NULL);
+}
+
+/* In the current memory context, like all that an error may leave behind. */
+Const *
+bifang_memo_value(Node *node, PlanState *ps)
+{
+	ExprContext *context = CreateStandaloneExprContext();
+	bool isnull;
+	Datum value;
+	int16 length;
+	bool by_value;
+	Const *c;
+
+	context->ecxt_param_exec_vals = ps->state->es_param_exec_vals;
+	context->ecxt_param_list_info = ps->state->es_param_list_info;
+	value = ExecEvalExpr(ExecInitExpr((Expr *) node, ps), context, &isnull);
+	get_typlenbyval(exprType(node), &length, &by_value);
+	c = makeConst(exprType(node), exprTypmod(node), exprCollation(node), length,
+				  isnull ? 0 : datumCopy(value, by_value, length), isnull, by_value);
+	FreeExprContext(context, true);
+	return c;
+}
+
+/* The server would print each byte of a long value. */
+static Node *
+shortened(Const *c)
+{
+	if (c->constisnull || c->constlen != -1 ||
+		VARSIZE_ANY(DatumGetPointer(c->constvalue)) <= VALUE_BYTES_MAX)
+		return (Node *) c;
+	return (Node *) list_make2(
+		makeNullConst(c->consttype, c->consttypmod, c->constcollid),
+		makeString(bifang_store_principal(DatumGetPointer(c->constvalue),
+										  VARSIZE_ANY(DatumGetPointer(c->constvalue)))));
+}
+
+/* A table's number in the query changes when other partitions are pruned. */
+static Node *
+unnumbered(const Var *var)
+{
+	Var *copy = memcpy(palloc(sizeof *copy), var, sizeof *copy);
+
+	copy->varno = IS_SPECIAL_VARNO(var->varno) ? var->varno : 1;
+	copy->varnosyn = 0;
+	copy->varattnosyn = 0;
+	return (Node *) copy;
+}
+
+/* An enum's labels and a configuration of text search can change. */
+static void
+write_catalog_state(const Node *expr, Writing *w)
+{
+	const Oid base = getBaseType(exprType(expr));
+
+	if (type_is_enum(base))
+		write_labels(w->key, base);
+	w->is_safe &= base != REGCONFIGOID && base != REGDICTIONARYOID;
+}
+
+static Node *
+with_values(Node *node, Writing *w)
+{
+	if (node == NULL || !w->is_safe)
+		return node;
+	if (IsA(node, List) || IsA(node, TargetEntry) || IsA(node, SortGroupClause) ||
+		IsA(node, CaseWhen))
+		return expression_tree_mutator(node, with_values, w);
+	if (!is_open(node, w))
+	{
+		write_catalog_state(node, w);
+		return shortened(IsA(node, Const) ? (Const *) node : bifang_memo_value(node, w->ps));
+	}
+	w->is_safe = is_plain(node) && !check_functions_in_node(node, needs_more_than_settings, NULL) &&
+				 !prints_more_than_settings(node);
+	if (!w->is_safe)
+		return node;
+	write_catalog_state(node, w);
+	return IsA(node, Var) ? unnumbered((const Var *) node)
+						  : expression_tree_mutator(node, with_values, w);
+}
+
+/* Where something stands in the query's text does not matter. */
+bool
+bifang_memo_write(StringInfo key, void *e, PlanState *ps)
+{
+	static const char place[] = " :location ";
+	Writing w = {key, ps, true};
+	const Node *node = with_values(e, &w);
+	const char *text = w.is_safe ? nodeToString(node) : "";
+
+	for (const char *at; (at = strstr(text, place)) != NULL;)
+	{
+		appendBinaryStringInfo(key, text, (int) (at - text));
+		text = at + strlen(place);
+		text += strspn(text, "-0123456789");
+	}
+	appendBinaryStringInfo(key, text, (int) strlen(text) + 1);
+	return w.is_safe;
+}
+
+void
+bifang_memo_write_settings(StringInfo key)
+{
+	for (int i = 0; i < (int) lengthof(settings); i++)
+		appendStringInfo(key, "%s\n", GetConfigOption(settings[i], false, false));
+}
+
+/* ---- the scan ---- */
+
+/* Is a stored value read as the same one each time, given what this appends? */
+static bool
+write_type(StringInfo key, Oid typid)
+{
+	const Oid base = getBaseType(typid);
+	char category;
+	bool is_preferred;
+	Oid input;
+	Oid ioparam;
+
+	if (OidIsValid(bifang_author_of_type(typid).role))
+		return false;
+	if (type_is_enum(base))
+		write_labels(key, base);
+	if (OidIsValid(get_element_type(base)))
+		return write_type(key, get_element_type(base));
+	get_type_category_preferred(base, &category, &is_preferred);
+	getTypeInputInfo(base, &input, &ioparam);
+	return type_is_enum(base) ||
+		   (base < FirstGenbkiObjectId &&
+			(category == TYPCATEGORY_DATETIME || category == TYPCATEGORY_TIMESPAN ||
+			 func_volatile(input) == PROVOLATILE_IMMUTABLE));
+}
+
+bool
+bifang_memo_write_scan(StringInfo key, const BifangScan *s)
+{
+	const ForeignTable *table = GetForeignTable(s->relid);
+	bool is_safe = true;
+
+	appendStringInfo(key, "%u %u %u %u %s %s", MyDatabaseId, s->relid, s->options.userid,
+					 GetUserId(), nodeToString(table->options),
+					 nodeToString(GetForeignServer(table->serverid)->options));
+	for (const BifangColumn *c = s->cols.list; c < s->cols.list + s->cols.n; c++)
+	{
+		is_safe &= write_type(key, c->typid);
+		appendStringInfo(key, " %d %u %d %d %d %s", c->attnum, c->typid, c->typmod, c->kind,
+						 c->vector, nodeToString(GetForeignColumnOptions(s->relid, c->attnum)));
+	}
+	s->work->kind->files->identify_columns(s, key);
+	return is_safe;
+}

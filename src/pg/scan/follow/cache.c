@@ -1,0 +1,183 @@
+/*
+ * pg/scan/follow/cache.c: a session remembers where the rows of pending changes are.
+ *
+ * The result depends on the table's state, and on the changes that were made under another state.
+ * A change that saw this state takes only rows that no displaced row was paired with.
+ */
+#include "pg/scan/follow/internal.h"
+
+#include "utils/memutils.h"
+
+#include "pg/catalog/changes/withdrawn.h"
+#include "pg/server/error.h"
+#include "pg/server/host.h"
+#include "pg/server/settings.h"
+
+#define TABLES_MAX 8
+
+/* With a memory context of its own. */
+typedef struct Kept
+{
+	int64 table_id;
+	uint64 digest;
+	BifangFollowed is;
+} Kept;
+
+static Kept *tables[TABLES_MAX];
+/* Readers ask only whether a file is deleted whole, and not by which change. */
+static const BifangChange whole_file = {.kind = BIFANG_CHANGE_TRUNCATE};
+
+static BifangFollowed
+copy_result(const BifangFollowed *from)
+{
+	BifangFollowed to = {.conflict = from->conflict != NULL ? pstrdup(from->conflict) : NULL};
+	BfArena *a = bifang_arena(CurrentMemoryContext, "followed rows", BIFANG_ARENA_MAX_METADATA);
+	BfError err = {0};
+	ListCell *lc;
+
+	foreach (lc, from->places)
+	{
+		const BifangTouched *old = lfirst(lc);
+		BifangTouched *place = palloc(sizeof *place);
+		BfRows *rows = palloc(sizeof *rows);
+
+		bf_rows_init(rows, a);
+		if (old->followed != NULL)
+			BIFANG_CHECK(bf_rows_add_all(rows, old->followed, &err), &err);
+		*place =
+			(BifangTouched){.source = {old->source.key,
+									   old->source.file != NULL ? pstrdup(old->source.file) : NULL},
+							.truncated = old->truncated != NULL ? &whole_file : NULL,
+							.followed = rows};
+		to.places = lappend(to.places, place);
+	}
+	return to;
+}
+
+static uint64
+add_to_digest(uint64 digest, const BifangChange *c)
+{
+	const int64 numbers[] = {c->id, c->made_at, c->copied};
+
+	return digest + bf_hash(0, numbers, sizeof numbers);
+}
+
+static uint64
+digest_of(const BifangFollowing *in, const List *suspects)
+{
+	const BfIceTable *t = in->lake->table;
+	uint64 digest = bf_hash(in->relid, t->metadata_path, strlen(t->metadata_path));
+	ListCell *lc;
+
+	foreach (lc, suspects)
+		digest = add_to_digest(digest, ((const BifangSuspect *) lfirst(lc))->is.change);
+	foreach (lc, in->changes)
+		if (((const BifangChange *) lfirst(lc))->snapshot_id != bifang_change_seen(t->metadata))
+			digest = add_to_digest(digest, lfirst(lc));
+	return digest;
+}
+
+static Kept **
+place_of(int64 table_id)
+{
+	static unsigned int turn = 0;
+
+	for (int i = 0; i < TABLES_MAX; i++)
+		if (tables[i] == NULL || tables[i]->table_id == table_id)
+			return &tables[i];
+	return &tables[turn++ % TABLES_MAX];
+}
+
+static void
+keep(Kept **place, const Kept *like)
+{
+	MemoryContext cxt =
+		AllocSetContextCreate(CurrentMemoryContext, "bifang followed rows", ALLOCSET_SMALL_SIZES);
+	MemoryContext caller = MemoryContextSwitchTo(cxt);
+	Kept *kept = palloc(sizeof *kept);
+
+	*kept = (Kept){like->table_id, like->digest, copy_result(&like->is)};
+	MemoryContextSwitchTo(caller);
+	MemoryContextSetParent(cxt, TopMemoryContext);
+	if (*place != NULL)
+		MemoryContextDelete(GetMemoryChunkContext(*place));
+	*place = kept;
+}
+
+/* Scans do not read these changes, so even the rows that are in their places count as found. */
+static List *
+add_withdrawn(List *places, const BifangFollowing *in, const List *withdrawn)
+{
+	const BfIcePlan *plan = in->lake->plan;
+	const List *touched = bifang_touched(withdrawn);
+	BfArena *a = bifang_arena(CurrentMemoryContext, "withdrawn deletes", BIFANG_ARENA_MAX_SCAN);
+	List *more = NIL;
+
+	for (const BfIceDataFile *f = plan->files; f < plan->files + plan->n_files; f++)
+	{
+		BifangTouched *of =
+			bifang_touched_find(touched, bifang_source_of_file(in->lake->table, f->path));
+		const BifangTouched *found = of != NULL ? bifang_touched_find(places, of->source) : NULL;
+		BfRows *rows;
+
+		if (of == NULL)
+			continue;
+		of->followed = found != NULL ? found->followed : NULL;
+		rows = bifang_touched_rows(a, of, in->snap);
+		*of = (BifangTouched){.source = of->source, .truncated = of->truncated, .followed = rows};
+		more = lappend(more, of);
+	}
+	return bifang_touched_with(places, more);
+}
+
+static Kept
+find(BifangFollowing *in, const BfIceTable *t)
+{
+	Kept now = {in->table_id};
+	bool has_files = false;
+	const List *withdrawn = bifang_changes_withdrawn(t->metadata, in->table_id, in->snap);
+	List *suspects;
+	Kept **place;
+	ListCell *lc;
+
+	in->changes = list_concat(bifang_changes_pending(in->table_id, in->snap, false), withdrawn);
+	foreach (lc, in->changes)
+		has_files |= ((const BifangChange *) lfirst(lc))->source.file != NULL;
+	if (!has_files)
+		return now;
+	in->lake = bifang_lake_of(CurrentMemoryContext, t, t->metadata_path);
+	suspects = bifang_suspects(in);
+	if (suspects == NIL && withdrawn == NIL)
+		return now;
+	now.digest = digest_of(in, suspects);
+	place = bifang_change_cache ? place_of(in->table_id) : NULL;
+	if (place != NULL && *place != NULL && (*place)->table_id == now.table_id &&
+		(*place)->digest == now.digest)
+		return **place;
+	now.is = bifang_follow(in);
+	if (withdrawn != NIL)
+		now.is.places = add_withdrawn(now.is.places, in, withdrawn);
+	if (place != NULL)
+		keep(place, &now);
+	return now;
+}
+
+BifangFollowed
+bifang_follow_pending(const BfIceTable *t, Oid relid, int64 table_id, Snapshot snap)
+{
+	BifangFollowing in = {.relid = relid, .table_id = table_id, .snap = snap, .seen = -1};
+	BifangFollowed result = {0};
+	MemoryContext cxt, caller;
+	Kept found;
+
+	if (!bf_ice_is_local_copy(t->metadata))
+		return result;
+	cxt = AllocSetContextCreate(CurrentMemoryContext, "bifang following", ALLOCSET_DEFAULT_SIZES);
+	caller = MemoryContextSwitchTo(cxt);
+	found = find(&in, t);
+	MemoryContextSwitchTo(caller);
+	if (found.is.places != NIL || found.is.conflict != NULL)
+		result = copy_result(&found.is);
+	MemoryContextDelete(cxt);
+	return result;
+}
