@@ -1,5 +1,5 @@
 -- Aggregates, conditions, joins and the best N on vectors: what is planned so, and the seams. Random expressions are
--- compared in test/tap/t/090_vectors.pl.
+-- compared in test/tap/t/queries/vectors.pl.
 SET client_min_messages = warning;
 SET TimeZone = 'UTC';
 CREATE SCHEMA rvec;

@@ -150,24 +150,19 @@ slow() {
 	CHECKED=1 step stage work $make stage && step tap-slow tap test/tap.sh --slow
 }
 
-# The TAP files with these numbers and names.
-tap_files() {
-	local name
-	for name; do ls test/tap/t/"$name"*.pl; done
-}
-
 # What depends most on the server's version: the planner, DDL and logical decoding.
 sql() {
-	local files="068 087 088 090 094 140 170 18 233 27"
+	local files=(dml/row_locks queries/{answers,repeats,vectors,joins,stacks,correlated,reruns} mirrors/{single,migrations}
+		sql/new_sql upgrade/{compatibility,newer_extension} feeds/unenforced worker/{pool,monitoring,pool_faults} security/authors)
 	# The vector engine builds plan nodes, slots and Datums of its own.
-	[ "${PG:-}" != cassert ] || files="$files 089 099 260 261 262"
+	[ "${PG:-}" != cassert ] || files+=(scan/threads queries/{functions,regexes,aggregate_cache,long_numerics,guards})
 	step stage work $make stage || return
 	{
 		run diff test/diff/run.sh
 		run regress test/regress.sh
 		run isolation test/isolation.sh
 	} &
-	TAP_JOBS=2 step tap tap test/tap.sh $(tap_files $files)
+	TAP_JOBS=2 step tap tap test/tap.sh "${files[@]}"
 	wait
 	add diff sum
 	for name in regress isolation; do add $name regress; done
@@ -193,13 +188,13 @@ no_reports() {
 }
 
 # Joins, threads and the clients of stores and catalogs, inside a server. ThreadSanitizer has a thread
-# of its own, which 089_threads.pl would count.
+# of its own, which scan/threads.pl would count.
 server() {
-	local files="094 130 124"
-	[ "$SANITIZE" = thread ] || files="094 089 130 132"
+	local files=(queries/joins catalogs/rest stores/s3)
+	[ "$SANITIZE" = thread ] || files=(queries/joins scan/threads catalogs/{rest,hive_sql})
 	rm -f "$RUN"/reports/*
 	step stage work $make stage || return
-	TAP_JOBS=2 step "tap-$SANITIZE" tap test/tap.sh $(tap_files $files)
+	TAP_JOBS=2 step "tap-$SANITIZE" tap test/tap.sh "${files[@]}"
 	step "reports-$SANITIZE" work no_reports
 }
 

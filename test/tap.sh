@@ -1,19 +1,44 @@
 #!/bin/bash
-# TAP tests with PostgreSQL::Test: test/tap/t/*.pl, each with servers of its own.
-#   test/tap.sh [file ...]          TAP_JOBS=4: how many run at once; much of their time is waiting
+# TAP tests with PostgreSQL::Test: test/tap/t/<feature>/<name>.pl, each with servers of its own.
+#   test/tap.sh [test ...]          a test is `mirrors`, `mirrors/locks` or the path of a file
+#   TAP_JOBS=4 test/tap.sh          how many run at once; much of their time is waiting
 #   test/tap.sh --quick | --slow    all but the files that test/tap/slow.txt lists; only those
 # They start servers, so they run as the server's user, from copies where that user can go.
 . "$(dirname "$0")/lib.sh"
 
+tests=$ROOT/test/tap/t
+
 listed() {
-	grep "$@" -Ff <(sed -n 's|^\([0-9][^ ]*\.pl\).*|/\1|p' "$ROOT/test/tap/slow.txt")
+	grep "$@" -Ff <(sed -n 's|^[a-z].*\.pl$|/t/&|p' "$ROOT/test/tap/slow.txt")
 }
-all=$(ls "$ROOT"/test/tap/t/*.pl 2>/dev/null)
+
+files_of() {
+	local test
+	for test; do
+		if [ -d "$tests/${test#test/tap/t/}" ]; then
+			ls "$tests/${test#test/tap/t/}"/*.pl
+		elif [ -f "$tests/${test%.pl}.pl" ]; then
+			echo "$tests/${test%.pl}.pl"
+		elif [ -f "$test" ]; then
+			echo "$test"
+		else
+			echo "there is no TAP test $test; they are in test/tap/t" >&2
+			return 1
+		fi
+	done
+}
+
+# PostgreSQL::Test names logs and data directories after the file alone, so the copy's name includes the feature.
+name_of() {
+	basename "$(sed -E 's|.*tap/t/([a-z]+)/+|\1_|' <<<"$1")"
+}
+
+all=$(ls "$tests"/*/*.pl 2>/dev/null)
 case ${1:-} in
 	"") files=$all ;;
 	--quick) files=$(listed -v <<<"$all") ;;
 	--slow) files=$(listed <<<"$all") ;;
-	*) files=$* ;;
+	*) files=$(files_of "$@") || exit 1 ;;
 esac
 [ -n "$files" ] || {
 	echo "no TAP tests"
@@ -27,7 +52,7 @@ dir=$RUN/tap
 rm -rf "$dir"
 mkdir -p "$dir/tmp"
 cp -r "$ROOT/test/tap/." "$dir/"
-cp $files "$dir/t/"
+for f in $files; do cp "$f" "$dir/t/$(name_of "$f")"; done
 cp -r "$ROOT/README.md" "$ROOT/docs" "$dir/"
 make --no-print-directory -s -C "$ROOT" large-table >/dev/null || die "the tool for large tables cannot be built"
 cp "$ROOT/build/core/large_table" "$dir/tmp/"
@@ -55,7 +80,7 @@ run_one() {
 
 for f in $files; do
 	while [ "$(jobs -rp | wc -l)" -ge "${TAP_JOBS:-4}" ]; do wait -n; done
-	name=$(basename "$f")
+	name=$(name_of "$f")
 	{
 		run_one "$name" >"$dir/$name.out"
 		flock "$dir" cat "$dir/$name.out"
@@ -63,5 +88,5 @@ for f in $files; do
 done
 wait
 for f in $files; do
-	[ -e "$dir/$(basename "$f").passed" ] || exit 1
+	[ -e "$dir/$(name_of "$f").passed" ] || exit 1
 done

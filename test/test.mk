@@ -192,10 +192,10 @@ tap: stage ## TAP tests: restarts, crashes, two servers
 
 .PHONY: faults soak
 faults: stage ## EIO, ENOSPC, kill -9 and a power failure at every file call of a table's life
-	@BIFANG_FAULT_STRIDE=1 test/tap.sh test/tap/t/052_faults.pl
+	@BIFANG_FAULT_STRIDE=1 test/tap.sh test/tap/t/durability/faults.pl
 
 soak: stage ## Writers, readers and the worker, with a kill -9 every minute (MINUTES=30)
-	@BIFANG_SOAK_MINUTES=$(or $(MINUTES),30) test/tap.sh test/tap/t/053_soak.pl
+	@BIFANG_SOAK_MINUTES=$(or $(MINUTES),30) test/tap.sh test/tap/t/durability/soak.pl
 
 .PHONY: diff
 diff: stage ## Predicates on foreign tables and heap twins (DIFF_SEED=n DIFF_N=n DIFF_MODES=all)
@@ -335,7 +335,7 @@ bench-optimize-growth: stage ## CPU time of optimize over ten times the partitio
 	@test/bench/optimize_growth.sh
 
 bench-day: stage ## What a table consists of during a simulated day with an insert each minute
-	@DAY_STEP=60 DAY_ROWS=100 test/tap.sh test/tap/t/072_day.pl
+	@DAY_STEP=60 DAY_ROWS=100 test/tap.sh test/tap/t/worker/day.pl
 
 .PHONY: bench-week
 bench-week: stage ## Metadata, files and cost of a simulated week with an insert each second
@@ -366,7 +366,7 @@ bench-plan: stage large-table ## Plans over Iceberg tables of 100,000 data files
 docs: stage ## The manual: its reference is up to date, its links lead somewhere, its examples run
 	@test/lint/manual.pl
 	@test/docs.sh check
-	@test/tap.sh test/tap/t/110_manual.pl
+	@test/tap.sh test/tap/t/manual/examples.pl
 
 docs-tables: stage ## Write options, settings, functions and views into docs/reference.md
 	@test/docs.sh write

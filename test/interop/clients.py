@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Runs the recipes of docs/clients.md with the real clients, and checks what the page says that they cannot do.
 
-Run by `test/interop.sh clients`, with pgJDBC's jar as its argument. test/tap/t/110_manual.pl runs the recipe for postgres_fdw.
+Run by `test/interop.sh clients`, with pgJDBC's jar as its argument. test/tap/t/manual/examples.pl runs the recipe for postgres_fdw.
 """
 
 import collections

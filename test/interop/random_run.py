@@ -7,7 +7,7 @@ Whatever changes a table changes its twin in the same transaction, so under ever
 isolation level one statement must find both equal, and a row conflict of the twin must be one of the table.
 
 A seed replays: one statement runs at a time, and one that would wait for a lock fails instead, since
-nobody could release it. Statements that really overlap are test/tap/t/003_random.pl's. All that was done is
+nobody could release it. Statements that really overlap are test/tap/t/durability/random.pl's. All that was done is
 in random_run.log of the server's directory; the database stays as it was when the run ended.
 """
 import collections

@@ -18,8 +18,8 @@ for my $n (1 .. 72)
 {
 	my $where = $cases{$n} // '';
 
-	push @wrong, "T$n has neither a test nor a reason" unless $where =~ /`\w+ \w+`|Cannot occur/;
-	while ($where =~ /`(\w+) (\w+)`(?: "([^"]*)")?/g)
+	push @wrong, "T$n has neither a test nor a reason" unless $where =~ m{`\w+ [\w/]+`|Cannot occur};
+	while ($where =~ m{`(\w+) ([\w/]+)`(?: "([^"]*)")?}g)
 	{
 		my ($kind, $name, $words) = ($1, $2, $3 // "\n");
 

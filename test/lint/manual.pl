@@ -1,6 +1,6 @@
 #!/usr/bin/perl
 # Checks the links of all Markdown files, and the shape of the manual: README.md or the reference lists every page,
-# no page is too long, and every code block names its language, so that no SQL example escapes test/tap/t/110_manual.pl.
+# no page is too long, and every code block names its language, so that no SQL example escapes test/tap/t/manual/examples.pl.
 use strict;
 use warnings;
 use File::Basename qw(dirname);

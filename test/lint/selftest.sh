@@ -470,7 +470,7 @@ judge test/lint/words.sh
 
 plant test/CASES.md 'T1 has neither' <<<'| T1 | what | somewhere |'
 plant test/CASES.md 'T2: there is no' <<<'| T2 | what | `unit nothing` |'
-plant test/CASES.md 'T3: there is no' <<<'| T3 | what | `tap 001_crash` "no such words" |'
+plant test/CASES.md 'T3: there is no' <<<'| T3 | what | `tap durability/crash` "no such words" |'
 judge test/lint/cases.pl
 
 plant docs/limits.md 'there is no docs/nothing.md' <<<'[a](nothing.md)'

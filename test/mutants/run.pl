@@ -121,14 +121,14 @@ sub commands {
 	my ($kind, @args) = split ' ', $test;
 	my $make = "make --no-print-directory -s -j$jobs CORE_CC='$root/build/mutants/cc'";
 	my @stage = ("CC='$root/build/mutants/cc' MAKEFLAGS='CC=$root/build/mutants/cc' JOBS=$jobs test/stage.sh");
-	my $args = join ' ', map { /^[\w.=*-]+$/ ? $_ : return } @args;
+	my $args = join ' ', map { m{^[\w.=*/-]+$} ? $_ : return } @args;
 	my %known = (
 		unit => [ ["$make build/core/unit"], "build/core/unit $args" ],
 		'unit-debug' => [ ["$make build/unit/run"], "build/unit/run $args" ],
 		fuzz => [ [ "$make build/fuzz/replay-$args TARGET=$args" ], "$make fuzz-replay TARGET=$args" ],
 		regress => [ \@stage, "test/regress.sh $args" ],
 		isolation => [ \@stage, "test/isolation.sh $args" ],
-		tap => [ [ @stage, "$make large-table" ], 'test/tap.sh ' . join ' ', map { "test/tap/t/$_.pl" } @args ],
+		tap => [ [ @stage, "$make large-table" ], "test/tap.sh $args" ],
 		diff => [ \@stage, "env $args test/diff/run.sh" ],
 		lint => [ [], "test/lint/run.sh $args" ],
 		package => [ [], "test/package.sh $args" ]);

@@ -1,5 +1,5 @@
 -- Random changes of lake tables with a primary key, and of heap twins, for several sessions at once. It needs a server
--- called lake. 067_primary_key_random.pl and test/interop/primary_keys.py run it with pgbench and keys_workload.pgbench.
+-- called lake. keys/random.pl and test/interop/primary_keys.py run it with pgbench and keys_workload.pgbench.
 --
 -- A step changes the lake table first, and makes the twin follow what that has returned. So only the lake table orders the
 -- sessions, and a step raises an error if the twin disagrees. Keys below 100 are never deleted, so branch main must always

@@ -10,4 +10,4 @@ my ($version) = reverse grep { $_ ge '0.4' } versions();
 
 plan skip_all => 'needs release 0.4 or a later one: make test-upgrade' if !$version;
 local $ENV{MANUAL} = "$ENV{BIFANG_RELEASES}/$version";
-do "$ENV{TESTDIR}/t/110_manual.pl" // die "110_manual.pl: $@ $!\n";
+do "$ENV{TESTDIR}/t/manual/examples.pl" // die "manual/examples.pl: $@ $!\n";

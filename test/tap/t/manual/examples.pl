@@ -211,7 +211,7 @@ for my $path ("$manual/README.md", glob "$manual/docs/{,reference/}*.md")
 	my $page = $path =~ s{^\Q$manual\E/(?:docs/)?}{}r;
 	my @sessions = ([ first_step() ]);
 
-	next if $page eq 'services.md';    # 215_services.pl gives each of its examples a peer
+	next if $page eq 'services.md';    # catalogs/services.pl gives each of its examples a peer
 	next if $ENV{PAGES} && !grep { $_ eq basename($page) } split ' ', $ENV{PAGES};
 	for my $step (steps_of(slurp_file($path)))
 	{

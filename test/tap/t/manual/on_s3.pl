@@ -7,4 +7,4 @@ use PostgreSQL::Test::Utils;
 local $ENV{LAKE_ON_S3} = 1;
 local $ENV{PAGES} = join ' ', map { "$_.md" }
 	qw(backup-and-recovery concepts kafka maintenance monitoring other-engines parquet-files performance scaling-out security tables time-travel types writing);
-do "$ENV{TESTDIR}/t/110_manual.pl" // die "110_manual.pl: $@ $!\n";
+do "$ENV{TESTDIR}/t/manual/examples.pl" // die "manual/examples.pl: $@ $!\n";

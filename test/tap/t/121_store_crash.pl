@@ -1,9 +1,0 @@
-# 001_crash.pl with the warehouse in the test store: kill -9 while rows go through all tiers.
-use strict;
-use warnings;
-use FindBin;
-use Lake;
-
-lakes_in_store();
-local $ENV{BIFANG_CRASH_ROUNDS} = $ENV{BIFANG_CRASH_ROUNDS} || 3;
-do "$FindBin::Bin/001_crash.pl" // die "001_crash.pl: $@ $!\n";
