@@ -4,7 +4,7 @@ package Layers;
 use strict;
 use warnings;
 use Exporter 'import';
-our @EXPORT = qw(layer_of folder_of is_layer is_placed why_not shares_internals);
+our @EXPORT = qw(layer_of folder_of is_layer is_placed why_not shares_internals pg_folder pg_folders pg_may_use);
 
 my @ground = qw(base kernels);
 my @second = (@ground, qw(vec codec net store io));
@@ -19,15 +19,51 @@ my %may = (
 	io => [@ground, qw(codec net store io)],
 	(map { $_ => [@second, $_] } qw(parquet avro log)),
 	(map { $_ => [@third, $_] } qw(iceberg exec)),
+	engine => [@third, qw(exec engine)],
 	policy => [@ground, 'policy'],
 	scan => [@fourth, 'scan'],
 	catalogs => [@third, qw(iceberg catalogs)],
-	pg => [@fourth, qw(policy scan catalogs pg)]);
+	pg => [@fourth, qw(engine policy scan catalogs pg)]);
 
-# From below to above; behind them what stands in src/pg itself.
-my @pg = qw(server storage convert catalog push compute write commit scan subquery vector change keys apply capture outside gc maintain ddl mirror utility recovery inspect worker);
-my @pg_top = qw(src/pg/entry/fdw src/pg/entry/module);
+# The folders of src/pg from the bottom to the top, each with the folders that it may use.
+my @pg = (
+	[server => qw()],
+	[convert => qw(server)],
+	[expr => qw(server convert)],
+	[catalog => qw(server convert)],
+	[table => qw(server convert catalog)],
+	[scan => qw(server convert expr catalog table)],
+	[query => qw(server convert expr catalog scan)],
+	[dml => qw(server convert catalog table scan query)],
+	[outside => qw(server catalog table scan dml)],
+	[maintain => qw(server catalog table scan dml outside)],
+	[ddl => qw(server convert catalog table scan dml outside maintain)],
+	[ingest => qw(server convert catalog table scan dml maintain ddl)],
+	[worker => qw(server catalog table dml outside maintain ingest)],
+	[admin => qw(server convert catalog table scan dml outside maintain ddl ingest)],
+	[entry => qw(server table scan query dml outside maintain ddl ingest worker admin)]);
+
+# The subfolders of each divided folder of src/pg, from the bottom to the top. "." stands for the folder's own files.
+my %subfolders = (
+	server => [qw(. storage)],
+	expr => [qw(push compute)],
+	catalog => [qw(rows option changes log tables remote store work . key)],
+	table => [qw(owner ledger . commit write)],
+	'table/commit' => [qw(. driver)],
+	scan => [qw(read follow source)],
+	'scan/source' => [qw(. database files kafka kafka_dir lake offload_files pulsar rocketmq)],
+	query => [qw(planner executor subquery vector)],
+	'query/vector' => [qw(flow node executor planner)],
+	dml => [qw(change keys apply files load)],
+	maintain => [qw(gc . optimize)],
+	ddl => [qw(options export tables columns update . move utility)],
+	ingest => [qw(capture . mirror)],
+	'ingest/capture' => [qw(. remote)],
+	admin => [qw(recovery inspect .)]);
+
+# The tables of source types and of catalogs name their rows, which lie in subfolders above them.
 my $kinds = 'src/pg/scan/source/kinds';
+my $catalogs = 'src/pg/table/commit/catalogs';
 
 # Folders that are divided into rooms, from below to above. A room may use the internal headers of
 # those below it.
@@ -35,11 +71,10 @@ my %rooms = (
 	'src/exec' => [qw(value flat)],
 	'src/iceberg' => [qw(spec table plan commit outside)],
 	'src/log' => [qw(kafka ledger offload)],
-	'src/pg/scan' => [qw(read planner executor follow source)],
+	'src/pg/scan' => [qw(read follow source)],
 	'src/pg/query/vector' => [qw(flow node executor planner)]);
 
-my %rank;
-@rank{@pg} = 0 .. $#pg;
+my %rank = map { $pg[$_][0] => $_ } 0 .. $#pg;
 
 sub layer_of
 {
@@ -57,17 +92,45 @@ sub pg_folder
 	return $_[0] =~ m{^src/pg/([^/]+)/} ? $1 : undef;
 }
 
+sub pg_folders
+{
+	return map { $_->[0] } @pg;
+}
+
+# The folders of src/pg that a folder may use.
+sub pg_may_use
+{
+	my (undef, @below) = @{ $pg[ $rank{ $_[0] } ] };
+	return @below;
+}
+
 sub is_layer
 {
 	return exists $may{ $_[0] };
 }
 
-# Is a file of src/pg in a folder that has its place, or one of the few above them?
+# The folders on the way from src/pg to a file, and "." for the file itself.
+sub steps_to
+{
+	my @steps = split m{/}, $_[0] =~ s{^src/pg/}{}r;
+	$steps[-1] = '.';
+	return @steps;
+}
+
+# The position of a subfolder in the order of its parent; undef if the order lacks it.
+sub subfolder_rank
+{
+	my ($parent, $name) = @_;
+	my @names = @{ $subfolders{$parent} // ['.'] };
+	my ($found) = grep { $names[$_] eq $name } 0 .. $#names;
+	return $found;
+}
+
+# Is a file of src/pg in a folder that has its place in the order, at every level?
 sub is_placed
 {
-	my ($file) = @_;
-	my $in = pg_folder($file);
-	return defined $in ? defined $rank{$in} : scalar grep { $_ eq $file =~ s/\.[cho]$//r } @pg_top;
+	my @steps = steps_to($_[0]);
+	return defined $rank{ $steps[0] } && !grep { !defined subfolder_rank(join('/', @steps[ 0 .. $_ - 1 ]), $steps[$_]) } 1 .. $#steps;
 }
 
 # The divided folder that a path is in, and the rank of its room there.
@@ -91,16 +154,31 @@ sub shares_internals
 	return $house ne '' && $house eq $other && $lower < $upper;
 }
 
+# Why a file must not need another one of the same folder of src/pg.
+sub why_not_in_folder
+{
+	my ($from, $to) = @_;
+	my @a = steps_to($from);
+	my @b = steps_to($to);
+	my @same;
+	push @same, shift @a and shift @b while @a && $a[0] eq $b[0];
+	return undef if !@a || $from =~ /^(?:\Q$kinds\E|\Q$catalogs\E)\.\w$/;
+	my $parent = join '/', @same;
+	my ($low, $high) = map { subfolder_rank($parent, $_) // 0 } $a[0], $b[0];
+	return $low < $high ? 'an arrow from ' . join(' up to ', map { "pg/$parent/$_" =~ s{/\.$}{}r } $a[0], $b[0]) : undef;
+}
+
 sub why_not_in_pg
 {
 	my ($from, $to) = @_;
 	my ($a, $b) = (pg_folder($from), pg_folder($to));
-	return undef unless defined $a && $to =~ m{^src/pg/};
-	return 'which stands above it' if !defined $b;
-	return "an arrow from pg/$a up to pg/$b" if ($rank{$b} // 0) > ($rank{$a} // 0);
+	return undef unless defined $a && defined $rank{$a} && $to =~ m{^src/pg/};
+	return 'which is in no folder of src/pg' if !defined $b || !defined $rank{$b};
+	return "an arrow from pg/$a up to pg/$b" if $rank{$b} > $rank{$a};
 	return "the kind of tables pg/scan/source/$1 is known by more than the table of kinds"
 		if $to =~ m{^src/pg/scan/source/([^/]+)/} && $from !~ m{^src/pg/scan/source/\Q$1\E/} && $from !~ /^\Q$kinds\E\.\w$/;
-	return undef;
+	return why_not_in_folder($from, $to) if $a eq $b;
+	return (grep { $_ eq $b } pg_may_use($a)) ? undef : "pg/$b is not among the folders that pg/$a may use";
 }
 
 # Why one file of src must not need another one; undef where it may.

@@ -3,7 +3,8 @@
 #
 # - Between layers an arrow goes down, and neighbours don't see each other: Layers.pm. Only pg/
 #   includes the server's headers, only some folders those of a library: the table %library.
-# - In src/pg an arrow goes down the list there; a kind of tables (a folder in pg/scan/source/) is named by
+# - In src/pg a folder uses only the folders that Layers.pm lists for it, and subfolders have an order;
+#   a kind of tables (a folder in pg/scan/source/) is named by
 #   nobody but the one table of kinds, and names no other kind.
 # - Elsewhere folders next to each other don't need each other in a circle.
 # - A header called internal.h or *_internal.h is its folder's own, and that of the rooms above it
@@ -27,9 +28,9 @@ my %library = (
 	'assert.h' => qr/^base$/,
 	(map { $_ => qr/^kernels$/ } qw(immintrin.h arm_neon.h arm_acle.h sys/auxv.h)),
 	'jansson.h' => qr/^(avro|net|store|iceberg|catalogs)$/,
-	'stdatomic.h' => qr/^(base|net|store|parquet|exec|scan)$/,
+	'stdatomic.h' => qr/^(base|net|store|parquet|exec|engine|scan)$/,
 	(map { $_ => qr/^net$/ } qw(librdkafka/rdkafka.h curl/curl.h expat.h)),
-	'xxhash.h' => qr/^(base|exec|log|parquet)$/,
+	'xxhash.h' => qr/^(base|exec|engine|log|parquet)$/,
 	(map { $_ => qr/^codec$/ } qw(zlib.h zstd.h zstd_errors.h lz4.h lz4frame.h snappy-c.h brotli/decode.h)));
 
 my %other_file = ('src/pg/entry/exports.map' => 1);
