@@ -53,7 +53,7 @@ typedef struct BfiLeaf
 	const char *problem; /* literal: why the column can't be scanned; NULL = it can */
 } BfiLeaf;
 
-typedef struct BfiNode
+typedef struct BfiSchemaNode
 {
 	const char *name; /* in the file's arena */
 	int32_t parent;	  /* -1: root */
@@ -67,7 +67,7 @@ typedef struct BfiNode
 	uint8_t converted;	/* BfiConverted */
 	int16_t def;		/* level at which the node is present */
 	int16_t rep;
-} BfiNode;
+} BfiSchemaNode;
 
 /*
  * Where a field's values are in the levels of the leaves below it. A level pair (r, d) of such a
@@ -144,7 +144,7 @@ typedef struct BfiFooter
 typedef struct BfiTree
 {
 	int32_t n_nodes;
-	BfiNode *nodes; /* depth first; node 0 is the root */
+	BfiSchemaNode *nodes; /* depth first; node 0 is the root */
 	int32_t n_leaves;
 	BfiLeaf *leaves;
 	BfiShape *shapes; /* one per field of the schema */

@@ -39,8 +39,8 @@ bfi_node_path(const BfParquetFile *f, int32_t node, char *buf, size_t size)
 static BfStatus
 fill_node(BfParquetFile *f, int32_t i, const BfiSchemaElement *e, int64_t at, BfError *err)
 {
-	BfiNode *node = &f->tree.nodes[i];
-	const BfiNode *parent = node->parent >= 0 ? &f->tree.nodes[node->parent] : NULL;
+	BfiSchemaNode *node = &f->tree.nodes[i];
+	const BfiSchemaNode *parent = node->parent >= 0 ? &f->tree.nodes[node->parent] : NULL;
 
 	BF_ASSERT(node->parent < i);
 	BF_TRY_PTR(f->arena, node->name,
@@ -88,7 +88,7 @@ build_nodes(BfParquetFile *f, BfiThriftList elements, BfError *err)
 	{
 		BfiSchemaElement e;
 		int64_t at = bf_cursor_offset(&elements.c);
-		BfiNode *node = &f->tree.nodes[i];
+		BfiSchemaNode *node = &f->tree.nodes[i];
 		bool is_group;
 
 		BF_TRY(bfi_thrift_struct(&elements.c, &bfi_schema_element_table, &e, sizeof e, err));
@@ -127,14 +127,14 @@ build_nodes(BfParquetFile *f, BfiThriftList elements, BfError *err)
 }
 
 static bool
-is_list(const BfiNode *n)
+is_list(const BfiSchemaNode *n)
 {
 	return n->logical == BFI_LOGICAL_LIST ||
 		   (n->logical == BFI_LOGICAL_NONE && n->converted == BFI_CONV_LIST);
 }
 
 static bool
-is_map(const BfiNode *n)
+is_map(const BfiSchemaNode *n)
 {
 	return n->logical == BFI_LOGICAL_MAP ||
 		   (n->logical == BFI_LOGICAL_NONE &&
@@ -145,7 +145,7 @@ is_map(const BfiNode *n)
 static bool
 is_element(const BfParquetFile *f, int32_t list, int32_t r)
 {
-	const BfiNode *n = &f->tree.nodes[r];
+	const BfiSchemaNode *n = &f->tree.nodes[r];
 	size_t len = strlen(f->tree.nodes[list].name);
 
 	if (n->leaf >= 0 || n->n_children != 1)
@@ -226,8 +226,8 @@ build_map(BfParquetFile *f, int32_t repeated, BfField *out, BfiShape *shape, BfE
 static BfStatus
 build_group(BfParquetFile *f, int32_t node, BfField *out, BfiShape *shape, BfError *err)
 {
-	const BfiNode *n = &f->tree.nodes[node];
-	const BfiNode *child = n->n_children == 1 ? &f->tree.nodes[node + 1] : NULL;
+	const BfiSchemaNode *n = &f->tree.nodes[node];
+	const BfiSchemaNode *child = n->n_children == 1 ? &f->tree.nodes[node + 1] : NULL;
 	bool repeated_child = child != NULL && child->repetition == BFI_REPEATED;
 
 	if (n->logical == BFI_LOGICAL_VARIANT)
@@ -248,7 +248,7 @@ static BfStatus
 build_field(BfParquetFile *f, int32_t node, bool as_element, const BfiShape *slot, BfField *out,
 			BfiShape *shape, BfError *err)
 {
-	const BfiNode *n = &f->tree.nodes[node];
+	const BfiSchemaNode *n = &f->tree.nodes[node];
 
 	out->id = n->field_id;
 	out->name = n->name;

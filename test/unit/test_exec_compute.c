@@ -124,7 +124,7 @@ TEST(compute_key_sets_lose_no_key)
 	{
 		BfLane l = random_ints(INT64_MIN >> shift, UINT64_MAX >> shift);
 		uint64_t rows[BF_VALIDITY_WORDS];
-		BfKeySet set;
+		BfIntKeySet set;
 
 		bf_bits_first(rows, N, BF_VALIDITY_WORDS);
 		REQUIRE_OK(bf_key_set_init(test_arena(), l.data.ints, 54 - shift, &set, &test_err));

@@ -11,7 +11,7 @@
 
 static const BfMarkScheme by_key = {.kind = BF_MARK_KEY, .last_id = 7, .n_key = 1, .key_ids = {7}};
 
-static BfDigest
+static BfRowDigest
 digest_of(BfValue value)
 {
 	const BfField field = {.id = 7, .type = value.type};
@@ -21,19 +21,19 @@ digest_of(BfValue value)
 	return bf_mark_of_key(&by_key, &v, 0);
 }
 
-static BfDigest
+static BfRowDigest
 xxh3_of(const char *bytes, size_t n)
 {
 	const XXH128_hash_t h = XXH3_128bits_withSeed(bytes, n, 7);
 
-	return (BfDigest) h.high64 << 64 | h.low64;
+	return (BfRowDigest) h.high64 << 64 | h.low64;
 }
 
 /* Marks that a release has stored depend on these digests. */
 TEST(mark_digests)
 {
-	const BfDigest of_300 = xxh3_of("\x2c\x01\0\0\0\0\0\0\0\0\0\0\0\0\0\0", 16);
-	const BfDigest of_nan = xxh3_of("\0\0\0\0\0\0\xf8\x7f", 8);
+	const BfRowDigest of_300 = xxh3_of("\x2c\x01\0\0\0\0\0\0\0\0\0\0\0\0\0\0", 16);
+	const BfRowDigest of_nan = xxh3_of("\0\0\0\0\0\0\xf8\x7f", 8);
 
 	EXPECT(digest_of((BfValue){.type = BF_TYPE(INT32), .v.i32 = 300}) == of_300);
 	EXPECT(digest_of((BfValue){.type = BF_TYPE(INT64), .v.i64 = 300}) == of_300);
@@ -46,7 +46,7 @@ TEST(mark_digests)
 
 TEST(mark_record_is_read_whole_or_not_at_all)
 {
-	BfMark marks[] = {{0, 1, 2}, {INT64_MAX, ~(BfDigest) 0, 4}};
+	BfMark marks[] = {{0, 1, 2}, {INT64_MAX, ~(BfRowDigest) 0, 4}};
 	const BfMarkRecord written = {by_key, true, 99, 12, -1, "3:0-9", {marks, 2}};
 	BfMarkRecord r;
 	BfBuffer *bytes;

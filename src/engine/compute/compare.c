@@ -13,8 +13,8 @@
 struct BfiSet
 {
 	BfMap members;
-	BfKeySet numbers; /* rules out most other INTs, or all */
-	uint64_t lengths; /* of BYTES: a bit for each, modulo 64 */
+	BfIntKeySet numbers; /* rules out most other INTs, or all */
+	uint64_t lengths;	 /* of BYTES: a bit for each, modulo 64 */
 };
 
 static inline void

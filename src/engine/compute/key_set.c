@@ -9,13 +9,13 @@
 #define BITS_PER_KEY 64
 
 BfStatus
-bf_key_set_init(BfArena *a, const int64_t *keys, int32_t n, BfKeySet *out, BfError *err)
+bf_key_set_init(BfArena *a, const int64_t *keys, int32_t n, BfIntKeySet *out, BfError *err)
 {
 	uint64_t enough = (uint64_t) n * BITS_PER_KEY;
 	int64_t high = 0;
 
 	BF_ASSERT(n >= 0);
-	*out = (BfKeySet){.factor = 1};
+	*out = (BfIntKeySet){.factor = 1};
 	if (n > 0)
 		bf_kernels()->bounds(keys, n, &out->low, &high);
 	out->span = (uint64_t) high - (uint64_t) out->low;
@@ -35,7 +35,7 @@ bf_key_set_init(BfArena *a, const int64_t *keys, int32_t n, BfKeySet *out, BfErr
 }
 
 static inline uint64_t
-may_have(const BfKeySet *s, int64_t key)
+may_have(const BfIntKeySet *s, int64_t key)
 {
 	uint64_t offset = (uint64_t) key - (uint64_t) s->low;
 	uint64_t inside = offset <= s->span;
@@ -45,7 +45,7 @@ may_have(const BfKeySet *s, int64_t key)
 }
 
 void
-bf_key_set_narrow(const BfKeySet *s, const BfLane *l, int32_t n, uint64_t *rows)
+bf_key_set_narrow(const BfIntKeySet *s, const BfLane *l, int32_t n, uint64_t *rows)
 {
 	BF_ASSERT(l->kind == BF_LANE_INT && s->bits != NULL);
 	for (int32_t w = 0; w < bf_lane_words(n); w++)

@@ -9,25 +9,25 @@
 
 #include "engine/compute/lane.h"
 
-typedef struct BfKeySet
+typedef struct BfIntKeySet
 {
 	int64_t low;
 	uint64_t span;	 /* the greatest key - low */
 	uint64_t factor; /* bit = (key - low) * factor >> shift */
 	int shift;
 	uint64_t *bits; /* owned by the arena */
-} BfKeySet;
+} BfIntKeySet;
 
 static inline size_t
-bf_key_set_words(const BfKeySet *s)
+bf_key_set_words(const BfIntKeySet *s)
 {
 	return (s->shift == 0 ? s->span : UINT64_MAX >> s->shift) / 64 + 1;
 }
 
 /* Takes at most 16 bytes a key, or 1 MiB. */
-extern BfStatus bf_key_set_init(BfArena *a, const int64_t *keys, int32_t n, BfKeySet *out,
+extern BfStatus bf_key_set_init(BfArena *a, const int64_t *keys, int32_t n, BfIntKeySet *out,
 								BfError *err) BF_MUST_CHECK;
 /* Clears the rows whose INT is NULL or certainly none of the keys. */
-extern void bf_key_set_narrow(const BfKeySet *s, const BfLane *l, int32_t n, uint64_t *rows);
+extern void bf_key_set_narrow(const BfIntKeySet *s, const BfLane *l, int32_t n, uint64_t *rows);
 
 #endif

@@ -39,7 +39,7 @@ static void
 forget_run(void *arg)
 {
 	BfStream *run = arg;
-	BfPool *p = engine_of(run)->pool;
+	BfThreadPool *p = engine_of(run)->pool;
 	BfStream **link = &p->runs;
 
 	pthread_mutex_lock(&p->lock);
@@ -101,7 +101,7 @@ static void
 end_job(BfStream *run, BfiJob *job)
 {
 	BfOperator *source = job->task.source;
-	BfPool *p = engine_of(run)->pool;
+	BfThreadPool *p = engine_of(run)->pool;
 
 	if (run->shared && p->n_threads > source->count.threads)
 		source->count.threads = p->n_threads;
@@ -117,7 +117,7 @@ end_job(BfStream *run, BfiJob *job)
 static void
 add_job(BfStream *run, const BfTask *task)
 {
-	BfPool *p = engine_of(run)->pool;
+	BfThreadPool *p = engine_of(run)->pool;
 	BfiJob *job = run->jobs;
 
 	pthread_mutex_lock(&p->lock);
@@ -169,7 +169,7 @@ open_jobs(BfStream *run, BfError *err)
 
 /* Only a wrong value is the job's own failure. Any other ends the query at once. */
 static BfStatus
-serve(BfPool *p, BfiJob *job, BfError *err)
+serve(BfThreadPool *p, BfiJob *job, BfError *err)
 {
 	const BfiRequest r = *job->request;
 	BfStatus status;
@@ -190,7 +190,7 @@ serve(BfPool *p, BfiJob *job, BfError *err)
 static BfStatus
 serve_requests(BfStream *run, BfError *err)
 {
-	BfPool *p = engine_of(run)->pool;
+	BfThreadPool *p = engine_of(run)->pool;
 	BfStatus status = BF_OK;
 
 	pthread_mutex_lock(&p->lock);
@@ -226,7 +226,7 @@ wait_for_threads(const BfStream *run)
 static void
 leave_own(BfStream *run, bool done)
 {
-	BfPool *p = engine_of(run)->pool;
+	BfThreadPool *p = engine_of(run)->pool;
 
 	pthread_mutex_lock(&p->lock);
 	bfi_pool_leave(run->own, done);
@@ -249,7 +249,7 @@ status_of(const BfiJob *job, BfError *err)
 static BfStatus
 end_done_jobs(BfStream *run, BfError *err)
 {
-	BfPool *p = engine_of(run)->pool;
+	BfThreadPool *p = engine_of(run)->pool;
 
 	for (BfiJob *job = run->jobs; job < run->jobs + run->n_jobs; job++)
 	{
@@ -269,7 +269,7 @@ end_done_jobs(BfStream *run, BfError *err)
 static BfStatus
 drain_in_any_order(BfStream *run, BfError *err)
 {
-	BfPool *p = engine_of(run)->pool;
+	BfThreadPool *p = engine_of(run)->pool;
 
 	for (;;)
 	{
@@ -389,7 +389,7 @@ step_first(BfStream *run, const BfChunk **out, BfError *err)
 static BfStatus
 advance(BfStream *run, const BfChunk **out, BfError *err)
 {
-	BfPool *p = engine_of(run)->pool;
+	BfThreadPool *p = engine_of(run)->pool;
 	BfiJob *first;
 	bool ended;
 	bool done;

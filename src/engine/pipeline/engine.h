@@ -6,7 +6,7 @@
 
 #include "engine/pipeline/operator.h"
 
-typedef struct BfPool BfPool;
+typedef struct BfThreadPool BfThreadPool;
 
 struct BfEngine
 {
@@ -20,7 +20,7 @@ struct BfEngine
 	bool uses_filters;
 	/* The owner's thread calls this between chunks; may be NULL. */
 	BfStatus (*tend)(BfEngine *e, BfError *err);
-	BfPool *pool;
+	BfThreadPool *pool;
 };
 
 /* bf_engine_halt must be called before the arena is freed. */

@@ -84,7 +84,7 @@ struct BfStream
 	atomic_int attention; /* a job has ended or has a request */
 };
 
-struct BfPool
+struct BfThreadPool
 {
 	BfEngine *engine;
 	pthread_mutex_t sink_lock;
@@ -113,7 +113,7 @@ extern void bfi_pool_leave(BfiJob *job, bool done);
 /* Pulls one chunk, and consumes or queues it. Returns whether the job is done. */
 extern bool bfi_pool_step(BfiJob *job);
 /* Starts threads for the jobs that wait. */
-extern void bfi_pool_grow(BfPool *p, BfStream *run);
+extern void bfi_pool_grow(BfThreadPool *p, BfStream *run);
 extern void bfi_queued_free(const BfHost *host, BfiQueued *q);
 
 #endif

@@ -10,7 +10,7 @@
 typedef struct Relay
 {
 	BfRelay relay; /* first: it stands for the whole */
-	BfPool *pool;
+	BfThreadPool *pool;
 	BfiJob *job;
 } Relay;
 
@@ -57,7 +57,7 @@ bfi_pool_take(BfStream *run, bool owner)
 void
 bfi_pool_leave(BfiJob *job, bool done)
 {
-	BfPool *p = job->run->input->engine->pool;
+	BfThreadPool *p = job->run->input->engine->pool;
 
 	job->state = done ? BFI_JOB_DONE : BFI_JOB_WAITING;
 	if (job->status == BF_OK)
@@ -136,7 +136,7 @@ bfi_pool_step(BfiJob *job)
 static BfStatus
 send_request(BfRelay *relay, BfOwnerCall call, void *arg, BfError *err)
 {
-	BfPool *p = ((Relay *) (void *) relay)->pool;
+	BfThreadPool *p = ((Relay *) (void *) relay)->pool;
 	BfiJob *job = ((Relay *) (void *) relay)->job;
 	BfiRequest request = {call, arg, err, BF_OK};
 	bool answered;
@@ -157,7 +157,7 @@ send_request(BfRelay *relay, BfOwnerCall call, void *arg, BfError *err)
 
 /* Comes and goes with the lock. */
 static void
-work_on(BfPool *p, BfiJob *job)
+work_on(BfThreadPool *p, BfiJob *job)
 {
 	bool done = false;
 
@@ -175,7 +175,7 @@ work_on(BfPool *p, BfiJob *job)
 static void
 work(void *pool)
 {
-	BfPool *p = pool;
+	BfThreadPool *p = pool;
 	Relay relay = {{send_request}, p, NULL};
 
 	bf_owner_use_relay(&relay.relay);
@@ -196,7 +196,7 @@ work(void *pool)
 
 /* A thread that waits for the owner of an outer run cannot help this one. */
 void
-bfi_pool_grow(BfPool *p, BfStream *run)
+bfi_pool_grow(BfThreadPool *p, BfStream *run)
 {
 	const BfThreads *threads = p->engine->host->threads;
 	int32_t wanted = p->engine->n_workers - 1;
@@ -218,7 +218,7 @@ bfi_pool_grow(BfPool *p, BfStream *run)
 /* The engine ---------------------------------------------------------------------------------- */
 
 static void
-join_threads(BfPool *p)
+join_threads(BfThreadPool *p)
 {
 	pthread_mutex_lock(&p->lock);
 	p->ending = true;
@@ -243,7 +243,7 @@ bf_engine_rest(BfEngine *e)
 void
 bf_engine_halt(BfEngine *e)
 {
-	BfPool *p = e->pool;
+	BfThreadPool *p = e->pool;
 
 	pthread_mutex_lock(&p->lock);
 	p->halted = true;
@@ -269,7 +269,7 @@ bf_engine_unlock(BfEngine *e)
 static void
 free_pool(void *pool)
 {
-	BfPool *p = pool;
+	BfThreadPool *p = pool;
 
 	BF_ASSERT(p->n_threads == 0);
 	while (p->runs != NULL)
@@ -290,12 +290,12 @@ bf_engine_new(BfArena *a, BfSpool *spool, BfEngine **out, BfError *err)
 	*e = (BfEngine){
 		.host = bf_arena_host(a), .arena = a, .spool = spool, .n_workers = 1, .uses_filters = true};
 	BF_NEW(a, e->pool, 1, err);
-	*e->pool = (BfPool){.engine = e,
-						.sink_lock = PTHREAD_MUTEX_INITIALIZER,
-						.lock = PTHREAD_MUTEX_INITIALIZER,
-						.for_owner = PTHREAD_COND_INITIALIZER,
-						.for_threads = PTHREAD_COND_INITIALIZER,
-						.for_answers = PTHREAD_COND_INITIALIZER};
+	*e->pool = (BfThreadPool){.engine = e,
+							  .sink_lock = PTHREAD_MUTEX_INITIALIZER,
+							  .lock = PTHREAD_MUTEX_INITIALIZER,
+							  .for_owner = PTHREAD_COND_INITIALIZER,
+							  .for_threads = PTHREAD_COND_INITIALIZER,
+							  .for_answers = PTHREAD_COND_INITIALIZER};
 	*out = e;
 	return bf_arena_on_cleanup(a, free_pool, e->pool) ? BF_OK : bf_arena_fail(a, 0, err);
 }

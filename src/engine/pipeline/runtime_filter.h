@@ -29,7 +29,7 @@ typedef struct BfRuntimeFilter
 	/* Of a join. */
 	const int64_t *values; /* all keys, if they are few; else NULL */
 	int32_t n_values;
-	BfKeySet set;		 /* without bits, the range is all that is known */
+	BfIntKeySet set;	 /* without bits, the range is all that is known */
 	BfHashFilter hashes; /* of a BYTES lane */
 } BfRuntimeFilter;
 

@@ -37,12 +37,12 @@ typedef struct BfiFragment
 	bool nullable; /* it matches the empty text */
 } BfiFragment;
 
-typedef struct BfiSegment
+typedef struct BfiRegexSegment
 {
 	BfiFragment fragment;
 	int32_t start; /* its first position; they are numbered from left to right */
 	int32_t group; /* the capturing group that it is; 0: none */
-} BfiSegment;
+} BfiRegexSegment;
 
 typedef struct BfiPattern
 {
@@ -52,7 +52,7 @@ typedef struct BfiPattern
 	/* Positions that give the opposite answer for the first byte of a member of a class. */
 	BfiBits of_class[BF_REGEX_CLASSES];
 	int32_t n_segments;
-	BfiSegment segments[BFI_SEGMENTS_MAX];
+	BfiRegexSegment segments[BFI_SEGMENTS_MAX];
 	bool at_start;
 	bool at_end;
 	bool inexact; /* the positions do not tell what the caller asks for */

@@ -459,11 +459,11 @@ first_branch(Parser *p, BfRegex *out, uint8_t *like)
 
 	while (!ends_branch(p) && !(peek(p, 0) == '$' && peek(p, 1) == END))
 	{
-		const BfiSegment fresh = {.fragment = empty, .start = all->n_positions};
+		const BfiRegexSegment fresh = {.fragment = empty, .start = all->n_positions};
 		const bool captures = peek(p, 0) == '(' && peek(p, 1) != '?';
 		const int32_t before = p->n_groups;
 		const Piece piece = next_piece(p);
-		BfiSegment *s;
+		BfiRegexSegment *s;
 
 		if ((!extends || p->n_groups > before) && all->n_segments < BFI_SEGMENTS_MAX)
 			all->segments[all->n_segments++] = fresh;
@@ -480,7 +480,7 @@ first_branch(Parser *p, BfRegex *out, uint8_t *like)
 	if (all->at_start)
 		refuse(p);
 	p->at += !p->refused;
-	all->segments[0] = (BfiSegment){.fragment = either(whole, alternatives(p))};
+	all->segments[0] = (BfiRegexSegment){.fragment = either(whole, alternatives(p))};
 	all->n_segments = 1;
 	out->like.len = 1;
 	out->like_exact = false;

@@ -161,7 +161,7 @@ repeats_header(const BfiLayout *l, const BfiRecord *r)
 BfStatus
 bfi_csv_next(BfFlatFile *f, bool *found, BfError *err)
 {
-	BfiInput *in = &f->in;
+	BfiTextInput *in = &f->in;
 	BfiRecord *r = &f->record;
 
 	*found = false;

@@ -43,14 +43,14 @@ put_code(uint8_t *to, int32_t code)
 }
 
 static int32_t
-unit_at(const BfiInput *in, const uint8_t *p)
+unit_at(const BfiTextInput *in, const uint8_t *p)
 {
 	return in->encoding == BFI_UTF16LE ? bf_load16le(p) : bf_load16be(p);
 }
 
 /* Leaves a character that is not complete yet. */
 static uint8_t *
-from_utf16(const BfiInput *in, BfCursor *c, uint8_t *to)
+from_utf16(const BfiTextInput *in, BfCursor *c, uint8_t *to)
 {
 	while (bf_cursor_left(c) >= (in->at_end ? 2 : 4))
 	{
@@ -71,7 +71,7 @@ from_utf16(const BfiInput *in, BfCursor *c, uint8_t *to)
 
 /* Leaves a byte that may begin a pair. An ASCII character behind half a pair is kept. */
 static uint8_t *
-from_code_page(const BfiInput *in, BfCursor *c, uint8_t *to)
+from_code_page(const BfiTextInput *in, BfCursor *c, uint8_t *to)
 {
 	const uint16_t *pairs = in->options->code_pairs;
 
@@ -105,7 +105,7 @@ may_follow_letter(uint8_t lead)
 
 /* Three bytes of a character are much less likely to be chance than two. */
 static void
-count_like_utf8(BfiInput *in, const uint8_t *p, const uint8_t *end)
+count_like_utf8(BfiTextInput *in, const uint8_t *p, const uint8_t *end)
 {
 	for (; p < end && in->n_like_utf8 >= 0; in->after_letter = bf_ascii_letter(*p++))
 		if (in->utf8_rest > 0 ? *p >> 6 != 2 : *p >= 0x80 && (*p < 0xc2 || *p > 0xf4))
@@ -122,7 +122,7 @@ count_like_utf8(BfiInput *in, const uint8_t *p, const uint8_t *end)
 
 /* One option serves all files of a table, and some of them may be in UTF-8. */
 static BfStatus
-refuse_utf8(const BfiInput *in, BfError *err)
+refuse_utf8(const BfiTextInput *in, BfError *err)
 {
 	const bool needs_few = in->at_end && in->options->code_pairs == NULL;
 
@@ -138,7 +138,7 @@ refuse_utf8(const BfiInput *in, BfError *err)
 
 /* Appends the raw bytes to the window. */
 static BfStatus
-convert(BfiInput *in, BfError *err)
+convert(BfiTextInput *in, BfError *err)
 {
 	BfCursor c = bf_cursor(in->raw->data, in->raw->len, 0);
 	uint8_t *to;
@@ -156,8 +156,8 @@ convert(BfiInput *in, BfError *err)
 }
 
 /* Without a byte order mark, UTF-16 shows in the zero half of an ASCII character. */
-static BfiEncoding
-encoding_of(const BfiInput *in)
+static BfiTextEncoding
+encoding_of(const BfiTextInput *in)
 {
 	const uint8_t *p = in->pos;
 	size_t n = bfi_input_left(in);
@@ -174,7 +174,7 @@ encoding_of(const BfiInput *in)
 /* ---- the window ---- */
 
 static void
-show_window(BfiInput *in, size_t kept)
+show_window(BfiTextInput *in, size_t kept)
 {
 	in->pos = in->window->data;
 	in->end = in->pos + in->window->len;
@@ -183,7 +183,7 @@ show_window(BfiInput *in, size_t kept)
 }
 
 BfStatus
-bfi_input_more(BfiInput *in, size_t bytes, BfError *err)
+bfi_input_more(BfiTextInput *in, size_t bytes, BfError *err)
 {
 	BfBuffer *into = in->encoding == BFI_UTF8 ? in->window : in->raw;
 	size_t kept = bfi_input_left(in);
@@ -205,7 +205,7 @@ bfi_input_more(BfiInput *in, size_t bytes, BfError *err)
 }
 
 static BfStatus
-refuse_others(const BfiInput *in, BfError *err)
+refuse_others(const BfiTextInput *in, BfError *err)
 {
 	for (size_t i = 0; i < sizeof others / sizeof *others; i++)
 		if (bfi_input_left(in) >= others[i].n && memcmp(in->pos, others[i].magic, others[i].n) == 0)
@@ -218,10 +218,10 @@ refuse_others(const BfiInput *in, BfError *err)
 }
 
 BfStatus
-bfi_input_open(BfArena *a, BfSource *source, const BfFlatOptions *options, BfiInput *in,
+bfi_input_open(BfArena *a, BfSource *source, const BfFlatOptions *options, BfiTextInput *in,
 			   BfError *err)
 {
-	*in = (BfiInput){.source = source, .options = options};
+	*in = (BfiTextInput){.source = source, .options = options};
 	BF_TRY(bf_file_stream_open(a, source, &in->stream, err));
 	BF_TRY(bf_buffer_new(a, BFI_SCRATCH_BYTES_MAX, &in->window, err));
 	BF_TRY(bfi_input_more(in, BF_STREAM_HEAD_BYTES, err));
@@ -241,11 +241,12 @@ bfi_input_open(BfArena *a, BfSource *source, const BfFlatOptions *options, BfiIn
 }
 
 BfStatus
-bfi_input_open_range(BfArena *a, const BfiInput *whole, BfStoreRange range, BfiInput *in,
+bfi_input_open_range(BfArena *a, const BfiTextInput *whole, BfStoreRange range, BfiTextInput *in,
 					 BfError *err)
 {
 	BF_ASSERT(bfi_input_can_seek(whole));
-	*in = (BfiInput){.source = whole->source, .options = whole->options, .end_offset = range.pos};
+	*in =
+		(BfiTextInput){.source = whole->source, .options = whole->options, .end_offset = range.pos};
 	BF_TRY(bf_file_stream_open_range(a, in->source, range, &in->stream, err));
 	BF_TRY(bf_buffer_new(a, BFI_SCRATCH_BYTES_MAX, &in->window, err));
 	BF_TRY(bf_buffer_reserve(in->window, PADDING_BYTES, err));
@@ -254,7 +255,7 @@ bfi_input_open_range(BfArena *a, const BfiInput *whole, BfStoreRange range, BfiI
 }
 
 bool
-bfi_input_can_seek(const BfiInput *in)
+bfi_input_can_seek(const BfiTextInput *in)
 {
 	return in->encoding == BFI_UTF8 && !bf_file_stream_is_compressed(in->stream);
 }
@@ -262,10 +263,10 @@ bfi_input_can_seek(const BfiInput *in)
 /* ---- errors ---- */
 
 static BfStatus
-count_lines(BfArena *a, const BfiInput *of, int64_t offset, int64_t *line, BfError *err)
+count_lines(BfArena *a, const BfiTextInput *of, int64_t offset, int64_t *line, BfError *err)
 {
 	uint8_t before = 0;
-	BfiInput in;
+	BfiTextInput in;
 
 	*line = 1;
 	BF_TRY(bfi_input_open(a, of->source, of->options, &in, err));
@@ -282,7 +283,7 @@ count_lines(BfArena *a, const BfiInput *of, int64_t offset, int64_t *line, BfErr
 }
 
 BfStatus
-bfi_input_blame_offset(const BfiInput *in, int64_t offset, BfError *err)
+bfi_input_blame_offset(const BfiTextInput *in, int64_t offset, BfError *err)
 {
 	const BfError why = *err;
 	const bool has_column = why.column[0] != '\0';
@@ -307,13 +308,13 @@ bfi_input_blame_offset(const BfiInput *in, int64_t offset, BfError *err)
 }
 
 BfStatus
-bfi_input_blame(const BfiInput *in, const uint8_t *at, BfError *err)
+bfi_input_blame(const BfiTextInput *in, const uint8_t *at, BfError *err)
 {
 	return bfi_input_blame_offset(in, bfi_input_offset(in, at), err);
 }
 
 BfStatus
-bfi_input_fail(const BfiInput *in, const uint8_t *at, const char *text, const char *hint,
+bfi_input_fail(const BfiTextInput *in, const uint8_t *at, const char *text, const char *hint,
 			   BfError *err)
 {
 	bf_error(err, BF_ERR_CORRUPT, "%s", text);
@@ -322,7 +323,7 @@ bfi_input_fail(const BfiInput *in, const uint8_t *at, const char *text, const ch
 }
 
 BfStatus
-bfi_input_too_long(const BfiInput *in, const uint8_t *at, BfError *err)
+bfi_input_too_long(const BfiTextInput *in, const uint8_t *at, BfError *err)
 {
 	bf_error(err, BF_ERR_LIMIT, "the record is longer than the limit of %u bytes",
 			 in->options->record_bytes_max);
@@ -334,7 +335,7 @@ bfi_input_too_long(const BfiInput *in, const uint8_t *at, BfError *err)
 }
 
 BfStatus
-bfi_input_check_text(const BfiInput *in, BfView text, BfError *err)
+bfi_input_check_text(const BfiTextInput *in, BfView text, BfError *err)
 {
 	const uint8_t *p = text.ptr;
 	const uint8_t *end = p + text.len;

@@ -16,16 +16,16 @@
 
 /* ---- input.c ---- */
 
-typedef enum BfiEncoding
+typedef enum BfiTextEncoding
 {
 	BFI_UTF8,
 	BFI_UTF16LE,
 	BFI_UTF16BE,
 	BFI_CODE_PAGE
-} BfiEncoding;
+} BfiTextEncoding;
 
 /* A window that moves over a file's text. Eight line feeds stand behind `end`. */
-typedef struct BfiInput
+typedef struct BfiTextInput
 {
 	const uint8_t *pos; /* the first byte that is still needed */
 	const uint8_t *end;
@@ -34,54 +34,56 @@ typedef struct BfiInput
 	BfSource *source;
 	const BfFlatOptions *options;
 	BfFileStream *stream;
-	BfiEncoding encoding;
+	BfiTextEncoding encoding;
 	BfBuffer *window;
 	BfBuffer *raw; /* bytes of another encoding that are not converted yet */
 	/* While a code page's bytes are valid UTF-8 too: their characters beyond ASCII; else -1. */
 	int64_t n_like_utf8;
 	int32_t utf8_rest; /* continuation bytes that the last of them still needs */
 	bool after_letter; /* the last byte was a letter of ASCII */
-} BfiInput;
+} BfiTextInput;
 
 /* With the head of the file in the window. */
 extern BfStatus bfi_input_open(BfArena *a, BfSource *source, const BfFlatOptions *options,
-							   BfiInput *in, BfError *err) BF_MUST_CHECK;
+							   BfiTextInput *in, BfError *err) BF_MUST_CHECK;
 /* With an empty window, over a range of a file whose offsets are those of its text. */
-extern BfStatus bfi_input_open_range(BfArena *a, const BfiInput *whole, BfStoreRange range,
-									 BfiInput *in, BfError *err) BF_MUST_CHECK;
-extern bool bfi_input_can_seek(const BfiInput *in);
+extern BfStatus bfi_input_open_range(BfArena *a, const BfiTextInput *whole, BfStoreRange range,
+									 BfiTextInput *in, BfError *err) BF_MUST_CHECK;
+extern bool bfi_input_can_seek(const BfiTextInput *in);
 /* Drops the text before `pos`, and adds about as much as is left, or `bytes` if that is more.
  * Pointers into the window become invalid. */
-extern BfStatus bfi_input_more(BfiInput *in, size_t bytes, BfError *err) BF_MUST_CHECK;
+extern BfStatus bfi_input_more(BfiTextInput *in, size_t bytes, BfError *err) BF_MUST_CHECK;
 /* Adds the file and the line of that place in the window to a BF_ERR_CORRUPT, which becomes
  * BF_ERR_VALUE, or to a BF_ERR_LIMIT. */
-extern BfStatus bfi_input_blame(const BfiInput *in, const uint8_t *at, BfError *err) BF_MUST_CHECK;
+extern BfStatus
+bfi_input_blame(const BfiTextInput *in, const uint8_t *at, BfError *err) BF_MUST_CHECK;
 /* The same for an offset in the text. */
 extern BfStatus
-bfi_input_blame_offset(const BfiInput *in, int64_t offset, BfError *err) BF_MUST_CHECK;
+bfi_input_blame_offset(const BfiTextInput *in, int64_t offset, BfError *err) BF_MUST_CHECK;
 /* The same with a new error. */
-extern BfStatus bfi_input_fail(const BfiInput *in, const uint8_t *at, const char *text,
+extern BfStatus bfi_input_fail(const BfiTextInput *in, const uint8_t *at, const char *text,
 							   const char *hint, BfError *err) BF_MUST_CHECK;
 extern BfStatus
-bfi_input_too_long(const BfiInput *in, const uint8_t *at, BfError *err) BF_MUST_CHECK;
+bfi_input_too_long(const BfiTextInput *in, const uint8_t *at, BfError *err) BF_MUST_CHECK;
 /* Fails unless this part of the window is UTF-8 without zero bytes. */
-extern BfStatus bfi_input_check_text(const BfiInput *in, BfView text, BfError *err) BF_MUST_CHECK;
+extern BfStatus
+bfi_input_check_text(const BfiTextInput *in, BfView text, BfError *err) BF_MUST_CHECK;
 
 static inline size_t
-bfi_input_left(const BfiInput *in)
+bfi_input_left(const BfiTextInput *in)
 {
 	return (size_t) (in->end - in->pos);
 }
 
 static inline int64_t
-bfi_input_offset(const BfiInput *in, const uint8_t *at)
+bfi_input_offset(const BfiTextInput *in, const uint8_t *at)
 {
 	return in->end_offset - (in->end - at);
 }
 
 /* May the window grow further while nothing is consumed? */
 static inline bool
-bfi_input_can_grow(const BfiInput *in)
+bfi_input_can_grow(const BfiTextInput *in)
 {
 	return !in->at_end && bfi_input_left(in) <= 2 * (size_t) in->options->record_bytes_max;
 }
@@ -129,11 +131,11 @@ typedef enum BfiSplit
 } BfiSplit;
 
 /* The record at r->start, which is before the window's end, into r->cells. */
-extern BfiSplit bfi_csv_split(const BfiDialect *d, const BfiInput *in, BfiRecord *r);
+extern BfiSplit bfi_csv_split(const BfiDialect *d, const BfiTextInput *in, BfiRecord *r);
 /* A place in the window at which a record begins, whatever came before the window. `cells` is room.
  */
 extern BfiCut
-bfi_csv_cut(const BfiDialect *d, const BfiInput *in, BfiCell *cells, const uint8_t **out);
+bfi_csv_cut(const BfiDialect *d, const BfiTextInput *in, BfiCell *cells, const uint8_t **out);
 /* Without escapes; in `a` if it had any. */
 extern BfStatus bfi_cell_text(BfArena *a, const BfiDialect *d, const BfiCell *c, BfView *out,
 							  BfError *err) BF_MUST_CHECK;
@@ -284,8 +286,8 @@ typedef struct BfiLayout
 } BfiLayout;
 
 /* Leaves the input at the first record of data. */
-extern BfStatus bfi_layout_find(BfArena *a, BfiInput *in, const BfFlatTable *table, BfiLayout *out,
-								BfError *err) BF_MUST_CHECK;
+extern BfStatus bfi_layout_find(BfArena *a, BfiTextInput *in, const BfFlatTable *table,
+								BfiLayout *out, BfError *err) BF_MUST_CHECK;
 
 /* Has the record the names of the header, in any order and spelling? */
 extern bool bfi_layout_is_like_header(const BfiLayout *l, const BfiRecord *r);
@@ -304,7 +306,7 @@ typedef enum BfiShortcut
 /* A column of the table in one file. */
 typedef struct BfiFlatColumn
 {
-	BfiColumn put; /* without a vector, it is not read */
+	BfiMemberColumn put; /* without a vector, it is not read */
 	BfValueMember member;
 	bool in_file;
 	int32_t cell; /* of a CSV record; -1: none */
@@ -382,7 +384,7 @@ struct BfFlatFile
 {
 	BfArena *arena;
 	BfFlatTable table;
-	BfiInput in;
+	BfiTextInput in;
 	BfiFlatValues values;
 	BfiFlatColumn *columns;
 	BfiFlatColumn **wanted;
@@ -414,6 +416,6 @@ extern BfStatus bfi_json_fill(BfFlatFile *f, int32_t *n_rows, BfError *err) BF_M
 /* bfi_name_hash() for members. */
 extern int64_t bfi_json_name_hash(BfView name);
 /* As bfi_csv_cut. */
-extern BfiCut bfi_json_cut(const BfiInput *in, const uint8_t **out);
+extern BfiCut bfi_json_cut(const BfiTextInput *in, const uint8_t **out);
 
 #endif

@@ -127,7 +127,7 @@ blame(const BfFlatFile *f, const BfiFlatColumn *c, BfError *err)
 static bool
 skip_to_object(BfFlatFile *f)
 {
-	for (BfiInput *in = &f->in; in->pos < in->end; in->pos++)
+	for (BfiTextInput *in = &f->in; in->pos < in->end; in->pos++)
 	{
 		const uint8_t c = *in->pos;
 
@@ -147,7 +147,7 @@ skip_to_object(BfFlatFile *f)
 static BfStatus
 parse(BfFlatFile *f, bool *found, BfError *err)
 {
-	BfiInput *in = &f->in;
+	BfiTextInput *in = &f->in;
 	BfiSource *s = &f->values.source;
 	const size_t most = in->options->record_bytes_max;
 	const bool is_cut = bfi_input_left(in) > most;
@@ -171,7 +171,7 @@ parse(BfFlatFile *f, bool *found, BfError *err)
 BfStatus
 bfi_json_next(BfFlatFile *f, bool *found, BfError *err)
 {
-	BfiInput *in = &f->in;
+	BfiTextInput *in = &f->in;
 
 	*found = false;
 	if (!skip_to_object(f))
@@ -215,7 +215,7 @@ bfi_json_fill(BfFlatFile *f, int32_t *n_rows, BfError *err)
 
 /* Inside a value a comma would stand between the braces, and a string has no line end. */
 BfiCut
-bfi_json_cut(const BfiInput *in, const uint8_t **out)
+bfi_json_cut(const BfiTextInput *in, const uint8_t **out)
 {
 	bool after_object = false;
 	bool after_line = false;

@@ -60,7 +60,7 @@ typedef struct Choice
 typedef struct Finder
 {
 	BfArena *arena;
-	BfiInput *in;
+	BfiTextInput *in;
 	const BfFlatTable *table;
 	const BfFlatOptions *options;
 	BfMap names;	  /* hashes of the table's */
@@ -409,7 +409,7 @@ bfi_layout_is_like_header(const BfiLayout *l, const BfiRecord *r)
 
 /* Excel's line "sep=;", perhaps in quotes. Returns 0 if there is none. */
 static uint8_t
-take_separator_line(BfiInput *in)
+take_separator_line(BfiTextInput *in)
 {
 	const size_t quotes = *in->pos == '"';
 	const uint8_t *p = in->pos + quotes;
@@ -588,7 +588,8 @@ add_names(Finder *f, const BfFlatTable *table, BfError *err)
 }
 
 BfStatus
-bfi_layout_find(BfArena *a, BfiInput *in, const BfFlatTable *table, BfiLayout *out, BfError *err)
+bfi_layout_find(BfArena *a, BfiTextInput *in, const BfFlatTable *table, BfiLayout *out,
+				BfError *err)
 {
 	const BfFlatOptions *o = table->options;
 	const uint8_t told = take_separator_line(in);

@@ -102,7 +102,7 @@ search(BfArena *a, BfFlatFile *f, int64_t from, int64_t *cut, BfError *err)
 	const BfStoreRange rest = {from, bf_source_size(f->in.source) - from};
 	BfiCut result = BFI_CUT_NEEDS_MORE;
 	const uint8_t *at = NULL;
-	BfiInput in;
+	BfiTextInput in;
 
 	BF_TRY(bfi_input_open_range(a, &f->in, rest, &in, err));
 	while (result == BFI_CUT_NEEDS_MORE && bfi_input_can_grow(&in))
@@ -147,7 +147,7 @@ begin_piece(Reader *r, BfError *err)
 	const int64_t next = (chunks * (p.piece + 1) + p.pieces - 1) / p.pieces;
 	int64_t from = bfi_input_offset(&f->in, f->in.pos);
 	int64_t to;
-	BfiInput range;
+	BfiTextInput range;
 
 	if (p.piece > 0)
 		BF_TRY(find_cut(f, first, next, &from, err));

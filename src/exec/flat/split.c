@@ -67,7 +67,7 @@ skip_blanks(const BfiDialect *d, const uint8_t *p)
 
 /* From behind the opening quote to the cell's end. */
 static inline BfiSplit
-split_quoted(const BfiDialect *d, const BfiInput *in, const uint8_t **at, BfiCell *c)
+split_quoted(const BfiDialect *d, const BfiTextInput *in, const uint8_t **at, BfiCell *c)
 {
 	const uint8_t *p = *at;
 
@@ -94,7 +94,7 @@ split_quoted(const BfiDialect *d, const BfiInput *in, const uint8_t **at, BfiCel
 }
 
 static inline BfiSplit
-split(const BfiDialect dialect, const BfiInput *in, bool in_quotes, BfiRecord *r)
+split(const BfiDialect dialect, const BfiTextInput *in, bool in_quotes, BfiRecord *r)
 {
 	const int quote = dialect.quote != 0 ? dialect.quote : -1;
 	const uint8_t *p = r->start;
@@ -132,7 +132,7 @@ split(const BfiDialect dialect, const BfiInput *in, bool in_quotes, BfiRecord *r
 }
 
 BfiSplit
-bfi_csv_split(const BfiDialect *d, const BfiInput *in, BfiRecord *r)
+bfi_csv_split(const BfiDialect *d, const BfiTextInput *in, BfiRecord *r)
 {
 	BF_ASSERT(r->start < in->end);
 	return split(*d, in, false, r);
@@ -140,7 +140,7 @@ bfi_csv_split(const BfiDialect *d, const BfiInput *in, BfiRecord *r)
 
 /* Moves a reading behind the line end of its record. BFI_CUT_NONE: the reading is wrong. */
 static BfiCut
-follow(const BfiDialect *d, const BfiInput *in, bool in_quotes, BfiRecord *r)
+follow(const BfiDialect *d, const BfiTextInput *in, bool in_quotes, BfiRecord *r)
 {
 	BfiSplit result = split(*d, in, in_quotes, r);
 
@@ -153,7 +153,7 @@ follow(const BfiDialect *d, const BfiInput *in, bool in_quotes, BfiRecord *r)
 }
 
 BfiCut
-bfi_csv_cut(const BfiDialect *d, const BfiInput *in, BfiCell *cells, const uint8_t **out)
+bfi_csv_cut(const BfiDialect *d, const BfiTextInput *in, BfiCell *cells, const uint8_t **out)
 {
 	const uint8_t *line_end = find_cell_end(in->pos, BFI_NO_DELIMITER);
 	BfiRecord outside = {.start = line_end + 1, .cells = cells};

@@ -10,7 +10,7 @@
 static size_t
 digest_bytes(const BfMarkRecord *r)
 {
-	return sizeof(BfDigest) * (r->has_values && r->scheme.kind != BF_MARK_VALUES ? 2 : 1);
+	return sizeof(BfRowDigest) * (r->has_values && r->scheme.kind != BF_MARK_VALUES ? 2 : 1);
 }
 
 BfStatus
@@ -33,7 +33,7 @@ bf_mark_record_write(const BfMarkRecord *r, BfBuffer *out, BfError *err)
 	for (int64_t i = 0; i < r->marks.n; i++)
 	{
 		const BfMark *m = &r->marks.all[i];
-		const BfDigest digests[] = {m->identity, m->values};
+		const BfRowDigest digests[] = {m->identity, m->values};
 
 		BF_NEVER(err, m->row <= row);
 		BF_TRY(bf_buffer_uvarint(out, (uint64_t) m->row - (uint64_t) row, err));

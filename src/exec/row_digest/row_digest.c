@@ -74,23 +74,23 @@ bf_mark_scheme_fit(BfMarkScheme *scheme, const BfSchema *schema)
 
 /* ---- digests ---- */
 
-static BfDigest
+static BfRowDigest
 digest(int32_t field_id, const void *bytes, size_t n)
 {
 	const XXH128_hash_t h = XXH3_128bits_withSeed(n > 0 ? bytes : "", n, (uint64_t) field_id);
 
-	return (BfDigest) h.high64 << 64 | h.low64;
+	return (BfRowDigest) h.high64 << 64 | h.low64;
 }
 
-static BfDigest
-digest_of_two(int32_t field_id, BfDigest x, BfDigest y)
+static BfRowDigest
+digest_of_two(int32_t field_id, BfRowDigest x, BfRowDigest y)
 {
-	const BfDigest both[] = {x, y};
+	const BfRowDigest both[] = {x, y};
 
 	return digest(field_id, both, sizeof both);
 }
 
-static BfDigest
+static BfRowDigest
 digest_of_float(int32_t field_id, double x)
 {
 	if (x != x)
@@ -98,7 +98,7 @@ digest_of_float(int32_t field_id, double x)
 	return digest(field_id, &x, sizeof x);
 }
 
-static BfDigest
+static BfRowDigest
 digest_of_leaf(int32_t field_id, const BfVector *v, int32_t row)
 {
 	bf_i128 number = 0;
@@ -122,13 +122,13 @@ digest_of_leaf(int32_t field_id, const BfVector *v, int32_t row)
 	return digest(field_id, &number, sizeof number);
 }
 
-static BfDigest
+static BfRowDigest
 digest_of_fields(const BfField *fields, int32_t n, const BfVector *v, int32_t row, int32_t last_id);
 
-static BfDigest
+static BfRowDigest
 digest_of_value(const BfField *f, const BfVector *v, int32_t row, int32_t last_id)
 {
-	BfDigest sum = 0;
+	BfRowDigest sum = 0;
 	BfValue unused;
 	int32_t first, end;
 
@@ -143,15 +143,15 @@ digest_of_value(const BfField *f, const BfVector *v, int32_t row, int32_t last_i
 											  v->form == BF_VEC_CONST ? 0 : row, last_id));
 	bf_vector_items(v, row, &first, &end);
 	for (int32_t i = first; i < end; i++)
-		sum += digest_of_two(f->id, f->type.kind == BF_KIND_LIST ? (BfDigest) (i - first) : 0,
+		sum += digest_of_two(f->id, f->type.kind == BF_KIND_LIST ? (BfRowDigest) (i - first) : 0,
 							 digest_of_fields(f->children, f->n_children, v->children, i, last_id));
 	return digest_of_two(f->id, 1, sum);
 }
 
-static BfDigest
+static BfRowDigest
 digest_of_fields(const BfField *fields, int32_t n, const BfVector *v, int32_t row, int32_t last_id)
 {
-	BfDigest sum = 0;
+	BfRowDigest sum = 0;
 
 	for (int32_t i = 0; i < n; i++)
 		if (fields[i].id <= last_id || !fields[i].has_default)
@@ -159,10 +159,10 @@ digest_of_fields(const BfField *fields, int32_t n, const BfVector *v, int32_t ro
 	return sum;
 }
 
-BfDigest
+BfRowDigest
 bf_mark_of_key(const BfMarkScheme *scheme, const BfVector *cols, int32_t row)
 {
-	BfDigest sum = 0;
+	BfRowDigest sum = 0;
 
 	for (int32_t i = 0; i < scheme->n_key; i++)
 		sum += digest_of_leaf(scheme->key_ids[i], &cols[i], row);
@@ -207,7 +207,7 @@ typedef struct Reading
 	int32_t key_columns[BF_MARK_KEY_MAX];
 } Reading;
 
-static BfDigest
+static BfRowDigest
 values_of(const Reading *r, const BfBatch *b, int32_t row)
 {
 	const BfMarkScheme *scheme = r->marking->scheme;
@@ -217,26 +217,28 @@ values_of(const Reading *r, const BfBatch *b, int32_t row)
 							scheme->last_id);
 }
 
-static BfDigest
+static BfRowDigest
 identity_of(const Reading *r, const BfBatch *b, int32_t row)
 {
 	const BfMarking *m = r->marking;
-	BfDigest sum = 0;
+	BfRowDigest sum = 0;
 	BfValue own;
 
 	if (m->scheme->kind == BF_MARK_VALUES)
 		return values_of(r, b, row);
 	if (m->scheme->kind == BF_MARK_ROW_ID)
-		return bf_vector_get(&b->cols[r->columns->n_fields - 1], row, &own) ? (BfDigest) own.v.i64
-			   : m->first_row_id >= 0 ? (BfDigest) m->first_row_id + (BfDigest) (b->first_row + row)
-									  : ~(BfDigest) 0;
+		return bf_vector_get(&b->cols[r->columns->n_fields - 1], row, &own)
+				   ? (BfRowDigest) own.v.i64
+			   : m->first_row_id >= 0
+				   ? (BfRowDigest) m->first_row_id + (BfRowDigest) (b->first_row + row)
+				   : ~(BfRowDigest) 0;
 	for (int32_t i = 0; i < m->scheme->n_key; i++)
 		sum += digest_of_leaf(m->scheme->key_ids[i], &b->cols[r->key_columns[i]], row);
 	return sum;
 }
 
 static bool
-is_wanted(const BfMarking *m, BfDigest identity)
+is_wanted(const BfMarking *m, BfRowDigest identity)
 {
 	int64_t at;
 

@@ -19,7 +19,7 @@
 
 #define BF_MARK_KEY_MAX 32
 
-typedef bf_u128 BfDigest;
+typedef bf_u128 BfRowDigest;
 
 typedef enum BfMarkKind
 {
@@ -40,8 +40,8 @@ typedef struct BfMarkScheme
 typedef struct BfMark
 {
 	int64_t row; /* position or entry */
-	BfDigest identity;
-	BfDigest values; /* where they were asked for */
+	BfRowDigest identity;
+	BfRowDigest values; /* where they were asked for */
 } BfMark;
 
 typedef struct BfMarks
@@ -59,15 +59,15 @@ extern uint64_t bf_mark_shape(const BfSchema *schema, int32_t last_id);
  * column of the key is gone. */
 extern bool bf_mark_scheme_fit(BfMarkScheme *scheme, const BfSchema *schema);
 /* The identity of a row of the vectors of a key's columns. */
-extern BfDigest bf_mark_of_key(const BfMarkScheme *scheme, const BfVector *cols, int32_t row);
+extern BfRowDigest bf_mark_of_key(const BfMarkScheme *scheme, const BfVector *cols, int32_t row);
 
 /* What to mark of a reader's rows. */
 typedef struct BfMarking
 {
 	const BfMarkScheme *scheme;
 	bool values;
-	const BfRows *rows;			/* NULL = all */
-	const BfDigest *identities; /* ascending; only rows that have one of these. NULL = any */
+	const BfRows *rows;			   /* NULL = all */
+	const BfRowDigest *identities; /* ascending; only rows that have one of these. NULL = any */
 	int64_t n_identities;
 	int64_t first_row_id; /* of the file; -1 = its rows have none */
 } BfMarking;

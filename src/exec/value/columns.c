@@ -157,7 +157,7 @@ add_schema(BfArena *a, const BfValueSchema *s, BfValueColumns *out, BfError *err
 BfStatus
 bf_value_columns(BfArena *a, const BfValueSource *source, BfValueColumns *out, BfError *err)
 {
-	BfiWriter latest = {0};
+	BfiJsonWriter latest = {0};
 	BfiSource s;
 
 	*out = (BfValueColumns){0};

@@ -60,7 +60,7 @@ unquoted(const BfJsonNode *n)
 /* ---- logical types ---- */
 
 /* A decimal without a valid scale has no logical type. */
-static BfiLogical
+static BfiConnectType
 logical_of(BfView name, BfView scale)
 {
 	for (size_t i = 0; i < sizeof logical_types / sizeof *logical_types; i++)
@@ -73,9 +73,9 @@ logical_of(BfView name, BfView scale)
 			(scale.len == 0 || bf_ascii_integer(scale.ptr, scale.len, &n) != scale.len ||
 			 n != (int16_t) n))
 			break;
-		return (BfiLogical){logical_types[i].kind, logical_types[i].unit, (int32_t) n};
+		return (BfiConnectType){logical_types[i].kind, logical_types[i].unit, (int32_t) n};
 	}
-	return (BfiLogical){.kind = BF_KIND_NULL};
+	return (BfiConnectType){.kind = BF_KIND_NULL};
 }
 
 static BfView
@@ -85,28 +85,28 @@ view_of(const char *text)
 	return (BfView){(const uint8_t *) text, (uint32_t) strlen(text)};
 }
 
-BfiLogical
+BfiConnectType
 bfi_connect_logical_of_avro(const BfAvroSchema *s)
 {
 	if (s->connect_name == NULL)
-		return (BfiLogical){.kind = BF_KIND_NULL};
+		return (BfiConnectType){.kind = BF_KIND_NULL};
 	return logical_of(view_of(s->connect_name), view_of(s->connect_scale));
 }
 
-BfiLogical
+BfiConnectType
 bfi_connect_logical_of_json_schema(const BfJsonNode *s)
 {
 	return logical_of(unquoted(bfi_json_member(s, "title")),
 					  unquoted(bfi_json_member(bfi_json_member(s, "connect.parameters"), "scale")));
 }
 
-BfiLogical
+BfiConnectType
 bfi_connect_logical(BfiPlace p)
 {
 	const void *type = bfi_type_of(p);
 
 	if (type == NULL)
-		return (BfiLogical){.kind = BF_KIND_NULL};
+		return (BfiConnectType){.kind = BF_KIND_NULL};
 	if (p.document->is_avro)
 		return bfi_connect_logical_of_avro(type);
 	return logical_of(unquoted(bfi_json_member(type, "name")),

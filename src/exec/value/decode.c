@@ -29,9 +29,9 @@ struct BfValueDecoder
 	BfiEvents events;  /* of changes */
 	bool gave_old_key; /* the last row was one, so the same event's row follows */
 	int32_t n_columns;
-	BfiColumn *columns; /* the members that are looked at */
-	int32_t *below;		/* by field of the log: its vector there */
-	BfVector *vectors;	/* by field: from the reason on, and all with `repeated` */
+	BfiMemberColumn *columns; /* the members that are looked at */
+	int32_t *below;			  /* by field of the log: its vector there */
+	BfVector *vectors;		  /* by field: from the reason on, and all with `repeated` */
 	BfVector *cols;
 	Repeated *repeated; /* NULL: each record is one row */
 	const BfBatch *in;	/* NULL: all of its records are read */
@@ -101,7 +101,7 @@ report_if_bad(BfValueDecoder *d, int32_t row, BfError *err)
 }
 
 static BfStatus
-judge_member(const BfValueDecoder *d, const BfiColumn *c, int32_t row, BfError *err)
+judge_member(const BfValueDecoder *d, const BfiMemberColumn *c, int32_t row, BfError *err)
 {
 	BfValueJudge *judge = d->report.judge;
 	int32_t field = (int32_t) (c->vector - d->vectors);
@@ -188,7 +188,7 @@ bad_row(BfValueDecoder *d, int32_t row, const BfError *why, BfError *err)
 }
 
 static BfStatus
-put_column(BfValueDecoder *d, const BfiColumn *c, int32_t row, BfError *err)
+put_column(BfValueDecoder *d, const BfiMemberColumn *c, int32_t row, BfError *err)
 {
 	BfError why;
 
@@ -206,7 +206,7 @@ put_column(BfValueDecoder *d, const BfiColumn *c, int32_t row, BfError *err)
 static BfStatus
 put_columns(BfValueDecoder *d, int32_t row, BfError *err)
 {
-	for (const BfiColumn *c = d->columns; c < d->columns + d->n_columns; c++)
+	for (const BfiMemberColumn *c = d->columns; c < d->columns + d->n_columns; c++)
 		BF_TRY(put_column(d, c, row, err));
 	return judge_row(d, row, false, err);
 }
@@ -218,7 +218,7 @@ put_changed_row(BfValueDecoder *d, int32_t row, uint8_t *lacking, BfError *err)
 {
 	bool is_partial = false;
 
-	for (const BfiColumn *c = d->columns; c < d->columns + d->n_columns; c++)
+	for (const BfiMemberColumn *c = d->columns; c < d->columns + d->n_columns; c++)
 	{
 		bool lacks = false;
 
@@ -241,7 +241,7 @@ put_changed_row(BfValueDecoder *d, int32_t row, uint8_t *lacking, BfError *err)
 static BfStatus
 put_key(BfValueDecoder *d, int32_t row, BfEvent *change, BfError *err)
 {
-	for (const BfiColumn *c = d->columns; c < d->columns + d->n_columns; c++)
+	for (const BfiMemberColumn *c = d->columns; c < d->columns + d->n_columns; c++)
 		if (!c->member->in_primary_key)
 			bf_fill_begin(c->vector, row, false);
 		else if ((change->kind == BF_EVENT_OLD_KEY
@@ -505,17 +505,17 @@ add_column(BfValueDecoder *d, int32_t field, BfError *err)
 {
 	const BfValueSpec *spec = d->spec;
 	const BfValueMember *m = &spec->members[field];
-	BfiColumn *c = &d->columns[d->n_columns++];
+	BfiMemberColumn *c = &d->columns[d->n_columns++];
 
 	BF_TRY(use_source(d, m->of_key ? &spec->key : &spec->value, err));
-	*c = (BfiColumn){.field = &spec->schema.fields[field],
-					 .member = m,
-					 .source = m->of_key ? d->key : d->value,
-					 .vector = &d->vectors[field],
-					 .arena = d->arena,
-					 .zones = &d->zones,
-					 .quotes = m->may_quote && spec->bad_records == BF_BAD_ERROR &&
-							   spec->bad_members != BF_BAD_MEMBER_NULL};
+	*c = (BfiMemberColumn){.field = &spec->schema.fields[field],
+						   .member = m,
+						   .source = m->of_key ? d->key : d->value,
+						   .vector = &d->vectors[field],
+						   .arena = d->arena,
+						   .zones = &d->zones,
+						   .quotes = m->may_quote && spec->bad_records == BF_BAD_ERROR &&
+									 spec->bad_members != BF_BAD_MEMBER_NULL};
 	BF_ASSERT(c->source != NULL);
 	BF_TRY(bfi_path_parse(d->arena, m->path, &c->path, err));
 	if (m->in_primary_key)
@@ -607,7 +607,7 @@ make_names(const BfValueDecoder *d, BfiSource *s, BfError *err)
 		names->names[names->n++] = BFI_DELETED_MEMBER;
 		names->names[names->n++] = BFI_OP_MEMBER;
 	}
-	for (const BfiColumn *c = d->columns; c < d->columns + d->n_columns; c++)
+	for (const BfiMemberColumn *c = d->columns; c < d->columns + d->n_columns; c++)
 		if (c->source == s && c->path.n_steps == 0)
 			return BF_OK;
 		else if (c->source == s)

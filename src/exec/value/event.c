@@ -93,7 +93,7 @@ is_flattened(const BfiEvents *e, const BfJsonNode *content)
 	if (has_op &&
 		(bfi_json_member(content, "after") != NULL || bfi_json_member(content, "before") != NULL))
 		return false;
-	for (const BfiColumn *c = e->columns; c < e->columns + e->n_columns; c++)
+	for (const BfiMemberColumn *c = e->columns; c < e->columns + e->n_columns; c++)
 		if (bfi_is_key_in_value(c))
 			has_key = bfi_json_member(content, c->path.steps) != NULL;
 	return has_key || bfi_json_member(content, BFI_DELETED_MEMBER) != NULL ||
@@ -111,10 +111,10 @@ is_marked_deleted(const BfJsonNode *row)
 		   bfi_json_is_string(bfi_json_member(row, BFI_OP_MEMBER), "d");
 }
 
-static const BfiColumn *
+static const BfiMemberColumn *
 column_reading(const BfiEvents *e, const char *member)
 {
-	for (const BfiColumn *c = e->columns; c < e->columns + e->n_columns; c++)
+	for (const BfiMemberColumn *c = e->columns; c < e->columns + e->n_columns; c++)
 		if (!c->member->of_key && bf_ascii_same(c->path.steps, member))
 			return c;
 	return NULL;
@@ -124,7 +124,7 @@ column_reading(const BfiEvents *e, const char *member)
 static bool
 keeps_deleted_row(const BfiEvents *e)
 {
-	const BfiColumn *op = column_reading(e, BFI_OP_MEMBER);
+	const BfiMemberColumn *op = column_reading(e, BFI_OP_MEMBER);
 
 	if (column_reading(e, BFI_DELETED_MEMBER) != NULL)
 		return true;
@@ -213,7 +213,7 @@ is_placeholder(const BfJsonNode *n)
 
 /* A path that leads into a value has no value either if that is the placeholder. */
 BfStatus
-bfi_event_lacks(const BfiColumn *c, bool *lacks, BfError *err)
+bfi_event_lacks(const BfiMemberColumn *c, bool *lacks, BfError *err)
 {
 	BfiPath prefix = c->path;
 	BfiPlace p = {0};

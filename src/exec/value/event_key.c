@@ -13,7 +13,7 @@
 
 /* Java's IntegerSerializer and LongSerializer, unless the bytes could be meant as text. */
 static bool
-looks_like_integer(const BfiEvents *e, const BfiColumn *c)
+looks_like_integer(const BfiEvents *e, const BfiMemberColumn *c)
 {
 	BfKind kind = c->field->type.kind;
 	bool is_text = true;
@@ -28,7 +28,7 @@ looks_like_integer(const BfiEvents *e, const BfiColumn *c)
 
 /* Without the option "key", a key is text unless it is a JSON object or string, or an integer. */
 static BfStatus
-begin_key(BfiEvents *e, const BfiColumn *c, BfError *err)
+begin_key(BfiEvents *e, const BfiMemberColumn *c, BfError *err)
 {
 	BfiSource *key = &e->key;
 	bool has_row;
@@ -48,7 +48,7 @@ begin_key(BfiEvents *e, const BfiColumn *c, BfError *err)
 }
 
 static bool
-reads_document_id(const BfiColumn *c)
+reads_document_id(const BfiMemberColumn *c)
 {
 	const char *step = c->path.steps;
 
@@ -60,7 +60,7 @@ reads_document_id(const BfiColumn *c)
 
 /* A flattened key has the plain value. */
 static BfStatus
-put_document_id(const BfiColumn *c, const BfJsonNode *id, int32_t row, BfError *err)
+put_document_id(const BfiMemberColumn *c, const BfJsonNode *id, int32_t row, BfError *err)
 {
 	BfiSource *key = c->source;
 	BfiPlace place = {&key->document, id};
@@ -80,14 +80,14 @@ put_document_id(const BfiColumn *c, const BfJsonNode *id, int32_t row, BfError *
 
 /* From the key that was begun, into that row of `to`. */
 static BfStatus
-put_from_key(BfiEvents *e, const BfiColumn *c, BfVector *to, int32_t row, BfError *err)
+put_from_key(BfiEvents *e, const BfiMemberColumn *c, BfVector *to, int32_t row, BfError *err)
 {
 	const BfJsonNode *content = bfi_source_content(&e->key);
 	bool has_members = content != NULL && content->kind == BF_JSON_OBJECT;
 	const BfJsonNode *named = bfi_json_member(content, c->key_name);
 	const BfJsonNode *id = reads_document_id(c) ? bfi_json_member(content, "id") : NULL;
 	BfValueMember of_key = *c->member;
-	BfiColumn from_key = *c;
+	BfiMemberColumn from_key = *c;
 
 	BF_DATA(err, has_members || e->spec->n_key_columns == 1, -1,
 			"the record's key has no members for the columns of the primary key");
@@ -101,7 +101,8 @@ put_from_key(BfiEvents *e, const BfiColumn *c, BfVector *to, int32_t row, BfErro
 }
 
 BfStatus
-bfi_event_put_deleted(BfiEvents *e, const BfiColumn *c, int32_t row, BfEvent *change, BfError *err)
+bfi_event_put_deleted(BfiEvents *e, const BfiMemberColumn *c, int32_t row, BfEvent *change,
+					  BfError *err)
 {
 	bf_fill_begin(c->vector, row, false);
 	if (c->member->of_key || e->has_row)
@@ -141,8 +142,8 @@ bfi_event_compare_key(BfiEvents *e, int32_t row, BfEventKey *out, BfError *err)
 	BfEventKey found = BF_EVENT_KEY_UNKNOWN;
 
 	*out = BF_EVENT_KEY_UNKNOWN;
-	for (const BfiColumn *c = e->columns; e->key_bytes.ptr != NULL && c < e->columns + e->n_columns;
-		 c++)
+	for (const BfiMemberColumn *c = e->columns;
+		 e->key_bytes.ptr != NULL && c < e->columns + e->n_columns; c++)
 	{
 		BfValue in_key;
 		BfValue in_row;
@@ -221,7 +222,7 @@ bf_event_is_trusted(const BfEventTrust *t, const BfEvent *change)
 
 /* Where "before" has no value for the column, the old place is the new one. */
 static BfStatus
-find_old_and_new(const BfiColumn *c, BfiPlace *old, BfiPlace *new, BfError *err)
+find_old_and_new(const BfiMemberColumn *c, BfiPlace *old, BfiPlace *new, BfError *err)
 {
 	BfiSource *s = c->source;
 	const char *step = c->path.steps;
@@ -249,7 +250,7 @@ bfi_event_moves(const BfiEvents *e, bool *moves, BfError *err)
 	if (before == NULL || before->kind != BF_JSON_OBJECT ||
 		!bfi_json_is_string(bfi_json_member(event, "op"), "u"))
 		return BF_OK;
-	for (const BfiColumn *c = e->columns; c < e->columns + e->n_columns && !*moves; c++)
+	for (const BfiMemberColumn *c = e->columns; c < e->columns + e->n_columns && !*moves; c++)
 	{
 		BfiPlace old;
 		BfiPlace new;
@@ -265,7 +266,7 @@ bfi_event_moves(const BfiEvents *e, bool *moves, BfError *err)
 }
 
 BfStatus
-bfi_event_put_old(const BfiColumn *c, int32_t row, BfError *err)
+bfi_event_put_old(const BfiMemberColumn *c, int32_t row, BfError *err)
 {
 	BfiPlace old;
 	BfiPlace new;

@@ -131,11 +131,11 @@ typedef struct BfiPlace
 	const BfJsonNode *node;
 } BfiPlace;
 
-typedef struct BfiWriter
+typedef struct BfiJsonWriter
 {
 	int64_t id; /* negative: it has none */
 	const BfValueSchema *schema;
-} BfiWriter;
+} BfiJsonWriter;
 
 /* Reads the keys or the values of records, one record at a time, as one or more rows. */
 typedef struct BfiSource
@@ -147,8 +147,8 @@ typedef struct BfiSource
 	BfArena *of_batch; /* borrowed: texts that vectors point to */
 	BfArena *of_record;
 	int32_t n_writers;
-	BfiWriter *writers;	 /* the highest id first */
-	BfValueNames *names; /* the first steps of members; NULL: all are wanted */
+	BfiJsonWriter *writers; /* the highest id first */
+	BfValueNames *names;	/* the first steps of members; NULL: all are wanted */
 	BfBuffer *json;
 	BfiDocument document;
 	BfiDocument fallback;		/* the Avro default, or the JSON in a string, that is being read */
@@ -210,20 +210,20 @@ bfi_type_of(BfiPlace p)
 /* ---- connect.c ---- */
 
 /* A logical type of Kafka Connect or Debezium. */
-typedef struct BfiLogical
+typedef struct BfiConnectType
 {
 	/* DATE, TIME, TIMESTAMP, TIMESTAMPTZ, DECIMAL, JSON, INTERVAL, INT32 (a year); NULL: none */
 	BfKind kind;
 	BfTimeUnit unit;
 	int32_t scale;
-} BfiLogical;
+} BfiConnectType;
 
 /* If the node is an envelope, notes the types of its payload. Else *payload = NULL. */
 extern BfStatus bfi_connect_open(BfiDocument *d, const BfJsonNode *node, const BfJsonNode **payload,
 								 BfError *err) BF_MUST_CHECK;
-extern BfiLogical bfi_connect_logical(BfiPlace p);
-extern BfiLogical bfi_connect_logical_of_avro(const BfAvroSchema *s);
-extern BfiLogical bfi_connect_logical_of_json_schema(const BfJsonNode *s);
+extern BfiConnectType bfi_connect_logical(BfiPlace p);
+extern BfiConnectType bfi_connect_logical_of_avro(const BfAvroSchema *s);
+extern BfiConnectType bfi_connect_logical_of_json_schema(const BfJsonNode *s);
 /* Of Debezium's change event the row after it, or else the row before it; NULL: it is none.
  * It is an object, or a string with one, as the connector for MongoDB writes it. */
 extern const BfJsonNode *bfi_connect_changed_row(const BfJsonNode *event);
@@ -276,7 +276,7 @@ extern BfStatus bfi_logical_json(BfiSource *s, BfiPlace p, BfView *out, BfError 
 /* ---- put.c ---- */
 
 /* A member that is read into a vector. */
-typedef struct BfiColumn
+typedef struct BfiMemberColumn
 {
 	const BfField *field;
 	const BfValueMember *member;
@@ -289,7 +289,7 @@ typedef struct BfiColumn
 	/* Of a primary key's column: its member in a record's key, and room for that one value. */
 	char *key_name;
 	BfVector *in_key;
-} BfiColumn;
+} BfiMemberColumn;
 
 #define BFI_QUOTE_BYTES 68
 
@@ -297,10 +297,10 @@ typedef struct BfiColumn
 extern void bfi_quote(BfView text, char out[BFI_QUOTE_BYTES]);
 extern bool bfi_wants_number(const BfField *f);
 /* From the row of its source. */
-extern BfStatus bfi_column_put(const BfiColumn *c, int32_t row, BfError *err) BF_MUST_CHECK;
+extern BfStatus bfi_column_put(const BfiMemberColumn *c, int32_t row, BfError *err) BF_MUST_CHECK;
 /* From a place in its source. */
 extern BfStatus
-bfi_column_put_at(const BfiColumn *c, BfiPlace p, int32_t row, BfError *err) BF_MUST_CHECK;
+bfi_column_put_at(const BfiMemberColumn *c, BfiPlace p, int32_t row, BfError *err) BF_MUST_CHECK;
 
 /* ---- event.c, event_key.c ---- */
 
@@ -314,7 +314,7 @@ typedef struct BfiEvents
 	const BfValueChanges *spec;
 	BfiSource *value; /* borrowed; NULL if values are bytes */
 	BfiSource key;
-	const BfiColumn *columns; /* borrowed */
+	const BfiMemberColumn *columns; /* borrowed */
 	int32_t n_columns;
 	/* Of the current record. */
 	BfView key_bytes;
@@ -325,22 +325,23 @@ typedef struct BfiEvents
 extern BfStatus
 bfi_event_read(BfiEvents *e, BfView key, BfView value, BfEvent *change, BfError *err) BF_MUST_CHECK;
 /* Does the event have Debezium's placeholder instead of the column's value? */
-extern BfStatus bfi_event_lacks(const BfiColumn *c, bool *lacks, BfError *err) BF_MUST_CHECK;
+extern BfStatus bfi_event_lacks(const BfiMemberColumn *c, bool *lacks, BfError *err) BF_MUST_CHECK;
 
 static inline bool
-bfi_is_key_in_value(const BfiColumn *c)
+bfi_is_key_in_value(const BfiMemberColumn *c)
 {
 	return c->member->in_primary_key && !c->member->of_key;
 }
 
 /* Reads a column of the primary key for a delete. */
-extern BfStatus bfi_event_put_deleted(BfiEvents *e, const BfiColumn *c, int32_t row,
+extern BfStatus bfi_event_put_deleted(BfiEvents *e, const BfiMemberColumn *c, int32_t row,
 									  BfEvent *change, BfError *err) BF_MUST_CHECK;
 extern uint32_t bfi_event_key_hash(BfView key);
 /* Is the event an update whose "before" spells the primary key differently? */
 extern BfStatus bfi_event_moves(const BfiEvents *e, bool *moves, BfError *err) BF_MUST_CHECK;
 /* Reads a column of the primary key as it was before such an update. */
-extern BfStatus bfi_event_put_old(const BfiColumn *c, int32_t row, BfError *err) BF_MUST_CHECK;
+extern BfStatus
+bfi_event_put_old(const BfiMemberColumn *c, int32_t row, BfError *err) BF_MUST_CHECK;
 /* Compares the record's key with the primary key in that row of the columns. */
 extern BfStatus
 bfi_event_compare_key(BfiEvents *e, int32_t row, BfEventKey *out, BfError *err) BF_MUST_CHECK;

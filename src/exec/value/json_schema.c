@@ -123,7 +123,7 @@ add_property(Walk *w, const BfJsonNode *s, const char *name, BfError *err)
 {
 	bool is_list = has_type(s, "array");
 	const BfJsonNode *leaf = is_list ? plain(w, bfi_json_member(s, "items")) : s;
-	BfiLogical logical = bfi_connect_logical_of_json_schema(leaf);
+	BfiConnectType logical = bfi_connect_logical_of_json_schema(leaf);
 	bool has_option = logical.kind >= BF_KIND_DECIMAL && logical.kind <= BF_KIND_TIMESTAMPTZ;
 	BfField f = bfi_columns_leaf(has_option ? logical.kind : kind_of(leaf));
 	BfValueMember options = {.unit = has_option && logical.unit != BF_UNIT_DAYS ? logical.unit

@@ -28,7 +28,7 @@ variable_decimal(const BfJsonNode *n, int32_t *scale)
 const BfJsonNode *
 bfi_logical_decimal(BfiPlace p, int32_t *scale)
 {
-	BfiLogical logical;
+	BfiConnectType logical;
 
 	if (p.node->kind != BF_JSON_STRING)
 		return p.node->kind == BF_JSON_OBJECT ? variable_decimal(p.node, scale) : NULL;
@@ -61,7 +61,7 @@ drop_exponent(char number[BFI_SCALAR_BYTES], int32_t scale)
 }
 
 static bool
-time_text(BfView number, BfiLogical logical, char *out)
+time_text(BfView number, BfiConnectType logical, char *out)
 {
 	bool is_date = logical.kind == BF_KIND_DATE;
 	BfKind kind = logical.kind;
@@ -82,7 +82,7 @@ bfi_logical_text(BfiSource *s, BfiPlace p, char out[BFI_SCALAR_BYTES], BfError *
 {
 	int32_t scale;
 	const BfJsonNode *decimal = bfi_logical_decimal(p, &scale);
-	BfiLogical logical;
+	BfiConnectType logical;
 	BfView base64;
 
 	out[0] = '\0';

@@ -141,7 +141,7 @@ find_default(BfiSource *s, const BfAvroValue *value, BfiPlace *out, BfError *err
 }
 
 static BfStatus
-resolve_with(BfiSource *s, const BfiWriter *reader, BfiPlace object, const char *name,
+resolve_with(BfiSource *s, const BfiJsonWriter *reader, BfiPlace object, const char *name,
 			 BfiPlace *out, BfError *err)
 {
 	const BfAvroSchema *record;
@@ -169,7 +169,7 @@ static BfStatus
 resolve(BfiSource *s, BfiPlace object, const char *name, BfiPlace *out, BfError *err)
 {
 	const BfAvroSchema *written = bfi_type_of(object);
-	BfiWriter latest;
+	BfiJsonWriter latest;
 
 	if (written->type != BF_AVRO_RECORD)
 		return BF_OK;

@@ -102,7 +102,7 @@ is_infinite(BfView text)
 }
 
 static const char *
-hint_for(const BfiColumn *c, const BfField *f, BfView shown)
+hint_for(const BfiMemberColumn *c, const BfField *f, BfView shown)
 {
 	uint32_t quotes = shown.len >= 2 && shown.ptr[0] == '"';
 	BfView text = {shown.ptr + quotes, shown.len - 2 * quotes};
@@ -122,7 +122,7 @@ hint_for(const BfiColumn *c, const BfField *f, BfView shown)
 }
 
 static BfStatus
-refuse(const BfiColumn *c, const BfField *f, BfView shown, BfError *err)
+refuse(const BfiMemberColumn *c, const BfField *f, BfView shown, BfError *err)
 {
 	char value[BFI_QUOTE_BYTES] = "";
 	char type[64] = "numeric";
@@ -147,7 +147,7 @@ typedef struct Scalar
 } Scalar;
 
 static BfStatus
-keep_text(const BfiColumn *c, const char *text, BfView *out, BfError *err)
+keep_text(const BfiMemberColumn *c, const char *text, BfView *out, BfError *err)
 {
 	BfArena *a = c->source->of_batch;
 
@@ -157,7 +157,7 @@ keep_text(const BfiColumn *c, const char *text, BfView *out, BfError *err)
 }
 
 static void
-doubt(const BfiColumn *c, BfValueDoubt why)
+doubt(const BfiMemberColumn *c, BfValueDoubt why)
 {
 	if (c->source->seen != NULL)
 		c->source->seen->doubt(c->source->seen, why, c->field->name);
@@ -165,7 +165,7 @@ doubt(const BfiColumn *c, BfValueDoubt why)
 
 /* The number had no unit, and has become that row. */
 static void
-doubt_unit(const BfiColumn *c, BfView number, const BfVector *v, int32_t row)
+doubt_unit(const BfiMemberColumn *c, BfView number, const BfVector *v, int32_t row)
 {
 	bool is_date = v->type.kind == BF_KIND_DATE;
 	int64_t day = is_date ? v->data.i32[row] : v->data.i64[row] / (BF_SECONDS_PER_DAY * 1000000);
@@ -188,7 +188,8 @@ number_behind(const char *mark)
 }
 
 static BfStatus
-put_numeric_text(const BfiColumn *c, const Scalar *s, const BfField *f, BfView *out, BfError *err)
+put_numeric_text(const BfiMemberColumn *c, const Scalar *s, const BfField *f, BfView *out,
+				 BfError *err)
 {
 	const char *modifier = strchr(f->doc, '(');
 	char number[BFI_SCALAR_BYTES];
@@ -204,7 +205,7 @@ put_numeric_text(const BfiColumn *c, const Scalar *s, const BfField *f, BfView *
 
 /* The server reads a number without a unit as seconds, which producers rarely mean. */
 static BfStatus
-put_interval(const BfiColumn *c, const Scalar *s, const BfField *f, BfView *out, BfError *err)
+put_interval(const BfiMemberColumn *c, const Scalar *s, const BfField *f, BfView *out, BfError *err)
 {
 	char text[BFI_SCALAR_BYTES];
 
@@ -215,7 +216,7 @@ put_interval(const BfiColumn *c, const Scalar *s, const BfField *f, BfView *out,
 }
 
 static BfStatus
-put_scalar(const BfiColumn *c, const Scalar *s, const BfField *f, BfVector *v, int32_t row,
+put_scalar(const BfiMemberColumn *c, const Scalar *s, const BfField *f, BfVector *v, int32_t row,
 		   BfError *err)
 {
 	BfiTimeRules times = {s->unit, c->zones, wants_time(f) && f->doc != NULL ? *f->doc - '0' : 6,
@@ -246,7 +247,7 @@ put_scalar(const BfiColumn *c, const Scalar *s, const BfField *f, BfVector *v, i
 
 /* The string that has the node's decimal in base64; NULL: the node is no such decimal. */
 static const BfJsonNode *
-base64_decimal(const BfiColumn *c, BfiPlace p, int32_t *scale)
+base64_decimal(const BfiMemberColumn *c, BfiPlace p, int32_t *scale)
 {
 	const BfJsonNode *decimal = bfi_logical_decimal(p, scale);
 
@@ -258,7 +259,7 @@ base64_decimal(const BfiColumn *c, BfiPlace p, int32_t *scale)
 
 /* For a text column. Leaves *out as it is, unless the node has a logical type to decode. */
 static BfStatus
-decode_text(const BfiColumn *c, BfiPlace p, BfView *out, BfError *err)
+decode_text(const BfiMemberColumn *c, BfiPlace p, BfView *out, BfError *err)
 {
 	char text[BFI_SCALAR_BYTES];
 
@@ -287,7 +288,7 @@ unwrapped(const BfiSource *s, BfiPlace p)
 static BfStatus
 take_unit(BfiPlace p, const BfField *f, Scalar *s, BfError *err)
 {
-	BfiLogical logical = bfi_connect_logical(p);
+	BfiConnectType logical = bfi_connect_logical(p);
 
 	s->unit = logical.unit;
 	if (logical.kind != BF_KIND_INT32 &&
@@ -301,7 +302,8 @@ take_unit(BfiPlace p, const BfField *f, Scalar *s, BfError *err)
 }
 
 static BfStatus
-put_leaf(const BfiColumn *c, BfiPlace p, const BfField *f, BfVector *v, int32_t row, BfError *err)
+put_leaf(const BfiMemberColumn *c, BfiPlace p, const BfField *f, BfVector *v, int32_t row,
+		 BfError *err)
 {
 	int32_t scale = 0;
 	const BfJsonNode *decimal = bfi_wants_number(f) ? base64_decimal(c, p, &scale) : NULL;
@@ -329,7 +331,7 @@ put_leaf(const BfiColumn *c, BfiPlace p, const BfField *f, BfVector *v, int32_t 
 /* Debezium writes a JSON column as a string. Only a schema can say so, and an event may lack one.
  */
 static BfStatus
-open_json_string(const BfiColumn *c, BfiPlace *p, BfError *err)
+open_json_string(const BfiMemberColumn *c, BfiPlace *p, BfError *err)
 {
 	BfiSource *s = c->source;
 	const BfJsonNode *root;
@@ -347,7 +349,7 @@ open_json_string(const BfiColumn *c, BfiPlace *p, BfError *err)
 
 /* Fails for what jsonb would refuse. */
 static BfStatus
-put_json(const BfiColumn *c, BfiPlace p, BfVector *v, int32_t row, BfError *err)
+put_json(const BfiMemberColumn *c, BfiPlace p, BfVector *v, int32_t row, BfError *err)
 {
 	const BfJsonNode *n = p.node;
 	BfView ignored;
@@ -365,7 +367,8 @@ put_json(const BfiColumn *c, BfiPlace p, BfVector *v, int32_t row, BfError *err)
 }
 
 static BfStatus
-put_node(const BfiColumn *c, BfiPlace p, const BfField *f, BfVector *v, int32_t row, BfError *err)
+put_node(const BfiMemberColumn *c, BfiPlace p, const BfField *f, BfVector *v, int32_t row,
+		 BfError *err)
 {
 	const BfJsonNode *n = p.node;
 	BfiPlace part = p;
@@ -401,7 +404,7 @@ put_node(const BfiColumn *c, BfiPlace p, const BfField *f, BfVector *v, int32_t 
 
 /* A value that is read as text or JSON is all of its envelope. */
 static bool
-wants_payload(const BfiColumn *c)
+wants_payload(const BfiMemberColumn *c)
 {
 	BfKind kind = c->field->type.kind;
 
@@ -410,7 +413,7 @@ wants_payload(const BfiColumn *c)
 }
 
 BfStatus
-bfi_column_put(const BfiColumn *c, int32_t row, BfError *err)
+bfi_column_put(const BfiMemberColumn *c, int32_t row, BfError *err)
 {
 	BfiSource *s = c->source;
 	BfiPlace p;
@@ -433,7 +436,7 @@ bfi_column_put(const BfiColumn *c, int32_t row, BfError *err)
 }
 
 BfStatus
-bfi_column_put_at(const BfiColumn *c, BfiPlace p, int32_t row, BfError *err)
+bfi_column_put_at(const BfiMemberColumn *c, BfiPlace p, int32_t row, BfError *err)
 {
 	return put_node(c, p, c->field, c->vector, row, err);
 }

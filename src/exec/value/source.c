@@ -130,7 +130,7 @@ writer_schema(BfiSource *s, const BfValueSchema **out, BfError *err)
 	if (s->document.is_avro && s->id >= 0 && s->writers->id == BFI_ONLY_SCHEMA)
 		return writer_for_only_schema(s, out, err);
 	*out = NULL;
-	for (const BfiWriter *w = s->writers; *out == NULL && w < s->writers + s->n_writers; w++)
+	for (const BfiJsonWriter *w = s->writers; *out == NULL && w < s->writers + s->n_writers; w++)
 		if (w->id < 0 || w->id == s->id)
 			*out = w->schema;
 	return BF_OK;

@@ -135,14 +135,14 @@ extern BfiMergeRule bfi_merge_rule(const BfIceMetadata *m);
 /* commit_main.c */
 
 /* Asked of each live entry; `path` is local. */
-typedef BfStatus (*BfiLeaves)(void *arg, const BfIceFile *file, const char *path, bool *out,
-							  BfError *err);
+typedef BfStatus (*BfiNewLeaves)(void *arg, const BfIceFile *file, const char *path, bool *out,
+								 BfError *err);
 
 /* Checks the new files, and gives them the paths that metadata has. */
 extern BfStatus bfi_main_record_files(BfiCommit *c, BfError *err) BF_MUST_CHECK;
 /* After the branch was collected, before manifests are added. */
 extern BfStatus
-bfi_main_remove(BfiCommit *c, BfiLeaves leaves, void *arg, BfError *err) BF_MUST_CHECK;
+bfi_main_remove(BfiCommit *c, BfiNewLeaves leaves, void *arg, BfError *err) BF_MUST_CHECK;
 extern BfStatus
 bfi_main_put_removed(const BfiCommit *c, json_t *summary, BfError *err) BF_MUST_CHECK;
 /* Its live lines, of which it has some, in a manifest of that snapshot. */

@@ -75,7 +75,7 @@ write_again(BfiCommit *c, BfiListEntry *const *old, int32_t n, int64_t snapshot_
 typedef struct Leaving
 {
 	BfiCommit *c;
-	BfiLeaves leaves;
+	BfiNewLeaves leaves;
 	void *arg;
 	BfArena *scratch;
 	BfBuffer *answers; /* a byte for each live entry */
@@ -138,7 +138,7 @@ remove_from(Leaving *l, BfiListEntry *e, BfError *err)
 }
 
 BfStatus
-bfi_main_remove(BfiCommit *c, BfiLeaves leaves, void *arg, BfError *err)
+bfi_main_remove(BfiCommit *c, BfiNewLeaves leaves, void *arg, BfError *err)
 {
 	Leaving l = {.c = c, .leaves = leaves, .arg = arg};
 	BfiBranch *b = &c->branch;

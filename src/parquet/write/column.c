@@ -131,7 +131,7 @@ static BfStatus
 bound_by_codes(BfBuffer *scratch, BfiColumnOut *c, BfError *err)
 {
 	const uint32_t *codes = (const uint32_t *) (const void *) c->fill.codes->data;
-	const BfiEntry *entries = (const BfiEntry *) (const void *) c->dict.entries->data;
+	const BfiLeafEntry *entries = (const BfiLeafEntry *) (const void *) c->dict.entries->data;
 	uint8_t *seen;
 
 	BF_ASSERT(c->dict.n > 0 && c->fill.codes->len == (size_t) c->fill.n_values * 4);

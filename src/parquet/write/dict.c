@@ -41,10 +41,10 @@ slots_of(const BfiDictOut *d)
 	return (uint32_t *) (void *) d->slots->data;
 }
 
-static const BfiEntry *
+static const BfiLeafEntry *
 entries_of(const BfiDictOut *d)
 {
-	return (const BfiEntry *) (const void *) d->entries->data;
+	return (const BfiLeafEntry *) (const void *) d->entries->data;
 }
 
 void
@@ -78,7 +78,7 @@ hash_number(uint64_t v)
 }
 
 static inline uint64_t
-hash_entry(const BfiEntry *e, const uint8_t *bytes)
+hash_entry(const BfiLeafEntry *e, const uint8_t *bytes)
 {
 	uint64_t h;
 
@@ -139,7 +139,7 @@ add_number(BfiDictOut *d, uint64_t v, BfError *err)
 }
 
 static BfStatus
-add_bytes(BfiDictOut *d, BfView v, BfiEntry *e, BfError *err)
+add_bytes(BfiDictOut *d, BfView v, BfiLeafEntry *e, BfError *err)
 {
 	if (d->physical == BFI_BYTE_ARRAY)
 		BF_TRY(bf_buffer_append(d->plain, &v.len, sizeof v.len, err));
@@ -235,27 +235,27 @@ begin_near(BfiDictOut *d, const void *values, int32_t n, BfError *err)
 
 /* Pieces overlap, so that lengths from 4 to 16, which no branch predictor could guess, go one way.
  */
-static inline BfiEntry
+static inline BfiLeafEntry
 entry_of(BfView v)
 {
 	size_t step = v.len >= 8 ? 4 : 0;
 	const uint8_t *last;
 
 	if (v.len < 4)
-		return (BfiEntry){.first = v.len == 0 ? 0
-											  : (uint64_t) (v.ptr[0] | v.ptr[v.len / 2] << 8 |
-															v.ptr[v.len - 1] << 16),
-						  .len = v.len};
+		return (BfiLeafEntry){.first = v.len == 0 ? 0
+												  : (uint64_t) (v.ptr[0] | v.ptr[v.len / 2] << 8 |
+																v.ptr[v.len - 1] << 16),
+							  .len = v.len};
 	last = v.ptr + v.len - 4;
-	return (BfiEntry){.first = bf_load32le(v.ptr) | (uint64_t) bf_load32le(v.ptr + step) << 32,
-					  .last = bf_load32le(last - step) | (uint64_t) bf_load32le(last) << 32,
-					  .len = v.len};
+	return (BfiLeafEntry){.first = bf_load32le(v.ptr) | (uint64_t) bf_load32le(v.ptr + step) << 32,
+						  .last = bf_load32le(last - step) | (uint64_t) bf_load32le(last) << 32,
+						  .len = v.len};
 }
 
 static inline bool
-is_entry(const BfiDictOut *d, const BfiEntry *e, uint32_t code, const uint8_t *bytes)
+is_entry(const BfiDictOut *d, const BfiLeafEntry *e, uint32_t code, const uint8_t *bytes)
 {
-	const BfiEntry *at = &entries_of(d)[code];
+	const BfiLeafEntry *at = &entries_of(d)[code];
 
 	if (at->first != e->first || at->last != e->last || at->len != e->len)
 		return false;
@@ -280,7 +280,7 @@ bfi_dict_codes(BfiDictOut *d, const void *values, int32_t n, uint32_t *codes, Bf
 
 		for (int32_t i = 0; i < n; i++)
 		{
-			BfiEntry e = entry_of(in[i]);
+			BfiLeafEntry e = entry_of(in[i]);
 
 			LOOK_UP(hash_entry(&e, in[i].ptr), is_entry(d, &e, code, in[i].ptr),
 					add_bytes(d, in[i], &e, err));

@@ -143,13 +143,13 @@ bfi_view_key(BfView v)
 
 /* ---- dictionary ---- */
 
-typedef struct BfiEntry
+typedef struct BfiLeafEntry
 {
 	uint64_t first; /* bytes: those at both ends, which up to 16 are all */
 	uint64_t last;
 	uint32_t len;
 	uint32_t at; /* in `plain` */
-} BfiEntry;
+} BfiLeafEntry;
 
 typedef struct BfiDictOut
 {
@@ -165,7 +165,7 @@ typedef struct BfiDictOut
 	BfBuffer *near;
 	BfBuffer *slots;   /* uint32: code + 1, 0 = free */
 	BfBuffer *plain;   /* the entries as the dictionary page has them */
-	BfBuffer *entries; /* BfiEntry, of bytes only */
+	BfBuffer *entries; /* BfiLeafEntry, of bytes only */
 } BfiDictOut;
 
 extern BfStatus bfi_dict_new(BfArena *a, BfiDictOut *d, BfiPhysical physical, uint32_t width,

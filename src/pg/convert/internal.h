@@ -49,7 +49,7 @@ typedef struct BifangChoice
 } BifangChoice;
 
 /* What the column is declared as: from bifang_out_new on. */
-typedef struct BifangTarget
+typedef struct BifangDeclaredType
 {
 	Oid typid; /* base type */
 	Oid declared;
@@ -58,15 +58,15 @@ typedef struct BifangTarget
 	BifangAuthor author; /* of the domain checks in the declared type */
 	bool checks_domain;
 	void *domain; /* the server's cache of the constraints */
-} BifangTarget;
+} BifangDeclaredType;
 
 /* The declared type's input function, if the conversion needs it: from bifang_out_new on. */
-typedef struct BifangInput
+typedef struct BifangInputFunction
 {
 	FmgrInfo fn;
 	Oid param;
 	int needs; /* of a literal type, as in literal.h; else 0 */
-} BifangInput;
+} BifangInputFunction;
 
 /* What became of a dictionary's entries: until a vector comes with another one, over many calls. */
 typedef struct BifangEntries
@@ -80,13 +80,13 @@ typedef struct BifangEntries
 } BifangEntries;
 
 /* Arrays: the element; composite types: the attributes in their order. From bifang_out_new on. */
-typedef struct BifangParts
+typedef struct BifangNestedParts
 {
 	int32 n;
 	BifangOut **outs;
 	int32 *fields; /* number of the child that each attribute is */
 	TupleDesc desc;
-} BifangParts;
+} BifangNestedParts;
 
 /* How an array is put together: from bifang_out_new on. */
 typedef struct BifangArrayForm
@@ -110,9 +110,9 @@ struct BifangOut
 	bool hide_values;
 	BifangFlatFn flat;
 	BifangViewFn view; /* VIEW storage: one value; `flat` is then run by it */
-	BifangTarget to;
-	BifangInput input;
-	BifangParts parts;
+	BifangDeclaredType to;
+	BifangInputFunction input;
+	BifangNestedParts parts;
 	BifangArrayForm array;
 
 	/* Until bifang_out_begin says that another file comes. */

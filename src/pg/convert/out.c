@@ -283,7 +283,7 @@ bifang_out_begin(BifangOut *o, const char *file)
 }
 
 int32
-bifang_out_fit(const BifangOut *o, const BfVector *v, const BifangRows *rows, int64 bytes)
+bifang_out_fit(const BifangOut *o, const BfVector *v, const BifangRowNumbers *rows, int64 bytes)
 {
 	int32 n = rows->n;
 	int64 total = 0;
@@ -531,7 +531,8 @@ bifang_out_reset(BifangOut *o)
 }
 
 static bool
-convert_rows(BifangOut *o, const BfVector *v, const BifangRows *rows, Datum *values, bool *isnull)
+convert_rows(BifangOut *o, const BfVector *v, const BifangRowNumbers *rows, Datum *values,
+			 bool *isnull)
 {
 	const uint16 *list = rows->list;
 	int32 n = rows->n;
@@ -574,7 +575,7 @@ raise_without_value(const BifangOut *o, MemoryContext cxt)
 }
 
 bool
-bifang_out_convert(BifangOut *o, const BfVector *v, const BifangRows *rows, Datum *values,
+bifang_out_convert(BifangOut *o, const BfVector *v, const BifangRowNumbers *rows, Datum *values,
 				   bool *isnull)
 {
 	MemoryContext cxt = CurrentMemoryContext;

@@ -24,13 +24,13 @@ typedef struct BifangInput
 } BifangInput;
 
 /* The inputs from `first` to before `end`, which a store is fetching. */
-typedef struct BifangAhead
+typedef struct BifangInputPrefetch
 {
 	BfArena **arenas; /* owned, by input; each keeps its announcements alive */
 	int first;
 	int end;
 	int64 bytes;
-} BifangAhead;
+} BifangInputPrefetch;
 
 /* By partition, and in each in the order in which rows came. */
 typedef struct BifangInputs
@@ -39,7 +39,7 @@ typedef struct BifangInputs
 	int n;
 	int64 lost;		   /* of all */
 	int64 next_ledger; /* the first that is left for another job; 0 = none is */
-	BifangAhead ahead;
+	BifangInputPrefetch ahead;
 } BifangInputs;
 
 /* One portion (pg/maintain/portion.h), or the `whole` log. `ledgers` are the table's, by id. */

@@ -138,7 +138,7 @@ bf_fetch_prefetch(void *file, const BfStoreRange *ranges, int32_t n)
 
 /* For a pinned chunk, or else for a job of the caller's own. */
 static BfStatus
-await(BfiObject *o, const BfiChunk *chunk, BfiJob *job, BfError *err)
+await(BfiObject *o, const BfiFetchedRange *chunk, BfiRangeRequest *job, BfError *err)
 {
 	BfStore *store = o->to.store;
 	BfStatus status = BF_OK;
@@ -164,7 +164,7 @@ await(BfiObject *o, const BfiChunk *chunk, BfiJob *job, BfError *err)
 }
 
 static BfStatus
-copy_out(const BfiJob *job, int64_t pos, uint8_t *buf, size_t len, BfError *err)
+copy_out(const BfiRangeRequest *job, int64_t pos, uint8_t *buf, size_t len, BfError *err)
 {
 	if (job == NULL)
 		BF_FAIL(err, BF_ERR_NOMEM, "out of memory");
@@ -178,7 +178,7 @@ copy_out(const BfiJob *job, int64_t pos, uint8_t *buf, size_t len, BfError *err)
 }
 
 static BfStatus
-read_chunk(BfiChunk *c, int64_t pos, uint8_t *buf, size_t len, BfError *err)
+read_chunk(BfiFetchedRange *c, int64_t pos, uint8_t *buf, size_t len, BfError *err)
 {
 	BfStatus status = await(c->object, c, NULL, err);
 
@@ -191,7 +191,7 @@ read_chunk(BfiChunk *c, int64_t pos, uint8_t *buf, size_t len, BfError *err)
 static BfStatus
 read_directly(BfiObject *o, int64_t pos, uint8_t *buf, size_t len, BfError *err)
 {
-	BfiJob *job = bfi_job_new(o, (BfStoreRange){pos, (int64_t) len});
+	BfiRangeRequest *job = bfi_job_new(o, (BfStoreRange){pos, (int64_t) len});
 	BfStatus status = job == NULL ? BF_OK : await(o, NULL, job, err);
 
 	if (status == BF_OK)
@@ -225,7 +225,7 @@ read_some(File *f, int64_t pos, uint8_t *buf, size_t *len, BfError *err)
 	BfStoreCounters *counters = &o->to.store->counters;
 	size_t asked = *len;
 	size_t cached;
-	BfiChunk *c;
+	BfiFetchedRange *c;
 
 	if (pos < f->first.len)
 	{

@@ -49,17 +49,17 @@ typedef struct BfiObject
 } BfiObject;
 
 /* One request for a range. */
-typedef struct BfiJob
+typedef struct BfiRangeRequest
 {
-	struct BfiJob *next; /* among those to be freed */
-	BfArena *arena;		 /* owned; the job is in it */
+	struct BfiRangeRequest *next; /* among those to be freed */
+	BfArena *arena;				  /* owned; the job is in it */
 	BfRemote *request;
 	BfStoreRange range;
 	BfView bytes;
 	BfError error;
-} BfiJob;
+} BfiRangeRequest;
 
-typedef struct BfiChunk
+typedef struct BfiFetchedRange
 {
 	BfiLink link; /* in the fetcher's list for its state */
 	BfiObject *object;
@@ -70,11 +70,11 @@ typedef struct BfiChunk
 	BfiChunkState state;
 	int32_t pins;
 	bool busy;
-	bool continues; /* it is a later piece of one announced range */
-	bool on_disk;	/* it was, when it was announced */
-	bool dropped;	/* it has been read from and freed, so it is not fetched whole again */
-	BfiJob *job;	/* owned; NULL before its first step */
-} BfiChunk;
+	bool continues;		  /* it is a later piece of one announced range */
+	bool on_disk;		  /* it was, when it was announced */
+	bool dropped;		  /* it has been read from and freed, so it is not fetched whole again */
+	BfiRangeRequest *job; /* owned; NULL before its first step */
+} BfiFetchedRange;
 
 /* schedule.c. Finds or makes the object that equals `like` in target, size and version. */
 extern BfStatus
@@ -87,16 +87,16 @@ extern void bfi_fetch_announce(BfiObject *o, BfStoreRange range);
 extern void bfi_fetch_advance(BfiFetcher *f);
 /* The chunk that has the byte, pinned. Otherwise NULL, and *len is cut at the next chunk. With
  * `in_flight`, only a chunk that is running or ready counts. */
-extern BfiChunk *bfi_fetch_pin(BfiObject *o, int64_t pos, size_t *len, bool in_flight);
-extern bool bfi_fetch_is_ready(const BfiChunk *c);
+extern BfiFetchedRange *bfi_fetch_pin(BfiObject *o, int64_t pos, size_t *len, bool in_flight);
+extern bool bfi_fetch_is_ready(const BfiFetchedRange *c);
 extern bool bfi_fetch_is_announced(const BfiObject *o, int64_t pos);
 /* A chunk whose error has `failed` a read is fetched anew by the next one. */
-extern void bfi_fetch_unpin(BfiChunk *c, size_t bytes_read, bool failed);
+extern void bfi_fetch_unpin(BfiFetchedRange *c, size_t bytes_read, bool failed);
 extern int64_t bfi_fetch_chunk_bytes(const BfiObject *o);
 
 /* job.c. NULL: there is no memory. Any other failure is in the job. */
-extern BfiJob *bfi_job_new(BfiObject *o, BfStoreRange range);
+extern BfiRangeRequest *bfi_job_new(BfiObject *o, BfStoreRange range);
 /* Tells whether it is done. Not under the lock. */
-extern bool bfi_job_step(BfiJob *job, BfiObject *o, bool hurry);
+extern bool bfi_job_step(BfiRangeRequest *job, BfiObject *o, bool hurry);
 
 #endif

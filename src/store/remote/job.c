@@ -6,12 +6,12 @@
  */
 #include "store/remote/internal.h"
 
-BfiJob *
+BfiRangeRequest *
 bfi_job_new(BfiObject *o, BfStoreRange range)
 {
 	BfError ignored;
 	BfArena *a;
-	BfiJob *job;
+	BfiRangeRequest *job;
 
 	if (bf_remote_arena(o->to.store, &a, &ignored) != BF_OK)
 		return NULL;
@@ -21,7 +21,7 @@ bfi_job_new(BfiObject *o, BfStoreRange range)
 		bf_arena_free(a);
 		return NULL;
 	}
-	*job = (BfiJob){.arena = a, .range = range};
+	*job = (BfiRangeRequest){.arena = a, .range = range};
 	/* Where answers tell no size, one byte more shows whether the file ends here. */
 	range.len += o->to.protocol->range_query != NULL && range.pos + range.len == o->size;
 	if (bf_object_ask_range(a, o->to, range, &job->request, &job->error) != BF_OK)
@@ -46,7 +46,7 @@ has_other_version(BfiObject *o, const char version[BF_STORE_VERSION_MAX])
 }
 
 static BfStatus
-take_bytes(BfiJob *job, BfiObject *o, BfError *err)
+take_bytes(BfiRangeRequest *job, BfiObject *o, BfError *err)
 {
 	BfObjectPart part;
 	int64_t size;
@@ -74,7 +74,7 @@ take_bytes(BfiJob *job, BfiObject *o, BfError *err)
 }
 
 bool
-bfi_job_step(BfiJob *job, BfiObject *o, bool hurry)
+bfi_job_step(BfiRangeRequest *job, BfiObject *o, bool hurry)
 {
 	if (job->request == NULL || bf_remote_step(job->request, &job->error) != BF_OK)
 		return true;

@@ -45,9 +45,9 @@ struct BfiFetcher
 	BfiObject *objects[BUCKETS];
 	BfiLink lists[BFI_CHUNK_READY + 1]; /* READY: the one used last is last */
 	int32_t n_chunks[BFI_CHUNK_READY + 1];
-	int64_t held;  /* bytes of running and ready chunks */
-	int64_t clock; /* bytes read so far */
-	BfiJob *spent; /* to be freed when the lock is released */
+	int64_t held;			/* bytes of running and ready chunks */
+	int64_t clock;			/* bytes read so far */
+	BfiRangeRequest *spent; /* to be freed when the lock is released */
 };
 
 static BfiFetcher *fetchers;
@@ -58,11 +58,11 @@ static int64_t held_by_all;
 static void
 unlock(BfiFetcher *f)
 {
-	BfiJob *job = f->spent;
+	BfiRangeRequest *job = f->spent;
 
 	f->spent = NULL;
 	f->net->unlock();
-	for (BfiJob *next; job != NULL; job = next)
+	for (BfiRangeRequest *next; job != NULL; job = next)
 	{
 		next = job->next;
 		bf_arena_free(job->arena);
@@ -71,7 +71,7 @@ unlock(BfiFetcher *f)
 
 /* Idle chunks are in no list. */
 static void
-set_state(BfiChunk *c, BfiChunkState state, bool first)
+set_state(BfiFetchedRange *c, BfiChunkState state, bool first)
 {
 	BfiFetcher *f = c->object->fetcher;
 	BfiLink *before = first ? &f->lists[state] : NULL;
@@ -102,18 +102,18 @@ set_state(BfiChunk *c, BfiChunkState state, bool first)
 }
 
 static void
-evict(BfiChunk *c)
+evict(BfiFetchedRange *c)
 {
 	c->dropped = c->consumed > 0;
 	c->consumed = 0;
 	set_state(c, BFI_CHUNK_IDLE, false);
 }
 
-static BfiChunk **
+static BfiFetchedRange **
 chunks_of(const BfiObject *o, size_t *n)
 {
-	*n = o->chunks->len / sizeof(BfiChunk *);
-	return (BfiChunk **) (void *) o->chunks->data;
+	*n = o->chunks->len / sizeof(BfiFetchedRange *);
+	return (BfiFetchedRange **) (void *) o->chunks->data;
 }
 
 /* The index of the first chunk that ends behind `pos`. */
@@ -121,7 +121,7 @@ static size_t
 search(const BfiObject *o, int64_t pos)
 {
 	size_t n;
-	BfiChunk **chunks = chunks_of(o, &n);
+	BfiFetchedRange **chunks = chunks_of(o, &n);
 	size_t at;
 
 	BF_SEARCH(size_t, at, n, i, chunks[i]->range.pos + chunks[i]->range.len <= pos);
@@ -230,7 +230,7 @@ bfi_fetch_detach(BfiObject *o)
 	const BfHost *host = f->net->host;
 	bool was_last;
 	BfiObject **at;
-	BfiChunk **chunks;
+	BfiFetchedRange **chunks;
 	size_t n;
 
 	f->net->lock();
@@ -272,7 +272,7 @@ bfi_fetch_chunk_bytes(const BfiObject *o)
 
 /* Extends a neighbour that has not started yet. */
 static bool
-merge(BfiChunk *c, const BfiChunk *piece)
+merge(BfiFetchedRange *c, const BfiFetchedRange *piece)
 {
 	const BfiFetcher *f = c->object->fetcher;
 	BfStoreRange r = piece->range;
@@ -298,7 +298,7 @@ absorb_neighbours(BfiObject *o, size_t at)
 	for (;;)
 	{
 		size_t n;
-		BfiChunk **chunks = chunks_of(o, &n);
+		BfiFetchedRange **chunks = chunks_of(o, &n);
 		size_t other = at + 1;
 
 		if (other == n || chunks[other]->state != BFI_CHUNK_QUEUED ||
@@ -312,19 +312,19 @@ absorb_neighbours(BfiObject *o, size_t at)
 		}
 		set_state(chunks[other], BFI_CHUNK_IDLE, false);
 		memmove((void *) &chunks[other], (const void *) &chunks[other + 1],
-				(n - 1 - other) * sizeof(BfiChunk *));
-		o->chunks->len -= sizeof(BfiChunk *);
+				(n - 1 - other) * sizeof(BfiFetchedRange *));
+		o->chunks->len -= sizeof(BfiFetchedRange *);
 	}
 }
 
 /* The piece overlaps no chunk, and belongs at that index. */
 static bool
-insert(BfiObject *o, size_t at, const BfiChunk *piece, bool queued)
+insert(BfiObject *o, size_t at, const BfiFetchedRange *piece, bool queued)
 {
 	size_t n;
-	BfiChunk **chunks = chunks_of(o, &n);
+	BfiFetchedRange **chunks = chunks_of(o, &n);
 	BfError ignored;
-	BfiChunk *c;
+	BfiFetchedRange *c;
 
 	for (size_t i = at > 0 ? at - 1 : 0; queued && i <= at && i < n; i++)
 		if (merge(chunks[i], piece))
@@ -333,12 +333,12 @@ insert(BfiObject *o, size_t at, const BfiChunk *piece, bool queued)
 			return true;
 		}
 	c = bf_arena_memdup(o->arena, piece, sizeof *piece);
-	if (c == NULL ||
-		bf_buffer_append(o->chunks, (const void *) &c, sizeof(BfiChunk *), &ignored) != BF_OK)
+	if (c == NULL || bf_buffer_append(o->chunks, (const void *) &c, sizeof(BfiFetchedRange *),
+									  &ignored) != BF_OK)
 		return false;
 	chunks = chunks_of(o, &n);
 	memmove((void *) &chunks[at + 1], (const void *) &chunks[at],
-			(n - 1 - at) * sizeof(BfiChunk *));
+			(n - 1 - at) * sizeof(BfiFetchedRange *));
 	chunks[at] = c;
 	if (queued)
 		set_state(c, BFI_CHUNK_QUEUED, false);
@@ -348,16 +348,16 @@ insert(BfiObject *o, size_t at, const BfiChunk *piece, bool queued)
 /* Under the lock. Chunks that exist are announced again, and the holes between them get new ones.
  */
 static void
-cover(BfiObject *o, BfiChunk piece, bool queued)
+cover(BfiObject *o, BfiFetchedRange piece, bool queued)
 {
 	int64_t end = piece.range.pos + piece.range.len;
 
 	for (int64_t pos = piece.range.pos; pos < end;)
 	{
 		size_t n;
-		BfiChunk **chunks = chunks_of(o, &n);
+		BfiFetchedRange **chunks = chunks_of(o, &n);
 		size_t at = search(o, pos);
-		BfiChunk *c = at < n ? chunks[at] : NULL;
+		BfiFetchedRange *c = at < n ? chunks[at] : NULL;
 
 		if (c == NULL || c->range.pos > pos)
 		{
@@ -390,7 +390,7 @@ bfi_fetch_announce(BfiObject *o, BfStoreRange range)
 
 	for (int64_t done = 0; f->budget > 0 && done < range.len; done += len)
 	{
-		BfiChunk piece = {
+		BfiFetchedRange piece = {
 			.object = o,
 			.range = {range.pos + done, range.len - done < len ? range.len - done : len},
 			.continues = done > 0};
@@ -412,7 +412,7 @@ has_room(const BfiFetcher *f, int64_t len)
 
 /* Has it been read, or have the readers gone on for long without it? */
 static bool
-is_spent(const BfiFetcher *f, const BfiChunk *c)
+is_spent(const BfiFetcher *f, const BfiFetchedRange *c)
 {
 	return c->consumed >= c->wanted ||
 		   f->clock - c->used_at > (c->consumed > 0 ? f->budget / 2 : 2 * f->budget);
@@ -427,7 +427,7 @@ make_room(BfiFetcher *f, int64_t len, bool needed)
 
 	for (int i = 0; i < EVICTION_LOOKS_MAX && at != ready && !has_room(f, len); i++)
 	{
-		BfiChunk *c = (BfiChunk *) at;
+		BfiFetchedRange *c = (BfiFetchedRange *) at;
 
 		at = at->after;
 		if (c->pins == 0 && is_spent(f, c))
@@ -435,7 +435,7 @@ make_room(BfiFetcher *f, int64_t len, bool needed)
 	}
 	for (at = ready->after; needed && at != ready && f->held + len > f->budget + f->budget / 2;)
 	{
-		BfiChunk *c = (BfiChunk *) at;
+		BfiFetchedRange *c = (BfiFetchedRange *) at;
 
 		at = at->after;
 		if (c->pins == 0)
@@ -449,7 +449,7 @@ admit(BfiFetcher *f)
 	while (f->n_chunks[BFI_CHUNK_QUEUED] > 0 &&
 		   f->n_chunks[BFI_CHUNK_RUNNING] < BF_REMOTE_REQUESTS_MAX)
 	{
-		BfiChunk *c = (BfiChunk *) f->lists[BFI_CHUNK_QUEUED].after;
+		BfiFetchedRange *c = (BfiFetchedRange *) f->lists[BFI_CHUNK_QUEUED].after;
 
 		make_room(f, c->range.len, false);
 		if (!has_room(f, c->range.len))
@@ -460,7 +460,7 @@ admit(BfiFetcher *f)
 
 typedef struct Step
 {
-	BfiChunk *chunk;
+	BfiFetchedRange *chunk;
 	bool is_awaited;
 	bool done;
 } Step;
@@ -475,7 +475,7 @@ claim(BfiFetcher *f, Step *steps)
 	admit(f);
 	for (BfiLink *at = running->after; at != running && n < STEPS_MAX; at = at->after)
 	{
-		BfiChunk *c = (BfiChunk *) at;
+		BfiFetchedRange *c = (BfiFetchedRange *) at;
 
 		if (c->busy)
 			continue;
@@ -516,7 +516,7 @@ bfi_fetch_advance(BfiFetcher *f)
 
 	for (Step *s = steps; s < steps + n; s++)
 	{
-		BfiChunk *c = s->chunk;
+		BfiFetchedRange *c = s->chunk;
 
 		if (c->job == NULL)
 			c->job = bfi_job_new(c->object, c->range);
@@ -543,7 +543,7 @@ static void
 queue_next_pieces(BfiObject *o, size_t at)
 {
 	size_t n;
-	BfiChunk **chunks = chunks_of(o, &n);
+	BfiFetchedRange **chunks = chunks_of(o, &n);
 	size_t end = at + 1;
 
 	while (end < n && end <= at + PIECES_AHEAD && chunks[end]->continues)
@@ -554,12 +554,12 @@ queue_next_pieces(BfiObject *o, size_t at)
 			set_state(chunks[end], BFI_CHUNK_QUEUED, true);
 }
 
-BfiChunk *
+BfiFetchedRange *
 bfi_fetch_pin(BfiObject *o, int64_t pos, size_t *len, bool in_flight)
 {
 	BfiFetcher *f = o->fetcher;
-	BfiChunk **chunks;
-	BfiChunk *c;
+	BfiFetchedRange **chunks;
+	BfiFetchedRange *c;
 	size_t at;
 	size_t n;
 	int64_t end;
@@ -588,7 +588,7 @@ bfi_fetch_pin(BfiObject *o, int64_t pos, size_t *len, bool in_flight)
 }
 
 bool
-bfi_fetch_is_ready(const BfiChunk *c)
+bfi_fetch_is_ready(const BfiFetchedRange *c)
 {
 	const BfNetHost *net = c->object->fetcher->net;
 	bool ready;
@@ -602,7 +602,7 @@ bfi_fetch_is_ready(const BfiChunk *c)
 bool
 bfi_fetch_is_announced(const BfiObject *o, int64_t pos)
 {
-	BfiChunk **chunks;
+	BfiFetchedRange **chunks;
 	bool found;
 	size_t at;
 	size_t n;
@@ -617,7 +617,7 @@ bfi_fetch_is_announced(const BfiObject *o, int64_t pos)
 
 /* Small chunks stay until room is needed, because footers and indexes are read more than once. */
 void
-bfi_fetch_unpin(BfiChunk *c, size_t bytes_read, bool failed)
+bfi_fetch_unpin(BfiFetchedRange *c, size_t bytes_read, bool failed)
 {
 	BfiFetcher *f = c->object->fetcher;
 

@@ -75,7 +75,7 @@ put_bound(BifangShow *r, const BfValue *value, bool known)
 											   .invalid_text = BIFANG_TEXT_REPLACE,
 											   .out_of_range = BIFANG_RANGE_NULL});
 	bifang_out_begin(out, "statistics");
-	bifang_out_convert(out, &v, &(BifangRows){.n = 1}, &datum, &isnull);
+	bifang_out_convert(out, &v, &(BifangRowNumbers){.n = 1}, &datum, &isnull);
 	getTypeOutputInfo(typid, &fn, &varlena);
 	if (isnull) /* one that the type doesn't take: the others are shown */
 		bifang_show_null(r);

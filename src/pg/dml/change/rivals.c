@@ -11,7 +11,7 @@
 #include "pg/server/error.h"
 
 /* Row ids are left aside, because not every engine keeps them. */
-static const BfDigest *
+static const BfRowDigest *
 digest_of(const BfMarkRecord *r, int64 i)
 {
 	return r->scheme.kind == BF_MARK_KEY ? &r->marks.all[i].identity : &r->marks.all[i].values;
@@ -26,7 +26,7 @@ add_rows(BfMap *rivals, const BfMarkRecord *r)
 
 	for (int64 i = 0; i < r->marks.n; i++)
 	{
-		const BfDigest *digest = digest_of(r, i);
+		const BfRowDigest *digest = digest_of(r, i);
 
 		CHECK_FOR_INTERRUPTS();
 		BIFANG_CHECK(bf_map_put_borrowed(rivals, digest, sizeof *digest,
@@ -96,7 +96,7 @@ bifang_rivals_check(const BfMap *rivals, const BfMarkRecord *own)
 {
 	for (int64 i = 0; i < own->marks.n; i++)
 	{
-		const BfDigest *digest = digest_of(own, i);
+		const BfRowDigest *digest = digest_of(own, i);
 		const int64_t *file_sequence = bf_map_find(rivals, digest, sizeof *digest,
 												   bf_map_hash(rivals, digest, sizeof *digest));
 

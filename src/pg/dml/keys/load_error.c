@@ -40,7 +40,7 @@ bifang_keys_refuse_loaded(const BifangLoadSpec *spec, const BifangKey *key, cons
 
 		bifang_out_begin(out, reader->name(reader));
 		if (bifang_out_convert(
-				out, &batch->cols[i], &(BifangRows){NULL, bf_batch_next(batch, 0), 1},
+				out, &batch->cols[i], &(BifangRowNumbers){NULL, bf_batch_next(batch, 0), 1},
 				&slot->tts_values[column->attnum - 1], &slot->tts_isnull[column->attnum - 1]))
 			bifang_keys_refuse_null(spec->rri, column->attnum);
 	}

@@ -21,7 +21,8 @@ typedef struct BifangComparison
 {
 	Oid domain;
 	int op;
-	List *steps; /* of BifangStep: the function of the column that is compared (monotonic.h) */
+	List *steps; /* of BifangMonotonicStep: the function of the column that is compared
+					(monotonic.h) */
 	Oid value_type;
 } BifangComparison;
 

@@ -107,10 +107,10 @@ find_unit(BifangStepKind kind, Datum name)
 	return NULL;
 }
 
-BifangStep *
+BifangMonotonicStep *
 bifang_step_new(BifangStepKind kind, Expr *name)
 {
-	BifangStep *s = palloc0(sizeof *s);
+	BifangMonotonicStep *s = palloc0(sizeof *s);
 
 	s->kind = kind;
 	if (name != NULL)
@@ -158,7 +158,7 @@ bifang_steps_are_usable(const List *steps)
 
 	foreach (lc, steps)
 	{
-		const BifangStep *s = lfirst(lc);
+		const BifangMonotonicStep *s = lfirst(lc);
 
 		if (s->name != NULL && (!s->name->known || s->name->isnull))
 			return false;
@@ -183,7 +183,7 @@ midnight(int64 day)
 }
 
 static bf_i128
-result_on(const BifangStep *s, int64 day)
+result_on(const BifangMonotonicStep *s, int64 day)
 {
 	const Datum time = TimestampGetDatum(day * USECS_PER_DAY);
 
@@ -194,7 +194,7 @@ result_on(const BifangStep *s, int64 day)
 
 /* A binary search for the first day. */
 static bf_i128
-calendar_threshold(const BifangStep *s, bf_i128 result, bool latest)
+calendar_threshold(const BifangMonotonicStep *s, bf_i128 result, bool latest)
 {
 	int64 low = DAY_MIN;
 	int64 high = DAY_MAX;
@@ -225,7 +225,7 @@ typedef struct Offsets
 /* NULL: the name is wrong or may be an abbreviation. The server prefers those to the zones of the
  * same name, and reads them in more than one way. */
 static const pg_tz *
-find_zone(const BifangStep *s)
+find_zone(const BifangMonotonicStep *s)
 {
 	const char *name;
 	size_t letters = 0;
@@ -239,7 +239,7 @@ find_zone(const BifangStep *s)
 }
 
 static void
-add_offset(Offsets *o, const BifangStep *s, TimestampTz at)
+add_offset(Offsets *o, const BifangMonotonicStep *s, TimestampTz at)
 {
 	const Datum time = TimestampTzGetDatum(at);
 	const Datum local = s->name == NULL
@@ -251,7 +251,7 @@ add_offset(Offsets *o, const BifangStep *s, TimestampTz at)
 }
 
 static Offsets
-offsets_near(const BifangStep *s, TimestampTz center)
+offsets_near(const BifangMonotonicStep *s, TimestampTz center)
 {
 	const pg_tz *zone = find_zone(s);
 	Offsets o = {PG_INT64_MAX, PG_INT64_MIN};
@@ -279,7 +279,7 @@ offsets_near(const BifangStep *s, TimestampTz center)
 }
 
 static bf_i128
-zone_threshold(const BifangStep *s, bf_i128 result, bool latest)
+zone_threshold(const BifangMonotonicStep *s, bf_i128 result, bool latest)
 {
 	Offsets o;
 
@@ -295,7 +295,7 @@ zone_threshold(const BifangStep *s, bf_i128 result, bool latest)
 /* ---- all steps ---- */
 
 static bf_i128
-step_threshold(const BifangStep *s, bf_i128 result, bool latest)
+step_threshold(const BifangMonotonicStep *s, bf_i128 result, bool latest)
 {
 	int64 length_us;
 

@@ -30,13 +30,13 @@ typedef enum BifangStepKind
 	BIFANG_STEP_FROM_LOCAL /* timestamp to timestamptz */
 } BifangStepKind;
 
-typedef struct BifangStep
+typedef struct BifangMonotonicStep
 {
 	BifangStepKind kind;
 	BifangPushValue *name; /* of the unit or zone; NULL: none, or the session's zone */
-} BifangStep;
+} BifangMonotonicStep;
 
-extern BifangStep *bifang_step_new(BifangStepKind kind, Expr *name);
+extern BifangMonotonicStep *bifang_step_new(BifangStepKind kind, Expr *name);
 /* Appends the steps of the call, and returns its date or timestamp. NULL: it is not monotonic. */
 extern Node *bifang_steps_add(List **steps, const FuncExpr *call);
 /* After their names were evaluated: are all known, and is each step monotonic? */

@@ -95,8 +95,8 @@ names_of(const List *steps)
 	ListCell *lc;
 
 	foreach (lc, steps)
-		if (((BifangStep *) lfirst(lc))->name != NULL)
-			names = lappend(names, ((BifangStep *) lfirst(lc))->name);
+		if (((BifangMonotonicStep *) lfirst(lc))->name != NULL)
+			names = lappend(names, ((BifangMonotonicStep *) lfirst(lc))->name);
 	return names;
 }
 

@@ -190,7 +190,7 @@ end_snapshot(BifangUpstream *u)
 }
 
 static void
-check_leaf(const BifangFetch *f, Relation rel)
+check_leaf(const BifangPageRange *f, Relation rel)
 {
 	ListCell *column;
 	ListCell *attnum;
@@ -206,7 +206,7 @@ check_leaf(const BifangFetch *f, Relation rel)
 }
 
 static void
-put_row(const BifangFetch *f, TupleTableSlot *row, StringInfo message)
+put_row(const BifangPageRange *f, TupleTableSlot *row, StringInfo message)
 {
 	ListCell *column;
 	ListCell *attnum;
@@ -229,7 +229,7 @@ put_row(const BifangFetch *f, TupleTableSlot *row, StringInfo message)
 }
 
 static void
-read_pages(const BifangFetch *f, Relation rel, Snapshot snap)
+read_pages(const BifangPageRange *f, Relation rel, Snapshot snap)
 {
 	MemoryContext row_cxt =
 		AllocSetContextCreate(CurrentMemoryContext, "bifang copied row", ALLOCSET_DEFAULT_SIZES);
@@ -257,7 +257,7 @@ read_pages(const BifangFetch *f, Relation rel, Snapshot snap)
 }
 
 static bool
-fetch(BifangUpstream *u, BifangFetch *f)
+fetch(BifangUpstream *u, BifangPageRange *f)
 {
 	const Local *l = (Local *) u;
 	Relation rel;

@@ -39,10 +39,10 @@ bifang_message_partition(StringInfo message)
 	return pq_getmsgint(message, 4);
 }
 
-BifangLayout *
+BifangSourceColumns *
 bifang_message_layout(StringInfo message)
 {
-	BifangLayout *layout = palloc(sizeof *layout);
+	BifangSourceColumns *layout = palloc(sizeof *layout);
 
 	layout->relid = bifang_message_relid(message->data, message->len);
 	message->cursor = HEAD_BYTES;

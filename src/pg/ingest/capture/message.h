@@ -46,12 +46,12 @@ typedef struct BifangLayoutColumn
 } BifangLayoutColumn;
 
 /* The columns that the following changes of a table have. */
-typedef struct BifangLayout
+typedef struct BifangSourceColumns
 {
 	Oid relid;
 	int n;
 	BifangLayoutColumn *columns;
-} BifangLayout;
+} BifangSourceColumns;
 
 typedef struct BifangRowChange
 {
@@ -65,7 +65,7 @@ typedef struct BifangRowChange
 extern Oid bifang_message_relid(const char *data, int length);
 /* The partition that a 'P' names. */
 extern Oid bifang_message_partition(StringInfo message);
-extern BifangLayout *bifang_message_layout(StringInfo message);
+extern BifangSourceColumns *bifang_message_layout(StringInfo message);
 /* Raises unless the rows have `n` columns. It writes zero bytes into the message. */
 extern void
 bifang_message_change(StringInfo message, int n, bool is_local, BifangRowChange *change);

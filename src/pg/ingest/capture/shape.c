@@ -452,7 +452,8 @@ is_column(const BifangSourceColumn *c, const BifangLayoutColumn *named)
 }
 
 int *
-bifang_shape_place(const BifangShape *old, const BifangShape *now, const BifangLayout *layout)
+bifang_shape_place(const BifangShape *old, const BifangShape *now,
+				   const BifangSourceColumns *layout)
 {
 	const List *before = order_of(old, layout->relid);
 	const List *after = order_of(now, layout->relid);

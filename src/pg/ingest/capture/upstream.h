@@ -25,7 +25,7 @@ typedef struct BifangReadLimit
 } BifangReadLimit;
 
 /* The rows of a leaf from one place up to another. Items count from 1, so 0 begins a page. */
-typedef struct BifangFetch
+typedef struct BifangPageRange
 {
 	const BifangShape *shape; /* columns without a target come as NULL */
 	const BifangLeaf *leaf;
@@ -36,7 +36,7 @@ typedef struct BifangFetch
 	/* Results. */
 	int64 leaf_pages;
 	int64 leaf_bytes; /* with its TOAST table */
-} BifangFetch;
+} BifangPageRange;
 
 typedef struct BifangUpstreamCalls
 {
@@ -74,7 +74,7 @@ typedef struct BifangUpstreamCalls
 	/* A snapshot (set.h) that sees all that was read. */
 	List *(*begin_snapshot)(BifangUpstream *u, int patience_ms);
 	/* False: the leaf is locked. Raises if it is not as the shape says. */
-	bool (*fetch)(BifangUpstream *u, BifangFetch *f);
+	bool (*fetch)(BifangUpstream *u, BifangPageRange *f);
 	void (*end_snapshot)(BifangUpstream *u);
 
 	/* Raises nothing if `after_error`. */

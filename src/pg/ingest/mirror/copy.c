@@ -90,7 +90,7 @@ bifang_copy_measure(void *copy)
 	c->bytes = 0;
 	foreach (lc, c->leaves)
 	{
-		BifangFetch f = {.shape = shape, .leaf = bifang_shape_leaf(shape, lfirst_oid(lc))};
+		BifangPageRange f = {.shape = shape, .leaf = bifang_shape_leaf(shape, lfirst_oid(lc))};
 
 		bifang_read_pages(c->run, &f);
 		c->bytes += f.leaf_bytes;

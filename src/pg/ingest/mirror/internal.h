@@ -104,7 +104,7 @@ extern List *bifang_set_options(const BifangMirrorSet *set);
 /* read.c */
 
 /* Waits for a locked leaf as long as the runner may. */
-extern void bifang_read_pages(const BifangRun *r, BifangFetch *f);
+extern void bifang_read_pages(const BifangRun *r, BifangPageRange *f);
 
 /* Calls `take` for each row of these leaves under the upstream's snapshot. The columns of `shape`
  * have their targets. Returns the number of rows. */

@@ -32,7 +32,7 @@ typedef struct Reading
 } Reading;
 
 void
-bifang_read_pages(const BifangRun *r, BifangFetch *f)
+bifang_read_pages(const BifangRun *r, BifangPageRange *f)
 {
 	const TimestampTz began = GetCurrentTimestamp();
 
@@ -79,7 +79,7 @@ reading_of(const BifangRun *r, const BifangShape *shape, Relation target, Bifang
 
 /* Returns the items that the chunk counts as. */
 static int64
-advance(BifangFetch *f, int64 items)
+advance(BifangPageRange *f, int64 items)
 {
 	const int64 page = ItemPointerGetBlockNumberNoCheck(&f->end);
 	const int64 item = f->end.ip_posid;
@@ -94,7 +94,7 @@ advance(BifangFetch *f, int64 items)
 }
 
 static void
-read_leaf(const BifangRun *r, BifangFetch *f, BifangInbox *rows, Reading *reading)
+read_leaf(const BifangRun *r, BifangPageRange *f, BifangInbox *rows, Reading *reading)
 {
 	MemoryContext cxt =
 		AllocSetContextCreate(CurrentMemoryContext, "bifang chunk", ALLOCSET_DEFAULT_SIZES);
@@ -140,9 +140,9 @@ bifang_read_source(const BifangRun *r, const BifangShape *shape, const List *lea
 
 	error_context_stack = &context;
 	foreach (lc, leaves)
-		read_leaf(r,
-				  &(BifangFetch){.shape = shape, .leaf = bifang_shape_leaf(shape, lfirst_oid(lc))},
-				  rows, &reading);
+		read_leaf(
+			r, &(BifangPageRange){.shape = shape, .leaf = bifang_shape_leaf(shape, lfirst_oid(lc))},
+			rows, &reading);
 	error_context_stack = context.previous;
 	return reading.rows;
 }

@@ -26,7 +26,7 @@ typedef struct Reader
 
 	/* Of the changes that follow. */
 	MemoryContext layout_cxt;
-	const BifangLayout *layout;
+	const BifangSourceColumns *layout;
 	bool is_skipped;
 	bool is_copied;
 	const int *positions; /* NULL: not needed yet */

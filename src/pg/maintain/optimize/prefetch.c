@@ -33,7 +33,7 @@ announce(BfArena *a, const BfIceTable *t, const char *path, int64 size)
 static void
 announce_next(BifangPass *p)
 {
-	BifangAhead *h = &p->inputs.ahead;
+	BifangInputPrefetch *h = &p->inputs.ahead;
 	const BfIceDataFile *f = p->inputs.all[h->end].file;
 	BfArena *a;
 
@@ -49,7 +49,7 @@ announce_next(BifangPass *p)
 void
 bifang_pass_read_ahead(BifangPass *p, int next)
 {
-	BifangAhead *h = &p->inputs.ahead;
+	BifangInputPrefetch *h = &p->inputs.ahead;
 
 	if (!bifang_enable_background_uploads || p->inputs.all[0].ledger != NULL ||
 		!bf_is_uri(p->lake->table->location.found))

@@ -178,7 +178,7 @@ convert_points(const BfField *field, const BfValue *points, int n, Oid typid, Da
 				  .n = n,
 				  .capacity = n};
 	Size size = bf_storage_size(v.storage);
-	BifangRows rows = {NULL, 0, n};
+	BifangRowNumbers rows = {NULL, 0, n};
 	bool isnull[BF_SUMMARY_POINTS];
 	BifangOut *out;
 

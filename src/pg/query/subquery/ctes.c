@@ -290,7 +290,7 @@ may_be_filtered(const BifangScope *scope, const CommonTableExpr *cte)
 }
 
 void
-bifang_filter_ctes(const BifangScope *scope, BifangPass *pass)
+bifang_filter_ctes(const BifangScope *scope, BifangRewritePass *pass)
 {
 	ListCell *lc;
 

@@ -39,19 +39,19 @@ typedef struct BifangSources
 } BifangSources;
 
 /* One pass over a statement. A rewrite is doubtful if the subquery may be much cheaper. */
-typedef struct BifangPass
+typedef struct BifangRewritePass
 {
 	bool dares;	   /* to make doubtful rewrites too */
 	bool changed;  /* it has made a rewrite */
 	double factor; /* the greatest doubt about those that it has made; 0: there was none */
-} BifangPass;
+} BifangRewritePass;
 
 /* A query whose own subqueries are being rewritten. */
 typedef struct BifangLevel
 {
 	BifangScope scope;
 	BifangSources from; /* of its FROM, before any rewrite */
-	BifangPass *pass;
+	BifangRewritePass *pass;
 	double doubt;	  /* the factor for the place of the next subquery; 0: all rows are wanted */
 	bool wants_guard; /* a condition may rely on a subquery for that */
 	List *done;		  /* places.c: the subqueries that are left joins already */
@@ -137,10 +137,10 @@ extern Node *bifang_in_as_left_join(BifangLevel *level, const SubLink *link, boo
 extern Node *bifang_exists_as_left_join(BifangLevel *level, const SubLink *link);
 
 /* places.c; `limited`: the query's consumer may stop early; `repeated`: it may run many times. */
-extern void
-bifang_rewrite_subqueries(const BifangScope *scope, BifangPass *pass, bool limited, bool repeated);
+extern void bifang_rewrite_subqueries(const BifangScope *scope, BifangRewritePass *pass,
+									  bool limited, bool repeated);
 /* ctes.c: of the scope's query. */
-extern void bifang_filter_ctes(const BifangScope *scope, BifangPass *pass);
+extern void bifang_filter_ctes(const BifangScope *scope, BifangRewritePass *pass);
 
 /* Can it return its first rows before it has read all? */
 extern bool bifang_query_streams(const Query *q);

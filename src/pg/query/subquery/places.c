@@ -262,7 +262,8 @@ in_results(Query *q, BifangLevel *level, bool limited)
 }
 
 void
-bifang_rewrite_subqueries(const BifangScope *scope, BifangPass *pass, bool limited, bool repeated)
+bifang_rewrite_subqueries(const BifangScope *scope, BifangRewritePass *pass, bool limited,
+						  bool repeated)
 {
 	Query *q = scope->query;
 	BifangLevel level = {*scope, bifang_sources_of(scope, false), pass};

@@ -13,7 +13,7 @@ static planner_hook_type next_hook;
 
 typedef struct Visit
 {
-	BifangPass *pass;
+	BifangRewritePass *pass;
 	const BifangScope *scope;
 	bool limited;  /* by the queries around */
 	bool repeated; /* likewise */
@@ -55,7 +55,7 @@ visit(Node *node, const Visit *around)
 }
 
 static Query *
-rewritten(const Query *q, BifangPass *pass, bool cursor)
+rewritten(const Query *q, BifangRewritePass *pass, bool cursor)
 {
 	Query *copy = copyObjectImpl(q);
 
@@ -68,7 +68,7 @@ plan(Query *q, const char *text, int options, ParamListInfo params)
 {
 	const planner_hook_type planner = next_hook != NULL ? next_hook : standard_planner;
 	const bool cursor = (options & CURSOR_OPT_FAST_PLAN) != 0;
-	BifangPass all = {.dares = true};
+	BifangRewritePass all = {.dares = true};
 	PlannedStmt *joined;
 	PlannedStmt *plain;
 	Query *copy = NULL;
@@ -81,7 +81,7 @@ plan(Query *q, const char *text, int options, ParamListInfo params)
 	joined = planner(copy != NULL ? copy : q, text, options, params);
 	if (all.factor == 0)
 		return joined;
-	copy = rewritten(q, &(BifangPass){.dares = false}, cursor);
+	copy = rewritten(q, &(BifangRewritePass){.dares = false}, cursor);
 	plain = planner(copy != NULL ? copy : q, text, options, params);
 	return joined->planTree->total_cost < plain->planTree->total_cost * all.factor ? joined : plain;
 }

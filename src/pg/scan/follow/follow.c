@@ -288,7 +288,7 @@ returned_entries(BifangFollow *f, const Group *g)
 static BfMarking
 marking_of(Group *g)
 {
-	BfDigest *identities = palloc_extended(sizeof *identities * (Size) g->n, MCXT_ALLOC_HUGE);
+	BfRowDigest *identities = palloc_extended(sizeof *identities * (Size) g->n, MCXT_ALLOC_HUGE);
 	BfMarking what = {&g->scheme, .identities = identities};
 
 	qsort(g->all, (size_t) g->n, sizeof *g->all, compare_wanted);

@@ -50,7 +50,7 @@ deleted_of(State *s, const BfIceDataFile *file)
 }
 
 static int64
-index_of(const BfMarking *what, BfDigest identity)
+index_of(const BfMarking *what, BfRowDigest identity)
 {
 	int64 at;
 

@@ -30,8 +30,8 @@ extern void bifang_crew_end(BifangCrew *c);
 extern void bifang_scan_make_room(BifangScan *s);
 /* Of rows of the batch: how many may be Datums at once; and those into the column's arrays. */
 extern int32
-bifang_scan_rows_that_fit(const BifangScan *s, const BifangColumn *c, const BifangRows *rows);
-extern void bifang_scan_fill_column(BifangScan *s, BifangColumn *c, const BifangRows *rows);
+bifang_scan_rows_that_fit(const BifangScan *s, const BifangColumn *c, const BifangRowNumbers *rows);
+extern void bifang_scan_fill_column(BifangScan *s, BifangColumn *c, const BifangRowNumbers *rows);
 /* The next rows of the batch that count, as many as fit. */
 extern void bifang_scan_fill_slice(BifangScan *s);
 

@@ -200,7 +200,7 @@ put_row(BfScanConversion *to, const BifangField *field, const BifangColumn *c, i
 void
 bifang_lanes_convert(BifangScan *s, BifangColumn *c, const BifangField *field, BfScanConversion *to)
 {
-	const BifangRows rows = {.list = to->feed->list, .n = to->feed->n};
+	const BifangRowNumbers rows = {.list = to->feed->list, .n = to->feed->n};
 
 	s->open.batch = to->batch;
 	to->too_large = bifang_scan_rows_that_fit(s, c, &rows) < rows.n;

@@ -47,7 +47,7 @@ unit_text(BifangScan *s, BifangColumn *c, const char *text)
 
 /* What the file says of the row, else what is true of all rows that it says nothing of. */
 static void
-fill_lineage(BifangScan *s, BifangColumn *c, const BifangRows *rows, int32 vector, int64 base,
+fill_lineage(BifangScan *s, BifangColumn *c, const BifangRowNumbers *rows, int32 vector, int64 base,
 			 bool by_row)
 {
 	const BfVector *v = s->open.lineage_vector < 0 ? NULL : &s->open.batch->cols[vector];
@@ -68,7 +68,7 @@ fill_lineage(BifangScan *s, BifangColumn *c, const BifangRows *rows, int32 vecto
 }
 
 static void
-fill_meta(BifangScan *s, BifangColumn *c, const BifangRows *rows)
+fill_meta(BifangScan *s, BifangColumn *c, const BifangRowNumbers *rows)
 {
 	const BfBatch *b = s->open.batch;
 	int32 n = rows->n;
@@ -125,7 +125,7 @@ fill_meta(BifangScan *s, BifangColumn *c, const BifangRows *rows)
 }
 
 static void
-fill_ctids(BifangScan *s, const BifangRows *rows)
+fill_ctids(BifangScan *s, const BifangRowNumbers *rows)
 {
 	const BfBatch *b = s->open.batch;
 	BifangSource source = s->open.source;
@@ -175,7 +175,7 @@ bifang_scan_narrow_batch(BifangScan *s, const BfFeed *f)
 }
 
 int32
-bifang_scan_rows_that_fit(const BifangScan *s, const BifangColumn *c, const BifangRows *rows)
+bifang_scan_rows_that_fit(const BifangScan *s, const BifangColumn *c, const BifangRowNumbers *rows)
 {
 	return c->vector < 0
 			   ? rows->n
@@ -183,7 +183,7 @@ bifang_scan_rows_that_fit(const BifangScan *s, const BifangColumn *c, const Bifa
 }
 
 void
-bifang_scan_fill_column(BifangScan *s, BifangColumn *c, const BifangRows *rows)
+bifang_scan_fill_column(BifangScan *s, BifangColumn *c, const BifangRowNumbers *rows)
 {
 	c->has_nulls = true;
 	if (c->vector < 0)
@@ -197,9 +197,9 @@ void
 bifang_scan_fill_slice(BifangScan *s)
 {
 	const BfBatch *b = s->open.batch;
-	BifangRows rows = {.list = b->selected == NULL ? NULL : s->slice.rows + s->slice.at,
-					   .first = s->slice.at,
-					   .n = bf_batch_n(b) - s->slice.at};
+	BifangRowNumbers rows = {.list = b->selected == NULL ? NULL : s->slice.rows + s->slice.at,
+							 .first = s->slice.at,
+							 .n = bf_batch_n(b) - s->slice.at};
 
 	Assert(rows.n > 0 && rows.n <= BF_BATCH_ROWS);
 	if (s->slice.at == 0 && b->selected != NULL)

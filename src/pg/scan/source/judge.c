@@ -126,7 +126,7 @@ convert_value(Judge *j)
 		c->out = bifang_out_new(j->cxt, &c->what);
 		bifang_out_begin(c->out, j->unit);
 	}
-	(void) bifang_out_convert(c->out, j->vector, &(BifangRows){.first = j->row, .n = 1},
+	(void) bifang_out_convert(c->out, j->vector, &(BifangRowNumbers){.first = j->row, .n = 1},
 							  &slot->tts_values[c->index], &slot->tts_isnull[c->index]);
 	if (c->not_null && slot->tts_isnull[c->index])
 		ereport(

@@ -46,10 +46,10 @@ void (*bifang_writer_before_mark)(BifangWriter *w, SubTransactionId subid) = NUL
 
 /* Opening ------------------------------------------------------------------------------------- */
 
-static BifangPlace
+static BifangNextEntry
 ledger_place(const BifangLedger *l)
 {
-	return (BifangPlace){bifang_ledger_files_end(l), l->end_entry, l->tail_bytes};
+	return (BifangNextEntry){bifang_ledger_files_end(l), l->end_entry, l->tail_bytes};
 }
 
 static BifangWriter *
@@ -112,7 +112,7 @@ writer_open(BifangWriter *w, const BifangLedger *l, BfError *err)
 }
 
 static bool
-ledger_full(BifangPlace end)
+ledger_full(BifangNextEntry end)
 {
 	return end.files.segment > 0 ||
 		   end.files.position + end.tail_bytes >= (int64) bifang_ledger_kb_max * 1024;

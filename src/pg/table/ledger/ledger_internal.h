@@ -12,18 +12,18 @@
 #include "pg/table/ledger/log_cache.h"
 
 /* Where the next row goes. */
-typedef struct BifangPlace
+typedef struct BifangNextEntry
 {
 	BfLedgerEnd files; /* the end of the ledger's files */
 	int64 entry;	   /* the next entry: beyond files.entry are those of the tail */
 	int64 tail_bytes;  /* of batches in the tail */
-} BifangPlace;
+} BifangNextEntry;
 
 typedef struct BifangWriterMark
 {
 	SubTransactionId subid;
-	BifangPlace end;
-	BifangPlace recorded;
+	BifangNextEntry end;
+	BifangNextEntry recorded;
 	bool in_files;
 	CommandId cid;
 	struct BifangWriterMark *outer;
@@ -41,9 +41,9 @@ struct BifangWriter
 	int64 indexed; /* its key index was brought up to this entry in this transaction; 0 = not yet */
 	SubTransactionId subid; /* in which it was opened; gone when that aborts */
 	bool in_files;			/* rows go to the files: the tail has none any more */
-	BifangPlace start;		/* when it was opened */
-	BifangPlace end;
-	BifangPlace recorded; /* what rows of the catalog say */
+	BifangNextEntry start;	/* when it was opened */
+	BifangNextEntry end;
+	BifangNextEntry recorded; /* what rows of the catalog say */
 	/* Batches of the tail, bytes tail_kept .. end.tail_bytes of it: those that are not recorded, or
 	 * would not be any more if a subtransaction aborted. */
 	BfBuffer batches;
@@ -60,7 +60,7 @@ struct BifangWriter
 };
 
 static inline bool
-bifang_place_same(BifangPlace a, BifangPlace b)
+bifang_place_same(BifangNextEntry a, BifangNextEntry b)
 {
 	return a.entry == b.entry && a.files.entry == b.files.entry &&
 		   a.files.segment == b.files.segment && a.files.position == b.files.position &&

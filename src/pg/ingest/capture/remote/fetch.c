@@ -109,7 +109,7 @@ add_value(StringInfo message, const char *field, const char *end)
 }
 
 static void
-put_row(const BifangFetch *f, const char *line, int length, StringInfo message)
+put_row(const BifangPageRange *f, const char *line, int length, StringInfo message)
 {
 	const int n = list_length(f->shape->columns);
 	const char *end = line + length - 1;
@@ -124,7 +124,7 @@ put_row(const BifangFetch *f, const char *line, int length, StringInfo message)
 }
 
 static void
-take_rows(BifangWire *w, const BifangFetch *f)
+take_rows(BifangWire *w, const BifangPageRange *f)
 {
 	StringInfoData message;
 	int length;
@@ -137,7 +137,7 @@ take_rows(BifangWire *w, const BifangFetch *f)
 /* ---- chunks ---- */
 
 static char *
-select_sql(const BifangFetch *f)
+select_sql(const BifangPageRange *f)
 {
 	StringInfoData list;
 	ListCell *lc;
@@ -154,7 +154,7 @@ select_sql(const BifangFetch *f)
 }
 
 static char *
-pages_sql(const BifangUpstream *u, const BifangFetch *f)
+pages_sql(const BifangUpstream *u, const BifangPageRange *f)
 {
 	const BlockNumber first = ItemPointerGetBlockNumberNoCheck(&f->first);
 	const BlockNumber end = ItemPointerGetBlockNumberNoCheck(&f->end);
@@ -170,7 +170,7 @@ pages_sql(const BifangUpstream *u, const BifangFetch *f)
 }
 
 static bool
-has_columns(const BifangWire *w, const BifangFetch *f)
+has_columns(const BifangWire *w, const BifangPageRange *f)
 {
 	bool same = PQnfields(w->result) == list_length(f->shape->columns);
 
@@ -183,7 +183,7 @@ has_columns(const BifangWire *w, const BifangFetch *f)
 
 /* The first statement takes the lock, and its result describes the columns. */
 bool
-bifang_remote_fetch_pages(BifangUpstream *u, BifangFetch *f)
+bifang_remote_fetch_pages(BifangUpstream *u, BifangPageRange *f)
 {
 	BifangWire *w = &((BifangRemoteSource *) u)->snapshot;
 	const char *select = select_sql(f);

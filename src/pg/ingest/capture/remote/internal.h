@@ -126,7 +126,7 @@ extern List *bifang_remote_publish(BifangUpstream *u, BifangMirrorSet *set, cons
 
 extern void bifang_remote_await_writers(BifangUpstream *u, const List *leaves, int patience_ms);
 extern List *bifang_remote_begin_snapshot(BifangUpstream *u, int patience_ms);
-extern bool bifang_remote_fetch_pages(BifangUpstream *u, BifangFetch *f);
+extern bool bifang_remote_fetch_pages(BifangUpstream *u, BifangPageRange *f);
 extern void bifang_remote_end_snapshot(BifangUpstream *u);
 
 #endif

@@ -21,7 +21,7 @@
 
 static ExecutorStart_hook_type next_hook;
 
-static Plan *rewrite(Plan *plan, BifangPlace place);
+static Plan *rewrite(Plan *plan, BifangNodeDemands place);
 
 /* Nodes that the server runs ------------------------------------------------------------------ */
 
@@ -59,7 +59,7 @@ range_of(const Limit *limit)
 }
 
 static const Limit *
-limit_below(const Plan *plan, const BifangPlace *place)
+limit_below(const Plan *plan, const BifangNodeDemands *place)
 {
 	const Limit *limit = (const Limit *) plan;
 
@@ -70,12 +70,12 @@ limit_below(const Plan *plan, const BifangPlace *place)
 	return bifang_expression_refusal(range_of(limit), place, false) == NULL ? limit : NULL;
 }
 
-static BifangPlace
-place_below(const Plan *plan, BifangPlace place, bool is_inner)
+static BifangNodeDemands
+place_below(const Plan *plan, BifangNodeDemands place, bool is_inner)
 {
 	const bool reads_all = IsA(plan, Sort) || IsA(plan, Hash) ||
 						   (IsA(plan, Agg) && ((const Agg *) plan)->aggstrategy != AGG_SORTED);
-	BifangPlace below = place;
+	BifangNodeDemands below = place;
 
 	below.on_vectors = bifang_appends_on_vectors(plan, &place);
 	below.limit = limit_below(plan, &place);
@@ -118,7 +118,7 @@ note_refusal(Plan *plan, const char *label, const char *refusal)
 /* Shells -------------------------------------------------------------------------------------- */
 
 static bool
-is_worth_it(const Plan *plan, const BifangPlace *place)
+is_worth_it(const Plan *plan, const BifangNodeDemands *place)
 {
 	if (place->on_vectors || IsA(plan, CteScan))
 		return true;
@@ -129,14 +129,14 @@ is_worth_it(const Plan *plan, const BifangPlace *place)
 }
 
 static bool
-is_switched_on(const Plan *plan, const BifangPlace *place)
+is_switched_on(const Plan *plan, const BifangNodeDemands *place)
 {
 	return bifang_vector_aggregates || (bifang_top_n && IsA(plan, Sort) && place->limit != NULL);
 }
 
 /* Returns NULL if the node stays the server's. Nothing is changed but the notes for EXPLAIN. */
 static BifangShell *
-try_shell(Plan *plan, BifangPlace place)
+try_shell(Plan *plan, BifangNodeDemands place)
 {
 	const BifangNodeKind *kind = bifang_node_kind(plan);
 	const char *refusal;
@@ -159,8 +159,8 @@ try_shell(Plan *plan, BifangPlace place)
 		bifang_may_keep(place.statement, plan, place.limit == NULL ? NIL : range_of(place.limit));
 	foreach (lc, bifang_plan_inputs(plan))
 	{
-		s->below[s->n_inputs] = (BifangPlace){place.statement, true, place.ordered,
-											  place.stops_early, place.repeats && !s->keeps};
+		s->below[s->n_inputs] = (BifangNodeDemands){place.statement, true, place.ordered,
+													place.stops_early, place.repeats && !s->keeps};
 		s->inputs[s->n_inputs++] = lfirst(lc);
 	}
 	refusal = kind->accept(s);
@@ -179,7 +179,7 @@ try_shell(Plan *plan, BifangPlace place)
 }
 
 static void
-note_cte_reader(const CteScan *scan, const BifangPlace *place)
+note_cte_reader(const CteScan *scan, const BifangNodeDemands *place)
 {
 	BifangStatement *statement = place->statement;
 
@@ -222,7 +222,7 @@ complete_params(Plan *plan, const BifangStatement *s)
 }
 
 static Plan *
-rewrite(Plan *plan, BifangPlace place)
+rewrite(Plan *plan, BifangNodeDemands place)
 {
 	BifangShell *shell;
 	ListCell *lc;
@@ -253,17 +253,17 @@ rewrite_statement(PlannedStmt *stmt, int eflags)
 	BifangStatement *s = bifang_statement_new(stmt, eflags);
 
 	stmt->planTree =
-		rewrite(stmt->planTree,
-				(BifangPlace){s, .ordered = true, .scrolls = (eflags & EXEC_FLAG_BACKWARD) != 0});
+		rewrite(stmt->planTree, (BifangNodeDemands){s, .ordered = true,
+													.scrolls = (eflags & EXEC_FLAG_BACKWARD) != 0});
 	for (int id = list_length(stmt->subplans); id > 0; id--)
 	{
 		Plan **plan = (Plan **) &lfirst(list_nth_cell(stmt->subplans, id - 1));
-		BifangPlace place = {s, .ordered = true, .stops_early = true,
-							 .repeats = bms_is_member(id, stmt->rewindPlanIDs)};
+		BifangNodeDemands place = {s, .ordered = true, .stops_early = true,
+								   .repeats = bms_is_member(id, stmt->rewindPlanIDs)};
 
 		if (bms_is_member(id, s->shared_ctes))
-			place = (BifangPlace){s, true, bms_is_member(id, s->ordered_ctes),
-								  bms_is_member(id, s->early_ctes)};
+			place = (BifangNodeDemands){s, true, bms_is_member(id, s->ordered_ctes),
+										bms_is_member(id, s->early_ctes)};
 		if (place.on_vectors)
 			(*plan)->parallel_safe = false;
 		if (*plan != NULL && !(stmt->parallelModeNeeded && (*plan)->parallel_safe))

@@ -63,7 +63,7 @@ static bool
 can_share(BifangStatement *s, const CteScan *scan)
 {
 	Plan *cte = list_nth(s->stmt->subplans, scan->ctePlanId - 1);
-	const BifangPlace place = {s, .stops_early = true};
+	const BifangNodeDemands place = {s, .stops_early = true};
 
 	return cte->total_cost >= BIFANG_VECTOR_COST_MIN && !IsA(cte, RecursiveUnion) &&
 		   bifang_may_keep(s, cte, NULL) && !s->whole.sets_settings &&

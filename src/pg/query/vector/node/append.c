@@ -21,7 +21,7 @@ typedef struct Pruning
 } Pruning;
 
 bool
-bifang_appends_on_vectors(const Plan *plan, const BifangPlace *place)
+bifang_appends_on_vectors(const Plan *plan, const BifangNodeDemands *place)
 {
 	if (!place->on_vectors)
 		return false;
@@ -142,7 +142,7 @@ bifang_append_inputs(const PlanState *ps)
 }
 
 BifangFlow *
-bifang_append_flow(BifangNode *n, PlanState *ps, const BifangPlace *place, BifangWant want)
+bifang_append_flow(BifangNode *n, PlanState *ps, const BifangNodeDemands *place, BifangWant want)
 {
 	PartitionPruneState *state = IsA(ps, AppendState) ? ((AppendState *) ps)->as_prune_state
 													  : ((MergeAppendState *) ps)->ms_prune_state;

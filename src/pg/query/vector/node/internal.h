@@ -65,7 +65,7 @@ struct BifangFooters
 
 /* Returns NULL if the scan has to give rows. */
 extern BifangFlow *
-bifang_scan_flow(BifangNode *n, PlanState *ps, const BifangPlace *place, BifangWant want);
+bifang_scan_flow(BifangNode *n, PlanState *ps, const BifangNodeDemands *place, BifangWant want);
 
 /* rows.c; with `rewinds`, the plan is rescanned before it is read. */
 extern BifangFlow *
@@ -76,7 +76,7 @@ bifang_rows_flow(BifangNode *n, PlanState *ps, const Bitmapset *columns, bool re
 /* The PlanStates below an Append or a MergeAppend. */
 extern List *bifang_append_inputs(const PlanState *ps);
 extern BifangFlow *
-bifang_append_flow(BifangNode *n, PlanState *ps, const BifangPlace *place, BifangWant want);
+bifang_append_flow(BifangNode *n, PlanState *ps, const BifangNodeDemands *place, BifangWant want);
 /* The flows have outputs where `like` has expressions. `choice` may be NULL. */
 extern BifangFlow *
 bifang_union_of(BifangNode *n, List *flows, const List *like, BfInputChoice *choice);

@@ -34,7 +34,7 @@ bifang_node_kind(const Plan *plan)
 }
 
 static BifangFlow *
-flow_of(BifangNode *reader, PlanState *ps, const BifangPlace *place, BifangWant want)
+flow_of(BifangNode *reader, PlanState *ps, const BifangNodeDemands *place, BifangWant want)
 {
 	const BifangShell *shell = bifang_shell_of(ps->plan);
 	BifangFlow *f = NULL;
@@ -49,7 +49,7 @@ flow_of(BifangNode *reader, PlanState *ps, const BifangPlace *place, BifangWant 
 }
 
 BifangFlow *
-bifang_build(BifangNode *reader, PlanState *ps, const BifangPlace *place, BifangWant want)
+bifang_build(BifangNode *reader, PlanState *ps, const BifangNodeDemands *place, BifangWant want)
 {
 	const BifangShell *shell = bifang_shell_of(ps->plan);
 	const Plan *plan = shell != NULL ? bifang_shell_node(shell) : ps->plan;

@@ -56,8 +56,9 @@ kept_subplan(BifangNode *n, int plan_id, bool is_cte)
 {
 	BifangStatement *statement = n->shell->place.statement;
 	PlanState *ps = list_nth(n->engine->estate->es_subplanstates, plan_id - 1);
-	const BifangPlace place = {statement, true, bms_is_member(plan_id, statement->ordered_ctes),
-							   bms_is_member(plan_id, statement->early_ctes)};
+	const BifangNodeDemands place = {statement, true,
+									 bms_is_member(plan_id, statement->ordered_ctes),
+									 bms_is_member(plan_id, statement->early_ctes)};
 	BifangBuilt *built;
 	BifangFlow *f;
 	ListCell *lc;

@@ -35,7 +35,7 @@ typedef struct BifangStatement
 } BifangStatement;
 
 /* What the nodes above ask of a node. */
-typedef struct BifangPlace
+typedef struct BifangNodeDemands
 {
 	BifangStatement *statement;
 	bool on_vectors;	/* its parent takes chunks */
@@ -46,7 +46,7 @@ typedef struct BifangPlace
 	bool rechecked;		/* it runs again for single rows that others have changed */
 	const Limit *limit; /* that takes its first rows; may be NULL */
 	Bitmapset *unused;	/* columns that a join above does not need */
-} BifangPlace;
+} BifangNodeDemands;
 
 typedef struct BifangNodeKind BifangNodeKind;
 
@@ -55,12 +55,12 @@ typedef struct BifangShell
 	CustomScan scan;
 	CustomScanMethods methods;
 	const BifangNodeKind *kind;
-	BifangPlace place;
+	BifangNodeDemands place;
 	bool keeps; /* its rows are the same in each run, and are computed once */
 	/* `accept` finds these set as for a node that passes its input's rows on. */
 	int n_inputs;
 	Plan **inputs[2];
-	BifangPlace below[2];
+	BifangNodeDemands below[2];
 	/* The kind's own. */
 	List *order;	/* BifangRowKey *, over the first input */
 	bool presorted; /* the input comes in the order that the server's node needs */
@@ -115,7 +115,7 @@ bifang_shell_of(const Plan *plan)
 extern const BifangNodeKind *bifang_node_kind(const Plan *plan);
 /* Builds the operators of a plan that the node reads, or of the node itself. */
 extern BifangFlow *
-bifang_build(BifangNode *reader, PlanState *ps, const BifangPlace *place, BifangWant want);
+bifang_build(BifangNode *reader, PlanState *ps, const BifangNodeDemands *place, BifangWant want);
 
 /* plans.c */
 
@@ -136,7 +136,8 @@ extern bool bifang_plan_reads_ours(Plan *plan, const List *subplans);
 extern List *bifang_order_of_plan(const Plan *plan);
 /* Returns NULL, or why vectors cannot compute an expression or a list there. With `marks`, it may
  * have hashed subplans. */
-extern const char *bifang_expression_refusal(const void *e, const BifangPlace *place, bool marks);
+extern const char *
+bifang_expression_refusal(const void *e, const BifangNodeDemands *place, bool marks);
 
 /* reuse.c */
 
@@ -155,7 +156,7 @@ extern Bitmapset *bifang_columns_with_effects(const BifangStatement *s, const Pl
 extern const char *bifang_effects_refusal(const BifangShell *s);
 
 /* append.c: is it an Append or a MergeAppend that the node above builds, if that is on vectors? */
-extern bool bifang_appends_on_vectors(const Plan *plan, const BifangPlace *place);
+extern bool bifang_appends_on_vectors(const Plan *plan, const BifangNodeDemands *place);
 /* calls.c */
 extern bool bifang_aggregate_is_supported(Aggref *a);
 

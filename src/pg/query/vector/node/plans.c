@@ -89,7 +89,7 @@ refuses(Node *node, Check *c)
 }
 
 const char *
-bifang_expression_refusal(const void *e, const BifangPlace *place, bool marks)
+bifang_expression_refusal(const void *e, const BifangNodeDemands *place, bool marks)
 {
 	Check c = {marks ? place->statement : NULL};
 

@@ -23,7 +23,7 @@ static const char *
 accept_node(BifangShell *s)
 {
 	const Plan *plan = bifang_shell_node(s);
-	BifangPlace own = s->place;
+	BifangNodeDemands own = s->place;
 	const char *refusal = bifang_expression_refusal(gate_of(plan), &own, false);
 
 	/* A cursor may stop at any row. */

@@ -346,7 +346,7 @@ use_footers(const BifangFlow *f, const List *targets, BifangFooters *footers, Bf
 }
 
 BifangFlow *
-bifang_scan_flow(BifangNode *n, PlanState *ps, const BifangPlace *place, BifangWant want)
+bifang_scan_flow(BifangNode *n, PlanState *ps, const BifangNodeDemands *place, BifangWant want)
 {
 	ForeignScanState *node = (ForeignScanState *) ps;
 	const BifangScan *scan = bifang_node_of(ps)->scan;

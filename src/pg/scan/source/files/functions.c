@@ -141,8 +141,8 @@ static void
 put_row(const Reading *r, const BfBatch *batch, int32 row, Datum *values, bool *nulls)
 {
 	for (int i = 0; i < r->desc->natts; i++)
-		(void) bifang_out_convert(r->outs[i], &batch->cols[i], &(BifangRows){.first = row, .n = 1},
-								  &values[i], &nulls[i]);
+		(void) bifang_out_convert(r->outs[i], &batch->cols[i],
+								  &(BifangRowNumbers){.first = row, .n = 1}, &values[i], &nulls[i]);
 	if (r->as_json)
 	{
 		Datum record = HeapTupleGetDatum(heap_form_tuple(r->desc, values, nulls));
