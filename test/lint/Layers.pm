@@ -52,14 +52,14 @@ my %subfolders = (
 	'table/commit' => [qw(. driver)],
 	scan => [qw(read follow source)],
 	'scan/source' => [qw(. database files kafka kafka_dir lake offload_files pulsar rocketmq)],
-	query => [qw(planner executor subquery vector)],
+	query => [qw(. planner executor subquery vector)],
 	'query/vector' => [qw(flow node executor planner)],
-	dml => [qw(change keys apply files load)],
+	dml => [qw(. change keys apply files load)],
 	maintain => [qw(gc . optimize)],
 	ddl => [qw(options export tables columns update . move utility)],
 	ingest => [qw(capture . mirror)],
 	'ingest/capture' => [qw(. remote)],
-	admin => [qw(recovery inspect .)]);
+	admin => [qw(. recovery inspect)]);
 
 # The tables of source types and of catalogs name their rows, which lie in subfolders above them.
 my $kinds = 'src/pg/scan/source/kinds';

@@ -5,7 +5,7 @@
  * all tables anyway, and VACUUM does no more than they would: it only does not wait. Heap tables
  * come first, and a lake table that fails is skipped with a WARNING.
  */
-#include "pg/ddl/utility/internal.h"
+#include "pg/admin/hooks.h"
 
 #include "access/xact.h"
 #include "catalog/namespace.h"
@@ -293,7 +293,7 @@ analyze_options(const VacuumStmt *stmt)
 }
 
 bool
-bifang_utility_vacuum(const BifangUtility *u, Node *stmt)
+bifang_vacuum(const BifangUtility *u, Node *stmt)
 {
 	VacuumStmt *analyze = (VacuumStmt *) stmt;
 	VacuumStmt *vacuum = copyObjectImpl(analyze);

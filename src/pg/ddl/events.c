@@ -13,7 +13,6 @@
 
 #include "catalog/dependency.h"
 #include "catalog/namespace.h"
-#include "catalog/objectaccess.h"
 #include "catalog/pg_class.h"
 #include "catalog/pg_foreign_server.h"
 #include "catalog/pg_namespace.h"
@@ -23,7 +22,6 @@
 #include "utils/lsyscache.h"
 #include "utils/memutils.h"
 
-#include "pg/ingest/capture/registry.h"
 #include "pg/ddl/options/alter.h"
 #include "pg/ddl/columns/constraints.h"
 #include "pg/ddl/columns/retention.h"
@@ -50,8 +48,6 @@ static struct
 	List *altered; /* Altered * */
 	MemoryContextCallback at_end;
 } transaction;
-
-static object_access_hook_type next_hook;
 
 static void
 note_name(Oid relid)
@@ -83,16 +79,17 @@ note_names_in_schema(Oid schema)
 			note_name(lfirst_oid(lc));
 }
 
-static void
-on_object_access(ObjectAccessType access, Oid class, Oid object, int column, void *arg)
+bool
+bifang_ddl_has_begun(void)
 {
-	if (next_hook != NULL)
-		next_hook(access, class, object, column, arg);
+	return transaction.at_end.func != NULL;
+}
+
+void
+bifang_ddl_follow_object(ObjectAccessType access, Oid class, Oid object, int column, void *arg)
+{
 	if (access == OAT_POST_CREATE && class == ForeignServerRelationId)
 		bifang_restore_note_server(object);
-	if (access == OAT_DROP && class == RelationRelationId && column == 0 &&
-		transaction.at_end.func != NULL)
-		bifang_capture_follow_drop(object);
 	if (!transaction.watching || column != 0)
 		return;
 	if (access == OAT_POST_ALTER && class == RelationRelationId)
@@ -174,12 +171,4 @@ bifang_on_table_command(PG_FUNCTION_ARGS)
 	else
 		end_command(trigger->parsetree);
 	PG_RETURN_NULL();
-}
-
-void
-bifang_events_init(void)
-{
-	next_hook = object_access_hook;
-	object_access_hook = on_object_access;
-	bifang_restore_init();
 }

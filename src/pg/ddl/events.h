@@ -6,6 +6,12 @@
 
 #include "postgres.h"
 
-extern void bifang_events_init(void);
+#include "catalog/objectaccess.h"
+
+/* Has an event trigger seen a DDL command begin in this transaction? */
+extern bool bifang_ddl_has_begun(void);
+/* For object_access_hook: follows a dropped table, and notes the names of altered ones. */
+extern void
+bifang_ddl_follow_object(ObjectAccessType access, Oid class, Oid object, int column, void *arg);
 
 #endif

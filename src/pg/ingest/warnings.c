@@ -13,6 +13,7 @@
 #include "utils/timestamp.h"
 
 #include "pg/catalog/work/warnings.h"
+#include "pg/ingest/hooks.h"
 #include "pg/maintain/lake.h"
 #include "pg/table/table.h"
 
@@ -28,7 +29,6 @@ typedef struct Listener
 } Listener;
 
 static Listener *listener = NULL;
-static emit_log_hook_type next_hook = NULL;
 
 /* In the log, LOG ranks between ERROR and FATAL. */
 static int
@@ -50,30 +50,25 @@ note_warning(Listener *l, const ErrorData *e)
 	l->n++;
 }
 
-static void
-on_message(ErrorData *e)
+bool
+bifang_warnings_note(ErrorData *e)
 {
-	if (listener != NULL && e->elevel == WARNING && e->message != NULL)
+	if (listener == NULL)
+		return true;
+	if (e->elevel == WARNING && e->message != NULL)
 		note_warning(listener, e);
-	if (listener != NULL && rank_of(e->elevel) < rank_of(listener->log_level))
-		e->output_to_server = false;
-	else if (next_hook != NULL)
-		next_hook(e);
+	if (rank_of(e->elevel) >= rank_of(listener->log_level))
+		return true;
+	e->output_to_server = false;
+	return false;
 }
 
 static int64
 listen_to(Listener *l, int64 (*work)(void *arg), void *arg)
 {
-	static bool hooked = false;
 	Listener *outer = listener;
 	volatile int64 result = 0;
 
-	if (!hooked)
-	{
-		next_hook = emit_log_hook;
-		emit_log_hook = on_message;
-		hooked = true;
-	}
 	PG_TRY();
 	{
 		listener = l;

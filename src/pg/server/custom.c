@@ -4,7 +4,6 @@
 #include "pg/server/custom.h"
 
 #include "nodes/makefuncs.h"
-#include "utils/memutils.h"
 
 CustomPath *
 bifang_custom_path_over(Path *below, const CustomPathMethods *methods)
@@ -73,24 +72,4 @@ bifang_custom_pass(CustomScanState *node, TupleTableSlot *row)
 	memcpy(slot->tts_values, row->tts_values, n * sizeof(Datum));
 	memcpy(slot->tts_isnull, row->tts_isnull, n * sizeof(bool));
 	return ExecStoreVirtualTuple(slot);
-}
-
-void
-bifang_custom_start(QueryDesc *query, int eflags, BifangPlanChange change,
-					ExecutorStart_hook_type next)
-{
-	MemoryContext cxt = NULL;
-
-	if (change != NULL)
-	{
-		MemoryContext caller;
-
-		cxt = AllocSetContextCreate(CurrentMemoryContext, "bifang plan", ALLOCSET_DEFAULT_SIZES);
-		caller = MemoryContextSwitchTo(cxt);
-		query->plannedstmt = change(query->plannedstmt, eflags);
-		MemoryContextSwitchTo(caller);
-	}
-	(next != NULL ? next : standard_ExecutorStart)(query, eflags);
-	if (cxt != NULL)
-		MemoryContextSetParent(cxt, query->estate->es_query_cxt);
 }

@@ -19,12 +19,4 @@ extern void bifang_custom_cover(CustomScan *scan, Plan *below, const CustomScanM
 /* A row from below, or the end, as such a node gives it. */
 extern TupleTableSlot *bifang_custom_pass(CustomScanState *node, TupleTableSlot *row);
 
-/* Returns a changed copy, in the current context. */
-typedef PlannedStmt *(*BifangPlanChange)(const PlannedStmt *stmt, int eflags);
-
-/* For a hook: starts the query with that copy, which lives as long as the executor's state. Both
- * functions may be NULL. */
-extern void bifang_custom_start(QueryDesc *query, int eflags, BifangPlanChange change,
-								ExecutorStart_hook_type next);
-
 #endif

@@ -28,8 +28,6 @@ static const struct
 
 static bool preloaded = false;
 static pg_atomic_uint32 *attached[BIFANG_SHARED_KINDS];
-static shmem_request_hook_type next_request;
-static shmem_startup_hook_type next_startup;
 
 Size
 bifang_shared_bytes(BifangSharedKind kind)
@@ -95,33 +93,17 @@ bifang_shared(BifangSharedKind kind)
 	return attached[kind];
 }
 
-static void
-request_space(void)
+void
+bifang_shared_request(void)
 {
-	if (next_request != NULL)
-		next_request();
+	preloaded = true;
 	for (BifangSharedKind kind = 0; kind < BIFANG_SHARED_KINDS; kind++)
 		RequestAddinShmemSpace(CACHELINEALIGN(bifang_shared_bytes(kind)));
 }
 
-/* Also runs when the server starts over after a crash. */
-static void
-attach_all(void)
+void
+bifang_shared_attach_all(void)
 {
-	if (next_startup != NULL)
-		next_startup();
 	for (BifangSharedKind kind = 0; kind < BIFANG_SHARED_KINDS; kind++)
 		attach(kind);
-}
-
-void
-bifang_shared_init(void)
-{
-	if (!process_shared_preload_libraries_in_progress)
-		return;
-	preloaded = true;
-	next_request = shmem_request_hook;
-	shmem_request_hook = request_space;
-	next_startup = shmem_startup_hook;
-	shmem_startup_hook = attach_all;
 }

@@ -24,8 +24,10 @@ typedef enum BifangSharedKind
 
 #define BIFANG_SHARED_ACTIVITY_BYTES 192 /* for each server */
 
-/* Once, when the library is loaded. */
-extern void bifang_shared_init(void);
+/* For a preloaded library: reserves the larger sizes, before the server makes its shared memory. */
+extern void bifang_shared_request(void);
+/* Called once that memory exists, also when the server starts over after a crash. */
+extern void bifang_shared_attach_all(void);
 /* The counters of that kind, which begin at 0. NULL: there is no memory for them, which is logged
  * once in each backend. Raises no error. */
 extern void *bifang_shared(BifangSharedKind kind);

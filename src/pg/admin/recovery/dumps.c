@@ -16,6 +16,7 @@
 #include "utils/fmgrprotos.h"
 #include "utils/rel.h"
 
+#include "pg/admin/hooks.h"
 #include "pg/catalog/option/option_table.h"
 #include "pg/catalog/rows/rows.h"
 #include "pg/ddl/tables/bind.h"
@@ -30,7 +31,6 @@
 PG_FUNCTION_INFO_V1(bifang_on_restore);
 PG_FUNCTION_INFO_V1(bifang_on_restore_command);
 
-static ExecutorStart_hook_type next_start;
 static bool has_created_tables; /* this session, from a dump */
 
 /* Whichever part of a parallel restore comes last sees what the others did. */
@@ -170,11 +170,10 @@ sequence_set_by(const Plan *plan)
 	return DatumGetObjectId(linitial_node(Const, call->args)->constvalue);
 }
 
-static void
-start_executor(QueryDesc *query, int flags)
+void
+bifang_dumps_note_statement(const PlannedStmt *stmt)
 {
-	const Oid sequence =
-		has_created_tables ? sequence_set_by(query->plannedstmt->planTree) : InvalidOid;
+	const Oid sequence = has_created_tables ? sequence_set_by(stmt->planTree) : InvalidOid;
 
 	if (OidIsValid(sequence) && superuser() && bifang_session_restores_dump())
 	{
@@ -183,7 +182,6 @@ start_executor(QueryDesc *query, int flags)
 		else if (sequence == bifang_rows_find("job_id_seq"))
 			assume_release(BIFANG_RELEASE_0_2);
 	}
-	(next_start != NULL ? next_start : standard_ExecutorStart)(query, flags);
 }
 
 /* Commands ------------------------------------------------------------------------------------- */
@@ -249,11 +247,4 @@ bifang_on_restore_command(PG_FUNCTION_ARGS)
 		bifang_dumpers_extend(false);
 	}
 	PG_RETURN_NULL();
-}
-
-void
-bifang_dumps_init(void)
-{
-	next_start = ExecutorStart_hook;
-	ExecutorStart_hook = start_executor;
 }

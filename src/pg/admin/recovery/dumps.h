@@ -22,6 +22,4 @@
 
 #include "postgres.h"
 
-extern void bifang_dumps_init(void);
-
 #endif

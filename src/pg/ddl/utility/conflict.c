@@ -21,9 +21,6 @@
 #define TWO_STATEMENTS \
 	"INSERT ... ON CONFLICT DO NOTHING, and then UPDATE ... FROM, in one transaction"
 
-static planner_hook_type next_planner;
-static emit_log_hook_type next_logger;
-
 static bool
 is_column(const Node *node, int varno, int attnum)
 {
@@ -85,8 +82,8 @@ replaces_row(const Query *query, Relation rel, const List *key)
 	return replaces;
 }
 
-static void
-translate(Query *query)
+void
+bifang_utility_translate_conflict(Query *query)
 {
 	OnConflictExpr *conflict = query->onConflict;
 	const Oid relid = conflict != NULL && conflict->arbiterElems != NIL
@@ -97,7 +94,7 @@ translate(Query *query)
 	ListCell *lc;
 
 	foreach (lc, query->hasModifyingCTE ? query->cteList : NIL)
-		translate((Query *) lfirst_node(CommonTableExpr, lc)->ctequery);
+		bifang_utility_translate_conflict((Query *) lfirst_node(CommonTableExpr, lc)->ctequery);
 	if (!OidIsValid(relid) || !bifang_table_is_ours(relid))
 		return;
 	rel = table_open(relid, NoLock);
@@ -122,16 +119,9 @@ translate(Query *query)
 	conflict->arbiterWhere = NULL;
 }
 
-static PlannedStmt *
-plan(Query *query, const char *text, int options, ParamListInfo params)
-{
-	translate(query);
-	return (next_planner != NULL ? next_planner : standard_planner)(query, text, options, params);
-}
-
 /* No catalog can be read here, so the hint goes to any foreign table. */
-static void
-hint_at_merge(ErrorData *e)
+void
+bifang_utility_hint_at_merge(ErrorData *e)
 {
 	if (e->elevel == ERROR && e->hint == NULL && e->message_id != NULL && e->detail != NULL &&
 		strcmp(e->message_id, "cannot execute MERGE on relation \"%s\"") == 0 &&
@@ -140,15 +130,4 @@ hint_at_merge(ErrorData *e)
 		e->hint = MemoryContextStrdup(e->assoc_context,
 									  "For a lake table, write INSERT ... ON CONFLICT (key) DO "
 									  "UPDATE of all columns. Or write " TWO_STATEMENTS ".");
-	if (next_logger != NULL)
-		next_logger(e);
-}
-
-void
-bifang_utility_conflicts_init(void)
-{
-	next_planner = planner_hook;
-	planner_hook = plan;
-	next_logger = emit_log_hook;
-	emit_log_hook = hint_at_merge;
 }

@@ -1,10 +1,7 @@
 /*
- * pg/ddl/utility/hook.c: see utility.h.
+ * pg/ddl/utility/hook.c: the table of the statements that are translated; see utility.h.
  */
 #include "pg/ddl/utility/utility.h"
-
-#include "foreign/foreign.h"
-#include "miscadmin.h"
 
 #include "pg/ddl/utility/internal.h"
 
@@ -13,7 +10,7 @@ PG_FUNCTION_INFO_V1(bifang_access_method);
 static const struct
 {
 	NodeTag tag;
-	bool (*translate)(const BifangUtility *u, Node *stmt);
+	BifangTranslation translate;
 } translations[] = {{T_CreateStmt, bifang_utility_create},
 					{T_CreateForeignTableStmt, bifang_utility_create_foreign},
 					{T_CreateTableAsStmt, bifang_utility_create_as},
@@ -23,33 +20,18 @@ static const struct
 					{T_CommentStmt, bifang_utility_comment},
 					{T_AlterTableStmt, bifang_utility_alter},
 					{T_IndexStmt, bifang_utility_index},
-					{T_VacuumStmt, bifang_utility_vacuum},
 					{T_CopyStmt, bifang_utility_copy}};
 
-static ProcessUtility_hook_type next_hook;
 static bool saw_statement; /* so the library was loaded before the present one */
 
-static void
-process(PlannedStmt *planned, const char *text, bool is_read_only, ProcessUtilityContext context,
-		ParamListInfo params, QueryEnvironment *env, DestReceiver *dest,
-		QueryCompletion *completion)
+BifangTranslation
+bifang_utility_translation(const Node *stmt)
 {
-	const BifangUtility u = {next_hook != NULL ? next_hook : standard_ProcessUtility,
-							 planned,
-							 text,
-							 context,
-							 params,
-							 env,
-							 dest,
-							 completion};
-
 	saw_statement = true;
 	for (int i = 0; i < (int) lengthof(translations); i++)
-		if (translations[i].tag == nodeTag(planned->utilityStmt) && !IsBinaryUpgrade &&
-			OidIsValid(get_foreign_data_wrapper_oid("bifang_fdw", true)) &&
-			translations[i].translate(&u, copyObjectImpl(planned->utilityStmt)))
-			return;
-	u.next(planned, text, is_read_only, context, params, env, dest, completion);
+		if (translations[i].tag == nodeTag(stmt))
+			return translations[i].translate;
+	return NULL;
 }
 
 /* Calling it has loaded the library, if nothing had before. */
@@ -67,12 +49,4 @@ bifang_access_method(PG_FUNCTION_ARGS)
 			 : errhint("Add bifang_fdw to shared_preload_libraries, or run the statement again in "
 					   "this session.")));
 	PG_RETURN_NULL();
-}
-
-void
-bifang_utility_init(void)
-{
-	next_hook = ProcessUtility_hook;
-	ProcessUtility_hook = process;
-	bifang_utility_conflicts_init();
 }

@@ -6,7 +6,7 @@
 
 #include "postgres.h"
 
-#include "tcop/utility.h"
+#include "pg/ddl/utility/utility.h"
 
 /* For errors with one SQLSTATE. */
 typedef struct BifangHint
@@ -15,23 +15,8 @@ typedef struct BifangHint
 	const char *text; /* NULL: none */
 } BifangHint;
 
-/* The arguments of ProcessUtility(). */
-typedef struct BifangUtility
-{
-	ProcessUtility_hook_type next;
-	const PlannedStmt *planned;
-	const char *text;
-	ProcessUtilityContext context;
-	ParamListInfo params;
-	QueryEnvironment *env;
-	DestReceiver *dest;
-	QueryCompletion *completion; /* may be NULL */
-} BifangUtility;
-
 /* command.c */
 
-/* Runs another statement in the place of this one. Other hooks expect one such call. */
-extern void bifang_utility_pass(const BifangUtility *u, void *stmt);
 /* Runs a further statement, as a subcommand. */
 extern void bifang_utility_pass_part(const BifangUtility *u, void *stmt);
 extern void bifang_utility_pass_hinted(const BifangUtility *u, void *stmt, BifangHint hint);
@@ -46,7 +31,6 @@ extern Oid bifang_utility_table(const RangeVar *name);
 extern int bifang_utility_exact_constants(void);
 /* The first statement of the text. */
 extern Node *bifang_utility_parse(const char *sql);
-extern DefElem *bifang_utility_option(const List *options, const char *name);
 /* String: as the option primary_key has them. */
 extern char *bifang_utility_names(const List *names);
 
@@ -76,8 +60,7 @@ extern void bifang_utility_pass_typed(const BifangUtility *u, void *stmt, Bifang
 /* False without the extension's event triggers. Both steps then follow the statement. */
 extern bool bifang_utility_starts_within(void);
 
-/* Each of the following takes a statement that it may change. False: it is none of ours, and has
- * not run. */
+/* Each of the following with a `Node *stmt` and a bool result is a BifangTranslation. */
 
 /* create.c */
 
@@ -118,10 +101,6 @@ extern bool bifang_utility_index(const BifangUtility *u, Node *stmt);
 
 extern bool bifang_utility_alter(const BifangUtility *u, Node *stmt);
 
-/* vacuum.c */
-
-extern bool bifang_utility_vacuum(const BifangUtility *u, Node *stmt);
-
 /* copy.c */
 
 extern bool bifang_utility_copy(const BifangUtility *u, Node *stmt);
@@ -134,9 +113,5 @@ extern void bifang_utility_copy_staged(const BifangUtility *u, CopyStmt *stmt);
 extern void bifang_utility_copy_parquet(const BifangUtility *u, CopyStmt *stmt, TupleDesc columns);
 /* Runs a query that returns a number as a COPY TO, and returns that number. */
 extern uint64 bifang_utility_copy_number(const BifangUtility *u, const char *query);
-
-/* conflict.c */
-
-extern void bifang_utility_conflicts_init(void);
 
 #endif

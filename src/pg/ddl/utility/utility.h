@@ -6,7 +6,35 @@
 
 #include "postgres.h"
 
-/* Once, when the library is loaded. */
-extern void bifang_utility_init(void);
+#include "tcop/utility.h"
+
+/* The arguments of ProcessUtility(). */
+typedef struct BifangUtility
+{
+	ProcessUtility_hook_type next;
+	const PlannedStmt *planned;
+	const char *text;
+	ProcessUtilityContext context;
+	ParamListInfo params;
+	QueryEnvironment *env;
+	DestReceiver *dest;
+	QueryCompletion *completion; /* may be NULL */
+} BifangUtility;
+
+/* Runs a copy of the statement, which it may change. Returns false if the statement concerns no
+ * table of this wrapper, and has not run. */
+typedef bool (*BifangTranslation)(const BifangUtility *u, Node *stmt);
+
+/* Returns NULL for a kind of statement that this folder never translates. */
+extern BifangTranslation bifang_utility_translation(const Node *stmt);
+/* Runs another statement in the place of this one. Other hooks expect one such call. */
+extern void bifang_utility_pass(const BifangUtility *u, void *stmt);
+/* The statement's option of that name, or NULL. */
+extern DefElem *bifang_utility_option(const List *options, const char *name);
+
+/* Gives INSERT ... ON CONFLICT (key) into a lake table the form that the planner accepts. */
+extern void bifang_utility_translate_conflict(Query *query);
+/* Adds a hint to the server's refusal of MERGE. */
+extern void bifang_utility_hint_at_merge(ErrorData *e);
 
 #endif

@@ -10,13 +10,12 @@
 #include "utils/lsyscache.h"
 
 #include "pg/dml/change/batch.h"
+#include "pg/dml/hooks.h"
 #include "pg/server/custom.h"
 #include "pg/server/settings.h"
 #include "pg/server/version.h"
 
 #define TAKES_EARLY "bifang takes rows early"
-
-static ExecutorStart_hook_type next_hook;
 
 /* ---- when the statement is planned ---- */
 
@@ -108,8 +107,8 @@ with_node(Plan *plan)
 }
 
 /* A cached plan must not change, so what leads to a new node is copied. */
-static PlannedStmt *
-with_nodes(const PlannedStmt *stmt, int eflags)
+PlannedStmt *
+bifang_batch_add_nodes(const PlannedStmt *stmt)
 {
 	PlannedStmt *copy = memcpy(palloc(sizeof *copy), stmt, sizeof *copy);
 	ListCell *lc;
@@ -121,17 +120,8 @@ with_nodes(const PlannedStmt *stmt, int eflags)
 	return copy;
 }
 
-static void
-start(QueryDesc *query, int eflags)
+bool
+bifang_batch_needs_nodes(const PlannedStmt *stmt)
 {
-	const bool changes = bifang_enable_delete_bitmaps && needs_nodes(query->plannedstmt);
-
-	bifang_custom_start(query, eflags, changes ? with_nodes : NULL, next_hook);
-}
-
-void
-bifang_batch_plan_init(void)
-{
-	next_hook = ExecutorStart_hook;
-	ExecutorStart_hook = start;
+	return bifang_enable_delete_bitmaps && needs_nodes(stmt);
 }

@@ -11,8 +11,6 @@
 
 #include "nodes/pathnodes.h"
 
-/* Must precede bifang_rewrite_init(), so that the vector nodes are chosen first. */
-extern void bifang_batch_plan_init(void);
 /* The private list for a table of an UPDATE or DELETE. */
 extern List *bifang_batch_plan(PlannerInfo *root);
 /* False: the query calls a function that could notice that rows are taken early, or the list is

@@ -1,10 +1,20 @@
 /*
- * pg/dml/change/snapshot.c: see snapshot.h.
+ * pg/dml/change/snapshot.c: the snapshot of an UPDATE or DELETE that has waited for optimize.
+ *
+ * A statement that waits for VACUUM FULL of a heap takes its snapshot afterwards, because the
+ * server locks relations first. The server does not know the lock against optimize, and calls a
+ * wrapper only when the snapshot is in use. So that lock is taken in ExecutorStart_hook, before
+ * anything has been read. If rows have moved, a READ COMMITTED statement gets a new snapshot, for
+ * all its tables and for the functions that it calls. No existing snapshot is modified.
+ *
+ * Two cases raise 40001 instead. A transaction with one snapshot cannot get another. And a rule may
+ * turn one statement into several queries that must share a snapshot: an earlier one may have read
+ * under it already, and the server offers no way to run that query again.
  *
  * The executor expects the query's snapshot to be the active one. The caller's entry on that stack
  * is not ours to replace, so a renewed query has its own pushed around each call of the executor.
  */
-#include "pg/dml/change/snapshot.h"
+#include "pg/dml/hooks.h"
 
 #include "access/relation.h"
 #include "access/xact.h"
@@ -26,9 +36,6 @@ typedef struct Renewed
 } Renewed;
 
 static dlist_head renewed = DLIST_STATIC_INIT(renewed);
-static ExecutorStart_hook_type next_start;
-static ExecutorRun_hook_type next_run;
-static ExecutorFinish_hook_type next_finish;
 
 /* ---- the tables whose rows a statement changes or locks ---- */
 
@@ -157,13 +164,7 @@ push_if_renewed(const QueryDesc *query)
 /* ---- hooks ---- */
 
 static void
-start_next(QueryDesc *query, int eflags)
-{
-	(next_start != NULL ? next_start : standard_ExecutorStart)(query, eflags);
-}
-
-static void
-start_renewed(QueryDesc *query, int eflags)
+start_renewed(QueryDesc *query, int eflags, ExecutorStart_hook_type next)
 {
 	Snapshot old = query->snapshot;
 
@@ -172,13 +173,13 @@ start_renewed(QueryDesc *query, int eflags)
 	query->snapshot = RegisterSnapshot(GetTransactionSnapshot());
 	UnregisterSnapshot(old);
 	PushActiveSnapshot(query->snapshot);
-	start_next(query, eflags);
+	next(query, eflags);
 	PopActiveSnapshot();
 	remember(query);
 }
 
-static void
-start(QueryDesc *query, int eflags)
+void
+bifang_change_start_executor(QueryDesc *query, int eflags, ExecutorStart_hook_type next)
 {
 	bool changes =
 		(query->plannedstmt->resultRelations != NIL || query->plannedstmt->rowMarks != NIL) &&
@@ -190,15 +191,15 @@ start(QueryDesc *query, int eflags)
 
 	if (relids == NIL)
 	{
-		start_next(query, eflags);
+		next(query, eflags);
 		return;
 	}
 	table_ids = palloc((Size) list_length(relids) * sizeof *table_ids);
 	n = take_turns(relids, query->snapshot, table_ids, &usable);
 	if (usable)
-		start_next(query, eflags);
+		next(query, eflags);
 	else
-		start_renewed(query, eflags);
+		start_renewed(query, eflags, next);
 	/* The executor's nodes hold the turns from here on. */
 	while (n > 0)
 		bifang_turn_end_statement(table_ids[--n]);
@@ -215,35 +216,24 @@ is_exhausted(const QueryDesc *query, ScanDirection direction, uint64 count)
 		   ScanDirectionIsForward(direction) && (count == 0 || query->estate->es_processed < count);
 }
 
-static void
-run(QueryDesc *query, BIFANG_RUN_PARAMETERS)
+void
+bifang_change_run_executor(QueryDesc *query, BIFANG_RUN_PARAMETERS, ExecutorRun_hook_type next)
 {
 	bool pushed = push_if_renewed(query);
 
-	(next_run != NULL ? next_run : standard_ExecutorRun)(query, BIFANG_RUN_ARGUMENTS);
+	next(query, BIFANG_RUN_ARGUMENTS);
 	if (pushed)
 		PopActiveSnapshot();
 	if (query->plannedstmt->rowMarks != NIL && is_exhausted(query, direction, count))
 		bifang_lock_after_last_row(query->estate);
 }
 
-static void
-finish(QueryDesc *query)
+void
+bifang_change_finish_executor(QueryDesc *query, ExecutorFinish_hook_type next)
 {
 	bool pushed = push_if_renewed(query);
 
-	(next_finish != NULL ? next_finish : standard_ExecutorFinish)(query);
+	next(query);
 	if (pushed)
 		PopActiveSnapshot();
-}
-
-void
-bifang_snapshot_hooks_init(void)
-{
-	next_start = ExecutorStart_hook;
-	ExecutorStart_hook = start;
-	next_run = ExecutorRun_hook;
-	ExecutorRun_hook = run;
-	next_finish = ExecutorFinish_hook;
-	ExecutorFinish_hook = finish;
 }

@@ -21,6 +21,7 @@
 #include "utils/syscache.h"
 #include "utils/timestamp.h"
 
+#include "pg/ingest/hooks.h"
 #include "pg/server/settings.h"
 #include "pg/server/version.h"
 
@@ -51,7 +52,6 @@ struct BifangDecoder
 /* A process has at most one slot. */
 static BifangDecoder *decoder = NULL;
 static bool is_running = false;
-static emit_log_hook_type next_log_hook = NULL;
 
 /* ---- the output plugin ---- */
 
@@ -297,27 +297,22 @@ find_other_filenodes(BifangDecoder *d)
 }
 
 /* The server logs two lines whenever decoding starts, which may be every few seconds. */
-static void
-drop_start_messages(ErrorData *e)
+void
+bifang_decoder_quieten(ErrorData *e)
 {
 	if (is_running && e->elevel == LOG && e->message_id != NULL &&
 		strstr(e->message_id, "logical decoding") != NULL)
 		e->output_to_server = false;
-	if (next_log_hook != NULL)
-		next_log_hook(e);
 }
 
 static void
-install_hooks(void)
+watch_relations(void)
 {
-	static bool installed = false;
+	static bool registered = false;
 
-	if (installed)
-		return;
-	CacheRegisterRelcacheCallback(forget_layout, 0);
-	next_log_hook = emit_log_hook;
-	emit_log_hook = drop_start_messages;
-	installed = true;
+	if (!registered)
+		CacheRegisterRelcacheCallback(forget_layout, 0);
+	registered = true;
 }
 
 void
@@ -331,7 +326,7 @@ bifang_decoder_new(BifangUpstream *u, const char *slot, const List *leaves, Bifa
 	if (decoder != NULL || MyReplicationSlot != NULL)
 		ereport(ERROR, (errcode(ERRCODE_OBJECT_IN_USE),
 						errmsg("this session is reading a replication slot already")));
-	install_hooks();
+	watch_relations();
 	d->upstream = u;
 	d->cxt = cxt;
 	d->change_cxt = AllocSetContextCreate(cxt, "bifang decoded change", ALLOCSET_DEFAULT_SIZES);

@@ -13,6 +13,7 @@
 #include "pg/ingest/capture/slot.h"
 #include "pg/ingest/capture/state.h"
 #include "pg/catalog/rows/rows.h"
+#include "pg/ingest/hooks.h"
 #include "pg/server/settings.h"
 
 /* ---- rows ---- */

@@ -28,8 +28,6 @@ extern void bifang_set_delete(BifangMirrorSet *set);
 
 /* Makes the next run replace all rows with a copy of the source. False: the table is no mirror. */
 extern bool bifang_mirror_outdate(Oid target);
-/* Ends the single mirrors whose source or target is being dropped. */
-extern void bifang_capture_follow_drop(Oid relid);
 /* Drops the single mirrors whose tables are gone, and the slots that belong to no set. */
 extern void bifang_capture_sweep(void);
 

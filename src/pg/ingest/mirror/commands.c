@@ -26,6 +26,7 @@
 
 #include "pg/ingest/capture/registry.h"
 #include "pg/ingest/capture/singles.h"
+#include "pg/ingest/hooks.h"
 #include "pg/server/sql.h"
 #include "pg/ddl/options/alter.h"
 #include "pg/ingest/ingest.h"
@@ -33,8 +34,6 @@
 #include "pg/server/roles.h"
 
 PG_FUNCTION_INFO_V1(bifang_on_mirror_command);
-
-static object_access_hook_type next_hook;
 
 /* ---- types ---- */
 
@@ -168,12 +167,10 @@ check_server_unused(Oid server)
 	}
 }
 
-static void
-on_object_access(ObjectAccessType access, Oid class, Oid object, int column, void *arg)
+void
+bifang_mirrors_follow_drop(Oid class, Oid object)
 {
-	if (next_hook != NULL)
-		next_hook(access, class, object, column, arg);
-	if (access != OAT_DROP || IsBinaryUpgrade)
+	if (IsBinaryUpgrade)
 		return;
 	if (class == ForeignServerRelationId)
 		check_server_unused(object);
@@ -195,7 +192,5 @@ bifang_on_mirror_command(PG_FUNCTION_ARGS)
 void
 bifang_mirrors_init(void)
 {
-	next_hook = object_access_hook;
-	object_access_hook = on_object_access;
 	bifang_ingest_mirror = bifang_ingest_any_mirror;
 }

@@ -1,7 +1,16 @@
 /*
- * pg/query/executor/sorted.c: see sorted.h.
+ * pg/query/executor/sorted.c: ORDER BY without sorting, where the rows are stored in that order.
+ *
+ *   Custom Scan (Stored Order)
+ *     Sort                       passed by, if the order is proved
+ *       Foreign Scan
+ *
+ * What files say of their order is no proof, logs say nothing, and a plan outlives both. So the
+ * column itself is read first, which costs a small part of a sort and stops at the first row out of
+ * place. If each unit is in order and no two overlap, the scan reads them one after the other.
+ * For columns that are INT in lanes and have no NULL, and that ANALYZE has found in order.
  */
-#include "pg/query/executor/sorted.h"
+#include "pg/query/hooks.h"
 
 #include "postgres.h"
 
@@ -26,8 +35,6 @@
 #define ROWS_MIN 10000
 /* So many values are read in the time that it takes to sort a row. */
 #define VALUES_PER_ROW 20
-
-static set_rel_pathlist_hook_type next_hook;
 
 typedef struct State
 {
@@ -238,8 +245,8 @@ only_sorts(PlannerInfo *root, RelOptInfo *rel)
 		   bifang_top_plan(root, rel) == NIL;
 }
 
-static void
-add_paths(PlannerInfo *root, RelOptInfo *rel, Index rti, RangeTblEntry *rte)
+void
+bifang_add_sorted_path(PlannerInfo *root, RelOptInfo *rel, const RangeTblEntry *rte)
 {
 	static const CustomPathMethods methods = {"bifang", make_plan};
 	CustomPath *custom;
@@ -248,8 +255,6 @@ add_paths(PlannerInfo *root, RelOptInfo *rel, Index rti, RangeTblEntry *rte)
 	Path *sort;
 	bool descending;
 
-	if (next_hook != NULL)
-		next_hook(root, rel, rti, rte);
 	if (!bifang_stored_order || rte->inh || !bifang_plan_is_ours(rel) || rel->rows < ROWS_MIN ||
 		!only_sorts(root, rel))
 		return;
@@ -274,6 +279,4 @@ void
 bifang_sorted_init(void)
 {
 	RegisterCustomScanMethods(&node_methods);
-	next_hook = set_rel_pathlist_hook;
-	set_rel_pathlist_hook = add_paths;
 }

@@ -24,6 +24,7 @@
 #include "base/map.h"
 #include "pg/catalog/option/options.h"
 #include "pg/convert/out.h"
+#include "pg/query/hooks.h"
 #include "pg/scan/read/kind.h"
 #include "pg/query/planner/parents.h"
 #include "pg/server/encoding.h"
@@ -58,8 +59,6 @@ typedef struct OfTable
 
 static HTAB *tables;
 static Size bytes; /* of their contexts */
-static get_relation_stats_hook_type next_stats;
-static get_attavgwidth_hook_type next_width;
 
 static OfTable *
 find_table(Oid relid)
@@ -441,14 +440,13 @@ column_stats(Oid relid, AttrNumber attnum)
 	return c == NULL ? NULL : heap_copytuple(c->tuple);
 }
 
-static bool
-relation_stats(PlannerInfo *root, RangeTblEntry *rte, AttrNumber attnum, VariableStatData *var)
+bool
+bifang_relation_stats(PlannerInfo *root, RangeTblEntry *rte, AttrNumber attnum,
+					  VariableStatData *var)
 {
 	HeapTuple tuple = NULL;
 	Index varno;
 
-	if (next_stats != NULL && next_stats(root, rte, attnum, var))
-		return true;
 	if (!bifang_planner_statistics || rte->rtekind != RTE_RELATION)
 		return false;
 	varno = varno_of(root, rte);
@@ -466,14 +464,13 @@ relation_stats(PlannerInfo *root, RangeTblEntry *rte, AttrNumber attnum, Variabl
 	return true;
 }
 
-static int32
-average_width(Oid relid, AttrNumber attnum)
+int32
+bifang_average_width(Oid relid, AttrNumber attnum)
 {
-	int32 width = next_width == NULL ? 0 : next_width(relid, attnum);
 	const OfColumn *c;
 
-	if (width > 0 || !bifang_planner_statistics)
-		return width;
+	if (!bifang_planner_statistics)
+		return 0;
 	c = find_column(find_table(relid), attnum);
 	return c == NULL || c->tuple == NULL ? 0 : ((Form_pg_statistic) GETSTRUCT(c->tuple))->stawidth;
 }
@@ -481,9 +478,5 @@ average_width(Oid relid, AttrNumber attnum)
 void
 bifang_statistics_init(void)
 {
-	next_stats = get_relation_stats_hook;
-	get_relation_stats_hook = relation_stats;
-	next_width = get_attavgwidth_hook;
-	get_attavgwidth_hook = average_width;
 	CacheRegisterRelcacheCallback(table_changed, (Datum) 0);
 }

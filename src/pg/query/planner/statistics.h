@@ -18,8 +18,6 @@
 
 #include "pg/scan/read/worklist.h"
 
-/* Sets the planner's hooks. Once, when the library is loaded. */
-extern void bifang_statistics_init(void);
 /* Of these attributes, for a table with so many rows; the work list is planned. */
 extern void
 bifang_statistics_renew(Relation rel, const BifangWorklist *w, List *attrs, double rows);

@@ -3,13 +3,12 @@
  */
 #include "pg/query/subquery/subquery.h"
 
+#include "pg/query/hooks.h"
 #include "pg/query/subquery/internal.h"
 
 #include "optimizer/planner.h"
 
 #include "pg/server/settings.h"
-
-static planner_hook_type next_hook;
 
 typedef struct Visit
 {
@@ -63,10 +62,10 @@ rewritten(const Query *q, BifangRewritePass *pass, bool cursor)
 	return pass->changed ? copy : NULL;
 }
 
-static PlannedStmt *
-plan(Query *q, const char *text, int options, ParamListInfo params)
+PlannedStmt *
+bifang_plan_subqueries(Query *q, const char *text, int options, ParamListInfo params,
+					   planner_hook_type planner)
 {
-	const planner_hook_type planner = next_hook != NULL ? next_hook : standard_planner;
 	const bool cursor = (options & CURSOR_OPT_FAST_PLAN) != 0;
 	BifangRewritePass all = {.dares = true};
 	PlannedStmt *joined;
@@ -84,12 +83,4 @@ plan(Query *q, const char *text, int options, ParamListInfo params)
 	copy = rewritten(q, &(BifangRewritePass){.dares = false}, cursor);
 	plain = planner(copy != NULL ? copy : q, text, options, params);
 	return joined->planTree->total_cost < plain->planTree->total_cost * all.factor ? joined : plain;
-}
-
-void
-bifang_subqueries_init(void)
-{
-
-	next_hook = planner_hook;
-	planner_hook = plan;
 }

@@ -46,7 +46,4 @@ extern bool bifang_wants_guard(Node *node, void *context);
 /* Does it convert a parameter, or divide by one, which can fail for all rows? */
 extern bool bifang_fails_by_parameter(Node *node, void *context);
 
-/* Once, when the library is loaded. */
-extern void bifang_subqueries_init(void);
-
 #endif

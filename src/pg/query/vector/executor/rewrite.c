@@ -1,7 +1,11 @@
 /*
- * pg/query/vector/executor/rewrite.c: see rewrite.h.
+ * pg/query/vector/executor/rewrite.c: puts shells (pg/query/vector/node/node.h) into a plan when it
+ * starts.
+ *
+ * The plan may be a cached one, so a copy is changed. That way each execution follows the settings
+ * and privileges of its own moment, and a session's first query needs no preloading.
  */
-#include "pg/query/vector/executor/rewrite.h"
+#include "pg/query/hooks.h"
 
 #include "pg/query/vector/executor/internal.h"
 
@@ -18,8 +22,6 @@
 
 /* A node that runs again and again with fewer rows is left to the executor. */
 #define REPEATED_ROWS_MIN 1000
-
-static ExecutorStart_hook_type next_hook;
 
 static Plan *rewrite(Plan *plan, BifangNodeDemands place);
 
@@ -272,8 +274,8 @@ rewrite_statement(PlannedStmt *stmt, int eflags)
 }
 
 /* A cheap look first, since every statement of the session comes here. */
-static bool
-may_gain(const PlannedStmt *stmt)
+bool
+bifang_vectors_may_gain(const PlannedStmt *stmt)
 {
 	bool has_foreign_table = false;
 	ListCell *lc;
@@ -291,8 +293,8 @@ may_gain(const PlannedStmt *stmt)
 	return false;
 }
 
-static PlannedStmt *
-with_shells(const PlannedStmt *planned, int eflags)
+PlannedStmt *
+bifang_vectors_rewrite(const PlannedStmt *planned, int eflags)
 {
 	PlannedStmt *stmt = copyObjectImpl(planned);
 
@@ -300,18 +302,4 @@ with_shells(const PlannedStmt *planned, int eflags)
 	if (stmt->jitFlags != PGJIT_NONE && bifang_spare_jit)
 		stmt->jitFlags = bifang_jit_flags(stmt);
 	return stmt;
-}
-
-static void
-start(QueryDesc *query, int eflags)
-{
-	bifang_custom_start(query, eflags, may_gain(query->plannedstmt) ? with_shells : NULL,
-						next_hook);
-}
-
-void
-bifang_rewrite_init(void)
-{
-	next_hook = ExecutorStart_hook;
-	ExecutorStart_hook = start;
 }

@@ -1,5 +1,12 @@
 /*
- * pg/query/vector/planner/internal.h: what the files of planner.h share.
+ * pg/query/vector/planner/internal.h: makes the planner choose plans that suit vectors.
+ *
+ * The plan has only the server's own nodes, and runs as it is if vectors decline it. Three things
+ * differ, and only in queries that read one of our tables:
+ *
+ *   scans.c   no parallel workers where threads do the work
+ *   joins.c   hash joins, at the cost that they have on vectors, in place of nested loops
+ *   order.c   the order of the joins, by the estimates of estimate.c
  */
 #ifndef BIFANG_PG_QUERY_VECTOR_PLANNER_INTERNAL_H
 #define BIFANG_PG_QUERY_VECTOR_PLANNER_INTERNAL_H
@@ -19,10 +26,8 @@ extern bool bifang_rel_reads_ours(PlannerInfo *root, const RelOptInfo *rel);
 
 /* May the query's joins be changed? */
 extern bool bifang_plans_joins(const PlannerInfo *root);
-extern void bifang_joins_init(void);
 
 /* order.c */
-extern void bifang_order_init(void);
 
 /* estimate.c */
 

@@ -16,6 +16,7 @@
 #include "utils/guc.h"
 #include "utils/lsyscache.h"
 
+#include "pg/query/hooks.h"
 #include "pg/server/settings.h"
 #include "pg/server/version.h"
 #include "pg/query/vector/node/node.h"
@@ -26,8 +27,6 @@
 #define ROWS_FACTOR 30.0
 /* Of a pair that is tested, in units of cpu_operator_cost. */
 #define PAIR_COST 0.25
-
-static set_join_pathlist_hook_type next_hook;
 
 /* A join with the side first that keeps its rows. */
 typedef struct Sides
@@ -196,9 +195,9 @@ is_plain(const RelOptInfo *rel)
 	return rel->lateral_relids == NULL && rel->cheapest_total_path->param_info == NULL;
 }
 
-static void
-add_paths(PlannerInfo *root, RelOptInfo *join, RelOptInfo *outer, RelOptInfo *inner, JoinType type,
-		  JoinPathExtraData *extra)
+void
+bifang_add_join_paths(PlannerInfo *root, RelOptInfo *join, RelOptInfo *outer, RelOptInfo *inner,
+					  JoinType type, JoinPathExtraData *extra)
 {
 	bool can_merge = false;
 	List *clauses;
@@ -206,8 +205,6 @@ add_paths(PlannerInfo *root, RelOptInfo *join, RelOptInfo *outer, RelOptInfo *in
 	Cost rival;
 	Sides s;
 
-	if (next_hook != NULL)
-		next_hook(root, join, outer, inner, type, extra);
 	if (!bifang_plans_joins(root) || !IS_JOIN_REL(join) || !is_plain(outer) || !is_plain(inner) ||
 		outer->cheapest_total_path->total_cost + inner->cheapest_total_path->total_cost <
 			BIFANG_VECTOR_COST_MIN ||
@@ -224,11 +221,4 @@ add_paths(PlannerInfo *root, RelOptInfo *join, RelOptInfo *outer, RelOptInfo *in
 	join->pathlist = without_risks(root, join->pathlist, rival, !has_vectors());
 	join->partial_pathlist = without_risks(root, join->partial_pathlist, rival, true);
 	add_path(join, hashed);
-}
-
-void
-bifang_joins_init(void)
-{
-	next_hook = set_join_pathlist_hook;
-	set_join_pathlist_hook = add_paths;
 }

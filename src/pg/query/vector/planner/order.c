@@ -9,18 +9,16 @@
 #include "pg/query/vector/planner/internal.h"
 
 #include "miscadmin.h"
-#include "optimizer/geqo.h"
 #include "optimizer/pathnode.h"
 #include "port/pg_bitutils.h"
 
+#include "pg/query/hooks.h"
 #include "pg/server/settings.h"
 #include "pg/query/vector/node/node.h"
 
 /* The search of all trees takes 3^n steps. */
 #define SEARCHED_RELS_MAX 12
 #define RESULT_ROW_COST 1.0
-
-static join_search_hook_type next_hook;
 
 typedef struct Tree
 {
@@ -198,22 +196,8 @@ is_for_vectors(PlannerInfo *root, const List *rels)
 	return reads_ours && cost >= BIFANG_VECTOR_COST_MIN;
 }
 
-static RelOptInfo *
-search_joins(PlannerInfo *root, int n_levels, List *rels)
+RelOptInfo *
+bifang_search_joins(PlannerInfo *root, List *rels)
 {
-	RelOptInfo *join = is_for_vectors(root, rels) ? search(root, rels) : NULL;
-
-	if (join != NULL)
-		return join;
-	if (next_hook != NULL)
-		return next_hook(root, n_levels, rels);
-	return enable_geqo && n_levels >= geqo_threshold ? geqo(root, n_levels, rels)
-													 : standard_join_search(root, n_levels, rels);
-}
-
-void
-bifang_order_init(void)
-{
-	next_hook = join_search_hook;
-	join_search_hook = search_joins;
+	return is_for_vectors(root, rels) ? search(root, rels) : NULL;
 }

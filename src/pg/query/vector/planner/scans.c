@@ -3,7 +3,7 @@
  *
  * Nothing below a Gather runs on vectors, and the planner does not know how much that costs.
  */
-#include "pg/query/vector/planner/planner.h"
+#include "pg/query/hooks.h"
 
 #include "pg/query/vector/planner/internal.h"
 
@@ -18,8 +18,6 @@
 
 /* A table of another kind with so many times as many rows needs the workers more. */
 #define OTHER_ROWS_FACTOR 4
-
-static set_rel_pathlist_hook_type next_hook;
 
 static bool
 has_work_for_vectors(const PlannerInfo *root)
@@ -107,13 +105,11 @@ threads_do_the_work(PlannerInfo *root, RelOptInfo *rel)
 	return cost < rel->tuples * cpu_tuple_cost;
 }
 
-static void
-add_paths(PlannerInfo *root, RelOptInfo *rel, Index rti, RangeTblEntry *rte)
+void
+bifang_prefer_threads(PlannerInfo *root, RelOptInfo *rel, const RangeTblEntry *rte)
 {
 	ListCell *lc;
 
-	if (next_hook != NULL)
-		next_hook(root, rel, rti, rte);
 	if (!bifang_vector_aggregates || !rel->consider_parallel || rte->inh || IS_DUMMY_REL(rel) ||
 		!bifang_plan_is_ours(rel) || !bifang_plan_has_threads(rel) ||
 		!threads_do_the_work(root, rel))
@@ -122,13 +118,4 @@ add_paths(PlannerInfo *root, RelOptInfo *rel, Index rti, RangeTblEntry *rte)
 	rel->partial_pathlist = NIL;
 	foreach (lc, rel->pathlist)
 		((Path *) lfirst(lc))->parallel_safe = false;
-}
-
-void
-bifang_vector_planner_init(void)
-{
-	next_hook = set_rel_pathlist_hook;
-	set_rel_pathlist_hook = add_paths;
-	bifang_joins_init();
-	bifang_order_init();
 }

@@ -1,0 +1,27 @@
+/*
+ * pg/dml/hooks.h: what changes of rows do at the server's events. Only pg/entry calls these.
+ */
+#ifndef BIFANG_PG_DML_HOOKS_H
+#define BIFANG_PG_DML_HOOKS_H
+
+#include "postgres.h"
+
+#include "executor/executor.h"
+
+#include "pg/server/version.h"
+
+/* Has the statement a large UPDATE or DELETE that can take its rows in batches? */
+extern bool bifang_batch_needs_nodes(const PlannedStmt *stmt);
+/* Returns a copy of the plan with the node that takes them, in the current memory context. */
+extern PlannedStmt *bifang_batch_add_nodes(const PlannedStmt *stmt);
+
+/* Locks the tables that the statement changes against compaction, renews its snapshot if rows have
+ * moved, and calls `next`. */
+extern void
+bifang_change_start_executor(QueryDesc *query, int eflags, ExecutorStart_hook_type next);
+/* Both call `next` under that snapshot. */
+extern void
+bifang_change_run_executor(QueryDesc *query, BIFANG_RUN_PARAMETERS, ExecutorRun_hook_type next);
+extern void bifang_change_finish_executor(QueryDesc *query, ExecutorFinish_hook_type next);
+
+#endif

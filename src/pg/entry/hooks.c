@@ -1,0 +1,240 @@
+/*
+ * pg/entry/hooks.c: every hook that the extension installs, in the order of a statement's life.
+ *
+ * Each hook passes the call on to the hook that was installed before it, or else to the server's
+ * own function. What a step does is told where it is declared.
+ */
+#include "pg/entry/hooks.h"
+
+#include "catalog/pg_class.h"
+#include "foreign/foreign.h"
+#include "miscadmin.h"
+#include "optimizer/geqo.h"
+#include "optimizer/paths.h"
+#include "storage/ipc.h"
+#include "utils/lsyscache.h"
+#include "utils/memutils.h"
+
+#include "pg/admin/hooks.h"
+#include "pg/ddl/events.h"
+#include "pg/ddl/utility/utility.h"
+#include "pg/dml/hooks.h"
+#include "pg/ingest/hooks.h"
+#include "pg/query/hooks.h"
+#include "pg/server/shared.h"
+
+static shmem_request_hook_type next_shmem_request;
+static shmem_startup_hook_type next_shmem_startup;
+static planner_hook_type next_planner;
+static get_relation_stats_hook_type next_relation_stats;
+static get_attavgwidth_hook_type next_average_width;
+static set_rel_pathlist_hook_type next_rel_paths;
+static set_join_pathlist_hook_type next_join_paths;
+static join_search_hook_type next_join_search;
+static ExecutorStart_hook_type next_start;
+static ExecutorRun_hook_type next_run;
+static ExecutorFinish_hook_type next_finish;
+static ProcessUtility_hook_type next_utility;
+static object_access_hook_type next_object_access;
+static emit_log_hook_type next_log;
+
+/* ---- the server's start ---- */
+
+static void
+on_shmem_request(void)
+{
+	if (next_shmem_request != NULL)
+		next_shmem_request();
+	bifang_shared_request();
+}
+
+static void
+on_shmem_startup(void)
+{
+	if (next_shmem_startup != NULL)
+		next_shmem_startup();
+	bifang_shared_attach_all();
+}
+
+/* ---- planning ---- */
+
+static PlannedStmt *
+on_plan(Query *query, const char *text, int options, ParamListInfo params)
+{
+	bifang_utility_translate_conflict(query);
+	return bifang_plan_subqueries(query, text, options, params,
+								  next_planner != NULL ? next_planner : standard_planner);
+}
+
+static bool
+on_relation_stats(PlannerInfo *root, RangeTblEntry *rte, AttrNumber attnum, VariableStatData *var)
+{
+	return (next_relation_stats != NULL && next_relation_stats(root, rte, attnum, var)) ||
+		   bifang_relation_stats(root, rte, attnum, var);
+}
+
+static int32
+on_average_width(Oid relid, AttrNumber attnum)
+{
+	const int32 width = next_average_width != NULL ? next_average_width(relid, attnum) : 0;
+
+	return width > 0 ? width : bifang_average_width(relid, attnum);
+}
+
+/* The last step marks all paths as unsafe for parallel workers, so it follows those that add one.
+ */
+static void
+on_rel_paths(PlannerInfo *root, RelOptInfo *rel, Index rti, RangeTblEntry *rte)
+{
+	if (next_rel_paths != NULL)
+		next_rel_paths(root, rel, rti, rte);
+	bifang_add_sorted_path(root, rel, rte);
+	bifang_prefer_threads(root, rel, rte);
+}
+
+static void
+on_join_paths(PlannerInfo *root, RelOptInfo *join, RelOptInfo *outer, RelOptInfo *inner,
+			  JoinType type, JoinPathExtraData *extra)
+{
+	if (next_join_paths != NULL)
+		next_join_paths(root, join, outer, inner, type, extra);
+	bifang_add_join_paths(root, join, outer, inner, type, extra);
+}
+
+static RelOptInfo *
+on_join_search(PlannerInfo *root, int n_levels, List *rels)
+{
+	RelOptInfo *join = bifang_search_joins(root, rels);
+
+	if (join != NULL)
+		return join;
+	if (next_join_search != NULL)
+		return next_join_search(root, n_levels, rels);
+	return enable_geqo && n_levels >= geqo_threshold ? geqo(root, n_levels, rels)
+													 : standard_join_search(root, n_levels, rels);
+}
+
+/* ---- execution ---- */
+
+/* A cached plan must not change, so the query gets a copy. Returns the copy's memory, or NULL if
+ * the plan stays. Vectors come first, because the node of a large change stands on their result. */
+static MemoryContext
+rewrite_plan(QueryDesc *query, int eflags)
+{
+	const bool on_vectors = bifang_vectors_may_gain(query->plannedstmt);
+	MemoryContext cxt;
+	MemoryContext caller;
+
+	if (!on_vectors && !bifang_batch_needs_nodes(query->plannedstmt))
+		return NULL;
+	cxt = AllocSetContextCreate(CurrentMemoryContext, "bifang plan", ALLOCSET_DEFAULT_SIZES);
+	caller = MemoryContextSwitchTo(cxt);
+	if (on_vectors)
+		query->plannedstmt = bifang_vectors_rewrite(query->plannedstmt, eflags);
+	if (bifang_batch_needs_nodes(query->plannedstmt))
+		query->plannedstmt = bifang_batch_add_nodes(query->plannedstmt);
+	MemoryContextSwitchTo(caller);
+	return cxt;
+}
+
+static void
+on_executor_start(QueryDesc *query, int eflags)
+{
+	MemoryContext plan_cxt;
+
+	bifang_dumps_note_statement(query->plannedstmt);
+	plan_cxt = rewrite_plan(query, eflags);
+	bifang_change_start_executor(query, eflags,
+								 next_start != NULL ? next_start : standard_ExecutorStart);
+	if (plan_cxt != NULL)
+		MemoryContextSetParent(plan_cxt, query->estate->es_query_cxt);
+}
+
+static void
+on_executor_run(QueryDesc *query, BIFANG_RUN_PARAMETERS)
+{
+	bifang_change_run_executor(query, BIFANG_RUN_ARGUMENTS,
+							   next_run != NULL ? next_run : standard_ExecutorRun);
+}
+
+static void
+on_executor_finish(QueryDesc *query)
+{
+	bifang_change_finish_executor(query,
+								  next_finish != NULL ? next_finish : standard_ExecutorFinish);
+}
+
+/* ---- utility statements ---- */
+
+/* The catalog is read only for a statement that has a translation: a failed transaction, in which
+ * ROLLBACK comes here, cannot read it. */
+static void
+on_utility(PlannedStmt *planned, const char *text, bool is_read_only, ProcessUtilityContext context,
+		   ParamListInfo params, QueryEnvironment *env, DestReceiver *dest,
+		   QueryCompletion *completion)
+{
+	const BifangUtility u = {.next = next_utility != NULL ? next_utility : standard_ProcessUtility,
+							 .planned = planned,
+							 .text = text,
+							 .context = context,
+							 .params = params,
+							 .env = env,
+							 .dest = dest,
+							 .completion = completion};
+	BifangTranslation translate = bifang_utility_translation(planned->utilityStmt);
+
+	if (IsA(planned->utilityStmt, VacuumStmt))
+		translate = bifang_vacuum;
+	if (translate == NULL || IsBinaryUpgrade ||
+		!OidIsValid(get_foreign_data_wrapper_oid("bifang_fdw", true)) ||
+		!translate(&u, copyObjectImpl(planned->utilityStmt)))
+		u.next(planned, text, is_read_only, context, params, env, dest, completion);
+}
+
+/* A single mirror ends before its lake table leaves the catalog. */
+static void
+on_object_access(ObjectAccessType access, Oid class, Oid object, int column, void *arg)
+{
+	if (next_object_access != NULL)
+		next_object_access(access, class, object, column, arg);
+	if (access == OAT_DROP && class == RelationRelationId && column == 0 && bifang_ddl_has_begun())
+		bifang_capture_follow_drop(object);
+	bifang_ddl_follow_object(access, class, object, column, arg);
+	if (access == OAT_DROP)
+		bifang_mirrors_follow_drop(class, object);
+}
+
+/* ---- messages ---- */
+
+static void
+on_log(ErrorData *e)
+{
+	bifang_utility_hint_at_merge(e);
+	bifang_decoder_quieten(e);
+	if (bifang_warnings_note(e) && next_log != NULL)
+		next_log(e);
+}
+
+#define INSTALL(hook, next, ours) ((next) = (hook), (hook) = (ours))
+
+void
+bifang_install_hooks(void)
+{
+	if (process_shared_preload_libraries_in_progress)
+	{
+		INSTALL(shmem_request_hook, next_shmem_request, on_shmem_request);
+		INSTALL(shmem_startup_hook, next_shmem_startup, on_shmem_startup);
+	}
+	INSTALL(planner_hook, next_planner, on_plan);
+	INSTALL(get_relation_stats_hook, next_relation_stats, on_relation_stats);
+	INSTALL(get_attavgwidth_hook, next_average_width, on_average_width);
+	INSTALL(set_rel_pathlist_hook, next_rel_paths, on_rel_paths);
+	INSTALL(set_join_pathlist_hook, next_join_paths, on_join_paths);
+	INSTALL(join_search_hook, next_join_search, on_join_search);
+	INSTALL(ExecutorStart_hook, next_start, on_executor_start);
+	INSTALL(ExecutorRun_hook, next_run, on_executor_run);
+	INSTALL(ExecutorFinish_hook, next_finish, on_executor_finish);
+	INSTALL(ProcessUtility_hook, next_utility, on_utility);
+	INSTALL(object_access_hook, next_object_access, on_object_access);
+	INSTALL(emit_log_hook, next_log, on_log);
+}

@@ -1,0 +1,19 @@
+/*
+ * pg/ingest/hooks.h: what feeds and mirrors do at the server's events. Only pg/entry calls these.
+ */
+#ifndef BIFANG_PG_INGEST_HOOKS_H
+#define BIFANG_PG_INGEST_HOOKS_H
+
+#include "postgres.h"
+
+/* Notes a warning of a running ingest. Returns false if the message is not to be logged. */
+extern bool bifang_warnings_note(ErrorData *e);
+/* Keeps the routine messages of logical decoding out of the server's log. */
+extern void bifang_decoder_quieten(ErrorData *e);
+
+/* Ends the single mirrors whose source or target is being dropped. */
+extern void bifang_capture_follow_drop(Oid relid);
+/* Ends the mirrors of a dropped schema, and refuses to drop a server that mirrors use. */
+extern void bifang_mirrors_follow_drop(Oid class, Oid object);
+
+#endif
