@@ -24,4 +24,9 @@ extern void
 bifang_change_run_executor(QueryDesc *query, BIFANG_RUN_PARAMETERS, ExecutorRun_hook_type next);
 extern void bifang_change_finish_executor(QueryDesc *query, ExecutorFinish_hook_type next);
 
+/* Frees the direct loads that the transaction has left open. */
+extern void bifang_loads_free(void);
+/* The loads of a subtransaction pass to its parent, or are freed if it aborts. */
+extern void bifang_loads_end_sub(SubTransactionId subid, SubTransactionId parent, bool abort);
+
 #endif

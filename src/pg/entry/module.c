@@ -14,8 +14,6 @@
 #include "pg/outside/outside.h"
 #include "pg/query/hooks.h"
 #include "pg/scan/read/kind.h"
-#include "pg/server/activity.h"
-#include "pg/server/changed.h"
 #include "pg/server/host.h"
 #include "pg/server/jansson.h"
 #include "pg/server/settings.h"
@@ -34,9 +32,6 @@ _PG_init(void)
 	bifang_jansson_check();
 	bifang_host_init();
 	bifang_settings_define();
-	bifang_changed_init();
-	bifang_activity_init();
-	/* Callbacks of transactions run last to first, and what a kind sends cannot be taken back. */
 	bifang_kinds_init();
 	bifang_write_init();
 	bifang_keys_init();
@@ -50,7 +45,7 @@ _PG_init(void)
 	bifang_mirrors_init();
 	bifang_lag_init();
 	bifang_outside_init();
-	bifang_delivery_init();
 	bifang_worker_init();
 	bifang_install_hooks();
+	bifang_install_transaction_callbacks();
 }

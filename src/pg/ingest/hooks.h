@@ -16,4 +16,14 @@ extern void bifang_capture_follow_drop(Oid relid);
 /* Ends the mirrors of a dropped schema, and refuses to drop a server that mirrors use. */
 extern void bifang_mirrors_follow_drop(Oid class, Oid object);
 
+/* Replication slots are not transactional, so these make them follow the transaction's outcome. */
+
+/* Raises if the transaction has created or dropped a mirror. */
+extern void bifang_slots_refuse_prepare(void);
+/* Makes the slots that the transaction has created outlive the session. */
+extern void bifang_slots_persist(void);
+/* Drops the slots of dropped mirrors after a commit, and those of new mirrors after an abort. */
+extern void bifang_slots_end(bool committed);
+extern void bifang_slots_end_sub(bool abort);
+
 #endif

@@ -41,6 +41,9 @@ extern bool bifang_outside_is_maintained(const BifangOptions *o, const BfIceMeta
 extern const char *
 bifang_outside_view(const BifangOptions *o, const BifangLakeTable *row, Snapshot snap, bool newest);
 extern void bifang_outside_init(void);
+/* Before a commit, when cursors have been read to their ends: removes the temporary metadata that
+ * no query needs any more. */
+extern void bifang_outside_remove_old_views(void);
 
 /* follow.c. All of these do nothing for a table that is no local copy. */
 

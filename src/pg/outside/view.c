@@ -95,11 +95,10 @@ retire_view(const char *dir)
 	MemoryContextSwitchTo(old);
 }
 
-/* Cursors have been read to their ends by then. */
-static void
-remove_old_views(XactEvent event, void *arg)
+void
+bifang_outside_remove_old_views(void)
 {
-	while (event == XACT_EVENT_PRE_COMMIT && old_views != NIL)
+	while (old_views != NIL)
 	{
 		char *dir = llast(old_views);
 
@@ -358,7 +357,6 @@ bifang_outside_init(void)
 	bifang_point_view = bifang_outside_view;
 	bifang_store_vended = bifang_rest_store;
 	bifang_check_commits = bifang_catalog_check_commits;
-	RegisterXactCallback(remove_old_views, NULL);
 	CacheRegisterSyscacheCallback(FOREIGNSERVEROID, outdate_answers, (Datum) 0);
 	CacheRegisterSyscacheCallback(USERMAPPINGOID, outdate_answers, (Datum) 0);
 }

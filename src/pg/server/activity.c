@@ -175,21 +175,12 @@ bifang_activity_follow(BfStore *store, Oid serverid)
 	used = f;
 }
 
-static void
-at_end(XactEvent event, void *arg)
+void
+bifang_activity_count(void)
 {
-	if (event == XACT_EVENT_PRE_COMMIT || event == XACT_EVENT_PRE_PREPARE ||
-		event == XACT_EVENT_PARALLEL_PRE_COMMIT)
-		return;
 	for (; used != NULL; used = used->next_used)
 	{
 		count(used);
 		used->is_used = false;
 	}
-}
-
-void
-bifang_activity_init(void)
-{
-	RegisterXactCallback(at_end, NULL);
 }

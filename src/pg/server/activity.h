@@ -44,7 +44,8 @@ typedef struct BifangActivity
 	_Atomic int64 figures[BIFANG_FIGURE_COUNT];
 } BifangActivity;
 
-extern void bifang_activity_init(void);
+/* At the end of a transaction: adds its requests to the totals. */
+extern void bifang_activity_count(void);
 
 /* NULL: the server has no totals. */
 extern BifangActivity *bifang_activity_find(Oid database, Oid serverid);

@@ -62,23 +62,17 @@ raise_counters(void)
 		(void) pg_atomic_fetch_add_u32(&counters[at], 1);
 }
 
-static void
-at_end(XactEvent event, void *arg)
+void
+bifang_changed_before_commit(void)
 {
-	if (event == XACT_EVENT_PRE_COMMIT || event == XACT_EVENT_PRE_PREPARE)
-		wrote = TransactionIdIsValid(GetTopTransactionIdIfAny());
-	if (event == XACT_EVENT_PRE_COMMIT || event == XACT_EVENT_PRE_PREPARE ||
-		event == XACT_EVENT_PARALLEL_PRE_COMMIT)
-		return;
-	if (noted != NULL && wrote && (event == XACT_EVENT_COMMIT || event == XACT_EVENT_PREPARE))
+	wrote = TransactionIdIsValid(GetTopTransactionIdIfAny());
+}
+
+void
+bifang_changed_end(bool kept)
+{
+	if (noted != NULL && wrote && kept)
 		raise_counters();
 	noted = NULL;
 	wrote = false;
-}
-
-/* Callbacks run last to first, so this one sees what the others write before the commit. */
-void
-bifang_changed_init(void)
-{
-	RegisterXactCallback(at_end, NULL);
 }

@@ -14,7 +14,10 @@
  * outside catalog. */
 #define BIFANG_CHANGED_LIST 0
 
-extern void bifang_changed_init(void);
+/* Notes whether the transaction has written anything, so it follows all writes before a commit. */
+extern void bifang_changed_before_commit(void);
+/* Tells the scheduler of the noted tables if the transaction was committed or prepared. */
+extern void bifang_changed_end(bool kept);
 /* The current transaction may change the table. */
 extern void bifang_changed_note(int64 table_id);
 /* Raises the counter at once. */

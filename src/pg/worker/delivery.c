@@ -210,15 +210,14 @@ bifang_delivery_main(Datum arg)
 
 /* ---- the backend ---- */
 
-static void
-prepare_errand(XactEvent event, void *arg)
+void
+bifang_delivery_prepare(void)
 {
 	List *tables = bifang_intents_made();
 	ListCell *lc;
 	Errand *e;
 
-	if (event != XACT_EVENT_PRE_COMMIT || tables == NIL || is_delivery_worker ||
-		bifang_desk != NULL || !IsUnderPostmaster)
+	if (tables == NIL || is_delivery_worker || bifang_desk != NULL || !IsUnderPostmaster)
 		return;
 	errand_segment =
 		dsm_create(offsetof(Errand, tables) + sizeof(int64) * (Size) list_length(tables), 0);
@@ -272,17 +271,15 @@ start_worker(dsm_segment *segment)
 	return e->done ? NULL : "the background worker has ended early";
 }
 
-/* By this phase the transaction has released its locks. */
-static void
-after_locks(ResourceReleasePhase phase, bool committed, bool top_level, void *arg)
+void
+bifang_delivery_start(bool committed)
 {
 	dsm_segment *segment = errand_segment;
 	const Errand *e;
 	const char *hint;
 	const char *why;
 
-	if (segment == NULL || phase != RESOURCE_RELEASE_AFTER_LOCKS || !top_level ||
-		CurrentResourceOwner != TopTransactionResourceOwner)
+	if (segment == NULL)
 		return;
 	errand_segment = NULL;
 	why = committed ? start_worker(segment) : NULL;
@@ -307,11 +304,4 @@ after_locks(ResourceReleasePhase phase, bool committed, bool top_level, void *ar
 					   "the catalog asks for. No row is lost."),
 			 errhint("Flush the table again, or leave that to the background worker.")));
 	dsm_detach(segment);
-}
-
-void
-bifang_delivery_init(void)
-{
-	RegisterXactCallback(prepare_errand, NULL);
-	RegisterResourceReleaseCallback(after_locks, NULL);
 }

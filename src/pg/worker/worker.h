@@ -40,8 +40,11 @@ extern PGDLLEXPORT void bifang_worker_main(Datum arg);
 extern PGDLLEXPORT void bifang_follower_main(Datum arg);
 extern PGDLLEXPORT void bifang_copier_main(Datum arg);
 
-/* The process that delivers to an outside catalog after a commit; the argument is shared memory. */
-extern void bifang_delivery_init(void);
+/* Before a commit: notes the tables whose outside catalogs are to get the transaction's changes. */
+extern void bifang_delivery_prepare(void);
+/* After the transaction has released its locks: starts a worker that delivers those changes, and
+ * waits for it. A failure is a WARNING. */
+extern void bifang_delivery_start(bool committed);
 extern PGDLLEXPORT void bifang_delivery_main(Datum arg);
 
 #endif

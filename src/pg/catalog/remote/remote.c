@@ -244,13 +244,11 @@ release_pointer(void *arg)
 	pfree(c);
 }
 
-static void
-forget_pointers(XactEvent event, void *arg)
+void
+bifang_remote_forget_pointers(void)
 {
 	dlist_mutable_iter it;
 
-	if (event != XACT_EVENT_COMMIT && event != XACT_EVENT_ABORT && event != XACT_EVENT_PREPARE)
-		return;
 	dlist_foreach_modify(it, &pointers)
 	{
 		KnownPointer *c = dlist_container(KnownPointer, node, it.cur);
@@ -299,13 +297,8 @@ find_pointer(const KnownPointer *key)
 static KnownPointer *
 keep_pointer(const KnownPointer *key, const char *location)
 {
-	static bool registered = false;
 	MemoryContext old = MemoryContextSwitchTo(TopMemoryContext);
 	KnownPointer *c = palloc(sizeof *c);
-
-	if (!registered)
-		RegisterXactCallback(forget_pointers, NULL);
-	registered = true;
 
 	*c = *key;
 	c->ns = pstrdup(key->ns);

@@ -54,4 +54,7 @@ extern void bifang_remote_visit_tables(const BifangOptions *o, const char *ns,
 /* The name of the table iceberg_tables in the other database, as SQL. */
 extern const char *bifang_remote_tables_name(const BifangRemoteParams *p);
 
+/* At the end of a transaction: the next one asks the remote catalogs again. */
+extern void bifang_remote_forget_pointers(void);
+
 #endif

@@ -180,26 +180,21 @@ close_remote(BifangRemote *r)
 	pfree(r);
 }
 
-static void
-on_xact(XactEvent event, void *arg)
+void
+bifang_remotes_close(void)
 {
 	dlist_mutable_iter it;
 
-	if (event != XACT_EVENT_COMMIT && event != XACT_EVENT_ABORT && event != XACT_EVENT_PREPARE &&
-		event != XACT_EVENT_PARALLEL_COMMIT && event != XACT_EVENT_PARALLEL_ABORT)
-		return;
 	dlist_foreach_modify(it, &remotes) close_remote(dlist_container(BifangRemote, node, it.cur));
 	Assert(dlist_is_empty(&remotes));
 }
 
 /* A savepoint's rollback frees what a cancelled or failed exchange left behind. */
-static void
-on_subxact(SubXactEvent event, SubTransactionId subid, SubTransactionId parent, void *arg)
+void
+bifang_remotes_close_busy(void)
 {
 	dlist_mutable_iter it;
 
-	if (event != SUBXACT_EVENT_ABORT_SUB)
-		return;
 	dlist_foreach_modify(it, &remotes)
 	{
 		BifangRemote *r = dlist_container(BifangRemote, node, it.cur);
@@ -371,15 +366,8 @@ establish(BifangRemote *r, const BifangRemoteParams *p)
 static BifangRemote *
 connect_remote(const BifangRemoteParams *p)
 {
-	static bool registered = false;
 	BifangRemote *r = MemoryContextAllocZero(TopMemoryContext, sizeof *r);
 
-	if (!registered)
-	{
-		RegisterXactCallback(on_xact, NULL);
-		RegisterSubXactCallback(on_subxact, NULL);
-		registered = true;
-	}
 	r->serverid = p->serverid;
 	r->userid = p->userid;
 	r->hash = p->hash;

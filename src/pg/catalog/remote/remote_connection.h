@@ -86,4 +86,9 @@ extern BfView bifang_remote_bytes(const BifangRemote *r, int row, int column);
 /* A value of the answer, palloc'd and valid in this database's encoding; NULL for NULL. */
 extern char *bifang_remote_value(const BifangRemote *r, int row, int column);
 
+/* At the end of a transaction: closes all connections. */
+extern void bifang_remotes_close(void);
+/* After the rollback of a subtransaction: closes those that were in an exchange. */
+extern void bifang_remotes_close_busy(void);
+
 #endif

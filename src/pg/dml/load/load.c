@@ -22,6 +22,7 @@
 #include "iceberg/spec/shared.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/rows/rows.h"
+#include "pg/dml/hooks.h"
 #include "pg/dml/keys/load.h"
 #include "pg/dml/load/files.h"
 #include "pg/dml/load/pull.h"
@@ -282,23 +283,19 @@ new_load(const BifangLoadSpec *spec)
 	return &l->load;
 }
 
-static void
-on_xact(XactEvent event, void *arg)
+void
+bifang_loads_free(void)
 {
 	dlist_mutable_iter it;
 
-	if (event == XACT_EVENT_COMMIT || event == XACT_EVENT_PREPARE || event == XACT_EVENT_ABORT)
-		dlist_foreach_modify(it, &loads) free_load(&dlist_container(Load, node, it.cur)->load);
+	dlist_foreach_modify(it, &loads) free_load(&dlist_container(Load, node, it.cur)->load);
 }
 
-static void
-on_subxact(SubXactEvent event, SubTransactionId subid, SubTransactionId parent, void *arg)
+void
+bifang_loads_end_sub(SubTransactionId subid, SubTransactionId parent, bool abort)
 {
-	const bool abort = event == SUBXACT_EVENT_ABORT_SUB;
 	dlist_mutable_iter it;
 
-	if (!abort && event != SUBXACT_EVENT_COMMIT_SUB)
-		return;
 	dlist_foreach_modify(it, &loads)
 	{
 		Load *l = dlist_container(Load, node, it.cur);
@@ -316,6 +313,4 @@ void
 bifang_loads_init(void)
 {
 	bifang_modify_new_load = new_load;
-	RegisterXactCallback(on_xact, NULL);
-	RegisterSubXactCallback(on_subxact, NULL);
 }

@@ -15,6 +15,7 @@
 #include "utils/varlena.h"
 
 #include "pg/catalog/rows/rows.h"
+#include "pg/ingest/hooks.h"
 #include "pg/server/version.h"
 
 #define NAME_PREFIX "bifang_mirror_"
@@ -161,30 +162,38 @@ make_persistent(const char *name)
 	ReplicationSlotRelease();
 }
 
-static void
-at_transaction_end(XactEvent event, void *arg)
+void
+bifang_slots_refuse_prepare(void)
 {
-	ListCell *lc;
-
-	if (event == XACT_EVENT_PRE_PREPARE && pending != NIL)
+	if (pending != NIL)
 		ereport(ERROR,
 				(errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
 				 errmsg("cannot PREPARE a transaction that has created or dropped a mirror")));
-	foreach (lc, pending)
-	{
-		const Pending *p = lfirst(lc);
-
-		if (event == XACT_EVENT_PRE_COMMIT && p->created)
-			make_persistent(NameStr(p->name));
-		else if (event == (p->created ? XACT_EVENT_ABORT : XACT_EVENT_COMMIT))
-			drop_without_error(NameStr(p->name));
-	}
-	if (event == XACT_EVENT_COMMIT || event == XACT_EVENT_ABORT)
-		pending = NIL;
 }
 
-static void
-at_subtransaction_end(SubXactEvent event, SubTransactionId own, SubTransactionId parent, void *arg)
+void
+bifang_slots_persist(void)
+{
+	ListCell *lc;
+
+	foreach (lc, pending)
+		if (((const Pending *) lfirst(lc))->created)
+			make_persistent(NameStr(((const Pending *) lfirst(lc))->name));
+}
+
+void
+bifang_slots_end(bool committed)
+{
+	ListCell *lc;
+
+	foreach (lc, pending)
+		if (((const Pending *) lfirst(lc))->created != committed)
+			drop_without_error(NameStr(((const Pending *) lfirst(lc))->name));
+	pending = NIL;
+}
+
+void
+bifang_slots_end_sub(bool abort)
 {
 	int level = GetCurrentTransactionNestLevel();
 	ListCell *lc;
@@ -193,9 +202,9 @@ at_subtransaction_end(SubXactEvent event, SubTransactionId own, SubTransactionId
 	{
 		Pending *p = lfirst(lc);
 
-		if (p->level >= level && event == SUBXACT_EVENT_COMMIT_SUB)
+		if (p->level >= level && !abort)
 			p->level = level - 1;
-		else if (p->level >= level && event == SUBXACT_EVENT_ABORT_SUB)
+		else if (p->level >= level)
 		{
 			pending = foreach_delete_current(pending, lc);
 			if (p->created)
@@ -207,16 +216,9 @@ at_subtransaction_end(SubXactEvent event, SubTransactionId own, SubTransactionId
 static void
 add_pending(const char *name, bool created)
 {
-	static bool registered = false;
 	MemoryContext old = MemoryContextSwitchTo(TopTransactionContext);
 	Pending *p = palloc0(sizeof *p);
 
-	if (!registered)
-	{
-		RegisterXactCallback(at_transaction_end, NULL);
-		RegisterSubXactCallback(at_subtransaction_end, NULL);
-		registered = true;
-	}
 	strlcpy(NameStr(p->name), name, NAMEDATALEN);
 	p->created = created;
 	p->level = GetCurrentTransactionNestLevel();

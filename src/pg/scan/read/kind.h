@@ -70,6 +70,15 @@ typedef struct BifangFileCalls
 	List *(*sections)(BifangScan *s, const BfScanUnit *u, uint32 conditions, int64 rows_min);
 } BifangFileCalls;
 
+/* What becomes of the records that a transaction holds back for another system. */
+typedef enum BifangOutboxStep
+{
+	BIFANG_OUTBOX_SEND,			  /* may raise; what was sent cannot be taken back */
+	BIFANG_OUTBOX_REFUSE_PREPARE, /* raises if there are any */
+	BIFANG_OUTBOX_ABORT_SUB,	  /* those of a subtransaction are dropped */
+	BIFANG_OUTBOX_FORGET
+} BifangOutboxStep;
+
 typedef struct BifangKind
 {
 	BifangFormat format; /* what options know; first, so that it can be taken for the whole */
@@ -79,6 +88,8 @@ typedef struct BifangKind
 	const BfSchema *schema;
 	/* Once, when the library is loaded. NULL: nothing. */
 	void (*init)(void);
+	/* NULL: INSERT holds nothing back until the commit. */
+	void (*outbox)(BifangOutboxStep step, SubTransactionId subid);
 
 	/* ---- the work list ---- */
 
@@ -157,5 +168,7 @@ bifang_reads_on_threads(const BifangKind *kind)
 
 /* Makes the kinds known to options. Once, when the library is loaded. */
 extern void bifang_kinds_init(void);
+/* Takes the step for every kind that has an outbox. `subid` is for BIFANG_OUTBOX_ABORT_SUB. */
+extern void bifang_outboxes(BifangOutboxStep step, SubTransactionId subid);
 
 #endif

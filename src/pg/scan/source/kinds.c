@@ -38,3 +38,11 @@ bifang_kinds_init(void)
 	}
 	bifang_formats_set(formats);
 }
+
+void
+bifang_outboxes(BifangOutboxStep step, SubTransactionId subid)
+{
+	for (int i = 0; i < (int) lengthof(kinds); i++)
+		if (kinds[i]->outbox != NULL)
+			kinds[i]->outbox(step, subid);
+}

@@ -3,8 +3,6 @@
  */
 #include "pg/table/write/xact.h"
 
-#include "access/xact.h"
-
 #include "pg/catalog/log/ledgers.h"
 #include "pg/server/files.h"
 #include "pg/table/ledger/ledger.h"
@@ -15,8 +13,8 @@
  * even when the backend fails from here on. */
 static bool handed_over = false;
 
-static void
-make_durable(void)
+void
+bifang_writes_make_durable(void)
 {
 	Assert(!handed_over);
 	bifang_modify_flush(0);
@@ -33,35 +31,26 @@ end_all(BifangFate fate)
 	handed_over = false;
 }
 
-static void
-on_xact(XactEvent event, void *arg)
+void
+bifang_writes_hand_over(void)
 {
-	switch (event)
-	{
-		case XACT_EVENT_PRE_COMMIT:
-			make_durable();
-			bifang_witness_before_commit();
-			break;
-		case XACT_EVENT_PRE_PREPARE:
-			make_durable();
-			handed_over = true;
-			break;
-		case XACT_EVENT_COMMIT: end_all(BIFANG_FATE_KEEP); break;
-		case XACT_EVENT_PREPARE: end_all(BIFANG_FATE_CLOSE); break;
-		/* An error after PRE_COMMIT comes before the commit record (after it the server would
-		 * panic), so what was synced can be cut again. */
-		case XACT_EVENT_ABORT: end_all(handed_over ? BIFANG_FATE_CLOSE : BIFANG_FATE_CUT); break;
-		default: break;
-	}
+	handed_over = true;
 }
 
-static void
-on_subxact(SubXactEvent event, SubTransactionId subid, SubTransactionId parent, void *arg)
+/* An error after the sync comes before the commit record (after it the server would panic), so an
+ * abort can cut again what was synced. */
+void
+bifang_writes_end(XactEvent event)
 {
-	bool abort = event == SUBXACT_EVENT_ABORT_SUB;
+	if (event == XACT_EVENT_COMMIT)
+		end_all(BIFANG_FATE_KEEP);
+	else
+		end_all(event == XACT_EVENT_PREPARE || handed_over ? BIFANG_FATE_CLOSE : BIFANG_FATE_CUT);
+}
 
-	if (event != SUBXACT_EVENT_COMMIT_SUB && !abort)
-		return;
+void
+bifang_writes_end_sub(SubTransactionId subid, SubTransactionId parent, bool abort)
+{
 	if (abort)
 		bifang_witness_abort_sub(subid);
 	bifang_modify_end_sub(subid, parent, abort);
@@ -74,6 +63,4 @@ bifang_write_init(void)
 {
 	bifang_catalog_before_ledgers = bifang_modify_flush;
 	bifang_writer_before_mark = bifang_modify_spill;
-	RegisterXactCallback(on_xact, NULL);
-	RegisterSubXactCallback(on_subxact, NULL);
 }

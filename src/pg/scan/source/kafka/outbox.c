@@ -269,40 +269,37 @@ bifang_outbox_send(BifangOutbox *box)
 
 /* ---- the transaction's ---- */
 
-static void
-on_xact(XactEvent event, void *arg)
-{
-	BifangOutbox *box = of_transaction;
-
-	of_transaction = NULL;
-	if (box != NULL && event == XACT_EVENT_PRE_COMMIT)
-		bifang_outbox_send(box);
-	if (box != NULL && event == XACT_EVENT_PRE_PREPARE)
-		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
-						errmsg("cannot PREPARE a transaction that has records for Kafka"),
-						errhint("Set option \"deliver\" to \"statement\" to send records at the "
-								"end of each statement, even if the transaction fails later.")));
-}
-
 /* Subtransactions with greater numbers were its own. */
 static void
-on_subxact(SubXactEvent event, SubTransactionId subid, SubTransactionId parent, void *arg)
+abort_sub(BifangOutbox *box, SubTransactionId subid)
 {
-	BifangOutbox *box = of_transaction;
-	MemoryContext old;
+	MemoryContext old = MemoryContextSwitchTo(box->cxt);
 
-	if (box == NULL || event != SUBXACT_EVENT_ABORT_SUB || subid > box->newest)
-		return;
-	old = MemoryContextSwitchTo(box->cxt);
-	box->aborted = bms_add_range(box->aborted, (int) subid, (int) box->newest);
+	if (subid <= box->newest)
+		box->aborted = bms_add_range(box->aborted, (int) subid, (int) box->newest);
 	MemoryContextSwitchTo(old);
 }
 
 void
-bifang_outbox_init(void)
+bifang_outbox_step(BifangOutboxStep step, SubTransactionId subid)
 {
-	RegisterXactCallback(on_xact, NULL);
-	RegisterSubXactCallback(on_subxact, NULL);
+	BifangOutbox *box = of_transaction;
+
+	if (box == NULL)
+		return;
+	if (step == BIFANG_OUTBOX_ABORT_SUB)
+	{
+		abort_sub(box, subid);
+		return;
+	}
+	of_transaction = NULL;
+	if (step == BIFANG_OUTBOX_SEND)
+		bifang_outbox_send(box);
+	else if (step == BIFANG_OUTBOX_REFUSE_PREPARE)
+		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
+						errmsg("cannot PREPARE a transaction that has records for Kafka"),
+						errhint("Set option \"deliver\" to \"statement\" to send records at the "
+								"end of each statement, even if the transaction fails later.")));
 }
 
 BifangOutbox *

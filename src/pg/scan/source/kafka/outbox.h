@@ -11,6 +11,7 @@
 #include "postgres.h"
 
 #include "net/kafka_client.h"
+#include "pg/scan/read/kind.h"
 
 typedef struct BifangOutbox BifangOutbox;
 
@@ -25,7 +26,7 @@ typedef enum BifangOutboxField
 	BIFANG_OUTBOX_FIELDS
 } BifangOutboxField;
 
-extern void bifang_outbox_init(void);
+extern void bifang_outbox_step(BifangOutboxStep step, SubTransactionId subid);
 extern BifangOutbox *bifang_outbox_of_transaction(void);
 /* One in the current context, that is sent and ended by bifang_outbox_send. */
 extern BifangOutbox *bifang_outbox_new(void);
