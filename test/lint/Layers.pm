@@ -40,7 +40,7 @@ my @pg = (
 	[ddl => qw(server convert catalog table scan dml outside maintain)],
 	[ingest => qw(server convert catalog table scan dml maintain ddl)],
 	[worker => qw(server catalog table dml outside maintain ingest)],
-	[admin => qw(server convert catalog table scan dml outside maintain ddl ingest)],
+	[admin => qw(server convert catalog table scan dml outside maintain ddl ingest worker)],
 	[entry => qw(server catalog table scan query dml outside maintain ddl ingest worker admin)]);
 
 # The subfolders of each divided folder of src/pg, from the bottom to the top. "." stands for the folder's own files.
@@ -57,7 +57,7 @@ my %subfolders = (
 	dml => [qw(. change keys apply files load)],
 	maintain => [qw(gc . optimize)],
 	ddl => [qw(options export tables columns update . move utility)],
-	ingest => [qw(capture . mirror)],
+	ingest => [qw(. capture mirror job)],
 	'ingest/capture' => [qw(. remote)],
 	admin => [qw(. recovery inspect)]);
 

@@ -14,6 +14,7 @@
 #include "pg/catalog/catalog.h"
 #include "pg/catalog/dropped.h"
 #include "pg/catalog/store/access.h"
+#include "pg/catalog/tables/catalog_reads.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
@@ -23,14 +24,13 @@
 
 #define PARQUET_HINT "To read plain Parquet files, add the option format 'parquet'."
 
-BifangPointView bifang_point_view = NULL;
-
 /* With the commits of other engines, where an outside catalog has them. */
 static const char *
 view_of(const BifangOptions *o, const BifangLakeTable *row, Snapshot snap, bool newest)
 {
-	return bifang_options_outside(o) && !o->local_only ? bifang_point_view(o, row, snap, newest)
-													   : row->metadata_location;
+	return bifang_options_outside(o) && !o->local_only
+			   ? bifang_catalog_reads(o)->view(o, row, snap, newest)
+			   : row->metadata_location;
 }
 
 static bool

@@ -26,11 +26,6 @@ typedef struct BifangPoint
 	bool newest;  /* it is no point of the past */
 } BifangPoint;
 
-/* Set by pg/outside/, which says what it does. */
-typedef const char *(*BifangPointView)(const BifangOptions *o, const BifangLakeTable *row,
-									   Snapshot snap, bool newest);
-extern BifangPointView bifang_point_view;
-
 /* The point in the table's history that options or settings name. */
 extern BfIceAt bifang_point_wanted(const BifangOptions *o);
 /* The current metadata file; NULL when the table exists nowhere. Palloc'd. */

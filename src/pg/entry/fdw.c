@@ -8,12 +8,11 @@
 #include "nodes/makefuncs.h"
 
 #include "pg/dml/apply/overlay.h"
-#include "pg/dml/change/batch_plan.h"
 #include "pg/dml/change/change.h"
 #include "pg/dml/change/lock.h"
+#include "pg/entry/insert.h"
 #include "pg/query/planner/analyze.h"
 #include "pg/query/executor/explain.h"
-#include "pg/query/planner/ctid_use.h"
 #include "pg/scan/read/import.h"
 #include "pg/query/executor/node.h"
 #include "pg/query/executor/parallel.h"
@@ -103,46 +102,6 @@ end_scan(ForeignScanState *node)
 	node->fdw_state = NULL;
 }
 
-static List *
-plan_modify(PlannerInfo *root, ModifyTable *plan, Index result_relation, int subplan_index)
-{
-	List *planned;
-
-	bifang_check_ctid_returned(root, result_relation);
-	planned = bifangPlanForeignModify(root, plan, result_relation, subplan_index);
-	return plan->operation == CMD_INSERT ? planned : bifang_batch_plan(root);
-}
-
-static void
-begin_modify(ModifyTableState *mtstate, ResultRelInfo *rri, List *fdw_private, int subplan_index,
-			 int eflags)
-{
-	/* To look at a row again the executor sets up all of WITH a second time, and runs none of it.
-	 */
-	if ((eflags & EXEC_FLAG_EXPLAIN_ONLY) != 0 || mtstate->ps.state->es_epq_active != NULL)
-		return;
-	if (mtstate->operation == CMD_INSERT)
-		bifangBeginForeignInsert(mtstate, rri);
-	else
-		bifang_change_begin(mtstate, rri, fdw_private);
-}
-
-static TupleTableSlot *
-insert_row(EState *estate, ResultRelInfo *rri, TupleTableSlot *slot, TupleTableSlot *plan_slot)
-{
-	if (rri->ri_returningList != NIL)
-		bifang_check_header_returned(rri);
-	return bifangExecForeignInsert(estate, rri, slot, plan_slot);
-}
-
-static TupleTableSlot *
-update_row(EState *estate, ResultRelInfo *rri, TupleTableSlot *slot, TupleTableSlot *plan_slot)
-{
-	if (rri->ri_returningList != NIL)
-		bifang_check_header_returned(rri);
-	return bifangExecForeignUpdate(estate, rri, slot, plan_slot);
-}
-
 Datum
 bifang_fdw_handler(PG_FUNCTION_ARGS)
 {
@@ -172,14 +131,14 @@ bifang_fdw_handler(PG_FUNCTION_ARGS)
 
 	r->IsForeignRelUpdatable = bifangIsForeignRelUpdatable;
 	r->AddForeignUpdateTargets = bifangAddForeignUpdateTargets;
-	r->PlanForeignModify = plan_modify;
-	r->BeginForeignModify = begin_modify;
-	r->ExecForeignInsert = insert_row;
-	r->ExecForeignUpdate = update_row;
+	r->PlanForeignModify = bifangPlanForeignModify;
+	r->BeginForeignModify = bifangBeginForeignModify;
+	r->ExecForeignInsert = bifangExecForeignInsert;
+	r->ExecForeignUpdate = bifangExecForeignUpdate;
 	r->ExecForeignDelete = bifangExecForeignDelete;
 	r->EndForeignModify = bifangEndForeignModify;
 	r->BeginForeignInsert = bifangBeginForeignInsert;
-	r->EndForeignInsert = bifangEndForeignInsert;
+	r->EndForeignInsert = bifangEndForeignModify;
 	r->ExplainForeignModify = bifangExplainForeignModify;
 	r->ExecForeignTruncate = bifangExecForeignTruncate;
 	PG_RETURN_POINTER(r);

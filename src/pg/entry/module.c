@@ -5,19 +5,14 @@
 
 #include "fmgr.h"
 
-#include "pg/ddl/tables/restore.h"
 #include "pg/dml/apply/overlay.h"
-#include "pg/dml/keys/unique.h"
 #include "pg/entry/hooks.h"
-#include "pg/maintain/lag.h"
-#include "pg/dml/load/load.h"
 #include "pg/outside/outside.h"
 #include "pg/query/hooks.h"
 #include "pg/scan/read/kind.h"
 #include "pg/server/host.h"
 #include "pg/server/jansson.h"
 #include "pg/server/settings.h"
-#include "pg/ingest/mirror/run.h"
 #include "pg/server/threads.h"
 #include "pg/worker/worker.h"
 #include "pg/table/write/xact.h"
@@ -34,16 +29,11 @@ _PG_init(void)
 	bifang_settings_define();
 	bifang_kinds_init();
 	bifang_write_init();
-	bifang_keys_init();
-	bifang_loads_init();
 	bifang_statistics_init();
 
 	bifang_sorted_init();
 	bifang_threads_init();
 	bifang_overlay_init();
-	bifang_restore_init();
-	bifang_mirrors_init();
-	bifang_lag_init();
 	bifang_outside_init();
 	bifang_worker_init();
 	bifang_install_hooks();

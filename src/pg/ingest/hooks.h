@@ -11,6 +11,8 @@ extern bool bifang_warnings_note(ErrorData *e);
 /* Keeps the routine messages of logical decoding out of the server's log. */
 extern void bifang_decoder_quieten(ErrorData *e);
 
+/* Is this backend applying the changes of a mirror, or copying one? */
+extern bool bifang_mirrors_are_running(void);
 /* Ends the single mirrors whose source or target is being dropped. */
 extern void bifang_capture_follow_drop(Oid relid);
 /* Ends the mirrors of a dropped schema, and refuses to drop a server that mirrors use. */

@@ -33,13 +33,16 @@
 
 #include "iceberg/commit/commit.h"
 #include "pg/dml/apply/events.h"
+#include "pg/ingest/capture/locks.h"
 #include "pg/ingest/capture/registry.h"
 #include "pg/catalog/work/bad_records.h"
 #include "pg/catalog/feeds.h"
 #include "pg/dml/keys/apply.h"
+#include "pg/ingest/mirror/run.h"
 #include "pg/maintain/amend.h"
 #include "pg/maintain/lake.h"
 #include "pg/ingest/warnings.h"
+#include "pg/maintain/write_rules.h"
 #include "pg/scan/read/kind.h"
 #include "pg/scan/source/records.h"
 #include "pg/scan/source/values.h"
@@ -125,7 +128,7 @@ copy_row(TupleTableSlot *from, DestReceiver *self)
 	memcpy(c->row->tts_isnull, from->tts_isnull, (Size) n * sizeof(bool));
 	for (int i = 0; i < n; i++)
 		c->has_value[i] |= !from->tts_isnull[i];
-	(void) bifangExecForeignInsert(c->estate, c->to, ExecStoreVirtualTuple(c->row), NULL);
+	(void) bifang_modify_insert(c->estate, c->to, ExecStoreVirtualTuple(c->row));
 	bifang_progress_add(1, 0);
 	return true;
 }
@@ -196,10 +199,10 @@ copy_records(Relation rel, const BifangOptions *feed)
 	c.has_value = palloc0((Size) RelationGetNumberOfAttributes(rel) * sizeof *c.has_value);
 	ExecutorStart(query, 0);
 	InitResultRelInfo(c.to, rel, 0, NULL, 0);
-	c.to->ri_FdwState = bifang_modify_begin(c.estate, rel, NULL);
+	c.to->ri_FdwState = bifang_modify_begin(c.estate, rel, &bifang_user_writes, NULL);
 	bifang_executor_run(query);
 	rows = (int64) query->estate->es_processed;
-	bifangEndForeignInsert(c.estate, c.to);
+	bifang_modify_end(c.to->ri_FdwState);
 	ExecutorFinish(query);
 	ExecutorEnd(query);
 	FreeQueryDesc(query);
@@ -275,8 +278,12 @@ apply_records(Ingest *in, Relation rel)
 						.attnums = stored_columns(rel, in->feed->relid),
 						.past = in->mark.past,
 						.has_value = palloc0((Size) desc->natts * sizeof *e->has_value)};
-	e->delta = bifang_delta_new(&(BifangDeltaSpec){
-		.table = rel, .desc = desc, .userid = GetUserId(), .row_is_missing = lack_row, .arg = in});
+	e->delta = bifang_delta_new(&(BifangDeltaSpec){.table = rel,
+												   .rules = &bifang_user_writes,
+												   .desc = desc,
+												   .userid = GetUserId(),
+												   .row_is_missing = lack_row,
+												   .arg = in});
 	bifang_events_read(e);
 	if (!in->mark.all && in->mark.n > 1 && has_key(in->relid) &&
 		bifang_events_rest_has_moved_key(e))
@@ -418,17 +425,6 @@ ingest_feed(Ingest *in, bool is_last)
 	return in->job.rows;
 }
 
-void
-bifang_ingest_check_isolation(const char *function)
-{
-	/* Such a transaction would go on with one end of the topic and see the mark of another. */
-	if (IsolationUsesXactSnapshot())
-		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
-						errmsg("%s runs in READ COMMITTED only", function)));
-}
-
-int64 (*bifang_ingest_mirror)(Oid relid, int64 at_most) = NULL;
-
 /* A run that finds nothing is no job. */
 static int64
 ingest_source(Ingest *in)
@@ -436,7 +432,7 @@ ingest_source(Ingest *in)
 	BifangTable t;
 
 	in->job = (BifangJob){.kind = "ingest", .started_at = GetCurrentTimestamp(), .snapshot_id = -1};
-	in->job.rows = bifang_ingest_mirror(in->relid, in->at_most);
+	in->job.rows = bifang_ingest_any_mirror(in->relid, in->at_most);
 	if (in->job.rows > 0)
 	{
 		Snapshot snap = RegisterSnapshot(GetLatestSnapshot());
@@ -487,7 +483,7 @@ bifang_ingest_table(Oid relid, int64 at_most, bool accept_loss)
 	if (OidIsValid(bifang_schema_of_mirror(in.relid)))
 	{
 		PreventCommandIfReadOnly("bifang.ingest()");
-		return bifang_ingest_mirror(in.relid, at_most);
+		return bifang_ingest_any_mirror(in.relid, at_most);
 	}
 	/* In the order of those who alter a feed, and ingest then. */
 	LockRelationOid(in.relid, RowExclusiveLock);

@@ -9,10 +9,5 @@
 
 /* bifang.ingest(), with its checks and locks; returns how many rows it made. */
 extern int64 bifang_ingest_table(Oid relid, int64 at_most, bool accept_loss);
-/* Raises unless the transaction is READ COMMITTED. */
-extern void bifang_ingest_check_isolation(const char *function);
-
-/* Set by pg/ingest/mirror/. Returns the rows that it copied plus the changes that it applied. */
-extern int64 (*bifang_ingest_mirror)(Oid relid, int64 at_most);
 
 #endif

@@ -214,8 +214,8 @@ wait_for_lake(Oid relid, const BifangTable *t, const BfLagLimits *limits, BfBack
 	}
 }
 
-static void
-before_rows(Oid relid, const BifangTable *t)
+void
+bifang_lag_check(Oid relid, const BifangTable *t)
 {
 	static struct
 	{
@@ -251,10 +251,4 @@ before_rows(Oid relid, const BifangTable *t)
 	last.warned = over != BF_LAG_WITHIN;
 	last.table_id = t->row.id;
 	last.looked_at = GetCurrentTimestamp();
-}
-
-void
-bifang_lag_init(void)
-{
-	bifang_modify_before_rows = before_rows;
 }

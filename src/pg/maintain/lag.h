@@ -6,15 +6,15 @@
 
 #include "postgres.h"
 
-#include "pg/catalog/option/options.h"
+#include "pg/table/table.h"
 #include "policy/policy.h"
 
 /* What the table's options say, where they don't the settings. NULL: the settings alone. */
 extern void bifang_lag_limits(const BifangOptions *o, BfLagLimits *out);
 /* What is too much, for messages; palloc'd. */
 extern char *bifang_lag_text(const BfBacklogPart *uncommitted, BfLagOver over);
-/* INSERT looks at it from then on. */
-extern void bifang_lag_init(void);
+/* For BifangWriteRules.before_rows: warns, waits or raises if the lake is too far behind. */
+extern void bifang_lag_check(Oid relid, const BifangTable *t);
 
 /* For a foreign table that was just created: a NOTICE, once in a session, if no worker will look
  * after it. */

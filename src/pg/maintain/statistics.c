@@ -22,7 +22,6 @@
 #include "pg/server/version.h"
 
 #define FIRST_ROWS_MIN 1000
-#define LOOK_MS 50
 
 /* Below 0: it was never analyzed. */
 static double
@@ -106,25 +105,10 @@ bifang_analyze_due(Oid relid, const BifangLakeTable *row)
 			   : DT_NOEND;
 }
 
-static LOCKTAG analyzed;
-
-static void
-watch_waiters(void)
-{
-	static TimestampTz looked_at = 0;
-	const TimestampTz now = GetCurrentTimestamp();
-
-	if (now >= looked_at && !TimestampDifferenceExceeds(looked_at, now, LOOK_MS))
-		return;
-	looked_at = now;
-	if (LockHasWaiters(&analyzed, ShareUpdateExclusiveLock, false))
-		bifang_yield_soon();
-}
-
 static void
 end_watch(void *arg)
 {
-	bifang_host_watch = NULL;
+	bifang_yield_to_waiters(NULL);
 }
 
 bool
@@ -132,6 +116,7 @@ bifang_analyze_job(Oid relid)
 {
 	VacuumParams params = {.options = VACOPT_ANALYZE, .log_min_duration = -1};
 	MemoryContextCallback *at_end = palloc0(sizeof *at_end);
+	LOCKTAG analyzed;
 
 	if (!ConditionalLockRelationOid(relid, ShareUpdateExclusiveLock) ||
 		!SearchSysCacheExists1(RELOID, ObjectIdGetDatum(relid)))
@@ -139,7 +124,7 @@ bifang_analyze_job(Oid relid)
 	SET_LOCKTAG_RELATION(analyzed, MyDatabaseId, relid);
 	at_end->func = end_watch;
 	MemoryContextRegisterResetCallback(CurrentMemoryContext, at_end);
-	bifang_host_watch = watch_waiters;
+	bifang_yield_to_waiters(&analyzed);
 	analyze_rel(relid, NULL, &params, NIL, false, NULL);
 	end_watch(NULL);
 	CHECK_FOR_INTERRUPTS();

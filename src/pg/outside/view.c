@@ -12,6 +12,7 @@
  * newer than the answer.
  */
 #include "pg/catalog/store/access.h"
+#include "pg/catalog/tables/catalog_reads.h"
 #include "pg/table/commit/driver/rest.h"
 #include "pg/outside/internal.h"
 
@@ -354,9 +355,13 @@ bifang_outside_view(const BifangOptions *o, const BifangLakeTable *row, Snapshot
 void
 bifang_outside_init(void)
 {
-	bifang_point_view = bifang_outside_view;
-	bifang_store_vended = bifang_rest_store;
-	bifang_check_commits = bifang_catalog_check_commits;
+	static const BifangCatalogReads catalogs[] = {
+		[BIFANG_CATALOG_LOCAL] = {0},
+		[BIFANG_CATALOG_REST] = {bifang_outside_view, bifang_rest_store},
+		[BIFANG_CATALOG_HIVE] = {bifang_outside_view},
+		[BIFANG_CATALOG_SQL] = {bifang_outside_view}};
+
+	bifang_catalog_reads_set(catalogs);
 	CacheRegisterSyscacheCallback(FOREIGNSERVEROID, outdate_answers, (Datum) 0);
 	CacheRegisterSyscacheCallback(USERMAPPINGOID, outdate_answers, (Datum) 0);
 }

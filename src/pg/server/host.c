@@ -10,7 +10,9 @@
 #include "access/xact.h"
 #include "lib/ilist.h"
 #include "miscadmin.h"
+#include "storage/lock.h"
 #include "utils/memutils.h"
+#include "utils/timestamp.h"
 
 #include "pg/server/error.h"
 #include "pg/server/host_internal.h"
@@ -23,7 +25,15 @@ static _Thread_local const atomic_bool *thread_cancelled;
 static locale_t c_locale;
 static bool interrupts_deferred;
 
-void (*bifang_host_watch)(void) = NULL;
+/* How often the watched lock's queue is looked at. */
+#define WATCH_MS 50
+
+static struct
+{
+	LOCKTAG lock;
+	bool *gave_way; /* NULL: no lock is watched */
+	TimestampTz looked_at;
+} watch;
 
 void
 bifang_host_init(void)
@@ -72,6 +82,29 @@ host_random(const BfHost *h, void *buf, size_t len, BfError *err)
 	return BF_OK;
 }
 
+void
+bifang_host_watch_lock(const LOCKTAG *lock, bool *gave_way)
+{
+	watch.gave_way = lock != NULL ? gave_way : NULL;
+	if (lock != NULL)
+		watch.lock = *lock;
+}
+
+static void
+cancel_for_waiters(void)
+{
+	const TimestampTz now = GetCurrentTimestamp();
+
+	if (now >= watch.looked_at && !TimestampDifferenceExceeds(watch.looked_at, now, WATCH_MS))
+		return;
+	watch.looked_at = now;
+	if (!LockHasWaiters(&watch.lock, ShareUpdateExclusiveLock, false))
+		return;
+	*watch.gave_way = true;
+	QueryCancelPending = true;
+	InterruptPending = true;
+}
+
 /* A cancel and a termination stop the core and are raised by its caller. Other interrupts, such as
  * barriers, recovery conflicts and the check of the client's connection, are served here, because
  * most of them let the work go on. Where interrupts are held off, nothing stops. */
@@ -81,8 +114,8 @@ host_cancelled(const BfHost *h)
 	(void) h;
 	if (thread_cancelled != NULL)
 		return atomic_load_explicit(thread_cancelled, memory_order_relaxed);
-	if (unlikely(bifang_host_watch != NULL) && INTERRUPTS_CAN_BE_PROCESSED())
-		bifang_host_watch();
+	if (unlikely(watch.gave_way != NULL) && INTERRUPTS_CAN_BE_PROCESSED())
+		cancel_for_waiters();
 	if (likely(!InterruptPending) || !INTERRUPTS_CAN_BE_PROCESSED())
 		return false;
 	if (!QueryCancelPending && !ProcDiePending && !interrupts_deferred && IsTransactionState())

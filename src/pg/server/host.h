@@ -27,8 +27,10 @@ extern BfArena *bifang_arena(MemoryContext cxt, const char *name, size_t bytes_m
 /* Frees such an arena before its context goes; the context's callback then does nothing. */
 extern void bifang_arena_free(BfArena *a);
 
-/* Called whenever the core asks the backend for a cancel, also while it waits for a network. It
- * may request one, and raises nothing. NULL = none. */
-extern void (*bifang_host_watch)(void);
+/* From now on the query is cancelled, and *gave_way set, when another session waits for this
+ * lock, which the backend holds in ShareUpdateExclusiveLock mode. The queue is looked at whenever
+ * the core asks for a cancel, also while it waits for a network. NULL ends the watch. */
+struct LOCKTAG;
+extern void bifang_host_watch_lock(const struct LOCKTAG *lock, bool *gave_way);
 
 #endif

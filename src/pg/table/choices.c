@@ -16,12 +16,11 @@
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/remove.h"
+#include "pg/table/commit/catalogs.h"
 
 /* Each has four bits of the file's uuid as its name. Java has a fourth, with which a path in the
  * embedded warehouse would be too long for a base backup. */
 #define SPREAD_DIRS 3
-
-void (*bifang_check_commits)(const BifangOptions *o, const BfIceMetadata *m) = NULL;
 
 BIFANG_NORETURN static void
 refuse(const BifangTable *t, const char *verb, const BfError *err)
@@ -100,7 +99,7 @@ bifang_choices_check(const BifangTable *t, const char *only)
 	BfError err = {0};
 
 	if (only == NULL)
-		bifang_check_commits(&t->options, t->ice->metadata);
+		bifang_catalog_check_commits(&t->options, t->ice->metadata);
 	if (bf_ice_check_choices(a, t->ice, only, &err) != BF_OK)
 		refuse(t, "write to", &err);
 	if (has_location(t) && (only == NULL || strcmp(only, BF_ICE_DATA_PATH) == 0))
@@ -113,7 +112,7 @@ bifang_choices_check_change(const BifangTable *t, bool update)
 {
 	BfError err = {0};
 
-	bifang_check_commits(&t->options, t->ice->metadata);
+	bifang_catalog_check_commits(&t->options, t->ice->metadata);
 	if (bf_ice_check_row_changes(t->ice->metadata, update, &err) != BF_OK)
 		refuse(t, update ? "update" : "delete from", &err);
 	bifang_choices_check(t, BF_ICE_DATA_PATH);

@@ -9,9 +9,6 @@
 
 #include "pg/table/table.h"
 
-/* Raises if the table's outside catalog takes no commits. pg/outside/ sets it. */
-extern void (*bifang_check_commits)(const BifangOptions *o, const BfIceMetadata *m);
-
 /* Raises an error that names a property which cannot be followed. `only`: the one property that is
  * looked at; NULL = all, and the catalog too. */
 extern void bifang_choices_check(const BifangTable *t, const char *only);

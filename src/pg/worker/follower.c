@@ -63,8 +63,8 @@ start(const char *function, const char *type, Argument a)
 	return RegisterDynamicBackgroundWorker(&w, NULL);
 }
 
-static void
-start_follower(Oid schema)
+void
+bifang_start_follower(Oid schema)
 {
 	if (get_namespace_name(schema) != NULL && !bifang_set_is_locked(schema, BIFANG_SET_FOLLOWER) &&
 		!start("bifang_follower_main", "bifang mirror",
@@ -82,13 +82,7 @@ bifang_followers_start(void)
 	ListCell *lc;
 
 	foreach (lc, bifang_schema_sets())
-		start_follower(((const BifangMirrorSet *) lfirst(lc))->schema);
-}
-
-void
-bifang_followers_init(void)
-{
-	bifang_start_follower = start_follower;
+		bifang_start_follower(((const BifangMirrorSet *) lfirst(lc))->schema);
 }
 
 /* It finds a deadlock before the application does, and is the one to give way. */

@@ -67,7 +67,6 @@ extern void bifang_tell_failure(const BifangSubject *b, BfJobKind job, const cha
 
 /* follower.c */
 
-extern void bifang_followers_init(void);
 /* In a transaction. Starts those that are missing. */
 extern void bifang_followers_start(void);
 

@@ -197,7 +197,6 @@ bifang_worker_init(void)
 {
 	BackgroundWorker w;
 
-	bifang_followers_init();
 	if (!process_shared_preload_libraries_in_progress)
 		return;
 	preloaded = true;

@@ -30,6 +30,8 @@
 
 /* Registers the launcher when the library is preloaded. */
 extern void bifang_worker_init(void);
+/* Starts the follower of a schema's mirrors, which begins once this transaction has ended. */
+extern void bifang_start_follower(Oid schema);
 
 /* The argument is the oid of a database, none for the launcher of all. */
 extern PGDLLEXPORT void bifang_launcher_main(Datum arg);

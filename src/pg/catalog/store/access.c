@@ -15,6 +15,7 @@
 
 #include "base/sort.h"
 #include "pg/catalog/option/logins.h"
+#include "pg/catalog/tables/catalog_reads.h"
 #include "pg/catalog/tables/walls.h"
 #include "pg/server/activity.h"
 #include "pg/server/encoding.h"
@@ -189,15 +190,13 @@ store_of(Oid serverid, Oid userid)
 
 /* ---- whose mapping ---- */
 
-BifangStoreVended bifang_store_vended = NULL;
-
 static BfStore *
 store_of_table(const BifangOptions *o, Oid userid)
 {
 	BfStore *own = store_of(o->serverid, userid);
-	bool vends = o->catalog == BIFANG_CATALOG_REST && o->location == NULL && o->ns != NULL &&
+	bool vends = bifang_catalog_reads(o)->store != NULL && o->location == NULL && o->ns != NULL &&
 				 o->table != NULL;
-	BfStore *store = vends ? bifang_store_vended(o, userid, own) : own;
+	BfStore *store = vends ? bifang_catalog_reads(o)->store(o, userid, own) : own;
 
 	bifang_activity_follow(store, o->serverid);
 	return store;

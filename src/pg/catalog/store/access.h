@@ -18,10 +18,6 @@
 #include "pg/catalog/tables/tables.h"
 #include "pg/server/storage/storage.h"
 
-/* Set by pg/outside/: the store of a table for which a REST catalog may vend credentials. */
-typedef BfStore *(*BifangStoreVended)(const BifangOptions *o, Oid userid, BfStore *own);
-extern BifangStoreVended bifang_store_vended;
-
 /* The foreign tables of that server which name the row, oldest first; palloc'd. */
 extern List *bifang_tables_bound_to(const BifangLakeTable *row, Oid serverid);
 /* The user for work on a catalog row of that server. */

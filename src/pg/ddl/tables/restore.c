@@ -192,8 +192,8 @@ replace_kept(const BifangOptions *o, bool whole_table)
 	return NULL;
 }
 
-static BifangSink *
-choose_destination(Relation rel, bool whole_table)
+BifangSink *
+bifang_restore_sink(Relation rel, bool whole_table)
 {
 	const Oid relid = RelationGetRelid(rel);
 	BifangLakeTable row;
@@ -310,10 +310,4 @@ bifang_create_missing_tables(PG_FUNCTION_ARGS)
 		bifang_show_end_row(&result);
 	}
 	return (Datum) 0;
-}
-
-void
-bifang_restore_init(void)
-{
-	bifang_modify_divert = choose_destination;
 }

@@ -22,7 +22,13 @@
 
 #include "postgres.h"
 
-extern void bifang_restore_init(void);
+#include "utils/rel.h"
+
+#include "pg/catalog/option/formats.h"
+
+/* Is asked before each INSERT or COPY into a lake table. Returns a sink that takes the rows
+ * instead, or NULL. `whole_table` is true for COPY. */
+extern BifangSink *bifang_restore_sink(Relation rel, bool whole_table);
 /* Called when the session creates a server, and at the end of CREATE FOREIGN TABLE. Only a dump of
  * the whole database creates servers, and that dump also has the catalog. */
 extern void bifang_restore_note_server(Oid serverid);

@@ -19,6 +19,7 @@
 #include "pg/dml/apply/writer.h"
 #include "pg/catalog/option/options.h"
 #include "pg/ddl/export/query.h"
+#include "pg/maintain/write_rules.h"
 #include "pg/table/table.h"
 
 typedef struct Receiver
@@ -149,7 +150,7 @@ fill(const BifangUtility *u, Node *stmt, void *relid)
 	const BifangWriting how = writing_of(rel);
 	Snapshot snap = GetActiveSnapshot();
 	Receiver r = {{receive, check_columns, end_nothing, end_nothing, DestIntoRel},
-				  bifang_row_writer_begin(rel, how),
+				  bifang_row_writer_begin(rel, &bifang_user_writes, how),
 				  MakeSingleTupleTableSlot(RelationGetDescr(rel), &TTSOpsVirtual),
 				  CurrentResourceOwner};
 	QueryCompletion done = {0};

@@ -645,7 +645,7 @@ write_entries(BifangDelta *d)
 	BifangRowWriter *w;
 
 	complete_rows(d);
-	w = bifang_row_writer_begin(d->spec.table, BIFANG_WRITING_CHANGES);
+	w = bifang_row_writer_begin(d->spec.table, d->spec.rules, BIFANG_WRITING_CHANGES);
 	for (const BifangDeltaEntry *e = d->first; e != NULL; e = e->next)
 	{
 		MemoryContext caller = begin_row(d);
@@ -677,7 +677,7 @@ bifang_delta_write(BifangDelta *d)
 {
 	Assert(d->spec.snap == NULL);
 	if (d->truncated)
-		bifang_delete_all_rows(d->spec.table);
+		bifang_delete_all_rows(d->spec.table, d->spec.rules);
 	for (fill_from_spill(d); d->first != NULL; fill_from_spill(d))
 		write_entries(d);
 	drop_spill(d);

@@ -17,13 +17,16 @@
 #include "utils/rel.h"
 #include "utils/snapshot.h"
 
+#include "pg/table/write/modify.h"
+
 typedef struct BifangDelta BifangDelta;
 typedef struct BifangDeltaEntry BifangDeltaEntry;
 
 typedef struct BifangDeltaSpec
 {
-	Relation table; /* borrowed */
-	TupleDesc desc; /* of rows; it begins with the table's columns */
+	Relation table;				   /* borrowed */
+	const BifangWriteRules *rules; /* NULL: the delta is never applied to the table */
+	TupleDesc desc;				   /* of rows; it begins with the table's columns */
 	/* Of a query, which reads the table under it as `userid`. NULL: the delta is for writing,
 	 * and stays within maintenance_work_mem. */
 	Snapshot snap;

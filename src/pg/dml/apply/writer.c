@@ -11,7 +11,6 @@
 #include "pg/dml/apply/key.h"
 #include "pg/dml/change/change.h"
 #include "pg/dml/keys/apply.h"
-#include "pg/table/write/modify.h"
 
 struct BifangRowWriter
 {
@@ -23,7 +22,7 @@ struct BifangRowWriter
 };
 
 BifangRowWriter *
-bifang_row_writer_begin(Relation rel, BifangWriting how)
+bifang_row_writer_begin(Relation rel, const BifangWriteRules *rules, BifangWriting how)
 {
 	EState *estate = CreateExecutorState();
 	MemoryContext old = MemoryContextSwitchTo(estate->es_query_cxt);
@@ -33,16 +32,17 @@ bifang_row_writer_begin(Relation rel, BifangWriting how)
 	PushActiveSnapshot(GetLatestSnapshot());
 	if (bifang_key_attnums(rel) != NIL)
 	{
-		w->keyed = bifang_apply_begin(rel, how == BIFANG_WRITING_COPY	   ? BIFANG_KEY_UNIQUE
-										   : how == BIFANG_WRITING_MISSING ? BIFANG_KEY_DO_NOTHING
-																		   : BIFANG_KEY_APPLY);
+		w->keyed = bifang_apply_begin(rel, rules,
+									  how == BIFANG_WRITING_COPY	  ? BIFANG_KEY_UNIQUE
+									  : how == BIFANG_WRITING_MISSING ? BIFANG_KEY_DO_NOTHING
+																	  : BIFANG_KEY_APPLY);
 		w->keys = bifang_row_key_columns(rel);
 	}
 	else
 	{
 		w->into = makeNode(ResultRelInfo);
 		InitResultRelInfo(w->into, rel, 0, NULL, 0);
-		w->into->ri_FdwState = bifang_modify_begin(estate, rel, NULL);
+		w->into->ri_FdwState = bifang_modify_begin(estate, rel, rules, NULL);
 	}
 	MemoryContextSwitchTo(old);
 	return w;
@@ -53,7 +53,7 @@ bifang_row_writer_allow_load(BifangRowWriter *w, double expected_rows)
 {
 	ResultRelInfo *rri = w->keyed != NULL ? bifang_apply_target(w->keyed) : w->into;
 
-	bifang_modify_allow_load(rri->ri_FdwState, rri, expected_rows);
+	bifang_modify_allow_load(rri->ri_FdwState, rri, NULL, expected_rows);
 }
 
 static void
@@ -64,7 +64,7 @@ insert_row(BifangRowWriter *w, TupleTableSlot *row)
 	ResetPerTupleExprContext(w->estate);
 	if (constraints != NULL && constraints->has_generated_stored)
 		ExecComputeStoredGenerated(w->into, w->estate, row, CMD_INSERT);
-	(void) bifangExecForeignInsert(w->estate, w->into, row, NULL);
+	(void) bifang_modify_insert(w->estate, w->into, row);
 }
 
 static void
@@ -106,14 +106,14 @@ bifang_row_writer_end(BifangRowWriter *w)
 	if (w->keyed != NULL)
 		bifang_apply_end(w->keyed);
 	else
-		bifangEndForeignInsert(w->estate, w->into);
+		bifang_modify_end(w->into->ri_FdwState);
 	PopActiveSnapshot();
 	FreeExecutorState(w->estate);
 	CommandCounterIncrement();
 }
 
 void
-bifang_delete_all_rows(Relation rel)
+bifang_delete_all_rows(Relation rel, const BifangWriteRules *rules)
 {
-	bifangExecForeignTruncate(list_make1(rel), DROP_RESTRICT, false);
+	bifang_truncate(list_make1(rel), rules);
 }

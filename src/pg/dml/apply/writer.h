@@ -12,6 +12,8 @@
 #include "executor/tuptable.h"
 #include "utils/rel.h"
 
+#include "pg/table/write/modify.h"
+
 typedef struct BifangRowWriter BifangRowWriter;
 
 /* What becomes of a row whose key exists. */
@@ -23,7 +25,8 @@ typedef enum BifangWriting
 } BifangWriting;
 
 /* `rel` is open with RowExclusiveLock. Slots have its descriptor. */
-extern BifangRowWriter *bifang_row_writer_begin(Relation rel, BifangWriting how);
+extern BifangRowWriter *
+bifang_row_writer_begin(Relation rel, const BifangWriteRules *rules, BifangWriting how);
 /* For BIFANG_WRITING_COPY, before the first row: the rows may become a direct load. */
 extern void bifang_row_writer_allow_load(BifangRowWriter *w, double expected_rows);
 extern void bifang_row_writer_put(BifangRowWriter *w, TupleTableSlot *row);
@@ -33,6 +36,6 @@ extern void bifang_row_writer_delete(BifangRowWriter *w, TupleTableSlot *key);
 extern void bifang_row_writer_end(BifangRowWriter *w);
 
 /* Deletes all rows without blocking readers. No writer may be open. */
-extern void bifang_delete_all_rows(Relation rel);
+extern void bifang_delete_all_rows(Relation rel, const BifangWriteRules *rules);
 
 #endif

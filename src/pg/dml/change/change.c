@@ -150,7 +150,8 @@ begin_taking_early(Statement *s)
 }
 
 void
-bifang_change_begin(ModifyTableState *mtstate, ResultRelInfo *rri, const List *planned)
+bifang_change_begin(ModifyTableState *mtstate, ResultRelInfo *rri, const BifangWriteRules *rules,
+					const List *planned)
 {
 	EState *estate = mtstate->ps.state;
 	List *columns = outerPlan(mtstate->ps.plan)->targetlist;
@@ -168,7 +169,7 @@ bifang_change_begin(ModifyTableState *mtstate, ResultRelInfo *rri, const List *p
 	Assert(CurrentMemoryContext == estate->es_query_cxt && AttributeNumberIsValid(s->ctid));
 	if (mtstate->operation == CMD_UPDATE)
 		check_targets(rri, estate);
-	rri->ri_FdwState = bifang_modify_begin(estate, rri->ri_RelationDesc, &s->changer);
+	rri->ri_FdwState = bifang_modify_begin(estate, rri->ri_RelationDesc, rules, &s->changer);
 	t = &bifang_modify_binding(rri->ri_FdwState)->table;
 	bifang_point_of(CurrentMemoryContext, &t->options, t->row.metadata_location, true, &point);
 	if (!point.newest || bifang_position_wanted(CurrentMemoryContext, &t->options, &point) != NULL)
@@ -342,8 +343,8 @@ bifangExecForeignDelete(EState *estate, ResultRelInfo *rri, TupleTableSlot *slot
 }
 
 TupleTableSlot *
-bifangExecForeignUpdate(EState *estate, ResultRelInfo *rri, TupleTableSlot *slot,
-						TupleTableSlot *plan_slot)
+bifang_change_update(EState *estate, ResultRelInfo *rri, TupleTableSlot *slot,
+					 TupleTableSlot *plan_slot)
 {
 	Statement *s = (Statement *) bifang_modify_changer(rri->ri_FdwState);
 	Relation rel = rri->ri_RelationDesc;

@@ -9,14 +9,17 @@
 
 #include "foreign/fdwapi.h"
 
+#include "pg/table/write/modify.h"
+
 extern void bifangAddForeignUpdateTargets(PlannerInfo *root, Index rtindex,
 										  RangeTblEntry *target_rte, Relation target_relation);
 /* `planned` is from batch_plan.h. It ends, and is explained, as an INSERT (write/modify.h). */
-extern void bifang_change_begin(ModifyTableState *mtstate, ResultRelInfo *rri, const List *planned);
-extern TupleTableSlot *bifangExecForeignUpdate(EState *estate, ResultRelInfo *rri,
-											   TupleTableSlot *slot, TupleTableSlot *plan_slot);
+extern void bifang_change_begin(ModifyTableState *mtstate, ResultRelInfo *rri,
+								const BifangWriteRules *rules, const List *planned);
+extern TupleTableSlot *bifang_change_update(EState *estate, ResultRelInfo *rri,
+											TupleTableSlot *slot, TupleTableSlot *plan_slot);
 extern TupleTableSlot *bifangExecForeignDelete(EState *estate, ResultRelInfo *rri,
 											   TupleTableSlot *slot, TupleTableSlot *plan_slot);
-extern void bifangExecForeignTruncate(List *rels, DropBehavior behavior, bool restart_seqs);
+extern void bifang_truncate(List *rels, const BifangWriteRules *rules);
 
 #endif

@@ -11,6 +11,7 @@
 
 #include "pg/server/attempt.h"
 #include "pg/server/error.h"
+#include "pg/server/host.h"
 #include "pg/table/ledger/locks.h"
 
 #define LOOK_MS 10
@@ -186,11 +187,9 @@ bifang_yield_abort(void)
 }
 
 void
-bifang_yield_soon(void)
+bifang_yield_to_waiters(const LOCKTAG *lock)
 {
-	job.gave_way = true;
-	QueryCancelPending = true;
-	InterruptPending = true;
+	bifang_host_watch_lock(lock, &job.gave_way);
 }
 
 bool

@@ -16,6 +16,8 @@
 
 #include "postgres.h"
 
+#include "storage/lock.h"
+
 #include "pg/dml/change/moves.h"
 #include "pg/server/error.h"
 
@@ -48,7 +50,7 @@ extern void bifang_yield_lock_table(Oid relid);
 /* The job owns them from here on. Rows that moved twice are told in that order. */
 extern void bifang_yield_add_moves(BifangMoves *moves);
 
-/* Cancels the running job, which then counts as one that gave way. Raises nothing. */
-extern void bifang_yield_soon(void);
+/* Makes the job give way as soon as another session waits for that lock; NULL ends this. */
+extern void bifang_yield_to_waiters(const LOCKTAG *lock);
 
 #endif

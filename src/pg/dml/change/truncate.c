@@ -138,13 +138,13 @@ position_under(const BifangTable *t, Snapshot snap)
 
 /* All rows are to go, so the transaction has to see all that has happened to the table. */
 static void
-lock_alone(Oid relid, BifangTable *t)
+lock_alone(Oid relid, const BifangWriteRules *rules, BifangTable *t)
 {
 	BfError err = {0};
 
 	bifang_options_get(relid, &t->options);
 	bifang_table_check_managed(&t->options, "truncate");
-	bifang_modify_check_writable(&t->options, "truncate");
+	bifang_modify_check_writable(&t->options, rules, "truncate");
 	bifang_options_check_write(&t->options);
 	bifang_catalog_check_adopted();
 	bifang_table_open_locked(t, BIFANG_TABLE_DROP, CurrentMemoryContext);
@@ -204,14 +204,14 @@ empty_key_index(const Truncate *x)
 }
 
 static void
-truncate_table(Oid relid)
+truncate_table(Oid relid, const BifangWriteRules *rules)
 {
 	Truncate x = {.change.kind = BIFANG_CHANGE_TRUNCATE};
 	const BifangLake *lake;
 	Snapshot snap;
 	ListCell *lc;
 
-	lock_alone(relid, &x.t);
+	lock_alone(relid, rules, &x.t);
 	snap = RegisterSnapshot(bifang_work_snapshot());
 	bifang_table_open(relid, snap, CurrentMemoryContext, &x.t);
 	Assert(bifang_table_is_locked(x.t.row.id, BIFANG_TABLE_DROP));
@@ -237,7 +237,7 @@ truncate_table(Oid relid)
 }
 
 void
-bifangExecForeignTruncate(List *rels, DropBehavior behavior, bool restart_seqs)
+bifang_truncate(List *rels, const BifangWriteRules *rules)
 {
 	MemoryContext cxt =
 		AllocSetContextCreate(CurrentMemoryContext, "bifang truncate", ALLOCSET_DEFAULT_SIZES);
@@ -246,7 +246,7 @@ bifangExecForeignTruncate(List *rels, DropBehavior behavior, bool restart_seqs)
 
 	foreach (lc, rels)
 	{
-		truncate_table(RelationGetRelid((Relation) lfirst(lc)));
+		truncate_table(RelationGetRelid((Relation) lfirst(lc)), rules);
 		MemoryContextReset(cxt);
 	}
 	MemoryContextSwitchTo(caller);

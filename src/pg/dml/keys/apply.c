@@ -58,7 +58,7 @@ bifang_key_attnums(Relation rel)
 }
 
 BifangApply *
-bifang_apply_begin(Relation rel, BifangKeyUse use)
+bifang_apply_begin(Relation rel, const BifangWriteRules *rules, BifangKeyUse use)
 {
 	EState *estate = CreateExecutorState();
 	MemoryContext caller = MemoryContextSwitchTo(estate->es_query_cxt);
@@ -68,7 +68,7 @@ bifang_apply_begin(Relation rel, BifangKeyUse use)
 	a->estate = estate;
 	a->rri = makeNode(ResultRelInfo);
 	InitResultRelInfo(a->rri, rel, 0, NULL, 0);
-	a->rri->ri_FdwState = bifang_modify_begin(estate, rel, NULL);
+	a->rri->ri_FdwState = bifang_modify_begin(estate, rel, rules, NULL);
 	a->guard = bifang_modify_guard(a->rri->ri_FdwState, estate, a->rri, use);
 	MemoryContextSwitchTo(caller);
 	return a;
@@ -88,7 +88,7 @@ bifang_apply_upsert(BifangApply *a, TupleTableSlot *row)
 	ResetPerTupleExprContext(a->estate);
 	if (constraints != NULL && constraints->has_generated_stored)
 		ExecComputeStoredGenerated(a->rri, a->estate, row, CMD_INSERT);
-	(void) bifangExecForeignInsert(a->estate, a->rri, row, NULL);
+	(void) bifang_modify_insert(a->estate, a->rri, row);
 }
 
 bool
@@ -103,7 +103,7 @@ bifang_apply_end(BifangApply *a)
 {
 	EState *estate = a->estate;
 
-	bifangEndForeignInsert(estate, a->rri);
+	bifang_modify_end(a->rri->ri_FdwState);
 	UnregisterSnapshot(estate->es_snapshot);
 	ExecResetTupleTable(estate->es_tupleTable, false);
 	FreeExecutorState(estate);

@@ -22,7 +22,8 @@ typedef struct BifangApply BifangApply;
  * snapshot, and begins and ends under the same resource owner. It checks constraints, but fires no
  * triggers and checks no privileges. With BIFANG_KEY_UNIQUE nothing is deleted, and the rows may
  * become a direct load. */
-extern BifangApply *bifang_apply_begin(Relation rel, BifangKeyUse use);
+extern BifangApply *
+bifang_apply_begin(Relation rel, const BifangWriteRules *rules, BifangKeyUse use);
 extern ResultRelInfo *bifang_apply_target(const BifangApply *a);
 /* Slots have the descriptor of the table. Calls take effect in their order. */
 extern void bifang_apply_upsert(BifangApply *a, TupleTableSlot *row);

@@ -518,8 +518,8 @@ check_columns(const BifangBinding *to, Relation rel, const BifangKey *key)
 	}
 }
 
-static BifangKeyGuard *
-begin_statement(BifangModify *m, EState *estate, ResultRelInfo *rri, BifangKeyUse use)
+BifangKeyGuard *
+bifang_keys_new_guard(BifangModify *m, EState *estate, ResultRelInfo *rri, BifangKeyUse use)
 {
 	const BifangBinding *to = bifang_modify_binding(m);
 	BifangOnConflict action = action_of(&to->table.options, use);
@@ -552,10 +552,4 @@ begin_statement(BifangModify *m, EState *estate, ResultRelInfo *rri, BifangKeyUs
 	u->taking = (BifangTaking){
 		.like.table_id = key.table_id, .cid = bifang_modify_cid(m), .cxt = estate->es_query_cxt};
 	return &u->guard;
-}
-
-void
-bifang_keys_init(void)
-{
-	bifang_modify_new_guard = begin_statement;
 }

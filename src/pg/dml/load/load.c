@@ -252,8 +252,8 @@ free_load(BifangLoad *load)
 	MemoryContextDelete(l->cxt);
 }
 
-static BifangLoad *
-new_load(const BifangLoadSpec *spec)
+BifangLoad *
+bifang_load_new(const BifangLoadSpec *spec)
 {
 	const BifangTable *t = &spec->to->table;
 	MemoryContext cxt;
@@ -307,10 +307,4 @@ bifang_loads_end_sub(SubTransactionId subid, SubTransactionId parent, bool abort
 		else if (l->subid == subid)
 			l->subid = parent;
 	}
-}
-
-void
-bifang_loads_init(void)
-{
-	bifang_modify_new_load = new_load;
 }

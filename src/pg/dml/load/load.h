@@ -4,7 +4,9 @@
 #ifndef BIFANG_PG_DML_LOAD_LOAD_H
 #define BIFANG_PG_DML_LOAD_LOAD_H
 
-/* Once, when the library is loaded. */
-extern void bifang_loads_init(void);
+#include "pg/table/write/modify.h"
+
+/* For BifangWriteRules.new_load. */
+extern BifangLoad *bifang_load_new(const BifangLoadSpec *spec);
 
 #endif

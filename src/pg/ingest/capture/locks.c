@@ -4,6 +4,7 @@
 #include "pg/ingest/capture/locks.h"
 
 #include "access/transam.h"
+#include "access/xact.h"
 #include "miscadmin.h"
 #include "storage/latch.h"
 #include "storage/lock.h"
@@ -143,4 +144,13 @@ bifang_await_commits(bool wait)
 			bifang_mirror_pause(LOOK_MS);
 		}
 	return true;
+}
+
+void
+bifang_ingest_check_isolation(const char *function)
+{
+	/* Such a transaction would go on with one end of the topic and see the mark of another. */
+	if (IsolationUsesXactSnapshot())
+		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
+						errmsg("%s runs in READ COMMITTED only", function)));
 }

@@ -36,4 +36,7 @@ extern void bifang_mirror_pause(int ms);
  * are not waited for. False: `wait` is false, and a synchronous standby keeps a commit waiting. */
 extern bool bifang_await_commits(bool wait);
 
+/* Raises unless the transaction is READ COMMITTED. */
+extern void bifang_ingest_check_isolation(const char *function);
+
 #endif

@@ -29,7 +29,6 @@
 #include "pg/ingest/hooks.h"
 #include "pg/server/sql.h"
 #include "pg/ddl/options/alter.h"
-#include "pg/ingest/ingest.h"
 #include "pg/ingest/mirror/target.h"
 #include "pg/server/roles.h"
 
@@ -187,10 +186,4 @@ bifang_on_mirror_command(PG_FUNCTION_ARGS)
 	release_types(((const EventTriggerData *) fcinfo->context)->parsetree);
 	take_sets(((const EventTriggerData *) fcinfo->context)->parsetree);
 	PG_RETURN_NULL();
-}
-
-void
-bifang_mirrors_init(void)
-{
-	bifang_ingest_mirror = bifang_ingest_any_mirror;
 }

@@ -16,6 +16,7 @@
 
 #include "pg/dml/apply/writer.h"
 #include "pg/ingest/capture/registry.h"
+#include "pg/maintain/write_rules.h"
 #include "pg/server/sql.h"
 #include "pg/catalog/option/options.h"
 #include "pg/ddl/options/table_options.h"
@@ -185,7 +186,7 @@ replace_definition(BifangCopy *c)
 	const BifangRun *r = c->run;
 	Relation rel = table_open(c->target, NoLock);
 
-	bifang_delete_all_rows(rel);
+	bifang_delete_all_rows(rel, &bifang_mirror_writes);
 	table_close(rel, NoLock);
 	if (c->plan->needs_empty)
 		bifang_target_flush(c->target);
@@ -211,7 +212,7 @@ write_rows(BifangCopy *c, Oid relid, BifangWriting how)
 		AllocSetContextCreate(CurrentMemoryContext, "bifang copy", ALLOCSET_DEFAULT_SIZES);
 	MemoryContext caller = MemoryContextSwitchTo(cxt);
 	Relation rel = table_open(relid, RowExclusiveLock);
-	BifangRowWriter *w = bifang_row_writer_begin(rel, how);
+	BifangRowWriter *w = bifang_row_writer_begin(rel, &bifang_mirror_writes, how);
 
 	if (how == BIFANG_WRITING_COPY)
 		bifang_row_writer_allow_load(w, (double) c->bytes / ROW_BYTES);

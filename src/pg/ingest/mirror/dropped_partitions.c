@@ -11,6 +11,7 @@
 #include "utils/snapmgr.h"
 
 #include "pg/dml/apply/writer.h"
+#include "pg/maintain/write_rules.h"
 #include "pg/server/sql.h"
 #include "pg/catalog/option/options.h"
 #include "pg/ingest/mirror/bounds.h"
@@ -236,7 +237,7 @@ restore(void *arg)
 		bifang_target_read(rel, GetLatestSnapshot(),
 						   bifang_bounds_sql(r->plan->kept, shape, r->relid), count_copied, r);
 	}
-	r->writer = bifang_row_writer_begin(rel, r->how);
+	r->writer = bifang_row_writer_begin(rel, &bifang_mirror_writes, r->how);
 	if (r->how == BIFANG_WRITING_COPY)
 		bifang_row_writer_allow_load(r->writer, 0);
 	bifang_read_rows(r->run, shape, r->rows, rel, put_row, r);

@@ -20,6 +20,7 @@
 #include "utils/memutils.h"
 
 #include "pg/dml/apply/writer.h"
+#include "pg/maintain/write_rules.h"
 #include "pg/server/sql.h"
 
 struct BifangRowText
@@ -125,7 +126,8 @@ insert(Applying *a, TupleTableSlot *row)
 	MemoryContext caller = MemoryContextSwitchTo(a->cxt);
 
 	if (a->writer == NULL)
-		a->writer = bifang_row_writer_begin(a->target, BIFANG_WRITING_CHANGES);
+		a->writer =
+			bifang_row_writer_begin(a->target, &bifang_mirror_writes, BIFANG_WRITING_CHANGES);
 	MemoryContextSwitchTo(caller);
 	bifang_row_writer_put(a->writer, row);
 }

@@ -16,6 +16,7 @@
 #include "utils/timestamp.h"
 
 #include "pg/ingest/capture/held.h"
+#include "pg/maintain/write_rules.h"
 #include "pg/server/sql.h"
 #include "pg/catalog/option/options.h"
 #include "pg/ingest/mirror/bounds.h"
@@ -192,6 +193,7 @@ apply_changes(Following *f)
 	{
 		BifangDelta *delta =
 			bifang_delta_new(&(BifangDeltaSpec){.table = target,
+												.rules = &bifang_mirror_writes,
 												.desc = RelationGetDescr(target),
 												.userid = GetUserId(),
 												.row_is_missing = bifang_replay_lacks_row});

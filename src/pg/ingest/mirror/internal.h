@@ -127,8 +127,6 @@ extern int64 bifang_set_ingest(Oid schema, Oid target, int64 at_most, bool reloa
 
 /* single_calls.c */
 
-/* bifang.ingest() of a mirror of either kind. */
-extern int64 bifang_ingest_any_mirror(Oid relid, int64 at_most);
 /* Raises if the table is no single mirror. */
 extern BifangMirrorSet *bifang_single_existing(Oid relid);
 

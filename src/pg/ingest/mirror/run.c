@@ -11,6 +11,7 @@
 #include "utils/syscache.h"
 #include "utils/timestamp.h"
 
+#include "pg/ingest/hooks.h"
 #include "pg/server/sql.h"
 #include "pg/catalog/identity.h"
 #include "pg/ddl/tables/names.h"
@@ -27,7 +28,13 @@
 #define RETRY_PAUSES 4 /* times the duration of the attempt */
 #define RETRY_MS_MAX 3600000
 
-void (*bifang_start_follower)(Oid schema) = NULL;
+static bool is_running = false;
+
+bool
+bifang_mirrors_are_running(void)
+{
+	return is_running;
+}
 
 /* ---- runs ---- */
 
@@ -70,7 +77,7 @@ bifang_upstream_new(const BifangMirrorSet *set, MemoryContext parent)
 void
 bifang_run(BifangRun *r, void (*work)(BifangRun *r))
 {
-	const bool outer = bifang_modify_for_mirror;
+	const bool outer = is_running;
 	const bool keeps = r->runner == BIFANG_RUNNER_FOLLOWER;
 	BifangIdentitySwitch before;
 
@@ -91,7 +98,7 @@ bifang_run(BifangRun *r, void (*work)(BifangRun *r))
 		bifang_capture_set("client_min_messages", "warning");
 	PG_TRY();
 	{
-		bifang_modify_for_mirror = true;
+		is_running = true;
 		if (r->upstream != NULL && !r->upstream->calls->is_current(r->upstream, r->set))
 			bifang_run_disconnect(r, false);
 		if (r->upstream == NULL)
@@ -102,14 +109,14 @@ bifang_run(BifangRun *r, void (*work)(BifangRun *r))
 	}
 	PG_CATCH();
 	{
-		bifang_modify_for_mirror = outer;
+		is_running = outer;
 		r->report = r->set != NULL ? r->set->report : (BifangSlotReport){0};
 		r->report.status = NULL;
 		bifang_run_disconnect(r, true);
 		PG_RE_THROW();
 	}
 	PG_END_TRY();
-	bifang_modify_for_mirror = outer;
+	is_running = outer;
 	if (!keeps)
 		bifang_run_disconnect(r, false);
 	bifang_become_again(before);

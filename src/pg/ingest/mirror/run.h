@@ -7,6 +7,8 @@
 
 #include "postgres.h"
 
+#include "fmgr.h"
+
 #include "pg/ingest/capture/describe.h"
 
 typedef enum BifangRunner
@@ -61,9 +63,10 @@ extern void bifang_set_check_holder(const BifangMirrorSet *set);
 /* Message, detail and hint. */
 extern char *bifang_error_text(const ErrorData *error);
 
-/* Set by pg/worker/: starts the follower of a schema's set once this transaction has ended. */
-extern void (*bifang_start_follower)(Oid schema);
-/* Once, when the library is loaded. */
-extern void bifang_mirrors_init(void);
+/* Ingests a mirror of either kind. Returns the rows that it copied plus the changes that it
+ * applied. */
+extern int64 bifang_ingest_any_mirror(Oid relid, int64 at_most);
+/* The work of bifang.mirror_schema(), with that function's arguments. Returns the target schema. */
+extern Oid bifang_mirror_define_schema(FunctionCallInfo fcinfo);
 
 #endif

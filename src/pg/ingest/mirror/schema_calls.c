@@ -33,7 +33,6 @@
 #include "pg/catalog/rows/rows.h"
 #include "pg/ddl/options/servers.h"
 #include "pg/ddl/options/table_options.h"
-#include "pg/ingest/ingest.h"
 #include "pg/maintain/lag.h"
 #include "pg/ingest/mirror/target.h"
 #include "pg/server/attempt.h"
@@ -41,7 +40,6 @@
 #include "pg/server/roles.h"
 #include "pg/server/version.h"
 
-PG_FUNCTION_INFO_V1(bifang_mirror_schema);
 PG_FUNCTION_INFO_V1(bifang_ingest_schema);
 PG_FUNCTION_INFO_V1(bifang_drop_mirror_schema);
 
@@ -315,8 +313,8 @@ target_schema(FunctionCallInfo fcinfo)
 	return schema;
 }
 
-Datum
-bifang_mirror_schema(PG_FUNCTION_ARGS)
+Oid
+bifang_mirror_define_schema(FunctionCallInfo fcinfo)
 {
 	BifangMirrorSet *set;
 	BifangMirroring asked;
@@ -354,14 +352,7 @@ bifang_mirror_schema(PG_FUNCTION_ARGS)
 	set->digest = set->error = NULL;
 	bifang_set_store(set);
 	bifang_changed_note(BIFANG_CHANGED_LIST);
-	if (bifang_maintenance_runs())
-		bifang_start_follower(schema);
-	else
-		ereport(NOTICE, (errmsg("no background worker runs in this database"),
-						 errdetail("The mirrors change only by bifang.ingest_schema()."),
-						 errhint("Add bifang_fdw to shared_preload_libraries, or call "
-								 "bifang.start_worker().")));
-	PG_RETURN_VOID();
+	return schema;
 }
 
 /* ---- ingesting ---- */

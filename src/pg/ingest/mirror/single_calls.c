@@ -28,7 +28,6 @@
 #include "pg/catalog/feeds.h"
 #include "pg/catalog/rows/rows.h"
 #include "pg/dml/keys/apply.h"
-#include "pg/ingest/ingest.h"
 #include "pg/maintain/lake.h"
 #include "pg/maintain/partitions.h"
 #include "pg/ingest/warnings.h"

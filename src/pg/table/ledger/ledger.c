@@ -42,8 +42,6 @@
 
 /* Memory of the list's members hangs on TopTransactionContext. */
 static dlist_head writers = DLIST_STATIC_INIT(writers);
-void (*bifang_writer_before_mark)(BifangWriter *w, SubTransactionId subid) = NULL;
-
 /* Opening ------------------------------------------------------------------------------------- */
 
 static BifangNextEntry
@@ -388,6 +386,12 @@ bifang_writer_get(const BifangTarget *target, CommandId cid)
 
 /* Writing ------------------------------------------------------------------------------------- */
 
+void
+bifang_writer_on_mark(BifangWriter *w, BifangBeforeMark before_mark)
+{
+	w->before_mark = before_mark;
+}
+
 /* Before the first change that an abort of the current subtransaction has to take back. */
 static void
 set_mark(BifangWriter *w)
@@ -398,8 +402,8 @@ set_mark(BifangWriter *w)
 	Assert(w->marks == NULL || w->marks->subid <= current);
 	if (w->subid == current || (w->marks != NULL && w->marks->subid == current))
 		return;
-	if (bifang_writer_before_mark != NULL)
-		bifang_writer_before_mark(w, current);
+	if (w->before_mark != NULL)
+		w->before_mark(w, current);
 	mark = MemoryContextAlloc(w->cxt, sizeof *mark);
 	mark->subid = current;
 	mark->end = w->end;

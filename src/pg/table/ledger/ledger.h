@@ -39,8 +39,9 @@ typedef struct BifangTarget
 } BifangTarget;
 
 /* Called before a subtransaction's first change to a writer: what statements of other ones have
- * buffered for it is written out, so that it lies below the mark. Set by those who buffer rows. */
-extern void (*bifang_writer_before_mark)(BifangWriter *w, SubTransactionId subid);
+ * buffered for it is written out, so that it lies below the mark. */
+typedef void (*BifangBeforeMark)(BifangWriter *w, SubTransactionId subid);
+extern void bifang_writer_on_mark(BifangWriter *w, BifangBeforeMark before_mark);
 
 /* The transaction's writer for this table and schema: the one it has, else on a free ledger, else
  * on a new one, which commands after `cid` see. */

@@ -52,8 +52,9 @@ struct BifangWriter
 	int64 newest_ms; /* time of those batches */
 	CommandId cid;	 /* of the youngest statement whose rows are in here */
 	BifangWriterMark *marks;
-	bool created; /* by this transaction: its directory goes with it */
-	bool merges;  /* rows of its batches may be in one */
+	BifangBeforeMark before_mark; /* NULL: no statement buffers rows for it */
+	bool created;				  /* by this transaction: its directory goes with it */
+	bool merges;				  /* rows of its batches may be in one */
 	bool retired;
 	bool looked_up; /* the table has a primary key */
 	bool broken;	/* an error left it in an unknown state: no more rows */

@@ -20,12 +20,9 @@
 #include "executor/executor.h"
 #include "lib/ilist.h"
 #include "miscadmin.h"
-#include "nodes/plannodes.h"
-#include "parser/parsetree.h"
 #include "utils/lsyscache.h"
 #include "utils/memutils.h"
 
-#include "pg/server/columns.h"
 #include "pg/server/encoding.h"
 #include "pg/server/settings.h"
 #include "pg/server/version.h"
@@ -40,6 +37,7 @@ struct BifangModify
 	dlist_node node;
 	bool linked; /* in `running` */
 	MemoryContextCallback unlink_on_reset;
+	const BifangWriteRules *rules;
 	BifangChanger *changer; /* NULL: it only inserts */
 	BifangKeyGuard *guard;	/* NULL: the table has no primary key, or it only deletes */
 	BifangModify *routed;	/* of an UPDATE: rows that come from other partitions */
@@ -67,14 +65,6 @@ struct BifangModify
 	int64 n_rows;
 	int64 n_batches;
 };
-
-void (*bifang_modify_before_rows)(Oid relid, const BifangTable *t) = NULL;
-BifangSink *(*bifang_modify_divert)(Relation rel, bool is_copy) = NULL;
-
-BifangKeyGuard *(*bifang_modify_new_guard)(BifangModify *m, EState *estate, ResultRelInfo *rri,
-										   BifangKeyUse use) = NULL;
-
-BifangLoad *(*bifang_modify_new_load)(const BifangLoadSpec *spec) = NULL;
 
 /* Statements that are running in this backend, outermost first. */
 static dlist_head running = DLIST_STATIC_INIT(running);
@@ -104,20 +94,19 @@ check_lossless(const BifangBinding *b, Relation rel, Snapshot snap)
 						errhint("IMPORT FOREIGN SCHEMA declares the columns as they are.")));
 }
 
-static const char *
-verb_of(CmdType operation)
+const char *
+bifang_modify_verb(CmdType operation)
 {
 	return operation == CMD_INSERT	 ? "insert into"
 		   : operation == CMD_UPDATE ? "update"
 									 : "delete from";
 }
 
-bool bifang_modify_for_mirror = false;
-
 void
-bifang_modify_check_writable(const BifangOptions *o, const char *verb)
+bifang_modify_check_writable(const BifangOptions *o, const BifangWriteRules *rules,
+							 const char *verb)
 {
-	if (o->read_only && !bifang_modify_for_mirror)
+	if (o->read_only && !rules->for_mirror)
 		ereport(ERROR, (errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
 						errmsg("cannot %s foreign table \"%s\"", verb, get_rel_name(o->relid)),
 						errdetail("It has the option read_only, as the mirrors of a schema do."),
@@ -128,7 +117,8 @@ static void seal_loads_of(int64 table_id);
 
 /* Everything lives in the executor's context and goes with it. */
 BifangModify *
-bifang_modify_begin(EState *estate, Relation rel, BifangChanger *changer)
+bifang_modify_begin(EState *estate, Relation rel, const BifangWriteRules *rules,
+					BifangChanger *changer)
 {
 	CmdType operation = changer != NULL ? changer->operation : CMD_INSERT;
 	MemoryContext cxt = estate->es_query_cxt;
@@ -136,10 +126,11 @@ bifang_modify_begin(EState *estate, Relation rel, BifangChanger *changer)
 	BifangModify *m = palloc0(sizeof *m);
 
 	m->relid = RelationGetRelid(rel);
+	m->rules = rules;
 	m->changer = changer;
 	m->estate = estate;
-	m->to = bifang_binding(rel, verb_of(operation), operation != CMD_DELETE);
-	bifang_modify_check_writable(&m->to->table.options, verb_of(operation));
+	m->to = bifang_binding(rel, bifang_modify_verb(operation), operation != CMD_DELETE);
+	bifang_modify_check_writable(&m->to->table.options, rules, bifang_modify_verb(operation));
 	seal_loads_of(m->to->target.table_id);
 	if (operation != CMD_DELETE)
 		m->buffer = bifang_buffer_take(m->to);
@@ -181,7 +172,7 @@ bifang_modify_guard(BifangModify *m, EState *estate, ResultRelInfo *rri, BifangK
 {
 	MemoryContext old = MemoryContextSwitchTo(estate->es_query_cxt);
 
-	m->guard = bifang_modify_new_guard(m, estate, rri, use);
+	m->guard = m->rules->new_guard(m, estate, rri, use);
 	MemoryContextSwitchTo(old);
 	return m->guard;
 }
@@ -276,9 +267,10 @@ write_out(BifangModify *m)
 /* Loads --------------------------------------------------------------------------------------- */
 
 void
-bifang_modify_allow_load(BifangModify *m, ResultRelInfo *rri, double expected_rows)
+bifang_modify_allow_load(BifangModify *m, ResultRelInfo *rri, ModifyTableState *node,
+						 double expected_rows)
 {
-	m->load_spec = (BifangLoadSpec){.to = m->to, .rri = rri, .cid = m->cid};
+	m->load_spec = (BifangLoadSpec){.to = m->to, .rri = rri, .node = node, .cid = m->cid};
 	m->expected_rows = expected_rows;
 }
 
@@ -310,7 +302,7 @@ consider_load(BifangModify *m)
 	m->load_spec.keyed = m->guard != NULL;
 	if (bifang_enable_direct_load && (m->guard == NULL || m->guard->only_refuses) &&
 		writes_alone(m))
-		load = bifang_modify_new_load(&m->load_spec);
+		load = m->rules->new_load(&m->load_spec);
 	if (load == NULL)
 	{
 		m->load_spec.to = NULL;
@@ -399,16 +391,34 @@ refuse_meta(const BifangModify *m, TupleTableSlot *slot)
 				 errdetail("It is a metadata column.")));
 }
 
+/* Rows that statements of other subtransactions than `subid` have buffered for the writer go into
+ * the ledger, not yet visible. */
+static void
+spill(BifangWriter *w, SubTransactionId subid)
+{
+	dlist_iter it;
+
+	dlist_foreach(it, &running)
+	{
+		BifangModify *m = dlist_container(BifangModify, node, it.cur);
+
+		if (m->writer == w && m->subid != subid)
+			write_out(m);
+	}
+}
+
 static inline void
 find_writer(BifangModify *m)
 {
-	if (m->writer == NULL && bifang_modify_before_rows != NULL &&
-		!bifang_writer_exists(m->to->target.table_id))
-		bifang_modify_before_rows(m->relid, &m->to->table);
+	if (m->writer == NULL && !bifang_writer_exists(m->to->target.table_id))
+		m->rules->before_rows(m->relid, &m->to->table);
 	/* At the statement's own level: an inner subtransaction that reads the table writes this
 	 * buffer out, and the ledger must not go when that aborts. */
 	if (m->writer == NULL || bifang_writer_retired(m->writer))
+	{
 		m->writer = bifang_writer_get(&m->to->target, m->cid);
+		bifang_writer_on_mark(m->writer, spill);
+	}
 }
 
 /* Only one statement at a time has buffered rows of such a table, so they follow the ledger's end.
@@ -477,9 +487,8 @@ bifang_modify_add_version(BifangModify *m, TupleTableSlot *slot)
 	(void) add_row(m, slot);
 }
 
-/* A statement's end, also of one that inserted nothing. */
-static void
-modify_end(BifangModify *m)
+void
+bifang_modify_end(BifangModify *m)
 {
 	if (m->sink != NULL)
 		m->sink->end(m->sink);
@@ -498,7 +507,7 @@ modify_end(BifangModify *m)
 	if (m->changer != NULL)
 		m->changer->ended(m->changer);
 	if (m->routed != NULL)
-		modify_end(m->routed);
+		bifang_modify_end(m->routed);
 	if (m->buffer != NULL)
 		bifang_buffer_leave(m->buffer, m->to);
 	m->buffer = NULL;
@@ -562,20 +571,6 @@ bifang_modify_flush(int64 table_id)
 }
 
 void
-bifang_modify_spill(BifangWriter *w, SubTransactionId subid)
-{
-	dlist_iter it;
-
-	dlist_foreach(it, &running)
-	{
-		BifangModify *m = dlist_container(BifangModify, node, it.cur);
-
-		if (m->writer == w && m->subid != subid)
-			write_out(m);
-	}
-}
-
-void
 bifang_modify_end_sub(SubTransactionId subid, SubTransactionId parent, bool abort)
 {
 	dlist_mutable_iter it;
@@ -605,119 +600,22 @@ bifang_modify_forget(void)
 	Assert(dlist_is_empty(&running));
 }
 
-/* Callbacks ----------------------------------------------------------------------------------- */
+/* INSERT -------------------------------------------------------------------------------------- */
 
-int
-bifangIsForeignRelUpdatable(Relation rel)
+BifangModify *
+bifang_modify_of_sink(BifangSink *sink)
 {
-	BifangOptions o;
-
-	if (bifang_binding_is_own(rel))
-		return 1 << CMD_INSERT | 1 << CMD_UPDATE | 1 << CMD_DELETE;
-	bifang_options_get(RelationGetRelid(rel), &o);
-	return o.format->sink != NULL ? 1 << CMD_INSERT : 0;
-}
-
-List *
-bifangPlanForeignModify(PlannerInfo *root, ModifyTable *plan, Index result_relation,
-						int subplan_index)
-{
-	RangeTblEntry *rte = planner_rt_fetch(result_relation, root);
-	BifangOptions o;
-
-	bifang_options_get(rte->relid, &o);
-	if (o.format->sink == NULL || plan->operation != CMD_INSERT)
-		bifang_table_check_managed(&o, verb_of(plan->operation));
-	return NIL;
-}
-
-static BifangSink *
-sink_of_format(EState *estate, ResultRelInfo *rri)
-{
-	BifangOptions o;
-
-	bifang_options_get(RelationGetRelid(rri->ri_RelationDesc), &o);
-	if (o.format->sink == NULL)
-		bifang_table_check_managed(&o, verb_of(CMD_INSERT));
-	Assert(o.format->sink != NULL);
-	bifang_refuse_virtual_columns(rri->ri_RelationDesc);
-	if (OidIsValid(bifang_result_user(rri, estate)))
-		o.userid = bifang_result_user(rri, estate);
-	return o.format->sink(rri->ri_RelationDesc, &o);
-}
-
-static BifangModify *
-begin_insert(EState *estate, ResultRelInfo *rri)
-{
-	Relation rel = rri->ri_RelationDesc;
-	MemoryContext old = MemoryContextSwitchTo(estate->es_query_cxt);
-	BifangSink *sink = bifang_binding_is_own(rel)
-						   ? bifang_modify_divert(rel, estate->es_plannedstmt == NULL)
-						   : sink_of_format(estate, rri);
-	BifangModify *m = sink != NULL ? palloc0(sizeof *m) : bifang_modify_begin(estate, rel, NULL);
+	BifangModify *m = palloc0(sizeof *m);
 
 	m->sink = sink;
-	MemoryContextSwitchTo(old);
 	return m;
 }
 
-static BifangKeyUse
-key_use_of(const ModifyTable *plan)
-{
-	if (plan != NULL && plan->operation != CMD_INSERT)
-		return BIFANG_KEY_UPDATE;
-	if (plan == NULL || plan->onConflictAction == ONCONFLICT_NONE)
-		return BIFANG_KEY_INSERT;
-	/* See pg/ddl/utility/conflict.c. */
-	return plan->exclRelTlist != NIL ? BIFANG_KEY_APPLY : BIFANG_KEY_DO_NOTHING;
-}
-
-/* The executor has no way to take the replaced row from a wrapper, and would return NULLs. */
-static void
-check_returning(const ModifyTable *plan, Relation rel)
-{
-	BifangOptions o;
-
-	if (plan == NULL || !bifang_returns_old((Node *) plan->returningLists))
-		return;
-	bifang_options_get(RelationGetRelid(rel), &o);
-	if (o.on_conflict == BIFANG_CONFLICT_UPDATE)
-		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
-						errmsg("INSERT into foreign table \"%s\" cannot return the old row",
-							   RelationGetRelationName(rel)),
-						errdetail("With on_conflict 'update', it can replace a row."),
-						errhint("Use UPDATE ... RETURNING old, and INSERT for the other rows.")));
-}
-
-/* The planner's estimate is for all partitions of a parent together. */
-static void
-allow_load(BifangModify *m, ModifyTableState *mtstate, ResultRelInfo *rri)
-{
-	const bool planned = mtstate->ps.plan != NULL && rri->ri_RootResultRelInfo == NULL;
-
-	bifang_modify_allow_load(m, rri, planned ? outerPlan(mtstate->ps.plan)->plan_rows : 0);
-	m->load_spec.node = planned ? mtstate : NULL;
-}
-
 void
-bifangBeginForeignInsert(ModifyTableState *mtstate, ResultRelInfo *rri)
+bifang_modify_attach(BifangModify *m, ResultRelInfo *rri)
 {
-	/* Also what INSERT or UPDATE of a partitioned parent routes to, and COPY. */
-	BifangKeyUse use = key_use_of((const ModifyTable *) mtstate->ps.plan);
 	BifangModify *updating = rri->ri_FdwState;
-	BifangModify *m = begin_insert(mtstate->ps.state, rri);
 
-	if (use == BIFANG_KEY_INSERT)
-		check_returning((const ModifyTable *) mtstate->ps.plan, rri->ri_RelationDesc);
-	if (m->sink == NULL)
-		(void) bifang_modify_guard(m, mtstate->ps.state, rri, use);
-	if ((use == BIFANG_KEY_DO_NOTHING || use == BIFANG_KEY_APPLY) && m->guard == NULL)
-		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
-						errmsg("ON CONFLICT is not supported on foreign table \"%s\"",
-							   RelationGetRelationName(rri->ri_RelationDesc)),
-						errdetail("It has no primary key.")));
-	if (m->sink == NULL && use == BIFANG_KEY_INSERT)
-		allow_load(m, mtstate, rri);
 	if (updating != NULL)
 		updating->routed = m;
 	else
@@ -725,8 +623,7 @@ bifangBeginForeignInsert(ModifyTableState *mtstate, ResultRelInfo *rri)
 }
 
 TupleTableSlot *
-bifangExecForeignInsert(EState *estate, ResultRelInfo *rri, TupleTableSlot *slot,
-						TupleTableSlot *plan_slot)
+bifang_modify_insert(EState *estate, ResultRelInfo *rri, TupleTableSlot *slot)
 {
 	BifangModify *m = rri->ri_FdwState;
 	Relation rel = rri->ri_RelationDesc;
@@ -764,32 +661,9 @@ bifangExecForeignInsert(EState *estate, ResultRelInfo *rri, TupleTableSlot *slot
 }
 
 void
-bifangEndForeignModify(EState *estate, ResultRelInfo *rri)
+bifang_modify_explain(BifangModify *m, ExplainState *es)
 {
-	if (rri->ri_FdwState != NULL)
-		modify_end(rri->ri_FdwState);
-}
-
-void
-bifangEndForeignInsert(EState *estate, ResultRelInfo *rri)
-{
-	if (rri->ri_FdwState != NULL)
-		modify_end(rri->ri_FdwState);
-}
-
-void
-bifangExplainForeignModify(ModifyTableState *mtstate, ResultRelInfo *rri, List *fdw_private,
-						   int subplan_index, ExplainState *es)
-{
-	BifangModify *m = rri->ri_FdwState;
-	BifangOptions o;
-
-	bifang_options_get(RelationGetRelid(rri->ri_RelationDesc), &o);
-	if (o.ns != NULL && o.table != NULL)
-		ExplainPropertyText("Lake Table", psprintf("%s.%s", o.ns, o.table), es);
-	if (key_use_of((const ModifyTable *) mtstate->ps.plan) == BIFANG_KEY_APPLY)
-		ExplainPropertyText("Existing Rows", "replaced", es);
-	if (m == NULL || m->sink != NULL || !es->analyze || mtstate->operation == CMD_DELETE)
+	if (m->sink != NULL)
 		return;
 	/* What is buffered still would be counted by nobody. */
 	write_out(m);

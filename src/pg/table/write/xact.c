@@ -62,5 +62,4 @@ void
 bifang_write_init(void)
 {
 	bifang_catalog_before_ledgers = bifang_modify_flush;
-	bifang_writer_before_mark = bifang_modify_spill;
 }

@@ -1,0 +1,28 @@
+/*
+ * pg/admin/mirror_schema.c: bifang.mirror_schema(), which defines the mirrors and starts their
+ * worker.
+ */
+#include "postgres.h"
+
+#include "fmgr.h"
+
+#include "pg/ingest/mirror/run.h"
+#include "pg/maintain/lag.h"
+#include "pg/worker/worker.h"
+
+PG_FUNCTION_INFO_V1(bifang_mirror_schema);
+
+Datum
+bifang_mirror_schema(PG_FUNCTION_ARGS)
+{
+	const Oid schema = bifang_mirror_define_schema(fcinfo);
+
+	if (bifang_maintenance_runs())
+		bifang_start_follower(schema);
+	else
+		ereport(NOTICE, (errmsg("no background worker runs in this database"),
+						 errdetail("The mirrors change only by bifang.ingest_schema()."),
+						 errhint("Add bifang_fdw to shared_preload_libraries, or call "
+								 "bifang.start_worker().")));
+	PG_RETURN_VOID();
+}
