@@ -11,7 +11,7 @@
 
 #include "pg/ingest/capture/registry.h"
 #include "pg/catalog/feeds.h"
-#include "pg/ingest/ingest.h"
+#include "pg/ingest/job/ingest.h"
 #include "pg/maintain/lake.h"
 #include "pg/maintain/partitions.h"
 #include "pg/outside/attach.h"

@@ -8,7 +8,7 @@
  *                 rows of the parent | rows of the feed
  *
  * The mark is a property of the Iceberg table, and moves in the transaction that inserts the
- * records (ingest/ingest.c). Every snapshot therefore has each record on exactly one side.
+ * records (ingest/job/ingest.c). Every snapshot therefore has each record on exactly one side.
  *
  *   bifang.topic.<name> = all|some <first offset that is not ingested>/<witness> ... of each
  * partition

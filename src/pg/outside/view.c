@@ -38,7 +38,7 @@
 #include "pg/scan/follow/follow.h"
 #include "pg/server/host.h"
 #include "pg/server/pins.h"
-#include "pg/table/choices.h"
+#include "pg/table/write/choices.h"
 
 /* A function that runs for longer than this asks again for its next statement. */
 #define STATEMENT_MS 2000

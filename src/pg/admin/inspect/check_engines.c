@@ -12,7 +12,7 @@
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/remove.h"
-#include "pg/table/choices.h"
+#include "pg/table/write/choices.h"
 
 typedef struct Refused
 {

@@ -22,7 +22,7 @@
 #include "pg/admin/recovery/statements.h"
 #include "pg/server/attempt.h"
 #include "pg/server/error.h"
-#include "pg/table/choices.h"
+#include "pg/table/write/choices.h"
 
 static const char *
 name_of(Oid relid)

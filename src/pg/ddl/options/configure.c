@@ -14,7 +14,7 @@
 #include "pg/maintain/amend.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
-#include "pg/table/choices.h"
+#include "pg/table/write/choices.h"
 #include "pg/table/partition.h"
 
 PG_FUNCTION_INFO_V1(bifang_set_property);

@@ -32,7 +32,7 @@
 #include "pg/dml/change/turn.h"
 #include "pg/dml/change/whole.h"
 #include "pg/server/error.h"
-#include "pg/table/choices.h"
+#include "pg/table/write/choices.h"
 #include "pg/table/write/modify.h"
 
 /* What a statement does to one table; in the executor's memory. */

@@ -12,7 +12,7 @@
 #include "pg/server/files.h"
 #include "pg/server/host.h"
 #include "pg/server/remove.h"
-#include "pg/table/choices.h"
+#include "pg/table/write/choices.h"
 
 void
 bifang_delete_file_write(const BifangDeleteFiles *to, const BfRows *rows, BfIceThinned *thinned)

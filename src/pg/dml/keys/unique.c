@@ -29,7 +29,7 @@
 #include "pg/dml/keys/rights.h"
 #include "pg/dml/keys/unbound.h"
 #include "pg/server/host.h"
-#include "pg/table/choices.h"
+#include "pg/table/write/choices.h"
 #include "pg/table/ledger/locks.h"
 
 /* A buffered row of a table with partitions. */

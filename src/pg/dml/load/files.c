@@ -13,7 +13,7 @@
 #include "pg/server/files.h"
 #include "pg/server/host.h"
 #include "pg/server/remove.h"
-#include "pg/table/choices.h"
+#include "pg/table/write/choices.h"
 #include "pg/table/partition.h"
 
 #define KEY_BYTES_MAX ((size_t) 1 << 30)

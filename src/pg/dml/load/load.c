@@ -31,7 +31,7 @@
 #include "pg/server/files.h"
 #include "pg/server/host.h"
 #include "pg/server/remove.h"
-#include "pg/table/choices.h"
+#include "pg/table/write/choices.h"
 #include "pg/table/ledger/locks.h"
 #include "pg/table/owner/owner.h"
 #include "pg/table/owner/witness.h"

@@ -19,7 +19,7 @@
 #include "pg/dml/files/layout.h"
 #include "pg/scan/read/deletes.h"
 #include "pg/scan/read/taken.h"
-#include "pg/table/choices.h"
+#include "pg/table/write/choices.h"
 
 /* Inputs of one kind, and the files that they become. */
 typedef struct BifangPass

@@ -7,7 +7,7 @@
 
 #include "pg/server/error.h"
 #include "pg/server/host.h"
-#include "pg/table/choices.h"
+#include "pg/table/write/choices.h"
 #include "vec/fill.h"
 
 #define BATCH_BYTES_MAX ((size_t) 1 << 20) /* of strings; a larger row makes a batch of its own */

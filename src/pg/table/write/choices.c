@@ -1,7 +1,7 @@
 /*
- * pg/table/choices.c: see choices.h.
+ * pg/table/write/choices.c: see choices.h.
  */
-#include "pg/table/choices.h"
+#include "pg/table/write/choices.h"
 
 #include "catalog/pg_authid.h"
 #include "miscadmin.h"

@@ -1,9 +1,9 @@
 /*
- * pg/table/choices.h: what a lake table's properties ask of its writers
+ * pg/table/write/choices.h: what a lake table's properties ask of its writers
  * (iceberg/commit/choices.h), with the server's privileges and errors.
  */
-#ifndef BIFANG_PG_TABLE_CHOICES_H
-#define BIFANG_PG_TABLE_CHOICES_H
+#ifndef BIFANG_PG_TABLE_WRITE_CHOICES_H
+#define BIFANG_PG_TABLE_WRITE_CHOICES_H
 
 #include "postgres.h"
 

@@ -1,7 +1,7 @@
 /*
- * pg/ingest/ingest.c: bifang.ingest(): records of the table's feeds (catalog/feeds.h) become its
- * rows, or change them (apply/events.h). A mirror gets the changes of its source (mirror/run.h).
- * bifang.seek_feed() moves a feed's mark without them.
+ * pg/ingest/job/ingest.c: bifang.ingest(): records of the table's feeds (catalog/feeds.h) become
+ * its rows, or change them (apply/events.h). A mirror gets the changes of its source
+ * (mirror/run.h). bifang.seek_feed() moves a feed's mark without them.
  *
  * Of each feed, under the lock that commits take and with one snapshot: the offsets are fixed,
  * their records are copied, and the mark moves behind them. The lake's snapshots thus never name a
@@ -13,7 +13,7 @@
  * The records were rows of the table before, so no trigger fires. Constraints are the owner's code:
  * all is done as he would.
  */
-#include "pg/ingest/ingest.h"
+#include "pg/ingest/job/ingest.h"
 
 #include "access/relation.h"
 #include "access/xact.h"

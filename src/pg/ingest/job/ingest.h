@@ -1,9 +1,9 @@
 /*
- * pg/ingest/ingest.h: records of the topics that feed a table, or the changes of the table that
+ * pg/ingest/job/ingest.h: records of the topics that feed a table, or the changes of the table that
  * it mirrors, become its rows.
  */
-#ifndef BIFANG_PG_INGEST_INGEST_H
-#define BIFANG_PG_INGEST_INGEST_H
+#ifndef BIFANG_PG_INGEST_JOB_INGEST_H
+#define BIFANG_PG_INGEST_JOB_INGEST_H
 
 #include "postgres.h"
 
