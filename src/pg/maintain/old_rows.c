@@ -7,7 +7,6 @@
 #include "pg/maintain/old_rows.h"
 
 #include "catalog/pg_type.h"
-#include "executor/spi.h"
 #include "miscadmin.h"
 #include "storage/lmgr.h"
 #include "storage/proc.h"
@@ -19,6 +18,7 @@
 
 #include "iceberg/table/columns.h"
 #include "pg/ingest/capture/registry.h"
+#include "pg/server/spi.h"
 #include "pg/server/sql.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/point.h"
@@ -201,18 +201,14 @@ delete_before(const Retention *r, Timestamp cutoff)
 								 quote_identifier(r->options->retention_column));
 	Datum value = TimestampGetDatum(cutoff);
 	Oid type = r->type;
-	int64 rows;
 
 	if (type == DATEOID)
 		value = DirectFunctionCall1(timestamp_date, value);
 	(void) set_config_option("lock_timeout", psprintf("%d", Max(DeadlockTimeout / 2, 1)), PGC_SUSET,
 							 PGC_S_SESSION, GUC_ACTION_SAVE, true, 0, false);
-	SPI_connect();
-	if (SPI_execute_with_args(query, 1, &type, &value, NULL, false, 0) < 0)
-		elog(ERROR, "cannot delete old rows");
-	rows = (int64) SPI_processed;
-	SPI_finish();
-	return rows;
+	return (int64) bifang_spi_run(
+			   &(BifangSpiQuery){query, .n_args = 1, .types = &type, .args = &value})
+		.processed;
 }
 
 /* Flushes wait for the last lock, so it is taken when the manifests have been read. */

@@ -9,7 +9,6 @@
 
 #include "access/htup_details.h"
 #include "catalog/namespace.h"
-#include "executor/spi.h"
 #include "funcapi.h"
 #include "miscadmin.h"
 #include "storage/lmgr.h"
@@ -29,6 +28,8 @@
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/settings.h"
+#include "pg/server/spi.h"
+#include "pg/server/sql.h"
 #include "pg/table/write/modify.h"
 
 PG_FUNCTION_INFO_V1(bifang_read_point);
@@ -36,7 +37,6 @@ PG_FUNCTION_INFO_V1(bifang_read_point_rows);
 PG_FUNCTION_INFO_V1(bifang_read_point_deletes);
 
 #define PIECES_MAX 100000
-#define FETCH_ROWS 1000
 #define VALID_MS_MAX ((int64) 365 * 24 * 3600 * 1000)
 
 /* A token shows rows that were deleted after it was made, so it counts as time travel. */
@@ -192,36 +192,23 @@ bifang_read_point(PG_FUNCTION_ARGS)
 
 /* bifang.read_point_rows() -------------------------------------------------------------------- */
 
+static void
+store_row(void *to, HeapTuple tuple, TupleDesc desc)
+{
+	bool is_null;
+	HeapTupleData row = {.t_data = DatumGetHeapTupleHeader(heap_getattr(tuple, 1, desc, &is_null))};
+
+	row.t_len = HeapTupleHeaderGetDatumLength(row.t_data);
+	tuplestore_puttuple(to, &row);
+}
+
 /* A cursor has no parallel workers, which would not see the request. */
 static void
 copy_rows(Oid relid, Tuplestorestate *to)
 {
-	const char *name = quote_qualified_identifier(get_namespace_name(get_rel_namespace(relid)),
-												  get_rel_name(relid));
-	Portal cursor;
+	const char *name = bifang_qualified_name(relid);
 
-	SPI_connect();
-	cursor = SPI_cursor_open_with_args(NULL, psprintf("SELECT t.*::%s FROM ONLY %s t", name, name),
-									   0, NULL, NULL, NULL, true, CURSOR_OPT_NO_SCROLL);
-	for (SPI_cursor_fetch(cursor, true, FETCH_ROWS); SPI_processed > 0;
-		 SPI_cursor_fetch(cursor, true, FETCH_ROWS))
-	{
-		for (uint64 i = 0; i < SPI_processed; i++)
-		{
-			bool is_null;
-			const Datum value =
-				SPI_getbinval(SPI_tuptable->vals[i], SPI_tuptable->tupdesc, 1, &is_null);
-			HeapTupleData row = {.t_data = DatumGetHeapTupleHeader(value)};
-
-			row.t_len = HeapTupleHeaderGetDatumLength(row.t_data);
-			tuplestore_puttuple(to, &row);
-			if (PointerGetDatum(row.t_data) != value)
-				pfree(row.t_data);
-		}
-		SPI_freetuptable(SPI_tuptable);
-	}
-	SPI_cursor_close(cursor);
-	SPI_finish();
+	bifang_spi_each(psprintf("SELECT t.*::%s FROM ONLY %s t", name, name), store_row, to);
 }
 
 static BifangRemainderRequest

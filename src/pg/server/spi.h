@@ -1,0 +1,49 @@
+/*
+ * pg/server/spi.h: the one way in which the extension runs SQL.
+ *
+ * Statements run with the caller's role, settings and snapshot, and raise their own errors.
+ */
+#ifndef BIFANG_PG_SERVER_SPI_H
+#define BIFANG_PG_SERVER_SPI_H
+
+#include "postgres.h"
+
+#include "executor/spi.h"
+
+typedef struct BifangSpiQuery
+{
+	const char *sql;
+	bool read_only; /* it runs under the active snapshot, and cannot write */
+	long rows_max;	/* 0: all */
+	int n_args;		/* $1 and so on; none is NULL */
+	const Oid *types;
+	const Datum *args;
+} BifangSpiQuery;
+
+/* The result of a statement, in the caller's memory context. */
+typedef struct BifangSpiRows
+{
+	uint64 processed; /* rows that it returned or changed */
+	uint64 n;		  /* rows that it returned */
+	TupleDesc desc;
+	HeapTuple *tuples;
+} BifangSpiRows;
+
+extern BifangSpiRows bifang_spi_run(const BifangSpiQuery *q);
+/* The same for a statement without arguments that may write. */
+extern BifangSpiRows bifang_spi(const char *sql);
+/* Columns count from 1. A null gives NULL, and 0. */
+extern char *bifang_spi_text(const BifangSpiRows *rows, uint64 row, int column);
+extern Datum bifang_spi_value(const BifangSpiRows *rows, uint64 row, int column);
+
+/* Passes each row of a read-only query to `take`, in a memory context that is reset afterwards. The
+ * query runs as a cursor, so without parallel workers. */
+extern void
+bifang_spi_each(const char *sql, void (*take)(void *arg, HeapTuple row, TupleDesc desc), void *arg);
+
+/* For callers that keep a plan or a cursor. All memory that is allocated between the two is freed.
+ */
+extern void bifang_spi_begin(void);
+extern void bifang_spi_end(void);
+
+#endif
