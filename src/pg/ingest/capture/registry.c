@@ -7,7 +7,7 @@
 #include "storage/lmgr.h"
 #include "utils/lsyscache.h"
 
-#include "pg/ingest/capture/fields.h"
+#include "pg/catalog/rows/mapper.h"
 #include "pg/ingest/capture/held.h"
 #include "pg/ingest/capture/singles.h"
 #include "pg/ingest/capture/slot.h"

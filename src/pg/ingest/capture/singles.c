@@ -14,7 +14,7 @@
 #include "utils/array.h"
 #include "utils/lsyscache.h"
 
-#include "pg/ingest/capture/fields.h"
+#include "pg/catalog/rows/mapper.h"
 #include "pg/ingest/capture/slot.h"
 #include "pg/ingest/capture/state.h"
 

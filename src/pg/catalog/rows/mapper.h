@@ -1,8 +1,8 @@
 /*
- * pg/ingest/capture/fields.h: rows of the mirrors' tables as structs, by a list of their members.
+ * pg/catalog/rows/mapper.h: rows of the mirrors' tables as structs, by a list of their members.
  */
-#ifndef BIFANG_PG_INGEST_CAPTURE_FIELDS_H
-#define BIFANG_PG_INGEST_CAPTURE_FIELDS_H
+#ifndef BIFANG_PG_CATALOG_ROWS_MAPPER_H
+#define BIFANG_PG_CATALOG_ROWS_MAPPER_H
 
 #include "postgres.h"
 

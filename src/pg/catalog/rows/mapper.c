@@ -1,7 +1,7 @@
 /*
- * pg/ingest/capture/fields.c: see fields.h.
+ * pg/catalog/rows/mapper.c: see mapper.h.
  */
-#include "pg/ingest/capture/fields.h"
+#include "pg/catalog/rows/mapper.h"
 
 #include "access/table.h"
 #include "access/xact.h"
