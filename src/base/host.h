@@ -50,19 +50,27 @@ bf_same_file(const BfPathInfo *a, const BfPathInfo *b)
  * listing and is returned. The order is that of strcmp on the names. */
 typedef BfStatus (*BfListEntry)(void *arg, const char *name, BfPathKind kind, BfError *err);
 
-/* For short work that needs nothing of the host but memory and `cancelled`. */
+/* The threads of the host program. Only the pool of engine/pipeline starts them. */
 typedef struct BfThreads
 {
-	/* How many there are now, beside the caller's own, for a file of so many rows. */
-	int (*spare)(int64_t rows);
-	/* Calls `work` on up to n at once, numbered from 0, which is the caller's, and waits for all.
-	 */
-	void (*run)(int n, void (*work)(void *arg, int thread), void *arg);
 	/* Runs `work` on another thread. Returns NULL if there is none to be had. */
 	void *(*start)(void (*work)(void *arg), void *arg);
 	/* Cancels such a thread, and waits for its end. */
 	void (*join)(void *thread);
 } BfThreads;
+
+/* One of several calls that share some work. The call with the number 0 is the owner's. */
+typedef void (*BfWorkFn)(void *arg, int32_t number);
+
+/* The way to the engine's pool for the layers below it (engine/pipeline/work.h). It is for short
+ * work that needs nothing of the host but memory and `cancelled`. */
+typedef struct BfHelpers
+{
+	/* How many threads can help the caller now, with a file of so many rows. */
+	int (*spare)(int64_t rows);
+	/* Makes up to n calls at once, and waits for all of them. */
+	void (*run)(const BfHost *h, int32_t n, BfWorkFn fn, void *arg);
+} BfHelpers;
 
 struct BfHost
 {
@@ -107,6 +115,7 @@ struct BfHost
 	/* Polled in every loop that can run for more than a millisecond. */
 	bool (*cancelled)(const BfHost *h);
 	const BfThreads *threads; /* NULL: there are none */
+	const BfHelpers *helpers; /* likewise */
 };
 
 /* BF_ERR_CANCEL when the host wants us to stop. */

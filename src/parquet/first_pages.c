@@ -34,7 +34,7 @@ add(Work *w, BfiColumn *c)
 }
 
 static void
-decompress(void *arg, int thread)
+decompress(void *arg, int32_t thread)
 {
 	Work *w = arg;
 
@@ -56,8 +56,8 @@ decompress(void *arg, int thread)
 void
 bfi_first_pages(BfiShared *shared, BfiColumn *const *columns, int32_t n_needed, int32_t n)
 {
-	const BfThreads *host = bf_arena_host(shared->arena)->threads;
-	int threads = host == NULL ? 1 : 1 + host->spare(shared->file->n_rows);
+	const BfHelpers *helpers = bf_arena_host(shared->arena)->helpers;
+	int threads = helpers == NULL ? 1 : 1 + helpers->spare(shared->file->n_rows);
 	BfError ignored = {0};
 	Work w = {bf_arena_host(shared->arena), .codecs[0] = shared->codecs};
 
@@ -73,6 +73,6 @@ bfi_first_pages(BfiShared *shared, BfiColumn *const *columns, int32_t n_needed, 
 			return;
 	if (threads < 2)
 		return;
-	host->run(threads, decompress, &w);
+	helpers->run(w.host, threads, decompress, &w);
 	shared->counters->pages_side_by_side += w.n;
 }

@@ -21,7 +21,7 @@ my @rules = (
 	[qr/\b(Register(?:Xact|SubXact|ResourceRelease)Callback)\b/, qr{^pg/entry/}, 'is called outside pg/entry'],
 	[qr/\b(SPI_connect\w*)\b/, qr{^pg/server/}, 'is called outside pg/server; use pg/server/spi.h'],
 	[qr/\b(pthread_create|thrd_create)\b/, qr{^pg/server/threads\.c$}, 'starts a thread; use the pool of src/engine'],
-	[qr/\b(bifang_thread_(?:create|start))\b/, qr{^pg/server/(?:threads\.[ch]|net\.c)$}, 'starts a thread; use the pool of src/engine'],
+	[qr/\b(bifang_thread_create)\b/, qr{^pg/server/(?:threads\.[ch]|net\.c)$}, 'starts a thread; use the pool of src/engine'],
 	[qr/(?<!define )\b(BfThreads)\b|(?:host|\bh|host\([^()]*\))->(threads)\b/, qr{^(?:base/host\.h|engine/pipeline/pool\.c|pg/server/)},
 		'starts a thread; use the pool of src/engine']);
 

@@ -13,8 +13,6 @@
 /* A stream that may end early reads so many chunks before it opens further tasks. */
 #define STEPS_ALONE 4
 #define QUEUE_BYTES_MAX ((size_t) 8 << 20)
-#define WAIT_US 20000
-#define US_PER_SECOND 1000000
 
 static BfEngine *
 engine_of(const BfStream *run)
@@ -212,17 +210,6 @@ tend(BfStream *run, BfError *err)
 	return e->tend != NULL ? e->tend(e, err) : BF_OK;
 }
 
-/* Needs the lock. */
-static void
-wait_for_threads(const BfStream *run)
-{
-	const BfEngine *e = engine_of(run);
-	const int64_t until_us = e->host->now_us(e->host) + WAIT_US;
-	const struct timespec until = {until_us / US_PER_SECOND, until_us % US_PER_SECOND * 1000};
-
-	pthread_cond_timedwait(&e->pool->for_owner, &e->pool->lock, &until);
-}
-
 static void
 leave_own(BfStream *run, bool done)
 {
@@ -287,7 +274,7 @@ drain_in_any_order(BfStream *run, BfError *err)
 			pthread_mutex_lock(&p->lock);
 			run->own = bfi_pool_take(run, true);
 			if (run->own == NULL && run->attention == 0)
-				wait_for_threads(run);
+				bfi_pool_await_threads(p);
 			pthread_mutex_unlock(&p->lock);
 		}
 		if (run->own != NULL && bfi_pool_step(run->own))
@@ -402,7 +389,7 @@ advance(BfStream *run, const BfChunk **out, BfError *err)
 	if (first->first != NULL)
 		pop_block(run, first);
 	else if (!ended && (run->own = bfi_pool_take(run, true)) == NULL && run->attention == 0)
-		wait_for_threads(run);
+		bfi_pool_await_threads(p);
 	pthread_mutex_unlock(&p->lock);
 	if (run->held != NULL)
 		return give_held(run, out, err);
@@ -473,7 +460,7 @@ wait_until_stopped(BfStream *run)
 		run->stopping = true;
 		pthread_cond_broadcast(&e->pool->for_answers);
 		if (has_running_thread(run))
-			wait_for_threads(run);
+			bfi_pool_await_threads(e->pool);
 		running = has_running_thread(run);
 		pthread_mutex_unlock(&e->pool->lock);
 		if (running && e->host->cancelled(e->host))

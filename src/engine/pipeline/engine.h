@@ -5,8 +5,7 @@
 #define BF_ENGINE_PIPELINE_ENGINE_H
 
 #include "engine/pipeline/operator.h"
-
-typedef struct BfThreadPool BfThreadPool;
+#include "engine/pipeline/work.h"
 
 struct BfEngine
 {

@@ -1,5 +1,5 @@
 /*
- * engine/pipeline/internal.h: what the owner's side of the driver (driver.c) and the threads' side
+ * engine/pipeline/internal.h: what the owner's side (driver.c, work.c) and the threads' side
  * (pool.c) share.
  *
  *   a job:  FREE --open_jobs--> WAITING --take--> RUNNING --step--> DONE --end_job--> FREE
@@ -84,15 +84,26 @@ struct BfStream
 	atomic_int attention; /* a job has ended or has a request */
 };
 
+/* The calls of bf_work_start. */
+typedef struct BfiPlainWork
+{
+	BfWorkFn fn;
+	void *arg;
+	int32_t n_calls;
+	int32_t n_begun;
+	int32_t n_ended;
+} BfiPlainWork;
+
 struct BfThreadPool
 {
-	BfEngine *engine;
+	const BfHost *host;
 	pthread_mutex_t sink_lock;
 	pthread_mutex_t lock; /* of all that follows, and of the jobs */
 	pthread_cond_t for_owner;
 	pthread_cond_t for_threads;
 	pthread_cond_t for_answers;
 	BfStream *runs; /* the newest first */
+	BfiPlainWork plain;
 	int32_t n_threads;
 	int32_t n_blocked; /* in a request */
 	bool ending;
@@ -107,6 +118,8 @@ struct BfThreadPool
 extern BfiJob *bfi_pool_take(BfStream *run, bool owner);
 /* After a step: the job is done, or waits for a worker. */
 extern void bfi_pool_leave(BfiJob *job, bool done);
+/* The owner waits for a signal from a thread, but no longer than a cancel may be delayed. */
+extern void bfi_pool_await_threads(BfThreadPool *p);
 
 /* These need it not to be held. */
 
@@ -114,6 +127,12 @@ extern void bfi_pool_leave(BfiJob *job, bool done);
 extern bool bfi_pool_step(BfiJob *job);
 /* Starts threads for the jobs that wait. */
 extern void bfi_pool_grow(BfThreadPool *p, BfStream *run);
+/* Starts threads until the pool has n, or the host gives no more. */
+extern void bfi_pool_add_threads(BfThreadPool *p, int32_t n);
+/* Cancels all threads, and waits for their end. */
+extern void bfi_pool_join_threads(BfThreadPool *p);
+extern void bfi_pool_init(BfThreadPool *p, const BfHost *host);
+extern void bfi_pool_destroy(void *pool);
 extern void bfi_queued_free(const BfHost *host, BfiQueued *q);
 
 #endif

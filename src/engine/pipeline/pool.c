@@ -1,10 +1,12 @@
 /*
- * engine/pipeline/pool.c: the threads of an engine, and the steps of jobs; see driver.h.
+ * engine/pipeline/pool.c: the threads, which run jobs (driver.h) and plain work (work.h).
  */
 #include "engine/pipeline/internal.h"
 #include "engine/spill/block.h"
 
 #define QUEUED_TEXT_BYTES ((size_t) 1 << 20)
+#define WAIT_US 20000
+#define US_PER_SECOND 1000000
 
 /* A thread's way to the owner. */
 typedef struct Relay
@@ -172,6 +174,19 @@ work_on(BfThreadPool *p, BfiJob *job)
 	bfi_pool_leave(job, done);
 }
 
+/* Comes and goes with the lock. */
+static void
+call_plain_work(BfThreadPool *p)
+{
+	const int32_t number = ++p->plain.n_begun;
+
+	pthread_mutex_unlock(&p->lock);
+	p->plain.fn(p->plain.arg, number);
+	pthread_mutex_lock(&p->lock);
+	if (++p->plain.n_ended == p->plain.n_calls)
+		pthread_cond_signal(&p->for_owner);
+}
+
 static void
 work(void *pool)
 {
@@ -187,6 +202,8 @@ work(void *pool)
 			relay.job = bfi_pool_take(run, false);
 		if (relay.job != NULL)
 			work_on(p, relay.job);
+		else if (p->plain.n_begun < p->plain.n_calls)
+			call_plain_work(p);
 		else
 			pthread_cond_wait(&p->for_threads, &p->lock);
 	}
@@ -194,12 +211,21 @@ work(void *pool)
 	bf_owner_use_relay(NULL);
 }
 
+void
+bfi_pool_add_threads(BfThreadPool *p, int32_t n)
+{
+	const BfThreads *threads = p->host->threads;
+
+	while (threads != NULL && p->n_threads < n && p->n_threads < BF_SLOTS_MAX &&
+		   (p->threads[p->n_threads] = threads->start(work, p)) != NULL)
+		p->n_threads++;
+}
+
 /* A thread that waits for the owner of an outer run cannot help this one. */
 void
 bfi_pool_grow(BfThreadPool *p, BfStream *run)
 {
-	const BfThreads *threads = p->engine->host->threads;
-	int32_t wanted = p->engine->n_workers - 1;
+	const int32_t wanted = run->input->engine->n_workers - 1;
 	int32_t blocked;
 
 	pthread_mutex_lock(&p->lock);
@@ -209,16 +235,20 @@ bfi_pool_grow(BfThreadPool *p, BfStream *run)
 		blocked -= job->request != NULL;
 	pthread_mutex_unlock(&p->lock);
 	pthread_cond_broadcast(&p->for_threads);
-	wanted = (wanted < run->n_open ? wanted : run->n_open) + blocked;
-	while (threads != NULL && p->n_threads < wanted && p->n_threads < BF_SLOTS_MAX &&
-		   (p->threads[p->n_threads] = threads->start(work, p)) != NULL)
-		p->n_threads++;
+	bfi_pool_add_threads(p, (wanted < run->n_open ? wanted : run->n_open) + blocked);
 }
 
-/* The engine ---------------------------------------------------------------------------------- */
+void
+bfi_pool_await_threads(BfThreadPool *p)
+{
+	const int64_t until_us = p->host->now_us(p->host) + WAIT_US;
+	const struct timespec until = {until_us / US_PER_SECOND, until_us % US_PER_SECOND * 1000};
 
-static void
-join_threads(BfThreadPool *p)
+	pthread_cond_timedwait(&p->for_owner, &p->lock, &until);
+}
+
+void
+bfi_pool_join_threads(BfThreadPool *p)
 {
 	pthread_mutex_lock(&p->lock);
 	p->ending = true;
@@ -226,48 +256,26 @@ join_threads(BfThreadPool *p)
 	pthread_cond_broadcast(&p->for_threads);
 	pthread_cond_broadcast(&p->for_answers);
 	while (p->n_threads > 0)
-		p->engine->host->threads->join(p->threads[--p->n_threads]);
+		p->host->threads->join(p->threads[--p->n_threads]);
 	p->ending = false;
 }
 
-void
-bf_engine_rest(BfEngine *e)
-{
-	for (const BfStream *run = e->pool->runs; run != NULL; run = run->next)
-		if (run->shared)
-			return;
-	if (e->pool->n_threads > 0)
-		join_threads(e->pool);
-}
+/* The pool ------------------------------------------------------------------------------------ */
 
 void
-bf_engine_halt(BfEngine *e)
+bfi_pool_init(BfThreadPool *p, const BfHost *host)
 {
-	BfThreadPool *p = e->pool;
-
-	pthread_mutex_lock(&p->lock);
-	p->halted = true;
-	for (BfStream *run = p->runs; run != NULL; run = run->next)
-		run->stopping = true;
-	pthread_mutex_unlock(&p->lock);
-	join_threads(p);
-}
-
-void
-bf_engine_lock(BfEngine *e)
-{
-	pthread_mutex_lock(&e->pool->sink_lock);
-}
-
-void
-bf_engine_unlock(BfEngine *e)
-{
-	pthread_mutex_unlock(&e->pool->sink_lock);
+	*p = (BfThreadPool){.host = host,
+						.sink_lock = PTHREAD_MUTEX_INITIALIZER,
+						.lock = PTHREAD_MUTEX_INITIALIZER,
+						.for_owner = PTHREAD_COND_INITIALIZER,
+						.for_threads = PTHREAD_COND_INITIALIZER,
+						.for_answers = PTHREAD_COND_INITIALIZER};
 }
 
 /* Runs are left when an error has ended the query. Their sources may be gone. */
-static void
-free_pool(void *pool)
+void
+bfi_pool_destroy(void *pool)
 {
 	BfThreadPool *p = pool;
 
@@ -282,6 +290,51 @@ free_pool(void *pool)
 }
 
 BfStatus
+bf_thread_pool_new(BfArena *a, BfThreadPool **out, BfError *err)
+{
+	BF_NEW_RAW(a, *out, 1, err);
+	bfi_pool_init(*out, bf_arena_host(a));
+	return bf_arena_on_cleanup(a, bfi_pool_destroy, *out) ? BF_OK : bf_arena_fail(a, 0, err);
+}
+
+/* The engine ---------------------------------------------------------------------------------- */
+
+void
+bf_engine_rest(BfEngine *e)
+{
+	for (const BfStream *run = e->pool->runs; run != NULL; run = run->next)
+		if (run->shared)
+			return;
+	if (e->pool->n_threads > 0)
+		bfi_pool_join_threads(e->pool);
+}
+
+void
+bf_engine_halt(BfEngine *e)
+{
+	BfThreadPool *p = e->pool;
+
+	pthread_mutex_lock(&p->lock);
+	p->halted = true;
+	for (BfStream *run = p->runs; run != NULL; run = run->next)
+		run->stopping = true;
+	pthread_mutex_unlock(&p->lock);
+	bfi_pool_join_threads(p);
+}
+
+void
+bf_engine_lock(BfEngine *e)
+{
+	pthread_mutex_lock(&e->pool->sink_lock);
+}
+
+void
+bf_engine_unlock(BfEngine *e)
+{
+	pthread_mutex_unlock(&e->pool->sink_lock);
+}
+
+BfStatus
 bf_engine_new(BfArena *a, BfSpool *spool, BfEngine **out, BfError *err)
 {
 	BfEngine *e;
@@ -289,15 +342,8 @@ bf_engine_new(BfArena *a, BfSpool *spool, BfEngine **out, BfError *err)
 	BF_NEW(a, e, 1, err);
 	*e = (BfEngine){
 		.host = bf_arena_host(a), .arena = a, .spool = spool, .n_workers = 1, .uses_filters = true};
-	BF_NEW(a, e->pool, 1, err);
-	*e->pool = (BfThreadPool){.engine = e,
-							  .sink_lock = PTHREAD_MUTEX_INITIALIZER,
-							  .lock = PTHREAD_MUTEX_INITIALIZER,
-							  .for_owner = PTHREAD_COND_INITIALIZER,
-							  .for_threads = PTHREAD_COND_INITIALIZER,
-							  .for_answers = PTHREAD_COND_INITIALIZER};
 	*out = e;
-	return bf_arena_on_cleanup(a, free_pool, e->pool) ? BF_OK : bf_arena_fail(a, 0, err);
+	return bf_thread_pool_new(a, &e->pool, err);
 }
 
 bool

@@ -149,9 +149,10 @@ static BfHost host = {
 };
 
 void
-bifang_host_lend(const BfThreads *threads)
+bifang_host_lend(const BfThreads *threads, const BfHelpers *helpers)
 {
 	host.threads = threads;
+	host.helpers = helpers;
 }
 
 const BfHost *

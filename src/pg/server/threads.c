@@ -4,6 +4,7 @@
 #include "pg/server/threads.h"
 
 #include <fcntl.h>
+#include <sched.h>
 #include <signal.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -13,14 +14,14 @@
 #include "optimizer/cost.h"
 #include "storage/fd.h"
 #include "storage/ipc.h"
+#include "utils/memutils.h"
 
 #include "codec/codec.h"
+#include "engine/pipeline/work.h"
 #include "pg/server/host.h"
 #include "pg/server/host_internal.h"
 #include "pg/server/settings.h"
 #include "pg/server/shared.h"
-#include <sched.h>
-#include "utils/memutils.h"
 
 #define THREADS_MAX 64
 #define STACK_BYTES ((size_t) 4 << 20)
@@ -28,8 +29,14 @@
 #define READER_FILES 3
 /* Of the backend's descriptors readers get one in so many. */
 #define FILES_PART 8
-#define NS_PER_SECOND 1000000000L
-#define HELPER_POLL_NS (NS_PER_SECOND / 50)
+
+typedef struct Thread
+{
+	void (*work)(void *arg);
+	void *arg;
+	pthread_t id;
+	atomic_bool cancelled;
+} Thread;
 
 static int n_threads;
 static int n_readers;
@@ -46,10 +53,10 @@ bifang_threads_for(double rows)
 static void *
 thread_main(void *arg)
 {
-	BifangThread *t = arg;
+	Thread *t = arg;
 
 	bifang_host_on_thread(&t->cancelled);
-	t->run(t);
+	t->work(t->arg);
 	bf_codec_end_thread();
 	return NULL;
 }
@@ -113,41 +120,7 @@ give_back_place(void)
 		pg_atomic_sub_fetch_u32(bifang_shared(BIFANG_SHARED_THREADS), 1);
 }
 
-bool
-bifang_thread_start(BifangThread *t)
-{
-	atomic_init(&t->cancelled, false);
-	if (n_threads > max_parallel_workers_per_gather || !take_place())
-		return false;
-	if (bifang_thread_create(&t->id, thread_main, t))
-		return true;
-	give_back_place();
-	return false;
-}
-
-static void
-wait_for(BifangThread *t)
-{
-	pthread_join(t->id, NULL);
-	give_back_place();
-}
-
-void
-bifang_thread_join(BifangThread *t)
-{
-	atomic_store(&t->cancelled, true);
-	wait_for(t);
-}
-
 /* ---- for the core ---- */
-
-typedef struct Helper
-{
-	BifangThread thread; /* first: it stands for the whole */
-	void (*work)(void *arg, int thread);
-	void *arg;
-	int number;
-} Helper;
 
 /* Where threads or workers are at it already, the cores are taken. */
 static int
@@ -158,84 +131,44 @@ spare(int64_t rows)
 	return n_threads > 0 || IsParallelWorker() ? 0 : Max(bifang_threads_for((double) rows) - 1, 0);
 }
 
+/* An interrupt may end the process, and free what the threads are using. */
 static void
-help(BifangThread *t)
+run(const BfHost *h, int32_t n, BfWorkFn fn, void *arg)
 {
-	Helper *h = (Helper *) t;
-
-	h->work(h->arg, h->number);
-}
-
-/* A cancel of the query reaches a helper that is still at work. */
-void
-bifang_thread_wait(BifangThread *t)
-{
-	struct timespec until;
-
-	do
-	{
-		if (bifang_host()->cancelled(bifang_host()))
-			atomic_store(&t->cancelled, true);
-		clock_gettime(CLOCK_REALTIME, &until);
-		until.tv_sec += (until.tv_nsec + HELPER_POLL_NS) / NS_PER_SECOND;
-		until.tv_nsec = (until.tv_nsec + HELPER_POLL_NS) % NS_PER_SECOND;
-	} while (pthread_timedjoin_np(t->id, NULL, &until) == ETIMEDOUT);
-	give_back_place();
-}
-
-static void
-run(int n, void (*work)(void *arg, int thread), void *arg)
-{
-	Helper helpers[THREADS_MAX];
-	int started = 1;
-
-	Assert(n <= THREADS_MAX && n_threads == 0);
-	/* An interrupt may end the process, and free what the helpers are using. */
+	Assert(n_threads == 0);
 	bifang_host_defer_interrupts(true);
-	for (; started < n; started++)
-	{
-		helpers[started] = (Helper){{help}, work, arg, started};
-		if (!bifang_thread_start(&helpers[started].thread))
-			break;
-	}
-	work(arg, 0);
-	while (--started > 0)
-		bifang_thread_wait(&helpers[started].thread);
+	bf_work_run(h, n, fn, arg);
 	bifang_host_defer_interrupts(false);
-}
-
-typedef struct Member
-{
-	BifangThread thread; /* first: it stands for the whole */
-	void (*work)(void *arg);
-	void *arg;
-} Member;
-
-static void
-work_in_pool(BifangThread *t)
-{
-	((Member *) t)->work(((Member *) t)->arg);
 }
 
 static void *
 start(void (*work)(void *arg), void *arg)
 {
-	Member *m = MemoryContextAllocExtended(TopMemoryContext, sizeof *m, MCXT_ALLOC_NO_OOM);
+	Thread *t;
 
-	if (m == NULL)
+	if (n_threads > max_parallel_workers_per_gather || !take_place())
 		return NULL;
-	*m = (Member){{work_in_pool}, work, arg};
-	if (bifang_thread_start(&m->thread))
-		return m;
-	pfree(m);
+	t = MemoryContextAllocExtended(TopMemoryContext, sizeof *t, MCXT_ALLOC_NO_OOM);
+	if (t != NULL)
+	{
+		*t = (Thread){.work = work, .arg = arg};
+		if (bifang_thread_create(&t->id, thread_main, t))
+			return t;
+		pfree(t);
+	}
+	give_back_place();
 	return NULL;
 }
 
 static void
 join(void *thread)
 {
-	bifang_thread_join(thread);
-	pfree(thread);
+	Thread *t = thread;
+
+	atomic_store(&t->cancelled, true);
+	pthread_join(t->id, NULL);
+	give_back_place();
+	pfree(t);
 }
 
 int
@@ -252,9 +185,10 @@ bifang_workers_max(void)
 void
 bifang_threads_init(void)
 {
-	static const BfThreads threads = {spare, run, start, join};
+	static const BfThreads threads = {start, join};
+	static const BfHelpers helpers = {spare, run};
 
-	bifang_host_lend(&threads);
+	bifang_host_lend(&threads, &helpers);
 }
 
 /* ---- files ---- */

@@ -1,5 +1,5 @@
 /*
- * pg/server/threads.h: threads in a backend.
+ * pg/server/threads.h: the threads that the host gives to the pool of engine/pipeline.
  *
  * They run the core's code and nothing of the server's, with all signals blocked and in the C
  * locale. All sessions together run at most max_parallel_workers of them. Of any arena's
@@ -12,16 +12,8 @@
 #include "postgres.h"
 
 #include <pthread.h>
-#include <stdatomic.h>
 
 #include "base/arena.h"
-
-typedef struct BifangThread
-{
-	void (*run)(struct BifangThread *t);
-	pthread_t id;
-	atomic_bool cancelled;
-} BifangThread;
 
 /* Once, when the library is loaded: the host has threads from then on. */
 extern void bifang_threads_init(void);
@@ -29,14 +21,8 @@ extern void bifang_threads_init(void);
 extern int bifang_threads_for(double rows);
 /* How many may share a query's work, with the backend: no more than it has CPUs. */
 extern int bifang_workers_max(void);
-/* false: the backend or the cluster has as many as it may, or the system gives none. */
-extern bool bifang_thread_start(BifangThread *t);
 /* Any thread with all signals blocked; it does not count as one of those. */
 extern bool bifang_thread_create(pthread_t *id, void *(*start)(void *arg), void *arg);
-/* Waits for its end, and cancels it only if the query is cancelled. Raises no error. */
-extern void bifang_thread_wait(BifangThread *t);
-/* Cancels it first. Raises no error. */
-extern void bifang_thread_join(BifangThread *t);
 
 /* As bifang_arena, for one reader. Its files are not virtual ones, which the server may close at
  * any time. NULL: there are no descriptors to spare. */

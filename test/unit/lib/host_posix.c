@@ -481,21 +481,6 @@ host_cancelled(const BfHost *host)
 	return (own_thread != NULL && own_thread->cancelled) || fault(host, TEST_FAULT_CANCEL);
 }
 
-/* Readers get no threads, so that their faults come in one order. */
-static int
-threads_spare(int64_t rows)
-{
-	(void) rows;
-	return 0;
-}
-
-static void
-threads_run(int n, void (*work)(void *arg, int thread), void *arg)
-{
-	(void) n;
-	work(arg, 0);
-}
-
 static void *
 thread_main(void *thread)
 {
@@ -537,7 +522,8 @@ test_on_owner(void)
 void
 test_host_init(TestHost *h)
 {
-	static const BfThreads threads = {threads_spare, threads_run, threads_start, threads_join};
+	/* Readers get no helpers, so that their faults come in one order. */
+	static const BfThreads threads = {threads_start, threads_join};
 
 	memset(h, 0, sizeof *h);
 	h->random_state = 1;

@@ -3,6 +3,7 @@
  */
 #include "pg/dml/load/encoder.h"
 
+#include "engine/pipeline/work.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/threads.h"
@@ -23,13 +24,6 @@ typedef struct Chunk
 	const BfBatch *batches[CHUNK_BATCHES_MAX];
 } Chunk;
 
-typedef struct Helper
-{
-	BifangThread thread; /* first: it stands for the whole */
-	const BfParquetWriter *writer;
-	int32 lane;
-} Helper;
-
 struct BifangEncoder
 {
 	BfDataFiles *files;
@@ -39,8 +33,7 @@ struct BifangEncoder
 	Chunk *filling;
 	BfParquetWriter *busy; /* that has the other chunk; NULL: that is empty */
 	int n_wanted;
-	int n_helpers; /* that are running */
-	Helper helpers[BF_PARQUET_LANES_MAX - 1];
+	BfThreadPool *pool;
 };
 
 BifangEncoder *
@@ -52,10 +45,11 @@ bifang_encoder_new(const BfDataFilesWhat *what)
 	BfError err = {0};
 
 	BIFANG_CHECK(bf_data_files_new(a, what, &e->files, &err), &err);
+	BIFANG_CHECK(bf_thread_pool_new(a, &e->pool, &err), &err);
 	e->chunk_bytes = Min(CHUNK_BYTES_MAX, least / CHUNKS_IN_GROUP);
 	e->chunk_rows = Min(CHUNK_ROWS_MAX, what->parquet->row_group_rows / CHUNKS_IN_GROUP);
 	e->filling = e->chunks;
-	e->n_wanted = Min(bifang_threads_for(PG_INT32_MAX) - 1, (int) lengthof(e->helpers));
+	e->n_wanted = Min(bifang_threads_for(PG_INT32_MAX) - 1, BF_PARQUET_LANES_MAX - 1);
 	e->n_wanted = Max(Min(e->n_wanted, what->schema->n_fields), 0);
 	for (int i = 0; i < (int) lengthof(e->chunks); i++)
 		e->chunks[i].bytes = (uint8 *) TYPEALIGN(16, palloc(e->chunk_bytes + 16));
@@ -63,11 +57,9 @@ bifang_encoder_new(const BfDataFilesWhat *what)
 }
 
 static void
-help(BifangThread *t)
+help(void *writer, int32 lane)
 {
-	const Helper *h = (const Helper *) t;
-
-	bf_parquet_writer_help(h->writer, h->lane);
+	bf_parquet_writer_help(writer, lane);
 }
 
 static void
@@ -79,8 +71,7 @@ finish_chunk(BifangEncoder *e)
 	if (w == NULL)
 		return;
 	bf_parquet_writer_help(w, 0);
-	for (; e->n_helpers > 0; e->n_helpers--)
-		bifang_thread_wait(&e->helpers[e->n_helpers - 1].thread);
+	bf_work_wait(e->pool);
 	e->busy = NULL;
 	BIFANG_CHECK(bf_parquet_writer_gather(w, &err), &err);
 	BIFANG_CHECK(bf_data_files_written(e->files, &err), &err);
@@ -99,14 +90,8 @@ start_chunk(BifangEncoder *e)
 	BIFANG_CHECK(bf_parquet_writer_share(e->busy, full->batches, full->n, e->n_wanted + 1, &err),
 				 &err);
 	/* A thread is not worth a few rows, as many small partitions have them. */
-	for (; full->n > 1 && e->n_helpers < e->n_wanted; e->n_helpers++)
-	{
-		Helper *h = &e->helpers[e->n_helpers];
-
-		*h = (Helper){{help}, e->busy, e->n_helpers + 1};
-		if (!bifang_thread_start(&h->thread))
-			break;
-	}
+	if (full->n > 1)
+		(void) bf_work_start(e->pool, e->n_wanted, help, e->busy);
 	e->filling = full == e->chunks ? full + 1 : e->chunks;
 	e->filling->used = 0;
 	e->filling->rows = e->filling->n = 0;
@@ -163,6 +148,5 @@ bifang_encoder_files(const BifangEncoder *e, int32 *n)
 void
 bifang_encoder_stop(BifangEncoder *e)
 {
-	for (; e->n_helpers > 0; e->n_helpers--)
-		bifang_thread_join(&e->helpers[e->n_helpers - 1].thread);
+	bf_work_cancel(e->pool);
 }

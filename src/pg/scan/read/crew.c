@@ -19,6 +19,7 @@
 #include "utils/memutils.h"
 #include "utils/wait_event.h"
 
+#include "engine/pipeline/work.h"
 #include "pg/scan/read/ahead.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
@@ -31,12 +32,6 @@
 #define QUEUE_BYTES_MAX ((size_t) 8 << 20)
 #define WAIT_US 20000
 
-typedef struct Member
-{
-	BifangThread thread; /* first: it stands for the whole */
-	BifangAhead *ahead;
-} Member;
-
 struct BifangCrew
 {
 	BifangScan *scan;
@@ -46,7 +41,7 @@ struct BifangCrew
 	int64 rows_alone; /* still to be given before threads start */
 	int n_wanted;	  /* 0 once they have been started */
 	int n_running;
-	Member *members;
+	BfThreadPool *pool;
 	BifangAhead *ahead;
 	MemoryContext guard; /* NULL: no thread runs */
 };
@@ -54,17 +49,17 @@ struct BifangCrew
 /* ---- threads ---- */
 
 static void
-work(BifangThread *t)
+work(void *ahead, int32 number)
 {
-	bifang_ahead_work(((Member *) t)->ahead);
+	bifang_ahead_work(ahead);
 }
 
 static void
 join_threads(BifangCrew *c)
 {
 	bifang_ahead_stop(c->ahead);
-	while (c->n_running > 0)
-		bifang_thread_join(&c->members[--c->n_running].thread);
+	bf_work_cancel(c->pool);
+	c->n_running = 0;
 }
 
 static void
@@ -90,15 +85,7 @@ start_threads(BifangCrew *c)
 	MemoryContextRegisterResetCallback(guard, callback);
 	MemoryContextSetParent(s->cxt, TopMemoryContext);
 	c->guard = guard;
-	for (; c->n_running < c->n_wanted; c->n_running++)
-	{
-		Member *m = &c->members[c->n_running];
-
-		m->thread.run = work;
-		m->ahead = c->ahead;
-		if (!bifang_thread_start(&m->thread))
-			break;
-	}
+	c->n_running = bf_work_start(c->pool, c->n_wanted, work, c->ahead);
 	s->count.threads += c->n_running;
 	c->n_wanted = 0;
 }
@@ -189,7 +176,7 @@ bifang_crew_new(BifangScan *s)
 		c->n_open_max = 2 * n;
 		c->rows_alone = 0;
 	}
-	c->members = MemoryContextAlloc(s->cxt, c->n_wanted * sizeof *c->members);
+	BIFANG_CHECK(bf_thread_pool_new(bifang_arena(s->cxt, "pool", SIZE_MAX), &c->pool, &err), &err);
 	BIFANG_CHECK(bifang_ahead_new(bifang_arena(s->cxt, "threads", BIFANG_ARENA_MAX_METADATA),
 								  c->n_open_max,
 								  Min((size_t) work_mem * 1024 / c->n_open_max, QUEUE_BYTES_MAX),
