@@ -99,7 +99,7 @@ keep_rules(Oid relid)
 		return;
 	bifang_server_options_get(GetForeignTable(relid)->serverid, &o);
 	bifang_option_take(GetForeignTable(relid)->options, BIFANG_ON_TABLE, &o);
-	if (o.value != BF_VALUES_BYTES || (o.format->parquet && !o.format->lake))
+	if (o.value != BF_VALUES_BYTES || strcmp(o.format->name, "parquet") == 0)
 		ereport(
 			WARNING,
 			(errmsg("foreign table %s is read by the rules of release 0.2 again", name_of(relid)),

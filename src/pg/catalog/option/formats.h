@@ -11,6 +11,7 @@
 
 struct BifangOptions;
 struct RelationData;
+struct TupleDescData;
 struct TupleTableSlot;
 
 /* Where the rows of one INSERT or COPY go that are for no lake table. */
@@ -21,6 +22,20 @@ struct BifangSink
 	void (*end)(BifangSink *sink);
 };
 
+/* Options that only the formats which read files take. */
+typedef enum BifangOptionGroup
+{
+	BIFANG_OPTIONS_CHECKSUMS = 1 << 0, /* verify_checksums */
+	BIFANG_OPTIONS_PLAIN_FILES = 1
+								 << 1, /* which files of a location count, and their directories */
+	BIFANG_OPTIONS_TEXT = 1 << 2,	   /* encodings, and the spelling of values */
+	BIFANG_OPTIONS_DELIMITED = 1 << 3, /* delimiter, quotes and header */
+	BIFANG_OPTIONS_MEMBERS = 1 << 4	   /* columns that are members of objects */
+} BifangOptionGroup;
+
+/* Gets one row; the values last until it returns. */
+typedef void (*BifangRowVisitor)(void *arg, const Datum *values, const bool *nulls);
+
 typedef struct BifangFormat
 {
 	const char *name;	  /* the option's word: "kafka_log" */
@@ -30,10 +45,7 @@ typedef struct BifangFormat
 	bool log;			  /* records of a log, in topics */
 	bool transactions;	  /* of producers: records may be aborted, or not committed yet */
 	bool cluster;		  /* rows are asked of brokers, by the backend itself */
-	bool parquet;		  /* rows may be in Parquet files */
-	bool flat;			  /* rows are in text files */
-	bool delimited;		  /* those are CSV */
-	bool members;		  /* those are JSON, and columns are members of objects */
+	uint32 option_groups; /* BifangOptionGroup bits */
 	bool needs_location;  /* without one there is no table */
 	bool values;		  /* values of records can be decoded into columns */
 	bool ledgers;		  /* a topic is a list of ledgers */
@@ -44,7 +56,17 @@ typedef struct BifangFormat
 	const struct BifangLogColumns *log_columns; /* with `values`; see scan/source/values.h */
 	/* With `cluster`: how many topics the server's brokers show to o->userid. */
 	int32 (*count_topics)(const struct BifangOptions *o);
+	/* For COPY FROM: reads the files of a path without a foreign table, with assignment casts to
+	 * the columns' types. NULL: COPY does not read this format. */
+	void (*read_path)(const char *path, struct TupleDescData *columns, BifangRowVisitor visit,
+					  void *arg);
 } BifangFormat;
+
+static inline bool
+bifang_format_takes(const BifangFormat *format, BifangOptionGroup group)
+{
+	return (format->option_groups & group) != 0;
+}
 
 /* The array ends with NULL, and is kept. */
 extern void bifang_formats_set(const BifangFormat *const *formats);

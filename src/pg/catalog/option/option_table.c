@@ -610,37 +610,37 @@ of_clusters(const BifangFormat *f)
 static bool
 of_parquet(const BifangFormat *f)
 {
-	return f->parquet;
+	return bifang_format_takes(f, BIFANG_OPTIONS_CHECKSUMS);
 }
 
 static bool
 of_files(const BifangFormat *f)
 {
-	return f->flat || (f->parquet && !f->lake);
+	return bifang_format_takes(f, BIFANG_OPTIONS_PLAIN_FILES);
 }
 
 static bool
 of_flat(const BifangFormat *f)
 {
-	return f->flat;
+	return bifang_format_takes(f, BIFANG_OPTIONS_TEXT);
 }
 
 static bool
 of_delimited(const BifangFormat *f)
 {
-	return f->delimited;
+	return bifang_format_takes(f, BIFANG_OPTIONS_DELIMITED);
 }
 
 static bool
 of_members(const BifangFormat *f)
 {
-	return f->values || f->members;
+	return f->values || bifang_format_takes(f, BIFANG_OPTIONS_MEMBERS);
 }
 
 static bool
 of_decoded(const BifangFormat *f)
 {
-	return f->values || f->flat;
+	return f->values || bifang_format_takes(f, BIFANG_OPTIONS_TEXT);
 }
 
 static bool

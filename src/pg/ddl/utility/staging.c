@@ -18,9 +18,9 @@
 
 #include "io/publish.h"
 #include "io/source.h"
+#include "pg/catalog/option/formats.h"
 #include "pg/server/sql.h"
 #include "pg/catalog/store/access.h"
-#include "pg/scan/source/file_type.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/files.h"
@@ -194,7 +194,7 @@ bifang_utility_copy_parquet(const BifangUtility *u, CopyStmt *stmt, TupleDesc co
 		getTypeOutputInfo(TupleDescAttr(columns, i)->atttypid, &output, &is_varlena);
 		fmgr_info(output, &l.outputs[i]);
 	}
-	bifang_visit_parquet(stmt->filename, columns, add_line, &l);
+	bifang_format_find("parquet")->read_path(stmt->filename, columns, add_line, &l);
 	write_lines(&l);
 	AtEOXact_GUC(true, level);
 	stmt->filename = path_of(l.file);

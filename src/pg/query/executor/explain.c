@@ -186,7 +186,7 @@ explain_read(const BifangScan *s, ExplainState *es)
 		{"footers cached", n->io.footers_cached},
 	};
 
-	if (reads(w, false) && !w->kind->format.flat)
+	if (reads(w, false) && !bifang_format_takes(&w->kind->format, BIFANG_OPTIONS_TEXT))
 	{
 		bifang_explain_counters("Parquet Read", parquet, lengthof(parquet), es);
 		bifang_explain_counters("Row Groups Pruned", pruned, lengthof(pruned), es);

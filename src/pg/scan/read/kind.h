@@ -86,8 +86,6 @@ typedef struct BifangKind
 	const BfScanTier *tiers;
 	/* Columns, where all tables of the kind have the same; else NULL. */
 	const BfSchema *schema;
-	/* Once, when the library is loaded. NULL: nothing. */
-	void (*init)(void);
 	/* NULL: INSERT holds nothing back until the commit. */
 	void (*outbox)(BifangOutboxStep step, SubTransactionId subid);
 

@@ -26,7 +26,8 @@ bifang_scan_thread_rows(const BifangScan *s)
 	for (int i = 0; l->tiers[i].name != NULL; i++)
 		if (l->tiers[i].log)
 			rows += bifang_scan_by_key(s) ? 0 : (double) l->totals.rows_of_tier[i];
-		else if (s->options.format->flat || (!by_footers && s->cols.n_vectors > 0))
+		else if (bifang_format_takes(s->options.format, BIFANG_OPTIONS_TEXT) ||
+				 (!by_footers && s->cols.n_vectors > 0))
 			rows += (double) l->totals.rows_of_tier[i] * (l->n_units == 1 ? 1 - s->use.pruned : 1);
 	return rows;
 }

@@ -94,7 +94,7 @@ announce_file(const BifangScan *s, BfArena *a, const BfScanUnit *u)
 	BfFileRef ref = bifang_unit_file(s->work, u);
 	bool is_first = s->prefetch->n_done == 0 && list_length(s->prefetch->files) == 1;
 
-	if (s->options.format->flat)
+	if (bifang_format_takes(s->options.format, BIFANG_OPTIONS_TEXT))
 		announce(a, ref, (BfStoreRange){0, BF_STREAM_HEAD_BYTES});
 	else if (u->file != NULL && u->file->format == BF_ICE_FORMAT_AVRO)
 		announce_end(a, ref, ref.size);

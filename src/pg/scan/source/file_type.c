@@ -13,12 +13,12 @@ const BifangFileType bifang_parquet_files = {"Parquet", {".parquet"}, false};
 static const BifangFileType csv_files = {"CSV", {".csv", ".tsv", ".psv", ".tab", ".txt"}, true};
 static const BifangFileType json_files = {"JSON", {".json", ".jsonl", ".ndjson"}, true};
 
-BifangParquetReader bifang_visit_parquet = NULL;
-
 const BifangFileType *
 bifang_file_type(const BifangFormat *format)
 {
-	return !format->flat ? &bifang_parquet_files : format->members ? &json_files : &csv_files;
+	return !bifang_format_takes(format, BIFANG_OPTIONS_TEXT)	 ? &bifang_parquet_files
+		   : bifang_format_takes(format, BIFANG_OPTIONS_MEMBERS) ? &json_files
+																 : &csv_files;
 }
 
 /* Of the first n bytes of a name. */

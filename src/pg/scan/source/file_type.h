@@ -6,8 +6,6 @@
 
 #include "postgres.h"
 
-#include "access/tupdesc.h"
-
 #include "pg/catalog/option/formats.h"
 #include "store/store.h"
 
@@ -30,12 +28,5 @@ extern size_t bifang_stem_length(const BifangFileType *type, const char *name);
  * their content. Other text files count if they have no extension, or the location's own. A README
  * or LICENSE counts only if the location names it. */
 extern bool bifang_file_counts(const BifangFileType *type, const char *location, BfFileRef file);
-
-typedef void (*BifangRowVisitor)(void *arg, const Datum *values, const bool *nulls);
-/* Reads the Parquet files of a path as bifang.read_parquet() does, but with assignment casts.
- * files/ sets it. */
-typedef void (*BifangParquetReader)(const char *path, TupleDesc columns, BifangRowVisitor visit,
-									void *arg);
-extern BifangParquetReader bifang_visit_parquet;
 
 #endif

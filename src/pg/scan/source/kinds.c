@@ -33,8 +33,6 @@ bifang_kinds_init(void)
 			   (kinds[i]->tiers[0].name != NULL && kinds[i]->open != NULL &&
 				kinds[i]->plan != NULL && kinds[i]->open_unit != NULL));
 		formats[i] = &kinds[i]->format;
-		if (kinds[i]->init != NULL)
-			kinds[i]->init();
 	}
 	bifang_formats_set(formats);
 }

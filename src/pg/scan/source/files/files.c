@@ -21,7 +21,8 @@ static const BfScanTier json_tiers[2] = {{"json", "JSON Files", "JSON Rows", fal
 static int64
 guess_rows(const BifangOptions *o, const BfScanSource *f)
 {
-	bool is_text = o->format->flat && bifang_uncompressed_length(f->path) == strlen(f->path);
+	bool is_text = bifang_format_takes(o->format, BIFANG_OPTIONS_TEXT) &&
+				   bifang_uncompressed_length(f->path) == strlen(f->path);
 
 	return f->bytes / (is_text ? TEXT_ROW_BYTES : COMPRESSED_ROW_BYTES) + 1;
 }
@@ -32,14 +33,16 @@ join_files(BifangWorklist *w, const BifangOptions *o)
 	BifangFilesWork *work = palloc(sizeof *work);
 	Size n = (Size) w->pins->n_sources;
 
-	*work = (BifangFilesWork){.location = pstrdup(o->location),
-							  .layout = bifang_hive_layout(o, w->pins->sources[0].path),
-							  .flat = o->format->flat ? bifang_flat_table(o) : NULL,
-							  .pruned = palloc0(n * sizeof(bool)),
-							  .checked = palloc0(n * sizeof(bool)),
-							  .foreign = palloc0(n * sizeof(bool))};
+	*work = (BifangFilesWork){
+		.location = pstrdup(o->location),
+		.layout = bifang_hive_layout(o, w->pins->sources[0].path),
+		.flat = bifang_format_takes(o->format, BIFANG_OPTIONS_TEXT) ? bifang_flat_table(o) : NULL,
+		.pruned = palloc0(n * sizeof(bool)),
+		.checked = palloc0(n * sizeof(bool)),
+		.foreign = palloc0(n * sizeof(bool))};
 	w->own = work;
-	w->announce_unit = o->format->flat ? NULL : bifang_files_announce_unit;
+	w->announce_unit =
+		bifang_format_takes(o->format, BIFANG_OPTIONS_TEXT) ? NULL : bifang_files_announce_unit;
 }
 
 static List *
@@ -132,10 +135,10 @@ const BifangKind bifang_kind_files = {
 	.format = {.name = "parquet",
 			   .is = "plain Parquet files",
 			   .location = "file, directory or glob",
-			   .parquet = true,
+			   .option_groups = BIFANG_OPTIONS_PLAIN_FILES | BIFANG_OPTIONS_CHECKSUMS,
+			   .read_path = bifang_files_read_path,
 			   .needs_location = true},
 	.tiers = bf_scan_file_tiers,
-	.init = bifang_files_init,
 	.open = open_files,
 	.join = join_files,
 	.prune = bifang_files_prune,
@@ -151,8 +154,8 @@ const BifangKind bifang_kind_csv = {
 	.format = {.name = "csv",
 			   .is = "CSV files",
 			   .location = "file, directory or glob",
-			   .flat = true,
-			   .delimited = true,
+			   .option_groups =
+				   BIFANG_OPTIONS_PLAIN_FILES | BIFANG_OPTIONS_TEXT | BIFANG_OPTIONS_DELIMITED,
 			   .needs_location = true},
 	.tiers = csv_tiers,
 	.open = open_files,
@@ -167,8 +170,8 @@ const BifangKind bifang_kind_json = {
 	.format = {.name = "json",
 			   .is = "JSON files",
 			   .location = "file, directory or glob",
-			   .flat = true,
-			   .members = true,
+			   .option_groups =
+				   BIFANG_OPTIONS_PLAIN_FILES | BIFANG_OPTIONS_TEXT | BIFANG_OPTIONS_MEMBERS,
 			   .needs_location = true},
 	.tiers = json_tiers,
 	.open = open_files,

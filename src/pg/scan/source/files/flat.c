@@ -91,7 +91,7 @@ bifang_flat_options(const BifangOptions *o)
 	if (o->delimiter != 0 && (o->delimiter == o->quote || o->delimiter == escape))
 		ereport(ERROR, (errcode(ERRCODE_FDW_INVALID_ATTRIBUTE_VALUE),
 						errmsg("option \"delimiter\" must differ from \"quote\" and \"escape\"")));
-	return (BfFlatOptions){.json = o->format->members,
+	return (BfFlatOptions){.json = bifang_format_takes(o->format, BIFANG_OPTIONS_MEMBERS),
 						   .header = o->header,
 						   .delimiter = o->delimiter,
 						   .quote = o->quote,
@@ -122,7 +122,7 @@ set_type(BfField *f, const BifangOptions *o, Form_pg_attribute att)
 	const char *name = f->name;
 
 	if (!bifang_values_try_type(f, o, att) ||
-		(!o->format->members &&
+		(!bifang_format_takes(o->format, BIFANG_OPTIONS_MEMBERS) &&
 		 (f->n_children > 0 || f->type.kind == BF_KIND_JSON ||
 		  (f->type.kind == BF_KIND_STRING && f->doc == NULL && base != TEXTOID &&
 		   base != VARCHAROID && base != BPCHAROID && base != NAMEOID))))
@@ -197,7 +197,7 @@ literal_of_column(const BfField *f, const BifangOptions *o, Oid typid)
 
 	if (f->type.kind != BF_KIND_STRING)
 		return (BfFlatLiteral){.content = BF_FLAT_AS_TYPED};
-	if (o->format->members)
+	if (bifang_format_takes(o->format, BIFANG_OPTIONS_MEMBERS))
 		return literal_of(base);
 	get_type_category_preferred(typid, &category, &is_preferred);
 	if (category == TYPCATEGORY_STRING)
@@ -234,7 +234,7 @@ bifang_flat_table(const BifangOptions *o)
 			strcmp(co.inferred, bifang_pg_type_text(att->atttypid, att->atttypmod)) == 0;
 		c->occurrence = co.occurrence;
 		c->member = (BfValueMember){.unit = co.unit, .may_quote = bifang_values_may_quote(att)};
-		if (co.member != NULL && o->format->members)
+		if (co.member != NULL && bifang_format_takes(o->format, BIFANG_OPTIONS_MEMBERS))
 			c->member.path = pstrdup(bifang_to_utf8(co.member));
 		t->numbers[att->attnum] = t->n_columns++;
 	}

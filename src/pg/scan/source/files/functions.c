@@ -351,8 +351,8 @@ bifang_read_parquet(PG_FUNCTION_ARGS)
 	return (Datum) 0;
 }
 
-static void
-visit_parquet(const char *path, TupleDesc columns, BifangRowVisitor visit, void *arg)
+void
+bifang_files_read_path(const char *path, TupleDesc columns, BifangRowVisitor visit, void *arg)
 {
 	Reading r;
 
@@ -362,10 +362,4 @@ visit_parquet(const char *path, TupleDesc columns, BifangRowVisitor visit, void 
 	r.econtext = CreateStandaloneExprContext();
 	read_columns(&r, columns);
 	FreeExprContext(r.econtext, true);
-}
-
-void
-bifang_files_init(void)
-{
-	bifang_visit_parquet = visit_parquet;
 }

@@ -86,8 +86,9 @@ extern const BfSchema *
 bifang_files_schema(BifangListing *listing, const BifangOptions *o, const BifangHiveLayout *layout,
 					List *paths, bool *uneven, BfError *err);
 
-/* functions.c; of BifangKind */
-extern void bifang_files_init(void);
+/* functions.c; of BifangFormat */
+extern void
+bifang_files_read_path(const char *path, TupleDesc columns, BifangRowVisitor visit, void *arg);
 
 /* prune.c; of BifangKind */
 extern void bifang_files_prune(BifangScan *s);

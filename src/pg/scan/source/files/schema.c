@@ -440,9 +440,11 @@ const BfSchema *
 bifang_files_schema(BifangListing *listing, const BifangOptions *o, const BifangHiveLayout *layout,
 					List *paths, bool *uneven, BfError *err)
 {
-	const BfFlatOptions flat = o->format->flat ? bifang_flat_options(o) : (BfFlatOptions){0};
+	const BfFlatOptions flat = bifang_format_takes(o->format, BIFANG_OPTIONS_TEXT)
+								   ? bifang_flat_options(o)
+								   : (BfFlatOptions){0};
 	Union u = {.cxt = CurrentMemoryContext,
-			   .flat = o->format->flat ? &flat : NULL,
+			   .flat = bifang_format_takes(o->format, BIFANG_OPTIONS_TEXT) ? &flat : NULL,
 			   .paths = paths,
 			   .links = palloc((Size) list_length(paths) * sizeof(int32))};
 	MemoryContext cxt = AllocSetContextCreate(u.cxt, "bifang footer", ALLOCSET_DEFAULT_SIZES);
@@ -463,10 +465,11 @@ bifang_files_schema(BifangListing *listing, const BifangOptions *o, const Bifang
 	if (status != BF_OK)
 		return NULL;
 	add_nameless(&u);
-	if (o->format->delimited && !flat.allows_narrow && check_linked(&u, err) != BF_OK)
+	if (bifang_format_takes(o->format, BIFANG_OPTIONS_DELIMITED) && !flat.allows_narrow &&
+		check_linked(&u, err) != BF_OK)
 		return NULL;
 	all = all_columns(&u);
-	if (o->format->delimited)
+	if (bifang_format_takes(o->format, BIFANG_OPTIONS_DELIMITED))
 		tell_of_missing(&u);
 	schema->fields = bifang_fields_new(list_length(all));
 	*uneven = false;

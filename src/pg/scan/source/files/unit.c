@@ -172,7 +172,7 @@ bifang_files_open_unit(BifangScan *s, BfArena *a, BfScanUnit *u)
 			return;
 		}
 	}
-	if (s->options.format->flat)
+	if (bifang_format_takes(s->options.format, BIFANG_OPTIONS_TEXT))
 		open_flat(s, a, u, projection);
 	else
 		open_parquet(s, a, u, projection);
