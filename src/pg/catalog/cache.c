@@ -10,6 +10,7 @@
 #include "iceberg/spec/metadata_lean.h"
 #include "iceberg/spec/shared.h"
 #include "io/identity.h"
+#include "pg/server/cache.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/settings.h"
@@ -152,25 +153,6 @@ load(BfFileRef file, const char *map, const BfFileKey *key)
 	return entry_of(item);
 }
 
-static void
-unpin(void *arg)
-{
-	Assert(((BfLruItem *) arg)->holds > 0);
-	bf_lru_unpin(arg);
-	bf_lru_trim(lakes());
-}
-
-static void
-pin(MemoryContext cxt, BfLruItem *item)
-{
-	MemoryContextCallback *callback = MemoryContextAlloc(cxt, sizeof *callback);
-
-	callback->func = unpin;
-	callback->arg = item;
-	MemoryContextRegisterResetCallback(cxt, callback);
-	bf_lru_pin(item);
-}
-
 static Entry *
 open_entry(MemoryContext cxt, BfStore *store, const char *metadata_path, const char *map)
 {
@@ -199,7 +181,7 @@ open_entry(MemoryContext cxt, BfStore *store, const char *metadata_path, const c
 	if (a != NULL)
 		bifang_arena_free(a);
 	Assert(e->lake.table != NULL && e->item.kept);
-	pin(cxt, &e->item);
+	bifang_cache_pin(cxt, lakes(), &e->item);
 	return e;
 }
 
@@ -242,7 +224,7 @@ bifang_lake_table_cached(MemoryContext cxt, BfStore *store, const char *metadata
 	e = find(key.name, map == NULL ? "" : map, &key.info);
 	if (e == NULL)
 		return NULL;
-	pin(cxt, &e->item);
+	bifang_cache_pin(cxt, lakes(), &e->item);
 	return table_with_store(cxt, e, store);
 }
 
@@ -377,7 +359,7 @@ bifang_lake_of(MemoryContext cxt, const BfIceTable *t, const char *metadata_path
 	for (BfLruItem *item = lakes()->newest; item != NULL; item = item->older)
 		if (entry_of(item)->lake.table->metadata == t->metadata && entry_of(item)->map[0] == '\0')
 		{
-			pin(cxt, item);
+			bifang_cache_pin(cxt, lakes(), item);
 			return lake_with_plan(cxt, entry_of(item), t->location.store);
 		}
 	return bifang_lake_open(cxt, t->location.store, metadata_path);

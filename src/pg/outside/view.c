@@ -13,6 +13,7 @@
  */
 #include "pg/catalog/store/access.h"
 #include "pg/catalog/tables/catalog_reads.h"
+#include "pg/server/cache.h"
 #include "pg/table/commit/driver/rest.h"
 #include "pg/outside/internal.h"
 
@@ -23,11 +24,9 @@
 #include "storage/fd.h"
 #include "storage/ipc.h"
 #include "storage/lmgr.h"
-#include "utils/inval.h"
 #include "utils/memutils.h"
 #include "utils/relcache.h"
 #include "utils/snapmgr.h"
-#include "utils/syscache.h"
 #include "utils/timestamp.h"
 
 #include "io/publish.h"
@@ -43,6 +42,8 @@
 /* A function that runs for longer than this asks again for its next statement. */
 #define STATEMENT_MS 2000
 #define ANSWERS_MAX 200
+/* After a change of options or credentials, the catalog has to be asked again. */
+#define WATCHED (BIFANG_WATCH_SERVERS | BIFANG_WATCH_MAPPINGS)
 
 /* With a memory context of its own. */
 typedef struct Answer
@@ -55,7 +56,8 @@ typedef struct Answer
 	char *etag;
 	char *view_path; /* NULL = the local copy itself */
 	TimestampTz asked_at;
-	TimestampTz statement; /* when that began */
+	TimestampTz statement;	/* when the statement that asked began */
+	uint64 options_version; /* of WATCHED, when the answer came */
 } Answer;
 
 /* In TopMemoryContext. */
@@ -121,16 +123,6 @@ forget(Answer *answer)
 		retire_view(answer->view_path);
 	}
 	MemoryContextDelete(GetMemoryChunkContext(answer));
-}
-
-/* Options or credentials have changed, so the catalog has to be asked again. */
-static void
-outdate_answers(Datum arg, int cache, uint32 hash)
-{
-	ListCell *lc;
-
-	foreach (lc, answers)
-		((Answer *) lfirst(lc))->asked_at = 0;
 }
 
 static char *
@@ -206,7 +198,7 @@ is_fresh(const Answer *answer, const BifangOptions *o)
 {
 	int64 age_ms = (GetCurrentTimestamp() - answer->asked_at) / 1000;
 
-	return answer->asked_at != 0 && age_ms >= 0 &&
+	return answer->options_version == bifang_cache_version(WATCHED) && age_ms >= 0 &&
 		   ((age_ms < (int64) o->catalog_staleness * 1000 && !is_being_written(o->relid)) ||
 			(answer->statement == GetCurrentStatementStartTimestamp() && age_ms < STATEMENT_MS));
 }
@@ -289,6 +281,7 @@ ask(const BifangOptions *o, const BifangLakeTable *row, const BfIceTable *t, Ans
 		now.view_path = last->view_path;
 		last->view_path = NULL;
 	}
+	now.options_version = bifang_cache_version(WATCHED);
 	kept = remember(&now);
 	if (last != NULL && list_member_ptr(answers, last))
 		forget(last);
@@ -362,6 +355,4 @@ bifang_outside_init(void)
 		[BIFANG_CATALOG_SQL] = {bifang_outside_view}};
 
 	bifang_catalog_reads_set(catalogs);
-	CacheRegisterSyscacheCallback(FOREIGNSERVEROID, outdate_answers, (Datum) 0);
-	CacheRegisterSyscacheCallback(USERMAPPINGOID, outdate_answers, (Datum) 0);
 }

@@ -5,15 +5,15 @@
 
 #include "access/xact.h"
 #include "miscadmin.h"
-#include "utils/inval.h"
+#include "utils/builtins.h"
 #include "utils/memutils.h"
 #include "utils/snapmgr.h"
-#include "utils/syscache.h"
 
 #include "iceberg/commit/commit.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/point.h"
 #include "pg/catalog/tables/walls.h"
+#include "pg/server/cache.h"
 #include "pg/server/columns.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
@@ -21,18 +21,18 @@
 
 /* Each keeps its table's metadata in memory. */
 #define KEPT_MAX 8
+#define KEY_BYTES 12 /* an OID in decimal */
 
 /* With a memory context of its own. */
 typedef struct Kept
 {
 	BifangBinding binding;
 	const char *log_storage; /* the setting, when it was made */
-	uint64 changes;			 /* before that */
-	int holds;
 } Kept;
 
-static Kept *kept[KEPT_MAX];
-static uint64 changes = 0; /* of any server, foreign table, column or type; 0 = nobody tells yet */
+static BifangCache bindings = {BIFANG_WATCH_SERVERS | BIFANG_WATCH_FOREIGN_TABLES |
+								   BIFANG_WATCH_COLUMNS | BIFANG_WATCH_TYPES,
+							   KEPT_MAX};
 
 /* Making one ---------------------------------------------------------------------------------- */
 
@@ -117,12 +117,6 @@ bind_table(Kept *k, Relation rel, const char *verb)
 	Assert(k->binding.target.live_dir[0] == '/');
 }
 
-static void
-count_change(Datum arg, int cache, uint32 hash)
-{
-	changes++;
-}
-
 static Kept *
 bind_anew(Relation rel, const char *verb, bool columns)
 {
@@ -131,56 +125,31 @@ bind_anew(Relation rel, const char *verb, bool columns)
 	MemoryContext old = MemoryContextSwitchTo(cxt);
 	Kept *k = palloc(sizeof *k);
 
-	if (changes == 0)
-	{
-		CacheRegisterSyscacheCallback(FOREIGNSERVEROID, count_change, (Datum) 0);
-		CacheRegisterSyscacheCallback(FOREIGNTABLEREL, count_change, (Datum) 0);
-		CacheRegisterSyscacheCallback(ATTNUM, count_change, (Datum) 0);
-		CacheRegisterSyscacheCallback(TYPEOID, count_change, (Datum) 0);
-		changes++;
-	}
-	*k = (Kept){.log_storage = pstrdup(bifang_log_storage), .changes = changes, .holds = 1};
+	*k = (Kept){.log_storage = pstrdup(bifang_log_storage)};
 	k->binding.spare = palloc0(sizeof *k->binding.spare);
 	bind_table(k, rel, verb);
 	if (columns)
 		bind_columns(&k->binding, rel);
 	MemoryContextSwitchTo(old);
-	MemoryContextSetParent(cxt, TopMemoryContext);
 	return k;
 }
 
 /* Keeping them -------------------------------------------------------------------------------- */
 
-static void
-let_go(void *arg)
+/* Returns NULL unless the table has a binding that was made with the same role and settings. */
+static BifangCacheEntry *
+find_alike(Relation rel, char key[KEY_BYTES])
 {
-	Kept *k = arg;
+	BifangCacheEntry *entry;
+	const Kept *k;
 
-	Assert(k->holds > 0);
-	if (--k->holds == 0)
-		MemoryContextDelete(GetMemoryChunkContext(k));
-}
-
-/* The table's own, else that of one which makes way. */
-static Kept **
-place_of(Relation rel)
-{
-	static unsigned int turn = 0;
-
-	for (int i = 0; i < KEPT_MAX; i++)
-		if (kept[i] == NULL || kept[i]->binding.table.options.relid == RelationGetRelid(rel))
-			return &kept[i];
-	/* A statement asks twice. */
-	return &kept[turn++ / 2 % KEPT_MAX];
-}
-
-static bool
-is_declared_alike(const Kept *k, Relation rel)
-{
-	return bifang_write_cache && k != NULL && k->changes == changes &&
-		   k->binding.table.options.relid == RelationGetRelid(rel) &&
-		   k->binding.table.options.userid == GetUserId() &&
-		   strcmp(k->log_storage, bifang_log_storage) == 0;
+	key[pg_ultoa_n(RelationGetRelid(rel), key)] = '\0';
+	entry = bifang_write_cache ? bifang_cache_find(&bindings, key) : NULL;
+	k = entry != NULL ? entry->value : NULL;
+	return k != NULL && k->binding.table.options.userid == GetUserId() &&
+				   strcmp(k->log_storage, bifang_log_storage) == 0
+			   ? entry
+			   : NULL;
 }
 
 /* Does the snapshot show the catalog row that the binding was made of? */
@@ -199,9 +168,9 @@ is_same_row(const BifangTable *t, const char *catalog, Snapshot snap)
 
 /* False, and not locked: it may be another table by now, or have other columns. */
 static bool
-lock_again(const Kept *k)
+lock_again(const BifangCacheEntry *entry)
 {
-	const BifangTable *t = &k->binding.table;
+	const BifangTable *t = &((const Kept *) entry->value)->binding.table;
 	const char *catalog;
 
 	bifang_options_check_write(&t->options);
@@ -213,7 +182,7 @@ lock_again(const Kept *k)
 	(void) bifang_lock_table(t->row.id, BIFANG_TABLE_WRITE);
 	if (is_same_row(t, catalog, GetLatestSnapshot()) &&
 		(!IsolationUsesXactSnapshot() || is_same_row(t, catalog, GetTransactionSnapshot())) &&
-		k->changes == changes)
+		entry->version == bifang_cache_version(bindings.watched))
 		return true;
 	bifang_unlock_table(t->row.id, BIFANG_TABLE_WRITE);
 	return false;
@@ -222,21 +191,19 @@ lock_again(const Kept *k)
 const BifangBinding *
 bifang_binding(Relation rel, const char *verb, bool columns)
 {
-	MemoryContextCallback *callback = palloc(sizeof *callback);
-	Kept **place = place_of(rel);
-	Kept *k = *place;
+	char key[KEY_BYTES];
+	BifangCacheEntry *entry = find_alike(rel, key);
+	Kept *k = entry != NULL ? entry->value : NULL;
 
-	if (!is_declared_alike(k, rel) || (columns && k->binding.cols == NULL) || !lock_again(k))
+	if (k == NULL || (columns && k->binding.cols == NULL) || !lock_again(entry))
 	{
+		const uint64 version = bifang_cache_version(bindings.watched);
+
 		k = bind_anew(rel, verb, columns);
-		if (*place != NULL)
-			let_go(*place);
-		*place = k;
+		entry = bifang_cache_put(&bindings, key, version, k, GetMemoryChunkContext(k));
 	}
 	Assert(bifang_table_is_locked(k->binding.table.row.id, BIFANG_TABLE_WRITE));
-	*callback = (MemoryContextCallback){.func = let_go, .arg = k};
-	MemoryContextRegisterResetCallback(CurrentMemoryContext, callback);
-	k->holds++;
+	bifang_cache_pin(CurrentMemoryContext, bindings.lru, &entry->item);
 	return &k->binding;
 }
 
@@ -284,9 +251,10 @@ bifang_binding_loss(const BifangBinding *b, Relation rel, Snapshot snap)
 bool
 bifang_binding_is_own(Relation rel)
 {
+	char key[KEY_BYTES];
 	BifangOptions o;
 
-	if (is_declared_alike(*place_of(rel), rel))
+	if (find_alike(rel, key) != NULL)
 		return true;
 	bifang_options_get(RelationGetRelid(rel), &o);
 	return bifang_options_own(&o);

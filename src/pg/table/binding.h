@@ -4,7 +4,7 @@
  * Finding that out takes longer than inserting a row, so a backend keeps the bindings of the tables
  * that it wrote last. One is used again while nothing that it was made of has changed:
  *
- *   options, columns, types           the server tells (syscache callbacks)
+ *   options, columns, types           the server tells (server/cache.h)
  *   role, bifang.log_storage          compared
  *   whose catalog it is, the pointer  read again, the pointer under the table's lock
  *

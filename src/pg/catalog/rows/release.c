@@ -9,12 +9,9 @@
 #include "catalog/pg_extension.h"
 #include "utils/builtins.h"
 #include "utils/fmgroids.h"
-#include "utils/inval.h"
 #include "utils/rel.h"
-#include "utils/syscache.h"
 
-/* Every update of the extension changes one of its relations. */
-static uint64 n_changes = 1;
+#include "pg/server/cache.h"
 
 int
 bifang_release_of_version(const char *version)
@@ -25,12 +22,6 @@ bifang_release_of_version(const char *version)
 
 	return major >= 0 && major < 100 && minor >= 0 && minor < 100 ? (int) (100 * major + minor)
 																  : BIFANG_RELEASE_UNKNOWN;
-}
-
-static void
-note_change(Datum arg, int cache, uint32 hash)
-{
-	n_changes++;
 }
 
 /* Returns "" if the database has no such extension. */
@@ -56,19 +47,16 @@ version_of_extension(void)
 	return version;
 }
 
+/* Every update of the extension changes one of its relations. */
 void
 bifang_release_check(void)
 {
-	static bool follows_changes = false;
 	static uint64 checked_at = 0;
-	const uint64 before = n_changes;
+	const uint64 before = bifang_cache_version(BIFANG_WATCH_RELATIONS);
 	const char *version;
 
-	if (checked_at == n_changes)
+	if (checked_at == before)
 		return;
-	if (!follows_changes)
-		CacheRegisterSyscacheCallback(RELOID, note_change, (Datum) 0);
-	follows_changes = true;
 	version = version_of_extension();
 	if (bifang_release_of_version(version) > BIFANG_RELEASE_CURRENT)
 		ereport(ERROR, (errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),

@@ -9,7 +9,6 @@
 #include "lib/stringinfo.h"
 #include "miscadmin.h"
 #include "utils/acl.h"
-#include "utils/inval.h"
 #include "utils/memutils.h"
 #include "utils/syscache.h"
 
@@ -18,18 +17,15 @@
 #include "pg/catalog/tables/catalog_reads.h"
 #include "pg/catalog/tables/walls.h"
 #include "pg/server/activity.h"
+#include "pg/server/cache.h"
 #include "pg/server/encoding.h"
 #include "pg/server/host.h"
 #include "pg/server/version.h"
 
-/* The store that a user had on a server when `changes` had that value. */
-typedef struct Access
-{
-	Oid serverid;
-	Oid userid;
-	uint64 changes;
-	BfStore *store;
-} Access;
+#define WATCHED                                                                   \
+	(BIFANG_WATCH_SERVERS | BIFANG_WATCH_MAPPINGS | BIFANG_WATCH_FOREIGN_TABLES | \
+	 BIFANG_WATCH_ROLES)
+#define ACCESSES_MAX 256
 
 /* A foreign table that names a lake table. */
 typedef struct Bound
@@ -41,29 +37,7 @@ typedef struct Bound
 } Bound;
 
 /* In TopMemoryContext. A store is never freed, since caches and threads may still point to it. */
-static List *accesses = NIL;
 static List *stores = NIL;
-static uint64 changes = 0; /* of servers, mappings, tables and roles; 0 = nobody tells yet */
-
-static void
-count_change(Datum arg, int cache, uint32 hash)
-{
-	changes++;
-}
-
-static uint64
-changes_now(void)
-{
-	if (changes == 0)
-	{
-		CacheRegisterSyscacheCallback(FOREIGNSERVEROID, count_change, (Datum) 0);
-		CacheRegisterSyscacheCallback(USERMAPPINGOID, count_change, (Datum) 0);
-		CacheRegisterSyscacheCallback(FOREIGNTABLEREL, count_change, (Datum) 0);
-		CacheRegisterSyscacheCallback(AUTHOID, count_change, (Datum) 0);
-		changes++;
-	}
-	return changes;
-}
 
 /* ---- from options to a configuration ---- */
 
@@ -164,28 +138,20 @@ configured_store(Oid serverid, Oid userid)
 static BfStore *
 store_of(Oid serverid, Oid userid)
 {
-	uint64 before = changes_now();
-	Access *a = NULL;
-	ListCell *lc;
+	static BifangCache accesses = {WATCHED, ACCESSES_MAX};
+	const uint64 version = bifang_cache_version(WATCHED);
+	const BifangCacheEntry *entry;
+	BfStore *store;
+	char key[24];
 
-	foreach (lc, accesses)
-		if (((Access *) lfirst(lc))->serverid == serverid &&
-			((Access *) lfirst(lc))->userid == userid)
-			a = lfirst(lc);
-	if (a == NULL)
-	{
-		a = MemoryContextAlloc(TopMemoryContext, sizeof *a);
-		*a = (Access){.serverid = serverid, .userid = userid};
-		accesses = append_for_good(accesses, a);
-	}
-	if (a->changes != before)
-	{
-		a->store = configured_store(serverid, userid);
-		a->changes = before;
-	}
-	a->store->host = bifang_store_host();
-	bifang_activity_follow(a->store, serverid);
-	return a->store;
+	snprintf(key, sizeof key, "%u %u", serverid, userid);
+	entry = bifang_cache_find(&accesses, key);
+	if (entry == NULL)
+		entry = bifang_cache_put(&accesses, key, version, configured_store(serverid, userid), NULL);
+	store = entry->value;
+	store->host = bifang_store_host();
+	bifang_activity_follow(store, serverid);
+	return store;
 }
 
 /* ---- whose mapping ---- */
@@ -259,18 +225,16 @@ compare_bound(const ListCell *x, const ListCell *y)
 static List *
 bound_tables(void)
 {
-	static MemoryContext cxt = NULL;
-	static List *bound = NIL;
-	static uint64 made_at = 0;
-	uint64 before = changes_now();
+	static BifangCache cache = {WATCHED, 1};
+	const uint64 version = bifang_cache_version(WATCHED);
+	const BifangCacheEntry *entry = bifang_cache_find(&cache, "");
+	List *bound = NIL;
+	MemoryContext cxt;
 	ListCell *lc;
 
-	if (made_at == before)
-		return bound;
-	if (cxt == NULL)
-		cxt = AllocSetContextCreate(TopMemoryContext, "bifang bound tables", ALLOCSET_SMALL_SIZES);
-	MemoryContextReset(cxt);
-	bound = NIL;
+	if (entry != NULL)
+		return entry->value;
+	cxt = AllocSetContextCreate(CurrentMemoryContext, "bifang bound tables", ALLOCSET_SMALL_SIZES);
 	foreach (lc, bifang_foreign_tables(InvalidOid))
 	{
 		Bound *b;
@@ -284,8 +248,7 @@ bound_tables(void)
 		MemoryContextSwitchTo(old);
 	}
 	list_sort(bound, compare_bound);
-	made_at = before;
-	return bound;
+	return bifang_cache_put(&cache, "", version, bound, cxt)->value;
 }
 
 List *

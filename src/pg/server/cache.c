@@ -1,0 +1,124 @@
+/*
+ * pg/server/cache.c: see cache.h.
+ */
+#include "pg/server/cache.h"
+
+#include "port/pg_bitutils.h"
+#include "utils/inval.h"
+#include "utils/memutils.h"
+#include "utils/syscache.h"
+
+#include "pg/server/error.h"
+#include "pg/server/host.h"
+
+/* In the order of the bits of BifangWatched. */
+static const int syscaches[] = {FOREIGNSERVEROID, USERMAPPINGOID, FOREIGNTABLEREL, AUTHOID,
+								ATTNUM,			  TYPEOID,		  RELOID,		   NAMESPACEOID};
+/* 0 until the catalog is first watched. */
+static uint64 n_changes[lengthof(syscaches)];
+
+static void
+count_change(Datum bit, int cache, uint32 hash)
+{
+	n_changes[DatumGetInt32(bit)]++;
+}
+
+uint64
+bifang_cache_version(int watched)
+{
+	uint64 version = 0;
+
+	Assert(watched > 0 && watched < 1 << lengthof(syscaches));
+	for (; watched != 0; watched &= watched - 1)
+	{
+		const int bit = pg_rightmost_one_pos32(watched);
+
+		if (n_changes[bit] == 0)
+		{
+			CacheRegisterSyscacheCallback(syscaches[bit], count_change, Int32GetDatum(bit));
+			n_changes[bit] = 1;
+		}
+		version += n_changes[bit];
+	}
+	return version;
+}
+
+BifangCacheEntry *
+bifang_cache_find(BifangCache *cache, const char *key)
+{
+	BfLruItem *item = cache->lru != NULL ? bf_lru_find(cache->lru, key, NULL) : NULL;
+
+	if (item == NULL)
+		return NULL;
+	if (((BifangCacheEntry *) item)->version != bifang_cache_version(cache->watched))
+	{
+		bf_lru_evict(cache->lru, item);
+		return NULL;
+	}
+	bf_lru_touch(cache->lru, item);
+	return (BifangCacheEntry *) item;
+}
+
+static void
+delete_context(void *cxt)
+{
+	MemoryContextDelete(cxt);
+}
+
+BifangCacheEntry *
+bifang_cache_put(BifangCache *cache, const char *key, uint64 version, void *value,
+				 MemoryContext owned)
+{
+	BifangCacheEntry *entry = bifang_cache_find(cache, key);
+	BfLruItem *item;
+	BfError err = {0};
+
+	if (cache->lru == NULL)
+	{
+		cache->lru = MemoryContextAlloc(TopMemoryContext, sizeof *cache->lru);
+		bf_lru_init(cache->lru, bifang_host(), SIZE_MAX, NULL);
+	}
+	if (entry != NULL || cache->lru->n >= cache->entries_max)
+		bf_lru_evict(cache->lru, entry != NULL ? &entry->item : cache->lru->oldest);
+	BIFANG_CHECK(bf_lru_item_new(cache->lru, "cache entry", key, sizeof *entry,
+								 BIFANG_ARENA_MAX_METADATA, &item, &err),
+				 &err);
+	if (owned != NULL && !bf_arena_on_cleanup(item->arena, delete_context, owned))
+	{
+		bf_lru_item_drop(item);
+		ereport(ERROR, (errcode(ERRCODE_OUT_OF_MEMORY), errmsg("out of memory")));
+	}
+	if (owned != NULL)
+		MemoryContextSetParent(owned, TopMemoryContext);
+	entry = (BifangCacheEntry *) item;
+	entry->version = version;
+	entry->value = value;
+	bf_lru_insert(cache->lru, item);
+	return entry;
+}
+
+typedef struct Pin
+{
+	MemoryContextCallback callback;
+	BfLru *lru;
+	BfLruItem *item;
+} Pin;
+
+static void
+unpin(void *arg)
+{
+	const Pin *pin = arg;
+
+	bf_lru_unpin(pin->item);
+	bf_lru_trim(pin->lru);
+}
+
+void
+bifang_cache_pin(MemoryContext cxt, BfLru *lru, BfLruItem *item)
+{
+	Pin *pin = MemoryContextAlloc(cxt, sizeof *pin);
+
+	*pin = (Pin){{unpin, pin}, lru, item};
+	MemoryContextRegisterResetCallback(cxt, &pin->callback);
+	bf_lru_pin(item);
+}

@@ -1,0 +1,58 @@
+/*
+ * pg/server/cache.h: what a backend keeps between statements, until a system catalog changes.
+ *
+ * The server reports changes of its catalogs, and this file counts them. A version is the sum of
+ * the counters of some catalogs. Read it before reading the catalogs: a change may be reported in
+ * the middle of that, and then makes the result stale at once.
+ *
+ * A single value needs only a version. BifangCache holds several, by key, and drops the least
+ * recently used one. Stale entries are dropped by the next look-up, never by the server's report.
+ */
+#ifndef BIFANG_PG_SERVER_CACHE_H
+#define BIFANG_PG_SERVER_CACHE_H
+
+#include "postgres.h"
+
+#include "base/lru.h"
+
+typedef enum BifangWatched
+{
+	BIFANG_WATCH_SERVERS = 1 << 0,
+	BIFANG_WATCH_MAPPINGS = 1 << 1,
+	BIFANG_WATCH_FOREIGN_TABLES = 1 << 2,
+	BIFANG_WATCH_ROLES = 1 << 3,
+	BIFANG_WATCH_COLUMNS = 1 << 4,
+	BIFANG_WATCH_TYPES = 1 << 5,
+	BIFANG_WATCH_RELATIONS = 1 << 6,
+	BIFANG_WATCH_SCHEMAS = 1 << 7
+} BifangWatched;
+
+/* A number that grows when one of the watched catalogs changes. It is never 0. */
+extern uint64 bifang_cache_version(int watched);
+
+/* A static variable, of which the owner initializes the first two members. */
+typedef struct BifangCache
+{
+	int watched;
+	int entries_max;
+	BfLru *lru;
+} BifangCache;
+
+typedef struct BifangCacheEntry
+{
+	BfLruItem item;
+	uint64 version;
+	void *value;
+} BifangCacheEntry;
+
+/* Returns NULL if the key has no entry, or a stale one. An entry that is not pinned is valid until
+ * the next call for its cache. */
+extern BifangCacheEntry *bifang_cache_find(BifangCache *cache, const char *key);
+/* Adds or replaces the key's entry. The cache takes over `owned`, the memory context of the value,
+ * unless that is NULL. */
+extern BifangCacheEntry *bifang_cache_put(BifangCache *cache, const char *key, uint64 version,
+										  void *value, MemoryContext owned);
+/* Keeps an item of any BfLru until `cxt` is reset, even if it is evicted before. */
+extern void bifang_cache_pin(MemoryContext cxt, BfLru *lru, BfLruItem *item);
+
+#endif
