@@ -1,32 +1,156 @@
 /*
- * pg/catalog/rows/mapper.h: rows of the mirrors' tables as structs, by a list of their members.
+ * pg/catalog/rows/mapper.h: rows of the extension's tables as structs, by a list of their members.
+ *
+ * A file describes its table once, with a member of a struct for each column. It then looks rows up
+ * by the leading columns of an index, and gets structs:
+ *
+ *   #define AT(member) BIFANG_MEMBER(BifangWork, member)
+ *   static const Size columns[] = {AT(table_id), AT(kind), ...};
+ *   static const BifangFields fields = BIFANG_FIELDS("work", BifangWork, BIFANG_NO_MEMBER,
+ * columns);
+ *
+ *   bifang_fields_find(&fields, &(BifangLookup){"work_pkey", {BIFANG_IS(id)}, snap}, &work);
+ *
+ * The column's type decides the member's: a C string for text, the OID of a schema for name, a List
+ * for arrays of text, oid and integer, and a Datum for other types of variable length. Zero stands
+ * for NULL in those, and in timestamps. A table of an earlier release may lack the last columns.
  */
 #ifndef BIFANG_PG_CATALOG_ROWS_MAPPER_H
 #define BIFANG_PG_CATALOG_ROWS_MAPPER_H
 
 #include "postgres.h"
 
-#include "access/attnum.h"
+#include "catalog/pg_type_d.h"
 #include "nodes/pg_list.h"
-#include "storage/itemptr.h"
+#include "utils/snapshot.h"
 
-/* The column's type follows from the table. It decides the member's: a C string for text, the OID
- * of a schema for name, a List for arrays of text, oid and integer, a Datum for other types of
- * variable length. Zero stands for NULL in those, and in timestamps. A table of an earlier release
- * may lack the last columns. */
+#include "base/bytes.h"
+#include "pg/catalog/rows/rows.h"
+
+/* ---- descriptions ---- */
+
+/* A member's offset, and its size, which an assertion compares with the column's. */
+#define BIFANG_MEMBER(type, member) (offsetof(type, member) | sizeof(((type *) 0)->member) << 16)
+
+/* These can be added to a member with |. */
+#define BIFANG_AS_PATH (1 << 24)	  /* a path in UTF-8, stored as rows.h describes */
+#define BIFANG_AS_TEXT (2 << 24)	  /* a C string for a bytea */
+#define BIFANG_AS_VIEW (3 << 24)	  /* a BfView for a bytea; it is written, but not read */
+#define BIFANG_AS_DATUM (4 << 24)	  /* a Datum for an array */
+#define BIFANG_AS_PRESENCE (5 << 24)  /* a bool: the column is not NULL; it is written as NULL */
+#define BIFANG_NULL_IF_ZERO (6 << 24) /* a number that is NULL unless it is positive */
+#define BIFANG_NULL_IF_NEGATIVE (7 << 24)
+/* These stand in place of a member. The column is not read, and is written as NULL or as now. */
+#define BIFANG_NO_MEMBER (8 << 24)
+#define BIFANG_NOW (9 << 24)
+
 typedef struct BifangFields
 {
 	const char *table;
 	Size size; /* of the struct */
-	Size row;  /* offset of its ItemPointerData */
+	Size row;  /* offset of the ItemPointerData that gets the row's place, or BIFANG_NO_MEMBER */
 	int n;
 	const Size *offsets; /* by column */
+	int n_required; /* reading raises an error if the table has fewer columns; 0: any will do */
 } BifangFields;
 
-/* The rows as they are now, palloc'd: all, or those that have the OID in that column. NIL if the
- * extension's version has no such table. *is_own, unless NULL: this transaction wrote the last. */
+/* For a table that must have all its columns. */
+#define BIFANG_FIELDS(table, type, row, columns)                                \
+	{                                                                           \
+		table, sizeof(type), row, lengthof(columns), columns, lengthof(columns) \
+	}
+
+/* ---- look-ups ---- */
+
+/* A condition on one column of an index. */
+typedef struct BifangKeyMatch
+{
+	Oid type; /* InvalidOid ends the list */
+	int64 low;
+	int64 high;
+	const char *text;
+} BifangKeyMatch;
+
+/* clang-format off */
+#define BIFANG_IS(number) {INT8OID, number, number}
+#define BIFANG_BETWEEN(low, high) {INT8ARRAYOID, low, high}
+#define BIFANG_IS_CHAR(c) {CHAROID, c}
+#define BIFANG_IS_TEXT(string) {TEXTOID, .text = string}
+/* clang-format on */
+
+/* The snapshot that a look-up takes for itself, once it has locked the table. */
+typedef enum BifangSees
+{
+	BIFANG_SEES_LATEST,
+	BIFANG_SEES_WORK,		/* bifang_work_snapshot() */
+	BIFANG_SEES_CATALOG,	/* GetCatalogSnapshot() */
+	BIFANG_SEES_UNCOMMITTED /* the cursor's dirty snapshot */
+} BifangSees;
+
+typedef struct BifangLookup
+{
+	const char *index;	   /* NULL: all rows, in no order */
+	BifangKeyMatch key[3]; /* for the index's leading columns */
+	Snapshot snap;		   /* NULL: `sees` decides */
+	BifangSees sees;
+	LOCKMODE lock; /* kept to the transaction's end; NoLock: AccessShareLock while reading */
+	bool backward;
+} BifangLookup;
+
+/* The first row. Returns false, and leaves *out alone, if there is none. `out` may be NULL. */
+extern bool bifang_fields_find(const BifangFields *f, const BifangLookup *lookup, void *out);
+/* All rows, palloc'd. */
+extern List *bifang_fields_list(const BifangFields *f, const BifangLookup *lookup);
+/* The latest rows, palloc'd: all, or those that have the OID in that column. NIL if the extension's
+ * version has no such table. *is_own, unless NULL: this transaction wrote the last row. With
+ * a description of no columns, the list has NULL for each row. */
 extern List *bifang_fields_read(const BifangFields *f, const char *index, AttrNumber column,
 								Oid oid, bool *is_own);
+
+/* An iterator over the rows of a look-up. It must not be copied. */
+typedef struct BifangCursor
+{
+	const BifangFields *fields;
+	Relation rel;
+	BifangRows rows;
+	HeapTuple tuple; /* the current row; NULL after the last */
+	Snapshot snap;
+	SnapshotData dirty;
+	bool owns_snap;
+	bool keeps_lock;
+	bool backward;
+} BifangCursor;
+
+extern void bifang_cursor_open(BifangCursor *c, const BifangFields *f, const BifangLookup *lookup);
+/* Steps to the next row, and reads it unless `out` is NULL. Returns false at the end. */
+extern bool bifang_cursor_next(BifangCursor *c, void *out);
+/* Returns the current row as a palloc'd struct. */
+extern void *bifang_cursor_row(const BifangCursor *c);
+/* Returns one column of the current row, or 0 for NULL. Columns count from 1. */
+extern Datum bifang_cursor_value(const BifangCursor *c, AttrNumber column);
+/* Did this transaction write the current row? */
+extern bool bifang_cursor_is_own(const BifangCursor *c);
+/* Replaces some columns of the current row. The arguments after `object` are the addresses of their
+ * members, and then NULL. With only the NULL, it replaces all columns. */
+extern void
+bifang_cursor_update(const BifangCursor *c, const void *object, ...) __attribute__((sentinel));
+extern void bifang_cursor_delete(const BifangCursor *c);
+extern void bifang_cursor_close(BifangCursor *c);
+
+/* ---- writing ---- */
+
+/* Commands after `cid` see the row. Returns its place. */
+extern ItemPointerData
+bifang_fields_insert_at(const BifangFields *f, const void *object, CommandId cid);
+extern void bifang_fields_insert(const BifangFields *f, const void *object);
+/* Deletes all rows of a look-up, whose `lock` is ignored. */
+extern void bifang_fields_delete_all(const BifangFields *f, const BifangLookup *lookup);
+/* Locks and deletes the row of a struct that was read. Returns false if another transaction has
+ * changed the row, or, without `wait`, has locked it. */
+extern bool bifang_fields_take(const BifangFields *f, const void *object, bool wait);
+
+/* The functions below end the command, so the next look-up sees their effect. */
+
 /* Inserts or updates. Afterwards the struct's row is not known any more. */
 extern void bifang_fields_write(const BifangFields *f, const void *object);
 /* The same, with the name that the schema in the first column is about to get. */

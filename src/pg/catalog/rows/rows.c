@@ -22,12 +22,11 @@
 #include "storage/lmgr.h"
 #include "utils/builtins.h"
 #include "utils/fmgroids.h"
-#include "utils/inval.h"
 #include "utils/lsyscache.h"
 #include "utils/snapmgr.h"
-#include "utils/syscache.h"
 
 #include "pg/catalog/rows/release.h"
+#include "pg/server/cache.h"
 #include "pg/server/encoding.h"
 #include "pg/server/roles.h"
 #include "pg/server/version.h"
@@ -44,17 +43,6 @@ typedef struct NamedRelid
 
 static NamedRelid relids[RELIDS_MAX];
 static int n_relids = 0;
-static uint64 n_forgotten = 0;
-
-static void
-forget_relids(Datum arg, int cache, uint32 hash)
-{
-	(void) arg;
-	(void) cache;
-	(void) hash;
-	n_relids = 0;
-	n_forgotten++;
-}
 
 /* Indexes are members by their table. */
 Oid
@@ -75,23 +63,18 @@ bifang_rows_find(const char *name)
 static Oid
 known_relid(const char *name)
 {
-	static bool told = false;
-	uint64 before;
+	static uint64 made_at = 0;
+	const uint64 before = bifang_cache_version(BIFANG_WATCH_RELATIONS | BIFANG_WATCH_SCHEMAS);
 	Oid relid;
 
+	if (made_at != before)
+		n_relids = 0;
+	made_at = before;
 	for (int i = 0; i < n_relids; i++)
 		if (relids[i].name[0] == name[0] && strcmp(relids[i].name, name) == 0)
 			return relids[i].relid;
-	if (!told)
-	{
-		CacheRegisterSyscacheCallback(RELOID, forget_relids, (Datum) 0);
-		CacheRegisterSyscacheCallback(NAMESPACEOID, forget_relids, (Datum) 0);
-		told = true;
-	}
-	before = n_forgotten;
 	relid = bifang_rows_find(name);
-	/* Looking up opens catalogs, which may tell of changes to what was found by then. */
-	if (n_relids < RELIDS_MAX && before == n_forgotten)
+	if (n_relids < RELIDS_MAX)
 		relids[n_relids++] = (NamedRelid){name, relid};
 	return relid;
 }
@@ -357,8 +340,8 @@ index_tuple(BifangInserter *in, HeapTuple tuple, BifangIndexesDue due)
 	}
 }
 
-static ItemPointerData
-put_one(BifangInserter *in, HeapTuple tuple, CommandId cid)
+ItemPointerData
+bifang_inserter_put_tuple(BifangInserter *in, HeapTuple tuple, CommandId cid)
 {
 	ItemPointerData tid;
 
@@ -387,7 +370,8 @@ bifang_inserter_replace(BifangInserter *in, ItemPointer old, HeapTuple tuple)
 ItemPointerData
 bifang_inserter_put(BifangInserter *in, Datum *values, bool *nulls, CommandId cid)
 {
-	return put_one(in, heap_form_tuple(RelationGetDescr(in->rel), values, nulls), cid);
+	return bifang_inserter_put_tuple(in, heap_form_tuple(RelationGetDescr(in->rel), values, nulls),
+									 cid);
 }
 
 void
@@ -398,7 +382,7 @@ bifang_inserter_put_tuples(BifangInserter *in, HeapTuple *tuples, int n, Command
 	Assert(n > 0 && cid <= GetCurrentCommandId(false));
 	if (n == 1)
 	{
-		put_one(in, tuples[0], cid);
+		bifang_inserter_put_tuple(in, tuples[0], cid);
 		return;
 	}
 	slots = palloc(sizeof *slots * (Size) n);

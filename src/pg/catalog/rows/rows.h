@@ -74,6 +74,9 @@ typedef struct BifangInserter BifangInserter;
 extern BifangInserter *bifang_inserter_begin(Relation rel);
 extern ItemPointerData
 bifang_inserter_put(BifangInserter *in, Datum *values, bool *nulls, CommandId cid);
+/* Frees the tuple. */
+extern ItemPointerData
+bifang_inserter_put_tuple(BifangInserter *in, HeapTuple tuple, CommandId cid);
 /* Frees the tuples. From PostgreSQL 16 on the table grows by all their pages in one step. */
 extern void bifang_inserter_put_tuples(BifangInserter *in, HeapTuple *tuples, int n, CommandId cid);
 /* As bifang_rows_update. */
