@@ -15,6 +15,7 @@
 
 #include "pg/catalog/point.h"
 #include "pg/catalog/position.h"
+#include "pg/catalog/rows/mapper.h"
 #include "pg/server/encoding.h"
 
 #define TRUNCATED "truncated@"
@@ -176,6 +177,19 @@ bifang_feed_mark(const BifangOptions *feed, Snapshot snap, BifangFeedMark *out)
 	bifang_point_open(CurrentMemoryContext, parent, snap, &point);
 	*out = bifang_feed_mark_in(point.table, feed);
 	return point.current && bifang_position_wanted(CurrentMemoryContext, parent, &point) == NULL;
+}
+
+bool
+bifang_is_mirror(Oid relid)
+{
+	static const BifangFields in_schemas = {"schema_mirror_table"};
+	static const BifangFields singles = {"mirror"};
+	const AttrNumber target_in_schemas = 2, target_in_singles = 1;
+
+	return OidIsValid(relid) &&
+		   (bifang_fields_read(&in_schemas, "schema_mirror_table_target_idx", target_in_schemas,
+							   relid, NULL) != NIL ||
+			bifang_fields_read(&singles, NULL, target_in_singles, relid, NULL) != NIL);
 }
 
 /* ---- marks ---- */

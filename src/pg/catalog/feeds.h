@@ -72,6 +72,8 @@ typedef struct BifangFeedSeek
 	int64 time_ms;	 /* since 1970; the greatest int64 is the end */
 } BifangFeedSeek;
 
+/* Is the table fed by a mirror (pg/ingest/), of one table or of a schema? */
+extern bool bifang_is_mirror(Oid relid);
 /* Of a table of this wrapper. */
 extern bool bifang_is_feed(Oid relid);
 /* The lake table of a feed, locked. Raises when the table can be no feed. */

@@ -30,7 +30,7 @@
 #include "utils/timestamp.h"
 
 #include "iceberg/commit/commit.h"
-#include "pg/ingest/capture/registry.h"
+#include "pg/catalog/feeds.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/changes/changes.h"
 #include "pg/catalog/key/declared.h"

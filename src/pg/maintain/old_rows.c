@@ -17,7 +17,7 @@
 #include "utils/timestamp.h"
 
 #include "iceberg/table/columns.h"
-#include "pg/ingest/capture/registry.h"
+#include "pg/catalog/feeds.h"
 #include "pg/server/spi.h"
 #include "pg/server/sql.h"
 #include "pg/catalog/cache.h"

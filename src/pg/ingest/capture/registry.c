@@ -119,12 +119,6 @@ bifang_schema_of_mirror(Oid target)
 	return m != NULL ? m->schema : InvalidOid;
 }
 
-bool
-bifang_is_mirror(Oid relid)
-{
-	return mirror_in_schema(relid) != NULL || bifang_single_of(relid) != NULL;
-}
-
 void
 bifang_set_store(BifangMirrorSet *set)
 {

@@ -17,7 +17,6 @@ extern List *bifang_schema_sets(void);
 extern BifangMirrorSet *bifang_set_of_schema(Oid schema);
 /* The schema of the set that has the table; InvalidOid: none has. */
 extern Oid bifang_schema_of_mirror(Oid target);
-extern bool bifang_is_mirror(Oid relid);
 
 /* Of either kind. A set can be stored once after it was read. */
 extern void bifang_set_store(BifangMirrorSet *set);

@@ -15,6 +15,7 @@
 #include "utils/lsyscache.h"
 #include "utils/rls.h"
 
+#include "pg/catalog/feeds.h"
 #include "pg/ingest/capture/registry.h"
 #include "pg/server/sql.h"
 #include "pg/catalog/option/options.h"
