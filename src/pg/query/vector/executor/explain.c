@@ -8,6 +8,7 @@
 
 #include "pg/query/executor/explain.h"
 #include "pg/query/executor/node.h"
+#include "pg/scan/read/kind.h"
 #include "pg/server/version.h"
 #include "pg/query/vector/node/aggregate_cache.h"
 

@@ -9,7 +9,6 @@
 #include "pg/catalog/catalog.h"
 #include "pg/catalog/feeds.h"
 #include "pg/catalog/changes/withdrawn.h"
-#include "pg/query/executor/explain.h"
 #include "pg/scan/read/pending.h"
 #include "pg/scan/follow/follow.h"
 #include "pg/scan/source/lake/internal.h"
@@ -87,8 +86,7 @@ open_lake(BifangWorklist *w, const BifangOptions *o)
 	bifang_lake_find_key(w, o);
 	bifang_lake_begin_pins(w);
 	open_changes(w, o);
-	if (bifang_remainder_request != NULL && bifang_remainder_request->relid == o->relid)
-		lake->rest = bifang_remainder_find(w, o, &bifang_remainder_request->token);
+	lake->rest = bifang_remainder_of_scan(w, o);
 }
 
 static void
@@ -241,7 +239,7 @@ plan_lake(BifangWorklist *w, uint32 prune)
 	else if (w->only_source != 0)
 		bifang_lake_plan_row(w, lake_plan);
 	else if (lake->rest != NULL)
-		bifang_remainder_plan(w, lake->rest, bifang_remainder_request);
+		bifang_remainder_plan(w, lake->rest);
 	else if (lake->since != NULL)
 		bifang_lake_plan_changes(w);
 	else

@@ -224,7 +224,7 @@ bifang_lake_find_key(BifangWorklist *w, const BifangOptions *o)
 	const BifangPoint *p = &lake->point;
 
 	if (bifang_options_own(o) && p->current && p->newest && p->table_id != 0 &&
-		bifang_remainder_request == NULL && bifang_key_find(p->table_id, w->snap, &lake->key) &&
+		!bifang_remainder_is_being_read() && bifang_key_find(p->table_id, w->snap, &lake->key) &&
 		bifang_position_wanted(w->cxt, o, p) == NULL && bifang_key_resolve(&lake->key, w->schema))
 		w->primary = &lake->key;
 	lake->relid = o->relid;

@@ -28,8 +28,6 @@
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/settings.h"
-#include "pg/server/spi.h"
-#include "pg/server/sql.h"
 #include "pg/table/write/modify.h"
 
 PG_FUNCTION_INFO_V1(bifang_read_point);
@@ -192,25 +190,6 @@ bifang_read_point(PG_FUNCTION_ARGS)
 
 /* bifang.read_point_rows() -------------------------------------------------------------------- */
 
-static void
-store_row(void *to, HeapTuple tuple, TupleDesc desc)
-{
-	bool is_null;
-	HeapTupleData row = {.t_data = DatumGetHeapTupleHeader(heap_getattr(tuple, 1, desc, &is_null))};
-
-	row.t_len = HeapTupleHeaderGetDatumLength(row.t_data);
-	tuplestore_puttuple(to, &row);
-}
-
-/* A cursor has no parallel workers, which would not see the request. */
-static void
-copy_rows(Oid relid, Tuplestorestate *to)
-{
-	const char *name = bifang_qualified_name(relid);
-
-	bifang_spi_each(psprintf("SELECT t.*::%s FROM ONLY %s t", name, name), store_row, to);
-}
-
 static BifangRemainderRequest
 request_of(FunctionCallInfo fcinfo)
 {
@@ -239,20 +218,10 @@ request_of(FunctionCallInfo fcinfo)
 Datum
 bifang_read_point_rows(PG_FUNCTION_ARGS)
 {
-	const BifangRemainderRequest *const outer = bifang_remainder_request;
 	const BifangRemainderRequest request = request_of(fcinfo);
 
 	InitMaterializedSRF(fcinfo, 0);
-	bifang_remainder_request = &request;
-	PG_TRY();
-	{
-		copy_rows(request.relid, ((ReturnSetInfo *) fcinfo->resultinfo)->setResult);
-	}
-	PG_FINALLY();
-	{
-		bifang_remainder_request = outer;
-	}
-	PG_END_TRY();
+	bifang_remainder_read(&request, ((ReturnSetInfo *) fcinfo->resultinfo)->setResult);
 	return (Datum) 0;
 }
 

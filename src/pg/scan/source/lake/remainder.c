@@ -3,6 +3,7 @@
  */
 #include "pg/scan/source/lake/remainder.h"
 
+#include "access/htup_details.h"
 #include "miscadmin.h"
 #include "utils/lsyscache.h"
 
@@ -13,6 +14,8 @@
 #include "pg/scan/source/lake/internal.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
+#include "pg/server/spi.h"
+#include "pg/server/sql.h"
 
 typedef struct Entries
 {
@@ -20,7 +23,8 @@ typedef struct Entries
 	BfRangeSet ranges;
 } Entries;
 
-const BifangRemainderRequest *bifang_remainder_request = NULL;
+/* The request whose query is running. */
+static const BifangRemainderRequest *running = NULL;
 
 BIFANG_NORETURN static void
 refuse(const BifangOptions *o, const char *why)
@@ -56,7 +60,6 @@ uncovered(BfArena *a, const BfScanLedger *l, int64 end, const BfCoverage *covere
 	return left;
 }
 
-/* Ledgers that main has whole are left out, which keeps the token short. */
 /* Copies may be added at any time, so they do not count. */
 static int64
 count_origins(const List *changes)
@@ -69,6 +72,7 @@ count_origins(const List *changes)
 	return n;
 }
 
+/* Ledgers that main has whole are left out, which keeps the token short. */
 BifangRemainderToken
 bifang_remainder_token_now(BifangWorklist *w, const BifangOptions *o)
 {
@@ -195,7 +199,7 @@ find_changes(const BifangWorklist *w, const BifangOptions *o, const BifangRemain
 	find_files(w, bifang_touched(earlier), rest);
 }
 
-const BifangRemainder *
+BifangRemainder *
 bifang_remainder_find(BifangWorklist *w, const BifangOptions *o, const BifangRemainderToken *token)
 {
 	const BifangPoint *p = &bifang_lake_work(w)->point;
@@ -215,6 +219,55 @@ bifang_remainder_find(BifangWorklist *w, const BifangOptions *o, const BifangRem
 	find_entries(w, o, token, rest);
 	find_changes(w, o, token, rest);
 	MemoryContextSwitchTo(old);
+	return rest;
+}
+
+/* Reading it --------------------------------------------------------------------------------- */
+
+static void
+store_row(void *to, HeapTuple tuple, TupleDesc desc)
+{
+	bool is_null;
+	HeapTupleData row = {.t_data = DatumGetHeapTupleHeader(heap_getattr(tuple, 1, desc, &is_null))};
+
+	row.t_len = HeapTupleHeaderGetDatumLength(row.t_data);
+	tuplestore_puttuple(to, &row);
+}
+
+/* The query runs as a cursor, because parallel workers would not see the request. */
+void
+bifang_remainder_read(const BifangRemainderRequest *request, Tuplestorestate *to)
+{
+	const BifangRemainderRequest *const outer = running;
+	const char *name = bifang_qualified_name(request->relid);
+
+	running = request;
+	PG_TRY();
+	{
+		bifang_spi_each(psprintf("SELECT t.*::%s FROM ONLY %s t", name, name), store_row, to);
+	}
+	PG_FINALLY();
+	{
+		running = outer;
+	}
+	PG_END_TRY();
+}
+
+bool
+bifang_remainder_is_being_read(void)
+{
+	return running != NULL;
+}
+
+const BifangRemainder *
+bifang_remainder_of_scan(BifangWorklist *w, const BifangOptions *o)
+{
+	BifangRemainder *rest;
+
+	if (running == NULL || running->relid != o->relid)
+		return NULL;
+	rest = bifang_remainder_find(w, o, &running->token);
+	rest->request = running;
 	return rest;
 }
 
@@ -288,9 +341,9 @@ plan_file(BifangWorklist *w, const BifangChangedFile *f)
 
 /* Pieces depend on the token alone, so each connection cuts the same ones. */
 void
-bifang_remainder_plan(BifangWorklist *w, const BifangRemainder *rest,
-					  const BifangRemainderRequest *request)
+bifang_remainder_plan(BifangWorklist *w, const BifangRemainder *rest)
 {
+	const BifangRemainderRequest *request = rest->request;
 	const int64 per_piece = request->token.n_entries / request->pieces + 1;
 	int64 first = per_piece * request->piece;
 	ListCell *lc;

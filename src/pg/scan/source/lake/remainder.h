@@ -18,6 +18,8 @@
 
 #include "postgres.h"
 
+#include "utils/tuplestore.h"
+
 #include "pg/scan/read/worklist.h"
 #include "scan/position.h"
 
@@ -37,9 +39,6 @@ typedef struct BifangRemainderRequest
 	bool changed_files; /* also the remaining rows of the data files that have deletes */
 } BifangRemainderRequest;
 
-/* While this is set, scans of its foreign table read the remainder instead of the table. */
-extern const BifangRemainderRequest *bifang_remainder_request;
-
 /* A data file of main's snapshot with deletes that were pending. */
 typedef struct BifangChangedFile
 {
@@ -54,14 +53,22 @@ typedef struct BifangRemainder
 	List *ledgers;			   /* the entries of each; private to remainder.c */
 	List *later;			   /* BifangTouched *: the changes after the read point */
 	BfArena *arena;
+	const BifangRemainderRequest *request; /* the part that a scan reads; else NULL */
 } BifangRemainder;
 
 /* For a work list of the table as it is. */
 extern BifangRemainderToken bifang_remainder_token_now(BifangWorklist *w, const BifangOptions *o);
 /* Lives in w->cxt. Raises 55000 unless all of the remainder is known. */
-extern const BifangRemainder *
+extern BifangRemainder *
 bifang_remainder_find(BifangWorklist *w, const BifangOptions *o, const BifangRemainderToken *token);
-extern void bifang_remainder_plan(BifangWorklist *w, const BifangRemainder *rest,
-								  const BifangRemainderRequest *request);
+
+/* Stores the rows of the requested part. A query reads them, so that privileges and row security
+ * apply. */
+extern void bifang_remainder_read(const BifangRemainderRequest *request, Tuplestorestate *to);
+/* Is such a query running? */
+extern bool bifang_remainder_is_being_read(void);
+/* The remainder that a scan of that query reads in place of its table; NULL for any other scan. */
+extern const BifangRemainder *bifang_remainder_of_scan(BifangWorklist *w, const BifangOptions *o);
+extern void bifang_remainder_plan(BifangWorklist *w, const BifangRemainder *rest);
 
 #endif
