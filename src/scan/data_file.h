@@ -7,6 +7,10 @@
 #include "exec/filter/filter.h"
 #include "iceberg/table/table.h"
 
+/* Limits of the arenas that this layer makes: for metadata, and for the buffers of a reader. */
+#define BF_SCAN_METADATA_BYTES_MAX ((size_t) 1 << 30)
+#define BF_SCAN_READER_BYTES_MAX ((size_t) 2 << 30)
+
 /* Applies no deletes. Verifies checksums and the manifest's row count. `columns` is borrowed. */
 extern BfStatus
 bf_scan_data_file(BfArena *a, const BfIceTable *t, const BfIceDataFile *f,

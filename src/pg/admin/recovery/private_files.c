@@ -11,7 +11,7 @@
 #include "pg/catalog/cache.h"
 #include "pg/maintain/amend.h"
 #include "pg/maintain/publish.h"
-#include "pg/scan/read/lost_vector.h"
+#include "pg/scan/read/taken.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 
@@ -75,7 +75,8 @@ write_vectors(void *arg, BfArena *a, const BifangTable *t)
 	for (int32 i = 0; i < d.n; i++)
 	{
 		const BfIceLedgerVector was = d.items[i];
-		const BfRows *known = bifang_lost_vector_rows(a, t->ice, t->row.id, was.ledger_id, snap);
+		const BfRows *known =
+			bifang_recover_ledger_vector(a, t->ice, t->row.id, was.ledger_id, snap);
 
 		if (known == NULL)
 		{

@@ -6,8 +6,8 @@
 #include "miscadmin.h"
 
 #include "exec/delete/write.h"
-#include "pg/scan/read/deletes.h"
 #include "pg/scan/read/inside.h"
+#include "pg/scan/read/taken.h"
 #include "pg/server/error.h"
 #include "pg/server/files.h"
 #include "pg/server/host.h"
@@ -44,7 +44,7 @@ bifang_delete_file_write(const BifangDeleteFiles *to, const BfRows *rows, BfIceT
 /* Also where these are all of its rows: whoever asks what has changed finds the file in this
  * snapshot then. */
 static void
-write_positions(const BifangDeleteFiles *to, BifangDeleteSet *before, const BifangTouched *of,
+write_positions(const BifangDeleteFiles *to, BfDeleteSet *before, const BifangTouched *of,
 				Snapshot snap, BfIceThinned *thinned)
 {
 	BfArena *a = bifang_arena(CurrentMemoryContext, "positions", BIFANG_ARENA_MAX_SCAN);
@@ -72,7 +72,7 @@ bifang_delete_files_write(const BifangDeleteFiles *to, const BfIcePlan *plan, co
 {
 	const BfIceTable *t = to->t->ice;
 	BfDeleteCounters counters = {0};
-	BifangDeleteSet *before = bifang_delete_set_new(CurrentMemoryContext, t, true, NULL, &counters);
+	BfDeleteSet *before = bifang_delete_set_new(CurrentMemoryContext, t, true, NULL, &counters);
 	const BifangTouched **of = palloc(sizeof *of * (Size) list_length(touched));
 	BfError err = {0};
 

@@ -14,7 +14,6 @@
 #include "pg/catalog/rows/rows.h"
 #include "pg/dml/change/rivals.h"
 #include "pg/scan/read/taken.h"
-#include "pg/scan/read/deleted_rows.h"
 #include "pg/scan/follow/row_digests.h"
 #include "pg/server/encoding.h"
 #include "pg/server/host.h"
@@ -161,7 +160,6 @@ rows_of(BfArena *a, const List *changes)
 static bool
 read_marks(BifangMarker *m, BfArena *a, const BfRows *rows, const BfIceDataFile *f, BfMarkRecord *r)
 {
-	BfDeleteCounters counters = {0};
 	BfError err = {0};
 	BfRows deleted;
 
@@ -179,9 +177,7 @@ read_marks(BifangMarker *m, BfArena *a, const BfRows *rows, const BfIceDataFile 
 	if (rows != NULL)
 		return true;
 	bf_rows_init(&deleted, a);
-	bifang_file_deleted_rows(
-		bifang_delete_set_new(CurrentMemoryContext, m->table, true, NULL, &counters), m->table, f,
-		&deleted);
+	bifang_file_deleted_rows(m->table, f, &deleted);
 	bifang_marks_remove(&r->marks, &deleted);
 	return true;
 }

@@ -7,7 +7,7 @@
 #include "utils/snapmgr.h"
 
 #include "pg/dml/change/turn.h"
-#include "pg/scan/read/pending.h"
+#include "pg/scan/read/taken.h"
 #include "pg/table/ledger/ledger.h"
 
 /* Other statements wait while a batch is taken, so it writes about this many records at most. */

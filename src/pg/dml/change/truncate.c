@@ -17,8 +17,8 @@
 #include "pg/dml/change/followed.h"
 #include "pg/dml/change/row_digests.h"
 #include "pg/dml/change/turn.h"
+#include "pg/scan/read/taken.h"
 #include "pg/table/commit/catalogs.h"
-#include "pg/scan/read/lost_vector.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/table/write/modify.h"
@@ -103,9 +103,10 @@ static void
 truncate_ledger(Truncate *x, const BifangLedger *l)
 {
 	BfArena *a = bifang_arena(CurrentMemoryContext, "truncated entries", BIFANG_ARENA_MAX_METADATA);
-	const BfRows *known = l->state == BIFANG_LEDGER_TRIMMED
-							  ? NULL
-							  : bifang_lost_vector_rows(a, x->t.ice, l->table_id, l->id, x->snap);
+	const BfRows *known =
+		l->state == BIFANG_LEDGER_TRIMMED
+			? NULL
+			: bifang_recover_ledger_vector(a, x->t.ice, l->table_id, l->id, x->snap);
 	BfRows rows;
 	BfBuffer *bytes;
 	BfError err = {0};

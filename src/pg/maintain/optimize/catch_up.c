@@ -33,7 +33,7 @@ are_same(BfIceDeletes a, BfIceDeletes b)
 }
 
 static BfRows
-deleted_positions(const BifangPass *p, BifangDeleteSet *set, BfIceDataFile f)
+deleted_positions(const BifangPass *p, BfDeleteSet *set, BfIceDataFile f)
 {
 	const BfDeletes *deletes;
 	BfRows rows;
@@ -191,8 +191,8 @@ bifang_pass_catch_up(const BifangPass *p, const BifangTable *t, const BfIcePlan 
 	const BfIceDataFile **now = find_inputs(p, plan);
 	BfIceDataFile *inputs = palloc(sizeof *inputs * (Size) p->n_done);
 	BfRows *gone = new_sets(p->arena, p->n_done);
-	BifangDeleteSet *set = bifang_delete_set_new(CurrentMemoryContext, t->ice, true, NULL,
-												 palloc0(sizeof(BfDeleteCounters)));
+	BfDeleteSet *set = bifang_delete_set_new(CurrentMemoryContext, t->ice, true, NULL,
+											 palloc0(sizeof(BfDeleteCounters)));
 	bool any = false;
 
 	Assert(p->n_done == p->inputs.n);

@@ -17,7 +17,6 @@
 #include "pg/dml/change/moves.h"
 #include "pg/maintain/inputs.h"
 #include "pg/dml/files/layout.h"
-#include "pg/scan/read/deletes.h"
 #include "pg/scan/read/taken.h"
 #include "pg/table/write/choices.h"
 
@@ -33,11 +32,11 @@ typedef struct BifangPass
 	BifangInputs inputs;
 	BifangLayout layout;
 	BifangDataPlace place;
-	BifangDeleteSet *deletes; /* of the partition that is read */
-	BifangTaken *taken;		  /* deleted entries */
-	BifangSort *spool;		  /* NULL: each input is read by itself */
-	List *damaged;			  /* const BifangLedger *: passed over */
-	BifangMoves *moves;		  /* NULL: nobody changes rows meanwhile */
+	BfDeleteSet *deletes; /* of the partition that is read */
+	BifangTaken *taken;	  /* deleted entries */
+	BifangSort *spool;	  /* NULL: each input is read by itself */
+	List *damaged;		  /* const BifangLedger *: passed over */
+	BifangMoves *moves;	  /* NULL: nobody changes rows meanwhile */
 
 	const BfIceDataFile **done; /* inputs whose rows are in the files */
 	int n_done;

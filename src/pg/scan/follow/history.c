@@ -13,8 +13,8 @@
 #include "base/sort.h"
 #include "iceberg/table/history.h"
 #include "pg/scan/follow/row_digests.h"
-#include "pg/scan/read/deleted_rows.h"
 #include "pg/scan/read/inside.h"
+#include "pg/scan/read/taken.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 
@@ -24,7 +24,7 @@ typedef struct State
 	BifangFollow *follow;
 	const BifangFormer *is;
 	BfArena *arena;
-	BifangDeleteSet *deletes;
+	BfDeleteSet *deletes;
 	BfMap deleted; /* a data file -> BfRows * */
 	bool *has;	   /* by identity: a file that is newer than the changes has such a row */
 } State;
@@ -44,7 +44,7 @@ deleted_of(State *s, const BfIceDataFile *file)
 		bf_rows_init(rows, s->arena);
 		if (OidIsValid(s->follow->in->relid))
 			bifang_check_inside(s->follow->in->relid, s->follow->table, file);
-		bifang_file_deleted_rows(s->deletes, s->follow->table, file, rows);
+		bifang_file_deleted_rows(s->follow->table, file, rows);
 	}
 	return (const BfRows *) (intptr_t) *known;
 }

@@ -8,8 +8,8 @@
 
 #include "base/map.h"
 #include "iceberg/table/others.h"
-#include "pg/scan/read/deletes.h"
 #include "pg/scan/follow/follow.h"
+#include "pg/scan/read/taken.h"
 
 /* One call of bifang_follow. */
 typedef struct BifangFollow
@@ -18,7 +18,7 @@ typedef struct BifangFollow
 	const BfIceTable *table;
 	BfArena *arena;
 	BfDeleteCounters counters;
-	BifangDeleteSet *deletes;
+	BfDeleteSet *deletes;
 	BfMap deleted; /* a data file of the plan -> BfRows * */
 	List *touched; /* of the changes */
 	List *spared;  /* likewise */

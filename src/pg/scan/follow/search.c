@@ -8,10 +8,10 @@
 
 #include "pg/catalog/changes/deleted.h"
 #include "pg/catalog/log/ledgers.h"
-#include "pg/scan/read/deleted_rows.h"
 #include "pg/scan/follow/row_digests.h"
 #include "pg/scan/read/inside.h"
 #include "pg/scan/read/ledger_rows.h"
+#include "pg/scan/read/taken.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 
@@ -38,7 +38,7 @@ bifang_follow_deleted(BifangFollow *f, const BfIceDataFile *file)
 	*known = (intptr_t) rows;
 	bf_rows_init(rows, f->arena);
 	check_inside(f, file);
-	bifang_file_deleted_rows(f->deletes, f->table, file, rows);
+	bifang_file_deleted_rows(f->table, file, rows);
 	return rows;
 }
 

@@ -9,9 +9,9 @@
 
 #include "pg/catalog/changes/deleted.h"
 #include "pg/catalog/changes/row_digests.h"
-#include "pg/scan/read/deleted_rows.h"
 #include "pg/scan/follow/row_digests.h"
 #include "pg/scan/read/inside.h"
+#include "pg/scan/read/taken.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 
@@ -233,9 +233,7 @@ mark_from_file(BifangFollow *f, const List *suspects)
 	if (!read_marks(f, file, whole ? NULL : &rows, &r))
 		return;
 	bf_rows_init(&rows, f->arena);
-	bifang_file_deleted_rows(
-		bifang_delete_set_new(CurrentMemoryContext, f->table, true, NULL, &f->counters), f->table,
-		file, &rows);
+	bifang_file_deleted_rows(f->table, file, &rows);
 	bifang_marks_remove(&r.marks, &rows);
 	foreach (lc, suspects)
 	{

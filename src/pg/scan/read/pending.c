@@ -1,10 +1,22 @@
 /*
- * pg/scan/read/pending.c: see pending.h.
+ * pg/scan/read/pending.c: a session's cache of the pending changes of tables; see taken.h.
+ *
+ * Reading all pending changes for each scan would make n single-row updates cost n * n. So a
+ * session keeps them for a few tables, and a scan reads only what has been added since.
+ *
+ * In a lane, changes become visible in the order of their ids (catalog/changes/changes.h). So what
+ * was kept is a part of what a snapshot shows if the snapshot shows the last kept change of each
+ * lane, and the table's pointer is the same: publishing a change moves the pointer. Otherwise all
+ * is read anew, as after a rollback or for an older snapshot.
+ *
+ * Nothing is kept for a scan that cannot see all changes of its own transaction, since those of
+ * nested statements are not in that order, nor under SERIALIZABLE, where reading the changes is
+ * what detects conflicts.
  *
  * What is kept only grows, and each scan notes how much of it is its own. So a cursor goes on with
  * its part while later statements add more.
  */
-#include "pg/scan/read/pending.h"
+#include "pg/scan/read/taken.h"
 
 #include "access/parallel.h"
 #include "access/xact.h"

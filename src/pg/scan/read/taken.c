@@ -14,6 +14,40 @@
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 
+BfDeleteSet *
+bifang_delete_set_new(MemoryContext cxt, const BfIceTable *table, bool verify_checksums,
+					  BfIoCounters *io, BfDeleteCounters *count)
+{
+	BfArena *a = bifang_arena(cxt, "delete set", BIFANG_ARENA_MAX_METADATA);
+	BfDeleteSet *set;
+	BfError err = {0};
+
+	BIFANG_CHECK(bf_delete_set_new(a, table, verify_checksums, io, count, &set, &err), &err);
+	return set;
+}
+
+BfDeletes *
+bifang_delete_set_of(BfDeleteSet *set, BfArena *a, const BfIceDataFile *f, bool count)
+{
+	BfDeletes *deletes;
+	BfError err = {0};
+
+	BIFANG_CHECK(bf_delete_set_of(set, a, f, count, &deletes, &err), &err);
+	return deletes;
+}
+
+void
+bifang_file_deleted_rows(const BfIceTable *t, const BfIceDataFile *f, BfRows *out)
+{
+	BfArena *a = bifang_arena(CurrentMemoryContext, "delete set", BIFANG_ARENA_MAX_METADATA);
+	BfDeleteSet *set;
+	BfError err = {0};
+
+	BIFANG_CHECK(bf_delete_set_new(a, t, true, NULL, NULL, &set, &err), &err);
+	BIFANG_CHECK(bf_delete_set_rows(set, f, out, &err), &err);
+	bifang_arena_free(a);
+}
+
 int
 bifang_source_compare(BifangSource a, BifangSource b)
 {
@@ -239,6 +273,39 @@ bifang_read_ledger_vector(BfArena *a, const BfIceTable *t, const BfIceLedgerVect
 	if (status == BF_ERR_NOTFOUND)
 		err->hint = "If another engine has removed the file, call bifang.repair() for the table.";
 	return status;
+}
+
+static bool
+is_lost(BfArena *a, const BfIceTable *t, int64 ledger_id)
+{
+	const BfIceLedgerVector *vector;
+	BfIceLedgerDeletes all;
+	BfRows rows;
+	BfError err = {0};
+	BfStatus status;
+
+	BIFANG_CHECK(bf_ice_ledger_deletes(a, t->metadata, NULL, &all, &err), &err);
+	vector = bf_ice_ledger_vector(&all, ledger_id);
+	status = vector == NULL ? BF_OK : bifang_read_ledger_vector(a, t, vector, &rows, &err);
+	if (status != BF_OK && status != BF_ERR_NOTFOUND && status != BF_ERR_CORRUPT)
+		bifang_report(&err);
+	return status != BF_OK;
+}
+
+/* Published changes stay in the catalog until their snapshots expire, so they often have all that
+ * the vector had. */
+BfRows *
+bifang_recover_ledger_vector(BfArena *a, const BfIceTable *t, int64 table_id, int64 ledger_id,
+							 Snapshot snap)
+{
+	const BifangTouched none = {.source = {ledger_id, NULL}};
+	const BifangTouched *known;
+
+	if (!is_lost(a, t, ledger_id))
+		return NULL;
+	known = bifang_touched_find(bifang_touched(bifang_changes_published(table_id, 1, snap)),
+								none.source);
+	return bifang_touched_rows(a, known != NULL ? known : &none, snap);
 }
 
 static BfRows *

@@ -1,10 +1,10 @@
 /*
- * pg/scan/read/taken.h: rows that DELETE, UPDATE and TRUNCATE have taken and Iceberg's deletes
- * lack.
+ * pg/scan/read/taken.h: the deleted rows of a lake table.
  *
- * These are pending changes (catalog/changes/changes.h) and the vectors of ledgers
- * (iceberg/table/ledger_deletes.h). The rows of a file or ledger are read when it is first asked
- * for.
+ * Iceberg's delete files have some (scan/delete_set.h). The rows that DELETE, UPDATE and TRUNCATE
+ * have taken and those files lack are in pending changes (catalog/changes/changes.h) and in the
+ * vectors of ledgers (iceberg/table/ledger_deletes.h). The rows of a file or ledger are read when
+ * it is first asked for.
  */
 #ifndef BIFANG_PG_SCAN_TAKEN_H
 #define BIFANG_PG_SCAN_TAKEN_H
@@ -14,6 +14,20 @@
 #include "exec/filter/deletes.h"
 #include "iceberg/table/ledger_deletes.h"
 #include "pg/catalog/changes/changes.h"
+#include "scan/delete_set.h"
+
+/* ---- delete files: the functions of scan/delete_set.h, raising their errors ---- */
+
+/* Lives in cxt. */
+extern BfDeleteSet *
+bifang_delete_set_new(MemoryContext cxt, const BfIceTable *table, bool verify_checksums,
+					  BfIoCounters *io, BfDeleteCounters *count);
+extern BfDeletes *
+bifang_delete_set_of(BfDeleteSet *set, BfArena *a, const BfIceDataFile *f, bool count);
+/* Adds the deleted positions of one file to `out`, without a set. */
+extern void bifang_file_deleted_rows(const BfIceTable *t, const BfIceDataFile *f, BfRows *out);
+
+/* ---- pending changes ---- */
 
 typedef struct BifangKeptSource BifangKeptSource;
 
@@ -23,7 +37,7 @@ typedef struct BifangTouched
 	BifangSource source;
 	List *changes;
 	const BifangChange *truncated; /* the one of them that reaches furthest; NULL = none is */
-	/* In place of `changes`: the first n_kept of those that the session keeps (pending.h). */
+	/* In place of `changes`: the first n_kept of those that the session keeps (pending.c). */
 	BifangKeptSource *kept;
 	int64 n_kept;
 	void (*add_kept_rows)(const struct BifangTouched *of, Snapshot snap, BfRows *out);
@@ -45,10 +59,27 @@ extern BfRows *bifang_touched_rows(BfArena *a, const BifangTouched *of, Snapshot
 /* The entries that were rows until a TRUNCATE of their ledger. */
 extern BfRows *bifang_truncated_entries(BfArena *a, const BifangChange *c, Snapshot snap);
 
+/* The same as bifang_touched(bifang_changes_pending(...)) for a reader, but perhaps without the
+ * lists of changes. It lives in the current context. `metadata_path` is the table's pointer under
+ * the snapshot. *n_changes: how many changes are pending. */
+extern List *
+bifang_pending_touched(int64 table_id, const char *metadata_path, Snapshot snap, int64 *n_changes);
+/* A running statement adds a row to its change, which a nested scan may have kept already. */
+extern void bifang_pending_grows(const BifangChange *c);
+
+/* ---- vectors of ledgers ---- */
+
 /* Raises nothing. */
 extern BfStatus
 bifang_read_ledger_vector(BfArena *a, const BfIceTable *t, const BfIceLedgerVector *v, BfRows *out,
 						  BfError *err) BF_MUST_CHECK;
+
+/* If the ledger's vector is missing or damaged, returns those of its entries that published changes
+ * still name. NULL: the ledger has no vector, or it can be read. */
+extern BfRows *bifang_recover_ledger_vector(BfArena *a, const BfIceTable *t, int64 table_id,
+											int64 ledger_id, Snapshot snap);
+
+/* ---- both, for a reader ---- */
 
 typedef struct BifangTaken BifangTaken;
 

@@ -13,7 +13,6 @@
 #include "pg/catalog/log/ledgers.h"
 #include "pg/scan/read/inside.h"
 #include "pg/scan/read/taken.h"
-#include "pg/scan/read/deleted_rows.h"
 #include "pg/scan/follow/follow.h"
 #include "pg/server/host.h"
 #include "pg/server/shared.h"
@@ -255,21 +254,6 @@ bifang_key_index_covers(const BifangKeyIndex *x, const BfIceDataFile *f)
 
 /* ---- published deletes ---- */
 
-static void
-load_of_file(const BifangKeyIndex *x, const BfIceDataFile *f, BfRows *out)
-{
-	MemoryContext cxt =
-		AllocSetContextCreate(CurrentMemoryContext, "bifang deletes", ALLOCSET_DEFAULT_SIZES);
-	MemoryContext caller = MemoryContextSwitchTo(cxt);
-	const BfIceTable *t = x->lake->table;
-	BfDeleteCounters counters = {0};
-
-	bifang_check_inside(x->relid, t, f);
-	bifang_file_deleted_rows(bifang_delete_set_new(cxt, t, true, NULL, &counters), t, f, out);
-	MemoryContextSwitchTo(caller);
-	MemoryContextDelete(cxt);
-}
-
 static bool
 is_deleted_in_lake(const BifangKeyIndex *x, const BifangKeyPlace *p)
 {
@@ -291,7 +275,10 @@ is_deleted_in_lake(const BifangKeyIndex *x, const BifangKeyPlace *p)
 			BIFANG_CHECK(bifang_read_ledger_vector(c->arena, x->lake->table, vector, rows, &err),
 						 &err);
 		else
-			load_of_file(x, file_at(x, p->file), rows);
+		{
+			bifang_check_inside(x->relid, x->lake->table, file_at(x, p->file));
+			bifang_file_deleted_rows(x->lake->table, file_at(x, p->file), rows);
+		}
 		BIFANG_CHECK(bf_map_put_number(&c->deleted, p->source.key, (intptr_t) rows, &known, &err),
 					 &err);
 	}

@@ -9,7 +9,6 @@
 #include "pg/catalog/point.h"
 #include "pg/catalog/position.h"
 #include "pg/scan/read/kind.h"
-#include "pg/scan/read/deletes.h"
 #include "pg/scan/read/taken.h"
 #include "pg/scan/source/lake/remainder.h"
 
@@ -19,9 +18,9 @@ typedef struct BifangServed BifangServed;
 typedef struct BifangLakeWork
 {
 	BifangPoint point;
-	BifangServed *served;	  /* NULL: no other database has its log */
-	const BfIcePlan *plan;	  /* NULL before it is planned */
-	BifangDeleteSet *deletes; /* NULL before a file has some */
+	BifangServed *served;  /* NULL: no other database has its log */
+	const BfIcePlan *plan; /* NULL before it is planned */
+	BfDeleteSet *deletes;  /* NULL before a file has some */
 	List *pending; /* BifangChange *; only where changes are read, or another database has them */
 	int64 n_pending;
 	List *touched; /* pending changes by their sources */

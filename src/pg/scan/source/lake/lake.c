@@ -9,8 +9,8 @@
 #include "pg/catalog/catalog.h"
 #include "pg/catalog/feeds.h"
 #include "pg/catalog/changes/withdrawn.h"
-#include "pg/scan/read/pending.h"
 #include "pg/scan/follow/follow.h"
+#include "pg/scan/read/taken.h"
 #include "pg/scan/source/lake/internal.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
@@ -197,7 +197,7 @@ plan_rows(BifangWorklist *w, uint32 prune)
 	BfError err;
 
 	if (lake->deletes != NULL)
-		bifang_delete_set_replan(lake->deletes);
+		bf_delete_set_replan(lake->deletes);
 	lake->by_key = bifang_lake_plan_by_key(w, prune, lake_plan);
 	if (lake->by_key)
 		return;
