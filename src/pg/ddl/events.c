@@ -30,7 +30,7 @@
 #include "pg/ddl/tables/names.h"
 #include "pg/ddl/tables/rename.h"
 #include "pg/ddl/tables/restore.h"
-#include "pg/scan/source/declare.h"
+#include "pg/scan/source/log_tables.h"
 #include "pg/server/settings.h"
 
 PG_FUNCTION_INFO_V1(bifang_on_table_command);

@@ -3,7 +3,7 @@
  */
 #include "pg/maintain/damage.h"
 
-#include "pg/scan/read/ledger_rows.h"
+#include "pg/scan/read/stored_rows.h"
 #include "pg/server/encoding.h"
 #include "pg/server/remove.h"
 #include "store/uri.h"

@@ -47,7 +47,7 @@
 #include "pg/maintain/publish.h"
 #include "pg/maintain/release.h"
 #include "pg/outside/outside.h"
-#include "pg/scan/read/ledger_rows.h"
+#include "pg/scan/read/stored_rows.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"

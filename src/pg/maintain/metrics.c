@@ -12,7 +12,7 @@
 #include "exec/read/ledger_bounds.h"
 #include "pg/catalog/store/access.h"
 #include "pg/maintain/metrics.h"
-#include "pg/scan/read/ledger_rows.h"
+#include "pg/scan/read/stored_rows.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 

@@ -11,8 +11,8 @@
 #include "miscadmin.h"
 
 #include "pg/dml/change/rollback.h"
+#include "pg/scan/follow/follow.h"
 #include "pg/table/commit/commit.h"
-#include "pg/scan/follow/note.h"
 #include "pg/server/encoding.h"
 #include "pg/server/net.h"
 

@@ -13,7 +13,7 @@
 #include "iceberg/table/history.h"
 #include "pg/catalog/store/access.h"
 #include "pg/catalog/log/tail.h"
-#include "pg/scan/read/ledger_rows.h"
+#include "pg/scan/read/stored_rows.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 

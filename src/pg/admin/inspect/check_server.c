@@ -10,7 +10,7 @@
 #include "exec/value/registry.h"
 #include "pg/ingest/capture/upstream.h"
 #include "pg/ddl/options/servers.h"
-#include "pg/scan/source/values.h"
+#include "pg/scan/source/log_tables.h"
 #include "pg/server/attempt.h"
 #include "pg/server/error.h"
 

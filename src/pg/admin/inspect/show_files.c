@@ -20,7 +20,7 @@
 #include "pg/catalog/store/access.h"
 #include "pg/convert/out.h"
 #include "pg/convert/typemap.h"
-#include "pg/scan/source/location.h"
+#include "pg/scan/read/kind.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/files.h"
@@ -123,9 +123,7 @@ bifang_parquet_metadata(PG_FUNCTION_ARGS)
 	BifangShow r = bifang_show_begin(fcinfo);
 	ListCell *lc;
 
-	foreach (lc, bifang_require_files(
-					 listing, &bifang_parquet_files, location,
-					 bifang_expand_tree(listing, &bifang_parquet_files, location, ERROR)))
+	foreach (lc, bifang_files_of_format(bifang_format_find("parquet"), listing, location))
 	{
 		BfArena *a =
 			bifang_arena(CurrentMemoryContext, "parquet_metadata", BIFANG_ARENA_MAX_METADATA);

@@ -17,7 +17,7 @@
 #include "pg/maintain/backlog.h"
 #include "pg/maintain/lag.h"
 #include "pg/maintain/limits.h"
-#include "pg/scan/follow/note.h"
+#include "pg/scan/follow/follow.h"
 #include "pg/server/activity.h"
 #include "pg/table/table.h"
 

@@ -42,7 +42,7 @@
 #include "pg/maintain/gc/guests.h"
 #include "pg/maintain/gc/places.h"
 #include "pg/ddl/options/servers.h"
-#include "pg/scan/read/ledger_rows.h"
+#include "pg/scan/read/stored_rows.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"

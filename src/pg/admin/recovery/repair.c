@@ -37,7 +37,7 @@
 #include "pg/maintain/gc/garbage.h"
 #include "pg/maintain/lake.h"
 #include "pg/admin/recovery/private_files.h"
-#include "pg/scan/read/ledger_rows.h"
+#include "pg/scan/read/stored_rows.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"

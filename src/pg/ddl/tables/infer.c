@@ -18,7 +18,7 @@
 #include "utils/rel.h"
 
 #include "pg/ddl/options/table_options.h"
-#include "pg/scan/read/import.h"
+#include "pg/scan/read/kind.h"
 #include "pg/server/attempt.h"
 #include "pg/server/settings.h"
 

@@ -12,7 +12,7 @@
 
 #include "pg/dml/keys/apply.h"
 #include "pg/scan/read/kind.h"
-#include "pg/scan/source/records.h"
+#include "pg/scan/source/log_tables.h"
 #include "pg/server/progress.h"
 
 /* One pass over the feed's records. */

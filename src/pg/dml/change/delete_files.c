@@ -6,7 +6,7 @@
 #include "miscadmin.h"
 
 #include "exec/delete/write.h"
-#include "pg/scan/read/inside.h"
+#include "pg/scan/read/stored_rows.h"
 #include "pg/scan/read/taken.h"
 #include "pg/server/error.h"
 #include "pg/server/files.h"
@@ -58,7 +58,7 @@ write_positions(const BifangDeleteFiles *to, BfDeleteSet *before, const BifangTo
 		bifang_choices_check_change(to->t, false);
 	f.equality.n = 0;
 	if (OidIsValid(to->t->options.relid))
-		bifang_check_inside(to->t->options.relid, to->t->ice, &f);
+		bifang_check_file_access(to->t->options.relid, to->t->ice, &f);
 	deletes = bifang_delete_set_of(before, a, &f, false);
 	if (deletes != NULL)
 		BIFANG_CHECK(bf_deletes_rows(deletes, rows, &err), &err);

@@ -13,8 +13,8 @@
 #include "pg/catalog/changes/row_digests.h"
 #include "pg/catalog/rows/rows.h"
 #include "pg/dml/change/rivals.h"
+#include "pg/scan/follow/follow.h"
 #include "pg/scan/read/taken.h"
-#include "pg/scan/follow/row_digests.h"
 #include "pg/server/encoding.h"
 #include "pg/server/host.h"
 

@@ -15,7 +15,7 @@
 #include "pg/dml/change/turn.h"
 #include "pg/dml/keys/build.h"
 #include "pg/dml/keys/rows.h"
-#include "pg/scan/read/ledger_rows.h"
+#include "pg/scan/read/stored_rows.h"
 #include "pg/server/host.h"
 #include "pg/table/ledger/locks.h"
 

@@ -9,7 +9,7 @@
 
 #include "pg/convert/out.h"
 #include "pg/dml/keys/rights.h"
-#include "pg/scan/read/ledger_rows.h"
+#include "pg/scan/read/stored_rows.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 

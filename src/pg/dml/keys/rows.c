@@ -7,9 +7,8 @@
 
 #include "pg/catalog/log/ledgers.h"
 #include "pg/catalog/store/access.h"
-#include "pg/scan/read/inside.h"
 #include "pg/scan/read/taken.h"
-#include "pg/scan/read/ledger_rows.h"
+#include "pg/scan/read/stored_rows.h"
 #include "pg/server/host.h"
 #include "scan/data_file.h"
 
@@ -48,7 +47,7 @@ bifang_keys_visit_file(const BifangKeyIndex *x, int32 file, BifangKeyVisit visit
 	BfReader *reader;
 	BfError err = {0};
 
-	bifang_check_inside(x->relid, x->lake->table, f);
+	bifang_check_file_access(x->relid, x->lake->table, f);
 	BIFANG_CHECK(bf_scan_data_file(a, x->lake->table, f, &columns, &reader, &err), &err);
 	visit_rows(x, reader, 0, visit, arg);
 	bifang_arena_free(a);

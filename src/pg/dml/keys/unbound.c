@@ -8,7 +8,7 @@
 #include "utils/memutils.h"
 
 #include "exec/filter/rows.h"
-#include "pg/scan/read/inside.h"
+#include "pg/scan/read/stored_rows.h"
 #include "pg/server/encoding.h"
 #include "pg/server/host.h"
 #include "scan/data_file.h"
@@ -81,7 +81,7 @@ read_file(const BifangUnbound *u, const BfIceDataFile *f)
 
 	for (int32 i = 0; i < u->columns.n_fields; i++)
 		bf_rows_init(&filled[i], u->arena);
-	bifang_check_inside(u->index->relid, t, f);
+	bifang_check_file_access(u->index->relid, t, f);
 	BIFANG_CHECK(bf_scan_data_file(a, t, f, &u->columns, &reader, &err), &err);
 	for (uint64 first = 0;; first += (uint64) batch->n_rows)
 	{

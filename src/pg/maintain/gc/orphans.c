@@ -9,7 +9,7 @@
 #include "pg/maintain/gc/discard.h"
 #include "pg/maintain/gc/named.h"
 #include "pg/maintain/gc/places.h"
-#include "pg/scan/read/ledger_rows.h"
+#include "pg/scan/read/stored_rows.h"
 #include "pg/server/host.h"
 #include "pg/server/remove.h"
 #include "pg/table/ledger/ledger.h"

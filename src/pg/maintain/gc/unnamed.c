@@ -22,7 +22,7 @@
 #include "iceberg/spec/shared.h"
 #include "pg/maintain/gc/commits.h"
 #include "pg/maintain/gc/places.h"
-#include "pg/scan/read/ledger_rows.h"
+#include "pg/scan/read/stored_rows.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/remove.h"

@@ -17,7 +17,7 @@
 #include "iceberg/table/boundary.h"
 #include "iceberg/table/outdated.h"
 #include "io/publish.h"
-#include "pg/scan/read/ledger_rows.h"
+#include "pg/scan/read/stored_rows.h"
 #include "pg/server/error.h"
 #include "pg/server/files.h"
 #include "pg/server/host.h"

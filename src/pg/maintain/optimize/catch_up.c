@@ -13,7 +13,7 @@
 #include "base/map.h"
 #include "iceberg/commit/commit_thin.h"
 #include "pg/dml/change/delete_files.h"
-#include "pg/scan/read/inside.h"
+#include "pg/scan/read/stored_rows.h"
 #include "pg/server/error.h"
 
 typedef struct Difference
@@ -40,7 +40,7 @@ deleted_positions(const BifangPass *p, BfDeleteSet *set, BfIceDataFile f)
 	BfError err = {0};
 
 	f.equality.n = 0;
-	bifang_check_inside(p->relid, p->lake->table, &f);
+	bifang_check_file_access(p->relid, p->lake->table, &f);
 	deletes = bifang_delete_set_of(set, p->arena, &f, false);
 	bf_rows_init(&rows, p->arena);
 	if (deletes != NULL)

@@ -8,7 +8,7 @@
 
 #include "utils/memutils.h"
 
-#include "pg/scan/read/inside.h"
+#include "pg/scan/read/stored_rows.h"
 #include "pg/server/host.h"
 #include "pg/server/settings.h"
 
@@ -37,7 +37,7 @@ announce_next(BifangPass *p)
 	const BfIceDataFile *f = p->inputs.all[h->end].file;
 	BfArena *a;
 
-	bifang_check_inside(p->relid, p->lake->table, f);
+	bifang_check_file_access(p->relid, p->lake->table, f);
 	a = bifang_arena(GetMemoryChunkContext(h->arenas), "announced", BIFANG_ARENA_MAX_SCAN);
 	h->arenas[h->end++] = a;
 	h->bytes += wanted_of(f->file_size);

@@ -9,8 +9,7 @@
 #include "exec/read/lineage.h"
 #include "pg/catalog/store/access.h"
 #include "pg/catalog/log/tail.h"
-#include "pg/scan/read/inside.h"
-#include "pg/scan/read/ledger_rows.h"
+#include "pg/scan/read/stored_rows.h"
 #include "scan/data_file.h"
 
 static BfStatus
@@ -31,7 +30,7 @@ bifang_pass_read(const BifangPass *p, const BifangInput *input, BfArena *a, BfRe
 	BfFilter *filter;
 
 	if (!f->logical)
-		bifang_check_inside(p->relid, p->lake->table, f);
+		bifang_check_file_access(p->relid, p->lake->table, f);
 	BF_NEW(a, counting, 1, err);
 	counting->deletes = f->logical ? bifang_taken_of_ledger(p->taken, f->log.ledger_id)
 								   : bifang_delete_set_of(p->deletes, a, f, false);

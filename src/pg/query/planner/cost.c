@@ -21,7 +21,7 @@
 #include "utils/selfuncs.h"
 #include "utils/syscache.h"
 
-#include "pg/scan/read/learned.h"
+#include "pg/scan/read/worklist.h"
 #include "pg/server/columns.h"
 #include "pg/server/settings.h"
 

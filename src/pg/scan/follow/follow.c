@@ -8,7 +8,7 @@
 
 #include "miscadmin.h"
 
-#include "pg/scan/follow/note.h"
+#include "pg/scan/follow/follow.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"

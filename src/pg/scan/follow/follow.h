@@ -10,7 +10,7 @@
  *   not found, and it was deleted here  nothing is left to do, if the other engine deleted rows
  *   not found otherwise                 a conflict
  *
- * Nothing is stored but the note of a conflict (note.h), so this works on a standby. README.md has
+ * Nothing is stored but the note of a conflict (note.c), so this works on a standby. README.md has
  * the invariants.
  */
 #ifndef BIFANG_PG_SCAN_FOLLOW_H
@@ -69,5 +69,33 @@ extern BifangFollowed bifang_follow(const BifangFollowing *in);
  * session remembers the result. Any other table has no displaced rows. */
 extern BifangFollowed
 bifang_follow_pending(const BfIceTable *t, Oid relid, int64 table_id, Snapshot snap);
+
+/* ---- row digests (row_digests.c) ---- */
+
+/* By the primary key if the table has one, and else by values. */
+extern BfMarkScheme bifang_mark_scheme(int64 table_id, const BfSchema *schema, Snapshot snap);
+/* A record with values and without marks, for a file of the lake. It has row ids in place of values
+ * where the file's are final. */
+extern BfMarkRecord bifang_mark_record(const BifangLake *lake, const BfMarkScheme *scheme,
+									   const BfIceDataFile *f, int64 seen);
+/* Applies no deletes. With `shares`, all backends keep the result in the predicate cache. */
+extern BfStatus
+bifang_marks_of_file(BfArena *a, const BfIceTable *t, const BfIceDataFile *f, BfMarking what,
+					 bool shares, BfMarks *out, BfError *err) BF_MUST_CHECK;
+/* Leaves out the marks of these rows. */
+extern void bifang_marks_remove(BfMarks *marks, const BfRows *rows);
+
+/* ---- stored conflicts (note.c) ---- */
+
+/* These two do nothing on a standby, and raise no error if the directory cannot be written. */
+extern void bifang_note_rows(const BfIceTable *t, const BifangChange *c, int64 sequence_number,
+							 const char *why);
+extern void bifang_note_catalog(const BfIceTable *t, const char *why);
+
+/* The reason of a noted conflict of one of these changes, unless main was set back to before the
+ * other engine's snapshot. NULL = there is none. */
+extern const char *bifang_noted_for(const BfIceTable *t, const List *changes);
+/* The reason of any note that still holds for the local copy. */
+extern const char *bifang_noted(const BfIceTable *t, int64 table_id, Snapshot snap);
 
 #endif

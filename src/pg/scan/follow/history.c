@@ -12,8 +12,8 @@
 
 #include "base/sort.h"
 #include "iceberg/table/history.h"
-#include "pg/scan/follow/row_digests.h"
-#include "pg/scan/read/inside.h"
+#include "pg/scan/follow/follow.h"
+#include "pg/scan/read/stored_rows.h"
 #include "pg/scan/read/taken.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
@@ -43,7 +43,7 @@ deleted_of(State *s, const BfIceDataFile *file)
 		*known = (intptr_t) rows;
 		bf_rows_init(rows, s->arena);
 		if (OidIsValid(s->follow->in->relid))
-			bifang_check_inside(s->follow->in->relid, s->follow->table, file);
+			bifang_check_file_access(s->follow->in->relid, s->follow->table, file);
 		bifang_file_deleted_rows(s->follow->table, file, rows);
 	}
 	return (const BfRows *) (intptr_t) *known;
@@ -80,7 +80,7 @@ read_state(State *s, const BfMarking *what, int64 seen)
 		if (file->file_sequence_number >= 1 && file->file_sequence_number <= seen)
 			continue;
 		if (OidIsValid(f->in->relid))
-			bifang_check_inside(f->in->relid, f->table, file);
+			bifang_check_file_access(f->in->relid, f->table, file);
 		if (bifang_marks_of_file(s->arena, f->table, file, *what, true, &marks, &err) != BF_OK)
 		{
 			if (err.code != BF_ERR_NOTFOUND)

@@ -1,7 +1,16 @@
 /*
- * pg/scan/follow/note.c: see note.h.
+ * pg/scan/follow/note.c: the stored conflicts of a table with its outside catalog; see follow.h.
+ *
+ * Whoever finds a conflict is about to fail, so the note is a file in the local copy's directory.
+ * It is never removed, and says what it depends on.
+ *
+ *   metadata/_conflict.rows       change, lane, sequence number of the other engine's snapshot
+ *   metadata/_conflict.catalog    the name of the local copy's base
+ *
+ * The second line of either is the reason. The first note keeps the table stopped after the traces
+ * of the conflict have expired. Monitoring shows both.
  */
-#include "pg/scan/follow/note.h"
+#include "pg/scan/follow/follow.h"
 
 #include "access/xlog.h"
 

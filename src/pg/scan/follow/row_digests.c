@@ -1,7 +1,7 @@
 /*
- * pg/scan/follow/row_digests.c: see row_digests.h.
+ * pg/scan/follow/row_digests.c: the row digests of a data file; see follow.h.
  */
-#include "pg/scan/follow/row_digests.h"
+#include "pg/scan/follow/follow.h"
 
 #include "base/map.h"
 #include "io/identity.h"

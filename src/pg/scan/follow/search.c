@@ -8,9 +8,8 @@
 
 #include "pg/catalog/changes/deleted.h"
 #include "pg/catalog/log/ledgers.h"
-#include "pg/scan/follow/row_digests.h"
-#include "pg/scan/read/inside.h"
-#include "pg/scan/read/ledger_rows.h"
+#include "pg/scan/follow/follow.h"
+#include "pg/scan/read/stored_rows.h"
 #include "pg/scan/read/taken.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
@@ -21,7 +20,7 @@ static void
 check_inside(const BifangFollow *f, const BfIceDataFile *file)
 {
 	if (OidIsValid(f->in->relid))
-		bifang_check_inside(f->in->relid, f->table, file);
+		bifang_check_file_access(f->in->relid, f->table, file);
 }
 
 const BfRows *

@@ -9,8 +9,8 @@
 
 #include "pg/catalog/changes/deleted.h"
 #include "pg/catalog/changes/row_digests.h"
-#include "pg/scan/follow/row_digests.h"
-#include "pg/scan/read/inside.h"
+#include "pg/scan/follow/follow.h"
+#include "pg/scan/read/stored_rows.h"
 #include "pg/scan/read/taken.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
@@ -195,7 +195,7 @@ read_marks(BifangFollow *f, const BfIceDataFile *file, const BfRows *rows, BfMar
 	if (rows == NULL && f->n_whole_rows > WHOLE_ROWS_MAX)
 		return false;
 	if (OidIsValid(f->in->relid))
-		bifang_check_inside(f->in->relid, f->table, file);
+		bifang_check_file_access(f->in->relid, f->table, file);
 	if (bifang_marks_of_file(f->arena, f->table, file, (BfMarking){&r->scheme, true, rows}, true,
 							 &r->marks, &err) == BF_OK)
 		return true;

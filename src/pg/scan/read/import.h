@@ -89,9 +89,4 @@ extern void bifang_import_option(BifangImport *im, const char *name, const char 
 extern bool bifang_import_location(BifangImport *im, const char *path);
 extern void bifang_import_end(BifangImport *im);
 
-/* The command that IMPORT would make for the source of an existing foreign table; NULL if none. */
-extern const char *bifang_import_own_table(const BifangOptions *o);
-
-extern List *bifangImportForeignSchema(ImportForeignSchemaStmt *stmt, Oid serverOid);
-
 #endif

@@ -24,11 +24,13 @@
 
 #include "pg/catalog/changes/changes.h"
 #include "pg/catalog/feeds.h"
-#include "pg/scan/read/import.h"
 #include "pg/scan/read/known.h"
 #include "pg/scan/read/scan.h"
 #include "pg/scan/read/worklist.h"
 #include "pg/server/version.h"
+
+struct BifangImport;
+struct BifangListing;
 
 /* Where in EXPLAIN's output a kind may say something. */
 typedef enum BifangExplainPart
@@ -159,7 +161,7 @@ typedef struct BifangKind
 	/* NULL: there is nothing to say. */
 	void (*explain)(const BifangWorklist *w, BifangExplainPart part, ExplainState *es);
 	/* A command for each table that im->stmt asks for. */
-	void (*import)(BifangImport *im);
+	void (*import)(struct BifangImport *im);
 } BifangKind;
 
 static inline const BifangKind *
@@ -178,5 +180,16 @@ bifang_reads_on_threads(const BifangKind *kind)
 extern void bifang_kinds_init(void);
 /* Takes the step for every kind that has an outbox. `subid` is for BIFANG_OUTBOX_ABORT_SUB. */
 extern void bifang_outboxes(BifangOutboxStep step, SubTransactionId subid);
+/* The sorted paths of the plain files that a location names. Warns of files of other formats, and
+ * raises if there is nothing else. */
+extern List *bifang_files_of_format(const BifangFormat *format, struct BifangListing *listing,
+									const char *location);
+
+/* ---- IMPORT FOREIGN SCHEMA (import.h) ---- */
+
+/* The command that IMPORT would make for the source of an existing foreign table; NULL if none. */
+extern const char *bifang_import_own_table(const BifangOptions *o);
+
+extern List *bifangImportForeignSchema(ImportForeignSchemaStmt *stmt, Oid serverOid);
 
 #endif

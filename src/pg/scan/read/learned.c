@@ -1,7 +1,7 @@
 /*
- * pg/scan/read/learned.c: see learned.h.
+ * pg/scan/read/learned.c: what a backend has seen of a table's files; see worklist.h.
  */
-#include "pg/scan/read/learned.h"
+#include "pg/scan/read/worklist.h"
 
 #include "utils/hsearch.h"
 #include "utils/memutils.h"

@@ -6,8 +6,8 @@
 #include "utils/memutils.h"
 
 #include "pg/scan/read/internal.h"
-#include "pg/scan/read/learned.h"
 #include "pg/scan/read/unit.h"
+#include "pg/scan/read/worklist.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/scan/read/kind.h"

@@ -17,6 +17,7 @@
 
 #include "utils/snapshot.h"
 
+#include "parquet/parquet.h"
 #include "pg/catalog/option/options.h"
 #include "scan/work.h"
 
@@ -102,5 +103,18 @@ bifang_unit_tier(const BifangWorklist *w, const BfScanUnit *u)
 {
 	return w->list.tiers[u->tier].name;
 }
+
+/* ---- what a backend has seen of a table's files, for estimates (learned.c) ----
+ *
+ * Planning opens none but a few plain ones, so how files are cut into row groups is known only once
+ * one of them was read. Nothing here decides a result. */
+
+/* A file of the table is open. */
+extern void bifang_learned_file(Oid relid, const BfParquetFile *file);
+/* Rows of what is read or left out as a whole: pages with an index, else row groups; a guess where
+ * nothing is known of the table. */
+extern double bifang_learned_unit_rows(Oid relid);
+/* Have files been seen, and did they all call their bounds exact? */
+extern bool bifang_learned_exact_bounds(Oid relid);
 
 #endif

@@ -13,6 +13,7 @@
 #include "base/ascii.h"
 #include "pg/catalog/option/option_table.h"
 #include "pg/convert/typemap.h"
+#include "pg/scan/read/import.h"
 #include "pg/scan/source/values.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"

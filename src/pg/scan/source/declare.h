@@ -7,12 +7,11 @@
 #include "postgres.h"
 
 #include "pg/scan/read/import.h"
+#include "pg/scan/source/log_tables.h"
 
 /* As bifang_import_begin, for the usual columns of a log. With the
  * option value, the members of its schemas are columns too. `topic` is UTF-8, or NULL. */
 extern bool bifang_records_import_begin(BifangImport *im, const char *table, const char *topic,
 										const BfSchema *usual);
-/* Tells of a new foreign table's columns that probably do not read what was meant. */
-extern void bifang_records_check_columns(Oid relid);
 
 #endif

@@ -11,7 +11,7 @@
 #include "base/map.h"
 #include "pg/catalog/key/blocks.h"
 #include "pg/catalog/log/ledgers.h"
-#include "pg/scan/read/inside.h"
+#include "pg/scan/read/stored_rows.h"
 #include "pg/scan/read/taken.h"
 #include "pg/scan/follow/follow.h"
 #include "pg/server/host.h"
@@ -276,7 +276,7 @@ is_deleted_in_lake(const BifangKeyIndex *x, const BifangKeyPlace *p)
 						 &err);
 		else
 		{
-			bifang_check_inside(x->relid, x->lake->table, file_at(x, p->file));
+			bifang_check_file_access(x->relid, x->lake->table, file_at(x, p->file));
 			bifang_file_deleted_rows(x->lake->table, file_at(x, p->file), rows);
 		}
 		BIFANG_CHECK(bf_map_put_number(&c->deleted, p->source.key, (intptr_t) rows, &known, &err),

@@ -11,6 +11,7 @@
 
 #include "io/identity.h"
 #include "pg/catalog/option/options.h"
+#include "pg/scan/read/kind.h"
 #include "pg/scan/source/walk.h"
 #include "pg/server/encoding.h"
 #include "pg/server/pins.h"
@@ -154,6 +155,15 @@ bifang_require_files(BifangListing *listing, const BifangFileType *type, const c
 
 	bifang_report_other_files(type, location, NIL, files == NIL);
 	return files;
+}
+
+List *
+bifang_files_of_format(const BifangFormat *format, BifangListing *listing, const char *location)
+{
+	const BifangFileType *type = bifang_file_type(format);
+
+	return bifang_require_files(listing, type, location,
+								bifang_expand_tree(listing, type, location, ERROR));
 }
 
 /* ---- pins: of each file its path, size and version, as three texts ---- */

@@ -27,9 +27,6 @@ typedef struct BifangRecords
 /* Says w->own and w->schema; `log` is kept. */
 extern void
 bifang_records_describe(BifangWorklist *w, const BifangOptions *o, const BifangLogColumns *log);
-/* Makes a pinned scan read changes: it gets a last column of type bytea with a BfEvent. `key` has
- * the attribute numbers of the primary key. */
-extern void bifang_records_as_changes(BifangScan *s, const List *key);
 /* A kind's `column`. */
 extern int32 bifang_records_column(const BifangWorklist *w, const char *relname, int32 field_id,
 								   const char *name);
@@ -38,19 +35,6 @@ extern int32 bifang_records_column(const BifangWorklist *w, const char *relname,
  * greatest int64 where there is no bound. */
 extern void
 bifang_records_times(const BifangScan *s, const BfScanUnit *u, int64 *first_ms, int64 *last_ms);
-
-/* Is given the bad records that the scans of one table with one snapshot meet. It may raise. */
-typedef struct BifangRecordsWatcher
-{
-	Oid relid;
-	Snapshot snap;
-	void (*put)(void *arg, int32 partition, const BfBadRecord *record);
-	void *arg;
-	int64 *schema_ids; /* for bifang_values_follow_ids */
-} BifangRecordsWatcher;
-
-/* For as long as the memory context lives. The table's kind must use no threads. */
-extern void bifang_records_watch(MemoryContext cxt, BifangRecordsWatcher watcher);
 
 /* A reader of those fields of the log, as bf_value_decoder_over wants it. */
 typedef BfReader *(*BifangRecordsOpen)(BifangScan *s, BfArena *a, const BfProjection *fields,

@@ -11,6 +11,7 @@
 
 #include "exec/value/decode.h"
 #include "pg/catalog/option/options.h"
+#include "pg/scan/source/log_tables.h"
 
 /* The value as it is stored, whatever column value makes of it. */
 #define BIFANG_VALUE_BYTES_COLUMN "value_bytes"
@@ -31,16 +32,12 @@ typedef struct BifangLogColumns
 
 /* How keys or values are encoded, without their field. It has a registry of its own. */
 extern BfValueSource bifang_values_source(const BifangOptions *o, bool of_key);
-/* The server's registry, for that source. */
-extern BfRegistry *bifang_values_registry(const BifangOptions *o, const BfValueSource *of);
 /* Sets the type in which members are decoded for the column; false if there is none. */
 extern bool bifang_values_try_type(BfField *f, const BifangOptions *o, Form_pg_attribute att);
 /* May errors show the column's values to the current user? */
 extern bool bifang_values_may_quote(Form_pg_attribute att);
 /* Where the server reads time zones. */
 extern const char *bifang_zone_dir(void);
-/* Does the column of a log's table read a part of the key or value, and not all of it? */
-extern bool bifang_values_reads_member(const BifangOptions *o, Form_pg_attribute att);
 /* Palloc'd. Where values are bytes its schema is the log's. */
 extern BfValueSpec *
 bifang_values_spec(const BifangOptions *o, const BfSchema *log, int32 value_field);

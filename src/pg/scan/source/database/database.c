@@ -3,6 +3,8 @@
  */
 #include "pg/scan/source/database/database.h"
 
+#include "pg/scan/read/import.h"
+
 static void
 refuse_import(BifangImport *im)
 {

@@ -6,6 +6,7 @@
 
 #include "exec/flat/flat.h"
 #include "io/identity.h"
+#include "pg/scan/read/import.h"
 #include "pg/scan/read/kind.h"
 #include "pg/scan/source/file_type.h"
 #include "pg/scan/source/files/hive.h"

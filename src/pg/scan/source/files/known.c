@@ -5,7 +5,7 @@
 
 #include "base/map.h"
 #include "pg/catalog/cache.h"
-#include "pg/scan/read/learned.h"
+#include "pg/scan/read/worklist.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 

@@ -5,8 +5,8 @@
 
 #include "exec/read/parquet_reader.h"
 #include "pg/catalog/cache.h"
-#include "pg/scan/read/learned.h"
 #include "pg/scan/read/unit.h"
+#include "pg/scan/read/worklist.h"
 #include "pg/server/error.h"
 
 /* Returns one field for each vector of the scan. */

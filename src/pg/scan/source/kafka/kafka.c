@@ -7,6 +7,7 @@
 
 #include "exec/read/broker/kafka_columns.h"
 #include "exec/read/broker/kafka_fetched.h"
+#include "pg/scan/read/import.h"
 #include "pg/scan/source/kafka/clients.h"
 #include "pg/scan/source/kafka/feed.h"
 #include "pg/scan/source/kafka/insert.h"

@@ -6,6 +6,8 @@
 
 #include "pg/scan/read/kind.h"
 
+#include "pg/scan/read/import.h"
+
 /* kafka_dir.c */
 /* Is it the directory of a partition? *topic is palloc'd. */
 extern bool bifang_kafka_dir_partition(const char *path, char **topic, int32 *partition);

@@ -3,7 +3,7 @@
  */
 #include "pg/scan/source/lake/internal.h"
 
-#include "pg/scan/read/inside.h"
+#include "pg/scan/read/stored_rows.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 
@@ -92,7 +92,7 @@ bifang_lake_identify_unit(BifangScan *s, const BfScanUnit *u, StringInfo key)
 		return false;
 	if (key == NULL)
 		return true;
-	bifang_check_inside(s->relid, bifang_lake_work(s->work)->point.table, f);
+	bifang_check_file_access(s->relid, bifang_lake_work(s->work)->point.table, f);
 	first = u->n_groups > 0 ? f->own.n + f->position.n : 0;
 	add_text(key, f->path);
 	appendStringInfo(key, "%d %d %lld %lld %lld %lld %lld %d %d ", u->first_group, u->n_groups,

@@ -8,6 +8,7 @@
 #include "pg/catalog/key/declared.h"
 #include "pg/catalog/point.h"
 #include "pg/catalog/position.h"
+#include "pg/scan/read/import.h"
 #include "pg/scan/read/kind.h"
 #include "pg/scan/read/taken.h"
 #include "pg/scan/source/lake/remainder.h"

@@ -8,7 +8,7 @@
 #include "base/map.h"
 #include "exec/read/parquet_reader.h"
 #include "pg/catalog/cache.h"
-#include "pg/scan/read/inside.h"
+#include "pg/scan/read/stored_rows.h"
 #include "pg/scan/read/unit.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
@@ -120,7 +120,7 @@ bifang_lake_sections(BifangScan *s, const BfScanUnit *u, uint32 conditions, int6
 
 	if (u->file->format != BF_ICE_FORMAT_PARQUET || (conditions == 0 && !is_changing))
 		return NIL;
-	bifang_check_inside(s->relid, lake->point.table, u->file);
+	bifang_check_file_access(s->relid, lake->point.table, u->file);
 	a = bifang_arena(CurrentMemoryContext, "sections", BIFANG_ARENA_MAX_SCAN);
 	BIFANG_CHECK(bf_footer_open(bifang_footer_cache(), a, bifang_unit_file(s->work, u),
 								&s->count.io, &file, &err),

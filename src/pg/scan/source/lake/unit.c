@@ -10,10 +10,9 @@
 #include "iceberg/commit/commit.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/log/ledgers.h"
-#include "pg/scan/read/inside.h"
-#include "pg/scan/read/learned.h"
-#include "pg/scan/read/ledger_rows.h"
+#include "pg/scan/read/stored_rows.h"
 #include "pg/scan/read/unit.h"
+#include "pg/scan/read/worklist.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "scan/pred.h"
@@ -58,7 +57,7 @@ deletes_of_state(BifangScan *s, BfArena *a, const BfScanUnit *u, const BfIceData
 
 	if (f != NULL)
 	{
-		bifang_check_inside(s->relid, t, f);
+		bifang_check_file_access(s->relid, t, f);
 		d = bifang_delete_set_of(bifang_delete_set_new(s->open.cxt, t, s->options.verify_checksums,
 													   &s->count.io, &s->count.deletes),
 								 a, f, false);
@@ -131,7 +130,7 @@ open_file(BifangScan *s, BfArena *a, const BfScanUnit *u)
 	BfParquetFile *file;
 	BfError err;
 
-	bifang_check_inside(s->relid, lake->point.table, f);
+	bifang_check_file_access(s->relid, lake->point.table, f);
 	deletes = deletes_of(s, a, u);
 	*constants = (BfConstants){f->n_constants, f->constant_ids, f->constants};
 	projection = unit_projection(s, a, u);
@@ -242,7 +241,7 @@ bifang_lake_deleted_rows(BifangScan *s, BfArena *a, const BfScanUnit *u)
 	BfRows gone;
 	BfError err = {0};
 
-	bifang_check_inside(s->relid, bifang_lake_work(s->work)->point.table, u->file);
+	bifang_check_file_access(s->relid, bifang_lake_work(s->work)->point.table, u->file);
 	deletes = deletes_of(s, a, u);
 	bf_rows_init(&gone, a);
 	if (deletes != NULL)

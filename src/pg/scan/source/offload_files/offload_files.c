@@ -7,6 +7,7 @@
 
 #include "base/ascii.h"
 #include "exec/read/ledger_schema.h"
+#include "pg/scan/read/import.h"
 #include "pg/scan/source/location.h"
 #include "pg/scan/read/unit.h"
 #include "pg/server/encoding.h"

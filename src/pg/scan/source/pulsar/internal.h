@@ -7,6 +7,7 @@
 #include "pg/scan/read/kind.h"
 
 #include "log/pulsar/store.h"
+#include "pg/scan/read/import.h"
 
 /* store.c */
 /* What the options mean, as it is now; raises when that is no ledger. That a directory below a glob

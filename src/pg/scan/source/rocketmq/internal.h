@@ -5,6 +5,7 @@
 #define BIFANG_PG_SCAN_ROCKETMQ_INTERNAL_H
 
 #include "pg/scan/read/kind.h"
+#include "pg/scan/read/import.h"
 #include "pg/scan/source/records.h"
 #include "pg/server/error.h"
 #include "scan/rocketmq.h"

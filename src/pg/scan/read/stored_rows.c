@@ -1,20 +1,53 @@
 /*
- * pg/scan/read/ledger_rows.c: see ledger_rows.h.
+ * pg/scan/read/stored_rows.c: see stored_rows.h.
  */
-#include "pg/scan/read/ledger_rows.h"
+#include "pg/scan/read/stored_rows.h"
 
+#include "catalog/pg_authid.h"
 #include "common/string.h"
 #include "miscadmin.h"
+#include "utils/acl.h"
 #include "utils/snapmgr.h"
 
 #include "base/sort.h"
 #include "exec/read/ledger_reader.h"
 #include "log/offload/gone.h"
+#include "pg/catalog/option/options.h"
 #include "pg/catalog/store/access.h"
-#include "pg/scan/read/inside.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/remove.h"
+
+/* Metadata comes from outside and may name any file of the machine. An owner who may read all
+ * files could read it anyway. For other owners, only files in the table's directory are opened. */
+static void
+check_path(Oid relid, const BfLocation *location, const char *path)
+{
+	Oid owner;
+
+	/* A URI outside the table was resolved only because the server allows it. */
+	if (bf_is_uri(path) || bf_location_inside(location, path))
+		return;
+	owner = bifang_relation_owner(relid);
+	if (has_privs_of_role(owner, ROLE_PG_READ_SERVER_FILES))
+		return;
+	ereport(ERROR,
+			(errcode(ERRCODE_INSUFFICIENT_PRIVILEGE),
+			 errmsg("\"%s\" is outside of the table's directory \"%s\"", path, location->found),
+			 errdetail("Role \"%s\" does not have the privileges of role \"%s\".",
+					   GetUserNameFromId(owner, false),
+					   GetUserNameFromId(ROLE_PG_READ_SERVER_FILES, false))));
+}
+
+void
+bifang_check_file_access(Oid relid, const BfIceTable *t, const BfIceDataFile *f)
+{
+	check_path(relid, &t->location, f->path);
+	for (int32 i = 0; i < bf_ice_n_deletes(f); i++)
+		check_path(relid, &t->location, bf_ice_delete(f, i)->path);
+}
+
+/* ---- ledgers ---- */
 
 bool
 bifang_is_load_file(const char *offload_path)
@@ -35,7 +68,7 @@ bifang_load_file_read(BfArena *a, Oid relid, const BfIceTable *t, const char *pa
 	BF_NEW(a, *out, 1, err);
 	BF_TRY(bf_ice_loaded_read(a, t, bf_ice_file(t, path, 0), *out, err));
 	for (int32 i = 0; OidIsValid(relid) && i < (*out)->n_files; i++)
-		bifang_check_inside(relid, t, &(BfIceDataFile){.path = (*out)->files[i].is.path});
+		bifang_check_file_access(relid, t, &(BfIceDataFile){.path = (*out)->files[i].is.path});
 	return BF_OK;
 }
 

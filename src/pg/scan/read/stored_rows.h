@@ -1,14 +1,20 @@
 /*
- * pg/scan/read/ledger_rows.h: the rows of a ledger, wherever they are: in its directory and tail,
- * in its offload file, or in the Parquet files of a direct load (iceberg/commit/loaded.h).
+ * pg/scan/read/stored_rows.h: reading the data files and ledgers of a lake table without a scan.
+ *
+ * The core reads a data file (scan/data_file.h), once the owner's access to it is checked here. The
+ * rows of a ledger are in its directory and tail, in its offload file, or in the Parquet files of a
+ * direct load (iceberg/commit/loaded.h).
  */
-#ifndef BIFANG_PG_SCAN_LEDGER_ROWS_H
-#define BIFANG_PG_SCAN_LEDGER_ROWS_H
+#ifndef BIFANG_PG_SCAN_READ_STORED_ROWS_H
+#define BIFANG_PG_SCAN_READ_STORED_ROWS_H
 
 #include "postgres.h"
 
 #include "pg/catalog/log/ledgers.h"
 #include "scan/loaded.h"
+
+/* Raises unless the foreign table's owner may read the data file and its delete files. */
+extern void bifang_check_file_access(Oid relid, const BfIceTable *t, const BfIceDataFile *f);
 
 extern bool bifang_is_load_file(const char *offload_path);
 extern bool bifang_ledger_is_load(const BifangLedger *l);

@@ -1,0 +1,41 @@
+/*
+ * pg/scan/source/log_tables.h: foreign tables over the records of a log, for DDL and ingest.
+ *
+ * The columns of such a table can be members of the records' keys and values. values.h and
+ * records.h have what the source types share.
+ */
+#ifndef BIFANG_PG_SCAN_SOURCE_LOG_TABLES_H
+#define BIFANG_PG_SCAN_SOURCE_LOG_TABLES_H
+
+#include "postgres.h"
+
+#include "catalog/pg_attribute.h"
+
+#include "exec/value/decode.h"
+#include "pg/scan/read/scan.h"
+
+/* The server's registry, for that source. */
+extern BfRegistry *bifang_values_registry(const BifangOptions *o, const BfValueSource *of);
+/* Does the column of a log's table read a part of the key or value, and not all of it? */
+extern bool bifang_values_reads_member(const BifangOptions *o, Form_pg_attribute att);
+/* Warns of the columns of a new foreign table that probably do not read what was meant. */
+extern void bifang_records_check_columns(Oid relid);
+
+/* Makes a pinned scan read changes: it gets a last column of type bytea with a BfEvent. `key` has
+ * the attribute numbers of the primary key. */
+extern void bifang_records_as_changes(BifangScan *s, const List *key);
+
+/* Is given the bad records that the scans of one table with one snapshot meet. It may raise. */
+typedef struct BifangRecordsWatcher
+{
+	Oid relid;
+	Snapshot snap;
+	void (*put)(void *arg, int32 partition, const BfBadRecord *record);
+	void *arg;
+	int64 *schema_ids; /* for bifang_values_follow_ids */
+} BifangRecordsWatcher;
+
+/* For as long as the memory context lives. The table's kind must use no threads. */
+extern void bifang_records_watch(MemoryContext cxt, BifangRecordsWatcher watcher);
+
+#endif
