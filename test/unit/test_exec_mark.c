@@ -9,7 +9,8 @@
 
 #include "unit/lib/runner.h"
 
-static const BfMarkScheme by_key = {.kind = BF_MARK_KEY, .last_id = 7, .n_key = 1, .key_ids = {7}};
+static const BfDigestScheme by_key = {
+	.kind = BF_DIGEST_KEY, .last_id = 7, .n_key = 1, .key_ids = {7}};
 
 static BfRowDigest
 digest_of(BfValue value)
@@ -18,7 +19,7 @@ digest_of(BfValue value)
 	BfVector v;
 
 	EXPECT(bf_vector_init_const(test_arena(), &v, &field, &value, 1, &test_err) == BF_OK);
-	return bf_mark_of_key(&by_key, &v, 0);
+	return bf_digest_of_key(&by_key, &v, 0);
 }
 
 static BfRowDigest
@@ -46,23 +47,23 @@ TEST(mark_digests)
 
 TEST(mark_record_is_read_whole_or_not_at_all)
 {
-	BfMark marks[] = {{0, 1, 2}, {INT64_MAX, ~(BfRowDigest) 0, 4}};
-	const BfMarkRecord written = {by_key, true, 99, 12, -1, "3:0-9", {marks, 2}};
-	BfMarkRecord r;
+	BfDigestedRow marks[] = {{0, 1, 2}, {INT64_MAX, ~(BfRowDigest) 0, 4}};
+	const BfDigestRecord written = {by_key, true, 99, 12, -1, "3:0-9", {marks, 2}};
+	BfDigestRecord r;
 	BfBuffer *bytes;
 
 	REQUIRE_OK(bf_buffer_new(test_arena(), 1024, &bytes, &test_err));
-	REQUIRE_OK(bf_mark_record_write(&written, bytes, &test_err));
+	REQUIRE_OK(bf_digest_record_write(&written, bytes, &test_err));
 	for (uint32_t n = 0; n < bytes->len; n++)
-		EXPECT(bf_mark_record_read(test_arena(), (BfView){bytes->data, n}, &r, &test_err) ==
+		EXPECT(bf_digest_record_read(test_arena(), (BfView){bytes->data, n}, &r, &test_err) ==
 			   BF_ERR_CORRUPT);
-	REQUIRE_OK(bf_mark_record_read(test_arena(), (BfView){bytes->data, (uint32_t) bytes->len}, &r,
-								   &test_err));
+	REQUIRE_OK(bf_digest_record_read(test_arena(), (BfView){bytes->data, (uint32_t) bytes->len}, &r,
+									 &test_err));
 	EXPECT(memcmp(&r.scheme, &by_key, sizeof by_key) == 0 && r.has_values && r.shape == 99);
 	EXPECT(r.seen == 12 && r.file_sequence == -1);
 	EXPECT_STR(r.covered, "3:0-9");
 	REQUIRE(r.marks.n == 2);
 	EXPECT(memcmp(r.marks.all, marks, sizeof marks) == 0);
-	EXPECT(bf_marks_find(r.marks, INT64_MAX) == &r.marks.all[1]);
-	EXPECT(bf_marks_find(r.marks, 1) == NULL);
+	EXPECT(bf_digests_find(r.marks, INT64_MAX) == &r.marks.all[1]);
+	EXPECT(bf_digests_find(r.marks, 1) == NULL);
 }

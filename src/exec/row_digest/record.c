@@ -8,13 +8,13 @@
 #define VERSION 1
 
 static size_t
-digest_bytes(const BfMarkRecord *r)
+digest_bytes(const BfDigestRecord *r)
 {
-	return sizeof(BfRowDigest) * (r->has_values && r->scheme.kind != BF_MARK_VALUES ? 2 : 1);
+	return sizeof(BfRowDigest) * (r->has_values && r->scheme.kind != BF_DIGEST_VALUES ? 2 : 1);
 }
 
 BfStatus
-bf_mark_record_write(const BfMarkRecord *r, BfBuffer *out, BfError *err)
+bf_digest_record_write(const BfDigestRecord *r, BfBuffer *out, BfError *err)
 {
 	const int64_t head[] = {VERSION, r->scheme.kind, r->has_values, r->scheme.last_id,
 							r->scheme.n_key};
@@ -32,7 +32,7 @@ bf_mark_record_write(const BfMarkRecord *r, BfBuffer *out, BfError *err)
 	BF_TRY(bf_buffer_uvarint(out, (uint64_t) r->marks.n, err));
 	for (int64_t i = 0; i < r->marks.n; i++)
 	{
-		const BfMark *m = &r->marks.all[i];
+		const BfDigestedRow *m = &r->marks.all[i];
 		const BfRowDigest digests[] = {m->identity, m->values};
 
 		BF_NEVER(err, m->row <= row);
@@ -44,9 +44,9 @@ bf_mark_record_write(const BfMarkRecord *r, BfBuffer *out, BfError *err)
 }
 
 static BfStatus
-read_scheme(BfCursor *c, BfMarkRecord *out, BfError *err)
+read_scheme(BfCursor *c, BfDigestRecord *out, BfError *err)
 {
-	BfMarkScheme *s = &out->scheme;
+	BfDigestScheme *s = &out->scheme;
 	int32_t version, has_values;
 
 	BF_TRY(bf_cursor_varint32(c, &version, err));
@@ -56,8 +56,8 @@ read_scheme(BfCursor *c, BfMarkRecord *out, BfError *err)
 	BF_TRY(bf_cursor_varint32(c, &s->last_id, err));
 	BF_TRY(bf_cursor_varint32(c, &s->n_key, err));
 	BF_DATA(err,
-			s->kind >= BF_MARK_KEY && s->kind <= BF_MARK_VALUES && s->n_key >= 0 &&
-				s->n_key <= BF_MARK_KEY_MAX && (s->n_key > 0) == (s->kind == BF_MARK_KEY),
+			s->kind >= BF_DIGEST_KEY && s->kind <= BF_DIGEST_VALUES && s->n_key >= 0 &&
+				s->n_key <= BF_DIGEST_KEY_MAX && (s->n_key > 0) == (s->kind == BF_DIGEST_KEY),
 			bf_cursor_offset(c), "marks of kind %d with %d key columns", s->kind, s->n_key);
 	for (int32_t i = 0; i < s->n_key; i++)
 		BF_TRY(bf_cursor_varint32(c, &s->key_ids[i], err));
@@ -66,7 +66,7 @@ read_scheme(BfCursor *c, BfMarkRecord *out, BfError *err)
 }
 
 static BfStatus
-read_marks(BfArena *a, BfCursor *c, BfMarkRecord *out, BfError *err)
+read_marks(BfArena *a, BfCursor *c, BfDigestRecord *out, BfError *err)
 {
 	const size_t size = digest_bytes(out);
 	int64_t row = -1;
@@ -75,7 +75,7 @@ read_marks(BfArena *a, BfCursor *c, BfMarkRecord *out, BfError *err)
 	BF_TRY(bf_cursor_uvarint(c, &n, err));
 	BF_DATA(err, n <= bf_cursor_left(c) / size, bf_cursor_offset(c), "too few bytes for the marks");
 	BF_NEW(a, out->marks.all, n, err);
-	for (BfMark *m = out->marks.all; (uint64_t) out->marks.n < n; m++, out->marks.n++)
+	for (BfDigestedRow *m = out->marks.all; (uint64_t) out->marks.n < n; m++, out->marks.n++)
 	{
 		const uint8_t *digests;
 		uint64_t distance;
@@ -93,13 +93,13 @@ read_marks(BfArena *a, BfCursor *c, BfMarkRecord *out, BfError *err)
 }
 
 BfStatus
-bf_mark_record_read(BfArena *a, BfView bytes, BfMarkRecord *out, BfError *err)
+bf_digest_record_read(BfArena *a, BfView bytes, BfDigestRecord *out, BfError *err)
 {
 	BfCursor c = bf_cursor(bytes.ptr, bytes.len, 0);
 	const uint8_t *covered;
 	uint64_t length;
 
-	*out = (BfMarkRecord){0};
+	*out = (BfDigestRecord){0};
 	BF_TRY(read_scheme(&c, out, err));
 	BF_TRY(bf_cursor_varint(&c, &out->seen, err));
 	BF_TRY(bf_cursor_varint(&c, &out->file_sequence, err));
@@ -110,11 +110,22 @@ bf_mark_record_read(BfArena *a, BfView bytes, BfMarkRecord *out, BfError *err)
 	return read_marks(a, &c, out, err);
 }
 
-const BfMark *
-bf_marks_find(BfMarks marks, int64_t row)
+const BfDigestedRow *
+bf_digests_find(BfDigestedRows marks, int64_t row)
 {
 	int64_t at;
 
 	BF_SEARCH(int64_t, at, marks.n, i, marks.all[i].row < row);
 	return at < marks.n && marks.all[at].row == row ? &marks.all[at] : NULL;
+}
+
+void
+bf_digests_remove(BfDigestedRows *digests, const BfRows *rows)
+{
+	int64_t n = 0;
+
+	for (int64_t i = 0; i < digests->n; i++)
+		if (!bf_rows_has(rows, (uint64_t) digests->all[i].row))
+			digests->all[n++] = digests->all[i];
+	digests->n = n;
 }

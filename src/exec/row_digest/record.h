@@ -14,22 +14,24 @@
 #include "exec/row_digest/row_digest.h"
 
 /* The table's state when the marks were made is part of the record. */
-typedef struct BfMarkRecord
+typedef struct BfDigestRecord
 {
-	BfMarkScheme scheme;
+	BfDigestScheme scheme;
 	bool has_values;
 	uint64_t shape;		   /* of the schema, up to the scheme's last_id */
 	int64_t seen;		   /* the catalog's last sequence number */
 	int64_t file_sequence; /* of the snapshot that added the data file */
 	const char *covered;   /* the entries of the log that main had, as log/rangeset.h writes them */
-	BfMarks marks;		   /* by row */
-} BfMarkRecord;
+	BfDigestedRows marks;  /* by row */
+} BfDigestRecord;
 
 extern BfStatus
-bf_mark_record_write(const BfMarkRecord *r, BfBuffer *out, BfError *err) BF_MUST_CHECK;
+bf_digest_record_write(const BfDigestRecord *r, BfBuffer *out, BfError *err) BF_MUST_CHECK;
 extern BfStatus
-bf_mark_record_read(BfArena *a, BfView bytes, BfMarkRecord *out, BfError *err) BF_MUST_CHECK;
+bf_digest_record_read(BfArena *a, BfView bytes, BfDigestRecord *out, BfError *err) BF_MUST_CHECK;
 /* NULL: that row has none. */
-extern const BfMark *bf_marks_find(BfMarks marks, int64_t row);
+extern const BfDigestedRow *bf_digests_find(BfDigestedRows marks, int64_t row);
+/* Leaves out the digests of these rows. */
+extern void bf_digests_remove(BfDigestedRows *digests, const BfRows *rows);
 
 #endif

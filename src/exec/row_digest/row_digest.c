@@ -48,19 +48,19 @@ survey_of(const BfSchema *schema, int32_t up_to)
 }
 
 int32_t
-bf_mark_last_id(const BfSchema *schema)
+bf_digest_last_id(const BfSchema *schema)
 {
 	return survey_of(schema, 0).last_id;
 }
 
 uint64_t
-bf_mark_shape(const BfSchema *schema, int32_t last_id)
+bf_digest_shape(const BfSchema *schema, int32_t last_id)
 {
 	return survey_of(schema, last_id).shape;
 }
 
 bool
-bf_mark_scheme_fit(BfMarkScheme *scheme, const BfSchema *schema)
+bf_digest_scheme_fit(BfDigestScheme *scheme, const BfSchema *schema)
 {
 	const Survey s = survey_of(schema, scheme->last_id);
 
@@ -160,7 +160,7 @@ digest_of_fields(const BfField *fields, int32_t n, const BfVector *v, int32_t ro
 }
 
 BfRowDigest
-bf_mark_of_key(const BfMarkScheme *scheme, const BfVector *cols, int32_t row)
+bf_digest_of_key(const BfDigestScheme *scheme, const BfVector *cols, int32_t row)
 {
 	BfRowDigest sum = 0;
 
@@ -172,15 +172,15 @@ bf_mark_of_key(const BfMarkScheme *scheme, const BfVector *cols, int32_t row)
 /* ---- reading ---- */
 
 static bool
-reads_values(const BfMarking *m)
+reads_values(const BfDigestRequest *m)
 {
-	return m->values || m->scheme->kind == BF_MARK_VALUES;
+	return m->values || m->scheme->kind == BF_DIGEST_VALUES;
 }
 
 /* All of the table's columns or those of the key, and then the row id. */
 BfStatus
-bf_mark_columns(BfArena *a, const BfMarking *m, const BfSchema *schema, BfProjection *out,
-				BfError *err)
+bf_digest_columns(BfArena *a, const BfDigestRequest *m, const BfSchema *schema, BfProjection *out,
+				  BfError *err)
 {
 	int32_t n = reads_values(m) ? schema->n_fields : m->scheme->n_key;
 	int32_t *fields;
@@ -191,7 +191,7 @@ bf_mark_columns(BfArena *a, const BfMarking *m, const BfSchema *schema, BfProjec
 		fields[i] = reads_values(m) ? i : bf_schema_find_id(schema, m->scheme->key_ids[i]);
 		BF_NEVER(err, fields[i] < 0);
 	}
-	if (m->scheme->kind == BF_MARK_ROW_ID)
+	if (m->scheme->kind == BF_DIGEST_ROW_ID)
 	{
 		fields[n++] = schema->n_fields;
 		BF_TRY(bf_lineage_schema(a, schema, &schema, err));
@@ -202,31 +202,31 @@ bf_mark_columns(BfArena *a, const BfMarking *m, const BfSchema *schema, BfProjec
 
 typedef struct Reading
 {
-	const BfMarking *marking;
+	const BfDigestRequest *marking;
 	const BfProjection *columns;
-	int32_t key_columns[BF_MARK_KEY_MAX];
+	int32_t key_columns[BF_DIGEST_KEY_MAX];
 } Reading;
 
 static BfRowDigest
 values_of(const Reading *r, const BfBatch *b, int32_t row)
 {
-	const BfMarkScheme *scheme = r->marking->scheme;
+	const BfDigestScheme *scheme = r->marking->scheme;
 
 	return digest_of_fields(r->columns->schema->fields,
-							r->columns->n_fields - (scheme->kind == BF_MARK_ROW_ID), b->cols, row,
+							r->columns->n_fields - (scheme->kind == BF_DIGEST_ROW_ID), b->cols, row,
 							scheme->last_id);
 }
 
 static BfRowDigest
 identity_of(const Reading *r, const BfBatch *b, int32_t row)
 {
-	const BfMarking *m = r->marking;
+	const BfDigestRequest *m = r->marking;
 	BfRowDigest sum = 0;
 	BfValue own;
 
-	if (m->scheme->kind == BF_MARK_VALUES)
+	if (m->scheme->kind == BF_DIGEST_VALUES)
 		return values_of(r, b, row);
-	if (m->scheme->kind == BF_MARK_ROW_ID)
+	if (m->scheme->kind == BF_DIGEST_ROW_ID)
 		return bf_vector_get(&b->cols[r->columns->n_fields - 1], row, &own)
 				   ? (BfRowDigest) own.v.i64
 			   : m->first_row_id >= 0
@@ -238,7 +238,7 @@ identity_of(const Reading *r, const BfBatch *b, int32_t row)
 }
 
 static bool
-is_wanted(const BfMarking *m, BfRowDigest identity)
+is_wanted(const BfDigestRequest *m, BfRowDigest identity)
 {
 	int64_t at;
 
@@ -251,18 +251,18 @@ is_wanted(const BfMarking *m, BfRowDigest identity)
 static BfStatus
 mark_batch(const Reading *r, const BfBatch *b, BfBuffer *out, BfError *err)
 {
-	const BfMarking *m = r->marking;
+	const BfDigestRequest *m = r->marking;
 
 	for (int32_t row = bf_batch_next(b, 0); row >= 0; row = bf_batch_next(b, row + 1))
 	{
-		BfMark mark = {.row = b->entry != NULL ? b->entry[row] : b->first_row + row};
+		BfDigestedRow mark = {.row = b->entry != NULL ? b->entry[row] : b->first_row + row};
 
 		if (m->rows != NULL && !bf_rows_has(m->rows, (uint64_t) mark.row))
 			continue;
 		mark.identity = identity_of(r, b, row);
 		if (!is_wanted(m, mark.identity))
 			continue;
-		if (m->scheme->kind == BF_MARK_VALUES)
+		if (m->scheme->kind == BF_DIGEST_VALUES)
 			mark.values = mark.identity;
 		else if (m->values)
 			mark.values = values_of(r, b, row);
@@ -272,8 +272,8 @@ mark_batch(const Reading *r, const BfBatch *b, BfBuffer *out, BfError *err)
 }
 
 BfStatus
-bf_marks_read(BfArena *a, const BfMarking *m, const BfProjection *columns, BfReader *reader,
-			  BfMarks *out, BfError *err)
+bf_digests_read(BfArena *a, const BfDigestRequest *m, const BfProjection *columns, BfReader *reader,
+				BfDigestedRows *out, BfError *err)
 {
 	Reading r = {m, columns, {0}};
 	const BfBatch *batch;
@@ -291,6 +291,7 @@ bf_marks_read(BfArena *a, const BfMarking *m, const BfProjection *columns, BfRea
 			break;
 		BF_TRY(mark_batch(&r, batch, marks, err));
 	}
-	*out = (BfMarks){(BfMark *) (void *) marks->data, (int64_t) (marks->len / sizeof(BfMark))};
+	*out = (BfDigestedRows){(BfDigestedRow *) (void *) marks->data,
+							(int64_t) (marks->len / sizeof(BfDigestedRow))};
 	return BF_OK;
 }

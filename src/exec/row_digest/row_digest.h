@@ -17,66 +17,67 @@
 #include "exec/filter/rows.h"
 #include "exec/reader.h"
 
-#define BF_MARK_KEY_MAX 32
+#define BF_DIGEST_KEY_MAX 32
 
 typedef bf_u128 BfRowDigest;
 
-typedef enum BfMarkKind
+typedef enum BfDigestKind
 {
-	BF_MARK_KEY,
-	BF_MARK_ROW_ID,
-	BF_MARK_VALUES
-} BfMarkKind;
+	BF_DIGEST_KEY,
+	BF_DIGEST_ROW_ID,
+	BF_DIGEST_VALUES
+} BfDigestKind;
 
 /* How marks are made. It has no padding, and unused members are 0, so memcmp compares two. */
-typedef struct BfMarkScheme
+typedef struct BfDigestScheme
 {
-	int32_t kind;	 /* BfMarkKind */
+	int32_t kind;	 /* BfDigestKind */
 	int32_t last_id; /* the initial defaults of later fields are no values of the row */
 	int32_t n_key;
-	int32_t key_ids[BF_MARK_KEY_MAX];
-} BfMarkScheme;
+	int32_t key_ids[BF_DIGEST_KEY_MAX];
+} BfDigestScheme;
 
-typedef struct BfMark
+typedef struct BfDigestedRow
 {
 	int64_t row; /* position or entry */
 	BfRowDigest identity;
 	BfRowDigest values; /* where they were asked for */
-} BfMark;
+} BfDigestedRow;
 
-typedef struct BfMarks
+typedef struct BfDigestedRows
 {
-	BfMark *all;
+	BfDigestedRow *all;
 	int64_t n;
-} BfMarks;
+} BfDigestedRows;
 
 /* The greatest field id at any depth. */
-extern int32_t bf_mark_last_id(const BfSchema *schema);
+extern int32_t bf_digest_last_id(const BfSchema *schema);
 /* A number that changes when one of the fields up to `last_id` is dropped, or its digests change.
  */
-extern uint64_t bf_mark_shape(const BfSchema *schema, int32_t last_id);
+extern uint64_t bf_digest_shape(const BfSchema *schema, int32_t last_id);
 /* Fits a scheme to a later schema, so that schemes with the same results become equal. False: a
  * column of the key is gone. */
-extern bool bf_mark_scheme_fit(BfMarkScheme *scheme, const BfSchema *schema);
+extern bool bf_digest_scheme_fit(BfDigestScheme *scheme, const BfSchema *schema);
 /* The identity of a row of the vectors of a key's columns. */
-extern BfRowDigest bf_mark_of_key(const BfMarkScheme *scheme, const BfVector *cols, int32_t row);
+extern BfRowDigest
+bf_digest_of_key(const BfDigestScheme *scheme, const BfVector *cols, int32_t row);
 
 /* What to mark of a reader's rows. */
-typedef struct BfMarking
+typedef struct BfDigestRequest
 {
-	const BfMarkScheme *scheme;
+	const BfDigestScheme *scheme;
 	bool values;
 	const BfRows *rows;			   /* NULL = all */
 	const BfRowDigest *identities; /* ascending; only rows that have one of these. NULL = any */
 	int64_t n_identities;
 	int64_t first_row_id; /* of the file; -1 = its rows have none */
-} BfMarking;
+} BfDigestRequest;
 
 /* The columns that the reader has to give. */
-extern BfStatus bf_mark_columns(BfArena *a, const BfMarking *m, const BfSchema *schema,
-								BfProjection *out, BfError *err) BF_MUST_CHECK;
+extern BfStatus bf_digest_columns(BfArena *a, const BfDigestRequest *m, const BfSchema *schema,
+								  BfProjection *out, BfError *err) BF_MUST_CHECK;
 /* The marks come in the reader's order, and live in `a`. */
-extern BfStatus bf_marks_read(BfArena *a, const BfMarking *m, const BfProjection *columns,
-							  BfReader *reader, BfMarks *out, BfError *err) BF_MUST_CHECK;
+extern BfStatus bf_digests_read(BfArena *a, const BfDigestRequest *m, const BfProjection *columns,
+								BfReader *reader, BfDigestedRows *out, BfError *err) BF_MUST_CHECK;
 
 #endif

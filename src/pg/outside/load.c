@@ -226,7 +226,7 @@ bifang_outside_conflict(const BifangLakeTable *row, const char *why)
 BIFANG_NORETURN static void
 refuse_merge(const BifangLakeTable *row, const BfIceTable *t, const char *why)
 {
-	bifang_note_catalog(t, why);
+	bifang_store_catalog_conflict(t, why);
 	bifang_outside_conflict(row, why);
 }
 

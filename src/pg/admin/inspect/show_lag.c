@@ -60,10 +60,10 @@ see(void *arg)
 	s->overdue = o->worker && bifang_table_is_managed(o) &&
 				 bf_policy_is_overdue(&s->backlog, &limits, GetCurrentTimestamp());
 	if (bifang_options_outside(o))
-		s->conflict =
-			bifang_noted(bifang_lake_table(CurrentMemoryContext, bifang_store_of_row(&row),
-										   row.metadata_location),
-						 row.id, snap);
+		s->conflict = bifang_stored_conflict(bifang_lake_table(CurrentMemoryContext,
+															   bifang_store_of_row(&row),
+															   row.metadata_location),
+											 row.id, snap);
 }
 
 /* Each cluster gets a short wait. */

@@ -25,7 +25,7 @@ enum
 };
 
 static ItemPointerData
-insert(Relation rel, int64 id, const BfMarkRecord *r, CommandId cid)
+insert(Relation rel, int64 id, const BfDigestRecord *r, CommandId cid)
 {
 	BfArena *a = bifang_arena(CurrentMemoryContext, "marks", BIFANG_ARENA_MAX_METADATA);
 	BifangInserter *in = bifang_inserter_begin(rel);
@@ -36,7 +36,7 @@ insert(Relation rel, int64 id, const BfMarkRecord *r, CommandId cid)
 
 	BIFANG_CHECK(bf_buffer_new(a, MaxAllocSize, &bytes, &err), &err);
 	BIFANG_CHECK(bf_buffer_append(bytes, (char[VARHDRSZ]){0}, VARHDRSZ, &err), &err);
-	BIFANG_CHECK(bf_mark_record_write(r, bytes, &err), &err);
+	BIFANG_CHECK(bf_digest_record_write(r, bytes, &err), &err);
 	SET_VARSIZE(bytes->data, bytes->len);
 	tid = bifang_inserter_put(in, (Datum[]){Int64GetDatum(id), PointerGetDatum(bytes->data)}, nulls,
 							  cid);
@@ -46,7 +46,7 @@ insert(Relation rel, int64 id, const BfMarkRecord *r, CommandId cid)
 }
 
 void
-bifang_marks_insert(int64 change_id, const BfMarkRecord *r, CommandId cid)
+bifang_marks_insert(int64 change_id, const BfDigestRecord *r, CommandId cid)
 {
 	Relation rel;
 
@@ -58,7 +58,7 @@ bifang_marks_insert(int64 change_id, const BfMarkRecord *r, CommandId cid)
 }
 
 static void
-read_record(BfArena *a, Relation rel, HeapTuple tuple, BfMarkRecord *out)
+read_record(BfArena *a, Relation rel, HeapTuple tuple, BfDigestRecord *out)
 {
 	Datum values[MARK_NATTS];
 	bool nulls[MARK_NATTS];
@@ -67,8 +67,8 @@ read_record(BfArena *a, Relation rel, HeapTuple tuple, BfMarkRecord *out)
 
 	bifang_rows_read(rel, tuple, MARK_NATTS, values, nulls);
 	bytes = DatumGetByteaPCopy(values[BIFANG_SLOT(MARK_BYTES)]);
-	if (bf_mark_record_read(a, (BfView){(uint8 *) VARDATA(bytes), VARSIZE(bytes) - VARHDRSZ}, out,
-							&err) != BF_OK)
+	if (bf_digest_record_read(a, (BfView){(uint8 *) VARDATA(bytes), VARSIZE(bytes) - VARHDRSZ}, out,
+							  &err) != BF_OK)
 	{
 		bf_error_object(&err, "bifang.row_mark");
 		bifang_report(&err);
@@ -77,7 +77,7 @@ read_record(BfArena *a, Relation rel, HeapTuple tuple, BfMarkRecord *out)
 }
 
 bool
-bifang_marks_find(BfArena *a, int64 change_id, Snapshot snap, BfMarkRecord *out)
+bifang_marks_find(BfArena *a, int64 change_id, Snapshot snap, BfDigestRecord *out)
 {
 	ScanKeyData key;
 	BifangRows rows;
@@ -113,11 +113,11 @@ id_of_locks(int64 table_id, bool exclusive)
 }
 
 void
-bifang_marks_lock(int64 table_id, bool exclusive, const BfMarkRecord *r)
+bifang_marks_lock(int64 table_id, bool exclusive, const BfDigestRecord *r)
 {
 	Relation rel = bifang_rows_open("row_mark", RowExclusiveLock);
 	const CommandId cid = GetCurrentCommandId(true);
-	BfMarkRecord part = *r;
+	BfDigestRecord part = *r;
 
 	part.covered = "";
 	for (int64 done = 0; done < r->marks.n; done += part.marks.n)
@@ -125,7 +125,7 @@ bifang_marks_lock(int64 table_id, bool exclusive, const BfMarkRecord *r)
 		TM_FailureData failure;
 		ItemPointerData tid;
 
-		part.marks = (BfMarks){r->marks.all + done, Min(r->marks.n - done, LOCK_MARKS_MAX)};
+		part.marks = (BfDigestedRows){r->marks.all + done, Min(r->marks.n - done, LOCK_MARKS_MAX)};
 		tid = insert(rel, id_of_locks(table_id, exclusive), &part, cid);
 		if (table_tuple_delete(rel, &tid, cid + 1, InvalidSnapshot, InvalidSnapshot, true, &failure,
 							   false) != TM_Ok)
@@ -149,7 +149,7 @@ bifang_marks_of_locks(BfArena *a, int64 table_id, bool exclusive)
 	rows = bifang_rows_begin(rel, "row_mark_idx", &dirty, 1, &key);
 	while ((tuple = bifang_rows_next(&rows)) != NULL)
 	{
-		records = lappend(records, palloc(sizeof(BfMarkRecord)));
+		records = lappend(records, palloc(sizeof(BfDigestRecord)));
 		read_record(a, rel, tuple, llast(records));
 	}
 	bifang_rows_end(&rows);

@@ -50,19 +50,19 @@ store_rows(const Storing *s, const BifangChange *copy, const BifangTakenRow *row
 /* The file may have other row ids than the one that the marks were made of. */
 static void
 store_marks(const Storing *s, const BifangDisplaced *d, const BifangChange *copy,
-			const BfIceDataFile *file, BfMarks marks)
+			const BfIceDataFile *file, BfDigestedRows marks)
 {
-	BfMarkRecord r = bifang_mark_record(s->lake, &d->record.scheme, file, s->seen);
+	BfDigestRecord r = bifang_digest_record(s->lake, &d->record.scheme, file, s->seen);
 
 	r.has_values = d->record.has_values;
 	r.marks = marks;
-	if (r.scheme.kind != BF_MARK_KEY)
+	if (r.scheme.kind != BF_DIGEST_KEY)
 	{
-		r.scheme.kind = BF_MARK_VALUES;
+		r.scheme.kind = BF_DIGEST_VALUES;
 		for (int64 i = 0; i < marks.n; i++)
 			marks.all[i].identity = marks.all[i].values;
 	}
-	if (r.has_values || r.scheme.kind == BF_MARK_KEY)
+	if (r.has_values || r.scheme.kind == BF_DIGEST_KEY)
 		bifang_marks_insert(copy->id, &r, s->cid);
 }
 
@@ -73,7 +73,7 @@ store_copy(const Storing *s, const BifangDisplaced *d, int start, int n)
 	const BifangFoundRow *first = found_at(d, start);
 	BifangChange copy = bifang_change_copy(d->change, first->source);
 	BifangTakenRow *rows = palloc_extended(sizeof *rows * (Size) n, MCXT_ALLOC_HUGE);
-	BfMarks marks = {palloc_extended(sizeof *marks.all * (Size) n, MCXT_ALLOC_HUGE), n};
+	BfDigestedRows marks = {palloc_extended(sizeof *marks.all * (Size) n, MCXT_ALLOC_HUGE), n};
 
 	for (int i = 0; i < n; i++)
 	{

@@ -12,14 +12,14 @@
 
 /* Row ids are left aside, because not every engine keeps them. */
 static const BfRowDigest *
-digest_of(const BfMarkRecord *r, int64 i)
+digest_of(const BfDigestRecord *r, int64 i)
 {
-	return r->scheme.kind == BF_MARK_KEY ? &r->marks.all[i].identity : &r->marks.all[i].values;
+	return r->scheme.kind == BF_DIGEST_KEY ? &r->marks.all[i].identity : &r->marks.all[i].values;
 }
 
 /* Files that one snapshot has added exist side by side, so their rows are different ones. */
 static void
-add_rows(BfMap *rivals, const BfMarkRecord *r)
+add_rows(BfMap *rivals, const BfDigestRecord *r)
 {
 	BfError err = {0};
 	int64_t *unused;
@@ -42,7 +42,7 @@ add_locked(BfMap *rivals, const BifangClaimant *c, bool exclusive)
 	ListCell *lc;
 
 	foreach (lc, bifang_marks_of_locks(rivals->arena, c->table_id, exclusive))
-		if (((const BfMarkRecord *) lfirst(lc))->seen != c->seen)
+		if (((const BfDigestRecord *) lfirst(lc))->seen != c->seen)
 			add_rows(rivals, lfirst(lc));
 }
 
@@ -79,7 +79,7 @@ bifang_rivals_find(BfArena *a, const BifangClaimant *c, BfMap *out)
 	foreach (lc, unseen_changes(c->table_id, c->snap, &dirty))
 	{
 		const BifangChange *other = lfirst(lc);
-		BfMarkRecord r;
+		BfDigestRecord r;
 
 		if (other->source.file != NULL && other->snapshot_id != c->seen &&
 			other->statement_id != c->statement_id && bifang_marks_find(a, other->id, &dirty, &r) &&
@@ -92,7 +92,7 @@ bifang_rivals_find(BfArena *a, const BifangClaimant *c, BfMap *out)
 }
 
 void
-bifang_rivals_check(const BfMap *rivals, const BfMarkRecord *own)
+bifang_rivals_check(const BfMap *rivals, const BfDigestRecord *own)
 {
 	for (int64 i = 0; i < own->marks.n; i++)
 	{

@@ -28,6 +28,6 @@ typedef struct BifangClaimant
 /* The rows that others have taken since the snapshot or hold locks on, under another state. */
 extern void bifang_rivals_find(BfArena *a, const BifangClaimant *c, BfMap *out);
 /* Raises if one of the statement's rows is among them. */
-extern void bifang_rivals_check(const BfMap *rivals, const BfMarkRecord *own);
+extern void bifang_rivals_check(const BfMap *rivals, const BfDigestRecord *own);
 
 #endif

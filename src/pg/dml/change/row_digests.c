@@ -30,12 +30,12 @@ struct BifangMarker
 	Snapshot snap;
 	const BfVector *key;
 	CommandId cid;
-	BfMarkScheme scheme;
+	BfDigestScheme scheme;
 	List *changes;		/* BifangChange * of data files */
-	BfMap keyed;		/* the id of an upsert's change -> BfBuffer * of BfMark */
+	BfMap keyed;		/* the id of an upsert's change -> BfBuffer * of BfDigestedRow */
 	BfMap locked;		/* the key of a data file -> BfRows * */
 	BifangRowLock lock; /* one of those */
-	List *lock_records; /* BfMarkRecord * */
+	List *lock_records; /* BfDigestRecord * */
 	int64 n_whole_rows;
 	bool is_statement;
 	const BifangLake *lake; /* while marks are stored */
@@ -70,7 +70,7 @@ bifang_marker_add_change(BifangMarker *m, const BifangChange *c)
 	if (m == NULL || c->source.file == NULL)
 		return;
 	if (m->changes == NIL)
-		m->scheme = bifang_mark_scheme(c->table_id, m->table->schema, SnapshotSelf);
+		m->scheme = bifang_digest_scheme(c->table_id, m->table->schema, SnapshotSelf);
 	caller = MemoryContextSwitchTo(m->cxt);
 	kept = palloc(sizeof *kept);
 	*kept = *c;
@@ -82,7 +82,7 @@ bifang_marker_add_change(BifangMarker *m, const BifangChange *c)
 void
 bifang_marker_add_row(BifangMarker *m, const BifangChange *c, int64 row)
 {
-	BfMark mark = {.row = row};
+	BfDigestedRow mark = {.row = row};
 	BfError err = {0};
 	BfBuffer *marks;
 	int64_t *known;
@@ -95,7 +95,7 @@ bifang_marker_add_row(BifangMarker *m, const BifangChange *c, int64 row)
 		BIFANG_CHECK(bf_buffer_new(m->arena, BIFANG_ARENA_MAX_SCAN, &marks, &err), &err);
 		*known = (intptr_t) marks;
 	}
-	mark.identity = bf_mark_of_key(&m->scheme, m->key, 0);
+	mark.identity = bf_digest_of_key(&m->scheme, m->key, 0);
 	BIFANG_CHECK(bf_buffer_append((BfBuffer *) (intptr_t) *known, &mark, sizeof mark, &err), &err);
 }
 
@@ -108,7 +108,7 @@ bifang_marker_add_lock(BifangMarker *m, const BifangRowLock *lock)
 	if (m == NULL || lock->source >= 0)
 		return;
 	if (m->locked.n == 0)
-		m->scheme = bifang_mark_scheme(lock->table_id, m->table->schema, SnapshotSelf);
+		m->scheme = bifang_digest_scheme(lock->table_id, m->table->schema, SnapshotSelf);
 	m->lock = *lock;
 	BIFANG_CHECK(bf_map_put_number(&m->locked, lock->source, 0, &known, &err), &err);
 	if (*known == 0)
@@ -124,22 +124,22 @@ bifang_marker_add_lock(BifangMarker *m, const BifangRowLock *lock)
 static int
 compare_rows(const void *a, const void *b)
 {
-	const BfMark *x = a;
-	const BfMark *y = b;
+	const BfDigestedRow *x = a;
+	const BfDigestedRow *y = b;
 
 	return (x->row > y->row) - (x->row < y->row);
 }
 
 /* A row comes twice if a subtransaction that took it was rolled back. */
-static BfMarks
+static BfDigestedRows
 marks_of_keys(const BifangMarker *m, const BifangChange *c)
 {
 	const int64_t *known = bf_map_find_number(&m->keyed, c->id);
 	const BfBuffer *bytes = known != NULL ? (const BfBuffer *) (intptr_t) *known : NULL;
-	const size_t n = bytes != NULL ? bytes->len / sizeof(BfMark) : 0;
-	BfMarks marks = {bytes != NULL ? (BfMark *) (void *) bytes->data : NULL, 0};
+	const size_t n = bytes != NULL ? bytes->len / sizeof(BfDigestedRow) : 0;
+	BfDigestedRows marks = {bytes != NULL ? (BfDigestedRow *) (void *) bytes->data : NULL, 0};
 
-	qsort(marks.all, n, sizeof(BfMark), compare_rows);
+	qsort(marks.all, n, sizeof(BfDigestedRow), compare_rows);
 	for (size_t i = 0; i < n; i++)
 		if (i == 0 || marks.all[i].row != marks.all[marks.n - 1].row)
 			marks.all[marks.n++] = marks.all[i];
@@ -158,7 +158,8 @@ rows_of(BfArena *a, const List *changes)
 
 /* `rows` = NULL: all that the lake has not deleted. False: they stay without marks. */
 static bool
-read_marks(BifangMarker *m, BfArena *a, const BfRows *rows, const BfIceDataFile *f, BfMarkRecord *r)
+read_marks(BifangMarker *m, BfArena *a, const BfRows *rows, const BfIceDataFile *f,
+		   BfDigestRecord *r)
 {
 	BfError err = {0};
 	BfRows deleted;
@@ -166,8 +167,8 @@ read_marks(BifangMarker *m, BfArena *a, const BfRows *rows, const BfIceDataFile 
 	m->n_whole_rows += rows == NULL ? bf_ice_rows(f->record_count, f->file_size) : 0;
 	if (rows == NULL ? m->n_whole_rows > WHOLE_ROWS_MAX : bf_rows_cardinality(rows) > FILE_ROWS_MAX)
 		return false;
-	if (bifang_marks_of_file(a, m->table, f, (BfMarking){&r->scheme, true, rows}, false, &r->marks,
-							 &err) != BF_OK)
+	if (bifang_digests_of_file(a, m->table, f, (BfDigestRequest){&r->scheme, true, rows}, false,
+							   &r->marks, &err) != BF_OK)
 	{
 		if (err.code == BF_ERR_CANCEL ||
 			(rows != NULL && m->is_statement && err.code != BF_ERR_UNSUPPORTED))
@@ -178,27 +179,28 @@ read_marks(BifangMarker *m, BfArena *a, const BfRows *rows, const BfIceDataFile 
 		return true;
 	bf_rows_init(&deleted, a);
 	bifang_file_deleted_rows(m->table, f, &deleted);
-	bifang_marks_remove(&r->marks, &deleted);
+	bf_digests_remove(&r->marks, &deleted);
 	return true;
 }
 
 static BfStatus
 pick_mark(void *arg, uint64_t row, BfError *err)
 {
-	BfMarks *from_and_to = arg;
-	const BfMark *mark = bf_marks_find(from_and_to[0], (int64) row);
+	BfDigestedRows *from_and_to = arg;
+	const BfDigestedRow *mark = bf_digests_find(from_and_to[0], (int64) row);
 
 	if (mark != NULL)
 		from_and_to[1].all[from_and_to[1].n++] = *mark;
 	return BF_OK;
 }
 
-static BfMarks
-marks_of_change(BfArena *a, BfMarks of_file, BifangChange *c)
+static BfDigestedRows
+marks_of_change(BfArena *a, BfDigestedRows of_file, BifangChange *c)
 {
 	const BfRows *rows = rows_of(a, list_make1(c));
-	BfMarks from_and_to[] = {
-		of_file, {palloc_extended(sizeof(BfMark) * bf_rows_cardinality(rows), MCXT_ALLOC_HUGE), 0}};
+	BfDigestedRows from_and_to[] = {
+		of_file,
+		{palloc_extended(sizeof(BfDigestedRow) * bf_rows_cardinality(rows), MCXT_ALLOC_HUGE), 0}};
 	BfError err = {0};
 
 	BIFANG_CHECK(bf_rows_visit(rows, pick_mark, from_and_to, &err), &err);
@@ -209,8 +211,8 @@ static void
 mark_file(BifangMarker *m, const BifangTouched *of, const BfIceDataFile *f)
 {
 	BfArena *a = bifang_arena(CurrentMemoryContext, "marks", BIFANG_ARENA_MAX_SCAN);
-	BfMarkRecord all =
-		bifang_mark_record(m->lake, &m->scheme, f, bifang_change_seen(m->table->metadata));
+	BfDigestRecord all =
+		bifang_digest_record(m->lake, &m->scheme, f, bifang_change_seen(m->table->metadata));
 	ListCell *lc;
 
 	all.has_values = m->key == NULL;
@@ -220,14 +222,14 @@ mark_file(BifangMarker *m, const BifangTouched *of, const BfIceDataFile *f)
 		if (of->truncated == NULL)
 			return;
 		/* The record still tells when the file was there. */
-		all.scheme = (BfMarkScheme){.kind = BF_MARK_VALUES};
+		all.scheme = (BfDigestScheme){.kind = BF_DIGEST_VALUES};
 		all.has_values = false;
 		all.marks.n = 0;
 	}
 	foreach (lc, of->changes)
 	{
 		BifangChange *c = lfirst(lc);
-		BfMarkRecord r = all;
+		BfDigestRecord r = all;
 
 		r.seen = c->snapshot_id;
 		if (m->key != NULL)
@@ -242,9 +244,9 @@ static void
 mark_locked(BifangMarker *m, const BfRows *rows, const BfIceDataFile *f)
 {
 	MemoryContext caller = MemoryContextSwitchTo(m->cxt);
-	BfMarkRecord *r = palloc(sizeof *r);
+	BfDigestRecord *r = palloc(sizeof *r);
 
-	*r = bifang_mark_record(m->lake, &m->scheme, f, bifang_change_seen(m->table->metadata));
+	*r = bifang_digest_record(m->lake, &m->scheme, f, bifang_change_seen(m->table->metadata));
 	if (read_marks(m, m->arena, rows, f, r))
 	{
 		bifang_marks_lock(m->lock.table_id, m->lock.exclusive, r);
@@ -286,7 +288,7 @@ static void
 check_rivals(const BifangMarker *m)
 {
 	const BifangChange *own = m->changes != NIL ? linitial(m->changes) : NULL;
-	BfMarkRecord r;
+	BfDigestRecord r;
 	BfMap rivals;
 	ListCell *lc;
 
@@ -318,12 +320,12 @@ bifang_marker_end(BifangMarker *m)
 static bool
 lacks_marks(const BifangMarker *m, const BifangChange *c)
 {
-	BfMarkRecord r;
+	BfDigestRecord r;
 
 	if (!bifang_marks_find(m->arena, c->id, SnapshotSelf, &r))
 		return c->origin != NULL;
-	if (r.scheme.kind != BF_MARK_VALUES || !r.has_values ||
-		r.shape == bf_mark_shape(m->table->schema, r.scheme.last_id) ||
+	if (r.scheme.kind != BF_DIGEST_VALUES || !r.has_values ||
+		r.shape == bf_digest_shape(m->table->schema, r.scheme.last_id) ||
 		c->snapshot_id != bifang_change_seen(m->table->metadata))
 		return false;
 	bifang_marks_delete(c->id);

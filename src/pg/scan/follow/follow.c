@@ -16,7 +16,7 @@
 /* The displaced rows whose marks have one scheme. */
 typedef struct Group
 {
-	BfMarkScheme scheme;
+	BfDigestScheme scheme;
 	BifangSought *all;
 	int64 n;
 } Group;
@@ -62,11 +62,11 @@ add_conflict(BifangFollow *f, const BifangSuspect *s)
 	f->out.conflict = reason_of(f, s);
 	if (bf_ice_is_local_copy(m) && bf_ice_local_sequence(m) > s->seen && head != NULL &&
 		!s->was_set_back)
-		bifang_note_rows(f->table, s->is.change,
-						 s->others.culprit != NULL
-							 ? s->others.culprit->sequence_number
-							 : Min(head->sequence_number, bf_ice_local_sequence(m)),
-						 f->out.conflict);
+		bifang_store_row_conflict(f->table, s->is.change,
+								  s->others.culprit != NULL
+									  ? s->others.culprit->sequence_number
+									  : Min(head->sequence_number, bf_ice_local_sequence(m)),
+								  f->out.conflict);
 }
 
 static BfRows *
@@ -111,7 +111,7 @@ settle_missing(BifangFollow *f, const BifangSuspect *s)
 {
 	if (s->is.change->kind == BIFANG_CHANGE_BEFORE || !bf_ice_others_change_rows(&s->others) ||
 		s->was_set_back || s->returned.n > 0 ||
-		(s->is.record.scheme.kind != BF_MARK_KEY && s->others.updates))
+		(s->is.record.scheme.kind != BF_DIGEST_KEY && s->others.updates))
 		add_conflict(f, s);
 }
 
@@ -177,7 +177,7 @@ pair_run(BifangFollow *f, const Group *g, BifangSought *first, const BifangSough
 	for (const BifangMatch *m = r.first; m < r.end; m++)
 	{
 		has_free |= !m->is_taken && !m->is_claimed;
-		has_gone |= m->is_taken || g->scheme.kind != BF_MARK_VALUES;
+		has_gone |= m->is_taken || g->scheme.kind != BF_DIGEST_VALUES;
 	}
 	for (BifangSought *w = first; w < end; w++)
 	{
@@ -202,7 +202,7 @@ needs_values(const Group *g, const BifangMatches *m)
 	}
 	for (int64 i = 1; i < m->n; i++)
 		is_doubtful |= m->all[i].mark.identity == m->all[i - 1].mark.identity;
-	return g->scheme.kind != BF_MARK_VALUES && has_values && is_doubtful;
+	return g->scheme.kind != BF_DIGEST_VALUES && has_values && is_doubtful;
 }
 
 static void
@@ -251,7 +251,7 @@ narrow(BifangFollow *f, Group *g, bool (*stays)(const BifangSuspect *s))
 	for (const BifangSought *w = g->all; w < g->all + g->n; w++)
 	{
 		const bool is_decided =
-			g->scheme.kind == BF_MARK_ROW_ID && (w->has_met_other || w->has_met_taken);
+			g->scheme.kind == BF_DIGEST_ROW_ID && (w->has_met_other || w->has_met_taken);
 
 		if (w->of == NULL)
 			continue;
@@ -285,11 +285,11 @@ returned_entries(BifangFollow *f, const Group *g)
 }
 
 /* Sorts the group. */
-static BfMarking
+static BfDigestRequest
 marking_of(Group *g)
 {
 	BfRowDigest *identities = palloc_extended(sizeof *identities * (Size) g->n, MCXT_ALLOC_HUGE);
-	BfMarking what = {&g->scheme, .identities = identities};
+	BfDigestRequest what = {&g->scheme, .identities = identities};
 
 	qsort(g->all, (size_t) g->n, sizeof *g->all, compare_wanted);
 	for (int64 i = 0; i < g->n; i++)
@@ -302,7 +302,7 @@ static void
 search(BifangFollow *f, Group *g, int64 seen, bool older)
 {
 	BfCoverage returned = {0};
-	BfMarking what;
+	BfDigestRequest what;
 
 	if (g->n == 0)
 		return;
@@ -315,7 +315,7 @@ search(BifangFollow *f, Group *g, int64 seen, bool older)
 static void
 use_values(Group *g)
 {
-	g->scheme.kind = BF_MARK_VALUES;
+	g->scheme.kind = BF_DIGEST_VALUES;
 	for (BifangSought *w = g->all; w < g->all + g->n; w++)
 		w->mark.identity = w->mark.values;
 }
@@ -328,7 +328,7 @@ needs_history(const Group *g)
 
 	for (const BifangSought *w = g->all; w < g->all + g->n; w++)
 	{
-		if (g->scheme.kind == BF_MARK_ROW_ID && !w->of->is.record.has_values)
+		if (g->scheme.kind == BF_DIGEST_ROW_ID && !w->of->is.record.has_values)
 			return false;
 		is_doubtful |= w->of->others.deletes && (w->of->others.appends || w->of->others.updates);
 	}
@@ -340,10 +340,10 @@ needs_history(const Group *g)
 static void
 ask_history(BifangFollow *f, Group *g, int64 seen)
 {
-	BfMarking what;
+	BfDigestRequest what;
 	bool is_known;
 
-	if (g->scheme.kind == BF_MARK_ROW_ID)
+	if (g->scheme.kind == BF_DIGEST_ROW_ID)
 		use_values(g);
 	what = marking_of(g);
 	is_known = bifang_follow_deleters(f, &what, seen, g->all, g->n);
@@ -353,7 +353,7 @@ ask_history(BifangFollow *f, Group *g, int64 seen)
 		if (w->deleter == NULL)
 			continue;
 		if (w->of->is.change->kind == BIFANG_CHANGE_BEFORE ||
-			(g->scheme.kind != BF_MARK_KEY && bf_ice_updates_rows(w->deleter)))
+			(g->scheme.kind != BF_DIGEST_KEY && bf_ice_updates_rows(w->deleter)))
 		{
 			w->of->others.culprit = w->deleter;
 			add_conflict(f, w->of);
@@ -366,8 +366,8 @@ ask_history(BifangFollow *f, Group *g, int64 seen)
 static bool
 can_be_elsewhere(const BifangSuspect *s)
 {
-	return s->file == NULL || s->is.record.scheme.kind == BF_MARK_KEY ||
-		   (s->is.record.scheme.kind == BF_MARK_ROW_ID && s->others.is_cut && !s->others.deletes);
+	return s->file == NULL || s->is.record.scheme.kind == BF_DIGEST_KEY ||
+		   (s->is.record.scheme.kind == BF_DIGEST_ROW_ID && s->others.is_cut && !s->others.deletes);
 }
 
 static bool
@@ -393,7 +393,7 @@ add_wanted(BifangFollow *f, Group *g, BifangSuspect *s)
 
 	for (int64 i = 0; i < s->n_rows; i++)
 	{
-		const BfMark *mark = bf_marks_find(s->is.record.marks, s->rows[i].row);
+		const BfDigestedRow *mark = bf_digests_find(s->is.record.marks, s->rows[i].row);
 
 		if (mark != NULL && is_searched)
 			g->all[g->n++] = (BifangSought){s, s->rows[i], *mark};
@@ -436,7 +436,7 @@ follow_group(BifangFollow *f, const List *suspects)
 		ask_history(f, &g, seen);
 	narrow(f, &g, can_be_elsewhere);
 	search(f, &g, seen, false);
-	if (g.scheme.kind == BF_MARK_ROW_ID)
+	if (g.scheme.kind == BF_DIGEST_ROW_ID)
 		go_by_values(f, &g, seen);
 	narrow(f, &g, may_be_older);
 	search(f, &g, seen, true);
@@ -466,7 +466,7 @@ bifang_follow(const BifangFollowing *in)
 	bf_map_init(&f->deleted, f->arena, 0);
 	suspects = bifang_suspects_examine(f, suspects);
 	if (suspects != NIL && bf_ice_is_local_copy(f->table->metadata))
-		f->out.conflict = bifang_noted_for(f->table, in->changes);
+		f->out.conflict = bifang_stored_conflict_of(f->table, in->changes);
 	foreach (lc, suspects)
 	{
 		BifangSuspect *s = lfirst(lc);

@@ -10,8 +10,8 @@
  *   not found, and it was deleted here  nothing is left to do, if the other engine deleted rows
  *   not found otherwise                 a conflict
  *
- * Nothing is stored but the note of a conflict (note.c), so this works on a standby. README.md has
- * the invariants.
+ * Nothing is stored but the note of a conflict (conflicts.c), so this works on a standby. README.md
+ * has the invariants.
  */
 #ifndef BIFANG_PG_SCAN_FOLLOW_H
 #define BIFANG_PG_SCAN_FOLLOW_H
@@ -43,7 +43,7 @@ typedef struct BifangFoundRow
 	BifangSource source;
 	const BfIceDataFile *file; /* NULL: the row is in the log again */
 	int64 ordinal;
-	BfMark mark;
+	BfDigestedRow mark;
 } BifangFoundRow;
 
 /* A change with displaced rows. */
@@ -51,7 +51,7 @@ typedef struct BifangDisplaced
 {
 	const BifangChange *change;
 	bool has_lost_file;
-	BfMarkRecord record;
+	BfDigestRecord record;
 	List *found; /* BifangFoundRow * */
 	List *whole; /* instead: const BfIceDataFile *, of which it takes all rows */
 } BifangDisplaced;
@@ -73,29 +73,27 @@ bifang_follow_pending(const BfIceTable *t, Oid relid, int64 table_id, Snapshot s
 /* ---- row digests (row_digests.c) ---- */
 
 /* By the primary key if the table has one, and else by values. */
-extern BfMarkScheme bifang_mark_scheme(int64 table_id, const BfSchema *schema, Snapshot snap);
+extern BfDigestScheme bifang_digest_scheme(int64 table_id, const BfSchema *schema, Snapshot snap);
 /* A record with values and without marks, for a file of the lake. It has row ids in place of values
  * where the file's are final. */
-extern BfMarkRecord bifang_mark_record(const BifangLake *lake, const BfMarkScheme *scheme,
-									   const BfIceDataFile *f, int64 seen);
+extern BfDigestRecord bifang_digest_record(const BifangLake *lake, const BfDigestScheme *scheme,
+										   const BfIceDataFile *f, int64 seen);
 /* Applies no deletes. With `shares`, all backends keep the result in the predicate cache. */
-extern BfStatus
-bifang_marks_of_file(BfArena *a, const BfIceTable *t, const BfIceDataFile *f, BfMarking what,
-					 bool shares, BfMarks *out, BfError *err) BF_MUST_CHECK;
-/* Leaves out the marks of these rows. */
-extern void bifang_marks_remove(BfMarks *marks, const BfRows *rows);
+extern BfStatus bifang_digests_of_file(BfArena *a, const BfIceTable *t, const BfIceDataFile *f,
+									   BfDigestRequest what, bool shares, BfDigestedRows *out,
+									   BfError *err) BF_MUST_CHECK;
 
-/* ---- stored conflicts (note.c) ---- */
+/* ---- stored conflicts (conflicts.c) ---- */
 
 /* These two do nothing on a standby, and raise no error if the directory cannot be written. */
-extern void bifang_note_rows(const BfIceTable *t, const BifangChange *c, int64 sequence_number,
-							 const char *why);
-extern void bifang_note_catalog(const BfIceTable *t, const char *why);
+extern void bifang_store_row_conflict(const BfIceTable *t, const BifangChange *c,
+									  int64 sequence_number, const char *why);
+extern void bifang_store_catalog_conflict(const BfIceTable *t, const char *why);
 
 /* The reason of a noted conflict of one of these changes, unless main was set back to before the
  * other engine's snapshot. NULL = there is none. */
-extern const char *bifang_noted_for(const BfIceTable *t, const List *changes);
+extern const char *bifang_stored_conflict_of(const BfIceTable *t, const List *changes);
 /* The reason of any note that still holds for the local copy. */
-extern const char *bifang_noted(const BfIceTable *t, int64 table_id, Snapshot snap);
+extern const char *bifang_stored_conflict(const BfIceTable *t, int64 table_id, Snapshot snap);
 
 #endif

@@ -50,7 +50,7 @@ deleted_of(State *s, const BfIceDataFile *file)
 }
 
 static int64
-index_of(const BfMarking *what, BfRowDigest identity)
+index_of(const BfDigestRequest *what, BfRowDigest identity)
 {
 	int64 at;
 
@@ -60,7 +60,7 @@ index_of(const BfMarking *what, BfRowDigest identity)
 
 /* False: one of its files is gone. */
 static bool
-read_state(State *s, const BfMarking *what, int64 seen)
+read_state(State *s, const BfDigestRequest *what, int64 seen)
 {
 	const BfIcePlan *plan = s->is->lake.plan;
 	BifangFollow *f = s->follow;
@@ -74,14 +74,14 @@ read_state(State *s, const BfMarking *what, int64 seen)
 	for (const BfIceDataFile *file = plan->files; file < plan->files + plan->n_files; file++)
 	{
 		BfError err = {0};
-		BfMarks marks;
+		BfDigestedRows marks;
 
 		CHECK_FOR_INTERRUPTS();
 		if (file->file_sequence_number >= 1 && file->file_sequence_number <= seen)
 			continue;
 		if (OidIsValid(f->in->relid))
 			bifang_check_file_access(f->in->relid, f->table, file);
-		if (bifang_marks_of_file(s->arena, f->table, file, *what, true, &marks, &err) != BF_OK)
+		if (bifang_digests_of_file(s->arena, f->table, file, *what, true, &marks, &err) != BF_OK)
 		{
 			if (err.code != BF_ERR_NOTFOUND)
 				bifang_report(&err);
@@ -95,7 +95,7 @@ read_state(State *s, const BfMarking *what, int64 seen)
 }
 
 static bool
-has_row(State *s, const BfMarking *what, const BifangSought *row)
+has_row(State *s, const BfDigestRequest *what, const BifangSought *row)
 {
 	const BfIceDataFile *own = bifang_file_in(&s->is->files, row->of->is.change->source);
 
@@ -105,12 +105,12 @@ has_row(State *s, const BfMarking *what, const BifangSought *row)
 
 /* Only a key links the delete and the append by which a flush publishes an update. */
 static bool
-look_at(BifangFollow *f, const BfIceSnapshot *snapshot, const BfMarking *what, int64 seen,
+look_at(BifangFollow *f, const BfIceSnapshot *snapshot, const BfDigestRequest *what, int64 seen,
 		BifangSought *rows, int64 n)
 {
 	const BfIceMetadata *m = f->table->metadata;
 	State before = {f, bifang_former(f, bf_ice_ancestor(m, snapshot))};
-	State after = {f, bifang_former(f, what->scheme->kind == BF_MARK_KEY
+	State after = {f, bifang_former(f, what->scheme->kind == BF_DIGEST_KEY
 										   ? bf_ice_flush_end(m, snapshot)
 										   : snapshot)};
 	MemoryContext cxt = AllocSetContextCreate(CurrentMemoryContext, "bifang earlier states",
@@ -128,7 +128,7 @@ look_at(BifangFollow *f, const BfIceSnapshot *snapshot, const BfMarking *what, i
 }
 
 bool
-bifang_follow_deleters(BifangFollow *f, const BfMarking *what, int64 seen, BifangSought *rows,
+bifang_follow_deleters(BifangFollow *f, const BfDigestRequest *what, int64 seen, BifangSought *rows,
 					   int64 n)
 {
 	const BfIceOthers others = bf_ice_others_since(f->table->metadata, seen);

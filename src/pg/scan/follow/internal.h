@@ -48,7 +48,7 @@ typedef struct BifangSought
 {
 	BifangSuspect *of; /* NULL: it is settled */
 	BifangTakenRow is;
-	BfMark mark;
+	BfDigestedRow mark;
 	const BfIceSnapshot *deleter; /* of another engine; NULL = none is known */
 	/* What the searches have met of its identity, if not the row itself. */
 	bool has_met_other;
@@ -58,7 +58,7 @@ typedef struct BifangSought
 /* A row that has one of the identities that are searched. */
 typedef struct BifangMatch
 {
-	BfMark mark;
+	BfDigestedRow mark;
 	BifangSource source;
 	const BfIceDataFile *file; /* NULL: it is in the log */
 	int64 order;
@@ -100,7 +100,7 @@ extern void bifang_follow_whole(BifangFollow *f, const List *suspects);
 
 /* history.c: sets the deleters of the rows, whose identities `what` has. False: a state that is
  * needed to find them all has expired. */
-extern bool bifang_follow_deleters(BifangFollow *f, const BfMarking *what, int64 seen,
+extern bool bifang_follow_deleters(BifangFollow *f, const BfDigestRequest *what, int64 seen,
 								   BifangSought *rows, int64 n);
 
 /* suspects.c */
@@ -115,9 +115,9 @@ extern List *bifang_suspects_examine(BifangFollow *f, const List *suspects);
 extern const BfRows *bifang_follow_deleted(BifangFollow *f, const BfIceDataFile *file);
 /* Searches the files that were added after that sequence number, or with `older` the other files
  * and the entries `returned`. Rows that the lake has deleted are left out. */
-extern BifangMatches bifang_follow_search(BifangFollow *f, const BfMarking *what, int64 seen,
+extern BifangMatches bifang_follow_search(BifangFollow *f, const BfDigestRequest *what, int64 seen,
 										  bool older, const BfCoverage *returned);
 /* Gives the matches in data files the digests of their values. */
-extern void bifang_follow_values(BifangFollow *f, const BfMarkScheme *scheme, BifangMatches *m);
+extern void bifang_follow_values(BifangFollow *f, const BfDigestScheme *scheme, BifangMatches *m);
 
 #endif

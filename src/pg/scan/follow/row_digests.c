@@ -14,38 +14,38 @@
 #define GAP_ROWS 1024
 #define CONTAINER_ROWS 65536
 
-StaticAssertDecl(BF_MARK_KEY_MAX >= BF_ICE_IDENTIFIER_MAX, "a scheme has room for any key");
+StaticAssertDecl(BF_DIGEST_KEY_MAX >= BF_ICE_IDENTIFIER_MAX, "a scheme has room for any key");
 
-BfMarkScheme
-bifang_mark_scheme(int64 table_id, const BfSchema *schema, Snapshot snap)
+BfDigestScheme
+bifang_digest_scheme(int64 table_id, const BfSchema *schema, Snapshot snap)
 {
-	BfMarkScheme scheme = {.kind = BF_MARK_VALUES, .last_id = bf_mark_last_id(schema)};
+	BfDigestScheme scheme = {.kind = BF_DIGEST_VALUES, .last_id = bf_digest_last_id(schema)};
 	BifangKey key;
 
 	if (!bifang_key_find(table_id, snap, &key) || !bifang_key_resolve(&key, schema))
 		return scheme;
-	scheme.kind = BF_MARK_KEY;
+	scheme.kind = BF_DIGEST_KEY;
 	scheme.n_key = key.is.n;
 	memcpy(scheme.key_ids, key.is.ids, sizeof *key.is.ids * (Size) key.is.n);
 	return scheme;
 }
 
 /* The rows of an undelivered file get other ids when its snapshot is rebased. */
-BfMarkRecord
-bifang_mark_record(const BifangLake *lake, const BfMarkScheme *scheme, const BfIceDataFile *f,
-				   int64 seen)
+BfDigestRecord
+bifang_digest_record(const BifangLake *lake, const BfDigestScheme *scheme, const BfIceDataFile *f,
+					 int64 seen)
 {
 	BfArena *a = bifang_arena(CurrentMemoryContext, "coverage", BIFANG_ARENA_MAX_METADATA);
-	BfMarkRecord r = {.scheme = *scheme,
-					  .has_values = true,
-					  .shape = bf_mark_shape(lake->table->schema, scheme->last_id),
-					  .seen = seen,
-					  .file_sequence = f->file_sequence_number};
+	BfDigestRecord r = {.scheme = *scheme,
+						.has_values = true,
+						.shape = bf_digest_shape(lake->table->schema, scheme->last_id),
+						.seen = seen,
+						.file_sequence = f->file_sequence_number};
 	BfBuffer *text;
 	BfError err = {0};
 
-	if (scheme->kind == BF_MARK_VALUES && f->first_row_id >= 0 && f->file_sequence_number <= seen)
-		r.scheme.kind = BF_MARK_ROW_ID;
+	if (scheme->kind == BF_DIGEST_VALUES && f->first_row_id >= 0 && f->file_sequence_number <= seen)
+		r.scheme.kind = BF_DIGEST_ROW_ID;
 	BIFANG_CHECK(bf_buffer_new(a, BIFANG_ARENA_MAX_METADATA, &text, &err), &err);
 	BIFANG_CHECK(bf_coverage_format(&lake->plan->covered_parquet, text, &err), &err);
 	r.covered = text->len == 0 ? "" : pnstrdup((const char *) text->data, text->len);
@@ -66,7 +66,7 @@ reach_row(void *arg, uint64_t row, BfError *err)
 
 static BfStatus
 read_file(BfArena *a, BfArena *scratch, const BfIceTable *t, const BfIceDataFile *f,
-		  const BfMarking *what, BfMarks *out, BfError *err)
+		  const BfDigestRequest *what, BfDigestedRows *out, BfError *err)
 {
 	BfProjection *columns;
 	BfRowFilter *filter;
@@ -75,7 +75,7 @@ read_file(BfArena *a, BfArena *scratch, const BfIceTable *t, const BfIceDataFile
 
 	BF_NEW(scratch, columns, 1, err);
 	BF_NEW(scratch, filter, 1, err);
-	BF_TRY(bf_mark_columns(scratch, what, t->schema, columns, err));
+	BF_TRY(bf_digest_columns(scratch, what, t->schema, columns, err));
 	if (what->rows != NULL)
 	{
 		BF_NEW(scratch, ranges, 1, err);
@@ -84,16 +84,16 @@ read_file(BfArena *a, BfArena *scratch, const BfIceTable *t, const BfIceDataFile
 		filter->rows = ranges;
 	}
 	BF_TRY(bf_scan_data_file_filtered(scratch, t, f, columns, filter, &reader, err));
-	return bf_marks_read(a, what, columns, reader, out, err);
+	return bf_digests_read(a, what, columns, reader, out, err);
 }
 
 /* The file's name, and two hashes of all else that decides the result. */
 static BfStatus
-stash_key(BfArena *a, const BfIceTable *t, const BfIceDataFile *f, const BfMarking *what,
+stash_key(BfArena *a, const BfIceTable *t, const BfIceDataFile *f, const BfDigestRequest *what,
 		  BfStashKey *out, BfError *err)
 {
 	const int64 numbers[] = {what->values, what->first_row_id, what->n_identities,
-							 (int64) bf_mark_shape(t->schema, PG_INT32_MAX)};
+							 (int64) bf_digest_shape(t->schema, PG_INT32_MAX)};
 	BfBuffer *asked;
 	const char *name;
 
@@ -117,7 +117,7 @@ stash_key(BfArena *a, const BfIceTable *t, const BfIceDataFile *f, const BfMarki
 
 static BfStatus
 read_shared(BfArena *a, BfArena *scratch, BfStash *stash, const BfIceTable *t,
-			const BfIceDataFile *f, const BfMarking *what, BfMarks *out, BfError *err)
+			const BfIceDataFile *f, const BfDigestRequest *what, BfDigestedRows *out, BfError *err)
 {
 	BfStashKey key;
 	int64 bytes;
@@ -139,8 +139,8 @@ read_shared(BfArena *a, BfArena *scratch, BfStash *stash, const BfIceTable *t,
 }
 
 BfStatus
-bifang_marks_of_file(BfArena *a, const BfIceTable *t, const BfIceDataFile *f, BfMarking what,
-					 bool shares, BfMarks *out, BfError *err)
+bifang_digests_of_file(BfArena *a, const BfIceTable *t, const BfIceDataFile *f,
+					   BfDigestRequest what, bool shares, BfDigestedRows *out, BfError *err)
 {
 	BfArena *scratch = bifang_arena(CurrentMemoryContext, "marked rows", BIFANG_ARENA_MAX_SCAN);
 	BfStash *stash = shares ? bifang_stash(BIFANG_STASH_PREDICATES) : NULL;
@@ -151,15 +151,4 @@ bifang_marks_of_file(BfArena *a, const BfIceTable *t, const BfIceDataFile *f, Bf
 						   : read_file(a, scratch, t, f, &what, out, err);
 	bifang_arena_free(scratch);
 	return status;
-}
-
-void
-bifang_marks_remove(BfMarks *marks, const BfRows *rows)
-{
-	int64 n = 0;
-
-	for (int64 i = 0; i < marks->n; i++)
-		if (!bf_rows_has(rows, (uint64) marks->all[i].row))
-			marks->all[n++] = marks->all[i];
-	marks->n = n;
 }

@@ -85,7 +85,7 @@ spared_rows(BifangFollow *f, BifangSource source)
 
 static void
 add_matches(BifangFollow *f, BifangMatches *m, BifangSource source, const BfIceDataFile *file,
-			BfMarks marks)
+			BfDigestedRows marks)
 {
 	const BfRows *taken = marks.n > 0 ? taken_rows(f, source, file) : NULL;
 	const BfRows *spared = marks.n > 0 ? spared_rows(f, source) : NULL;
@@ -104,29 +104,29 @@ add_matches(BifangFollow *f, BifangMatches *m, BifangSource source, const BfIceD
 									 bf_rows_has(spared, (uint64) marks.all[i].row)};
 }
 
-static BfMarks
-marks_of_file(BifangFollow *f, BfArena *a, const BfIceDataFile *file, const BfMarking *what)
+static BfDigestedRows
+marks_of_file(BifangFollow *f, BfArena *a, const BfIceDataFile *file, const BfDigestRequest *what)
 {
 	BfError err = {0};
-	BfMarks marks;
+	BfDigestedRows marks;
 
 	CHECK_FOR_INTERRUPTS();
 	check_inside(f, file);
-	BIFANG_CHECK(bifang_marks_of_file(a, f->table, file, *what, true, &marks, &err), &err);
+	BIFANG_CHECK(bifang_digests_of_file(a, f->table, file, *what, true, &marks, &err), &err);
 	return marks;
 }
 
 /* The log is read only once, so with the values. */
 static void
-search_ledger(BifangFollow *f, BfArena *a, BfMarking what, const struct BfCoverageItem *returned,
-			  BifangMatches *out)
+search_ledger(BifangFollow *f, BfArena *a, BfDigestRequest what,
+			  const struct BfCoverageItem *returned, BifangMatches *out)
 {
 	const BifangLedger *l = bifang_catalog_ledger(returned->ledger_id, f->in->snap);
 	BfRangeSet lost, entries;
 	BfProjection columns;
 	BfError err = {0};
 	BfReader *reader;
-	BfMarks marks;
+	BfDigestedRows marks;
 
 	if (l == NULL || l->state == BIFANG_LEDGER_TRIMMED || !OidIsValid(f->in->relid))
 		return;
@@ -135,11 +135,11 @@ search_ledger(BifangFollow *f, BfArena *a, BfMarking what, const struct BfCovera
 	if (entries.n == 0)
 		return;
 	what.values = true;
-	BIFANG_CHECK(bf_mark_columns(a, &what, f->table->schema, &columns, &err), &err);
+	BIFANG_CHECK(bf_digest_columns(a, &what, f->table->schema, &columns, &err), &err);
 	BIFANG_CHECK(bifang_ledger_rows(a, f->in->relid, f->table, l, f->in->snap, &entries, &columns,
 									&reader, &err),
 				 &err);
-	BIFANG_CHECK(bf_marks_read(a, &what, &columns, reader, &marks, &err), &err);
+	BIFANG_CHECK(bf_digests_read(a, &what, &columns, reader, &marks, &err), &err);
 	add_matches(f, out, (BifangSource){l->id, NULL}, NULL, marks);
 }
 
@@ -167,7 +167,7 @@ compare_identities(const void *a, const void *b)
 }
 
 BifangMatches
-bifang_follow_search(BifangFollow *f, const BfMarking *what, int64 seen, bool older,
+bifang_follow_search(BifangFollow *f, const BfDigestRequest *what, int64 seen, bool older,
 					 const BfCoverage *returned)
 {
 	BfArena *a = bifang_arena(CurrentMemoryContext, "matches", BIFANG_ARENA_MAX_SCAN);
@@ -176,14 +176,14 @@ bifang_follow_search(BifangFollow *f, const BfMarking *what, int64 seen, bool ol
 
 	for (const BfIceDataFile *file = plan->files; file < plan->files + plan->n_files; file++)
 	{
-		BfMarks marks;
+		BfDigestedRows marks;
 
 		if (file->logical ||
 			older == (file->file_sequence_number > seen || file->file_sequence_number < 1))
 			continue;
 		marks = marks_of_file(f, a, file, what);
 		if (marks.n > 0)
-			bifang_marks_remove(&marks, bifang_follow_deleted(f, file));
+			bf_digests_remove(&marks, bifang_follow_deleted(f, file));
 		add_matches(f, &m, bifang_source_of_file(f->table, file->path), file, marks);
 		bf_arena_reset(a);
 	}
@@ -198,7 +198,7 @@ bifang_follow_search(BifangFollow *f, const BfMarking *what, int64 seen, bool ol
 }
 
 void
-bifang_follow_values(BifangFollow *f, const BfMarkScheme *scheme, BifangMatches *m)
+bifang_follow_values(BifangFollow *f, const BfDigestScheme *scheme, BifangMatches *m)
 {
 	BfArena *a = bifang_arena(CurrentMemoryContext, "matches", BIFANG_ARENA_MAX_SCAN);
 	BifangMatch **ordered = palloc_extended(sizeof *ordered * (Size) m->n, MCXT_ALLOC_HUGE);
@@ -208,13 +208,13 @@ bifang_follow_values(BifangFollow *f, const BfMarkScheme *scheme, BifangMatches 
 		ordered[m->all[i].order] = &m->all[i];
 	for (int64 start = 0, end; start < m->n && ordered[start]->file != NULL; start = end)
 	{
-		BfMarks marks;
+		BfDigestedRows marks;
 		BfRows rows;
 
 		bf_rows_init(&rows, a);
 		for (end = start; end < m->n && ordered[end]->file == ordered[start]->file; end++)
 			BIFANG_CHECK(bf_rows_add(&rows, (uint64) ordered[end]->mark.row, &err), &err);
-		marks = marks_of_file(f, a, ordered[start]->file, &(BfMarking){scheme, true, &rows});
+		marks = marks_of_file(f, a, ordered[start]->file, &(BfDigestRequest){scheme, true, &rows});
 		for (int64 i = 0; i < Min(marks.n, end - start); i++)
 			ordered[start + i]->mark.values = marks.all[i].values;
 		bf_arena_reset(a);

@@ -117,7 +117,7 @@ static void
 collect_whole(BifangFollow *f, BifangSuspect *s)
 {
 	Collecting c = begin_collecting(f, s);
-	const BfMarks *marks = &s->is.record.marks;
+	const BfDigestedRows *marks = &s->is.record.marks;
 	BfRows earlier;
 
 	bf_rows_init(&earlier, f->arena);
@@ -157,14 +157,14 @@ static void
 load_marks(BifangFollow *f, BifangSuspect *s)
 {
 	const BfSchema *schema = f->table->schema;
-	BfMarkRecord *r = &s->is.record;
+	BfDigestRecord *r = &s->is.record;
 
 	if (!bifang_marks_find(f->arena, s->is.change->id, f->in->snap, r))
 		return;
-	r->has_values &= r->shape == bf_mark_shape(schema, r->scheme.last_id);
-	s->has_marks = bf_mark_scheme_fit(&r->scheme, schema) &&
-				   (r->has_values || r->scheme.kind != BF_MARK_VALUES);
-	r->shape = bf_mark_shape(schema, r->scheme.last_id);
+	r->has_values &= r->shape == bf_digest_shape(schema, r->scheme.last_id);
+	s->has_marks = bf_digest_scheme_fit(&r->scheme, schema) &&
+				   (r->has_values || r->scheme.kind != BF_DIGEST_VALUES);
+	r->shape = bf_digest_shape(schema, r->scheme.last_id);
 	if (s->file != NULL)
 		return;
 	if (r->seen != s->seen)
@@ -187,7 +187,7 @@ lacks_marks(const BifangSuspect *s)
 
 /* False: the file is gone, or too large. */
 static bool
-read_marks(BifangFollow *f, const BfIceDataFile *file, const BfRows *rows, BfMarkRecord *r)
+read_marks(BifangFollow *f, const BfIceDataFile *file, const BfRows *rows, BfDigestRecord *r)
 {
 	BfError err = {0};
 
@@ -196,8 +196,8 @@ read_marks(BifangFollow *f, const BfIceDataFile *file, const BfRows *rows, BfMar
 		return false;
 	if (OidIsValid(f->in->relid))
 		bifang_check_file_access(f->in->relid, f->table, file);
-	if (bifang_marks_of_file(f->arena, f->table, file, (BfMarking){&r->scheme, true, rows}, true,
-							 &r->marks, &err) == BF_OK)
+	if (bifang_digests_of_file(f->arena, f->table, file, (BfDigestRequest){&r->scheme, true, rows},
+							   true, &r->marks, &err) == BF_OK)
 		return true;
 	if (err.code != BF_ERR_NOTFOUND && err.code != BF_ERR_UNSUPPORTED)
 		bifang_report(&err);
@@ -209,12 +209,13 @@ static void
 mark_from_file(BifangFollow *f, const List *suspects)
 {
 	const BifangSuspect *first = linitial(suspects);
-	const BfMarkScheme scheme = bifang_mark_scheme(f->in->table_id, f->table->schema, f->in->snap);
+	const BfDigestScheme scheme =
+		bifang_digest_scheme(f->in->table_id, f->table->schema, f->in->snap);
 	const BifangLake *lake = NULL;
 	const BfIceDataFile *file = bifang_former_file(f, first, &lake);
 	BfError err = {0};
 	bool whole = false;
-	BfMarkRecord r;
+	BfDigestRecord r;
 	ListCell *lc;
 	BfRows rows;
 
@@ -229,12 +230,12 @@ mark_from_file(BifangFollow *f, const List *suspects)
 		for (int64 i = 0; i < s->n_rows; i++)
 			BIFANG_CHECK(bf_rows_add(&rows, (uint64) s->rows[i].row, &err), &err);
 	}
-	r = bifang_mark_record(lake, &scheme, file, first->seen);
+	r = bifang_digest_record(lake, &scheme, file, first->seen);
 	if (!read_marks(f, file, whole ? NULL : &rows, &r))
 		return;
 	bf_rows_init(&rows, f->arena);
 	bifang_file_deleted_rows(f->table, file, &rows);
-	bifang_marks_remove(&r.marks, &rows);
+	bf_digests_remove(&r.marks, &rows);
 	foreach (lc, suspects)
 	{
 		BifangSuspect *s = lfirst(lc);

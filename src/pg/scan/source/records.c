@@ -7,7 +7,7 @@
 #include "utils/lsyscache.h"
 
 #include "pg/scan/read/unit.h"
-#include "pg/scan/source/judge.h"
+#include "pg/scan/source/record_checks.h"
 #include "pg/scan/source/values.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
@@ -172,7 +172,8 @@ report_of(BifangScan *s)
 		Assert(!s->open.for_thread);
 		report.sink = (BfBadRecordSink){tell_watcher, s};
 	}
-	report.judge = bifang_judge_new(s, ((const BifangRecords *) s->work->own)->values, watched);
+	report.judge =
+		bifang_record_checks_new(s, ((const BifangRecords *) s->work->own)->values, watched);
 	s->open.for_thread &= report.judge == NULL;
 	return report;
 }

@@ -99,14 +99,14 @@ extern BfStatus bifang_lake_announce_unit(BifangScan *s, BfArena *a, const BfSca
 /* import.c */
 extern void bifang_lake_import(BifangImport *im);
 
-/* past.c: for a read as of a time, a NOTICE with the time of the snapshot. */
-extern void bifang_lake_tell_past(const BifangPoint *p, const BifangOptions *o);
+/* time_travel.c: for a read as of a time, a NOTICE with the time of the snapshot. */
+extern void bifang_lake_report_time_travel(const BifangPoint *p, const BifangOptions *o);
 
 /* sections.c */
 extern List *
 bifang_lake_sections(BifangScan *s, const BfScanUnit *u, uint32 conditions, int64 rows_min);
 
-/* identity.c */
+/* cache_key.c */
 extern void bifang_lake_identify_columns(const BifangScan *s, StringInfo key);
 extern bool bifang_lake_identify_unit(BifangScan *s, const BfScanUnit *u, StringInfo key);
 

@@ -77,7 +77,7 @@ open_lake(BifangWorklist *w, const BifangOptions *o)
 		bifang_served_open(w, o);
 	else
 		bifang_point_open(w->cxt, o, w->snap, &lake->point);
-	bifang_lake_tell_past(&lake->point, o);
+	bifang_lake_report_time_travel(&lake->point, o);
 	w->schema = bifang_lake_columns(w);
 	w->key_id = bf_ice_key_id(lake->point.table->metadata);
 	w->pins->metadata_path = lake->point.metadata_path;

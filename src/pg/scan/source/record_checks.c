@@ -1,11 +1,11 @@
 /*
- * pg/scan/source/judge.c: see judge.h.
+ * pg/scan/source/record_checks.c: see record_checks.h.
  *
  * Errors are caught without a subtransaction, which a parallel scan cannot start. That is safe for
  * the data exceptions of the server's own functions, which hold no resources. An error from inside
  * a function in SQL or a procedural language is known by its context callback, and is not caught.
  */
-#include "pg/scan/source/judge.h"
+#include "pg/scan/source/record_checks.h"
 
 #include "access/sysattr.h"
 #include "access/table.h"
@@ -350,7 +350,7 @@ add_columns(Judge *j, const BifangScan *s, TupleDesc desc, bool whole_rows)
 }
 
 BfValueJudge *
-bifang_judge_new(const BifangScan *s, const BfValueSpec *spec, bool ingesting)
+bifang_record_checks_new(const BifangScan *s, const BfValueSpec *spec, bool ingesting)
 {
 	bool whole_rows = ingesting || spec->changes != NULL ||
 					  (s->options.feeds_parent && spec->bad_records != BF_BAD_ERROR);

@@ -1,5 +1,6 @@
 /*
- * pg/scan/follow/note.c: the stored conflicts of a table with its outside catalog; see follow.h.
+ * pg/scan/follow/conflicts.c: the stored conflicts of a table with its outside catalog; see
+ * follow.h.
  *
  * Whoever finds a conflict is about to fail, so the note is a file in the local copy's directory.
  * It is never removed, and says what it depends on.
@@ -82,7 +83,8 @@ write_note(const BfIceTable *t, const char *kind, const char *head, const char *
 }
 
 void
-bifang_note_rows(const BfIceTable *t, const BifangChange *c, int64 sequence_number, const char *why)
+bifang_store_row_conflict(const BfIceTable *t, const BifangChange *c, int64 sequence_number,
+						  const char *why)
 {
 	write_note(
 		t, OF_ROWS,
@@ -91,7 +93,7 @@ bifang_note_rows(const BfIceTable *t, const BifangChange *c, int64 sequence_numb
 }
 
 void
-bifang_note_catalog(const BfIceTable *t, const char *why)
+bifang_store_catalog_conflict(const BfIceTable *t, const char *why)
 {
 	write_note(t, OF_CATALOG, bf_ice_property(t->metadata, BF_ICE_LOCAL_BASE), why);
 }
@@ -120,7 +122,7 @@ is_undone(const BfIceMetadata *m, const RowNote *note)
 }
 
 const char *
-bifang_noted_for(const BfIceTable *t, const List *changes)
+bifang_stored_conflict_of(const BfIceTable *t, const List *changes)
 {
 	const RowNote note = row_note(t);
 	ListCell *lc;
@@ -141,7 +143,7 @@ is_unsettled(const BfIceMetadata *m, const BifangChange *c)
 }
 
 const char *
-bifang_noted(const BfIceTable *t, int64 table_id, Snapshot snap)
+bifang_stored_conflict(const BfIceTable *t, int64 table_id, Snapshot snap)
 {
 	const RowNote note = row_note(t);
 	const BifangChange *c =

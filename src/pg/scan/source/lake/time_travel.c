@@ -1,5 +1,6 @@
 /*
- * pg/scan/source/lake/past.c: tells a reader of an earlier time which state the lake has of it.
+ * pg/scan/source/lake/time_travel.c: tells a reader of an earlier time which state the lake has of
+ * it.
  *
  * Time travel finds snapshots, and not the moments between them. A statement is told once for each
  * table, although it opens the table to plan and again to scan.
@@ -65,7 +66,7 @@ state_ms(const BfIcePoint *at, int64 asked_ms)
 }
 
 void
-bifang_lake_tell_past(const BifangPoint *p, const BifangOptions *o)
+bifang_lake_report_time_travel(const BifangPoint *p, const BifangOptions *o)
 {
 	BfIceAt wanted;
 	const char *made;

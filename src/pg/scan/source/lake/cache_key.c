@@ -1,5 +1,6 @@
 /*
- * pg/scan/source/lake/identity.c: texts that are equal only if a scan gets the same rows of a file.
+ * pg/scan/source/lake/cache_key.c: texts that are equal only if a scan gets the same rows of a
+ * file.
  */
 #include "pg/scan/source/lake/internal.h"
 
