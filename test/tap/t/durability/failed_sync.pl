@@ -5,9 +5,11 @@ use warnings;
 use PostgreSQL::Test::Utils;
 use Test::More;
 use Lake;
+use Peer;
 
 rows_in_files();
 
+my $brokers = start_peer();
 my $dir = build_forget();
 my $node = PostgreSQL::Test::Cluster->new('failed_sync');
 $node->init;
@@ -56,5 +58,17 @@ like($err, qr/fsync file.*(failed to make bytes durable)/s, 'a sync that failed 
 like($out, qr/^rows\|1$/m, 'nothing of the transaction counts');
 is((run('INSERT INTO t VALUES (3); SELECT count(*) FROM t'))[0], '2', 'the next one goes on');
 is((run("SELECT count(*) FROM bifang.check('t')"))[0], '0', 'check finds nothing');
+
+# Kafka cannot take records back, so it gets them only after the ledgers are durable.
+peer('create events 1');
+run("CREATE SERVER k FOREIGN DATA WRAPPER bifang_fdw OPTIONS (format 'kafka', brokers '$brokers', broker_timeout '170');
+	CREATE FOREIGN TABLE events (value text) SERVER k OPTIONS (topic 'events')");
+for my $statements ('INSERT INTO t VALUES (4); INSERT INTO events VALUES (4);', 'INSERT INTO events VALUES (4); INSERT INTO t VALUES (4);')
+{
+	(undef, $err) = run("BEGIN; $statements\n\\! printf .log > $dir/fail\nCOMMIT;\n\\! rm $dir/fail");
+	like($err, qr/fsync file/, "COMMIT fails with the sync: $statements");
+}
+run('BEGIN; INSERT INTO t VALUES (5); INSERT INTO events VALUES (5); COMMIT');
+is((run('SELECT string_agg(value, $$ $$) FROM events'))[0], '5', 'the topic has only the record of the transaction that committed');
 $node->stop;
 done_testing();
