@@ -28,7 +28,7 @@
 #include "pg/catalog/log/ledgers.h"
 #include "pg/catalog/log/tail.h"
 #include "pg/maintain/gc/sweep.h"
-#include "pg/maintain/old_rows.h"
+#include "pg/maintain/row_retention.h"
 #include "pg/maintain/inputs.h"
 #include "pg/maintain/release.h"
 #include "pg/maintain/statistics.h"

@@ -34,7 +34,7 @@
 #include "pg/maintain/partitions.h"
 #include "pg/maintain/portion.h"
 #include "pg/maintain/release.h"
-#include "pg/maintain/release_run.h"
+#include "pg/maintain/release_commit.h"
 #include "pg/server/backup.h"
 #include "pg/server/error.h"
 #include "pg/server/files.h"

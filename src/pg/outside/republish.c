@@ -10,7 +10,7 @@
 #include "utils/snapmgr.h"
 
 #include "pg/catalog/rows/rows.h"
-#include "pg/dml/change/delete_files.h"
+#include "pg/dml/files/delete_files.h"
 #include "pg/scan/follow/follow.h"
 #include "pg/server/host.h"
 #include "pg/server/pins.h"

@@ -4,7 +4,7 @@
  * Locks are not waited for. Somebody who has the table for maintenance does the job, or another
  * one, by hand.
  */
-#include "pg/maintain/routine.h"
+#include "pg/maintain/job_history.h"
 #include "pg/worker/internal.h"
 
 #include "access/htup_details.h"
@@ -28,7 +28,7 @@
 #include "pg/dml/change/concurrent_move.h"
 #include "pg/maintain/gc/garbage.h"
 #include "pg/maintain/gc/sweep.h"
-#include "pg/maintain/old_rows.h"
+#include "pg/maintain/row_retention.h"
 #include "pg/maintain/optimize/compact.h"
 #include "pg/maintain/statistics.h"
 #include "pg/server/backup.h"

@@ -16,8 +16,8 @@
 #include "pg/admin/inspect/visible.h"
 #include "pg/maintain/backlog.h"
 #include "pg/maintain/lag.h"
-#include "pg/maintain/limits.h"
 #include "pg/scan/follow/follow.h"
+#include "pg/maintain/schedule.h"
 #include "pg/server/activity.h"
 #include "pg/table/table.h"
 

@@ -14,8 +14,9 @@
  * in lane -1 - (the origin's lane), with the origin's id as its statement_id, and as its
  * first_ordinal the id of the change that it was made from, which may be an earlier copy.
  *
- * The rows of a file that another engine has rewritten get copies too (change/followed.h). If that
- * engine has deleted them all, the only copy is of kind AFTER, and has no ledger and no entries.
+ * The rows of a file that another engine has rewritten get copies too
+ * (dml/change/displaced_rows.h). If that engine has deleted them all, the only copy is of kind
+ * AFTER, and has no ledger and no entries.
  */
 #ifndef BIFANG_PG_CATALOG_CHANGES_CHANGES_H
 #define BIFANG_PG_CATALOG_CHANGES_CHANGES_H

@@ -12,7 +12,7 @@
 
 #include "base/ascii.h"
 #include "pg/ddl/options/table_options.h"
-#include "pg/maintain/old_rows.h"
+#include "pg/maintain/row_retention.h"
 #include "pg/maintain/partitions.h"
 #include "pg/server/settings.h"
 #include "pg/table/table.h"

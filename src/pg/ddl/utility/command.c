@@ -18,7 +18,7 @@
 
 #include "pg/server/sql.h"
 #include "pg/catalog/option/options.h"
-#include "pg/dml/keys/apply.h"
+#include "pg/dml/keys/upsert.h"
 #include "pg/server/version.h"
 
 /* Event triggers make and drop the lake table, and none fires for a subcommand. */

@@ -22,7 +22,7 @@
 #include "utils/snapmgr.h"
 #include "utils/wait_event.h"
 
-#include "pg/dml/apply/key.h"
+#include "pg/dml/apply/key_values.h"
 #include "pg/dml/apply/spill.h"
 #include "pg/dml/apply/writer.h"
 

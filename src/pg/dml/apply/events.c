@@ -10,7 +10,7 @@
 #include "utils/lsyscache.h"
 #include "utils/memutils.h"
 
-#include "pg/dml/keys/apply.h"
+#include "pg/dml/keys/upsert.h"
 #include "pg/scan/read/kind.h"
 #include "pg/scan/source/log_tables.h"
 #include "pg/server/progress.h"

@@ -23,7 +23,7 @@
 
 #include "pg/dml/apply/events.h"
 #include "pg/dml/change/lock.h"
-#include "pg/dml/keys/apply.h"
+#include "pg/dml/keys/upsert.h"
 #include "pg/query/planner/cost.h"
 #include "pg/query/planner/plan.h"
 #include "pg/server/pins.h"

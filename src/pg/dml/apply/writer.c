@@ -8,9 +8,9 @@
 #include "executor/nodeModifyTable.h"
 #include "utils/snapmgr.h"
 
-#include "pg/dml/apply/key.h"
+#include "pg/dml/apply/key_values.h"
 #include "pg/dml/change/change.h"
-#include "pg/dml/keys/apply.h"
+#include "pg/dml/keys/upsert.h"
 
 struct BifangRowWriter
 {

@@ -5,7 +5,7 @@
  * reads the plan ahead, and the rows are taken before the executor gets them:
  *
  *   plan --rows--> buffer --one by one--> ModifyTable --> change.c
- *                    '--> taking.h, all that come before the first row that somebody else has
+ *                    '--> row_deleter.h, all that come before the first row that somebody else has
  *
  * That row and the next few go the ordinary way, which waits and follows newer versions. Rows are
  * therefore locked in the same order as without batches. A batch is as long as the run of rows
@@ -19,7 +19,7 @@
 #include "nodes/execnodes.h"
 #include "nodes/extensible.h"
 
-#include "pg/dml/change/taking.h"
+#include "pg/dml/change/row_deleter.h"
 
 typedef struct BifangBatch BifangBatch;
 

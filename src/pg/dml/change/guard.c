@@ -4,8 +4,8 @@
  *
  * Who rewrites a file copies the rows that only PostgreSQL knows to be deleted, and they would be
  * back. Every commit of theirs is an UPDATE of bifang.iceberg_tables, so a trigger lets the pending
- * changes follow their rows in that transaction (followed.h), and refuses a commit that changes one
- * of those rows. Appends neither wait nor fail. Our own commits fire no trigger.
+ * changes follow their rows in that transaction (displaced_rows.h), and refuses a commit that
+ * changes one of those rows. Appends neither wait nor fail. Our own commits fire no trigger.
  *
  * A second trigger keeps the boundary between main and the log (iceberg/table/boundary.h), refuses
  * rollbacks that bring rows back (rollback.h), and lets their DROP TABLE wait for our writers as
@@ -28,7 +28,7 @@
 #include "pg/catalog/rows/rows.h"
 #include "pg/catalog/store/access.h"
 #include "pg/catalog/tables/tables.h"
-#include "pg/dml/change/followed.h"
+#include "pg/dml/change/displaced_rows.h"
 #include "pg/dml/change/rollback.h"
 #include "pg/scan/read/taken.h"
 #include "pg/server/encoding.h"

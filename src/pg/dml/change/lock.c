@@ -16,7 +16,7 @@
 #include "pg/catalog/point.h"
 #include "pg/catalog/changes/row_locks.h"
 #include "pg/dml/change/fetch.h"
-#include "pg/dml/change/taking.h"
+#include "pg/dml/change/row_deleter.h"
 #include "pg/dml/change/turn.h"
 #include "pg/scan/read/ctid.h"
 

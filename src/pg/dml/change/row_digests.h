@@ -4,7 +4,7 @@
  *
  * Another engine may rewrite and remove such a file at any time, and the marks then find the rows
  * (scan/follow/follow.h). An upsert marks only the key, so it reads no data file.
- * Rows that are only locked get marks too, for rivals.h.
+ * Rows that are only locked get marks too, for rewrite_conflicts.h.
  */
 #ifndef BIFANG_PG_DML_CHANGE_ROW_DIGESTS_H
 #define BIFANG_PG_DML_CHANGE_ROW_DIGESTS_H

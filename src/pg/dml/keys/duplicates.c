@@ -11,7 +11,7 @@
 
 #include "iceberg/spec/shared.h"
 #include "pg/catalog/key/declared.h"
-#include "pg/dml/change/taking.h"
+#include "pg/dml/change/row_deleter.h"
 #include "pg/dml/change/turn.h"
 #include "pg/dml/keys/build.h"
 #include "pg/dml/keys/rows.h"

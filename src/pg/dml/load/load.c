@@ -25,7 +25,7 @@
 #include "pg/dml/hooks.h"
 #include "pg/dml/keys/load.h"
 #include "pg/dml/load/files.h"
-#include "pg/dml/load/pull.h"
+#include "pg/dml/load/scan_batches.h"
 #include "pg/server/backup.h"
 #include "pg/server/error.h"
 #include "pg/server/files.h"

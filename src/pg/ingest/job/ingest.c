@@ -37,7 +37,7 @@
 #include "pg/ingest/capture/registry.h"
 #include "pg/catalog/work/bad_records.h"
 #include "pg/catalog/feeds.h"
-#include "pg/dml/keys/apply.h"
+#include "pg/dml/keys/upsert.h"
 #include "pg/ingest/mirror/run.h"
 #include "pg/maintain/amend.h"
 #include "pg/maintain/lake.h"

@@ -14,7 +14,7 @@
 #include "utils/builtins.h"
 #include "utils/lsyscache.h"
 
-#include "pg/dml/apply/key.h"
+#include "pg/dml/apply/key_values.h"
 #include "pg/ingest/mirror/limits.h"
 #include "pg/server/authors.h"
 

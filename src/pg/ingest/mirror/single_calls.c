@@ -27,7 +27,7 @@
 #include "pg/server/sql.h"
 #include "pg/catalog/feeds.h"
 #include "pg/catalog/rows/rows.h"
-#include "pg/dml/keys/apply.h"
+#include "pg/dml/keys/upsert.h"
 #include "pg/maintain/lake.h"
 #include "pg/maintain/partitions.h"
 #include "pg/ingest/warnings.h"

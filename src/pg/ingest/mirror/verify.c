@@ -22,7 +22,7 @@
 #include "utils/snapmgr.h"
 #include "utils/tuplesort.h"
 
-#include "pg/dml/apply/key.h"
+#include "pg/dml/apply/key_values.h"
 #include "pg/ingest/capture/locks.h"
 #include "pg/ingest/capture/registry.h"
 #include "pg/catalog/show.h"

@@ -6,7 +6,7 @@
 #include "miscadmin.h"
 
 #include "pg/catalog/catalog.h"
-#include "pg/maintain/gc/discard.h"
+#include "pg/maintain/gc/remove_path.h"
 #include "pg/maintain/gc/named.h"
 #include "pg/maintain/gc/places.h"
 #include "pg/scan/read/stored_rows.h"

@@ -14,7 +14,7 @@
 #include "pg/catalog/tables/walls.h"
 #include "pg/maintain/gc/orphans.h"
 #include "pg/maintain/gc/places.h"
-#include "pg/maintain/gc/waiting.h"
+#include "pg/maintain/gc/file_queue.h"
 #include "pg/server/host.h"
 #include "pg/server/progress.h"
 #include "pg/server/settings.h"

@@ -13,7 +13,7 @@
 #include "pg/dml/keys/build.h"
 #include "pg/maintain/lake.h"
 #include "pg/maintain/optimize/internal.h"
-#include "pg/maintain/routine.h"
+#include "pg/maintain/job_history.h"
 #include "pg/outside/outside.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"

@@ -61,7 +61,8 @@ extern void bifang_pass_read_ahead(BifangPass *p, int next);
  * Returns NULL where reading input by input is cheaper. */
 extern BifangSort *bifang_spool_begin(BifangPass *p);
 
-/* adopt.c: takes the files of loads out of the inputs' ranges, and adds them to the pass's. */
+/* loaded_files.c: takes the files of loads out of the inputs' ranges, and adds them to the pass's.
+ */
 extern void bifang_adopt_begin(BifangPass *p);
 extern void bifang_adopt_end(BifangPass *p);
 
@@ -90,7 +91,7 @@ typedef struct BifangCaughtUp
 	BfIceDeleting deleting;		  /* of the new files */
 } BifangCaughtUp;
 
-/* catch_up.c. `plan` is the current one of `t`. False: the new files cannot be used. */
+/* late_deletes.c. `plan` is the current one of `t`. False: the new files cannot be used. */
 extern bool bifang_pass_catch_up(const BifangPass *p, const BifangTable *t, const BfIcePlan *plan,
 								 BifangCaughtUp *out);
 

@@ -1,0 +1,245 @@
+/*
+ * pg/dml/apply/key_values.c: see key_values.h.
+ *
+ * Text is compared by its bytes, as the lake compares it, whatever the column's collation is.
+ */
+#include "pg/dml/apply/key_values.h"
+
+#include "catalog/pg_collation.h"
+#include "catalog/pg_operator.h"
+#include "catalog/pg_type.h"
+#include "common/hashfn.h"
+#include "lib/stringinfo.h"
+#include "nodes/makefuncs.h"
+#include "utils/builtins.h"
+#include "utils/datum.h"
+#include "utils/fmgroids.h"
+#include "utils/lsyscache.h"
+#include "utils/memutils.h"
+
+#include "pg/dml/keys/upsert.h"
+#include "pg/scan/read/scan.h"
+
+static Form_pg_attribute
+attribute_of(const BifangKeyColumns *k, int i)
+{
+	return TupleDescAttr(RelationGetDescr(k->rel), k->attnums[i] - 1);
+}
+
+BifangKeyColumns
+bifang_row_key_columns(Relation rel)
+{
+	List *attnums = bifang_key_attnums(rel);
+	BifangKeyColumns k = {.rel = rel, .n = list_length(attnums)};
+
+	k.attnums = palloc((Size) k.n * sizeof *k.attnums);
+	k.types = (TypeCacheEntry **) palloc((Size) k.n * sizeof(TypeCacheEntry *));
+	for (int i = 0; i < k.n; i++)
+	{
+		k.attnums[i] = (AttrNumber) list_nth_int(attnums, i);
+		k.types[i] = lookup_type_cache(getBaseType(attribute_of(&k, i)->atttypid),
+									   TYPECACHE_EQ_OPR | TYPECACHE_EQ_OPR_FINFO |
+										   TYPECACHE_HASH_PROC_FINFO);
+		if (!OidIsValid(k.types[i]->hash_proc_finfo.fn_oid))
+			elog(ERROR, "type %u of a key has no hash function", k.types[i]->type_id);
+	}
+	return k;
+}
+
+void
+bifang_row_key_of(const BifangKeyColumns *k, TupleTableSlot *row, Datum *key)
+{
+	for (int i = 0; i < k->n; i++)
+	{
+		bool isnull;
+
+		key[i] = slot_getattr(row, k->attnums[i], &isnull);
+		if (isnull)
+			ereport(ERROR, (errcode(ERRCODE_NOT_NULL_VIOLATION),
+							errmsg("null value in key column \"%s\" of relation \"%s\"",
+								   NameStr(attribute_of(k, i)->attname),
+								   RelationGetRelationName(k->rel))));
+	}
+}
+
+Datum *
+bifang_row_key_copy(const BifangKeyColumns *k, const Datum *key)
+{
+	Datum *copy = palloc((Size) k->n * sizeof *copy);
+
+	for (int i = 0; i < k->n; i++)
+		copy[i] = datumCopy(key[i], k->types[i]->typbyval, k->types[i]->typlen);
+	return copy;
+}
+
+uint32
+bifang_row_key_hash(const BifangKeyColumns *k, const Datum *key)
+{
+	uint32 hash = 0;
+
+	for (int i = 0; i < k->n; i++)
+		hash = hash_combine(hash, DatumGetUInt32(FunctionCall1Coll(&k->types[i]->hash_proc_finfo,
+																   C_COLLATION_OID, key[i])));
+	return murmurhash32(hash);
+}
+
+bool
+bifang_row_key_equal(const BifangKeyColumns *k, const Datum *a, const Datum *b)
+{
+	for (int i = 0; i < k->n; i++)
+		if (!DatumGetBool(
+				FunctionCall2Coll(&k->types[i]->eq_opr_finfo, C_COLLATION_OID, a[i], b[i])))
+			return false;
+	return true;
+}
+
+char *
+bifang_row_key_describe(const BifangKeyColumns *k, const Datum *key)
+{
+	StringInfoData names;
+	StringInfoData values;
+
+	initStringInfo(&names);
+	initStringInfo(&values);
+	for (int i = 0; i < k->n; i++)
+	{
+		Oid output;
+		bool varlena;
+
+		getTypeOutputInfo(k->types[i]->type_id, &output, &varlena);
+		appendStringInfo(&names, "%s%s", i > 0 ? ", " : "", NameStr(attribute_of(k, i)->attname));
+		appendStringInfo(&values, "%s%s", i > 0 ? ", " : "", OidOutputFunctionCall(output, key[i]));
+	}
+	return psprintf("(%s)=(%s)", names.data, values.data);
+}
+
+char *
+bifang_row_key_text(const BifangKeyColumns *k, TupleTableSlot *row)
+{
+	Datum *key = palloc((Size) k->n * sizeof *key);
+
+	for (int i = 0; i < k->n; i++)
+		if (slot_attisnull(row, k->attnums[i]))
+			return NULL;
+	bifang_row_key_of(k, row, key);
+	return k->n > 0 ? bifang_row_key_describe(k, key) : NULL;
+}
+
+/* ---- look-up ---- */
+
+static Expr *
+as_type(Expr *e, Oid from, Oid to)
+{
+	if (from == to || IsPolymorphicType(to))
+		return e;
+	return (Expr *) makeRelabelType(e, to, -1, get_typcollation(to), COERCE_IMPLICIT_CAST);
+}
+
+/* A scan takes no conditions on these types, but the index has the text that we have written. */
+static Expr *
+equality_of_text(Form_pg_attribute att, Datum value)
+{
+	Oid output;
+	bool varlena;
+	OpExpr *op;
+
+	getTypeOutputInfo(att->atttypid, &output, &varlena);
+	op = (OpExpr *) make_opclause(
+		TextEqualOperator, BOOLOID, false,
+		(Expr *) makeVar(1, att->attnum, TEXTOID, -1, C_COLLATION_OID, 0),
+		(Expr *) makeConst(TEXTOID, -1, C_COLLATION_OID, -1,
+						   CStringGetTextDatum(OidOutputFunctionCall(output, value)), false, false),
+		InvalidOid, C_COLLATION_OID);
+	op->opfuncid = F_TEXTEQ;
+	return (Expr *) op;
+}
+
+/* column = value, as the parser would make it. */
+static Expr *
+equality(const BifangKeyColumns *k, int i, Datum value)
+{
+	Form_pg_attribute att = attribute_of(k, i);
+	const TypeCacheEntry *type = k->types[i];
+	Var *column = makeVar(1, att->attnum, att->atttypid, att->atttypmod, att->attcollation, 0);
+	Oid left;
+	Oid right;
+	OpExpr *op;
+
+	if (type->type_id == BPCHAROID || type->typtype == TYPTYPE_ENUM)
+		return equality_of_text(att, value);
+	op_input_types(type->eq_opr, &left, &right);
+	op = (OpExpr *) make_opclause(
+		type->eq_opr, BOOLOID, false, as_type((Expr *) column, att->atttypid, left),
+		(Expr *) makeConst(IsPolymorphicType(right) ? type->type_id : right, -1, att->attcollation,
+						   type->typlen, value, false, type->typbyval),
+		InvalidOid, OidIsValid(att->attcollation) ? C_COLLATION_OID : InvalidOid);
+	op->opfuncid = type->eq_opr_finfo.fn_oid;
+	return (Expr *) op;
+}
+
+static BifangScan *
+begin_look_up(const BifangKeyColumns *k, const Datum *key, const Bitmapset *attnums)
+{
+	List *clauses = NIL;
+	List *attrs = NIL;
+
+	for (int i = 0; i < k->n; i++)
+	{
+		clauses = lappend(clauses, equality(k, i, key[i]));
+		attrs = lappend_int(attrs, k->attnums[i]);
+	}
+	for (int a = bms_next_member(attnums, -1); a >= 0; a = bms_next_member(attnums, a))
+		attrs = list_append_unique_int(attrs, a);
+	return bifang_scan_new(CurrentMemoryContext, k->rel, attrs,
+						   bifang_pushdown_new(clauses, 1, NULL), NULL);
+}
+
+/* Leaves the scan at the row. The key's columns are the scan's first. */
+static bool
+find_row(const BifangKeyColumns *k, BifangScan *scan, Snapshot snap, const Datum *key)
+{
+	Datum *found = palloc((Size) k->n * sizeof *found);
+
+	while (bifang_scan_fill(scan, snap))
+		for (; scan->slice.row < scan->slice.n; scan->slice.row++)
+		{
+			bool has_null = false;
+
+			for (int i = 0; i < k->n; i++)
+			{
+				found[i] = scan->cols.list[i].values[scan->slice.row];
+				has_null |= scan->cols.list[i].isnull[scan->slice.row];
+			}
+			if (!has_null && bifang_row_key_equal(k, found, key))
+				return true;
+		}
+	return false;
+}
+
+bool
+bifang_row_key_fetch(const BifangKeyColumns *k, Snapshot snap, Oid userid, const Datum *key,
+					 const Bitmapset *attnums, TupleTableSlot *row)
+{
+	MemoryContext cxt =
+		AllocSetContextCreate(CurrentMemoryContext, "bifang look-up", ALLOCSET_DEFAULT_SIZES);
+	MemoryContext old = MemoryContextSwitchTo(cxt);
+	BifangScan *scan = begin_look_up(k, key, attnums);
+	bool found;
+
+	scan->options.userid = userid;
+	found = find_row(k, scan, snap, key);
+	MemoryContextSwitchTo(old);
+	for (int i = k->n; found && i < scan->cols.n; i++)
+	{
+		const BifangColumn *c = &scan->cols.list[i];
+		Form_pg_attribute att = TupleDescAttr(RelationGetDescr(k->rel), c->attnum - 1);
+
+		row->tts_isnull[c->attnum - 1] = c->isnull[scan->slice.row];
+		if (!c->isnull[scan->slice.row])
+			row->tts_values[c->attnum - 1] =
+				datumCopy(c->values[scan->slice.row], att->attbyval, att->attlen);
+	}
+	bifang_scan_stop(scan);
+	MemoryContextDelete(cxt);
+	return found;
+}

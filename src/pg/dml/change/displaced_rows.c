@@ -1,0 +1,154 @@
+/*
+ * pg/dml/change/displaced_rows.c: see displaced_rows.h.
+ */
+#include "pg/dml/change/displaced_rows.h"
+
+#include "access/xact.h"
+#include "miscadmin.h"
+
+#include "pg/catalog/changes/deleted.h"
+#include "pg/catalog/changes/row_digests.h"
+#include "pg/scan/follow/follow.h"
+
+typedef struct Storing
+{
+	const BifangLake *lake;
+	int64 seen;
+	CommandId cid;
+	BifangDeleted *deleted;
+} Storing;
+
+static int
+compare_found(const ListCell *a, const ListCell *b)
+{
+	const BifangFoundRow *x = lfirst(a);
+	const BifangFoundRow *y = lfirst(b);
+
+	if (x->source.key != y->source.key)
+		return x->source.key < y->source.key ? -1 : 1;
+	return (x->mark.row > y->mark.row) - (x->mark.row < y->mark.row);
+}
+
+static const BifangFoundRow *
+found_at(const BifangDisplaced *d, int i)
+{
+	return list_nth(d->found, i);
+}
+
+static void
+store_rows(const Storing *s, const BifangChange *copy, const BifangTakenRow *rows, int n)
+{
+	for (int start = 0, end; start < n; start = end)
+	{
+		for (end = start; end < n && rows[end].row / BIFANG_STRETCH_ROWS ==
+										 rows[start].row / BIFANG_STRETCH_ROWS;)
+			end++;
+		bifang_deleted_insert(s->deleted, copy, rows + start, end - start, s->cid);
+	}
+}
+
+/* The file may have other row ids than the one that the marks were made of. */
+static void
+store_marks(const Storing *s, const BifangDisplaced *d, const BifangChange *copy,
+			const BfIceDataFile *file, BfDigestedRows marks)
+{
+	BfDigestRecord r = bifang_digest_record(s->lake, &d->record.scheme, file, s->seen);
+
+	r.has_values = d->record.has_values;
+	r.marks = marks;
+	if (r.scheme.kind != BF_DIGEST_KEY)
+	{
+		r.scheme.kind = BF_DIGEST_VALUES;
+		for (int64 i = 0; i < marks.n; i++)
+			marks.all[i].identity = marks.all[i].values;
+	}
+	if (r.has_values || r.scheme.kind == BF_DIGEST_KEY)
+		bifang_marks_insert(copy->id, &r, s->cid);
+}
+
+/* The n rows from `start` on have one source. */
+static void
+store_copy(const Storing *s, const BifangDisplaced *d, int start, int n)
+{
+	const BifangFoundRow *first = found_at(d, start);
+	BifangChange copy = bifang_change_copy(d->change, first->source);
+	BifangTakenRow *rows = palloc_extended(sizeof *rows * (Size) n, MCXT_ALLOC_HUGE);
+	BfDigestedRows marks = {palloc_extended(sizeof *marks.all * (Size) n, MCXT_ALLOC_HUGE), n};
+
+	for (int i = 0; i < n; i++)
+	{
+		marks.all[i] = found_at(d, start + i)->mark;
+		rows[i] = (BifangTakenRow){marks.all[i].row, found_at(d, start + i)->ordinal};
+	}
+	copy.snapshot_id = s->seen;
+	bifang_changes_insert(&copy, s->cid);
+	store_rows(s, &copy, rows, n);
+	if (first->file != NULL && s->seen >= 0)
+		store_marks(s, d, &copy, first->file, marks);
+	pfree(marks.all);
+	pfree(rows);
+}
+
+static void
+store_whole(const Storing *s, const BifangDisplaced *d, const BfIceDataFile *file)
+{
+	BifangChange copy =
+		bifang_change_copy(d->change, bifang_source_of_file(s->lake->table, file->path));
+
+	copy.kind = BIFANG_CHANGE_TRUNCATE;
+	copy.end_entry = bifang_change_drops_file(d->change) ? Max(file->record_count, 1) : 0;
+	copy.snapshot_id = s->seen;
+	bifang_changes_insert(&copy, s->cid);
+	if (bifang_change_drops_file(&copy))
+		bifang_deleted_insert_file(s->deleted, &copy, s->cid);
+}
+
+static void
+store_copies(const Storing *s, BifangDisplaced *d)
+{
+	const int n = list_length(d->found);
+
+	list_sort(d->found, compare_found);
+	for (int start = 0, end; start < n; start = end)
+	{
+		CHECK_FOR_INTERRUPTS();
+		for (end = start;
+			 end < n && found_at(d, end)->source.key == found_at(d, start)->source.key;)
+			end++;
+		store_copy(s, d, start, end - start);
+	}
+	for (int i = 0; i < list_length(d->whole); i++)
+		store_whole(s, d, list_nth(d->whole, i));
+	if (n == 0 && d->whole == NIL)
+	{
+		BifangChange nothing = bifang_change_copy(d->change, (BifangSource){0});
+
+		nothing.kind = BIFANG_CHANGE_AFTER;
+		nothing.snapshot_id = s->seen;
+		bifang_changes_insert(&nothing, s->cid);
+	}
+}
+
+bool
+bifang_followed_store(const BifangLake *lake, const BifangFollowed *followed)
+{
+	Storing s = {lake, bifang_change_seen(lake->table->metadata)};
+	ListCell *lc;
+
+	foreach (lc, followed->displaced)
+	{
+		if (!((const BifangDisplaced *) lfirst(lc))->has_lost_file)
+			continue;
+		if (s.deleted == NULL)
+		{
+			s.cid = GetCurrentCommandId(true);
+			s.deleted = bifang_deleted_open();
+		}
+		store_copies(&s, lfirst(lc));
+	}
+	if (s.deleted == NULL)
+		return false;
+	bifang_deleted_close(s.deleted);
+	CommandCounterIncrement();
+	return true;
+}

@@ -1,0 +1,358 @@
+/*
+ * pg/dml/change/row_deleter.c: see row_deleter.h.
+ */
+#include "pg/dml/change/row_deleter.h"
+
+#include "miscadmin.h"
+#include "utils/snapmgr.h"
+
+#include "pg/dml/change/turn.h"
+#include "pg/scan/read/taken.h"
+#include "pg/table/ledger/ledger.h"
+
+/* Other statements wait while a batch is taken, so it writes about this many records at most. */
+#define BATCH_RECORDS_MAX 2048
+
+/* The statement's changes of one file or ledger; an id of 0 means that there is none yet. */
+typedef struct OfSource
+{
+	int64 key;
+	BifangChange deletes;
+	BifangChange replaces;
+	bool is_whole; /* the file is taken, and its rows are still to come */
+} OfSource;
+
+bool
+bifang_row_is_free(BifangDeleted *deleted, BifangRowLocks *locks, const BifangRowLock *wanted,
+				   Snapshot seen, BifangTaker *taker)
+{
+	if (bifang_deleted_find(deleted, wanted->table_id, wanted->source, wanted->row, seen, taker))
+		return false;
+	*taker = (BifangTaker){.running = bifang_row_locks_rival(locks, wanted)};
+	return !TransactionIdIsValid(taker->running);
+}
+
+void
+bifang_taker_successor(const BifangTaker *taker, int64 *ledger_id, int64 *entry)
+{
+	Snapshot now = RegisterSnapshot(GetLatestSnapshot());
+
+	bifang_changes_successor(&taker->change, taker->ordinal, now, ledger_id, entry);
+	UnregisterSnapshot(now);
+}
+
+void
+bifang_taking_open(BifangTaking *t)
+{
+	HASHCTL ctl = {.keysize = sizeof(int64), .entrysize = sizeof(OfSource), .hcxt = t->cxt};
+	MemoryContext old;
+
+	if (t->deleted != NULL)
+		return;
+	old = MemoryContextSwitchTo(t->cxt);
+	t->of_sources = hash_create("bifang changes", 16, &ctl, HASH_ELEM | HASH_BLOBS | HASH_CONTEXT);
+	t->like.lane = bifang_turn_lane(t->like.table_id);
+	t->deleted = bifang_deleted_open();
+	t->locks = bifang_row_locks_open();
+	MemoryContextSwitchTo(old);
+}
+
+static OfSource *
+of_source(BifangTaking *t, BifangSource source)
+{
+	bool found;
+	OfSource *of = hash_search(t->of_sources, &source.key, HASH_ENTER, &found);
+
+	if (!found)
+		*of = (OfSource){source.key};
+	return of;
+}
+
+static void
+insert_change(BifangTaking *t, BifangSource source, char kind, int64 end_entry, BifangChange *c)
+{
+	*c = t->like;
+	c->kind = kind;
+	c->source = source;
+	c->end_entry = end_entry;
+	bifang_changes_insert(c, t->cid);
+	t->like.statement_id = c->statement_id;
+	bifang_marker_add_change(t->marker, c);
+}
+
+/* They are latched and free, and ascend within one stretch. */
+static void
+record_rows(BifangTaking *t, BifangSource source, const BifangTakenRow *rows, int n)
+{
+	OfSource *of = of_source(t, source);
+	BifangChange *c = rows->ordinal < 0 ? &of->deletes : &of->replaces;
+
+	if (c->id == 0)
+		insert_change(t, source, rows->ordinal < 0 ? BIFANG_CHANGE_DELETE : BIFANG_CHANGE_BEFORE, 0,
+					  c);
+	bifang_pending_grows(c);
+	bifang_deleted_insert(t->deleted, c, rows, n, t->cid);
+	for (int i = 0; i < n; i++)
+		bifang_marker_add_row(t->marker, c, rows[i].row);
+}
+
+/* ---- one row ---- */
+
+bool
+bifang_taking_try(BifangTaking *t, BifangSource source, int64 row, int64 ordinal, Snapshot seen,
+				  BifangTaker *taker)
+{
+	const BifangRowLock wanted = {t->like.table_id, source.key, row, .exclusive = true};
+	bool is_free;
+
+	if (of_source(t, source)->is_whole)
+		return true;
+	bifang_latch_row(wanted.table_id, source.key, row);
+	is_free = bifang_row_is_free(t->deleted, t->locks, &wanted, seen, taker);
+	if (is_free)
+		record_rows(t, source, &(BifangTakenRow){row, ordinal}, 1);
+	bifang_unlatch_row(wanted.table_id, source.key, row);
+	return is_free;
+}
+
+/* ---- a batch ---- */
+
+typedef enum RowState
+{
+	ROW_FREE,
+	ROW_OWN,
+	ROW_BUSY
+} RowState;
+
+/* The rows of a batch that are in one stretch, by row and then by their order in the batch. */
+typedef struct Group
+{
+	BifangWanted **rows;
+	int n;
+	uint8 *states; /* RowState, by a row's place in the stretch */
+} Group;
+
+static int
+compare_wanted(const void *a, const void *b)
+{
+	const BifangWanted *x = *(BifangWanted *const *) a;
+	const BifangWanted *y = *(BifangWanted *const *) b;
+
+	if (x->source.key != y->source.key)
+		return x->source.key < y->source.key ? -1 : 1;
+	if (x->row != y->row)
+		return x->row < y->row ? -1 : 1;
+	return (x > y) - (x < y);
+}
+
+/* Moves on from the group before, which is empty at first. False at the end. */
+static bool
+next_group(Group *g, BifangWanted **end)
+{
+	g->rows += g->n;
+	g->n = 0;
+	while (g->rows + g->n < end && g->rows[g->n]->source.key == g->rows[0]->source.key &&
+		   g->rows[g->n]->row / BIFANG_STRETCH_ROWS == g->rows[0]->row / BIFANG_STRETCH_ROWS)
+		g->n++;
+	return g->n > 0;
+}
+
+/* Returns how many of the first rows are sorted: fewer where they lie far apart. */
+static int
+sort_batch(BifangWanted *rows, int n, BifangWanted **sorted)
+{
+	for (;; n /= 2)
+	{
+		int records = 0;
+
+		CHECK_FOR_INTERRUPTS();
+		for (int i = 0; i < n; i++)
+			sorted[i] = &rows[i];
+		qsort(sorted, (size_t) n, sizeof *sorted, compare_wanted);
+		for (Group g = {sorted}; next_group(&g, sorted + n);)
+			records += g.n < BIFANG_BITMAP_ROWS_MIN ? g.n : 1;
+		if (records <= BATCH_RECORDS_MAX)
+			return n;
+	}
+}
+
+static void
+note_taker(void *arg, int64 row, const BifangTaker *taker)
+{
+	uint8 *state = &((Group *) arg)->states[row % BIFANG_STRETCH_ROWS];
+
+	*state = Max(*state, taker->own ? ROW_OWN : ROW_BUSY);
+}
+
+static void
+find_states(BifangTaking *t, Group *g, int64 low, int64 high, Snapshot seen)
+{
+	const int64 source = g->rows[0]->source.key;
+	ListCell *lc;
+
+	bifang_deleted_find_all(t->deleted, t->like.table_id, source, low, high, seen, note_taker, g);
+	foreach (lc, bifang_row_locks_of_others(t->locks, t->like.table_id, source, low, high))
+		g->states[((const BifangRowLock *) lfirst(lc))->row % BIFANG_STRETCH_ROWS] = ROW_BUSY;
+}
+
+/* Marks the rows that can be taken, and moves *stop back to a row that another transaction has. */
+static void
+check_group(BifangTaking *t, Group *g, Snapshot seen, BifangWanted **stop)
+{
+	const bool is_whole = of_source(t, g->rows[0]->source)->is_whole;
+
+	for (int i = 0; i < g->n; i++)
+		g->states[g->rows[i]->row % BIFANG_STRETCH_ROWS] = ROW_FREE;
+	if (!is_whole && g->n >= BIFANG_BITMAP_ROWS_MIN)
+		find_states(t, g, g->rows[0]->row, g->rows[g->n - 1]->row, seen);
+	for (int i = 0; i < g->n; i++)
+	{
+		BifangWanted *w = g->rows[i];
+		uint8 *state = &g->states[w->row % BIFANG_STRETCH_ROWS];
+
+		if (!is_whole && g->n < BIFANG_BITMAP_ROWS_MIN)
+			find_states(t, g, w->row, w->row, seen);
+		w->taken = *state == ROW_FREE;
+		if (*state == ROW_BUSY)
+			*stop = Min(*stop, w);
+		*state = Max(*state, ROW_OWN);
+	}
+}
+
+int
+bifang_taking_try_all(BifangTaking *t, BifangWanted *rows, int n, int64 ordinal, Snapshot seen)
+{
+	BifangWanted **sorted = palloc(sizeof *sorted * (Size) n);
+	int64 *ordinals = palloc(sizeof *ordinals * (Size) n);
+	BifangTakenRow *taken = palloc(sizeof *taken * (Size) Min(n, BIFANG_STRETCH_ROWS));
+	uint8 *states = palloc0(BIFANG_STRETCH_ROWS);
+	BifangWanted *stop;
+
+	bifang_taking_open(t);
+	n = sort_batch(rows, n, sorted);
+	stop = rows + n;
+	bifang_latch_all_rows(t->like.table_id);
+	for (Group g = {sorted, 0, states}; next_group(&g, sorted + n);)
+		check_group(t, &g, seen, &stop);
+	for (int i = 0; i < n; i++)
+	{
+		rows[i].taken &= &rows[i] < stop;
+		ordinals[i] = ordinal;
+		ordinal += ordinal >= 0 && rows[i].taken;
+	}
+	for (Group g = {sorted}; next_group(&g, sorted + n);)
+	{
+		int n_taken = 0;
+
+		for (int i = 0; i < g.n; i++)
+			if (g.rows[i]->taken)
+				taken[n_taken++] = (BifangTakenRow){g.rows[i]->row, ordinals[g.rows[i] - rows]};
+		if (n_taken > 0 && !of_source(t, g.rows[0]->source)->is_whole)
+			record_rows(t, g.rows[0]->source, taken, n_taken);
+	}
+	bifang_unlatch_all_rows(t->like.table_id);
+	return (int) (stop - rows);
+}
+
+/* ---- a file ---- */
+
+bool
+bifang_taking_try_file(BifangTaking *t, BifangSource file, int64 record_count, bool is_read,
+					   Snapshot seen)
+{
+	const int64 table_id = t->like.table_id;
+	BifangChange c;
+	bool is_free;
+
+	bifang_taking_open(t);
+	if (!bifang_deleted_takes_many(t->deleted))
+		return false;
+	bifang_latch_all_rows(table_id);
+	is_free = !bifang_deleted_find_any(t->deleted, table_id, file.key, seen) &&
+			  bifang_row_locks_of_others(t->locks, table_id, file.key, 0, PG_INT64_MAX) == NIL;
+	if (is_free)
+	{
+		insert_change(t, file, BIFANG_CHANGE_TRUNCATE, record_count, &c);
+		bifang_deleted_insert_file(t->deleted, &c, t->cid);
+		of_source(t, file)->is_whole = is_read;
+	}
+	bifang_unlatch_all_rows(table_id);
+	return is_free;
+}
+
+/* ---- successors ---- */
+
+static int32
+count_successors(const bool *replaces, int32 n)
+{
+	int32 count = 0;
+
+	for (int32 i = 0; i < n; i++)
+		count += replaces == NULL || replaces[i];
+	return count;
+}
+
+static BfView
+detail_of(const int32 *order, int32 n, const bool *replaces, int32 *room)
+{
+	for (int32 i = 0; i < n; i++)
+	{
+		int32 row = order != NULL ? order[i] : i;
+
+		room[i] = replaces == NULL || replaces[row] ? row : BIFANG_CHANGE_NO_SUCCESSOR;
+	}
+	return (BfView){(const uint8 *) room, (uint32) n * sizeof *room};
+}
+
+void
+bifang_taking_note(BifangTaking *t, int64 ledger_id, int64 first, const int32 *order, int32 n,
+				   const bool *replaces)
+{
+	int32 n_successors = count_successors(replaces, n);
+	bool detailed = order != NULL || n_successors < n;
+	MemoryContext old;
+	BifangChange *c;
+
+	t->n_written += n;
+	if (n_successors == 0)
+		return;
+	Assert(t->like.statement_id != 0);
+	old = MemoryContextSwitchTo(t->cxt);
+	c = palloc(sizeof *c + (detailed ? (Size) n * sizeof(int32) : 0));
+	*c = t->like;
+	c->kind = BIFANG_CHANGE_AFTER;
+	c->source.key = ledger_id;
+	c->first_entry = first;
+	c->end_entry = first + n;
+	c->first_ordinal = t->n_written - n;
+	if (detailed)
+		c->detail = detail_of(order, n, replaces, (int32 *) (c + 1));
+	t->written = lappend(t->written, c);
+	t->last_ledger = ledger_id;
+	MemoryContextSwitchTo(old);
+}
+
+void
+bifang_taking_record(BifangTaking *t)
+{
+	ListCell *lc;
+
+	foreach (lc, t->written)
+		bifang_changes_insert(lfirst(lc), t->cid);
+	list_free_deep(t->written);
+	t->written = NIL;
+}
+
+void
+bifang_taking_end(BifangTaking *t)
+{
+	bifang_taking_record(t);
+	if (t->deleted != NULL)
+	{
+		bifang_row_locks_close(t->locks);
+		bifang_deleted_close(t->deleted);
+	}
+	bifang_marker_end(t->marker);
+	if (t->last_ledger != 0)
+		bifang_writer_updated(t->last_ledger);
+}

@@ -1,0 +1,74 @@
+/*
+ * pg/dml/change/row_deleter.h: the rows that one statement deletes or replaces, as changes in the
+ * catalog.
+ *
+ * DELETE and UPDATE take the rows that their scan finds, and an upsert those that the index of the
+ * primary key finds. A statement numbers its new rows from 0. A row that is replaced notes the
+ * number of its successor, so that a concurrent UPDATE can follow it.
+ */
+#ifndef BIFANG_PG_DML_CHANGE_ROW_DELETER_H
+#define BIFANG_PG_DML_CHANGE_ROW_DELETER_H
+
+#include "postgres.h"
+
+#include "utils/hsearch.h"
+
+#include "pg/catalog/changes/deleted.h"
+#include "pg/catalog/changes/row_locks.h"
+#include "pg/dml/change/row_digests.h"
+
+typedef struct BifangTaking
+{
+	/* Set by the statement; all else is zeroed. */
+	BifangChange like; /* table_id and snapshot_id */
+	CommandId cid;
+	MemoryContext cxt; /* the statement's */
+	BifangMarker *marker;
+
+	BifangDeleted *deleted; /* NULL before bifang_taking_open */
+	BifangRowLocks *locks;
+	HTAB *of_sources;
+	int64 n_written;
+	int64 last_ledger; /* that has got a successor; 0 = none */
+	List *written;	   /* BifangChange * of new rows, not in the catalog yet */
+} BifangTaking;
+
+/* May the latched row be locked so, or if that is exclusive, be taken? If not, *taker has taken it
+ * since `seen`, or holds a lock and is running. */
+extern bool bifang_row_is_free(BifangDeleted *deleted, BifangRowLocks *locks,
+							   const BifangRowLock *wanted, Snapshot seen, BifangTaker *taker);
+/* The place of the row that a committed UPDATE has made. */
+extern void bifang_taker_successor(const BifangTaker *taker, int64 *ledger_id, int64 *entry);
+
+/* Before the first row is taken; later calls do nothing. */
+extern void bifang_taking_open(BifangTaking *t);
+/* `ordinal` is the number of the successor, or -1. False: see bifang_row_is_free. */
+extern bool bifang_taking_try(BifangTaking *t, BifangSource source, int64 row, int64 ordinal,
+							  Snapshot seen, BifangTaker *taker);
+/* A row of a batch. */
+typedef struct BifangWanted
+{
+	BifangSource source;
+	int64 row;
+	bool taken;
+} BifangWanted;
+
+/* Takes the rows before the first one that another transaction has, and returns their number. Those
+ * among them that this transaction has taken already are left alone. Successors are numbered from
+ * `ordinal` on, or that is -1. Leaves garbage in the current context. */
+extern int
+bifang_taking_try_all(BifangTaking *t, BifangWanted *rows, int n, int64 ordinal, Snapshot seen);
+/* False: somebody has taken or locked a row of it since `seen`. `is_read`: the statement's scan is
+ * going to return its rows all the same. */
+extern bool bifang_taking_try_file(BifangTaking *t, BifangSource file, int64 record_count,
+								   bool is_read, Snapshot seen);
+/* As BifangChanger.written (write/modify.h). `replaces` says which of the n rows are successors;
+ * NULL: all are. They are only noted, because a row of the catalog would go with a subtransaction
+ * that is not the statement's. */
+extern void bifang_taking_note(BifangTaking *t, int64 ledger_id, int64 first, const int32 *order,
+							   int32 n, const bool *replaces);
+/* Stores what was noted, in the statement's own subtransaction. */
+extern void bifang_taking_record(BifangTaking *t);
+extern void bifang_taking_end(BifangTaking *t);
+
+#endif

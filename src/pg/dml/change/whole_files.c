@@ -1,0 +1,115 @@
+/*
+ * pg/dml/change/whole_files.c: see whole_files.h.
+ */
+#include "pg/dml/change/whole_files.h"
+
+#include "commands/trigger.h"
+#include "miscadmin.h"
+#include "utils/memutils.h"
+
+#include "pg/dml/change/batch.h"
+#include "pg/query/executor/node.h"
+#include "pg/scan/read/kind.h"
+#include "pg/server/settings.h"
+
+typedef struct Whole
+{
+	ModifyTableState *node;
+	ResultRelInfo *rri;
+	BifangTaking *taking;
+} Whole;
+
+/* The table's scan, if all its rows arrive at the top of `plan`. */
+static ForeignScanState *
+scan_under(PlanState *plan, Index rti)
+{
+	ForeignScanState *found = NULL;
+
+	if (plan == NULL)
+		return NULL;
+	if (IsA(plan, ResultState) && plan->plan->qual == NIL)
+		return scan_under(outerPlanState(plan), rti);
+	for (int i = 0; IsA(plan, AppendState) && i < ((AppendState *) plan)->as_nplans; i++)
+		if ((found = scan_under(((AppendState *) plan)->appendplans[i], rti)) != NULL)
+			return found;
+	return bifang_node_of(plan) != NULL && ((const Scan *) plan->plan)->scanrelid == rti
+			   ? (ForeignScanState *) plan
+			   : NULL;
+}
+
+/* A transition table belongs to the statement's table, which may be a parent. */
+static bool
+reports_rows(const Whole *w)
+{
+	const TransitionCaptureState *capture = w->node->mt_transition_capture;
+
+	return w->rri->ri_projectReturning != NULL ||
+		   (w->rri->ri_TrigDesc != NULL && w->rri->ri_TrigDesc->trig_delete_after_row) ||
+		   (capture != NULL && capture->tcs_delete_old_table);
+}
+
+/* True: the unit need not be read. */
+static bool
+take_file(const Whole *w, BifangScan *scan, const BfScanUnit *u)
+{
+	EState *estate = w->node->ps.state;
+	BifangSource file;
+	const int64 rows = scan->work->kind->files->rows_left(scan, u, &file);
+	const bool is_read = rows < 0 || reports_rows(w);
+
+	/* Earlier deletes could not be told from those of an outside catalog's other writers. */
+	if (bifang_options_outside(&scan->options) && rows != u->file->record_count)
+		return false;
+	if (file.key == 0 || rows == 0 ||
+		!bifang_taking_try_file(w->taking, file, u->file->record_count, is_read,
+								estate->es_snapshot))
+		return false;
+	scan->work->files_dropped++;
+	if (!is_read && w->node->canSetTag)
+		estate->es_processed += (uint64) rows;
+	return !is_read;
+}
+
+static void
+take_files(void *arg, BifangScan *scan)
+{
+	const Whole *w = arg;
+	BfScanList *list = &bifang_scan_work(scan, w->node->ps.state->es_snapshot)->list;
+	MemoryContext cxt =
+		AllocSetContextCreate(CurrentMemoryContext, "bifang whole file", ALLOCSET_DEFAULT_SIZES);
+	MemoryContext caller = MemoryContextSwitchTo(cxt);
+	int32 n = 0;
+
+	for (int32 i = 0; i < list->n_units; i++)
+	{
+		const BfScanUnit *u = &list->units[i];
+
+		CHECK_FOR_INTERRUPTS();
+		if (u->file == NULL || u->file->matches == 0 || u->file->record_count <= 0 ||
+			!take_file(w, scan, u))
+			list->units[n++] = *u;
+		MemoryContextReset(cxt);
+	}
+	list->n_units = n;
+	MemoryContextSwitchTo(caller);
+	MemoryContextDelete(cxt);
+}
+
+void
+bifang_whole_begin(ModifyTableState *node, ResultRelInfo *rri, BifangTaking *taking)
+{
+	ForeignScanState *state = scan_under(bifang_batch_input(node), rri->ri_RangeTableIndex);
+	const Whole w = {node, rri, taking};
+	const ForeignScan *plan;
+	BifangScanNode *n;
+
+	if (state == NULL || !bifang_enable_file_deletes)
+		return;
+	plan = (const ForeignScan *) state->ss.ps.plan;
+	if (list_length(plan->fdw_exprs) != list_length(plan->scan.plan.qual))
+		return;
+	n = state->fdw_state;
+	n->scan->use.whole_files = true;
+	n->before_reading = take_files;
+	n->before_reading_arg = memcpy(palloc(sizeof w), &w, sizeof w);
+}

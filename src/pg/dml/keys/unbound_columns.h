@@ -1,0 +1,24 @@
+/*
+ * pg/dml/keys/unbound_columns.h: values that an upsert would erase because its foreign table lacks
+ * their column.
+ *
+ * Another engine can add a column and fill it at any time. An upsert replaces the whole row, so it
+ * is refused for a row of a data file that has a value there. The columns are read once for each
+ * file and statement. Rows of the log were written here, and are replaced as they are.
+ */
+#ifndef BIFANG_PG_DML_KEYS_UNBOUND_COLUMNS_H
+#define BIFANG_PG_DML_KEYS_UNBOUND_COLUMNS_H
+
+#include "postgres.h"
+
+#include "pg/scan/source/key_index.h"
+#include "pg/table/binding.h"
+
+typedef struct BifangUnbound BifangUnbound;
+
+/* Lives in the current memory context. NULL: the foreign table has all columns. */
+extern BifangUnbound *bifang_unbound_find(const BifangBinding *to, const BifangKeyIndex *x);
+/* Raises if that row has such a value. `file` is an index into the plan. */
+extern void bifang_unbound_check(BifangUnbound *u, int32 file, int64 row);
+
+#endif

@@ -1,0 +1,27 @@
+/*
+ * pg/dml/load/scan_batches.h: a load takes batches from the scan that its INSERT reads, as they
+ * are.
+ *
+ * That needs a statement in which nothing looks at single rows: no trigger, RETURNING, CHECK,
+ * policy or expression. Each value must also come back unchanged from its Datum. A batch for which
+ * that is not plain to see goes to the executor, which converts it or raises the error.
+ */
+#ifndef BIFANG_PG_DML_LOAD_SCAN_BATCHES_H
+#define BIFANG_PG_DML_LOAD_SCAN_BATCHES_H
+
+#include "postgres.h"
+
+#include "pg/table/write/modify.h"
+
+typedef struct BifangPull BifangPull;
+
+/* In the current context. NULL: the statement needs its rows. */
+extern BifangPull *bifang_pull_new(const BifangLoadSpec *spec);
+/* Has the executor had all rows of the scan's batch? */
+extern bool bifang_pull_is_ready(const BifangPull *p);
+/* The load takes no more rows. The scan itself can cause that, if it reads the load's table. */
+extern void bifang_pull_stop(BifangPull *p);
+/* The next batch, with the lake table's columns. NULL: the rest is the executor's. */
+extern const BfBatch *bifang_pull_next(BifangPull *p);
+
+#endif

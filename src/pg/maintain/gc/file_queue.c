@@ -1,0 +1,305 @@
+/*
+ * pg/maintain/gc/file_queue.c: see file_queue.h.
+ */
+#include "pg/maintain/gc/file_queue.h"
+
+#include "access/xact.h"
+#include "miscadmin.h"
+#include "utils/snapmgr.h"
+#include "utils/timestamp.h"
+
+#include "base/sort.h"
+#include "iceberg/spec/shared.h"
+#include "pg/maintain/gc/remove_path.h"
+#include "pg/maintain/gc/named.h"
+#include "pg/maintain/gc/outside_files.h"
+#include "pg/maintain/gc/unnamed.h"
+#include "pg/server/settings.h"
+#include "pg/table/owner/witness.h"
+
+typedef struct Step
+{
+	BifangFileSearch *files;
+	const BifangWaiting *waiting; /* its rows are sorted by path */
+	bool *is_left;				  /* for each row: nothing names the file */
+	List *due;					  /* rows, in the order in which they are to go */
+	TimestampTz since;
+} Step;
+
+BifangWaiting
+bifang_waiting_of(int64 table_id)
+{
+	List *rows = bifang_catalog_garbage(table_id);
+
+	return (BifangWaiting){rows, bifang_table_file_writers(table_id)};
+}
+
+List *
+bifang_stray_files(void)
+{
+	List *strays = NIL;
+	ListCell *lc;
+
+	foreach (lc, bifang_catalog_garbage(0))
+		if (!((BifangGarbage *) lfirst(lc))->is_dir && !bifang_witness_is_queued(lfirst(lc)))
+			strays = lappend(strays, lfirst(lc));
+	return strays;
+}
+
+static int
+compare_rows(const ListCell *x, const ListCell *y)
+{
+	const BifangGarbage *a = lfirst(x);
+	const BifangGarbage *b = lfirst(y);
+	int order = strcmp(a->path, b->path);
+
+	return order != 0 ? order : timestamp_cmp_internal(b->queued_at, a->queued_at);
+}
+
+static BifangGarbage *
+row_at(const Step *s, int i)
+{
+	return list_nth(s->waiting->rows, i);
+}
+
+/* -1: the path is not queued. */
+static int
+find_row(const Step *s, const char *path)
+{
+	const int n = list_length(s->waiting->rows);
+	int at;
+
+	BF_SEARCH(int, at, n, i, strcmp(row_at(s, i)->path, path) < 0);
+	return at < n && strcmp(row_at(s, at)->path, path) == 0 ? at : -1;
+}
+
+static void
+note_wait(Step *s, TimestampTz since)
+{
+	s->since = Min(s->since, since);
+}
+
+/* A suspect waits only for the next search. */
+static void
+note_suspect(Step *s)
+{
+	note_wait(s, GetCurrentTimestamp() - (TimestampTz) bifang_garbage_grace_s * USECS_PER_SEC);
+}
+
+static bool
+pointer_stands(const BifangLakeTable *row)
+{
+	Snapshot snap = RegisterSnapshot(GetLatestSnapshot());
+	BifangLakeTable now;
+	bool found = bifang_catalog_table_by_id(row->id, snap, &now);
+
+	UnregisterSnapshot(snap);
+	return found && strcmp(now.metadata_location, row->metadata_location) == 0;
+}
+
+static bool
+may_be_named(const BifangGarbage *suspect, const BifangWriters *running)
+{
+	for (int i = 0; i < suspect->n_writers; i++)
+		for (int k = 0; k < running->n; k++)
+			if (suspect->writers[i] == running->ids[k])
+				return true;
+	return running->has_unknown;
+}
+
+/* `suspects` NULL: nobody is about to name it. */
+static void
+enqueue(Step *s, char *path, const BifangWriters *suspects)
+{
+	const BifangGarbage g = {.path = path,
+							 .reason = "not named",
+							 .queued_at = GetCurrentTimestamp(),
+							 .table_id = s->files->row->id,
+							 .bytes = bifang_file_search_stat(s->files, path).size,
+							 .writers = suspects != NULL ? suspects->ids : NULL,
+							 .n_writers = suspects != NULL ? suspects->n : 0};
+
+	bifang_catalog_queue(&g);
+	if (suspects != NULL)
+		note_suspect(s);
+	else
+		note_wait(s, g.queued_at);
+}
+
+static bool
+is_due(const Step *s, const BifangGarbage *g)
+{
+	return bifang_garbage_is_invisible(s->files->run, g) && bifang_garbage_has_waited(g);
+}
+
+static void
+advance_row(Step *s, BifangGarbage *g)
+{
+	if (g->writers == NULL && is_due(s, g))
+		s->due = lappend(s->due, g);
+	else if (g->writers == NULL)
+		note_wait(s, g->queued_at);
+	else if (!may_be_named(g, &s->waiting->writers) && bifang_catalog_delete_garbage(g))
+		enqueue(s, g->path, NULL);
+	else
+		note_suspect(s);
+}
+
+/* Who is at the table is asked after the files were found, and the pointer after that. The xid of
+ * the queue says nothing of a commit that is still open: it may be older than the committer's. */
+static void
+advance_unnamed(Step *s)
+{
+	List *left = bifang_unnamed_files(s->files);
+	const BifangWriters writers = bifang_table_file_writers(s->files->row->id);
+	const bool at_rest = writers.n == 0 && pointer_stands(s->files->row);
+	ListCell *lc;
+
+	foreach (lc, left)
+	{
+		int at = find_row(s, lfirst(lc));
+
+		CHECK_FOR_INTERRUPTS();
+		if (at < 0)
+			enqueue(s, lfirst(lc), at_rest ? NULL : &writers);
+		else if (!s->is_left[at])
+		{
+			s->is_left[at] = true;
+			advance_row(s, row_at(s, at));
+		}
+	}
+}
+
+/* What the outside catalog still names leaves the queue, and the next expiry puts it there again.
+ */
+static void
+advance_shared(Step *s)
+{
+	List *unnamed = NIL;
+	List *due = NIL;
+	ListCell *lc;
+	bool known;
+
+	foreach (lc, s->waiting->rows)
+	{
+		BifangGarbage *g = lfirst(lc);
+		int at = foreach_current_index(lc);
+
+		if (s->is_left[at] || !bifang_is_shared(s->files->t, g->path) || find_row(s, g->path) != at)
+			continue;
+		s->is_left[at] = !is_due(s, g);
+		if (s->is_left[at])
+			note_wait(s, g->queued_at);
+		else
+			due = lappend(due, g->path);
+	}
+	unnamed = list_copy(due);
+	known = due == NIL || bifang_shared_keep_unnamed(s->files->run, s->files->row, &unnamed);
+	foreach (lc, known ? unnamed : due)
+	{
+		int at = find_row(s, lfirst(lc));
+
+		s->is_left[at] = true;
+		if (known)
+			s->due = lappend(s->due, row_at(s, at));
+		else
+			note_wait(s, row_at(s, at)->queued_at);
+	}
+}
+
+/* Objects are removed together afterwards, which takes few requests. */
+static bool
+remove_or_collect(BifangGarbageRun *run, const BifangGarbage *g, List **objects)
+{
+	BifangFileId id;
+
+	if (!bf_is_uri(g->path))
+		return bifang_discard(run, NULL, g);
+	if (bifang_file_id(g->path, &id) && bifang_is_named(bifang_garbage_named(run), id))
+		return false;
+	*objects = lappend(*objects, g->path);
+	run->removed_objects = true;
+	return true;
+}
+
+static void
+remove_due(Step *s)
+{
+	List *taken = bifang_garbage_take(s->due);
+	List *objects = NIL;
+	ListCell *lc;
+
+	if (list_length(taken) < list_length(s->due))
+		note_suspect(s); /* who has the others may roll back */
+	foreach (lc, taken)
+	{
+		const BifangGarbage *g = lfirst(lc);
+
+		CHECK_FOR_INTERRUPTS();
+		if (remove_or_collect(s->files->run, g, &objects))
+			s->files->run->removed += bifang_catalog_delete_garbage(g);
+		else
+			note_wait(s, g->queued_at);
+	}
+	bifang_store_remove(s->files->t->location.store, objects);
+}
+
+static void
+forget_files(const Step *s)
+{
+	for (int i = 0; i < list_length(s->waiting->rows); i++)
+	{
+		CHECK_FOR_INTERRUPTS();
+		if (!s->is_left[i] && s->files->complete)
+			(void) bifang_catalog_delete_garbage(row_at(s, i));
+	}
+}
+
+static bool
+is_below(const char *dir, const char *path)
+{
+	return strncmp(path, dir, strlen(dir)) == 0 && path[strlen(dir)] == '/';
+}
+
+static bool
+is_of_table(const BifangFileSearch *files, const char *path)
+{
+	return is_below(files->t->location.found, path) || bifang_is_shared(files->t, path) ||
+		   (files->offload_dirs != NIL && is_below(linitial(files->offload_dirs), path));
+}
+
+/* They keep their place in the queue. */
+static void
+claim_strays(BifangWaiting *waiting, const BifangFileSearch *files)
+{
+	ListCell *lc;
+
+	foreach (lc, files->run->strays)
+	{
+		BifangGarbage *g = lfirst(lc);
+
+		CHECK_FOR_INTERRUPTS();
+		if (g->table_id != 0 || !is_of_table(files, g->path))
+			continue;
+		g->table_id = files->row->id;
+		if (bifang_catalog_move_garbage(g))
+			waiting->rows = lappend(waiting->rows, g);
+	}
+	CommandCounterIncrement();
+}
+
+TimestampTz
+bifang_waiting_advance(BifangWaiting *waiting, BifangFileSearch *files)
+{
+	Step s = {.files = files, .waiting = waiting, .since = DT_NOEND};
+
+	claim_strays(waiting, files);
+	list_sort(waiting->rows, compare_rows);
+	s.is_left = palloc0(sizeof *s.is_left * (Size) list_length(waiting->rows));
+	advance_unnamed(&s);
+	if (bf_ice_is_local_copy(files->t->metadata))
+		advance_shared(&s);
+	remove_due(&s);
+	forget_files(&s);
+	return Min(s.since, files->young_since);
+}

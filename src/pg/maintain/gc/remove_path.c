@@ -1,0 +1,153 @@
+/*
+ * pg/maintain/gc/remove_path.c: see remove_path.h.
+ */
+#include "pg/maintain/gc/remove_path.h"
+
+#include "pg/maintain/gc/named.h"
+#include "pg/maintain/gc/store_objects.h"
+#include "pg/maintain/gc/places.h"
+#include "pg/server/encoding.h"
+#include "pg/server/host.h"
+#include "pg/server/remove.h"
+#include "pg/table/owner/owner.h"
+
+void
+bifang_discard_notice(const char *path, const char *fmt, ...)
+{
+	char why[200];
+	va_list args;
+
+	va_start(args, fmt);
+	vsnprintf(why, sizeof why, fmt, args);
+	va_end(args);
+	ereport(NOTICE, (errmsg("\"%s\" is not removed", bifang_shown(path)), errdetail("%s", why)));
+}
+
+/* Does the directory say that it is ours? One in the data directory that says nothing is, too. */
+static bool
+is_our_directory(BfStore *store, const char *dir)
+{
+	BifangOwner owner = bifang_owner_of(store, dir, NULL);
+
+	return owner == BIFANG_OWNER_OURS ||
+		   (owner == BIFANG_OWNER_NONE && bifang_in_data_directory(dir));
+}
+
+static BfStatus
+only_owner(void *arg, const char *name, BfPathKind kind, BfError *err)
+{
+	bool *only = arg;
+
+	(void) kind;
+	(void) err;
+	*only &= strcmp(name, BIFANG_OWNER_FILE) == 0 || strcmp(name, BIFANG_OLD_OWNER_FILE) == 0;
+	return BF_OK;
+}
+
+/* A table's directory goes when nothing but our mark is left in it. */
+static void
+remove_table_directory(const char *dir)
+{
+	const BfHost *host = bifang_host();
+	bool only = true;
+	BfError err = {0};
+
+	Assert(dir[0] == '/' && dir[1] != '\0');
+	if (host->list(host, dir, only_owner, &only, &err) == BF_OK && only &&
+		host->unlink(host, psprintf("%s/" BIFANG_OLD_OWNER_FILE, dir), &err) == BF_OK &&
+		host->unlink(host, psprintf("%s/" BIFANG_OWNER_FILE, dir), &err) == BF_OK &&
+		host->rmdir(host, dir, &err) == BF_OK &&
+		host->sync_dir(host, bifang_parent_of(dir), &err) == BF_OK)
+		return;
+	bf_error_clear(&err); /* something else is in it */
+}
+
+/* An object, or a part of a table in a store. Raises the store's errors. */
+static bool
+remove_remote(BfStore *store, const BifangGarbage *g, HTAB *named)
+{
+	const char *dir = bifang_parent_of(g->path);
+	BifangRemoved removed = {0};
+	BifangFileId id;
+
+	(void) bifang_file_id(g->is_dir ? dir : g->path, &id);
+	if (bifang_is_named(named, id))
+	{
+		bifang_discard_notice(g->path, "The catalog still references it or its table or ledger.");
+		return false;
+	}
+	if (!g->is_dir)
+		bifang_store_remove(store, list_make1(g->path));
+	else if (is_our_directory(store, dir))
+		bifang_remove_table_part(store, g->path, named, &removed);
+	else if (bifang_names_in(bifang_listing(store), g->path) != NIL)
+	{
+		bifang_discard_notice(g->path, "It is not marked as a directory of this database.");
+		return false;
+	}
+	if (removed.kept > 0)
+		bifang_discard_notice(removed.first,
+							  INT64_FORMAT " such entries are none that this database makes.",
+							  removed.kept);
+	return true;
+}
+
+static bool
+remove_path(BifangGarbageRun *run, const BifangGarbage *g)
+{
+	HTAB *named = bifang_garbage_named(run);
+	const char *name = strrchr(g->path, '/') + 1;
+	bool part = g->is_dir && bifang_is_table_part(name);
+	char *parent = bifang_parent_of(g->path);
+	const char *marked = part ? parent : g->path;
+	BifangRemoveKind kind = !g->is_dir ? BIFANG_REMOVE_FILE
+							: part	   ? BIFANG_REMOVE_TABLE
+									   : BIFANG_REMOVE_LEDGER;
+	BifangRemoved removed;
+	BifangFileId id;
+	BfError err = {0};
+
+	Assert(g->path[0] == '/');
+	if (!bifang_file_id(g->path, &id))
+	{
+		if (errno != ENOENT && errno != ENOTDIR)
+		{
+			(void) bf_error_errno(&err, errno, g->path, "stat");
+			bifang_garbage_failed(run, WARNING, &err);
+			return false;
+		}
+		if (part)
+			remove_table_directory(parent);
+		return true;
+	}
+	if (bifang_is_named(named, id) ||
+		(part && bifang_file_id(parent, &id) && bifang_is_named(named, id)))
+	{
+		bifang_discard_notice(g->path, "The catalog still references it or its table or ledger.");
+		return false;
+	}
+	if (g->is_dir && !is_our_directory(NULL, marked))
+	{
+		bifang_discard_notice(g->path, "It is not marked as a directory of this database.");
+		return false;
+	}
+	if (bifang_remove(g->path, kind, bifang_is_named, named, &removed, &err) != BF_OK)
+	{
+		bifang_garbage_failed(run, WARNING, &err);
+		return false;
+	}
+	if (removed.kept > 0)
+		bifang_discard_notice(removed.first,
+							  INT64_FORMAT " such entries are none that this database makes.",
+							  removed.kept);
+	else if (part)
+		remove_table_directory(parent);
+	return true;
+}
+
+bool
+bifang_discard(BifangGarbageRun *run, BfStore *store, const BifangGarbage *g)
+{
+	return bf_is_uri(g->path) ? remove_remote(store, g, bifang_garbage_named(run))
+							  : remove_path(run, g);
+}

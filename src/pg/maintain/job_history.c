@@ -1,0 +1,170 @@
+/*
+ * pg/maintain/job_history.c: see job_history.h.
+ */
+#include "pg/maintain/job_history.h"
+
+#include "access/xact.h"
+#include "foreign/foreign.h"
+#include "lib/stringinfo.h"
+#include "utils/snapmgr.h"
+#include "utils/syscache.h"
+
+#include "iceberg/commit/choices.h"
+#include "iceberg/commit/commit_thin.h"
+#include "pg/catalog/work/jobs.h"
+#include "pg/catalog/point.h"
+#include "pg/table/commit/commit.h"
+#include "pg/server/attempt.h"
+#include "pg/server/backup.h"
+#include "pg/server/error.h"
+#include "pg/server/files.h"
+#include "pg/server/host.h"
+#include "pg/server/settings.h"
+#include "pg/server/storage/storage.h"
+#include "pg/table/table.h"
+#include "pg/table/owner/witness.h"
+
+BifangRoutine
+bifang_routine_begin(Oid relid)
+{
+	BifangTable t;
+
+	bifang_commit_open(relid, &t);
+	return (BifangRoutine){.relid = relid,
+						   .age_s = t.options.thin_age > 0 ? t.options.thin_age
+														   : bifang_worker_thin_age_s,
+						   .heads_sequence = bf_ice_heads_sequence(t.ice->metadata),
+						   .uploads = bifang_uploads_begin(!bf_ice_is_local_copy(t.ice->metadata))};
+}
+
+/* The points of one lake table to which foreign tables are fixed. */
+typedef struct Fixed
+{
+	const BifangTable *table;
+	Oid relid;			   /* the foreign table at hand */
+	StringInfoData points; /* BfIceAt */
+} Fixed;
+
+static bool
+is_fixed(Oid relid)
+{
+	ListCell *lc;
+
+	foreach (lc, GetForeignTable(relid)->options)
+		if (strcmp(lfirst_node(DefElem, lc)->defname, "as_of_snapshot") == 0 ||
+			strcmp(lfirst_node(DefElem, lc)->defname, "as_of_timestamp") == 0)
+			return true;
+	return false;
+}
+
+/* A table that is found by its location, or through another catalog, may be this one too. To ask
+ * would take requests, and to keep a snapshot in vain costs little. */
+static void
+note_fixed(void *arg)
+{
+	Fixed *f = arg;
+	BifangOptions o;
+	BifangLakeTable row;
+	BfIceAt at;
+
+	if (!bifang_table_is_ours(f->relid))
+		return;
+	bifang_options_get(f->relid, &o);
+	if (bifang_options_own(&o) &&
+		(!bifang_catalog_lookup(&o, GetActiveSnapshot(), &row) || row.id != f->table->row.id))
+		return;
+	at = bifang_point_wanted(&o);
+	appendBinaryStringInfo(&f->points, (const char *) &at, sizeof at);
+}
+
+/* A foreign table whose options cannot be read is read by nobody, and keeps nothing. */
+static void
+find_fixed(const BifangTable *t, BfIceRoutine *job)
+{
+	Fixed f = {.table = t};
+	ListCell *lc;
+
+	initStringInfo(&f.points);
+	foreach (lc, bifang_foreign_tables(InvalidOid))
+	{
+		f.relid = lfirst_oid(lc);
+		if (SearchSysCacheExists1(FOREIGNTABLEREL, ObjectIdGetDatum(f.relid)) && is_fixed(f.relid))
+			(void) bifang_attempt(note_fixed, &f);
+	}
+	job->fixed = (const BfIceAt *) f.points.data;
+	job->n_fixed = f.points.len / (int) sizeof *job->fixed;
+}
+
+/* The job has moved the pointer, so this transaction holds its row. */
+static void
+move_pointer(BifangTable *t, const char *path)
+{
+	if (!bifang_move_pointer(&t->row, path))
+		elog(ERROR, "lake table %s.%s changed during a job", t->row.ns, t->row.name);
+	t->row.metadata_location = path;
+	CommandCounterIncrement();
+}
+
+static void
+add_barrier(BfArena *arena, BifangTable *t, const BfIceRoutine *job)
+{
+	const char *path;
+	BfError err = {0};
+
+	BIFANG_CHECK(bf_ice_add_barrier(arena, t->ice, job, &path, &err), &err);
+	if (path == NULL)
+		return;
+	bifang_remove_on_abort(path, 0);
+	move_pointer(t, path);
+	bifang_commit_open(t->options.relid, t);
+}
+
+static void
+thin(const BifangRoutine *routine)
+{
+	BfIceRoutine job = {.heads_sequence = routine->heads_sequence,
+						.seen_path = bifang_pointer_first_left(),
+						.age_ms = routine->age_s * 1000};
+	BfArena *arena;
+	BfIceThinning thinned;
+	BifangTable t;
+	BfError err = {0};
+
+	if (routine->age_s < 0 || job.seen_path == NULL)
+		return;
+	bifang_commit_open(routine->relid, &t);
+	if (bf_ice_is_local_copy(t.ice->metadata) ||
+		!bf_ice_property_bool(t.ice->metadata, BF_ICE_GC_ENABLED, true))
+		return;
+	arena = bifang_arena(CurrentMemoryContext, "thinning", BIFANG_ARENA_MAX_METADATA);
+	add_barrier(arena, &t, &job);
+	find_fixed(&t, &job);
+	BIFANG_CHECK(bf_ice_thin(arena, t.ice, &job, &thinned, &err), &err);
+	if (thinned.metadata_path == NULL)
+		return;
+	bifang_remove_on_abort(thinned.metadata_path, 0);
+	/* By way of the file that others have seen, which the row then names as the previous one. */
+	if (thinned.follows_seen)
+		move_pointer(&t, job.seen_path);
+	move_pointer(&t, thinned.metadata_path);
+	for (int32 i = 0; i < thinned.n_unseen; i++)
+		bifang_store_remove(t.ice->location.store,
+							list_make1(unconstify(char *, thinned.unseen_paths[i])));
+}
+
+/* Loading the new metadata now takes no parsing, and saves the next reader in this process that. */
+void
+bifang_routine_end(const BifangRoutine *routine)
+{
+	BifangTable t;
+
+	thin(routine);
+	bifang_uploads_wait(routine->uploads);
+	if (routine->uploads != NULL && bifang_pointer_first_left() != NULL)
+	{
+		bifang_commit_open(routine->relid, &t);
+		bifang_backup_wait(t.row.metadata_location);
+		bifang_catalog_prolong_job();
+	}
+	bifang_uploads_end(routine->uploads);
+}

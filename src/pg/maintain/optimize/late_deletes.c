@@ -1,0 +1,228 @@
+/*
+ * pg/maintain/optimize/late_deletes.c: deletes that were published while a compaction wrote its
+ * files.
+ *
+ * They name positions in the inputs, and become delete files of the new files in the same snapshot.
+ * The table's state tells which they are, not its history: what an input's position deletes have
+ * now, less what they had when it was read. An input that a DELETE has dropped loses all its rows.
+ */
+#include "pg/maintain/optimize/internal.h"
+
+#include "miscadmin.h"
+#include "utils/snapmgr.h"
+
+#include "base/map.h"
+#include "iceberg/commit/commit_thin.h"
+#include "pg/scan/read/stored_rows.h"
+#include "pg/dml/files/delete_files.h"
+#include "pg/server/error.h"
+
+typedef struct Difference
+{
+	const BfRows *old;
+	BfRows *added;
+} Difference;
+
+static bool
+are_same(BfIceDeletes a, BfIceDeletes b)
+{
+	for (int32 i = 0; a.n == b.n && i < a.n; i++)
+		if (strcmp(a.files[i]->path, b.files[i]->path) != 0 ||
+			a.files[i]->vector_offset != b.files[i]->vector_offset)
+			return false;
+	return a.n == b.n;
+}
+
+static BfRows
+deleted_positions(const BifangPass *p, BfDeleteSet *set, BfIceDataFile f)
+{
+	const BfDeletes *deletes;
+	BfRows rows;
+	BfError err = {0};
+
+	f.equality.n = 0;
+	bifang_check_file_access(p->relid, p->lake->table, &f);
+	deletes = bifang_delete_set_of(set, p->arena, &f, false);
+	bf_rows_init(&rows, p->arena);
+	if (deletes != NULL)
+		BIFANG_CHECK(bf_deletes_rows(deletes, &rows, &err), &err);
+	return rows;
+}
+
+static BfStatus
+add_if_new(void *arg, uint64_t row, BfError *err)
+{
+	const Difference *d = arg;
+
+	return bf_rows_has(d->old, row) ? BF_OK : bf_rows_add(d->added, row, err);
+}
+
+/* False: rows that were left out are back, because another engine has set main back. */
+static bool
+subtract(const BfRows *now, const BfRows *old, BfRows *added)
+{
+	BfError err = {0};
+
+	BIFANG_CHECK(bf_rows_visit(now, add_if_new, &(Difference){old, added}, &err), &err);
+	return bf_rows_cardinality(now) == bf_rows_cardinality(old) + bf_rows_cardinality(added);
+}
+
+/* The inputs as the plan has them; NULL for one that it lacks. */
+static const BfIceDataFile **
+find_inputs(const BifangPass *p, const BfIcePlan *plan)
+{
+	const BfIceDataFile **found = palloc0(sizeof *found * (Size) p->n_done);
+	BfError err = {0};
+	int64_t *ignored;
+	BfMap inputs;
+
+	bf_map_init(&inputs, p->arena, 0);
+	for (int i = 0; i < p->n_done; i++)
+	{
+		const char *path = p->done[i]->path;
+
+		BIFANG_CHECK(bf_map_put_borrowed(&inputs, path, strlen(path),
+										 bf_map_hash(&inputs, path, strlen(path)), i, &ignored,
+										 &err),
+					 &err);
+	}
+	for (int32 i = 0; i < plan->n_files; i++)
+	{
+		const char *path = plan->files[i].path;
+		const int64_t *at =
+			bf_map_find(&inputs, path, strlen(path), bf_map_hash(&inputs, path, strlen(path)));
+
+		if (at != NULL)
+			found[*at] = &plan->files[i];
+	}
+	return found;
+}
+
+static BfRows *
+new_sets(BfArena *a, int n)
+{
+	BfRows *sets = palloc(sizeof *sets * (Size) n);
+
+	for (int i = 0; i < n; i++)
+		bf_rows_init(&sets[i], a);
+	return sets;
+}
+
+static void
+write_deletes(const BifangPass *p, const BifangTable *t, const BfRows *gone, BfIceDeleting *out)
+{
+	BfRows *positions = new_sets(p->arena, p->n_files);
+	const BfIceDataFile *files = bifang_pass_files(p);
+	BfError err = {0};
+
+	bifang_moves_trace(p->moves, gone, positions);
+	out->files = palloc0(sizeof *out->files * (Size) p->n_files);
+	for (int i = 0; i < p->n_files; i++)
+	{
+		BfIceThinned *thinned = &out->files[out->n_files];
+
+		if (positions[i].n == 0)
+			continue;
+		thinned->data = &files[i];
+		BIFANG_CHECK(bf_location_record(p->arena, &t->ice->location, files[i].path,
+										&thinned->recorded, &err),
+					 &err);
+		bifang_delete_file_write(&(BifangDeleteFiles){p->arena, t}, &positions[i], thinned);
+		out->n_files++;
+	}
+}
+
+/* The changes that have dropped whole files since the inputs were chosen. */
+static List *
+published_drops(const BifangPass *p)
+{
+	const int64 from = bf_ice_heads_sequence(p->lake->table->metadata) + 1;
+	Snapshot snap = RegisterSnapshot(GetLatestSnapshot());
+	List *drops = NIL;
+	ListCell *lc;
+
+	foreach (lc, bifang_changes_published(p->table->row.id, from, snap))
+		if (bifang_change_drops_file(lfirst(lc)))
+			drops = lappend(drops, lfirst(lc));
+	UnregisterSnapshot(snap);
+	return drops;
+}
+
+static bool
+was_dropped(const BifangPass *p, const List *drops, const BfIceDataFile *input)
+{
+	const int64 key = bifang_source_of_file(p->lake->table, input->path).key;
+	ListCell *lc;
+
+	foreach (lc, drops)
+		if (((const BifangChange *) lfirst(lc))->source.key == key)
+			return true;
+	return false;
+}
+
+/* False: an input has left in another way, or most of the rows that were read have. */
+static bool
+note_dropped(const BifangPass *p, const BfIceDataFile *const *now, BfRows *gone)
+{
+	List *drops = NIL;
+	int64 surplus = 0; /* of the rows that stay */
+	BfError err = {0};
+
+	for (int i = 0; i < p->n_done; i++)
+	{
+		const int64 rows = p->done[i]->record_count;
+
+		CHECK_FOR_INTERRUPTS();
+		surplus += now[i] != NULL ? rows : -rows;
+		if (now[i] != NULL)
+			continue;
+		if (drops == NIL)
+			drops = published_drops(p);
+		if (!was_dropped(p, drops, p->done[i]))
+			return false;
+		BIFANG_CHECK(bf_rows_add_range(&gone[i], 0, (uint64) rows, &err), &err);
+	}
+	return drops == NIL || surplus > 0;
+}
+
+bool
+bifang_pass_catch_up(const BifangPass *p, const BifangTable *t, const BfIcePlan *plan,
+					 BifangCaughtUp *out)
+{
+	const BfIceDataFile **now = find_inputs(p, plan);
+	BfIceDataFile *inputs = palloc(sizeof *inputs * (Size) p->n_done);
+	BfRows *gone = new_sets(p->arena, p->n_done);
+	BfDeleteSet *set = bifang_delete_set_new(CurrentMemoryContext, t->ice, true, NULL,
+											 palloc0(sizeof(BfDeleteCounters)));
+	bool any = false;
+
+	Assert(p->n_done == p->inputs.n);
+	*out = (BifangCaughtUp){.inputs = palloc(sizeof *out->inputs * (Size) p->n_done)};
+	if (!note_dropped(p, now, gone))
+		return false;
+	for (int i = 0; i < p->n_done; i++)
+	{
+		BfRows old;
+		BfRows all;
+
+		CHECK_FOR_INTERRUPTS();
+		if (now[i] == NULL)
+			continue;
+		inputs[i] = *p->done[i];
+		inputs[i].own = now[i]->own;
+		inputs[i].position = now[i]->position;
+		out->inputs[out->n_inputs++] = &inputs[i];
+		if (are_same(p->done[i]->own, now[i]->own) &&
+			are_same(p->done[i]->position, now[i]->position))
+			continue;
+		old = deleted_positions(p, set, *p->done[i]);
+		all = deleted_positions(p, set, *now[i]);
+		if (!subtract(&all, &old, &gone[i]))
+			return false;
+		any = true;
+	}
+	bifang_moves_set_gone(p->moves, gone);
+	if (any || out->n_inputs < p->n_done)
+		write_deletes(p, t, gone, &out->deleting);
+	return true;
+}

@@ -1,0 +1,57 @@
+/*
+ * pg/maintain/release_commit.c: see release_commit.h.
+ */
+#include "pg/maintain/release_commit.h"
+
+#include "iceberg/commit/commit.h"
+#include "iceberg/spec/shared.h"
+#include "pg/catalog/work/jobs.h"
+#include "pg/table/commit/intents.h"
+#include "pg/maintain/amend.h"
+#include "pg/maintain/release.h"
+#include "pg/server/error.h"
+
+typedef struct Release
+{
+	TimestampTz started_at;
+	List *ledgers; /* of this try */
+} Release;
+
+static const char *
+write_release(void *arg, BfArena *a, const BifangTable *t)
+{
+	Release *r = arg;
+	const char *path;
+	BfError err = {0};
+
+	/* Until the catalog has expired a snapshot, main can be set back to it. */
+	if (bf_ice_is_local_copy(t->ice->metadata) && bifang_intents_exist(t->row.id))
+		return NULL;
+	r->ledgers = bifang_ledgers_hold(bifang_ledgers_releasable(a, t->row.id, t->ice));
+	if (r->ledgers == NIL)
+		return NULL;
+	BIFANG_CHECK(
+		bf_ice_release(a, t->ice, ((BifangLedger *) llast(r->ledgers))->id + 1, &path, &err), &err);
+	return path;
+}
+
+static void
+released(void *arg, const BifangTable *t)
+{
+	const Release *r = arg;
+	BifangJob job = {.kind = "release",
+					 .started_at = r->started_at,
+					 .files = list_length(r->ledgers),
+					 .snapshot_id = -1};
+
+	bifang_ledgers_release(r->ledgers);
+	bifang_table_set_job(t, &job);
+	bifang_catalog_insert_job(&job);
+}
+
+bool
+bifang_release_ledgers(Oid relid, TimestampTz started_at)
+{
+	return bifang_amend(relid,
+						&(BifangAmendment){write_release, released, &(Release){started_at, NIL}});
+}
