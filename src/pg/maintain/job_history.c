@@ -24,17 +24,17 @@
 #include "pg/table/table.h"
 #include "pg/table/owner/witness.h"
 
-BifangRoutine
-bifang_routine_begin(Oid relid)
+BifangJobHistory
+bifang_job_history_begin(Oid relid)
 {
 	BifangTable t;
 
 	bifang_commit_open(relid, &t);
-	return (BifangRoutine){.relid = relid,
-						   .age_s = t.options.thin_age > 0 ? t.options.thin_age
-														   : bifang_worker_thin_age_s,
-						   .heads_sequence = bf_ice_heads_sequence(t.ice->metadata),
-						   .uploads = bifang_uploads_begin(!bf_ice_is_local_copy(t.ice->metadata))};
+	return (BifangJobHistory){
+		.relid = relid,
+		.age_s = t.options.thin_age > 0 ? t.options.thin_age : bifang_worker_thin_age_s,
+		.heads_sequence = bf_ice_heads_sequence(t.ice->metadata),
+		.uploads = bifang_uploads_begin(!bf_ice_is_local_copy(t.ice->metadata))};
 }
 
 /* The points of one lake table to which foreign tables are fixed. */
@@ -120,7 +120,7 @@ add_barrier(BfArena *arena, BifangTable *t, const BfIceRoutine *job)
 }
 
 static void
-thin(const BifangRoutine *routine)
+thin(const BifangJobHistory *routine)
 {
 	BfIceRoutine job = {.heads_sequence = routine->heads_sequence,
 						.seen_path = bifang_pointer_first_left(),
@@ -154,7 +154,7 @@ thin(const BifangRoutine *routine)
 
 /* Loading the new metadata now takes no parsing, and saves the next reader in this process that. */
 void
-bifang_routine_end(const BifangRoutine *routine)
+bifang_job_history_end(const BifangJobHistory *routine)
 {
 	BifangTable t;
 

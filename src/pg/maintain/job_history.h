@@ -12,15 +12,15 @@
 
 #include "pg/table/uploads.h"
 
-typedef struct BifangRoutine
+typedef struct BifangJobHistory
 {
 	Oid relid;
 	int64 age_s;		  /* below 0: the history is left as it is */
 	int64 heads_sequence; /* when the job began */
 	BifangUploads *uploads;
-} BifangRoutine;
+} BifangJobHistory;
 
-extern BifangRoutine bifang_routine_begin(Oid relid);
-extern void bifang_routine_end(const BifangRoutine *routine);
+extern BifangJobHistory bifang_job_history_begin(Oid relid);
+extern void bifang_job_history_end(const BifangJobHistory *routine);
 
 #endif

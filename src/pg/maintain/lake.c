@@ -449,7 +449,7 @@ needs_move(const Committing *all)
 	BifangKey key;
 	ListCell *lc;
 
-	if (!all->will_move && !bifang_yield_is_on(c->t.row.id) &&
+	if (!all->will_move && !bifang_concurrent_move_is_on(c->t.row.id) &&
 		!bifang_key_find(c->t.row.id, c->snap, &key) && !bifang_is_mirror(all->relid))
 		return false;
 	foreach (lc, bifang_changes_pending(c->t.row.id, c->snap, false))

@@ -103,7 +103,7 @@ expired(void *arg, const BifangTable *t)
 	e->sum.snapshots += e->gone.snapshots;
 	e->sum.refs += e->gone.refs;
 	if (e->before != NULL)
-		bifang_shared_queue(t->row.id, e->before, t->ice);
+		bifang_outside_files_queue(t->row.id, e->before, t->ice);
 	bifang_publish_forget(t);
 	log_job(e, t, "expire", e->gone.snapshots);
 }

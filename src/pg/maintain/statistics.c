@@ -108,7 +108,7 @@ bifang_analyze_due(Oid relid, const BifangLakeTable *row)
 static void
 end_watch(void *arg)
 {
-	bifang_yield_to_waiters(NULL);
+	bifang_give_way_to_waiters(NULL);
 }
 
 bool
@@ -124,7 +124,7 @@ bifang_analyze_job(Oid relid)
 	SET_LOCKTAG_RELATION(analyzed, MyDatabaseId, relid);
 	at_end->func = end_watch;
 	MemoryContextRegisterResetCallback(CurrentMemoryContext, at_end);
-	bifang_yield_to_waiters(&analyzed);
+	bifang_give_way_to_waiters(&analyzed);
 	analyze_rel(relid, NULL, &params, NIL, false, NULL);
 	end_watch(NULL);
 	CHECK_FOR_INTERRUPTS();

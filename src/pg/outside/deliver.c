@@ -234,7 +234,7 @@ complete_marks(void *arg)
 {
 	const BifangLakeTable *row = arg;
 
-	bifang_marks_complete(
+	bifang_complete_row_digests(
 		bifang_lake_table(CurrentMemoryContext, bifang_store_of_row(row), row->metadata_location),
 		row->id);
 }

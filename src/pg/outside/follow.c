@@ -184,7 +184,7 @@ are_in_place(const BifangTable *t, const List *changes, Snapshot snap, bool is_f
 		followed = bifang_follow(&in);
 		if (followed.conflict != NULL && !is_forced)
 			bifang_outside_conflict(&t->row, followed.conflict);
-		stored = bifang_followed_store(in.lake, &followed);
+		stored = bifang_store_displaced_rows(in.lake, &followed);
 	}
 	MemoryContextSwitchTo(caller);
 	MemoryContextDelete(cxt);
@@ -220,7 +220,7 @@ bifang_outside_snapshot_to_publish(Oid relid)
 		if (is_forced || seen < 0 || (has_followed && !is_behind))
 		{
 			if (seen >= 0)
-				bifang_marks_complete(t.ice, t.row.id);
+				bifang_complete_row_digests(t.ice, t.row.id);
 			if (are_in_place(&t, changes, snap, is_forced))
 			{
 				accepted.table_id = is_forced ? 0 : accepted.table_id;

@@ -186,15 +186,15 @@ bifang_do_job(const BifangSubject *b, BfJobKind job, const char **obstacle)
 		return false;
 	}
 	before = bifang_become_owner(b->relid);
-	bifang_yield_begin(b->table_id);
+	bifang_concurrent_move_begin(b->table_id);
 	if (job != BF_JOB_COMPACT || !bifang_compact_concurrently(b->relid))
 	{
-		const BifangRoutine routine = bifang_routine_begin(b->relid);
+		const BifangJobHistory routine = bifang_job_history_begin(b->relid);
 
 		call(b, job, NULL);
-		bifang_routine_end(&routine);
+		bifang_job_history_end(&routine);
 	}
-	bifang_yield_finish();
+	bifang_concurrent_move_finish();
 	bifang_become_again(before);
 	return true;
 }

@@ -189,12 +189,12 @@ run_job(Run *r)
 	error = bifang_in_transaction(note_start, r, r->activity);
 	if (error != NULL)
 		return bifang_end_of(error);
-	bifang_yield_setback = task->setback;
+	bifang_concurrent_move_setback = task->setback;
 	if (task->job == BF_JOB_COMPACT)
 		error = bifang_follow_now(&task->subject, &r->outcome->seen);
 	if (error == NULL)
 		error = bifang_in_transaction(do_job, r, r->activity);
-	r->outcome->setback = bifang_yield_setback;
+	r->outcome->setback = bifang_concurrent_move_setback;
 	if (error == bifang_gave_way || error == bifang_interrupted)
 	{
 		ereport(LOG,

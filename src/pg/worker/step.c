@@ -68,7 +68,7 @@ bifang_try_transaction(BifangWorkFn work, void *arg, const char *activity)
 		MemoryContextSwitchTo(cxt);
 		error = CopyErrorData();
 		last_failure = error->sqlerrcode;
-		if (bifang_yield_abort())
+		if (bifang_concurrent_move_abort())
 			error->message = bifang_gave_way;
 		else if (is_interrupted())
 			error->message = bifang_interrupted;

@@ -14,8 +14,8 @@
 
 struct BifangRowWriter
 {
-	EState *estate;		/* owns the writer's memory */
-	BifangApply *keyed; /* NULL: the table has no key */
+	EState *estate;		   /* owns the writer's memory */
+	BifangUpserter *keyed; /* NULL: the table has no key */
 	BifangKeyColumns keys;
 	TupleTableSlot *row; /* that is being written */
 	ResultRelInfo *into; /* of a table without a key */
@@ -32,10 +32,10 @@ bifang_row_writer_begin(Relation rel, const BifangWriteRules *rules, BifangWriti
 	PushActiveSnapshot(GetLatestSnapshot());
 	if (bifang_key_attnums(rel) != NIL)
 	{
-		w->keyed = bifang_apply_begin(rel, rules,
-									  how == BIFANG_WRITING_COPY	  ? BIFANG_KEY_UNIQUE
-									  : how == BIFANG_WRITING_MISSING ? BIFANG_KEY_DO_NOTHING
-																	  : BIFANG_KEY_APPLY);
+		w->keyed = bifang_upserter_begin(rel, rules,
+										 how == BIFANG_WRITING_COPY		 ? BIFANG_KEY_UNIQUE
+										 : how == BIFANG_WRITING_MISSING ? BIFANG_KEY_DO_NOTHING
+																		 : BIFANG_KEY_APPLY);
 		w->keys = bifang_row_key_columns(rel);
 	}
 	else
@@ -51,7 +51,7 @@ bifang_row_writer_begin(Relation rel, const BifangWriteRules *rules, BifangWriti
 void
 bifang_row_writer_allow_load(BifangRowWriter *w, double expected_rows)
 {
-	ResultRelInfo *rri = w->keyed != NULL ? bifang_apply_target(w->keyed) : w->into;
+	ResultRelInfo *rri = w->keyed != NULL ? bifang_upserter_target(w->keyed) : w->into;
 
 	bifang_modify_allow_load(rri->ri_FdwState, rri, NULL, expected_rows);
 }
@@ -87,7 +87,7 @@ bifang_row_writer_put(BifangRowWriter *w, TupleTableSlot *row)
 	w->row = row;
 	error_context_stack = &context;
 	if (w->keyed != NULL)
-		bifang_apply_upsert(w->keyed, row);
+		bifang_upserter_upsert(w->keyed, row);
 	else
 		insert_row(w, row);
 	error_context_stack = context.previous;
@@ -97,14 +97,14 @@ void
 bifang_row_writer_delete(BifangRowWriter *w, TupleTableSlot *key)
 {
 	Assert(w->keyed != NULL);
-	(void) bifang_apply_delete(w->keyed, key);
+	(void) bifang_upserter_delete(w->keyed, key);
 }
 
 void
 bifang_row_writer_end(BifangRowWriter *w)
 {
 	if (w->keyed != NULL)
-		bifang_apply_end(w->keyed);
+		bifang_upserter_end(w->keyed);
 	else
 		bifang_modify_end(w->into->ri_FdwState);
 	PopActiveSnapshot();

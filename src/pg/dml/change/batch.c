@@ -16,7 +16,7 @@
 typedef struct Target
 {
 	Oid relid;
-	BifangTaking *taking;
+	BifangRowDeleter *deleter;
 	const int64 *n_added;
 } Target;
 
@@ -124,7 +124,7 @@ take_rows(BifangBatch *b, int most)
 	MemoryContext caller = MemoryContextSwitchTo(cxt);
 	Buffered *rows = &b->rows[b->next];
 	const Target *target = rows->target;
-	BifangWanted *wanted = palloc0(sizeof *wanted * (Size) most);
+	BifangRowToDelete *wanted = palloc0(sizeof *wanted * (Size) most);
 	int n = 0;
 	int n_tried = 0;
 
@@ -132,9 +132,9 @@ take_rows(BifangBatch *b, int most)
 		   bifang_ctid_row(&rows[n].ctid, &wanted[n].source, &wanted[n].row))
 		n++;
 	if (n >= BATCH_ROWS_MIN)
-		n_tried = bifang_taking_try_all(target->taking, wanted, n,
-										target->n_added != NULL ? *target->n_added : -1,
-										b->node->ps.state->es_snapshot);
+		n_tried = bifang_deleter_try_all(target->deleter, wanted, n,
+										 target->n_added != NULL ? *target->n_added : -1,
+										 b->node->ps.state->es_snapshot);
 	for (int i = 0; i < n_tried; i++)
 		rows[i].taken = wanted[i].taken;
 	if (n_tried < n)
@@ -234,10 +234,11 @@ bifang_batch_input(const ModifyTableState *node)
 }
 
 BifangBatch *
-bifang_batch_begin(ModifyTableState *node, Oid relid, BifangTaking *taking, const int64 *n_added)
+bifang_batch_begin(ModifyTableState *node, Oid relid, BifangRowDeleter *deleter,
+				   const int64 *n_added)
 {
 	BifangBatch *b = batch_of(node);
-	const Target target = {relid, taking, n_added};
+	const Target target = {relid, deleter, n_added};
 
 	Assert(CurrentMemoryContext == node->ps.state->es_query_cxt);
 	if (b == NULL)

@@ -44,7 +44,7 @@ typedef struct Statement
 	ResultRelInfo *rri;
 	AttrNumber ctid; /* junk columns */
 	AttrNumber whole_row;
-	BifangTaking taking;
+	BifangRowDeleter deleter;
 	BifangBatch *batch; /* NULL: there are none */
 	/* From the first row on. */
 	MemoryContext row_cxt;
@@ -71,7 +71,7 @@ bifangAddForeignUpdateTargets(PlannerInfo *root, Index rtindex, RangeTblEntry *t
 static void
 note_written(BifangChanger *changer, int64 ledger_id, int64 first, const int32 *order, int32 n)
 {
-	bifang_taking_note(&((Statement *) changer)->taking, ledger_id, first, order, n, NULL);
+	bifang_deleter_note(&((Statement *) changer)->deleter, ledger_id, first, order, n, NULL);
 }
 
 static void
@@ -79,10 +79,10 @@ end_statement(BifangChanger *changer)
 {
 	Statement *s = (Statement *) changer;
 
-	Assert(s->taking.n_written == s->n_added);
+	Assert(s->deleter.n_written == s->n_added);
 	bifang_fetch_end(&s->fetch);
-	bifang_taking_end(&s->taking);
-	bifang_turn_end_statement(s->taking.like.table_id);
+	bifang_deleter_end(&s->deleter);
+	bifang_turn_end_statement(s->deleter.like.table_id);
 }
 
 BIFANG_NORETURN static void
@@ -143,10 +143,10 @@ begin_taking_early(Statement *s)
 {
 	const bool updates = s->changer.operation == CMD_UPDATE;
 
-	s->batch = bifang_batch_begin(s->node, RelationGetRelid(s->rri->ri_RelationDesc), &s->taking,
+	s->batch = bifang_batch_begin(s->node, RelationGetRelid(s->rri->ri_RelationDesc), &s->deleter,
 								  updates ? &s->n_added : NULL);
 	if (!updates)
-		bifang_whole_begin(s->node, s->rri, &s->taking);
+		bifang_delete_whole_files(s->node, s->rri, &s->deleter);
 }
 
 void
@@ -177,11 +177,11 @@ bifang_change_begin(ModifyTableState *mtstate, ResultRelInfo *rri, const BifangW
 	bifang_choices_check_change(t, mtstate->operation == CMD_UPDATE);
 	bifang_turn_begin_statement(&t->options, t->row.id, estate->es_snapshot);
 	seen = seen_by_scan(t, estate);
-	s->taking = (BifangTaking){
+	s->deleter = (BifangRowDeleter){
 		.like = {.table_id = t->row.id, .snapshot_id = bifang_change_seen(seen->metadata)},
 		.cid = estate->es_output_cid,
 		.cxt = estate->es_query_cxt,
-		.marker = bifang_marker_new(seen, estate->es_snapshot, NULL, estate->es_output_cid)};
+		.digester = bifang_digester_new(seen, estate->es_snapshot, NULL, estate->es_output_cid)};
 	if (mtstate->operation == CMD_UPDATE)
 		(void) bifang_modify_guard(rri->ri_FdwState, estate, rri, BIFANG_KEY_UPDATE);
 	if (bifang_batch_is_planned(planned) && !has_triggers_before(s))
@@ -193,7 +193,7 @@ before_first_row(Statement *s)
 {
 	s->row_cxt = AllocSetContextCreate(s->estate->es_query_cxt, "bifang changed row",
 									   ALLOCSET_DEFAULT_SIZES);
-	bifang_taking_open(&s->taking);
+	bifang_deleter_open(&s->deleter);
 }
 
 /* ---- taking a row ---- */
@@ -202,9 +202,9 @@ before_first_row(Statement *s)
 static bool
 try_take(Statement *s, BifangSource source, int64 row, BifangTaker *taker)
 {
-	return bifang_taking_try(&s->taking, source, row,
-							 s->changer.operation == CMD_UPDATE ? s->n_added : -1,
-							 s->estate->es_snapshot, taker);
+	return bifang_deleter_try(&s->deleter, source, row,
+							  s->changer.operation == CMD_UPDATE ? s->n_added : -1,
+							  s->estate->es_snapshot, taker);
 }
 
 /* The server shows triggers of foreign tables the version that was scanned, and fires those BEFORE
@@ -288,8 +288,8 @@ take_newest(Statement *s, Version *v, TupleTableSlot *old)
 
 		CHECK_FOR_INTERRUPTS();
 		if (v->planned == NULL &&
-			!bifang_deleted_find(s->taking.deleted, s->taking.like.table_id, v->source.key, v->row,
-								 s->estate->es_snapshot, &taker) &&
+			!bifang_deleted_find(s->deleter.deleted, s->deleter.like.table_id, v->source.key,
+								 v->row, s->estate->es_snapshot, &taker) &&
 			!recheck(s, v, old))
 			return false;
 		if (v->planned != NULL && try_take(s, v->source, v->row, &taker))
@@ -319,7 +319,7 @@ take(Statement *s, TupleTableSlot *plan_slot, TupleTableSlot *old)
 	if (s->row_cxt == NULL)
 		before_first_row(s);
 	caller = MemoryContextSwitchTo(s->row_cxt);
-	bifang_taking_record(&s->taking);
+	bifang_deleter_record(&s->deleter);
 	taken = bifang_batch_has_taken(s->batch) || take_newest(s, &v, old);
 	MemoryContextSwitchTo(caller);
 	MemoryContextReset(s->row_cxt);

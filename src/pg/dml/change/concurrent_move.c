@@ -19,7 +19,7 @@
 #define PATIENCE_MS_MIN 5000
 #define PATIENCE_MS_MAX 600000
 
-BifangSetback bifang_yield_setback;
+BifangSetback bifang_concurrent_move_setback;
 
 static struct
 {
@@ -33,7 +33,7 @@ static struct
 static int
 patience_ms(void)
 {
-	return (int) Max(bifang_yield_setback.patience_ms, PATIENCE_MS_MIN);
+	return (int) Max(bifang_concurrent_move_setback.patience_ms, PATIENCE_MS_MIN);
 }
 
 BIFANG_NORETURN static void
@@ -47,7 +47,8 @@ give_way(void)
 BIFANG_NORETURN static void
 lose_patience(uint64 statement)
 {
-	bifang_yield_setback = (BifangSetback){statement, Min(2 * patience_ms(), PATIENCE_MS_MAX)};
+	bifang_concurrent_move_setback =
+		(BifangSetback){statement, Min(2 * patience_ms(), PATIENCE_MS_MAX)};
 	give_way();
 }
 
@@ -155,14 +156,14 @@ take_turn(void)
 /* ---- the job ---- */
 
 void
-bifang_yield_begin(int64 table_id)
+bifang_concurrent_move_begin(int64 table_id)
 {
 	Assert(job.table_id == 0 && table_id > 0);
 	job.table_id = table_id;
 }
 
 void
-bifang_yield_finish(void)
+bifang_concurrent_move_finish(void)
 {
 	ListCell *lc;
 
@@ -170,7 +171,7 @@ bifang_yield_finish(void)
 	{
 		take_turn();
 		follow(true);
-		bifang_yield_setback = (BifangSetback){0};
+		bifang_concurrent_move_setback = (BifangSetback){0};
 	}
 	foreach (lc, job.moves)
 		bifang_moves_free(lfirst(lc));
@@ -178,7 +179,7 @@ bifang_yield_finish(void)
 }
 
 bool
-bifang_yield_abort(void)
+bifang_concurrent_move_abort(void)
 {
 	bool gave_way = job.gave_way;
 
@@ -187,35 +188,35 @@ bifang_yield_abort(void)
 }
 
 void
-bifang_yield_to_waiters(const LOCKTAG *lock)
+bifang_give_way_to_waiters(const LOCKTAG *lock)
 {
 	bifang_host_watch_lock(lock, &job.gave_way);
 }
 
 bool
-bifang_yield_is_on(int64 table_id)
+bifang_concurrent_move_is_on(int64 table_id)
 {
 	return job.table_id == table_id;
 }
 
 void
-bifang_yield_before_moving(void)
+bifang_give_way_if_blocked(void)
 {
-	uint64 statement = bifang_yield_setback.statement;
+	uint64 statement = bifang_concurrent_move_setback.statement;
 
 	if (statement != 0 && keep_running(&statement, 1) > 0)
 		give_way();
 }
 
 void
-bifang_yield_give_way(void)
+bifang_give_way(void)
 {
 	give_way();
 }
 
 /* It does not queue, because the lock's holder may want to drop the table next. */
 void
-bifang_yield_lock_table(Oid relid)
+bifang_concurrent_move_lock_table(Oid relid)
 {
 	for (int waited_ms = 0; !bifang_try_lock_table(job.table_id, BIFANG_TABLE_MAINTAIN);
 		 waited_ms += LOOK_MS)
@@ -229,7 +230,7 @@ bifang_yield_lock_table(Oid relid)
 }
 
 void
-bifang_yield_add_moves(BifangMoves *moves)
+bifang_concurrent_move_add(BifangMoves *moves)
 {
 	MemoryContext caller = MemoryContextSwitchTo(TopTransactionContext);
 

@@ -29,28 +29,28 @@ typedef struct BifangSetback
 } BifangSetback;
 
 /* The worker sets it before a job, and keeps what it finds there afterwards. */
-extern BifangSetback bifang_yield_setback;
+extern BifangSetback bifang_concurrent_move_setback;
 
 /* Begins such a job in the current transaction. */
-extern void bifang_yield_begin(int64 table_id);
+extern void bifang_concurrent_move_begin(int64 table_id);
 /* The job's last step: nothing may wait for a store afterwards. */
-extern void bifang_yield_finish(void);
+extern void bifang_concurrent_move_finish(void);
 /* After an error. True: that only says that the job gave way, which is no failure. */
-extern bool bifang_yield_abort(void);
+extern bool bifang_concurrent_move_abort(void);
 
 /* The rest is for commit and optimize. */
 
-extern bool bifang_yield_is_on(int64 table_id);
+extern bool bifang_concurrent_move_is_on(int64 table_id);
 /* Gives way at once if the statement to which the last job gave way is still running. */
-extern void bifang_yield_before_moving(void);
+extern void bifang_give_way_if_blocked(void);
 /* Ends the job, which is tried again later. */
-extern BIFANG_NORETURN void bifang_yield_give_way(void);
+extern BIFANG_NORETURN void bifang_give_way(void);
 /* Waits for BIFANG_TABLE_MAINTAIN. Gives way to whoever wants to alter or drop the table. */
-extern void bifang_yield_lock_table(Oid relid);
+extern void bifang_concurrent_move_lock_table(Oid relid);
 /* The job owns them from here on. Rows that moved twice are told in that order. */
-extern void bifang_yield_add_moves(BifangMoves *moves);
+extern void bifang_concurrent_move_add(BifangMoves *moves);
 
 /* Makes the job give way as soon as another session waits for that lock; NULL ends this. */
-extern void bifang_yield_to_waiters(const LOCKTAG *lock);
+extern void bifang_give_way_to_waiters(const LOCKTAG *lock);
 
 #endif

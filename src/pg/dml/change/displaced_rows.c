@@ -130,7 +130,7 @@ store_copies(const Storing *s, BifangDisplaced *d)
 }
 
 bool
-bifang_followed_store(const BifangLake *lake, const BifangFollowed *followed)
+bifang_store_displaced_rows(const BifangLake *lake, const BifangFollowed *followed)
 {
 	Storing s = {lake, bifang_change_seen(lake->table->metadata)};
 	ListCell *lc;

@@ -11,6 +11,6 @@
 
 /* The lake must be the table's state for whoever sees the copies. False: no change has lost its
  * file, and nothing was stored. */
-extern bool bifang_followed_store(const BifangLake *lake, const BifangFollowed *followed);
+extern bool bifang_store_displaced_rows(const BifangLake *lake, const BifangFollowed *followed);
 
 #endif

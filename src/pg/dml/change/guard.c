@@ -119,7 +119,7 @@ follow_commit(BfStore *store, int64 table_id, const char *old_path, const char *
 	followed = bifang_follow(&in);
 	fits = followed.conflict == NULL && !truncates_single_rows(&followed);
 	if (fits)
-		(void) bifang_followed_store(in.lake, &followed);
+		(void) bifang_store_displaced_rows(in.lake, &followed);
 	UnregisterSnapshot(in.snap);
 	return fits;
 }

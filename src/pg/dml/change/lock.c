@@ -28,7 +28,7 @@ typedef struct Locker
 	BifangDeleted *deleted;
 	BifangRowLocks *locks;
 	MemoryContext row_cxt;
-	BifangMarker *marker;
+	BifangRowDigester *digester;
 	BifangFetch fetch;
 	bool is_unread; /* the last row that was locked */
 	bool has_warned;
@@ -107,7 +107,7 @@ bifang_lock_begin(ForeignScanState *node)
 		BifangPoint point;
 
 		bifang_point_open(estate->es_query_cxt, &o, estate->es_snapshot, &point);
-		l->marker = bifang_marker_new(point.table, estate->es_snapshot, NULL, InvalidCommandId);
+		l->digester = bifang_digester_new(point.table, estate->es_snapshot, NULL, InvalidCommandId);
 	}
 	return true;
 }
@@ -117,7 +117,7 @@ end_turn(Locker *l)
 {
 	if (l->is_done)
 		return;
-	bifang_marker_end(l->marker);
+	bifang_digester_end(l->digester);
 	bifang_turn_end_statement(l->table_id);
 	l->is_done = true;
 }
@@ -162,7 +162,7 @@ try_lock(Locker *l, const BifangRowLock *wanted, Snapshot seen, BifangTaker *tak
 		bifang_row_locks_take(l->locks, wanted);
 	bifang_unlatch_row(wanted->table_id, wanted->source, wanted->row);
 	if (is_free)
-		bifang_marker_add_lock(l->marker, wanted);
+		bifang_digester_add_lock(l->digester, wanted);
 	return is_free;
 }
 

@@ -107,7 +107,7 @@ write_last(BifangMoves *m)
 }
 
 void
-bifang_moves_add_row(BifangMoves *m, BifangPlace from)
+bifang_moves_add_row(BifangMoves *m, BifangInputRow from)
 {
 	Run *last = &m->last;
 

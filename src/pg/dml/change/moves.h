@@ -19,11 +19,11 @@
 typedef struct BifangMoves BifangMoves;
 
 /* A row of an input: its position in a data file, or its entry in a ledger. */
-typedef struct BifangPlace
+typedef struct BifangInputRow
 {
 	int64 row;
 	int64 input;
-} BifangPlace;
+} BifangInputRow;
 
 /* Lives until bifang_moves_free or the transaction's abort. `seen` is as bifang_change_seen. */
 extern BifangMoves *bifang_moves_new(int64 table_id, int64 seen, int n_inputs);
@@ -31,7 +31,7 @@ extern void bifang_moves_free(BifangMoves *m);
 
 extern void bifang_moves_set_input(BifangMoves *m, int input, BifangSource source);
 /* The next row that is written. */
-extern void bifang_moves_add_row(BifangMoves *m, BifangPlace from);
+extern void bifang_moves_add_row(BifangMoves *m, BifangInputRow from);
 /* The next `rows` of them that no file has yet are in this one. */
 extern void bifang_moves_add_file(BifangMoves *m, BifangSource file, int64 rows);
 /* Forgets the rows that no file has. */

@@ -69,7 +69,7 @@ unseen_changes(int64 table_id, Snapshot seen, Snapshot dirty)
 }
 
 void
-bifang_rivals_find(BfArena *a, const BifangClaimant *c, BfMap *out)
+bifang_rewrite_conflicts_find(BfArena *a, const BifangClaimant *c, BfMap *out)
 {
 	SnapshotData dirty;
 	ListCell *lc;
@@ -92,7 +92,7 @@ bifang_rivals_find(BfArena *a, const BifangClaimant *c, BfMap *out)
 }
 
 void
-bifang_rivals_check(const BfMap *rivals, const BfDigestRecord *own)
+bifang_rewrite_conflicts_check(const BfMap *rivals, const BfDigestRecord *own)
 {
 	for (int64 i = 0; i < own->marks.n; i++)
 	{

@@ -27,8 +27,8 @@ typedef struct BifangClaimant
 } BifangClaimant;
 
 /* The rows that others have taken since the snapshot or hold locks on, under another state. */
-extern void bifang_rivals_find(BfArena *a, const BifangClaimant *c, BfMap *out);
+extern void bifang_rewrite_conflicts_find(BfArena *a, const BifangClaimant *c, BfMap *out);
 /* Raises if one of the statement's rows is among them. */
-extern void bifang_rivals_check(const BfMap *rivals, const BfDigestRecord *own);
+extern void bifang_rewrite_conflicts_check(const BfMap *rivals, const BfDigestRecord *own);
 
 #endif

@@ -42,7 +42,7 @@ bifang_taker_successor(const BifangTaker *taker, int64 *ledger_id, int64 *entry)
 }
 
 void
-bifang_taking_open(BifangTaking *t)
+bifang_deleter_open(BifangRowDeleter *t)
 {
 	HASHCTL ctl = {.keysize = sizeof(int64), .entrysize = sizeof(OfSource), .hcxt = t->cxt};
 	MemoryContext old;
@@ -58,7 +58,7 @@ bifang_taking_open(BifangTaking *t)
 }
 
 static OfSource *
-of_source(BifangTaking *t, BifangSource source)
+of_source(BifangRowDeleter *t, BifangSource source)
 {
 	bool found;
 	OfSource *of = hash_search(t->of_sources, &source.key, HASH_ENTER, &found);
@@ -69,7 +69,7 @@ of_source(BifangTaking *t, BifangSource source)
 }
 
 static void
-insert_change(BifangTaking *t, BifangSource source, char kind, int64 end_entry, BifangChange *c)
+insert_change(BifangRowDeleter *t, BifangSource source, char kind, int64 end_entry, BifangChange *c)
 {
 	*c = t->like;
 	c->kind = kind;
@@ -77,12 +77,12 @@ insert_change(BifangTaking *t, BifangSource source, char kind, int64 end_entry, 
 	c->end_entry = end_entry;
 	bifang_changes_insert(c, t->cid);
 	t->like.statement_id = c->statement_id;
-	bifang_marker_add_change(t->marker, c);
+	bifang_digester_add_change(t->digester, c);
 }
 
 /* They are latched and free, and ascend within one stretch. */
 static void
-record_rows(BifangTaking *t, BifangSource source, const BifangTakenRow *rows, int n)
+record_rows(BifangRowDeleter *t, BifangSource source, const BifangTakenRow *rows, int n)
 {
 	OfSource *of = of_source(t, source);
 	BifangChange *c = rows->ordinal < 0 ? &of->deletes : &of->replaces;
@@ -93,14 +93,14 @@ record_rows(BifangTaking *t, BifangSource source, const BifangTakenRow *rows, in
 	bifang_pending_grows(c);
 	bifang_deleted_insert(t->deleted, c, rows, n, t->cid);
 	for (int i = 0; i < n; i++)
-		bifang_marker_add_row(t->marker, c, rows[i].row);
+		bifang_digester_add_row(t->digester, c, rows[i].row);
 }
 
 /* ---- one row ---- */
 
 bool
-bifang_taking_try(BifangTaking *t, BifangSource source, int64 row, int64 ordinal, Snapshot seen,
-				  BifangTaker *taker)
+bifang_deleter_try(BifangRowDeleter *t, BifangSource source, int64 row, int64 ordinal,
+				   Snapshot seen, BifangTaker *taker)
 {
 	const BifangRowLock wanted = {t->like.table_id, source.key, row, .exclusive = true};
 	bool is_free;
@@ -127,7 +127,7 @@ typedef enum RowState
 /* The rows of a batch that are in one stretch, by row and then by their order in the batch. */
 typedef struct Group
 {
-	BifangWanted **rows;
+	BifangRowToDelete **rows;
 	int n;
 	uint8 *states; /* RowState, by a row's place in the stretch */
 } Group;
@@ -135,8 +135,8 @@ typedef struct Group
 static int
 compare_wanted(const void *a, const void *b)
 {
-	const BifangWanted *x = *(BifangWanted *const *) a;
-	const BifangWanted *y = *(BifangWanted *const *) b;
+	const BifangRowToDelete *x = *(BifangRowToDelete *const *) a;
+	const BifangRowToDelete *y = *(BifangRowToDelete *const *) b;
 
 	if (x->source.key != y->source.key)
 		return x->source.key < y->source.key ? -1 : 1;
@@ -147,7 +147,7 @@ compare_wanted(const void *a, const void *b)
 
 /* Moves on from the group before, which is empty at first. False at the end. */
 static bool
-next_group(Group *g, BifangWanted **end)
+next_group(Group *g, BifangRowToDelete **end)
 {
 	g->rows += g->n;
 	g->n = 0;
@@ -159,7 +159,7 @@ next_group(Group *g, BifangWanted **end)
 
 /* Returns how many of the first rows are sorted: fewer where they lie far apart. */
 static int
-sort_batch(BifangWanted *rows, int n, BifangWanted **sorted)
+sort_batch(BifangRowToDelete *rows, int n, BifangRowToDelete **sorted)
 {
 	for (;; n /= 2)
 	{
@@ -185,7 +185,7 @@ note_taker(void *arg, int64 row, const BifangTaker *taker)
 }
 
 static void
-find_states(BifangTaking *t, Group *g, int64 low, int64 high, Snapshot seen)
+find_states(BifangRowDeleter *t, Group *g, int64 low, int64 high, Snapshot seen)
 {
 	const int64 source = g->rows[0]->source.key;
 	ListCell *lc;
@@ -197,7 +197,7 @@ find_states(BifangTaking *t, Group *g, int64 low, int64 high, Snapshot seen)
 
 /* Marks the rows that can be taken, and moves *stop back to a row that another transaction has. */
 static void
-check_group(BifangTaking *t, Group *g, Snapshot seen, BifangWanted **stop)
+check_group(BifangRowDeleter *t, Group *g, Snapshot seen, BifangRowToDelete **stop)
 {
 	const bool is_whole = of_source(t, g->rows[0]->source)->is_whole;
 
@@ -207,7 +207,7 @@ check_group(BifangTaking *t, Group *g, Snapshot seen, BifangWanted **stop)
 		find_states(t, g, g->rows[0]->row, g->rows[g->n - 1]->row, seen);
 	for (int i = 0; i < g->n; i++)
 	{
-		BifangWanted *w = g->rows[i];
+		BifangRowToDelete *w = g->rows[i];
 		uint8 *state = &g->states[w->row % BIFANG_STRETCH_ROWS];
 
 		if (!is_whole && g->n < BIFANG_BITMAP_ROWS_MIN)
@@ -220,15 +220,16 @@ check_group(BifangTaking *t, Group *g, Snapshot seen, BifangWanted **stop)
 }
 
 int
-bifang_taking_try_all(BifangTaking *t, BifangWanted *rows, int n, int64 ordinal, Snapshot seen)
+bifang_deleter_try_all(BifangRowDeleter *t, BifangRowToDelete *rows, int n, int64 ordinal,
+					   Snapshot seen)
 {
-	BifangWanted **sorted = palloc(sizeof *sorted * (Size) n);
+	BifangRowToDelete **sorted = palloc(sizeof *sorted * (Size) n);
 	int64 *ordinals = palloc(sizeof *ordinals * (Size) n);
 	BifangTakenRow *taken = palloc(sizeof *taken * (Size) Min(n, BIFANG_STRETCH_ROWS));
 	uint8 *states = palloc0(BIFANG_STRETCH_ROWS);
-	BifangWanted *stop;
+	BifangRowToDelete *stop;
 
-	bifang_taking_open(t);
+	bifang_deleter_open(t);
 	n = sort_batch(rows, n, sorted);
 	stop = rows + n;
 	bifang_latch_all_rows(t->like.table_id);
@@ -257,14 +258,14 @@ bifang_taking_try_all(BifangTaking *t, BifangWanted *rows, int n, int64 ordinal,
 /* ---- a file ---- */
 
 bool
-bifang_taking_try_file(BifangTaking *t, BifangSource file, int64 record_count, bool is_read,
-					   Snapshot seen)
+bifang_deleter_try_file(BifangRowDeleter *t, BifangSource file, int64 record_count, bool is_read,
+						Snapshot seen)
 {
 	const int64 table_id = t->like.table_id;
 	BifangChange c;
 	bool is_free;
 
-	bifang_taking_open(t);
+	bifang_deleter_open(t);
 	if (!bifang_deleted_takes_many(t->deleted))
 		return false;
 	bifang_latch_all_rows(table_id);
@@ -305,8 +306,8 @@ detail_of(const int32 *order, int32 n, const bool *replaces, int32 *room)
 }
 
 void
-bifang_taking_note(BifangTaking *t, int64 ledger_id, int64 first, const int32 *order, int32 n,
-				   const bool *replaces)
+bifang_deleter_note(BifangRowDeleter *t, int64 ledger_id, int64 first, const int32 *order, int32 n,
+					const bool *replaces)
 {
 	int32 n_successors = count_successors(replaces, n);
 	bool detailed = order != NULL || n_successors < n;
@@ -333,7 +334,7 @@ bifang_taking_note(BifangTaking *t, int64 ledger_id, int64 first, const int32 *o
 }
 
 void
-bifang_taking_record(BifangTaking *t)
+bifang_deleter_record(BifangRowDeleter *t)
 {
 	ListCell *lc;
 
@@ -344,15 +345,15 @@ bifang_taking_record(BifangTaking *t)
 }
 
 void
-bifang_taking_end(BifangTaking *t)
+bifang_deleter_end(BifangRowDeleter *t)
 {
-	bifang_taking_record(t);
+	bifang_deleter_record(t);
 	if (t->deleted != NULL)
 	{
 		bifang_row_locks_close(t->locks);
 		bifang_deleted_close(t->deleted);
 	}
-	bifang_marker_end(t->marker);
+	bifang_digester_end(t->digester);
 	if (t->last_ledger != 0)
 		bifang_writer_updated(t->last_ledger);
 }

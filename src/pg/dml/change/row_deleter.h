@@ -17,21 +17,21 @@
 #include "pg/catalog/changes/row_locks.h"
 #include "pg/dml/change/row_digests.h"
 
-typedef struct BifangTaking
+typedef struct BifangRowDeleter
 {
 	/* Set by the statement; all else is zeroed. */
 	BifangChange like; /* table_id and snapshot_id */
 	CommandId cid;
 	MemoryContext cxt; /* the statement's */
-	BifangMarker *marker;
+	BifangRowDigester *digester;
 
-	BifangDeleted *deleted; /* NULL before bifang_taking_open */
+	BifangDeleted *deleted; /* NULL before bifang_deleter_open */
 	BifangRowLocks *locks;
 	HTAB *of_sources;
 	int64 n_written;
 	int64 last_ledger; /* that has got a successor; 0 = none */
 	List *written;	   /* BifangChange * of new rows, not in the catalog yet */
-} BifangTaking;
+} BifangRowDeleter;
 
 /* May the latched row be locked so, or if that is exclusive, be taken? If not, *taker has taken it
  * since `seen`, or holds a lock and is running. */
@@ -41,34 +41,34 @@ extern bool bifang_row_is_free(BifangDeleted *deleted, BifangRowLocks *locks,
 extern void bifang_taker_successor(const BifangTaker *taker, int64 *ledger_id, int64 *entry);
 
 /* Before the first row is taken; later calls do nothing. */
-extern void bifang_taking_open(BifangTaking *t);
+extern void bifang_deleter_open(BifangRowDeleter *t);
 /* `ordinal` is the number of the successor, or -1. False: see bifang_row_is_free. */
-extern bool bifang_taking_try(BifangTaking *t, BifangSource source, int64 row, int64 ordinal,
-							  Snapshot seen, BifangTaker *taker);
+extern bool bifang_deleter_try(BifangRowDeleter *t, BifangSource source, int64 row, int64 ordinal,
+							   Snapshot seen, BifangTaker *taker);
 /* A row of a batch. */
-typedef struct BifangWanted
+typedef struct BifangRowToDelete
 {
 	BifangSource source;
 	int64 row;
 	bool taken;
-} BifangWanted;
+} BifangRowToDelete;
 
 /* Takes the rows before the first one that another transaction has, and returns their number. Those
  * among them that this transaction has taken already are left alone. Successors are numbered from
  * `ordinal` on, or that is -1. Leaves garbage in the current context. */
-extern int
-bifang_taking_try_all(BifangTaking *t, BifangWanted *rows, int n, int64 ordinal, Snapshot seen);
+extern int bifang_deleter_try_all(BifangRowDeleter *t, BifangRowToDelete *rows, int n,
+								  int64 ordinal, Snapshot seen);
 /* False: somebody has taken or locked a row of it since `seen`. `is_read`: the statement's scan is
  * going to return its rows all the same. */
-extern bool bifang_taking_try_file(BifangTaking *t, BifangSource file, int64 record_count,
-								   bool is_read, Snapshot seen);
+extern bool bifang_deleter_try_file(BifangRowDeleter *t, BifangSource file, int64 record_count,
+									bool is_read, Snapshot seen);
 /* As BifangChanger.written (write/modify.h). `replaces` says which of the n rows are successors;
  * NULL: all are. They are only noted, because a row of the catalog would go with a subtransaction
  * that is not the statement's. */
-extern void bifang_taking_note(BifangTaking *t, int64 ledger_id, int64 first, const int32 *order,
-							   int32 n, const bool *replaces);
+extern void bifang_deleter_note(BifangRowDeleter *t, int64 ledger_id, int64 first,
+								const int32 *order, int32 n, const bool *replaces);
 /* Stores what was noted, in the statement's own subtransaction. */
-extern void bifang_taking_record(BifangTaking *t);
-extern void bifang_taking_end(BifangTaking *t);
+extern void bifang_deleter_record(BifangRowDeleter *t);
+extern void bifang_deleter_end(BifangRowDeleter *t);
 
 #endif

@@ -22,7 +22,7 @@
 #define WHOLE_ROWS_MAX 100000 /* of a statement, in files that it deletes whole */
 #define FILE_ROWS_MAX 10000000
 
-struct BifangMarker
+struct BifangRowDigester
 {
 	MemoryContext cxt;
 	BfArena *arena;
@@ -41,28 +41,28 @@ struct BifangMarker
 	const BifangLake *lake; /* while marks are stored */
 };
 
-BifangMarker *
-bifang_marker_new(const BfIceTable *seen, Snapshot snap, const BfVector *key, CommandId cid)
+BifangRowDigester *
+bifang_digester_new(const BfIceTable *seen, Snapshot snap, const BfVector *key, CommandId cid)
 {
-	BifangMarker *m;
+	BifangRowDigester *m;
 
 	if (!bf_ice_is_local_copy(seen->metadata) || !bifang_rows_exist("row_mark"))
 		return NULL;
 	m = palloc(sizeof *m);
-	*m = (BifangMarker){CurrentMemoryContext,
-						bifang_arena(CurrentMemoryContext, "marks", BIFANG_ARENA_MAX_SCAN),
-						seen,
-						snap,
-						key,
-						cid,
-						.is_statement = true};
+	*m = (BifangRowDigester){CurrentMemoryContext,
+							 bifang_arena(CurrentMemoryContext, "marks", BIFANG_ARENA_MAX_SCAN),
+							 seen,
+							 snap,
+							 key,
+							 cid,
+							 .is_statement = true};
 	bf_map_init(&m->keyed, m->arena, 0);
 	bf_map_init(&m->locked, m->arena, 0);
 	return m;
 }
 
 void
-bifang_marker_add_change(BifangMarker *m, const BifangChange *c)
+bifang_digester_add_change(BifangRowDigester *m, const BifangChange *c)
 {
 	MemoryContext caller;
 	BifangChange *kept;
@@ -80,7 +80,7 @@ bifang_marker_add_change(BifangMarker *m, const BifangChange *c)
 }
 
 void
-bifang_marker_add_row(BifangMarker *m, const BifangChange *c, int64 row)
+bifang_digester_add_row(BifangRowDigester *m, const BifangChange *c, int64 row)
 {
 	BfDigestedRow mark = {.row = row};
 	BfError err = {0};
@@ -100,7 +100,7 @@ bifang_marker_add_row(BifangMarker *m, const BifangChange *c, int64 row)
 }
 
 void
-bifang_marker_add_lock(BifangMarker *m, const BifangRowLock *lock)
+bifang_digester_add_lock(BifangRowDigester *m, const BifangRowLock *lock)
 {
 	BfError err = {0};
 	int64_t *known;
@@ -132,7 +132,7 @@ compare_rows(const void *a, const void *b)
 
 /* A row comes twice if a subtransaction that took it was rolled back. */
 static BfDigestedRows
-marks_of_keys(const BifangMarker *m, const BifangChange *c)
+marks_of_keys(const BifangRowDigester *m, const BifangChange *c)
 {
 	const int64_t *known = bf_map_find_number(&m->keyed, c->id);
 	const BfBuffer *bytes = known != NULL ? (const BfBuffer *) (intptr_t) *known : NULL;
@@ -158,7 +158,7 @@ rows_of(BfArena *a, const List *changes)
 
 /* `rows` = NULL: all that the lake has not deleted. False: they stay without marks. */
 static bool
-read_marks(BifangMarker *m, BfArena *a, const BfRows *rows, const BfIceDataFile *f,
+read_marks(BifangRowDigester *m, BfArena *a, const BfRows *rows, const BfIceDataFile *f,
 		   BfDigestRecord *r)
 {
 	BfError err = {0};
@@ -208,7 +208,7 @@ marks_of_change(BfArena *a, BfDigestedRows of_file, BifangChange *c)
 }
 
 static void
-mark_file(BifangMarker *m, const BifangTouched *of, const BfIceDataFile *f)
+mark_file(BifangRowDigester *m, const BifangTouched *of, const BfIceDataFile *f)
 {
 	BfArena *a = bifang_arena(CurrentMemoryContext, "marks", BIFANG_ARENA_MAX_SCAN);
 	BfDigestRecord all =
@@ -241,7 +241,7 @@ mark_file(BifangMarker *m, const BifangTouched *of, const BfIceDataFile *f)
 }
 
 static void
-mark_locked(BifangMarker *m, const BfRows *rows, const BfIceDataFile *f)
+mark_locked(BifangRowDigester *m, const BfRows *rows, const BfIceDataFile *f)
 {
 	MemoryContext caller = MemoryContextSwitchTo(m->cxt);
 	BfDigestRecord *r = palloc(sizeof *r);
@@ -256,7 +256,7 @@ mark_locked(BifangMarker *m, const BfRows *rows, const BfIceDataFile *f)
 }
 
 static void
-mark_all(BifangMarker *m)
+mark_all(BifangRowDigester *m)
 {
 	const List *touched = bifang_touched(m->changes);
 	MemoryContext cxt =
@@ -285,28 +285,29 @@ mark_all(BifangMarker *m)
 }
 
 static void
-check_rivals(const BifangMarker *m)
+check_rivals(const BifangRowDigester *m)
 {
 	const BifangChange *own = m->changes != NIL ? linitial(m->changes) : NULL;
 	BfDigestRecord r;
 	BfMap rivals;
 	ListCell *lc;
 
-	bifang_rivals_find(m->arena,
-					   &(BifangClaimant){own != NULL ? own->table_id : m->lock.table_id,
-										 bifang_change_seen(m->table->metadata),
-										 own != NULL ? own->statement_id : 0, m->snap,
-										 m->key != NULL, own == NULL && !m->lock.exclusive},
-					   &rivals);
+	bifang_rewrite_conflicts_find(m->arena,
+								  &(BifangClaimant){own != NULL ? own->table_id : m->lock.table_id,
+													bifang_change_seen(m->table->metadata),
+													own != NULL ? own->statement_id : 0, m->snap,
+													m->key != NULL,
+													own == NULL && !m->lock.exclusive},
+								  &rivals);
 	foreach (lc, rivals.n > 0 ? m->changes : NIL)
 		if (bifang_marks_find(m->arena, ((const BifangChange *) lfirst(lc))->id, SnapshotSelf, &r))
-			bifang_rivals_check(&rivals, &r);
+			bifang_rewrite_conflicts_check(&rivals, &r);
 	foreach (lc, m->lock_records)
-		bifang_rivals_check(&rivals, lfirst(lc));
+		bifang_rewrite_conflicts_check(&rivals, lfirst(lc));
 }
 
 void
-bifang_marker_end(BifangMarker *m)
+bifang_digester_end(BifangRowDigester *m)
 {
 	if (m == NULL || (m->changes == NIL && m->locked.n == 0))
 		return;
@@ -318,7 +319,7 @@ bifang_marker_end(BifangMarker *m)
 
 /* Marks without a key are of no use after a column was dropped, and are deleted. */
 static bool
-lacks_marks(const BifangMarker *m, const BifangChange *c)
+lacks_marks(const BifangRowDigester *m, const BifangChange *c)
 {
 	BfDigestRecord r;
 
@@ -333,9 +334,9 @@ lacks_marks(const BifangMarker *m, const BifangChange *c)
 }
 
 void
-bifang_marks_complete(const BfIceTable *t, int64 table_id)
+bifang_complete_row_digests(const BfIceTable *t, int64 table_id)
 {
-	BifangMarker *m = bifang_marker_new(t, SnapshotSelf, NULL, GetCurrentCommandId(false));
+	BifangRowDigester *m = bifang_digester_new(t, SnapshotSelf, NULL, GetCurrentCommandId(false));
 	SnapshotData dirty;
 	ListCell *lc;
 
@@ -345,7 +346,7 @@ bifang_marks_complete(const BfIceTable *t, int64 table_id)
 		const BifangChange *c = lfirst(lc);
 
 		if (c->source.file != NULL && !c->copied && lacks_marks(m, c))
-			bifang_marker_add_change(m, c);
+			bifang_digester_add_change(m, c);
 	}
 	if (m == NULL || m->changes == NIL)
 		return;

@@ -14,21 +14,21 @@
 #include "pg/catalog/changes/changes.h"
 #include "pg/catalog/changes/row_locks.h"
 
-typedef struct BifangMarker BifangMarker;
+typedef struct BifangRowDigester BifangRowDigester;
 
 /* `seen` is the table as the snapshot shows it. `key` has one row of the key's columns whenever a
  * row is added, or is NULL. All is borrowed. NULL: the table is in no outside catalog, and the
  * functions below accept that. */
-extern BifangMarker *
-bifang_marker_new(const BfIceTable *seen, Snapshot snap, const BfVector *key, CommandId cid);
-extern void bifang_marker_add_change(BifangMarker *m, const BifangChange *c);
-extern void bifang_marker_add_row(BifangMarker *m, const BifangChange *c, int64 row);
-extern void bifang_marker_add_lock(BifangMarker *m, const BifangRowLock *lock);
-extern void bifang_marker_end(BifangMarker *m);
+extern BifangRowDigester *
+bifang_digester_new(const BfIceTable *seen, Snapshot snap, const BfVector *key, CommandId cid);
+extern void bifang_digester_add_change(BifangRowDigester *m, const BifangChange *c);
+extern void bifang_digester_add_row(BifangRowDigester *m, const BifangChange *c, int64 row);
+extern void bifang_digester_add_lock(BifangRowDigester *m, const BifangRowLock *lock);
+extern void bifang_digester_end(BifangRowDigester *m);
 
 /* Marks the copies that a worker has made for rows that it moved (moves.h), and renews marks after
  * a column was dropped, before other engines hear of either. The table is the local copy, and is
  * locked for maintenance. */
-extern void bifang_marks_complete(const BfIceTable *t, int64 table_id);
+extern void bifang_complete_row_digests(const BfIceTable *t, int64 table_id);
 
 #endif

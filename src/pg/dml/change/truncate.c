@@ -30,7 +30,7 @@ typedef struct Truncate
 	Snapshot snap;
 	List *touched;
 	BifangTaken *taken;
-	BifangMarker *marker;
+	BifangRowDigester *marker;
 	BifangChange change; /* the last one */
 } Truncate;
 
@@ -41,7 +41,7 @@ record(Truncate *x, BifangSource source, int64 end_entry, BfView detail)
 	x->change.end_entry = end_entry;
 	x->change.detail = detail;
 	bifang_changes_insert(&x->change, GetCurrentCommandId(true));
-	bifang_marker_add_change(x->marker, &x->change);
+	bifang_digester_add_change(x->marker, &x->change);
 }
 
 static void
@@ -188,7 +188,7 @@ place_displaced(const BifangTable *t, const BifangLake *lake, Snapshot snap)
 		if (((const BifangDisplaced *) lfirst(lc))->found == NIL)
 			followed.displaced = foreach_delete_current(followed.displaced, lc);
 	if (followed.conflict == NULL)
-		(void) bifang_followed_store(lake, &followed);
+		(void) bifang_store_displaced_rows(lake, &followed);
 }
 
 static void
@@ -226,9 +226,9 @@ truncate_table(Oid relid, const BifangWriteRules *rules)
 	x.change.table_id = x.t.row.id;
 	x.change.lane = bifang_turn_lane(x.t.row.id);
 	x.change.snapshot_id = bifang_change_seen(x.t.ice->metadata);
-	x.marker = bifang_marker_new(x.t.ice, snap, NULL, GetCurrentCommandId(true));
+	x.marker = bifang_digester_new(x.t.ice, snap, NULL, GetCurrentCommandId(true));
 	truncate_files(&x);
-	bifang_marker_end(x.marker);
+	bifang_digester_end(x.marker);
 	foreach (lc, bifang_catalog_ledgers(x.t.row.id, snap))
 		if (((BifangLedger *) lfirst(lc))->end_entry > 0)
 			truncate_ledger(&x, lfirst(lc));

@@ -190,9 +190,9 @@ bifang_turn_to_move(int64 table_id)
 
 	Assert(bifang_table_is_locked(table_id, BIFANG_TABLE_MAINTAIN));
 	bifang_modify_check_settled(table_id, "bifang.optimize()");
-	if (bifang_yield_is_on(table_id))
+	if (bifang_concurrent_move_is_on(table_id))
 	{
-		bifang_yield_before_moving();
+		bifang_give_way_if_blocked();
 		return true;
 	}
 	if (!lock_both(table_id))
@@ -211,6 +211,6 @@ bifang_turn_to_move(int64 table_id)
 void
 bifang_turn_moved_nothing(int64 table_id)
 {
-	if (!bifang_yield_is_on(table_id))
+	if (!bifang_concurrent_move_is_on(table_id))
 		bifang_unlock_rows(table_id, BIFANG_ROWS_MOVE);
 }

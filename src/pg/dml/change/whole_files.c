@@ -16,7 +16,7 @@ typedef struct Whole
 {
 	ModifyTableState *node;
 	ResultRelInfo *rri;
-	BifangTaking *taking;
+	BifangRowDeleter *deleter;
 } Whole;
 
 /* The table's scan, if all its rows arrive at the top of `plan`. */
@@ -61,8 +61,8 @@ take_file(const Whole *w, BifangScan *scan, const BfScanUnit *u)
 	if (bifang_options_outside(&scan->options) && rows != u->file->record_count)
 		return false;
 	if (file.key == 0 || rows == 0 ||
-		!bifang_taking_try_file(w->taking, file, u->file->record_count, is_read,
-								estate->es_snapshot))
+		!bifang_deleter_try_file(w->deleter, file, u->file->record_count, is_read,
+								 estate->es_snapshot))
 		return false;
 	scan->work->files_dropped++;
 	if (!is_read && w->node->canSetTag)
@@ -96,7 +96,7 @@ take_files(void *arg, BifangScan *scan)
 }
 
 void
-bifang_whole_begin(ModifyTableState *node, ResultRelInfo *rri, BifangTaking *taking)
+bifang_delete_whole_files(ModifyTableState *node, ResultRelInfo *rri, BifangRowDeleter *deleter)
 {
 	ForeignScanState *state = scan_under(bifang_batch_input(node), rri->ri_RangeTableIndex);
 	const Whole w = {node, rri, taking};

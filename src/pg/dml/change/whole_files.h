@@ -19,6 +19,7 @@
 #include "pg/dml/change/row_deleter.h"
 
 /* Does nothing for another kind of plan. */
-extern void bifang_whole_begin(ModifyTableState *node, ResultRelInfo *rri, BifangTaking *taking);
+extern void
+bifang_delete_whole_files(ModifyTableState *node, ResultRelInfo *rri, BifangRowDeleter *deleter);
 
 #endif

@@ -41,12 +41,12 @@ extern BifangSort *bifang_sort_begin(BfArena *a, const BifangLayout *layout);
 /* Sorts by a group number instead of the layout's order. */
 extern BifangSort *bifang_sort_begin_grouped(BfArena *a, const BifangLayout *layout);
 /* `places` has one for each row of the batch. In a grouped sort, a row's input is its group. */
-extern void bifang_sort_put(BifangSort *s, const BfBatch *batch, const BifangPlace *places);
+extern void bifang_sort_put(BifangSort *s, const BfBatch *batch, const BifangInputRow *places);
 /* After the last put: rows of the group (0 if not grouped), or NULL at its end. Groups are asked
  * for in ascending order, and those that are left out are dropped. */
 extern const BfBatch *bifang_sort_next(BifangSort *s, int32 group);
 /* Of the rows of that batch. */
-extern const BifangPlace *bifang_sort_places(const BifangSort *s);
+extern const BifangInputRow *bifang_sort_places(const BifangSort *s);
 extern void bifang_sort_end(BifangSort *s);
 
 #endif

@@ -37,8 +37,8 @@ struct BifangSort
 	BfValue number; /* of the next row */
 	BfBuffer *item;
 	BfBatch *batch;
-	BifangPlace *places; /* of its rows */
-	MemoryContext rows;	 /* that the batch points into */
+	BifangInputRow *places; /* of its rows */
+	MemoryContext rows;		/* that the batch points into */
 };
 
 BifangSort *
@@ -73,7 +73,7 @@ bifang_sort_begin_grouped(BfArena *a, const BifangLayout *layout)
 }
 
 static BfStatus
-make_item(BifangSort *s, const BfBatch *batch, int32 row, const BifangPlace *place, BfError *err)
+make_item(BifangSort *s, const BfBatch *batch, int32 row, const BifangInputRow *place, BfError *err)
 {
 	uint32 start;
 
@@ -102,7 +102,7 @@ make_item(BifangSort *s, const BfBatch *batch, int32 row, const BifangPlace *pla
 }
 
 void
-bifang_sort_put(BifangSort *s, const BfBatch *batch, const BifangPlace *places)
+bifang_sort_put(BifangSort *s, const BfBatch *batch, const BifangInputRow *places)
 {
 	BfError err = {0};
 
@@ -157,7 +157,7 @@ bifang_sort_next(BifangSort *s, int32 group)
 	return s->batch->n_rows > 0 ? s->batch : NULL;
 }
 
-const BifangPlace *
+const BifangInputRow *
 bifang_sort_places(const BifangSort *s)
 {
 	return s->places;

@@ -22,7 +22,7 @@
 typedef struct Search
 {
 	BifangKeyIndex *index;
-	BifangTaking taking;
+	BifangRowDeleter deleter;
 	MemoryContext key_cxt;
 	int64 n_deleted;
 } Search;
@@ -105,8 +105,8 @@ keep_newest(Search *s, const BfPkKey *key)
 
 		if (p->source.key == kept->source.key && p->row == kept->row)
 			continue;
-		bifang_taking_open(&s->taking);
-		if (bifang_taking_try(&s->taking, p->source, p->row, -1, s->index->snap, &taker))
+		bifang_deleter_open(&s->deleter);
+		if (bifang_deleter_try(&s->deleter, p->source, p->row, -1, s->index->snap, &taker))
 			s->n_deleted++;
 		else if (TransactionIdIsValid(taker.running))
 			return taker.running;
@@ -137,7 +137,7 @@ visit_key(void *arg, const BfPkKey *key, int64 ledger_id, int64 row)
 int64
 bifang_keys_delete_duplicates(const BifangOptions *o, int64 table_id)
 {
-	Search s = {.taking = {.like.table_id = table_id, .cxt = CurrentMemoryContext}};
+	Search s = {.deleter = {.like.table_id = table_id, .cxt = CurrentMemoryContext}};
 	BifangKey key;
 
 	if (!bifang_key_find(table_id, SnapshotSelf, &key))
@@ -145,18 +145,19 @@ bifang_keys_delete_duplicates(const BifangOptions *o, int64 table_id)
 	bifang_turn_to_look(o, table_id);
 	s.index = bifang_keys_complete(o, &key);
 	s.key_cxt = AllocSetContextCreate(CurrentMemoryContext, "bifang key", ALLOCSET_DEFAULT_SIZES);
-	s.taking.cid = GetCurrentCommandId(true);
-	s.taking.like.snapshot_id = bifang_change_seen(s.index->lake->table->metadata);
-	s.taking.marker = bifang_marker_new(s.index->lake->table, s.index->snap, NULL, s.taking.cid);
+	s.deleter.cid = GetCurrentCommandId(true);
+	s.deleter.like.snapshot_id = bifang_change_seen(s.index->lake->table->metadata);
+	s.deleter.digester =
+		bifang_digester_new(s.index->lake->table, s.index->snap, NULL, s.deleter.cid);
 	bifang_key_index_begin(s.index, true);
 	bifang_keys_visit_log(s.index, 0, visit_key, &s);
 	for (int32 i = 0; i < s.index->lake->plan->n_files; i++)
 		if (is_undelivered(s.index, i))
 			bifang_keys_visit_file(s.index, i, visit_key, &s);
 	bifang_key_index_end(s.index);
-	bifang_taking_end(&s.taking);
+	bifang_deleter_end(&s.deleter);
 	UnregisterSnapshot(s.index->snap);
-	bifang_turn_end_look(table_id, s.taking.deleted != NULL);
+	bifang_turn_end_look(table_id, s.deleter.deleted != NULL);
 	CommandCounterIncrement();
 	return s.n_deleted;
 }

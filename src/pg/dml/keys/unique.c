@@ -51,7 +51,7 @@ typedef struct Guard
 	BifangKey key;
 	BifangOnConflict action;
 	SubTransactionId subid;
-	BifangTaking taking;
+	BifangRowDeleter deleter;
 
 	/* From the first row on. */
 	BifangKeyIndex *index;
@@ -85,7 +85,7 @@ typedef struct Found
 static void
 begin_searching(Guard *u)
 {
-	MemoryContext cxt = u->taking.cxt;
+	MemoryContext cxt = u->deleter.cxt;
 	MemoryContext caller = MemoryContextSwitchTo(cxt);
 	BfArena *vectors = bifang_arena(cxt, "key", BIFANG_ARENA_MAX_METADATA);
 	BfError err = {0};
@@ -108,9 +108,9 @@ begin_searching(Guard *u)
 	bifang_key_index_begin(u->index, true);
 	if (u->action == BIFANG_CONFLICT_UPDATE)
 		u->unbound = bifang_unbound_find(u->to, u->index);
-	u->taking.like.snapshot_id = bifang_change_seen(u->index->lake->table->metadata);
-	u->taking.marker =
-		bifang_marker_new(u->index->lake->table, u->index->snap, u->values, u->taking.cid);
+	u->deleter.like.snapshot_id = bifang_change_seen(u->index->lake->table->metadata);
+	u->deleter.digester =
+		bifang_digester_new(u->index->lake->table, u->index->snap, u->values, u->deleter.cid);
 	MemoryContextSwitchTo(caller);
 }
 
@@ -147,14 +147,14 @@ static ItemPointerData
 put_entry(Guard *u, const BfPkKey *key, int64 ledger_id, int64 entry, bool repeats)
 {
 	const ItemPointerData tid =
-		bifang_key_entries_put(u->index->entries, key, ledger_id, entry, u->taking.cid);
+		bifang_key_entries_put(u->index->entries, key, ledger_id, entry, u->deleter.cid);
 	BifangKeyEntry *newest = newest_of(u, key);
 	BfError err = {0};
 	int64_t *ignored;
 
 	if (newest == NULL && repeats)
 	{
-		newest = MemoryContextAlloc(u->taking.cxt, sizeof *newest);
+		newest = MemoryContextAlloc(u->deleter.cxt, sizeof *newest);
 		BIFANG_CHECK(bf_map_put(&u->newest, key->bytes, key->len,
 								bf_map_hash(&u->newest, key->bytes, key->len), (intptr_t) newest,
 								&ignored, &err),
@@ -200,11 +200,11 @@ static void
 note_written(BifangKeyGuard *guard, int64 ledger_id, int64 first, const int32 *order, int32 n)
 {
 	Guard *u = (Guard *) guard;
-	MemoryContext caller = MemoryContextSwitchTo(u->taking.cxt);
+	MemoryContext caller = MemoryContextSwitchTo(u->deleter.cxt);
 
 	if (n != u->n_buffered || (u->claims == NIL && (first != u->first_entry || order != NULL)))
 		elog(ERROR, "rows were not written where the index of their primary key expects them");
-	bifang_taking_note(&u->taking, ledger_id, first, order, n, u->replaces);
+	bifang_deleter_note(&u->deleter, ledger_id, first, order, n, u->replaces);
 	for (int32 i = 0; i < list_length(u->claims); i++)
 	{
 		Claim *c = list_nth(u->claims, order != NULL ? order[i] : i);
@@ -235,7 +235,7 @@ make_entry(Guard *u, const BfPkKey *key, bool replaces)
 		u->replaces[u->n_buffered++] = replaces;
 		return;
 	}
-	caller = MemoryContextSwitchTo(u->taking.cxt);
+	caller = MemoryContextSwitchTo(u->deleter.cxt);
 	c = palloc(sizeof *c);
 	c->key = *key;
 	u->claims = lappend(u->claims, c);
@@ -327,8 +327,8 @@ snapshot_shows_file(Guard *u, int32 file)
 	{
 		const char *path = bifang_metadata_path(&u->to->table.options, u->estate->es_snapshot);
 
-		u->shown = bifang_lake_open(u->taking.cxt, now->table->location.store, path)->plan;
-		u->is_shown = MemoryContextAllocZero(u->taking.cxt, (Size) now->plan->n_files);
+		u->shown = bifang_lake_open(u->deleter.cxt, now->table->location.store, path)->plan;
+		u->is_shown = MemoryContextAllocZero(u->deleter.cxt, (Size) now->plan->n_files);
 	}
 	for (int32 i = 0; u->shown != now->plan && !u->is_shown[file] && i < u->shown->n_files; i++)
 		u->is_shown[file] = strcmp(u->shown->files[i].path, now->plan->files[file].path) == 0;
@@ -363,17 +363,17 @@ take_row(Guard *u, const BifangKeyPlace *p, int64 ordinal, TransactionId *runnin
 	BifangTaker taker;
 	BfError err = {0};
 
-	if (u->taking.deleted == NULL)
+	if (u->deleter.deleted == NULL)
 	{
 		bifang_choices_check_change(&u->to->table, ordinal >= 0);
-		bifang_taking_open(&u->taking);
+		bifang_deleter_open(&u->deleter);
 	}
 	if (p->file >= 0)
 		BIFANG_CHECK(bf_ice_can_delete(lake->table->metadata, &lake->plan->files[p->file], &err),
 					 &err);
 	if (p->file >= 0 && ordinal >= 0 && u->unbound != NULL)
 		bifang_unbound_check(u->unbound, p->file, (int64) p->row);
-	if (!bifang_taking_try(&u->taking, p->source, p->row, ordinal, u->index->snap, &taker))
+	if (!bifang_deleter_try(&u->deleter, p->source, p->row, ordinal, u->index->snap, &taker))
 	{
 		*running = taker.running;
 		return false;
@@ -402,7 +402,7 @@ take_rows(Guard *u, const BfPkKey *key, bool replace)
 		foreach (lc, rows)
 		{
 			bool taken =
-				take_row(u, lfirst(lc), replace && !any ? u->taking.n_written + u->n_buffered : -1,
+				take_row(u, lfirst(lc), replace && !any ? u->deleter.n_written + u->n_buffered : -1,
 						 &running);
 
 			any |= taken;
@@ -429,7 +429,7 @@ begin_row(Guard *u)
 	caller = MemoryContextSwitchTo(u->row_cxt);
 	u->repeats = false;
 	place_again(&u->guard);
-	bifang_taking_record(&u->taking);
+	bifang_deleter_record(&u->deleter);
 	return caller;
 }
 
@@ -486,9 +486,9 @@ end_statement(BifangKeyGuard *guard)
 	Assert(u->n_buffered == 0);
 	place_again(guard);
 	bifang_key_index_end(u->index);
-	bifang_taking_end(&u->taking);
+	bifang_deleter_end(&u->deleter);
 	UnregisterSnapshot(u->index->snap);
-	bifang_turn_end_look(u->key.table_id, u->taking.deleted != NULL);
+	bifang_turn_end_look(u->key.table_id, u->deleter.deleted != NULL);
 }
 
 static BifangOnConflict
@@ -549,7 +549,7 @@ bifang_keys_new_guard(BifangModify *m, EState *estate, ResultRelInfo *rri, Bifan
 	u->key = key;
 	u->action = action;
 	u->subid = GetCurrentSubTransactionId();
-	u->taking = (BifangTaking){
+	u->deleter = (BifangRowDeleter){
 		.like.table_id = key.table_id, .cid = bifang_modify_cid(m), .cxt = estate->es_query_cxt};
 	return &u->guard;
 }

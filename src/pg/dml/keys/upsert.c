@@ -12,7 +12,7 @@
 #include "pg/dml/keys/unique.h"
 #include "pg/server/pins.h"
 
-struct BifangApply
+struct BifangUpserter
 {
 	EState *estate;
 	ResultRelInfo *rri;
@@ -57,12 +57,12 @@ bifang_key_attnums(Relation rel)
 	return attnums;
 }
 
-BifangApply *
-bifang_apply_begin(Relation rel, const BifangWriteRules *rules, BifangKeyUse use)
+BifangUpserter *
+bifang_upserter_begin(Relation rel, const BifangWriteRules *rules, BifangKeyUse use)
 {
 	EState *estate = CreateExecutorState();
 	MemoryContext caller = MemoryContextSwitchTo(estate->es_query_cxt);
-	BifangApply *a = palloc(sizeof *a);
+	BifangUpserter *a = palloc(sizeof *a);
 
 	estate->es_snapshot = RegisterSnapshot(GetActiveSnapshot());
 	a->estate = estate;
@@ -75,13 +75,13 @@ bifang_apply_begin(Relation rel, const BifangWriteRules *rules, BifangKeyUse use
 }
 
 ResultRelInfo *
-bifang_apply_target(const BifangApply *a)
+bifang_upserter_target(const BifangUpserter *a)
 {
 	return a->rri;
 }
 
 void
-bifang_apply_upsert(BifangApply *a, TupleTableSlot *row)
+bifang_upserter_upsert(BifangUpserter *a, TupleTableSlot *row)
 {
 	const TupleConstr *constraints = RelationGetDescr(a->rri->ri_RelationDesc)->constr;
 
@@ -92,14 +92,14 @@ bifang_apply_upsert(BifangApply *a, TupleTableSlot *row)
 }
 
 bool
-bifang_apply_delete(BifangApply *a, TupleTableSlot *key)
+bifang_upserter_delete(BifangUpserter *a, TupleTableSlot *key)
 {
 	slot_getallattrs(key);
 	return bifang_keys_delete(a->guard, key);
 }
 
 void
-bifang_apply_end(BifangApply *a)
+bifang_upserter_end(BifangUpserter *a)
 {
 	EState *estate = a->estate;
 

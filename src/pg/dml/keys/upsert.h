@@ -16,20 +16,20 @@
 /* Attribute numbers of the primary key's columns, in key order. NIL: the table has no key. */
 extern List *bifang_key_attnums(Relation rel);
 
-typedef struct BifangApply BifangApply;
+typedef struct BifangUpserter BifangUpserter;
 
 /* One statement on a lake table with a key, opened with RowExclusiveLock. It needs an active
  * snapshot, and begins and ends under the same resource owner. It checks constraints, but fires no
  * triggers and checks no privileges. With BIFANG_KEY_UNIQUE nothing is deleted, and the rows may
  * become a direct load. */
-extern BifangApply *
-bifang_apply_begin(Relation rel, const BifangWriteRules *rules, BifangKeyUse use);
-extern ResultRelInfo *bifang_apply_target(const BifangApply *a);
+extern BifangUpserter *
+bifang_upserter_begin(Relation rel, const BifangWriteRules *rules, BifangKeyUse use);
+extern ResultRelInfo *bifang_upserter_target(const BifangUpserter *a);
 /* Slots have the descriptor of the table. Calls take effect in their order. */
-extern void bifang_apply_upsert(BifangApply *a, TupleTableSlot *row);
+extern void bifang_upserter_upsert(BifangUpserter *a, TupleTableSlot *row);
 /* Looks only at the key's columns. False: there was no such row. */
-extern bool bifang_apply_delete(BifangApply *a, TupleTableSlot *key);
+extern bool bifang_upserter_delete(BifangUpserter *a, TupleTableSlot *key);
 /* Writes the rows out, and increments the command counter. */
-extern void bifang_apply_end(BifangApply *a);
+extern void bifang_upserter_end(BifangUpserter *a);
 
 #endif

@@ -27,7 +27,7 @@ struct BifangLoadFiles
 	BifangEncoder *encoder;
 	int32 n_watched;
 	BifangSort *waiting; /* by partition, else by the order; NULL: rows are encoded as they come */
-	BifangPlace *places; /* of a batch: the numbers of its rows' partitions */
+	BifangInputRow *places; /* of a batch: the numbers of its rows' partitions */
 
 	const BfIceSpec *spec;
 	BfValue *values; /* of one row */

@@ -47,7 +47,7 @@ typedef struct Load
 	BifangLoadSpec spec; /* points into the statement's memory, which only the backend uses */
 	BifangTable table;
 	BifangLoadFiles *writing;
-	BifangPull *pull;
+	BifangScanBatches *pull;
 	const BfIceNewFile *files; /* NULL: it still takes rows */
 	int32 n_files;
 	SubTransactionId subid;
@@ -170,7 +170,7 @@ put(BifangLoad *load, const BfBatch *batch)
 static bool
 can_pull(const BifangLoad *load)
 {
-	return bifang_pull_is_ready(((const Load *) load)->pull);
+	return bifang_scan_batches_is_ready(((const Load *) load)->pull);
 }
 
 static int64
@@ -180,7 +180,7 @@ pull(BifangLoad *load)
 	const BfBatch *batch;
 	int64 rows = 0;
 
-	while ((batch = bifang_pull_next(l->pull)) != NULL)
+	while ((batch = bifang_scan_batches_next(l->pull)) != NULL)
 	{
 		CHECK_FOR_INTERRUPTS();
 		put(load, batch);
@@ -227,7 +227,7 @@ seal(BifangLoad *load)
 	MemoryContext caller = enter(l);
 
 	if (l->pull != NULL)
-		bifang_pull_stop(l->pull);
+		bifang_scan_batches_stop(l->pull);
 	if (l->files == NULL)
 		l->files = bifang_load_files_end(l->writing, &l->n_files);
 	leave(l, caller);
@@ -268,7 +268,7 @@ bifang_load_new(const BifangLoadSpec *spec)
 	*l = (Load){.cxt = cxt, .spec = *spec, .table = *t, .subid = GetCurrentSubTransactionId()};
 	l->table.ice = bifang_lake_table(cxt, t->ice->location.store, t->ice->metadata_path);
 	l->writing = bifang_load_files_new(&l->table);
-	l->pull = bifang_pull_new(spec);
+	l->pull = bifang_scan_batches_new(spec);
 	l->load = (BifangLoad){put, seal, free_load, l->pull != NULL ? can_pull : NULL, pull};
 	MemoryContextSwitchTo(caller);
 	if (l->writing == NULL)

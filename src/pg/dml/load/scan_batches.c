@@ -30,7 +30,7 @@ typedef struct Column
 	bf_i128 high;
 } Column;
 
-struct BifangPull
+struct BifangScanBatches
 {
 	ForeignScanState *node;
 	BifangScanNode *scan;
@@ -99,7 +99,7 @@ plan_type(Column *c, Oid typid, int32 typmod)
 }
 
 static const Expr *
-value_of(const BifangPull *p, AttrNumber attnum)
+value_of(const BifangScanBatches *p, AttrNumber attnum)
 {
 	return list_nth_node(TargetEntry, p->node->ss.ps.plan->targetlist, attnum - 1)->expr;
 }
@@ -111,7 +111,7 @@ is_null(const Expr *e)
 }
 
 static bool
-plan_column(const BifangPull *p, const BifangColumnIn *to, TupleDesc desc, Column *c)
+plan_column(const BifangScanBatches *p, const BifangColumnIn *to, TupleDesc desc, Column *c)
 {
 	const Expr *e = to->attnum != 0 ? value_of(p, to->attnum) : NULL;
 
@@ -136,12 +136,12 @@ needs_rows(const ResultRelInfo *rri)
 		   (constr != NULL && (constr->num_check > 0 || constr->has_generated_stored));
 }
 
-BifangPull *
-bifang_pull_new(const BifangLoadSpec *spec)
+BifangScanBatches *
+bifang_scan_batches_new(const BifangLoadSpec *spec)
 {
 	const BifangBinding *to = spec->to;
 	TupleDesc desc = RelationGetDescr(spec->rri->ri_RelationDesc);
-	BifangPull *p = palloc0(sizeof *p);
+	BifangScanBatches *p = palloc0(sizeof *p);
 	bool passes = true;
 
 	if (!bifang_enable_batch_load || spec->node == NULL || needs_rows(spec->rri))
@@ -250,7 +250,7 @@ vector_passes(const Column *c, const BfVector *v, const BfBatch *b)
 }
 
 static bool
-take(BifangPull *p, const BfBatch *b)
+take(BifangScanBatches *p, const BfBatch *b)
 {
 	for (int32 i = 0; i < p->batch.n_cols; i++)
 	{
@@ -272,7 +272,7 @@ take(BifangPull *p, const BfBatch *b)
 /* ---- batches ---- */
 
 bool
-bifang_pull_is_ready(const BifangPull *p)
+bifang_scan_batches_is_ready(const BifangScanBatches *p)
 {
 	const BifangScan *s = p->scan->scan;
 
@@ -281,13 +281,13 @@ bifang_pull_is_ready(const BifangPull *p)
 }
 
 void
-bifang_pull_stop(BifangPull *p)
+bifang_scan_batches_stop(BifangScanBatches *p)
 {
 	p->stopped = true;
 }
 
 const BfBatch *
-bifang_pull_next(BifangPull *p)
+bifang_scan_batches_next(BifangScanBatches *p)
 {
 	BifangScan *s = p->scan->scan;
 

@@ -13,15 +13,15 @@
 
 #include "pg/table/write/modify.h"
 
-typedef struct BifangPull BifangPull;
+typedef struct BifangScanBatches BifangScanBatches;
 
 /* In the current context. NULL: the statement needs its rows. */
-extern BifangPull *bifang_pull_new(const BifangLoadSpec *spec);
+extern BifangScanBatches *bifang_scan_batches_new(const BifangLoadSpec *spec);
 /* Has the executor had all rows of the scan's batch? */
-extern bool bifang_pull_is_ready(const BifangPull *p);
+extern bool bifang_scan_batches_is_ready(const BifangScanBatches *p);
 /* The load takes no more rows. The scan itself can cause that, if it reads the load's table. */
-extern void bifang_pull_stop(BifangPull *p);
+extern void bifang_scan_batches_stop(BifangScanBatches *p);
 /* The next batch, with the lake table's columns. NULL: the rest is the executor's. */
-extern const BfBatch *bifang_pull_next(BifangPull *p);
+extern const BfBatch *bifang_scan_batches_next(BifangScanBatches *p);
 
 #endif

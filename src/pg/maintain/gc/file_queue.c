@@ -20,18 +20,18 @@
 typedef struct Step
 {
 	BifangFileSearch *files;
-	const BifangWaiting *waiting; /* its rows are sorted by path */
-	bool *is_left;				  /* for each row: nothing names the file */
-	List *due;					  /* rows, in the order in which they are to go */
+	const BifangFileQueue *waiting; /* its rows are sorted by path */
+	bool *is_left;					/* for each row: nothing names the file */
+	List *due;						/* rows, in the order in which they are to go */
 	TimestampTz since;
 } Step;
 
-BifangWaiting
-bifang_waiting_of(int64 table_id)
+BifangFileQueue
+bifang_file_queue_of(int64 table_id)
 {
 	List *rows = bifang_catalog_garbage(table_id);
 
-	return (BifangWaiting){rows, bifang_table_file_writers(table_id)};
+	return (BifangFileQueue){rows, bifang_table_file_writers(table_id)};
 }
 
 List *
@@ -185,7 +185,8 @@ advance_shared(Step *s)
 		BifangGarbage *g = lfirst(lc);
 		int at = foreach_current_index(lc);
 
-		if (s->is_left[at] || !bifang_is_shared(s->files->t, g->path) || find_row(s, g->path) != at)
+		if (s->is_left[at] || !bifang_is_outside_file(s->files->t, g->path) ||
+			find_row(s, g->path) != at)
 			continue;
 		s->is_left[at] = !is_due(s, g);
 		if (s->is_left[at])
@@ -194,7 +195,8 @@ advance_shared(Step *s)
 			due = lappend(due, g->path);
 	}
 	unnamed = list_copy(due);
-	known = due == NIL || bifang_shared_keep_unnamed(s->files->run, s->files->row, &unnamed);
+	known = due == NIL ||
+			bifang_outside_files_keep_unreferenced(s->files->run, s->files->row, &unnamed);
 	foreach (lc, known ? unnamed : due)
 	{
 		int at = find_row(s, lfirst(lc));
@@ -214,7 +216,7 @@ remove_or_collect(BifangGarbageRun *run, const BifangGarbage *g, List **objects)
 	BifangFileId id;
 
 	if (!bf_is_uri(g->path))
-		return bifang_discard(run, NULL, g);
+		return bifang_remove_garbage_path(run, NULL, g);
 	if (bifang_file_id(g->path, &id) && bifang_is_named(bifang_garbage_named(run), id))
 		return false;
 	*objects = lappend(*objects, g->path);
@@ -264,13 +266,13 @@ is_below(const char *dir, const char *path)
 static bool
 is_of_table(const BifangFileSearch *files, const char *path)
 {
-	return is_below(files->t->location.found, path) || bifang_is_shared(files->t, path) ||
+	return is_below(files->t->location.found, path) || bifang_is_outside_file(files->t, path) ||
 		   (files->offload_dirs != NIL && is_below(linitial(files->offload_dirs), path));
 }
 
 /* They keep their place in the queue. */
 static void
-claim_strays(BifangWaiting *waiting, const BifangFileSearch *files)
+claim_strays(BifangFileQueue *waiting, const BifangFileSearch *files)
 {
 	ListCell *lc;
 
@@ -289,7 +291,7 @@ claim_strays(BifangWaiting *waiting, const BifangFileSearch *files)
 }
 
 TimestampTz
-bifang_waiting_advance(BifangWaiting *waiting, BifangFileSearch *files)
+bifang_file_queue_advance(BifangFileQueue *waiting, BifangFileSearch *files)
 {
 	Step s = {.files = files, .waiting = waiting, .since = DT_NOEND};
 

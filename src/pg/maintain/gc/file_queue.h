@@ -22,17 +22,17 @@
 #include "pg/maintain/gc/commits.h"
 #include "pg/table/ledger/locks.h"
 
-typedef struct BifangWaiting
+typedef struct BifangFileQueue
 {
 	List *rows;			   /* BifangGarbage * */
 	BifangWriters writers; /* who was at the table before its pointer was read */
-} BifangWaiting;
+} BifangFileQueue;
 
 /* Called before the table's pointer is read. */
-extern BifangWaiting bifang_waiting_of(int64 table_id);
+extern BifangFileQueue bifang_file_queue_of(int64 table_id);
 /* Searches the table, and moves each file one step on. Returns the beginning of the earliest grace
  * period that has not led to a removal yet; DT_NOEND = there is none. */
-extern TimestampTz bifang_waiting_advance(BifangWaiting *waiting, BifangFileSearch *files);
+extern TimestampTz bifang_file_queue_advance(BifangFileQueue *waiting, BifangFileSearch *files);
 /* The queued files of no table, which earlier releases have left; BifangGarbage *. */
 extern List *bifang_stray_files(void);
 

@@ -58,7 +58,8 @@ do_queued(void *arg)
 				 errmsg("no server has this location as its warehouse or offload_location")));
 	if (bifang_witness_is_queued(q->garbage))
 		bifang_witness_write_queued(store, q->garbage);
-	q->done = bifang_witness_is_queued(q->garbage) || bifang_discard(q->run, store, q->garbage);
+	q->done = bifang_witness_is_queued(q->garbage) ||
+			  bifang_remove_garbage_path(q->run, store, q->garbage);
 }
 
 static bool
@@ -67,7 +68,7 @@ remove_queued_path(BifangGarbageRun *run, const BifangGarbage *g)
 	Queued q = {run, g, false};
 
 	if (!bf_is_uri(g->path))
-		return bifang_discard(run, NULL, g);
+		return bifang_remove_garbage_path(run, NULL, g);
 	return bifang_garbage_try_in_store(run, bifang_server_of_place(g->path), g->path, do_queued,
 									   &q) &&
 		   q.done;

@@ -145,7 +145,7 @@ search(const Search *s, const char *dir, List *names)
 		else if (ours)
 			s->visit(s->arg, &g);
 		else
-			bifang_discard_notice(
+			bifang_notice_path_stays(
 				g.path, "It is unreferenced, but it lacks this database's ownership marker.");
 		bifang_unlock_ledger(id);
 	}
@@ -194,7 +194,7 @@ remove_ledger(void *arg, const BifangGarbage *g)
 {
 	BifangGarbageRun *run = arg;
 
-	run->removed += bifang_discard(run, NULL, g);
+	run->removed += bifang_remove_garbage_path(run, NULL, g);
 }
 
 void
@@ -220,7 +220,7 @@ remove_offload(void *arg, const BifangGarbage *g)
 {
 	BifangFileSearch *files = arg;
 
-	files->run->removed += bifang_discard(files->run, files->t->location.store, g);
+	files->run->removed += bifang_remove_garbage_path(files->run, files->t->location.store, g);
 }
 
 static void
@@ -230,7 +230,7 @@ keep_unknown(void *arg, const BifangGarbage *g)
 
 	if (bifang_is_load_file(g->path))
 		files->kept_loads = lappend(files->kept_loads, g->path);
-	bifang_discard_notice(
+	bifang_notice_path_stays(
 		g->path, "Its ledger is not in the catalog, so it may hold the only copy of its rows.");
 }
 

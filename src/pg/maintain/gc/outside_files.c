@@ -144,7 +144,7 @@ add_snapshots(Files *f, const BfIceMetadata *m, const BfIceMetadata *except)
 }
 
 bool
-bifang_is_shared(const BfIceTable *t, const char *path)
+bifang_is_outside_file(const BfIceTable *t, const char *path)
 {
 	return bf_location_is_shared(&t->location, path) && strcmp(path, t->location.shared) != 0;
 }
@@ -153,7 +153,7 @@ static void
 queue(int64 table_id, const BfIceTable *t, const char *path)
 {
 	CHECK_FOR_INTERRUPTS();
-	if (bifang_is_shared(t, path) && bifang_is_reached_directly(t->location.shared, path))
+	if (bifang_is_outside_file(t, path) && bifang_is_reached_directly(t->location.shared, path))
 		bifang_catalog_queue(&(BifangGarbage){.path = unconstify(char *, path),
 											  .reason = "expired",
 											  .queued_at = GetCurrentTimestamp(),
@@ -161,7 +161,7 @@ queue(int64 table_id, const BfIceTable *t, const char *path)
 }
 
 void
-bifang_shared_queue(int64 table_id, const BfIceTable *before, const BfIceTable *after)
+bifang_outside_files_queue(int64 table_id, const BfIceTable *before, const BfIceTable *after)
 {
 	Files f = files_of(before);
 	size_t at;
@@ -198,7 +198,8 @@ ask_catalog(void *arg)
 }
 
 bool
-bifang_shared_keep_unnamed(BifangGarbageRun *run, const BifangLakeTable *row, List **paths)
+bifang_outside_files_keep_unreferenced(BifangGarbageRun *run, const BifangLakeTable *row,
+									   List **paths)
 {
 	Asking x = {row, *paths};
 

@@ -18,12 +18,13 @@
 #include "pg/maintain/gc/run.h"
 
 /* Queues the files that the local copy has lost between two states. */
-extern void bifang_shared_queue(int64 table_id, const BfIceTable *before, const BfIceTable *after);
+extern void
+bifang_outside_files_queue(int64 table_id, const BfIceTable *before, const BfIceTable *after);
 /* Is the path in the local copy's shared directory? */
-extern bool bifang_is_shared(const BfIceTable *t, const char *path);
+extern bool bifang_is_outside_file(const BfIceTable *t, const char *path);
 /* Takes out of *paths (char *) those that the table needs. False: that cannot be known now, because
  * something is undelivered or the catalog does not answer. */
-extern bool
-bifang_shared_keep_unnamed(BifangGarbageRun *run, const BifangLakeTable *row, List **paths);
+extern bool bifang_outside_files_keep_unreferenced(BifangGarbageRun *run,
+												   const BifangLakeTable *row, List **paths);
 
 #endif

@@ -12,7 +12,7 @@
 #include "pg/table/owner/owner.h"
 
 void
-bifang_discard_notice(const char *path, const char *fmt, ...)
+bifang_notice_path_stays(const char *path, const char *fmt, ...)
 {
 	char why[200];
 	va_list args;
@@ -73,7 +73,8 @@ remove_remote(BfStore *store, const BifangGarbage *g, HTAB *named)
 	(void) bifang_file_id(g->is_dir ? dir : g->path, &id);
 	if (bifang_is_named(named, id))
 	{
-		bifang_discard_notice(g->path, "The catalog still references it or its table or ledger.");
+		bifang_notice_path_stays(g->path,
+								 "The catalog still references it or its table or ledger.");
 		return false;
 	}
 	if (!g->is_dir)
@@ -82,13 +83,13 @@ remove_remote(BfStore *store, const BifangGarbage *g, HTAB *named)
 		bifang_remove_table_part(store, g->path, named, &removed);
 	else if (bifang_names_in(bifang_listing(store), g->path) != NIL)
 	{
-		bifang_discard_notice(g->path, "It is not marked as a directory of this database.");
+		bifang_notice_path_stays(g->path, "It is not marked as a directory of this database.");
 		return false;
 	}
 	if (removed.kept > 0)
-		bifang_discard_notice(removed.first,
-							  INT64_FORMAT " such entries are none that this database makes.",
-							  removed.kept);
+		bifang_notice_path_stays(removed.first,
+								 INT64_FORMAT " such entries are none that this database makes.",
+								 removed.kept);
 	return true;
 }
 
@@ -123,12 +124,13 @@ remove_path(BifangGarbageRun *run, const BifangGarbage *g)
 	if (bifang_is_named(named, id) ||
 		(part && bifang_file_id(parent, &id) && bifang_is_named(named, id)))
 	{
-		bifang_discard_notice(g->path, "The catalog still references it or its table or ledger.");
+		bifang_notice_path_stays(g->path,
+								 "The catalog still references it or its table or ledger.");
 		return false;
 	}
 	if (g->is_dir && !is_our_directory(NULL, marked))
 	{
-		bifang_discard_notice(g->path, "It is not marked as a directory of this database.");
+		bifang_notice_path_stays(g->path, "It is not marked as a directory of this database.");
 		return false;
 	}
 	if (bifang_remove(g->path, kind, bifang_is_named, named, &removed, &err) != BF_OK)
@@ -137,16 +139,16 @@ remove_path(BifangGarbageRun *run, const BifangGarbage *g)
 		return false;
 	}
 	if (removed.kept > 0)
-		bifang_discard_notice(removed.first,
-							  INT64_FORMAT " such entries are none that this database makes.",
-							  removed.kept);
+		bifang_notice_path_stays(removed.first,
+								 INT64_FORMAT " such entries are none that this database makes.",
+								 removed.kept);
 	else if (part)
 		remove_table_directory(parent);
 	return true;
 }
 
 bool
-bifang_discard(BifangGarbageRun *run, BfStore *store, const BifangGarbage *g)
+bifang_remove_garbage_path(BifangGarbageRun *run, BfStore *store, const BifangGarbage *g)
 {
 	return bf_is_uri(g->path) ? remove_remote(store, g, bifang_garbage_named(run))
 							  : remove_path(run, g);

@@ -13,8 +13,9 @@
 #include "store/store.h"
 
 /* True: nothing of ours is there any more. Raises a store's errors. */
-extern bool bifang_discard(BifangGarbageRun *run, BfStore *store, const BifangGarbage *g);
+extern bool
+bifang_remove_garbage_path(BifangGarbageRun *run, BfStore *store, const BifangGarbage *g);
 /* Tells why a path stays. */
-extern void bifang_discard_notice(const char *path, const char *fmt, ...) BF_PRINTF(2, 3);
+extern void bifang_notice_path_stays(const char *path, const char *fmt, ...) BF_PRINTF(2, 3);
 
 #endif

@@ -30,7 +30,7 @@ typedef struct Sweep
 	BifangGarbageRun *run;
 	BifangSweepKind kind;
 	BifangLakeTable row;
-	BifangWaiting waiting;
+	BifangFileQueue waiting;
 	BifangSweepRecord record;
 	bool searches;
 	bool complete;
@@ -105,7 +105,7 @@ search(Sweep *s, BfStore *store)
 	files = bifang_file_search(s->run, &s->row, t);
 	bifang_remove_orphan_offloads(&files);
 	if (s->kind != BIFANG_SWEEP_ORPHANS)
-		s->record.waiting_since = bifang_waiting_advance(&s->waiting, &files);
+		s->record.waiting_since = bifang_file_queue_advance(&s->waiting, &files);
 	bifang_witness_catch_up(store, &s->row);
 	bifang_update_marked_name(&s->row, t);
 	s->record.searched_metadata = s->row.metadata_location;
@@ -149,7 +149,7 @@ sweep_table(Sweep *s, int64 table_id)
 				  search_due(&s->record, &s->row) <= GetCurrentTimestamp();
 	if (s->searches && s->kind != BIFANG_SWEEP_ORPHANS)
 	{
-		s->waiting = bifang_waiting_of(table_id);
+		s->waiting = bifang_file_queue_of(table_id);
 		if (!find_row(table_id, &s->row))
 			return true;
 	}

@@ -50,7 +50,7 @@ static void
 leave_to_flushes(int64 table_id)
 {
 	if (!bifang_try_lock_table(table_id, BIFANG_TABLE_WRITE))
-		bifang_yield_give_way();
+		bifang_give_way();
 	bifang_lock_staging(table_id);
 	while (bifang_table_is_locked(table_id, BIFANG_TABLE_MAINTAIN))
 		bifang_unlock_table(table_id, BIFANG_TABLE_MAINTAIN);
@@ -91,7 +91,7 @@ prepare(void *arg, BifangUpdate *update)
 	const BifangPass *p = &c->pass;
 	const BifangLake *lake;
 	const char *metadata_path;
-	BifangCaughtUp caught;
+	BifangLateDeletes caught;
 	BfError err = {0};
 	BfStatus status;
 
@@ -99,7 +99,7 @@ prepare(void *arg, BifangUpdate *update)
 	bifang_commit_open(c->relid, &c->now);
 	lake = bifang_lake_open(CurrentMemoryContext, c->now.ice->location.store,
 							c->now.row.metadata_location);
-	if (!bifang_pass_catch_up(p, &c->now, lake->plan, &caught))
+	if (!bifang_pass_late_deletes(p, &c->now, lake->plan, &caught))
 		return;
 	status = bf_ice_commit_compacted(p->arena, lake->table, lake->plan, p->files, p->n_files,
 									 caught.inputs, caught.n_inputs, &caught.deleting,
@@ -115,12 +115,12 @@ static void
 commit_files(Compaction *c, TimestampTz started_at)
 {
 	const int64 table_id = c->read.row.id;
-	BifangRoutine routine;
+	BifangJobHistory routine;
 	bool is_the_same;
 
 	bifang_progress_phase(BIFANG_PHASE_METADATA);
-	bifang_yield_lock_table(c->relid);
-	routine = bifang_routine_begin(c->relid);
+	bifang_concurrent_move_lock_table(c->relid);
+	routine = bifang_job_history_begin(c->relid);
 	is_the_same = bifang_table_begin_work(c->relid, FUNCTION) == table_id;
 	if (is_the_same)
 		bifang_outside_follow_table(c->relid);
@@ -129,13 +129,13 @@ commit_files(Compaction *c, TimestampTz started_at)
 			.prepare = prepare, .arg = c, .purpose = " to commit", .keeps_memory = true}))
 	{
 		bifang_pass_discard(&c->pass);
-		bifang_yield_give_way();
+		bifang_give_way();
 	}
-	bifang_yield_add_moves(c->pass.moves);
+	bifang_concurrent_move_add(c->pass.moves);
 	bifang_pass_log(&c->pass, &c->now, "compact", started_at, c->snapshot_id);
 	CommandCounterIncrement();
 	bifang_keys_maintain(&c->now.options, table_id, false);
-	bifang_routine_end(&routine);
+	bifang_job_history_end(&routine);
 }
 
 static void
@@ -144,9 +144,9 @@ stage(Compaction *c, Snapshot snap)
 	BfError err = {0};
 
 	BIFANG_CHECK(bf_ice_can_commit(c->read.ice, &err), &err);
-	bifang_yield_before_moving();
+	bifang_give_way_if_blocked();
 	if (awaits_truncation(c->read.row.id, snap))
-		bifang_yield_give_way();
+		bifang_give_way();
 	bifang_progress_begin(BIFANG_COMMAND_OPTIMIZE, c->relid);
 	choose_inputs(c, snap);
 	/* The job is also due for files that the index of the primary key lacks. */

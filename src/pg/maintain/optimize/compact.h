@@ -14,8 +14,8 @@
 
 #include "postgres.h"
 
-/* Inside bifang_yield_begin; the caller has taken BIFANG_TABLE_MAINTAIN once. False: the table has
- * to be compacted under that lock, by bifang.optimize(). */
+/* Inside bifang_concurrent_move_begin; the caller has taken BIFANG_TABLE_MAINTAIN once. False: the
+ * table has to be compacted under that lock, by bifang.optimize(). */
 extern bool bifang_compact_concurrently(Oid relid);
 
 #endif

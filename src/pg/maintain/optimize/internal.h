@@ -55,7 +55,7 @@ extern BfStatus bifang_pass_read(const BifangPass *p, const BifangInput *input, 
 								 BfReader **out, BfError *err) BF_MUST_CHECK;
 
 /* prefetch.c: the inputs before that one were read. Starts to fetch it and those after it. */
-extern void bifang_pass_read_ahead(BifangPass *p, int next);
+extern void bifang_pass_prefetch(BifangPass *p, int next);
 
 /* spool.c: the rows of all inputs, grouped by their index. Damaged ledgers are added to the pass.
  * Returns NULL where reading input by input is cheaper. */
@@ -63,8 +63,8 @@ extern BifangSort *bifang_spool_begin(BifangPass *p);
 
 /* loaded_files.c: takes the files of loads out of the inputs' ranges, and adds them to the pass's.
  */
-extern void bifang_adopt_begin(BifangPass *p);
-extern void bifang_adopt_end(BifangPass *p);
+extern void bifang_loaded_files_begin(BifangPass *p);
+extern void bifang_loaded_files_end(BifangPass *p);
 
 /* repartition.c: writes some outdated inputs from `start` on, and returns their number. */
 extern int bifang_pass_repartition(BifangPass *p, int start);
@@ -84,15 +84,15 @@ extern void bifang_pass_log(const BifangPass *p, const BifangTable *t, const cha
 							TimestampTz started_at, int64 snapshot_id);
 
 /* What bf_ice_commit_compacted needs beside the files. */
-typedef struct BifangCaughtUp
+typedef struct BifangLateDeletes
 {
 	const BfIceDataFile **inputs; /* as they were read, but with the position deletes of now */
 	int n_inputs;				  /* that the table still has */
 	BfIceDeleting deleting;		  /* of the new files */
-} BifangCaughtUp;
+} BifangLateDeletes;
 
 /* late_deletes.c. `plan` is the current one of `t`. False: the new files cannot be used. */
-extern bool bifang_pass_catch_up(const BifangPass *p, const BifangTable *t, const BfIcePlan *plan,
-								 BifangCaughtUp *out);
+extern bool bifang_pass_late_deletes(const BifangPass *p, const BifangTable *t,
+									 const BfIcePlan *plan, BifangLateDeletes *out);
 
 #endif

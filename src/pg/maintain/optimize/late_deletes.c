@@ -186,8 +186,8 @@ note_dropped(const BifangPass *p, const BfIceDataFile *const *now, BfRows *gone)
 }
 
 bool
-bifang_pass_catch_up(const BifangPass *p, const BifangTable *t, const BfIcePlan *plan,
-					 BifangCaughtUp *out)
+bifang_pass_late_deletes(const BifangPass *p, const BifangTable *t, const BfIcePlan *plan,
+						 BifangLateDeletes *out)
 {
 	const BfIceDataFile **now = find_inputs(p, plan);
 	BfIceDataFile *inputs = palloc(sizeof *inputs * (Size) p->n_done);
@@ -197,7 +197,7 @@ bifang_pass_catch_up(const BifangPass *p, const BifangTable *t, const BfIcePlan 
 	bool any = false;
 
 	Assert(p->n_done == p->inputs.n);
-	*out = (BifangCaughtUp){.inputs = palloc(sizeof *out->inputs * (Size) p->n_done)};
+	*out = (BifangLateDeletes){.inputs = palloc(sizeof *out->inputs * (Size) p->n_done)};
 	if (!note_dropped(p, now, gone))
 		return false;
 	for (int i = 0; i < p->n_done; i++)

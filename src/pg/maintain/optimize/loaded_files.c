@@ -107,7 +107,7 @@ can_adopt(const BifangPass *p, const BifangInput *input, const Load *load, const
 }
 
 void
-bifang_adopt_begin(BifangPass *p)
+bifang_loaded_files_begin(BifangPass *p)
 {
 	List *loads = NIL;
 	BfError err = {0};
@@ -195,7 +195,7 @@ add_file(BifangPass *p, const Adopted *adopted)
 	for (int64 entry = f->entries.first; entry <= f->entries.last; entry++)
 	{
 		CHECK_FOR_INTERRUPTS();
-		bifang_moves_add_row(p->moves, (BifangPlace){entry, adopted->input});
+		bifang_moves_add_row(p->moves, (BifangInputRow){entry, adopted->input});
 	}
 	bifang_moves_add_file(p->moves, bifang_source_of_file(p->lake->table, path),
 						  f->is.record_count);
@@ -203,7 +203,7 @@ add_file(BifangPass *p, const Adopted *adopted)
 
 /* An input whose other rows could not be read stays in the log with all of them. */
 void
-bifang_adopt_end(BifangPass *p)
+bifang_loaded_files_end(BifangPass *p)
 {
 	Size room = sizeof *p->files * (Size) (p->n_files + list_length(p->adopted));
 	int n_done = 0;

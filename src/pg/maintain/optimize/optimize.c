@@ -203,7 +203,7 @@ hand_over_moves(BifangPass *p)
 	if (p->n_done == 0)
 		bifang_pass_discard(p);
 	else if (p->moves != NULL)
-		bifang_yield_add_moves(p->moves);
+		bifang_concurrent_move_add(p->moves);
 }
 
 static void
@@ -258,7 +258,7 @@ optimize_locked(Oid relid, const BifangOptimizeRequest *request, BifangOptimizeR
 	MemoryContext caller;
 	Optimize o = {.relid = relid, .request = request};
 	BifangCommitResult deletes = {.snapshot_id = -1};
-	const bool flush = request->flush || bifang_yield_is_on(table_id);
+	const bool flush = request->flush || bifang_concurrent_move_is_on(table_id);
 
 	/* Deletes name places, so they are all in the lake before any row leaves its own. */
 	if (!bifang_turn_to_move(table_id))

@@ -45,14 +45,14 @@ bifang_pass_write(BifangPass *p)
 	p->place = bifang_data_place(p->arena, p->table);
 	bifang_layout_of(p->arena, t, !of_log && t->metadata->format_version >= 3, &p->layout);
 	p->layout.columns.want_entry = of_log;
-	if (bifang_yield_is_on(p->table->row.id))
+	if (bifang_concurrent_move_is_on(p->table->row.id))
 		p->moves = begin_moves(p);
 	for (int i = 0; i < inputs->n; i++)
 		bytes += inputs->all[i].file->file_size;
 	bifang_progress_phase(of_log ? BIFANG_PHASE_PARQUET : BIFANG_PHASE_COMPACT);
 	bifang_progress_total(inputs->n, bytes);
 	p->done = palloc_extended(sizeof *p->done * (Size) inputs->n, MCXT_ALLOC_HUGE);
-	bifang_adopt_begin(p);
+	bifang_loaded_files_begin(p);
 	p->spool = bifang_spool_begin(p);
 	for (int start = 0, n; start < inputs->n; start += n)
 	{
@@ -65,10 +65,10 @@ bifang_pass_write(BifangPass *p)
 		while (!bifang_pass_write_partition(p, &inputs->all[start], n))
 			CHECK_FOR_INTERRUPTS();
 	}
-	bifang_pass_read_ahead(p, inputs->n);
+	bifang_pass_prefetch(p, inputs->n);
 	if (p->spool != NULL)
 		bifang_sort_end(p->spool);
 	p->spool = NULL;
-	bifang_adopt_end(p);
+	bifang_loaded_files_end(p);
 	Assert(p->n_done <= inputs->n);
 }

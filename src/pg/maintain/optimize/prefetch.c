@@ -47,7 +47,7 @@ announce_next(BifangPass *p)
 }
 
 void
-bifang_pass_read_ahead(BifangPass *p, int next)
+bifang_pass_prefetch(BifangPass *p, int next)
 {
 	BifangInputPrefetch *h = &p->inputs.ahead;
 

@@ -54,7 +54,7 @@ add_partition(Regrouping *g, BfError *err)
 }
 
 static BfStatus
-place_row(Regrouping *g, const BfBatch *batch, int32 row, BifangPlace *out, BfError *err)
+place_row(Regrouping *g, const BfBatch *batch, int32 row, BifangInputRow *out, BfError *err)
 {
 	const int64 n_known = g->numbers.n;
 	int64_t *number;
@@ -66,7 +66,7 @@ place_row(Regrouping *g, const BfBatch *batch, int32 row, BifangPlace *out, BfEr
 								   g->key, err));
 	BF_TRY(bf_map_put(&g->numbers, g->key->data, g->key->len,
 					  bf_map_hash(&g->numbers, g->key->data, g->key->len), n_known, &number, err));
-	*out = (BifangPlace){.input = *number};
+	*out = (BifangInputRow){.input = *number};
 	return *number == n_known ? add_partition(g, err) : BF_OK;
 }
 
@@ -74,7 +74,7 @@ static BfStatus
 read_input(Regrouping *g, const BifangInput *input, BfError *err)
 {
 	BfArena *a = bifang_arena(CurrentMemoryContext, "rows", BIFANG_ARENA_MAX_SCAN);
-	BifangPlace *places = palloc(sizeof *places * BF_BATCH_ROWS);
+	BifangInputRow *places = palloc(sizeof *places * BF_BATCH_ROWS);
 	const BfBatch *batch;
 	BfReader *reader;
 
@@ -109,7 +109,7 @@ read_portion(Regrouping *g, int start)
 		const BifangInput *input = &p->inputs.all[end];
 		MemoryContext caller = MemoryContextSwitchTo(cxt);
 
-		bifang_pass_read_ahead(p, end);
+		bifang_pass_prefetch(p, end);
 		BIFANG_CHECK(read_input(g, input, &err), &err);
 		MemoryContextSwitchTo(caller);
 		MemoryContextReset(cxt);

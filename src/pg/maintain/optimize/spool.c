@@ -90,7 +90,7 @@ static BfStatus
 spool_ledger(const BifangPass *p, BifangSort *spool, const Run *run, const Run *end, BfError *err)
 {
 	BfArena *arena = bifang_arena(CurrentMemoryContext, "rows", BIFANG_ARENA_MAX_SCAN);
-	BifangPlace *places = palloc(sizeof *places * BF_BATCH_ROWS);
+	BifangInputRow *places = palloc(sizeof *places * BF_BATCH_ROWS);
 	BifangInput whole = p->inputs.all[run->input];
 	const BfBatch *batch;
 	BfReader *reader;
@@ -108,7 +108,7 @@ spool_ledger(const BifangPass *p, BifangSort *spool, const Run *run, const Run *
 			while (run->entries.last < batch->entry[row])
 				run++;
 			Assert(run < end && run->entries.first <= batch->entry[row]);
-			places[row] = (BifangPlace){batch->entry[row], run->input};
+			places[row] = (BifangInputRow){batch->entry[row], run->input};
 		}
 		bifang_sort_put(spool, batch, places);
 	}

@@ -165,7 +165,7 @@ bifang_pass_discard(BifangPass *p)
 /* ---- rows ---- */
 
 static void
-write_rows(Output *o, const BfBatch *batch, const BifangPlace *places)
+write_rows(Output *o, const BfBatch *batch, const BifangInputRow *places)
 {
 	for (int32 row = bf_batch_next(batch, 0); o->moves != NULL && row >= 0;
 		 row = bf_batch_next(batch, row + 1))
@@ -174,7 +174,7 @@ write_rows(Output *o, const BfBatch *batch, const BifangPlace *places)
 }
 
 static void
-put_rows(Output *o, const BfBatch *batch, const BifangPlace *places)
+put_rows(Output *o, const BfBatch *batch, const BifangInputRow *places)
 {
 	if (o->sort != NULL)
 		bifang_sort_put(o->sort, batch, places);
@@ -189,7 +189,7 @@ copy_rows(const BifangPass *p, const BifangInput *input, Output *o, BfError *err
 	MemoryContext cxt =
 		AllocSetContextCreate(CurrentMemoryContext, "bifang input", ALLOCSET_DEFAULT_SIZES);
 	MemoryContext caller = MemoryContextSwitchTo(cxt);
-	BifangPlace *places = palloc(sizeof *places * BF_BATCH_ROWS);
+	BifangInputRow *places = palloc(sizeof *places * BF_BATCH_ROWS);
 	BfReader *reader = NULL;
 	const BfBatch *batch = NULL;
 	BfStatus status =
@@ -204,8 +204,8 @@ copy_rows(const BifangPass *p, const BifangInput *input, Output *o, BfError *err
 		Assert(input->ledger != NULL ? batch->entry != NULL : batch->first_row >= 0);
 		for (int32 row = 0; row < batch->n_rows; row++)
 			places[row] =
-				(BifangPlace){input->ledger != NULL ? batch->entry[row] : batch->first_row + row,
-							  input - p->inputs.all};
+				(BifangInputRow){input->ledger != NULL ? batch->entry[row] : batch->first_row + row,
+								 input - p->inputs.all};
 		put_rows(o, batch, places);
 	}
 	MemoryContextSwitchTo(caller);
@@ -227,7 +227,7 @@ copy_inputs(BifangPass *p, const BifangInput *inputs, int n, Output *o)
 		if (list_member_ptr(p->damaged, l))
 			continue;
 		if (p->spool == NULL)
-			bifang_pass_read_ahead(p, (int) (&inputs[i] - p->inputs.all));
+			bifang_pass_prefetch(p, (int) (&inputs[i] - p->inputs.all));
 		while (p->spool != NULL &&
 			   (batch = bifang_sort_next(p->spool, (int32) (&inputs[i] - p->inputs.all))) != NULL)
 			put_rows(o, batch, bifang_sort_places(p->spool));
