@@ -13,7 +13,6 @@
 #include "pg/catalog/feeds.h"
 #include "pg/ingest/job/ingest.h"
 #include "pg/maintain/lake.h"
-#include "pg/maintain/partitions.h"
 #include "pg/outside/attach.h"
 
 PG_FUNCTION_INFO_V1(bifang_flush);

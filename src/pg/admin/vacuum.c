@@ -23,7 +23,7 @@
 #include "pg/catalog/option/options.h"
 #include "pg/maintain/backlog.h"
 #include "pg/admin/flush.h"
-#include "pg/maintain/retention.h"
+#include "pg/maintain/jobs.h"
 #include "pg/server/attempt.h"
 #include "pg/server/roles.h"
 #include "pg/server/version.h"

@@ -7,8 +7,15 @@
 #include "postgres.h"
 
 #include "executor/executor.h"
+#include "nodes/pathnodes.h"
 
 #include "pg/server/version.h"
+
+/* Once, when the library is loaded. */
+extern void bifang_overlay_init(void);
+/* The wrapper's GetForeignRelSize. For a table that a topic feeds with changes, it plans the
+ * overlay of the changes that are not ingested yet. */
+extern void bifang_overlay_rel_size(PlannerInfo *root, RelOptInfo *rel, Oid relid);
 
 /* Has the statement a large UPDATE or DELETE that can take its rows in batches? */
 extern bool bifang_batch_needs_nodes(const PlannedStmt *stmt);

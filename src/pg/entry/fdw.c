@@ -7,9 +7,8 @@
 #include "foreign/fdwapi.h"
 #include "nodes/makefuncs.h"
 
-#include "pg/dml/apply/overlay.h"
 #include "pg/dml/change/change.h"
-#include "pg/dml/change/lock.h"
+#include "pg/dml/hooks.h"
 #include "pg/entry/insert.h"
 #include "pg/query/planner/analyze.h"
 #include "pg/query/executor/explain.h"

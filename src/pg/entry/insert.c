@@ -10,10 +10,9 @@
 #include "parser/parsetree.h"
 
 #include "pg/ddl/tables/restore.h"
-#include "pg/dml/change/batch_plan.h"
 #include "pg/dml/change/change.h"
 #include "pg/ingest/hooks.h"
-#include "pg/maintain/write_rules.h"
+#include "pg/maintain/lag.h"
 #include "pg/query/planner/ctid_use.h"
 #include "pg/server/columns.h"
 

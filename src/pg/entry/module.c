@@ -5,7 +5,7 @@
 
 #include "fmgr.h"
 
-#include "pg/dml/apply/overlay.h"
+#include "pg/dml/hooks.h"
 #include "pg/entry/hooks.h"
 #include "pg/outside/outside.h"
 #include "pg/query/hooks.h"

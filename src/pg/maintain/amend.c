@@ -6,7 +6,6 @@
 #include "iceberg/commit/commit.h"
 #include "pg/table/commit/commit.h"
 #include "pg/maintain/lake.h"
-#include "pg/maintain/partitions.h"
 #include "pg/outside/outside.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"

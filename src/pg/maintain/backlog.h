@@ -13,6 +13,10 @@
 #include "pg/catalog/log/ledgers.h"
 #include "policy/policy.h"
 
+/* schedule.c: the schedule that the table's options and the settings ask of maintenance. With NULL,
+ * that of the settings alone. */
+extern void bifang_limits_of(const BifangOptions *o, BfPolicyLimits *l);
+
 #define BIFANG_DIGEST_LEDGERS 32
 
 /* All that a backlog needs of one state of a table's metadata. */

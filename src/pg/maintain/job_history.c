@@ -1,7 +1,11 @@
 /*
- * pg/maintain/job_history.c: see job_history.h.
+ * pg/maintain/job_history.c: keeps the history that background workers make small.
+ *
+ * A worker brackets each job with these two calls, in the job's transaction and with the table
+ * locked for maintenance. The job's snapshots are marked, older marked ones are thinned
+ * (iceberg/commit/commit_thin.h), and of the job's metadata files only one remains.
  */
-#include "pg/maintain/job_history.h"
+#include "pg/maintain/jobs.h"
 
 #include "access/xact.h"
 #include "foreign/foreign.h"
@@ -23,6 +27,7 @@
 #include "pg/server/storage/storage.h"
 #include "pg/table/table.h"
 #include "pg/table/owner/witness.h"
+#include "pg/table/uploads.h"
 
 BifangJobHistory
 bifang_job_history_begin(Oid relid)

@@ -6,7 +6,7 @@
 
 #include "postgres.h"
 
-#include "pg/table/table.h"
+#include "pg/table/write/modify.h"
 #include "policy/policy.h"
 
 /* What the table's options say, where they don't the settings. NULL: the settings alone. */
@@ -15,6 +15,10 @@ extern void bifang_lag_limits(const BifangOptions *o, BfLagLimits *out);
 extern char *bifang_lag_text(const BfBacklogPart *uncommitted, BfLagOver over);
 /* For BifangWriteRules.before_rows: warns, waits or raises if the lake is too far behind. */
 extern void bifang_lag_check(Oid relid, const BifangTable *t);
+/* write_rules.c: what each write is handed by whoever begins it, with that check. The option
+ * read_only does not refuse a mirror's own changes. */
+extern const BifangWriteRules bifang_user_writes;
+extern const BifangWriteRules bifang_mirror_writes;
 
 /* For a foreign table that was just created: a NOTICE, once in a session, if no worker will look
  * after it. */

@@ -1,7 +1,12 @@
 /*
- * pg/maintain/logical_files.c: see logical_files.h.
+ * pg/maintain/logical_files.c: option logical_files, which says whether other engines see the
+ * bifang branch (iceberg/table/private.h).
+ *
+ * The lake table itself records which way it is. It follows the option whenever work on it begins,
+ * so a table catches up with a server's option that another role has changed. Without the option it
+ * stays as it is: several foreign tables may be bound to it.
  */
-#include "pg/maintain/logical_files.h"
+#include "pg/maintain/amend.h"
 
 #include "iceberg/commit/commit.h"
 #include "iceberg/table/private.h"

@@ -31,7 +31,6 @@
 #include "pg/maintain/damage.h"
 #include "pg/maintain/gc/garbage.h"
 #include "pg/maintain/lake.h"
-#include "pg/maintain/partitions.h"
 #include "pg/maintain/portion.h"
 #include "pg/maintain/release.h"
 #include "pg/maintain/release_commit.h"

@@ -1,5 +1,5 @@
 /*
- * pg/maintain/partitions.c: see partitions.h.
+ * pg/maintain/partitions.c: the lake tables that a function on a table works on.
  *
  * A partitioned table may have partitions of several kinds: recent ones that are lake tables, and
  * others that are heaps, tables of other wrappers, or foreign tables that show files or another
@@ -11,8 +11,6 @@
  */
 #include "postgres.h"
 
-#include "pg/maintain/partitions.h"
-
 #include "catalog/pg_class.h"
 #include "catalog/pg_inherits.h"
 #include "miscadmin.h"
@@ -22,6 +20,7 @@
 #include "utils/lsyscache.h"
 #include "utils/regproc.h"
 
+#include "pg/maintain/lake.h"
 #include "pg/server/version.h"
 #include "pg/table/table.h"
 

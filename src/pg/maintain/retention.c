@@ -2,7 +2,7 @@
  * pg/maintain/retention.c: bifang.expire() ends snapshots, and then the ledgers that only those
  * needed (release.h). Files of both are garbage from then on.
  */
-#include "pg/maintain/retention.h"
+#include "pg/maintain/jobs.h"
 
 #include "fmgr.h"
 #include "miscadmin.h"
@@ -10,12 +10,11 @@
 
 #include "iceberg/commit/choices.h"
 #include "iceberg/commit/commit.h"
+#include "pg/dml/keys/keys.h"
 #include "pg/table/commit/commit.h"
 #include "pg/maintain/gc/outside_files.h"
-#include "pg/dml/keys/build.h"
 #include "pg/maintain/amend.h"
 #include "pg/maintain/lake.h"
-#include "pg/maintain/partitions.h"
 #include "pg/maintain/publish.h"
 #include "pg/maintain/release_commit.h"
 #include "pg/outside/outside.h"

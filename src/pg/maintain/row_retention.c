@@ -18,6 +18,7 @@
 
 #include "iceberg/table/columns.h"
 #include "pg/catalog/feeds.h"
+#include "pg/maintain/jobs.h"
 #include "pg/server/spi.h"
 #include "pg/server/sql.h"
 #include "pg/catalog/cache.h"

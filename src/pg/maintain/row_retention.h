@@ -15,11 +15,8 @@
 #include "pg/catalog/option/options.h"
 #include "pg/catalog/tables/tables.h"
 
-/* Of a table that has the option retention. Raises if the job cannot run on it. */
-extern AttrNumber bifang_retention_column(const BifangOptions *o);
-/* DT_NOEND: never. The job is due at once if something is wrong, and then reports it. */
+/* When the job is due; DT_NOEND: never. It is due at once if something is wrong, and then reports
+ * that. */
 extern TimestampTz bifang_retention_due(const BifangOptions *o, const BifangLakeTable *row);
-/* False: somebody else has the table. */
-extern bool bifang_retention_job(Oid relid, int64 table_id);
 
 #endif

@@ -1,7 +1,7 @@
 /*
- * pg/maintain/schedule.c: see schedule.h.
+ * pg/maintain/schedule.c: the schedule that options and settings ask of a table's maintenance.
  */
-#include "pg/maintain/schedule.h"
+#include "pg/maintain/backlog.h"
 
 #include "datatype/timestamp.h"
 

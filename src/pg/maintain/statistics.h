@@ -14,9 +14,7 @@
 
 #include "pg/catalog/tables/tables.h"
 
-/* Since when the foreign table needs it; DT_NOEND: it does not. */
+/* The time since which the foreign table needs ANALYZE; DT_NOEND if it does not. */
 extern TimestampTz bifang_analyze_due(Oid relid, const BifangLakeTable *row);
-/* False: somebody else has the table. It gives way as soon as somebody waits for its lock. */
-extern bool bifang_analyze_job(Oid relid);
 
 #endif

@@ -1,11 +1,11 @@
 /*
- * pg/maintain/write_rules.c: see write_rules.h.
+ * pg/maintain/write_rules.c: what every write is handed by whoever begins it.
+ *
+ * The rules are here because the check of the lag is the highest of their parts.
  */
-#include "pg/maintain/write_rules.h"
-
-#include "pg/dml/keys/unique.h"
-#include "pg/dml/load/load.h"
 #include "pg/maintain/lag.h"
+
+#include "pg/dml/writes.h"
 
 const BifangWriteRules bifang_user_writes = {bifang_keys_new_guard, bifang_load_new,
 											 bifang_lag_check};

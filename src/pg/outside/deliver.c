@@ -7,6 +7,7 @@
  * commits.
  */
 #include "iceberg/spec/identifier.h"
+#include "pg/dml/change/rewrites.h"
 #include "pg/outside/internal.h"
 
 #include "miscadmin.h"
@@ -15,7 +16,6 @@
 
 #include "pg/catalog/cache.h"
 #include "pg/catalog/store/access.h"
-#include "pg/dml/change/row_digests.h"
 #include "pg/table/commit/commit.h"
 #include "pg/server/attempt.h"
 #include "pg/server/encoding.h"

@@ -4,13 +4,13 @@
 #include "iceberg/commit/choices.h"
 #include "pg/catalog/store/access.h"
 #include "pg/catalog/tables/walls.h"
+#include "pg/dml/change/rewrites.h"
 #include "pg/outside/internal.h"
 
 #include "access/xlog.h"
 #include "foreign/foreign.h"
 #include "miscadmin.h"
 
-#include "pg/dml/change/rollback.h"
 #include "pg/scan/follow/follow.h"
 #include "pg/table/commit/commit.h"
 #include "pg/server/encoding.h"

@@ -51,7 +51,7 @@ extern char *bifang_in_transaction(BifangWorkFn work, void *arg, const char *act
 /* The same, with the whole error. */
 extern ErrorData *bifang_try_transaction(BifangWorkFn work, void *arg, const char *activity);
 /* Returned instead, and nothing is logged, when the work gave way to changes of the table
- * (pg/dml/change/concurrent_move.h), or when the scheduler has interrupted it. */
+ * (pg/dml/change/concurrent_move.c), or when the scheduler has interrupted it. */
 extern char bifang_gave_way[];
 extern char bifang_interrupted[];
 /* Of this worker; NULL in other processes. */
@@ -74,7 +74,8 @@ extern void bifang_followers_start(void);
 
 /* In the job's transaction. False: it is not done, because somebody else is at the table.
  * `obstacle` may then say who that is. */
-extern bool bifang_do_job(const BifangSubject *b, BfJobKind job, const char **obstacle);
+extern bool
+bifang_do_job(const BifangSubject *b, BfJobKind job, BifangSetback *setback, const char **obstacle);
 
 /* run.c */
 

@@ -4,7 +4,8 @@
  * Locks are not waited for. Somebody who has the table for maintenance does the job, or another
  * one, by hand.
  */
-#include "pg/maintain/job_history.h"
+#include "pg/maintain/jobs.h"
+#include "pg/dml/change/moves.h"
 #include "pg/worker/internal.h"
 
 #include "access/htup_details.h"
@@ -25,12 +26,7 @@
 #include "utils/syscache.h"
 
 #include "pg/catalog/work/work.h"
-#include "pg/dml/change/concurrent_move.h"
 #include "pg/maintain/gc/garbage.h"
-#include "pg/maintain/gc/sweep.h"
-#include "pg/maintain/row_retention.h"
-#include "pg/maintain/optimize/compact.h"
-#include "pg/maintain/statistics.h"
 #include "pg/server/backup.h"
 #include "pg/server/roles.h"
 #include "pg/table/ledger/locks.h"
@@ -160,7 +156,7 @@ remove_garbage(const BifangSubject *b)
 }
 
 bool
-bifang_do_job(const BifangSubject *b, BfJobKind job, const char **obstacle)
+bifang_do_job(const BifangSubject *b, BfJobKind job, BifangSetback *setback, const char **obstacle)
 {
 	BifangIdentitySwitch before;
 
@@ -186,7 +182,7 @@ bifang_do_job(const BifangSubject *b, BfJobKind job, const char **obstacle)
 		return false;
 	}
 	before = bifang_become_owner(b->relid);
-	bifang_concurrent_move_begin(b->table_id);
+	bifang_concurrent_move_begin(b->table_id, setback);
 	if (job != BF_JOB_COMPACT || !bifang_compact_concurrently(b->relid))
 	{
 		const BifangJobHistory routine = bifang_job_history_begin(b->relid);

@@ -20,7 +20,7 @@
 #include "utils/snapmgr.h"
 #include "utils/timestamp.h"
 
-#include "pg/maintain/schedule.h"
+#include "pg/maintain/backlog.h"
 #include "pg/server/changed.h"
 #include "pg/server/settings.h"
 

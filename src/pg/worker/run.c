@@ -151,7 +151,7 @@ do_job(void *arg)
 	Run *r = arg;
 	BifangWork done = r->work;
 
-	r->busy = !bifang_do_job(&r->task->subject, r->task->job, &r->obstacle);
+	r->busy = !bifang_do_job(&r->task->subject, r->task->job, &r->outcome->setback, &r->obstacle);
 	if (r->busy)
 		return;
 	done.ended_at = GetCurrentTimestamp();
@@ -189,12 +189,11 @@ run_job(Run *r)
 	error = bifang_in_transaction(note_start, r, r->activity);
 	if (error != NULL)
 		return bifang_end_of(error);
-	bifang_concurrent_move_setback = task->setback;
+	r->outcome->setback = task->setback;
 	if (task->job == BF_JOB_COMPACT)
 		error = bifang_follow_now(&task->subject, &r->outcome->seen);
 	if (error == NULL)
 		error = bifang_in_transaction(do_job, r, r->activity);
-	r->outcome->setback = bifang_concurrent_move_setback;
 	if (error == bifang_gave_way || error == bifang_interrupted)
 	{
 		ereport(LOG,

@@ -5,7 +5,7 @@
  * (BifangDigest). So rows that trickle into a thousand tables cost no request and no parsing.
  */
 #include "pg/ingest/capture/singles.h"
-#include "pg/maintain/schedule.h"
+#include "pg/maintain/backlog.h"
 #include "pg/outside/outside.h"
 #include "pg/worker/internal.h"
 

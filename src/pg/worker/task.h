@@ -9,7 +9,7 @@
 #include "port/atomics.h"
 #include "storage/shm_mq.h"
 
-#include "pg/dml/change/concurrent_move.h"
+#include "pg/dml/change/moves.h"
 #include "pg/maintain/backlog.h"
 #include "policy/pool.h"
 

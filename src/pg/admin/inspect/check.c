@@ -40,10 +40,9 @@
 
 #include "base/sort.h"
 #include "pg/catalog/cache.h"
-#include "pg/maintain/gc/orphans.h"
-#include "pg/maintain/gc/leftovers.h"
-#include "pg/maintain/partitions.h"
+#include "pg/maintain/gc/garbage.h"
 #include "pg/maintain/backlog.h"
+#include "pg/maintain/lake.h"
 #include "pg/outside/outside.h"
 #include "pg/server/attempt.h"
 #include "pg/server/encoding.h"

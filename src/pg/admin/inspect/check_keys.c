@@ -5,7 +5,7 @@
 
 #include "pg/catalog/key/declared.h"
 #include "pg/ddl/tables/primary_key.h"
-#include "pg/dml/keys/verify.h"
+#include "pg/dml/keys/keys.h"
 #include "pg/server/attempt.h"
 #include "pg/server/encoding.h"
 

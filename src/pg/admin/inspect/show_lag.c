@@ -17,7 +17,6 @@
 #include "pg/maintain/backlog.h"
 #include "pg/maintain/lag.h"
 #include "pg/scan/follow/follow.h"
-#include "pg/maintain/schedule.h"
 #include "pg/server/activity.h"
 #include "pg/table/table.h"
 

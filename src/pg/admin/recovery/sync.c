@@ -11,15 +11,14 @@
 #include "utils/lsyscache.h"
 #include "utils/snapmgr.h"
 
+#include "pg/dml/change/moves.h"
+#include "pg/dml/keys/keys.h"
 #include "pg/ingest/capture/registry.h"
 #include "pg/catalog/tables/walls.h"
-#include "pg/dml/change/turn.h"
 #include "pg/ddl/tables/names.h"
 #include "pg/ddl/options/servers.h"
-#include "pg/dml/keys/duplicates.h"
 #include "pg/maintain/lake.h"
 #include "pg/maintain/optimize/optimize.h"
-#include "pg/maintain/partitions.h"
 #include "pg/maintain/publish.h"
 #include "pg/outside/attach.h"
 

@@ -15,7 +15,7 @@
  * first_ordinal the id of the change that it was made from, which may be an earlier copy.
  *
  * The rows of a file that another engine has rewritten get copies too
- * (dml/change/displaced_rows.h). If that engine has deleted them all, the only copy is of kind
+ * (dml/change/displaced_rows.c). If that engine has deleted them all, the only copy is of kind
  * AFTER, and has no ledger and no entries.
  */
 #ifndef BIFANG_PG_CATALOG_CHANGES_CHANGES_H

@@ -12,8 +12,8 @@
 
 #include "base/ascii.h"
 #include "pg/ddl/options/table_options.h"
-#include "pg/maintain/row_retention.h"
-#include "pg/maintain/partitions.h"
+#include "pg/maintain/jobs.h"
+#include "pg/maintain/lake.h"
 #include "pg/server/settings.h"
 #include "pg/table/table.h"
 

@@ -9,8 +9,8 @@
 #include "utils/acl.h"
 #include "utils/snapmgr.h"
 
+#include "pg/maintain/amend.h"
 #include "pg/maintain/lake.h"
-#include "pg/maintain/logical_files.h"
 #include "pg/server/settings.h"
 #include "pg/server/version.h"
 

@@ -1,6 +1,6 @@
 /*
  * pg/ddl/options/alter_branch.h: commands that change option logical_files
- * (pg/maintain/logical_files.h) change the lake tables at once.
+ * (pg/maintain/logical_files.c) change the lake tables at once.
  */
 #ifndef BIFANG_PG_DDL_OPTIONS_ALTER_BRANCH_H
 #define BIFANG_PG_DDL_OPTIONS_ALTER_BRANCH_H

@@ -20,7 +20,7 @@
 #include "pg/ddl/tables/primary_key.h"
 #include "pg/ddl/options/table_options.h"
 #include "pg/maintain/amend.h"
-#include "pg/maintain/partitions.h"
+#include "pg/maintain/lake.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/table/partition.h"

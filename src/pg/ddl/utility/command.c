@@ -16,9 +16,9 @@
 #include "utils/lsyscache.h"
 #include "utils/snapmgr.h"
 
+#include "pg/dml/keys/keys.h"
 #include "pg/server/sql.h"
 #include "pg/catalog/option/options.h"
-#include "pg/dml/keys/upsert.h"
 #include "pg/server/version.h"
 
 /* Event triggers make and drop the lake table, and none fires for a subcommand. */

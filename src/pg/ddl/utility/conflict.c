@@ -15,7 +15,7 @@
 #include "utils/rel.h"
 
 #include "pg/catalog/option/options.h"
-#include "pg/dml/keys/upsert.h"
+#include "pg/dml/keys/keys.h"
 #include "pg/server/columns.h"
 
 #define TWO_STATEMENTS \

@@ -16,10 +16,10 @@
 #include "utils/lsyscache.h"
 #include "utils/snapmgr.h"
 
-#include "pg/dml/apply/writer.h"
 #include "pg/catalog/option/options.h"
 #include "pg/ddl/export/query.h"
-#include "pg/maintain/write_rules.h"
+#include "pg/dml/writes.h"
+#include "pg/maintain/lag.h"
 #include "pg/table/table.h"
 
 typedef struct Receiver

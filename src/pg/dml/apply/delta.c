@@ -24,7 +24,7 @@
 
 #include "pg/dml/apply/key_values.h"
 #include "pg/dml/apply/spill.h"
-#include "pg/dml/apply/writer.h"
+#include "pg/dml/writes.h"
 
 /* What a query may need for the keys, whatever work_mem is. */
 #define KEYS_BYTES_MAX ((Size) 1 << 30)

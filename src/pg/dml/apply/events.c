@@ -10,6 +10,7 @@
 #include "utils/lsyscache.h"
 #include "utils/memutils.h"
 
+#include "pg/dml/keys/keys.h"
 #include "pg/dml/keys/upsert.h"
 #include "pg/scan/read/kind.h"
 #include "pg/scan/source/log_tables.h"

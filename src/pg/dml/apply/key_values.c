@@ -17,6 +17,7 @@
 #include "utils/lsyscache.h"
 #include "utils/memutils.h"
 
+#include "pg/dml/keys/keys.h"
 #include "pg/dml/keys/upsert.h"
 #include "pg/scan/read/scan.h"
 

@@ -20,8 +20,6 @@
 
 #include "pg/dml/apply/delta.h"
 
-/* ---- overlay.c ---- */
-
 typedef struct BifangOverlay
 {
 	BifangDelta *delta;
@@ -34,11 +32,5 @@ typedef struct BifangOverlay
  */
 extern const BifangOverlay *
 bifang_overlay_of(Relation table, Snapshot snap, Oid userid, MemoryContext cxt);
-
-/* ---- overlay_plan.c ---- */
-
-/* The wrapper's GetForeignRelSize. It adds the filter, or replaces the paths of a feed. */
-extern void bifang_overlay_rel_size(PlannerInfo *root, RelOptInfo *rel, Oid relid);
-extern void bifang_overlay_init(void);
 
 #endif

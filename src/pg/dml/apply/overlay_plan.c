@@ -23,6 +23,8 @@
 
 #include "pg/dml/apply/events.h"
 #include "pg/dml/change/lock.h"
+#include "pg/dml/hooks.h"
+#include "pg/dml/keys/keys.h"
 #include "pg/dml/keys/upsert.h"
 #include "pg/query/planner/cost.h"
 #include "pg/query/planner/plan.h"

@@ -1,7 +1,7 @@
 /*
- * pg/dml/apply/writer.c: see writer.h.
+ * pg/dml/apply/writer.c: writes rows into a lake table without a plan; see pg/dml/writes.h.
  */
-#include "pg/dml/apply/writer.h"
+#include "pg/dml/writes.h"
 
 #include "access/xact.h"
 #include "executor/executor.h"
@@ -10,6 +10,7 @@
 
 #include "pg/dml/apply/key_values.h"
 #include "pg/dml/change/change.h"
+#include "pg/dml/keys/keys.h"
 #include "pg/dml/keys/upsert.h"
 
 struct BifangRowWriter

@@ -11,8 +11,6 @@
 
 #include "nodes/pathnodes.h"
 
-/* The private list for a table of an UPDATE or DELETE. */
-extern List *bifang_batch_plan(PlannerInfo *root);
 /* False: the query calls a function that could notice that rows are taken early, or the list is
  * another wrapper's. */
 extern bool bifang_batch_is_planned(const List *planned);

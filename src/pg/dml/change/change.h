@@ -1,6 +1,6 @@
 /*
- * pg/dml/change/change.h: DELETE, UPDATE and TRUNCATE as the executor calls them; see README.md
- * here.
+ * pg/dml/change/change.h: DELETE, UPDATE, TRUNCATE and row locks as the executor calls them; see
+ * README.md here.
  */
 #ifndef BIFANG_PG_DML_CHANGE_CHANGE_H
 #define BIFANG_PG_DML_CHANGE_CHANGE_H
@@ -13,7 +13,9 @@
 
 extern void bifangAddForeignUpdateTargets(PlannerInfo *root, Index rtindex,
 										  RangeTblEntry *target_rte, Relation target_relation);
-/* `planned` is from batch_plan.h. It ends, and is explained, as an INSERT (write/modify.h). */
+/* batch_plan.c: the plan's private list for a table of an UPDATE or DELETE. */
+extern List *bifang_batch_plan(PlannerInfo *root);
+/* `planned` is that list. The statement ends, and is explained, as an INSERT (write/modify.h). */
 extern void bifang_change_begin(ModifyTableState *mtstate, ResultRelInfo *rri,
 								const BifangWriteRules *rules, const List *planned);
 extern TupleTableSlot *bifang_change_update(EState *estate, ResultRelInfo *rri,
@@ -21,5 +23,15 @@ extern TupleTableSlot *bifang_change_update(EState *estate, ResultRelInfo *rri,
 extern TupleTableSlot *bifangExecForeignDelete(EState *estate, ResultRelInfo *rri,
 											   TupleTableSlot *slot, TupleTableSlot *plan_slot);
 extern void bifang_truncate(List *rels, const BifangWriteRules *rules);
+
+/* lock.c: SELECT ... FOR UPDATE, FOR SHARE and their relatives. */
+extern RowMarkType bifangGetForeignRowMarkType(RangeTblEntry *rte, LockClauseStrength strength);
+/* Is called for every scan that runs. Returns whether its rows get locked, and warns if they should
+ * be but cannot. */
+extern bool bifang_lock_begin(ForeignScanState *node);
+extern void bifang_lock_end(ForeignScanState *node);
+extern void bifangRefetchForeignRow(EState *estate, ExecRowMark *mark, Datum ctid,
+									TupleTableSlot *slot, bool *updated);
+extern bool bifangRecheckForeignScan(ForeignScanState *node, TupleTableSlot *slot);
 
 #endif

@@ -1,7 +1,17 @@
 /*
- * pg/dml/change/concurrent_move.c: see concurrent_move.h.
+ * pg/dml/change/concurrent_move.c: a background worker moves rows beside UPDATE and DELETE.
+ *
+ * The job does all its reading and writing without the turn (turn.h). Just before COMMIT it needs a
+ * moment in which no statement changes the table, to let the latest changes follow their rows
+ * (moves.h). Open transactions are not in its way, unless they have one snapshot for all
+ * statements.
+ *
+ * Statements wait behind whoever queues for that moment. So the job first watches the running ones
+ * end, which shows how long they take, and then queues for about that long. If one does not end,
+ * the job gives way. It is not tried again before that statement has ended, and has twice the
+ * patience then. So statements of any length delay a job, but never starve it.
  */
-#include "pg/dml/change/concurrent_move.h"
+#include "pg/dml/change/moves.h"
 
 #include "miscadmin.h"
 #include "storage/latch.h"
@@ -19,12 +29,11 @@
 #define PATIENCE_MS_MIN 5000
 #define PATIENCE_MS_MAX 600000
 
-BifangSetback bifang_concurrent_move_setback;
-
 static struct
 {
 	int64 table_id; /* 0: no job is running */
 	List *moves;	/* BifangMoves *, in TopTransactionContext */
+	BifangSetback *setback;
 	bool gave_way;
 } job;
 
@@ -33,7 +42,7 @@ static struct
 static int
 patience_ms(void)
 {
-	return (int) Max(bifang_concurrent_move_setback.patience_ms, PATIENCE_MS_MIN);
+	return (int) Max(job.setback->patience_ms, PATIENCE_MS_MIN);
 }
 
 BIFANG_NORETURN static void
@@ -47,8 +56,7 @@ give_way(void)
 BIFANG_NORETURN static void
 lose_patience(uint64 statement)
 {
-	bifang_concurrent_move_setback =
-		(BifangSetback){statement, Min(2 * patience_ms(), PATIENCE_MS_MAX)};
+	*job.setback = (BifangSetback){statement, Min(2 * patience_ms(), PATIENCE_MS_MAX)};
 	give_way();
 }
 
@@ -156,10 +164,11 @@ take_turn(void)
 /* ---- the job ---- */
 
 void
-bifang_concurrent_move_begin(int64 table_id)
+bifang_concurrent_move_begin(int64 table_id, BifangSetback *setback)
 {
 	Assert(job.table_id == 0 && table_id > 0);
 	job.table_id = table_id;
+	job.setback = setback;
 }
 
 void
@@ -171,7 +180,7 @@ bifang_concurrent_move_finish(void)
 	{
 		take_turn();
 		follow(true);
-		bifang_concurrent_move_setback = (BifangSetback){0};
+		*job.setback = (BifangSetback){0};
 	}
 	foreach (lc, job.moves)
 		bifang_moves_free(lfirst(lc));
@@ -202,7 +211,7 @@ bifang_concurrent_move_is_on(int64 table_id)
 void
 bifang_give_way_if_blocked(void)
 {
-	uint64 statement = bifang_concurrent_move_setback.statement;
+	uint64 statement = job.setback->statement;
 
 	if (statement != 0 && keep_running(&statement, 1) > 0)
 		give_way();

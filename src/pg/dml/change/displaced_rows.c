@@ -1,7 +1,8 @@
 /*
- * pg/dml/change/displaced_rows.c: see displaced_rows.h.
+ * pg/dml/change/displaced_rows.c: the new places of displaced rows (scan/follow/follow.h) become
+ * copies of their changes (catalog/changes/changes.h), so that nobody has to search again.
  */
-#include "pg/dml/change/displaced_rows.h"
+#include "pg/dml/change/rewrites.h"
 
 #include "access/xact.h"
 #include "miscadmin.h"

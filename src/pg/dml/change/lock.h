@@ -11,18 +11,10 @@
 
 #include "foreign/fdwapi.h"
 
-extern RowMarkType bifangGetForeignRowMarkType(RangeTblEntry *rte, LockClauseStrength strength);
-/* For every scan that runs. Returns whether its rows get locked, and warns if they should but
- * cannot. */
-extern bool bifang_lock_begin(ForeignScanState *node);
-/* Only that warning, for another kind of scan. */
+/* Warns if the rows of another kind of scan should be locked, which cannot be done. */
 extern void bifang_lock_warn(const ScanState *node);
 /* The query has returned its last row, and will lock no more. A driver's portal stays open until
  * its next statement, and must not keep the worker waiting. */
 extern void bifang_lock_after_last_row(const EState *estate);
-extern void bifang_lock_end(ForeignScanState *node);
-extern void bifangRefetchForeignRow(EState *estate, ExecRowMark *mark, Datum ctid,
-									TupleTableSlot *slot, bool *updated);
-extern bool bifangRecheckForeignScan(ForeignScanState *node, TupleTableSlot *slot);
 
 #endif

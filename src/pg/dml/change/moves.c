@@ -1,5 +1,8 @@
 /*
- * pg/dml/change/moves.c: see moves.h.
+ * pg/dml/change/moves.c: changes follow their rows into the files that a worker writes; see
+ * moves.h.
+ *
+ * The notes are runs of consecutive rows, in a temporary file. Sorted rows take 16 bytes each.
  */
 #include "pg/dml/change/moves.h"
 

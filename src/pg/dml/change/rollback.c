@@ -1,7 +1,11 @@
 /*
- * pg/dml/change/rollback.c: see rollback.h.
+ * pg/dml/change/rollback.c: another engine's moves of main against the changes that were made here.
+ *
+ * A rollback returns rows to the log, where they can be deleted. If main is then set forward again,
+ * its Parquet files have those rows without their deletes. And a rollback past published deletes
+ * brings old versions back, while the new ones stay in the log.
  */
-#include "pg/dml/change/rollback.h"
+#include "pg/dml/change/rewrites.h"
 
 #include "utils/snapmgr.h"
 

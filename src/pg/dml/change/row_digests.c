@@ -14,6 +14,7 @@
 #include "pg/catalog/rows/rows.h"
 #include "pg/scan/follow/follow.h"
 #include "pg/dml/change/rewrite_conflicts.h"
+#include "pg/dml/change/rewrites.h"
 #include "pg/scan/read/taken.h"
 #include "pg/server/encoding.h"
 #include "pg/server/host.h"

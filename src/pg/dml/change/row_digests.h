@@ -26,9 +26,4 @@ extern void bifang_digester_add_row(BifangRowDigester *m, const BifangChange *c,
 extern void bifang_digester_add_lock(BifangRowDigester *m, const BifangRowLock *lock);
 extern void bifang_digester_end(BifangRowDigester *m);
 
-/* Marks the copies that a worker has made for rows that it moved (moves.h), and renews marks after
- * a column was dropped, before other engines hear of either. The table is the local copy, and is
- * locked for maintenance. */
-extern void bifang_complete_row_digests(const BfIceTable *t, int64 table_id);
-
 #endif

@@ -99,7 +99,7 @@ void
 bifang_delete_whole_files(ModifyTableState *node, ResultRelInfo *rri, BifangRowDeleter *deleter)
 {
 	ForeignScanState *state = scan_under(bifang_batch_input(node), rri->ri_RangeTableIndex);
-	const Whole w = {node, rri, taking};
+	const Whole w = {node, rri, deleter};
 	const ForeignScan *plan;
 	BifangScanNode *n;
 

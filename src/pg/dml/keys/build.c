@@ -1,7 +1,7 @@
 /*
- * pg/dml/keys/build.c: see build.h.
+ * pg/dml/keys/build.c: brings the index of a primary key up to date with the table's rows.
  */
-#include "pg/dml/keys/build.h"
+#include "pg/dml/keys/keys.h"
 
 #include "access/xact.h"
 #include "miscadmin.h"

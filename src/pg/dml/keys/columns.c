@@ -1,14 +1,16 @@
 /*
- * pg/dml/keys/columns.c: see columns.h.
+ * pg/dml/keys/columns.c: the columns of a foreign table that hold its lake table's primary key.
  */
-#include "pg/dml/keys/columns.h"
+#include "pg/dml/keys/keys.h"
 
+#include "access/xact.h"
 #include "catalog/pg_type.h"
 #include "utils/builtins.h"
 #include "utils/lsyscache.h"
 #include "utils/snapmgr.h"
 
 #include "pg/server/encoding.h"
+#include "pg/server/pins.h"
 
 void
 bifang_keys_adopt(const BifangTable *t)
@@ -98,4 +100,42 @@ bifang_keys_check_column(Relation rel, AttrNumber attnum, const BfField *field)
 							   "collation",
 							   NameStr(att->attname)),
 						errdetail("Keys of lake tables are compared by their bytes.")));
+}
+
+/* As bifang_keys_of_table decides, but without writing: the option counts before it is adopted. */
+static bool
+find_key(BifangTable *t, Snapshot snap, BifangKey *key)
+{
+	bool declared;
+
+	if (!bifang_table_is_managed(&t->options) || !bifang_catalog_lookup(&t->options, snap, &t->row))
+		return false;
+	declared = bifang_key_find(t->row.id, snap, key);
+	if (!declared && t->options.primary_key == NULL)
+		return false;
+	bifang_table_open_named(t, snap);
+	if (!declared)
+		key->is = bf_ice_identifier(t->ice->metadata);
+	return declared || bifang_key_text(&key->is, t->ice->schema) != NULL;
+}
+
+List *
+bifang_key_attnums(Relation rel)
+{
+	Snapshot snap =
+		RegisterSnapshot(IsInParallelMode() ? GetActiveSnapshot() : bifang_work_snapshot());
+	List *attnums = NIL;
+	BifangTable t;
+	BifangKey key;
+	bool keyed;
+
+	bifang_options_get(RelationGetRelid(rel), &t.options);
+	keyed = find_key(&t, snap, &key);
+	UnregisterSnapshot(snap);
+	if (keyed && !bifang_key_resolve(&key, t.ice->schema))
+		bifang_key_refuse_lost(t.row.ns, t.row.name);
+	for (int32 i = 0; keyed && i < key.is.n; i++)
+		attnums = lappend_int(attnums,
+							  bifang_keys_need_column(rel, &t.ice->schema->fields[key.fields[i]]));
+	return attnums;
 }

@@ -1,7 +1,7 @@
 /*
- * pg/dml/keys/duplicates.c: see duplicates.h.
+ * pg/dml/keys/duplicates.c: makes a primary key unique again after deletes were given up.
  */
-#include "pg/dml/keys/duplicates.h"
+#include "pg/dml/keys/keys.h"
 
 #include "access/xact.h"
 #include "common/hashfn.h"
@@ -13,7 +13,6 @@
 #include "pg/catalog/key/declared.h"
 #include "pg/dml/change/row_deleter.h"
 #include "pg/dml/change/turn.h"
-#include "pg/dml/keys/build.h"
 #include "pg/dml/keys/rows.h"
 #include "pg/scan/read/stored_rows.h"
 #include "pg/server/host.h"

@@ -17,9 +17,6 @@
 
 #include "pg/table/write/modify.h"
 
-/* For BifangWriteRules.new_guard. */
-extern BifangKeyGuard *
-bifang_keys_new_guard(BifangModify *m, EState *estate, ResultRelInfo *rri, BifangKeyUse use);
 /* Deletes the row that has the slot's key. False: there is none. */
 extern bool bifang_keys_delete(BifangKeyGuard *guard, TupleTableSlot *slot);
 

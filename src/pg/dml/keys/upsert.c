@@ -8,9 +8,7 @@
 #include "executor/nodeModifyTable.h"
 #include "utils/snapmgr.h"
 
-#include "pg/dml/keys/columns.h"
 #include "pg/dml/keys/unique.h"
-#include "pg/server/pins.h"
 
 struct BifangUpserter
 {
@@ -18,44 +16,6 @@ struct BifangUpserter
 	ResultRelInfo *rri;
 	BifangKeyGuard *guard;
 };
-
-/* As bifang_keys_of_table decides, but without writing: the option counts before it is adopted. */
-static bool
-find_key(BifangTable *t, Snapshot snap, BifangKey *key)
-{
-	bool declared;
-
-	if (!bifang_table_is_managed(&t->options) || !bifang_catalog_lookup(&t->options, snap, &t->row))
-		return false;
-	declared = bifang_key_find(t->row.id, snap, key);
-	if (!declared && t->options.primary_key == NULL)
-		return false;
-	bifang_table_open_named(t, snap);
-	if (!declared)
-		key->is = bf_ice_identifier(t->ice->metadata);
-	return declared || bifang_key_text(&key->is, t->ice->schema) != NULL;
-}
-
-List *
-bifang_key_attnums(Relation rel)
-{
-	Snapshot snap =
-		RegisterSnapshot(IsInParallelMode() ? GetActiveSnapshot() : bifang_work_snapshot());
-	List *attnums = NIL;
-	BifangTable t;
-	BifangKey key;
-	bool keyed;
-
-	bifang_options_get(RelationGetRelid(rel), &t.options);
-	keyed = find_key(&t, snap, &key);
-	UnregisterSnapshot(snap);
-	if (keyed && !bifang_key_resolve(&key, t.ice->schema))
-		bifang_key_refuse_lost(t.row.ns, t.row.name);
-	for (int32 i = 0; keyed && i < key.is.n; i++)
-		attnums = lappend_int(attnums,
-							  bifang_keys_need_column(rel, &t.ice->schema->fields[key.fields[i]]));
-	return attnums;
-}
 
 BifangUpserter *
 bifang_upserter_begin(Relation rel, const BifangWriteRules *rules, BifangKeyUse use)

@@ -13,9 +13,6 @@
 
 #include "pg/table/write/modify.h"
 
-/* Attribute numbers of the primary key's columns, in key order. NIL: the table has no key. */
-extern List *bifang_key_attnums(Relation rel);
-
 typedef struct BifangUpserter BifangUpserter;
 
 /* One statement on a lake table with a key, opened with RowExclusiveLock. It needs an active

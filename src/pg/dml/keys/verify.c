@@ -1,9 +1,9 @@
 /*
- * pg/dml/keys/verify.c: see verify.h.
+ * pg/dml/keys/verify.c: compares the index of a primary key with the rows.
  *
  * Files are compared by a sum of hashes of (key, position), which needs no sort.
  */
-#include "pg/dml/keys/verify.h"
+#include "pg/dml/keys/keys.h"
 
 #include "common/hashfn.h"
 #include "utils/memutils.h"

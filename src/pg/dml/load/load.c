@@ -1,5 +1,5 @@
 /*
- * pg/dml/load/load.c: which tables take a load, and a load's life.
+ * pg/dml/load/load.c: large writes that go straight to Parquet. README.md has the design.
  *
  *   taking rows --seal--> files are complete --seal--> recorded --free--> gone
  *                                 ^----- the subtransaction that has sealed it aborts
@@ -7,7 +7,7 @@
  * Threads work on a load's memory while the backend does anything else, so that memory belongs to
  * the transaction and not to the statement, and goes only after the threads are joined.
  */
-#include "pg/dml/load/load.h"
+#include "pg/dml/writes.h"
 
 #include "postgres.h"
 

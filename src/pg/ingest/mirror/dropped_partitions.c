@@ -10,8 +10,8 @@
 #include "utils/lsyscache.h"
 #include "utils/snapmgr.h"
 
-#include "pg/dml/apply/writer.h"
-#include "pg/maintain/write_rules.h"
+#include "pg/dml/writes.h"
+#include "pg/maintain/lag.h"
 #include "pg/server/sql.h"
 #include "pg/catalog/option/options.h"
 #include "pg/ingest/mirror/bounds.h"

@@ -19,8 +19,8 @@
 #include "utils/lsyscache.h"
 #include "utils/memutils.h"
 
-#include "pg/dml/apply/writer.h"
-#include "pg/maintain/write_rules.h"
+#include "pg/dml/writes.h"
+#include "pg/maintain/lag.h"
 #include "pg/server/sql.h"
 
 struct BifangRowText

@@ -16,7 +16,7 @@
 #include "utils/timestamp.h"
 
 #include "pg/ingest/capture/held.h"
-#include "pg/maintain/write_rules.h"
+#include "pg/maintain/lag.h"
 #include "pg/server/sql.h"
 #include "pg/catalog/option/options.h"
 #include "pg/ingest/mirror/bounds.h"

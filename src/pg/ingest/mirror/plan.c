@@ -14,7 +14,7 @@
 
 #include "pg/catalog/option/options.h"
 #include "pg/convert/typemap.h"
-#include "pg/dml/keys/upsert.h"
+#include "pg/dml/keys/keys.h"
 #include "pg/ingest/mirror/bounds.h"
 #include "pg/ingest/mirror/internal.h"
 #include "pg/ingest/mirror/views.h"

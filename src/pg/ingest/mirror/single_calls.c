@@ -20,6 +20,7 @@
 #include "utils/lsyscache.h"
 #include "utils/varlena.h"
 
+#include "pg/dml/keys/keys.h"
 #include "pg/ingest/capture/locks.h"
 #include "pg/ingest/capture/registry.h"
 #include "pg/ingest/capture/singles.h"
@@ -27,9 +28,7 @@
 #include "pg/server/sql.h"
 #include "pg/catalog/feeds.h"
 #include "pg/catalog/rows/rows.h"
-#include "pg/dml/keys/upsert.h"
 #include "pg/maintain/lake.h"
-#include "pg/maintain/partitions.h"
 #include "pg/ingest/warnings.h"
 #include "pg/ingest/mirror/target.h"
 #include "pg/server/columns.h"

@@ -1,5 +1,5 @@
 /*
- * pg/maintain/gc/leftovers.c: bifang.leftovers(): what takes up space and is not certainly ours.
+ * pg/maintain/gc/leftovers.c: directories that nobody names and nobody may remove.
  *
  * remove_garbage() removes only what this database made and lost. What a dropped database, or a
  * catalog that was dropped, has left may be wanted again (bifang.recover()), and what says nothing
@@ -9,7 +9,7 @@
  *                            databases that are no more
  *   a table's directory      in the embedded warehouse and those of servers, one or two levels down
  */
-#include "pg/maintain/gc/leftovers.h"
+#include "pg/maintain/gc/garbage.h"
 
 #include "commands/dbcommands.h"
 #include "fmgr.h"

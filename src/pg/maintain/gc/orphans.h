@@ -13,20 +13,7 @@
 
 #include "pg/maintain/gc/commits.h"
 
-/* Left-overs of lost transactions, found by looking: ledgers' directories that are marked as ours,
- * and offload files of a table, that no ledger row and no queue row names and that nobody is
- * writing. The ledger's number is locked while `visit` is called. table_uuid NULL: of any table.
- *
- * `unknown` gets finished offload files of ledgers that the catalog does not have: a lost
- * transaction made both, or a catalog that was dropped had them, and they are all that there is of
- * its rows. Nobody can tell, so they are not removed. */
-typedef void (*BifangOrphanVisit)(void *arg, const BifangGarbage *g);
-extern void bifang_orphan_ledgers(const char *live_dir, const char *table_uuid,
-								  BifangOrphanVisit visit, void *arg);
-extern void bifang_orphan_offloads(const BifangLakeTable *row, const BfIceTable *t,
-								   BifangOrphanVisit visit, BifangOrphanVisit unknown, void *arg);
-
-/* These remove what the two above find. */
+/* These remove what bifang_orphan_ledgers and bifang_orphan_offloads find. */
 extern void bifang_remove_orphan_ledgers(BifangGarbageRun *run);
 extern void bifang_remove_orphan_offloads(BifangFileSearch *files);
 

@@ -13,10 +13,6 @@
 #include "pg/catalog/tables/tables.h"
 #include "pg/maintain/gc/run.h"
 
-/* The caller holds BIFANG_TABLE_DROP and has checked that the directory is ours to remove. The
- * files stay for bifang.garbage_grace, counted from `dropped_at`. */
-extern void
-bifang_purge_table(const BifangLakeTable *row, const BfIceTable *t, TimestampTz dropped_at);
 /* Purges the managed tables that were dropped more than bifang.garbage_grace ago. */
 extern void bifang_purge_dropped_tables(BifangGarbageRun *run);
 

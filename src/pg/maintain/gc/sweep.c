@@ -12,6 +12,7 @@
 #include "pg/catalog/store/access.h"
 #include "pg/catalog/work/sweeps.h"
 #include "pg/catalog/tables/walls.h"
+#include "pg/maintain/gc/garbage.h"
 #include "pg/maintain/gc/orphans.h"
 #include "pg/maintain/gc/places.h"
 #include "pg/maintain/gc/file_queue.h"

@@ -30,11 +30,5 @@ typedef enum BifangSweepKind
 extern bool bifang_sweep(BifangGarbageRun *run, int64 table_id, BifangSweepKind kind);
 /* When the worker is to sweep the table. Asks no store. */
 extern TimestampTz bifang_sweep_due(const BifangLakeTable *row);
-/* The worker's job. Returns a failure that has not ended it; NULL = none. */
-extern const ErrorData *bifang_sweep_job(Oid relid, int64 table_id);
-
-/* bifang.recover() takes a table's name from the marker in its directory. This writes the name of
- * a renamed table there. After a rename that was rolled back, a sweep corrects it. */
-extern void bifang_update_marked_name(const BifangLakeTable *row, const BfIceTable *t);
 
 #endif

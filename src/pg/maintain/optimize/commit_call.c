@@ -12,7 +12,6 @@
 
 #include "pg/maintain/lake.h"
 #include "pg/maintain/optimize/optimize.h"
-#include "pg/maintain/partitions.h"
 #include "pg/outside/outside.h"
 #include "pg/server/progress.h"
 #include "pg/table/uploads.h"

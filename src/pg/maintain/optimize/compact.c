@@ -1,25 +1,33 @@
 /*
- * pg/maintain/optimize/compact.c: see compact.h.
+ * pg/maintain/optimize/compact.c: a worker compacts a table beside its flushes.
+ *
+ *   1. with BIFANG_TABLE_MAINTAIN: check rights and ownership, choose the inputs
+ *   2. with the staging lock:      read them, write the new files and index their keys
+ *   3. with BIFANG_TABLE_MAINTAIN: carry over the deletes that were published meanwhile, commit
+ *
+ * Deletes that are still pending follow their rows as in a flush (dml/change/concurrent_move.c).
+ * The job gives way, and is tried again, if somebody else has rewritten an input, or if one has new
+ * equality deletes or has lost deletes to a rollback.
  */
-#include "pg/maintain/optimize/compact.h"
+#include "pg/maintain/jobs.h"
 
 #include "access/xact.h"
 #include "utils/memutils.h"
 #include "utils/snapmgr.h"
 #include "utils/timestamp.h"
 
-#include "pg/dml/change/concurrent_move.h"
+#include "pg/dml/change/moves.h"
+#include "pg/dml/keys/keys.h"
 #include "pg/table/commit/commit.h"
-#include "pg/dml/keys/build.h"
 #include "pg/maintain/lake.h"
 #include "pg/maintain/optimize/internal.h"
-#include "pg/maintain/job_history.h"
 #include "pg/outside/outside.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/progress.h"
 #include "pg/server/settings.h"
 #include "pg/table/owner/witness.h"
+#include "pg/table/uploads.h"
 
 #define FUNCTION "bifang.optimize()"
 

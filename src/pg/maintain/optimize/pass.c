@@ -6,7 +6,7 @@
 #include "access/xact.h"
 #include "miscadmin.h"
 
-#include "pg/dml/change/concurrent_move.h"
+#include "pg/dml/change/moves.h"
 #include "pg/server/progress.h"
 
 static BifangMoves *

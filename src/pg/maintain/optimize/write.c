@@ -11,7 +11,7 @@
 #include "utils/memutils.h"
 
 #include "exec/write/data_files.h"
-#include "pg/dml/change/concurrent_move.h"
+#include "pg/dml/change/moves.h"
 #include "pg/maintain/damage.h"
 #include "pg/server/error.h"
 #include "pg/server/files.h"

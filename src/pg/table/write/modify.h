@@ -52,7 +52,7 @@ typedef enum BifangKeyUse
 	BIFANG_KEY_APPLY   /* its row is replaced */
 } BifangKeyUse;
 
-/* Rows of a statement on their way straight into Parquet (pg/dml/load/load.h). */
+/* Rows of a statement on their way straight into Parquet (pg/dml/load/load.c). */
 typedef struct BifangLoad BifangLoad;
 struct BifangLoad
 {
@@ -77,7 +77,7 @@ typedef struct BifangLoadSpec
 } BifangLoadSpec;
 
 /* The work of higher folders that a write needs. Whoever begins the write hands it down; see
- * pg/maintain/write_rules.h. */
+ * pg/maintain/write_rules.c. */
 typedef struct BifangWriteRules
 {
 	/* Returns NULL if the table has no primary key. */

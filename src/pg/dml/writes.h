@@ -1,11 +1,12 @@
 /*
- * pg/dml/apply/writer.h: writes rows into a lake table without a plan.
+ * pg/dml/writes.h: adding rows to a lake table, for the folders above.
  *
- * A table with a primary key takes upserts and deletes. A table without one takes only inserts.
- * Constraints are checked, no trigger fires, and the caller checks privileges.
+ * A row writer works without a plan. A table with a primary key takes upserts and deletes, and one
+ * without takes only inserts. Constraints are checked, no trigger fires, and the caller checks
+ * privileges.
  */
-#ifndef BIFANG_PG_DML_APPLY_WRITER_H
-#define BIFANG_PG_DML_APPLY_WRITER_H
+#ifndef BIFANG_PG_DML_WRITES_H
+#define BIFANG_PG_DML_WRITES_H
 
 #include "postgres.h"
 
@@ -13,6 +14,16 @@
 #include "utils/rel.h"
 
 #include "pg/table/write/modify.h"
+
+/* ---- this folder's parts of BifangWriteRules ---- */
+
+/* keys/unique.c */
+extern BifangKeyGuard *
+bifang_keys_new_guard(BifangModify *m, EState *estate, ResultRelInfo *rri, BifangKeyUse use);
+/* load/load.c */
+extern BifangLoad *bifang_load_new(const BifangLoadSpec *spec);
+
+/* ---- apply/writer.c ---- */
 
 typedef struct BifangRowWriter BifangRowWriter;
 

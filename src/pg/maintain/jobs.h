@@ -1,0 +1,45 @@
+/*
+ * pg/maintain/jobs.h: the jobs that only a background worker runs, and what surrounds each job.
+ */
+#ifndef BIFANG_PG_MAINTAIN_JOBS_H
+#define BIFANG_PG_MAINTAIN_JOBS_H
+
+#include "postgres.h"
+
+#include "pg/catalog/option/options.h"
+
+/* ---- job_history.c ---- */
+
+/* A worker brackets each job with these two calls, in the job's transaction and with the table
+ * locked for maintenance. They keep the history that the job makes small. */
+typedef struct BifangJobHistory
+{
+	Oid relid;
+	int64 age_s;		  /* of snapshots that are thinned; below 0: none are */
+	int64 heads_sequence; /* the table's sequence number when the job began */
+	struct BifangUploads *uploads;
+} BifangJobHistory;
+
+extern BifangJobHistory bifang_job_history_begin(Oid relid);
+extern void bifang_job_history_end(const BifangJobHistory *history);
+
+/* ---- jobs ---- */
+
+/* optimize/compact.c: compacts the table beside its flushes. It runs within
+ * bifang_concurrent_move_begin, and the caller has taken BIFANG_TABLE_MAINTAIN once. Returns false
+ * if the table has to be compacted under that lock, by bifang.optimize(). */
+extern bool bifang_compact_concurrently(Oid relid);
+/* retention.c: expires the snapshots that the worker's job would. Checks rights, and takes the
+ * locks. */
+extern void bifang_expire_as_worker(Oid relid);
+/* statistics.c: analyzes the table, and gives way as soon as somebody waits for its lock. Returns
+ * false if somebody else has the table. */
+extern bool bifang_analyze_job(Oid relid);
+/* row_retention.c: deletes the rows that are too old. Returns false if somebody else has the table.
+ */
+extern bool bifang_retention_job(Oid relid, int64 table_id);
+/* The column that tells a row's age, in a table with the option retention. Raises if the job cannot
+ * run on the table. */
+extern AttrNumber bifang_retention_column(const BifangOptions *o);
+
+#endif
