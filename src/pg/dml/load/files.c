@@ -6,7 +6,7 @@
 #include "miscadmin.h"
 
 #include "base/map.h"
-#include "pg/dml/load/encoder.h"
+#include "write/encoder.h"
 #include "pg/maintain/inputs.h"
 #include "pg/dml/files/layout.h"
 #include "pg/server/error.h"

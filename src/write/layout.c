@@ -1,5 +1,5 @@
 /*
- * pg/dml/files/layout.c: what a table asks of its files
+ * write/layout.c: what a table asks of its files
  * (https://iceberg.apache.org/docs/latest/configuration/#write-properties).
  *
  * Of bifang.optimize_memory half is for sorting and an eighth for a row group, whose buffers may be

@@ -1,11 +1,11 @@
 /*
- * pg/dml/load/encoder.h: batches become Parquet files while the backend makes the next ones.
+ * write/encoder.h: batches become Parquet files while the backend makes the next ones.
  *
  * Batches are copied into a chunk. Threads encode the columns of a full chunk, while the backend
  * fills a second one; then it helps them to finish. Only the backend writes to files and stores.
  */
-#ifndef BIFANG_PG_DML_LOAD_ENCODER_H
-#define BIFANG_PG_DML_LOAD_ENCODER_H
+#ifndef BF_WRITE_ENCODER_H
+#define BF_WRITE_ENCODER_H
 
 #include "postgres.h"
 

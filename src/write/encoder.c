@@ -1,7 +1,7 @@
 /*
- * pg/dml/load/encoder.c: see encoder.h.
+ * write/encoder.c: see encoder.h.
  */
-#include "pg/dml/load/encoder.h"
+#include "write/encoder.h"
 
 #include "engine/pipeline/work.h"
 #include "pg/server/error.h"
