@@ -1,26 +1,27 @@
 /*
- * write/encoder.h: batches become Parquet files while the backend makes the next ones.
+ * write/encoder.h: batches become Parquet files while the caller makes the next ones.
  *
- * Batches are copied into a chunk. Threads encode the columns of a full chunk, while the backend
- * fills a second one; then it helps them to finish. Only the backend writes to files and stores.
+ * Batches are copied into a chunk. Threads encode the columns of a full chunk, while the caller
+ * fills a second one; then it helps them to finish. Only the caller's thread writes to files and
+ * stores. Row groups and files end between chunks, so the files do not depend on the number of
+ * threads.
  */
 #ifndef BF_WRITE_ENCODER_H
 #define BF_WRITE_ENCODER_H
 
-#include "postgres.h"
-
 #include "exec/write/data_files.h"
 
-typedef struct BifangEncoder BifangEncoder;
+typedef struct BfEncoder BfEncoder;
 
-/* In the current context. What `what` points to is borrowed. */
-extern BifangEncoder *bifang_encoder_new(const BfDataFilesWhat *what);
-extern void bifang_encoder_put(BifangEncoder *e, const BfBatch *batch);
-/* The next row begins another file. */
-extern void bifang_encoder_end_file(BifangEncoder *e);
-/* Those that are complete. */
-extern const BfDataFile *bifang_encoder_files(const BifangEncoder *e, int32 *n);
-/* Joins its threads. Must be called before its context goes. Raises nothing. */
-extern void bifang_encoder_stop(BifangEncoder *e);
+/* `files` was made from `what`, and gets its rows only from the encoder. It uses up to `n_threads`
+ * beside the caller's. */
+extern BfStatus bf_encoder_new(BfArena *a, BfDataFiles *files, const BfDataFilesWhat *what,
+							   int32_t n_threads, BfEncoder **out, BfError *err) BF_MUST_CHECK;
+extern BfStatus bf_encoder_put(BfEncoder *e, const BfBatch *batch, BfError *err) BF_MUST_CHECK;
+/* Gives all rows to the files. No thread runs afterwards. */
+extern BfStatus bf_encoder_drain(BfEncoder *e, BfError *err) BF_MUST_CHECK;
+/* Cancels the threads, and waits for them. Must be called before the arena is freed, unless the
+ * encoder was drained. */
+extern void bf_encoder_stop(BfEncoder *e);
 
 #endif

@@ -20,10 +20,11 @@ my %may = (
 	(map { $_ => [@second, $_] } qw(parquet avro log)),
 	(map { $_ => [@third, $_] } qw(iceberg exec)),
 	engine => [@third, qw(exec engine)],
+	write => [@fourth, qw(engine write)],
 	policy => [@ground, 'policy'],
 	scan => [@fourth, 'scan'],
 	catalogs => [@third, qw(iceberg catalogs)],
-	pg => [@fourth, qw(engine policy scan catalogs pg)]);
+	pg => [@fourth, qw(engine write policy scan catalogs pg)]);
 
 # The folders of src/pg from the bottom to the top, each with the folders that it may use.
 my @pg = (

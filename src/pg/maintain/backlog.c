@@ -23,6 +23,7 @@
 #include "utils/memutils.h"
 #include "utils/snapmgr.h"
 #include "utils/timestamp.h"
+#include "write/layout.h"
 
 #include "pg/catalog/cache.h"
 #include "pg/catalog/log/ledgers.h"
@@ -330,7 +331,7 @@ add_files(BfBacklog *b, BfArena *a, const BifangLake *lake)
 {
 	const BfIceMetadata *m = lake->table->metadata;
 	BifangInputs due =
-		bifang_inputs_of_files(a, lake, BF_REWRITE_DUE, true, bifang_target_bytes(m), -1);
+		bifang_inputs_of_files(a, lake, BF_REWRITE_DUE, true, bf_target_file_bytes(m), -1);
 	const BfIceSnapshot *head = bf_ice_ref(m, BF_ICE_BRANCH_MAIN);
 	const int64 quiet_at =
 		head == NULL ? 0 : bifang_snapshot_time(head) + bifang_worker_compact_age_s * USECS_PER_SEC;

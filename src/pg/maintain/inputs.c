@@ -17,18 +17,10 @@
 #include "pg/table/table.h"
 #include "vec/key.h"
 
-#define TARGET_BYTES ((int64) 128 << 20)
 /* What is due is done so many wanted sizes at a time: commits and DELETE wait meanwhile. */
 #define DUE_TARGETS 8
 #define KEY_BYTES_MAX ((size_t) 1 << 20)
 #define ORDER(x, y) (((x) > (y)) - ((x) < (y)))
-
-int64
-bifang_target_bytes(const BfIceMetadata *m)
-{
-	return bf_ice_property_number(m, "write.target-file-size-bytes", 1, BIFANG_TARGET_BYTES_MAX,
-								  TARGET_BYTES);
-}
 
 /* ---- partitions ---- */
 

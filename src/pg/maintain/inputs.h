@@ -10,8 +10,6 @@
 #include "pg/catalog/log/ledgers.h"
 #include "policy/compact.h"
 
-#define BIFANG_TARGET_BYTES_MAX ((int64) 1 << 40)
-
 /* A data file, or what main does not have of a logical one. */
 typedef struct BifangInput
 {
@@ -51,8 +49,5 @@ extern BifangInputs bifang_inputs_of_files(BfArena *a, const BifangLake *lake, B
 										   bool is_routine, int64 target_bytes, int64 fresh);
 /* How many from `start` on are of one partition. */
 extern int bifang_inputs_partition(const BifangInputs *inputs, int start);
-
-/* The size that the table wants of its files. */
-extern int64 bifang_target_bytes(const BfIceMetadata *m);
 
 #endif

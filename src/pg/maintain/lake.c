@@ -52,7 +52,7 @@
 #include "pg/server/host.h"
 #include "pg/server/progress.h"
 #include "pg/table/ledger/locks.h"
-#include "pg/table/partition.h"
+#include "write/partitions.h"
 #include "vec/key.h"
 
 PG_FUNCTION_INFO_V1(bifang_settle);
@@ -189,7 +189,7 @@ read_rows(Commit *c, BfArena *arena, const BifangLedger *l, const BfRangeSet *ra
 		for (int32 row = bf_batch_next(batch, 0); row >= 0; row = bf_batch_next(batch, row + 1))
 		{
 			c->key->len = 0;
-			BF_TRY(bifang_partition_of_row(c->spec, &sources, batch, row, c->values, c->key, err));
+			BF_TRY(bf_partition_of_row(c->spec, &sources, batch, row, c->values, c->key, err));
 			BF_TRY(add_piece(c, (BfRange){batch->entry[row], batch->entry[row]}, err));
 		}
 	}

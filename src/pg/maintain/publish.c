@@ -14,7 +14,7 @@
 #include "pg/catalog/changes/deleted.h"
 #include "pg/catalog/rows/rows.h"
 #include "pg/catalog/store/access.h"
-#include "pg/dml/files/delete_files.h"
+#include "pg/dml/files/files.h"
 #include "pg/table/commit/commit.h"
 #include "pg/scan/read/taken.h"
 #include "pg/server/encoding.h"

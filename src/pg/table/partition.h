@@ -29,11 +29,4 @@ extern BfIceSpec *bifang_partition_spec(const BfSchema *schema, List *elements);
 extern char *bifang_partition_text(const BfSchema *schema, const BfIceSpec *spec);
 extern BfIceSortOrder *bifang_sort_order(const BfSchema *schema, List *elements);
 
-/* The partition of a row: spec->n_fields values, and the same as bytes appended to `key`, equal
- * for equal partitions. Columns of the batch are those of `schema` in its order; a source column
- * that it lacks counts as NULL. Views point into the batch. */
-extern BfStatus
-bifang_partition_of_row(const BfIceSpec *spec, const BfSchema *schema, const BfBatch *batch,
-						int32 row, BfValue *values, BfBuffer *key, BfError *err) BF_MUST_CHECK;
-
 #endif

@@ -1,7 +1,7 @@
 /*
- * pg/dml/files/delete_files.c: see delete_files.h.
+ * pg/dml/files/delete_files.c: the rows that changes delete of data files become delete files.
  */
-#include "pg/dml/files/delete_files.h"
+#include "pg/dml/files/files.h"
 
 #include "miscadmin.h"
 

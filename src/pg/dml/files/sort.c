@@ -11,10 +11,11 @@
  *
  * It is the one column of a tuple: a sort of Datums does not count their bytes in PostgreSQL 18.
  */
-#include "pg/maintain/optimize/internal.h"
+#include "pg/dml/files/files.h"
 
 #include "catalog/pg_operator.h"
 #include "catalog/pg_type.h"
+#include "executor/tuptable.h"
 #include "miscadmin.h"
 #include "utils/memutils.h"
 #include "utils/tuplesort.h"
@@ -42,7 +43,7 @@ struct BifangSort
 };
 
 BifangSort *
-bifang_sort_begin(BfArena *a, const BifangLayout *layout)
+bifang_sort_begin(BfArena *a, const BfFileLayout *layout)
 {
 	const BfSchema *schema = layout->columns.schema;
 	BifangSort *s = palloc(sizeof *s);
@@ -56,15 +57,15 @@ bifang_sort_begin(BfArena *a, const BifangLayout *layout)
 	TupleDescInitEntry(desc, 1, "item", BYTEAOID, -1, 0);
 	s->slot = MakeSingleTupleTableSlot(desc, &TTSOpsMinimalTuple);
 	s->sort = tuplesort_begin_heap(desc, 1, (AttrNumber[]){1}, (Oid[]){ByteaLessOperator},
-								   (Oid[]){InvalidOid}, (bool[]){false}, layout->sort_kb, NULL,
-								   TUPLESORT_NONE);
+								   (Oid[]){InvalidOid}, (bool[]){false},
+								   (int) (layout->sort_bytes / 1024), NULL, TUPLESORT_NONE);
 	BIFANG_CHECK(bf_buffer_new(a, MaxAllocSize, &s->item, &err), &err);
 	BIFANG_CHECK(bf_batch_new(a, schema->fields, schema->n_fields, &s->batch, &err), &err);
 	return s;
 }
 
 BifangSort *
-bifang_sort_begin_grouped(BfArena *a, const BifangLayout *layout)
+bifang_sort_begin_grouped(BfArena *a, const BfFileLayout *layout)
 {
 	BifangSort *s = bifang_sort_begin(a, layout);
 

@@ -51,7 +51,7 @@ bifang_message_layout(StringInfo message)
 	(void) pq_getmsgbyte(message);
 	layout->n = (int) pq_getmsgint(message, 2);
 	layout->columns = palloc((Size) layout->n * sizeof *layout->columns);
-	for (BifangLayoutColumn *c = layout->columns; c < layout->columns + layout->n; c++)
+	for (BfFileLayoutColumn *c = layout->columns; c < layout->columns + layout->n; c++)
 	{
 		c->is_logged = (pq_getmsgbyte(message) & LOGGED_FLAG) != 0;
 		c->name = pstrdup(pq_getmsgrawstring(message));

@@ -38,19 +38,19 @@ typedef struct BifangValue
 	char *data; /* borrowed from the message; text ends with a zero byte */
 } BifangValue;
 
-typedef struct BifangLayoutColumn
+typedef struct BfFileLayoutColumn
 {
 	const char *name;
 	Oid typid;
 	bool is_logged; /* it belongs to the replica identity */
-} BifangLayoutColumn;
+} BfFileLayoutColumn;
 
 /* The columns that the following changes of a table have. */
 typedef struct BifangSourceColumns
 {
 	Oid relid;
 	int n;
-	BifangLayoutColumn *columns;
+	BfFileLayoutColumn *columns;
 } BifangSourceColumns;
 
 typedef struct BifangRowChange

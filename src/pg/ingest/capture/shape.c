@@ -445,7 +445,7 @@ order_of(const BifangShape *shape, Oid relid)
 }
 
 static bool
-is_column(const BifangSourceColumn *c, const BifangLayoutColumn *named)
+is_column(const BifangSourceColumn *c, const BfFileLayoutColumn *named)
 {
 	return c != NULL && strcmp(c->name, named->name) == 0 &&
 		   (c->target == 0 || c->typid == named->typid);

@@ -77,7 +77,7 @@ choose_inputs(Compaction *c, Snapshot snap)
 					  .table = &c->read,
 					  .snap = snap,
 					  .lake = lake,
-					  .target_bytes = bifang_target_bytes(lake->table->metadata)};
+					  .target_bytes = bf_target_file_bytes(lake->table->metadata)};
 	p->inputs = bifang_inputs_of_files(p->arena, lake, BF_REWRITE_DUE, true, p->target_bytes, -1);
 }
 

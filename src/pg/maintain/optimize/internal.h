@@ -1,8 +1,7 @@
 /*
  * pg/maintain/optimize/internal.h: what the files of this folder share.
  *
- *   inputs.c --> read.c --> [spool.c] --> [sort.c] --> write.c --> optimize.c commits
- *                                         layout.c says how
+ *   inputs.c --> read.c --> [spool.c] --> write.c --> pg/dml/files/ --> optimize.c commits
  */
 #ifndef BIFANG_PG_LAKE_OPTIMIZE_INTERNAL_H
 #define BIFANG_PG_LAKE_OPTIMIZE_INTERNAL_H
@@ -16,7 +15,7 @@
 #include "parquet/write/writer.h"
 #include "pg/dml/change/moves.h"
 #include "pg/maintain/inputs.h"
-#include "pg/dml/files/layout.h"
+#include "pg/dml/files/files.h"
 #include "pg/scan/read/taken.h"
 #include "pg/table/write/choices.h"
 
@@ -30,7 +29,7 @@ typedef struct BifangPass
 	const BifangLake *lake; /* that the inputs are of */
 	int64 target_bytes;
 	BifangInputs inputs;
-	BifangLayout layout;
+	BfFileLayout layout;
 	BifangDataPlace place;
 	BfDeleteSet *deletes; /* of the partition that is read */
 	BifangTaken *taken;	  /* deleted entries */

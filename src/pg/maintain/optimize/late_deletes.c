@@ -14,7 +14,8 @@
 #include "base/map.h"
 #include "iceberg/commit/commit_thin.h"
 #include "pg/scan/read/stored_rows.h"
-#include "pg/dml/files/delete_files.h"
+#include "pg/dml/files/files.h"
+#include "pg/scan/read/taken.h"
 #include "pg/server/error.h"
 
 typedef struct Difference

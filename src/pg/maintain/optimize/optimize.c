@@ -76,7 +76,7 @@ begin_pass(const Optimize *o)
 		.lake = lake,
 		.taken = bifang_taken_new(CurrentMemoryContext, lake->table, NULL, NIL, o->snap),
 		.target_bytes = o->request->target_bytes > 0 ? o->request->target_bytes
-													 : bifang_target_bytes(lake->table->metadata)};
+													 : bf_target_file_bytes(lake->table->metadata)};
 }
 
 /* The branch is another one than that whose rows were read. */
@@ -347,10 +347,10 @@ bifang_optimize(PG_FUNCTION_ARGS)
 	if (PG_ARGISNULL(0))
 		PG_RETURN_NULL();
 	if (!PG_ARGISNULL(1) &&
-		(request.target_bytes < 1 || request.target_bytes > BIFANG_TARGET_BYTES_MAX))
+		(request.target_bytes < 1 || request.target_bytes > BF_TARGET_FILE_BYTES_MAX))
 		ereport(ERROR, (errcode(ERRCODE_INVALID_PARAMETER_VALUE),
 						errmsg("target_bytes must be between 1 and " INT64_FORMAT,
-							   BIFANG_TARGET_BYTES_MAX)));
+							   BF_TARGET_FILE_BYTES_MAX)));
 	if (!PG_ARGISNULL(2))
 		request.rewrite = rewrite_of(text_to_cstring(PG_GETARG_TEXT_PP(2)));
 	request.is_routine = request.rewrite == BF_REWRITE_DUE;

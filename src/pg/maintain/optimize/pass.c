@@ -43,7 +43,7 @@ bifang_pass_write(BifangPass *p)
 	of_log = inputs->all[0].ledger != NULL;
 	bifang_choices_check(p->table, NULL);
 	p->place = bifang_data_place(p->arena, p->table);
-	bifang_layout_of(p->arena, t, !of_log && t->metadata->format_version >= 3, &p->layout);
+	bifang_file_layout(p->arena, t, !of_log && t->metadata->format_version >= 3, &p->layout);
 	p->layout.columns.want_entry = of_log;
 	if (bifang_concurrent_move_is_on(p->table->row.id))
 		p->moves = begin_moves(p);

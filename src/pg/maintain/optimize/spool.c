@@ -127,7 +127,7 @@ bifang_spool_begin(BifangPass *p)
 		return NULL;
 	/* It shares the memory of the sort by the table's order. */
 	if (p->layout.order.n_fields > 0)
-		p->layout.sort_kb /= 2;
+		p->layout.sort_bytes /= 2;
 	spool = bifang_sort_begin_grouped(p->arena, &p->layout);
 	runs = sorted_runs(&p->inputs, n_runs);
 	cxt = AllocSetContextCreate(CurrentMemoryContext, "bifang input", ALLOCSET_DEFAULT_SIZES);

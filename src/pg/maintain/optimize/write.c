@@ -10,110 +10,18 @@
 #include "miscadmin.h"
 #include "utils/memutils.h"
 
-#include "exec/write/data_files.h"
 #include "pg/dml/change/moves.h"
 #include "pg/maintain/damage.h"
 #include "pg/server/error.h"
-#include "pg/server/files.h"
 #include "pg/server/host.h"
 #include "pg/server/progress.h"
 #include "pg/server/remove.h"
 #include "pg/server/storage/storage.h"
 
-/* Where the rows of a partition go. */
-typedef struct Output
-{
-	BfArena *arena;
-	BifangDataPlace place;
-	BifangSort *sort; /* NULL: as they come */
-	BfDataFiles *files;
-	BifangMoves *moves; /* borrowed; may be NULL */
-	int32_t n_watched;
-} Output;
-
 /* ---- files ---- */
 
-static BfStatus
-next_name(void *arg, const char **path, BfError *err)
-{
-	const Output *o = arg;
-
-	return bifang_new_data_path(o->arena, o->place, BIFANG_DATA_FILE_SUFFIX, path, err);
-}
-
-/* Files that have come are the transaction's before anything else can fail. A NULL batch ends. */
 static void
-write_batch(Output *o, const BfBatch *batch)
-{
-	BfError err = {0};
-	BfStatus status = batch != NULL ? bf_data_files_write(o->files, batch, &err)
-									: bf_data_files_end(o->files, &err);
-	int32_t n;
-	const BfDataFile *files = bf_data_files_all(o->files, &n);
-
-	for (; o->n_watched < n; o->n_watched++)
-		bifang_remove_on_abort(files[o->n_watched].path, 1);
-	BIFANG_CHECK(status, &err);
-}
-
-/* What Parquet's own statistics have is what manifests want to know. Returns the column's bytes;
- * -1: the file does not have it. */
-static int64_t
-bounds_of_column(const BfSchema *schema, const BfIceMetricsColumn *column,
-				 const BfParquetWritten *written, BfBounds *out)
-{
-	bf_ice_metrics_begin(schema, column, out);
-	for (int32_t i = 0; i < written->n_columns; i++)
-	{
-		const BfParquetColumnMetrics *m = &written->columns[i];
-
-		if (m->field_id != column->field_id || m->repeated || !bf_type_equal(m->type, out->type))
-			continue;
-		out->values = m->values;
-		out->nulls = m->nulls;
-		out->nans = m->nans;
-		/* Spark takes a bound of mode "full" for a value, so it must not be a cut one. */
-		out->has = m->has_lower && m->has_upper &&
-				   (column->kind != BF_ICE_METRICS_FULL || (m->lower_exact && m->upper_exact));
-		if (out->has)
-		{
-			out->min = m->lower;
-			out->max = m->upper;
-		}
-		return m->bytes;
-	}
-	return -1;
-}
-
-BfIceNewFile
-bifang_layout_file(BfArena *a, const BifangLayout *layout, const BfSchema *schema,
-				   const BfDataFile *file)
-{
-	BfBounds *bounds = palloc0(sizeof *bounds * (Size) Max(layout->n_metrics, 1));
-	int64_t *sizes = palloc(sizeof *sizes * (Size) Max(layout->n_metrics, 1));
-	int64_t *splits = palloc(sizeof *splits * (Size) file->is.n_row_groups);
-	BfIceNewFile f = {.path = pstrdup(file->path),
-					  .record_count = file->is.rows,
-					  .file_size = file->is.bytes,
-					  .n_splits = file->is.n_row_groups,
-					  .splits = splits,
-					  .sort_order_id = layout->order.id};
-	BfError err = {0};
-
-	Assert(file->is.rows > 0 && file->is.n_row_groups > 0);
-	memcpy(splits, file->is.splits, sizeof *splits * (Size) file->is.n_row_groups);
-	for (int32_t i = 0; i < layout->n_metrics; i++)
-		sizes[i] = bounds_of_column(schema, &layout->metrics[i], &file->is, &bounds[i]);
-	BIFANG_CHECK(bf_ice_metrics_write_parquet(a, layout->metrics, bounds, sizes, layout->n_metrics,
-											  &f.metrics, &err),
-				 &err);
-	pfree(bounds);
-	pfree(sizes);
-	return f;
-}
-
-static void
-add_file(BifangPass *p, const BifangInput *input, const BfDataFile *file)
+add_file(BifangPass *p, const BifangInput *input, const BfIceNewFile *file)
 {
 	BfIceNewFile *f;
 
@@ -124,12 +32,12 @@ add_file(BifangPass *p, const BifangInput *input, const BfDataFile *file)
 									: repalloc_huge(p->files, sizeof *f * (Size) p->n_files_max);
 	}
 	f = &p->files[p->n_files++];
-	*f = bifang_layout_file(p->arena, &p->layout, p->lake->table->schema, file);
+	*f = *file;
 	f->spec_id = input->file->spec_id;
 	f->n_partition = input->file->n_partition;
 	f->partition = input->file->partition;
-	p->rows += file->is.rows;
-	p->bytes += file->is.bytes;
+	p->rows += f->record_count;
+	p->bytes += f->file_size;
 }
 
 /* The files from the n-th on. */
@@ -164,27 +72,9 @@ bifang_pass_discard(BifangPass *p)
 
 /* ---- rows ---- */
 
-static void
-write_rows(Output *o, const BfBatch *batch, const BifangInputRow *places)
-{
-	for (int32 row = bf_batch_next(batch, 0); o->moves != NULL && row >= 0;
-		 row = bf_batch_next(batch, row + 1))
-		bifang_moves_add_row(o->moves, places[row]);
-	write_batch(o, batch);
-}
-
-static void
-put_rows(Output *o, const BfBatch *batch, const BifangInputRow *places)
-{
-	if (o->sort != NULL)
-		bifang_sort_put(o->sort, batch, places);
-	else
-		write_rows(o, batch, places);
-}
-
 /* What it returns is of reading. */
 static BfStatus
-copy_rows(const BifangPass *p, const BifangInput *input, Output *o, BfError *err)
+copy_rows(const BifangPass *p, const BifangInput *input, BifangFileWriter *w, BfError *err)
 {
 	MemoryContext cxt =
 		AllocSetContextCreate(CurrentMemoryContext, "bifang input", ALLOCSET_DEFAULT_SIZES);
@@ -206,7 +96,7 @@ copy_rows(const BifangPass *p, const BifangInput *input, Output *o, BfError *err
 			places[row] =
 				(BifangInputRow){input->ledger != NULL ? batch->entry[row] : batch->first_row + row,
 								 input - p->inputs.all};
-		put_rows(o, batch, places);
+		bifang_file_writer_put(w, batch, places);
 	}
 	MemoryContextSwitchTo(caller);
 	MemoryContextDelete(cxt);
@@ -215,7 +105,7 @@ copy_rows(const BifangPass *p, const BifangInput *input, Output *o, BfError *err
 
 /* Returns a ledger that was found to be damaged; then the files are of no use. */
 static const BifangLedger *
-copy_inputs(BifangPass *p, const BifangInput *inputs, int n, Output *o)
+copy_inputs(BifangPass *p, const BifangInput *inputs, int n, BifangFileWriter *w)
 {
 	const BfBatch *batch;
 	BfError err = {0};
@@ -230,9 +120,9 @@ copy_inputs(BifangPass *p, const BifangInput *inputs, int n, Output *o)
 			bifang_pass_prefetch(p, (int) (&inputs[i] - p->inputs.all));
 		while (p->spool != NULL &&
 			   (batch = bifang_sort_next(p->spool, (int32) (&inputs[i] - p->inputs.all))) != NULL)
-			put_rows(o, batch, bifang_sort_places(p->spool));
+			bifang_file_writer_put(w, batch, bifang_sort_places(p->spool));
 		if (p->spool == NULL && (l == NULL || inputs[i].ranges.n > 0) &&
-			copy_rows(p, &inputs[i], o, &err) != BF_OK)
+			copy_rows(p, &inputs[i], w, &err) != BF_OK)
 		{
 			if (l == NULL || !bifang_ledger_is_damaged(l, &err))
 				bifang_report(&err);
@@ -243,12 +133,7 @@ copy_inputs(BifangPass *p, const BifangInput *inputs, int n, Output *o)
 		if (inputs[i].file->path != NULL)
 			bifang_progress_add(1, inputs[i].file->file_size);
 	}
-	while (o->sort != NULL && (batch = bifang_sort_next(o->sort, 0)) != NULL)
-	{
-		CHECK_FOR_INTERRUPTS();
-		write_rows(o, batch, bifang_sort_places(o->sort));
-	}
-	write_batch(o, NULL);
+	bifang_file_writer_end_partition(w);
 	return NULL;
 }
 
@@ -269,34 +154,20 @@ bifang_pass_write_partition(BifangPass *p, const BifangInput *inputs, int n)
 	MemoryContext cxt =
 		AllocSetContextCreate(CurrentMemoryContext, "bifang partition", ALLOCSET_DEFAULT_SIZES);
 	MemoryContext caller = MemoryContextSwitchTo(cxt);
-	Output o = {.arena = bifang_arena(cxt, "partition", BIFANG_ARENA_MAX_SCAN),
-				.place = p->place,
-				.moves = p->moves};
-	const BfDataFilesWhat what = {.schema = p->layout.columns.schema,
-								  .parquet = &p->layout.parquet,
-								  .target_bytes = p->target_bytes,
-								  .store = p->lake->table->location.store,
-								  .name = next_name,
-								  .arg = &o};
+	BifangFileWriter *w = bifang_file_writer_new(
+		&(BifangFileWriterSpec){p->lake->table, &p->layout, p->place, p->target_bytes, p->moves});
 	const int first_done = p->n_done;
 	const int first_file = p->n_files;
 	const BifangLedger *damaged;
-	const BfDataFile *files;
-	int32_t n_files;
-	BfError err = {0};
+	BfIceNewFile file;
 
-	BIFANG_CHECK(bf_data_files_new(o.arena, &what, &o.files, &err), &err);
 	p->deletes =
 		bifang_delete_set_new(cxt, p->lake->table, true, NULL, palloc0(sizeof(BfDeleteCounters)));
-	if (p->layout.order.n_fields > 0)
-		o.sort = bifang_sort_begin(o.arena, &p->layout);
-	damaged = copy_inputs(p, inputs, n, &o);
-	if (o.sort != NULL)
-		bifang_sort_end(o.sort);
+	damaged = copy_inputs(p, inputs, n, w);
+	bifang_file_writer_drop_rows(w);
 	MemoryContextSwitchTo(caller);
-	files = bf_data_files_all(o.files, &n_files);
-	for (int32_t i = 0; i < n_files; i++)
-		add_file(p, inputs, &files[i]);
+	while (bifang_file_writer_next(w, p->arena, &file))
+		add_file(p, inputs, &file);
 	MemoryContextDelete(cxt);
 	p->deletes = NULL;
 	if (p->moves != NULL)

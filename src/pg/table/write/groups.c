@@ -9,7 +9,7 @@
 #include "base/map.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
-#include "pg/table/partition.h"
+#include "write/partitions.h"
 
 #define KEY_BYTES_MAX ((size_t) 1 << 30)
 
@@ -61,9 +61,8 @@ number_rows(BifangGroups *g, const BfBatch *batch)
 	g->key_at[0] = 0;
 	for (int32 row = 0; row < batch->n_rows; row++)
 	{
-		BIFANG_CHECK(
-			bifang_partition_of_row(g->spec, g->schema, batch, row, g->values, g->keys, &err),
-			&err);
+		BIFANG_CHECK(bf_partition_of_row(g->spec, g->schema, batch, row, g->values, g->keys, &err),
+					 &err);
 		for (int32 i = 0; i < g->spec->n_fields; i++)
 			BIFANG_CHECK(
 				bf_transform_check_result(g->spec->fields[i].transform, &g->values[i], true, &err),
