@@ -20,6 +20,7 @@ OBJS = $(CORE_SRC:.c=.o) $(PG_SRC:.c=.o)
 ifneq ($(SRC),)
 $(shell mkdir -p $(sort $(dir $(OBJS))))
 src/%.o: $(SRC)src/%.c
+	$(if $(PROGRESS),@echo compiling $@)
 	$(COMPILE.c) -o $@ $<
 endif
 

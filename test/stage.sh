@@ -5,6 +5,25 @@
 set -e
 . "$(dirname "$0")/lib.sh"
 
+# Counts make's lines `compiling FILE`, and passes other lines on. A terminal shows each file, and a log every hundredth.
+show_progress() {
+	local line n=0 all
+	all=$(find "$ROOT/src" -name '*.c' | wc -l)
+	while IFS= read -r line; do
+		if [[ $line != "compiling "* ]]; then
+			echo "$line"
+			continue
+		fi
+		n=$((n + 1))
+		if [ -t 1 ]; then
+			printf '\r\033[K[%d of at most %d] %s' "$n" "$all" "$line"
+		elif ((n % 100 == 0)); then
+			echo "[$n of at most $all] $line"
+		fi
+	done
+	[ ! -t 1 ] || printf '\r\033[K'
+}
+
 exec 9>"$RUN/stage.lock"
 flock 9
 
@@ -30,9 +49,9 @@ if [ -n "${SANITIZE:-}" ]; then
 	(cd "${OUT%/*}/pg-checked" && find src -name '*.o' | grep -E '^src/(avro|iceberg|log|pg|policy)/' |
 		grep -vE '^src/pg/(aggregate|commit|compute|join|mirror|scan/read|server|storage)/' | xargs cp -u --parents -t "$objects")
 fi
-make --no-print-directory -s -j"${JOBS:-2}" -C "$objects" SRC="$ROOT/" \
-	PG_CONFIG="$PG_CONFIG" with_llvm=no COPT="$flags" all-lib 9>&- ||
-	die "the extension does not build"
+make --no-print-directory -s -j"${JOBS:-2}" -C "$objects" SRC="$ROOT/" PROGRESS=1 \
+	PG_CONFIG="$PG_CONFIG" with_llvm=no COPT="$flags" all-lib 9>&- | show_progress 9>&-
+[ "${PIPESTATUS[0]}" = 0 ] || die "the extension does not build"
 # Other tests may be using the stage.
 [ "${1:-}" != objects ] || exit 0
 

@@ -12,9 +12,22 @@ CORE_DEBUG = -g1 -O1 -DBF_DEBUG -DBF_ARENA_MALLOC -fsanitize=address,undefined \
 
 .DEFAULT_GOAL := all
 .PHONY: help
+COMMON_TARGETS = deps demo stage test unit-release regress isolation tap lint linters docs compile_commands.json
+HELP_LINES = sed -n 's/^\([a-z_.-]*\):.*\#\# \(.*\)/\1|\2/p' test/test.mk test/checks.mk
+HELP_COLUMNS = awk -F '|' '{ printf "  make %-22s %s\n", $$1, substr($$0, length($$1) + 2) }'
 help: ## This list
-	@sed -n 's/^\([a-z-]*\):.*## \(.*\)/  make \1|\2/p' $(MAKEFILE_LIST) | column -t -s '|'
-	@echo "  make, make install   Build; install into the server that pg_config tells of"
+	@echo "Common targets:"
+	@echo "  make, make install          Build; install into the server that pg_config tells of"
+	@for target in $(COMMON_TARGETS); do $(HELP_LINES) | grep "^$$target|"; done | $(HELP_COLUMNS)
+	@for part in 'Other tests and tools:-v' 'Benchmarks:'; do \
+		printf '\n%s:\n' "$${part%:*}"; \
+		$(HELP_LINES) | grep -v $(COMMON_TARGETS:%=-e '^%|') | grep $${part#*:} '^bench' | sort | $(HELP_COLUMNS); \
+	done
+
+.PHONY: compile_commands.json
+compile_commands.json: ## A compilation database, for clangd and other editors' tools
+	@test/compile_commands.pl '$(filter-out -Werror,$(CORE_CFLAGS)) -DBF_DEBUG' \
+		'-std=gnu11 -Wall -D_GNU_SOURCE -DBF_DEBUG -DUSE_ASSERT_CHECKING -Isrc -I$(includedir_server) -I$(includedir)' >$@
 
 .PHONY: deps
 DEPS = PG_CONFIG="$(PG_CONFIG)" PG_MAJOR="$(PG_MAJOR)" test/deps.sh
