@@ -84,6 +84,7 @@ run() {
 }
 
 step() {
+	! wanted "$1" || echo "running $1; its output goes to ${logs#"$ROOT"/}/$1.log"
 	run "$1" "${@:3}"
 	add "$1" "$2"
 }
@@ -102,7 +103,7 @@ installcheck() {
 }
 
 make="make --no-print-directory -j${JOBS:-2}"
-lints="layers objects outside names kinds files style headers words cases manual format"
+lints="layers entrance interfaces formats objects outside names kinds files style headers words cases manual format"
 
 # The core is compiled twice, strictly and into the extension, and the extension once, with assertions.
 quick() {

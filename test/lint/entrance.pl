@@ -2,8 +2,8 @@
 # The server enters the extension in one place, and calls only go down from there.
 #
 # - Only pg/entry installs a hook or a transaction callback.
-# - No variable outside a function holds a pointer to a function, so no folder can call upward unseen. The exceptions are
-#   bifang_catalog_before_ledgers, and the hooks of other extensions that pg/entry passes calls on to.
+# - No variable outside a function points to a function or a table of them, so no folder can call upward unseen. The exceptions are
+#   in %calls_upward, and the hooks of other extensions that pg/entry passes calls on to.
 # - Only pg/server connects to SPI.
 # - Only the engine's pool and the network clients start threads.
 use strict;
@@ -13,11 +13,13 @@ use lib $FindBin::Bin;
 use Source;
 chdir "$FindBin::Bin/../.." or die "cannot find the sources: $!\n";
 
-my $one_pointer = 'bifang_catalog_before_ledgers';
+# The one pointer, the table of source types and the table of catalogs.
+my %calls_upward = map { $_ => 1 }
+	qw(src/pg/catalog/log/ledgers.c:bifang_catalog_before_ledgers src/pg/catalog/option/formats.c:known src/pg/catalog/tables/catalog_reads.c:catalogs);
 
 # Each rule has a pattern, the paths below src that may match it, and the complaint.
 my @rules = (
-	[qr/\b(\w+_hook)\s*=(?!=)|(?<!&)&\s*(\w+_hook)\b/, qr{^pg/entry/}, 'is set outside pg/entry'],
+	[qr/(?<![\w.>])(\w+_hook)\b/, qr{^(?!pg/)|^pg/entry/}, 'is set outside pg/entry'],
 	[qr/\b(Register(?:Xact|SubXact|ResourceRelease)Callback)\b/, qr{^pg/entry/}, 'is called outside pg/entry'],
 	[qr/\b(SPI_connect\w*)\b/, qr{^pg/server/}, 'is called outside pg/server; use pg/server/spi.h'],
 	[qr/\b(pthread_create|thrd_create)\b/, qr{^pg/server/threads\.c$}, 'starts a thread; use the pool of src/engine'],
@@ -61,26 +63,54 @@ sub function_types
 	return %types;
 }
 
+# The names of the structs that have a pointer to a function among their members.
+sub tables_of_functions
+{
+	my @files = @_;
+	my %tables;
+
+	for my $code (map { code($_) } @files)
+	{
+		while ($code =~ /\bstruct\s+(\w+)\s*\{([^{}]*)\}/g)
+		{
+			my ($name, $members) = ($1, $2);
+
+			$tables{$name} = 1 if $members =~ /\(\s*\*\s*\w+\s*\)\s*\(/;
+		}
+	}
+	return %tables;
+}
+
+# The name of the variable that a declaration makes, if it can be made to point to a function or to a table of functions.
+sub pointer_in
+{
+	my ($head, $is_function_type, $is_table) = @_;
+	my ($name) = $head =~ /(\w+)\s*(?:\[[^]]*\]\s*)?$/;
+	my @words = $head =~ /\w+/g;
+
+	return $head =~ /^[^(]*\(\s*\*\s*(?:volatile\s+)?(\w+)\s*(?:\[[^]]*\]\s*)?\)\s*\(/ ? $1 : undef if $head =~ /\(/;
+	return $name if $head =~ /\bconst\b.*\*\s*\w+\s*$/s && grep { $is_table->{$_} } @words;
+	return $head !~ /\bconst\b/ && grep({ $is_function_type->{$_} || /_hook_type$|^PGFunction$|Callback$/ } @words) ? $name : undef;
+}
+
 sub check_pointers
 {
-	my ($file, $is_function_type) = @_;
+	my ($file, @types) = @_;
+	my @names = code($file) =~ /^(?:static\s+)?struct\s*\w*\s*\{[^{}]*\(\s*\*\s*\w+\s*\)\s*\([^{}]*\}\s*(\w+)/mg;
 
-	for my $declaration (grep { $_->{text} !~ /^(?:typedef|extern)\b/ } declarations($file))
+	for my $head (map { s/=.*//sr } grep { !/^(?:typedef|extern)\b/ } map { $_->{text} } declarations($file))
 	{
-		my $head = $declaration->{text} =~ s/=.*//sr;
-		my ($name) = $head =~ /^[^(]*\(\s*\*\s*(?:volatile\s+)?(\w+)\s*(?:\[[^]]*\]\s*)?\)\s*\(/;
-
-		($name) = $head =~ /(\w+)\s*(?:\[[^]]*\]\s*)?$/
-			if $head !~ /\(|\bconst\b/ && grep { $is_function_type->{$_} || /_hook_type$|^PGFunction$|Callback$/ } $head =~ /\w+/g;
-		next if !defined $name || $name eq $one_pointer || ($file =~ m{^src/pg/entry/} && $head =~ /^static \w+_type\b/);
-		complain($file, $declaration->{line}, "$name is a global pointer to a function; pass the function down as an argument");
+		push @names, pointer_in($head, @types) // () if $file !~ m{^src/pg/entry/} || $head !~ /^static \w+_type\b/;
 	}
+	complain($file, 0, "$_ is a global pointer to a function; pass the function down as an argument")
+		for grep { !$calls_upward{"$file:$_"} } @names;
 	return;
 }
 
 my @sources = files(qr/\.[ch]$/, 'src');
 my %is_function_type = function_types(@sources);
+my %is_table = tables_of_functions(@sources);
 
 check_rules($_) for @sources;
-check_pointers($_, \%is_function_type) for grep { m{^src/pg/} } @sources;
+check_pointers($_, \%is_function_type, \%is_table) for grep { m{^src/pg/} } @sources;
 finish();

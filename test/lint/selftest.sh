@@ -12,6 +12,7 @@ cp -r test/lint test/unit test/*.mk "$copy/test/"
 mkdir "$copy/test/fuzz"
 cp test/fuzz/*.[ch] "$copy/test/fuzz/"
 cp sql/*.sql "$copy/sql/"
+cp -r test/diff "$copy/test/"
 cp -r test/tap test/isolation test/interop test/postgres "$copy/test/"
 find test -name '*.md' -exec cp --parents -t "$copy" {} +
 cd "$copy" || exit 2
@@ -102,7 +103,11 @@ plant src/log/pulsar/plant_internal.c "is another folder's own" <<<'#include "lo
 plant src/pg/catalog/plant_up.c 'an arrow from pg/catalog up to pg/scan' <<<'#include "pg/scan/plant.h"'
 plant src/pg/server/plant_up.h 'an arrow from pg/server up to pg/convert' <<<'#include "pg/convert/plant.h"'
 plant src/pg/scan/plant_up.c 'an arrow from pg/scan up to pg/ddl' <<<'#include "pg/ddl/plant.h"'
-plant src/pg/ddl/plant_top.c 'which stands above it' <<<'#include "pg/plant.h"'
+plant src/pg/ddl/plant_top.c 'which is in no folder of src/pg' <<<'#include "pg/plant.h"'
+plant src/pg/dml/plant/plant.c 'not in the order of the folders of src/pg' <<<''
+plant src/pg/worker/plant_pair.c 'pg/convert is not among the folders that pg/worker may use' <<<'#include "pg/convert/plant.h"'
+plant src/pg/dml/change/plant_up.c 'an arrow from pg/dml/change up to pg/dml/keys' <<<'#include "pg/dml/keys/keys.h"'
+plant src/pg/maintain/gc/plant_up.c 'an arrow from pg/maintain/gc up to pg/maintain' <<<'#include "pg/maintain/lake.h"'
 plant src/pg/ddl/plant_gone.c 'there is no src/pg/gone.h' <<<'#include "pg/gone.h"'
 for header in scan convert ddl; do echo "/* Planted. */" >src/pg/$header/plant.h; done
 echo "/* Planted. */" >src/pg/plant.h
@@ -153,14 +158,61 @@ for pair in "a b" "b c" "c a"; do
 	printf '/* Planted. */\n#include "io/round_%s.h"\n' $to >src/io/round_$from.h
 done
 planted+=('src: these headers need each other in a circle: src/io/round_a.h src/io/round_b.h src/io/round_c.h')
-for pair in "push/wheel write/wheel" "write/wheel push/wheel"; do
+for pair in "convert/wheel table/wheel" "table/wheel convert/wheel"; do
 	read -r from to <<<"$pair"
 	printf '/* Planted. */\n#include "pg/%s.h"\n' $to >src/pg/$from.h
 done
-planted+=('src: these headers need each other in a circle: src/pg/push/wheel.h src/pg/write/wheel.h')
+planted+=('src: these headers need each other in a circle: src/pg/convert/wheel.h src/pg/table/wheel.h')
 plant test/unit/plant.c 'there is no src/test_near.h or test/test_near.h' <<<'#include "test_near.h"'
 plant test/unit/plant2.c 'an include is spelled' <<<'# include "exec/reader.h"'
 judge test/lint/layers.pl
+
+# --- entrance.pl --------------------------------------------------------------------------------
+plant src/pg/dml/plant.c 'ExecutorEnd_hook is set outside pg/entry' <<<'void bifang_plant(void) { ExecutorEnd_hook = end; }'
+plant src/pg/dml/plant2.c 'planner_hook is set outside pg/entry' <<<'void bifang_plant(void) { install(&planner_hook); }'
+plant src/pg/dml/plant3.c 'emit_log_hook is set outside pg/entry' <<<'void bifang_plant(void) { INSTALL(emit_log_hook, a, b); }'
+for call in RegisterXactCallback RegisterSubXactCallback RegisterResourceReleaseCallback; do
+	plant "src/pg/table/$call.c" "$call is called outside pg/entry" <<<"void bifang_plant(void) { $call(end, NULL); }"
+done
+plant src/pg/ddl/plant.c 'SPI_connect is called outside pg/server' <<<'void bifang_plant(void) { SPI_connect(); }'
+plant src/pg/entry/plant.c 'SPI_connect_ext is called outside pg/server' <<<'void bifang_plant(void) { SPI_connect_ext(0); }'
+plant src/pg/scan/plant.c 'pthread_create starts a thread' <<<'void bifang_plant(void) { pthread_create(&t, NULL, run, NULL); }'
+plant src/pg/scan/plant2.c 'bifang_thread_create starts a thread' <<<'void bifang_plant(void) { bifang_thread_create(&t, run, NULL); }'
+plant src/parquet/plant.c 'threads starts a thread' <<<'void bf_plant(void) { bf_arena_host(a)->threads->start(run, NULL); }'
+plant src/pg/table/plant.c 'bifang_plant is a global pointer to a function' <<<'void (*bifang_plant)(Oid relid) = NULL;'
+plant src/pg/table/plant2.c 'plant is a global pointer to a function' <<<'static bool (*plant)(void);'
+plant src/pg/table/plant3.c 'bifang_plant is a global pointer to a function' <<<'BifangTranslation bifang_plant;'
+plant src/pg/table/plant4.c 'next is a global pointer to a function' <<<'static planner_hook_type next;'
+plant src/pg/table/plant5.c 'rules is a global pointer to a function' <<<'static const BifangWriteRules *rules;'
+plant src/pg/table/plant6.c 'upward is a global pointer to a function' <<<'static struct { void (*call)(void); } upward;'
+judge test/lint/entrance.pl
+
+# --- interfaces.pl ------------------------------------------------------------------------------
+# list FOLDER HEADER ...: the folder's README calls the headers public.
+list() {
+	local readme=src/pg/$1/README.md header
+	shift
+	for header; do sed -i "/^## Public headers/a | \`$header\` | Planted |" "$readme"; done
+}
+plant src/pg/admin/plant.c 'src/pg/dml/change/batch.h is not a public header of pg/dml' <<<'#include "pg/dml/change/batch.h"'
+plant src/pg/dml/writes.h 'is public, and includes the private src/pg/dml/keys/rows.h' <<<'#include "pg/dml/keys/rows.h"'
+list maintain damage.h plant.h
+planted+=('src/pg/maintain/README.md:|public headers, more than 10' 'src/pg/maintain/README.md:|lists plant.h, which does not exist'
+	'src/pg/maintain/README.md:|lists src/pg/maintain/damage.h, which no other folder needs')
+list server plant{1..150}.h
+planted+=('src/pg:|public headers, more than 150')
+sed -i 's|test/tap/t/keys/|test/tap/t/plant/|' src/pg/dml/README.md
+planted+=('src/pg/dml/README.md:|names the test test/tap/t/plant/, which does not exist')
+rm src/pg/entry/README.md
+planted+=('src/pg/entry:|has no README.md')
+sed -i 's/\[worker => qw(server/& convert/' test/lint/Layers.pm
+planted+=('test/lint/Layers.pm:|pg/worker may use pg/convert, and does not')
+plant src/pg/worker/plant.h 'BifangSetback is another type' <<<'typedef struct BifangSetback { int a; } BifangSetback;'
+plant src/write/plant.h 'BfFileLayout is another type' <<<'typedef int BfFileLayout;'
+plant src/pg/worker/plant.c 'BifangMoves is another type' <<<'struct BifangMoves { int a; };'
+seq 127000 >src/pg/worker/plant2.c
+planted+=('src/pg:|lines, not below 127000')
+judge test/lint/interfaces.pl
 
 # --- outside.pl ---------------------------------------------------------------------------------
 for call in malloc calloc realloc reallocarray aligned_alloc posix_memalign free strdup strndup asprintf getline \
@@ -338,13 +390,13 @@ fi
 plant src/pg/ddl/plant.c 'a kind of tables is told by comparing "lake"' <<<'static int a = strcmp(kind, "lake") == 0;'
 plant src/pg/ddl/plant2.c 'a kind of tables is told by comparing "kafka_dir"' <<<$'static int a = !pg_strcasecmp("kafka_dir",\n\tkind);'
 plant src/pg/ddl/plant3.c 'a kind of tables is told by comparing "ice"' <<<'static int a = strncmp(f(kind, 3), "ice", 3);'
-plant src/pg/write/plant4.c '"iceberg" is the word of a format' <<<'#define LAKE "iceberg"'
-plant src/pg/write/plant5.c '"kafka_log" is the word of a format' <<<$'static const char *const k = "kafka"\n\t"_log";'
+plant src/pg/table/plant4.c '"iceberg" is the word of a format' <<<'#define LAKE "iceberg"'
+plant src/pg/table/plant5.c '"kafka_log" is the word of a format' <<<$'static const char *const k = "kafka"\n\t"_log";'
 plant src/scan/plant6.c 'a kind of tables is told by comparing "kafka_log"' <<<'static int a = memcmp(kind, "kafka_log", 9);'
-plant src/pg/write/plant7.c 'the word of a format is compared' <<<'static int a = strcmp(a, o->format->name);'
-plant src/pg/write/plant8.c 'the word of a format is compared' <<<"static int a = o->format->name[0] == 'i';"
-plant src/pg/write/plant9.c 'the word of a format is compared' <<<"static int a = *o->format->name == 'i';"
-plant src/pg/write/plant10.c 'formats or kinds are compared' <<<'static int a = o->format == bifang_formats()[0];'
+plant src/pg/table/plant7.c 'the word of a format is compared' <<<'static int a = strcmp(a, o->format->name);'
+plant src/pg/table/plant8.c 'the word of a format is compared' <<<"static int a = o->format->name[0] == 'i';"
+plant src/pg/table/plant9.c 'the word of a format is compared' <<<"static int a = *o->format->name == 'i';"
+plant src/pg/table/plant10.c 'formats or kinds are compared' <<<'static int a = o->format == bifang_formats()[0];'
 plant src/pg/scan/plant11.c 'formats or kinds are compared' <<<'static int a = bifang_kind_of(&w->options) != k;'
 plant src/pg/scan/plant12.c 'a function of a kind is compared' <<<'static int a = w->kind->open == f;'
 plant src/pg/scan/plant13.c 'bifang_kind_lake is the row of a kind' <<<'static const void *k = &bifang_kind_lake;'
