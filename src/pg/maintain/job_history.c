@@ -42,7 +42,7 @@ bifang_job_history_begin(Oid relid)
 		.uploads = bifang_uploads_begin(!bf_ice_is_local_copy(t.ice->metadata))};
 }
 
-/* The points of one lake table to which foreign tables are fixed. */
+/* The snapshots of one lake table that foreign tables select by their options. */
 typedef struct Fixed
 {
 	const BifangTable *table;
@@ -148,7 +148,8 @@ thin(const BifangJobHistory *routine)
 	if (thinned.metadata_path == NULL)
 		return;
 	bifang_remove_on_abort(thinned.metadata_path, 0);
-	/* By way of the file that others have seen, which the row then names as the previous one. */
+	/* The pointer passes through the file that others have seen, so that the row names it as the
+	 * previous one. */
 	if (thinned.follows_seen)
 		move_pointer(&t, job.seen_path);
 	move_pointer(&t, thinned.metadata_path);
@@ -157,7 +158,8 @@ thin(const BifangJobHistory *routine)
 							list_make1(unconstify(char *, thinned.unseen_paths[i])));
 }
 
-/* Loading the new metadata now takes no parsing, and saves the next reader in this process that. */
+/* Loading the new metadata now needs no parsing, and spares the next reader in this process that
+ * work. */
 void
 bifang_job_history_end(const BifangJobHistory *routine)
 {

@@ -32,8 +32,8 @@ prepare_switch(void *arg, BifangUpdate *update)
 	bifang_commit_open(s->relid, &t);
 	BIFANG_CHECK(bf_ice_set_private(a, t.ice, s->private_branch, &path, &err), &err);
 	bifang_commit_propose(update, &t, path);
-	/* A caller that finds nothing else to do gives its lock back; this one stays with the change.
-	 */
+	/* A caller that finds nothing else to do gives its lock back, so the change takes a lock of its
+	 * own. */
 	if (path != NULL)
 		(void) bifang_lock_table(t.row.id, BIFANG_TABLE_MAINTAIN);
 }

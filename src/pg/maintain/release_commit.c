@@ -14,7 +14,7 @@
 typedef struct Release
 {
 	TimestampTz started_at;
-	List *ledgers; /* of this try */
+	List *ledgers; /* the ledgers that this attempt releases */
 } Release;
 
 static const char *

@@ -39,7 +39,7 @@ typedef struct Retention
 	const BifangLakeTable *row;
 	TimestampTz now;
 	AttrNumber attnum;
-	Oid type;	 /* of the column, without domains */
+	Oid type;	 /* the column's type, without domains */
 	bool is_utc; /* the lake has instants, which a column without a zone shows in UTC */
 	BfRetention is;
 } Retention;
@@ -88,7 +88,7 @@ bifang_retention_column(const BifangOptions *o)
 
 /* ---- the files ---- */
 
-/* False: the lake's type is not one of time. */
+/* Converts a bound of the column to a time. Returns false if the lake's type is not one of time. */
 static bool
 time_of(const Retention *r, const BfValue *v, int64 *out)
 {
@@ -193,7 +193,8 @@ bifang_retention_due(const BifangOptions *o, const BifangLakeTable *row)
 
 /* ---- the job ---- */
 
-/* It waits for a locked row so briefly that the application hardly loses a deadlock to it. */
+/* The DELETE waits for a locked row so briefly that the application hardly loses a deadlock to it.
+ */
 static int64
 delete_before(const Retention *r, Timestamp cutoff)
 {

@@ -9,7 +9,7 @@
 #include "pg/server/settings.h"
 
 #define SETTLE_BYTES ((int64) 16 << 20)
-/* What one Parquet file is to have. */
+/* Optimize is due when logical files have this many bytes, enough for one Parquet file. */
 #define OPTIMIZE_BYTES ((int64) 128 << 20)
 
 static int64

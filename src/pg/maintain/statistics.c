@@ -24,7 +24,7 @@
 
 #define FIRST_ROWS_MIN 1000
 
-/* Below 0: it was never analyzed. */
+/* The table's rows at its last ANALYZE; below 0 if it was never analyzed. */
 static double
 rows_analyzed(Oid relid)
 {
@@ -39,7 +39,8 @@ rows_analyzed(Oid relid)
 	return rows;
 }
 
-/* After a crash the server has forgotten it, and counts anew as for its own tables. */
+/* The time of the last ANALYZE. The server forgets it in a crash, and counts anew as for its own
+ * tables. */
 static TimestampTz
 time_analyzed(Oid relid)
 {

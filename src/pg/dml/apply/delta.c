@@ -26,17 +26,17 @@
 #include "pg/dml/apply/spill.h"
 #include "pg/dml/writes.h"
 
-/* What a query may need for the keys, whatever work_mem is. */
+/* The memory that a query may take for the keys, whatever work_mem is. */
 #define KEYS_BYTES_MAX ((Size) 1 << 30)
 #define BUCKETS_MIN 64
 
 /* The columns of a row that its own change has left out. */
 typedef struct Lack
 {
-	Bitmapset *columns;	  /* that no change in its partition had */
-	int64 time;			  /* of the change in another partition that has supplied them */
-	Bitmapset *unchanged; /* those of them that the table's row with this key must supply */
-	bool is_orphan;		  /* that row was deleted before */
+	Bitmapset *columns;	  /* columns that no change in the row's partition had */
+	int64 time;			  /* the time of another partition's change that supplied them */
+	Bitmapset *unchanged; /* lacking columns that the table's row must supply */
+	bool is_orphan;		  /* the table's row was deleted before this change */
 } Lack;
 
 struct BifangDeltaEntry
@@ -46,8 +46,8 @@ struct BifangDeltaEntry
 	Datum *key;
 	BifangDeltaSource source;
 	Lack lack;
-	MinimalTuple row; /* NULL: it is in the file, or the key is deleted */
-	off_t position;	  /* in the file */
+	MinimalTuple row; /* NULL: the row is in the file, or the key is deleted */
+	off_t position;	  /* the row's position in the file */
 	uint32 row_bytes; /* 0: the key is deleted */
 	uint32 hash;
 };
@@ -67,7 +67,7 @@ struct BifangDelta
 {
 	BifangDeltaSpec spec;
 	BifangKeyColumns keys;
-	Datum *key; /* of the change that is being added */
+	Datum *key; /* the key of the change that is being added */
 	Datum *old_key;
 	Datum *spilled_key;
 	Size bytes_max;
@@ -75,14 +75,14 @@ struct BifangDelta
 	MemoryContext entry_cxt; /* has the entries, their rows and the buckets */
 	MemoryContext row_cxt;	 /* has the row that is being worked on */
 	TupleTableSlot *stored;	 /* takes an entry's row apart */
-	TupleTableSlot *row;	 /* virtual */
+	TupleTableSlot *row;	 /* a virtual slot */
 	BifangDeltaEntry **buckets;
 	uint32 n_buckets; /* a power of two, and no less than n_entries */
 	uint32 n_entries;
 	BifangDeltaEntry *first;
 	BifangDeltaEntry **last;
 	bool truncated; /* all rows of the table are deleted */
-	File file;		/* negative: there is none */
+	File file;		/* negative: no row was written to a file */
 	off_t file_bytes;
 	BifangSpill *spill; /* NULL: all entries are in memory */
 	MemoryContextCallback at_end;
@@ -159,7 +159,7 @@ write_row(BifangDelta *d, BifangDeltaEntry *e, MinimalTuple row)
 	d->file_bytes += row->t_len;
 }
 
-/* Without a row, the key is deleted. `lack` may be the entry's own. */
+/* Stores the entry's row; without a row, the key is deleted. `lack` may be the entry's own. */
 static void
 store_row(BifangDelta *d, BifangDeltaEntry *e, TupleTableSlot *row, Lack lack)
 {
@@ -182,7 +182,8 @@ store_row(BifangDelta *d, BifangDeltaEntry *e, TupleTableSlot *row, Lack lack)
 	MemoryContextSwitchTo(old);
 }
 
-/* Into d->row. Its values live as long as the current context and the entry's row. */
+/* Loads the entry's row into d->row. Its values live as long as the current context and the entry's
+ * row. */
 static void
 load_row(BifangDelta *d, const BifangDeltaEntry *e)
 {
@@ -201,7 +202,7 @@ load_row(BifangDelta *d, const BifangDeltaEntry *e)
 	ExecStoreVirtualTuple(d->row);
 }
 
-/* Into d->row, whose other columns are NULL. */
+/* Loads the entry's key into d->row, whose other columns are NULL. */
 static void
 load_key(BifangDelta *d, const BifangDeltaEntry *e)
 {
@@ -352,7 +353,7 @@ drop_spill(BifangDelta *d)
 	d->spill = NULL;
 }
 
-/* Into d->stored and d->spilled_key. */
+/* Loads a spilled entry into d->stored and d->spilled_key. */
 static MinimalTuple
 open_spilled(BifangDelta *d, Spilled *record)
 {
@@ -416,7 +417,7 @@ copy_columns(TupleTableSlot *to, const TupleTableSlot *from, const Bitmapset *at
 	}
 }
 
-/* False: the table has no such row. */
+/* Fetches columns from the table's row with that key. Returns false if there is no such row. */
 static bool
 fetch_columns(BifangDelta *d, const Datum *key, const Bitmapset *attnums, TupleTableSlot *row)
 {
@@ -428,7 +429,7 @@ fetch_columns(BifangDelta *d, const Datum *key, const Bitmapset *attnums, TupleT
 	return found;
 }
 
-/* Of the entry's row, which is in d->row. */
+/* Fills in the wanted columns that the entry's row lacks. The row is in d->row. */
 static void
 complete_row(BifangDelta *d, const BifangDeltaEntry *e, const Bitmapset *attnums)
 {
@@ -608,7 +609,7 @@ bifang_delta_has_elsewhere(BifangDelta *d, int32 partition, TupleTableSlot *row)
 
 /* ---- writing ---- */
 
-/* Before the writer begins, because the table is not read while it runs. */
+/* Completes all rows before the writer begins, because the table is not read while it runs. */
 static void
 complete_rows(BifangDelta *d)
 {

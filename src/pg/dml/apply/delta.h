@@ -26,8 +26,8 @@ typedef struct BifangDeltaSpec
 {
 	Relation table;				   /* borrowed */
 	const BifangWriteRules *rules; /* NULL: the delta is never applied to the table */
-	TupleDesc desc;				   /* of rows; it begins with the table's columns */
-	/* Of a query, which reads the table under it as `userid`. NULL: the delta is for writing,
+	TupleDesc desc;				   /* describes the rows, and begins with the table's columns */
+	/* The snapshot of a query, which reads the table as `userid`. NULL: the delta is for writing,
 	 * and stays within maintenance_work_mem. */
 	Snapshot snap;
 	Oid userid;
@@ -47,7 +47,7 @@ typedef struct BifangDeltaSource
 	int64 time;
 } BifangDeltaSource;
 
-/* It lives as long as the current memory context. */
+/* The delta lives as long as the current memory context. */
 extern BifangDelta *bifang_delta_new(const BifangDeltaSpec *spec);
 
 /* `row` is a virtual slot, which may be overwritten. `unchanged` has attribute numbers. `old_key`

@@ -22,15 +22,16 @@ typedef struct Pass
 	BifangEvents *e;
 	BifangScan *scan;
 	TupleTableSlot *row;
-	int64 truncate_offset; /* in the partition of the last truncate; -1: it is before the mark */
-	bool met_truncate;	   /* of several partitions, so another pass follows */
+	int64 truncate_offset; /* the last truncate's offset in its partition; -1: it is before the
+							  ingest offset */
+	bool met_truncate;	   /* a truncate in a topic with several partitions needs another pass */
 	TupleTableSlot *old_key;
-	int32 last_partition; /* of the previous change */
+	int32 last_partition; /* the partition of the previous change */
 	BfEvent last;
-	int64 n_ignored; /* tombstones */
+	int64 n_ignored; /* tombstones that were ignored */
 } Pass;
 
-/* The change at which a scan is. */
+/* The change that the scan has just read. */
 typedef struct Change
 {
 	BfEvent event;
@@ -90,7 +91,8 @@ bifang_events_lack_row(const BifangOptions *feed, const char *key)
 
 /* ---- the scan ---- */
 
-/* Deletes have NULLs that a domain may forbid. The decoder's judge checks the domains of rows. */
+/* Deletes have NULLs that a domain may forbid, so the scan leaves the domains of rows to the
+ * decoder's checks. */
 static BifangScan *
 open_scan(const BifangEvents *e, const BifangOptions *feed)
 {
@@ -246,7 +248,7 @@ take_change(Pass *p)
 	p->last = c.event;
 }
 
-/* What a fill allocates besides the scan's own memory is needed only for its slice. */
+/* A fill's memory, apart from the scan's own, is needed only for its slice. */
 static bool
 next_slice(const Pass *p, MemoryContext scratch)
 {
@@ -337,7 +339,7 @@ finds_moved_key(Pass *p)
 	return false;
 }
 
-/* A bad record among them is left to the ingest that takes it. */
+/* A bad record among the remaining ones is left to the ingest that takes it. */
 bool
 bifang_events_rest_has_moved_key(BifangEvents *e)
 {

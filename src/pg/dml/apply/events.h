@@ -26,20 +26,20 @@
 typedef struct BifangEvents
 {
 	const BifangOptions *feed;
-	Relation table; /* that it feeds */
+	Relation table; /* the table that the topic feeds */
 	Snapshot snap;
 	BifangDelta *delta;
-	TupleDesc desc; /* of the delta's rows */
+	TupleDesc desc; /* describes the delta's rows */
 	int32 origin;
 	/* By attribute number of the feed, from 1 on: that of its column in `desc`; 0: it is not read.
 	 */
 	const AttrNumber *attnums;
-	BifangFeedPast past; /* the mark's; it is kept up to date */
+	BifangFeedPast past; /* stored with the ingest offsets, and kept up to date */
 
 	/* Results. */
 	bool *has_value; /* NULL, or by column of `desc`: set where a row had a value */
 	int64 n_changes;
-	int64 n_rows;	/* of those, the ones that are no deletes or truncates */
+	int64 n_rows;	/* changes that are no deletes or truncates */
 	bool rereading; /* the records that are being read are also read at another time */
 } BifangEvents;
 
@@ -48,10 +48,11 @@ extern bool bifang_feed_has_changes(const BifangOptions *feed, Relation table);
 extern AttrNumber *bifang_events_columns(Relation feed, Relation table);
 /* Reads what a scan of the feed reads under the snapshot, which must have pins (server/pins.h). */
 extern void bifang_events_read(BifangEvents *e);
-/* After that, for an ingest that has left records in the topic. Has one of them a key that the
- * delta has from another partition? The table keeps no times, so it could not be ordered later. */
+/* For an ingest that has left records in the topic, after bifang_events_read. Does one of those
+ * have a key that the delta has from another partition? The table keeps no times, so the two could
+ * not be ordered later. */
 extern bool bifang_events_rest_has_moved_key(BifangEvents *e);
-/* Is a missing row an error? */
+/* Is it an error if the table lacks the row that a change takes its unchanged columns from? */
 extern bool bifang_events_need_rows(const BifangOptions *feed);
 /* For BifangDeltaSpec.row_is_missing. */
 extern void bifang_events_lack_row(const BifangOptions *feed, const char *key);

@@ -155,7 +155,7 @@ equality_of_text(Form_pg_attribute att, Datum value)
 	return (Expr *) op;
 }
 
-/* column = value, as the parser would make it. */
+/* Builds the clause column = value, as the parser would. */
 static Expr *
 equality(const BifangKeyColumns *k, int i, Datum value)
 {

@@ -27,10 +27,10 @@ extern void bifang_row_key_of(const BifangKeyColumns *k, TupleTableSlot *row, Da
 extern Datum *bifang_row_key_copy(const BifangKeyColumns *k, const Datum *key);
 extern uint32 bifang_row_key_hash(const BifangKeyColumns *k, const Datum *key);
 extern bool bifang_row_key_equal(const BifangKeyColumns *k, const Datum *a, const Datum *b);
-/* As (a, b)=(1, x), palloc'd. */
+/* The key as text such as (a, b)=(1, x), palloc'd. */
 extern char *bifang_row_key_describe(const BifangKeyColumns *k, const Datum *key);
 
-/* The same of a row; NULL if the table has no key, or the row lacks a part of it. */
+/* The text of a row's key; NULL if the table has no key, or the row lacks a part of it. */
 extern char *bifang_row_key_text(const BifangKeyColumns *k, TupleTableSlot *row);
 
 /* Copies the columns `attnums` of the table's row with that key into the virtual slot `row`. The

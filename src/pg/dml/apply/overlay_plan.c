@@ -35,14 +35,14 @@
 PG_FUNCTION_INFO_V1(bifang_is_current);
 
 #define PLANNER_FORMAT COERCE_SQL_SYNTAX
-/* The table and the user come before the key. */
+/* The arguments of bifang.is_current() are the table, the user, and then the key. */
 #define KEY_ARGUMENT 2
-/* What fetching and decoding a record costs, in calls of an operator. */
+/* The cost of fetching and decoding a record, in calls of an operator. */
 #define RECORD_OPERATORS 100
 
 /* ---- the lake table's side ---- */
 
-/* The scan that calls it keeps the table open. */
+/* The scan that calls this function keeps the table open. */
 Datum
 bifang_is_current(PG_FUNCTION_ARGS)
 {
@@ -92,7 +92,7 @@ oid_constant(Oid type, Oid value)
 	return makeConst(type, -1, InvalidOid, sizeof(Oid), ObjectIdGetDatum(value), false, true);
 }
 
-/* It costs nothing and comes first, so that no other condition meets a replaced row. */
+/* The filter costs nothing and comes first, so that no other condition meets a replaced row. */
 static void
 add_filter(PlannerInfo *root, RelOptInfo *rel, Relation table)
 {

@@ -22,7 +22,7 @@ typedef struct Header
 typedef struct Slot
 {
 	uint32 hash;
-	uint32 place; /* of the record, in units from 1 on */
+	uint32 place; /* the record's position, in units from 1 on */
 } Slot;
 
 struct BifangSpill
@@ -33,7 +33,7 @@ struct BifangSpill
 	uint32 end;
 	Slot *slots;
 	uint64 n_slots; /* a power of two */
-	uint64 n_used;	/* that are not free */
+	uint64 n_used;	/* slots that are not free */
 	uint64 n_records;
 };
 

@@ -11,7 +11,7 @@
 
 typedef struct BifangSpill BifangSpill;
 
-/* In the current memory context and resource owner. */
+/* The spill belongs to the current memory context and resource owner. */
 extern BifangSpill *bifang_spill_new(void);
 extern void bifang_spill_free(BifangSpill *s);
 
@@ -19,7 +19,7 @@ extern void bifang_spill_put(BifangSpill *s, uint32 hash, const void *record, ui
 /* Removes the record with that hash that matches, and returns it, palloc'd. NULL: there is none. */
 extern void *
 bifang_spill_take(BifangSpill *s, uint32 hash, bool (*matches)(void *arg, void *record), void *arg);
-/* The same of the oldest record. */
+/* Removes and returns the oldest record likewise. */
 extern void *bifang_spill_take_next(BifangSpill *s);
 
 #endif

@@ -18,8 +18,8 @@ struct BifangRowWriter
 	EState *estate;		   /* owns the writer's memory */
 	BifangUpserter *keyed; /* NULL: the table has no key */
 	BifangKeyColumns keys;
-	TupleTableSlot *row; /* that is being written */
-	ResultRelInfo *into; /* of a table without a key */
+	TupleTableSlot *row; /* the row that is being written, for error messages */
+	ResultRelInfo *into; /* the target if the table has no key */
 };
 
 BifangRowWriter *

@@ -35,7 +35,7 @@ struct BifangBatch
 	ModifyTableState *node;
 	AttrNumber ctid;
 	List *targets;		/* Target * */
-	const Target *last; /* of the row that was read last */
+	const Target *last; /* the table of the row that was read last */
 	int streak;			/* rows since the last conflict or other table */
 	bool has_taken;
 
@@ -67,7 +67,7 @@ target_of(const BifangBatch *b, TupleTableSlot *slot)
 	return NULL;
 }
 
-/* NULL at the end. */
+/* Returns the plan's next row, or NULL at its end. */
 static TupleTableSlot *
 read_row(BifangBatch *b)
 {
@@ -84,7 +84,7 @@ read_row(BifangBatch *b)
 	return slot;
 }
 
-/* Ends after the first row of another table, whose triggers may look at this one. */
+/* Reading ahead ends after the first row of another table, whose triggers may look at this one. */
 static void
 fill_buffer(BifangBatch *b)
 {
@@ -115,7 +115,7 @@ fill_buffer(BifangBatch *b)
 
 /* ---- taking ---- */
 
-/* At most `most` rows from the next one on, and none of another table. */
+/* Deletes at most `most` buffered rows from the next one on, and none of another table. */
 static void
 take_rows(BifangBatch *b, int most)
 {

@@ -27,8 +27,9 @@ extern const CustomScanMethods bifang_batch_methods;
 
 /* The plan that finds the statement's rows. */
 extern PlanState *bifang_batch_input(const ModifyTableState *node);
-/* For one of the node's tables. `n_added` counts the new rows of an UPDATE, and is NULL for a
- * DELETE. Returns NULL where there are no batches. Lives in the executor's memory. */
+/* Begins batches for one of the node's tables. `n_added` counts the new rows of an UPDATE, and is
+ * NULL for a DELETE. Returns NULL where there are no batches. The result lives in the executor's
+ * memory. */
 extern BifangBatch *bifang_batch_begin(ModifyTableState *node, Oid relid, BifangRowDeleter *deleter,
 									   const int64 *n_added);
 /* Is the row that the executor has got last taken already? */

@@ -107,7 +107,7 @@ with_node(Plan *plan)
 	return &copy->plan;
 }
 
-/* A cached plan must not change, so what leads to a new node is copied. */
+/* A cached plan must not change, so the nodes on the way to a new node are copied. */
 PlannedStmt *
 bifang_batch_add_nodes(const PlannedStmt *stmt)
 {

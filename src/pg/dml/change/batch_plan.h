@@ -11,8 +11,8 @@
 
 #include "nodes/pathnodes.h"
 
-/* False: the query calls a function that could notice that rows are taken early, or the list is
- * another wrapper's. */
+/* May the statement delete rows early? Not if it calls a function that could notice that, or if the
+ * list is another wrapper's. */
 extern bool bifang_batch_is_planned(const List *planned);
 
 #endif

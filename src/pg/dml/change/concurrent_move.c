@@ -62,7 +62,7 @@ lose_patience(uint64 statement)
 
 /* ---- the turn ---- */
 
-/* Leaves those of the statements that are still running, and returns their number. */
+/* Keeps the statements that are still running in the array, and returns their number. */
 static int
 keep_running(uint64 *statements, int n)
 {
@@ -81,7 +81,8 @@ keep_running(uint64 *statements, int n)
 	return n_kept;
 }
 
-/* Waits for the running statements, and holds up no other. True: it has got the turn meanwhile. */
+/* Waits for the running statements, and holds up no other. Returns true if the job has got the lock
+ * against changes meanwhile. */
 static bool
 outlast_statements(int *waited_ms)
 {
@@ -223,7 +224,7 @@ bifang_give_way(void)
 	give_way();
 }
 
-/* It does not queue, because the lock's holder may want to drop the table next. */
+/* The job does not queue for the lock, because its holder may want to drop the table next. */
 void
 bifang_concurrent_move_lock_table(Oid relid)
 {

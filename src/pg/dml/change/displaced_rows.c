@@ -48,10 +48,10 @@ store_rows(const Storing *s, const BifangChange *copy, const BifangTakenRow *row
 	}
 }
 
-/* The file may have other row ids than the one that the marks were made of. */
+/* The new file may have other row ids than the one that the digests were made of. */
 static void
-store_marks(const Storing *s, const BifangDisplaced *d, const BifangChange *copy,
-			const BfIceDataFile *file, BfDigestedRows marks)
+store_digests(const Storing *s, const BifangDisplaced *d, const BifangChange *copy,
+			  const BfIceDataFile *file, BfDigestedRows marks)
 {
 	BfDigestRecord r = bifang_digest_record(s->lake, &d->record.scheme, file, s->seen);
 
@@ -67,7 +67,7 @@ store_marks(const Storing *s, const BifangDisplaced *d, const BifangChange *copy
 		bifang_marks_insert(copy->id, &r, s->cid);
 }
 
-/* The n rows from `start` on have one source. */
+/* Stores a copy of the change for the n rows from `start` on, which have one source. */
 static void
 store_copy(const Storing *s, const BifangDisplaced *d, int start, int n)
 {
@@ -85,7 +85,7 @@ store_copy(const Storing *s, const BifangDisplaced *d, int start, int n)
 	bifang_changes_insert(&copy, s->cid);
 	store_rows(s, &copy, rows, n);
 	if (first->file != NULL && s->seen >= 0)
-		store_marks(s, d, &copy, first->file, marks);
+		store_digests(s, d, &copy, first->file, marks);
 	pfree(marks.all);
 	pfree(rows);
 }

@@ -21,7 +21,7 @@
 #include "pg/dml/change/turn.h"
 #include "pg/scan/read/ctid.h"
 
-/* Of one table in one statement; in the executor's memory. */
+/* The row locks that one statement takes in one table. It lives in the executor's memory. */
 typedef struct Locker
 {
 	const ForeignScanState *node;
@@ -31,9 +31,9 @@ typedef struct Locker
 	MemoryContext row_cxt;
 	BifangRowDigester *digester;
 	BifangFetch fetch;
-	bool is_unread; /* the last row that was locked */
+	bool is_unread; /* the last locked row has not been read yet */
 	bool has_warned;
-	bool is_done; /* the statement's turn has ended */
+	bool is_done; /* the statement has released its lock against moves */
 } Locker;
 
 RowMarkType
@@ -51,7 +51,7 @@ bifangGetForeignRowMarkType(RangeTblEntry *rte, LockClauseStrength strength)
 
 /* ---- the scan ---- */
 
-/* NULL: the query asks for no lock. */
+/* Returns the scan's row mark, or NULL if the query asks for no lock. */
 static ExecRowMark *
 mark_of(const ScanState *node)
 {
@@ -151,7 +151,7 @@ bifang_lock_end(ForeignScanState *node)
 
 /* ---- one row ---- */
 
-/* False: *taker has taken or locked the row. */
+/* Locks the row. Returns false if *taker has deleted or locked it. */
 static bool
 try_lock(Locker *l, const BifangRowLock *wanted, Snapshot seen, BifangTaker *taker)
 {
@@ -167,7 +167,8 @@ try_lock(Locker *l, const BifangRowLock *wanted, Snapshot seen, BifangTaker *tak
 	return is_free;
 }
 
-/* False: the row is skipped. The message is that of heaps. */
+/* Waits for the row's holder. Returns false if the row is skipped instead. NOWAIT raises the
+ * message of heaps. */
 static bool
 wait_for(const ExecRowMark *mark, TransactionId holder)
 {
@@ -184,7 +185,8 @@ wait_for(const ExecRowMark *mark, TransactionId holder)
 	return true;
 }
 
-/* Locks the row or its newest version, whose place `wanted` has then. False: there is none. */
+/* Locks the row or its newest version, and leaves that version's place in `wanted`. Returns false
+ * if there is none. */
 static bool
 lock_newest(const ExecRowMark *mark, Snapshot seen, BifangRowLock *wanted, bool *updated)
 {

@@ -44,14 +44,14 @@ struct BifangMoves
 	int64 seen;
 	int n_inputs;
 	int64 *input_keys;
-	BfRows *gone;	/* by input; may be NULL */
-	HTAB *keys;		/* of the inputs */
+	BfRows *gone;	/* rows whose deletes were published, by input; may be NULL */
+	HTAB *keys;		/* the set of the inputs' keys */
 	HTAB *followed; /* ids of the changes that were dealt with */
 	List *targets;	/* Target *, in the order of their rows */
 	BufFile *runs;
-	Run last;	   /* not written yet */
-	int64 n_runs;  /* written */
-	int64 n_final; /* of those, the ones whose rows are in targets */
+	Run last;	   /* the newest run, which is not in the file yet */
+	int64 n_runs;  /* runs in the file */
+	int64 n_final; /* runs in the file whose rows are all in targets */
 	int64 n_loose; /* rows that no target has yet */
 };
 
@@ -237,19 +237,19 @@ typedef struct Taken
 	int64 row;
 	int64 ordinal;
 	Follower *by;
-	const BifangRowLock *lock; /* instead of that */
+	const BifangRowLock *lock; /* set instead of `by` for a locked row */
 } Taken;
 
 typedef struct Following
 {
 	BifangMoves *moves;
 	Follower *reading;
-	Taken *taken; /* by key and row */
+	Taken *taken; /* sorted by key and row */
 	int64 n_taken;
 	int64 n_taken_max;
 	int64 n_missing; /* rows of data files that were not found yet */
 	int64 n_whole;	 /* rows of files that were deleted whole */
-	Copied *copied;	 /* of one stretch of the current file, not stored yet */
+	Copied *copied;	 /* rows of one bitmap's range of the current file, not stored yet */
 	int n_copied;
 	BifangDeleted *deleted;
 	BifangRowLocks *locks;
@@ -279,8 +279,9 @@ note_taken(void *arg, int64 row, int64 ordinal)
 	f->n_missing += source->file != NULL;
 }
 
-/* The file's rows that no other change has taken. Some were deleted before the job read the file,
- * so only one of them has to be found: without a copy the change would name a file that is gone. */
+/* Notes the rows of a file that was deleted whole, apart from those that other changes have
+ * deleted. Some were deleted before the job read the file, so only one of them has to be found:
+ * without a copy the change would name a file that is gone. */
 static void
 note_whole_file(Following *f, const List *changes, Snapshot snap)
 {
@@ -396,7 +397,8 @@ store_copied(Following *f)
 	pfree(rows);
 }
 
-/* `offset` rows after the current run's first. */
+/* Copies the delete or lock of the row that was written `offset` rows after the current run's
+ * first. */
 static void
 copy_row(Following *f, const Taken *taken, int64 offset)
 {

@@ -46,7 +46,8 @@ add_locked(BfMap *rivals, const BifangClaimant *c, bool exclusive)
 			add_rows(rivals, lfirst(lc));
 }
 
-/* With their copies, because a row that was taken in the log has its marks only there. */
+/* Returns the changes that the snapshot does not see. Their copies are included, because a row that
+ * was deleted in the log has its digest only there. */
 static List *
 unseen_changes(int64 table_id, Snapshot seen, Snapshot dirty)
 {

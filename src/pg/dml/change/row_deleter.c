@@ -19,7 +19,7 @@ typedef struct OfSource
 	int64 key;
 	BifangChange deletes;
 	BifangChange replaces;
-	bool is_whole; /* the file is taken, and its rows are still to come */
+	bool is_whole; /* the whole file is deleted, and the scan will still return its rows */
 } OfSource;
 
 bool
@@ -80,7 +80,7 @@ insert_change(BifangRowDeleter *t, BifangSource source, char kind, int64 end_ent
 	bifang_digester_add_change(t->digester, c);
 }
 
-/* They are latched and free, and ascend within one stretch. */
+/* Records rows that are latched and free, and ascend within the range of one bitmap. */
 static void
 record_rows(BifangRowDeleter *t, BifangSource source, const BifangTakenRow *rows, int n)
 {
@@ -124,12 +124,13 @@ typedef enum RowState
 	ROW_BUSY
 } RowState;
 
-/* The rows of a batch that are in one stretch, by row and then by their order in the batch. */
+/* The rows of a batch that are in the range of one bitmap, by row and then by their order in the
+ * batch. */
 typedef struct Group
 {
 	BifangRowToDelete **rows;
 	int n;
-	uint8 *states; /* RowState, by a row's place in the stretch */
+	uint8 *states; /* RowState, by a row's place in the range */
 } Group;
 
 static int
@@ -145,7 +146,7 @@ compare_wanted(const void *a, const void *b)
 	return (x > y) - (x < y);
 }
 
-/* Moves on from the group before, which is empty at first. False at the end. */
+/* Advances to the next group; the first call gets an empty one. Returns false at the end. */
 static bool
 next_group(Group *g, BifangRowToDelete **end)
 {
@@ -157,7 +158,8 @@ next_group(Group *g, BifangRowToDelete **end)
 	return g->n > 0;
 }
 
-/* Returns how many of the first rows are sorted: fewer where they lie far apart. */
+/* Sorts the batch by place. Returns how many of the first rows are sorted, which is fewer where
+ * they lie far apart. */
 static int
 sort_batch(BifangRowToDelete *rows, int n, BifangRowToDelete **sorted)
 {

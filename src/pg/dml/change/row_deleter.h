@@ -19,7 +19,7 @@
 
 typedef struct BifangRowDeleter
 {
-	/* Set by the statement; all else is zeroed. */
+	/* The statement sets the members up to `digester`, and zeroes the others. */
 	BifangChange like; /* table_id and snapshot_id */
 	CommandId cid;
 	MemoryContext cxt; /* the statement's */
@@ -29,20 +29,21 @@ typedef struct BifangRowDeleter
 	BifangRowLocks *locks;
 	HTAB *of_sources;
 	int64 n_written;
-	int64 last_ledger; /* that has got a successor; 0 = none */
+	int64 last_ledger; /* the ledger that got the last successor; 0: none */
 	List *written;	   /* BifangChange * of new rows, not in the catalog yet */
 } BifangRowDeleter;
 
-/* May the latched row be locked so, or if that is exclusive, be taken? If not, *taker has taken it
- * since `seen`, or holds a lock and is running. */
+/* May the latched row be locked so, or for an exclusive lock, be deleted? If not, *taker has
+ * deleted it since `seen`, or is running and holds a lock. */
 extern bool bifang_row_is_free(BifangDeleted *deleted, BifangRowLocks *locks,
 							   const BifangRowLock *wanted, Snapshot seen, BifangTaker *taker);
 /* The place of the row that a committed UPDATE has made. */
 extern void bifang_taker_successor(const BifangTaker *taker, int64 *ledger_id, int64 *entry);
 
-/* Before the first row is taken; later calls do nothing. */
+/* Must be called before the first row is deleted. Later calls do nothing. */
 extern void bifang_deleter_open(BifangRowDeleter *t);
-/* `ordinal` is the number of the successor, or -1. False: see bifang_row_is_free. */
+/* Deletes a row. `ordinal` is the number of its successor, or -1. Returns false where
+ * bifang_row_is_free does. */
 extern bool bifang_deleter_try(BifangRowDeleter *t, BifangSource source, int64 row, int64 ordinal,
 							   Snapshot seen, BifangTaker *taker);
 /* A row of a batch. */
@@ -53,21 +54,21 @@ typedef struct BifangRowToDelete
 	bool taken;
 } BifangRowToDelete;
 
-/* Takes the rows before the first one that another transaction has, and returns their number. Those
- * among them that this transaction has taken already are left alone. Successors are numbered from
- * `ordinal` on, or that is -1. Leaves garbage in the current context. */
+/* Deletes the rows before the first one that another transaction has, and returns their number.
+ * Rows that this transaction has deleted already are left alone. Successors are numbered from
+ * `ordinal` on, unless that is -1. Leaves garbage in the current context. */
 extern int bifang_deleter_try_all(BifangRowDeleter *t, BifangRowToDelete *rows, int n,
 								  int64 ordinal, Snapshot seen);
-/* False: somebody has taken or locked a row of it since `seen`. `is_read`: the statement's scan is
- * going to return its rows all the same. */
+/* Deletes a whole file. Returns false if somebody has deleted or locked a row of it since `seen`.
+ * `is_read`: the statement's scan is going to return its rows all the same. */
 extern bool bifang_deleter_try_file(BifangRowDeleter *t, BifangSource file, int64 record_count,
 									bool is_read, Snapshot seen);
-/* As BifangChanger.written (write/modify.h). `replaces` says which of the n rows are successors;
- * NULL: all are. They are only noted, because a row of the catalog would go with a subtransaction
- * that is not the statement's. */
+/* Notes where the statement's next n new rows were written, as BifangChanger.written reports it.
+ * `replaces` says which of them are successors; NULL: all are. Nothing is stored yet, because a
+ * catalog row would be lost with a subtransaction that is not the statement's. */
 extern void bifang_deleter_note(BifangRowDeleter *t, int64 ledger_id, int64 first,
 								const int32 *order, int32 n, const bool *replaces);
-/* Stores what was noted, in the statement's own subtransaction. */
+/* Stores the noted places, in the statement's own subtransaction. */
 extern void bifang_deleter_record(BifangRowDeleter *t);
 extern void bifang_deleter_end(BifangRowDeleter *t);
 

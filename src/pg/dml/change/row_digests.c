@@ -20,7 +20,7 @@
 #include "pg/server/host.h"
 
 /* Beyond these numbers, rows are followed only while a snapshot has their file. */
-#define WHOLE_ROWS_MAX 100000 /* of a statement, in files that it deletes whole */
+#define WHOLE_ROWS_MAX 100000 /* rows of the files that a statement deletes whole */
 #define FILE_ROWS_MAX 10000000
 
 struct BifangRowDigester
@@ -35,11 +35,11 @@ struct BifangRowDigester
 	List *changes;		/* BifangChange * of data files */
 	BfMap keyed;		/* the id of an upsert's change -> BfBuffer * of BfDigestedRow */
 	BfMap locked;		/* the key of a data file -> BfRows * */
-	BifangRowLock lock; /* one of those */
+	BifangRowLock lock; /* one of the statement's row locks */
 	List *lock_records; /* BfDigestRecord * */
 	int64 n_whole_rows;
 	bool is_statement;
-	const BifangLake *lake; /* while marks are stored */
+	const BifangLake *lake; /* set while digests are stored */
 };
 
 BifangRowDigester *
@@ -133,7 +133,7 @@ compare_rows(const void *a, const void *b)
 
 /* A row comes twice if a subtransaction that took it was rolled back. */
 static BfDigestedRows
-marks_of_keys(const BifangRowDigester *m, const BifangChange *c)
+digests_of_keys(const BifangRowDigester *m, const BifangChange *c)
 {
 	const int64_t *known = bf_map_find_number(&m->keyed, c->id);
 	const BfBuffer *bytes = known != NULL ? (const BfBuffer *) (intptr_t) *known : NULL;
@@ -157,10 +157,11 @@ rows_of(BfArena *a, const List *changes)
 	return rows;
 }
 
-/* `rows` = NULL: all that the lake has not deleted. False: they stay without marks. */
+/* Reads the digests of `rows`; NULL means all rows that the lake has not deleted. Returns false if
+ * the rows stay without digests. */
 static bool
-read_marks(BifangRowDigester *m, BfArena *a, const BfRows *rows, const BfIceDataFile *f,
-		   BfDigestRecord *r)
+read_digests(BifangRowDigester *m, BfArena *a, const BfRows *rows, const BfIceDataFile *f,
+			 BfDigestRecord *r)
 {
 	BfError err = {0};
 	BfRows deleted;
@@ -196,7 +197,7 @@ pick_mark(void *arg, uint64_t row, BfError *err)
 }
 
 static BfDigestedRows
-marks_of_change(BfArena *a, BfDigestedRows of_file, BifangChange *c)
+digests_of_change(BfArena *a, BfDigestedRows of_file, BifangChange *c)
 {
 	const BfRows *rows = rows_of(a, list_make1(c));
 	BfDigestedRows from_and_to[] = {
@@ -209,7 +210,7 @@ marks_of_change(BfArena *a, BfDigestedRows of_file, BifangChange *c)
 }
 
 static void
-mark_file(BifangRowDigester *m, const BifangTouched *of, const BfIceDataFile *f)
+digest_file(BifangRowDigester *m, const BifangTouched *of, const BfIceDataFile *f)
 {
 	BfArena *a = bifang_arena(CurrentMemoryContext, "marks", BIFANG_ARENA_MAX_SCAN);
 	BfDigestRecord all =
@@ -218,7 +219,7 @@ mark_file(BifangRowDigester *m, const BifangTouched *of, const BfIceDataFile *f)
 
 	all.has_values = m->key == NULL;
 	if (all.has_values &&
-		!read_marks(m, a, of->truncated != NULL ? NULL : rows_of(a, of->changes), f, &all))
+		!read_digests(m, a, of->truncated != NULL ? NULL : rows_of(a, of->changes), f, &all))
 	{
 		if (of->truncated == NULL)
 			return;
@@ -234,21 +235,21 @@ mark_file(BifangRowDigester *m, const BifangTouched *of, const BfIceDataFile *f)
 
 		r.seen = c->snapshot_id;
 		if (m->key != NULL)
-			r.marks = marks_of_keys(m, c);
+			r.marks = digests_of_keys(m, c);
 		else if (c != of->truncated && list_length(of->changes) > 1)
-			r.marks = marks_of_change(a, all.marks, c);
+			r.marks = digests_of_change(a, all.marks, c);
 		bifang_marks_insert(c->id, &r, m->cid);
 	}
 }
 
 static void
-mark_locked(BifangRowDigester *m, const BfRows *rows, const BfIceDataFile *f)
+digest_locked(BifangRowDigester *m, const BfRows *rows, const BfIceDataFile *f)
 {
 	MemoryContext caller = MemoryContextSwitchTo(m->cxt);
 	BfDigestRecord *r = palloc(sizeof *r);
 
 	*r = bifang_digest_record(m->lake, &m->scheme, f, bifang_change_seen(m->table->metadata));
-	if (read_marks(m, m->arena, rows, f, r))
+	if (read_digests(m, m->arena, rows, f, r))
 	{
 		bifang_marks_lock(m->lock.table_id, m->lock.exclusive, r);
 		m->lock_records = lappend(m->lock_records, r);
@@ -257,7 +258,7 @@ mark_locked(BifangRowDigester *m, const BfRows *rows, const BfIceDataFile *f)
 }
 
 static void
-mark_all(BifangRowDigester *m)
+digest_all(BifangRowDigester *m)
 {
 	const List *touched = bifang_touched(m->changes);
 	MemoryContext cxt =
@@ -276,9 +277,9 @@ mark_all(BifangRowDigester *m)
 
 		CHECK_FOR_INTERRUPTS();
 		if (of != NULL)
-			mark_file(m, of, f);
+			digest_file(m, of, f);
 		if (locked != NULL)
-			mark_locked(m, (const BfRows *) (intptr_t) *locked, f);
+			digest_locked(m, (const BfRows *) (intptr_t) *locked, f);
 		MemoryContextReset(cxt);
 	}
 	MemoryContextSwitchTo(caller);
@@ -286,7 +287,7 @@ mark_all(BifangRowDigester *m)
 }
 
 static void
-check_rivals(const BifangRowDigester *m)
+check_conflicts(const BifangRowDigester *m)
 {
 	const BifangChange *own = m->changes != NIL ? linitial(m->changes) : NULL;
 	BfDigestRecord r;
@@ -312,15 +313,15 @@ bifang_digester_end(BifangRowDigester *m)
 {
 	if (m == NULL || (m->changes == NIL && m->locked.n == 0))
 		return;
-	mark_all(m);
-	check_rivals(m);
+	digest_all(m);
+	check_conflicts(m);
 }
 
 /* ---- later marks ---- */
 
-/* Marks without a key are of no use after a column was dropped, and are deleted. */
+/* Digests without a key are of no use after a column was dropped, and are deleted. */
 static bool
-lacks_marks(const BifangRowDigester *m, const BifangChange *c)
+lacks_digests(const BifangRowDigester *m, const BifangChange *c)
 {
 	BfDigestRecord r;
 
@@ -346,13 +347,13 @@ bifang_complete_row_digests(const BfIceTable *t, int64 table_id)
 	{
 		const BifangChange *c = lfirst(lc);
 
-		if (c->source.file != NULL && !c->copied && lacks_marks(m, c))
+		if (c->source.file != NULL && !c->copied && lacks_digests(m, c))
 			bifang_digester_add_change(m, c);
 	}
 	if (m == NULL || m->changes == NIL)
 		return;
 	m->cid = GetCurrentCommandId(true);
 	m->is_statement = false;
-	mark_all(m);
+	digest_all(m);
 	CommandCounterIncrement();
 }

@@ -1,10 +1,10 @@
 /*
- * pg/dml/change/row_digests.h: a statement marks the rows that it takes from an outside catalog's
+ * pg/dml/change/row_digests.h: digests of the rows that a statement deletes in an outside catalog's
  * files.
  *
- * Another engine may rewrite and remove such a file at any time, and the marks then find the rows
- * (scan/follow/follow.h). An upsert marks only the key, so it reads no data file.
- * Rows that are only locked get marks too, for rewrite_conflicts.h.
+ * Another engine may rewrite and remove such a file at any time, and the digests then find the rows
+ * (scan/follow/follow.h). An upsert stores only the key's digest, so it reads no data file. Rows
+ * that are only locked get digests too, for rewrite_conflicts.h.
  */
 #ifndef BIFANG_PG_DML_CHANGE_ROW_DIGESTS_H
 #define BIFANG_PG_DML_CHANGE_ROW_DIGESTS_H

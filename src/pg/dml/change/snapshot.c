@@ -104,7 +104,8 @@ may_come_from_rule(const PlannedStmt *statement)
 	return false;
 }
 
-/* Fills in the lake tables' ids and returns their number. *usable: no row has moved. */
+/* Locks the lake tables against moves, fills in their ids and returns their number. *usable is set
+ * if no row has moved. */
 static int
 take_turns(const List *relids, Snapshot snap, int64 *table_ids, bool *usable)
 {
@@ -145,7 +146,8 @@ remember(const QueryDesc *query)
 	MemoryContextRegisterResetCallback(query->estate->es_query_cxt, &r->forget);
 }
 
-/* True: the caller pops it again. An abort pops it too. */
+/* Pushes a renewed query's snapshot, and returns whether the caller has to pop it. An abort pops it
+ * too. */
 static bool
 push_if_renewed(const QueryDesc *query)
 {
@@ -207,7 +209,8 @@ bifang_change_start_executor(QueryDesc *query, int eflags, ExecutorStart_hook_ty
 	list_free(relids);
 }
 
-/* After a run for `count` rows. WITH may go on in ExecutorFinish, and a cursor may scroll back. */
+/* Has a run for `count` rows returned the query's last row? WITH may go on in ExecutorFinish, and a
+ * cursor may scroll back. */
 static bool
 is_exhausted(const QueryDesc *query, ScanDirection direction, uint64 count)
 {

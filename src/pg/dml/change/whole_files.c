@@ -48,7 +48,7 @@ reports_rows(const Whole *w)
 		   (capture != NULL && capture->tcs_delete_old_table);
 }
 
-/* True: the unit need not be read. */
+/* Deletes the scan task's file whole, if it can. Returns true if the task need not be read. */
 static bool
 take_file(const Whole *w, BifangScan *scan, const BfScanUnit *u)
 {

@@ -18,7 +18,7 @@
 
 #include "pg/dml/change/row_deleter.h"
 
-/* Does nothing for another kind of plan. */
+/* Deletes the files that the statement covers. Does nothing for another kind of plan. */
 extern void
 bifang_delete_whole_files(ModifyTableState *node, ResultRelInfo *rri, BifangRowDeleter *deleter);
 

@@ -41,8 +41,8 @@ bifang_delete_file_write(const BifangDeleteFiles *to, const BfRows *rows, BfIceT
 	bifang_arena_free(a);
 }
 
-/* Also where these are all of its rows: whoever asks what has changed finds the file in this
- * snapshot then. */
+/* Writes a delete file even if it has all rows of the data file, so that readers of changes find
+ * the data file in this snapshot. */
 static void
 write_positions(const BifangDeleteFiles *to, BfDeleteSet *before, const BifangTouched *of,
 				Snapshot snap, BfIceThinned *thinned)

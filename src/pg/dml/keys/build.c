@@ -17,9 +17,10 @@
 #include "pg/dml/keys/sort.h"
 #include "pg/table/ledger/locks.h"
 
-/* A writer indexes so many rows a second time rather than wait for the transaction that has. */
+/* A writer indexes up to this many rows a second time rather than wait for the transaction that has
+ * indexed them. */
 #define REPEATED_ROWS_MAX 1000000
-/* Writers leave merging to maintenance until there are more runs. */
+/* Writers leave merging to maintenance until there are more runs than this. */
 #define RUNS_MAX 16
 
 /* The index of the table's newest state. NULL: the table has lost a column of the key. */

@@ -28,7 +28,8 @@ bifang_keys_adopt(const BifangTable *t)
 		bifang_key_declare(t->row.id, &is);
 }
 
-/* The option without a row is left by a restore of the schema alone, followed by recover(). */
+/* A restore of the schema alone, followed by recover(), leaves the option primary_key without a
+ * catalog row. */
 bool
 bifang_keys_of_table(const BifangTable *t, BifangKey *out)
 {
@@ -102,7 +103,8 @@ bifang_keys_check_column(Relation rel, AttrNumber attnum, const BfField *field)
 						errdetail("Keys of lake tables are compared by their bytes.")));
 }
 
-/* As bifang_keys_of_table decides, but without writing: the option counts before it is adopted. */
+/* Finds the key as bifang_keys_of_table does, but without writing: the option counts before it is
+ * adopted. */
 static bool
 find_key(BifangTable *t, Snapshot snap, BifangKey *key)
 {

@@ -59,7 +59,7 @@ time_of_entry(const BifangKeyIndex *x, const BifangKeyPlace *p)
 	return batch != NULL ? batch->timestamp[bf_batch_next(batch, 0)] : 0;
 }
 
-/* Both are rows that were written here. */
+/* Compares two rows that were both written by this database. */
 static bool
 is_newer(const BifangKeyIndex *x, const BifangKeyPlace *p, const BifangKeyPlace *than)
 {
@@ -76,7 +76,8 @@ is_newer(const BifangKeyIndex *x, const BifangKeyPlace *p, const BifangKeyPlace 
 	return later != 0 ? later > 0 : p->source.key > than->source.key;
 }
 
-/* Returns a transaction that has to end before the next try; else invalid. */
+/* Deletes all but the key's newest row. Returns a transaction that has to end before the next try,
+ * or an invalid id. */
 static TransactionId
 keep_newest(Search *s, const BfPkKey *key)
 {

@@ -17,7 +17,8 @@
 #include "pg/dml/keys/sort.h"
 #include "pg/table/ledger/locks.h"
 
-/* Rows can move between two steps of so many keys, so a long check keeps no flush waiting. */
+/* The check lets rows move after each step of this many keys, so a long check keeps no flush
+ * waiting. */
 #define KEYS_AT_ONCE 100000
 
 typedef struct Check
@@ -93,7 +94,7 @@ close_index(Check *c)
 	bifang_turn_end_look(c->key.table_id, false);
 }
 
-/* Has a row outside the load the key? */
+/* Does a row outside the load have the key? */
 static bool
 exists(Check *c, const BfPkKey *key)
 {
@@ -153,7 +154,8 @@ check_other_key(void *arg, const BfPkKey *key, int64 ledger_id, int64 entry)
 			refuse(c, ((BifangKeyPlace *) lfirst(lc))->row);
 }
 
-/* Then nobody else writes, and the table's few other keys are searched in the load instead. */
+/* If the load is alone in the log, nobody else writes, and the table's few other keys are searched
+ * in the load instead. */
 static bool
 is_alone_in_log(const Check *c)
 {
@@ -175,7 +177,7 @@ bifang_keys_load(const BifangLoadSpec *spec, const BifangLedger *ledger)
 	if (!bifang_keys_of_table(&spec->to->table, &c.key))
 		elog(ERROR, "the primary key was removed during a load");
 	c.key_cxt = AllocSetContextCreate(CurrentMemoryContext, "bifang key", ALLOCSET_DEFAULT_SIZES);
-	/* The load's own files stay where they are, so it reads them without the turn. */
+	/* The load's own files stay where they are, so they are read without the lock against moves. */
 	open_index(&c);
 	reading = *c.index;
 	reading.snap = RegisterSnapshot(reading.snap);

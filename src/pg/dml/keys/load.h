@@ -16,7 +16,8 @@
 #include "pg/catalog/log/ledgers.h"
 #include "pg/table/write/modify.h"
 
-/* May wait for other writers. Raises for a key that exists or is NULL. */
+/* Checks and indexes the load's keys, and may wait for other writers. Raises for a key that exists
+ * or is NULL. */
 extern void bifang_keys_load(const BifangLoadSpec *spec, const BifangLedger *ledger);
 /* Raises for the row: for a NULL in its key, or else as a duplicate. */
 extern void bifang_keys_refuse_loaded(const BifangLoadSpec *spec, const BifangKey *key,

@@ -14,7 +14,7 @@
 typedef struct Input
 {
 	const BifangIndexedRun *run;
-	int32 *numbers; /* of its files in the new run; -1: left out */
+	int32 *numbers; /* the numbers of the run's files in the new run; -1: left out */
 	BifangRunReader reader;
 } Input;
 
@@ -27,7 +27,7 @@ compare_sizes(const ListCell *a, const ListCell *b)
 	return (x->n_live_rows > y->n_live_rows) - (x->n_live_rows < y->n_live_rows);
 }
 
-/* `runs` ascend by size. */
+/* Chooses the runs to merge. `runs` ascend by size. */
 static List *
 choose_runs(List *runs, bool purge)
 {
@@ -47,7 +47,7 @@ choose_runs(List *runs, bool purge)
 	return list_truncate(runs, n);
 }
 
-/* The heap has the greatest on top. */
+/* The order is reversed, because the heap has its greatest element on top. */
 static int
 compare_inputs(Datum a, Datum b, void *arg)
 {

@@ -12,13 +12,13 @@
 /* `ledger_id` is 0 for a row of a data file. Rows with a NULL in their key are left out. */
 typedef void (*BifangKeyVisit)(void *arg, const BfPkKey *key, int64 ledger_id, int64 row);
 
-/* `file` is an index into the plan. */
+/* Visits the rows of a data file. `file` is an index into the plan. */
 extern void
 bifang_keys_visit_file(const BifangKeyIndex *x, int32 file, BifangKeyVisit visit, void *arg);
-/* The entries of all ledgers that are neither in Parquet, nor lost, nor truncated. */
+/* Visits the entries of all ledgers that are neither in Parquet, nor lost, nor truncated. */
 extern void
 bifang_keys_visit_log(const BifangKeyIndex *x, int64 except, BifangKeyVisit visit, void *arg);
-/* All rows of a new load. */
+/* Visits all rows of a new load. */
 extern void bifang_keys_visit_load(const BifangKeyIndex *x, const BifangLedger *l,
 								   BifangKeyVisit visit, void *arg);
 

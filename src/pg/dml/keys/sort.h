@@ -12,7 +12,7 @@ typedef struct BifangKeySort BifangKeySort;
 
 extern BifangKeySort *bifang_key_sort_begin(void);
 extern void bifang_key_sort_put(BifangKeySort *s, const BfPkItem *item);
-/* After the last put. False: there are no more. */
+/* Returns the next item, after the last put. False: there are no more. */
 extern bool bifang_key_sort_next(BifangKeySort *s, BfPkItem *out);
 extern void bifang_key_sort_end(BifangKeySort *s);
 

@@ -21,7 +21,8 @@ struct BifangUnbound
 	BfRows **filled; /* by file, the rows with a value for each column; NULL = not read yet */
 };
 
-/* The field has mostly the same place in the binding. */
+/* The field usually has the same place in the binding as in the schema, so that place is tried
+ * first. */
 static bool
 is_bound(const BifangBinding *to, int32 place, int32 field_id)
 {

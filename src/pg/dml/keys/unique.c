@@ -53,30 +53,31 @@ typedef struct Guard
 	SubTransactionId subid;
 	BifangRowDeleter deleter;
 
-	/* From the first row on. */
+	/* These members are set from the first row on. */
 	BifangKeyIndex *index;
 	BifangUnbound *unbound; /* NULL: no value can be erased */
 	MemoryContext row_cxt;
 	BfArena *bytes;
-	BfVector *values;		/* one row of each column of the key */
-	const BfIcePlan *shown; /* by the transaction's snapshot; NULL: not needed yet */
-	BfMap newest;			/* a repeated key -> BifangKeyEntry *, with an invalid tid if unknown */
-	bool repeats;			/* the row at hand replaces one of this transaction */
-	bool *is_shown;			/* by file of the index's plan, as far as that is known */
+	BfVector *values; /* one row of each column of the key */
+	const BfIcePlan
+		*shown;		/* the files that the transaction's snapshot shows; NULL: not needed yet */
+	BfMap newest;	/* a repeated key -> BifangKeyEntry *, with an invalid tid if unknown */
+	bool repeats;	/* the row at hand replaces one of this transaction */
+	bool *is_shown; /* by file of the index's plan: is it known to be in `shown`? */
 
 	/* The rows in the buffer. */
 	int32 n_buffered;
-	int64 first_entry; /* of the first one, if the table has no partitions */
-	List *claims;	   /* Claim *, if it has */
+	int64 first_entry; /* the first buffered row's entry, if the table has no partitions */
+	List *claims;	   /* Claim * of the buffered rows, if the table has partitions */
 	List *placed;	   /* Claim * that got their places in another subtransaction */
 	bool replaces[BF_BATCH_ROWS];
 } Guard;
 
-/* What a search has found. */
+/* The result of a search for one key. */
 typedef struct Found
 {
 	List *rows;			   /* BifangKeyPlace * */
-	TransactionId running; /* which has to end first; else invalid */
+	TransactionId running; /* a transaction that has to end first; else invalid */
 	bool unplaced;		   /* a buffered row of this backend has the key */
 } Found;
 
@@ -114,7 +115,7 @@ begin_searching(Guard *u)
 	MemoryContextSwitchTo(caller);
 }
 
-/* Returns a column that is NULL, or else InvalidAttrNumber. */
+/* Encodes the slot's key. Returns a column of the key that is NULL, or else InvalidAttrNumber. */
 static AttrNumber
 key_of_slot(Guard *u, const TupleTableSlot *slot, BfPkKey *out)
 {
@@ -182,8 +183,8 @@ place_claims(Guard *u, const List *claims)
 	}
 }
 
-/* The subtransaction that has placed them may have been rolled back. If not, the second entry of a
- * row does no harm. */
+/* The subtransaction that has placed the keys may have been rolled back. If not, the second entry
+ * of a row does no harm. */
 static void
 place_again(BifangKeyGuard *guard)
 {
@@ -355,7 +356,8 @@ check_shown(Guard *u, const List *rows)
 	}
 }
 
-/* False: another transaction has just taken it, or has locked it. *running may become that one. */
+/* Deletes the row. Returns false if another transaction has just deleted or locked it; *running may
+ * become that transaction. */
 static bool
 take_row(Guard *u, const BifangKeyPlace *p, int64 ordinal, TransactionId *running)
 {
@@ -384,8 +386,8 @@ take_row(Guard *u, const BifangKeyPlace *p, int64 ordinal, TransactionId *runnin
 	return true;
 }
 
-/* Returns whether there was any; the key is latched then. Only another engine can have left
- * several. The first gets the successor, and the others are deleted. */
+/* Deletes the rows that have the key, and returns whether there was any; the key is latched then.
+ * Only another engine can have left several. The first gets the successor. */
 static bool
 take_rows(Guard *u, const BfPkKey *key, bool replace)
 {

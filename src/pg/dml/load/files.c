@@ -15,7 +15,7 @@ struct BifangLoadFiles
 	BfFileLayout layout;
 	BifangFileWriter *writer;
 	BifangSort *waiting;	/* the rows by partition; NULL if the table has no partitions */
-	BifangInputRow *places; /* of a batch: the numbers of its rows' partitions */
+	BifangInputRow *places; /* for each row of a batch, the number of its partition */
 
 	const BfIceSpec *spec;
 	BfPartitions *partitions; /* NULL if the table has none */

@@ -15,15 +15,15 @@
 
 typedef struct BifangLoadFiles BifangLoadFiles;
 
-/* In the current context, as all later calls must be. The table is borrowed. NULL: data files have
- * other columns than the table. */
+/* All calls must be made in one memory context. The table is borrowed. Returns NULL if data files
+ * have other columns than the table. */
 extern BifangLoadFiles *bifang_load_files_new(const BifangTable *t);
 extern void bifang_load_files_put(BifangLoadFiles *f, const BfBatch *batch);
-/* After the last row. Returns the files, all durable. */
+/* Completes the files after the last row, and returns them, all durable. */
 extern const BfIceNewFile *bifang_load_files_end(BifangLoadFiles *f, int32 *n);
-/* Files that are complete go if the current subtransaction aborts. */
+/* The files that are complete are removed if the current subtransaction aborts. */
 extern void bifang_load_files_watch(BifangLoadFiles *f);
-/* Must be called before the context goes. Raises nothing. */
+/* Stops the threads, and must be called before the memory context is freed. Raises nothing. */
 extern void bifang_load_files_stop(BifangLoadFiles *f);
 
 #endif

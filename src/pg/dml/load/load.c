@@ -36,7 +36,7 @@
 #include "pg/table/owner/owner.h"
 #include "pg/table/owner/witness.h"
 
-/* Each holds a row group in memory, and a statement may route its rows to many partitions. */
+/* Each load holds a row group in memory, and a statement may route its rows to many partitions. */
 #define OPEN_LOADS_MAX 4
 
 typedef struct Load
@@ -48,11 +48,11 @@ typedef struct Load
 	BifangTable table;
 	BifangLoadFiles *writing;
 	BifangScanBatches *pull;
-	const BfIceNewFile *files; /* NULL: it still takes rows */
+	const BfIceNewFile *files; /* NULL while the load takes rows */
 	int32 n_files;
 	SubTransactionId subid;
-	SubTransactionId recorded_in; /* invalid: it has no ledger */
-	bool busy;					  /* with files; if that is found later, an error has ended it */
+	SubTransactionId recorded_in; /* invalid while the load has no ledger */
+	bool busy; /* files are being written; if a later call finds it set, an error ended that */
 } Load;
 
 static dlist_head loads = DLIST_STATIC_INIT(loads);
@@ -70,7 +70,7 @@ option_in(List *options, const char *name)
 	return NULL;
 }
 
-/* By an option, and not by the default of the setting. */
+/* Does an option, and not only the default of the setting, ask for rows in WAL? */
 static bool
 asks_for_wal(const BifangOptions *o)
 {
@@ -241,7 +241,7 @@ seal(BifangLoad *load)
 
 /* ---- its life ---- */
 
-/* Raises nothing. */
+/* Runs during an abort too, and so raises nothing. */
 static void
 free_load(BifangLoad *load)
 {

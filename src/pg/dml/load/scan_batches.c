@@ -21,10 +21,10 @@
 typedef struct Column
 {
 	const BfField *field;
-	const BifangColumn *from; /* NULL: it is always NULL */
+	const BifangColumn *from; /* NULL: the column is always NULL */
 	bool not_null;
 	bool is_text;
-	uint32 length_max; /* of a text, in bytes */
+	uint32 length_max; /* the longest text that passes, in bytes */
 	bool has_range;
 	bf_i128 low;
 	bf_i128 high;
@@ -64,7 +64,7 @@ plan_decimal(Column *c, int32 typmod)
 					 1 - limit, limit - 1);
 }
 
-/* False: its values never pass. */
+/* Sets which values of the type pass as they are. Returns false if none do. */
 static bool
 plan_type(Column *c, Oid typid, int32 typmod)
 {

@@ -15,7 +15,7 @@
 
 typedef struct BifangScanBatches BifangScanBatches;
 
-/* In the current context. NULL: the statement needs its rows. */
+/* The result lives in the current context. Returns NULL if the statement needs single rows. */
 extern BifangScanBatches *bifang_scan_batches_new(const BifangLoadSpec *spec);
 /* Has the executor had all rows of the scan's batch? */
 extern bool bifang_scan_batches_is_ready(const BifangScanBatches *p);

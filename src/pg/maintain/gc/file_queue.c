@@ -22,7 +22,7 @@ typedef struct Step
 	BifangFileSearch *files;
 	const BifangFileQueue *waiting; /* its rows are sorted by path */
 	bool *is_left;					/* for each row: nothing names the file */
-	List *due;						/* rows, in the order in which they are to go */
+	List *due;						/* queue rows, in the order of their removal */
 	TimestampTz since;
 } Step;
 
@@ -62,7 +62,7 @@ row_at(const Step *s, int i)
 	return list_nth(s->waiting->rows, i);
 }
 
-/* -1: the path is not queued. */
+/* Returns the index of the path's row, or -1 if the path is not queued. */
 static int
 find_row(const Step *s, const char *path)
 {
@@ -107,7 +107,7 @@ may_be_named(const BifangGarbage *suspect, const BifangWriters *running)
 	return running->has_unknown;
 }
 
-/* `suspects` NULL: nobody is about to name it. */
+/* Queues the path. `suspects` are the transactions that may be about to reference it, or NULL. */
 static void
 enqueue(Step *s, char *path, const BifangWriters *suspects)
 {
@@ -145,8 +145,9 @@ advance_row(Step *s, BifangGarbage *g)
 		note_suspect(s);
 }
 
-/* Who is at the table is asked after the files were found, and the pointer after that. The xid of
- * the queue says nothing of a commit that is still open: it may be older than the committer's. */
+/* The table's writers are looked up after the files were found, and its pointer after that. The xid
+ * of the queue says nothing of a commit that is still open: it may be older than the committer's.
+ */
 static void
 advance_unnamed(Step *s)
 {
@@ -170,8 +171,8 @@ advance_unnamed(Step *s)
 	}
 }
 
-/* What the outside catalog still names leaves the queue, and the next expiry puts it there again.
- */
+/* A file that the outside catalog still references leaves the queue, and the next expiry puts it
+ * there again. */
 static void
 advance_shared(Step *s)
 {
@@ -232,7 +233,7 @@ remove_due(Step *s)
 	ListCell *lc;
 
 	if (list_length(taken) < list_length(s->due))
-		note_suspect(s); /* who has the others may roll back */
+		note_suspect(s); /* the transaction that has locked the other rows may roll back */
 	foreach (lc, taken)
 	{
 		const BifangGarbage *g = lfirst(lc);
@@ -270,7 +271,8 @@ is_of_table(const BifangFileSearch *files, const char *path)
 		   (files->offload_dirs != NIL && is_below(linitial(files->offload_dirs), path));
 }
 
-/* They keep their place in the queue. */
+/* Gives the table the queued files of no table that are its own. They keep their place in the
+ * queue. */
 static void
 claim_strays(BifangFileQueue *waiting, const BifangFileSearch *files)
 {

@@ -25,10 +25,10 @@
 typedef struct BifangFileQueue
 {
 	List *rows;			   /* BifangGarbage * */
-	BifangWriters writers; /* who was at the table before its pointer was read */
+	BifangWriters writers; /* the table's writers before its pointer was read */
 } BifangFileQueue;
 
-/* Called before the table's pointer is read. */
+/* Reads the table's queue. Must be called before the table's pointer is read. */
 extern BifangFileQueue bifang_file_queue_of(int64 table_id);
 /* Searches the table, and moves each file one step on. Returns the beginning of the earliest grace
  * period that has not led to a removal yet; DT_NOEND = there is none. */

@@ -33,7 +33,8 @@ may_have_moved(const BifangLedger *l, const char *path, bool is_dir)
 	return strcmp(strrchr(named, '/'), strrchr(path, '/')) == 0 || !bifang_file_id(named, &id);
 }
 
-/* Nobody writes the ledger, and its row, if there is one, names another path. *known: there is. */
+/* A path is an orphan if nobody writes the ledger, and the ledger's row, if there is one, names
+ * another path. *known tells whether there is a row. */
 static bool
 is_orphan(int64 table_id, int64 ledger_id, const char *path, bool is_dir, bool *known)
 {
@@ -50,8 +51,8 @@ is_orphan(int64 table_id, int64 ledger_id, const char *path, bool is_dir, bool *
 		const BifangLedger *l = lfirst(lc);
 		const char *named = is_dir ? l->live_dir : l->offload_path;
 
-		/* The file of one that was released after its table was looked at has to wait like others.
-		 */
+		/* The file of a ledger that was released after its table was looked at has to wait in the
+		 * queue. */
 		orphan = orphan && (is_dir || !l->released);
 		orphan = orphan && (named == NULL || !bifang_same_file(named, path));
 		orphan = orphan && !may_have_moved(l, path, is_dir);
@@ -74,8 +75,8 @@ no_log(void *arg, const char *name, BfPathKind kind, BfError *err)
 	return BF_OK;
 }
 
-/* Whoever makes a ledger's directory says first whose it is: one that says nothing, and has no
- * bytes yet, is left from a crash just then. */
+/* A ledger's directory gets its ownership marker first. One without a marker and without bytes is
+ * left from a crash at that moment. */
 static bool
 is_our_ledger(const char *dir, const char *table_uuid)
 {
@@ -85,7 +86,7 @@ is_our_ledger(const char *dir, const char *table_uuid)
 	bool none = true;
 	BfError err = {0};
 
-	/* What does not say which catalog had it may be of one that was dropped. */
+	/* A marker that names no catalog may be that of a dropped one. */
 	if (state == BIFANG_MARK_READ)
 		return mark.catalog_id[0] != '\0' &&
 			   bifang_owner_by(&mark, dir, table_uuid) == BIFANG_OWNER_OURS;
@@ -99,13 +100,13 @@ typedef struct Search
 {
 	const char *suffix;
 	bool is_dir;
-	const char *table_uuid; /* NULL = of any */
+	const char *table_uuid; /* NULL: any table */
 	BifangOrphanVisit visit;
-	BifangOrphanVisit unknown; /* garbage.h */
+	BifangOrphanVisit unknown; /* see bifang_orphan_offloads */
 	void *arg;
 	int64 first; /* ledgers below it were released */
 	BfStore *store;
-	int64 table_id; /* of offload files */
+	int64 table_id; /* the table whose offload files are searched */
 } Search;
 
 static int

@@ -22,9 +22,9 @@ typedef struct Files
 {
 	const BfIceTable *t;
 	BfArena *arena;
-	BfArena *scratch; /* of one entry */
+	BfArena *scratch; /* holds one manifest entry */
 	BfMap seen;
-	BfMap canonical; /* the forms that differ from their paths */
+	BfMap canonical; /* the canonical forms that differ from their paths */
 	BfBuffer *paths; /* in the order in which they were seen, each with its NUL */
 } Files;
 
@@ -70,7 +70,7 @@ may_name(const Files *f, const char *path)
 	return has(&f->seen, path) || has(&f->seen, canonical) || has(&f->canonical, canonical);
 }
 
-/* *path = NULL: it was seen before. */
+/* Adds a file. Sets *path to NULL if the file was seen before. */
 static BfStatus
 add(Files *f, BfArena *a, const char *recorded, const char **path, BfError *err)
 {
@@ -124,7 +124,7 @@ add_manifests(Files *f, BfArena *a, const BfIceSnapshot *s, BfError *err)
 	return BF_OK;
 }
 
-/* Those of the snapshots that `except` lacks; NULL = of all. */
+/* Adds the files of the snapshots that `except` lacks, or with NULL those of all snapshots. */
 static void
 add_snapshots(Files *f, const BfIceMetadata *m, const BfIceMetadata *except)
 {

@@ -64,7 +64,8 @@ bifang_purge_table(const BifangLakeTable *row, const BfIceTable *t, TimestampTz 
 		bifang_owner_of(t->location.store, root, t->metadata->uuid) == BIFANG_OWNER_OURS)
 		bifang_catalog_insert_garbage_since(psprintf("%s/" BIFANG_OFFLOAD_DIR, root), true,
 											"table dropped", dropped_at);
-	/* Not the directory as a whole: what else somebody keeps there is not ours. */
+	/* Only the known subdirectories are queued, because other files in the table's directory are
+	 * not ours. */
 	for (int i = 0; i < (int) lengthof(bifang_table_subdirs); i++)
 	{
 		const char *part = psprintf("%s/%s", t->location.found, bifang_table_subdirs[i]);

@@ -23,7 +23,8 @@ bifang_notice_path_stays(const char *path, const char *fmt, ...)
 	ereport(NOTICE, (errmsg("\"%s\" is not removed", bifang_shown(path)), errdetail("%s", why)));
 }
 
-/* Does the directory say that it is ours? One in the data directory that says nothing is, too. */
+/* Does the directory's ownership marker say that it is ours? In the data directory, one without a
+ * marker is ours too. */
 static bool
 is_our_directory(BfStore *store, const char *dir)
 {
@@ -44,7 +45,7 @@ only_owner(void *arg, const char *name, BfPathKind kind, BfError *err)
 	return BF_OK;
 }
 
-/* A table's directory goes when nothing but our mark is left in it. */
+/* A table's directory is removed when nothing but our ownership marker is left in it. */
 static void
 remove_table_directory(const char *dir)
 {
@@ -62,7 +63,7 @@ remove_table_directory(const char *dir)
 	bf_error_clear(&err); /* something else is in it */
 }
 
-/* An object, or a part of a table in a store. Raises the store's errors. */
+/* Removes an object, or a subdirectory of a table in a store. Raises the store's errors. */
 static bool
 remove_remote(BfStore *store, const BifangGarbage *g, HTAB *named)
 {

@@ -12,7 +12,7 @@
 #include "pg/maintain/gc/run.h"
 #include "store/store.h"
 
-/* True: nothing of ours is there any more. Raises a store's errors. */
+/* Removes the path. Returns true if nothing of ours is there any more. Raises a store's errors. */
 extern bool
 bifang_remove_garbage_path(BifangGarbageRun *run, BfStore *store, const BifangGarbage *g);
 /* Tells why a path stays. */

@@ -20,21 +20,21 @@ typedef struct BifangGarbageRun
 	MemoryContext cxt;
 	FullTransactionId horizon; /* no snapshot is older */
 	HTAB *named;			   /* NULL until something is to be removed */
-	List *strays;			   /* queued files of no table yet (file_queue.h) */
-	List *silent;			   /* servers */
+	List *strays;			   /* queued files that belong to no table yet (file_queue.h) */
+	List *silent;			   /* servers that have not answered */
 	ErrorData *failure;		   /* the first outage, or else the first failure; NULL = none */
 	int64 removed;
-	bool removed_objects; /* of tables in stores */
+	bool removed_objects; /* objects of a table in a store were removed */
 } BifangGarbageRun;
 
-/* In the current memory context. */
+/* Begins a run, which lives in the current memory context. */
 extern BifangGarbageRun bifang_garbage_run(void);
-/* What the catalog's rows name (named.h). */
+/* The set of the files that the catalog's rows reference (named.h). */
 extern HTAB *bifang_garbage_named(BifangGarbageRun *run);
 
 /* Can no snapshot of this cluster lead to the path any more? */
 extern bool bifang_garbage_is_invisible(const BifangGarbageRun *run, const BifangGarbage *g);
-/* Has it been queued for the time that readers elsewhere have? */
+/* Has the path been queued for the time that readers elsewhere have? */
 extern bool bifang_garbage_has_waited(const BifangGarbage *g);
 /* Locks rows of the queue (BifangGarbage *), and returns those whose paths may be removed now. */
 extern List *bifang_garbage_take(List *due);

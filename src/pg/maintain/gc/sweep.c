@@ -37,7 +37,8 @@ typedef struct Sweep
 	bool complete;
 } Sweep;
 
-/* A time to come is none to wait for: the clock was set back. */
+/* The end of a pause that began at `time`. A beginning in the future means that the clock was set
+ * back, and is not waited for. */
 static TimestampTz
 after(TimestampTz time, int64 pause_s)
 {
@@ -88,7 +89,7 @@ bifang_update_marked_name(const BifangLakeTable *row, const BfIceTable *t)
 		bifang_mark_write(t->location.store, t->location.found, &ours);
 }
 
-/* Past the cache, which a table that nobody uses should not fill. */
+/* Reads the metadata past the cache, which a table that nobody uses should not fill. */
 static bool
 search(Sweep *s, BfStore *store)
 {
@@ -163,7 +164,7 @@ sweep_table(Sweep *s, int64 table_id)
 	return s->complete;
 }
 
-/* There may be very many tables: nothing stays of one. */
+/* There may be very many tables, so a sweep keeps no memory. */
 bool
 bifang_sweep(BifangGarbageRun *run, int64 table_id, BifangSweepKind kind)
 {

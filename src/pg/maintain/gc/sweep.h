@@ -21,12 +21,12 @@
 
 typedef enum BifangSweepKind
 {
-	BIFANG_SWEEP_ORPHANS, /* only what orphans.h finds */
+	BIFANG_SWEEP_ORPHANS, /* only the files of lost transactions (orphans.h) */
 	BIFANG_SWEEP_ALL,
-	BIFANG_SWEEP_DUE /* the worker's, which is recorded */
+	BIFANG_SWEEP_DUE /* the worker's sweep, which is recorded */
 } BifangSweepKind;
 
-/* False: something of the table could not be read. */
+/* Sweeps the table. Returns false if a part of it could not be read. */
 extern bool bifang_sweep(BifangGarbageRun *run, int64 table_id, BifangSweepKind kind);
 /* When the worker is to sweep the table. Asks no store. */
 extern TimestampTz bifang_sweep_due(const BifangLakeTable *row);

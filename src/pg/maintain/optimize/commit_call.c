@@ -18,7 +18,8 @@
 
 PG_FUNCTION_INFO_V1(bifang_commit);
 
-/* Adds to a result of several tables: it has a snapshot when just one of them has a new one. */
+/* Commits one table, and adds to the result of several. That names a snapshot only if just one
+ * table has a new one. */
 static void
 commit_one(Oid relid, BifangCommitResult *sum, int *n_changed)
 {

@@ -40,7 +40,7 @@ typedef struct Compaction
 	int64_t snapshot_id; /* -1: the new files cannot be used */
 } Compaction;
 
-/* Its files are about to leave the table whole. */
+/* Is a TRUNCATE pending? Then the table's files are about to leave it whole. */
 static bool
 awaits_truncation(int64 table_id, Snapshot snap)
 {

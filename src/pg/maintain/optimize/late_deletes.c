@@ -58,7 +58,8 @@ add_if_new(void *arg, uint64_t row, BfError *err)
 	return bf_rows_has(d->old, row) ? BF_OK : bf_rows_add(d->added, row, err);
 }
 
-/* False: rows that were left out are back, because another engine has set main back. */
+/* Finds the rows that were deleted since the input was read. Returns false if deleted rows are
+ * back, because another engine has set main back. */
 static bool
 subtract(const BfRows *now, const BfRows *old, BfRows *added)
 {
@@ -161,7 +162,8 @@ was_dropped(const BifangPass *p, const List *drops, const BfIceDataFile *input)
 	return false;
 }
 
-/* False: an input has left in another way, or most of the rows that were read have. */
+/* Notes the inputs that were deleted whole. Returns false if an input has left in another way, or
+ * most of the rows that were read have left. */
 static bool
 note_dropped(const BifangPass *p, const BfIceDataFile *const *now, BfRows *gone)
 {

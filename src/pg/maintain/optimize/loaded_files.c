@@ -29,7 +29,7 @@
 typedef struct Load
 {
 	const BifangLedger *ledger;
-	BfIceLoaded *is; /* NULL: no file of it is adopted */
+	BfIceLoaded *is; /* NULL: no file of the load moves as it is */
 	BfRows deleted;
 } Load;
 

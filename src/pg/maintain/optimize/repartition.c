@@ -16,7 +16,7 @@
 #include "pg/server/progress.h"
 #include "write/partitions.h"
 
-/* Temporary files hold the rows of inputs of so many target sizes. */
+/* A portion's inputs, whose rows wait in temporary files, have this many times the target size. */
 #define PORTION_TARGETS 8
 
 typedef struct Regrouping
@@ -48,7 +48,7 @@ read_input(Regrouping *g, const BifangInput *input, BfError *err)
 	}
 }
 
-/* Returns the number of inputs. */
+/* Sorts the rows of one portion by their new partitions, and returns the number of its inputs. */
 static int
 read_portion(Regrouping *g, int start)
 {

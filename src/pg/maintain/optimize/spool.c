@@ -85,7 +85,8 @@ entries_of(const Run *run, const Run *end)
 	return (BfRangeSet){n, ranges};
 }
 
-/* The runs are those of one ledger. What it returns is of reading. */
+/* Sorts in the rows of these runs, which are of one ledger. Returns the errors of reading, and
+ * raises all others. */
 static BfStatus
 spool_ledger(const BifangPass *p, BifangSort *spool, const Run *run, const Run *end, BfError *err)
 {
@@ -125,7 +126,7 @@ bifang_spool_begin(BifangPass *p)
 	if (!bifang_optimize_spool || p->inputs.all[0].ledger == NULL ||
 		!is_interleaved(&p->inputs, &n_runs))
 		return NULL;
-	/* It shares the memory of the sort by the table's order. */
+	/* The spool shares its memory with the sort by the table's order. */
 	if (p->layout.order.n_fields > 0)
 		p->layout.sort_bytes /= 2;
 	spool = bifang_sort_begin_grouped(p->arena, &p->layout);
