@@ -57,10 +57,10 @@ my %subfolders = (
 	'query/vector' => [qw(flow node executor planner)],
 	dml => [qw(. change keys apply files load)],
 	maintain => [qw(gc . optimize)],
-	ddl => [qw(options export tables columns update . move utility)],
+	ddl => [qw(options export tables columns . move utility)],
 	ingest => [qw(. capture mirror job)],
 	'ingest/capture' => [qw(. remote)],
-	admin => [qw(. recovery inspect)]);
+	admin => [qw(. update recovery inspect calls)]);
 
 # The tables of source types and of catalogs name their rows, which lie in subfolders above them.
 my $kinds = 'src/pg/scan/source/kinds';

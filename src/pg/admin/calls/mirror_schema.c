@@ -1,6 +1,6 @@
 /*
- * pg/admin/mirror_schema.c: bifang.mirror_schema(), which defines the mirrors and starts their
- * worker.
+ * pg/admin/calls/mirror_schema.c: bifang.mirror_schema(), which defines the mirrors and starts
+ * their worker.
  */
 #include "postgres.h"
 

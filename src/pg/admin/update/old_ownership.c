@@ -1,7 +1,7 @@
 /*
- * pg/admin/recovery/old_ownership.c: see old_ownership.h.
+ * pg/admin/update/old_ownership.c: see old_ownership.h.
  */
-#include "pg/admin/recovery/old_ownership.h"
+#include "pg/admin/update/old_ownership.h"
 
 #include "miscadmin.h"
 #include "utils/snapmgr.h"

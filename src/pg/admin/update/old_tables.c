@@ -1,7 +1,7 @@
 /*
- * pg/admin/recovery/old_tables.c: see old_tables.h.
+ * pg/admin/update/old_tables.c: see old_tables.h.
  */
-#include "pg/admin/recovery/old_tables.h"
+#include "pg/admin/update/old_tables.h"
 
 #include "access/transam.h"
 #include "access/xact.h"
@@ -18,8 +18,8 @@
 #include "pg/ddl/tables/names.h"
 #include "pg/maintain/amend.h"
 #include "pg/maintain/publish.h"
-#include "pg/admin/recovery/releases.h"
-#include "pg/admin/recovery/statements.h"
+#include "pg/admin/update/releases.h"
+#include "pg/admin/update/statements.h"
 #include "pg/server/attempt.h"
 #include "pg/server/error.h"
 #include "pg/table/write/choices.h"

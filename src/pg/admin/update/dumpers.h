@@ -1,10 +1,10 @@
 /*
- * pg/admin/recovery/dumpers.h: a role that could run pg_dump in one release can in the next.
+ * pg/admin/update/dumpers.h: a role that could run pg_dump in one release can in the next.
  *
  * pg_dump fails unless its role may read every table and sequence that the extension has dumped.
  */
-#ifndef BIFANG_PG_ADMIN_RECOVERY_DUMPERS_H
-#define BIFANG_PG_ADMIN_RECOVERY_DUMPERS_H
+#ifndef BIFANG_PG_ADMIN_UPDATE_DUMPERS_H
+#define BIFANG_PG_ADMIN_UPDATE_DUMPERS_H
 
 #include "postgres.h"
 

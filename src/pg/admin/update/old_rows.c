@@ -1,14 +1,14 @@
 /*
- * pg/admin/recovery/old_rows.c: see old_rows.h.
+ * pg/admin/update/old_rows.c: see old_rows.h.
  */
-#include "pg/admin/recovery/old_rows.h"
+#include "pg/admin/update/old_rows.h"
 
 #include "miscadmin.h"
 
 #include "iceberg/table/table.h"
 #include "pg/catalog/tables/tables.h"
-#include "pg/ddl/update/update_guard.h"
-#include "pg/admin/recovery/statements.h"
+#include "pg/admin/update/update_guard.h"
+#include "pg/admin/update/statements.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"

@@ -1,8 +1,8 @@
 /*
- * pg/admin/recovery/statements.h: SQL that updates and restores run on the extension's tables.
+ * pg/admin/update/statements.h: SQL that updates and restores run on the extension's tables.
  */
-#ifndef BIFANG_PG_ADMIN_RECOVERY_STATEMENTS_H
-#define BIFANG_PG_ADMIN_RECOVERY_STATEMENTS_H
+#ifndef BIFANG_PG_ADMIN_UPDATE_STATEMENTS_H
+#define BIFANG_PG_ADMIN_UPDATE_STATEMENTS_H
 
 #include "postgres.h"
 

@@ -1,8 +1,8 @@
 /*
- * pg/ddl/update/update_guard.h: ALTER EXTENSION UPDATE is refused while it cannot be safe.
+ * pg/admin/update/update_guard.h: ALTER EXTENSION UPDATE is refused while it cannot be safe.
  */
-#ifndef BIFANG_PG_DDL_UPDATE_UPDATE_GUARD_H
-#define BIFANG_PG_DDL_UPDATE_UPDATE_GUARD_H
+#ifndef BIFANG_PG_ADMIN_UPDATE_UPDATE_GUARD_H
+#define BIFANG_PG_ADMIN_UPDATE_UPDATE_GUARD_H
 
 #include "postgres.h"
 

@@ -1,9 +1,9 @@
 /*
- * pg/admin/recovery/old_tables.h: what an update does for the foreign tables of releases 0.1 and
+ * pg/admin/update/old_tables.h: what an update does for the foreign tables of releases 0.1 and
  * 0.2.
  */
-#ifndef BIFANG_PG_ADMIN_RECOVERY_OLD_TABLES_H
-#define BIFANG_PG_ADMIN_RECOVERY_OLD_TABLES_H
+#ifndef BIFANG_PG_ADMIN_UPDATE_OLD_TABLES_H
+#define BIFANG_PG_ADMIN_UPDATE_OLD_TABLES_H
 
 #include "postgres.h"
 

@@ -1,5 +1,5 @@
 /*
- * pg/admin/recovery/releases.h: a foreign table keeps the meaning that it had in the release that
+ * pg/admin/update/releases.h: a foreign table keeps the meaning that it had in the release that
  * made it.
  *
  * Where a later release changed a rule, the table gets an option that asks for the old one. The
@@ -12,8 +12,8 @@
  *
  * Callers are superusers.
  */
-#ifndef BIFANG_PG_ADMIN_RECOVERY_RELEASES_H
-#define BIFANG_PG_ADMIN_RECOVERY_RELEASES_H
+#ifndef BIFANG_PG_ADMIN_UPDATE_RELEASES_H
+#define BIFANG_PG_ADMIN_UPDATE_RELEASES_H
 
 #include "postgres.h"
 

@@ -1,7 +1,7 @@
 /*
- * pg/admin/recovery/update.c: the SQL functions that update scripts call.
+ * pg/admin/update/update.c: the SQL functions that update scripts call.
  *
- * They are thin: pg/ddl/update/update_guard.h decides whether an update is safe, and the other
+ * They are thin: pg/admin/update/update_guard.h decides whether an update is safe, and the other
  * headers mend what earlier releases stored. Released scripts never change, so these functions keep
  * their names.
  */
@@ -12,13 +12,13 @@
 #include "utils/snapmgr.h"
 
 #include "pg/catalog/work/work.h"
-#include "pg/ddl/update/update_guard.h"
-#include "pg/admin/recovery/dumpers.h"
-#include "pg/admin/recovery/old_ownership.h"
-#include "pg/admin/recovery/old_mirrors.h"
-#include "pg/admin/recovery/old_rows.h"
-#include "pg/admin/recovery/old_tables.h"
-#include "pg/admin/recovery/releases.h"
+#include "pg/admin/update/update_guard.h"
+#include "pg/admin/update/dumpers.h"
+#include "pg/admin/update/old_ownership.h"
+#include "pg/admin/update/old_mirrors.h"
+#include "pg/admin/update/old_rows.h"
+#include "pg/admin/update/old_tables.h"
+#include "pg/admin/update/releases.h"
 #include "pg/server/changed.h"
 
 PG_FUNCTION_INFO_V1(bifang_check_update);

@@ -1,7 +1,7 @@
 /*
- * pg/admin/recovery/dumpers.c: see dumpers.h.
+ * pg/admin/update/dumpers.c: see dumpers.h.
  */
-#include "pg/admin/recovery/dumpers.h"
+#include "pg/admin/update/dumpers.h"
 
 #include "access/xact.h"
 #include "commands/extension.h"
@@ -10,8 +10,8 @@
 #include "utils/acl.h"
 #include "utils/builtins.h"
 
-#include "pg/admin/recovery/releases.h"
-#include "pg/admin/recovery/statements.h"
+#include "pg/admin/update/releases.h"
+#include "pg/admin/update/statements.h"
 
 #define DUMPED                                                                     \
 	"pg_class c JOIN pg_extension e ON c.oid = ANY (e.extconfig) AND e.extname = " \

@@ -1,5 +1,5 @@
 /*
- * pg/admin/vacuum.c: VACUUM of lake tables, which flushes, compacts and expires them.
+ * pg/admin/calls/vacuum.c: VACUUM of lake tables, which flushes, compacts and expires them.
  *
  * Only tables that the statement names count, with their partitions. The workers do the same for
  * all tables anyway, and VACUUM does no more than they would: it only does not wait. Heap tables
@@ -22,7 +22,7 @@
 
 #include "pg/catalog/option/options.h"
 #include "pg/maintain/backlog.h"
-#include "pg/admin/flush.h"
+#include "pg/admin/calls/flush.h"
 #include "pg/maintain/jobs.h"
 #include "pg/server/attempt.h"
 #include "pg/server/roles.h"

@@ -1,5 +1,5 @@
 /*
- * pg/admin/recovery/sync.c: bifang.sync() and bifang.sync_server() deliver to an outside catalog by
+ * pg/admin/calls/sync.c: bifang.sync() and bifang.sync_server() deliver to an outside catalog by
  * hand, and end a conflict with it.
  */
 #include "postgres.h"

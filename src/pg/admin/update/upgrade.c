@@ -1,5 +1,5 @@
 /*
- * pg/ddl/update/upgrade.c: what scripts of CREATE EXTENSION and ALTER EXTENSION ... UPDATE can't
+ * pg/admin/update/upgrade.c: what scripts of CREATE EXTENSION and ALTER EXTENSION ... UPDATE can't
  * say in SQL.
  *
  * Whoever may put functions or operators into the extension's schema can have others call them: a
@@ -32,7 +32,7 @@
 #include "iceberg/table/table.h"
 #include "pg/catalog/rows/rows.h"
 #include "pg/catalog/tables/tables.h"
-#include "pg/ddl/update/update_guard.h"
+#include "pg/admin/update/update_guard.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 

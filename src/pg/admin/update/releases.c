@@ -1,7 +1,7 @@
 /*
- * pg/admin/recovery/releases.c: see releases.h.
+ * pg/admin/update/releases.c: see releases.h.
  */
-#include "pg/admin/recovery/releases.h"
+#include "pg/admin/update/releases.h"
 
 #include "access/htup_details.h"
 #include "access/xact.h"
@@ -12,7 +12,7 @@
 
 #include "pg/catalog/option/option_table.h"
 #include "pg/catalog/rows/rows.h"
-#include "pg/admin/recovery/statements.h"
+#include "pg/admin/update/statements.h"
 #include "pg/table/table.h"
 
 #define DUMPED_MAX 8

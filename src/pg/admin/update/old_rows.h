@@ -1,5 +1,5 @@
 /*
- * pg/admin/recovery/old_rows.h: catalog rows that version 0.1 wrote.
+ * pg/admin/update/old_rows.h: catalog rows that version 0.1 wrote.
  *
  * Version 0.1 knew a table by its uuid; later ones know it by table_id. Ledgers and jobs lack that
  * number in three cases:
@@ -10,8 +10,8 @@
  *
  * Callers are superusers.
  */
-#ifndef BIFANG_PG_ADMIN_RECOVERY_OLD_ROWS_H
-#define BIFANG_PG_ADMIN_RECOVERY_OLD_ROWS_H
+#ifndef BIFANG_PG_ADMIN_UPDATE_OLD_ROWS_H
+#define BIFANG_PG_ADMIN_UPDATE_OLD_ROWS_H
 
 #include "postgres.h"
 

@@ -1,5 +1,5 @@
 /*
- * pg/admin/recovery/dumps.h: which release wrote the dump that is being restored.
+ * pg/admin/update/dumps.h: which release wrote the dump that is being restored.
  *
  * A dump creates the newest extension, then the foreign tables, and then loads the extension's
  * tables and sequences. From release 0.4 on, bifang.release has its version. An older dump is known
@@ -17,8 +17,8 @@
  * that has not loaded the library would miss one, so they count only in the session that created
  * the foreign tables. A dump that tells nothing, such as one without data, gets the current rules.
  */
-#ifndef BIFANG_PG_ADMIN_RECOVERY_DUMPS_H
-#define BIFANG_PG_ADMIN_RECOVERY_DUMPS_H
+#ifndef BIFANG_PG_ADMIN_UPDATE_DUMPS_H
+#define BIFANG_PG_ADMIN_UPDATE_DUMPS_H
 
 #include "postgres.h"
 

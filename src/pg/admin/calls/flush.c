@@ -1,10 +1,10 @@
 /*
- * pg/admin/flush.c: bifang.flush() makes all rows and deletes of a table visible to other
+ * pg/admin/calls/flush.c: bifang.flush() makes all rows and deletes of a table visible to other
  * engines.
  *
  * It is ingest, commit and optimize in one transaction, whatever bifang.job_size_max says.
  */
-#include "pg/admin/flush.h"
+#include "pg/admin/calls/flush.h"
 
 #include "fmgr.h"
 #include "utils/snapmgr.h"

@@ -1,7 +1,7 @@
 /*
- * pg/admin/recovery/dumps.c: see dumps.h; the triggers that follow a restore.
+ * pg/admin/update/dumps.c: see dumps.h; the triggers that follow a restore.
  */
-#include "pg/admin/recovery/dumps.h"
+#include "pg/admin/update/dumps.h"
 
 #include "access/table.h"
 #include "access/xact.h"
@@ -21,10 +21,10 @@
 #include "pg/catalog/rows/rows.h"
 #include "pg/ddl/tables/bind.h"
 #include "pg/ddl/options/alter.h"
-#include "pg/admin/recovery/dumpers.h"
-#include "pg/admin/recovery/old_rows.h"
-#include "pg/admin/recovery/releases.h"
-#include "pg/admin/recovery/statements.h"
+#include "pg/admin/update/dumpers.h"
+#include "pg/admin/update/old_rows.h"
+#include "pg/admin/update/releases.h"
+#include "pg/admin/update/statements.h"
 #include "pg/server/attempt.h"
 #include "pg/server/settings.h"
 

@@ -1,7 +1,7 @@
 /*
- * pg/admin/recovery/statements.c: see statements.h.
+ * pg/admin/update/statements.c: see statements.h.
  */
-#include "pg/admin/recovery/statements.h"
+#include "pg/admin/update/statements.h"
 
 #include "catalog/pg_type.h"
 #include "utils/builtins.h"

@@ -1,8 +1,8 @@
 /*
- * pg/admin/recovery/old_mirrors.h: what the update to 0.5 does for the mirrors of earlier releases.
+ * pg/admin/update/old_mirrors.h: what the update to 0.5 does for the mirrors of earlier releases.
  */
-#ifndef BIFANG_PG_ADMIN_RECOVERY_OLD_MIRRORS_H
-#define BIFANG_PG_ADMIN_RECOVERY_OLD_MIRRORS_H
+#ifndef BIFANG_PG_ADMIN_UPDATE_OLD_MIRRORS_H
+#define BIFANG_PG_ADMIN_UPDATE_OLD_MIRRORS_H
 
 #include "postgres.h"
 

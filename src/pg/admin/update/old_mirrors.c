@@ -1,7 +1,7 @@
 /*
- * pg/admin/recovery/old_mirrors.c: see old_mirrors.h.
+ * pg/admin/update/old_mirrors.c: see old_mirrors.h.
  */
-#include "pg/admin/recovery/old_mirrors.h"
+#include "pg/admin/update/old_mirrors.h"
 
 #include "miscadmin.h"
 #include "utils/acl.h"
@@ -10,8 +10,8 @@
 #include "pg/ingest/capture/registry.h"
 #include "pg/ingest/capture/singles.h"
 #include "pg/server/sql.h"
-#include "pg/admin/recovery/releases.h"
-#include "pg/admin/recovery/statements.h"
+#include "pg/admin/update/releases.h"
+#include "pg/admin/update/statements.h"
 #include "pg/server/roles.h"
 
 /* A mirror has no date of its own, so it counts as being as old as its foreign table. */

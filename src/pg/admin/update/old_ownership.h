@@ -1,11 +1,11 @@
 /*
- * pg/admin/recovery/old_ownership.h: ownership markers for the directories of version 0.1.
+ * pg/admin/update/old_ownership.h: ownership markers for the directories of version 0.1.
  *
  * That version put only the table's uuid into a ledger's directory, and nothing into a table's.
  * Garbage removal, drop_table() with purge and recover() all need a marker (pg/table/owner/mark.h).
  */
-#ifndef BIFANG_PG_ADMIN_RECOVERY_OLD_OWNERSHIP_H
-#define BIFANG_PG_ADMIN_RECOVERY_OLD_OWNERSHIP_H
+#ifndef BIFANG_PG_ADMIN_UPDATE_OLD_OWNERSHIP_H
+#define BIFANG_PG_ADMIN_UPDATE_OLD_OWNERSHIP_H
 
 #include "postgres.h"
 

@@ -1,8 +1,8 @@
 /*
- * pg/admin/flush.h: bifang.flush() of one table.
+ * pg/admin/calls/flush.h: bifang.flush() of one table.
  */
-#ifndef BIFANG_PG_ADMIN_FLUSH_H
-#define BIFANG_PG_ADMIN_FLUSH_H
+#ifndef BIFANG_PG_ADMIN_CALLS_FLUSH_H
+#define BIFANG_PG_ADMIN_CALLS_FLUSH_H
 
 #include "postgres.h"
 
