@@ -379,7 +379,11 @@ bifang_decoder_has(const BifangDecoder *d, const List *leaves)
 	return true;
 }
 
-/* A transaction's changes all arrive with its commit record, so every stop is between two. */
+/* A transaction's changes all arrive with its commit record, so every stop is between two.
+ *
+ * Decoding a commit leaves the memory context of the running transaction current. The reader
+ * allocates the buffers for a large record in the current context, and frees them when it reads a
+ * later record, perhaps in another transaction. So each record is read in the decoder's context. */
 static void
 read_wal(BifangDecoder *d, const BifangReadLimit *limit)
 {
@@ -389,8 +393,10 @@ read_wal(BifangDecoder *d, const BifangReadLimit *limit)
 	for (int64 n = 1; reader->EndRecPtr < limit->end && u->n_changes < limit->changes; n++)
 	{
 		char *message = NULL;
-		XLogRecord *record = XLogReadRecord(reader, &message);
+		XLogRecord *record;
 
+		MemoryContextSwitchTo(d->cxt);
+		record = XLogReadRecord(reader, &message);
 		if (message != NULL)
 			ereport(ERROR, (errcode(ERRCODE_DATA_CORRUPTED),
 							errmsg("could not read the WAL of replication slot \"%s\": %s",
