@@ -3,9 +3,12 @@
  */
 #include "pg/server/spi.h"
 
+#include "utils/builtins.h"
+#include "utils/guc.h"
 #include "utils/memutils.h"
 
 #define FETCH_ROWS 256
+#define TEXT_ARGS_MAX 3
 
 void
 bifang_spi_begin(void)
@@ -50,6 +53,25 @@ BifangSpiRows
 bifang_spi(const char *sql)
 {
 	return bifang_spi_run(&(BifangSpiQuery){.sql = sql});
+}
+
+BifangSpiRows
+bifang_spi_internal(const char *sql, int n_args, const char *const *args)
+{
+	static const Oid types[TEXT_ARGS_MAX] = {TEXTOID, TEXTOID, TEXTOID};
+	const int level = NewGUCNestLevel();
+	Datum values[TEXT_ARGS_MAX];
+	BifangSpiRows rows;
+
+	Assert(n_args <= TEXT_ARGS_MAX);
+	for (int i = 0; i < n_args; i++)
+		values[i] = CStringGetTextDatum(args[i]);
+	(void) set_config_option("search_path", "pg_catalog, pg_temp", PGC_USERSET, PGC_S_SESSION,
+							 GUC_ACTION_SAVE, true, 0, false);
+	rows = bifang_spi_run(
+		&(BifangSpiQuery){.sql = sql, .n_args = n_args, .types = types, .args = values});
+	AtEOXact_GUC(true, level);
+	return rows;
 }
 
 char *

@@ -11,7 +11,7 @@
 #include "utils/builtins.h"
 
 #include "pg/admin/update/releases.h"
-#include "pg/admin/update/statements.h"
+#include "pg/server/spi.h"
 
 #define DUMPED                                                                     \
 	"pg_class c JOIN pg_extension e ON c.oid = ANY (e.extconfig) AND e.extname = " \
@@ -34,18 +34,18 @@ typedef struct Lack
 } Lack;
 
 static Lack
-lack_of(Oid role, const SPITupleTable *dumped, bool updating)
+lack_of(Oid role, const BifangSpiRows *dumped, bool updating)
 {
 	Lack lack = {.first_release = BIFANG_RELEASE_CURRENT, .all_new = updating};
 
 	initStringInfo(&lack.names);
-	for (uint64 i = 0; i < dumped->numvals; i++)
+	for (uint64 i = 0; i < dumped->n; i++)
 	{
-		const char *name = bifang_statement_text(dumped, i, DUMPED_NAME);
+		const char *name = bifang_spi_text(dumped, i, DUMPED_NAME);
 		const int release = (int) bifang_release_of_dumped(name);
 
-		if (pg_class_aclcheck(bifang_statement_number(dumped, i, DUMPED_OID), role, ACL_SELECT) ==
-			ACLCHECK_OK)
+		if (pg_class_aclcheck(DatumGetUInt32(bifang_spi_value(dumped, i, DUMPED_OID)), role,
+							  ACL_SELECT) == ACLCHECK_OK)
 		{
 			lack.last_readable = Max(lack.last_readable, release);
 			continue;
@@ -53,8 +53,8 @@ lack_of(Oid role, const SPITupleTable *dumped, bool updating)
 		appendStringInfo(&lack.names, "%s%s", lack.names.len > 0 ? ", " : "",
 						 quote_qualified_identifier("bifang", name));
 		lack.first_release = Min(lack.first_release, release);
-		lack.all_new &=
-			TransactionIdIsCurrentTransactionId(bifang_statement_number(dumped, i, DUMPED_XMIN));
+		lack.all_new &= TransactionIdIsCurrentTransactionId(
+			DatumGetUInt32(bifang_spi_value(dumped, i, DUMPED_XMIN)));
 	}
 	return lack;
 }
@@ -69,7 +69,7 @@ grant_as_user(const char *statement)
 	creating_extension = false;
 	PG_TRY();
 	{
-		(void) bifang_statement(statement, 0, NULL);
+		(void) bifang_spi_internal(statement, 0, NULL);
 	}
 	PG_FINALLY();
 	{
@@ -79,7 +79,7 @@ grant_as_user(const char *statement)
 }
 
 static void
-extend(Oid role, const SPITupleTable *dumped, bool updating)
+extend(Oid role, const BifangSpiRows *dumped, bool updating)
 {
 	const Lack lack = lack_of(role, dumped, updating);
 	const char *name;
@@ -106,21 +106,19 @@ extend(Oid role, const SPITupleTable *dumped, bool updating)
 void
 bifang_dumpers_extend(bool updating)
 {
-	const int level = bifang_statements_begin();
-	const SPITupleTable *dumped = bifang_statement(
+	const BifangSpiRows dumped = bifang_spi_internal(
 		"SELECT c.oid, c.relname, (SELECT d.xmin FROM pg_depend d WHERE d.classid = c.tableoid "
 		"  AND d.objid = c.oid AND d.deptype = 'e') FROM " DUMPED " ORDER BY c.relname",
 		0, NULL);
-	const SPITupleTable *roles = bifang_statement(
+	const BifangSpiRows roles = bifang_spi_internal(
 		"SELECT r.oid FROM pg_roles r ORDER BY r.oid NOT IN (SELECT a.grantee FROM " DUMPED
 		", aclexplode(c.relacl) a), r.oid",
 		0, NULL);
 
-	extend(ACL_ID_PUBLIC, dumped, updating);
-	for (uint64 i = 0; i < roles->numvals; i++)
+	extend(ACL_ID_PUBLIC, &dumped, updating);
+	for (uint64 i = 0; i < roles.n; i++)
 	{
 		CHECK_FOR_INTERRUPTS();
-		extend(bifang_statement_number(roles, i, 1), dumped, updating);
+		extend(DatumGetUInt32(bifang_spi_value(&roles, i, 1)), &dumped, updating);
 	}
-	bifang_statements_end(level);
 }

@@ -19,14 +19,13 @@
 #include "pg/admin/hooks.h"
 #include "pg/catalog/option/option_table.h"
 #include "pg/catalog/rows/rows.h"
-#include "pg/ddl/tables/bind.h"
 #include "pg/ddl/options/alter.h"
 #include "pg/admin/update/dumpers.h"
 #include "pg/admin/update/old_rows.h"
 #include "pg/admin/update/releases.h"
-#include "pg/admin/update/statements.h"
 #include "pg/server/attempt.h"
 #include "pg/server/settings.h"
+#include "pg/server/spi.h"
 
 PG_FUNCTION_INFO_V1(bifang_on_restore);
 PG_FUNCTION_INFO_V1(bifang_on_restore_command);
@@ -54,31 +53,28 @@ static void
 assume_release(int release)
 {
 	const char *const argument = psprintf("%d", release);
-	const SPITupleTable *tables;
-	int level;
+	BifangSpiRows tables;
 
 	if (!bifang_rows_exist("restored_table"))
 		return;
 	take_turn();
-	level = bifang_statements_begin();
 	tables =
-		bifang_statement("UPDATE bifang.restored_table r SET release = $1::integer "
-						 "FROM bifang.restored_table old "
-						 "WHERE old.foreign_table = r.foreign_table AND r.release < $1::integer "
-						 "  AND (r.release, $1::integer) <> (1, 2) "
-						 "RETURNING r.foreign_table, old.release",
-						 1, &argument);
-	for (uint64 i = 0; i < tables->numvals; i++)
+		bifang_spi_internal("UPDATE bifang.restored_table r SET release = $1::integer "
+							"FROM bifang.restored_table old "
+							"WHERE old.foreign_table = r.foreign_table AND r.release < $1::integer "
+							"  AND (r.release, $1::integer) <> (1, 2) "
+							"RETURNING r.foreign_table, old.release",
+							1, &argument);
+	for (uint64 i = 0; i < tables.n; i++)
 	{
-		const Oid relid = bifang_statement_number(tables, i, 1);
+		const Oid relid = DatumGetUInt32(bifang_spi_value(&tables, i, 1));
 
 		CHECK_FOR_INTERRUPTS();
 		if (bifang_table_is_ours(relid))
-			change_rules(relid, (int) bifang_statement_number(tables, i, 2), release);
+			change_rules(relid, DatumGetInt32(bifang_spi_value(&tables, i, 2)), release);
 	}
 	if (release >= BIFANG_RELEASE_CURRENT)
-		(void) bifang_statement("DELETE FROM bifang.restored_table", 0, NULL);
-	bifang_statements_end(level);
+		(void) bifang_spi_internal("DELETE FROM bifang.restored_table", 0, NULL);
 }
 
 /* Rows ----------------------------------------------------------------------------------------- */
@@ -210,10 +206,7 @@ note_table(Oid relid)
 static void
 forget_earlier_restores(void)
 {
-	const int level = bifang_statements_begin();
-
-	(void) bifang_statement("DELETE FROM bifang.restored_table", 0, NULL);
-	bifang_statements_end(level);
+	(void) bifang_spi_internal("DELETE FROM bifang.restored_table", 0, NULL);
 }
 
 static bool

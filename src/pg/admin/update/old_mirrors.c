@@ -9,23 +9,21 @@
 
 #include "pg/ingest/capture/registry.h"
 #include "pg/ingest/capture/singles.h"
+#include "pg/server/spi.h"
 #include "pg/server/sql.h"
 #include "pg/admin/update/releases.h"
-#include "pg/admin/update/statements.h"
 #include "pg/server/roles.h"
 
 /* A mirror has no date of its own, so it counts as being as old as its foreign table. */
 static bool
 is_of_third_release(const BifangMirror *m)
 {
-	const int level = bifang_statements_begin();
 	const bool is_restored =
-		bifang_statement("SELECT FROM bifang.restored_table WHERE foreign_table = $1::oid "
-						 "AND release BETWEEN 1 AND 3",
-						 1, (const char *[]){psprintf("%u", m->target)})
-			->numvals > 0;
+		bifang_spi_internal("SELECT FROM bifang.restored_table WHERE foreign_table = $1::oid "
+							"AND release BETWEEN 1 AND 3",
+							1, (const char *[]){psprintf("%u", m->target)})
+			.n > 0;
 
-	bifang_statements_end(level);
 	return m->has.stored == 0 || is_restored ||
 		   bifang_release_of_table(m->target) <= BIFANG_RELEASE_0_3;
 }

@@ -8,22 +8,23 @@
 #include "iceberg/table/table.h"
 #include "pg/catalog/tables/tables.h"
 #include "pg/admin/update/update_guard.h"
-#include "pg/admin/update/statements.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
+#include "pg/server/spi.h"
 
 /* A ledger `l` without a table. The planner would drop a plain IS NULL of a NOT NULL column. */
 #define STRAY                                                                                     \
 	"(coalesce(l.catalog_name || '', '') = '' AND NOT EXISTS (SELECT FROM bifang.iceberg_tables " \
 	"o WHERE o.table_id = l.table_id))"
-#define UNNUMBERED(row) "(coalesce(" row ".table_id + 0, 0) = 0)"
+#define UNNUMBERED "(coalesce(l.table_id + 0, 0) = 0)"
 #define SAME_NAME(row) \
 	"(" row ".table_namespace = t.table_namespace AND " row ".table_name = t.table_name)"
+#define NAMED_LIKE_TABLE SAME_NAME("named")
 /* Is `l` a stray ledger of table `t`, whose uuid is $2? A ledger that has the number of a dropped
  * table goes only to a table of its uuid and its name: whoever can write metadata can put any uuid
  * into it. */
-#define BELONGS "(" STRAY " AND l.table_uuid = $2 AND (" UNNUMBERED("l") " OR " SAME_NAME("l") "))"
+#define BELONGS "(" STRAY " AND l.table_uuid = $2 AND (" UNNUMBERED " OR " SAME_NAME("l") "))"
 
 /* What a table's metadata says. */
 typedef struct Identity
@@ -67,7 +68,7 @@ tell_unreadable(BifangOldRows when, const char *table, const char *location)
 static void
 renumber_covered(const char *table_id, const Identity *identity)
 {
-	(void) bifang_statement(
+	(void) bifang_spi_internal(
 		"WITH renumbered AS MATERIALIZED ("
 		"  SELECT ledger_id AS old, nextval('bifang.ledger_id_seq') AS new FROM ("
 		"    SELECT ledger_id FROM bifang.ledger l, bifang.iceberg_tables t"
@@ -88,19 +89,19 @@ link_table(const char *table_id, const Identity *identity)
 {
 	const char *const arguments[] = {table_id, identity->uuid};
 
-	(void) bifang_statement(
+	(void) bifang_spi_internal(
 		"UPDATE bifang.iceberg_tables t SET table_uuid = $2 "
 		"WHERE table_id = $1::bigint AND table_uuid IS NULL"
 		"  AND NOT EXISTS (SELECT FROM bifang.iceberg_tables o WHERE o.table_uuid = $2)"
 		"  AND EXISTS (SELECT FROM bifang.ledger l WHERE " BELONGS ")",
 		2, arguments);
-	if (bifang_statement(
+	if (bifang_spi_internal(
 			"SELECT FROM bifang.iceberg_tables WHERE table_id = $1::bigint AND table_uuid = $2", 2,
 			arguments)
-			->numvals == 0)
+			.n == 0)
 		return;
 	renumber_covered(table_id, identity);
-	(void) bifang_statement(
+	(void) bifang_spi_internal(
 		"UPDATE bifang.ledger l SET table_id = t.table_id, catalog_name = t.catalog_name "
 		"FROM bifang.iceberg_tables t "
 		"WHERE t.table_id = $1::bigint AND " BELONGS,
@@ -111,36 +112,29 @@ link_table(const char *table_id, const Identity *identity)
 static void
 link_tables(BifangOldRows when)
 {
-	const SPITupleTable *tables = bifang_statement(
+	const BifangSpiRows tables = bifang_spi_internal(
 		"SELECT t.table_id, t.metadata_location, format('%s.%s', t.table_namespace, t.table_name), "
-		"named.table_uuid "
-		"FROM bifang.iceberg_tables t LEFT JOIN ("
+		"named.table_uuid FROM bifang.iceberg_tables t LEFT JOIN ("
 		"  SELECT DISTINCT ON (1, 2) table_namespace, table_name, table_uuid FROM bifang.ledger l"
-		"  WHERE " STRAY " ORDER BY 1, 2, ledger_id DESC) named ON " SAME_NAME(
-			"named") "WHERE t.table_uuid IS NULL AND (named.table_uuid IS NOT NULL OR EXISTS "
-					 "(SELECT FROM bifang.ledger l WHERE " UNNUMBERED("l") "))"
-																		   "  OR t.table_uuid IN "
-																		   "(SELECT table_uuid "
-																		   "FROM bifang.ledger l "
-																		   "WHERE " STRAY ") "
-																		   "ORDER BY "
-																		   "named.table_uuid IS "
-																		   "NULL, t.table_id",
+		"  WHERE " STRAY " ORDER BY 1, 2, ledger_id DESC) named ON " NAMED_LIKE_TABLE
+		"WHERE t.table_uuid IS NULL AND (named.table_uuid IS NOT NULL"
+		"    OR EXISTS (SELECT FROM bifang.ledger l WHERE " UNNUMBERED "))"
+		"  OR t.table_uuid IN (SELECT table_uuid FROM bifang.ledger l WHERE " STRAY ") "
+		"ORDER BY named.table_uuid IS NULL, t.table_id",
 		0, NULL);
 
-	for (uint64 i = 0; i < tables->numvals; i++)
+	for (uint64 i = 0; i < tables.n; i++)
 	{
-		Identity identity = read_identity(bifang_statement_text(tables, i, 2));
+		Identity identity = read_identity(bifang_spi_text(&tables, i, 2));
 
 		CHECK_FOR_INTERRUPTS();
-		if (identity.uuid == NULL && bifang_statement_text(tables, i, 4) != NULL)
+		if (identity.uuid == NULL && bifang_spi_text(&tables, i, 4) != NULL)
 		{
-			tell_unreadable(when, bifang_statement_text(tables, i, 3),
-							bifang_statement_text(tables, i, 2));
-			identity.uuid = bifang_statement_text(tables, i, 4);
+			tell_unreadable(when, bifang_spi_text(&tables, i, 3), bifang_spi_text(&tables, i, 2));
+			identity.uuid = bifang_spi_text(&tables, i, 4);
 		}
 		if (identity.uuid != NULL)
-			link_table(bifang_statement_text(tables, i, 1), &identity);
+			link_table(bifang_spi_text(&tables, i, 1), &identity);
 	}
 }
 
@@ -148,14 +142,14 @@ link_tables(BifangOldRows when)
 static void
 tell_of_lost_tables(void)
 {
-	const SPITupleTable *lost =
-		bifang_statement("SELECT DISTINCT format('%s.%s', table_namespace, table_name) "
-						 "FROM bifang.ledger l WHERE " UNNUMBERED("l"),
-						 0, NULL);
+	const BifangSpiRows lost =
+		bifang_spi_internal("SELECT DISTINCT format('%s.%s', table_namespace, table_name) "
+							"FROM bifang.ledger l WHERE " UNNUMBERED,
+							0, NULL);
 
-	for (uint64 i = 0; i < lost->numvals; i++)
+	for (uint64 i = 0; i < lost.n; i++)
 		ereport(WARNING, (errmsg("the log has rows of lake table %s, which is not in the catalog",
-								 bifang_statement_text(lost, i, 1)),
+								 bifang_spi_text(&lost, i, 1)),
 						  errhint("bifang.register_table() with the table's directory brings it "
 								  "back with its rows.")));
 }
@@ -163,24 +157,23 @@ tell_of_lost_tables(void)
 static void
 number_the_rest(void)
 {
-	(void) bifang_statement(
+	(void) bifang_spi_internal(
 		"WITH dropped AS MATERIALIZED ("
 		"  SELECT table_uuid, nextval('bifang.iceberg_tables_table_id_seq') AS table_id FROM ("
-		"    SELECT DISTINCT table_uuid FROM bifang.ledger l WHERE " UNNUMBERED(
-			"l") ") uuids)"
-				 "UPDATE bifang.ledger l SET table_id = d.table_id, catalog_name = '' FROM dropped "
-				 "d "
-				 "WHERE " UNNUMBERED("l") " AND d.table_uuid = l.table_uuid",
+		"    SELECT DISTINCT table_uuid FROM bifang.ledger l WHERE " UNNUMBERED ") uuids)"
+		"UPDATE bifang.ledger l SET table_id = d.table_id, catalog_name = '' FROM dropped "
+		"d "
+		"WHERE " UNNUMBERED " AND d.table_uuid = l.table_uuid",
 		0, NULL);
 }
 
 static void
 link_jobs(void)
 {
-	(void) bifang_statement(
+	(void) bifang_spi_internal(
 		"UPDATE bifang.job SET table_id = 0, catalog_name = '' WHERE table_id + 0 IS NULL", 0,
 		NULL);
-	(void) bifang_statement(
+	(void) bifang_spi_internal(
 		"UPDATE bifang.job j SET table_id = t.table_id, catalog_name = t.catalog_name "
 		"FROM bifang.iceberg_tables t WHERE j.table_id = 0 AND j.table_uuid = t.table_uuid",
 		0, NULL);
@@ -189,22 +182,17 @@ link_jobs(void)
 void
 bifang_old_rows_link(BifangOldRows when)
 {
-	int level = bifang_statements_begin();
-
 	link_tables(when);
 	if (when == BIFANG_OLD_ROWS_UPDATE)
 		tell_of_lost_tables();
 	number_the_rest();
 	link_jobs();
-	bifang_statements_end(level);
 }
 
 void
 bifang_old_rows_give_owners(void)
 {
-	int level = bifang_statements_begin();
-
-	(void) bifang_statement(
+	(void) bifang_spi_internal(
 		"INSERT INTO bifang.catalog "
 		"SELECT DISTINCT ON (name) name, s.oid, srvname, pg_get_userbyid(srvowner), "
 		"  concat_ws('/', (SELECT system_identifier FROM pg_control_system()),"
@@ -220,5 +208,4 @@ bifang_old_rows_give_owners(void)
 		"WHERE hosts = 0 AND name IN (SELECT catalog_name FROM bifang.iceberg_tables) "
 		"ORDER BY name, given IS NULL DESC, s.oid ON CONFLICT DO NOTHING",
 		0, NULL);
-	bifang_statements_end(level);
 }

@@ -9,6 +9,7 @@
 #include "foreign/foreign.h"
 #include "miscadmin.h"
 #include "utils/builtins.h"
+#include "utils/guc.h"
 #include "utils/lsyscache.h"
 #include "utils/memutils.h"
 #include "utils/snapmgr.h"
@@ -19,18 +20,11 @@
 #include "pg/maintain/amend.h"
 #include "pg/maintain/publish.h"
 #include "pg/admin/update/releases.h"
-#include "pg/admin/update/statements.h"
 #include "pg/server/attempt.h"
 #include "pg/server/error.h"
+#include "pg/server/spi.h"
+#include "pg/server/sql.h"
 #include "pg/table/write/choices.h"
-
-static const char *
-name_of(Oid relid)
-{
-	const BifangName name = bifang_name_of_relation(relid);
-
-	return quote_qualified_identifier(name.ns, name.name);
-}
 
 static List *
 tables_up_to(BifangRelease release)
@@ -61,15 +55,15 @@ bifang_old_tables_of_first(void)
 static bool
 was_altered_after(Oid relid, TransactionId since)
 {
-	const SPITupleTable *rows = bifang_statement(
+	const BifangSpiRows rows = bifang_spi_internal(
 		"SELECT f.xmin, d.xmin FROM pg_foreign_table f JOIN pg_depend d ON d.objid = f.ftrelid "
 		"  AND d.classid = 'pg_class'::regclass AND d.refclassid = 'pg_foreign_server'::regclass "
 		"WHERE f.ftrelid = $1::oid",
 		1, (const char *[]){psprintf("%u", relid)});
-	const TransactionId altered = bifang_statement_number(rows, 0, 1);
+	const TransactionId altered = DatumGetUInt32(bifang_spi_value(&rows, 0, 1));
 
-	return altered != bifang_statement_number(rows, 0, 2) && TransactionIdFollows(altered, since) &&
-		   !TransactionIdIsCurrentTransactionId(altered);
+	return altered != DatumGetUInt32(bifang_spi_value(&rows, 0, 2)) &&
+		   TransactionIdFollows(altered, since) && !TransactionIdIsCurrentTransactionId(altered);
 }
 
 static const char *
@@ -100,13 +94,13 @@ keep_rules(Oid relid)
 	bifang_server_options_get(GetForeignTable(relid)->serverid, &o);
 	bifang_option_take(GetForeignTable(relid)->options, BIFANG_ON_TABLE, &o);
 	if (o.value != BF_VALUES_BYTES || strcmp(o.format->name, "parquet") == 0)
-		ereport(
-			WARNING,
-			(errmsg("foreign table %s is read by the rules of release 0.2 again", name_of(relid)),
-			 errdetail("Release 0.3 selected other files and record members for it."),
-			 errhint("To keep the rules of 0.3, run ALTER FOREIGN TABLE %s OPTIONS (DROP "
-					 "compatibility).",
-					 name_of(relid))));
+		ereport(WARNING,
+				(errmsg("foreign table %s is read by the rules of release 0.2 again",
+						bifang_qualified_name(relid)),
+				 errdetail("Release 0.3 selected other files and record members for it."),
+				 errhint("To keep the rules of 0.3, run ALTER FOREIGN TABLE %s OPTIONS (DROP "
+						 "compatibility).",
+						 bifang_qualified_name(relid))));
 }
 
 /* Names ---------------------------------------------------------------------------------------- */
@@ -128,22 +122,22 @@ static void
 give_names_back(void)
 {
 	const TransactionId third = bifang_release_began_in(BIFANG_RELEASE_0_3);
-	const SPITupleTable *rows = bifang_statement(
+	const BifangSpiRows rows = bifang_spi_internal(
 		"SELECT t.table_id, t.catalog_name, t.table_namespace, t.table_name, a.xmin "
 		"FROM bifang.table_alias a JOIN bifang.iceberg_tables t USING (table_id) "
 		"WHERE a.name IS NULL ORDER BY 1",
 		0, NULL);
 
-	for (uint64 i = 0; i < rows->numvals; i++)
+	for (uint64 i = 0; i < rows.n; i++)
 	{
-		const BifangLakeTable row = {.id = pg_strtoint64(bifang_statement_text(rows, i, 1)),
-									 .catalog = bifang_statement_text(rows, i, 2),
-									 .ns = bifang_statement_text(rows, i, 3),
-									 .name = bifang_statement_text(rows, i, 4)};
+		const BifangLakeTable row = {.id = pg_strtoint64(bifang_spi_text(&rows, i, 1)),
+									 .catalog = bifang_spi_text(&rows, i, 2),
+									 .ns = bifang_spi_text(&rows, i, 3),
+									 .name = bifang_spi_text(&rows, i, 4)};
 		BifangLakeTable other;
 
 		CHECK_FOR_INTERRUPTS();
-		if (bifang_statement_number(rows, i, 5) != third && !has_old_table(&row))
+		if (DatumGetUInt32(bifang_spi_value(&rows, i, 5)) != third && !has_old_table(&row))
 			continue;
 		if (!bifang_name_find(row.catalog, (BifangName){row.ns, row.name}, &other))
 			bifang_alias_delete(row.id);
@@ -184,7 +178,7 @@ tell_of_name(Oid relid, const BifangLakeTable *row)
 		ereport(
 			WARNING,
 			(errmsg("a new foreign table %s will not share the rows of foreign table %s",
-					quote_qualified_identifier(row->ns, row->name), name_of(relid)),
+					quote_qualified_identifier(row->ns, row->name), bifang_qualified_name(relid)),
 			 errdetail("That table may have been renamed or moved. While it exists, its old name "
 					   "gets a new lake table."),
 			 errhint("To share them, give the new table the option \"table\".")));
@@ -214,16 +208,16 @@ tell_of_writes(void *arg)
 	{
 		bifang_amend_all(relid, "ALTER EXTENSION",
 						 &(BifangAmendment){.write = write_second_version});
-		ereport(WARNING,
-				(errmsg("foreign table %s now has Iceberg format version 2", name_of(relid)),
-				 errdetail("Its pending deletes need that version. Release 0.2 would have "
-						   "set it with the next commit.")));
+		ereport(WARNING, (errmsg("foreign table %s now has Iceberg format version 2",
+								 bifang_qualified_name(relid)),
+						  errdetail("Its pending deletes need that version. Release 0.2 would have "
+									"set it with the next commit.")));
 		return;
 	}
 	foreach (lc, bifang_choices_refused(&t))
-		ereport(WARNING,
-				(errmsg("foreign table %s refuses %s", name_of(relid), (char *) lfirst(lc)),
-				 errhint("Change the property with bifang.set_property().")));
+		ereport(WARNING, (errmsg("foreign table %s refuses %s", bifang_qualified_name(relid),
+								 (char *) lfirst(lc)),
+						  errhint("Change the property with bifang.set_property().")));
 }
 
 static void
@@ -239,7 +233,7 @@ look_at_lake_table(Oid relid)
 	error = bifang_attempt(tell_of_writes, &relid);
 	if (error != NULL)
 		ereport(WARNING, (errmsg("could not check whether foreign table %s still takes writes",
-								 name_of(relid)),
+								 bifang_qualified_name(relid)),
 						  errdetail("%s", error->message),
 						  errhint("Run bifang.check() when the table can be read.")));
 }
@@ -247,12 +241,13 @@ look_at_lake_table(Oid relid)
 void
 bifang_old_tables_of_second(void)
 {
-	const int level = bifang_statements_begin();
+	const int level = NewGUCNestLevel();
 	List *tables = tables_up_to(BIFANG_RELEASE_0_2);
 	MemoryContext cxt =
 		AllocSetContextCreate(CurrentMemoryContext, "bifang old table", ALLOCSET_DEFAULT_SIZES);
 	ListCell *lc;
 
+	bifang_capture_set("search_path", "pg_catalog, pg_temp");
 	foreach (lc, tables)
 		keep_rules(lfirst_oid(lc));
 	give_names_back();
@@ -267,7 +262,7 @@ bifang_old_tables_of_second(void)
 		MemoryContextSwitchTo(old);
 		MemoryContextReset(cxt);
 	}
-	bifang_statements_end(level);
+	AtEOXact_GUC(true, level);
 }
 
 void

@@ -12,7 +12,7 @@
 
 #include "pg/catalog/option/option_table.h"
 #include "pg/catalog/rows/rows.h"
-#include "pg/admin/update/statements.h"
+#include "pg/server/spi.h"
 #include "pg/table/table.h"
 
 #define DUMPED_MAX 8
@@ -111,14 +111,9 @@ bifang_release_of_dumped(const char *name)
 static bool
 change_options(Oid relid, int rule, const char *statement)
 {
-	const int level = bifang_statements_begin();
-	bool changed;
+	const char *const args[] = {psprintf("%u", relid), rules[rule].option, rules[rule].value};
+	const bool changed = bifang_spi_internal(statement, lengthof(args), args).processed > 0;
 
-	(void) bifang_statement(
-		statement, 3,
-		(const char *[]){psprintf("%u", relid), rules[rule].option, rules[rule].value});
-	changed = SPI_processed > 0;
-	bifang_statements_end(level);
 	CacheInvalidateRelcacheByRelid(relid);
 	CommandCounterIncrement();
 	return changed;

@@ -11,7 +11,6 @@
 
 #include "access/htup_details.h"
 #include "access/xact.h"
-#include "executor/spi.h"
 #include "miscadmin.h"
 #include "pgstat.h"
 #include "utils/syscache.h"
@@ -19,6 +18,7 @@
 
 #include "pg/catalog/rows/rows.h"
 #include "pg/server/encoding.h"
+#include "pg/server/spi.h"
 
 /* Package managers keep a file's mtime; its ctime is that of the installation. */
 static TimestampTz
@@ -39,10 +39,9 @@ installed_at(void)
 static char *
 first_value(const char *query)
 {
-	if (SPI_execute(query, false, 1) != SPI_OK_SELECT)
-		elog(ERROR, "could not look for other transactions");
-	return SPI_processed == 0 ? NULL
-							  : SPI_getvalue(SPI_tuptable->vals[0], SPI_tuptable->tupdesc, 1);
+	const BifangSpiRows rows = bifang_spi_run(&(BifangSpiQuery){.sql = query, .rows_max = 1});
+
+	return rows.n > 0 ? bifang_spi_text(&rows, 0, 1) : NULL;
 }
 
 static void
@@ -108,10 +107,8 @@ bifang_update_check(bool from_first_version)
 {
 	if (is_being_created())
 		return;
-	SPI_connect();
 	refuse_old_sessions();
 	refuse_prepared(from_first_version);
-	SPI_finish();
 }
 
 void

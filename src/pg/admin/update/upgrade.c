@@ -18,7 +18,6 @@
 #include "catalog/pg_operator.h"
 #include "catalog/pg_proc.h"
 #include "catalog/pg_type.h"
-#include "executor/spi.h"
 #include "fmgr.h"
 #include "lib/stringinfo.h"
 #include "miscadmin.h"
@@ -35,6 +34,7 @@
 #include "pg/admin/update/update_guard.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
+#include "pg/server/spi.h"
 
 PG_FUNCTION_INFO_V1(bifang_uuid_of_metadata);
 PG_FUNCTION_INFO_V1(bifang_secure_schema);
@@ -43,17 +43,15 @@ PG_FUNCTION_INFO_V1(bifang_secure_schema);
 static bool
 has_ledgers(Datum location)
 {
-	Oid type = TEXTOID;
-	bool found;
+	const BifangSpiQuery q = {.sql = "SELECT FROM bifang.iceberg_tables JOIN bifang.ledger USING "
+									 "(table_namespace, table_name) WHERE metadata_location = $1",
+							  .read_only = true,
+							  .rows_max = 1,
+							  .n_args = 1,
+							  .types = &(Oid){TEXTOID},
+							  .args = &location};
 
-	SPI_connect();
-	if (SPI_execute_with_args("SELECT FROM bifang.iceberg_tables JOIN bifang.ledger USING "
-							  "(table_namespace, table_name) WHERE metadata_location = $1",
-							  1, &type, &location, NULL, true, 1) != SPI_OK_SELECT)
-		elog(ERROR, "could not look for ledgers");
-	found = SPI_processed > 0;
-	SPI_finish();
-	return found;
+	return bifang_spi_run(&q).n > 0;
 }
 
 /* NULL when the file can't be read, with a WARNING when it is one of this machine: the row stays
@@ -172,11 +170,7 @@ revoke_create(HeapTuple schema)
 
 	if (roles[0] == '\0')
 		return;
-	SPI_connect();
-	if (SPI_execute(psprintf("REVOKE CREATE ON SCHEMA bifang FROM %s CASCADE", roles), false, 0) !=
-		SPI_OK_UTILITY)
-		elog(ERROR, "cannot revoke CREATE on schema bifang");
-	SPI_finish();
+	(void) bifang_spi(psprintf("REVOKE CREATE ON SCHEMA bifang FROM %s CASCADE", roles));
 	ereport(WARNING, (errmsg("%s may no longer create in schema \"bifang\"", roles)));
 }
 

@@ -17,7 +17,7 @@
 #include "utils/rel.h"
 #include "utils/ruleutils.h"
 
-#include "pg/ddl/tables/bind.h"
+#include "pg/ddl/options/alter.h"
 #include "pg/ddl/columns/subcommands.h"
 #include "pg/ddl/columns/types_used.h"
 #include "pg/ddl/tables/names.h"

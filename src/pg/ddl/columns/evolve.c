@@ -49,7 +49,6 @@
 #include "pg/convert/typemap.h"
 #include "pg/ddl/options/alter.h"
 #include "pg/ddl/options/alter_branch.h"
-#include "pg/ddl/tables/bind.h"
 #include "pg/ddl/columns/defaults.h"
 #include "pg/ddl/columns/local_columns.h"
 #include "pg/ddl/tables/layout.h"

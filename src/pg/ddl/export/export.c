@@ -28,6 +28,7 @@
 #include "pg/server/host.h"
 #include "pg/server/roles.h"
 #include "pg/ddl/export/query.h"
+#include "pg/server/spi.h"
 
 #define FETCH_ROWS 100
 #define BATCH_BYTES_MAX ((size_t) 1 << 20) /* of strings */
@@ -273,7 +274,7 @@ bifang_export_parquet(PG_FUNCTION_ARGS)
 	e.options.codec = codec_named(text_to_cstring(PG_GETARG_TEXT_PP(3)));
 	store = bifang_store_of_argument(path);
 	check_target(store, path, overwrite);
-	SPI_connect();
+	bifang_spi_begin();
 	e.arena = bifang_arena(CurrentMemoryContext, "export", ARENA_BYTES_MAX);
 	e.bytes = bifang_arena(CurrentMemoryContext, "export strings", ARENA_BYTES_MAX);
 	e.row_cxt = AllocSetContextCreate(CurrentMemoryContext, "export rows", ALLOCSET_DEFAULT_SIZES);
@@ -292,6 +293,6 @@ bifang_export_parquet(PG_FUNCTION_ARGS)
 	SPI_cursor_close(portal);
 	if (store == NULL)
 		move_into_place(hidden, dir, path, overwrite);
-	SPI_finish();
+	bifang_spi_end();
 	PG_RETURN_INT64(rows);
 }

@@ -18,7 +18,8 @@ typedef struct BifangQuery
 	const char *text; /* without a trailing semicolon */
 } BifangQuery;
 
-/* Raises unless the text is one SELECT, VALUES or TABLE statement. SPI must be connected. */
+/* Raises unless the text is one SELECT, VALUES or TABLE statement. The plan lives until
+ * bifang_spi_end(). */
 extern BifangQuery bifang_query_prepare(const char *text);
 
 /* `source` has the column, or is NULL. */

@@ -9,9 +9,10 @@
 #include "access/xact.h"
 #include "executor/executor.h"
 #include "executor/nodeModifyTable.h"
-#include "executor/spi.h"
 #include "utils/rel.h"
 #include "utils/snapmgr.h"
+
+#include "pg/server/spi.h"
 
 typedef struct Receiver
 {

@@ -13,7 +13,7 @@
 
 /* The query gives the columns that are not generated. The table is empty, has no dropped column,
  * and was created by this subtransaction. Its constraints are checked, but its indexes stay as they
- * are. Needs a connection to SPI, and returns the number of rows. */
+ * are. It runs after bifang_spi_begin(), and returns the number of rows. */
 extern int64 bifang_insert_frozen(Oid relid, const char *query, Snapshot snap);
 
 #endif

@@ -24,7 +24,6 @@
 #include "catalog/objectaddress.h"
 #include "catalog/partition.h"
 #include "catalog/pg_inherits.h"
-#include "executor/spi.h"
 #include "foreign/foreign.h"
 #include "miscadmin.h"
 #include "storage/lmgr.h"
@@ -38,12 +37,13 @@
 #include "utils/rel.h"
 #include "utils/snapmgr.h"
 
-#include "pg/ddl/tables/copy.h"
 #include "pg/ddl/move/freeze.h"
 #include "pg/ddl/move/twin.h"
 #include "pg/ddl/tables/probe.h"
 #include "pg/server/attempt.h"
 #include "pg/server/roles.h"
+#include "pg/server/spi.h"
+#include "pg/server/sql.h"
 #include "pg/server/version.h"
 
 PG_FUNCTION_INFO_V1(bifang_move_to_lake);
@@ -64,13 +64,6 @@ static bool
 is_to_lake(const Move *m)
 {
 	return m->twin.server != NULL;
-}
-
-static void
-set_for_move(const char *name, const char *value)
-{
-	(void) set_config_option(name, value, PGC_USERSET, PGC_S_SESSION, GUC_ACTION_SAVE, true, 0,
-							 false);
 }
 
 /* ---- the partition ---- */
@@ -192,7 +185,7 @@ static int64
 insert_into_lake(const Move *m, const char *columns, const char *query)
 {
 	SPIPlanPtr plan = SPI_prepare(
-		psprintf("INSERT INTO %s (%s) %s", bifang_sql_name(m->twin.relid), columns, query), 0,
+		psprintf("INSERT INTO %s (%s) %s", bifang_qualified_name(m->twin.relid), columns, query), 0,
 		NULL);
 
 	if (plan == NULL || SPI_execute_snapshot(plan, NULL, NULL, m->snapshot, InvalidSnapshot, false,
@@ -204,23 +197,23 @@ insert_into_lake(const Move *m, const char *columns, const char *query)
 static void
 copy_rows(Move *m)
 {
-	const char *twin = bifang_sql_name(m->twin.relid);
+	const char *twin = bifang_qualified_name(m->twin.relid);
 	const char *columns = stored_columns(m->twin.relid);
 	const char *query =
-		psprintf("SELECT %s FROM ONLY %s", columns, bifang_sql_name(m->twin.partition));
+		psprintf("SELECT %s FROM ONLY %s", columns, bifang_qualified_name(m->twin.partition));
 	const bool is_again = m->snapshot != NULL;
 
 	if (is_again)
 	{
 		UnregisterSnapshot(m->snapshot);
-		bifang_run_utility(psprintf("TRUNCATE %s", twin));
+		(void) bifang_spi(psprintf("TRUNCATE %s", twin));
 	}
 	m->position = is_to_lake(m) ? NULL : position_now(m);
 	m->snapshot = RegisterSnapshot(GetTransactionSnapshot());
 	m->rows = is_to_lake(m) ? insert_into_lake(m, columns, query)
 							: bifang_insert_frozen(m->twin.relid, query, m->snapshot);
 	if (is_again && !is_to_lake(m))
-		bifang_run_utility(psprintf("REINDEX TABLE %s", twin));
+		(void) bifang_spi(psprintf("REINDEX TABLE %s", twin));
 }
 
 /* Nothing has changed if the copy has seen every row that there is now, and no more. */
@@ -270,7 +263,8 @@ lock_all_in_time(void *twin)
 	const int level = NewGUCNestLevel();
 	const int limit = Max(DeadlockTimeout / 3, 1);
 
-	set_for_move("lock_timeout", psprintf("%d", LockTimeout > 0 ? Min(LockTimeout, limit) : limit));
+	bifang_capture_set("lock_timeout",
+					   psprintf("%d", LockTimeout > 0 ? Min(LockTimeout, limit) : limit));
 	lock_all(twin);
 	AtEOXact_GUC(true, level);
 }
@@ -318,13 +312,13 @@ static void
 set_settings(void)
 {
 	bifang_read_newest_rows();
-	set_for_move("row_security", "off");
-	set_for_move("bifang.create_on_ddl", "on");
+	bifang_capture_set("row_security", "off");
+	bifang_capture_set("bifang.create_on_ddl", "on");
 	/* The notices of the single commands would speak of the twin. With check_function_bodies off,
 	 * these settings could look like those of a restore. */
-	set_for_move("check_function_bodies", "on");
+	bifang_capture_set("check_function_bodies", "on");
 	if (client_min_messages == NOTICE)
-		set_for_move("client_min_messages", "warning");
+		bifang_capture_set("client_min_messages", "warning");
 }
 
 static int64
@@ -343,7 +337,7 @@ move(Move *m, const char *function)
 	check_rights_of_owner(&m->twin);
 	caller = bifang_become_owner(m->twin.partition);
 	set_settings();
-	SPI_connect();
+	bifang_spi_begin();
 	bifang_twin_check(&m->twin);
 	bifang_twin_create(&m->twin);
 	copy_rows(m);
@@ -356,12 +350,12 @@ move(Move *m, const char *function)
 								   get_rel_name(m->twin.partition)),
 							errhint("Keep writers out first, with LOCK TABLE %s IN EXCLUSIVE MODE "
 									"in the same transaction.",
-									bifang_sql_name(m->twin.parent))));
+									bifang_qualified_name(m->twin.parent))));
 	UnregisterSnapshot(m->snapshot);
 	if (!is_to_lake(m))
 		bifang_twin_check_values(&m->twin);
 	bifang_twin_take_place(&m->twin);
-	SPI_finish();
+	bifang_spi_end();
 	bifang_become_again(caller);
 	return m->rows;
 }

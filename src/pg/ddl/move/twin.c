@@ -16,7 +16,6 @@
 #include "commands/comment.h"
 #include "commands/defrem.h"
 #include "commands/tablespace.h"
-#include "executor/spi.h"
 #include "foreign/foreign.h"
 #include "miscadmin.h"
 #include "utils/acl.h"
@@ -37,6 +36,8 @@
 #include "pg/ddl/tables/managed.h"
 #include "pg/ddl/tables/names.h"
 #include "pg/ddl/options/table_options.h"
+#include "pg/server/spi.h"
+#include "pg/server/sql.h"
 #include "pg/table/binding.h"
 
 #define BOUNDS_CHECK "bifang_move_bounds"
@@ -51,14 +52,16 @@ static List *
 texts_of(Oid relid, const char *query)
 {
 	const int level = bifang_literal_begin(BIFANG_LITERAL_ALL);
+	const BifangSpiRows rows =
+		bifang_spi_run(&(BifangSpiQuery){.sql = query,
+										 .n_args = 1,
+										 .types = &(Oid){OIDOID},
+										 .args = &(Datum){ObjectIdGetDatum(relid)}});
 	List *texts = NIL;
 
-	if (SPI_execute_with_args(query, 1, &(Oid){OIDOID}, &(Datum){ObjectIdGetDatum(relid)}, NULL,
-							  false, 0) != SPI_OK_SELECT)
-		elog(ERROR, "could not run \"%s\"", query);
-	for (uint64 i = 0; i < SPI_processed; i++)
+	for (uint64 i = 0; i < rows.n; i++)
 	{
-		char *text = SPI_getvalue(SPI_tuptable->vals[i], SPI_tuptable->tupdesc, 1);
+		char *text = bifang_spi_text(&rows, i, 1);
 
 		if (text != NULL)
 			texts = lappend(texts, text);
@@ -81,14 +84,14 @@ run(const char *sql)
 {
 	const int level = bifang_literal_begin(RUNNING);
 
-	bifang_run_utility(sql);
+	(void) bifang_spi(sql);
 	bifang_literal_end(level);
 }
 
 static void
 alter(const BifangTwin *t, const char *action)
 {
-	run(psprintf("ALTER TABLE %s %s", bifang_sql_name(t->relid), action));
+	run(psprintf("ALTER TABLE %s %s", bifang_qualified_name(t->relid), action));
 }
 
 /* ---- what stands in the way ---- */
@@ -162,8 +165,9 @@ other_foreign_table(Oid relid)
 							 ? list_delete_oid(bifang_bound_tables(&row), relid)
 							 : NIL;
 
-	return others == NIL ? NULL
-						 : psprintf("foreign table %s", bifang_sql_name(linitial_oid(others)));
+	return others == NIL
+			   ? NULL
+			   : psprintf("foreign table %s", bifang_qualified_name(linitial_oid(others)));
 }
 
 /* Another engine may have added a column or a member. */
@@ -277,8 +281,8 @@ temporary_name(const BifangTwin *t)
 static void
 set_on_conflict(const BifangTwin *t, const char *value)
 {
-	run(psprintf("ALTER FOREIGN TABLE %s OPTIONS (SET on_conflict '%s')", bifang_sql_name(t->relid),
-				 value));
+	run(psprintf("ALTER FOREIGN TABLE %s OPTIONS (SET on_conflict '%s')",
+				 bifang_qualified_name(t->relid), value));
 }
 
 /* The option is for later writes. The copy would drop rows with equal keys in silence. */
@@ -395,8 +399,8 @@ bifang_twin_build_indexes(const BifangTwin *t)
 									 "length(format('CREATE INDEX %I ON ONLY %s ', relname, "
 									 "$1::regclass)) + 1) FROM pg_index, pg_class "
 									 "WHERE indrelid = $1 AND oid = indexrelid ORDER BY oid"))
-		run(psprintf("CREATE INDEX %s ON %s %s", index_name(t, "idx"), bifang_sql_name(t->relid),
-					 (const char *) lfirst(lc)));
+		run(psprintf("CREATE INDEX %s ON %s %s", index_name(t, "idx"),
+					 bifang_qualified_name(t->relid), (const char *) lfirst(lc)));
 }
 
 /* ---- taking the place ---- */
@@ -474,8 +478,8 @@ attach(const BifangTwin *t, const char *bounds)
 	bifang_partition_in_bounds = t->relid;
 	PG_TRY();
 	{
-		run(psprintf("ALTER TABLE %s ATTACH PARTITION %s %s", bifang_sql_name(t->parent),
-					 bifang_sql_name(t->relid), bounds));
+		run(psprintf("ALTER TABLE %s ATTACH PARTITION %s %s", bifang_qualified_name(t->parent),
+					 bifang_qualified_name(t->relid), bounds));
 	}
 	PG_FINALLY();
 	{
@@ -520,7 +524,7 @@ bifang_twin_take_place(const BifangTwin *t)
 	add_constraints(t, "contype IN ('c', 'n') AND NOT convalidated");
 	copy_privileges_and_comments(t);
 	run(psprintf("DROP %s %s", t->server == NULL ? "FOREIGN TABLE" : "TABLE",
-				 bifang_sql_name(t->partition)));
+				 bifang_qualified_name(t->partition)));
 	take_name(t, name);
 	attach(t, bounds);
 	alter(t, "DROP CONSTRAINT " BOUNDS_CHECK);

@@ -3,7 +3,7 @@
  *
  * A twin is built beside the partition under a temporary name, with a CHECK constraint that says
  * the bounds. Everything slow happens then, so that taking the place only changes the catalog.
- * All functions need a connection to SPI, and a lock on the partition and its parent. The current
+ * All functions need a lock on the partition and its parent. The current
  * user is the partition's owner.
  */
 #ifndef BIFANG_PG_DDL_MOVE_TWIN_H

@@ -29,6 +29,7 @@
 
 #include "pg/catalog/option/option_table.h"
 #include "pg/catalog/option/options.h"
+#include "pg/server/spi.h"
 
 void
 bifang_check_event(FunctionCallInfo fcinfo, const char *function)
@@ -36,6 +37,32 @@ bifang_check_event(FunctionCallInfo fcinfo, const char *function)
 	if (!CALLED_AS_EVENT_TRIGGER(fcinfo))
 		ereport(ERROR, (errcode(ERRCODE_E_R_I_E_TRIGGER_PROTOCOL_VIOLATED),
 						errmsg("%s must be called as event trigger", function)));
+}
+
+/* The query has no operator: one of a schema that the caller's search_path puts in front would run
+ * with the rights of the caller. */
+List *
+bifang_tables_of_event(CommandTag tag)
+{
+	const Oid wrapper = get_foreign_data_wrapper_oid("bifang_fdw", true);
+	List *result = NIL;
+	BifangSpiRows commands;
+
+	if (!OidIsValid(wrapper))
+		return NIL;
+	commands = bifang_spi_run(&(BifangSpiQuery){
+		.sql = "SELECT objid, command_tag FROM pg_catalog.pg_event_trigger_ddl_commands()",
+		.read_only = true});
+	for (uint64 i = 0; i < commands.n; i++)
+	{
+		const Oid relid = DatumGetObjectId(bifang_spi_value(&commands, i, 1));
+		const char *name = bifang_spi_text(&commands, i, 2);
+
+		if (name != NULL && GetCommandTagEnum(name) == tag &&
+			GetForeignServer(GetForeignServerIdByRelId(relid))->fdwid == wrapper)
+			result = list_append_unique_oid(result, relid);
+	}
+	return result;
 }
 
 static void

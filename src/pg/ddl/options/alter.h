@@ -9,9 +9,13 @@
 #include "fmgr.h"
 #include "nodes/nodes.h"
 #include "nodes/pg_list.h"
+#include "tcop/cmdtag.h"
 
 /* Raises unless the function is called as event trigger. */
 extern void bifang_check_event(FunctionCallInfo fcinfo, const char *function);
+/* Oids of the foreign tables of our wrapper that the current event's commands with that tag have
+ * made or altered. */
+extern List *bifang_tables_of_event(CommandTag tag);
 /* Raises when a foreign table of the server has options that mean nothing for what it is. */
 extern void bifang_check_tables_of_server(Oid serverid);
 /* The same for the table of an ALTER. */

@@ -16,7 +16,6 @@
 #include "catalog/pg_foreign_server.h"
 #include "commands/defrem.h"
 #include "commands/event_trigger.h"
-#include "executor/spi.h"
 #include "fmgr.h"
 #include "foreign/foreign.h"
 #include "miscadmin.h"
@@ -30,6 +29,7 @@
 #include "pg/catalog/identity.h"
 #include "pg/catalog/rows/rows.h"
 #include "pg/catalog/tables/walls.h"
+#include "pg/server/spi.h"
 #include "pg/table/commit/intents.h"
 #include "pg/ddl/options/alter.h"
 #include "pg/ddl/options/alter_branch.h"
@@ -320,31 +320,26 @@ give_up_drops(void)
 Datum
 bifang_on_drop_server(PG_FUNCTION_ARGS)
 {
+	BifangSpiRows dropped;
+
 	bifang_check_event(fcinfo, "bifang.on_drop_server()");
 	if (IsBinaryUpgrade || !has_catalog())
 		PG_RETURN_NULL();
-	SPI_connect();
-	if (SPI_execute("SELECT classid, objid, object_name "
-					"FROM pg_catalog.pg_event_trigger_dropped_objects()",
-					true, 0) != SPI_OK_SELECT)
-		elog(ERROR, "cannot read what was dropped");
-	for (uint64 i = 0; i < SPI_processed; i++)
+	dropped = bifang_spi_run(&(BifangSpiQuery){
+		.sql =
+			"SELECT classid, objid, object_name FROM pg_catalog.pg_event_trigger_dropped_objects()",
+		.read_only = true});
+	for (uint64 i = 0; i < dropped.n; i++)
 	{
-		HeapTuple tuple = SPI_tuptable->vals[i];
-		TupleDesc desc = SPI_tuptable->tupdesc;
-		bool is_null;
-		char *name;
+		const char *name = bifang_spi_text(&dropped, i, 3);
 
-		if (DatumGetObjectId(SPI_getbinval(tuple, desc, 1, &is_null)) != ForeignServerRelationId)
-			continue;
-		name = SPI_getvalue(tuple, desc, 3);
-		if (name == NULL)
+		if (DatumGetObjectId(bifang_spi_value(&dropped, i, 1)) != ForeignServerRelationId ||
+			name == NULL)
 			continue;
 		tell_left(name, bifang_catalog_server_dropped(
-							DatumGetObjectId(SPI_getbinval(tuple, desc, 2, &is_null)), name));
+							DatumGetObjectId(bifang_spi_value(&dropped, i, 2)), name));
 		CommandCounterIncrement();
 		give_up_drops();
 	}
-	SPI_finish();
 	PG_RETURN_NULL();
 }

@@ -28,7 +28,6 @@
 #include "catalog/pg_foreign_table.h"
 #include "commands/defrem.h"
 #include "commands/event_trigger.h"
-#include "executor/spi.h"
 #include "fmgr.h"
 #include "foreign/fdwapi.h"
 #include "foreign/foreign.h"
@@ -439,41 +438,6 @@ bifang_bind_to_new_table(Oid relid)
 	create_lake_table(&o, false, &row);
 	bind_columns(relid, &row);
 	CommandCounterIncrement();
-}
-
-/* The query has no operator: one of a schema that the caller's search_path puts in front would run
- * with the rights of the caller. */
-List *
-bifang_tables_of_event(CommandTag tag)
-{
-	MemoryContext caller = CurrentMemoryContext;
-	Oid wrapper = get_foreign_data_wrapper_oid("bifang_fdw", true);
-	List *result = NIL;
-
-	if (!OidIsValid(wrapper))
-		return NIL;
-	SPI_connect();
-	if (SPI_execute("SELECT objid, command_tag FROM pg_catalog.pg_event_trigger_ddl_commands()",
-					true, 0) != SPI_OK_SELECT)
-		elog(ERROR, "cannot read the commands of the event");
-	for (uint64 i = 0; i < SPI_processed; i++)
-	{
-		HeapTuple tuple = SPI_tuptable->vals[i];
-		bool is_null;
-		Oid relid = DatumGetObjectId(SPI_getbinval(tuple, SPI_tuptable->tupdesc, 1, &is_null));
-		const char *name = SPI_getvalue(tuple, SPI_tuptable->tupdesc, 2);
-		MemoryContext old;
-
-		if (name == NULL || GetCommandTagEnum(name) != tag)
-			continue;
-		if (GetForeignServer(GetForeignServerIdByRelId(relid))->fdwid != wrapper)
-			continue;
-		old = MemoryContextSwitchTo(caller);
-		result = list_append_unique_oid(result, relid);
-		MemoryContextSwitchTo(old);
-	}
-	SPI_finish();
-	return result;
 }
 
 Datum

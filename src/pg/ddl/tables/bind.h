@@ -7,13 +7,9 @@
 #include "postgres.h"
 
 #include "nodes/pg_list.h"
-#include "tcop/cmdtag.h"
 
 #include "pg/catalog/tables/tables.h"
 
-/* Oids of the foreign tables of our wrapper that the current event's commands with that tag have
- * made or altered. */
-extern List *bifang_tables_of_event(CommandTag tag);
 /* Makes a new lake table from the columns of a foreign table, and binds the foreign table to it. */
 extern void bifang_bind_to_new_table(Oid relid);
 /* An imported table of an outside catalog gets its local copy, or brings it up to date. */

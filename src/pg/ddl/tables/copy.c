@@ -24,33 +24,12 @@
 #include "pg/ddl/tables/names.h"
 #include "pg/server/columns.h"
 #include "pg/ddl/export/query.h"
+#include "pg/server/spi.h"
+#include "pg/server/sql.h"
 #include "pg/table/table.h"
 
 PG_FUNCTION_INFO_V1(bifang_copy_table);
 PG_FUNCTION_INFO_V1(bifang_copy_query);
-
-static void
-run(const char *sql, int expected)
-{
-	int status = SPI_execute(sql, false, 0);
-
-	if (status != expected)
-		elog(ERROR, "could not run \"%s\": %s", sql, SPI_result_code_string(status));
-}
-
-void
-bifang_run_utility(const char *sql)
-{
-	run(sql, SPI_OK_UTILITY);
-}
-
-char *
-bifang_sql_name(Oid relid)
-{
-	const BifangName name = bifang_name_of_relation(relid);
-
-	return quote_qualified_identifier(name.ns, name.name);
-}
 
 static void
 check_type(Form_pg_attribute att)
@@ -121,17 +100,19 @@ bifang_column_definitions(Relation source, bool generated)
 static char *
 options_clause(Datum options)
 {
-	Oid type = JSONBOID;
+	const BifangSpiRows members =
+		bifang_spi_run(&(BifangSpiQuery){.sql = "SELECT * FROM pg_catalog.jsonb_each_text($1)",
+										 .read_only = true,
+										 .n_args = 1,
+										 .types = &(Oid){JSONBOID},
+										 .args = &options});
 	StringInfoData s;
 
-	if (SPI_execute_with_args("SELECT * FROM pg_catalog.jsonb_each_text($1)", 1, &type, &options,
-							  NULL, true, 0) != SPI_OK_SELECT)
-		elog(ERROR, "could not read the options");
 	initStringInfo(&s);
-	for (uint64 i = 0; i < SPI_processed; i++)
+	for (uint64 i = 0; i < members.n; i++)
 	{
-		const char *name = SPI_getvalue(SPI_tuptable->vals[i], SPI_tuptable->tupdesc, 1);
-		const char *value = SPI_getvalue(SPI_tuptable->vals[i], SPI_tuptable->tupdesc, 2);
+		const char *name = bifang_spi_text(&members, i, 1);
+		const char *value = bifang_spi_text(&members, i, 2);
 
 		if (value != NULL)
 			appendStringInfo(&s, "%s%s %s", s.len == 0 ? " OPTIONS (" : ", ",
@@ -182,9 +163,9 @@ bifang_create_lake_table(Oid schema, const char *name, const char *columns, cons
 	Oid relid;
 
 	bifang_catalog_visit_tables(note_newest, &newest);
-	bifang_run_utility(psprintf("CREATE FOREIGN TABLE %s (%s) SERVER %s%s",
-								quote_qualified_identifier(get_namespace_name(schema), name),
-								columns, quote_identifier(server), options_clause(options)));
+	(void) bifang_spi(psprintf("CREATE FOREIGN TABLE %s (%s) SERVER %s%s",
+							   quote_qualified_identifier(get_namespace_name(schema), name),
+							   columns, quote_identifier(server), options_clause(options)));
 	relid = get_relname_relid(name, schema);
 	check_new(relid, newest);
 	return relid;
@@ -198,30 +179,29 @@ create_and_fill(FunctionCallInfo fcinfo, const char *columns, const BifangQuery 
 	const Oid relid =
 		bifang_create_lake_table(RangeVarGetCreationNamespace(name), name->relname, columns,
 								 NameStr(*PG_GETARG_NAME(0)), PG_GETARG_DATUM(3));
-	const char *target = bifang_sql_name(relid);
+	const char *target = bifang_qualified_name(relid);
 
 	if (list_member_oid(bifang_query_prepare(query->text).relids, relid))
 		ereport(ERROR, (errcode(ERRCODE_AMBIGUOUS_ALIAS),
 						errmsg("the new table %s hides a table that the query reads", target),
 						errhint("Qualify the name in the query with its schema.")));
-	run(psprintf("INSERT INTO %s %s", target, query->text), SPI_OK_INSERT);
-	return (int64) SPI_processed;
+	return (int64) bifang_spi(psprintf("INSERT INTO %s %s", target, query->text)).processed;
 }
 
 Datum
 bifang_copy_table(PG_FUNCTION_ARGS)
 {
 	Relation source = relation_open(PG_GETARG_OID(2), AccessShareLock);
-	const char *name = bifang_sql_name(RelationGetRelid(source));
+	const char *name = bifang_qualified_name(RelationGetRelid(source));
 	const char *columns = bifang_column_definitions(source, false);
 	BifangQuery query;
 	int64 rows;
 
 	relation_close(source, NoLock);
-	SPI_connect();
+	bifang_spi_begin();
 	query = bifang_query_prepare(psprintf("TABLE %s", name));
 	rows = create_and_fill(fcinfo, columns, &query);
-	SPI_finish();
+	bifang_spi_end();
 	PG_RETURN_INT64(rows);
 }
 
@@ -231,9 +211,9 @@ bifang_copy_query(PG_FUNCTION_ARGS)
 	BifangQuery query;
 	int64 rows;
 
-	SPI_connect();
+	bifang_spi_begin();
 	query = bifang_query_prepare(text_to_cstring(PG_GETARG_TEXT_PP(2)));
 	rows = create_and_fill(fcinfo, column_definitions(query.desc, NULL, false), &query);
-	SPI_finish();
+	bifang_spi_end();
 	PG_RETURN_INT64(rows);
 }

@@ -1,7 +1,7 @@
 /*
  * pg/ddl/tables/copy.h: the steps of bifang.copy_table() that other copies of tables share.
  *
- * All of them need a connection to SPI, and have the caller's privileges.
+ * They run with the caller's privileges.
  */
 #ifndef BIFANG_PG_DDL_TABLES_COPY_H
 #define BIFANG_PG_DDL_TABLES_COPY_H
@@ -10,9 +10,6 @@
 
 #include "utils/relcache.h"
 
-/* The name with its schema, as SQL. */
-extern char *bifang_sql_name(Oid relid);
-extern void bifang_run_utility(const char *sql);
 /* The column list for CREATE TABLE. Generated columns become plain ones unless `generated`. */
 extern char *bifang_column_definitions(Relation source, bool generated);
 /* Creates a foreign table and its lake table, which must be new. `options` is a jsonb object. */

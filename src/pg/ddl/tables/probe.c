@@ -6,31 +6,14 @@
 #include "access/htup_details.h"
 #include "access/relation.h"
 #include "catalog/pg_statistic_ext.h"
-#include "executor/spi.h"
 #include "utils/guc.h"
 #include "utils/relcache.h"
 #include "utils/snapmgr.h"
 #include "utils/syscache.h"
 
 #include "pg/server/roles.h"
-
-static void
-set_for_query(const char *name, const char *value)
-{
-	(void) set_config_option(name, value, PGC_USERSET, PGC_S_SESSION, GUC_ACTION_SAVE, true, 0,
-							 false);
-}
-
-/* The first row's first column; "" if it is NULL or there is none. */
-static char *
-first_value(MemoryContext cxt)
-{
-	const char *value = SPI_tuptable->tupdesc->natts > 0
-							? SPI_getvalue(SPI_tuptable->vals[0], SPI_tuptable->tupdesc, 1)
-							: NULL;
-
-	return MemoryContextStrdup(cxt, value != NULL ? value : "");
-}
+#include "pg/server/spi.h"
+#include "pg/server/sql.h"
 
 void
 bifang_read_newest_rows(void)
@@ -39,27 +22,26 @@ bifang_read_newest_rows(void)
 										 "bifang.ref", "bifang.changes_since"};
 
 	for (int i = 0; i < (int) lengthof(points); i++)
-		set_for_query(points[i], "");
-	set_for_query("constraint_exclusion", "off");
+		bifang_capture_set(points[i], "");
+	bifang_capture_set("constraint_exclusion", "off");
 }
 
+/* Returns the first column of the first row, "" if that is null or missing, and NULL without rows.
+ */
 static char *
 first_text(const char *query)
 {
-	int level = NewGUCNestLevel();
-	MemoryContext caller = CurrentMemoryContext;
+	const int level = NewGUCNestLevel();
+	BifangSpiRows rows;
 	char *found;
 
 	bifang_read_newest_rows();
 	PushActiveSnapshot(GetLatestSnapshot());
-	SPI_connect();
-	if (SPI_execute(query, true, 1) != SPI_OK_SELECT)
-		elog(ERROR, "cannot look for rows");
-	found = SPI_processed > 0 ? first_value(caller) : NULL;
-	SPI_finish();
+	rows = bifang_spi_run(&(BifangSpiQuery){.sql = query, .read_only = true, .rows_max = 1});
+	found = rows.n > 0 && rows.desc->natts > 0 ? bifang_spi_text(&rows, 0, 1) : NULL;
 	PopActiveSnapshot();
 	AtEOXact_GUC(true, level);
-	return found;
+	return found == NULL && rows.n > 0 ? pstrdup("") : found;
 }
 
 static bool

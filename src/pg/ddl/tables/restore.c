@@ -17,6 +17,7 @@
 
 #include "pg/catalog/show.h"
 #include "pg/catalog/store/access.h"
+#include "pg/ddl/options/alter.h"
 #include "pg/ddl/tables/bind.h"
 #include "pg/ddl/tables/create.h"
 #include "pg/ddl/tables/drop.h"

@@ -10,7 +10,6 @@
 #include "catalog/namespace.h"
 #include "catalog/objectaddress.h"
 #include "commands/comment.h"
-#include "executor/spi.h"
 #include "miscadmin.h"
 #include "nodes/makefuncs.h"
 #include "utils/acl.h"
@@ -18,6 +17,7 @@
 #include "utils/lsyscache.h"
 #include "utils/rel.h"
 
+#include "pg/server/spi.h"
 #include "pg/server/sql.h"
 #include "pg/catalog/option/options.h"
 
@@ -66,21 +66,16 @@ includes(const TableLikeClause *like, bits32 what)
 static List *
 elements_of(const TableLikeClause *like, Oid relid)
 {
-	MemoryContext caller = CurrentMemoryContext;
 	const int level = bifang_utility_exact_constants();
+	BifangSpiRows rows;
 	const char *text;
 
 	bifang_capture_set("search_path", "pg_catalog, pg_temp");
-	SPI_connect();
-	if (SPI_execute(psprintf(ELEMENTS_SQL, relid, includes(like, CREATE_TABLE_LIKE_DEFAULTS),
-							 includes(like, CREATE_TABLE_LIKE_GENERATED),
-							 includes(like, CREATE_TABLE_LIKE_IDENTITY),
-							 includes(like, CREATE_TABLE_LIKE_CONSTRAINTS)),
-					false, 0) != SPI_OK_SELECT)
-		elog(ERROR, "could not read the definition of relation %u", relid);
-	MemoryContextSwitchTo(caller);
-	text = SPI_getvalue(SPI_tuptable->vals[0], SPI_tuptable->tupdesc, 1);
-	SPI_finish();
+	rows = bifang_spi(psprintf(ELEMENTS_SQL, relid, includes(like, CREATE_TABLE_LIKE_DEFAULTS),
+							   includes(like, CREATE_TABLE_LIKE_GENERATED),
+							   includes(like, CREATE_TABLE_LIKE_IDENTITY),
+							   includes(like, CREATE_TABLE_LIKE_CONSTRAINTS)));
+	text = bifang_spi_text(&rows, 0, 1);
 	AtEOXact_GUC(true, level);
 	return castNode(CreateStmt,
 					bifang_utility_parse(psprintf("CREATE TABLE t (%s)", text != NULL ? text : "")))

@@ -10,7 +10,6 @@
 #include "access/tableam.h"
 #include "access/xlog.h"
 #include "catalog/namespace.h"
-#include "executor/spi.h"
 #include "libpq/pqformat.h"
 #include "miscadmin.h"
 #include "storage/bufmgr.h"
@@ -23,6 +22,7 @@
 #include "pg/ingest/capture/decode.h"
 #include "pg/ingest/capture/locks.h"
 #include "pg/ingest/capture/slot.h"
+#include "pg/server/spi.h"
 
 /* A slot that is not in use can be dropped, and its database too. */
 #define CHEAP_BACKLOG_BYTES (256 << 10)
@@ -40,19 +40,15 @@ typedef struct Local
 static List *
 query(BifangUpstream *u, const char *sql, bool in_snapshot)
 {
-	MemoryContext caller = CurrentMemoryContext;
-	List *rows = NIL;
+	List *texts = NIL;
+	BifangSpiRows rows;
 
 	PushActiveSnapshot(in_snapshot ? ((Local *) u)->snap : GetLatestSnapshot());
-	if (SPI_connect() != SPI_OK_CONNECT || SPI_execute(sql, true, 0) != SPI_OK_SELECT)
-		elog(ERROR, "could not read the catalog of a mirror's source");
-	MemoryContextSwitchTo(caller);
-	for (uint64 i = 0; i < SPI_processed; i++)
-		rows = lappend(rows,
-					   makeString(SPI_getvalue(SPI_tuptable->vals[i], SPI_tuptable->tupdesc, 1)));
-	SPI_finish();
+	rows = bifang_spi_run(&(BifangSpiQuery){.sql = sql, .read_only = true});
+	for (uint64 i = 0; i < rows.n; i++)
+		texts = lappend(texts, makeString(bifang_spi_text(&rows, i, 1)));
 	PopActiveSnapshot();
-	return rows;
+	return texts;
 }
 
 static bool

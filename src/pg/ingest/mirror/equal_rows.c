@@ -9,7 +9,6 @@
 #include "access/htup_details.h"
 #include "catalog/pg_type.h"
 #include "common/hashfn.h"
-#include "executor/spi.h"
 #include "funcapi.h"
 #include "miscadmin.h"
 #include "utils/array.h"
@@ -21,6 +20,7 @@
 
 #include "pg/dml/writes.h"
 #include "pg/maintain/lag.h"
+#include "pg/server/spi.h"
 #include "pg/server/sql.h"
 
 struct BifangRowText
@@ -237,25 +237,22 @@ delete_equal_rows(const Applying *a, const List *rows)
 	Oid types[2] = {TEXTARRAYOID, INT4OID};
 	Datum arguments[2] = {0};
 	const char *sql = delete_sql(a, narrowing(a, rows, &types[1], &arguments[1]));
+	BifangSpiRows deleted;
 	ListCell *lc;
 
 	foreach (lc, rows)
 		(void) accumArrayResult(texts, CStringGetTextDatum(((Removed *) lfirst(lc))->text), false,
 								TEXTOID, CurrentMemoryContext);
 	arguments[0] = makeArrayResult(texts, CurrentMemoryContext);
-	SPI_connect();
-	if (SPI_execute_with_args(sql, 2, types, arguments, NULL, false, 0) != SPI_OK_SELECT)
-		elog(ERROR, "could not delete rows of a mirror");
-	for (uint64 i = 0; i < SPI_processed; i++)
+	deleted = bifang_spi_run(
+		&(BifangSpiQuery){.sql = sql, .n_args = 2, .types = types, .args = arguments});
+	for (uint64 i = 0; i < deleted.n; i++)
 	{
-		const char *text = SPI_getvalue(SPI_tuptable->vals[i], SPI_tuptable->tupdesc, 1);
+		const char *text = bifang_spi_text(&deleted, i, 1);
 		Removed *r = hash_search(a->removed, (const void *) &text, HASH_FIND, NULL);
-		bool isnull;
 
-		r->count -=
-			DatumGetInt64(SPI_getbinval(SPI_tuptable->vals[i], SPI_tuptable->tupdesc, 2, &isnull));
+		r->count -= DatumGetInt64(bifang_spi_value(&deleted, i, 2));
 	}
-	SPI_finish();
 }
 
 static void

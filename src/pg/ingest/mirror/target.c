@@ -7,7 +7,6 @@
 #include "catalog/dependency.h"
 #include "catalog/pg_class.h"
 #include "commands/defrem.h"
-#include "executor/spi.h"
 #include "foreign/foreign.h"
 #include "storage/lmgr.h"
 #include "utils/builtins.h"
@@ -19,6 +18,7 @@
 #include "utils/timestamp.h"
 
 #include "pg/ingest/capture/locks.h"
+#include "pg/server/spi.h"
 #include "pg/server/sql.h"
 #include "pg/convert/declared.h"
 #include "pg/ddl/tables/primary_key.h"
@@ -29,7 +29,6 @@
 
 #define QUEUE_MS 100
 #define PAUSE_MS_MAX 1000
-#define ROWS_AT_ONCE 256
 
 /* ---- locks ---- */
 
@@ -419,40 +418,30 @@ select_sql(Relation rel, const char *condition)
 					bifang_qualified_name(RelationGetRelid(rel)), condition);
 }
 
+typedef struct Reading
+{
+	TupleTableSlot *row;
+	BifangRowFn take;
+	void *arg;
+} Reading;
+
+static void
+take_tuple(void *arg, HeapTuple tuple, TupleDesc desc)
+{
+	const Reading *r = arg;
+
+	ExecClearTuple(r->row);
+	heap_deform_tuple(tuple, desc, r->row->tts_values, r->row->tts_isnull);
+	r->take(r->arg, ExecStoreVirtualTuple(r->row));
+}
+
 void
 bifang_target_read(Relation rel, Snapshot snap, const char *condition, BifangRowFn take, void *arg)
 {
-	TupleTableSlot *row =
-		MakeSingleTupleTableSlot(CreateTupleDescCopy(RelationGetDescr(rel)), &TTSOpsVirtual);
-	MemoryContext row_cxt =
-		AllocSetContextCreate(CurrentMemoryContext, "bifang mirror's row", ALLOCSET_DEFAULT_SIZES);
-	Portal cursor;
+	TupleDesc desc = CreateTupleDescCopy(RelationGetDescr(rel));
+	Reading r = {MakeSingleTupleTableSlot(desc, &TTSOpsVirtual), take, arg};
 
 	PushActiveSnapshot(snap);
-	SPI_connect();
-	cursor = SPI_cursor_open_with_args(NULL, select_sql(rel, condition), 0, NULL, NULL, NULL, true,
-									   CURSOR_OPT_NO_SCROLL);
-	for (bool more = true; more;)
-	{
-		SPITupleTable *rows;
-		MemoryContext outer;
-
-		SPI_cursor_fetch(cursor, true, ROWS_AT_ONCE);
-		rows = SPI_tuptable;
-		more = rows->numvals > 0;
-		outer = MemoryContextSwitchTo(row_cxt);
-		for (uint64 i = 0; i < rows->numvals; i++)
-		{
-			ExecClearTuple(row);
-			heap_deform_tuple(rows->vals[i], rows->tupdesc, row->tts_values, row->tts_isnull);
-			take(arg, ExecStoreVirtualTuple(row));
-			MemoryContextReset(row_cxt);
-		}
-		MemoryContextSwitchTo(outer);
-		SPI_freetuptable(rows);
-	}
-	SPI_cursor_close(cursor);
-	SPI_finish();
+	bifang_spi_each(select_sql(rel, condition), take_tuple, &r);
 	PopActiveSnapshot();
-	MemoryContextDelete(row_cxt);
 }
