@@ -3,11 +3,13 @@
  */
 #include "pg/ddl/columns/constraints.h"
 
+#include "access/htup_details.h"
 #include "access/relation.h"
 #include "access/xact.h"
 #include "catalog/namespace.h"
 #include "catalog/objectaddress.h"
 #include "catalog/partition.h"
+#include "catalog/pg_constraint.h"
 #include "nodes/makefuncs.h"
 #include "parser/parse_type.h"
 #include "storage/lmgr.h"
@@ -16,6 +18,7 @@
 #include "utils/lsyscache.h"
 #include "utils/rel.h"
 #include "utils/ruleutils.h"
+#include "utils/syscache.h"
 
 #include "pg/ddl/options/alter.h"
 #include "pg/ddl/columns/subcommands.h"
@@ -25,8 +28,6 @@
 #include "pg/server/columns.h"
 #include "pg/server/roles.h"
 #include "pg/server/settings.h"
-
-Oid bifang_partition_in_bounds;
 
 static bool
 is_violated(Oid relid, const char *condition)
@@ -101,13 +102,25 @@ check_family(Oid parent, void (*check)(Oid relid))
 		check(lfirst_oid(lc));
 }
 
+/* A table that replaces a partition has had the bounds as a constraint since this transaction
+ * created it. The default partition has no rows within bounds that another partition had. */
+static bool
+is_being_moved(Oid relid)
+{
+	const Oid check = get_relation_constraint_oid(relid, BIFANG_MOVE_BOUNDS, true);
+	HeapTuple tuple = SearchSysCacheCopy1(CONSTROID, ObjectIdGetDatum(check));
+
+	return HeapTupleIsValid(tuple) && ((Form_pg_constraint) GETSTRUCT(tuple))->convalidated &&
+		   TransactionIdIsCurrentTransactionId(HeapTupleHeaderGetXmin(tuple->t_data));
+}
+
 /* A new partition also narrows the constraint of the default partition. */
 static void
 validate_new_partition(Oid relid)
 {
 	Oid others;
 
-	if (!OidIsValid(relid) || !get_rel_relispartition(relid) || relid == bifang_partition_in_bounds)
+	if (!OidIsValid(relid) || !get_rel_relispartition(relid) || is_being_moved(relid))
 		return;
 	check_family(relid, validate_partition);
 	others = get_default_partition_oid(get_partition_parent(relid, true));

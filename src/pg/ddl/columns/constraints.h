@@ -13,8 +13,8 @@
 
 #include "nodes/nodes.h"
 
-/* A table whose rows are known to fit the bounds with which it is being attached. */
-extern Oid bifang_partition_in_bounds;
+/* The CHECK constraint that holds the rows of a moved partition within its bounds. */
+#define BIFANG_MOVE_BOUNDS "bifang_move_bounds"
 
 /* At the end of a command, when its foreign tables are bound. Raises 23514. */
 extern void bifang_validate_constraints(const Node *command);

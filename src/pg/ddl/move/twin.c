@@ -40,7 +40,6 @@
 #include "pg/server/sql.h"
 #include "pg/table/binding.h"
 
-#define BOUNDS_CHECK "bifang_move_bounds"
 /* A foreign table has no replica identity, so its lake table remembers that of the heap table. */
 #define IDENTITY_PROPERTY "postgresql.replica-identity"
 #define RUNNING (BIFANG_LITERAL_ALL & ~BIFANG_LITERAL_NAMES)
@@ -356,8 +355,8 @@ bifang_twin_create(BifangTwin *t)
 	else
 		restore_replica_identity(t);
 	add_constraints(t, "contype = 'c' AND convalidated");
-	alter(t,
-		  psprintf("ADD CONSTRAINT " BOUNDS_CHECK " CHECK (%s)", bounds != NULL ? bounds : "true"));
+	alter(t, psprintf("ADD CONSTRAINT " BIFANG_MOVE_BOUNDS " CHECK (%s)",
+					  bounds != NULL ? bounds : "true"));
 }
 
 static const char *
@@ -471,23 +470,6 @@ copy_privileges_and_comments(const BifangTwin *t)
 	}
 }
 
-/* Nobody else could write the twin, and its CHECK constraint has seen every row. */
-static void
-attach(const BifangTwin *t, const char *bounds)
-{
-	bifang_partition_in_bounds = t->relid;
-	PG_TRY();
-	{
-		run(psprintf("ALTER TABLE %s ATTACH PARTITION %s %s", bifang_qualified_name(t->parent),
-					 bifang_qualified_name(t->relid), bounds));
-	}
-	PG_FINALLY();
-	{
-		bifang_partition_in_bounds = InvalidOid;
-	}
-	PG_END_TRY();
-}
-
 /* ATTACH gives the triggers the state that they have on the parent. */
 static const char *const trigger_states =
 	"SELECT format('%s TRIGGER %I', CASE g.tgenabled WHEN 'D' THEN 'DISABLE' WHEN 'O' THEN "
@@ -526,8 +508,10 @@ bifang_twin_take_place(const BifangTwin *t)
 	run(psprintf("DROP %s %s", t->server == NULL ? "FOREIGN TABLE" : "TABLE",
 				 bifang_qualified_name(t->partition)));
 	take_name(t, name);
-	attach(t, bounds);
-	alter(t, "DROP CONSTRAINT " BOUNDS_CHECK);
+	/* Nobody else could write the new table, and its CHECK constraint has seen every row. */
+	run(psprintf("ALTER TABLE %s ATTACH PARTITION %s %s", bifang_qualified_name(t->parent),
+				 bifang_qualified_name(t->relid), bounds));
+	alter(t, "DROP CONSTRAINT " BIFANG_MOVE_BOUNDS);
 	foreach (lc, triggers)
 		alter(t, lfirst(lc));
 }
