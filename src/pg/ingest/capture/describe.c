@@ -187,7 +187,7 @@ head_sql(const BifangUpstream *u, const BifangMirrorSet *set, const List *relids
 	const char *publication = set->asked.publication != NULL ? set->asked.publication : set->slot;
 	const char *roots;
 
-	if (relids == NIL && bifang_set_is_single(set))
+	if (relids == NIL && !bifang_set_rules(set)->follows_schema)
 		relids = list_make1_oid(((const BifangMirror *) linitial(set->mirrors))->source);
 	if (relids != NIL)
 		roots = psprintf("oid = ANY (%s)", bifang_oid_array(relids));

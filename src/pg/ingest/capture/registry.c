@@ -124,7 +124,7 @@ bifang_set_store(BifangMirrorSet *set)
 {
 	ListCell *lc;
 
-	if (bifang_set_is_single(set))
+	if (!bifang_set_rules(set)->follows_schema)
 	{
 		bifang_single_store(set);
 		return;
@@ -252,7 +252,8 @@ find_leftovers(bool drop)
 	foreach (lc, list_concat(bifang_singles(), bifang_schema_sets()))
 	{
 		const BifangMirrorSet *set = lfirst(lc);
-		const bool has_ended = bifang_set_is_single(set) && !is_whole(linitial(set->mirrors));
+		const bool has_ended =
+			!bifang_set_rules(set)->follows_schema && !is_whole(linitial(set->mirrors));
 		ListCell *slot;
 
 		foreach (slot, slots)

@@ -6,6 +6,21 @@
 #include "access/transam.h"
 #include "utils/lsyscache.h"
 
+const BifangSetRules *
+bifang_set_rules(const BifangMirrorSet *set)
+{
+	static const BifangSetRules of_schema = {.follows_schema = true,
+											 .has_owner = true,
+											 .uses_shadow = true,
+											 .holds_changes = true,
+											 .reports_mirrors = true,
+											 .settle_tries = 3};
+	static const BifangSetRules of_single = {
+		.keeps_definition = true, .casts_values = true, .settle_tries = 50};
+
+	return OidIsValid(set->schema) ? &of_schema : &of_single;
+}
+
 BifangShape *
 bifang_mirror_shape(BifangMirror *m)
 {

@@ -118,11 +118,30 @@ typedef struct BifangMirrorSet
 	bool is_committed; /* another transaction has stored this version */
 } BifangMirrorSet;
 
-static inline bool
-bifang_set_is_single(const BifangMirrorSet *set)
+/* How the two kinds of sets differ. */
+typedef struct BifangSetRules
 {
-	return !OidIsValid(set->schema);
-}
+	/* The set gets and loses mirrors with the tables of a schema, and finds them by name. Its rows
+	 * are those of registry.h. Otherwise it has one mirror, and a row of singles.h. */
+	bool follows_schema;
+	/* The set stores its owner and its holder. Otherwise it runs as the owner of its mirror. */
+	bool has_owner;
+	/* A mirror's owner chooses its columns, their types and its key (mirror/plan.h). */
+	bool keeps_definition;
+	/* Values are cast as in an assignment. Otherwise the column's type reads their text. */
+	bool casts_values;
+	/* A large copy that alters a mirror writes through a shadow table (mirror/target.h). */
+	bool uses_shadow;
+	/* Changes are held while a source is being altered. Otherwise the round fails. */
+	bool holds_changes;
+	/* The run keeps the warnings and ends the progress report of each mirror, and hides notices.
+	 * Otherwise its caller does the first two. */
+	bool reports_mirrors;
+	/* How often a round reads again because the source's catalog has changed meanwhile. */
+	int settle_tries;
+} BifangSetRules;
+
+extern const BifangSetRules *bifang_set_rules(const BifangMirrorSet *set);
 
 static inline bool
 bifang_set_is_local(const BifangMirrorSet *set)
@@ -134,8 +153,8 @@ bifang_set_is_local(const BifangMirrorSet *set)
 static inline Oid
 bifang_set_id(const BifangMirrorSet *set)
 {
-	return bifang_set_is_single(set) ? ((const BifangMirror *) linitial(set->mirrors))->target
-									 : set->schema;
+	return OidIsValid(set->schema) ? set->schema
+								   : ((const BifangMirror *) linitial(set->mirrors))->target;
 }
 
 /* With its targets; NULL if it has none. */

@@ -132,7 +132,7 @@ add_column(BifangRowCast *cast, const BifangMirrorSet *set, const BifangSourceCo
 					   .parsed = att->atttypid,
 					   .typmod = att->atttypmod,
 					   .limits = bifang_value_limits(att, bad_values)};
-	if (bifang_set_is_single(set))
+	if (bifang_set_rules(set)->casts_values)
 	{
 		choose_parsed_type(column, c, att);
 		column->cast = cast_of(column, c, target, is_key);

@@ -190,8 +190,8 @@ replace_definition(BifangCopy *c)
 	table_close(rel, NoLock);
 	if (c->plan->needs_empty)
 		bifang_target_flush(c->target);
-	if (c->plan->alters && c->bytes > BIFANG_SMALL_COPY_BYTES && !bifang_set_is_single(r->set) &&
-		GetUserId() == r->set->owner)
+	if (c->plan->alters && c->bytes > BIFANG_SMALL_COPY_BYTES &&
+		bifang_set_rules(r->set)->uses_shadow && GetUserId() == r->set->owner)
 		return c->twin = bifang_twin_begin(c->plan, c->target);
 	bifang_target_alter(r, c->plan, c->target);
 	return c->target;
@@ -290,8 +290,8 @@ bifang_copy_rows(void *copy)
 	}
 	bifang_target_lock(c->run, list_make1_oid(c->target), RowExclusiveLock);
 	before = bifang_become_owner(c->target);
-	if (!bifang_set_is_single(set) && !m.has.by_names && bifang_mirror_shape(&m) != NULL &&
-		bifang_mirror_shape(&m)->relid != m.source)
+	if (bifang_set_rules(set)->follows_schema && !m.has.by_names &&
+		bifang_mirror_shape(&m) != NULL && bifang_mirror_shape(&m)->relid != m.source)
 		bifang_mirror_warn_of_new_source(&m, m.name);
 	bifang_kept_rows_choose(&m);
 	c->plan = bifang_plan(set, &m, c->json);
@@ -313,7 +313,7 @@ bifang_copy_finish(void *copy)
 	before = bifang_become_owner(c->target);
 	bifang_target_find_fields(c->plan, c->target);
 	bifang_become_again(before);
-	if (!bifang_set_is_single(c->run->set))
+	if (bifang_set_rules(c->run->set)->reports_mirrors)
 		bifang_progress_end();
 }
 

@@ -30,7 +30,8 @@ typedef struct Planning
 	const BifangShape *stored; /* NULL: the mirror has none */
 	const BifangShape *old;	   /* the same, with the numbers that its columns have now */
 	List *old_key;			   /* BifangPlannedColumn * */
-	bool is_partial;
+	bool is_partial;		   /* the mirror leaves out a column */
+	bool keeps_definition;	   /* as in BifangSetRules */
 } Planning;
 
 /* ---- types ---- */
@@ -84,21 +85,20 @@ plan_type(const Planning *p, BifangPlannedColumn *column)
 {
 	const BifangSourceColumn *c = column->source;
 	const BifangSourceColumn *old = p->old != NULL ? bifang_shape_column(p->old, c->attnum) : NULL;
-	const bool is_single = bifang_set_is_single(p->set);
 	const bool is_key = list_member_ptr(p->plan->key, column);
 	const BifangColumnType had = column->type;
 	BifangColumnType wanted;
 
 	p->plan->needs_copy |= old != NULL && old->typid != c->typid;
-	if (is_single && column->attnum != 0 &&
+	if (p->keeps_definition && column->attnum != 0 &&
 		(old == NULL || had.typid != old->typid || had.typmod != old->typmod))
 		return;
 	/* Its owner has declared the column so. */
-	if (is_single && !is_key && had.typid == c->typid && had.typmod == c->typmod)
+	if (p->keeps_definition && !is_key && had.typid == c->typid && had.typmod == c->typmod)
 		return;
-	wanted = is_single ? declared_type(c, is_key) : bifang_portable_type(c, is_key);
+	wanted = p->keeps_definition ? declared_type(c, is_key) : bifang_portable_type(c, is_key);
 	if (wanted.typid == had.typid && wanted.typmod == had.typmod &&
-		(is_single || Max(wanted.n_dims, 1) == Max(had.n_dims, 1)))
+		(p->keeps_definition || Max(wanted.n_dims, 1) == Max(had.n_dims, 1)))
 		return;
 	column->type = wanted;
 	column->is_retyped = column->attnum != 0;
@@ -315,9 +315,8 @@ find_left_out(Planning *p)
 			continue;
 		if (c != NULL)
 			p->is_partial |= column_named(p, c->name) == NULL;
-		else if (old->target == 0 ||
-				 (bifang_shape_column_named(now, old->name) != NULL &&
-				  (!bifang_set_is_single(p->set) || get_typisdefined(old->typid))))
+		else if (old->target == 0 || (bifang_shape_column_named(now, old->name) != NULL &&
+									  (!p->keeps_definition || get_typisdefined(old->typid))))
 			remember_left_out(p, old->name);
 	}
 	p->is_partial |= p->plan->left_out != NIL;
@@ -391,9 +390,9 @@ static bool
 is_wanted(const Planning *p, const BifangSourceColumn *c, const BifangSourceColumn *old)
 {
 	if (p->old == NULL)
-		return (!OidIsValid(p->mirror->target) || !bifang_set_is_single(p->set)) &&
+		return (!OidIsValid(p->mirror->target) || !p->keeps_definition) &&
 			   !list_member(p->plan->left_out, makeString(pstrdup(c->name)));
-	if (old == NULL && p->is_partial && !bifang_set_is_single(p->set) &&
+	if (old == NULL && p->is_partial && !p->keeps_definition &&
 		!list_member(p->plan->left_out, makeString(pstrdup(c->name))))
 		ereport(WARNING,
 				(errmsg("the new column \"%s\" stays out of mirror \"%s\", which leaves out others",
@@ -409,7 +408,7 @@ follow_new_column(const Planning *p, BifangSourceColumn *c)
 	BifangPlannedColumn *column = column_named(p, c->name);
 
 	/* One that was kept for a view must not get what stays out. */
-	if (column != NULL && !bifang_set_is_single(p->set) && (old == NULL || old->target == 0) &&
+	if (column != NULL && !p->keeps_definition && (old == NULL || old->target == 0) &&
 		!is_wanted(p, c, old))
 		return;
 	if (column != NULL && column->source != NULL && is_wanted(p, c, old))
@@ -446,7 +445,7 @@ plan_columns(Planning *p)
 			!is_excluded(p, lfirst(lc)))
 			follow_new_column(p, lfirst(lc));
 	/* A table that a set takes over may have any columns. */
-	foreach (lc, p->old == NULL && !bifang_set_is_single(p->set) ? p->plan->columns : NIL)
+	foreach (lc, p->old == NULL && !p->keeps_definition ? p->plan->columns : NIL)
 	{
 		BifangPlannedColumn *column = lfirst(lc);
 
@@ -515,7 +514,7 @@ plan_key(const Planning *p)
 	List *of_source = key_of_source(p);
 
 	plan->key = p->old_key;
-	if (!bifang_set_is_single(p->set) || !OidIsValid(p->mirror->target) ||
+	if (!p->keeps_definition || !OidIsValid(p->mirror->target) ||
 		(p->old_key != NIL && uniques == NIL) ||
 		(p->stored != NULL && of_source != NIL && had_key_of_source(p)))
 		plan->key = of_source;
@@ -547,7 +546,12 @@ BifangPlan *
 bifang_plan(const BifangMirrorSet *set, BifangMirror *m, Jsonb *json)
 {
 	BifangPlan *plan = palloc0(sizeof *plan);
-	Planning p = {set, m, plan, bifang_mirror_shape(m), bifang_mirror_shape(m)};
+	Planning p = {set,
+				  m,
+				  plan,
+				  bifang_mirror_shape(m),
+				  bifang_mirror_shape(m),
+				  .keeps_definition = bifang_set_rules(set)->keeps_definition};
 	ListCell *lc;
 
 	plan->shape = bifang_shape_parse(json);

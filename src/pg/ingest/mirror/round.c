@@ -19,8 +19,6 @@
 #define READ_MS 1000
 #define DESCRIBE_MS 2000 /* while there is no WAL */
 #define PUBLISH_MS 5000	 /* after a failure */
-#define SETTLE_TRIES 3
-#define SINGLE_SETTLE_TRIES 50
 
 /* ---- the slot ---- */
 
@@ -86,7 +84,7 @@ is_reconciled(const BifangRun *r, const BifangSourceTables *tables)
 {
 	BifangMirror *m = r->set->mirrors != NIL ? linitial(r->set->mirrors) : NULL;
 
-	if (!bifang_set_is_single(r->set))
+	if (bifang_set_rules(r->set)->follows_schema)
 		return r->set->digest != NULL && strcmp(r->set->digest, tables->digest) == 0;
 	return m != NULL && bifang_mirror_shape(m) != NULL &&
 		   (bifang_mirror_shape(m)->json == NULL ||
@@ -135,7 +133,7 @@ settle(BifangRun *r, bool is_exact, const char **problem)
 {
 	BifangUpstream *u = r->upstream;
 	const BifangSourceTables *before = u->tables != NULL ? u->tables : bifang_describe(u, r->set);
-	const int tries = bifang_set_is_single(r->set) ? SINGLE_SETTLE_TRIES : SETTLE_TRIES;
+	const int tries = bifang_set_rules(r->set)->settle_tries;
 	ListCell *lc;
 
 	is_exact |= !is_reconciled(r, before);
@@ -180,7 +178,7 @@ apply_all(BifangRun *r, const BifangSourceTables *before, bool is_same)
 
 		if (!bifang_mirror_takes_changes(m))
 			continue;
-		if (is_moving(r, before, m) && bifang_set_is_single(r->set))
+		if (is_moving(r, before, m) && !bifang_set_rules(r->set)->holds_changes)
 			bifang_upstream_refuse_changed(bifang_mirror_shape(m));
 		if (is_moving(r, before, m) && m->state == BIFANG_MIRROR_FOLLOWING)
 			bifang_mirror_set_state(r->set, m, BIFANG_MIRROR_WAITING);
@@ -209,19 +207,21 @@ static void
 advance(BifangRun *r, const BifangSourceTables *before)
 {
 	BifangMirrorSet *set = r->set;
-	const bool is_single = bifang_set_is_single(set);
-	const bool is_same = !is_single && is_reconciled(r, r->tables);
+	const bool follows_schema = bifang_set_rules(set)->follows_schema;
+	const bool is_same = follows_schema && is_reconciled(r, r->tables);
 
-	if (is_single &&
-		bifang_source_json(r->tables, ((BifangMirror *) linitial(set->mirrors))->source) == NULL)
+	if (follows_schema)
+	{
+		bifang_members_check_targets(set);
+		if (!is_same || has_waiting(set))
+			bifang_members_reconcile(set, r->tables);
+	}
+	else if (bifang_source_json(r->tables, ((BifangMirror *) linitial(set->mirrors))->source) ==
+			 NULL)
 		ereport(ERROR,
 				(errcode(ERRCODE_UNDEFINED_TABLE),
 				 errmsg("the source of mirror \"%s\" no longer exists", get_rel_name(r->asked)),
 				 errhint("Call bifang.drop_mirror().")));
-	if (!is_single)
-		bifang_members_check_targets(set);
-	if (!is_single && (!is_same || has_waiting(set)))
-		bifang_members_reconcile(set, r->tables);
 	apply_all(r, before, is_same);
 	set->applied_lsn = r->upstream->reached;
 	set->applied_at = r->read_at;

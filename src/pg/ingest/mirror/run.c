@@ -49,7 +49,7 @@ bifang_set_holder(const BifangMirrorSet *set)
 void
 bifang_set_check_holder(const BifangMirrorSet *set)
 {
-	if (!bifang_set_is_single(set) && strcmp(set->holder, bifang_set_holder(set)) != 0)
+	if (bifang_set_rules(set)->has_owner && strcmp(set->holder, bifang_set_holder(set)) != 0)
 		ereport(ERROR,
 				(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
 				 errmsg("the mirrors of schema \"%s\" belong to another database",
@@ -82,7 +82,7 @@ bifang_run(BifangRun *r, void (*work)(BifangRun *r))
 	BifangIdentitySwitch before;
 
 	bifang_set_check_holder(r->set);
-	if (bifang_set_is_single(r->set))
+	if (!bifang_set_rules(r->set)->has_owner)
 		r->set->owner = bifang_relation_owner(bifang_set_id(r->set));
 	if (!SearchSysCacheExists1(AUTHOID, ObjectIdGetDatum(r->set->owner)))
 		ereport(
@@ -94,7 +94,7 @@ bifang_run(BifangRun *r, void (*work)(BifangRun *r))
 	before = bifang_become_role(r->set->owner);
 	bifang_capture_fix_settings();
 	if (client_min_messages < WARNING && client_min_messages >= NOTICE &&
-		!bifang_set_is_single(r->set))
+		bifang_set_rules(r->set)->reports_mirrors)
 		bifang_capture_set("client_min_messages", "warning");
 	PG_TRY();
 	{
@@ -157,7 +157,7 @@ keep_warnings(void *arg)
 	BifangLakeTable row;
 	BifangOptions o;
 
-	if (!bifang_set_is_single(w->run->set) && get_rel_name(w->target) != NULL &&
+	if (bifang_set_rules(w->run->set)->reports_mirrors && get_rel_name(w->target) != NULL &&
 		bifang_find_bound(w->target, &o, &row))
 		(void) bifang_keep_warnings(row.id, call_work, arg);
 	else
