@@ -24,12 +24,11 @@
 #include "utils/snapmgr.h"
 #include "utils/syscache.h"
 
-#include "pg/ingest/capture/registry.h"
-#include "pg/ingest/capture/singles.h"
 #include "pg/catalog/catalog.h"
 #include "pg/catalog/rows/rows.h"
 #include "pg/catalog/tables/walls.h"
 #include "pg/catalog/work/work.h"
+#include "pg/ingest/mirrors.h"
 #include "pg/table/commit/intents.h"
 #include "pg/server/activity.h"
 #include "pg/server/attempt.h"
@@ -94,7 +93,7 @@ definition_of(const Listing *l, const BifangOptions *o)
 
 	foreach (lc, find_inheritance_children(o->relid, NoLock))
 		hash = with_table(hash, lfirst_oid(lc), owner);
-	return hash_combine64(hash, bifang_single_of(o->relid) != NULL) | 1;
+	return hash_combine64(hash, bifang_mirror_progress(o->relid).is_single) | 1;
 }
 
 /* NULL: it is listed already. */

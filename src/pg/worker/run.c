@@ -15,8 +15,8 @@
 #include "utils/snapmgr.h"
 #include "utils/timestamp.h"
 
-#include "pg/ingest/capture/singles.h"
 #include "pg/catalog/work/work.h"
+#include "pg/ingest/mirrors.h"
 #include "pg/server/settings.h"
 
 typedef struct Run
@@ -64,10 +64,8 @@ list_tables(void *arg)
 static bool
 was_ingested_since(const BifangWork *w, Oid relid)
 {
-	const BifangMirrorSet *set =
-		bf_job_find(w->kind) == BF_JOB_INGEST && w->ended_at != 0 ? bifang_single_of(relid) : NULL;
-
-	return set != NULL && set->applied_at > w->ended_at;
+	return bf_job_find(w->kind) == BF_JOB_INGEST && w->ended_at != 0 &&
+		   bifang_mirror_progress(relid).applied_at > w->ended_at;
 }
 
 /* A run that has not ended may be running, or may have taken the server down. Its row stays for as

@@ -4,7 +4,7 @@
  * While the table's metadata and definition stay the same, a look reads catalog rows alone
  * (BifangDigest). So rows that trickle into a thousand tables cost no request and no parsing.
  */
-#include "pg/ingest/capture/singles.h"
+#include "pg/ingest/mirrors.h"
 #include "pg/maintain/backlog.h"
 #include "pg/outside/outside.h"
 #include "pg/worker/internal.h"
@@ -114,17 +114,17 @@ warn_of_lag(const BifangSubject *b, BifangSeen *seen, int64 now)
 static void
 add_sources(const BifangOptions *o, const BifangLakeTable *row, BifangSeen *seen)
 {
-	const BifangMirrorSet *c = bifang_single_of(o->relid);
+	const BifangMirrorProgress mirror = bifang_mirror_progress(o->relid);
 	const List *feeds = bifang_feeds_of(o->relid, false);
 
 	bifang_backlog_add_feeds(o->relid, row, &seen->backlog);
 	seen->source.oid = feeds == NIL ? InvalidOid : ((BifangOptions *) linitial(feeds))->serverid;
 	if (feeds != NIL)
 		namestrcpy(&seen->source.name, GetForeignServer(seen->source.oid)->servername);
-	if (c == NULL)
+	if (!mirror.is_single)
 		return;
 	seen->backlog.feeds++;
-	seen->backlog.feeds_behind += !c->caught_up;
+	seen->backlog.feeds_behind += !mirror.caught_up;
 	if (o->ingest_age == 0)
 		seen->limits.ingest_age = Min(seen->limits.ingest_age, seen->limits.pause);
 }

@@ -6,7 +6,7 @@
 
 #include "fmgr.h"
 
-#include "pg/ingest/mirror/run.h"
+#include "pg/ingest/mirrors.h"
 #include "pg/maintain/lag.h"
 #include "pg/worker/worker.h"
 

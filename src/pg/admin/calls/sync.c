@@ -13,10 +13,10 @@
 
 #include "pg/dml/change/moves.h"
 #include "pg/dml/keys/keys.h"
-#include "pg/ingest/capture/registry.h"
 #include "pg/catalog/tables/walls.h"
 #include "pg/ddl/tables/names.h"
 #include "pg/ddl/options/servers.h"
+#include "pg/ingest/mirrors.h"
 #include "pg/maintain/lake.h"
 #include "pg/maintain/optimize/optimize.h"
 #include "pg/maintain/publish.h"

@@ -8,8 +8,8 @@
 #include "foreign/foreign.h"
 
 #include "exec/value/registry.h"
-#include "pg/ingest/capture/upstream.h"
 #include "pg/ddl/options/servers.h"
+#include "pg/ingest/mirrors.h"
 #include "pg/scan/source/log_tables.h"
 #include "pg/server/attempt.h"
 #include "pg/server/error.h"

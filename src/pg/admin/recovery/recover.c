@@ -38,7 +38,7 @@
 #include "pg/catalog/store/access.h"
 #include "pg/catalog/tables/walls.h"
 #include "pg/catalog/cache.h"
-#include "pg/ddl/tables/create.h"
+#include "pg/ddl/tables/names.h"
 #include "pg/maintain/gc/guests.h"
 #include "pg/maintain/gc/places.h"
 #include "pg/ddl/options/servers.h"

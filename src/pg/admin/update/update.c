@@ -15,11 +15,12 @@
 #include "pg/admin/update/update_guard.h"
 #include "pg/admin/update/dumpers.h"
 #include "pg/admin/update/old_ownership.h"
-#include "pg/admin/update/old_mirrors.h"
 #include "pg/admin/update/old_rows.h"
 #include "pg/admin/update/old_tables.h"
 #include "pg/admin/update/releases.h"
+#include "pg/ingest/mirrors.h"
 #include "pg/server/changed.h"
+#include "pg/server/spi.h"
 
 PG_FUNCTION_INFO_V1(bifang_check_update);
 PG_FUNCTION_INFO_V1(bifang_mend_update);
@@ -70,6 +71,17 @@ end_pauses(void)
 	bifang_changed_note(BIFANG_CHANGED_LIST);
 }
 
+static bool
+is_before_0_4(Oid relid)
+{
+	const BifangSpiRows restored =
+		bifang_spi_internal("SELECT FROM bifang.restored_table WHERE foreign_table = $1::oid AND "
+							"release BETWEEN 1 AND 3",
+							1, (const char *[]){psprintf("%u", relid)});
+
+	return restored.n > 0 || bifang_release_of_table(relid) <= BIFANG_RELEASE_0_3;
+}
+
 Datum
 bifang_end_update(PG_FUNCTION_ARGS)
 {
@@ -79,7 +91,7 @@ bifang_end_update(PG_FUNCTION_ARGS)
 		bifang_old_tables_of_third();
 	}
 	if (bifang_release_of_version(text_to_cstring(PG_GETARG_TEXT_PP(0))) == BIFANG_RELEASE_0_5)
-		bifang_old_mirrors_update();
+		bifang_mirrors_update(is_before_0_4);
 	bifang_dumpers_extend(true);
 	end_pauses();
 	PG_RETURN_VOID();

@@ -14,6 +14,7 @@
 #include "pg/ingest/capture/state.h"
 #include "pg/catalog/rows/rows.h"
 #include "pg/ingest/hooks.h"
+#include "pg/ingest/mirrors.h"
 #include "pg/server/settings.h"
 
 /* ---- rows ---- */
@@ -78,6 +79,17 @@ List *
 bifang_schema_sets(void)
 {
 	return bifang_fields_read(&set_fields, NULL, InvalidAttrNumber, InvalidOid, NULL);
+}
+
+List *
+bifang_mirrored_schemas(void)
+{
+	List *schemas = NIL;
+	ListCell *lc;
+
+	foreach (lc, bifang_schema_sets())
+		schemas = lappend_oid(schemas, ((const BifangMirrorSet *) lfirst(lc))->schema);
+	return schemas;
 }
 
 static int

@@ -25,9 +25,4 @@ extern void bifang_set_rename(const BifangMirrorSet *set, const char *schema);
 /* Of a schema. A slot of this database is dropped when the transaction commits. */
 extern void bifang_set_delete(BifangMirrorSet *set);
 
-/* Makes the next run replace all rows with a copy of the source. False: the table is no mirror. */
-extern bool bifang_mirror_outdate(Oid target);
-/* Drops the single mirrors whose tables are gone, and the slots that belong to no set. */
-extern void bifang_capture_sweep(void);
-
 #endif

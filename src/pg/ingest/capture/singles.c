@@ -17,6 +17,7 @@
 #include "pg/catalog/rows/mapper.h"
 #include "pg/ingest/capture/slot.h"
 #include "pg/ingest/capture/state.h"
+#include "pg/ingest/mirrors.h"
 
 #define NUMBERS_PER_COLUMN 4
 #define NUMBERS_PER_LEAF 3
@@ -172,6 +173,15 @@ bifang_single_of(Oid target)
 	read_arrays(r);
 	r->set.is_committed = !is_own;
 	return set_of(r);
+}
+
+BifangMirrorProgress
+bifang_mirror_progress(Oid target)
+{
+	const BifangMirrorSet *set = bifang_single_of(target);
+
+	return set != NULL ? (BifangMirrorProgress){true, set->caught_up, set->applied_at}
+					   : (BifangMirrorProgress){0};
 }
 
 BifangMirrorSet *

@@ -111,7 +111,5 @@ extern void bifang_source_check_rights(Oid relid, Oid role);
 /* Their caller sets `cxt` and `inbox`. */
 extern BifangUpstream *bifang_local_upstream(void);
 extern BifangUpstream *bifang_remote_upstream(const BifangMirrorSet *set);
-/* Raises if the current user could not mirror from that server. */
-extern void bifang_remote_upstream_try(Oid server, bool *logged_in);
 
 #endif

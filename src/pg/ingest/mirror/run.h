@@ -66,7 +66,5 @@ extern char *bifang_error_text(const ErrorData *error);
 /* Ingests a mirror of either kind. Returns the rows that it copied plus the changes that it
  * applied. */
 extern int64 bifang_ingest_any_mirror(Oid relid, int64 at_most);
-/* The work of bifang.mirror_schema(), with that function's arguments. Returns the target schema. */
-extern Oid bifang_mirror_define_schema(FunctionCallInfo fcinfo);
 
 #endif

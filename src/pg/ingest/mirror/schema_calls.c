@@ -28,6 +28,7 @@
 #include "pg/ingest/capture/locks.h"
 #include "pg/ingest/capture/registry.h"
 #include "pg/ingest/capture/slot.h"
+#include "pg/ingest/mirrors.h"
 #include "pg/server/sql.h"
 #include "pg/catalog/option/option_table.h"
 #include "pg/catalog/rows/rows.h"

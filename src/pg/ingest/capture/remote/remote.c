@@ -14,6 +14,7 @@
 #include "utils/builtins.h"
 #include "utils/memutils.h"
 
+#include "pg/ingest/mirrors.h"
 #include "pg/server/version.h"
 
 #define VERSION_MIN 130000

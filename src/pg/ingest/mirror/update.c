@@ -1,7 +1,7 @@
 /*
- * pg/admin/update/old_mirrors.c: see old_mirrors.h.
+ * pg/ingest/mirror/update.c: what the update to 0.5 does for the mirrors of earlier releases.
  */
-#include "pg/admin/update/old_mirrors.h"
+#include "pg/ingest/mirrors.h"
 
 #include "miscadmin.h"
 #include "utils/acl.h"
@@ -9,34 +9,19 @@
 
 #include "pg/ingest/capture/registry.h"
 #include "pg/ingest/capture/singles.h"
-#include "pg/server/spi.h"
 #include "pg/server/sql.h"
-#include "pg/admin/update/releases.h"
 #include "pg/server/roles.h"
 
 /* A mirror has no date of its own, so it counts as being as old as its foreign table. */
-static bool
-is_of_third_release(const BifangMirror *m)
-{
-	const bool is_restored =
-		bifang_spi_internal("SELECT FROM bifang.restored_table WHERE foreign_table = $1::oid "
-							"AND release BETWEEN 1 AND 3",
-							1, (const char *[]){psprintf("%u", m->target)})
-			.n > 0;
-
-	return m->has.stored == 0 || is_restored ||
-		   bifang_release_of_table(m->target) <= BIFANG_RELEASE_0_3;
-}
-
 static void
-give_rule(const BifangMirrorSet *set)
+give_rule(const BifangMirrorSet *set, bool (*is_before_0_4)(Oid relid))
 {
 	BifangMirror *m = linitial(set->mirrors);
 	bool is_old;
 
 	if (get_rel_name(m->target) == NULL)
 		return;
-	is_old = is_of_third_release(m);
+	is_old = m->has.stored == 0 || is_before_0_4(m->target);
 	if (is_old && m->has.stored != 0)
 		ereport(WARNING, (errmsg("mirror %s stays with its table again if another one takes the "
 								 "source's name, as in release 0.3",
@@ -71,12 +56,12 @@ name_other_owners(const BifangMirrorSet *set)
 }
 
 void
-bifang_old_mirrors_update(void)
+bifang_mirrors_update(bool (*is_before_0_4)(Oid relid))
 {
 	ListCell *lc;
 
 	foreach (lc, bifang_singles())
-		give_rule(lfirst(lc));
-	foreach (lc, bifang_schema_sets())
-		name_other_owners(bifang_set_of_schema(((const BifangMirrorSet *) lfirst(lc))->schema));
+		give_rule(lfirst(lc), is_before_0_4);
+	foreach (lc, bifang_mirrored_schemas())
+		name_other_owners(bifang_set_of_schema(lfirst_oid(lc)));
 }
