@@ -21,6 +21,7 @@
 #include "utils/snapmgr.h"
 
 #include "pg/catalog/option/options.h"
+#include "pg/ddl/options/table_options.h"
 #include "pg/maintain/backlog.h"
 #include "pg/admin/calls/flush.h"
 #include "pg/maintain/jobs.h"
@@ -32,7 +33,7 @@
 static bool
 has_flag(const VacuumStmt *stmt, const char *name)
 {
-	DefElem *option = bifang_utility_option(stmt->options, name);
+	DefElem *option = bifang_option_in(stmt->options, name);
 
 	return option != NULL && defGetBoolean(option);
 }
@@ -287,8 +288,8 @@ analyze_options(const VacuumStmt *stmt)
 	List *options = NIL;
 
 	for (size_t i = 0; i < lengthof(names); i++)
-		if (bifang_utility_option(stmt->options, names[i]) != NULL)
-			options = lappend(options, bifang_utility_option(stmt->options, names[i]));
+		if (bifang_option_in(stmt->options, names[i]) != NULL)
+			options = lappend(options, bifang_option_in(stmt->options, names[i]));
 	return options;
 }
 
@@ -314,7 +315,7 @@ bifang_vacuum(const BifangUtility *u, Node *stmt)
 		items = analyze_items(analyze);
 	check_statement(u, vacuum);
 	vacuum->options =
-		list_delete_ptr(vacuum->options, bifang_utility_option(vacuum->options, "analyze"));
+		list_delete_ptr(vacuum->options, bifang_option_in(vacuum->options, "analyze"));
 	next_transaction();
 	if (vacuum->rels != NIL)
 		pass(u, vacuum);

@@ -11,7 +11,7 @@
 #include "utils/lsyscache.h"
 
 #include "iceberg/table/table.h"
-#include "pg/server/encoding.h"
+#include "pg/ddl/options/table_options.h"
 #include "pg/server/roles.h"
 
 static bool for_monitor = false;
@@ -49,19 +49,7 @@ bifang_sees_field(const BifangOptions *o, const BfSchema *schema, int32 id)
 
 	for (int i = 0; !found && !for_monitor && field >= 0 && i < RelationGetNumberOfAttributes(rel);
 		 i++)
-	{
-		Form_pg_attribute att = TupleDescAttr(RelationGetDescr(rel), i);
-		BifangColumnOptions column;
-
-		if (att->attisdropped)
-			continue;
-		bifang_column_options_get(o->relid, att->attnum, &column);
-		if (column.meta == BF_FACT_NONE)
-			found = column.field_id > 0
-						? column.field_id == id
-						: strcmp(bifang_to_utf8(bifang_column_name(&column, NameStr(att->attname))),
-								 schema->fields[field].name) == 0;
-	}
+		found = bifang_column_field(schema, TupleDescAttr(RelationGetDescr(rel), i)) == field;
 	relation_close(rel, AccessShareLock);
 	return found;
 }

@@ -225,9 +225,7 @@ bifang_on_drop_extension(PG_FUNCTION_ARGS)
 {
 	Staying s = {0};
 
-	if (!CALLED_AS_EVENT_TRIGGER(fcinfo))
-		ereport(ERROR, (errcode(ERRCODE_E_R_I_E_TRIGGER_PROTOCOL_VIOLATED),
-						errmsg("bifang.on_drop_extension() must be called as event trigger")));
+	bifang_check_event(fcinfo, "bifang.on_drop_extension()");
 	if (!bifang_drops_extension(((EventTriggerData *) fcinfo->context)->parsetree) ||
 		!superuser() || IsBinaryUpgrade)
 		PG_RETURN_NULL();

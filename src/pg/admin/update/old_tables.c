@@ -16,6 +16,7 @@
 
 #include "iceberg/commit/commit.h"
 #include "pg/catalog/option/option_table.h"
+#include "pg/ddl/options/table_options.h"
 #include "pg/ddl/tables/names.h"
 #include "pg/maintain/amend.h"
 #include "pg/maintain/publish.h"
@@ -66,17 +67,6 @@ was_altered_after(Oid relid, TransactionId since)
 		   TransactionIdFollows(altered, since) && !TransactionIdIsCurrentTransactionId(altered);
 }
 
-static const char *
-option_of(Oid relid, const char *name)
-{
-	ListCell *lc;
-
-	foreach (lc, GetForeignTable(relid)->options)
-		if (strcmp(lfirst_node(DefElem, lc)->defname, name) == 0)
-			return strVal(lfirst_node(DefElem, lc)->arg);
-	return NULL;
-}
-
 /* Release 0.3 read these tables by its own rules. Whoever changed their options there meant those.
  */
 static void
@@ -84,7 +74,7 @@ keep_rules(Oid relid)
 {
 	const TransactionId third = bifang_release_began_in(BIFANG_RELEASE_0_3);
 	const bool read_differently =
-		!TransactionIdIsCurrentTransactionId(third) && option_of(relid, "table") == NULL;
+		!TransactionIdIsCurrentTransactionId(third) && bifang_table_option(relid, "table") == NULL;
 	BifangOptions o;
 
 	if (read_differently && was_altered_after(relid, third))

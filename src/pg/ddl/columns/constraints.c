@@ -28,15 +28,13 @@
 #include "pg/server/columns.h"
 #include "pg/server/roles.h"
 #include "pg/server/settings.h"
+#include "pg/server/sql.h"
 
 static bool
 is_violated(Oid relid, const char *condition)
 {
-	BifangName table = bifang_name_of_relation(relid);
-
-	return bifang_has_row(relid,
-						  psprintf("SELECT FROM ONLY %s WHERE NOT (%s)",
-								   quote_qualified_identifier(table.ns, table.name), condition));
+	return bifang_has_row(relid, psprintf("SELECT FROM ONLY %s WHERE NOT (%s)",
+										  bifang_qualified_name(relid), condition));
 }
 
 static void

@@ -42,6 +42,7 @@
 #include "pg/catalog/key/declared.h"
 #include "pg/catalog/log/ledgers.h"
 #include "pg/dml/keys/keys.h"
+#include "pg/server/sql.h"
 #include "pg/table/commit/commit.h"
 #include "pg/convert/declared.h"
 #include "pg/convert/literal.h"
@@ -522,7 +523,7 @@ upgrade_hint(const Alteration *a, const BfField *field)
 
 /* Older rows have the default, or NULL. */
 static void
-check_added(const Alteration *a, BfArena *arena, int i, const char *table, const char *column)
+check_added(const Alteration *a, BfArena *arena, int i, const char *column)
 {
 	const Column *now = &a->now->all[i];
 	BfField *field = &a->adds[i]->field;
@@ -533,7 +534,7 @@ check_added(const Alteration *a, BfArena *arena, int i, const char *table, const
 	field->required =
 		field->required && (field->has_default || bifang_field_is_in_all_files(&a->t, 0));
 	if (field->has_default || (why == NULL && !now->not_null && !is_domain(now->typid)) ||
-		!bifang_has_row(a->now->relid, psprintf("SELECT FROM ONLY %s", table)))
+		!bifang_has_any_row(a->now->relid))
 		return;
 	if (why != NULL)
 		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
@@ -588,7 +589,7 @@ converts_literal(Oid from, Oid to)
 
 /* Reading rows as the new type must give what a cast would have made of them, or an error. */
 static void
-check_cast(const Alteration *a, int i, const char *table, const char *column)
+check_cast(const Alteration *a, int i, const char *column)
 {
 	int32 from_typmod, to_typmod;
 	Oid from = value_type(&a->before->all[i], &from_typmod);
@@ -608,7 +609,7 @@ check_cast(const Alteration *a, int i, const char *table, const char *column)
 	else if (to != TEXTOID && (a->t.options.out_of_range != BIFANG_RANGE_ERROR ||
 							   a->t.options.invalid_text != BIFANG_TEXT_ERROR))
 		why = "With option out_of_range or invalid_text, values that don't fit would go unnoticed.";
-	if (why != NULL && bifang_has_row(a->now->relid, psprintf("SELECT FROM ONLY %s", table)))
+	if (why != NULL && bifang_has_any_row(a->now->relid))
 		ereport(ERROR,
 				(errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
 				 errmsg("cannot change the type of column \"%s\" without writing its rows again",
@@ -634,8 +635,7 @@ static void
 check_rows(const Alteration *a, BfArena *arena)
 {
 	Oid relid = a->now->relid;
-	const char *table = quote_qualified_identifier(get_namespace_name(get_rel_namespace(relid)),
-												   get_rel_name(relid));
+	const char *table = bifang_qualified_name(relid);
 
 	for (int i = 0; i < a->now->n; i++)
 	{
@@ -648,11 +648,11 @@ check_rows(const Alteration *a, BfArena *arena)
 			continue;
 		if (redeclared)
 		{
-			check_cast(a, i, table, column);
+			check_cast(a, i, column);
 			check_key_type(a, i);
 		}
 		if (a->adds[i] != NULL)
-			check_added(a, arena, i, table, column);
+			check_added(a, arena, i, column);
 		/* The planner takes the table's word for NOT NULL by now, so IS NULL would find nothing. A
 		 * value that the new type can't hold is the scan's error. */
 		else if ((no_nulls || (redeclared && a->now->all[i].typid != TEXTOID)) &&
@@ -740,9 +740,7 @@ check_newest(const BifangTable *t, Oid relid)
 {
 	BifangTable newest;
 
-	PushActiveSnapshot(GetLatestSnapshot());
-	bifang_table_open(relid, GetActiveSnapshot(), CurrentMemoryContext, &newest);
-	PopActiveSnapshot();
+	bifang_open_newest(relid, &newest);
 	if (newest.ice->schema->schema_id != t->ice->schema->schema_id)
 		ereport(ERROR,
 				(errcode(ERRCODE_T_R_SERIALIZATION_FAILURE),

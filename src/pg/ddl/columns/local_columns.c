@@ -13,7 +13,7 @@
 #include "iceberg/commit/commit.h"
 #include "iceberg/spec/shared.h"
 #include "pg/catalog/tables/walls.h"
-#include "pg/server/encoding.h"
+#include "pg/ddl/options/table_options.h"
 
 bool
 bifang_columns_are_local(const BifangTable *t)
@@ -43,7 +43,7 @@ shows_table(Oid relid, const BifangLakeTable *row)
 }
 
 static bool
-has_column(Oid relid, const BfField *field)
+has_column(Oid relid, const BfSchema *schema, const BfField *field)
 {
 	Relation rel = try_relation_open(relid, AccessShareLock);
 	bool found = false;
@@ -51,20 +51,8 @@ has_column(Oid relid, const BfField *field)
 	if (rel == NULL)
 		return false;
 	for (int i = 0; !found && i < RelationGetDescr(rel)->natts; i++)
-	{
-		Form_pg_attribute att = TupleDescAttr(RelationGetDescr(rel), i);
-		BifangColumnOptions column = {0};
-
-		if (att->attisdropped)
-			continue;
-		bifang_column_options_get(relid, att->attnum, &column);
-		if (column.meta != BF_FACT_NONE)
-			continue;
-		found = column.field_id > 0
-					? column.field_id == field->id
-					: strcmp(bifang_to_utf8(bifang_column_name(&column, NameStr(att->attname))),
-							 field->name) == 0;
-	}
+		found = bifang_column_field(schema, TupleDescAttr(RelationGetDescr(rel), i)) ==
+				field - schema->fields;
 	relation_close(rel, AccessShareLock);
 	return found;
 }
@@ -80,7 +68,8 @@ bifang_column_other_user(const BifangTable *t, const BfField *field)
 		Oid relid = lfirst_oid(lc);
 
 		CHECK_FOR_INTERRUPTS();
-		if (relid != t->options.relid && shows_table(relid, &t->row) && has_column(relid, field))
+		if (relid != t->options.relid && shows_table(relid, &t->row) &&
+			has_column(relid, t->ice->schema, field))
 			return relid;
 	}
 	return InvalidOid;

@@ -113,7 +113,6 @@ static void
 check_table(Oid relid, const AlterTableCmd *cmd)
 {
 	const BifangName name = bifang_name_of_relation(relid);
-	const char *table = quote_qualified_identifier(name.ns, name.name);
 
 	if (effect_of(cmd->subtype) == EFFECT_UNKNOWN)
 		ereport(
@@ -122,7 +121,7 @@ check_table(Oid relid, const AlterTableCmd *cmd)
 			 errmsg("this form of ALTER TABLE is not supported on foreign table \"%s\"", name.name),
 			 errdetail("The extension does not know its effect on a lake table's rows."),
 			 errhint("With bifang.create_on_ddl off, it changes only the foreign table.")));
-	if (bifang_has_row(relid, psprintf("SELECT FROM ONLY %s", table)))
+	if (bifang_has_any_row(relid))
 		ereport(ERROR,
 				(errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
 				 errmsg("cannot compute new values for column \"%s\" of foreign table \"%s\"",

@@ -158,17 +158,6 @@ bifang_binds_anew(const Node *command)
 	return false;
 }
 
-bool
-bifang_alters_location(const Node *command)
-{
-	ListCell *lc;
-
-	foreach (lc, bifang_altered_options(command))
-		if (strcmp(((const DefElem *) lfirst(lc))->defname, "table_location") == 0)
-			return true;
-	return false;
-}
-
 void
 bifang_check_altered_table(const Node *command)
 {

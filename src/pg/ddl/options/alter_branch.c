@@ -9,6 +9,7 @@
 #include "utils/acl.h"
 #include "utils/snapmgr.h"
 
+#include "pg/ddl/options/table_options.h"
 #include "pg/maintain/amend.h"
 #include "pg/maintain/lake.h"
 #include "pg/server/settings.h"
@@ -17,12 +18,7 @@
 bool
 bifang_logical_files_is_among(List *options)
 {
-	ListCell *lc;
-
-	foreach (lc, options)
-		if (strcmp(lfirst_node(DefElem, lc)->defname, "logical_files") == 0)
-			return true;
-	return false;
+	return bifang_option_in(options, "logical_files") != NULL;
 }
 
 static bool
@@ -50,15 +46,11 @@ bifang_logical_files_altered(Oid relid)
 }
 
 void
-bifang_logical_files_server_altered(const AlterForeignServerStmt *command)
+bifang_logical_files_server_altered(Oid serverid, List *changes)
 {
-	const ForeignServer *server = GetForeignServerByName(command->servername, true);
 	ListCell *lc;
 
-	if (server == NULL || server->fdwid != get_foreign_data_wrapper_oid("bifang_fdw", true) ||
-		!bifang_logical_files_is_among(command->options))
-		return;
-	foreach (lc, bifang_foreign_tables(server->serverid))
+	foreach (lc, bifang_logical_files_is_among(changes) ? bifang_foreign_tables(serverid) : NIL)
 		if (!bifang_logical_files_is_among(GetForeignTable(lfirst_oid(lc))->options))
 			bifang_logical_files_altered(lfirst_oid(lc));
 }

@@ -235,22 +235,30 @@ has_catalog(void)
 	return OidIsValid(bifang_rows_find("catalog")) && OidIsValid(bifang_rows_find("catalog_share"));
 }
 
-static void
-server_altered(const char *name, const char *old_name)
+/* The server of that name; NULL if there is none, or if it has another wrapper. */
+static const ForeignServer *
+our_server(const char *name)
 {
-	ForeignServer *s = GetForeignServerByName(name, true);
+	const ForeignServer *s = GetForeignServerByName(name, true);
 
-	if (s != NULL && s->fdwid == get_foreign_data_wrapper_oid("bifang_fdw", true))
+	return s != NULL && s->fdwid == get_foreign_data_wrapper_oid("bifang_fdw", true) ? s : NULL;
+}
+
+static void
+server_altered(const ForeignServer *s, const char *old_name)
+{
+	if (s != NULL)
 		bifang_catalog_server_changed(s->serverid, old_name);
 }
 
 static void
-options_altered(const char *name)
+options_altered(const ForeignServer *s, List *changes)
 {
-	ForeignServer *s = GetForeignServerByName(name, true);
-
-	if (s != NULL && s->fdwid == get_foreign_data_wrapper_oid("bifang_fdw", true))
-		bifang_check_tables_of_server(s->serverid);
+	if (s == NULL)
+		return;
+	bifang_check_tables_of_server(s->serverid);
+	bifang_logical_files_server_altered(s->serverid, changes);
+	bifang_share_files(s->serverid, changes);
 }
 
 Datum
@@ -263,16 +271,13 @@ bifang_on_alter_server(PG_FUNCTION_ARGS)
 	if (IsBinaryUpgrade || !has_catalog())
 		PG_RETURN_NULL();
 	if (IsA(command, RenameStmt))
-		server_altered(((const RenameStmt *) command)->newname,
+		server_altered(our_server(((const RenameStmt *) command)->newname),
 					   strVal(((const RenameStmt *) command)->object));
 	else if (IsA(command, AlterOwnerStmt))
-		server_altered(strVal(((const AlterOwnerStmt *) command)->object), NULL);
+		server_altered(our_server(strVal(((const AlterOwnerStmt *) command)->object)), NULL);
 	else if (IsA(command, AlterForeignServerStmt))
-	{
-		options_altered(((const AlterForeignServerStmt *) command)->servername);
-		bifang_logical_files_server_altered((const AlterForeignServerStmt *) command);
-		bifang_share_files((const AlterForeignServerStmt *) command);
-	}
+		options_altered(our_server(((const AlterForeignServerStmt *) command)->servername),
+						((const AlterForeignServerStmt *) command)->options);
 	PG_RETURN_NULL();
 }
 

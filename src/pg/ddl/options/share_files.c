@@ -50,16 +50,14 @@ sets_file_mode(const List *changes)
 }
 
 void
-bifang_share_files(const AlterForeignServerStmt *command)
+bifang_share_files(Oid serverid, List *changes)
 {
-	const ForeignServer *server = GetForeignServerByName(command->servername, true);
 	BifangCatalog catalog;
 	Sharing s;
 
-	if (server == NULL || server->fdwid != get_foreign_data_wrapper_oid("bifang_fdw", true) ||
-		!sets_file_mode(command->options))
+	if (!sets_file_mode(changes))
 		return;
-	bifang_server_options_get(server->serverid, &s.options);
+	bifang_server_options_get(serverid, &s.options);
 	if (s.options.remote_catalog)
 		return;
 	catalog = bifang_catalog_of(&s.options);

@@ -10,6 +10,6 @@
 
 /* After ALTER SERVER: if it has set file_mode, the directories that this database made for the
  * server's tables get that mode. A rollback does not take it back. */
-extern void bifang_share_files(const AlterForeignServerStmt *command);
+extern void bifang_share_files(Oid serverid, List *changes);
 
 #endif

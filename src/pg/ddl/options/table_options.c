@@ -17,6 +17,44 @@
 #include "utils/rel.h"
 #include "utils/syscache.h"
 
+#include "pg/catalog/option/options.h"
+#include "pg/server/encoding.h"
+
+DefElem *
+bifang_option_in(const List *options, const char *name)
+{
+	ListCell *lc;
+
+	foreach (lc, options)
+		if (strcmp(lfirst_node(DefElem, lc)->defname, name) == 0)
+			return lfirst(lc);
+	return NULL;
+}
+
+const char *
+bifang_table_option(Oid relid, const char *name)
+{
+	DefElem *option = bifang_option_in(GetForeignTable(relid)->options, name);
+
+	return option != NULL ? defGetString(option) : NULL;
+}
+
+int32
+bifang_column_field(const BfSchema *schema, Form_pg_attribute att)
+{
+	BifangColumnOptions options;
+
+	if (att->attisdropped)
+		return -1;
+	bifang_column_options_get(att->attrelid, att->attnum, &options);
+	if (options.meta != BF_FACT_NONE)
+		return -1;
+	return options.field_id > 0
+			   ? bf_schema_find_id(schema, options.field_id)
+			   : bf_schema_find_name(
+					 schema, bifang_to_utf8(bifang_column_name(&options, NameStr(att->attname))));
+}
+
 DefElem *
 bifang_option_change(const char *name, const char *value)
 {
@@ -82,24 +120,12 @@ bifang_add_column_option(Oid relid, AttrNumber attnum, const char *name, const c
 				list_make1(bifang_option_change(name, value)));
 }
 
-/* NULL: the table lacks the option. */
-static const char *
-table_option(Oid relid, const char *name)
-{
-	ListCell *lc;
-
-	foreach (lc, GetForeignTable(relid)->options)
-		if (strcmp(lfirst_node(DefElem, lc)->defname, name) == 0)
-			return defGetString(lfirst(lc));
-	return NULL;
-}
-
 static DefElem *
 set_option(Oid relid, const char *name, const char *value)
 {
 	DefElem *change = bifang_option_change(name, value);
 
-	if (value != NULL && table_option(relid, name) != NULL)
+	if (value != NULL && bifang_table_option(relid, name) != NULL)
 		change->defaction = DEFELEM_SET;
 	return change;
 }
@@ -107,7 +133,7 @@ set_option(Oid relid, const char *name, const char *value)
 void
 bifang_set_table_option(Oid relid, const char *name, const char *value)
 {
-	const char *old = table_option(relid, name);
+	const char *old = bifang_table_option(relid, name);
 
 	if (old == NULL ? value == NULL : value != NULL && strcmp(old, value) == 0)
 		return;

@@ -1,6 +1,6 @@
 /*
- * pg/ddl/options/table_options.h: changing options of foreign tables and their columns, as ALTER
- * does.
+ * pg/ddl/options/table_options.h: reading and changing options of foreign tables and their columns,
+ * as ALTER does.
  */
 #ifndef BIFANG_PG_DDL_OPTIONS_TABLE_OPTIONS_H
 #define BIFANG_PG_DDL_OPTIONS_TABLE_OPTIONS_H
@@ -8,7 +8,18 @@
 #include "postgres.h"
 
 #include "access/attnum.h"
+#include "catalog/pg_attribute.h"
 #include "nodes/parsenodes.h"
+
+#include "vec/type.h"
+
+/* The first DefElem of that name, or NULL. */
+extern DefElem *bifang_option_in(const List *options, const char *name);
+/* The value of a foreign table's own option, or NULL. It does not fail on other options. */
+extern const char *bifang_table_option(Oid relid, const char *name);
+/* The position in the schema of the field that a foreign table's column is bound to. Returns -1 if
+ * there is none, also for dropped columns and metadata columns. */
+extern int32 bifang_column_field(const BfSchema *schema, Form_pg_attribute att);
 
 /* To be added; value NULL: to be dropped. */
 extern DefElem *bifang_option_change(const char *name, const char *value);

@@ -81,10 +81,7 @@ bind_column(Oid relid, Form_pg_attribute att, const BfSchema *schema, const Bifa
 	bifang_column_options_get(relid, att->attnum, &options);
 	if (options.meta != BF_FACT_NONE)
 		return;
-	f = options.field_id > 0
-			? bf_schema_find_id(schema, options.field_id)
-			: bf_schema_find_name(
-				  schema, bifang_to_utf8(bifang_column_name(&options, NameStr(att->attname))));
+	f = bifang_column_field(schema, att);
 	if (f < 0)
 		ereport(ERROR, (errcode(ERRCODE_FDW_COLUMN_NAME_NOT_FOUND),
 						errmsg("lake table %s.%s exists already and has no column \"%s\"", row->ns,
@@ -446,10 +443,7 @@ bifang_on_create_foreign_table(PG_FUNCTION_ARGS)
 	List *tables;
 	ListCell *lc;
 
-	if (!CALLED_AS_EVENT_TRIGGER(fcinfo))
-		ereport(ERROR,
-				(errcode(ERRCODE_E_R_I_E_TRIGGER_PROTOCOL_VIOLATED),
-				 errmsg("bifang.on_create_foreign_table() must be called as event trigger")));
+	bifang_check_event(fcinfo, "bifang.on_create_foreign_table()");
 	if (!IsBinaryUpgrade)
 	{
 		tables = bifang_tables_of_event(CMDTAG_CREATE_FOREIGN_TABLE);
@@ -474,7 +468,7 @@ bifang_on_alter_foreign_table(PG_FUNCTION_ARGS)
 		foreach (lc, bifang_tables_of_event(trigger->tag))
 			if (binds || !bifang_layout_can_change(lfirst_oid(lc)))
 				check_binding(lfirst_oid(lc));
-	if (bifang_alters_location(trigger->parsetree))
+	if (bifang_option_in(bifang_altered_options(trigger->parsetree), "table_location") != NULL)
 		foreach (lc, bifang_tables_of_event(trigger->tag))
 			follow_location(lfirst_oid(lc));
 	PG_RETURN_NULL();

@@ -26,6 +26,7 @@
 #include "pg/catalog/point.h"
 #include "pg/catalog/store/access.h"
 #include "pg/ddl/options/alter.h"
+#include "pg/ddl/options/table_options.h"
 #include "pg/ddl/tables/bind.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
@@ -57,18 +58,8 @@ comment_columns(Oid relid, const BfSchema *schema)
 	for (int i = 0; i < desc->natts; i++)
 	{
 		Form_pg_attribute att = TupleDescAttr(desc, i);
-		BifangColumnOptions options;
-		int32_t f;
+		const int32 f = bifang_column_field(schema, att);
 
-		if (att->attisdropped)
-			continue;
-		bifang_column_options_get(relid, att->attnum, &options);
-		if (options.meta != BF_FACT_NONE)
-			continue;
-		f = options.field_id > 0
-				? bf_schema_find_id(schema, options.field_id)
-				: bf_schema_find_name(
-					  schema, bifang_to_utf8(bifang_column_name(&options, NameStr(att->attname))));
 		Assert(f < schema->n_fields);
 		if (f >= 0)
 			put_comment(relid, att->attnum, schema->fields[f].doc);

@@ -46,17 +46,6 @@ has_columns_or_parent(Oid relid)
 	return has_columns || has_superclass(relid);
 }
 
-static DefElem *
-find_option(List *options, const char *name)
-{
-	ListCell *lc;
-
-	foreach (lc, options)
-		if (strcmp(lfirst_node(DefElem, lc)->defname, name) == 0)
-			return lfirst(lc);
-	return NULL;
-}
-
 static void
 add_columns(Oid relid, const char *command, List *definitions)
 {
@@ -108,9 +97,9 @@ bifang_infer_columns(const BifangOptions *o)
 					  linitial_node(RawStmt, raw_parser(in.command, RAW_PARSE_DEFAULT))->stmt);
 	if (create->base.tableElts != NIL)
 		add_columns(o->relid, in.command, create->base.tableElts);
-	missing = find_option(create->options, "missing_columns");
+	missing = bifang_option_in(create->options, "missing_columns");
 	if (missing != NULL &&
-		find_option(GetForeignTable(o->relid)->options, missing->defname) == NULL)
+		bifang_option_in(GetForeignTable(o->relid)->options, missing->defname) == NULL)
 	{
 		bifang_alter_table_options(o->relid, list_make1(missing));
 		CommandCounterIncrement();

@@ -25,6 +25,7 @@
 #include "pg/outside/outside.h"
 #include "pg/server/encoding.h"
 #include "pg/server/host.h"
+#include "pg/server/sql.h"
 #include "pg/table/write/modify.h"
 
 PG_FUNCTION_INFO_V1(bifang_set_primary_key);
@@ -205,13 +206,6 @@ check_in_all_files(const BifangTable *t, const BfField *field)
 			 errhint("Copy the rows into a new table that has the key.")));
 }
 
-static const char *
-name_of(Oid relid)
-{
-	return quote_qualified_identifier(get_namespace_name(get_rel_namespace(relid)),
-									  get_rel_name(relid));
-}
-
 char *
 bifang_primary_key_doubled(const BifangTable *t, const BfIceIdentifier *is)
 {
@@ -222,7 +216,7 @@ bifang_primary_key_doubled(const BifangTable *t, const BfIceIdentifier *is)
 			"SELECT pg_catalog.format('%%s) is duplicated (duplicated keys in all: %%s)', "
 			"pg_catalog.concat_ws(', ', %s), pg_catalog.count(*) OVER ()) FROM ONLY %s GROUP BY %s "
 			"HAVING pg_catalog.count(*) OPERATOR(pg_catalog.>) 1",
-			columns, name_of(t->options.relid), columns));
+			columns, bifang_qualified_name(t->options.relid), columns));
 
 	return values == NULL ? NULL : psprintf("(%s)=(%s", columns, values);
 }
@@ -239,7 +233,7 @@ check_rows(const BifangTable *t, const BfIceIdentifier *is)
 	if (bifang_has_row(
 			relid,
 			psprintf("SELECT FROM ONLY %s WHERE pg_catalog.num_nulls(%s) OPERATOR(pg_catalog.>) 0",
-					 name_of(relid), columns)))
+					 bifang_qualified_name(relid), columns)))
 		ereport(ERROR, (errcode(ERRCODE_NOT_NULL_VIOLATION),
 						errmsg("could not create the primary key of \"%s\"", get_rel_name(relid)),
 						errdetail("Key (%s) contains null values.", columns)));

@@ -87,6 +87,20 @@ bifang_has_row(Oid relid, const char *query)
 	return bifang_first_text(relid, query) != NULL;
 }
 
+void
+bifang_open_newest(Oid relid, BifangTable *t)
+{
+	PushActiveSnapshot(GetLatestSnapshot());
+	bifang_table_open(relid, GetActiveSnapshot(), CurrentMemoryContext, t);
+	PopActiveSnapshot();
+}
+
+bool
+bifang_has_any_row(Oid relid)
+{
+	return bifang_has_row(relid, psprintf("SELECT FROM ONLY %s", bifang_qualified_name(relid)));
+}
+
 bool
 bifang_field_is_in_all_files(const BifangTable *t, int32 id)
 {

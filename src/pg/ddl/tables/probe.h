@@ -13,6 +13,10 @@
 extern bool bifang_has_row(Oid relid, const char *query);
 /* The same, but returns the first value of that row as text, or NULL if there is no row. */
 extern char *bifang_first_text(Oid relid, const char *query);
+/* Has the foreign table any row? */
+extern bool bifang_has_any_row(Oid relid);
+/* Opens the lake table as it is now, also under an older transaction snapshot. */
+extern void bifang_open_newest(Oid relid, BifangTable *t);
 /* Gives all queries those settings, until the caller's nesting level of settings ends. */
 extern void bifang_read_newest_rows(void);
 

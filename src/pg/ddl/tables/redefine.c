@@ -14,6 +14,7 @@
 #include "pg/ddl/tables/layout.h"
 #include "pg/ddl/tables/primary_key.h"
 #include "pg/ddl/options/table_options.h"
+#include "pg/ddl/tables/probe.h"
 #include "pg/maintain/amend.h"
 #include "pg/maintain/lake.h"
 #include "pg/outside/outside.h"
@@ -76,14 +77,6 @@ lake_name(Oid relid, AttrNumber attnum, BifangColumnOptions *options)
 	return bifang_to_utf8(bifang_column_name(options, get_attname(relid, attnum, false)));
 }
 
-static void
-open_newest(Oid relid, BifangTable *t)
-{
-	PushActiveSnapshot(GetLatestSnapshot());
-	bifang_table_open(relid, GetActiveSnapshot(), CurrentMemoryContext, t);
-	PopActiveSnapshot();
-}
-
 int32
 bifang_field_of_column(Oid relid, AttrNumber attnum)
 {
@@ -94,7 +87,7 @@ bifang_field_of_column(Oid relid, AttrNumber attnum)
 
 	if (options.field_id > 0 || options.meta != BF_FACT_NONE)
 		return options.field_id;
-	open_newest(relid, &t);
+	bifang_open_newest(relid, &t);
 	at = bf_schema_find_name(t.ice->schema, name);
 	return at < 0 ? 0 : t.ice->schema->fields[at].id;
 }
@@ -254,7 +247,7 @@ bifang_redefine(const BifangRedefinition *r)
 	c.adds = (BfIceColumnChange **) palloc0(n_max * sizeof *c.adds);
 	(void) bifang_table_begin_work(r->relid, "ALTER FOREIGN TABLE");
 	bifang_outside_follow_table(r->relid);
-	open_newest(r->relid, &t);
+	bifang_open_newest(r->relid, &t);
 	c.old_key = bf_ice_identifier(t.ice->metadata);
 	if (r->is_empty)
 		bifang_primary_key_of_empty(r->relid, NULL);

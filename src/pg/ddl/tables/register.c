@@ -32,6 +32,7 @@
 #include "pg/server/files.h"
 #include "pg/server/host.h"
 #include "pg/server/remove.h"
+#include "pg/server/sql.h"
 #include "pg/server/version.h"
 #include "pg/table/ledger/locks.h"
 #include "pg/table/owner/owner.h"
@@ -220,8 +221,7 @@ is_found_there(Oid relid, BifangOptions o, const BifangLakeTable *row)
 static void
 bind_foreign_table(Oid relid, const BifangLakeTable *row)
 {
-	const char *name = quote_qualified_identifier(get_namespace_name(get_rel_namespace(relid)),
-												  get_rel_name(relid));
+	const char *name = bifang_qualified_name(relid);
 
 	if (!bifang_owns_relation(relid, GetUserId()))
 	{

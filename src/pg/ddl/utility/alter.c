@@ -16,6 +16,7 @@
 #include "nodes/makefuncs.h"
 #include "utils/lsyscache.h"
 
+#include "pg/ddl/options/table_options.h"
 #include "pg/server/sql.h"
 #include "pg/catalog/option/options.h"
 #include "pg/server/settings.h"
@@ -29,7 +30,7 @@
 static List *
 change_of(Oid relid, char *name, char *value)
 {
-	const bool exists = bifang_utility_option_of(relid, name) != NULL;
+	const bool exists = bifang_table_option(relid, name) != NULL;
 
 	if (value != NULL)
 		return list_make1(makeDefElemExtended(NULL, name, (Node *) makeString(value),
@@ -68,7 +69,7 @@ as_options(AlterTableCmd *cmd, Oid relid)
 static bool
 names_key(Oid relid, const char *name)
 {
-	const char *stored = bifang_utility_option_of(relid, NAME_OPTION);
+	const char *stored = bifang_table_option(relid, NAME_OPTION);
 	const char *usual = makeObjectName(get_rel_name(relid), NULL, "pkey");
 
 	if (OidIsValid(get_relation_constraint_oid(relid, name, true)) ||

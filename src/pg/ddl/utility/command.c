@@ -123,17 +123,6 @@ bifang_utility_parse(const char *sql)
 	return linitial_node(RawStmt, raw_parser(sql, RAW_PARSE_DEFAULT))->stmt;
 }
 
-DefElem *
-bifang_utility_option(const List *options, const char *name)
-{
-	ListCell *lc;
-
-	foreach (lc, options)
-		if (strcmp(lfirst_node(DefElem, lc)->defname, name) == 0)
-			return lfirst(lc);
-	return NULL;
-}
-
 char *
 bifang_utility_names(const List *names)
 {
@@ -144,14 +133,6 @@ bifang_utility_names(const List *names)
 	foreach (lc, names)
 		appendStringInfo(&s, "%s%s", s.len > 0 ? ", " : "", quote_identifier(strVal(lfirst(lc))));
 	return s.data;
-}
-
-char *
-bifang_utility_option_of(Oid relid, const char *name)
-{
-	DefElem *option = bifang_utility_option(GetForeignTable(relid)->options, name);
-
-	return option != NULL ? defGetString(option) : NULL;
 }
 
 List *

@@ -17,6 +17,7 @@
 #include "utils/rls.h"
 #include "utils/ruleutils.h"
 
+#include "pg/ddl/options/table_options.h"
 #include "pg/server/sql.h"
 #include "pg/convert/declared.h"
 #include "store/uri.h"
@@ -183,8 +184,7 @@ export_parquet(const BifangUtility *u, CopyStmt *stmt, DefElem *compression)
 static void
 copy_parquet(const BifangUtility *u, CopyStmt *stmt, DefElem *format)
 {
-	DefElem *compression =
-		stmt->is_from ? NULL : bifang_utility_option(stmt->options, "compression");
+	DefElem *compression = stmt->is_from ? NULL : bifang_option_in(stmt->options, "compression");
 	const List *others = list_delete_ptr(list_delete_ptr(stmt->options, format), compression);
 
 	if (others != NIL)
@@ -209,7 +209,7 @@ copy_parquet(const BifangUtility *u, CopyStmt *stmt, DefElem *format)
 static DefElem *
 format_of(CopyStmt *stmt)
 {
-	DefElem *format = bifang_utility_option(stmt->options, "format");
+	DefElem *format = bifang_option_in(stmt->options, "format");
 	const char *path = path_of(stmt);
 	const bool is_parquet = ends_with(path, ".parquet");
 

@@ -19,6 +19,7 @@
 #include "utils/syscache.h"
 
 #include "pg/catalog/option/options.h"
+#include "pg/ddl/options/table_options.h"
 #include "pg/server/settings.h"
 #include "pg/server/version.h"
 
@@ -139,7 +140,7 @@ take_key(List *elements, const ColumnDef *column, CreateForeignTableStmt *stmt, 
 		follows_key = IsA(c, Constraint) && c->contype == CONSTR_PRIMARY;
 		if (!follows_key)
 			continue;
-		if (*key != NIL || bifang_utility_option(stmt->options, "primary_key") != NULL)
+		if (*key != NIL || bifang_option_in(stmt->options, "primary_key") != NULL)
 			ereport(ERROR, (errcode(ERRCODE_INVALID_TABLE_DEFINITION),
 							errmsg("multiple primary keys for table \"%s\" are not allowed",
 								   stmt->base.relation->relname)));
@@ -290,7 +291,7 @@ void
 bifang_utility_create_lake(const BifangUtility *u, CreateStmt *stmt, BifangStep fill)
 {
 	CreateForeignTableStmt *create = makeNode(CreateForeignTableStmt);
-	DefElem *server = bifang_utility_option(stmt->options, "server");
+	DefElem *server = bifang_option_in(stmt->options, "server");
 	Creation c = {.fill = fill};
 	ListCell *lc;
 
@@ -300,7 +301,7 @@ bifang_utility_create_lake(const BifangUtility *u, CreateStmt *stmt, BifangStep 
 				(errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
 				 errmsg("a lake table cannot be temporary, unlogged, typed or in a tablespace"),
 				 errhint("Leave that out, or write USING heap.")));
-	if (bifang_utility_option(stmt->options, "location") != NULL)
+	if (bifang_option_in(stmt->options, "location") != NULL)
 		ereport(ERROR, (errcode(ERRCODE_FDW_INVALID_OPTION_NAME),
 						errmsg("option \"location\" does not apply to a new lake table"),
 						errhint("New tables go into the server's \"warehouse\". To read existing "
@@ -312,7 +313,7 @@ bifang_utility_create_lake(const BifangUtility *u, CreateStmt *stmt, BifangStep 
 																 ? defGetString(lfirst(lc))
 																 : "true"),
 										 -1));
-	if (bifang_utility_option(create->options, "managed") == NULL)
+	if (bifang_option_in(create->options, "managed") == NULL)
 		create->options =
 			lappend(create->options, makeDefElem("managed", (Node *) makeString("true"), -1));
 	create->base = *stmt;

@@ -16,6 +16,7 @@
 #include "utils/lsyscache.h"
 #include "utils/snapmgr.h"
 
+#include "pg/ddl/options/table_options.h"
 #include "pg/catalog/option/options.h"
 #include "pg/ddl/export/query.h"
 #include "pg/dml/writes.h"
@@ -178,7 +179,7 @@ bifang_utility_create_as(const BifangUtility *u, Node *stmt)
 	CreateTableAsStmt *as = (CreateTableAsStmt *) stmt;
 	IntoClause *into = as->into;
 	const char *given = into->accessMethod;
-	const DefElem *managed = bifang_utility_option(into->options, "managed");
+	const DefElem *managed = bifang_option_in(into->options, "managed");
 	Query *query = castNode(Query, as->query);
 
 	if (!bifang_utility_wants_lake(&into->accessMethod, into->rel, as->objtype == OBJECT_TABLE))
@@ -206,7 +207,7 @@ bifang_utility_explain(const BifangUtility *u, Node *stmt)
 	const ExplainStmt *explain = (ExplainStmt *) stmt;
 	const CreateTableAsStmt *as =
 		(CreateTableAsStmt *) castNode(Query, explain->query)->utilityStmt;
-	DefElem *analyze = bifang_utility_option(explain->options, "analyze");
+	DefElem *analyze = bifang_option_in(explain->options, "analyze");
 
 	if (as == NULL || !IsA(as, CreateTableAsStmt) || analyze == NULL || !defGetBoolean(analyze))
 		return false;

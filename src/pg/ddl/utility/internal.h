@@ -34,8 +34,6 @@ extern Node *bifang_utility_parse(const char *sql);
 /* String: as the option primary_key has them. */
 extern char *bifang_utility_names(const List *names);
 
-/* The value of the foreign table's option; NULL: it has none. */
-extern char *bifang_utility_option_of(Oid relid, const char *name);
 /* String: the columns of the table's primary key. */
 extern List *bifang_utility_key_columns(Oid relid);
 /* AlterTableCmd that make these columns NOT NULL. */

@@ -17,6 +17,7 @@
 #include "utils/lsyscache.h"
 #include "utils/rel.h"
 
+#include "pg/ddl/options/table_options.h"
 #include "pg/server/spi.h"
 #include "pg/server/sql.h"
 #include "pg/catalog/option/options.h"
@@ -193,10 +194,10 @@ copy_options(const TableLikeClause *like, Oid source, CreateForeignTableStmt *st
 	for (int i = 0; i < (int) lengthof(copied_options); i++)
 	{
 		char *name = copied_options[i].name;
-		char *value = bifang_utility_option_of(source, name);
+		char *value = bifang_table_option(source, name);
 
 		if (value != NULL && (like->options & copied_options[i].part) != 0 &&
-			bifang_utility_option(stmt->options, name) == NULL)
+			bifang_option_in(stmt->options, name) == NULL)
 			stmt->options =
 				lappend(stmt->options, makeDefElem(name, (Node *) makeString(value), -1));
 	}
@@ -206,9 +207,9 @@ copy_options(const TableLikeClause *like, Oid source, CreateForeignTableStmt *st
 List *
 bifang_utility_expand_like(CreateForeignTableStmt *stmt)
 {
-	const bool is_new = bifang_utility_option(stmt->options, "managed") != NULL;
-	const bool has_own_key = has_key(stmt->base.tableElts) ||
-							 bifang_utility_option(stmt->options, "primary_key") != NULL;
+	const bool is_new = bifang_option_in(stmt->options, "managed") != NULL;
+	const bool has_own_key =
+		has_key(stmt->base.tableElts) || bifang_option_in(stmt->options, "primary_key") != NULL;
 	List *elements = NIL;
 	List *comments = NIL;
 	ListCell *lc;

@@ -29,8 +29,6 @@ typedef bool (*BifangTranslation)(const BifangUtility *u, Node *stmt);
 extern BifangTranslation bifang_utility_translation(const Node *stmt);
 /* Runs another statement in the place of this one. Other hooks expect one such call. */
 extern void bifang_utility_pass(const BifangUtility *u, void *stmt);
-/* The statement's option of that name, or NULL. */
-extern DefElem *bifang_utility_option(const List *options, const char *name);
 
 /* Gives INSERT ... ON CONFLICT (key) into a lake table the form that the planner accepts. */
 extern void bifang_utility_translate_conflict(Query *query);

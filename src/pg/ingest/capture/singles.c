@@ -15,6 +15,7 @@
 #include "utils/lsyscache.h"
 
 #include "pg/catalog/rows/mapper.h"
+#include "pg/ddl/options/table_options.h"
 #include "pg/ingest/capture/slot.h"
 #include "pg/ingest/capture/state.h"
 #include "pg/ingest/mirrors.h"
@@ -217,13 +218,10 @@ bifang_single_drop(const BifangMirrorSet *set)
 static bool
 seems_of_third_release(const BifangMirror *m)
 {
-	ListCell *lc;
+	const char *direct_load =
+		get_rel_name(m->target) != NULL ? bifang_table_option(m->target, "direct_load") : NULL;
 
-	foreach (lc, get_rel_name(m->target) != NULL ? GetForeignTable(m->target)->options : NIL)
-		if (strcmp(lfirst_node(DefElem, lc)->defname, "direct_load") == 0 &&
-			strcmp(defGetString(lfirst(lc)), "false") == 0)
-			return true;
-	return m->has.stored == 0;
+	return (direct_load != NULL && strcmp(direct_load, "false") == 0) || m->has.stored == 0;
 }
 
 bool

@@ -51,6 +51,7 @@
 #include "pg/server/pins.h"
 #include "pg/server/progress.h"
 #include "pg/server/roles.h"
+#include "pg/server/sql.h"
 #include "pg/server/version.h"
 #include "pg/table/write/modify.h"
 
@@ -108,9 +109,7 @@ select_statement(Relation rel, Oid feed)
 							 ? "NULL"
 							 : quote_identifier(NameStr(att->attname)));
 	}
-	return psprintf("SELECT %s FROM ONLY %s", columns.data,
-					quote_qualified_identifier(get_namespace_name(get_rel_namespace(feed)),
-											   get_rel_name(feed)));
+	return psprintf("SELECT %s FROM ONLY %s", columns.data, bifang_qualified_name(feed));
 }
 
 static bool
@@ -509,13 +508,6 @@ typedef struct Call
 	int64 rows;
 } Call;
 
-static void
-set_milliseconds(const char *setting, int ms)
-{
-	(void) set_config_option(setting, psprintf("%d", ms), PGC_SUSET, PGC_S_SESSION, GUC_ACTION_SAVE,
-							 true, 0, false);
-}
-
 /* If its wait closes a cycle, it finds that at once. If the application's wait does, it has left
  * the queue before the application looks for a deadlock. */
 static void
@@ -524,8 +516,9 @@ ingest_impatiently(void *arg)
 	Call *c = arg;
 	int level = NewGUCNestLevel();
 
-	set_milliseconds("lock_timeout", Max(Min(WORKER_QUEUE_MS, DeadlockTimeout / 2), 1));
-	set_milliseconds("deadlock_timeout", 1);
+	bifang_capture_set("lock_timeout",
+					   psprintf("%d", Max(Min(WORKER_QUEUE_MS, DeadlockTimeout / 2), 1)));
+	bifang_capture_set("deadlock_timeout", "1");
 	c->rows = bifang_ingest_table(c->relid, c->at_most, c->accept_loss);
 	AtEOXact_GUC(true, level);
 }

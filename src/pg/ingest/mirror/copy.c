@@ -120,17 +120,6 @@ bifang_set_options(const BifangMirrorSet *set)
 	return options;
 }
 
-static bool
-has_option(const List *options, const char *name)
-{
-	ListCell *lc;
-
-	foreach (lc, options)
-		if (strcmp(lfirst_node(DefElem, lc)->defname, name) == 0)
-			return true;
-	return false;
-}
-
 /* The source has the rows too, so a copy need not be in the WAL unless somebody asks for that. */
 static List *
 options_of_new(const BifangMirrorSet *set)
@@ -138,9 +127,10 @@ options_of_new(const BifangMirrorSet *set)
 	List *options = bifang_set_options(set);
 	const List *chosen = list_concat_copy(options, GetForeignServer(set->asked.server)->options);
 
-	if (!has_option(options, "managed"))
+	if (bifang_option_in(options, "managed") == NULL)
 		options = lappend(options, bifang_option_change("managed", "true"));
-	if (!has_option(chosen, "direct_load") && !has_option(chosen, "log_storage"))
+	if (bifang_option_in(chosen, "direct_load") == NULL &&
+		bifang_option_in(chosen, "log_storage") == NULL)
 		options = lappend(options, bifang_option_change("direct_load", "true"));
 	return lappend(options, bifang_option_change("read_only", "true"));
 }
@@ -175,7 +165,7 @@ create_table(BifangCopy *c, BifangMirror *m)
 	c->plan = bifang_plan(set, m, c->json);
 	c->target =
 		bifang_target_create(c->plan, set->schema, m->name, set->asked.server, options_of_new(set));
-	if (has_option(bifang_set_options(set), "managed"))
+	if (bifang_option_in(bifang_set_options(set), "managed") != NULL)
 		check_unused(c->target);
 }
 

@@ -369,17 +369,13 @@ void
 bifang_target_set_options(Oid relid, const List *options)
 {
 	ListCell *lc;
-	ListCell *had;
 
 	foreach (lc, options)
 	{
 		DefElem *wanted = lfirst(lc);
 		const char *name = quote_identifier(wanted->defname);
-		const char *value = NULL;
+		const char *value = bifang_table_option(relid, wanted->defname);
 
-		foreach (had, GetForeignTable(relid)->options)
-			if (strcmp(lfirst_node(DefElem, had)->defname, wanted->defname) == 0)
-				value = defGetString(lfirst(had));
 		if (wanted->arg == NULL && value != NULL)
 			alter(relid, psprintf("OPTIONS (DROP %s)", name));
 		else if (wanted->arg != NULL && (value == NULL || strcmp(value, defGetString(wanted)) != 0))
