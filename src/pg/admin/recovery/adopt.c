@@ -33,7 +33,7 @@
 #include "pg/catalog/store/access.h"
 #include "pg/maintain/gc/guests.h"
 #include "pg/maintain/gc/places.h"
-#include "pg/admin/update/old_ownership.h"
+#include "pg/admin/update/old_objects.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"

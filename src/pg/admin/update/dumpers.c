@@ -1,7 +1,9 @@
 /*
- * pg/admin/update/dumpers.c: see dumpers.h.
+ * pg/admin/update/dumpers.c: a role that could run pg_dump in one release can in the next.
+ *
+ * pg_dump fails unless its role may read every table and sequence that the extension has dumped.
  */
-#include "pg/admin/update/dumpers.h"
+#include "pg/admin/update/old_objects.h"
 
 #include "access/xact.h"
 #include "commands/extension.h"

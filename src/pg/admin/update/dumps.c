@@ -1,7 +1,25 @@
 /*
- * pg/admin/update/dumps.c: see dumps.h; the triggers that follow a restore.
+ * pg/admin/update/dumps.c: which release wrote the dump that is being restored.
+ *
+ * A dump creates the newest extension, then the foreign tables, and then loads the extension's
+ * tables and sequences. From release 0.4 on, bifang.release has its version. An older dump is known
+ * by what it loads:
+ *
+ *   rows of iceberg_tables without numbers                      0.1
+ *   COPY of iceberg_tables, or setval of job_id_seq             0.2 or later
+ *   table_alias, bad_record, or setval of catalog_intent_id_seq 0.3 or later
+ *
+ * A parallel restore loads them in any order, and nothing marks its end. So the foreign tables get
+ * the rules of the oldest release that is still possible (releases.h), and lose them when a later
+ * one shows. bifang.restored_table lists these tables, with the release that is assumed.
+ *
+ * A dump with INSERT has no statement for an empty table, so only its sequences tell. A session
+ * that has not loaded the library would miss one, so they count only in the session that created
+ * the foreign tables. A dump that tells nothing, such as one without data, gets the current rules.
+ *
+ * This file also has the triggers that follow a restore.
  */
-#include "pg/admin/update/dumps.h"
+#include "pg/admin/update/old_objects.h"
 
 #include "access/table.h"
 #include "access/xact.h"
@@ -20,8 +38,6 @@
 #include "pg/catalog/option/option_table.h"
 #include "pg/catalog/rows/rows.h"
 #include "pg/ddl/options/alter.h"
-#include "pg/admin/update/dumpers.h"
-#include "pg/admin/update/old_rows.h"
 #include "pg/admin/update/releases.h"
 #include "pg/server/attempt.h"
 #include "pg/server/settings.h"

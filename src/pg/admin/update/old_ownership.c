@@ -1,7 +1,10 @@
 /*
- * pg/admin/update/old_ownership.c: see old_ownership.h.
+ * pg/admin/update/old_ownership.c: ownership markers for the directories of version 0.1.
+ *
+ * That version put only the table's uuid into a ledger's directory, and nothing into a table's.
+ * Garbage removal, drop_table() with purge and recover() all need a marker (pg/table/owner/mark.h).
  */
-#include "pg/admin/update/old_ownership.h"
+#include "pg/admin/update/old_objects.h"
 
 #include "miscadmin.h"
 #include "utils/snapmgr.h"

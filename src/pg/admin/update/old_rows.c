@@ -1,7 +1,16 @@
 /*
- * pg/admin/update/old_rows.c: see old_rows.h.
+ * pg/admin/update/old_rows.c: catalog rows that version 0.1 wrote.
+ *
+ * Version 0.1 knew a table by its uuid; later ones know it by table_id. Ledgers and jobs lack that
+ * number in three cases:
+ *
+ *   table_id 0      a dump of 0.1 is being restored
+ *   table_id NULL   a transaction of 0.1 was open while release 0.2 updated the catalog
+ *   of no table     the table was dropped, or its metadata could not be read during that update
+ *
+ * Callers are superusers.
  */
-#include "pg/admin/update/old_rows.h"
+#include "pg/admin/update/old_objects.h"
 
 #include "miscadmin.h"
 

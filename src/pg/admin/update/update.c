@@ -13,10 +13,7 @@
 
 #include "pg/catalog/work/work.h"
 #include "pg/admin/update/update_guard.h"
-#include "pg/admin/update/dumpers.h"
-#include "pg/admin/update/old_ownership.h"
-#include "pg/admin/update/old_rows.h"
-#include "pg/admin/update/old_tables.h"
+#include "pg/admin/update/old_objects.h"
 #include "pg/admin/update/releases.h"
 #include "pg/ingest/mirrors.h"
 #include "pg/server/changed.h"

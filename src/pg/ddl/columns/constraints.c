@@ -1,7 +1,12 @@
 /*
- * pg/ddl/columns/constraints.c: see constraints.h.
+ * pg/ddl/columns/constraints.c: new constraints of tables, partitions and domains are validated
+ * against the rows.
+ *
+ * PostgreSQL takes a foreign table's constraints on trust, and the planner relies on them. INSERT
+ * and UPDATE enforce them for lake tables that can be written, so DDL does too. Tables that are
+ * only read keep PostgreSQL's rule.
  */
-#include "pg/ddl/columns/constraints.h"
+#include "pg/ddl/columns/validate.h"
 
 #include "access/htup_details.h"
 #include "access/relation.h"
@@ -21,7 +26,6 @@
 #include "utils/syscache.h"
 
 #include "pg/ddl/options/alter.h"
-#include "pg/ddl/columns/subcommands.h"
 #include "pg/ddl/columns/types_used.h"
 #include "pg/ddl/tables/names.h"
 #include "pg/ddl/tables/probe.h"

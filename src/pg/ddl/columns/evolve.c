@@ -49,7 +49,7 @@
 #include "pg/convert/out.h"
 #include "pg/convert/typemap.h"
 #include "pg/ddl/options/alter.h"
-#include "pg/ddl/options/alter_branch.h"
+#include "pg/ddl/options/apply.h"
 #include "pg/ddl/columns/defaults.h"
 #include "pg/ddl/columns/local_columns.h"
 #include "pg/ddl/tables/layout.h"

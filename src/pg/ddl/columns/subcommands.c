@@ -1,7 +1,11 @@
 /*
- * pg/ddl/columns/subcommands.c: see subcommands.h.
+ * pg/ddl/columns/subcommands.c: which subcommands of ALTER TABLE may reach a lake table.
+ *
+ * PostgreSQL assumes that a foreign table has no rows to rewrite or to validate, so a subcommand
+ * that nobody has looked at could leave wrong rows in silence. It is refused, also through a
+ * parent.
  */
-#include "pg/ddl/columns/subcommands.h"
+#include "pg/ddl/columns/validate.h"
 
 #include "catalog/namespace.h"
 #include "catalog/pg_inherits.h"

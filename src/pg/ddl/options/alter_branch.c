@@ -1,7 +1,8 @@
 /*
- * pg/ddl/options/alter_branch.c: see alter_branch.h.
+ * pg/ddl/options/alter_branch.c: commands that change option logical_files
+ * (pg/maintain/logical_files.c) change the lake tables at once.
  */
-#include "pg/ddl/options/alter_branch.h"
+#include "pg/ddl/options/apply.h"
 
 #include "catalog/pg_class.h"
 #include "foreign/foreign.h"

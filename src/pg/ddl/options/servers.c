@@ -32,8 +32,7 @@
 #include "pg/server/spi.h"
 #include "pg/table/commit/intents.h"
 #include "pg/ddl/options/alter.h"
-#include "pg/ddl/options/alter_branch.h"
-#include "pg/ddl/options/share_files.h"
+#include "pg/ddl/options/apply.h"
 #include "pg/table/table.h"
 
 PG_FUNCTION_INFO_V1(bifang_share_catalog);

@@ -52,7 +52,7 @@
 #include "pg/ddl/tables/create.h"
 #include "pg/ddl/tables/infer.h"
 #include "pg/ddl/tables/layout.h"
-#include "pg/ddl/tables/managed.h"
+#include "pg/ddl/tables/ownership.h"
 #include "pg/ddl/tables/names.h"
 #include "pg/ddl/tables/primary_key.h"
 #include "pg/ddl/options/servers.h"

@@ -1,11 +1,13 @@
 /*
- * pg/ddl/tables/drop.c: see drop.h; bifang.drop_table() and bifang.undrop_table().
+ * pg/ddl/tables/drop.c: taking lake tables out of the catalog.
+ *
+ * This file also has bifang.drop_table() and bifang.undrop_table().
  *
  * The lake table of a managed table leaves the catalog as with bifang.drop_table() without purge,
  * and gets a row in bifang.dropped_table. bifang.undrop_table() puts it back until
  * bifang.remove_garbage() purges it.
  */
-#include "pg/ddl/tables/drop.h"
+#include "pg/ddl/tables/ownership.h"
 
 #include "access/xact.h"
 #include "fmgr.h"
@@ -23,8 +25,6 @@
 #include "pg/catalog/store/access.h"
 #include "pg/catalog/tables/walls.h"
 #include "pg/ddl/tables/create.h"
-#include "pg/ddl/tables/restored_tables.h"
-#include "pg/ddl/tables/managed.h"
 #include "pg/ddl/tables/names.h"
 #include "pg/ddl/options/servers.h"
 #include "pg/maintain/gc/garbage.h"

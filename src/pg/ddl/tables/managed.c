@@ -1,14 +1,17 @@
 /*
- * pg/ddl/tables/managed.c: see managed.h.
+ * pg/ddl/tables/managed.c: option "managed": a foreign table that owns its lake table.
+ *
+ * Only the option of the foreign table counts. The server's option is the default that CREATE
+ * FOREIGN TABLE copies to a table whose lake table it makes, so that neither ALTER SERVER nor
+ * IMPORT FOREIGN SCHEMA turns a table into an owner.
  */
-#include "pg/ddl/tables/managed.h"
+#include "pg/ddl/tables/ownership.h"
 
 #include "foreign/foreign.h"
 #include "utils/lsyscache.h"
 
 #include "pg/catalog/option/option_table.h"
 #include "pg/catalog/tables/walls.h"
-#include "pg/ddl/tables/restored_tables.h"
 #include "pg/ddl/tables/names.h"
 #include "pg/ddl/options/servers.h"
 

@@ -1,10 +1,12 @@
 /*
- * pg/ddl/tables/rename.c: see rename.h; bifang.rename_table().
+ * pg/ddl/tables/rename.c: renaming lake tables, and following foreign tables that are renamed.
+ *
+ * This file also has bifang.rename_table().
  *
  * A renamed lake table keeps its number, ledgers and directory. All foreign tables that are bound
  * to it follow, whoever owns them: otherwise the next table of the old name would be theirs.
  */
-#include "pg/ddl/tables/rename.h"
+#include "pg/ddl/tables/ownership.h"
 
 #include "access/xact.h"
 #include "catalog/namespace.h"
@@ -14,8 +16,6 @@
 #include "utils/lsyscache.h"
 
 #include "pg/ddl/tables/create.h"
-#include "pg/ddl/tables/drop.h"
-#include "pg/ddl/tables/managed.h"
 #include "pg/ddl/tables/names.h"
 #include "pg/ddl/options/servers.h"
 #include "pg/ddl/options/table_options.h"

@@ -1,7 +1,8 @@
 /*
- * pg/ddl/tables/restored_tables.c: see restored_tables.h.
+ * pg/ddl/tables/restored_tables.c: lake tables whose foreign tables a restore has dropped
+ * (restore.h).
  */
-#include "pg/ddl/tables/restored_tables.h"
+#include "pg/ddl/tables/ownership.h"
 
 #include "access/table.h"
 #include "access/xact.h"

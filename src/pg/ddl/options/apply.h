@@ -1,13 +1,14 @@
 /*
- * pg/ddl/options/alter_branch.h: commands that change option logical_files
- * (pg/maintain/logical_files.c) change the lake tables at once.
+ * pg/ddl/options/apply.h: options whose change is applied to existing lake tables at once.
  */
-#ifndef BIFANG_PG_DDL_OPTIONS_ALTER_BRANCH_H
-#define BIFANG_PG_DDL_OPTIONS_ALTER_BRANCH_H
+#ifndef BIFANG_PG_DDL_OPTIONS_APPLY_H
+#define BIFANG_PG_DDL_OPTIONS_APPLY_H
 
 #include "postgres.h"
 
 #include "nodes/parsenodes.h"
+
+/* ---- alter_branch.c ---- */
 
 /* Do the options of a command (DefElem *) add, set or drop it? */
 extern bool bifang_logical_files_is_among(List *options);
@@ -15,5 +16,11 @@ extern bool bifang_logical_files_is_among(List *options);
 extern void bifang_logical_files_altered(Oid relid);
 /* After any ALTER SERVER: the same for its tables that have no such option themselves. */
 extern void bifang_logical_files_server_altered(Oid serverid, List *changes);
+
+/* ---- share_files.c ---- */
+
+/* After ALTER SERVER: if it has set file_mode, the directories that this database made for the
+ * server's tables get that mode. A rollback does not take it back. */
+extern void bifang_share_files(Oid serverid, List *changes);
 
 #endif
