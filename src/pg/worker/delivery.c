@@ -33,7 +33,7 @@
 #define SLOT_WAIT_MS 2000
 
 /* In dynamic shared memory. The backend reads the results when the delivery worker has ended. */
-typedef struct Errand
+typedef struct Request
 {
 	Oid database;
 	bool done;
@@ -42,9 +42,9 @@ typedef struct Errand
 	char hint[BIFANG_HINT_BYTES];
 	int n_tables;
 	int64 tables[FLEXIBLE_ARRAY_MEMBER];
-} Errand;
+} Request;
 
-static dsm_segment *errand_segment = NULL; /* from before the commit until the wait has ended */
+static dsm_segment *request_segment = NULL; /* from before the commit until the wait has ended */
 static bool is_delivery_worker = false;
 
 /* ---- delivering ---- */
@@ -149,7 +149,7 @@ bifang_deliver_table(int64 table_id)
 /* ---- the delivery worker ---- */
 
 static bool
-is_wanted(const Errand *e, const BifangIntent *intent)
+is_wanted(const Request *e, const BifangIntent *intent)
 {
 	for (int i = 0; i < e->n_tables; i++)
 		if (e->tables[i] == intent->table.id)
@@ -178,7 +178,7 @@ bifang_delivery_main(Datum arg)
 	List *failed = NIL;
 	List *errors = NIL;
 	ListCell *lc;
-	Errand *e;
+	Request *e;
 
 	if (segment == NULL)
 		proc_exit(0);
@@ -215,15 +215,15 @@ bifang_delivery_prepare(void)
 {
 	List *tables = bifang_intents_made();
 	ListCell *lc;
-	Errand *e;
+	Request *e;
 
-	if (tables == NIL || is_delivery_worker || bifang_desk != NULL || !IsUnderPostmaster)
+	if (tables == NIL || is_delivery_worker || bifang_worker_shared != NULL || !IsUnderPostmaster)
 		return;
-	errand_segment =
-		dsm_create(offsetof(Errand, tables) + sizeof(int64) * (Size) list_length(tables), 0);
-	dsm_pin_mapping(errand_segment);
-	e = dsm_segment_address(errand_segment);
-	memset(e, 0, offsetof(Errand, tables));
+	request_segment =
+		dsm_create(offsetof(Request, tables) + sizeof(int64) * (Size) list_length(tables), 0);
+	dsm_pin_mapping(request_segment);
+	e = dsm_segment_address(request_segment);
+	memset(e, 0, offsetof(Request, tables));
 	e->database = MyDatabaseId;
 	foreach (lc, tables)
 		e->tables[e->n_tables++] = *(int64 *) lfirst(lc);
@@ -232,7 +232,7 @@ bifang_delivery_prepare(void)
 /* False: the wait is to end. Interrupts are held, and the transaction has committed whatever comes.
  */
 static bool
-doze(void)
+wait_briefly(void)
 {
 	static uint32 event = 0;
 
@@ -251,7 +251,7 @@ doze(void)
 static const char *
 start_worker(dsm_segment *segment)
 {
-	const Errand *e = dsm_segment_address(segment);
+	const Request *e = dsm_segment_address(segment);
 	TimestampTz began = GetCurrentTimestamp();
 	BackgroundWorkerHandle *handle;
 	BackgroundWorker w;
@@ -261,10 +261,11 @@ start_worker(dsm_segment *segment)
 	w.bgw_main_arg = UInt32GetDatum(dsm_segment_handle(segment));
 	w.bgw_notify_pid = MyProcPid;
 	while (!RegisterDynamicBackgroundWorker(&w, &handle))
-		if (TimestampDifferenceExceeds(began, GetCurrentTimestamp(), SLOT_WAIT_MS) || !doze())
+		if (TimestampDifferenceExceeds(began, GetCurrentTimestamp(), SLOT_WAIT_MS) ||
+			!wait_briefly())
 			return "all slots of max_worker_processes are in use";
 	while (GetBackgroundWorkerPid(handle, &pid) != BGWH_STOPPED)
-		if (!doze())
+		if (!wait_briefly())
 			return "the wait for the catalog was canceled";
 	if (e->error[0] != '\0')
 		return e->error;
@@ -274,14 +275,14 @@ start_worker(dsm_segment *segment)
 void
 bifang_delivery_start(bool committed)
 {
-	dsm_segment *segment = errand_segment;
-	const Errand *e;
+	dsm_segment *segment = request_segment;
+	const Request *e;
 	const char *hint;
 	const char *why;
 
 	if (segment == NULL)
 		return;
-	errand_segment = NULL;
+	request_segment = NULL;
 	why = committed ? start_worker(segment) : NULL;
 	e = dsm_segment_address(segment);
 	hint = why == e->error ? e->hint : "";

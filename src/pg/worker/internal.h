@@ -55,7 +55,7 @@ extern ErrorData *bifang_try_transaction(BifangWorkFn work, void *arg, const cha
 extern char bifang_gave_way[];
 extern char bifang_interrupted[];
 /* Of this worker; NULL in other processes. */
-extern BifangDesk *bifang_desk;
+extern BifangWorkerShared *bifang_worker_shared;
 /* What the result of the last bifang_in_transaction() means. */
 extern BfJobEnd bifang_end_of(const char *error);
 /* Of the last bifang_in_transaction() that failed; may be empty. */

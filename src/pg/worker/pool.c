@@ -58,21 +58,21 @@ static bool
 start(Process *p, Oid database)
 {
 	BackgroundWorker w;
-	BifangDesk *desk;
+	BifangWorkerShared *shared;
 
 	p->is_outdated = false;
 	p->segment = dsm_create(bifang_queue_offset(BIFANG_QUEUES), DSM_CREATE_NULL_IF_MAXSEGMENTS);
 	if (p->segment == NULL)
 		return false;
-	desk = dsm_segment_address(p->segment);
-	desk->database = database;
-	pg_atomic_init_u32(&desk->interrupted, 0);
-	shm_mq_set_sender(shm_mq_create(bifang_queue_at(desk, BIFANG_QUEUE_TASKS), BIFANG_QUEUE_BYTES),
-					  MyProc);
+	shared = dsm_segment_address(p->segment);
+	shared->database = database;
+	pg_atomic_init_u32(&shared->interrupted, 0);
+	shm_mq_set_sender(
+		shm_mq_create(bifang_queue_at(shared, BIFANG_QUEUE_TASKS), BIFANG_QUEUE_BYTES), MyProc);
 	shm_mq_set_receiver(
-		shm_mq_create(bifang_queue_at(desk, BIFANG_QUEUE_OUTCOMES), BIFANG_QUEUE_BYTES), MyProc);
+		shm_mq_create(bifang_queue_at(shared, BIFANG_QUEUE_OUTCOMES), BIFANG_QUEUE_BYTES), MyProc);
 	for (BifangQueue q = 0; q < BIFANG_QUEUES; q++)
-		p->queues[q] = shm_mq_attach(bifang_queue_at(desk, q), p->segment, NULL);
+		p->queues[q] = shm_mq_attach(bifang_queue_at(shared, q), p->segment, NULL);
 	bifang_worker_describe(&w, "bifang_worker_main", "bifang worker", database);
 	w.bgw_main_arg = UInt32GetDatum(dsm_segment_handle(p->segment));
 	w.bgw_notify_pid = MyProcPid;
@@ -88,7 +88,7 @@ assign(const BfPoolStep *step, int64 now)
 	Process *p = &processes[step->worker];
 	const BifangTask task = bifang_roster_task(&step->job, &p->stamp);
 
-	pg_atomic_write_u32(&((BifangDesk *) dsm_segment_address(p->segment))->interrupted, 0);
+	pg_atomic_write_u32(&((BifangWorkerShared *) dsm_segment_address(p->segment))->interrupted, 0);
 	/* A worker that has just ended is found by collect(). */
 	(void) shm_mq_send(p->queues[BIFANG_QUEUE_TASKS], sizeof task, &task, true, true);
 	bf_pool_began(&bifang_pool, step, now);
@@ -124,7 +124,7 @@ interrupt(const Process *p)
 
 	if (p->segment == NULL || GetBackgroundWorkerPid(p->handle, &pid) != BGWH_STARTED)
 		return;
-	pg_atomic_write_u32(&((BifangDesk *) dsm_segment_address(p->segment))->interrupted, 1);
+	pg_atomic_write_u32(&((BifangWorkerShared *) dsm_segment_address(p->segment))->interrupted, 1);
 	(void) kill(pid, SIGINT);
 }
 

@@ -74,13 +74,13 @@ bifang_worker_main(Datum arg)
 
 	if (segment == NULL)
 		proc_exit(0);
-	bifang_desk = dsm_segment_address(segment);
-	shm_mq_set_receiver(bifang_queue_at(bifang_desk, BIFANG_QUEUE_TASKS), MyProc);
-	shm_mq_set_sender(bifang_queue_at(bifang_desk, BIFANG_QUEUE_OUTCOMES), MyProc);
+	bifang_worker_shared = dsm_segment_address(segment);
+	shm_mq_set_receiver(bifang_queue_at(bifang_worker_shared, BIFANG_QUEUE_TASKS), MyProc);
+	shm_mq_set_sender(bifang_queue_at(bifang_worker_shared, BIFANG_QUEUE_OUTCOMES), MyProc);
 	MemoryContextSwitchTo(TopMemoryContext);
 	for (BifangQueue q = 0; q < BIFANG_QUEUES; q++)
-		queues[q] = shm_mq_attach(bifang_queue_at(bifang_desk, q), segment, NULL);
-	bifang_worker_connect(bifang_desk->database);
+		queues[q] = shm_mq_attach(bifang_queue_at(bifang_worker_shared, q), segment, NULL);
+	bifang_worker_connect(bifang_worker_shared->database);
 	HOLD_CANCEL_INTERRUPTS();
 	MemoryContextSwitchTo(cxt);
 	while (await_task(queues[BIFANG_QUEUE_TASKS], &task) &&

@@ -19,7 +19,7 @@
 
 char bifang_gave_way[] = "gave way to UPDATE or DELETE";
 char bifang_interrupted[] = "gave way to more urgent jobs";
-BifangDesk *bifang_desk = NULL;
+BifangWorkerShared *bifang_worker_shared = NULL;
 
 char bifang_last_hint[BIFANG_HINT_BYTES];
 
@@ -28,8 +28,8 @@ static int last_failure = 0;
 static bool
 is_interrupted(void)
 {
-	return last_failure == ERRCODE_QUERY_CANCELED && bifang_desk != NULL &&
-		   pg_atomic_read_u32(&bifang_desk->interrupted) != 0;
+	return last_failure == ERRCODE_QUERY_CANCELED && bifang_worker_shared != NULL &&
+		   pg_atomic_read_u32(&bifang_worker_shared->interrupted) != 0;
 }
 
 BfJobEnd

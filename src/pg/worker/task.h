@@ -82,11 +82,11 @@ typedef struct BifangOutcome
 
 /* The head of a worker's shared memory. The queues of tasks and of outcomes follow. A worker leaves
  * when the scheduler detaches. */
-typedef struct BifangDesk
+typedef struct BifangWorkerShared
 {
 	Oid database;
 	pg_atomic_uint32 interrupted; /* the scheduler has cancelled the job */
-} BifangDesk;
+} BifangWorkerShared;
 
 typedef enum BifangQueue
 {
@@ -98,11 +98,11 @@ typedef enum BifangQueue
 static inline Size
 bifang_queue_offset(BifangQueue queue)
 {
-	return MAXALIGN(sizeof(BifangDesk)) + (Size) queue * BIFANG_QUEUE_BYTES;
+	return MAXALIGN(sizeof(BifangWorkerShared)) + (Size) queue * BIFANG_QUEUE_BYTES;
 }
 
 static inline shm_mq *
-bifang_queue_at(BifangDesk *desk, BifangQueue queue)
+bifang_queue_at(BifangWorkerShared *desk, BifangQueue queue)
 {
 	return (shm_mq *) ((char *) desk + bifang_queue_offset(queue));
 }

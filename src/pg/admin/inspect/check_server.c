@@ -71,7 +71,7 @@ read_source(void *arg)
 
 /* `work` logs in, and then takes the step. */
 static void
-try_peer(BifangTrial *t, const char *part, const char *target, BfTrialStep step,
+try_peer(BifangServerCheck *t, const char *part, const char *target, BfAccessStep step,
 		 void (*work)(void *arg), const char *hint)
 {
 	Visit l = {.options = &t->options};
@@ -80,13 +80,13 @@ try_peer(BifangTrial *t, const char *part, const char *target, BfTrialStep step,
 	t->part = part;
 	t->target = target;
 	if (l.logged_in)
-		bifang_trial_passed(t, BF_TRIAL_LOGIN, NULL);
+		bifang_step_passed(t, BF_ACCESS_LOGIN, NULL);
 	if (error == NULL)
-		bifang_trial_passed(t, step, l.remark);
+		bifang_step_passed(t, step, l.remark);
 	else
-		bifang_trial_failed(t, l.logged_in ? step : BF_TRIAL_LOGIN, error, hint);
+		bifang_step_failed(t, l.logged_in ? step : BF_ACCESS_LOGIN, error, hint);
 	if (!l.logged_in)
-		bifang_trial_skipped(t, step, "the login has failed");
+		bifang_step_skipped(t, step, "the login has failed");
 }
 
 /* ---- the function ---- */
@@ -104,22 +104,22 @@ why_read_only(const BifangOptions *o)
 Datum
 bifang_check_server(PG_FUNCTION_ARGS)
 {
-	BifangTrial t = {.rows = bifang_show_begin(fcinfo)};
+	BifangServerCheck t = {.rows = bifang_show_begin(fcinfo)};
 	const BifangOptions *o = &t.options;
 
 	bifang_server_named(NameStr(*PG_GETARG_NAME(0)), &t.options);
 	t.read_only = why_read_only(o);
-	bifang_trial_catalog(&t);
-	bifang_trial_stores(&t);
+	bifang_check_server_catalog(&t);
+	bifang_check_server_stores(&t);
 	if (o->brokers != NULL)
-		try_peer(&t, "brokers", o->brokers, BF_TRIAL_LIST, list_topics,
+		try_peer(&t, "brokers", o->brokers, BF_ACCESS_LIST, list_topics,
 				 "Check the server's options \"brokers\", \"broker_protocol\" and "
 				 "\"broker_mechanism\", and the user mapping's broker_ options.");
 	if (o->schema_registry != NULL)
-		try_peer(&t, "registry", o->schema_registry, BF_TRIAL_LIST, list_subjects,
+		try_peer(&t, "registry", o->schema_registry, BF_ACCESS_LIST, list_subjects,
 				 "Check the server's option \"schema_registry\".");
 	if (o->format->database)
-		try_peer(&t, "source", o->host, BF_TRIAL_READ, read_source,
+		try_peer(&t, "source", o->host, BF_ACCESS_READ, read_source,
 				 "Check the server's options \"host\", \"port\" and \"dbname\", and the user "
 				 "mapping's \"user\" and \"password\". That user needs the attribute REPLICATION.");
 	return (Datum) 0;

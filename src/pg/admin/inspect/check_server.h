@@ -1,7 +1,7 @@
 /*
  * pg/admin/inspect/check_server.h: what the parts of bifang.check_server() share.
  *
- *   trial.c           the rows
+ *   check_server_rows.c           the rows
  *   check_server.c    the function, and the brokers, the registry and a source of mirrors
  *   check_server_catalog.c   the catalog, which also finds a table
  *   check_server_store.c     the server's directories and that table's
@@ -12,9 +12,9 @@
 #define BIFANG_PG_ADMIN_INSPECT_CHECK_SERVER_H
 
 #include "pg/catalog/show.h"
-#include "store/trial.h"
+#include "store/access_check.h"
 
-typedef struct BifangTrial
+typedef struct BifangServerCheck
 {
 	BifangShow rows;
 	BifangOptions options; /* the server's */
@@ -30,16 +30,16 @@ typedef struct BifangTrial
 		const char *location;
 		const char *file; /* NULL = the catalog names none */
 	} table;
-} BifangTrial;
+} BifangServerCheck;
 
 /* Each adds a row. Texts are in the database's encoding. */
-extern void bifang_trial_passed(BifangTrial *t, BfTrialStep step, const char *remark);
-extern void bifang_trial_skipped(BifangTrial *t, BfTrialStep step, const char *why);
+extern void bifang_step_passed(BifangServerCheck *t, BfAccessStep step, const char *remark);
+extern void bifang_step_skipped(BifangServerCheck *t, BfAccessStep step, const char *why);
 /* `hint` may be NULL, and serves an error that has no hint of its own. */
-extern void
-bifang_trial_failed(BifangTrial *t, BfTrialStep step, const ErrorData *error, const char *hint);
+extern void bifang_step_failed(BifangServerCheck *t, BfAccessStep step, const ErrorData *error,
+							   const char *hint);
 
-extern void bifang_trial_catalog(BifangTrial *t);
-extern void bifang_trial_stores(BifangTrial *t);
+extern void bifang_check_server_catalog(BifangServerCheck *t);
+extern void bifang_check_server_stores(BifangServerCheck *t);
 
 #endif

@@ -7,7 +7,7 @@
  */
 #include "pg/admin/inspect/check_server.h"
 
-#include "catalogs/rest/trial.h"
+#include "catalogs/rest/check.h"
 #include "pg/catalog/identity.h"
 #include "pg/catalog/remote/remote.h"
 #include "pg/catalog/tables/walls.h"
@@ -24,7 +24,7 @@
 /* Texts are UTF-8. */
 typedef struct Probe
 {
-	BifangTrial *trial;
+	BifangServerCheck *check;
 	const BifangOptions *o;
 	const BifangCatalogKind *kind;
 	BfArena *arena;
@@ -37,8 +37,8 @@ typedef struct Probe
 /* What is tried in one kind of catalog, and what to do if that is refused. */
 typedef struct Procedure
 {
-	void (*steps[BF_TRIAL_STEPS])(Probe *p); /* NULL = there is no such step */
-	const char *rights[BF_TRIAL_STEPS];
+	void (*steps[BF_ACCESS_STEPS])(Probe *p); /* NULL = there is no such step */
+	const char *rights[BF_ACCESS_STEPS];
 } Procedure;
 
 /* ---- steps of all outside catalogs ---- */
@@ -105,7 +105,7 @@ list_tables(Probe *p)
 static void
 load_table(Probe *p)
 {
-	BifangTrial *t = p->trial;
+	BifangServerCheck *t = p->check;
 	ListCell *lc;
 
 	foreach (lc, p->tables)
@@ -135,7 +135,7 @@ missing_table(const Probe *p)
 
 	if (!pg_strong_random(&random, sizeof random))
 		elog(ERROR, "could not generate a random name");
-	return (BfCatalogName){p->trial->table.ns != NULL ? p->trial->table.ns : ns,
+	return (BfCatalogName){p->check->table.ns != NULL ? p->check->table.ns : ns,
 						   psprintf("bifang_check_%016llx", (unsigned long long) random)};
 }
 
@@ -163,8 +163,8 @@ rest_login(Probe *p)
 	enter(p);
 	add_bound_tables(p);
 	BIFANG_CHECK(bf_rest_try_login(bifang_rest_session(p->o), p->arena, &err), &err);
-	if (p->trial->read_only == NULL && !bifang_catalog_takes(p->o, BF_CATALOG_COMMIT, true))
-		p->trial->read_only = "the catalog is read-only";
+	if (p->check->read_only == NULL && !bifang_catalog_takes(p->o, BF_CATALOG_COMMIT, true))
+		p->check->read_only = "the catalog is read-only";
 }
 
 static void
@@ -182,7 +182,7 @@ rest_list(Probe *p)
 static void
 rest_write(Probe *p)
 {
-	const BfCatalogName name = {p->trial->table.ns, p->trial->table.name};
+	const BfCatalogName name = {p->check->table.ns, p->check->table.name};
 	BfError err = {0};
 
 	if (name.table == NULL)
@@ -292,7 +292,7 @@ sql_remove(Probe *p)
 	"Check the server's options \"catalog_host\", \"catalog_port\" and \"catalog_dbname\", and " \
 	"the user mapping's \"user\" and \"password\"."
 
-static const Procedure of_local = {{[BF_TRIAL_LOGIN] = enter, [BF_TRIAL_WRITE] = local_write},
+static const Procedure of_local = {{[BF_ACCESS_LOGIN] = enter, [BF_ACCESS_WRITE] = local_write},
 								   {NULL}};
 
 static const Procedure of_rest = {
@@ -370,32 +370,32 @@ run_step(void *arg)
 
 /* False: it has failed. */
 static bool
-try_step(Probe *p, const Procedure *plan, BfTrialStep step)
+try_step(Probe *p, const Procedure *plan, BfAccessStep step)
 {
 	const ErrorData *error = NULL;
 
 	p->remark = NULL;
-	p->skipped = step >= BF_TRIAL_WRITE ? p->trial->read_only : NULL;
+	p->skipped = step >= BF_ACCESS_WRITE ? p->check->read_only : NULL;
 	if (p->skipped == NULL)
 		error = bifang_attempt(run_step, &(Step){p, plan->steps[step]});
 	if (error != NULL)
-		bifang_trial_failed(
-			p->trial, step, error,
+		bifang_step_failed(
+			p->check, step, error,
 			plan->rights[error->sqlerrcode == ERRCODE_INSUFFICIENT_PRIVILEGE ? step
-																			 : BF_TRIAL_LOGIN]);
+																			 : BF_ACCESS_LOGIN]);
 	else if (p->skipped != NULL)
-		bifang_trial_skipped(p->trial, step, p->skipped);
+		bifang_step_skipped(p->check, step, p->skipped);
 	else
-		bifang_trial_passed(p->trial, step, p->remark);
+		bifang_step_passed(p->check, step, p->remark);
 	return error == NULL;
 }
 
 void
-bifang_trial_catalog(BifangTrial *t)
+bifang_check_server_catalog(BifangServerCheck *t)
 {
 	const BifangOptions *o = &t->options;
 	const Procedure *plan = plan_of(o);
-	Probe p = {.trial = t, .o = o, .kind = bifang_catalog_kind(o)};
+	Probe p = {.check = t, .o = o, .kind = bifang_catalog_kind(o)};
 	bool logged_in;
 
 	if (plan == &of_local && !o->format->lake)
@@ -405,11 +405,11 @@ bifang_trial_catalog(BifangTrial *t)
 				: o->catalog_host != NULL ? o->catalog_host
 										  : o->catalog_name;
 	p.arena = bifang_arena(CurrentMemoryContext, "catalog trial", BIFANG_ARENA_MAX_METADATA);
-	logged_in = try_step(&p, plan, BF_TRIAL_LOGIN);
-	for (BfTrialStep step = BF_TRIAL_LIST; step < BF_TRIAL_STEPS; step++)
+	logged_in = try_step(&p, plan, BF_ACCESS_LOGIN);
+	for (BfAccessStep step = BF_ACCESS_LIST; step < BF_ACCESS_STEPS; step++)
 		if (plan->steps[step] != NULL && logged_in)
 			(void) try_step(&p, plan, step);
 		else if (plan->steps[step] != NULL)
-			bifang_trial_skipped(t, step, "the login has failed");
+			bifang_step_skipped(t, step, "the login has failed");
 	bifang_arena_free(p.arena);
 }

@@ -21,7 +21,7 @@ typedef struct Place
 {
 	BifangOptions options;
 	BfArena *arena;
-	BfStoreTrial trial;
+	BfAccessCheck check;
 } Place;
 
 /* ---- after a cancel ---- */
@@ -37,14 +37,14 @@ interrupt(void)
 static void
 remove_written(void *arg)
 {
-	const BfStoreTrial *trial = arg;
+	const BfAccessCheck *check = arg;
 
-	bifang_store_remove(trial->store, list_make1(unconstify(char *, trial->written)));
+	bifang_store_remove(check->store, list_make1(unconstify(char *, check->written)));
 }
 
 /* The cancel has been served, so nothing but a timer of its own would end this wait. */
 static void
-tidy_briefly(BfStoreTrial *trial)
+tidy_briefly(BfAccessCheck *check)
 {
 	static TimeoutId timer = 0;
 	MemoryContext cxt = CurrentMemoryContext;
@@ -54,7 +54,7 @@ tidy_briefly(BfStoreTrial *trial)
 	enable_timeout_after(timer, TIDY_MS);
 	PG_TRY();
 	{
-		(void) bifang_attempt(remove_written, trial);
+		(void) bifang_attempt(remove_written, check);
 	}
 	PG_CATCH();
 	{
@@ -81,8 +81,8 @@ run(void *arg)
 	BfError err = {0};
 
 	bifang_options_check_read(&p->options);
-	p->trial.store = bifang_store_of(&p->options);
-	BIFANG_CHECK(bf_store_try(p->arena, &p->trial, &err), &err);
+	p->check.store = bifang_store_of(&p->options);
+	BIFANG_CHECK(bf_store_check_access(p->arena, &p->check, &err), &err);
 }
 
 static const ErrorData *
@@ -102,60 +102,60 @@ attempt_and_tidy(Place *p)
 		FlushErrorState();
 	}
 	PG_END_TRY();
-	if (p->trial.written != NULL)
-		tidy_briefly(&p->trial);
+	if (p->check.written != NULL)
+		tidy_briefly(&p->check);
 	if (error != NULL && error->sqlerrcode == ERRCODE_QUERY_CANCELED)
 		ReThrowError(error);
 	return error;
 }
 
 static void
-show_result(BifangTrial *t, BfTrialStep step, const BfTrialResult *result)
+show_result(BifangServerCheck *t, BfAccessStep step, const BfAccessResult *result)
 {
 	const BfError *why = &result->failure;
 	ErrorData error = {.elevel = ERROR};
 
 	if (result->skipped != NULL)
-		bifang_trial_skipped(t, step, result->skipped);
+		bifang_step_skipped(t, step, result->skipped);
 	else if (why->code == BF_OK)
-		bifang_trial_passed(t, step, NULL);
+		bifang_step_passed(t, step, NULL);
 	else
 	{
 		error.message = pstrdup(bifang_shown(why->text));
-		bifang_trial_failed(t, step, &error, why->hint);
+		bifang_step_failed(t, step, &error, why->hint);
 	}
 }
 
 /* `dir` and `file` are UTF-8. */
 static void
-try_place(BifangTrial *t, const BifangOptions *o, const char *dir, const char *file,
+try_place(BifangServerCheck *t, const BifangOptions *o, const char *dir, const char *file,
 		  const char *read_only)
 {
 	Place *p = palloc(sizeof *p);
 	const ErrorData *no_role, *error;
 
 	*p = (Place){*o, bifang_arena(CurrentMemoryContext, "trial", BIFANG_ARENA_MAX_METADATA),
-				 .trial = {.dir = dir, .known_file = file, .read_only = read_only}};
+				 .check = {.dir = dir, .known_file = file, .read_only = read_only}};
 	no_role = read_only == NULL ? bifang_attempt(check_writing, &p->options) : NULL;
 	if (no_role != NULL)
-		p->trial.read_only = "the server may not write";
+		p->check.read_only = "the server may not write";
 	error = attempt_and_tidy(p);
-	for (BfTrialStep step = BF_TRIAL_LOGIN; step < BF_TRIAL_STEPS; step++)
-		if (error != NULL && step == BF_TRIAL_LOGIN)
-			bifang_trial_failed(t, step, error, NULL);
+	for (BfAccessStep step = BF_ACCESS_LOGIN; step < BF_ACCESS_STEPS; step++)
+		if (error != NULL && step == BF_ACCESS_LOGIN)
+			bifang_step_failed(t, step, error, NULL);
 		else if (error != NULL)
-			bifang_trial_skipped(t, step, "the login has failed");
-		else if (no_role != NULL && step == BF_TRIAL_WRITE)
-			bifang_trial_failed(t, step, no_role, "Grant that role to the server's owner.");
+			bifang_step_skipped(t, step, "the login has failed");
+		else if (no_role != NULL && step == BF_ACCESS_WRITE)
+			bifang_step_failed(t, step, no_role, "Grant that role to the server's owner.");
 		else
-			show_result(t, step, &p->trial.results[step]);
+			show_result(t, step, &p->check.results[step]);
 	bifang_arena_free(p->arena);
 }
 
 /* ---- which directories ---- */
 
 static void
-try_option(BifangTrial *t, const char *option, const char *dir, const char *read_only)
+try_option(BifangServerCheck *t, const char *option, const char *dir, const char *read_only)
 {
 	t->part = option;
 	t->target = bifang_shown(dir);
@@ -163,7 +163,7 @@ try_option(BifangTrial *t, const char *option, const char *dir, const char *read
 }
 
 static void
-try_table(BifangTrial *t)
+try_table(BifangServerCheck *t)
 {
 	BifangOptions o = t->options;
 	const char *dir = bifang_find_location(t->table.location);
@@ -173,14 +173,14 @@ try_table(BifangTrial *t)
 	t->part = "table";
 	t->target = bifang_shown(dir != NULL ? dir : t->table.name);
 	if (dir == NULL)
-		bifang_trial_skipped(t, BF_TRIAL_LOGIN, "the table's location is in no known store");
+		bifang_step_skipped(t, BF_ACCESS_LOGIN, "the table's location is in no known store");
 	else
 		try_place(t, &o, dir, t->table.file != NULL ? bifang_find_location(t->table.file) : NULL,
 				  t->read_only);
 }
 
 void
-bifang_trial_stores(BifangTrial *t)
+bifang_check_server_stores(BifangServerCheck *t)
 {
 	const BifangOptions *o = &t->options;
 	const bool embedded =

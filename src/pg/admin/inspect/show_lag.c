@@ -12,7 +12,7 @@
 #include "utils/timestamp.h"
 
 #include "pg/catalog/catalog.h"
-#include "pg/admin/inspect/brief.h"
+#include "pg/admin/inspect/short_timeout.h"
 #include "pg/admin/inspect/visible.h"
 #include "pg/maintain/backlog.h"
 #include "pg/maintain/lag.h"
@@ -182,7 +182,7 @@ show_lag(BifangShow *r, const BifangOptions *o)
 	bool seen;
 
 	/* A table that can't be looked at is a row that says why, not the end of the view. */
-	s.problem = bifang_attempt_briefly(o->serverid, see, &s);
+	s.problem = bifang_attempt_with_short_timeout(o->serverid, see, &s);
 	seen = s.problem == NULL;
 	if (seen)
 	{

@@ -19,7 +19,7 @@
 #include "pg/catalog/catalog.h"
 #include "pg/catalog/work/queue.h"
 #include "pg/catalog/store/access.h"
-#include "pg/admin/inspect/brief.h"
+#include "pg/admin/inspect/short_timeout.h"
 #include "pg/admin/inspect/visible.h"
 #include "pg/maintain/backlog.h"
 #include "pg/scan/read/worklist.h"
@@ -177,7 +177,7 @@ bifang_tier_bytes(PG_FUNCTION_ARGS)
 							 ? GetForeignTable(p.relid)->serverid
 							 : InvalidOid;
 
-	if (bifang_attempt_briefly(serverid, inspect_part, &p) != NULL || p.bytes < 0)
+	if (bifang_attempt_with_short_timeout(serverid, inspect_part, &p) != NULL || p.bytes < 0)
 		PG_RETURN_NULL();
 	PG_RETURN_INT64(p.bytes);
 }

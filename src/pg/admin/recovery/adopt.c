@@ -339,7 +339,7 @@ bifang_adopt(PG_FUNCTION_ARGS)
 	check_missing(&a);
 	if (!bifang_catalog_is_adopted())
 		bifang_catalog_set_adopted();
-	a.taken += bifang_old_marks_replace();
+	a.taken += bifang_old_markers_replace();
 	foreach (lc, ledgers)
 		adopt_ledger(&a, lfirst(lc));
 	t.look = false;

@@ -33,7 +33,7 @@ typedef struct Survey
 
 /* The directories of a dump's tables are marked with the id of the catalog that was dumped. */
 static void
-read_mark(void *arg)
+read_marker(void *arg)
 {
 	Survey *s = arg;
 	const char *dir = bifang_parent_of(bifang_parent_of(s->row->metadata_location));
@@ -50,7 +50,7 @@ survey_table(void *arg, const BifangLakeTable *row)
 
 	s->row = row;
 	if (!bf_is_uri(row->metadata_location) || s->n_requests++ < REQUESTS_MAX)
-		(void) bifang_attempt(read_mark, s);
+		(void) bifang_attempt(read_marker, s);
 	return !s->in_use;
 }
 

@@ -27,18 +27,18 @@ enum
 };
 
 /* What a role may not read. */
-typedef struct Lack
+typedef struct Unreadable
 {
 	StringInfoData names;
 	int first_release; /* of those relations */
 	int last_readable; /* the latest release of the others */
 	bool all_new;	   /* the running update has created them all */
-} Lack;
+} Unreadable;
 
-static Lack
-lack_of(Oid role, const BifangSpiRows *dumped, bool updating)
+static Unreadable
+unreadable_for(Oid role, const BifangSpiRows *dumped, bool updating)
 {
-	Lack lack = {.first_release = BIFANG_RELEASE_CURRENT, .all_new = updating};
+	Unreadable lack = {.first_release = BIFANG_RELEASE_CURRENT, .all_new = updating};
 
 	initStringInfo(&lack.names);
 	for (uint64 i = 0; i < dumped->n; i++)
@@ -83,7 +83,7 @@ grant_as_user(const char *statement)
 static void
 extend(Oid role, const BifangSpiRows *dumped, bool updating)
 {
-	const Lack lack = lack_of(role, dumped, updating);
+	const Unreadable lack = unreadable_for(role, dumped, updating);
 	const char *name;
 	const char *grant;
 

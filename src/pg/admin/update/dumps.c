@@ -50,7 +50,7 @@ static bool has_created_tables; /* this session, from a dump */
 
 /* Whichever part of a parallel restore comes last sees what the others did. */
 static void
-take_turn(void)
+lock_restore(void)
 {
 	LockRelationOid(bifang_rows_relid("work"), ShareUpdateExclusiveLock);
 }
@@ -73,7 +73,7 @@ assume_release(int release)
 
 	if (!bifang_rows_exist("restored_table"))
 		return;
-	take_turn();
+	lock_restore();
 	tables =
 		bifang_spi_internal("UPDATE bifang.restored_table r SET release = $1::integer "
 							"FROM bifang.restored_table old "
@@ -106,7 +106,7 @@ ask_for_last_table_id(void *arg)
 static void
 follow_lake_tables(void)
 {
-	take_turn();
+	lock_restore();
 	if (bifang_attempt(ask_for_last_table_id, NULL) == NULL)
 	{
 		bifang_old_rows_give_owners();
@@ -146,7 +146,7 @@ bifang_on_restore(PG_FUNCTION_ARGS)
 		return PointerGetDatum(NULL);
 	if (strcmp(table, "ledger") == 0 || strcmp(table, "job") == 0)
 	{
-		take_turn();
+		lock_restore();
 		bifang_old_rows_link(BIFANG_OLD_ROWS_RESTORE);
 	}
 	else if (!bifang_session_restores_dump())
@@ -252,7 +252,7 @@ bifang_on_restore_command(PG_FUNCTION_ARGS)
 	else if (IsA(command, GrantStmt) && superuser() &&
 			 grants_in_our_schema((const GrantStmt *) command))
 	{
-		take_turn();
+		lock_restore();
 		bifang_dumpers_extend(false);
 	}
 	PG_RETURN_NULL();

@@ -30,7 +30,7 @@ extern void bifang_old_rows_give_owners(void);
 
 /* Marks the directories that this database made and that its catalog names or has queued for
  * removal. A directory that has a marker, or cannot be reached, is left alone. Returns how many. */
-extern int32 bifang_old_marks_replace(void);
+extern int32 bifang_old_markers_replace(void);
 
 /* ---- old_tables.c ---- */
 

@@ -18,7 +18,7 @@
 
 /* uuid NULL: of whichever table the old marker names. */
 static bool
-mark_ledger(const char *dir, const char *uuid, const char *ns, const char *name)
+write_marker_of_ledger(const char *dir, const char *uuid, const char *ns, const char *name)
 {
 	const char *old = bifang_mark_old_uuid(dir);
 	BifangMark ours;
@@ -32,7 +32,7 @@ mark_ledger(const char *dir, const char *uuid, const char *ns, const char *name)
 
 /* The metadata says which database made the table; `metadata` is its file or the directory. */
 static bool
-mark_table(const char *dir, const char *metadata, const char *ns, const char *name)
+write_marker_of_table(const char *dir, const char *metadata, const char *ns, const char *name)
 {
 	BfArena *arena;
 	BfIceTable *t;
@@ -59,24 +59,26 @@ static bool
 visit_table(void *marked, const BifangLakeTable *row)
 {
 	CHECK_FOR_INTERRUPTS();
-	*(int32 *) marked += mark_table(bifang_parent_of(bifang_parent_of(row->metadata_location)),
-									row->metadata_location, row->ns, row->name);
+	*(int32 *) marked +=
+		write_marker_of_table(bifang_parent_of(bifang_parent_of(row->metadata_location)),
+							  row->metadata_location, row->ns, row->name);
 	return true;
 }
 
 static bool
-mark_queued(const BifangGarbage *g)
+write_marker_of_queued(const BifangGarbage *g)
 {
 	const char *parent = bifang_parent_of(g->path);
 
 	if (!g->is_dir)
 		return false;
-	return bifang_is_table_part(strrchr(g->path, '/') + 1) ? mark_table(parent, parent, "", "")
-														   : mark_ledger(g->path, NULL, "", "");
+	return bifang_is_table_part(strrchr(g->path, '/') + 1)
+			   ? write_marker_of_table(parent, parent, "", "")
+			   : write_marker_of_ledger(g->path, NULL, "", "");
 }
 
 int32
-bifang_old_marks_replace(void)
+bifang_old_markers_replace(void)
 {
 	Snapshot snap = RegisterSnapshot(GetLatestSnapshot());
 	List *ledgers = bifang_catalog_all_ledgers(snap);
@@ -90,13 +92,13 @@ bifang_old_marks_replace(void)
 
 		CHECK_FOR_INTERRUPTS();
 		if (strcmp(l->origin, bifang_catalog_origin()) == 0)
-			marked += mark_ledger(l->live_dir, l->table_uuid, l->ns, l->table);
+			marked += write_marker_of_ledger(l->live_dir, l->table_uuid, l->ns, l->table);
 	}
 	bifang_catalog_visit_tables(visit_table, &marked);
 	foreach (lc, queued)
 	{
 		CHECK_FOR_INTERRUPTS();
-		marked += mark_queued(lfirst(lc));
+		marked += write_marker_of_queued(lfirst(lc));
 	}
 	UnregisterSnapshot(snap);
 	return marked;

@@ -37,7 +37,7 @@ Datum
 bifang_mend_update(PG_FUNCTION_ARGS)
 {
 	bifang_old_rows_link(BIFANG_OLD_ROWS_UPDATE);
-	(void) bifang_old_marks_replace();
+	(void) bifang_old_markers_replace();
 	bifang_old_tables_of_first();
 	PG_RETURN_VOID();
 }

@@ -1,8 +1,8 @@
 /*
  * pg/ddl/move/move.c: bifang.move_to_lake() and bifang.move_to_heap().
  *
- * A move copies a partition into its twin (twin.h) and exchanges the two, in the caller's
- * transaction. It keeps the application waiting as little as it can:
+ * A move copies a partition into its replacement (replacement.h) and exchanges the two, in the
+ * caller's transaction. It keeps the application waiting as little as it can:
  *
  *   1. Copy. Only DDL waits.
  *   2. Lock the partition against writers, and see whether it has changed. If so, copy it again.
@@ -38,7 +38,7 @@
 #include "utils/snapmgr.h"
 
 #include "pg/ddl/move/freeze.h"
-#include "pg/ddl/move/twin.h"
+#include "pg/ddl/move/replacement.h"
 #include "pg/ddl/tables/probe.h"
 #include "pg/server/attempt.h"
 #include "pg/server/roles.h"
@@ -53,7 +53,7 @@ PG_FUNCTION_INFO_V1(bifang_move_to_heap);
 
 typedef struct Move
 {
-	BifangTwin twin;
+	BifangReplacement replacement;
 	/* Of the last copy. */
 	int64 rows;
 	Snapshot snapshot;	  /* registered; NULL: there was none */
@@ -63,7 +63,7 @@ typedef struct Move
 static bool
 is_to_lake(const Move *m)
 {
-	return m->twin.server != NULL;
+	return m->replacement.server != NULL;
 }
 
 /* ---- the partition ---- */
@@ -97,7 +97,7 @@ parent_of(Oid relid)
 static void
 check_kind(const Move *m)
 {
-	const Oid relid = m->twin.partition;
+	const Oid relid = m->replacement.partition;
 	BifangOptions o;
 
 	if (is_to_lake(m) && (get_rel_relkind(relid) != RELKIND_RELATION ||
@@ -119,7 +119,7 @@ check_kind(const Move *m)
 
 /* The commands of the move would refuse as well, but without saying whose rights count. */
 static void
-check_rights_of_owner(const BifangTwin *t)
+check_rights_of_owner(const BifangReplacement *t)
 {
 	const Oid owner = bifang_relation_owner(t->partition);
 	const char *name = GetUserNameFromId(owner, false);
@@ -142,7 +142,7 @@ check_rights_of_owner(const BifangTwin *t)
 static void
 lock_against_ddl(Move *m)
 {
-	BifangTwin *t = &m->twin;
+	BifangReplacement *t = &m->replacement;
 
 	t->parent = parent_of(t->partition);
 	LockRelationOid(t->parent, ShareUpdateExclusiveLock);
@@ -158,8 +158,8 @@ static const char *
 position_now(const Move *m)
 {
 	return bifang_first_text(
-		m->twin.partition,
-		psprintf("SELECT bifang.position('%u'::pg_catalog.regclass)", m->twin.partition));
+		m->replacement.partition,
+		psprintf("SELECT bifang.position('%u'::pg_catalog.regclass)", m->replacement.partition));
 }
 
 static char *
@@ -184,43 +184,44 @@ stored_columns(Oid relid)
 static int64
 insert_into_lake(const Move *m, const char *columns, const char *query)
 {
-	SPIPlanPtr plan = SPI_prepare(
-		psprintf("INSERT INTO %s (%s) %s", bifang_qualified_name(m->twin.relid), columns, query), 0,
-		NULL);
+	SPIPlanPtr plan =
+		SPI_prepare(psprintf("INSERT INTO %s (%s) %s", bifang_qualified_name(m->replacement.relid),
+							 columns, query),
+					0, NULL);
 
 	if (plan == NULL || SPI_execute_snapshot(plan, NULL, NULL, m->snapshot, InvalidSnapshot, false,
 											 true, 0) != SPI_OK_INSERT)
-		elog(ERROR, "could not copy the rows of \"%s\"", get_rel_name(m->twin.partition));
+		elog(ERROR, "could not copy the rows of \"%s\"", get_rel_name(m->replacement.partition));
 	return (int64) SPI_processed;
 }
 
 static void
 copy_rows(Move *m)
 {
-	const char *twin = bifang_qualified_name(m->twin.relid);
-	const char *columns = stored_columns(m->twin.relid);
-	const char *query =
-		psprintf("SELECT %s FROM ONLY %s", columns, bifang_qualified_name(m->twin.partition));
+	const char *replacement = bifang_qualified_name(m->replacement.relid);
+	const char *columns = stored_columns(m->replacement.relid);
+	const char *query = psprintf("SELECT %s FROM ONLY %s", columns,
+								 bifang_qualified_name(m->replacement.partition));
 	const bool is_again = m->snapshot != NULL;
 
 	if (is_again)
 	{
 		UnregisterSnapshot(m->snapshot);
-		(void) bifang_spi(psprintf("TRUNCATE %s", twin));
+		(void) bifang_spi(psprintf("TRUNCATE %s", replacement));
 	}
 	m->position = is_to_lake(m) ? NULL : position_now(m);
 	m->snapshot = RegisterSnapshot(GetTransactionSnapshot());
 	m->rows = is_to_lake(m) ? insert_into_lake(m, columns, query)
-							: bifang_insert_frozen(m->twin.relid, query, m->snapshot);
+							: bifang_insert_frozen(m->replacement.relid, query, m->snapshot);
 	if (is_again && !is_to_lake(m))
-		(void) bifang_spi(psprintf("REINDEX TABLE %s", twin));
+		(void) bifang_spi(psprintf("REINDEX TABLE %s", replacement));
 }
 
 /* Nothing has changed if the copy has seen every row that there is now, and no more. */
 static bool
 has_same_tuples(const Move *m)
 {
-	Relation rel = relation_open(m->twin.partition, NoLock);
+	Relation rel = relation_open(m->replacement.partition, NoLock);
 	Snapshot now = RegisterSnapshot(GetLatestSnapshot());
 	TupleTableSlot *slot = table_slot_create(rel, NULL);
 	TableScanDesc scan = table_beginscan(rel, now, 0, NULL);
@@ -250,7 +251,7 @@ copy_is_current(const Move *m)
 /* ---- the last locks ---- */
 
 static void
-lock_all(const BifangTwin *t)
+lock_all(const BifangReplacement *t)
 {
 	LockRelationOid(t->parent, AccessExclusiveLock);
 	LockRelationOid(t->partition, AccessExclusiveLock);
@@ -258,19 +259,19 @@ lock_all(const BifangTwin *t)
 
 /* Both waits together are shorter than deadlock_timeout. */
 static void
-lock_all_in_time(void *twin)
+lock_all_in_time(void *replacement)
 {
 	const int level = NewGUCNestLevel();
 	const int limit = Max(DeadlockTimeout / 3, 1);
 
 	bifang_capture_set("lock_timeout",
 					   psprintf("%d", LockTimeout > 0 ? Min(LockTimeout, limit) : limit));
-	lock_all(twin);
+	lock_all(replacement);
 	AtEOXact_GUC(true, level);
 }
 
 static bool
-try_lock_all(BifangTwin *t)
+try_lock_all(BifangReplacement *t)
 {
 	Relation rel = relation_open(t->partition, NoLock);
 	const bool has_waiters = LockHasWaitersRelation(rel, ExclusiveLock);
@@ -289,7 +290,7 @@ try_lock_all(BifangTwin *t)
 static bool
 catch_up(Move *m)
 {
-	BifangTwin *t = &m->twin;
+	BifangReplacement *t = &m->replacement;
 
 	LockRelationOid(t->partition, ExclusiveLock);
 	if (!copy_is_current(m))
@@ -307,15 +308,15 @@ catch_up(Move *m)
 
 /* ---- the calls ---- */
 
-/* No setting may hide rows from the copy, or keep the twin from its lake table. */
+/* No setting may hide rows from the copy, or keep the replacement from its lake table. */
 static void
 set_settings(void)
 {
 	bifang_read_newest_rows();
 	bifang_capture_set("row_security", "off");
 	bifang_capture_set("bifang.create_on_ddl", "on");
-	/* The notices of the single commands would speak of the twin. With check_function_bodies off,
-	 * these settings could look like those of a restore. */
+	/* The notices of the single commands would speak of the replacement. With check_function_bodies
+	 * off, these settings could look like those of a restore. */
 	bifang_capture_set("check_function_bodies", "on");
 	if (client_min_messages == NOTICE)
 		bifang_capture_set("client_min_messages", "warning");
@@ -334,27 +335,27 @@ move(Move *m, const char *function)
 						errhint("Call it after BEGIN ISOLATION LEVEL READ COMMITTED.")));
 	lock_against_ddl(m);
 	check_kind(m);
-	check_rights_of_owner(&m->twin);
-	caller = bifang_become_owner(m->twin.partition);
+	check_rights_of_owner(&m->replacement);
+	caller = bifang_become_owner(m->replacement.partition);
 	set_settings();
 	bifang_spi_begin();
-	bifang_twin_check(&m->twin);
-	bifang_twin_create(&m->twin);
+	bifang_replacement_check(&m->replacement);
+	bifang_replacement_create(&m->replacement);
 	copy_rows(m);
 	if (!is_to_lake(m))
-		bifang_twin_build_indexes(&m->twin);
+		bifang_replacement_build_indexes(&m->replacement);
 	for (int round = 1; !catch_up(m); round++)
 		if (round == ROUNDS_MAX)
 			ereport(ERROR, (errcode(ERRCODE_OBJECT_IN_USE),
 							errmsg("partition \"%s\" is written too often to be moved",
-								   get_rel_name(m->twin.partition)),
+								   get_rel_name(m->replacement.partition)),
 							errhint("Keep writers out first, with LOCK TABLE %s IN EXCLUSIVE MODE "
 									"in the same transaction.",
-									bifang_qualified_name(m->twin.parent))));
+									bifang_qualified_name(m->replacement.parent))));
 	UnregisterSnapshot(m->snapshot);
 	if (!is_to_lake(m))
-		bifang_twin_check_values(&m->twin);
-	bifang_twin_take_place(&m->twin);
+		bifang_replacement_check_values(&m->replacement);
+	bifang_replacement_take_place(&m->replacement);
 	bifang_spi_end();
 	bifang_become_again(caller);
 	return m->rows;
@@ -364,9 +365,9 @@ Datum
 bifang_move_to_lake(PG_FUNCTION_ARGS)
 {
 	Jsonb *options = PG_GETARG_JSONB_P(2);
-	Move m = {.twin = {.partition = PG_GETARG_OID(0),
-					   .server = NameStr(*PG_GETARG_NAME(1)),
-					   .options = JsonbPGetDatum(options)}};
+	Move m = {.replacement = {.partition = PG_GETARG_OID(0),
+							  .server = NameStr(*PG_GETARG_NAME(1)),
+							  .options = JsonbPGetDatum(options)}};
 
 	if (!JB_ROOT_IS_OBJECT(options))
 		ereport(ERROR,
@@ -378,7 +379,7 @@ bifang_move_to_lake(PG_FUNCTION_ARGS)
 Datum
 bifang_move_to_heap(PG_FUNCTION_ARGS)
 {
-	Move m = {.twin.partition = PG_GETARG_OID(0)};
+	Move m = {.replacement.partition = PG_GETARG_OID(0)};
 
 	PG_RETURN_INT64(move(&m, "bifang.move_to_heap()"));
 }

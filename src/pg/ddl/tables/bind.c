@@ -8,7 +8,7 @@
  *   1. options namespace and table, where left out, follow from the relation's name (names.h)
  *   2. the catalog has no such table: it is made from the columns (option partition_by)
  *      it has one: every column must be there with a type that can be read as declared, and the
- *      foreign table must not be managed (managed.h)
+ *      foreign table must not be managed (managed.c)
  *   3. each column's field id becomes its option field_id
  *
  * A table without columns gets those of its source (infer.h), whatever its format.

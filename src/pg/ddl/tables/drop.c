@@ -252,7 +252,7 @@ bifang_follow_drop(Oid relid)
 
 	if (!bifang_find_bound(relid, &o, &row))
 		return;
-	is_restored = bifang_kept_note(&row, bifang_owns_lake_table(relid));
+	is_restored = bifang_restored_table_note(&row, bifang_owns_lake_table(relid));
 	if (!is_restored && bifang_owns_lake_table(relid))
 		bifang_drop_managed(&o);
 	else if (is_restored || bifang_table_is_managed(&o))

@@ -42,7 +42,7 @@ bifang_check_new_owner(Oid relid)
 	List *bound;
 	ListCell *lc;
 
-	if (!found || !bifang_kept_has(&row, true))
+	if (!found || !bifang_restored_table_has(&row, true))
 		bifang_check_server_owner(GetForeignTable(relid)->serverid);
 	if (!found)
 		return;

@@ -41,12 +41,12 @@ extern void bifang_follow_rename(Oid relid, BifangName old);
 /* ---- restored_tables.c ---- */
 
 /* Called when a foreign table is dropped. True: a restore does it, and the lake table stays. */
-extern bool bifang_kept_note(const BifangLakeTable *row, bool managed);
+extern bool bifang_restored_table_note(const BifangLakeTable *row, bool managed);
 /* Did this session keep it? With `as_owner`, only if the foreign table was managed and the current
  * user dropped it. */
-extern bool bifang_kept_has(const BifangLakeTable *row, bool as_owner);
+extern bool bifang_restored_table_has(const BifangLakeTable *row, bool as_owner);
 /* Did any session keep it within a day? The jobs and sections of a restore have sessions of their
  * own. Only the first call says so. */
-extern bool bifang_kept_take(const BifangLakeTable *row);
+extern bool bifang_restored_table_take(const BifangLakeTable *row);
 
 #endif

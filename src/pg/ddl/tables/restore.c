@@ -210,11 +210,11 @@ bifang_restore_sink(Relation rel, bool whole_table)
 	}
 	else if (!is_missing(&o, &row))
 	{
-		const bool was_kept = whole_table && bifang_kept_take(&row);
+		const bool was_kept = whole_table && bifang_restored_table_take(&row);
 
 		if (came_with_dump(&o, &row))
 			return new_skipper(relid, CATALOG_CAME, whole_table);
-		if (list_member_oid(created_tables, relid) && bifang_kept_has(&row, false))
+		if (list_member_oid(created_tables, relid) && bifang_restored_table_has(&row, false))
 			return replace_kept(&o, whole_table);
 		if (was_kept && has_rows(relid))
 			return new_skipper(relid, TABLE_KEPT, whole_table);

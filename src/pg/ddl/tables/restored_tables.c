@@ -80,13 +80,13 @@ renew_row(int64 table_id, bool again)
 }
 
 bool
-bifang_kept_take(const BifangLakeTable *row)
+bifang_restored_table_take(const BifangLakeTable *row)
 {
 	return renew_row(row->id, false);
 }
 
 bool
-bifang_kept_note(const BifangLakeTable *row, bool managed)
+bifang_restored_table_note(const BifangLakeTable *row, bool managed)
 {
 	const Kept kept = {row->id, GetUserId(), managed};
 	MemoryContext old;
@@ -101,7 +101,7 @@ bifang_kept_note(const BifangLakeTable *row, bool managed)
 }
 
 bool
-bifang_kept_has(const BifangLakeTable *row, bool as_owner)
+bifang_restored_table_has(const BifangLakeTable *row, bool as_owner)
 {
 	ListCell *lc;
 

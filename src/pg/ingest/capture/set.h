@@ -44,12 +44,12 @@ typedef struct BifangMirrored
 	List *copied;
 } BifangMirrored;
 
-typedef struct BifangTrouble
+typedef struct BifangFailures
 {
 	int32 failures; /* in a row */
 	TimestampTz retry_at;
 	const char *error;
-} BifangTrouble;
+} BifangFailures;
 
 typedef struct BifangMirror
 {
@@ -64,7 +64,7 @@ typedef struct BifangMirror
 	TimestampTz applied_at;
 	int64 held_bytes;
 	int64 copy_bytes; /* of the copy that is due; negative: not measured */
-	BifangTrouble trouble;
+	BifangFailures trouble;
 	const char *follows; /* of a single mirror; see singles.h */
 
 	/* Not stored. */

@@ -141,7 +141,7 @@ call_copier(BifangRun *r)
 	{
 		BifangMirror *m = lfirst(lc);
 
-		bifang_trouble_add(&m->trouble, NULL, GetCurrentTimestamp());
+		bifang_failures_add(&m->trouble, NULL, GetCurrentTimestamp());
 		m->is_changed = true;
 	}
 	r->wants_copier = true;
@@ -390,7 +390,7 @@ bifang_copies_failed(BifangMirrorSet *set, Oid culprit, const ErrorData *error, 
 		m->trouble.failures = Max(m->trouble.failures - 1, 0);
 		m->trouble.retry_at = 0;
 		if (m->source == culprit || !OidIsValid(culprit))
-			bifang_trouble_add(&m->trouble, error, began);
+			bifang_failures_add(&m->trouble, error, began);
 		bifang_mirror_set_state(
 			set, m, m->has.pending != NIL ? BIFANG_MIRROR_WAITING : BIFANG_MIRROR_OUTDATED);
 	}

@@ -182,7 +182,7 @@ replace_definition(BifangCopy *c)
 		bifang_target_flush(c->target);
 	if (c->plan->alters && c->bytes > BIFANG_SMALL_COPY_BYTES &&
 		bifang_set_rules(r->set)->uses_shadow && GetUserId() == r->set->owner)
-		return c->twin = bifang_twin_begin(c->plan, c->target);
+		return c->shadow = bifang_shadow_begin(c->plan, c->target);
 	bifang_target_alter(r, c->plan, c->target);
 	return c->target;
 }
@@ -298,8 +298,8 @@ bifang_copy_finish(void *copy)
 	BifangCopy *c = copy;
 	BifangIdentitySwitch before;
 
-	if (OidIsValid(c->twin))
-		bifang_twin_end(c->run, c->plan, c->target, c->twin);
+	if (OidIsValid(c->shadow))
+		bifang_shadow_end(c->run, c->plan, c->target, c->shadow);
 	before = bifang_become_owner(c->target);
 	bifang_target_find_fields(c->plan, c->target);
 	bifang_become_again(before);
@@ -321,7 +321,7 @@ bifang_copy_record(const BifangCopy *c, const BifangMirrorSet *set, BifangMirror
 	m->has.pending = NIL;
 	m->has.copied_under = c->snapshot;
 	m->has.copied = c->leaves;
-	m->trouble = (BifangTrouble){.retry_at = now + COPY_PAUSES * (now - c->began)};
+	m->trouble = (BifangFailures){.retry_at = now + COPY_PAUSES * (now - c->began)};
 	m->n_copies++;
 	m->is_changed = true;
 	c->run->rows += c->rows;

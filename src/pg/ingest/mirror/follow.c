@@ -257,10 +257,10 @@ record(const Following *f)
 	if (!equal(m->has.pending, f->pending))
 	{
 		m->copy_bytes = -1;
-		m->trouble = (BifangTrouble){0};
+		m->trouble = (BifangFailures){0};
 	}
 	else if (f->pending == NIL)
-		m->trouble = (BifangTrouble){.retry_at = m->trouble.retry_at};
+		m->trouble = (BifangFailures){.retry_at = m->trouble.retry_at};
 	bifang_mirror_set_shape(m, f->plan->shape);
 	bifang_mirror_set_state(f->run->set, m, BIFANG_MIRROR_FOLLOWING);
 	bifang_held_forget(m);
@@ -369,7 +369,7 @@ bifang_follow_source(BifangRun *r, BifangMirror *m)
 	else if (f.plan->needs_copy)
 	{
 		bifang_mirror_set_state(r->set, m, BIFANG_MIRROR_OUTDATED);
-		m->trouble = (BifangTrouble){0};
+		m->trouble = (BifangFailures){0};
 	}
 	else
 		record(&f);

@@ -27,7 +27,7 @@ extern const char *bifang_round_open(BifangRun *r);
 extern void bifang_round_note_failure(const BifangRun *r, BifangMirror *m, const ErrorData *error,
 									  TimestampTz began);
 /* `error` NULL: the work begins, and counts as failed until it has ended. */
-extern void bifang_trouble_add(BifangTrouble *t, const ErrorData *error, TimestampTz began);
+extern void bifang_failures_add(BifangFailures *t, const ErrorData *error, TimestampTz began);
 /* Brings the source's publication up to date with the mirrors. */
 extern void bifang_round_publish(BifangRun *r);
 /* Calls `work`, and keeps its warnings for the mirror. */
@@ -79,7 +79,7 @@ typedef struct BifangCopy
 	/* Results. */
 	BifangPlan *plan;
 	Oid target;
-	Oid twin; /* see target.h */
+	Oid shadow; /* see target.h */
 	List *leaves;
 	int64 bytes;
 	int64 rows;

@@ -25,12 +25,12 @@
 #include "pg/server/roles.h"
 #include "pg/table/table.h"
 
-typedef struct Named
+typedef struct NameEntry
 {
 	NameData name;
 	BifangMirror *mirror;			/* NULL: there is none */
 	const BifangSourceTable *table; /* likewise */
-} Named;
+} NameEntry;
 
 typedef struct Members
 {
@@ -39,11 +39,11 @@ typedef struct Members
 	HTAB *names;
 } Members;
 
-static Named *
-named(const Members *x, const char *name)
+static NameEntry *
+entry_of(const Members *x, const char *name)
 {
 	bool found;
-	Named *n = hash_search(x->names, name, HASH_ENTER, &found);
+	NameEntry *n = hash_search(x->names, name, HASH_ENTER, &found);
 
 	if (!found)
 	{
@@ -122,7 +122,7 @@ new_mirror(const BifangMirrorSet *set, const BifangSourceTable *t, BifangMirror 
 static bool
 may_rename(const Members *x, const BifangMirror *m, const BifangSourceTable *t)
 {
-	return m != NULL && m->source == t->relid && named(x, m->name)->table == NULL &&
+	return m != NULL && m->source == t->relid && entry_of(x, m->name)->table == NULL &&
 		   (m->state == BIFANG_MIRROR_LEFT_OUT || !bifang_is_excluded(x->set, t->name, NULL));
 }
 
@@ -137,7 +137,7 @@ name_tables(const Members *x)
 	foreach (lc, x->tables->all)
 	{
 		const BifangSourceTable *t = lfirst(lc);
-		Named *n = named(x, t->name);
+		NameEntry *n = entry_of(x, t->name);
 		BifangMirror *former = n->mirror == NULL || n->mirror->source != t->relid
 								   ? former_mirror(x->set, t->relid)
 								   : NULL;
@@ -171,7 +171,7 @@ take_table(const BifangMirrorSet *set, BifangMirror *m, const BifangSourceTable 
 		(m->source != t->relid || m->state == BIFANG_MIRROR_DROPPED))
 	{
 		bifang_mirror_set_state(set, m, BIFANG_MIRROR_OUTDATED);
-		m->trouble = (BifangTrouble){0};
+		m->trouble = (BifangFailures){0};
 	}
 	m->is_changed |= m->source != t->relid;
 	m->source = t->relid;
@@ -199,7 +199,7 @@ has_moved(const Members *x, const BifangMirror *m)
 	Jsonb *json =
 		m->state != BIFANG_MIRROR_DROPPED ? bifang_source_json(x->tables, m->source) : NULL;
 	const BifangMirror *heir =
-		json != NULL ? named(x, bifang_shape_member(json, "name"))->mirror : NULL;
+		json != NULL ? entry_of(x, bifang_shape_member(json, "name"))->mirror : NULL;
 
 	return heir != NULL && heir != m && heir->state != BIFANG_MIRROR_LEFT_OUT &&
 		   m->has.kept == NULL;
@@ -222,7 +222,7 @@ void
 bifang_members_reconcile(BifangMirrorSet *set, const BifangSourceTables *tables)
 {
 	HASHCTL how = {
-		.keysize = NAMEDATALEN, .entrysize = sizeof(Named), .hcxt = CurrentMemoryContext};
+		.keysize = NAMEDATALEN, .entrysize = sizeof(NameEntry), .hcxt = CurrentMemoryContext};
 	const Members x = {
 		set, tables,
 		hash_create("bifang members", 64, &how, HASH_ELEM | HASH_STRINGS | HASH_CONTEXT)};
@@ -234,15 +234,15 @@ bifang_members_reconcile(BifangMirrorSet *set, const BifangSourceTables *tables)
 
 		m->ends = false;
 		if (!m->is_removed)
-			named(&x, m->name)->mirror = m;
+			entry_of(&x, m->name)->mirror = m;
 	}
 	foreach (lc, tables->all)
-		named(&x, ((const BifangSourceTable *) lfirst(lc))->name)->table = lfirst(lc);
+		entry_of(&x, ((const BifangSourceTable *) lfirst(lc))->name)->table = lfirst(lc);
 	set->mirrors = list_concat(set->mirrors, name_tables(&x));
 	foreach (lc, set->mirrors)
 	{
 		BifangMirror *m = lfirst(lc);
-		const Named *n = named(&x, m->name);
+		const NameEntry *n = entry_of(&x, m->name);
 
 		if (n->table == NULL)
 			end_mirror(&x, m);
@@ -320,7 +320,7 @@ bifang_members_take_over(BifangMirrorSet *set, const BifangSourceTable *t)
 	}
 	bifang_mirror_set_state(set, m, BIFANG_MIRROR_OUTDATED);
 	m->target = relid;
-	m->trouble = (BifangTrouble){0};
+	m->trouble = (BifangFailures){0};
 	m->is_changed = true;
 }
 

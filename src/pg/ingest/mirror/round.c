@@ -34,7 +34,7 @@ outdate_all(BifangMirrorSet *set)
 		if (bifang_mirror_takes_changes(m))
 			bifang_mirror_set_state(set, m, BIFANG_MIRROR_OUTDATED);
 		m->has.by_names = true;
-		m->trouble = (BifangTrouble){0};
+		m->trouble = (BifangFailures){0};
 		m->is_changed = true;
 	}
 }

@@ -194,7 +194,7 @@ is_passing(const ErrorData *error)
 }
 
 void
-bifang_trouble_add(BifangTrouble *t, const ErrorData *error, TimestampTz began)
+bifang_failures_add(BifangFailures *t, const ErrorData *error, TimestampTz began)
 {
 	const TimestampTz now = GetCurrentTimestamp();
 	const bool passes = error != NULL && is_passing(error);
@@ -217,7 +217,7 @@ bifang_round_note_failure(const BifangRun *r, BifangMirror *m, const ErrorData *
 
 	if (OidIsValid(r->asked) && m->target == r->asked)
 		ReThrowError(unconstify(ErrorData *, error));
-	bifang_trouble_add(&m->trouble, error, began);
+	bifang_failures_add(&m->trouble, error, began);
 	m->is_changed = true;
 	if (r->copies_all ||
 		(m->trouble.error != NULL && (told == NULL || strcmp(told, m->trouble.error) != 0)))

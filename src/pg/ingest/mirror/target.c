@@ -320,10 +320,10 @@ bifang_target_retype(Oid relid, AttrNumber attnum, BifangColumnType type)
 	bifang_redefine(&(BifangRedefinition){.relid = relid, .columns = list_make1(&column)});
 }
 
-/* ---- twins ---- */
+/* ---- shadow tables ---- */
 
 Oid
-bifang_twin_begin(BifangPlan *p, Oid relid)
+bifang_shadow_begin(BifangPlan *p, Oid relid)
 {
 	const ForeignTable *table = GetForeignTable(relid);
 	BifangRedefinition change = redefinition_of(p, relid);
@@ -343,12 +343,12 @@ bifang_twin_begin(BifangPlan *p, Oid relid)
 }
 
 void
-bifang_twin_end(const BifangRun *r, BifangPlan *p, Oid relid, Oid twin)
+bifang_shadow_end(const BifangRun *r, BifangPlan *p, Oid relid, Oid shadow)
 {
 	const List *views = lock_with_views(r, p, relid);
 	ListCell *lc;
 
-	performDeletion(&(ObjectAddress){RelationRelationId, twin}, DROP_RESTRICT,
+	performDeletion(&(ObjectAddress){RelationRelationId, shadow}, DROP_RESTRICT,
 					PERFORM_DELETION_INTERNAL);
 	alter_foreign_table(p, relid, views);
 	set_targets(p, relid);

@@ -2,8 +2,8 @@
  * pg/ingest/mirror/target.h: the foreign table of a mirror.
  *
  * Altering a foreign table keeps its queries out until the commit, which a large copy must not.
- * Such a copy changes the lake table, and writes its rows, through a twin: a second foreign table
- * that no other transaction ever sees. The mirror gets the twin's columns at the end.
+ * Such a copy changes the lake table, and writes its rows, through a shadow table: a second foreign
+ * table that no other transaction ever sees. The mirror gets the shadow table's columns at the end.
  */
 #ifndef BIFANG_PG_INGEST_MIRROR_TARGET_H
 #define BIFANG_PG_INGEST_MIRROR_TARGET_H
@@ -22,9 +22,9 @@ extern Oid
 bifang_target_create(BifangPlan *p, Oid schema, const char *name, Oid server, List *options);
 /* The foreign table and its lake table. If the plan needs that, the caller has emptied the lake. */
 extern void bifang_target_alter(const BifangRun *r, BifangPlan *p, Oid relid);
-/* The lake table alone. Returns the twin. */
-extern Oid bifang_twin_begin(BifangPlan *p, Oid relid);
-extern void bifang_twin_end(const BifangRun *r, BifangPlan *p, Oid relid, Oid twin);
+/* The lake table alone. Returns the shadow table. */
+extern Oid bifang_shadow_begin(BifangPlan *p, Oid relid);
+extern void bifang_shadow_end(const BifangRun *r, BifangPlan *p, Oid relid, Oid shadow);
 /* Gives one column a type that its values have in the lake already. */
 extern void bifang_target_retype(Oid relid, AttrNumber attnum, BifangColumnType type);
 

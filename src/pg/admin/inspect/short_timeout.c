@@ -1,7 +1,7 @@
 /*
- * pg/admin/inspect/brief.c: see brief.h.
+ * pg/admin/inspect/short_timeout.c: see short_timeout.h.
  */
-#include "pg/admin/inspect/brief.h"
+#include "pg/admin/inspect/short_timeout.h"
 
 #include "access/xact.h"
 #include "nodes/pg_list.h"
@@ -49,7 +49,7 @@ bifang_note_if_silent(Oid serverid, TimestampTz began, int wait_ms)
 }
 
 const char *
-bifang_attempt_briefly(Oid serverid, void (*work)(void *arg), void *arg)
+bifang_attempt_with_short_timeout(Oid serverid, void (*work)(void *arg), void *arg)
 {
 	const TimestampTz began = GetCurrentTimestamp();
 	BfStoreHost *host = bifang_store_host();

@@ -1,7 +1,7 @@
 /*
- * store/trial.c: see trial.h.
+ * store/access_check.c: see access_check.h.
  */
-#include "store/trial.h"
+#include "store/access_check.h"
 
 #include <errno.h>
 
@@ -22,17 +22,17 @@ static const BfStoreRights of_local = {
 typedef struct Run
 {
 	BfArena *arena;
-	BfStoreTrial *trial;
+	BfAccessCheck *check;
 	const BfStoreScheme *scheme; /* NULL = local */
 	const char *file;			 /* one to read; NULL = none is known */
-	const char *leftover;		 /* of an earlier trial; NULL = none */
+	const char *leftover;		 /* of an earlier check; NULL = none */
 	int32_t n_listed;
 	bool until_file; /* the listing ends with its first file */
 	bool has_enough;
 } Run;
 
 static const char *
-right_for(const Run *r, BfTrialStep step)
+right_for(const Run *r, BfAccessStep step)
 {
 	const BfStoreRights *rights = r->scheme != NULL ? r->scheme->rights : &of_local;
 
@@ -49,27 +49,27 @@ lacks_right(const BfError *why)
 }
 
 static bool
-has_failed(const Run *r, BfTrialStep step)
+has_failed(const Run *r, BfAccessStep step)
 {
-	return r->trial->results[step].failure.code != BF_OK;
+	return r->check->results[step].failure.code != BF_OK;
 }
 
-/* Keeps the outcome of a step, unless that ends the trial. */
+/* Keeps the outcome of a step, unless that ends the check. */
 static BfStatus
-note(Run *r, BfTrialStep step, BfStatus status, BfError *err)
+note(Run *r, BfAccessStep step, BfStatus status, BfError *err)
 {
-	BfTrialResult *result = &r->trial->results[step];
+	BfAccessResult *result = &r->check->results[step];
 
 	if (status == BF_ERR_CANCEL || status == BF_ERR_NOMEM || status == BF_ERR_HOST)
 		return status;
-	*result = (BfTrialResult){.skipped = NULL};
+	*result = (BfAccessResult){.skipped = NULL};
 	if (status == BF_OK)
 		return BF_OK;
 	result->failure = *err;
 	if (lacks_right(err) || (err->hint == NULL && status == BF_ERR_AUTH))
 		result->failure.hint = right_for(r, step);
 	else if (err->hint == NULL && r->scheme != NULL)
-		result->failure.hint = right_for(r, BF_TRIAL_LOGIN);
+		result->failure.hint = right_for(r, BF_ACCESS_LOGIN);
 	bf_error_clear(err);
 	return BF_OK;
 }
@@ -84,7 +84,7 @@ take_entry(void *arg, const char *name, const BfStoreInfo *info, BfError *err)
 	if (strncmp(name, FILE_PREFIX, strlen(FILE_PREFIX)) == 0)
 		kept = info->file.mtime_us < host->now_us(host) - LEFTOVER_AGE_US ? &r->leftover : NULL;
 	if (kept != NULL && *kept == NULL && info->file.kind == BF_PATH_FILE)
-		BF_TRY_PTR(r->arena, *kept, bf_arena_printf(r->arena, "%s/%s", r->trial->dir, name), err);
+		BF_TRY_PTR(r->arena, *kept, bf_arena_printf(r->arena, "%s/%s", r->check->dir, name), err);
 	r->has_enough = ++r->n_listed >= ENTRIES_MAX || (r->until_file && r->file != NULL);
 	return r->has_enough ? bf_error(err, BF_ERR_LIMIT, "enough is listed") : BF_OK;
 }
@@ -98,7 +98,7 @@ list_some(Run *r, bool until_file, BfError *err)
 	r->until_file = until_file;
 	r->has_enough = false;
 	status =
-		bf_store_list(r->arena, r->trial->store, r->trial->dir, until_file, take_entry, r, err);
+		bf_store_list(r->arena, r->check->store, r->check->dir, until_file, take_entry, r, err);
 	return status == BF_ERR_LIMIT && r->has_enough ? BF_OK : status;
 }
 
@@ -109,7 +109,7 @@ read_file(const Run *r, const char *uri, BfError *err)
 	BfStoreFile *file;
 	uint8_t byte;
 
-	BF_TRY(bf_store_open(r->arena, bf_file_ref(r->trial->store, uri), &file, err));
+	BF_TRY(bf_store_open(r->arena, bf_file_ref(r->check->store, uri), &file, err));
 	return bf_store_read(file, 0, &byte, bf_store_size(file) > 0, err);
 }
 
@@ -117,15 +117,15 @@ read_file(const Run *r, const char *uri, BfError *err)
 static BfStatus
 try_login(Run *r, BfError *err)
 {
-	BfStoreTrial *t = r->trial;
-	const BfTrialStep first = t->known_file != NULL ? BF_TRIAL_READ : BF_TRIAL_LIST;
+	BfAccessCheck *t = r->check;
+	const BfAccessStep first = t->known_file != NULL ? BF_ACCESS_READ : BF_ACCESS_LIST;
 	const BfStatus status =
 		t->known_file != NULL ? read_file(r, t->known_file, err) : list_some(r, false, err);
 
 	if (status != BF_OK && status != BF_ERR_NOTFOUND && !lacks_right(err))
-		return note(r, BF_TRIAL_LOGIN, status, err);
-	t->results[BF_TRIAL_LOGIN].skipped = NULL;
-	t->results[BF_TRIAL_LIST].skipped = "a table of a catalog is used without listing";
+		return note(r, BF_ACCESS_LOGIN, status, err);
+	t->results[BF_ACCESS_LOGIN].skipped = NULL;
+	t->results[BF_ACCESS_LIST].skipped = "a table of a catalog is used without listing";
 	return note(r, first, status, err);
 }
 
@@ -138,7 +138,7 @@ name_file(const Run *r, const char **out, BfError *err)
 	uint8_t random[8];
 	char *dir;
 
-	BF_TRY_PTR(r->arena, dir, bf_arena_strdup(r->arena, r->trial->dir), err);
+	BF_TRY_PTR(r->arena, dir, bf_arena_strdup(r->arena, r->check->dir), err);
 	while (dir[0] == '/' && bf_store_stat(r->arena, NULL, dir, &info, err) == BF_OK &&
 		   info.file.kind == BF_PATH_MISSING)
 		*strrchr(dir, '/') = '\0';
@@ -155,7 +155,7 @@ write_file(const Run *r, const char *uri, BfError *err)
 {
 	BfStoreWriter *w;
 
-	BF_TRY(bf_store_create(r->arena, r->trial->store, uri, BF_STORE_IF_ABSENT, &w, err));
+	BF_TRY(bf_store_create(r->arena, r->check->store, uri, BF_STORE_IF_ABSENT, &w, err));
 	BF_TRY(bf_store_write(w, CONTENT, strlen(CONTENT), err));
 	return bf_store_finish(w, err);
 }
@@ -165,35 +165,35 @@ try_remove(Run *r, const char *uri, BfError *err)
 {
 	const char *const uris[] = {uri, r->leftover};
 	BfStatus status =
-		bf_store_remove(r->arena, r->trial->store, uris, r->leftover != NULL ? 2 : 1, err);
+		bf_store_remove(r->arena, r->check->store, uris, r->leftover != NULL ? 2 : 1, err);
 
 	r->leftover = NULL;
-	return note(r, BF_TRIAL_REMOVE, status, err);
+	return note(r, BF_ACCESS_REMOVE, status, err);
 }
 
 static BfStatus
 try_writing(Run *r, BfError *err)
 {
-	BfStoreTrial *t = r->trial;
+	BfAccessCheck *t = r->check;
 	const char *uri;
 
 	BF_TRY(name_file(r, &uri, err));
 	BF_TRY(try_remove(r, uri, err));
-	if (has_failed(r, BF_TRIAL_REMOVE))
+	if (has_failed(r, BF_ACCESS_REMOVE))
 	{
-		t->results[BF_TRIAL_WRITE].skipped = "the file could not be removed again";
+		t->results[BF_ACCESS_WRITE].skipped = "the file could not be removed again";
 		return BF_OK;
 	}
 	t->written = uri;
-	BF_TRY(note(r, BF_TRIAL_WRITE, write_file(r, uri, err), err));
-	if (!has_failed(r, BF_TRIAL_WRITE) && !has_failed(r, BF_TRIAL_READ))
-		BF_TRY(note(r, BF_TRIAL_READ, read_file(r, uri, err), err));
+	BF_TRY(note(r, BF_ACCESS_WRITE, write_file(r, uri, err), err));
+	if (!has_failed(r, BF_ACCESS_WRITE) && !has_failed(r, BF_ACCESS_READ))
+		BF_TRY(note(r, BF_ACCESS_READ, read_file(r, uri, err), err));
 	/* A write that has failed may have arrived all the same. */
 	BF_TRY(try_remove(r, uri, err));
 	t->written = NULL;
 	/* A file system lets anybody remove a file that does not exist. */
-	if (has_failed(r, BF_TRIAL_WRITE) && (r->scheme == NULL || r->scheme->file_system))
-		t->results[BF_TRIAL_REMOVE] = (BfTrialResult){.skipped = "no file could be written"};
+	if (has_failed(r, BF_ACCESS_WRITE) && (r->scheme == NULL || r->scheme->file_system))
+		t->results[BF_ACCESS_REMOVE] = (BfAccessResult){.skipped = "no file could be written"};
 	return BF_OK;
 }
 
@@ -206,37 +206,37 @@ try_reading(Run *r, BfError *err)
 		status = list_some(r, true, err);
 	if (status == BF_OK && r->file == NULL)
 		return BF_OK;
-	return note(r, BF_TRIAL_READ, status == BF_OK ? read_file(r, r->file, err) : status, err);
+	return note(r, BF_ACCESS_READ, status == BF_OK ? read_file(r, r->file, err) : status, err);
 }
 
 static void
-skip_from(BfStoreTrial *t, BfTrialStep first, const char *why)
+skip_from(BfAccessCheck *t, BfAccessStep first, const char *why)
 {
-	for (int step = (int) first; step < BF_TRIAL_STEPS; step++)
-		t->results[step] = (BfTrialResult){.skipped = why};
+	for (int step = (int) first; step < BF_ACCESS_STEPS; step++)
+		t->results[step] = (BfAccessResult){.skipped = why};
 }
 
 BfStatus
-bf_store_try(BfArena *a, BfStoreTrial *t, BfError *err)
+bf_store_check_access(BfArena *a, BfAccessCheck *t, BfError *err)
 {
-	Run r = {.arena = a, .trial = t};
+	Run r = {.arena = a, .check = t};
 
 	if (bf_is_uri(t->dir))
 		r.scheme = bf_store_scheme(t->store->host->schemes, t->dir, strcspn(t->dir, ":"));
-	skip_from(t, BF_TRIAL_LOGIN, "there is no file to read");
+	skip_from(t, BF_ACCESS_LOGIN, "there is no file to read");
 	if (r.scheme != NULL && r.scheme->driver->list == NULL && t->known_file == NULL)
 	{
-		skip_from(t, BF_TRIAL_LOGIN, "this store cannot be listed, so no file is known");
+		skip_from(t, BF_ACCESS_LOGIN, "this store cannot be listed, so no file is known");
 		return BF_OK;
 	}
 	BF_TRY(try_login(&r, err));
-	if (has_failed(&r, BF_TRIAL_LOGIN))
+	if (has_failed(&r, BF_ACCESS_LOGIN))
 	{
-		skip_from(t, BF_TRIAL_LIST, "the login has failed");
+		skip_from(t, BF_ACCESS_LIST, "the login has failed");
 		return BF_OK;
 	}
-	skip_from(t, BF_TRIAL_WRITE, t->read_only);
+	skip_from(t, BF_ACCESS_WRITE, t->read_only);
 	if (t->read_only == NULL)
 		BF_TRY(try_writing(&r, err));
-	return t->results[BF_TRIAL_READ].skipped != NULL ? try_reading(&r, err) : BF_OK;
+	return t->results[BF_ACCESS_READ].skipped != NULL ? try_reading(&r, err) : BF_OK;
 }

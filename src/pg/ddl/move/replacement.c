@@ -1,11 +1,11 @@
 /*
- * pg/ddl/move/twin.c: see twin.h.
+ * pg/ddl/move/replacement.c: see replacement.h.
  *
  * Definitions travel as SQL text. They are printed with a search path of pg_catalog alone, so that
  * their names are qualified, and under settings that keep their constants exact (literal.h). They
  * are run with the caller's search path, which the functions of an index may need.
  */
-#include "pg/ddl/move/twin.h"
+#include "pg/ddl/move/replacement.h"
 
 #include "access/relation.h"
 #include "access/table.h"
@@ -88,7 +88,7 @@ run(const char *sql)
 }
 
 static void
-alter(const BifangTwin *t, const char *action)
+alter(const BifangReplacement *t, const char *action)
 {
 	run(psprintf("ALTER TABLE %s %s", bifang_qualified_name(t->relid), action));
 }
@@ -138,7 +138,7 @@ static const struct
 	 "a trigger with transition tables", "Replace the trigger by one that fires for each row."}};
 
 static void
-check_parent(const BifangTwin *t)
+check_parent(const BifangReplacement *t)
 {
 	for (int i = 0; i < (int) lengthof(obstacles); i++)
 	{
@@ -171,7 +171,7 @@ other_foreign_table(Oid relid)
 
 /* Another engine may have added a column or a member. */
 void
-bifang_twin_check_values(const BifangTwin *t)
+bifang_replacement_check_values(const BifangReplacement *t)
 {
 	Snapshot snap = RegisterSnapshot(GetTransactionSnapshot());
 	Relation rel = relation_open(t->partition, NoLock);
@@ -191,14 +191,14 @@ bifang_twin_check_values(const BifangTwin *t)
 }
 
 void
-bifang_twin_check(const BifangTwin *t)
+bifang_replacement_check(const BifangReplacement *t)
 {
 	const char *lost;
 
 	if (t->server != NULL)
 		check_parent(t);
 	else
-		bifang_twin_check_values(t);
+		bifang_replacement_check_values(t);
 	lost = text_of(t->partition, dependents);
 	if (lost == NULL)
 		lost = other_foreign_table(t->partition);
@@ -214,7 +214,7 @@ bifang_twin_check(const BifangTwin *t)
 
 /* The caller's options take precedence. */
 static Datum
-lake_options(const BifangTwin *t)
+lake_options(const BifangReplacement *t)
 {
 	const char *key =
 		text_of(t->partition,
@@ -247,7 +247,7 @@ lake_options(const BifangTwin *t)
 }
 
 static Oid
-create_heap_table(const BifangTwin *t, Oid schema, const char *name, const char *columns)
+create_heap_table(const BifangReplacement *t, Oid schema, const char *name, const char *columns)
 {
 	const Oid tablespace = get_rel_tablespace(t->parent);
 
@@ -260,7 +260,7 @@ create_heap_table(const BifangTwin *t, Oid schema, const char *name, const char 
 }
 
 static void
-add_constraints(const BifangTwin *t, const char *which)
+add_constraints(const BifangReplacement *t, const char *which)
 {
 	ListCell *lc;
 
@@ -272,13 +272,13 @@ add_constraints(const BifangTwin *t, const char *which)
 }
 
 static char *
-temporary_name(const BifangTwin *t)
+temporary_name(const BifangReplacement *t)
 {
 	return psprintf("bifang_move_%u", t->partition);
 }
 
 static void
-set_on_conflict(const BifangTwin *t, const char *value)
+set_on_conflict(const BifangReplacement *t, const char *value)
 {
 	run(psprintf("ALTER FOREIGN TABLE %s OPTIONS (SET on_conflict '%s')",
 				 bifang_qualified_name(t->relid), value));
@@ -286,7 +286,7 @@ set_on_conflict(const BifangTwin *t, const char *value)
 
 /* The option is for later writes. The copy would drop rows with equal keys in silence. */
 static void
-suspend_on_conflict(BifangTwin *t)
+suspend_on_conflict(BifangReplacement *t)
 {
 	BifangOptions o;
 
@@ -306,7 +306,7 @@ replica_identity(Oid relid)
 }
 
 static void
-remember_replica_identity(const BifangTwin *t)
+remember_replica_identity(const BifangReplacement *t)
 {
 	const char *identity = replica_identity(t->partition);
 
@@ -318,7 +318,7 @@ remember_replica_identity(const BifangTwin *t)
 
 /* A table that has neither a remembered identity nor a key takes the parent's. */
 static void
-restore_replica_identity(const BifangTwin *t)
+restore_replica_identity(const BifangReplacement *t)
 {
 	const char *identity;
 	BifangTable table;
@@ -332,7 +332,7 @@ restore_replica_identity(const BifangTwin *t)
 }
 
 void
-bifang_twin_create(BifangTwin *t)
+bifang_replacement_create(BifangReplacement *t)
 {
 	const Oid schema = get_rel_namespace(t->partition);
 	const char *bounds = text_of(t->partition, "SELECT pg_get_partition_constraintdef($1)");
@@ -360,14 +360,14 @@ bifang_twin_create(BifangTwin *t)
 }
 
 static const char *
-index_name(const BifangTwin *t, const char *label)
+index_name(const BifangReplacement *t, const char *label)
 {
 	return quote_identifier(ChooseRelationName(get_rel_name(t->partition), NULL, label,
 											   get_rel_namespace(t->partition), true));
 }
 
 static void
-add_primary_key(const BifangTwin *t)
+add_primary_key(const BifangReplacement *t)
 {
 	const char *names = NULL;
 	bool keeps_name;
@@ -389,7 +389,7 @@ add_primary_key(const BifangTwin *t)
 
 /* ATTACH would build the parent's indexes while it locks readers out. */
 void
-bifang_twin_build_indexes(const BifangTwin *t)
+bifang_replacement_build_indexes(const BifangReplacement *t)
 {
 	ListCell *lc;
 
@@ -418,7 +418,7 @@ row_of(Object object)
 							  : SearchSysCacheCopyAttNum(object.relid, object.attnum);
 }
 
-/* GRANT would forget the grantors, and leave the twin's default privileges. */
+/* GRANT would forget the grantors, and leave the replacement's default privileges. */
 static void
 copy_privileges(Object from, Object to)
 {
@@ -453,7 +453,7 @@ copy_object(Object from, Object to)
 }
 
 static void
-copy_privileges_and_comments(const BifangTwin *t)
+copy_privileges_and_comments(const BifangReplacement *t)
 {
 	Relation rel = relation_open(t->partition, NoLock);
 	TupleDesc desc = CreateTupleDescCopy(RelationGetDescr(rel));
@@ -479,7 +479,7 @@ static const char *const trigger_states =
 
 /* A managed lake table is renamed along, unless the caller has chosen its name. */
 static void
-take_name(const BifangTwin *t, const char *name)
+take_name(const BifangReplacement *t, const char *name)
 {
 	const bool stays =
 		t->server != NULL && bifang_owns_lake_table(t->relid) &&
@@ -493,7 +493,7 @@ take_name(const BifangTwin *t, const char *name)
 }
 
 void
-bifang_twin_take_place(const BifangTwin *t)
+bifang_replacement_take_place(const BifangReplacement *t)
 {
 	const char *name = quote_identifier(get_rel_name(t->partition));
 	const char *bounds =

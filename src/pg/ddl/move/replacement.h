@@ -1,0 +1,34 @@
+/*
+ * pg/ddl/move/replacement.h: the table that takes a partition's place, in the lake or on the heap.
+ *
+ * A replacement is built beside the partition under a temporary name, with a CHECK constraint that
+ * says the bounds. Everything slow happens then, so that taking the place only changes the catalog.
+ * All functions need a lock on the partition and its parent. The current
+ * user is the partition's owner.
+ */
+#ifndef BIFANG_PG_DDL_MOVE_REPLACEMENT_H
+#define BIFANG_PG_DDL_MOVE_REPLACEMENT_H
+
+#include "postgres.h"
+
+typedef struct BifangReplacement
+{
+	Oid partition;
+	Oid parent;
+	const char *server;		 /* NULL: the replacement is a heap table */
+	Datum options;			 /* of a lake table, as jsonb */
+	Oid relid;				 /* from bifang_replacement_create on */
+	const char *on_conflict; /* which it gets after the copy; NULL: the default */
+} BifangReplacement;
+
+/* Raises if the partition or its parent has something that the replacement could not keep. */
+extern void bifang_replacement_check(const BifangReplacement *t);
+/* The part of that check which other engines can change: a heap table would get all values. */
+extern void bifang_replacement_check_values(const BifangReplacement *t);
+extern void bifang_replacement_create(BifangReplacement *t);
+/* For a heap table that has its rows. */
+extern void bifang_replacement_build_indexes(const BifangReplacement *t);
+/* Drops the partition, and attaches the replacement with its name and privileges. */
+extern void bifang_replacement_take_place(const BifangReplacement *t);
+
+#endif
