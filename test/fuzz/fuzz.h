@@ -51,6 +51,7 @@
 	X(parquet_decode)        \
 	X(parquet_prune)         \
 	X(parquet_write)         \
+	X(pgoutput)              \
 	X(position_deletes)      \
 	X(pred)                  \
 	X(protobuf)              \

@@ -22,9 +22,10 @@ my %may = (
 	engine => [@third, qw(exec engine)],
 	write => [@fourth, qw(engine write)],
 	policy => [@ground, 'policy'],
+	mirror => [@ground, 'mirror'],
 	scan => [@fourth, 'scan'],
 	catalogs => [@third, qw(iceberg catalogs)],
-	pg => [@fourth, qw(engine write policy scan catalogs pg)]);
+	pg => [@fourth, qw(engine write policy mirror scan catalogs pg)]);
 
 # The folders of src/pg from the bottom to the top, each with the folders that it may use.
 my @pg = (

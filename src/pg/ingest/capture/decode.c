@@ -123,11 +123,11 @@ add_row(BifangDecoder *d, char kind, TupleDesc desc, HeapTuple tuple)
 		if (!is_sent(att))
 			continue;
 		if (d->nulls[i])
-			pq_sendbyte(&d->message, BIFANG_VALUE_NULL);
+			pq_sendbyte(&d->message, BF_PG_VALUE_NULL);
 		else if (att->attlen == -1 && VARATT_IS_EXTERNAL_ONDISK(DatumGetPointer(d->values[i])))
-			pq_sendbyte(&d->message, BIFANG_VALUE_UNCHANGED);
+			pq_sendbyte(&d->message, BF_PG_VALUE_UNCHANGED);
 		else if (!fits(&d->message, att, d->values[i]))
-			pq_sendbyte(&d->message, BIFANG_VALUE_UNREADABLE);
+			pq_sendbyte(&d->message, BF_PG_VALUE_UNREADABLE);
 		else
 			bifang_message_add_value(&d->message, att, d->values[i]);
 	}

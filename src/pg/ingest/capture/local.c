@@ -216,7 +216,7 @@ put_row(const BifangPageRange *f, TupleTableSlot *row, StringInfo message)
 		const int i = lfirst_int(attnum) - 1;
 
 		if (row->tts_isnull[i] || ((const BifangSourceColumn *) lfirst(column))->target == 0)
-			pq_sendbyte(message, BIFANG_VALUE_NULL);
+			pq_sendbyte(message, BF_PG_VALUE_NULL);
 		else
 			bifang_message_add_value(message, TupleDescAttr(row->tts_tupleDescriptor, i),
 									 row->tts_values[i]);

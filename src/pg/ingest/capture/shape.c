@@ -445,15 +445,14 @@ order_of(const BifangShape *shape, Oid relid)
 }
 
 static bool
-is_column(const BifangSourceColumn *c, const BfFileLayoutColumn *named)
+is_column(const BifangSourceColumn *c, const BfPgColumn *named)
 {
 	return c != NULL && strcmp(c->name, named->name) == 0 &&
 		   (c->target == 0 || c->typid == named->typid);
 }
 
 int *
-bifang_shape_place(const BifangShape *old, const BifangShape *now,
-				   const BifangSourceColumns *layout)
+bifang_shape_place(const BifangShape *old, const BifangShape *now, const BfPgLayout *layout)
 {
 	const List *before = order_of(old, layout->relid);
 	const List *after = order_of(now, layout->relid);

@@ -111,7 +111,7 @@ extern bool
 bifang_shape_follows(const BifangShape *old, const BifangShape *now, const List *pending);
 /* For each column of a change that was made between such shapes, its position in `now`, or -1.
  * NULL: that is not certain. */
-extern int *bifang_shape_place(const BifangShape *old, const BifangShape *now,
-							   const BifangSourceColumns *layout);
+extern int *
+bifang_shape_place(const BifangShape *old, const BifangShape *now, const BfPgLayout *layout);
 
 #endif

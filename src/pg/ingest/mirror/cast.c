@@ -233,17 +233,17 @@ bifang_row_cast_has_failed(const BifangRowCast *cast)
 /* ---- rows ---- */
 
 static inline Datum
-parse(Column *c, const BifangValue *v)
+parse(Column *c, const BfPgValue *v)
 {
 	char *text = v->data;
 
-	if (v->kind == BIFANG_VALUE_UNREADABLE)
+	if (v->kind == BF_PG_VALUE_UNREADABLE)
 		ereport(ERROR,
 				(errcode(ERRCODE_CHARACTER_NOT_IN_REPERTOIRE),
 				 errmsg("a value of the source is too large, or not valid in encoding \"%s\"",
 						GetDatabaseEncodingName()),
 				 errhint("Correct the row in the source, or exclude the column.")));
-	if (v->kind == BIFANG_VALUE_DATUM)
+	if (v->kind == BF_PG_VALUE_DATUM)
 	{
 		const Datum value = bifang_value_datum(v, c->by_value);
 
@@ -258,7 +258,7 @@ parse(Column *c, const BifangValue *v)
 typedef struct Conversion
 {
 	Column *column;
-	const BifangValue *from;
+	const BfPgValue *from;
 	ExprContext *memory;
 	NullableDatum to;
 } Conversion;
@@ -282,7 +282,7 @@ run_cast(void *arg)
 }
 
 static TupleTableSlot *
-convert(BifangRowCast *cast, const BifangValue *values, int n, ExprContext *memory,
+convert(BifangRowCast *cast, const BfPgValue *values, int n, ExprContext *memory,
 		TupleTableSlot *row)
 {
 	ErrorContextCallback context = {error_context_stack, name_value, cast};
@@ -293,10 +293,10 @@ convert(BifangRowCast *cast, const BifangValue *values, int n, ExprContext *memo
 	error_context_stack = &context;
 	for (Column *c = cast->columns; c < cast->columns + n; c++)
 	{
-		const BifangValue *v = &values[c->position];
+		const BfPgValue *v = &values[c->position];
 		Conversion one = {c, v, memory};
 
-		if (v->kind == BIFANG_VALUE_NULL || v->kind == BIFANG_VALUE_UNCHANGED)
+		if (v->kind == BF_PG_VALUE_NULL || v->kind == BF_PG_VALUE_UNCHANGED)
 			continue;
 		cast->at = c;
 		bifang_run_as_author(c->input_author, run_input, &one);
@@ -314,20 +314,20 @@ convert(BifangRowCast *cast, const BifangValue *values, int n, ExprContext *memo
 }
 
 TupleTableSlot *
-bifang_row_cast(BifangRowCast *cast, const BifangValue *values, Bitmapset **unchanged)
+bifang_row_cast(BifangRowCast *cast, const BfPgValue *values, Bitmapset **unchanged)
 {
 	for (const Column *c = cast->columns; unchanged != NULL && c < cast->columns + cast->n; c++)
-		if (values[c->position].kind == BIFANG_VALUE_UNCHANGED)
+		if (values[c->position].kind == BF_PG_VALUE_UNCHANGED)
 			*unchanged = bms_add_member(*unchanged, c->index + 1);
 	return convert(cast, values, cast->n, cast->row_memory, cast->row);
 }
 
 TupleTableSlot *
-bifang_row_cast_key(BifangRowCast *cast, const BifangValue *values)
+bifang_row_cast_key(BifangRowCast *cast, const BfPgValue *values)
 {
 	for (const Column *c = cast->columns; c < cast->columns + cast->keys.n; c++)
-		if (values[c->position].kind == BIFANG_VALUE_NULL ||
-			values[c->position].kind == BIFANG_VALUE_UNCHANGED)
+		if (values[c->position].kind == BF_PG_VALUE_NULL ||
+			values[c->position].kind == BF_PG_VALUE_UNCHANGED)
 			return NULL;
 	return convert(cast, values, cast->keys.n, cast->key_memory, cast->key);
 }

@@ -22,9 +22,9 @@ bifang_row_cast_new(const BifangMirrorSet *set, const BifangShape *shape, Relati
 /* `values` are in the order of the shape's columns. The result is a virtual slot that lives until
  * the next call. Unchanged values are NULL in it, and are added to *unchanged. */
 extern TupleTableSlot *
-bifang_row_cast(BifangRowCast *cast, const BifangValue *values, Bitmapset **unchanged);
+bifang_row_cast(BifangRowCast *cast, const BfPgValue *values, Bitmapset **unchanged);
 /* Only the key, into a slot of its own. NULL: a part of it is missing. */
-extern TupleTableSlot *bifang_row_cast_key(BifangRowCast *cast, const BifangValue *values);
+extern TupleTableSlot *bifang_row_cast_key(BifangRowCast *cast, const BfPgValue *values);
 /* The positions of the key's columns among the shape's. */
 extern const List *bifang_row_cast_key_positions(const BifangRowCast *cast);
 /* After an error: did it come from a value? */

@@ -76,7 +76,7 @@ take_row(void *arg, TupleTableSlot *row)
 		const int i = ((const BifangSourceColumn *) lfirst(lc))->target - 1;
 
 		if (i < 0 || row->tts_isnull[i])
-			pq_sendbyte(&t->message, BIFANG_VALUE_NULL);
+			pq_sendbyte(&t->message, BF_PG_VALUE_NULL);
 		else
 			bifang_message_add_text(&t->message,
 									TupleDescAttr(row->tts_tupleDescriptor, i)->atttypid,

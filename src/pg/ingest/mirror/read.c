@@ -27,7 +27,7 @@ typedef struct Reading
 	BifangRowFn take;
 	void *arg;
 	StringInfoData message;
-	BifangRowChange change;
+	BfPgChange change;
 	int64 rows;
 } Reading;
 

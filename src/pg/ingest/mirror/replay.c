@@ -26,17 +26,17 @@ typedef struct Reader
 
 	/* Of the changes that follow. */
 	MemoryContext layout_cxt;
-	const BifangSourceColumns *layout;
+	const BfPgLayout *layout;
 	bool is_skipped;
 	bool is_copied;
 	const int *positions; /* NULL: not needed yet */
 	bool has_identity;
-	BifangRowChange as_sent;
+	BfPgChange as_sent;
 
 	/* The change at hand, in the order of the shape's columns. */
-	BifangValue *old; /* NULL: it has none */
-	BifangValue *new;
-	BifangValue *room[2];
+	BfPgValue *old; /* NULL: it has none */
+	BfPgValue *new;
+	BfPgValue *room[2];
 } Reader;
 
 void
@@ -117,11 +117,11 @@ place_columns(Reader *r)
 }
 
 /* A column that was added later is NULL. */
-static BifangValue *
-arrange(const Reader *r, const BifangValue *sent, BifangValue *values)
+static BfPgValue *
+arrange(const Reader *r, const BfPgValue *sent, BfPgValue *values)
 {
 	for (int i = 0; i < list_length(r->replay->now->columns); i++)
-		values[i].kind = BIFANG_VALUE_NULL;
+		values[i].kind = BF_PG_VALUE_NULL;
 	for (int i = 0; i < r->layout->n; i++)
 		if (r->positions[i] >= 0)
 			values[r->positions[i]] = sent[i];
@@ -135,7 +135,7 @@ check_labels(const Reader *r)
 	ListCell *lc;
 
 	foreach (lc, r->new != NULL ? r->doubted : NIL)
-		if (r->new[lfirst_int(lc)].kind == BIFANG_VALUE_TEXT &&
+		if (r->new[lfirst_int(lc)].kind == BF_PG_VALUE_TEXT &&
 			!bifang_column_has_labels(list_nth(r->replay->now->columns, lfirst_int(lc)),
 									  r->new[lfirst_int(lc)].data))
 			bifang_replay_refuse("A value was written while its type was being altered.");
@@ -181,13 +181,13 @@ bounded_columns(const BifangShape *shape)
 static bool
 passes(const Reader *r, ExprState *test)
 {
-	const BifangValue *row = r->new != NULL ? r->new : r->old;
+	const BfPgValue *row = r->new != NULL ? r->new : r->old;
 	ListCell *lc;
 
 	if (test == NULL || row == NULL)
 		return true;
 	foreach (lc, row == r->old ? r->bounded : NIL)
-		if (row[lfirst_int(lc)].kind == BIFANG_VALUE_NULL)
+		if (row[lfirst_int(lc)].kind == BF_PG_VALUE_NULL)
 			bifang_replay_refuse(NO_IDENTITY);
 	ResetExprContext(r->test_memory);
 	r->test_memory->ecxt_scantuple = bifang_row_cast(r->replay->cast, row, NULL);
@@ -198,7 +198,7 @@ static void
 take_change(Reader *r, ExprState *test)
 {
 	const char kind = r->message.data[0];
-	BifangRowChange *sent = &r->as_sent;
+	BfPgChange *sent = &r->as_sent;
 
 	if (r->positions == NULL)
 		place_columns(r);
@@ -207,7 +207,7 @@ take_change(Reader *r, ExprState *test)
 	if (kind != 'I' && (!r->has_identity || (kind == 'D' && sent->old_kind == '\0')))
 		bifang_replay_refuse(NO_IDENTITY);
 	for (int i = 0; sent->has_new && sent->old_kind != '\0' && i < r->layout->n; i++)
-		if (sent->new[i].kind == BIFANG_VALUE_UNCHANGED && sent->old[i].kind != BIFANG_VALUE_NULL)
+		if (sent->new[i].kind == BF_PG_VALUE_UNCHANGED && sent->old[i].kind != BF_PG_VALUE_NULL)
 			sent->new[i] = sent->old[i];
 	r->old = sent->old_kind != '\0' ? arrange(r, sent->old, r->room[0]) : NULL;
 	r->new = sent->has_new ? arrange(r, sent->new, r->room[1]) : NULL;
@@ -269,7 +269,7 @@ take_chunk(void *arg, const char *data, int length)
 static void
 read_changes(Reader *r)
 {
-	const Size bytes = (Size) list_length(r->replay->now->columns) * sizeof(BifangValue);
+	const Size bytes = (Size) list_length(r->replay->now->columns) * sizeof(BfPgValue);
 
 	r->replay->n_changes = 0;
 	r->doubted = doubted_columns(r->replay);
@@ -334,12 +334,12 @@ keeps_key(const Reader *r)
 
 	foreach (lc, bifang_row_cast_key_positions(r->replay->cast))
 	{
-		const BifangValue *a = &r->old[lfirst_int(lc)];
-		const BifangValue *b = &r->new[lfirst_int(lc)];
+		const BfPgValue *a = &r->old[lfirst_int(lc)];
+		const BfPgValue *b = &r->new[lfirst_int(lc)];
 
-		if (a->kind != b->kind || a->kind == BIFANG_VALUE_NULL ||
-			a->kind == BIFANG_VALUE_UNCHANGED || a->kind == BIFANG_VALUE_UNREADABLE ||
-			a->length != b->length || memcmp(a->data, b->data, (Size) a->length) != 0)
+		if (a->kind != b->kind || a->kind == BF_PG_VALUE_NULL || a->kind == BF_PG_VALUE_UNCHANGED ||
+			a->kind == BF_PG_VALUE_UNREADABLE || a->length != b->length ||
+			memcmp(a->data, b->data, (Size) a->length) != 0)
 			return false;
 	}
 	return true;
@@ -367,7 +367,7 @@ take_by_key(Reader *r)
 		return;
 	}
 	foreach (lc, bifang_row_cast_key_positions(cast))
-		if (r->new[lfirst_int(lc)].kind == BIFANG_VALUE_UNCHANGED)
+		if (r->new[lfirst_int(lc)].kind == BF_PG_VALUE_UNCHANGED)
 			bifang_replay_refuse(NO_IDENTITY);
 	row = bifang_row_cast(cast, r->new, &unchanged);
 	bifang_delta_put(r->arg, source, row, unchanged, old_key);
@@ -384,7 +384,7 @@ bifang_replay_into(BifangReplay *r, BifangDelta *delta)
 static void
 take_whole_row(Reader *r)
 {
-	const BifangValue *values = r->only_removed ? r->old : r->new;
+	const BfPgValue *values = r->only_removed ? r->old : r->new;
 	Bitmapset *unchanged = NULL;
 	TupleTableSlot *row;
 

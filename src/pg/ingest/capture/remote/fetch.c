@@ -8,7 +8,6 @@
 
 #include "access/transam.h"
 #include "libpq-fe.h"
-#include "libpq/pqformat.h"
 #include "miscadmin.h"
 #include "utils/builtins.h"
 #include "utils/timestamp.h"
@@ -72,55 +71,17 @@ bifang_remote_end_snapshot(BifangUpstream *u)
 
 /* ---- rows ---- */
 
-static char
-unescaped(char letter)
-{
-	static const char letters[] = "bfnrtv";
-	const char *at = strchr(letters, letter);
-
-	return (char) (at != NULL && letter != '\0' ? "\b\f\n\r\t\v"[at - letters] : letter);
-}
-
-/* Writes a field of COPY's text format as a value, and returns the end of the field. */
-static const char *
-add_value(StringInfo message, const char *field, const char *end)
-{
-	char *text = message->data + message->len + 1 + sizeof(int32);
-	char *to = text;
-	const char *tab = memchr(field, '\t', (Size) (end - field));
-	const char *stop = tab != NULL ? tab : end;
-
-	if (end - field >= 2 && field[0] == '\\' && field[1] == 'N')
-	{
-		pq_writeint8(message, BIFANG_VALUE_NULL);
-		return field + 2;
-	}
-	if (memchr(field, '\\', (Size) (stop - field)) == NULL)
-	{
-		to = (char *) memcpy(to, field, (Size) (stop - field)) + (stop - field);
-		field = stop;
-	}
-	for (; field < stop; field++)
-		*to++ = (char) (*field == '\\' && field + 1 < stop ? unescaped(*++field) : *field);
-	pq_writeint8(message, BIFANG_VALUE_TEXT);
-	pq_writeint32(message, (uint32) (to - text));
-	message->len += (int) (to - text);
-	return field;
-}
-
+/* The line ends with a line feed. */
 static void
 put_row(const BifangPageRange *f, const char *line, int length, StringInfo message)
 {
 	const int n = list_length(f->shape->columns);
-	const char *end = line + length - 1;
+	const BfView fields = {(const uint8_t *) line, (uint32) length - 1};
+	size_t written;
 
-	bifang_message_begin(message, 'I', f->leaf->relid);
-	enlargeStringInfo(message, length + (n + 1) * (int) (1 + sizeof(int32)));
-	pq_writeint8(message, 'N');
-	pq_writeint16(message, (uint16) n);
-	for (int i = 0; i < n; i++)
-		line = add_value(message, Min(line, end), end) + 1;
-	bifang_inbox_put(f->rows, InvalidTransactionId, message->data, message->len);
+	enlargeStringInfo(message, (int) bf_pgoutput_copy_room(n, fields));
+	written = bf_pgoutput_from_copy(f->leaf->relid, n, fields, (uint8_t *) message->data);
+	bifang_inbox_put(f->rows, InvalidTransactionId, message->data, (int) written);
 }
 
 static void

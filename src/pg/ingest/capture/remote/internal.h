@@ -109,9 +109,9 @@ bifang_remote_reread(BifangRemoteSource *s, const BifangMirrorSet *set, XLogRecP
 
 /* recode.c */
 
-/* Writes the rest of a message of message.h, after its kind, with texts in this database's
+/* Writes a layout or a change with texts in this database's
  * encoding. A value that has none there becomes unreadable, and a name empty. */
-extern void bifang_remote_recode(char kind, StringInfo from, int encoding, StringInfo to);
+extern void bifang_remote_recode(BfView message, int encoding, StringInfo to);
 
 /* publication.c */
 

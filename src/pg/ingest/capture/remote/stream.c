@@ -2,10 +2,9 @@
  * pg/ingest/capture/remote/stream.c: reads a slot by the streaming replication protocol
  * (https://www.postgresql.org/docs/current/protocol-replication.html).
  *
- *   from the server   'w' start:8 end:8 time:8 message     'k' end:8 time:8 wants_reply:1
- *   to the server     'r' written:8 flushed:8 applied:8 time:8 wants_reply:1
- *   messages          'B' lsn:8 time:8 xid:4     'C' flags:1 lsn:8 end:8 time:8
- *                     'T' n:4 flags:1 { relid:4 }, and the layouts and changes of message.h
+ * mirror/pgoutput.h has the frames that the server sends. It gets this one as a status:
+ *
+ *   'r' written:8 flushed:8 applied:8 time:8 wants_reply:1
  *
  * The end in a 'k' says how far the server has decoded. That moves the position while the
  * publication's tables are idle.
@@ -24,7 +23,6 @@
 
 #define ASK_MS 10
 #define ASK_BYTES (4 << 20)
-#define DATA_HEAD_BYTES 24
 #define SLOT_PAUSE_MS 20
 #define SLOT_TRIES 250
 #define SLOT_TRIES_BEFORE_ENDING 50
@@ -177,27 +175,12 @@ bifang_remote_note_commit(BifangRemoteSource *s, BifangLastCommit last)
 }
 
 static void
-put_message(Reading *r, char kind, StringInfo m)
+put_truncated(Reading *r, BfView relids)
 {
-	BifangInbox *inbox = r->source->upstream.inbox;
-
-	if (r->source->encoding == GetDatabaseEncoding())
+	r->described = InvalidOid;
+	for (uint32 at = 0; at < relids.len; at += sizeof(uint32))
 	{
-		bifang_inbox_put(inbox, r->xid, m->data + m->cursor - 1, m->len - m->cursor + 1);
-		return;
-	}
-	bifang_remote_recode(kind, m, r->source->encoding, &r->message);
-	bifang_inbox_put(inbox, r->xid, r->message.data, r->message.len);
-}
-
-static void
-put_truncated(Reading *r, StringInfo m)
-{
-	uint32 n = pq_getmsgint(m, 4);
-
-	for ((void) pq_getmsgbyte(m); n > 0; n--)
-	{
-		bifang_message_begin(&r->message, 'T', pq_getmsgint(m, 4));
+		bifang_message_begin(&r->message, 'T', bf_load32be(relids.ptr + at));
 		bifang_inbox_put(r->source->upstream.inbox, r->xid, r->message.data, r->message.len);
 	}
 }
@@ -205,19 +188,25 @@ put_truncated(Reading *r, StringInfo m)
 /* A partition that is published as its root is named only by its layout, which comes just before
  * its first change. */
 static void
-put_change(Reading *r, char kind, StringInfo m)
+put_change(Reading *r, const BfPgFrame *f)
 {
-	const Oid relid = bifang_message_relid(m->data + m->cursor - 1, m->len - m->cursor + 1);
+	BifangUpstream *u = &r->source->upstream;
 
-	if (kind != 'R' && OidIsValid(r->described) && r->described != relid)
+	if (f->kind != 'R' && OidIsValid(r->described) && r->described != f->relid)
 	{
-		bifang_message_begin(&r->message, 'P', relid);
+		bifang_message_begin(&r->message, 'P', f->relid);
 		pq_sendint32(&r->message, r->described);
-		bifang_inbox_put(r->source->upstream.inbox, r->xid, r->message.data, r->message.len);
+		bifang_inbox_put(u->inbox, r->xid, r->message.data, r->message.len);
 	}
-	r->described = kind == 'R' ? relid : InvalidOid;
-	put_message(r, kind, m);
-	r->source->upstream.n_changes += kind != 'R';
+	r->described = f->kind == 'R' ? f->relid : InvalidOid;
+	if (r->source->encoding == GetDatabaseEncoding())
+		bifang_inbox_put(u->inbox, r->xid, (const char *) f->body.ptr, (int) f->body.len);
+	else
+	{
+		bifang_remote_recode(f->body, r->source->encoding, &r->message);
+		bifang_inbox_put(u->inbox, r->xid, r->message.data, r->message.len);
+	}
+	u->n_changes += f->kind != 'R';
 }
 
 static bool
@@ -227,30 +216,26 @@ is_last(const Reading *r)
 }
 
 static void
-take_change(Reading *r, char kind, StringInfo m)
+take_change(Reading *r, const BfPgFrame *f)
 {
 	if (r->known_until != InvalidXLogRecPtr)
 	{
-		if (kind != 'R' && !is_last(r))
+		if (f->kind != 'R' && !is_last(r))
 			r->problem = OTHER_HISTORY;
 		return;
 	}
-	if (kind != 'R' && !is_last(r))
+	if (f->kind != 'R' && !is_last(r))
 		bifang_remote_note_commit(r->source, r->commit);
-	if (kind != 'T')
-	{
-		put_change(r, kind, m);
-		return;
-	}
-	r->described = InvalidOid;
-	put_truncated(r, m);
+	if (f->kind == 'T')
+		put_truncated(r, f->body);
+	else
+		put_change(r, f);
 }
 
 static void
-take_begin(Reading *r, StringInfo m)
+take_begin(Reading *r, const BfPgFrame *f)
 {
-	r->commit.lsn = (XLogRecPtr) pq_getmsgint64(m);
-	r->commit.time = pq_getmsgint64(m);
+	r->commit = (BifangLastCommit){f->lsn, f->time};
 	r->described = InvalidOid;
 	r->has_met_last |= is_last(r);
 	if (r->known_until != InvalidXLogRecPtr && r->commit.lsn >= r->known_until)
@@ -258,51 +243,36 @@ take_begin(Reading *r, StringInfo m)
 		r->source->upstream.reached = r->known_until;
 		return;
 	}
-	r->xid = pq_getmsgint(m, 4);
+	r->xid = f->xid;
 	r->xids = lappend_oid(r->xids, r->xid);
-}
-
-static void
-take_message(Reading *r, StringInfo m)
-{
-	BifangUpstream *u = &r->source->upstream;
-	const char kind = (char) pq_getmsgbyte(m);
-
-	if (kind == 'B')
-		take_begin(r, m);
-	else if (kind == 'C')
-	{
-		(void) pq_getmsgbytes(m, 1 + sizeof(int64));
-		u->reached = (XLogRecPtr) pq_getmsgint64(m);
-		u->last_commit = pq_getmsgint64(m);
-		r->xid = InvalidTransactionId;
-	}
-	else if (kind == 'R' || kind == 'I' || kind == 'U' || kind == 'D' || kind == 'T')
-		take_change(r, kind, m);
 }
 
 static void
 take(Reading *r, int length)
 {
 	BifangUpstream *u = &r->source->upstream;
-	StringInfoData m = {.data = r->source->stream.data, .len = length};
-	const int kind = pq_getmsgbyte(&m);
+	const BfView bytes = {(const uint8_t *) r->source->stream.data, (uint32) length};
+	BfPgFrame f;
+	BfError err;
 
-	if (kind == 'w')
+	bifang_message_check(bf_pgoutput_frame(bytes, &f, &err), &err);
+	if (f.kind == 'k')
 	{
-		(void) pq_getmsgbytes(&m, DATA_HEAD_BYTES);
-		take_message(r, &m);
-	}
-	else if (kind == 'k')
-	{
-		const XLogRecPtr end = (XLogRecPtr) pq_getmsgint64(&m);
-
 		if (!TransactionIdIsValid(r->xid))
-			u->reached = Max(u->reached, end);
-		(void) pq_getmsgint64(&m);
-		if (pq_getmsgbyte(&m) != 0)
+			u->reached = Max(u->reached, f.lsn);
+		if (f.wants_reply)
 			send_status(r->source, false);
 	}
+	else if (f.kind == 'B')
+		take_begin(r, &f);
+	else if (f.kind == 'C')
+	{
+		u->reached = f.lsn;
+		u->last_commit = f.time;
+		r->xid = InvalidTransactionId;
+	}
+	else if (f.kind != '\0')
+		take_change(r, &f);
 }
 
 /* ---- reading ---- */
