@@ -104,6 +104,21 @@ sub long_round
 	return is(sql('SELECT last_value FROM rounds'), 1, 'is applied once');
 }
 
+# The decoder outlives each round, and so must the buffers of a large WAL record that follows a commit.
+sub large_records
+{
+	my $batch = open_session($source);
+
+	said($batch, q{BEGIN; INSERT INTO noise SELECT repeat('x', 500) FROM generate_series(1, 2000)});
+	for my $kilobytes (200, 400, 800)
+	{
+		app("UPDATE t SET v = v + 1; SELECT pg_logical_emit_message(false, 'noise', repeat('x', $kilobytes * 1024)); UPDATE t SET v = v + 1");
+		await($lake, 'SELECT sum(v) = ' . app('SELECT sum(v) FROM t') . ' FROM copy.t');
+	}
+	unlike(slurp_file($lake->logfile), qr/terminated by signal/, 'a follower survives large WAL records');
+	return $batch->quit;
+}
+
 sub synchronous_standbys
 {
 	app('ALTER SYSTEM SET wal_sender_timeout = 0');
@@ -123,7 +138,7 @@ sub synchronous_standbys
 }
 
 start('local');
-$_->() for \&swapped_files, \&repacked, \&stopped_single;
+$_->() for \&swapped_files, \&repacked, \&large_records, \&stopped_single;
 $lake->stop;
 start('remote', wal_sender_timeout => '3s');
 $_->() for \&long_round, \&synchronous_standbys;
