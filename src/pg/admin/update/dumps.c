@@ -36,6 +36,7 @@
 
 #include "pg/admin/hooks.h"
 #include "pg/catalog/option/option_table.h"
+#include "pg/catalog/option/options.h"
 #include "pg/catalog/rows/rows.h"
 #include "pg/ddl/options/alter.h"
 #include "pg/admin/update/releases.h"

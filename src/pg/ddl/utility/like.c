@@ -194,12 +194,12 @@ copy_options(const TableLikeClause *like, Oid source, CreateForeignTableStmt *st
 	for (int i = 0; i < (int) lengthof(copied_options); i++)
 	{
 		char *name = copied_options[i].name;
-		char *value = bifang_table_option(source, name);
+		const char *value = bifang_table_option(source, name);
 
 		if (value != NULL && (like->options & copied_options[i].part) != 0 &&
 			bifang_option_in(stmt->options, name) == NULL)
 			stmt->options =
-				lappend(stmt->options, makeDefElem(name, (Node *) makeString(value), -1));
+				lappend(stmt->options, makeDefElem(name, (Node *) makeString(pstrdup(value)), -1));
 	}
 }
 
