@@ -10,6 +10,12 @@
 
 #define BUFFER_BYTES_MAX ((size_t) 1 << 30)
 
+typedef struct Partition
+{
+	BfValue *values;
+	BfView key;
+} Partition;
+
 struct BfPartitions
 {
 	BfArena *arena;
@@ -19,7 +25,8 @@ struct BfPartitions
 	BfValue *values; /* of the current row */
 	BfBuffer *key;	 /* likewise */
 	BfMap numbers;	 /* a partition's key -> its number */
-	BfBuffer *known; /* BfValue *, by number */
+	BfBuffer *known; /* Partition, by number */
+	int64_t last;	 /* the number that was returned last */
 };
 
 /* Of a column or of a member of structs; cols = NULL: what is around them is NULL. */
@@ -93,44 +100,88 @@ bf_partition_copy(BfArena *a, const BfValue *values, int32_t n, BfValue **out, B
 	return BF_OK;
 }
 
-/* Adds the current row's partition. */
-static BfStatus
-add_partition(BfPartitions *p, BfError *err)
+static const Partition *
+partition_at(const BfPartitions *p, int64_t number)
 {
-	BfValue *kept;
+	BF_ASSERT(number >= 0 && number < bf_partitions_count(p));
+	return (const Partition *) p->known->data + number;
+}
+
+static BfStatus
+add_partition(BfPartitions *p, const BfValue *values, BfError *err)
+{
+	Partition added = {.key.len = (uint32_t) p->key->len};
+	int64_t *ignored;
 
 	for (int32_t i = 0; p->are_new && i < p->spec->n_fields; i++)
-		BF_TRY(bf_transform_check_result(p->spec->fields[i].transform, &p->values[i], true, err));
-	BF_TRY(bf_partition_copy(p->arena, p->values, p->spec->n_fields, &kept, err));
-	return bf_buffer_append(p->known, (const void *) &kept, sizeof(BfValue *), err);
+		BF_TRY(bf_transform_check_result(p->spec->fields[i].transform, &values[i], true, err));
+	BF_TRY(bf_partition_copy(p->arena, values, p->spec->n_fields, &added.values, err));
+	BF_TRY_PTR(p->arena, added.key.ptr, bf_arena_memdup(p->arena, p->key->data, p->key->len), err);
+	BF_TRY(bf_map_put_borrowed(&p->numbers, added.key.ptr, added.key.len,
+							   bf_map_hash(&p->numbers, added.key.ptr, added.key.len),
+							   bf_partitions_count(p), &ignored, err));
+	return bf_buffer_append(p->known, &added, sizeof added, err);
+}
+
+/* A map takes no empty key, which a spec without fields would give. */
+static BfStatus
+begin_key(BfPartitions *p, BfError *err)
+{
+	p->key->len = 0;
+	return bf_buffer_append(p->key, "", 1, err);
+}
+
+/* Numbers the partition whose key is in p->key. Rows usually come in runs of one partition. */
+static BfStatus
+number_key(BfPartitions *p, const BfValue *values, int64_t *out, BfError *err)
+{
+	const BfBuffer *key = p->key;
+	const BfView last = p->known->len > 0 ? partition_at(p, p->last)->key : (BfView){0};
+
+	if (last.ptr == NULL || last.len != key->len || memcmp(last.ptr, key->data, key->len) != 0)
+	{
+		const int64_t *found = bf_map_find(&p->numbers, key->data, key->len,
+										   bf_map_hash(&p->numbers, key->data, key->len));
+
+		if (found == NULL)
+			BF_TRY(add_partition(p, values, err));
+		p->last = found != NULL ? *found : bf_partitions_count(p) - 1;
+	}
+	*out = p->last;
+	return BF_OK;
 }
 
 BfStatus
 bf_partitions_number(BfPartitions *p, const BfBatch *batch, int32_t row, int64_t *out, BfError *err)
 {
-	const int64_t n_known = bf_partitions_count(p);
-	BfBuffer *key = p->key;
-	int64_t *number;
+	BF_TRY(begin_key(p, err));
+	BF_TRY(bf_partition_of_row(p->spec, p->schema, batch, row, p->values, p->key, err));
+	return number_key(p, p->values, out, err);
+}
 
-	/* A map takes no empty key, which a spec without fields would give. */
-	key->len = 0;
-	BF_TRY(bf_buffer_u32be(key, 0, err));
-	BF_TRY(bf_partition_of_row(p->spec, p->schema, batch, row, p->values, key, err));
-	BF_TRY(bf_map_put(&p->numbers, key->data, key->len,
-					  bf_map_hash(&p->numbers, key->data, key->len), n_known, &number, err));
-	*out = *number;
-	return *number == n_known ? add_partition(p, err) : BF_OK;
+BfStatus
+bf_partitions_number_values(BfPartitions *p, const BfValue *values, int64_t *out, BfError *err)
+{
+	BF_TRY(begin_key(p, err));
+	for (int32_t i = 0; i < p->spec->n_fields; i++)
+		BF_TRY(bf_key_value(p->key, &values[i], BF_KEY_ZERO_SIGNED, err));
+	return number_key(p, values, out, err);
 }
 
 int64_t
 bf_partitions_count(const BfPartitions *p)
 {
-	return (int64_t) (p->known->len / sizeof(BfValue *));
+	return (int64_t) (p->known->len / sizeof(Partition));
 }
 
 BfValue *
 bf_partitions_values(const BfPartitions *p, int64_t number)
 {
-	BF_ASSERT(number >= 0 && number < bf_partitions_count(p));
-	return ((BfValue *const *) p->known->data)[number];
+	return partition_at(p, number)->values;
+}
+
+BfView
+bf_partitions_key(const BfPartitions *p, int64_t number)
+{
+	return partition_at(p, number)->key;
 }

@@ -27,8 +27,13 @@ extern BfStatus bf_partitions_new(BfArena *a, const BfIceSpec *spec, const BfSch
 								  bool are_new, BfPartitions **out, BfError *err) BF_MUST_CHECK;
 extern BfStatus bf_partitions_number(BfPartitions *p, const BfBatch *batch, int32_t row,
 									 int64_t *out, BfError *err) BF_MUST_CHECK;
+/* The same for the values of the spec's fields. */
+extern BfStatus bf_partitions_number_values(BfPartitions *p, const BfValue *values, int64_t *out,
+											BfError *err) BF_MUST_CHECK;
 extern int64_t bf_partitions_count(const BfPartitions *p);
 /* The spec's values of a partition, which live as long as the arena. */
 extern BfValue *bf_partitions_values(const BfPartitions *p, int64_t number);
+/* The bytes that tell the partition from all others. */
+extern BfView bf_partitions_key(const BfPartitions *p, int64_t number);
 
 #endif

@@ -4,7 +4,7 @@
 #include "unit/lib/runner.h"
 #include "write/encoder.h"
 #include "write/layout.h"
-#include "write/partitions.h"
+#include "write/logical_files.h"
 
 #define MEGABYTE ((size_t) 1 << 20)
 #define PARQUET "write.parquet."
@@ -118,6 +118,75 @@ TEST(write_partitions_wrapped_around)
 	REQUIRE_OK(bf_partitions_number(p, b, 0, &number, &test_err));
 	REQUIRE_OK(bf_partitions_new(test_arena(), &spec, &schema, true, &p, &test_err));
 	EXPECT_EQ(bf_partitions_number(p, b, 0, &number, &test_err), BF_ERR_VALUE);
+}
+
+/* A reader of one batch. */
+typedef struct OneBatch
+{
+	BfReader reader;
+	const BfBatch *batch;
+} OneBatch;
+
+static BfStatus
+give_batch(BfReader *r, const BfBatch **out, BfError *err)
+{
+	(void) err;
+	*out = ((OneBatch *) r)->batch;
+	((OneBatch *) r)->batch = NULL;
+	return BF_OK;
+}
+
+/* The logical files of entries 0 to n - 1 of ledger 7, whose partitions take turns. */
+static BfStatus
+logical_files_of(int32_t n, int64_t kinds, BfLogicalFiles *out, BfError *err)
+{
+	static int serial;
+	static int64_t entries[BF_BATCH_ROWS];
+	BfIcePartitionField by_text = {.source_id = 2, .transform = {BF_TRANSFORM_IDENTITY, 0}};
+	BfArena *a = test_arena();
+	const char *path;
+	BfIceTable *t;
+	BfBatch *b;
+
+	BF_TRY(bf_ice_create(a, NULL, test_path(bf_arena_printf(a, "p%d", serial++)), NULL, &schema,
+						 &(BfIceSpec){0, 1, &by_text}, NULL, NULL, 0, &path, err));
+	BF_TRY(bf_ice_load(a, NULL, path, NULL, &t, err));
+	BF_TRY(make_rows(1, n, kinds, &b, err));
+	for (int32_t i = 0; i < n; i++)
+		entries[i] = i;
+	*b = (BfBatch){.n_rows = n, .n_cols = 1, .cols = &b->cols[1], .entry = entries};
+	BF_TRY(bf_logical_files_init(a, t, out, err));
+	BF_TRY(bf_logical_files_begin_ledger(out, err));
+	BF_TRY(bf_logical_files_add_rows(out, &(&(OneBatch){{.next = give_batch}, b})->reader, err));
+	return bf_logical_files_end_ledger(
+		out, (BfLogicalFile){.db = "d", .table = "t", .ledger_id = 7}, 2.5, err);
+}
+
+TEST(write_logical_files_by_partition)
+{
+	BfLogicalFiles l;
+
+	REQUIRE_OK(logical_files_of(5, 2, &l, &test_err));
+	REQUIRE(l.n_files == 2);
+	EXPECT_STR(l.files[0].path, "bifang://d/t/7_1-1_3-3.log");
+	EXPECT_STR(l.files[1].path, "bifang://d/t/7_0-0_2-2_4-4.log");
+	EXPECT_EQ(l.files[0].partition->v.view.ptr[0], '0');
+	EXPECT_EQ(l.rows, 5);
+	EXPECT_EQ(l.bytes, 5 + 7);
+	REQUIRE_OK(logical_files_of(5, 1, &l, &test_err));
+	REQUIRE(l.n_files == 1);
+	EXPECT_STR(l.files[0].path, "bifang://d/t/7_0-4.log");
+}
+
+TEST(write_logical_files_long_names)
+{
+	BfLogicalFiles l;
+
+	REQUIRE_OK(logical_files_of(BF_BATCH_ROWS, 2, &l, &test_err));
+	EXPECT(l.n_files > 2);
+	EXPECT_EQ(l.rows, BF_BATCH_ROWS);
+	for (int32_t i = 0; i < l.n_files; i++)
+		EXPECT(strlen(l.files[i].path) < BF_ICE_RANGES_TEXT_MAX + 30);
 }
 
 static BfStatus

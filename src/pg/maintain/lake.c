@@ -41,7 +41,6 @@
 #include "pg/maintain/damage.h"
 #include "pg/maintain/gc/garbage.h"
 #include "pg/maintain/lake.h"
-#include "pg/maintain/metrics.h"
 #include "pg/maintain/portion.h"
 #include "pg/maintain/publish.h"
 #include "pg/maintain/release.h"
@@ -52,20 +51,11 @@
 #include "pg/server/host.h"
 #include "pg/server/progress.h"
 #include "pg/table/ledger/locks.h"
-#include "write/partitions.h"
-#include "vec/key.h"
+#include "write/logical_files.h"
 
 PG_FUNCTION_INFO_V1(bifang_settle);
 
 #define SETTLED_MAX 100
-
-/* Entries of one ledger that belong to one partition. */
-typedef struct Piece
-{
-	BfView key;
-	const BfValue *values;
-	BfRange range;
-} Piece;
 
 typedef struct Commit
 {
@@ -73,264 +63,86 @@ typedef struct Commit
 	BfArena *arena;
 	Snapshot snap;
 	BifangTable t;
-	const BfIceSpec *spec;
-	BfBuffer *key;
-	BfValue *values; /* of one row */
-	Piece *pieces;	 /* of one ledger */
-	int n_pieces;
-	int n_pieces_max;
 	List *read; /* BifangLedger * all of whose new entries were read and are good */
-	BfIceNewFile *files;
-	BfRangeSet *ranges; /* of each file */
-	int n_files;
-	int n_files_max;
-	BifangMetrics metrics;
+	BfLogicalFiles made;
 	BfCoverage covered;
-	int64 rows;
-	int64 bytes;
 } Commit;
 
-/* Pieces -------------------------------------------------------------------------------------- */
-
-static BfStatus
-grow_pieces(Commit *c, BfError *err)
-{
-	int n = Max(64, c->n_pieces_max * 2);
-	Piece *more;
-
-	BF_NEW_RAW(c->arena, more, n, err);
-	if (c->n_pieces > 0)
-		memcpy(more, c->pieces, sizeof *more * (size_t) c->n_pieces);
-	c->pieces = more;
-	c->n_pieces_max = n;
-	return BF_OK;
-}
-
-/* The values of the current row, in the arena with what they point to. */
-static BfStatus
-keep_values(Commit *c, const BfValue **out, BfError *err)
-{
-	BfValue *values;
-
-	BF_NEW(c->arena, values, c->spec->n_fields, err);
-	for (int32_t i = 0; i < c->spec->n_fields; i++)
-	{
-		BfView *view = &values[i].v.view;
-
-		values[i] = c->values[i];
-		if (!values[i].is_null && bf_type_storage(values[i].type) == BF_STORE_VIEW)
-			BF_TRY_PTR(c->arena, view->ptr, bf_arena_memdup(c->arena, view->ptr, view->len), err);
-	}
-	*out = values;
-	return BF_OK;
-}
-
-/* The key of the current row stands in c->key. */
-static BfStatus
-add_piece(Commit *c, BfRange range, BfError *err)
-{
-	Piece *last = c->n_pieces > 0 ? &c->pieces[c->n_pieces - 1] : NULL;
-	Piece *p;
-
-	Assert(range.first >= 0 && range.first <= range.last);
-	Assert(last == NULL || last->range.last < range.first); /* in the order of entries */
-	if (last != NULL && last->key.len == c->key->len && last->range.last + 1 == range.first &&
-		(c->key->len == 0 || memcmp(last->key.ptr, c->key->data, c->key->len) == 0))
-	{
-		last->range.last = range.last;
-		return BF_OK;
-	}
-	if (c->n_pieces == c->n_pieces_max)
-		BF_TRY(grow_pieces(c, err));
-	p = &c->pieces[c->n_pieces];
-	memset(p, 0, sizeof *p);
-	p->range = range;
-	if (c->spec != NULL)
-	{
-		p->key.len = (uint32_t) c->key->len;
-		BF_TRY_PTR(c->arena, p->key.ptr, bf_arena_memdup(c->arena, c->key->data, c->key->len), err);
-		BF_TRY(keep_values(c, &p->values, err));
-	}
-	c->n_pieces++;
-	return BF_OK;
-}
-
-/* Row by row: a batch has rows of one partition only by the spec that it was written under, and
- * another engine may have given the table a new one since. */
-static BfStatus
-read_rows(Commit *c, BfArena *arena, const BifangLedger *l, const BfRangeSet *ranges, BfError *err)
-{
-	const BfSchema *schema = c->t.ice->schema;
-	BfSchema sources = {.schema_id = schema->schema_id};
-	int32_t *fields = palloc(sizeof *fields * (Size) c->spec->n_fields);
-	BfProjection projection = {.schema = schema, .fields = fields, .want_entry = true};
-	BfReader *reader;
-	const BfBatch *batch;
-
-	sources.fields = palloc(sizeof *sources.fields * (Size) c->spec->n_fields);
-	for (int32_t i = 0; i < c->spec->n_fields; i++)
-	{
-		int32_t f =
-			bf_fields_find_around(schema->fields, schema->n_fields, c->spec->fields[i].source_id);
-
-		if (f < 0 || bf_schema_find_id(&sources, schema->fields[f].id) >= 0)
-			continue;
-		fields[projection.n_fields++] = f;
-		sources.fields[sources.n_fields++] = schema->fields[f];
-	}
-	BF_TRY(bifang_ledger_rows(arena, c->t.options.relid, c->t.ice, l, c->snap, ranges, &projection,
-							  &reader, err));
-	for (;;)
-	{
-		CHECK_FOR_INTERRUPTS();
-		BF_TRY(reader->next(reader, &batch, err));
-		if (batch == NULL)
-			return BF_OK;
-		for (int32 row = bf_batch_next(batch, 0); row >= 0; row = bf_batch_next(batch, row + 1))
-		{
-			c->key->len = 0;
-			BF_TRY(bf_partition_of_row(c->spec, &sources, batch, row, c->values, c->key, err));
-			BF_TRY(add_piece(c, (BfRange){batch->entry[row], batch->entry[row]}, err));
-		}
-	}
-}
+/* Files --------------------------------------------------------------------------------------- */
 
 /* Each file of a load is of one partition, unless the table has a new spec since. */
 static BfStatus
-read_load(Commit *c, BfArena *arena, const BifangLedger *l, const BfRangeSet *ranges, BfError *err)
+add_partitioned(Commit *c, BfArena *arena, const BifangLedger *l, const BfRangeSet *ranges,
+				BfError *err)
 {
 	BfIceLoaded *load;
+	BfReader *reader;
 
-	BF_TRY(bifang_load_file_read(arena, c->t.options.relid, c->t.ice, l->offload_path, &load, err));
-	if (load->rows != l->end_entry || load->files[0].is.spec_id != c->spec->spec_id)
-		return read_rows(c, arena, l, ranges, err);
-	for (BfIceLoadedFile *f = load->files; f < load->files + load->n_files; f++)
+	if (bifang_ledger_is_load(l))
 	{
-		BfRangeSet wanted;
-
-		c->key->len = 0;
-		for (int32 i = 0; i < c->spec->n_fields; i++)
-		{
-			c->values[i] = f->is.partition[i];
-			BF_TRY(bf_key_value(c->key, &c->values[i], BF_KEY_ZERO_SIGNED, err));
-		}
-		BF_TRY(bf_rangeset_intersect(arena, ranges, &(BfRangeSet){1, &f->entries}, &wanted, err));
-		for (int32 i = 0; i < wanted.n; i++)
-			BF_TRY(add_piece(c, wanted.ranges[i], err));
+		BF_TRY(bifang_load_file_read(arena, c->t.options.relid, c->t.ice, l->offload_path, &load,
+									 err));
+		if (load->rows == l->end_entry &&
+			load->files[0].is.spec_id == c->t.ice->metadata->specs.default_id)
+			return bf_logical_files_add_load(&c->made, arena, load, ranges, err);
 	}
-	return BF_OK;
+	BF_TRY(bifang_ledger_rows(arena, c->t.options.relid, c->t.ice, l, c->snap, ranges,
+							  c->made.sources, &reader, err));
+	return bf_logical_files_add_rows(&c->made, reader, err);
 }
 
 static BfStatus
-pieces_of_rows(Commit *c, const BifangLedger *l, const BfRangeSet *ranges, BfError *err)
+add_entries(Commit *c, const BifangLedger *l, const BfRangeSet *ranges, BfError *err)
 {
-	BfArena *arena = bifang_arena(c->cxt, "rows", BIFANG_ARENA_MAX_SCAN);
-	BfStatus status = (bifang_ledger_is_load(l) ? read_load : read_rows)(c, arena, l, ranges, err);
+	BfArena *arena;
+	BfStatus status;
 
+	BF_TRY(bf_logical_files_begin_ledger(&c->made, err));
+	if (c->made.sources == NULL)
+		return bf_logical_files_add_ranges(&c->made, ranges, err);
+	arena = bifang_arena(c->cxt, "rows", BIFANG_ARENA_MAX_SCAN);
+	status = add_partitioned(c, arena, l, ranges, err);
 	bifang_arena_free(arena);
 	return status;
 }
 
-static BfStatus
-collect_pieces(Commit *c, const BifangLedger *l, const BfRangeSet *ranges, BfError *err)
+/* There is no file; what a row takes in the ledger's last segment and tail, on average. */
+static double
+row_bytes(const BifangLedger *l)
 {
-	c->n_pieces = 0;
-	c->key->len = 0;
-	if (c->spec != NULL)
-		return pieces_of_rows(c, l, ranges, err);
-	for (int32_t i = 0; i < ranges->n; i++)
-		BF_TRY(add_piece(c, ranges->ranges[i], err));
-	return BF_OK;
+	Assert(l->end_entry > l->end_segment);
+	return (double) (l->end_position + l->tail_bytes) / (double) (l->end_entry - l->end_segment);
 }
 
-static int
-compare_pieces(const void *a, const void *b)
-{
-	const Piece *x = a;
-	const Piece *y = b;
-	uint32_t common = Min(x->key.len, y->key.len);
-	int order = common == 0 ? 0 : memcmp(x->key.ptr, y->key.ptr, common);
-
-	CHECK_FOR_INTERRUPTS();
-	if (order == 0)
-		order = (x->key.len > y->key.len) - (x->key.len < y->key.len);
-	if (order == 0)
-		order = (x->range.first > y->range.first) - (x->range.first < y->range.first);
-	return order;
-}
-
-/* Files --------------------------------------------------------------------------------------- */
-
-/* There is no file; what rows take in the ledger's last segment and tail, on average. */
-static int64
-bytes_of_rows(const BifangLedger *l, int64 rows)
-{
-	return Max(1, (int64) ((double) (l->end_position + l->tail_bytes) /
-						   (double) (l->end_entry - l->end_segment) * (double) rows));
-}
-
-static void
-add_file(Commit *c, const BifangLedger *l, const Piece *pieces, int n)
-{
-	BfLogicalFile name = {.db = bifang_to_utf8(c->t.row.ns),
-						  .table = bifang_to_utf8(c->t.row.name),
-						  .ledger_id = l->id};
-	BfRange *ranges = palloc(sizeof *ranges * (Size) n);
-	BfIceNewFile *f;
-	BfError err = {0};
-
-	Assert(n > 0 && l->end_entry > l->end_segment);
-	for (int i = 0; i < n; i++)
-	{
-		Assert(pieces[i].range.last < l->end_entry);
-		ranges[i] = pieces[i].range;
-	}
-	BIFANG_CHECK(bf_rangeset_make(c->arena, ranges, n, &name.ranges, &err), &err);
-	pfree(ranges);
-	if (c->n_files == c->n_files_max)
-	{
-		c->n_files_max = Max(64, c->n_files_max * 2);
-		c->files = c->files == NULL ? palloc(sizeof *f * (Size) c->n_files_max)
-									: repalloc_huge(c->files, sizeof *f * (Size) c->n_files_max);
-		c->ranges = c->ranges == NULL
-						? palloc(sizeof *c->ranges * (Size) c->n_files_max)
-						: repalloc_huge(c->ranges, sizeof *c->ranges * (Size) c->n_files_max);
-	}
-	c->ranges[c->n_files] = name.ranges;
-	f = &c->files[c->n_files++];
-	memset(f, 0, sizeof *f);
-	BIFANG_CHECK(bf_logical_format(c->arena, &name, &f->path, &err), &err);
-	f->format = "LOG";
-	f->spec_id = c->t.ice->metadata->specs.default_id;
-	f->n_partition = c->spec == NULL ? 0 : c->spec->n_fields;
-	f->partition = pieces[0].values;
-	f->record_count = bf_rangeset_count(&name.ranges);
-	f->file_size = bytes_of_rows(l, f->record_count);
-	c->rows += f->record_count;
-	c->bytes += f->file_size;
-}
-
-static int
-range_text_bytes(BfRange r)
-{
-	return snprintf(NULL, 0, INT64_FORMAT "-" INT64_FORMAT "_", r.first, r.last);
-}
-
+/* True: all of the ledger's new entries were read and are good. A commit needs no metrics, and the
+ * files of a load bring their own when they move to main. */
 static bool
-same_key(const Piece *a, const Piece *b)
+measure_files(Commit *c, const BifangLedger *l)
 {
-	return a->key.len == b->key.len &&
-		   (a->key.len == 0 || memcmp(a->key.ptr, b->key.ptr, a->key.len) == 0);
+	BfLedgerBytes from = {l->state == BIFANG_LEDGER_OFFLOADED ? BF_LEDGER_OFFLOAD : BF_LEDGER_LIVE,
+						  bifang_ledger_file(c->t.ice->location.store, l)};
+	BfError passed_over = {0};
+	BfError err = {0};
+	bool all_read;
+
+	if (c->made.n_metrics == 0 || bifang_ledger_is_load(l))
+		return false;
+	from.tail = bifang_ledger_tail(l, c->snap);
+	BIFANG_CHECK(bf_logical_files_measure(&c->made, &from, &all_read, &passed_over, &err), &err);
+	if (passed_over.code != BF_OK)
+		bifang_warn(DEBUG1, &passed_over);
+	return all_read;
 }
 
 static void
 add_ledger(Commit *c, const BifangLedger *l, const BfRangeSet *uncovered)
 {
-	int first_file = c->n_files;
-	int start = 0;
+	const BfLogicalFile name = {.db = bifang_to_utf8(c->t.row.ns),
+								.table = bifang_to_utf8(c->t.row.name),
+								.ledger_id = l->id};
 	BfError err = {0};
 
-	if (collect_pieces(c, l, uncovered, &err) != BF_OK)
+	if (add_entries(c, l, uncovered, &err) != BF_OK)
 	{
 		if (err.code == BF_ERR_VALUE)
 			ereport(
@@ -347,28 +159,8 @@ add_ledger(Commit *c, const BifangLedger *l, const BfRangeSet *uncovered)
 		bifang_ledger_passed_over(l, &err, "is not committed");
 		return;
 	}
-	if (c->n_pieces > 1)
-		qsort(c->pieces, (size_t) c->n_pieces, sizeof *c->pieces, compare_pieces);
-	while (start < c->n_pieces)
-	{
-		const Piece *p = &c->pieces[start];
-		int text = 0;
-		int n = 0;
-
-		CHECK_FOR_INTERRUPTS();
-		while (start + n < c->n_pieces && same_key(&p[0], &p[n]))
-		{
-			text += range_text_bytes(p[n].range);
-			if (n > 0 && text > BF_ICE_RANGES_TEXT_MAX)
-				break;
-			n++;
-		}
-		Assert(n > 0);
-		add_file(c, l, p, n);
-		start += n;
-	}
-	if (bifang_metrics_of_ledger(&c->metrics, l, c->files + first_file, c->ranges + first_file,
-								 c->n_files - first_file))
+	BIFANG_CHECK(bf_logical_files_end_ledger(&c->made, name, row_bytes(l), &err), &err);
+	if (measure_files(c, l))
 		c->read = lappend(c->read, unconstify(BifangLedger *, l));
 	BIFANG_CHECK(bf_coverage_add(c->arena, &c->covered, l->id, uncovered, &c->covered, &err), &err);
 }
@@ -380,26 +172,11 @@ collect_files(Commit *c, const List *ledgers, bool whole)
 {
 	const BifangLake *lake =
 		bifang_lake_open(c->cxt, c->t.ice->location.store, c->t.row.metadata_location);
-	const BfIceMetadata *md = c->t.ice->metadata;
 	ListCell *lc;
 	BfError err = {0};
 
 	c->covered = lake->plan->covered;
-	c->spec = bf_ice_spec(md, md->specs.default_id);
-	if (c->spec != NULL && c->spec->n_fields == 0)
-		c->spec = NULL;
-	if (c->spec != NULL)
-	{
-		/* Not from palloc: the values are aligned to 16 bytes. */
-		c->values = bf_arena_alloc_array(c->arena, (size_t) c->spec->n_fields, sizeof *c->values);
-		if (c->values == NULL)
-		{
-			(void) bf_arena_fail(c->arena, (size_t) c->spec->n_fields, &err);
-			bifang_report(&err);
-		}
-	}
-	BIFANG_CHECK(bf_buffer_new(c->arena, (size_t) 1 << 28, &c->key, &err), &err);
-	bifang_metrics_begin(&c->metrics, c->arena, c->snap, c->t.ice);
+	BIFANG_CHECK(bf_logical_files_init(c->arena, c->t.ice, &c->made, &err), &err);
 	bifang_progress_phase(BIFANG_PHASE_LEDGERS);
 	bifang_progress_total(list_length(ledgers), 0);
 	foreach (lc, ledgers)
@@ -421,8 +198,9 @@ collect_files(Commit *c, const List *ledgers, bool whole)
 					 &err);
 		if (uncovered.n == 0)
 			continue;
-		if (!whole &&
-			!bifang_portion_fits(c->bytes, bytes_of_rows(l, bf_rangeset_count(&uncovered))))
+		if (!whole && !bifang_portion_fits(
+						  c->made.bytes,
+						  Max(1, (int64) (row_bytes(l) * (double) bf_rangeset_count(&uncovered)))))
 			break;
 		add_ledger(c, l, &uncovered);
 	}
@@ -482,13 +260,14 @@ prepare_commit(void *arg, BifangUpdate *update)
 	all->deletes = bifang_publish_begin(c->arena, &c->t, c->snap);
 	/* No snapshot has an updated row gone without its new version. */
 	collect_files(c, ledgers, all->will_move || all->deletes != NULL);
-	if (c->n_files == 0 && all->deletes == NULL)
+	if (c->made.n_files == 0 && all->deletes == NULL)
 		return;
 	/* The first commit also gives main a snapshot. */
 	if (c->t.ice->metadata->snapshots.current_id == -1)
 		bifang_catalog_check_commits(&c->t.options, c->t.ice->metadata);
 	bifang_progress_phase(BIFANG_PHASE_METADATA);
-	BIFANG_CHECK(bf_ice_commit_changes(c->arena, c->t.ice, c->files, c->n_files, &c->covered,
+	BIFANG_CHECK(bf_ice_commit_changes(c->arena, c->t.ice, c->made.files, c->made.n_files,
+									   &c->covered,
 									   all->deletes != NULL ? &all->deletes->deleting : NULL,
 									   &metadata_path, &all->snapshot_id, &err),
 				 &err);
@@ -502,20 +281,20 @@ committed(void *arg, const BifangUpdate *update)
 	const Commit *c = &all->c;
 	BifangJob job = {.kind = "commit",
 					 .started_at = all->started_at,
-					 .rows = c->rows,
-					 .files = c->n_files,
-					 .bytes = c->bytes,
+					 .rows = c->made.rows,
+					 .files = c->made.n_files,
+					 .bytes = c->made.bytes,
 					 .snapshot_id = all->snapshot_id};
 	ListCell *lc;
 
 	if (all->deletes != NULL)
 		bifang_publish_end(all->deletes, update->metadata_path);
 	bifang_publish_forget(&c->t);
-	*all->result =
-		(BifangCommitResult){all->snapshot_id, c->n_files, c->rows, all->result->needs_move};
+	*all->result = (BifangCommitResult){all->snapshot_id, c->made.n_files, c->made.rows,
+										all->result->needs_move};
 	bifang_table_set_job(&c->t, &job);
 	bifang_catalog_insert_job(&job);
-	foreach (lc, c->n_files > 0 ? c->read : NIL)
+	foreach (lc, c->made.n_files > 0 ? c->read : NIL)
 	{
 		const BifangLedger *l = lfirst(lc);
 
