@@ -25,7 +25,7 @@
 #include "pg/server/host.h"
 #include "pg/server/settings.h"
 #include "pg/server/threads.h"
-#include "pg/scan/read/pieces.h"
+#include "pg/scan/read/splits.h"
 
 /* Of bifang.thread_rows_min, the part that is given before a thread starts to read ahead. */
 #define ROWS_ALONE_PART 8

@@ -10,7 +10,7 @@
 #include "utils/memutils.h"
 
 #include "pg/scan/read/kind.h"
-#include "pg/scan/read/pieces.h"
+#include "pg/scan/read/splits.h"
 #include "pg/server/error.h"
 #include "pg/server/settings.h"
 

@@ -11,7 +11,7 @@
 #include "pg/query/planner/plan.h"
 #include "pg/query/planner/top.h"
 #include "pg/scan/read/lanes.h"
-#include "pg/scan/read/pieces.h"
+#include "pg/scan/read/splits.h"
 #include "pg/server/settings.h"
 #include "pg/query/vector/node/aggregate_cache.h"
 

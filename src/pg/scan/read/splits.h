@@ -1,11 +1,11 @@
 /*
- * pg/scan/read/pieces.h: several units of a scan that are open at once, for threads.
+ * pg/scan/read/splits.h: several units of a scan that are open at once, for threads.
  *
  * The backend opens and closes them. The scan's `open` stands for one of them at a time, and only
  * that one's rows can become Datums.
  */
-#ifndef BIFANG_PG_SCAN_PIECES_H
-#define BIFANG_PG_SCAN_PIECES_H
+#ifndef BIFANG_PG_SCAN_READ_SPLITS_H
+#define BIFANG_PG_SCAN_READ_SPLITS_H
 
 #include "engine/operator/scan.h"
 #include "pg/scan/read/scan.h"

@@ -1,7 +1,7 @@
 /*
- * pg/scan/read/pieces.c: see pieces.h.
+ * pg/scan/read/splits.c: see splits.h.
  */
-#include "pg/scan/read/pieces.h"
+#include "pg/scan/read/splits.h"
 
 #include "utils/memutils.h"
 
