@@ -269,7 +269,7 @@ typedef struct Scan
 
 typedef struct Piece
 {
-	BfScanPiece piece;
+	BfScanSplit piece;
 	BfReader reader;
 	const TestTable *table;
 	const int64_t *unseen_nulls; /* NULL: no row is unseen */
@@ -363,7 +363,7 @@ open_piece(BfScanSupply *supply, BfDemand demand, BfTask *task, BfError *err)
 }
 
 static void
-narrow_piece(const BfScanSupply *supply, BfScanPiece *piece)
+narrow_piece(const BfScanSupply *supply, BfScanSplit *piece)
 {
 	(void) supply;
 	(void) piece;
@@ -385,7 +385,7 @@ convert(BfScanSupply *supply, BfScanConversion *c, BfError *err)
 }
 
 static void
-close_piece(BfScanSupply *supply, BfScanPiece *piece)
+close_piece(BfScanSupply *supply, BfScanSplit *piece)
 {
 	(void) piece;
 	EXPECT(((Scan *) supply)->n_open-- > 0);

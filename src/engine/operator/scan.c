@@ -208,10 +208,10 @@ count_unseen(const Scan *scan, const BfBatch *b)
 static BfStatus
 read_batch(State *s, BfError *err)
 {
-	BfScanPiece *piece = s->task->data;
+	BfScanSplit *split = s->task->data;
 
-	s->scan->how.supply->narrow(s->scan->how.supply, piece);
-	BF_TRY(piece->reader->next(piece->reader, &s->batch, err));
+	s->scan->how.supply->narrow(s->scan->how.supply, split);
+	BF_TRY(split->reader->next(split->reader, &s->batch, err));
 	if (s->batch == NULL)
 		return BF_OK;
 	if (s->batch->n_unseen > 0 && s->scan->how.unseen != NULL)
@@ -285,8 +285,9 @@ stop(BfOperator *op)
 BfStatus
 bf_scan_new(BfEngine *e, const BfScanning *how, BfOperator **out, BfError *err)
 {
-	static const BfMethods methods = {sizeof(State), start,	   next_task, begin,
-									  next,			 end_task, stop,	  bf_operator_keep_filter};
+	static const BfMethods methods = {
+		sizeof(State), start,	 next_task, begin,
+		next,		   end_task, stop,		.push_filter = bf_operator_keep_filter};
 	Scan *scan;
 
 	BF_TRY(bf_operator_new(e, &methods, sizeof *scan, NULL, 0, &scan, err));

@@ -13,15 +13,15 @@
 #include "exec/reader.h"
 
 /* The head of a task's data. The host's own members follow it. */
-typedef struct BfScanPiece
+typedef struct BfScanSplit
 {
 	BfReader *reader;
-} BfScanPiece;
+} BfScanSplit;
 
 /* A lane that the feed cannot make itself. */
 typedef struct BfScanConversion
 {
-	BfScanPiece *piece;
+	BfScanSplit *split;
 	const BfBatch *batch;
 	BfFeed *feed; /* says which rows, and has the rooms and the lanes */
 	int32_t input;
@@ -38,9 +38,9 @@ typedef struct BfScanSupply
 	/* Sets the task's data, rows and owner_only. The data stays NULL at the end. */
 	BfStatus (*open)(struct BfScanSupply *s, BfDemand demand, BfTask *task, BfError *err);
 	/* Before each batch: lets the reader follow the filter of a top-N sort. */
-	void (*narrow)(const struct BfScanSupply *s, BfScanPiece *piece);
+	void (*narrow)(const struct BfScanSupply *s, BfScanSplit *split);
 	BfStatus (*convert)(struct BfScanSupply *s, BfScanConversion *c, BfError *err);
-	void (*close)(struct BfScanSupply *s, BfScanPiece *piece);
+	void (*close)(struct BfScanSupply *s, BfScanSplit *split);
 	void (*stop)(struct BfScanSupply *s);
 } BfScanSupply;
 

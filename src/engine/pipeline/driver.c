@@ -51,7 +51,7 @@ forget_run(void *arg)
 }
 
 static BfStatus
-prepare_run(BfArena *a, BfOperator *input, BfStream **out, BfError *err)
+prepare_run(BfArena *a, BfOperator *input, BfStreamLimits limits, BfStream **out, BfError *err)
 {
 	const BfEngine *e = input->engine;
 	BfStream *run;
@@ -59,10 +59,8 @@ prepare_run(BfArena *a, BfOperator *input, BfStream **out, BfError *err)
 	BF_NEW(a, run, 1, err);
 	run->arena = a;
 	run->input = input;
-	run->n_jobs = e->n_workers == 1 ? 1 : JOBS_PER_WORKER * e->n_workers;
-	run->n_jobs = run->n_jobs < JOBS_MAX ? run->n_jobs : JOBS_MAX;
-	run->queue_bytes = bf_spool_working_bytes(e->spool) / (size_t) run->n_jobs;
-	run->queue_bytes = run->queue_bytes < QUEUE_BYTES_MAX ? run->queue_bytes : QUEUE_BYTES_MAX;
+	run->n_jobs = limits.n_tasks < JOBS_MAX ? limits.n_tasks : JOBS_MAX;
+	run->queue_bytes = limits.queue_bytes < QUEUE_BYTES_MAX ? limits.queue_bytes : QUEUE_BYTES_MAX;
 	BF_NEW_RAW(a, run->jobs, run->n_jobs, err);
 	for (int32_t i = 0; i < run->n_jobs; i++)
 		memset(&run->jobs[i], 0, offsetof(BfiJob, err));
@@ -75,21 +73,40 @@ prepare_run(BfArena *a, BfOperator *input, BfStream **out, BfError *err)
 	return BF_OK;
 }
 
-BfStatus
-bf_stream_open(BfOperator *input, bool whole, BfStream **out, BfError *err)
+static BfStatus
+open_run(BfOperator *input, BfStreamLimits limits, bool whole, BfStream **out, BfError *err)
 {
-	BfArena *a;
+	BfArena *a = bf_arena_new(input->engine->host, "driver", SIZE_MAX);
 
-	BF_TRY(bf_operator_start(input, err));
-	a = bf_arena_new(input->engine->host, "driver", SIZE_MAX);
 	if (a == NULL)
 		BF_FAIL(err, BF_ERR_NOMEM, "out of memory for a driver");
-	if (prepare_run(a, input, out, err) != BF_OK)
+	if (prepare_run(a, input, limits, out, err) != BF_OK)
 	{
 		bf_arena_free(a);
 		return bf_failed_(err->code);
 	}
 	(*out)->demand = (BfDemand){.ordered = true, .whole = whole};
+	return BF_OK;
+}
+
+BfStatus
+bf_stream_open(BfOperator *input, bool whole, BfStream **out, BfError *err)
+{
+	const BfEngine *e = input->engine;
+	BfStreamLimits limits = {.n_tasks = e->n_workers == 1 ? 1 : JOBS_PER_WORKER * e->n_workers};
+
+	BF_TRY(bf_operator_start(input, err));
+	limits.n_tasks = limits.n_tasks < JOBS_MAX ? limits.n_tasks : JOBS_MAX;
+	limits.queue_bytes = bf_spool_working_bytes(e->spool) / (size_t) limits.n_tasks;
+	return open_run(input, limits, whole, out, err);
+}
+
+BfStatus
+bf_stream_open_delegating(BfOperator *input, BfStreamLimits limits, BfStream **out, BfError *err)
+{
+	BF_TRY(bf_operator_start(input, err));
+	BF_TRY(open_run(input, limits, true, out, err));
+	(*out)->delegates = true;
 	return BF_OK;
 }
 
@@ -132,10 +149,12 @@ add_job(BfStream *run, const BfTask *task)
 	run->rows += task->rows;
 }
 
-/* A single task is the owner's. */
+/* A single task is the owner's, unless the owner delegates. */
 static bool
-wants_threads(const BfStream *run)
+wants_threads(const BfStream *run, const BfTask *newest)
 {
+	if (run->delegates)
+		return !newest->owner_only;
 	return engine_of(run)->n_workers > 1 && run->rows >= engine_of(run)->thread_rows_min &&
 		   (run->shared || run->n_open > 1);
 }
@@ -157,7 +176,7 @@ open_jobs(BfStream *run, BfError *err)
 		if (task.source == NULL)
 			break;
 		add_job(run, &task);
-		if (wants_threads(run))
+		if (wants_threads(run, &task))
 			bfi_pool_grow(engine_of(run)->pool, run);
 	}
 	return BF_OK;
@@ -347,6 +366,9 @@ give_held(BfStream *run, const BfChunk **out, BfError *err)
 	const int32_t n_lanes = run->input->shape.n_lanes;
 	BfFetcher *f = &run->out;
 
+	*out = run->held->chunk;
+	if (*out != NULL)
+		return BF_OK;
 	if (f->arena == NULL)
 		BF_TRY(bf_fetcher_init(run->arena, n_lanes, f, err));
 	for (int32_t i = 0; i < n_lanes; i++)
@@ -409,11 +431,26 @@ advance(BfStream *run, const BfChunk **out, BfError *err)
 	return BF_OK;
 }
 
+static void
+release_held(BfStream *run)
+{
+	BfThreadPool *p = engine_of(run)->pool;
+
+	if (run->held != NULL && run->held->lender != NULL)
+	{
+		pthread_mutex_lock(&p->lock);
+		run->held->lender->lends = false;
+		pthread_mutex_unlock(&p->lock);
+		pthread_cond_broadcast(&p->for_threads);
+	}
+	bfi_queued_free(p->host, run->held);
+	run->held = NULL;
+}
+
 static BfStatus
 next_chunk(BfStream *run, const BfChunk **out, BfError *err)
 {
-	bfi_queued_free(engine_of(run)->host, run->held);
-	run->held = NULL;
+	release_held(run);
 	for (*out = NULL; *out == NULL;)
 	{
 		BF_TRY(tend(run, err));

@@ -26,6 +26,16 @@ typedef struct BfStream BfStream;
 /* `whole`: all rows will be read. Else threads start only once some chunks have been wanted. */
 extern BfStatus
 bf_stream_open(BfOperator *input, bool whole, BfStream **out, BfError *err) BF_MUST_CHECK;
+
+typedef struct BfStreamLimits
+{
+	int32_t n_tasks;	/* that are open at once */
+	size_t queue_bytes; /* for the chunks of each task */
+} BfStreamLimits;
+
+/* For an owner that has much to do with each chunk. It leaves all tasks to threads if it can. */
+extern BfStatus bf_stream_open_delegating(BfOperator *input, BfStreamLimits limits, BfStream **out,
+										  BfError *err) BF_MUST_CHECK;
 /* The next chunk that has rows, or NULL at the end. A task's error comes after its earlier rows. */
 extern BfStatus bf_stream_next(BfStream *s, const BfChunk **out, BfError *err) BF_MUST_CHECK;
 /* Also stops the input. Sets *s to NULL, which it may be. */

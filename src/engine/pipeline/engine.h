@@ -11,7 +11,7 @@ struct BfEngine
 {
 	const BfHost *host;
 	BfArena *arena; /* borrowed; has the operators */
-	BfSpool *spool; /* borrowed */
+	BfSpool *spool; /* borrowed; NULL is enough for read_ahead.h */
 	/* The owner may set these before the first operator starts. */
 	int32_t n_workers; /* that may run tasks at once, with the owner */
 	int64_t thread_rows_min;
@@ -44,5 +44,7 @@ bf_engine_worker_bytes(const BfEngine *e)
 }
 
 extern bool bf_engine_is_halted(const BfEngine *e);
+/* The number of threads that the engine has now. */
+extern int32_t bf_engine_threads(const BfEngine *e);
 
 #endif

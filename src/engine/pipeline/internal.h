@@ -22,12 +22,14 @@ typedef enum BfiJobState
 	BFI_JOB_DONE
 } BfiJobState;
 
-/* A block (engine/spill/block.h) in a job's queue. */
+/* A chunk in a job's queue, as a block (engine/spill/block.h) or as its operator's own copy. */
 typedef struct BfiQueued
 {
 	struct BfiQueued *next;
 	BfBuffer bytes;
 	int32_t n;
+	const BfChunk *chunk;  /* NULL: the bytes are a block */
+	struct BfiJob *lender; /* not NULL: the chunk is no copy, and this job pauses for it */
 } BfiQueued;
 
 /* A call that a thread waits for. */
@@ -50,6 +52,7 @@ typedef struct BfiJob
 	BfiQueued *first;
 	BfiQueued *last;
 	size_t queued_bytes;
+	bool lends;			/* a chunk to its queue or to the owner, so it must not go on */
 	size_t block_bytes; /* of the last one that it has queued */
 	BfStatus status;
 	BfError err;
@@ -64,6 +67,7 @@ struct BfStream
 	BfOperator *sink;
 	BfStream *next; /* in the pool's list */
 	BfDemand demand;
+	bool delegates; /* the owner leaves to threads all that they can do */
 	size_t queue_bytes;
 	int32_t n_jobs;
 	BfiJob *jobs;

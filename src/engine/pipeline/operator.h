@@ -57,7 +57,7 @@ typedef struct BfState
 	BfChunk filtered;
 } BfState;
 
-/* The owner's thread calls all but `begin` and `next`. Any but `next` may be NULL. */
+/* The owner's thread calls all but `begin`, `next` and the last two. Any but `next` may be NULL. */
 typedef struct BfMethods
 {
 	size_t state_bytes;
@@ -76,6 +76,10 @@ typedef struct BfMethods
 	void (*stop)(BfOperator *op);
 	/* Hands a filter of one of its lanes to the inputs. Returns false if its own rows need it. */
 	bool (*push_filter)(BfOperator *op, int32_t lane, const BfRuntimeFilter *filter);
+	/* Only for an operator whose chunks have more than lanes. A stream's queue calls these two, on
+	 * any thread, in place of its own copy of the lanes. SIZE_MAX: the chunk cannot be copied. */
+	size_t (*copy_bytes)(const BfChunk *chunk);
+	const BfChunk *(*copy)(const BfChunk *chunk, const BfTask *task, void *to);
 } BfMethods;
 
 /* For EXPLAIN. */

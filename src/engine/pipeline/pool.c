@@ -21,7 +21,7 @@ typedef struct Relay
 static bool
 has_room(const BfiJob *job)
 {
-	return job->queued_bytes <= job->run->queue_bytes;
+	return !job->lends && job->queued_bytes <= job->run->queue_bytes;
 }
 
 /* The owner prefers a job that only it can run. In a stream, the order matters more. */
@@ -31,6 +31,18 @@ comes_before(const BfiJob *a, const BfiJob *b)
 	if (a->run->consume != NULL && a->task.owner_only != b->task.owner_only)
 		return a->task.owner_only;
 	return a->sequence < b->sequence;
+}
+
+/* An owner that delegates takes only the first job, and that only if no thread can. */
+static bool
+may_take(const BfiJob *job, bool owner)
+{
+	const BfStream *run = job->run;
+
+	if (!owner)
+		return !job->task.owner_only;
+	return !run->delegates || (job->sequence == run->n_opened - run->n_open &&
+							   (job->task.owner_only || run->input->engine->pool->n_threads == 0));
 }
 
 /* A job of a stream may change its worker, so it has a slot of its own. */
@@ -44,7 +56,7 @@ bfi_pool_take(BfStream *run, bool owner)
 		(run->consume != NULL && free_slot >= run->input->engine->n_workers))
 		return NULL;
 	for (BfiJob *job = run->jobs; job < run->jobs + run->n_jobs; job++)
-		if (job->state == BFI_JOB_WAITING && (owner || !job->task.owner_only) && has_room(job) &&
+		if (job->state == BFI_JOB_WAITING && may_take(job, owner) && has_room(job) &&
 			(best == NULL || comes_before(job, best)))
 			best = job;
 	if (best == NULL)
@@ -78,33 +90,71 @@ bfi_queued_free(const BfHost *host, BfiQueued *q)
 }
 
 static BfStatus
-queue_block(BfiJob *job, BfBlockCutter *cutter, BfError *err)
+new_queued(const BfHost *host, BfiQueued **out, BfError *err)
+{
+	*out = host->mem_alloc(host, sizeof **out);
+	if (*out == NULL)
+		BF_FAIL(err, BF_ERR_NOMEM, "out of memory for rows that wait");
+	**out = (BfiQueued){0};
+	bf_buffer_init(&(*out)->bytes, host, SIZE_MAX);
+	return BF_OK;
+}
+
+/* Frees the entry if making it has failed. */
+static BfStatus
+enqueue(BfiJob *job, BfiQueued *q, BfStatus status)
 {
 	const BfEngine *e = job->run->input->engine;
-	BfiQueued *q = e->host->mem_alloc(e->host, sizeof *q);
-	BfStatus status;
 
-	if (q == NULL)
-		BF_FAIL(err, BF_ERR_NOMEM, "out of memory for rows that wait");
-	*q = (BfiQueued){0};
-	bf_buffer_init(&q->bytes, e->host, SIZE_MAX);
-	status = bf_buffer_reserve(&q->bytes, job->block_bytes, err);
-	if (status == BF_OK)
-		status = bf_block_cut(cutter, BF_BATCH_ROWS, QUEUED_TEXT_BYTES, &q->bytes, &q->n, err);
 	if (status != BF_OK)
 	{
 		bfi_queued_free(e->host, q);
 		return status;
 	}
-	job->block_bytes = q->bytes.len;
 	pthread_mutex_lock(&e->pool->lock);
 	*(job->first == NULL ? &job->first : &job->last->next) = q;
 	job->last = q;
 	job->queued_bytes += q->bytes.len + sizeof *q;
+	job->lends = q->lender != NULL;
 	if (job->first == q)
 		pthread_cond_signal(&e->pool->for_owner);
 	pthread_mutex_unlock(&e->pool->lock);
 	return BF_OK;
+}
+
+static BfStatus
+queue_block(BfiJob *job, BfBlockCutter *cutter, BfError *err)
+{
+	BfiQueued *q;
+	BfStatus status;
+
+	BF_TRY(new_queued(job->run->input->engine->host, &q, err));
+	status = bf_buffer_reserve(&q->bytes, job->block_bytes, err);
+	if (status == BF_OK)
+		status = bf_block_cut(cutter, BF_BATCH_ROWS, QUEUED_TEXT_BYTES, &q->bytes, &q->n, err);
+	job->block_bytes = q->bytes.len;
+	return enqueue(job, q, status);
+}
+
+/* A chunk that is larger than the whole queue is lent instead of copied. */
+static BfStatus
+queue_copy(BfiJob *job, const BfChunk *chunk, BfError *err)
+{
+	const BfOperator *op = job->run->input;
+	const size_t bytes = op->methods->copy_bytes(chunk);
+	BfStatus status = BF_OK;
+	BfiQueued *q;
+
+	BF_TRY(new_queued(op->engine->host, &q, err));
+	q->chunk = chunk;
+	if (bytes > job->run->queue_bytes)
+		q->lender = job;
+	else if ((status = bf_buffer_reserve(&q->bytes, bytes, err)) == BF_OK)
+	{
+		q->bytes.len = bytes;
+		q->chunk = op->methods->copy(chunk, &job->task, q->bytes.data);
+	}
+	return enqueue(job, q, status);
 }
 
 static BfStatus
@@ -115,6 +165,8 @@ deliver(BfiJob *job, const BfChunk *chunk, BfError *err)
 
 	if (run->consume != NULL)
 		return run->consume(run->sink, job->slot, chunk, err);
+	if (run->input->methods->copy != NULL)
+		return queue_copy(job, chunk, err);
 	bf_block_cutter_init(&cutter, chunk, run->input->shape.n_lanes);
 	while (cutter.next < cutter.n)
 		BF_TRY(queue_block(job, &cutter, err));
@@ -350,4 +402,10 @@ bool
 bf_engine_is_halted(const BfEngine *e)
 {
 	return e->pool->halted;
+}
+
+int32_t
+bf_engine_threads(const BfEngine *e)
+{
+	return e->pool->n_threads;
 }

@@ -18,12 +18,12 @@ extern void bifang_scan_open_unit(BifangScan *s, BfScanUnit *u);
 /* The open unit's next batch, by the backend. */
 extern void bifang_scan_read_unit(BifangScan *s);
 
-/* crew.c */
+/* read_ahead.c */
 /* For a scan that is planned and has read nothing; NULL: threads are not for it. */
-extern BifangCrew *bifang_crew_new(BifangScan *s);
+extern BifangReadAhead *bifang_read_ahead_new(BifangScan *s);
 /* Into the scan's `open`; at the end, false, the threads have been joined. */
-extern bool bifang_crew_next_batch(BifangCrew *c);
-extern void bifang_crew_end(BifangCrew *c);
+extern bool bifang_read_ahead_next_batch(BifangReadAhead *r);
+extern void bifang_read_ahead_end(BifangReadAhead *r);
 
 /* scan_slice.c */
 /* Not before there is something to read: planning makes scans, too. */

@@ -211,9 +211,9 @@ bifang_scan_share(BifangScan *s, BifangShared *shared, BfScanCounter *next, Bifa
 void
 bifang_scan_stop(BifangScan *s)
 {
-	if (s->crew != NULL)
-		bifang_crew_end(s->crew);
-	s->crew = NULL;
+	if (s->read_ahead != NULL)
+		bifang_read_ahead_end(s->read_ahead);
+	s->read_ahead = NULL;
 	close_unit(s);
 	bifang_prefetch_end(s);
 	bifang_scan_count_store(s);
@@ -259,10 +259,11 @@ bifang_scan_next_batch(BifangScan *s, Snapshot snapshot)
 	if (s->slice.rows == NULL)
 	{
 		bifang_scan_make_room(s);
-		s->crew = bifang_crew_new(s);
+		s->read_ahead = bifang_read_ahead_new(s);
 	}
 	s->slice.row = s->slice.n = s->slice.at = 0;
-	return s->crew != NULL ? bifang_crew_next_batch(s->crew) : next_batch_alone(s);
+	return s->read_ahead != NULL ? bifang_read_ahead_next_batch(s->read_ahead)
+								 : next_batch_alone(s);
 }
 
 bool

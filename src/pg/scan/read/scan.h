@@ -191,7 +191,7 @@ typedef struct BifangScanUse
 	double pruned;	  /* the part of the rows of files that the planner expects not to be read */
 } BifangScanUse;
 
-typedef struct BifangCrew BifangCrew;
+typedef struct BifangReadAhead BifangReadAhead;
 typedef struct BifangPrefetch BifangPrefetch;
 
 /* Rows of the batch that are Datums. */
@@ -228,9 +228,9 @@ typedef struct BifangScan
 	BifangScanOpen open;
 	BifangScanSlice slice;
 	BifangScanUse use;
-	BifangCrew *crew;		  /* NULL: the backend reads alone */
-	BifangPrefetch *prefetch; /* NULL: no file of a store has come up */
-	BfKeep *keep;			  /* NULL: nothing is kept */
+	BifangReadAhead *read_ahead; /* NULL: the backend reads alone */
+	BifangPrefetch *prefetch;	 /* NULL: no file of a store has come up */
+	BfKeep *keep;				 /* NULL: nothing is kept */
 	BifangCounters count;
 } BifangScan;
 

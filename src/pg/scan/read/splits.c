@@ -12,8 +12,8 @@
 #include "pg/server/host.h"
 #include "pg/scan/read/kind.h"
 
-/* Where footers are likely to answer, only logs are work. Several files may be what pruning has
- * left already. */
+/* If footers are likely to answer the query, only the rows of logs count. The planner's estimate of
+ * pruning applies only to a single file, because several may be what pruning has left already. */
 double
 bifang_scan_thread_rows(const BifangScan *s)
 {
@@ -32,17 +32,17 @@ bifang_scan_thread_rows(const BifangScan *s)
 	return rows;
 }
 
-BifangPieces *
-bifang_pieces_new(BifangScan *s, int32 n)
+BifangSplits *
+bifang_splits_new(BifangScan *s, int32 n)
 {
-	MemoryContext cxt = AllocSetContextCreate(s->cxt, "bifang pieces", ALLOCSET_SMALL_SIZES);
-	BifangPieces *p = MemoryContextAlloc(cxt, sizeof *p);
+	MemoryContext cxt = AllocSetContextCreate(s->cxt, "bifang splits", ALLOCSET_SMALL_SIZES);
+	BifangSplits *p = MemoryContextAlloc(cxt, sizeof *p);
 	BfError err = {0};
 
-	*p = (BifangPieces){s, cxt, s->open, s->work->list};
+	*p = (BifangSplits){s, cxt, s->open, s->work->list};
 	if (n > 0)
 		BIFANG_CHECK(bf_scan_list_cut(&s->work->list,
-									  bifang_arena(cxt, "pieces", BIFANG_ARENA_MAX_METADATA), n,
+									  bifang_arena(cxt, "splits", BIFANG_ARENA_MAX_METADATA), n,
 									  &p->list, &err),
 					 &err);
 	if (s->slice.rows == NULL)
@@ -60,10 +60,10 @@ file_of(const BfScanUnit *u)
 	return info;
 }
 
-/* Each piece opens its file anew, and somebody may replace a plain one meanwhile. A store checks
- * the version itself. */
+/* Each split opens its file anew, and somebody may replace a plain file meanwhile. An object
+ * store checks the version itself. */
 static void
-check_same_file(const BifangPieces *p, const BfScanUnit *u)
+check_same_file(const BifangSplits *p, const BfScanUnit *u)
 {
 	const BfPathInfo now = file_of(u);
 
@@ -73,78 +73,88 @@ check_same_file(const BifangPieces *p, const BfScanUnit *u)
 						errhint("Run the query again.")));
 }
 
-static BifangPiece *
-add_piece(BifangPieces *p)
+static BifangSplit *
+add_split(BifangSplits *p)
 {
 	MemoryContext old = MemoryContextSwitchTo(p->cxt);
-	BifangPiece *piece = palloc0(sizeof *piece);
+	BifangSplit *split = palloc0(sizeof *split);
 
-	piece->number = p->n_opened++;
-	piece->open.cxt = AllocSetContextCreate(p->cxt, "bifang unit", ALLOCSET_SMALL_SIZES);
-	piece->open.count = &piece->count;
-	p->open = lappend(p->open, piece);
+	split->number = p->n_opened++;
+	split->open.cxt = AllocSetContextCreate(p->cxt, "bifang unit", ALLOCSET_SMALL_SIZES);
+	split->open.count = &split->count;
+	p->open = lappend(p->open, split);
 	MemoryContextSwitchTo(old);
-	return piece;
+	return split;
 }
 
-BifangPiece *
-bifang_pieces_open(BifangPieces *p, int64 thread_rows)
+BifangSplit *
+bifang_splits_open(BifangSplits *p, int64 thread_rows)
 {
 	BifangScan *s = p->scan;
 	const BifangScanOpen entered = s->open;
 	const bool backwards = s->pred.bound.last_first;
-	BifangPiece *piece;
+	BifangSplit *split;
 	BfScanUnit *u;
 	bool may_change;
 
 	if (p->n_opened == p->list.n_units)
 		return NULL;
-	piece = add_piece(p);
-	u = &p->list.units[backwards ? p->list.n_units - 1 - piece->number : piece->number];
+	split = add_split(p);
+	u = &p->list.units[backwards ? p->list.n_units - 1 - split->number : split->number];
 	may_change = u->pieces > 1 && u->file == NULL && !bf_is_uri(u->path);
 	if (may_change && u->piece == (backwards ? u->pieces - 1 : 0))
 		p->file = file_of(u);
-	s->open = piece->open;
+	s->open = split->open;
 	s->open.for_thread = u->rows >= thread_rows;
-	bifang_prefetch_footers(s, &p->list, ((BifangPiece *) linitial(p->open))->number,
-							piece->number);
+	bifang_prefetch_footers(s, &p->list, ((BifangSplit *) linitial(p->open))->number,
+							split->number);
 	bifang_scan_open_unit(s, u);
-	piece->open = s->open;
-	piece->core.reader = s->open.reader;
-	bifang_prefetch_row_groups(s, &p->list, piece->number);
+	split->open = s->open;
+	split->core.reader = s->open.reader;
+	bifang_prefetch_row_groups(s, &p->list, split->number);
 	s->open = entered;
 	if (may_change)
 		check_same_file(p, u);
-	return piece;
+	return split;
 }
 
 void
-bifang_pieces_enter(BifangPieces *p, BifangPiece *piece)
+bifang_split_as_task(BifangSplit *split, BfTask *task)
+{
+	/* Only the backend may use the cache of pages for the next scan. */
+	if (split->open.for_thread && split->open.file != NULL)
+		bf_parquet_keep_pages(split->open.file, NULL);
+	task->data = split;
+	task->owner_only = !split->open.for_thread;
+}
+
+void
+bifang_splits_enter(BifangSplits *p, BifangSplit *split)
 {
 	BifangScan *s = p->scan;
 
-	if (s->open.cxt == piece->open.cxt)
+	if (s->open.cxt == split->open.cxt)
 		return;
-	s->open = piece->open;
+	s->open = split->open;
 	bifang_scan_enter_unit(s);
-	piece->open.number = s->open.number;
+	split->open.number = s->open.number;
 }
 
 void
-bifang_pieces_close(BifangPieces *p, BifangPiece *piece)
+bifang_splits_close(BifangSplits *p, BifangSplit *split)
 {
-	if (p->scan->open.cxt == piece->open.cxt)
+	if (p->scan->open.cxt == split->open.cxt)
 		p->scan->open = p->closed;
-	bifang_counters_add(&p->scan->count, &piece->count);
-	p->open = list_delete_ptr(p->open, piece);
-	MemoryContextDelete(piece->open.cxt);
-	pfree(piece);
+	bifang_counters_add(&p->scan->count, &split->count);
+	p->open = list_delete_ptr(p->open, split);
+	MemoryContextDelete(split->open.cxt);
+	pfree(split);
 }
 
 void
-bifang_pieces_free(BifangPieces *p)
+bifang_splits_free(BifangSplits *p)
 {
 	while (p->open != NIL)
-		bifang_pieces_close(p, linitial(p->open));
+		bifang_splits_close(p, linitial(p->open));
 	MemoryContextDelete(p->cxt);
 }

@@ -1,46 +1,50 @@
 /*
- * pg/scan/read/splits.h: several units of a scan that are open at once, for threads.
+ * pg/scan/read/splits.h: the splits of a scan, of which several can be open at once for threads.
  *
- * The backend opens and closes them. The scan's `open` stands for one of them at a time, and only
- * that one's rows can become Datums.
+ * A split is a scan task, or a part of one. The backend opens and closes splits. The scan's member
+ * `open` stands for one split at a time, and only that split's rows can become Datums.
  */
 #ifndef BIFANG_PG_SCAN_READ_SPLITS_H
 #define BIFANG_PG_SCAN_READ_SPLITS_H
 
+#include "postgres.h"
+
 #include "engine/operator/scan.h"
 #include "pg/scan/read/scan.h"
 
-typedef struct BifangPiece
+typedef struct BifangSplit
 {
-	BfScanPiece core; /* first: it stands for the whole */
+	BfScanSplit core; /* first: it stands for the whole */
 	BifangScanOpen open;
 	BifangCounters count;
 	int32 number; /* in the order of opening */
-} BifangPiece;
+} BifangSplit;
 
-typedef struct BifangPieces
+typedef struct BifangSplits
 {
 	BifangScan *scan;
 	MemoryContext cxt;
-	BifangScanOpen closed; /* what scan->open is between units */
+	BifangScanOpen closed; /* the value of scan->open between two splits */
 	BfScanList list;
-	BfPathInfo file; /* of the piece that was opened last */
+	BfPathInfo file; /* the identity of the file whose splits are being opened */
 	int32 n_opened;
-	List *open; /* BifangPiece *, the oldest first */
-} BifangPieces;
+	List *open; /* BifangSplit *, the oldest first */
+} BifangSplits;
 
-/* How many rows of a planned scan are worth threads; 0 if it can have none. */
+/* The number of a planned scan's rows that are worth threads; 0 if it can have no threads. */
 extern double bifang_scan_thread_rows(const BifangScan *s);
 
-/* Cuts the units of a planned scan into about n pieces. With 0 they stay as they are. */
-extern BifangPieces *bifang_pieces_new(BifangScan *s, int32 n);
-/* Returns NULL after the last one. A unit of at least `thread_rows` is for a thread if it can be.
- */
-extern BifangPiece *bifang_pieces_open(BifangPieces *p, int64 thread_rows);
-/* Makes it the scan's open unit. */
-extern void bifang_pieces_enter(BifangPieces *p, BifangPiece *piece);
-extern void bifang_pieces_close(BifangPieces *p, BifangPiece *piece);
-/* Closes those that are open. No thread may be at one. */
-extern void bifang_pieces_free(BifangPieces *p);
+/* Cuts the tasks of a planned scan into about n splits. With 0, each task is one split. */
+extern BifangSplits *bifang_splits_new(BifangScan *s, int32 n);
+/* Opens the next split, or returns NULL after the last one. A split of a task with at least
+ * `thread_rows` gets a reader that threads can run, if its source type has one. */
+extern BifangSplit *bifang_splits_open(BifangSplits *p, int64 thread_rows);
+/* Hands an open split over to the engine. */
+extern void bifang_split_as_task(BifangSplit *split, BfTask *task);
+/* Makes the split the one that the scan's `open` stands for. */
+extern void bifang_splits_enter(BifangSplits *p, BifangSplit *split);
+extern void bifang_splits_close(BifangSplits *p, BifangSplit *split);
+/* Closes the open splits and frees the list. No thread may be reading a split. */
+extern void bifang_splits_free(BifangSplits *p);
 
 #endif

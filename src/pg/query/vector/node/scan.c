@@ -15,12 +15,12 @@
 #include "pg/server/settings.h"
 #include "pg/query/vector/node/aggregate_cache.h"
 
-#define PIECES_PER_WORKER 4
+#define SPLITS_PER_WORKER 4
 /* A table of less than this part of bifang.thread_rows_min is not cut. */
 #define SMALL_TABLE_PART 4
-/* Pieces whose rows wait in queues. */
-#define ORDERED_PIECE_ROWS 100000
-#define ORDERED_PIECES_MAX 4096
+/* Splits whose rows wait in queues. */
+#define ORDERED_SPLIT_ROWS 100000
+#define ORDERED_SPLITS_MAX 4096
 
 typedef struct Supply
 {
@@ -40,7 +40,7 @@ typedef struct Supply
 	const BifangForm *bound_form;
 	bool wants_ties;
 	bool wants_nulls;
-	BifangPieces *pieces; /* NULL before the first task */
+	BifangSplits *splits; /* NULL before the first task */
 	bool has_threads;
 } Supply;
 
@@ -133,9 +133,9 @@ stop(BfScanSupply *core)
 		return;
 	if (s->memo != NULL)
 		s->memo->scan = NULL;
-	if (s->pieces != NULL)
-		bifang_pieces_free(s->pieces);
-	s->pieces = NULL;
+	if (s->splits != NULL)
+		bifang_splits_free(s->splits);
+	s->splits = NULL;
 	s->bound = NULL;
 	s->scan->pred.bound = (BifangScanBound){0};
 	list_free_deep(s->scan->pred.keys);
@@ -143,55 +143,51 @@ stop(BfScanSupply *core)
 	bifang_scan_stop(s->scan);
 }
 
-/* Pieces -------------------------------------------------------------------------------------- */
+/* Splits -------------------------------------------------------------------------------------- */
 
 /* Small tables, such as partitions, get threads once the query has read enough. With a bound, each
  * worker has a share of every file's best row groups. */
 static void
-cut_pieces(Supply *s, BfDemand demand)
+cut_splits(Supply *s, BfDemand demand)
 {
 	const int n_workers = s->engine->core->n_workers;
 	const double rows = bifang_scan_thread_rows(s->scan);
 	const int32 n = s->bound != NULL ? n_workers
 					: demand.ordered
-						? (int32) Min(rows / ORDERED_PIECE_ROWS + 1, ORDERED_PIECES_MAX)
-						: n_workers * PIECES_PER_WORKER;
+						? (int32) Min(rows / ORDERED_SPLIT_ROWS + 1, ORDERED_SPLITS_MAX)
+						: n_workers * SPLITS_PER_WORKER;
 
 	s->engine->scanned_rows += rows;
 	s->has_threads = n_workers > 1 && rows > 0 && s->engine->scanned_rows >= bifang_thread_rows_min;
 	s->scan->use.tapers = !demand.ordered;
-	s->pieces = bifang_pieces_new(
+	s->splits = bifang_splits_new(
 		s->scan, s->has_threads && rows * SMALL_TABLE_PART >= bifang_thread_rows_min ? n : 0);
 }
 
 static void
-open_piece(Supply *s, BfDemand demand, BfTask *task)
+open_split(Supply *s, BfDemand demand, BfTask *task)
 {
-	BifangPiece *piece;
+	BifangSplit *split;
 
-	if (s->pieces == NULL)
+	if (s->splits == NULL)
 	{
 		const BfScanList all = s->scan->work->list;
 
 		if (bifang_memo_is_reading(s->memo))
 			s->scan->work->list = bifang_memo_units(s->memo);
-		cut_pieces(s, demand);
+		cut_splits(s, demand);
 		s->scan->work->list = all;
 	}
 	/* The units of some kinds share what their readers use. */
 	task->later =
-		!s->has_threads && s->pieces->open != NIL && s->pieces->n_opened < s->pieces->list.n_units;
-	piece = task->later ? NULL : bifang_pieces_open(s->pieces, s->has_threads ? 0 : PG_INT64_MAX);
-	if (piece == NULL)
+		!s->has_threads && s->splits->open != NIL && s->splits->n_opened < s->splits->list.n_units;
+	split = task->later ? NULL : bifang_splits_open(s->splits, s->has_threads ? 0 : PG_INT64_MAX);
+	if (split == NULL)
 		return;
-	bifang_pieces_enter(s->pieces, piece);
-	/* Pages for the next scan are kept where only the backend may look. */
-	if (piece->open.for_thread && piece->open.file != NULL)
-		bf_parquet_keep_pages(piece->open.file, NULL);
-	task->data = piece;
-	task->owner_only = !piece->open.for_thread;
-	/* The first piece of a table that is worth threads starts them. */
-	task->rows = s->has_threads ? Max(piece->open.unit->rows, bifang_thread_rows_min) : 0;
+	bifang_splits_enter(s->splits, split);
+	bifang_split_as_task(split, task);
+	/* The first split of a table that is worth threads starts them. */
+	task->rows = s->has_threads ? Max(split->open.unit->rows, bifang_thread_rows_min) : 0;
 }
 
 static BfStatus
@@ -199,22 +195,22 @@ open_task(BfScanSupply *core, BfDemand demand, BfTask *task, BfError *err)
 {
 	volatile BfStatus status = BF_OK;
 
-	BIFANG_GUARDED(status, open_piece((Supply *) core, demand, task), err);
+	BIFANG_GUARDED(status, open_split((Supply *) core, demand, task), err);
 	return status;
 }
 
 static void
-close_task(BfScanSupply *core, BfScanPiece *piece)
+close_task(BfScanSupply *core, BfScanSplit *split)
 {
 	if (!((Supply *) core)->engine->failed)
-		bifang_pieces_close(((Supply *) core)->pieces, (BifangPiece *) piece);
+		bifang_splits_close(((Supply *) core)->splits, (BifangSplit *) split);
 }
 
 static void
-narrow(const BfScanSupply *core, BfScanPiece *piece)
+narrow(const BfScanSupply *core, BfScanSplit *split)
 {
 	const Supply *s = (const Supply *) core;
-	BfRowBound *own = ((BifangPiece *) piece)->open.bound;
+	BfRowBound *own = ((BifangSplit *) split)->open.bound;
 	BfRowBound best;
 	int64 worst;
 
@@ -237,7 +233,7 @@ convert_column(const Supply *s, BfScanConversion *c)
 {
 	MemoryContext old = MemoryContextSwitchTo(s->batch_cxt);
 
-	bifang_pieces_enter(s->pieces, (BifangPiece *) c->piece);
+	bifang_splits_enter(s->splits, (BifangSplit *) c->split);
 	bifang_lanes_convert(s->scan, s->columns[c->input], s->fields[c->input], c);
 	MemoryContextSwitchTo(old);
 	MemoryContextReset(s->batch_cxt);
