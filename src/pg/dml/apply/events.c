@@ -111,19 +111,21 @@ open_scan(const BifangEvents *e, const BifangOptions *feed)
 	}
 	scan = bifang_scan_new(CurrentMemoryContext, rel, attrs, NULL, feed);
 	table_close(rel, NoLock);
-	for (BifangColumn *c = scan->cols.list; c < scan->cols.list + scan->cols.n; c++)
-		c->typid = getBaseTypeAndTypmod(c->typid, &c->typmod);
+	bifang_scan_want_base_types(scan);
 	(void) bifang_scan_pin(scan, e->snap);
 	bifang_records_as_changes(scan, key);
 	return scan;
 }
 
 static Change
-current_change(const BifangScan *s)
+current_change(BifangScan *s)
 {
+	int32 n;
+	const BifangColumn *columns = bifang_scan_columns(s, &n);
 	const char *bytes =
-		VARDATA_ANY(DatumGetPointer(s->cols.list[s->cols.n - 1].values[s->slice.row]));
-	Change c = {.partition = s->open.unit->source->partition, .lacking = bytes + sizeof c.event};
+		VARDATA_ANY(DatumGetPointer(columns[n - 1].values[bifang_scan_slice(s)->row]));
+	Change c = {.partition = bifang_scan_unit(s)->source->partition,
+				.lacking = bytes + sizeof c.event};
 
 	memcpy(&c.event, bytes, sizeof c.event);
 	return c;
@@ -133,21 +135,23 @@ current_change(const BifangScan *s)
 static Bitmapset *
 load_row(const Pass *p, const char *lacking)
 {
-	const BifangScan *s = p->scan;
+	const int32 row = bifang_scan_slice(p->scan)->row;
+	int32 n;
+	const BifangColumn *columns = bifang_scan_columns(p->scan, &n);
 	Bitmapset *unchanged = NULL;
 
 	ExecStoreAllNullTuple(p->row);
-	for (const BifangColumn *c = s->cols.list; c < s->cols.list + s->cols.n - 1; c++)
+	for (const BifangColumn *c = columns; c < columns + n - 1; c++)
 	{
 		AttrNumber attnum = p->e->attnums[c->attnum];
 		bool lacks = c->kind == BIFANG_FROM_FIELD && lacking[c->number] != 0;
 
-		p->row->tts_values[attnum - 1] = c->values[s->slice.row];
-		p->row->tts_isnull[attnum - 1] = c->isnull[s->slice.row];
+		p->row->tts_values[attnum - 1] = c->values[row];
+		p->row->tts_isnull[attnum - 1] = c->isnull[row];
 		if (lacks && attnum <= RelationGetNumberOfAttributes(p->e->table))
 			unchanged = bms_add_member(unchanged, attnum);
 		if (p->e->has_value != NULL)
-			p->e->has_value[attnum - 1] |= lacks || !c->isnull[s->slice.row];
+			p->e->has_value[attnum - 1] |= lacks || !c->isnull[row];
 	}
 	return unchanged;
 }
@@ -199,7 +203,7 @@ static void
 take_truncate(Pass *p, int32 partition, const BfEvent *change)
 {
 	bifang_delta_truncate(p->e->delta);
-	if (p->scan->work->pins->n_sources == 1)
+	if (bifang_scan_worklist(p->scan)->pins->n_sources == 1)
 		return;
 	p->e->past.truncate = (BifangFeedTruncate){true, partition, change->order};
 	p->truncate_offset = change->entry;
@@ -266,24 +270,26 @@ read_pass(Pass *p)
 {
 	BifangEvents *e = p->e;
 	BifangScan *scan = p->scan = open_scan(e, e->feed);
+	BifangWorklist *w = bifang_scan_worklist(scan);
+	BifangSlice *slice = bifang_scan_slice(scan);
 	MemoryContext scratch =
-		AllocSetContextCreate(scan->cxt, "bifang events", ALLOCSET_DEFAULT_SIZES);
+		AllocSetContextCreate(bifang_scan_context(scan), "bifang events", ALLOCSET_DEFAULT_SIZES);
 
 	if (e->rereading)
-		scan->work->kind->feed->reach_back(
-			scan->work, &scan->options,
+		w->kind->feed->reach_back(
+			w, bifang_scan_options(scan),
 			Max(e->past.truncate.order.timestamp_ms - BF_EVENT_DISORDER_MS, 0));
 	while (next_slice(p, scratch))
 	{
-		for (; scan->slice.row < scan->slice.n; scan->slice.row++)
+		for (; slice->row < slice->n; slice->row++)
 			take_change(p);
 		if (e->has_value != NULL && !e->rereading)
-			bifang_progress_add(scan->slice.n, 0);
+			bifang_progress_add(slice->n, 0);
 	}
 	bifang_scan_stop(scan);
 	if (!e->rereading)
-		scan->work->at_end(scan->work);
-	MemoryContextDelete(scan->cxt);
+		w->at_end(w);
+	bifang_scan_free(scan);
 }
 
 static TupleTableSlot *
@@ -321,12 +327,14 @@ static bool
 finds_moved_key(Pass *p)
 {
 	BifangScan *scan = p->scan;
+	BifangWorklist *w = bifang_scan_worklist(scan);
+	BifangSlice *slice = bifang_scan_slice(scan);
 	MemoryContext scratch =
-		AllocSetContextCreate(scan->cxt, "bifang events", ALLOCSET_DEFAULT_SIZES);
+		AllocSetContextCreate(bifang_scan_context(scan), "bifang events", ALLOCSET_DEFAULT_SIZES);
 
-	scan->work->kind->feed->read_rest(scan->work, &scan->options);
+	w->kind->feed->read_rest(w, bifang_scan_options(scan));
 	while (next_slice(p, scratch))
-		for (; scan->slice.row < scan->slice.n; scan->slice.row++)
+		for (; slice->row < slice->n; slice->row++)
 		{
 			Change c = current_change(scan);
 
@@ -354,7 +362,7 @@ bifang_events_rest_has_moved_key(BifangEvents *e)
 	p.scan = open_scan(e, &lenient);
 	found = finds_moved_key(&p);
 	bifang_scan_stop(p.scan);
-	MemoryContextDelete(p.scan->cxt);
+	bifang_scan_free(p.scan);
 	e->rereading = false;
 	return found;
 }

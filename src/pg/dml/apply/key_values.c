@@ -200,16 +200,18 @@ static bool
 find_row(const BifangKeyColumns *k, BifangScan *scan, Snapshot snap, const Datum *key)
 {
 	Datum *found = palloc((Size) k->n * sizeof *found);
+	const BifangColumn *columns = bifang_scan_columns(scan, &(int32){0});
+	BifangSlice *slice = bifang_scan_slice(scan);
 
 	while (bifang_scan_fill(scan, snap))
-		for (; scan->slice.row < scan->slice.n; scan->slice.row++)
+		for (; slice->row < slice->n; slice->row++)
 		{
 			bool has_null = false;
 
 			for (int i = 0; i < k->n; i++)
 			{
-				found[i] = scan->cols.list[i].values[scan->slice.row];
-				has_null |= scan->cols.list[i].isnull[scan->slice.row];
+				found[i] = columns[i].values[slice->row];
+				has_null |= columns[i].isnull[slice->row];
 			}
 			if (!has_null && bifang_row_key_equal(k, found, key))
 				return true;
@@ -225,20 +227,23 @@ bifang_row_key_fetch(const BifangKeyColumns *k, Snapshot snap, Oid userid, const
 		AllocSetContextCreate(CurrentMemoryContext, "bifang look-up", ALLOCSET_DEFAULT_SIZES);
 	MemoryContext old = MemoryContextSwitchTo(cxt);
 	BifangScan *scan = begin_look_up(k, key, attnums);
+	const BifangSlice *slice = bifang_scan_slice(scan);
+	int32 n_columns;
+	const BifangColumn *columns = bifang_scan_columns(scan, &n_columns);
 	bool found;
 
-	scan->options.userid = userid;
+	bifang_scan_read_as(scan, userid);
 	found = find_row(k, scan, snap, key);
 	MemoryContextSwitchTo(old);
-	for (int i = k->n; found && i < scan->cols.n; i++)
+	for (int i = k->n; found && i < n_columns; i++)
 	{
-		const BifangColumn *c = &scan->cols.list[i];
+		const BifangColumn *c = &columns[i];
 		Form_pg_attribute att = TupleDescAttr(RelationGetDescr(k->rel), c->attnum - 1);
 
-		row->tts_isnull[c->attnum - 1] = c->isnull[scan->slice.row];
-		if (!c->isnull[scan->slice.row])
+		row->tts_isnull[c->attnum - 1] = c->isnull[slice->row];
+		if (!c->isnull[slice->row])
 			row->tts_values[c->attnum - 1] =
-				datumCopy(c->values[scan->slice.row], att->attbyval, att->attlen);
+				datumCopy(c->values[slice->row], att->attbyval, att->attlen);
 	}
 	bifang_scan_stop(scan);
 	MemoryContextDelete(cxt);

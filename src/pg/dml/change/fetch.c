@@ -12,7 +12,7 @@ void
 bifang_fetch_end(BifangFetch *f)
 {
 	if (f->scan != NULL)
-		MemoryContextDelete(f->scan->cxt);
+		bifang_scan_free(f->scan);
 	UnregisterSnapshot(f->snap);
 	memset(f, 0, sizeof *f);
 }
@@ -33,13 +33,7 @@ static void
 store_row(const BifangScan *s, Relation rel, TupleTableSlot *slot)
 {
 	ExecStoreAllNullTuple(slot);
-	for (int32 i = 0; i < s->cols.n; i++)
-	{
-		const BifangColumn *c = &s->cols.list[i];
-
-		slot->tts_values[c->attnum - 1] = c->values[s->slice.row];
-		slot->tts_isnull[c->attnum - 1] = c->isnull[s->slice.row];
-	}
+	bifang_scan_copy_row(s, slot->tts_values, slot->tts_isnull);
 	ExecMaterializeSlot(slot);
 	slot->tts_tableOid = RelationGetRelid(rel);
 }
@@ -61,7 +55,7 @@ start_at(BifangFetch *f, MemoryContext cxt, Relation rel, int64 ledger_id, int64
 static bool
 go_on_to(BifangFetch *f, int64 entry)
 {
-	BifangScanSlice *slice = &f->scan->slice;
+	BifangSlice *slice = bifang_scan_slice(f->scan);
 
 	while (entry >= f->next_entry + slice->n - slice->row)
 	{
@@ -78,8 +72,9 @@ go_on_to(BifangFetch *f, int64 entry)
 static bool
 is_near(const BifangFetch *f, int64 ledger_id, int64 entry)
 {
-	return f->scan != NULL && f->scan->work->only_ledger == ledger_id &&
-		   entry >= f->next_entry - f->scan->slice.row && entry < f->next_entry + BF_BATCH_ROWS;
+	return f->scan != NULL && bifang_scan_worklist(f->scan)->only_ledger == ledger_id &&
+		   entry >= f->next_entry - bifang_scan_slice(f->scan)->row &&
+		   entry < f->next_entry + BF_BATCH_ROWS;
 }
 
 void
@@ -102,6 +97,7 @@ bifang_fetch_seen(Relation rel, Snapshot snap, ItemPointer ctid, TupleTableSlot 
 {
 	BifangSource source;
 	BifangWorklist *w;
+	BifangSlice *slice;
 	BifangScan *s;
 	int64 row;
 	bool found = false;
@@ -109,18 +105,19 @@ bifang_fetch_seen(Relation rel, Snapshot snap, ItemPointer ctid, TupleTableSlot 
 	if (!bifang_ctid_row(ctid, &source, &row))
 		return false;
 	s = scan_of_whole_rows(CurrentMemoryContext, rel);
+	slice = bifang_scan_slice(s);
 	bifang_scan_want_ctids(s, false);
 	w = bifang_scan_pin(s, snap);
 	w->only_source = source.key;
 	w->from_entry = row;
 	while (!found && bifang_scan_fill(s, snap))
 	{
-		while (s->slice.row < s->slice.n && !ItemPointerEquals(&s->slice.ctids[s->slice.row], ctid))
-			s->slice.row++;
-		found = s->slice.row < s->slice.n;
+		while (slice->row < slice->n && !ItemPointerEquals(&slice->ctids[slice->row], ctid))
+			slice->row++;
+		found = slice->row < slice->n;
 	}
 	if (found)
 		store_row(s, rel, slot);
-	MemoryContextDelete(s->cxt);
+	bifang_scan_free(s);
 	return found;
 }

@@ -32,7 +32,7 @@ scan_under(PlanState *plan, Index rti)
 	for (int i = 0; IsA(plan, AppendState) && i < ((AppendState *) plan)->as_nplans; i++)
 		if ((found = scan_under(((AppendState *) plan)->appendplans[i], rti)) != NULL)
 			return found;
-	return bifang_node_of(plan) != NULL && ((const Scan *) plan->plan)->scanrelid == rti
+	return bifang_scan_of(plan) != NULL && ((const Scan *) plan->plan)->scanrelid == rti
 			   ? (ForeignScanState *) plan
 			   : NULL;
 }
@@ -54,17 +54,17 @@ take_file(const Whole *w, BifangScan *scan, const BfScanUnit *u)
 {
 	EState *estate = w->node->ps.state;
 	BifangSource file;
-	const int64 rows = scan->work->kind->files->rows_left(scan, u, &file);
+	const int64 rows = bifang_scan_worklist(scan)->kind->files->rows_left(scan, u, &file);
 	const bool is_read = rows < 0 || reports_rows(w);
 
 	/* Earlier deletes could not be told from those of an outside catalog's other writers. */
-	if (bifang_options_outside(&scan->options) && rows != u->file->record_count)
+	if (bifang_options_outside(bifang_scan_options(scan)) && rows != u->file->record_count)
 		return false;
 	if (file.key == 0 || rows == 0 ||
 		!bifang_deleter_try_file(w->deleter, file, u->file->record_count, is_read,
 								 estate->es_snapshot))
 		return false;
-	scan->work->files_dropped++;
+	bifang_scan_worklist(scan)->files_dropped++;
 	if (!is_read && w->node->canSetTag)
 		estate->es_processed += (uint64) rows;
 	return !is_read;
@@ -101,15 +101,12 @@ bifang_delete_whole_files(ModifyTableState *node, ResultRelInfo *rri, BifangRowD
 	ForeignScanState *state = scan_under(bifang_batch_input(node), rri->ri_RangeTableIndex);
 	const Whole w = {node, rri, deleter};
 	const ForeignScan *plan;
-	BifangScanNode *n;
 
 	if (state == NULL || !bifang_enable_file_deletes)
 		return;
 	plan = (const ForeignScan *) state->ss.ps.plan;
 	if (list_length(plan->fdw_exprs) != list_length(plan->scan.plan.qual))
 		return;
-	n = state->fdw_state;
-	n->scan->use.whole_files = true;
-	n->before_reading = take_files;
-	n->before_reading_arg = memcpy(palloc(sizeof w), &w, sizeof w);
+	bifang_scan_use(bifang_scan_of(&state->ss.ps))->whole_files = true;
+	bifang_node_before_reading(state, take_files, memcpy(palloc(sizeof w), &w, sizeof w));
 }

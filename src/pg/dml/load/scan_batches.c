@@ -9,7 +9,6 @@
 #include "utils/rel.h"
 
 #include "pg/query/executor/node.h"
-#include "pg/query/executor/sieve.h"
 #include "pg/server/settings.h"
 
 /* The years 1 to 9999, in days since 1970. */
@@ -33,7 +32,7 @@ typedef struct Column
 struct BifangScanBatches
 {
 	ForeignScanState *node;
-	BifangScanNode *scan;
+	BifangScan *scan;
 	Column *columns;
 	BfBatch batch;
 	bool stopped;
@@ -121,7 +120,7 @@ plan_column(const BifangScanBatches *p, const BifangColumnIn *to, TupleDesc desc
 	c->not_null |= TupleDescAttr(desc, to->attnum - 1)->attnotnull;
 	if (is_null(e))
 		return !c->not_null;
-	c->from = IsA(e, Var) ? bifang_scan_column(p->scan->scan, ((const Var *) e)->varattno) : NULL;
+	c->from = IsA(e, Var) ? bifang_scan_column(p->scan, ((const Var *) e)->varattno) : NULL;
 	return c->from != NULL && c->from->kind != BIFANG_FROM_META &&
 		   plan_type(c, c->from->typid, c->from->typmod);
 }
@@ -147,7 +146,7 @@ bifang_scan_batches_new(const BifangLoadSpec *spec)
 	if (!bifang_enable_batch_load || spec->node == NULL || needs_rows(spec->rri))
 		return NULL;
 	p->node = (ForeignScanState *) outerPlanState(spec->node);
-	p->scan = bifang_node_of(outerPlanState(spec->node));
+	p->scan = bifang_scan_of(outerPlanState(spec->node));
 	if (p->scan == NULL || list_length(p->node->ss.ps.plan->targetlist) != desc->natts)
 		return NULL;
 	/* Not plain palloc: the members are aligned to 16 bytes. */
@@ -274,10 +273,7 @@ take(BifangScanBatches *p, const BfBatch *b)
 bool
 bifang_scan_batches_is_ready(const BifangScanBatches *p)
 {
-	const BifangScan *s = p->scan->scan;
-
-	return s->slice.row >= s->slice.n && s->open.batch != NULL &&
-		   s->slice.at == bf_batch_n(s->open.batch);
+	return bifang_scan_batch_is_done(p->scan);
 }
 
 void
@@ -289,20 +285,11 @@ bifang_scan_batches_stop(BifangScanBatches *p)
 const BfBatch *
 bifang_scan_batches_next(BifangScanBatches *p)
 {
-	BifangScan *s = p->scan->scan;
+	bool is_filtered;
+	const BfBatch *b = bifang_node_next_batch(p->node, &is_filtered);
 
-	while (bifang_node_take_batch(p->node))
-	{
-		p->scan->filtered = bifang_sieve_batch(p->scan->sieve);
-		if (bf_batch_n(s->open.batch) == 0)
-			continue;
-		if (p->stopped || (p->node->ss.ps.qual != NULL && !p->scan->filtered) ||
-			!take(p, s->open.batch))
-			return NULL;
-		s->slice.at = bf_batch_n(s->open.batch);
-		s->count.rows_out += s->slice.at;
-		bifang_node_count(p->node, s->slice.at, s->slice.at);
-		return &p->batch;
-	}
-	return NULL;
+	if (b == NULL || p->stopped || !is_filtered || !take(p, b))
+		return NULL;
+	bifang_node_take_batch(p->node);
+	return &p->batch;
 }

@@ -1,26 +1,28 @@
 /*
  * pg/query/executor/node.c: see node.h.
  */
-#include "pg/query/executor/node.h"
+#include "pg/query/executor/internal.h"
 
-#include "foreign/fdwapi.h"
-
+#include "pg/query/fdw.h"
 #include "pg/query/planner/plan.h"
+#include "pg/server/pins.h"
+#include "pg/server/version.h"
 
-BifangScanNode *
-bifang_node_of(PlanState *ps)
+BifangScan *
+bifang_scan_of(PlanState *ps)
 {
 	ForeignScanState *node = (ForeignScanState *) ps;
 
-	return IsA(ps, ForeignScanState) && node->fdwroutine->GetForeignPlan == bifangGetForeignPlan
-			   ? node->fdw_state
+	return IsA(ps, ForeignScanState) && node->fdwroutine->GetForeignPlan == bifangGetForeignPlan &&
+				   node->fdw_state != NULL
+			   ? ((BifangScanNode *) node->fdw_state)->scan
 			   : NULL;
 }
 
 /* The subqueries of the topmost node run once. Every parallel scan depends on a parameter of its
  * Gather, whether or not that runs again. */
-bool
-bifang_node_expects_rescans(const ForeignScanState *node)
+static bool
+expects_rescans(const ForeignScanState *node)
 {
 	const Plan *plan = node->ss.ps.plan;
 	Bitmapset *changing = bms_copy(plan->extParam);
@@ -33,11 +35,103 @@ bifang_node_expects_rescans(const ForeignScanState *node)
 	return bms_num_members(changing) > plan->parallel_aware;
 }
 
-bool
-bifang_node_next_batch(ForeignScanState *node)
+static bool
+changes_rows(const PlannedStmt *stmt)
+{
+	return stmt->commandType == CMD_UPDATE || stmt->commandType == CMD_DELETE ||
+		   stmt->hasModifyingCTE;
+}
+
+static BifangScan *
+new_scan(ForeignScanState *node, int eflags)
+{
+	ForeignScan *plan = (ForeignScan *) node->ss.ps.plan;
+	BifangPushdown *push = NULL;
+	BifangScanUse *use;
+	BifangScan *s;
+
+	if (plan->fdw_exprs != NIL)
+		push = bifang_pushdown_new(plan->fdw_exprs, plan->scan.scanrelid, &node->ss.ps);
+	s = bifang_scan_new(node->ss.ps.state->es_query_cxt, node->ss.ss_currentRelation,
+						list_nth(plan->fdw_private, BIFANG_PLAN_ATTRS), push, NULL);
+	bifang_scan_want_members(s, list_nth(plan->fdw_private, BIFANG_PLAN_PATHS));
+	if (OidIsValid(bifang_scan_user(node)))
+		bifang_scan_read_as(s, bifang_scan_user(node));
+	if ((eflags & EXEC_FLAG_EXPLAIN_ONLY) != 0)
+		bifang_scan_set_purpose(s, BIFANG_SCAN_EXPLAIN);
+	if (expects_rescans(node))
+		bifang_scan_set_purpose(s, BIFANG_SCAN_RESCANS);
+	use = bifang_scan_use(s);
+	use->threads = !node->ss.ps.plan->parallel_aware && !IsParallelWorker();
+	use->pruned = intVal(list_nth(plan->fdw_private, BIFANG_PLAN_PRUNED)) / 1000.0;
+	use->sparse = boolVal(list_nth(plan->fdw_private, BIFANG_PLAN_SPARSE));
+	return s;
+}
+
+void
+bifang_node_begin(ForeignScanState *node, int eflags, bool locks_rows)
+{
+	EState *estate = node->ss.ps.state;
+	TupleTableSlot *slot = node->ss.ss_ScanTupleSlot;
+	const bool changes = changes_rows(estate->es_plannedstmt);
+	MemoryContext old = MemoryContextSwitchTo(estate->es_query_cxt);
+	BifangScanNode *n = palloc0(sizeof *n);
+
+	n->scan = new_scan(node, eflags);
+	n->slice = bifang_scan_slice(n->scan);
+	if (locks_rows || (((ForeignScan *) node->ss.ps.plan)->fsSystemCol && changes))
+		bifang_scan_want_ctids(n->scan, changes);
+	bifang_pins_begin(estate->es_snapshot, estate->es_query_cxt);
+	MemoryContextSwitchTo(old);
+	n->sieve = bifang_sieve_new(node, n->scan);
+	node->fdw_state = n;
+
+	/* Columns that nobody needs stay NULL in the slot for the whole scan. */
+	memset(slot->tts_isnull, true, (size_t) slot->tts_tupleDescriptor->natts);
+	memset(slot->tts_values, 0, (size_t) slot->tts_tupleDescriptor->natts * sizeof(Datum));
+}
+
+void
+bifangReScanForeignScan(ForeignScanState *node)
 {
 	BifangScanNode *n = node->fdw_state;
-	bool found;
+
+	/* Whatever was read so far is forgotten; the worklist stays, for the statement's snapshot does.
+	 * Values of searches are taken anew at the next row. */
+	n->started = false;
+	n->slice->row = 0;
+	n->slice->n = 0;
+}
+
+void
+bifang_node_end(ForeignScanState *node)
+{
+	BifangScanNode *n = node->fdw_state;
+	const BifangWorklist *w = bifang_scan_worklist(n->scan);
+
+	bifang_scan_stop(n->scan);
+	if (w != NULL && w->at_end != NULL)
+		w->at_end(w);
+	bifang_scan_free(n->scan);
+	if (n->shared_plan != NULL)
+		dsm_detach(n->shared_plan);
+	node->fdw_state = NULL;
+}
+
+void
+bifang_node_before_reading(ForeignScanState *node, void (*call)(void *arg, BifangScan *scan),
+						   void *arg)
+{
+	BifangScanNode *n = node->fdw_state;
+
+	n->before_reading = call;
+	n->before_reading_arg = arg;
+}
+
+static bool
+read_batch(ForeignScanState *node)
+{
+	BifangScanNode *n = node->fdw_state;
 
 	if (!n->started)
 	{
@@ -48,30 +142,37 @@ bifang_node_next_batch(ForeignScanState *node)
 			n->before_reading(n->before_reading_arg, n->scan);
 		n->before_reading = NULL;
 	}
-	found = bifang_scan_next_batch(n->scan, node->ss.ps.state->es_snapshot);
-	n->filtered = false;
-	return found;
+	return bifang_scan_next_batch(n->scan, node->ss.ps.state->es_snapshot);
 }
 
-bool
-bifang_node_take_batch(ForeignScanState *node)
+const BfBatch *
+bifang_node_next_batch(ForeignScanState *node, bool *is_filtered)
 {
+	BifangScanNode *n = node->fdw_state;
 	bool found;
 
-	if (node->ss.ps.instrument != NULL)
-		InstrStartNode(node->ss.ps.instrument);
-	found = bifang_node_next_batch(node);
-	if (node->ss.ps.instrument != NULL)
-		InstrStopNode(node->ss.ps.instrument, 0);
-	return found;
+	do
+	{
+		if (node->ss.ps.instrument != NULL)
+			InstrStartNode(node->ss.ps.instrument);
+		found = read_batch(node);
+		if (node->ss.ps.instrument != NULL)
+			InstrStopNode(node->ss.ps.instrument, 0);
+		if (!found)
+			return NULL;
+		*is_filtered = bifang_sieve_batch(n->sieve) || node->ss.ps.qual == NULL;
+	} while (bf_batch_n(bifang_scan_batch(n->scan)) == 0);
+	return bifang_scan_batch(n->scan);
 }
 
 void
-bifang_node_count(ForeignScanState *node, int64 seen, int64 passed)
+bifang_node_take_batch(ForeignScanState *node)
 {
+	BifangScan *s = ((BifangScanNode *) node->fdw_state)->scan;
+
+	bifang_scan_take_batch(s);
 	if (node->ss.ps.instrument != NULL)
-		InstrUpdateTupleCount(node->ss.ps.instrument, passed);
-	InstrCountFiltered1(node, seen - passed);
+		InstrUpdateTupleCount(node->ss.ps.instrument, bf_batch_n(bifang_scan_batch(s)));
 }
 
 bool
@@ -81,9 +182,9 @@ bifang_node_fill(ForeignScanState *node)
 
 	while (!n->started || !bifang_scan_next_slice(n->scan))
 	{
-		if (!bifang_node_next_batch(node))
+		if (!read_batch(node))
 			return false;
-		n->filtered = bifang_sieve_batch(n->sieve);
+		(void) bifang_sieve_batch(n->sieve);
 	}
 	return true;
 }

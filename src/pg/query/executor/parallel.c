@@ -1,13 +1,19 @@
 /*
- * pg/query/executor/parallel.c: one scan by several processes; see parallel.h.
+ * pg/query/executor/parallel.c: one scan by several processes; see query/fdw.h.
+ *
+ * The leader pins the worklist and writes what it pinned into shared memory (scan/pins.h). It also
+ * plans, and where the kind of the table has a word for it, writes the plan into a segment of its
+ * own, anew at each rescan. Every process makes the same list of units from that and takes the next
+ * one from a counter there (scan/next.h), the leader too. What each counted is added up in shared
+ * memory when it is done.
  */
-#include "pg/query/executor/parallel.h"
+#include "pg/query/fdw.h"
 
 #include "port/atomics.h"
 #include "storage/spin.h"
 
 #include "pg/scan/read/kind.h"
-#include "pg/query/executor/node.h"
+#include "pg/query/executor/internal.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 
@@ -16,7 +22,7 @@ struct BifangShared
 	BfScanCounter next;
 	pg_atomic_uint64 fingerprint; /* of the list of units; 0 = nobody has planned yet */
 	slock_t mutex;				  /* of the counters */
-	BifangCounters count;
+	BfReadCounters count;
 	dsm_handle plan; /* of the leader; DSM_HANDLE_INVALID = none */
 	Size plan_bytes;
 	uint32 n_pins;
@@ -52,7 +58,7 @@ give_plan(ForeignScanState *node, BifangScanNode *n, BifangShared *shared)
 	shared->plan = DSM_HANDLE_INVALID;
 	if (w->kind->pack_plan == NULL)
 		return;
-	a = bifang_arena(n->scan->cxt, "plan for workers", BIFANG_ARENA_MAX_METADATA);
+	a = bifang_arena(bifang_scan_context(n->scan), "plan for workers", BIFANG_ARENA_MAX_METADATA);
 	bytes = w->kind->pack_plan(w, a);
 	n->shared_plan = dsm_create(bytes.len, DSM_CREATE_NULL_IF_MAXSEGMENTS);
 	if (n->shared_plan != NULL)
@@ -72,7 +78,7 @@ take_plan(BifangScanNode *n, const BifangShared *shared)
 		n->shared_plan = dsm_attach(shared->plan);
 	if (n->shared_plan == NULL)
 		return;
-	n->scan->work->given =
+	bifang_scan_worklist(n->scan)->given =
 		(BfView){.ptr = dsm_segment_address(n->shared_plan), .len = (uint32) shared->plan_bytes};
 }
 
@@ -94,8 +100,9 @@ bifangEstimateDSMForeignScan(ForeignScanState *node, ParallelContext *pcxt)
 	BifangWorklist *w = bifang_scan_pin(n->scan, node->ss.ps.state->es_snapshot);
 
 	(void) pcxt;
-	n->pins = bifang_worklist_pack(w, &n->scan->options,
-								   bifang_arena(n->scan->cxt, "pins", BIFANG_ARENA_MAX_METADATA));
+	n->pins = bifang_worklist_pack(
+		w, bifang_scan_options(n->scan),
+		bifang_arena(bifang_scan_context(n->scan), "pins", BIFANG_ARENA_MAX_METADATA));
 	return offsetof(BifangShared, pins) + n->pins.len;
 }
 
@@ -103,6 +110,7 @@ static void
 join(BifangScanNode *n, BifangShared *shared)
 {
 	bifang_scan_share(n->scan, shared, &shared->next, check_plan);
+	n->shared = shared;
 	n->started = false;
 }
 
@@ -131,7 +139,7 @@ bifangReInitializeDSMForeignScan(ForeignScanState *node, ParallelContext *pcxt, 
 	BifangShared *shared = coordinate;
 
 	(void) pcxt;
-	Assert(n->scan->turn.shared == shared);
+	Assert(n->shared == shared);
 	atomic_store(&shared->next, 0);
 	pg_atomic_write_u64(&shared->fingerprint, 0);
 	bifang_scan_restart(n->scan);
@@ -145,11 +153,9 @@ bifangInitializeWorkerForeignScan(ForeignScanState *node, shm_toc *toc, void *co
 	BifangShared *shared = coordinate;
 
 	(void) toc;
-	Assert(n->scan->work == NULL && shared->n_pins > 0);
-	bifang_scan_take_store(n->scan);
-	n->scan->work =
-		bifang_worklist_join(n->scan->cxt, &n->scan->options, node->ss.ps.state->es_snapshot,
-							 (BfView){shared->pins, shared->n_pins});
+	Assert(shared->n_pins > 0);
+	(void) bifang_scan_join(n->scan, node->ss.ps.state->es_snapshot,
+							(BfView){shared->pins, shared->n_pins});
 	join(n, shared);
 	take_plan(n, shared);
 }
@@ -159,16 +165,17 @@ void
 bifangShutdownForeignScan(ForeignScanState *node)
 {
 	BifangScanNode *n = node->fdw_state;
-	BifangShared *shared = n == NULL ? NULL : n->scan->turn.shared;
-	BifangCounters mine;
+	BifangShared *shared = n == NULL ? NULL : n->shared;
+	BfReadCounters *count;
+	BfReadCounters mine;
 
 	if (shared == NULL)
 		return;
-	bifang_scan_count_store(n->scan);
+	count = bifang_scan_counters(n->scan);
 	if (IsParallelWorker())
 	{
 		SpinLockAcquire(&shared->mutex);
-		bifang_counters_add(&shared->count, &n->scan->count);
+		bf_read_counters_add(&shared->count, count);
 		SpinLockRelease(&shared->mutex);
 	}
 	else
@@ -176,9 +183,10 @@ bifangShutdownForeignScan(ForeignScanState *node)
 		SpinLockAcquire(&shared->mutex);
 		mine = shared->count;
 		SpinLockRelease(&shared->mutex);
-		bifang_counters_add(&n->scan->count, &mine);
+		bf_read_counters_add(count, &mine);
 	}
 	bifang_scan_share(n->scan, NULL, NULL, NULL);
+	n->shared = NULL;
 	/* A worker's plan points into the segment, which its end detaches. */
 	if (!IsParallelWorker() && n->shared_plan != NULL)
 	{

@@ -1,12 +1,12 @@
 /*
- * pg/query/executor/rows.c: see rows.h.
+ * pg/query/executor/rows.c: a scan's rows into the executor, one a call; see query/fdw.h.
  */
-#include "pg/query/executor/rows.h"
+#include "pg/query/fdw.h"
 
 #include "executor/executor.h"
 #include "miscadmin.h"
 
-#include "pg/query/executor/node.h"
+#include "pg/query/executor/internal.h"
 #include "pg/server/version.h"
 
 /* How many rows before its use an entry of a large dictionary is sent for, and what is large. */
@@ -16,7 +16,7 @@
 static bool
 lies_far(const BifangScan *s, const BifangColumn *c)
 {
-	const BfVector *v = c->vector < 0 ? NULL : &s->open.batch->cols[c->vector];
+	const BfVector *v = c->vector < 0 ? NULL : &bifang_scan_batch(s)->cols[c->vector];
 
 	return v != NULL && v->form == BF_VEC_DICT && v->dict->n > NEAR_ENTRIES_MAX;
 }
@@ -26,12 +26,14 @@ static void
 prepare_moves(BifangScanNode *n, TupleTableSlot *slot)
 {
 	const BifangScan *s = n->scan;
-	uint32 last = n->n_moves = (uint32) s->cols.n;
+	int32 n_columns;
+	const BifangColumn *columns = bifang_scan_columns(s, &n_columns);
+	uint32 last = n->n_moves = (uint32) n_columns;
 
 	if (n->moves == NULL)
-		n->moves = MemoryContextAlloc(s->cxt, n->n_moves * sizeof *n->moves);
+		n->moves = MemoryContextAlloc(bifang_scan_context(s), n->n_moves * sizeof *n->moves);
 	n->n_with_nulls = n->n_far = 0;
-	for (const BifangColumn *c = s->cols.list; c < s->cols.list + s->cols.n; c++)
+	for (const BifangColumn *c = columns; c < columns + n_columns; c++)
 	{
 		n->moves[c->has_nulls ? n->n_with_nulls++ : --last] =
 			(BifangMove){c->values, &slot->tts_values[c->attnum - 1], c->isnull,
@@ -65,7 +67,7 @@ static pg_attribute_always_inline bool
 store_row(ForeignScanState *node)
 {
 	BifangScanNode *n = node->fdw_state;
-	BifangScan *s = n->scan;
+	BifangSlice *slice = n->slice;
 	TupleTableSlot *slot = node->ss.ss_ScanTupleSlot;
 	const BifangMove *moves;
 	uint32 n_moves, n_with_nulls;
@@ -74,15 +76,15 @@ store_row(ForeignScanState *node)
 	/* Somebody above may have made a tuple of the last row; else there is nothing to clear. */
 	if (unlikely(((HeapTupleTableSlot *) slot)->tuple != NULL))
 		ExecClearTuple(slot);
-	if (unlikely(s->slice.row >= s->slice.n) && !fill_scan(node, n))
+	if (unlikely(slice->row >= slice->n) && !fill_scan(node, n))
 		return false;
-	row = s->slice.row++;
+	row = slice->row++;
 	moves = n->moves;
 	n_moves = n->n_moves;
 	n_with_nulls = n->n_with_nulls;
-	if (unlikely(s->slice.ctids != NULL))
-		slot->tts_tid = s->slice.ctids[row];
-	for (uint32 i = 0; i < n->n_far && row + ROWS_AHEAD < s->slice.n; i++)
+	if (unlikely(slice->ctids != NULL))
+		slot->tts_tid = slice->ctids[row];
+	for (uint32 i = 0; i < n->n_far && row + ROWS_AHEAD < slice->n; i++)
 		__builtin_prefetch(DatumGetPointer(n->far[i][row + ROWS_AHEAD]));
 	for (uint32 i = 0; i < n_with_nulls; i++)
 		*moves[i].null = moves[i].nulls[row];

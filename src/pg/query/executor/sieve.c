@@ -6,8 +6,7 @@
 #include "pgtime.h"
 #include "utils/fmgroids.h"
 
-#include "pg/scan/read/lanes.h"
-#include "pg/server/error.h"
+#include "pg/scan/read/vectors.h"
 #include "pg/server/settings.h"
 
 /* The executor is done with fewer rows before a program is compiled, or its lanes loaded. */
@@ -35,7 +34,7 @@ struct BifangSieve
 BifangSieve *
 bifang_sieve_new(ForeignScanState *node, BifangScan *s)
 {
-	BifangSieve *v = MemoryContextAllocZero(s->cxt, sizeof *v);
+	BifangSieve *v = MemoryContextAllocZero(bifang_scan_context(s), sizeof *v);
 
 	v->node = node;
 	v->scan = s;
@@ -53,7 +52,7 @@ predicate_suffices(const ForeignScan *plan, const Node *clause)
 static void
 prepare(BifangSieve *v)
 {
-	MemoryContext old = MemoryContextSwitchTo(v->scan->cxt);
+	MemoryContext old = MemoryContextSwitchTo(bifang_scan_context(v->scan));
 	const ForeignScan *plan = (ForeignScan *) v->node->ss.ps.plan;
 	List *clauses = plan->scan.plan.qual;
 	int n = bifang_vector_filters ? list_length(clauses) : 0;
@@ -85,10 +84,7 @@ bifang_sieve_first_left(const BifangSieve *v)
 bool
 bifang_sieve_batch(BifangSieve *v)
 {
-	const int32 n = bf_batch_n(v->scan->open.batch);
-	BfError err = {0};
-	BfStatus status;
-	BfFeed *f;
+	const int32 n = bf_batch_n(bifang_scan_batch(v->scan));
 
 	v->rows_seen += n;
 	if (v->rows_seen < SCAN_ROWS_MIN || n < BATCH_ROWS_MIN || v->rest-- > 0)
@@ -96,16 +92,10 @@ bifang_sieve_batch(BifangSieve *v)
 	v->rest = REST_BATCHES;
 	if (v->compiler == NULL)
 		prepare(v);
-	f = v->lanes == NULL || v->zone != session_timezone ? NULL : bifang_lanes_load(v->lanes);
-	if (f == NULL)
+	if (v->lanes == NULL || v->zone != session_timezone ||
+		!bifang_lanes_narrow(v->lanes, v->condition))
 		return false;
-	status = bf_program_narrow(v->compiler->program, v->condition, f->rows, &err);
-	if (status == BF_ERR_VALUE)
-		return false;
-	BIFANG_CHECK(status, &err);
-	v->scan->count.removed.by_filter += n - bf_validity_count(f->rows, f->n);
-	bifang_scan_narrow_batch(v->scan, f);
-	if (v->complete || n - bf_batch_n(v->scan->open.batch) >= n / DROPS_ONE_OF)
+	if (v->complete || n - bf_batch_n(bifang_scan_batch(v->scan)) >= n / DROPS_ONE_OF)
 		v->rest = 0;
 	return v->complete;
 }

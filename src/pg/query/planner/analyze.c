@@ -6,7 +6,7 @@
  * the total then is what manifests and ledgers say, or, where nobody counts rows, in proportion
  * to the bytes read.
  */
-#include "pg/query/planner/analyze.h"
+#include "pg/query/fdw.h"
 
 #include "access/htup_details.h"
 #include "commands/vacuum.h"
@@ -33,32 +33,27 @@ typedef struct Sampler
 	int64 *order; /* row number of each sampled row */
 	int n;
 	int target;
+	int32 step; /* between the units that are read */
 	double seen;
 	double skip; /* rows to pass over before the next one is taken; < 0 = not known */
 	ReservoirStateData state;
 } Sampler;
 
 static HeapTuple
-form_row(Sampler *sm, int32 row)
+form_row(Sampler *sm)
 {
-	BifangScan *s = sm->scan;
-
-	for (int32 i = 0; i < s->cols.n; i++)
-	{
-		sm->values[s->cols.list[i].attnum - 1] = s->cols.list[i].values[row];
-		sm->isnull[s->cols.list[i].attnum - 1] = s->cols.list[i].isnull[row];
-	}
+	bifang_scan_copy_row(sm->scan, sm->values, sm->isnull);
 	return heap_form_tuple(sm->desc, sm->values, sm->isnull);
 }
 
 static void
-sample_row(Sampler *sm, int32 row)
+sample_row(Sampler *sm)
 {
 	Assert(sm->n <= sm->target);
 	if (sm->n < sm->target)
 	{
 		sm->order[sm->n] = (int64) sm->seen;
-		sm->rows[sm->n++] = form_row(sm, row);
+		sm->rows[sm->n++] = form_row(sm);
 	}
 	else
 	{
@@ -70,7 +65,7 @@ sample_row(Sampler *sm, int32 row)
 
 			Assert(k >= 0 && k < sm->n);
 			heap_freetuple(sm->rows[k]);
-			sm->rows[k] = form_row(sm, row);
+			sm->rows[k] = form_row(sm);
 			sm->order[k] = (int64) sm->seen;
 		}
 		sm->skip -= 1;
@@ -110,15 +105,14 @@ sort_rows(Sampler *sm)
 static double
 total_rows(const Sampler *sm)
 {
-	const BifangScan *s = sm->scan;
-	const BfScanList *l = &s->work->list;
+	const BfScanList *l = &bifang_scan_worklist(sm->scan)->list;
 	double bytes = 0;
 
-	if (s->turn.alone.step == 1)
+	if (sm->step == 1)
 		return sm->seen;
 	if (l->totals.exact)
 		return (double) l->totals.rows;
-	for (int32 i = 0; i < l->n_units; i += s->turn.alone.step)
+	for (int32 i = 0; i < l->n_units; i += sm->step)
 		bytes += (double) l->units[i].bytes;
 	return bytes > 0 ? sm->seen * (double) l->totals.bytes / bytes : sm->seen;
 }
@@ -160,25 +154,25 @@ acquire_rows(Relation relation, int elevel, HeapTuple *rows, int targrows, doubl
 			may_be_sampled(TupleDescAttr(desc, i)))
 			attrs = lappend_int(attrs, i + 1);
 	sm.scan = bifang_scan_new(CurrentMemoryContext, relation, attrs, NULL, &o);
-	sm.scan->is_sample = true;
+	bifang_scan_set_purpose(sm.scan, BIFANG_SCAN_SAMPLE);
 	sm.values = palloc0((Size) desc->natts * sizeof(Datum));
 	sm.isnull = palloc((Size) desc->natts * sizeof(bool));
 	sm.order = palloc((Size) targrows * sizeof(int64));
 	memset(sm.isnull, true, (size_t) desc->natts);
 	reservoir_init_selection_state(&sm.state, targrows);
 	bifang_scan_restart(sm.scan);
-	bifang_scan_sample(sm.scan,
-					   Max(bifang_scan_work(sm.scan, snapshot)->list.n_units / UNITS_WANTED, 1));
+	sm.step = Max(bifang_scan_work(sm.scan, snapshot)->list.n_units / UNITS_WANTED, 1);
+	bifang_scan_sample(sm.scan, sm.step);
 	while (bifang_scan_fill(sm.scan, snapshot))
 	{
 		bifang_vacuum_delay_point();
-		for (int32 row = 0; row < sm.scan->slice.n; row++)
-			sample_row(&sm, row);
+		for (BifangSlice *slice = bifang_scan_slice(sm.scan); slice->row < slice->n; slice->row++)
+			sample_row(&sm);
 	}
 	sort_rows(&sm);
 	*totalrows = total_rows(&sm);
 	*totaldeadrows = 0;
-	MemoryContextDelete(sm.scan->cxt);
+	bifang_scan_free(sm.scan);
 	UnregisterSnapshot(snapshot);
 	ereport(elevel, (errmsg("\"%s\": table contains %.0f rows; %d rows in sample",
 							RelationGetRelationName(relation), *totalrows, sm.n)));

@@ -23,6 +23,7 @@
 
 #include "nodes/pathnodes.h"
 
+#include "pg/query/fdw.h"
 #include "pg/scan/read/kind.h"
 
 /* What there is to read in one form, once planning has left out what it can. */
@@ -58,8 +59,6 @@ typedef struct BifangScanAsk
 	bool batches; /* they never become Datums */
 } BifangScanAsk;
 
-/* Attribute numbers of the relation that the expression has, ascending. */
-extern List *bifang_attrs_of(Node *node, RelOptInfo *rel, Oid relid);
 /* ANALYZE's word on how well the order of a column is that of the rows: -1 .. 1. */
 extern double bifang_correlation(Oid relid, AttrNumber attnum);
 /* `rows`: of the list, as the planner believes them. */

@@ -33,15 +33,17 @@
 #include "pg/catalog/option/options.h"
 #include "pg/expr/compute/form.h"
 #include "pg/expr/push/pushdown.h"
+#include "pg/query/fdw.h"
 #include "pg/query/planner/cost.h"
 #include "pg/query/planner/ctid_use.h"
+#include "pg/query/planner/members.h"
 #include "pg/scan/read/kind.h"
-#include "pg/scan/read/members.h"
 #include "pg/scan/read/scan.h"
 #include "pg/query/planner/statistics.h"
 #include "pg/query/planner/top.h"
 #include "pg/scan/read/worklist.h"
 #include "pg/server/pins.h"
+#include "pg/server/settings.h"
 #include "pg/server/threads.h"
 #include "pg/server/version.h"
 
@@ -152,7 +154,7 @@ plan_size(PlannerInfo *root, RelOptInfo *rel, RelInfo *info, Oid relid)
 		push = bifang_pushdown_new(clauses, rel->relid, NULL);
 	scan = bifang_scan_new(cxt, relation, bifang_attrs_of((Node *) clauses, rel, relid), push,
 						   &info->options);
-	scan->estimate = true;
+	bifang_scan_set_purpose(scan, BIFANG_SCAN_ESTIMATE);
 	PushActiveSnapshot(planning_snapshot(&info->options));
 	w = bifang_scan_work(scan, GetActiveSnapshot());
 	t = &w->list.totals;
@@ -161,7 +163,7 @@ plan_size(PlannerInfo *root, RelOptInfo *rel, RelInfo *info, Oid relid)
 	info->part = total > 0 ? Min((double) t->rows / total, 1.0) : 1.0;
 	Assert(info->part >= 0 && info->part <= 1);
 	bifang_scan_size(&w->list, relid, total * info->part, &info->size);
-	info->size.key_id = (scan->pred.prune & BF_PRUNE_KEY) != 0 ? w->key_id : 0;
+	info->size.key_id = (bifang_prune_flags() & BF_PRUNE_KEY) != 0 ? w->key_id : 0;
 	rel->tuples = total;
 	rel->pages = (BlockNumber) Min((double) t->bytes / Max(info->part, 1e-6) / BLCKSZ + 1,
 								   (double) MaxBlockNumber);

@@ -23,12 +23,6 @@ typedef enum BifangPlanPrivate
 	BIFANG_PLAN_MEMBERS
 } BifangPlanPrivate;
 
-extern void bifangGetForeignRelSize(PlannerInfo *root, RelOptInfo *rel, Oid foreigntableid);
-extern void bifangGetForeignPaths(PlannerInfo *root, RelOptInfo *rel, Oid foreigntableid);
-extern ForeignScan *
-bifangGetForeignPlan(PlannerInfo *root, RelOptInfo *rel, Oid foreigntableid, ForeignPath *best_path,
-					 List *tlist, List *scan_clauses, Plan *outer_plan);
-
 extern bool bifang_plan_is_ours(const RelOptInfo *rel);
 /* Do threads read its table? */
 extern bool bifang_plan_has_threads(const RelOptInfo *rel);

@@ -19,6 +19,7 @@
 
 #include "pg/catalog/option/options.h"
 #include "pg/catalog/option/spelling.h"
+#include "pg/query/fdw.h"
 #include "pg/query/planner/plan.h"
 
 /* A few hundred rows. */

@@ -4,7 +4,8 @@
 #ifndef BIFANG_PG_SCAN_INTERNAL_H
 #define BIFANG_PG_SCAN_INTERNAL_H
 
-#include "pg/scan/read/scan.h"
+#include "engine/compute/feed.h"
+#include "pg/scan/read/state.h"
 
 /* scan_columns.c */
 extern void bifang_scan_init_column(BifangScan *s, BifangColumn *c, Form_pg_attribute att);
@@ -34,6 +35,11 @@ bifang_scan_rows_that_fit(const BifangScan *s, const BifangColumn *c, const Bifa
 extern void bifang_scan_fill_column(BifangScan *s, BifangColumn *c, const BifangRowNumbers *rows);
 /* The next rows of the batch that count, as many as fit. */
 extern void bifang_scan_fill_slice(BifangScan *s);
+/* Of a new batch only those rows stay that still count in its feed. */
+extern void bifang_scan_narrow_batch(BifangScan *s, const BfFeed *f);
+
+/* stored_order.c: raises if the new slice is out of order. */
+extern void bifang_scan_check_order(BifangScan *s);
 
 /* prefetch.c */
 /* The next unit of this process, or -1. The one before it is closed. */

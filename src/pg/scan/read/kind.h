@@ -40,16 +40,6 @@ typedef enum BifangExplainPart
 	BIFANG_EXPLAIN_REST	   /* behind them */
 } BifangExplainPart;
 
-typedef struct BifangExplainCounter
-{
-	const char *label;
-	int64 value;
-} BifangExplainCounter;
-
-/* Text: one line `Parquet Read: row groups=5 pages=10`; other formats: one property each. */
-extern void bifang_explain_counters(const char *group, const BifangExplainCounter *counters, int n,
-									ExplainState *es);
-
 /* What a kind does for a table that feeds a lake table (catalog/feeds.h). */
 typedef struct BifangFeedCalls
 {

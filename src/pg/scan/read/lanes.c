@@ -164,8 +164,25 @@ bifang_lanes_new(BifangScan *s, const BifangCompiler *c)
 BfFeed *
 bifang_lanes_load(BifangLanes *l)
 {
-	Assert(l->scan->slice.at == 0);
+	Assert(l->scan->cut.at == 0);
 	return bf_feed_batch(l->feed, l->scan->open.batch, l->scan->open.number) ? l->feed : NULL;
+}
+
+bool
+bifang_lanes_narrow(BifangLanes *l, int32 condition)
+{
+	const int32 n = bf_batch_n(l->scan->open.batch);
+	BfFeed *f = bifang_lanes_load(l);
+	BfError err = {0};
+	BfStatus status;
+
+	status = f == NULL ? BF_ERR_VALUE : bf_program_narrow(f->program, condition, f->rows, &err);
+	if (status == BF_ERR_VALUE)
+		return false;
+	BIFANG_CHECK(status, &err);
+	l->scan->count.removed.by_filter += n - bf_validity_count(f->rows, f->n);
+	bifang_scan_narrow_batch(l->scan, f);
+	return true;
 }
 
 BifangColumn *

@@ -10,26 +10,15 @@
 
 #include "postgres.h"
 
-#include "engine/compute/feed.h"
-#include "pg/expr/compute/compile.h"
-#include "pg/scan/read/scan.h"
-#include "engine/operator/scan.h"
+#include "pg/scan/read/state.h"
+#include "pg/scan/read/vectors.h"
 
-typedef struct BifangLanes BifangLanes;
-
-/* For the inputs of a program that is complete, once the scan is planned; in the current context.
- */
-extern BifangLanes *bifang_lanes_new(BifangScan *s, const BifangCompiler *c);
 /* Begins the program's next batch. NULL: its values need a conversion. */
 extern BfFeed *bifang_lanes_load(BifangLanes *l);
 /* Makes the lanes of a column of the open unit through its Datums. */
 extern void bifang_lanes_convert(BifangScan *s, BifangColumn *c, const BifangField *field,
 								 BfScanConversion *to);
 
-/* Raises an error if the scan does not fill it. */
-extern BifangColumn *bifang_scan_needed_column(const BifangScan *s, AttrNumber attnum);
-/* Is it a jsonb of which only members are wanted? Its rule then gives texts (BifangForm). */
-extern bool bifang_lane_has_json_text(const BifangColumn *c);
 /* Which values of the column are taken straight from the vector. */
 extern BfFeedRule bifang_lane_rule(const BifangColumn *c);
 /* The value in the lake of an INT of a column declared so; false: there is none. */

@@ -54,6 +54,52 @@ bifang_scan_new(MemoryContext cxt, Relation rel, List *attrs, BifangPushdown *pu
 	return s;
 }
 
+void
+bifang_scan_set_purpose(BifangScan *s, BifangScanPurpose purpose)
+{
+	s->estimate |= purpose == BIFANG_SCAN_ESTIMATE;
+	s->explain |= purpose == BIFANG_SCAN_EXPLAIN;
+	s->is_sample |= purpose == BIFANG_SCAN_SAMPLE;
+	s->again |= purpose == BIFANG_SCAN_RESCANS;
+}
+
+void
+bifang_scan_read_as(BifangScan *s, Oid userid)
+{
+	s->options.userid = userid;
+}
+
+void
+bifang_scan_free(BifangScan *s)
+{
+	MemoryContextDelete(s->cxt);
+}
+
+BifangScanUse *
+bifang_scan_use(BifangScan *s)
+{
+	return &s->use;
+}
+
+const BifangOptions *
+bifang_scan_options(const BifangScan *s)
+{
+	return &s->options;
+}
+
+MemoryContext
+bifang_scan_context(const BifangScan *s)
+{
+	return s->cxt;
+}
+
+BfReadCounters *
+bifang_scan_counters(BifangScan *s)
+{
+	bifang_scan_count_store(s);
+	return &s->count;
+}
+
 /* ---- units ---- */
 
 /* Where nobody has counted rows, ANALYZE knew better than a guess by size. It told of whole pages,
@@ -85,16 +131,8 @@ bifang_scan_take_store(BifangScan *s)
 void
 bifang_scan_count_store(BifangScan *s)
 {
-	BfStoreCounters *c = s->options.store != NULL ? &s->options.store->counters : NULL;
-
-	if (c == NULL)
-		return;
-	s->count.store.requests += atomic_exchange(&c->requests, 0);
-	s->count.store.retries += atomic_exchange(&c->retries, 0);
-	s->count.store.bytes += atomic_exchange(&c->bytes_fetched, 0);
-	s->count.store.cache_hits += atomic_exchange(&c->cache_hits, 0);
-	s->count.store.cache_bytes += atomic_exchange(&c->cache_bytes, 0);
-	s->count.store.waits += atomic_exchange(&c->waits, 0);
+	if (s->options.store != NULL)
+		bf_read_counters_take_store(&s->count, &s->options.store->counters);
 }
 
 BifangWorklist *
@@ -113,6 +151,21 @@ bifang_scan_pin(BifangScan *s, Snapshot snapshot)
 		take_analyzed(s, s->work->pins);
 		MemoryContextSwitchTo(old);
 	}
+	return s->work;
+}
+
+BifangWorklist *
+bifang_scan_join(BifangScan *s, Snapshot snapshot, BfView pins)
+{
+	Assert(s->work == NULL);
+	bifang_scan_take_store(s);
+	s->work = bifang_worklist_join(s->cxt, &s->options, snapshot, pins);
+	return s->work;
+}
+
+BifangWorklist *
+bifang_scan_worklist(const BifangScan *s)
+{
 	return s->work;
 }
 
@@ -224,12 +277,14 @@ bifang_scan_restart(BifangScan *s)
 {
 	bifang_scan_stop(s);
 	s->again |= s->count.units_read > 0;
+	if (s->again)
+		s->order = NULL;
 	if (s->pred.push != NULL && s->planned && bifang_pushdown_eval(s->pred.push, s->explain))
 		s->planned = false;
 	bf_scan_next_alone(&s->turn.alone, s->turn.alone.step);
 	s->slice.row = 0;
 	s->slice.n = 0;
-	s->slice.rows_max = 0;
+	s->cut.rows_max = 0;
 }
 
 static bool
@@ -256,12 +311,12 @@ bifang_scan_next_batch(BifangScan *s, Snapshot snapshot)
 {
 	if (!s->planned)
 		bifang_scan_work(s, snapshot);
-	if (s->slice.rows == NULL)
+	if (s->cut.rows == NULL)
 	{
 		bifang_scan_make_room(s);
 		s->read_ahead = bifang_read_ahead_new(s);
 	}
-	s->slice.row = s->slice.n = s->slice.at = 0;
+	s->slice.row = s->slice.n = s->cut.at = 0;
 	return s->read_ahead != NULL ? bifang_read_ahead_next_batch(s->read_ahead)
 								 : next_batch_alone(s);
 }
@@ -270,9 +325,11 @@ bool
 bifang_scan_next_slice(BifangScan *s)
 {
 	CHECK_FOR_INTERRUPTS();
-	if (s->open.batch == NULL || s->slice.at == bf_batch_n(s->open.batch))
+	if (s->open.batch == NULL || s->cut.at == bf_batch_n(s->open.batch))
 		return false;
 	bifang_scan_fill_slice(s);
+	if (s->order != NULL)
+		bifang_scan_check_order(s);
 	return true;
 }
 
@@ -281,4 +338,16 @@ bifang_scan_fill(BifangScan *s, Snapshot snapshot)
 {
 	return bifang_scan_next_slice(s) ||
 		   (bifang_scan_next_batch(s, snapshot) && bifang_scan_next_slice(s));
+}
+
+const BfBatch *
+bifang_scan_batch(const BifangScan *s)
+{
+	return s->open.batch;
+}
+
+const BfScanUnit *
+bifang_scan_unit(const BifangScan *s)
+{
+	return s->open.unit;
 }

@@ -119,6 +119,20 @@ bifang_scan_want_members(BifangScan *s, List *paths)
 		s->cols.list[i].members = bifang_members_of(list_nth(paths, i));
 }
 
+void
+bifang_scan_want_base_types(BifangScan *s)
+{
+	for (BifangColumn *c = s->cols.list; c < s->cols.list + s->cols.n; c++)
+		c->typid = getBaseTypeAndTypmod(c->typid, &c->typmod);
+}
+
+const BifangColumn *
+bifang_scan_columns(const BifangScan *s, int32 *n)
+{
+	*n = s->cols.n;
+	return s->cols.list;
+}
+
 const BfSchema *
 bifang_scan_narrow_schema(const BifangScan *s, const BfSchema *all)
 {

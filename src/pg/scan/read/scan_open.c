@@ -280,11 +280,3 @@ bifang_scan_read_unit(BifangScan *s)
 	bf_error_clear(&err);
 	BIFANG_CHECK(s->open.reader->next(s->open.reader, &s->open.batch, &err), &err);
 }
-
-void
-bifang_counters_add(BifangCounters *to, const BifangCounters *from)
-{
-	StaticAssertStmt(sizeof *to % sizeof(int64) == 0, "counters are int64");
-	for (size_t i = 0; i < sizeof *to / sizeof(int64); i++)
-		((int64 *) to)[i] += ((const int64 *) from)[i];
-}

@@ -155,7 +155,7 @@ void
 bifang_scan_narrow_batch(BifangScan *s, const BfFeed *f)
 {
 	const BfBatch *b = s->open.batch;
-	BifangScanSlice *l = &s->slice;
+	BifangScanCut *l = &s->cut;
 	int32 n = bf_validity_count(f->rows, f->n);
 
 	Assert(l->at == 0 && b != &l->narrowed);
@@ -197,18 +197,18 @@ void
 bifang_scan_fill_slice(BifangScan *s)
 {
 	const BfBatch *b = s->open.batch;
-	BifangRowNumbers rows = {.list = b->selected == NULL ? NULL : s->slice.rows + s->slice.at,
-							 .first = s->slice.at,
-							 .n = bf_batch_n(b) - s->slice.at};
+	BifangRowNumbers rows = {.list = b->selected == NULL ? NULL : s->cut.rows + s->cut.at,
+							 .first = s->cut.at,
+							 .n = bf_batch_n(b) - s->cut.at};
 
 	Assert(rows.n > 0 && rows.n <= BF_BATCH_ROWS);
-	if (s->slice.at == 0 && b->selected != NULL)
-		bf_bits_list(b->selected, b->n_rows, s->slice.rows);
-	if (s->slice.rows_max < BF_BATCH_ROWS)
+	if (s->cut.at == 0 && b->selected != NULL)
+		bf_bits_list(b->selected, b->n_rows, s->cut.rows);
+	if (s->cut.rows_max < BF_BATCH_ROWS)
 	{
-		s->slice.rows_max =
-			s->slice.rows_max == 0 ? SLICE_ROWS_FIRST : s->slice.rows_max * SLICE_ROWS_FACTOR;
-		rows.n = Min(rows.n, s->slice.rows_max);
+		s->cut.rows_max =
+			s->cut.rows_max == 0 ? SLICE_ROWS_FIRST : s->cut.rows_max * SLICE_ROWS_FACTOR;
+		rows.n = Min(rows.n, s->cut.rows_max);
 	}
 	if (s->cols.n > 1)
 		rows.n = Min(rows.n, Max(SLICE_DATUMS / s->cols.n, SLICE_ROWS_MIN));
@@ -218,8 +218,8 @@ bifang_scan_fill_slice(BifangScan *s)
 		bifang_scan_fill_column(s, &s->cols.list[i], &rows);
 	if (s->slice.ctids != NULL)
 		fill_ctids(s, &rows);
-	Assert(rows.n > 0 && s->slice.at + rows.n <= bf_batch_n(b));
-	s->slice.at += rows.n;
+	Assert(rows.n > 0 && s->cut.at + rows.n <= bf_batch_n(b));
+	s->cut.at += rows.n;
 	s->slice.row = 0;
 	s->slice.n = rows.n;
 	s->count.rows_out += rows.n;
@@ -228,7 +228,7 @@ bifang_scan_fill_slice(BifangScan *s)
 void
 bifang_scan_make_room(BifangScan *s)
 {
-	s->slice.rows = MemoryContextAlloc(s->cxt, BF_BATCH_ROWS * sizeof *s->slice.rows);
+	s->cut.rows = MemoryContextAlloc(s->cxt, BF_BATCH_ROWS * sizeof *s->cut.rows);
 	for (int32 i = 0; i < s->cols.n; i++)
 	{
 		BifangColumn *c = &s->cols.list[i];
@@ -236,4 +236,34 @@ bifang_scan_make_room(BifangScan *s)
 		c->values = MemoryContextAlloc(s->cxt, BF_BATCH_ROWS * sizeof *c->values);
 		c->isnull = MemoryContextAlloc(s->cxt, BF_BATCH_ROWS * sizeof *c->isnull);
 	}
+}
+
+BifangSlice *
+bifang_scan_slice(BifangScan *s)
+{
+	return &s->slice;
+}
+
+void
+bifang_scan_copy_row(const BifangScan *s, Datum *values, bool *isnull)
+{
+	for (const BifangColumn *c = s->cols.list; c < s->cols.list + s->cols.n; c++)
+	{
+		values[c->attnum - 1] = c->values[s->slice.row];
+		isnull[c->attnum - 1] = c->isnull[s->slice.row];
+	}
+}
+
+bool
+bifang_scan_batch_is_done(const BifangScan *s)
+{
+	return s->slice.row >= s->slice.n && s->open.batch != NULL &&
+		   s->cut.at == bf_batch_n(s->open.batch);
+}
+
+void
+bifang_scan_take_batch(BifangScan *s)
+{
+	s->cut.at = bf_batch_n(s->open.batch);
+	s->count.rows_out += s->cut.at;
 }

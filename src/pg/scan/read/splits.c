@@ -45,7 +45,7 @@ bifang_splits_new(BifangScan *s, int32 n)
 									  bifang_arena(cxt, "splits", BIFANG_ARENA_MAX_METADATA), n,
 									  &p->list, &err),
 					 &err);
-	if (s->slice.rows == NULL)
+	if (s->cut.rows == NULL)
 		bifang_scan_make_room(s);
 	return p;
 }
@@ -145,7 +145,7 @@ bifang_splits_close(BifangSplits *p, BifangSplit *split)
 {
 	if (p->scan->open.cxt == split->open.cxt)
 		p->scan->open = p->closed;
-	bifang_counters_add(&p->scan->count, &split->count);
+	bf_read_counters_add(&p->scan->count, &split->count);
 	p->open = list_delete_ptr(p->open, split);
 	MemoryContextDelete(split->open.cxt);
 	pfree(split);

@@ -9,14 +9,14 @@
 
 #include "postgres.h"
 
-#include "engine/operator/scan.h"
-#include "pg/scan/read/scan.h"
+#include "pg/scan/read/state.h"
+#include "pg/scan/read/vectors.h"
 
 typedef struct BifangSplit
 {
 	BfScanSplit core; /* first: it stands for the whole */
 	BifangScanOpen open;
-	BifangCounters count;
+	BfReadCounters count;
 	int32 number; /* in the order of opening */
 } BifangSplit;
 
@@ -30,9 +30,6 @@ typedef struct BifangSplits
 	int32 n_opened;
 	List *open; /* BifangSplit *, the oldest first */
 } BifangSplits;
-
-/* The number of a planned scan's rows that are worth threads; 0 if it can have no threads. */
-extern double bifang_scan_thread_rows(const BifangScan *s);
 
 /* Cuts the tasks of a planned scan into about n splits. With 0, each task is one split. */
 extern BifangSplits *bifang_splits_new(BifangScan *s, int32 n);

@@ -14,7 +14,7 @@
 #include "postgres.h"
 
 #include "log/ledger/live.h"
-#include "pg/scan/read/scan.h"
+#include "pg/scan/read/state.h"
 
 /* Which rows count of a unit whose reader gives whole batches; `deletes` may be NULL. The reader is
  * opened for the filter's projection, and read through it. */

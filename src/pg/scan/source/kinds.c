@@ -44,23 +44,3 @@ bifang_outboxes(BifangOutboxStep step, SubTransactionId subid)
 		if (kinds[i]->outbox != NULL)
 			kinds[i]->outbox(step, subid);
 }
-
-void
-bifang_explain_counters(const char *group, const BifangExplainCounter *counters, int n,
-						ExplainState *es)
-{
-	StringInfoData text;
-
-	initStringInfo(&text);
-	for (int i = 0; i < n; i++)
-	{
-		if (es->format != EXPLAIN_FORMAT_TEXT)
-			ExplainPropertyInteger(psprintf("%s %s", group, counters[i].label), NULL,
-								   counters[i].value, es);
-		else if (counters[i].value != 0)
-			appendStringInfo(&text, "%s%s=" INT64_FORMAT, text.len == 0 ? "" : " ",
-							 counters[i].label, counters[i].value);
-	}
-	if (es->format == EXPLAIN_FORMAT_TEXT && text.len > 0)
-		ExplainPropertyText(group, text.data, es);
-}

@@ -19,6 +19,7 @@
 #include "pg/catalog/type_chooser.h"
 #include "pg/convert/out.h"
 #include "pg/convert/typemap.h"
+#include "pg/scan/read/state.h"
 #include "pg/scan/source/values.h"
 #include "pg/server/authors.h"
 #include "pg/server/columns.h"

@@ -6,9 +6,7 @@
 #include "parser/parsetree.h"
 #include "utils/ruleutils.h"
 
-#include "pg/query/executor/explain.h"
 #include "pg/query/executor/node.h"
-#include "pg/scan/read/kind.h"
 #include "pg/server/version.h"
 #include "pg/query/vector/node/aggregate_cache.h"
 
@@ -23,14 +21,14 @@ returns_rows(const PlanState *ps)
 }
 
 static void
-count_scan(BifangScan *scan, const BfOperator *op, Instrumentation *instrument)
+count_scan(BfReadCounters *count, const BfOperator *op, Instrumentation *instrument)
 {
 	while (op->n_inputs > 0)
 		op = op->inputs[0];
-	scan->count.threads = op->count.threads;
-	scan->count.removed.by_join = op->count.filtered_rows;
-	scan->count.removed.by_filter = op->count.rejected_rows;
-	scan->count.removed.one_by_one = op->count.fallback_rows;
+	count->threads = op->count.threads;
+	count->removed.by_join = op->count.filtered_rows;
+	count->removed.by_filter = op->count.rejected_rows;
+	count->removed.one_by_one = op->count.fallback_rows;
 	instrument->nfiltered1 = (double) op->count.rejected_rows;
 }
 
@@ -50,8 +48,8 @@ bifang_count_nodes(const BifangEngine *e)
 		instrument->nloops = (double) b->op->count.starts;
 		instrument->ntuples = (double) b->op->count.rows;
 		instrument->startup = instrument->total = (double) b->op->count.time_us / US_PER_SECOND;
-		if (bifang_node_of(b->node) != NULL)
-			count_scan(bifang_node_of(b->node)->scan, b->op, instrument);
+		if (bifang_scan_of(b->node) != NULL)
+			count_scan(bifang_scan_counters(bifang_scan_of(b->node)), b->op, instrument);
 	}
 }
 
@@ -95,17 +93,16 @@ explain_counts(const BifangNode *n, ExplainState *es)
 			((CteScan *) bifang_shell_node(n->shell))->ctePlanId)
 			sums.spilled += ((BifangBuilt *) lfirst(lc))->kept->count.spilled_bytes;
 	bifang_explain_counters("Rows",
-							(BifangExplainCounter[]){{"removed", sums.rejected},
-													 {"partitioned", sums.partitioned},
-													 {"one by one", sums.one_by_one}},
+							(BfNamedCounter[]){{"removed", sums.rejected},
+											   {"partitioned", sums.partitioned},
+											   {"one by one", sums.one_by_one}},
 							3, es);
 	if (n->memo != NULL && n->memo->aggregate == n)
-		bifang_explain_counters(
-			"Aggregate Cache",
-			(BifangExplainCounter[]){{"files answered", n->memo->core.n_answered},
-									 {"files stored", n->memo->core.n_stored},
-									 {"files noted", n->memo->core.n_noted}},
-			3, es);
+		bifang_explain_counters("Aggregate Cache",
+								(BfNamedCounter[]){{"files answered", n->memo->core.n_answered},
+												   {"files stored", n->memo->core.n_stored},
+												   {"files noted", n->memo->core.n_noted}},
+								3, es);
 	if (sums.spilled > 0)
 		ExplainPropertyInteger("Spilled", "kB", (sums.spilled + 1023) / 1024, es);
 }

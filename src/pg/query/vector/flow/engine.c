@@ -21,7 +21,7 @@ free_engine(void *arg)
 	BifangEngine *e = arg;
 
 	engines = list_delete_ptr(engines, e);
-	e->failed = true;
+	e->scans.failed = true;
 	if (e->core != NULL)
 	{
 		bf_engine_halt(e->core);

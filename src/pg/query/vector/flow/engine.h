@@ -12,8 +12,7 @@
 
 #include "nodes/execnodes.h"
 
-#include "engine/pipeline/engine.h"
-#include "engine/pipeline/operator.h"
+#include "pg/scan/read/vectors.h"
 
 /* The operator that gives the rows of a plan node. */
 typedef struct BifangBuilt
@@ -31,10 +30,9 @@ typedef struct BifangEngine
 	BfEngine *core;
 	EState *estate;
 	MemoryContext cxt;
-	List *built;		 /* BifangBuilt *, inputs first */
-	List *streams;		 /* BfStream ** of the nodes that return rows */
-	double scanned_rows; /* by the scans that have started, and could use threads */
-	bool failed;		 /* the query's context is going, and with it the nodes */
+	List *built;   /* BifangBuilt *, inputs first */
+	List *streams; /* BfStream ** of the nodes that return rows */
+	BifangScanGroup scans;
 	MemoryContextCallback callback;
 } BifangEngine;
 

@@ -85,15 +85,19 @@ add_source(BifangMemo *m, const List *above, PlanState *input, int branch)
 {
 	List *path = NIL;
 	PlanState *ps = follow(input, false, &path);
-	BifangScan *scan = ps != NULL && bifang_node_of(ps) != NULL ? bifang_node_of(ps)->scan : NULL;
+	BifangScan *scan = ps != NULL ? bifang_scan_of(ps) : NULL;
 	BifangMemoSource *source;
 
-	if (scan == NULL || bifang_kind_of(&scan->options)->files == NULL)
+	if (scan == NULL || bifang_kind_of(bifang_scan_options(scan))->files == NULL)
 		return;
 	source = palloc(sizeof *source);
-	*source = (BifangMemoSource){m, ps, lappend(claim(m, path), ps->plan->targetlist), branch};
+	*source = (BifangMemoSource){{bifang_memo_is_reading, bifang_memo_units},
+								 m,
+								 ps,
+								 lappend(claim(m, path), ps->plan->targetlist),
+								 branch};
 	m->sources = lappend(m->sources, source);
-	scan->use.conditions = true;
+	bifang_scan_use(scan)->conditions = true;
 	source->path = list_concat_copy(above, path);
 }
 

@@ -18,18 +18,17 @@
 #define BIFANG_PG_QUERY_VECTOR_NODE_AGGREGATE_CACHE_H
 
 #include "engine/group/aggregate_cache.h"
-#include "pg/scan/read/scan.h"
 #include "pg/query/vector/node/node.h"
 
 typedef struct BifangMemoSource
 {
+	BifangTaskChoice choice; /* first: it stands for the whole */
 	struct BifangMemo *memo;
 	PlanState *ps;
-	List *exprs;	  /* of the nodes between it and the Append, without its conditions */
-	int branch;		  /* of the Append */
-	List *path;		  /* the nodes from the aggregate's input to it, without the Append */
-	BfOperator *op;	  /* NULL: it is not read on vectors */
-	BifangScan *scan; /* while that is running; else NULL */
+	List *exprs;	/* of the nodes between it and the Append, without its conditions */
+	int branch;		/* of the Append */
+	List *path;		/* the nodes from the aggregate's input to it, without the Append */
+	BfOperator *op; /* NULL: it is not read on vectors */
 	/* Of a run. */
 	bool is_wanted;	  /* the Append has not pruned it */
 	List *units;	  /* BfScanUnit *: all, with sections in place of a file at an edge */
@@ -73,15 +72,9 @@ extern BifangMemoSource *bifang_memo_source(const BifangMemo *m, const PlanState
 extern BfStatus bifang_memo_list(BfMemo *core, BfError *err);
 /* When the Append starts: adds the inputs that this run leaves out. */
 extern void bifang_memo_prune(BifangMemo *m, bool *pruned, int n_inputs);
-/* The units that the scan is to read now, if the next function is true. */
-extern BfScanList bifang_memo_units(const BifangMemoSource *source);
-
-/* The scan keeps its plan, and reads a part of it. */
-static inline bool
-bifang_memo_is_reading(const BifangMemoSource *source)
-{
-	return source != NULL && source->memo->core.is_running && source->first_file >= 0;
-}
+/* The two methods of a source's BifangTaskChoice. */
+extern bool bifang_memo_is_reading(const BifangTaskChoice *choice);
+extern BfScanList bifang_memo_units(const BifangTaskChoice *choice);
 
 /* aggregate_cache_key.c */
 

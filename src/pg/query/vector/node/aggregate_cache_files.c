@@ -10,7 +10,6 @@
 #include "utils/memutils.h"
 
 #include "pg/scan/read/kind.h"
-#include "pg/scan/read/splits.h"
 #include "pg/server/error.h"
 #include "pg/server/settings.h"
 
@@ -42,20 +41,21 @@ static bool
 has_sections(BifangScan *s, const BfScanUnit *u)
 {
 	return u->rows >= (int64) 2 * SECTION_ROWS_MIN &&
-		   s->work->kind->files->identify_unit(s, u, NULL);
+		   bifang_scan_worklist(s)->kind->files->identify_unit(s, u, NULL);
 }
 
 static uint32
 windows_of(BifangScan *s)
 {
-	const BfScanList *l = &s->work->list;
+	const BfScanList *l = &bifang_scan_worklist(s)->list;
 	uint32 windows = 0;
 
 	for (int i = 0; i < BF_ICE_MISSES_MAX; i++)
 	{
 		int32 n_edges = 0;
 
-		if (s->work->misses[i] == NULL || !is_range(s->work->misses[i]))
+		if (bifang_scan_worklist(s)->misses[i] == NULL ||
+			!is_range(bifang_scan_worklist(s)->misses[i]))
 			continue;
 		for (const BfScanUnit *u = l->units; u < l->units + l->n_units; u++)
 			n_edges += (bifang_memo_settled(u) >> i & 1) == 0 && has_sections(s, u);
@@ -67,15 +67,15 @@ windows_of(BifangScan *s)
 static void
 list_units(BifangMemoSource *source)
 {
-	BifangScan *s = source->scan;
-	const BfScanList *l = &s->work->list;
+	BifangScan *s = source->choice.scan;
+	const BfScanList *l = &bifang_scan_worklist(s)->list;
 	const uint32 windows = windows_of(s);
 
 	source->units = NIL;
 	for (BfScanUnit *u = l->units; u < l->units + l->n_units; u++)
 	{
 		List *sections = has_sections(s, u)
-							 ? s->work->kind->files->sections(
+							 ? bifang_scan_worklist(s)->kind->files->sections(
 								   s, u, windows & ~bifang_memo_settled(u), SECTION_ROWS_MIN)
 							 : NIL;
 
@@ -96,8 +96,8 @@ add_files(BifangMemo *m, BifangMemoSource *source)
 	{
 		BfScanUnit *u = lfirst(lc);
 
-		if (u->rows < rows_min ||
-			!source->scan->work->kind->files->identify_unit(source->scan, u, NULL))
+		if (u->rows < rows_min || !bifang_scan_worklist(source->choice.scan)
+									   ->kind->files->identify_unit(source->choice.scan, u, NULL))
 			continue;
 		m->files = lappend(m->files, u);
 		m->of_file = lappend(m->of_file, source);
@@ -129,9 +129,9 @@ find_files(BifangMemo *m)
 		BifangMemoSource *source = lfirst(lc);
 
 		source->first_file = -1;
-		if (source->scan == NULL || source->scan->use.extremes)
+		if (source->choice.scan == NULL || bifang_scan_use(source->choice.scan)->extremes)
 			continue;
-		rows += bifang_scan_thread_rows(source->scan);
+		rows += bifang_scan_thread_rows(source->choice.scan);
 		list_units(source);
 		add_files(m, source);
 	}
@@ -202,12 +202,21 @@ add_unit(BfScanList *list, const BfScanUnit *u)
 	bf_scan_list_count(list, u->tier, 1, u->rows, u->bytes);
 }
 
-BfScanList
-bifang_memo_units(const BifangMemoSource *source)
+bool
+bifang_memo_is_reading(const BifangTaskChoice *choice)
 {
+	const BifangMemoSource *source = (const BifangMemoSource *) choice;
+
+	return source->memo->core.is_running && source->first_file >= 0;
+}
+
+BfScanList
+bifang_memo_units(const BifangTaskChoice *choice)
+{
+	const BifangMemoSource *source = (const BifangMemoSource *) choice;
 	const BifangMemo *m = source->memo;
 	const BfMemo *c = &m->core;
-	BfScanList list = source->scan->work->list;
+	BfScanList list = bifang_scan_worklist(source->choice.scan)->list;
 	int32 file = Max(source->first_file, c->rest_after + 1);
 	int first =
 		source_of(m, c->rest_after) == source ? list_nth_int(m->places, c->rest_after) + 1 : 0;

@@ -107,7 +107,7 @@ common_of(const BifangMemoSource *source, const char *shared, StringInfo text)
 	}
 	appendStringInfoString(text, shared);
 	if (bifang_memo_write(text, source->exprs, source->ps) &&
-		bifang_memo_write_scan(text, source->scan))
+		bifang_memo_write_scan(text, source->choice.scan))
 		c.path = digest_of(text);
 	return c;
 }
@@ -152,7 +152,7 @@ key_of(const Common *c, BifangScan *scan, const BfScanUnit *u, StringInfo text)
 			appendStringInfoString(text, list_nth(c->conditions, i));
 	}
 	appendStringInfoChar(text, '|');
-	(void) scan->work->kind->files->identify_unit(scan, u, text);
+	(void) bifang_scan_worklist(scan)->kind->files->identify_unit(scan, u, text);
 	digest = digest_of(text);
 	return (BfView){(const uint8 *) digest, (uint32) strlen(digest)};
 }
@@ -178,6 +178,6 @@ bifang_memo_make_keys(BifangMemo *m)
 		if (c->path == NULL)
 			continue;
 		bifang_memo_write_thresholds(text, m, k.thresholds, list_nth(m->files, i));
-		m->core.files[i].key = key_of(c, source->scan, list_nth(m->files, i), text);
+		m->core.files[i].key = key_of(c, source->choice.scan, list_nth(m->files, i), text);
 	}
 }

@@ -319,18 +319,21 @@ write_type(StringInfo key, Oid typid)
 bool
 bifang_memo_write_scan(StringInfo key, const BifangScan *s)
 {
-	const ForeignTable *table = GetForeignTable(s->relid);
+	const BifangOptions *o = bifang_scan_options(s);
+	const ForeignTable *table = GetForeignTable(o->relid);
+	int32 n_columns;
+	const BifangColumn *columns = bifang_scan_columns(s, &n_columns);
 	bool is_safe = true;
 
-	appendStringInfo(key, "%u %u %u %u %s %s", MyDatabaseId, s->relid, s->options.userid,
-					 GetUserId(), nodeToString(table->options),
+	appendStringInfo(key, "%u %u %u %u %s %s", MyDatabaseId, o->relid, o->userid, GetUserId(),
+					 nodeToString(table->options),
 					 nodeToString(GetForeignServer(table->serverid)->options));
-	for (const BifangColumn *c = s->cols.list; c < s->cols.list + s->cols.n; c++)
+	for (const BifangColumn *c = columns; c < columns + n_columns; c++)
 	{
 		is_safe &= write_type(key, c->typid);
 		appendStringInfo(key, " %d %u %d %d %d %s", c->attnum, c->typid, c->typmod, c->kind,
-						 c->vector, nodeToString(GetForeignColumnOptions(s->relid, c->attnum)));
+						 c->vector, nodeToString(GetForeignColumnOptions(o->relid, c->attnum)));
 	}
-	s->work->kind->files->identify_columns(s, key);
+	bifang_scan_worklist(s)->kind->files->identify_columns(s, key);
 	return is_safe;
 }

@@ -160,7 +160,7 @@ question(Expr *clause, const Var *column)
 void
 bifang_memo_ask(const BifangMemoSource *source)
 {
-	BifangScanUse *use = &bifang_node_of(source->ps)->scan->use;
+	BifangScanUse *use = bifang_scan_use(bifang_scan_of(source->ps));
 	ListCell *lc;
 
 	foreach (lc, source->memo->thresholds)

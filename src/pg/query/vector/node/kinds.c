@@ -43,7 +43,7 @@ flow_of(BifangNode *reader, PlanState *ps, const BifangNodeDemands *place, Bifan
 		f = shell->kind->build((BifangNode *) ps, want.columns);
 	else if (bifang_appends_on_vectors(ps->plan, place))
 		f = bifang_append_flow(reader, ps, place, want);
-	else if (bifang_node_of(ps) != NULL)
+	else if (bifang_scan_of(ps) != NULL)
 		f = bifang_scan_flow(reader, ps, place, want);
 	return f;
 }

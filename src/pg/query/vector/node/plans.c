@@ -11,6 +11,7 @@
 #include "utils/builtins.h"
 #include "utils/lsyscache.h"
 
+#include "pg/query/fdw.h"
 #include "pg/query/planner/plan.h"
 #include "pg/server/built_in.h"
 

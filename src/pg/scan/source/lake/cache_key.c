@@ -4,6 +4,7 @@
  */
 #include "pg/scan/source/lake/internal.h"
 
+#include "pg/scan/read/state.h"
 #include "pg/scan/read/stored_rows.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"

@@ -303,7 +303,7 @@ static void
 explain_lake(const BifangWorklist *w, BifangExplainPart part, ExplainState *es)
 {
 	const BfIcePlanCounters *c = &bifang_lake_work(w)->plan->counters;
-	const BifangExplainCounter pruned[] = {
+	const BfNamedCounter pruned[] = {
 		{"manifests", c->manifests_skipped},
 		{"by partition", c->files_by_partition},
 		{"by bounds", c->files_by_bounds},

@@ -1,0 +1,45 @@
+/*
+ * pg/query/executor/internal.h: the state of a scan's plan node.
+ */
+#ifndef BIFANG_PG_QUERY_EXECUTOR_INTERNAL_H
+#define BIFANG_PG_QUERY_EXECUTOR_INTERNAL_H
+
+#include "postgres.h"
+
+#include "storage/dsm.h"
+
+#include "pg/query/executor/node.h"
+#include "pg/query/executor/sieve.h"
+
+/* A column of the slice, and its place in the scan's slot. */
+typedef struct BifangMove
+{
+	const Datum *values;
+	Datum *value;
+	const bool *nulls;
+	bool *null;
+} BifangMove;
+
+typedef struct BifangScanNode
+{
+	BifangScan *scan;
+	BifangSlice *slice;
+	bool started;			  /* false: at the first row, values of predicates not taken yet */
+	BfView pins;			  /* parallel, the leader: what goes into shared memory */
+	BifangShared *shared;	  /* parallel: what all processes have; else NULL */
+	dsm_segment *shared_plan; /* parallel: the leader's plan; NULL = none */
+	BifangSieve *sieve;
+	const Datum *far[4]; /* columns of the slice that are hardly in the CPU's cache */
+	uint32 n_far;
+	BifangMove *moves; /* by column; those that have NULLs in the slice come first */
+	uint32 n_moves;
+	uint32 n_with_nulls;
+	/* Called once, when the scan's parameters have their values; may be NULL. */
+	void (*before_reading)(void *arg, BifangScan *scan);
+	void *before_reading_arg;
+} BifangScanNode;
+
+/* The scan's next slice, of rows that have passed the sieve; false at the end. */
+extern bool bifang_node_fill(ForeignScanState *node);
+
+#endif

@@ -1,0 +1,42 @@
+/*
+ * pg/query/fdw.h: the wrapper's callbacks that plan and run a scan.
+ */
+#ifndef BIFANG_PG_QUERY_FDW_H
+#define BIFANG_PG_QUERY_FDW_H
+
+#include "postgres.h"
+
+#include "access/parallel.h"
+#include "foreign/fdwapi.h"
+
+/* planner/plan.c, planner/analyze.c */
+extern void bifangGetForeignRelSize(PlannerInfo *root, RelOptInfo *rel, Oid foreigntableid);
+extern void bifangGetForeignPaths(PlannerInfo *root, RelOptInfo *rel, Oid foreigntableid);
+extern ForeignScan *
+bifangGetForeignPlan(PlannerInfo *root, RelOptInfo *rel, Oid foreigntableid, ForeignPath *best_path,
+					 List *tlist, List *scan_clauses, Plan *outer_plan);
+extern bool
+bifangAnalyzeForeignTable(Relation relation, AcquireSampleRowsFunc *func, BlockNumber *totalpages);
+
+/* executor/node.c, rows.c and explain.c. With `locks_rows`, the statement locks the scan's rows. */
+extern void bifang_node_begin(ForeignScanState *node, int eflags, bool locks_rows);
+extern TupleTableSlot *bifangIterateForeignScan(ForeignScanState *node);
+extern void bifangReScanForeignScan(ForeignScanState *node);
+extern void bifang_node_end(ForeignScanState *node);
+extern void bifangExplainForeignScan(ForeignScanState *node, struct ExplainState *es);
+
+/* executor/parallel.c */
+extern bool bifangIsForeignScanParallelSafe(PlannerInfo *root, RelOptInfo *rel, RangeTblEntry *rte);
+extern Size bifangEstimateDSMForeignScan(ForeignScanState *node, ParallelContext *pcxt);
+extern void
+bifangInitializeDSMForeignScan(ForeignScanState *node, ParallelContext *pcxt, void *coordinate);
+extern void
+bifangReInitializeDSMForeignScan(ForeignScanState *node, ParallelContext *pcxt, void *coordinate);
+extern void
+bifangInitializeWorkerForeignScan(ForeignScanState *node, shm_toc *toc, void *coordinate);
+extern void bifangShutdownForeignScan(ForeignScanState *node);
+
+/* Attribute numbers of the relation that the expression has, ascending. */
+extern List *bifang_attrs_of(Node *node, RelOptInfo *rel, Oid relid);
+
+#endif

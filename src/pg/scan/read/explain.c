@@ -1,0 +1,148 @@
+/*
+ * pg/scan/read/explain.c: what EXPLAIN says of a scan's work; see scan.h.
+ *
+ * Always: the format, the lake snapshot, and per tier how many files or ledgers there are and how
+ * many rows. With ANALYZE: what was read of them. No data file is opened for it.
+ */
+#include "pg/scan/read/internal.h"
+
+#include "utils/builtins.h"
+
+#include "pg/scan/read/kind.h"
+#include "pg/scan/read/members.h"
+
+void
+bifang_scan_explain_members(const BifangScan *s, ExplainState *es)
+{
+	List *shown = NIL;
+
+	for (const BifangColumn *c = s->cols.list; c < s->cols.list + s->cols.n; c++)
+		shown = bifang_members_shown(shown, quote_identifier(c->name), &c->members);
+	if (shown != NIL)
+		ExplainPropertyList("Members", shown, es);
+}
+
+void
+bifang_explain_counters(const char *group, const BfNamedCounter *counters, int n, ExplainState *es)
+{
+	StringInfoData text;
+
+	initStringInfo(&text);
+	for (int i = 0; i < n; i++)
+	{
+		if (es->format != EXPLAIN_FORMAT_TEXT)
+			ExplainPropertyInteger(psprintf("%s %s", group, counters[i].label), NULL,
+								   counters[i].value, es);
+		else if (counters[i].value != 0)
+			appendStringInfo(&text, "%s%s=" INT64_FORMAT, text.len == 0 ? "" : " ",
+							 counters[i].label, counters[i].value);
+	}
+	if (es->format == EXPLAIN_FORMAT_TEXT && text.len > 0)
+		ExplainPropertyText(group, text.data, es);
+}
+
+/* "Parquet Files: 20 (rows 123)": a number and a second one that only text output puts beside it.
+ */
+static void
+explain_tier(const char *label, const char *rows_label, int64 n, int64 rows, bool exact,
+			 ExplainState *es)
+{
+	if (n == 0)
+		return;
+	if (es->format == EXPLAIN_FORMAT_TEXT)
+	{
+		ExplainPropertyText(
+			label,
+			psprintf(INT64_FORMAT " (%s" INT64_FORMAT " rows)", n, exact ? "" : "about ", rows),
+			es);
+		return;
+	}
+	ExplainPropertyInteger(label, NULL, n, es);
+	ExplainPropertyInteger(rows_label, NULL, rows, es);
+}
+
+static void
+explain_kind(const BifangWorklist *w, BifangExplainPart part, ExplainState *es)
+{
+	if (w->kind->explain != NULL)
+		w->kind->explain(w, part, es);
+}
+
+static void
+explain_work(const BifangWorklist *w, ExplainState *es)
+{
+	const BfScanTotals *t = &w->list.totals;
+
+	explain_kind(w, BIFANG_EXPLAIN_TABLE, es);
+	for (int i = 0; w->list.tiers[i].name != NULL; i++)
+		explain_tier(w->list.tiers[i].units, w->list.tiers[i].rows, t->n_of_tier[i],
+					 t->rows_of_tier[i], t->exact, es);
+	if (t->live_rows > 0)
+		ExplainPropertyInteger("Rows Not In Lake", NULL, t->live_rows, es);
+	explain_kind(w, BIFANG_EXPLAIN_PRUNED, es);
+	if (t->pruned > 0)
+		ExplainPropertyInteger("Units Pruned", NULL, t->pruned, es);
+	explain_kind(w, BIFANG_EXPLAIN_REST, es);
+}
+
+/* Are there units in tiers that are logs, or in others? */
+static bool
+reads(const BifangWorklist *w, bool log)
+{
+	for (int i = 0; w->list.tiers[i].name != NULL; i++)
+		if (w->list.tiers[i].log == log && w->list.totals.n_of_tier[i] > 0)
+			return true;
+	return false;
+}
+
+static void
+explain_topic(const BfReadCounters *n, BfCounterTopic topic, ExplainState *es)
+{
+	const BfCounterList list = bf_read_counters_list(n, topic);
+
+	bifang_explain_counters(list.title, list.counters, list.n, es);
+}
+
+static void
+explain_count(const char *label, int64 value, ExplainState *es)
+{
+	if (value > 0)
+		ExplainPropertyInteger(label, NULL, value, es);
+}
+
+static void
+explain_read(const BifangWorklist *w, const BfReadCounters *n, ExplainState *es)
+{
+	if (reads(w, false) && !bifang_format_takes(&w->kind->format, BIFANG_OPTIONS_TEXT))
+	{
+		explain_topic(n, BF_COUNTERS_PARQUET, es);
+		explain_topic(n, BF_COUNTERS_PRUNED, es);
+		explain_topic(n, BF_COUNTERS_SKIPPED, es);
+		explain_count("Files with Columns by Position", n->parquet.files_by_position, es);
+	}
+	if (reads(w, true))
+		explain_topic(n, BF_COUNTERS_LOG, es);
+	if (n->deletes.files_read > 0)
+		explain_topic(n, BF_COUNTERS_DELETES, es);
+	explain_count("Rows Removed by Pushed Filter", n->filter.rows_filtered, es);
+	if (n->keep.rows_kept > 0)
+		explain_topic(n, BF_COUNTERS_RESCANS, es);
+	explain_topic(n, BF_COUNTERS_IO, es);
+	if (n->store.requests > 0 || n->store.cache_hits > 0)
+		explain_topic(n, BF_COUNTERS_STORE, es);
+	explain_topic(n, BF_COUNTERS_CACHES, es);
+	explain_topic(n, BF_COUNTERS_REMOVED, es);
+	explain_count("Rows Tested One by One", n->removed.one_by_one, es);
+}
+
+void
+bifang_scan_explain(const BifangScan *s, bool is_parallel, ExplainState *es)
+{
+	explain_work(s->work, es);
+	if (!es->analyze)
+		return;
+	if (is_parallel)
+		ExplainPropertyInteger("Pieces Read", NULL, s->count.units_read, es);
+	explain_count("Threads", s->count.threads, es);
+	explain_read(s->work, &s->count, es);
+}

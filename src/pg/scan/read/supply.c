@@ -1,0 +1,272 @@
+/*
+ * pg/scan/read/supply.c: a scan as a source of the engine; see vectors.h.
+ */
+#include "pg/scan/read/vectors.h"
+
+#include "utils/memutils.h"
+
+#include "engine/compute/numeric.h"
+#include "pg/scan/read/lanes.h"
+#include "pg/scan/read/splits.h"
+#include "pg/server/error.h"
+#include "pg/server/settings.h"
+
+#define SPLITS_PER_WORKER 4
+/* A table of less than this part of bifang.thread_rows_min is not cut. */
+#define SMALL_TABLE_PART 4
+/* If chunks wait in queues, a split has about so many rows. */
+#define ORDERED_SPLIT_ROWS 100000
+#define ORDERED_SPLITS_MAX 4096
+
+typedef struct Supply
+{
+	BfScanSupply core; /* first: it stands for the whole */
+	BifangScan *scan;
+	BifangSupplySpec spec;
+	const BifangField **fields; /* by lane; NULL for an overflow lane */
+	BifangColumn **columns;		/* likewise */
+	BfFeedRule *rules;
+	MemoryContext batch_cxt;
+	bool had_keys; /* a join has restricted its last run */
+	/* The members of one run. */
+	const BfRuntimeFilter *bound; /* of a top-N sort; may be NULL */
+	const BifangForm *bound_form;
+	bool wants_ties;
+	bool wants_nulls;
+	BifangSplits *splits; /* NULL before the first task */
+	bool has_threads;
+} Supply;
+
+/* Starting ------------------------------------------------------------------------------------ */
+
+static bool
+reads_chosen_tasks(const Supply *s)
+{
+	return s->spec.choice != NULL && s->spec.choice->applies(s->spec.choice);
+}
+
+static void
+take_bound(Supply *s, const BfLaneFilter *f)
+{
+	const AttrNumber attnum = s->columns[f->lane]->attnum;
+	const BifangTopN *top = &s->spec.top;
+	const bool planned = top->attnum == attnum;
+	const bool by_footers = planned && bifang_footer_answers && top->of_all;
+
+	s->bound = f->filter;
+	s->bound_form = &s->fields[f->lane]->form;
+	s->wants_ties = !planned || top->wants_ties;
+	s->wants_nulls = !planned || top->wants_nulls;
+	s->scan->pred.bound =
+		(BifangScanBound){attnum, f->filter->descending, by_footers ? top->limit : 0};
+	s->scan->use.extremes = s->scan->pred.bound.n_best == 1 && !s->wants_ties && !s->wants_nulls &&
+							s->scan->cols.n == 1;
+}
+
+/* In a lane of numerics, the extremes of 64 bits stand for larger values, so they are no bounds. */
+static void
+take_keys(Supply *s, const BfLaneFilter *f)
+{
+	BifangScanKeys *keys = palloc(sizeof *keys);
+
+	*keys = (BifangScanKeys){
+		s->columns[f->lane]->attnum, s->fields[f->lane]->form, f->filter->low, f->filter->high,
+		f->filter->values,			 f->filter->n_values};
+	if (!bf_numeric_overflows(keys->low) && !bf_numeric_overflows(keys->high))
+		s->scan->pred.keys = lappend(s->scan->pred.keys, keys);
+	else
+		pfree(keys);
+}
+
+static void
+plan_run(Supply *s, const BfLaneFilter *filters, int32 n_filters)
+{
+	MemoryContext old = MemoryContextSwitchTo(s->scan->cxt);
+	BifangScan *scan = s->scan;
+	const bool goes_on = reads_chosen_tasks(s);
+
+	if (s->spec.choice != NULL)
+		s->spec.choice->scan = scan;
+	if (!goes_on)
+		bifang_scan_restart(scan);
+	for (const BfLaneFilter *f = filters; f < filters + n_filters; f++)
+	{
+		if (s->fields[f->lane] == NULL || s->fields[f->lane]->form.kind != BF_LANE_INT)
+			continue;
+		if (!f->filter->narrows)
+			take_keys(s, f);
+		else if (s->bound == NULL)
+			take_bound(s, f);
+	}
+	scan->planned &= goes_on || (scan->pred.keys == NIL && !s->had_keys);
+	s->had_keys = scan->pred.keys != NIL || (goes_on && s->had_keys);
+	(void) bifang_scan_work(scan, s->spec.estate->es_snapshot);
+	for (int32 i = 0; i < s->spec.n_lanes; i++)
+	{
+		s->rules[i] = s->fields[i] == NULL ? (BfFeedRule){.kind = BF_LANE_BYTES}
+										   : bifang_lane_rule(s->columns[i]);
+		s->rules[i].overflows = s->fields[i] != NULL && bifang_form_is_scaled(&s->fields[i]->form);
+		s->rules[i].low += s->rules[i].overflows;
+		s->rules[i].high -= s->rules[i].overflows;
+	}
+	MemoryContextSwitchTo(old);
+}
+
+static BfStatus
+start(BfScanSupply *core, const BfLaneFilter *filters, int32_t n_filters, const BfFeedRule **rules,
+	  BfError *err)
+{
+	volatile BfStatus status = BF_OK;
+
+	*rules = ((Supply *) core)->rules;
+	BIFANG_GUARDED(status, plan_run((Supply *) core, filters, n_filters), err);
+	return status;
+}
+
+static void
+stop(BfScanSupply *core)
+{
+	Supply *s = (Supply *) core;
+
+	if (s->spec.group->failed)
+		return;
+	if (s->spec.choice != NULL)
+		s->spec.choice->scan = NULL;
+	if (s->splits != NULL)
+		bifang_splits_free(s->splits);
+	s->splits = NULL;
+	s->bound = NULL;
+	s->scan->pred.bound = (BifangScanBound){0};
+	list_free_deep(s->scan->pred.keys);
+	s->scan->pred.keys = NIL;
+	bifang_scan_stop(s->scan);
+}
+
+/* Splits -------------------------------------------------------------------------------------- */
+
+/* Small tables, such as partitions, get threads once the query has read enough. With a bound, each
+ * worker has a share of every file's best row groups. */
+static void
+cut_splits(Supply *s, BfDemand demand)
+{
+	const int n_workers = s->spec.engine->n_workers;
+	const double rows = bifang_scan_thread_rows(s->scan);
+	const int32 n = s->bound != NULL ? n_workers
+					: demand.ordered
+						? (int32) Min(rows / ORDERED_SPLIT_ROWS + 1, ORDERED_SPLITS_MAX)
+						: n_workers * SPLITS_PER_WORKER;
+
+	s->spec.group->rows += rows;
+	s->has_threads = n_workers > 1 && rows > 0 && s->spec.group->rows >= bifang_thread_rows_min;
+	s->scan->use.tapers = !demand.ordered;
+	s->splits = bifang_splits_new(
+		s->scan, s->has_threads && rows * SMALL_TABLE_PART >= bifang_thread_rows_min ? n : 0);
+}
+
+static void
+open_split(Supply *s, BfDemand demand, BfTask *task)
+{
+	BifangSplit *split;
+
+	if (s->splits == NULL)
+	{
+		const BfScanList all = s->scan->work->list;
+
+		if (reads_chosen_tasks(s))
+			s->scan->work->list = s->spec.choice->tasks(s->spec.choice);
+		cut_splits(s, demand);
+		s->scan->work->list = all;
+	}
+	/* The readers of some source types share state, so only one of them may be open. */
+	task->later =
+		!s->has_threads && s->splits->open != NIL && s->splits->n_opened < s->splits->list.n_units;
+	split = task->later ? NULL : bifang_splits_open(s->splits, s->has_threads ? 0 : PG_INT64_MAX);
+	if (split == NULL)
+		return;
+	bifang_splits_enter(s->splits, split);
+	bifang_split_as_task(split, task);
+	/* The first split of a table that is worth threads starts them. */
+	task->rows = s->has_threads ? Max(split->open.unit->rows, bifang_thread_rows_min) : 0;
+}
+
+static BfStatus
+open_task(BfScanSupply *core, BfDemand demand, BfTask *task, BfError *err)
+{
+	volatile BfStatus status = BF_OK;
+
+	BIFANG_GUARDED(status, open_split((Supply *) core, demand, task), err);
+	return status;
+}
+
+static void
+close_task(BfScanSupply *core, BfScanSplit *split)
+{
+	if (!((Supply *) core)->spec.group->failed)
+		bifang_splits_close(((Supply *) core)->splits, (BifangSplit *) split);
+}
+
+static void
+narrow(const BfScanSupply *core, BfScanSplit *split)
+{
+	const Supply *s = (const Supply *) core;
+	BfRowBound *own = ((BifangSplit *) split)->open.bound;
+	BfRowBound best;
+	int64 worst;
+
+	if (own == NULL)
+		return;
+	worst = own->descending ? s->bound->low : s->bound->high;
+	if (bf_numeric_overflows(worst) ||
+		!bifang_lane_value(s->bound_form, worst, own->value.type, &best.value))
+		return;
+	if (s->wants_ties)
+		best.values.kind = own->descending ? BF_PRED_GE : BF_PRED_LE;
+	else
+		best.values.kind = own->descending ? BF_PRED_GT : BF_PRED_LT;
+	best.nulls.kind = s->wants_nulls && s->bound->nulls_pass ? BF_PRED_IS_NULL : BF_PRED_FALSE;
+	bf_row_bound_follow(own, &best);
+}
+
+static void
+convert_column(const Supply *s, BfScanConversion *c)
+{
+	MemoryContext old = MemoryContextSwitchTo(s->batch_cxt);
+
+	bifang_splits_enter(s->splits, (BifangSplit *) c->split);
+	bifang_lanes_convert(s->scan, s->columns[c->input], s->fields[c->input], c);
+	MemoryContextSwitchTo(old);
+	MemoryContextReset(s->batch_cxt);
+}
+
+static BfStatus
+convert(BfScanSupply *core, BfScanConversion *c, BfError *err)
+{
+	volatile BfStatus status = BF_OK;
+
+	BIFANG_GUARDED(status, convert_column((Supply *) core, c), err);
+	return status;
+}
+
+BfScanSupply *
+bifang_scan_supply(BifangScan *scan, const BifangSupplySpec *spec)
+{
+	Supply *s = palloc(sizeof *s);
+
+	*s =
+		(Supply){{start, open_task, narrow, convert, close_task, stop},
+				 scan,
+				 *spec,
+				 palloc0(spec->n_lanes * sizeof *s->fields),
+				 palloc0(spec->n_lanes * sizeof *s->columns),
+				 palloc(spec->n_lanes * sizeof *s->rules),
+				 AllocSetContextCreate(CurrentMemoryContext, "bifang batch", ALLOCSET_SMALL_SIZES)};
+	for (int i = 0; i < list_length(spec->columns); i++)
+	{
+		const BifangField *field = list_nth(spec->fields, i);
+
+		s->fields[field->lane] = field;
+		s->columns[field->lane] = list_nth(spec->columns, i);
+	}
+	MemoryContextSetParent(scan->cxt, spec->cxt);
+	return &s->core;
+}

@@ -1,0 +1,121 @@
+/*
+ * scan/counters.c: see counters.h.
+ */
+#include "scan/counters.h"
+
+void
+bf_read_counters_add(BfReadCounters *to, const BfReadCounters *from)
+{
+	_Static_assert(sizeof *to % sizeof(int64_t) == 0, "counters are int64_t");
+	for (size_t i = 0; i < sizeof *to / sizeof(int64_t); i++)
+		((int64_t *) to)[i] += ((const int64_t *) from)[i];
+}
+
+void
+bf_read_counters_take_store(BfReadCounters *to, BfStoreCounters *from)
+{
+	to->store.requests += atomic_exchange(&from->requests, 0);
+	to->store.retries += atomic_exchange(&from->retries, 0);
+	to->store.bytes += atomic_exchange(&from->bytes_fetched, 0);
+	to->store.cache_hits += atomic_exchange(&from->cache_hits, 0);
+	to->store.cache_bytes += atomic_exchange(&from->cache_bytes, 0);
+	to->store.waits += atomic_exchange(&from->waits, 0);
+}
+
+static BfCounterList
+list_of_parquet(const BfReadCounters *n, BfCounterTopic topic)
+{
+	if (topic == BF_COUNTERS_PRUNED)
+		return (BfCounterList){
+			"Row Groups Pruned",
+			.counters = {{"by statistics", n->parquet.row_groups_by_statistics},
+						 {"by bloom filter", n->parquet.row_groups_by_bloom},
+						 {"by dictionary", n->parquet.row_groups_by_dictionary}}};
+	if (topic == BF_COUNTERS_SKIPPED)
+		return (BfCounterList){"Parquet Skipped",
+							   .counters = {{"pages", n->parquet.pages_skipped},
+											{"rows by page index", n->parquet.rows_by_index}}};
+	return (BfCounterList){"Parquet Read",
+						   .counters = {{"row groups", n->parquet.row_groups_read},
+										{"from footer", n->parquet.row_groups_by_footer},
+										{"pages", n->parquet.pages_read},
+										{"pages decompressed", n->parquet.pages_decompressed},
+										{"side by side", n->parquet.pages_side_by_side},
+										{"pages kept", n->parquet.pages_kept},
+										{"rows decoded", n->parquet.rows_decoded}}};
+}
+
+static BfCounterList
+list_of_log(const BfReadCounters *n)
+{
+	return (BfCounterList){"Log Read",
+						   .counters = {{"segments", n->log.segments_read},
+										{"segments skipped", n->log.segments_skipped},
+										{"batches", n->log.batches_read},
+										{"batches skipped", n->log.batches_skipped},
+										{"entries decoded", n->log.entries_decoded},
+										{"bad records", n->log.bad_records},
+										{"hash slots", n->log.index.slots},
+										{"index probes", n->log.index.probes},
+										{"index pages", n->log.index.pages},
+										{"index bytes", n->log.index.bytes},
+										{"index bytes checked", n->log.index.bytes_checked},
+										{"warm", n->log.index.warm_hits},
+										{"cold", n->log.index.cold_hits}}};
+}
+
+static BfCounterList
+list_of(const BfReadCounters *n, BfCounterTopic topic)
+{
+	switch (topic)
+	{
+		case BF_COUNTERS_PARQUET:
+		case BF_COUNTERS_PRUNED:
+		case BF_COUNTERS_SKIPPED: return list_of_parquet(n, topic);
+		case BF_COUNTERS_LOG: return list_of_log(n);
+		case BF_COUNTERS_DELETES:
+			return (BfCounterList){"Deletes", .counters = {{"files", n->deletes.files_read},
+														   {"positions", n->deletes.positions},
+														   {"keys", n->deletes.keys},
+														   {"rows deleted", n->filter.rows_deleted},
+														   {"dangling", n->deletes.dangling}}};
+		case BF_COUNTERS_RESCANS:
+			return (BfCounterList){"Kept for Rescans",
+								   .counters = {{"rows", n->keep.rows_kept},
+												{"rows read", n->keep.rows_read},
+												{"rows skipped", n->keep.rows_skipped}}};
+		case BF_COUNTERS_IO:
+			return (BfCounterList){
+				"I/O", .counters = {{"files", n->io.files_opened + n->log.io.files_opened},
+									{"reads", n->io.reads + n->log.io.reads},
+									{"coalesced", n->io.coalesced + n->log.io.coalesced},
+									{"bytes", n->io.bytes_read + n->log.io.bytes_read},
+									{"footers cached", n->io.footers_cached}}};
+		case BF_COUNTERS_STORE:
+			return (BfCounterList){"Store", .counters = {{"requests", n->store.requests},
+														 {"bytes", n->store.bytes},
+														 {"retries", n->store.retries},
+														 {"waits", n->store.waits},
+														 {"cache hits", n->store.cache_hits},
+														 {"cache bytes", n->store.cache_bytes}}};
+		case BF_COUNTERS_CACHES:
+			return (BfCounterList){"Shared Caches",
+								   .counters = {{"rows skipped", n->filter.rows_skipped},
+												{"pages", n->parquet.pages_shared},
+												{"batches", n->batches_shared}}};
+		case BF_COUNTERS_REMOVED: break;
+	}
+	return (BfCounterList){"Rows Removed on Vectors",
+						   .counters = {{"by filter", n->removed.by_filter},
+										{"by runtime filter", n->removed.by_join}}};
+}
+
+BfCounterList
+bf_read_counters_list(const BfReadCounters *n, BfCounterTopic topic)
+{
+	BfCounterList list = list_of(n, topic);
+
+	while (list.n < BF_COUNTER_LIST_MAX && list.counters[list.n].label != NULL)
+		list.n++;
+	return list;
+}

@@ -1,0 +1,78 @@
+/*
+ * scan/counters.h: the work that a scan has done, and the names under which EXPLAIN shows it.
+ */
+#ifndef BF_SCAN_COUNTERS_H
+#define BF_SCAN_COUNTERS_H
+
+#include "exec/delete/load.h"
+#include "exec/filter/filter.h"
+#include "exec/keep/keep.h"
+#include "log/kafka/segment.h"
+#include "parquet/parquet.h"
+#include "store/store.h"
+
+#define BF_COUNTER_LIST_MAX 13
+
+/* It has only int64_t members, so that the counters of several readers can be added. */
+typedef struct BfReadCounters
+{
+	int64_t units_read;
+	int64_t rows_out;
+	int64_t threads;
+	BfFilterCounters filter;
+	BfIoCounters io;
+	BfParquetCounters parquet;
+	BfLogCounters log;
+	int64_t batches_shared;
+	BfDeleteCounters deletes;
+	BfKeepCounters keep;
+	struct
+	{
+		int64_t requests;
+		int64_t retries;
+		int64_t bytes;
+		int64_t cache_hits;
+		int64_t cache_bytes;
+		int64_t waits;
+	} store;
+	struct
+	{
+		int64_t by_filter;
+		int64_t by_join;
+		int64_t one_by_one; /* rows that the host has tested */
+	} removed;				/* rows that vectors have dropped */
+} BfReadCounters;
+
+typedef struct BfNamedCounter
+{
+	const char *label;
+	int64_t value;
+} BfNamedCounter;
+
+typedef struct BfCounterList
+{
+	const char *title;
+	BfNamedCounter counters[BF_COUNTER_LIST_MAX];
+	int n;
+} BfCounterList;
+
+typedef enum BfCounterTopic
+{
+	BF_COUNTERS_PARQUET,
+	BF_COUNTERS_PRUNED,	 /* row groups */
+	BF_COUNTERS_SKIPPED, /* pages */
+	BF_COUNTERS_LOG,
+	BF_COUNTERS_DELETES,
+	BF_COUNTERS_RESCANS,
+	BF_COUNTERS_IO,
+	BF_COUNTERS_STORE,
+	BF_COUNTERS_CACHES,
+	BF_COUNTERS_REMOVED
+} BfCounterTopic;
+
+extern void bf_read_counters_add(BfReadCounters *to, const BfReadCounters *from);
+/* Adds a store's counters and resets them. Threads may go on counting there meanwhile. */
+extern void bf_read_counters_take_store(BfReadCounters *to, BfStoreCounters *from);
+extern BfCounterList bf_read_counters_list(const BfReadCounters *n, BfCounterTopic topic);
+
+#endif
