@@ -7,82 +7,18 @@
 #include "miscadmin.h"
 #include "utils/array.h"
 #include "utils/builtins.h"
-#include "utils/lsyscache.h"
 #include "utils/memutils.h"
 
 #include "pg/expr/push/monotonic.h"
-
-/* Beyond this, comparisons of one array that are not equalities become UNKNOWN. */
-#define ARRAY_LEAVES_MAX 100
+#include "pg/server/error.h"
 
 typedef struct Build
 {
 	const BifangPushdown *p;
-	BfArena *a;
+	BfPredMaker maker;
 	BifangPushColumnOf column_of;
 	void *arg;
 } Build;
-
-/* The bytes that all matches begin with; *whole: there is nothing else in the pattern. */
-static char *
-like_prefix(text *pattern, size_t *n, bool *whole)
-{
-	const char *from = VARDATA_ANY(pattern);
-	size_t left = VARSIZE_ANY_EXHDR(pattern);
-	char *to = palloc(left + 1);
-
-	*n = 0;
-	*whole = false;
-	for (; left > 0; from++, left--)
-	{
-		if (*from == '%' || *from == '_')
-			return to;
-		if (*from == '\\')
-		{
-			if (left == 1)
-				return to; /* LIKE itself will say that the pattern is wrong */
-			from++;
-			left--;
-		}
-		to[(*n)++] = *from;
-	}
-	*whole = true;
-	return to;
-}
-
-static BfPred *
-build_like(Build *b, const BifangCond *c, const BifangPushColumn *column, Datum value)
-{
-	text *t = DatumGetTextPP(value);
-	size_t n;
-	bool whole;
-	char *prefix;
-
-	if (c->kind == BIFANG_COND_PREFIX)
-		return bifang_push_text(b->a, column, VARDATA_ANY(t), VARSIZE_ANY_EXHDR(t), true);
-	prefix = like_prefix(t, &n, &whole);
-	return bifang_push_text(b->a, column, prefix, n, !whole);
-}
-
-/* All leaves of one kind as one list. */
-static BfPred *
-list_of(Build *b, BfPredKind kind, BfPred **leaves, int32 n)
-{
-	BfPred *p = bifang_pred_new(b->a, kind);
-
-	Assert(n > 0 && leaves[0]->field >= 0);
-	p->field = leaves[0]->field;
-	p->values = bf_arena_alloc_array(b->a, (size_t) n, sizeof *p->values);
-	if (p->values == NULL)
-		ereport(ERROR, (errcode(ERRCODE_OUT_OF_MEMORY), errmsg("out of memory")));
-	for (int32 i = 0; i < n; i++)
-	{
-		Assert(leaves[i]->n_values == 1 && leaves[i]->field == p->field);
-		p->values[i] = leaves[i]->values[0];
-	}
-	p->n_values = bf_pred_sort_values(p->values, n);
-	return p;
-}
 
 static int
 array_size(Datum array)
@@ -96,50 +32,23 @@ static BfPred *
 build_array(Build *b, const BifangCond *c, const BifangPushColumn *column, Datum array)
 {
 	ArrayType *arr = DatumGetArrayTypeP(array);
-	BfPredKind equal = c->any ? BF_PRED_EQ : BF_PRED_NE;
-	int16 len;
-	bool by_value;
-	char align;
-	Datum *elements;
-	bool *nulls;
-	int n;
-	BfPred **equals;
-	BfPred **others;
-	int32 n_equals = 0;
-	int32 n_others = 0;
+	ArrayIterator elements = array_create_iterator(arr, 0, NULL);
+	BfPred **leaves =
+		palloc_extended(array_size(PointerGetDatum(arr)) * sizeof *leaves, MCXT_ALLOC_HUGE);
+	NullableDatum d;
+	int32 n = 0;
 
 	Assert(c->cmp.op != 0);
-	get_typlenbyvalalign(ARR_ELEMTYPE(arr), &len, &by_value, &align);
-	deconstruct_array(arr, ARR_ELEMTYPE(arr), len, by_value, align, &elements, &nulls, &n);
-	equals = palloc_extended((Size) (n + 1) * sizeof *equals, MCXT_ALLOC_HUGE);
-	others = palloc((ARRAY_LEAVES_MAX + 2) * sizeof *others);
-	for (int i = 0; i < n; i++)
+	while (array_iterate(elements, &d.value, &d.isnull))
 	{
-		BfPred *leaf;
-
 		CHECK_FOR_INTERRUPTS();
-		if (nulls[i] && c->any)
-			continue; /* NULL matches nothing, and decides nothing */
-		if (nulls[i])
-			return bifang_pred_new(b->a, BF_PRED_FALSE);
-		leaf = bifang_push_compare(b->a, column, c->cmp, elements[i]);
-		if (leaf->kind == equal)
-			equals[n_equals++] = leaf;
-		else if (leaf->kind == BF_PRED_FALSE && c->any)
-			continue;
-		else if (n_others < ARRAY_LEAVES_MAX)
-			others[n_others++] = leaf;
-		else if (c->any)
-			return bifang_pred_null_test(b->a, column, false);
+		/* NULL matches nothing, and for ANY it decides nothing. */
+		if (!d.isnull)
+			leaves[n++] = bifang_push_compare(&b->maker, column, c->cmp, d.value);
+		else if (!c->any)
+			return bf_pred_constant(&b->maker, BF_PRED_FALSE);
 	}
-	if (n_equals == 1)
-		others[n_others++] = equals[0];
-	else if (n_equals > 1)
-		others[n_others++] = list_of(b, c->any ? BF_PRED_IN : BF_PRED_NOT_IN, equals, n_equals);
-	Assert(n_others <= ARRAY_LEAVES_MAX + 1);
-	if (n_others == 0)
-		return bifang_pred_new(b->a, c->any ? BF_PRED_FALSE : BF_PRED_TRUE);
-	return bifang_pred_join(b->a, c->any ? BF_PRED_OR : BF_PRED_AND, others, n_others);
+	return bf_pred_quantified(&b->maker, column, c->any, leaves, n);
 }
 
 static BfPred *
@@ -151,15 +60,15 @@ build_has(Build *b, const BifangCond *c, const BifangPushColumn *column, Datum v
 	int32 n_texts = 0;
 
 	if (c->cmp.value_type == TEXTOID)
-		return bifang_push_has(b->a, column, &value, 1);
+		return bifang_push_has(&b->maker, column, &value, 1);
 	deconstruct_array(DatumGetArrayTypeP(value), TEXTOID, -1, false, TYPALIGN_INT, &texts, &nulls,
 					  &n);
 	for (int i = 0; i < n; i++)
 		if (!nulls[i])
 			texts[n_texts++] = texts[i];
 	if (n_texts == 0)
-		return bifang_pred_new(b->a, BF_PRED_UNKNOWN);
-	return bifang_push_has(b->a, column, texts, c->any ? n_texts : 1);
+		return bf_pred_constant(&b->maker, BF_PRED_UNKNOWN);
+	return bifang_push_has(&b->maker, column, texts, c->any ? n_texts : 1);
 }
 
 /* Whatever the column is: compared with NULL, or with any of no values. */
@@ -178,18 +87,19 @@ never_true(const Build *b, const BifangCond *c)
 }
 
 static BfPred *build(Build *b, const BifangCond *c);
+static BfPred *build_misses(Build *b, const BifangCond *c);
 
 static BfPred *
-build_children(Build *b, const BifangCond *c)
+build_children(Build *b, const BifangCond *c, bool misses)
 {
 	BfPred **children = palloc((Size) (list_length(c->children) + 1) * sizeof *children);
 	int32 n = 0;
 	ListCell *lc;
 
 	foreach (lc, c->children)
-		children[n++] = build(b, lfirst(lc));
-	return bifang_pred_join(b->a, c->kind == BIFANG_COND_AND ? BF_PRED_AND : BF_PRED_OR, children,
-							n);
+		children[n++] = (misses ? build_misses : build)(b, lfirst(lc));
+	return bf_pred_join(
+		&b->maker, (c->kind == BIFANG_COND_AND) != misses ? BF_PRED_AND : BF_PRED_OR, children, n);
 }
 
 /* A column and a value. */
@@ -200,21 +110,22 @@ build_comparison(Build *b, const BifangCond *c, const BifangPushColumn *column)
 	BfPred *both[2];
 
 	if (!v->known || !bifang_steps_are_usable(c->cmp.steps))
-		return bifang_pred_new(b->a, BF_PRED_UNKNOWN);
+		return bf_pred_constant(&b->maker, BF_PRED_UNKNOWN);
 	if (c->kind == BIFANG_COND_DISTINCT && v->isnull)
-		return bifang_pred_null_test(b->a, column, c->cmp.op == BTEqualStrategyNumber);
+		return bf_pred_null_test(&b->maker, column, c->cmp.op == BTEqualStrategyNumber);
 	switch (c->kind)
 	{
 		case BIFANG_COND_LIKE:
-		case BIFANG_COND_PREFIX: return build_like(b, c, column, v->datum);
+		case BIFANG_COND_PREFIX:
+			return bifang_push_pattern(&b->maker, column, v->datum, c->kind == BIFANG_COND_PREFIX);
 		case BIFANG_COND_HAS: return build_has(b, c, column, v->datum);
 		case BIFANG_COND_ARRAY: return build_array(b, c, column, v->datum);
 		case BIFANG_COND_DISTINCT:
-			both[0] = bifang_push_compare(b->a, column, c->cmp, v->datum);
-			both[1] = bifang_pred_null_test(b->a, column, true);
-			return bifang_pred_join(b->a, BF_PRED_OR, both,
-									c->cmp.op == BTEqualStrategyNumber ? 1 : 2);
-		default: return bifang_push_compare(b->a, column, c->cmp, v->datum);
+			both[0] = bifang_push_compare(&b->maker, column, c->cmp, v->datum);
+			both[1] = bf_pred_null_test(&b->maker, column, true);
+			return bf_pred_join(&b->maker, BF_PRED_OR, both,
+								c->cmp.op == BTEqualStrategyNumber ? 1 : 2);
+		default: return bifang_push_compare(&b->maker, column, c->cmp, v->datum);
 	}
 }
 
@@ -227,44 +138,29 @@ build(Build *b, const BifangCond *c)
 	check_stack_depth();
 	switch (c->kind)
 	{
-		case BIFANG_COND_UNKNOWN: return bifang_pred_new(b->a, BF_PRED_UNKNOWN);
+		case BIFANG_COND_UNKNOWN: return bf_pred_constant(&b->maker, BF_PRED_UNKNOWN);
 		case BIFANG_COND_AND:
-		case BIFANG_COND_OR: return build_children(b, c);
+		case BIFANG_COND_OR: return build_children(b, c, false);
 		case BIFANG_COND_VALUE:
 			v = list_nth(b->p->values, c->value);
 			if (!v->known)
-				return bifang_pred_new(b->a, BF_PRED_UNKNOWN);
-			return bifang_pred_new(b->a, !v->isnull && DatumGetBool(v->datum) != c->negate
-											 ? BF_PRED_TRUE
-											 : BF_PRED_FALSE);
+				return bf_pred_constant(&b->maker, BF_PRED_UNKNOWN);
+			return bf_pred_constant(&b->maker, !v->isnull && DatumGetBool(v->datum) != c->negate
+												   ? BF_PRED_TRUE
+												   : BF_PRED_FALSE);
 		default: break;
 	}
 	if (never_true(b, c))
-		return bifang_pred_new(b->a, BF_PRED_FALSE);
+		return bf_pred_constant(&b->maker, BF_PRED_FALSE);
 	Assert(c->attnum > 0);
 	if (!b->column_of(b->arg, c->attnum, &column))
-		return bifang_pred_new(b->a, BF_PRED_UNKNOWN);
+		return bf_pred_constant(&b->maker, BF_PRED_UNKNOWN);
 	if (c->kind == BIFANG_COND_NULL || c->kind == BIFANG_COND_NOT_NULL)
-		return bifang_pred_null_test(b->a, &column, c->kind == BIFANG_COND_NULL);
+		return bf_pred_null_test(&b->maker, &column, c->kind == BIFANG_COND_NULL);
 	return build_comparison(b, c, &column);
 }
 
 /* ---- the rows that a condition may leave out ---- */
-
-static BfPred *build_misses(Build *b, const BifangCond *c);
-
-static BfPred *
-build_missing_children(Build *b, const BifangCond *c)
-{
-	BfPred **children = palloc((Size) (list_length(c->children) + 1) * sizeof *children);
-	int32 n = 0;
-	ListCell *lc;
-
-	foreach (lc, c->children)
-		children[n++] = build_misses(b, lfirst(lc));
-	return bifang_pred_join(b->a, c->kind == BIFANG_COND_AND ? BF_PRED_OR : BF_PRED_AND, children,
-							n);
-}
 
 /* Is the comparison NULL only for a NULL in the column? */
 static bool
@@ -286,10 +182,10 @@ build_misses(Build *b, const BifangCond *c)
 	switch (c->kind)
 	{
 		case BIFANG_COND_AND:
-		case BIFANG_COND_OR: return build_missing_children(b, c);
+		case BIFANG_COND_OR: return build_children(b, c, true);
 		case BIFANG_COND_VALUE:
-			return bifang_pred_new(b->a, build(b, c)->kind == BF_PRED_TRUE ? BF_PRED_FALSE
-																		   : BF_PRED_UNKNOWN);
+			return bf_pred_constant(&b->maker, build(b, c)->kind == BF_PRED_TRUE ? BF_PRED_FALSE
+																				 : BF_PRED_UNKNOWN);
 		case BIFANG_COND_NULL: opposite.kind = BIFANG_COND_NOT_NULL; return build(b, &opposite);
 		case BIFANG_COND_NOT_NULL: opposite.kind = BIFANG_COND_NULL; return build(b, &opposite);
 		case BIFANG_COND_DISTINCT:
@@ -304,10 +200,10 @@ build_misses(Build *b, const BifangCond *c)
 			either[0] = build(b, &opposite);
 			opposite.kind = BIFANG_COND_NULL;
 			either[1] = build(b, &opposite);
-			return bifang_pred_join(b->a, BF_PRED_OR, either, 2);
+			return bf_pred_join(&b->maker, BF_PRED_OR, either, 2);
 		default: break;
 	}
-	return bifang_pred_new(b->a, BF_PRED_UNKNOWN);
+	return bf_pred_constant(&b->maker, BF_PRED_UNKNOWN);
 }
 
 /* ---- all clauses ---- */
@@ -318,9 +214,13 @@ build_all(Build *b, BfPred *(*how)(Build *, const BifangCond *) )
 	MemoryContext cxt =
 		AllocSetContextCreate(CurrentMemoryContext, "bifang predicate", ALLOCSET_SMALL_SIZES);
 	MemoryContext old = MemoryContextSwitchTo(cxt);
-	const BfPred *result = how(b, &(BifangCond){.kind = BIFANG_COND_AND, .children = b->p->conds});
+	const BfPred *result;
+	BfError err;
 
 	Assert(b->p->evaluated);
+	bf_error_clear(b->maker.err = &err);
+	result = how(b, &(BifangCond){.kind = BIFANG_COND_AND, .children = b->p->conds});
+	BIFANG_CHECK(b->maker.status, &err);
 	MemoryContextSwitchTo(old);
 	MemoryContextDelete(cxt);
 	return result;
@@ -329,7 +229,7 @@ build_all(Build *b, BfPred *(*how)(Build *, const BifangCond *) )
 const BfPred *
 bifang_pushdown_pred(const BifangPushdown *p, BfArena *a, BifangPushColumnOf column_of, void *arg)
 {
-	return p == NULL || p->conds == NIL ? NULL : build_all(&(Build){p, a, column_of, arg}, build);
+	return p == NULL || p->conds == NIL ? NULL : build_all(&(Build){p, {a}, column_of, arg}, build);
 }
 
 const BfPred *
@@ -338,7 +238,7 @@ bifang_pushdown_misses(const BifangPushdown *p, BfArena *a, BifangPushColumnOf c
 	static const BfPred none = {.kind = BF_PRED_FALSE, .field = -1};
 
 	return p == NULL || p->conds == NIL ? &none
-										: build_all(&(Build){p, a, column_of, arg}, build_misses);
+										: build_all(&(Build){p, {a}, column_of, arg}, build_misses);
 }
 
 const BfPred *

@@ -102,18 +102,14 @@ extern int bifang_push_negated(int op);
 /* Can values of that type be compared in that domain? */
 extern bool bifang_push_comparable(Oid domain, Oid value_type);
 
-extern BfPred *bifang_pred_new(BfArena *a, BfPredKind kind);
-extern BfPred *bifang_pred_null_test(BfArena *a, const BifangPushColumn *c, bool is_null);
-/* `left` or `right` NULL: the other one alone. */
-extern BfPred *bifang_pred_join(BfArena *a, BfPredKind kind, BfPred **children, int32 n);
-
 /* A value that is not NULL. */
 extern BfPred *
-bifang_push_compare(BfArena *a, const BifangPushColumn *c, BifangComparison cmp, Datum value);
-/* Texts that begin with the bytes (prefix), or are them. */
+bifang_push_compare(BfPredMaker *m, const BifangPushColumn *c, BifangComparison cmp, Datum value);
+/* Texts that begin with a prefix, or may match a pattern of LIKE. */
 extern BfPred *
-bifang_push_text(BfArena *a, const BifangPushColumn *c, const char *text, size_t n, bool prefix);
+bifang_push_pattern(BfPredMaker *m, const BifangPushColumn *c, Datum pattern, bool is_prefix);
 /* Lists that have one of n > 0 texts. */
-extern BfPred *bifang_push_has(BfArena *a, const BifangPushColumn *c, const Datum *texts, int32 n);
+extern BfPred *
+bifang_push_has(BfPredMaker *m, const BifangPushColumn *c, const Datum *texts, int32 n);
 
 #endif

@@ -36,16 +36,10 @@
 #include "nodes/execnodes.h"
 #include "nodes/pathnodes.h"
 
-#include "vec/pred.h"
+#include "vec/pred_make.h"
 
 /* What a foreign table's column is in the lake. */
-typedef struct BifangPushColumn
-{
-	int32 field; /* its number in the BfPred */
-	BfType type;
-	bool loses;	  /* a value that is not NULL in the lake may be NULL here */
-	bool changes; /* a text of the lake may be another one here */
-} BifangPushColumn;
+typedef BfPredColumn BifangPushColumn;
 
 /* false: the column has no field, nothing is known of it. */
 typedef bool (*BifangPushColumnOf)(void *arg, AttrNumber attnum, BifangPushColumn *out);

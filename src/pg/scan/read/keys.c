@@ -1,5 +1,5 @@
 /*
- * pg/scan/read/keys.c: a scan's predicate, with what joins have told it of their keys; see unit.h.
+ * pg/scan/read/keys.c: a scan's predicate, with the keys that joins have handed down; see unit.h.
  */
 #include "pg/scan/read/unit.h"
 
@@ -9,44 +9,23 @@
 /* For a longer list, the join's own filter tests rows faster than a reader does. */
 #define VALUES_MAX 16
 
-static void *
-allocate(BfArena *a, size_t n, size_t size)
-{
-	void *p = bf_arena_alloc_array(a, n, size);
-	BfError err = {0};
-
-	if (p == NULL)
-		BIFANG_CHECK(bf_arena_fail(a, n * size, &err), &err);
-	return p;
-}
-
-static const BfPred *
-both(BfArena *a, const BfPred *x, const BfPred *y)
-{
-	BfPred *p;
-
-	if (x == NULL || y == NULL)
-		return x != NULL ? x : y;
-	p = allocate(a, 1, sizeof *p);
-	*p = (BfPred){BF_PRED_AND, -1, .n_children = 2, .children = allocate(a, 2, sizeof p)};
-	p->children[0] = unconstify(BfPred *, x);
-	p->children[1] = unconstify(BfPred *, y);
-	return p;
-}
-
 /* Returns NULL if the lake's column cannot have one of the values. */
 static const BfPred *
-comparison(BfArena *a, BfPredKind kind, const BifangScanKeys *keys, const BifangPushColumn *c,
+comparison(BfPredMaker *m, BfPredKind kind, const BifangScanKeys *keys, const BifangPushColumn *c,
 		   const int64 *values, int32 n)
 {
-	BfPred *p = allocate(a, 1, sizeof *p);
+	BfValue *stored = palloc(n * sizeof *stored);
+	BfPred *p = NULL;
+	int32 i = 0;
 
-	*p = (BfPred){kind, c->field, .values = allocate(a, (size_t) n, sizeof *p->values)};
-	for (int32 i = 0; i < n; i++)
-		if (!bifang_lane_value(&keys->form, values[i], c->type, &p->values[i]))
-			return NULL;
-	p->n_values = bf_pred_sort_values(p->values, n);
-	p->only_prunes = p->n_values > VALUES_MAX;
+	while (i < n && bifang_lane_value(&keys->form, values[i], c->type, &stored[i]))
+		i++;
+	if (i == n)
+	{
+		p = bf_pred_leaf(m, c, kind, stored, n);
+		p->only_prunes = p->n_values > VALUES_MAX;
+	}
+	pfree(stored);
 	return p;
 }
 
@@ -54,8 +33,11 @@ const BfPred *
 bifang_scan_pred(BifangScan *s, BfArena *a)
 {
 	const BfPred *pred = NULL;
+	BfError err;
+	BfPredMaker m = {a, &err};
 	ListCell *lc;
 
+	bf_error_clear(&err);
 	if (s->pred.push != NULL)
 		pred = bifang_pushdown_pred(s->pred.push, a, bifang_scan_push_column, s);
 	foreach (lc, s->pred.keys)
@@ -66,11 +48,14 @@ bifang_scan_pred(BifangScan *s, BfArena *a)
 		if (!bifang_scan_push_column(s, k->attnum, &c))
 			continue;
 		if (k->values != NULL)
-			pred = both(a, pred, comparison(a, BF_PRED_IN, k, &c, k->values, k->n_values));
+			pred = bf_pred_pair(&m, BF_PRED_AND, pred,
+								comparison(&m, BF_PRED_IN, k, &c, k->values, k->n_values));
 		if (k->values == NULL || k->n_values > VALUES_MAX)
-			pred = both(a, pred,
-						both(a, comparison(a, BF_PRED_GE, k, &c, &k->low, 1),
-							 comparison(a, BF_PRED_LE, k, &c, &k->high, 1)));
+			pred = bf_pred_pair(&m, BF_PRED_AND, pred,
+								bf_pred_pair(&m, BF_PRED_AND,
+											 comparison(&m, BF_PRED_GE, k, &c, &k->low, 1),
+											 comparison(&m, BF_PRED_LE, k, &c, &k->high, 1)));
 	}
+	BIFANG_CHECK(m.status, &err);
 	return pred;
 }

@@ -86,24 +86,12 @@ bifang_scan_read_row_groups_again(BifangScan *s, BfArena *a, const BfProjection 
 
 /* ---- readers ---- */
 
-static BfPred *
-join_preds(BfPredKind kind, const BfPred *x, const BfPred *y)
-{
-	BfPred *p = palloc(sizeof *p);
-
-	*p = (BfPred){kind, -1, .n_children = 2, .children = palloc(2 * sizeof p)};
-	p->children[0] = unconstify(BfPred *, x);
-	p->children[1] = unconstify(BfPred *, y);
-	return p;
-}
-
 static const BfPred *
-with_bound(BifangScan *s, const BfPred *pred, int32 n_fields)
+with_bound(BifangScan *s, BfPredMaker *m, const BfPred *pred, int32 n_fields)
 {
 	const BifangScanBound *b = &s->pred.bound;
 	BifangPushColumn c;
 	BfRowBound *own;
-	BfPred *either;
 
 	if (b->attnum == 0 || s->again || !bifang_scan_push_column(s, b->attnum, &c) ||
 		c.field >= n_fields || c.loses)
@@ -115,8 +103,8 @@ with_bound(BifangScan *s, const BfPred *pred, int32 n_fields)
 						.values = {BF_PRED_NOT_NULL, c.field, 1, &own->value},
 						.value.type = c.type,
 						.nulls = {BF_PRED_IS_NULL, c.field}};
-	either = join_preds(BF_PRED_OR, &own->values, &own->nulls);
-	return pred == NULL ? either : join_preds(BF_PRED_AND, either, pred);
+	return bf_pred_pair(m, BF_PRED_AND, bf_pred_pair(m, BF_PRED_OR, &own->values, &own->nulls),
+						pred);
 }
 
 /* Not for a bound, which changes while it is used, nor for the ever new values of rescans and
@@ -136,6 +124,7 @@ bifang_scan_row_filter(BifangScan *s, BfArena *a, const BfPred *pred, int32 n_fi
 	const BfPred *below;
 	int32 n_keys = 0;
 	BfError err;
+	BfPredMaker m = {a, &err};
 
 	/* Keys of equality deletes are shared by units, and the next one may add to them. */
 	if (deletes != NULL)
@@ -143,7 +132,8 @@ bifang_scan_row_filter(BifangScan *s, BfArena *a, const BfPred *pred, int32 n_fi
 	s->open.for_thread &= n_keys == 0;
 	bf_error_clear(&err);
 	BIFANG_CHECK(bf_scan_pred_below(a, pred, n_fields, &below, &err), &err);
-	below = with_bound(s, below, n_fields);
+	below = with_bound(s, &m, below, n_fields);
+	BIFANG_CHECK(m.status, &err);
 	return (BfRowFilter){.pred = below,
 						 .prune = s->pred.prune,
 						 .cache = predicate_cache(s, below),
