@@ -121,9 +121,9 @@ hash_path(RelOptInfo *join, const Sides *s, List *restrictions, List *clauses)
 	bifang_inherit_disabled(path, outer, inner);
 	path->startup_cost = outer->startup_cost + inner->total_cost +
 						 (has_vectors() ? Min(inner->rows, outer->rows) : inner->rows) *
-							 BIFANG_BUILD_ROW_COST * factor * cpu_operator_cost;
+							 BF_BUILD_ROW_COST * factor * cpu_operator_cost;
 	path->total_cost = path->startup_cost + outer->total_cost - outer->startup_cost +
-					   ((outer->rows + inner->rows) * BIFANG_PROBE_ROW_COST +
+					   ((outer->rows + inner->rows) * BF_PROBE_ROW_COST +
 						(clauses == NIL ? outer->rows * inner->rows * PAIR_COST : 0)) *
 						   factor * cpu_operator_cost;
 	p->jpath.jointype = s->type;

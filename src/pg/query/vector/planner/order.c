@@ -1,130 +1,145 @@
 /*
  * pg/query/vector/planner/order.c: the order of joins over our rows.
  *
- * The search works on sets of bits and numbers of rows, and the server makes paths only for the
- * joins that it has chosen. A few relations get the best tree of any shape. Of many, the two are
- * joined again and again whose join is the smallest. A tree with fewer joins that lack an equality
- * always wins, whatever the estimates say.
+ * The core searches a graph of the relations (engine/plan/join_order.h), and the server makes paths
+ * only for the joins that the core has chosen.
  */
 #include "pg/query/vector/planner/internal.h"
 
-#include "miscadmin.h"
+#include "nodes/nodeFuncs.h"
 #include "optimizer/pathnode.h"
 #include "port/pg_bitutils.h"
+#include "utils/selfuncs.h"
 
 #include "pg/query/hooks.h"
-#include "pg/server/settings.h"
 #include "pg/query/vector/node/node.h"
+#include "pg/server/host.h"
+#include "pg/server/settings.h"
 
-/* The search of all trees takes 3^n steps. */
-#define SEARCHED_RELS_MAX 12
-#define RESULT_ROW_COST 1.0
-
-typedef struct Tree
+typedef struct Graph
 {
-	BifangJoined joined; /* without rels: there is no legal tree */
-	int n_crossed;		 /* joins without an equality */
-	double cost;
-	const struct Tree *sides[2];
-} Tree;
+	BfJoinGraph core;
+	PlannerInfo *root;
+	const List *rels;
+} Graph;
 
-/* Searching ----------------------------------------------------------------------------------- */
+/* The graph ----------------------------------------------------------------------------------- */
 
-/* `rows`: those of the join if they are known, else 0. */
-static Tree
-join_of(const BifangJoinGraph *g, const Tree *a, const Tree *b, double rows)
+static BfRelSet
+rels_of(const Graph *g, const Bitmapset *relids)
 {
-	const BifangLink link = bifang_join_link(g, a->joined.rels, b->joined.rels);
-	Tree t = {{a->joined.rels | b->joined.rels, rows},
-			  a->n_crossed + b->n_crossed + (link == BIFANG_LINK_CROSS),
-			  .sides = {a, b}};
+	BfRelSet rels = 0;
 
-	if (link == BIFANG_LINK_ILLEGAL)
-		return (Tree){{0}};
-	t.joined.rows = rows > 0 ? rows : bifang_join_rows(g, a->joined, b->joined);
-	t.cost = a->cost + b->cost + Min(a->joined.rows, b->joined.rows) * BIFANG_BUILD_ROW_COST +
-			 t.joined.rows * RESULT_ROW_COST +
-			 (link == BIFANG_LINK_CROSS ? a->joined.rows * b->joined.rows
-										: a->joined.rows + b->joined.rows) *
-				 BIFANG_PROBE_ROW_COST;
-	return t;
+	for (int i = 0; i < list_length(g->rels); i++)
+		rels |= (BfRelSet) bms_overlap(relids, list_nth_node(RelOptInfo, g->rels, i)->relids) << i;
+	return rels;
 }
 
-static bool
-beats(const Tree *t, const Tree *best)
+static BfJoinEquality *
+new_equality(Graph *g, int n_keys_max)
 {
-	return t->joined.rels != 0 && (best->joined.rels == 0 || t->n_crossed < best->n_crossed ||
-								   (t->n_crossed == best->n_crossed && t->cost < best->cost));
+	BfJoinEquality *e = &g->core.equalities[g->core.n_equalities++];
+
+	*e = (BfJoinEquality){.keys = palloc(n_keys_max * sizeof *e->keys)};
+	return e;
 }
 
-/* All trees of a set share one estimate: that of its first with the fewest cross joins. */
-static const Tree *
-search_all(const BifangJoinGraph *g, const Tree *leaves, int n)
+static void
+add_key(const Graph *g, BfJoinEquality *e, Node *expr, const Bitmapset *relids)
 {
-	const BifangRels all = ((BifangRels) 1 << n) - 1;
-	Tree *best = palloc0((all + 1) * sizeof *best);
+	BfJoinKey key = {rels_of(g, relids)};
+	VariableStatData data;
+	bool is_guess;
 
-	for (int i = 0; i < n; i++)
-		best[leaves[i].joined.rels] = leaves[i];
-	for (BifangRels set = 1; set <= all; set++)
+	if (key.rels == 0)
+		return;
+	examine_variable(g->root, expr, 0, &data);
+	key.values = get_variable_numdistinct(&data, &is_guess);
+	key.values = is_guess ? 0 : key.values;
+	key.rows = g->core.rows[pg_rightmost_one_pos64(key.rels)];
+	key.tuples = Max(data.rel != NULL ? data.rel->tuples : 0, key.rows);
+	ReleaseVariableStats(data);
+	e->keys[e->n++] = key;
+	e->all |= key.rels;
+}
+
+static void
+add_class(Graph *g, const EquivalenceClass *class)
+{
+	BfJoinEquality *e;
+	ListCell *lc;
+
+	if (class->ec_has_const || pg_popcount64(rels_of(g, class->ec_relids)) < 2)
+		return;
+	e = new_equality(g, list_length(class->ec_members));
+	foreach (lc, class->ec_members)
 	{
-		CHECK_FOR_INTERRUPTS();
-		for (BifangRels part = (set - 1) & set; part > (set ^ part); part = (part - 1) & set)
-		{
-			const Tree *a = &best[part];
-			const Tree *b = &best[set ^ part];
-			const Tree bound = {{set}, a->n_crossed + b->n_crossed, a->cost + b->cost};
-			Tree t;
+		const EquivalenceMember *m = lfirst(lc);
 
-			if (a->joined.rels == 0 || b->joined.rels == 0 || !beats(&bound, &best[set]))
-				continue;
-			t = join_of(g, a, b, bound.n_crossed < best[set].n_crossed ? 0 : best[set].joined.rows);
-			best[set] = beats(&t, &best[set]) ? t : best[set];
-		}
+		if (!m->em_is_child)
+			add_key(g, e, (Node *) m->em_expr, m->em_relids);
 	}
-	return best[all].joined.rels != 0 ? &best[all] : NULL;
 }
 
-static const Tree *
-search_greedily(const BifangJoinGraph *g, const Tree *leaves, int n)
+static void
+add_clause(Graph *g, const RestrictInfo *r)
 {
-	List *trees = NIL;
+	BfJoinEquality *e;
 
-	for (int i = 0; i < n; i++)
-		trees = lappend(trees, unconstify(Tree *, &leaves[i]));
-	while (list_length(trees) > 1)
+	if (!r->can_join || !OidIsValid(r->hashjoinoperator))
 	{
-		Tree *best = palloc0(sizeof *best);
-		Tree least = {{0}};
-
-		CHECK_FOR_INTERRUPTS();
-		for (int i = 0; i < list_length(trees); i++)
-			for (int k = 0; k < i; k++)
-			{
-				const Tree t = join_of(g, list_nth(trees, i), list_nth(trees, k), 0);
-				const Tree step = {t.joined,
-								   t.joined.rels == 0 ? 0
-													  : t.n_crossed - t.sides[0]->n_crossed -
-															t.sides[1]->n_crossed,
-								   t.joined.rows};
-
-				*best = beats(&step, &least) ? t : *best;
-				least = beats(&step, &least) ? step : least;
-			}
-		if (best->joined.rels == 0)
-			return NULL;
-		for (int side = 0; side < 2; side++)
-			trees = list_delete_ptr(trees, unconstify(Tree *, best->sides[side]));
-		trees = lappend(trees, best);
+		g->core.conditions[g->core.n_conditions++] = rels_of(g, r->required_relids);
+		return;
 	}
-	return linitial(trees);
+	e = new_equality(g, 2);
+	add_key(g, e, get_leftop(r->clause), r->left_relids);
+	add_key(g, e, get_rightop(r->clause), r->right_relids);
+}
+
+/* A join that lies within one relation, or reaches beyond all, has no say in the order. */
+static void
+add_special(Graph *g, const SpecialJoinInfo *info)
+{
+	const BfSpecialJoin s = {info->jointype == JOIN_FULL   ? BF_SPECIAL_FULL
+							 : info->jointype == JOIN_SEMI ? BF_SPECIAL_SEMI
+							 : info->jointype == JOIN_ANTI ? BF_SPECIAL_ANTI
+														   : BF_SPECIAL_LEFT,
+							 rels_of(g, info->min_lefthand), rels_of(g, info->min_righthand)};
+
+	if (s.left != 0 && s.right != 0 && (s.left & s.right) == 0)
+		g->core.specials[g->core.n_specials++] = s;
+}
+
+static void
+describe(Graph *g)
+{
+	BfJoinGraph *core = &g->core;
+	List *clauses = NIL;
+	ListCell *lc;
+
+	foreach (lc, g->rels)
+	{
+		clauses = list_concat_unique_ptr(clauses, lfirst_node(RelOptInfo, lc)->joininfo);
+		core->rows[core->n_rels] = lfirst_node(RelOptInfo, lc)->rows;
+		core->lateral[core->n_rels++] = rels_of(g, lfirst_node(RelOptInfo, lc)->lateral_relids);
+	}
+	core->equalities =
+		palloc((list_length(g->root->eq_classes) + list_length(clauses)) * sizeof(BfJoinEquality));
+	core->conditions = palloc(list_length(clauses) * sizeof(BfRelSet));
+	core->specials = palloc(list_length(g->root->join_info_list) * sizeof(BfSpecialJoin));
+	foreach (lc, g->root->eq_classes)
+		add_class(g, lfirst(lc));
+	foreach (lc, clauses)
+		add_clause(g, lfirst(lc));
+	foreach (lc, g->root->join_info_list)
+		add_special(g, lfirst(lc));
 }
 
 /* Paths --------------------------------------------------------------------------------------- */
 
 /* Returns NULL if the server does not allow one of the joins. */
 static RelOptInfo *
-make_joins(PlannerInfo *root, const List *rels, const Tree *t, bool is_last)
+make_joins(PlannerInfo *root, const List *rels, const BfJoinTree *t, bool is_last)
 {
 	RelOptInfo *a;
 	RelOptInfo *b;
@@ -132,7 +147,7 @@ make_joins(PlannerInfo *root, const List *rels, const Tree *t, bool is_last)
 	ListCell *lc;
 
 	if (t->sides[0] == NULL)
-		return list_nth(rels, pg_rightmost_one_pos64(t->joined.rels));
+		return list_nth(rels, pg_rightmost_one_pos64(t->rels));
 	a = make_joins(root, rels, t->sides[0], false);
 	b = a == NULL ? NULL : make_joins(root, rels, t->sides[1], false);
 	join = b == NULL ? NULL : make_join_rel(root, a, b);
@@ -145,7 +160,7 @@ make_joins(PlannerInfo *root, const List *rels, const Tree *t, bool is_last)
 		return NULL;
 	if (!IS_DUMMY_REL(join) && !root->hasLateralRTEs)
 	{
-		join->rows = t->joined.rows;
+		join->rows = t->rows;
 		foreach (lc, join->pathlist)
 			((Path *) lfirst(lc))->rows = ((Path *) lfirst(lc))->param_info == NULL
 											  ? join->rows
@@ -158,18 +173,16 @@ make_joins(PlannerInfo *root, const List *rels, const Tree *t, bool is_last)
 static RelOptInfo *
 search(PlannerInfo *root, const List *rels)
 {
-	const BifangJoinGraph *g = bifang_join_graph(root, rels);
-	const int n = list_length(rels);
+	BfArena *a = bifang_arena(CurrentMemoryContext, "join order", SIZE_MAX);
 	const int n_known = list_length(root->join_rel_list);
-	Tree *leaves = palloc0(n * sizeof *leaves);
-	const Tree *best;
+	Graph g = {.root = root, .rels = rels};
+	const BfJoinTree *best;
 	RelOptInfo *join;
 
-	for (int i = 0; i < n; i++)
-		leaves[i].joined =
-			(BifangJoined){(BifangRels) 1 << i, Max(list_nth_node(RelOptInfo, rels, i)->rows, 1)};
-	best = n <= SEARCHED_RELS_MAX ? search_all(g, leaves, n) : search_greedily(g, leaves, n);
+	describe(&g);
+	BIFANG_BUILD(bf_join_order(a, &g.core, &best, &err));
 	join = best == NULL ? NULL : make_joins(root, rels, best, true);
+	bifang_arena_free(a);
 	if (join != NULL)
 		return join;
 	/* The server's search must not find the joins that have been made. */
@@ -186,7 +199,7 @@ is_for_vectors(PlannerInfo *root, const List *rels)
 	ListCell *lc;
 
 	if (!bifang_vector_aggregates || !bifang_vector_joins || !bifang_plans_joins(root) ||
-		list_length(rels) > BIFANG_RELS_MAX)
+		list_length(rels) > BF_JOIN_RELS_MAX)
 		return false;
 	foreach (lc, rels)
 	{
