@@ -493,3 +493,20 @@ bf_summary_estimate(const BfColumnSummary *s, double table_rows, BfColumnEstimat
 	if (s->has_bounds && !s->unbounded)
 		add_points(s, out);
 }
+
+/* A count of an older snapshot is used while the table's size has changed by less than this. */
+#define COUNT_NEAR 2.0
+/* If this part of the values is different, all are taken to be. */
+#define COUNT_UNIQUE_PART 0.99
+
+void
+bf_estimate_take_counted(BfColumnEstimate *e, int64_t distinct, int64_t counted_rows, double rows)
+{
+	const double not_null = 1 - fmax(e->null_fraction, 0);
+	const double then = counted_rows < 0 ? rows : (double) counted_rows;
+
+	if (distinct <= 0 || then * COUNT_NEAR < rows || then > rows * COUNT_NEAR)
+		return;
+	e->unique = (double) distinct >= then * not_null * COUNT_UNIQUE_PART;
+	e->distinct = fmax(fmin((double) distinct, rows * not_null), 1);
+}

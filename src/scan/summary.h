@@ -101,4 +101,9 @@ extern BfStatus bf_summary_add_parquet(BfColumnSummary *s, const BfParquetFile *
 /* Of a table with so many rows, of which parts may be all or some. Points refer to the arena. */
 extern void bf_summary_estimate(const BfColumnSummary *s, double table_rows, BfColumnEstimate *out);
 
+/* Replaces the estimate of different values by a count that somebody made when the table had
+ * `counted_rows` (-1: unknown), unless it has a very different number of `rows` today. */
+extern void
+bf_estimate_take_counted(BfColumnEstimate *e, int64_t distinct, int64_t counted_rows, double rows);
+
 #endif

@@ -1,8 +1,5 @@
 /*
  * pg/query/planner/cost.c: see cost.h.
- *
- * The constants are ratios of CPU time to that of a sequential scan of a heap table in memory, as
- * the server's own parameters have it (cpu_tuple_cost and a share of seq_page_cost per row).
  */
 #include "pg/query/planner/cost.h"
 
@@ -25,45 +22,10 @@
 #include "pg/server/columns.h"
 #include "pg/server/settings.h"
 
-/* Opening a file whose footer is known; a log, with its schema, directory and index; and neither,
- * for a file whose footer says no. */
-#define FILE_COST 8.0
-#define LOG_COST 30.0
-/* A look-up of one primary key, with the pages or the log batch of its row. */
-#define KEY_COST 8.0
-#define BROKER_COST 1000.0
-#define PRUNED_COST 4.0
-/* Decompressing, in terms of sequential pages. */
-#define PAGE_COST_FACTOR 0.5
-/* A value decoded and filtered, in terms of cpu_operator_cost; of a log that is row by row. */
-#define VALUE_COST_FACTOR 0.5
-#define LOG_VALUE_COST_FACTOR 2.0
-/* A row handed out, without its columns, in terms of cpu_tuple_cost; and one of them, again in
- * terms of cpu_operator_cost. */
-#define ROW_COST_FACTOR 0.5
-#define DATUM_COST_FACTOR 1.0
-
-/* Of a scan that runs again out of memory: beginning, a unit, and a value that is filtered, in
- * terms of cpu_operator_cost. A value takes about so much room. They are three to five times what
- * was measured, beginning two hundred times: how often a scan runs is estimated too low more often
- * than too high, by much where joins are between, and a join that reads everything once does not
- * mind. Several thousand runs out of memory take as long as a scan of 300,000 rows; where so many
- * could be meant by what is called a hundred, that is the better bet. */
-#define KEPT_COST 60.0
-#define KEPT_UNIT_COST 1.5
-#define KEPT_COST_FACTOR 0.5
-#define KEPT_VALUE_BYTES 12.0
-/* Where the values come from a table that is larger than this one, reading this one once adds
- * little to the query, and an estimate that is too low may add much: only about so many runs are
- * cheaper. */
-#define RUNS_FOR_LARGER 10.0
 /* How often a correlated subquery runs; nobody says. */
 #define SUBQUERY_RUNS 20.0
 /* Of an array that is not known yet, as the server guesses. */
 #define ARRAY_VALUES 10
-
-/* Rows whose other columns are decoded for one that is left: about a page. */
-#define LATE_ROWS 1000.0
 
 static List *
 all_attrs(RelOptInfo *rel, Oid relid)
@@ -94,19 +56,9 @@ bifang_attrs_of(Node *node, RelOptInfo *rel, Oid relid)
 void
 bifang_scan_size(const BfScanList *l, Oid relid, double rows, BifangScanSize *out)
 {
-	const BfScanTotals *t = &l->totals;
-	double scale = t->rows > 0 ? rows / (double) t->rows : 1;
 	double in_file;
 
-	memset(out, 0, sizeof *out);
-	for (int i = 0; l->tiers[i].name != NULL; i++)
-	{
-		BifangScanPart *part = l->tiers[i].log ? &out->logs : &out->files;
-
-		part->units += t->n_of_tier[i];
-		part->rows += (double) t->rows_of_tier[i] * scale;
-		part->bytes += (double) t->bytes_of_tier[i];
-	}
+	*out = (BifangScanSize){bf_scan_volume(l, false, rows), bf_scan_volume(l, true, rows)};
 	in_file = out->files.rows / Max(out->files.units, 1);
 	out->unit_rows = Max(Min(bifang_learned_unit_rows(relid), in_file), 1);
 }
@@ -288,16 +240,6 @@ runs(PlannerInfo *root, const BifangScanAsk *ask)
 
 /* ---- columns ---- */
 
-/* What reading a row takes: values that are decoded for all rows, for those that are left, and
- * which part of the bytes that is. */
-typedef struct Columns
-{
-	int early;
-	int late;
-	double early_bytes;
-	double late_bytes;
-} Columns;
-
 void
 bifang_scan_widths(TupleDesc desc, BifangScanSize *size)
 {
@@ -325,7 +267,7 @@ width_of(const BifangScanSize *size, List *attrs)
 	return width;
 }
 
-static Columns
+static BfScanColumns
 columns_of(RelOptInfo *rel, const BifangScanAsk *ask)
 {
 	List *needed = bifang_attrs_of(
@@ -336,48 +278,13 @@ columns_of(RelOptInfo *rel, const BifangScanAsk *ask)
 	double width = Max(ask->size->width, 1);
 	double of_early = width_of(ask->size, early);
 
-	return (Columns){.early = list_length(early),
-					 .late = Max(list_length(needed) - list_length(early), 0),
-					 .early_bytes = of_early / width,
-					 .late_bytes = Max(width_of(ask->size, needed) - of_early, 0) / width};
+	return (BfScanColumns){.early = list_length(early),
+						   .late = Max(list_length(needed) - list_length(early), 0),
+						   .early_bytes = of_early / width,
+						   .late_bytes = Max(width_of(ask->size, needed) - of_early, 0) / width};
 }
 
 /* ---- costs ---- */
-
-/* Of files: `part` of them is read, of whose rows `left` pass what is pushed. */
-static Cost
-file_cost(const BifangScanPart *files, const Columns *c, double part, double left)
-{
-	double late = 1 - pow(1 - left, LATE_ROWS);
-	Cost pages = files->bytes / BLCKSZ * seq_page_cost * PAGE_COST_FACTOR;
-	Cost values = files->rows * cpu_operator_cost * VALUE_COST_FACTOR;
-
-	Assert(late >= 0 && late <= 1);
-	return files->units * (part * FILE_COST + (1 - part) * PRUNED_COST) +
-		   part * (pages * (c->early_bytes + late * c->late_bytes) +
-				   values * (c->early + late * c->late));
-}
-
-/* Of logs: whole entries are decompressed and decoded. */
-static Cost
-log_cost(const BifangScanPart *logs, const Columns *c, double part)
-{
-	return logs->units * LOG_COST +
-		   part * (logs->bytes / BLCKSZ * seq_page_cost +
-				   logs->rows * (cpu_tuple_cost +
-								 (c->early + c->late) * cpu_operator_cost * LOG_VALUE_COST_FACTOR));
-}
-
-/* Of what is kept, where the memory is enough for it. */
-static bool
-kept_cost(const BifangScanSize *size, const Columns *c, double part, Cost *cost)
-{
-	double rows = size->files.rows + size->logs.rows;
-
-	*cost = KEPT_COST + (size->files.units + size->logs.units) * KEPT_UNIT_COST +
-			rows * part * c->early * cpu_operator_cost * KEPT_COST_FACTOR;
-	return rows * (c->early + c->late + 1) * KEPT_VALUE_BYTES < bifang_rescan_kb * 1024.0;
-}
 
 double
 bifang_scan_part_read(PlannerInfo *root, RelOptInfo *rel, const BifangScanAsk *ask)
@@ -390,47 +297,32 @@ void
 bifang_scan_cost(PlannerInfo *root, RelOptInfo *rel, const BifangScanAsk *ask, Cost *startup,
 				 Cost *run)
 {
-	const BifangScanSize *size = ask->size;
-	double rows = Max(size->files.rows + size->logs.rows, 1);
-	double matches =
-		rel->tuples * clauselist_selectivity(root, ask->pushed, (int) rel->relid, JOIN_INNER, NULL);
-	double part = bifang_scan_part_read(root, rel, ask);
-	Columns c = columns_of(rel, ask);
-	double read = Max(size->files.rows * part, 1);
-	double n = runs(root, ask);
-	double keys = bifang_scan_keys(rel, ask);
-	Cost kept;
+	const BfCostUnits units = {seq_page_cost, BLCKSZ, cpu_tuple_cost, cpu_operator_cost,
+							   bifang_rescan_kb * 1024.0};
+	const double rows = Max(ask->size->files.rows + ask->size->logs.rows, 1);
+	BfScanEstimate e = {.files = ask->size->files,
+						.logs = ask->size->logs,
+						.columns = columns_of(rel, ask),
+						.has_predicate = ask->pushed != NIL,
+						.file_part = bifang_scan_part_read(root, rel, ask),
+						.runs = runs(root, ask),
+						.keys = bifang_scan_keys(rel, ask),
+						.unindexed = ask->size->unindexed,
+						.is_inner = ask->outer != NULL,
+						.asks_brokers = ask->kind->format.cluster,
+						.gives_rows = !ask->batches};
+	BfScanCost cost;
 	QualCost qual;
 
-	matches = Min(matches, rows);
 	cost_qual_eval(&qual, ask->quals, root);
-	*startup = FILE_COST;
-	*run =
-		file_cost(&size->files, &c, part,
-				  ask->pushed == NIL ? 1 : Min(matches * size->files.rows / rows / read, 1)) +
-		log_cost(&size->logs, &c, ask->kind->searches == NULL ? part_by_key(root, rel, ask) : part);
-	/* The first two runs read as always, and so do all of a table that is read for less. The first
-	 * row comes as early either way. */
-	if (n > 2 &&
-		kept_cost(size, &c, part_read(root, rel, ask, Min(BF_BATCH_ROWS / rows, 1)), &kept) &&
-		kept < *startup + *run)
-		*run = kept + (*startup + *run - kept) * 2 / n - *startup;
-	if (keys > 0 && keys * KEY_COST + size->unindexed * *run < *startup + *run)
-	{
-		*run = keys * KEY_COST + size->unindexed * *run;
-		*startup = 0;
-		matches = Min(matches, keys);
-	}
-	/* Each search is some questions to brokers. */
-	if (ask->outer != NULL && ask->kind->format.cluster)
-		*run += size->logs.units * BROKER_COST;
-	if (ask->outer != NULL && n > rows)
-		*run = Max(*run, rows * cpu_tuple_cost / RUNS_FOR_LARGER);
-	*startup += qual.startup + rel->reltarget->cost.startup;
-	if (ask->batches)
-		return;
-	*run += matches * (cpu_tuple_cost * ROW_COST_FACTOR +
-					   (c.early + c.late) * cpu_operator_cost * DATUM_COST_FACTOR + qual.per_tuple);
-	*run += ask->rows * rel->reltarget->cost.per_tuple;
+	e.condition_cost = qual.per_tuple;
+	e.matches =
+		rel->tuples * clauselist_selectivity(root, ask->pushed, (int) rel->relid, JOIN_INNER, NULL);
+	e.log_part = ask->kind->searches == NULL ? part_by_key(root, rel, ask) : e.file_part;
+	if (e.runs > 2)
+		e.cached_part = part_read(root, rel, ask, Min(BF_BATCH_ROWS / rows, 1));
+	cost = bf_scan_cost(&e, &units);
+	*startup = cost.startup + (qual.startup + rel->reltarget->cost.startup);
+	*run = cost.run + (ask->batches ? 0 : ask->rows * rel->reltarget->cost.per_tuple);
 	Assert(*run >= 0);
 }

@@ -1,17 +1,5 @@
 /*
- * pg/query/planner/cost.h: what a scan costs, in the planner's units.
- *
- * What is decoded is what costs. A predicate leaves out whole units of reading only: row groups, or
- * pages where files have page indexes; of a log nothing but what its index finds. Of a unit that is
- * read, columns of pushed predicates are decoded for all rows, the others where rows are left.
- *
- *     rows that may match     by selectivity, as far as the order of a column is that of the rows
- *       -> rows decoded       those, rounded up to units of reading
- *       -> values decoded     by columns
- *       -> rows given         by selectivity
- *
- * A scan that runs again finds in memory what it decoded before, as far as that is enough: then
- * only columns of pushed predicates are looked at, in batches that their bounds don't rule out.
+ * pg/query/planner/cost.h: the planner's estimates for the cost of a scan (scan/cost.h).
  *
  * How large row groups are and whether pages have an index is what this backend has seen of the
  * table's files (learned.h), else a guess.
@@ -25,19 +13,12 @@
 
 #include "pg/query/fdw.h"
 #include "pg/scan/read/kind.h"
-
-/* What there is to read in one form, once planning has left out what it can. */
-typedef struct BifangScanPart
-{
-	double units;
-	double rows;
-	double bytes;
-} BifangScanPart;
+#include "scan/cost.h"
 
 typedef struct BifangScanSize
 {
-	BifangScanPart files;
-	BifangScanPart logs;
+	BfScanVolume files;
+	BfScanVolume logs;
 	int32 key_id;	  /* field id of the column that logs are looked up by; 0 = none */
 	List *primary;	  /* attribute numbers of a primary key that has an index; NIL = none */
 	double unindexed; /* the part of the rows of files that the index lacks */

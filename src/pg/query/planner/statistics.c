@@ -33,10 +33,6 @@
 #include "pg/server/version.h"
 
 #define BYTES_MAX ((Size) 32 << 20)
-/* Statistics of an older snapshot count as long as the table is about as large. */
-#define NEAR 2.0
-/* Of so many values all are different. */
-#define UNIQUE_PART 0.99
 
 /* ---- what is kept ---- */
 
@@ -279,19 +275,6 @@ form_tuple(TupleDesc desc, Oid relid, const BifangKnownColumn *c, const BfColumn
 	return heap_form_tuple(desc, r.values, r.nulls);
 }
 
-/* What somebody has counted, for a table of today's size. */
-static void
-take_counted(const BifangKnownColumn *c, double rows, BfColumnEstimate *e)
-{
-	double values = rows * (1 - Max(e->null_fraction, 0));
-	double then = c->distinct_rows < 0 ? rows : (double) c->distinct_rows;
-
-	if (c->distinct <= 0 || then * NEAR < rows || then > rows * NEAR)
-		return;
-	e->unique = (double) c->distinct >= then * (1 - Max(e->null_fraction, 0)) * UNIQUE_PART;
-	e->distinct = Max(Min((double) c->distinct, values), 1);
-}
-
 /* ---- renewing ---- */
 
 /* Of the attributes those of which pg_statistic has nothing and this backend nothing either; facts
@@ -342,7 +325,7 @@ make_tuples(Relation rel, const BifangKnown *k, double rows)
 		if (c->field == NULL)
 			continue;
 		bf_summary_estimate(c->summary, rows, e);
-		take_counted(c, rows, e);
+		bf_estimate_take_counted(e, c->distinct, c->distinct_rows, rows);
 		if (e->null_fraction >= 0 || e->distinct > 0 || e->n_points > 0)
 			tuples[i] = form_tuple(RelationGetDescr(statistic), RelationGetRelid(rel), c, e,
 								   TupleDescAttr(RelationGetDescr(rel), c->attnum - 1));
