@@ -23,9 +23,10 @@ my %may = (
 	write => [@fourth, qw(engine write)],
 	policy => [@ground, 'policy'],
 	mirror => [@ground, 'mirror'],
-	scan => [@fourth, 'scan'],
+	format => [@fourth, 'format'],
+	scan => [@fourth, qw(format scan)],
 	catalogs => [@third, qw(iceberg catalogs)],
-	pg => [@fourth, qw(engine write policy mirror scan catalogs pg)]);
+	pg => [@fourth, qw(engine format write policy mirror scan catalogs pg)]);
 
 # The folders of src/pg from the bottom to the top, each with the folders that it may use.
 my @pg = (

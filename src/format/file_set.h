@@ -1,0 +1,40 @@
+/*
+ * format/file_set.h: the plain files of one location, and which files belong to it.
+ */
+#ifndef BF_FORMAT_FILE_SET_H
+#define BF_FORMAT_FILE_SET_H
+
+#include "format/format.h"
+#include "format/hive.h"
+
+/* All is borrowed. */
+struct BfFileSet
+{
+	const BfHost *host;
+	const BfFileFormat *format;
+	const char *location;
+	BfHiveLayout layout;
+	const BfFileRef *files;
+	int32_t n_files;
+	/* For a text format. */
+	BfFlatTable declared;
+	int32_t n_surveyed;		/* files whose heads were searched for decimal commas */
+	bool has_decimal_comma; /* one of them has one */
+};
+
+/* The length of a name without the extension of a compression. */
+extern size_t bf_file_uncompressed_length(const char *name);
+/* The length of a name without one of the format's extensions, and that of a compression. */
+extern size_t bf_file_stem_length(const BfFileFormat *format, const char *name);
+/* A file counts if the location names it, or if its extension says so. Other binary files count by
+ * their content. Other text files count if they have no extension, or the location's own. A README
+ * or LICENSE counts only if the location names it. */
+extern BfStatus bf_file_counts(const BfHost *host, const BfFileFormat *format, const char *location,
+							   BfFileRef file, bool *out, BfError *err) BF_MUST_CHECK;
+/* A guess at the number of rows of a file that nobody has opened. */
+extern int64_t bf_file_guess_rows(const BfFileFormat *format, const char *path, int64_t bytes);
+
+/* The key that gives the column its value, in place of the file; NULL: none does. */
+extern const BfHiveKey *bf_file_key_for(BfHiveKeys keys, const BfFileColumn *c, bool is_in_file);
+
+#endif

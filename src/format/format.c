@@ -1,0 +1,79 @@
+/*
+ * format/format.c: the table of file formats, and what their readers share; see format.h.
+ */
+#include "format/format.h"
+
+#include "format/avro/avro.h"
+#include "format/parquet/parquet.h"
+#include "format/text/text.h"
+
+static const BfFileFormat *const formats[] = {
+	&bf_format_parquet, &bf_format_avro, &bf_format_csv, &bf_format_json, NULL,
+};
+
+const BfFileFormat *
+bf_file_format_of(const BfIceDataFile *f)
+{
+	const BfFileFormat *const *format = formats;
+
+	while (*format != NULL && (*format)->in_manifests != f->format)
+		format++;
+	BF_ASSERT(*format != NULL && f->format != BF_ICE_FORMAT_OTHER);
+	return *format;
+}
+
+const BfFileFormat *
+bf_file_format_written(void)
+{
+	return &bf_format_parquet;
+}
+
+BfStatus
+bf_file_open(BfArena *a, const BfFileFormat *format, BfFileAccess access, BfOpenFile **out,
+			 BfError *err)
+{
+	BF_NEW_RAW(a, *out, 1, err);
+	**out = (BfOpenFile){.format = format,
+						 .access = access,
+						 .n_rows = -1,
+						 .n_rows_claimed = -1,
+						 .needs_columns = true};
+	return format->open(a, *out, err);
+}
+
+BfStatus
+bf_file_expect_rows(BfOpenFile *f, int64_t n, BfError *err)
+{
+	if (f->n_rows >= 0)
+		return bf_counted_check("file", f->access.ref.uri, f->n_rows, (BfRowClaim){.n = n}, err);
+	f->n_rows_claimed = n;
+	return BF_OK;
+}
+
+BfStatus
+bf_file_read(BfArena *a, const BfOpenFile *f, const BfFileRead *read, BfReader **out, BfError *err)
+{
+	BfFileRead whole = *read;
+	BfFilter *filter;
+	BfReader *below;
+
+	if (f->format->row_groups != NULL)
+		return f->format->read(a, f, read, out, err);
+	BF_TRY(bf_filter_new(a, read->projection, read->filter, &filter, err));
+	whole.projection = bf_filter_projection(filter);
+	BF_TRY(f->format->read(a, f, &whole, &below, err));
+	if (f->n_rows_claimed >= 0)
+		BF_TRY(bf_counted_reader(a, below, (BfRowClaim){.n = f->n_rows_claimed}, &below, err));
+	if (read->kept != NULL)
+		return bf_keep_reader(a, read->kept, filter, read->n_rows_estimated, below, out, err);
+	return bf_filter_reader(a, filter, below, out, err);
+}
+
+bool
+bf_file_peek(const BfFooterCache *footers, BfFileRef ref, BfOpenFile *out)
+{
+	for (const BfFileFormat *const *format = formats; *format != NULL; format++)
+		if ((*format)->row_groups != NULL && (*format)->row_groups->peek(footers, ref, out))
+			return true;
+	return false;
+}
